@@ -10,7 +10,7 @@
 
 Name:           cmonha-ui
 # Written in by "make srpm" and "make rpm", from NEWS.md.
-Version:        0.4.0
+Version:        0.5.0
 Release:        1%{?dist}
 Summary:        One virtual IP that always shows the ClusterControl leader's UI
 License:        MIT
@@ -207,6 +207,9 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
+* Thu Dec 24 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.5.0-1
+- See NEWS.md.
+
 * Tue Dec 22 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.4.0-1
 - See NEWS.md.
 
