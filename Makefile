@@ -288,6 +288,10 @@ check-golden: $(TOOL) ## Compare rendered files with the stored ones; test them 
 golden-update: $(TOOL) ## Store what is rendered now (then read git diff)
 	@tests/golden/run --accept $(TOOL)
 
+manual: $(TOOL) ## Regenerate the section KEYS of cmonha-ui.conf(5) from src/cluster/keys.c
+	$(Q)$(TOOL) help config | awk -f conf/man/keys.awk - conf/man/cmonha-ui.conf.5 >$(BUILD)/cmonha-ui.conf.5
+	$(Q)mv $(BUILD)/cmonha-ui.conf.5 conf/man/
+
 check-versions: $(TOOL) ## Golden files against HAProxy and keepalived of Debian 11 to testing, or of SUITE=…. FRESH=1: with new roots
 	@tests/setup lab
 	@FRESH=$(FRESH) tests/versions/run $(TOOL) $(SUITE)
@@ -367,5 +371,5 @@ clean: ## Remove the build directory
 help: ## List the targets
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  \1\t\2/p' $(firstword $(MAKEFILE_LIST)) | expand -t 18
 
-.PHONY: $(RPM_DIR)/SPECS/cmonha-ui.spec all install install-selinux deb deb-old srpm rpm rpm-old repo check-packages check-debian check-provisioning check-monitoring check-el check-mixed check-upgrade check-neighbours check-unit check-cli check-contract check-golden golden-update check-versions check-browser check-person screenshots check fuzz demo faults nemesis soak slow-network bench lab-down format clean help
+.PHONY: $(RPM_DIR)/SPECS/cmonha-ui.spec all install install-selinux deb deb-old srpm rpm rpm-old repo check-packages check-debian check-provisioning check-monitoring check-el check-mixed check-upgrade check-neighbours check-unit check-cli check-contract check-golden golden-update manual check-versions check-browser check-person screenshots check fuzz demo faults nemesis soak slow-network bench lab-down format clean help
 .SECONDARY:

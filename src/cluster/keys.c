@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -304,136 +305,184 @@ parse_pins(const struct key *key, char *value, void *field)
 const struct key keys[] = {
 {SECTION_CLUSTER, "vip", parse_prefixes, IN_CLUSTER(vips), NULL, NULL, 1, VIPS_MAX,
 	"ADDRESS[/LENGTH], comma list",
-	"The virtual IP addresses of the UI, IPv4 or IPv6. They must be in the subnet of the "
-	"interface and must not belong to any host. Without a length, the length of that "
-	"subnet is used."},
+	"Virtual IP addresses of the UI, IPv4 or IPv6. Each must be unused, and should "
+	"be in a subnet of the interface.\n"
+	"LENGTH is the prefix length of that subnet, not 32, and defaults to the "
+	"longest match on the interface. At least one address must be of the proxy "
+	"nodes' family, over which VRRP runs; the others move with it."},
 {SECTION_CLUSTER, "interface", parse_interface, IN_CLUSTER(interface), "",
 	"the interface that has the node's address", 0, 0, "NAME",
-	"The network interface of the virtual IP. Can be set for each [node] as well."},
+	"Network interface of the virtual IP. A [node] section can override it.\n"
+	"It must be set in order to render the files of other nodes."},
 {SECTION_CLUSTER, "virtual_router_id", parse_number, IN_CLUSTER(virtual_router_id), "51",
 	NULL, 1, 255, "NUMBER",
-	"VRRP virtual router ID. Must be unique on the network segment: two clusters with "
-	"the same ID disturb each other."},
+	"VRRP virtual router ID. Must be unique on the network segment: two clusters "
+	"with the same ID disturb each other."},
 {SECTION_CLUSTER, "advert_interval", parse_duration, IN_CLUSTER(advert_interval), "350ms",
 	"350ms; 70ms if lost_adverts is set", 50, 10000, "DURATION, a multiple of 10ms",
-	"VRRP advertisement interval. When the active node stops sending, another one "
-	"becomes active after lost_adverts + 1 intervals and a little more. By default a node "
-	"that freezes for 2 seconds, as for a snapshot, keeps the virtual IP."},
+	"VRRP advertisement interval. With lost_adverts, it sets how long the active "
+	"node may be silent; see TIMING in cmonha-ui(7)."},
 {SECTION_CLUSTER, "lost_adverts", parse_number, IN_CLUSTER(lost_adverts), "6",
 	"6; 5 if advert_interval is set", 2, 20, "NUMBER",
-	"How many VRRP advertisements in a row may be lost. If one more is missing, another "
-	"node becomes active."},
+	"How many consecutive advertisements may be lost without a failover.\n"
+	"Many short intervals tolerate loss better than a few long ones. keepalived "
+	"before 2.2.3 always waits for three, so its interval is stretched to match, "
+	"with a warning."},
 {SECTION_CLUSTER, "preempt", parse_bool, IN_CLUSTER(preempt), "no", NULL, 0, 0, "yes | no",
-	"Whether a returning node of higher priority becomes active again. Each such move "
-	"closes all sessions once more."},
+	"Whether a returning node with a higher priority takes the virtual IP back. "
+	"Each move closes the users' connections."},
 {SECTION_UI, "forward", parse_forwards, IN_CLUSTER(forwards), "81:80",
-	"port 81, to whatever port the web interface has: 443, or 80", 0, 0,
+	"port 81; TLS goes to port 443, plain HTTP to port 80", 0, 0,
 	"LISTEN:PORT[/http|/tcp], comma list",
-	"Only for web interfaces on other ports, and for other services. HAProxy listens on "
-	"LISTEN on every node and forwards to PORT of the node that users are sent to. With "
-	"/http (default unless PORT is 443, 8443, 9443 or 19051) a page is shown while there "
-	"is no leader. With /tcp any service is passed through unchanged, also one that is "
-	"no web interface."},
+	"Only needed for a UI on unusual ports, or for other services. HAProxy listens "
+	"on LISTEN and forwards to PORT on the node that serves the user.\n"
+	"With /http, HAProxy parses requests and can show the no-leader page. A port "
+	"that only redirects is refused, because browsers would bypass HAProxy.\n"
+	"With /tcp, any protocol passes unchanged, such as SSH. The service is up if it "
+	"accepts connections; listener_users and request_timeout do not apply.\n"
+	"Without a suffix, ports 443, 8443, 9443 and 19051 are taken for a UI with TLS, "
+	"and all others for /http. TLS is passed through, and plain HTTP is redirected "
+	"to HTTPS, except for 8443.\n"
+	"LISTEN ports must differ from each other, from stats and, where a node has "
+	"both roles, from every PORT. Neither may be a port of [check]."},
 {SECTION_UI, "show", parse_word, IN_CLUSTER(show), "auto", NULL, 0, 0,
 	"leader | any | auto",
-	"Which nodes users are sent to. auto: those that show the cluster's data, which is "
-	"the leader, or every node of a controller pool, or a controller that stands alone. "
-	"leader: only the leader of CMON HA. any: every node whose controller and web "
-	"interface respond."},
+	"Which nodes get users. leader: only the leader of CMON HA. any: every node "
+	"whose controller and UI respond. auto: every node whose UI shows the cluster's "
+	"data.\n"
+	"That is the leader, every node that uses follow, every member of a controller "
+	"pool, or a standalone controller. Each client address stays on one node for as "
+	"long as it can serve."},
 {SECTION_UI, "follow", parse_bool, IN_CLUSTER(follow), "no", NULL, 0, 0, "yes | no",
-	"Whether the web UI of every node (ccmgr 2.4 or later) is pointed at the leader's "
-	"controller. Users then stay on one node, and logged in, when the leader changes. "
-	"With no, and where a node has no such ccmgr, users are sent to the leader's UI."},
+	"Whether every node's web UI (ccmgr 2.4 or later) is pointed at the leader's "
+	"controller, so that users stay logged in when the leader changes.\n"
+	"Otherwise, and with an older UI, users are sent to the leader's node. New "
+	"cluster files say yes; upgrades never change it, and \"cmonha-ui remove\" "
+	"undoes it. It has no effect with show = any."},
 {SECTION_UI, "leader_port", parse_number, IN_CLUSTER(leader_port), "10001", NULL, 1, 65535,
 	"PORT",
-	"Port on 127.0.0.1 of every controller node that leads to the leader's controller, "
-	"with follow = yes. The web UI uses it, and so can the s9s client."},
+	"TLS port on 127.0.0.1 that leads to the leader's controller, with follow = "
+	"yes. The web UI uses it, and so can the s9s client."},
 {SECTION_UI, "certificate", parse_file, IN_CLUSTER(certificate), "",
-	"none, users see the certificate of a node's web interface", 0, 0, "FILE",
-	"Certificate for the virtual IP, with its chain and its key, in PEM; the same file on "
-	"every node. HAProxy then speaks TLS with the users itself, and shows a page while "
-	"there is no leader."},
+	"none, users see the certificate of their node", 0, 0, "FILE",
+	"PEM file with the certificate, chain and key for the virtual IP, the same on "
+	"every node. HAProxy then terminates TLS and sets X-Forwarded-For.\n"
+	"The key must have no passphrase, and may be in FILE.key instead. HAProxy "
+	"cannot see /home, /root or /tmp. After a renewal, run \"systemctl reload "
+	"cmonha-ui-haproxy\" on each node. \"cmonha-ui status\" warns if the "
+	"certificate expires within 30 days, does not match its key, or differs between "
+	"nodes."},
 {SECTION_UI, "client_connections", parse_number_or_off, IN_CLUSTER(client_connections),
 	"250", NULL, 10, 4000, "NUMBER | off",
-	"How many connections one client address (IPv6: one /64 network) can have to each "
-	"forward at a time; more are closed at once. A browser opens up to 6: set more, or "
-	"off, if many users come from one address, as through NAT or a reverse proxy."},
+	"Connections per client address (IPv6: per /64) to each forward; further ones "
+	"are closed. Raise it if many users share an address.\n"
+	"A browser opens up to 6, and HAProxy accepts 8192 in total."},
 {SECTION_UI, "request_timeout", parse_duration, IN_CLUSTER(request_timeout), "10s", NULL,
 	1000, 60000, "DURATION",
-	"How long a client may take to send the header of a request or its TLS hello. "
-	"Connections that are silent or slower are closed and never reach the UI."},
+	"How long a client may take to send its request header or TLS hello. Slower "
+	"clients, and other protocols, never reach the UI."},
 {SECTION_UI, "stats", parse_number_or_off, IN_CLUSTER(stats), "9600", NULL, 1, 65535,
 	"PORT | off",
-	"HAProxy statistics port. The users are admin and stats; their passwords are created "
-	"on each node by the first apply, in /etc/cmonha-ui/stats.passwords."},
+	"Port of the cluster page, with HAProxy's statistics at /haproxy. Log in as "
+	"admin or stats; the passwords are in /etc/cmonha-ui/stats.passwords.\n"
+	"The port accepts 100 connections, 20 per client."},
 {SECTION_UI, "stats_bind", parse_word, IN_CLUSTER(stats_bind), "any", NULL, 0, 0,
 	"any | node | localhost",
-	"Addresses of the statistics page: all of the node (the virtual IP too), the node's "
-	"own, or 127.0.0.1 (::1 if the node's address is IPv6)."},
+	"Where the cluster page listens: on all addresses including the virtual IP, on "
+	"the node's own, or on loopback.\n"
+	"With node, HAProxy cannot start until the node has its address."},
 {SECTION_UI, "stats_admin", parse_bool, IN_CLUSTER(stats_admin), "no", NULL, 0, 0,
 	"yes | no",
-	"Whether the user admin can disable servers on the statistics page. With no, the "
-	"page can only be viewed."},
+	"Whether admin can disable and enable servers on the statistics page.\n"
+	"Cross-origin requests are refused."},
 {SECTION_UI, "cut_sessions", parse_bool, IN_CLUSTER(cut_sessions), "yes", NULL, 0, 0,
 	"yes | no",
-	"Whether open connections to a node are closed when it is no longer the leader. "
-	"With no, they stay with the former leader until they are closed by either side."},
+	"Whether connections to a node are closed when it is marked DOWN, so that "
+	"nobody keeps working on a former leader.\n"
+	"With no, they last until they are closed or idle for three hours. A reload of "
+	"HAProxy ends old connections after 5 seconds, or with no after 5 minutes."},
 {SECTION_CHECK, "port", parse_number, IN_CLUSTER(check_port), "9201", NULL, 1, 65535, "PORT",
-	"Port of cmonhachk on every node."},
+	"Port of cmonhachk on every node.\n"
+	"A proxy-only node still serves users if this port is taken."},
 {SECTION_CHECK, "server", parse_word, IN_CLUSTER(server), "auto", NULL, 1, 0,
 	"xinetd | systemd | auto",
-	"What listens on that port and starts cmonhachk. auto: xinetd if it is installed, "
-	"else systemd."},
+	"What listens on that port and starts cmonhachk. auto: xinetd where it is "
+	"installed, enabled and usable, otherwise systemd.\n"
+	"With auto, systemd takes over when xinetd is removed; a newly installed xinetd "
+	"is used from the next apply. With xinetd, apply enables xinetd if necessary, "
+	"and remove disables it again."},
 {SECTION_CHECK, "source", parse_word, IN_CLUSTER(source), "auto", NULL, 1, 0,
 	"rpc | s9s | auto",
-	"Source of the role: the RPC interface of the controller or the s9s client. auto: "
-	"RPC, and the client only if the reply cannot be understood."},
+	"Where the role comes from: an RPC ping, which needs no login, or the s9s "
+	"client. auto: s9s only if the RPC reply cannot be understood.\n"
+	"That covers the reasons malformed, no-status, unknown-status and redirected, "
+	"if s9s is installed. It runs at most once a second, so changes are noticed "
+	"later."},
 {SECTION_CHECK, "interval", parse_duration, IN_CLUSTER(interval), "250ms", NULL, 100, 60000,
 	"DURATION",
-	"How often each HAProxy checks the leader's node; it checks the others less often. A "
-	"node is marked down after several failed checks, so that one which freezes for 2 "
-	"seconds keeps its users. A change of leader does not wait for a check."},
+	"How often each HAProxy checks each controller node; see TIMING in "
+	"cmonha-ui(7)."},
 {SECTION_CHECK, "deadline", parse_duration, IN_CLUSTER(deadline), "800ms", NULL, 100, 10000,
 	"DURATION",
-	"Maximum response time of cmonhachk. HAProxy waits 200ms longer."},
+	"Maximum response time of cmonhachk. A slower controller fails the check."},
 {SECTION_CHECK, "quorum", parse_bool, IN_CLUSTER(quorum), "yes", NULL, 0, 0, "yes | no",
-	"A controller is accepted as leader only while it and the controllers that it "
-	"reaches are a majority. Keeps users off a leader that is cut off from the others. "
-	"With two controllers the loss of one means no leader: add a third one, or set no."},
+	"Whether a leader must reach a majority of the controllers, itself included. "
+	"This keeps users off an isolated leader.\n"
+	"With two controllers, losing either one leaves no leader. Add a third, or set "
+	"no and accept that users may reach the wrong side of a network split. Two "
+	"leaders that can reach each other are rejected either way."},
 {SECTION_CHECK, "rpc_port", parse_number, IN_CLUSTER(rpc_port), "9501", NULL, 1, 65535,
-	"PORT", "TLS port of the RPC interface of the controllers."},
+	"PORT",
+	"TLS port of the controllers' RPC interface."},
 {SECTION_CHECK, "allow", parse_clients, IN_CLUSTER(allow), "", "none", 0, ALLOWED_MAX,
 	"ADDRESS[/LENGTH], comma list",
-	"Additional clients allowed to query cmonhachk, such as your monitoring."},
+	"Additional clients that may query cmonhachk, such as your monitoring.\n"
+	"The nodes, the virtual IPs and the local host are always allowed; with an "
+	"unusable cluster file, only the local host is. 0.0.0.0/0 and ::/0 admit a "
+	"whole family, and IPv4-mapped addresses count as IPv4."},
 {SECTION_CHECK, "listener_users", parse_users, IN_CLUSTER(listener_users), "s9s_cc",
 	NULL, 0, 0, "USER, comma list",
-	"Users besides root whose programs may listen on the ports of the controller and of "
-	"the UI. A listener of any other user is not believed, since on ports above 1023 "
-	"anybody with an account could pretend to be the controller while it is down. s9s_cc "
-	"is the user of ClusterControl's own web server (cmon-proxy)."},
+	"Users besides root whose programs may listen on controller and UI ports above "
+	"1023. s9s_cc runs ClusterControl's web server, cmon-proxy.\n"
+	"Any other listener takes the node out of service, since a local account could "
+	"impersonate a stopped controller. Give names or numbers; unknown users are "
+	"ignored."},
 {SECTION_CHECK, "s9s_home", parse_directory, IN_CLUSTER(s9s_home), "/var/lib/cmonha-ui",
 	NULL, 0, 0, "DIRECTORY",
-	"Home directory of the s9s client, with .s9s/s9s.conf and its keys, readable by the "
-	"user cmonha-ui. Used if the source is s9s."},
+	"Home directory of the s9s client, with .s9s/s9s.conf and its keys. It must be "
+	"absolute, and readable by the user cmonha-ui."},
 {SECTION_CHECK, "services_line", parse_bool, IN_CLUSTER(services_line), "yes", NULL, 0, 0,
 	"yes | no",
-	"Whether the line \"cmonhachk PORT/tcp\" is added to /etc/services. Nothing depends "
-	"on it."},
+	"Whether \"cmonhachk PORT/tcp\" is added to /etc/services. Nothing depends on "
+	"it.\n"
+	"With no, an added line is removed; your own is never touched. On Debian, an "
+	"upgrade of netbase may ask about the changed file, so give unattended upgrades "
+	"the dpkg options --force-confdef and --force-confold."},
 {SECTION_NODE, "address", parse_address, IN_NODE(address), NULL, NULL, 0, 0, "ADDRESS",
-	"The node's own address, IPv4 or IPv6. Each host finds its section by this address."},
+	"The node's own IPv4 or IPv6 address, not a host name. Each host finds its "
+	"section by it.\n"
+	"Addresses must be distinct, and those of proxy nodes of one family. If any "
+	"address in the file is IPv6, HAProxy and cmonhachk listen on both families."},
 {SECTION_NODE, "priority", parse_number, IN_NODE(priority), "",
 	"180, 140, 100 and so on; closer for six proxies or more", 1, 254, "NUMBER",
-	"VRRP priority: of the proxies that are up the one with the highest becomes active."},
+	"VRRP priority: among the available proxy nodes, the highest wins an election.\n"
+	"Priorities must be distinct; with close ones, two nodes may briefly be active. "
+	"The defaults follow the order of the file, and avoid values set for other "
+	"nodes."},
 {SECTION_NODE, "interface", parse_interface, IN_NODE(interface), "", "that of [cluster]", 0,
-	0, "NAME", "The network interface of the virtual IP on this node."},
+	0, "NAME",
+	"Network interface of the virtual IP on this node."},
 {SECTION_NODE, "roles", parse_roles, IN_NODE(roles), "controller, proxy", NULL, 0, 0,
 	"controller, proxy",
-	"What runs on the node: a controller with its UI, HAProxy and keepalived, or both."},
+	"A controller runs CMON and its UI; a proxy runs HAProxy and keepalived.\n"
+	"A cluster needs at least one of each, and two proxies for failover."},
 {SECTION_NODE, "pin", parse_pins, IN_NODE(pins), "", "none, any key is accepted", 0, 0,
 	"sha256//HASH, comma list",
-	"The key of the certificate of the node's controller, as \"cmonha-ui pins\" prints "
-	"it. The other controllers then count this one only if it has that key. Up to four, "
-	"to change a certificate."},
+	"Public key of this node's controller, as \"cmonha-ui pins\" prints it and curl "
+	"--pinnedpubkey takes it. The other nodes ignore a controller with any other "
+	"key.\n"
+	"Pin all controllers or none. To replace a certificate, first add the new key "
+	"on every node, and remove the old one afterwards."},
 };
 /* clang-format on */
 
@@ -476,11 +525,25 @@ key_find(enum section section, const char *name)
 	return NULL;
 }
 
+/* "1 to 255" after `label`, into the buffer; empty for a key that is no number. */
+#define RANGE_MAX 64
+static const char *
+format_range(const struct key *key, const char *label, char buffer[RANGE_MAX])
+{
+	const char *unit = key->parse == parse_duration ? "ms" : "";
+
+	if (!*unit && key->parse != parse_number && key->parse != parse_number_or_off)
+		return "";
+	snprintf(buffer, RANGE_MAX, "%s%d%s to %d%s", label, key->low, unit, key->high,
+	    unit);
+	return buffer;
+}
+
 const char *
 key_set(
     const struct key *key, const char *value, void *owner, char buffer[KEY_REASON_MAX])
 {
-	char copy[PATH_MAX], range[64] = "";
+	char copy[PATH_MAX], range[RANGE_MAX];
 	const char *dots = strlen(value) > VALUE_SHOWN ? "..." : "";
 	const char *reason;
 
@@ -490,13 +553,8 @@ key_set(
 	reason = key->parse(key, copy, (char *)owner + key->offset);
 	if (!reason)
 		return NULL;
-	if (key->parse == parse_duration)
-		snprintf(
-		    range, sizeof(range), ", range %dms to %dms", key->low, key->high);
-	else if (key->parse == parse_number || key->parse == parse_number_or_off)
-		snprintf(range, sizeof(range), ", range %d to %d", key->low, key->high);
 	snprintf(buffer, KEY_REASON_MAX, "\"%.*s%s\" %s (expected: %s%s)", VALUE_SHOWN,
-	    value, dots, reason, key->form, range);
+	    value, dots, reason, key->form, format_range(key, ", range ", range));
 	return buffer;
 }
 
@@ -504,6 +562,33 @@ void
 key_clear(const struct key *key, void *owner)
 {
 	memset((char *)owner + key->offset, 0, key->size);
+}
+
+char *
+key_summary(const struct key *key)
+{
+	return format_string("%.*s", (int)strcspn(key->help, "\n"), key->help);
+}
+
+static void
+explain_key(const struct key *key, struct text *text)
+{
+	char *help = copy_string(key->help), *rest = help, range[RANGE_MAX];
+
+	text_addf(text, "    %s = %s\n", key->name, key->form);
+	while (rest) {
+		text_add_wrapped(text, "        ", 68, strsep(&rest, "\n"));
+		if (rest)
+			text_addf(text, "\n");
+	}
+	free(help);
+	if (*format_range(key, "Range: ", range))
+		text_addf(text, "        %s\n", range);
+	if (!key->default_value)
+		text_addf(text, "        Required.\n");
+	else
+		text_addf(text, "        Default: %s\n",
+		    key->default_text ? key->default_text : key->default_value);
 }
 
 void
@@ -520,13 +605,7 @@ keys_explain(struct text *text)
 			    section_name(section),
 			    section == SECTION_NODE ? " NAME" : "");
 		}
-		text_addf(text, "    %s = %s\n", key->name, key->form);
-		text_add_wrapped(text, "        ", 68, key->help);
-		if (!key->default_value)
-			text_addf(text, "        Required.\n");
-		else
-			text_addf(text, "        Default: %s\n",
-			    key->default_text ? key->default_text : key->default_value);
+		explain_key(key, text);
 	}
 }
 

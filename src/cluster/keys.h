@@ -1,7 +1,7 @@
 /*
  * Every key of the cluster file is a row of one table. The reader, the error messages,
- * `cmonha-ui help config` and the file that `init` writes use it; cmonha-ui.conf(5) is
- * written by hand and must be changed with it.
+ * `cmonha-ui help config` and the file that `init` writes use it, and so does
+ * `make manual`, for the section KEYS of cmonha-ui.conf(5).
  */
 #ifndef CMONHA_CLUSTER_KEYS_H
 #define CMONHA_CLUSTER_KEYS_H
@@ -30,7 +30,7 @@ struct key {
 	const char *default_text;  /* for people, where the default is computed later */
 	int low, high;    /* range of the number (durations: ms), or of items */
 	const char *form; /* what a value looks like, for people */
-	const char *help; /* one or more sentences */
+	const char *help; /* paragraphs, separated by "\n" */
 };
 
 extern const struct key keys[];
@@ -61,6 +61,9 @@ const char *key_set(
 
 /* Sets the field to zero bytes, a value that breaks no rule. */
 void key_clear(const struct key *key, void *owner);
+
+/* The first paragraph of its help; the caller frees it. */
+char *key_summary(const struct key *key);
 
 /* Appends the table, as `cmonha-ui help config` prints it. */
 void keys_explain(struct text *text);

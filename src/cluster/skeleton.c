@@ -28,6 +28,7 @@ add_sections(const struct skeleton *skeleton, struct text *file)
 		const struct key *key = &keys[i];
 		const char *given = given_value(skeleton, key);
 		const char *value = key->default_value ? key->default_value : "";
+		char *summary = key_summary(key);
 
 		if (key->section != section) {
 			section = key->section;
@@ -35,7 +36,8 @@ add_sections(const struct skeleton *skeleton, struct text *file)
 		} else {
 			text_addf(file, "\n");
 		}
-		text_add_wrapped(file, "# ", 76, key->help);
+		text_add_wrapped(file, "# ", 76, summary);
+		free(summary);
 		if (key->default_text)
 			text_addf(file, "# Default: %s.\n", key->default_text);
 		if (given)

@@ -34,6 +34,7 @@ for key in vip interface virtual_router_id advert_interval lost_adverts preempt 
 	source interval deadline quorum rpc_port allow s9s_home services_line address priority roles; do
 	says out "    $key = "
 done
+says out "        Range: 50ms to 10000ms"
 expect 64 help bogus
 silent out
 says err 'there is no help for "bogus"'
@@ -65,6 +66,8 @@ if [ -e "$repository/conf/man/cmonha-ui.8" ]; then
 fi
 if [ -e "$repository/conf/man/cmonha-ui.conf.5" ]; then
 	label="cmonha-ui.conf.5"
+	"$tool" help config | awk -f "$repository/conf/man/keys.awk" - "$repository/conf/man/cmonha-ui.conf.5" >manual
+	is "differs from the table of keys: run make manual" cmp -s manual "$repository/conf/man/cmonha-ui.conf.5"
 	"$tool" help config | sed -n 's/^    \([a-z_0-9]*\) = .*/\1/p' | sort -u >keys
 	sed -n 's/{{[#^]\{0,1\}\([a-z_0-9]*\)}}/\n<\1>\n/gp' "$repository"/conf/templates/* |
 		sed -n 's/^<\(.*\)>$/\1/p' | sort -u >variables
