@@ -98,8 +98,8 @@ others_reach_leader(const struct follow *follow, clock_ms_t now)
 }
 
 /* After each answer: it must have been so all the time. */
-static void
-judge(struct follow *follow, clock_ms_t now)
+void
+follow_judge(struct follow *follow, clock_ms_t now)
 {
 	if (!others_reach_leader(follow, now))
 		follow->cut_off_since = NEVER;
@@ -115,7 +115,7 @@ follow_handle_reply(struct follow *follow, const struct reply *reply)
 	/* A controller without a role, in a pool say, has no leader to show. */
 	if (reply->is_from_cmon && reply->role != ROLE_FOLLOWER)
 		follow->reached = now;
-	judge(follow, now);
+	follow_judge(follow, now);
 }
 
 bool
@@ -135,7 +135,7 @@ follow_finish(struct follow *follow, const CURLMsg *message)
 		end_request(follow, peer);
 		if (code == CURLE_OK && status == 200)
 			peer->reached = clock_now();
-		judge(follow, clock_now());
+		follow_judge(follow, clock_now());
 		return true;
 	}
 	return false;

@@ -37,6 +37,9 @@ void follow_query(struct follow *follow);
 void follow_handle_reply(struct follow *follow, const struct reply *reply);
 bool follow_finish(struct follow *follow, const CURLMsg *message);
 
+/* Sets `cut_off_since` by who has reached the leader when; these two call it. */
+void follow_judge(struct follow *follow, clock_ms_t now);
+
 /* Whether the web UI got an answer of the leader's controller lately. */
 bool follow_reaches_leader(const struct follow *follow, clock_ms_t now);
 
