@@ -1,5 +1,6 @@
 #include "apply/node_status.h"
 
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,8 +16,10 @@
 #include "apply/verify.h"
 #include "base/file.h"
 #include "base/listener.h"
+#include "base/member.h"
 #include "cluster/finding.h"
 #include "host/node_state.h"
+#include "host/units.h"
 #include "overview/query.h"
 #include "plan/natural_address.h"
 #include "plan/vip.h"
@@ -91,12 +94,14 @@ is_without_check(const struct plan *plan)
 static json_t *
 query_check(const struct plan *plan, json_t *findings)
 {
-	const char *reason = NULL, *checksum;
-	json_t *check = verify_query_check(
-	    &plan->self->address, plan->cluster->check_port, QUERY_MS, &reason);
+	const char *reason = NULL;
+	json_t *check;
 
-	checksum = json_string_value(json_object_get(check, "checksum"));
-	if (check && (!checksum || strcmp(checksum, plan->cluster->checksum) != 0))
+	/* What it found before this command began is not to be shown. */
+	poll(NULL, 0, NODE_STATE_LIFE_MS);
+	check = verify_query_check(
+	    &plan->self->address, plan->cluster->check_port, QUERY_MS, &reason);
+	if (check && !member_is(check, "checksum", plan->cluster->checksum))
 		finding_add(findings, "configuration", NULL,
 		    "cmonhachk uses another cluster file");
 	if (!check && !is_without_check(plan))
@@ -105,7 +110,14 @@ query_check(const struct plan *plan, json_t *findings)
 	return check;
 }
 
-/* What cmonhachk finds too, but as this user sees it. The caller frees it. */
+static const char *
+check_unit(const struct plan *plan)
+{
+	return service_unit(
+	    plan->services[SERVICE_XINETD] ? SERVICE_XINETD : SERVICE_CHECK_SOCKET);
+}
+
+/* What cmonhachk would find, if it ran there. The caller frees it. */
 static json_t *
 find_node_state(const struct machine *machine, const struct plan *plan)
 {
@@ -117,8 +129,7 @@ find_node_state(const struct machine *machine, const struct plan *plan)
 	snprintf(config->name, sizeof(config->name), "%s", plan->self->name);
 	trusted_users_find(&config->users, plan->cluster);
 	node_state_init(&state, machine->root);
-	state.check_unit = service_unit(
-	    plan->services[SERVICE_XINETD] ? SERVICE_XINETD : SERVICE_CHECK_SOCKET);
+	state.check_unit = check_unit(plan);
 	facts = json_incref((json_t *)node_state_get(&state, config));
 	node_state_clear(&state);
 	free(config);
@@ -126,16 +137,16 @@ find_node_state(const struct machine *machine, const struct plan *plan)
 }
 
 static json_t *
-list_services(const json_t *state)
+list_services(const struct plan *plan, const json_t *state)
 {
-	json_t *services = json_object(), *unit;
+	/* A check that answers does not list what started it. */
+	json_t *services = json_pack("{s:s}", check_unit(plan), "active"), *unit;
 	const char *name;
 
 	json_object_foreach (json_object_get(state, "units"), name, unit)
 		json_object_set_new(services, name,
-		    json_string(json_is_true(json_object_get(unit, "running"))
-				    ? "active"
-				    : "inactive"));
+		    json_string(
+			member_is_true(unit, "running") ? "active" : "inactive"));
 	return services;
 }
 
@@ -149,7 +160,7 @@ list_vips(const json_t *state)
 	json_array_foreach (vips, i, vip)
 		if (json_is_null(json_object_get(vip, "interface")))
 			json_object_del(vip, "interface");
-	return vips;
+	return vips ? vips : json_array();
 }
 
 json_t *
@@ -188,13 +199,9 @@ ask_for_leader(const struct cluster *cluster)
 	json_t *leader = NULL;
 
 	query_nodes(cluster, QUERY_MS, -1, answers);
-	for (size_t i = 0; i < cluster->node_count && !leader; i++) {
-		const char *role =
-		    json_string_value(json_object_get(answers[i].status, "role"));
-
-		if (role && strcmp(role, "leader") == 0)
+	for (size_t i = 0; i < cluster->node_count && !leader; i++)
+		if (member_is(answers[i].status, "role", "leader"))
 			leader = json_string(cluster->nodes[i].name);
-	}
 	query_free(answers);
 	free(answers);
 	return leader ? leader : json_null();
@@ -210,12 +217,12 @@ list_servers(const json_t *state)
 	json_t *servers, *server;
 	size_t i;
 
-	if (!json_is_true(json_object_get(haproxy, "answers")))
+	if (!member_is_true(haproxy, "answers"))
 		return NULL;
 	servers = json_object();
 	json_array_foreach (json_object_get(haproxy, "servers"), i, server) {
-		const char *name = json_string_value(json_object_get(server, "name"));
-		const char *word = json_string_value(json_object_get(server, "state"));
+		const char *name = member_string(server, "name");
+		const char *word = member_string(server, "state");
 
 		for (size_t j = 0; j < sizeof(words) / sizeof(words[0]); j++)
 			if (strcmp(word, words[j][0]) == 0)
@@ -241,51 +248,6 @@ find_leader(const struct cluster *cluster, json_t *servers)
 	return servers ? json_null() : NULL;
 }
 
-/* Each line of the preflight, and of what was found before, is a finding or a warning.
- */
-static json_t *
-collect_preflight(const struct machine *machine, const struct plan *plan,
-    const struct host_facts *facts, const struct text *source, struct problems *found,
-    json_t *findings)
-{
-	json_t *warnings = json_array();
-	char *line, *rest;
-
-	preflight_check(machine, plan, facts, source, found);
-	if (*plan->cluster->certificate && plan->self->roles & NODE_PROXY)
-		certificate_file_compare(machine, plan->cluster, plan->self,
-		    (struct place){.section = "ui", .key = "certificate"}, found);
-	rest = found->lines.data;
-	while (rest && (line = strsep(&rest, "\n")))
-		if (strstr(line, ": warning: "))
-			json_array_append_new(warnings, json_string(line));
-		else if (*line)
-			finding_add(findings, "setting", NULL, "%s", line);
-	problems_free(found);
-	return warnings;
-}
-
-/* Whoever answers on the ports chooses some of the words, and they reach a terminal. */
-static void
-make_printable(json_t *value)
-{
-	const char *string = json_string_value(value), *name;
-	json_t *member;
-	size_t i;
-
-	if (string) {
-		char *copy = copy_string(string);
-
-		text_make_printable(copy);
-		json_string_set(value, copy);
-		free(copy);
-	}
-	json_array_foreach (value, i, member)
-		make_printable(member);
-	json_object_foreach (value, name, member)
-		make_printable(member);
-}
-
 /* As strings. Those that are no problem join the warnings. */
 static json_t *
 list_problems(json_t *findings, json_t *warnings)
@@ -309,28 +271,39 @@ json_t *
 node_status_collect(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts, const struct text *source, struct problems *found)
 {
-	json_t *findings = json_array();
-	json_t *state = find_node_state(machine, plan), *servers = list_servers(state);
+	json_t *findings = json_array(), *warnings = json_array();
 	json_t *check = query_check(plan, findings);
+	/* Below a root is not the machine that answers; 0.1.0 knew the role alone. */
+	bool is_reported = !*machine->root && member(check, "units");
+	json_t *state =
+	    is_reported ? json_incref(check) : find_node_state(machine, plan);
 	json_t *files = collect_files(machine, plan, findings);
-	json_t *warnings, *problems, *status;
+	json_t *servers = list_servers(state), *problems, *status;
 
-	findings_add_missing(findings, json_object_get(state, "problems"));
-	findings_add_missing(findings, json_object_get(check, "problems"));
-	warnings = collect_preflight(machine, plan, facts, source, found, findings);
+	if (is_reported && geteuid() == 0)
+		units_find_outdated(machine->root, findings);
+	findings_add_missing(findings, member(state, "problems"));
+	findings_add_missing(findings, member(check, "problems"));
+	preflight_check(machine, plan, facts, source, found);
+	if (*plan->cluster->certificate && plan->self->roles & NODE_PROXY)
+		certificate_file_compare(machine, plan->cluster, plan->self,
+		    (struct place){.section = "ui", .key = "certificate"}, found);
+	json_array_extend(findings, found->findings);
+	problems_free(found);
 	problems = list_problems(findings, warnings);
 	status = json_pack(
 	    "{s:s, s:s, s:s, s:o, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o*, s:o*, s:o*}",
 	    "node", plan->self->name, "version", CMONHA_VERSION, "checksum",
 	    plan->cluster->checksum, "applied", find_applied(machine), "well",
 	    json_array_size(problems) == 0, "problems", problems, "warnings", warnings,
-	    "files_differing", files, "services", list_services(state), "vips",
+	    "files_differing", files, "services", list_services(plan, state), "vips",
 	    list_vips(state), "urls", node_status_urls(machine, plan->cluster, facts),
 	    "check", check, "haproxy_servers", servers, "leader",
 	    find_leader(plan->cluster, servers));
 	if (!status)
 		log_fatal(EX_OSERR, "cannot build the status: out of memory");
-	make_printable(status);
+	/* Whoever answers on the ports chooses some of the words. */
+	members_make_printable(status);
 	json_decref(findings);
 	json_decref(state);
 	return status;

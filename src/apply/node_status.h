@@ -1,7 +1,6 @@
 /*
  * The state of this node as one JSON object, for both forms of `cmonha-ui status`: what
- * host/node_state.h finds, what cmonhachk says of the controller, and what `apply`
- * would do.
+ * cmonhachk reports, or in its place host/node_state.h, and what `apply` would do.
  */
 #ifndef CMONHA_APPLY_NODE_STATUS_H
 #define CMONHA_APPLY_NODE_STATUS_H

@@ -96,6 +96,12 @@ text_addf(struct text *text, const char *format, ...)
 }
 
 void
+text_add_item(struct text *text, const char *item)
+{
+	text_addf(text, "%s%s", text->length ? ", " : "", item);
+}
+
+void
 text_add_wrapped(struct text *text, const char *prefix, size_t width, const char *words)
 {
 	size_t column = 0;

@@ -24,6 +24,9 @@ void text_addf(struct text *text, const char *format, ...) PRINTF_LIKE(2, 3);
 void text_vaddf(struct text *text, const char *format, va_list arguments);
 void text_add_bytes(struct text *text, const void *bytes, size_t length);
 
+/* Appends an item to a list: after ", " unless the text is empty. */
+void text_add_item(struct text *text, const char *item);
+
 /*
  * Appends words as a paragraph: each line begins with `prefix` and has at most `width`
  * columns after it, and the last one ends with a newline.

@@ -6,6 +6,7 @@
 #include <sysexits.h>
 
 #include "base/log.h"
+#include "base/member.h"
 
 #define APPLY "run \"cmonha-ui apply\""
 #define START "run \"systemctl start cmonha-ui.target\""
@@ -22,14 +23,17 @@ static const struct row {
     /* Of the cluster: overview/judgement.h. */
     {"two-leaders", SEVERITY_CRITICAL, "if that lasts, restart cmon on one of them", "",
 	false},
-    {"no-data", SEVERITY_CRITICAL, NULL, "two-leaders", false},
-    {"vip", SEVERITY_CRITICAL, NULL, "", false},
-    {"wrong-server", SEVERITY_CRITICAL, NULL, "", false},
-    {"files-differ", SEVERITY_WARNING, NULL, "", false},
-    {"versions-differ", SEVERITY_WARNING, NULL, "", false},
+    {"no-data", SEVERITY_CRITICAL,
+	"if that outlasts an election, run \"cmonhachk\" on the controllers",
+	"two-leaders", false},
+    {"vip", SEVERITY_CRITICAL, "see \"journalctl -u cmonha-ui-keepalived\"", "", false},
+    {"wrong-server", SEVERITY_CRITICAL, "if that lasts, reload cmonha-ui-haproxy",
+	"two-leaders", false},
+    {"files-differ", SEVERITY_WARNING, "apply the same one on all nodes", "", false},
+    {"versions-differ", SEVERITY_WARNING, "upgrade the older nodes", "", false},
     /* What a node reports, or that it does not answer. */
     {"node", SEVERITY_WARNING, NULL, "", false},
-    /* Of a node. The first: what keeps apply from it. */
+    /* Of a node. The first is an error of problems.h: it keeps apply from it. */
     {"setting", SEVERITY_WARNING, NULL, "", false},
     {"never-applied", SEVERITY_WARNING, APPLY, "", true},
     {"interrupted", SEVERITY_WARNING, NULL, "", false},
@@ -47,11 +51,13 @@ static const struct row {
     {"wrong-pin", SEVERITY_WARNING, NULL, "", true},
     {"foreign-listener", SEVERITY_WARNING, NULL, "", true},
     {"port", SEVERITY_WARNING, NULL, "", true},
-    {"refused", SEVERITY_WARNING, "apply the same cluster file there", "", true},
+    {"refused", SEVERITY_WARNING, "apply the same cluster file there", "files-differ",
+	true},
     {"unchecked", SEVERITY_WARNING, NULL, "", true},
     {"drained", SEVERITY_WARNING, NULL, "", true},
     {"outdated", SEVERITY_WARNING, NULL, "never-applied", true},
-    /* An administrator may want it so. */
+    /* An administrator may want it so. The first is a warning of problems.h. */
+    {"advice", SEVERITY_OK, NULL, "", false},
     {"disabled", SEVERITY_OK, NULL, "never-applied", true},
 };
 #define ROWS (sizeof(rows) / sizeof(rows[0]))
@@ -75,117 +81,112 @@ find_row(const char *kind)
 	return row;
 }
 
-static const char *
-kind_of(const json_t *finding)
-{
-	return json_string_value(json_object_get(finding, "kind"));
-}
-
-/* Text that is not UTF-8 is refused: "?" then. */
-static json_t *
-string_or_mark(const char *text)
-{
-	json_t *string = json_string(text);
-
-	return string ? string : json_string("?");
-}
-
-void
+json_t *
 finding_add(
     json_t *findings, const char *kind, const char *remedy, const char *format, ...)
 {
 	size_t row = find_row(kind);
 	struct text text = {0};
 	va_list arguments;
+	json_t *finding;
 
 	if (row == ROWS)
 		log_fatal(EX_SOFTWARE, "findings have no kind %s", kind);
 	va_start(arguments, format);
 	text_vaddf(&text, format, arguments);
 	va_end(arguments);
-	if (json_array_append_new(
-		findings, json_pack("{s:s, s:o, s:s*}", "kind", kind, "text",
-			      string_or_mark(text_string(&text)), "remedy",
-			      remedy ? remedy : rows[row].remedy)) < 0)
+	/* What a program or a web server on this host is called may be in it. */
+	text_make_printable(text.data);
+	finding = json_pack("{s:s, s:s, s:s, s:s*}", "kind", kind, "severity",
+	    severity_name(rows[row].severity), "text", text.data, "remedy",
+	    remedy ? remedy : rows[row].remedy);
+	if (json_array_append_new(findings, finding) < 0)
 		log_fatal(EX_OSERR, "out of memory");
 	text_free(&text);
+	return finding;
 }
 
-static bool
-has_kind(const json_t *findings, const char *kind, size_t length)
+size_t
+findings_count(const json_t *findings, const char *kind)
 {
-	for (size_t i = 0; i < json_array_size(findings); i++) {
-		const char *other = kind_of(json_array_get(findings, i));
+	size_t count = 0;
 
-		if (strlen(other) == length && strncmp(other, kind, length) == 0)
-			return true;
-	}
-	return false;
+	for (size_t i = 0; i < json_array_size(findings); i++)
+		count += member_is(json_array_get(findings, i), "kind", kind);
+	return count;
 }
 
-static bool
-has_cause(const json_t *findings, const char *follows)
+bool
+findings_explain(const json_t *findings, const json_t *finding)
 {
-	for (size_t length; *follows;
-	     follows += length + strspn(follows + length, " ")) {
-		length = strcspn(follows, " ");
-		if (has_kind(findings, follows, length))
-			return true;
-	}
-	return false;
+	size_t row = find_row(member_string(finding, "kind"));
+	char *causes = copy_string(row < ROWS ? rows[row].follows : ""), *rest;
+	const char *cause = strtok_r(causes, " ", &rest);
+	bool found = false;
+
+	for (; cause && !found; cause = strtok_r(NULL, " ", &rest))
+		found = findings_count(findings, cause) > 0;
+	free(causes);
+	return found;
 }
 
 void
 findings_add_missing(json_t *findings, const json_t *others)
 {
-	size_t count = json_array_size(findings), i;
-	json_t *finding;
+	json_t *own = json_copy(findings), *finding;
+	size_t i;
 
-	json_array_foreach ((json_t *)others, i, finding) {
-		const char *kind = kind_of(finding);
-		bool is_there =
-		    !kind || !json_is_string(json_object_get(finding, "text"));
-
-		for (size_t j = 0; j < count && !is_there; j++)
-			is_there =
-			    strcmp(kind_of(json_array_get(findings, j)), kind) == 0;
-		if (!is_there)
+	json_array_foreach (others, i, finding)
+		if (json_is_string(member(finding, "text")) &&
+		    !findings_count(own, member_string(finding, "kind")))
 			json_array_append(findings, finding);
-	}
+	json_decref(own);
+}
+
+/* The worst first, and among these in the order of the rows. */
+static size_t
+rank(const json_t *finding)
+{
+	return (SEVERITY_CRITICAL - finding_severity(finding)) * (ROWS + 1) +
+	       find_row(member_string(finding, "kind"));
 }
 
 void
 findings_settle(json_t *findings)
 {
-	json_t *settled = json_array(), *finding;
+	json_t *all = json_copy(findings), *finding;
 	size_t i;
 
-	for (size_t row = 0; row <= ROWS; row++)
-		json_array_foreach (findings, i, finding)
-			if (find_row(kind_of(finding)) == row &&
-			    (row == ROWS || !has_cause(findings, rows[row].follows)))
-				json_array_append(settled, finding);
 	json_array_clear(findings);
-	json_array_extend(findings, settled);
-	json_decref(settled);
+	json_array_foreach (all, i, finding) {
+		size_t place = json_array_size(findings);
+
+		while (
+		    place && rank(json_array_get(findings, place - 1)) > rank(finding))
+			place--;
+		if (!findings_explain(all, finding))
+			json_array_insert(findings, place, finding);
+	}
+	json_decref(all);
 }
 
 enum severity
 finding_severity(const json_t *finding)
 {
-	size_t row = find_row(kind_of(finding));
-
-	return row < ROWS ? rows[row].severity : SEVERITY_WARNING;
+	if (member_is(finding, "severity", severity_name(SEVERITY_CRITICAL)))
+		return SEVERITY_CRITICAL;
+	return member_is(finding, "severity", severity_name(SEVERITY_OK))
+		   ? SEVERITY_OK
+		   : SEVERITY_WARNING;
 }
 
 char *
 finding_format(const json_t *finding)
 {
-	const char *remedy = json_string_value(json_object_get(finding, "remedy"));
+	const char *remedy = json_string_value(member(finding, "remedy"));
 
-	return format_string("%s%s%s",
-	    json_string_value(json_object_get(finding, "text")), remedy ? ": " : "",
-	    remedy ? remedy : "");
+	return format_string("%s%s%s", member_string(finding, "text"),
+	    remedy ? ": " : "", remedy ? remedy : "");
 }
 
 const char *

@@ -1,7 +1,8 @@
 /*
- * What is wrong on a node, as status, pages, metrics and alerts have it: one record for
- * each finding, whose kind is a row of one table. The row says what to do, and from
- * which other kinds it follows, so that one cause is one finding.
+ * What is wrong with a file, a node or the cluster, as check, apply, status, pages,
+ * metrics and alerts have it: one record for each finding, whose kind is a row of one
+ * table. The row says how bad it is, what to do, and from which other kinds it follows,
+ * so that one cause is one finding.
  */
 #ifndef CMONHA_CLUSTER_FINDING_H
 #define CMONHA_CLUSTER_FINDING_H
@@ -17,18 +18,25 @@ enum severity { SEVERITY_OK, SEVERITY_WARNING, SEVERITY_CRITICAL };
 const char *severity_name(enum severity severity);
 
 /*
- * Appends {kind, text, remedy}: a sentence without a full stop, and what to do, which
- * is missing if the sentence says it. A remedy that is given replaces the row's.
+ * Appends {kind, severity, text, remedy} and returns it: a sentence without a full
+ * stop, and what to do, which is missing if the sentence says it. A remedy that is
+ * given replaces the row's.
  */
-void finding_add(json_t *findings, const char *kind, const char *remedy,
+json_t *finding_add(json_t *findings, const char *kind, const char *remedy,
     const char *format, ...) PRINTF_LIKE(4, 5);
 
 /* Appends those of the other list, another program's, whose kinds this one lacks. */
 void findings_add_missing(json_t *findings, const json_t *others);
 
+size_t findings_count(const json_t *findings, const char *kind);
+
+/* Whether the finding follows from one of the list. */
+bool findings_explain(const json_t *findings, const json_t *finding);
+
 /* Puts causes first, and removes what follows from another finding of the list. */
 void findings_settle(json_t *findings);
 
+/* Those of earlier versions name none, and are warnings. */
 enum severity finding_severity(const json_t *finding);
 
 /* "SENTENCE: REMEDY". Allocated; the caller frees it. */

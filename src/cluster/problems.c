@@ -2,26 +2,33 @@
 
 #include <stdio.h>
 
-static void
-add(struct problems *problems, struct place place, const char *kind, const char *format,
-    va_list arguments)
-{
-	struct text *lines = &problems->lines;
-	size_t start;
+#include "base/member.h"
+#include "cluster/finding.h"
 
-	text_addf(lines, "%s:", problems->file);
+static void
+add(struct problems *problems, struct place place, const char *warning,
+    const char *format, va_list arguments)
+{
+	struct text line = {0};
+	const json_t *finding;
+
+	text_addf(&line, "%s:", problems->file);
 	if (place.line)
-		text_addf(lines, "%d:", place.line);
+		text_addf(&line, "%d:", place.line);
 	if (place.section)
-		text_addf(lines, " [%s]", place.section);
+		text_addf(&line, " [%s]", place.section);
 	if (place.key)
-		text_addf(lines, " %s:", place.key);
-	text_addf(lines, " %s", kind);
-	start = lines->length;
-	text_vaddf(lines, format, arguments);
-	/* What a program or a web server on this host is called may be in it. */
-	text_make_printable(lines->data + start);
-	text_addf(lines, "\n");
+		text_addf(&line, " %s:", place.key);
+	text_addf(&line, " %s", warning ? warning : "");
+	text_vaddf(&line, format, arguments);
+	if (!problems->findings)
+		problems->findings = json_array();
+	finding = finding_add(
+	    problems->findings, warning ? "advice" : "setting", NULL, "%s", line.data);
+	text_addf(&problems->lines, "%s\n", member_string(finding, "text"));
+	problems->warnings += warning != NULL;
+	problems->errors += warning == NULL;
+	text_free(&line);
 }
 
 void
@@ -29,12 +36,8 @@ problem_error(struct problems *problems, struct place place, const char *format,
 {
 	va_list arguments;
 
-	if (problems->in_force)
-		problems->warnings++;
-	else
-		problems->errors++;
 	va_start(arguments, format);
-	add(problems, place, problems->in_force ? PROBLEM_IN_FORCE : "", format,
+	add(problems, place, problems->in_force ? PROBLEM_IN_FORCE : NULL, format,
 	    arguments);
 	va_end(arguments);
 }
@@ -44,7 +47,6 @@ problem_warning(struct problems *problems, struct place place, const char *forma
 {
 	va_list arguments;
 
-	problems->warnings++;
 	va_start(arguments, format);
 	add(problems, place, "warning: ", format, arguments);
 	va_end(arguments);
@@ -54,6 +56,10 @@ void
 problems_append(struct problems *problems, struct problems *from)
 {
 	text_add_bytes(&problems->lines, from->lines.data, from->lines.length);
+	if (problems->findings)
+		json_array_extend(problems->findings, from->findings);
+	else
+		problems->findings = json_incref(from->findings);
 	problems->errors += from->errors;
 	problems->warnings += from->warnings;
 	problems_free(from);
@@ -63,11 +69,13 @@ void
 problems_print(struct problems *problems)
 {
 	fputs(text_string(&problems->lines), stderr);
-	text_clear(&problems->lines);
+	problems_free(problems);
 }
 
 void
 problems_free(struct problems *problems)
 {
 	text_free(&problems->lines);
+	json_decref(problems->findings);
+	problems->findings = NULL;
 }

@@ -5,6 +5,7 @@
 #ifndef CMONHA_CLUSTER_PROBLEMS_H
 #define CMONHA_CLUSTER_PROBLEMS_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -12,7 +13,8 @@
 
 struct problems {
 	const char *file;  /* as the operator named it; not owned, not switched */
-	struct text lines; /* a line for each problem */
+	json_t *findings;  /* a record of finding.h for each problem; NULL: none */
+	struct text lines; /* their sentences, as they are printed */
 	size_t errors;
 	size_t warnings;
 	/*

@@ -7,6 +7,7 @@
 #include <sysexits.h>
 
 #include "base/file.h"
+#include "base/member.h"
 #include "cluster/finding.h"
 #include "host/ports.h"
 #include "host/units.h"
@@ -85,12 +86,17 @@ static json_t *
 find_report(const char *root, json_t *problems)
 {
 	json_t *report = watch_report_read(root);
-	json_t *text;
+	json_t *problem;
 	size_t i;
 
-	json_array_foreach (json_object_get(report, "problems"), i, text)
-		finding_add(problems, "watch", NULL, "%s", json_string_value(text));
-	if (strcmp(json_string_value(json_object_get(report, "watch")), "stale") == 0)
+	/* Each is a finding, or the sentence of one. */
+	json_array_foreach (member(report, "problems"), i, problem)
+		if (json_is_string(problem))
+			finding_add(
+			    problems, "watch", NULL, "%s", json_string_value(problem));
+		else
+			json_array_append(problems, problem);
+	if (member_is(report, "watch", "stale"))
 		finding_add(problems, "watch-stale", NULL,
 		    WATCH_REPORT_FILE " is older than 10 seconds: the watcher does not "
 				      "run, or hangs");
@@ -124,10 +130,9 @@ check_room(const char *root, json_t *problems)
 static void
 check_server(const json_t *server, json_t *problems)
 {
-	const char *name = json_string_value(json_object_get(server, "name"));
-	const char *backend = json_string_value(json_object_get(server, "backend"));
-	const char *state = json_string_value(json_object_get(server, "state"));
-	const char *reason = json_string_value(json_object_get(server, "reason"));
+	const char *name = member_string(server, "name");
+	const char *backend = member_string(server, "backend");
+	const char *state = member_string(server, "state");
 
 	if (strcmp(state, "maintenance") == 0 || strcmp(state, "drain") == 0)
 		finding_add(problems, "drained", NULL,
@@ -139,20 +144,9 @@ check_server(const json_t *server, json_t *problems)
 		    "HAProxy: server %s of %s is not checked and gets users whatever "
 		    "it answers, until its health checks are enabled",
 		    name, backend);
-	else if (reason && strcmp(reason, REFUSED) == 0)
+	else if (member_is(server, "reason", REFUSED))
 		finding_add(problems, "refused", NULL,
 		    "HAProxy: the check of %s refuses this node (403)", name);
-}
-
-static void
-check_servers(const json_t *report, json_t *problems)
-{
-	const json_t *haproxy = json_object_get(report, "haproxy");
-	json_t *server;
-	size_t i;
-
-	json_array_foreach (json_object_get(haproxy, "servers"), i, server)
-		check_server(server, problems);
 }
 
 const json_t *
@@ -160,7 +154,8 @@ node_state_get(struct node_state *state, const struct config *config)
 {
 	const struct node *self = cluster_node(&config->cluster, config->name);
 	clock_ms_t now = clock_now();
-	json_t *problems, *facts, *report;
+	json_t *problems, *facts, *report, *server;
+	size_t i;
 
 	if (state->facts && now < state->expires)
 		return state->facts;
@@ -170,7 +165,8 @@ node_state_get(struct node_state *state, const struct config *config)
 	    units_find(state->root, &config->cluster, self, state->check_unit, report,
 		problems),
 	    "edited", find_edited(state->root, problems));
-	check_servers(report, problems);
+	json_array_foreach (member(report, "haproxy.servers"), i, server)
+		check_server(server, problems);
 	check_room(state->root, problems);
 	if (self)
 		ports_find_foreign(&config->cluster, self, &config->users, problems);

@@ -1,10 +1,10 @@
 /*
  * What is true on this node besides the role of its controller: the virtual IPs that it
  * has, its units, its ports, its cluster files, and the watcher's report. This is the
- * one place that finds it, for cmonhachk, which shows it at /status, and for
- * "cmonha-ui status". Needs no privileges, though root sees the names of programs and
- * replaced libraries too, and starts no process. Owns a copy that is made again when it
- * is used after a second, so that clients cost no work each.
+ * one place that finds it: for cmonhachk, which shows it at /status, and for "cmonha-ui
+ * status" where no check answers. Needs no privileges, though root sees the names of
+ * programs and replaced libraries too. Owns a copy that serves for a moment, so that a
+ * crowd of clients costs no work each.
  */
 #ifndef CMONHA_HOST_NODE_STATE_H
 #define CMONHA_HOST_NODE_STATE_H
@@ -13,7 +13,7 @@
 
 #include "probe/config.h"
 
-#define NODE_STATE_LIFE_MS 1000
+#define NODE_STATE_LIFE_MS 50
 
 struct node_state {
 	const char *root; /* before all paths; "" for this machine */

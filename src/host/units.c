@@ -241,6 +241,18 @@ unit_describe_outdated(const char *root, const char *name)
 	return NULL;
 }
 
+void
+units_find_outdated(const char *root, json_t *findings)
+{
+	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
+		char *sentence = unit_describe_outdated(root, units[i].name);
+
+		if (sentence)
+			finding_add(findings, "outdated", NULL, "%s", sentence);
+		free(sentence);
+	}
+}
+
 /* Whether it starts at boot. An administrator may want it so, while it runs. */
 static json_t *
 find_enabled(const char *root, const char *name, bool running, json_t *findings)

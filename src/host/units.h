@@ -40,4 +40,7 @@ units_find(const char *root, const struct cluster *cluster, const struct node *s
  */
 char *unit_describe_outdated(const char *root, const char *unit);
 
+/* The same of all, as findings: for root, who alone sees which libraries they use. */
+void units_find_outdated(const char *root, json_t *findings);
+
 #endif

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/member.h"
 #include "plan/template.h"
 
 /* A change of the style changes its hash in html.h. Contrasts are at least 4.5 to 1
@@ -76,51 +77,23 @@ static const char head[] =
     "td::before{content:attr(data-label)': ';color:var(--calm)}}"
     "</style>\n</head>\n<body>\n";
 
-void
-html_add_text(struct text *page, const char *text)
+char *
+html_escape(const char *text)
 {
+	static const char special[] = "<>&\"'";
+	static const char *const names[] = {"lt", "gt", "amp", "quot", "#39"};
+	struct text escaped = {0};
+
+	text_reserve(&escaped, strlen(text));
 	for (; *text; text++) {
-		switch (*text) {
-		case '<':
-			text_addf(page, "&lt;");
-			break;
-		case '>':
-			text_addf(page, "&gt;");
-			break;
-		case '&':
-			text_addf(page, "&amp;");
-			break;
-		case '"':
-			text_addf(page, "&quot;");
-			break;
-		case '\'':
-			text_addf(page, "&#39;");
-			break;
-		default:
-			text_add_bytes(page, text, 1);
-		}
+		const char *found = strchr(special, *text);
+
+		if (found)
+			text_addf(&escaped, "&%s;", names[found - special]);
+		else
+			text_add_bytes(&escaped, text, 1);
 	}
-}
-
-/* All strings in it, wherever they come from. */
-static void
-escape(json_t *value)
-{
-	const char *name;
-	json_t *item;
-	size_t i;
-
-	json_array_foreach (value, i, item)
-		escape(item);
-	json_object_foreach (value, name, item)
-		escape(item);
-	if (json_is_string(value)) {
-		struct text text = {0};
-
-		html_add_text(&text, json_string_value(value));
-		json_string_set(value, text_string(&text));
-		text_free(&text);
-	}
+	return escaped.data;
 }
 
 static void
@@ -138,7 +111,7 @@ render(struct text *page, const char *template, json_t *variables)
 void
 html_add_page(struct text *page, const char *body, json_t *variables)
 {
-	escape(variables);
+	members_map(variables, html_escape);
 	render(page, head, variables);
 	render(page, body, variables);
 	text_addf(page, "</body>\n</html>\n");

@@ -44,7 +44,7 @@
  */
 void html_add_page(struct text *page, const char *body, json_t *variables);
 
-/* Appends the text with <, >, &, " and ' as character references. */
-void html_add_text(struct text *page, const char *text);
+/* The text with <, >, &, " and ' as character references; the caller frees it. */
+char *html_escape(const char *text);
 
 #endif

@@ -2,8 +2,11 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sysexits.h>
 
 #include "overview/view.h"
+
+#define PROBLEMS_MAX 64 /* of one node */
 
 /*
  * Whether users see a node that has not answered: its check may refuse this machine,
@@ -27,17 +30,15 @@ judge_leader(
 	size_t leaders = 0, shown = 0, silent = 0;
 
 	for (size_t i = 0; i < cluster->node_count; i++) {
-		leaders += view_is(answers[i].status, "role", "leader");
+		leaders += member_is(answers[i].status, "role", "leader");
 		shown += view_has_data(answers[i].status);
 		silent += is_shown_silently(cluster, answers, i);
-		if (view_is(answers[i].status, "reason", "two-leaders"))
-			text_addf(&rivals, "%s%s", rivals.length ? ", " : "",
-			    cluster->nodes[i].name);
+		if (member_is(answers[i].status, "reason", "two-leaders"))
+			text_add_item(&rivals, cluster->nodes[i].name);
 		if (!answers[i].status || !(cluster->nodes[i].roles & NODE_CONTROLLER))
 			continue;
-		text_addf(&reasons, "%s%s ", reasons.length ? ", " : "",
-		    cluster->nodes[i].name);
-		view_add_text(&reasons, json_object_get(answers[i].status, "reason"));
+		text_add_item(&reasons, cluster->nodes[i].name);
+		text_addf(&reasons, " %s", member_string(answers[i].status, "reason"));
 	}
 	if (rivals.length)
 		finding_add(findings, "two-leaders", NULL,
@@ -56,10 +57,13 @@ judge_leader(
 	text_free(&rivals);
 }
 
-static void
+/* Returns who has each. */
+static json_t *
 judge_vips(
     const struct cluster *cluster, const struct answer *answers, json_t *findings)
 {
+	json_t *vips = json_array();
+
 	for (size_t i = 0; i < cluster->vips.count; i++) {
 		struct text holders = {0};
 		char vip[ADDRESS_TEXT_MAX];
@@ -77,8 +81,12 @@ judge_vips(
 			finding_add(findings, "vip", NULL,
 			    "%zu nodes have the virtual IP %s: %s", count, vip,
 			    holders.data);
+		json_array_append_new(
+		    vips, json_pack("{s:s, s:s, s:b}", "address", vip, "holders",
+			      text_string(&holders), "well", count == 1));
 		text_free(&holders);
 	}
+	return vips;
 }
 
 /* Users of one proxy may not be sent to a node that reports that it is not shown. */
@@ -86,50 +94,33 @@ static void
 judge_servers(const struct cluster *cluster, const struct answer *answers,
     const char *proxy, const json_t *status, json_t *findings)
 {
-	json_t *servers =
-	    json_object_get(json_object_get(status, "haproxy"), "servers");
-	bool reported[NODES_MAX] = {false};
-	json_t *server;
-	size_t i;
-
-	json_array_foreach (servers, i, server) {
-		const char *name = json_string_value(json_object_get(server, "name"));
-		const struct node *node = name ? cluster_node(cluster, name) : NULL;
-		size_t at = node ? (size_t)(node - cluster->nodes) : 0;
-
-		if (!node || !view_is(server, "state", "up") || reported[at] ||
-		    !answers[at].status || view_is_shown(answers[at].status))
-			continue;
-		reported[at] = true;
-		finding_add(findings, "wrong-server", NULL,
-		    "HAProxy of %s sends users to %s, which reports that it may not "
-		    "have any",
-		    proxy, name);
-	}
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (answers[i].status && !member_is_true(answers[i].status, "shown") &&
+		    view_has_server(status, cluster->nodes[i].name))
+			finding_add(findings, "wrong-server", NULL,
+			    "HAProxy of %s sends users to %s, which reports that it "
+			    "may not have any",
+			    proxy, cluster->nodes[i].name);
 }
 
 /* A string that all nodes should report alike. */
 static void
 judge_same(const struct cluster *cluster, const struct answer *answers,
-    const char *member, const char *what, const char *kind, json_t *findings)
+    const char *path, const char *what, const char *kind, json_t *findings)
 {
 	const char *first = NULL;
 	struct text seen = {0};
 	bool differs = false;
 
 	for (size_t i = 0; i < cluster->node_count; i++) {
-		const json_t *value = json_object_get(answers[i].status, member);
-		const char *string = json_string_value(value);
+		const char *string = member_string(answers[i].status, path);
 
 		if (!answers[i].status)
 			continue;
-		if (!string)
-			string = "";
 		differs = differs || (first && strcmp(first, string) != 0);
 		first = string;
-		text_addf(
-		    &seen, "%s%s ", seen.length ? ", " : "", cluster->nodes[i].name);
-		view_add_text(&seen, value);
+		text_add_item(&seen, cluster->nodes[i].name);
+		text_addf(&seen, " %s", string);
 	}
 	if (differs)
 		finding_add(findings, kind, NULL, "%s differ: %s", what, seen.data);
@@ -146,50 +137,48 @@ judge_node(const struct node *node, const struct answer *answer, json_t *finding
 	if (!answer->status)
 		finding_add(
 		    findings, "node", NULL, "%s: %s", node->name, answer->fault);
-	json_array_foreach (json_object_get(answer->status, "problems"), i, problem) {
-		struct text text = {0};
+	json_array_foreach (member(answer->status, "problems"), i, problem) {
+		json_t *finding;
 
-		if (view_is(problem, "kind", "controller") &&
-		    view_is(answer->status, "reason", "two-leaders"))
+		if (i == PROBLEMS_MAX)
+			break;
+		if (findings_explain(findings, problem) ||
+		    (member_is(problem, "kind", "controller") &&
+			member_is(answer->status, "reason", "two-leaders")))
 			continue;
-		view_add_text(&text, json_object_get(problem, "text"));
-		if (json_object_get(problem, "remedy")) {
-			text_addf(&text, ": ");
-			view_add_text(&text, json_object_get(problem, "remedy"));
-		}
-		finding_add(findings, "node", NULL, "%s: %s", node->name, text.data);
-		text_free(&text);
+		finding = finding_add(findings, "node",
+		    json_string_value(member(problem, "remedy")), "%s: %s", node->name,
+		    member_string(problem, "text"));
+		if (finding_severity(problem) > finding_severity(finding))
+			json_object_set(
+			    finding, "severity", member(problem, "severity"));
 	}
 }
 
-/* With the remedy in the text, as all who print it show it. */
-static json_t *
-make_problems(const json_t *findings)
+/* As all who print it show it. */
+static void
+add_remedies_to_texts(json_t *findings)
 {
-	json_t *problems = json_array(), *finding;
+	json_t *finding;
 	size_t i;
 
-	json_array_foreach ((json_t *)findings, i, finding) {
+	json_array_foreach (findings, i, finding) {
 		char *text = finding_format(finding);
 
-		json_array_append_new(problems,
-		    json_pack("{s:O, s:s, s:s}", "kind",
-			json_object_get(finding, "kind"), "severity",
-			severity_name(finding_severity(finding)), "text", text));
+		json_object_set_new(finding, "text", json_string(text));
 		free(text);
 	}
-	return problems;
 }
 
 json_t *
 judgement_make(
     const struct cluster *cluster, const struct answer answers[static NODES_MAX])
 {
-	json_t *nodes = json_array(), *findings = json_array(), *judged;
+	json_t *nodes = json_array(), *findings = json_array(), *vips, *judged;
 	enum severity severity = SEVERITY_OK;
 
 	judge_leader(cluster, answers, findings);
-	judge_vips(cluster, answers, findings);
+	vips = judge_vips(cluster, answers, findings);
 	judge_same(cluster, answers, "checksum", "the applied cluster files",
 	    "files-differ", findings);
 	judge_same(
@@ -210,21 +199,11 @@ judgement_make(
 	findings_settle(findings);
 	if (json_array_size(findings) > 0)
 		severity = finding_severity(json_array_get(findings, 0));
-	judged = json_pack("{s:o, s:o, s:s}", "nodes", nodes, "problems",
-	    make_problems(findings), "severity", severity_name(severity));
-	json_decref(findings);
+	add_remedies_to_texts(findings);
+	judged = json_pack("{s:o, s:o, s:o, s:s}", "nodes", nodes, "vips", vips,
+	    "problems", findings, "severity", severity_name(severity));
 	if (!judged)
-		log_fatal(70, "cannot build the status of the cluster");
+		log_fatal(EX_SOFTWARE, "cannot build the status of the cluster");
+	members_make_printable(judged);
 	return judged;
-}
-
-enum severity
-judgement_severity(const json_t *judged)
-{
-	enum severity severity = SEVERITY_OK;
-
-	while (severity < SEVERITY_CRITICAL &&
-	       !view_is(judged, "severity", severity_name(severity)))
-		severity++;
-	return severity;
 }

@@ -15,15 +15,13 @@
  * A new object, for json_decref(), as documented in cmonha-ui(8):
  *
  *	nodes     [{name, address, fault, status}]; fault or status is null
- *	problems  [{kind, severity, text}]: "critical" or "warning", the critical ones
- *	          first; the text has the remedy
- *	severity  "ok", "warning" or "critical": the highest
+ *	vips      [{address, holders, well}]; the names of the nodes that have it
+ *	problems  of cluster/finding.h, the critical ones first; the text has the remedy
+ *	severity  the highest, for finding_severity()
  *
- * Text of other machines in `problems` is printable.
+ * All text in it is printable, and so is that of the answers afterwards.
  */
 json_t *judgement_make(
     const struct cluster *cluster, const struct answer answers[static NODES_MAX]);
-
-enum severity judgement_severity(const json_t *judged);
 
 #endif

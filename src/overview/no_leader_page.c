@@ -1,5 +1,6 @@
 #include <stdlib.h>
 
+#include "base/member.h"
 #include "overview/html.h"
 #include "overview/page.h"
 #include "overview/view.h"
@@ -26,7 +27,7 @@ reason_of(const json_t *node)
 	const json_t *status = json_object_get(node, "status");
 	enum reason reason = 0;
 
-	while (reason < REASONS && !view_is(status, "reason", reason_name(reason)))
+	while (reason < REASONS && !member_is(status, "reason", reason_name(reason)))
 		reason++;
 	return reason;
 }

@@ -1,7 +1,8 @@
+#include "base/member.h"
+#include "cluster/finding.h"
 #include "overview/page.h"
 
 #include <ctype.h>
-#include <string.h>
 
 #include "overview/html.h"
 #include "overview/timeline.h"
@@ -17,8 +18,8 @@ static const char body[] =
     "{{#judged}}<dl>\n"
     "{{#nodes}}{{#leads}}<div><dt>{{name}} has {{verb}} for</dt>"
     "<dd>{{duration}}<small>since " TIME "</small></dd></div>\n{{/leads}}{{/nodes}}"
-    "{{#vips}}<div><dt>Virtual IP {{vip}} is on</dt>"
-    "<dd{{^good}} class=\"critical\"{{/good}}>{{holders}}</dd></div>\n{{/vips}}"
+    "{{#vips}}<div><dt>Virtual IP {{address}} is on</dt>"
+    "<dd{{^well}} class=\"critical\"{{/well}}>{{holders}}{{^holders}}no node that answers{{/holders}}</dd></div>\n{{/vips}}"
     "<div><dt>Nodes that answer</dt>"
     "<dd{{#silent}} class=\"warning\"{{/silent}}>{{answering}} of {{node_count}}</dd></div>\n"
     "<div><dt>Problems</dt>{{^problem_count}}<dd>none{{/problem_count}}"
@@ -59,7 +60,7 @@ static void
 add_name(struct names *names, const json_t *node)
 {
 	text_addf(&names->text, "%s%s", names->count++ ? ", " : "",
-	    json_string_value(json_object_get(node, "name")));
+	    member_string(node, "name"));
 }
 
 /* Whether users are sent to every node that works: also to those of a pool. */
@@ -70,7 +71,7 @@ has_no_leader(const struct cluster *cluster, const json_t *judged)
 	size_t i;
 
 	json_array_foreach (json_object_get(judged, "nodes"), i, node)
-		if (view_is(json_object_get(node, "status"), "reason", "serving"))
+		if (member_is(node, "status.reason", "serving"))
 			return true;
 	return cluster->show == SHOW_ANY;
 }
@@ -118,34 +119,11 @@ make_state(const struct cluster *cluster, const json_t *judged, bool any)
 static const char *
 class_of(const json_t *judged)
 {
-	const char *severity = json_string_value(json_object_get(judged, "severity"));
-
-	if (!severity)
+	if (!judged)
 		return "calm";
-	return strcmp(severity, "ok") == 0 ? "good" : severity;
-}
-
-static json_t *
-make_vips(const struct cluster *cluster, const json_t *judged)
-{
-	json_t *vips = json_array(), *node;
-	size_t i;
-
-	for (size_t at = 0; at < cluster->vips.count; at++) {
-		struct names holders = {0};
-		char vip[ADDRESS_TEXT_MAX];
-
-		address_format(&cluster->vips.at[at].address, vip);
-		json_array_foreach (json_object_get(judged, "nodes"), i, node)
-			if (view_has_vip(json_object_get(node, "status"), vip))
-				add_name(&holders, node);
-		json_array_append_new(vips,
-		    json_pack("{s:s, s:b, s:s}", "vip", vip, "good", holders.count == 1,
-			"holders",
-			holders.count ? holders.text.data : "no node that answers"));
-		text_free(&holders.text);
-	}
-	return vips;
+	return finding_severity(judged) == SEVERITY_OK
+		   ? "good"
+		   : member_string(judged, "severity");
 }
 
 static json_t *
@@ -156,8 +134,7 @@ make_problems(const json_t *judged)
 	size_t i;
 
 	json_array_foreach (problems, i, problem) {
-		const char *severity =
-		    json_string_value(json_object_get(problem, "severity"));
+		const char *severity = member_string(problem, "severity");
 
 		json_object_set_new(problem, "word",
 		    json_sprintf("%c%s", toupper(*severity), severity + 1));
@@ -172,12 +149,12 @@ find_role(const struct node *node, const json_t *status, const char **class)
 	*class = "";
 	if (status && !(node->roles & NODE_CONTROLLER))
 		return "proxy only";
-	if (view_is(status, "role", "follower"))
+	if (member_is(status, "role", "follower"))
 		return "follower";
 	*class = " good";
-	if (view_is(status, "role", "leader"))
+	if (member_is(status, "role", "leader"))
 		return "leader";
-	if (view_is_shown(status))
+	if (member_is_true(status, "shown"))
 		return "shown";
 	*class = " critical";
 	if (!status)
@@ -246,22 +223,22 @@ page_add_overview(struct text *page, const struct cluster *cluster,
 			json_array_append_new(
 			    nodes, make_node(&cluster->nodes[i], node, view->second));
 	}
-	variables =
-	    json_pack("{s:o, s:o, s:o, s:o, s:o*, s:o, s:o, s:s, s:s, s:s, s:s, "
-		      "s:i, s:i, s:i, s:i, s:b, s:b, s:b}",
-		"title",
-		problems ? json_sprintf("%s (%d problem%s)", json_string_value(state),
-			       problems, problems > 1 ? "s" : "")
-			 : json_copy(state),
-		"state", state, "nodes", nodes, "vips", make_vips(cluster, judged),
-		"problems", make_problems(judged), "events", events, "forwards",
-		make_forwards(cluster), "class", class_of(judged), "viewer", view->node,
-		"verb", any ? "been shown" : "led", "vip",
-		address_format_url(&cluster->vips.at[0].address, vip), "refresh",
-		view->refresh, "problem_count", problems, "node_count",
-		(int)cluster->node_count, "answering", (int)answering, "silent",
-		answering<cluster->node_count, "changed", json_array_size(events)> 0,
-		"judged", judged && cluster->node_count > 0);
+	variables = json_pack(
+	    "{s:o, s:o, s:o, s:o*, s:o*, s:o, s:o, s:s, s:s, s:s, s:s, "
+	    "s:i, s:i, s:i, s:i, s:b, s:b, s:b}",
+	    "title",
+	    problems ? json_sprintf("%s (%d problem%s)", json_string_value(state),
+			   problems, problems > 1 ? "s" : "")
+		     : json_copy(state),
+	    "state", state, "nodes", nodes, "vips",
+	    json_deep_copy(member(judged, "vips")), "problems", make_problems(judged),
+	    "events", events, "forwards", make_forwards(cluster), "class",
+	    class_of(judged), "viewer", view->node, "verb", any ? "been shown" : "led",
+	    "vip", address_format_url(&cluster->vips.at[0].address, vip), "refresh",
+	    view->refresh, "problem_count", problems, "node_count",
+	    (int)cluster->node_count, "answering", (int)answering, "silent",
+	    answering != cluster->node_count, "changed", json_array_size(events) != 0,
+	    "judged", judged && cluster->node_count > 0);
 	timeline_set_time(variables, view->second, 0);
 	html_add_page(page, body, variables);
 }

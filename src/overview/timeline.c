@@ -1,8 +1,9 @@
 #include "overview/timeline.h"
 
+#include <string.h>
 #include <time.h>
 
-#include "overview/view.h"
+#include "base/member.h"
 
 /* "42 s", "5 min", "3 h 20 min", "12 days". */
 static json_t *
@@ -38,72 +39,44 @@ timeline_set_time(json_t *object, time_t second, json_int_t ago)
 /* Into its place in the list, from which the oldest is dropped if it is full. */
 static void
 insert(json_t *events, const json_t *node, const json_t *at, const json_t *ago,
-    const struct text *text)
+    json_t *text)
 {
+	json_t *event = json_pack("{s:O?, s:s, s:o}", "ago", ago, "node",
+	    member_string(node, "name"), "text", text);
 	size_t place = json_array_size(events);
-	json_t *event;
 
-	if (!json_is_integer(at) || !json_is_integer(ago))
-		return;
-	while (place > 0 &&
-	       json_integer_value(json_object_get(
-		   json_array_get(events, place - 1), "ago")) > json_integer_value(ago))
+	while (place > 0 && json_integer_value(member(json_array_get(events, place - 1),
+				"ago")) > json_integer_value(ago))
 		place--;
-	event = json_pack("{s:O, s:s, s:s}", "ago", ago, "node",
-	    json_string_value(json_object_get(node, "name")), "text",
-	    text_string(text));
 	timeline_set_time(event, json_integer_value(at), json_integer_value(ago));
-	json_array_insert_new(events, place, event);
+	if (json_is_integer(at) && json_is_integer(ago))
+		json_array_insert(events, place, event);
 	json_array_remove(events, TIMELINE_MAX);
-}
-
-/* The role, and the reason unless it is the same word. */
-static void
-add_roles(json_t *events, const json_t *node)
-{
-	const json_t *status = json_object_get(node, "status");
-	json_t *transition;
-	size_t i;
-
-	json_array_foreach (json_object_get(status, "transitions"), i, transition) {
-		const json_t *role = json_object_get(transition, "role");
-		const json_t *reason = json_object_get(transition, "reason");
-		struct text text = {0};
-
-		view_add_text(&text, role);
-		if (!json_equal(role, reason)) {
-			text_addf(&text, " (");
-			view_add_text(&text, reason);
-			text_addf(&text, ")");
-		}
-		insert(events, node, json_object_get(transition, "at"),
-		    json_object_get(transition, "ago_ms"), &text);
-		text_free(&text);
-	}
-}
-
-static void
-add_vrrp(json_t *events, const json_t *node)
-{
-	const json_t *vrrp = json_object_get(json_object_get(node, "status"), "vrrp");
-	struct text text = {0};
-
-	text_addf(&text, "keepalived: ");
-	view_add_text(&text, json_object_get(vrrp, "state"));
-	insert(events, node, json_object_get(vrrp, "since"),
-	    json_object_get(vrrp, "since_ms"), &text);
-	text_free(&text);
+	json_decref(event);
 }
 
 json_t *
 timeline_make(const json_t *judged)
 {
-	json_t *events = json_array(), *node;
-	size_t i;
+	json_t *events = json_array(), *node, *change;
+	size_t i, j;
 
-	json_array_foreach (json_object_get(judged, "nodes"), i, node) {
-		add_roles(events, node);
-		add_vrrp(events, node);
+	json_array_foreach (member(judged, "nodes"), i, node) {
+		const json_t *vrrp = member(node, "status.vrrp");
+
+		json_array_foreach (member(node, "status.transitions"), j, change) {
+			const char *role = member_string(change, "role");
+			const char *reason = member_string(change, "reason");
+
+			insert(events, node, member(change, "at"),
+			    member(change, "ago_ms"),
+			    strcmp(role, reason) == 0
+				? json_string(role)
+				: json_sprintf("%s (%s)", role, reason));
+		}
+		insert(events, node, member(vrrp, "since"), member(vrrp, "since_ms"),
+		    json_sprintf("keepalived: %s", member_string(vrrp, "state")));
 	}
+	members_make_printable(events);
 	return events;
 }

@@ -1,27 +1,14 @@
 /*
- * What one node reports at /status, as another machine may show it: the node may be of
- * another version, or hostile, so a member may be missing or of any type, and its text
- * is made printable. Owns the names of the members; never judges (see judgement.h).
+ * What one node reports at /status, whatever its version: the questions that take more
+ * than one member. Never judges (see judgement.h).
  */
 #ifndef CMONHA_OVERVIEW_VIEW_H
 #define CMONHA_OVERVIEW_VIEW_H
 
-#include <jansson.h>
-#include <stdbool.h>
-
+#include "base/member.h"
 #include "base/text.h"
 
 /* In all of these `status` may be NULL: the node has not answered. */
-
-/* Appends the string, of which nothing moves a cursor (text_make_printable());
- * "unknown" if it is no string. */
-void view_add_text(struct text *text, const json_t *string);
-
-/* Whether that member, of the report or of an object in it, is this word. */
-bool view_is(const json_t *object, const char *member, const char *word);
-
-/* Whether users may be sent to the node. */
-bool view_is_shown(const json_t *status);
 
 /*
  * Whether users get the data of its controller: where every node's web UI follows the

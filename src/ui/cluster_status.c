@@ -1,5 +1,6 @@
 #include "ui/cluster_status.h"
 
+#include "base/member.h"
 #include "overview/view.h"
 
 static void
@@ -9,13 +10,13 @@ add_row(struct text *text, const json_t *node)
 	const json_t *status = json_object_get(node, "status");
 	json_t *row = view_make_row(status);
 
-	text_addf(text, "%-16s ", json_string_value(json_object_get(node, "name")));
+	text_addf(text, "%-16s ", member_string(node, "name"));
 	for (size_t i = 0; i < 4 && json_is_object(status); i++)
 		text_addf(text, "%-*s ", i ? 16 : 8,
 		    json_string_value(json_object_get(row, names[i])));
 	text_addf(text, "%s\n",
-	    json_is_object(status) ? json_string_value(json_object_get(row, "version"))
-				   : json_string_value(json_object_get(node, "fault")));
+	    json_is_object(status) ? member_string(row, "version")
+				   : member_string(node, "fault"));
 	json_decref(row);
 }
 
@@ -30,9 +31,8 @@ cluster_status_add_table(struct text *text, const json_t *judged)
 	json_array_foreach (json_object_get(judged, "nodes"), i, item)
 		add_row(text, item);
 	json_array_foreach (json_object_get(judged, "problems"), i, item)
-		text_addf(text, "%s: %s\n",
-		    json_string_value(json_object_get(item, "severity")),
-		    json_string_value(json_object_get(item, "text")));
+		text_addf(text, "%s: %s\n", member_string(item, "severity"),
+		    member_string(item, "text"));
 	if (i == 0)
 		text_addf(text, "status: OK\n");
 }
@@ -48,12 +48,11 @@ cluster_status_add_plugin(struct text *text, const json_t *judged)
 
 	json_array_foreach ((json_t *)nodes, i, item)
 		answering += json_is_object(json_object_get(item, "status"));
-	text_addf(text, "CMONHA %s: ", words[judgement_severity(judged)]);
+	text_addf(text, "CMONHA %s: ", words[finding_severity(judged)]);
 	/* A bar would begin the performance data. */
 	json_array_foreach (problems, i, item) {
 		text_addf(text, "%s", i ? "; " : "");
-		for (const char *at = json_string_value(json_object_get(item, "text"));
-		     *at; at++)
+		for (const char *at = member_string(item, "text"); *at; at++)
 			text_addf(text, "%c", *at == '|' ? '/' : *at);
 	}
 	if (i == 0)

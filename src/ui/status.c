@@ -5,20 +5,13 @@
 #include <unistd.h>
 
 #include "apply/node_status.h"
+#include "base/member.h"
 #include "ui/cluster_status.h"
 #include "ui/command.h"
 #include "ui/context.h"
 
 #define QUERY_MS       2000
 #define PLUGIN_UNKNOWN 3
-
-static const char *
-string_in(const json_t *object, const char *name)
-{
-	const char *string = json_string_value(json_object_get(object, name));
-
-	return string ? string : "unknown";
-}
 
 static void
 print_role(const json_t *status)
@@ -27,31 +20,30 @@ print_role(const json_t *status)
 
 	if (!check)
 		return;
-	printf("  role        %s", string_in(check, "role"));
-	if (strcmp(string_in(check, "role"), string_in(check, "reason")) != 0)
-		printf(" (%s)", string_in(check, "reason"));
-	printf("\n              %s\n", string_in(check, "explanation"));
+	printf("  role        %s", member_string(check, "role"));
+	if (strcmp(member_string(check, "role"), member_string(check, "reason")) != 0)
+		printf(" (%s)", member_string(check, "reason"));
+	printf("\n              %s\n", member_string(check, "explanation"));
 }
 
 /* What it means for the users, and what to do about it. */
 static void
 print_web_ui(const json_t *status)
 {
-	const json_t *web_ui =
-	    json_object_get(json_object_get(status, "check"), "web_ui");
+	const json_t *web_ui = member(status, "check.web_ui");
 
 	if (!json_is_object(web_ui))
 		return;
-	if (json_is_true(json_object_get(web_ui, "follows")))
+	if (member_is_true(web_ui, "follows"))
 		printf("  web UI      shows the leader's data%s\n",
-		    json_is_true(json_object_get(web_ui, "reaches_leader"))
+		    member_is_true(web_ui, "reaches_leader")
 			? ""
 			: ", but no leader is reached now");
 	else
 		printf("  web UI      shows this node's controller: %s.\n"
 		       "              Its users log in again when the leader changes. "
 		       "To change that: cmonha-ui apply\n",
-		    string_in(web_ui, "reason"));
+		    member_string(web_ui, "reason"));
 }
 
 /* Of a node in trouble only what is not as it should be. */
@@ -70,12 +62,12 @@ print_pairs(const char *heading, json_t *object, const char *well)
 }
 
 static void
-print_lines(const json_t *status, const char *member, const char *heading)
+print_lines(const json_t *status, const char *name, const char *heading)
 {
 	json_t *value;
 	size_t i;
 
-	json_array_foreach (json_object_get(status, member), i, value)
+	json_array_foreach (json_object_get(status, name), i, value)
 		printf("%s%s\n", heading, json_string_value(value));
 }
 
@@ -84,8 +76,7 @@ static bool
 lacks_leader(const json_t *status)
 {
 	return json_is_null(json_object_get(status, "leader")) &&
-	       strcmp(string_in(json_object_get(status, "check"), "reason"),
-		   "serving") != 0;
+	       !member_is(status, "check.reason", "serving");
 }
 
 static void
@@ -104,23 +95,24 @@ print_leader(const json_t *status)
 static void
 print_text(json_t *status)
 {
-	bool well = json_is_true(json_object_get(status, "well"));
+	bool well = member_is_true(status, "well");
 	json_t *value;
 	size_t i;
 
 	print_lines(status, "problems", "problem: ");
 	print_lines(status, "warnings", "");
-	printf("node %s, cluster file %s, cmonha-ui %s\n", string_in(status, "node"),
-	    string_in(status, "checksum"), string_in(status, "version"));
+	printf("node %s, cluster file %s, cmonha-ui %s\n",
+	    member_string(status, "node"), member_string(status, "checksum"),
+	    member_string(status, "version"));
 	if (json_is_null(json_object_get(status, "applied")))
 		return; /* nothing runs yet */
 	print_role(status);
 	print_web_ui(status);
 	json_array_foreach (json_object_get(status, "vips"), i, value)
 		printf("  %-11s %s is %s\n", i ? "" : "virtual IP",
-		    string_in(value, "address"),
-		    json_is_true(json_object_get(value, "here")) ? "on this node"
-								 : "not on this node");
+		    member_string(value, "address"),
+		    member_is_true(value, "here") ? "on this node"
+						  : "not on this node");
 	json_array_foreach (json_object_get(status, "urls"), i, value)
 		if (well)
 			printf("  %-11s %s\n", i ? "" : "UI", json_string_value(value));
@@ -157,7 +149,7 @@ print_node(const struct arguments *arguments)
 		} else {
 			print_text(found);
 		}
-		status = json_is_true(json_object_get(found, "well")) ? 0 : 1;
+		status = member_is_true(found, "well") ? 0 : 1;
 		json_decref(found);
 	}
 	problems_free(&problems);
@@ -178,7 +170,7 @@ print_cluster(const struct arguments *arguments)
 	if (status == 0) {
 		query_nodes(&context->cluster, QUERY_MS, -1, answers);
 		judged = judgement_make(&context->cluster, answers);
-		status = (int)judgement_severity(judged);
+		status = (int)finding_severity(judged);
 		if (arguments->monitoring)
 			cluster_status_add_plugin(&output, judged);
 		else if (!arguments->json)

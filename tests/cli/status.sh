@@ -83,7 +83,7 @@ if unshare --map-root-user --net true 2>err; then
 	says out '"severity": "critical"'
 	expect 2 status --cluster --monitoring --config nobody.conf
 	lines out 1
-	says out "CMONHA CRITICAL: no web UI is shown: no controller answers; "
+	says out "CMONHA CRITICAL: no web UI is shown: no controller answers: if that outlasts an election, "
 	says out " | nodes_answering=0;;;0;3 problems=5;;;0"
 	tool=$connected
 else

@@ -41,8 +41,8 @@ def word(product, line):
         part = part.get("items", part)["properties"][member]
         if "$ref" in part:
             part = schema["$defs"][part["$ref"].rsplit("/", 1)[1]]
-    if value not in part["enum"]:
-        raise Broken(f"status.schema.json allows only: {' '.join(map(str, part['enum']))}")
+    if not (value in part["enum"] if "enum" in part else re.search(part["pattern"], value)):
+        raise Broken(f"status.schema.json allows only: {part}")
 
 
 def make(_, line):

@@ -21,6 +21,11 @@
 #define NODES  16
 #define SILENT 5
 
+/* The ends of lines: what to do. */
+#define NO_DATA ": if that outlasts an election, run \"cmonhachk\" on the controllers\n"
+#define VIP     ": see \"journalctl -u cmonha-ui-keepalived\"\n"
+#define RELOAD  ": if that lasts, reload cmonha-ui-haproxy\n"
+
 static json_t *judged;
 
 static void
@@ -46,7 +51,7 @@ expect(enum severity severity, const char *wanted)
 		    json_string_value(json_object_get(problem, "severity")),
 		    json_string_value(json_object_get(problem, "text")));
 	ck_assert_str_eq(text_string(&lines), wanted);
-	ck_assert_int_eq(judgement_severity(judged), severity);
+	ck_assert_int_eq(finding_severity(judged), severity);
 	text_free(&lines);
 }
 
@@ -62,7 +67,7 @@ START_TEST(no_leader)
 	reported_all_is_well();
 	reported_answer(0, false, false, "");
 	expect(SEVERITY_CRITICAL, "critical: no web UI is shown: cc1 follower, cc2 "
-				  "follower, cc3 follower\n");
+				  "follower, cc3 follower" NO_DATA);
 }
 END_TEST
 
@@ -107,11 +112,11 @@ START_TEST(vip_on_none_and_on_two)
 	reported_all_is_well();
 	reported_answer(2, false, true, "");
 	expect(SEVERITY_CRITICAL,
-	    "critical: 2 nodes have the virtual IP 10.0.0.200: cc2, cc3\n");
+	    "critical: 2 nodes have the virtual IP 10.0.0.200: cc2, cc3" VIP);
 	reported_answer(1, false, false, "");
 	reported_answer(2, false, false, "");
 	expect(SEVERITY_CRITICAL,
-	    "critical: no node that answers has the virtual IP 10.0.0.200\n");
+	    "critical: no node that answers has the virtual IP 10.0.0.200" VIP);
 }
 END_TEST
 
@@ -127,7 +132,7 @@ START_TEST(users_are_sent_elsewhere)
 	expect(SEVERITY_OK, "");
 	reported_answer(2, false, false, SERVERS("cc2"));
 	expect(SEVERITY_CRITICAL, "critical: HAProxy of cc3 sends users to cc2, which "
-				  "reports that it may not have any\n");
+				  "reports that it may not have any" RELOAD);
 }
 END_TEST
 
@@ -137,7 +142,7 @@ START_TEST(silent_leader_is_shown)
 	reported_all_is_well();
 	reported_silence(0, "refused");
 	expect(SEVERITY_CRITICAL, "critical: no web UI is shown: cc2 follower, cc3 "
-				  "follower\nwarning: cc1: refused\n");
+				  "follower" NO_DATA "warning: cc1: refused\n");
 	reported_answer(2, false, false, SERVERS("cc1"));
 	expect(SEVERITY_WARNING, "warning: cc1: refused\n");
 }
@@ -164,8 +169,8 @@ START_TEST(files_and_versions_differ)
 	json_object_set_new(reported_answers[1].status, "checksum", json_string("b"));
 	json_object_set_new(reported_answers[2].status, "version", json_string("2"));
 	expect(SEVERITY_WARNING,
-	    "warning: the applied cluster files differ: cc1 a, cc2 b, cc3 a\n"
-	    "warning: the versions differ: cc1 1, cc2 1, cc3 2\n");
+	    "warning: the applied cluster files differ: cc1 a, cc2 b, cc3 a: apply the same one on all nodes\n"
+	    "warning: the versions differ: cc1 1, cc2 1, cc3 2: upgrade the older nodes\n");
 }
 END_TEST
 
@@ -180,9 +185,9 @@ START_TEST(silent_node_and_problems_of_nodes)
 	    "warning: cc2: full ?[2J disk|\nwarning: cc3: no answer in time\n");
 	reported_answer(0, true, true, SERVERS("cc2"));
 	expect(SEVERITY_CRITICAL,
-	    "critical: 2 nodes have the virtual IP 10.0.0.200: cc1, cc2\n"
+	    "critical: 2 nodes have the virtual IP 10.0.0.200: cc1, cc2" VIP
 	    "critical: HAProxy of cc1 sends users to cc2, which reports that it may not "
-	    "have any\n"
+	    "have any" RELOAD
 	    "warning: cc2: full ?[2J disk|\nwarning: cc3: no answer in time\n");
 }
 END_TEST
@@ -200,7 +205,7 @@ START_TEST(strange_answers)
 	for (size_t i = 0; i < 3; i++)
 		reported_answers[i].status = json_loads(texts[i], 0, NULL);
 	judged = reported_judgement();
-	ck_assert_int_eq(judgement_severity(judged), SEVERITY_CRITICAL);
+	ck_assert_int_eq(finding_severity(judged), SEVERITY_CRITICAL);
 	cluster_status_add_table(&table, judged);
 	ck_assert_ptr_nonnull(strstr(table.data, "critical: no web UI is shown"));
 	text_free(&table);
@@ -345,6 +350,21 @@ START_TEST(bad_answers_have_a_reason)
 }
 END_TEST
 
+/* A node says how bad its problem is, and the cluster may know the cause of another. */
+START_TEST(records_of_nodes)
+{
+	reported_all_is_well();
+	reported_answer(2, false, false,
+	    ",\"problems\":[{\"kind\":\"refused\",\"text\":\"403\"},{\"kind\":\"new\","
+	    "\"severity\":\"critical\",\"text\":\"it burns\",\"remedy\":\"run\"}]");
+	expect(SEVERITY_CRITICAL, "critical: cc3: it burns: run\nwarning: cc3: 403\n");
+	json_object_set_new(reported_answers[2].status, "checksum", json_string("b"));
+	expect(SEVERITY_CRITICAL,
+	    "critical: cc3: it burns: run\n"
+	    "warning: the applied cluster files differ: cc1 a, cc2 a, cc3 b: apply the same one on all nodes\n");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -369,6 +389,7 @@ unit_suite(void)
 	tcase_add_test(cases, silent_nodes_delay_nobody);
 	tcase_add_loop_test(
 	    cases, bad_answers_have_a_reason, 0, sizeof(bad) / sizeof(bad[0]));
+	tcase_add_test(cases, records_of_nodes);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -97,14 +97,19 @@ END_TEST
 /* What monitoring counts: a kind once, and none that only "status" can find. */
 START_TEST(kinds)
 {
-	size_t count = 0;
+	static const char *const promised[] = {"configuration", "controller",
+	    "disabled", "drained", "foreign-listener", "full", "never-applied",
+	    "not-applied", "outdated", "port", "refused", "unchecked", "unit", "watch",
+	    "watch-stale", "wrong-pin"};
 
-	for (; finding_kind(count); count++) {
+	for (size_t count = 0; finding_kind(count); count++) {
+		finding_add(findings, finding_kind(count), NULL, "found");
 		ck_assert_str_ne(finding_kind(count), "interrupted");
 		for (size_t i = 0; i < count; i++)
 			ck_assert_str_ne(finding_kind(i), finding_kind(count));
 	}
-	ck_assert_uint_eq(count, 16);
+	for (size_t i = 0; i < sizeof(promised) / sizeof(promised[0]); i++)
+		ck_assert_uint_eq(findings_count(findings, promised[i]), 1);
 }
 END_TEST
 

@@ -65,7 +65,7 @@ START_TEST(units_of_a_proxy)
 {
 	ck_assert_int_eq(json_object_size(get("units")), 3);
 	expect("problems",
-	    "[{\"kind\":\"unit\",\"text\":\"cmonha-ui-haproxy.service, "
+	    "[{\"kind\":\"unit\",\"severity\":\"warning\",\"text\":\"cmonha-ui-haproxy.service, "
 	    "cmonha-ui-keepalived.service, cmonha-ui-watch.service are not running\","
 	    "\"remedy\":\"run \\\"systemctl start cmonha-ui.target\\\"\"}]");
 }
@@ -95,6 +95,7 @@ START_TEST(edited_cluster_file)
 	expect("edited", "false");
 	scratch_put("etc/cmonha-ui/cluster.conf", "b", 0644);
 	/* Not looked at again before its time. */
+	node.expires = INT64_MAX;
 	expect("edited", "false");
 	node.expires = 0;
 	expect("edited", "true");
@@ -116,7 +117,8 @@ START_TEST(report_of_the_watcher)
 	free(text);
 	expect("watch", "\"current\"");
 	expect("vrrp", "{\"state\":\"backup\",\"since\":null,\"since_ms\":null}");
-	expect("problems", "[{\"kind\":\"watch\",\"text\":\"p\"}]");
+	expect("problems",
+	    "[{\"kind\":\"watch\",\"severity\":\"warning\",\"text\":\"p\"}]");
 	scratch_put("run/cmonha-ui/watch.json", "{\"version\":2,\"updated\":1}", 0644);
 	node.expires = 0;
 	expect("watch", "\"stale\"");
@@ -143,14 +145,14 @@ START_TEST(servers)
 	scratch_put("run/cmonha-ui/watch.json", text, 0644);
 	free(text);
 	expect("problems",
-	    "[{\"kind\":\"drained\",\"text\":\"HAProxy: server cc2 of b is in the "
+	    "[{\"kind\":\"drained\",\"severity\":\"warning\",\"text\":\"HAProxy: server cc2 of b is in the "
 	    "state drain, until it is enabled or HAProxy is reloaded\"},"
-	    "{\"kind\":\"drained\",\"text\":\"HAProxy: server cc3 of b is in the "
+	    "{\"kind\":\"drained\",\"severity\":\"warning\",\"text\":\"HAProxy: server cc3 of b is in the "
 	    "state maintenance, until it is enabled or HAProxy is reloaded\"},"
-	    "{\"kind\":\"unchecked\",\"text\":\"HAProxy: server cc6 of b is not "
+	    "{\"kind\":\"unchecked\",\"severity\":\"warning\",\"text\":\"HAProxy: server cc6 of b is not "
 	    "checked and gets users whatever it answers, until its health checks are "
 	    "enabled\"},"
-	    "{\"kind\":\"refused\",\"text\":\"HAProxy: the check of cc5 refuses "
+	    "{\"kind\":\"refused\",\"severity\":\"warning\",\"text\":\"HAProxy: the check of cc5 refuses "
 	    "this node (403)\",\"remedy\":\"apply the same cluster file there\"}]");
 	/* These are for units.h alone. */
 	ck_assert_ptr_null(get("pid"));

@@ -99,8 +99,10 @@ START_TEST(no_leader)
 	reported_answer(0, false, false, "");
 	overview_has(H1("critical", "There is no leader"));
 	overview_has("<title>There is no leader (1 problem)</title>");
-	overview_has("<li class=\"critical\"><strong>Critical:</strong> no web UI is "
-		     "shown: cc1 follower, cc2 follower, cc3 follower</li>");
+	overview_has(
+	    "<li class=\"critical\"><strong>Critical:</strong> no web UI is "
+	    "shown: cc1 follower, cc2 follower, cc3 follower: if that outlasts an election, run "
+	    "&quot;cmonhachk&quot; on the controllers</li>");
 	page_lacks("class=\"role good\"");
 	reported_unknown(0, "leader", "ui-down");
 	overview_has(H1("critical", "There is no leader"));
@@ -236,13 +238,14 @@ END_TEST
 START_TEST(each_reason_has_its_sentence)
 {
 	enum reason reason = (enum reason)_i;
+	char *sentence = html_escape(reason_sentence(reason));
 	struct text cell = {0};
 
 	reported_all_is_well();
 	reported_unknown(0, "unknown", reason_name(reason));
 	text_addf(&cell, "<td role=\"cell\" data-label=\"Its controller\">");
-	html_add_text(&cell, reason_sentence(reason));
-	text_addf(&cell, "</td>");
+	text_addf(&cell, "%s</td>", sentence);
+	free(sentence);
 	no_leader_has(cell.data);
 	text_free(&cell);
 }

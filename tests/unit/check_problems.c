@@ -1,6 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cluster/finding.h"
 #include "cluster/problems.h"
 #include "scratch.h"
 #include "unit.h"
@@ -80,6 +81,17 @@ START_TEST(prints_to_standard_error)
 }
 END_TEST
 
+START_TEST(severity_is_not_in_the_words)
+{
+	problem_error(&problems, (struct place){0}, "in use by x: warning: y");
+	problem_warning(&problems, (struct place){0}, "careful");
+	ck_assert_int_eq(
+	    finding_severity(json_array_get(problems.findings, 0)), SEVERITY_WARNING);
+	ck_assert_int_eq(
+	    finding_severity(json_array_get(problems.findings, 1)), SEVERITY_OK);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -92,6 +104,7 @@ unit_suite(void)
 	tcase_add_test(cases, appends_those_of_another_file);
 	tcase_add_test(cases, has_no_controls);
 	tcase_add_test(cases, prints_to_standard_error);
+	tcase_add_test(cases, severity_is_not_in_the_words);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
