@@ -1,5 +1,6 @@
 #include "check/http_request.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -11,7 +12,7 @@ http_request_init(struct http_request *request)
 	/* The line needs no content yet: it is most of the struct. */
 	memset(request, 0, offsetof(struct http_request, line));
 	request->method = METHOD_OTHER;
-	request->path = PATH_OTHER;
+	request->accepts_openmetrics = request->accepts_text = -1;
 	request->body_left = -1;
 }
 
@@ -57,28 +58,7 @@ find_method(const char *line)
 static void
 parse_path(struct http_request *request, const char *path)
 {
-	static const struct {
-		const char *name;
-		enum http_path path;
-		enum http_wait wait;
-	} paths[] = {
-	    {"/", PATH_LEADER, WAIT_NOT},
-	    {"*", PATH_LEADER, WAIT_NOT}, /* of OPTIONS */
-	    {"/leader", PATH_LEADER, WAIT_NOT},
-	    {"/leader/wait", PATH_LEADER, WAIT_LONG},
-	    {"/follower", PATH_FOLLOWER, WAIT_NOT},
-	    {"/follower/wait", PATH_FOLLOWER, WAIT_LONG},
-	    {"/health", PATH_HEALTH, WAIT_NOT},
-	    {"/ui", PATH_UI, WAIT_NOT},
-	    {"/controller", PATH_CONTROLLER, WAIT_NOT},
-	    {"/reaches-leader", PATH_REACHES, WAIT_NOT},
-	    {"/status", PATH_STATUS, WAIT_NOT},
-	    {"/metrics", PATH_METRICS, WAIT_NOT},
-	    {"/overview", PATH_OVERVIEW, WAIT_NOT},
-	    {"/overview/still", PATH_OVERVIEW_STILL, WAIT_NOT},
-	    {"/no-leader", PATH_NO_LEADER, WAIT_NOT},
-	};
-	size_t length;
+	size_t length = 0;
 
 	if (strncasecmp(path, "http://", 7) == 0) {
 		path = strchr(path + 7, '/');
@@ -91,37 +71,66 @@ parse_path(struct http_request *request, const char *path)
 	 */
 	if (strcmp(path, "/leader?ui") == 0)
 		path = "/ui";
-	length = strcspn(path, "?");
-	for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
-		if (strlen(paths[i].name) != length ||
-		    memcmp(path, paths[i].name, length) != 0)
-			continue;
-		request->path = paths[i].path;
-		request->wait = paths[i].wait;
-	}
+	if (strcmp(path, "*") == 0) /* of OPTIONS */
+		path = "/";
+	/* Load balancers that join paths send "/leader/" and "//leader". */
+	for (; *path && *path != '?' && length < sizeof(request->path); path++)
+		if (*path != '/' || !strchr("/?", path[1]))
+			request->path[length++] = *path;
+	if (length == 0)
+		request->path[length++] = '/';
+	request->path[length < sizeof(request->path) ? length : 0] = '\0';
 }
 
-/* RFC 9112, 3: method, one space, target, one space, version. */
+/*
+ * RFC 9112, 3: method, one space, target, one space, version. F5's monitors send no
+ * version, and then nothing more (RFC 1945, 4.1), and yet look for a status line.
+ */
 static void
 parse_request_line(struct http_request *request)
 {
 	char *line = request->line, *path = strchr(line, ' '), *version;
 	enum http_method method = find_method(line);
+	bool is_simple;
 
 	if (!cut_name(line, path)) {
 		reject(request, "The request line must begin with a method.");
 		return;
 	}
-	version = strchr(++path, ' ');
-	if (!version || version == path ||
-	    (strcmp(version, " HTTP/1.0") != 0 && strcmp(version, " HTTP/1.1") != 0)) {
+	/* A balancer's PROXY protocol: skipped, and its addresses are not believed. */
+	if (strcmp(line, "PROXY") == 0)
+		return;
+	version = strchrnul(++path, ' ');
+	is_simple = *path == '/' && !version[strspn(version, " ")];
+	if (version == path || (!is_simple && strcmp(version, " HTTP/1.0") != 0 &&
+				   strcmp(version, " HTTP/1.1") != 0)) {
 		reject(request, "The request line must end in HTTP/1.0 or HTTP/1.1.");
 		return;
 	}
 	*version = '\0';
 	request->method = method;
 	parse_path(request, path);
-	request->state = REQUEST_HEADERS;
+	request->state = is_simple ? REQUEST_COMPLETE : REQUEST_HEADERS;
+}
+
+/* RFC 9110, 12.5.1: "TYPE;PARAMETER;q=WEIGHT, …". */
+static void
+parse_accept(struct http_request *request, char *list)
+{
+	for (char *item; (item = value_next_item(&list));) {
+		const char *type = value_trim(strsep(&item, ";"));
+		const char *named = item ? strcasestr(item, "q=") : NULL;
+		float weight = named ? strtof(named + 2, NULL) : 1;
+		float *best = NULL;
+
+		if (strcasecmp(type, "application/openmetrics-text") == 0)
+			best = &request->accepts_openmetrics;
+		else if (strcasecmp(type, "text/plain") == 0 ||
+			 strcasecmp(type, "text/*") == 0)
+			best = &request->accepts_text;
+		if (best && weight > *best)
+			*best = weight;
+	}
 }
 
 static void
@@ -139,27 +148,23 @@ parse_content_length(struct http_request *request, const char *value)
 static void
 parse_header(struct http_request *request)
 {
-	char *name = request->line, *value = strchr(name, ':'), *end;
+	char *name = request->line, *value = strchr(name, ':');
 
 	if (!cut_name(name, value)) {
 		reject(request, "A header line must be a name, a colon and a value.");
 		return;
 	}
-	value++;
-	value += strspn(value, " \t");
-	for (end = strchr(value, '\0'); end > value && strchr(" \t", end[-1]);)
-		*--end = '\0';
+	value = value_trim(value + 1);
 	if (strcasecmp(name, "Content-Length") == 0)
 		parse_content_length(request, value);
 	else if (strcasecmp(name, "Transfer-Encoding") == 0)
 		reject(request, "A body must have a Content-Length.");
 	else if (strcasecmp(name, "Expect") == 0)
 		request->expects_continue = true;
-	else if (strcasecmp(name, "X-Haproxy-Server-State") == 0 &&
-		 strncmp(value, "DOWN", 4) == 0 && request->wait == WAIT_NOT &&
-		 (request->path == PATH_LEADER || request->path == PATH_UI ||
-		     request->path == PATH_CONTROLLER))
-		request->wait = WAIT_CHECK;
+	else if (strcasecmp(name, "Accept") == 0)
+		parse_accept(request, value);
+	else if (strcasecmp(name, "X-Haproxy-Server-State") == 0)
+		request->is_down = strncmp(value, "DOWN", 4) == 0;
 }
 
 static void

@@ -15,29 +15,6 @@
 
 enum http_method { METHOD_GET, METHOD_HEAD, METHOD_OPTIONS, METHOD_OTHER };
 
-enum http_path {
-	PATH_LEADER, /* "/" too */
-	PATH_FOLLOWER,
-	PATH_HEALTH,
-	PATH_UI,         /* whether users may be sent to this node */
-	PATH_CONTROLLER, /* whether its controller has the cluster's data */
-	PATH_REACHES,    /* whether its web UI gets the leader's data */
-	PATH_STATUS,
-	PATH_METRICS,
-	PATH_OVERVIEW,       /* the page of the cluster */
-	PATH_OVERVIEW_STILL, /* the same without reloading itself */
-	PATH_NO_LEADER,      /* the page that HAProxy shows in place of a UI */
-	PATH_OTHER
-};
-
-/* Whether the response is wanted when it is 200, and not before. */
-enum http_wait {
-	WAIT_NOT,
-	WAIT_CHECK, /* by HAProxy, which has the node down: as long as a check may last
-		     */
-	WAIT_LONG,  /* by a path /…/wait */
-};
-
 enum request_state {
 	REQUEST_LINE,
 	REQUEST_HEADERS,
@@ -52,8 +29,11 @@ enum request_state {
 struct http_request {
 	enum request_state state;
 	enum http_method method;
-	enum http_path path;
-	enum http_wait wait;
+	char path[32]; /* without a query and spare slashes; "": it is longer */
+	bool is_down;  /* HAProxy, which asks, has this node down */
+	/* How much it wants each format of metrics, by Accept: 0 to 1; -1: not named.
+	 */
+	float accepts_openmetrics, accepts_text;
 	const char *fault; /* static, a sentence */
 
 	/* The rest is the parser's own. */

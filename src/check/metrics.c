@@ -3,335 +3,242 @@
 #include <string.h>
 
 #include "cluster/finding.h"
+#include "host/watch_report.h"
+#include "overview/view.h"
 #include "probe/verdict.h"
 
-/* Of the states of `role` and `vrrp` in /status. */
-static const char *const roles[] = {"leader", "follower", "unknown", NULL};
-static const char *const vrrp_states[] = {
-    "master", "backup", "fault", "stopped", "unknown", NULL};
-/* Of a server's states. */
-static const char *const up[] = {"up", NULL};
-static const char *const drained[] = {"drain", "maintenance", NULL};
+enum type { GAUGE, COUNTER, INFO, STATESET, SUMMARY };
 
-/* OpenMetrics, "Metric Families": type, unit and help come before the samples. */
+/* As OpenMetrics calls it, as the older format does, and how a sample's name ends. */
+static const struct {
+	const char *open, *text, *suffix;
+} types[] = {
+    [GAUGE] = {"gauge", "gauge", ""},
+    [COUNTER] = {"counter", "counter", "_total"},
+    [INFO] = {"info", "gauge", "_info"},
+    [STATESET] = {"stateset", "gauge", ""},
+    [SUMMARY] = {"summary", "summary", ""},
+};
+
+/* A list of /status, or of derive(), whose items are samples. */
+struct samples {
+	const char *list;         /* NULL: /status itself is the one item */
+	const char *labels[4][2]; /* label, member */
+};
+
+/* clang-format off */
+#define EACH(list, ...) &(const struct samples){list, {__VA_ARGS__}}
+#define EACH_SERVER     EACH("haproxy.servers", {"backend", "backend"}, {"server", "name"})
+
+static const struct family {
+	const char *name; /* after "cmonha_"; the value of one in seconds is in ms */
+	enum type type;
+	const char *value;             /* an item's member; without it, no sample */
+	const struct samples *samples; /* NULL: one, without labels */
+	const char *help;
+} families[] = {
+    /* clang-format on */
+    {"build", INFO, "version", EACH(NULL, {"version", "version"}),
+	"The running cmonhachk."},
+    {"node", INFO, "node", EACH(NULL, {"node", "node"}),
+	"The node of the cluster file."},
+    {"cluster_file", INFO, "checksum", EACH(NULL, {"checksum", "checksum"}),
+	"The applied cluster file."},
+    {"haproxy", INFO, "haproxy.version", EACH(NULL, {"version", "haproxy.version"}),
+	"The running HAProxy."},
+    {"role", STATESET, "is", EACH("role_set", {"cmonha_role", "name"}),
+	"Role of this node."},
+    {"reason", STATESET, "is", EACH("reason_set", {"cmonha_reason", "name"}),
+	"Reason for the role."},
+    {"vrrp_state", STATESET, "is", EACH("vrrp_set", {"cmonha_vrrp_state", "name"}),
+	"State of keepalived."},
+    {"has_data", GAUGE, "has_data", NULL, "1 if users get this controller's data."},
+    {"shown", GAUGE, "shown", NULL, "1 if users may be sent to this node."},
+    {"role_age_seconds", GAUGE, "since_ms", NULL,
+	"Time since role or reason last changed."},
+    {"reply_age_seconds", GAUGE, "age_ms", NULL, "Age of the controller's reply."},
+    {"uptime_seconds", GAUGE, "uptime_ms", NULL,
+	"Time since this cmonhachk was started."},
+    {"cluster_file_edited", GAUGE, "edited", NULL,
+	"1 if the cluster file differs from the applied one."},
+    {"transitions", COUNTER, "counters.transitions", NULL,
+	"Changes of role or reason."},
+    {"rounds", COUNTER, "counters.rounds", NULL,
+	"Rounds of queries to the controllers."},
+    {"answers", COUNTER, "counters.answers", NULL, "HTTP responses sent."},
+    {"answers_refused", COUNTER, "counters.refused", NULL,
+	"HTTP responses to clients that are not allowed."},
+    {"connections_dropped", COUNTER, "counters.dropped", NULL,
+	"Connections closed without a response."},
+    {"controllers", GAUGE, "quorum.controllers", NULL, "Controllers of the cluster."},
+    {"controllers_reachable", GAUGE, "quorum.reachable", NULL,
+	"Controllers that this leader reaches, itself included."},
+    {"controllers_needed", GAUGE, "quorum.needed", NULL,
+	"Controllers that are a majority."},
+    {"vrrp_state_age_seconds", GAUGE, "vrrp.since_ms", NULL,
+	"Time since keepalived's state last changed."},
+    {"haproxy_up", GAUGE, "haproxy.answers", NULL,
+	"1 if HAProxy responds on its socket."},
+    {"haproxy_old_workers", GAUGE, "haproxy.old_workers", NULL,
+	"HAProxy processes that a reload left, with connections."},
+    {"ping_duration_seconds", SUMMARY, "counters.ping_ms_total", NULL,
+	"Pings of this node's controller."},
+    {"vip_held", GAUGE, "here", EACH("vips", {"vip", "address"}),
+	"1 if this node has the virtual IP."},
+    {"peer_reachable", GAUGE, "reachable", EACH("peers", {"peer", "name"}),
+	"1 if the other controller replied lately."},
+    {"haproxy_server_up", GAUGE, "up", EACH_SERVER,
+	"1 if HAProxy sends users to this server."},
+    {"haproxy_server_drained", GAUGE, "drained", EACH_SERVER,
+	"1 if an administrator disabled or drained it."},
+    {"haproxy_server_state_age_seconds", GAUGE, "since_ms", EACH_SERVER,
+	"Time since its state last changed."},
+    {"haproxy_server_sessions", GAUGE, "sessions", EACH_SERVER,
+	"Sessions to this server."},
+    {"unit_running", GAUGE, "running", EACH("unit_list", {"unit", "name"}),
+	"1 if the unit runs."},
+    {"unit_outdated", GAUGE, "outdated", EACH("unit_list", {"unit", "name"}),
+	"1 if it runs an older program than is installed."},
+    {"unit", INFO, "name",
+	EACH("unit_list", {"unit", "name"}, {"version", "version"},
+	    {"installed", "installed"}),
+	"Versions of the unit's program."},
+    {"problems", GAUGE, "count", EACH("kinds", {"kind", "name"}),
+	"Problems of this node by kind."},
+    {"problem", INFO, "kind",
+	EACH(
+	    "causes", {"kind", "kind"}, {"severity", "severity"}, {"remedy", "remedy"}),
+	"The first problem of each kind, and what to do."},
+};
+
 static void
-add_family(struct text *body, const char *name, const char *type, const char *help)
+append(json_t *all, const char *list, json_t *item)
 {
-	size_t length = strlen(name), unit = strlen("_seconds");
+	if (!member(all, list))
+		json_object_set_new(all, list, json_array());
+	json_array_append_new(member(all, list), item);
+}
 
-	text_addf(body, "# TYPE %s %s\n", name, type);
-	if (length > unit && strcmp(name + length - unit, "_seconds") == 0)
-		text_addf(body, "# UNIT %s seconds\n", name);
-	text_addf(body, "# HELP %s %s\n", name, help);
+static void
+append_state(json_t *all, const char *list, const char *path, const char *name)
+{
+	append(all, list,
+	    json_pack("{s:s, s:b}", "name", name, "is", member_is(all, path, name)));
+}
+
+/* A copy of /status that also has as numbers and lists what it says in words. */
+static json_t *
+derive(const json_t *status)
+{
+	static const char *const vrrp_states[] = {WATCH_REPORT_STATES, NULL};
+	json_t *all = json_deep_copy(status), *problems = member(all, "problems"),
+	       *item;
+	const char *name;
+	size_t i;
+
+	json_object_set_new(all, "has_data", json_boolean(view_has_data(status)));
+	for (enum role role = 0; role <= ROLE_LEADER; role++)
+		append_state(all, "role_set", "role", role_name(role));
+	for (enum reason reason = 0; reason < REASONS; reason++)
+		append_state(all, "reason_set", "reason", reason_name(reason));
+	for (i = 0; vrrp_states[i]; i++)
+		append_state(all, "vrrp_set", "vrrp.state", vrrp_states[i]);
+	/* A follower does not query its peers. */
+	if (!json_is_integer(member(all, "quorum.reachable")))
+		json_object_del(all, "peers");
+	json_array_foreach (member(all, "haproxy.servers"), i, item) {
+		bool drained = member_is(item, "state", "drain") ||
+			       member_is(item, "state", "maintenance");
+
+		json_object_set_new(item, "drained", json_boolean(drained));
+		json_object_set_new(
+		    item, "up", json_boolean(member_is(item, "state", "up")));
+	}
+	json_object_foreach (member(all, "units"), name, item) {
+		json_object_set_new(item, "name", json_string(name));
+		append(all, "unit_list", json_incref(item));
+	}
+	for (i = 0; (name = finding_kind(i)); i++)
+		append(all, "kinds",
+		    json_pack("{s:s, s:i}", "name", name, "count",
+			(int)findings_count(problems, name)));
+	json_array_foreach (problems, i, item)
+		if (!findings_count(member(all, "causes"), member_string(item, "kind")))
+			append(all, "causes", json_incref(item));
+	return all;
 }
 
 /* OpenMetrics, "Escaping". */
 static void
-add_label(struct text *body, const char *name, const json_t *value)
+add_labels(struct text *body, const struct samples *samples, const json_t *item)
 {
-	const char *string = json_string_value(value);
+	for (size_t i = 0; samples->labels[i][0]; i++) {
+		const char *at = json_string_value(member(item, samples->labels[i][1]));
 
-	text_addf(body, "%s=\"", name);
-	for (const char *at = string ? string : ""; *at; at++) {
-		if (*at == '\n')
-			text_addf(body, "\\n");
-		else
-			text_addf(body, *at == '"' || *at == '\\' ? "\\%c" : "%c", *at);
+		text_addf(body, "%c%s=\"", i ? ',' : '{', samples->labels[i][0]);
+		for (; at && *at; at++)
+			text_addf(body, "%s%c", strchr("\"\\\n", *at) ? "\\" : "",
+			    *at == '\n' ? 'n' : *at);
+		text_addf(body, "\"");
 	}
-	text_addf(body, "\"");
+	text_addf(body, "}");
 }
 
-static bool
-is_known(const json_t *value)
-{
-	return value && !json_is_null(value);
-}
-
-/* A boolean is 0 or 1; milliseconds become seconds. */
 static void
-add_number(struct text *body, const json_t *value, bool milliseconds)
+add_sample(struct text *body, const struct family *family, const json_t *item)
 {
-	json_int_t number = json_integer_value(value);
+	const json_t *value = member(item, family->value);
+	long long number =
+	    json_is_integer(value) ? json_integer_value(value) : !json_is_false(value);
 
-	if (json_is_boolean(value))
-		text_addf(body, " %d\n", json_is_true(value));
-	else if (milliseconds)
-		text_addf(body, " %lld.%03d\n", (long long)(number / 1000),
-		    (int)(number % 1000));
+	if (!value || json_is_null(value))
+		return;
+	text_addf(body, "cmonha_%s%s", family->name, types[family->type].suffix);
+	if (family->type == SUMMARY) /* the pings are the only one; no quantiles */
+		text_addf(body, "_count %lld\ncmonha_%s_sum",
+		    json_integer_value(member(item, "counters.pings")), family->name);
+	if (family->samples)
+		add_labels(body, family->samples, item);
+	if (strstr(family->name, "_seconds"))
+		text_addf(body, " %lld.%03lld\n", number / 1000, number % 1000);
 	else
-		text_addf(body, " %lld\n", (long long)number);
+		text_addf(body, " %lld\n", number);
 }
 
-/* A number of /status that is one sample. */
-static const struct single {
-	const char *object; /* NULL: of /status itself */
-	const char *member;
-	const char *name;
-	const char *type; /* a counter's sample has the suffix _total */
-	bool milliseconds;
-	const char *help;
-} singles[] = {
-    {NULL, "shown", "cmonha_shown", "gauge", false,
-	"1 if users may be sent to this node."},
-    {NULL, "since_ms", "cmonha_role_age_seconds", "gauge", true,
-	"Time since role or reason last changed."},
-    {NULL, "age_ms", "cmonha_reply_age_seconds", "gauge", true,
-	"Age of the controller's reply."},
-    {NULL, "uptime_ms", "cmonha_uptime_seconds", "gauge", true,
-	"Time since this cmonhachk was started."},
-    {NULL, "edited", "cmonha_cluster_file_edited", "gauge", false,
-	"1 if the cluster file differs from the applied one."},
-    {"counters", "transitions", "cmonha_transitions", "counter", false,
-	"Changes of role or reason."},
-    {"counters", "rounds", "cmonha_rounds", "counter", false,
-	"Rounds of queries to the controllers."},
-    {"counters", "answers", "cmonha_answers", "counter", false, "HTTP responses sent."},
-    {"counters", "refused", "cmonha_answers_refused", "counter", false,
-	"HTTP responses to clients that are not allowed."},
-    {"counters", "dropped", "cmonha_connections_dropped", "counter", false,
-	"Connections closed without a response."},
-    {"quorum", "controllers", "cmonha_controllers", "gauge", false,
-	"Controllers of the cluster."},
-    {"quorum", "reachable", "cmonha_controllers_reachable", "gauge", false,
-	"Controllers that this leader reaches, itself included."},
-    {"quorum", "needed", "cmonha_controllers_needed", "gauge", false,
-	"Controllers that are a majority."},
-    {"vrrp", "since_ms", "cmonha_vrrp_state_age_seconds", "gauge", true,
-	"Time since keepalived's state last changed."},
-    {"haproxy", "answers", "cmonha_haproxy_up", "gauge", false,
-	"1 if HAProxy responds on its socket."},
-    {"haproxy", "old_workers", "cmonha_haproxy_old_workers", "gauge", false,
-	"HAProxy processes that a reload left, with connections."},
-};
-
+/* In the older format a family has the name of its samples, and no unit. */
 static void
-add_singles(struct text *body, const json_t *status)
+add_family(struct text *body, const struct family *family, const json_t *all, bool open)
 {
-	for (size_t i = 0; i < sizeof(singles) / sizeof(singles[0]); i++) {
-		const struct single *row = &singles[i];
-		const json_t *object =
-		    row->object ? json_object_get(status, row->object) : status;
-		const json_t *value = json_object_get(object, row->member);
+	const char *list = family->samples ? family->samples->list : NULL;
+	const char *name = family->name,
+		   *suffix = open ? "" : types[family->type].suffix;
+	struct text samples = {0};
 
-		if (!is_known(value))
-			continue;
-		add_family(body, row->name, row->type, row->help);
-		text_addf(body, "%s%s", row->name,
-		    strcmp(row->type, "counter") == 0 ? "_total" : "");
-		add_number(body, value, row->milliseconds);
-	}
-}
-
-/* The pings and their time as a summary without quantiles. */
-static void
-add_pings(struct text *body, const json_t *status)
-{
-	const char *name = "cmonha_ping_duration_seconds";
-	const json_t *counters = json_object_get(status, "counters");
-
-	add_family(body, name, "summary", "Pings of this node's controller.");
-	text_addf(body, "%s_count", name);
-	add_number(body, json_object_get(counters, "pings"), false);
-	text_addf(body, "%s_sum", name);
-	add_number(body, json_object_get(counters, "ping_ms_total"), true);
-}
-
-/* OpenMetrics, "StateSet": the label has the name of the family. */
-static void
-add_state(struct text *body, const char *name, const json_t *value, const char *state)
-{
-	const char *current = json_string_value(value);
-
-	text_addf(body, "%s{%s=\"%s\"} %d\n", name, name, state,
-	    current && strcmp(current, state) == 0);
-}
-
-static void
-add_states(struct text *body, const json_t *status)
-{
-	const json_t *vrrp = json_object_get(status, "vrrp");
-
-	add_family(body, "cmonha_role", "stateset", "Role of this node.");
-	for (size_t i = 0; roles[i]; i++)
-		add_state(
-		    body, "cmonha_role", json_object_get(status, "role"), roles[i]);
-	add_family(body, "cmonha_reason", "stateset", "Reason for the role.");
-	for (enum reason reason = 0; reason < REASONS; reason++)
-		add_state(body, "cmonha_reason", json_object_get(status, "reason"),
-		    reason_name(reason));
-	add_family(body, "cmonha_vrrp_state", "stateset", "State of keepalived.");
-	for (size_t i = 0; vrrp_states[i]; i++)
-		add_state(body, "cmonha_vrrp_state", json_object_get(vrrp, "state"),
-		    vrrp_states[i]);
-}
-
-/* OpenMetrics, "Info": a sample of value 1 whose labels are the information. */
-static void
-add_info(struct text *body, const char *name, const char *help, const char *label,
-    const json_t *value)
-{
-	if (!is_known(value))
+	if (!list)
+		add_sample(&samples, family, all);
+	for (size_t i = 0; list && i < json_array_size(member(all, list)); i++)
+		add_sample(&samples, family, json_array_get(member(all, list), i));
+	if (!samples.data)
 		return;
-	add_family(body, name, "info", help);
-	text_addf(body, "%s_info{", name);
-	add_label(body, label, value);
-	text_addf(body, "} 1\n");
+	text_addf(body, "# TYPE cmonha_%s%s %s\n", name, suffix,
+	    open ? types[family->type].open : types[family->type].text);
+	if (open && strstr(name, "_seconds"))
+		text_addf(body, "# UNIT cmonha_%s seconds\n", name);
+	text_addf(body, "# HELP cmonha_%s%s %s\n%s", name, suffix, family->help,
+	    samples.data);
+	text_free(&samples);
 }
 
-/* What the samples of a list of objects are made of. */
-struct list {
-	const char *name;
-	const char *help;
-	const char *const (*labels)[2]; /* label, member; ends with NULL */
-	const char *member; /* NULL: the labels are the information, and the value 1 */
-	/* The value is 1 if the member is one of these words; NULL: it is a number. */
-	const char *const *words;
-	bool milliseconds;
-};
-
-static bool
-is_one_of(const json_t *value, const char *const words[])
+const char *
+metrics_add(struct text *body, const json_t *status, enum metrics_format format)
 {
-	const char *string = json_string_value(value);
+	json_t *all = derive(status);
 
-	for (size_t i = 0; string && words[i]; i++)
-		if (strcmp(string, words[i]) == 0)
-			return true;
-	return false;
-}
-
-/* One sample for each object of a list; objects without the member are left out. */
-static void
-add_list(struct text *body, const json_t *list, const struct list *how)
-{
-	json_t *item;
-	size_t i;
-
-	if (json_array_size(list) == 0)
-		return;
-	add_family(body, how->name, how->member ? "gauge" : "info", how->help);
-	json_array_foreach ((json_t *)list, i, item) {
-		const json_t *value = json_object_get(item, how->member);
-
-		if (how->member && !is_known(value))
-			continue;
-		text_addf(body, how->member ? "%s{" : "%s_info{", how->name);
-		for (size_t j = 0; how->labels[j][0]; j++) {
-			text_addf(body, j ? "," : "");
-			add_label(body, how->labels[j][0],
-			    json_object_get(item, how->labels[j][1]));
-		}
-		text_addf(body, "}");
-		if (!how->member || how->words)
-			text_addf(body, " %d\n",
-			    !how->member || is_one_of(value, how->words));
-		else
-			add_number(body, value, how->milliseconds);
-	}
-}
-
-static const char *const vip_labels[][2] = {{"vip", "address"}, {NULL, NULL}};
-static const char *const peer_labels[][2] = {{"peer", "name"}, {NULL, NULL}};
-static const char *const server_labels[][2] = {
-    {"backend", "backend"}, {"server", "name"}, {NULL, NULL}};
-static const char *const unit_labels[][2] = {{"unit", "name"}, {NULL, NULL}};
-static const char *const version_labels[][2] = {
-    {"unit", "name"}, {"version", "version"}, {"installed", "installed"}, {NULL, NULL}};
-
-static const struct list vip_list = {"cmonha_vip_held",
-    "1 if this node has the virtual IP.", vip_labels, "here", NULL, false};
-static const struct list peer_list = {"cmonha_peer_reachable",
-    "1 if the other controller replied lately.", peer_labels, "reachable", NULL, false};
-static const struct list server_lists[] = {
-    {"cmonha_haproxy_server_up", "1 if HAProxy sends users to this server.",
-	server_labels, "state", up, false},
-    {"cmonha_haproxy_server_drained", "1 if an administrator disabled or drained it.",
-	server_labels, "state", drained, false},
-    {"cmonha_haproxy_server_state_age_seconds", "Time since its state last changed.",
-	server_labels, "since_ms", NULL, true},
-    {"cmonha_haproxy_server_sessions", "Sessions to this server.", server_labels,
-	"sessions", NULL, false},
-};
-static const struct list unit_lists[] = {
-    {"cmonha_unit_running", "1 if the unit runs.", unit_labels, "running", NULL, false},
-    {"cmonha_unit_outdated", "1 if it runs an older program than is installed.",
-	unit_labels, "outdated", NULL, false},
-    {"cmonha_unit", "Versions of the unit's program.", version_labels, NULL, NULL,
-	false},
-};
-
-/* In /status they are members of one object: a list of them, each with its name. */
-static json_t *
-list_units(const json_t *status)
-{
-	json_t *units = json_object_get(status, "units"), *list = json_array(), *unit;
-	const char *name;
-
-	json_object_foreach (units, name, unit) {
-		json_array_append_new(list, json_copy(unit));
-		json_object_set_new(json_array_get(list, json_array_size(list) - 1),
-		    "name", json_string(name));
-	}
-	return list;
-}
-
-static void
-add_lists(struct text *body, const json_t *status)
-{
-	const json_t *servers =
-	    json_object_get(json_object_get(status, "haproxy"), "servers");
-	const json_t *reachable =
-	    json_object_get(json_object_get(status, "quorum"), "reachable");
-	json_t *units = list_units(status);
-
-	add_list(body, json_object_get(status, "vips"), &vip_list);
-	/* A follower does not query its peers. */
-	if (is_known(reachable))
-		add_list(body, json_object_get(status, "peers"), &peer_list);
-	for (size_t i = 0; i < sizeof(server_lists) / sizeof(server_lists[0]); i++)
-		add_list(body, servers, &server_lists[i]);
-	for (size_t i = 0; i < sizeof(unit_lists) / sizeof(unit_lists[0]); i++)
-		add_list(body, units, &unit_lists[i]);
-	json_decref(units);
-}
-
-static void
-add_problems(struct text *body, const json_t *status)
-{
-	const json_t *problems = json_object_get(status, "problems");
-	json_t *problem;
-	size_t i;
-
-	add_family(body, "cmonha_problems", "gauge", "Problems of this node by kind.");
-	for (size_t row = 0; finding_kind(row); row++) {
-		const char *kind = finding_kind(row);
-		int count = 0;
-
-		json_array_foreach ((json_t *)problems, i, problem)
-			count +=
-			    strcmp(json_string_value(json_object_get(problem, "kind")),
-				kind) == 0;
-		text_addf(body, "cmonha_problems{kind=\"%s\"} %d\n", kind, count);
-	}
-}
-
-void
-metrics_add(struct text *body, const json_t *status)
-{
-	const json_t *haproxy = json_object_get(status, "haproxy");
-
-	add_info(body, "cmonha_build", "The running cmonhachk.", "version",
-	    json_object_get(status, "version"));
-	add_info(body, "cmonha_node", "The node of the cluster file.", "node",
-	    json_object_get(status, "node"));
-	add_info(body, "cmonha_cluster_file", "The applied cluster file.", "checksum",
-	    json_object_get(status, "checksum"));
-	add_info(body, "cmonha_haproxy", "The running HAProxy.", "version",
-	    json_object_get(haproxy, "version"));
-	add_states(body, status);
-	add_singles(body, status);
-	add_pings(body, status);
-	add_lists(body, status);
-	add_problems(body, status);
+	for (size_t i = 0; i < sizeof(families) / sizeof(families[0]); i++)
+		add_family(body, &families[i], all, format == METRICS_OPEN);
+	json_decref(all);
+	if (format == METRICS_TEXT)
+		return "text/plain; version=0.0.4; charset=utf-8";
 	text_addf(body, "# EOF\n");
+	return "application/openmetrics-text; version=1.0.0; charset=utf-8";
 }

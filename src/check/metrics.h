@@ -1,6 +1,6 @@
 /*
- * The body of /metrics: the numbers of /status in the OpenMetrics text format, version
- * 1.0. cmonhachk(8) has a table of the metrics. Owns their names and nothing else.
+ * The body of /metrics: the numbers of /status for collectors.
+ * cmonhachk(8) has a table of the metrics. Owns their names and nothing else.
  */
 #ifndef CMONHA_CHECK_METRICS_H
 #define CMONHA_CHECK_METRICS_H
@@ -9,9 +9,14 @@
 
 #include "base/text.h"
 
-#define METRICS_TYPE "application/openmetrics-text; version=1.0.0; charset=utf-8"
+/* OpenMetrics 1.0, and Prometheus' text format 0.0.4: the samples are the same. */
+enum metrics_format { METRICS_OPEN, METRICS_TEXT };
 
-/* Appends all metrics of an object of status_json_make(). What is null is left out. */
-void metrics_add(struct text *body, const json_t *status);
+/*
+ * Appends all metrics of an object of status_json_make(), and returns their media type.
+ * What is null is left out.
+ */
+const char *
+metrics_add(struct text *body, const json_t *status, enum metrics_format format);
 
 #endif

@@ -14,7 +14,7 @@ once_print(const struct config *config, bool json)
 	struct text output = {0};
 	struct node_state node;
 	struct verdict verdict;
-	struct status status = {config, &verdict, &counters, &node};
+	struct status status = {config, &verdict, &counters, &node, NULL, NULL};
 
 	probe_round(probe, begin + probe_round_ms(config), &verdict);
 	probe_free(probe);
@@ -25,20 +25,13 @@ once_print(const struct config *config, bool json)
 	} else {
 		text_addf(&output, "%s: %s (%s) by %s in %lld ms\n", config->name,
 		    role_name(verdict.role), reason_name(verdict.reason),
-		    verdict.source == SOURCE_S9S ? "s9s" : "rpc",
-		    (long long)(clock_now() - begin));
+		    source_name(verdict.source), (long long)(clock_now() - begin));
 		verdict_explain(&output, &verdict);
 		text_addf(&output, "\n");
 	}
 	fputs(text_string(&output), stdout);
 	text_free(&output);
-	switch (verdict.role) {
-	case ROLE_LEADER:
-		return 0;
-	case ROLE_FOLLOWER:
-		return 1;
-	case ROLE_UNKNOWN:
-		break;
-	}
-	return 2;
+	if (verdict.role == ROLE_UNKNOWN)
+		return 2;
+	return verdict.role == ROLE_LEADER ? 0 : 1;
 }

@@ -30,14 +30,8 @@ static const char help[] =
 static void
 parse_source(const char *word, struct config_options *options)
 {
-	static const char *const words[] = {
-	    [SOURCE_AUTO] = "auto",
-	    [SOURCE_RPC] = "rpc",
-	    [SOURCE_S9S] = "s9s",
-	};
-
 	for (enum source source = SOURCE_AUTO; source <= SOURCE_S9S; source++)
-		if (strcmp(word, words[source]) == 0) {
+		if (strcmp(word, source_name(source)) == 0) {
 			options->source = source;
 			options->source_given = true;
 			return;

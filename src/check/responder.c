@@ -17,11 +17,10 @@ responder_start(struct responder *responder, const struct config *config, bool r
 {
 	*responder = (struct responder){.config = config, .resident = resident};
 	responder->verdict_ready = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	responder->survey_ready = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	if (responder->verdict_ready < 0 || responder->survey_ready < 0)
+	if (responder->verdict_ready < 0)
 		log_fatal(EX_OSERR, "cannot start the server: %s", strerror(errno));
 	node_state_init(&responder->node, "");
-	pages_init(&responder->pages, config, responder->survey_ready);
+	survey_init(&responder->survey, &config->cluster);
 	responder->counters = (struct counters){.started = clock_now()};
 	responder->counters.since = responder->counters.started;
 	verdict_init(&responder->verdict, REASON_TIME_OUT, responder->counters.started);
@@ -31,11 +30,10 @@ responder_start(struct responder *responder, const struct config *config, bool r
 void
 responder_stop(struct responder *responder)
 {
-	pages_clear(&responder->pages);
+	survey_clear(&responder->survey);
 	probe_thread_stop(responder->probe_thread);
 	node_state_clear(&responder->node);
 	close(responder->verdict_ready);
-	close(responder->survey_ready);
 }
 
 /* Counts, and logs one line for, each change of role or reason. */
@@ -85,25 +83,20 @@ read_verdict(struct responder *responder)
 }
 
 bool
-responder_has(struct responder *responder, const struct http_request *request)
+responder_has(struct responder *responder, enum route_need need)
 {
-	switch (http_response_need(request)) {
-	case NEED_VERDICT:
-		if (clock_now() >= responder->verdict.expires)
-			read_verdict(responder);
-		if (clock_now() < responder->verdict.expires)
+	if (need == NEED_SURVEY) {
+		if (survey_is_fresh(&responder->survey))
 			return true;
-		probe_thread_request(responder->probe_thread);
+		survey_request(&responder->survey);
 		return false;
-	case NEED_SURVEY:
-		if (pages_are_fresh(&responder->pages))
-			return true;
-		pages_request(&responder->pages);
-		return false;
-	case NEED_NOTHING:
-		break;
 	}
-	return true;
+	if (clock_now() >= responder->verdict.expires)
+		read_verdict(responder);
+	if (clock_now() < responder->verdict.expires)
+		return true;
+	probe_thread_request(responder->probe_thread);
+	return false;
 }
 
 void
@@ -136,22 +129,6 @@ time_out(struct verdict *verdict, const struct verdict *latest)
 	memcpy(verdict->peers, latest->peers, sizeof(verdict->peers));
 }
 
-static void
-respond_with_verdict(struct responder *responder, const struct http_request *request,
-    bool late, struct text *response)
-{
-	struct verdict verdict = responder->verdict;
-	struct status status = {
-	    responder->config, &verdict, &responder->counters, &responder->node};
-
-	if (late)
-		time_out(&verdict, &responder->verdict);
-	/* A web UI that follows the leader does not need this node's controller. */
-	if (late && responder->config->ui_follows)
-		verdict.shown = responder->verdict.shown;
-	http_response_verdict(response, request, &status);
-}
-
 /* Counts, and logs one client a minute at most: they must not fill the journal. */
 static void
 note_refused(struct responder *responder, const struct address *client)
@@ -172,21 +149,17 @@ void
 responder_respond(struct responder *responder, const struct http_request *request,
     const struct address *client, bool late, struct text *response)
 {
-	struct text page = {0};
+	struct verdict verdict = responder->verdict;
+	struct status status = {responder->config, &verdict, &responder->counters,
+	    &responder->node, &responder->survey, request};
 
 	responder->counters.answers++;
 	if (request->state == REQUEST_REFUSED)
 		note_refused(responder, client);
-	switch (http_response_need(request)) {
-	case NEED_VERDICT:
-		respond_with_verdict(responder, request, late, response);
-		break;
-	case NEED_SURVEY:
-		pages_add(&responder->pages, request->path, &page);
-		http_response_page(response, request, &page);
-		text_free(&page);
-		break;
-	case NEED_NOTHING:
-		http_response_error(response, request);
-	}
+	if (late)
+		time_out(&verdict, &responder->verdict);
+	/* A web UI that follows the leader does not need this node's controller. */
+	if (responder->config->ui_follows)
+		verdict.shown = responder->verdict.shown;
+	http_response_make(response, &status);
 }

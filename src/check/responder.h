@@ -1,6 +1,6 @@
 /*
  * What the resident check knows at the moment, and the responses made from it: the
- * latest verdict of the probe's thread, the pages, the state of this node, the
+ * latest verdict of the probe's thread, the survey, the state of this node, the
  * counters. Owns these and logs each change of role; never waits, and never touches a
  * client's socket (see server.h).
  */
@@ -8,10 +8,6 @@
 #define CMONHA_CHECK_RESPONDER_H
 
 #include "check/http_response.h"
-#include "host/node_state.h"
-#include "check/pages.h"
-#include "check/status_json.h"
-#include "probe/config.h"
 
 struct probe_thread;
 
@@ -19,14 +15,13 @@ struct responder {
 	const struct config *config;
 	bool resident;     /* else it is for one client, and logs nothing */
 	int verdict_ready; /* eventfd: responder_update_verdict() is due */
-	int survey_ready;  /* eventfd: pages_update() is due */
 	struct probe_thread *probe_thread;
 	bool follows;           /* the probe goes on without requests */
 	struct verdict verdict; /* the latest */
 	struct counters counters;
 	clock_ms_t refused_quiet_until; /* no refused client is logged before */
 	struct node_state node;
-	struct pages pages;
+	struct survey survey;
 };
 
 /* Ends the program if there are no more descriptors or threads. */
@@ -35,7 +30,7 @@ void responder_start(
 void responder_stop(struct responder *responder);
 
 /* Whether what the response needs is known and recent; if not, it is requested. */
-bool responder_has(struct responder *responder, const struct http_request *request);
+bool responder_has(struct responder *responder, enum route_need need);
 
 /*
  * Whether a change of the verdict must be noticed though nobody asks for one, since

@@ -45,6 +45,7 @@ struct client {
 	struct text response;
 	size_t sent; /* of the response */
 	struct http_request request;
+	const struct route *route; /* of that, while it waits or is held */
 };
 
 enum { FD_LISTENER, FD_SIGNALS, FD_VERDICT, FD_SURVEY, FD_CLIENTS };
@@ -107,16 +108,17 @@ respond(struct server *server, struct client *client, bool late)
 static void
 respond_or_hold(struct server *server, struct client *client)
 {
-	const struct http_request *request = &client->request;
+	const struct route *route = client->route;
+	bool waits = route->wait == WAIT_LONG ||
+		     (route->wait == WAIT_CHECK && client->request.is_down);
 
-	if (server->listener < 0 || request->wait == WAIT_NOT ||
-	    http_response_need(request) != NEED_VERDICT ||
-	    http_response_is_good(request, &server->responder.verdict)) {
+	if (server->listener < 0 || !waits ||
+	    route_is_good(route, &server->responder.verdict)) {
 		respond(server, client, false);
 		return;
 	}
 	/* A health check keeps its deadline: HAProxy waits 200 ms longer, no more. */
-	if (client->phase != PHASE_HELD && request->wait == WAIT_LONG)
+	if (client->phase != PHASE_HELD && route->wait == WAIT_LONG)
 		client->deadline = clock_now() + HELD_MS;
 	client->phase = PHASE_HELD;
 }
@@ -143,23 +145,27 @@ read_client(struct server *server, struct client *client)
 	client->phase = PHASE_WAITING;
 	if (!client->allowed)
 		request->state = REQUEST_REFUSED;
-	/* A process for one client knows nothing from before: it waits for all nodes.
-	 */
-	if (http_response_need(request) == NEED_SURVEY && !server->responder.resident)
+	client->route = route_find(request);
+	if (!client->route) {
+		respond(server, client, false);
+		return;
+	}
+	/* A process for one client knows nothing yet: it waits for all nodes. */
+	if (client->route->need == NEED_SURVEY && !server->responder.resident)
 		client->deadline += 2 * SURVEY_EXTRA_MS;
-	if (responder_has(&server->responder, request))
+	if (responder_has(&server->responder, client->route->need))
 		respond_or_hold(server, client);
 }
 
 /* What these clients wait for is known. */
 static void
-respond_to_waiting(struct server *server, enum http_need need)
+respond_to_waiting(struct server *server, enum route_need need)
 {
 	for (size_t i = 0; i < server->used; i++) {
 		struct client *client = &server->clients[i];
 
 		if ((client->phase == PHASE_WAITING || client->phase == PHASE_HELD) &&
-		    http_response_need(&client->request) == need)
+		    client->route->need == need)
 			respond_or_hold(server, client);
 	}
 }
@@ -380,7 +386,7 @@ run_loop(struct server *server)
 			respond_to_waiting(server, NEED_VERDICT);
 		}
 		if (fds[FD_SURVEY].revents) {
-			pages_update(&server->responder.pages);
+			survey_update(&server->responder.survey);
 			respond_to_waiting(server, NEED_SURVEY);
 		}
 		/* These come last: a new client may get the place of one above. */
@@ -428,7 +434,7 @@ server_run(const struct config *config, int socket, bool listens)
 	server->fds[FD_SIGNALS].fd = open_signals();
 	responder_start(&server->responder, config, listens);
 	server->fds[FD_VERDICT].fd = server->responder.verdict_ready;
-	server->fds[FD_SURVEY].fd = server->responder.survey_ready;
+	server->fds[FD_SURVEY].fd = server->responder.survey.ready;
 	for (int i = 0; i < FD_CLIENTS; i++)
 		server->fds[i].events = POLLIN;
 	if (listens) {

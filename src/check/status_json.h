@@ -9,7 +9,9 @@
 #include <jansson.h>
 
 #include "base/text.h"
+#include "check/http_request.h"
 #include "host/node_state.h"
+#include "overview/survey.h"
 #include "probe/config.h"
 #include "probe/verdict.h"
 
@@ -45,6 +47,9 @@ struct status {
 	const struct verdict *verdict;
 	const struct counters *counters;
 	struct node_state *node;
+	/* For responses alone. */
+	const struct survey *survey;
+	const struct http_request *request;
 };
 
 /* A new object, for json_decref(). */

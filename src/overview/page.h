@@ -17,18 +17,18 @@ struct page_view {
 	int refresh;      /* after how many seconds the page reloads; 0: never */
 };
 
-/* In both `judged` is as by judgement.h; NULL: not known yet. */
-
-/* Appends the page of the cluster. */
-void page_add_overview(struct text *page, const struct cluster *cluster,
+/* Appends a page. `judged` is as by judgement.h; NULL: not known yet. */
+typedef void page_maker(struct text *page, const struct cluster *cluster,
     const json_t *judged, const struct page_view *view);
 
+/* The page of the cluster. */
+page_maker page_add_overview;
+
 /*
- * Appends the page that everybody gets at the virtual IP without a password while there
+ * The page that everybody gets at the virtual IP without a password while there
  * is no leader: names of nodes and the sentences of verdict.h, and no other text of a
  * node.
  */
-void page_add_no_leader(struct text *page, const struct cluster *cluster,
-    const json_t *judged, const struct page_view *view);
+page_maker page_add_no_leader;
 
 #endif

@@ -1,22 +1,16 @@
 #include "overview/survey.h"
 
-#include <pthread.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
 #include <sysexits.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "overview/judgement.h"
 
-#define STACK_BYTES (256 * 1024)
-
-struct survey {
-	const struct cluster *cluster;
-	int ready;
-	int stop; /* eventfd: ends a query */
-	bool running;
-	pthread_t thread; /* of one query; returns the judgement */
-};
+#define FRESH_MS 1000
+/* When nodes are slower than a client waits, it gets what was known last. */
+#define USABLE_MS 10000
 
 static void *
 run(void *context)
@@ -34,51 +28,61 @@ run(void *context)
 	return judged;
 }
 
-struct survey *
-survey_start(const struct cluster *cluster, int ready)
+void
+survey_init(struct survey *survey, const struct cluster *cluster)
 {
-	struct survey *survey = allocate(sizeof(*survey));
-
-	survey->cluster = cluster;
-	survey->ready = ready;
-	survey->stop = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	if (survey->stop < 0)
+	*survey = (struct survey){.cluster = cluster,
+	    .ready = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
+	    .stop = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+	if (survey->ready < 0 || survey->stop < 0)
 		log_fatal(EX_OSERR, "cannot create an eventfd");
-	return survey;
 }
 
 void
-survey_stop(struct survey *survey)
+survey_clear(struct survey *survey)
 {
-	if (!survey)
-		return;
 	eventfd_write(survey->stop, 1);
-	json_decref(survey_take(survey));
+	if (survey->running)
+		survey_update(survey);
+	json_decref(survey->judged);
 	close(survey->stop);
-	free(survey);
+	close(survey->ready);
 }
 
+bool
+survey_is_fresh(const struct survey *survey)
+{
+	/* Without a cluster file there is nothing to survey. */
+	return survey->cluster->node_count == 0 ||
+	       (survey->judged && clock_now() < survey->made + FRESH_MS);
+}
+
+/* If there can be no thread now, the next request tries again. */
 void
 survey_request(struct survey *survey)
 {
-	pthread_attr_t attributes;
-
-	if (survey->running || pthread_attr_init(&attributes) != 0)
-		return;
-	pthread_attr_setstacksize(&attributes, STACK_BYTES);
-	/* If there can be no thread now, the next request tries again. */
-	survey->running =
-	    pthread_create(&survey->thread, &attributes, run, survey) == 0;
-	pthread_attr_destroy(&attributes);
+	if (!survey->running)
+		survey->running =
+		    pthread_create(&survey->thread, NULL, run, survey) == 0;
 }
 
-json_t *
-survey_take(struct survey *survey)
+void
+survey_update(struct survey *survey)
 {
-	void *judged = NULL;
+	eventfd_t ignored;
+	void *judged;
 
-	if (survey->running)
-		pthread_join(survey->thread, &judged);
+	pthread_join(survey->thread, &judged);
+	eventfd_read(survey->ready, &ignored);
+	json_decref(survey->judged);
 	survey->running = false;
-	return judged;
+	survey->judged = judged;
+	survey->made = clock_now();
+	survey->second = time(NULL);
+}
+
+const json_t *
+survey_judgement(const struct survey *survey)
+{
+	return clock_now() < survey->made + USABLE_MS ? survey->judged : NULL;
 }

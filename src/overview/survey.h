@@ -1,34 +1,42 @@
 /*
  * A query and judgement of the cluster in a thread of its own, so that its owner never
- * waits for a node. Owns the thread, of which there is one at a time, and only when it
- * is asked for.
+ * waits for a node. Owns the thread, which runs only when it is asked for, and the
+ * latest judgement: all clients of a second cost the nodes no more than one does.
  */
 #ifndef CMONHA_OVERVIEW_SURVEY_H
 #define CMONHA_OVERVIEW_SURVEY_H
 
 #include <jansson.h>
+#include <pthread.h>
 
+#include "base/clock.h"
 #include "cluster/cluster.h"
-
-struct survey;
-
-/*
- * `ready` is the caller's eventfd: it is written when there is a judgement to take. The
- * cluster must outlive the survey; its `deadline` bounds how long the nodes are waited
- * for, see SURVEY_EXTRA_MS. The thread inherits the signal mask.
- */
-struct survey *survey_start(const struct cluster *cluster, int ready);
-/* Does not wait for the nodes. NULL is allowed. */
-void survey_stop(struct survey *survey);
 
 /* How much longer than the deadline of a node's own answer all nodes are waited for. */
 #define SURVEY_EXTRA_MS 400
 
-/* Begins a query unless there is one whose judgement was not taken yet. */
-void survey_request(struct survey *survey);
+struct survey {
+	const struct cluster *cluster; /* must outlive the survey */
+	int ready;                     /* eventfd: survey_update() is due */
+	int stop;                      /* eventfd: ends a query */
+	bool running;
+	pthread_t thread; /* of one query; inherits the signal mask */
+	json_t *judged;   /* see judgement.h; NULL: none yet */
+	clock_ms_t made;
+	int64_t second; /* the same by the wall clock, since the Epoch */
+};
 
-/* The judgement (see judgement.h), for json_decref(), for which it waits if `ready` was
- * not written yet; NULL: none was requested. */
-json_t *survey_take(struct survey *survey);
+void survey_init(struct survey *survey, const struct cluster *cluster);
+/* Does not wait for the nodes. */
+void survey_clear(struct survey *survey);
+
+/* Whether no new query is needed. */
+bool survey_is_fresh(const struct survey *survey);
+/* Begins a query unless one runs; and takes its result. */
+void survey_request(struct survey *survey);
+void survey_update(struct survey *survey);
+
+/* The latest; NULL if there is none, or it is too old to be shown. */
+const json_t *survey_judgement(const struct survey *survey);
 
 #endif

@@ -81,15 +81,17 @@ _Static_assert(
 const char *
 role_name(enum role role)
 {
-	switch (role) {
-	case ROLE_LEADER:
-		return "leader";
-	case ROLE_FOLLOWER:
-		return "follower";
-	case ROLE_UNKNOWN:
-		break;
-	}
-	return "unknown";
+	static const char *const names[] = {"unknown", "follower", "leader"};
+
+	return names[role];
+}
+
+const char *
+source_name(enum source source)
+{
+	static const char *const names[] = {"auto", "rpc", "s9s"};
+
+	return names[source];
 }
 
 const char *

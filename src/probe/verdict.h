@@ -66,6 +66,7 @@ enum reason {
 };
 
 const char *role_name(enum role role);           /* "leader" */
+const char *source_name(enum source source);     /* "rpc" */
 const char *reason_name(enum reason reason);     /* "no-quorum" */
 const char *reason_sentence(enum reason reason); /* ends in a full stop */
 

@@ -9,9 +9,9 @@
 
 #include "base/text.h"
 #include "base/vrrp_directory.h"
+#include "host/watch_report.h"
 
-static const char *const names[VRRP_STATES] = {
-    "unknown", "master", "backup", "fault", "stopped"};
+static const char *const names[VRRP_STATES] = {WATCH_REPORT_STATES};
 
 const char *
 vrrp_state_name(enum vrrp_state state)

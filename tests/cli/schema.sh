@@ -42,15 +42,22 @@ says headers "HTTP/1.1 200 OK"
 says headers "Content-Type: application/openmetrics-text; version=1.0.0; charset=utf-8"
 says out 'cmonha_reason{cmonha_reason="not-a-controller"} 1'
 is "the last line is not # EOF" test "$(tail -n 1 out)" = "# EOF"
-"$repository/tests/openmetrics" out >prometheus 2>err
+"$repository/tests/openmetrics" out 2>err
 case $? in
 77) skip "/metrics as OpenMetrics: python3-prometheus-client is not installed" ;;
 0) ok ;;
 *) fail "/metrics is not OpenMetrics" "$(tail -n 3 err)" ;;
 esac
+samples() { sed '/^#/d; s/ [^ ]*$//' out; }
+open=$(samples)
+export ACCEPT='text/plain;version=0.0.4'
+served /metrics --config "$here/proxy.conf" --node p
+unset ACCEPT
+says headers "Content-Type: text/plain; version=0.0.4; charset=utf-8"
+is "the two formats have other samples" test "$(samples)" = "$open"
 if ! command -v promtool >/dev/null; then
 	skip "/metrics by promtool: prometheus is not installed"
-elif promtool check metrics <prometheus >err 2>&1 && ! [ -s err ]; then
+elif promtool check metrics <out >err 2>&1 && ! [ -s err ]; then
 	ok
 else
 	fail "promtool check metrics" "$(cat err)"

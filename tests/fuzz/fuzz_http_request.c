@@ -38,7 +38,7 @@ static void
 same(const struct http_request *a, const struct http_request *b)
 {
 	assert(a->state == b->state && a->fault == b->fault);
-	assert(a->method == b->method && a->path == b->path);
+	assert(a->method == b->method && strcmp(a->path, b->path) == 0);
 	assert(a->head_bytes == b->head_bytes && a->body_left == b->body_left);
 	assert(a->line_length == b->line_length);
 }
@@ -60,8 +60,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	assert((whole.state == REQUEST_BAD) == (whole.fault != NULL));
 	assert(whole.head_bytes <= REQUEST_HEAD_LIMIT + 1);
 	assert(whole.state > REQUEST_LINE || whole.line_length <= REQUEST_LINE_LIMIT);
-	if (http_response_need(&whole) == NEED_NOTHING) {
-		http_response_error(&answer, &whole);
+	if (!route_find(&whole)) {
+		http_response_make(&answer, &(struct status){.request = &whole});
 		assert(strncmp(answer.data, "HTTP/1.1 4", 10) == 0);
 	}
 	text_free(&answer);

@@ -7,69 +7,72 @@
 #include "check/http_request.h"
 #include "unit.h"
 
-#define OTHER METHOD_OTHER, PATH_OTHER
+#define OTHER METHOD_OTHER, ""
 
 static const struct {
 	const char *bytes;
 	enum request_state state;
 	enum http_method method;
-	enum http_path path;
+	const char *path;
 } requests[] = {
-    {"GET / HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_LEADER},
-    {"OPTIONS / HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_OPTIONS, PATH_LEADER},
-    {"OPTIONS * HTTP/1.1\r\nHost: a\r\n\r\n", REQUEST_COMPLETE, METHOD_OPTIONS,
-	PATH_LEADER},
+    {"GET / HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/"},
+    {"OPTIONS / HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_OPTIONS, "/"},
+    {"OPTIONS * HTTP/1.1\r\nHost: a\r\n\r\n", REQUEST_COMPLETE, METHOD_OPTIONS, "/"},
     {"HEAD /leader HTTP/1.1\r\nHost: a\r\n\r\n", REQUEST_COMPLETE, METHOD_HEAD,
-	PATH_LEADER},
-    {"GET /follower HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_FOLLOWER},
-    {"GET /leader/wait HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_LEADER},
+	"/leader"},
+    {"GET /follower HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/follower"},
+    {"GET /leader/wait HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/leader/wait"},
     {"GET /follower/wait HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET,
-	PATH_FOLLOWER},
-    {"GET /health HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_HEALTH},
-    {"GET /status HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_STATUS},
-    {"GET /overview HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_OVERVIEW},
+	"/follower/wait"},
+    {"GET /health HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/health"},
+    {"GET /status HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/status"},
+    {"GET /overview HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/overview"},
     {"GET /overview/still HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET,
-	PATH_OVERVIEW_STILL},
-    {"GET /no-leader HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_NO_LEADER},
+	"/overview/still"},
+    {"GET /no-leader HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/no-leader"},
     /* Tolerated: bare line feeds, empty lines before, a query, a proxy's form. */
-    {"GET /leader HTTP/1.0\n\n", REQUEST_COMPLETE, METHOD_GET, PATH_LEADER},
-    {"\r\n\nGET /health HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_HEALTH},
-    {"GET /leader?a=/status HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET,
-	PATH_LEADER},
-    {"GET /?x HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_LEADER},
-    {"GET http://n/status HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_STATUS},
-    {"GET http://n HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_LEADER},
-    {"GET / HTTP/1.0\r\nA:\r\nB: \t c \t\r\n\r\n", REQUEST_COMPLETE, METHOD_GET,
-	PATH_LEADER},
+    {"GET /leader HTTP/1.0\n\n", REQUEST_COMPLETE, METHOD_GET, "/leader"},
+    {"\r\n\nGET /health HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/health"},
+    {"GET /leader?a=/status HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/leader"},
+    {"GET /?x HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/"},
+    {"GET http://n/status HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/status"},
+    {"GET http://n HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/"},
+    {"GET / HTTP/1.0\r\nA:\r\nB: \t c \t\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/"},
+    /* What load balancers send. */
+    {"GET /\r\n", REQUEST_COMPLETE, METHOD_GET, "/"},
+    {"GET /leader\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/leader"},
+    {"HEAD /ui \n", REQUEST_COMPLETE, METHOD_HEAD, "/ui"},
+    {"GET /leader/ HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/leader"},
+    {"GET //leader//wait/?a\r\n", REQUEST_COMPLETE, METHOD_GET, "/leader/wait"},
+    {"PROXY TCP4 10.0.0.10 10.0.0.102 5 9201\r\nGET /ui HTTP/1.0\r\n\r\n",
+	REQUEST_COMPLETE, METHOD_GET, "/ui"},
     /* Understood, and answered by 404 or 405. */
-    {"GET /Leader HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_OTHER},
-    {"GET /leader/ HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_OTHER},
-    {"GET x HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, PATH_OTHER},
-    {"POST / HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_OTHER, PATH_LEADER},
-    {"get / HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_OTHER, PATH_LEADER},
+    {"GET /Leader HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/Leader"},
+    {"GET x HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "x"},
+    {"POST / HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_OTHER, "/"},
+    {"get / HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_OTHER, "/"},
     /* Bodies. */
     {"POST / HTTP/1.1\r\nContent-Length: 3\r\n\r\nabc", REQUEST_COMPLETE, METHOD_OTHER,
-	PATH_LEADER},
+	"/"},
     {"GET / HTTP/1.1\r\ncontent-length:\t0 \r\n\r\n", REQUEST_COMPLETE, METHOD_GET,
-	PATH_LEADER},
-    {"GET / HTTP/1.1\r\nContent-Length: 4\r\n\r\nabc", REQUEST_BODY, METHOD_GET,
-	PATH_LEADER},
+	"/"},
+    {"GET / HTTP/1.1\r\nContent-Length: 4\r\n\r\nabc", REQUEST_BODY, METHOD_GET, "/"},
     {"GET / HTTP/1.1\r\nContent-Length: 3\r\nContent-Length: 3\r\n\r\nabcGET /",
-	REQUEST_COMPLETE, METHOD_GET, PATH_LEADER},
+	REQUEST_COMPLETE, METHOD_GET, "/"},
     {"PUT / HTTP/1.1\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n",
-	REQUEST_COMPLETE, METHOD_OTHER, PATH_LEADER},
+	REQUEST_COMPLETE, METHOD_OTHER, "/"},
     /* Not whole yet. */
     {"", REQUEST_LINE, OTHER},
     {"\r\n", REQUEST_LINE, OTHER},
     {"GET / HTTP/1.", REQUEST_LINE, OTHER},
-    {"GET / HTTP/1.0\r\n", REQUEST_HEADERS, METHOD_GET, PATH_LEADER},
-    {"GET / HTTP/1.0\r\n\r", REQUEST_HEADERS, METHOD_GET, PATH_LEADER},
-    {"GET / HTTP/1.0\r\nHost: a", REQUEST_HEADERS, METHOD_GET, PATH_LEADER},
+    {"GET / HTTP/1.0\r\n", REQUEST_HEADERS, METHOD_GET, "/"},
+    {"GET / HTTP/1.0\r\n\r", REQUEST_HEADERS, METHOD_GET, "/"},
+    {"GET / HTTP/1.0\r\nHost: a", REQUEST_HEADERS, METHOD_GET, "/"},
 };
 
 static const char *const bad[] = {
-    "GET /\r\n",
-    "GET / \r\n",
+    "GET leader\r\n",
+    "GET \r\n",
     "GET  / HTTP/1.0\r\n",
     "GET / a HTTP/1.0\r\n",
     "GET / HTTP/1.0 \r\n",
@@ -119,7 +122,7 @@ START_TEST(requests_are_parsed)
 		if (request.state == REQUEST_LINE)
 			continue;
 		ck_assert_int_eq(request.method, requests[_i].method);
-		ck_assert_int_eq(request.path, requests[_i].path);
+		ck_assert_str_eq(request.path, requests[_i].path);
 	}
 }
 END_TEST
@@ -151,13 +154,13 @@ START_TEST(long_lines_keep_path_and_version)
 		text_addf(&text, "GET /leader?%0*d HTTP/1.0\r\n\r\n", (int)length, 0);
 		request = feed(text.data, text.length, text.length);
 		ck_assert_int_eq(request.state, REQUEST_COMPLETE);
-		ck_assert_int_eq(request.path, PATH_LEADER);
+		ck_assert_str_eq(request.path, "/leader");
 
 		text_clear(&text);
 		text_addf(&text, "GET /leader/%0*d HTTP/1.1\n\n", (int)length, 0);
 		request = feed(text.data, text.length, 7);
 		ck_assert_int_eq(request.state, REQUEST_COMPLETE);
-		ck_assert_int_eq(request.path, PATH_OTHER);
+		ck_assert_str_eq(request.path, "");
 
 		text_clear(&text);
 		text_addf(&text, "GET /leader?%0*d HTTP/1.3\r\n", (int)length, 0);
@@ -249,7 +252,7 @@ START_TEST(bytes_after_the_end_are_ignored)
 	    &request, "GET /health HTTP/1.0\r\n\r\nGET /status HTTP/1.0\r\n\r\n", 47);
 	ck_assert_int_eq(request.state, REQUEST_COMPLETE);
 	ck_assert_int_eq(http_request_parse(&request, "\0\0", 2), REQUEST_COMPLETE);
-	ck_assert_int_eq(request.path, PATH_HEALTH);
+	ck_assert_str_eq(request.path, "/health");
 }
 END_TEST
 

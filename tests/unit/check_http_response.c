@@ -13,7 +13,6 @@ static struct config *config;
 static struct verdict verdict;
 static struct counters counters;
 static struct node_state node;
-static struct status from;
 static struct text response;
 
 static void
@@ -24,7 +23,6 @@ begin(void)
 	verdict_init(&verdict, REASON_LEADER, clock_now());
 	counters = (struct counters){.started = clock_now(), .since = clock_now()};
 	node_state_init(&node, "/nonexistent");
-	from = (struct status){config, &verdict, &counters, &node};
 	response = (struct text){0};
 }
 
@@ -44,6 +42,14 @@ parse(const char *bytes)
 	http_request_init(&request);
 	http_request_parse(&request, bytes, strlen(bytes));
 	return request;
+}
+
+static void
+respond(const struct http_request *request)
+{
+	struct status status = {config, &verdict, &counters, &node, NULL, request};
+
+	http_response_make(&response, &status);
 }
 
 /* Everything after the empty line; fails unless Content-Length says how long it is. */
@@ -84,8 +90,8 @@ query(const char *path, enum role role, enum reason reason)
 
 	verdict.role = verdict.claim = role;
 	verdict.reason = reason;
-	ck_assert_int_eq(http_response_need(&request), NEED_VERDICT);
-	http_response_verdict(&response, &request, &from);
+	ck_assert_int_eq(route_find(&request)->need, NEED_VERDICT);
+	respond(&request);
 	free(bytes);
 }
 
@@ -131,7 +137,7 @@ START_TEST(health_is_the_controllers_own_word)
 
 	verdict.claim = ROLE_LEADER;
 	verdict.reason = REASON_TWO_LEADERS;
-	http_response_verdict(&response, &request, &from);
+	respond(&request);
 	expect("200 OK", "X-Cmonha-Reason: two-leaders\r\n");
 }
 END_TEST
@@ -140,7 +146,7 @@ START_TEST(head_announces_a_body_and_sends_none)
 {
 	struct http_request request = parse("HEAD / HTTP/1.1\r\n\r\n");
 
-	http_response_verdict(&response, &request, &from);
+	respond(&request);
 	ck_assert_ptr_null(strstr(response.data, "\r\nContent-Length: 0\r\n"));
 	body(false);
 }
@@ -150,7 +156,7 @@ START_TEST(options_lists_the_methods)
 {
 	struct http_request request = parse("OPTIONS * HTTP/1.1\r\n\r\n");
 
-	http_response_verdict(&response, &request, &from);
+	respond(&request);
 	expect("503 Service Unavailable", "\r\nAllow: GET, HEAD, OPTIONS\r\n");
 }
 END_TEST
@@ -179,8 +185,8 @@ START_TEST(errors_name_the_fault)
 {
 	struct http_request request = parse(errors[_i].bytes);
 
-	ck_assert_int_eq(http_response_need(&request), NEED_NOTHING);
-	http_response_error(&response, &request);
+	ck_assert_ptr_null(route_find(&request));
+	respond(&request);
 	expect(errors[_i].status, errors[_i].has);
 	body(true);
 }
@@ -195,7 +201,7 @@ START_TEST(long_request_line_is_414)
 	memcpy(bytes, "GET /", 5);
 	bytes[sizeof(bytes) - 1] = '\0';
 	request = parse(bytes);
-	http_response_error(&response, &request);
+	respond(&request);
 	expect("414 URI Too Long", "512 bytes");
 	body(true);
 }
@@ -213,14 +219,14 @@ START_TEST(head_gets_no_body_with_an_error)
 		request = parse(requests[i]);
 		if (request.state == REQUEST_COMPLETE)
 			request.state = REQUEST_REFUSED;
-		http_response_error(&response, &request);
+		respond(&request);
 		body(false);
 	}
 	memset(bytes, 'x', sizeof(bytes) - 1);
 	memcpy(bytes, "HEAD /", 6);
 	bytes[sizeof(bytes) - 1] = '\0';
 	request = parse(bytes);
-	http_response_error(&response, &request);
+	respond(&request);
 	body(false);
 }
 END_TEST
@@ -229,16 +235,50 @@ START_TEST(slow_and_refused_clients)
 {
 	struct http_request request = parse("GET / HTTP/1.1\r\nHost:");
 
-	ck_assert_int_eq(http_response_need(&request), NEED_NOTHING);
-	http_response_error(&response, &request);
+	ck_assert_ptr_null(route_find(&request));
+	respond(&request);
 	expect("408 Request Timeout", "in time");
 	body(true);
 	request = parse("GET / HTTP/1.0\r\n\r\n");
 	request.state = REQUEST_REFUSED;
-	ck_assert_int_eq(http_response_need(&request), NEED_NOTHING);
-	http_response_error(&response, &request);
+	ck_assert_ptr_null(route_find(&request));
+	respond(&request);
 	expect("403 Forbidden", "\"allow\" in section [check]");
 	body(true);
+}
+END_TEST
+
+static const struct {
+	const char *accept;
+	bool open;
+} collectors[] = {
+    {"*/*", true},
+    {"text/html,application/xml;q=0.9,*/*;q=0.8", true},
+    {"application/openmetrics-text;version=1.0.0;q=0.5,application/openmetrics-text;"
+     "version=0.0.1;q=0.2,text/plain;version=0.0.4;q=0.3,*/*;q=0.1",
+	true},
+    {"text/plain, application/openmetrics-text", true},
+    {"text/plain;q=0", true},
+    {"text/plain;version=0.0.4", false},
+    {"application/vnd.google.protobuf;q=0.7,text/plain;version=0.0.4;q=0.3", false},
+    {"application/openmetrics-text; Q=0.1, Text/Plain ; version=0.0.4", false},
+    {"application/openmetrics-text;q=0, */*", false},
+    {"application/json\r\naccept: text/*", false},
+};
+
+START_TEST(metrics_are_negotiated)
+{
+	char *bytes = format_string(
+	    "GET /metrics HTTP/1.1\r\nAccept: %s\r\n\r\n", collectors[_i].accept);
+	struct http_request request = parse(bytes);
+	bool open = collectors[_i].open;
+
+	respond(&request);
+	expect("200 OK", open ? "Type: application/openmetrics-text; version=1.0.0"
+			      : "Type: text/plain; version=0.0.4");
+	expect("200 OK", open ? "cmonha_build info\n" : "cmonha_build_info gauge\n");
+	ck_assert_int_eq(strstr(body(true), "# EOF") != NULL, open);
+	free(bytes);
 }
 END_TEST
 
@@ -260,6 +300,8 @@ unit_suite(void)
 	tcase_add_test(cases, long_request_line_is_414);
 	tcase_add_test(cases, head_gets_no_body_with_an_error);
 	tcase_add_test(cases, slow_and_refused_clients);
+	tcase_add_loop_test(cases, metrics_are_negotiated, 0,
+	    sizeof(collectors) / sizeof(collectors[0]));
 	suite_add_tcase(suite, cases);
 	return suite;
 }

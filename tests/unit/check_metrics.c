@@ -31,7 +31,7 @@ make(const char *rest)
 	json_t *status = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
 
 	ck_assert_msg(status != NULL, "%s", text);
-	metrics_add(&body, status);
+	metrics_add(&body, status, METRICS_OPEN);
 	json_decref(status);
 	free(text);
 }
@@ -129,6 +129,20 @@ START_TEST(label_values_are_escaped)
 }
 END_TEST
 
+/* Where web UIs follow the leader, a node is shown while there is none. */
+START_TEST(for_alerts)
+{
+	make(
+	    "\"shown\":true,\"web_ui\":{\"has_data\":false},\"problems\":[{\"kind\":\"full\","
+	    "\"severity\":\"warning\",\"remedy\":\"free some\"},{\"kind\":\"full\"}]");
+	expect("cmonha_shown 1");
+	expect("cmonha_has_data 0");
+	expect(
+	    "cmonha_problem_info{kind=\"full\",severity=\"warning\",remedy=\"free some\"} 1");
+	expect_not("severity=\"\"");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -139,6 +153,7 @@ unit_suite(void)
 	tcase_add_test(cases, of_a_leader);
 	tcase_add_test(cases, of_a_follower_without_a_watcher);
 	tcase_add_test(cases, label_values_are_escaped);
+	tcase_add_test(cases, for_alerts);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

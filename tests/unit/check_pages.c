@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "check/pages.h"
 #include "fake_cmon.h"
 #include "local_address.h"
 #include "overview/html.h"

@@ -62,7 +62,10 @@ static const struct {
     {"leader", "POST / HTTP/1.0\r\n\r\n", "HTTP/1.1 405 Method Not Allowed\r\n",
 	"\r\nAllow: GET, HEAD, OPTIONS\r\n"},
     {"leader", "GET /x HTTP/1.0\r\n\r\n", "HTTP/1.1 404 Not Found\r\n", "/follower"},
-    {"leader", "GET /\r\n\r\n", "HTTP/1.1 400 Bad Request\r\n", "HTTP/1.0 or HTTP/1.1"},
+    {"leader", "GET /\r\n", "HTTP/1.1 200 OK\r\n", "This node is a leader."},
+    {"follower", "GET /leader/\r\n\r\n", "HTTP/1.1 503 ", "This node is a follower."},
+    {"leader", "GET / HTTP/3\r\n\r\n", "HTTP/1.1 400 Bad Request\r\n",
+	"HTTP/1.0 or HTTP/1.1"},
     {"leader", "\x16\x03\x01\x02\x01", "HTTP/1.1 400 Bad Request\r\n", "control"},
 };
 

@@ -56,7 +56,7 @@ end(void)
 static void
 load(void)
 {
-	struct status from = {config, &verdict, &counters, &node};
+	struct status from = {config, &verdict, &counters, &node, NULL, NULL};
 	struct text body = {0};
 
 	status_json_add(&body, &from);

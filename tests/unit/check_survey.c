@@ -5,7 +5,6 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -16,8 +15,8 @@
 #define FOREVER 600000 /* ms */
 
 static struct cluster *cluster;
-static struct survey *survey;
-static int listener, ready;
+static struct survey survey;
+static int listener;
 
 static void
 begin(void)
@@ -26,41 +25,37 @@ begin(void)
 	cluster->node_count = 1;
 	address_parse("127.0.0.1", &cluster->nodes[0].address);
 	listener = fake_cmon_listen("127.0.0.1", &cluster->check_port);
-	ready = eventfd(0, EFD_CLOEXEC);
+	survey_init(&survey, cluster);
 }
 
 static void
 end(void)
 {
-	survey_stop(survey);
-	survey = NULL;
 	close(listener);
-	close(ready);
 	free(cluster);
 }
 
 START_TEST(query_on_request)
 {
-	struct pollfd wait = {.fd = ready, .events = POLLIN};
-	json_t *judged;
+	struct pollfd wait = {.fd = survey.ready, .events = POLLIN};
+	const json_t *judged;
 
 	cluster->deadline = 1;
-	survey = survey_start(cluster, ready);
-	ck_assert_ptr_null(survey_take(survey));
+	ck_assert_ptr_null(survey_judgement(&survey));
 	for (int i = 0; i < 2; i++) {
-		eventfd_t ignored;
-
-		survey_request(survey);
+		survey_request(&survey);
 		ck_assert_int_eq(poll(&wait, 1, 60000), 1);
-		eventfd_read(ready, &ignored);
-		judged = survey_take(survey);
+		survey_update(&survey);
+		judged = survey_judgement(&survey);
 		ck_assert_str_eq(
 		    json_string_value(json_object_get(
 			json_array_get(json_object_get(judged, "nodes"), 0), "fault")),
 		    "no answer in time");
-		json_decref(judged);
-		ck_assert_ptr_null(survey_take(survey));
+		ck_assert_int_eq(poll(&wait, 1, 0), 0);
 	}
+	survey.made -= FOREVER;
+	ck_assert(!survey_is_fresh(&survey) && !survey_judgement(&survey));
+	survey_clear(&survey);
 }
 END_TEST
 
@@ -71,12 +66,10 @@ START_TEST(stop_does_not_wait_for_nodes)
 	clock_ms_t start;
 
 	cluster->deadline = FOREVER;
-	survey = survey_start(cluster, ready);
-	survey_request(survey);
+	survey_request(&survey);
 	ck_assert_int_eq(poll(&wait, 1, 60000), 1);
 	start = clock_now();
-	survey_stop(survey);
-	survey = NULL;
+	survey_clear(&survey);
 	ck_assert_int_lt(clock_now() - start, FOREVER / 20);
 }
 END_TEST

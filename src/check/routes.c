@@ -1,0 +1,141 @@
+#include "check/routes.h"
+
+#include <string.h>
+#include <time.h>
+
+#include "check/metrics.h"
+#include "overview/page.h"
+
+/* After how many seconds pages reload; the last one is for what is old or not known. */
+#define OVERVIEW_S  5
+#define NO_LEADER_S 2
+#define STALE_S     1
+
+static const char *
+explain(struct text *body, const struct status *status)
+{
+	verdict_explain(body, status->verdict);
+	text_addf(body, "\n");
+	return PLAIN_TYPE;
+}
+
+/* The first sentence is that of the manual setup's script: programs search for it. */
+static const char *
+add_role(struct text *body, const struct status *status)
+{
+	if (status->verdict->role == ROLE_UNKNOWN)
+		text_addf(body, "This node is in an unknown state. ");
+	else
+		text_addf(
+		    body, "This node is a %s. ", role_name(status->verdict->role));
+	return explain(body, status);
+}
+
+static const char *
+add_controller(struct text *body, const struct status *status)
+{
+	text_addf(body, "This controller %s the cluster. ",
+	    status->verdict->speaks ? "shows" : "does not show");
+	return explain(body, status);
+}
+
+static const char *
+add_status(struct text *body, const struct status *status)
+{
+	status_json_add(body, status);
+	return "application/json";
+}
+
+/* OpenMetrics, unless the client prefers the older format. */
+static const char *
+add_metrics(struct text *body, const struct status *status)
+{
+	float text = status->request->accepts_text,
+	      open = status->request->accepts_openmetrics;
+	bool older = (text > 0 && text > open) || open == 0;
+	json_t *object = status_json_make(status);
+	const char *type =
+	    metrics_add(body, object, older ? METRICS_TEXT : METRICS_OPEN);
+
+	json_decref(object);
+	return type;
+}
+
+static const char *
+add_page(struct text *body, const struct status *status, page_maker *make, int refresh)
+{
+	const json_t *judged = survey_judgement(status->survey);
+	struct page_view view = {
+	    .node = status->config->name,
+	    .second = judged ? status->survey->second : time(NULL),
+	    .refresh = refresh && !survey_is_fresh(status->survey) ? STALE_S : refresh,
+	};
+
+	make(body, &status->config->cluster, judged, &view);
+	return "text/html; charset=utf-8";
+}
+
+static const char *
+add_overview(struct text *body, const struct status *status)
+{
+	return add_page(body, status, page_add_overview, OVERVIEW_S);
+}
+
+static const char *
+add_still(struct text *body, const struct status *status)
+{
+	return add_page(body, status, page_add_overview, 0);
+}
+
+static const char *
+add_no_leader(struct text *body, const struct status *status)
+{
+	return add_page(body, status, page_add_no_leader, NO_LEADER_S);
+}
+
+const struct route routes[] = {
+    {"/", NEED_VERDICT, WAIT_CHECK, IF_LEADER, add_role},
+    {"/leader", NEED_VERDICT, WAIT_CHECK, IF_LEADER, add_role},
+    {"/leader/wait", NEED_VERDICT, WAIT_LONG, IF_LEADER, add_role},
+    {"/follower", NEED_VERDICT, WAIT_NOT, IF_FOLLOWER, add_role},
+    {"/follower/wait", NEED_VERDICT, WAIT_LONG, IF_FOLLOWER, add_role},
+    {"/health", NEED_VERDICT, WAIT_NOT, IF_HEALTHY, add_role},
+    {"/ui", NEED_VERDICT, WAIT_CHECK, IF_SHOWN, add_role},
+    {"/controller", NEED_VERDICT, WAIT_CHECK, IF_SPEAKS, add_controller},
+    {"/reaches-leader", NEED_VERDICT, WAIT_NOT, IF_REACHES, add_role},
+    {"/status", NEED_VERDICT, WAIT_NOT, ALWAYS, add_status},
+    {"/metrics", NEED_VERDICT, WAIT_NOT, ALWAYS, add_metrics},
+    {"/overview", NEED_SURVEY, WAIT_NOT, ALWAYS, add_overview},
+    {"/overview/still", NEED_SURVEY, WAIT_NOT, ALWAYS, add_still},
+    /* What HAProxy shows in place of a web UI. */
+    {"/no-leader", NEED_SURVEY, WAIT_NOT, AT_NO_TIME, add_no_leader},
+    {0},
+};
+
+const struct route *
+route_find(const struct http_request *request)
+{
+	if (request->state != REQUEST_COMPLETE || request->method == METHOD_OTHER)
+		return NULL;
+	for (const struct route *route = routes; route->path; route++)
+		if (strcmp(route->path, request->path) == 0)
+			return route;
+	return NULL;
+}
+
+bool
+route_is_good(const struct route *route, const struct verdict *verdict)
+{
+	const bool holds[] = {
+	    [ALWAYS] = true,
+	    [IF_LEADER] = verdict->role == ROLE_LEADER,
+	    [IF_FOLLOWER] = verdict->role == ROLE_FOLLOWER,
+	    [IF_HEALTHY] =
+		verdict->claim != ROLE_UNKNOWN || verdict->reason == REASON_SERVING,
+	    [IF_SHOWN] = verdict->shown,
+	    [IF_SPEAKS] = verdict->speaks,
+	    [IF_REACHES] = verdict->reaches_leader,
+	};
+
+	return holds[route->condition];
+}
