@@ -5,8 +5,11 @@ groups:
     interval: 5s
     rules:
       - alert: CmonhaNoLeader
-        # `up` of a node that does not respond is 0.
-        expr: max by (job, cluster) (cmonha_shown{job="cmonha-ui"} or up{job="cmonha-ui"} == 0) == 0
+        # A web UI that follows the leader is shown also while there is none. `up` of a node that does not respond is 0.
+        expr: >
+          (max by (job, cluster) (cmonha_has_data{job="cmonha-ui"} or cmonha_shown{job="cmonha-ui"}) == 0 or
+          max by (job, cluster) (cmonha_shown{job="cmonha-ui"} or up{job="cmonha-ui"} == 0) == 0)
+          unless on (job, cluster) cmonha_reason{cmonha_reason="two-leaders"} == 1
         for: 15s
         labels: {severity: critical}
         annotations:
@@ -85,8 +88,11 @@ groups:
         annotations:
           summary: HAProxy of {{ $labels.node }} sends no users to {{ $labels.server }}, which an administrator disabled or drained.
       - alert: CmonhaProblem
-        expr: cmonha_problems{job="cmonha-ui", kind!~"drained|not-applied|outdated"} > 0
+        # Severity and remedy are the node's own; before version 0.5.0 it names neither.
+        expr: >
+          cmonha_problem_info{job="cmonha-ui", kind!~"drained|not-applied|outdated"} or on (job, instance, kind)
+          cmonha_problems{job="cmonha-ui", kind!~"drained|not-applied|outdated"} > 0
         for: 1m
-        labels: {severity: warning}
+        labels: {severity: '{{ if eq $labels.severity "critical" }}critical{{ else }}warning{{ end }}'}
         annotations:
-          summary: '{{ $labels.node }} has a problem of kind {{ $labels.kind }}: see "cmonha-ui status" there.'
+          summary: '{{ $labels.node }} has a problem of kind {{ $labels.kind }}: {{ or $labels.remedy `see "cmonha-ui status"` }} there.'

@@ -275,6 +275,40 @@ tests:
       - eval_time: 3m20s
         alertname: CmonhaProblem
         exp_alerts: []
+  - name: a problem has the node's severity and remedy, and is one alert
+    interval: 5s
+    input_series:
+      - series: 'cmonha_problems{job="cmonha-ui", node="cc3", instance="i", kind="new"}'
+        values: '1x30'
+      - series: 'cmonha_problem_info{job="cmonha-ui", node="cc3", instance="i", kind="new", severity="critical", remedy="mend it"}'
+        values: '1x30'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: CmonhaProblem
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", node: "cc3", instance: "i", kind: "new", severity: "critical", remedy: "mend it"}
+            exp_annotations:
+              summary: 'cc3 has a problem of kind new: mend it there.'
+  - name: no leader for web UIs that follow it; then two, which is another alert
+    interval: 5s
+    input_series:
+      - series: 'cmonha_shown{job="cmonha-ui", cluster="c", node="cc1"}'
+        values: '1x30'
+      - series: 'cmonha_has_data{job="cmonha-ui", cluster="c", node="cc1"}'
+        values: '0x30'
+      - series: 'cmonha_reason{job="cmonha-ui", cluster="c", node="cc1", cmonha_reason="two-leaders"}'
+        values: '0x15 1x15'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: CmonhaNoLeader
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", cluster: "c", severity: "critical"}
+            exp_annotations:
+              summary: 'No node of c is the leader, so no web UI is shown.'
+              description: '"curl http://NODE:9201/" on a node says why it is not; an election takes some seconds.'
+      - eval_time: 2m
+        alertname: CmonhaNoLeader
+        exp_alerts: []
   - name: reload needed
     interval: 5s
     input_series:
