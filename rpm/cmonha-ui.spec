@@ -140,7 +140,13 @@ fi
 exit 0
 
 # A downgrade, before its files come; rpm calls this at an upgrade from these versions too, when their program is there.
+# It runs one trigger of a package at most, so the versions must not overlap.
+%triggerprein -- cmonha-ui = 0.3.0, cmonha-ui = 0.4.0
+[ ! -d %{_sysconfdir}/cmonha-ui/generations ] || cmonha-ui hook plain-files || :
+exit 0
+
 %triggerprein -- cmonha-ui < 0.3.0
+[ ! -d %{_sysconfdir}/cmonha-ui/generations ] || cmonha-ui hook plain-files || :
 [ ! -e %{_unitdir}/cmonha-ui-leader.service ] || cmonha-ui hook downgrading || :
 exit 0
 
@@ -183,6 +189,7 @@ exit 0
 %dir %{_sysconfdir}/cmonha-ui
 %dir %{_sysconfdir}/cmonha-ui/templates
 %dir %{_localstatedir}/lib/cmonha-ui
+%ghost %dir %attr(0755,root,root) %{_sysconfdir}/cmonha-ui/generations
 %ghost %dir %attr(0755,root,root) %{_rundir}/cmonha-ui
 %ghost %dir %attr(0755,root,root) %{_rundir}/keepalived-cmonha-ui
 # The administrator's file, and what "apply" makes of it: the list in src/plan/plan.c. rpm leaves %%ghost %%config files
@@ -190,6 +197,7 @@ exit 0
 %ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/cmonha-ui/cluster.conf
 %ghost %config(noreplace) %attr(0600,root,root) %{_sysconfdir}/cmonha-ui/haproxy.cfg
 %ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/cmonha-ui/leader.cfg
+%ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/cmonha-ui/address.nft
 %ghost %config(noreplace) %attr(0640,root,root) %{_sysconfdir}/cmonha-ui/keepalived.conf
 %ghost %config(noreplace) %attr(0600,root,root) %{_sysconfdir}/cmonha-ui/stats.passwords
 %ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/cmonha-ui/watch.conf

@@ -15,11 +15,11 @@ enum apply_result {
 };
 
 /*
- * Stages and validates all files, swaps them, reloads the services that read them and
- * verifies that they serve the plan, 5 s each; rolls back if one does not. What was
- * verified is final; only then /etc/services is changed, and the virtual IPs are waited
- * for, neither of which can fail. Without changes nothing is written and nothing
- * reloaded.
+ * Writes and validates a new generation, switches to it, reloads the services that read
+ * them and verifies that they serve the plan, 5 s each; rolls back if one does not.
+ * What was verified is final; only then /etc/services is changed, and the virtual IPs
+ * are waited for, neither of which can fail. Without changes nothing is written and
+ * nothing reloaded.
  */
 enum apply_result apply_plan(const struct machine *machine, const struct plan *plan);
 

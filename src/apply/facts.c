@@ -174,11 +174,9 @@ find_page(const struct machine *machine, struct host_facts *facts)
 static int
 selects_xinetd(const struct machine *machine, struct problems *problems)
 {
-	char *socket = machine_path(machine, CHECK_SOCKET_FILE);
-	bool stays = machine->keep_server && file_exists(socket);
-
-	free(socket);
-	return stays ? 0 : xinetd_is_usable(machine, problems);
+	if (machine->keep_server && machine_has(machine, CHECK_SOCKET_FILE))
+		return 0;
+	return xinetd_is_usable(machine, problems);
 }
 
 enum facts_result

@@ -157,3 +157,26 @@ machine_unlock(int lock)
 	if (lock >= 0)
 		close(lock);
 }
+
+bool
+machine_has(const struct machine *machine, const char *target)
+{
+	char *path = machine_path(machine, target);
+	bool has = file_exists(path);
+
+	free(path);
+	return has;
+}
+
+bool
+machine_is_locked(const struct machine *machine)
+{
+	char *path = machine_path(machine, LOCK_FILE);
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+	bool locked =
+	    fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+
+	machine_unlock(fd);
+	free(path);
+	return locked;
+}

@@ -30,6 +30,9 @@ struct machine machine_at(const char *root);
 /* The path of `target` on that machine. Allocated; the caller frees it. */
 char *machine_path(const struct machine *machine, const char *target);
 
+/* file_exists() of that path. */
+bool machine_has(const struct machine *machine, const char *target);
+
 /*
  * The cluster file as it was applied. 0, or -1 without a message if there is none, and
  * `applied` is left as it was, or if it cannot be used; see cluster_parse().
@@ -57,6 +60,8 @@ bool machine_has_links_out(const struct machine *machine);
  * errno after a message.
  */
 int machine_lock(const struct machine *machine, int milliseconds);
+/* Whether an instance runs. False too for whoever may not read the lock file. */
+bool machine_is_locked(const struct machine *machine);
 /* -1 is ignored. */
 void machine_unlock(int lock);
 

@@ -9,7 +9,7 @@
 
 #include "apply/apply.h"
 #include "apply/certificate_file.h"
-#include "apply/journal.h"
+#include "apply/recovery.h"
 #include "apply/preflight.h"
 #include "apply/service.h"
 #include "apply/services_line.h"
@@ -54,8 +54,8 @@ collect_files(const struct machine *machine, const struct plan *plan, json_t *fi
 {
 	json_t *differing;
 
-	if (journal_is_interrupted(machine))
-		finding_add(findings, "interrupted", NULL, "%s", JOURNAL_INTERRUPTED);
+	if (recovery_is_interrupted(machine))
+		finding_add(findings, "interrupted", NULL, "%s", RECOVERY_INTERRUPTED);
 	if (!*machine->root && geteuid() != 0)
 		return json_null();
 	differing = json_array();

@@ -2,15 +2,12 @@
 
 #include <stdlib.h>
 
-#include "apply/changes.h"
+#include "apply/activation.h"
+#include "apply/generation.h"
+#include "apply/journal.h"
 #include "apply/service.h"
-#include "apply/verify.h"
-#include "apply/xinetd.h"
-#include "base/file.h"
-#include "base/log.h"
-
-#define PORT_FREE_MS 5000
-#define SERVE_MS     5000
+#include "apply/target.h"
+#include "apply/upgrade.h"
 
 void
 recovery_hold_signals(sigset_t *before)
@@ -43,151 +40,129 @@ recovery_check_port(const struct machine *machine)
 	return port;
 }
 
-/* The services of the restored files, and which of them have a file now. */
-struct affected {
-	bool changed[SERVICES];
-	bool has_file[SERVICES];
-	bool units;
-};
-
-static void
-find_affected(const struct machine *machine, const struct restored *restored,
-    struct affected *affected)
+bool
+recovery_is_due(const struct machine *machine)
 {
-	*affected = (struct affected){.units = false};
-	for (size_t i = 0; i < restored->count; i++) {
-		enum service service = plan_target_service(restored->targets[i]);
+	return machine_has(machine, PREVIOUS_LINK) ||
+	       machine_has(machine, JOURNAL_FILE);
+}
 
-		if (changes_is_unit(restored->targets[i]))
-			affected->units = true;
-		if (service != SERVICES)
-			affected->changed[service] = true;
+bool
+recovery_is_interrupted(const struct machine *machine)
+{
+	/* Asked again: the run may have ended between the first two. */
+	return recovery_is_due(machine) && !machine_is_locked(machine) &&
+	       recovery_is_due(machine);
+}
+
+/* Reads the files of the way back into `plan`, and installs them. Their generation. */
+static int
+restore_files(struct activation *activation, struct plan *plan)
+{
+	const struct machine *machine = activation->machine;
+	int previous = generation_number(machine, PREVIOUS_LINK, GENERATION_INSTALLED);
+	bool switched = previous != GENERATION_INSTALLED;
+	int number = switched ? previous : generation_number(machine, CURRENT_LINK, 0);
+	struct plan installed = {0}, abandoned = {0};
+
+	if (number < 0 ||
+	    generation_read(machine, GENERATION_INSTALLED, &installed) < 0 ||
+	    generation_read(machine, number + 1, &abandoned) < 0 ||
+	    journal_undo(machine) < 0 || generation_read(machine, previous, plan) < 0)
+		number = -1;
+	for (size_t i = 0; number >= 0 && i < plan->file_count; i++) {
+		struct plan_file *file = &plan->files[i];
+
+		/* The administrator's file stays as it is now, unless that run made it.
+		 */
+		file->kept &= file->wanted || !abandoned.files[i].wanted;
+		file->wanted &= !(file->kept && installed.files[i].wanted);
 	}
-	for (size_t i = 0; i < plan_target_count(); i++) {
-		enum service service = plan_target_service(plan_target(i));
-		char *path = machine_path(machine, plan_target(i));
-
-		if (service != SERVICES && file_exists(path))
-			affected->has_file[service] = true;
-		free(path);
+	if (number >= 0)
+		activation_compare(activation, &installed);
+	if (number >= 0 && switched) {
+		/* An earlier recovery may have ended between files and services. */
+		activation_compare(activation, &abandoned);
+		if (generation_use(machine, number, plan) < 0)
+			number = -1;
 	}
+	plan_free(&installed);
+	plan_free(&abandoned);
+	return number;
 }
 
-static void
-add_failure(struct text *failures, enum service service, const char *what)
+static int
+restore_services(struct activation *activation, struct plan *plan, bool at_start)
 {
-	text_addf(failures, "%s%s %s", failures->length ? ", " : "",
-	    service_unit(service), what);
-}
+	const struct machine *machine = activation->machine;
+	struct cluster *cluster = allocate(sizeof(*cluster));
+	char *node = upgrade_applied_node(machine);
+	int result;
 
-static void
-stop_services(const struct machine *machine, const struct affected *affected,
-    int check_port, bool wait, struct text *failures)
-{
-	for (int i = SERVICES - 1; i >= 0; i--) {
-		enum service service = (enum service)i;
-
-		if (!affected->changed[service] || affected->has_file[service])
-			continue;
-		if (service_stop_or_reload(service) < 0)
-			add_failure(failures, service, "still uses the new files");
-		else if (service == SERVICE_XINETD && wait)
-			verify_port_free(check_port, PORT_FREE_MS);
-		if (service == SERVICE_XINETD && xinetd_restore(machine) < 0)
-			add_failure(failures, service, "is still enabled");
-	}
-}
-
-/* A reload may have been reported as successful although the old worker goes on. */
-static bool
-serves_file(const struct machine *machine, enum service service)
-{
-	for (size_t i = 0; i < plan_target_count(); i++)
-		if (service == SERVICE_HAPROXY &&
-		    plan_target_service(plan_target(i)) == service)
-			return verify_haproxy_file(machine, plan_target(i), SERVE_MS) ==
-			       0;
-	return true;
-}
-
-/*
- * HAProxy, which is starting if nothing is waited for, is left alone then, and so is
- * what an upgrade of the package found stopped.
- */
-static void
-reload_services(const struct machine *machine, const struct affected *affected,
-    bool wait, struct text *failures)
-{
-	for (enum service service = 0; service < SERVICES; service++) {
-		if (!affected->changed[service] || !affected->has_file[service])
-			continue;
-		if (!wait && service == SERVICE_HAPROXY)
-			continue;
-		if (machine->left_alone & 1u << service)
-			continue;
-		if (!wait && service_is_inactive(service))
-			continue;
-		if (service_reload(service) < 0)
-			add_failure(failures, service,
-			    service_is_active(service) ? "still uses the new files"
-						       : "is not running");
-		else if (wait && !service_is_active(service))
-			add_failure(failures, service, "is not running");
-		else if (wait && !serves_file(machine, service))
-			add_failure(failures, service, "still uses the new files");
-	}
-}
-
-static enum recovery
-update_services(const struct machine *machine, const struct restored *restored,
-    int check_port, bool wait)
-{
-	struct text failures = {0};
-	struct affected affected;
-	enum recovery result = RECOVERY_DONE;
-
-	find_affected(machine, restored, &affected);
-	if (affected.units && service_reload_units() < 0)
-		text_addf(&failures, "systemd has not read the unit files");
-	service_set_waiting(wait);
-	stop_services(machine, &affected, check_port, wait, &failures);
-	reload_services(machine, &affected, wait, &failures);
+	plan->cluster = cluster;
+	if (!at_start && node && machine_read_applied(machine, cluster) == 0)
+		plan->self = cluster_node(cluster, node);
+	/* The change may have been made because the node has lost that address. */
+	if (plan->self)
+		address_parse(
+		    "127.0.0.1", &cluster->nodes[plan->self - cluster->nodes].address);
+	for (enum service i = 0; i < SERVICES; i++)
+		if (plan->services[i] &&
+		    (machine->left_alone & 1u << i ||
+			(at_start && (i == SERVICE_HAPROXY || service_is_inactive(i)))))
+			activation->changed[i] = false;
+	service_set_waiting(!at_start);
+	result = activation_run(activation);
 	service_set_waiting(true);
-	if (failures.length) {
-		log_warnx("the previous files are restored, but %s; "
-			  "\"cmonha-ui apply\" tries again",
-		    failures.data);
-		result = RECOVERY_INCOMPLETE;
-	}
-	text_free(&failures);
+	free(node);
+	free(cluster);
+	return result;
+}
+
+/* /var may be new, after a restore of /etc alone: the generation has its files. */
+static int
+derive_state(const struct machine *machine)
+{
+	int number = generation_number(machine, CURRENT_LINK, 0);
+	struct plan plan = {0};
+	int result = number > 0 ? generation_read(machine, number, &plan) : number;
+
+	for (size_t i = 0; i < plan.file_count && result == 0; i++)
+		if (plan_is_in(&plan.files[i], STATE_DIRECTORY) &&
+		    !machine_has(machine, plan.files[i].target))
+			result = target_install(machine, &plan.files[i], false);
+	plan_free(&plan);
 	return result;
 }
 
 static enum recovery
-recover(const struct machine *machine, bool wait)
+recover(const struct machine *machine, bool at_start)
 {
-	struct restored restored = {.count = 0};
+	struct plan plan = {0};
+	struct activation activation = {
+	    .machine = machine, .plan = &plan, .back = true};
 	enum recovery result = RECOVERY_DONE;
-	/* The interrupted run's, where xinetd may listen. */
-	int check_port = machine->services ? recovery_check_port(machine) : 0;
 	sigset_t before;
-	int undone;
+	int number;
 
+	/* A journal that was never completed has left its old contents. */
+	if (!recovery_is_due(machine))
+		return journal_undo(machine) < 0 || derive_state(machine) < 0
+			   ? RECOVERY_FAILED
+			   : RECOVERY_NONE;
 	recovery_hold_signals(&before);
-	undone = journal_undo(machine, changes_find_target, &restored);
-	if (undone != 0 && machine->services)
-		result = update_services(machine, &restored, check_port, wait);
-	if (undone < 0) {
-		log_warnx("not all files are restored; the journal %s%s remains, and "
-			  "the next run tries again",
-		    machine->root, JOURNAL_FILE);
-		result = RECOVERY_FAILED;
-	} else if (undone == 0) {
-		result = RECOVERY_NONE;
-	} else if (journal_remove(machine) < 0) {
+	activation.check_port = at_start ? 0 : recovery_check_port(machine);
+	number = restore_files(&activation, &plan);
+	if (machine->services && restore_services(&activation, &plan, at_start) < 0) {
+		log_warnx(
+		    "not all services use the previous files; \"cmonha-ui apply\" tries again");
+		result = RECOVERY_INCOMPLETE;
+	}
+	if (number < 0 || generation_finish(machine, number) < 0) {
+		log_warnx("not all files are restored; the next run tries again");
 		result = RECOVERY_FAILED;
 	}
-	restored_free(&restored);
+	plan_free(&plan);
 	recovery_release_signals(&before);
 	return result;
 }
@@ -195,11 +170,11 @@ recover(const struct machine *machine, bool wait)
 enum recovery
 recovery_run(const struct machine *machine)
 {
-	return recover(machine, true);
+	return recover(machine, false);
 }
 
 enum recovery
 recovery_run_at_start(const struct machine *machine)
 {
-	return recover(machine, false);
+	return recover(machine, true);
 }

@@ -1,6 +1,6 @@
 /*
- * Undoes an apply or a removal that failed or was interrupted: the files by the
- * journal, then the services, which may already run with the new files.
+ * Undoes an apply or a removal that failed or was interrupted: back to the previous
+ * generation, then the services, which may already run with the new files.
  */
 #ifndef CMONHA_APPLY_RECOVERY_H
 #define CMONHA_APPLY_RECOVERY_H
@@ -16,11 +16,14 @@ enum recovery {
 	RECOVERY_INCOMPLETE,  /* after a message: the files are, not each service */
 };
 
-/*
- * Restores the files of the journal if there is one, reloads the services that read
- * them, stops those that had none, and then removes the journal, so that an interrupted
- * recovery is repeated. The caller holds the machine's lock.
- */
+/* Whether a change is not final; and whether nobody works on it. They need no lock. */
+bool recovery_is_due(const struct machine *machine);
+bool recovery_is_interrupted(const struct machine *machine);
+#define RECOVERY_INTERRUPTED                                                           \
+	"an apply or remove was interrupted, and its changes will be undone at the "   \
+	"next boot; run it again to complete it"
+
+/* If it is interrupted itself, it is still due. The caller holds the machine's lock. */
 enum recovery recovery_run(const struct machine *machine);
 
 /*

@@ -6,7 +6,10 @@
 #include <unistd.h>
 
 #include "host/ports.h"
+#include "apply/generation.h"
+#include "apply/recovery.h"
 #include "apply/service.h"
+#include "apply/target.h"
 #include "apply/xinetd.h"
 #include "base/file.h"
 #include "base/network.h"
@@ -88,15 +91,14 @@ void
 upgrade_find_defaults(const struct machine *machine, struct text *defaults)
 {
 	char *path = machine_path(machine, CLUSTER_DEFAULTS);
-	char *node = machine_path(machine, NODE_FILE);
 
-	if (file_read(path, FILE_LIMIT, defaults) < 0 && !file_exists(node)) {
+	if (file_read(path, FILE_LIMIT, defaults) < 0 &&
+	    !machine_has(machine, NODE_FILE)) {
 		text_addf(defaults,
 		    "# Made by the upgrade from version 0.1.0, for keys that the "
 		    "cluster file lacks.\n\n[ui]\nclient_connections = off\n");
 		add_listener_users(machine, defaults);
 	}
-	free(node);
 	free(path);
 }
 
@@ -134,15 +136,11 @@ static bool
 has_file_of(
     const struct machine *machine, const struct plan *plan, enum service service)
 {
-	bool found = false;
-
-	for (size_t i = 0; i < plan->file_count && !found; i++) {
-		char *path = machine_path(machine, plan->files[i].target);
-
-		found = plan->files[i].service == service && access(path, F_OK) == 0;
-		free(path);
-	}
-	return found;
+	for (size_t i = 0; i < plan->file_count; i++)
+		if (plan->files[i].service == service &&
+		    machine_has(machine, plan->files[i].target))
+			return true;
+	return false;
 }
 
 /*
@@ -215,4 +213,18 @@ upgrade_limit(struct machine *machine, struct plan *plan)
 	if (names.length)
 		log_info("not running, and not started: %s", text_string(&names));
 	text_free(&names);
+}
+
+int
+upgrade_leave_generations(const struct machine *machine)
+{
+	struct plan installed = {0};
+	int result = recovery_run(machine) == RECOVERY_FAILED
+			 ? -1
+			 : generation_read(machine, GENERATION_INSTALLED, &installed);
+
+	for (size_t i = 0; i < installed.file_count && result == 0; i++)
+		result = target_install(machine, &installed.files[i], false);
+	plan_free(&installed);
+	return result < 0 ? -1 : generation_finish(machine, 0);
 }

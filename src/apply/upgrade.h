@@ -37,4 +37,7 @@ unsigned upgrade_inactive(void);
  */
 void upgrade_limit(struct machine *machine, struct plan *plan);
 
+/* For a downgrade: plain files in place of links. 0, or -1 after a message. */
+int upgrade_leave_generations(const struct machine *machine);
+
 #endif

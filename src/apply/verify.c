@@ -267,26 +267,6 @@ verify_service(const struct machine *machine, const struct plan *plan,
 	return reason ? -1 : 0;
 }
 
-int
-verify_haproxy_file(const struct machine *machine, const char *target, int milliseconds)
-{
-	clock_ms_t deadline = clock_now() + milliseconds;
-	char *path = machine_path(machine, target);
-	struct text content = {0};
-	const char *reason = NULL;
-	char *description = NULL;
-
-	if (file_read(path, FILE_LIMIT, &content) == 0)
-		description = find_description(text_string(&content));
-	while (description && (reason = description_fault(machine, description)) &&
-	       clock_left(deadline) > 0)
-		poll(NULL, 0, RETRY_MS);
-	free(description);
-	text_free(&content);
-	free(path);
-	return reason ? -1 : 0;
-}
-
 /* Whether a node, this or another one, accepts connections at each virtual IP. */
 static const char *
 vips_fault(const struct plan *plan)

@@ -11,6 +11,8 @@
 #include "apply/machine.h"
 #include "plan/plan.h"
 
+#define VERIFY_MS 5000
+
 /*
  * The process that answers for the service, by which a later one can be told from it: a
  * HAProxy that cannot bind a port goes on with its old worker. 0 if there is none, it
@@ -27,13 +29,6 @@ pid_t verify_process(const struct machine *machine, const struct plan *plan,
  */
 int verify_service(const struct machine *machine, const struct plan *plan,
     enum service service, pid_t before, int milliseconds);
-
-/*
- * Waits, at most for `milliseconds`, until HAProxy reports the description in its file
- * `target`, if that has one. 0, or -1 without a message.
- */
-int verify_haproxy_file(
-    const struct machine *machine, const char *target, int milliseconds);
 
 /*
  * Waits, at most for `milliseconds`, until every virtual IP accepts a connection, and

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -91,8 +92,8 @@ file_staged_name(const char *target)
 {
 	char *directory = directory_of(target);
 	const char *slash = strrchr(target, '/');
-	char *name =
-	    format_string("%s/.%s.cmonha-new", directory, slash ? slash + 1 : target);
+	char *name = format_string(
+	    "%s/.%s" FILE_STAGED_SUFFIX, directory, slash ? slash + 1 : target);
 
 	free(directory);
 	return name;
@@ -189,18 +190,54 @@ file_remove(const char *path)
 }
 
 int
-file_replace(const char *path, const struct text *content, mode_t mode)
+file_replace_as(
+    const char *path, const struct text *content, mode_t mode, uid_t owner, gid_t group)
 {
 	char *staged = file_staged_name(path);
-	int result = file_write(staged, content, mode, geteuid(), getegid());
+	int result = file_write(staged, content, mode, owner, group);
 
-	if (result == 0) {
-		result = file_rename(staged, path);
-		if (result < 0)
-			unlink(staged);
-	}
+	if (result == 0 && (result = file_rename(staged, path)) < 0)
+		unlink(staged);
 	free(staged);
 	return result;
+}
+
+int
+file_replace(const char *path, const struct text *content, mode_t mode)
+{
+	return file_replace_as(path, content, mode, geteuid(), getegid());
+}
+
+int
+file_replace_link(const char *path, const char *to)
+{
+	char *staged = file_staged_name(path);
+	int result = -1;
+
+	unlink(staged);
+	if (symlink(to, staged) < 0)
+		log_warn("%s: cannot create", staged);
+	else if ((result = file_rename(staged, path)) < 0)
+		unlink(staged);
+	free(staged);
+	return result;
+}
+
+static int
+remove_entry(const char *path, const struct stat *status, int kind, struct FTW *walk)
+{
+	(void)status;
+	(void)kind;
+	(void)walk;
+	if (remove(path) < 0)
+		log_warn("%s: cannot remove", path);
+	return 0;
+}
+
+void
+file_remove_tree(const char *path)
+{
+	nftw(path, remove_entry, 4, FTW_DEPTH | FTW_PHYS);
 }
 
 int

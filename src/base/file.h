@@ -31,6 +31,7 @@ char *file_read_line(const char *root, const char *name, size_t limit);
  * Name of the staged file of a target: "DIR/.NAME.cmonha-new". Hidden, and with another
  * dot, so that xinetd, systemd and run-parts ignore it. Allocated; the caller frees it.
  */
+#define FILE_STAGED_SUFFIX ".cmonha-new"
 char *file_staged_name(const char *target);
 
 /*
@@ -53,8 +54,14 @@ bool file_exists(const char *path);
 /* unlink(2) and a flush of the directory; 0 too if the file does not exist. */
 int file_remove(const char *path);
 
-/* Stages and renames a single file. 0, or -1 after a message. */
+/* Each stages and renames a single file, or link. 0, or -1 after a message. */
 int file_replace(const char *path, const struct text *content, mode_t mode);
+int file_replace_as(const char *path, const struct text *content, mode_t mode,
+    uid_t owner, gid_t group);
+int file_replace_link(const char *path, const char *to);
+
+/* Removes all that it can, without following links, and reports the rest. */
+void file_remove_tree(const char *path);
 
 /* Creates the directory and those above it, mode 0755. 0, or -1 after a message. */
 int file_make_directories(const char *path);

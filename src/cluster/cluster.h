@@ -14,8 +14,7 @@
  * facts       what must be known of the host besides the cluster file
  * plan        the files and units that this node must have; a file's path is its target
  * template    the source of a planned file
- * change      one target that is to be written or removed
- * transaction all changes of one run: made together, or rolled back by the journal
+ * generation  the files of one apply; a link says which is in force
  */
 #ifndef CMONHA_CLUSTER_CLUSTER_H
 #define CMONHA_CLUSTER_CLUSTER_H

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/file.h"
+#include "base/paths.h"
 #include "plan/backends.h"
 #include "plan/template.h"
 #include "plan/variables.h"
@@ -301,11 +302,28 @@ make_files(const struct inputs *inputs, const struct template_source sources[ROW
 			     : render(inputs, &sources[i], &file->content, problems) <
 				   0)
 			result = -1;
+		/* An own template may lack the mark. */
+		if (plan_is_foreign(file))
+			text_addf(&file->content, "\n# " PLAN_MARK "\n");
 	}
 	if (inputs->cluster->cut_sessions)
 		end_old_workers(haproxy_cfg);
 	backends_match(haproxy_cfg, content_of(plan, "haproxy.state"));
 	return result;
+}
+
+void
+plan_begin(struct plan *plan)
+{
+	*plan = (struct plan){.file_count = ROWS};
+	for (size_t i = 0; i < ROWS; i++)
+		plan->files[i] = (struct plan_file){.name = rows[i].name,
+		    .target = rows[i].target,
+		    .kept = rows[i].write == write_passwords,
+		    .rendered = !rows[i].write,
+		    .mode = rows[i].mode,
+		    .service = rows[i].service,
+		    .validator = rows[i].validator};
 }
 
 int
@@ -316,25 +334,17 @@ plan_make(const struct cluster *cluster, const struct text *source,
 	struct template_source sources[ROWS] = {{.path = NULL}};
 	int result;
 
-	*plan = (struct plan){.cluster = cluster, .self = facts->self};
+	plan_begin(plan);
+	plan->cluster = cluster;
+	plan->self = facts->self;
 	for (size_t i = 0; i < ROWS; i++) {
 		const struct row *row = &rows[i];
-		struct plan_file *file = &plan->files[plan->file_count++];
+		struct plan_file *file = &plan->files[i];
 
-		*file = (struct plan_file){.name = row->name,
-		    .target = row->target,
-		    .wanted = facts->self->roles & row->roles &&
-			      (!row->condition || row->condition(&inputs)),
-		    .rendered = !row->write,
-		    .mode = row->mode,
-		    .service = row->service,
-		    .validator = row->validator};
-		if (row->write == write_passwords) {
-			/* An administrator's, who may have edited it. */
-			file->kept = true;
-			if (facts->passwords_file.length)
-				file->mode = facts->passwords_mode;
-		}
+		file->wanted = facts->self->roles & row->roles &&
+			       (!row->condition || row->condition(&inputs));
+		if (file->kept && facts->passwords_file.length)
+			file->mode = facts->passwords_mode;
 		if (!file->wanted)
 			continue;
 		if (row->service != SERVICES)
@@ -384,13 +394,18 @@ plan_target(size_t number)
 	return rows[number].target;
 }
 
-enum service
-plan_target_service(const char *target)
+bool
+plan_is_in(const struct plan_file *file, const char *directory)
 {
-	for (size_t i = 0; i < ROWS; i++)
-		if (strcmp(rows[i].target, target) == 0)
-			return rows[i].service;
-	return SERVICES;
+	return strncmp(file->target, directory, strlen(directory)) == 0;
+}
+
+bool
+plan_is_foreign(const struct plan_file *file)
+{
+	return file->wanted && !plan_is_in(file, CONFIG_DIRECTORY) &&
+	       !plan_is_in(file, STATE_DIRECTORY) &&
+	       !strstr(text_string(&file->content), PLAN_MARK);
 }
 
 void

@@ -65,10 +65,12 @@ struct plan_file {
 	const char *name;   /* short, for people: "haproxy.cfg" */
 	const char *target; /* absolute path */
 	bool wanted;        /* false: it must not exist, unless it is kept */
-	bool kept;          /* an existing one is not removed if it is not wanted */
+	bool kept;          /* the administrator's: stays if it is not wanted */
 	bool rendered;      /* from the template of this name */
 	char *template;     /* its path; NULL: not rendered, or not wanted */
 	mode_t mode;
+	uid_t owner;
+	gid_t group;
 	struct text content;  /* empty if not wanted */
 	enum service service; /* to be reloaded after a change; SERVICES: none */
 	/* argv of a program that validates the file, named "{}" in it; or NULL */
@@ -104,7 +106,13 @@ bool plan_has_templates(const char *directory);
 size_t plan_target_count(void);
 const char *plan_target(size_t number);
 
-/* The service that reads that target; SERVICES: none, or no plan has it. */
-enum service plan_target_service(const char *target);
+/* A plan that names every file, and wants none. */
+void plan_begin(struct plan *plan);
+
+/* Whether its target is below the directory. */
+bool plan_is_in(const struct plan_file *file, const char *directory);
+
+/* Whether it lies outside of cmonha-ui's directories, and lacks PLAN_MARK. */
+bool plan_is_foreign(const struct plan_file *file);
 
 #endif

@@ -7,7 +7,6 @@
 #include <sys/stat.h>
 #include <sysexits.h>
 
-#include "apply/journal.h"
 #include "apply/node_status.h"
 #include "apply/preflight.h"
 #include "apply/recovery.h"
@@ -40,11 +39,7 @@ reject_combinations(const struct arguments *arguments)
 static bool
 is_pending(const struct context *context)
 {
-	char *path = machine_path(&context->machine, SETUP_PENDING_FILE);
-	bool pending = file_exists(path);
-
-	free(path);
-	return pending;
+	return machine_has(&context->machine, SETUP_PENDING_FILE);
 }
 
 /* Whether cmonha-ui-setup.service has something to do at the next boot. */
@@ -271,7 +266,7 @@ command_apply(const struct arguments *arguments)
 	context->machine.keep_server = own.upgrade;
 	status = context_require_root(context, "apply");
 	/* Before the cluster file is read: it may have errors, or not exist. */
-	if (status == 0 && journal_exists(&context->machine)) {
+	if (status == 0 && recovery_is_due(&context->machine)) {
 		status = lock_and_recover(context, &own, &lock);
 		machine_unlock(lock);
 		lock = -1;

@@ -6,7 +6,7 @@
 #include <sysexits.h>
 #include <unistd.h>
 
-#include "apply/journal.h"
+#include "apply/recovery.h"
 #include "apply/preflight.h"
 #include "apply/upgrade.h"
 #include "base/file.h"
@@ -89,8 +89,8 @@ context_read(struct context *context)
 	problems_print(&problems);
 	problems_free(&problems);
 	if (result < 0) {
-		if (journal_is_interrupted(&context->machine))
-			log_warnx(JOURNAL_INTERRUPTED);
+		if (recovery_is_interrupted(&context->machine))
+			log_warnx(RECOVERY_INTERRUPTED);
 		return EX_CONFIG;
 	}
 	return network_local_addresses(&context->addresses) < 0 ? EX_OSERR : 0;

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "apply/apply.h"
-#include "apply/journal.h"
+#include "apply/recovery.h"
 #include "base/process.h"
 #include "ui/command.h"
 #include "ui/context.h"
@@ -74,8 +74,8 @@ command_diff(const struct arguments *arguments)
 		    &context->machine, &context->plan, print_difference, NULL);
 	if (differences < 0)
 		status = errno == EACCES || errno == EPERM ? EX_NOPERM : EX_UNAVAILABLE;
-	if (status == 0 && journal_is_interrupted(&context->machine)) {
-		log_warnx(JOURNAL_INTERRUPTED);
+	if (status == 0 && recovery_is_interrupted(&context->machine)) {
+		log_warnx(RECOVERY_INTERRUPTED);
 		status = 1;
 	}
 	if (status == 0 && differences > 0)

@@ -7,11 +7,13 @@
 
 #include "apply/machine.h"
 #include "apply/outdated.h"
+#include "apply/upgrade.h"
 #include "base/file.h"
 #include "base/process.h"
 #include "cluster/ini.h"
 #include "plan/plan.h"
 #include "ui/command.h"
+#include "ui/context.h"
 
 #define START_MS    5000
 #define XINETD_FILE "/etc/xinetd.d/cmonhachk"
@@ -213,6 +215,19 @@ reconfigured(const struct arguments *arguments)
 	return 0;
 }
 
+static int
+leave_generations(const struct arguments *arguments)
+{
+	struct context *context = context_create(arguments);
+	int lock, status = context_lock(context, &lock);
+
+	if (status == 0 && upgrade_leave_generations(&context->machine) < 0)
+		status = EX_CANTCREAT;
+	machine_unlock(lock);
+	context_free(context);
+	return status;
+}
+
 package_event *
 package_find_event(const char *name)
 {
@@ -224,6 +239,7 @@ package_find_event(const char *name)
 	    {"triggered", triggered},
 	    {"answers", print_answers},
 	    {"reconfigured", reconfigured},
+	    {"plain-files", leave_generations},
 	};
 
 	for (size_t i = 0; i < sizeof(events) / sizeof(events[0]); i++)

@@ -2,7 +2,13 @@
 # diff, apply and remove, on an image of a machine.
 
 describe() { (cd image && find . ! -name lock ! -path ./var/lib/cmonha-ui/before -exec stat -c '%n %A %U:%G' {} + | sort &&
-	find . -type f ! -name lock -exec cksum {} + | sort -k3); }
+	find . -xtype f ! -name lock -exec cksum {} + | sort -k3); }
+
+# Version 0.1.0 had plain files, and no note of the node's name.
+as_first_version() {
+	find image/etc/cmonha-ui -maxdepth 1 -type l -exec sed -i '' {} +
+	rm -r image/etc/cmonha-ui/generations image/var/lib/cmonha-ui/node
+}
 
 image
 describe >before
@@ -85,6 +91,7 @@ chmod 0600 image/etc/cmonha-ui/stats.passwords
 cp haproxy.cfg image/etc/cmonha-ui/haproxy.cfg
 chmod 0600 image/etc/cmonha-ui/haproxy.cfg
 # Wrong input loses nothing that exists.
+describe >after
 expect 78 apply --root "$here/image" --node cc1 --config bad.conf
 expect 78 apply --root "$here/image" --node cc9
 expect 78 apply --root "$here/image"
@@ -210,12 +217,12 @@ same applied.cfg image/etc/cmonha-ui/haproxy.cfg
 is "the edit was applied" grep -q 10.0.0.113 image/var/lib/cmonha-ui/cluster.conf
 # Without the note, as after version 0.1.0; from another file if one has an own template.
 for place in haproxy.cfg keepalived.conf; do
-	rm image/var/lib/cmonha-ui/node
+	as_first_version
 	expect 0 apply --upgrade --root "$here/image"
 	is "the node was not found" grep -qx cc2 image/var/lib/cmonha-ui/node
 	sed -i 1d "image/etc/cmonha-ui/$place"
 done
-rm image/var/lib/cmonha-ui/node
+as_first_version
 expect 0 apply --upgrade --root "$here/image"
 is "the node was not found" grep -qx cc2 image/var/lib/cmonha-ui/node
 rm image/etc/cmonha-ui/cluster.conf
@@ -232,7 +239,8 @@ says err "rolled back an interrupted run"
 for file in bad.conf nothing; do
 	rm -f image/etc/cmonha-ui/cluster.conf
 	[ ! -e $file ] || cp $file image/etc/cmonha-ui/cluster.conf
-	mv image/etc/cmonha-ui/haproxy.cfg image/var/lib/cmonha-ui/journal.old.0
+	cp image/etc/cmonha-ui/haproxy.cfg image/var/lib/cmonha-ui/journal.old.0
+	rm image/etc/cmonha-ui/haproxy.cfg
 	printf 'cmonha-ui journal 1\nhad 600 %d %d /etc/cmonha-ui/haproxy.cfg\n' "$(id -u)" "$(id -g)" >image/var/lib/cmonha-ui/journal
 	for command in status diff; do
 		expect 78 $command --root "$here/image" --node cc1
@@ -253,7 +261,7 @@ for name in cc_2 cc.example.net cc-2; do
 	expect 0 apply --root "$here/image" --node $name
 	cp image/etc/cmonha-ui/keepalived.conf applied.conf
 	for note in with without; do
-		[ $note = with ] || rm image/var/lib/cmonha-ui/node
+		[ $note = with ] || as_first_version
 		expect 0 apply --upgrade --root "$here/image"
 		same applied.conf image/etc/cmonha-ui/keepalived.conf
 		is "the node $name was not found" grep -qx "$name" image/var/lib/cmonha-ui/node
@@ -277,7 +285,7 @@ is "no limit for new files" grep -q 'sc0_conn_cur gt 250' image/etc/cmonha-ui/ha
 expect 0 apply --upgrade --root "$here/image"
 silent err
 is "no limit for files of 0.2.0" grep -q 'sc0_conn_cur gt 250' image/etc/cmonha-ui/haproxy.cfg
-rm image/var/lib/cmonha-ui/node
+as_first_version
 for words in "apply --upgrade" "apply --upgrade" "diff --node cc2" "apply --node cc2" "diff --node cc2"; do
 	# shellcheck disable=SC2086 # two or three words
 	expect 0 $words --root "$here/image"

@@ -19,7 +19,9 @@ ERRORS = {
     "write": ("ENOSPC", "EINTR"),
     "rename": ("EACCES", "ENOSPC"),
     "unlink": ("EACCES", "EIO"),
-    "mkdir": ("ENOSPC",),
+    "mkdir": ("ENOSPC", "EROFS"),
+    "rmdir": ("EIO",),
+    "symlink": ("ENOSPC",),
     "fsync": ("EIO",),
     "fchmod": ("EIO",),
     "fchown": ("EIO",),
@@ -38,7 +40,7 @@ ERRORS = {
     "recvfrom": ("ECONNRESET", "EINTR"),
     "setsockopt": ("EIO",),
 }
-CHANGES = ("write", "rename", "unlink", "mkdir", "fsync", "fchmod", "fchown")
+CHANGES = ("write", "rename", "unlink", "mkdir", "rmdir", "symlink", "fsync", "fchmod", "fchown")
 STARTS = ("vfork", "clone3")
 # What was started or queried may change something meanwhile.
 WAITS = ("wait4", "sendto")
@@ -73,7 +75,7 @@ class Point:
 
 def target_of(line: str) -> str:
     """The path that the call is about, of its descriptor or its first argument; empty if it has none."""
-    match = re.match(r'\w+\(\d+<(/[^>]*)>', line) or re.match(r'\w+\([^"]*?"(/[^"]*)"', line)
+    match = re.match(r'\w+\(\d+<(/[^>]*)>', line) or re.match(r'\w+\((?:"[^/][^"]*", )?[^"]*?"(/[^"]*)"', line)
     return re.sub(r"\d+", "N", match.group(1)) if match else ""
 
 

@@ -8,7 +8,8 @@ import time
 from dataclasses import dataclass
 
 CLUSTER_FILE = "/etc/cmonha-ui/cluster.conf"
-JOURNAL = "/var/lib/cmonha-ui/journal"
+GENERATIONS = "/etc/cmonha-ui/generations"
+WAY_BACK = GENERATIONS + "/previous"
 TRACE = "/run/fault.trace"
 # Files that cmonha-ui writes. Their bytes make the state of the node.
 OURS = (
@@ -95,7 +96,7 @@ def remember() -> None:
 
 def go(name: str) -> None:
     """To this state, from wherever the node is."""
-    if state() == name and not has_journal():
+    if state() == name and not is_unfinished():
         edit(name)
         return
     edit(name)
@@ -107,13 +108,13 @@ def go(name: str) -> None:
 
 
 def interrupt() -> bool:
-    """An apply that is killed at its third rename: the first file is in place, and the journal is there."""
-    traced("-e trace=rename -e inject=rename:signal=KILL:when=3", "apply")
-    return has_journal()
+    """An apply that is killed after the switch, before the last file in /var is derived."""
+    traced("-P /var/lib/cmonha-ui/.cluster.conf.cmonha-new -e trace=rename -e inject=rename:signal=KILL", "apply")
+    return is_unfinished()
 
 
-def has_journal() -> bool:
-    return os.path.exists(JOURNAL)
+def is_unfinished() -> bool:
+    return os.path.exists(WAY_BACK)
 
 
 def foreign() -> dict[str, str]:
@@ -134,13 +135,14 @@ def foreign() -> dict[str, str]:
 
 def leftovers() -> list[str]:
     """Files that a completed run must not leave."""
-    return [
+    staged = [
         os.path.join(folder, name)
-        for top in ("/etc", os.path.dirname(JOURNAL))
-        for folder, _, names in os.walk(top)
-        for name in names
-        if name.endswith(".cmonha-new") or os.path.join(folder, name).startswith(JOURNAL)
+        for top in ("/etc", "/var/lib/cmonha-ui")
+        for folder, folders, names in os.walk(top)
+        for name in folders + names
+        if name.endswith(".cmonha-new")
     ]
+    return staged + list(filter(os.path.lexists, (GENERATIONS, *OURS) if state() == "none" else (WAY_BACK,)))
 
 
 def _wait(seconds: float, is_so) -> bool:
@@ -152,12 +154,12 @@ def _wait(seconds: float, is_so) -> bool:
     return True
 
 
-def journal_is_reported(seconds: float) -> bool:
-    """Whether status reports the interrupted run, or a rollback that has just run removes its journal in that time."""
+def interruption_is_reported(seconds: float) -> bool:
+    """Whether status reports the interrupted run, or a rollback that has just run ends in that time."""
 
     def is_so() -> bool:
         status = run("cmonha-ui", "status")
-        return (status.status != 0 and "interrupted" in status.output) or not has_journal()
+        return (status.status != 0 and "interrupted" in status.output) or not is_unfinished()
 
     return _wait(seconds, is_so)
 

@@ -62,7 +62,7 @@ def prepare(scenario: Scenario, state: str) -> tuple[str, str]:
     goal = scenario.leads[start]
     node.edit(goal)
     if scenario.interrupted and not node.interrupt():
-        raise SystemExit("faults: the run was not interrupted in its swap")
+        raise SystemExit("faults: the run was not interrupted after its switch")
     return start, goal
 
 
@@ -70,11 +70,11 @@ def verdict(scenario: Scenario, point: Point, start: str, goal: str, first: node
     """What is wrong after the run with the fault and, if that did not complete, after the next one."""
     killed = point.fault == "killed"
     problems = []
-    journal = node.has_journal()  # asked first: a rollback by HAProxy's unit removes it last
+    unfinished = node.is_unfinished()  # asked first: a rollback by HAProxy's unit removes it last
     state = node.state()
     # What was interrupted before is still so if this run fails before it rolls back.
     undone_later = killed or (scenario.interrupted and first.status != 0)
-    if state not in (start, goal) and not (journal and undone_later):
+    if state not in (start, goal) and not (unfinished and undone_later):
         problems.append(f"the files are {state}, neither old nor new")
     if first.status == 124:
         problems.append("it did not end")
@@ -86,8 +86,8 @@ def verdict(scenario: Scenario, point: Point, start: str, goal: str, first: node
         problems.append("it failed without a message")
     if "rolled back to the previous" in first.output and state != start:
         problems.append(f"it reports a rollback, but the files are {state}")
-    if journal and goal != "none" and not node.journal_is_reported(LIMIT):
-        problems.append("a journal is left and status does not report it")
+    if unfinished and goal != "none" and not node.interruption_is_reported(LIMIT):
+        problems.append("the run is unfinished and status does not report it")
     serves = goal == "none" and state == "none" and not node.serves_nothing(5)
     if serves and first.status == 0 and not re.search("xinetd|cmonhachk|systemctl", first.output):
         problems.append("services go on after the removal, and it does not report it")

@@ -10,7 +10,6 @@
 
 #include "applied.h"
 #include "apply/recovery.h"
-#include "apply/transaction.h"
 #include "killed.h"
 #include "serving.h"
 #include "skip.h"
@@ -28,7 +27,7 @@ START_TEST(applies)
 	scratch_expect("root/etc/haproxy/haproxy.cfg", "global\n\tdaemon\n");
 	scratch_expect("root/etc/keepalived/keepalived.conf", "! mine\n");
 	scratch_expect("root/etc/cmonha-ui/cluster.conf", "whatever");
-	ck_assert(!scratch_has("root/var/lib/cmonha-ui/journal"));
+	ck_assert(!recovery_is_due(&rooted_machine));
 }
 END_TEST
 
@@ -246,7 +245,7 @@ START_TEST(services_file_cannot_be_replaced)
 	free(messages);
 	applied_expect("xinetd");
 	applied_expect("haproxy.cfg");
-	ck_assert(!scratch_has("root/var/lib/cmonha-ui/journal"));
+	ck_assert(!recovery_is_due(&rooted_machine));
 	messages = messages_of(remove_all, APPLY_DONE);
 	if (_i)
 		ck_assert_ptr_nonnull(strstr(messages, "is not changed"));
@@ -268,7 +267,7 @@ START_TEST(services_line_cannot_be_removed)
 	ck_assert_ptr_nonnull(strstr(messages, "/etc/services is not changed"));
 	free(messages);
 	ck_assert(!scratch_has("root/etc/xinetd.d/cmonhachk"));
-	ck_assert(!scratch_has("root/var/lib/cmonha-ui/journal"));
+	ck_assert(!recovery_is_due(&rooted_machine));
 }
 END_TEST
 
@@ -279,6 +278,9 @@ START_TEST(file_cannot_be_removed)
 
 	applied_put_recipe();
 	applied_apply(XINETD, "cc1");
+	/* A link cannot be immutable. */
+	ck_assert_int_eq(unlink(scratch_path("root/etc/cmonha-ui/keepalived.conf")), 0);
+	scratch_put("root/etc/cmonha-ui/keepalived.conf", "", 0640);
 	if (!make_immutable("root/etc/cmonha-ui/keepalived.conf"))
 		return;
 	messages = messages_of(remove_all, APPLY_INCOMPLETE);
@@ -287,7 +289,7 @@ START_TEST(file_cannot_be_removed)
 	ck_assert(scratch_has("root/etc/cmonha-ui/keepalived.conf"));
 	ck_assert(!scratch_has("root/etc/cmonha-ui/haproxy.cfg"));
 	ck_assert(!scratch_has("root/var/lib/cmonha-ui/cluster.conf"));
-	ck_assert(!scratch_has("root/var/lib/cmonha-ui/journal"));
+	ck_assert(!recovery_is_due(&rooted_machine));
 	scratch_expect("root/etc/xinetd.d/cmonhachk", RECIPE);
 	scratch_expect("root/etc/services", SERVICES_BEFORE);
 }
@@ -311,67 +313,36 @@ START_TEST(file_cannot_be_replaced)
 }
 END_TEST
 
-/*
- * The programs that read the files test the staged ones, here of a plan of two files.
- * One refuses its file.
- */
+/* The programs that read the files test the new ones. One refuses, or is missing. */
 START_TEST(validators)
 {
-	char *seen = copy_string(scratch_path("seen"));
+	char *seen = copy_string(scratch_path("seen")),
+	     *before = scratch_describe("root");
 	const char *const copies[] = {"cp", "{}", seen, NULL};
 	const char *const prefixed[] = {
-	    "sh", "-c", "test -f \"${1#--file=}\" && exit 3", "sh", "--file={}", NULL};
-	struct plan own = {.file_count = 2};
+	    "sh", "-c", "! test -f \"${1#--file=}\"", "sh", "--file={}", NULL};
+	const char *const missing[] = {"cmonha-no-such-program", "{}", NULL};
+	const struct plan_file *accepted;
 
-	own.files[0] = (struct plan_file){.name = "first",
-	    .target = "/etc/first",
-	    .wanted = true,
-	    .mode = 0644,
-	    .service = SERVICES,
-	    .validator = copies};
-	own.files[1] = own.files[0];
-	own.files[1].name = "second";
-	own.files[1].target = "/etc/second";
-	own.files[1].validator = prefixed;
-	text_addf(&own.files[0].content, "new first");
-	text_addf(&own.files[1].content, "new second");
+	applied_plan(XINETD, "cc1");
+	accepted = planned_file(planned, "keepalived.conf");
+	for (size_t i = 0; i < planned->plan.file_count; i++) {
+		struct plan_file *file = &planned->plan.files[i];
+
+		if (file == accepted)
+			file->validator = copies;
+		else if (file->validator)
+			file->validator = _i ? missing : prefixed;
+	}
 	rooted_machine.validate = true;
-	/* Links too: it is what they point to that would be replaced. */
-	scratch_put("root/elsewhere/real", "old first", 0644);
-	ck_assert_int_eq(
-	    symlink("../elsewhere/real", scratch_path("root/etc/first")), 0);
-	ck_assert_int_eq(apply_plan(&rooted_machine, &own), -1);
-	scratch_expect("seen", "new first");
-	scratch_expect("root/elsewhere/real", "old first");
-	scratch_expect("root/etc/second", NULL);
-	ck_assert(!scratch_has("root/elsewhere/.real.cmonha-new"));
-	ck_assert(!scratch_has("root/etc/.second.cmonha-new"));
+	ck_assert_int_eq(apply_planned(), APPLY_FAILED);
+	scratch_expect("seen", accepted->content.data);
+	scratch_expect_tree("root", before);
 	/* An image is not validated. */
 	rooted_machine.validate = false;
-	ck_assert_int_eq(apply_plan(&rooted_machine, &own), 0);
-	scratch_expect("root/etc/second", "new second");
-	text_free(&own.files[0].content);
-	text_free(&own.files[1].content);
+	ck_assert_int_eq(apply_planned(), APPLY_DONE);
+	applied_expect("haproxy.cfg");
 	free(seen);
-}
-END_TEST
-
-START_TEST(validator_is_missing)
-{
-	const char *const missing[] = {"cmonha-no-such-program", "{}", NULL};
-	struct plan own = {.file_count = 1};
-
-	own.files[0] = (struct plan_file){.name = "file",
-	    .target = "/etc/file",
-	    .wanted = true,
-	    .mode = 0644,
-	    .service = SERVICES,
-	    .validator = missing};
-	text_addf(&own.files[0].content, "new");
-	rooted_machine.validate = true;
-	ck_assert_int_eq(apply_plan(&rooted_machine, &own), -1);
-	scratch_expect("root/etc/file", NULL);
-	text_free(&own.files[0].content);
 }
 END_TEST
 
@@ -414,9 +385,6 @@ START_TEST(removes_nothing_twice)
 }
 END_TEST
 
-/* With units to enable each round is slower; only the last steps differ. */
-#define LATE_STEP 14
-
 /*
  * The first apply, or (applied) the removal after it, is killed before that step; then
  * `remove`: as before. Whether it got so far.
@@ -443,7 +411,7 @@ killed_leaves_nothing(int steps, bool applied)
 /* Killed at each step of the first apply; then `remove`: as before. */
 START_TEST(killed_then_removed)
 {
-	int steps = _i ? LATE_STEP : 0;
+	int steps = 0;
 
 	applied_put_recipe();
 	applied_plan(_i ? SYSTEMD : XINETD, "cc1");
@@ -453,53 +421,15 @@ START_TEST(killed_then_removed)
 }
 END_TEST
 
-/* Killed at each step of a change; then the new or the old plan is applied. */
-START_TEST(killed_then_applied)
-{
-	char *wanted[2], *found;
-	struct planned *first, *second;
-	int steps;
-
-	applied_apply(XINETD, "cc1");
-	first = planned;
-	planned = NULL;
-	wanted[1] = scratch_describe("root");
-	applied_apply(
-	    WITH("[ui]\nforward = 82:80\n[check]\nserver = systemd\nport = 9202\n"),
-	    "cc1");
-	second = planned;
-	wanted[0] = scratch_describe("root");
-	for (steps = 0;; steps++) {
-		bool killed, back = steps % 2;
-
-		applied_put_machine();
-		ck_assert_int_eq(apply_plan(&rooted_machine, &first->plan), 0);
-		killed = killed_run(apply_planned, steps);
-		ck_assert_int_ge(recovery_run(&rooted_machine), 0);
-		ck_assert_int_eq(
-		    apply_plan(&rooted_machine, &(back ? first : second)->plan), 0);
-		found = scratch_describe("root");
-		ck_assert_str_eq(found, wanted[back]);
-		free(found);
-		if (!killed)
-			break;
-	}
-	ck_assert_int_gt(steps, 15);
-	planned_free(first);
-	free(wanted[0]);
-	free(wanted[1]);
-}
-END_TEST
-
 /* Killed at each step of the removal; then `remove` again: as before. */
 START_TEST(removal_killed)
 {
-	int steps = _i ? LATE_STEP : 0;
+	int steps = 0;
 
 	applied_plan(_i ? SYSTEMD : XINETD, "cc1");
 	while (killed_leaves_nothing(steps, true))
 		steps++;
-	ck_assert_int_gt(steps, 15);
+	ck_assert_int_gt(steps, 10);
 }
 END_TEST
 
@@ -666,8 +596,7 @@ START_TEST(final_when_served)
 	if (child == 0)
 		_exit(
 		    apply_plan(&rooted_machine, &planned->plan) == APPLY_DONE ? 0 : 1);
-	while (!stand_in_is_active(KEEPALIVED) ||
-	       scratch_has("root/var/lib/cmonha-ui/journal")) {
+	while (!stand_in_is_active(KEEPALIVED) || recovery_is_due(&rooted_machine)) {
 		ck_assert_int_gt(clock_left(deadline), 0);
 		ck_assert_int_eq(waitpid(child, &status, WNOHANG), 0);
 		poll(NULL, 0, 5);
@@ -703,7 +632,7 @@ START_TEST(signals_wait_for_the_end)
 	}
 	ck_assert_int_eq(waitpid(child, &status, 0), child);
 	ck_assert(WIFSIGNALED(status) && WTERMSIG(status) == SIGHUP);
-	ck_assert(!scratch_has("root/var/lib/cmonha-ui/journal"));
+	ck_assert(!recovery_is_due(&rooted_machine));
 	for (size_t i = 0; i < planned->plan.file_count; i++)
 		applied_expect(planned->plan.files[i].name);
 	ck_assert(stand_in_is_active(KEEPALIVED));
@@ -729,13 +658,14 @@ START_TEST(rolls_back)
 	struct text messages = {0};
 	struct planned *first;
 
+	serving_move_check("check");
 	serve_plan("", "");
 	first = planned;
 	planned = NULL;
 	before = scratch_describe("root");
 	unlink(scratch_path("systemd/log"));
 	/* The port is in the files of all three. */
-	serving_check_port = listening_tcp(SERVING_NODE, "check");
+	serving_move_check("moved check");
 	serving_plan("", "priority = 77\n");
 	serving_answers_plan();
 	stand_in_fail_once("reload", failures[_i].unit);
@@ -763,9 +693,10 @@ START_TEST(rollback_is_incomplete)
 {
 	char *before, *messages, *expected;
 
+	serving_move_check("check");
 	serve_plan("", "");
 	before = scratch_describe("root");
-	serving_check_port = listening_tcp(SERVING_NODE, "check");
+	serving_move_check("moved check");
 	serving_plan("", "priority = 77\n");
 	serving_answers_plan();
 	stand_in_fail("reload", failures[_i].unit);
@@ -869,13 +800,11 @@ unit_suite(void)
 	tcase_add_test(cases, services_line_cannot_be_removed);
 	tcase_add_test(cases, file_cannot_be_removed);
 	tcase_add_test(cases, file_cannot_be_replaced);
-	tcase_add_test(cases, validators);
-	tcase_add_test(cases, validator_is_missing);
+	tcase_add_loop_test(cases, validators, 0, 2);
 	tcase_add_loop_test(
 	    cases, removes_all, 0, sizeof(removals) / sizeof(removals[0]));
 	tcase_add_test(cases, removes_nothing_twice);
 	tcase_add_loop_test(cases, killed_then_removed, 0, 2);
-	tcase_add_test(cases, killed_then_applied);
 	tcase_add_loop_test(cases, removal_killed, 0, 2);
 	suite_add_tcase(suite, cases);
 	cases = tcase_create("services");

@@ -8,7 +8,7 @@
 #include <sysexits.h>
 
 #include "applied.h"
-#include "apply/transaction.h"
+#include "apply/generation.h"
 #include "base/network.h"
 #include "listening.h"
 #include "own_network.h"
@@ -113,19 +113,14 @@ END_TEST
 static void
 interrupt_apply(void)
 {
-	struct text content = {0};
-	struct transaction transaction = {.machine = &rooted_machine};
+	struct plan installed;
 
-	text_addf(&content, "new");
 	scratch_put("root/etc/xinetd.d/cmonhachk", "old", 0644);
 	ck_assert_int_eq(
-	    transaction_add(&transaction, "/etc/xinetd.d/cmonhachk", &content, 0644),
-	    1);
-	ck_assert_int_eq(transaction_stage(&transaction), 0);
-	ck_assert_int_eq(transaction_swap(&transaction), 0);
-	scratch_expect("root/etc/xinetd.d/cmonhachk", "new");
-	transaction_free(&transaction);
-	text_free(&content);
+	    generation_read(&rooted_machine, GENERATION_INSTALLED, &installed), 0);
+	ck_assert_int_eq(generation_begin(&rooted_machine, 0, &installed), 0);
+	scratch_put("root/etc/xinetd.d/cmonhachk", "new", 0644);
+	plan_free(&installed);
 }
 
 static void

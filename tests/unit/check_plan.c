@@ -210,8 +210,8 @@ START_TEST(given_templates)
 	    0);
 	ck_assert_str_eq(
 	    planned_file(planned, "keepalived.conf")->content.data, "own\n");
-	ck_assert_str_eq(
-	    planned_file(planned, "cmonha-ui-check.socket")->content.data, "given\n");
+	ck_assert_str_eq(planned_file(planned, "cmonha-ui-check.socket")->content.data,
+	    "given\n\n# " PLAN_MARK "\n");
 	ck_assert_ptr_nonnull(
 	    strstr(planned_file(planned, "haproxy.cfg")->content.data, "backend "));
 }

@@ -4,7 +4,6 @@
 #include <sys/wait.h>
 
 #include "applied.h"
-#include "apply/transaction.h"
 #include "listening.h"
 #include "serving.h"
 #include "unit.h"
@@ -141,25 +140,6 @@ apply_planned(void)
 	return apply_plan(&rooted_machine, &planned->plan);
 }
 
-/* Leaves the journal of an apply whose files are all in place. */
-static void
-interrupt_planned(void)
-{
-	struct transaction transaction = {.machine = &rooted_machine};
-
-	for (size_t i = 0; i < planned->plan.file_count; i++) {
-		const struct plan_file *file = &planned->plan.files[i];
-
-		if (file->wanted)
-			ck_assert_int_ge(transaction_add(&transaction, file->target,
-					     &file->content, file->mode),
-			    0);
-	}
-	ck_assert_int_eq(transaction_stage(&transaction), 0);
-	ck_assert_int_eq(transaction_swap(&transaction), 0);
-	transaction_free(&transaction);
-}
-
 /* The image of a build that was killed is moved, or booted. */
 START_TEST(moved_image)
 {
@@ -169,7 +149,7 @@ START_TEST(moved_image)
 	applied_apply(XINETD, "cc1");
 	before = scratch_describe("root");
 	applied_plan(WITH("[ui]\nforward = 82:80\n[check]\nserver = xinetd\n"), "cc1");
-	interrupt_planned();
+	applied_interrupt();
 	ck_assert_int_eq(rename(scratch_path("root"), scratch_path("moved")), 0);
 	moved = copy_string(scratch_path("moved"));
 	machine = (struct machine){.root = moved};
@@ -196,15 +176,45 @@ START_TEST(journal_of_an_earlier_version)
 	scratch_expect("root/etc/xinetd.d/cmonhachk", "old");
 	ck_assert_int_eq(scratch_mode("root/etc/xinetd.d/cmonhachk"), 0640);
 	ck_assert(!scratch_has("root/var/lib/cmonha-ui/before/etc%xinetd.d%cmonhachk"));
-	ck_assert(!scratch_has(JOURNAL));
+	ck_assert(!recovery_is_due(&rooted_machine));
 	free(lines);
+}
+END_TEST
+
+/* A journal that is not ours or not whole: nothing is touched, and it stays. */
+static const char *const strange_journals[] = {
+    "", "\n", "cmonha-ui journal 2\nnew /etc/services\n", "something else\n"};
+
+START_TEST(strange_journal)
+{
+	scratch_put(JOURNAL, strange_journals[_i], 0600);
+	scratch_put("root/etc/services", "x", 0644);
+	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_FAILED);
+	scratch_expect(JOURNAL, strange_journals[_i]);
+	scratch_expect("root/etc/services", "x");
+}
+END_TEST
+
+/* The old content of the first is missing; what can be undone is. */
+START_TEST(damaged_journal)
+{
+	scratch_put("root/etc/services", "new", 0644);
+	scratch_put("root/etc/cmonha-ui/watch.conf", "new", 0644);
+	put_journal("had 644 0 0 /etc/services\nwhat?\nnew /etc/cmonha-ui/watch.conf\n"
+		    "had x y z /etc/services\n");
+	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_FAILED);
+	scratch_expect("root/etc/services", "new");
+	scratch_expect("root/etc/cmonha-ui/watch.conf", NULL);
+	ck_assert(scratch_has(JOURNAL));
 }
 END_TEST
 
 START_TEST(nothing_to_undo)
 {
+	scratch_put(OLD, "of a run that was killed before its journal", 0600);
 	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_NONE);
-	ck_assert(!journal_is_interrupted(&rooted_machine));
+	scratch_expect(OLD, NULL);
+	ck_assert(!recovery_is_interrupted(&rooted_machine));
 }
 END_TEST
 
@@ -214,10 +224,10 @@ START_TEST(interrupted_or_running)
 	int lock = machine_lock(&rooted_machine, 0);
 
 	put_journal("new /etc/xinetd.d/cmonhachk\n");
-	ck_assert(journal_exists(&rooted_machine));
-	ck_assert(!journal_is_interrupted(&rooted_machine));
+	ck_assert(recovery_is_due(&rooted_machine));
+	ck_assert(!recovery_is_interrupted(&rooted_machine));
 	machine_unlock(lock);
-	ck_assert(journal_is_interrupted(&rooted_machine));
+	ck_assert(recovery_is_interrupted(&rooted_machine));
 }
 END_TEST
 
@@ -253,7 +263,7 @@ kill_after_swap(const char *check_keys)
 {
 	serving_plan(check_keys, "");
 	serving_answers_plan();
-	interrupt_planned();
+	applied_interrupt();
 	stand_in_set_active(HAPROXY);
 	stand_in_set_active(KEEPALIVED);
 	unlink(scratch_path("systemd/log"));
@@ -275,7 +285,7 @@ START_TEST(first_apply_killed)
 	    "\nstop " SOCKET "\nstop " CHECK "\nreset-failed " SOCKET
 	    "\ndisable " SOCKET "\n");
 	scratch_expect_tree("root/etc", before);
-	ck_assert(!scratch_has(JOURNAL));
+	ck_assert(!recovery_is_due(&rooted_machine));
 }
 END_TEST
 
@@ -298,10 +308,11 @@ END_TEST
 static void
 kill_change(void)
 {
+	serving_move_check("check");
 	serving_plan("", "");
 	serving_answers_plan();
 	ck_assert_int_eq(apply_planned(), 0);
-	serving_check_port = listening_tcp(SERVING_NODE, "check");
+	serving_move_check("moved check");
 	kill_after_swap("");
 }
 
@@ -322,7 +333,7 @@ START_TEST(change_killed_then_booted)
 	unlink(scratch_path("systemd/active/" KEEPALIVED));
 	ck_assert_int_eq(recovery_run_at_start(&rooted_machine), RECOVERY_DONE);
 	stand_in_expect_calls("reload xinetd.service\nreload " WATCH "\n");
-	ck_assert(!scratch_has(JOURNAL));
+	ck_assert(!recovery_is_due(&rooted_machine));
 }
 END_TEST
 
@@ -335,13 +346,22 @@ START_TEST(haproxy_does_not_follow)
 }
 END_TEST
 
+/* xinetd has read the previous file, and the cmonhachk of the new one lives on. */
+START_TEST(check_does_not_follow)
+{
+	kill_change();
+	ck_assert_int_eq(rename(scratch_path("moved check"), scratch_path("check")), 0);
+	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_INCOMPLETE);
+}
+END_TEST
+
 START_TEST(service_does_not_follow)
 {
 	kill_change();
 	stand_in_fail("reload", HAPROXY);
 	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_INCOMPLETE);
 	/* The files are restored, so nothing is left to undo. */
-	ck_assert(!scratch_has(JOURNAL));
+	ck_assert(!recovery_is_due(&rooted_machine));
 }
 END_TEST
 
@@ -359,6 +379,8 @@ unit_suite(void)
 	tcase_add_loop_test(cases, hostile_links, 0, sizeof(links) / sizeof(links[0]));
 	tcase_add_loop_test(cases, linked_journal, 0, 2);
 	tcase_add_loop_test(cases, journal_of_an_earlier_version, 0, 3);
+	tcase_add_loop_test(cases, strange_journal, 0, 4);
+	tcase_add_test(cases, damaged_journal);
 	tcase_add_test(cases, nothing_to_undo);
 	tcase_add_test(cases, interrupted_or_running);
 	tcase_add_loop_test(cases, signals_are_held, 0, sizeof(held) / sizeof(held[0]));
@@ -378,6 +400,7 @@ unit_suite(void)
 	tcase_add_test(cases, change_killed);
 	tcase_add_test(cases, change_killed_then_booted);
 	tcase_add_test(cases, haproxy_does_not_follow);
+	tcase_add_test(cases, check_does_not_follow);
 	tcase_add_test(cases, service_does_not_follow);
 	suite_add_tcase(suite, cases);
 	return suite;

@@ -9,8 +9,8 @@ CASES=(priority tcp web_server vip_length names proxy haproxy_cfg keepalived_con
 [ "$MANAGER" = dnf ] || CASES+=(xinetd no_xinetd) # Enterprise Linux 9 has none
 
 # What a version itself refuses, or does not show to users. 0.1.0 is removed together with xinetd.
-# 0.3.0 knows web UIs that follow the leader, and leaves them so.
-declare -A REFUSES=([0.3.0]=' follow ' [0.1.0]=' no_xinetd ' [0.2.0]=' priority tcp web_server vip_length names proxy many_connections ')
+# 0.3.0 and later know web UIs that follow the leader, and leave them so.
+declare -A REFUSES=([0.3.0]=' follow ' [0.4.0]=' follow ' [0.1.0]=' no_xinetd ' [0.2.0]=' priority tcp web_server vip_length names proxy many_connections ')
 
 URL=http://$LAB_VIP:81/
 

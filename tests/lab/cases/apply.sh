@@ -130,18 +130,17 @@ port_changes() {
 	page_of_leader
 }
 
-# What an apply leaves that loses its power between two files: the journal, and one file that is not whole.
+# What an apply leaves that loses its power after the switch; here with files that do not work.
+# shellcheck disable=SC2016 # for the inner shell
+SWITCHED='cd /etc/cmonha-ui/generations; n=$(readlink current); cp -a $n $((n + 1)); ln -s $n previous; ln -sfn $((n + 1)) current'
 power_lost_in_apply() {
-	node_exec cc2 sh -euc 'cd /var/lib/cmonha-ui
-		umask 077
+	node_exec cc2 sh -euc "$SWITCHED"'
 		cp -p /etc/cmonha-ui/haproxy.cfg /run/good.cfg
-		cp /run/good.cfg journal.old.0
-		printf "cmonha-ui journal 1\nhad 600 0 0 /etc/cmonha-ui/haproxy.cfg\nnew /etc/systemd/system/cmonha-ui-check.service\n" >journal
-		echo half-done >/etc/systemd/system/cmonha-ui-check.service
+		echo "# Made by cmonha-ui" >/etc/systemd/system/cmonha-ui-check.service
 		head -n 9 /run/good.cfg >/etc/cmonha-ui/haproxy.cfg
 		systemctl restart cmonha-ui-haproxy.service' || wrong "HAProxy does not start"
 	node_exec cc2 sh -euc 'cmp /run/good.cfg /etc/cmonha-ui/haproxy.cfg && rm /run/good.cfg && test ! -e /etc/systemd/system/cmonha-ui-check.service &&
-		test ! -e /var/lib/cmonha-ui/journal' || wrong "it was not undone"
+		test ! -e /etc/cmonha-ui/generations/previous' || wrong "it was not undone"
 	wait_until 10 node_exec cc2 cmonha-ui status || wrong "not well afterwards"
 }
 
@@ -150,16 +149,13 @@ power_lost_in_apply() {
 power_lost_on_a_controller() {
 	node_exec cc2 sh -euc 'echo "roles = controller" >/tmp/roles
 		sed -i "/^\[node cc2\]/r /tmp/roles" /etc/cmonha-ui/cluster.conf && rm /tmp/roles && cmonha-ui apply
-		cd /var/lib/cmonha-ui
-		umask 077
-		cp /etc/xinetd.d/cmonhachk journal.old.0
-		printf "cmonha-ui journal 1\nhad 644 0 0 /etc/xinetd.d/cmonhachk\n" >journal
+		'"$SWITCHED"'
 		sed -i "s/= 9201/= 9301/" /etc/xinetd.d/cmonhachk
 		echo nonsense >/etc/cmonha-ui/cluster.conf' || wrong "not set up"
 	"$LAB" shutdown cc2 >/dev/null
 	"$LAB" boot cc2
 	wait_until 20 answers cc2 || wrong "the check does not answer at its port"
-	node_exec cc2 test ! -e /var/lib/cmonha-ui/journal || wrong "the journal is still there"
+	node_exec cc2 test ! -e /etc/cmonha-ui/generations/previous || wrong "it is not undone"
 	node_exec cc2 ss -Htln 'sport = :9301' | grep -q . && wrong "xinetd has read the other file"
 	"$LAB" copy "$LAB_RUN/cluster.conf" cc2:/etc/cmonha-ui/cluster.conf
 	node_exec cc2 cmonha-ui apply
@@ -362,13 +358,13 @@ hang_up_after_verification() {
 	node_exec cc2 sh -c 'printf "\n[check]\ninterval = 300ms\n" >>/etc/cmonha-ui/cluster.conf
 		setsid cmonha-ui apply &
 		apply=$!
-		# Before the journal exists nothing is changed, and a signal ends the run.
-		while kill -0 $apply && [ ! -e /var/lib/cmonha-ui/journal ]; do sleep 0.01; done
+		# Before that link exists nothing is changed, and a signal ends the run.
+		while kill -0 $apply && [ ! -e /etc/cmonha-ui/generations/previous ]; do sleep 0.01; done
 		# To this process alone: the hooks of the units that it reloads have the same name.
 		kill -HUP $apply || exit 1
 		while kill -HUP $apply 2>/dev/null; do sleep 0.05; done
 		wait' || wrong "no signal was sent"
-	node_exec cc2 test ! -e /var/lib/cmonha-ui/journal || wrong "a journal is left"
+	node_exec cc2 test ! -e /etc/cmonha-ui/generations/previous || wrong "the change is not final"
 	node_exec cc2 systemctl restart cmonha-ui-haproxy.service
 	node_exec cc2 cmonha-ui diff || wrong "the change was undone"
 	wait_until 10 node_exec cc2 cmonha-ui status || wrong "not well afterwards"

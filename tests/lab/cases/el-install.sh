@@ -70,11 +70,11 @@ selinux_type() {
 }
 
 # Nothing that is there now and was not before is unknown to rpm, but for links that systemctl makes, the running services'
-# own files, and the repository's file and key, which the administrator put there.
+# own files, and the repository's file and key, which the administrator put there. Generations are known by their directory.
 every_file_is_known() {
 	local node=$1 files
 	node_exec "$node" rpm -V cmonha-ui || wrong "rpm -V reports a difference"
-	mapfile -t files < <(comm -13 <(paths <"$LAB_RUN/before.$node") <(snapshot "$node" | paths))
+	mapfile -t files < <(comm -13 <(paths <"$LAB_RUN/before.$node") <(snapshot "$node" | paths) | sed 's,/generations/.*,/generations,')
 	[ "${#files[@]}" -ge 12 ] || wrong "too few files to be all: ${files[*]}"
 	node_exec "$node" rpm -qf "${files[@]}" >"$LAB_RUN/owners" || wrong "$(grep -v '^cmonha-ui\|^haproxy\|^keepalived' "$LAB_RUN/owners")"
 }

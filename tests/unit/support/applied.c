@@ -42,6 +42,22 @@ applied_apply(const char *content, const char *node)
 }
 
 void
+applied_interrupt(void)
+{
+	int number = generation_number(&rooted_machine, CURRENT_LINK, 0);
+	struct plan installed;
+
+	ck_assert_int_eq(
+	    generation_read(&rooted_machine, GENERATION_INSTALLED, &installed), 0);
+	ck_assert_int_eq(
+	    generation_write(&rooted_machine, number + 1, &planned->plan), 0);
+	ck_assert_int_eq(generation_begin(&rooted_machine, number, &installed), 0);
+	ck_assert_int_eq(
+	    generation_use(&rooted_machine, number + 1, &planned->plan), 0);
+	plan_free(&installed);
+}
+
+void
 applied_expect(const char *name)
 {
 	const struct plan_file *file = planned_file(planned, name);

@@ -9,6 +9,7 @@
 #define CMONHA_UNIT_APPLIED_H
 
 #include "apply/apply.h"
+#include "apply/generation.h"
 #include "planned.h"
 #include "scratch.h"
 #include "unit.h"
@@ -29,6 +30,9 @@ void applied_put_recipe(void);
 /* Makes `planned`; and applies it to rooted_machine, which must succeed. */
 void applied_plan(const char *content, const char *node);
 void applied_apply(const char *content, const char *node);
+
+/* As an apply of `planned` that is killed when all its files are in place. */
+void applied_interrupt(void);
 
 /* The file of that short name is as `planned` has it. */
 void applied_expect(const char *name);

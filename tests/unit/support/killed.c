@@ -3,7 +3,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "apply/transaction.h"
+#include "scratch.h"
 #include "unit.h"
 
 static int steps_left;
@@ -13,7 +13,7 @@ die_at_last_step(void)
 {
 	if (steps_left-- <= 0)
 		_exit(1);
-	return false;
+	return true;
 }
 
 bool
@@ -25,7 +25,7 @@ killed_run(int (*change)(void), int steps)
 	ck_assert_int_ge(child, 0);
 	if (child == 0) {
 		steps_left = steps;
-		journal_killed_here = die_at_last_step;
+		scratch_at_flush = die_at_last_step;
 		_exit(change() < 0 ? 2 : 0);
 	}
 	ck_assert_int_eq(waitpid(child, &status, 0), child);

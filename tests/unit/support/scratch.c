@@ -6,13 +6,15 @@ char scratch[PATH_MAX];
 
 int scratch_flushes;
 bool scratch_disk_fails;
+bool (*scratch_at_flush)(void);
 
 /* Replaces libc's in the programs that link this file. */
 int
 fsync(int fd)
 {
 	scratch_flushes++;
-	if (fcntl(fd, F_GETFD) >= 0 && !scratch_disk_fails)
+	if (fcntl(fd, F_GETFD) >= 0 && !scratch_disk_fails &&
+	    (!scratch_at_flush || scratch_at_flush()))
 		return 0;
 	errno = EIO;
 	return -1;
@@ -108,7 +110,7 @@ scratch_mode(const char *name)
 	struct stat status;
 
 	ck_assert_msg(
-	    lstat(scratch_path(name), &status) == 0, "%s does not exist", name);
+	    stat(scratch_path(name), &status) == 0, "%s does not exist", name);
 	return status.st_mode & 07777;
 }
 

@@ -30,6 +30,8 @@ extern char scratch[PATH_MAX]; /* absolute, without a slash at its end */
  */
 extern int scratch_flushes;
 extern bool scratch_disk_fails;
+/* If set, it is called at each of them, and says whether that one succeeds. */
+extern bool (*scratch_at_flush)(void);
 
 void scratch_create(void);
 void scratch_remove(void);

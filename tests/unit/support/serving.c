@@ -5,13 +5,17 @@
 int serving_check_port;
 int serving_ui_port;
 
+static const char *check_file, *node_address;
+
 void
 serving_begin(void)
 {
 	stand_in_begin();
 	rooted_machine.services = true;
 	rooted_machine.validate = true;
-	serving_check_port = listening_tcp(SERVING_NODE, "check");
+	node_address = SERVING_NODE;
+	check_file = "check";
+	serving_check_port = listening_tcp(SERVING_NODE, check_file);
 	serving_ui_port = listening_tcp(SERVING_VIP, "ui");
 	listening_unix("root/run/cmonha-ui/haproxy.sock", "haproxy");
 	/* A HAProxy that reads its file again reports the description in it. */
@@ -53,10 +57,18 @@ serving_plan(const char *check_keys, const char *node_keys)
 	planned = planned_make(content, "cc1");
 	cluster = &planned->cluster;
 	for (size_t i = 0; i < cluster->node_count; i++)
-		ck_assert(!address_parse(SERVING_NODE, &cluster->nodes[i].address));
+		ck_assert(!address_parse(node_address, &cluster->nodes[i].address));
 	for (size_t i = 0; i < cluster->vips.count; i++)
 		ck_assert(!address_parse(SERVING_VIP, &cluster->vips.at[i].address));
 	free(content);
+}
+
+void
+serving_move_check(const char *file)
+{
+	node_address = "127.0.0.1";
+	check_file = file;
+	serving_check_port = listening_tcp(node_address, file);
 }
 
 void
@@ -64,7 +76,7 @@ serving_check_answers(const char *json)
 {
 	char *response = format_string("HTTP/1.1 200 OK\r\n\r\n%s", json);
 
-	scratch_put("check", response, 0644);
+	scratch_put(check_file, response, 0644);
 	free(response);
 }
 

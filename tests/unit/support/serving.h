@@ -39,4 +39,10 @@ void serving_check_answers(const char *json);
 void serving_answers_plan(void);
 void serving_haproxy_answers(const char *output);
 
+/*
+ * Another serving_check_port, at the address where a rollback asks, with its answer in
+ * `file`. The one before goes on with its last answer.
+ */
+void serving_move_check(const char *file);
+
 #endif

@@ -1,0 +1,116 @@
+#include "apply/activation.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "apply/service.h"
+#include "apply/target.h"
+#include "apply/verify.h"
+#include "apply/xinetd.h"
+
+void
+activation_compare(struct activation *activation, const struct plan *used)
+{
+	for (size_t i = 0; i < used->file_count; i++) {
+		const struct plan_file *file = &activation->plan->files[i];
+
+		if (!target_differs(&used->files[i], file))
+			continue;
+		activation->units |= plan_is_in(file, "/etc/systemd");
+		if (file->service == SERVICES)
+			continue;
+		activation->changed[file->service] = true;
+		if (strcmp(file->name, service_unit(file->service)) == 0)
+			activation->unit_changed[file->service] = true;
+	}
+}
+
+static int
+stop(const struct activation *activation, enum service service)
+{
+	int result = service_stop_or_reload(service);
+
+	if (service != SERVICE_XINETD)
+		return result;
+	verify_port_free(activation->check_port, VERIFY_MS);
+	return xinetd_restore(activation->machine) | result;
+}
+
+/* xinetd lets its cmonhachk run on, which exits when its cluster file has a new time.
+ */
+static int
+reload_xinetd(const struct machine *machine)
+{
+	char *path = machine_path(machine, CLUSTER_FILE_APPLIED);
+	int result = service_reload(SERVICE_XINETD);
+
+	if (result == 0 && utimensat(AT_FDCWD, path, NULL, AT_SYMLINK_NOFOLLOW) < 0)
+		log_warn("%s: cannot set its time", path);
+	free(path);
+	return result;
+}
+
+static int
+start_or_reload(const struct activation *activation, enum service service)
+{
+	const struct machine *machine = activation->machine;
+
+	if (service == SERVICE_XINETD && !activation->back && !machine->keep_enabled &&
+	    xinetd_enable(machine) < 0)
+		return -1;
+	if (!activation->changed[service])
+		return service_is_active(service) ? 0 : service_start(service);
+	/* The socket goes on listening if only the service that it starts has changed.
+	 */
+	if (service == SERVICE_CHECK_SOCKET && !activation->unit_changed[service])
+		return service_replace(service);
+	return service == SERVICE_XINETD ? reload_xinetd(machine)
+					 : service_reload(service);
+}
+
+static int
+serve(const struct activation *activation, enum service service)
+{
+	const struct plan *plan = activation->plan;
+
+	if (start_or_reload(activation, service) == 0 &&
+	    (!plan->self || verify_service(activation->machine, plan, service,
+				activation->before[service], VERIFY_MS) == 0))
+		return 0;
+	/* Without a controller the node serves users also without its check. */
+	if (plan->self && !(plan->self->roles & NODE_CONTROLLER) &&
+	    (service == SERVICE_XINETD || service == SERVICE_CHECK_SOCKET)) {
+		log_warnx(
+		    "the check is not served, and all else is applied: this node has no "
+		    "controller. Free port %d, or change it in section [check]",
+		    plan->cluster->check_port);
+		return 0;
+	}
+	if (activation->back)
+		log_warnx("%s %s", service_unit(service),
+		    service_is_active(service) ? "still uses the new files"
+					       : "is not running");
+	return -1;
+}
+
+int
+activation_run(const struct activation *activation)
+{
+	const bool *wanted = activation->plan->services;
+	int result = activation->units ? service_reload_units() : 0;
+
+	/*
+	 * Stops come first: xinetd and systemd's socket want the same port. keepalived
+	 * before HAProxy: the virtual IP fails over while that still serves.
+	 */
+	for (int i = SERVICES - 1; i >= 0; i--)
+		if (!wanted[i] && activation->changed[i])
+			result |= stop(activation, (enum service)i);
+	for (enum service i = 0; i < SERVICES; i++)
+		if (wanted[i] &&
+		    (activation->back ? activation->changed[i] : result == 0))
+			result |= serve(activation, i);
+	return result;
+}

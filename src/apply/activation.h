@@ -1,0 +1,23 @@
+/* Makes the services follow a switch of generations, in either direction. */
+#ifndef CMONHA_APPLY_ACTIVATION_H
+#define CMONHA_APPLY_ACTIVATION_H
+
+#include "apply/machine.h"
+#include "plan/plan.h"
+
+struct activation {
+	const struct machine *machine;
+	const struct plan *plan; /* the new files; verified only if it has `self` */
+	bool back;      /* only what has changed, and all of that though some fail */
+	int check_port; /* before the switch; 0: not known */
+	bool changed[SERVICES], unit_changed[SERVICES], units;
+	pid_t before[SERVICES]; /* the processes that must be replaced */
+};
+
+/* Adds what differs from the files that the services may be using. */
+void activation_compare(struct activation *activation, const struct plan *used);
+
+/* Stops, starts, reloads and verifies. 0, or -1 after a message. */
+int activation_run(const struct activation *activation);
+
+#endif

@@ -1,0 +1,40 @@
+/*
+ * All files of one apply are a numbered directory, and the link `current` says which is
+ * in force: one rename(2) switches. The link `previous` exists from before the switch
+ * until the services are verified, and is the way back. Generation 0 is what was there
+ * before the first. Who writes holds the machine's lock; -1 follows a message.
+ */
+#ifndef CMONHA_APPLY_GENERATION_H
+#define CMONHA_APPLY_GENERATION_H
+
+#include "apply/machine.h"
+#include "plan/plan.h"
+
+#define GENERATIONS      CONFIG_DIRECTORY "/generations"
+#define GENERATIONS_KEPT 10
+#define CURRENT_LINK     GENERATIONS "/current"
+#define PREVIOUS_LINK    GENERATIONS "/previous"
+
+/* Of a file in a generation, without the machine's root. Allocated. */
+char *generation_path(int number, const char *name);
+
+/* The generation that a link names; `otherwise` without the link. */
+int generation_number(const struct machine *machine, const char *link, int otherwise);
+
+/* A generation, or what is at the targets, as a plan. plan_free() it in all cases. */
+#define GENERATION_INSTALLED (-2)
+int generation_read(const struct machine *machine, int number, struct plan *plan);
+int
+generation_write(const struct machine *machine, int number, const struct plan *plan);
+
+/* Makes `number`, brought up to date with what is installed, the way back. */
+int generation_begin(
+    const struct machine *machine, int number, const struct plan *installed);
+
+/* Switches to it, whose files are `plan`, and derives the targets. Can be repeated. */
+int generation_use(const struct machine *machine, int number, const struct plan *plan);
+
+/* Makes `number` final, and deletes later and too old generations; with 0, all. */
+int generation_finish(const struct machine *machine, int number);
+
+#endif
