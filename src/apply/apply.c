@@ -8,6 +8,7 @@
 #include "apply/activation.h"
 #include "apply/ccmgr.h"
 #include "apply/generation.h"
+#include "apply/history.h"
 #include "apply/leader_key.h"
 #include "apply/recovery.h"
 #include "apply/service.h"
@@ -71,9 +72,11 @@ prepare(const struct machine *machine, int number, const struct plan *installed,
 {
 	int result = 0;
 
-	/* HAProxy tests leader.cfg together with the key that it names. */
 	if (generation_write(machine, number, plan) < 0 ||
-	    (machine->validate && plan->follows && leader_key_ensure(machine) < 0))
+	    history_note(machine, number, installed, plan) < 0)
+		return -1;
+	/* HAProxy tests leader.cfg together with the key that it names. */
+	if (machine->validate && plan->follows && leader_key_ensure(machine) < 0)
 		return -1;
 	for (size_t i = 0; machine->validate && i < plan->file_count; i++) {
 		const struct plan_file *file = &plan->files[i];
@@ -221,6 +224,7 @@ apply_plan(const struct machine *machine, const struct plan *plan)
 	    switch_and_serve(machine, from, to, &installed, &next) < 0) {
 		result = roll_back(machine, from);
 	} else {
+		history_report_edits(machine, from, &installed, plan);
 		complete(machine, &installed, plan);
 		result = APPLY_DONE;
 	}

@@ -80,10 +80,9 @@ machine_leads_out(const struct machine *machine, const char *path)
 	return out;
 }
 
-static bool
-directory_has_links_out(const struct machine *machine, const char *name)
+bool
+machine_has_links_out_of(const struct machine *machine, const char *directory)
 {
-	char *directory = machine_path(machine, name);
 	bool out = machine_leads_out(machine, directory);
 	DIR *stream = out ? NULL : opendir(directory);
 	struct dirent *entry;
@@ -97,7 +96,6 @@ directory_has_links_out(const struct machine *machine, const char *name)
 	}
 	if (stream)
 		closedir(stream);
-	free(directory);
 	return out;
 }
 
@@ -111,8 +109,12 @@ machine_has_links_out(const struct machine *machine)
 
 	for (size_t i = 0;
 	     *machine->root && !out && i < sizeof(directories) / sizeof(directories[0]);
-	     i++)
-		out = directory_has_links_out(machine, directories[i]);
+	     i++) {
+		char *directory = machine_path(machine, directories[i]);
+
+		out = machine_has_links_out_of(machine, directory);
+		free(directory);
+	}
 	return out;
 }
 

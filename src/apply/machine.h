@@ -51,6 +51,8 @@ bool machine_leads_out(const struct machine *machine, const char *path);
  * into files of the image. To be called before anything is read.
  */
 bool machine_has_links_out(const struct machine *machine);
+/* The same of one directory, a path of machine_path(). */
+bool machine_has_links_out_of(const struct machine *machine, const char *directory);
 
 /*
  * One instance at a time: flock(2) on a file of the state directory, which is created,

@@ -269,13 +269,20 @@ end_old_workers(struct text *haproxy_cfg)
 		found[sizeof(minutes) - 3] = 's';
 }
 
-static struct text *
-content_of(struct plan *plan, const char *name)
+static size_t
+row_of(const char *name)
 {
-	for (size_t i = 0; i < plan->file_count; i++)
-		if (strcmp(plan->files[i].name, name) == 0)
-			return &plan->files[i].content;
-	return NULL;
+	size_t row = 0;
+
+	while (row < ROWS - 1 && strcmp(rows[row].name, name) != 0)
+		row++;
+	return row;
+}
+
+const struct plan_file *
+plan_find(const struct plan *plan, const char *name)
+{
+	return &plan->files[row_of(name)];
 }
 
 /*
@@ -286,7 +293,7 @@ static int
 make_files(const struct inputs *inputs, const struct template_source sources[ROWS],
     struct plan *plan, struct problems *problems)
 {
-	struct text *haproxy_cfg = content_of(plan, "haproxy.cfg");
+	struct text *haproxy_cfg = &plan->files[row_of("haproxy.cfg")].content;
 	int result = 0;
 
 	for (size_t i = 0; i < ROWS; i++) {
@@ -308,7 +315,7 @@ make_files(const struct inputs *inputs, const struct template_source sources[ROW
 	}
 	if (inputs->cluster->cut_sessions)
 		end_old_workers(haproxy_cfg);
-	backends_match(haproxy_cfg, content_of(plan, "haproxy.state"));
+	backends_match(haproxy_cfg, &plan->files[row_of("haproxy.state")].content);
 	return result;
 }
 

@@ -109,6 +109,9 @@ const char *plan_target(size_t number);
 /* A plan that names every file, and wants none. */
 void plan_begin(struct plan *plan);
 
+/* The file of that short name, which every plan has. */
+const struct plan_file *plan_find(const struct plan *plan, const char *name);
+
 /* Whether its target is below the directory. */
 bool plan_is_in(const struct plan_file *file, const char *directory);
 

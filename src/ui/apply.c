@@ -1,5 +1,3 @@
-#include "apply/apply.h"
-
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,7 +6,6 @@
 #include <sysexits.h>
 
 #include "apply/node_status.h"
-#include "apply/preflight.h"
 #include "apply/recovery.h"
 #include "apply/service.h"
 #include "apply/upgrade.h"
@@ -61,8 +58,13 @@ set_pending(const struct context *context, bool pending)
 static bool
 has_node_address(const struct context *context)
 {
-	if (context->arguments->node)
-		return true;
+	const char *name = context->arguments->node;
+	const struct node *named = name ? cluster_node(&context->cluster, name) : NULL;
+
+	/* A name that the file lacks is an error, and nothing to wait for. */
+	if (name)
+		return !named || !context->machine.services ||
+		       network_find(&context->addresses, &named->address);
 	for (size_t i = 0; i < context->cluster.node_count; i++)
 		if (network_find(
 			&context->addresses, &context->cluster.nodes[i].address))
@@ -104,63 +106,6 @@ wait_for_address(struct context *context, bool pending, bool *done)
 	}
 }
 
-/* An administrator's edit waits for an `apply` of his own. */
-static void
-report_unapplied_edit(const struct context *context)
-{
-	char *path = machine_path(&context->machine, CLUSTER_FILE);
-	struct text edited = {0};
-
-	if (file_read(path, FILE_LIMIT, &edited) < 0)
-		log_warn("%s: cannot read; the applied copy of it stays in use", path);
-	else if (!text_equal(&edited, &context->source))
-		log_info(
-		    "%s differs from the applied file, which stays in use; "
-		    "\"cmonha-ui diff\" shows what \"cmonha-ui apply\" would change",
-		    path);
-	text_free(&edited);
-	free(path);
-}
-
-static int
-plan_and_apply(
-    struct context *context, const struct arguments *arguments, bool preflight)
-{
-	int status = context_plan(context, context->self, true);
-	enum apply_result result;
-
-	if (status == 0 && preflight)
-		status = context_preflight(context);
-	if (status == 0 && arguments->upgrade)
-		upgrade_limit(&context->machine, &context->plan);
-	if (status)
-		return status;
-	result = apply_plan(&context->machine, &context->plan);
-	if (result != APPLY_DONE)
-		status = result == APPLY_FAILED ? EX_UNAVAILABLE : EX_SOFTWARE;
-	return status;
-}
-
-/* The lock; and what an interrupted run has left is undone. */
-static int
-lock_and_recover(struct context *context, const struct arguments *arguments, int *lock)
-{
-	struct machine *machine = &context->machine;
-	int status = context_lock(context, lock);
-	enum recovery recovery;
-
-	if (status)
-		return status;
-	if (arguments->upgrade && machine->services)
-		machine->left_alone = upgrade_inactive();
-	recovery = recovery_run(machine);
-	if (recovery == RECOVERY_FAILED)
-		return EX_UNAVAILABLE;
-	if (recovery > RECOVERY_NONE)
-		log_info("rolled back an interrupted run");
-	return 0;
-}
-
 static void
 print_urls(const struct context *context)
 {
@@ -197,12 +142,12 @@ apply(struct context *context, struct arguments *arguments, bool systemd)
 		free(node);
 	}
 	if (status == 0)
-		status = plan_and_apply(context, arguments,
-		    systemd && !arguments->force && !arguments->upgrade);
+		status = context_apply(
+		    context, systemd && !arguments->force && !arguments->upgrade);
 	if (status)
 		return status;
 	if (arguments->upgrade)
-		report_unapplied_edit(context);
+		context_report_edit(context);
 	if (arguments->wait)
 		log_info("applied for node %s", context->self->name);
 	if (machine->services || *machine->root) {
@@ -267,7 +212,7 @@ command_apply(const struct arguments *arguments)
 	status = context_require_root(context, "apply");
 	/* Before the cluster file is read: it may have errors, or not exist. */
 	if (status == 0 && recovery_is_due(&context->machine)) {
-		status = lock_and_recover(context, &own, &lock);
+		status = context_recover(context, &lock);
 		machine_unlock(lock);
 		lock = -1;
 	}
@@ -280,7 +225,7 @@ command_apply(const struct arguments *arguments)
 	if (status == 0 && !done && !own.upgrade)
 		status = context_find_self(context);
 	if (status == 0 && !done)
-		status = lock_and_recover(context, &own, &lock);
+		status = context_recover(context, &lock);
 	/* Another run may have been first. */
 	if (status == 0 && !done && (!pending || is_pending(context)))
 		status = apply(context, &own, systemd);

@@ -26,7 +26,7 @@ struct arguments {
 	const char *root;      /* NULL: this machine */
 	const char *templates; /* NULL: the packaged ones */
 	const char *output;
-	bool all, cluster, defer, dry_run, force, help, json, live, monitoring,
+	bool all, cluster, defer, dry_run, force, help, json, list, live, monitoring,
 	    no_start, upgrade, wait, watch;
 	struct values vips, nodes, forwards, settings; /* of init */
 	struct values words;                           /* without dashes */

@@ -28,6 +28,7 @@ int command_check(const struct arguments *arguments);
 int command_render(const struct arguments *arguments);
 int command_diff(const struct arguments *arguments);
 int command_apply(const struct arguments *arguments);
+int command_rollback(const struct arguments *arguments);
 int command_status(const struct arguments *arguments);
 int command_pins(const struct arguments *arguments);
 int command_targets(const struct arguments *arguments);

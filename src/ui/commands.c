@@ -49,6 +49,11 @@ static const struct option_row apply_options[] = {
     {"upgrade", FLAG(upgrade), "apply the applied file again; start nothing"}, CONFIG,
     NODE, ROOT, TEMPLATES, {0}};
 
+static const struct option_row rollback_options[] = {
+    {"list", FLAG(list), "list the generations, and change nothing"},
+    {"force", FLAG(force), "skip the checks of this host (see check --live)"}, ROOT,
+    {0}};
+
 static const struct option_row status_options[] = {
     {"json", FLAG(json), "print a JSON object"},
     {"cluster", FLAG(cluster), "of all nodes; works on any machine in `allow`"},
@@ -72,6 +77,8 @@ const struct command commands[] = {
     {"diff", "", 0, "show what apply would change", command_diff, diff_options},
     {"apply", "", 0, "apply the cluster file to this node", command_apply,
 	apply_options},
+    {"rollback", "[NUMBER]", 1, "apply an earlier cluster file again", command_rollback,
+	rollback_options},
     {"status", "", 0, "show the status of this node", command_status, status_options},
     {"targets", "", 0, "print the nodes as targets for Prometheus", command_targets,
 	file_options},

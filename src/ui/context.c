@@ -6,6 +6,7 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "apply/apply.h"
 #include "apply/recovery.h"
 #include "apply/preflight.h"
 #include "apply/upgrade.h"
@@ -39,6 +40,14 @@ context_follow(const struct arguments *arguments)
 }
 
 void
+context_use_generation(struct context *context, const char *directory)
+{
+	free(context->file);
+	context->file = format_string("%s/cluster.conf", directory);
+	context->defaults_file = format_string("%s/defaults.conf", directory);
+}
+
+void
 context_free(struct context *context)
 {
 	plan_free(&context->plan);
@@ -46,6 +55,7 @@ context_free(struct context *context)
 	text_free(&context->source);
 	text_free(&context->defaults);
 	free(context->file);
+	free(context->defaults_file);
 	free(context);
 }
 
@@ -74,13 +84,16 @@ context_lock(const struct context *context, int *lock)
 int
 context_read(struct context *context)
 {
-	bool applied = cluster_is_applied(context->machine.root, context->file);
+	bool applied = context->defaults_file ||
+		       cluster_is_applied(context->machine.root, context->file);
 	struct problems problems = {.in_force = applied && context->follows};
 	int result;
 
 	text_free(&context->source);
 	text_clear(&context->defaults);
-	if (applied)
+	if (context->defaults_file)
+		file_read(context->defaults_file, FILE_LIMIT, &context->defaults);
+	else if (applied)
 		upgrade_find_defaults(&context->machine, &context->defaults);
 	result = cluster_load(context->file, &context->defaults, &context->source,
 	    &context->cluster, &problems);
@@ -171,4 +184,77 @@ context_preflight(const struct context *context)
 	problems_print(&problems);
 	problems_free(&problems);
 	return result < 0 ? EX_CONFIG : 0;
+}
+
+void
+context_report_edit(const struct context *context)
+{
+	char *path = machine_path(&context->machine, CLUSTER_FILE);
+	struct text edited = {0};
+
+	if (file_read(path, FILE_LIMIT, &edited) < 0)
+		log_warn("%s: cannot read; the applied copy of it stays in use", path);
+	else if (!text_equal(&edited, &context->source))
+		log_info(
+		    "%s differs from the applied file, which stays in use; "
+		    "\"cmonha-ui diff\" shows what \"cmonha-ui apply\" would change",
+		    path);
+	text_free(&edited);
+	free(path);
+}
+
+/* A command that was copied from another node's terminal has that node's name. */
+static int
+require_address(const struct context *context)
+{
+	const struct node *self = context->self;
+	char address[ADDRESS_TEXT_MAX];
+
+	if (!context->machine.services || context->arguments->upgrade ||
+	    network_find(&context->addresses, &self->address))
+		return 0;
+	log_warnx(
+	    "%s: this host does not have the address of node %s, %s; nothing was changed. Run the command on that node%s",
+	    context->file, self->name, address_format(&self->address, address),
+	    context->defaults_file ? "" : ", or leave out --node");
+	return EX_CONFIG;
+}
+
+int
+context_apply(struct context *context, bool preflight)
+{
+	int status = require_address(context);
+	enum apply_result result;
+
+	if (status == 0)
+		status = context_plan(context, context->self, true);
+	if (status == 0 && preflight)
+		status = context_preflight(context);
+	if (status == 0 && context->arguments->upgrade)
+		upgrade_limit(&context->machine, &context->plan);
+	if (status)
+		return status;
+	result = apply_plan(&context->machine, &context->plan);
+	if (result != APPLY_DONE)
+		status = result == APPLY_FAILED ? EX_UNAVAILABLE : EX_SOFTWARE;
+	return status;
+}
+
+int
+context_recover(struct context *context, int *lock)
+{
+	struct machine *machine = &context->machine;
+	int status = context_lock(context, lock);
+	enum recovery recovery;
+
+	if (status)
+		return status;
+	if (context->arguments->upgrade && machine->services)
+		machine->left_alone = upgrade_inactive();
+	recovery = recovery_run(machine);
+	if (recovery == RECOVERY_FAILED)
+		return EX_UNAVAILABLE;
+	if (recovery > RECOVERY_NONE)
+		log_info("rolled back an interrupted run");
+	return 0;
 }

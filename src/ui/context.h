@@ -15,6 +15,7 @@ struct context {
 	const struct arguments *arguments; /* not owned */
 	struct machine machine;
 	char *file;              /* the cluster file's path */
+	char *defaults_file;     /* beside it, if it is a generation's; else NULL */
 	struct problems *report; /* gets its warnings; NULL: they are printed */
 	bool follows;            /* see context_follow() */
 	struct text source;      /* its text */
@@ -33,6 +34,8 @@ struct context *context_create(const struct arguments *arguments);
  * warnings, see cluster_parse().
  */
 struct context *context_follow(const struct arguments *arguments);
+/* The cluster file is the one in that directory, and counts as applied. */
+void context_use_generation(struct context *context, const char *directory);
 void context_free(struct context *context);
 
 /* EX_NOPERM unless this is root, or the machine is an image below --root. */
@@ -43,6 +46,8 @@ int context_require_root(const struct context *context, const char *command);
  * EX_CANTCREAT if the lock file cannot be created. Release with machine_unlock().
  */
 int context_lock(const struct context *context, int *lock);
+/* The same; and what an interrupted run has left is undone. */
+int context_recover(struct context *context, int *lock);
 
 /* Parses the cluster file and lists the machine's addresses. */
 int context_read(struct context *context);
@@ -58,5 +63,10 @@ int context_plan_report(
     struct context *context, const struct node *self, struct problems *problems);
 /* Whether the plan fits this host. */
 int context_preflight(const struct context *context);
+
+/* Makes the plan of this node and applies it, with the lock held. */
+int context_apply(struct context *context, bool preflight);
+/* Says so if the administrator's file is not the one that was read. */
+void context_report_edit(const struct context *context);
 
 #endif

@@ -461,9 +461,39 @@ migrated_file() {
 	node_exec cc2 cmonha-ui apply
 }
 
+rollback_serves() {
+	local status=0
+	node_exec cc2 sh -c 'sed -i "s/^forward = .*/&, 82:80/" /etc/cmonha-ui/cluster.conf && cmonha-ui apply'
+	port_is_open cc2 82 || wrong "the edit is not in force"
+	every_try node_exec cc2 cmonha-ui rollback
+	wait_until 10 node_exec cc2 sh -c '! ss -Htln "sport = :82" | grep -q .' || wrong "the edit is still in force"
+	node_exec cc2 cmonha-ui status >"$LAB_RUN/status" || status=$?
+	[ "$status" = 1 ] && grep -q 'in force' "$LAB_RUN/status" || wrong "exit status $status: $(cat "$LAB_RUN/status")"
+	"$LAB" copy "$LAB_RUN/cluster.conf" cc2:/etc/cmonha-ui/cluster.conf
+	node_exec cc2 cmonha-ui diff
+}
+
+name_of_another_node() {
+	local before status=0
+	before=$(generated cc1)
+	node_exec cc1 cmonha-ui apply --force --node cc2 2>"$LAB_RUN/apply.err" || status=$?
+	[ "$status" = 78 ] && grep -q 'does not have the address of node cc2' "$LAB_RUN/apply.err" || wrong "$status: $(cat "$LAB_RUN/apply.err")"
+	diff <(printf '%s\n' "$before") <(generated cc1) || wrong "something changed"
+}
+
+etc_is_read_only() {
+	local status=0
+	node_exec cc2 unshare --mount sh -ec 'mount --bind -o ro /etc /etc; cmonha-ui apply; echo unchanged; cmonha-ui rollback' >"$LAB_RUN/apply.err" 2>&1 || status=$?
+	[ "$status" = 69 ] && [ "$(grep -cE '^unchanged|Read-only file system|no file was changed' "$LAB_RUN/apply.err")" = 3 ] ||
+		wrong "$status: $(cat "$LAB_RUN/apply.err")"
+}
+
 t_run "a second apply changes nothing" apply_twice
 t_run "a template that is refused: told with its line, nothing touched" bad_template
 t_run "a cluster file with a mistake: exit 78, what works goes on" bad_file
+t_run "rollback: the file before serves again, and the edited one is reported" rollback_serves
+t_run "a read-only /etc: no obstacle without a change, and named with one" etc_is_read_only
+t_run "apply with the name of another node: refused, nothing touched" name_of_another_node
 t_run "a reload ends sessions after 5 s, and shows no follower" reload_ends_sessions_late
 t_run "a connection of before a reload, used after it, meets the leader" connection_from_before_a_reload
 t_run "a session of before a reload is cut when the leader moves" session_from_before_a_reload

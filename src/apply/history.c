@@ -1,0 +1,174 @@
+#include "apply/history.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "apply/generation.h"
+#include "apply/target.h"
+#include "cluster/ini.h"
+
+/* Its lines: the version, the change, and the checksum of each rendered file. */
+#define NOTE "about"
+
+static bool
+read_file(
+    const struct machine *machine, int number, const char *name, struct text *content)
+{
+	char *path = generation_path(number, name);
+	struct plan_file file = {.content = *content};
+
+	target_read(machine, path, &file);
+	*content = file.content;
+	free(path);
+	return file.wanted;
+}
+
+bool
+history_cluster_file(const struct machine *machine, int number, struct text *content)
+{
+	return read_file(machine, number, "cluster.conf", content);
+}
+
+/* The values in the plan's cluster file, by "[section] key". */
+static json_t *
+list_settings(const struct plan *plan)
+{
+	struct ini *ini = allocate(sizeof(*ini));
+	struct problems ignored = {0};
+	json_t *settings = json_object();
+
+	ini_begin(ini, &plan_find(plan, "cluster.conf")->content, &ignored);
+	while (ini_next(ini)) {
+		char *name;
+
+		if (!ini->key)
+			continue;
+		name = format_string("[%s] %s", ini->section, ini->key);
+		json_object_set_new(settings, name, json_string_nocheck(ini->value));
+		free(name);
+	}
+	problems_free(&ignored);
+	free(ini);
+	return settings;
+}
+
+static void
+add_changed_settings(
+    const struct plan *installed, const struct plan *plan, struct text *line)
+{
+	json_t *before = list_settings(installed), *after = list_settings(plan), *value;
+	const char *name;
+
+	json_object_foreach (after, name, value)
+		if (!json_equal(value, json_object_get(before, name)))
+			text_addf(line, "%s%s = %s", line->length ? "; " : "", name,
+			    json_string_value(value));
+	json_object_foreach (before, name, value)
+		if (!json_object_get(after, name))
+			text_addf(line, "%s%s removed", line->length ? "; " : "", name);
+	json_decref(before);
+	json_decref(after);
+}
+
+/* The settings that differ; if none does, the files. */
+static void
+describe_change(
+    const struct plan *installed, const struct plan *plan, struct text *line)
+{
+	if (plan_find(installed, "cluster.conf")->wanted)
+		add_changed_settings(installed, plan, line);
+	else
+		text_addf(line, "first apply");
+	if (line->length)
+		return;
+	for (size_t i = 0; i < plan->file_count; i++)
+		if (target_differs(&installed->files[i], &plan->files[i]))
+			text_addf(line, "%s%s",
+			    line->length ? ", " : "same settings; new ",
+			    plan->files[i].name);
+}
+
+static void
+add_checksum(const struct plan_file *file, struct text *note)
+{
+	text_addf(note, "%016" PRIx64 " %s\n", text_sum(&file->content, TEXT_SUM_START),
+	    file->name);
+}
+
+int
+history_note(const struct machine *machine, int number, const struct plan *installed,
+    const struct plan *plan)
+{
+	struct plan_file note = {.wanted = true, .mode = 0644};
+	char *path = generation_path(number, NOTE);
+	struct text change = {0};
+	int result;
+
+	describe_change(installed, plan, &change);
+	text_addf(&note.content, CMONHA_VERSION "\n%s\n", text_string(&change));
+	for (size_t i = 0; i < plan->file_count; i++)
+		if (plan->files[i].wanted && plan->files[i].rendered)
+			add_checksum(&plan->files[i], &note.content);
+	result = target_write(machine, path, &note);
+	text_free(&note.content);
+	text_free(&change);
+	free(path);
+	return result;
+}
+
+void
+history_report_edits(const struct machine *machine, int number,
+    const struct plan *installed, const struct plan *plan)
+{
+	struct text note = {0}, line = {0};
+
+	read_file(machine, number, NOTE, &note);
+	for (size_t i = 0; note.length && i < installed->file_count; i++) {
+		const struct plan_file *file = &installed->files[i];
+
+		if (!file->wanted || !file->rendered ||
+		    !target_differs(file, &plan->files[i]))
+			continue;
+		text_clear(&line);
+		add_checksum(file, &line);
+		if (!strstr(note.data, line.data) && !plan_is_foreign(file))
+			log_info(
+			    "%s was edited, and is replaced; your version is " GENERATIONS
+			    "/%d/%s. "
+			    "For a lasting change, edit a copy of its template in " TEMPLATES_OWN,
+			    file->target, number, file->name);
+	}
+	text_free(&line);
+	text_free(&note);
+}
+
+bool
+history_describe(const struct machine *machine, int number, struct text *line)
+{
+	char *path =
+	    format_string("%s" GENERATIONS "/%d/cluster.conf", machine->root, number);
+	char when[32] = "", *version = NULL, *change = NULL, *rest = NULL;
+	struct text note = {0};
+	struct stat status;
+	struct tm local;
+	bool exists = stat(path, &status) == 0;
+
+	free(path);
+	if (!exists)
+		return false;
+	if (localtime_r(&status.st_mtime, &local))
+		strftime(when, sizeof(when), "%F %T", &local);
+	if (read_file(machine, number, NOTE, &note)) {
+		version = strtok_r(note.data, "\n", &rest);
+		change = strtok_r(NULL, "\n", &rest);
+	}
+	text_addf(line, HISTORY_COLUMNS, when, version ? version : "-",
+	    change ? change : "taken over from an earlier version");
+	text_make_printable(line->data);
+	text_free(&note);
+	return true;
+}

@@ -1,0 +1,29 @@
+/*
+ * What people want to know of a generation: when it was made, by which version, what it
+ * changed, and whether its files were edited since. It is noted in a file beside them,
+ * on which no switch depends.
+ */
+#ifndef CMONHA_APPLY_HISTORY_H
+#define CMONHA_APPLY_HISTORY_H
+
+#include "apply/machine.h"
+#include "plan/plan.h"
+
+/* Notes that the generation, `plan`, replaces `installed`. 0, or -1 after a message. */
+int history_note(const struct machine *machine, int number,
+    const struct plan *installed, const struct plan *plan);
+
+/* Says where the hand-made edits of a generation, `installed`, are kept after `plan`.
+ */
+void history_report_edits(const struct machine *machine, int number,
+    const struct plan *installed, const struct plan *plan);
+
+/* Appends its cluster file. False if there is no such generation. */
+bool
+history_cluster_file(const struct machine *machine, int number, struct text *content);
+
+/* Appends time, version and change as columns. False if there is no such generation. */
+#define HISTORY_COLUMNS "%-19s  %-7s  %s"
+bool history_describe(const struct machine *machine, int number, struct text *line);
+
+#endif

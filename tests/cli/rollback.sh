@@ -1,0 +1,74 @@
+# shellcheck shell=sh
+# rollback and its list, on an image of a machine.
+
+root=${here:?}/image
+edited=image/etc/cmonha-ui/cluster.conf
+generations=image/etc/cmonha-ui/generations
+in_force=image/var/lib/cmonha-ui/cluster.conf
+
+image
+expect 0 rollback --list --root "$root"
+says err "no generations yet"
+expect 69 rollback --root "$root"
+expect 0 apply --root "$root" --node cc2
+cp image/etc/cmonha-ui/haproxy.cfg first.cfg
+expect 69 rollback --root "$root"
+says err "no earlier generation has another cluster file"
+
+# A refused edit makes no generation, a good one does, and so does the repair of a generated file.
+cp bad.conf $edited
+expect 78 apply --root "$root" --node cc2
+printf '[check]\nport = 9301\n' | cat good.conf - | tee second.conf >$edited
+expect 0 apply --root "$root" --node cc2
+silent err
+echo '# in place' >>image/etc/cmonha-ui/haproxy.cfg
+sed -i '$a # by a rename' image/etc/cmonha-ui/keepalived.conf image/etc/xinetd.d/cmonhachk
+expect 0 apply --root "$root" --node cc2
+lines err 3
+says err "/etc/cmonha-ui/haproxy.cfg was edited, and is replaced; your version is /etc/cmonha-ui/generations/2/haproxy.cfg"
+says $generations/2/haproxy.cfg '# in place'
+says $generations/2/keepalived.conf '# by a rename'
+says $generations/2/xinetd '# by a rename'
+expect 0 rollback --list --root "$root"
+lines out 4
+is "the line in force" grep -qE '^\* +3  [-0-9]{10} [:0-9]{8}  [.0-9]+ +same settings; new haproxy.cfg, keepalived.conf, xinetd$' out
+says out "[check] port = 9301"
+says out "first apply"
+
+# Past the generation with the same file; the edited file stays, and is said not to be in force.
+expect 0 rollback --root "$root"
+says out "generation 1 is in force"
+says err "cluster.conf differs from the applied file"
+same first.cfg image/etc/cmonha-ui/haproxy.cfg
+same good.conf $in_force
+same second.conf $edited
+says image/etc/services "cmonhachk 9201/tcp"
+expect 1 status --root "$root" --node cc2
+says out "in force"
+expect 0 rollback --list --root "$root"
+says out "[check] port removed"
+
+# With today's templates, whatever the edited file is like; what was applied once is not refused, and keeps its defaults.
+rm $edited
+echo '# of today' >>image/usr/share/cmonha-ui/templates/haproxy.cfg
+echo 'retired_key = 1' >>$generations/2/cluster.conf
+printf '[ui]\nclient_connections = 77\n' >$generations/2/defaults.conf
+expect 0 rollback 2 --root "$root"
+says err "retired_key"
+same $generations/2/cluster.conf $in_force
+says image/etc/cmonha-ui/haproxy.cfg '# of today'
+says image/etc/cmonha-ui/haproxy.cfg 'sc0_conn_cur gt 77'
+lacks image/etc/cmonha-ui/haproxy.cfg '# in place'
+
+for number in 0 6 2147483647; do
+	expect 69 rollback $number --root "$root"
+	says err "there is no generation $number"
+done
+for words in x 1x ../1 99999999999 "1 2" "--list 1" "--list --force"; do
+	# shellcheck disable=SC2086 # one or two words
+	expect 64 rollback $words --root "$root"
+done
+ln -s "$here/good.conf" $generations/1/defaults.conf
+expect 69 rollback 1 --root "$root"
+says err "outside of"
+same $generations/2/cluster.conf $in_force
