@@ -8,47 +8,12 @@ import unittest
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 
-from nemesislib.excuses import EXCUSES, MARGIN, Excused, ceiling  # noqa: E402
-from nemesislib.history import Fault, History, Holding, now  # noqa: E402
+from nemesislib.history import Event, Fault, History, Holding, Line, Reply, now  # noqa: E402
 from nemesislib.invariants import Judge  # noqa: E402
 from nemesislib.lab import Process  # noqa: E402
+from nemesislib.promises import MODEL  # noqa: E402
+from nemesislib.schedule import round_steps  # noqa: E402
 from nemesislib.watch import Census  # noqa: E402
-
-
-class Excuses(unittest.TestCase):
-    """How much of what is excused a run may need."""
-
-    def test_what_comes_within_a_second_is_one_episode(self) -> None:
-        excused = Excused()
-        for start in (0, 20, 40, 900, 5000):
-            excused.note("healed", start, start + 10)
-        self.assertEqual(excused.episodes("healed"), [(0, 910), (5000, 5010)])
-        self.assertEqual(excused.needed("healed"), (2, 0.92))
-
-    def test_the_same_span_counts_once(self) -> None:
-        excused = Excused()
-        for _ in range(100):
-            excused.note("cut pair", 0, 3000)
-        self.assertEqual(excused.needed("cut pair"), (1, 3.0))
-
-    def test_the_ceilings_grow_with_the_run(self) -> None:
-        for name, excuse in EXCUSES.items():
-            self.assertGreaterEqual(ceiling(name, 0)[0], 1)
-            self.assertEqual(ceiling(name, 30)[1], excuse.seconds * (30 + MARGIN))
-
-    def test_too_often_or_too_long_is_reported(self) -> None:
-        times, seconds = ceiling("woken", 3)
-        excused = Excused()
-        for number in range(times):
-            excused.note("woken", number * 5000, number * 5000 + 50)
-        self.assertEqual(list(excused.exceeded(3)), [])
-        excused.note("woken", times * 5000, times * 5000 + 50)
-        self.assertIn(f"woken {times + 1} times", "".join(excused.exceeded(3)))
-        self.assertEqual(list(excused.exceeded(30)), [])
-
-        excused = Excused()
-        excused.note("woken", 0, seconds * 1000 + 100)
-        self.assertIn("woken 1 times", "".join(excused.exceeded(3)))
 
 
 class Processes(unittest.TestCase):
@@ -65,52 +30,114 @@ class Processes(unittest.TestCase):
         self.assertEqual([one.rule for one in judge.leaks()], ["leaks"])
 
 
-class Holders(unittest.TestCase):
-    """Two nodes with the virtual IP."""
+class Round(unittest.TestCase):
+    """A minute at whose begin cc1 leads and cc2 has the virtual IP. Times are in seconds."""
 
     def setUp(self) -> None:
-        self.history = History()
-        self.judge = Judge(self.history, Census())
-        self.began = now() - 60000
+        self.history = History(began=0)
+        self.history.holdings.append(Holding(0, "cc2", True))
+        self.elect(1, at=0)
 
-    def _holds(self, node: str, start: float, end: float) -> None:
-        self.history.holdings.append(Holding(self.began + start, node, True))
-        self.history.holdings.append(Holding(self.began + end, node, False))
+    def elect(self, number: int, at: int) -> None:
+        self.history.events.append(Event(at * 1000, f"cc{number}", "role", {"role": "leader", "term": at}))
+        self.history.events.append(Event(at * 1000, "cc3", "leader", {"leader": f"10.0.0.10{number}", "term": at}))
 
-    def _broken(self) -> list[str]:
-        return [one.rule for one in self.judge._one_holder(self.began, now())]
+    def fault(self, words: str, start: int, end: int, *blocked: tuple[str, str]) -> None:
+        kind, node, *argument = words.split()
+        times = start * 1000 - 1, start * 1000, end * 1000, end * 1000 + 1
+        self.history.faults.append(Fault(kind, node, " ".join(argument), *times, blocked=frozenset(blocked)))
 
-    def test_two_holders_without_a_fault_are_a_violation(self) -> None:
-        self._holds("cc1", 0, 2000)
-        self._holds("cc2", 1500, 4000)
-        self.assertEqual(self._broken(), ["one holder"])
-        self.assertEqual(self.judge.excused.needed("cut pair"), (0, 0.0))
+    def sees(self, client: str, node: str, start: int, end: int, every: int = 100) -> None:
+        for at in range(start * 1000, end * 1000, every):
+            self.history.replies.append(Reply(client, at, at + 5, "200" if node else "503", node))
 
-    def test_two_that_are_cut_off_are_excused_and_counted(self) -> None:
-        self._holds("cc1", 0, 2000)
-        self._holds("cc2", 1500, 4000)
-        times = {name: self.began + at for name, at in (("begun", 900), ("done", 1000), ("healing", 1900), ("healed", 1950))}
-        pairs = frozenset((("cc1", "cc2"), ("cc2", "cc1")))
-        self.history.faults.append(Fault("cut", "cc1", "cable", blocked=pairs, **times))
-        self.assertEqual(self._broken(), [])
-        self.assertEqual(self._broken(), [])
-        self.assertEqual(self.judge.excused.needed("cut pair"), (1, 0.5))
+    def holds(self, node: str, start: int, end: int) -> None:
+        self.history.holdings += [Holding(start * 1000, node, True), Holding(end * 1000, node, False)]
 
-    def test_a_third_one_elects_when_one_of_two_resigns(self) -> None:
-        self._holds("cc1", 0, 4000)
-        self._holds("cc2", 1000, 1030)
-        self.assertEqual(self._broken(), ["one holder"])
-        self._holds("cc3", 500, 960)
-        rules = [one for one in self.judge._one_holder(self.began, now()) if "cc1 and cc2" in one.text]
-        self.assertEqual(rules, [])
-        self.assertEqual(self.judge.excused.needed("resigned"), (1, 0.03))
+    def broken(self, *rules: str) -> None:
+        violations = Judge(self.history, Census()).round_over((0, 60000), 50000)
+        self.assertEqual([one.rule for one in violations], list(rules))
 
-    def test_two_that_follow_one_are_a_violation(self) -> None:
-        self._holds("cc3", 0, 960)
-        self._holds("cc1", 980, 4000)
-        self._holds("cc2", 1000, 1030)
-        self.assertEqual(self._broken(), ["one holder"])
-        self.assertEqual(self.judge.excused.needed("resigned"), (0, 0.0))
+    def test_one_page_of_a_follower_counts_whatever_is_broken(self) -> None:
+        self.fault("loss cc3 30", 1, 20)
+        self.fault("freeze cc1", 1, 20)
+        self.sees("cc2:81", "cc3", 5, 6, every=1000)
+        self.broken("no follower")
+
+    def test_a_false_claim_is_believed_only_for_a_moment(self) -> None:
+        self.fault("sim cc3 claim-leader", 1, 20)
+        self.sees("vip", "cc3", 1, 2)
+        self.broken()
+        self.sees("vip", "cc3", 2, 9)
+        self.broken("former leader")
+
+    def test_a_session_must_leave_the_former_leader(self) -> None:
+        self.elect(2, at=10)
+        self.sees("session", "cc1", 0, 15)
+        self.broken()
+        self.sees("session", "cc1", 15, 17)
+        self.broken("former leader")
+
+    def test_a_failover_must_come_while_the_fault_lasts(self) -> None:
+        self.fault("stop cc2 haproxy all", 1, 10)
+        self.sees("vip", "", 1, 4)
+        self.broken()
+        self.sees("vip", "", 4, 10)
+        self.broken("serves")
+
+    def test_of_two_faults_at_once_nothing_is_promised(self) -> None:
+        self.fault("stop cc2 haproxy all", 1, 30)
+        self.fault("stop cc3 haproxy all", 2, 15)
+        self.sees("vip", "", 1, 17)
+        self.broken()
+        self.sees("vip", "", 17, 25)
+        self.broken("serves")
+
+    def test_users_need_the_ui_of_the_leader_alone(self) -> None:
+        self.fault("ui cc1 down", 1, 10)
+        self.sees("vip", "", 1, 10)
+        self.broken()
+        self.fault("ui cc3 down", 21, 30)
+        self.sees("vip", "", 21, 30)
+        self.broken("serves")
+
+    def test_good_replies_in_between_do_not_hide_bad_ones(self) -> None:
+        self.sees("vip", "cc1", 0, 10)
+        self.sees("vip", "", 0, 10, every=300)
+        self.broken("serves")
+
+    def test_two_holders_must_end_with_the_split(self) -> None:
+        self.fault("cut cc3 silent", 1, 10)
+        self.holds("cc3", 3, 11)
+        self.broken()
+        self.holds("cc3", 11, 14)
+        self.broken("one holder")
+
+    def test_a_frozen_node_is_no_holder(self) -> None:
+        self.fault("freeze cc2", 1, 10)
+        self.holds("cc3", 3, 11)
+        self.broken()
+        self.holds("cc1", 4, 9)
+        self.broken("one holder")
+
+    def test_a_leader_needs_one_of_the_others(self) -> None:
+        self.sees("cc1:9201", "cc1", 0, 25)
+        self.fault("block cc1", 1, 10, ("cc1", "cc2"))
+        self.broken()
+        self.fault("block cc1", 20, 30, ("cc1", "cc2"), ("cc3", "cc1"))
+        self.broken("majority")
+
+    def test_a_process_may_end_on_a_broken_node_but_not_crash(self) -> None:
+        self.fault("kill cc2 haproxy all", 1, 1)
+        ends = ("cc2", "9/KILL"), ("cc3", "9/KILL", "crashes"), ("cc2", "11/SEGV", "crashes")
+        for node, status, *rules in ends:
+            self.history.lines = [Line(1100, node, "haproxy", f"Main process exited, code=killed, status={status}")]
+            self.broken(*rules)
+
+    def test_each_fault_of_the_model_is_made(self) -> None:
+        steps = [step for number in range(2000) for step in round_steps("1", number)]
+        made = {" ".join([step.kind, *step.argument.split()[:words]]) for step in steps for words in (0, 1)}
+        self.assertEqual({name for names, *_ in MODEL for name in names} - made, set())
 
 
 def main() -> int:

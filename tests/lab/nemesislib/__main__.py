@@ -7,8 +7,8 @@ import sys
 import textwrap
 
 from . import actions
-from .excuses import EXCUSES
 from .invariants import RULES
+from .promises import MODEL
 from .run import Run, main_loop
 from .schedule import KINDS, round_steps
 
@@ -23,18 +23,20 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--round", type=int, default=1, metavar="N", help="begin with this one (1)")
     parser.add_argument("--keep", action="store_true", help="leave the lab up")
     parser.add_argument("--list", action="store_true", help="print the schedule, break nothing")
-    parser.add_argument("--rules", action="store_true", help="print what is checked and what is excused")
+    parser.add_argument("--rules", action="store_true", help="print what is checked, and during which faults")
     parser.add_argument("--try", action="store_true", dest="only_parse", help=argparse.SUPPRESS)
     return parser.parse_args()
 
 
 def print_rules() -> None:
     """Both tables."""
-    reasons = {name: f"{excuse.reason} (a minute: {excuse.times:g} times, {excuse.seconds:g} s)" for name, excuse in EXCUSES.items()}
-    for title, table in (("Checked", RULES), ("Excused", reasons)):
-        print(f"{title}:")
-        for name, text in table.items():
-            print(textwrap.fill(f"{name}: {text}", 110, initial_indent="  ", subsequent_indent="      "))
+    print("Checked:")
+    for name, text in RULES.items():
+        print(textwrap.fill(f"{name}: {text}", 110, initial_indent="  ", subsequent_indent="      "))
+    print("Promised while one fault lasts:")
+    for names, on_leader, on_other in MODEL:
+        print(f"  {', '.join(names)}")
+        print(f"      on the leader's node: {', '.join(sorted(on_leader))}; elsewhere: {', '.join(sorted(on_other))}")
     print((actions.__doc__ or "").partition("\n\n")[2].strip())
 
 

@@ -17,8 +17,8 @@ from dataclasses import dataclass
 from typing import IO
 
 from . import administrator, lab
-from .hands import OURS, TOUCHES, Hands, NoEffect, NotHealed, do_in_lab
-from .history import ADDRESSES, CLIENT, HOSTS, Fault, Pairs, now
+from .hands import Hands, NoEffect, NotHealed, do_in_lab
+from .history import ADDRESSES, CLIENT, HOSTS, Fault, Pairs
 
 CLIENT_ADDRESS = "10.0.0.10"
 SWITCH = "switch"
@@ -33,7 +33,6 @@ FORGE_ARP = str(pathlib.Path(__file__).resolve().parent.parent / "forge-arp")
 def _victims(fault: Fault) -> list[lab.Process]:
     part, which = fault.argument.split()
     found = lab.processes(fault.node, part)
-    fault.units = frozenset(TOUCHES[part])
     if not found:
         raise NoEffect("no such process")
     return {"first": found[:1], "last": found[-1:]}.get(which, found)
@@ -74,7 +73,6 @@ async def after_kill(_: Hands, fault: Fault) -> None:
 async def stop(_: Hands, fault: Fault) -> None:
     """A hang."""
     fault.undo = _handles(_victims(fault))
-    fault.units = frozenset()
     _signal(fault.undo, signal.SIGSTOP)
 
 
@@ -90,8 +88,6 @@ async def unstop(_: Hands, fault: Fault) -> None:
 
 async def freeze(_: Hands, fault: Fault) -> None:
     """As a paused virtual machine."""
-    # When all goes on, systemd may find the time of the watcher's watchdog over before the watcher has had its turn.
-    fault.units = frozenset(("watch",))
     base = lab.inside(fault.node, "/sys/fs/cgroup")
     fault.undo = open(base / "cgroup.freeze", "w")
     _write_now(fault.undo, "1")
@@ -115,13 +111,11 @@ def _write_now(file: IO[str], text: str) -> None:
 
 async def power_off(_: Hands, fault: Fault) -> None:
     """The plug."""
-    fault.units = OURS
     await do_in_lab("power-off", fault.node)
 
 
 async def shutdown(_: Hands, fault: Fault) -> None:
     """Orderly."""
-    fault.units = OURS
     if not lab.init(fault.node):
         raise NoEffect("is off")
     await do_in_lab("shutdown", fault.node)
@@ -138,7 +132,7 @@ async def boot(_: Hands, fault: Fault) -> None:
 # The network
 
 
-def _around(node: str, inward: bool = True, outward: bool = True) -> Pairs:
+def _around(node: str, inward: bool, outward: bool) -> Pairs:
     others = [host for host in HOSTS if host != node]
     return frozenset([(other, node) for other in others if inward] + [(node, other) for other in others if outward])
 
@@ -152,8 +146,6 @@ async def cut(hands: Hands, fault: Fault) -> None:
 
 async def flush(_: Hands, fault: Fault) -> None:
     """Every IPv4 address of the node goes, as with a lease that ended or an ifdown. The watcher may restart keepalived."""
-    fault.units = frozenset(("keepalived",))
-    fault.blocked = _around(fault.node)
     outcome = await _ip(fault.node, "-4", "address", "flush", "dev", "eth1")
     if outcome.status:
         raise NoEffect(outcome.last_line)
@@ -174,8 +166,6 @@ async def _ip(node: str, *words: str) -> lab.Outcome:
 
 async def replug(hands: Hands, fault: Fault) -> None:
     """The interface is deleted, and another one of its name comes after so many seconds. The watcher restarts keepalived."""
-    fault.units = frozenset(("keepalived",))
-    fault.blocked = _around(fault.node)
     async with hands.network:
         await do_in_lab("replug", fault.node, fault.argument)
 

@@ -3,7 +3,7 @@
 import pathlib
 
 from . import lab
-from .hands import TOUCHES, Hands, insist
+from .hands import Hands, insist
 from .history import Fault
 
 RESTART = "systemctl restart cmonha-ui-keepalived.service"
@@ -17,7 +17,6 @@ def _reinstall(package: str) -> tuple[str, ...]:
 async def unit(_: Hands, fault: Fault) -> None:
     """Restart or reload."""
     verb, name = fault.argument.split()
-    fault.units = frozenset(TOUCHES[name])
     outcome = await lab.execute(fault.node, "systemctl", verb, name, limit=40)
     if outcome.status:
         fault.note = f"status {outcome.status}: {outcome.last_line}"
@@ -25,7 +24,6 @@ async def unit(_: Hands, fault: Fault) -> None:
 
 async def apply(_: Hands, fault: Fault) -> None:
     """Another interval."""
-    fault.units = frozenset(("haproxy", "check"))
     text = (lab.RUN / "cluster.conf").read_text() + f"\n[check]\ninterval = {fault.argument}\n"
     changed = lab.RUN / f"cluster.{fault.node}.conf"
     changed.write_text(text)
@@ -46,7 +44,6 @@ async def unapply(_: Hands, fault: Fault) -> None:
 
 async def reinstall(_: Hands, fault: Fault) -> None:
     """apt-get install --reinstall."""
-    fault.units = frozenset(("check",))
     outcome = await lab.execute(fault.node, *_reinstall("cmonha-ui"), limit=90)
     if outcome.status:
         fault.note = f"status {outcome.status}: {outcome.last_line}"
@@ -61,7 +58,6 @@ async def finish_reinstall(_: Hands, fault: Fault) -> None:
 
 async def upgrade(_: Hands, fault: Fault) -> None:
     """The distribution replaces HAProxy or keepalived; the package's trigger makes ours the new one, if it may."""
-    fault.units = frozenset(TOUCHES[fault.argument])
     outcome = await lab.execute(fault.node, *_reinstall(fault.argument), limit=90)
     if outcome.status:
         fault.note = f"status {outcome.status}: {outcome.last_line}"

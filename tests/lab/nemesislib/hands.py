@@ -1,4 +1,4 @@
-"""What the actions share: what they touch, their errors, and how they use the lab."""
+"""What the actions share: their errors, and how they use the lab."""
 
 import asyncio
 from collections.abc import Awaitable, Callable
@@ -9,19 +9,6 @@ from .history import now
 
 LAST_TRIES = 40.0  # seconds in which an undoing that needs the node must work out
 PAUSE = 0.2
-OURS = frozenset(("haproxy", "keepalived", "xinetd", "check", "cmon"))
-TOUCHES = {
-    "haproxy": {"haproxy"},
-    "keepalived": {"keepalived"},
-    "xinetd": {"xinetd", "check"},
-    "check": {"check"},
-    "cmon": {"cmon"},
-    "cmonha-ui-haproxy.service": {"haproxy"},
-    "cmonha-ui-keepalived.service": {"keepalived"},
-    "cmonha-ui.target": {"haproxy", "keepalived"},
-    "xinetd.service": {"xinetd", "check"},
-    "cmon.service": {"cmon"},
-}
 
 
 class NoEffect(Exception):

@@ -15,9 +15,6 @@ VIP = "10.0.0.200"
 # What daemons say at every start.
 NOISE = re.compile(r"Reading included configuration file|NOTICE: setting config option|Command line:|'--use-file|is deprecated")
 
-# Faults during which frames between some hosts are lost.
-BLOCKING = ("cut", "block", "partition", "address", "replug")
-
 Pairs = frozenset[tuple[str, str]]
 NO_PAIRS: Pairs = frozenset()
 
@@ -87,13 +84,17 @@ class Fault:
     healed: float = float("inf")  # and perhaps until here
     note: str = ""
     blocked: Pairs = NO_PAIRS  # frames from the first to the second are lost
-    units: frozenset[str] = frozenset()  # whose processes end or change by it
     undo: Any = None  # what the healer has to remember
 
     @property
     def active(self) -> bool:
         """Not healed yet."""
         return self.healed == float("inf")
+
+    @property
+    def had_effect(self) -> bool:
+        """There was something to break."""
+        return "no effect" not in self.note
 
     def __str__(self) -> str:
         words = " ".join(part for part in (self.kind, self.node, self.argument) if part)

@@ -13,16 +13,13 @@ from . import client, lab
 from .actions import ACTIONS, NotHealed
 from .faults import Breaker
 from .history import NODES, History, Reply, now
-from .invariants import RULES, Judge, Violation, shown
+from .invariants import HEALS, RULES, Judge, Violation, shown
 from .schedule import Step, round_steps
 from .watch import Journal, Watches
 
 CALM = 1000.0  # ms for which all must be well
-CALM_WITHIN = 40.0  # seconds
-WELL_WITHIN = 15.0  # seconds for `cmonha-ui status`
 POLL = 0.1
 MARGIN = 2000.0  # ms before and after a violation that are printed
-SLOW = 1500.0  # ms until the leader is served again after which it is shown why
 ROWS = 80  # at either end of what is printed
 PRINTED = 3  # violations of a rule printed with what happened around them
 
@@ -40,6 +37,7 @@ class Run:
         self.journal = Journal(self.history)
         self.judge = Judge(self.history, self.watches.census)
         self.violations: list[Violation] = []
+        self.calm_at = now()  # when the last wait for calm ended
 
     async def whole(self) -> int:
         """The status to exit with."""
@@ -55,7 +53,6 @@ class Run:
                 task.cancel()
             await asyncio.gather(*running, return_exceptions=True)
         self._take(self.judge.leaks())
-        self._take(self.judge.excuses(self._minutes()))
         return self._report()
 
     async def _rounds(self) -> None:
@@ -71,7 +68,7 @@ class Run:
         """False when the lab is not as before, so that nothing that follows could be concluded from it."""
         steps = round_steps(self.seed, self.number)
         self._say(f"round {self.number}: {'; '.join(str(step) for step in steps)}")
-        begin = now()
+        begin, calm_before = now(), self.calm_at
         await asyncio.gather(*(self._step(begin, step) for step in steps))
         try:
             await self._sweep()
@@ -83,14 +80,8 @@ class Run:
         well = calm and await self._well()
         self.watches.census.weigh()
         await self.journal.read()
-        before = len(self.judge.recoveries)
-        self._take(self.judge.round_over(healed))
-        recoveries = self.judge.recoveries[before:]
-        served = ", ".join(f"{ms:.0f} ms" for ms in recoveries) or "never"
-        if max(recoveries, default=0) > SLOW:
-            self._say("a slow recovery, though within what is promised:")
-            self._print_around(Violation("serves", healed, healed + max(recoveries), served))
-        self._say(f"round {self.number} took {(now() - begin) / 1000:.1f} s; served again after {served}")
+        self._take(self.judge.round_over((calm_before - CALM, self.calm_at), healed))
+        self._say(f"round {self.number} is over, {(self.calm_at - healed) / 1000:.1f} s after the heal")
         return well
 
     async def _step(self, begin: float, step: Step) -> None:
@@ -117,11 +108,12 @@ class Run:
     # Calm
 
     async def _calm(self, since: float) -> bool:
-        end = now() + CALM_WITHIN * 1000
+        end = now() + HEALS * 1000
         while (why := self._unrest(since)) and now() < end:
             await asyncio.sleep(POLL)
+        self.calm_at = now()
         if why:
-            self._take([Violation("heals", since, now(), f"no calm within {CALM_WITHIN:.0f} s: {why}")])
+            self._take([Violation("heals", since, now(), f"no calm within {HEALS:.0f} s: {why}")])
             await self._well(0)
             await self._show_views()
         return not why
@@ -150,7 +142,7 @@ class Run:
                 found.setdefault(one.client, []).append(one)
         return found
 
-    async def _well(self, within: float = WELL_WITHIN) -> bool:
+    async def _well(self, within: float = HEALS) -> bool:
         """By the product's own word, on every node."""
         end = now() + within * 1000
         while True:
@@ -181,7 +173,7 @@ class Run:
             same = sum(one.rule == violation.rule for one in self.violations)
             where = f"(seed {self.seed}, round {self.number})"
             self._say(f'VIOLATION of "{violation.rule}": {violation.text} {where}')
-            if same <= PRINTED and violation.rule not in ("leaks", "floods", "excuses"):
+            if same <= PRINTED and violation.rule not in ("leaks", "floods"):
                 self._print_around(violation)
 
     def _print_around(self, violation: Violation) -> None:
@@ -203,7 +195,7 @@ class Run:
         return 1 if failed else 0
 
     def _report_counts(self) -> None:
-        faults = Counter(fault.kind for fault in self.history.faults if "no effect" not in fault.note)
+        faults = Counter(fault.kind for fault in self.history.faults if fault.had_effect)
         print(f"\nfaults: {_counted(faults)} ({sum(faults.values())}; {self._without_effect()} more had no effect)")
         for name in client.names():
             outcomes = Counter(_outcome(one) for one in self.history.replies if one.client == name)
@@ -214,19 +206,18 @@ class Run:
         print(f"most in calm moments: {'; '.join(self.judge.sizes())}")
         print("most lines in a minute: {} of {}".format(*self.judge.most_lines))
         print(f"the program itself was late by {self.watches.lag:.0f} ms at worst")
-        for row in self.judge.excused.rows(self._minutes()):
-            print(row)
+        print(f"faults that lasted alone for longer than the limit of a promise: {_counted(self.judge.judged)}")
 
     def _minutes(self) -> float:
         return (now() - self.history.began) / 60000
 
     def _without_effect(self) -> int:
-        return sum("no effect" in fault.note for fault in self.history.faults)
+        return sum(not fault.had_effect for fault in self.history.faults)
 
 
 def _trouble(name: str, replies: list[Reply], leader: str) -> str:
     """What this client saw of late that is not right."""
-    if len(replies) < 5:
+    if len(replies) < 3:
         return f"{name} hears nothing"
     for one in replies:
         expected = leader

@@ -135,18 +135,19 @@ def round_steps(seed: str, number: int) -> list[Step]:
     """The faults of this round, in the order in which they begin."""
     random = Random(f"cmonha-ui nemesis {seed}/{number}")
     steps: list[Step] = []
-    for index in range(random.choice((1, 1, 2, 2, 2, 3, 3))):
-        steps.append(_step(random, index, {step.kind for step in steps}))
+    count = random.choice((1, 1, 1, 2, 2, 3, 3))
+    for index in range(count):
+        steps.append(_step(random, index, count, {step.kind for step in steps}))
     return sorted(steps, key=lambda step: step.start)
 
 
-def _step(random: Random, index: int, taken: set[str]) -> Step:
+def _step(random: Random, index: int, count: int, taken: set[str]) -> Step:
     kinds = [name for name in KINDS if name not in ("partition", "block") or not taken & {"partition", "block"}]
     name = random.choices(kinds, [KINDS[kind].weight for kind in kinds])[0]
     kind = KINDS[name]
     start = random.uniform(0, LATEST_START) if index else 0.0
-    # Long enough for an election every now and then: it begins after 5 to 7.5 s of silence.
-    hold = random.uniform(6000, 11000) if random.random() < 0.35 else random.uniform(200, 3500)
+    # Mostly one fault of a round outlasts an election (5 to 7.5 s) and the limits of the promises.
+    hold = random.uniform(8000, 13000) if random.random() < 0.8 / count else random.uniform(200, 3500)
     target = random.choice(TARGETS) if kind.on_node else ""
     argument = kind.argument(random)
     lasts = kind.lasts or argument == "xinetd all"  # which nothing starts again

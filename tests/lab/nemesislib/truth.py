@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from .history import ADDRESSES, BLOCKING, NODES, Fault, History
+from .history import ADDRESSES, NODES, Fault, History
 
 FOREVER = float("inf")
 Span = tuple[float, float]
@@ -34,107 +34,29 @@ def without(some: Iterable[Span], others: Iterable[Span]) -> list[Span]:
     return result
 
 
-@dataclass(frozen=True)
-class Lead:
-    """A node led in this term."""
+def steady(history: History, window: Span) -> Iterator[tuple[Span, Fault | None]]:
+    """The spans in which nothing was being broken or healed, and one fault was in force or none."""
+    faults = [fault for fault in history.faults if fault.overlaps(*window)]
+    for alone in (None, *faults):
+        spans = common([window], [(alone.done, alone.healing)]) if alone else [window]
+        for span in without(spans, ((fault.begun, fault.healed) for fault in faults if fault is not alone)):
+            yield span, alone
 
-    node: str
-    term: int
-    start: float
-    end: float
 
-
-def leads(history: History) -> list[Lead]:
-    """Who led when: by the controllers' own word, until they end or a later term has a leader."""
-    found: list[Lead] = []
+def claimants(history: History, since: float) -> set[str]:
+    """The nodes whose controllers have called themselves leader at some time since then."""
+    found = {fault.node for fault in history.faults if fault.argument == "claim-leader" and fault.healed >= since}
     for node in NODES:
-        found.extend(_own_leads(history, node))
-    return [_superseded(one, found) for one in found]
+        roles = [event for event in history.events if event.node == node and event.name in ("role", "start")]
+        earlier = sum(event.at <= since for event in roles)
+        if any(event.fields.get("role") == "leader" for event in roles[max(earlier - 1, 0) :]):
+            found.add(node)
+    return found
 
 
-def _own_leads(history: History, node: str) -> Iterator[Lead]:
-    since: tuple[float, int] | None = None
-    marks = [(event.at, event.name, event.fields) for event in history.events if event.node == node]
-    marks += [(death, "dead", {}) for death in _deaths(history, node)]
-    for at, name, fields in sorted(marks, key=lambda mark: mark[0]):
-        if name not in ("role", "start", "stop", "dead"):
-            continue
-        if since:
-            yield Lead(node, since[1], since[0], at)
-        since = (at, int(fields["term"])) if fields.get("role") == "leader" else None
-    if since:
-        yield Lead(node, since[1], since[0], FOREVER)
-
-
-def _superseded(one: Lead, found: list[Lead]) -> Lead:
-    later = [other.start for other in found if other.term > one.term]
-    return Lead(one.node, one.term, one.start, max(one.start, min([one.end, *later])))
-
-
-def _deaths(history: History, node: str) -> list[float]:
-    """When the node's controller ended without a word."""
-    return [fault.done for fault in history.faults if fault.node == node and kills_cmon(fault)]
-
-
-def kills_cmon(fault: Fault) -> bool:
-    """Whether it ends the node's controller."""
-    return fault.done != FOREVER and "no effect" not in fault.note and (
-        fault.kind in ("power-off", "shutdown") or (fault.kind == "kill" and "cmon" in fault.units)
-    )
-
-
-def in_force(history: History, *kinds: str) -> Iterator[Fault]:
-    """The faults of these kinds that had an effect."""
-    return (fault for fault in history.faults if fault.kind in kinds and "no effect" not in fault.note)
-
-
-def off(history: History) -> dict[str, list[Span]]:
-    """When each node did not run: switched off, or paused."""
-    spans: dict[str, list[Span]] = {node: [] for node in NODES}
-    for fault in in_force(history, "power-off", "shutdown", "freeze"):
-        boot = min((at for at in cmon_starts(history, fault.node) if at > fault.done), default=FOREVER)
-        spans[fault.node].append((fault.begun, min(fault.healing, boot)))
-    return {node: union(spans[node]) for node in NODES}
-
-
-def cmon_starts(history: History, node: str) -> list[float]:
-    """When the node's controller began."""
-    return [event.at for event in history.events if event.node == node and event.name == "start"]
-
-
-def silent(history: History, node: str) -> list[Span]:
-    """When the node's controller surely answered nobody, whatever the network did."""
-    spans: list[Span] = []
-    for fault in history.faults:
-        if fault.node != node or "no effect" in fault.note:
-            continue
-        next_start = min((at for at in cmon_starts(history, node) if at > fault.done), default=FOREVER)
-        if fault.kind == "freeze" or (fault.kind == "stop" and fault.argument.startswith("cmon")):
-            spans.append((fault.done, min(fault.healing, next_start)))
-        elif kills_cmon(fault):
-            spans.append((fault.done, next_start))
-    return union(spans)
-
-
-def apart(history: History, one: str, other: str, surely: bool) -> list[Span]:
-    """When frames between the two were lost in some direction: surely, or perhaps."""
-    pairs = {(one, other), (other, one)}
-    spans = [
-        (fault.done, fault.healing) if surely else (fault.begun, fault.healed)
-        for fault in in_force(history, *BLOCKING)
-        if fault.blocked & pairs
-    ]
-    return union(spans)
-
-
-def isolated(history: History, node: str) -> list[Span]:
-    """When the node's controller surely reached no majority, no connection to all the others, and the node itself ran, its
-    controller too: one that hangs is given up after four time-outs, and what it says of itself counts from then on."""
-    spans: list[Span] = [(history.began, FOREVER)]
-    for other in NODES:
-        if other != node:
-            spans = common(spans, union([*apart(history, node, other, True), *silent(history, other)]))
-    return without(spans, union([*off(history)[node], *silent(history, node)]))
+def isolated(fault: Fault, node: str) -> bool:
+    """Whether it leaves the node no connection to any other."""
+    return all(fault.blocked & {(node, other), (other, node)} for other in NODES if other != node)
 
 
 @dataclass(frozen=True)
@@ -178,9 +100,10 @@ def _beliefs(history: History) -> Iterator[tuple[float, str, tuple[str, int]]]:
             yield event.at, event.node, (ADDRESSES[fields["leader"]], int(fields["term"]))
         elif event.name in ("start", "stop", "leader"):
             yield event.at, event.node, NOBODY
-    for node in NODES:
-        for death in _deaths(history, node):
-            yield death, node, NOBODY
+    for fault in history.faults:  # a controller that ends without a word
+        ends = fault.kind in ("power-off", "shutdown") or (fault.kind, fault.argument) == ("kill", "cmon all")
+        if ends and fault.had_effect:
+            yield fault.done, fault.node, NOBODY
 
 
 def _agreed(belief: dict[str, tuple[str, int]]) -> str:

@@ -1,0 +1,43 @@
+"""What cmonha-ui(7), FAILURE MODEL, promises while one failure lasts. Of several at once it says nothing."""
+
+from .history import Fault
+
+SERVES, ONE_HOLDER, FORMER_LEADER, MAJORITY = "serves", "one holder", "former leader", "majority"
+
+# For how many ms on end a promise must be broken to count: twice the manual's worst case, so that a busy machine
+# passes. `make bench` measures the times themselves.
+LIMITS = {SERVES: 6000.0, ONE_HOLDER: 3000.0, FORMER_LEADER: 6000.0, MAJORITY: 3000.0}
+
+ALL = {SERVES, ONE_HOLDER, FORMER_LEADER}
+SPLIT = {FORMER_LEADER, MAJORITY}
+
+# Faults, by kind or with the first word of the argument; what holds if they hit the leader's node; and another one.
+MODEL: tuple[tuple[tuple[str, ...], set[str], set[str]], ...] = (
+    # Users notice nothing, or a failover.
+    (("clock", "disk-full", "forge", "apply", "upgrade", "loss 1", "delay 10", "stop haproxy"), ALL, ALL),
+    # A keepalived that hangs keeps the address.
+    (("stop keepalived",), ALL - {ONE_HOLDER}, ALL - {ONE_HOLDER}),
+    # Without the leader's node users wait for CMON, or for the administrator.
+    (("power-off", "shutdown", "freeze", "address", "ui", "kill xinetd"), ALL - {SERVES}, ALL),
+    # A leader that does not answer keeps its users for eight time-outs.
+    (("sim", "stop cmon", "stop check", "stop xinetd"), {ONE_HOLDER}, ALL),
+    # Two leaders get no users; another machine with the address gets some.
+    (("sim claim-leader", "answer"), ALL - {SERVES}, ALL - {SERVES}),
+    # With its link up, each side of a split has an active node.
+    (("cut cable",), SPLIT | {ONE_HOLDER}, ALL),
+    (("cut silent", "cut late"), SPLIT, ALL - {ONE_HOLDER}),
+    (("cut", "partition"), SPLIT, SPLIT),
+    # Two that do not hear each other may both reach a majority.
+    (("block",), {MAJORITY}, {MAJORITY}),
+)
+
+
+def during(fault: Fault | None, leaders: set[str]) -> set[str]:
+    """What holds while this is the only fault, or there is none."""
+    if fault is None:
+        return ALL
+    for name in (" ".join([fault.kind, *fault.argument.split()[:1]]), fault.kind):
+        for names, on_leader, on_other in MODEL:
+            if name in names:
+                return on_leader if fault.node in leaders else on_other
+    return set()
