@@ -156,7 +156,10 @@ parse_heading(struct ini *ini, char *line)
 static bool
 parse_key(struct ini *ini, char *line)
 {
-	char *equals = strchr(line, '=');
+	char *after_name = line + strspn(line, "abcdefghijklmnopqrstuvwxyz_");
+	/* As in YAML. The key is read all the same, so that it is not missed too. */
+	bool colon = after_name > line && strncmp(after_name, ": ", 2) == 0;
+	char *equals = colon ? after_name : strchr(line, '=');
 
 	if (!equals) {
 		problem_error(ini->problems, place_of(ini, NULL),
@@ -169,6 +172,9 @@ parse_key(struct ini *ini, char *line)
 	if (!ini->in_section)
 		problem_error(ini->problems, place_of(ini, ini->key),
 		    "key outside of any section");
+	else if (colon)
+		problem_error(ini->problems, place_of(ini, ini->key),
+		    "a colon follows the key: write %s = %s", ini->key, ini->value);
 	return ini->in_section;
 }
 

@@ -10,6 +10,7 @@
 
 #include "base/file.h"
 #include "cluster/cluster.h"
+#include "cluster/correction.h"
 #include "cluster/ini.h"
 #include "cluster/keys.h"
 #include "cluster/priorities.h"
@@ -123,6 +124,7 @@ handle_line(struct reader *reader)
 	const struct key *key;
 	char buffer[KEY_REASON_MAX];
 	const char *reason;
+	struct text advice = {0};
 	void *owner;
 	int *first;
 
@@ -150,7 +152,9 @@ handle_line(struct reader *reader)
 	owner = reader->node ? (void *)reader->node : (void *)reader->cluster;
 	reason = key_set(key, line->value, owner, buffer);
 	if (reason)
-		problem_error(reader->problems, place, "%s", reason);
+		problem_error(reader->problems, place, "%s",
+		    correction_find(key, line->value, &advice) ? advice.data : reason);
+	text_free(&advice);
 	/* So that it breaks no rule too. */
 	if (reason && !reader->problems->in_force)
 		key_clear(key, owner);

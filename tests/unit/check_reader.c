@@ -485,7 +485,7 @@ static const struct {
     {"[cluster]\nvip = ui.example.com\n" NODES,
 	"f:2: [cluster] vip: \"ui.example.com\" is not an IPv4 or IPv6 address" EXPECT_VIP},
     {"[cluster]\nvip = 10.0.0.200/24,\n" NODES,
-	"f:2: [cluster] vip: \"10.0.0.200/24,\" is not an IPv4 or IPv6 address" EXPECT_VIP},
+	"f:2: [cluster] vip: the value has a separator too many: write vip = 10.0.0.200/24\n"},
     {"[cluster]\nvip = 10.0.0.200/33\n" NODES,
 	"f:2: [cluster] vip: \"10.0.0.200/33\" has an invalid prefix length" EXPECT_VIP},
     {"[cluster]\nvip = 10.0.0.1, 10.0.0.2, 10.0.0.3, 10.0.0.4, 10.0.0.5, 10.0.0.6, "
@@ -502,8 +502,8 @@ static const struct {
 	"f:8: [node cc3] address: \"cc3\" is not an IPv4 or IPv6 address (expected: "
 	"ADDRESS)\n"},
     {VIP CC1 CC2 "[node cc3]\naddress = 10.0.0.103/24\n",
-	"f:8: [node cc3] address: \"10.0.0.103/24\" is not an IPv4 or IPv6 address "
-	"(expected: ADDRESS)\n"},
+	"f:8: [node cc3] address: the value has a prefix length: "
+	"write address = 10.0.0.103\n"},
     {VIP CC1 CC2 "[node cc3]\naddress = fe80::1\n",
 	"f:8: [node cc3] address: \"fe80::1\" is a link-local address: give a global "
 	"or unique local one (expected: ADDRESS)\n"},
@@ -527,13 +527,13 @@ static const struct {
     {VIP "[ui]\nforward =\n" NODES,
 	"f:4: [ui] forward: \"\" must be LISTEN:PORT" EXPECT_FORWARD},
     {VIP "[ui]\nforward = 81:80,\n" NODES,
-	"f:4: [ui] forward: \"81:80,\" must be LISTEN:PORT" EXPECT_FORWARD},
+	"f:4: [ui] forward: the value has a separator too many: write forward = 81:80\n"},
     {VIP "[ui]\nforward = 0:80\n" NODES,
 	"f:4: [ui] forward: \"0:80\" has an invalid port" EXPECT_FORWARD},
     {VIP "[ui]\nforward = 81:65536\n" NODES,
 	"f:4: [ui] forward: \"81:65536\" has an invalid port" EXPECT_FORWARD},
     {VIP "[ui]\nforward = 81 : 80\n" NODES,
-	"f:4: [ui] forward: \"81 : 80\" has an invalid port" EXPECT_FORWARD},
+	"f:4: [ui] forward: the value has a blank too many: write forward = 81:80\n"},
     {VIP "[ui]\nforward = 10.0.0.1:81:80\n" NODES,
 	"f:4: [ui] forward: \"10.0.0.1:81:80\" has an invalid port" EXPECT_FORWARD},
     {VIP "[ui]\nforward = 81:80/https\n" NODES,
@@ -589,7 +589,7 @@ static const struct {
 	"f:3: [cluster] interface: \"eth 0\" is not an interface name (expected: "
 	"NAME)\n"},
     {VIP "interface = }\n" NODES,
-	"f:3: [cluster] interface: \"}\" is not an interface name (expected: NAME)\n"},
+	"f:3: [cluster] interface: the value has brackets: write interface =\n"},
     {VIP "interface = eth0@if5\n" NODES,
 	"f:3: [cluster] interface: \"eth0@if5\" is not an interface name: leave out "
 	"\"@\" and what follows (expected: NAME)\n"},

@@ -1,0 +1,103 @@
+#include "cluster/correction.h"
+
+#include <regex.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Bytes: nobody copies a longer line from a message. */
+#define VALUE_MAX 400
+
+/*
+ * In the order in which they are undone. Of a match its first two groups stay, with
+ * `between` in between; that must not match again.
+ */
+static const struct habit {
+	const char *name;
+	const char *pattern;
+	const char *between;
+	const char *key; /* the only one whose meaning it leaves alone; NULL: all */
+} habits[] = {
+    {"quotes", "[\"'`]", "", NULL},
+    {"a comment without a blank before it", "#.*", "", NULL},
+    {"a URL", "[A-Za-z]+://([^/, ]+)[^, ]*", "", NULL},
+    {"a port", "(\\.[0-9]+|]):[0-9]+/?", "", NULL},
+    {"brackets", "[[({<] *| *[])}>]", "", NULL},
+    {"a netmask", "[/ ]+255\\.[0-9.]+", "", "vip"},
+    {"a prefix length", "/[0-9.]+$", "", "address"},
+    {"a blank too many", " +([/:]|m?s$|m$)|([0-9][/:]) +", "", NULL},
+    {"a missing comma", "([^,; \t])[; \t]+([^,; \t])", ", ", NULL},
+    {"a separator too many", "^[, ]+|[,; ]+$|(,) *,", "", NULL},
+    {"leading zeros", "(^|[., ])0+([0-9])", "", NULL},
+};
+
+static void
+add_group(struct text *text, const char *value, regmatch_t group)
+{
+	if (group.rm_so >= 0)
+		text_add_bytes(
+		    text, value + group.rm_so, (size_t)(group.rm_eo - group.rm_so));
+}
+
+/* Whether the value had it. */
+static bool
+undo(const struct habit *habit, struct text *value)
+{
+	regmatch_t match[3];
+	regex_t pattern;
+	bool found = false;
+
+	if (regcomp(&pattern, habit->pattern, REG_EXTENDED) != 0)
+		return false;
+	while (regexec(&pattern, text_string(value), 3, match, 0) == 0) {
+		struct text next = {0};
+
+		text_add_bytes(&next, value->data, (size_t)match[0].rm_so);
+		add_group(&next, value->data, match[1]);
+		text_addf(&next, "%s", habit->between);
+		add_group(&next, value->data, match[2]);
+		text_addf(&next, "%s", value->data + match[0].rm_eo);
+		text_free(value);
+		*value = next;
+		found = true;
+	}
+	regfree(&pattern);
+	return found;
+}
+
+static bool
+is_valid(const struct key *key, const char *value)
+{
+	void *field = allocate(key->size);
+	char *copy = copy_string(value);
+	bool valid = !key->parse(key, copy, field);
+
+	free(copy);
+	free(field);
+	return valid;
+}
+
+bool
+correction_find(const struct key *key, const char *value, struct text *advice)
+{
+	struct text meant = {0}, names = {0};
+	bool valid = false;
+
+	if (strlen(value) > VALUE_MAX)
+		return false;
+	text_addf(&meant, "%s", value);
+	for (size_t i = 0; i < sizeof(habits) / sizeof(habits[0]) && !valid; i++) {
+		const struct habit *habit = &habits[i];
+
+		if ((habit->key && strcmp(habit->key, key->name) != 0) ||
+		    !undo(habit, &meant))
+			continue;
+		text_addf(&names, "%s%s", names.length ? " and " : "", habit->name);
+		valid = is_valid(key, text_string(&meant));
+	}
+	if (valid)
+		text_addf(advice, "the value has %s: write %s =%s%s", names.data,
+		    key->name, meant.length ? " " : "", text_string(&meant));
+	text_free(&names);
+	text_free(&meant);
+	return valid;
+}

@@ -1,0 +1,16 @@
+/*
+ * What the writer of an invalid value probably meant: habits from YAML, the shell and
+ * the browser's address bar. It is only proposed, never used.
+ */
+#ifndef CMONHA_CLUSTER_CORRECTION_H
+#define CMONHA_CLUSTER_CORRECTION_H
+
+#include "cluster/keys.h"
+
+/*
+ * Whether the key accepts the value without such habits. `advice` then has their names
+ * and the line to write.
+ */
+bool correction_find(const struct key *key, const char *value, struct text *advice);
+
+#endif
