@@ -8,6 +8,7 @@
 
 #include "apply/certificate_file.h"
 #include "host/ports.h"
+#include "apply/host_keepalived.h"
 #include "apply/service.h"
 #include "apply/vip_holder.h"
 #include "apply/xinetd.h"
@@ -296,9 +297,11 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 		if (problems->errors == errors)
 			vip_check_subnets(cluster, facts, vip, problems);
 		/* An image has not the interfaces of this host. */
-		if ((machine->services || !*machine->root) &&
+		if (problems->errors == errors &&
+		    (machine->services || !*machine->root) &&
 		    if_nametoindex(facts->interface))
 			vip_holder_check(cluster, own, facts, vip, problems);
+		host_keepalived_check(machine, cluster->virtual_router_id, problems);
 		for (size_t i = 0; i < forwards->count; i++)
 			ports_check(forwards->at[i].listen,
 			    is_applied_port(own, forwards->at[i].listen), forward,

@@ -91,7 +91,7 @@ check_conf(const struct machine *machine, const char *path, struct problems *fou
 	if (machine_leads_out(machine, path))
 		reason = "a link to nothing in the image, or out of it";
 	else if (file_read(path, FILE_LIMIT, &content) == 0)
-		xinetd_conf_check(&content, found);
+		xinetd_conf_check(machine, &content, found);
 	else
 		reason = errno == EISDIR ? "not a regular file" : strerror(errno);
 	text_free(&content);

@@ -4,17 +4,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/value.h"
+#include "apply/host_conf.h"
 
 #define SERVICE   "cmonhachk"
 #define DIRECTORY "/etc/xinetd.d"
 #define REMEDY    "; remove it, or set server = systemd in [check]"
 
 struct findings {
-	struct problems *problems;
-	bool includes;          /* the directory of our file */
-	int enabled_line;       /* the last "enabled"; 0: none */
-	bool enabled, disabled; /* the service is in such a list */
+	bool in_defaults;
+	bool includes;               /* our file */
+	bool enabled;                /* the service is in such a list */
+	struct problems not_enabled; /* to report if it is in none */
 };
 
 static bool
@@ -31,65 +31,93 @@ has_word(const char *words, const char *word)
 
 /* A line "attribute = value", "+= value" or "-= value" of the defaults. */
 static void
-check_attribute(char *line, int number, struct findings *findings)
+check_attribute(const struct host_line *line, struct findings *findings)
 {
-	char *equals = strchr(line, '=');
-	struct place place = {.line = number};
+	char *name = line->text, *equals = strchr(name, '=');
 	const char *value;
 
 	if (!equals)
 		return;
 	value = equals + 1;
-	while (equals > line && strchr("+- \t", equals[-1]))
+	while (equals > name && strchr("+- \t", equals[-1]))
 		equals--;
 	*equals = '\0';
-	if (strcmp(line, "only_from") == 0) {
-		problem_error(findings->problems, place,
+	if (strcmp(name, "only_from") == 0) {
+		problem_error(line->problems, line->place,
 		    "only_from in defaults keeps xinetd from starting cmonhachk, whose "
 		    "clients it cannot see (wait = yes)" REMEDY);
-	} else if (strcmp(line, "disabled") == 0 && has_word(value, SERVICE)) {
-		problem_error(findings->problems, place,
+	} else if (strcmp(name, "disabled") == 0 && has_word(value, SERVICE)) {
+		problem_error(line->problems, line->place,
 		    "disabled in defaults has " SERVICE REMEDY);
-	} else if (strcmp(line, "enabled") == 0) {
-		findings->enabled_line = number;
+	} else if (strcmp(name, "enabled") == 0) {
 		findings->enabled = findings->enabled || has_word(value, SERVICE);
+		problems_free(&findings->not_enabled);
+		findings->not_enabled = (struct problems){.file = line->problems->file};
+		problem_error(&findings->not_enabled, line->place,
+		    "enabled in defaults lacks " SERVICE
+		    ": add it, or set server = systemd in [check]");
+	}
+}
+
+/* What xinetd leaves out of a directory; and our own file. */
+static bool
+is_ignored(const char *name)
+{
+	return strchr(name, '.') || name[strlen(name) - 1] == '~' ||
+	       strcmp(name, SERVICE) == 0;
+}
+
+static void
+include(struct host_conf *conf, char *path, bool directory, struct problems *problems)
+{
+	struct findings *findings = conf->context;
+	char *pattern;
+
+	while (*path && path[strlen(path) - 1] == '/')
+		path[strlen(path) - 1] = '\0';
+	if (strcmp(path, directory ? DIRECTORY : DIRECTORY "/" SERVICE) == 0)
+		findings->includes = true;
+	pattern = format_string("%s%s", path, directory ? "/*" : "");
+	host_conf_include(conf, pattern, problems);
+	free(pattern);
+}
+
+static void
+check_line(struct host_conf *conf, const struct host_line *line)
+{
+	struct findings *findings = conf->context;
+	char *rest = line->text;
+
+	if (strncmp(rest, "defaults", strlen("defaults")) == 0) {
+		findings->in_defaults = true;
+	} else if (*rest == '}') {
+		findings->in_defaults = false;
+	} else if (findings->in_defaults) {
+		check_attribute(line, findings);
+	} else if (strncmp(rest, "include", strlen("include")) == 0) {
+		bool directory = strcmp(host_conf_word(&rest), "includedir") == 0;
+
+		include(conf, host_conf_word(&rest), directory, line->problems);
 	}
 }
 
 void
-xinetd_conf_check(const struct text *content, struct problems *problems)
+xinetd_conf_check(const struct machine *machine, const struct text *content,
+    struct problems *problems)
 {
-	struct findings findings = {.problems = problems};
-	char *copy = copy_string(text_string(content)), *rest = copy, *line;
-	bool in_defaults = false;
-	int number = 0;
+	struct findings findings = {0};
+	struct host_conf conf = {.machine = machine,
+	    .take = check_line,
+	    .context = &findings,
+	    .ignores = is_ignored};
 
-	while ((line = strsep(&rest, "\n"))) {
-		number++;
-		line = value_trim(line);
-		if (*line == '#')
-			continue;
-		if (strncmp(line, "defaults", 8) == 0)
-			in_defaults = true;
-		else if (*line == '}')
-			in_defaults = false;
-		else if (in_defaults)
-			check_attribute(line, number, &findings);
-		else if (strncmp(line, "includedir", 10) == 0) {
-			line = value_trim(line + 10);
-			while (*line && line[strlen(line) - 1] == '/')
-				line[strlen(line) - 1] = '\0';
-			findings.includes =
-			    findings.includes || strcmp(line, DIRECTORY) == 0;
-		}
-	}
-	if (findings.enabled_line && !findings.enabled)
-		problem_error(problems, (struct place){.line = findings.enabled_line},
-		    "enabled in defaults lacks " SERVICE
-		    ": add it, or set server = systemd in [check]");
+	host_conf_scan(&conf, content, problems);
+	if (findings.enabled)
+		problems_free(&findings.not_enabled);
+	else
+		problems_append(problems, &findings.not_enabled);
 	if (!findings.includes)
 		problem_error(problems, (struct place){0},
 		    "the line \"includedir " DIRECTORY
 		    "\" is missing: add it, or set server = systemd in [check]");
-	free(copy);
 }

@@ -6,9 +6,13 @@
 #ifndef CMONHA_APPLY_XINETD_CONF_H
 #define CMONHA_APPLY_XINETD_CONF_H
 
-#include "cluster/problems.h"
+#include "apply/machine.h"
 
-/* Adds each such line of the file's text to `problems`, as an error. */
-void xinetd_conf_check(const struct text *content, struct problems *problems);
+/*
+ * Adds each such line of the file's text to `problems`, as an error; and of the files
+ * that it includes, unless `machine` is NULL.
+ */
+void xinetd_conf_check(const struct machine *machine, const struct text *content,
+    struct problems *problems);
 
 #endif

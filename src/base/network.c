@@ -4,6 +4,7 @@
 #include <ifaddrs.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -93,6 +94,26 @@ network_is_on_link(const char *interface, const struct address *address)
 		     line = strtok_r(NULL, "\n", &rest))
 			found = found || !strstr(line, " via ");
 	text_free(&result.output);
+	return found;
+}
+
+/* The selector "via" of ip-route(8) misses a route with several gateways. */
+bool
+network_is_gateway(const char *interface, const struct address *address)
+{
+	const char *argv[] = {"ip", "-o", address->family == AF_INET6 ? "-6" : "-4",
+	    "route", "show", "table", "all", NULL};
+	struct process_options how = {.milliseconds = ROUTES_MS};
+	struct process_result result;
+	char text[ADDRESS_TEXT_MAX];
+	char *hop =
+	    format_string(" via %s dev %s ", address_format(address, text), interface);
+	bool found;
+
+	process_run(argv, &how, &result);
+	found = strstr(text_string(&result.output), hop) != NULL;
+	text_free(&result.output);
+	free(hop);
 	return found;
 }
 

@@ -36,6 +36,9 @@ network_find(const struct local_addresses *addresses, const struct address *addr
  */
 bool network_is_on_link(const char *interface, const struct address *address);
 
+/* Whether a route of this host, in any table, has it as its gateway there. */
+bool network_is_gateway(const char *interface, const struct address *address);
+
 /* A connected TCP socket, close-on-exec and non-blocking; or -1 with errno. */
 int network_connect(const struct address *address, int port, clock_ms_t deadline);
 

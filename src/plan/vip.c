@@ -78,7 +78,12 @@ vip_check_subnets(const struct cluster *cluster, const struct host_facts *facts,
 		    find_network(&vip->address, facts, true, -1);
 		char name[ADDRESS_TEXT_MAX];
 
-		if (local)
+		if (network_is_gateway(facts->interface, &vip->address))
+			problem_error(problems, place,
+			    "%s is a gateway of this node (see \"ip route\"), and taking it "
+			    "would cut the network off: choose an unused address",
+			    address_format(&vip->address, name));
+		else if (local)
 			check_subnet(vip, &local->prefix, facts, place, problems);
 		else if (network_is_on_link(facts->interface, &vip->address))
 			continue;

@@ -10,10 +10,10 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct text file = fuzz_text(data, size), more = {0};
 	struct problems problems = {.file = "f"}, again = {.file = "f"};
 
-	xinetd_conf_check(&file, &problems);
+	xinetd_conf_check(NULL, &file, &problems);
 	if (!memchr(data, '\0', size)) {
 		text_addf(&more, "%s\n# only_from = x\n", text_string(&file));
-		xinetd_conf_check(&more, &again);
+		xinetd_conf_check(NULL, &more, &again);
 		assert(again.errors == problems.errors);
 	}
 	problems_free(&problems);

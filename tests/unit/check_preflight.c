@@ -463,6 +463,25 @@ START_TEST(vip_is_used)
 }
 END_TEST
 
+static const char *const routes[] = {"default via 10.9.0.200",
+    "10.7.0.0/16 via 10.9.0.200 table 7",
+    "default nexthop via 10.9.0.7 nexthop via 10.9.0.200"};
+
+START_TEST(vip_is_a_gateway)
+{
+	if (!own_network_enter_with_peer())
+		return;
+	own_network_ip("route add 10.6.0.0/16 via 10.9.0.20");
+	ck_assert_int_eq(check_link(SMALL("")), 0);
+	own_network_ip("route add %s", routes[_i]);
+	ck_assert_int_eq(check_link(SMALL("")), -1);
+	parsed_expect(
+	    "f:2: [cluster] vip: 10.9.0.200 is a gateway of this node (see \"ip "
+	    "route\"), and taking it would cut the network off: choose an unused "
+	    "address\n");
+}
+END_TEST
+
 static const struct {
 	const char *conf, *problem;
 } xinetds[] = {
@@ -489,7 +508,7 @@ START_TEST(xinetd_defaults)
 	struct text content = {0};
 
 	text_addf(&content, "%s", xinetds[_i].conf);
-	xinetd_conf_check(&content, &parsed_problems);
+	xinetd_conf_check(NULL, &content, &parsed_problems);
 	if (xinetds[_i].problem)
 		ck_assert_ptr_eq(
 		    strstr(text_string(&parsed_problems.lines), xinetds[_i].problem),
@@ -607,6 +626,8 @@ unit_suite(void)
 	    cases, key_of_the_controller, 0, sizeof(pins) / sizeof(pins[0]));
 	tcase_add_test(cases, interface_exists);
 	tcase_add_test(cases, vip_is_used);
+	tcase_add_loop_test(
+	    cases, vip_is_a_gateway, 0, sizeof(routes) / sizeof(routes[0]));
 	tcase_add_loop_test(
 	    cases, xinetd_defaults, 0, sizeof(xinetds) / sizeof(xinetds[0]));
 	tcase_add_test(cases, services_twice);

@@ -236,6 +236,37 @@ START_TEST(image)
 }
 END_TEST
 
+#define INCLUDEDIR "includedir /etc/xinetd.d\n"
+#define ONLY_FROM  "defaults\n{\n\tonly_from = 10.0.0.1\n}\n"
+
+static const struct {
+	const char *conf, *file, *content, *error;
+} includes[] = {
+    {"include /etc/x.local\n", "root/etc/x.local", INCLUDEDIR, NULL},
+    {"includedir /etc/x\n", "root/etc/x/all", INCLUDEDIR, NULL},
+    {"include /etc/xinetd.d/cmonhachk\n", "root/etc/x", "", NULL},
+    {"include /etc/x\n" INCLUDEDIR, "root/etc/x", ONLY_FROM, "/etc/x:3: only_from"},
+    {INCLUDEDIR, "root/etc/xinetd.d/x", "defaults\n{\nenabled = a\n}\n",
+	"/etc/xinetd.d/x:3: enabled"},
+    {INCLUDEDIR, "root/etc/xinetd.d/x.old", ONLY_FROM, NULL},
+    {"include /etc/x\n", "root/etc/x", "include /etc/x\n", "is missing"},
+};
+
+START_TEST(included_files_count)
+{
+	rooted_put_xinetd();
+	scratch_put(CONF, includes[_i].conf, 0644);
+	scratch_put(includes[_i].file, includes[_i].content, 0644);
+	ck_assert_int_eq(usable_now(), !includes[_i].error);
+	xinetd_check(&rooted_machine, &parsed_problems);
+	if (includes[_i].error)
+		ck_assert_ptr_nonnull(
+		    strstr(text_string(&parsed_problems.lines), includes[_i].error));
+	else
+		parsed_expect("");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -250,6 +281,8 @@ unit_suite(void)
 	tcase_add_test(cases, usable);
 	tcase_add_loop_test(
 	    cases, conf_cannot_be_read, 0, sizeof(unreadable) / sizeof(unreadable[0]));
+	tcase_add_loop_test(
+	    cases, included_files_count, 0, sizeof(includes) / sizeof(includes[0]));
 	tcase_add_test(cases, not_installed);
 	tcase_add_test(cases, enabled_and_disabled_again);
 	tcase_add_test(cases, enabled_before);
