@@ -30,13 +30,13 @@ class Question:
     address: str
     port: int
     path: str
-    every: float = 0.1  # seconds
+    every: float = 0.05  # seconds
     limit: float = 2.0  # seconds
 
 
 def questions() -> list[Question]:
     """Through the VIP, at each node's HAProxy, and each node's check from its own address."""
-    rows = [Question("vip", CLIENT, VIP, 81, "/", every=0.05)]
+    rows = [Question("vip", CLIENT, VIP, 81, "/")]
     for address, node in ADDRESSES.items():
         rows.append(Question(f"{node}:81", CLIENT, address, 81, "/"))
         rows.append(Question(f"{node}:9201", node, address, 9201, "/leader"))

@@ -217,7 +217,7 @@ class Run:
 
 def _trouble(name: str, replies: list[Reply], leader: str) -> str:
     """What this client saw of late that is not right."""
-    if len(replies) < 3:
+    if len(replies) < 5:
         return f"{name} hears nothing"
     for one in replies:
         expected = leader
