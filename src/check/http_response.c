@@ -47,6 +47,8 @@ add_headers(
 		    route->condition == AT_NO_TIME ? "Retry-After: 2\r\n" : "");
 		return;
 	}
+	if (status->verdict->on_loopback)
+		text_addf(response, "X-Cmonha-Loopback: yes\r\n"); /* for leader.cfg */
 	text_addf(response,
 	    "X-Cmonha-Role: %s\r\nX-Cmonha-Reason: %s\r\nX-Cmonha-Node: ",
 	    role_name(status->verdict->role), reason_name(status->verdict->reason));
@@ -65,7 +67,7 @@ http_response_make(struct text *response, const struct status *status)
 	const char *type = route ? route->add_body(&body, status) : PLAIN_TYPE;
 	const char *code = route ? "200 OK" : add_error(&body, request);
 
-	if (route && !route_is_good(route, status->verdict))
+	if (route && !route_is_good(route, request, status->verdict))
 		code = "503 Service Unavailable";
 	text_clear(response);
 	text_addf(response,

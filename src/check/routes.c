@@ -124,7 +124,8 @@ route_find(const struct http_request *request)
 }
 
 bool
-route_is_good(const struct route *route, const struct verdict *verdict)
+route_is_good(const struct route *route, const struct http_request *request,
+    const struct verdict *verdict)
 {
 	const bool holds[] = {
 	    [ALWAYS] = true,
@@ -133,7 +134,8 @@ route_is_good(const struct route *route, const struct verdict *verdict)
 	    [IF_HEALTHY] =
 		verdict->claim != ROLE_UNKNOWN || verdict->reason == REASON_SERVING,
 	    [IF_SHOWN] = verdict->shown,
-	    [IF_SPEAKS] = verdict->speaks,
+	    [IF_SPEAKS] =
+		verdict->speaks && (!verdict->on_loopback || request->is_local),
 	    [IF_REACHES] = verdict->reaches_leader,
 	};
 

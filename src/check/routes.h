@@ -30,7 +30,7 @@ enum route_condition {
 	IF_FOLLOWER,
 	IF_HEALTHY, /* the controller has a role, or needs none */
 	IF_SHOWN,   /* users may be sent to this node */
-	IF_SPEAKS,  /* its controller has the cluster's data */
+	IF_SPEAKS,  /* its controller has the cluster's data, for this client */
 	IF_REACHES, /* its web UI gets the leader's data */
 };
 
@@ -49,6 +49,7 @@ extern const struct route routes[];
 /* NULL: the response to this request is an error. */
 const struct route *route_find(const struct http_request *request);
 
-bool route_is_good(const struct route *route, const struct verdict *verdict);
+bool route_is_good(const struct route *route, const struct http_request *request,
+    const struct verdict *verdict);
 
 #endif

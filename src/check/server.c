@@ -113,7 +113,7 @@ respond_or_hold(struct server *server, struct client *client)
 		     (route->wait == WAIT_CHECK && client->request.is_down);
 
 	if (server->listener < 0 || !waits ||
-	    route_is_good(route, &server->responder.verdict)) {
+	    route_is_good(route, &client->request, &server->responder.verdict)) {
 		respond(server, client, false);
 		return;
 	}
@@ -231,6 +231,8 @@ add_client(struct server *server, int fd, const struct sockaddr_storage *from)
 	client->allowed = allowed;
 	client->address = address;
 	http_request_init(&client->request);
+	client->request.is_local = address_is_loopback(&address) ||
+				   address_equal(&address, &server->config->address);
 	server->strangers += !allowed;
 	if (server->used <= place)
 		server->used = place + 1;

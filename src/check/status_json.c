@@ -168,11 +168,15 @@ problems_to_json(const struct config *config, const struct verdict *verdict,
 	json_t *problems = json_copy(json_object_get(facts, "problems"));
 
 	add_wrong_pins(config, verdict, problems);
+	if (verdict->on_loopback && verdict->claim != ROLE_UNKNOWN &&
+	    config->peer_count)
+		finding_add(problems, "loopback", NULL,
+		    "the controller listens on 127.0.0.1 alone, out of the others' reach");
 	if (verdict->reason == REASON_NOT_CONFIGURED ||
 	    verdict->reason == REASON_NOT_A_NODE)
 		finding_add(problems, "configuration", NULL, "%s", explanation);
 	else if (verdict->role == ROLE_UNKNOWN &&
-		 (!verdict->shown || config->ui_follows) && !verdict->speaks &&
+		 (!verdict->shown || (config->ui_follows && !verdict->speaks)) &&
 		 verdict->reason != REASON_NOT_A_CONTROLLER)
 		finding_add(problems, "controller", NULL, "%s", explanation);
 	findings_settle(problems);

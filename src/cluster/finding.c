@@ -47,6 +47,8 @@ static const struct row {
     {"full", SEVERITY_WARNING, "free some", "", true},
     {"watch-stale", SEVERITY_WARNING, START, "never-applied unit full", true},
     {"watch", SEVERITY_WARNING, NULL, "never-applied unit", true},
+    {"loopback", SEVERITY_WARNING,
+	"add the node's address to RPC_BIND_ADDRESSES in /etc/default/cmon", "", true},
     {"controller", SEVERITY_WARNING, NULL, "never-applied", true},
     {"wrong-pin", SEVERITY_WARNING, NULL, "", true},
     {"foreign-listener", SEVERITY_WARNING, NULL, "", true},

@@ -27,11 +27,12 @@ judge_leader(
     const struct cluster *cluster, const struct answer *answers, json_t *findings)
 {
 	struct text reasons = {0}, rivals = {0};
-	size_t leaders = 0, shown = 0, silent = 0;
+	size_t leaders = 0, shown = 0, silent = 0, open = 0;
 
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		leaders += member_is(answers[i].status, "role", "leader");
 		shown += view_has_data(answers[i].status);
+		open += member_is_true(answers[i].status, "shown");
 		silent += is_shown_silently(cluster, answers, i);
 		if (member_is(answers[i].status, "reason", "two-leaders"))
 			text_add_item(&rivals, cluster->nodes[i].name);
@@ -44,7 +45,8 @@ judge_leader(
 		finding_add(findings, "two-leaders", NULL,
 		    "two controllers say that they lead, so no web UI is shown (%s)",
 		    rivals.data);
-	if (shown + silent == 0)
+	/* It takes both a controller with the data and a web UI. */
+	if (!silent && (!shown || !open))
 		finding_add(findings, "no-data", NULL, "no web UI is shown: %s",
 		    reasons.length ? reasons.data : "no controller answers");
 	/* Where web UIs follow the leader, users are sent to all of them. */

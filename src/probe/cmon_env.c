@@ -11,16 +11,18 @@
 /*
  * One word of shell: quoted and bare parts next to each other, up to a blank, a ";" or
  * the end of the line. Returns its end, or NULL if a quote is not closed or the word is
- * too long; `word` holds VALUE_MAX bytes.
+ * too long; `word` holds VALUE_MAX bytes. Options go on after a blank, as for systemd,
+ * which reads the file too: EXTRA_OPTS=--pool on.
  */
 static const char *
 parse_word(const char *at, const char *end, char *word)
 {
+	const char *ends = at < end && *at == '-' ? ";#\r\n" : "; \t\r\n";
 	char quote = '\0';
 	size_t length = 0;
 
 	for (; at < end && length < VALUE_MAX - 1; at++) {
-		if (quote == '\0' && (isspace((unsigned char)*at) || *at == ';'))
+		if (quote == '\0' && strchr(ends, *at))
 			break;
 		if (quote == '\0' && (*at == '"' || *at == '\'')) {
 			quote = *at;
@@ -54,6 +56,26 @@ parse_addresses(char *list, struct cmon_env *result)
 }
 
 static void
+parse_options(char *words, struct cmon_env *result)
+{
+	const char *before = "";
+	char *rest;
+	bool on;
+
+	/* EXTRA_OPTS="$EXTRA_OPTS …" keeps what was said. */
+	if (!strstr(words, "EXTRA_OPTS"))
+		result->pool = POOL_UNSAID;
+	for (char *word = strtok_r(words, "= \t\n", &rest); word;
+	     word = strtok_r(NULL, "= \t\n", &rest)) {
+		if (strcmp(word, "--pool") == 0)
+			result->pool = POOL_ON;
+		else if (strcmp(before, "--pool") == 0 && !value_bool(word, &on) && !on)
+			result->pool = POOL_OFF;
+		before = word;
+	}
+}
+
+static void
 apply_assignment(const char *name, size_t length, char *value, struct cmon_env *result)
 {
 	int64_t port;
@@ -63,6 +85,8 @@ apply_assignment(const char *name, size_t length, char *value, struct cmon_env *
 			result->rpc_port = (int)port;
 	} else if (length == 18 && memcmp(name, "RPC_BIND_ADDRESSES", 18) == 0) {
 		parse_addresses(value, result);
+	} else if (length == 10 && memcmp(name, "EXTRA_OPTS", 10) == 0) {
+		parse_options(value, result);
 	}
 }
 

@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/member.h"
 #include "base/process.h"
 #include "plan/plan.h"
-#include "probe/cmon_env.h"
 #include "probe/timing.h"
 #include "probe/web_ui.h"
 
@@ -175,6 +175,8 @@ use_node(struct config *config, const struct node *self, const struct cmon_env *
 	config->address_missing = !address_is_loopback(&self->address) &&
 				  !network_find(&config->local, &self->address);
 	add_own(config, &self->address, cluster->rpc_port, true);
+	/* Where alone CMON listens by default. */
+	add_own(config, &loopback, cluster->rpc_port, true);
 	add_own(config, &loopback, env->rpc_port, false);
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		const struct node *node = &cluster->nodes[i];
@@ -223,19 +225,16 @@ use_cluster_file(struct config *config, const char *path,
 	struct problems problems = {.in_force = in_force};
 	const struct node *self;
 	const char *reason;
-	char *rest = NULL;
 
 	if (options->node)
 		snprintf(config->name, sizeof(config->name), "%s", options->node);
 	if ((in_force && !options->file
 		    ? cluster_read_applied(options->root, &config->cluster, &problems)
 		    : cluster_read(path, &config->cluster, &problems)) < 0) {
-		char *line = problems.lines.data;
-
-		if (line)
-			line = strtok_r(line, "\n", &rest);
-		for (; line; line = strtok_r(NULL, "\n", &rest))
-			log_warnx("%s", line);
+		for (size_t i = 0; i < json_array_size(problems.findings); i++)
+			log_warnx(
+			    "%s", member_string(
+				      json_array_get(problems.findings, i), "text"));
 		set_unusable(config, REASON_NOT_CONFIGURED, "%s", path);
 		set_default_cluster(config);
 		problems_free(&problems);
@@ -271,6 +270,7 @@ config_create(const struct config_options *options)
 	if (env_file && file_read(env_file, FILE_LIMIT, &content) < 0)
 		log_warn("%s: cannot read it, using the defaults", env_file);
 	cmon_env_parse(&content, &env);
+	config->pool = env.pool;
 	text_free(&content);
 	network_local_addresses(&config->local);
 	if (*options->fault) {

@@ -13,6 +13,7 @@
 #include "base/network.h"
 #include "cluster/cluster.h"
 #include "cluster/trusted_users.h"
+#include "probe/cmon_env.h"
 #include "probe/verdict.h"
 
 #define OWN_ENDPOINTS_MAX 4
@@ -66,6 +67,7 @@ struct config {
 
 	struct endpoint own[OWN_ENDPOINTS_MAX]; /* the next if one refuses */
 	size_t own_count;
+	enum pool_mode pool;
 	struct peer peers[NODES_MAX]; /* the other controllers */
 	size_t peer_count;
 

@@ -26,7 +26,7 @@ struct probe {
 
 	struct rpc own;
 	struct reply own_reply;
-	bool own_done;
+	bool own_done, on_loopback;
 
 	struct quorum quorum;
 	bool is_claimed; /* the own controller said leader in the last round */
@@ -163,20 +163,57 @@ query_endpoint(struct probe *probe, const struct endpoint *endpoint,
 	rpc_cancel(&probe->own, probe->multi);
 }
 
+/* Whether the controller works, and does not say that it has any role. */
+static bool
+names_no_role(const struct reply *reply)
+{
+	return reply->reason == REASON_NO_STATUS ||
+	       reply->reason == REASON_HA_NOT_ENABLED ||
+	       reply->reason == REASON_AUTH_REQUIRED;
+}
+
+/*
+ * A controller of a pool, or one that stands alone, has no leader. Several that know
+ * nothing of each other show different clusters.
+ */
+static bool
+has_no_leader(const struct probe *probe)
+{
+	return probe->own_reply.reason == REASON_POOL ||
+	       (names_no_role(&probe->own_reply) && probe->config->peer_count == 0);
+}
+
+/* Whether this reply is good enough without a role: nobody else is asked then. */
+static bool
+needs_no_role(const struct probe *probe)
+{
+	const struct cluster *cluster = &probe->config->cluster;
+
+	return cluster->show == SHOW_ANY ||
+	       (cluster_keeps_users(cluster) && has_no_leader(probe));
+}
+
 /*
  * A controller of a pool has no role that is known here, and its reply to the ping does
- * not say why; the second query does.
+ * not say why; its options do, or a second query. A pool_id alone does not count beside
+ * an unknown role, which may be that of CMON HA in an election.
  */
 static void
 query_pool(struct probe *probe, const struct endpoint *endpoint, clock_ms_t deadline)
 {
-	struct reply ping = probe->own_reply;
+	struct reply ping = probe->own_reply, info = {0}, *reply = &probe->own_reply;
 
-	query_endpoint(probe, endpoint, RPC_INFO, deadline);
-	if (probe->own_reply.reason == REASON_POOL)
-		probe->own_reply.is_from_cmon = true;
-	else
-		probe->own_reply = ping;
+	if (probe->config->pool == POOL_UNSAID) {
+		query_endpoint(probe, endpoint, RPC_INFO, deadline);
+		info = *reply;
+		*reply = ping;
+	}
+	if (probe->config->pool == POOL_ON || info.pool_size ||
+	    (info.has_pool_id && names_no_role(&ping)))
+		*reply = (struct reply){.reason = REASON_POOL, .is_from_cmon = true};
+	if (info.pool_size)
+		snprintf(reply->detail, sizeof(reply->detail), "%zu controller%s",
+		    info.pool_size, info.pool_size == 1 ? "" : "s");
 }
 
 /* The next endpoint is tried only if the one before refuses connections. */
@@ -187,6 +224,7 @@ query_controller(struct probe *probe, clock_ms_t deadline)
 	size_t i;
 
 	probe->own_reply = rpc_reply_none(REASON_REFUSED);
+	probe->on_loopback = false;
 	for (i = 0; i < config->own_count && !probe->stopped; i++) {
 		const struct endpoint *own = &config->own[i];
 		clock_ms_t begin;
@@ -203,8 +241,9 @@ query_controller(struct probe *probe, clock_ms_t deadline)
 		if (probe->own_reply.reason != REASON_REFUSED)
 			break;
 	}
-	if (config->cluster.show != SHOW_ANY &&
-	    (probe->own_reply.reason == REASON_NO_STATUS ||
+	probe->on_loopback = i > 0 && probe->own_reply.is_from_cmon;
+	if (!needs_no_role(probe) &&
+	    (names_no_role(&probe->own_reply) ||
 		probe->own_reply.reason == REASON_UNKNOWN_STATUS))
 		query_pool(probe, &config->own[i], deadline);
 }
@@ -219,8 +258,7 @@ query_role(struct probe *probe, clock_ms_t deadline)
 
 	if (source != SOURCE_S9S) {
 		query_controller(probe, deadline);
-		/* Where no role is needed, a reply that has none is good enough. */
-		if (source == SOURCE_RPC || cluster->show == SHOW_ANY ||
+		if (source == SOURCE_RPC || needs_no_role(probe) ||
 		    !rpc_reply_is_unusable(&probe->own_reply))
 			return SOURCE_RPC;
 	}
@@ -379,24 +417,6 @@ verify_any(struct probe *probe, struct verdict *verdict)
 }
 
 /*
- * A controller of a pool, or one that stands alone, has no leader. Several that know
- * nothing of each other show different clusters.
- */
-static bool
-has_no_leader(const struct probe *probe, const struct verdict *verdict)
-{
-	switch (verdict->reason) {
-	case REASON_POOL:
-		return true;
-	case REASON_NO_STATUS:
-	case REASON_HA_NOT_ENABLED:
-		return probe->config->peer_count == 0;
-	default:
-		return false;
-	}
-}
-
-/*
  * The web UI responds, and shows the cluster's data, by this node's controller or, with
  * `follow = yes`, by the leader's.
  */
@@ -406,7 +426,7 @@ verify_follower(struct probe *probe, struct verdict *verdict)
 	enum reason fault = REASONS;
 
 	if (!verdict->speaks)
-		verdict->speaks = has_no_leader(probe, verdict);
+		verdict->speaks = has_no_leader(probe);
 	if (!probe->config->ui_follows) {
 		verdict->shown = verdict->role == ROLE_LEADER;
 		if (verdict->role != ROLE_UNKNOWN || !verdict->speaks)
@@ -424,7 +444,11 @@ verify_follower(struct probe *probe, struct verdict *verdict)
 	verdict->shown =
 	    fault == REASONS && (!probe->config->ui_follows ||
 				    !follow_is_cut_off(&probe->follow, clock_now()));
-	if (verdict->shown && verdict->speaks && verdict->claim == ROLE_UNKNOWN) {
+	if (!has_no_leader(probe))
+		return;
+	if (fault != REASONS) {
+		verdict->reason = fault;
+	} else if (verdict->shown) {
 		verdict->reason = REASON_SERVING;
 		verdict->detail[0] = '\0';
 	}
@@ -475,6 +499,7 @@ probe_round(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 		verdict->source = query_role(probe, deadline);
 		probe->quorum.any_reply_counts = verdict->source == SOURCE_S9S;
 		verdict->at = clock_now();
+		verdict->on_loopback = probe->on_loopback;
 		verdict->claim = probe->own_reply.role;
 		verdict->reason = probe->own_reply.reason;
 		memcpy(verdict->detail, probe->own_reply.detail, REPLY_DETAIL);

@@ -106,23 +106,6 @@ failure_reason(struct rpc *rpc, CURLcode code)
 	}
 }
 
-static void
-parse_body(const struct rpc *rpc, long http_status, struct reply *reply)
-{
-	const char *bytes = text_string(&rpc->body.text);
-	size_t length = rpc->body.text.length, size;
-
-	if (rpc->query == RPC_PING) {
-		rpc_reply_parse(http_status, bytes, length, reply);
-		return;
-	}
-	size = rpc_reply_pool_size(http_status, bytes, length);
-	*reply = rpc_reply_none(size ? REASON_POOL : REASON_NO_STATUS);
-	if (size)
-		snprintf(reply->detail, sizeof(reply->detail), "%zu controller%s", size,
-		    size == 1 ? "" : "s");
-}
-
 struct rpc *
 rpc_finish(CURLM *multi, const CURLMsg *message, struct reply *reply)
 {
@@ -133,7 +116,8 @@ rpc_finish(CURLM *multi, const CURLMsg *message, struct reply *reply)
 	curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &rpc);
 	if (code == CURLE_OK) {
 		curl_easy_getinfo(rpc->easy, CURLINFO_RESPONSE_CODE, &http_status);
-		parse_body(rpc, http_status, reply);
+		rpc_reply_parse(http_status, text_string(&rpc->body.text),
+		    rpc->body.text.length, reply);
 	} else {
 		*reply = rpc_reply_none(failure_reason(rpc, code));
 		if (reply->reason == REASON_MALFORMED ||

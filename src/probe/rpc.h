@@ -15,7 +15,7 @@
 
 enum rpc_query {
 	RPC_PING, /* at /v2/controller/: the role of the controller */
-	RPC_INFO, /* at /v2/info: whether it is in a pool, see rpc_reply_pool_size() */
+	RPC_INFO, /* at /v2/info: whether it is in a pool */
 };
 
 struct rpc {
@@ -36,10 +36,7 @@ void rpc_clear(struct rpc *rpc, CURLM *multi);
 void rpc_start(struct rpc *rpc, CURLM *multi, const struct endpoint *endpoint,
     enum rpc_query query, int milliseconds);
 
-/*
- * The query whose end `multi` reports: removed from there, its result in `reply`. That
- * of RPC_INFO has REASON_POOL, or REASON_NO_STATUS if the controller is in no pool.
- */
+/* The query whose end `multi` reports: removed from there, its result in `reply`. */
 struct rpc *rpc_finish(CURLM *multi, const CURLMsg *message, struct reply *reply);
 
 /* Aborts the query, if it is running. */

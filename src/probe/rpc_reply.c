@@ -4,6 +4,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/member.h"
+
 struct reply
 rpc_reply_none(enum reason reason)
 {
@@ -156,42 +158,27 @@ parse_status(json_t *root, struct reply *reply)
 void
 rpc_reply_parse(long http_status, const char *bytes, size_t length, struct reply *reply)
 {
-	const char *request_status;
-	json_t *root;
+	json_t *root = rpc_reply_load(bytes, length), *pool = member(root, "pool_id");
+	bool is_ok = strcasecmp(member_string(root, "request_status"), "Ok") == 0;
 
 	*reply = rpc_reply_none(REASON_MALFORMED);
-	if (http_status != 0 && http_status != 200) {
-		reply->reason = REASON_HTTP_ERROR;
-		snprintf(reply->detail, sizeof(reply->detail), "HTTP status %ld",
-		    http_status);
-		return;
-	}
-	root = rpc_reply_load(bytes, length);
 	if (!root) {
 		rpc_reply_set_detail(reply, "", "not a JSON object");
-		return;
+	} else if (is_ok) {
+		reply->is_from_cmon = true;
+		reply->has_pool_id =
+		    json_string_length(pool) || json_integer_value(pool);
+		reply->pool_size = json_array_size(member(root, "controllers_pool"));
+		parse_status(root, reply);
+	} else if (!rpc_reply_is_error(root, reply)) {
+		parse_redirect(root, reply);
 	}
-	if (!rpc_reply_is_error(root, reply)) {
-		request_status =
-		    json_string_value(json_object_get(root, "request_status"));
-		if (strcasecmp(request_status, "Redirect") == 0)
-			parse_redirect(root, reply);
-		else
-			parse_status(root, reply);
+	/* "Ok" under an error contradicts itself: no users are sent on such a word. */
+	if (http_status != 0 && http_status != 200 &&
+	    (!reply->is_from_cmon || (is_ok && reply->role != ROLE_FOLLOWER))) {
+		*reply = rpc_reply_none(REASON_HTTP_ERROR);
+		snprintf(reply->detail, sizeof(reply->detail), "HTTP status %ld",
+		    http_status);
 	}
 	json_decref(root);
-}
-
-size_t
-rpc_reply_pool_size(long http_status, const char *bytes, size_t length)
-{
-	json_t *root = http_status == 200 ? rpc_reply_load(bytes, length) : NULL;
-	json_t *pool = json_object_get(root, "controllers_pool");
-	struct reply ignored = rpc_reply_none(REASON_POOL);
-	size_t size = 0;
-
-	if (root && !rpc_reply_is_error(root, &ignored) && json_is_array(pool))
-		size = json_array_size(pool);
-	json_decref(root);
-	return size;
 }

@@ -19,22 +19,23 @@ struct reply {
 	enum role role;
 	enum reason reason;
 	bool is_from_cmon; /* it is a CMON reply, whatever is in it */
+	/* At /v2/info: it has a pool_id; and so many controllers are in its pool's
+	 * list. */
+	bool has_pool_id;
+	size_t pool_size;
 	/* What is wrong with it, in printable ASCII; "" if the reason says it all. */
 	char detail[REPLY_DETAIL];
 };
 
-/* The reply to a ping. `http_status` is 0 if the answer had none. */
+/*
+ * The reply to a ping. Its body counts whatever `http_status` is (0: it had none), but
+ * a refusal or a redirect makes no leader.
+ */
 void rpc_reply_parse(
     long http_status, const char *bytes, size_t length, struct reply *reply);
 
 /* In place of a reply that did not arrive. */
 struct reply rpc_reply_none(enum reason reason);
-
-/*
- * Of the reply to "ping" at /v2/info: how many controllers are in the pool of this one,
- * a list that ClusterControl 2.4 and later send. 0: none, or not such a reply.
- */
-size_t rpc_reply_pool_size(long http_status, const char *bytes, size_t length);
 
 /* Whether a reply arrived that may contain the role, but not in a form known here. */
 bool rpc_reply_is_unusable(const struct reply *reply);

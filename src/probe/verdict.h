@@ -89,6 +89,7 @@ struct verdict {
 	/* Its controller has the cluster's data: it leads, or there is no leader. */
 	bool speaks;
 	bool reaches_leader; /* its web UI, which follows the leader, gets there */
+	bool on_loopback; /* its controller refuses connections at the node's address */
 	enum reason reason;
 	enum source source; /* SOURCE_RPC or SOURCE_S9S */
 	char detail[192];   /* in ASCII, or "" */

@@ -40,13 +40,12 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	rpc_reply_parse(200, bytes, size, &reply);
 	check(&reply);
-	assert(rpc_reply_pool_size(200, bytes, size) <= size / 2);
-	assert(rpc_reply_pool_size(404, bytes, size) == 0);
+	assert(reply.pool_size <= size / 2);
 	if (reply.role == ROLE_LEADER)
 		check_leader(bytes, size);
 	rpc_reply_parse(500, bytes, size, &other);
 	check(&other);
-	assert(other.role == ROLE_UNKNOWN);
+	assert(other.role == (reply.role == ROLE_LEADER ? ROLE_UNKNOWN : reply.role));
 	/* Without its last byte it says nothing, unless that byte is a blank. */
 	if (reply.role == ROLE_UNKNOWN || strchr(" \t\r\n", bytes[size - 1]))
 		return 0;

@@ -103,6 +103,24 @@ START_TEST(there_are_limits)
 }
 END_TEST
 
+static const struct {
+	const char *content;
+	enum pool_mode pool;
+} options[] = {
+    {"EXTRA_OPTS=--pool on\n", POOL_ON},
+    {"EXTRA_OPTS=--pool off # --pool on\n", POOL_OFF},
+    {"export EXTRA_OPTS='--verbose --pool=on'", POOL_ON},
+    {"EXTRA_OPTS=\"--pool --verbose\"\nEXTRA_OPTS=\"$EXTRA_OPTS -d\"", POOL_ON},
+    {"EXTRA_OPTS=--pool on\nEXTRA_OPTS=\n", POOL_UNSAID},
+    {"EXTRA_OPTS=--pool-size 3\n#EXTRA_OPTS=--pool on\n", POOL_UNSAID},
+};
+
+START_TEST(pool_is_in_the_options)
+{
+	ck_assert_int_eq(parse_file(options[_i].content).pool, options[_i].pool);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -112,6 +130,8 @@ unit_suite(void)
 	tcase_add_loop_test(
 	    cases, files_are_parsed_as_by_a_shell, 0, sizeof(files) / sizeof(files[0]));
 	tcase_add_test(cases, there_are_limits);
+	tcase_add_loop_test(
+	    cases, pool_is_in_the_options, 0, sizeof(options) / sizeof(options[0]));
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -67,9 +67,10 @@ START_TEST(cluster_file_is_used)
 	ck_assert(!config->cluster.quorum);
 	ck_assert_int_eq(config->cluster.source, SOURCE_S9S);
 	ck_assert_str_eq(config->cluster.s9s_home, "/srv/s9s");
-	ck_assert_uint_eq(config->own_count, 2);
+	ck_assert_uint_eq(config->own_count, 3);
 	expect_endpoint(&config->own[0], "10.9.0.101", 19501, true);
-	expect_endpoint(&config->own[1], "127.0.0.1", 9555, false);
+	expect_endpoint(&config->own[1], "127.0.0.1", 19501, true);
+	expect_endpoint(&config->own[2], "127.0.0.1", 9555, false);
 	/* Not itself, and not the proxy. */
 	ck_assert_uint_eq(config->peer_count, 2);
 	ck_assert_str_eq(config->peers[0].name, "cc2");

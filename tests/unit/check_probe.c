@@ -259,6 +259,7 @@ START_TEST(next_endpoint_is_for_refusal_alone)
 	expect(ROLE_FOLLOWER, REASON_FOLLOWER);
 	ck_assert_int_eq(plain.pings, 1);
 	ck_assert_uint_eq(verdict.pings, 4);
+	ck_assert(verdict.on_loopback);
 	fake_cmon_stop(&plain);
 }
 END_TEST
@@ -700,6 +701,41 @@ START_TEST(stopping_aborts_a_round)
 }
 END_TEST
 
+#define OK(rest) "{\"request_status\": \"Ok\"" rest "}"
+#define LOG_IN   "{\"request_status\": \"AuthRequired\"}"
+
+static const struct {
+	size_t peers;
+	const char *json;
+	enum pool_mode pool;
+	enum reason reason;
+} leaderless[] = {
+    {2, OK(", \"pool_id\": \"p\""), POOL_UNSAID, REASON_SERVING},
+    {2, OK(", \"pool_id\": 7, \"controllers\": []"), POOL_UNSAID, REASON_SERVING},
+    {2, OK(""), POOL_ON, REASON_SERVING},
+    {2, LOG_IN, POOL_ON, REASON_SERVING},
+    {0, LOG_IN, POOL_UNSAID, REASON_SERVING},
+    {2, LOG_IN, POOL_UNSAID, REASON_AUTH_REQUIRED},
+    {2, OK(", \"pool_id\": \"\""), POOL_UNSAID, REASON_NO_STATUS},
+    {2, OK(", \"pool_id\": \"p\""), POOL_OFF, REASON_NO_STATUS},
+    {2, OK(", \"pool_id\": \"p\", \"controller_status\": \"candidate\""), POOL_UNSAID,
+	REASON_UNKNOWN_STATUS},
+    {2, "{\"request_status\": \"TryAgain\"}", POOL_ON, REASON_TRY_AGAIN},
+};
+
+START_TEST(controllers_without_a_leader)
+{
+	config->cluster.show = SHOW_AUTO;
+	config->pool = leaderless[_i].pool;
+	config->peer_count = leaderless[_i].peers;
+	fake_cmon_reply_json(&own, leaderless[_i].json);
+	run_round_for(PATIENCE);
+	config->peer_count = PEERS_MAX;
+	expect(ROLE_UNKNOWN, leaderless[_i].reason);
+	ck_assert_int_eq(verdict.shown, verdict.reason == REASON_SERVING);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -743,6 +779,8 @@ unit_suite(void)
 	tcase_add_test(peers, first_round_waits_for_a_majority);
 	tcase_add_test(peers, leader_queries_all_at_once);
 	tcase_add_test(peers, stopping_aborts_a_round);
+	tcase_add_loop_test(peers, controllers_without_a_leader, 0,
+	    sizeof(leaderless) / sizeof(leaderless[0]));
 	suite_add_tcase(suite, peers);
 	return suite;
 }

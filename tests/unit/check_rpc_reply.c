@@ -125,8 +125,17 @@ static const struct {
     /* Said twice: which of the two? */
     {200, STATUS("\"follower\", \"controller_status\": \"leader\""), ROLE_UNKNOWN,
 	REASON_MALFORMED, false},
-    /* HTTP, whatever the body says; 0: an answer without a status, from old
-       libcurl. */
+    /* The body counts, whatever the status. */
+    {401, "{\"request_status\": \"AuthRequired\"}", ROLE_UNKNOWN, REASON_AUTH_REQUIRED,
+	true},
+    {403, "{\"request_status\": \"AccessDenied\"}", ROLE_UNKNOWN, REASON_AUTH_REQUIRED,
+	true},
+    {307, "{\"request_status\": \"Redirect\", \"status\": \"CmonControllerFollower\"}",
+	ROLE_FOLLOWER, REASON_FOLLOWER, true},
+    {503, "{\"request_status\": \"TryAgain\"}", ROLE_UNKNOWN, REASON_TRY_AGAIN, true},
+    {302, STATUS("\"follower\""), ROLE_FOLLOWER, REASON_FOLLOWER, true},
+    {401, "{\"error\": \"log in\"}", ROLE_UNKNOWN, REASON_HTTP_ERROR, false},
+    /* But it makes no leader; 0: an answer without a status, from old libcurl. */
     {500, STATUS("\"leader\""), ROLE_UNKNOWN, REASON_HTTP_ERROR, false},
     {404, STATUS("\"leader\""), ROLE_UNKNOWN, REASON_HTTP_ERROR, false},
     {301, STATUS("\"leader\""), ROLE_UNKNOWN, REASON_HTTP_ERROR, false},
@@ -173,10 +182,10 @@ static const struct {
 START_TEST(pools_are_counted)
 {
 	const char *body = pools[_i].body;
+	struct reply reply;
 
-	ck_assert_uint_eq(
-	    rpc_reply_pool_size(pools[_i].http_status, body, strlen(body)),
-	    pools[_i].size);
+	rpc_reply_parse(pools[_i].http_status, body, strlen(body), &reply);
+	ck_assert_uint_eq(reply.pool_size, pools[_i].size);
 }
 END_TEST
 

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "check/status_json.h"
+#include "cluster/finding.h"
 #include "unit.h"
 
 static struct config *config;
@@ -288,6 +289,16 @@ START_TEST(peer_with_another_key)
 }
 END_TEST
 
+START_TEST(controller_on_loopback)
+{
+	lead();
+	verdict.on_loopback = true;
+	load();
+	ck_assert_uint_eq(
+	    findings_count(json_object_get(status, "problems"), "loopback"), 1);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -303,6 +314,7 @@ unit_suite(void)
 	tcase_add_test(cases, transitions_newest_first);
 	tcase_add_test(cases, problem_of_the_controller);
 	tcase_add_test(cases, peer_with_another_key);
+	tcase_add_test(cases, controller_on_loopback);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -91,6 +91,13 @@ apply_everywhere() {
 	done
 }
 
+# binds NODE ADDRESSES FAULT: its controller starts again, on these addresses. By default CMON has 127.0.0.1 alone.
+binds() {
+	node_exec "$1" sed -i "s/^RPC_BIND_ADDRESSES=.*/RPC_BIND_ADDRESSES=$2/" /etc/default/cmon
+	node_exec "$1" systemctl restart cmon.service
+	sim "$1" fault "$3" >/dev/null
+}
+
 unit_pids() {
 	local group
 	group=$(node_exec "$1" systemctl show -p ControlGroup --value "$2")

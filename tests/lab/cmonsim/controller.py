@@ -127,8 +127,7 @@ class Controller:
     async def _info(self, call: Call) -> Json:
         if not self.in_pool:
             return _stamped(call)
-        pool = [{"hostname": name, "properties": "full_controller"} for name in self._settings.names.values()]
-        return _stamped(call, pool_id="pool", controllers_pool=pool)
+        return _stamped(call, pool_id="pool")
 
     async def _get_controllers(self, call: Call) -> Json:
         if self._accounts.user(call.cookie) is None:

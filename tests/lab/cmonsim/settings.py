@@ -2,6 +2,7 @@
 
 import argparse
 import ipaddress
+import os
 import pathlib
 import re
 from collections.abc import Sequence
@@ -93,7 +94,8 @@ def _parser() -> argparse.ArgumentParser:
     option("--peers", type=_addresses, help="all controllers; default: just this one")
     option("--names", help="host names in the order of --peers; default: addresses")
     option("--state-dir", type=pathlib.Path, default=pathlib.Path("/run/cmon-sim"))
-    option("--rpc-bind", type=_addresses, help="default: the address and 127.0.0.1")
+    option("--rpc-bind", type=_addresses, default=os.environ.get("RPC_BIND_ADDRESSES"),
+           help="default: $RPC_BIND_ADDRESSES, else the address and 127.0.0.1")
     option("--rpc-port", type=_port, default=9501, help="TLS (default 9501)")
     option("--plain-port", type=_port_or_off, default=9500, metavar="PORT|off",
            help="no TLS, on 127.0.0.1 only (default 9500)")

@@ -48,13 +48,10 @@ class Faults(WithCluster):
             self.assertEqual((reply["total"], reply["controllers"]), (0, []))
 
     def test_pool(self) -> None:
-        sizes = []
         for fault in ("none", "pool"):
             self.cc1.do("fault", fault)
             reply, _ = self.cc1.rpc("/v2/info", {"operation": "ping"})
-            sizes.append(len(reply.get("controllers_pool", [])))
-        self.assertEqual(sizes[0], 0)
-        self.assertGreater(sizes[1], 0)
+            self.assertEqual("pool_id" in reply, fault == "pool")
         self.assertNotIn("controller_status", self.cc1.ping())
 
     def test_two_that_claim_to_lead(self) -> None:
