@@ -24,8 +24,13 @@ describe(const struct machine *machine, enum service service)
 static bool
 is_outdated(const struct machine *machine, enum service service)
 {
-	char *sentence = service_is_active(service) ? describe(machine, service) : NULL;
+	char *sentence;
 
+	/* It would start again by itself, but be missed by a status meanwhile. */
+	if (service == SERVICE_WATCH)
+		return units_watcher_is_outdated(machine->root) &&
+		       !service_is_stopped(service);
+	sentence = service_is_active(service) ? describe(machine, service) : NULL;
 	free(sentence);
 	return sentence != NULL;
 }
@@ -98,6 +103,9 @@ outdated_replace(const struct machine *machine)
 	    replace(machine, SERVICE_HAPROXY, service_reload) < 0)
 		status = EX_UNAVAILABLE;
 	if (is_outdated(machine, SERVICE_KEEPALIVED) && replace_keepalived(machine) < 0)
+		status = EX_UNAVAILABLE;
+	if (is_outdated(machine, SERVICE_WATCH) &&
+	    replace(machine, SERVICE_WATCH, service_restart) < 0)
 		status = EX_UNAVAILABLE;
 	machine_unlock(lock);
 	return status;

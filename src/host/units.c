@@ -18,6 +18,7 @@
 #include "base/process.h"
 #include "base/value.h"
 #include "cluster/finding.h"
+#include "host/watch_report.h"
 
 #define LEADER_UNIT    "cmonha-ui-leader.service"
 #define WANTS          "/etc/systemd/system/multi-user.target.wants"
@@ -239,6 +240,25 @@ unit_describe_outdated(const char *root, const char *name)
 			return describe_outdated(
 			    root, &units[i], find_process(root, &units[i], NULL));
 	return NULL;
+}
+
+bool
+units_watcher_is_outdated(const char *root)
+{
+	json_t *report = watch_report_read(root);
+	int pid = (int)json_integer_value(json_object_get(report, "pid"));
+	char *path = format_string("%s/proc/%d/maps", root, pid), *replaced;
+	struct text maps = {0};
+	bool outdated;
+
+	file_read(path, FILE_LIMIT, &maps);
+	replaced = loaded_find_replaced(&maps);
+	outdated = pid && (replaced || !maps.length);
+	json_decref(report);
+	text_free(&maps);
+	free(replaced);
+	free(path);
+	return outdated;
 }
 
 void

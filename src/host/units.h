@@ -43,4 +43,7 @@ char *unit_describe_outdated(const char *root, const char *unit);
 /* The same of all, as findings: for root, who alone sees which libraries they use. */
 void units_find_outdated(const char *root, json_t *findings);
 
+/* For root: whether the watcher that reported last was replaced, or has exited. */
+bool units_watcher_is_outdated(const char *root);
+
 #endif

@@ -117,6 +117,19 @@ START_TEST(active_node)
 }
 END_TEST
 
+START_TEST(watcher)
+{
+	char *report = format_string("{\"version\":2,\"pid\":%d}", (int)getpid());
+
+	scratch_put("root/run/cmonha-ui/watch.json", report, 0644);
+	run_service("cmonha-ui-watch.service", "pid", getpid(),
+	    MAPS("/usr/libexec/cmonha-ui-watch (deleted)"), "restart");
+	ck_assert_int_eq(outdated_replace(&rooted_machine), 0);
+	stand_in_expect_calls("restart cmonha-ui-watch.service\n");
+	free(report);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -130,6 +143,7 @@ unit_suite(void)
 	tcase_add_test(cases, not_started);
 	tcase_add_test(cases, reload_fails);
 	tcase_add_test(cases, active_node);
+	tcase_add_test(cases, watcher);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
