@@ -1,7 +1,11 @@
 /*
  * The users whose listeners are believed: root and those of `listener_users`. Anybody
  * with an account can listen on a port above 1023 while the program that should is
- * down. Owns no state, and makes no connection.
+ * down.
+ *
+ * A directory server (LDAP) may be away, and a look-up then takes ten seconds or more.
+ * So names are looked for in /etc/passwd; the others are looked up only when a listener
+ * of an unknown user is met, in a thread, whose results this module owns.
  */
 #ifndef CMONHA_CLUSTER_TRUSTED_USERS_H
 #define CMONHA_CLUSTER_TRUSTED_USERS_H
@@ -17,7 +21,10 @@
 struct trusted_users {
 	uid_t at[USERS_MAX]; /* root's first */
 	size_t count;
-	bool all; /* believed, as version 0.1.0 did */
+	char
+	    elsewhere[USERS_LENGTH + 2]; /* the names that are not local, with commas */
+	int patience; /* milliseconds for which their look-up is waited for */
+	bool all;     /* believed, as version 0.1.0 did */
 };
 
 /* The cluster file is the same on all nodes: one without such a user trusts fewer. */
@@ -35,5 +42,11 @@ bool trusted_users_have(const struct trusted_users *users, int port, uid_t user)
  */
 const struct listener *trusted_users_find_foreign(const struct trusted_users *users,
     const struct listeners *listeners, const struct address *address, int port);
+
+/* Whether the directory server has not answered yet. */
+bool trusted_users_are_late(void);
+
+/* The name of a local user, else the number. The caller frees it. */
+char *user_describe(uid_t user);
 
 #endif

@@ -1,8 +1,8 @@
 #include "host/ports.h"
 
-#include <pwd.h>
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/listener.h"
 #include "base/listener_program.h"
@@ -27,16 +27,15 @@ is_expected(const char *program)
 static void
 add_program(struct text *text, const struct listener_program *program)
 {
-	const struct passwd *user = getpwuid(program->user);
-	char number[16];
+	char *user = user_describe(program->user);
 
-	snprintf(number, sizeof(number), "%u", (unsigned)program->user);
 	text_addf(text, "%s", text->length ? ", " : "");
 	if (program->pid)
 		text_addf(text, "%s (process %d, user %s)", program->name, program->pid,
-		    user ? user->pw_name : number);
+		    user);
 	else
-		text_addf(text, "a program of user %s", user ? user->pw_name : number);
+		text_addf(text, "a program of user %s", user);
+	free(user);
 }
 
 void
@@ -110,19 +109,25 @@ find_foreign(const struct trusted_users *users, const struct listeners *listener
 {
 	struct listener_program programs[PROGRAMS_MAX];
 	struct text who = {0};
+	const struct listener *foreign =
+	    trusted_users_find_foreign(users, listeners, address, port);
 	size_t count = 0;
 
-	/* Looking for programs is expensive, and there is hardly ever one. */
-	if (trusted_users_find_foreign(users, listeners, address, port))
+	/* Looking for programs takes a process, and only root sees them. */
+	if (foreign && geteuid() == 0)
 		count = listener_programs(address, port, programs, PROGRAMS_MAX);
+	else if (foreign)
+		add_program(&who, &(struct listener_program){.user = foreign->user});
 	for (size_t i = 0; i < count; i++)
 		if (!trusted_users_have(users, port, programs[i].user))
 			add_program(&who, &programs[i]);
 	if (who.length)
-		finding_add(findings, "foreign-listener", NULL,
+		finding_add(findings, "foreign-listener",
+		    trusted_users_are_late()
+			? "the directory server does not answer; write the user's number"
+			: NULL,
 		    "port %d is in use by %s, whose user is not in listener_users, so "
-		    "this node gets no users: stop it, or add its user if it is the "
-		    "right program",
+		    "this node gets no users",
 		    port, who.data);
 	text_free(&who);
 }
@@ -187,18 +192,19 @@ ports_add_foreign_users(
 
 		for (size_t n = 0; n < found && users.count < USERS_MAX; n++) {
 			uid_t user = programs[n].user;
-			const struct passwd *entry = getpwuid(user);
-			const char *name = entry ? entry->pw_name : "";
+			char *name;
 
 			if (trusted_users_have(&users, ports[i], user))
 				continue;
 			users.at[users.count++] = user;
+			name = user_describe(user);
 			/* A name that the cluster file cannot have is a number there.
 			 */
 			if (*name && !name[cluster_name_span(name)])
 				text_addf(list, ",%s", name);
 			else
 				text_addf(list, ",%u", (unsigned)user);
+			free(name);
 		}
 	}
 }

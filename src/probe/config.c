@@ -283,6 +283,7 @@ config_create(const struct config_options *options)
 		use_cmon_env(config, &env);
 	}
 	trusted_users_find(&config->users, &config->cluster);
+	config->users.patience = config->cluster.deadline / 8;
 	config->users.all = config->before_upgrade;
 	if (options->source_given)
 		config->cluster.source = options->source;
