@@ -60,7 +60,9 @@ haproxy_next_server(char **rest, struct haproxy_server *server)
 		    .backend = columns[COLUMN_BACKEND],
 		    .name = columns[COLUMN_NAME],
 		    .status = columns[COLUMN_STATUS],
-		    .check = columns[COLUMN_CHECK],
+		    /* "* " is before it while the next check runs. */
+		    .check =
+			columns[COLUMN_CHECK] + strspn(columns[COLUMN_CHECK], "* "),
 		    .check_code = columns[COLUMN_CHECK_CODE],
 		    .since = atoi(columns[COLUMN_SINCE]),
 		    .sessions = atoi(columns[COLUMN_SESSIONS]),

@@ -1,7 +1,15 @@
 #include "ui/cluster_status.h"
 
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sysexits.h>
+#include <unistd.h>
+
 #include "base/member.h"
 #include "overview/view.h"
+
+#define PLUGIN_UNKNOWN 3
 
 static void
 add_row(struct text *text, const json_t *node)
@@ -59,4 +67,34 @@ cluster_status_add_plugin(struct text *text, const json_t *judged)
 		text_addf(text, "%zu nodes", answering);
 	text_addf(text, " | nodes_answering=%zu;;;0;%zu problems=%zu;;;0\n", answering,
 	    json_array_size(nodes), json_array_size(problems));
+}
+
+static void
+end_as_plugin(int status, void *unused)
+{
+	const char *reason = "cmonha-ui failed; standard error has the reason";
+
+	(void)unused;
+	if (status <= SEVERITY_CRITICAL)
+		return;
+	if (status == EX_USAGE)
+		reason =
+		    "wrong arguments; use: cmonha-ui status --cluster --monitoring";
+	if (status == EX_CONFIG)
+		reason = "the cluster file cannot be used";
+	printf("CMONHA UNKNOWN: %s\n", reason);
+	fflush(stdout);
+	_exit(PLUGIN_UNKNOWN);
+}
+
+void
+cluster_status_guard_plugin(char *const words[])
+{
+	for (; *words; words++) {
+		size_t length = strcspn(*words, "=");
+
+		/* getopt_long(3) takes the beginning of an option too. */
+		if (length > 2 && strncmp(*words, "--monitoring", length) == 0)
+			on_exit(end_as_plugin, NULL);
+	}
 }

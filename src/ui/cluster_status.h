@@ -1,6 +1,6 @@
 /*
  * The forms of a judgement (see overview/judgement.h) for people in a shell and for
- * monitoring. Pure.
+ * monitoring.
  */
 #ifndef CMONHA_UI_CLUSTER_STATUS_H
 #define CMONHA_UI_CLUSTER_STATUS_H
@@ -12,5 +12,11 @@ void cluster_status_add_table(struct text *text, const json_t *judged);
 
 /* Appends one line as monitoring plugins print: the result, and performance data. */
 void cluster_status_add_plugin(struct text *text, const json_t *judged);
+
+/*
+ * With --monitoring among the words of the command line, every failure from now on ends
+ * as the guidelines of the Monitoring Plugins want: one line, and the exit status 3.
+ */
+void cluster_status_guard_plugin(char *const words[]);
 
 #endif

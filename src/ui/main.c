@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/process.h"
+#include "ui/cluster_status.h"
 #include "ui/command.h"
 
 int
@@ -24,6 +25,8 @@ main(int argc, char **argv)
 	else if (strcmp(name, "--version") == 0 || strcmp(name, "-V") == 0)
 		name = "version";
 	command = command_find(name);
+	if (!command || command->run == command_status)
+		cluster_status_guard_plugin(words);
 	if (!command)
 		return usage_error(NULL, "unknown command \"%s\"", name);
 	status = arguments_parse(command, argc > 1 ? argc - 1 : 1, words, &arguments);

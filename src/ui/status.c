@@ -10,8 +10,7 @@
 #include "ui/command.h"
 #include "ui/context.h"
 
-#define QUERY_MS       2000
-#define PLUGIN_UNKNOWN 3
+#define QUERY_MS 2000
 
 static void
 print_role(const json_t *status)
@@ -116,6 +115,8 @@ print_text(json_t *status)
 	json_array_foreach (json_object_get(status, "urls"), i, value)
 		if (well)
 			printf("  %-11s %s\n", i ? "" : "UI", json_string_value(value));
+	if (well && member(status, "page"))
+		printf("  page        %s\n", member_string(status, "page"));
 	print_pairs(
 	    "services", json_object_get(status, "services"), well ? NULL : "active");
 	print_pairs(
@@ -126,6 +127,18 @@ print_text(json_t *status)
 		puts(lacks_leader(status)
 			 ? "status: OK (this node; no controller leads)"
 			 : "status: OK (all is well)");
+}
+
+/* By address: under a name the web UI's HSTS may keep browsers from plain HTTP. */
+static json_t *
+make_page_url(const struct cluster *cluster, const struct node *self)
+{
+	const char *host = self->address.family == AF_INET ? "127.0.0.1" : "[::1]";
+	char text[ADDRESS_TEXT_MAX];
+
+	if (cluster->stats_bind != STATS_LOCALHOST)
+		host = address_format_url(&self->address, text);
+	return json_sprintf("http://%s:%d/", host, cluster->stats);
 }
 
 static int
@@ -143,6 +156,9 @@ print_node(const struct arguments *arguments)
 	if (status == 0) {
 		found = node_status_collect(&context->machine, &context->plan,
 		    &context->facts, &context->source, &problems);
+		if (context->cluster.stats && context->self->roles & NODE_PROXY)
+			json_object_set_new(found, "page",
+			    make_page_url(&context->cluster, context->self));
 		if (arguments->json) {
 			json_dumpf(found, stdout, JSON_INDENT(2));
 			puts("");
@@ -181,9 +197,6 @@ print_cluster(const struct arguments *arguments)
 		if (!arguments->monitoring)
 			status = status == SEVERITY_OK ? 0 : 1;
 		json_decref(judged);
-	} else if (arguments->monitoring) {
-		puts("CMONHA UNKNOWN: the cluster file cannot be used");
-		status = PLUGIN_UNKNOWN;
 	}
 	query_free(answers);
 	text_free(&output);

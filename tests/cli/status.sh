@@ -64,8 +64,9 @@ rm -r image/etc/cmonha-ui/templates
 # The keys are those of the manual page.
 expect 1 status --json --root "$here/image" --node p
 says out '"well": false'
+says out '"page": "http://10.0.0.104:9600/"'
 sed -n 's/^  "\([a-z_]*\)": .*/\1/p' out | sort | tr '\n' ' ' >keys
-is "the keys are $(cat keys)" test "$(cat keys)" = "applied checksum files_differing node problems services urls version vips warnings well "
+is "the keys are $(cat keys)" test "$(cat keys)" = "applied checksum files_differing node page problems services urls version vips warnings well "
 
 # The whole cluster, without a network.
 nobody_cluster 'port = 9' >nobody.conf
@@ -92,4 +93,10 @@ fi
 expect 3 status --cluster --monitoring --config bad.conf
 says out "CMONHA UNKNOWN: "
 expect 78 status --cluster --config bad.conf
-expect 64 status --monitoring
+for words in 'status --monitoring' 'status --bogus --cluster --monitoring' 'status --cluster --monit --config' \
+	'status --cluster --monitoring=yes' 'stats --cluster --monitoring'; do
+	# shellcheck disable=SC2086 # words
+	expect 3 $words
+	lines out 1
+	says out "CMONHA UNKNOWN: wrong arguments"
+done

@@ -9,7 +9,7 @@
 #define HEADER "# pxname,svname,qcur,qmax,scur,smax,slim,stot,bin\n"
 #define UP                                                                               \
 	"b,cc1,0,0,3,5,1000,17,1,2,,0,,0,0,0,0,UP 2/3,1,1,0,0,1,42,0,,1,2,1,,0,,2,0,,0," \
-	"L7OK,200,1,,,\n"
+	"* L7OK,200,1,,,\n"
 #define PAGE                                                                             \
 	"b,page:cmonhachk,0,0,0,0,,0,0,0,,0,,0,0,0,0,no check,1,1,0,,,42,,,1,2,2,,0,,2," \
 	"0,,0,,,,\n"

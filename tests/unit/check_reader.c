@@ -64,7 +64,7 @@ START_TEST(every_key)
 		"s9s_home = /home/x y\nservices_line = false\n"
 		"[node two]\naddress = 2001:db8::2\nroles = proxy\n"
 		"[ui]\nforward = 80:443, 82:9443, 83:8080, 84:80/tcp, "
-		"85:443/HTTP, 86:8443, 87:19051\nstats = no\ncut_sessions = no\n"
+		"85:443/HTTP, 86:8443, 97:19051\nstats = no\ncut_sessions = no\n"
 		"[cluster]\nvip = 2001:db8::c8, 10.0.0.200/16\ninterface = eth1\n"
 		"virtual_router_id = 255\nadvert_interval = 1s\npreempt = Yes\n"
 		"[node three]\naddress = 2001:db8::3\nroles = proxy, proxy\n"),
@@ -84,7 +84,7 @@ START_TEST(every_key)
 		static const struct forward wanted[] = {{80, 443, false, false, false},
 		    {82, 9443, false, false, false}, {83, 8080, true, false, false},
 		    {84, 80, false, true, false}, {85, 443, true, false, false},
-		    {86, 8443, false, false, false}, {87, 19051, false, false, false}};
+		    {86, 8443, false, false, false}, {97, 19051, false, false, false}};
 
 		ck_assert_int_eq(
 		    parsed_cluster->forwards.at[i].listen, wanted[i].listen);

@@ -74,7 +74,7 @@ START_TEST(all)
 	    "{\"version\":2,\"vrrp\":{\"state\":\"master\",\"since\":1700000000},"
 	    "\"haproxy\":{\"answers\":true,\"version\":\"2.6.12-1+deb12u4\","
 	    "\"old_workers\":1,\"servers\":[" ENTRY("cc1", "up", "L7OK/200") "," ENTRY(
-		"cc2", "down", "* L7STS/200") "," ENTRY("cc3", "maintenance",
+		"cc2", "down", "L7STS/200") "," ENTRY("cc3", "maintenance",
 		"/200") "]},"
 			"\"installed\":{\"haproxy\":\"2.6.13\",\"keepalived\":null},"
 			"\"problems\":[\"interface eth1 was made again, and keepalived has to be restarted\"]}");

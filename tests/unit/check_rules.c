@@ -10,6 +10,14 @@
 static const struct {
 	const char *content, *problems;
 } files[] = {
+    /* Browsers. */
+    {VIP "[ui]\nforward = 10080:80, 6000:443/tcp, 5060:5070/tcp\nstats = 6697\n" NODES,
+	"f:4: [ui] forward: warning: browsers refuse to open port 10080: use another, "
+	"such as 8081\n"
+	"f:4: [ui] forward: warning: browsers refuse to open port 6000: use another, "
+	"such as 8081\n"
+	"f:5: [ui] stats: warning: browsers refuse to open port 6697: use another, "
+	"such as 8081\n"},
     /* Addresses. */
     {"[cluster]\nvip = 127.0.0.1\n" NODES,
 	"f:2: [cluster] vip: 127.0.0.1 is a loopback address, which other nodes "

@@ -61,6 +61,16 @@ own_certificate() {
 	node_exec cc1 cmonha-ui status >"$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 	! grep -q certificate "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 }
+
+# After the web UI's Strict-Transport-Security a browser asks so; programs ask as before.
+page_with_certificate() {
+	local password url
+	password=$(node_exec "$(holder)" sed -n 's/^stats[[:space:]]*//p' /etc/cmonha-ui/stats.passwords)
+	for url in http{s,}"://stats:$password@$LAB_VIP:9600/"{,haproxy,\;csv}; do
+		wait_until 5 is_secure "$url" || wrong "$url: $(secure "$url")"
+	done
+	secure "https://$LAB_VIP:9600/" | grep -q '^HTTP/.* 401' || wrong "no password is asked for"
+}
 is_secure() { secure "$1" | grep -q "^HTTP/.* 200"; }
 secure() { node_exec client curl -sS -m 3 --cacert "$LAB_RUN/ui.crt" -D - -o /dev/null "$1" 2>&1; }
 
@@ -81,5 +91,6 @@ t_run "a file with the virtual IP and the nodes alone: the leader's UI, also wit
 t_run "the firewall's rules are flushed: the address without a port works again" flushed
 t_run "a stop takes the rules for the address away, and no others" stopped
 t_run "a certificate for the virtual IP: https everywhere, and plain HTTP is sent on to it" own_certificate
+t_run "a certificate for the virtual IP: the cluster page has it too" page_with_certificate
 t_run "a certificate that ends soon, and is another one on one node: status warns" another_certificate
 t_run "the file as before" as_before

@@ -11,14 +11,12 @@ expect_plugin() { wait_until 20 plugin_says "$1" || wrong "$(plugin)"; }
 
 # By the port that a web UI uses, again and again: never at a controller that only its own node reaches.
 has_controller() {
-	local port
-	port=$(node_exec "$1" cmonha-ui render | sed -n 's/.*bind 127.0.0.1:\([0-9]*\) ssl.*/\1/p')
-	[ "$(node_exec "$1" curl -sk -m 3 -d '{"operation":"ping"}' "https://127.0.0.1:$port/v2/controller/?[1-20]" |
+	[ "$(node_exec "$1" curl -sk -m 3 -d '{"operation":"ping"}' "https://127.0.0.1:9555/v2/controller/?[1-20]" |
 		grep -o '"request_status": *"Ok"' | wc -l)" = 20 ]
 }
 
 ha_on_loopback() {
-	cluster_file | grep -v '^forward\|^\[ui\]' >"$LAB_RUN/pool.conf"
+	cluster_file | sed 's/^forward = .*/follow = yes\nleader_port = 9555/' >"$LAB_RUN/pool.conf"
 	apply_everywhere "$LAB_RUN/pool.conf"
 	make_leader cc1
 	binds cc3 127.0.0.1 none
