@@ -127,92 +127,53 @@ reap(pid_t pid, int flags, struct process_result *result)
 	return true;
 }
 
-/* A child while process_run() waits for it. */
-struct process {
-	pid_t pid;           /* 0: none, or it has ended */
-	int output;          /* a pipe */
-	bool has_output;     /* more may come */
-	clock_ms_t deadline; /* then it is killed */
-	enum process_end killed;
-};
-
-static void
-begin(const char *const argv[], const struct process_options *options,
-    struct process *process, struct process_result *result)
-{
-	int pipefd[2];
-
-	*process = (struct process){.deadline = clock_now() + options->milliseconds};
-	*result = (struct process_result){.end = PROCESS_NOT_STARTED};
-	if (pipe2(pipefd, O_CLOEXEC) < 0) {
-		result->status = errno;
-		return;
-	}
-	result->status = spawn(argv, options, pipefd[1], &process->pid);
-	close(pipefd[1]);
-	if (result->status) {
-		process->pid = 0;
-		close(pipefd[0]);
-		return;
-	}
-	fcntl(pipefd[0], F_SETFL, O_NONBLOCK);
-	process->output = pipefd[0];
-	process->has_output = true;
-}
-
-/* Whether the child has exited by itself; kills it if it is over a limit. */
-static bool
-has_exited(struct process *process, struct process_result *result)
-{
-	int more = process->has_output ? collect(process->output, &result->output) : 0;
-
-	process->has_output = more > 0;
-	if (more >= 0 && reap(process->pid, WNOHANG, result)) {
-		if (more > 0 && collect(process->output, &result->output) < 0)
-			result->end = PROCESS_OUTPUT_EXCEEDED;
-		return true;
-	}
-	if (more < 0 || clock_left(process->deadline) == 0) {
-		kill(-process->pid, SIGKILL);
-		process->killed =
-		    more < 0 ? PROCESS_OUTPUT_EXCEEDED : PROCESS_TIMED_OUT;
-	}
-	return false;
-}
-
 /*
  * The exit of the child counts, not the end of its output: a daemon that it started may
  * keep the pipe open.
  */
-static bool
-has_ended(struct process *process, struct process_result *result)
+static void
+wait_for(pid_t pid, int output, clock_ms_t deadline, struct process_result *result)
 {
-	if (!process->pid)
-		return true;
-	if (process->killed || !has_exited(process, result)) {
-		if (!process->killed || !reap(process->pid, WNOHANG, result))
-			return false;
-		result->end = process->killed;
+	for (int more = 1;;) {
+		struct pollfd wait = {.fd = more ? output : -1, .events = POLLIN};
+		int left = clock_left(deadline);
+		bool exited;
+
+		poll(&wait, 1, left < POLL_MS ? left : POLL_MS);
+		exited = reap(pid, WNOHANG, result);
+		more = more ? collect(output, &result->output) : 0;
+		if (exited && more >= 0)
+			return;
+		if (more >= 0 && left > 0)
+			continue;
+		if (!exited) {
+			kill(-pid, SIGKILL);
+			reap(pid, 0, result);
+		}
+		result->end = more < 0 ? PROCESS_OUTPUT_EXCEEDED : PROCESS_TIMED_OUT;
+		return;
 	}
-	close(process->output);
-	process->pid = 0;
-	return true;
 }
 
 void
 process_run(const char *const argv[], const struct process_options *options,
     struct process_result *result)
 {
-	struct process process;
+	clock_ms_t deadline = clock_now() + options->milliseconds;
+	int pipefd[2];
+	pid_t pid;
 
-	begin(argv, options, &process, result);
-	while (!has_ended(&process, result)) {
-		struct pollfd wait = {
-		    .fd = process.has_output ? process.output : -1, .events = POLLIN};
-		int left = clock_left(process.deadline);
-
-		poll(&wait, 1, left && left < POLL_MS ? left : POLL_MS);
+	*result = (struct process_result){.end = PROCESS_NOT_STARTED};
+	if (pipe2(pipefd, O_CLOEXEC) < 0) {
+		result->status = errno;
+		return;
 	}
+	result->status = spawn(argv, options, pipefd[1], &pid);
+	close(pipefd[1]);
+	fcntl(pipefd[0], F_SETFL, O_NONBLOCK);
+	if (result->status == 0)
+		wait_for(pid, pipefd[0], deadline, result);
+	close(pipefd[0]);
 }
 
 pid_t

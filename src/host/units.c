@@ -113,17 +113,10 @@ is_enabled(const char *root, const char *unit)
 	return enabled;
 }
 
-static bool
-is_later(const struct timespec *a, const struct timespec *b)
+static int64_t
+nanoseconds(struct timespec time)
 {
-	return a->tv_sec != b->tv_sec ? a->tv_sec > b->tv_sec : a->tv_nsec > b->tv_nsec;
-}
-
-static struct timespec
-from_nanoseconds(int64_t nanoseconds)
-{
-	return (struct timespec){
-	    .tv_sec = nanoseconds / NS_PER_S, .tv_nsec = nanoseconds % NS_PER_S};
+	return (int64_t)time.tv_sec * NS_PER_S + time.tv_nsec;
 }
 
 static int64_t
@@ -132,13 +125,12 @@ nanoseconds_of(clockid_t clock)
 	struct timespec now = {0};
 
 	clock_gettime(clock, &now);
-	return (int64_t)now.tv_sec * NS_PER_S + now.tv_nsec;
+	return nanoseconds(now);
 }
 
-/* When the process started, by the clock as it is now; false if that is not to be seen.
- */
-static bool
-find_start(const char *root, pid_t pid, struct timespec *start)
+/* When the process started, by the clock as it is now; 0 if that is not to be seen. */
+static int64_t
+find_start(const char *root, pid_t pid)
 {
 	char *path = format_string("/proc/%d/stat", (int)pid);
 	char *line = file_read_line(root, path, LINE_MAX_BYTES);
@@ -153,48 +145,34 @@ find_start(const char *root, pid_t pid, struct timespec *start)
 		field[strcspn(field, " ")] = '\0';
 		value_number(field, 0, INT64_MAX / NS_PER_S, &ticks);
 	}
-	if (ticks >= 0)
-		*start = from_nanoseconds(nanoseconds_of(CLOCK_REALTIME) -
-					  nanoseconds_of(CLOCK_BOOTTIME) +
-					  ticks * (NS_PER_S / sysconf(_SC_CLK_TCK)));
 	free(line);
 	free(path);
-	return ticks >= 0;
+	if (ticks < 0)
+		return 0;
+	return nanoseconds_of(CLOCK_REALTIME) - nanoseconds_of(CLOCK_BOOTTIME) +
+	       ticks * (NS_PER_S / sysconf(_SC_CLK_TCK));
 }
 
 /*
  * Since when it runs its program: HAProxy's master executes it once more at a reload
  * and writes its PID file, and keeps its start. The time of the file is wrong if the
  * clock was late when the machine started; then the start is the later one.
- */
-static bool
-find_loaded(const char *root, pid_t pid, const char *pid_file, struct timespec *loaded)
-{
-	const struct timespec now = from_nanoseconds(nanoseconds_of(CLOCK_REALTIME));
-	struct stat file;
-	bool known = find_start(root, pid, loaded);
-
-	if (!get_status(root, "", pid_file, &file))
-		return known;
-	if (!known ||
-	    (is_later(&file.st_mtim, loaded) && !is_later(&file.st_mtim, &now)))
-		*loaded = file.st_mtim;
-	return true;
-}
-
-/*
+ *
  * Package managers keep the time of the file in the package, but not that of its last
  * change of status, which is when it got its name here: stat(2), rename(2).
  */
 static bool
 is_outdated(const char *root, const struct unit *unit, pid_t pid)
 {
-	struct timespec loaded = {0};
-	struct stat program;
+	int64_t loaded = find_start(root, pid), written = 0;
+	struct stat file;
 
-	return get_status(root, PROGRAMS "/", unit->program, &program) &&
-	       find_loaded(root, pid, find_pid_file(root, unit), &loaded) &&
-	       is_later(&program.st_ctim, &loaded);
+	if (get_status(root, "", find_pid_file(root, unit), &file))
+		written = nanoseconds(file.st_mtim);
+	if (written > loaded && written <= nanoseconds_of(CLOCK_REALTIME))
+		loaded = written;
+	return loaded && get_status(root, PROGRAMS "/", unit->program, &file) &&
+	       nanoseconds(file.st_ctim) > loaded;
 }
 
 /*
@@ -336,7 +314,7 @@ add_stopped(json_t *found, json_t *findings)
 
 	json_object_foreach (found, name, unit)
 		if (json_is_false(json_object_get(unit, "running")))
-			text_addf(&stopped, "%s%s", stopped.length ? ", " : "", name);
+			text_add_item(&stopped, name);
 	/* Which is not part of the target, being shared with others. */
 	unit = json_object_get(found, "xinetd.service");
 	if (stopped.length)
