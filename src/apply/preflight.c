@@ -20,7 +20,7 @@
 #include "plan/template_age.h"
 #include "plan/vip.h"
 #include "probe/certificate.h"
-#include "probe/ui_probe.h"
+#include "probe/ui.h"
 
 #define PROGRAMS_MAX   4
 #define PIN_MS         1000
@@ -76,7 +76,8 @@ check_ui(const struct node *self, const struct forward *forward, struct place pl
     struct problems *problems)
 {
 	char location[UI_LOCATION_MAX];
-	enum ui ui = ui_probe(&self->address, forward->port, !forward->http, location);
+	enum ui_answer ui =
+	    ui_probe(&self->address, forward->port, !forward->http, location);
 
 	if (forward->http && ui == UI_REDIRECTS)
 		problem_error(problems, place,

@@ -9,55 +9,28 @@
 #include "base/network.h"
 #include "probe/http_options.h"
 
-struct query {
-	CURL *easy;
-	struct http_body body;
-	struct answer *answer;
-};
-
 static void
-begin_query(struct query *query, CURLM *multi, const struct address *source,
-    const struct address *address, int port, int milliseconds)
+read_answer(const struct transfer *query, struct answer *answer)
 {
-	struct endpoint check = {.address = *address, .port = port};
+	const char *fault = "its answer is not that of cmonhachk";
+	json_t *status = json_loadb(text_string(&query->body.text),
+	    query->body.text.length, JSON_REJECT_DUPLICATES, NULL);
 
-	if (source)
-		check.source = *source;
-	query->body.limit = QUERY_LIMIT;
-	query->easy = http_create();
-	http_options_set_request(query->easy, &check, "/status", milliseconds);
-	curl_easy_setopt(query->easy, CURLOPT_WRITEFUNCTION, http_receive);
-	curl_easy_setopt(query->easy, CURLOPT_WRITEDATA, &query->body);
-	curl_easy_setopt(query->easy, CURLOPT_PRIVATE, query);
-	http_start(multi, query->easy);
-}
-
-static void
-end_query(struct query *query, CURLcode result)
-{
-	struct answer *answer = query->answer;
-	long code = 0;
-
-	curl_easy_getinfo(query->easy, CURLINFO_RESPONSE_CODE, &code);
-	if (result != CURLE_OK) {
-		snprintf(answer->fault, sizeof(answer->fault), "%s",
-		    result == CURLE_OPERATION_TIMEDOUT ? "no answer in time"
-						       : curl_easy_strerror(result));
-	} else if (code == 403) {
-		snprintf(answer->fault, sizeof(answer->fault),
-		    "this machine is not in \"allow\" of its cluster file");
-	} else if (code != 200) {
-		snprintf(answer->fault, sizeof(answer->fault), "HTTP status %ld", code);
-	} else {
-		answer->status = json_loadb(text_string(&query->body.text),
-		    query->body.text.length, JSON_REJECT_DUPLICATES, NULL);
-		if (json_is_object(answer->status))
-			return;
-		json_decref(answer->status);
-		answer->status = NULL;
-		snprintf(answer->fault, sizeof(answer->fault),
-		    "its answer is not that of cmonhachk");
-	}
+	*answer = (struct answer){0};
+	if (query->code == CURLE_OPERATION_TIMEDOUT)
+		fault = "no answer in time";
+	else if (query->code != CURLE_OK)
+		fault = curl_easy_strerror(query->code);
+	else if (query->status == 403)
+		fault = "this machine is not in \"allow\" of its cluster file";
+	else if (query->status != 200)
+		snprintf(
+		    answer->fault, QUERY_FAULT_MAX, "HTTP status %ld", query->status);
+	else if (json_is_object(status))
+		answer->status = json_incref(status);
+	if (!answer->status && !*answer->fault)
+		snprintf(answer->fault, QUERY_FAULT_MAX, "%s", fault);
+	json_decref(status);
 }
 
 /* Until all have ended, or the deadline, or `stop` can be read. */
@@ -65,8 +38,7 @@ static void
 run(CURLM *multi, int stop, clock_ms_t deadline)
 {
 	struct curl_waitfd wait = {.fd = stop, .events = CURL_WAIT_POLLIN};
-	int running = 1, left;
-	CURLMsg *message;
+	int running = 1;
 
 	while (running && clock_left(deadline) > 0 && !wait.revents) {
 		curl_multi_perform(multi, &running);
@@ -74,12 +46,8 @@ run(CURLM *multi, int stop, clock_ms_t deadline)
 			curl_multi_wait(
 			    multi, &wait, stop >= 0, clock_left(deadline), NULL);
 	}
-	while ((message = curl_multi_info_read(multi, &left))) {
-		void *query;
-
-		curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &query);
-		end_query(query, message->data.result);
-	}
+	while (transfer_next(multi))
+		continue;
 }
 
 void
@@ -87,7 +55,7 @@ query_nodes(const struct cluster *cluster, int milliseconds, int stop,
     struct answer answers[static NODES_MAX])
 {
 	clock_ms_t deadline = clock_now() + milliseconds;
-	struct query *queries = allocate(NODES_MAX * sizeof(*queries));
+	struct transfer *queries = allocate(NODES_MAX * sizeof(*queries));
 	struct local_addresses *local = allocate(sizeof(*local));
 	CURLM *multi;
 
@@ -95,18 +63,21 @@ query_nodes(const struct cluster *cluster, int milliseconds, int stop,
 		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
 	network_local_addresses(local);
 	for (size_t i = 0; i < cluster->node_count; i++) {
-		const struct address *address = &cluster->nodes[i].address;
+		struct endpoint check = {
+		    .address = cluster->nodes[i].address, .port = cluster->check_port};
+		const struct address *source =
+		    cluster_source(cluster, local, &check.address);
 
-		answers[i] = (struct answer){.fault = "no answer in time"};
-		queries[i].answer = &answers[i];
-		begin_query(&queries[i], multi, cluster_source(cluster, local, address),
-		    address, cluster->check_port, milliseconds);
+		if (source)
+			check.source = *source;
+		transfer_prepare(
+		    &queries[i], &check, "/status", milliseconds, QUERY_LIMIT);
+		transfer_start(&queries[i], multi);
 	}
 	run(multi, stop, deadline);
 	for (size_t i = 0; i < cluster->node_count; i++) {
-		curl_multi_remove_handle(multi, queries[i].easy);
-		curl_easy_cleanup(queries[i].easy);
-		text_free(&queries[i].body.text);
+		read_answer(&queries[i], &answers[i]);
+		transfer_clear(&queries[i]);
 	}
 	curl_multi_cleanup(multi);
 	curl_global_cleanup();

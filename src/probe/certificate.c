@@ -47,36 +47,25 @@ format_pin(const X509 *certificate, char pin[static PIN_LENGTH + 1])
 	return done;
 }
 
-static const char *
-connect_and_read(CURL *easy, const struct address *source,
-    const struct address *address, int port, int milliseconds, X509 **certificate)
-{
-	struct endpoint endpoint = {.address = *address, .port = port, .tls = true};
-	CURLcode code;
-
-	http_options_set_request(easy, &endpoint, "/", milliseconds);
-	http_options_set_source(easy, source);
-	curl_easy_setopt(easy, CURLOPT_CONNECT_ONLY, 1L);
-	curl_easy_setopt(easy, CURLOPT_CERTINFO, 1L);
-	code = curl_easy_perform(easy);
-	if (code != CURLE_OK)
-		return curl_easy_strerror(code);
-	*certificate = find_certificate(easy);
-	return *certificate ? NULL : "its certificate cannot be read";
-}
-
 const char *
 certificate_fetch(const struct address *source, const struct address *address, int port,
     int milliseconds, X509 **certificate)
 {
-	CURL *easy = http_create();
-	const char *reason;
+	struct endpoint endpoint = {.address = *address, .port = port, .tls = true};
+	struct transfer transfer = {0};
 
-	*certificate = NULL;
-	reason =
-	    connect_and_read(easy, source, address, port, milliseconds, certificate);
-	curl_easy_cleanup(easy);
-	return reason;
+	if (source)
+		endpoint.source = *source;
+	transfer_prepare(&transfer, &endpoint, "/", milliseconds, 0);
+	curl_easy_setopt(transfer.easy, CURLOPT_CONNECT_ONLY, 1L);
+	curl_easy_setopt(transfer.easy, CURLOPT_CERTINFO, 1L);
+	transfer_perform(&transfer);
+	*certificate =
+	    transfer.code == CURLE_OK ? find_certificate(transfer.easy) : NULL;
+	transfer_clear(&transfer);
+	if (transfer.code != CURLE_OK)
+		return curl_easy_strerror(transfer.code);
+	return *certificate ? NULL : "its certificate cannot be read";
 }
 
 const char *

@@ -16,27 +16,16 @@ follow_init(struct follow *follow, const struct config *config, CURLM *multi)
 	    .reached = NEVER,
 	    .cut_off_since = NEVER};
 	follow->port.address.v4.s_addr = htonl(INADDR_LOOPBACK);
-	rpc_init(&follow->rpc);
 	for (size_t i = 0; i < config->peer_count; i++)
 		follow->peers[i].reached = NEVER;
-}
-
-static void
-end_request(struct follow *follow, struct follow_peer *peer)
-{
-	if (peer->running)
-		curl_multi_remove_handle(follow->multi, peer->easy);
-	peer->running = false;
 }
 
 void
 follow_clear(struct follow *follow)
 {
-	rpc_clear(&follow->rpc, follow->multi);
-	for (size_t i = 0; i < follow->config->peer_count; i++) {
-		end_request(follow, &follow->peers[i]);
-		curl_easy_cleanup(follow->peers[i].easy);
-	}
+	transfer_clear(&follow->rpc);
+	for (size_t i = 0; i < follow->config->peer_count; i++)
+		transfer_clear(&follow->peers[i].request);
 }
 
 static void
@@ -47,18 +36,13 @@ ask_peer(struct follow *follow, size_t number)
 	struct endpoint check = {.address = controller->address,
 	    .port = follow->config->cluster.check_port,
 	    .source = controller->source};
-	struct follow_peer *peer = &follow->peers[number];
+	struct transfer *request = &follow->peers[number].request;
 
-	if (peer->running)
+	if (request->running)
 		return;
-	if (!peer->easy)
-		peer->easy = http_create();
-	http_options_set_request(
-	    peer->easy, &check, "/reaches-leader", FOLLOW_ANSWER_MS);
-	curl_easy_setopt(peer->easy, CURLOPT_WRITEFUNCTION, http_discard);
-	curl_easy_setopt(peer->easy, CURLOPT_PRIVATE, peer);
-	http_start(follow->multi, peer->easy);
-	peer->running = true;
+	transfer_prepare(
+	    request, &check, "/reaches-leader", FOLLOW_ANSWER_MS, REPLY_LIMIT);
+	transfer_start(request, follow->multi);
 }
 
 void
@@ -119,21 +103,20 @@ follow_handle_reply(struct follow *follow, const struct reply *reply)
 }
 
 bool
-follow_finish(struct follow *follow, const CURLMsg *message)
+follow_finish(struct follow *follow, const struct transfer *ended)
 {
-	CURLcode code = message->data.result;
-	char *context = NULL;
-	long status = 0;
+	if (ended == &follow->rpc) {
+		struct reply reply = rpc_result(ended);
 
-	curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &context);
+		follow_handle_reply(follow, &reply);
+		return true;
+	}
 	for (size_t i = 0; i < follow->config->peer_count; i++) {
 		struct follow_peer *peer = &follow->peers[i];
 
-		if (context != (char *)peer)
+		if (ended != &peer->request)
 			continue;
-		curl_easy_getinfo(peer->easy, CURLINFO_RESPONSE_CODE, &status);
-		end_request(follow, peer);
-		if (code == CURLE_OK && status == 200)
+		if (ended->code == CURLE_OK && ended->status == 200)
 			peer->reached = clock_now();
 		follow_judge(follow, clock_now());
 		return true;

@@ -10,8 +10,7 @@
 #include "probe/rpc.h"
 
 struct follow_peer {
-	CURL *easy;
-	bool running;
+	struct transfer request;
 	clock_ms_t reached; /* its last answer that it reaches the leader; or NEVER */
 };
 
@@ -19,7 +18,7 @@ struct follow {
 	const struct config *config;
 	CURLM *multi;
 	struct endpoint port;
-	struct rpc rpc;
+	struct transfer rpc;
 	struct follow_peer peers[NODES_MAX]; /* as in the configuration */
 	clock_ms_t started;                  /* the last ping; NEVER: none yet */
 	clock_ms_t reached;                  /* its last answer of a leader; or NEVER */
@@ -35,7 +34,7 @@ void follow_query(struct follow *follow);
 
 /* The end of the ping, and of a request to another node; false: it is none of these. */
 void follow_handle_reply(struct follow *follow, const struct reply *reply);
-bool follow_finish(struct follow *follow, const CURLMsg *message);
+bool follow_finish(struct follow *follow, const struct transfer *ended);
 
 /* Sets `cut_off_since` by who has reached the leader when; these two call it. */
 void follow_judge(struct follow *follow, clock_ms_t now);

@@ -4,85 +4,10 @@
 #include <stdio.h>
 #include <sysexits.h>
 
-void
-http_options_set(CURL *easy)
-{
-	curl_easy_reset(easy);
-#if LIBCURL_VERSION_NUM >= 0x075500
-	curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-#else
-	curl_easy_setopt(
-	    easy, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
-#endif
-	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
-	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
-	curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
-	curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
-	curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-	curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 0L);
-	curl_easy_setopt(easy, CURLOPT_PROXY, "");
-	curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-	curl_easy_setopt(easy, CURLOPT_USERAGENT, "cmonhachk/" CMONHA_VERSION);
-}
+#define BUFFER_BYTES 4096L /* of libcurl, for each transfer */
 
-void
-http_options_set_source(CURL *easy, const struct address *source)
-{
-	char address[ADDRESS_TEXT_MAX], name[ADDRESS_TEXT_MAX + 8];
-
-	if (!source || source->family == AF_UNSPEC)
-		return;
-	/* "host!": libcurl must not look for an interface of that name. */
-	snprintf(name, sizeof(name), "host!%s", address_format(source, address));
-	curl_easy_setopt(easy, CURLOPT_INTERFACE, name);
-}
-
-size_t
-http_discard(char *bytes, size_t size, size_t count, void *context)
-{
-	(void)bytes;
-	(void)context;
-	return size * count;
-}
-
-void
-http_options_set_request(
-    CURL *easy, const struct endpoint *endpoint, const char *path, int milliseconds)
-{
-	char address[ADDRESS_TEXT_MAX], url[ADDRESS_TEXT_MAX + 64];
-
-	snprintf(url, sizeof(url), "%s://%s:%d%s", endpoint->tls ? "https" : "http",
-	    address_format_url(&endpoint->address, address), endpoint->port, path);
-	http_options_set(easy);
-	http_options_set_source(easy, &endpoint->source);
-	curl_easy_setopt(easy, CURLOPT_URL, url);
-	/* 0 would mean no limit. */
-	curl_easy_setopt(
-	    easy, CURLOPT_TIMEOUT_MS, milliseconds > 0 ? (long)milliseconds : 1L);
-	if (endpoint->pins && *endpoint->pins &&
-	    curl_easy_setopt(easy, CURLOPT_PINNEDPUBLICKEY, endpoint->pins) != CURLE_OK)
-		log_fatal(EX_SOFTWARE, "libcurl cannot compare keys of certificates");
-}
-
-CURL *
-http_create(void)
-{
-	CURL *easy = curl_easy_init();
-
-	if (!easy)
-		log_fatal(EX_OSERR, "out of memory");
-	return easy;
-}
-
-void
-http_start(CURLM *multi, CURL *easy)
-{
-	if (curl_multi_add_handle(multi, easy) != CURLM_OK)
-		log_fatal(EX_SOFTWARE, "libcurl refuses a request");
-}
-
-size_t
-http_receive(char *bytes, size_t size, size_t count, void *context)
+static size_t
+receive(char *bytes, size_t size, size_t count, void *context)
 {
 	struct http_body *body = context;
 
@@ -92,20 +17,122 @@ http_receive(char *bytes, size_t size, size_t count, void *context)
 	return size * count;
 }
 
+/*
+ * All options are set each time again: libcurl repeats a request that met a connection
+ * from before the server's restart, but counts these repetitions over the handle's
+ * whole life and fails at the sixth. curl_easy_reset() clears the count, and keeps
+ * connections and TLS sessions.
+ */
+CURL *
+transfer_prepare(struct transfer *transfer, const struct endpoint *endpoint,
+    const char *path, int milliseconds, size_t limit)
+{
+	char address[ADDRESS_TEXT_MAX], text[ADDRESS_TEXT_MAX + 64];
+	CURL *easy = transfer->easy ? transfer->easy : curl_easy_init();
+
+	if (!easy)
+		log_fatal(EX_OSERR, "out of memory");
+	text_free(&transfer->body.text);
+	*transfer = (struct transfer){.easy = easy,
+	    .started = clock_now(),
+	    .code = CURLE_OPERATION_TIMEDOUT,
+	    .body.limit = limit};
+	curl_easy_reset(easy);
+	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
+	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
+	curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
+	curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
+	curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+	curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 0L);
+	curl_easy_setopt(easy, CURLOPT_PROXY, "");
+	curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+	curl_easy_setopt(easy, CURLOPT_USERAGENT, "cmonhachk/" CMONHA_VERSION);
+	curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, BUFFER_BYTES);
+	curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, receive);
+	curl_easy_setopt(easy, CURLOPT_WRITEDATA, &transfer->body);
+	curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
+	/* 0 would mean no limit. */
+	curl_easy_setopt(
+	    easy, CURLOPT_TIMEOUT_MS, milliseconds > 0 ? (long)milliseconds : 1L);
+	snprintf(text, sizeof(text), "%s://%s:%d%s", endpoint->tls ? "https" : "http",
+	    address_format_url(&endpoint->address, address), endpoint->port, path);
+	curl_easy_setopt(easy, CURLOPT_URL, text);
+	/* "host!": libcurl must not look for an interface of that name. */
+	snprintf(
+	    text, sizeof(text), "host!%s", address_format(&endpoint->source, address));
+	if (endpoint->source.family != AF_UNSPEC)
+		curl_easy_setopt(easy, CURLOPT_INTERFACE, text);
+	if (endpoint->pins && *endpoint->pins &&
+	    curl_easy_setopt(easy, CURLOPT_PINNEDPUBLICKEY, endpoint->pins) != CURLE_OK)
+		log_fatal(EX_SOFTWARE, "libcurl cannot compare keys of certificates");
+	return easy;
+}
+
+static void
+end(struct transfer *transfer, CURLcode code)
+{
+	transfer->code = code;
+	curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &transfer->status);
+	transfer_cancel(transfer);
+}
+
+void
+transfer_perform(struct transfer *transfer)
+{
+	end(transfer, curl_easy_perform(transfer->easy));
+}
+
+void
+transfer_start(struct transfer *transfer, CURLM *multi)
+{
+	if (curl_multi_add_handle(multi, transfer->easy) != CURLM_OK)
+		log_fatal(EX_SOFTWARE, "libcurl refuses a request");
+	transfer->running = multi;
+}
+
+struct transfer *
+transfer_next(CURLM *multi)
+{
+	void *transfer = NULL;
+	int left;
+	const CURLMsg *message = curl_multi_info_read(multi, &left);
+
+	if (message) {
+		curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer);
+		end(transfer, message->data.result);
+	}
+	return transfer;
+}
+
+void
+transfer_cancel(struct transfer *transfer)
+{
+	if (transfer->running)
+		curl_multi_remove_handle(transfer->running, transfer->easy);
+	transfer->running = NULL;
+}
+
+void
+transfer_clear(struct transfer *transfer)
+{
+	transfer_cancel(transfer);
+	curl_easy_cleanup(transfer->easy);
+	text_free(&transfer->body.text);
+}
+
 int
 http_get(const struct endpoint *endpoint, const char *path, int milliseconds,
     struct http_body *body)
 {
-	CURL *easy = http_create();
+	struct transfer transfer = {0};
+	CURL *easy =
+	    transfer_prepare(&transfer, endpoint, path, milliseconds, body->limit);
+	CURLcode code = curl_easy_perform(easy);
 	long system_error = 0;
-	CURLcode code;
 
-	http_options_set_request(easy, endpoint, path, milliseconds);
-	curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, http_receive);
-	curl_easy_setopt(easy, CURLOPT_WRITEDATA, body);
-	code = curl_easy_perform(easy);
 	curl_easy_getinfo(easy, CURLINFO_OS_ERRNO, &system_error);
 	curl_easy_cleanup(easy);
+	*body = transfer.body;
 	if (code == CURLE_OK)
 		return 0;
 	if (code == CURLE_COULDNT_CONNECT)

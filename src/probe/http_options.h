@@ -1,6 +1,8 @@
 /*
- * What HTTP requests have in common: those to controllers, to the web interface of this
- * node, and to the checks of all nodes.
+ * The one HTTP client: for controllers, the web interface of this node, and the checks
+ * of all nodes. No proxy, no redirect, no signal. Certificates are not verified, since
+ * CMON's are self-signed; whoever wants to be sure of a server gives the pin of its
+ * key.
  */
 #ifndef CMONHA_PROBE_HTTP_OPTIONS_H
 #define CMONHA_PROBE_HTTP_OPTIONS_H
@@ -10,37 +12,40 @@
 #include "base/text.h"
 #include "probe/config.h"
 
-/*
- * Resets the handle. Only HTTP and HTTPS, no proxy, no redirect, no signal;
- * certificates are not verified and none are read, as they are self-signed.
- */
-void http_options_set(CURL *easy);
-
-/* Connects from this host's address `source`; NULL, or AF_UNSPEC: the system's choice.
- */
-void http_options_set_source(CURL *easy, const struct address *source);
-
-/*
- * All of these for a request to a path of the endpoint, by its source and its pins,
- * that ends after so long at most. CURLOPT_WRITEFUNCTION remains to be set.
- */
-void http_options_set_request(
-    CURL *easy, const struct endpoint *endpoint, const char *path, int milliseconds);
-
-/* A new handle, and one that begins its request: neither can fail. */
-CURL *http_create(void);
-void http_start(CURLM *multi, CURL *easy);
-
-/* For CURLOPT_WRITEFUNCTION, where the body does not matter. */
-size_t http_discard(char *bytes, size_t size, size_t count, void *context);
-
-/* And where it does, for CURLOPT_WRITEDATA: a larger one ends with CURLE_WRITE_ERROR.
- */
+/* A larger one ends its transfer with CURLE_WRITE_ERROR. */
 struct http_body {
 	struct text text;
 	size_t limit;
 };
-size_t http_receive(char *bytes, size_t size, size_t count, void *body);
+
+/* Zeroed at first; used again and again, so that connections and TLS sessions are. */
+struct transfer {
+	CURL *easy;
+	CURLM *running; /* where; NULL: it does not */
+	clock_ms_t started;
+	/* When it has ended. */
+	CURLcode code;
+	long status; /* 0: no response arrived */
+	struct http_body body;
+};
+
+/*
+ * Makes it a GET of that path, which ends after so long at most and keeps `limit`
+ * bytes. Returns the handle, for more options.
+ */
+CURL *transfer_prepare(struct transfer *transfer, const struct endpoint *endpoint,
+    const char *path, int milliseconds, size_t limit);
+
+/* Either waits for its end, or leaves it to whoever runs `multi`. */
+void transfer_perform(struct transfer *transfer);
+void transfer_start(struct transfer *transfer, CURLM *multi);
+
+/* The next one that has ended there; NULL: no more. */
+struct transfer *transfer_next(CURLM *multi);
+
+/* Both abort one that runs; the second frees it too. */
+void transfer_cancel(struct transfer *transfer);
+void transfer_clear(struct transfer *transfer);
 
 /*
  * One GET request, and its body whatever the status is; the caller frees the text. 0,

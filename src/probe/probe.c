@@ -24,9 +24,9 @@ struct probe {
 	bool has_address;           /* this machine has the node's address */
 	struct listeners listeners; /* of this machine, at the beginning of the round */
 
-	struct rpc own;
+	struct transfer own;
 	struct reply own_reply;
-	bool own_done, on_loopback;
+	bool on_loopback;
 
 	struct quorum quorum;
 	bool is_claimed; /* the own controller said leader in the last round */
@@ -53,7 +53,6 @@ probe_create(const struct config *config)
 	probe->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (probe->wake < 0)
 		log_fatal(EX_OSERR, "too many open files");
-	rpc_init(&probe->own);
 	quorum_init(&probe->quorum, config, probe->multi);
 	ui_init(&probe->ui, config, probe->multi);
 	follow_init(&probe->follow, config, probe->multi);
@@ -63,7 +62,7 @@ probe_create(const struct config *config)
 void
 probe_free(struct probe *probe)
 {
-	rpc_clear(&probe->own, probe->multi);
+	transfer_clear(&probe->own);
 	quorum_clear(&probe->quorum);
 	ui_clear(&probe->ui);
 	follow_clear(&probe->follow);
@@ -100,31 +99,18 @@ static void
 run_queries(struct probe *probe, clock_ms_t until)
 {
 	struct curl_waitfd wake = {.fd = probe->wake, .events = CURL_WAIT_POLLIN};
-	CURLMsg *message;
-	struct reply reply;
+	const struct transfer *ended;
 	eventfd_t ignored;
-	int running, left;
+	int running;
 
 	curl_multi_wait(probe->multi, &wake, 1, clock_left(until), NULL);
 	if (eventfd_read(probe->wake, &ignored) == 0)
 		probe->woken = true;
 	curl_multi_perform(probe->multi, &running);
-	while ((message = curl_multi_info_read(probe->multi, &left))) {
-		struct rpc *rpc;
-
-		if (message->msg != CURLMSG_DONE || ui_finish(&probe->ui, message) ||
-		    follow_finish(&probe->follow, message))
-			continue;
-		rpc = rpc_finish(probe->multi, message, &reply);
-		if (rpc == &probe->own) {
-			probe->own_reply = reply;
-			probe->own_done = true;
-		} else if (rpc == &probe->follow.rpc) {
-			follow_handle_reply(&probe->follow, &reply);
-		} else {
-			quorum_handle_reply(&probe->quorum, rpc, &reply);
-		}
-	}
+	while ((ended = transfer_next(probe->multi)))
+		if (ended != &probe->own && !ui_finish(&probe->ui, ended) &&
+		    !follow_finish(&probe->follow, ended))
+			quorum_handle_reply(&probe->quorum, ended);
 }
 
 void
@@ -149,18 +135,16 @@ is_foreign(const struct probe *probe, const struct address *address, int port,
 	return foreign != NULL;
 }
 
-/* One query, at most until the deadline; its result is in `own_reply`. */
-static void
-query_endpoint(struct probe *probe, const struct endpoint *endpoint,
-    enum rpc_query query, clock_ms_t deadline)
+/* One query, at most until the deadline. */
+static struct reply
+query_endpoint(struct probe *probe, const struct endpoint *endpoint, const char *path,
+    clock_ms_t deadline)
 {
-	probe->own_done = false;
-	rpc_start(&probe->own, probe->multi, endpoint, query, clock_left(deadline));
-	while (!probe->own_done && !probe->stopped && clock_left(deadline) > 0)
+	rpc_start(&probe->own, probe->multi, endpoint, path, clock_left(deadline));
+	while (probe->own.running && !probe->stopped && clock_left(deadline) > 0)
 		run_queries(probe, deadline);
-	if (!probe->own_done)
-		probe->own_reply = rpc_reply_none(REASON_TIME_OUT);
-	rpc_cancel(&probe->own, probe->multi);
+	transfer_cancel(&probe->own);
+	return rpc_result(&probe->own);
 }
 
 /* Whether the controller works, and does not say that it has any role. */
@@ -201,15 +185,12 @@ needs_no_role(const struct probe *probe)
 static void
 query_pool(struct probe *probe, const struct endpoint *endpoint, clock_ms_t deadline)
 {
-	struct reply ping = probe->own_reply, info = {0}, *reply = &probe->own_reply;
+	struct reply info = {0}, *reply = &probe->own_reply;
 
-	if (probe->config->pool == POOL_UNSAID) {
-		query_endpoint(probe, endpoint, RPC_INFO, deadline);
-		info = *reply;
-		*reply = ping;
-	}
+	if (probe->config->pool == POOL_UNSAID)
+		info = query_endpoint(probe, endpoint, RPC_INFO, deadline);
 	if (probe->config->pool == POOL_ON || info.pool_size ||
-	    (info.has_pool_id && names_no_role(&ping)))
+	    (info.has_pool_id && names_no_role(reply)))
 		*reply = (struct reply){.reason = REASON_POOL, .is_from_cmon = true};
 	if (info.pool_size)
 		snprintf(reply->detail, sizeof(reply->detail), "%zu controller%s",
@@ -236,7 +217,7 @@ query_controller(struct probe *probe, clock_ms_t deadline)
 		}
 		begin = clock_now();
 		probe->pings++;
-		query_endpoint(probe, own, RPC_PING, deadline);
+		probe->own_reply = query_endpoint(probe, own, RPC_PING, deadline);
 		probe->pings_ms += (unsigned long)(clock_now() - begin);
 		if (probe->own_reply.reason != REASON_REFUSED)
 			break;

@@ -1,7 +1,5 @@
 #include "probe/quorum.h"
 
-#include <stdlib.h>
-
 #include "probe/timing.h"
 
 void
@@ -9,19 +7,15 @@ quorum_init(struct quorum *quorum, const struct config *config, CURLM *multi)
 {
 	*quorum =
 	    (struct quorum){.config = config, .multi = multi, .round_start = NEVER};
-	quorum->rpcs = allocate(config->peer_count * sizeof(*quorum->rpcs));
-	for (size_t i = 0; i < config->peer_count; i++) {
-		rpc_init(&quorum->rpcs[i]);
+	for (size_t i = 0; i < config->peer_count; i++)
 		peer_state_init(&quorum->peers[i]);
-	}
 }
 
 void
 quorum_clear(struct quorum *quorum)
 {
 	for (size_t i = 0; i < quorum->config->peer_count; i++)
-		rpc_clear(&quorum->rpcs[i], quorum->multi);
-	free(quorum->rpcs);
+		transfer_clear(&quorum->rpcs[i]);
 }
 
 /* A follower need not be asked again in each round; whoever said leader must be. */
@@ -66,32 +60,32 @@ void
 quorum_query(struct quorum *quorum)
 {
 	for (size_t i = 0; i < quorum->config->peer_count; i++) {
-		struct rpc *rpc = &quorum->rpcs[i];
+		struct transfer *rpc = &quorum->rpcs[i];
 
 		if (rpc->running && clock_now() - rpc->started >= PEER_CONNECT_MS &&
 		    rpc_is_connecting(rpc))
-			rpc_cancel(rpc, quorum->multi);
+			transfer_cancel(rpc);
 		if (!rpc->running && !quorum->peers[i].answered)
 			query_peer(quorum, i);
 	}
 }
 
 void
-quorum_handle_reply(
-    struct quorum *quorum, const struct rpc *rpc, const struct reply *reply)
+quorum_handle_reply(struct quorum *quorum, const struct transfer *rpc)
 {
+	struct reply reply = rpc_result(rpc);
 	size_t i = (size_t)(rpc - quorum->rpcs);
 	struct peer_state *peer = &quorum->peers[i];
 
-	peer->last_reason = reply->reason;
-	if (reply->role != ROLE_UNKNOWN ||
-	    (quorum->any_reply_counts && reply->is_from_cmon)) {
+	peer->last_reason = reply.reason;
+	if (reply.role != ROLE_UNKNOWN ||
+	    (quorum->any_reply_counts && reply.is_from_cmon)) {
 		peer->last_answer = clock_now();
 		peer->waiting_since = NEVER;
-		peer->last_role = reply->role;
+		peer->last_role = reply.role;
 		peer->failed = false;
 		peer->settled = peer->answered = true;
-	} else if (reply->reason != REASON_TIME_OUT) {
+	} else if (reply.reason != REASON_TIME_OUT) {
 		peer->failed = peer->settled = true;
 	} else if (rpc->started < quorum->round_start) {
 		/* That was the query of an earlier round; this one makes its own. */

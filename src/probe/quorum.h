@@ -13,7 +13,8 @@
 struct quorum {
 	const struct config *config;
 	CURLM *multi;
-	struct rpc *rpcs; /* one per peer; a query may outlive its round */
+	struct transfer
+	    rpcs[NODES_MAX]; /* one per peer; a query may outlive its round */
 	struct peer_state peers[NODES_MAX];
 	clock_ms_t round_start; /* NEVER: between rounds */
 	bool any_reply_counts;  /* a reply without a role shows a peer as reachable */
@@ -33,8 +34,7 @@ void quorum_end_round(struct quorum *quorum);
 void quorum_query(struct quorum *quorum);
 
 /* The result of a query to one of the peers. */
-void quorum_handle_reply(
-    struct quorum *quorum, const struct rpc *rpc, const struct reply *reply);
+void quorum_handle_reply(struct quorum *quorum, const struct transfer *rpc);
 
 /* The judgement is a pure function of this and the time. */
 struct quorum_input {

@@ -1,24 +1,12 @@
 #include "probe/ui.h"
 
 #include <stdio.h>
-#include <string.h>
+#include <strings.h>
 
-#include "probe/http_options.h"
 #include "probe/timing.h"
 
-#define UI_BUFFER 4096L /* of libcurl, per request */
 /* Read, so that the connection can be used again; of a larger page the rest is not. */
 #define UI_BODY_MAX 65536
-
-static size_t
-discard_body(char *bytes, size_t size, size_t count, void *context)
-{
-	struct ui_port *port = context;
-
-	(void)bytes;
-	port->received += size * count;
-	return port->received > UI_BODY_MAX ? 0 : size * count;
-}
 
 void
 ui_init(struct ui *ui, const struct config *config, CURLM *multi)
@@ -33,31 +21,20 @@ ui_init(struct ui *ui, const struct config *config, CURLM *multi)
 	for (size_t i = 0; i < ui->count; i++) {
 		const struct forward *forward = &forwards->at[i];
 
-		ui->ports[i] = (struct ui_port){.easy = http_create(),
+		ui->ports[i] = (struct ui_port){.request.started = NEVER,
 		    .port = forward->found ? UI_TLS_PORT : forward->port,
 		    .other_port = forward->found ? forward->port : 0,
 		    .unknown = forward->bytes,
 		    .plain = forward->http && !forward->found,
-		    .tls = !forward->http || forward->found,
-		    .started = NEVER};
+		    .tls = !forward->http || forward->found};
 	}
-}
-
-static void
-end_request(struct ui *ui, struct ui_port *port)
-{
-	if (port->running)
-		curl_multi_remove_handle(ui->multi, port->easy);
-	port->running = false;
 }
 
 void
 ui_clear(struct ui *ui)
 {
-	for (size_t i = 0; i < ui->count; i++) {
-		end_request(ui, &ui->ports[i]);
-		curl_easy_cleanup(ui->ports[i].easy);
-	}
+	for (size_t i = 0; i < ui->count; i++)
+		transfer_clear(&ui->ports[i].request);
 }
 
 static void
@@ -65,17 +42,9 @@ begin_request(struct ui *ui, struct ui_port *port)
 {
 	struct endpoint endpoint = {
 	    .address = ui->config->address, .port = port->port, .tls = port->tls};
-	CURL *easy = port->easy;
 
-	http_options_set_request(easy, &endpoint, "/", ui->answer_ms);
-	curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, UI_BUFFER);
-	curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, discard_body);
-	curl_easy_setopt(easy, CURLOPT_WRITEDATA, port);
-	curl_easy_setopt(easy, CURLOPT_PRIVATE, port);
-	port->received = 0;
-	port->started = clock_now();
-	http_start(ui->multi, easy);
-	port->running = true;
+	transfer_prepare(&port->request, &endpoint, "/", ui->answer_ms, UI_BODY_MAX);
+	transfer_start(&port->request, ui->multi);
 }
 
 void
@@ -85,12 +54,13 @@ ui_query(struct ui *ui)
 
 	for (size_t i = 0; i < ui->count; i++) {
 		struct ui_port *port = &ui->ports[i];
+		clock_ms_t started = port->request.started;
 
-		if (port->unknown || port->running ||
-		    (port->started != NEVER && now - port->started < ui->interval_ms))
+		if (port->unknown || port->request.running ||
+		    (started != NEVER && now - started < ui->interval_ms))
 			continue;
 		/* What was seen when this node last got users is not known now. */
-		if (port->started != NEVER && now - port->started >= UI_MEMORY_MS)
+		if (started != NEVER && now - started >= UI_MEMORY_MS)
 			port->failures = 0;
 		begin_request(ui, port);
 	}
@@ -130,15 +100,22 @@ change_protocol(struct ui_port *port)
 	}
 }
 
-/* ClusterControl 2.x has no more than that on the port for plain HTTP. */
-static bool
-only_redirects(const struct ui_port *port)
+/* A page that is too large, too slow at its end, or reset there is an answer. */
+static enum ui_answer
+read_answer(const struct transfer *request, bool tls, char *location)
 {
+	const char *bytes = text_string(&request->body.text);
 	char *url = NULL;
 
-	curl_easy_getinfo(port->easy, CURLINFO_REDIRECT_URL, &url);
-	return port->other_port && !port->tls && url &&
-	       strncmp(url, "https://", 8) == 0;
+	/* An alert, or a handshake, of any version from SSL 3 on. */
+	if (!request->status)
+		return (*bytes == 0x15 || *bytes == 0x16) && bytes[1] == 3 ? UI_TLS
+									   : UI_SILENT;
+	if (tls)
+		return UI_TLS;
+	curl_easy_getinfo(request->easy, CURLINFO_REDIRECT_URL, &url);
+	snprintf(location, UI_LOCATION_MAX, "%s", url ? url : "");
+	return strncasecmp(location, "https://", 8) == 0 ? UI_REDIRECTS : UI_HTTP;
 }
 
 static void
@@ -167,24 +144,22 @@ judge(struct ui_port *port, CURLcode code, long status)
 }
 
 bool
-ui_finish(struct ui *ui, const CURLMsg *message)
+ui_finish(struct ui *ui, const struct transfer *ended)
 {
-	CURLcode code = message->data.result;
+	char location[UI_LOCATION_MAX];
 	struct ui_port *port = NULL;
-	char *context = NULL;
-	long status = 0;
+	CURLcode code = ended->code;
+	long status = ended->status;
 
-	curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &context);
 	for (size_t i = 0; i < ui->count; i++)
-		if (context == (char *)&ui->ports[i])
+		if (ended == &ui->ports[i].request)
 			port = &ui->ports[i];
 	if (!port)
 		return false;
-	/* A page that is too large, or too slow at its end, is an answer. */
-	curl_easy_getinfo(port->easy, CURLINFO_RESPONSE_CODE, &status);
-	if (only_redirects(port))
+	/* ClusterControl 2.x has no more than that on the port for plain HTTP. */
+	if (port->other_port && read_answer(ended, port->tls, location) == UI_REDIRECTS)
 		status = 0;
-	end_request(ui, port);
+	text_free(&port->request.body.text);
 	if (!status && may_be_other_protocol(port, code) && !port->switched) {
 		change_protocol(port);
 		begin_request(ui, port);
@@ -202,4 +177,33 @@ ui_fault(const struct ui *ui, size_t i)
 	const struct ui_port *port = &ui->ports[i];
 
 	return port->failures >= UI_FAILURES ? port->fault : NULL;
+}
+
+enum ui_answer
+ui_probe(const struct address *address, int port, bool tls_first,
+    char location[static UI_LOCATION_MAX])
+{
+	/* No server's name, as the virtual IP is none: the default one answers. */
+	char host[] = "Host: cmonha-ui.invalid";
+	struct curl_slist headers = {.data = host};
+	struct endpoint endpoint = {
+	    .address = *address, .port = port, .tls = tls_first};
+	enum ui_answer found = UI_SILENT, answer;
+	struct transfer request = {0};
+
+	/* A server that expects TLS may say so by the status 400. */
+	for (int i = 0; i < 2 && (found == UI_SILENT ||
+				     (found == UI_HTTP && request.status == 400));
+	     i++) {
+		transfer_prepare(&request, &endpoint, "/", UI_ANSWER_MS, UI_BODY_MAX);
+		curl_easy_setopt(request.easy, CURLOPT_HTTPHEADER, &headers);
+		/* What is not HTTP is a body without a header. */
+		curl_easy_setopt(request.easy, CURLOPT_HTTP09_ALLOWED, 1L);
+		transfer_perform(&request);
+		answer = read_answer(&request, endpoint.tls, location);
+		found = answer == UI_SILENT ? found : answer;
+		endpoint.tls = !endpoint.tls;
+	}
+	transfer_clear(&request);
+	return found;
 }

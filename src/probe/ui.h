@@ -1,22 +1,18 @@
 /*
  * Whether the web interface of this node responds: an HTTP request to each port that
  * users are forwarded to, except where "/tcp" was written, beside the rounds, so that
- * no response waits for it. Owns the requests and their last results; never waits, and
- * decides nothing about the role.
+ * no response waits for it. Owns the requests and their last results; decides nothing
+ * about the role.
  */
 #ifndef CMONHA_PROBE_UI_H
 #define CMONHA_PROBE_UI_H
 
-#include <curl/curl.h>
-#include <stdbool.h>
-
-#include "base/clock.h"
-#include "probe/config.h"
+#include "probe/http_options.h"
 
 #define UI_FAULT_MAX 160
 
 struct ui_port {
-	CURL *easy;
+	struct transfer request; /* the last one; started NEVER: none yet */
 	int port;
 	int other_port; /* tried in turn, with the other protocol; 0: there is none */
 	bool unknown;   /* its protocol, so that nothing is sent to it */
@@ -24,10 +20,7 @@ struct ui_port {
 	bool tls;       /* what the next request speaks: found by trying */
 	bool
 	    switched; /* the last request failed in a way that TLS, or none, explains */
-	bool running;
-	clock_ms_t started;       /* the last request; NEVER: none yet */
-	size_t received;          /* bytes of its body */
-	int failures;             /* requests in a row */
+	int failures; /* requests in a row */
 	char fault[UI_FAULT_MAX]; /* of the last failure, for people */
 };
 
@@ -45,13 +38,29 @@ void ui_clear(struct ui *ui);
 /* Begins the requests that are due; see timing.h. The caller runs the CURLM handle. */
 void ui_query(struct ui *ui);
 
-/* Takes the end of a request that `multi` reports. False: it is none of these. */
-bool ui_finish(struct ui *ui, const CURLMsg *message);
+/* Takes the end of a request. False: it is none of these. */
+bool ui_finish(struct ui *ui, const struct transfer *ended);
 
 /*
  * Why users cannot use the port of forward `i`; NULL if it responds, or if that is not
  * known yet: a web interface is not taken for hung before it had its time.
  */
 const char *ui_fault(const struct ui *ui, size_t i);
+
+enum ui_answer {
+	UI_SILENT, /* not reachable, no answer, or another protocol */
+	UI_HTTP,
+	UI_REDIRECTS, /* HTTP, and only a redirect to https:// */
+	UI_TLS,
+};
+
+#define UI_LOCATION_MAX 256
+
+/*
+ * The same once, for a port that is not forwarded to yet; this one waits, for a request
+ * in each protocol at most. `location` is where UI_REDIRECTS leads, cut if longer.
+ */
+enum ui_answer ui_probe(const struct address *address, int port, bool tls_first,
+    char location[static UI_LOCATION_MAX]);
 
 #endif

@@ -560,7 +560,7 @@ START_TEST(ui_redirects)
 	ck_assert_int_eq(check(content, "cc3"), responses[_i].leaves ? -1 : 0);
 	parsed_expect(responses[_i].leaves ? wanted : "");
 	scratch_expect_begin(
-	    "ui.requests", "GET / HTTP/1.0\r\nHost: cmonha-ui.invalid\r\n\r\n");
+	    "ui.requests", "GET / HTTP/1.1\r\nHost: cmonha-ui.invalid\r\n");
 	/* A UI that is down is not an error of the cluster file. */
 	listening_stop();
 	ck_assert_int_eq(check(content, "cc3"), 0);

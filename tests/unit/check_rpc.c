@@ -17,7 +17,7 @@
 static struct fake_cmon cmon;
 static struct endpoint endpoint;
 static struct reply reply;
-static struct rpc rpc;
+static struct transfer rpc;
 static CURLM *multi;
 
 static void
@@ -28,13 +28,12 @@ begin(void)
 	ck_assert_ptr_null(address_parse("127.0.0.1", &endpoint.address));
 	curl_global_init(CURL_GLOBAL_ALL);
 	multi = curl_multi_init();
-	rpc_init(&rpc);
 }
 
 static void
 end(void)
 {
-	rpc_clear(&rpc, multi);
+	transfer_clear(&rpc);
 	curl_multi_cleanup(multi);
 	curl_global_cleanup();
 	fake_cmon_stop(&cmon);
@@ -45,20 +44,18 @@ static void
 query(int milliseconds)
 {
 	clock_ms_t deadline = clock_now() + PATIENCE;
-	CURLMsg *message;
-	int running, left;
+	int running;
 
 	rpc_start(&rpc, multi, &endpoint, RPC_PING, milliseconds);
 	ck_assert(rpc.running);
 	for (;;) {
 		curl_multi_perform(multi, &running);
-		message = curl_multi_info_read(multi, &left);
-		if (message && message->msg == CURLMSG_DONE)
+		if (transfer_next(multi) == &rpc)
 			break;
 		ck_assert_msg(clock_left(deadline) > 0, "the query does not end");
 		curl_multi_wait(multi, NULL, 0, 10, NULL);
 	}
-	ck_assert_ptr_eq(rpc_finish(multi, message, &reply), &rpc);
+	reply = rpc_result(&rpc);
 	ck_assert(!rpc.running);
 }
 
@@ -72,7 +69,6 @@ START_TEST(reply_is_parsed)
 	query(PATIENCE);
 	ck_assert_int_eq(reply.role, ROLE_FOLLOWER);
 	ck_assert_int_eq(cmon.pings, 2);
-	ck_assert_uint_eq(rpc.count, 2);
 }
 END_TEST
 
@@ -218,9 +214,9 @@ START_TEST(canceled_and_used_again)
 {
 	rpc_start(&rpc, multi, &endpoint, RPC_PING, PATIENCE);
 	ck_assert(rpc_is_connecting(&rpc));
-	rpc_cancel(&rpc, multi);
+	transfer_cancel(&rpc);
 	ck_assert(!rpc.running);
-	rpc_cancel(&rpc, multi);
+	transfer_cancel(&rpc);
 	fake_cmon_start(&cmon);
 	query(PATIENCE);
 	ck_assert_int_eq(reply.role, ROLE_LEADER);

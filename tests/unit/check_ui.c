@@ -56,7 +56,7 @@ is_querying(void)
 	bool running = false;
 
 	for (size_t i = 0; i < ui.count; i++)
-		running = running || ui.ports[i].running;
+		running = running || ui.ports[i].request.running;
 	return running;
 }
 
@@ -65,8 +65,8 @@ static void
 request(void)
 {
 	clock_ms_t limit = clock_now() + PATIENCE;
-	CURLMsg *message;
-	int running, left;
+	struct transfer *ended;
+	int running;
 
 	ui_query(&ui);
 	ck_assert(is_querying());
@@ -74,8 +74,8 @@ request(void)
 		ck_assert_int_gt(clock_left(limit), 0);
 		curl_multi_wait(multi, NULL, 0, 100, NULL);
 		curl_multi_perform(multi, &running);
-		while ((message = curl_multi_info_read(multi, &left)))
-			ck_assert(ui_finish(&ui, message));
+		while ((ended = transfer_next(multi)))
+			ck_assert(ui_finish(&ui, ended));
 	}
 }
 
@@ -172,13 +172,13 @@ START_TEST(one_request_an_interval)
 	ui.ports[0].failures = UI_FAILURES;
 	ui_query(&ui);
 	ck_assert(!is_querying());
-	ui.ports[0].started -= ui.interval_ms;
+	ui.ports[0].request.started -= ui.interval_ms;
 	ui_query(&ui);
 	ck_assert(is_querying());
 	ck_assert_ptr_nonnull(ui_fault(&ui, 0));
 	/* It did not get users for a while: what it was then is not known now. */
 	request();
-	ui.ports[0].started -= UI_MEMORY_MS;
+	ui.ports[0].request.started -= UI_MEMORY_MS;
 	ui_query(&ui);
 	ck_assert_ptr_null(ui_fault(&ui, 0));
 	close(fd);
