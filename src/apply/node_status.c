@@ -19,6 +19,7 @@
 #include "base/member.h"
 #include "cluster/finding.h"
 #include "host/node_state.h"
+#include "host/ports.h"
 #include "host/units.h"
 #include "overview/query.h"
 #include "plan/natural_address.h"
@@ -134,6 +135,19 @@ find_node_state(const struct machine *machine, const struct plan *plan)
 	node_state_clear(&state);
 	free(config);
 	return facts;
+}
+
+/* Replaced libraries, and the names of the programs that cmonhachk complains of. */
+static void
+add_what_root_sees(const struct plan *plan, const json_t *check, json_t *findings)
+{
+	struct trusted_users users;
+
+	units_find_outdated("", findings);
+	if (findings_count(member(check, "problems"), "foreign-listener")) {
+		trusted_users_find(&users, plan->cluster);
+		ports_find_foreign(plan->cluster, plan->self, &users, findings);
+	}
 }
 
 static json_t *
@@ -281,7 +295,7 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 	json_t *servers = list_servers(state), *problems, *status;
 
 	if (is_reported && geteuid() == 0)
-		units_find_outdated(machine->root, findings);
+		add_what_root_sees(plan, check, findings);
 	findings_add_missing(findings, member(state, "problems"));
 	findings_add_missing(findings, member(check, "problems"));
 	preflight_check(machine, plan, facts, source, found);
