@@ -11,25 +11,25 @@ groups:
           max by (job, cluster) (cmonha_shown{job="cmonha-ui"} or up{job="cmonha-ui"} == 0) == 0)
           unless on (job, cluster) cmonha_reason{cmonha_reason="two-leaders"} == 1
         for: 15s
-        labels: {severity: critical}
+        labels: {severity: critical} # kind no-data
         annotations:
           summary: No node of {{ $labels.cluster }} is the leader, so no web UI is shown.
           description: '"curl http://NODE:9201/" on a node says why it is not; an election takes some seconds.'
       - alert: CmonhaTwoLeaders
         expr: max by (job, cluster) (cmonha_reason{job="cmonha-ui", cmonha_reason="two-leaders"}) == 1
-        labels: {severity: critical}
+        labels: {severity: critical} # kind two-leaders
         annotations:
           summary: Two controllers of {{ $labels.cluster }} report that they are the leader; neither is shown.
       - alert: CmonhaVipMissing
         expr: max by (job, cluster, vip) (cmonha_vip_held{job="cmonha-ui"}) == 0
         for: 10s
-        labels: {severity: critical}
+        labels: {severity: critical} # kind vip
         annotations:
           summary: No node has the virtual IP {{ $labels.vip }}.
       - alert: CmonhaVipTwice
         expr: sum by (job, cluster, vip) (cmonha_vip_held{job="cmonha-ui"}) > 1
         for: 10s
-        labels: {severity: critical}
+        labels: {severity: critical} # kind vip
         annotations:
           summary: '{{ $value }} nodes have the virtual IP {{ $labels.vip }}: VRRP advertisements are lost between them.'
       - alert: CmonhaUsersElsewhere
@@ -37,7 +37,7 @@ groups:
           cmonha_haproxy_server_up{job="cmonha-ui"} == 1 unless on (job, cluster, server)
           label_replace(cmonha_shown{job="cmonha-ui"} == 1, "server", "$1", "node", "(.*)")
         for: 15s
-        labels: {severity: critical}
+        labels: {severity: critical} # kind wrong-server
         annotations:
           summary: HAProxy of {{ $labels.node }} sends users to {{ $labels.server }}, which reports that it may not have any.
       - alert: CmonhaVipMoved
@@ -60,13 +60,13 @@ groups:
       - alert: CmonhaClusterFilesDiffer
         expr: count by (job, cluster) (count by (job, cluster, checksum) (cmonha_cluster_file_info{job="cmonha-ui"})) > 1
         for: 10m
-        labels: {severity: warning}
+        labels: {severity: warning} # kind files-differ
         annotations:
           summary: The nodes of {{ $labels.cluster }} have applied {{ $value }} different cluster files.
       - alert: CmonhaVersionsDiffer
         expr: count by (job, cluster) (count by (job, cluster, version) (cmonha_build_info{job="cmonha-ui"})) > 1
         for: 1h
-        labels: {severity: warning}
+        labels: {severity: warning} # kind versions-differ
         annotations:
           summary: The nodes of {{ $labels.cluster }} run {{ $value }} different versions of cmonha-ui.
       - alert: CmonhaNotApplied

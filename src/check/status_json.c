@@ -151,9 +151,9 @@ add_wrong_pins(
 {
 	for (size_t i = 0; verdict->claim == ROLE_LEADER && i < config->peer_count; i++)
 		if (verdict->peers[i].last_reason == REASON_WRONG_PIN)
-			finding_add(problems, "wrong-pin", NULL,
+			finding_add(problems, "wrong-pin", "see \"cmonha-ui pins\"",
 			    "the controller of %s has another key than its pin, and is "
-			    "not believed: see \"cmonha-ui pins\"",
+			    "not believed",
 			    config->peers[i].name);
 }
 
@@ -166,6 +166,8 @@ problems_to_json(const struct config *config, const struct verdict *verdict,
     const json_t *facts, const char *explanation)
 {
 	json_t *problems = json_copy(json_object_get(facts, "problems"));
+	bool is_told = verdict->reason == REASON_FOREIGN_LISTENER &&
+		       findings_count(problems, "foreign-listener");
 
 	add_wrong_pins(config, verdict, problems);
 	if (verdict->on_loopback && verdict->claim != ROLE_UNKNOWN &&
@@ -177,7 +179,7 @@ problems_to_json(const struct config *config, const struct verdict *verdict,
 		finding_add(problems, "configuration", NULL, "%s", explanation);
 	else if (verdict->role == ROLE_UNKNOWN &&
 		 (!verdict->shown || (config->ui_follows && !verdict->speaks)) &&
-		 verdict->reason != REASON_NOT_A_CONTROLLER)
+		 verdict->reason != REASON_NOT_A_CONTROLLER && !is_told)
 		finding_add(problems, "controller", NULL, "%s", explanation);
 	findings_settle(problems);
 	return problems;

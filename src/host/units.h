@@ -38,7 +38,7 @@ units_find(const char *root, const struct cluster *cluster, const struct node *s
  * A sentence that names what was replaced since the unit was started, and what to run;
  * NULL if it runs what is installed, or does not run. The caller frees it.
  */
-char *unit_describe_outdated(const char *root, const char *unit);
+char *unit_describe_outdated(const char *root, const char *name);
 
 /* The same of all, as findings: for root, who alone sees which libraries they use. */
 void units_find_outdated(const char *root, json_t *findings);

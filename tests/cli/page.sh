@@ -71,3 +71,8 @@ says headers "Retry-After: 2"
 says out "<p>No controller says that it is the leader.</p>"
 lacks out "192.0.2."
 is "the page is not whole" page_is_whole 2>err
+# HAProxy has a file for the time when no check answers: the same page, less what the nodes report.
+grep -oE -e '--[a-z]+: #[0-9a-f]+' -e '<title>.*' -e '<p>For admin.*' "$repository/conf/templates/no-leader.http" |
+	sed 's/: #/:#/' >shared
+lines shared 10
+while read -r part; do is "the page lacks $part of no-leader.http" grep -qF -e "$part" out; done <shared

@@ -365,6 +365,21 @@ START_TEST(records_of_nodes)
 }
 END_TEST
 
+START_TEST(pool_without_a_web_ui)
+{
+	reported_pool();
+	for (size_t i = 0; i < 3; i++) {
+		json_t *down = json_pack("{s:b, s:s, s:{s:b}}", "shown", false,
+		    "reason", "ui-down", "web_ui", "has_data", true);
+
+		json_object_update(reported_answers[i].status, down);
+		json_decref(down);
+	}
+	expect(SEVERITY_CRITICAL,
+	    "critical: no web UI is shown: cc1 ui-down, cc2 ui-down, cc3 ui-down" NO_DATA);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -390,6 +405,7 @@ unit_suite(void)
 	tcase_add_loop_test(
 	    cases, bad_answers_have_a_reason, 0, sizeof(bad) / sizeof(bad[0]));
 	tcase_add_test(cases, records_of_nodes);
+	tcase_add_test(cases, pool_without_a_web_ui);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
