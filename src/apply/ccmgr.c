@@ -10,7 +10,7 @@
 
 #include "apply/ccmgr_conf.h"
 #include "base/file.h"
-#include "probe/http_options.h"
+#include "probe/transfer.h"
 #include "probe/web_ui.h"
 
 #define RELOAD_MS     5000

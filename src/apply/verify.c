@@ -13,7 +13,7 @@
 #include "base/file.h"
 #include "base/listener.h"
 #include "base/network.h"
-#include "probe/http_options.h"
+#include "probe/transfer.h"
 
 #define RETRY_MS      50
 #define RESPONSE_MAX  (256 * 1024)

@@ -7,7 +7,7 @@
 
 #include "base/clock.h"
 #include "base/network.h"
-#include "probe/http_options.h"
+#include "probe/transfer.h"
 
 static void
 read_answer(const struct transfer *query, struct answer *answer)

@@ -5,7 +5,7 @@
 #include <openssl/x509.h>
 #include <string.h>
 
-#include "probe/http_options.h"
+#include "probe/transfer.h"
 
 #define NAME       "Cert:" /* of the certificate itself, CURLINFO_CERTINFO(3) */
 #define SUM_LENGTH 32

@@ -5,7 +5,7 @@
 #ifndef CMONHA_PROBE_RPC_H
 #define CMONHA_PROBE_RPC_H
 
-#include "probe/http_options.h"
+#include "probe/transfer.h"
 #include "probe/rpc_reply.h"
 
 #define RPC_PING "/v2/controller/" /* the role of the controller */

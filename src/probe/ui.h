@@ -7,7 +7,7 @@
 #ifndef CMONHA_PROBE_UI_H
 #define CMONHA_PROBE_UI_H
 
-#include "probe/http_options.h"
+#include "probe/transfer.h"
 
 #define UI_FAULT_MAX 160
 

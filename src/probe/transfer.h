@@ -4,8 +4,8 @@
  * CMON's are self-signed; whoever wants to be sure of a server gives the pin of its
  * key.
  */
-#ifndef CMONHA_PROBE_HTTP_OPTIONS_H
-#define CMONHA_PROBE_HTTP_OPTIONS_H
+#ifndef CMONHA_PROBE_TRANSFER_H
+#define CMONHA_PROBE_TRANSFER_H
 
 #include <curl/curl.h>
 

@@ -1,4 +1,4 @@
-#include "probe/http_options.h"
+#include "probe/transfer.h"
 
 #include <errno.h>
 #include <stdio.h>
