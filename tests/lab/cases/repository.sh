@@ -19,7 +19,7 @@ make_repositories() {
 	done
 	# Same length: only the checksum can differ.
 	change_last_byte "$WEB"/changed-package/apt/pool/main/c/cmonha-ui/*.deb
-	rm "$WEB"/changed-index/apt/dists/stable/main/*/Packages.gz
+	rm -r "$WEB"/changed-index/apt/dists/stable/main/*/{Packages.gz,by-hash}
 	sed -i 's/^Maintainer: ./Maintainer: X/' "$WEB"/changed-index/apt/dists/stable/main/*/Packages
 	sed -i 's/^Origin: c/Origin: X/' "$WEB"/changed-release/apt/dists/stable/{InRelease,Release}
 	rm "$WEB"/unsigned/apt/dists/stable/{InRelease,Release.gpg}
