@@ -18,6 +18,7 @@ from .schedule import Step, round_steps
 from .watch import Journal, Watches
 
 CALM = 1000.0  # ms for which all must be well
+SETTLED = 4000.0  # ms after the last heal: a node that misses the active one takes over after up to 2.7 s
 POLL = 0.1
 MARGIN = 2000.0  # ms before and after a violation that are printed
 ROWS = 80  # at either end of what is printed
@@ -120,7 +121,7 @@ class Run:
 
     def _unrest(self, since: float) -> str:
         """What is not as it should be for the last second; "" for nothing."""
-        if now() - since < CALM:
+        if now() - since < SETTLED:
             return "not long enough"
         leader = self.watches.leader()
         if not leader:
