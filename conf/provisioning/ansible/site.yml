@@ -9,6 +9,7 @@
 - name: The virtual IP of ClusterControl's UI
   hosts: clustercontrol
   become: true
+  gather_facts: false
   serial: 1
   any_errors_fatal: true
   roles:

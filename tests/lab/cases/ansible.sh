@@ -18,17 +18,21 @@ nodes_have_ssh() {
 		LAB_PACKAGE='openssh-server python3-apt' "$LAB" install "$node"
 		"$LAB" copy "$ANSIBLE/key.pub" "$node:/root/.ssh/authorized_keys"
 		node_exec "$node" systemctl start ssh.service
-		printf '%s %s\n' "$(node_address "$node")" "$(node_exec "$node" cat /etc/ssh/ssh_host_ed25519_key.pub)"
+		printf '%s,%s %s\n' "$node" "$(node_address "$node")" "$(node_exec "$node" cat /etc/ssh/ssh_host_ed25519_key.pub)"
 	done >"$ANSIBLE/known_hosts"
 	sed "s,https://packages.example.net/cmonha-ui,$WEB_URL/good,; s,^cmonha_ui_key=.*,cmonha_ui_key=$WEB/good/cmonha-ui.asc," \
 		"$PROVISIONING/ansible/inventory.ini" >"$ANSIBLE/inventory.ini"
+	printf '%s\n' '10.0.0.101 cc1 both' '10.0.0.102 cc2 both' '10.0.0.103 cc3' 'fd00:c::103 cc3' '127.0.1.1 itself' >"$ANSIBLE/hosts"
+	echo 'hosts: files' >"$ANSIBLE/nsswitch.conf"
 }
 
-# play WORDS...: on the client; the output in $ANSIBLE/log.
+# play WORDS...: on the client, which knows the names in $ANSIBLE/hosts alone; the output in $ANSIBLE/log.
 play() {
+	# shellcheck disable=SC2016 # for the inner shell
 	node_exec client env -C "$ANSIBLE" HOME="$ANSIBLE" ANSIBLE_LOCAL_TEMP="$ANSIBLE/tmp" ANSIBLE_NOCOLOR=1 ANSIBLE_NOCOWS=1 \
 		ANSIBLE_SSH_CONTROL_PATH_DIR="$ANSIBLE/cp" ANSIBLE_PIPELINING=1 \
 		ANSIBLE_SSH_ARGS="-o UserKnownHostsFile=$ANSIBLE/known_hosts -o GlobalKnownHostsFile=/dev/null -o ControlMaster=no" \
+		unshare --mount sh -ec 'for file in hosts nsswitch.conf; do mount --bind $file /etc/$file; done; exec "$@"' sh \
 		ansible-playbook -i inventory.ini --user root --private-key "$ANSIBLE/key" site.yml "$@" >"$ANSIBLE/log" 2>&1 </dev/null
 }
 # recap NODE: its line, as words: ok=… changed=… failed=…
@@ -44,11 +48,23 @@ longest_outage() {
 }
 outages() { awk '/status=200/ { bad = 0; next } !bad { bad = 1; n++ } END { print n + 0 }' "$LAB_RUN/history"; }
 
-first_run() {
-	local node since
+dry_run() {
+	local node before
 	for node in "${NODES[@]}"; do
 		node_exec "$node" sh -c 'DEBIAN_FRONTEND=noninteractive apt-get purge -y -q cmonha-ui' >/dev/null 2>&1
 	done
+	before=$(snapshot cc1)
+	played --check --diff
+	[ "$(grep -c 'would be installed' "$ANSIBLE/log")" = 3 ] || wrong "it does not say what it would do"
+	[ "$(snapshot cc1)" = "$before" ] || wrong "a dry run has changed the node"
+	# As from an image: the package, and no cluster file.
+	"$LAB" install cc1
+	played --check --limit cc1
+	node_exec cc1 sh -c 'DEBIAN_FRONTEND=noninteractive apt-get purge -y -q cmonha-ui' >/dev/null 2>&1
+}
+
+first_run() {
+	local node since
 	now_us
 	since=$NOW_US
 	played
@@ -129,10 +145,30 @@ wrong_is_named() {
 	page_of_leader
 }
 
+names_in_the_inventory() {
+	local name
+	sed -i.kept 's/^cc2 .*/cc2 ansible_host=cc2/; s/^\(cc[13]\) .*/\1/' "$ANSIBLE/inventory.ini"
+	second_run_changes_nothing
+	for name in unknown both itself; do
+		sed -i "s/^cc3.*/cc3 ansible_host=$name/" "$ANSIBLE/inventory.ini"
+		not_played "item=cc3.*$name .*: set cmonha_ui_address" ''
+	done
+	mv "$ANSIBLE/inventory.ini.kept" "$ANSIBLE/inventory.ini"
+}
+
+no_hidden_reason() {
+	node_exec cc1 sh -c 'mkdir -p /etc/cmonha-ui/templates && echo "{{misspelt}}" >/etc/cmonha-ui/templates/haproxy.cfg'
+	not_played 'haproxy.cfg:1: .*misspelt' ''
+	node_exec cc1 rm /etc/cmonha-ui/templates/haproxy.cfg
+}
+
 t_run "a signed repository is served" signed_repository
 t_run "three machines with ssh" nodes_have_ssh
+t_run "ansible: a dry run works on new machines" dry_run
 t_run "ansible: installs from the signed repository, the leader is at the VIP" first_run
 t_run "ansible: the second run changes nothing" second_run_changes_nothing
+t_run "ansible: names in the inventory make the same file; one without a clear address is refused" names_in_the_inventory
+t_run "ansible: a task that hides its output shows why it failed" no_hidden_reason
 t_run "ansible: a changed cluster file rolls node by node, under load" change_rolls
 t_run "ansible: passwords from a vault are the same on every node, and shown nowhere" same_passwords
 t_run "ansible: wrong variables are refused, each by its own name" wrong_is_named

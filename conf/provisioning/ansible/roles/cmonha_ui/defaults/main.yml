@@ -4,8 +4,9 @@
 #   cmonha_ui_key          file with its public key, on the control machine
 #   cmonha_ui_vip          virtual IP, as ADDRESS/LENGTH
 #
-# Per host: its address in the cluster.
-cmonha_ui_address: "{{ ansible_host }}"
+# Per host, if its address in the cluster is not the one by which Ansible reaches it:
+#
+#   cmonha_ui_address      an address, or a name that has one on the control machine
 
 # Ports as LISTEN:PORT, only if the UI does not have the ports 443 or 80: '81:8443'.
 cmonha_ui_forward: ''

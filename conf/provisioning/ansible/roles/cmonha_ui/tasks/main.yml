@@ -1,6 +1,3 @@
-# The package is installed before the cluster file is there: then it changes nothing, and its
-# own program checks the file before it is copied.
-
 - name: Check the variables
   ansible.builtin.assert:
     that: item.right | bool
@@ -17,7 +14,7 @@
       right: "{{ cmonha_ui_vip | default('') is match('[0-9a-fA-F.:]+(/[0-9]+)?(, *[0-9a-fA-F.:]+(/[0-9]+)?)*$') }}"
       must_be: the virtual IP, as ADDRESS/LENGTH, is required
     - name: cmonha_ui_forward
-      right: "{{ cmonha_ui_forward is match('([0-9]+:[0-9]+(, *[0-9]+:[0-9]+)*)?$') }}"
+      right: "{{ cmonha_ui_forward is match('([0-9]+:[0-9]+(/[a-z]+)?(, *[0-9]+:[0-9]+(/[a-z]+)?)*)?$') }}"
       must_be: must be LISTEN:PORT, a list of them, or empty
     - name: cmonha_ui_settings
       right: "{{ cmonha_ui_settings is mapping and cmonha_ui_settings | difference(['cluster', 'ui', 'check']) == [] }}"
@@ -30,6 +27,22 @@
       must_be: 'must have every host of the play, and does not have {{ inventory_hostname }}'
   loop_control:
     label: '{{ item.name }}'
+
+# On the control machine, so that every node gets the same file.
+- name: Find the address of each node
+  ansible.builtin.command:
+    argv:
+      - '{{ ansible_playbook_python }}'
+      - '{{ role_path }}/files/address.py'
+      - '{{ hostvars[item].cmonha_ui_address | default(hostvars[item].ansible_host) | default(item) }}'
+      - '{{ cmonha_ui_vip }}'
+  loop: '{{ cmonha_ui_hosts }}'
+  register: cmonha_ui_addresses
+  delegate_to: localhost
+  vars:
+    ansible_become: false
+  changed_when: false
+  check_mode: false
 
 - name: Create the directory of apt's keys
   ansible.builtin.file:
@@ -55,53 +68,17 @@
       Signed-By: /etc/apt/keyrings/cmonha-ui.asc
   register: cmonha_ui_source
 
-- name: Update apt's lists
-  ansible.builtin.apt:
-    update_cache: true
-    cache_valid_time: '{{ 0 if cmonha_ui_source is changed else 3600 }}'
-  changed_when: false
+- name: Find out whether the package is installed
+  ansible.builtin.stat:
+    path: /usr/sbin/cmonha-ui
+  register: cmonha_ui_program
 
-- name: Install the package, with HAProxy, keepalived and xinetd
-  ansible.builtin.apt:
-    name: cmonha-ui
-    install_recommends: true
-    lock_timeout: 300
-
-- name: Write the cluster file, if it has no errors
-  ansible.builtin.template:
-    src: cluster.conf.j2
-    dest: /etc/cmonha-ui/cluster.conf
-    mode: '0644'
-    validate: /usr/sbin/cmonha-ui check %s
-
-- name: Write the passwords of the page of the cluster
-  ansible.builtin.copy:
-    dest: /etc/cmonha-ui/stats.passwords
-    mode: '0600'
-    content: |
-      admin {{ cmonha_ui_passwords.admin }}
-      stats {{ cmonha_ui_passwords.stats }}
-  when: cmonha_ui_passwords != {}
-  no_log: true
-
-- name: Find out whether the node differs from the file
-  ansible.builtin.command: cmonha-ui diff
-  register: cmonha_ui_diff
-  changed_when: false
-  failed_when: cmonha_ui_diff.rc > 1
-  check_mode: false
-  no_log: true # the difference of haproxy.cfg may show the password of its page
-
-- name: Apply the file
-  ansible.builtin.command: cmonha-ui apply
-  when: cmonha_ui_diff.rc == 1
+- name: Say what a dry run cannot try on a new machine
+  ansible.builtin.debug:
+    msg: the package would be installed, and the cluster file checked and applied
+  when: ansible_check_mode and not cmonha_ui_program.stat.exists
   changed_when: true
 
-- name: Wait until the node is well
-  ansible.builtin.command: cmonha-ui status
-  register: cmonha_ui_status
-  until: cmonha_ui_status.rc == 0
-  retries: 10
-  delay: 1
-  changed_when: false
-  check_mode: false
+- name: Install and configure
+  ansible.builtin.import_tasks: install.yml
+  when: not ansible_check_mode or cmonha_ui_program.stat.exists
