@@ -69,8 +69,9 @@ list_vips(
 
 		if ((vip.address.family == facts->self->address.family) ==
 		    of_own_family)
-			add_item(
-			    list, json_pack("{s:s}", "vip", prefix_format(&vip, text)));
+			add_item(list,
+			    json_pack("{s:s, s:b}", "vip", prefix_format(&vip, text),
+				"vip_ipv6", vip.address.family == AF_INET6));
 	}
 	return list;
 }

@@ -63,20 +63,20 @@ check(void)
 }
 
 static bool
-is_like_today(const char *directory, const char *name)
+are_alike(const char *directory, const char *other, const char *name)
 {
 	char *path = format_string("%s/%s", directory, name);
-	char *today = format_string(TODAY "/%s", name);
+	char *other_path = format_string("%s/%s", other, name);
 	struct text a = {0}, b = {0};
 	bool is;
 
 	ck_assert_int_eq(file_read(path, FILE_LIMIT, &a), 0);
-	ck_assert_int_eq(file_read(today, FILE_LIMIT, &b), 0);
+	ck_assert_int_eq(file_read(other_path, FILE_LIMIT, &b), 0);
 	is = text_equal(&a, &b);
 	text_free(&a);
 	text_free(&b);
 	free(path);
-	free(today);
+	free(other_path);
 	return is;
 }
 
@@ -84,7 +84,7 @@ is_like_today(const char *directory, const char *name)
 static void
 expect_of(const char *directory, const char *version, const struct edit *edit)
 {
-	bool is_old = !is_like_today(directory, edit->name);
+	bool is_old = !are_alike(directory, TODAY, edit->name);
 	char *unchanged = format_string("/%s: warning: is the unchanged template of "
 					"version %s",
 	    edit->name, version);
@@ -108,6 +108,7 @@ START_TEST(copies)
 {
 	struct dirent **versions;
 	int count = scandir("conf/released", &versions, NULL, versionsort);
+	char *named = copy_string(TODAY); /* the newest version with the same text */
 	int tried = 0;
 
 	while (count-- > 0) {
@@ -115,13 +116,18 @@ START_TEST(copies)
 		char *directory = format_string("conf/released/%s", version);
 
 		if (*version != '.') {
-			expect_of(directory, version, &edits[_i]);
+			if (!are_alike(directory, named, edits[_i].name)) {
+				free(named);
+				named = copy_string(directory);
+			}
+			expect_of(directory, strrchr(named, '/') + 1, &edits[_i]);
 			tried++;
 		}
 		free(directory);
 		free(versions[count]);
 	}
 	free(versions);
+	free(named);
 	ck_assert_int_ge(tried, 2);
 	expect_of(TODAY, "", &edits[_i]);
 }
