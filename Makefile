@@ -201,12 +201,25 @@ rpm: $(RPM_DIR)/SPECS/cmonha-ui.spec ## Build the RPM package into build/rpm/RPM
 	$(Q)rm -rf $(RPM_DIR)/RPMS && $(RPMBUILD) -bb $<
 	@ls $(RPM_DIR)/RPMS/*/*.rpm
 
-REPO_URL ?= https://packages.example.net/cmonha-ui
-repo: ## Signed apt and yum repositories in build/repo/. REPO_URL=https://… REPO_KEY=FINGERPRINT (else a test key) PACKAGES="…" (else built)
+REPO_DIR ?= build/repo
+repo: ## Publish into signed apt and yum repositories. REPO_DIR=build/repo REPO_URL=https://… REPO_KEY=FINGERPRINT (else a test key) PACKAGES="…" (else built) WITHDRAW=VERSION
 	@tests/setup repo
-	@[ -n "$(PACKAGES)" ] || $(MAKE) --no-print-directory deb rpm
-	$(Q)REPO_URL='$(REPO_URL)' REPO_KEY='$(REPO_KEY)' tests/repo/make build/repo $(or $(PACKAGES),$(DEB) $(RPM_DIR)/RPMS/*/*.rpm)
-	@echo "build/repo is to be served at $(REPO_URL); see build/repo/INSTALL"
+	@[ -n "$(PACKAGES)$(WITHDRAW)" ] || $(MAKE) --no-print-directory deb rpm
+	$(Q)REPO_URL='$(REPO_URL)' REPO_KEY='$(REPO_KEY)' KEY_HOME='$(or $(KEY_HOME),build/repo-key)' WITHDRAW='$(WITHDRAW)' \
+		tests/repo/make '$(REPO_DIR)' $(or $(PACKAGES),$(if $(WITHDRAW),,$(DEB) $(RPM_DIR)/RPMS/*/*.rpm))
+	@echo "published; see $(REPO_DIR)/INSTALL"
+
+DISTRIBUTION = $(or $(SUITE),$(shell . /etc/os-release && echo "$${PLATFORM_ID:-$$VERSION_CODENAME}" | sed 's/^platform://'))
+FOR_EL = $(filter el%,$(DISTRIBUTION))
+bundle: ## One file that installs a node without a network, into build/bundle/. SUITE=trixie (else this distribution) PACKAGE=FILE (else built) SOURCES=FILE
+	@[ -n "$(PACKAGE)" ] || $(MAKE) --no-print-directory $(if $(FOR_EL),rpm,deb)
+	$(Q)SOURCES='$(SOURCES)' tests/repo/bundle build/bundle $(DISTRIBUTION) \
+		$(or $(PACKAGE),$(if $(FOR_EL),$(RPM_DIR)/RPMS/*/cmonha-ui-$(VERSION)-*.rpm,$(DEB)))
+
+check-bundle: ## The bundles of both packages on nodes without any repository
+	@tests/setup lab && tests/setup repo
+	@$(MAKE) --no-print-directory deb rpm
+	@tests/repo/offline $(DEB) && tests/repo/offline $(RPM_DIR)/RPMS/*/*.rpm
 
 check-packages: ## lintian of two suites, rpmlint, reproducible, source RPM, dnf against the signed repository
 	@tests/setup lab && tests/setup repo
@@ -371,5 +384,5 @@ clean: ## Remove the build directory
 help: ## List the targets
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  \1\t\2/p' $(firstword $(MAKEFILE_LIST)) | expand -t 18
 
-.PHONY: $(RPM_DIR)/SPECS/cmonha-ui.spec all install install-selinux deb deb-old srpm rpm rpm-old repo check-packages check-debian check-provisioning check-monitoring check-el check-mixed check-upgrade check-neighbours check-unit check-cli check-contract check-golden golden-update manual check-versions check-browser check-person screenshots check fuzz demo faults nemesis soak slow-network bench lab-down format clean help
+.PHONY: $(RPM_DIR)/SPECS/cmonha-ui.spec all install install-selinux deb deb-old srpm rpm rpm-old repo bundle check-bundle check-packages check-debian check-provisioning check-monitoring check-el check-mixed check-upgrade check-neighbours check-unit check-cli check-contract check-golden golden-update manual check-versions check-browser check-person screenshots check fuzz demo faults nemesis soak slow-network bench lab-down format clean help
 .SECONDARY:
