@@ -297,7 +297,7 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 		    facts, place_of_interface(source, facts->self, label), problems);
 		if (problems->errors == errors)
 			vip_check_subnets(cluster, facts, vip, problems);
-		/* An image has not the interfaces of this host. */
+		/* An image does not have the interfaces of this host. */
 		if (problems->errors == errors &&
 		    (machine->services || !*machine->root) &&
 		    if_nametoindex(facts->interface))

@@ -71,7 +71,7 @@ add_listener_users(const struct machine *machine, struct text *defaults)
 	struct text users = {0};
 	const char *reason;
 
-	/* An image has not the listeners of this host. */
+	/* An image does not have the listeners of this host. */
 	if ((machine->services || !*machine->root) &&
 	    machine_read_applied(machine, applied) == 0 &&
 	    network_local_addresses(addresses) == 0)

@@ -56,7 +56,7 @@ struct server {
 	int listener; /* -1: the server ends with its last client */
 	int linger;   /* milliseconds */
 	clock_ms_t check_files_at, check_program_at;
-	size_t limit, strangers;
+	size_t limit, forbidden;
 	size_t used; /* places up to the last client */
 	struct pollfd fds[FD_CLIENTS + CONNECTIONS_MAX];
 	struct client clients[CONNECTIONS_MAX];
@@ -68,7 +68,7 @@ close_client(struct server *server, struct client *client)
 	close(client->fd);
 	text_free(&client->response);
 	if (!client->allowed)
-		server->strangers--;
+		server->forbidden--;
 	client->phase = PHASE_FREE;
 	client->fd = -1;
 	client->deadline = INT64_MAX;
@@ -216,7 +216,7 @@ add_client(struct server *server, int fd, const struct sockaddr_storage *from)
 	bool allowed = address_from_socket((const struct sockaddr *)from, &address) &&
 		       access_allows(server->config, &address);
 
-	if (!allowed && server->strangers >= STRANGERS_MAX) {
+	if (!allowed && server->forbidden >= FORBIDDEN_MAX) {
 		server->responder.counters.dropped++;
 		close(fd);
 		return;
@@ -233,7 +233,7 @@ add_client(struct server *server, int fd, const struct sockaddr_storage *from)
 	http_request_init(&client->request);
 	client->request.is_local = address_is_loopback(&address) ||
 				   address_equal(&address, &server->config->address);
-	server->strangers += !allowed;
+	server->forbidden += !allowed;
 	if (server->used <= place)
 		server->used = place + 1;
 	read_client(server, client);

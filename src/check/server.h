@@ -9,7 +9,7 @@
 #include "probe/config.h"
 
 #define CONNECTIONS_MAX 1024
-#define STRANGERS_MAX   32 /* of them from clients that are not allowed */
+#define FORBIDDEN_MAX   32 /* of them from clients that are not allowed */
 
 /*
  * Serves a listening socket until SIGTERM or SIGINT, which it blocks, or until the

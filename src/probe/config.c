@@ -146,7 +146,7 @@ set_default_cluster(struct config *config)
 	};
 }
 
-/* No cluster file: a plain replacement of the recipe's script. */
+/* No cluster file: replaces the check script of a manual setup. */
 static void
 use_cmon_env(struct config *config, const struct cmon_env *env)
 {

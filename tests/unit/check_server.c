@@ -474,14 +474,14 @@ expect_one_refusal_in_log(const char *client)
 START_TEST(strangers_are_turned_away)
 {
 	char own[ADDRESS_TEXT_MAX];
-	int fds[2 * STRANGERS_MAX];
+	int fds[2 * FORBIDDEN_MAX];
 
 	if (!local_address_find(own))
 		return;
-	for (int i = 0; i < 2 * STRANGERS_MAX; i++)
+	for (int i = 0; i < 2 * FORBIDDEN_MAX; i++)
 		fds[i] = served_connect_from(own);
-	for (int i = 0; i < 2 * STRANGERS_MAX; i++) {
-		if (i < STRANGERS_MAX) {
+	for (int i = 0; i < 2 * FORBIDDEN_MAX; i++) {
+		if (i < FORBIDDEN_MAX) {
 			served_send(fds[i], "GET / HTTP/1.0\r\n\r\n");
 			served_expect(served_receive(fds[i]),
 			    "HTTP/1.1 403 Forbidden\r\n", "\"allow\"");
