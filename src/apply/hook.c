@@ -31,10 +31,8 @@
 /* Below systemd's default limit of a start, 90 s. */
 #define ADDRESS_MS      60000
 #define ADDRESS_POLL_MS 100
-/* Until the other nodes are reached; then they are taken for off. */
-#define PEERS_MS      5000
-#define PEER_MS       100
-#define PEERS_POLL_MS 50
+#define PEERS_POLL_MS   50
+#define RESIGN_MS       3000
 
 /* Reads and writes whole files below the machine's root. 0, or -1 after a message. */
 static int
@@ -166,44 +164,21 @@ wait_for_address(const struct node *node, struct local_addresses *addresses)
 	return 0;
 }
 
-/* A connection, or its refusal, shows that frames pass in both directions. */
-static bool
-is_reachable(
-    const struct cluster *cluster, const struct node *self, const struct node *node)
-{
-	int port = node->roles & NODE_CONTROLLER ? cluster->check_port
-						 : cluster->forwards.at[0].listen;
-	int fd = network_begin_connect(
-	    address_source(&self->address, &node->address), &node->address, port);
-	struct pollfd wait = {.fd = fd, .events = POLLOUT};
-	bool reachable =
-	    fd < 0 ? errno == ECONNREFUSED
-		   : poll(&wait, 1, PEER_MS) == 1 &&
-			 (network_finish_connect(fd) == 0 || errno == ECONNREFUSED);
-
-	if (fd >= 0)
-		close(fd);
-	return reachable;
-}
-
-/*
- * A switch may not forward frames for some seconds after a link came up (spanning tree,
- * LACP). A keepalived that starts meanwhile hears nobody, becomes active, and with the
- * higher priority stays so when the port forwards: that is preemption. A node whose
- * peers are all off waits in vain, but for five seconds only.
- */
+/* The link may just have come up: watch/fitness.h says why that matters. */
 static void
 wait_for_peers(const struct cluster *cluster, const struct node *self)
 {
-	clock_ms_t deadline = clock_now() + PEERS_MS;
+	clock_ms_t deadline = clock_now() + NETWORK_FORWARDS_MS;
+	struct address peers[NODES_MAX];
+	size_t count = 0;
 
-	if (cluster->node_count < 2)
-		return;
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (&cluster->nodes[i] != self)
+			peers[count++] = cluster->nodes[i].address;
 	while (clock_left(deadline) > 0) {
-		for (size_t i = 0; i < cluster->node_count; i++)
-			if (&cluster->nodes[i] != self &&
-			    is_reachable(cluster, self, &cluster->nodes[i]))
-				return;
+		if (!count || network_reaches_any(
+				  &self->address, peers, count, cluster->check_port))
+			return;
 		poll(NULL, 0, PEERS_POLL_MS);
 	}
 	log_info("no other node can be reached: starting without them");
@@ -245,9 +220,7 @@ prepare_vrrp_directory(const struct machine *machine)
 {
 	const char *root = machine->root;
 
-	if (!vrrp_has_fitness(root) && vrrp_set_fit(root, vrrp_is_fit(root)) < 0)
-		return EX_OSERR;
-	return vrrp_make_fifo(root) < 0 ? EX_OSERR : 0;
+	return vrrp_make_fitness(root) < 0 || vrrp_make_fifo(root) < 0 ? EX_OSERR : 0;
 }
 
 static int
@@ -257,6 +230,31 @@ keepalived_starting(const struct machine *machine)
 
 	if (status == 0 && wait_for_own_network(machine) < 0)
 		status = EX_TEMPFAIL;
+	if (status == 0)
+		vrrp_keep_instance(machine->root);
+	return status;
+}
+
+/*
+ * An active keepalived stays so through a reload, and would take new virtual IPs that
+ * other nodes have had since their apply. So the watcher makes it resign first.
+ */
+static int
+keepalived_reloading(const struct machine *machine)
+{
+	struct local_addresses *addresses = allocate(sizeof(*addresses));
+	clock_ms_t deadline = clock_now() + RESIGN_MS;
+	int status = prepare_vrrp_directory(machine);
+	struct vrrp_instance before, next;
+
+	vrrp_read_instance(machine->root, &before);
+	vrrp_keep_instance(machine->root);
+	vrrp_read_instance(machine->root, &next);
+	while (vrrp_instance_moves(&before, &next) && clock_left(deadline) > 0 &&
+	       network_local_addresses(addresses) == 0 &&
+	       network_find(addresses, &before.vips.at[0]))
+		poll(NULL, 0, ADDRESS_POLL_MS);
+	free(addresses);
 	return status;
 }
 
@@ -406,7 +404,7 @@ hook_find(const char *name)
 	    {"haproxy-stopped", haproxy_stopped},
 	    {"haproxy-alive", haproxy_alive},
 	    {"keepalived-starting", keepalived_starting},
-	    {"keepalived-reloading", prepare_vrrp_directory},
+	    {"keepalived-reloading", keepalived_reloading},
 	    {"keepalived-stopped", keepalived_stopped},
 	    {"leader-starting", leader_starting},
 	    {"ui-changed", ui_changed},

@@ -1,6 +1,7 @@
 #include "apply/vip_holder.h"
 
 #include <string.h>
+#include <unistd.h>
 
 #include "base/neighbour.h"
 #include "base/network.h"
@@ -18,6 +19,38 @@ is_on_link(const struct host_facts *facts, const struct address *address)
 		    prefix_contains(&local->prefix, address))
 			return true;
 	}
+	return false;
+}
+
+static bool
+has_check(const struct cluster *cluster, const struct address *address)
+{
+	int fd = network_connect(address, cluster->check_port, clock_now() + QUERY_MS);
+
+	if (fd >= 0)
+		close(fd);
+	return fd >= 0;
+}
+
+/*
+ * Whether the holder may be a node that this one replaces, which no file here names: it
+ * has a check, and so has another node, so the cluster exists. The watcher waits for
+ * it.
+ */
+static bool
+may_be_replaced(const struct cluster *cluster, const struct cluster *applied,
+    const struct node *self, const struct address *vip)
+{
+	bool is_in_use = !applied;
+
+	for (size_t i = 0; applied && i < applied->vips.count; i++)
+		is_in_use |= address_equal(&applied->vips.at[i].address, vip);
+	if (!is_in_use || !has_check(cluster, vip))
+		return false;
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (&cluster->nodes[i] != self &&
+		    has_check(cluster, &cluster->nodes[i].address))
+			return true;
 	return false;
 }
 
@@ -57,8 +90,8 @@ vip_holder_check(const struct cluster *cluster, const struct cluster *applied,
 		if (!network_find(facts->addresses, &applied->nodes[i].address))
 			list[count++] =
 			    (struct neighbour){.address = applied->nodes[i].address};
-	if (vips == 0 ||
-	    neighbour_query(facts->interface, list, count, vips, QUERY_MS) < 0)
+	if (vips == 0 || neighbour_query(facts->interface, &facts->self->address, list,
+			     count, vips, QUERY_MS) < 0)
 		return;
 	for (size_t i = 0; i < vips; i++) {
 		const unsigned char *mac = list[i].mac;
@@ -71,6 +104,12 @@ vip_holder_check(const struct cluster *cluster, const struct cluster *applied,
 		if (!list[i].answered || peer)
 			continue;
 		address_format(&list[i].address, name);
+		if (may_be_replaced(cluster, applied, facts->self, &list[i].address)) {
+			problem_warning(problems, place,
+			    "%s is on a node that this file does not have: when the other nodes have this file, run \"cmonha-ui remove\" there",
+			    name);
+			continue;
+		}
 		(certain ? problem_error : problem_warning)(problems, place,
 		    "%s is used by another machine, with the MAC address "
 		    "%02x:%02x:%02x:%02x:%02x:%02x, which %s a node of this cluster: "

@@ -24,6 +24,12 @@ clock_left(clock_ms_t deadline)
 	return left > INT_MAX ? INT_MAX : (int)left;
 }
 
+void
+clock_count_down(int *left, int milliseconds)
+{
+	*left = *left > milliseconds ? *left - milliseconds : 0;
+}
+
 const char *
 clock_stamp(char *buffer)
 {

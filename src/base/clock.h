@@ -14,6 +14,9 @@ clock_ms_t clock_now(void);
 /* Milliseconds until the deadline, 0 to INT_MAX, as poll(2) expects. */
 int clock_left(clock_ms_t deadline);
 
+/* For a timer that is kept as the milliseconds that are left: it stops at 0. */
+void clock_count_down(int *left, int milliseconds);
+
 /* The wall clock as "2026-11-22T20:21:12.538Z", into a buffer of CLOCK_STAMP_MAX. */
 #define CLOCK_STAMP_MAX 32
 const char *clock_stamp(char *buffer);

@@ -13,13 +13,6 @@
 
 #define REPEAT_MS 200
 
-struct link {
-	int fds[2]; /* ARP and ICMPv6; -1: none */
-	int index;
-	unsigned char mac[MAC_LENGTH];
-	struct in_addr sender; /* of ARP; 0: none */
-};
-
 /* And an advertisement, which has the same form. */
 struct solicitation {
 	struct nd_neighbor_solicit body;
@@ -28,7 +21,8 @@ struct solicitation {
 };
 
 static void
-send_arp(const struct link *link, const struct address *target, bool with_sender)
+send_arp(const struct neighbour_link *link, const struct address *target,
+    const struct address *sender)
 {
 	struct sockaddr_ll to = {.sll_family = AF_PACKET,
 	    .sll_protocol = htons(ETHERTYPE_ARP),
@@ -42,23 +36,20 @@ send_arp(const struct link *link, const struct address *target, bool with_sender
 
 	memset(to.sll_addr, 0xff, MAC_LENGTH);
 	memcpy(query.arp_sha, link->mac, MAC_LENGTH);
-	if (with_sender)
-		memcpy(query.arp_spa, &link->sender, 4);
+	if (sender && sender->family == AF_INET)
+		memcpy(query.arp_spa, &sender->v4, 4);
 	memcpy(query.arp_tpa, &target->v4, 4);
-	/* A lost query is repeated, so an error is like a lost one. */
 	sendto(
 	    link->fds[0], &query, sizeof(query), 0, (struct sockaddr *)&to, sizeof(to));
 }
 
-/* To the group of hosts whose addresses end so, RFC 4291 section 2.7.1. */
+/* To all hosts, as ARP is, so that those without the address see who asks for it. */
 static void
-send_solicitation(const struct link *link, const struct address *target)
+send_solicitation(const struct neighbour_link *link, const struct address *target)
 {
-	const unsigned char *low = &target->v6.s6_addr[13];
 	struct sockaddr_in6 to = {.sin6_family = AF_INET6,
 	    .sin6_scope_id = (uint32_t)link->index,
-	    .sin6_addr.s6_addr = {
-		0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xff, low[0], low[1], low[2]}};
+	    .sin6_addr.s6_addr = {0xff, 2, [15] = 1}};
 	struct solicitation query = {.body.nd_ns_type = ND_NEIGHBOR_SOLICIT,
 	    .body.nd_ns_target = target->v6,
 	    .option = {.nd_opt_type = ND_OPT_SOURCE_LINKADDR, .nd_opt_len = 1}};
@@ -68,31 +59,66 @@ send_solicitation(const struct link *link, const struct address *target)
 	    link->fds[1], &query, sizeof(query), 0, (struct sockaddr *)&to, sizeof(to));
 }
 
-/* The next answer, of either kind; false if there is none. */
+void
+neighbour_ask(const struct neighbour_link *link, const struct address *target,
+    const struct address *sender)
+{
+	if (target->family == AF_INET)
+		send_arp(link, target, sender);
+	else
+		send_solicitation(link, target);
+}
+
 static bool
-receive(const struct link *link, struct neighbour *answer)
+receive_arp(int fd, struct neighbour_message *message)
 {
 	struct ether_arp arp;
-	struct solicitation advertisement;
+	ssize_t got = recv(fd, &arp, sizeof(arp), 0);
 
-	*answer = (struct neighbour){.answered = true};
-	if (recv(link->fds[0], &arp, sizeof(arp), MSG_DONTWAIT) == sizeof(arp)) {
-		answer->address.family = AF_INET;
-		memcpy(&answer->address.v4, arp.arp_spa, 4);
-		memcpy(answer->mac, arp.arp_sha, MAC_LENGTH);
-		return true;
-	}
-	if (recv(link->fds[1], &advertisement, sizeof(advertisement), MSG_DONTWAIT) !=
-	    sizeof(advertisement))
+	if (got != sizeof(arp) || arp.arp_hln != MAC_LENGTH || arp.arp_pln != 4)
+		return got >= 0;
+	if (memcmp(arp.arp_spa, arp.arp_tpa, 4) == 0)
+		message->kind = NEIGHBOUR_ANNOUNCES;
+	else if (arp.arp_op == htons(ARPOP_REPLY))
+		message->kind = NEIGHBOUR_ANSWERS;
+	message->address.family = AF_INET;
+	memcpy(&message->address.v4,
+	    message->kind == NEIGHBOUR_ASKS ? arp.arp_tpa : arp.arp_spa, 4);
+	memcpy(message->mac, arp.arp_sha, MAC_LENGTH);
+	return true;
+}
+
+static bool
+receive_icmp(int fd, struct neighbour_message *message)
+{
+	struct solicitation icmp;
+	ssize_t got = recv(fd, &icmp, sizeof(icmp), 0);
+
+	if (got != sizeof(icmp) || icmp.option.nd_opt_type > ND_OPT_TARGET_LINKADDR)
+		return got >= 0;
+	if (icmp.body.nd_ns_type == ND_NEIGHBOR_ADVERT)
+		message->kind = icmp.body.nd_ns_reserved & ND_NA_FLAG_SOLICITED
+				    ? NEIGHBOUR_ANSWERS
+				    : NEIGHBOUR_ANNOUNCES;
+	message->address.family = AF_INET6;
+	message->address.v6 = icmp.body.nd_ns_target;
+	memcpy(message->mac, icmp.mac, MAC_LENGTH);
+	return true;
+}
+
+bool
+neighbour_receive(const struct neighbour_link *link, struct neighbour_message *message)
+{
+	*message = (struct neighbour_message){.kind = NEIGHBOUR_ASKS};
+	if (!receive_arp(link->fds[0], message) && !receive_icmp(link->fds[1], message))
 		return false;
-	answer->address.family = AF_INET6;
-	answer->address.v6 = advertisement.body.nd_ns_target;
-	memcpy(answer->mac, advertisement.mac, MAC_LENGTH);
+	if (memcmp(message->mac, link->mac, MAC_LENGTH) == 0)
+		message->address.family = AF_UNSPEC;
 	return true;
 }
 
 static int
-open_link(const char *interface, struct link *link)
+open_link(const char *interface, struct neighbour_link *link)
 {
 	struct sockaddr_ll name = {
 	    .sll_family = AF_PACKET, .sll_protocol = htons(ETHERTYPE_ARP)};
@@ -101,9 +127,9 @@ open_link(const char *interface, struct link *link)
 	const int hops = 255; /* which shows that no router was between */
 
 	strncpy(request.ifr_name, interface, sizeof(request.ifr_name) - 1);
-	*link = (struct link){.fds = {-1, -1}};
+	*link = (struct neighbour_link){.fds = {-1, -1}};
 	/* Without a protocol it receives nothing before it is bound. */
-	link->fds[0] = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	link->fds[0] = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (link->fds[0] < 0 || ioctl(link->fds[0], SIOCGIFINDEX, &request) < 0)
 		return -1;
 	name.sll_ifindex = link->index = request.ifr_ifindex;
@@ -115,11 +141,11 @@ open_link(const char *interface, struct link *link)
 		return -1;
 	}
 	memcpy(link->mac, request.ifr_hwaddr.sa_data, MAC_LENGTH);
-	if (ioctl(link->fds[0], SIOCGIFADDR, &request) == 0)
-		link->sender = ((struct sockaddr_in *)&request.ifr_addr)->sin_addr;
 	/* This host may have no IPv6. */
-	link->fds[1] = socket(AF_INET6, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_ICMPV6);
+	link->fds[1] =
+	    socket(AF_INET6, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMPV6);
 	ICMP6_FILTER_SETBLOCKALL(&filter);
+	ICMP6_FILTER_SETPASS(ND_NEIGHBOR_SOLICIT, &filter);
 	ICMP6_FILTER_SETPASS(ND_NEIGHBOR_ADVERT, &filter);
 	setsockopt(link->fds[1], IPPROTO_ICMPV6, ICMP6_FILTER, &filter, sizeof(filter));
 	setsockopt(
@@ -129,61 +155,71 @@ open_link(const char *interface, struct link *link)
 	return 0;
 }
 
-/* Takes what has arrived; how many of the list have answered by it. */
-static size_t
-read_answers(const struct link *link, struct neighbour *list, size_t count)
+int
+neighbour_open(struct neighbour_link *link, const char *interface)
 {
-	struct neighbour answer;
+	int result = open_link(interface, link), kept_errno = errno;
+
+	if (result < 0)
+		neighbour_close(link);
+	errno = kept_errno;
+	return result;
+}
+
+void
+neighbour_close(struct neighbour_link *link)
+{
+	for (int i = 0; i < 2; i++) {
+		if (link->fds[i] >= 0)
+			close(link->fds[i]);
+		link->fds[i] = -1;
+	}
+}
+
+/* Reads one message; how many of the list have answered by it. */
+static size_t
+read_answer(const struct neighbour_link *link, struct neighbour *list, size_t count)
+{
+	struct neighbour_message message;
 	size_t found = 0;
 
-	while (receive(link, &answer))
-		for (size_t i = 0; i < count; i++)
-			if (!list[i].answered &&
-			    address_equal(&list[i].address, &answer.address) &&
-			    memcmp(answer.mac, link->mac, MAC_LENGTH) != 0) {
-				list[i] = answer;
-				found++;
-			}
+	if (!neighbour_receive(link, &message) || message.kind == NEIGHBOUR_ASKS)
+		return 0;
+	for (size_t i = 0; i < count; i++)
+		if (!list[i].answered &&
+		    address_equal(&list[i].address, &message.address)) {
+			list[i].answered = true;
+			memcpy(list[i].mac, message.mac, MAC_LENGTH);
+			found++;
+		}
 	return found;
 }
 
-static void
-send_queries(
-    const struct link *link, const struct neighbour *list, size_t count, size_t probes)
-{
-	for (size_t i = 0; i < count; i++)
-		if (list[i].answered)
-			continue;
-		else if (list[i].address.family == AF_INET)
-			send_arp(link, &list[i].address, i >= probes);
-		else
-			send_solicitation(link, &list[i].address);
-}
-
 int
-neighbour_query(const char *interface, struct neighbour *list, size_t count,
-    size_t probes, int milliseconds)
+neighbour_query(const char *interface, const struct address *sender,
+    struct neighbour *list, size_t count, size_t probes, int milliseconds)
 {
 	clock_ms_t deadline = clock_now() + milliseconds;
-	struct link link;
+	struct neighbour_link link;
 	size_t left = count;
-	int result = open_link(interface, &link);
-	int kept_errno = errno;
 
-	while (result == 0 && left && clock_left(deadline) > 0) {
+	if (neighbour_open(&link, interface) < 0)
+		return -1;
+	while (left && clock_left(deadline) > 0) {
 		struct pollfd wait[] = {{.fd = link.fds[0], .events = POLLIN},
 		    {.fd = link.fds[1], .events = POLLIN}};
 		clock_ms_t next = clock_now() + REPEAT_MS;
 
-		send_queries(&link, list, count, probes);
+		for (size_t i = 0; i < count; i++)
+			if (!list[i].answered)
+				neighbour_ask(&link, &list[i].address,
+				    i < probes ? NULL : sender);
 		if (next > deadline)
 			next = deadline;
-		while (left && poll(wait, 2, clock_left(next)) > 0)
-			left -= read_answers(&link, list, count);
+		while (
+		    left && clock_left(next) > 0 && poll(wait, 2, clock_left(next)) > 0)
+			left -= read_answer(&link, list, count);
 	}
-	for (int i = 0; i < 2; i++)
-		if (link.fds[i] >= 0)
-			close(link.fds[i]);
-	errno = kept_errno;
-	return result;
+	neighbour_close(&link);
+	return 0;
 }

@@ -12,6 +12,37 @@
 
 #define MAC_LENGTH 6
 
+struct neighbour_link {
+	int fds[2]; /* ARP and ICMPv6; -1: none */
+	int index;
+	unsigned char mac[MAC_LENGTH];
+};
+
+/* An announcement is a gratuitous ARP, or an unsolicited neighbour advertisement. */
+enum neighbour_kind { NEIGHBOUR_ASKS, NEIGHBOUR_ANSWERS, NEIGHBOUR_ANNOUNCES };
+
+struct neighbour_message {
+	enum neighbour_kind kind;
+	struct address address;        /* that it is about; AF_UNSPEC: ignore it */
+	unsigned char mac[MAC_LENGTH]; /* of its sender */
+};
+
+/* 0, or -1 with errno: EPERM, or ENOTSUP if the interface is not Ethernet. */
+int neighbour_open(struct neighbour_link *link, const char *interface);
+void neighbour_close(struct neighbour_link *link);
+
+/*
+ * Asks all hosts who has the target. `sender` is this host's address; NULL makes it a
+ * probe, as RFC 5227 demands for an address that may be in use. An error is like a
+ * loss.
+ */
+void neighbour_ask(const struct neighbour_link *link, const struct address *target,
+    const struct address *sender);
+
+/* The next message that has arrived; false if there is none. */
+bool
+neighbour_receive(const struct neighbour_link *link, struct neighbour_message *message);
+
 struct neighbour {
 	struct address address;
 	bool answered;
@@ -20,11 +51,10 @@ struct neighbour {
 
 /*
  * Queries all of the list at once on the interface, every 200 ms, until all have
- * answered or the time is over. The first `probes` of the list are queried without a
- * sender in IPv4, as RFC 5227 demands for an address that may be in use. 0, or -1 with
- * errno: EPERM, or ENOTSUP if the interface is not Ethernet.
+ * answered or the time is over. The first `probes` of the list are queried by probes,
+ * the others from `sender`. 0, or -1 as neighbour_open().
  */
-int neighbour_query(const char *interface, struct neighbour *list, size_t count,
-    size_t probes, int milliseconds);
+int neighbour_query(const char *interface, const struct address *sender,
+    struct neighbour *list, size_t count, size_t probes, int milliseconds);
 
 #endif

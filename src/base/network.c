@@ -205,3 +205,31 @@ network_connect_path(const char *path, clock_ms_t deadline)
 	}
 	return open_connection((struct sockaddr *)&to, sizeof(to), deadline);
 }
+
+bool
+network_reaches_any(
+    const struct address *own, const struct address *hosts, size_t count, int port)
+{
+	struct pollfd *attempts = allocate(count * sizeof(*attempts));
+	bool reached = false;
+
+	for (size_t i = 0; i < count; i++) {
+		attempts[i].events = POLLOUT;
+		attempts[i].fd = network_begin_connect(
+		    address_source(own, &hosts[i]), &hosts[i], port);
+		if (attempts[i].fd < 0 && errno == ECONNREFUSED)
+			reached = true;
+	}
+	poll(attempts, count, reached ? 0 : NETWORK_REACH_MS);
+	for (size_t i = 0; i < count; i++) {
+		if (attempts[i].fd < 0)
+			continue;
+		if (attempts[i].revents &&
+		    (network_finish_connect(attempts[i].fd) == 0 ||
+			errno == ECONNREFUSED))
+			reached = true;
+		close(attempts[i].fd);
+	}
+	free(attempts);
+	return reached;
+}

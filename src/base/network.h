@@ -56,6 +56,17 @@ int network_begin_connect(
  */
 int network_finish_connect(int fd);
 
+/*
+ * Whether frames pass between `own` and one of the hosts, in both directions: it
+ * accepts or refuses a connection within NETWORK_REACH_MS. After a link came up, a
+ * switch may forward none for NETWORK_FORWARDS_MS (spanning tree, LACP); hosts that
+ * cannot be reached for longer are taken for off.
+ */
+#define NETWORK_REACH_MS    200
+#define NETWORK_FORWARDS_MS 5000
+bool network_reaches_any(
+    const struct address *own, const struct address *hosts, size_t count, int port);
+
 /* The same as network_connect() for a Unix stream socket. ENAMETOOLONG: see unix(7). */
 int network_connect_path(const char *path, clock_ms_t deadline);
 

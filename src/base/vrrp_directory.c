@@ -20,6 +20,8 @@
 #define FITNESS     VRRP_DIRECTORY "/fault"
 #define FITNESS_OLD RUNTIME_DIRECTORY "/haproxy.gone"
 #define INTERFACE   VRRP_DIRECTORY "/interface"
+#define LOADED      VRRP_DIRECTORY "/loaded.conf"
+#define CONFIGURED  CONFIG_DIRECTORY "/keepalived.conf"
 #define LINE_LIMIT  64
 
 /*
@@ -28,7 +30,7 @@
  * no space for another one.
  */
 static int
-write_line(const char *root, const char *target, unsigned number)
+write_line(const char *root, const char *target, unsigned number, int flags)
 {
 	char *path = format_string("%s%s", root, target);
 	char *slash = strrchr(path, '/');
@@ -37,9 +39,11 @@ write_line(const char *root, const char *target, unsigned number)
 	*slash = '\0';
 	file_make_directories(path);
 	*slash = '/';
-	fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644);
+	fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | flags, 0644);
 	length = fd < 0 ? -1 : dprintf(fd, "%u\n", number);
-	if (length < 0 || ftruncate(fd, length) < 0) {
+	if (fd < 0 && errno == EEXIST) {
+		length = 0;
+	} else if (length < 0 || ftruncate(fd, length) < 0) {
 		log_warn("%s: cannot write", path);
 		length = -1;
 	}
@@ -68,9 +72,9 @@ read_line(const char *root, const char *target)
 int
 vrrp_set_fit(const char *root, bool fit)
 {
-	int result = write_line(root, FITNESS, !fit);
+	int result = write_line(root, FITNESS, !fit, 0);
 
-	return write_line(root, FITNESS_OLD, !fit) < 0 ? -1 : result;
+	return write_line(root, FITNESS_OLD, !fit, 0) < 0 ? -1 : result;
 }
 
 bool
@@ -81,14 +85,13 @@ vrrp_is_fit(const char *root)
 	return (number < 0 ? read_line(root, FITNESS_OLD) : number) == 0;
 }
 
-bool
-vrrp_has_fitness(const char *root)
+int
+vrrp_make_fitness(const char *root)
 {
-	char *path = format_string("%s%s", root, FITNESS);
-	bool exists = file_exists(path);
+	bool fit = vrrp_is_fit(root);
+	int result = write_line(root, FITNESS, !fit, O_EXCL);
 
-	free(path);
-	return exists;
+	return write_line(root, FITNESS_OLD, !fit, O_EXCL) < 0 ? -1 : result;
 }
 
 int
@@ -110,7 +113,7 @@ vrrp_make_fifo(const char *root)
 int
 vrrp_set_interface(const char *root, unsigned number)
 {
-	return write_line(root, INTERFACE, number);
+	return write_line(root, INTERFACE, number, 0);
 }
 
 unsigned
@@ -119,4 +122,50 @@ vrrp_interface(const char *root)
 	int64_t number = read_line(root, INTERFACE);
 
 	return number > 0 ? (unsigned)number : 0;
+}
+
+static int
+read_whole(const char *root, const char *target, struct text *content)
+{
+	char *path = format_string("%s%s", root, target);
+	int result = file_read(path, FILE_LIMIT, content);
+
+	free(path);
+	return result;
+}
+
+void
+vrrp_keep_instance(const char *root)
+{
+	char *path = format_string("%s%s", root, LOADED);
+	struct text content = {0};
+
+	if (read_whole(root, CONFIGURED, &content) < 0 ||
+	    file_replace(path, &content, 0600) < 0)
+		unlink(path);
+	text_free(&content);
+	free(path);
+}
+
+/* There is no copy if /run is full, or keepalived runs since an earlier version. */
+void
+vrrp_read_instance(const char *root, struct vrrp_instance *instance)
+{
+	struct text content = {0};
+
+	if (read_whole(root, LOADED, &content) < 0)
+		read_whole(root, CONFIGURED, &content);
+	vrrp_instance_parse(text_string(&content), instance);
+	text_free(&content);
+}
+
+int64_t
+vrrp_instance_stamp(const char *root)
+{
+	char *path = format_string("%s%s", root, LOADED);
+	struct stat status = {.st_ino = 0};
+
+	stat(path, &status);
+	free(path);
+	return status.st_mtim.tv_sec * INT64_C(1000000000) + status.st_mtim.tv_nsec;
 }

@@ -9,6 +9,7 @@
 #include <stdbool.h>
 
 #include "base/paths.h"
+#include "base/vrrp_instance.h"
 
 /* keepalived.conf(5), vrrp_notify_fifo: each change of state, in order. */
 #define VRRP_FIFO VRRP_DIRECTORY "/transitions"
@@ -21,8 +22,8 @@
 int vrrp_set_fit(const char *root, bool fit);
 /* Whether it says so; false if it does not exist. */
 bool vrrp_is_fit(const char *root);
-/* Whether it exists, whatever it says. */
-bool vrrp_has_fitness(const char *root);
+/* Makes it if it is missing, and never overwrites what those two have written. */
+int vrrp_make_fitness(const char *root);
 
 /*
  * Makes the FIFO, mode 0600, if it does not exist; otherwise keepalived would make and
@@ -37,5 +38,14 @@ int vrrp_make_fifo(const char *root);
  */
 int vrrp_set_interface(const char *root, unsigned number);
 unsigned vrrp_interface(const char *root);
+
+/*
+ * The instance that keepalived runs, which is not that of its file between an apply and
+ * the reload: its unit keeps a copy whenever it loads the file.
+ * The stamp is another one after each time.
+ */
+void vrrp_keep_instance(const char *root);
+void vrrp_read_instance(const char *root, struct vrrp_instance *instance);
+int64_t vrrp_instance_stamp(const char *root);
 
 #endif

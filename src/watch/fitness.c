@@ -2,68 +2,65 @@
 
 #include <stddef.h>
 
-#include "base/log.h"
-#include "base/vrrp_directory.h"
+#include "base/network.h"
 
 void
-fitness_note_network(struct fitness *fitness, struct own_network *network,
-    const struct settings *settings)
+fitness_pass(struct fitness *fitness, int milliseconds)
 {
-	if (network->has_address)
-		fitness->address_missing_since = 0;
-	else if (!fitness->address_missing_since)
-		fitness->address_missing_since = clock_now();
-	if (!network->is_running || network->was_down)
-		fitness->link_was_down = true;
-	network->was_down = false;
-	if (network->is_running && fitness->link_was_down && network->has_address) {
-		fitness->link_was_down = false;
-		fitness->peers_until = clock_now() + PEERS_WAIT_MS;
-	}
-	if (fitness->peers_until &&
-	    (!settings->peers.count || clock_left(fitness->peers_until) == 0 ||
-		own_network_reaches_peer(settings)))
-		fitness->peers_until = 0;
+	clock_count_down(&fitness->address_grace, milliseconds);
+	clock_count_down(&fitness->peers_wait, milliseconds);
 }
 
-/* NULL: it may hold the virtual IP. `*known` is set if that is certain. */
-static const char *
-find_reason(const struct fitness *fitness, enum liveness haproxy, bool *known)
+static void
+note_network(struct fitness *fitness, const struct fitness_facts *facts)
 {
-	*known = true;
+	if (fitness->had_address)
+		fitness->address_grace = ADDRESS_GRACE_MS;
+	fitness->had_address = facts->has_address;
+	if (!facts->has_link) {
+		fitness->link_was_down = true;
+		fitness->peers_wait = 0;
+	} else if (fitness->link_was_down && facts->has_address) {
+		fitness->link_was_down = false;
+		fitness->peers_wait = NETWORK_FORWARDS_MS;
+	}
+	if (facts->reaches_peer)
+		fitness->peers_wait = 0;
+}
+
+static const char *
+find_reason(const struct fitness *fitness, const struct fitness_facts *facts)
+{
 	if (fitness->link_was_down)
 		return "its link is down, or came up without this node's address";
-	if (fitness->peers_until)
+	if (fitness->peers_wait)
 		return "its link came up, and no other node can be reached yet";
-	if (fitness->address_missing_since &&
-	    clock_now() - fitness->address_missing_since >= ADDRESS_GRACE_MS)
+	if (!facts->has_address && !fitness->address_grace)
 		return "this node does not have its own address";
-	if (haproxy == LIVENESS_SILENT)
-		return "HAProxy does not answer";
-	*known = haproxy == LIVENESS_ANSWERS;
-	return NULL;
+	if (facts->gives_way)
+		return "another node has it, and they do not hear each other";
+	if (facts->is_moving)
+		return "the virtual IP changes, and another node may have the new one";
+	if (facts->is_refused)
+		return "HAProxy has no server, and another node's check refuses it";
+	return facts->haproxy == LIVENESS_SILENT ? "HAProxy does not answer" : NULL;
 }
 
 /*
- * HAProxy's unit writes the same file, when HAProxy has started for instance, and knows
- * of its process alone: what is unfit is written again if it says something else.
+ * HAProxy's unit writes the same file, and knows of its process alone. Its "fit" is
+ * overruled by any reason; its "unfit" only when a reason ends and HAProxy answers.
  */
 bool
-fitness_judge(struct fitness *fitness, enum liveness haproxy, const char *root)
+fitness_judge(struct fitness *fitness, const struct fitness_facts *facts)
 {
-	bool known;
-	const char *reason = find_reason(fitness, haproxy, &known);
-	bool changed = known && (!fitness->is_judged || reason != fitness->reason);
+	bool was_fit = fitness->is_judged && !fitness->reason;
+	const char *reason;
 
-	if (!known)
-		return false;
-	if (changed && reason)
-		log_warnx("this node may not hold the virtual IP: %s", reason);
-	else if (changed && fitness->is_judged)
-		log_info("this node may hold the virtual IP again");
-	if (changed ? vrrp_is_fit(root) != !reason : reason && vrrp_is_fit(root))
-		vrrp_set_fit(root, !reason);
+	note_network(fitness, facts);
+	reason = find_reason(fitness, facts);
+	if (!reason && (was_fit || facts->haproxy != LIVENESS_ANSWERS))
+		return facts->is_declared_fit;
 	fitness->reason = reason;
 	fitness->is_judged = true;
-	return changed;
+	return !reason;
 }

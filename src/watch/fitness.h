@@ -1,6 +1,7 @@
 /*
- * Whether this node may hold the virtual IP, by HAProxy, its address and its link, and
- * if not, why. Writes the file that keepalived tracks (base/vrrp_directory.h).
+ * Whether this node may hold the virtual IP, and if not, why: what the file that
+ * keepalived tracks must say (base/vrrp_directory.h). Pure, so that tests/model can
+ * search it; times are milliseconds that are left.
  *
  * After its link was down another node must be reached first: a switch may not forward
  * frames for some seconds then (spanning tree, LACP), and a keepalived that hears
@@ -11,28 +12,35 @@
 #define CMONHA_WATCH_FITNESS_H
 
 #include "watch/liveness.h"
-#include "watch/own_network.h"
 
 /* An address that is replaced is missing for a moment: DHCP clients do that. */
 #define ADDRESS_GRACE_MS 300
-/* Nodes that cannot be reached for so long are off, and this one may be alone. */
-#define PEERS_WAIT_MS 5000
+
+/* What is so at this moment. */
+struct fitness_facts {
+	enum liveness haproxy; /* unknown unless it was asked just now */
+	bool is_refused;       /* it has no server, and a check refuses this node */
+	bool has_address;      /* the node's own */
+	bool has_link;         /* and has had it since the last judgement */
+	bool reaches_peer;     /* or has none; needed only after the link was down */
+	bool gives_way;        /* see holders.h */
+	bool is_moving;        /* it is active, and is to get other virtual IPs */
+	bool is_declared_fit;  /* by the file */
+};
 
 /* Zeroed at first. */
 struct fitness {
-	clock_ms_t address_missing_since; /* 0: it is there */
-	bool link_was_down;               /* and no peer is awaited yet since */
-	clock_ms_t peers_until;           /* 0: none is awaited */
-	const char *reason;               /* why it may not, or NULL */
-	bool is_judged;                   /* `reason` is known */
+	const char *reason; /* why it may not, or NULL */
+	int address_grace;
+	int peers_wait;
+	bool had_address;
+	bool link_was_down; /* and no peer is awaited yet since */
+	bool is_judged;     /* `reason` is known */
 };
 
-/* After each look at the network, whose `was_down` it resets. */
-void fitness_note_network(struct fitness *fitness, struct own_network *network,
-    const struct settings *settings);
+void fitness_pass(struct fitness *fitness, int milliseconds);
 
-/* To be called at every event and every second. Returns whether the reason has changed.
- */
-bool fitness_judge(struct fitness *fitness, enum liveness haproxy, const char *root);
+/* To be called at every event and every second. Whether the file must say "fit". */
+bool fitness_judge(struct fitness *fitness, const struct fitness_facts *facts);
 
 #endif

@@ -1,26 +1,34 @@
 /*
- * When a running keepalived must be told that the network is another one. Seen with
- * keepalived 2.1 to 2.3: an instance whose address was missing stays in the state FAULT
- * when the address comes, until a reload; and one whose interface was deleted and made
- * again says BACKUP, but neither hears nor sends, until a restart.
+ * When a running keepalived must be reloaded or restarted. Seen with keepalived 2.1 to
+ * 2.3: an instance whose address was missing stays in the state FAULT when the address
+ * comes, until a reload; and one whose interface was deleted and made again says
+ * BACKUP, but neither hears nor sends, until a restart. Pure, as fitness.h is.
  */
 #ifndef CMONHA_WATCH_KEEPALIVED_CARE_H
 #define CMONHA_WATCH_KEEPALIVED_CARE_H
 
 #include <stdbool.h>
 
+struct keepalived_facts {
+	bool is_declared_fit; /* by the file that it tracks */
+	bool is_in_fault;
+	bool is_active;
+	bool is_deaf; /* its interface was made again */
+};
+
 /* Zeroed at first. */
 struct keepalived_care {
-	int pause;   /* seconds before the next try; 0: nothing is wrong */
-	int seconds; /* since the last one */
+	const char *ailment; /* a sentence; NULL: nothing is wrong */
+	int pause;           /* seconds before the next try */
+	int seconds;         /* since the last one */
 };
 
 /*
- * What systemctl is to do with keepalived, or NULL; to be called once a second. It is
- * `stuck` in FAULT, or `deaf`, though nothing keeps it from working. Nothing is done in
- * the first second, in which the network may still change; then again with growing
- * pauses, up to a minute, as long as it does not help.
+ * What systemctl is to do with keepalived, or NULL; to be called once a second. Nothing
+ * is done in the first second, in which keepalived may still follow; then again with
+ * growing pauses, up to a minute, as long as it does not help.
  */
-const char *keepalived_care(struct keepalived_care *care, bool stuck, bool deaf);
+const char *
+keepalived_care(struct keepalived_care *care, const struct keepalived_facts *facts);
 
 #endif

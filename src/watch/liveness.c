@@ -1,8 +1,11 @@
 #include "watch/liveness.h"
 
 #include <errno.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "base/haproxy_socket.h"
+#include "base/haproxy_stat.h"
 
 #define REPORT "show info;show stat -1 4 -1"
 /* A wait that ends so much later than it should was not HAProxy's fault. */
@@ -25,4 +28,20 @@ liveness_ask(const char *root, struct text *report)
 	}
 	text_free(&answer);
 	return is_silent && in_time ? LIVENESS_SILENT : LIVENESS_UNKNOWN;
+}
+
+enum servers
+liveness_of_servers(const struct text *report)
+{
+	char *copy = copy_string(text_string(report)), *rest = copy;
+	enum servers servers = SERVERS_DOWN;
+	struct haproxy_server server;
+
+	while (servers != SERVERS_UP && haproxy_next_server(&rest, &server))
+		if (strncmp(server.status, "UP", 2) == 0)
+			servers = SERVERS_UP;
+		else if (strcmp(server.check_code, "403") == 0)
+			servers = SERVERS_REFUSE;
+	free(copy);
+	return servers;
 }

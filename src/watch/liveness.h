@@ -20,4 +20,8 @@ enum liveness { LIVENESS_UNKNOWN, LIVENESS_ANSWERS, LIVENESS_SILENT };
  */
 enum liveness liveness_ask(const char *root, struct text *report);
 
+/* By such a report: one is up; or none, and perhaps a check refuses this node (403). */
+enum servers { SERVERS_DOWN, SERVERS_REFUSE, SERVERS_UP };
+enum servers liveness_of_servers(const struct text *report);
+
 #endif

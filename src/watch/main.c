@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sysexits.h>
 
 #include "base/haproxy_socket.h"
@@ -17,20 +18,20 @@
 #include "base/process.h"
 #include "base/service_notify.h"
 #include "base/vrrp_directory.h"
-#include "watch/fitness.h"
 #include "watch/haproxy_clock.h"
 #include "watch/keepalived_care.h"
 #include "watch/report.h"
 #include "watch/unit_command.h"
 
 #define SECOND_MS 1000
+#define DENIED_MS 10000
 
 /* As the units have them. */
 #define HAPROXY_PROGRAM    "/usr/sbin/haproxy"
 #define KEEPALIVED_PROGRAM "/usr/sbin/keepalived"
 
-static struct watched now = {.transitions.fd = -1};
-static struct fitness fitness;
+static struct watched now = {.transitions.fd = -1, .lookout = LOOKOUT_CLOSED};
+static struct fitness_facts facts;
 static struct keepalived_care care;
 static struct haproxy_clock haproxy_clock;
 /* A unit that is not active is left alone. */
@@ -38,6 +39,7 @@ static struct unit_command active_target = {.unit = "cmonha-ui-active.target"},
 			   keepalived_unit = {.unit = "cmonha-ui-keepalived.service"},
 			   haproxy_unit = {.unit = "cmonha-ui-haproxy.service"};
 static clock_ms_t next_second;
+static clock_ms_t denied_until; /* 0: raw sockets are allowed */
 
 static volatile sig_atomic_t must_read_settings;
 
@@ -48,32 +50,108 @@ note_hangup(int number)
 	must_read_settings = 1;
 }
 
-/*
- * HAProxy comes last: whatever the network has become, a node whose HAProxy has just
- * exited, as its unit writes, is not declared fit by what it answered before.
- */
-static void
-look(void)
+/* A template of the administrator may keep keepalived from reporting its state. */
+static bool
+is_active(void)
 {
-	own_network_look(&now.network, &now.settings);
-	fitness_note_network(&fitness, &now.network, &now.settings);
-	now.liveness = liveness_ask("", &now.report);
+	return now.network.has_vip && (now.transitions.state == VRRP_MASTER ||
+					  now.transitions.state == VRRP_UNKNOWN);
+}
+
+/* An upgrade starts the new program before systemd knows what its unit allows now. */
+static void
+open_lookout(void)
+{
+	if (lookout_open(&now.lookout, &now.settings) == 0 || errno == ENODEV)
+		return;
+	if (errno == EPERM && !denied_until)
+		denied_until = clock_now() + DENIED_MS;
+	log_warn("%s: cannot see who else has the virtual IP", now.settings.interface);
+}
+
+/* Whether keepalived has loaded its file, or is about to. */
+static bool
+follow_instance(void)
+{
+	static int64_t known = -1;
+	int64_t stamp = vrrp_instance_stamp("");
+	struct vrrp_instance next;
+
+	if (stamp == known)
+		return false;
+	known = stamp;
+	vrrp_read_instance("", &next);
+	facts.is_moving = vrrp_instance_moves(&now.lookout.instance, &next);
+	now.lookout.instance = next;
+	open_lookout();
+	return true;
+}
+
+static void
+look_at_network(void)
+{
+	const struct settings *settings = &now.settings;
+
+	own_network_look(&now.network, settings, &now.lookout.instance.vips);
+	if (now.network.number != now.lookout.interface)
+		open_lookout();
+	facts.has_address = now.network.has_address;
+	facts.has_link = now.network.is_running && !now.network.was_down;
+	now.network.was_down = false;
+	facts.reaches_peer =
+	    facts.has_link && (now.fitness.link_was_down || now.fitness.peers_wait) &&
+	    (!settings->peers.count ||
+		network_reaches_any(&settings->address, settings->peers.at,
+		    settings->peers.count, settings->check_port));
+}
+
+static void
+pass_time(void)
+{
+	static clock_ms_t last;
+	clock_ms_t time = clock_now();
+	/* No timer is longer, and a machine may be suspended for weeks. */
+	int passed = last ? (int)MIN(time - last, 3600 * SECOND_MS) : 0;
+
+	last = time;
+	fitness_pass(&now.fitness, passed);
+	holders_pass(&now.lookout.holders, passed);
+}
+
+/* `haproxy` must be of this moment: it may have exited since an earlier answer. */
+static void
+judge(enum liveness haproxy)
+{
+	const char *before = now.fitness.reason;
+	bool is_fit;
+
+	facts.haproxy = haproxy;
+	facts.is_refused = now.settings.peers.count && now.servers == SERVERS_REFUSE;
+	facts.gives_way = now.lookout.holders.gives_way;
+	facts.is_moving = facts.is_moving && now.transitions.state == VRRP_MASTER;
+	facts.is_declared_fit = vrrp_is_fit("");
+	is_fit = fitness_judge(&now.fitness, &facts);
+	if (is_fit != facts.is_declared_fit)
+		vrrp_set_fit("", is_fit);
+	if (now.fitness.reason && now.fitness.reason != before)
+		log_warnx(
+		    "this node may not hold the virtual IP: %s", now.fitness.reason);
+	else if (now.fitness.reason != before)
+		log_info("this node may hold the virtual IP again");
 }
 
 static void
 care_for_keepalived(void)
 {
-	bool can_work = fitness.is_judged && !fitness.reason && now.network.is_running;
-	bool deaf = can_work && watched_is_deaf(&now);
-	bool stuck = can_work && now.transitions.state == VRRP_FAULT;
-	const char *verb = keepalived_care(&care, stuck, deaf);
+	const struct keepalived_facts keepalived = {.is_declared_fit = vrrp_is_fit(""),
+	    .is_in_fault = now.transitions.state == VRRP_FAULT,
+	    .is_active = now.transitions.state == VRRP_MASTER && now.network.has_vip,
+	    .is_deaf = watched_is_deaf(&now)};
+	const char *verb = keepalived_care(&care, &keepalived);
 
 	if (!verb)
 		return;
-	log_info("%s: %s keepalived",
-	    deaf ? "its interface was made again"
-		 : "keepalived stays in the state FAULT",
-	    verb);
+	log_info("%s: %s keepalived", care.ailment, verb);
 	keepalived_unit.verb = verb;
 }
 
@@ -103,7 +181,7 @@ read_settings(void)
 {
 	must_read_settings = 0;
 	settings_read(SETTINGS_FILE, &now.settings);
-	look();
+	next_second = 0;
 }
 
 /* What is to be asked, and what does not report its changes by itself. */
@@ -115,48 +193,103 @@ begin_second(void)
 			 "starting again");
 		exit(EX_OK);
 	}
+	if (denied_until && clock_left(denied_until) == 0)
+		exit(EX_OK);
 	service_notify("WATCHDOG=1");
 	transitions_open(&now.transitions, "");
 	now.started = vrrp_interface("");
 	program_look(&now.haproxy, HAPROXY_PROGRAM);
 	program_look(&now.keepalived, KEEPALIVED_PROGRAM);
-	look();
+}
+
+static void
+end_second(void)
+{
 	care_for_haproxy();
 	care_for_keepalived();
-	report_write(&now, "");
+	watched_count_conflict(&now);
 	next_second = clock_now() + SECOND_MS;
 }
 
-/* For whatever comes first: an answer, an event, or the next second. */
+/* For whatever comes first: an event, a timer of holders.h, or the next second. */
 static void
 wait_for_events(void)
 {
+	const struct holders *holders = &now.lookout.holders;
 	struct pollfd events[] = {
 	    {.fd = now.network.fd, .events = POLLIN},
 	    {.fd = now.transitions.fd, .events = POLLIN},
+	    {.fd = now.lookout.adverts, .events = POLLIN},
+	    {.fd = now.lookout.link.fds[0], .events = POLLIN},
+	    {.fd = now.lookout.link.fds[1], .events = POLLIN},
 	};
+	int wait = clock_left(next_second);
 
-	if (poll(events, 2, clock_left(next_second)) < 0 && errno != EINTR)
+	if (holders->hearing)
+		wait = MIN(wait, holders->hearing);
+	if (holders->is_alert)
+		wait = MIN(wait, holders->question);
+	if (poll(events, sizeof(events) / sizeof(events[0]), wait) < 0 &&
+	    errno != EINTR)
 		log_fatal(EX_OSERR, "cannot wait: %s", strerror(errno));
 }
 
-static void
-handle_events(void)
+/* Returns whether there is news. Most events are packets that change nothing. */
+static bool
+handle_events(bool is_second)
 {
-	bool changed = false;
+	struct holders *holders = &now.lookout.holders;
+	bool has_news = is_second;
 
+	pass_time();
 	if (transitions_read(&now.transitions)) {
 		follow_state();
-		changed = true;
+		has_news = true;
 	}
-	if (own_network_changed(&now.network))
-		look();
-	if (fitness_judge(&fitness, now.liveness, ""))
-		changed = true;
+	holders->must_ask |= has_news;
+	has_news |= follow_instance();
+	has_news |= own_network_changed(&now.network);
+	if (has_news)
+		look_at_network();
+	lookout_run(&now.lookout, &now.settings, is_active());
+	has_news |= holders_judge(holders, is_active(), now.servers == SERVERS_UP);
+	/* What keeps this node back must not wait for HAProxy's answer. */
+	if (has_news || now.fitness.reason)
+		judge(LIVENESS_UNKNOWN);
+	if (is_second ||
+	    (has_news && now.fitness.reason && now.liveness != LIVENESS_SILENT)) {
+		now.liveness = liveness_ask("", &now.report);
+		now.servers = liveness_of_servers(&now.report);
+		judge(now.liveness);
+	}
+	return has_news;
+}
+
+/*
+ * The longest time between two reports to the watchdog: a turn in which every call
+ * waits in vain, for both programs; a second; and another turn that began just before
+ * its end.
+ */
+#define WATCHDOG_MS 10000 /* WatchdogSec of the unit */
+_Static_assert(
+    2 * (NETWORK_REACH_MS + LIVENESS_SILENT_MS + PROGRAM_QUERY_MS) + SECOND_MS <
+	WATCHDOG_MS,
+    "the watchdog would end a watcher that only waits");
+
+static void
+run_turn(void)
+{
+	bool is_second = clock_left(next_second) == 0, has_news;
+
+	if (is_second)
+		begin_second();
+	has_news = handle_events(is_second);
+	if (is_second)
+		end_second();
 	unit_command_run(&active_target);
 	unit_command_run(&keepalived_unit);
 	unit_command_run(&haproxy_unit);
-	if (changed)
+	if (has_news)
 		report_write(&now, "");
 }
 
@@ -182,9 +315,7 @@ main(int argc, char **argv)
 	for (;;) {
 		if (must_read_settings)
 			read_settings();
-		if (clock_left(next_second) == 0)
-			begin_second();
-		handle_events();
+		run_turn();
 		wait_for_events();
 	}
 }

@@ -3,12 +3,13 @@
 #include <errno.h>
 #include <ifaddrs.h>
 #include <linux/rtnetlink.h>
-#include <poll.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/log.h"
-#include "base/network.h"
+
+/* In one turn; the rest wakes the watcher again. */
+#define MESSAGES_MAX 256
 
 static int
 subscribe(void)
@@ -56,12 +57,13 @@ own_network_changed(struct own_network *network)
 		char bytes[8192];
 	} messages;
 	bool changed = false;
-	ssize_t got;
 
-	while (
-	    network->fd >= 0 &&
-	    ((got = recv(network->fd, &messages, sizeof(messages), MSG_DONTWAIT)) > 0 ||
-		errno == ENOBUFS || errno == EINTR)) {
+	for (int i = 0; i < MESSAGES_MAX; i++) {
+		ssize_t got =
+		    recv(network->fd, &messages, sizeof(messages), MSG_DONTWAIT);
+
+		if (got < 0 && errno != ENOBUFS)
+			break;
 		note_loss_of_carrier(network, &messages.first, got);
 		changed = true;
 	}
@@ -69,7 +71,8 @@ own_network_changed(struct own_network *network)
 }
 
 void
-own_network_look(struct own_network *network, const struct settings *settings)
+own_network_look(struct own_network *network, const struct settings *settings,
+    const struct vrrp_addresses *vips)
 {
 	struct address address;
 	struct ifaddrs *all;
@@ -78,46 +81,18 @@ own_network_look(struct own_network *network, const struct settings *settings)
 		log_warn("cannot list the addresses of this host");
 		return;
 	}
-	network->has_address = network->is_running = false;
+	network->has_address = network->has_vip = network->is_running = false;
 	for (const struct ifaddrs *one = all; one; one = one->ifa_next) {
 		if (strcmp(one->ifa_name, settings->interface) == 0 &&
 		    (one->ifa_flags & IFF_UP) && (one->ifa_flags & IFF_RUNNING))
 			network->is_running = true;
-		if (one->ifa_addr && address_from_socket(one->ifa_addr, &address) &&
-		    address_equal(&address, &settings->address))
+		if (!one->ifa_addr || !address_from_socket(one->ifa_addr, &address))
+			continue;
+		if (address_equal(&address, &settings->address))
 			network->has_address = true;
+		if (vrrp_addresses_find(vips, &address) >= 0)
+			network->has_vip = true;
 	}
 	freeifaddrs(all);
 	network->number = if_nametoindex(settings->interface);
-}
-
-/* A connection, or its refusal, shows that frames pass in both directions. */
-bool
-own_network_reaches_peer(const struct settings *settings)
-{
-	struct pollfd attempts[NODES_MAX];
-	size_t count = settings->peers.count;
-	bool reached = false;
-
-	for (size_t i = 0; i < count; i++) {
-		const struct address *peer = &settings->peers.at[i];
-
-		attempts[i].events = POLLOUT;
-		attempts[i].fd =
-		    network_begin_connect(address_source(&settings->address, peer),
-			peer, settings->check_port);
-		if (attempts[i].fd < 0 && errno == ECONNREFUSED)
-			reached = true;
-	}
-	poll(attempts, count, reached ? 0 : REACH_MS);
-	for (size_t i = 0; i < count; i++) {
-		if (attempts[i].fd < 0)
-			continue;
-		if (attempts[i].revents &&
-		    (network_finish_connect(attempts[i].fd) == 0 ||
-			errno == ECONNREFUSED))
-			reached = true;
-		close(attempts[i].fd);
-	}
-	return reached;
 }

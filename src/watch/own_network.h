@@ -8,11 +8,13 @@
 
 #include <stdbool.h>
 
+#include "base/vrrp_instance.h"
 #include "watch/settings.h"
 
 struct own_network {
 	int fd;           /* -1: the kernel reports no changes; see own_network_open */
 	bool has_address; /* the node's own address is on one of its interfaces */
+	bool has_vip;     /* and one of the virtual IPs */
 	unsigned number;  /* of the interface, 0: it does not exist */
 	bool is_running;  /* the interface is up and has a carrier */
 	bool was_down;    /* it had none for a moment since the caller reset this */
@@ -28,10 +30,7 @@ void own_network_open(struct own_network *network);
 bool own_network_changed(struct own_network *network);
 
 /* If that fails there is a message, and what is known is unchanged. */
-void own_network_look(struct own_network *network, const struct settings *settings);
-
-/* Whether another node can be reached at this moment; waits for REACH_MS at most. */
-#define REACH_MS 200
-bool own_network_reaches_peer(const struct settings *settings);
+void own_network_look(struct own_network *network, const struct settings *settings,
+    const struct vrrp_addresses *vips);
 
 #endif

@@ -5,8 +5,6 @@
 
 #include "base/process.h"
 
-#define QUERY_MS 1000
-
 /*
  * In the first line: "HAProxy version 2.6.12-1+deb12u4 2026/10/17 - …", "Keepalived
  * v2.2.7 (01/16,2022)", which keepalived prints to standard error.
@@ -16,7 +14,7 @@ program_look(struct program *program, const char *path)
 {
 	const char *argv[] = {path, "-v", NULL};
 	const struct process_options how = {
-	    .milliseconds = QUERY_MS, .capture_stderr = true};
+	    .milliseconds = PROGRAM_QUERY_MS, .capture_stderr = true};
 	struct process_result result;
 	struct stat status = {.st_size = 0};
 

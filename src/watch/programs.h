@@ -9,6 +9,7 @@
 #include <time.h>
 
 #define PROGRAM_VERSION_MAX 64
+#define PROGRAM_QUERY_MS    1000
 
 /* Zeroed at first. */
 struct program {

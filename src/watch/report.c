@@ -13,6 +13,9 @@
 #include "base/haproxy_stat.h"
 #include "base/process.h"
 #include "host/watch_report.h"
+#include "watch/holder_findings.h"
+
+#define CONFLICT_SECONDS 3
 
 static void *
 not_null(void *value)
@@ -65,6 +68,17 @@ watched_is_deaf(const struct watched *now)
 	       now->started != now->network.number;
 }
 
+void
+watched_count_conflict(struct watched *now)
+{
+	json_t *findings = not_null(json_array());
+
+	holder_findings_add(
+	    findings, &now->lookout, &now->settings, now->network.has_vip);
+	now->conflict = json_array_size(findings) ? now->conflict + 1 : 0;
+	json_decref(findings);
+}
+
 static json_t *
 list_problems(const struct watched *now)
 {
@@ -91,9 +105,15 @@ list_problems(const struct watched *now)
 		    json_sprintf("interface %s was made again, and keepalived has to "
 				 "be restarted",
 			interface));
+	if (now->conflict >= CONFLICT_SECONDS)
+		holder_findings_add(
+		    problems, &now->lookout, &now->settings, now->network.has_vip);
 	if (now->transitions.state == VRRP_FAULT && !json_array_size(problems))
-		json_array_append_new(
-		    problems, json_string("keepalived is in the state FAULT"));
+		json_array_append_new(problems,
+		    now->fitness.reason
+			? json_sprintf("this node may not hold the virtual IP: %s",
+			      now->fitness.reason)
+			: json_string("keepalived is in the state FAULT"));
 	return problems;
 }
 

@@ -5,7 +5,8 @@
 #ifndef CMONHA_WATCH_REPORT_H
 #define CMONHA_WATCH_REPORT_H
 
-#include "watch/liveness.h"
+#include "watch/fitness.h"
+#include "watch/lookout.h"
 #include "watch/own_network.h"
 #include "watch/programs.h"
 #include "watch/transitions.h"
@@ -15,6 +16,10 @@ struct watched {
 	struct settings settings;
 	enum liveness liveness; /* of HAProxy */
 	struct text report;     /* its last one */
+	enum servers servers;   /* by that */
+	struct fitness fitness;
+	struct lookout lookout;
+	int conflict; /* seconds in a row with a holder that is out of place */
 	struct own_network network;
 	struct transitions transitions;
 	unsigned
@@ -24,6 +29,9 @@ struct watched {
 
 /* Whether keepalived neither hears nor sends: its interface was made again. */
 bool watched_is_deaf(const struct watched *now);
+
+/* Once a second. Only a conflict that lasts is reported: a handover is none. */
+void watched_count_conflict(struct watched *now);
 
 /* Writes the file below the directory `root`. 0, or -1 after a message. */
 int report_write(const struct watched *now, const char *root);

@@ -454,7 +454,7 @@ START_TEST(starts_services)
 	serve_plan("", "");
 	stand_in_expect_calls(
 	    "reset-failed xinetd.service\nstart xinetd.service\n" START(HAPROXY)
-		START(KEEPALIVED) START(WATCH));
+		START(WATCH) START(KEEPALIVED));
 	/* Nothing changed: nothing is written or reloaded. */
 	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
 	stand_in_expect_calls("");
@@ -485,7 +485,7 @@ START_TEST(enables_xinetd)
 	serve_plan("server = xinetd\n", "");
 	stand_in_expect_calls(
 	    "enable xinetd.service\nreset-failed xinetd.service\n"
-	    "start xinetd.service\n" START(HAPROXY) START(KEEPALIVED) START(WATCH));
+	    "start xinetd.service\n" START(HAPROXY) START(WATCH) START(KEEPALIVED));
 	ck_assert(scratch_has("root/etc/rc3.d/S01xinetd"));
 	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
 	stand_in_expect_calls("");
@@ -520,7 +520,7 @@ START_TEST(reloads_what_changed)
 	serve_plan("", "");
 	stand_in_expect_calls(
 	    "reset-failed xinetd.service\nstart xinetd.service\n" START(HAPROXY)
-		START(KEEPALIVED) START(WATCH));
+		START(WATCH) START(KEEPALIVED));
 	/* keepalived.conf alone. */
 	scratch_put("root/etc/cmonha-ui/keepalived.conf", "changed", 0640);
 	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
@@ -539,7 +539,7 @@ START_TEST(reloads_what_changed)
 	    "\nreload " KEEPALIVED "\n");
 	/* A node that is no proxy any more: the watcher and keepalived stop first. */
 	serve_plan("", "roles = controller\n");
-	stand_in_expect_calls(STOP(WATCH) STOP(KEEPALIVED) STOP(HAPROXY));
+	stand_in_expect_calls(STOP(KEEPALIVED) STOP(WATCH) STOP(HAPROXY));
 }
 END_TEST
 
@@ -640,16 +640,17 @@ START_TEST(signals_wait_for_the_end)
 }
 END_TEST
 
-#define RELOADS "reload xinetd.service\nreload " HAPROXY "\nreload " KEEPALIVED "\n"
+#define RELOADS                                                                        \
+	"reload xinetd.service\nreload " HAPROXY "\nreload " WATCH                     \
+	"\nreload " KEEPALIVED "\n"
 
 /* A reload that fails once, and all calls: forward to there, then of the rollback. */
 static const struct {
 	const char *unit, *calls;
 } failures[] = {
-    {"xinetd.service", "reload xinetd.service\n" RELOADS "reload " WATCH "\n"},
-    {HAPROXY,
-	"reload xinetd.service\nreload " HAPROXY "\n" RELOADS "reload " WATCH "\n"},
-    {KEEPALIVED, RELOADS RELOADS "reload " WATCH "\n"},
+    {"xinetd.service", "reload xinetd.service\n" RELOADS},
+    {HAPROXY, "reload xinetd.service\nreload " HAPROXY "\n" RELOADS},
+    {KEEPALIVED, RELOADS RELOADS},
 };
 
 START_TEST(rolls_back)
@@ -719,10 +720,10 @@ START_TEST(rolls_back_to_nothing)
 	serving_answers_plan();
 	stand_in_fail("start", KEEPALIVED);
 	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), -1);
-	stand_in_expect_calls("daemon-reload\n" START(SOCKET) START(HAPROXY)
-		START(KEEPALIVED) "daemon-reload\n" STOP(WATCH) STOP(KEEPALIVED)
-		    STOP(HAPROXY) "stop " SOCKET "\nstop " CHECK
-				  "\nreset-failed " SOCKET "\ndisable " SOCKET "\n");
+	stand_in_expect_calls("daemon-reload\n" START(SOCKET) START(HAPROXY) START(
+	    WATCH) START(KEEPALIVED) "daemon-reload\n" STOP(KEEPALIVED) STOP(WATCH)
+		STOP(HAPROXY) "stop " SOCKET "\nstop " CHECK "\nreset-failed " SOCKET
+			      "\ndisable " SOCKET "\n");
 	applied_expect_as_before(before);
 }
 END_TEST
@@ -771,7 +772,7 @@ START_TEST(removes_services)
 	/* keepalived before HAProxy; xinetd, which serves others, when its file is
 	 * gone.
 	 */
-	stand_in_expect_calls(STOP(WATCH) STOP(KEEPALIVED) STOP(HAPROXY) STOP(
+	stand_in_expect_calls(STOP(KEEPALIVED) STOP(WATCH) STOP(HAPROXY) STOP(
 	    "cmonha-ui-leader.service") "stop " SOCKET "\nstop " CHECK
 					"\nreset-failed " SOCKET "\ndisable " SOCKET
 					"\nstop cmonha-ui.target\ndaemon-reload\nreload xinetd.service\n");

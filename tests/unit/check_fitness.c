@@ -4,92 +4,84 @@
  */
 #include "watch/fitness.h"
 
-#include <poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/network.h"
 #include "base/vrrp_directory.h"
 #include "scratch.h"
 #include "unit.h"
 
 static struct fitness fitness;
-static struct own_network network;
-static struct settings settings;
+static struct fitness_facts facts;
 
 static void
 begin(void)
 {
-	scratch_empty();
 	fitness = (struct fitness){.is_judged = false};
-	settings = (struct settings){.peers.count = 0};
-	network = (struct own_network){.has_address = true, .is_running = true};
-	fitness_note_network(&fitness, &network, &settings);
+	facts = (struct fitness_facts){.has_address = true, .has_link = true};
 }
 
 static void
-expect(enum liveness haproxy, bool changed, bool fit)
+expect(enum liveness haproxy, bool fit)
 {
-	ck_assert_int_eq(fitness_judge(&fitness, haproxy, scratch), changed);
-	ck_assert_int_eq(vrrp_is_fit(scratch), fit);
+	facts.haproxy = haproxy;
+	facts.is_declared_fit = fitness_judge(&fitness, &facts);
+	ck_assert_int_eq(facts.is_declared_fit, fit);
 }
 
 START_TEST(haproxy)
 {
 	begin();
-	vrrp_set_fit(scratch, true);
+	facts.is_declared_fit = true;
 	/* Not known yet: what the unit wrote counts. */
-	expect(LIVENESS_UNKNOWN, false, true);
-	expect(LIVENESS_ANSWERS, true, true);
-	expect(LIVENESS_ANSWERS, false, true);
-	expect(LIVENESS_SILENT, true, false);
+	expect(LIVENESS_UNKNOWN, true);
+	expect(LIVENESS_ANSWERS, true);
+	expect(LIVENESS_SILENT, false);
 	/* The unit has started another one, which does not answer either. */
-	vrrp_set_fit(scratch, true);
-	expect(LIVENESS_SILENT, false, false);
-	expect(LIVENESS_ANSWERS, true, true);
+	facts.is_declared_fit = true;
+	expect(LIVENESS_SILENT, false);
+	expect(LIVENESS_ANSWERS, true);
+	facts.is_refused = true;
+	expect(LIVENESS_ANSWERS, false);
+	facts.is_refused = false;
+	expect(LIVENESS_UNKNOWN, false);
+	expect(LIVENESS_ANSWERS, true);
 	/* The unit stops it: that is not contradicted. */
-	vrrp_set_fit(scratch, false);
-	expect(LIVENESS_ANSWERS, false, false);
+	facts.is_declared_fit = false;
+	expect(LIVENESS_ANSWERS, false);
 }
 END_TEST
 
 START_TEST(address)
 {
 	begin();
-	expect(LIVENESS_ANSWERS, true, true);
-	network.has_address = false;
-	fitness_note_network(&fitness, &network, &settings);
-	expect(LIVENESS_ANSWERS, false, true);
-	poll(NULL, 0, ADDRESS_GRACE_MS + 10);
-	fitness_note_network(&fitness, &network, &settings);
-	expect(LIVENESS_ANSWERS, true, false);
-	network.has_address = true;
-	fitness_note_network(&fitness, &network, &settings);
-	expect(LIVENESS_ANSWERS, true, true);
+	expect(LIVENESS_ANSWERS, true);
+	fitness_pass(&fitness, 1000);
+	facts.has_address = false;
+	expect(LIVENESS_ANSWERS, true);
+	fitness_pass(&fitness, ADDRESS_GRACE_MS);
+	expect(LIVENESS_ANSWERS, false);
+	facts.has_address = true;
+	expect(LIVENESS_ANSWERS, true);
 }
 END_TEST
 
-/* After each loss of the link, however short, a peer is awaited if there is one. */
 START_TEST(link_goes_and_comes)
 {
 	begin();
-	expect(LIVENESS_ANSWERS, true, true);
-	network.is_running = false;
-	fitness_note_network(&fitness, &network, &settings);
-	expect(LIVENESS_ANSWERS, true, false);
-	network.is_running = true;
-	fitness_note_network(&fitness, &network, &settings);
-	expect(LIVENESS_ANSWERS, true, true);
-	/* It cannot be reached from an address that this host does not have. */
-	ck_assert_ptr_null(address_parse("192.0.2.1", &settings.address));
-	settings.peers.at[settings.peers.count++] = settings.address;
-	network.was_down = true;
-	fitness_note_network(&fitness, &network, &settings);
-	ck_assert(!network.was_down);
-	expect(LIVENESS_ANSWERS, true, false);
-	/* They are off, as far as can be known. */
-	fitness.peers_until = clock_now();
-	fitness_note_network(&fitness, &network, &settings);
-	expect(LIVENESS_ANSWERS, true, true);
+	expect(LIVENESS_ANSWERS, true);
+	facts.has_link = false;
+	expect(LIVENESS_ANSWERS, false);
+	facts.has_link = facts.reaches_peer = true;
+	expect(LIVENESS_ANSWERS, true);
+	facts.has_link = facts.reaches_peer = false;
+	expect(LIVENESS_ANSWERS, false);
+	facts.has_link = true;
+	expect(LIVENESS_ANSWERS, false);
+	/* The peers are off, as far as can be known. */
+	fitness_pass(&fitness, NETWORK_FORWARDS_MS);
+	expect(LIVENESS_ANSWERS, true);
 }
 END_TEST
 

@@ -30,7 +30,7 @@ START_TEST(answers)
 	if (!own_network_enter_with_peer())
 		return;
 	begin = clock_now();
-	ck_assert_int_eq(neighbour_query("t0", list, 5, 2, 500), 0);
+	ck_assert_int_eq(neighbour_query("t0", NULL, list, 5, 2, 500), 0);
 	ck_assert_int_ge(clock_now() - begin, 500);
 	ck_assert(list[0].answered && !list[1].answered && list[2].answered &&
 		  list[3].answered && !list[4].answered);
@@ -41,12 +41,12 @@ START_TEST(answers)
 	list[0] = neighbour("10.9.0.200");
 	list[1] = neighbour("10.9.0.2");
 	begin = clock_now();
-	ck_assert_int_eq(neighbour_query("t0", list, 2, 1, 30000), 0);
+	ck_assert_int_eq(neighbour_query("t0", NULL, list, 2, 1, 30000), 0);
 	ck_assert(list[0].answered && list[1].answered);
 	ck_assert_int_lt(clock_now() - begin, 30000);
-	ck_assert_int_eq(neighbour_query("lo", list, 1, 1, 100), -1);
+	ck_assert_int_eq(neighbour_query("lo", NULL, list, 1, 1, 100), -1);
 	ck_assert_int_eq(errno, ENOTSUP);
-	ck_assert_int_eq(neighbour_query("nowhere", list, 1, 1, 100), -1);
+	ck_assert_int_eq(neighbour_query("nowhere", NULL, list, 1, 1, 100), -1);
 	ck_assert_int_eq(errno, ENODEV);
 }
 END_TEST

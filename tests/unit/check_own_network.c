@@ -6,7 +6,7 @@
 #include <poll.h>
 #include <unistd.h>
 
-#include "base/clock.h"
+#include "base/network.h"
 #include "listening.h"
 #include "own_network.h"
 #include "unit.h"
@@ -18,7 +18,7 @@ static void
 look(void)
 {
 	own_network_changed(&network);
-	own_network_look(&network, &settings);
+	own_network_look(&network, &settings, &(struct vrrp_addresses){.count = 0});
 }
 
 /* The kernel reports the carrier a moment after the interface is up. */
@@ -83,6 +83,13 @@ START_TEST(address_and_interface_go)
 }
 END_TEST
 
+static bool
+reaches_peer(void)
+{
+	return network_reaches_any(&settings.address, settings.peers.at,
+	    settings.peers.count, settings.check_port);
+}
+
 static void
 set_peer(const char *address, int port)
 {
@@ -96,14 +103,14 @@ START_TEST(peer_accepts)
 	struct address loopback;
 	int port, fd;
 
-	ck_assert(!own_network_reaches_peer(&settings));
+	ck_assert(!reaches_peer());
 	ck_assert_ptr_null(address_parse("127.0.0.1", &loopback));
 	fd = listening_socket(&loopback, &port);
 	set_peer("127.0.0.1", port);
-	ck_assert(own_network_reaches_peer(&settings));
+	ck_assert(reaches_peer());
 	close(fd);
 	/* Its refusal comes from the same host. */
-	ck_assert(own_network_reaches_peer(&settings));
+	ck_assert(reaches_peer());
 }
 END_TEST
 
@@ -115,13 +122,13 @@ START_TEST(peer_is_silent)
 	/* The kernel reports an unreachable host after a while. */
 	own_network_ip("ntable change name arp_cache dev t0 retrans 20 mcast_probes 1");
 	set_peer("10.9.0.77", 9201);
-	ck_assert(!own_network_reaches_peer(&settings));
+	ck_assert(!reaches_peer());
 	set_peer("192.0.2.1", 9201);
-	ck_assert(!own_network_reaches_peer(&settings));
+	ck_assert(!reaches_peer());
 	/* One of several is enough. */
 	settings.peers.count = 2;
 	ck_assert_ptr_null(address_parse("127.0.0.1", &settings.peers.at[1]));
-	ck_assert(own_network_reaches_peer(&settings));
+	ck_assert(reaches_peer());
 }
 END_TEST
 
@@ -135,7 +142,7 @@ START_TEST(comes_from_the_node)
 		return;
 	set_peer("10.9.0.1", 9201);
 	ck_assert_ptr_null(address_parse("10.9.0.101", &settings.address));
-	ck_assert(own_network_reaches_peer(&settings));
+	ck_assert(reaches_peer());
 	ck_assert_str_eq(own_network_client(listener, text), "10.9.0.101");
 	close(listener);
 }

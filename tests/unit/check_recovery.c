@@ -279,11 +279,11 @@ START_TEST(first_apply_killed)
 	stand_in_set_active(CHECK);
 	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_DONE);
 	stand_in_expect_calls(
-	    "daemon-reload\nstop " WATCH "\nreset-failed " WATCH "\ndisable " WATCH
-	    "\nstop " KEEPALIVED "\nreset-failed " KEEPALIVED "\ndisable " KEEPALIVED
-	    "\nstop " HAPROXY "\nreset-failed " HAPROXY "\ndisable " HAPROXY
-	    "\nstop " SOCKET "\nstop " CHECK "\nreset-failed " SOCKET
-	    "\ndisable " SOCKET "\n");
+	    "daemon-reload\nstop " KEEPALIVED "\nreset-failed " KEEPALIVED
+	    "\ndisable " KEEPALIVED "\nstop " WATCH "\nreset-failed " WATCH
+	    "\ndisable " WATCH "\nstop " HAPROXY "\nreset-failed " HAPROXY
+	    "\ndisable " HAPROXY "\nstop " SOCKET "\nstop " CHECK
+	    "\nreset-failed " SOCKET "\ndisable " SOCKET "\n");
 	scratch_expect_tree("root/etc", before);
 	ck_assert(!recovery_is_due(&rooted_machine));
 }
@@ -298,10 +298,9 @@ START_TEST(port_is_free_after_a_first_apply)
 	listening_stop();
 	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_DONE);
 	stand_in_expect_calls(
-	    "stop " WATCH "\nreset-failed " WATCH "\ndisable " WATCH
-	    "\nstop " KEEPALIVED "\nreset-failed " KEEPALIVED "\ndisable " KEEPALIVED
-	    "\nstop " HAPROXY "\nreset-failed " HAPROXY "\ndisable " HAPROXY
-	    "\nreload xinetd.service\n");
+	    "stop " KEEPALIVED "\nreset-failed " KEEPALIVED "\ndisable " KEEPALIVED
+	    "\nstop " WATCH "\nreset-failed " WATCH "\ndisable " WATCH "\nstop " HAPROXY
+	    "\nreset-failed " HAPROXY "\ndisable " HAPROXY "\nreload xinetd.service\n");
 }
 END_TEST
 
@@ -321,8 +320,8 @@ START_TEST(change_killed)
 {
 	kill_change();
 	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_DONE);
-	stand_in_expect_calls("reload xinetd.service\nreload " HAPROXY
-			      "\nreload " KEEPALIVED "\nreload " WATCH "\n");
+	stand_in_expect_calls("reload xinetd.service\nreload " HAPROXY "\nreload " WATCH
+			      "\nreload " KEEPALIVED "\n");
 }
 END_TEST
 

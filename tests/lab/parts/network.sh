@@ -100,6 +100,7 @@ faults_rules() {
 	local file name share
 	for file in "$FAULTS"/in/*; do name=${file##*/}; printf 'oifname "%s" drop\n' "$name"; done
 	for file in "$FAULTS"/out/*; do name=${file##*/}; printf 'iifname "%s" drop\n' "$name"; done
+	for file in "$FAULTS"/vrrp/*; do name=${file##*/}; printf 'oifname "%s" meta l4proto 112 drop\n' "$name"; done
 	for file in "$FAULTS"/block/*; do
 		name=${file##*/}
 		printf 'iifname "%s" oifname "%s" drop\n' "${name%>*}" "${name#*>}"
@@ -153,9 +154,9 @@ cmd_cut() {
 		apply_faults
 		port_state "$node" 3
 		return ;;
-	in|out) : >"$FAULTS/$how/$node" ;;
+	in|out|vrrp) : >"$FAULTS/$how/$node" ;;
 	late) : >"$FAULTS/in/$node"; : >"$FAULTS/out/$node" ;;
-	*) die "cut: cable, silent, late, in or out" ;;
+	*) die "cut: cable, silent, late, in, out or vrrp" ;;
 	esac
 	apply_faults stamp
 	if [ "$how" = late ]; then
@@ -168,7 +169,7 @@ cmd_replug() {
 	check_host "${1:?NODE}"
 	stamp
 	remove_slow_cable "$1"
-	ip -n "$LAB_NS$1" link del eth1
+	! ip -n "$LAB_NS$1" link show eth1 >/dev/null 2>&1 || ip -n "$LAB_NS$1" link del eth1
 	sleep "${2:-0}"
 	plug_in "$1" $((100 + $(node_number "$1")))
 	apply_faults
@@ -194,10 +195,10 @@ cmd_heal() {
 	cables=$(cd "$FAULTS/cable" && ls)
 	if [ -n "${1:-}" ]; then
 		cables=$(grep -x -- "$1" <<<"$cables" || true)
-		rm -f "$FAULTS"/{cable,in,out}/"$1" "$FAULTS/block/$1>"* "$FAULTS/block/"*">$1"
+		rm -f "$FAULTS"/{cable,in,out,vrrp}/"$1" "$FAULTS/block/$1>"* "$FAULTS/block/"*">$1"
 		heal_partition "$1"
 	else
-		rm -f "$FAULTS"/{cable,in,out,block}/* "$FAULTS/partition"
+		rm -f "$FAULTS"/{cable,in,out,vrrp,block}/* "$FAULTS/partition"
 	fi
 	apply_faults
 	for node in $cables; do

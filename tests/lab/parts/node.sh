@@ -195,9 +195,14 @@ cmd_kill() {
 # As a snapshot of a virtual machine does: all its processes and its link stand still at once. Reports for how long.
 cmd_freeze() {
 	check_node "${1:?NODE}"
-	[[ ${2:-} =~ ^[0-9]+(\.[0-9]+)?$ ]] || die "freeze: for how many seconds?"
+	[[ ${2:-0} =~ ^[0-9]+(\.[0-9]+)?$ ]] || die "freeze: for how many seconds?"
 	node_on "$1" || die "$1: is off"
-	unshare --mount --propagation slave "$BASH" "$LAB" __freeze "$1" "$2"
+	unshare --mount --propagation slave "$BASH" "$LAB" __freeze "$1" "${2:-}"
+}
+
+cmd_thaw() {
+	check_node "${1:?NODE}"
+	cmd_freeze "$1" 0 >/dev/null
 }
 
 # In a mount namespace of its own, as become_node.
@@ -208,6 +213,7 @@ freeze_group() {
 	port_state "$1" 0
 	echo 1 >"$GROUP/$1/cgroup.freeze"
 	wait_until 5 grep -qx 'frozen 1' "$GROUP/$1/cgroup.events" || die "$1: does not freeze"
+	[ -n "$2" ] || return 0
 	now_us
 	since=$NOW_US
 	sleep "$2"

@@ -1,0 +1,78 @@
+#include "watch/holder_findings.h"
+
+#include <stdlib.h>
+#include <strings.h>
+
+#include "cluster/finding.h"
+
+static bool
+is_peer(const struct settings *settings, const struct holder *holder)
+{
+	for (size_t i = 0; i < settings->peers.count; i++)
+		if (address_equal(&settings->peers.at[i], &holder->address))
+			return true;
+	return false;
+}
+
+/* Whether another node has one of its addresses. One node may answer on two interfaces.
+ */
+static bool
+shares_with_node(const struct holders *holders, const struct holder *holder)
+{
+	for (size_t i = 0; i < holders->count; i++) {
+		const struct holder *other = &holders->at[i];
+
+		if (other != holder && other->is_node &&
+		    holder_vips(other) & holder_vips(holder) &&
+		    !address_equal(&other->address, &holder->address))
+			return true;
+	}
+	return false;
+}
+
+/* "10.0.0.101 (02:00:0a:00:00:65) has the virtual IP 10.0.0.200"; allocated. */
+static char *
+describe(const struct lookout *lookout, const struct holder *holder)
+{
+	char address[ADDRESS_TEXT_MAX] = "a machine", vip[ADDRESS_TEXT_MAX];
+	const unsigned char *mac = holder->mac;
+
+	if (holder->address.family != AF_UNSPEC)
+		address_format(&holder->address, address);
+	address_format(
+	    &lookout->instance.vips.at[ffs((int)holder_vips(holder)) - 1], vip);
+	return format_string("%s (%02x:%02x:%02x:%02x:%02x:%02x) has the virtual IP %s",
+	    address, mac[0], mac[1], mac[2], mac[3], mac[4], mac[5], vip);
+}
+
+void
+holder_findings_add(json_t *findings, const struct lookout *lookout,
+    const struct settings *settings, bool is_here)
+{
+	const struct holders *holders = &lookout->holders;
+
+	for (size_t i = 0; i < holders->count; i++) {
+		const struct holder *holder = &holders->at[i];
+		bool is_second = is_here || shares_with_node(holders, holder);
+		char *has;
+
+		if (!holder_vips(holder) || (!is_second && holders->hearing))
+			continue;
+		has = describe(lookout, holder);
+		if (!holder->is_node)
+			finding_add(findings, "foreign-holder", NULL,
+			    "%s, and is no node", has);
+		else if (!is_peer(settings, holder))
+			finding_add(findings, "unlisted-holder", NULL,
+			    "%s, and is no proxy node of this cluster file", has);
+		else if (is_second)
+			finding_add(findings, "two-holders", NULL,
+			    "%s, and so has %s node", has,
+			    is_here ? "this" : "another");
+		else
+			finding_add(findings, "unheard-holder", NULL,
+			    "%s, and this node gets no advertisement of it that it accepts",
+			    has);
+		free(has);
+	}
+}

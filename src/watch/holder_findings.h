@@ -1,0 +1,15 @@
+/*
+ * What is wrong with the machines that answer for the virtual IPs, as findings.
+ */
+#ifndef CMONHA_WATCH_HOLDER_FINDINGS_H
+#define CMONHA_WATCH_HOLDER_FINDINGS_H
+
+#include <jansson.h>
+
+#include "watch/lookout.h"
+
+/* Appends one for each machine that is out of place. `is_here`: this node has them. */
+void holder_findings_add(json_t *findings, const struct lookout *lookout,
+    const struct settings *settings, bool is_here);
+
+#endif

@@ -1,0 +1,113 @@
+#include "watch/lookout.h"
+
+#include <netinet/ip.h>
+#include <string.h>
+#include <unistd.h>
+
+/* In one turn, so that a flood cannot keep the watcher from its other work. */
+#define PACKETS_MAX 256
+#define NAMES_MS    5000
+
+int
+lookout_open(struct lookout *lookout, const struct settings *settings)
+{
+	neighbour_close(&lookout->link);
+	if (lookout->adverts >= 0)
+		close(lookout->adverts);
+	lookout->adverts = -1;
+	lookout->interface = if_nametoindex(settings->interface);
+	if (!lookout->instance.vips.count)
+		return 0;
+	holders_begin(&lookout->holders, lookout->instance.interval);
+	/* Behind the firewall, as keepalived's own is. */
+	lookout->adverts = socket(lookout->instance.advertised.at[0].family,
+	    SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, VRRP_PROTOCOL);
+	if (lookout->adverts < 0 ||
+	    neighbour_open(&lookout->link, settings->interface) < 0)
+		return -1;
+	memcpy(lookout->holders.own_mac, lookout->link.mac, MAC_LENGTH);
+	return 0;
+}
+
+/* False if there is no packet. Those of IPv4 come with their header: raw(7). */
+static bool
+read_advert(struct lookout *lookout)
+{
+	union {
+		struct iphdr ip;
+		unsigned char bytes[1500];
+	} packet;
+	struct sockaddr_storage from = {0};
+	socklen_t size = sizeof(from);
+	ssize_t got = recvfrom(lookout->adverts, &packet, sizeof(packet), 0,
+	    (struct sockaddr *)&from, &size);
+	ssize_t header = got > 0 && from.ss_family == AF_INET ? packet.ip.ihl * 4 : 0;
+	struct vrrp_advert advert;
+	struct address sender;
+
+	if (got > header && (!header || packet.ip.ttl == MAXTTL) &&
+	    address_from_socket((struct sockaddr *)&from, &sender) &&
+	    vrrp_instance_accepts(&lookout->instance, &sender, packet.bytes + header,
+		(size_t)(got - header), &advert))
+		holders_note_advert(&lookout->holders, advert.priority, advert.interval,
+		    lookout->instance.patience);
+	return got >= 0;
+}
+
+static bool
+read_neighbour(struct lookout *lookout, const struct settings *settings)
+{
+	struct neighbour_message said;
+	int vip;
+
+	if (!neighbour_receive(&lookout->link, &said))
+		return false;
+	vip = vrrp_addresses_find(&lookout->instance.vips, &said.address);
+	if (vip >= 0 && vip < VIPS_MAX)
+		holders_note(&lookout->holders, said.kind, said.mac, (size_t)vip);
+	if (said.kind != NEIGHBOUR_ANSWERS)
+		return true;
+	if (address_equal(&said.address, &settings->address))
+		holders_identify(&lookout->holders, said.mac, NULL);
+	for (size_t i = 0; i < settings->peers.count; i++)
+		if (address_equal(&said.address, &settings->peers.at[i]))
+			holders_identify(&lookout->holders, said.mac, &said.address);
+	return true;
+}
+
+/* Who a holder is shows in the other addresses that it answers for. */
+static void
+ask_for_names(struct lookout *lookout, const struct settings *settings)
+{
+	const struct holders *holders = &lookout->holders;
+	size_t before = lookout->nameless;
+
+	lookout->nameless = 0;
+	for (size_t i = 0; i < holders->count; i++)
+		lookout->nameless += holders->at[i].address.family == AF_UNSPEC &&
+				     !holders->at[i].is_echo;
+	if (!lookout->nameless ||
+	    (lookout->nameless <= before && clock_left(lookout->next_names) > 0))
+		return;
+	lookout->next_names = clock_now() + NAMES_MS;
+	neighbour_ask(&lookout->link, &settings->address, NULL);
+	for (size_t i = 0; i < settings->peers.count; i++)
+		neighbour_ask(
+		    &lookout->link, &settings->peers.at[i], &settings->address);
+}
+
+/* Advertisements come last: a resignation outdates that node's announcements. */
+void
+lookout_run(struct lookout *lookout, const struct settings *settings, bool is_active)
+{
+	const struct vrrp_addresses *vips = &lookout->instance.vips;
+
+	for (int i = 0; i < PACKETS_MAX && read_neighbour(lookout, settings); i++)
+		;
+	for (int i = 0; i < PACKETS_MAX && read_advert(lookout); i++)
+		;
+	ask_for_names(lookout, settings);
+	if (holders_question_is_due(&lookout->holders, is_active))
+		for (size_t i = 0; i < vips->count; i++)
+			neighbour_ask(&lookout->link, &vips->at[i], NULL);
+}

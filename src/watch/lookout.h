@@ -1,0 +1,37 @@
+/*
+ * The sockets behind holders.h: listens to advertisements beside keepalived, and to
+ * what is said of the virtual IPs on their link, and asks who has them. Never waits.
+ */
+#ifndef CMONHA_WATCH_LOOKOUT_H
+#define CMONHA_WATCH_LOOKOUT_H
+
+#include "base/vrrp_instance.h"
+#include "watch/holders.h"
+#include "watch/settings.h"
+
+struct lookout {
+	struct vrrp_instance instance; /* as keepalived runs it */
+	struct holders holders;
+	struct neighbour_link link;
+	int adverts;           /* the socket; -1: none */
+	unsigned interface;    /* the number of the one that was opened */
+	size_t nameless;       /* holders that are no known peers */
+	clock_ms_t next_names; /* when the peers are asked again because of them */
+};
+
+#define LOOKOUT_CLOSED                                                                 \
+	{                                                                              \
+		.link.fds = {-1, -1}, .adverts = -1                                    \
+	}
+
+/*
+ * For a new instance or interface. 0, or -1 with errno as neighbour_open(): then no
+ * holder is found, and keepalived decides alone.
+ */
+int lookout_open(struct lookout *lookout, const struct settings *settings);
+
+/* Reads what has arrived, and asks if that is due. */
+void
+lookout_run(struct lookout *lookout, const struct settings *settings, bool is_active);
+
+#endif

@@ -1,0 +1,68 @@
+# shellcheck shell=bash
+# Every kind of change of the cluster file, node by node. ORDERS="123 231 …" are the orders; CHANGES is a pattern for their names.
+# shellcheck source=changing.sh
+. "$LAB_DIR/cases/changing.sh"
+
+# change NAME BEFORE AFTER [ADDRESS]: two edits, see edit_on.
+change() {
+	local order
+	[[ $1 =~ ${CHANGES:-.} ]] || return 0
+	for order in ${ORDERS:-123 321}; do t_run "$1, in the order $order" change_in_order "$order" "${@:2}"; done
+}
+change_in_order() {
+	begin_with "$2" "${4:-}"
+	watched node_by_node "$3" "cc${1:0:1}" "cc${1:1:1}" "cc${1:2:1}"
+	tail -n 20 "$LAB_RUN/history" | grep -q role=leader || wrong "the VIP does not show the leader"
+}
+node_by_node() {
+	local node
+	for node in "${@:2}"; do
+		edit_on "$1" "$node"
+		sleep 4 # the administrator's pause, in which keepalived would elect
+	done
+	all_serve
+}
+
+# While the leader's check still answers it, it serves on.
+forgotten_node() {
+	begin_with ''
+	watched left_behind
+}
+left_behind() {
+	edit_on "$(without cc1)" cc3
+	reports cc3 unlisted-holder "$(node_address cc1) ("
+	edit_on "$(without cc1)" cc2
+	sleep 4
+	page_of_leader 20 || wrong "the node that was left behind keeps the VIP and does not serve"
+}
+
+# A second network on the same link.
+other_network() {
+	local node
+	for node in "${NODES[@]}"; do ip -n "$LAB_NS$node" address "$1" "10.0.1.10${node#cc}/24" dev eth1; done
+}
+
+two_vips="s|^vip.*|&, $SECOND_VIP/24|"
+router_id=$(with 'virtual_router_id = 77')
+fast=$(with 'advert_interval = 70ms')
+ipv6="s|^vip.*|vip = $VIP6/64|; s|$LAB_NET\\.|$LAB_NET6:|"
+
+change "a node is added" "$(without cc3)" ''
+change "a standby is removed" '' "$(without cc3)"
+change "the active node is removed" '' "$(without cc1)"
+change "the active node is replaced" "$(without cc3)" "$(without cc1)"
+change "a second virtual IP" '' "$two_vips"
+change "one virtual IP less" "$two_vips" ''
+URL=http://$SECOND_VIP:81/ change "another virtual IP" '' "s|$LAB_VIP|$SECOND_VIP|"
+change "another router ID" '' "$router_id"
+change "priorities and preempt" '' "$(with 'preempt = yes')"$'\n/node cc3/a priority = 250'
+change "faster advertisements" '' "$fast"
+change "slower advertisements" "$fast" "$(with 'advert_interval = 1s')"
+change "another router ID, with fast advertisements" "$fast" "$fast"$'\n'"$router_id"
+change "another check port and router ID" '' "$router_id"$'\n$a [check]\n$a port = 9202'
+other_network add
+change "another address of the active node" '' "s|$(node_address cc1)|10.0.1.101|"
+URL="http://[$VIP6]:81/" change "IPv6: another router ID" "$ipv6" "$ipv6"$'\n'"$router_id" "$VIP6"
+t_run "the active node is left out of the others' file, and forgotten" forgotten_node
+t_run "all have the first file again" begin_with ''
+other_network del

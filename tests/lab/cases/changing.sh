@@ -1,0 +1,66 @@
+# shellcheck shell=bash
+# How holders.sh and changes.sh change the cluster file node by node, and watch the virtual IP meanwhile.
+# shellcheck source=common.sh
+. "$LAB_DIR/cases/common.sh"
+
+SECOND_VIP=$LAB_NET.201
+VIP6=$LAB_NET6:200
+
+# Edits of the cluster file, for sed.
+with() { printf '/^vip/a %s\n' "$@"; }
+without() { printf '/^\\[node %s]/,+1d\n' "$1"; }
+
+# edit_on EDIT NODE...: each applies the usual file with this edit; one that it leaves out is removed.
+edit_on() {
+	local node file=$LAB_RUN/edited.conf
+	cluster_file | sed "$1" >"$file"
+	for node in "${@:2}"; do
+		"$LAB" copy "$file" "$node:/etc/cmonha-ui/cluster.conf"
+		if grep -q "node $node" "$file"; then
+			node_exec "$node" cmonha-ui apply
+		else
+			node_exec "$node" cmonha-ui remove
+		fi >"$LAB_RUN/applied" 2>&1 || wrong "$node: $(cat "$LAB_RUN/applied")"
+	done
+}
+
+# begin_with EDIT [ADDRESS]: all have that file, cc1 is the active node, and cc2 leads.
+begin_with() {
+	local node
+	make_leader cc2
+	edit_on "$1" "${NODES[@]}"
+	if ! held_by cc1 "${2:-}"; then
+		for node in cc2 cc3; do node_exec "$node" systemctl stop cmonha-ui-keepalived; done
+		wait_until 5 held_by cc1 "${2:-}" || wrong "cc1 does not become active"
+		for node in cc2 cc3; do node_exec "$node" systemctl start cmonha-ui-keepalived; done
+	fi
+	all_serve
+}
+held_by() { [ "$(vip_holders "${2:-}")" = "$1" ]; }
+all_serve() {
+	local node
+	for node in "${NODES[@]}"; do ! grep -q "node $node" "$LAB_RUN/edited.conf" || serves "$node" 5; done
+}
+
+# watched COMMAND...: no virtual IP has two holders in two samples in a row. Prints what a client has lost meanwhile.
+watched() {
+	local counter samples most node status inits=()
+	for node in "${NODES[@]}"; do inits+=("$(node_init "$node")"); done
+	"$LAB_DIR/count-holders" "$LAB_VIP,$SECOND_VIP,$VIP6" "${inits[@]}" >"$LAB_RUN/holders" &
+	counter=$!
+	polled "--interval 50 ${URL:+--url $URL}" "$@" &
+	wait $! && status=0 || status=$?
+	kill -TERM "$counter"
+	wait "$counter"
+	read -r samples most <"$LAB_RUN/holders"
+	printf '      %s samples, %s in a row with two holders; %s of %s requests lost\n' "$samples" "$most" "$(lost)" "$(wc -l <"$LAB_RUN/history")"
+	[ "$status" = 0 ] && [ "$samples" -gt 0 ] && [ "$most" -lt 2 ]
+}
+lost() { grep -cv status=200 "$LAB_RUN/history" || true; }
+
+# reports NODE KIND TEXT: in /status, with this in its sentence.
+reports() { wait_until 5 has_finding "$@" || wrong "$1 does not report $2, $3: $(node_exec "$1" cmonha-ui status)"; }
+has_finding() {
+	node_exec "$1" curl -s -m 3 http://127.0.0.1:9201/status | /usr/bin/python3 -I -c 'import json, sys
+sys.exit(not any(p["kind"] == sys.argv[1] and sys.argv[2] in p["text"] for p in json.load(sys.stdin)["problems"]))' "$2" "$3"
+}

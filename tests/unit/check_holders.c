@@ -1,0 +1,136 @@
+/*
+ * What tests/model leaves out: fast advertisements, a HAProxy without a server, proxy
+ * ARP, a full table, and the findings.
+ */
+#include "watch/holders.h"
+
+#include <string.h>
+
+#include "base/member.h"
+#include "unit.h"
+#include "watch/holder_findings.h"
+
+static struct lookout lookout;
+static struct holders *const holders = &lookout.holders;
+static struct settings settings;
+static const unsigned char low[MAC_LENGTH] = {2, 1}, high[MAC_LENGTH] = {2, 3};
+
+static void
+begin(void)
+{
+	lookout = (struct lookout){.holders.own_mac = {2, 2}, .instance.vips.count = 1};
+	address_parse("10.0.0.200", lookout.instance.vips.at);
+	address_parse("10.0.0.101", settings.peers.at);
+	settings.peers.count = 1;
+	holders_begin(holders, 70);
+}
+
+/* The machine answers if it is asked; NULL: nobody does. */
+static bool
+gives_way_after(int milliseconds, const unsigned char *mac, bool is_active, bool serves)
+{
+	holders_pass(holders, milliseconds);
+	if (holders_question_is_due(holders, is_active) && mac)
+		holders_note(holders, NEIGHBOUR_ANSWERS, mac, 0);
+	holders_judge(holders, is_active, serves);
+	return holders->gives_way;
+}
+
+static void
+peer_announces(const unsigned char *mac)
+{
+	holders_note(holders, NEIGHBOUR_ANNOUNCES, mac, 0);
+	holders_identify(holders, mac, settings.peers.at);
+}
+
+/* Its announcement and its answer are still new when keepalived is about to elect. */
+START_TEST(only_a_living_holder_delays_a_fast_takeover)
+{
+	holders_note_advert(holders, 180, 70, 6);
+	peer_announces(low);
+	ck_assert(!gives_way_after(0, low, false, true));
+	ck_assert_int_eq(gives_way_after(280, _i ? low : NULL, false, true), _i);
+}
+END_TEST
+
+START_TEST(an_answer_is_enough_at_first)
+{
+	ck_assert(gives_way_after(140, low, false, true));
+	ck_assert(!gives_way_after(1200, low, false, true));
+}
+END_TEST
+
+START_TEST(turns)
+{
+	const unsigned char *rival = _i % 2 ? low : high;
+	int waited = 0;
+
+	for (; waited < 10000; waited += 50) {
+		peer_announces(rival);
+		if (gives_way_after(50, rival, true, _i >= 2))
+			break;
+	}
+	ck_assert_int_eq(waited, (_i + 1) * 1250);
+}
+END_TEST
+
+START_TEST(too_many)
+{
+	for (unsigned char mac[MAC_LENGTH] = {0}; mac[0] < 100; mac[0]++)
+		holders_note(holders, NEIGHBOUR_ANNOUNCES, mac, 0);
+	ck_assert_uint_eq(holders->count, HOLDERS_MAX);
+	ck_assert(!gives_way_after(3000, NULL, false, true));
+	ck_assert_uint_eq(holders->count, 0);
+}
+END_TEST
+
+static void
+expect(bool is_here, const char *kind, const char *text)
+{
+	json_t *findings = json_array();
+
+	holder_findings_add(findings, &lookout, &settings, is_here);
+	ck_assert_uint_eq(json_array_size(findings), kind != NULL);
+	if (kind) {
+		ck_assert(member_is(json_array_get(findings, 0), "kind", kind));
+		ck_assert_ptr_nonnull(
+		    strstr(member_string(json_array_get(findings, 0), "text"), text));
+	}
+	json_decref(findings);
+}
+
+START_TEST(reported)
+{
+	holders_note(holders, NEIGHBOUR_ANSWERS, low, 0);
+	peer_announces(low);
+	expect(false, NULL, NULL);
+	expect(true, "two-holders",
+	    "10.0.0.101 (02:01:00:00:00:00) has the virtual IP 10.0.0.200");
+	holders_note(holders, NEIGHBOUR_ANSWERS, high, 0);
+	expect(false, "foreign-holder", "a machine (02:03:");
+	/* It is the peer's second interface; no, it answers for everything. */
+	holders_identify(holders, high, settings.peers.at);
+	expect(false, NULL, NULL);
+	holders_identify(holders, high, NULL);
+	holders_pass(holders, 200);
+	expect(false, "unheard-holder", "10.0.0.101");
+	settings.peers.count = 0;
+	expect(false, "unlisted-holder", "10.0.0.101");
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("holders");
+	TCase *cases = tcase_create("holders");
+
+	tcase_add_checked_fixture(cases, begin, NULL);
+	tcase_add_loop_test(cases, only_a_living_holder_delays_a_fast_takeover, 0, 2);
+	tcase_add_test(cases, an_answer_is_enough_at_first);
+	tcase_add_loop_test(cases, turns, 0, 4);
+	tcase_add_test(cases, too_many);
+	tcase_add_test(cases, reported);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
