@@ -112,6 +112,11 @@ $(BUILD)/unit/%: $(BUILD)/tests/unit/%.o $(BUILD)/tests/unit/support/unit.o $(SU
 # The commands are not in the library.
 $(BUILD)/unit/check_arguments $(BUILD)/unit/check_context $(BUILD)/unit/check_cluster_status: $(call object,$(filter-out src/ui/main.c,$(TOOL_C)))
 
+$(BUILD)/model/%: $(call object,tests/model/%.c tests/model/world.c tests/model/search.c) $(LIBRARY)
+	$(call say,LD,$@)
+	$(Q)mkdir -p $(@D)
+	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) $(LDFLAGS) -o $@ $^ $(LIBS)
+
 build/fuzz/fuzz_%: build/fuzz/tests/fuzz/fuzz_%.o $(LIBRARY)
 	$(call say,LD,$@)
 	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) -fsanitize=fuzzer $(LDFLAGS) -o $@ $^ $(LIBS)
@@ -288,6 +293,9 @@ check-mixed: ## Three platforms in one cluster: this Debian, the next one, and a
 check-unit: $(UNIT) $(call object,$(FUZZ_C)) ## Run the unit tests: seconds, no root
 	@tests/alone tests/run-unit $(UNIT)
 
+check-model: $(BUILD)/model/holder $(BUILD)/model/leader ## Visit every state of the failover protocol: seconds, no root. WAYS=1 shows how each situation arises
+	@COMPILE='$(CC) -D_GNU_SOURCE -Isrc $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' tests/model/run $(BUILD) $(if $(WAYS),-w)
+
 check-cli: $(TOOL) $(CHECK) ## Run the command line's tests: seconds, no root
 	@tests/alone tests/cli/run $(TOOL)
 
@@ -322,6 +330,11 @@ check-neighbours: ## Hostile clients, foreign origins, another HAProxy on the sa
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
 	@tests/lab/end-to-end $(DEB) neighbours busy
+
+check-changes: ## Every kind of change of the cluster file, node by node, in the lab: one holder, and what a client loses
+	@tests/setup lab
+	@$(MAKE) --no-print-directory deb
+	@tests/lab/end-to-end $(DEB) changes
 
 check-browser: ## The pages in Chromium, and a UI that is open while the leader moves. Installs Chromium by apt
 	@tests/setup browser
@@ -384,5 +397,5 @@ clean: ## Remove the build directory
 help: ## List the targets
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  \1\t\2/p' $(firstword $(MAKEFILE_LIST)) | expand -t 18
 
-.PHONY: $(RPM_DIR)/SPECS/cmonha-ui.spec all install install-selinux deb deb-old srpm rpm rpm-old repo bundle check-bundle check-packages check-debian check-provisioning check-monitoring check-el check-mixed check-upgrade check-neighbours check-unit check-cli check-contract check-golden golden-update manual check-versions check-browser check-person screenshots check fuzz demo faults nemesis soak slow-network bench lab-down format clean help
+.PHONY: $(RPM_DIR)/SPECS/cmonha-ui.spec all install install-selinux deb deb-old srpm rpm rpm-old repo bundle check-bundle check-packages check-debian check-provisioning check-monitoring check-el check-mixed check-upgrade check-neighbours check-changes check-model check-unit check-cli check-contract check-golden golden-update manual check-versions check-browser check-person screenshots check fuzz demo faults nemesis soak slow-network bench lab-down format clean help
 .SECONDARY:
