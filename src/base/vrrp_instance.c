@@ -24,6 +24,8 @@ add_item(struct vrrp_instance *instance, const char *block, const char *word)
 {
 	bool is_advertised = strcmp(block, "virtual_ipaddress") == 0;
 
+	if (is_advertised && !instance->advertised.count)
+		prefix_parse(word, &instance->first);
 	if (is_advertised)
 		add_address(&instance->advertised, word);
 	if (is_advertised || strcmp(block, "virtual_ipaddress_excluded") == 0)

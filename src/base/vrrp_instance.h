@@ -20,8 +20,9 @@ struct vrrp_addresses {
 
 struct vrrp_instance {
 	int router_id;
-	int interval; /* between advertisements, in milliseconds */
-	int patience; /* intervals without one until the election */
+	int interval;        /* between advertisements, in milliseconds */
+	int patience;        /* intervals without one until the election */
+	struct prefix first; /* virtual IP, with the length of its network */
 	struct vrrp_addresses vips, advertised; /* all, and those not excluded */
 	struct vrrp_addresses peers;            /* none: anybody, by multicast */
 };

@@ -23,8 +23,9 @@
 #include "watch/report.h"
 #include "watch/unit_command.h"
 
-#define SECOND_MS 1000
-#define DENIED_MS 10000
+#define SECOND_MS     1000
+#define MOVED_SECONDS 3
+#define DENIED_MS     10000
 
 /* As the units have them. */
 #define HAPROXY_PROGRAM    "/usr/sbin/haproxy"
@@ -37,7 +38,8 @@ static struct haproxy_clock haproxy_clock;
 /* A unit that is not active is left alone. */
 static struct unit_command active_target = {.unit = "cmonha-ui-active.target"},
 			   keepalived_unit = {.unit = "cmonha-ui-keepalived.service"},
-			   haproxy_unit = {.unit = "cmonha-ui-haproxy.service"};
+			   haproxy_unit = {.unit = "cmonha-ui-haproxy.service"},
+			   refresh_unit = {.unit = "cmonha-ui-refresh.service"};
 static clock_ms_t next_second;
 static clock_ms_t denied_until; /* 0: raw sockets are allowed */
 
@@ -176,6 +178,24 @@ care_for_haproxy(void)
 	haproxy_unit.verb = "try-reload-or-restart";
 }
 
+/* Once, when it has lasted: the cluster file may say so, and then nothing changes. */
+static void
+care_for_files(void)
+{
+	static struct local_addresses addresses;
+	static int seconds;
+
+	if (network_local_addresses(&addresses) < 0 ||
+	    !own_network_has_moved(
+		&addresses, &now.settings, &now.lookout.instance.first)) {
+		seconds = 0;
+	} else if (++seconds == MOVED_SECONDS) {
+		log_info(
+		    "the network is not as the generated files say: making them again");
+		refresh_unit.verb = "start";
+	}
+}
+
 static void
 read_settings(void)
 {
@@ -207,6 +227,7 @@ end_second(void)
 {
 	care_for_haproxy();
 	care_for_keepalived();
+	care_for_files();
 	watched_count_conflict(&now);
 	next_second = clock_now() + SECOND_MS;
 }
@@ -289,6 +310,7 @@ run_turn(void)
 	unit_command_run(&active_target);
 	unit_command_run(&keepalived_unit);
 	unit_command_run(&haproxy_unit);
+	unit_command_run(&refresh_unit);
 	if (has_news)
 		report_write(&now, "");
 }

@@ -96,3 +96,24 @@ own_network_look(struct own_network *network, const struct settings *settings,
 	freeifaddrs(all);
 	network->number = if_nametoindex(settings->interface);
 }
+
+bool
+own_network_has_moved(const struct local_addresses *addresses,
+    const struct settings *settings, const struct prefix *vip)
+{
+	const struct local_address *own = network_find(addresses, &settings->address);
+	int whole = vip->address.family == AF_INET ? 32 : 128;
+
+	if (own && strcmp(own->interface, settings->interface) == 0)
+		return prefix_contains(&own->prefix, &vip->address) &&
+		       vip->length != own->prefix.length && vip->length != whole;
+	for (size_t i = 0; i < addresses->count; i++) {
+		const struct address *address = &addresses->at[i].prefix.address;
+
+		if (strcmp(addresses->at[i].interface, settings->interface) == 0 &&
+		    !address_unusable(address) &&
+		    !address_equal(address, &vip->address))
+			return false;
+	}
+	return own != NULL;
+}

@@ -8,6 +8,7 @@
 
 #include <stdbool.h>
 
+#include "base/network.h"
 #include "base/vrrp_instance.h"
 #include "watch/settings.h"
 
@@ -32,5 +33,12 @@ bool own_network_changed(struct own_network *network);
 /* If that fails there is a message, and what is known is unchanged. */
 void own_network_look(struct own_network *network, const struct settings *settings,
     const struct vrrp_addresses *vips);
+
+/*
+ * Whether what apply found is no longer so: the node has its address, but the interface
+ * of the virtual IP has none, or their common network has another length.
+ */
+bool own_network_has_moved(const struct local_addresses *addresses,
+    const struct settings *settings, const struct prefix *vip);
 
 #endif

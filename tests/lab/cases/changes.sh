@@ -42,11 +42,30 @@ other_network() {
 	for node in "${NODES[@]}"; do ip -n "$LAB_NS$node" address "$1" "10.0.1.10${node#cc}/24" dev eth1; done
 }
 
+# As after an upgrade of the system: the services start, and find another network than apply did.
+network_differs() {
+	begin_with 's|^\(vip.*\)/24|\1|'
+	starts_with eth1 ens5 24
+	starts_with ens5 ens5 23
+	starts_with ens5 eth1 24
+}
+# starts_with OLD_NAME NEW_NAME LENGTH
+starts_with() {
+	node_exec cc3 sh -ec "systemctl stop cmonha-ui.target cmonha-ui-watch
+		ip link set $1 down; ip address flush $1; ip link set $1 name $2; ip link set $2 up
+		ip address add $(node_address cc3)/$3 dev $2; ip address add $LAB_NET6:103/64 dev $2 nodad
+		systemctl --no-block start cmonha-ui.target"
+	wait_until 10 node_exec cc3 grep -qzE "interface $2.*$LAB_VIP/$3" /run/keepalived-cmonha-ui/loaded.conf || wrong "keepalived does not get $2, /$3"
+	serves cc3 10
+	held_by cc1 || wrong "the VIP is on: $(vip_holders | xargs)"
+}
+
 two_vips="s|^vip.*|&, $SECOND_VIP/24|"
 router_id=$(with 'virtual_router_id = 77')
 fast=$(with 'advert_interval = 70ms')
 ipv6="s|^vip.*|vip = $VIP6/64|; s|$LAB_NET\\.|$LAB_NET6:|"
 
+t_run "a renamed interface and another length of the network are found" network_differs
 change "a node is added" "$(without cc3)" ''
 change "a standby is removed" '' "$(without cc3)"
 change "the active node is removed" '' "$(without cc1)"
