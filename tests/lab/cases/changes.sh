@@ -42,6 +42,15 @@ other_network() {
 	for node in "${NODES[@]}"; do ip -n "$LAB_NS$node" address "$1" "10.0.1.10${node#cc}/24" dev eth1; done
 }
 
+# Both interfaces answer for every address of their node, as Linux has it by default.
+second_interface() {
+	local node
+	for node in "${NODES[@]}"; do
+		ip -n "$LAB_NS$node" link add eth2 link eth1 up type macvlan
+		ip -n "$LAB_NS$node" address add "$LAB_NET.11${node#cc}/24" dev eth2
+	done
+}
+
 # As after an upgrade of the system: the services start, and find another network than apply did.
 network_differs() {
 	begin_with 's|^\(vip.*\)/24|\1|'
@@ -63,7 +72,11 @@ starts_with() {
 two_vips="s|^vip.*|&, $SECOND_VIP/24|"
 router_id=$(with 'virtual_router_id = 77')
 fast=$(with 'advert_interval = 70ms')
-ipv6="s|^vip.*|vip = $VIP6/64|; s|$LAB_NET\\.|$LAB_NET6:|"
+# The simulated controllers have IPv4 alone.
+ipv6="s|^vip.*|vip = $VIP6/64|
+s|$LAB_NET.\\(10[13]\\)|$LAB_NET6:\\1\\nroles = proxy|
+/node cc2/a roles = controller
+\$a [check]\\nallow = $LAB_NET.0/24"
 
 t_run "a renamed interface and another length of the network are found" network_differs
 change "a node is added" "$(without cc3)" ''
@@ -83,5 +96,8 @@ other_network add
 change "another address of the active node" '' "s|$(node_address cc1)|10.0.1.101|"
 URL="http://[$VIP6]:81/" change "IPv6: another router ID" "$ipv6" "$ipv6"$'\n'"$router_id" "$VIP6"
 t_run "the active node is left out of the others' file, and forgotten" forgotten_node
+second_interface
+change "another interface" '' "s|$LAB_NET.10|$LAB_NET.11|"
 t_run "all have the first file again" begin_with ''
 other_network del
+for node in "${NODES[@]}"; do ip -n "$LAB_NS$node" link delete eth2; done
