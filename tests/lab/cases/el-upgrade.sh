@@ -68,7 +68,7 @@ stopped_stays_stopped() {
 	dnf cc3 reinstall cmonha-ui
 	# shellcheck disable=SC2086 # a list
 	node_exec cc3 systemctl is-active $UNITS | grep -qx active && wrong "a service runs"
-	dnf_says cc3 'not running, and not started: cmonha-ui-haproxy.service, cmonha-ui-keepalived.service'
+	dnf_says cc3 'not running, and not started: cmonha-ui-haproxy.service, cmonha-ui-watch.service, cmonha-ui-keepalived.service'
 	node_exec cc3 systemctl start cmonha-ui.target
 	serves cc3
 }

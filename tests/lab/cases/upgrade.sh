@@ -67,7 +67,7 @@ stopped_stays_stopped() {
 	on_node systemctl stop cmonha-ui.target
 	reinstalled
 	is_stopped
-	apt_says "$UPGRADED" 'not running, and not started: cmonha-ui-haproxy.service, cmonha-ui-keepalived.service'
+	apt_says "$UPGRADED" 'not running, and not started: cmonha-ui-haproxy.service, cmonha-ui-watch.service, cmonha-ui-keepalived.service'
 	[ "$(states is-enabled | sort -u)" = enabled ] || wrong "it is no longer enabled"
 	on_node systemctl start cmonha-ui.target
 	serves "$UPGRADED"
