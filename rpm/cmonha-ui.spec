@@ -108,9 +108,6 @@ exit 0
 # Where presets enable services these two are enabled now, and do nothing until "apply" has written their files.
 %systemd_post %{our_services}
 %firewalld_reload
-if [ -d /run/systemd/system ]; then
-    systemctl daemon-reload >/dev/null 2>&1 || :
-fi
 cmonha-ui hook installed || :
 exit 0
 

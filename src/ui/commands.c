@@ -66,9 +66,6 @@ static const struct option_row file_options[] = {CONFIG, ROOT, {0}};
 
 static const struct option_row remove_options[] = {ROOT, {0}};
 
-static const struct option_row hook_options[] = {
-    {"no-start", FLAG(no_start), "start and reload nothing"}, {0}};
-
 const struct command commands[] = {
     {"init", "", 0, "write the cluster file", command_init, init_options},
     {"check", "[FILE]", 1, "report every error in the cluster file", command_check,
@@ -85,8 +82,7 @@ const struct command commands[] = {
     {"pins", "", 0, "print the keys of the controllers, for pin in the cluster file",
 	command_pins, file_options},
     {"remove", "", 0, "undo everything that apply did", command_remove, remove_options},
-    {"hook", "NAME", 1, "for the units of this package only", command_hook,
-	hook_options},
+    {"hook", "NAME", 5, "for the units of this package only", command_hook, no_options},
     {"help", "[config | COMMAND]", 1, "show help", command_help, no_options},
     {"version", "", 0, "print the version", command_version, no_options},
 };

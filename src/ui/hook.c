@@ -1,5 +1,6 @@
 #include "apply/hook.h"
 
+#include "ui/answers.h"
 #include "ui/command.h"
 #include "ui/package.h"
 
@@ -11,6 +12,8 @@ command_hook(const struct arguments *arguments)
 	const struct hook *hook = hook_find(name);
 	struct machine machine = machine_at(NULL);
 
+	if (event != answers_write && arguments->words.count > 1)
+		return usage_error("hook", "too many arguments");
 	if (event)
 		return event(arguments);
 	return hook ? hook->run(&machine) : usage_error("hook", "no such hook");

@@ -59,10 +59,6 @@ write_valid(const struct text *file, const char *path)
 			file_make_directories(directory);
 		status = file_replace(path, file, 0644) < 0 ? EX_CANTCREAT : 0;
 	}
-	if (status == 0)
-		printf("wrote %s; copy it to every node and run \"cmonha-ui apply\" "
-		       "there\n",
-		    path);
 	problems_free(&problems);
 	free(directory);
 	free(cluster);
@@ -100,6 +96,10 @@ command_init(const struct arguments *arguments)
 		status = reason ? usage_error("init", "a --set or --node %s", reason)
 				: write_valid(&file, path);
 	}
+	if (status == 0 && !arguments->quiet)
+		printf(
+		    "wrote %s; copy it to every node and run \"cmonha-ui apply\" there\n",
+		    path);
 	text_free(&vips);
 	text_free(&nodes);
 	text_free(&file);

@@ -14,9 +14,9 @@
  *
  *	installed     installation, upgrade or reconfiguration, with the new files
  *	triggered     another package has replaced or removed a program
- *	answers       prints the cluster file as answers, "QUESTION ANSWER"; EX_CONFIG
- *if it has settings that are not asked for reconfigured  CLUSTER_FILE ".new" was made
- *from new answers
+ *	answers       see answers_print()
+ *	answered      see answers_write()
+ *	plain-files   a downgrade to a version without generations
  *
  * NULL if there is none of that name.
  */

@@ -64,7 +64,7 @@ static const struct {
     {"apply --json", EX_USAGE, "cmonha-ui apply: unrecognized option '--json'\n"},
     {"apply word", EX_USAGE, "cmonha-ui apply: too many arguments\n"},
     {"check a b", EX_USAGE, "cmonha-ui check: too many arguments\n"},
-    {"hook a b", EX_USAGE, "cmonha-ui hook: too many arguments\n"},
+    {"hook a b c d e f", EX_USAGE, "cmonha-ui hook: too many arguments\n"},
     {"version a", EX_USAGE, "cmonha-ui version: too many arguments\n"},
     {"remove --config a", EX_USAGE, "cmonha-ui remove: unrecognized option"},
     {"diff --root relative", EX_USAGE,
