@@ -21,9 +21,9 @@
 #define VALIDATOR_MS        15000
 #define VALIDATOR_ARGUMENTS 8
 
-/* Runs the program that will read the file on its new content. */
+/* Runs the program that will read the file on its new content, and on `second`. */
 static int
-validate(const struct plan_file *file, const char *staged)
+validate(const struct plan_file *file, const char *staged, const char *second)
 {
 	/*
 	 * keepalived 2.2.7 kills its own test by SIGTERM when a script has a user other
@@ -34,12 +34,13 @@ validate(const struct plan_file *file, const char *staged)
 	    .capture_stderr = true,
 	    .block_sigterm = true};
 	struct process_result result;
-	const char *argv[VALIDATOR_ARGUMENTS + 1] = {NULL};
+	const char *argv[VALIDATOR_ARGUMENTS + 3] = {NULL};
+	size_t i;
 	char *name = NULL;
 	char words[64];
 	int status = 0;
 
-	for (size_t i = 0; file->validator[i] && i < VALIDATOR_ARGUMENTS; i++) {
+	for (i = 0; file->validator[i] && i < VALIDATOR_ARGUMENTS; i++) {
 		const char *place = strstr(file->validator[i], "{}");
 
 		argv[i] = file->validator[i];
@@ -49,6 +50,8 @@ validate(const struct plan_file *file, const char *staged)
 			argv[i] = name;
 		}
 	}
+	argv[i] = second ? "-f" : NULL;
+	argv[i + 1] = second;
 	process_run(argv, &how, &result);
 	if (result.end == PROCESS_NOT_STARTED && result.status == ENOENT) {
 		log_warnx(
@@ -65,30 +68,41 @@ validate(const struct plan_file *file, const char *staged)
 	return status;
 }
 
-/* Writes the next generation, and tests what is new in it. */
+/* Tests what is new in the generation. */
+static int
+validate_all(const struct machine *machine, int number, const struct plan *installed,
+    const struct plan *plan)
+{
+	const struct plan_file *users = plan_find(plan, "users.cfg");
+	char *directory = format_string("%s" GENERATIONS "/%d", machine->root, number);
+	char *users_path = format_string("%s/%s", directory, users->name);
+	/* HAProxy tests leader.cfg together with the key that it names. */
+	int result = plan->follows ? leader_key_ensure(machine) : 0;
+
+	for (size_t i = 0; i < plan->file_count; i++) {
+		const struct plan_file *file = &plan->files[i];
+		bool has_users =
+		    users->wanted && file == plan_find(plan, "haproxy.cfg");
+		char *path = format_string("%s/%s", directory, file->name);
+
+		if (file->wanted && file->validator &&
+		    (has_users || target_differs(&installed->files[i], file)))
+			result |= validate(file, path, has_users ? users_path : NULL);
+		free(path);
+	}
+	free(users_path);
+	free(directory);
+	return result;
+}
+
 static int
 prepare(const struct machine *machine, int number, const struct plan *installed,
     const struct plan *plan)
 {
-	int result = 0;
-
 	if (generation_write(machine, number, plan) < 0 ||
 	    history_note(machine, number, installed, plan) < 0)
 		return -1;
-	/* HAProxy tests leader.cfg together with the key that it names. */
-	if (machine->validate && plan->follows && leader_key_ensure(machine) < 0)
-		return -1;
-	for (size_t i = 0; machine->validate && i < plan->file_count; i++) {
-		const struct plan_file *file = &plan->files[i];
-		char *path = format_string(
-		    "%s" GENERATIONS "/%d/%s", machine->root, number, file->name);
-
-		if (file->wanted && file->validator &&
-		    target_differs(&installed->files[i], file))
-			result |= validate(file, path);
-		free(path);
-	}
-	return result;
+	return machine->validate ? validate_all(machine, number, installed, plan) : 0;
 }
 
 /* /etc/services as it is, and with `entry` as for services_line_put(). */

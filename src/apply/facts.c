@@ -115,6 +115,7 @@ find_passwords(const struct machine *machine, bool make, struct host_facts *fact
     struct problems *problems)
 {
 	char *path = machine_path(machine, PASSWORDS_FILE);
+	char *users = machine_path(machine, USERS_FILE);
 	char *haproxy_cfg = machine_path(machine, CONFIG_DIRECTORY "/haproxy.cfg");
 	struct problems own = {.file = path};
 	struct text installed = {0};
@@ -123,6 +124,7 @@ find_passwords(const struct machine *machine, bool make, struct host_facts *fact
 
 	if (found == 0 && make)
 		passwords_generate(&facts->passwords);
+	file_read(users, FILE_LIMIT, &installed);
 	file_read(haproxy_cfg, FILE_LIMIT, &installed);
 	if (found > 0 || (found == 0 && make)) {
 		passwords_credentials("admin", facts->passwords.admin, hashed,
@@ -135,6 +137,7 @@ find_passwords(const struct machine *machine, bool make, struct host_facts *fact
 	problems_append(problems, &own);
 	text_free(&installed);
 	free(haproxy_cfg);
+	free(users);
 	free(path);
 	return found < 0 ? FACTS_PASSWORDS : FACTS_DONE;
 }

@@ -14,6 +14,7 @@
 #include "apply/recovery.h"
 #include "apply/service.h"
 #include "apply/upgrade.h"
+#include "apply/users_file.h"
 #include "base/file.h"
 #include "base/haproxy_socket.h"
 #include "base/network.h"
@@ -90,7 +91,7 @@ haproxy_starting(const struct machine *machine)
 	recover(machine);
 	if (read_state(machine, ALL_DOWN, &state) == 0 &&
 	    write_state(machine, SERVER_STATE_FILE, &state) == 0)
-		status = 0;
+		status = users_file_publish(machine);
 	text_free(&state);
 	return status;
 }
@@ -400,6 +401,7 @@ hook_find(const char *name)
 	    {"recover", recover},
 	    {"haproxy-starting", haproxy_starting},
 	    {"haproxy-started", haproxy_started},
+	    {"haproxy-users", users_file_publish},
 	    {"haproxy-reloading", haproxy_reloading},
 	    {"haproxy-stopped", haproxy_stopped},
 	    {"haproxy-alive", haproxy_alive},

@@ -236,6 +236,47 @@ passwords_credentials(const char *user, const char *password, bool hashed,
 	return buffer;
 }
 
+/* Where a userlist ends: after the last "user" or "group" before another keyword. */
+static const char *
+find_end_of_users(const char *line)
+{
+	const char *end = line;
+
+	while (*line) {
+		const char *word = line + strspn(line, " \t\r");
+		size_t length = strcspn(word, " \t\r\n#");
+
+		line += strcspn(line, "\n");
+		line += *line == '\n';
+		if ((length == 4 && strncmp(word, "user", 4) == 0) ||
+		    (length == 5 && strncmp(word, "group", 5) == 0))
+			end = line;
+		else if (length)
+			break;
+	}
+	return end;
+}
+
+void
+passwords_move_users(struct text *haproxy_cfg, struct text *users)
+{
+	static const char heading[] = "\nuserlist cmonha_ui_stats\n";
+	const char *all = text_string(haproxy_cfg), *start = strstr(all, heading), *end;
+	struct text rest = {0};
+
+	/* A conditional block of an own template must stay in one file. */
+	if (!start || strstr(all, ".endif"))
+		return;
+	end = find_end_of_users(start + strlen(heading));
+	text_add_bytes(users, start + 1, (size_t)(end - start - 1));
+	text_addf(&rest,
+	    "%.*s\n# The users of the page are in " USERS_FILE
+	    ", given by a second -f.\n%s",
+	    (int)(start - all), all, end);
+	text_free(haproxy_cfg);
+	*haproxy_cfg = rest;
+}
+
 /*
  * Where the secrets of a line begin; NULL if it has none. In "stats auth USER:PASSWORD"
  * a colon tells them from a realm.
@@ -286,7 +327,7 @@ passwords_mask(const char *path, const struct text *file, const struct text *bef
     struct text *masked)
 {
 	static const char *const names[] = {
-	    "stats.passwords", "haproxy.cfg", "keepalived.conf"};
+	    "stats.passwords", "haproxy.cfg", "users.cfg", "keepalived.conf"};
 	const char *slash = strrchr(path, '/');
 	const char *name = slash ? slash + 1 : path;
 	const char *line = text_string(file);

@@ -10,6 +10,8 @@
 
 /* The lines "admin PASSWORD" and "stats PASSWORD"; for root only. */
 #define PASSWORDS_FILE "/etc/cmonha-ui/stats.passwords"
+/* Their hashes, as HAProxy reads them. */
+#define USERS_FILE "/etc/cmonha-ui/users.cfg"
 
 #define PASSWORD_LENGTH 24  /* of a generated one */
 #define PASSWORD_MAX    128 /* bytes */
@@ -51,6 +53,9 @@ const char *passwords_credentials(const char *user, const char *password, bool h
  */
 bool passwords_installed(const char *user, const struct text *haproxy_cfg,
     char buffer[static PASSWORD_WORDS_MAX]);
+
+/* Moves the section with these users from a haproxy.cfg to `users`, if it has one. */
+void passwords_move_users(struct text *haproxy_cfg, struct text *users);
 
 /*
  * Appends a file for people to read: every password and hash that the format of the

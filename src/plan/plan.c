@@ -214,6 +214,9 @@ static const struct row {
 	NULL},
     {"defaults.conf", CLUSTER_DEFAULTS, 0644, NODE_CONTROLLER | NODE_PROXY,
 	has_defaults, write_defaults, SERVICES, NULL},
+    /* Taken from haproxy.cfg. */
+    {"users.cfg", USERS_FILE, 0600, NODE_PROXY, never, write_nothing, SERVICE_HAPROXY,
+	NULL},
     /* Removed by the first apply. */
     {"setup-pending", SETUP_PENDING_FILE, 0644, NODE_CONTROLLER | NODE_PROXY, never,
 	write_nothing, SERVICES, NULL},
@@ -294,6 +297,7 @@ make_files(const struct inputs *inputs, const struct template_source sources[ROW
     struct plan *plan, struct problems *problems)
 {
 	struct text *haproxy_cfg = &plan->files[row_of("haproxy.cfg")].content;
+	struct plan_file *users = &plan->files[row_of("users.cfg")];
 	int result = 0;
 
 	for (size_t i = 0; i < ROWS; i++) {
@@ -315,6 +319,9 @@ make_files(const struct inputs *inputs, const struct template_source sources[ROW
 	}
 	if (inputs->cluster->cut_sessions)
 		end_old_workers(haproxy_cfg);
+	if (inputs->facts->users_apart)
+		passwords_move_users(haproxy_cfg, &users->content);
+	users->wanted = users->content.length > 0;
 	backends_match(haproxy_cfg, &plan->files[row_of("haproxy.state")].content);
 	return result;
 }

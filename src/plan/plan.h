@@ -39,6 +39,7 @@ struct host_facts {
 	mode_t passwords_mode;      /* of that file, without rights of others */
 	char admin_credentials[PASSWORD_WORDS_MAX]; /* see passwords_credentials() */
 	char stats_credentials[PASSWORD_WORDS_MAX];
+	bool users_apart;     /* they are in USERS_FILE, not in haproxy.cfg */
 	char *no_leader_page; /* path of the page that HAProxy sends without a leader */
 	/* The text of CLUSTER_DEFAULTS for this cluster file; NULL or empty: none. */
 	const struct text *defaults;
@@ -77,7 +78,7 @@ struct plan_file {
 	const char *const *validator;
 };
 
-#define PLAN_FILES_MAX 14
+#define PLAN_FILES_MAX 15
 
 struct plan {
 	struct plan_file files[PLAN_FILES_MAX];

@@ -10,6 +10,7 @@
 #include "apply/recovery.h"
 #include "apply/preflight.h"
 #include "apply/upgrade.h"
+#include "apply/users_file.h"
 #include "base/file.h"
 #include "ui/command.h"
 
@@ -143,6 +144,8 @@ make_plan(struct context *context, const struct node *self, bool make_passwords,
 		problems = (struct problems){.file = context->file};
 		result = FACTS_DONE;
 	}
+	context->facts.users_apart = self->roles & NODE_PROXY && !context->prints &&
+				     users_file_is_read(&context->machine);
 	context->facts.defaults = &context->defaults;
 	if (templates) {
 		context->facts.templates_given = copy_string(templates);

@@ -18,8 +18,9 @@ struct context {
 	char *defaults_file;     /* beside it, if it is a generation's; else NULL */
 	struct problems *report; /* gets its warnings; NULL: they are printed */
 	bool follows;            /* see context_follow() */
-	struct text source;      /* its text */
-	struct text defaults;    /* of keys that it lacks, see CLUSTER_DEFAULTS */
+	bool prints;          /* the files are only printed, masked: each is complete */
+	struct text source;   /* its text */
+	struct text defaults; /* of keys that it lacks, see CLUSTER_DEFAULTS */
 	struct cluster cluster;
 	struct local_addresses addresses;
 	const struct node *self;

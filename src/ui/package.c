@@ -8,6 +8,7 @@
 #include "apply/outdated.h"
 #include "apply/service.h"
 #include "apply/upgrade.h"
+#include "apply/users_file.h"
 #include "base/file.h"
 #include "base/process.h"
 #include "plan/plan.h"
@@ -155,6 +156,8 @@ leave_generations(const struct arguments *arguments)
 
 	if (status == 0 && upgrade_leave_generations(&context->machine) < 0)
 		status = EX_CANTCREAT;
+	if (status == 0)
+		status = users_file_withdraw(&context->machine);
 	machine_unlock(lock);
 	context_free(context);
 	return status;

@@ -79,6 +79,7 @@ command_render(const struct arguments *arguments)
 	if (output && !*output)
 		return usage_error("render", "--output must name a directory");
 	context = context_create(arguments);
+	context->prints = true;
 	if (arguments->all) {
 		status = render_all(context, output);
 	} else {

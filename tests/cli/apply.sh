@@ -26,7 +26,7 @@ expect 0 apply --root "$here/image" --node cc1
 says err "/etc/xinetd.d/cmonhachk was not created by cmonha-ui: saved as"
 exists image/etc/cmonha-ui/haproxy.cfg
 mode image/etc/cmonha-ui/stats.passwords 600
-is_not "no password was made" grep -q 'made-at-first-apply' image/etc/cmonha-ui/haproxy.cfg
+is_not "no password was made" grep -q 'made-at-first-apply' image/etc/cmonha-ui/users.cfg
 expect 0 diff --root "$here/image" --node cc1
 silent out
 describe >after
@@ -41,10 +41,12 @@ says out "-# Made by cmonha-ui for node cc1"
 says out "+# Made by cmonha-ui for node cc2"
 # No password is printed, and none is in haproxy.cfg: a changed one shows as changed.
 cp image/etc/cmonha-ui/stats.passwords passwords
-cp image/etc/cmonha-ui/haproxy.cfg haproxy.cfg
+cp image/etc/cmonha-ui/users.cfg users.cfg
+mode users.cfg 600
 admin=$(sed -n 's/^admin //p' passwords)
-is_not "haproxy.cfg has a password" grep -qF -- "$admin" haproxy.cfg
-is "haproxy.cfg has no hash" grep -qE '^	user admin password \$6\$' haproxy.cfg
+is_not "HAProxy's files have a password" grep -qF -- "$admin" users.cfg image/etc/cmonha-ui/haproxy.cfg
+is "users.cfg has no hash" grep -qE '^	user admin password \$6\$' users.cfg
+lacks image/etc/cmonha-ui/haproxy.cfg '$6$'
 printf '# mine\nstats !"#$%%&'"'"'()*+,-./:;<=>?@[\\]^_`{|}~ b\nadmin secret one\n' >image/etc/cmonha-ui/stats.passwords
 chmod 0600 image/etc/cmonha-ui/stats.passwords
 cp image/etc/cmonha-ui/stats.passwords edited
@@ -59,7 +61,7 @@ done
 expect 0 apply --root "$here/image" --node cc1
 silent err
 same edited image/etc/cmonha-ui/stats.passwords
-is_not "haproxy.cfg has a password" grep -qF 'secret one' image/etc/cmonha-ui/haproxy.cfg
+is_not "haproxy.cfg has a password" grep -qF 'secret one' image/etc/cmonha-ui/*.cfg
 describe >changed
 expect 0 apply --root "$here/image" --node cc1
 describe >again
@@ -88,8 +90,7 @@ says err "image/etc/cmonha-ui/stats.passwords: cannot read: Is a directory"
 rmdir image/etc/cmonha-ui/stats.passwords
 cp passwords image/etc/cmonha-ui/stats.passwords
 chmod 0600 image/etc/cmonha-ui/stats.passwords
-cp haproxy.cfg image/etc/cmonha-ui/haproxy.cfg
-chmod 0600 image/etc/cmonha-ui/haproxy.cfg
+cp users.cfg image/etc/cmonha-ui/users.cfg
 # Wrong input loses nothing that exists.
 describe >after
 expect 78 apply --root "$here/image" --node cc1 --config bad.conf

@@ -15,6 +15,7 @@ TRACE = "/run/fault.trace"
 OURS = (
     "/etc/cmonha-ui/haproxy.cfg",
     "/etc/cmonha-ui/keepalived.conf",
+    "/etc/cmonha-ui/users.cfg",
     "/etc/cmonha-ui/watch.conf",
     "/etc/xinetd.d/cmonhachk",
     "/var/lib/cmonha-ui/cluster.conf",

@@ -225,6 +225,33 @@ end(void)
 
 #define COUNT(array) (int)(sizeof(array) / sizeof((array)[0]))
 
+#define USERS "userlist cmonha_ui_stats\n"
+static const struct {
+	const char *file, *users, *rest;
+} sections[] = {
+    {"\n" USERS "\tuser a\n\n# b\n  group c\n\n# d\nfrontend e\n\tuser f\n",
+	USERS "\tuser a\n\n# b\n  group c\n", "\n\n# d\nfrontend e\n\tuser f\n"},
+    {"\n" USERS "user a\nuserlist mine\nuser b\n", USERS "user a\n",
+	"\nuserlist mine\nuser b\n"},
+    {"global\n" USERS "user a", USERS "user a", "global\n#"},
+    {"\n" USERS ".if 1\nuser a\n.endif\n", "", USERS ".if 1\nuser a\n"},
+    {"global\n", "", "global\n"},
+};
+
+START_TEST(moves_users)
+{
+	struct text file = {0}, users = {0};
+
+	text_addf(&file, "%s", sections[_i].file);
+	passwords_move_users(&file, &users);
+	ck_assert_str_eq(text_string(&users), sections[_i].users);
+	ck_assert_ptr_nonnull(strstr(file.data, sections[_i].rest));
+	ck_assert(!users.length || !strstr(file.data, "user a"));
+	text_free(&file);
+	text_free(&users);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -239,6 +266,8 @@ unit_suite(void)
 	tcase_add_loop_test(cases, quote, 0, COUNT(quotes));
 	tcase_add_test(cases, credentials);
 	tcase_add_loop_test(cases, mask, 0, COUNT(masks));
+	tcase_add_loop_test(
+	    cases, moves_users, 0, sizeof(sections) / sizeof(sections[0]));
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -80,6 +80,7 @@ static const struct {
     {"stats.passwords", "/etc/cmonha-ui/stats.passwords", 0600, SERVICES},
     {"node", "/var/lib/cmonha-ui/node", 0644, SERVICES},
     {"defaults.conf", "/var/lib/cmonha-ui/defaults.conf", 0644, SERVICES},
+    {"users.cfg", "/etc/cmonha-ui/users.cfg", 0600, SERVICE_HAPROXY},
     {"setup-pending", "/var/lib/cmonha-ui/setup-pending", 0644, SERVICES},
 };
 

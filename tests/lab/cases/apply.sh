@@ -473,6 +473,29 @@ rollback_serves() {
 	node_exec cc2 cmonha-ui diff
 }
 
+# shellcheck disable=SC2016 # for the inner shell
+logs_in() { node_exec cc2 sh -c 'sed -n "s/^stats \(.*\)/user stats:\1/p" /etc/cmonha-ui/stats.passwords | curl -K - -sf -m 3 -o /dev/null http://127.0.0.1:9600/haproxy'; }
+hashes_are_in() {
+	node_exec cc2 cmonha-ui apply
+	[ "$(node_exec cc2 sh -c 'cd /etc/cmonha-ui && grep -l "[$]6[$]" *.cfg')" = "$1" ] || wrong "the hashes are not in $1 alone"
+	wait_until 10 logs_in || wrong "the password is refused"
+}
+# A drop-in with the command line of an earlier version; and then a HAProxy that still runs with it.
+passwords_apart() {
+	local drop_in=/etc/systemd/system/cmonha-ui-haproxy.service.d
+	node_exec cc2 sed -i 's/^stats .*/&x/' /etc/cmonha-ui/stats.passwords
+	hashes_are_in users.cfg
+	node_exec cc2 sh -c "line=\$(systemctl cat cmonha-ui-haproxy | sed -n '/^ExecStart=/s, -f /run/[^ ]*,,p') && mkdir $drop_in &&
+		printf '[Service]\nExecStart=\n%s\n' \"\$line\" >$drop_in/own.conf && systemctl daemon-reload"
+	hashes_are_in haproxy.cfg
+	node_exec cc2 sh -c "systemctl restart cmonha-ui-haproxy && rm -r $drop_in && systemctl daemon-reload"
+	hashes_are_in haproxy.cfg
+	node_exec cc2 systemctl restart cmonha-ui-haproxy
+	serves cc2
+	hashes_are_in users.cfg
+	page_of_leader
+}
+
 name_of_another_node() {
 	local before status=0
 	before=$(generated cc1)
@@ -511,6 +534,7 @@ if [ "$(check_unit cc2)" = xinetd.service ]; then
 	t_run "units and port of the check change without a gap, in both modes" check_units_change
 	t_run "a file of the manual recipe is kept and given back" migrated_file
 fi
+t_run "haproxy.cfg has no hashes, unless HAProxy reads no other file" passwords_apart
 t_run "a port that HAProxy cannot bind at a reload: found, and rolled back" port_in_use
 t_run "an own haproxy.cfg without our description: a warning" own_haproxy_template
 t_run "a hang-up after the verification undoes nothing" hang_up_after_verification

@@ -1,0 +1,95 @@
+#include "apply/users_file.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sysexits.h>
+
+#include "apply/service.h"
+#include "apply/target.h"
+#include "base/file.h"
+#include "base/process.h"
+
+#define HAPROXY_CFG CONFIG_DIRECTORY "/haproxy.cfg"
+#define USERS_COPY  RUNTIME_DIRECTORY "/users.cfg"
+#define SHOW_MS     5000
+
+/* `otherwise` if it is not a command line of our HAProxy. */
+static bool
+names_copy(const struct text *line, bool otherwise)
+{
+	if (!memmem(text_string(line), line->length, HAPROXY_CFG, strlen(HAPROXY_CFG)))
+		return otherwise;
+	return memmem(line->data, line->length, USERS_COPY, strlen(USERS_COPY)) != NULL;
+}
+
+/* At its next start, and now. `otherwise` for what cannot be found out. */
+static bool
+unit_names_copy(bool otherwise)
+{
+	const char *argv[] = {"systemctl", "show", "--property=ExecStart",
+	    service_unit(SERVICE_HAPROXY), NULL};
+	const struct process_options how = {
+	    .milliseconds = SHOW_MS, .capture_stderr = true};
+	struct process_result next;
+	struct text running = {0};
+	bool names;
+
+	process_run(argv, &how, &next);
+	names = names_copy(&next.output, otherwise);
+	if (names && process_succeeded(&next) && !service_is_stopped(SERVICE_HAPROXY)) {
+		char *path = format_string(
+		    "/proc/%d/cmdline", service_main_pid(SERVICE_HAPROXY));
+
+		file_read(path, FILE_LIMIT, &running);
+		names = names_copy(&running, otherwise);
+		free(path);
+	}
+	text_free(&next.output);
+	text_free(&running);
+	return names;
+}
+
+bool
+users_file_is_read(const struct machine *machine)
+{
+	bool so_far =
+	    machine_has(machine, USERS_FILE) || !machine_has(machine, HAPROXY_CFG);
+
+	/* An upgrade leaves it as it is, and so status finds no difference. */
+	if (machine->keep_server)
+		return so_far;
+	return *machine->root || unit_names_copy(so_far);
+}
+
+int
+users_file_publish(const struct machine *machine)
+{
+	struct plan_file users = {0};
+	int result = target_read(machine, USERS_FILE, &users);
+	struct plan_file copy = {
+	    .wanted = true, .mode = 0600, .content = users.content};
+
+	if (result == 0)
+		result = target_write(machine, USERS_COPY, &copy);
+	text_free(&users.content);
+	return result < 0 ? EX_OSERR : 0;
+}
+
+/* They return to haproxy.cfg, which is all that the unit of that version names. */
+int
+users_file_withdraw(const struct machine *machine)
+{
+	struct plan_file whole = {0}, users = {0}, none = {0};
+	bool failed = target_read(machine, HAPROXY_CFG, &whole) < 0 ||
+		      target_read(machine, USERS_FILE, &users) < 0;
+
+	if (!failed && users.wanted) {
+		text_addf(&whole.content, "\n%s", text_string(&users.content));
+		failed = target_write(machine, HAPROXY_CFG, &whole) < 0 ||
+			 target_write(machine, USERS_FILE, &none) < 0 ||
+			 users_file_publish(machine) != 0;
+	}
+	text_free(&whole.content);
+	text_free(&users.content);
+	return failed ? EX_CANTCREAT : 0;
+}
