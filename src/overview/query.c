@@ -16,7 +16,7 @@ read_answer(const struct transfer *query, struct answer *answer)
 	json_t *status = json_loadb(text_string(&query->body.text),
 	    query->body.text.length, JSON_REJECT_DUPLICATES, NULL);
 
-	*answer = (struct answer){0};
+	*answer = (struct answer){.refused = query->status == 403};
 	if (query->code == CURLE_OPERATION_TIMEDOUT)
 		fault = "no answer in time";
 	else if (query->code != CURLE_OK)

@@ -13,6 +13,7 @@
 #include "apply/users_file.h"
 #include "base/file.h"
 #include "ui/command.h"
+#include "ui/others.h"
 
 #define LOCK_WAIT_MS 10000
 
@@ -110,6 +111,23 @@ context_read(struct context *context)
 	return network_local_addresses(&context->addresses) < 0 ? EX_OSERR : 0;
 }
 
+/* Whether the applied file has this host as a node, and the one that was read has not.
+ */
+static bool
+has_left(const struct context *context)
+{
+	struct cluster *applied = allocate(sizeof(*applied));
+	const char *reason;
+	bool left = machine_read_applied(&context->machine, applied) == 0 &&
+		    cluster_find_self(applied, NULL, &context->addresses, &reason);
+
+	for (size_t i = 0; i < context->cluster.node_count; i++)
+		left = left && !network_find(&context->addresses,
+				   &context->cluster.nodes[i].address);
+	free(applied);
+	return left;
+}
+
 int
 context_find_self(struct context *context)
 {
@@ -122,6 +140,10 @@ context_find_self(struct context *context)
 	    &context->cluster, context->arguments->node, &context->addresses, &reason);
 	if (context->self)
 		return 0;
+	if (has_left(context))
+		reason = "no node has an address of this host any more, and the file "
+			 "before is still in force; to take it out of the cluster, "
+			 "run \"cmonha-ui remove\"";
 	log_warnx("%s: %s", context->file, reason);
 	return EX_CONFIG;
 }
@@ -226,6 +248,7 @@ require_address(const struct context *context)
 int
 context_apply(struct context *context, bool preflight)
 {
+	bool advises = context->machine.services && !context->arguments->upgrade;
 	int status = require_address(context);
 	enum apply_result result;
 
@@ -237,9 +260,14 @@ context_apply(struct context *context, bool preflight)
 		upgrade_limit(&context->machine, &context->plan);
 	if (status)
 		return status;
+	if (advises)
+		others_report_leaving(
+		    &context->machine, &context->cluster, context->self);
 	result = apply_plan(&context->machine, &context->plan);
 	if (result != APPLY_DONE)
 		status = result == APPLY_FAILED ? EX_UNAVAILABLE : EX_SOFTWARE;
+	else if (advises)
+		others_report_behind(&context->cluster);
 	return status;
 }
 

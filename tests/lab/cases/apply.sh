@@ -496,6 +496,29 @@ passwords_apart() {
 	page_of_leader
 }
 
+apply_says() {
+	node_exec "$1" cmonha-ui apply >"$LAB_RUN/apply.err" 2>&1 || true
+	grep -q "$2" "$LAB_RUN/apply.err" || wrong "$1 does not say \"$2\": $(cat "$LAB_RUN/apply.err")"
+}
+# The active node is taken out of the file, on one other node so far.
+others_need() {
+	local gone node
+	wait_until 15 one_holder
+	gone=$(holder)
+	node=$(other "$gone")
+	sed "/^\[node $gone\]/,+1d" "$LAB_RUN/cluster.conf" >"$LAB_RUN/two.conf"
+	"$LAB" copy "$LAB_RUN/two.conf" "$node:/etc/cmonha-ui/cluster.conf"
+	serves "$gone"
+	apply_says "$node" "$gone at .* still has the virtual IP: run \"cmonha-ui remove\" there"
+	grep -q "has another cluster file" "$LAB_RUN/apply.err" || wrong "the third node is not named: $(cat "$LAB_RUN/apply.err")"
+	apply_says "$gone" "$node does not know this node yet"
+	"$LAB" copy "$LAB_RUN/two.conf" "$gone:/etc/cmonha-ui/cluster.conf"
+	apply_says "$gone" 'out of the cluster, run "cmonha-ui remove"'
+	apply_everywhere "$LAB_RUN/cluster.conf"
+	wait_until 15 one_holder
+	page_of_leader
+}
+
 name_of_another_node() {
 	local before status=0
 	before=$(generated cc1)
@@ -535,6 +558,7 @@ if [ "$(check_unit cc2)" = xinetd.service ]; then
 	t_run "a file of the manual recipe is kept and given back" migrated_file
 fi
 t_run "haproxy.cfg has no hashes, unless HAProxy reads no other file" passwords_apart
+t_run "a node leaves the file: apply says what each node needs" others_need
 t_run "a port that HAProxy cannot bind at a reload: found, and rolled back" port_in_use
 t_run "an own haproxy.cfg without our description: a warning" own_haproxy_template
 t_run "a hang-up after the verification undoes nothing" hang_up_after_verification

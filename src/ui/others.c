@@ -1,0 +1,85 @@
+#include "ui/others.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "overview/query.h"
+#include "overview/view.h"
+
+#define QUERY_MS 2000
+
+static bool
+has_address(const struct cluster *cluster, const struct address *address)
+{
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (address_equal(&cluster->nodes[i].address, address))
+			return true;
+	return false;
+}
+
+static bool
+is_active(const struct cluster *cluster, const json_t *status)
+{
+	char vip[ADDRESS_TEXT_MAX];
+
+	for (size_t i = 0; i < cluster->vips.count; i++)
+		if (view_has_vip(
+			status, address_format(&cluster->vips.at[i].address, vip)))
+			return true;
+	return false;
+}
+
+void
+others_report_leaving(const struct machine *machine, const struct cluster *cluster,
+    const struct node *self)
+{
+	struct cluster *before = allocate(sizeof(*before));
+	struct answer answers[NODES_MAX] = {{0}};
+	size_t count =
+	    machine_read_applied(machine, before) == 0 ? before->node_count : 0;
+	bool asked = false;
+
+	for (size_t i = 0; i < count; i++) {
+		const struct node *node = &before->nodes[i];
+		char address[ADDRESS_TEXT_MAX];
+
+		if (has_address(cluster, &node->address) ||
+		    strcmp(node->name, self->name) == 0)
+			continue;
+		if (!asked)
+			query_nodes(before, QUERY_MS, -1, answers);
+		asked = true;
+		if (answers[i].status)
+			log_info("%s at %s is not in the new file, and still %s: %s",
+			    node->name, address_format(&node->address, address),
+			    is_active(before, answers[i].status) ? "has the virtual IP"
+								 : "runs",
+			    cluster_node(cluster, node->name)
+				? "apply this file there, or if it is replaced run \"cmonha-ui remove\""
+				: "run \"cmonha-ui remove\" there");
+	}
+	query_free(answers);
+	free(before);
+}
+
+void
+others_report_behind(const struct cluster *cluster)
+{
+	struct answer answers[NODES_MAX] = {{0}};
+
+	query_nodes(cluster, QUERY_MS, -1, answers);
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		const char *name = cluster->nodes[i].name;
+
+		if (answers[i].refused)
+			log_info(
+			    "%s does not know this node yet: apply the same file there",
+			    name);
+		else if (answers[i].status &&
+			 !member_is(answers[i].status, "checksum", cluster->checksum))
+			log_info(
+			    "%s has another cluster file: apply the same one there",
+			    name);
+	}
+	query_free(answers);
+}
