@@ -62,6 +62,8 @@ query_nodes(const struct cluster *cluster, int milliseconds, int stop,
 	if (curl_global_init(CURL_GLOBAL_ALL) != 0 || !(multi = curl_multi_init()))
 		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
 	network_local_addresses(local);
+	for (size_t i = cluster->node_count; i < NODES_MAX; i++)
+		answers[i] = (struct answer){0};
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		struct endpoint check = {
 		    .address = cluster->nodes[i].address, .port = cluster->check_port};

@@ -77,8 +77,8 @@ own_templates() {
 # What may not change: the bytes that were stored, the files made from own templates, and the state of the units.
 stored() {
 	node_exec "$1" sh -c 'cd /etc && find cmonha-ui/cluster.conf cmonha-ui/stats.passwords cmonha-ui/templates systemd/system/exporter.service \
-		systemd/system/cmonha-ui-haproxy.service.d -xtype f -printf "%p %m %u %g\n" -exec md5sum {} + | sort
-		echo "made from own templates:"; grep -rlw '"$MARK"' /etc /var/lib/cmonha-ui --exclude-dir=templates | sort
+		systemd/system/cmonha-ui-haproxy.service.d -type f -printf "%p %m %u %g\n" -exec md5sum {} + | sort
+		echo "made from own templates:"; grep -rlw '"$MARK"' /etc /etc/cmonha-ui/*.* /var/lib/cmonha-ui --exclude-dir=templates --exclude-dir=generations | sort -u
 		for unit in cmonha-ui-haproxy.service cmonha-ui-keepalived.service exporter.service; do
 			echo "$unit $(systemctl is-active $unit) $(systemctl is-enabled $unit)"
 		done

@@ -42,7 +42,7 @@ rolling() {
 }
 
 # The version before owns none of the files that apply makes: rpm must not take them along. 0.1.0 itself cannot replace a
-# socket that is in use: its check is stopped first, and started by the next query.
+# socket that is in use: it is stopped first, or the next query would start the check again.
 downgraded() {
 	dnf cc3 downgrade cmonha-ui
 	version_is cc3 0.1.0
@@ -50,7 +50,7 @@ downgraded() {
 		wrong "a file is gone: $(node_exec cc3 ls /etc/cmonha-ui /var/lib/cmonha-ui | xargs)"
 	node_exec cc3 find /etc /var/lib/cmonha-ui -name '*.rpm*' -path '*cmonha*' | grep . && wrong "rpm put a file aside"
 	node_exec cc3 systemctl is-active --quiet cmonha-ui-watch.service && wrong "the watcher runs on"
-	node_exec cc3 sh -c 'systemctl stop cmonha-ui-check.service && cmonha-ui apply' || wrong "0.1.0 does not apply its files"
+	node_exec cc3 sh -c 'systemctl stop cmonha-ui-check.socket cmonha-ui-check.service && cmonha-ui apply' || wrong "0.1.0 does not apply its files"
 	serves cc3
 	upgraded_again
 }
