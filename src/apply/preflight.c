@@ -8,6 +8,7 @@
 
 #include "apply/certificate_file.h"
 #include "host/ports.h"
+#include "apply/host_conf.h"
 #include "apply/host_keepalived.h"
 #include "apply/service.h"
 #include "apply/vip_holder.h"
@@ -158,6 +159,55 @@ check_interface(
 	text_free(&names);
 }
 
+static void
+note_down_timer(struct host_conf *conf, const struct host_line *line)
+{
+	char *rest = line->text;
+
+	if (strcmp(host_conf_word(&rest), "down_timer_adverts") == 0)
+		*(bool *)conf->context = true;
+}
+
+static bool
+counts_adverts(const struct plan *plan)
+{
+	for (size_t i = 0; i < plan->file_count; i++) {
+		bool counts = false;
+		struct host_conf conf = {.take = note_down_timer, .context = &counts};
+
+		if (strcmp(plan->files[i].name, "keepalived.conf") != 0)
+			continue;
+		host_conf_scan(&conf, &plan->files[i].content, NULL);
+		return counts;
+	}
+	return true;
+}
+
+/*
+ * A backup counts in the interval that the active node advertises (RFC 5798, 6.1), so
+ * the longer one that a keepalived without down_timer_adverts gets helps only among its
+ * like. Which kind the other nodes have is not known here.
+ */
+static void
+check_patience(const struct plan *plan, const struct host_facts *facts,
+    struct place place, struct problems *problems)
+{
+	const struct cluster *cluster = plan->cluster;
+	int interval = cluster->advert_interval, lost = cluster->lost_adverts;
+	int most = key_find(SECTION_CLUSTER, "advert_interval")->high;
+	int stretched = (interval * lost / 2 + 5) / 10 * 10;
+
+	if (counts_adverts(plan) || lost == 2 || cluster_count(cluster, NODE_PROXY) < 2)
+		return;
+	problem_warning(problems, place,
+	    "%s has no down_timer_adverts, so this node takes over from one that has "
+	    "it after a pause of %dms, not %dms: unless all nodes are alike, set "
+	    "lost_adverts = 2 and advert_interval = %dms",
+	    facts->counts_adverts ? "your template keepalived.conf"
+				  : "keepalived before 2.2.3",
+	    2 * interval, lost * interval, stretched < most ? stretched : most);
+}
+
 /* Whether ours start at boot is found by host/units.h. */
 static void
 check_unit(enum service service, struct place place, struct problems *problems)
@@ -302,6 +352,8 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 		    (machine->services || !*machine->root) &&
 		    if_nametoindex(facts->interface))
 			vip_holder_check(cluster, own, facts, vip, problems);
+		check_patience(plan, facts,
+		    find_place(source, "cluster", "lost_adverts"), problems);
 		host_keepalived_check(machine, cluster->virtual_router_id, problems);
 		for (size_t i = 0; i < forwards->count; i++)
 			ports_check(forwards->at[i].listen,

@@ -326,8 +326,8 @@ const struct key keys[] = {
 	"6; 5 if advert_interval is set", 2, 20, "NUMBER",
 	"How many consecutive advertisements may be lost without a failover.\n"
 	"Many short intervals tolerate loss better than a few long ones. keepalived "
-	"before 2.2.3 always waits for three, so its interval is stretched to match, "
-	"with a warning."},
+	"before 2.2.3 always waits for three, so its interval is stretched to match. "
+	"Beside newer versions that holds only with lost_adverts = 2."},
 {SECTION_CLUSTER, "preempt", parse_bool, IN_CLUSTER(preempt), "no", NULL, 0, 0, "yes | no",
 	"Whether a returning node with a higher priority takes the virtual IP back. "
 	"Each move closes the users' connections."},

@@ -602,6 +602,46 @@ START_TEST(key_of_the_controller)
 }
 END_TEST
 
+static const struct {
+	const char *keys, *template; /* NULL: the packaged one, and an old keepalived */
+	const char *warning;
+} patiences[] = {
+    {"", NULL,
+	"700ms, not 2100ms: unless all nodes are alike, set lost_adverts = 2 "
+	"and advert_interval = 1050ms\n"},
+    {"lost_adverts = 2\nadvert_interval = 1050ms\n", NULL, NULL},
+    {"advert_interval = 70ms\n", NULL, "advert_interval = 180ms\n"},
+    {"", "# down_timer_adverts 7\n", "your template keepalived.conf has no down_timer"},
+    {"", "down_timer_adverts 7\n", NULL},
+};
+
+START_TEST(patience_beside_other_versions)
+{
+	char *content = format_string(
+	    PLANNED_CLUSTER "%s" PLANNED_NODES "roles = proxy\n", patiences[_i].keys);
+	struct planned *made;
+	const char *said;
+
+	if (patiences[_i].template)
+		scratch_put("root/etc/cmonha-ui/templates/keepalived.conf",
+		    patiences[_i].template, 0644);
+	made = planned_site(content, "cc3", true);
+	made->site.counts_adverts = patiences[_i].template != NULL;
+	ck_assert_int_eq(plan_make(&made->cluster, &made->source, &made->site,
+			     &made->plan, &made->problems),
+	    0);
+	preflight_check(
+	    &rooted_machine, &made->plan, &made->site, &made->source, &parsed_problems);
+	said = strstr(text_string(&parsed_problems.lines), "lost_adverts: warning: ");
+	if (patiences[_i].warning)
+		ck_assert(said && strstr(said, patiences[_i].warning));
+	else
+		ck_assert_ptr_null(said);
+	planned_free(made);
+	free(content);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -631,6 +671,8 @@ unit_suite(void)
 	tcase_add_loop_test(
 	    cases, xinetd_defaults, 0, sizeof(xinetds) / sizeof(xinetds[0]));
 	tcase_add_test(cases, services_twice);
+	tcase_add_loop_test(cases, patience_beside_other_versions, 0,
+	    sizeof(patiences) / sizeof(patiences[0]));
 	suite_add_tcase(suite, cases);
 	return suite;
 }
