@@ -330,6 +330,7 @@ check-neighbours: ## Hostile clients, foreign origins, another HAProxy on the sa
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
 	@tests/lab/end-to-end $(DEB) neighbours busy
+	@tests/lab/end-to-end $(DEB) host
 
 check-changes: ## Every kind of change of the cluster file, node by node, in the lab: one holder, and what a client loses
 	@tests/setup lab

@@ -199,10 +199,6 @@ facts_gather(const struct machine *machine, const struct cluster *cluster,
 	    (*machine->root && !machine->services) ||
 	    (ports_is_free(NATURAL_TLS_PORT) && ports_is_free(NATURAL_HTTP_PORT));
 	facts->counts_adverts = !(self->roles & NODE_PROXY) || counts_adverts(machine);
-	if (!facts->counts_adverts)
-		problem_warning(problems, (struct place){0, "cluster", "lost_adverts"},
-		    "keepalived before 2.2.3 does not count advertisements: it gets "
-		    "fewer and longer intervals, which tolerate the same pause");
 	find_page(machine, facts);
 	facts->templates_own = machine_path(machine, TEMPLATES_OWN);
 	facts->templates_packaged = machine_path(machine, TEMPLATES_PACKAGED);

@@ -296,7 +296,6 @@ START_TEST(keepalived_version)
 	parse(PLANNED_CLUSTER PLANNED_NODES);
 	ck_assert_int_eq(gather("cc1", true), 0);
 	ck_assert_int_eq(facts.counts_adverts, versions[_i].counts);
-	ck_assert_int_eq(parsed_problems.warnings > 0, !versions[_i].counts);
 	rooted_machine.validate = false;
 	free(body);
 }
