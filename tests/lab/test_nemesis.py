@@ -86,19 +86,21 @@ class Round(unittest.TestCase):
         self.broken("serves")
 
     def test_of_two_faults_at_once_nothing_is_promised(self) -> None:
-        self.fault("stop cc2 haproxy all", 1, 30)
+        self.fault("stop cc2 haproxy all", 1, 40)
         self.fault("stop cc3 haproxy all", 2, 15)
         self.sees("vip", "", 1, 17)
         self.broken()
         self.sees("vip", "", 17, 25)
+        self.broken()
+        self.sees("vip", "", 25, 31)
         self.broken("serves")
 
     def test_users_need_the_ui_of_the_leader_alone(self) -> None:
         self.fault("ui cc1 down", 1, 10)
         self.sees("vip", "", 1, 10)
         self.broken()
-        self.fault("ui cc3 down", 21, 30)
-        self.sees("vip", "", 21, 30)
+        self.fault("ui cc3 down", 21, 40)
+        self.sees("vip", "", 21, 40)
         self.broken("serves")
 
     def test_good_replies_in_between_do_not_hide_bad_ones(self) -> None:
@@ -111,6 +113,11 @@ class Round(unittest.TestCase):
         self.holds("cc3", 3, 11)
         self.broken()
         self.holds("cc3", 11, 14)
+        self.broken("one holder")
+
+    def test_an_edit_is_judged_while_it_is_applied(self) -> None:
+        self.history.faults.append(Fault("edit", "", "router-id 4 cc3 cc1 cc2", 1000, 10000, 11000, 20000))
+        self.holds("cc3", 4, 13)
         self.broken("one holder")
 
     def test_a_frozen_node_is_no_holder(self) -> None:

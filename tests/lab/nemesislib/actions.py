@@ -376,6 +376,7 @@ ACTIONS = {
     "clock": Actions(jump, jump_back),
     "unit": Actions(administrator.unit),
     "apply": Actions(administrator.apply, administrator.unapply, 5),
+    "edit": Actions(administrator.edit, administrator.finish_edit, 5),
     "reinstall": Actions(administrator.reinstall, administrator.finish_reinstall, 5, if_noted=True),
     "upgrade": Actions(administrator.upgrade, administrator.finish_upgrade, 5),
     "lead": Actions(lead),

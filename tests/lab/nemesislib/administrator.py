@@ -1,10 +1,13 @@
 """What the administrator and the package manager do, at the worst moment."""
 
+import asyncio
 import pathlib
+from functools import partial
 
 from . import lab
 from .hands import Hands, insist
 from .history import Fault
+from .schedule import EDITS
 
 RESTART = "systemctl restart cmonha-ui-keepalived.service"
 CLUSTER_FILE = "/etc/cmonha-ui/cluster.conf"
@@ -40,6 +43,24 @@ async def _apply(node: str, file: pathlib.Path) -> lab.Outcome:
 async def unapply(_: Hands, fault: Fault) -> None:
     """The file as on the other nodes. Must work once nothing else is broken on the node."""
     await insist(lambda: _apply(fault.node, lab.RUN / "cluster.conf"), f"apply on {fault.node}")
+
+
+async def edit(_: Hands, fault: Fault) -> None:
+    """Another cluster file, node after node; the last one is forgotten."""
+    name, pause, *nodes = fault.argument.split()
+    file = lab.RUN / "cluster.edited.conf"
+    file.write_text((lab.RUN / "cluster.conf").read_text().replace(*EDITS[name]))
+    fault.undo = [(nodes[-1], file), *((node, lab.RUN / "cluster.conf") for node in nodes)]
+    for node in nodes[:-1]:
+        if (await _apply(node, file)).status:
+            fault.undo.insert(0, (node, file))
+        await asyncio.sleep(int(pause))
+
+
+async def finish_edit(_: Hands, fault: Fault) -> None:
+    """The nodes that lack it get it; then all get the first file again, which is one more change."""
+    for node, file in fault.undo:
+        await insist(partial(_apply, node, file), f"apply of {file.name} on {node}")
 
 
 async def reinstall(_: Hands, fault: Fault) -> None:

@@ -92,6 +92,11 @@ class Fault:
         return self.healed == float("inf")
 
     @property
+    def rolls(self) -> bool:
+        """It goes from node to node, and users are to be served while it is made and undone too."""
+        return self.kind == "edit"
+
+    @property
     def had_effect(self) -> bool:
         """There was something to break."""
         return "no effect" not in self.note

@@ -8,7 +8,7 @@ from itertools import combinations
 
 from . import promises, truth
 from .history import NODES, Fault, History, Line, Reply, now
-from .promises import FORMER_LEADER, LIMITS, MAJORITY, ONE_HOLDER, SERVES
+from .promises import FORMER_LEADER, GUARANTEED, LIMITS, MAJORITY, ONE_HOLDER, SERVES
 from .truth import Span
 from .watch import Census, KernelLog, Life
 
@@ -17,6 +17,7 @@ GAP = 500.0  # ms: what is wrong again so soon has not been right in between
 AFTERMATH = 20000.0  # ms after a fault in which processes of its node may still end: another fault may hold them up
 CRASHED = re.compile(
     r"Sanitizer|runtime error:|[Aa]ssertion|SECURITY VIOLATION|bogus VRRP|code=dumped|/(SEGV|BUS|ILL|FPE|SYS)\b"
+    r"|Segmentation fault|SIGSEGV|status=139"
 )
 FAILED = re.compile(r"[Mm]ain process exited, (?!code=exited, status=0)")
 LINES = 150  # per minute and unit
@@ -76,12 +77,14 @@ class Judge:
                 yield Violation("no follower", wrong[0].start, wrong[-1].end, text)
 
     def _promises(self, replies: list[Reply], leaders: set[str], window: Span) -> Iterator[Violation]:
+        faults = [fault for fault in self.history.faults if fault.overlaps(*window)]
+        limits = GUARANTEED if len(faults) > 1 or any(fault.rolls for fault in faults) else LIMITS
         for span, fault in truth.steady(self.history, window):
             due = promises.during(fault, leaders)
-            self.judged.update(promise for promise in due if fault and span[1] - span[0] > LIMITS[promise])
+            self.judged.update(promise for promise in due if fault and span[1] - span[0] > limits[promise])
             for promise, what, spans in self._breaches(replies, fault):
                 for start, end in truth.common(spans, [span]):
-                    if promise in due and end - start > LIMITS[promise]:
+                    if promise in due and end - start > limits[promise]:
                         text = f"{what} for {end - start:.0f} ms from {self._at(start)}; fault: {fault or 'none'}"
                         yield Violation(promise, start, end, text)
 
@@ -118,7 +121,8 @@ class Judge:
             yield Violation("crashes", now(), now(), f"kernel: {text}")
 
     def _touched(self, node: str, start: float, end: float) -> bool:
-        return any(fault.node == node and fault.overlaps(start - AFTERMATH, end) for fault in self.history.faults)
+        near = (fault for fault in self.history.faults if fault.overlaps(start - AFTERMATH, end))
+        return any(fault.node == node or fault.rolls for fault in near)
 
     def _ends(self) -> Iterator[Violation]:
         """Processes that were there and are not any more."""
@@ -200,7 +204,9 @@ def _times(replies: Iterable[Reply]) -> list[Span]:
 
 
 def _within(promise: str) -> str:
-    return f"where it is promised, within {LIMITS[promise] / 1000:.0f} s"
+    usual, longest = LIMITS[promise] / 1000, GUARANTEED[promise] / 1000
+    longer = f" ({longest:.0f} s with several faults or an edit)" if longest > usual else ""
+    return f"where it is promised, within {usual:.0f} s{longer}"
 
 
 RULES = {

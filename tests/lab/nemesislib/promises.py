@@ -1,4 +1,4 @@
-"""What cmonha-ui(7), FAILURE MODEL, promises while one failure lasts. Of several at once it says nothing."""
+"""What cmonha-ui(7), FAILURES, promises while one failure lasts. Of several at once it says nothing."""
 
 from .history import Fault
 
@@ -7,6 +7,9 @@ SERVES, ONE_HOLDER, FORMER_LEADER, MAJORITY = "serves", "one holder", "former le
 # For how many ms on end a promise must be broken to count: twice the manual's worst case, so that a busy machine
 # passes. `make bench` measures the times themselves.
 LIMITS = {SERVES: 6000.0, ONE_HOLDER: 3000.0, FORMER_LEADER: 6000.0, MAJORITY: 3000.0}
+# After several faults, and while the files differ, the manual has only the longer times of GUARANTEES: 9 s for
+# the address and 4.5 s for the leader; 6 s with two holders.
+GUARANTEED = {**LIMITS, SERVES: 14000.0, ONE_HOLDER: 8000.0}
 
 ALL = {SERVES, ONE_HOLDER, FORMER_LEADER}
 SPLIT = {FORMER_LEADER, MAJORITY}
@@ -14,7 +17,7 @@ SPLIT = {FORMER_LEADER, MAJORITY}
 # Faults, by kind or with the first word of the argument; what holds if they hit the leader's node; and another one.
 MODEL: tuple[tuple[tuple[str, ...], set[str], set[str]], ...] = (
     # Users notice nothing, or a failover.
-    (("clock", "disk-full", "forge", "apply", "upgrade", "loss 1", "delay 10", "stop haproxy"), ALL, ALL),
+    (("clock", "disk-full", "forge", "apply", "edit", "upgrade", "loss 1", "delay 10", "stop haproxy"), ALL, ALL),
     # A keepalived that hangs keeps the address.
     (("stop keepalived",), ALL - {ONE_HOLDER}, ALL - {ONE_HOLDER}),
     # Without the leader's node users wait for CMON, or for the administrator.

@@ -24,6 +24,17 @@ UNIT_VERBS = (
     "restart cmonha-ui.target",
     "restart cmon.service",
 )
+# Legal edits of the cluster file: what is replaced, and by what.
+EDITS = {
+    "router-id": ("[cluster]", "[cluster]\nvirtual_router_id = 77"),
+    "second-vip": ("/24", "/24, 10.0.0.201/24"),
+    "adverts": ("[cluster]", "[cluster]\nadvert_interval = 200ms\nlost_adverts = 10"),
+    "preempt": ("[cluster]", "[cluster]\npreempt = yes"),
+    "priority": ("[node cc3]", "[node cc3]\npriority = 250"),
+    "proxy-more": ("[node cc1]", "[node cc4]\naddress = 10.0.0.104\nroles = proxy\n\n[node cc1]"),
+    "proxy-less": ("[node cc1]", "[node cc1]\nroles = controller"),
+    "ports": ("81:80", "81:80, 82:80\nstats = 9601"),
+}
 LATEST_START = 2500.0
 
 
@@ -94,6 +105,11 @@ def _interval(random: Random) -> str:
     return f"{random.choice((150, 200, 300, 400, 500))}ms"
 
 
+def _edit(random: Random) -> str:
+    """Which one, the seconds between two nodes, and their order."""
+    return " ".join([random.choice(list(EDITS)), random.choice("014"), *random.sample(NODES, len(NODES))])
+
+
 @dataclass(frozen=True)
 class Kind:
     """A row of the table: how often, its argument, whether it lasts and has a target."""
@@ -123,6 +139,7 @@ KINDS = {
     "clock": Kind(6, _jump),
     "unit": Kind(8, _choice(*UNIT_VERBS), lasts=False),
     "apply": Kind(5, _interval),
+    "edit": Kind(10, _edit, on_node=False),
     "reinstall": Kind(3, lasts=False),
     "upgrade": Kind(4, _choice("haproxy", "keepalived"), lasts=False),
     "lead": Kind(10, lasts=False),

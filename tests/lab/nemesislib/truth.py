@@ -38,7 +38,9 @@ def steady(history: History, window: Span) -> Iterator[tuple[Span, Fault | None]
     """The spans in which nothing was being broken or healed, and one fault was in force or none."""
     faults = [fault for fault in history.faults if fault.overlaps(*window)]
     for alone in (None, *faults):
-        spans = common([window], [(alone.done, alone.healing)]) if alone else [window]
+        spans = [window]
+        if alone:
+            spans = common(spans, [(alone.begun, alone.healed) if alone.rolls else (alone.done, alone.healing)])
         for span in without(spans, ((fault.begun, fault.healed) for fault in faults if fault is not alone)):
             yield span, alone
 

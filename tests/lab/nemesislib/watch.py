@@ -258,7 +258,8 @@ def _line(node: str, row: dict[str, Any]) -> Line | None:
     return Line(at, node, whose, f"{name}[{row.get('_PID', '')}] {text}")
 
 
-CRASH = re.compile(r"\b(cmonhachk|cmonha-ui|haproxy|keepalived)\b.*(segfault|trap|general protection|oom)", re.I)
+# The kernel does not say whose HAProxy or keepalived it was: their crashes are taken from the nodes' journals.
+CRASH = re.compile(r"\b(cmonhachk|cmonha-ui)\b.*(segfault|trap|general protection|oom)", re.I)
 
 
 class KernelLog:
