@@ -109,10 +109,7 @@ find_description(const char *line)
 static char *
 planned_description(const struct plan *plan)
 {
-	for (size_t i = 0; i < plan->file_count; i++)
-		if (plan->files[i].service == SERVICE_HAPROXY)
-			return find_description(text_string(&plan->files[i].content));
-	return NULL;
+	return find_description(text_string(&plan_find(plan, "haproxy.cfg")->content));
 }
 
 /* Whether it says from which inputs the file was made. */

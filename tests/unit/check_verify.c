@@ -129,7 +129,7 @@ START_TEST(haproxy_without_description)
 	struct text messages = {0};
 
 	for (size_t i = 0; i < planned->plan.file_count; i++)
-		if (planned->plan.files[i].service == SERVICE_HAPROXY)
+		if (strcmp(planned->plan.files[i].name, "haproxy.cfg") == 0)
 			content = &planned->plan.files[i].content;
 	text_clear(content);
 	text_addf(content, "%s", own_templates[_i]);
@@ -156,7 +156,7 @@ START_TEST(haproxy_with_checksum)
 	    format_string("description cmonha-ui cc1 %s\n", planned->cluster.checksum);
 
 	for (size_t i = 0; i < planned->plan.file_count; i++)
-		if (planned->plan.files[i].service == SERVICE_HAPROXY)
+		if (strcmp(planned->plan.files[i].name, "haproxy.cfg") == 0)
 			content = &planned->plan.files[i].content;
 	text_clear(content);
 	text_addf(content, "global\n\t%s", line);
