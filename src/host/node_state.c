@@ -83,7 +83,7 @@ out:
 
 /* The watcher's problems, and that there is no report though there was one. */
 static json_t *
-find_report(const char *root, json_t *problems)
+find_report(const char *root, const struct node *self, json_t *problems)
 {
 	json_t *report = watch_report_read(root);
 	json_t *problem;
@@ -96,7 +96,8 @@ find_report(const char *root, json_t *problems)
 			    problems, "watch", NULL, "%s", json_string_value(problem));
 		else
 			json_array_append(problems, problem);
-	if (member_is(report, "watch", "stale"))
+	/* A node that is no proxy any more still has its last report. */
+	if (member_is(report, "watch", "stale") && (!self || self->roles & NODE_PROXY))
 		finding_add(problems, "watch-stale", NULL,
 		    WATCH_REPORT_FILE " is older than 10 seconds: the watcher does not "
 				      "run, or hangs");
@@ -160,7 +161,7 @@ node_state_get(struct node_state *state, const struct config *config)
 	if (state->facts && now < state->expires)
 		return state->facts;
 	problems = json_array();
-	report = find_report(state->root, problems);
+	report = find_report(state->root, self, problems);
 	facts = json_pack("{s:o, s:o, s:o?}", "vips", find_vips(config), "units",
 	    units_find(state->root, &config->cluster, self, state->check_unit, report,
 		problems),

@@ -72,10 +72,9 @@ starts_with() {
 two_vips="s|^vip.*|&, $SECOND_VIP/24|"
 router_id=$(with 'virtual_router_id = 77')
 fast=$(with 'advert_interval = 70ms')
-# The simulated controllers have IPv4 alone.
-ipv6="s|^vip.*|vip = $VIP6/64|
-s|$LAB_NET.\\(10[13]\\)|$LAB_NET6:\\1\\nroles = proxy|
-/node cc2/a roles = controller
+# A simulated controller listens on its first IPv4 address alone, so only proxies get other ones.
+proxies=$'/node cc[13]/a roles = proxy\n/node cc2/a roles = controller\n'
+ipv6="${proxies}s|^vip.*|vip = $VIP6/64|; s|$LAB_NET.\\(10[13]\\)|$LAB_NET6:\\1|
 \$a [check]\\nallow = $LAB_NET.0/24"
 
 t_run "a renamed interface and another length of the network are found" network_differs
@@ -93,11 +92,11 @@ change "slower advertisements" "$fast" "$(with 'advert_interval = 1s')"
 change "another router ID, with fast advertisements" "$fast" "$fast"$'\n'"$router_id"
 change "another check port and router ID" '' "$router_id"$'\n$a [check]\n$a port = 9202'
 other_network add
-change "another address of the active node" '' "s|$(node_address cc1)|10.0.1.101|"
+change "another address of the active node" "$proxies" "${proxies}s|$(node_address cc1)|10.0.1.101|"
 URL="http://[$VIP6]:81/" change "IPv6: another router ID" "$ipv6" "$ipv6"$'\n'"$router_id" "$VIP6"
 t_run "the active node is left out of the others' file, and forgotten" forgotten_node
 second_interface
-change "another interface" '' "s|$LAB_NET.10|$LAB_NET.11|"
+change "another interface" "$proxies" "${proxies}s|$LAB_NET.10\\([13]\\)|$LAB_NET.11\\1|"
 t_run "all have the first file again" begin_with ''
 other_network del
 for node in "${NODES[@]}"; do ip -n "$LAB_NS$node" link delete eth2; done
