@@ -22,6 +22,7 @@ struct vrrp_instance {
 	int router_id;
 	int interval;        /* between advertisements, in milliseconds */
 	int patience;        /* intervals without one until the election */
+	struct address own;  /* unicast_src_ip; AF_UNSPEC: none */
 	struct prefix first; /* virtual IP, with the length of its network */
 	struct vrrp_addresses vips, advertised; /* all, and those not excluded */
 	struct vrrp_addresses peers;            /* none: anybody, by multicast */

@@ -8,6 +8,29 @@
 #define PACKETS_MAX 256
 #define NAMES_MS    5000
 
+/*
+ * It gets what keepalived's own socket gets: what the firewall lets in, and nothing
+ * that is sent to a former address of this node.
+ */
+static int
+open_adverts(const struct vrrp_instance *instance)
+{
+	int fd = socket(instance->advertised.at[0].family,
+	    SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, VRRP_PROTOCOL);
+	struct sockaddr_storage name;
+	const int on = 1;
+
+	if (fd < 0 || !instance->peers.count || instance->own.family == AF_UNSPEC)
+		return fd;
+	/* The address may come later. */
+	setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &on, sizeof(on));
+	if (bind(fd, (struct sockaddr *)&name,
+		address_to_socket(&instance->own, 0, &name)) < 0)
+		log_warn(
+		    "cannot listen for advertisements to this node's address alone");
+	return fd;
+}
+
 int
 lookout_open(struct lookout *lookout, const struct settings *settings)
 {
@@ -19,9 +42,7 @@ lookout_open(struct lookout *lookout, const struct settings *settings)
 	if (!lookout->instance.vips.count)
 		return 0;
 	holders_begin(&lookout->holders, lookout->instance.interval);
-	/* Behind the firewall, as keepalived's own is. */
-	lookout->adverts = socket(lookout->instance.advertised.at[0].family,
-	    SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, VRRP_PROTOCOL);
+	lookout->adverts = open_adverts(&lookout->instance);
 	if (lookout->adverts < 0 ||
 	    neighbour_open(&lookout->link, settings->interface) < 0)
 		return -1;
