@@ -72,12 +72,17 @@ alone_serves() {
 
 ha_again() {
 	local node
-	for node in "${NODES[@]}"; do binds "$node" "$(node_address "$node"),127.0.0.1" none; done
+	for node in "${NODES[@]}"; do
+		binds "$node" "$(node_address "$node"),127.0.0.1" none
+		node_exec "$node" mv /run/cmon.before /etc/default/cmon
+	done
 	make_leader cc1
 	apply_everywhere "$LAB_RUN/cluster.conf"
 	page cc1 30
 }
 
+# Later parts compare /etc with its state before the installation.
+for node in "${NODES[@]}"; do node_exec "$node" cp -p /etc/default/cmon /run/cmon.before; done
 t_run "CMON HA with a controller on loopback: status names the setting" ha_on_loopback
 t_run "a pool on loopback: every node serves, with its own controller" pool_serves
 t_run "a pool: the client's controller stops, and another node is shown" member_fails "fault refuse" "fault pool"
