@@ -187,9 +187,10 @@ address_comes_later() {
 	on_node ip address add "$(node_address "$UPGRADED")/24" dev eth1
 	serves "$UPGRADED" 20
 	no_flag
-	[ "$(it_waits | wc -l)" = 1 ] || wrong "it did not say, once, that it waits"
-	[ "$(logged "applied for node $UPGRADED" | wc -l)" = 1 ] || wrong "it did not say that it is done"
 	wait_until 5 setup_has_ended || wrong "the unit runs on"
+	wait_until 5 logged "applied for node $UPGRADED" || wrong "it did not say that it is done"
+	[ "$(it_waits | wc -l)" = 1 ] || wrong "it did not say, once, that it waits"
+	[ "$(logged "applied for node $UPGRADED" | wc -l)" = 1 ] || wrong "it has applied more than once"
 }
 setup_has_ended() { [ "$(on_node systemctl is-active cmonha-ui-setup.service || true)" = inactive ]; }
 
