@@ -46,7 +46,7 @@ OUR_LDFLAGS  = $(HARDEN_LINK) $(SANITIZE) $(SANITIZE_LINK) -Wl,--as-needed -pthr
 LIBS         = -lcurl -ljansson -lcrypt -lcrypto
 
 LIBRARY_C  = $(filter-out $(CHECK_C) $(WATCH_C),$(wildcard src/base/*.c src/cluster/*.c src/plan/*.c \
-             src/probe/*.c src/host/*.c src/overview/*.c src/check/*.c src/watch/*.c src/apply/*.c))
+             src/probe/*.c src/host/*.c src/overview/*.c src/check/*.c src/watch/*.c src/apply/*.c src/trial/*.c))
 TOOL_C     = $(wildcard src/ui/*.c)
 CHECK_C    = src/check/main.c
 WATCH_C    = src/watch/main.c
@@ -135,7 +135,8 @@ install: all ## Install below DESTDIR (default: this machine)
 	chmod -R u=rwX,go=rX $(DESTDIR)$(datadir)/cmonha-ui/released
 	install -m 0644 conf/cluster.conf.example conf/status.schema.json $(DESTDIR)$(datadir)/cmonha-ui
 	install -m 0644 conf/units/* $(DESTDIR)$(unitdir)
-	install -d $(DESTDIR)$(datadir)/cmonha-ui/monitoring
+	install -d $(DESTDIR)$(datadir)/cmonha-ui/examples $(DESTDIR)$(datadir)/cmonha-ui/monitoring
+	install -m 0644 conf/examples/* $(DESTDIR)$(datadir)/cmonha-ui/examples
 	install -m 0644 conf/monitoring/* $(DESTDIR)$(datadir)/cmonha-ui/monitoring
 	install -d $(DESTDIR)$(unitdir)/multi-user.target.wants
 	ln -sf ../cmonha-ui-setup.service ../cmonha-ui-recovery.service \

@@ -202,12 +202,16 @@ exit 0
 %ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/xinetd.d/cmonhachk
 %ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/systemd/system/cmonha-ui-check.socket
 %ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/systemd/system/cmonha-ui-check.service
+%ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/systemd/system/cmonha-ui-check-former.socket
+%ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/systemd/system/cmonha-ui-check-former.service
 %ghost %config(noreplace) %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/cluster.conf
+%ghost %config(noreplace) %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/former.conf
 %ghost %config(noreplace) %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/defaults.conf
 %ghost %config(noreplace) %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/haproxy.state
 %ghost %config(noreplace) %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/node
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/web-ui
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/web-ui-controller
+%ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/drain
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/setup-pending
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/xinetd-enabled
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock

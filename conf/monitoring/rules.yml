@@ -41,7 +41,10 @@ groups:
         annotations:
           summary: HAProxy of {{ $labels.node }} sends users to {{ $labels.server }}, which reports that it may not have any.
       - alert: CmonhaVipMoved
-        expr: sum by (job, cluster, vip) (changes(cmonha_vip_held{job="cmonha-ui"}[5m])) > 0
+        # Not for a drain, which is remembered a little longer than its move.
+        expr: >
+          sum by (job, cluster, vip) (changes(cmonha_vip_held{job="cmonha-ui"}[5m])) > 0
+          unless on (job, cluster) (changes(cmonha_drained{job="cmonha-ui"}[6m]) > 0)
         labels: {severity: info}
         annotations:
           summary: The virtual IP {{ $labels.vip }} has moved in the last five minutes.

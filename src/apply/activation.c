@@ -19,7 +19,8 @@ activation_compare(struct activation *activation, const struct plan *used)
 		if (!target_differs(&used->files[i], file))
 			continue;
 		activation->units |= plan_is_in(file, "/etc/systemd");
-		if (file->service == SERVICES)
+		if (file->service == SERVICES || (file->service == SERVICE_XINETD &&
+						     activation->machine->xinetd_stops))
 			continue;
 		activation->changed[file->service] = true;
 		if (strcmp(file->name, service_unit(file->service)) == 0)
@@ -64,7 +65,8 @@ start_or_reload(const struct activation *activation, enum service service)
 		return service_is_active(service) ? 0 : service_start(service);
 	/* The socket goes on listening if only the service that it starts has changed.
 	 */
-	if (service == SERVICE_CHECK_SOCKET && !activation->unit_changed[service])
+	if ((service == SERVICE_CHECK_SOCKET || service == SERVICE_FORMER_SOCKET) &&
+	    !activation->unit_changed[service])
 		return service_replace(service);
 	return service == SERVICE_XINETD ? reload_xinetd(machine)
 					 : service_reload(service);
@@ -78,6 +80,9 @@ serve(const struct activation *activation, enum service service)
 	if (start_or_reload(activation, service) == 0 &&
 	    (!plan->self || verify_service(activation->machine, plan, service,
 				activation->before[service], VERIFY_MS) == 0))
+		return 0;
+	/* The check's own socket may not share its port: tried again after that. */
+	if (service == SERVICE_FORMER_SOCKET)
 		return 0;
 	/* Without a controller the node serves users also without its check. */
 	if (plan->self && !(plan->self->roles & NODE_CONTROLLER) &&
@@ -112,5 +117,8 @@ activation_run(const struct activation *activation)
 		if (wanted[i] &&
 		    (activation->back ? activation->changed[i] : result == 0))
 			result |= serve(activation, i);
+	if (result == 0 && wanted[SERVICE_FORMER_SOCKET] &&
+	    !service_is_active(SERVICE_FORMER_SOCKET))
+		result = service_start(SERVICE_FORMER_SOCKET);
 	return result;
 }

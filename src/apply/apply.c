@@ -17,6 +17,7 @@
 #include "apply/verify.h"
 #include "apply/xinetd.h"
 #include "base/process.h"
+#include "host/drain.h"
 
 #define VALIDATOR_MS        15000
 #define VALIDATOR_ARGUMENTS 8
@@ -314,16 +315,17 @@ apply_remove(const struct machine *machine)
 	recovery_hold_signals(&signals);
 	result = ccmgr_restore(machine);
 	/* keepalived first; xinetd last, when its file is removed. */
-	for (enum service i = SERVICES - 1; i > SERVICE_XINETD; i--)
-		if (machine->services)
-			result |= service_stop_or_reload(i);
-		else
+	for (enum service i = SERVICES; i-- > 0;)
+		if (!machine->services)
 			service_disable(machine, i);
+		else if (i != SERVICE_XINETD)
+			result |= service_stop_or_reload(i);
 	if (machine->services)
 		service_stop_unit("cmonha-ui.target");
 	/* Once more after an error: when the package is gone, nobody can try again. */
 	if (remove_files(machine) < 0)
 		result |= remove_files(machine);
+	result |= drain_end(machine->root);
 	update_services_line(machine, "");
 	if (machine->services) {
 		result |= service_reload_units();

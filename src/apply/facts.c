@@ -62,6 +62,20 @@ counts_adverts(const struct machine *machine)
 	return counts;
 }
 
+bool
+facts_keepalived_differs(const struct machine *machine)
+{
+	char *path = machine_path(machine, CONFIG_DIRECTORY "/keepalived.conf");
+	struct text content = {0};
+	bool differs = file_read(path, FILE_LIMIT, &content) == 0 &&
+		       (strstr(text_string(&content), "down_timer_adverts") != NULL) !=
+			   counts_adverts(machine);
+
+	text_free(&content);
+	free(path);
+	return differs;
+}
+
 /* 1: the file was read, 0: it does not exist, -1: after an error in `problems`. */
 static int
 read_passwords(
@@ -148,8 +162,11 @@ find_interface(const struct cluster *cluster, const struct node *self,
 {
 	const char *name = cluster_interface(cluster, self, facts->addresses);
 
+	/* watch.conf must name one, also where there is never a virtual IP. */
+	if (!*name && !(self->roles & NODE_PROXY))
+		name = "lo";
 	snprintf(facts->interface, sizeof(facts->interface), "%s", name);
-	if (*name || !(self->roles & NODE_PROXY))
+	if (*name)
 		return 0;
 	problem_error(problems, (struct place){0, "cluster", "interface"},
 	    "node %s is not this host, so its interface is unknown; set it here",
@@ -177,7 +194,8 @@ find_page(const struct machine *machine, struct host_facts *facts)
 static int
 selects_xinetd(const struct machine *machine, struct problems *problems)
 {
-	if (machine->keep_server && machine_has(machine, CHECK_SOCKET_FILE))
+	if (machine->xinetd_stops ||
+	    (machine->keep_server && machine_has(machine, CHECK_SOCKET_FILE)))
 		return 0;
 	return xinetd_is_usable(machine, problems);
 }
@@ -193,6 +211,9 @@ facts_gather(const struct machine *machine, const struct cluster *cluster,
 	enum facts_result result = has_xinetd < 0 ? FACTS_FAILED : FACTS_DONE;
 
 	*facts = (struct host_facts){.self = self, .addresses = addresses};
+	former_read(machine->root, &facts->former);
+	if (cluster_uses_port(cluster, facts->former.port))
+		facts->former.port = 0;
 	facts->has_xinetd = has_xinetd > 0;
 	/* Not of this host's concern in an image. */
 	facts->natural_address =

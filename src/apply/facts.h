@@ -28,4 +28,7 @@ facts_gather(const struct machine *machine, const struct cluster *cluster,
     bool make_passwords, struct host_facts *facts, struct problems *problems);
 void facts_free(struct host_facts *facts);
 
+/* Whether keepalived.conf may be for another version than is installed now. */
+bool facts_keepalived_differs(const struct machine *machine);
+
 #endif

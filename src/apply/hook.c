@@ -1,7 +1,6 @@
 #include "apply/hook.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,10 +8,12 @@
 #include <unistd.h>
 
 #include "apply/ccmgr.h"
+#include "apply/handover.h"
 #include "apply/leader_key.h"
 #include "apply/outdated.h"
 #include "apply/recovery.h"
 #include "apply/service.h"
+#include "apply/stragglers.h"
 #include "apply/upgrade.h"
 #include "apply/users_file.h"
 #include "base/file.h"
@@ -22,18 +23,20 @@
 #include "base/server_state.h"
 #include "base/vrrp_directory.h"
 #include "cluster/cluster.h"
+#include "host/drain.h"
 
 #define ALL_DOWN STATE_DIRECTORY "/haproxy.state"
 
 #define LOCK_WAIT_MS 10000
 #define STATE_MS     2000
-#define IP_MS        2000
 #define EDIT_MS      5000
 /* Below systemd's default limit of a start, 90 s. */
 #define ADDRESS_MS      60000
 #define ADDRESS_POLL_MS 100
 #define PEERS_POLL_MS   50
 #define RESIGN_MS       3000
+/* With nodes that have another file, and so wait their turn: watch/holders.h. */
+#define ELECTION_SECONDS 8
 
 /* Reads and writes whole files below the machine's root. 0, or -1 after a message. */
 static int
@@ -99,7 +102,8 @@ haproxy_starting(const struct machine *machine)
 static int
 haproxy_started(const struct machine *machine)
 {
-	return vrrp_set_fit(machine->root, true) < 0 ? EX_OSERR : 0;
+	return vrrp_set_fit(machine->root, !drain_is_on(machine->root)) < 0 ? EX_OSERR
+									    : 0;
 }
 
 static int
@@ -195,10 +199,7 @@ wait_for_own_network(const struct machine *machine)
 {
 	struct local_addresses *addresses = allocate(sizeof(*addresses));
 	struct cluster *cluster = allocate(sizeof(*cluster));
-	char *name = upgrade_applied_node(machine);
-	const struct node *node = name && machine_read_applied(machine, cluster) == 0
-				      ? cluster_node(cluster, name)
-				      : NULL;
+	const struct node *node = upgrade_read_self(machine, cluster);
 	int result = node ? wait_for_address(node, addresses) : 0;
 
 	if (node && result == 0)
@@ -206,7 +207,6 @@ wait_for_own_network(const struct machine *machine)
 		    if_nametoindex(cluster_interface(cluster, node, addresses)));
 	if (node && result == 0)
 		wait_for_peers(cluster, node);
-	free(name);
 	free(cluster);
 	free(addresses);
 	return result;
@@ -243,7 +243,6 @@ keepalived_starting(const struct machine *machine)
 static int
 keepalived_reloading(const struct machine *machine)
 {
-	struct local_addresses *addresses = allocate(sizeof(*addresses));
 	clock_ms_t deadline = clock_now() + RESIGN_MS;
 	int status = prepare_vrrp_directory(machine);
 	struct vrrp_instance before, next;
@@ -252,56 +251,39 @@ keepalived_reloading(const struct machine *machine)
 	vrrp_keep_instance(machine->root);
 	vrrp_read_instance(machine->root, &next);
 	while (vrrp_instance_moves(&before, &next) && clock_left(deadline) > 0 &&
-	       network_local_addresses(addresses) == 0 &&
-	       network_find(addresses, &before.vips.at[0]))
+	       handover_is_holder(&before))
 		poll(NULL, 0, ADDRESS_POLL_MS);
-	free(addresses);
+	/* For keepalived that is another instance, which begins as a backup. */
+	if (before.router_id != next.router_id ||
+	    !address_equal(&before.own, &next.own) ||
+	    strcmp(before.interface, next.interface) != 0)
+		handover_begin(&next, ELECTION_SECONDS);
 	return status;
-}
-
-/* Sets the interface's promote_secondaries. What it was, or 0 if nothing was changed.
- */
-static char
-set_promotion(const struct machine *machine, const char *interface, char value)
-{
-	char *path = format_string("%s/proc/sys/net/ipv4/conf/%s/promote_secondaries",
-	    machine->root, interface);
-	int fd = open(path, O_RDWR | O_CLOEXEC);
-	char before;
-	bool changed = fd >= 0 && pread(fd, &before, 1, 0) == 1 && before != value &&
-		       pwrite(fd, &value, 1, 0) == 1;
-
-	if (fd >= 0)
-		close(fd);
-	free(path);
-	return changed ? before : 0;
 }
 
 /*
- * If the virtual IP is the first address of its subnet, Linux would remove the others,
- * the node's own among them, together with it (ip-sysctl, promote_secondaries).
+ * Before a unit makes keepalived resign. systemd sets no MAINPID if the process has
+ * ended already, and a single proxy is its own peer: nobody is worth waiting for then.
  */
 static int
-delete_address(const struct machine *machine, const struct local_address *local)
+resigning(const struct machine *machine)
 {
-	char prefix[ADDRESS_TEXT_MAX];
-	const char *argv[] = {"ip", "address", "delete",
-	    prefix_format(&local->prefix, prefix), "dev", local->interface, NULL};
-	struct process_options how = {.milliseconds = IP_MS, .capture_stderr = true};
-	struct process_result result;
-	char before = set_promotion(machine, local->interface, '1');
-	int status = 0;
+	struct vrrp_instance instance;
 
-	process_run(argv, &how, &result);
-	if (before)
-		set_promotion(machine, local->interface, before);
-	if (!process_succeeded(&result)) {
-		log_warnx("cannot remove the virtual IP %s from %s: %s", prefix,
-		    local->interface, text_string(&result.output));
-		status = EX_OSERR;
-	}
-	text_free(&result.output);
-	return status;
+	vrrp_read_instance(machine->root, &instance);
+	if (getenv("MAINPID") && !address_is_loopback(&instance.peers.at[0]))
+		handover_begin(&instance, VRRP_LINGER_SECONDS);
+	return 0;
+}
+
+static int
+resigned(const struct machine *machine)
+{
+	struct vrrp_instance instance;
+
+	vrrp_read_instance(machine->root, &instance);
+	handover_finish(&instance);
+	return 0;
 }
 
 /*
@@ -311,24 +293,15 @@ delete_address(const struct machine *machine, const struct local_address *local)
 static int
 keepalived_stopped(const struct machine *machine)
 {
-	struct local_addresses *addresses = allocate(sizeof(*addresses));
 	struct cluster *cluster = allocate(sizeof(*cluster));
-	int status = 0;
+	int result = 0;
 
-	if (machine_read_applied(machine, cluster) < 0 ||
-	    network_local_addresses(addresses) < 0)
-		goto out;
-	for (size_t i = 0; i < cluster->vips.count; i++) {
-		const struct local_address *local =
-		    network_find(addresses, &cluster->vips.at[i].address);
-
-		if (local && delete_address(machine, local) != 0)
-			status = EX_OSERR;
-	}
-out:
-	free(addresses);
+	if (machine_read_applied(machine, cluster) == 0)
+		for (size_t i = 0; i < cluster->vips.count; i++)
+			result |=
+			    handover_drop(machine->root, &cluster->vips.at[i].address);
 	free(cluster);
-	return status;
+	return result < 0 ? EX_OSERR : 0;
 }
 
 static int
@@ -408,8 +381,11 @@ hook_find(const char *name)
 	    {"keepalived-starting", keepalived_starting},
 	    {"keepalived-reloading", keepalived_reloading},
 	    {"keepalived-stopped", keepalived_stopped},
+	    {"resigning", resigning},
+	    {"resigned", resigned},
 	    {"leader-starting", leader_starting},
 	    {"ui-changed", ui_changed},
+	    {"stragglers", stragglers_await},
 	    {"downgrading", downgrading},
 	    {"programs-replaced", outdated_replace},
 	};

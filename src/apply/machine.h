@@ -22,6 +22,7 @@ struct machine {
 	unsigned left_alone; /* bits of enum service: not to be started or reloaded */
 	bool keep_enabled;   /* no unit is enabled that was there before */
 	bool keep_server;    /* with `server = auto`, the check stays with systemd */
+	bool xinetd_stops;   /* as soon as this run has ended: it is left alone */
 };
 
 /* This machine if `root` is NULL, "" or "/". */

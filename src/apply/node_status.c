@@ -21,7 +21,7 @@
 #include "host/node_state.h"
 #include "host/ports.h"
 #include "host/units.h"
-#include "overview/query.h"
+#include "overview/judgement.h"
 #include "plan/natural_address.h"
 #include "plan/vip.h"
 
@@ -204,23 +204,6 @@ node_status_urls(const struct machine *machine, const struct cluster *cluster,
 	return urls;
 }
 
-/* Where every web UI shows the leader's data, only the nodes themselves say who leads.
- */
-static json_t *
-ask_for_leader(const struct cluster *cluster)
-{
-	struct answer *answers = allocate(NODES_MAX * sizeof(*answers));
-	json_t *leader = NULL;
-
-	query_nodes(cluster, QUERY_MS, -1, answers);
-	for (size_t i = 0; i < cluster->node_count && !leader; i++)
-		if (member_is(answers[i].status, "role", "leader"))
-			leader = json_string(cluster->nodes[i].name);
-	query_free(answers);
-	free(answers);
-	return leader ? leader : json_null();
-}
-
 /* In HAProxy's words, of the first backend that has the server; NULL: not known. */
 static json_t *
 list_servers(const json_t *state)
@@ -247,19 +230,33 @@ list_servers(const json_t *state)
 	return servers;
 }
 
-/* Null if there is none; NULL: not known. */
 static json_t *
-find_leader(const struct cluster *cluster, json_t *servers)
+find_server_up(json_t *servers)
 {
 	const char *name;
 	json_t *word;
 
-	if (servers && cluster_follows(cluster))
-		return ask_for_leader(cluster);
 	json_object_foreach (servers, name, word)
 		if (strcmp(json_string_value(word), "UP") == 0)
 			return json_string(name);
-	return servers ? json_null() : NULL;
+	return json_null();
+}
+
+/* Where every web UI shows the leader's data, HAProxy does not know who leads. */
+static void
+add_leader(const struct cluster *cluster, json_t *servers, json_t *status)
+{
+	struct answer answers[NODES_MAX];
+	json_t *leadership;
+
+	query_nodes(cluster, QUERY_MS, -1, answers);
+	leadership = judgement_find_leadership(cluster, answers);
+	json_object_set_new(status, "leader",
+	    servers && !cluster_follows(cluster)
+		? find_server_up(servers)
+		: json_copy(member(leadership, "name")));
+	json_object_set_new(status, "leadership", leadership);
+	query_free(answers);
 }
 
 /* As strings. Those that are no problem join the warnings. */
@@ -306,16 +303,18 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 	problems_free(found);
 	problems = list_problems(findings, warnings);
 	status = json_pack(
-	    "{s:s, s:s, s:s, s:o, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o*, s:o*, s:o*}",
+	    "{s:s, s:s, s:s, s:o, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o*, s:o*}",
 	    "node", plan->self->name, "version", CMONHA_VERSION, "checksum",
 	    plan->cluster->checksum, "applied", find_applied(machine), "well",
 	    json_array_size(problems) == 0, "problems", problems, "warnings", warnings,
 	    "files_differing", files, "services", list_services(plan, state), "vips",
 	    list_vips(state), "urls", node_status_urls(machine, plan->cluster, facts),
-	    "check", check, "haproxy_servers", servers, "leader",
-	    find_leader(plan->cluster, servers));
+	    "check", check, "haproxy_servers", servers);
 	if (!status)
 		log_fatal(EX_OSERR, "cannot build the status: out of memory");
+	json_object_set(status, "drain", member(state, "drain"));
+	if (servers || member(state, "leader"))
+		add_leader(plan->cluster, servers, status);
 	/* Whoever answers on the ports chooses some of the words. */
 	members_make_printable(status);
 	json_decref(findings);

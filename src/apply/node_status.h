@@ -27,6 +27,8 @@
  *	haproxy_servers  object: node name -> state; absent if unknown
  *	leader           node name of the server that is up, null if none is; absent if
  *	                 unknown. That there is no leader is no problem of this node
+ *	leadership       of overview/judgement.h; absent with `leader`
+ *	drain            of host/drain.h, or null
  *
  * `source` is the cluster file's text; `found` has its name, and what was found wrong
  * before, and is freed. Waits up to 1.5 s for cmonhachk, and as long as

@@ -6,13 +6,16 @@
 #include <sysexits.h>
 
 #include "apply/service.h"
+#include "apply/upgrade.h"
 #include "base/network.h"
 #include "host/units.h"
+#include "overview/judgement.h"
 
 /* An apply that runs meanwhile reloads too. */
 #define LOCK_MS 30000
 /* After a reload HAProxy's master executes the new program at once. */
 #define REPLACED_MS 5000
+#define QUERY_MS    2000
 #define POLL_MS     50
 
 static char *
@@ -35,20 +38,27 @@ is_outdated(const struct machine *machine, enum service service)
 	return sentence != NULL;
 }
 
+/* Whether this node has a virtual IP that no other would take. */
 static bool
-has_vip(const struct machine *machine)
+is_indispensable(const struct machine *machine)
 {
 	struct local_addresses *addresses = allocate(sizeof(*addresses));
 	struct cluster *cluster = allocate(sizeof(*cluster));
-	bool here = false;
+	const struct node *self = upgrade_read_self(machine, cluster);
+	struct answer answers[NODES_MAX];
+	bool is_needed = false;
 
-	if (machine_read_applied(machine, cluster) == 0 &&
-	    network_local_addresses(addresses) == 0)
-		for (size_t i = 0; i < cluster->vips.count && !here; i++)
-			here = network_find(addresses, &cluster->vips.at[i].address);
+	network_local_addresses(addresses);
+	for (size_t i = 0; i < cluster->vips.count && !is_needed; i++)
+		is_needed = network_find_held(addresses, &cluster->vips.at[i].address);
+	if (is_needed && self) {
+		query_nodes(cluster, QUERY_MS, -1, answers);
+		is_needed = !judgement_has_successor(cluster, answers, self);
+		query_free(answers);
+	}
 	free(addresses);
 	free(cluster);
-	return here;
+	return is_needed;
 }
 
 static int
@@ -78,11 +88,12 @@ replace_keepalived(const struct machine *machine)
 {
 	char *sentence;
 
-	if (!has_vip(machine))
+	if (!is_indispensable(machine))
 		return replace(machine, SERVICE_KEEPALIVED, service_restart);
 	sentence = describe(machine, SERVICE_KEEPALIVED);
 	if (sentence)
-		log_warnx("this node has the virtual IP, which would fail over: %s",
+		log_warnx(
+		    "this node has the virtual IP, and no other could take it: %s",
 		    sentence);
 	free(sentence);
 	return 0;

@@ -10,7 +10,7 @@
 
 /*
  * Makes them run what is installed: HAProxy is reloaded, the watcher restarted, and
- * keepalived too unless this node has a virtual IP, which would fail over. What does
+ * keepalived too unless this node has a virtual IP that no other would take. What does
  * not run is not started. Returns an exit status: 0 too if keepalived was left alone,
  * after a message; else after a message.
  */

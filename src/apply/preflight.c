@@ -56,17 +56,6 @@ is_applied_port(const struct cluster *applied, int port)
 	return applied->stats == port || applied->check_port == port;
 }
 
-/* Whether xinetd is to serve the check, or was when it was removed. */
-static bool
-has_xinetd_file(const struct machine *machine)
-{
-	char *path = machine_path(machine, "/etc/xinetd.d/cmonhachk");
-	bool has = file_exists(path);
-
-	free(path);
-	return has;
-}
-
 /*
  * A UI that is down now is the check's business, not a wrong cluster file.
  * ClusterControl 2.x only redirects port 80 to https://HOST/, without the port: the
@@ -303,11 +292,14 @@ check_check(const struct machine *machine, const struct plan *plan,
     const struct trusted_users *users, struct problems *problems)
 {
 	int port = plan->cluster->check_port;
-	bool has_file = has_xinetd_file(machine);
+	bool has_file = machine_has(machine, XINETD_FILE);
 	bool has_xinetd = has_file && xinetd_is_installed(machine) > 0;
 	/* If xinetd has a service of this name already, the port is its own. */
 	bool own = is_applied_port(applied, port) || has_xinetd;
+	struct former former;
 
+	former_read(machine->root, &former);
+	own |= former.port == port;
 	if (!own)
 		wait_for_xinetd(port);
 	ports_check(port, own, find_place(source, "check", "port"), users,

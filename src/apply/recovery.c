@@ -96,12 +96,10 @@ restore_services(struct activation *activation, struct plan *plan, bool at_start
 {
 	const struct machine *machine = activation->machine;
 	struct cluster *cluster = allocate(sizeof(*cluster));
-	char *node = upgrade_applied_node(machine);
 	int result;
 
 	plan->cluster = cluster;
-	if (!at_start && node && machine_read_applied(machine, cluster) == 0)
-		plan->self = cluster_node(cluster, node);
+	plan->self = at_start ? NULL : upgrade_read_self(machine, cluster);
 	/* The change may have been made because the node has lost that address. */
 	if (plan->self)
 		address_parse(
@@ -111,10 +109,7 @@ restore_services(struct activation *activation, struct plan *plan, bool at_start
 		    (machine->left_alone & 1u << i ||
 			(at_start && (i == SERVICE_HAPROXY || service_is_inactive(i)))))
 			activation->changed[i] = false;
-	service_set_waiting(!at_start);
 	result = activation_run(activation);
-	service_set_waiting(true);
-	free(node);
 	free(cluster);
 	return result;
 }
@@ -176,5 +171,10 @@ recovery_run(const struct machine *machine)
 enum recovery
 recovery_run_at_start(const struct machine *machine)
 {
-	return recover(machine, true);
+	enum recovery result;
+
+	service_set_jobs(JOBS_QUEUED);
+	result = recover(machine, true);
+	service_set_jobs(JOBS_AWAITED);
+	return result;
 }

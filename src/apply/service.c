@@ -16,6 +16,8 @@ static const struct {
 	bool shared;        /* others use it too */
 	const char *starts; /* the service that a socket starts */
 } services[SERVICES] = {
+    [SERVICE_FORMER_SOCKET] = {"cmonha-ui-check-former.socket", false,
+	"cmonha-ui-check-former.service"},
     [SERVICE_XINETD] = {"xinetd.service", true, NULL},
     [SERVICE_CHECK_SOCKET] = {"cmonha-ui-check.socket", false,
 	"cmonha-ui-check.service"},
@@ -25,19 +27,23 @@ static const struct {
     [SERVICE_WATCH] = {"cmonha-ui-watch.service", false, NULL},
 };
 
-static bool no_block;
+static enum service_jobs jobs;
 
 void
-service_set_waiting(bool wait)
+service_set_jobs(enum service_jobs how)
 {
-	no_block = !wait;
+	jobs = how;
 }
 
 /* Of a verb that queues a job. */
 static const char *
 option(void)
 {
-	return no_block ? "--no-block" : "--quiet";
+	static const char *const options[] = {[JOBS_AWAITED] = "--quiet",
+	    [JOBS_QUEUED] = "--no-block",
+	    [JOBS_UNORDERED] = "--job-mode=ignore-dependencies"};
+
+	return options[jobs];
 }
 
 const char *
@@ -138,20 +144,45 @@ service_state(enum service service)
 	return state;
 }
 
+char *
+service_property(const char *unit, const char *name)
+{
+	char *property = format_string("--property=%s", name), *value = NULL;
+	const char *argv[] = {"systemctl", "show", property, "--value", unit, NULL};
+	struct process_options how = {.milliseconds = SYSTEMCTL_MS};
+	struct process_result result;
+
+	process_run(argv, &how, &result);
+	if (process_succeeded(&result))
+		value = copy_string(text_string(&result.output));
+	text_free(&result.output);
+	free(property);
+	return value;
+}
+
+/* 0 if it has none. */
+static int
+get_number(const char *unit, const char *name)
+{
+	char *value = service_property(unit, name);
+	int64_t number = 0;
+
+	if (value)
+		value_number(value_trim(value), 0, INT_MAX, &number);
+	free(value);
+	return (int)number;
+}
+
 int
 service_main_pid(enum service service)
 {
-	const char *argv[] = {"systemctl", "show", "--property=MainPID", "--value",
-	    services[service].unit, NULL};
-	struct process_options how = {.milliseconds = SYSTEMCTL_MS};
-	struct process_result result;
-	int64_t pid = 0;
+	return get_number(services[service].unit, "MainPID");
+}
 
-	process_run(argv, &how, &result);
-	if (process_succeeded(&result) && result.output.data)
-		value_number(value_trim(result.output.data), 0, INT_MAX, &pid);
-	text_free(&result.output);
-	return (int)pid;
+bool
+service_has_job(const char *unit)
+{
+	return get_number(unit, "Job") != 0;
 }
 
 int
@@ -317,4 +348,10 @@ void
 service_stop_unit(const char *unit)
 {
 	systemctl("stop", option(), unit, true);
+}
+
+void
+service_queue_unit(const char *unit)
+{
+	systemctl("start", "--no-block", unit, true);
 }

@@ -32,11 +32,19 @@ enum service_state service_state(enum service service);
 /* The process ID of its main process; 0 if it does not run, or none is known. */
 int service_main_pid(enum service service);
 
+/* As "systemctl show" prints it, allocated; NULL if that fails. */
+char *service_property(const char *unit, const char *name);
+
+/* Whether systemd is starting, stopping or reloading the unit, or is about to. */
+bool service_has_job(const char *unit);
+
 /*
- * Whether the calls below wait until systemd has done what they request: true at first.
- * A program that a unit runs at its start must not wait for units ordered after it.
+ * The calls below wait until systemd has done what they request. A program that a unit
+ * runs at its start or stop would wait for ever for units that are ordered with it: it
+ * does not wait, or has the order ignored.
  */
-void service_set_waiting(bool wait);
+enum service_jobs { JOBS_AWAITED, JOBS_QUEUED, JOBS_UNORDERED };
+void service_set_jobs(enum service_jobs how);
 
 /* All that follow return 0, or -1 after a message with systemctl's output. */
 
@@ -85,5 +93,7 @@ int service_stop_or_reload(enum service service);
  * administrator starts and stops them. An active unit would outlive its file.
  */
 void service_stop_unit(const char *unit);
+/* Starts such a unit, and does not wait. */
+void service_queue_unit(const char *unit);
 
 #endif

@@ -13,10 +13,8 @@
 #include "apply/xinetd.h"
 #include "base/file.h"
 #include "base/network.h"
-#include "base/process.h"
 #include "cluster/cluster.h"
 
-#define SHOW_MS      5000
 #define JOBS_MS      30000 /* longer than both services take to stop */
 #define POLL_JOBS_MS 50
 
@@ -55,6 +53,18 @@ upgrade_applied_node(const struct machine *machine)
 			if (strcmp(plan_target(j), CLUSTER_FILE_APPLIED) != 0)
 				name = find_name(machine, plan_target(j), marks[i]);
 	return name;
+}
+
+const struct node *
+upgrade_read_self(const struct machine *machine, struct cluster *applied)
+{
+	char *name = upgrade_applied_node(machine);
+	const struct node *self = machine_read_applied(machine, applied) == 0 && name
+				      ? cluster_node(applied, name)
+				      : NULL;
+
+	free(name);
+	return self;
 }
 
 /*
@@ -102,22 +112,6 @@ upgrade_find_defaults(const struct machine *machine, struct text *defaults)
 	free(path);
 }
 
-/* Whether a job of systemd's is queued or running for the unit. */
-static bool
-has_job(const char *unit)
-{
-	const char *argv[] = {
-	    "systemctl", "show", "--property=Job", "--value", unit, NULL};
-	struct process_options how = {.milliseconds = SHOW_MS};
-	struct process_result result;
-	bool found;
-
-	process_run(argv, &how, &result);
-	found = process_succeeded(&result) && atoi(text_string(&result.output)) != 0;
-	text_free(&result.output);
-	return found;
-}
-
 /*
  * `systemctl stop cmonha-ui.target` returns before the services have stopped, and a
  * reload would cancel their stop.
@@ -128,7 +122,8 @@ wait_for_jobs(void)
 	clock_ms_t deadline = clock_now() + JOBS_MS;
 
 	for (enum service service = 0; service < SERVICES; service++)
-		while (has_job(service_unit(service)) && clock_left(deadline) > 0)
+		while (
+		    service_has_job(service_unit(service)) && clock_left(deadline) > 0)
 			poll(NULL, 0, POLL_JOBS_MS);
 }
 
@@ -145,7 +140,8 @@ has_file_of(
 
 /*
  * Whether this version adds the service to what runs: 0.1.0 had no watcher, and no
- * check where there is no controller. The administrator's xinetd is not started for it.
+ * check where there is no controller; before 0.5.0 only proxies had a watcher. The
+ * administrator's xinetd is not started for it.
  */
 static bool
 is_new(const struct machine *machine, const struct plan *plan, enum service service)
@@ -154,7 +150,8 @@ is_new(const struct machine *machine, const struct plan *plan, enum service serv
 					    has_file_of(machine, plan, SERVICE_XINETD)))
 		return false;
 	return !has_file_of(machine, plan, service) &&
-	       service_is_active(SERVICE_KEEPALIVED);
+	       (service_is_active(SERVICE_KEEPALIVED) ||
+		   (service == SERVICE_WATCH && !(plan->self->roles & NODE_PROXY)));
 }
 
 /*
@@ -179,13 +176,16 @@ replaces_running(
 }
 
 unsigned
-upgrade_inactive(void)
+upgrade_inactive(const struct machine *machine)
 {
 	unsigned inactive = 0;
 
-	wait_for_jobs();
+	/* Those would wait for xinetd's, which waits for this. */
+	if (!machine->xinetd_stops)
+		wait_for_jobs();
 	for (enum service service = 0; service < SERVICES; service++)
-		if (service_is_stopped(service))
+		if (service_is_stopped(service) ||
+		    (machine->xinetd_stops && service_has_job(service_unit(service))))
 			inactive |= 1u << service;
 	return inactive;
 }
@@ -223,8 +223,17 @@ upgrade_leave_generations(const struct machine *machine)
 			 ? -1
 			 : generation_read(machine, GENERATION_INSTALLED, &installed);
 
-	for (size_t i = 0; i < installed.file_count && result == 0; i++)
-		result = target_install(machine, &installed.files[i], false);
+	/* The version before would leave what is kept for other nodes behind. */
+	if (machine->services && installed.services[SERVICE_FORMER_SOCKET])
+		service_stop_or_reload(SERVICE_FORMER_SOCKET);
+	for (size_t i = 0; i < installed.file_count && result == 0; i++) {
+		struct plan_file *file = &installed.files[i];
+
+		if (file->service == SERVICE_FORMER_SOCKET ||
+		    strcmp(file->target, FORMER_FILE) == 0)
+			file->wanted = false;
+		result = target_install(machine, file, false);
+	}
 	plan_free(&installed);
 	return result < 0 ? -1 : generation_finish(machine, 0);
 }

@@ -16,6 +16,10 @@
  */
 char *upgrade_applied_node(const struct machine *machine);
 
+/* Reads the applied file, and returns that node of it; NULL if there is none. */
+const struct node *
+upgrade_read_self(const struct machine *machine, struct cluster *applied);
+
 /*
  * Appends the text of CLUSTER_DEFAULTS for the applied cluster file: as it is, or,
  * after version 0.1.0, made from what that version did, which had no such keys. Nothing
@@ -27,7 +31,7 @@ void upgrade_find_defaults(const struct machine *machine, struct text *defaults)
  * The services that are not active, as bits of enum service, after the jobs that
  * systemd has begun for them.
  */
-unsigned upgrade_inactive(void);
+unsigned upgrade_inactive(const struct machine *machine);
 
 /*
  * Changes the plan so that apply_plan() neither starts, enables, reloads nor verifies a

@@ -7,11 +7,9 @@
 #include "apply/service.h"
 #include "apply/target.h"
 #include "base/file.h"
-#include "base/process.h"
 
 #define HAPROXY_CFG CONFIG_DIRECTORY "/haproxy.cfg"
 #define USERS_COPY  RUNTIME_DIRECTORY "/users.cfg"
-#define SHOW_MS     5000
 
 /* `otherwise` if it is not a command line of our HAProxy. */
 static bool
@@ -26,17 +24,12 @@ names_copy(const struct text *line, bool otherwise)
 static bool
 unit_names_copy(bool otherwise)
 {
-	const char *argv[] = {"systemctl", "show", "--property=ExecStart",
-	    service_unit(SERVICE_HAPROXY), NULL};
-	const struct process_options how = {
-	    .milliseconds = SHOW_MS, .capture_stderr = true};
-	struct process_result next;
+	char *command = service_property(service_unit(SERVICE_HAPROXY), "ExecStart");
+	struct text next = {.data = command, .length = command ? strlen(command) : 0};
 	struct text running = {0};
-	bool names;
+	bool names = names_copy(&next, otherwise);
 
-	process_run(argv, &how, &next);
-	names = names_copy(&next.output, otherwise);
-	if (names && process_succeeded(&next) && !service_is_stopped(SERVICE_HAPROXY)) {
+	if (names && command && !service_is_stopped(SERVICE_HAPROXY)) {
 		char *path = format_string(
 		    "/proc/%d/cmdline", service_main_pid(SERVICE_HAPROXY));
 
@@ -44,7 +37,7 @@ unit_names_copy(bool otherwise)
 		names = names_copy(&running, otherwise);
 		free(path);
 	}
-	text_free(&next.output);
+	free(command);
 	text_free(&running);
 	return names;
 }

@@ -195,15 +195,6 @@ leader_fault(const struct machine *machine, const struct plan *plan, pid_t befor
 	return NULL;
 }
 
-static const char *
-watch_fault(const struct machine *machine, const struct plan *plan, pid_t before)
-{
-	(void)machine;
-	(void)plan;
-	(void)before;
-	return service_is_active(SERVICE_WATCH) ? NULL : "it is not running";
-}
-
 pid_t
 verify_process(const struct machine *machine, const struct plan *plan,
     enum service service, int check_port)
@@ -219,7 +210,8 @@ verify_process(const struct machine *machine, const struct plan *plan,
 		return 0;
 	status = verify_query_check(
 	    &plan->self->address, check_port, CHECK_GONE_MS, &reason);
-	if (status)
+	/* Then both answer, until xinetd has stopped. */
+	if (status && !machine->xinetd_stops)
 		pid = pid_in(status);
 	json_decref(status);
 	return pid;
@@ -237,9 +229,9 @@ warn_without_proof(const struct plan *plan)
 	free(description);
 }
 
-int
-verify_service(const struct machine *machine, const struct plan *plan,
-    enum service service, pid_t before, int milliseconds)
+static const char *
+service_fault(const struct machine *machine, const struct plan *plan,
+    enum service service, pid_t before)
 {
 	static find_fault *const faults[SERVICES] = {
 	    [SERVICE_XINETD] = check_fault,
@@ -247,12 +239,21 @@ verify_service(const struct machine *machine, const struct plan *plan,
 	    [SERVICE_LEADER] = leader_fault,
 	    [SERVICE_HAPROXY] = haproxy_fault,
 	    [SERVICE_KEEPALIVED] = keepalived_fault,
-	    [SERVICE_WATCH] = watch_fault,
 	};
+
+	if (faults[service])
+		return faults[service](machine, plan, before);
+	return service_is_active(service) ? NULL : "it is not running";
+}
+
+int
+verify_service(const struct machine *machine, const struct plan *plan,
+    enum service service, pid_t before, int milliseconds)
+{
 	clock_ms_t deadline = clock_now() + milliseconds;
 	const char *reason;
 
-	while ((reason = faults[service](machine, plan, before)) &&
+	while ((reason = service_fault(machine, plan, service, before)) &&
 	       clock_left(deadline) > 0)
 		poll(NULL, 0, RETRY_MS);
 	if (reason)

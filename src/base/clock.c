@@ -44,3 +44,15 @@ clock_stamp(char *buffer)
 	    (int)(now.tv_nsec / 1000000) % 1000);
 	return buffer;
 }
+
+const char *
+clock_format(int64_t second, char *buffer)
+{
+	time_t moment = (time_t)second;
+	struct tm utc;
+
+	if (!gmtime_r(&moment, &utc) ||
+	    !strftime(buffer, CLOCK_STAMP_MAX, "%F %T UTC", &utc))
+		*buffer = '\0';
+	return buffer;
+}

@@ -21,4 +21,7 @@ void clock_count_down(int *left, int milliseconds);
 #define CLOCK_STAMP_MAX 32
 const char *clock_stamp(char *buffer);
 
+/* A second since the Epoch as "2026-11-22 20:21:12 UTC", into such a buffer. */
+const char *clock_format(int64_t second, char *buffer);
+
 #endif

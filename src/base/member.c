@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sysexits.h>
 
 #include "base/text.h"
 
@@ -70,4 +71,15 @@ void
 members_make_printable(json_t *value)
 {
 	members_map(value, copy_printable);
+}
+
+void
+members_print(struct text *text, const json_t *value, size_t flags)
+{
+	char *printed = json_dumps(value, flags);
+
+	if (!printed)
+		log_fatal(EX_OSERR, "out of memory");
+	text_addf(text, "%s\n", printed);
+	free(printed);
 }

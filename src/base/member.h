@@ -9,6 +9,8 @@
 #include <jansson.h>
 #include <stdbool.h>
 
+#include "base/text.h"
+
 /* NULL if there is none. */
 json_t *member(const json_t *object, const char *path);
 /* "unknown" if it is no string. */
@@ -20,5 +22,8 @@ bool member_is_true(const json_t *object, const char *path);
 void members_map(json_t *value, char *(*map)(const char *string));
 /* After this none of them moves a cursor: see text_make_printable(). */
 void members_make_printable(json_t *value);
+
+/* Appends the value and a newline; `flags` are those of json_dumps(). */
+void members_print(struct text *text, const json_t *value, size_t flags);
 
 #endif

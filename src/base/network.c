@@ -77,6 +77,22 @@ network_find(const struct local_addresses *addresses, const struct address *addr
 }
 
 bool
+network_lingers(const char *interface, const struct address *vip)
+{
+	return strcmp(interface, "lo") == 0 && !address_is_loopback(vip);
+}
+
+const struct local_address *
+network_find_held(const struct local_addresses *addresses, const struct address *vip)
+{
+	for (size_t i = 0; i < addresses->count; i++)
+		if (address_equal(&addresses->at[i].prefix.address, vip) &&
+		    !network_lingers(addresses->at[i].interface, vip))
+			return &addresses->at[i];
+	return NULL;
+}
+
+bool
 network_is_on_link(const char *interface, const struct address *address)
 {
 	char text[ADDRESS_TEXT_MAX];

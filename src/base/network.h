@@ -31,6 +31,14 @@ const struct local_address *
 network_find(const struct local_addresses *addresses, const struct address *address);
 
 /*
+ * The same of a virtual IP. One that lingers on lo while it is handed over to another
+ * host (apply/handover.h) is not held any more.
+ */
+const struct local_address *
+network_find_held(const struct local_addresses *addresses, const struct address *vip);
+bool network_lingers(const char *interface, const struct address *vip);
+
+/*
  * Whether a route of this host, in any table but the local one, reaches the address on
  * that interface without a gateway. False too if the routes cannot be read.
  */

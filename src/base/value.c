@@ -10,7 +10,7 @@ read_digits(const char *text, int64_t *number, const char **rest)
 	int64_t total = 0;
 	const char *at = text;
 
-	/* 14 digits do not overflow int64_t even after the largest unit. */
+	/* 14 digits do not overflow int64_t. */
 	for (; *at >= '0' && *at <= '9'; at++) {
 		if (at - text >= 14)
 			return "has too many digits";
@@ -45,7 +45,7 @@ value_duration(const char *text, int64_t low, int64_t high, int64_t *millisecond
 	static const struct {
 		const char *unit;
 		int64_t factor;
-	} units[] = {{"ms", 1}, {"s", 1000}, {"m", 60000}};
+	} units[] = {{"ms", 1}, {"s", 1000}, {"m", 60000}, {"h", 3600000}};
 	const char *rest;
 	const char *reason;
 	int64_t total;
@@ -56,8 +56,8 @@ value_duration(const char *text, int64_t low, int64_t high, int64_t *millisecond
 	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
 		if (strcmp(rest, units[i].unit) != 0)
 			continue;
-		total *= units[i].factor;
-		if (total < low || total > high)
+		if (__builtin_mul_overflow(total, units[i].factor, &total) ||
+		    total < low || total > high)
 			return "is out of range";
 		*milliseconds = total;
 		return NULL;

@@ -14,7 +14,7 @@
 /* Decimal digits only, from `low` to `high`; no sign, no blanks. */
 const char *value_number(const char *text, int64_t low, int64_t high, int64_t *number);
 
-/* "250ms", "2s" or "1m", in milliseconds. A number without a unit is an error. */
+/* "250ms", "2s", "1m" or "3h", in milliseconds. A bare number is an error. */
 const char *
 value_duration(const char *text, int64_t low, int64_t high, int64_t *milliseconds);
 

@@ -42,6 +42,8 @@ set(struct vrrp_instance *instance, const char *key, const char *value)
 
 	if (strcmp(key, "virtual_router_id") == 0)
 		instance->router_id = thousandths / 1000;
+	else if (strcmp(key, "interface") == 0)
+		sscanf(value, "%15s", instance->interface);
 	else if (strcmp(key, "unicast_src_ip") == 0)
 		address_parse(value, &instance->own);
 	else if (strcmp(key, "advert_int") == 0)

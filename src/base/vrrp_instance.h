@@ -6,12 +6,15 @@
 #ifndef CMONHA_BASE_VRRP_INSTANCE_H
 #define CMONHA_BASE_VRRP_INSTANCE_H
 
+#include <net/if.h>
 #include <stddef.h>
 
 #include "base/address.h"
 
 #define VRRP_PROTOCOL      112
 #define VRRP_ADDRESSES_MAX 64
+/* How long a node that resigns in order may still answer: apply/handover.h. */
+#define VRRP_LINGER_SECONDS 3
 
 struct vrrp_addresses {
 	struct address at[VRRP_ADDRESSES_MAX];
@@ -19,6 +22,7 @@ struct vrrp_addresses {
 };
 
 struct vrrp_instance {
+	char interface[IF_NAMESIZE];
 	int router_id;
 	int interval;        /* between advertisements, in milliseconds */
 	int patience;        /* intervals without one until the election */

@@ -6,10 +6,10 @@ access_allows(const struct config *config, const struct address *client)
 	const struct cluster *cluster = &config->cluster;
 
 	if (config->allow_all || address_is_loopback(client) ||
-	    network_find(&config->local, client))
+	    network_find(&config->local, client) || cluster_node_at(cluster, client))
 		return true;
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (address_equal(&cluster->nodes[i].address, client))
+	for (size_t i = 0; i < config->former.node_count; i++)
+		if (address_equal(&config->former.nodes[i], client))
 			return true;
 	/* The address alone: its length is that of a whole subnet. */
 	for (size_t i = 0; i < cluster->vips.count; i++)

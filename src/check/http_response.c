@@ -38,7 +38,7 @@ static void
 add_headers(
     struct text *response, const struct route *route, const struct status *status)
 {
-	if (route->need == NEED_SURVEY) {
+	if (route->need != NEED_VERDICT) {
 		/* RFC 9110, 10.2.3: when a program should try again, in seconds. */
 		text_addf(response,
 		    "%sContent-Security-Policy: " HTML_POLICY "\r\n"

@@ -54,6 +54,12 @@ static const struct family {
 	"State of keepalived."},
     {"has_data", GAUGE, "has_data", NULL, "1 if users get this controller's data."},
     {"shown", GAUGE, "shown", NULL, "1 if users may be sent to this node."},
+    {"drained", GAUGE, "drained", NULL, "1 if this node is drained for maintenance."},
+    {"drain", INFO, "drain",
+	EACH(NULL, {"author", "drain.author"}, {"reason", "drain.reason"}),
+	"Who has drained this node, and why."},
+    {"drain_end_timestamp_seconds", GAUGE, "drain_end_ms", NULL,
+	"When the drain ends by itself."},
     {"role_age_seconds", GAUGE, "since_ms", NULL,
 	"Time since role or reason last changed."},
     {"reply_age_seconds", GAUGE, "age_ms", NULL, "Age of the controller's reply."},
@@ -133,10 +139,15 @@ derive(const json_t *status)
 	static const char *const vrrp_states[] = {WATCH_REPORT_STATES, NULL};
 	json_t *all = json_deep_copy(status), *problems = member(all, "problems"),
 	       *item;
+	json_int_t drain_end = json_integer_value(member(status, "drain.until"));
 	const char *name;
 	size_t i;
 
 	json_object_set_new(all, "has_data", json_boolean(view_has_data(status)));
+	json_object_set_new(all, "drained", json_boolean(drain_end));
+	if (drain_end)
+		json_object_set_new(
+		    all, "drain_end_ms", json_integer(drain_end * 1000));
 	for (enum role role = 0; role <= ROLE_LEADER; role++)
 		append_state(all, "role_set", "role", role_name(role));
 	for (enum reason reason = 0; reason < REASONS; reason++)

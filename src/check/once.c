@@ -14,7 +14,10 @@ once_print(const struct config *config, bool json)
 	struct text output = {0};
 	struct node_state node;
 	struct verdict verdict;
-	struct status status = {config, &verdict, &counters, &node, NULL, NULL};
+	struct status status = {.config = config,
+	    .verdict = &verdict,
+	    .counters = &counters,
+	    .node = &node};
 
 	probe_round(probe, begin + probe_round_ms(config), &verdict);
 	probe_free(probe);

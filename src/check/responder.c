@@ -15,12 +15,15 @@
 void
 responder_start(struct responder *responder, const struct config *config, bool resident)
 {
+	const struct node *self = cluster_node(&config->cluster, config->name);
+
 	*responder = (struct responder){.config = config, .resident = resident};
 	responder->verdict_ready = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (responder->verdict_ready < 0)
 		log_fatal(EX_OSERR, "cannot start the server: %s", strerror(errno));
 	node_state_init(&responder->node, "");
-	survey_init(&responder->survey, &config->cluster);
+	survey_init(&responder->survey, survey_nodes, &config->cluster, self);
+	survey_init(&responder->ports, survey_ports, &config->cluster, self);
 	responder->counters = (struct counters){.started = clock_now()};
 	responder->counters.since = responder->counters.started;
 	verdict_init(&responder->verdict, REASON_TIME_OUT, responder->counters.started);
@@ -31,6 +34,7 @@ void
 responder_stop(struct responder *responder)
 {
 	survey_clear(&responder->survey);
+	survey_clear(&responder->ports);
 	probe_thread_stop(responder->probe_thread);
 	node_state_clear(&responder->node);
 	close(responder->verdict_ready);
@@ -85,10 +89,13 @@ read_verdict(struct responder *responder)
 bool
 responder_has(struct responder *responder, enum route_need need)
 {
-	if (need == NEED_SURVEY) {
-		if (survey_is_fresh(&responder->survey))
+	struct survey *survey =
+	    need == NEED_PORTS ? &responder->ports : &responder->survey;
+
+	if (need != NEED_VERDICT) {
+		if (survey_is_fresh(survey))
 			return true;
-		survey_request(&responder->survey);
+		survey_request(survey);
 		return false;
 	}
 	if (clock_now() >= responder->verdict.expires)
@@ -151,7 +158,7 @@ responder_respond(struct responder *responder, const struct http_request *reques
 {
 	struct verdict verdict = responder->verdict;
 	struct status status = {responder->config, &verdict, &responder->counters,
-	    &responder->node, &responder->survey, request};
+	    &responder->node, &responder->survey, request, &responder->ports};
 
 	responder->counters.answers++;
 	if (request->state == REQUEST_REFUSED)

@@ -21,7 +21,7 @@ struct responder {
 	struct counters counters;
 	clock_ms_t refused_quiet_until; /* no refused client is logged before */
 	struct node_state node;
-	struct survey survey;
+	struct survey survey, ports;
 };
 
 /* Ends the program if there are no more descriptors or threads. */

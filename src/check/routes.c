@@ -3,6 +3,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/member.h"
 #include "check/metrics.h"
 #include "overview/page.h"
 
@@ -43,6 +44,18 @@ static const char *
 add_status(struct text *body, const struct status *status)
 {
 	status_json_add(body, status);
+	return "application/json";
+}
+
+static const char *
+add_ports(struct text *body, const struct status *status)
+{
+	const json_t *found = survey_judgement(status->ports);
+
+	if (found)
+		members_print(body, found, JSON_INDENT(2));
+	else
+		text_addf(body, "{\"ports\": null}\n");
 	return "application/json";
 }
 
@@ -105,6 +118,7 @@ const struct route routes[] = {
     {"/reaches-leader", NEED_VERDICT, WAIT_NOT, IF_REACHES, add_role},
     {"/status", NEED_VERDICT, WAIT_NOT, ALWAYS, add_status},
     {"/metrics", NEED_VERDICT, WAIT_NOT, ALWAYS, add_metrics},
+    {"/ports", NEED_PORTS, WAIT_NOT, ALWAYS, add_ports},
     {"/overview", NEED_SURVEY, WAIT_NOT, ALWAYS, add_overview},
     {"/overview/still", NEED_SURVEY, WAIT_NOT, ALWAYS, add_still},
     /* What HAProxy shows in place of a web UI. */

@@ -13,6 +13,7 @@
 enum route_need {
 	NEED_VERDICT, /* on this node */
 	NEED_SURVEY,  /* of the cluster */
+	NEED_PORTS,   /* a survey of what this node reaches */
 };
 
 /* Whether the response is wanted when it is 200, and not before. */

@@ -48,7 +48,7 @@ struct client {
 	const struct route *route; /* of that, while it waits or is held */
 };
 
-enum { FD_LISTENER, FD_SIGNALS, FD_VERDICT, FD_SURVEY, FD_CLIENTS };
+enum { FD_LISTENER, FD_SIGNALS, FD_VERDICT, FD_SURVEY, FD_PORTS, FD_CLIENTS };
 
 struct server {
 	const struct config *config;
@@ -391,6 +391,10 @@ run_loop(struct server *server)
 			survey_update(&server->responder.survey);
 			respond_to_waiting(server, NEED_SURVEY);
 		}
+		if (fds[FD_PORTS].revents) {
+			survey_update(&server->responder.ports);
+			respond_to_waiting(server, NEED_PORTS);
+		}
 		/* These come last: a new client may get the place of one above. */
 		if (fds[FD_SIGNALS].revents)
 			handle_signal(server);
@@ -437,10 +441,13 @@ server_run(const struct config *config, int socket, bool listens)
 	responder_start(&server->responder, config, listens);
 	server->fds[FD_VERDICT].fd = server->responder.verdict_ready;
 	server->fds[FD_SURVEY].fd = server->responder.survey.ready;
+	server->fds[FD_PORTS].fd = server->responder.ports.ready;
 	for (int i = 0; i < FD_CLIENTS; i++)
 		server->fds[i].events = POLLIN;
 	if (listens) {
 		fcntl(socket, F_SETFL, O_NONBLOCK);
+		/* So that its owner, root, can hand the port over without a gap. */
+		setsockopt(socket, SOL_SOCKET, SO_REUSEPORT, &(int){1}, sizeof(int));
 		/* Of xinetd's queue of 64 places a client that finds it full is late by
 		 * 1 s. */
 		listen(socket, CONNECTIONS_MAX);

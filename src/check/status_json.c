@@ -5,6 +5,7 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "base/member.h"
 #include "cluster/finding.h"
 #include "probe/quorum.h"
 
@@ -199,7 +200,7 @@ status_json_make(const struct status *from)
 	verdict_explain(&explanation, verdict);
 	status = json_pack(
 	    "{s:i, s:s, s:s, s:o, s:s, s:b, s:s, s:I, s:I, s:o, s:o, s:o, "
-	    "s:o, s:o, s:o, s:o, s:o, s:o, s:s, s:i, s:I, s:o}",
+	    "s:o, s:o, s:o, s:o, s:o, s:o, s:s, s:i, s:I, s:o, s:i}",
 	    "schema", STATUS_SCHEMA, "role", role_name(verdict->role), "reason",
 	    reason_name(verdict->reason), "explanation",
 	    text_or_null(text_string(&explanation)), "claim", role_name(verdict->claim),
@@ -213,7 +214,8 @@ status_json_make(const struct status *from)
 	    "web_ui", web_ui_to_json(config, verdict), "counters",
 	    counters_to_json(verdict, counters), "version", CMONHA_VERSION, "pid",
 	    (int)getpid(), "uptime_ms", (json_int_t)(now - counters->started),
-	    "transitions", transitions_to_json(counters, now));
+	    "transitions", transitions_to_json(counters, now), "asked_port",
+	    former_asked_port(&config->former, &config->cluster));
 	if (json_object_update_missing(status, (json_t *)facts) < 0 ||
 	    json_object_set_new(status, "problems",
 		problems_to_json(config, verdict, facts, text_string(&explanation))) <
@@ -227,11 +229,7 @@ void
 status_json_add(struct text *body, const struct status *from)
 {
 	json_t *status = status_json_make(from);
-	char *printed = json_dumps(status, JSON_INDENT(2));
 
-	if (!printed)
-		log_fatal(EX_SOFTWARE, "cannot format the status");
-	text_addf(body, "%s\n", printed);
-	free(printed);
+	members_print(body, status, JSON_INDENT(2));
 	json_decref(status);
 }

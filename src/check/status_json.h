@@ -50,6 +50,7 @@ struct status {
 	/* For responses alone. */
 	const struct survey *survey;
 	const struct http_request *request;
+	const struct survey *ports;
 };
 
 /* A new object, for json_decref(). */

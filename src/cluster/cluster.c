@@ -99,3 +99,27 @@ cluster_keeps_users(const struct cluster *cluster)
 {
 	return cluster->show == SHOW_AUTO || cluster_follows(cluster);
 }
+
+bool
+cluster_uses_port(const struct cluster *cluster, int port)
+{
+	const int others[] = {cluster->stats, cluster->check_port, cluster->rpc_port,
+	    cluster->follow ? cluster->leader_port : 0};
+
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+		if (others[i] == port)
+			return true;
+	for (size_t i = 0; i < cluster->forwards.count; i++)
+		if (cluster->forwards.at[i].listen == port)
+			return true;
+	return false;
+}
+
+const struct node *
+cluster_node_at(const struct cluster *cluster, const struct address *address)
+{
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (address_equal(&cluster->nodes[i].address, address))
+			return &cluster->nodes[i];
+	return NULL;
+}

@@ -191,8 +191,13 @@ int cluster_read_applied(
  */
 size_t cluster_name_span(const char *text);
 
-/* The node of that name, or NULL. */
+/* The node of that name, or address; or NULL. */
 const struct node *cluster_node(const struct cluster *cluster, const char *name);
+const struct node *
+cluster_node_at(const struct cluster *cluster, const struct address *address);
+
+/* Whether HAProxy, the check or the controller is to listen there. */
+bool cluster_uses_port(const struct cluster *cluster, int port);
 
 /*
  * The node that this host is: by name if `name` is not NULL, else by its addresses.

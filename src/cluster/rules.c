@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "cluster/browsers.h"
+
 struct rules {
 	const struct cluster *cluster;
 	const struct key_lines *lines;
@@ -263,36 +265,20 @@ check_ports(const struct rules *rules)
 	}
 }
 
-/* The Fetch Standard, "port blocking". */
-static void
-check_for_browsers(const struct rules *rules, const char *key, int port)
-{
-	static const int blocked[] = {1, 7, 9, 11, 13, 15, 17, 19, 20, 21, 22, 23, 25,
-	    37, 42, 43, 53, 69, 77, 79, 87, 95, 101, 102, 103, 104, 109, 110, 111, 113,
-	    115, 117, 119, 123, 135, 137, 139, 143, 161, 179, 389, 427, 465, 512, 513,
-	    514, 515, 526, 530, 531, 532, 540, 548, 554, 556, 563, 587, 601, 636, 989,
-	    990, 993, 995, 1719, 1720, 1723, 2049, 3659, 4045, 4190, 5060, 5061, 6000,
-	    6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10080};
-
-	for (size_t i = 0; i < sizeof(blocked) / sizeof(blocked[0]); i++)
-		if (blocked[i] == port)
-			problem_warning(rules->problems, at_key(rules, SECTION_UI, key),
-			    "browsers refuse to open port %d: use another, such as 8081",
-			    port);
-}
-
-/* "/tcp" may be any service, unless it leads to a web server's port. */
 static void
 check_browsers(const struct rules *rules)
 {
-	for (size_t i = 0; i < rules->cluster->forwards.count; i++) {
-		const struct forward *forward = &rules->cluster->forwards.at[i];
+	const struct cluster *cluster = rules->cluster;
 
-		if (!forward->bytes || forward->port == 80 ||
-		    forward->port == UI_TLS_PORT)
-			check_for_browsers(rules, "forward", forward->listen);
-	}
-	check_for_browsers(rules, "stats", rules->cluster->stats);
+	for (size_t i = 0; i < cluster->forwards.count; i++)
+		if (browsers_refuse_forward(&cluster->forwards.at[i]))
+			problem_warning(rules->problems,
+			    at_key(rules, SECTION_UI, "forward"),
+			    BROWSERS_REFUSE ": use another, such as 8081",
+			    cluster->forwards.at[i].listen);
+	if (browsers_refuse(cluster->stats))
+		problem_warning(rules->problems, at_key(rules, SECTION_UI, "stats"),
+		    BROWSERS_REFUSE ": use another, such as 8081", cluster->stats);
 }
 
 /* Whoever can pretend to be one controller counts as a vote, or as a second leader. */

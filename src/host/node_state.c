@@ -5,10 +5,12 @@
 #include <string.h>
 #include <sys/statvfs.h>
 #include <sysexits.h>
+#include <time.h>
 
 #include "base/file.h"
 #include "base/member.h"
 #include "cluster/finding.h"
+#include "host/drain.h"
 #include "host/ports.h"
 #include "host/units.h"
 #include "host/watch_report.h"
@@ -40,7 +42,7 @@ find_vips(const struct config *config)
 	network_local_addresses(local);
 	for (size_t i = 0; i < list->count; i++) {
 		const struct local_address *here =
-		    network_find(local, &list->at[i].address);
+		    network_find_held(local, &list->at[i].address);
 		char text[ADDRESS_TEXT_MAX];
 
 		json_array_append_new(vips,
@@ -83,7 +85,7 @@ out:
 
 /* The watcher's problems, and that there is no report though there was one. */
 static json_t *
-find_report(const char *root, const struct node *self, json_t *problems)
+find_report(const char *root, json_t *problems)
 {
 	json_t *report = watch_report_read(root);
 	json_t *problem;
@@ -96,8 +98,7 @@ find_report(const char *root, const struct node *self, json_t *problems)
 			    problems, "watch", NULL, "%s", json_string_value(problem));
 		else
 			json_array_append(problems, problem);
-	/* A node that is no proxy any more still has its last report. */
-	if (member_is(report, "watch", "stale") && (!self || self->roles & NODE_PROXY))
+	if (member_is(report, "watch", "stale"))
 		finding_add(problems, "watch-stale", NULL,
 		    WATCH_REPORT_FILE " is older than 10 seconds: the watcher does not "
 				      "run, or hangs");
@@ -161,8 +162,9 @@ node_state_get(struct node_state *state, const struct config *config)
 	if (state->facts && now < state->expires)
 		return state->facts;
 	problems = json_array();
-	report = find_report(state->root, self, problems);
-	facts = json_pack("{s:o, s:o, s:o?}", "vips", find_vips(config), "units",
+	report = find_report(state->root, problems);
+	facts = json_pack("{s:I, s:o?, s:o, s:o, s:o?}", "time", (json_int_t)time(NULL),
+	    "drain", drain_read(state->root), "vips", find_vips(config), "units",
 	    units_find(state->root, &config->cluster, self, state->check_unit, report,
 		problems),
 	    "edited", find_edited(state->root, problems));

@@ -21,8 +21,10 @@ struct node_state {
 	const char *check_unit;
 	clock_ms_t expires;
 	/*
-	 * Members of /status: watch, vrrp and haproxy of watch_report.h, and
+	 * Members of /status: watch, vrrp, haproxy and leader of watch_report.h, and
 	 *
+	 *	time      by this host's clock, in seconds since the Epoch
+	 *	drain     of drain.h, or null
 	 *	vips      [{address, here, interface}]; interface is null if not here
 	 *	units     of units.h
 	 *	edited    whether the cluster file differs from the applied one; null if

@@ -23,6 +23,7 @@
  *	vrrp      {state, since, since_ms}
  *	haproxy   {answers, version, old_workers,
  *	          servers: [{backend, name, state, since_ms, sessions, reason}]}
+ *	leader    {name, since, before}, see watch/leadership.h; may be absent
  *	installed {haproxy, keepalived}: their versions
  *	problems  [text]
  *	pid       of the watcher; 0: there is no report

@@ -173,11 +173,10 @@ add_remedies_to_texts(json_t *findings)
 }
 
 json_t *
-judgement_make(
-    const struct cluster *cluster, const struct answer answers[static NODES_MAX])
+judgement_find(const struct cluster *cluster,
+    const struct answer answers[static NODES_MAX], json_t *findings)
 {
-	json_t *nodes = json_array(), *findings = json_array(), *vips, *judged;
-	enum severity severity = SEVERITY_OK;
+	json_t *vips;
 
 	judge_leader(cluster, answers, findings);
 	vips = judge_vips(cluster, answers, findings);
@@ -186,12 +185,26 @@ judgement_make(
 	judge_same(
 	    cluster, answers, "version", "the versions", "versions-differ", findings);
 	for (size_t i = 0; i < cluster->node_count; i++) {
+		judge_servers(cluster, answers, cluster->nodes[i].name,
+		    answers[i].status, findings);
+		judge_node(&cluster->nodes[i], &answers[i], findings);
+	}
+	return vips;
+}
+
+json_t *
+judgement_make(
+    const struct cluster *cluster, const struct answer answers[static NODES_MAX])
+{
+	json_t *nodes = json_array(), *findings = json_array(), *vips, *judged;
+	enum severity severity = SEVERITY_OK;
+
+	vips = judgement_find(cluster, answers, findings);
+	for (size_t i = 0; i < cluster->node_count; i++) {
 		const struct node *node = &cluster->nodes[i];
 		const struct answer *answer = &answers[i];
 		char address[ADDRESS_TEXT_MAX];
 
-		judge_servers(cluster, answers, node->name, answer->status, findings);
-		judge_node(node, answer, findings);
 		json_array_append_new(
 		    nodes, json_pack("{s:s, s:s, s:s?, s:O?}", "name", node->name,
 			       "address", address_format(&node->address, address),
@@ -202,10 +215,62 @@ judgement_make(
 	if (json_array_size(findings) > 0)
 		severity = finding_severity(json_array_get(findings, 0));
 	add_remedies_to_texts(findings);
-	judged = json_pack("{s:o, s:o, s:o, s:s}", "nodes", nodes, "vips", vips,
-	    "problems", findings, "severity", severity_name(severity));
+	judged = json_pack("{s:o, s:o, s:o, s:o, s:s}", "nodes", nodes, "leadership",
+	    judgement_find_leadership(cluster, answers), "vips", vips, "problems",
+	    findings, "severity", severity_name(severity));
 	if (!judged)
 		log_fatal(EX_SOFTWARE, "cannot build the status of the cluster");
 	members_make_printable(judged);
 	return judged;
+}
+
+/* The watcher that has seen this leader longest knows best: others may have booted. */
+json_t *
+judgement_find_leadership(
+    const struct cluster *cluster, const struct answer answers[static NODES_MAX])
+{
+	const char *name = NULL, *before = NULL;
+	json_int_t first = 0;
+
+	for (size_t i = 0; i < cluster->node_count && !name; i++)
+		if (member_is(answers[i].status, "role", "leader"))
+			name = cluster->nodes[i].name;
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		const json_t *seen = member(answers[i].status, "leader");
+		json_int_t since = json_integer_value(member(seen, "since"));
+		bool agrees = name ? member_is(seen, "name", name)
+				   : json_is_null(member(seen, "name"));
+		bool is_first = since && (!first || since < first);
+
+		if (agrees && is_first)
+			first = since;
+		if (agrees && json_is_string(member(seen, "before")) &&
+		    (is_first || !before))
+			before = member_string(seen, "before");
+	}
+	return json_pack("{s:s?, s:o?, s:s?}", "name", name, "since",
+	    first ? json_integer(first) : NULL, "before", before);
+}
+
+static bool
+has_any_server(const struct cluster *cluster, const json_t *status)
+{
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (view_has_server(status, cluster->nodes[i].name))
+			return true;
+	return false;
+}
+
+bool
+judgement_has_successor(const struct cluster *cluster,
+    const struct answer answers[static NODES_MAX], const struct node *self)
+{
+	bool serves = has_any_server(cluster, answers[self - cluster->nodes].status);
+
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (&cluster->nodes[i] != self &&
+		    view_is_healthy_proxy(answers[i].status) &&
+		    (!serves || has_any_server(cluster, answers[i].status)))
+			return true;
+	return false;
 }

@@ -15,6 +15,7 @@
  * A new object, for json_decref(), as documented in cmonha-ui(8):
  *
  *	nodes     [{name, address, fault, status}]; fault or status is null
+ *	leadership  as below
  *	vips      [{address, holders, well}]; the names of the nodes that have it
  *	problems  of cluster/finding.h, the critical ones first; the text has the remedy
  *	severity  the highest, for finding_severity()
@@ -23,5 +24,20 @@
  */
 json_t *judgement_make(
     const struct cluster *cluster, const struct answer answers[static NODES_MAX]);
+
+/* Only appends the findings, as they come. Returns `vips`, for json_decref(). */
+json_t *judgement_find(const struct cluster *cluster,
+    const struct answer answers[static NODES_MAX], json_t *findings);
+
+/* {name, since, before}: who leads, since which second, who did; null if unknown. */
+json_t *judgement_find_leadership(
+    const struct cluster *cluster, const struct answer answers[static NODES_MAX]);
+
+/*
+ * Whether another node could have the virtual IP in place of this one: a healthy proxy
+ * that has a server for users, unless this one has none either.
+ */
+bool judgement_has_successor(const struct cluster *cluster,
+    const struct answer answers[static NODES_MAX], const struct node *self);
 
 #endif

@@ -3,7 +3,9 @@
 #include "overview/page.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 
+#include "host/drain.h"
 #include "overview/html.h"
 #include "overview/timeline.h"
 #include "overview/view.h"
@@ -20,6 +22,7 @@ static const char body[] =
     "<dd>{{duration}}<small>since " TIME "</small></dd></div>\n{{/leads}}{{/nodes}}"
     "{{#vips}}<div><dt>Virtual IP {{address}} is on</dt>"
     "<dd{{^well}} class=\"critical\"{{/well}}>{{holders}}{{^holders}}no node that answers{{/holders}}</dd></div>\n{{/vips}}"
+    "{{#nodes}}{{#drain}}<div><dt>{{name}} is</dt><dd>drained<small>{{drain}}</small></dd></div>\n{{/drain}}{{/nodes}}"
     "<div><dt>Nodes that answer</dt>"
     "<dd{{#silent}} class=\"warning\"{{/silent}}>{{answering}} of {{node_count}}</dd></div>\n"
     "<div><dt>Problems</dt>{{^problem_count}}<dd>none{{/problem_count}}"
@@ -170,6 +173,7 @@ make_node(const struct node *node, const json_t *report, int64_t second)
 	json_int_t since = json_integer_value(json_object_get(status, "since_ms"));
 	char address[ADDRESS_TEXT_MAX];
 	const char *class, *role;
+	char *drain = drain_describe(member(status, "drain"));
 	json_t *made;
 
 	if (!json_is_object(status))
@@ -185,6 +189,9 @@ make_node(const struct node *node, const json_t *report, int64_t second)
 	if (!status)
 		json_object_set_new(
 		    made, "explanation", json_copy(json_object_get(report, "fault")));
+	json_object_set_new(made, "drain",
+	    json_string(json_is_object(member(status, "drain")) ? drain : ""));
+	free(drain);
 	timeline_set_time(made, second - since / 1000, since);
 	return made;
 }

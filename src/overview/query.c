@@ -51,7 +51,7 @@ run(CURLM *multi, int stop, clock_ms_t deadline)
 }
 
 void
-query_nodes(const struct cluster *cluster, int milliseconds, int stop,
+query_path(const struct cluster *cluster, const char *path, int milliseconds, int stop,
     struct answer answers[static NODES_MAX])
 {
 	clock_ms_t deadline = clock_now() + milliseconds;
@@ -72,8 +72,7 @@ query_nodes(const struct cluster *cluster, int milliseconds, int stop,
 
 		if (source)
 			check.source = *source;
-		transfer_prepare(
-		    &queries[i], &check, "/status", milliseconds, QUERY_LIMIT);
+		transfer_prepare(&queries[i], &check, path, milliseconds, QUERY_LIMIT);
 		transfer_start(&queries[i], multi);
 	}
 	run(multi, stop, deadline);
@@ -85,6 +84,13 @@ query_nodes(const struct cluster *cluster, int milliseconds, int stop,
 	curl_global_cleanup();
 	free(queries);
 	free(local);
+}
+
+void
+query_nodes(const struct cluster *cluster, int milliseconds, int stop,
+    struct answer answers[static NODES_MAX])
+{
+	query_path(cluster, "/status", milliseconds, stop, answers);
 }
 
 void

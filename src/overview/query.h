@@ -27,6 +27,9 @@ struct answer {
  */
 void query_nodes(const struct cluster *cluster, int milliseconds, int stop,
     struct answer answers[static NODES_MAX]);
+/* The same of another path that answers with a JSON object. */
+void query_path(const struct cluster *cluster, const char *path, int milliseconds,
+    int stop, struct answer answers[static NODES_MAX]);
 void query_free(struct answer answers[static NODES_MAX]);
 
 #endif

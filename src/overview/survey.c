@@ -7,15 +7,15 @@
 #include <unistd.h>
 
 #include "overview/judgement.h"
+#include "overview/reach.h"
 
 #define FRESH_MS 1000
 /* When nodes are slower than a client waits, it gets what was known last. */
 #define USABLE_MS 10000
 
-static void *
-run(void *context)
+json_t *
+survey_nodes(const struct survey *survey)
 {
-	const struct survey *survey = context;
 	struct answer *answers = allocate(NODES_MAX * sizeof(*answers));
 	json_t *judged;
 
@@ -24,14 +24,32 @@ run(void *context)
 	judged = judgement_make(survey->cluster, answers);
 	query_free(answers);
 	free(answers);
-	eventfd_write(survey->ready, 1);
 	return judged;
 }
 
-void
-survey_init(struct survey *survey, const struct cluster *cluster)
+json_t *
+survey_ports(const struct survey *survey)
 {
-	*survey = (struct survey){.cluster = cluster,
+	return reach_find(survey->cluster, survey->self);
+}
+
+static void *
+run(void *context)
+{
+	const struct survey *survey = context;
+	json_t *found = survey->find(survey);
+
+	eventfd_write(survey->ready, 1);
+	return found;
+}
+
+void
+survey_init(struct survey *survey, survey_finder *find, const struct cluster *cluster,
+    const struct node *self)
+{
+	*survey = (struct survey){.find = find,
+	    .cluster = cluster,
+	    .self = self,
 	    .ready = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
 	    .stop = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
 	if (survey->ready < 0 || survey->stop < 0)

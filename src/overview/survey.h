@@ -15,18 +15,27 @@
 /* How much longer than the deadline of a node's own answer all nodes are waited for. */
 #define SURVEY_EXTRA_MS 400
 
+struct survey;
+
+/* What is surveyed: the object of judgement.h, or that of reach.h. */
+typedef json_t *survey_finder(const struct survey *survey);
+survey_finder survey_nodes, survey_ports;
+
 struct survey {
+	survey_finder *find;
+	const struct node *self;       /* NULL: this host is no node */
 	const struct cluster *cluster; /* must outlive the survey */
 	int ready;                     /* eventfd: survey_update() is due */
 	int stop;                      /* eventfd: ends a query */
 	bool running;
 	pthread_t thread; /* of one query; inherits the signal mask */
-	json_t *judged;   /* see judgement.h; NULL: none yet */
+	json_t *judged;   /* by `find`; NULL: none yet */
 	clock_ms_t made;
 	int64_t second; /* the same by the wall clock, since the Epoch */
 };
 
-void survey_init(struct survey *survey, const struct cluster *cluster);
+void survey_init(struct survey *survey, survey_finder *find,
+    const struct cluster *cluster, const struct node *self);
 /* Does not wait for the nodes. */
 void survey_clear(struct survey *survey);
 

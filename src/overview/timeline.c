@@ -3,6 +3,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/member.h"
 
 /* "42 s", "5 min", "3 h 20 min", "12 days". */
@@ -24,15 +25,14 @@ make_duration(long long milliseconds)
 void
 timeline_set_time(json_t *object, time_t second, json_int_t ago)
 {
-	char machine[32] = "", people[32] = "";
+	char machine[32] = "", people[CLOCK_STAMP_MAX];
 	struct tm utc;
 
-	if (gmtime_r(&second, &utc)) {
+	if (gmtime_r(&second, &utc))
 		strftime(machine, sizeof(machine), "%Y-%m-%dT%H:%M:%SZ", &utc);
-		strftime(people, sizeof(people), "%Y-%m-%d %H:%M:%S UTC", &utc);
-	}
 	json_object_set_new(object, "machine", json_string(machine));
-	json_object_set_new(object, "people", json_string(people));
+	json_object_set_new(
+	    object, "people", json_string(clock_format(second, people)));
 	json_object_set_new(object, "duration", make_duration(ago));
 }
 
@@ -63,6 +63,8 @@ timeline_make(const json_t *judged)
 
 	json_array_foreach (member(judged, "nodes"), i, node) {
 		const json_t *vrrp = member(node, "status.vrrp");
+		bool is_drained = json_is_object(member(node, "status.drain")) &&
+				  member_is(vrrp, "state", "fault");
 
 		json_array_foreach (member(node, "status.transitions"), j, change) {
 			const char *role = member_string(change, "role");
@@ -75,7 +77,8 @@ timeline_make(const json_t *judged)
 				: json_sprintf("%s (%s)", role, reason));
 		}
 		insert(events, node, member(vrrp, "since"), member(vrrp, "since_ms"),
-		    json_sprintf("keepalived: %s", member_string(vrrp, "state")));
+		    json_sprintf("keepalived: %s",
+			is_drained ? "drained" : member_string(vrrp, "state")));
 	}
 	members_make_printable(events);
 	return events;

@@ -26,6 +26,32 @@ view_has_vip(const json_t *status, const char *vip)
 }
 
 bool
+view_is_healthy_proxy(const json_t *status)
+{
+	return (member_is(status, "vrrp.state", "master") ||
+		   member_is(status, "vrrp.state", "backup")) &&
+	       member_is_true(status, "haproxy.answers") &&
+	       !json_is_object(member(status, "drain")) &&
+	       !json_is_false(member(json_object_get(member(status, "units"),
+					 "cmonha-ui-keepalived.service"),
+		   "running"));
+}
+
+unsigned
+view_count_sessions(const json_t *status, const char *name)
+{
+	unsigned count = 0;
+	json_t *server;
+	size_t i;
+
+	json_array_foreach (member(status, "haproxy.servers"), i, server)
+		if (member_is(server, "name", name))
+			count +=
+			    (unsigned)json_integer_value(member(server, "sessions"));
+	return count;
+}
+
+bool
 view_has_server(const json_t *status, const char *name)
 {
 	json_t *server;

@@ -23,6 +23,12 @@ bool view_claims_to_lead(const json_t *status);
 /* Whether it has this virtual IP, in the form of address_format(). */
 bool view_has_vip(const json_t *status, const char *vip);
 
+/* Whether it has the virtual IP or would take it, and can serve there. */
+bool view_is_healthy_proxy(const json_t *status);
+
+/* How many connections its HAProxy has to the node of that name. */
+unsigned view_count_sessions(const json_t *status, const char *name);
+
 /* Whether its HAProxy sends users to the node of that name. */
 bool view_has_server(const json_t *status, const char *name);
 

@@ -1,20 +1,5 @@
 #include "plan/natural_address.h"
 
-static bool
-is_used(const struct cluster *cluster, int port)
-{
-	const int others[] = {cluster->stats, cluster->check_port, cluster->rpc_port,
-	    cluster->follow ? cluster->leader_port : 0};
-
-	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
-		if (others[i] == port)
-			return true;
-	for (size_t i = 0; i < cluster->forwards.count; i++)
-		if (cluster->forwards.at[i].listen == port)
-			return true;
-	return false;
-}
-
 struct natural_address
 natural_address_find(const struct cluster *cluster)
 {
@@ -29,9 +14,11 @@ natural_address_find(const struct cluster *cluster)
 		if (forward->found || !forward->http || *cluster->certificate)
 			natural.tls = forward;
 	}
-	if (is_used(cluster, UI_TLS_PORT) || is_used(cluster, NATURAL_TLS_PORT))
+	if (cluster_uses_port(cluster, UI_TLS_PORT) ||
+	    cluster_uses_port(cluster, NATURAL_TLS_PORT))
 		natural.tls = NULL;
-	if (is_used(cluster, 80) || is_used(cluster, NATURAL_HTTP_PORT))
+	if (cluster_uses_port(cluster, 80) ||
+	    cluster_uses_port(cluster, NATURAL_HTTP_PORT))
 		natural.http = NULL;
 	return natural;
 }

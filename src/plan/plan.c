@@ -87,6 +87,28 @@ read_source(
 	}
 }
 
+/* The check's units once more, as packaged: an own one may name its socket. */
+static void
+read_former_source(
+    const struct inputs *inputs, const char *name, struct template_source *source)
+{
+	source->path = format_string("%s/cmonha-ui-check%s",
+	    inputs->facts->templates_packaged, strrchr(name, '.'));
+	if (file_read(source->path, FILE_LIMIT, &source->text) < 0)
+		source->error = errno;
+}
+
+/* Where the service listens for the check, or asks it. */
+static int
+check_port_of(const struct inputs *inputs, enum service service)
+{
+	if (service == SERVICE_FORMER_SOCKET)
+		return inputs->facts->former.port;
+	if (service == SERVICE_XINETD || service == SERVICE_CHECK_SOCKET)
+		return inputs->cluster->check_port;
+	return former_asked_port(&inputs->facts->former, inputs->cluster);
+}
+
 static int
 render(const struct inputs *inputs, const struct template_source *source,
     struct text *content, struct problems *problems)
@@ -159,6 +181,24 @@ write_defaults(const struct inputs *inputs, struct text *content)
 	    content, inputs->facts->defaults->data, inputs->facts->defaults->length);
 }
 
+static bool
+has_former_port(const struct inputs *inputs)
+{
+	return inputs->facts->former.port != 0;
+}
+
+static bool
+has_former(const struct inputs *inputs)
+{
+	return has_former_port(inputs) || inputs->facts->former.node_count;
+}
+
+static void
+write_former(const struct inputs *inputs, struct text *content)
+{
+	former_write(&inputs->facts->former, content);
+}
+
 static void
 write_nothing(const struct inputs *inputs, struct text *content)
 {
@@ -193,10 +233,10 @@ static const struct row {
 	SERVICES, NULL},
     {"keepalived.conf", "/etc/cmonha-ui/keepalived.conf", 0640, NODE_PROXY, NULL, NULL,
 	SERVICE_KEEPALIVED, keepalived_validator},
-    {"watch.conf", "/etc/cmonha-ui/watch.conf", 0644, NODE_PROXY, NULL, NULL,
-	SERVICE_WATCH, NULL},
-    {"xinetd", "/etc/xinetd.d/cmonhachk", 0644, NODE_CONTROLLER | NODE_PROXY,
-	uses_xinetd, NULL, SERVICE_XINETD, NULL},
+    {"watch.conf", "/etc/cmonha-ui/watch.conf", 0644, NODE_CONTROLLER | NODE_PROXY,
+	NULL, NULL, SERVICE_WATCH, NULL},
+    {"xinetd", XINETD_FILE, 0644, NODE_CONTROLLER | NODE_PROXY, uses_xinetd, NULL,
+	SERVICE_XINETD, NULL},
     {"cmonha-ui-check.socket", "/etc/systemd/system/cmonha-ui-check.socket", 0644,
 	NODE_CONTROLLER | NODE_PROXY, uses_systemd, NULL, SERVICE_CHECK_SOCKET, NULL},
     {"cmonha-ui-check.service", "/etc/systemd/system/cmonha-ui-check.service", 0644,
@@ -206,6 +246,17 @@ static const struct row {
 	SERVICES, NULL},
     {"leader.cfg", "/etc/cmonha-ui/leader.cfg", 0644, NODE_CONTROLLER, follows, NULL,
 	SERVICE_LEADER, haproxy_validator},
+    {"cmonha-ui-check-former.socket",
+	"/etc/systemd/system/cmonha-ui-check-former.socket", 0644,
+	NODE_CONTROLLER | NODE_PROXY, has_former_port, NULL, SERVICE_FORMER_SOCKET,
+	NULL},
+    {"cmonha-ui-check-former.service",
+	"/etc/systemd/system/cmonha-ui-check-former.service", 0644,
+	NODE_CONTROLLER | NODE_PROXY, has_former_port, NULL, SERVICE_FORMER_SOCKET,
+	NULL},
+    /* Before the cluster file, so that the check refuses nobody in between. */
+    {"former.conf", FORMER_FILE, 0644, NODE_CONTROLLER | NODE_PROXY, has_former,
+	write_former, SERVICES, NULL},
     {"cluster.conf", CLUSTER_FILE_APPLIED, 0644, NODE_CONTROLLER | NODE_PROXY, NULL,
 	write_applied, SERVICES, NULL},
     {"stats.passwords", PASSWORDS_FILE, 0600, NODE_PROXY, has_stats, write_passwords,
@@ -305,6 +356,8 @@ make_files(const struct inputs *inputs, const struct template_source sources[ROW
 
 		if (!file->wanted)
 			continue;
+		json_object_set_new(inputs->variables, "check_port",
+		    json_integer(check_port_of(inputs, file->service)));
 		if (!file->rendered)
 			rows[i].write(inputs, &file->content);
 		else if (file->service == SERVICE_KEEPALIVED
@@ -363,7 +416,9 @@ plan_make(const struct cluster *cluster, const struct text *source,
 			continue;
 		if (row->service != SERVICES)
 			plan->services[row->service] = true;
-		if (!row->write) {
+		if (row->service == SERVICE_FORMER_SOCKET) {
+			read_former_source(&inputs, row->name, &sources[i]);
+		} else if (!row->write) {
 			read_source(&inputs, row->name, &sources[i]);
 			file->template = copy_string(sources[i].path);
 		}

@@ -10,6 +10,7 @@
 #include <sys/types.h>
 
 #include "cluster/cluster.h"
+#include "cluster/former.h"
 #include "plan/passwords.h"
 
 /* The first words of every rendered file, by which `apply` recognises its own. */
@@ -17,6 +18,8 @@
 
 /* The name of the node that the files were applied for, for an upgrade. */
 #define NODE_FILE "/var/lib/cmonha-ui/node"
+
+#define XINETD_FILE "/etc/xinetd.d/cmonhachk"
 
 /* Exists from the installation until the first apply; see cmonha-ui-setup.service. */
 #define SETUP_PENDING_FILE "/var/lib/cmonha-ui/setup-pending"
@@ -33,6 +36,7 @@ struct host_facts {
 	bool has_xinetd;      /* can serve the check; if server = auto */
 	bool natural_address; /* HAProxy can have the ports for it */
 	bool counts_adverts;  /* keepalived has down_timer_adverts: 2.2.3 and later */
+	struct former former;
 	/* Of the statistics page, if this node has it. */
 	struct passwords passwords;
 	struct text passwords_file; /* their file as it is; empty: there is none */
@@ -53,6 +57,7 @@ struct host_facts {
 
 /* The programs that read the files, in the order in which they are started. */
 enum service {
+	SERVICE_FORMER_SOCKET,
 	SERVICE_XINETD,
 	SERVICE_CHECK_SOCKET,
 	SERVICE_LEADER,
@@ -78,7 +83,7 @@ struct plan_file {
 	const char *const *validator;
 };
 
-#define PLAN_FILES_MAX 15
+#define PLAN_FILES_MAX 18
 
 struct plan {
 	struct plan_file files[PLAN_FILES_MAX];

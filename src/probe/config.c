@@ -90,6 +90,8 @@ find_cluster_file(struct config *config, const struct config_options *options)
 	if (!path)
 		return watch_default(config, options->root, CLUSTER_FILE);
 	watch_default(config, options->root, CLUSTER_DEFAULTS);
+	if (watch_default(config, options->root, FORMER_FILE))
+		former_read(options->root, &config->former);
 	config->before_upgrade = !watch_default(config, options->root, NODE_FILE);
 	return path;
 }

@@ -12,12 +12,13 @@
 
 #include "base/network.h"
 #include "cluster/cluster.h"
+#include "cluster/former.h"
 #include "cluster/trusted_users.h"
 #include "probe/cmon_env.h"
 #include "probe/verdict.h"
 
 #define OWN_ENDPOINTS_MAX 4
-#define WATCHED_MAX       5
+#define WATCHED_MAX       6
 
 /* What the command line decides. */
 struct config_options {
@@ -58,6 +59,7 @@ struct config {
 
 	/* As in its file; without one it has no nodes, and defaults for the check. */
 	struct cluster cluster;
+	struct former former;
 
 	char name[256];         /* the node's, or the host's */
 	struct address address; /* the node's; AF_UNSPEC: not known */

@@ -34,7 +34,8 @@ ask_peer(struct follow *follow, size_t number)
 	const struct endpoint *controller = &follow->config->peers[number].endpoint;
 	/* Its check knows this node by the address in the cluster file. */
 	struct endpoint check = {.address = controller->address,
-	    .port = follow->config->cluster.check_port,
+	    .port =
+		former_asked_port(&follow->config->former, &follow->config->cluster),
 	    .source = controller->source};
 	struct transfer *request = &follow->peers[number].request;
 

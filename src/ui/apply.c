@@ -65,11 +65,7 @@ has_node_address(const struct context *context)
 	if (name)
 		return !named || !context->machine.services ||
 		       network_find(&context->addresses, &named->address);
-	for (size_t i = 0; i < context->cluster.node_count; i++)
-		if (network_find(
-			&context->addresses, &context->cluster.nodes[i].address))
-			return true;
-	return false;
+	return context_has_node_address(context);
 }
 
 /*
@@ -209,6 +205,7 @@ command_apply(const struct arguments *arguments)
 	context->machine.services = systemd && !own.no_start;
 	context->machine.keep_enabled = own.upgrade;
 	context->machine.keep_server = own.upgrade;
+	context->machine.xinetd_stops = own.xinetd_stops;
 	status = context_require_root(context, "apply");
 	/* Before the cluster file is read: it may have errors, or not exist. */
 	if (status == 0 && recovery_is_due(&context->machine)) {

@@ -26,8 +26,10 @@ struct arguments {
 	const char *root;      /* NULL: this machine */
 	const char *templates; /* NULL: the packaged ones */
 	const char *output;
+	const char *duration, *reason; /* of drain */
 	bool all, cluster, defer, dry_run, force, help, json, list, live, monitoring,
 	    no_start, quiet, upgrade, wait, watch;
+	bool xinetd_stops; /* set by its hook; see apply/machine.h */
 	struct values vips, nodes, forwards, settings; /* of init */
 	struct values words;                           /* without dashes */
 };

@@ -2,6 +2,7 @@
 
 #include "ui/command.h"
 #include "ui/context.h"
+#include "ui/verify.h"
 
 int
 command_check(const struct arguments *arguments)
@@ -19,6 +20,8 @@ command_check(const struct arguments *arguments)
 		status = context_plan(context, context->self, false);
 	if (status == 0 && own.live)
 		status = context_preflight(context);
+	if (status == 0 && own.live && !*context->machine.root)
+		verify_print_guards(context);
 	if (status == 0)
 		printf("%s: %zu node%s, no errors\n", context->file,
 		    context->cluster.node_count,

@@ -6,7 +6,9 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/member.h"
+#include "host/drain.h"
 #include "overview/view.h"
 
 #define PLUGIN_UNKNOWN 3
@@ -29,6 +31,39 @@ add_row(struct text *text, const json_t *node)
 }
 
 void
+cluster_status_add_term(
+    struct text *text, const char *heading, const json_t *leadership)
+{
+	json_int_t since = json_integer_value(member(leadership, "since"));
+	const char *before = json_string_value(member(leadership, "before"));
+	char stamp[CLOCK_STAMP_MAX];
+
+	if (since)
+		text_addf(text, "%s since %s%s%s\n", heading,
+		    clock_format(since, stamp), before ? "; before: " : "",
+		    before ? before : "");
+}
+
+static void
+add_notes(struct text *text, const json_t *judged)
+{
+	const char *leader = json_string_value(member(judged, "leadership.name"));
+	char *words = format_string("leader: %s", leader ? leader : "none");
+	json_t *node;
+	size_t i;
+
+	cluster_status_add_term(text, words, member(judged, "leadership"));
+	free(words);
+	json_array_foreach (member(judged, "nodes"), i, node) {
+		if (!json_is_object(member(node, "status.drain")))
+			continue;
+		words = drain_describe(member(node, "status.drain"));
+		text_addf(text, "drained: %s %s\n", member_string(node, "name"), words);
+		free(words);
+	}
+}
+
+void
 cluster_status_add_table(struct text *text, const json_t *judged)
 {
 	json_t *item;
@@ -38,6 +73,7 @@ cluster_status_add_table(struct text *text, const json_t *judged)
 	    "VIRTUAL IP", "USERS GO TO", "VERSION");
 	json_array_foreach (json_object_get(judged, "nodes"), i, item)
 		add_row(text, item);
+	add_notes(text, judged);
 	json_array_foreach (json_object_get(judged, "problems"), i, item)
 		text_addf(text, "%s: %s\n", member_string(item, "severity"),
 		    member_string(item, "text"));

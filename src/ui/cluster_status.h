@@ -19,4 +19,8 @@ void cluster_status_add_plugin(struct text *text, const json_t *judged);
  */
 void cluster_status_guard_plugin(char *const words[]);
 
+/* The line "HEADING since TIME; before: NODE", if that is known. */
+void cluster_status_add_term(
+    struct text *text, const char *heading, const json_t *leadership);
+
 #endif

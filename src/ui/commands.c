@@ -61,6 +61,15 @@ static const struct option_row status_options[] = {
     {"watch", FLAG(watch), "with --cluster: again each second, by watch(1)"}, CONFIG,
     NODE, ROOT, TEMPLATES, {0}};
 
+static const struct option_row verify_options[] = {
+    {"json", FLAG(json), "print a JSON object"}, CONFIG, NODE, {0}};
+
+static const struct option_row drain_options[] = {
+    {"for", OPTION(VALUE, duration, "DURATION"),
+	"end by itself after 90s, 2h, … (default: 30m)"},
+    {"reason", OPTION(VALUE, reason, "TEXT"), "shown in status, page and metrics"},
+    {"force", FLAG(force), "even if no other node can have the virtual IP"}, {0}};
+
 /* Of commands that only read the cluster file. */
 static const struct option_row file_options[] = {CONFIG, ROOT, {0}};
 
@@ -77,6 +86,12 @@ const struct command commands[] = {
     {"rollback", "[NUMBER]", 1, "apply an earlier cluster file again", command_rollback,
 	rollback_options},
     {"status", "", 0, "show the status of this node", command_status, status_options},
+    {"verify", "", 0, "try the UI as a browser does, and the nodes' network",
+	command_verify, verify_options},
+    {"drain", "", 0, "give the virtual IP away before maintenance", command_drain,
+	drain_options},
+    {"undrain", "", 0, "let this node have the virtual IP again", command_undrain,
+	no_options},
     {"targets", "", 0, "print the nodes as targets for Prometheus", command_targets,
 	file_options},
     {"pins", "", 0, "print the keys of the controllers, for pin in the cluster file",

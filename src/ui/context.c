@@ -9,6 +9,8 @@
 #include "apply/apply.h"
 #include "apply/recovery.h"
 #include "apply/preflight.h"
+#include "apply/service.h"
+#include "apply/stragglers.h"
 #include "apply/upgrade.h"
 #include "apply/users_file.h"
 #include "base/file.h"
@@ -111,6 +113,16 @@ context_read(struct context *context)
 	return network_local_addresses(&context->addresses) < 0 ? EX_OSERR : 0;
 }
 
+bool
+context_has_node_address(const struct context *context)
+{
+	for (size_t i = 0; i < context->cluster.node_count; i++)
+		if (network_find(
+			&context->addresses, &context->cluster.nodes[i].address))
+			return true;
+	return false;
+}
+
 /* Whether the applied file has this host as a node, and the one that was read has not.
  */
 static bool
@@ -121,11 +133,8 @@ has_left(const struct context *context)
 	bool left = machine_read_applied(&context->machine, applied) == 0 &&
 		    cluster_find_self(applied, NULL, &context->addresses, &reason);
 
-	for (size_t i = 0; i < context->cluster.node_count; i++)
-		left = left && !network_find(&context->addresses,
-				   &context->cluster.nodes[i].address);
 	free(applied);
-	return left;
+	return left && !context_has_node_address(context);
 }
 
 int
@@ -150,7 +159,7 @@ context_find_self(struct context *context)
 
 /* `report`: where the errors of the file of passwords go; NULL: they are fatal. */
 static int
-make_plan(struct context *context, const struct node *self, bool make_passwords,
+make_plan(struct context *context, const struct node *self, bool applies,
     struct problems *report)
 {
 	const char *templates = context->arguments->templates;
@@ -160,7 +169,7 @@ make_plan(struct context *context, const struct node *self, bool make_passwords,
 	facts_free(&context->facts);
 	plan_free(&context->plan);
 	result = facts_gather(&context->machine, &context->cluster, self,
-	    &context->addresses, make_passwords, &context->facts, &problems);
+	    &context->addresses, applies, &context->facts, &problems);
 	if (result == FACTS_PASSWORDS && report) {
 		problems_append(report, &problems);
 		problems = (struct problems){.file = context->file};
@@ -168,6 +177,9 @@ make_plan(struct context *context, const struct node *self, bool make_passwords,
 	}
 	context->facts.users_apart = self->roles & NODE_PROXY && !context->prints &&
 				     users_file_is_read(&context->machine);
+	if (applies && context->machine.services)
+		stragglers_find(
+		    &context->machine, &context->cluster, self, &context->facts.former);
 	context->facts.defaults = &context->defaults;
 	if (templates) {
 		context->facts.templates_given = copy_string(templates);
@@ -186,9 +198,9 @@ make_plan(struct context *context, const struct node *self, bool make_passwords,
 }
 
 int
-context_plan(struct context *context, const struct node *self, bool make_passwords)
+context_plan(struct context *context, const struct node *self, bool applies)
 {
-	return make_plan(context, self, make_passwords, NULL);
+	return make_plan(context, self, applies, NULL);
 }
 
 int
@@ -265,10 +277,14 @@ context_apply(struct context *context, bool preflight)
 		    &context->machine, &context->cluster, context->self);
 	result = apply_plan(&context->machine, &context->plan);
 	if (result != APPLY_DONE)
-		status = result == APPLY_FAILED ? EX_UNAVAILABLE : EX_SOFTWARE;
-	else if (advises)
-		others_report_behind(&context->cluster);
-	return status;
+		return result == APPLY_FAILED ? EX_UNAVAILABLE : EX_SOFTWARE;
+	if (context->machine.services && context->plan.services[SERVICE_XINETD])
+		service_queue_unit("cmonha-ui-xinetd.service");
+	if (context->machine.services && machine_has(&context->machine, FORMER_FILE))
+		service_queue_unit("cmonha-ui-stragglers.service");
+	if (advises)
+		others_report_behind(&context->cluster, &context->facts.former);
+	return 0;
 }
 
 int
@@ -281,7 +297,7 @@ context_recover(struct context *context, int *lock)
 	if (status)
 		return status;
 	if (context->arguments->upgrade && machine->services)
-		machine->left_alone = upgrade_inactive();
+		machine->left_alone = upgrade_inactive(machine);
 	recovery = recovery_run(machine);
 	if (recovery == RECOVERY_FAILED)
 		return EX_UNAVAILABLE;

@@ -52,10 +52,15 @@ int context_recover(struct context *context, int *lock);
 
 /* Parses the cluster file and lists the machine's addresses. */
 int context_read(struct context *context);
-/* The same, and finds which node this is. */
+/* After that: whether this host has the address of any node. */
+bool context_has_node_address(const struct context *context);
+/* context_read(), and finds which node this is. */
 int context_find_self(struct context *context);
-/* Gathers the facts for `self` and makes its plan; may be called again. */
-int context_plan(struct context *context, const struct node *self, bool make_passwords);
+/*
+ * Gathers the facts for `self` and makes its plan; may be called again. Only for one
+ * that is applied are passwords made, and other nodes asked.
+ */
+int context_plan(struct context *context, const struct node *self, bool applies);
 /*
  * The same for a report: if only the file of passwords is wrong, that is added to
  * `problems`, and the plan is made with what haproxy.cfg has of them.

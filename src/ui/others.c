@@ -9,15 +9,6 @@
 #define QUERY_MS 2000
 
 static bool
-has_address(const struct cluster *cluster, const struct address *address)
-{
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (address_equal(&cluster->nodes[i].address, address))
-			return true;
-	return false;
-}
-
-static bool
 is_active(const struct cluster *cluster, const json_t *status)
 {
 	char vip[ADDRESS_TEXT_MAX];
@@ -43,7 +34,7 @@ others_report_leaving(const struct machine *machine, const struct cluster *clust
 		const struct node *node = &before->nodes[i];
 		char address[ADDRESS_TEXT_MAX];
 
-		if (has_address(cluster, &node->address) ||
+		if (cluster_node_at(cluster, &node->address) ||
 		    strcmp(node->name, self->name) == 0)
 			continue;
 		if (!asked)
@@ -63,10 +54,14 @@ others_report_leaving(const struct machine *machine, const struct cluster *clust
 }
 
 void
-others_report_behind(const struct cluster *cluster)
+others_report_behind(const struct cluster *cluster, const struct former *former)
 {
 	struct answer answers[NODES_MAX] = {{0}};
 
+	if (former->port)
+		log_info(
+		    "the check stays on port %d too, until all nodes have this file",
+		    former->port);
 	query_nodes(cluster, QUERY_MS, -1, answers);
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		const char *name = cluster->nodes[i].name;

@@ -7,12 +7,13 @@
 #define CMONHA_UI_OTHERS_H
 
 #include "apply/machine.h"
+#include "cluster/former.h"
 
 /* Before `cluster` is applied: of the nodes that it no longer has. */
 void others_report_leaving(const struct machine *machine, const struct cluster *cluster,
     const struct node *self);
 
 /* Afterwards: of its nodes that have another file. */
-void others_report_behind(const struct cluster *cluster);
+void others_report_behind(const struct cluster *cluster, const struct former *former);
 
 #endif

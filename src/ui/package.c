@@ -1,5 +1,6 @@
 #include "ui/package.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
 #include <unistd.h>
@@ -11,13 +12,13 @@
 #include "apply/users_file.h"
 #include "base/file.h"
 #include "base/process.h"
+#include "host/drain.h"
 #include "plan/plan.h"
 #include "ui/answers.h"
 #include "ui/command.h"
 #include "ui/context.h"
 
 #define START_MS    5000
-#define XINETD_FILE "/etc/xinetd.d/cmonhachk"
 #define POLICY      "/usr/sbin/policy-rc.d"
 #define NOT_APPLIED "not applied; fix " CLUSTER_FILE " and run: cmonha-ui apply"
 #define NOT_UPGRADED                                                                   \
@@ -47,20 +48,6 @@ policy_forbids(const char *action)
 	return forbids;
 }
 
-/* Which applies as soon as this host has its address. */
-static void
-start_setup(void)
-{
-	const char *argv[] = {
-	    "systemctl", "--no-block", "start", "cmonha-ui-setup.service", NULL};
-	const struct process_options how = {
-	    .milliseconds = START_MS, .capture_stderr = true};
-	struct process_result result;
-
-	process_run(argv, &how, &result);
-	text_free(&result.output);
-}
-
 static void
 apply_first(void)
 {
@@ -71,7 +58,7 @@ apply_first(void)
 		log_warnx(NOT_APPLIED);
 	if (file_exists(SETUP_PENDING_FILE) && machine_at(NULL).services &&
 	    !how.no_start)
-		start_setup();
+		service_queue_unit("cmonha-ui-setup.service");
 }
 
 /* What is applied is rendered again. What was stopped, disabled or removed stays so. */
@@ -137,15 +124,40 @@ installed(const struct arguments *arguments)
 static int
 triggered(const struct arguments *arguments)
 {
+	const struct machine machine = machine_at(NULL);
+
 	(void)arguments;
 	if (file_exists(XINETD_FILE) && !file_exists("/usr/sbin/xinetd")) {
 		apply_upgrade();
 		if (file_exists(XINETD_FILE))
 			log_warnx("xinetd is not installed, so the check is not "
 				  "served; see: cmonha-ui status");
+	} else if (facts_keepalived_differs(&machine)) {
+		apply_upgrade();
 	}
 	run_installed_programs();
 	return 0;
+}
+
+/* Its unit is also stopped with cmonha-ui.target, and when the host shuts down. */
+static int
+xinetd_stopping(const struct arguments *arguments)
+{
+	const struct arguments how = {.upgrade = true, .xinetd_stops = true};
+	const struct machine machine = machine_at(NULL);
+	struct cluster *applied = allocate(sizeof(*applied));
+	bool may_change = machine_read_applied(&machine, applied) == 0 &&
+			  applied->server == SERVER_AUTO && file_exists(XINETD_FILE);
+
+	(void)arguments;
+	free(applied);
+	if (!may_change || !service_has_job(service_unit(SERVICE_XINETD)) ||
+	    service_has_job("shutdown.target") || machine_is_locked(&machine))
+		return 0;
+	log_info("xinetd stops: systemd's socket serves the check until the next "
+		 "\"cmonha-ui apply\"");
+	service_set_jobs(JOBS_UNORDERED);
+	return command_apply(&how);
 }
 
 static int
@@ -154,6 +166,13 @@ leave_generations(const struct arguments *arguments)
 	struct context *context = context_create(arguments);
 	int lock, status = context_lock(context, &lock);
 
+	/* What the version before knows nothing of, and so would never end. */
+	if (context->machine.services) {
+		service_stop_unit("cmonha-ui-leader.target");
+		service_stop_unit("cmonha-ui-stragglers.service");
+		service_stop_unit("cmonha-ui-xinetd.service");
+	}
+	drain_end("");
 	if (status == 0 && upgrade_leave_generations(&context->machine) < 0)
 		status = EX_CANTCREAT;
 	if (status == 0)
@@ -172,6 +191,7 @@ package_find_event(const char *name)
 	} events[] = {
 	    {"installed", installed},
 	    {"triggered", triggered},
+	    {"xinetd-stopping", xinetd_stopping},
 	    {"answers", answers_print},
 	    {"answered", answers_write},
 	    {"plain-files", leave_generations},

@@ -6,6 +6,7 @@
 
 #include "apply/node_status.h"
 #include "base/member.h"
+#include "host/drain.h"
 #include "ui/cluster_status.h"
 #include "ui/command.h"
 #include "ui/context.h"
@@ -82,12 +83,28 @@ static void
 print_leader(const json_t *status)
 {
 	const json_t *leader = json_object_get(status, "leader");
+	struct text term = {0};
 
 	if (json_is_string(leader))
 		printf("  leader      %s\n", json_string_value(leader));
 	else if (lacks_leader(status))
 		puts("  leader      none now: users see no data. \"cmonha-ui status "
 		     "--cluster\" says why");
+	if (json_equal(leader, member(status, "leadership.name")))
+		cluster_status_add_term(
+		    &term, "             ", member(status, "leadership"));
+	fputs(text_string(&term), stdout);
+	text_free(&term);
+}
+
+static void
+print_drain(const json_t *drain)
+{
+	char *words = drain_describe(drain);
+
+	if (json_is_object(drain))
+		printf("  drained     %s\n", words);
+	free(words);
 }
 
 /* What is wrong comes first, and then the less the worse it is. */
@@ -105,6 +122,7 @@ print_text(json_t *status)
 	    member_string(status, "version"));
 	if (json_is_null(json_object_get(status, "applied")))
 		return; /* nothing runs yet */
+	print_drain(member(status, "drain"));
 	print_role(status);
 	print_web_ui(status);
 	json_array_foreach (json_object_get(status, "vips"), i, value)

@@ -31,6 +31,8 @@ note_network(struct fitness *fitness, const struct fitness_facts *facts)
 static const char *
 find_reason(const struct fitness *fitness, const struct fitness_facts *facts)
 {
+	if (facts->is_drained)
+		return "it is drained";
 	if (fitness->link_was_down)
 		return "its link is down, or came up without this node's address";
 	if (fitness->peers_wait)

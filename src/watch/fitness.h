@@ -23,6 +23,7 @@ struct fitness_facts {
 	bool has_address;      /* the node's own */
 	bool has_link;         /* and has had it since the last judgement */
 	bool reaches_peer;     /* or has none; needed only after the link was down */
+	bool is_drained;       /* by an administrator: host/drain.h */
 	bool gives_way;        /* see holders.h */
 	bool is_moving;        /* it is active, and is to get other virtual IPs */
 	bool is_declared_fit;  /* by the file */

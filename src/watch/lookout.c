@@ -1,12 +1,15 @@
 #include "watch/lookout.h"
 
-#include <netinet/ip.h>
 #include <string.h>
 #include <unistd.h>
+
+#include "base/vrrp_socket.h"
 
 /* In one turn, so that a flood cannot keep the watcher from its other work. */
 #define PACKETS_MAX 256
 #define NAMES_MS    5000
+/* An answer is remembered for two seconds. */
+#define HANDOVER_MS ((VRRP_LINGER_SECONDS + 2) * INT64_C(1000))
 
 /*
  * It gets what keepalived's own socket gets: what the firewall lets in, and nothing
@@ -15,20 +18,10 @@
 static int
 open_adverts(const struct vrrp_instance *instance)
 {
-	int fd = socket(instance->advertised.at[0].family,
-	    SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, VRRP_PROTOCOL);
-	struct sockaddr_storage name;
-	const int on = 1;
+	bool is_unicast = instance->peers.count && instance->own.family != AF_UNSPEC;
 
-	if (fd < 0 || !instance->peers.count || instance->own.family == AF_UNSPEC)
-		return fd;
-	/* The address may come later. */
-	setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &on, sizeof(on));
-	if (bind(fd, (struct sockaddr *)&name,
-		address_to_socket(&instance->own, 0, &name)) < 0)
-		log_warn(
-		    "cannot listen for advertisements to this node's address alone");
-	return fd;
+	return vrrp_socket_open(
+	    instance->advertised.at[0].family, is_unicast ? &instance->own : NULL);
 }
 
 int
@@ -50,29 +43,29 @@ lookout_open(struct lookout *lookout, const struct settings *settings)
 	return 0;
 }
 
-/* False if there is no packet. Those of IPv4 come with their header: raw(7). */
+/* False if there is no packet. */
 static bool
 read_advert(struct lookout *lookout)
 {
-	union {
-		struct iphdr ip;
-		unsigned char bytes[1500];
-	} packet;
-	struct sockaddr_storage from = {0};
-	socklen_t size = sizeof(from);
-	ssize_t got = recvfrom(lookout->adverts, &packet, sizeof(packet), 0,
-	    (struct sockaddr *)&from, &size);
-	ssize_t header = got > 0 && from.ss_family == AF_INET ? packet.ip.ihl * 4 : 0;
+	const struct vrrp_instance *instance = &lookout->instance;
+	struct vrrp_packet packet;
 	struct vrrp_advert advert;
-	struct address sender;
 
-	if (got > header && (!header || packet.ip.ttl == MAXTTL) &&
-	    address_from_socket((struct sockaddr *)&from, &sender) &&
-	    vrrp_instance_accepts(&lookout->instance, &sender, packet.bytes + header,
-		(size_t)(got - header), &advert))
-		holders_note_advert(&lookout->holders, advert.priority, advert.interval,
-		    lookout->instance.patience);
-	return got >= 0;
+	if (!vrrp_socket_receive(lookout->adverts, &packet))
+		return false;
+	if (vrrp_packet_is_echo(&packet, VRRP_ECHO_REQUEST) &&
+	    (!instance->peers.count ||
+		vrrp_addresses_find(&instance->peers, &packet.sender) >= 0))
+		vrrp_socket_send_echo(
+		    lookout->adverts, &packet.sender, VRRP_ECHO_REPLY);
+	if (!vrrp_instance_accepts(
+		instance, &packet.sender, packet.bytes, packet.length, &advert))
+		return true;
+	holders_note_advert(
+	    &lookout->holders, advert.priority, advert.interval, instance->patience);
+	if (advert.priority == 0)
+		lookout->handover = clock_now() + HANDOVER_MS;
+	return true;
 }
 
 static bool

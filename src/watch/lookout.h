@@ -16,6 +16,7 @@ struct lookout {
 	int adverts;           /* the socket; -1: none */
 	unsigned interface;    /* the number of the one that was opened */
 	size_t nameless;       /* holders that are no known peers */
+	clock_ms_t handover;   /* until when a node that resigned may still answer */
 	clock_ms_t next_names; /* when the peers are asked again because of them */
 };
 

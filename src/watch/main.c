@@ -2,7 +2,8 @@
  * cmonha-ui-watch: keeps the virtual IP on a node that serves; cmonha-ui(7) documents
  * it. Started by its unit, without arguments. It asks HAProxy, listens to the kernel
  * and to keepalived, tells keepalived whether this node may hold the virtual IP, and
- * writes watch.json. If it exits, what it has written last stays in force.
+ * writes watch.json. If it exits, what it has written last stays in force. On every
+ * node, also one that is no proxy, it follows who leads.
  */
 #include <errno.h>
 #include <poll.h>
@@ -18,6 +19,9 @@
 #include "base/process.h"
 #include "base/service_notify.h"
 #include "base/vrrp_directory.h"
+#include "host/drain.h"
+#include "host/watch_report.h"
+#include "watch/applied.h"
 #include "watch/haproxy_clock.h"
 #include "watch/keepalived_care.h"
 #include "watch/report.h"
@@ -32,11 +36,13 @@
 #define KEEPALIVED_PROGRAM "/usr/sbin/keepalived"
 
 static struct watched now = {.transitions.fd = -1, .lookout = LOOKOUT_CLOSED};
+static struct applied applied;
 static struct fitness_facts facts;
 static struct keepalived_care care;
 static struct haproxy_clock haproxy_clock;
 /* A unit that is not active is left alone. */
 static struct unit_command active_target = {.unit = "cmonha-ui-active.target"},
+			   leader_target = {.unit = "cmonha-ui-leader.target"},
 			   keepalived_unit = {.unit = "cmonha-ui-keepalived.service"},
 			   haproxy_unit = {.unit = "cmonha-ui-haproxy.service"},
 			   refresh_unit = {.unit = "cmonha-ui-refresh.service"};
@@ -129,16 +135,22 @@ judge(enum liveness haproxy)
 
 	facts.haproxy = haproxy;
 	facts.is_refused = now.settings.peers.count && now.servers == SERVERS_REFUSE;
+	facts.is_drained = drain_is_on("");
 	facts.gives_way = now.lookout.holders.gives_way;
 	facts.is_moving = facts.is_moving && now.transitions.state == VRRP_MASTER;
 	facts.is_declared_fit = vrrp_is_fit("");
 	is_fit = fitness_judge(&now.fitness, &facts);
 	if (is_fit != facts.is_declared_fit)
 		vrrp_set_fit("", is_fit);
-	if (now.fitness.reason && now.fitness.reason != before)
-		log_warnx(
+	/* keepalived needs a moment to follow the end of a drain. */
+	if (facts.is_drained)
+		now.drained_until = clock_now() + 2 * SECOND_MS;
+	if (now.fitness.reason == before)
+		return;
+	if (now.fitness.reason)
+		(facts.is_drained ? log_info : log_warnx)(
 		    "this node may not hold the virtual IP: %s", now.fitness.reason);
-	else if (now.fitness.reason != before)
+	else
 		log_info("this node may hold the virtual IP again");
 }
 
@@ -165,6 +177,20 @@ follow_state(void)
 	if (now.transitions.state != VRRP_UNKNOWN)
 		active_target.verb =
 		    now.transitions.state == VRRP_MASTER ? "start" : "stop";
+}
+
+/* And those on the leader's node. What an earlier watcher has reported may be over. */
+static void
+follow_leader(void)
+{
+	static int led = -1;
+	bool leads =
+	    applied.self && strcmp(now.leadership.name, applied.self->name) == 0;
+
+	if (leads == led || (leads && now.leadership.unconfirmed))
+		return;
+	leader_target.verb = leads ? "start" : "stop";
+	led = leads;
 }
 
 static void
@@ -216,6 +242,8 @@ begin_second(void)
 	if (denied_until && clock_left(denied_until) == 0)
 		exit(EX_OK);
 	service_notify("WATCHDOG=1");
+	applied_follow(&applied);
+	now.is_controller_only = applied.self && !(applied.self->roles & NODE_PROXY);
 	transitions_open(&now.transitions, "");
 	now.started = vrrp_interface("");
 	program_look(&now.haproxy, HAPROXY_PROGRAM);
@@ -225,10 +253,14 @@ begin_second(void)
 static void
 end_second(void)
 {
-	care_for_haproxy();
-	care_for_keepalived();
-	care_for_files();
-	watched_count_conflict(&now);
+	if (!now.is_controller_only) {
+		care_for_haproxy();
+		care_for_keepalived();
+		care_for_files();
+		watched_count_conflict(&now);
+	}
+	leadership_ask(
+	    &now.leadership, &applied.cluster, applied.self, applied.asked_port);
 	next_second = clock_now() + SECOND_MS;
 }
 
@@ -238,20 +270,21 @@ wait_for_events(void)
 {
 	const struct holders *holders = &now.lookout.holders;
 	struct pollfd events[] = {
+	    {.fd = now.leadership.events, .events = POLLIN},
 	    {.fd = now.network.fd, .events = POLLIN},
 	    {.fd = now.transitions.fd, .events = POLLIN},
 	    {.fd = now.lookout.adverts, .events = POLLIN},
 	    {.fd = now.lookout.link.fds[0], .events = POLLIN},
 	    {.fd = now.lookout.link.fds[1], .events = POLLIN},
 	};
+	size_t count = now.is_controller_only ? 1 : sizeof(events) / sizeof(events[0]);
 	int wait = clock_left(next_second);
 
 	if (holders->hearing)
 		wait = MIN(wait, holders->hearing);
-	if (holders->is_alert)
+	if (holders->is_alert && !now.is_controller_only)
 		wait = MIN(wait, holders->question);
-	if (poll(events, sizeof(events) / sizeof(events[0]), wait) < 0 &&
-	    errno != EINTR)
+	if (poll(events, count, wait) < 0 && errno != EINTR)
 		log_fatal(EX_OSERR, "cannot wait: %s", strerror(errno));
 }
 
@@ -267,6 +300,8 @@ handle_events(bool is_second)
 		follow_state();
 		has_news = true;
 	}
+	if (now.is_controller_only)
+		return has_news;
 	holders->must_ask |= has_news;
 	has_news |= follow_instance();
 	has_news |= own_network_changed(&now.network);
@@ -300,13 +335,16 @@ _Static_assert(
 static void
 run_turn(void)
 {
-	bool is_second = clock_left(next_second) == 0, has_news;
+	bool is_second = clock_left(next_second) == 0;
+	bool has_news = leadership_read(&now.leadership, &applied.cluster);
 
 	if (is_second)
 		begin_second();
-	has_news = handle_events(is_second);
+	has_news |= handle_events(is_second);
 	if (is_second)
 		end_second();
+	follow_leader();
+	unit_command_run(&leader_target);
 	unit_command_run(&active_target);
 	unit_command_run(&keepalived_unit);
 	unit_command_run(&haproxy_unit);
@@ -319,6 +357,7 @@ int
 main(int argc, char **argv)
 {
 	const struct sigaction hangup = {.sa_handler = note_hangup};
+	json_t *report;
 
 	(void)argv;
 	process_prepare();
@@ -331,6 +370,9 @@ main(int argc, char **argv)
 	sigaction(SIGHUP, &hangup, NULL);
 	own_network_open(&now.network);
 	report_restore("", &now.transitions);
+	report = watch_report_read("");
+	leadership_open(&now.leadership, json_object_get(report, "leader"));
+	json_decref(report);
 	follow_state();
 	vrrp_make_fifo("");
 	service_notify("READY=1");

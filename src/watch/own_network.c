@@ -90,7 +90,8 @@ own_network_look(struct own_network *network, const struct settings *settings,
 			continue;
 		if (address_equal(&address, &settings->address))
 			network->has_address = true;
-		if (vrrp_addresses_find(vips, &address) >= 0)
+		if (vrrp_addresses_find(vips, &address) >= 0 &&
+		    !network_lingers(one->ifa_name, &address))
 			network->has_vip = true;
 	}
 	freeifaddrs(all);

@@ -11,6 +11,7 @@
 #include "base/file.h"
 #include "base/haproxy_socket.h"
 #include "base/haproxy_stat.h"
+#include "base/member.h"
 #include "base/process.h"
 #include "host/watch_report.h"
 #include "watch/holder_findings.h"
@@ -75,7 +76,9 @@ watched_count_conflict(struct watched *now)
 
 	holder_findings_add(
 	    findings, &now->lookout, &now->settings, now->network.has_vip);
-	now->conflict = json_array_size(findings) ? now->conflict + 1 : 0;
+	now->conflict = json_array_size(findings) && !clock_left(now->lookout.handover)
+			    ? now->conflict + 1
+			    : 0;
 	json_decref(findings);
 }
 
@@ -86,6 +89,8 @@ list_problems(const struct watched *now)
 	json_t *problems = json_array();
 	char address[ADDRESS_TEXT_MAX];
 
+	if (now->is_controller_only)
+		return problems;
 	if (now->liveness == LIVENESS_SILENT)
 		json_array_append_new(
 		    problems, json_string("HAProxy does not answer: see \"journalctl "
@@ -108,7 +113,8 @@ list_problems(const struct watched *now)
 	if (now->conflict >= CONFLICT_SECONDS)
 		holder_findings_add(
 		    problems, &now->lookout, &now->settings, now->network.has_vip);
-	if (now->transitions.state == VRRP_FAULT && !json_array_size(problems))
+	if (now->transitions.state == VRRP_FAULT && !json_array_size(problems) &&
+	    clock_left(now->drained_until) == 0)
 		json_array_append_new(problems,
 		    now->fitness.reason
 			? json_sprintf("this node may not hold the virtual IP: %s",
@@ -146,23 +152,26 @@ report_write(const struct watched *now, const char *root)
 	time_t since = now->transitions.since;
 	char *version = haproxy_info(text_string(haproxy), "Version");
 	json_t *all = not_null(json_pack(
-	    "{s:i, s:I, s:i, s:{s:s, s:o}, s:{s:b, s:o, s:i, s:o}, s:{s:o, s:o}, s:o}",
+	    "{s:i, s:I, s:i, s:{s:s, s:o}, s:{s:b, s:o, s:i, s:o}, s:{s:o, s:o}, s:o, s:o}",
 	    "version", WATCH_REPORT_VERSION, "updated", (json_int_t)time(NULL), "pid",
 	    (int)getpid(), "vrrp", "state", vrrp_state_name(now->transitions.state),
 	    "since", since ? json_integer(since) : json_null(), "haproxy", "answers",
 	    now->liveness == LIVENESS_ANSWERS, "version", string_or_null(version),
 	    "old_workers", count_old_workers(root), "servers", list_servers(haproxy),
 	    "installed", "haproxy", string_or_null(now->haproxy.version), "keepalived",
-	    string_or_null(now->keepalived.version), "problems", list_problems(now)));
-	struct text content = {.data = json_dumps(all, JSON_COMPACT)};
+	    string_or_null(now->keepalived.version), "leader",
+	    leadership_report(&now->leadership), "problems", list_problems(now)));
+	struct text content = {0};
 	char *path = format_string("%s" WATCH_REPORT_FILE, root);
 	int result;
 
-	content.length = strlen(not_null(content.data));
+	if (now->is_controller_only)
+		json_object_set_new(all, "haproxy", json_null());
+	members_print(&content, all, JSON_COMPACT);
 	result = file_replace(path, &content, 0644);
 	free(version);
 	free(path);
-	free(content.data);
+	text_free(&content);
 	json_decref(all);
 	return result;
 }

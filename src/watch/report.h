@@ -6,6 +6,7 @@
 #define CMONHA_WATCH_REPORT_H
 
 #include "watch/fitness.h"
+#include "watch/leadership.h"
 #include "watch/lookout.h"
 #include "watch/own_network.h"
 #include "watch/programs.h"
@@ -14,12 +15,15 @@
 /* What the watcher knows of this node now. */
 struct watched {
 	struct settings settings;
-	enum liveness liveness; /* of HAProxy */
-	struct text report;     /* its last one */
-	enum servers servers;   /* by that */
+	bool is_controller_only; /* then nothing but `leadership` is watched */
+	enum liveness liveness;  /* of HAProxy */
+	struct text report;      /* its last one */
+	enum servers servers;    /* by that */
 	struct fitness fitness;
 	struct lookout lookout;
 	int conflict; /* seconds in a row with a holder that is out of place */
+	clock_ms_t drained_until; /* keepalived's FAULT is no problem before */
+	struct leadership leadership;
 	struct own_network network;
 	struct transitions transitions;
 	unsigned

@@ -95,6 +95,24 @@ case_haproxy_hangs() {
 
 # ---------------------------------------------------------------- the VIP's holder
 
+# The recipe has no way but to stop keepalived.
+case_planned_move() {
+	local away=(cmonha-ui drain) back=(cmonha-ui undrain)
+	[ "$PHASE" = ours ] || away=(systemctl stop keepalived) back=(systemctl start keepalived)
+	settle_apart
+	sample "$1" role=leader -- "$LAB" exec "$HOLDER" "${away[@]}"
+	keep "$1"
+	[ "$(holder)" != "$HOLDER" ] || die "$1: the VIP has not moved"
+	node_exec "$HOLDER" "${back[@]}" >/dev/null
+}
+
+# The same move without the handover.
+case_keepalived_resigns() {
+	settle_apart
+	sample "$1" role=leader -- "$LAB" kill "$HOLDER" "$(unit keepalived)" TERM
+	keep "$1"
+}
+
 # Whoever is left with the VIP: a keepalived that is killed cannot take it off.
 case_keepalived_killed() {
 	settle_apart

@@ -93,6 +93,8 @@ CASES = (
     Case("leader-moved", "— open session to the old leader cut", session_cut, (("max", 500),)),
     Case("leader-off", "leader's node powered off, less the election", after_election,
          (("p95", 500),), "leader's node off (less election)"),
+    Case("planned-move", "planned move", leader_page, (("median", 0),)),
+    Case("keepalived-resigns", "— without the handover (SIGTERM to keepalived)", leader_page),
     Case("haproxy-killed", "HAProxy killed on the VIP holder", leader_page,
          (("median", 90),), "HAProxy killed"),
     Case("haproxy-killed", "— any page, a follower's included", any_page),

@@ -119,12 +119,12 @@ node_exec() {
 		PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$@"
 }
 
-# vip_holders [ADDRESS]: the running nodes that have it on an interface at this moment, one a line.
+# vip_holders [ADDRESS]: the running nodes that have it on an interface at this moment, one a line. On lo it is being handed over.
 # shellcheck disable=SC2120 # the argument is optional
 vip_holders() {
 	local node
 	for node in $(node_names); do
-		if node_on "$node" && [ -n "$(ip -n "$LAB_NS$node" -o address show to "${1:-$LAB_VIP}" 2>/dev/null)" ]; then
+		if node_on "$node" && [ -n "$(ip -n "$LAB_NS$node" -o address show to "${1:-$LAB_VIP}" 2>/dev/null | grep -v '^1: lo ')" ]; then
 			printf '%s\n' "$node"
 		fi
 	done

@@ -146,6 +146,23 @@ tests:
       - eval_time: 6m30s
         alertname: CmonhaVipMoved
         exp_alerts: []
+  - name: VIP moved by a drain, and later by a failure
+    interval: 5s
+    input_series:
+      - series: 'cmonha_drained{job="cmonha-ui", cluster="10.0.0.200", node="cc1", instance="10.0.0.101:9201"}'
+        values: '0x11 1x119'
+      - series: 'cmonha_vip_held{job="cmonha-ui", cluster="10.0.0.200", node="cc2", instance="10.0.0.102:9201", vip="10.0.0.200"}'
+        values: '0x11 1x107 0x11'
+    alert_rule_test:
+      - eval_time: 65s
+        alertname: CmonhaVipMoved
+        exp_alerts: []
+      - eval_time: 10m10s
+        alertname: CmonhaVipMoved
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", vip: "10.0.0.200", severity: "info"}
+            exp_annotations:
+              summary: 'The virtual IP 10.0.0.200 has moved in the last five minutes.'
   - name: users are sent elsewhere than to the leader
     interval: 5s
     input_series:

@@ -537,9 +537,9 @@ START_TEST(reloads_what_changed)
 	    "daemon-reload\nstop " SOCKET "\nstop " CHECK "\nreset-failed " SOCKET
 	    "\ndisable " SOCKET "\nreload xinetd.service\nreload " HAPROXY
 	    "\nreload " KEEPALIVED "\n");
-	/* A node that is no proxy any more: the watcher and keepalived stop first. */
+	/* A node that is no proxy any more: keepalived stops first. */
 	serve_plan("", "roles = controller\n");
-	stand_in_expect_calls(STOP(KEEPALIVED) STOP(WATCH) STOP(HAPROXY));
+	stand_in_expect_calls(STOP(KEEPALIVED) STOP(HAPROXY) "reload " WATCH "\n");
 }
 END_TEST
 
@@ -760,6 +760,10 @@ START_TEST(rolls_back_what_does_not_serve)
 }
 END_TEST
 
+#define STOP_SOCKET(name)                                                              \
+	"stop " name ".socket\nstop " name ".service\nreset-failed " name              \
+	".socket\ndisable " name ".socket\n"
+
 START_TEST(removes_services)
 {
 	char *before = scratch_describe("root");
@@ -772,10 +776,10 @@ START_TEST(removes_services)
 	/* keepalived before HAProxy; xinetd, which serves others, when its file is
 	 * gone.
 	 */
-	stand_in_expect_calls(STOP(KEEPALIVED) STOP(WATCH) STOP(HAPROXY) STOP(
-	    "cmonha-ui-leader.service") "stop " SOCKET "\nstop " CHECK
-					"\nreset-failed " SOCKET "\ndisable " SOCKET
-					"\nstop cmonha-ui.target\ndaemon-reload\nreload xinetd.service\n");
+	stand_in_expect_calls(
+	    STOP(KEEPALIVED) STOP(WATCH) STOP(HAPROXY) STOP("cmonha-ui-leader.service")
+		STOP_SOCKET("cmonha-ui-check") STOP_SOCKET(
+		    "cmonha-ui-check-former") "stop cmonha-ui.target\ndaemon-reload\nreload xinetd.service\n");
 	applied_expect_as_before(before);
 }
 END_TEST

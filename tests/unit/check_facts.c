@@ -232,7 +232,7 @@ START_TEST(unknown_interface)
 	/* A node that is no proxy needs none. */
 	text_clear(&parsed_problems.lines);
 	ck_assert_int_eq(gather("cc3", false), 0);
-	ck_assert_str_eq(facts.interface, "");
+	ck_assert_str_eq(facts.interface, "lo");
 }
 END_TEST
 

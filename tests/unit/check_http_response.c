@@ -47,7 +47,8 @@ parse(const char *bytes)
 static void
 respond(const struct http_request *request)
 {
-	struct status status = {config, &verdict, &counters, &node, NULL, request};
+	struct status status = {
+	    config, &verdict, &counters, &node, NULL, request, NULL};
 
 	http_response_make(&response, &status);
 }

@@ -122,9 +122,6 @@ START_TEST(report_of_the_watcher)
 	scratch_put("run/cmonha-ui/watch.json", "{\"version\":2,\"updated\":1}", 0644);
 	node.expires = 0;
 	expect("watch", "\"stale\"");
-	expect("problems", "[]");
-	config->cluster.nodes[0].roles |= NODE_PROXY;
-	node.expires = 0;
 	ck_assert_str_eq(json_string_value(json_object_get(
 			     json_array_get(get("problems"), 0), "kind")),
 	    "watch-stale");

@@ -9,30 +9,30 @@ static const struct {
 	const char *files, *services;
 } rows[] = {
     {"", "", true, "haproxy.cfg haproxy.state keepalived.conf watch.conf xinetd ",
-	"xinetd haproxy keepalived watch "},
+	"xinetd haproxy watch keepalived "},
     {"", "", false,
 	"haproxy.cfg haproxy.state keepalived.conf watch.conf cmonha-ui-check.socket "
 	"cmonha-ui-check.service ",
-	"socket haproxy keepalived watch "},
+	"socket haproxy watch keepalived "},
     {"server = xinetd\n", "", false,
 	"haproxy.cfg haproxy.state keepalived.conf watch.conf xinetd ",
-	"xinetd haproxy keepalived watch "},
+	"xinetd haproxy watch keepalived "},
     {"server = systemd\n", "", true,
 	"haproxy.cfg haproxy.state keepalived.conf watch.conf cmonha-ui-check.socket "
 	"cmonha-ui-check.service ",
-	"socket haproxy keepalived watch "},
-    {"", "roles = controller\n", true, "xinetd ", "xinetd "},
+	"socket haproxy watch keepalived "},
+    {"", "roles = controller\n", true, "watch.conf xinetd ", "xinetd watch "},
     {"server = systemd\n", "roles = controller\n", true,
-	"cmonha-ui-check.socket cmonha-ui-check.service ", "socket "},
+	"watch.conf cmonha-ui-check.socket cmonha-ui-check.service ", "socket watch "},
     {"", "roles = proxy\n", true,
 	"haproxy.cfg haproxy.state keepalived.conf watch.conf xinetd ",
-	"xinetd haproxy keepalived watch "},
+	"xinetd haproxy watch keepalived "},
 };
 
 START_TEST(files_and_services)
 {
 	static const char *const names[SERVICES] = {
-	    "xinetd", "socket", "leader", "haproxy", "keepalived", "watch"};
+	    "former", "xinetd", "socket", "leader", "haproxy", "watch", "keepalived"};
 	struct text files = {0}, services = {0};
 	char *content = format_string("%s[check]\nquorum = no\n%s[node cc2]\naddress "
 				      "= 10.0.0.102\n[node cc3]\naddress = 10.0.0.103\n"
@@ -76,6 +76,13 @@ static const struct {
 	SERVICE_CHECK_SOCKET},
     {"address.nft", "/etc/cmonha-ui/address.nft", 0644, SERVICES},
     {"leader.cfg", "/etc/cmonha-ui/leader.cfg", 0644, SERVICE_LEADER},
+    {"cmonha-ui-check-former.socket",
+	"/etc/systemd/system/cmonha-ui-check-former.socket", 0644,
+	SERVICE_FORMER_SOCKET},
+    {"cmonha-ui-check-former.service",
+	"/etc/systemd/system/cmonha-ui-check-former.service", 0644,
+	SERVICE_FORMER_SOCKET},
+    {"former.conf", "/var/lib/cmonha-ui/former.conf", 0644, SERVICES},
     {"cluster.conf", "/var/lib/cmonha-ui/cluster.conf", 0644, SERVICES},
     {"stats.passwords", "/etc/cmonha-ui/stats.passwords", 0600, SERVICES},
     {"node", "/var/lib/cmonha-ui/node", 0644, SERVICES},
@@ -97,7 +104,7 @@ START_TEST(targets)
 		ck_assert_str_eq(plan_target(i), all[i].target);
 		ck_assert_int_eq(file->mode, all[i].mode);
 		ck_assert_int_eq(file->service, all[i].service);
-		ck_assert_int_eq(file->rendered, i < 9);
+		ck_assert_int_eq(file->rendered, i < 11);
 	}
 }
 END_TEST
@@ -389,6 +396,8 @@ START_TEST(no_templates)
 	free(planned->site.templates_packaged);
 	planned->site.templates_packaged = copy_string("/nonexistent");
 	expect_problems(
+	    "/nonexistent/watch.conf: cannot read the template: No such file or "
+	    "directory\n"
 	    "/nonexistent/cmonha-ui-check.socket: cannot read the template: No "
 	    "such file or directory\n"
 	    "/nonexistent/cmonha-ui-check.service: cannot read the template: "

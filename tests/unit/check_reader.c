@@ -548,8 +548,8 @@ static const struct {
 	"f:3: [cluster] advert_interval: \"200\" must be a number with its unit, as "
 	"in 250ms, 2s or 1m (expected: DURATION, a multiple of 10ms, range 50ms to "
 	"10000ms)\n"},
-    {VIP "[check]\ninterval = 1h\n" NODES,
-	"f:4: [check] interval: \"1h\" must be a number with its unit, as in 250ms, "
+    {VIP "[check]\ninterval = 1d\n" NODES,
+	"f:4: [check] interval: \"1d\" must be a number with its unit, as in 250ms, "
 	"2s or 1m (expected: DURATION, range 100ms to 60000ms)\n"},
     /* Words. */
     {VIP "preempt = 1\n" NODES, "f:3: [cluster] preempt: \"1\"" EXPECT_BOOL},

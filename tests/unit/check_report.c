@@ -21,6 +21,8 @@
 	"\",\"state\":\"" state                                                        \
 	"\",\"since_ms\":42000,\"sessions\":3,\"reason\":\"" reason "\"}"
 
+#define NO_LEADER "\"leader\":{\"name\":null,\"since\":null,\"before\":null},"
+
 static struct watched now;
 
 static void
@@ -76,7 +78,7 @@ START_TEST(all)
 	    "\"old_workers\":1,\"servers\":[" ENTRY("cc1", "up", "L7OK/200") "," ENTRY(
 		"cc2", "down", "L7STS/200") "," ENTRY("cc3", "maintenance",
 		"/200") "]},"
-			"\"installed\":{\"haproxy\":\"2.6.13\",\"keepalived\":null},"
+			"\"installed\":{\"haproxy\":\"2.6.13\",\"keepalived\":null}," NO_LEADER
 			"\"problems\":[\"interface eth1 was made again, and keepalived has to be restarted\"]}");
 }
 END_TEST
@@ -84,11 +86,11 @@ END_TEST
 START_TEST(nothing_is_known)
 {
 	ck_assert_int_eq(report_write(&now, scratch), 0);
-	expect_report(
-	    "{\"version\":2,\"vrrp\":{\"state\":\"unknown\",\"since\":null},"
-	    "\"haproxy\":{\"answers\":false,\"version\":null,"
-	    "\"old_workers\":0,\"servers\":[]},"
-	    "\"installed\":{\"haproxy\":null,\"keepalived\":null},\"problems\":[]}");
+	expect_report("{\"version\":2,\"vrrp\":{\"state\":\"unknown\",\"since\":null},"
+		      "\"haproxy\":{\"answers\":false,\"version\":null,"
+		      "\"old_workers\":0,\"servers\":[]},"
+		      "\"installed\":{\"haproxy\":null,\"keepalived\":null}," NO_LEADER
+		      "\"problems\":[]}");
 }
 END_TEST
 
@@ -104,7 +106,8 @@ START_TEST(problems)
 	    "{\"version\":2,\"vrrp\":{\"state\":\"fault\",\"since\":null},"
 	    "\"haproxy\":{\"answers\":false,\"version\":null,"
 	    "\"old_workers\":0,\"servers\":[]},"
-	    "\"installed\":{\"haproxy\":null,\"keepalived\":null},\"problems\":["
+	    "\"installed\":{\"haproxy\":null,\"keepalived\":null}," NO_LEADER
+	    "\"problems\":["
 	    "\"HAProxy does not answer: see \\\"journalctl -u cmonha-ui-haproxy\\\"\","
 	    "\"this node does not have its address 10.0.0.101\","
 	    "\"there is no interface eth1\"]}");

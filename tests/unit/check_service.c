@@ -132,9 +132,9 @@ END_TEST
 START_TEST(waits_for_nothing)
 {
 	stand_in_program("systemctl", "echo \"$*\" >>\"$0.calls\"\n");
-	service_set_waiting(false);
+	service_set_jobs(JOBS_QUEUED);
 	ck_assert_int_eq(service_reload(SERVICE_KEEPALIVED), 0);
-	service_set_waiting(true);
+	service_set_jobs(JOBS_AWAITED);
 	ck_assert_int_eq(service_reload(SERVICE_KEEPALIVED), 0);
 	scratch_expect("bin/systemctl.calls",
 	    "is-active --no-pager cmonha-ui-keepalived.service\n"

@@ -57,7 +57,7 @@ end(void)
 static void
 load(void)
 {
-	struct status from = {config, &verdict, &counters, &node, NULL, NULL};
+	struct status from = {config, &verdict, &counters, &node, NULL, NULL, NULL};
 	struct text body = {0};
 
 	status_json_add(&body, &from);
@@ -98,7 +98,7 @@ START_TEST(of_a_leader)
 		"{s:i, s:s, s:s, s:s, s:s, s:b, s:s, s:I, s:I, s:s, s:s, s:n, s:s, s:{s:b, "
 		"s:i, s:i, s:i !}, s:o, s:o, s:{s:i, s:i, s:i, s:i, s:i, s:i, s:i !}, "
 		"s:s, s:i, s:I, s:[], s:[], s:{!}, s:n, s:[], s:s, s:{s:s, s:n, s:n !}, "
-		"s:n, s:n !}",
+		"s:n, s:n, s:n, s:I, s:i !}",
 		"schema", &schema, "role", &role, "reason", &reason, "explanation",
 		&explanation, "claim", &claim, "shown", &shown, "source", &source,
 		"age_ms", &age, "since_ms", &since, "node", &node_name, "address",
@@ -110,7 +110,8 @@ START_TEST(of_a_leader)
 		"transitions", &transitions, "version", &version, "pid", &pid,
 		"uptime_ms", &uptime, "transitions", "vips", "units", "edited",
 		"problems", "watch", &(const char *){NULL}, "vrrp", "state",
-		&(const char *){NULL}, "since", "since_ms", "haproxy", "web_ui"),
+		&(const char *){NULL}, "since", "since_ms", "haproxy", "web_ui",
+		"drain", "time", &(json_int_t){0}, "asked_port", &(int){0}),
 	    0);
 	ck_assert_str_eq(role, "leader");
 	ck_assert_str_eq(reason, "leader");

@@ -25,7 +25,7 @@ begin(void)
 	cluster->node_count = 1;
 	address_parse("127.0.0.1", &cluster->nodes[0].address);
 	listener = fake_cmon_listen("127.0.0.1", &cluster->check_port);
-	survey_init(&survey, cluster);
+	survey_init(&survey, survey_nodes, cluster, NULL);
 }
 
 static void

@@ -41,6 +41,7 @@ bad_file() {
 	node_exec cc1 systemctl restart "$(check_unit cc1)"
 	wait_until 5 answers cc1 || wrong "the check does not work from what is in force"
 	node_exec cc1 sed -i "\$d" /etc/cmonha-ui/cluster.conf
+	node_exec cc1 cmonha-ui apply # back to xinetd
 	node_exec cc1 cmonha-ui diff
 }
 answers() { case $(check_answer "$1") in 200|503) reason_is "$1" leader || reason_is "$1" follower ;; *) return 1 ;; esac; }
@@ -117,17 +118,28 @@ restart_shows_no_follower() {
 	grep -q 'role=leader' "$LAB_RUN/history" || wrong "the leader was never shown"
 }
 
-# A new port for the check: the old one closes, HAProxy asks at the new one, the line in /etc/services follows.
+# A new port for the check: nodes find each other meanwhile, then the old one closes; the line in /etc/services follows.
 port_changes() {
 	local node
+	make_leader cc2
+	page cc2
 	for node in "${NODES[@]}"; do
 		node_exec "$node" sh -c 'printf "\n[check]\nport = 9301\n" >>/etc/cmonha-ui/cluster.conf && cmonha-ui apply' || wrong "$node: apply failed"
+		all_proxies_show cc2
 	done
-	page_of_leader
+	nothing_is_kept
+	all_proxies_show cc2
 	node_exec cc1 ss -Htln 'sport = :9201' | grep -q . && wrong "9201 is still open"
 	node_exec cc1 grep -q '^cmonhachk 9301/tcp' /etc/services || wrong "/etc/services has not followed"
 	apply_everywhere "$LAB_RUN/cluster.conf"
+	nothing_is_kept
 	page_of_leader
+}
+all_proxies_show() {
+	local node
+	for node in "${NODES[@]}"; do
+		probe until "node=$1" --url "http://$(node_address "$node"):81/" --limit 30 >/dev/null || wrong "HAProxy of $node does not find $1"
+	done
 }
 
 # What an apply leaves that loses its power after the switch; here with files that do not work.
@@ -286,7 +298,7 @@ check_pid() { node_exec "$1" sh -c "curl -s http://$(node_address "$1"):${2:-920
 # The units of the check and its port change while it is queried all the time, in both modes.
 check_units_change() {
 	local before
-	make_leader cc2 # its HAProxy finds no other node at the changed port
+	make_leader cc2
 	node_exec cc2 sh -c 'printf "\n[check]\nserver = systemd\n" >>/etc/cmonha-ui/cluster.conf && cmonha-ui apply' || wrong "apply failed"
 	before=$(check_pid cc2)
 	node_exec cc2 sh -c 'mkdir -p /etc/cmonha-ui/templates && cd /etc/cmonha-ui/templates &&
@@ -374,7 +386,7 @@ hang_up_after_verification() {
 
 # /etc/services that cannot be replaced: a warning, and the package can still be removed.
 services_file_is_locked() {
-	make_leader cc2 # its HAProxy finds no other node at the changed port
+	make_leader cc2
 	node_exec cc2 mount --bind /etc/services /etc/services
 	node_exec cc2 sh -c 'printf "\n[check]\nport = 9301\n" >>/etc/cmonha-ui/cluster.conf && cmonha-ui apply' 2>"$LAB_RUN/apply.err" ||
 		wrong "apply failed: $(cat "$LAB_RUN/apply.err")"
@@ -423,6 +435,7 @@ second_vip_of_ipv6() {
 # bindv6only NODE VALUE: what a socket of IPv6 is at first, for all that are made from now on.
 bindv6only() {
 	ip netns exec "$LAB_NS$1" sysctl -q "net.ipv6.bindv6only=$2"
+	node_exec "$1" systemctl stop cmonha-ui-xinetd.service # or systemd's socket would take over
 	node_exec "$1" systemctl restart "$(check_unit "$1")" cmonha-ui-haproxy.service
 }
 both_families_answer() {

@@ -23,7 +23,7 @@ node_by_node() {
 	all_serve
 }
 
-# While the leader's check still answers it, it serves on.
+# The others go on answering it, so it serves on until it is removed.
 forgotten_node() {
 	begin_with ''
 	watched left_behind
@@ -33,7 +33,11 @@ left_behind() {
 	reports cc3 unlisted-holder "$(node_address cc1) ("
 	edit_on "$(without cc1)" cc2
 	sleep 4
+	held_by cc1 || wrong "the VIP is on: $(vip_holders | xargs)"
 	page_of_leader 20 || wrong "the node that was left behind keeps the VIP and does not serve"
+	edit_on "$(without cc1)" cc1
+	nothing_is_kept
+	wait_until 3 check_says cc2 403 || wrong "a node that is removed may still ask"
 }
 
 # A second network on the same link.
@@ -90,6 +94,9 @@ change "priorities and preempt" '' "$(with 'preempt = yes')"$'\n/node cc3/a prio
 change "faster advertisements" '' "$fast"
 change "slower advertisements" "$fast" "$(with 'advert_interval = 1s')"
 change "another router ID, with fast advertisements" "$fast" "$fast"$'\n'"$router_id"
+change "another check port" '' $'$a [check]\n$a port = 9202'
+change "another check port, at systemd's socket" $'$a [check]\n$a server = systemd' $'$a [check]\n$a server = systemd\n$a port = 9202'
+change "another port for users, and for the page" '' 's/81:80/&, 82:80\nstats = 9601/'
 change "another check port and router ID" '' "$router_id"$'\n$a [check]\n$a port = 9202'
 other_network add
 change "another address of the active node" "$proxies" "${proxies}s|$(node_address cc1)|10.0.1.101|"

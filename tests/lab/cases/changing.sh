@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# How holders.sh and changes.sh change the cluster file node by node, and watch the virtual IP meanwhile.
+# How cases change the cluster file node by node, and watch the virtual IP meanwhile.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
@@ -39,14 +39,14 @@ begin_with() {
 held_by() { [ "$(vip_holders "${2:-}")" = "$1" ]; }
 all_serve() {
 	local node
+	nothing_is_kept
 	for node in "${NODES[@]}"; do ! grep -q "node $node" "$LAB_RUN/edited.conf" || serves "$node" 5; done
 }
 
 # watched COMMAND...: no virtual IP has two holders in two samples in a row. Prints what a client has lost meanwhile.
 watched() {
-	local counter samples most node status inits=()
-	for node in "${NODES[@]}"; do inits+=("$(node_init "$node")"); done
-	"$LAB_DIR/count-holders" "$LAB_VIP,$SECOND_VIP,$VIP6" "${inits[@]}" >"$LAB_RUN/holders" &
+	local counter samples most status
+	"$LAB_DIR/count-holders" "$LAB_VIP,$SECOND_VIP,$VIP6" "${NODES[@]/#/$LAB_NS}" >"$LAB_RUN/holders" &
 	counter=$!
 	polled "--interval 50 ${URL:+--url $URL}" "$@" &
 	wait $! && status=0 || status=$?
@@ -63,4 +63,12 @@ reports() { wait_until 5 has_finding "$@" || wrong "$1 does not report $2, $3: $
 has_finding() {
 	node_exec "$1" curl -s -m 3 http://127.0.0.1:9201/status | /usr/bin/python3 -I -c 'import json, sys
 sys.exit(not any(p["kind"] == sys.argv[1] and sys.argv[2] in p["text"] for p in json.load(sys.stdin)["problems"]))' "$2" "$3"
+}
+
+state_is() { prints "vrrp_state=\"$2\"} 1" "$1" curl -s -m 3 http://127.0.0.1:9201/metrics; }
+has_state() { wait_until 5 state_is "$@" || wrong "keepalived of $1 is not $2"; }
+all_stand_by() {
+	local node
+	for node in "${NODES[@]}"; do has_state "$node" '(master|backup)'; done
+	wait_until 5 one_holder
 }

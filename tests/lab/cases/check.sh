@@ -91,7 +91,12 @@ flood_delays_nobody() {
 xinetd_restarts() {
 	local node
 	node=$(leader)
-	node_exec "$node" systemctl restart xinetd.service
+	page "$node"
+	every_try node_exec "$node" sh -ec 'systemctl restart xinetd.service; systemctl restart xinetd.service'
+	socket_serves "$node" || wrong "systemd's socket has not taken over"
+	serves "$node"
+	node_exec "$node" cmonha-ui apply >/dev/null
+	! socket_serves "$node" || wrong "apply does not select xinetd again"
 	wait_until 5 check_says "$node" 200 || wrong "it answers $(check_answer "$node")"
 	page "$node"
 }
@@ -101,7 +106,7 @@ xinetd_stops() {
 	local node
 	node=$(leader)
 	check_says "$node" 200
-	node_exec "$node" systemctl stop xinetd.service
+	stop_xinetd "$node"
 	wait_until 5 port_is_free "$node" 9201 || wrong "something still listens on 9201"
 	node_exec "$node" systemctl start xinetd.service
 	wait_until 5 check_says "$node" 200 || wrong "it does not come back"

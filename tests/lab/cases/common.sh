@@ -30,7 +30,7 @@ reason_is() { [ "$(check_reason "$1")" = "$2" ]; }
 
 # check_unit NODE: what serves the check there.
 check_unit() {
-	if node_exec "$1" test -x /usr/sbin/xinetd; then echo xinetd.service; else echo cmonha-ui-check.service; fi
+	if node_exec "$1" test -e /etc/xinetd.d/cmonhachk; then echo xinetd.service; else echo cmonha-ui-check.service; fi
 }
 
 leader() {
@@ -121,3 +121,41 @@ snapshot() {
 		-not -name ld.so.cache -not -name .updated -not -name machine-id \
 		-printf "%p %m %u %g %y %l\n" -type f -exec md5sum {} + 2>/dev/null | sort'
 }
+
+# For nodes with an earlier file: once all have the same, each finds that out and makes its files again.
+nothing_is_kept() {
+	local node
+	for node in "${NODES[@]}"; do
+		wait_until 15 node_exec "$node" test ! -e /var/lib/cmonha-ui/former.conf -a ! -e /etc/cmonha-ui/generations/previous ||
+			wrong "$node keeps: $(node_exec "$node" cat /var/lib/cmonha-ui/former.conf)"
+	done
+}
+
+socket_serves() { node_exec "$1" systemctl is-active --quiet cmonha-ui-check.socket; }
+
+# stop_xinetd NODE: and nothing takes its place, as with server = xinetd.
+stop_xinetd() { node_exec "$1" sh -ec 'systemctl stop cmonha-ui-xinetd.service; systemctl stop xinetd.service'; }
+
+# knocked COMMAND...: sets TRIES and LOST, of new connections to the VIP meanwhile; see ../knock.
+knocked() {
+	{ sleep 0.3; "$@" >&2; sleep 0.3; } | node_exec client "$LAB_DIR/knock" "$LAB_VIP" 81 >"$LAB_RUN/knocks"
+	[ "${PIPESTATUS[0]}" = 0 ] || wrong "$*: failed"
+	read -r TRIES LOST <"$LAB_RUN/knocks"
+	printf '      %s of %s new connections lost\n' "$LOST" "$TRIES"
+}
+without_lost_packet() {
+	knocked "$@"
+	[ "$TRIES" -gt 0 ] && [ "$LOST" = 0 ]
+}
+
+# exits STATUS NODE COMMAND...: and `said PATTERN...` looks into what it has printed.
+exits() {
+	local status=0
+	node_exec "${@:2}" >"$LAB_RUN/said" 2>&1 || status=$?
+	[ "$status" = "$1" ] || wrong "${*:2}: exit status $status, not $1: $(cat "$LAB_RUN/said")"
+}
+said() {
+	local pattern
+	for pattern; do grep -qE -- "$pattern" "$LAB_RUN/said" || wrong "no \"$pattern\" in: $(cat "$LAB_RUN/said")"; done
+}
+prints() { node_exec "${@:2}" 2>&1 | grep -qE -- "$1"; }

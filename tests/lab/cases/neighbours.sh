@@ -204,7 +204,7 @@ pins() {
 foreign_check() {
 	local node
 	node=$(other "$(holder)")
-	node_exec "$node" systemctl stop xinetd.service
+	stop_xinetd "$node"
 	node_exec "$node" sh -c 'printf "defaults\n\ttimeout connect 1s\n\ttimeout client 1s\n\ttimeout server 1s\nlisten fake\n\tbind *:9201\n" >/run/fake.cfg'
 	node_exec "$node" systemd-run --quiet --uid=nobody --unit=fake haproxy -db -f /run/fake.cfg
 	wait_until 10 status_says "$node" '^problem: .*port 9201 is in use by haproxy (process [0-9]*, user nobody): stop it' ||

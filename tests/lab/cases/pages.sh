@@ -52,6 +52,7 @@ two_claim_to_lead() {
 	user_gets >"$LAB_RUN/page"
 	grep -q '10\.0\.0\.' "$LAB_RUN/page" && wrong "the public page has addresses"
 	wait_until 10 administrator_sees / "2 controllers claim to lead: " || wrong "the page: $(administrator_gets /)"
+	node_exec "$(holder)" systemctl stop cmonha-ui-xinetd.service # or systemd's socket would take over
 	node_exec "$(holder)" systemctl stop "$unit"
 	wait_until 10 user_sees 'The controllers may be electing a new leader' || wrong "without a check users see: $(user_gets)"
 	wait_until 10 administrator_sees / 'cmonhachk does not answer on this node' || wrong "without a check: $(administrator_gets /)"

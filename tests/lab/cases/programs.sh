@@ -52,35 +52,50 @@ upgrade_haproxy() {
 }
 haproxy_everywhere() { page_of_leader && every_try upgrade_haproxy; }
 
-# The active node keeps its keepalived, and says so; the operator chooses the moment.
 upgrade_keepalived() {
 	local node active
 	active=$(holder)
-	for node in "${NODES[@]}"; do
+	for node in $(printf '%s\n' "${NODES[@]}" | grep -vx "$active") "$active"; do
 		upgraded "$node" keepalived
-		if [ "$node" = "$active" ]; then
-			! runs_installed "$node" keepalived || wrong "$node: keepalived of the active node was restarted"
-			grep -q 'which would fail over: cmonha-ui-keepalived.service runs an older /usr/sbin/keepalived' "$LAB_RUN/$node.apt" ||
-				wrong "apt does not report it: $(tail -n 5 "$LAB_RUN/$node.apt")"
-			! node_exec "$node" cmonha-ui status >"$LAB_RUN/status" || wrong "status does not report it"
-			grep -q '^problem: .*systemctl restart cmonha-ui-keepalived.service' "$LAB_RUN/status" || wrong "$(cat "$LAB_RUN/status")"
-		else
-			runs_installed "$node" keepalived || wrong "$node runs the old keepalived"
-			is_well "$node"
-		fi
+		runs_installed "$node" keepalived || wrong "$node runs the old keepalived"
+		serves "$node"
 	done
-	[ "$(holder)" = "$active" ] || wrong "the VIP has moved"
+	wait_until 5 holder_is_not "$active" || wrong "the VIP has not moved"
 }
-keepalived_everywhere() { every_try upgrade_keepalived; }
+keepalived_everywhere() { without_lost_packet upgrade_keepalived; }
+
+# The operator chooses the moment then.
+last_proxy_keeps_it() {
+	local node active
+	active=$(holder)
+	for node in "${NODES[@]}"; do [ "$node" = "$active" ] || node_exec "$node" cmonha-ui drain >/dev/null; done
+	got "$active" install --reinstall keepalived
+	for node in "${NODES[@]}"; do node_exec "$node" cmonha-ui undrain >/dev/null; done
+	! runs_installed "$active" keepalived || wrong "keepalived of the last proxy was restarted"
+	grep -q 'no other could take it: cmonha-ui-keepalived.service runs an older /usr/sbin/keepalived' "$LAB_RUN/$active.apt" ||
+		wrong "apt does not report it: $(tail -n 5 "$LAB_RUN/$active.apt")"
+	! node_exec "$active" cmonha-ui status >"$LAB_RUN/status" || wrong "status does not report it"
+	grep -q '^problem: .*systemctl restart cmonha-ui-keepalived.service' "$LAB_RUN/status" || wrong "$(cat "$LAB_RUN/status")"
+}
+
+# As after an upgrade from Debian 11, whose keepalived does not know that word.
+other_version() {
+	local node
+	node=$(other "$(holder)")
+	node_exec "$node" sh -ec 'printf "#!/bin/sh\necho Keepalived v2.1.5\n" | install /dev/stdin /usr/local/sbin/keepalived
+		cmonha-ui apply >/dev/null 2>&1; rm /usr/local/sbin/keepalived'
+	! node_exec "$node" grep -q down_timer_adverts /etc/cmonha-ui/keepalived.conf || wrong "the file is not for the older version"
+	got "$node" install --reinstall keepalived
+	node_exec "$node" grep -q down_timer_adverts /run/keepalived-cmonha-ui/loaded.conf || wrong "the file is still for the older version"
+	serves "$node"
+}
 
 one_failover() {
 	local active
 	active=$(holder)
-	probe during role=leader -- "$LAB" exec "$active" systemctl restart cmonha-ui-keepalived.service >"$LAB_RUN/outage"
-	printf '      not served while the active node restarts keepalived: %s ms\n' "$(cut -d' ' -f1 "$LAB_RUN/outage")"
-	[ "$(cut -d' ' -f1 "$LAB_RUN/outage" | cut -d. -f1)" -le 1000 ] || wrong "more than one failover"
+	without_lost_packet node_exec "$active" systemctl restart cmonha-ui-keepalived.service
+	serves "$active"
 	runs_installed "$active" keepalived || wrong "$active runs the old keepalived"
-	is_well "$active"
 	wait_until 5 one_holder || wrong "the VIP is on: $(vip_holders | xargs)"
 }
 
@@ -122,7 +137,9 @@ stopped_stays_stopped() {
 
 t_run "the distribution publishes a newer HAProxy, keepalived and libjansson4" publish_newer
 t_run "haproxy upgraded on each node: reloaded at once, every try of a client meets the leader" haproxy_everywhere
-t_run "keepalived upgraded on each node: the active one keeps the VIP and reports it" keepalived_everywhere
+t_run "keepalived upgraded on each node: the active one hands the VIP over" keepalived_everywhere
+t_run "keepalived upgraded on the last healthy proxy: it keeps the VIP and reports it" last_proxy_keeps_it
 t_run "the operator restarts keepalived of the active node: one failover" one_failover
+t_run "another version of keepalived gets the file that fits it" other_version
 t_run "a library of the check and the watcher upgraded on each node: they start again, every try meets the leader" library_everywhere
 t_run "a stopped node stays stopped when they are upgraded" stopped_stays_stopped

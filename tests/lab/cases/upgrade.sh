@@ -227,7 +227,7 @@ image_then_boot() {
 	"$LAB" boot "$UPGRADED"
 	serves "$UPGRADED" 20
 	no_flag
-	logged "applied for node $UPGRADED" >/dev/null || wrong "it did not say that it is done"
+	wait_until 5 logged "applied for node $UPGRADED" || wrong "it did not say that it is done"
 }
 
 for node in "${NODES[@]}"; do node_exec "$node" apt-get update -q >/dev/null; done

@@ -5,16 +5,12 @@
 
 apt() { node_exec "$1" env DEBIAN_FRONTEND=noninteractive apt-get -y -q -o Dpkg::Use-Pty=0 "${@:2}" >"$LAB_RUN/$1.apt" 2>&1; }
 got() { apt "$@" || wrong "$1: apt ${*:2}: $(tail -n 5 "$LAB_RUN/$1.apt")"; }
-socket_serves() { node_exec "$1" systemctl is-active --quiet cmonha-ui-check.socket; }
 
-# The port is closed from xinetd's end until its package is gone: one pause, of a second or two.
 removed_on_the_leader() {
 	local node
 	node=$(leader)
 	page "$node"
-	probe during "node=$node" role=leader --limit 300 -- "$LAB" exec "$node" env DEBIAN_FRONTEND=noninteractive apt-get purge -y -q xinetd \
-		>"$LAB_RUN/outage" 2>"$LAB_RUN/phases" || wrong "the UI does not come back: $(cat "$LAB_RUN/phases")"
-	sed 's/^/    /' "$LAB_RUN/phases"
+	every_try got "$node" purge xinetd
 	socket_serves "$node" || wrong "systemd's socket does not serve the check"
 	node_exec "$node" test ! -e /etc/xinetd.d/cmonhachk || wrong "xinetd's file is still there"
 	serves "$node"
@@ -51,6 +47,6 @@ named_in_the_file() {
 	serves "$node"
 }
 
-t_run "xinetd is purged on the leader's node: systemd's socket takes over, the UI is back" removed_on_the_leader
+t_run "xinetd is purged on the leader's node: systemd's socket takes over, every try meets the leader" removed_on_the_leader
 t_run "xinetd is installed again, then the package: every try meets the leader" installed_again
 t_run "server = xinetd, and it is purged: apt and status say what is missing" named_in_the_file

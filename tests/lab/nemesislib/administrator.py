@@ -11,6 +11,7 @@ from .schedule import EDITS
 
 RESTART = "systemctl restart cmonha-ui-keepalived.service"
 CLUSTER_FILE = "/etc/cmonha-ui/cluster.conf"
+UNTIL_NOTHING_IS_KEPT = "cd /var/lib/cmonha-ui; while flock lock test -e former.conf; do sleep 1.1; done"
 
 
 def _reinstall(package: str) -> tuple[str, ...]:
@@ -61,6 +62,8 @@ async def finish_edit(_: Hands, fault: Fault) -> None:
     """The nodes that lack it get it; then all get the first file again, which is one more change."""
     for node, file in fault.undo:
         await insist(partial(_apply, node, file), f"apply of {file.name} on {node}")
+    for node in fault.argument.split()[2:]:
+        await insist(partial(lab.execute, node, "sh", "-c", UNTIL_NOTHING_IS_KEPT, limit=40), f"the former port of {node}")
 
 
 async def reinstall(_: Hands, fault: Fault) -> None:

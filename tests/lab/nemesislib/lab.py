@@ -106,8 +106,9 @@ def inside(node: str, path: str) -> pathlib.Path:
 def processes(node: str, part: str) -> list[Process]:
     """Those of a part (a key of UNITS), oldest first; empty when the node is off."""
     try:
-        group = inside(node, f"/sys/fs/cgroup/system.slice/{UNITS[part]}/cgroup.procs")
-        pids = [int(pid) for pid in group.read_text().split()]
+        units = [UNITS[part], *(["cmonha-ui-check.service"] if part == "check" else [])]  # after a restart of xinetd
+        groups = [inside(node, f"/sys/fs/cgroup/system.slice/{unit}/cgroup.procs") for unit in units]
+        pids = [int(pid) for group in groups if group.exists() for pid in group.read_text().split()]
     except (OSError, ValueError):
         return []
     found = [process for pid in pids if (process := _process(pid)) and process.comm == COMMS[part]]

@@ -19,6 +19,7 @@ _HOME = os.open("/proc/self/ns/net", os.O_RDONLY | os.O_CLOEXEC)
 RTM_NEWADDR, RTM_DELADDR, RTM_GETADDR = 20, 21, 22
 RTMGRP_IPV4_IFADDR = 0x10
 REQUEST_DUMP = 0x301
+LOOPBACK = 1  # its index; there an address is being handed over
 IFA_LOCAL = 2
 
 
@@ -63,7 +64,7 @@ def address_changes(data: bytes) -> Iterator[tuple[str, bool]]:
         length, kind = struct.unpack_from("=IH", data)
         if length < 16:
             return
-        if kind in (RTM_NEWADDR, RTM_DELADDR):
+        if kind in (RTM_NEWADDR, RTM_DELADDR) and struct.unpack_from("=I", data, 20)[0] != LOOPBACK:
             for address in _local_addresses(data[24:length]):
                 yield address, kind == RTM_NEWADDR
         data = data[(length + 3) & ~3 :]

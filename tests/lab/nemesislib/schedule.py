@@ -33,6 +33,7 @@ EDITS = {
     "priority": ("[node cc3]", "[node cc3]\npriority = 250"),
     "proxy-more": ("[node cc1]", "[node cc4]\naddress = 10.0.0.104\nroles = proxy\n\n[node cc1]"),
     "proxy-less": ("[node cc1]", "[node cc1]\nroles = controller"),
+    "check-port": ("[cluster]", "[check]\nport = 9202\n\n[cluster]"),
     "ports": ("81:80", "81:80, 82:80\nstats = 9601"),
 }
 LATEST_START = 2500.0

@@ -78,6 +78,8 @@ fake_cmon_read_query(struct fake_cmon *fake, int fd)
 
 		if (got <= 0)
 			return false;
+		if (fake->is_check)
+			return true;
 		if (bytes[0] != 'P') { /* TLS, where none is spoken */
 			send(fd, "HTTP/1.1 400 No\r\n\r\n", 19, MSG_NOSIGNAL);
 			return false;

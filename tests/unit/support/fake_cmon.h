@@ -16,6 +16,7 @@ struct fake_cmon {
 	int listener, port;
 	pthread_t thread;
 	bool runs;
+	bool is_check; /* of another node: any request gets the reply */
 	atomic_bool stop;
 	atomic_int pings;            /* that arrived in full */
 	atomic_int delay;            /* milliseconds before each reply */

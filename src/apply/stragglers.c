@@ -1,0 +1,128 @@
+#include "apply/stragglers.h"
+
+#include <poll.h>
+#include <stdlib.h>
+
+#include "apply/service.h"
+#include "apply/upgrade.h"
+#include "base/member.h"
+#include "overview/query.h"
+
+#define QUERY_MS 2000
+#define PAUSE_MS 5000
+
+static bool
+runs(const struct answer *answer)
+{
+	return answer->status || answer->refused;
+}
+
+static void
+add_candidate(
+    struct cluster *asked, const struct cluster *cluster, const struct address *address)
+{
+	if (asked->node_count < NODES_MAX && !cluster_node_at(cluster, address) &&
+	    !cluster_node_at(asked, address))
+		asked->nodes[asked->node_count++].address = *address;
+}
+
+/* A node that has another address now answers at both, with the new file. */
+static void
+find_nodes(const struct cluster *cluster, const struct node *self,
+    const struct cluster *applied, const struct former *kept, struct former *former)
+{
+	struct cluster *asked = allocate(sizeof(*asked));
+	struct answer answers[NODES_MAX] = {{0}};
+
+	/* By which query_nodes() knows from where to ask. */
+	asked->nodes[asked->node_count++] = *self;
+	asked->check_port = kept->port ? kept->port : applied->check_port;
+	for (size_t i = 0; i < kept->node_count; i++)
+		add_candidate(asked, cluster, &kept->nodes[i]);
+	for (size_t i = 0; i < applied->node_count; i++)
+		add_candidate(asked, cluster, &applied->nodes[i].address);
+	if (asked->node_count > 1)
+		query_nodes(asked, QUERY_MS, -1, answers);
+	for (size_t i = 1; i < asked->node_count; i++)
+		if (runs(&answers[i]) &&
+		    !member_is(answers[i].status, "checksum", cluster->checksum))
+			former->nodes[former->node_count++] = asked->nodes[i].address;
+	query_free(answers);
+	free(asked);
+}
+
+/* A node that is silent may come back as it was: for it, what is kept stays. */
+static void
+find_port(const struct cluster *cluster, const struct node *self, int port,
+    const struct former *kept, struct former *former)
+{
+	struct answer at_new[NODES_MAX], at_former[NODES_MAX];
+	struct cluster *before = allocate(sizeof(*before));
+	bool is_needed = former->node_count > 0;
+
+	*before = *cluster;
+	before->check_port = port;
+	query_nodes(before, QUERY_MS, -1, at_former);
+	query_nodes(cluster, QUERY_MS, -1, at_new);
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		if (&cluster->nodes[i] == self)
+			continue;
+		if (runs(&at_new[i])) {
+			is_needed |= json_integer_value(member(
+					 at_new[i].status, "asked_port")) == port;
+		} else if (runs(&at_former[i]) || kept->port == port) {
+			is_needed = true;
+			former->is_asked |= runs(&at_former[i]) || kept->is_asked;
+		}
+	}
+	former->port = is_needed ? port : 0;
+	query_free(at_new);
+	query_free(at_former);
+	free(before);
+}
+
+void
+stragglers_find(const struct machine *machine, const struct cluster *cluster,
+    const struct node *self, struct former *former)
+{
+	struct cluster *applied = allocate(sizeof(*applied));
+	struct former kept;
+	int port;
+
+	*former = (struct former){.port = 0};
+	former_read(machine->root, &kept);
+	if (machine_read_applied(machine, applied) == 0) {
+		find_nodes(cluster, self, applied, &kept, former);
+		port = former_asked_port(&kept, applied);
+		if (port == cluster->check_port)
+			port = port == kept.port ? applied->check_port : kept.port;
+		if (port && !cluster_uses_port(cluster, port))
+			find_port(cluster, self, port, &kept, former);
+	}
+	free(applied);
+}
+
+/* Not by this process, which an upgrade may have outdated. */
+int
+stragglers_await(const struct machine *machine)
+{
+	struct cluster *cluster = allocate(sizeof(*cluster));
+	struct former kept, needed;
+	const struct node *self;
+
+	for (;;) {
+		poll(NULL, 0, PAUSE_MS);
+		if (machine_is_locked(machine))
+			continue;
+		self = upgrade_read_self(machine, cluster);
+		former_read(machine->root, &kept);
+		if (!self || (!kept.port && !kept.node_count))
+			break;
+		stragglers_find(machine, cluster, self, &needed);
+		if (needed.node_count != kept.node_count || needed.port != kept.port ||
+		    needed.is_asked != kept.is_asked)
+			service_queue_unit("cmonha-ui-refresh.service");
+	}
+	free(cluster);
+	return 0;
+}

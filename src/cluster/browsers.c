@@ -1,0 +1,29 @@
+#include "cluster/browsers.h"
+
+bool
+browsers_refuse(int port)
+{
+	static const int blocked[] = {1, 7, 9, 11, 13, 15, 17, 19, 20, 21, 22, 23, 25,
+	    37, 42, 43, 53, 69, 77, 79, 87, 95, 101, 102, 103, 104, 109, 110, 111, 113,
+	    115, 117, 119, 123, 135, 137, 139, 143, 161, 179, 389, 427, 465, 512, 513,
+	    514, 515, 526, 530, 531, 532, 540, 548, 554, 556, 563, 587, 601, 636, 989,
+	    990, 993, 995, 1719, 1720, 1723, 2049, 3659, 4045, 4190, 5060, 5061, 6000,
+	    6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10080};
+
+	for (size_t i = 0; i < sizeof(blocked) / sizeof(blocked[0]); i++)
+		if (blocked[i] == port)
+			return true;
+	return false;
+}
+
+bool
+browsers_use_forward(const struct forward *forward)
+{
+	return !forward->bytes || forward->port == 80 || forward->port == UI_TLS_PORT;
+}
+
+bool
+browsers_refuse_forward(const struct forward *forward)
+{
+	return browsers_use_forward(forward) && browsers_refuse(forward->listen);
+}

@@ -1,0 +1,62 @@
+#include "cluster/former.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/file.h"
+#include "base/value.h"
+#include "cluster/ini.h"
+
+static void
+set(struct former *former, const char *key, const char *value)
+{
+	int64_t port;
+
+	if (strcmp(key, "node") == 0 && former->node_count < NODES_MAX &&
+	    !address_parse(value, &former->nodes[former->node_count]))
+		former->node_count++;
+	else if (strcmp(key, "port") == 0 && !value_number(value, 1, 65535, &port))
+		former->port = (int)port;
+	else if (strcmp(key, "asked") == 0)
+		value_bool(value, &former->is_asked);
+}
+
+void
+former_read(const char *root, struct former *former)
+{
+	char *path = format_string("%s" FORMER_FILE, root);
+	struct problems ignored = {.file = path};
+	struct text content = {0};
+	struct ini ini;
+
+	*former = (struct former){.port = 0};
+	file_read(path, FILE_LIMIT, &content);
+	ini_begin(&ini, &content, &ignored);
+	while (ini_next(&ini))
+		if (ini.key)
+			set(former, ini.key, ini.value);
+	problems_free(&ignored);
+	text_free(&content);
+	free(path);
+}
+
+void
+former_write(const struct former *former, struct text *content)
+{
+	char text[ADDRESS_TEXT_MAX];
+
+	if (former->node_count || former->port)
+		text_addf(content, "[former]\n");
+	for (size_t i = 0; i < former->node_count; i++)
+		text_addf(
+		    content, "node = %s\n", address_format(&former->nodes[i], text));
+	if (former->port)
+		text_addf(content, "port = %d\nasked = %s\n", former->port,
+		    former->is_asked ? "yes" : "no");
+}
+
+int
+former_asked_port(const struct former *former, const struct cluster *cluster)
+{
+	return former->port && former->is_asked ? former->port : cluster->check_port;
+}

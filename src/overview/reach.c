@@ -1,0 +1,72 @@
+#include "overview/reach.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/member.h"
+#include "base/network.h"
+
+struct attempts {
+	const struct node *self;
+	json_t *results;
+	int fds[NODES_MAX * (FORWARDS_MAX + 3)]; /* in the order of these */
+};
+
+static void
+begin(struct attempts *attempts, const struct node *node, int port)
+{
+	int fd = network_begin_connect(
+	    address_source(&attempts->self->address, &node->address), &node->address,
+	    port);
+
+	attempts->fds[json_array_size(attempts->results)] = fd;
+	json_array_append_new(
+	    attempts->results, json_pack("{s:s, s:i, s:s?}", "node", node->name, "port",
+				   port, "error", fd < 0 ? strerror(errno) : NULL));
+}
+
+static void
+begin_node(
+    struct attempts *attempts, const struct cluster *cluster, const struct node *node)
+{
+	const struct forward_list *forwards = &cluster->forwards;
+
+	begin(attempts, node, cluster->check_port);
+	if (!(node->roles & NODE_CONTROLLER))
+		return;
+	if (attempts->self->roles & NODE_CONTROLLER)
+		begin(attempts, node, cluster->rpc_port);
+	if (!(attempts->self->roles & NODE_PROXY) && node != attempts->self)
+		return;
+	for (size_t i = 0; i < forwards->count; i++)
+		begin(attempts, node, forwards->at[i].port);
+	if (forwards->at[0].found)
+		begin(attempts, node, UI_TLS_PORT);
+}
+
+json_t *
+reach_find(const struct cluster *cluster, const struct node *self)
+{
+	clock_ms_t deadline = clock_now() + cluster->deadline / 2;
+	struct attempts attempts = {.self = self, .results = json_array()};
+	json_t *result;
+	size_t i;
+
+	for (i = 0; self && i < cluster->node_count; i++)
+		begin_node(&attempts, cluster, &cluster->nodes[i]);
+	json_array_foreach (attempts.results, i, result) {
+		struct pollfd wait = {.fd = attempts.fds[i], .events = POLLOUT};
+
+		if (wait.fd < 0)
+			continue;
+		if (poll(&wait, 1, clock_left(deadline)) <= 0)
+			json_object_set_new(result, "error", json_string("no answer"));
+		else if (network_finish_connect(wait.fd) < 0)
+			json_object_set_new(
+			    result, "error", json_string(strerror(errno)));
+		close(wait.fd);
+	}
+	return json_pack("{s:o}", "ports", attempts.results);
+}

@@ -1,0 +1,179 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/file.h"
+#include "base/process.h"
+#include "plan/natural_address.h"
+#include "trial/trial.h"
+
+#define SELINUX    "/sys/fs/selinux"
+#define COMMAND_MS 20000 /* both tools are written in Python */
+
+struct ports {
+	int at[2 * FORWARDS_MAX + 8];
+	size_t count;
+};
+
+static void
+add(struct ports *ports, int port)
+{
+	for (size_t i = 0; i < ports->count; i++)
+		if (ports->at[i] == port)
+			return;
+	if (port)
+		ports->at[ports->count++] = port;
+}
+
+static void
+add_haproxy_ports(struct ports *ports, const struct trial *trial)
+{
+	for (size_t i = 0; i < trial->cluster->forwards.count; i++)
+		add(ports, trial->cluster->forwards.at[i].listen);
+	if (trial->has_natural_address) {
+		add(ports, NATURAL_TLS_PORT);
+		add(ports, NATURAL_HTTP_PORT);
+	}
+}
+
+/* Appends its output. False if it fails, or is not installed. */
+static bool
+run(const char *const argv[], struct text *output)
+{
+	const struct process_options how = {.milliseconds = COMMAND_MS};
+	struct process_result result;
+
+	process_run(argv, &how, &result);
+	text_addf(output, "\n%s", text_string(&result.output));
+	text_free(&result.output);
+	return process_succeeded(&result);
+}
+
+/* Whether a line that begins so lists it: "tcp 80, 10001-10010", or "80/tcp 53/udp". */
+static bool
+lists(const struct text *output, const char *begin, int port)
+{
+	for (char *at = output->data; (at = strstr(at, begin));) {
+		at += strlen(begin);
+		at += strspn(at, " ");
+		if (strncmp(at, "udp", 3) == 0)
+			continue;
+		while (*(at += strcspn(at, "0123456789\n")) >= '0') {
+			long first = strtol(at, &at, 10);
+			long last = *at == '-' ? strtol(at + 1, &at, 10) : first;
+
+			if (first <= port && port <= last &&
+			    (*at != '/' || at[1] == 't'))
+				return true;
+		}
+	}
+	return false;
+}
+
+static bool
+is_on(const char *root, const char *file)
+{
+	char *line = file_read_line(root, file, FILE_LIMIT);
+	bool on = line && *line == '1';
+
+	free(line);
+	return on;
+}
+
+/* HAProxy may bind and connect to ports of the web's types alone. */
+static void
+try_selinux(struct trial *trial)
+{
+	const struct cluster *cluster = trial->cluster;
+	const char *argv[] = {"semanage", "port", "--list", NULL};
+	struct text types = {0}, denied = {0};
+	struct ports ports = {.count = 0};
+
+	if (trial->self->roles & NODE_PROXY) {
+		add_haproxy_ports(&ports, trial);
+		add(&ports, cluster->stats);
+		for (size_t i = 0; i < cluster->forwards.count; i++)
+			add(&ports, cluster->forwards.at[i].port);
+	}
+	if (trial->self->roles & NODE_CONTROLLER && cluster_follows(cluster)) {
+		add(&ports, cluster->leader_port);
+		add(&ports, cluster->rpc_port);
+	}
+	if (!ports.count)
+		return;
+	add(&ports, cluster->check_port);
+	if (!run(argv, &types))
+		finding_add(trial->findings, "untried",
+		    "install semanage, and run this as root",
+		    "SELinux enforces, and the types of ports cannot be read");
+	else
+		for (size_t i = 0; i < ports.count; i++)
+			if (!lists(&types, "\nhttp_port_t ", ports.at[i]) &&
+			    !lists(&types, "\nhttp_cache_port_t ", ports.at[i]))
+				text_addf(&denied, " %d", ports.at[i]);
+	if (denied.length)
+		finding_add(trial->findings, "selinux",
+		    "run \"semanage port -a -t http_port_t -p tcp PORT\" for each",
+		    "SELinux keeps HAProxy from the ports%s", denied.data);
+	text_free(&types);
+	text_free(&denied);
+}
+
+/* Appends what the services of the zone open. */
+static void
+add_services(struct text *zone)
+{
+	const char *line = strstr(zone->data, " services:");
+	char *names = format_string(
+		 "%.*s", line ? (int)strcspn(line, "\n") : 0, line ? line : ""),
+	     *rest;
+	const char *argv[] = {"firewall-cmd", "--info-service", NULL, NULL};
+
+	strtok_r(names, " ", &rest);
+	while ((argv[2] = strtok_r(NULL, " ", &rest)))
+		run(argv, zone);
+	free(names);
+}
+
+/*
+ * A rich rule or another zone may let users in all the same, so it is a note. Other
+ * firewalls show in what trial_tcp() and trial_vrrp() find.
+ */
+static void
+try_firewalld(struct trial *trial)
+{
+	const char *which[] = {
+	    "firewall-cmd", "--get-zone-of-interface", trial->interface, NULL};
+	const char *argv[] = {"firewall-cmd", "--list-all", NULL, NULL};
+	struct text name = {0}, zone = {0}, closed = {0};
+	struct ports ports = {.count = 0};
+	char option[64] = "--zone=";
+
+	if (run(which, &name) && sscanf(name.data, "%50s", strchr(option, '\0')) == 1)
+		argv[2] = option;
+	if (run(argv, &zone) && !strstr(zone.data, "target: ACCEPT")) {
+		add_services(&zone);
+		add_haproxy_ports(&ports, trial);
+		add(&ports, trial->cluster->check_port);
+	}
+	for (size_t i = 0; i < ports.count; i++)
+		if (!lists(&zone, " ports:", ports.at[i]))
+			text_addf(&closed, " %d", ports.at[i]);
+	if (closed.length)
+		finding_add(trial->findings, "firewall", "see Firewall in cmonha-ui(7)",
+		    "firewalld's zone of %s does not open the ports%s",
+		    trial->interface, closed.data);
+	text_free(&name);
+	text_free(&zone);
+	text_free(&closed);
+}
+
+void
+trial_guards(struct trial *trial, const char *root)
+{
+	if (is_on(root, SELINUX "/enforce") &&
+	    !is_on(root, SELINUX "/booleans/haproxy_connect_any"))
+		try_selinux(trial);
+	if (trial->self->roles & NODE_PROXY)
+		try_firewalld(trial);
+}

@@ -1,0 +1,112 @@
+#include <poll.h>
+
+#include "base/member.h"
+#include "trial/trial.h"
+
+/* Longer than a node keeps its result. */
+#define AGAIN_MS 1100
+
+/* NULL if the node that reports has not tried it. */
+static const json_t *
+find_attempt(const struct answer *report, const char *node, json_int_t port)
+{
+	json_t *attempt;
+	size_t i;
+
+	json_array_foreach (member(report->status, "ports"), i, attempt)
+		if (member_is(attempt, "node", node) &&
+		    json_integer_value(member(attempt, "port")) == port)
+			return attempt;
+	return NULL;
+}
+
+/* One line for a port that some reach and others do not. Returns how many others do. */
+static size_t
+judge_port(const struct cluster *cluster, const struct answer *reports, size_t to,
+    json_int_t port, json_t *findings)
+{
+	struct text blocked = {0};
+	const char *error = NULL;
+	bool listens = false;
+	size_t passed = 0;
+
+	for (size_t from = 0; from < cluster->node_count; from++) {
+		const json_t *attempt =
+		    find_attempt(&reports[from], cluster->nodes[to].name, port);
+
+		if (json_is_null(member(attempt, "error"))) {
+			listens = true;
+			passed += from != to;
+		} else if (attempt) {
+			error = member_string(attempt, "error");
+			text_add_item(&blocked, cluster->nodes[from].name);
+		}
+	}
+	if (listens && error)
+		finding_add(findings, "blocked", NULL,
+		    "TCP port %lld of %s cannot be reached from %s (%s)", port,
+		    cluster->nodes[to].name, blocked.data, error);
+	text_free(&blocked);
+	return passed;
+}
+
+size_t
+trial_judge_tcp(
+    const struct cluster *cluster, const struct answer *reports, json_t *findings)
+{
+	int ports[FORWARDS_MAX + 3] = {
+	    cluster->check_port, cluster->rpc_port, UI_TLS_PORT};
+	size_t count = 3, passed = 0;
+
+	for (size_t i = 0; i < cluster->forwards.count; i++) {
+		size_t same = 0;
+
+		ports[count] = cluster->forwards.at[i].port;
+		while (ports[same] != ports[count])
+			same++;
+		count += same == count;
+	}
+	for (size_t to = 0; to < cluster->node_count; to++)
+		for (size_t i = 0; i < count; i++)
+			passed += judge_port(cluster, reports, to, ports[i], findings);
+	return passed;
+}
+
+static size_t
+try_once(const struct trial *trial, json_t *findings)
+{
+	const struct cluster *cluster = trial->cluster;
+	struct answer reports[NODES_MAX];
+	size_t passed;
+
+	json_array_clear(findings);
+	query_path(cluster, "/ports", cluster->deadline + TRIAL_MS, -1, reports);
+	passed = trial_judge_tcp(cluster, reports, findings);
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (!json_is_array(member(reports[i].status, "ports")))
+			finding_add(findings, "untried",
+			    trial->answers[i].status ? "upgrade it"
+						     : "run \"cmonha-ui verify\" there",
+			    "connections from %s were not tried",
+			    cluster->nodes[i].name);
+	query_free(reports);
+	return passed;
+}
+
+/* One lost packet is no firewall. */
+void
+trial_tcp(struct trial *trial)
+{
+	json_t *findings = json_array();
+	size_t passed = try_once(trial, findings);
+
+	if (json_array_size(findings)) {
+		poll(NULL, 0, AGAIN_MS);
+		passed = try_once(trial, findings);
+	}
+	if (passed)
+		json_array_append_new(trial->seen,
+		    json_sprintf("%zu TCP connections between the nodes", passed));
+	json_array_extend(trial->findings, findings);
+	json_decref(findings);
+}

@@ -1,0 +1,124 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "apply/preflight.h"
+#include "base/member.h"
+#include "overview/judgement.h"
+#include "plan/natural_address.h"
+#include "trial/trial.h"
+#include "ui/command.h"
+#include "ui/verify.h"
+
+static void
+begin(struct trial *trial, const struct context *context)
+{
+	*trial = (struct trial){.cluster = &context->cluster,
+	    .self = context->self,
+	    .interface = context->facts.interface,
+	    .has_natural_address = context->facts.natural_address &&
+				   machine_has(&context->machine, NFT_PROGRAM),
+	    .findings = json_array(),
+	    .seen = json_array()};
+	trial_guards(trial, "");
+}
+
+static void
+end(struct trial *trial)
+{
+	query_free(trial->answers);
+	json_decref(trial->findings);
+	json_decref(trial->seen);
+}
+
+static void
+print_findings(FILE *stream, const json_t *findings)
+{
+	json_t *finding;
+	size_t i;
+
+	json_array_foreach (findings, i, finding) {
+		enum severity severity = finding_severity(finding);
+		char *line = finding_format(finding);
+
+		fprintf(stream, "%s: %s\n",
+		    severity == SEVERITY_OK ? "note" : severity_name(severity), line);
+		free(line);
+	}
+}
+
+void
+verify_print_guards(const struct context *context)
+{
+	struct trial trial;
+
+	begin(&trial, context);
+	print_findings(stderr, trial.findings);
+	end(&trial);
+}
+
+static void
+run(struct trial *trial)
+{
+	time_t asked = time(NULL);
+
+	query_nodes(trial->cluster, TRIAL_MS, -1, trial->answers);
+	trial_clocks(trial, asked, time(NULL));
+	json_decref(judgement_find(trial->cluster, trial->answers, trial->findings));
+	trial_web_uis(trial);
+	trial_visit(trial);
+	trial_vrrp(trial);
+	/* Last: the nodes keep its result for a second. */
+	trial_tcp(trial);
+	findings_settle(trial->findings);
+}
+
+/* Returns the exit status. */
+static int
+print(const struct trial *trial, bool as_json)
+{
+	const json_t *worst = json_array_get(trial->findings, 0);
+	enum severity severity = worst ? finding_severity(worst) : SEVERITY_OK;
+	json_t *all = json_pack("{s:s, s:O, s:O}", "severity", severity_name(severity),
+		   "problems", trial->findings, "seen", trial->seen),
+	       *line;
+	size_t i;
+
+	members_make_printable(all);
+	if (as_json) {
+		json_dumpf(all, stdout, JSON_INDENT(2));
+		puts("");
+	} else {
+		print_findings(stdout, trial->findings);
+		json_array_foreach (trial->seen, i, line)
+			printf("ok: %s\n", json_string_value(line));
+		if (severity == SEVERITY_OK)
+			puts("verify: OK");
+	}
+	json_decref(all);
+	return severity == SEVERITY_OK ? 0 : 1;
+}
+
+int
+command_verify(const struct arguments *arguments)
+{
+	struct context *context = context_follow(arguments);
+	struct problems problems = {.file = context->file};
+	int status = context_find_self(context);
+	struct trial trial;
+
+	if (status == 0)
+		status = context_plan_report(context, context->self, &problems);
+	if (status == 0) {
+		preflight_check(&context->machine, &context->plan, &context->facts,
+		    &context->source, &problems);
+		begin(&trial, context);
+		json_array_extend(trial.findings, problems.findings);
+		run(&trial);
+		status = print(&trial, arguments->json);
+		end(&trial);
+	}
+	problems_free(&problems);
+	context_free(context);
+	return status;
+}

@@ -1,0 +1,39 @@
+/*
+ * Who leads, since when, and who did before, by the nodes' checks. Every watcher keeps
+ * that, since the one node that would know best is often the one that has just failed.
+ * Once a second it asks the leader, or all controllers if it knows none. Never waits.
+ */
+#ifndef CMONHA_WATCH_LEADERSHIP_H
+#define CMONHA_WATCH_LEADERSHIP_H
+
+#include <jansson.h>
+#include <time.h>
+
+#include "cluster/cluster.h"
+
+/* Questions without a yes until a leader is none: sooner than CMON elects another. */
+#define LEADERSHIP_PATIENCE 2
+
+struct leadership {
+	char name[NAME_LENGTH + 1];   /* "": nobody leads */
+	char before[NAME_LENGTH + 1]; /* "": not known */
+	time_t since;
+	int unconfirmed;        /* questions since its last yes */
+	int events;             /* epoll(7): leadership_read() is due */
+	int sockets[NODES_MAX]; /* by node; -1: no question is open */
+};
+
+/* Goes on from the report of an earlier watcher, or NULL. */
+void leadership_open(struct leadership *leadership, const json_t *report);
+
+/* Once a second, from the address of `self`, at that port of the checks. */
+void leadership_ask(struct leadership *leadership, const struct cluster *cluster,
+    const struct node *self, int port);
+
+/* Takes the answers that have come. Returns whether another node leads, or none. */
+bool leadership_read(struct leadership *leadership, const struct cluster *cluster);
+
+/* {name, since, before}, each null if there is none; for json_decref(). */
+json_t *leadership_report(const struct leadership *leadership);
+
+#endif

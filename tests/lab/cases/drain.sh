@@ -1,0 +1,112 @@
+# shellcheck shell=bash
+# Planned work: drain and undrain, and every other orderly stop.
+# shellcheck source=changing.sh
+. "$LAB_DIR/cases/changing.sh"
+
+lo_is_clear() { [ -z "$(ip -n "$LAB_NS$1" -o address show dev lo to "$LAB_VIP")" ]; }
+
+gives_it_away() {
+	local session
+	begin_with ''
+	make_leader cc1
+	page cc1
+	nsenter --net="/run/netns/${LAB_NS}client" -- curl -s -m 60 "http://$LAB_VIP:81/stream" >/dev/null &
+	session=$!
+	wait_until 5 prints 'sessions\{.*"cc1"} [1-9]' cc1 curl -s http://127.0.0.1:9201/metrics
+	without_lost_packet exits 0 cc1 env SUDO_USER=alice cmonha-ui drain --for 2h --reason 'new <kernel>'
+	kill "$session" 2>/dev/null || true
+	said '^cc1 is drained by alice until .* UTC: new <kernel>$' '^the virtual IP is on cc[23]$' 'connections?: these people will have to log in again' \
+		'its controller leads.* 5 to 7.5 s'
+	! within 7 prints 'has the virtual IP|may not hold|FAULT' cc3 cmonha-ui status --cluster || wrong "it is reported as a problem"
+	wait_until 3 lo_is_clear cc1 || wrong "the address stays on lo"
+}
+
+is_seen() {
+	exits 0 cc1 cmonha-ui status
+	said '^  drained     by alice until .*: new <kernel>$'
+	exits 0 cc2 cmonha-ui status --cluster
+	said '^drained: cc1 by alice until'
+	exits 0 cc2 cmonha-ui status --cluster --monitoring
+	wait_until 3 prints 'cc1 is</dt><dd>drained<small>by alice until .*new &lt;kernel&gt;' cc2 curl -s http://127.0.0.1:9201/overview
+	exits 0 cc1 curl -s http://127.0.0.1:9201/metrics
+	said '^cmonha_drained 1' '^cmonha_drain_info\{author="alice",reason="new <kernel>"} 1' '^cmonha_drain_end_timestamp_seconds [0-9]{10}\.'
+	exits 0 cc1 curl -s http://127.0.0.1:9201/status
+	"$LAB_DIR/../validate" "$LAB_DIR/../../conf/status.schema.json" "$LAB_RUN/said"
+}
+
+# With preempt and the highest priority it would take the address at once.
+outlasts() {
+	make_leader cc2
+	edit_on "$(with 'preempt = yes')" cc1
+	exits 0 cc1 env DEBIAN_FRONTEND=noninteractive apt-get -y -q install --reinstall cmonha-ui
+	"$LAB" shutdown cc1 >/dev/null
+	"$LAB" boot cc1
+	serves cc1
+	! within 4 held_by cc1 || wrong "it has taken the address back"
+	exits 0 cc1 cmonha-ui undrain
+	wait_until 5 held_by cc1 || wrong "it stays out after undrain"
+	edit_on '' cc1
+}
+
+spares_the_last() {
+	all_stand_by
+	exits 0 cc2 cmonha-ui drain
+	node_exec cc3 systemctl stop cmonha-ui-keepalived
+	has_state cc3 stopped
+	exits 69 cc1 cmonha-ui drain
+	said 'no other proxy is healthy.*--force'
+	held_by cc1
+	exits 0 cc1 cmonha-ui drain --force
+	held_by ''
+	exits 0 cc1 cmonha-ui drain --force --for 2s
+	wait_until 8 held_by cc1 || wrong "the drain does not end by itself"
+	node_exec cc3 systemctl start cmonha-ui-keepalived
+	exits 0 cc2 sh -ec 'cmonha-ui remove; test ! -e /var/lib/cmonha-ui/drain; cmonha-ui apply'
+}
+
+# moves COMMAND...: on the active node.
+moves() {
+	local from
+	all_stand_by
+	from=$(holder)
+	without_lost_packet leaves "$from" node_exec "$from" "$@"
+	node_exec "$from" systemctl start cmonha-ui.target
+}
+leaves() {
+	"${@:2}"
+	wait_until 5 holder_is_not "$1" || wrong "the VIP is on: $(vip_holders | xargs)"
+	! node_on "$1" || wait_until 3 lo_is_clear "$1" || wrong "the address stays on lo"
+}
+
+reboots() {
+	local from
+	all_stand_by
+	from=$(holder)
+	without_lost_packet leaves "$from" "$LAB" shutdown "$from"
+	"$LAB" boot "$from"
+	serves "$from"
+	! socket_serves "$from" || wrong "the shutdown has taken the check from xinetd"
+}
+
+# What the cases above would see without the handover.
+crash_is_no_move() {
+	all_stand_by
+	knocked leaves "$(holder)" kill_unit "$(holder)" cmonha-ui-keepalived.service TERM
+	[ "$LOST" -gt 0 ]
+}
+
+applies() {
+	all_stand_by
+	without_lost_packet edit_on "$(with 'virtual_router_id = 77')" "$(holder)"
+	begin_with ''
+}
+
+t_run "drain: no new connection is lost, nothing is reported, and the answer says who will notice" gives_it_away
+t_run "drain: reason, author and end are in status, page and metrics" is_seen
+t_run "drain: it outlasts an apply, an upgrade and a reboot, until undrain" outlasts
+t_run "drain: the last healthy proxy needs --force; it ends in time, and with remove" spares_the_last
+t_run "a stop of the target loses no new connection" moves systemctl stop cmonha-ui.target
+t_run "nor does a restart of HAProxy" moves systemctl restart cmonha-ui-haproxy
+t_run "nor a reboot" reboots
+t_run "nor an apply for which keepalived starts over" applies
+t_run "but a keepalived that ends behind systemd's back does" crash_is_no_move

@@ -1,0 +1,85 @@
+/*
+ * The note of a drain, and which nodes could take over. The move is tested in the lab.
+ */
+#include "base/member.h"
+#include "host/drain.h"
+#include "reported.h"
+#include "scratch.h"
+
+#define NOTE "var/lib/cmonha-ui/drain"
+
+START_TEST(begins_and_ends)
+{
+	json_t *drain;
+
+	scratch_put(NOTE, "", 0644);
+	ck_assert_int_eq(
+	    drain_begin(scratch, "two\nlines \x1b[2J \xff", "alice", 3600), 0);
+	drain = drain_read(scratch);
+	ck_assert_str_eq(member_string(drain, "reason"), "two?lines ?[2J ?");
+	ck_assert_int_eq(json_integer_value(member(drain, "until")) -
+			     json_integer_value(member(drain, "since")),
+	    3600);
+	json_decref(drain);
+	for (int i = 0; i < 2; i++)
+		ck_assert_int_eq(drain_end(scratch), 0);
+	ck_assert(!drain_is_on(scratch) && !scratch_has(NOTE));
+}
+END_TEST
+
+static const char *const is_none_rows[] = {
+    "", "{", "[]", "{\"until\": 1}", "{\"until\": \"4102444800\"}"};
+
+START_TEST(is_none)
+{
+	scratch_put(NOTE, is_none_rows[_i], 0644);
+	ck_assert(!drain_is_on(scratch));
+}
+END_TEST
+
+#define PROXY(vrrp, server)                                                            \
+	",\"vrrp\":{\"state\":\"" vrrp "\"},\"haproxy\":{\"answers\":true,"            \
+	"\"servers\":[{\"name\":\"cc1\",\"state\":\"" server "\"}]}"
+
+static const struct {
+	const char *own, *other;
+	bool follows;
+} successor_rows[] = {
+    {PROXY("master", "up"), PROXY("backup", "up"), true},
+    {PROXY("backup", "up"), PROXY("master", "up"), true},
+    {PROXY("master", "up"), PROXY("fault", "up"), false},
+    {PROXY("master", "up"), PROXY("stopped", "up"), false},
+    {PROXY("master", "up"), PROXY("backup", "up") ",\"drain\":{}", false},
+    /* It reaches no web UI; during an election nobody does. */
+    {PROXY("master", "up"), PROXY("backup", "down"), false},
+    {PROXY("master", "down"), PROXY("backup", "down"), true},
+};
+
+START_TEST(successor)
+{
+	reported_answer(0, true, true, successor_rows[_i].own);
+	reported_silence(1, "no answer in time");
+	reported_answer(2, false, false, successor_rows[_i].other);
+	ck_assert_int_eq(judgement_has_successor(reported_cluster, reported_answers,
+			     reported_cluster->nodes),
+	    successor_rows[_i].follows);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("drain");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(cases, scratch_empty, NULL);
+	tcase_add_checked_fixture(cases, reported_begin, reported_end);
+	tcase_add_test(cases, begins_and_ends);
+	tcase_add_loop_test(
+	    cases, is_none, 0, sizeof(is_none_rows) / sizeof(is_none_rows[0]));
+	tcase_add_loop_test(
+	    cases, successor, 0, sizeof(successor_rows) / sizeof(successor_rows[0]));
+	suite_add_tcase(suite, cases);
+	return suite;
+}

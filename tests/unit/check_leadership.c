@@ -1,0 +1,87 @@
+/*
+ * Who leads and who did: as one watcher follows it, and by the reports of all.
+ */
+#include <poll.h>
+#include <unistd.h>
+
+#include "base/member.h"
+#include "fake_cmon.h"
+#include "reported.h"
+#include "unit.h"
+#include "watch/leadership.h"
+
+static struct leadership leadership;
+static int listener, port;
+
+/* A second in which cc1 has this role. */
+static void
+ask(const char *role)
+{
+	struct pollfd wait = {.fd = leadership.events, .events = POLLIN};
+	char request[64];
+	int client;
+
+	leadership_ask(&leadership, reported_cluster, reported_cluster->nodes, port);
+	client = accept(listener, NULL, NULL);
+	ck_assert_int_eq(poll(&wait, 1, PATIENCE), 1);
+	leadership_read(&leadership, reported_cluster);
+	ck_assert_int_gt(read(client, request, sizeof(request)), 0);
+	dprintf(client, "HTTP/1.1 200 OK\r\nX-Cmonha-Role: %s\r\n\r\n", role);
+	close(client);
+	ck_assert_int_eq(poll(&wait, 1, PATIENCE), 1);
+	leadership_read(&leadership, reported_cluster);
+}
+
+START_TEST(one_watcher)
+{
+	reported_cluster->node_count = 1;
+	address_parse("127.0.0.1", &reported_cluster->nodes[0].address);
+	listener = fake_cmon_listen("127.0.0.1", &port);
+	leadership_open(&leadership, NULL);
+	ask("leader");
+	ask("unknown");
+	ask("leader");
+	ck_assert_str_eq(leadership.name, "cc1");
+	ck_assert_str_eq(leadership.before, "");
+	ask("follower");
+	ck_assert_str_eq(leadership.name, "");
+	ck_assert_str_eq(leadership.before, "cc1");
+	ask("leader");
+	for (int i = 0; i <= LEADERSHIP_PATIENCE; i++) {
+		ck_assert_str_eq(leadership.name, "cc1");
+		ask("unknown");
+	}
+	ck_assert_str_eq(leadership.name, "");
+}
+END_TEST
+
+/* cc1 has booted since, and cc3 has not noticed yet. */
+START_TEST(all_watchers)
+{
+	json_t *found;
+
+	reported_answer(0, false, true, ",\"leader\":{\"name\":\"cc2\",\"since\":900}");
+	reported_answer(1, true, false,
+	    ",\"leader\":{\"name\":\"cc2\",\"since\":500,\"before\":\"cc1\"}");
+	reported_answer(2, false, false,
+	    ",\"leader\":{\"name\":\"cc1\",\"since\":100,\"before\":\"cc3\"}");
+	found = judgement_find_leadership(reported_cluster, reported_answers);
+	ck_assert_str_eq(member_string(found, "name"), "cc2");
+	ck_assert_str_eq(member_string(found, "before"), "cc1");
+	ck_assert_int_eq(json_integer_value(member(found, "since")), 500);
+	json_decref(found);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("leadership");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_checked_fixture(cases, reported_begin, reported_end);
+	tcase_add_test(cases, one_watcher);
+	tcase_add_test(cases, all_watchers);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
