@@ -1,6 +1,5 @@
 #include "apply/apply.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -307,8 +306,7 @@ remove_files(const struct machine *machine)
 enum apply_result
 apply_remove(const struct machine *machine)
 {
-	struct address loopback = {
-	    .family = AF_INET, .v4.s_addr = htonl(INADDR_LOOPBACK)};
+	struct address loopback = address_loopback();
 	int port = recovery_check_port(machine), result;
 	sigset_t signals;
 

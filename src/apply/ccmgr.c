@@ -1,6 +1,5 @@
 #include "apply/ccmgr.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -49,12 +48,11 @@ installed_read(const struct machine *machine, struct installed *installed)
 static void
 reload(const struct installed *installed)
 {
-	struct endpoint endpoint = {.address = {.family = AF_INET},
+	struct endpoint endpoint = {.address = address_loopback(),
 	    .port = installed->conf.port ? installed->conf.port : 443,
 	    .tls = true};
 	struct http_body body = {.limit = FILE_LIMIT};
 
-	endpoint.address.v4.s_addr = htonl(INADDR_LOOPBACK);
 	/* One that does not run reads its file when it starts. */
 	if (http_get(&endpoint, "/proxy/admin/reload", RELOAD_MS, &body) < 0 &&
 	    errno != ECONNREFUSED)

@@ -65,14 +65,13 @@ counts_adverts(const struct machine *machine)
 bool
 facts_keepalived_differs(const struct machine *machine)
 {
-	char *path = machine_path(machine, CONFIG_DIRECTORY "/keepalived.conf");
 	struct text content = {0};
-	bool differs = file_read(path, FILE_LIMIT, &content) == 0 &&
+	bool differs = file_read_below(machine->root,
+			   CONFIG_DIRECTORY "/keepalived.conf", &content) == 0 &&
 		       (strstr(text_string(&content), "down_timer_adverts") != NULL) !=
 			   counts_adverts(machine);
 
 	text_free(&content);
-	free(path);
 	return differs;
 }
 
@@ -129,8 +128,6 @@ find_passwords(const struct machine *machine, bool make, struct host_facts *fact
     struct problems *problems)
 {
 	char *path = machine_path(machine, PASSWORDS_FILE);
-	char *users = machine_path(machine, USERS_FILE);
-	char *haproxy_cfg = machine_path(machine, CONFIG_DIRECTORY "/haproxy.cfg");
 	struct problems own = {.file = path};
 	struct text installed = {0};
 	bool hashed = verifies_hashes(machine);
@@ -138,8 +135,8 @@ find_passwords(const struct machine *machine, bool make, struct host_facts *fact
 
 	if (found == 0 && make)
 		passwords_generate(&facts->passwords);
-	file_read(users, FILE_LIMIT, &installed);
-	file_read(haproxy_cfg, FILE_LIMIT, &installed);
+	file_read_below(machine->root, USERS_FILE, &installed);
+	file_read_below(machine->root, CONFIG_DIRECTORY "/haproxy.cfg", &installed);
 	if (found > 0 || (found == 0 && make)) {
 		passwords_credentials("admin", facts->passwords.admin, hashed,
 		    &installed, facts->admin_credentials);
@@ -150,8 +147,6 @@ find_passwords(const struct machine *machine, bool make, struct host_facts *fact
 	}
 	problems_append(problems, &own);
 	text_free(&installed);
-	free(haproxy_cfg);
-	free(users);
 	free(path);
 	return found < 0 ? FACTS_PASSWORDS : FACTS_DONE;
 }

@@ -280,7 +280,7 @@ list_problems(json_t *findings, json_t *warnings)
 
 json_t *
 node_status_collect(const struct machine *machine, const struct plan *plan,
-    const struct host_facts *facts, const struct text *source, struct problems *found)
+    const struct host_facts *facts, struct problems *found)
 {
 	json_t *findings = json_array(), *warnings = json_array();
 	json_t *check = query_check(plan, findings);
@@ -295,7 +295,7 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 		add_what_root_sees(plan, check, findings);
 	findings_add_missing(findings, member(state, "problems"));
 	findings_add_missing(findings, member(check, "problems"));
-	preflight_check(machine, plan, facts, source, found);
+	preflight_check(machine, plan, facts, found);
 	if (*plan->cluster->certificate && plan->self->roles & NODE_PROXY)
 		certificate_file_compare(machine, plan->cluster, plan->self,
 		    (struct place){.section = "ui", .key = "certificate"}, found);

@@ -30,12 +30,12 @@
  *	leadership       of overview/judgement.h; absent with `leader`
  *	drain            of host/drain.h, or null
  *
- * `source` is the cluster file's text; `found` has its name, and what was found wrong
+ * `found` has the cluster file's name, and what was found wrong
  * before, and is freed. Waits up to 1.5 s for cmonhachk, and as long as
  * preflight_check().
  */
 json_t *node_status_collect(const struct machine *machine, const struct plan *plan,
-    const struct host_facts *facts, const struct text *source, struct problems *found);
+    const struct host_facts *facts, struct problems *found);
 
 /* Where users open the UI: strings. Without a port, where nft(8) makes that work. */
 json_t *node_status_urls(const struct machine *machine, const struct cluster *cluster,

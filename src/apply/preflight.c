@@ -16,7 +16,6 @@
 #include "base/file.h"
 #include "base/listener_program.h"
 #include "base/network.h"
-#include "cluster/ini.h"
 #include "cluster/keys.h"
 #include "plan/template_age.h"
 #include "plan/vip.h"
@@ -27,23 +26,6 @@
 #define PIN_MS         1000
 #define XINETD_MS      2000
 #define XINETD_POLL_MS 20
-
-/* The key with its line; line 0, the file as a whole, if it has its default value. */
-static struct place
-find_place(const struct text *source, const char *section, const char *key)
-{
-	struct place place = {0, section, key};
-	struct problems ignored = {0};
-	struct ini ini;
-
-	ini_begin(&ini, source, &ignored);
-	while (!place.line && ini_next(&ini))
-		if (ini.key && strcmp(ini.section, section) == 0 &&
-		    strcmp(ini.key, key) == 0)
-			place.line = ini.number;
-	problems_free(&ignored);
-	return place;
-}
 
 static bool
 is_applied_port(const struct cluster *applied, int port)
@@ -106,12 +88,11 @@ check_pin(const struct cluster *cluster, const struct node *self, struct place p
 
 /* The key of this node if it is set there, else that of the cluster. */
 static struct place
-place_of_interface(const struct text *source, const struct node *self, char *label)
+place_of_interface(const struct cluster *cluster, const struct node *self, char *label)
 {
-	struct place place =
-	    find_place(source, section_label(SECTION_NODE, self, label), "interface");
+	struct place place = key_node_place(self, "interface", label);
 
-	return place.line ? place : find_place(source, "cluster", "interface");
+	return place.line ? place : key_place(cluster, SECTION_CLUSTER, "interface");
 }
 
 static void
@@ -288,8 +269,8 @@ check_services_file(const struct machine *machine, struct problems *problems)
 /* What listens for the check. `applied`: NULL if there is none. */
 static void
 check_check(const struct machine *machine, const struct plan *plan,
-    const struct cluster *applied, const struct text *source,
-    const struct trusted_users *users, struct problems *problems)
+    const struct cluster *applied, const struct trusted_users *users,
+    struct problems *problems)
 {
 	int port = plan->cluster->check_port;
 	bool has_file = machine_has(machine, XINETD_FILE);
@@ -302,13 +283,14 @@ check_check(const struct machine *machine, const struct plan *plan,
 	own |= former.port == port;
 	if (!own)
 		wait_for_xinetd(port);
-	ports_check(port, own, find_place(source, "check", "port"), users,
+	ports_check(port, own, key_place(plan->cluster, SECTION_CHECK, "port"), users,
 	    plan->self->roles & NODE_CONTROLLER ? problem_error : problem_warning,
 	    problems);
 	if (plan->services[SERVICE_XINETD])
 		xinetd_check(machine, problems);
 	else if (applied && has_file && plan->cluster->server == SERVER_AUTO)
-		problem_warning(problems, find_place(source, "check", "server"),
+		problem_warning(problems,
+		    key_place(plan->cluster, SECTION_CHECK, "server"),
 		    "xinetd, which serves the check, is not %s; \"cmonha-ui apply\" "
 		    "changes to systemd's socket",
 		    has_xinetd ? "enabled or its defaults do not let it"
@@ -317,15 +299,14 @@ check_check(const struct machine *machine, const struct plan *plan,
 
 int
 preflight_check(const struct machine *machine, const struct plan *plan,
-    const struct host_facts *facts, const struct text *source,
-    struct problems *problems)
+    const struct host_facts *facts, struct problems *problems)
 {
 	const struct cluster *cluster = plan->cluster;
 	const struct forward_list *forwards = &cluster->forwards;
 	bool proxy = facts->self->roles & NODE_PROXY;
 	bool controller = facts->self->roles & NODE_CONTROLLER;
-	struct place forward = find_place(source, "ui", "forward");
-	struct place vip = find_place(source, "cluster", "vip");
+	struct place forward = key_place(cluster, SECTION_UI, "forward");
+	struct place vip = key_place(cluster, SECTION_CLUSTER, "vip");
 	struct cluster *applied = allocate(sizeof(*applied));
 	char label[SECTION_LABEL_MAX];
 	size_t errors = problems->errors;
@@ -336,7 +317,7 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 	trusted_users_find(&users, cluster);
 	if (proxy) {
 		check_interface(
-		    facts, place_of_interface(source, facts->self, label), problems);
+		    facts, place_of_interface(cluster, facts->self, label), problems);
 		if (problems->errors == errors)
 			vip_check_subnets(cluster, facts, vip, problems);
 		/* An image does not have the interfaces of this host. */
@@ -345,7 +326,7 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 		    if_nametoindex(facts->interface))
 			vip_holder_check(cluster, own, facts, vip, problems);
 		check_patience(plan, facts,
-		    find_place(source, "cluster", "lost_adverts"), problems);
+		    key_place(cluster, SECTION_CLUSTER, "lost_adverts"), problems);
 		host_keepalived_check(machine, cluster->virtual_router_id, problems);
 		for (size_t i = 0; i < forwards->count; i++)
 			ports_check(forwards->at[i].listen,
@@ -353,18 +334,19 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 			    &users, problem_error, problems);
 		if (*cluster->certificate)
 			certificate_file_check(machine, cluster,
-			    find_place(source, "ui", "certificate"), problems);
+			    key_place(cluster, SECTION_UI, "certificate"), problems);
 		ports_check(cluster->stats, is_applied_port(own, cluster->stats),
-		    find_place(source, "ui", "stats"), &users, problem_error, problems);
+		    key_place(cluster, SECTION_UI, "stats"), &users, problem_error,
+		    problems);
 	}
-	check_check(machine, plan, own, source, &users, problems);
+	check_check(machine, plan, own, &users, problems);
 	if (machine->services)
-		check_units(plan, find_place(source, "check", "server"), problems);
+		check_units(
+		    plan, key_place(plan->cluster, SECTION_CHECK, "server"), problems);
 	check_services_file(machine, problems);
 	template_age_check(plan, facts, problems);
-	check_pin(cluster, facts->self,
-	    find_place(source, section_label(SECTION_NODE, facts->self, label), "pin"),
-	    problems);
+	check_pin(
+	    cluster, facts->self, key_node_place(facts->self, "pin", label), problems);
 	for (size_t i = 0; controller && i < forwards->count; i++)
 		if (!forwards->at[i].bytes && !forwards->at[i].found)
 			check_ui(facts->self, &forwards->at[i], forward, problems);

@@ -16,10 +16,9 @@
  * (up to 4 s for each forward); the controller must have the key of its pin (1 s).
  * xinetd's own file must let it serve the check, and no unit may be masked. Errors, and
  * warnings where it may be intended, are added to `problems` with the line of their
- * key, found in `source`, the cluster file's text. 0, or -1 for errors.
+ * key. 0, or -1 for errors.
  */
 int preflight_check(const struct machine *machine, const struct plan *plan,
-    const struct host_facts *facts, const struct text *source,
-    struct problems *problems);
+    const struct host_facts *facts, struct problems *problems);
 
 #endif

@@ -22,13 +22,12 @@
 static char *
 find_name(const struct machine *machine, const char *target, const char *before)
 {
-	char *path = machine_path(machine, target);
 	struct text content = {0};
 	const char *at = NULL;
 	char *name = NULL;
 	size_t length;
 
-	if (file_read(path, FILE_LIMIT, &content) == 0)
+	if (file_read_below(machine->root, target, &content) == 0)
 		at = strstr(text_string(&content), before);
 	if (at) {
 		at += strlen(before);
@@ -37,7 +36,6 @@ find_name(const struct machine *machine, const char *target, const char *before)
 			name = format_string("%.*s", (int)length, at);
 	}
 	text_free(&content);
-	free(path);
 	return name;
 }
 
@@ -100,16 +98,13 @@ add_listener_users(const struct machine *machine, struct text *defaults)
 void
 upgrade_find_defaults(const struct machine *machine, struct text *defaults)
 {
-	char *path = machine_path(machine, CLUSTER_DEFAULTS);
-
-	if (file_read(path, FILE_LIMIT, defaults) < 0 &&
+	if (file_read_below(machine->root, CLUSTER_DEFAULTS, defaults) < 0 &&
 	    !machine_has(machine, NODE_FILE)) {
 		text_addf(defaults,
 		    "# Made by the upgrade from version 0.1.0, for keys that the "
 		    "cluster file lacks.\n\n[ui]\nclient_connections = off\n");
 		add_listener_users(machine, defaults);
 	}
-	free(path);
 }
 
 /*

@@ -17,7 +17,8 @@ names_copy(const struct text *line, bool otherwise)
 {
 	if (!memmem(text_string(line), line->length, HAPROXY_CFG, strlen(HAPROXY_CFG)))
 		return otherwise;
-	return memmem(line->data, line->length, USERS_COPY, strlen(USERS_COPY)) != NULL;
+	return memmem(text_string(line), line->length, USERS_COPY,
+		   strlen(USERS_COPY)) != NULL;
 }
 
 /* At its next start, and now. `otherwise` for what cannot be found out. */

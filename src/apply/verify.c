@@ -1,6 +1,5 @@
 #include "apply/verify.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
@@ -179,14 +178,13 @@ keepalived_fault(const struct machine *machine, const struct plan *plan, pid_t b
 static const char *
 leader_fault(const struct machine *machine, const struct plan *plan, pid_t before)
 {
-	struct address loopback = {.family = AF_INET};
+	struct address loopback = address_loopback();
 	int fd;
 
 	(void)machine;
 	(void)before;
 	if (!service_is_active(SERVICE_LEADER))
 		return "it is not running";
-	loopback.v4.s_addr = htonl(INADDR_LOOPBACK);
 	fd = network_connect(
 	    &loopback, plan->cluster->leader_port, clock_now() + CONNECT_MS);
 	if (fd < 0)
@@ -318,11 +316,10 @@ verify_check_stopped(const struct address *address, int port, int milliseconds)
 void
 verify_port_free(int port, int milliseconds)
 {
-	struct address loopback = {.family = AF_INET};
+	struct address loopback = address_loopback();
 	clock_ms_t deadline = clock_now() + milliseconds;
 	const char *reason;
 
-	loopback.v4.s_addr = htonl(INADDR_LOOPBACK);
 	while (port && listener_is_there(&loopback, port) && clock_left(deadline) > 0) {
 		json_decref(verify_query_check(&loopback, port, RETRY_MS, &reason));
 		poll(NULL, 0, RETRY_MS);

@@ -98,6 +98,12 @@ address_bytes(const struct address *address)
 	return address->v6.s6_addr;
 }
 
+struct address
+address_loopback(void)
+{
+	return (struct address){.family = AF_INET, .v4.s_addr = htonl(INADDR_LOOPBACK)};
+}
+
 bool
 address_equal(const struct address *a, const struct address *b)
 {

@@ -34,6 +34,9 @@ const char *prefix_format(const struct prefix *prefix, char *buffer);
 /* As in a URL, RFC 3986 3.2.2: an IPv6 address in brackets. */
 const char *address_format_url(const struct address *address, char *buffer);
 
+/* 127.0.0.1 */
+struct address address_loopback(void);
+
 bool address_equal(const struct address *a, const struct address *b);
 bool address_is_loopback(const struct address *address);
 /*

@@ -67,6 +67,17 @@ directory_of(const char *path)
 	return format_string("%.*s", (int)(slash - path), path);
 }
 
+int
+file_read_below(const char *root, const char *name, struct text *content)
+{
+	char *path = format_string("%s%s", root, name);
+	int result = file_read(path, FILE_LIMIT, content), kept_errno = errno;
+
+	free(path);
+	errno = kept_errno;
+	return result;
+}
+
 char *
 file_read_line(const char *root, const char *name, size_t limit)
 {

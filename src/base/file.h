@@ -21,8 +21,11 @@
  */
 int file_read(const char *path, size_t limit, struct text *content);
 
+/* The same of `name` below the directory `root` ("": this machine), to FILE_LIMIT. */
+int file_read_below(const char *root, const char *name, struct text *content);
+
 /*
- * The first line of the file `name` below the directory `root` ("": this machine),
+ * The first line of such a file,
  * without its end; allocated, and the caller frees it. NULL with errno as file_read().
  */
 char *file_read_line(const char *root, const char *name, size_t limit);

@@ -124,23 +124,13 @@ vrrp_interface(const char *root)
 	return number > 0 ? (unsigned)number : 0;
 }
 
-static int
-read_whole(const char *root, const char *target, struct text *content)
-{
-	char *path = format_string("%s%s", root, target);
-	int result = file_read(path, FILE_LIMIT, content);
-
-	free(path);
-	return result;
-}
-
 void
 vrrp_keep_instance(const char *root)
 {
 	char *path = format_string("%s%s", root, LOADED);
 	struct text content = {0};
 
-	if (read_whole(root, CONFIGURED, &content) < 0 ||
+	if (file_read_below(root, CONFIGURED, &content) < 0 ||
 	    file_replace(path, &content, 0600) < 0)
 		unlink(path);
 	text_free(&content);
@@ -153,8 +143,8 @@ vrrp_read_instance(const char *root, struct vrrp_instance *instance)
 {
 	struct text content = {0};
 
-	if (read_whole(root, LOADED, &content) < 0)
-		read_whole(root, CONFIGURED, &content);
+	if (file_read_below(root, LOADED, &content) < 0)
+		file_read_below(root, CONFIGURED, &content);
 	vrrp_instance_parse(text_string(&content), instance);
 	text_free(&content);
 }

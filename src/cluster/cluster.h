@@ -49,6 +49,8 @@ struct local_addresses; /* base/network.h */
 #define USERS_LENGTH 255
 #define NAME_LENGTH  63 /* of a node: one label of a host name, RFC 1035 2.3.4 */
 
+#define KEYS_MAX 40 /* rows of keys.c */
+
 enum node_role { NODE_CONTROLLER = 1, NODE_PROXY = 2 };
 enum check_server { SERVER_AUTO, SERVER_XINETD, SERVER_SYSTEMD };
 enum source { SOURCE_AUTO, SOURCE_RPC, SOURCE_S9S };
@@ -97,6 +99,7 @@ struct node {
 	int priority;                /* VRRP, 1-254; never 0 after cluster_read() */
 	unsigned roles;              /* of enum node_role */
 	int line;                    /* of its section in the file */
+	int key_lines[KEYS_MAX];     /* of its keys, see key_node_place() */
 	/* Of its controller's key, as pins_parse() makes them; "": any key. */
 	char pins[PINS_LENGTH + 1];
 };
@@ -139,7 +142,8 @@ struct cluster {
 
 	struct node nodes[NODES_MAX];
 	size_t node_count;
-	char checksum[17]; /* FNV-1a of the file's bytes, 16 hexadecimal digits */
+	int key_lines[KEYS_MAX]; /* see key_place() */
+	char checksum[17];       /* FNV-1a of the file's bytes, 16 hexadecimal digits */
 };
 
 /* --- reader.c: from text to the struct --- */

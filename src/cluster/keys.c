@@ -1,301 +1,14 @@
 #include "cluster/keys.h"
 
 #include <assert.h>
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
-#include "base/value.h"
+#include "cluster/key_parsers.h"
 
 /* Bytes of an invalid value that its message repeats; KEY_REASON_MAX holds the rest. */
 #define VALUE_SHOWN 200
-
-/* Of a list, whose other items are kept. */
-static const char *
-first_reason(const char *first, const char *next)
-{
-	return first ? first : next;
-}
-
-/* What the programs and protocols behind the numbers can hold, whatever is allowed. */
-#define HOUR_MS (60 * 60 * 1000)
-
-static const char *
-keep_number(const struct key *key, int64_t number, void *field)
-{
-	*(int *)field = (int)number;
-	return number < key->low || number > key->high ? "is out of range" : NULL;
-}
-
-/* In VRRP a byte. */
-static const char *
-parse_number(const struct key *key, char *value, void *field)
-{
-	int most = key->high <= UINT8_MAX ? UINT8_MAX : UINT16_MAX;
-	int64_t number;
-	const char *reason = value_number(value, 1, most, &number);
-
-	return reason ? reason : keep_number(key, number, field);
-}
-
-static const char *
-parse_duration(const struct key *key, char *value, void *field)
-{
-	int64_t number;
-	const char *reason = value_duration(value, 1, HOUR_MS, &number);
-
-	return reason ? reason : keep_number(key, number, field);
-}
-
-static const char *
-parse_bool(const struct key *key, char *value, void *field)
-{
-	(void)key;
-	return value_bool(value, field);
-}
-
-static const char *
-parse_number_or_off(const struct key *key, char *value, void *field)
-{
-	if (strcasecmp(value, "off") == 0 || strcasecmp(value, "no") == 0) {
-		*(int *)field = 0;
-		return NULL;
-	}
-	return parse_number(key, value, field);
-}
-
-/* One of the words in key->form. key->low is the number of the first, and 0 comes after
- * the last. */
-static const char *
-parse_word(const struct key *key, char *value, void *field)
-{
-	int count = 0, found = -1;
-	char words[64], *rest;
-
-	snprintf(words, sizeof(words), "%s", key->form);
-	for (char *word = strtok_r(words, " |", &rest); word;
-	     word = strtok_r(NULL, " |", &rest), count++)
-		if (strcasecmp(value, word) == 0)
-			found = count;
-	if (found < 0)
-		return "is not an allowed word";
-	*(int *)field = (found + key->low) % count;
-	return NULL;
-}
-
-static const char *
-add_prefix(char *item, struct prefix_list *list)
-{
-	const char *reason;
-
-	if (list->count == ALLOWED_MAX)
-		return "has too many items";
-	reason = prefix_parse(item, &list->at[list->count]);
-	if (!reason)
-		list->count++;
-	return reason;
-}
-
-static const char *
-parse_prefixes(const struct key *key, char *value, void *field)
-{
-	struct prefix_list list = {.count = 0};
-	const char *reason = NULL;
-	char *item;
-
-	if (!*value)
-		value = NULL;
-	while ((item = value_next_item(&value)))
-		reason = first_reason(reason, add_prefix(item, &list));
-	if (list.count > (size_t)key->high)
-		reason = first_reason(reason, "has too many items");
-	if (list.count < (size_t)key->low)
-		reason = first_reason(reason, "must not be empty");
-	if (list.count || !reason)
-		*(struct prefix_list *)field = list;
-	return reason;
-}
-
-/* Clients are compared as what they are: an IPv4 client of an IPv6 socket as IPv4. */
-static const char *
-parse_clients(const struct key *key, char *value, void *field)
-{
-	struct prefix_list *list = field;
-	const char *reason = parse_prefixes(key, value, field);
-
-	for (size_t i = 0; i < list->count; i++)
-		reason = first_reason(reason, prefix_unmap(&list->at[i]));
-	return reason;
-}
-
-/* On these ports the web server speaks TLS, so HAProxy cannot send a page itself. */
-static bool
-is_tls_port(int port)
-{
-	return port == 443 || port == 8443 || port == 9443 || port == 19051;
-}
-
-/* The port stays 0 if there is none. */
-static const char *
-parse_forward(char *item, struct forward *forward)
-{
-	char *protocol = strchr(item, '/');
-	char *colon = strchr(item, ':');
-	int64_t listen, port;
-
-	if (protocol)
-		*protocol++ = '\0';
-	if (!colon)
-		return "must be LISTEN:PORT";
-	*colon = '\0';
-	if (value_number(item, 1, 65535, &listen) ||
-	    value_number(colon + 1, 1, 65535, &port))
-		return "has an invalid port";
-	*forward = (struct forward){.listen = (int)listen, .port = (int)port};
-	forward->http = !is_tls_port(forward->port);
-	if (!protocol)
-		return NULL;
-	if (strcasecmp(protocol, "http") != 0 && strcasecmp(protocol, "tcp") != 0)
-		return "has an unknown protocol";
-	forward->bytes = strcasecmp(protocol, "tcp") == 0;
-	forward->http = !forward->bytes;
-	return NULL;
-}
-
-static const char *
-parse_forwards(const struct key *key, char *value, void *field)
-{
-	struct forward_list list = {.count = 0};
-	const char *reason = NULL;
-	char *item;
-
-	(void)key;
-	while ((item = value_next_item(&value))) {
-		struct forward forward = {.port = 0};
-
-		reason = first_reason(reason, parse_forward(item, &forward));
-		if (list.count == FORWARDS_MAX)
-			reason = first_reason(reason, "has too many items");
-		else if (forward.port)
-			list.at[list.count++] = forward;
-	}
-	if (list.count)
-		*(struct forward_list *)field = list;
-	return reason;
-}
-
-static const char *
-parse_interface(const struct key *key, char *value, void *field)
-{
-	size_t length = strlen(value);
-
-	(void)key;
-	if (length >= IF_NAMESIZE)
-		return "is too long for an interface name";
-	/* The kernel accepts almost any byte; keepalived.conf and JSON do not. */
-	for (const char *at = value; *at; at++)
-		if (*at <= ' ' || *at > '~')
-			return "is not an interface name";
-	memcpy(field, value, length + 1);
-	if (strchr(value, '@'))
-		return "is not an interface name: leave out \"@\" and what follows";
-	if (strchr(value, ':'))
-		return "is the label of an address: leave out \":\" and what follows";
-	return strpbrk(value, "/\"'{}#!") ? "is not an interface name" : NULL;
-}
-
-/* Names of accounts, useradd(8), or their numbers; which of them exist is not asked. */
-static const char *
-parse_users(const struct key *key, char *value, void *field)
-{
-	struct text list = {0};
-	const char *reason = NULL;
-	char *item;
-
-	(void)key;
-	while (value && *value && (item = value_next_item(&value))) {
-		for (const char *at = item; *at; at++)
-			if (!isalnum((unsigned char)*at) && !strchr("._-", *at))
-				reason =
-				    first_reason(reason, "has an invalid user name");
-		/* Never a part of a name: that would be another user. */
-		if (list.length + 1 + strlen(item) > USERS_LENGTH)
-			reason = first_reason(reason, "is too long");
-		else
-			text_addf(&list, "%s%s", list.length ? "," : "", item);
-	}
-	snprintf(field, USERS_LENGTH + 1, "%s", text_string(&list));
-	text_free(&list);
-	return reason;
-}
-
-static const char *
-parse_directory(const struct key *key, char *value, void *field)
-{
-	size_t length = strlen(value);
-
-	(void)key;
-	if (*value != '/' || length >= PATH_MAX)
-		return "must be an absolute path";
-	memcpy(field, value, length + 1);
-	return NULL;
-}
-
-/* As one word of HAProxy's language. */
-static const char *
-parse_file(const struct key *key, char *value, void *field)
-{
-	size_t length = strlen(value);
-
-	(void)key;
-	if ((length && *value != '/') || length >= PATH_MAX)
-		return "must be an absolute path";
-	for (const char *at = value; *at; at++)
-		if (*at <= ' ' || *at > '~' || strchr("\"'#\\$", *at))
-			return "has a blank, a quote or another sign that no path here can have";
-	memcpy(field, value, length + 1);
-	return NULL;
-}
-
-static const char *
-parse_address(const struct key *key, char *value, void *field)
-{
-	struct address *address = field;
-	const char *reason = address_parse(value, address);
-
-	(void)key;
-	return reason ? reason : address_unusable(address);
-}
-
-static const char *
-parse_roles(const struct key *key, char *value, void *field)
-{
-	const char *reason = NULL;
-	unsigned roles = 0;
-	char *item;
-
-	(void)key;
-	while ((item = value_next_item(&value))) {
-		if (strcasecmp(item, "controller") == 0)
-			roles |= NODE_CONTROLLER;
-		else if (strcasecmp(item, "proxy") == 0)
-			roles |= NODE_PROXY;
-		else
-			reason = "must contain only controller and proxy";
-	}
-	if (roles)
-		*(unsigned *)field = roles;
-	return reason;
-}
-
-static const char *
-parse_pins(const struct key *key, char *value, void *field)
-{
-	(void)key;
-	return pins_parse(value, field);
-}
 
 #define IN_CLUSTER(field)                                                              \
 	offsetof(struct cluster, field), sizeof(((struct cluster *)0)->field)
@@ -303,35 +16,35 @@ parse_pins(const struct key *key, char *value, void *field)
 
 /* clang-format off */
 const struct key keys[] = {
-{SECTION_CLUSTER, "vip", parse_prefixes, IN_CLUSTER(vips), NULL, NULL, 1, VIPS_MAX,
+{SECTION_CLUSTER, "vip", key_parse_prefixes, IN_CLUSTER(vips), NULL, NULL, 1, VIPS_MAX,
 	"ADDRESS[/LENGTH], comma list",
 	"Virtual IP addresses of the UI, IPv4 or IPv6. Each must be unused, and should "
 	"be in a subnet of the interface.\n"
 	"LENGTH is the prefix length of that subnet, not 32, and defaults to the "
 	"longest match on the interface. At least one address must be of the proxy "
 	"nodes' family, over which VRRP runs; the others move with it."},
-{SECTION_CLUSTER, "interface", parse_interface, IN_CLUSTER(interface), "",
+{SECTION_CLUSTER, "interface", key_parse_interface, IN_CLUSTER(interface), "",
 	"the interface that has the node's address", 0, 0, "NAME",
 	"Network interface of the virtual IP. A [node] section can override it.\n"
 	"It must be set in order to render the files of other nodes."},
-{SECTION_CLUSTER, "virtual_router_id", parse_number, IN_CLUSTER(virtual_router_id), "51",
+{SECTION_CLUSTER, "virtual_router_id", key_parse_number, IN_CLUSTER(virtual_router_id), "51",
 	NULL, 1, 255, "NUMBER",
 	"VRRP virtual router ID. Must be unique on the network segment: two clusters "
 	"with the same ID disturb each other."},
-{SECTION_CLUSTER, "advert_interval", parse_duration, IN_CLUSTER(advert_interval), "350ms",
+{SECTION_CLUSTER, "advert_interval", key_parse_duration, IN_CLUSTER(advert_interval), "350ms",
 	"350ms; 70ms if lost_adverts is set", 50, 10000, "DURATION, a multiple of 10ms",
 	"VRRP advertisement interval. With lost_adverts, it sets how long the active "
 	"node may be silent; see TIMING in cmonha-ui(7)."},
-{SECTION_CLUSTER, "lost_adverts", parse_number, IN_CLUSTER(lost_adverts), "6",
+{SECTION_CLUSTER, "lost_adverts", key_parse_number, IN_CLUSTER(lost_adverts), "6",
 	"6; 5 if advert_interval is set", 2, 20, "NUMBER",
 	"How many consecutive advertisements may be lost without a failover.\n"
 	"Many short intervals tolerate loss better than a few long ones. keepalived "
 	"before 2.2.3 always waits for three, so its interval is stretched to match. "
 	"Beside newer versions that holds only with lost_adverts = 2."},
-{SECTION_CLUSTER, "preempt", parse_bool, IN_CLUSTER(preempt), "no", NULL, 0, 0, "yes | no",
+{SECTION_CLUSTER, "preempt", key_parse_bool, IN_CLUSTER(preempt), "no", NULL, 0, 0, "yes | no",
 	"Whether a returning node with a higher priority takes the virtual IP back. "
 	"Each move closes the users' connections."},
-{SECTION_UI, "forward", parse_forwards, IN_CLUSTER(forwards), "81:80",
+{SECTION_UI, "forward", key_parse_forwards, IN_CLUSTER(forwards), "81:80",
 	"port 81; TLS goes to port 443, plain HTTP to port 80", 0, 0,
 	"LISTEN:PORT[/http|/tcp], comma list",
 	"Only needed for a UI on unusual ports, or for other services. HAProxy listens "
@@ -345,7 +58,7 @@ const struct key keys[] = {
 	"to HTTPS, except for 8443.\n"
 	"LISTEN ports must differ from each other, from stats and, where a node has "
 	"both roles, from every PORT. Neither may be a port of [check]."},
-{SECTION_UI, "show", parse_word, IN_CLUSTER(show), "auto", NULL, 0, 0,
+{SECTION_UI, "show", key_parse_word, IN_CLUSTER(show), "auto", NULL, 0, 0,
 	"leader | any | auto",
 	"Which nodes get users. leader: only the leader of CMON HA. any: every node "
 	"whose controller and UI respond. auto: every node whose UI shows the cluster's "
@@ -353,17 +66,17 @@ const struct key keys[] = {
 	"That is the leader, every node that uses follow, every member of a controller "
 	"pool, or a standalone controller. Each client address stays on one node for as "
 	"long as it can serve."},
-{SECTION_UI, "follow", parse_bool, IN_CLUSTER(follow), "no", NULL, 0, 0, "yes | no",
+{SECTION_UI, "follow", key_parse_bool, IN_CLUSTER(follow), "no", NULL, 0, 0, "yes | no",
 	"Whether every node's web UI (ccmgr 2.4 or later) is pointed at the leader's "
 	"controller, so that users stay logged in when the leader changes.\n"
 	"Otherwise, and with an older UI, users are sent to the leader's node. New "
 	"cluster files say yes; upgrades never change it, and \"cmonha-ui remove\" "
 	"undoes it. It has no effect with show = any."},
-{SECTION_UI, "leader_port", parse_number, IN_CLUSTER(leader_port), "10001", NULL, 1, 65535,
+{SECTION_UI, "leader_port", key_parse_number, IN_CLUSTER(leader_port), "10001", NULL, 1, 65535,
 	"PORT",
 	"TLS port on 127.0.0.1 that leads to the leader's controller, with follow = "
 	"yes. The web UI uses it, and so can the s9s client."},
-{SECTION_UI, "certificate", parse_file, IN_CLUSTER(certificate), "",
+{SECTION_UI, "certificate", key_parse_file, IN_CLUSTER(certificate), "",
 	"none, users see the certificate of their node", 0, 0, "FILE",
 	"PEM file with the certificate, chain and key for the virtual IP, the same on "
 	"every node. HAProxy then terminates TLS and sets X-Forwarded-For.\n"
@@ -372,111 +85,111 @@ const struct key keys[] = {
 	"cmonha-ui-haproxy\" on each node. \"cmonha-ui status\" warns if the "
 	"certificate expires within 30 days, does not match its key, or differs between "
 	"nodes."},
-{SECTION_UI, "client_connections", parse_number_or_off, IN_CLUSTER(client_connections),
+{SECTION_UI, "client_connections", key_parse_number_or_off, IN_CLUSTER(client_connections),
 	"250", NULL, 10, 4000, "NUMBER | off",
 	"Connections per client address (IPv6: per /64) to each forward; further ones "
 	"are closed. Raise it if many users share an address.\n"
 	"A browser opens up to 6, and HAProxy accepts 8192 in total."},
-{SECTION_UI, "request_timeout", parse_duration, IN_CLUSTER(request_timeout), "10s", NULL,
+{SECTION_UI, "request_timeout", key_parse_duration, IN_CLUSTER(request_timeout), "10s", NULL,
 	1000, 60000, "DURATION",
 	"How long a client may take to send its request header or TLS hello. Slower "
 	"clients, and other protocols, never reach the UI."},
-{SECTION_UI, "stats", parse_number_or_off, IN_CLUSTER(stats), "9600", NULL, 1, 65535,
+{SECTION_UI, "stats", key_parse_number_or_off, IN_CLUSTER(stats), "9600", NULL, 1, 65535,
 	"PORT | off",
 	"Port of the cluster page, with HAProxy's statistics at /haproxy. Log in as "
 	"admin or stats; the passwords are in /etc/cmonha-ui/stats.passwords.\n"
 	"The port accepts 100 connections, 20 per client."},
-{SECTION_UI, "stats_bind", parse_word, IN_CLUSTER(stats_bind), "any", NULL, 0, 0,
+{SECTION_UI, "stats_bind", key_parse_word, IN_CLUSTER(stats_bind), "any", NULL, 0, 0,
 	"any | node | localhost",
 	"Where the cluster page listens: on all addresses including the virtual IP, on "
 	"the node's own, or on loopback.\n"
 	"With node, HAProxy cannot start until the node has its address."},
-{SECTION_UI, "stats_admin", parse_bool, IN_CLUSTER(stats_admin), "no", NULL, 0, 0,
+{SECTION_UI, "stats_admin", key_parse_bool, IN_CLUSTER(stats_admin), "no", NULL, 0, 0,
 	"yes | no",
 	"Whether admin can disable and enable servers on the statistics page.\n"
 	"Cross-origin requests are refused."},
-{SECTION_UI, "cut_sessions", parse_bool, IN_CLUSTER(cut_sessions), "yes", NULL, 0, 0,
+{SECTION_UI, "cut_sessions", key_parse_bool, IN_CLUSTER(cut_sessions), "yes", NULL, 0, 0,
 	"yes | no",
 	"Whether connections to a node are closed when it is marked DOWN, so that "
 	"nobody keeps working on a former leader.\n"
 	"With no, they last until they are closed or idle for three hours. A reload of "
 	"HAProxy ends old connections after 5 seconds, or with no after 5 minutes."},
-{SECTION_CHECK, "port", parse_number, IN_CLUSTER(check_port), "9201", NULL, 1, 65535, "PORT",
+{SECTION_CHECK, "port", key_parse_number, IN_CLUSTER(check_port), "9201", NULL, 1, 65535, "PORT",
 	"Port of cmonhachk on every node.\n"
 	"A proxy-only node still serves users if this port is taken."},
-{SECTION_CHECK, "server", parse_word, IN_CLUSTER(server), "auto", NULL, 1, 0,
+{SECTION_CHECK, "server", key_parse_word, IN_CLUSTER(server), "auto", NULL, 1, 0,
 	"xinetd | systemd | auto",
 	"What listens on that port and starts cmonhachk. auto: xinetd where it is "
 	"installed, enabled and usable, otherwise systemd.\n"
 	"With auto, systemd takes over when xinetd is removed; a newly installed xinetd "
 	"is used from the next apply. With xinetd, apply enables xinetd if necessary, "
 	"and remove disables it again."},
-{SECTION_CHECK, "source", parse_word, IN_CLUSTER(source), "auto", NULL, 1, 0,
+{SECTION_CHECK, "source", key_parse_word, IN_CLUSTER(source), "auto", NULL, 1, 0,
 	"rpc | s9s | auto",
 	"Where the role comes from: an RPC ping, which needs no login, or the s9s "
 	"client. auto: s9s only if the RPC reply cannot be understood.\n"
 	"That covers the reasons malformed, no-status, unknown-status and redirected, "
 	"if s9s is installed. It runs at most once a second, so changes are noticed "
 	"later."},
-{SECTION_CHECK, "interval", parse_duration, IN_CLUSTER(interval), "250ms", NULL, 100, 60000,
+{SECTION_CHECK, "interval", key_parse_duration, IN_CLUSTER(interval), "250ms", NULL, 100, 60000,
 	"DURATION",
 	"How often each HAProxy checks each controller node; see TIMING in "
 	"cmonha-ui(7)."},
-{SECTION_CHECK, "deadline", parse_duration, IN_CLUSTER(deadline), "800ms", NULL, 100, 10000,
+{SECTION_CHECK, "deadline", key_parse_duration, IN_CLUSTER(deadline), "800ms", NULL, 100, 10000,
 	"DURATION",
 	"Maximum response time of cmonhachk. A slower controller fails the check."},
-{SECTION_CHECK, "quorum", parse_bool, IN_CLUSTER(quorum), "yes", NULL, 0, 0, "yes | no",
+{SECTION_CHECK, "quorum", key_parse_bool, IN_CLUSTER(quorum), "yes", NULL, 0, 0, "yes | no",
 	"Whether a leader must reach a majority of the controllers, itself included. "
 	"This keeps users off an isolated leader.\n"
 	"With two controllers, losing either one leaves no leader. Add a third, or set "
 	"no and accept that users may reach the wrong side of a network split. Two "
 	"leaders that can reach each other are rejected either way."},
-{SECTION_CHECK, "rpc_port", parse_number, IN_CLUSTER(rpc_port), "9501", NULL, 1, 65535,
+{SECTION_CHECK, "rpc_port", key_parse_number, IN_CLUSTER(rpc_port), "9501", NULL, 1, 65535,
 	"PORT",
 	"TLS port of the controllers' RPC interface."},
-{SECTION_CHECK, "allow", parse_clients, IN_CLUSTER(allow), "", "none", 0, ALLOWED_MAX,
+{SECTION_CHECK, "allow", key_parse_clients, IN_CLUSTER(allow), "", "none", 0, ALLOWED_MAX,
 	"ADDRESS[/LENGTH], comma list",
 	"Additional clients that may query cmonhachk, such as your monitoring.\n"
 	"The nodes, the virtual IPs and the local host are always allowed; with an "
 	"unusable cluster file, only the local host is. 0.0.0.0/0 and ::/0 admit a "
 	"whole family, and IPv4-mapped addresses count as IPv4."},
-{SECTION_CHECK, "listener_users", parse_users, IN_CLUSTER(listener_users), "s9s_cc",
+{SECTION_CHECK, "listener_users", key_parse_users, IN_CLUSTER(listener_users), "s9s_cc",
 	NULL, 0, 0, "USER, comma list",
 	"Users besides root whose programs may listen on controller and UI ports above "
 	"1023. s9s_cc runs ClusterControl's web server, cmon-proxy.\n"
 	"Any other listener takes the node out of service, since a local account could "
 	"impersonate a stopped controller. Give names or numbers; unknown users are "
 	"ignored."},
-{SECTION_CHECK, "s9s_home", parse_directory, IN_CLUSTER(s9s_home), "/var/lib/cmonha-ui",
+{SECTION_CHECK, "s9s_home", key_parse_directory, IN_CLUSTER(s9s_home), "/var/lib/cmonha-ui",
 	NULL, 0, 0, "DIRECTORY",
 	"Home directory of the s9s client, with .s9s/s9s.conf and its keys. It must be "
 	"absolute, and readable by the user cmonha-ui."},
-{SECTION_CHECK, "services_line", parse_bool, IN_CLUSTER(services_line), "yes", NULL, 0, 0,
+{SECTION_CHECK, "services_line", key_parse_bool, IN_CLUSTER(services_line), "yes", NULL, 0, 0,
 	"yes | no",
 	"Whether \"cmonhachk PORT/tcp\" is added to /etc/services. Nothing depends on "
 	"it.\n"
 	"With no, an added line is removed; your own is never touched. On Debian, an "
 	"upgrade of netbase may ask about the changed file, so give unattended upgrades "
 	"the dpkg options --force-confdef and --force-confold."},
-{SECTION_NODE, "address", parse_address, IN_NODE(address), NULL, NULL, 0, 0, "ADDRESS",
+{SECTION_NODE, "address", key_parse_address, IN_NODE(address), NULL, NULL, 0, 0, "ADDRESS",
 	"The node's own IPv4 or IPv6 address, not a host name. Each host finds its "
 	"section by it.\n"
 	"Addresses must be distinct, and those of proxy nodes of one family. If any "
 	"address in the file is IPv6, HAProxy and cmonhachk listen on both families."},
-{SECTION_NODE, "priority", parse_number, IN_NODE(priority), "",
+{SECTION_NODE, "priority", key_parse_number, IN_NODE(priority), "",
 	"180, 140, 100 and so on; closer for six proxies or more", 1, 254, "NUMBER",
 	"VRRP priority: among the available proxy nodes, the highest wins an election.\n"
 	"Priorities must be distinct; with close ones, two nodes may briefly be active. "
 	"The defaults follow the order of the file, and avoid values set for other "
 	"nodes."},
-{SECTION_NODE, "interface", parse_interface, IN_NODE(interface), "", "that of [cluster]", 0,
+{SECTION_NODE, "interface", key_parse_interface, IN_NODE(interface), "", "that of [cluster]", 0,
 	0, "NAME",
 	"Network interface of the virtual IP on this node."},
-{SECTION_NODE, "roles", parse_roles, IN_NODE(roles), "controller, proxy", NULL, 0, 0,
+{SECTION_NODE, "roles", key_parse_roles, IN_NODE(roles), "controller, proxy", NULL, 0, 0,
 	"controller, proxy",
 	"A controller runs CMON and its UI; a proxy runs HAProxy and keepalived.\n"
 	"A cluster needs at least one of each, and two proxies for failover."},
-{SECTION_NODE, "pin", parse_pins, IN_NODE(pins), "", "none, any key is accepted", 0, 0,
+{SECTION_NODE, "pin", key_parse_pins, IN_NODE(pins), "", "none, any key is accepted", 0, 0,
 	"sha256//HASH, comma list",
 	"Public key of this node's controller, as \"cmonha-ui pins\" prints it and curl "
 	"--pinnedpubkey takes it. The other nodes ignore a controller with any other "
@@ -530,9 +243,10 @@ key_find(enum section section, const char *name)
 static const char *
 format_range(const struct key *key, const char *label, char buffer[RANGE_MAX])
 {
-	const char *unit = key->parse == parse_duration ? "ms" : "";
+	const char *unit = key->parse == key_parse_duration ? "ms" : "";
 
-	if (!*unit && key->parse != parse_number && key->parse != parse_number_or_off)
+	if (!*unit && key->parse != key_parse_number &&
+	    key->parse != key_parse_number_or_off)
 		return "";
 	snprintf(buffer, RANGE_MAX, "%s%d%s to %d%s", label, key->low, unit, key->high,
 	    unit);
@@ -610,24 +324,27 @@ keys_explain(struct text *text)
 }
 
 int *
-key_line_of(struct key_lines *lines, const struct cluster *cluster,
-    const struct node *node, const struct key *key)
+key_line(struct cluster *cluster, struct node *node, const struct key *key)
 {
-	return node ? &lines->node_keys[node - cluster->nodes][key - keys]
-		    : &lines->keys[key - keys];
+	return &(node ? node->key_lines : cluster->key_lines)[key - keys];
 }
 
-int
-key_line(const struct key_lines *lines, const struct cluster *cluster,
-    enum section section, const struct node *node, const char *name)
+struct place
+key_place(const struct cluster *cluster, enum section section, const char *name)
 {
 	const struct key *key = key_find(section, name);
-	int line;
 
-	assert(key && (section == SECTION_NODE) == (node != NULL));
-	line = node ? lines->node_keys[node - cluster->nodes][key - keys]
-		    : lines->keys[key - keys];
-	if (line)
-		return line;
-	return node ? node->line : lines->headings[section];
+	assert(key && section != SECTION_NODE);
+	return (struct place){
+	    cluster->key_lines[key - keys], section_name(section), name};
+}
+
+struct place
+key_node_place(const struct node *node, const char *name, char label[SECTION_LABEL_MAX])
+{
+	const struct key *key = key_find(SECTION_NODE, name);
+
+	assert(key);
+	return (struct place){node->key_lines[key - keys],
+	    section_label(SECTION_NODE, node, label), name};
 }

@@ -68,23 +68,16 @@ char *key_summary(const struct key *key);
 /* Appends the table, as `cmonha-ui help config` prints it. */
 void keys_explain(struct text *text);
 
-/* The lines of a cluster file where headings and keys are; 0: absent. */
-#define KEYS_MAX 40
-struct key_lines {
-	int headings[SECTION_NODE]; /* of a node: struct node.line */
-	int keys[KEYS_MAX];         /* by row of the table */
-	int node_keys[NODES_MAX][KEYS_MAX];
-};
-
-/* The entry of a key, of one node if `node` is not NULL. */
-int *key_line_of(struct key_lines *lines, const struct cluster *cluster,
-    const struct node *node, const struct key *key);
+/* Where the line of a key is kept, of one node if `node` is not NULL. */
+int *key_line(struct cluster *cluster, struct node *node, const struct key *key);
 
 /*
- * The line to name in a message about a key, which must exist in that section: its own,
- * or else that of the heading.
+ * For a message about a key, which must exist in that section: line 0 if the file does
+ * not set it. That of a node refers to `label`.
  */
-int key_line(const struct key_lines *lines, const struct cluster *cluster,
-    enum section section, const struct node *node, const char *name);
+struct place
+key_place(const struct cluster *cluster, enum section section, const char *name);
+struct place key_node_place(
+    const struct node *node, const char *name, char label[SECTION_LABEL_MAX]);
 
 #endif

@@ -20,9 +20,9 @@ struct reader {
 	struct ini ini; /* the current line */
 	struct cluster *cluster;
 	struct problems *problems;
-	struct key_lines lines;
-	enum section section; /* the current one; SECTIONS: none, or unknown */
-	struct node *node;    /* in a [node] section; NULL: its heading was wrong */
+	int headings[SECTION_NODE]; /* their lines; 0: absent */
+	enum section section;       /* the current one; SECTIONS: none, or unknown */
+	struct node *node; /* in a [node] section; NULL: its heading was wrong */
 };
 
 static const char *
@@ -109,11 +109,10 @@ begin_section(struct reader *reader)
 	if (*line->label)
 		problem_error(reader->problems, place, "must be [%s], without a name",
 		    line->kind);
-	else if (reader->lines.headings[section])
+	else if (reader->headings[section])
 		problem_error(reader->problems, place,
-		    "duplicate section (first in line %d)",
-		    reader->lines.headings[section]);
-	reader->lines.headings[section] = line->number;
+		    "duplicate section (first in line %d)", reader->headings[section]);
+	reader->headings[section] = line->number;
 }
 
 static void
@@ -142,7 +141,7 @@ handle_line(struct reader *reader)
 		    "unknown key (see \"cmonha-ui help config\")");
 		return;
 	}
-	first = key_line_of(&reader->lines, reader->cluster, reader->node, key);
+	first = key_line(reader->cluster, reader->node, key);
 	if (*first) {
 		problem_error(reader->problems, place,
 		    "duplicate key (first in line %d)", *first);
@@ -165,10 +164,9 @@ require(struct reader *reader, const struct key *key, struct node *node)
 {
 	char label[SECTION_LABEL_MAX];
 
-	if (!*key_line_of(&reader->lines, reader->cluster, node, key))
+	if (!*key_line(reader->cluster, node, key))
 		problem_error(reader->problems,
-		    (struct place){
-			node ? node->line : reader->lines.headings[key->section],
+		    (struct place){node ? node->line : reader->headings[key->section],
 			section_label(key->section, node, label), key->name},
 		    "required key is missing (expected: %s)", key->form);
 }
@@ -189,19 +187,13 @@ check_required(struct reader *reader)
 
 /* Nobody can reach them, and all that use the cluster rely on an address. */
 static void
-drop_nodes_without_address(struct reader *reader)
+drop_nodes_without_address(struct cluster *cluster)
 {
-	struct cluster *cluster = reader->cluster;
 	size_t count = 0;
 
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		if (cluster->nodes[i].address.family == AF_UNSPEC)
-			continue;
-		cluster->nodes[count] = cluster->nodes[i];
-		memmove(reader->lines.node_keys[count], reader->lines.node_keys[i],
-		    sizeof(reader->lines.node_keys[i]));
-		count++;
-	}
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (cluster->nodes[i].address.family != AF_UNSPEC)
+			cluster->nodes[count++] = cluster->nodes[i];
 	cluster->node_count = count;
 }
 
@@ -220,7 +212,7 @@ use_defaults(struct reader *reader, const struct text *defaults)
 					    ? key_find(section, ini->key)
 					    : NULL;
 
-		if (!key || *key_line_of(&reader->lines, reader->cluster, NULL, key) ||
+		if (!key || *key_line(reader->cluster, NULL, key) ||
 		    key_set(key, ini->value, reader->cluster, buffer))
 			continue;
 		problem_warning(reader->problems,
@@ -263,7 +255,7 @@ static void
 complete_forwards(struct reader *reader)
 {
 	const struct key *key = key_find(SECTION_UI, "forward");
-	bool written = *key_line_of(&reader->lines, reader->cluster, NULL, key) != 0;
+	bool written = *key_line(reader->cluster, NULL, key) != 0;
 
 	if (reader->cluster->forwards.count || (written && !reader->problems->in_force))
 		return;
@@ -290,13 +282,13 @@ parse(const struct text *content, const struct text *defaults, struct cluster *c
 		use_defaults(reader, defaults);
 	check_required(reader);
 	if (problems->in_force)
-		drop_nodes_without_address(reader);
+		drop_nodes_without_address(cluster);
 	complete_adverts(cluster);
 	complete_forwards(reader);
 	priorities_complete(cluster);
 	snprintf(cluster->checksum, sizeof(cluster->checksum), "%016" PRIx64,
 	    text_sum(content, TEXT_SUM_START));
-	rules_check(cluster, &reader->lines, problems);
+	rules_check(cluster, reader->headings, problems);
 	free(reader);
 	if (problems->in_force && !(cluster->vips.count && cluster->node_count)) {
 		problems->in_force = false;
@@ -348,18 +340,16 @@ cluster_read(const char *path, struct cluster *cluster, struct problems *problem
 bool
 cluster_is_applied(const char *root, const char *path)
 {
-	char *applied_path = format_string("%s" CLUSTER_FILE_APPLIED, root);
 	struct text applied = {0}, own = {0};
 	size_t length = strlen(path), tail = strlen(CLUSTER_FILE_APPLIED);
 	bool same =
 	    (length >= tail &&
 		strcmp(path + length - tail, CLUSTER_FILE_APPLIED) == 0) ||
-	    (file_read(applied_path, FILE_LIMIT, &applied) == 0 &&
+	    (file_read_below(root, CLUSTER_FILE_APPLIED, &applied) == 0 &&
 		file_read(path, FILE_LIMIT, &own) == 0 && text_equal(&applied, &own));
 
 	text_free(&applied);
 	text_free(&own);
-	free(applied_path);
 	return same;
 }
 
@@ -368,16 +358,14 @@ cluster_read_applied(
     const char *root, struct cluster *cluster, struct problems *problems)
 {
 	char *path = format_string("%s" CLUSTER_FILE_APPLIED, root);
-	char *defaults_path = format_string("%s" CLUSTER_DEFAULTS, root);
 	struct text content = {0}, defaults = {0};
 	int result;
 
 	problems->in_force = true;
-	file_read(defaults_path, FILE_LIMIT, &defaults);
+	file_read_below(root, CLUSTER_DEFAULTS, &defaults);
 	result = cluster_load(path, &defaults, &content, cluster, problems);
 	text_free(&defaults);
 	text_free(&content);
-	free(defaults_path);
 	free(path);
 	return result;
 }

@@ -6,25 +6,28 @@
 
 struct rules {
 	const struct cluster *cluster;
-	const struct key_lines *lines;
+	const int *headings; /* their lines stand in for keys that are not set */
 	struct problems *problems;
 };
 
 static struct place
 at_key(const struct rules *rules, enum section section, const char *key)
 {
-	return (struct place){
-	    key_line(rules->lines, rules->cluster, section, NULL, key),
-	    section_name(section), key};
+	struct place place = key_place(rules->cluster, section, key);
+
+	if (!place.line)
+		place.line = rules->headings[section];
+	return place;
 }
 
 static struct place
-at_node_key(const struct rules *rules, const struct node *node, const char *key,
-    char label[SECTION_LABEL_MAX])
+at_node_key(const struct node *node, const char *key, char label[SECTION_LABEL_MAX])
 {
-	return (struct place){
-	    key_line(rules->lines, rules->cluster, SECTION_NODE, node, key),
-	    section_label(SECTION_NODE, node, label), key};
+	struct place place = key_node_place(node, key, label);
+
+	if (!place.line)
+		place.line = node->line;
+	return place;
 }
 
 static void
@@ -33,8 +36,7 @@ node_error(const struct rules *rules, const struct node *node, const char *key,
 {
 	char label[SECTION_LABEL_MAX];
 
-	problem_error(
-	    rules->problems, at_node_key(rules, node, key, label), "%s", reason);
+	problem_error(rules->problems, at_node_key(node, key, label), "%s", reason);
 }
 
 /*
@@ -301,7 +303,7 @@ check_pins(const struct rules *rules)
 
 		if (node->roles & NODE_CONTROLLER && !*node->pins)
 			problem_warning(rules->problems,
-			    at_node_key(rules, node, "pin", label),
+			    at_node_key(node, "pin", label),
 			    "other controllers have pins, and this one has none: it is "
 			    "believed whatever its key (see \"cmonha-ui pins\")");
 	}
@@ -318,10 +320,10 @@ check_advert_interval(const struct rules *rules)
 }
 
 void
-rules_check(const struct cluster *cluster, const struct key_lines *lines,
+rules_check(const struct cluster *cluster, const int headings[SECTION_NODE],
     struct problems *problems)
 {
-	const struct rules rules = {cluster, lines, problems};
+	const struct rules rules = {cluster, headings, problems};
 
 	check_vips(&rules);
 	check_nodes_distinct(&rules);

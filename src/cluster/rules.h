@@ -7,7 +7,7 @@
 #include "cluster/keys.h"
 
 /* Adds what is wrong to `problems`. A key that had an error itself breaks no rule. */
-void rules_check(const struct cluster *cluster, const struct key_lines *lines,
+void rules_check(const struct cluster *cluster, const int headings[SECTION_NODE],
     struct problems *problems);
 
 #endif

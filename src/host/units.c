@@ -1,6 +1,5 @@
 #include "host/units.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -295,10 +294,9 @@ find_unit(
 static json_t *
 find_leader_unit(const char *root, const struct cluster *cluster, json_t *findings)
 {
-	struct address loopback = {.family = AF_INET};
+	struct address loopback = address_loopback();
 	bool running;
 
-	loopback.v4.s_addr = htonl(INADDR_LOOPBACK);
 	running = listener_is_there(&loopback, cluster->leader_port);
 	return json_pack("{s:b, s:o, s:n, s:n, s:n}", "running", running, "enabled",
 	    find_enabled(root, LEADER_UNIT, running, findings), "outdated", "version",

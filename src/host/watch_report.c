@@ -17,11 +17,10 @@ unknown(const char *why, json_int_t pid)
 static json_t *
 read_file(const char *root)
 {
-	char *path = format_string("%s" WATCH_REPORT_FILE, root);
 	struct text content = {0};
 	json_t *report = NULL;
 
-	if (file_read(path, FILE_LIMIT, &content) == 0)
+	if (file_read_below(root, WATCH_REPORT_FILE, &content) == 0)
 		report = json_loadb(text_string(&content), content.length, 0, NULL);
 	if (json_integer_value(json_object_get(report, "version")) !=
 	    WATCH_REPORT_VERSION) {
@@ -29,7 +28,6 @@ read_file(const char *root)
 		report = NULL;
 	}
 	text_free(&content);
-	free(path);
 	return report;
 }
 

@@ -152,10 +152,9 @@ set_default_cluster(struct config *config)
 static void
 use_cmon_env(struct config *config, const struct cmon_env *env)
 {
-	struct address loopback = {.family = AF_INET};
+	struct address loopback = address_loopback();
 
 	config->allow_all = true;
-	loopback.v4.s_addr = htonl(INADDR_LOOPBACK);
 	for (size_t i = 0; i < env->count && config->own_count == 0; i++)
 		if (find_local(config, env->addresses[i], &config->address))
 			add_own(config, &config->address, TLS_PORT, true);
@@ -169,9 +168,8 @@ static void
 use_node(struct config *config, const struct node *self, const struct cmon_env *env)
 {
 	const struct cluster *cluster = &config->cluster;
-	struct address loopback = {.family = AF_INET};
+	struct address loopback = address_loopback();
 
-	loopback.v4.s_addr = htonl(INADDR_LOOPBACK);
 	snprintf(config->name, sizeof(config->name), "%s", self->name);
 	config->address = self->address;
 	config->address_missing = !address_is_loopback(&self->address) &&

@@ -1,7 +1,5 @@
 #include "probe/follow.h"
 
-#include <arpa/inet.h>
-
 #include "probe/timing.h"
 
 void
@@ -9,13 +7,12 @@ follow_init(struct follow *follow, const struct config *config, CURLM *multi)
 {
 	*follow = (struct follow){.config = config,
 	    .multi = multi,
-	    .port = {.address = {.family = AF_INET},
+	    .port = {.address = address_loopback(),
 		.port = config->cluster.leader_port,
 		.tls = true},
 	    .started = NEVER,
 	    .reached = NEVER,
 	    .cut_off_since = NEVER};
-	follow->port.address.v4.s_addr = htonl(INADDR_LOOPBACK);
 	for (size_t i = 0; i < config->peer_count; i++)
 		follow->peers[i].reached = NEVER;
 }

@@ -215,8 +215,8 @@ int
 context_preflight(const struct context *context)
 {
 	struct problems problems = {.file = context->file};
-	int result = preflight_check(&context->machine, &context->plan, &context->facts,
-	    &context->source, &problems);
+	int result = preflight_check(
+	    &context->machine, &context->plan, &context->facts, &problems);
 
 	problems_print(&problems);
 	problems_free(&problems);

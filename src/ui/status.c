@@ -172,8 +172,8 @@ print_node(const struct arguments *arguments)
 	if (status == 0)
 		status = context_plan_report(context, context->self, &problems);
 	if (status == 0) {
-		found = node_status_collect(&context->machine, &context->plan,
-		    &context->facts, &context->source, &problems);
+		found = node_status_collect(
+		    &context->machine, &context->plan, &context->facts, &problems);
 		if (context->cluster.stats && context->self->roles & NODE_PROXY)
 			json_object_set_new(found, "page",
 			    make_page_url(&context->cluster, context->self));

@@ -110,8 +110,8 @@ command_verify(const struct arguments *arguments)
 	if (status == 0)
 		status = context_plan_report(context, context->self, &problems);
 	if (status == 0) {
-		preflight_check(&context->machine, &context->plan, &context->facts,
-		    &context->source, &problems);
+		preflight_check(
+		    &context->machine, &context->plan, &context->facts, &problems);
 		begin(&trial, context);
 		json_array_extend(trial.findings, problems.findings);
 		run(&trial);

@@ -15,7 +15,7 @@
 #define LEADERSHIP_PATIENCE 2
 
 struct leadership {
-	char name[NAME_LENGTH + 1];   /* "": nobody leads */
+	char name[NAME_LENGTH + 1];   /* "": no leader */
 	char before[NAME_LENGTH + 1]; /* "": not known */
 	time_t since;
 	int unconfirmed;        /* questions since its last yes */

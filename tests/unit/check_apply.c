@@ -539,7 +539,7 @@ START_TEST(reloads_what_changed)
 	    "\nreload " KEEPALIVED "\n");
 	/* A node that is no proxy any more: keepalived stops first. */
 	serve_plan("", "roles = controller\n");
-	stand_in_expect_calls(STOP(KEEPALIVED) STOP(HAPROXY) "reload " WATCH "\n");
+	stand_in_expect_calls(STOP(KEEPALIVED) STOP(HAPROXY));
 }
 END_TEST
 

@@ -130,40 +130,24 @@ END_TEST
 /* [cluster] and [node] both have an "interface". */
 START_TEST(lines_are_found_by_section_and_name)
 {
-	struct key_lines *lines = allocate(sizeof(*lines));
-	struct node *node = &parsed_cluster->nodes[1];
-	const struct key *in_cluster = key_find(SECTION_CLUSTER, "interface");
-	const struct key *in_node = key_find(SECTION_NODE, "interface");
+	const struct node *nodes = parsed_cluster->nodes;
+	char label[SECTION_LABEL_MAX];
 
-	node->line = 20;
-	lines->headings[SECTION_CLUSTER] = 10;
-	lines->headings[SECTION_UI] = 15;
 	ck_assert_int_eq(
-	    key_line(lines, parsed_cluster, SECTION_CLUSTER, NULL, "interface"), 10);
+	    parsed_from(VIP "interface = eth1\n" NODES "interface = eth2\n"), 0);
 	ck_assert_int_eq(
-	    key_line(lines, parsed_cluster, SECTION_NODE, node, "interface"), 20);
-	ck_assert_int_eq(
-	    key_line(lines, parsed_cluster, SECTION_UI, NULL, "stats"), 15);
-	ck_assert_int_eq(
-	    key_line(lines, parsed_cluster, SECTION_CHECK, NULL, "port"), 0);
-	*key_line_of(lines, parsed_cluster, NULL, in_cluster) = 11;
-	*key_line_of(lines, parsed_cluster, node, in_node) = 21;
-	ck_assert_int_eq(
-	    key_line(lines, parsed_cluster, SECTION_CLUSTER, NULL, "interface"), 11);
-	ck_assert_int_eq(
-	    key_line(lines, parsed_cluster, SECTION_NODE, node, "interface"), 21);
-	ck_assert_int_eq(
-	    key_line(lines, parsed_cluster, SECTION_NODE, node, "address"), 20);
-	free(lines);
+	    key_place(parsed_cluster, SECTION_CLUSTER, "interface").line, 3);
+	ck_assert_int_eq(key_place(parsed_cluster, SECTION_CHECK, "port").line, 0);
+	ck_assert_int_eq(key_node_place(&nodes[1], "interface", label).line, 0);
+	ck_assert_int_eq(key_node_place(&nodes[2], "interface", label).line, 10);
+	ck_assert_str_eq(label, "node cc3");
 }
 END_TEST
 
 /* A rule that names a key which is not in the table, or not in that section. */
 START_TEST(unknown_line_is_an_assertion)
 {
-	struct key_lines *lines = allocate(sizeof(*lines));
-
-	key_line(lines, parsed_cluster, SECTION_UI, NULL, _i ? "port" : "bogus");
+	key_place(parsed_cluster, SECTION_UI, _i ? "port" : "bogus");
 }
 END_TEST
 

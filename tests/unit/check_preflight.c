@@ -64,8 +64,7 @@ check(const char *content, const char *node)
 	ck_assert_int_eq(facts_gather(&rooted_machine, parsed_cluster, plan.self,
 			     addresses, false, &facts, &parsed_problems),
 	    0);
-	return preflight_check(
-	    &rooted_machine, &plan, &facts, &parsed_source, &parsed_problems);
+	return preflight_check(&rooted_machine, &plan, &facts, &parsed_problems);
 }
 
 #define OFF_LINK                                                                       \
@@ -423,8 +422,7 @@ check_link(const char *content)
 			     addresses, false, &facts, &parsed_problems),
 	    0);
 	rooted_machine.services = true;
-	return preflight_check(
-	    &rooted_machine, &plan, &facts, &parsed_source, &parsed_problems);
+	return preflight_check(&rooted_machine, &plan, &facts, &parsed_problems);
 }
 
 #define USED                                                                           \
@@ -630,8 +628,7 @@ START_TEST(patience_beside_other_versions)
 	ck_assert_int_eq(plan_make(&made->cluster, &made->source, &made->site,
 			     &made->plan, &made->problems),
 	    0);
-	preflight_check(
-	    &rooted_machine, &made->plan, &made->site, &made->source, &parsed_problems);
+	preflight_check(&rooted_machine, &made->plan, &made->site, &parsed_problems);
 	said = strstr(text_string(&parsed_problems.lines), "lost_adverts: warning: ");
 	if (patiences[_i].warning)
 		ck_assert(said && strstr(said, patiences[_i].warning));

@@ -639,7 +639,7 @@ END_TEST
 
 START_TEST(each_reason_of_a_value_has_a_row)
 {
-	parsed_expect_all_rules("src/cluster/keys.c", "const struct key keys[]",
+	parsed_expect_all_rules("src/cluster/key_parsers.c", "no such line",
 	    &files[0].problems, sizeof(files) / sizeof(files[0]), sizeof(files[0]));
 }
 END_TEST

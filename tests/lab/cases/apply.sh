@@ -524,6 +524,9 @@ others_need() {
 	serves "$gone"
 	apply_says "$node" "$gone at .* still has the virtual IP: run \"cmonha-ui remove\" there"
 	grep -q "has another cluster file" "$LAB_RUN/apply.err" || wrong "the third node is not named: $(cat "$LAB_RUN/apply.err")"
+	apply_says "$gone" "$node has another cluster file" # and still answers it
+	node_exec "$gone" cmonha-ui remove
+	nothing_is_kept
 	apply_says "$gone" "$node does not know this node yet"
 	"$LAB" copy "$LAB_RUN/two.conf" "$gone:/etc/cmonha-ui/cluster.conf"
 	apply_says "$gone" 'out of the cluster, run "cmonha-ui remove"'

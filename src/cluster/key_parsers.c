@@ -1,0 +1,293 @@
+#include "cluster/key_parsers.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/value.h"
+
+/* Of a list, whose other items are kept. */
+static const char *
+first_reason(const char *first, const char *next)
+{
+	return first ? first : next;
+}
+
+/* What the programs and protocols behind the numbers can hold, whatever is allowed. */
+#define HOUR_MS (60 * 60 * 1000)
+
+static const char *
+keep_number(const struct key *key, int64_t number, void *field)
+{
+	*(int *)field = (int)number;
+	return number < key->low || number > key->high ? "is out of range" : NULL;
+}
+
+/* In VRRP a byte. */
+const char *
+key_parse_number(const struct key *key, char *value, void *field)
+{
+	int most = key->high <= UINT8_MAX ? UINT8_MAX : UINT16_MAX;
+	int64_t number;
+	const char *reason = value_number(value, 1, most, &number);
+
+	return reason ? reason : keep_number(key, number, field);
+}
+
+const char *
+key_parse_duration(const struct key *key, char *value, void *field)
+{
+	int64_t number;
+	const char *reason = value_duration(value, 1, HOUR_MS, &number);
+
+	return reason ? reason : keep_number(key, number, field);
+}
+
+const char *
+key_parse_bool(const struct key *key, char *value, void *field)
+{
+	(void)key;
+	return value_bool(value, field);
+}
+
+const char *
+key_parse_number_or_off(const struct key *key, char *value, void *field)
+{
+	if (strcasecmp(value, "off") == 0 || strcasecmp(value, "no") == 0) {
+		*(int *)field = 0;
+		return NULL;
+	}
+	return key_parse_number(key, value, field);
+}
+
+/* One of the words in key->form. key->low is the number of the first, and 0 comes after
+ * the last. */
+const char *
+key_parse_word(const struct key *key, char *value, void *field)
+{
+	int count = 0, found = -1;
+	char words[64], *rest;
+
+	snprintf(words, sizeof(words), "%s", key->form);
+	for (char *word = strtok_r(words, " |", &rest); word;
+	     word = strtok_r(NULL, " |", &rest), count++)
+		if (strcasecmp(value, word) == 0)
+			found = count;
+	if (found < 0)
+		return "is not an allowed word";
+	*(int *)field = (found + key->low) % count;
+	return NULL;
+}
+
+static const char *
+add_prefix(char *item, struct prefix_list *list)
+{
+	const char *reason;
+
+	if (list->count == ALLOWED_MAX)
+		return "has too many items";
+	reason = prefix_parse(item, &list->at[list->count]);
+	if (!reason)
+		list->count++;
+	return reason;
+}
+
+const char *
+key_parse_prefixes(const struct key *key, char *value, void *field)
+{
+	struct prefix_list list = {.count = 0};
+	const char *reason = NULL;
+	char *item;
+
+	if (!*value)
+		value = NULL;
+	while ((item = value_next_item(&value)))
+		reason = first_reason(reason, add_prefix(item, &list));
+	if (list.count > (size_t)key->high)
+		reason = first_reason(reason, "has too many items");
+	if (list.count < (size_t)key->low)
+		reason = first_reason(reason, "must not be empty");
+	if (list.count || !reason)
+		*(struct prefix_list *)field = list;
+	return reason;
+}
+
+/* Clients are compared as what they are: an IPv4 client of an IPv6 socket as IPv4. */
+const char *
+key_parse_clients(const struct key *key, char *value, void *field)
+{
+	struct prefix_list *list = field;
+	const char *reason = key_parse_prefixes(key, value, field);
+
+	for (size_t i = 0; i < list->count; i++)
+		reason = first_reason(reason, prefix_unmap(&list->at[i]));
+	return reason;
+}
+
+/* On these ports the web server speaks TLS, so HAProxy cannot send a page itself. */
+static bool
+is_tls_port(int port)
+{
+	return port == 443 || port == 8443 || port == 9443 || port == 19051;
+}
+
+/* The port stays 0 if there is none. */
+static const char *
+parse_forward(char *item, struct forward *forward)
+{
+	char *protocol = strchr(item, '/');
+	char *colon = strchr(item, ':');
+	int64_t listen, port;
+
+	if (protocol)
+		*protocol++ = '\0';
+	if (!colon)
+		return "must be LISTEN:PORT";
+	*colon = '\0';
+	if (value_number(item, 1, 65535, &listen) ||
+	    value_number(colon + 1, 1, 65535, &port))
+		return "has an invalid port";
+	*forward = (struct forward){.listen = (int)listen, .port = (int)port};
+	forward->http = !is_tls_port(forward->port);
+	if (!protocol)
+		return NULL;
+	if (strcasecmp(protocol, "http") != 0 && strcasecmp(protocol, "tcp") != 0)
+		return "has an unknown protocol";
+	forward->bytes = strcasecmp(protocol, "tcp") == 0;
+	forward->http = !forward->bytes;
+	return NULL;
+}
+
+const char *
+key_parse_forwards(const struct key *key, char *value, void *field)
+{
+	struct forward_list list = {.count = 0};
+	const char *reason = NULL;
+	char *item;
+
+	(void)key;
+	while ((item = value_next_item(&value))) {
+		struct forward forward = {.port = 0};
+
+		reason = first_reason(reason, parse_forward(item, &forward));
+		if (list.count == FORWARDS_MAX)
+			reason = first_reason(reason, "has too many items");
+		else if (forward.port)
+			list.at[list.count++] = forward;
+	}
+	if (list.count)
+		*(struct forward_list *)field = list;
+	return reason;
+}
+
+const char *
+key_parse_interface(const struct key *key, char *value, void *field)
+{
+	size_t length = strlen(value);
+
+	(void)key;
+	if (length >= IF_NAMESIZE)
+		return "is too long for an interface name";
+	/* The kernel accepts almost any byte; keepalived.conf and JSON do not. */
+	for (const char *at = value; *at; at++)
+		if (*at <= ' ' || *at > '~')
+			return "is not an interface name";
+	memcpy(field, value, length + 1);
+	if (strchr(value, '@'))
+		return "is not an interface name: leave out \"@\" and what follows";
+	if (strchr(value, ':'))
+		return "is the label of an address: leave out \":\" and what follows";
+	return strpbrk(value, "/\"'{}#!") ? "is not an interface name" : NULL;
+}
+
+/* Names of accounts, useradd(8), or their numbers; which of them exist is not asked. */
+const char *
+key_parse_users(const struct key *key, char *value, void *field)
+{
+	struct text list = {0};
+	const char *reason = NULL;
+	char *item;
+
+	(void)key;
+	while (value && *value && (item = value_next_item(&value))) {
+		for (const char *at = item; *at; at++)
+			if (!isalnum((unsigned char)*at) && !strchr("._-", *at))
+				reason =
+				    first_reason(reason, "has an invalid user name");
+		/* Never a part of a name: that would be another user. */
+		if (list.length + 1 + strlen(item) > USERS_LENGTH)
+			reason = first_reason(reason, "is too long");
+		else
+			text_addf(&list, "%s%s", list.length ? "," : "", item);
+	}
+	snprintf(field, USERS_LENGTH + 1, "%s", text_string(&list));
+	text_free(&list);
+	return reason;
+}
+
+const char *
+key_parse_directory(const struct key *key, char *value, void *field)
+{
+	size_t length = strlen(value);
+
+	(void)key;
+	if (*value != '/' || length >= PATH_MAX)
+		return "must be an absolute path";
+	memcpy(field, value, length + 1);
+	return NULL;
+}
+
+/* As one word of HAProxy's language. */
+const char *
+key_parse_file(const struct key *key, char *value, void *field)
+{
+	size_t length = strlen(value);
+
+	(void)key;
+	if ((length && *value != '/') || length >= PATH_MAX)
+		return "must be an absolute path";
+	for (const char *at = value; *at; at++)
+		if (*at <= ' ' || *at > '~' || strchr("\"'#\\$", *at))
+			return "has a blank, a quote or another sign that no path here can have";
+	memcpy(field, value, length + 1);
+	return NULL;
+}
+
+const char *
+key_parse_address(const struct key *key, char *value, void *field)
+{
+	struct address *address = field;
+	const char *reason = address_parse(value, address);
+
+	(void)key;
+	return reason ? reason : address_unusable(address);
+}
+
+const char *
+key_parse_roles(const struct key *key, char *value, void *field)
+{
+	const char *reason = NULL;
+	unsigned roles = 0;
+	char *item;
+
+	(void)key;
+	while ((item = value_next_item(&value))) {
+		if (strcasecmp(item, "controller") == 0)
+			roles |= NODE_CONTROLLER;
+		else if (strcasecmp(item, "proxy") == 0)
+			roles |= NODE_PROXY;
+		else
+			reason = "must contain only controller and proxy";
+	}
+	if (roles)
+		*(unsigned *)field = roles;
+	return reason;
+}
+
+const char *
+key_parse_pins(const struct key *key, char *value, void *field)
+{
+	(void)key;
+	return pins_parse(value, field);
+}
