@@ -214,6 +214,7 @@ exit 0
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/drain
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/setup-pending
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/xinetd-enabled
+%ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/xinetd-stopped
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog

@@ -323,7 +323,8 @@ apply_remove(const struct machine *machine)
 	/* Once more after an error: when the package is gone, nobody can try again. */
 	if (remove_files(machine) < 0)
 		result |= remove_files(machine);
-	result |= drain_end(machine->root);
+	result |= machine_remove(machine, DRAIN_FILE);
+	result |= machine_remove(machine, XINETD_STOPPED_FILE);
 	update_services_line(machine, "");
 	if (machine->services) {
 		result |= service_reload_units();

@@ -189,8 +189,9 @@ find_page(const struct machine *machine, struct host_facts *facts)
 static int
 selects_xinetd(const struct machine *machine, struct problems *problems)
 {
-	if (machine->xinetd_stops ||
-	    (machine->keep_server && machine_has(machine, CHECK_SOCKET_FILE)))
+	bool keeps = machine->keep_server || machine_has(machine, XINETD_STOPPED_FILE);
+
+	if (machine->xinetd_stops || (keeps && machine_has(machine, CHECK_SOCKET_FILE)))
 		return 0;
 	return xinetd_is_usable(machine, problems);
 }

@@ -357,13 +357,9 @@ downgrading(const struct machine *machine)
 		status = EX_OSERR;
 	if (machine->services)
 		service_stop_unit("cmonha-ui-address.service");
-	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
-		char *path = machine_path(machine, files[i]);
-
-		if (file_remove(path) < 0)
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+		if (machine_remove(machine, files[i]) < 0)
 			status = EX_OSERR;
-		free(path);
-	}
 	return status;
 }
 

@@ -32,6 +32,16 @@ machine_path(const struct machine *machine, const char *target)
 }
 
 int
+machine_remove(const struct machine *machine, const char *target)
+{
+	char *path = machine_path(machine, target);
+	int result = file_exists(path) ? file_remove(path) : 0;
+
+	free(path);
+	return result;
+}
+
+int
 machine_read_applied(const struct machine *machine, struct cluster *applied)
 {
 	struct problems ignored = {0};

@@ -33,6 +33,8 @@ char *machine_path(const struct machine *machine, const char *target);
 
 /* file_exists() of that path. */
 bool machine_has(const struct machine *machine, const char *target);
+/* file_remove() of it, if it is there. */
+int machine_remove(const struct machine *machine, const char *target);
 
 /*
  * The cluster file as it was applied. 0, or -1 without a message if there is none, and

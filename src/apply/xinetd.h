@@ -11,6 +11,12 @@
 /* Exists while xinetd is enabled only because xinetd_enable() has done it. */
 #define XINETD_ENABLED_FILE STATE_DIRECTORY "/xinetd-enabled"
 
+/*
+ * Exists since xinetd was stopped or restarted under the check. `server = auto` does
+ * not return to it then: it cannot take a port over without a gap.
+ */
+#define XINETD_STOPPED_FILE STATE_DIRECTORY "/xinetd-stopped"
+
 /* Whether /usr/sbin/xinetd is a program. 1: yes, 0: no, or -1 after a message: it
  * cannot be found out. */
 int xinetd_is_installed(const struct machine *machine);

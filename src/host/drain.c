@@ -61,16 +61,6 @@ drain_begin(const char *root, const char *reason, const char *author, int64_t se
 	return result;
 }
 
-int
-drain_end(const char *root)
-{
-	char *path = format_string("%s" DRAIN_FILE, root);
-	int result = file_exists(path) ? file_remove(path) : 0;
-
-	free(path);
-	return result;
-}
-
 char *
 drain_describe(const json_t *drain)
 {

@@ -21,10 +21,9 @@
 json_t *drain_read(const char *root);
 bool drain_is_on(const char *root);
 
-/* Both return 0, or -1 after a message. */
+/* 0, or -1 after a message. Removing the file ends it early. */
 int
 drain_begin(const char *root, const char *reason, const char *author, int64_t seconds);
-int drain_end(const char *root);
 
 /* "by alice until 2026-12-25 14:30:00 UTC: new kernel". The caller frees it. */
 char *drain_describe(const json_t *drain);

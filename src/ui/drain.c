@@ -8,6 +8,7 @@
 #include "apply/handover.h"
 #include "apply/service.h"
 #include "apply/upgrade.h"
+#include "base/file.h"
 #include "base/value.h"
 #include "base/vrrp_directory.h"
 #include "host/drain.h"
@@ -194,7 +195,7 @@ drain(const struct context *context, const struct answer *answers, int64_t secon
 		    wait_for_holder(context, arguments->force ? QUERY_MS : FOLLOW_MS);
 	if (holds &&
 	    (handover_is_holder(&instance) || (!holder && !arguments->force))) {
-		drain_end("");
+		file_remove(DRAIN_FILE);
 		leave_state("fault");
 		log_warnx("not drained: the virtual IP has not moved; see "
 			  "\"cmonha-ui verify\"");
@@ -237,7 +238,7 @@ undrain(const struct node *self)
 {
 	bool was_drained = drain_is_on("");
 
-	if (drain_end("") < 0)
+	if (file_remove(DRAIN_FILE) < 0)
 		return EX_CANTCREAT;
 	printf("%s is %s drained\n", self->name, was_drained ? "no longer" : "not");
 	if (was_drained && self->roles & NODE_PROXY &&

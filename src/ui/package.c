@@ -10,6 +10,7 @@
 #include "apply/service.h"
 #include "apply/upgrade.h"
 #include "apply/users_file.h"
+#include "apply/xinetd.h"
 #include "base/file.h"
 #include "base/process.h"
 #include "host/drain.h"
@@ -125,9 +126,12 @@ static int
 triggered(const struct arguments *arguments)
 {
 	const struct machine machine = machine_at(NULL);
+	bool has_xinetd = file_exists("/usr/sbin/xinetd");
 
 	(void)arguments;
-	if (file_exists(XINETD_FILE) && !file_exists("/usr/sbin/xinetd")) {
+	if (!has_xinetd)
+		machine_remove(&machine, XINETD_STOPPED_FILE);
+	if (!has_xinetd && file_exists(XINETD_FILE)) {
 		apply_upgrade();
 		if (file_exists(XINETD_FILE))
 			log_warnx("xinetd is not installed, so the check is not "
@@ -154,8 +158,8 @@ xinetd_stopping(const struct arguments *arguments)
 	if (!may_change || !service_has_job(service_unit(SERVICE_XINETD)) ||
 	    service_has_job("shutdown.target") || machine_is_locked(&machine))
 		return 0;
-	log_info("xinetd stops: systemd's socket serves the check until the next "
-		 "\"cmonha-ui apply\"");
+	log_info("xinetd stops: systemd's socket serves the check from now on");
+	file_replace(XINETD_STOPPED_FILE, &(struct text){0}, 0644);
 	service_set_jobs(JOBS_UNORDERED);
 	return command_apply(&how);
 }
@@ -172,7 +176,8 @@ leave_generations(const struct arguments *arguments)
 		service_stop_unit("cmonha-ui-stragglers.service");
 		service_stop_unit("cmonha-ui-xinetd.service");
 	}
-	drain_end("");
+	machine_remove(&context->machine, DRAIN_FILE);
+	machine_remove(&context->machine, XINETD_STOPPED_FILE);
 	if (status == 0 && upgrade_leave_generations(&context->machine) < 0)
 		status = EX_CANTCREAT;
 	if (status == 0)

@@ -21,9 +21,8 @@ START_TEST(begins_and_ends)
 			     json_integer_value(member(drain, "since")),
 	    3600);
 	json_decref(drain);
-	for (int i = 0; i < 2; i++)
-		ck_assert_int_eq(drain_end(scratch), 0);
-	ck_assert(!drain_is_on(scratch) && !scratch_has(NOTE));
+	ck_assert_int_eq(drain_begin(scratch, "", "alice", 0), 0);
+	ck_assert(!drain_is_on(scratch));
 }
 END_TEST
 

@@ -41,7 +41,7 @@ bad_file() {
 	node_exec cc1 systemctl restart "$(check_unit cc1)"
 	wait_until 5 answers cc1 || wrong "the check does not work from what is in force"
 	node_exec cc1 sed -i "\$d" /etc/cmonha-ui/cluster.conf
-	node_exec cc1 cmonha-ui apply # back to xinetd
+	back_to_xinetd cc1
 	node_exec cc1 cmonha-ui diff
 }
 answers() { case $(check_answer "$1") in 200|503) reason_is "$1" leader || reason_is "$1" follower ;; *) return 1 ;; esac; }

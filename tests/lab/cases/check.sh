@@ -95,7 +95,8 @@ xinetd_restarts() {
 	every_try node_exec "$node" sh -ec 'systemctl restart xinetd.service; systemctl restart xinetd.service'
 	socket_serves "$node" || wrong "systemd's socket has not taken over"
 	serves "$node"
-	node_exec "$node" cmonha-ui apply >/dev/null
+	node_exec "$node" cmonha-ui diff || wrong "the next apply would close the port"
+	back_to_xinetd "$node"
 	! socket_serves "$node" || wrong "apply does not select xinetd again"
 	wait_until 5 check_says "$node" 200 || wrong "it answers $(check_answer "$node")"
 	page "$node"

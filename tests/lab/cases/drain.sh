@@ -101,10 +101,28 @@ applies() {
 	begin_with ''
 }
 
+by_ipv6() {
+	begin_with "s|^vip.*|&, $VIP6/64|"
+	probe until role=leader --url "http://[$VIP6]:81/" --limit 30 >/dev/null
+	KNOCK=$VIP6 moves cmonha-ui drain --for 5s
+	begin_with ''
+}
+
+wrong_use() {
+	local duration
+	for duration in 30 0s 721h 1.5h; do exits 64 cc1 cmonha-ui drain --for "$duration"; done
+	exits 64 cc1 cmonha-ui drain --reason "$(printf %0201d 0)"
+	exits 77 cc1 runuser -u nobody -- /usr/sbin/cmonha-ui drain
+	exits 0 cc1 cmonha-ui undrain
+	said '^cc1 is not drained$'
+}
+
+t_run "drain: wrong options, and other users than root, change nothing" wrong_use
 t_run "drain: no new connection is lost, nothing is reported, and the answer says who will notice" gives_it_away
 t_run "drain: reason, author and end are in status, page and metrics" is_seen
 t_run "drain: it outlasts an apply, an upgrade and a reboot, until undrain" outlasts
 t_run "drain: the last healthy proxy needs --force; it ends in time, and with remove" spares_the_last
+t_run "drain: no new connection to an IPv6 address is lost either" by_ipv6
 t_run "a stop of the target loses no new connection" moves systemctl stop cmonha-ui.target
 t_run "nor does a restart of HAProxy" moves systemctl restart cmonha-ui-haproxy
 t_run "nor a reboot" reboots
