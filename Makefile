@@ -333,10 +333,11 @@ check-neighbours: ## Hostile clients, foreign origins, another HAProxy on the sa
 	@tests/lab/end-to-end $(DEB) neighbours busy
 	@tests/lab/end-to-end $(DEB) host
 
-check-changes: ## Every kind of change of the cluster file, node by node, in the lab: one holder, and what a client loses
-	@tests/setup lab
+check-changes: ## Every kind of change of the cluster file, node by node, in the lab: one holder, and what a client and a person lose
+	@tests/setup browser
 	@$(MAKE) --no-print-directory deb
 	@tests/lab/end-to-end $(DEB) changes
+	@tests/browser/person $(DEB) $(addprefix --only=,router-id second-vip node leader-port check-port xinetd check-port)
 
 check-browser: ## The pages in Chromium, and a UI that is open while the leader moves. Installs Chromium by apt
 	@tests/setup browser

@@ -81,9 +81,6 @@ serve(const struct activation *activation, enum service service)
 	    (!plan->self || verify_service(activation->machine, plan, service,
 				activation->before[service], VERIFY_MS) == 0))
 		return 0;
-	/* The check's own socket may not share its port: tried again after that. */
-	if (service == SERVICE_FORMER_SOCKET)
-		return 0;
 	/* Without a controller the node serves users also without its check. */
 	if (plan->self && !(plan->self->roles & NODE_CONTROLLER) &&
 	    (service == SERVICE_XINETD || service == SERVICE_CHECK_SOCKET)) {
@@ -104,8 +101,15 @@ int
 activation_run(const struct activation *activation)
 {
 	const bool *wanted = activation->plan->services;
-	int result = activation->units ? service_reload_units() : 0;
+	bool opens_former =
+	    wanted[SERVICE_FORMER_SOCKET] && !service_is_active(SERVICE_FORMER_SOCKET);
+	int result;
 
+	/* A socket lets go of its port as soon as systemd has read that it has another.
+	 */
+	if (opens_former)
+		service_start_unit(service_unit(SERVICE_FORMER_SOCKET));
+	result = activation->units ? service_reload_units() : 0;
 	/*
 	 * Stops come first: xinetd and systemd's socket want the same port. keepalived
 	 * before HAProxy: the virtual IP fails over while that still serves.
@@ -114,11 +118,11 @@ activation_run(const struct activation *activation)
 		if (!wanted[i] && activation->changed[i])
 			result |= stop(activation, (enum service)i);
 	for (enum service i = 0; i < SERVICES; i++)
-		if (wanted[i] &&
+		if (wanted[i] && !(opens_former && i == SERVICE_FORMER_SOCKET) &&
 		    (activation->back ? activation->changed[i] : result == 0))
 			result |= serve(activation, i);
-	if (result == 0 && wanted[SERVICE_FORMER_SOCKET] &&
-	    !service_is_active(SERVICE_FORMER_SOCKET))
+	/* For the next boot; and now, if the check's socket did not share the port. */
+	if (result == 0 && opens_former)
 		result = service_start(SERVICE_FORMER_SOCKET);
 	return result;
 }

@@ -351,6 +351,12 @@ service_stop_unit(const char *unit)
 }
 
 void
+service_start_unit(const char *unit)
+{
+	systemctl("start", option(), unit, true);
+}
+
+void
 service_queue_unit(const char *unit)
 {
 	systemctl("start", "--no-block", unit, true);

@@ -93,7 +93,8 @@ int service_stop_or_reload(enum service service);
  * administrator starts and stops them. An active unit would outlive its file.
  */
 void service_stop_unit(const char *unit);
-/* Starts such a unit, and does not wait. */
+/* Start a unit if that is possible, without enabling it; the second does not wait. */
+void service_start_unit(const char *unit);
 void service_queue_unit(const char *unit);
 
 #endif

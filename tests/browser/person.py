@@ -13,9 +13,11 @@ import statistics
 import sys
 import time
 
+from changes import CHANGES
 from events import EVENTS, NODES, WITHOUT_LEADER, Lab, ManualLab, PoolLab
 from webdriver import Browser, WebDriverError, wait_until
 
+KNOWN = EVENTS | CHANGES  # the latter only by --only
 PATIENCE = 30.0  # seconds until a person does something about a page without data
 BETWEEN = 5.0  # the same before an event, where nothing is measured
 AGAIN = 15_000.0  # ms until they reload a page once more
@@ -170,7 +172,7 @@ def judge(requests: list[Request], since: float, until: float) -> tuple[float, i
 
 def live_through(lab: Lab, person: Person, name: str) -> Result:
     """One event, from a cluster that is whole to one that is whole again."""
-    _, arrange, event = EVENTS[name]
+    _, arrange, event = KNOWN[name]
     person.go_on(BETWEEN)
     if arrange(lab, person.ui()):
         person.go_on(BETWEEN)
@@ -194,7 +196,7 @@ def table(results: dict[str, list[Result]]) -> None:
         done = f"{', '.join(steps)} ({sum(bool(result.steps) for result in found)} times)" if steps else "nothing to do"
         gaps = [result.gap for result in found]
         times = f"{statistics.median(gaps):6.0f} ms {max(gaps):6.0f} ms"
-        print(f"{EVENTS[name][0]:34} {len(found):2}  {done:46}  {times}")
+        print(f"{KNOWN[name][0]:34} {len(found):2}  {done:46}  {times}")
 
 
 def main() -> int:
@@ -206,7 +208,7 @@ def main() -> int:
     parser.add_argument("--no-leader", action="store_true", help="the controllers have none: a pool, or one alone")
     parser.add_argument("--url", required=True, help="what the person types")
     parser.add_argument("--rounds", type=int, default=1, help="of each event (default 1)")
-    parser.add_argument("--only", action="append", choices=EVENTS, metavar="EVENT", help=", ".join(EVENTS))
+    parser.add_argument("--only", action="append", choices=KNOWN, metavar="EVENT", help=", ".join(KNOWN))
     parser.add_argument("--samples", type=pathlib.Path, metavar="FILE", help="one line of JSON for each event")
     options = parser.parse_args()
     kind = PoolLab if options.no_leader else Lab
@@ -222,7 +224,7 @@ def main() -> int:
         events = options.only or (WITHOUT_LEADER if options.no_leader else EVENTS)
         wanted = [name for name in events for _ in range(options.rounds)]
         for name in wanted:
-            what = EVENTS[name][0]
+            what = KNOWN[name][0]
             try:
                 result = live_through(lab, person, name)
             except (AssertionError, WebDriverError) as error:
