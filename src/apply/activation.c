@@ -105,8 +105,7 @@ activation_run(const struct activation *activation)
 	    wanted[SERVICE_FORMER_SOCKET] && !service_is_active(SERVICE_FORMER_SOCKET);
 	int result;
 
-	/* A socket lets go of its port as soon as systemd has read that it has another.
-	 */
+	/* A socket lets go of its port when systemd reads that it has another. */
 	if (opens_former)
 		service_start_unit(service_unit(SERVICE_FORMER_SOCKET));
 	result = activation->units ? service_reload_units() : 0;

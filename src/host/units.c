@@ -219,6 +219,20 @@ unit_describe_outdated(const char *root, const char *name)
 	return NULL;
 }
 
+/* An upgrade may start the new program before systemd knows what its unit allows. */
+static bool
+lacks_capabilities(const char *root, int pid)
+{
+	char *name = format_string("/proc/%d/status", pid);
+	struct text status = {0};
+	bool lacks = file_read_below(root, name, &status) == 0 &&
+		     strstr(text_string(&status), "CapEff:\t0000000000000000");
+
+	text_free(&status);
+	free(name);
+	return lacks;
+}
+
 bool
 units_watcher_is_outdated(const char *root)
 {
@@ -230,7 +244,7 @@ units_watcher_is_outdated(const char *root)
 
 	file_read(path, FILE_LIMIT, &maps);
 	replaced = loaded_find_replaced(&maps);
-	outdated = pid && (replaced || !maps.length);
+	outdated = pid && (replaced || !maps.length || lacks_capabilities(root, pid));
 	json_decref(report);
 	text_free(&maps);
 	free(replaced);

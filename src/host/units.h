@@ -43,7 +43,7 @@ char *unit_describe_outdated(const char *root, const char *name);
 /* The same of all, as findings: for root, who alone sees which libraries they use. */
 void units_find_outdated(const char *root, json_t *findings);
 
-/* For root: whether the watcher that reported last was replaced, or has exited. */
+/* For root: whether the last watcher to report has exited, or must be restarted. */
 bool units_watcher_is_outdated(const char *root);
 
 #endif

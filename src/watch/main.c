@@ -29,7 +29,6 @@
 
 #define SECOND_MS     1000
 #define MOVED_SECONDS 3
-#define DENIED_MS     10000
 
 /* As the units have them. */
 #define HAPROXY_PROGRAM    "/usr/sbin/haproxy"
@@ -47,7 +46,6 @@ static struct unit_command active_target = {.unit = "cmonha-ui-active.target"},
 			   haproxy_unit = {.unit = "cmonha-ui-haproxy.service"},
 			   refresh_unit = {.unit = "cmonha-ui-refresh.service"};
 static clock_ms_t next_second;
-static clock_ms_t denied_until; /* 0: raw sockets are allowed */
 
 static volatile sig_atomic_t must_read_settings;
 
@@ -66,14 +64,11 @@ is_active(void)
 					  now.transitions.state == VRRP_UNKNOWN);
 }
 
-/* An upgrade starts the new program before systemd knows what its unit allows now. */
 static void
 open_lookout(void)
 {
 	if (lookout_open(&now.lookout, &now.settings) == 0 || errno == ENODEV)
 		return;
-	if (errno == EPERM && !denied_until)
-		denied_until = clock_now() + DENIED_MS;
 	log_warn("%s: cannot see who else has the virtual IP", now.settings.interface);
 }
 
@@ -239,8 +234,6 @@ begin_second(void)
 			 "starting again");
 		exit(EX_OK);
 	}
-	if (denied_until && clock_left(denied_until) == 0)
-		exit(EX_OK);
 	service_notify("WATCHDOG=1");
 	applied_follow(&applied);
 	now.is_controller_only = applied.self && !(applied.self->roles & NODE_PROXY);

@@ -5,7 +5,7 @@
 #   before_CASE NODE VERSION   what the node has before it is applied
 #   after_CASE VERSION         what has to hold after the upgrade, while the clients still poll
 
-CASES=(priority tcp web_server vip_length names proxy haproxy_cfg keepalived_conf templates many_connections)
+CASES=(priority tcp web_server vip_length names proxy controller haproxy_cfg keepalived_conf templates many_connections)
 [ "$MANAGER" = dnf ] || CASES+=(xinetd no_xinetd) # Enterprise Linux 9 has none
 
 # What a version itself refuses, or does not show to users. 0.1.0 is removed together with xinetd.
@@ -38,6 +38,8 @@ look_upgraded() {
 	local node
 	for node in "${NODES[@]}"; do
 		node_exec "$node" systemctl is-active --quiet cmonha-ui-watch.service || wrong "$node: the watcher does not run"
+		# shellcheck disable=SC2016 # for the inner shell
+		node_exec "$node" sh -c 'grep -q "CapEff:.*2000$" "/proc/$(pgrep -ox cmonha-ui-watch)/status"' || wrong "$node: the watcher runs by its former unit"
 		! node_exec "$node" cmonha-ui diff 2>&1 | grep -E '^[-+]' || wrong "$node: not all files are of the new version"
 	done
 }
@@ -78,6 +80,14 @@ before_proxy() {
 	unit "$1" other.service '[Service]' "ExecStart=/usr/bin/python3 /opt/service greet 9201 $1" '[Install]' 'WantedBy=multi-user.target'
 }
 after_proxy() { look_upgraded; }
+
+ABOUT[controller]="a controller that is no proxy; and back"
+file_controller() { cluster_file | sed '/^\[node cc3\]/a roles = controller'; }
+after_controller() {
+	look_upgraded
+	step controller "$1"
+	! node_exec cc3 systemctl is-active --quiet cmonha-ui-watch.service || wrong "version $1 has no watcher there"
+}
 
 # copy_template NODE FILE SED: an own copy, edited.
 copy_template() {

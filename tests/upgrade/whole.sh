@@ -133,7 +133,7 @@ units_follow() {
 	node_exec "$node" systemctl is-active --quiet exporter.service || wrong "the administrator's unit does not start with the target"
 	serves "$node"
 }
-became_active() { "$LAB" logs "$1" -q --since "@$2" | grep -q "$MARK.*: active"; }
+became_active() { "$LAB" logs "$1" -q -t "$MARK" --since "@$2" | grep -q active; }
 
 own_page() {
 	local node

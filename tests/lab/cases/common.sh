@@ -45,7 +45,8 @@ other() { printf "%s\n" "${NODES[@]}" | grep -vx "$1" | head -n 1; }
 
 holder() { vip_holders | head -n 1; }
 one_holder() { [ "$(vip_holders | wc -l)" = 1 ]; }
-holder_is_not() { one_holder && [ "$(holder)" != "$1" ]; }
+# By one look: between two, the node may have resigned and no other have followed yet.
+holder_is_not() { [[ $(vip_holders) =~ ^cc[0-9]+$ && ${BASH_REMATCH[0]} != "$1" ]]; }
 
 # page NODE: the VIP shows the page of NODE as the leader, within the limit (no measure, just patience).
 page() { probe until "node=$1" role=leader --limit "${2:-15}" >/dev/null; }
