@@ -1,6 +1,7 @@
 #include "host/units.h"
 
 #include <errno.h>
+#include <linux/capability.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -221,13 +222,16 @@ unit_describe_outdated(const char *root, const char *name)
 
 /* An upgrade may start the new program before systemd knows what its unit allows. */
 static bool
-lacks_capabilities(const char *root, int pid)
+lacks_raw_sockets(const char *root, int pid)
 {
 	char *name = format_string("/proc/%d/status", pid);
 	struct text status = {0};
-	bool lacks = file_read_below(root, name, &status) == 0 &&
-		     strstr(text_string(&status), "CapEff:\t0000000000000000");
+	const char *line;
+	bool lacks;
 
+	file_read_below(root, name, &status);
+	line = strstr(text_string(&status), "\nCapEff:");
+	lacks = line && !(strtoull(strchr(line, ':') + 1, NULL, 16) >> CAP_NET_RAW & 1);
 	text_free(&status);
 	free(name);
 	return lacks;
@@ -244,7 +248,7 @@ units_watcher_is_outdated(const char *root)
 
 	file_read(path, FILE_LIMIT, &maps);
 	replaced = loaded_find_replaced(&maps);
-	outdated = pid && (replaced || !maps.length || lacks_capabilities(root, pid));
+	outdated = pid && (replaced || !maps.length || lacks_raw_sockets(root, pid));
 	json_decref(report);
 	text_free(&maps);
 	free(replaced);

@@ -14,6 +14,7 @@
 #include "base/file.h"
 #include "base/process.h"
 #include "host/drain.h"
+#include "host/watch_report.h"
 #include "plan/plan.h"
 #include "ui/answers.h"
 #include "ui/command.h"
@@ -164,20 +165,31 @@ xinetd_stopping(const struct arguments *arguments)
 	return command_apply(&how);
 }
 
+/* What versions before 0.5.0 know nothing of, and so would never end. */
+static void
+end_what_is_new(const struct machine *machine)
+{
+	machine_remove(machine, DRAIN_FILE);
+	machine_remove(machine, XINETD_STOPPED_FILE);
+	if (!machine->services)
+		return;
+	/* They would take the last report of a node that is no proxy for a problem. */
+	if (!machine_has(machine, CONFIG_DIRECTORY "/keepalived.conf")) {
+		service_stop_or_reload(SERVICE_WATCH);
+		machine_remove(machine, WATCH_REPORT_FILE);
+	}
+	service_stop_unit("cmonha-ui-leader.target");
+	service_stop_unit("cmonha-ui-stragglers.service");
+	service_stop_unit("cmonha-ui-xinetd.service");
+}
+
 static int
 leave_generations(const struct arguments *arguments)
 {
 	struct context *context = context_create(arguments);
 	int lock, status = context_lock(context, &lock);
 
-	/* What the version before knows nothing of, and so would never end. */
-	if (context->machine.services) {
-		service_stop_unit("cmonha-ui-leader.target");
-		service_stop_unit("cmonha-ui-stragglers.service");
-		service_stop_unit("cmonha-ui-xinetd.service");
-	}
-	machine_remove(&context->machine, DRAIN_FILE);
-	machine_remove(&context->machine, XINETD_STOPPED_FILE);
+	end_what_is_new(&context->machine);
 	if (status == 0 && upgrade_leave_generations(&context->machine) < 0)
 		status = EX_CANTCREAT;
 	if (status == 0)
