@@ -121,9 +121,9 @@ const struct key keys[] = {
 	"xinetd | systemd | auto",
 	"What listens on that port and starts cmonhachk. auto: xinetd where it is "
 	"installed, enabled and usable, otherwise systemd.\n"
-	"With auto, systemd takes over when xinetd is removed; a newly installed xinetd "
-	"is used from the next apply. With xinetd, apply enables xinetd if necessary, "
-	"and remove disables it again."},
+	"With auto, systemd takes over when xinetd is stopped, restarted or removed; "
+	"a newly installed xinetd is used from the next apply. With xinetd, apply "
+	"enables xinetd if necessary, and remove disables it again."},
 {SECTION_CHECK, "source", key_parse_word, IN_CLUSTER(source), "auto", NULL, 1, 0,
 	"rpc | s9s | auto",
 	"Where the role comes from: an RPC ping, which needs no login, or the s9s "

@@ -29,6 +29,7 @@ begin_with() {
 	local node
 	make_leader cc2
 	edit_on "$1" "${NODES[@]}"
+	nothing_is_kept # which ends with an apply, and that starts what is stopped meanwhile
 	if ! held_by cc1 "${2:-}"; then
 		for node in cc2 cc3; do node_exec "$node" systemctl stop cmonha-ui-keepalived; done
 		wait_until 5 held_by cc1 "${2:-}" || wrong "cc1 does not become active"
