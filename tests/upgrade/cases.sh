@@ -10,7 +10,7 @@ CASES=(priority tcp web_server vip_length names proxy controller haproxy_cfg kee
 
 # What a version itself refuses, or does not show to users. 0.1.0 is removed together with xinetd.
 # 0.3.0 and later know web UIs that follow the leader, and leave them so.
-declare -A REFUSES=([0.3.0]=' follow ' [0.4.0]=' follow ' [0.1.0]=' no_xinetd ' [0.2.0]=' priority tcp web_server vip_length names proxy many_connections ')
+declare -A REFUSES=([0.3.0]=' follow ' [0.4.0]=' follow ' [0.5.0]=' follow ' [0.1.0]=' no_xinetd ' [0.2.0]=' priority tcp web_server vip_length names proxy many_connections ')
 
 URL=http://$LAB_VIP:81/
 
@@ -86,7 +86,7 @@ file_controller() { cluster_file | sed '/^\[node cc3\]/a roles = controller'; }
 after_controller() {
 	look_upgraded
 	step controller "$1"
-	! node_exec cc3 systemctl is-active --quiet cmonha-ui-watch.service || wrong "version $1 has no watcher there"
+	[[ $1 != 0.[1-4].* ]] || ! node_exec cc3 systemctl is-active --quiet cmonha-ui-watch.service || wrong "version $1 has no watcher there"
 }
 
 # copy_template NODE FILE SED: an own copy, edited.
