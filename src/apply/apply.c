@@ -33,12 +33,11 @@ validate(const struct plan_file *file, const char *staged, const char *second)
 	struct process_options how = {.milliseconds = VALIDATOR_MS,
 	    .capture_stderr = true,
 	    .block_sigterm = true};
-	struct process_result result;
+	AUTO(process_result) result = {0};
 	const char *argv[VALIDATOR_ARGUMENTS + 3] = {NULL};
 	size_t i;
-	char *name = NULL;
+	AUTO_FREE char *name = NULL;
 	char words[64];
-	int status = 0;
 
 	for (i = 0; file->validator[i] && i < VALIDATOR_ARGUMENTS; i++) {
 		const char *place = strstr(file->validator[i], "{}");
@@ -52,20 +51,15 @@ validate(const struct plan_file *file, const char *staged, const char *second)
 	}
 	argv[i] = second ? "-f" : NULL;
 	argv[i + 1] = second;
-	process_run(argv, &how, &result);
-	if (result.end == PROCESS_NOT_STARTED && result.status == ENOENT) {
-		log_warnx(
+	result = process_run(argv, how);
+	if (result.end == PROCESS_NOT_STARTED && result.status == ENOENT)
+		return log_warnx(
 		    "%s is not installed, so %s cannot be tested", argv[0], file->name);
-		status = -1;
-	} else if (!process_succeeded(&result)) {
-		log_warnx("%s rejects the new %s (%s); nothing was changed\n%s",
+	if (!process_succeeded(&result))
+		return log_warnx("%s rejects the new %s (%s); nothing was changed\n%s",
 		    argv[0], file->name, process_describe_end(&result, words),
 		    text_string(&result.output));
-		status = -1;
-	}
-	text_free(&result.output);
-	free(name);
-	return status;
+	return 0;
 }
 
 /* Tests what is new in the generation. */
@@ -306,7 +300,6 @@ remove_files(const struct machine *machine)
 enum apply_result
 apply_remove(const struct machine *machine)
 {
-	struct address loopback = address_loopback();
 	int port = recovery_check_port(machine), result;
 	sigset_t signals;
 
@@ -329,7 +322,8 @@ apply_remove(const struct machine *machine)
 	if (machine->services) {
 		result |= service_reload_units();
 		result |= service_stop_or_reload(SERVICE_XINETD);
-		result |= port ? verify_check_stopped(&loopback, port, VERIFY_MS) : 0;
+		result |=
+		    port ? verify_check_stopped(&address_loopback, port, VERIFY_MS) : 0;
 	}
 	result |= xinetd_restore(machine);
 	recovery_release_signals(&signals);

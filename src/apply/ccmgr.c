@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "apply/ccmgr_conf.h"
 #include "base/file.h"
@@ -48,7 +47,7 @@ installed_read(const struct machine *machine, struct installed *installed)
 static void
 reload(const struct installed *installed)
 {
-	struct endpoint endpoint = {.address = address_loopback(),
+	struct endpoint endpoint = {.address = address_loopback,
 	    .port = installed->conf.port ? installed->conf.port : 443,
 	    .tls = true};
 	struct http_body body = {.limit = FILE_LIMIT};

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/value.h"
+#include "cluster/keys.h"
 
 #define LINE_MAX_BYTES 1024
 

@@ -20,21 +20,11 @@
 
 /* HAProxy without crypt(3) accepts no hashes; its version text says so. */
 static bool
-verifies_hashes(const struct machine *machine)
+verifies_hashes(void)
 {
-	const char *argv[] = {"haproxy", "-vv", NULL};
-	struct process_options how = {.milliseconds = VERSION_MS};
-	struct process_result result;
-	bool can = true;
+	AUTO_FREE char *version = process_read(ARGV("haproxy", "-vv"), VERSION_MS);
 
-	if (!machine->validate)
-		return true;
-	process_run(argv, &how, &result);
-	if (process_succeeded(&result))
-		can = !strstr(text_string(&result.output), "-LIBCRYPT") &&
-		      !strstr(text_string(&result.output), "via crypt(3): no");
-	text_free(&result.output);
-	return can;
+	return !strstr(version, "-LIBCRYPT") && !strstr(version, "via crypt(3): no");
 }
 
 /*
@@ -44,22 +34,14 @@ verifies_hashes(const struct machine *machine)
 static bool
 counts_adverts(const struct machine *machine)
 {
-	const char *argv[] = {"keepalived", "--version", NULL};
-	struct process_options how = {
-	    .milliseconds = VERSION_MS, .capture_stderr = true};
-	struct process_result result;
+	AUTO(process_result) result = {0};
 	int major, minor, patch;
-	bool counts = true;
 
-	if (!machine->validate)
-		return true;
-	process_run(argv, &how, &result);
-	if (process_succeeded(&result) &&
-	    sscanf(text_string(&result.output), "Keepalived v%d.%d.%d", &major, &minor,
-		&patch) == 3)
-		counts = major * 10000 + minor * 100 + patch >= 20203;
-	text_free(&result.output);
-	return counts;
+	if (machine->validate)
+		result = process_capture(ARGV("keepalived", "--version"), VERSION_MS);
+	return sscanf(text_string(&result.output), "Keepalived v%d.%d.%d", &major,
+		   &minor, &patch) != 3 ||
+	       major * 10000 + minor * 100 + patch >= 20203;
 }
 
 bool
@@ -130,7 +112,7 @@ find_passwords(const struct machine *machine, bool make, struct host_facts *fact
 	char *path = machine_path(machine, PASSWORDS_FILE);
 	struct problems own = {.file = path};
 	struct text installed = {0};
-	bool hashed = verifies_hashes(machine);
+	bool hashed = !machine->validate || verifies_hashes();
 	int found = read_passwords(path, make, facts, &own);
 
 	if (found == 0 && make)

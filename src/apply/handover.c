@@ -2,10 +2,10 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/neighbour.h"
 #include "base/process.h"
 
@@ -16,24 +16,21 @@
 /* For packets that clients sent before they heard of the next node. */
 #define IN_FLIGHT_MS 30
 
-/* "ip address VERB ADDRESS dev NAME". 0, or -1 after a message unless `quiet`. */
+/* "ip address VERB ADDRESS dev NAME". 0, or -1 after a message; `quiet`: always 0. */
 static int
 run_ip(const char *const argv[], bool quiet)
 {
-	struct process_options how = {.milliseconds = IP_MS, .capture_stderr = true};
-	struct process_result result;
+	AUTO(process_result) result = process_capture(argv, IP_MS);
 
-	process_run(argv, &how, &result);
-	if (!process_succeeded(&result) && !quiet)
-		log_warnx("cannot %s the virtual IP %s on %s: %s", argv[2], argv[3],
-		    argv[5], text_string(&result.output));
-	text_free(&result.output);
-	return process_succeeded(&result) ? 0 : -1;
+	if (process_succeeded(&result) || quiet)
+		return 0;
+	return log_warnx("cannot %s the virtual IP %s on %s: %s", argv[2], argv[3],
+	    argv[5], text_string(&result.output));
 }
 
-/* Where this host has them on lo, or elsewhere. The caller frees the list. */
+/* Where this host has them on lo. The caller frees the list. */
 static struct local_addresses *
-list_vips(const struct vrrp_instance *instance, bool lingering)
+list_lingering(const struct vrrp_instance *instance)
 {
 	struct local_addresses *list = allocate(sizeof(*list));
 	size_t kept = 0;
@@ -43,7 +40,7 @@ list_vips(const struct vrrp_instance *instance, bool lingering)
 		const struct address *address = &list->at[i].prefix.address;
 
 		if (vrrp_addresses_find(&instance->vips, address) >= 0 &&
-		    network_lingers(list->at[i].interface, address) == lingering)
+		    network_lingers(list->at[i].interface, address))
 			list->at[kept++] = list->at[i];
 	}
 	list->count = kept;
@@ -51,47 +48,43 @@ list_vips(const struct vrrp_instance *instance, bool lingering)
 }
 
 static bool
-has_vips(const struct vrrp_instance *instance, bool lingering)
+lingers(const struct vrrp_instance *instance)
 {
-	struct local_addresses *list = list_vips(instance, lingering);
-	bool has = list->count > 0;
+	AUTO_FREE struct local_addresses *list = list_lingering(instance);
 
-	free(list);
-	return has;
+	return list->count > 0;
 }
 
 bool
 handover_is_holder(const struct vrrp_instance *instance)
 {
-	return has_vips(instance, false);
+	FOR_EACH_IN (vip, &instance->vips)
+		if (network_holds(vip))
+			return true;
+	return false;
 }
 
 /* preferred_lft 0: it is not to be the source of this host's own connections. */
 void
 handover_begin(const struct vrrp_instance *instance, int seconds)
 {
-	struct local_addresses *held = list_vips(instance, false);
-	char vip[ADDRESS_TEXT_MAX], lifetime[16];
-	const char *argv[] = {"ip", "address", "replace", vip, "dev", "lo", "valid_lft",
-	    lifetime, "preferred_lft", "0", NULL};
+	AUTO_FREE char *lifetime = format_string("%d", seconds);
 
-	snprintf(lifetime, sizeof(lifetime), "%d", seconds);
-	for (size_t i = 0; i < held->count; i++) {
-		address_format(&held->at[i].prefix.address, vip);
-		run_ip(argv, false);
-	}
-	free(held);
+	FOR_EACH_IN (vip, &instance->vips)
+		if (network_holds(vip))
+			run_ip(
+			    ARGV("ip", "address", "replace", ADDRESS_TEXT(vip), "dev",
+				"lo", "valid_lft", lifetime, "preferred_lft", "0"),
+			    false);
 }
 
 static bool
 hears_announcement(
     const struct neighbour_link *link, const struct vrrp_instance *instance)
 {
-	struct pollfd wait[] = {{.fd = link->fds[0], .events = POLLIN},
-	    {.fd = link->fds[1], .events = POLLIN}};
 	struct neighbour_message said;
 
-	return poll(wait, 2, POLL_MS) > 0 && neighbour_receive(link, &said) &&
+	return neighbour_wait(link, POLL_MS) && neighbour_receive(link, &said) &&
 	       said.kind == NEIGHBOUR_ANNOUNCES &&
 	       vrrp_addresses_find(&instance->vips, &said.address) >= 0;
 }
@@ -105,7 +98,7 @@ wait_until_taken(const struct vrrp_instance *instance)
 	struct neighbour_link link;
 
 	neighbour_open(&link, instance->interface);
-	while (!is_taken && has_vips(instance, true) && clock_left(deadline) > 0) {
+	while (!is_taken && lingers(instance) && clock_left(deadline) > 0) {
 		bool holds = handover_is_holder(instance);
 
 		is_taken =
@@ -120,19 +113,15 @@ wait_until_taken(const struct vrrp_instance *instance)
 static char
 set_promotion(const char *root, const char *interface, char value)
 {
-	char *path = format_string(
-	    "%s/proc/sys/net/ipv4/conf/%s/promote_secondaries", root, interface);
-	int fd = open(path, O_RDWR | O_CLOEXEC);
+	AUTO_CLOSE int fd = open(
+	    PATH("%s/proc/sys/net/ipv4/conf/%s/promote_secondaries", root, interface),
+	    O_RDWR | O_CLOEXEC);
 	char before;
-	bool changed = fd >= 0 && pread(fd, &before, 1, 0) == 1 && before != value &&
-		       pwrite(fd, &value, 1, 0) == 1;
 
-	if (fd >= 0)
-		close(fd);
-	free(path);
-	if (!changed)
-		before = 0;
-	return before;
+	if (fd >= 0 && pread(fd, &before, 1, 0) == 1 && before != value &&
+	    pwrite(fd, &value, 1, 0) == 1)
+		return before;
+	return 0;
 }
 
 /*
@@ -143,22 +132,20 @@ set_promotion(const char *root, const char *interface, char value)
 static int
 delete_address(const char *root, const struct local_address *local)
 {
-	char prefix[ADDRESS_TEXT_MAX];
-	const char *argv[] = {"ip", "address", "delete",
-	    prefix_format(&local->prefix, prefix), "dev", local->interface, NULL};
-	bool lingers = network_lingers(local->interface, &local->prefix.address);
 	char before = set_promotion(root, local->interface, '1');
-	int result = run_ip(argv, lingers);
+	int result = run_ip(ARGV("ip", "address", "delete", PREFIX_TEXT(&local->prefix),
+				"dev", local->interface),
+	    network_lingers(local->interface, &local->prefix.address));
 
 	if (before)
 		set_promotion(root, local->interface, before);
-	return lingers ? 0 : result;
+	return result;
 }
 
 void
 handover_finish(const struct vrrp_instance *instance)
 {
-	struct local_addresses *lingering = list_vips(instance, true);
+	struct local_addresses *lingering = list_lingering(instance);
 
 	if (lingering->count && wait_until_taken(instance)) {
 		poll(NULL, 0, IN_FLIGHT_MS);

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
-#include <unistd.h>
 
 #include "apply/ccmgr.h"
 #include "apply/handover.h"
@@ -336,20 +335,14 @@ downgrading(const struct machine *machine)
 {
 	static const char *const files[] = {
 	    CONFIG_DIRECTORY "/leader.cfg", CONFIG_DIRECTORY "/address.nft"};
-	char *applied = machine_path(machine, CLUSTER_FILE_APPLIED);
-	const char *argv[] = {"sed", "-i", "-E",
-	    "/^[[:space:]]*(follow|leader_port|certificate)[[:space:]]*=/d", applied,
-	    NULL};
-	struct process_options how = {.milliseconds = EDIT_MS};
-	struct process_result result;
+	const char *applied = BELOW(machine->root, CLUSTER_FILE_APPLIED);
+	const char *edit =
+	    "/^[[:space:]]*(follow|leader_port|certificate)[[:space:]]*=/d";
 	int status;
 
 	/* First, or cmonha-ui-follow.service would turn the web UI round again. */
-	if (file_exists(applied)) {
-		process_run(argv, &how, &result);
-		text_free(&result.output);
-	}
-	free(applied);
+	if (file_exists(applied))
+		free(process_read(ARGV("sed", "-i", "-E", edit, applied), EDIT_MS));
 	status = ccmgr_restore(machine) < 0 ? EX_OSERR : 0;
 	if (!machine->services)
 		service_disable(machine, SERVICE_LEADER);

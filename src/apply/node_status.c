@@ -85,10 +85,8 @@ find_applied(const struct machine *machine)
 static bool
 is_without_check(const struct plan *plan)
 {
-	const struct address any = {.family = AF_UNSPEC};
-
 	return !(plan->self->roles & NODE_CONTROLLER) &&
-	       listener_is_there(&any, plan->cluster->check_port);
+	       listener_is_there(&address_any, plan->cluster->check_port);
 }
 
 /* NULL, and a finding, if cmonhachk does not answer. */

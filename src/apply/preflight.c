@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "apply/certificate_file.h"
-#include "host/ports.h"
 #include "apply/host_conf.h"
 #include "apply/host_keepalived.h"
 #include "apply/service.h"
@@ -15,8 +14,8 @@
 #include "apply/xinetd.h"
 #include "base/file.h"
 #include "base/listener_program.h"
-#include "base/network.h"
 #include "cluster/keys.h"
+#include "host/ports.h"
 #include "plan/template_age.h"
 #include "plan/vip.h"
 #include "probe/certificate.h"
@@ -212,9 +211,8 @@ check_units(const struct plan *plan, struct place server, struct problems *probl
 static bool
 xinetd_has(int port)
 {
-	const struct address any = {.family = AF_UNSPEC};
 	struct listener_program programs[PROGRAMS_MAX];
-	size_t count = listener_programs(&any, port, programs, PROGRAMS_MAX);
+	size_t count = listener_programs(&address_any, port, programs, PROGRAMS_MAX);
 
 	for (size_t i = 0; i < count; i++)
 		if (strcmp(programs[i].name, "xinetd") == 0)

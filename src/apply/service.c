@@ -52,34 +52,19 @@ service_unit(enum service service)
 	return services[service].unit;
 }
 
-static void
-run_systemctl(const char *verb, const char *option, const char *unit,
-    struct process_result *result)
-{
-	const char *argv[] = {"systemctl", verb, option, unit, NULL};
-	struct process_options how = {
-	    .milliseconds = SYSTEMCTL_MS, .capture_stderr = true};
-
-	process_run(argv, &how, result);
-}
-
 /* systemctl's output is part of the message: it names the unit and the next step. */
 static int
 systemctl(const char *verb, const char *option, const char *unit, bool quiet)
 {
-	struct process_result result;
+	AUTO(process_result) result =
+	    process_capture(ARGV("systemctl", verb, option, unit), SYSTEMCTL_MS);
 	char words[64];
-	int status = -1;
 
-	run_systemctl(verb, option, unit, &result);
-	if (process_succeeded(&result))
-		status = 0;
-	else if (!quiet)
+	if (!process_succeeded(&result) && !quiet)
 		log_warnx("systemctl %s%s%s %s\n%s", verb, unit ? " " : "",
 		    unit ? unit : "", process_describe_end(&result, words),
 		    text_string(&result.output));
-	text_free(&result.output);
-	return status;
+	return process_succeeded(&result) ? 0 : -1;
 }
 
 enum activity { RUNS, STARTS_OR_STOPS, STOPPED, UNKNOWN };
@@ -88,22 +73,17 @@ enum activity { RUNS, STARTS_OR_STOPS, STOPPED, UNKNOWN };
 static enum activity
 find_activity(enum service service)
 {
-	struct process_result result;
-	const char *state;
-	enum activity activity = UNKNOWN;
+	AUTO(process_result) result = process_capture(
+	    ARGV("systemctl", "is-active", "--no-pager", services[service].unit),
+	    SYSTEMCTL_MS);
 
-	run_systemctl("is-active", "--no-pager", services[service].unit, &result);
-	state = text_string(&result.output);
 	if (process_succeeded(&result))
-		activity = RUNS;
-	else if (result.end == PROCESS_EXITED &&
-		 (result.status == 3 || result.status == 4))
-		activity = strncmp(state, "activating", 10) == 0 ||
-				   strncmp(state, "deactivating", 12) == 0
-			       ? STARTS_OR_STOPS
-			       : STOPPED;
-	text_free(&result.output);
-	return activity;
+		return RUNS;
+	if (result.end != PROCESS_EXITED || (result.status != 3 && result.status != 4))
+		return UNKNOWN;
+	/* Or "deactivating". */
+	return strstr(text_string(&result.output), "activating") ? STARTS_OR_STOPS
+								 : STOPPED;
 }
 
 bool
@@ -130,34 +110,21 @@ service_is_stopped(enum service service)
 enum service_state
 service_state(enum service service)
 {
-	const char *argv[] = {"systemctl", "is-enabled", services[service].unit, NULL};
-	struct process_options how = {.milliseconds = SYSTEMCTL_MS};
-	struct process_result result;
-	enum service_state state = SERVICE_ENABLED;
+	AUTO_FREE char *state = process_read(
+	    ARGV("systemctl", "is-enabled", services[service].unit), SYSTEMCTL_MS);
 
-	process_run(argv, &how, &result);
-	if (strncmp(text_string(&result.output), "disabled", 8) == 0)
-		state = SERVICE_DISABLED;
-	else if (strncmp(text_string(&result.output), "masked", 6) == 0)
-		state = SERVICE_MASKED;
-	text_free(&result.output);
-	return state;
+	if (starts_with(state, "masked"))
+		return SERVICE_MASKED;
+	return starts_with(state, "disabled") ? SERVICE_DISABLED : SERVICE_ENABLED;
 }
 
 char *
 service_property(const char *unit, const char *name)
 {
-	char *property = format_string("--property=%s", name), *value = NULL;
-	const char *argv[] = {"systemctl", "show", property, "--value", unit, NULL};
-	struct process_options how = {.milliseconds = SYSTEMCTL_MS};
-	struct process_result result;
+	AUTO_FREE char *property = format_string("--property=%s", name);
 
-	process_run(argv, &how, &result);
-	if (process_succeeded(&result))
-		value = copy_string(text_string(&result.output));
-	text_free(&result.output);
-	free(property);
-	return value;
+	return process_read(
+	    ARGV("systemctl", "show", property, "--value", unit), SYSTEMCTL_MS);
 }
 
 /* 0 if it has none. */
@@ -167,8 +134,7 @@ get_number(const char *unit, const char *name)
 	char *value = service_property(unit, name);
 	int64_t number = 0;
 
-	if (value)
-		value_number(value_trim(value), 0, INT_MAX, &number);
+	value_number(value_trim(value), 0, INT_MAX, &number);
 	free(value);
 	return (int)number;
 }
@@ -194,53 +160,37 @@ service_reload_units(void)
 static bool
 is_installed(const struct machine *machine, const char *unit)
 {
-	static const char *const directories[] = {
-	    "/etc/systemd/system", "/lib/systemd/system", "/usr/lib/systemd/system"};
-	bool found = false;
+	FOR_EACH_WORD (top, "/etc /lib /usr/lib", " ") {
+		const char *path =
+		    PATH("%s%s/systemd/system/%s", machine->root, top, unit);
 
-	for (size_t i = 0; i < 3 && !found; i++) {
-		char *path =
-		    format_string("%s%s/%s", machine->root, directories[i], unit);
-
-		found = file_exists(path) && !machine_leads_out(machine, path);
-		free(path);
+		if (file_exists(path) && !machine_leads_out(machine, path))
+			return true;
 	}
-	return found;
+	return false;
 }
 
 /* systemctl would follow such links of an image. */
 static bool
 links_lead_out(const struct machine *machine)
 {
-	static const char *const directories[] = {"/etc/systemd/system",
-	    "/etc/systemd/system/multi-user.target.wants",
-	    "/etc/systemd/system/sockets.target.wants"};
-	bool out = false;
+	const char *units = BELOW(machine->root, "/etc/systemd/system");
 
-	for (size_t i = 0; i < 3 && !out; i++) {
-		char *path = machine_path(machine, directories[i]);
-
-		out = machine_leads_out(machine, path);
-		free(path);
-	}
-	return out;
+	return machine_leads_out(machine, units) ||
+	       machine_leads_out(machine, BELOW(units, "/multi-user.target.wants")) ||
+	       machine_leads_out(machine, BELOW(units, "/sockets.target.wants"));
 }
 
 static int
 systemctl_offline(const struct machine *machine, const char *verb, enum service service)
 {
 	const char *unit = services[service].unit;
-	char *option;
-	int result;
+	AUTO_FREE char *option =
+	    format_string("--root=%s", *machine->root ? machine->root : "/");
 
 	if (services[service].shared || !is_installed(machine, unit))
 		return 0;
-	if (links_lead_out(machine))
-		return -1;
-	option = format_string("--root=%s", *machine->root ? machine->root : "/");
-	result = systemctl(verb, option, unit, false);
-	free(option);
-	return result;
+	return links_lead_out(machine) ? -1 : systemctl(verb, option, unit, false);
 }
 
 int

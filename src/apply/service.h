@@ -32,7 +32,7 @@ enum service_state service_state(enum service service);
 /* The process ID of its main process; 0 if it does not run, or none is known. */
 int service_main_pid(enum service service);
 
-/* As "systemctl show" prints it, allocated; NULL if that fails. */
+/* As "systemctl show" prints it, allocated; empty if that fails. */
 char *service_property(const char *unit, const char *name);
 
 /* Whether systemd is starting, stopping or reloading the unit, or is about to. */

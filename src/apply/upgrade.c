@@ -3,9 +3,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "host/ports.h"
 #include "apply/generation.h"
 #include "apply/recovery.h"
 #include "apply/service.h"
@@ -14,6 +12,7 @@
 #include "base/file.h"
 #include "base/network.h"
 #include "cluster/cluster.h"
+#include "host/ports.h"
 
 #define JOBS_MS      30000 /* longer than both services take to stop */
 #define POLL_JOBS_MS 50

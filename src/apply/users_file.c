@@ -1,6 +1,5 @@
 #include "apply/users_file.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
 
@@ -25,22 +24,17 @@ names_copy(const struct text *line, bool otherwise)
 static bool
 unit_names_copy(bool otherwise)
 {
-	char *command = service_property(service_unit(SERVICE_HAPROXY), "ExecStart");
-	struct text next = {.data = command, .length = command ? strlen(command) : 0};
-	struct text running = {0};
-	bool names = names_copy(&next, otherwise);
+	AUTO_FREE char *command =
+	    service_property(service_unit(SERVICE_HAPROXY), "ExecStart");
+	bool names = names_copy(
+	    &(struct text){.data = command, .length = strlen(command)}, otherwise);
+	AUTO(text) running = {0};
 
-	if (names && command && !service_is_stopped(SERVICE_HAPROXY)) {
-		char *path = format_string(
-		    "/proc/%d/cmdline", service_main_pid(SERVICE_HAPROXY));
-
-		file_read(path, FILE_LIMIT, &running);
-		names = names_copy(&running, otherwise);
-		free(path);
-	}
-	free(command);
-	text_free(&running);
-	return names;
+	if (!names || !*command || service_is_stopped(SERVICE_HAPROXY))
+		return names;
+	file_read(PATH("/proc/%d/cmdline", service_main_pid(SERVICE_HAPROXY)),
+	    FILE_LIMIT, &running);
+	return names_copy(&running, otherwise);
 }
 
 bool

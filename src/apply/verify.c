@@ -7,9 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/haproxy_socket.h"
 #include "apply/service.h"
-#include "base/file.h"
+#include "base/haproxy_socket.h"
 #include "base/listener.h"
 #include "base/network.h"
 #include "probe/transfer.h"
@@ -178,7 +177,6 @@ keepalived_fault(const struct machine *machine, const struct plan *plan, pid_t b
 static const char *
 leader_fault(const struct machine *machine, const struct plan *plan, pid_t before)
 {
-	struct address loopback = address_loopback();
 	int fd;
 
 	(void)machine;
@@ -186,7 +184,7 @@ leader_fault(const struct machine *machine, const struct plan *plan, pid_t befor
 	if (!service_is_active(SERVICE_LEADER))
 		return "it is not running";
 	fd = network_connect(
-	    &loopback, plan->cluster->leader_port, clock_now() + CONNECT_MS);
+	    &address_loopback, plan->cluster->leader_port, clock_now() + CONNECT_MS);
 	if (fd < 0)
 		return strerror(errno);
 	close(fd);
@@ -316,12 +314,13 @@ verify_check_stopped(const struct address *address, int port, int milliseconds)
 void
 verify_port_free(int port, int milliseconds)
 {
-	struct address loopback = address_loopback();
 	clock_ms_t deadline = clock_now() + milliseconds;
 	const char *reason;
 
-	while (port && listener_is_there(&loopback, port) && clock_left(deadline) > 0) {
-		json_decref(verify_query_check(&loopback, port, RETRY_MS, &reason));
+	while (port && listener_is_there(&address_loopback, port) &&
+	       clock_left(deadline) > 0) {
+		json_decref(
+		    verify_query_check(&address_loopback, port, RETRY_MS, &reason));
 		poll(NULL, 0, RETRY_MS);
 	}
 }

@@ -4,10 +4,15 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "base/value.h"
 
 /* The bits before the IPv4 address in an IPv4-mapped one: RFC 4291, 2.5.5.2. */
 #define MAPPED_LENGTH 96
+
+const struct address address_loopback = {
+    .family = AF_INET, .v6.s6_addr = {127, 0, 0, 1}};
+const struct address address_any = {.family = AF_UNSPEC};
 
 const char *
 address_parse(const char *text, struct address *address)
@@ -24,8 +29,8 @@ address_parse(const char *text, struct address *address)
 	return NULL;
 }
 
-static int
-longest_prefix(const struct address *address)
+int
+address_bits(const struct address *address)
 {
 	return address->family == AF_INET ? 32 : 128;
 }
@@ -33,26 +38,17 @@ longest_prefix(const struct address *address)
 const char *
 prefix_parse(const char *text, struct prefix *prefix)
 {
-	char address[INET6_ADDRSTRLEN];
-	const char *slash = strchr(text, '/');
-	size_t length = slash ? (size_t)(slash - text) : strlen(text);
-	struct prefix found = {.length = -1};
-	const char *reason;
-	int64_t bits;
+	AUTO_FREE char *copy = copy_string(text);
+	char *length = copy;
+	struct address address;
+	const char *reason = address_parse(strsep(&length, "/"), &address);
+	int64_t bits = -1;
 
-	if (length >= sizeof(address))
-		return "is not an IPv4 or IPv6 address";
-	memcpy(address, text, length);
-	address[length] = '\0';
-	reason = address_parse(address, &found.address);
 	if (reason)
 		return reason;
-	if (slash) {
-		if (value_number(slash + 1, 0, longest_prefix(&found.address), &bits))
-			return "has an invalid prefix length";
-		found.length = (int)bits;
-	}
-	*prefix = found;
+	if (length && value_number(length, 0, address_bits(&address), &bits))
+		return "has an invalid prefix length";
+	*prefix = (struct prefix){address, (int)bits};
 	return NULL;
 }
 
@@ -68,40 +64,28 @@ address_format(const struct address *address, char *buffer)
 const char *
 address_format_url(const struct address *address, char *buffer)
 {
-	char plain[ADDRESS_TEXT_MAX];
-
-	if (address->family != AF_INET6)
-		return address_format(address, buffer);
-	inet_ntop(AF_INET6, &address->v6, plain, INET6_ADDRSTRLEN);
-	snprintf(buffer, ADDRESS_TEXT_MAX, "[%.*s]", INET6_ADDRSTRLEN, plain);
+	snprintf(buffer, ADDRESS_TEXT_MAX,
+	    address->family == AF_INET6 ? "[%.*s]" : "%.*s", INET6_ADDRSTRLEN,
+	    ADDRESS_TEXT(address));
 	return buffer;
 }
 
 const char *
 prefix_format(const struct prefix *prefix, char *buffer)
 {
-	size_t length;
+	size_t length = strlen(address_format(&prefix->address, buffer));
 
-	address_format(&prefix->address, buffer);
-	length = strlen(buffer);
 	if (prefix->length >= 0)
 		snprintf(
 		    buffer + length, ADDRESS_TEXT_MAX - length, "/%d", prefix->length);
 	return buffer;
 }
 
-static const unsigned char *
+/* Both members of the union begin there. */
+const unsigned char *
 address_bytes(const struct address *address)
 {
-	if (address->family == AF_INET)
-		return (const unsigned char *)&address->v4;
 	return address->v6.s6_addr;
-}
-
-struct address
-address_loopback(void)
-{
-	return (struct address){.family = AF_INET, .v4.s_addr = htonl(INADDR_LOOPBACK)};
 }
 
 bool
@@ -109,7 +93,7 @@ address_equal(const struct address *a, const struct address *b)
 {
 	return a->family == b->family && a->family != AF_UNSPEC &&
 	       memcmp(address_bytes(a), address_bytes(b),
-		   (size_t)longest_prefix(a) / 8) == 0;
+		   (size_t)address_bits(a) / 8) == 0;
 }
 
 const struct address *
@@ -193,7 +177,7 @@ const char *
 prefix_unusable(const struct prefix *prefix)
 {
 	const unsigned char *bytes = address_bytes(&prefix->address);
-	int longest = longest_prefix(&prefix->address);
+	int longest = address_bits(&prefix->address);
 	bool all_zero = true, all_one = true;
 
 	if (prefix->length == 0)
@@ -238,21 +222,18 @@ address_to_socket(
 bool
 address_from_socket(const struct sockaddr *socket_address, struct address *address)
 {
-	struct address found = {.family = socket_address->sa_family};
+	struct prefix found = {
+	    .address.family = socket_address->sa_family, .length = -1};
 
-	if (found.family == AF_INET) {
-		found.v4 = ((const struct sockaddr_in *)socket_address)->sin_addr;
-	} else if (found.family == AF_INET6) {
-		found.v6 = ((const struct sockaddr_in6 *)socket_address)->sin6_addr;
-		if (IN6_IS_ADDR_V4MAPPED(&found.v6)) {
-			struct in_addr v4;
-
-			memcpy(&v4, &found.v6.s6_addr[12], sizeof(v4));
-			found = (struct address){.family = AF_INET, .v4 = v4};
-		}
-	} else {
+	if (found.address.family == AF_INET)
+		found.address.v4 =
+		    ((const struct sockaddr_in *)socket_address)->sin_addr;
+	else if (found.address.family == AF_INET6)
+		found.address.v6 =
+		    ((const struct sockaddr_in6 *)socket_address)->sin6_addr;
+	else
 		return false;
-	}
-	*address = found;
+	prefix_unmap(&found);
+	*address = found.address;
 	return true;
 }

@@ -34,8 +34,17 @@ const char *prefix_format(const struct prefix *prefix, char *buffer);
 /* As in a URL, RFC 3986 3.2.2: an IPv6 address in brackets. */
 const char *address_format_url(const struct address *address, char *buffer);
 
-/* 127.0.0.1 */
-struct address address_loopback(void);
+/* The same, into a buffer that lasts until the end of the block. */
+#define ADDRESS_TEXT(address) address_format(address, (char[ADDRESS_TEXT_MAX]){""})
+#define ADDRESS_URL(address)  address_format_url(address, (char[ADDRESS_TEXT_MAX]){""})
+#define PREFIX_TEXT(prefix)   prefix_format(prefix, (char[ADDRESS_TEXT_MAX]){""})
+
+/* 32 or 128, and where they are. */
+int address_bits(const struct address *address);
+const unsigned char *address_bytes(const struct address *address);
+
+/* 127.0.0.1; and, as a listener's address, whichever of either family. */
+extern const struct address address_loopback, address_any;
 
 bool address_equal(const struct address *a, const struct address *b);
 bool address_is_loopback(const struct address *address);

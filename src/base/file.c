@@ -3,141 +3,93 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+char *
+file_format_path(char *buffer, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(buffer, PATH_MAX + 1, format, arguments);
+	va_end(arguments);
+	return buffer;
+}
+
 int
 file_read(const char *path, size_t limit, struct text *content)
 {
-	struct stat status;
-	size_t start = content->length;
-	int result = -1;
 	/* O_NONBLOCK: opening a FIFO must not block. */
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	AUTO_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	size_t start = content->length;
+	struct stat status;
+	ssize_t got;
 
-	if (fd < 0)
+	if (fd < 0 || fstat(fd, &status) < 0)
 		return -1;
-	if (fstat(fd, &status) < 0)
-		goto out;
 	if (!S_ISREG(status.st_mode)) {
 		errno = EISDIR;
-		goto out;
+		return -1;
 	}
-	for (;;) {
-		ssize_t got = read(fd, text_reserve(content, 4096), 4096);
-
-		if (got < 0 && errno == EINTR)
-			continue;
-		if (got < 0)
-			goto out;
-		if (got == 0)
-			break;
-		content->length += (size_t)got;
-		content->data[content->length] = '\0';
-		if (content->length - start > limit) {
-			errno = EFBIG;
-			goto out;
-		}
-	}
-	result = 0;
-out:
-	if (result < 0 && content->data) {
-		content->length = start;
-		content->data[start] = '\0';
-	}
-	int kept_errno = errno;
-
-	close(fd);
-	errno = kept_errno;
-	return result;
-}
-
-static char *
-directory_of(const char *path)
-{
-	const char *slash = strrchr(path, '/');
-
-	if (!slash)
-		return copy_string(".");
-	if (slash == path)
-		return copy_string("/");
-	return format_string("%.*s", (int)(slash - path), path);
+	do
+		got = text_read(content, fd);
+	while (got > 0 && content->length - start <= limit);
+	if (got == 0)
+		return 0;
+	if (got > 0)
+		errno = EFBIG;
+	content->length = start;
+	content->data[start] = '\0';
+	return -1;
 }
 
 int
 file_read_below(const char *root, const char *name, struct text *content)
 {
-	char *path = format_string("%s%s", root, name);
-	int result = file_read(path, FILE_LIMIT, content), kept_errno = errno;
-
-	free(path);
-	errno = kept_errno;
-	return result;
+	return file_read(BELOW(root, name), FILE_LIMIT, content);
 }
 
 char *
 file_read_line(const char *root, const char *name, size_t limit)
 {
-	char *path = format_string("%s%s", root, name);
-	struct text content = {0};
-	char *line = NULL;
-	int error = 0;
+	AUTO(text) content = {0};
 
-	if (file_read(path, limit, &content) == 0) {
-		line = copy_string(text_string(&content));
-		line[strcspn(line, "\n")] = '\0';
-	} else {
-		error = errno;
-	}
-	text_free(&content);
-	free(path);
-	errno = error;
-	return line;
+	if (file_read(BELOW(root, name), limit, &content) < 0)
+		return NULL;
+	return format_string("%.*s", (int)strcspn(content.data, "\n"), content.data);
 }
 
 char *
 file_staged_name(const char *target)
 {
-	char *directory = directory_of(target);
+	AUTO_FREE char *copy = copy_string(target);
 	const char *slash = strrchr(target, '/');
-	char *name = format_string(
-	    "%s/.%s" FILE_STAGED_SUFFIX, directory, slash ? slash + 1 : target);
 
-	free(directory);
-	return name;
+	return format_string(
+	    "%s/.%s" FILE_STAGED_SUFFIX, dirname(copy), slash ? slash + 1 : target);
 }
 
 static int
 flush_directory_of(const char *path)
 {
-	char *directory = directory_of(path);
-	int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	int result = fd < 0 ? -1 : fsync(fd);
+	AUTO_FREE char *copy = copy_string(path);
+	const char *directory = dirname(copy);
+	AUTO_CLOSE int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
-	if (result < 0)
-		log_warn("%s: cannot flush", directory);
-	if (fd >= 0)
-		close(fd);
-	free(directory);
-	return result;
+	return fd < 0 || fsync(fd) < 0 ? log_warn("%s: cannot flush", directory) : 0;
 }
 
 static int
 write_all(int fd, const char *bytes, size_t length)
 {
-	while (length) {
-		ssize_t done = write(fd, bytes, length);
-
-		if (done < 0 && errno == EINTR)
-			continue;
-		if (done < 0)
+	for (ssize_t done; length; bytes += done, length -= (size_t)done)
+		if ((done = TEMP_FAILURE_RETRY(write(fd, bytes, length))) < 0)
 			return -1;
-		bytes += done;
-		length -= (size_t)done;
-	}
 	return 0;
 }
 
@@ -188,16 +140,35 @@ file_exists(const char *path)
 	return access(path, F_OK) == 0 || (errno != ENOENT && errno != ENOTDIR);
 }
 
+bool
+file_has_entry(const char *path)
+{
+	return lstat(path, &(struct stat){0}) == 0;
+}
+
+uint64_t
+file_stamp(const char *path)
+{
+	struct stat is;
+
+	if (stat(path, &is) < 0)
+		return 0;
+
+	uint64_t parts[] = {
+	    is.st_dev, is.st_ino, is.st_size, is.st_mtim.tv_sec, is.st_mtim.tv_nsec};
+
+	return text_sum(&(struct text){.data = (char *)parts, .length = sizeof(parts)},
+	    TEXT_SUM_START);
+}
+
 int
 file_remove(const char *path)
 {
-	if (unlink(path) < 0) {
-		if (errno == ENOENT || errno == ENOTDIR)
-			return 0;
-		log_warn("%s: cannot remove", path);
-		return -1;
-	}
-	return flush_directory_of(path);
+	if (unlink(path) == 0)
+		return flush_directory_of(path);
+	return errno == ENOENT || errno == ENOTDIR
+		   ? 0
+		   : log_warn("%s: cannot remove", path);
 }
 
 int
@@ -254,27 +225,20 @@ file_remove_tree(const char *path)
 int
 file_make_directories(const char *path)
 {
-	char *copy;
-	int result = 0;
+	AUTO_FREE char *inside = format_string("%s/", path);
 
-	/* "": the directory of "/name" with the name cut off. It exists. */
-	if (!*path)
-		return 0;
-	copy = copy_string(path);
-	for (char *at = copy + 1; result == 0; at++) {
-		char kept = *at;
+	return file_make_parents(inside);
+}
 
-		if (kept != '/' && kept != '\0')
-			continue;
+int
+file_make_parents(const char *path)
+{
+	AUTO_FREE char *copy = copy_string(path);
+
+	for (char *at = copy; *at && (at = strchr(at + 1, '/')); *at = '/') {
 		*at = '\0';
-		if (mkdir(copy, 0755) < 0 && errno != EEXIST) {
-			log_warn("%s: cannot create", copy);
-			result = -1;
-		}
-		*at = kept;
-		if (kept == '\0')
-			break;
+		if (mkdir(copy, 0755) < 0 && errno != EEXIST)
+			return log_warn("%s: cannot create", copy);
 	}
-	free(copy);
-	return result;
+	return 0;
 }

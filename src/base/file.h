@@ -6,13 +6,24 @@
 #ifndef CMONHA_BASE_FILE_H
 #define CMONHA_BASE_FILE_H
 
+#include <limits.h>
 #include <stdbool.h>
-#include <sys/types.h>
+#include <sys/stat.h>
 
 #include "base/text.h"
 
 /* Bytes: the limit of every file that is read or rendered. */
 #define FILE_LIMIT (1024 * 1024)
+
+/*
+ * A path, formatted as by printf(3), that lasts until the end of the block. One that
+ * does not fit is still too long for the kernel, and so never names another file.
+ */
+#define PATH(...) file_format_path((char[PATH_MAX + 1]){""}, __VA_ARGS__)
+char *file_format_path(char *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
+
+/* That of `name` below the directory `root`; "" is this machine. */
+#define BELOW(root, name) PATH("%s%s", root, name)
 
 /*
  * Appends the file to `content`. 0, or -1 with errno and without a message, since a
@@ -54,6 +65,13 @@ int file_rename(const char *from, const char *to);
  */
 bool file_exists(const char *path);
 
+/* Whether the name exists. A link counts wherever it leads, as systemd's in an image.
+ */
+bool file_has_entry(const char *path);
+
+/* Changes whenever the file is written, replaced or removed; 0: there is none. */
+uint64_t file_stamp(const char *path);
+
 /* unlink(2) and a flush of the directory; 0 too if the file does not exist. */
 int file_remove(const char *path);
 
@@ -68,5 +86,8 @@ void file_remove_tree(const char *path);
 
 /* Creates the directory and those above it, mode 0755. 0, or -1 after a message. */
 int file_make_directories(const char *path);
+
+/* The same of the directory that the file is to be in. */
+int file_make_parents(const char *path);
 
 #endif

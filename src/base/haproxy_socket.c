@@ -1,10 +1,5 @@
 #include "base/haproxy_socket.h"
 
-#include <errno.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
-
 #include "base/file.h"
 #include "base/network.h"
 #include "base/stream.h"
@@ -13,21 +8,13 @@ int
 haproxy_query(const char *root, const char *socket, const char *command,
     clock_ms_t deadline, struct text *output)
 {
-	char *path = format_string("%s%s", root, socket);
-	char *line = format_string("%s\n", command);
-	struct text request = {.data = line, .length = strlen(line)};
-	int fd = network_connect_path(path, deadline);
-	int result = -1;
+	AUTO_CLOSE int fd = network_connect_path(BELOW(root, socket), deadline);
+	AUTO(text) request = {0};
 
-	if (fd >= 0 && stream_write(fd, &request, deadline) == 0 &&
-	    stream_read(fd, FILE_LIMIT, deadline, output) == 0)
-		result = 0;
-	int kept_errno = errno;
-
-	if (fd >= 0)
-		close(fd);
-	free(line);
-	free(path);
-	errno = kept_errno;
-	return result;
+	if (fd < 0)
+		return -1;
+	text_addf(&request, "%s\n", command);
+	if (stream_write(fd, &request, deadline) < 0)
+		return -1;
+	return stream_read(fd, FILE_LIMIT, deadline, output);
 }

@@ -17,28 +17,15 @@ enum column {
 	COLUMNS,
 };
 
-/* A node's name has no colon. */
-static bool
-is_page(const char *name)
-{
-	static const char prefix[] = "page:";
-
-	return strncmp(name, prefix, sizeof(prefix) - 1) == 0;
-}
-
 char *
 haproxy_info(const char *output, const char *key)
 {
-	char *begin = format_string("\n%s: ", key);
-	const char *at = strstr(output, begin);
-	char *value = NULL;
+	AUTO_FREE char *begin = format_string("%s: ", key);
 
-	if (at) {
-		at += strlen(begin);
-		value = format_string("%.*s", (int)strcspn(at, "\r\n"), at);
-	}
-	free(begin);
-	return value;
+	FOR_EACH_WORD (line, output, "\r\n")
+		if (starts_with(line, begin))
+			return copy_string(line + strlen(begin));
+	return NULL;
 }
 
 bool
@@ -54,7 +41,7 @@ haproxy_next_server(char **rest, struct haproxy_server *server)
 			continue;
 		while (line && count < COLUMNS)
 			columns[count++] = strsep(&line, ",");
-		if (count < COLUMNS || is_page(columns[COLUMN_NAME]))
+		if (count < COLUMNS || starts_with(columns[COLUMN_NAME], "page:"))
 			continue;
 		*server = (struct haproxy_server){
 		    .backend = columns[COLUMN_BACKEND],

@@ -25,10 +25,7 @@ struct haproxy_server {
  */
 bool haproxy_next_server(char **rest, struct haproxy_server *server);
 
-/*
- * The value of a key in an output that begins with another line. NULL if there is none;
- * the caller frees it.
- */
+/* The value of a key; NULL if there is none. The caller frees it. */
 char *haproxy_info(const char *output, const char *key);
 
 #endif

@@ -30,19 +30,12 @@ send_request(int fd, sa_family_t family)
 		struct nlmsghdr header;
 		struct inet_diag_req_v2 request;
 	} message = {
-	    .header =
-		{
-		    .nlmsg_len = sizeof(message),
-		    .nlmsg_type = SOCK_DIAG_BY_FAMILY,
-		    .nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP,
-		},
-	    .request =
-		{
-		    .sdiag_family = (__u8)family,
-		    .sdiag_protocol = IPPROTO_TCP,
-		    .idiag_ext = 0,
-		    .idiag_states = 1u << TCP_LISTEN,
-		},
+	    .header.nlmsg_len = sizeof(message),
+	    .header.nlmsg_type = SOCK_DIAG_BY_FAMILY,
+	    .header.nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP,
+	    .request.sdiag_family = (__u8)family,
+	    .request.sdiag_protocol = IPPROTO_TCP,
+	    .request.idiag_states = 1u << TCP_LISTEN,
 	};
 
 	return send(fd, &message, sizeof(message), 0) < 0 ? -1 : 0;
@@ -77,30 +70,17 @@ add_listener(struct listeners *listeners)
 	return &listeners->at[listeners->count++];
 }
 
-/* An IPv4-mapped address comes back as IPv4. */
-static struct address
-bound_address(const struct inet_diag_msg *found)
-{
-	struct sockaddr_in6 in6 = {.sin6_family = AF_INET6};
-	struct address address = {.family = AF_INET};
-
-	if (found->idiag_family == AF_INET) {
-		memcpy(&address.v4, found->id.idiag_src, sizeof(address.v4));
-	} else {
-		memcpy(&in6.sin6_addr, found->id.idiag_src, sizeof(in6.sin6_addr));
-		address_from_socket((struct sockaddr *)&in6, &address);
-	}
-	return address;
-}
-
 static void
 parse_socket(const struct nlmsghdr *header, struct listener *listener)
 {
 	const struct inet_diag_msg *found = NLMSG_DATA(header);
+	struct prefix bound = {.address.family = found->idiag_family, .length = -1};
 	__u8 v6_only = 0;
 
+	memcpy(&bound.address.v6, found->id.idiag_src, sizeof(bound.address.v6));
+	prefix_unmap(&bound);
 	*listener = (struct listener){
-	    .address = bound_address(found),
+	    .address = bound.address,
 	    .port = ntohs(found->id.idiag_sport),
 	    .user = found->idiag_uid,
 	    .inode = found->idiag_inode,
@@ -126,12 +106,10 @@ read_reply(int fd, struct listeners *listeners)
 	} buffer;
 
 	for (;;) {
-		ssize_t got = recv(fd, &buffer, sizeof(buffer), 0);
-		int left = (int)got;
+		int left =
+		    (int)TEMP_FAILURE_RETRY(recv(fd, &buffer, sizeof(buffer), 0));
 
-		if (got < 0 && errno == EINTR)
-			continue;
-		if (got <= 0)
+		if (left <= 0)
 			return -1;
 		for (struct nlmsghdr *header = &buffer.header; NLMSG_OK(header, left);
 		     header = NLMSG_NEXT(header, left)) {

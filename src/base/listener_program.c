@@ -36,15 +36,9 @@ add_program(struct program_list *list, const struct listener_program *program)
 static char *
 list_sockets(int port)
 {
-	char *filter = format_string("sport = :%d", port);
-	const char *argv[] = {"ss", "-Hltnpe", filter, NULL};
-	struct process_options how = {.milliseconds = SOCKETS_MS};
-	struct process_result result;
+	AUTO_FREE char *filter = format_string("sport = :%d", port);
 
-	process_run(argv, &how, &result);
-	free(filter);
-	text_addf(&result.output, "%s", "");
-	return result.output.data;
+	return process_read(ARGV("ss", "-Hltnpe", filter), SOCKETS_MS);
 }
 
 /* Those in `users:(("NAME",pid=PID,fd=FD),…) … ino:INODE …`; without them the user. */

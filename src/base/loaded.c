@@ -1,7 +1,6 @@
 #include "base/loaded.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/file.h"
@@ -19,34 +18,25 @@ is_installed_file(const char *path)
 char *
 loaded_find_replaced(const struct text *maps)
 {
-	char *copy = copy_string(text_string(maps)), *rest, *found = NULL;
-
-	for (char *line = strtok_r(copy, "\n", &rest); line && !found;
-	     line = strtok_r(NULL, "\n", &rest)) {
-		char *path = strchr(line, '/'), *mark = path;
+	FOR_EACH_LINE (line, text_string(maps)) {
+		const char *path = strchr(line, '/');
 		char permissions[5] = "";
 
-		while (mark && strcmp(mark, DELETED) != 0)
-			mark = strchr(mark + 1, ' ');
-		if (mark && is_installed_file(path) &&
+		if (path && ends_with(path, DELETED) && is_installed_file(path) &&
 		    sscanf(line, "%*s %4s", permissions) == 1 && permissions[2] == 'x')
-			found = format_string("%.*s", (int)(mark - path), path);
+			return format_string(
+			    "%.*s", (int)(strlen(path) - strlen(DELETED)), path);
 	}
-	free(copy);
-	return found;
+	return NULL;
 }
 
 bool
 loaded_is_replaced(void)
 {
-	struct text maps = {0};
-	char *path = NULL;
-	bool replaced;
+	AUTO(text) maps = {0};
+	AUTO_FREE char *path = NULL;
 
 	if (file_read("/proc/self/maps", FILE_LIMIT, &maps) == 0)
 		path = loaded_find_replaced(&maps);
-	replaced = path != NULL;
-	free(path);
-	text_free(&maps);
-	return replaced;
+	return path != NULL;
 }

@@ -47,7 +47,7 @@ write_message(int priority, const char *reason, const char *format, va_list argu
 	errno = kept_errno;
 }
 
-void
+int
 log_warn(const char *format, ...)
 {
 	va_list arguments;
@@ -55,9 +55,10 @@ log_warn(const char *format, ...)
 	va_start(arguments, format);
 	write_message(LOG_ERR, strerror(errno), format, arguments);
 	va_end(arguments);
+	return -1;
 }
 
-void
+int
 log_warnx(const char *format, ...)
 {
 	va_list arguments;
@@ -65,6 +66,7 @@ log_warnx(const char *format, ...)
 	va_start(arguments, format);
 	write_message(LOG_ERR, NULL, format, arguments);
 	va_end(arguments);
+	return -1;
 }
 
 void

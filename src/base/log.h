@@ -19,9 +19,10 @@ void log_to_syslog(const char *program);
 /*
  * As in err(3): log_warn() reports an error with strerror(errno) after it, log_warnx()
  * without. log_info() reports what is no error. syslog: LOG_ERR, LOG_ERR, LOG_NOTICE.
+ * The first two return -1, for a caller that fails with the message.
  */
-void log_warn(const char *format, ...) PRINTF_LIKE(1, 2);
-void log_warnx(const char *format, ...) PRINTF_LIKE(1, 2);
+int log_warn(const char *format, ...) PRINTF_LIKE(1, 2);
+int log_warnx(const char *format, ...) PRINTF_LIKE(1, 2);
 void log_info(const char *format, ...) PRINTF_LIKE(1, 2);
 
 /* Reports an error (LOG_CRIT) and exits with `status`, one of sysexits(3). */

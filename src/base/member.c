@@ -19,10 +19,22 @@ member(const json_t *object, const char *path)
 	return json_object_get(object, path);
 }
 
+json_int_t
+member_integer(const json_t *object, const char *path)
+{
+	return json_integer_value(member(object, path));
+}
+
+const char *
+member_text(const json_t *object, const char *path)
+{
+	return json_string_value(member(object, path));
+}
+
 const char *
 member_string(const json_t *object, const char *path)
 {
-	const char *string = json_string_value(member(object, path));
+	const char *string = member_text(object, path);
 
 	return string ? string : "unknown";
 }
@@ -37,6 +49,26 @@ bool
 member_is_true(const json_t *object, const char *path)
 {
 	return json_is_true(member(object, path));
+}
+
+void
+member_set_string(json_t *object, const char *name, const char *value)
+{
+	json_t *string = json_string(value);
+
+	json_object_set_new(object, name, string ? string : json_null());
+}
+
+void
+member_set_integer(json_t *object, const char *name, json_int_t value)
+{
+	json_object_set_new(object, name, json_integer(value));
+}
+
+void
+member_set_bool(json_t *object, const char *name, bool value)
+{
+	json_object_set_new(object, name, json_boolean(value));
 }
 
 void
@@ -82,4 +114,11 @@ members_print(struct text *text, const json_t *value, size_t flags)
 		log_fatal(EX_OSERR, "out of memory");
 	text_addf(text, "%s\n", printed);
 	free(printed);
+}
+
+void
+members_show(const json_t *value)
+{
+	if (json_dumpf(value, stdout, JSON_INDENT(2)) == 0)
+		puts("");
 }

@@ -18,6 +18,23 @@ const char *member_string(const json_t *object, const char *path);
 bool member_is(const json_t *object, const char *path, const char *word);
 bool member_is_true(const json_t *object, const char *path);
 
+/* 0, or NULL, if it is of another type. */
+json_int_t member_integer(const json_t *object, const char *path);
+const char *member_text(const json_t *object, const char *path);
+
+/* Declares `json_t *item`. What is no array has no items; `break` ends both loops. */
+#define FOR_EACH_ITEM(item, array)                                                     \
+	for (size_t item##_at = 0, item##_left = 0;                                    \
+	     !item##_left && item##_at < json_array_size(array); item##_at++)          \
+		for (json_t *item =                                                    \
+			 (item##_left = 1, json_array_get(array, item##_at));          \
+		     item##_left; item##_left = 0)
+
+/* A string that is NULL, or no UTF-8, becomes null. */
+void member_set_string(json_t *object, const char *name, const char *value);
+void member_set_integer(json_t *object, const char *name, json_int_t value);
+void member_set_bool(json_t *object, const char *name, bool value);
+
 /* Replaces each string in the value, at any depth, by an allocated one made from it. */
 void members_map(json_t *value, char *(*map)(const char *string));
 /* After this none of them moves a cursor: see text_make_printable(). */
@@ -25,5 +42,8 @@ void members_make_printable(json_t *value);
 
 /* Appends the value and a newline; `flags` are those of json_dumps(). */
 void members_print(struct text *text, const json_t *value, size_t flags);
+
+/* The same to standard output, indented. */
+void members_show(const json_t *value);
 
 #endif

@@ -9,7 +9,8 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <unistd.h>
+
+#include "base/macros.h"
 
 #define REPEAT_MS 200
 
@@ -158,22 +159,25 @@ open_link(const char *interface, struct neighbour_link *link)
 int
 neighbour_open(struct neighbour_link *link, const char *interface)
 {
-	int result = open_link(interface, link), kept_errno = errno;
+	if (open_link(interface, link) == 0)
+		return 0;
+	neighbour_close(link);
+	return -1;
+}
 
-	if (result < 0)
-		neighbour_close(link);
-	errno = kept_errno;
-	return result;
+bool
+neighbour_wait(const struct neighbour_link *link, int milliseconds)
+{
+	struct pollfd wait[] = {{link->fds[0], POLLIN, 0}, {link->fds[1], POLLIN, 0}};
+
+	return poll(wait, 2, milliseconds) > 0;
 }
 
 void
 neighbour_close(struct neighbour_link *link)
 {
-	for (int i = 0; i < 2; i++) {
-		if (link->fds[i] >= 0)
-			close(link->fds[i]);
-		link->fds[i] = -1;
-	}
+	FOR_EACH_OF (fd, link->fds)
+		close_descriptor(fd);
 }
 
 /* Reads one message; how many of the list have answered by it. */
@@ -206,8 +210,6 @@ neighbour_query(const char *interface, const struct address *sender,
 	if (neighbour_open(&link, interface) < 0)
 		return -1;
 	while (left && clock_left(deadline) > 0) {
-		struct pollfd wait[] = {{.fd = link.fds[0], .events = POLLIN},
-		    {.fd = link.fds[1], .events = POLLIN}};
 		clock_ms_t next = clock_now() + REPEAT_MS;
 
 		for (size_t i = 0; i < count; i++)
@@ -216,8 +218,8 @@ neighbour_query(const char *interface, const struct address *sender,
 				    i < probes ? NULL : sender);
 		if (next > deadline)
 			next = deadline;
-		while (
-		    left && clock_left(next) > 0 && poll(wait, 2, clock_left(next)) > 0)
+		while (left && clock_left(next) > 0 &&
+		       neighbour_wait(&link, clock_left(next)))
 			left -= read_answer(&link, list, count);
 	}
 	neighbour_close(&link);

@@ -43,6 +43,9 @@ void neighbour_ask(const struct neighbour_link *link, const struct address *targ
 bool
 neighbour_receive(const struct neighbour_link *link, struct neighbour_message *message);
 
+/* Waits for so long at most; whether a message has arrived. */
+bool neighbour_wait(const struct neighbour_link *link, int milliseconds);
+
 struct neighbour {
 	struct address address;
 	bool answered;

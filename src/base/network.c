@@ -19,14 +19,10 @@
 static int
 count_ones(const struct address *mask)
 {
-	const unsigned char *bytes = mask->family == AF_INET
-					 ? (const unsigned char *)&mask->v4
-					 : mask->v6.s6_addr;
-	size_t length = mask->family == AF_INET ? 4 : 16;
 	int ones = 0;
 
-	for (size_t i = 0; i < length; i++)
-		ones += __builtin_popcount(bytes[i]);
+	FOR_EACH (byte, address_bytes(mask), address_bits(mask) / 8)
+		ones += __builtin_popcount(*byte);
 	return ones;
 }
 
@@ -93,73 +89,61 @@ network_find_held(const struct local_addresses *addresses, const struct address 
 }
 
 bool
+network_has(const struct address *address)
+{
+	AUTO_FREE struct local_addresses *all = allocate(sizeof(*all));
+
+	return network_local_addresses(all) == 0 && network_find(all, address);
+}
+
+bool
+network_holds(const struct address *vip)
+{
+	AUTO_FREE struct local_addresses *all = allocate(sizeof(*all));
+
+	return network_local_addresses(all) == 0 && network_find_held(all, vip);
+}
+
+#define IP_ROUTES(address)                                                             \
+	"ip", "-o", (address)->family == AF_INET6 ? "-6" : "-4", "route", "show",      \
+	    "table", "all"
+
+bool
 network_is_on_link(const char *interface, const struct address *address)
 {
-	char text[ADDRESS_TEXT_MAX];
-	const char *argv[] = {"ip", "-o", address->family == AF_INET6 ? "-6" : "-4",
-	    "route", "show", "table", "all", "type", "unicast", "match",
-	    address_format(address, text), "dev", interface, NULL};
-	struct process_options how = {.milliseconds = ROUTES_MS};
-	struct process_result result;
-	char *rest = NULL;
-	bool found = false;
+	AUTO_FREE char *routes =
+	    process_read(ARGV(IP_ROUTES(address), "type", "unicast", "match",
+			     ADDRESS_TEXT(address), "dev", interface),
+		ROUTES_MS);
 
-	process_run(argv, &how, &result);
-	if (process_succeeded(&result) && result.output.length)
-		for (char *line = strtok_r(result.output.data, "\n", &rest); line;
-		     line = strtok_r(NULL, "\n", &rest))
-			found = found || !strstr(line, " via ");
-	text_free(&result.output);
-	return found;
+	FOR_EACH_WORD (route, routes, "\n")
+		if (!strstr(route, " via "))
+			return true;
+	return false;
 }
 
 /* The selector "via" of ip-route(8) misses a route with several gateways. */
 bool
 network_is_gateway(const char *interface, const struct address *address)
 {
-	const char *argv[] = {"ip", "-o", address->family == AF_INET6 ? "-6" : "-4",
-	    "route", "show", "table", "all", NULL};
-	struct process_options how = {.milliseconds = ROUTES_MS};
-	struct process_result result;
-	char text[ADDRESS_TEXT_MAX];
-	char *hop =
-	    format_string(" via %s dev %s ", address_format(address, text), interface);
-	bool found;
+	AUTO_FREE char *routes = process_read(ARGV(IP_ROUTES(address)), ROUTES_MS);
+	AUTO_FREE char *hop =
+	    format_string(" via %s dev %s ", ADDRESS_TEXT(address), interface);
 
-	process_run(argv, &how, &result);
-	found = strstr(text_string(&result.output), hop) != NULL;
-	text_free(&result.output);
-	free(hop);
-	return found;
+	return strstr(routes, hop) != NULL;
 }
 
-/* Closes the socket, and keeps errno. */
+/* A non-blocking socket. `from` has the same length as `to`, or is NULL. */
 static int
-give_up(int fd)
-{
-	int kept_errno = errno;
-
-	close(fd);
-	errno = kept_errno;
-	return -1;
-}
-
-/*
- * A non-blocking socket; `*pending` is set unless it is connected already. `from` has
- * the same length as `to`, or is NULL.
- */
-static int
-begin_connection(const struct sockaddr *from, const struct sockaddr *to,
-    socklen_t length, bool *pending)
+begin_connection(
+    const struct sockaddr *from, const struct sockaddr *to, socklen_t length)
 {
 	int fd = socket(to->sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
-	if (fd < 0)
-		return -1;
-	if (from && bind(fd, from, length) < 0)
-		return give_up(fd);
-	*pending = connect(fd, to, length) < 0;
-	return *pending && errno != EINPROGRESS ? give_up(fd) : fd;
+	if (fd >= 0 && ((from && bind(fd, from, length) < 0) ||
+			   (connect(fd, to, length) < 0 && errno != EINPROGRESS)))
+		close_descriptor(&fd);
+	return fd;
 }
 
 int
@@ -180,33 +164,34 @@ network_begin_connect(
 {
 	struct sockaddr_storage from, to;
 	socklen_t length = address_to_socket(address, port, &to);
-	bool pending;
 
 	if (source)
 		address_to_socket(source, 0, &from);
-	return begin_connection(source ? (struct sockaddr *)&from : NULL,
-	    (struct sockaddr *)&to, length, &pending);
+	return begin_connection(
+	    source ? (struct sockaddr *)&from : NULL, (struct sockaddr *)&to, length);
 }
 
 static int
-open_connection(const struct sockaddr *to, socklen_t length, clock_ms_t deadline)
+await_connection(int fd, clock_ms_t deadline)
 {
-	bool pending;
-	int fd = begin_connection(NULL, to, length, &pending);
-
-	if (fd >= 0 && pending &&
+	if (fd >= 0 &&
 	    (stream_wait(fd, POLLOUT, deadline) < 0 || network_finish_connect(fd) < 0))
-		return give_up(fd);
+		close_descriptor(&fd);
 	return fd;
 }
 
 int
 network_connect(const struct address *address, int port, clock_ms_t deadline)
 {
-	struct sockaddr_storage to;
-	socklen_t length = address_to_socket(address, port, &to);
+	return await_connection(network_begin_connect(NULL, address, port), deadline);
+}
 
-	return open_connection((struct sockaddr *)&to, length, deadline);
+bool
+network_accepts(const struct address *address, int port, int milliseconds)
+{
+	AUTO_CLOSE int fd = network_connect(address, port, clock_now() + milliseconds);
+
+	return fd >= 0;
 }
 
 int
@@ -219,7 +204,8 @@ network_connect_path(const char *path, clock_ms_t deadline)
 		errno = ENAMETOOLONG;
 		return -1;
 	}
-	return open_connection((struct sockaddr *)&to, sizeof(to), deadline);
+	return await_connection(
+	    begin_connection(NULL, (struct sockaddr *)&to, sizeof(to)), deadline);
 }
 
 bool

@@ -26,6 +26,10 @@ struct local_addresses {
 /* The addresses of this host, loopback included. 0, or -1 after a message. */
 int network_local_addresses(struct local_addresses *addresses);
 
+/* Whether this host has the address now; and the same by network_find_held(). */
+bool network_has(const struct address *address);
+bool network_holds(const struct address *vip);
+
 /* The entry with this address, or NULL. */
 const struct local_address *
 network_find(const struct local_addresses *addresses, const struct address *address);
@@ -49,6 +53,9 @@ bool network_is_gateway(const char *interface, const struct address *address);
 
 /* A connected TCP socket, close-on-exec and non-blocking; or -1 with errno. */
 int network_connect(const struct address *address, int port, clock_ms_t deadline);
+
+/* Whether that succeeds within so long; if not, errno says why. */
+bool network_accepts(const struct address *address, int port, int milliseconds);
 
 /*
  * Begins to connect, from this host's address `source` (NULL: any): a TCP socket,

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <jansson.h>
 #include <poll.h>
 #include <signal.h>
 #include <spawn.h>
@@ -16,8 +17,6 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/value.h"
-
-extern char **environ;
 
 /* How often a child that has closed its output, or writes none, is polled. */
 #define POLL_MS        10
@@ -40,6 +39,7 @@ process_prepare(void)
 	close(fd);
 	sigaction(SIGCHLD, &action, NULL);
 	umask(022);
+	json_set_alloc_funcs(allocate, free);
 	/* LANGUAGE would win over LC_ALL, see gettext(3). */
 	if (setenv("PATH",
 		"/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
@@ -61,9 +61,8 @@ spawn(const char *const argv[], const struct process_options *options, int outpu
 	if (options->block_sigterm)
 		sigaddset(&blocked, SIGTERM);
 	sigfillset(&all);
-	if (posix_spawn_file_actions_init(&actions) != 0)
-		log_fatal(EX_OSERR, "out of memory");
-	if (posix_spawnattr_init(&attributes) != 0)
+	if (posix_spawn_file_actions_init(&actions) != 0 ||
+	    posix_spawnattr_init(&attributes) != 0)
 		log_fatal(EX_OSERR, "out of memory");
 	posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0);
 	posix_spawn_file_actions_adddup2(&actions, output, 1);
@@ -87,20 +86,12 @@ spawn(const char *const argv[], const struct process_options *options, int outpu
 static int
 collect(int fd, struct text *output)
 {
-	for (;;) {
-		ssize_t got = read(fd, text_reserve(output, 4096), 4096);
+	ssize_t got;
 
-		if (got < 0 && errno == EINTR)
-			continue;
-		if (got < 0)
-			return errno == EAGAIN ? 1 : 0;
-		if (got == 0)
-			return 0;
-		output->length += (size_t)got;
-		output->data[output->length] = '\0';
+	while ((got = text_read(output, fd)) > 0)
 		if (output->length > PROCESS_OUTPUT_LIMIT)
 			return -1;
-	}
+	return got < 0 && errno == EAGAIN;
 }
 
 /*
@@ -111,11 +102,8 @@ static bool
 reap(pid_t pid, int flags, struct process_result *result)
 {
 	int status;
-	pid_t reaped;
+	pid_t reaped = (pid_t)TEMP_FAILURE_RETRY(waitpid(pid, &status, flags));
 
-	do
-		reaped = waitpid(pid, &status, flags);
-	while (reaped < 0 && errno == EINTR);
 	if (reaped < 0) {
 		result->end = PROCESS_LOST;
 		return true;
@@ -155,25 +143,47 @@ wait_for(pid_t pid, int output, clock_ms_t deadline, struct process_result *resu
 	}
 }
 
-void
-process_run(const char *const argv[], const struct process_options *options,
-    struct process_result *result)
+struct process_result
+process_run(const char *const argv[], struct process_options options)
 {
-	clock_ms_t deadline = clock_now() + options->milliseconds;
+	clock_ms_t deadline = clock_now() + options.milliseconds;
+	struct process_result result = {.end = PROCESS_NOT_STARTED};
 	int pipefd[2];
 	pid_t pid;
 
-	*result = (struct process_result){.end = PROCESS_NOT_STARTED};
 	if (pipe2(pipefd, O_CLOEXEC) < 0) {
-		result->status = errno;
-		return;
+		result.status = errno;
+		return result;
 	}
-	result->status = spawn(argv, options, pipefd[1], &pid);
+	result.status = spawn(argv, &options, pipefd[1], &pid);
 	close(pipefd[1]);
 	fcntl(pipefd[0], F_SETFL, O_NONBLOCK);
-	if (result->status == 0)
-		wait_for(pid, pipefd[0], deadline, result);
+	if (result.status == 0)
+		wait_for(pid, pipefd[0], deadline, &result);
 	close(pipefd[0]);
+	return result;
+}
+
+void
+process_result_free(struct process_result *result)
+{
+	text_free(&result->output);
+}
+
+struct process_result
+process_capture(const char *const argv[], int milliseconds)
+{
+	return process_run(argv, (struct process_options){.milliseconds = milliseconds,
+				     .capture_stderr = true});
+}
+
+char *
+process_read(const char *const argv[], int milliseconds)
+{
+	AUTO(process_result) result =
+	    process_run(argv, (struct process_options){.milliseconds = milliseconds});
+
+	return copy_string(text_string(&result.output));
 }
 
 pid_t

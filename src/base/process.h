@@ -31,7 +31,7 @@ enum process_end {
 struct process_result {
 	enum process_end end;
 	int status;
-	struct text output; /* for the caller to free */
+	struct text output;
 };
 
 struct process_options {
@@ -45,7 +45,7 @@ struct process_options {
  * For main(), first of all: PATH is the usual one of root, since `su` and cron leave
  * /usr/sbin out of it; children print English; SIGCHLD has its default action, and
  * descriptors 0 to 2 are open, on /dev/null if the caller had closed them. The umask
- * becomes 022.
+ * becomes 022. Without memory jansson exits, as text.h does.
  */
 void process_prepare(void);
 
@@ -55,9 +55,19 @@ void process_prepare(void);
  */
 pid_t process_read_pid(const char *root, const char *file);
 
-/* Runs argv[0], a path or a name found by PATH, and waits. Always sets `result`. */
-void process_run(const char *const argv[], const struct process_options *options,
-    struct process_result *result);
+#define ARGV(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+/* Runs argv[0], a path or a name found by PATH, and waits. */
+struct process_result
+process_run(const char *const argv[], struct process_options options);
+void process_result_free(struct process_result *result);
+
+/* The same, with standard error in the output, and no other option. */
+struct process_result process_capture(const char *const argv[], int milliseconds);
+
+/* Its standard output alone, whatever its status, which the caller frees; never NULL.
+ */
+char *process_read(const char *const argv[], int milliseconds);
 
 /*
  * Starts argv[0] and does not wait; what it prints goes to standard error. Its PID, for

@@ -1,7 +1,6 @@
 #include "base/server_state.h"
 
 #include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Columns, counted from 0. */

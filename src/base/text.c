@@ -7,24 +7,24 @@
 
 #include "base/utf8.h"
 
-void *
-allocate(size_t size)
+static void *
+require(void *memory)
 {
-	void *memory = calloc(1, size ? size : 1);
-
 	if (!memory)
 		log_fatal(EX_OSERR, "out of memory");
 	return memory;
 }
 
+void *
+allocate(size_t size)
+{
+	return require(calloc(1, size ? size : 1));
+}
+
 char *
 copy_string(const char *string)
 {
-	char *copy = strdup(string);
-
-	if (!copy)
-		log_fatal(EX_OSERR, "out of memory");
-	return copy;
+	return require(strdup(string));
 }
 
 char *
@@ -49,9 +49,7 @@ text_reserve(struct text *text, size_t more)
 
 		while (capacity < wanted)
 			capacity *= 2;
-		text->data = realloc(text->data, capacity);
-		if (!text->data)
-			log_fatal(EX_OSERR, "out of memory");
+		text->data = require(realloc(text->data, capacity));
 		text->capacity = capacity;
 		text->data[text->length] = '\0';
 	}
@@ -101,23 +99,29 @@ text_add_item(struct text *text, const char *item)
 	text_addf(text, "%s%s", text->length ? ", " : "", item);
 }
 
+ssize_t
+text_read(struct text *text, int fd)
+{
+	ssize_t got = TEMP_FAILURE_RETRY(read(fd, text_reserve(text, 4096), 4096));
+
+	if (got > 0)
+		text->length += (size_t)got;
+	text->data[text->length] = '\0';
+	return got;
+}
+
 void
 text_add_wrapped(struct text *text, const char *prefix, size_t width, const char *words)
 {
 	size_t column = 0;
 
-	while (*words) {
-		size_t length = strcspn(words, " ");
-
-		if (column && column + 1 + length > width) {
+	FOR_EACH_WORD (word, words, " ") {
+		if (column && column + 1 + strlen(word) > width) {
 			text_addf(text, "\n");
 			column = 0;
 		}
-		text_addf(text, "%s", column ? " " : prefix);
-		text_add_bytes(text, words, length);
-		column += length + (column ? 1 : 0);
-		words += length;
-		words += strspn(words, " ");
+		text_addf(text, "%s%s", column ? " " : prefix, word);
+		column += strlen(word) + (column ? 1 : 0);
 	}
 	text_addf(text, "\n");
 }
@@ -173,4 +177,36 @@ text_equal(const struct text *a, const struct text *b)
 {
 	return a->length == b->length &&
 	       (a->length == 0 || memcmp(a->data, b->data, a->length) == 0);
+}
+
+bool
+streq(const char *a, const char *b)
+{
+	return strcmp(a, b) == 0;
+}
+
+bool
+starts_with(const char *string, const char *begin)
+{
+	return strncmp(string, begin, strlen(begin)) == 0;
+}
+
+bool
+ends_with(const char *string, const char *end)
+{
+	return strlen(string) >= strlen(end) &&
+	       streq(string + strlen(string) - strlen(end), end);
+}
+
+const char *
+text_find_directive(const struct text *text, const char *words)
+{
+	size_t length = strlen(words);
+
+	for (const char *at = text_string(text); at; at = strchr(at, '\n')) {
+		at += strspn(at, " \t\n");
+		if (starts_with(at, words) && strspn(at + length, " \t"))
+			return at + length + strspn(at + length, " \t");
+	}
+	return NULL;
 }

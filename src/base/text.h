@@ -10,8 +10,10 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include "base/log.h"
+#include "base/macros.h"
 
 struct text {
 	char *data;
@@ -36,6 +38,9 @@ void text_add_wrapped(
 
 /* The text as a C string, "" when empty; owned by the text. */
 const char *text_string(const struct text *text);
+
+/* Appends what one read(2) gets, and returns as that does, but never for EINTR. */
+ssize_t text_read(struct text *text, int fd);
 
 /* Allocates room for `more` bytes, and the NUL, after the end; returns the end. */
 char *text_reserve(struct text *text, size_t more);
@@ -65,5 +70,26 @@ uint64_t text_sum(const struct text *text, uint64_t sum);
 void *allocate(size_t size);
 char *copy_string(const char *string);
 char *format_string(const char *format, ...) PRINTF_LIKE(1, 2);
+
+bool streq(const char *a, const char *b);
+bool starts_with(const char *string, const char *begin);
+bool ends_with(const char *string, const char *end);
+
+/*
+ * Of the first line that begins with these words, after any blanks: the rest, without
+ * blanks before it, and up to the end of the whole text. NULL if there is none.
+ */
+const char *text_find_directive(const struct text *text, const char *words);
+
+/* They declare `char *part`, of a copy that may be changed. Words are never empty. */
+#define FOR_EACH_LINE(part, string)                                                    \
+	for (char *part##_all AUTO_FREE = copy_string(string),                         \
+			      *part##_rest = part##_all, *part;                        \
+	     (part = strsep(&part##_rest, "\n"));)
+
+#define FOR_EACH_WORD(part, string, separators)                                        \
+	for (char *part##_all AUTO_FREE = copy_string(string), *part##_rest,           \
+			      *part = strtok_r(part##_all, separators, &part##_rest);  \
+	     part; part = strtok_r(NULL, separators, &part##_rest))
 
 #endif

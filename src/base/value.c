@@ -100,14 +100,5 @@ value_trim(char *text)
 char *
 value_next_item(char **list)
 {
-	char *item = *list;
-	char *comma;
-
-	if (!item)
-		return NULL;
-	comma = strchr(item, ',');
-	if (comma)
-		*comma = '\0';
-	*list = comma ? comma + 1 : NULL;
-	return value_trim(item);
+	return *list ? value_trim(strsep(list, ",")) : NULL;
 }

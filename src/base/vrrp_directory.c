@@ -5,7 +5,6 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -32,40 +31,29 @@
 static int
 write_line(const char *root, const char *target, unsigned number, int flags)
 {
-	char *path = format_string("%s%s", root, target);
-	char *slash = strrchr(path, '/');
-	int fd, length;
+	const char *path = BELOW(root, target);
+	AUTO_CLOSE int fd = -1;
+	int length;
 
-	*slash = '\0';
-	file_make_directories(path);
-	*slash = '/';
+	file_make_parents(path);
 	fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | flags, 0644);
-	length = fd < 0 ? -1 : dprintf(fd, "%u\n", number);
-	if (fd < 0 && errno == EEXIST) {
-		length = 0;
-	} else if (length < 0 || ftruncate(fd, length) < 0) {
-		log_warn("%s: cannot write", path);
-		length = -1;
-	}
-	if (fd >= 0)
-		close(fd);
-	free(path);
-	return length < 0 ? -1 : 0;
+	if (fd < 0 && errno == EEXIST)
+		return 0;
+	if (fd < 0 || (length = dprintf(fd, "%u\n", number)) < 0 ||
+	    ftruncate(fd, length) < 0)
+		return log_warn("%s: cannot write", path);
+	return 0;
 }
 
 /* The number in the file, or -1. */
 static int64_t
 read_line(const char *root, const char *target)
 {
-	char *path = format_string("%s%s", root, target);
-	struct text content = {0};
+	AUTO_FREE char *line = file_read_line(root, target, LINE_LIMIT);
 	int64_t number = -1;
 
-	if (file_read(path, LINE_LIMIT, &content) == 0 && content.length &&
-	    value_number(value_trim(content.data), 0, INT_MAX, &number))
-		number = -1;
-	text_free(&content);
-	free(path);
+	if (line)
+		value_number(value_trim(line), 0, INT_MAX, &number);
 	return number;
 }
 
@@ -97,17 +85,11 @@ vrrp_make_fitness(const char *root)
 int
 vrrp_make_fifo(const char *root)
 {
-	char *path = format_string("%s%s", root, VRRP_FIFO);
-	char *place = format_string("%s%s", root, VRRP_DIRECTORY);
-	int result = file_make_directories(place);
+	const char *path = BELOW(root, VRRP_FIFO);
 
-	if (result == 0 && mkfifo(path, 0600) < 0 && errno != EEXIST) {
-		log_warn("%s: cannot make the FIFO", path);
-		result = -1;
-	}
-	free(place);
-	free(path);
-	return result;
+	if (file_make_parents(path) < 0 || (mkfifo(path, 0600) < 0 && errno != EEXIST))
+		return log_warn("%s: cannot make the FIFO", path);
+	return 0;
 }
 
 int
@@ -149,13 +131,8 @@ vrrp_read_instance(const char *root, struct vrrp_instance *instance)
 	text_free(&content);
 }
 
-int64_t
+uint64_t
 vrrp_instance_stamp(const char *root)
 {
-	char *path = format_string("%s%s", root, LOADED);
-	struct stat status = {.st_ino = 0};
-
-	stat(path, &status);
-	free(path);
-	return status.st_mtim.tv_sec * INT64_C(1000000000) + status.st_mtim.tv_nsec;
+	return file_stamp(BELOW(root, LOADED));
 }

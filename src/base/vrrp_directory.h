@@ -46,6 +46,6 @@ unsigned vrrp_interface(const char *root);
  */
 void vrrp_keep_instance(const char *root);
 void vrrp_read_instance(const char *root, struct vrrp_instance *instance);
-int64_t vrrp_instance_stamp(const char *root);
+uint64_t vrrp_instance_stamp(const char *root);
 
 #endif

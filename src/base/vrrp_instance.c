@@ -55,13 +55,12 @@ set(struct vrrp_instance *instance, const char *key, const char *value)
 void
 vrrp_instance_parse(const char *configuration, struct vrrp_instance *instance)
 {
-	char *copy = copy_string(configuration), *rest = copy, *line;
 	char block[WORD_MAX] = "";
 	int depth = 0;
 
 	/* The defaults of keepalived.conf(5). */
 	*instance = (struct vrrp_instance){.interval = 1000, .patience = 3};
-	while ((line = strsep(&rest, "\n"))) {
+	FOR_EACH_LINE (line, configuration) {
 		char key[WORD_MAX] = "", value[WORD_MAX] = "";
 
 		line[strcspn(line, "#!")] = '\0';
@@ -82,7 +81,6 @@ vrrp_instance_parse(const char *configuration, struct vrrp_instance *instance)
 	if (!instance->router_id || !instance->interval || !instance->patience ||
 	    !instance->advertised.count)
 		instance->vips.count = 0;
-	free(copy);
 }
 
 int
@@ -108,8 +106,7 @@ vrrp_instance_accepts(const struct vrrp_instance *instance,
     const struct address *sender, const unsigned char *packet, size_t length,
     struct vrrp_advert *advert)
 {
-	size_t size =
-	    sender->family == AF_INET ? sizeof(sender->v4) : sizeof(sender->v6);
+	size_t size = (size_t)address_bits(sender) / 8;
 	size_t count = instance->advertised.count;
 
 	if (length < HEADER_LENGTH + count * size || packet[1] != instance->router_id ||

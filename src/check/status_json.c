@@ -1,7 +1,6 @@
 #include "check/status_json.h"
 
 #include <jansson.h>
-#include <stdlib.h>
 #include <sysexits.h>
 #include <unistd.h>
 

@@ -1,7 +1,5 @@
 #include "cluster/rules.h"
 
-#include <string.h>
-
 #include "cluster/browsers.h"
 
 struct rules {

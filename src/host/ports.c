@@ -42,14 +42,13 @@ void
 ports_check(int port, bool own, struct place place, const struct trusted_users *users,
     port_report *report, struct problems *problems)
 {
-	const struct address any = {.family = AF_UNSPEC};
 	struct listener_program programs[PROGRAMS_MAX];
 	struct text who = {0};
 	size_t count;
 
-	if (!port || !listener_is_there(&any, port))
+	if (!port || !listener_is_there(&address_any, port))
 		return;
-	count = listener_programs(&any, port, programs, PROGRAMS_MAX);
+	count = listener_programs(&address_any, port, programs, PROGRAMS_MAX);
 	for (size_t i = 0; i < count; i++) {
 		const struct listener_program *program = &programs[i];
 
@@ -75,9 +74,8 @@ ports_check(int port, bool own, struct place place, const struct trusted_users *
 bool
 ports_is_free(int port)
 {
-	const struct address any = {.family = AF_UNSPEC};
 	struct listener_program programs[PROGRAMS_MAX];
-	size_t count = listener_programs(&any, port, programs, PROGRAMS_MAX);
+	size_t count = listener_programs(&address_any, port, programs, PROGRAMS_MAX);
 
 	/* Root alone sees the programs of others, and `apply` is root's. */
 	for (size_t i = 0; i < count; i++)
@@ -155,7 +153,6 @@ void
 ports_find_foreign(const struct cluster *cluster, const struct node *self,
     const struct trusted_users *users, json_t *findings)
 {
-	const struct address any = {.family = AF_UNSPEC};
 	int controller[FORWARDS_MAX + 1], proxy[FORWARDS_MAX + 1];
 	size_t controllers = list_controller_ports(cluster, self, controller);
 	size_t proxies = 0;
@@ -166,12 +163,12 @@ ports_find_foreign(const struct cluster *cluster, const struct node *self,
 	if (self->roles & NODE_PROXY && cluster->stats)
 		proxy[proxies++] = cluster->stats;
 	listeners_read(&now);
-	find_foreign(users, &now, &any, cluster->check_port, findings);
+	find_foreign(users, &now, &address_any, cluster->check_port, findings);
 	for (size_t i = 0; i < controllers; i++)
 		find_foreign(users, &now, &self->address, controller[i], findings);
 	for (size_t i = 0; i < proxies; i++) {
 		find_sharing(&now, proxy[i], findings);
-		find_foreign(users, &now, &any, proxy[i], findings);
+		find_foreign(users, &now, &address_any, proxy[i], findings);
 	}
 	listeners_free(&now);
 }

@@ -312,10 +312,9 @@ find_unit(
 static json_t *
 find_leader_unit(const char *root, const struct cluster *cluster, json_t *findings)
 {
-	struct address loopback = address_loopback();
 	bool running;
 
-	running = listener_is_there(&loopback, cluster->leader_port);
+	running = listener_is_there(&address_loopback, cluster->leader_port);
 	return json_pack("{s:b, s:o, s:n, s:n, s:n}", "running", running, "enabled",
 	    find_enabled(root, LEADER_UNIT, running, findings), "outdated", "version",
 	    "installed");
@@ -347,13 +346,12 @@ json_t *
 units_find(const char *root, const struct cluster *cluster, const struct node *self,
     const char *check_unit, const json_t *report, json_t *findings)
 {
-	const struct address any = {.family = AF_UNSPEC};
 	json_t *found = json_object();
 
 	if (check_unit)
 		json_object_set_new(found, check_unit,
 		    json_pack("{s:b}", "running",
-			listener_is_there(&any, cluster->check_port)));
+			listener_is_there(&address_any, cluster->check_port)));
 	if (self && self->roles & NODE_CONTROLLER && cluster_follows(cluster))
 		json_object_set_new(
 		    found, LEADER_UNIT, find_leader_unit(root, cluster, findings));

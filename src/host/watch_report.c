@@ -1,6 +1,5 @@
 #include "host/watch_report.h"
 
-#include <stdlib.h>
 #include <time.h>
 
 #include "base/file.h"

@@ -5,7 +5,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/member.h"
 #include "base/network.h"
 
 struct attempts {

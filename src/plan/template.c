@@ -1,7 +1,6 @@
 #include "plan/template.h"
 
 #include <stdbool.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/file.h"

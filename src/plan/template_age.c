@@ -1,7 +1,6 @@
 #include "plan/template_age.h"
 
 #include <dirent.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

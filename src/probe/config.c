@@ -1,6 +1,5 @@
 #include "probe/config.h"
 
-#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -114,24 +113,16 @@ is_local(const struct config *config, const struct address *address)
 static bool
 find_local(const struct config *config, const char *text, struct address *address)
 {
-	struct process_options how = {.milliseconds = RESOLVE_MS};
-	const char *const argv[] = {"getent", "ahosts", text, NULL};
-	struct process_result result;
-	bool found = false;
-	char *line = NULL, *rest = NULL;
+	AUTO_FREE char *hosts = NULL;
 
 	if (!address_parse(text, address))
 		return is_local(config, address);
 	/* In a child: libc's resolver has no time limit. */
-	process_run(argv, &how, &result);
-	if (process_succeeded(&result) && result.output.data)
-		line = strtok_r(result.output.data, "\n", &rest);
-	for (; line && !found; line = strtok_r(NULL, "\n", &rest)) {
-		line[strcspn(line, " \t")] = '\0';
-		found = !address_parse(line, address) && is_local(config, address);
-	}
-	text_free(&result.output);
-	return found;
+	hosts = process_read(ARGV("getent", "ahosts", text), RESOLVE_MS);
+	FOR_EACH_WORD (word, hosts, " \t\n")
+		if (!address_parse(word, address) && is_local(config, address))
+			return true;
+	return false;
 }
 
 /*
@@ -152,23 +143,20 @@ set_default_cluster(struct config *config)
 static void
 use_cmon_env(struct config *config, const struct cmon_env *env)
 {
-	struct address loopback = address_loopback();
-
 	config->allow_all = true;
 	for (size_t i = 0; i < env->count && config->own_count == 0; i++)
 		if (find_local(config, env->addresses[i], &config->address))
 			add_own(config, &config->address, TLS_PORT, true);
 	if (config->own_count == 0)
 		config->address = (struct address){.family = AF_UNSPEC};
-	add_own(config, &loopback, TLS_PORT, true);
-	add_own(config, &loopback, env->rpc_port, false);
+	add_own(config, &address_loopback, TLS_PORT, true);
+	add_own(config, &address_loopback, env->rpc_port, false);
 }
 
 static void
 use_node(struct config *config, const struct node *self, const struct cmon_env *env)
 {
 	const struct cluster *cluster = &config->cluster;
-	struct address loopback = address_loopback();
 
 	snprintf(config->name, sizeof(config->name), "%s", self->name);
 	config->address = self->address;
@@ -176,8 +164,8 @@ use_node(struct config *config, const struct node *self, const struct cmon_env *
 				  !network_find(&config->local, &self->address);
 	add_own(config, &self->address, cluster->rpc_port, true);
 	/* Where alone CMON listens by default. */
-	add_own(config, &loopback, cluster->rpc_port, true);
-	add_own(config, &loopback, env->rpc_port, false);
+	add_own(config, &address_loopback, cluster->rpc_port, true);
+	add_own(config, &address_loopback, env->rpc_port, false);
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		const struct node *node = &cluster->nodes[i];
 		struct peer *peer = &config->peers[config->peer_count];

@@ -7,7 +7,7 @@ follow_init(struct follow *follow, const struct config *config, CURLM *multi)
 {
 	*follow = (struct follow){.config = config,
 	    .multi = multi,
-	    .port = {.address = address_loopback(),
+	    .port = {.address = address_loopback,
 		.port = config->cluster.leader_port,
 		.tls = true},
 	    .started = NEVER,

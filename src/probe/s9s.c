@@ -164,8 +164,6 @@ s9s_parse(
 bool
 s9s_query(const struct config *config, int milliseconds, struct reply *reply)
 {
-	const char *const argv[] = {
-	    "s9s", "controller", "--list", "--long", "--print-json", NULL};
 	char *home = format_string("HOME=%s", config->cluster.s9s_home);
 	char path[] =
 	    "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -173,10 +171,10 @@ s9s_query(const struct config *config, int milliseconds, struct reply *reply)
 	char *const environment[] = {home, path, language, NULL};
 	struct process_options how = {
 	    .environment = environment, .milliseconds = milliseconds};
-	struct process_result result;
+	AUTO(process_result) result = process_run(
+	    ARGV("s9s", "controller", "--list", "--long", "--print-json"), how);
 	char words[64];
 
-	process_run(argv, &how, &result);
 	if (result.end == PROCESS_EXITED && result.output.length) {
 		s9s_parse(config, result.output.data, result.output.length, reply);
 	} else {
@@ -186,7 +184,6 @@ s9s_query(const struct config *config, int milliseconds, struct reply *reply)
 		rpc_reply_set_detail(
 		    reply, "s9s ", process_describe_end(&result, words));
 	}
-	text_free(&result.output);
 	free(home);
 	return result.end != PROCESS_NOT_STARTED;
 }

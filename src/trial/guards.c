@@ -40,12 +40,10 @@ add_haproxy_ports(struct ports *ports, const struct trial *trial)
 static bool
 run(const char *const argv[], struct text *output)
 {
-	const struct process_options how = {.milliseconds = COMMAND_MS};
-	struct process_result result;
+	AUTO(process_result) result =
+	    process_run(argv, (struct process_options){.milliseconds = COMMAND_MS});
 
-	process_run(argv, &how, &result);
 	text_addf(output, "\n%s", text_string(&result.output));
-	text_free(&result.output);
 	return process_succeeded(&result);
 }
 
@@ -123,16 +121,12 @@ try_selinux(struct trial *trial)
 static void
 add_services(struct text *zone)
 {
-	const char *line = strstr(zone->data, " services:");
-	char *names = format_string(
-		 "%.*s", line ? (int)strcspn(line, "\n") : 0, line ? line : ""),
-	     *rest;
-	const char *argv[] = {"firewall-cmd", "--info-service", NULL, NULL};
+	const char *line = text_find_directive(zone, "services:");
+	AUTO_FREE char *names =
+	    line ? format_string("%.*s", (int)strcspn(line, "\n"), line) : NULL;
 
-	strtok_r(names, " ", &rest);
-	while ((argv[2] = strtok_r(NULL, " ", &rest)))
-		run(argv, zone);
-	free(names);
+	FOR_EACH_WORD (name, names ? names : "", " ")
+		run(ARGV("firewall-cmd", "--info-service", name), zone);
 }
 
 /*

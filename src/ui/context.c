@@ -2,19 +2,17 @@
 
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sysexits.h>
 #include <unistd.h>
 
 #include "apply/apply.h"
-#include "apply/recovery.h"
 #include "apply/preflight.h"
+#include "apply/recovery.h"
 #include "apply/service.h"
 #include "apply/stragglers.h"
 #include "apply/upgrade.h"
 #include "apply/users_file.h"
 #include "base/file.h"
-#include "ui/command.h"
 #include "ui/others.h"
 
 #define LOCK_WAIT_MS 10000

@@ -1,13 +1,12 @@
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/mman.h>
 #include <sysexits.h>
 #include <unistd.h>
 
 #include "apply/apply.h"
 #include "apply/recovery.h"
+#include "base/file.h"
 #include "base/process.h"
 #include "ui/command.h"
 #include "ui/context.h"
@@ -37,27 +36,20 @@ static void
 print_difference(void *context, const struct difference *difference)
 {
 	const char *target = difference->target;
-	int before = mask_in_memory(target, difference->before, NULL);
-	int after = mask_in_memory(target, difference->after, difference->before);
-	char *before_path = format_string("/proc/self/fd/%d", before);
-	char *after_path = format_string("/proc/self/fd/%d", after);
-	const char *argv[] = {"diff", "-u", "--label",
-	    difference->before ? target : "/dev/null", "--label",
-	    difference->after ? target : "/dev/null", before_path, after_path, NULL};
-	struct process_options how = {.milliseconds = DIFF_MS};
-	struct process_result result;
+	AUTO_CLOSE int before = mask_in_memory(target, difference->before, NULL);
+	AUTO_CLOSE int after =
+	    mask_in_memory(target, difference->after, difference->before);
+	AUTO(process_result) result = process_capture(
+	    ARGV("diff", "-u", "--label", difference->before ? target : "/dev/null",
+		"--label", difference->after ? target : "/dev/null",
+		PATH("/proc/self/fd/%d", before), PATH("/proc/self/fd/%d", after)),
+	    DIFF_MS);
 
 	(void)context;
-	process_run(argv, &how, &result);
 	if (result.end == PROCESS_EXITED && result.status <= 1)
 		fputs(text_string(&result.output), stdout);
 	else
 		printf("%s differs\n", target);
-	text_free(&result.output);
-	free(before_path);
-	free(after_path);
-	close(before);
-	close(after);
 }
 
 int

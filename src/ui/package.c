@@ -31,23 +31,18 @@
 static bool
 policy_forbids(const char *action)
 {
-	static const char *const services[] = {
-	    "cmonha-ui-haproxy", "cmonha-ui-keepalived"};
-	const struct process_options how = {
-	    .milliseconds = START_MS, .capture_stderr = true};
-	bool forbids = false;
-
-	for (size_t i = 0; i < 2 && !forbids && access(POLICY, X_OK) == 0; i++) {
+	if (access(POLICY, X_OK) < 0)
+		return false;
+	FOR_EACH_WORD (service, "cmonha-ui-haproxy cmonha-ui-keepalived", " ") {
 		/* By env(1), which also runs the common "exit 101" without a line "#!".
 		 */
-		const char *argv[] = {"env", POLICY, services[i], action, NULL};
-		struct process_result result;
+		AUTO(process_result) result =
+		    process_capture(ARGV("env", POLICY, service, action), START_MS);
 
-		process_run(argv, &how, &result);
-		forbids = result.end == PROCESS_EXITED && result.status == 101;
-		text_free(&result.output);
+		if (result.end == PROCESS_EXITED && result.status == 101)
+			return true;
 	}
-	return forbids;
+	return false;
 }
 
 static void

@@ -16,6 +16,8 @@
 /* An address that is replaced is missing for a moment: DHCP clients do that. */
 #define ADDRESS_GRACE_MS 300
 
+#define MAY_NOT_HOLD "this node may not hold the virtual IP: %s"
+
 /* What is so at this moment. */
 struct fitness_facts {
 	enum liveness haproxy; /* unknown unless it was asked just now */

@@ -14,7 +14,6 @@
 #include <sys/param.h>
 #include <sysexits.h>
 
-#include "base/haproxy_socket.h"
 #include "base/loaded.h"
 #include "base/process.h"
 #include "base/service_notify.h"
@@ -76,8 +75,8 @@ open_lookout(void)
 static bool
 follow_instance(void)
 {
-	static int64_t known = -1;
-	int64_t stamp = vrrp_instance_stamp("");
+	static uint64_t known = UINT64_MAX;
+	uint64_t stamp = vrrp_instance_stamp("");
 	struct vrrp_instance next;
 
 	if (stamp == known)
@@ -142,9 +141,10 @@ judge(enum liveness haproxy)
 		now.drained_until = clock_now() + 2 * SECOND_MS;
 	if (now.fitness.reason == before)
 		return;
-	if (now.fitness.reason)
-		(facts.is_drained ? log_info : log_warnx)(
-		    "this node may not hold the virtual IP: %s", now.fitness.reason);
+	if (facts.is_drained)
+		log_info(MAY_NOT_HOLD, now.fitness.reason);
+	else if (now.fitness.reason)
+		log_warnx(MAY_NOT_HOLD, now.fitness.reason);
 	else
 		log_info("this node may hold the virtual IP again");
 }

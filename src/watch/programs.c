@@ -1,8 +1,8 @@
 #include "watch/programs.h"
 
 #include <stdio.h>
-#include <sys/stat.h>
 
+#include "base/file.h"
 #include "base/process.h"
 
 /*
@@ -12,24 +12,16 @@
 void
 program_look(struct program *program, const char *path)
 {
-	const char *argv[] = {path, "-v", NULL};
-	const struct process_options how = {
-	    .milliseconds = PROGRAM_QUERY_MS, .capture_stderr = true};
-	struct process_result result;
-	struct stat status = {.st_size = 0};
+	uint64_t stamp = file_stamp(path);
+	AUTO(process_result) result = {0};
 
-	if (stat(path, &status) == 0 && status.st_ino == program->number &&
-	    status.st_ctim.tv_sec == program->changed.tv_sec &&
-	    status.st_ctim.tv_nsec == program->changed.tv_nsec)
+	if (stamp == program->stamp)
 		return;
-	*program = (struct program){.changed = status.st_ctim, .number = status.st_ino};
-	if (!status.st_size)
-		return;
-	process_run(argv, &how, &result);
+	*program = (struct program){.stamp = stamp};
+	result = process_capture(ARGV(path, "-v"), PROGRAM_QUERY_MS);
 	if (process_succeeded(&result))
 		sscanf(text_string(&result.output), "%*[^0-9\n]%63[-+.:~_0-9A-Za-z]",
 		    program->version);
 	else if (result.end == PROCESS_TIMED_OUT)
-		program->changed.tv_sec = 0; /* a busy host: again */
-	text_free(&result.output);
+		program->stamp = 0; /* a busy host: again */
 }

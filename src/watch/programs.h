@@ -5,16 +5,14 @@
 #ifndef CMONHA_WATCH_PROGRAMS_H
 #define CMONHA_WATCH_PROGRAMS_H
 
-#include <sys/types.h>
-#include <time.h>
+#include <stdint.h>
 
 #define PROGRAM_VERSION_MAX 64
 #define PROGRAM_QUERY_MS    1000
 
 /* Zeroed at first. */
 struct program {
-	struct timespec changed;           /* the file whose version is known */
-	ino_t number;                      /* two files may have been made at once */
+	uint64_t stamp;                    /* of the file whose version is known */
 	char version[PROGRAM_VERSION_MAX]; /* "": not known */
 };
 

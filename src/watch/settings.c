@@ -1,6 +1,5 @@
 #include "watch/settings.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

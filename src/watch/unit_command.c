@@ -7,11 +7,11 @@
 void
 unit_command_run(struct unit_command *command)
 {
-	const char *argv[] = {
-	    "systemctl", command->verb, "--no-block", command->unit, NULL};
-
 	if (command->systemctl && process_is_running(command->systemctl))
 		return;
-	command->systemctl = command->verb ? process_start(argv) : 0;
+	command->systemctl = command->verb
+				 ? process_start(ARGV("systemctl", command->verb,
+				       "--no-block", command->unit))
+				 : 0;
 	command->verb = NULL;
 }

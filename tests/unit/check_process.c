@@ -30,7 +30,7 @@ run_shell(const char *script, int milliseconds, bool capture_stderr)
 	struct process_options options = {
 	    .milliseconds = milliseconds, .capture_stderr = capture_stderr};
 
-	process_run(argv, &options, &result);
+	result = process_run(argv, options);
 }
 
 static const char *
@@ -92,7 +92,7 @@ START_TEST(no_shell)
 	    "printf", "%s|", "a b", "$HOME", ";exit 3", "", "*", NULL};
 	struct process_options options = {.milliseconds = PATIENCE};
 
-	process_run(argv, &options, &result);
+	result = process_run(argv, options);
 	ck_assert(process_succeeded(&result));
 	ck_assert_str_eq(text_string(&result.output), "a b|$HOME|;exit 3||*|");
 }
@@ -105,12 +105,12 @@ START_TEST(environment)
 	const char *argv[] = {"/usr/bin/env", NULL};
 	struct process_options options = {.milliseconds = PATIENCE, .environment = own};
 
-	process_run(argv, &options, &result);
+	result = process_run(argv, options);
 	ck_assert_str_eq(text_string(&result.output), "ONE=1\n");
 	text_free(&result.output);
 	options.environment = NULL;
 	ck_assert_int_eq(setenv("CMONHA_TEST", "inherited", 1), 0);
-	process_run(argv, &options, &result);
+	result = process_run(argv, options);
 	ck_assert_ptr_nonnull(
 	    strstr(text_string(&result.output), "CMONHA_TEST=inherited\n"));
 }
@@ -132,7 +132,7 @@ START_TEST(not_started)
 	struct process_options options = {.milliseconds = PATIENCE};
 	char wanted[64];
 
-	process_run(argv, &options, &result);
+	result = process_run(argv, options);
 	ck_assert_int_eq(result.end, PROCESS_NOT_STARTED);
 	ck_assert_int_eq(result.status, missing[_i].error);
 	ck_assert(!process_succeeded(&result));
@@ -273,7 +273,7 @@ START_TEST(sigterm_is_blocked)
 	struct process_options options = {
 	    .milliseconds = PATIENCE, .block_sigterm = true};
 
-	process_run(argv, &options, &result);
+	result = process_run(argv, options);
 	ck_assert_str_eq(words(), "exited with status 3");
 }
 END_TEST
@@ -321,7 +321,7 @@ START_TEST(leaves_nothing_open)
 		const char *argv[] = {i % 2 ? "true" : "/nonexistent", NULL};
 		struct process_options options = {.milliseconds = PATIENCE};
 
-		process_run(argv, &options, &result);
+		result = process_run(argv, options);
 		text_free(&result.output);
 	}
 	ck_assert_int_eq(descriptors_count(), before);

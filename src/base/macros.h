@@ -1,0 +1,46 @@
+/*
+ * Variables that are released when their block ends, however it ends, and loops over
+ * arrays. The first is an extension of gcc and clang, as in jansson's json_auto_t: such
+ * a variable needs an initializer, and no goto may jump past it.
+ */
+#ifndef CMONHA_BASE_MACROS_H
+#define CMONHA_BASE_MACROS_H
+
+#include <errno.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+/* AUTO(text) is a struct text that text_free() is called for. */
+#define AUTO(type) __attribute__((cleanup(type##_free))) struct type
+#define AUTO_FREE  __attribute__((cleanup(free_pointer)))
+#define AUTO_CLOSE __attribute__((cleanup(close_descriptor)))
+
+/* Both keep errno, which the function may be about to return with. */
+static inline void
+free_pointer(void *variable)
+{
+	free(*(void **)variable);
+}
+
+static inline void
+close_descriptor(int *fd)
+{
+	int kept_errno = errno;
+
+	if (*fd >= 0)
+		close(*fd);
+	*fd = -1;
+	errno = kept_errno;
+}
+
+#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
+
+/* They declare the pointer `item`: to so many, to all, to those of a struct {at,
+ * count}. */
+#define FOR_EACH(item, array, count)                                                   \
+	for (__typeof__(*(array)) *(item) = (array); (item) != (array) + (count);      \
+	     (item)++)
+#define FOR_EACH_OF(item, array) FOR_EACH (item, array, COUNT_OF(array))
+#define FOR_EACH_IN(item, list)  FOR_EACH (item, (list)->at, (list)->count)
+
+#endif
