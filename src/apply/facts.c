@@ -145,7 +145,8 @@ find_interface(const struct cluster *cluster, const struct node *self,
 	snprintf(facts->interface, sizeof(facts->interface), "%s", name);
 	if (*name)
 		return 0;
-	problem_error(problems, (struct place){0, "cluster", "interface"},
+	problem_error(problems,
+	    (struct place){.section = "cluster", .key = "interface"},
 	    "node %s is not this host, so its interface is unknown; set it here",
 	    self->name);
 	return -1;

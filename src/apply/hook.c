@@ -13,7 +13,6 @@
 #include "apply/recovery.h"
 #include "apply/service.h"
 #include "apply/stragglers.h"
-#include "apply/upgrade.h"
 #include "apply/users_file.h"
 #include "base/file.h"
 #include "base/haproxy_socket.h"
@@ -23,6 +22,7 @@
 #include "base/vrrp_directory.h"
 #include "cluster/cluster.h"
 #include "host/drain.h"
+#include "plan/in_force.h"
 
 #define ALL_DOWN STATE_DIRECTORY "/haproxy.state"
 
@@ -146,25 +146,17 @@ haproxy_alive(const struct machine *machine)
 
 /* 0, or -1 after a message if the time is over. */
 static int
-wait_for_address(const struct node *node, struct local_addresses *addresses)
+wait_for_address(const struct address *address)
 {
 	clock_ms_t deadline = clock_now() + ADDRESS_MS;
-	char text[ADDRESS_TEXT_MAX];
-	bool reported = false;
 
-	while (network_local_addresses(addresses) == 0 &&
-	       !network_find(addresses, &node->address)) {
-		if (clock_left(deadline) == 0) {
-			log_warnx("this node still does not have its address %s",
-			    address_format(&node->address, text));
-			return -1;
-		}
-		if (!reported)
-			log_info("waiting until this node has its address %s",
-			    address_format(&node->address, text));
-		reported = true;
-		poll(NULL, 0, ADDRESS_POLL_MS);
-	}
+	if (!network_has(address))
+		log_info("waiting until this node has its address %s",
+		    ADDRESS_TEXT(address));
+	for (; !network_has(address); poll(NULL, 0, ADDRESS_POLL_MS))
+		if (clock_left(deadline) == 0)
+			return log_warnx("this node still does not have its address %s",
+			    ADDRESS_TEXT(address));
 	return 0;
 }
 
@@ -196,19 +188,21 @@ wait_for_peers(const struct cluster *cluster, const struct node *self)
 static int
 wait_for_own_network(const struct machine *machine)
 {
-	struct local_addresses *addresses = allocate(sizeof(*addresses));
-	struct cluster *cluster = allocate(sizeof(*cluster));
-	const struct node *node = upgrade_read_self(machine, cluster);
-	int result = node ? wait_for_address(node, addresses) : 0;
+	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
+	const struct node *self = in_force->self;
 
-	if (node && result == 0)
-		result = vrrp_set_interface(machine->root,
-		    if_nametoindex(cluster_interface(cluster, node, addresses)));
-	if (node && result == 0)
-		wait_for_peers(cluster, node);
-	free(cluster);
-	free(addresses);
-	return result;
+	if (!self)
+		return 0;
+	if (wait_for_address(&self->address) < 0)
+		return -1;
+	network_local_addresses(addresses);
+	if (vrrp_set_interface(machine->root,
+		if_nametoindex(
+		    cluster_interface(&in_force->cluster, self, addresses))) < 0)
+		return -1;
+	wait_for_peers(&in_force->cluster, self);
+	return 0;
 }
 
 /*
@@ -292,14 +286,11 @@ resigned(const struct machine *machine)
 static int
 keepalived_stopped(const struct machine *machine)
 {
-	struct cluster *cluster = allocate(sizeof(*cluster));
+	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
 	int result = 0;
 
-	if (machine_read_applied(machine, cluster) == 0)
-		for (size_t i = 0; i < cluster->vips.count; i++)
-			result |=
-			    handover_drop(machine->root, &cluster->vips.at[i].address);
-	free(cluster);
+	FOR_EACH_IN (vip, &in_force->cluster.vips)
+		result |= handover_drop(machine->root, &vip->address);
 	return result < 0 ? EX_OSERR : 0;
 }
 
@@ -313,15 +304,13 @@ leader_starting(const struct machine *machine)
 static int
 ui_changed(const struct machine *machine)
 {
-	struct cluster *cluster = allocate(sizeof(*cluster));
-	int lock = machine_lock(machine, LOCK_WAIT_MS);
+	AUTO_CLOSE int lock = machine_lock(machine, LOCK_WAIT_MS);
+	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
 
 	/* A running apply looks at it itself. */
-	if (lock >= 0 && machine_read_applied(machine, cluster) == 0 &&
-	    cluster_follows(cluster))
-		ccmgr_follow(machine, cluster, false);
-	machine_unlock(lock);
-	free(cluster);
+	if (lock >= 0 && in_force->cluster.node_count &&
+	    cluster_follows(&in_force->cluster))
+		ccmgr_follow(machine, &in_force->cluster, false);
 	return 0;
 }
 

@@ -41,16 +41,6 @@ machine_remove(const struct machine *machine, const char *target)
 	return result;
 }
 
-int
-machine_read_applied(const struct machine *machine, struct cluster *applied)
-{
-	struct problems ignored = {0};
-	int result = cluster_read_applied(machine->root, applied, &ignored);
-
-	problems_free(&ignored);
-	return result;
-}
-
 static bool
 is_below(const char *path, const char *root)
 {

@@ -37,12 +37,6 @@ bool machine_has(const struct machine *machine, const char *target);
 int machine_remove(const struct machine *machine, const char *target);
 
 /*
- * The cluster file as it was applied. 0, or -1 without a message if there is none, and
- * `applied` is left as it was, or if it cannot be used; see cluster_parse().
- */
-int machine_read_applied(const struct machine *machine, struct cluster *applied);
-
-/*
  * Whether links in an image lead from this path of machine_path() out of it: an
  * absolute link there points into the running machine. True after a message, with errno
  * EXDEV; also for a link to nothing, which cannot be judged. Never for this machine.

@@ -9,8 +9,8 @@
 
 #include "apply/apply.h"
 #include "apply/certificate_file.h"
-#include "apply/recovery.h"
 #include "apply/preflight.h"
+#include "apply/recovery.h"
 #include "apply/service.h"
 #include "apply/services_line.h"
 #include "apply/verify.h"
@@ -22,6 +22,7 @@
 #include "host/ports.h"
 #include "host/units.h"
 #include "overview/judgement.h"
+#include "plan/in_force.h"
 #include "plan/natural_address.h"
 #include "plan/vip.h"
 
@@ -72,13 +73,10 @@ collect_files(const struct machine *machine, const struct plan *plan, json_t *fi
 static json_t *
 find_applied(const struct machine *machine)
 {
-	struct cluster *applied = allocate(sizeof(*applied));
-	json_t *checksum = machine_read_applied(machine, applied) == 0
-			       ? json_string(applied->checksum)
-			       : json_null();
+	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
 
-	free(applied);
-	return checksum;
+	return in_force->cluster.node_count ? json_string(in_force->cluster.checksum)
+					    : json_null();
 }
 
 /* Without a controller, where another program has the port: see apply_plan(). */

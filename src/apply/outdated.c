@@ -6,10 +6,10 @@
 #include <sysexits.h>
 
 #include "apply/service.h"
-#include "apply/upgrade.h"
 #include "base/network.h"
 #include "host/units.h"
 #include "overview/judgement.h"
+#include "plan/in_force.h"
 
 /* An apply that runs meanwhile reloads too. */
 #define LOCK_MS 30000
@@ -42,22 +42,18 @@ is_outdated(const struct machine *machine, enum service service)
 static bool
 is_indispensable(const struct machine *machine)
 {
-	struct local_addresses *addresses = allocate(sizeof(*addresses));
-	struct cluster *cluster = allocate(sizeof(*cluster));
-	const struct node *self = upgrade_read_self(machine, cluster);
+	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
 	struct answer answers[NODES_MAX];
 	bool is_needed = false;
 
-	network_local_addresses(addresses);
-	for (size_t i = 0; i < cluster->vips.count && !is_needed; i++)
-		is_needed = network_find_held(addresses, &cluster->vips.at[i].address);
-	if (is_needed && self) {
-		query_nodes(cluster, QUERY_MS, -1, answers);
-		is_needed = !judgement_has_successor(cluster, answers, self);
+	FOR_EACH_IN (vip, &in_force->cluster.vips)
+		is_needed |= network_holds(&vip->address);
+	if (is_needed && in_force->self) {
+		query_nodes(&in_force->cluster, QUERY_MS, -1, answers);
+		is_needed = !judgement_has_successor(
+		    &in_force->cluster, answers, in_force->self);
 		query_free(answers);
 	}
-	free(addresses);
-	free(cluster);
 	return is_needed;
 }
 

@@ -3,19 +3,19 @@
 #include <net/if.h>
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "apply/certificate_file.h"
-#include "apply/host_conf.h"
 #include "apply/host_keepalived.h"
 #include "apply/service.h"
+#include "apply/services_line.h"
 #include "apply/vip_holder.h"
 #include "apply/xinetd.h"
 #include "base/file.h"
 #include "base/listener_program.h"
 #include "cluster/keys.h"
 #include "host/ports.h"
+#include "plan/in_force.h"
 #include "plan/template_age.h"
 #include "plan/vip.h"
 #include "probe/certificate.h"
@@ -27,14 +27,11 @@
 #define XINETD_POLL_MS 20
 
 static bool
-is_applied_port(const struct cluster *applied, int port)
+is_applied_port(const struct in_force *in_force, int port)
 {
-	if (!applied)
-		return false;
-	for (size_t i = 0; i < applied->forwards.count; i++)
-		if (applied->forwards.at[i].listen == port)
-			return true;
-	return applied->stats == port || applied->check_port == port;
+	return in_force->cluster.node_count &&
+	       cluster_has_port(
+		   &in_force->cluster, PORT_LISTEN | PORT_STATS | PORT_CHECK, port);
 }
 
 /*
@@ -87,9 +84,9 @@ check_pin(const struct cluster *cluster, const struct node *self, struct place p
 
 /* The key of this node if it is set there, else that of the cluster. */
 static struct place
-place_of_interface(const struct cluster *cluster, const struct node *self, char *label)
+place_of_interface(const struct cluster *cluster, const struct node *self)
 {
-	struct place place = key_node_place(self, "interface", label);
+	struct place place = key_node_place(self, "interface");
 
 	return place.line ? place : key_place(cluster, SECTION_CLUSTER, "interface");
 }
@@ -118,38 +115,13 @@ check_interface(
 	all = if_nameindex();
 	for (size_t i = 0; all && all[i].if_index; i++)
 		if (strcmp(all[i].if_name, "lo") != 0)
-			text_addf(
-			    &names, "%s%s", names.length ? ", " : "", all[i].if_name);
+			text_add_item(&names, all[i].if_name);
 	if (all)
 		if_freenameindex(all);
 	problem_error(problems, place, "there is no interface %s; there %s %s",
 	    facts->interface, strchr(text_string(&names), ',') ? "are" : "is",
 	    names.length ? names.data : "only lo");
 	text_free(&names);
-}
-
-static void
-note_down_timer(struct host_conf *conf, const struct host_line *line)
-{
-	char *rest = line->text;
-
-	if (strcmp(host_conf_word(&rest), "down_timer_adverts") == 0)
-		*(bool *)conf->context = true;
-}
-
-static bool
-counts_adverts(const struct plan *plan)
-{
-	for (size_t i = 0; i < plan->file_count; i++) {
-		bool counts = false;
-		struct host_conf conf = {.take = note_down_timer, .context = &counts};
-
-		if (strcmp(plan->files[i].name, "keepalived.conf") != 0)
-			continue;
-		host_conf_scan(&conf, &plan->files[i].content, NULL);
-		return counts;
-	}
-	return true;
 }
 
 /*
@@ -162,11 +134,14 @@ check_patience(const struct plan *plan, const struct host_facts *facts,
     struct place place, struct problems *problems)
 {
 	const struct cluster *cluster = plan->cluster;
+	const struct plan_file *file = plan_find(plan, "keepalived.conf");
 	int interval = cluster->advert_interval, lost = cluster->lost_adverts;
 	int most = key_find(SECTION_CLUSTER, "advert_interval")->high;
 	int stretched = (interval * lost / 2 + 5) / 10 * 10;
 
-	if (counts_adverts(plan) || lost == 2 || cluster_count(cluster, NODE_PROXY) < 2)
+	if (!file->wanted ||
+	    text_find_directive(&file->content, "down_timer_adverts") || lost == 2 ||
+	    cluster_count(cluster, NODE_PROXY) < 2)
 		return;
 	problem_warning(problems, place,
 	    "%s has no down_timer_adverts, so this node takes over from one that has "
@@ -195,17 +170,6 @@ check_unit(enum service service, struct place place, struct problems *problems)
 		    "%s is not enabled, so it does not start at the next boot; "
 		    "\"cmonha-ui apply\" enables it",
 		    unit);
-}
-
-/* Each in the place of the key that selects it. */
-static void
-check_units(const struct plan *plan, struct place server, struct problems *problems)
-{
-	for (enum service service = 0; service < SERVICES; service++)
-		if (plan->services[service])
-			check_unit(service,
-			    service == SERVICE_XINETD ? server : (struct place){0},
-			    problems);
 }
 
 static bool
@@ -237,48 +201,39 @@ wait_for_xinetd(int port)
 static void
 check_services_file(const struct machine *machine, struct problems *problems)
 {
-	char *path = machine_path(machine, "/etc/services");
-	struct problems own = {.file = path};
-	struct text content = {0};
-	int number = 0, first = 0;
-	char *rest, *line;
+	struct place place = {.file = BELOW(machine->root, SERVICES_FILE)};
+	char name[16], protocol[8];
+	AUTO(text) content = {0};
+	int first = 0;
 
-	file_read(path, FILE_LIMIT, &content);
-	rest = content.data;
-	while (rest && (line = strsep(&rest, "\n"))) {
-		char name[16], protocol[8];
-
-		number++;
+	file_read(place.file, FILE_LIMIT, &content);
+	FOR_EACH_LINE (line, text_string(&content)) {
+		place.line++;
 		if (sscanf(line, "%15s %*[0-9]/%7[a-z]", name, protocol) != 2 ||
-		    strcmp(name, "cmonhachk") != 0 || strcmp(protocol, "tcp") != 0)
+		    !streq(name, "cmonhachk") || !streq(protocol, "tcp"))
 			continue;
 		if (first)
-			problem_warning(&own, (struct place){.line = number},
+			problem_warning(problems, place,
 			    "duplicate line for cmonhachk (first in line %d): keep one",
 			    first);
 		else
-			first = number;
+			first = place.line;
 	}
-	problems_append(problems, &own);
-	text_free(&content);
-	free(path);
 }
 
-/* What listens for the check. `applied`: NULL if there is none. */
+/* What listens for the check. */
 static void
 check_check(const struct machine *machine, const struct plan *plan,
-    const struct cluster *applied, const struct trusted_users *users,
+    const struct in_force *in_force, const struct trusted_users *users,
     struct problems *problems)
 {
 	int port = plan->cluster->check_port;
 	bool has_file = machine_has(machine, XINETD_FILE);
 	bool has_xinetd = has_file && xinetd_is_installed(machine) > 0;
 	/* If xinetd has a service of this name already, the port is its own. */
-	bool own = is_applied_port(applied, port) || has_xinetd;
-	struct former former;
+	bool own = is_applied_port(in_force, port) || has_xinetd ||
+		   in_force->former.port == port;
 
-	former_read(machine->root, &former);
-	own |= former.port == port;
 	if (!own)
 		wait_for_xinetd(port);
 	ports_check(port, own, key_place(plan->cluster, SECTION_CHECK, "port"), users,
@@ -286,7 +241,8 @@ check_check(const struct machine *machine, const struct plan *plan,
 	    problems);
 	if (plan->services[SERVICE_XINETD])
 		xinetd_check(machine, problems);
-	else if (applied && has_file && plan->cluster->server == SERVER_AUTO)
+	else if (in_force->cluster.node_count && has_file &&
+		 plan->cluster->server == SERVER_AUTO)
 		problem_warning(problems,
 		    key_place(plan->cluster, SECTION_CHECK, "server"),
 		    "xinetd, which serves the check, is not %s; \"cmonha-ui apply\" "
@@ -295,59 +251,63 @@ check_check(const struct machine *machine, const struct plan *plan,
 			       : "installed any more");
 }
 
+/* Each step needs the one before. */
+static void
+check_network(const struct machine *machine, const struct cluster *cluster,
+    const struct in_force *in_force, const struct host_facts *facts,
+    struct problems *problems)
+{
+	struct place vip = key_place(cluster, SECTION_CLUSTER, "vip");
+	size_t errors = problems->errors;
+
+	check_interface(facts, place_of_interface(cluster, facts->self), problems);
+	if (problems->errors == errors)
+		vip_check_subnets(cluster, facts, vip, problems);
+	/* An image does not have the interfaces of this host. */
+	if (problems->errors == errors && (machine->services || !*machine->root) &&
+	    if_nametoindex(facts->interface))
+		vip_holder_check(cluster, &in_force->cluster, facts, vip, problems);
+}
+
 int
 preflight_check(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts, struct problems *problems)
 {
+	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
 	const struct cluster *cluster = plan->cluster;
-	const struct forward_list *forwards = &cluster->forwards;
-	bool proxy = facts->self->roles & NODE_PROXY;
-	bool controller = facts->self->roles & NODE_CONTROLLER;
-	struct place forward = key_place(cluster, SECTION_UI, "forward");
-	struct place vip = key_place(cluster, SECTION_CLUSTER, "vip");
-	struct cluster *applied = allocate(sizeof(*applied));
-	char label[SECTION_LABEL_MAX];
+	const struct node *self = facts->self;
+	struct place at_forward = key_place(cluster, SECTION_UI, "forward");
+	struct place at_server = key_place(cluster, SECTION_CHECK, "server");
 	size_t errors = problems->errors;
-	bool has_applied = machine_read_applied(machine, applied) == 0;
-	const struct cluster *own = has_applied ? applied : NULL;
 	struct trusted_users users;
 
 	trusted_users_find(&users, cluster);
-	if (proxy) {
-		check_interface(
-		    facts, place_of_interface(cluster, facts->self, label), problems);
-		if (problems->errors == errors)
-			vip_check_subnets(cluster, facts, vip, problems);
-		/* An image does not have the interfaces of this host. */
-		if (problems->errors == errors &&
-		    (machine->services || !*machine->root) &&
-		    if_nametoindex(facts->interface))
-			vip_holder_check(cluster, own, facts, vip, problems);
+	if (self->roles & NODE_PROXY) {
+		check_network(machine, cluster, in_force, facts, problems);
 		check_patience(plan, facts,
 		    key_place(cluster, SECTION_CLUSTER, "lost_adverts"), problems);
 		host_keepalived_check(machine, cluster->virtual_router_id, problems);
-		for (size_t i = 0; i < forwards->count; i++)
-			ports_check(forwards->at[i].listen,
-			    is_applied_port(own, forwards->at[i].listen), forward,
+		FOR_EACH_IN (forward, &cluster->forwards)
+			ports_check(forward->listen,
+			    is_applied_port(in_force, forward->listen), at_forward,
 			    &users, problem_error, problems);
 		if (*cluster->certificate)
 			certificate_file_check(machine, cluster,
 			    key_place(cluster, SECTION_UI, "certificate"), problems);
-		ports_check(cluster->stats, is_applied_port(own, cluster->stats),
+		ports_check(cluster->stats, is_applied_port(in_force, cluster->stats),
 		    key_place(cluster, SECTION_UI, "stats"), &users, problem_error,
 		    problems);
 	}
-	check_check(machine, plan, own, &users, problems);
-	if (machine->services)
-		check_units(
-		    plan, key_place(plan->cluster, SECTION_CHECK, "server"), problems);
+	check_check(machine, plan, in_force, &users, problems);
+	for (enum service i = 0; machine->services && i < SERVICES; i++)
+		if (plan->services[i])
+			check_unit(
+			    i, i == SERVICE_XINETD ? at_server : WHOLE_FILE, problems);
 	check_services_file(machine, problems);
 	template_age_check(plan, facts, problems);
-	check_pin(
-	    cluster, facts->self, key_node_place(facts->self, "pin", label), problems);
-	for (size_t i = 0; controller && i < forwards->count; i++)
-		if (!forwards->at[i].bytes && !forwards->at[i].found)
-			check_ui(facts->self, &forwards->at[i], forward, problems);
-	free(applied);
+	check_pin(cluster, self, key_node_place(self, "pin"), problems);
+	FOR_EACH_IN (forward, &cluster->forwards)
+		if (self->roles & NODE_CONTROLLER && !forward->bytes && !forward->found)
+			check_ui(self, forward, at_forward, problems);
 	return problems->errors == errors ? 0 : -1;
 }

@@ -1,13 +1,11 @@
 #include "apply/recovery.h"
 
-#include <stdlib.h>
-
 #include "apply/activation.h"
 #include "apply/generation.h"
 #include "apply/journal.h"
 #include "apply/service.h"
 #include "apply/target.h"
-#include "apply/upgrade.h"
+#include "plan/in_force.h"
 
 void
 recovery_hold_signals(sigset_t *before)
@@ -31,13 +29,9 @@ recovery_release_signals(const sigset_t *before)
 int
 recovery_check_port(const struct machine *machine)
 {
-	struct cluster *applied = allocate(sizeof(*applied));
-	int port;
+	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
 
-	machine_read_applied(machine, applied);
-	port = applied->check_port;
-	free(applied);
-	return port;
+	return in_force->cluster.check_port;
 }
 
 bool
@@ -95,23 +89,20 @@ static int
 restore_services(struct activation *activation, struct plan *plan, bool at_start)
 {
 	const struct machine *machine = activation->machine;
-	struct cluster *cluster = allocate(sizeof(*cluster));
-	int result;
+	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
+	struct cluster *cluster = &in_force->cluster;
 
 	plan->cluster = cluster;
-	plan->self = at_start ? NULL : upgrade_read_self(machine, cluster);
+	plan->self = at_start ? NULL : in_force->self;
 	/* The change may have been made because the node has lost that address. */
 	if (plan->self)
-		address_parse(
-		    "127.0.0.1", &cluster->nodes[plan->self - cluster->nodes].address);
+		cluster->nodes[plan->self - cluster->nodes].address = address_loopback;
 	for (enum service i = 0; i < SERVICES; i++)
 		if (plan->services[i] &&
 		    (machine->left_alone & 1u << i ||
 			(at_start && (i == SERVICE_HAPROXY || service_is_inactive(i)))))
 			activation->changed[i] = false;
-	result = activation_run(activation);
-	free(cluster);
-	return result;
+	return activation_run(activation);
 }
 
 /* /var may be new, after a restore of /etc alone: the generation has its files. */

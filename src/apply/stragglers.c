@@ -4,9 +4,9 @@
 #include <stdlib.h>
 
 #include "apply/service.h"
-#include "apply/upgrade.h"
 #include "base/member.h"
 #include "overview/query.h"
+#include "plan/in_force.h"
 
 #define QUERY_MS 2000
 #define PAUSE_MS 5000
@@ -85,44 +85,43 @@ void
 stragglers_find(const struct machine *machine, const struct cluster *cluster,
     const struct node *self, struct former *former)
 {
-	struct cluster *applied = allocate(sizeof(*applied));
-	struct former kept;
-	int port;
+	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
+	const struct former *kept = &in_force->former;
+	int port = former_asked_port(kept, &in_force->cluster);
 
 	*former = (struct former){.port = 0};
-	former_read(machine->root, &kept);
-	if (machine_read_applied(machine, applied) == 0) {
-		find_nodes(cluster, self, applied, &kept, former);
-		port = former_asked_port(&kept, applied);
-		if (port == cluster->check_port)
-			port = port == kept.port ? applied->check_port : kept.port;
-		if (port && !cluster_uses_port(cluster, port))
-			find_port(cluster, self, port, &kept, former);
-	}
-	free(applied);
+	if (!in_force->cluster.node_count)
+		return;
+	find_nodes(cluster, self, &in_force->cluster, kept, former);
+	if (port == cluster->check_port)
+		port = port == kept->port ? in_force->cluster.check_port : kept->port;
+	if (port && !cluster_uses_port(cluster, port))
+		find_port(cluster, self, port, kept, former);
 }
 
-/* Not by this process, which an upgrade may have outdated. */
+/* Whether anything is kept. Not made by this process, which an upgrade may have
+ * outdated. */
+static bool
+refresh_files(const struct machine *machine)
+{
+	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
+	const struct former *kept = &in_force->former;
+	struct former needed;
+
+	if (!in_force->self || (!kept->port && !kept->node_count))
+		return false;
+	stragglers_find(machine, &in_force->cluster, in_force->self, &needed);
+	if (needed.node_count != kept->node_count || needed.port != kept->port ||
+	    needed.is_asked != kept->is_asked)
+		service_queue_unit("cmonha-ui-refresh.service");
+	return true;
+}
+
 int
 stragglers_await(const struct machine *machine)
 {
-	struct cluster *cluster = allocate(sizeof(*cluster));
-	struct former kept, needed;
-	const struct node *self;
-
-	for (;;) {
+	do
 		poll(NULL, 0, PAUSE_MS);
-		if (machine_is_locked(machine))
-			continue;
-		self = upgrade_read_self(machine, cluster);
-		former_read(machine->root, &kept);
-		if (!self || (!kept.port && !kept.node_count))
-			break;
-		stragglers_find(machine, cluster, self, &needed);
-		if (needed.node_count != kept.node_count || needed.port != kept.port ||
-		    needed.is_asked != kept.is_asked)
-			service_queue_unit("cmonha-ui-refresh.service");
-	}
-	free(cluster);
+	while (machine_is_locked(machine) || refresh_files(machine));
 	return 0;
 }

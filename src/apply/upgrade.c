@@ -1,7 +1,6 @@
 #include "apply/upgrade.h"
 
 #include <poll.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "apply/generation.h"
@@ -13,56 +12,10 @@
 #include "base/network.h"
 #include "cluster/cluster.h"
 #include "host/ports.h"
+#include "plan/in_force.h"
 
 #define JOBS_MS      30000 /* longer than both services take to stop */
 #define POLL_JOBS_MS 50
-
-/* The word after `before` in the file, if it can be a node's name; or NULL. */
-static char *
-find_name(const struct machine *machine, const char *target, const char *before)
-{
-	struct text content = {0};
-	const char *at = NULL;
-	char *name = NULL;
-	size_t length;
-
-	if (file_read_below(machine->root, target, &content) == 0)
-		at = strstr(text_string(&content), before);
-	if (at) {
-		at += strlen(before);
-		length = cluster_name_span(at);
-		if (length > 0 && length <= NAME_LENGTH)
-			name = format_string("%.*s", (int)length, at);
-	}
-	text_free(&content);
-	return name;
-}
-
-char *
-upgrade_applied_node(const struct machine *machine)
-{
-	static const char *const marks[] = {PLAN_MARK " for node ", "--node "};
-	char *name = find_name(machine, NODE_FILE, "");
-
-	/* Version 0.1.0 had no NODE_FILE. */
-	for (size_t i = 0; !name && i < sizeof(marks) / sizeof(marks[0]); i++)
-		for (size_t j = 0; !name && j < plan_target_count(); j++)
-			if (strcmp(plan_target(j), CLUSTER_FILE_APPLIED) != 0)
-				name = find_name(machine, plan_target(j), marks[i]);
-	return name;
-}
-
-const struct node *
-upgrade_read_self(const struct machine *machine, struct cluster *applied)
-{
-	char *name = upgrade_applied_node(machine);
-	const struct node *self = machine_read_applied(machine, applied) == 0 && name
-				      ? cluster_node(applied, name)
-				      : NULL;
-
-	free(name);
-	return self;
-}
 
 /*
  * Version 0.1.0 believed every listener. On a controller those of now are its own and
@@ -71,27 +24,20 @@ upgrade_read_self(const struct machine *machine, struct cluster *applied)
 static void
 add_listener_users(const struct machine *machine, struct text *defaults)
 {
-	struct local_addresses *addresses = allocate(sizeof(*addresses));
-	struct cluster *applied = allocate(sizeof(*applied));
-	char *name = upgrade_applied_node(machine);
-	const struct node *self = NULL;
-	struct text users = {0};
+	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
+	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+	const struct node *self = in_force->self;
+	AUTO(text) users = {0};
 	const char *reason;
 
+	if (!self && network_local_addresses(addresses) == 0)
+		self = cluster_find_self(&in_force->cluster, NULL, addresses, &reason);
 	/* An image does not have the listeners of this host. */
-	if ((machine->services || !*machine->root) &&
-	    machine_read_applied(machine, applied) == 0 &&
-	    network_local_addresses(addresses) == 0)
-		self = cluster_find_self(applied, name, addresses, &reason);
-	if (self)
-		ports_add_foreign_users(applied, self, &users);
+	if (self && (machine->services || !*machine->root))
+		ports_add_foreign_users(&in_force->cluster, self, &users);
 	if (users.length)
 		text_addf(defaults, "\n[check]\nlistener_users = %s%s\n",
-		    applied->listener_users, users.data);
-	text_free(&users);
-	free(name);
-	free(applied);
-	free(addresses);
+		    in_force->cluster.listener_users, users.data);
 }
 
 void

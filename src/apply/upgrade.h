@@ -1,24 +1,13 @@
 /*
- * The upgrade of the package on a node that may be in maintenance: for which node the
- * files were applied, what its cluster file meant to that version, and a plan that
- * leaves alone what does not run.
+ * The upgrade of the package on a node that may be in maintenance: what its cluster
+ * file meant to the version that applied it, and a plan that leaves alone what does not
+ * run.
  */
 #ifndef CMONHA_APPLY_UPGRADE_H
 #define CMONHA_APPLY_UPGRADE_H
 
 #include "apply/machine.h"
 #include "plan/plan.h"
-
-/*
- * The name of the node that the files of this machine were applied for: from NODE_FILE,
- * or, after version 0.1.0, from the files themselves. NULL if it is unknown. Allocated;
- * the caller frees it.
- */
-char *upgrade_applied_node(const struct machine *machine);
-
-/* Reads the applied file, and returns that node of it; NULL if there is none. */
-const struct node *
-upgrade_read_self(const struct machine *machine, struct cluster *applied);
 
 /*
  * Appends the text of CLUSTER_DEFAULTS for the applied cluster file: as it is, or,

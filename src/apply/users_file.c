@@ -7,8 +7,7 @@
 #include "apply/target.h"
 #include "base/file.h"
 
-#define HAPROXY_CFG CONFIG_DIRECTORY "/haproxy.cfg"
-#define USERS_COPY  RUNTIME_DIRECTORY "/users.cfg"
+#define USERS_COPY RUNTIME_DIRECTORY "/users.cfg"
 
 /* `otherwise` if it is not a command line of our HAProxy. */
 static bool

@@ -1,7 +1,6 @@
 #include "apply/vip_holder.h"
 
 #include <string.h>
-#include <unistd.h>
 
 #include "base/neighbour.h"
 #include "base/network.h"
@@ -25,11 +24,7 @@ is_on_link(const struct host_facts *facts, const struct address *address)
 static bool
 has_check(const struct cluster *cluster, const struct address *address)
 {
-	int fd = network_connect(address, cluster->check_port, clock_now() + QUERY_MS);
-
-	if (fd >= 0)
-		close(fd);
-	return fd >= 0;
+	return network_accepts(address, cluster->check_port, QUERY_MS);
 }
 
 /*
@@ -41,9 +36,9 @@ static bool
 may_be_replaced(const struct cluster *cluster, const struct cluster *applied,
     const struct node *self, const struct address *vip)
 {
-	bool is_in_use = !applied;
+	bool is_in_use = !applied->node_count;
 
-	for (size_t i = 0; applied && i < applied->vips.count; i++)
+	for (size_t i = 0; i < applied->vips.count; i++)
 		is_in_use |= address_equal(&applied->vips.at[i].address, vip);
 	if (!is_in_use || !has_check(cluster, vip))
 		return false;
@@ -86,7 +81,7 @@ vip_holder_check(const struct cluster *cluster, const struct cluster *applied,
 			certain = false;
 	}
 	/* A node that is taken out of the file may still be the active one. */
-	for (size_t i = 0; applied && i < applied->node_count; i++)
+	for (size_t i = 0; i < applied->node_count; i++)
 		if (!network_find(facts->addresses, &applied->nodes[i].address))
 			list[count++] =
 			    (struct neighbour){.address = applied->nodes[i].address};

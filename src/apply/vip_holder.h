@@ -9,7 +9,7 @@
 /*
  * Adds each such VIP to `problems`, at `place`: an error, or a warning if it may be a
  * node that is not on the link of the VIPs' interface. Nodes of the `applied` cluster
- * count, too (NULL: none). Waits up to 0.6 s; without CAP_NET_RAW nothing is found.
+ * count, too. Waits up to 0.6 s; without CAP_NET_RAW nothing is found.
  */
 void vip_holder_check(const struct cluster *cluster, const struct cluster *applied,
     const struct host_facts *facts, struct place place, struct problems *problems);

@@ -68,6 +68,12 @@ text_add_bytes(struct text *text, const void *bytes, size_t length)
 }
 
 void
+text_add(struct text *text, const struct text *other)
+{
+	text_add_bytes(text, other->data, other->length);
+}
+
+void
 text_vaddf(struct text *text, const char *format, va_list arguments)
 {
 	va_list again;

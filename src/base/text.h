@@ -25,6 +25,7 @@ struct text {
 void text_addf(struct text *text, const char *format, ...) PRINTF_LIKE(2, 3);
 void text_vaddf(struct text *text, const char *format, va_list arguments);
 void text_add_bytes(struct text *text, const void *bytes, size_t length);
+void text_add(struct text *text, const struct text *other);
 
 /* Appends an item to a list: after ", " unless the text is empty. */
 void text_add_item(struct text *text, const char *item);

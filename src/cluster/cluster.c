@@ -100,19 +100,56 @@ cluster_keeps_users(const struct cluster *cluster)
 	return cluster->show == SHOW_AUTO || cluster_follows(cluster);
 }
 
+static bool
+ports_have(const struct ports *ports, int port)
+{
+	FOR_EACH_IN (other, ports)
+		if (*other == port)
+			return true;
+	return false;
+}
+
+void
+ports_add(struct ports *ports, int port)
+{
+	if (port && !ports_have(ports, port))
+		ports->at[ports->count++] = port;
+}
+
+struct ports
+cluster_ports(const struct cluster *cluster, unsigned kinds)
+{
+	struct ports ports = {.count = 0};
+
+	ports_add(&ports, kinds & PORT_RPC ? cluster->rpc_port : 0);
+	FOR_EACH_IN (forward, &cluster->forwards) {
+		unsigned kind = forward->bytes ? PORT_SERVICE : PORT_UI;
+
+		ports_add(&ports, kinds & PORT_LISTEN ? forward->listen : 0);
+		ports_add(&ports, kinds & kind ? forward->port : 0);
+		ports_add(
+		    &ports, kinds & PORT_UI_TLS && forward->found ? UI_TLS_PORT : 0);
+	}
+	ports_add(&ports, kinds & PORT_STATS ? cluster->stats : 0);
+	ports_add(
+	    &ports, kinds & PORT_LEADER && cluster->follow ? cluster->leader_port : 0);
+	ports_add(&ports, kinds & PORT_CHECK ? cluster->check_port : 0);
+	return ports;
+}
+
+bool
+cluster_has_port(const struct cluster *cluster, unsigned kinds, int port)
+{
+	struct ports ports = cluster_ports(cluster, kinds);
+
+	return ports_have(&ports, port);
+}
+
 bool
 cluster_uses_port(const struct cluster *cluster, int port)
 {
-	const int others[] = {cluster->stats, cluster->check_port, cluster->rpc_port,
-	    cluster->follow ? cluster->leader_port : 0};
-
-	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
-		if (others[i] == port)
-			return true;
-	for (size_t i = 0; i < cluster->forwards.count; i++)
-		if (cluster->forwards.at[i].listen == port)
-			return true;
-	return false;
+	return cluster_has_port(cluster,
+	    PORT_CHECK | PORT_RPC | PORT_LEADER | PORT_LISTEN | PORT_STATS, port);
 }
 
 const struct node *

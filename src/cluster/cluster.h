@@ -98,8 +98,9 @@ struct node {
 	char interface[IF_NAMESIZE]; /* "": the cluster's, or that of its address */
 	int priority;                /* VRRP, 1-254; never 0 after cluster_read() */
 	unsigned roles;              /* of enum node_role */
-	int line;                    /* of its section in the file */
-	int key_lines[KEYS_MAX];     /* of its keys, see key_node_place() */
+	char section[NAME_LENGTH + sizeof("node ")]; /* as messages name it */
+	int line;                                    /* of its section in the file */
+	int key_lines[KEYS_MAX]; /* of its keys, see key_node_place() */
 	/* Of its controller's key, as pins_parse() makes them; "": any key. */
 	char pins[PINS_LENGTH + 1];
 };
@@ -145,6 +146,9 @@ struct cluster {
 	int key_lines[KEYS_MAX]; /* see key_place() */
 	char checksum[17];       /* FNV-1a of the file's bytes, 16 hexadecimal digits */
 };
+
+#define FOR_EACH_NODE(node, cluster)                                                   \
+	FOR_EACH (node, (cluster)->nodes, (cluster)->node_count)
 
 /* --- reader.c: from text to the struct --- */
 
@@ -199,6 +203,28 @@ size_t cluster_name_span(const char *text);
 const struct node *cluster_node(const struct cluster *cluster, const char *name);
 const struct node *
 cluster_node_at(const struct cluster *cluster, const struct address *address);
+
+/* What a port is for. */
+enum port_kind {
+	PORT_CHECK = 1,
+	PORT_RPC = 2,
+	PORT_LEADER = 4, /* with follow = yes */
+	PORT_LISTEN = 8, /* of the forwards, on proxies */
+	PORT_STATS = 16,
+	PORT_UI = 32,      /* where the forwards lead, on controllers */
+	PORT_SERVICE = 64, /* the same of those with "/tcp" */
+	PORT_UI_TLS = 128, /* where a web UI is looked for besides */
+};
+
+/* Each once, and never 0. */
+struct ports {
+	int at[2 * FORWARDS_MAX + 8];
+	size_t count;
+};
+
+struct ports cluster_ports(const struct cluster *cluster, unsigned kinds);
+void ports_add(struct ports *ports, int port);
+bool cluster_has_port(const struct cluster *cluster, unsigned kinds, int port);
 
 /* Whether HAProxy, the check or the controller is to listen there. */
 bool cluster_uses_port(const struct cluster *cluster, int port);

@@ -1,7 +1,6 @@
 #include "cluster/finding.h"
 
 #include <stdarg.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
 
@@ -135,8 +134,7 @@ finding_add(
 	finding = json_pack("{s:s, s:s, s:s, s:s*}", "kind", kind, "severity",
 	    severity_name(rows[row].severity), "text", text.data, "remedy",
 	    remedy ? remedy : rows[row].remedy);
-	if (json_array_append_new(findings, finding) < 0)
-		log_fatal(EX_OSERR, "out of memory");
+	json_array_append_new(findings, finding);
 	text_free(&text);
 	return finding;
 }
@@ -155,14 +153,11 @@ bool
 findings_explain(const json_t *findings, const json_t *finding)
 {
 	size_t row = find_row(member_string(finding, "kind"));
-	char *causes = copy_string(row < ROWS ? rows[row].follows : ""), *rest;
-	const char *cause = strtok_r(causes, " ", &rest);
-	bool found = false;
 
-	for (; cause && !found; cause = strtok_r(NULL, " ", &rest))
-		found = findings_count(findings, cause) > 0;
-	free(causes);
-	return found;
+	FOR_EACH_WORD (cause, row < ROWS ? rows[row].follows : "", " ")
+		if (findings_count(findings, cause))
+			return true;
+	return false;
 }
 
 void

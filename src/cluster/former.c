@@ -1,6 +1,5 @@
 #include "cluster/former.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/file.h"
@@ -24,20 +23,13 @@ set(struct former *former, const char *key, const char *value)
 void
 former_read(const char *root, struct former *former)
 {
-	char *path = format_string("%s" FORMER_FILE, root);
-	struct problems ignored = {.file = path};
-	struct text content = {0};
+	AUTO(text) content = {0};
 	struct ini ini;
 
 	*former = (struct former){.port = 0};
-	file_read(path, FILE_LIMIT, &content);
-	ini_begin(&ini, &content, &ignored);
-	while (ini_next(&ini))
-		if (ini.key)
-			set(former, ini.key, ini.value);
-	problems_free(&ignored);
-	text_free(&content);
-	free(path);
+	file_read_below(root, FORMER_FILE, &content);
+	for (ini_begin(&ini, &content, NULL); ini_next_key(&ini);)
+		set(former, ini.key, ini.value);
 }
 
 void

@@ -52,7 +52,7 @@ replace_lookalikes(struct ini *ini)
 	size_t left = strlen(at);
 	char *to = ini->line;
 	struct text what = {0};
-	size_t number = 0, more = 0;
+	size_t number = 0;
 	bool replaced = true;
 
 	while (left) {
@@ -69,8 +69,6 @@ replace_lookalikes(struct ini *ini)
 				text_addf(&what, "0x%02x, which is not UTF-8", code);
 			else
 				utf8_describe(code, &what);
-		} else if (found) {
-			more++;
 		}
 		count = count ? count : 1;
 		if (found && plain < 0)
@@ -84,8 +82,8 @@ replace_lookalikes(struct ini *ini)
 		left -= count;
 	}
 	*to = '\0';
-	if (more)
-		text_addf(&what, " (and %zu more in this line)", more);
+	if (number > 1)
+		text_addf(&what, " (and %zu more in this line)", number - 1);
 	/* A heading is not in the section before it. */
 	if (number && *ini->line == '[')
 		ini->in_section = false;
@@ -181,23 +179,14 @@ parse_key(struct ini *ini, char *line)
 void
 ini_begin(struct ini *ini, const struct text *content, struct problems *problems)
 {
-	static const char byte_order_mark[] = "\xef\xbb\xbf";
-	bool is_utf16;
-
-	ini->problems = problems;
-	ini->number = 0;
-	ini->in_section = false;
-	ini->skipping = false;
-	ini->at = text_string(content);
+	*ini = (struct ini){.problems = problems, .at = text_string(content)};
 	ini->end = ini->at + content->length;
-	if (content->length >= 3 && memcmp(ini->at, byte_order_mark, 3) == 0)
+	/* Byte order marks. In UTF-16 every line would have control characters. */
+	if (starts_with(ini->at, "\xef\xbb\xbf"))
 		ini->at += 3;
-	/* Its byte order mark; every line would have control characters. */
-	is_utf16 = content->length >= 2 && (memcmp(ini->at, "\xff\xfe", 2) == 0 ||
-					       memcmp(ini->at, "\xfe\xff", 2) == 0);
-	if (is_utf16) {
-		problem_error(problems, (struct place){0},
-		    "the file is UTF-16: save it as UTF-8");
+	if (starts_with(ini->at, "\xff\xfe") || starts_with(ini->at, "\xfe\xff")) {
+		problem_error(
+		    problems, WHOLE_FILE, "the file is UTF-16: save it as UTF-8");
 		ini->at = ini->end;
 	}
 }
@@ -229,4 +218,19 @@ ini_next(struct ini *ini)
 			return true;
 	}
 	return false;
+}
+
+bool
+ini_next_key(struct ini *ini)
+{
+	while (ini_next(ini))
+		if (ini->key)
+			return true;
+	return false;
+}
+
+struct place
+ini_place(const struct ini *ini)
+{
+	return place_of(ini, ini->key);
 }

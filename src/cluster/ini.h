@@ -33,7 +33,8 @@ struct ini {
 	char line[INI_LINE_MAX];
 };
 
-/* Starts to parse `content`, which must stay. No memory needs to be freed. */
+/* Starts to parse `content`, which must stay. Nothing is to be freed; `problems` may be
+ * NULL. */
 void ini_begin(struct ini *ini, const struct text *content, struct problems *problems);
 
 /*
@@ -41,5 +42,11 @@ void ini_begin(struct ini *ini, const struct text *content, struct problems *pro
  * syntax are added to `problems` and skipped.
  */
 bool ini_next(struct ini *ini);
+
+/* The same, but for headings. */
+bool ini_next_key(struct ini *ini);
+
+/* Of the current heading or key. */
+struct place ini_place(const struct ini *ini);
 
 #endif

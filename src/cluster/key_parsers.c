@@ -67,13 +67,12 @@ const char *
 key_parse_word(const struct key *key, char *value, void *field)
 {
 	int count = 0, found = -1;
-	char words[64], *rest;
 
-	snprintf(words, sizeof(words), "%s", key->form);
-	for (char *word = strtok_r(words, " |", &rest); word;
-	     word = strtok_r(NULL, " |", &rest), count++)
+	FOR_EACH_WORD (word, key->form, " |") {
 		if (strcasecmp(value, word) == 0)
 			found = count;
+		count++;
+	}
 	if (found < 0)
 		return "is not an allowed word";
 	*(int *)field = (found + key->low) % count;

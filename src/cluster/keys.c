@@ -220,15 +220,6 @@ section_find(const char *name)
 	return section;
 }
 
-const char *
-section_label(
-    enum section section, const struct node *node, char buffer[SECTION_LABEL_MAX])
-{
-	snprintf(buffer, SECTION_LABEL_MAX, "%s%s%s", section_name(section),
-	    node ? " " : "", node ? node->name : "");
-	return buffer;
-}
-
 const struct key *
 key_find(enum section section, const char *name)
 {
@@ -238,6 +229,13 @@ key_find(enum section section, const char *name)
 	return NULL;
 }
 
+static bool
+is_number(const struct key *key)
+{
+	return key->parse == key_parse_duration || key->parse == key_parse_number ||
+	       key->parse == key_parse_number_or_off;
+}
+
 /* "1 to 255" after `label`, into the buffer; empty for a key that is no number. */
 #define RANGE_MAX 64
 static const char *
@@ -245,8 +243,7 @@ format_range(const struct key *key, const char *label, char buffer[RANGE_MAX])
 {
 	const char *unit = key->parse == key_parse_duration ? "ms" : "";
 
-	if (!*unit && key->parse != key_parse_number &&
-	    key->parse != key_parse_number_or_off)
+	if (!is_number(key))
 		return "";
 	snprintf(buffer, RANGE_MAX, "%s%d%s to %d%s", label, key->low, unit, key->high,
 	    unit);
@@ -270,6 +267,20 @@ key_set(
 	snprintf(buffer, KEY_REASON_MAX, "\"%.*s%s\" %s (expected: %s%s)", VALUE_SHOWN,
 	    value, dots, reason, key->form, format_range(key, ", range ", range));
 	return buffer;
+}
+
+json_t *
+key_value(const struct key *key, const void *owner)
+{
+	const void *field = (const char *)owner + key->offset;
+
+	if (is_number(key))
+		return json_integer(*(const int *)field);
+	if (key->parse == key_parse_bool)
+		return json_boolean(*(const bool *)field);
+	if (key->parse == key_parse_file || key->parse == key_parse_directory)
+		return json_string(field);
+	return NULL;
 }
 
 void
@@ -336,15 +347,14 @@ key_place(const struct cluster *cluster, enum section section, const char *name)
 
 	assert(key && section != SECTION_NODE);
 	return (struct place){
-	    cluster->key_lines[key - keys], section_name(section), name};
+	    cluster->key_lines[key - keys], section_name(section), name, NULL};
 }
 
 struct place
-key_node_place(const struct node *node, const char *name, char label[SECTION_LABEL_MAX])
+key_node_place(const struct node *node, const char *name)
 {
 	const struct key *key = key_find(SECTION_NODE, name);
 
 	assert(key);
-	return (struct place){node->key_lines[key - keys],
-	    section_label(SECTION_NODE, node, label), name};
+	return (struct place){node->key_lines[key - keys], node->section, name, NULL};
 }

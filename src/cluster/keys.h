@@ -42,11 +42,6 @@ const char *section_name(enum section section);
 /* The section of that name, or SECTIONS. */
 enum section section_find(const char *name);
 
-/* "ui"; "node cc1" with a node. Into the buffer, which is returned. */
-#define SECTION_LABEL_MAX (NAME_LENGTH + sizeof("cluster "))
-const char *section_label(
-    enum section section, const struct node *node, char buffer[SECTION_LABEL_MAX]);
-
 /* The row, or NULL. */
 const struct key *key_find(enum section section, const char *name);
 
@@ -58,6 +53,10 @@ const struct key *key_find(enum section section, const char *name);
 #define KEY_REASON_MAX 512
 const char *key_set(
     const struct key *key, const char *value, void *owner, char buffer[KEY_REASON_MAX]);
+
+/* Its value as a new number, boolean or string; NULL for a list, an address or a word.
+ */
+json_t *key_value(const struct key *key, const void *owner);
 
 /* Sets the field to zero bytes, a value that breaks no rule. */
 void key_clear(const struct key *key, void *owner);
@@ -71,13 +70,10 @@ void keys_explain(struct text *text);
 /* Where the line of a key is kept, of one node if `node` is not NULL. */
 int *key_line(struct cluster *cluster, struct node *node, const struct key *key);
 
-/*
- * For a message about a key, which must exist in that section: line 0 if the file does
- * not set it. That of a node refers to `label`.
+/* For a message about a key, which must exist in that section: line 0 if it is not set.
  */
 struct place
 key_place(const struct cluster *cluster, enum section section, const char *name);
-struct place key_node_place(
-    const struct node *node, const char *name, char label[SECTION_LABEL_MAX]);
+struct place key_node_place(const struct node *node, const char *name);
 
 #endif

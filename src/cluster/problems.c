@@ -12,7 +12,7 @@ add(struct problems *problems, struct place place, const char *warning,
 	struct text line = {0};
 	const json_t *finding;
 
-	text_addf(&line, "%s:", problems->file);
+	text_addf(&line, "%s:", place.file ? place.file : problems->file);
 	if (place.line)
 		text_addf(&line, "%d:", place.line);
 	if (place.section)
@@ -31,18 +31,20 @@ add(struct problems *problems, struct place place, const char *warning,
 	text_free(&line);
 }
 
-void
+int
 problem_error(struct problems *problems, struct place place, const char *format, ...)
 {
 	va_list arguments;
 
 	va_start(arguments, format);
-	add(problems, place, problems->in_force ? PROBLEM_IN_FORCE : NULL, format,
-	    arguments);
+	if (problems)
+		add(problems, place, problems->in_force ? PROBLEM_IN_FORCE : NULL,
+		    format, arguments);
 	va_end(arguments);
+	return -1;
 }
 
-void
+int
 problem_warning(struct problems *problems, struct place place, const char *format, ...)
 {
 	va_list arguments;
@@ -50,6 +52,7 @@ problem_warning(struct problems *problems, struct place place, const char *forma
 	va_start(arguments, format);
 	add(problems, place, "warning: ", format, arguments);
 	va_end(arguments);
+	return 0;
 }
 
 void

@@ -32,12 +32,18 @@ struct place {
 	int line;
 	const char *section;
 	const char *key;
+	const char *file; /* NULL: that of the problems */
 };
 
-void problem_error(struct problems *problems, struct place place, const char *format,
-    ...) PRINTF_LIKE(3, 4);
-/* The file is usable, but the operator should know: "warning: " before the reason. */
-void problem_warning(struct problems *problems, struct place place, const char *format,
+#define WHOLE_FILE    ((struct place){0})
+#define IN_FILE(path) ((struct place){.file = (path)})
+
+/* Returns -1. Here `problems` may be NULL, of a caller that ignores them. */
+int
+problem_error(struct problems *problems, struct place place, const char *format, ...);
+/* The file is usable, but the operator should know: "warning: " comes first. Returns 0.
+ */
+int problem_warning(struct problems *problems, struct place place, const char *format,
     ...) PRINTF_LIKE(3, 4);
 
 /* Moves all problems of `from`, about another file, to the end; frees `from`. */

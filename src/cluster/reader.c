@@ -65,7 +65,7 @@ static void
 begin_node(struct reader *reader)
 {
 	const struct ini *line = &reader->ini;
-	struct place place = {.line = line->number, .section = line->section};
+	struct place place = ini_place(line);
 	struct cluster *cluster = reader->cluster;
 	const struct node *first = cluster_node(cluster, line->label);
 	const char *reason = check_node_name(line->label);
@@ -83,6 +83,7 @@ begin_node(struct reader *reader)
 	} else {
 		reader->node = &cluster->nodes[cluster->node_count++];
 		memcpy(reader->node->name, line->label, strlen(line->label) + 1);
+		stpcpy(stpcpy(reader->node->section, "node "), line->label);
 		reader->node->line = line->number;
 		set_defaults(reader->node, SECTION_NODE, SECTION_NODE);
 	}
@@ -92,7 +93,7 @@ static void
 begin_section(struct reader *reader)
 {
 	const struct ini *line = &reader->ini;
-	struct place place = {.line = line->number, .section = line->section};
+	struct place place = ini_place(line);
 	enum section section = section_find(line->kind);
 
 	reader->section = section;
@@ -119,7 +120,7 @@ static void
 handle_line(struct reader *reader)
 {
 	const struct ini *line = &reader->ini;
-	struct place place = {line->number, line->section, line->key};
+	struct place place = ini_place(line);
 	const struct key *key;
 	char buffer[KEY_REASON_MAX];
 	const char *reason;
@@ -162,12 +163,13 @@ handle_line(struct reader *reader)
 static void
 require(struct reader *reader, const struct key *key, struct node *node)
 {
-	char label[SECTION_LABEL_MAX];
+	struct place place = {
+	    .line = node ? node->line : reader->headings[key->section],
+	    .section = node ? node->section : section_name(key->section),
+	    .key = key->name};
 
 	if (!*key_line(reader->cluster, node, key))
-		problem_error(reader->problems,
-		    (struct place){node ? node->line : reader->headings[key->section],
-			section_label(key->section, node, label), key->name},
+		problem_error(reader->problems, place,
 		    "required key is missing (expected: %s)", key->form);
 }
 
@@ -201,27 +203,23 @@ drop_nodes_without_address(struct cluster *cluster)
 static void
 use_defaults(struct reader *reader, const struct text *defaults)
 {
-	struct problems ignored = {0};
 	struct ini *ini = &reader->ini;
 	char buffer[KEY_REASON_MAX];
 
-	ini_begin(ini, defaults, &ignored);
-	while (ini_next(ini)) {
+	for (ini_begin(ini, defaults, NULL); ini_next_key(ini);) {
 		enum section section = section_find(ini->kind);
-		const struct key *key = ini->key && section < SECTION_NODE
-					    ? key_find(section, ini->key)
-					    : NULL;
+		const struct key *key =
+		    section < SECTION_NODE ? key_find(section, ini->key) : NULL;
 
 		if (!key || *key_line(reader->cluster, NULL, key) ||
 		    key_set(key, ini->value, reader->cluster, buffer))
 			continue;
 		problem_warning(reader->problems,
-		    (struct place){0, section_name(section), key->name},
+		    key_place(reader->cluster, section, key->name),
 		    "is not set, and stays \"%s\" on this node as before its upgrade; "
 		    "set it, for the next edit that is applied makes it \"%s\"",
 		    ini->value, key->default_value);
 	}
-	problems_free(&ignored);
 }
 
 /* Of a key whose default depends on others. */
@@ -341,10 +339,8 @@ bool
 cluster_is_applied(const char *root, const char *path)
 {
 	struct text applied = {0}, own = {0};
-	size_t length = strlen(path), tail = strlen(CLUSTER_FILE_APPLIED);
 	bool same =
-	    (length >= tail &&
-		strcmp(path + length - tail, CLUSTER_FILE_APPLIED) == 0) ||
+	    ends_with(path, CLUSTER_FILE_APPLIED) ||
 	    (file_read_below(root, CLUSTER_FILE_APPLIED, &applied) == 0 &&
 		file_read(path, FILE_LIMIT, &own) == 0 && text_equal(&applied, &own));
 

@@ -19,22 +19,13 @@ at_key(const struct rules *rules, enum section section, const char *key)
 }
 
 static struct place
-at_node_key(const struct node *node, const char *key, char label[SECTION_LABEL_MAX])
+at_node_key(const struct node *node, const char *key)
 {
-	struct place place = key_node_place(node, key, label);
+	struct place place = key_node_place(node, key);
 
 	if (!place.line)
 		place.line = node->line;
 	return place;
-}
-
-static void
-node_error(const struct rules *rules, const struct node *node, const char *key,
-    const char *reason)
-{
-	char label[SECTION_LABEL_MAX];
-
-	problem_error(rules->problems, at_node_key(node, key, label), "%s", reason);
 }
 
 /*
@@ -89,31 +80,19 @@ check_vips(const struct rules *rules)
 static void
 check_nodes_distinct(const struct rules *rules)
 {
-	const struct cluster *cluster = rules->cluster;
-	struct text reason = {0};
-
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		const struct node *node = &cluster->nodes[i];
-
-		for (size_t j = 0; j < i; j++) {
-			const struct node *other = &cluster->nodes[j];
-
-			text_clear(&reason);
-			if (address_equal(&node->address, &other->address)) {
-				text_addf(&reason, "duplicate address (also node %s)",
-				    other->name);
-				node_error(rules, node, "address", reason.data);
-			} else if (node->priority &&
-				   node->priority == other->priority &&
-				   node->roles & other->roles & NODE_PROXY) {
-				text_addf(&reason,
+	FOR_EACH_NODE (node, rules->cluster)
+		for (const struct node *other = rules->cluster->nodes; other < node;
+		     other++)
+			if (address_equal(&node->address, &other->address))
+				problem_error(rules->problems,
+				    at_node_key(node, "address"),
+				    "duplicate address (also node %s)", other->name);
+			else if (node->priority && node->priority == other->priority &&
+				 node->roles & other->roles & NODE_PROXY)
+				problem_error(rules->problems,
+				    at_node_key(node, "priority"),
 				    "duplicate priority %d (also node %s)",
 				    node->priority, other->name);
-				node_error(rules, node, "priority", reason.data);
-			}
-		}
-	}
-	text_free(&reason);
 }
 
 /* VRRP between unicast peers uses one address family. */
@@ -131,7 +110,7 @@ check_families(const struct rules *rules)
 		if (!first)
 			first = node;
 		else if (node->address.family != first->address.family)
-			node_error(rules, node, "address",
+			problem_error(rules->problems, at_node_key(node, "address"),
 			    "all proxy nodes must have addresses of one family, "
 			    "IPv4 or IPv6");
 	}
@@ -236,33 +215,22 @@ static void
 check_ports(const struct rules *rules)
 {
 	const struct cluster *cluster = rules->cluster;
-	const struct forward_list *forwards = &cluster->forwards;
-	struct port ports[FORWARDS_MAX + 4];
-	size_t count = 0;
+	struct ports uis = cluster_ports(cluster, PORT_UI | PORT_SERVICE | PORT_UI_TLS);
+	struct port ports[FORWARDS_MAX + 4] = {
+	    {cluster->check_port, "[check] port", "port", SECTION_CHECK},
+	    {cluster->rpc_port, "[check] rpc_port", "rpc_port", SECTION_CHECK},
+	    {cluster->stats, "[ui] stats", "stats", SECTION_UI}};
+	size_t count = 3;
 
-	ports[count++] =
-	    (struct port){cluster->check_port, "[check] port", "port", SECTION_CHECK};
-	ports[count++] = (struct port){
-	    cluster->rpc_port, "[check] rpc_port", "rpc_port", SECTION_CHECK};
-	ports[count++] =
-	    (struct port){cluster->stats, "[ui] stats", "stats", SECTION_UI};
 	if (cluster->follow)
 		ports[count++] = (struct port){cluster->leader_port, "[ui] leader_port",
 		    "leader_port", SECTION_UI};
-	for (size_t i = 0; i < forwards->count; i++)
+	FOR_EACH_IN (forward, &cluster->forwards)
 		ports[count++] = (struct port){
-		    forwards->at[i].listen, "[ui] forward", "forward", SECTION_UI};
+		    forward->listen, "[ui] forward", "forward", SECTION_UI};
 	check_port_list(rules, ports, count);
-	for (size_t i = 0; i < forwards->count; i++) {
-		size_t first = 0;
-
-		while (forwards->at[first].port != forwards->at[i].port)
-			first++;
-		if (first == i)
-			check_ui_port(rules, ports, count, forwards->at[i].port);
-		if (forwards->at[i].found)
-			check_ui_port(rules, ports, count, UI_TLS_PORT);
-	}
+	FOR_EACH_IN (ui, &uis)
+		check_ui_port(rules, ports, count, *ui);
 }
 
 static void
@@ -292,16 +260,15 @@ check_pins(const struct rules *rules)
 		const struct node *node = &cluster->nodes[i];
 
 		if (*node->pins && !(node->roles & NODE_CONTROLLER))
-			node_error(rules, node, "pin", "this node has no controller");
+			problem_error(rules->problems, at_node_key(node, "pin"),
+			    "this node has no controller");
 		pinned = pinned || *node->pins;
 	}
 	for (size_t i = 0; pinned && i < cluster->node_count; i++) {
 		const struct node *node = &cluster->nodes[i];
-		char label[SECTION_LABEL_MAX];
 
 		if (node->roles & NODE_CONTROLLER && !*node->pins)
-			problem_warning(rules->problems,
-			    at_node_key(node, "pin", label),
+			problem_warning(rules->problems, at_node_key(node, "pin"),
 			    "other controllers have pins, and this one has none: it is "
 			    "believed whatever its key (see \"cmonha-ui pins\")");
 	}

@@ -84,20 +84,12 @@ ports_is_free(int port)
 	return true;
 }
 
-/* The ports at which a user counts; returns how many. */
-static size_t
-list_controller_ports(const struct cluster *cluster, const struct node *self,
-    int ports[static FORWARDS_MAX + 1])
+/* Of the controller, those at which a user counts. */
+static struct ports
+list_controller_ports(const struct cluster *cluster, const struct node *self)
 {
-	size_t count = 0;
-
-	if (!(self->roles & NODE_CONTROLLER))
-		return 0;
-	ports[count++] = cluster->rpc_port;
-	for (size_t i = 0; i < cluster->forwards.count; i++)
-		if (!cluster->forwards.at[i].bytes)
-			ports[count++] = cluster->forwards.at[i].port;
-	return count;
+	return cluster_ports(
+	    cluster, self->roles & NODE_CONTROLLER ? PORT_RPC | PORT_UI : 0);
 }
 
 /* Of all programs there it names those whose users are not believed. */
@@ -153,55 +145,49 @@ void
 ports_find_foreign(const struct cluster *cluster, const struct node *self,
     const struct trusted_users *users, json_t *findings)
 {
-	int controller[FORWARDS_MAX + 1], proxy[FORWARDS_MAX + 1];
-	size_t controllers = list_controller_ports(cluster, self, controller);
-	size_t proxies = 0;
-	struct listeners now = {0};
+	struct ports controller = list_controller_ports(cluster, self);
+	struct ports proxy = cluster_ports(
+	    cluster, self->roles & NODE_PROXY ? PORT_LISTEN | PORT_STATS : 0);
+	AUTO(listeners) now = {0};
 
-	for (size_t i = 0; self->roles & NODE_PROXY && i < cluster->forwards.count; i++)
-		proxy[proxies++] = cluster->forwards.at[i].listen;
-	if (self->roles & NODE_PROXY && cluster->stats)
-		proxy[proxies++] = cluster->stats;
 	listeners_read(&now);
 	find_foreign(users, &now, &address_any, cluster->check_port, findings);
-	for (size_t i = 0; i < controllers; i++)
-		find_foreign(users, &now, &self->address, controller[i], findings);
-	for (size_t i = 0; i < proxies; i++) {
-		find_sharing(&now, proxy[i], findings);
-		find_foreign(users, &now, &address_any, proxy[i], findings);
+	FOR_EACH_IN (port, &controller)
+		find_foreign(users, &now, &self->address, *port, findings);
+	FOR_EACH_IN (port, &proxy) {
+		find_sharing(&now, *port, findings);
+		find_foreign(users, &now, &address_any, *port, findings);
 	}
-	listeners_free(&now);
+}
+
+static void
+add_user(struct text *list, uid_t user)
+{
+	AUTO_FREE char *name = user_describe(user);
+
+	/* A name that the cluster file cannot have is a number there. */
+	if (*name && !name[cluster_name_span(name)])
+		text_addf(list, ",%s", name);
+	else
+		text_addf(list, ",%u", (unsigned)user);
 }
 
 void
 ports_add_foreign_users(
     const struct cluster *cluster, const struct node *self, struct text *list)
 {
-	struct listener_program programs[PROGRAMS_MAX];
-	int ports[FORWARDS_MAX + 1];
-	size_t count = list_controller_ports(cluster, self, ports);
+	struct ports ports = list_controller_ports(cluster, self);
+	const struct listener *foreign;
 	struct trusted_users users;
+	AUTO(listeners) now = {0};
 
 	trusted_users_find(&users, cluster);
-	for (size_t i = 0; i < count; i++) {
-		size_t found =
-		    listener_programs(&self->address, ports[i], programs, PROGRAMS_MAX);
-
-		for (size_t n = 0; n < found && users.count < USERS_MAX; n++) {
-			uid_t user = programs[n].user;
-			char *name;
-
-			if (trusted_users_have(&users, ports[i], user))
-				continue;
-			users.at[users.count++] = user;
-			name = user_describe(user);
-			/* A name that the cluster file cannot have is a number there.
-			 */
-			if (*name && !name[cluster_name_span(name)])
-				text_addf(list, ",%s", name);
-			else
-				text_addf(list, ",%u", (unsigned)user);
-			free(name);
+	listeners_read(&now);
+	FOR_EACH_IN (port, &ports)
+		while (users.count < USERS_MAX &&
+		       (foreign = trusted_users_find_foreign(
+			    &users, &now, &self->address, *port))) {
+			users.at[users.count++] = foreign->user;
+			add_user(list, foreign->user);
 		}
-	}
 }

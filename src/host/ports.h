@@ -17,7 +17,7 @@
  * already, so that only a program or a user that is known not to be ours is an error.
  * `report` is problem_error, or problem_warning if the node serves without the port.
  */
-typedef void
+typedef int
 port_report(struct problems *problems, struct place place, const char *format, ...);
 void ports_check(int port, bool own, struct place place,
     const struct trusted_users *users, port_report *report, struct problems *problems);

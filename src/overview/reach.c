@@ -30,19 +30,15 @@ static void
 begin_node(
     struct attempts *attempts, const struct cluster *cluster, const struct node *node)
 {
-	const struct forward_list *forwards = &cluster->forwards;
+	unsigned kinds = attempts->self->roles & NODE_CONTROLLER ? PORT_RPC : 0;
+	struct ports ports;
 
-	begin(attempts, node, cluster->check_port);
-	if (!(node->roles & NODE_CONTROLLER))
-		return;
-	if (attempts->self->roles & NODE_CONTROLLER)
-		begin(attempts, node, cluster->rpc_port);
-	if (!(attempts->self->roles & NODE_PROXY) && node != attempts->self)
-		return;
-	for (size_t i = 0; i < forwards->count; i++)
-		begin(attempts, node, forwards->at[i].port);
-	if (forwards->at[0].found)
-		begin(attempts, node, UI_TLS_PORT);
+	if (attempts->self->roles & NODE_PROXY || node == attempts->self)
+		kinds |= PORT_UI | PORT_SERVICE | PORT_UI_TLS;
+	ports = cluster_ports(
+	    cluster, PORT_CHECK | (node->roles & NODE_CONTROLLER ? kinds : 0));
+	FOR_EACH_IN (port, &ports)
+		begin(attempts, node, *port);
 }
 
 json_t *

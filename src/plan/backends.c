@@ -17,11 +17,9 @@ find_name(const struct text *haproxy_cfg, long number, char name[static WORD_MAX
 {
 	char backend[WORD_MAX + 1] = "";
 
-	for (const char *line = text_string(haproxy_cfg); line;
-	     line = strchr(line, '\n')) {
+	FOR_EACH_LINE (line, text_string(haproxy_cfg)) {
 		char word[16], value[WORD_MAX + 1];
 
-		line += *line == '\n';
 		/* Blanks before the words do not count, in HAProxy neither. */
 		if (sscanf(line, "%15s %255s", word, value) != 2)
 			continue;

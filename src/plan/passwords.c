@@ -159,24 +159,17 @@ passwords_parse(
 const char *
 passwords_quote(const char *password, char buffer[static PASSWORD_WORDS_MAX])
 {
-	size_t length = 0;
+	const char *quote =
+	    *password && !password[strspn(password, letters)] ? "" : "'";
+	char *end = stpcpy(buffer, quote);
 
-	if (*password && strspn(password, letters) == strlen(password)) {
-		snprintf(buffer, PASSWORD_WORDS_MAX, "%s", password);
-		return buffer;
-	}
 	/* Between apostrophes every byte is itself: HAProxy's manual, section 2.2. */
-	buffer[length++] = '\'';
-	for (; *password; password++) {
-		if (*password == '\'') {
-			memcpy(buffer + length, "'\\''", 4);
-			length += 4;
-		} else {
-			buffer[length++] = *password;
-		}
-	}
-	buffer[length++] = '\'';
-	buffer[length] = '\0';
+	for (; *password; password++)
+		if (*password == '\'')
+			end = stpcpy(end, "'\\''");
+		else
+			*end++ = *password;
+	stpcpy(end, quote);
 	return buffer;
 }
 
@@ -195,23 +188,14 @@ bool
 passwords_installed(const char *user, const struct text *haproxy_cfg,
     char buffer[static PASSWORD_WORDS_MAX])
 {
-	char *start = format_string("user %s password ", user);
-	const char *line = text_string(haproxy_cfg);
-	size_t length = 0;
+	AUTO_FREE char *words = format_string("user %s password", user);
+	const char *hash = text_find_directive(haproxy_cfg, words);
+	size_t length = hash ? strcspn(hash, " \t\n") : 0;
 
-	while (!length && line) {
-		line += strspn(line, " \t\n");
-		if (strncmp(line, start, strlen(start)) == 0)
-			length = strcspn(line + strlen(start), " \t\n");
-		if (length >= CRYPT_OUTPUT_SIZE)
-			length = 0;
-		if (length)
-			snprintf(buffer, PASSWORD_WORDS_MAX, "password %.*s",
-			    (int)length, line + strlen(start));
-		line = strchr(line, '\n');
-	}
-	free(start);
-	return length > 0;
+	if (!length || length >= CRYPT_OUTPUT_SIZE)
+		return false;
+	snprintf(buffer, PASSWORD_WORDS_MAX, "password %.*s", (int)length, hash);
+	return true;
 }
 
 const char *
@@ -310,15 +294,9 @@ find_secret(const char *name, const char *line)
 static bool
 has_line(const struct text *text, const char *line, size_t length)
 {
-	const char *at = text_string(text);
-
-	while (at) {
-		if (strncmp(at, line, length) == 0 &&
-		    (at[length] == '\n' || !at[length]))
+	FOR_EACH_LINE (other, text_string(text))
+		if (strlen(other) == length && starts_with(line, other))
 			return true;
-		at = strchr(at, '\n');
-		at = at ? at + 1 : NULL;
-	}
 	return false;
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/file.h"
+#include "base/member.h"
 #include "base/paths.h"
 #include "plan/backends.h"
 #include "plan/template.h"
@@ -16,298 +17,58 @@ static const char *const haproxy_validator[] = {"haproxy", "-c", "-f", "{}", NUL
 static const char *const keepalived_validator[] = {
     "keepalived", "--config-test", "--use-file={}", NULL};
 
-/* What the files are made from. */
-struct inputs {
-	const struct cluster *cluster;
-	const struct text *source;
-	const struct host_facts *facts;
-	json_t *variables;
+/* What must all be true of a node for it to have a file, besides enum node_role. */
+enum need {
+	XINETD = 4,
+	SYSTEMD = 8,
+	FOLLOW = 16,
+	FORMER_PORT = 32,
+	WRITTEN =
+	    64, /* never: it has no template, and is wanted if it gets a content */
 };
 
-static bool
-uses_xinetd(const struct inputs *inputs)
-{
-	if (inputs->cluster->server == SERVER_AUTO)
-		return inputs->facts->has_xinetd;
-	return inputs->cluster->server == SERVER_XINETD;
-}
+#define IN(directory, name) name, directory "/" name
 
-static bool
-uses_systemd(const struct inputs *inputs)
-{
-	return !uses_xinetd(inputs);
-}
-
-static bool
-follows(const struct inputs *inputs)
-{
-	return cluster_follows(inputs->cluster);
-}
-
-static bool
-has_stats(const struct inputs *inputs)
-{
-	return inputs->cluster->stats != 0;
-}
-
-/* A template as it was read. */
-struct template_source {
-	char *path;
-	struct text text;
-	int error; /* errno, if it cannot be read */
-};
-
-static void
-free_source(struct template_source *source)
-{
-	text_free(&source->text);
-	free(source->path);
-	*source = (struct template_source){.path = NULL};
-}
-
-/* The administrator's template if there is one; the packaged one if nobody gave one. */
-static void
-read_source(
-    const struct inputs *inputs, const char *name, struct template_source *source)
-{
-	const char *const directories[] = {inputs->facts->templates_own,
-	    inputs->facts->templates_given, inputs->facts->templates_packaged};
-
-	for (size_t i = 0; i < sizeof(directories) / sizeof(directories[0]); i++) {
-		if (!directories[i])
-			continue;
-		free(source->path);
-		source->path = format_string("%s/%s", directories[i], name);
-		source->error = 0;
-		if (file_read(source->path, FILE_LIMIT, &source->text) == 0)
-			break;
-		source->error = errno;
-		if (errno != ENOENT)
-			break;
-	}
-}
-
-/* The check's units once more, as packaged: an own one may name its socket. */
-static void
-read_former_source(
-    const struct inputs *inputs, const char *name, struct template_source *source)
-{
-	source->path = format_string("%s/cmonha-ui-check%s",
-	    inputs->facts->templates_packaged, strrchr(name, '.'));
-	if (file_read(source->path, FILE_LIMIT, &source->text) < 0)
-		source->error = errno;
-}
-
-/* Where the service listens for the check, or asks it. */
-static int
-check_port_of(const struct inputs *inputs, enum service service)
-{
-	if (service == SERVICE_FORMER_SOCKET)
-		return inputs->facts->former.port;
-	if (service == SERVICE_XINETD || service == SERVICE_CHECK_SOCKET)
-		return inputs->cluster->check_port;
-	return former_asked_port(&inputs->facts->former, inputs->cluster);
-}
-
-static int
-render(const struct inputs *inputs, const struct template_source *source,
-    struct text *content, struct problems *problems)
-{
-	struct problems own = {.file = source->path};
-	int result = -1;
-
-	if (source->error)
-		problem_error(&own, (struct place){0}, "cannot read the template: %s",
-		    strerror(source->error));
-	else
-		result =
-		    template_render(&source->text, inputs->variables, content, &own);
-	problems_append(problems, &own);
-	return result;
-}
-
-/* Whether a line begins with that word. */
-static bool
-has_directive(const struct text *content, const char *word)
-{
-	size_t length = strlen(word);
-
-	for (const char *at = text_string(content); *at; at += *at == '\n') {
-		at += strspn(at, " \t");
-		if (strncmp(at, word, length) == 0 && strchr(" \t", at[length]))
-			return true;
-		at += strcspn(at, "\n");
-	}
-	return false;
-}
-
-/* What the check reads: the cluster file as it was when it was last applied. */
-static void
-write_applied(const struct inputs *inputs, struct text *content)
-{
-	text_add_bytes(content, text_string(inputs->source), inputs->source->length);
-}
-
-static void
-write_passwords(const struct inputs *inputs, struct text *content)
-{
-	const struct host_facts *facts = inputs->facts;
-
-	/* An existing file may have been edited, and is kept to the byte. */
-	if (facts->passwords_file.length)
-		text_add_bytes(
-		    content, facts->passwords_file.data, facts->passwords_file.length);
-	else
-		text_addf(content, "admin %s\nstats %s\n", facts->passwords.admin,
-		    facts->passwords.stats);
-}
-
-static void
-write_node(const struct inputs *inputs, struct text *content)
-{
-	text_addf(content, "%s\n", inputs->facts->self->name);
-}
-
-static bool
-has_defaults(const struct inputs *inputs)
-{
-	return inputs->facts->defaults && inputs->facts->defaults->length;
-}
-
-static void
-write_defaults(const struct inputs *inputs, struct text *content)
-{
-	text_add_bytes(
-	    content, inputs->facts->defaults->data, inputs->facts->defaults->length);
-}
-
-static bool
-has_former_port(const struct inputs *inputs)
-{
-	return inputs->facts->former.port != 0;
-}
-
-static bool
-has_former(const struct inputs *inputs)
-{
-	return has_former_port(inputs) || inputs->facts->former.node_count;
-}
-
-static void
-write_former(const struct inputs *inputs, struct text *content)
-{
-	former_write(&inputs->facts->former, content);
-}
-
-static void
-write_nothing(const struct inputs *inputs, struct text *content)
-{
-	(void)inputs;
-	(void)content;
-}
-
-static bool
-never(const struct inputs *inputs)
-{
-	(void)inputs;
-	return false;
-}
-
-typedef bool row_condition(const struct inputs *inputs);
-typedef void row_writer(const struct inputs *inputs, struct text *content);
-
-/* Every file that a node can have. A rendered one also has a template in conf/. */
+/* Every file that a node can have, in the order in which they are installed. */
 static const struct row {
 	const char *name;
 	const char *target;
 	mode_t mode;
-	unsigned roles;           /* the node must have one of them */
-	row_condition *condition; /* besides the roles; or NULL */
-	row_writer *write;        /* NULL: rendered from the template `name` */
+	unsigned needs;
 	enum service service;
 	const char *const *validator;
 } rows[] = {
-    {"haproxy.cfg", "/etc/cmonha-ui/haproxy.cfg", 0600, NODE_PROXY, NULL, NULL,
-	SERVICE_HAPROXY, haproxy_validator},
-    {"haproxy.state", "/var/lib/cmonha-ui/haproxy.state", 0644, NODE_PROXY, NULL, NULL,
-	SERVICES, NULL},
-    {"keepalived.conf", "/etc/cmonha-ui/keepalived.conf", 0640, NODE_PROXY, NULL, NULL,
-	SERVICE_KEEPALIVED, keepalived_validator},
-    {"watch.conf", "/etc/cmonha-ui/watch.conf", 0644, NODE_CONTROLLER | NODE_PROXY,
-	NULL, NULL, SERVICE_WATCH, NULL},
-    {"xinetd", XINETD_FILE, 0644, NODE_CONTROLLER | NODE_PROXY, uses_xinetd, NULL,
-	SERVICE_XINETD, NULL},
-    {"cmonha-ui-check.socket", "/etc/systemd/system/cmonha-ui-check.socket", 0644,
-	NODE_CONTROLLER | NODE_PROXY, uses_systemd, NULL, SERVICE_CHECK_SOCKET, NULL},
-    {"cmonha-ui-check.service", "/etc/systemd/system/cmonha-ui-check.service", 0644,
-	NODE_CONTROLLER | NODE_PROXY, uses_systemd, NULL, SERVICE_CHECK_SOCKET, NULL},
+    {"haproxy.cfg", HAPROXY_CFG, 0600, NODE_PROXY, SERVICE_HAPROXY, haproxy_validator},
+    {IN(STATE_DIRECTORY, "haproxy.state"), 0644, NODE_PROXY, SERVICES, NULL},
+    {"keepalived.conf", KEEPALIVED_CONF, 0640, NODE_PROXY, SERVICE_KEEPALIVED,
+	keepalived_validator},
+    {IN(CONFIG_DIRECTORY, "watch.conf"), 0644, 0, SERVICE_WATCH, NULL},
+    {"xinetd", XINETD_FILE, 0644, XINETD, SERVICE_XINETD, NULL},
+    {IN(UNITS_DIRECTORY, "cmonha-ui-check.socket"), 0644, SYSTEMD, SERVICE_CHECK_SOCKET,
+	NULL},
+    {IN(UNITS_DIRECTORY, "cmonha-ui-check.service"), 0644, SYSTEMD,
+	SERVICE_CHECK_SOCKET, NULL},
     /* Loaded at each start and reload of HAProxy. */
-    {"address.nft", "/etc/cmonha-ui/address.nft", 0644, NODE_PROXY, NULL, NULL,
-	SERVICES, NULL},
-    {"leader.cfg", "/etc/cmonha-ui/leader.cfg", 0644, NODE_CONTROLLER, follows, NULL,
-	SERVICE_LEADER, haproxy_validator},
-    {"cmonha-ui-check-former.socket",
-	"/etc/systemd/system/cmonha-ui-check-former.socket", 0644,
-	NODE_CONTROLLER | NODE_PROXY, has_former_port, NULL, SERVICE_FORMER_SOCKET,
-	NULL},
-    {"cmonha-ui-check-former.service",
-	"/etc/systemd/system/cmonha-ui-check-former.service", 0644,
-	NODE_CONTROLLER | NODE_PROXY, has_former_port, NULL, SERVICE_FORMER_SOCKET,
-	NULL},
+    {IN(CONFIG_DIRECTORY, "address.nft"), 0644, NODE_PROXY, SERVICES, NULL},
+    {IN(CONFIG_DIRECTORY, "leader.cfg"), 0644, NODE_CONTROLLER | FOLLOW, SERVICE_LEADER,
+	haproxy_validator},
+    {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.socket"), 0644, FORMER_PORT,
+	SERVICE_FORMER_SOCKET, NULL},
+    {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.service"), 0644, FORMER_PORT,
+	SERVICE_FORMER_SOCKET, NULL},
     /* Before the cluster file, so that the check refuses nobody in between. */
-    {"former.conf", FORMER_FILE, 0644, NODE_CONTROLLER | NODE_PROXY, has_former,
-	write_former, SERVICES, NULL},
-    {"cluster.conf", CLUSTER_FILE_APPLIED, 0644, NODE_CONTROLLER | NODE_PROXY, NULL,
-	write_applied, SERVICES, NULL},
-    {"stats.passwords", PASSWORDS_FILE, 0600, NODE_PROXY, has_stats, write_passwords,
-	SERVICES, NULL},
-    {"node", NODE_FILE, 0644, NODE_CONTROLLER | NODE_PROXY, NULL, write_node, SERVICES,
-	NULL},
-    {"defaults.conf", CLUSTER_DEFAULTS, 0644, NODE_CONTROLLER | NODE_PROXY,
-	has_defaults, write_defaults, SERVICES, NULL},
-    /* Taken from haproxy.cfg. */
-    {"users.cfg", USERS_FILE, 0600, NODE_PROXY, never, write_nothing, SERVICE_HAPROXY,
-	NULL},
+    {"former.conf", FORMER_FILE, 0644, WRITTEN, SERVICES, NULL},
+    {"cluster.conf", CLUSTER_FILE_APPLIED, 0644, WRITTEN, SERVICES, NULL},
+    {"stats.passwords", PASSWORDS_FILE, 0600, WRITTEN, SERVICES, NULL},
+    {"node", NODE_FILE, 0644, WRITTEN, SERVICES, NULL},
+    {"defaults.conf", CLUSTER_DEFAULTS, 0644, WRITTEN, SERVICES, NULL},
+    {"users.cfg", USERS_FILE, 0600, WRITTEN, SERVICE_HAPROXY, NULL},
     /* Removed by the first apply. */
-    {"setup-pending", SETUP_PENDING_FILE, 0644, NODE_CONTROLLER | NODE_PROXY, never,
-	write_nothing, SERVICES, NULL},
+    {"setup-pending", SETUP_PENDING_FILE, 0644, WRITTEN, SERVICES, NULL},
 };
 
 #define ROWS (sizeof(rows) / sizeof(rows[0]))
 _Static_assert(ROWS <= PLAN_FILES_MAX, "PLAN_FILES_MAX is too small");
-
-/* HAProxy reports it, so that it is known from which inputs its file was made. */
-static void
-set_digest(const struct inputs *inputs, const struct template_source sources[ROWS],
-    struct plan *plan)
-{
-	uint64_t sum = text_sum(inputs->source, TEXT_SUM_START);
-
-	if (has_defaults(inputs))
-		sum = text_sum(inputs->facts->defaults, sum);
-	for (size_t i = 0; i < ROWS; i++)
-		sum = text_sum(&sources[i].text, sum);
-	snprintf(plan->digest, sizeof(plan->digest), "%016" PRIx64, sum);
-	json_object_set_new(inputs->variables, "digest", json_string(plan->digest));
-}
-
-/*
- * keepalived waits for three advertisements if its file does not say for how many: with
- * a template copied from version 0.1.0, and always before 2.2.3. Longer intervals then
- * make it wait as long.
- */
-static int
-render_keepalived(const struct inputs *inputs, const struct template_source *source,
-    struct text *content, struct problems *problems)
-{
-	if (render(inputs, source, content, problems) < 0)
-		return -1;
-	if (has_directive(content, "down_timer_adverts"))
-		return 0;
-	variables_count_three_adverts(inputs->variables, inputs->cluster);
-	text_clear(content);
-	return render(inputs, source, content, problems);
-}
 
 /*
  * The templates before version 0.4.0 let the HAProxy workers that a reload replaced
@@ -339,46 +100,6 @@ plan_find(const struct plan *plan, const char *name)
 	return &plan->files[row_of(name)];
 }
 
-/*
- * Each template may be the administrator's, of whatever version: what must agree is
- * taken from the files that were rendered. 0, or -1 with the errors in `problems`.
- */
-static int
-make_files(const struct inputs *inputs, const struct template_source sources[ROWS],
-    struct plan *plan, struct problems *problems)
-{
-	struct text *haproxy_cfg = &plan->files[row_of("haproxy.cfg")].content;
-	struct plan_file *users = &plan->files[row_of("users.cfg")];
-	int result = 0;
-
-	for (size_t i = 0; i < ROWS; i++) {
-		struct plan_file *file = &plan->files[i];
-
-		if (!file->wanted)
-			continue;
-		json_object_set_new(inputs->variables, "check_port",
-		    json_integer(check_port_of(inputs, file->service)));
-		if (!file->rendered)
-			rows[i].write(inputs, &file->content);
-		else if (file->service == SERVICE_KEEPALIVED
-			     ? render_keepalived(
-				   inputs, &sources[i], &file->content, problems) < 0
-			     : render(inputs, &sources[i], &file->content, problems) <
-				   0)
-			result = -1;
-		/* An own template may lack the mark. */
-		if (plan_is_foreign(file))
-			text_addf(&file->content, "\n# " PLAN_MARK "\n");
-	}
-	if (inputs->cluster->cut_sessions)
-		end_old_workers(haproxy_cfg);
-	if (inputs->facts->users_apart)
-		passwords_move_users(haproxy_cfg, &users->content);
-	users->wanted = users->content.length > 0;
-	backends_match(haproxy_cfg, &plan->files[row_of("haproxy.state")].content);
-	return result;
-}
-
 void
 plan_begin(struct plan *plan)
 {
@@ -386,69 +107,181 @@ plan_begin(struct plan *plan)
 	for (size_t i = 0; i < ROWS; i++)
 		plan->files[i] = (struct plan_file){.name = rows[i].name,
 		    .target = rows[i].target,
-		    .kept = rows[i].write == write_passwords,
-		    .rendered = !rows[i].write,
+		    .kept = streq(rows[i].target, PASSWORDS_FILE),
+		    .rendered = rows[i].needs != WRITTEN,
 		    .mode = rows[i].mode,
 		    .service = rows[i].service,
 		    .validator = rows[i].validator};
+}
+
+static struct text *
+content_of(struct plan *plan, const char *name)
+{
+	return &plan->files[row_of(name)].content;
+}
+
+/* The needs that this node meets. */
+static unsigned
+find_traits(const struct cluster *cluster, const struct host_facts *facts)
+{
+	bool xinetd = cluster->server == SERVER_AUTO ? facts->has_xinetd
+						     : cluster->server == SERVER_XINETD;
+
+	return facts->self->roles | (xinetd ? XINETD : SYSTEMD) |
+	       (cluster_follows(cluster) ? FOLLOW : 0) |
+	       (facts->former.port ? FORMER_PORT : 0);
+}
+
+/* The administrator's if there is one; the packaged one if nobody gave one. */
+static char *
+find_template(const struct host_facts *facts, const struct plan_file *file)
+{
+	const char *const directories[] = {
+	    facts->templates_own, facts->templates_given};
+
+	/* The check's units once more, as packaged: an own one may name its socket. */
+	if (file->service == SERVICE_FORMER_SOCKET)
+		return format_string("%s/cmonha-ui-check%s", facts->templates_packaged,
+		    strrchr(file->name, '.'));
+	FOR_EACH_OF (directory, directories)
+		if (*directory && file_exists(PATH("%s/%s", *directory, file->name)))
+			return format_string("%s/%s", *directory, file->name);
+	return format_string("%s/%s", facts->templates_packaged, file->name);
+}
+
+/* Where the service listens for the check, or asks it. */
+static int
+check_port_of(
+    const struct cluster *cluster, const struct former *former, enum service service)
+{
+	if (service == SERVICE_FORMER_SOCKET)
+		return former->port;
+	if (service == SERVICE_XINETD || service == SERVICE_CHECK_SOCKET)
+		return cluster->check_port;
+	return former_asked_port(former, cluster);
+}
+
+/*
+ * Replaces the content, which is the template, by what that renders to.
+ *
+ * keepalived waits for three advertisements if its file does not say for how many: with
+ * a template copied from version 0.1.0, and always before 2.2.3. Longer intervals then
+ * make it wait as long.
+ */
+static void
+render(const struct cluster *cluster, json_t *variables, struct plan_file *file,
+    struct problems *problems)
+{
+	AUTO(text) template = file->content;
+	struct problems own = {.file = file->template};
+
+	file->content = (struct text){0};
+	if (template_render(&template, variables, &file->content, &own) == 0 &&
+	    file->service == SERVICE_KEEPALIVED &&
+	    !text_find_directive(&file->content, "down_timer_adverts")) {
+		variables_count_three_adverts(variables, cluster);
+		text_clear(&file->content);
+		template_render(&template, variables, &file->content, &own);
+	}
+	/* An own template may lack the mark. */
+	if (plan_is_foreign(file))
+		text_addf(&file->content, "\n# " PLAN_MARK "\n");
+	problems_append(problems, &own);
+}
+
+/* HAProxy reports the digest, so that it is known from which inputs its file was made.
+ */
+static void
+render_all(struct plan *plan, const struct host_facts *facts, struct problems *problems)
+{
+	json_auto_t *variables = variables_make(plan->cluster, facts);
+	uint64_t sum = text_sum(content_of(plan, "cluster.conf"), TEXT_SUM_START);
+
+	sum = text_sum(content_of(plan, "defaults.conf"), sum);
+	FOR_EACH_FILE (file, plan) {
+		if (!file->wanted)
+			continue;
+		file->template = find_template(facts, file);
+		if (file_read(file->template, FILE_LIMIT, &file->content) < 0)
+			problem_error(problems, IN_FILE(file->template),
+			    "cannot read the template: %s", strerror(errno));
+		sum = text_sum(&file->content, sum);
+	}
+	snprintf(plan->digest, sizeof(plan->digest), "%016" PRIx64, sum);
+	member_set_string(variables, "digest", plan->digest);
+	FOR_EACH_FILE (file, plan) {
+		member_set_integer(variables, "check_port",
+		    check_port_of(plan->cluster, &facts->former, file->service));
+		if (file->wanted)
+			render(plan->cluster, variables, file, problems);
+	}
+}
+
+/* An existing file may have been edited, and is kept to the byte. */
+static void
+write_passwords(const struct host_facts *facts, struct plan_file *file)
+{
+	text_add(&file->content, &facts->passwords_file);
+	if (file->content.length)
+		file->mode = facts->passwords_mode;
+	else
+		text_addf(&file->content, "admin %s\nstats %s\n",
+		    facts->passwords.admin, facts->passwords.stats);
 }
 
 int
 plan_make(const struct cluster *cluster, const struct text *source,
     const struct host_facts *facts, struct plan *plan, struct problems *problems)
 {
-	struct inputs inputs = {cluster, source, facts, variables_make(cluster, facts)};
-	struct template_source sources[ROWS] = {{.path = NULL}};
-	int result;
+	struct text *haproxy_cfg = content_of(plan, "haproxy.cfg");
+	unsigned traits = find_traits(cluster, facts);
+	size_t errors = problems->errors;
 
 	plan_begin(plan);
 	plan->cluster = cluster;
 	plan->self = facts->self;
 	for (size_t i = 0; i < ROWS; i++) {
-		const struct row *row = &rows[i];
-		struct plan_file *file = &plan->files[i];
-
-		file->wanted = facts->self->roles & row->roles &&
-			       (!row->condition || row->condition(&inputs));
-		if (file->kept && facts->passwords_file.length)
-			file->mode = facts->passwords_mode;
-		if (!file->wanted)
-			continue;
-		if (row->service != SERVICES)
-			plan->services[row->service] = true;
-		if (row->service == SERVICE_FORMER_SOCKET) {
-			read_former_source(&inputs, row->name, &sources[i]);
-		} else if (!row->write) {
-			read_source(&inputs, row->name, &sources[i]);
-			file->template = copy_string(sources[i].path);
-		}
+		plan->files[i].wanted = !(rows[i].needs & ~traits);
+		if (plan->files[i].wanted && rows[i].service != SERVICES)
+			plan->services[rows[i].service] = true;
 	}
-	set_digest(&inputs, sources, plan);
-	result = make_files(&inputs, sources, plan, problems);
-	for (size_t i = 0; i < ROWS; i++)
-		free_source(&sources[i]);
-	plan->follows = follows(&inputs) && facts->self->roles & NODE_CONTROLLER;
+	plan->follows = plan->services[SERVICE_LEADER];
 	if (cluster->services_line)
 		snprintf(plan->services_line, sizeof(plan->services_line),
 		    "cmonhachk %d/tcp", cluster->check_port);
-	json_decref(inputs.variables);
-	if (result < 0)
-		plan_free(plan);
-	return result;
+
+	text_add(content_of(plan, "cluster.conf"), source);
+	text_addf(content_of(plan, "node"), "%s\n", facts->self->name);
+	former_write(&facts->former, content_of(plan, "former.conf"));
+	if (facts->defaults)
+		text_add(content_of(plan, "defaults.conf"), facts->defaults);
+	if (traits & NODE_PROXY && cluster->stats)
+		write_passwords(facts, &plan->files[row_of("stats.passwords")]);
+	render_all(plan, facts, problems);
+
+	/* Templates may be of any version: what must agree is taken from what was
+	 * rendered. */
+	if (cluster->cut_sessions)
+		end_old_workers(haproxy_cfg);
+	if (facts->users_apart)
+		passwords_move_users(haproxy_cfg, content_of(plan, "users.cfg"));
+	backends_match(haproxy_cfg, content_of(plan, "haproxy.state"));
+	FOR_EACH_FILE (file, plan)
+		file->wanted |= file->content.length > 0;
+	if (problems->errors == errors)
+		return 0;
+	plan_free(plan);
+	return -1;
 }
 
 bool
 plan_has_templates(const char *directory)
 {
-	bool has = false;
-
-	for (size_t i = 0; i < ROWS && !has; i++) {
-		char *path = format_string("%s/%s", directory, rows[i].name);
-
-		has = !rows[i].write && file_exists(path);
-		free(path);
-	}
-	return has;
+	FOR_EACH_OF (row, rows)
+		if (row->needs != WRITTEN &&
+		    file_exists(PATH("%s/%s", directory, row->name)))
+			return true;
+	return false;
 }
 
 size_t

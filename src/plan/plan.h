@@ -9,12 +9,17 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+#include "base/paths.h"
 #include "cluster/cluster.h"
 #include "cluster/former.h"
 #include "plan/passwords.h"
 
 /* The first words of every rendered file, by which `apply` recognises its own. */
 #define PLAN_MARK "Made by cmonha-ui"
+
+#define HAPROXY_CFG     CONFIG_DIRECTORY "/haproxy.cfg"
+#define KEEPALIVED_CONF CONFIG_DIRECTORY "/keepalived.conf"
+#define UNITS_DIRECTORY "/etc/systemd/system"
 
 /* The name of the node that the files were applied for, for an upgrade. */
 #define NODE_FILE "/var/lib/cmonha-ui/node"
@@ -95,6 +100,8 @@ struct plan {
 	const struct cluster *cluster; /* not owned */
 	const struct node *self;
 };
+
+#define FOR_EACH_FILE(file, plan) FOR_EACH (file, (plan)->files, (plan)->file_count)
 
 /*
  * Plans the node that `facts` describe. `source` is the text of the cluster file, of

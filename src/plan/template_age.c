@@ -1,218 +1,162 @@
 #include "plan/template_age.h"
 
 #include <dirent.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "base/file.h"
+#include "base/member.h"
 #include "base/value.h"
 
-#define LINES_MAX 1000
-
 #define NO_LEADER_PAGE "no-leader.http"
+#define IN_A_NAME      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
 
-#define LETTERS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-#define IN_A_NAME LETTERS "0123456789_-"
-
-/* The lines of a template, without blanks around them; empty ones do not count. */
-struct lines {
-	struct text text; /* cut into them */
-	const char *at[LINES_MAX];
-	size_t count;
-};
-
-static bool
-read_lines(const char *path, struct lines *lines)
+/* An object with a member for each line that is not empty: how often the file has it.
+ */
+static json_t *
+read_lines(const char *path)
 {
-	char *rest, *line;
+	json_t *lines = json_object();
+	AUTO(text) content = {0};
 
-	lines->count = 0;
-	text_clear(&lines->text);
-	if (file_read(path, FILE_LIMIT, &lines->text) < 0)
-		return false;
-	rest = lines->text.data;
-	while (rest && lines->count < LINES_MAX && (line = strsep(&rest, "\n")))
+	file_read(path, FILE_LIMIT, &content);
+	FOR_EACH_LINE (line, text_string(&content))
 		if (*(line = value_trim(line)))
-			lines->at[lines->count++] = line;
-	return true;
+			json_object_set_new_nocheck(lines, line,
+			    json_integer(
+				json_integer_value(json_object_get(lines, line)) + 1));
+	return lines;
 }
 
-/* How many lines of `a` are not in `b`. */
+/* How many lines of `a` are not in `b`; with NULL, how many it has. */
 static size_t
-count_missing(const struct lines *a, const struct lines *b)
+count_missing(json_t *a, const json_t *b)
 {
-	size_t missing = a->count;
+	size_t missing = 0;
+	const char *line;
+	json_t *count;
 
-	for (size_t i = 0; i < a->count; i++)
-		for (size_t j = 0; j < b->count; j++)
-			if (strcmp(a->at[i], b->at[j]) == 0) {
-				missing--;
-				break;
-			}
+	json_object_foreach (a, line, count)
+		if (!json_object_get(b, line))
+			missing += (size_t)json_integer_value(count);
 	return missing;
 }
 
 /* How much was edited, if it was copied from there; SIZE_MAX: not even half is of it.
  */
 static size_t
-distance(const struct lines *own, const struct lines *from)
+distance(json_t *own, json_t *from)
 {
-	size_t removed = count_missing(from, own);
+	size_t removed = count_missing(from, own), all = count_missing(from, NULL);
 
-	return 2 * removed > from->count ? SIZE_MAX
+	return !all || 2 * removed > all ? SIZE_MAX
 					 : removed + count_missing(own, from);
 }
 
-/*
- * Each name between line feeds: the first word of each line, which is a setting of the
- * program that reads the file, or all variables.
- */
 static void
-list_names(const struct lines *lines, bool variables, struct text *names)
+add_name(json_t *names, const char *at, bool is_variable)
 {
-	for (size_t i = 0; i < lines->count; i++) {
-		const char *at = lines->at[i];
+	int length = (int)strspn(at, IN_A_NAME);
+	AUTO_FREE char *name =
+	    format_string(is_variable ? "{{%.*s}}" : "%.*s", length, at);
 
+	if (length)
+		member_set_bool(names, name, true);
+}
+
+/* The first word of each line, a setting of the file's program; or all variables. */
+static json_t *
+list_names(json_t *lines, bool variables)
+{
+	json_t *names = json_object(), *count;
+	const char *line;
+
+	json_object_foreach (lines, line, count) {
 		if (!variables)
-			text_addf(names, "\n%.*s\n", (int)strspn(at, IN_A_NAME), at);
-		while (variables && (at = strstr(at, "{{"))) {
-			at += 2 + strspn(at + 2, "#^ ");
-			text_addf(
-			    names, "\n{{%.*s}}\n", (int)strspn(at, IN_A_NAME), at);
-		}
+			add_name(names, line, false);
+		for (const char *at = line; variables && (at = strstr(at, "{{"));
+		     at += 2)
+			add_name(names, at + 2 + strspn(at + 2, "#^ "), true);
 	}
+	return names;
 }
 
 /* Appends those that only `packaged` has, for people. */
 static void
-list_missing(const struct lines *packaged, const struct lines *own, bool variables,
-    struct text *missing)
+list_missing(json_t *packaged, json_t *own, bool variables, struct text *missing)
 {
-	struct text wanted = {0}, known = {0};
-	char *rest, *name;
+	json_auto_t *wanted = list_names(packaged, variables),
+		    *known = list_names(own, variables);
+	const char *name;
+	json_t *unused;
 
-	list_names(packaged, variables, &wanted);
-	list_names(own, variables, &known);
-	text_addf(&known, "\n\n\n{{}}\n"); /* of lines and tags without a name */
-	rest = wanted.data;
-	while (rest && (name = strsep(&rest, "\n"))) {
-		char *whole = format_string("\n%s\n", name);
-
-		if (!strstr(known.data, whole)) {
-			text_addf(missing, "%s%s", missing->length ? ", " : "", name);
-			text_addf(&known, "%s", whole);
-		}
-		free(whole);
-	}
-	text_free(&wanted);
-	text_free(&known);
+	json_object_foreach (wanted, name, unused)
+		if (!json_object_get(known, name))
+			text_addf(missing, "%s%s",
+			    missing->length ? ", " : ", and lacks ", name);
 }
 
-/* The template of that name in the versions before this one. */
-struct released {
-	char *version; /* NULL: none is as near as the packaged one */
-	char *path;
-	size_t distance;
-	bool is_unchanged;
-};
-
-/* Finds the one that `own` is nearer to than `least`; of equals the newest. */
-static struct released
-find_released(
-    const char *directory, const char *name, const struct lines *own, size_t least)
+/* The version whose template `own` is nearer to than `least`, of equals the newest; or
+ * NULL. */
+static char *
+find_release(const char *directory, const char *name, json_t *own, size_t least)
 {
-	struct released nearest = {.distance = least};
-	struct lines *lines = allocate(sizeof(*lines));
-	struct dirent **versions;
-	int count = scandir(directory, &versions, NULL, versionsort);
-	bool found = count >= 0;
+	AUTO_FREE struct dirent **versions = NULL;
+	char *nearest = NULL;
 
-	while (count-- > 0) {
-		char *path =
-		    format_string("%s/%s/%s", directory, versions[count]->d_name, name);
-		size_t apart =
-		    read_lines(path, lines) ? distance(own, lines) : SIZE_MAX;
+	for (int i = scandir(directory, &versions, NULL, versionsort); i-- > 0;) {
+		json_auto_t *lines =
+		    read_lines(PATH("%s/%s/%s", directory, versions[i]->d_name, name));
 
-		if (apart < nearest.distance) {
-			free(nearest.version);
-			free(nearest.path);
-			nearest = (struct released){
-			    copy_string(versions[count]->d_name), copy_string(path),
-			    apart, apart == 0 && own->count == lines->count};
+		if (distance(own, lines) < least) {
+			least = distance(own, lines);
+			free(nearest);
+			nearest = copy_string(versions[i]->d_name);
 		}
-		free(path);
-		free(versions[count]);
+		free(versions[i]);
 	}
-	if (found)
-		free(versions);
-	text_free(&lines->text);
-	free(lines);
 	return nearest;
-}
-
-static void
-report(const char *path, const char *packaged, const struct released *from,
-    const struct text *missing, struct problems *problems)
-{
-	struct problems own = {.file = path};
-	const char *lacks = missing->length ? ", and lacks " : "";
-
-	if (from->is_unchanged)
-		problem_warning(&own, (struct place){0},
-		    "is the unchanged template of version %s%s%s: remove it, and \"cmonha-ui apply\" uses %s",
-		    from->version, lacks, text_string(missing), packaged);
-	else
-		problem_warning(&own, (struct place){0},
-		    "was copied from version %s%s%s: copy %s again, and repeat your changes, "
-		    "which \"diff %s %s\" shows",
-		    from->version, lacks, text_string(missing), packaged, from->path,
-		    path);
-	problems_append(problems, &own);
 }
 
 static void
 check(const char *path, const char *name, const struct host_facts *facts,
     struct problems *problems)
 {
-	char *packaged_path = format_string("%s/%s", facts->templates_packaged, name);
-	struct lines *own = allocate(sizeof(*own)), *packaged = allocate(sizeof(*own));
-	struct released from = {NULL};
-	struct text missing = {0};
+	const char *packaged_path = PATH("%s/%s", facts->templates_packaged, name),
+		   *released_path;
+	json_auto_t *own = read_lines(path), *packaged = read_lines(packaged_path),
+		    *released = NULL;
+	AUTO_FREE char *version =
+	    find_release(facts->templates_released, name, own, distance(own, packaged));
+	AUTO(text) missing = {0};
 
-	if (read_lines(path, own) && read_lines(packaged_path, packaged))
-		from = find_released(
-		    facts->templates_released, name, own, distance(own, packaged));
-	if (from.version) {
-		/* The words of a page are no settings. */
-		if (strcmp(name, NO_LEADER_PAGE) != 0)
-			list_missing(packaged, own, false, &missing);
-		if (!missing.length)
-			list_missing(packaged, own, true, &missing);
-		report(path, packaged_path, &from, &missing, problems);
-	}
-	text_free(&missing);
-	text_free(&packaged->text);
-	text_free(&own->text);
-	free(from.version);
-	free(from.path);
-	free(packaged_path);
-	free(packaged);
-	free(own);
+	if (!version || !json_object_size(packaged))
+		return;
+	released_path = PATH("%s/%s/%s", facts->templates_released, version, name);
+	released = read_lines(released_path);
+	/* The words of a page are no settings. */
+	if (!streq(name, NO_LEADER_PAGE))
+		list_missing(packaged, own, false, &missing);
+	if (!missing.length)
+		list_missing(packaged, own, true, &missing);
+	if (json_equal(own, released))
+		problem_warning(problems, IN_FILE(path),
+		    "is the unchanged template of version %s%s: remove it, and "
+		    "\"cmonha-ui apply\" uses %s",
+		    version, text_string(&missing), packaged_path);
+	else
+		problem_warning(problems, IN_FILE(path),
+		    "was copied from version %s%s: copy %s again, and repeat your "
+		    "changes, which \"diff %s %s\" shows",
+		    version, text_string(&missing), packaged_path, released_path, path);
 }
 
 void
 template_age_check(
     const struct plan *plan, const struct host_facts *facts, struct problems *problems)
 {
-	char *page = format_string("%s/" NO_LEADER_PAGE, facts->templates_own);
-
-	for (size_t i = 0; i < plan->file_count; i++) {
-		const struct plan_file *file = &plan->files[i];
-
+	FOR_EACH_FILE (file, plan)
 		if (file->template)
 			check(file->template, file->name, facts, problems);
-	}
 	if (facts->no_leader_own && plan->services[SERVICE_HAPROXY])
-		check(page, NO_LEADER_PAGE, facts, problems);
-	free(page);
+		check(BELOW(facts->templates_own, "/" NO_LEADER_PAGE), NO_LEADER_PAGE,
+		    facts, problems);
 }

@@ -1,24 +1,15 @@
 #include "plan/variables.h"
 
-#include <sysexits.h>
-
+#include "base/member.h"
+#include "cluster/keys.h"
 #include "plan/natural_address.h"
 #include "plan/vip.h"
 
-/* Without memory jansson returns NULL from all its constructors. */
 static json_t *
-not_null(json_t *value)
+make_node(const struct node *node)
 {
-	if (!value)
-		log_fatal(EX_OSERR, "out of memory");
-	return value;
-}
-
-static void
-add_item(json_t *list, json_t *value)
-{
-	if (json_array_append_new(list, value) < 0)
-		log_fatal(EX_OSERR, "out of memory");
+	return json_pack("{s:s, s:s, s:s}", "name", node->name, "address",
+	    ADDRESS_TEXT(&node->address), "url_address", ADDRESS_URL(&node->address));
 }
 
 /*
@@ -30,25 +21,17 @@ static json_t *
 list_nodes(const struct cluster *cluster, enum node_role role, const struct node *self,
     const struct node *except)
 {
-	json_t *list = not_null(json_array());
-	char plain[ADDRESS_TEXT_MAX], in_url[ADDRESS_TEXT_MAX];
-	char source[ADDRESS_TEXT_MAX];
-	int number = 0;
+	json_t *list = json_array();
 
-	address_format_url(&self->address, source);
-
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		const struct node *node = &cluster->nodes[i];
+	FOR_EACH_NODE (node, cluster) {
+		json_auto_t *item = make_node(node);
+		bool reaches = address_source(&self->address, &node->address);
 
 		if (node->roles & role && node != except)
-			add_item(list,
-			    json_pack("{s:s, s:s, s:s, s:s, s:i}", "name", node->name,
-				"address", address_format(&node->address, plain),
-				"url_address",
-				address_format_url(&node->address, in_url), "source",
-				node->address.family == self->address.family ? source
-									     : "",
-				"number", ++number));
+			json_array_append(list, item);
+		member_set_integer(item, "number", (json_int_t)json_array_size(list));
+		member_set_string(
+		    item, "source", reaches ? ADDRESS_URL(&self->address) : "");
 	}
 	return list;
 }
@@ -61,7 +44,7 @@ static json_t *
 list_vips(
     const struct cluster *cluster, const struct host_facts *facts, bool of_own_family)
 {
-	json_t *list = not_null(json_array());
+	json_t *list = json_array();
 	char text[ADDRESS_TEXT_MAX];
 
 	for (size_t i = 0; i < cluster->vips.count; i++) {
@@ -69,25 +52,26 @@ list_vips(
 
 		if ((vip.address.family == facts->self->address.family) ==
 		    of_own_family)
-			add_item(list,
+			json_array_append_new(list,
 			    json_pack("{s:s, s:b}", "vip", prefix_format(&vip, text),
 				"vip_ipv6", vip.address.family == AF_INET6));
 	}
 	return list;
 }
 
-/* The ports of HAProxy that get what comes to the virtual IP without a port. */
+/* What comes to the virtual IP without a port: for one forward, or with NULL for any.
+ */
 static json_t *
 list_natural_ports(const struct natural_address *natural, const struct forward *forward)
 {
-	json_t *list = not_null(json_array());
+	json_t *list = json_array();
 
-	if (natural->tls == forward)
-		add_item(list, json_pack("{s:i, s:i}", "haproxy_port", NATURAL_TLS_PORT,
-				   "port", UI_TLS_PORT));
-	if (natural->http == forward)
-		add_item(list, json_pack("{s:i, s:i}", "haproxy_port",
-				   NATURAL_HTTP_PORT, "port", 80));
+	if (natural->tls && (!forward || natural->tls == forward))
+		json_array_append_new(list, json_pack("{s:i, s:i}", "haproxy_port",
+						NATURAL_TLS_PORT, "port", UI_TLS_PORT));
+	if (natural->http && (!forward || natural->http == forward))
+		json_array_append_new(list, json_pack("{s:i, s:i}", "haproxy_port",
+						NATURAL_HTTP_PORT, "port", 80));
 	return list;
 }
 
@@ -95,26 +79,18 @@ static json_t *
 list_natural_addresses(
     const struct cluster *cluster, const struct natural_address *natural)
 {
-	const struct {
-		const struct forward *forward;
-		int port, haproxy_port;
-	} ports[] = {{natural->tls, UI_TLS_PORT, NATURAL_TLS_PORT},
-	    {natural->http, 80, NATURAL_HTTP_PORT}};
-	json_t *list = not_null(json_array());
-	char text[ADDRESS_TEXT_MAX];
+	json_t *list = json_array();
 
-	for (size_t i = 0; i < cluster->vips.count; i++)
-		for (size_t j = 0; j < sizeof(ports) / sizeof(ports[0]); j++) {
-			const struct address *vip = &cluster->vips.at[i].address;
+	FOR_EACH_IN (vip, &cluster->vips) {
+		json_auto_t *ports = list_natural_ports(natural, NULL);
 
-			if (ports[j].forward)
-				add_item(
-				    list, json_pack("{s:s, s:s, s:i, s:i}", "family",
-					      vip->family == AF_INET6 ? "ip6" : "ip",
-					      "vip", address_format(vip, text), "port",
-					      ports[j].port, "haproxy_port",
-					      ports[j].haproxy_port));
+		FOR_EACH_ITEM (item, ports) {
+			member_set_string(item, "family",
+			    vip->address.family == AF_INET6 ? "ip6" : "ip");
+			member_set_string(item, "vip", ADDRESS_TEXT(&vip->address));
 		}
+		json_array_extend(list, ports);
+	}
 	return list;
 }
 
@@ -126,43 +102,29 @@ static json_t *
 make_forward(const struct cluster *cluster, const struct forward *forward,
     const struct natural_address *natural)
 {
-	const struct forward_list *forwards = &cluster->forwards;
 	bool tls = !forward->http && !forward->bytes;
 	bool ends_tls = *cluster->certificate && !forward->bytes;
 	/* Where plain HTTP meets TLS for certain: port 8443 may speak either. */
 	bool sends_on = ends_tls || (tls && forward->port != 8443);
+	json_t *item = json_object();
 
-	return json_pack(
-	    "{s:i, s:i, s:i, s:b, s:b, s:b, s:b, s:b, s:b, s:b, s:b, s:b, s:b, s:i, "
-	    "s:o}",
-	    "listen", forward->listen, "port", forward->port, "tls_port", UI_TLS_PORT,
-	    "http", forward->http, "tls", tls, "found", forward->found, "tls_hello",
-	    tls || forward->found || ends_tls, "ends_tls", ends_tls, "http_servers",
-	    forward->http || ends_tls, "splits", sends_on || forward->found, "sends_on",
-	    sends_on, "sees_http", forward->http || sends_on, "checks",
-	    forward == forwards->at, "checked_by", forwards->at[0].listen,
-	    "natural_ports", list_natural_ports(natural, forward));
-}
-
-static json_t *
-list_forwards(const struct cluster *cluster, const struct natural_address *natural)
-{
-	json_t *list = not_null(json_array());
-
-	for (size_t i = 0; i < cluster->forwards.count; i++)
-		add_item(
-		    list, make_forward(cluster, &cluster->forwards.at[i], natural));
-	return list;
-}
-
-/* Whoever speaks plain HTTP gets a page while there is no leader. */
-static bool
-has_http_forward(const struct cluster *cluster)
-{
-	for (size_t i = 0; i < cluster->forwards.count; i++)
-		if (!cluster->forwards.at[i].bytes)
-			return true;
-	return false;
+	member_set_integer(item, "listen", forward->listen);
+	member_set_integer(item, "port", forward->port);
+	member_set_integer(item, "tls_port", UI_TLS_PORT);
+	member_set_bool(item, "http", forward->http);
+	member_set_bool(item, "tls", tls);
+	member_set_bool(item, "found", forward->found);
+	member_set_bool(item, "tls_hello", tls || forward->found || ends_tls);
+	member_set_bool(item, "ends_tls", ends_tls);
+	member_set_bool(item, "http_servers", forward->http || ends_tls);
+	member_set_bool(item, "splits", sends_on || forward->found);
+	member_set_bool(item, "sends_on", sends_on);
+	member_set_bool(item, "sees_http", forward->http || sends_on);
+	member_set_bool(item, "checks", forward == cluster->forwards.at);
+	member_set_integer(item, "checked_by", cluster->forwards.at[0].listen);
+	json_object_set_new(
+	    item, "natural_ports", list_natural_ports(natural, forward));
+	return item;
 }
 
 static bool
@@ -206,10 +168,10 @@ failed_checks(const struct cluster *cluster)
 }
 
 /* In seconds, as keepalived reads it. */
-static json_t *
-format_interval(int milliseconds)
+static void
+set_interval(json_t *all, int milliseconds)
 {
-	return not_null(
+	json_object_set_new(all, "advert_interval",
 	    json_sprintf("%d.%02d", milliseconds / 1000, milliseconds % 1000 / 10));
 }
 
@@ -220,87 +182,95 @@ variables_count_three_adverts(json_t *variables, const struct cluster *cluster)
 	/* Two may be lost; rounded up, for it is written in hundredths too. */
 	int interval = cluster->advert_interval * cluster->lost_adverts / 2 + 5;
 
-	json_object_set_new(variables, "advert_interval",
-	    format_interval(interval < most ? interval : most));
+	set_interval(variables, interval < most ? interval : most);
 }
 
-/*
- * `other_vips_any` says whether `other_vips` has items, and `http_any` whether any
- * forward is HTTP: a section of a list is repeated for each of them, so a template
- * needs these to write one block for the whole list.
- */
-json_t *
-variables_make(const struct cluster *cluster, const struct host_facts *facts)
+/* A section of a list is repeated for each item: `other_vips_any` makes one block for
+ * all. */
+static void
+add_vrrp(json_t *all, const struct cluster *cluster, const struct host_facts *facts)
 {
-	const struct node *self = facts->self;
-	char address[ADDRESS_TEXT_MAX], in_url[ADDRESS_TEXT_MAX];
 	json_t *other_vips = list_vips(cluster, facts, false);
+
+	set_interval(all, cluster->advert_interval);
+	member_set_string(all, "interface", facts->interface);
+	member_set_bool(all, "counts_adverts", facts->counts_adverts);
+	member_set_integer(all, "down_timer_adverts", cluster->lost_adverts + 1);
+	json_object_set_new(all, "vips", list_vips(cluster, facts, true));
+	json_object_set_new(all, "other_vips", other_vips);
+	member_set_bool(all, "other_vips_any", json_array_size(other_vips));
+	json_object_set_new(
+	    all, "peers", list_nodes(cluster, NODE_PROXY, facts->self, facts->self));
+}
+
+static void
+add_forwards(json_t *all, const struct cluster *cluster, const struct host_facts *facts)
+{
 	struct natural_address natural = {NULL, NULL};
-	char admin[PASSWORD_WORDS_MAX], stats[PASSWORD_WORDS_MAX];
+	bool follows = cluster_follows(cluster);
+	json_t *forwards = json_array();
 
 	if (facts->natural_address)
 		natural = natural_address_find(cluster);
-	/* clang-format off */
-	return not_null(json_pack(
-	    "{s:s, s:s, s:s, s:s, s:s, s:s,"
-	    " s:s, s:i, s:i, s:o, s:b, s:i, s:b, s:o, s:b, s:o, s:b, s:b, s:o,"
-	    " s:o, s:o, s:o, s:b, s:i, s:s, s:s, s:s, s:s, s:s, s:b, s:b,"
-	    " s:i, s:i, s:b, s:b, s:b, s:b,"
-	    " s:i, s:i, s:i, s:i, s:i, s:i, s:b, s:b, s:i, s:i, s:b, s:b, s:b, s:s}",
-	    "mark", PLAN_MARK,
-	    "checksum", cluster->checksum,
-	    "name", self->name,
-	    "address", address_format(&self->address, address),
-	    "url_address", address_format_url(&self->address, in_url),
-	    "loopback", self->address.family == AF_INET ? "127.0.0.1" : "::1",
-	    /* keepalived */
-	    "interface", facts->interface,
-	    "priority", self->priority,
-	    "virtual_router_id", cluster->virtual_router_id,
-	    "advert_interval", format_interval(cluster->advert_interval),
-	    "counts_adverts", facts->counts_adverts,
-	    "down_timer_adverts", cluster->lost_adverts + 1,
-	    "preempt", cluster->preempt,
-	    "vips", list_vips(cluster, facts, true),
-	    "other_vips_any", json_array_size(other_vips) > 0,
-	    "other_vips", other_vips,
-	    "ipv6", has_ipv6(cluster),
-	    "ipv4", self->address.family == AF_INET,
-	    "peers", list_nodes(cluster, NODE_PROXY, self, self),
-	    /* HAProxy */
-	    "controllers", list_nodes(cluster, NODE_CONTROLLER, self, NULL),
-	    "forwards", list_forwards(cluster, &natural),
-	    "natural_addresses", list_natural_addresses(cluster, &natural),
-	    "http_any", has_http_forward(cluster),
-	    "stats", cluster->stats,
-	    "admin_credentials", facts->admin_credentials,
-	    "stats_credentials", facts->stats_credentials,
-	    /* for templates of the administrator */
-	    "admin_password", passwords_quote(facts->passwords.admin, admin),
-	    "stats_password", passwords_quote(facts->passwords.stats, stats),
-	    "no_leader_page", facts->no_leader_page,
-	    "no_leader_own", facts->no_leader_own,
-	    "cut_sessions", cluster->cut_sessions,
-	    "client_connections", cluster->client_connections,
-	    "request_timeout", cluster->request_timeout,
-	    "stats_any", cluster->stats_bind == STATS_ANY,
-	    "stats_node", cluster->stats_bind == STATS_NODE,
-	    "stats_localhost", cluster->stats_bind == STATS_LOCALHOST,
-	    "stats_admin", cluster->stats_admin,
-	    /* the check; HAProxy waits 200 ms longer than cmonhachk may take */
-	    "check_port", cluster->check_port,
-	    "interval", cluster->interval,
-	    "fast_interval", fast_interval(cluster),
-	    "down_interval", cluster->interval,
-	    "failed_checks", failed_checks(cluster),
-	    "check_timeout", cluster->deadline + 200,
-	    "show_any", cluster->show == SHOW_ANY,
-	    "follow", cluster_follows(cluster),
-	    "leader_port", cluster->leader_port,
-	    "rpc_port", cluster->rpc_port,
-	    "any_node", cluster->show == SHOW_ANY || cluster_follows(cluster),
-	    "keeps_users", cluster_keeps_users(cluster),
-	    "asks_leader", cluster->show == SHOW_LEADER && !cluster_follows(cluster),
-	    "certificate", cluster->certificate));
-	/* clang-format on */
+	FOR_EACH_IN (forward, &cluster->forwards)
+		json_array_append_new(
+		    forwards, make_forward(cluster, forward, &natural));
+	json_object_set_new(all, "forwards", forwards);
+	json_object_set_new(
+	    all, "natural_addresses", list_natural_addresses(cluster, &natural));
+	json_object_set_new(all, "controllers",
+	    list_nodes(cluster, NODE_CONTROLLER, facts->self, NULL));
+	member_set_bool(all, "http_any", cluster_ports(cluster, PORT_UI).count);
+	member_set_bool(all, "show_any", cluster->show == SHOW_ANY);
+	member_set_bool(all, "follow", follows);
+	member_set_bool(all, "any_node", cluster->show == SHOW_ANY || follows);
+	member_set_bool(all, "keeps_users", cluster_keeps_users(cluster));
+	member_set_bool(all, "asks_leader", cluster->show == SHOW_LEADER && !follows);
+}
+
+static void
+add_pages(json_t *all, const struct cluster *cluster, const struct host_facts *facts)
+{
+	char word[PASSWORD_WORDS_MAX];
+
+	member_set_string(all, "no_leader_page", facts->no_leader_page);
+	member_set_bool(all, "no_leader_own", facts->no_leader_own);
+	member_set_bool(all, "stats_any", cluster->stats_bind == STATS_ANY);
+	member_set_bool(all, "stats_node", cluster->stats_bind == STATS_NODE);
+	member_set_bool(all, "stats_localhost", cluster->stats_bind == STATS_LOCALHOST);
+	member_set_string(all, "admin_credentials", facts->admin_credentials);
+	member_set_string(all, "stats_credentials", facts->stats_credentials);
+	/* For templates of the administrator. */
+	member_set_string(
+	    all, "admin_password", passwords_quote(facts->passwords.admin, word));
+	member_set_string(
+	    all, "stats_password", passwords_quote(facts->passwords.stats, word));
+}
+
+/* A key with a single value is a variable by itself; "port" is a forward's alone. */
+json_t *
+variables_make(const struct cluster *cluster, const struct host_facts *facts)
+{
+	bool ipv4 = facts->self->address.family == AF_INET;
+	json_t *all = make_node(facts->self);
+
+	FOR_EACH (key, keys, key_count)
+		json_object_set_new(all,
+		    streq(key->name, "port") ? "check_port" : key->name,
+		    key->section == SECTION_NODE ? key_value(key, facts->self)
+						 : key_value(key, cluster));
+	member_set_string(all, "mark", PLAN_MARK);
+	member_set_string(all, "checksum", cluster->checksum);
+	member_set_string(all, "loopback", ipv4 ? "127.0.0.1" : "::1");
+	member_set_bool(all, "ipv4", ipv4);
+	member_set_bool(all, "ipv6", has_ipv6(cluster));
+	member_set_integer(all, "fast_interval", fast_interval(cluster));
+	member_set_integer(all, "down_interval", cluster->interval);
+	member_set_integer(all, "failed_checks", failed_checks(cluster));
+	/* HAProxy waits longer than cmonhachk may take. */
+	member_set_integer(all, "check_timeout", cluster->deadline + 200);
+	add_vrrp(all, cluster, facts);
+	add_forwards(all, cluster, facts);
+	add_pages(all, cluster, facts);
+	return all;
 }

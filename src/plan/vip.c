@@ -39,7 +39,7 @@ vip_complete(const struct prefix *vip, const struct host_facts *facts)
 	if (vip->length < 0 && local)
 		complete.length = local->prefix.length;
 	else if (vip->length < 0)
-		complete.length = vip->address.family == AF_INET ? 32 : 128;
+		complete.length = address_bits(&vip->address);
 	return complete;
 }
 
@@ -48,7 +48,7 @@ check_subnet(const struct prefix *vip, const struct prefix *subnet,
     const struct host_facts *facts, struct place place, struct problems *problems)
 {
 	struct prefix in_subnet = {vip->address, subnet->length};
-	int longest = vip->address.family == AF_INET ? 32 : 128;
+	int longest = address_bits(&vip->address);
 	char name[ADDRESS_TEXT_MAX], network[ADDRESS_TEXT_MAX];
 	const char *reason = prefix_unusable(&in_subnet);
 

@@ -10,30 +10,16 @@
 #define SELINUX    "/sys/fs/selinux"
 #define COMMAND_MS 20000 /* both tools are written in Python */
 
-struct ports {
-	int at[2 * FORWARDS_MAX + 8];
-	size_t count;
-};
-
-static void
-add(struct ports *ports, int port)
+static struct ports
+list_ports(const struct trial *trial, unsigned kinds)
 {
-	for (size_t i = 0; i < ports->count; i++)
-		if (ports->at[i] == port)
-			return;
-	if (port)
-		ports->at[ports->count++] = port;
-}
+	struct ports ports = cluster_ports(trial->cluster, kinds);
 
-static void
-add_haproxy_ports(struct ports *ports, const struct trial *trial)
-{
-	for (size_t i = 0; i < trial->cluster->forwards.count; i++)
-		add(ports, trial->cluster->forwards.at[i].listen);
-	if (trial->has_natural_address) {
-		add(ports, NATURAL_TLS_PORT);
-		add(ports, NATURAL_HTTP_PORT);
+	if (kinds & PORT_LISTEN && trial->has_natural_address) {
+		ports_add(&ports, NATURAL_TLS_PORT);
+		ports_add(&ports, NATURAL_HTTP_PORT);
 	}
+	return ports;
 }
 
 /* Appends its output. False if it fails, or is not installed. */
@@ -82,25 +68,18 @@ is_on(const char *root, const char *file)
 static void
 try_selinux(struct trial *trial)
 {
-	const struct cluster *cluster = trial->cluster;
-	const char *argv[] = {"semanage", "port", "--list", NULL};
 	struct text types = {0}, denied = {0};
-	struct ports ports = {.count = 0};
+	struct ports ports;
+	unsigned kinds = 0;
 
-	if (trial->self->roles & NODE_PROXY) {
-		add_haproxy_ports(&ports, trial);
-		add(&ports, cluster->stats);
-		for (size_t i = 0; i < cluster->forwards.count; i++)
-			add(&ports, cluster->forwards.at[i].port);
-	}
-	if (trial->self->roles & NODE_CONTROLLER && cluster_follows(cluster)) {
-		add(&ports, cluster->leader_port);
-		add(&ports, cluster->rpc_port);
-	}
-	if (!ports.count)
+	if (trial->self->roles & NODE_PROXY)
+		kinds = PORT_LISTEN | PORT_STATS | PORT_UI | PORT_SERVICE;
+	if (trial->self->roles & NODE_CONTROLLER && cluster_follows(trial->cluster))
+		kinds |= PORT_LEADER | PORT_RPC;
+	if (!kinds)
 		return;
-	add(&ports, cluster->check_port);
-	if (!run(argv, &types))
+	ports = list_ports(trial, kinds | PORT_CHECK);
+	if (!run(ARGV("semanage", "port", "--list"), &types))
 		finding_add(trial->findings, "untried",
 		    "install semanage, and run this as root",
 		    "SELinux enforces, and the types of ports cannot be read");
@@ -147,8 +126,7 @@ try_firewalld(struct trial *trial)
 		argv[2] = option;
 	if (run(argv, &zone) && !strstr(zone.data, "target: ACCEPT")) {
 		add_services(&zone);
-		add_haproxy_ports(&ports, trial);
-		add(&ports, trial->cluster->check_port);
+		ports = list_ports(trial, PORT_LISTEN | PORT_CHECK);
 	}
 	for (size_t i = 0; i < ports.count; i++)
 		if (!lists(&zone, " ports:", ports.at[i]))

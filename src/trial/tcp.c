@@ -54,21 +54,13 @@ size_t
 trial_judge_tcp(
     const struct cluster *cluster, const struct answer *reports, json_t *findings)
 {
-	int ports[FORWARDS_MAX + 3] = {
-	    cluster->check_port, cluster->rpc_port, UI_TLS_PORT};
-	size_t count = 3, passed = 0;
+	struct ports ports = cluster_ports(
+	    cluster, PORT_CHECK | PORT_RPC | PORT_UI | PORT_SERVICE | PORT_UI_TLS);
+	size_t passed = 0;
 
-	for (size_t i = 0; i < cluster->forwards.count; i++) {
-		size_t same = 0;
-
-		ports[count] = cluster->forwards.at[i].port;
-		while (ports[same] != ports[count])
-			same++;
-		count += same == count;
-	}
 	for (size_t to = 0; to < cluster->node_count; to++)
-		for (size_t i = 0; i < count; i++)
-			passed += judge_port(cluster, reports, to, ports[i], findings);
+		FOR_EACH_IN (port, &ports)
+			passed += judge_port(cluster, reports, to, *port, findings);
 	return passed;
 }
 

@@ -19,9 +19,8 @@ is_ours(const struct trial *trial, int port)
 {
 	struct natural_address natural = natural_address_find(trial->cluster);
 
-	for (size_t i = 0; i < trial->cluster->forwards.count; i++)
-		if (trial->cluster->forwards.at[i].listen == port)
-			return true;
+	if (cluster_has_port(trial->cluster, PORT_LISTEN, port))
+		return true;
 	return trial->has_natural_address &&
 	       ((port == 80 && natural.http) || (port == UI_TLS_PORT && natural.tls));
 }

@@ -8,8 +8,8 @@
 #include "apply/node_status.h"
 #include "apply/recovery.h"
 #include "apply/service.h"
-#include "apply/upgrade.h"
 #include "base/file.h"
+#include "plan/in_force.h"
 #include "ui/command.h"
 #include "ui/context.h"
 
@@ -131,7 +131,7 @@ apply(struct context *context, struct arguments *arguments, bool systemd)
 			return 0;
 		}
 		/* For the node that the file was applied for. */
-		node = upgrade_applied_node(&context->machine);
+		node = in_force_node(machine->root);
 		arguments->node = node;
 		status = context_find_self(context);
 		arguments->node = NULL;

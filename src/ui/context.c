@@ -13,6 +13,7 @@
 #include "apply/upgrade.h"
 #include "apply/users_file.h"
 #include "base/file.h"
+#include "plan/in_force.h"
 #include "ui/others.h"
 
 #define LOCK_WAIT_MS 10000
@@ -126,13 +127,12 @@ context_has_node_address(const struct context *context)
 static bool
 has_left(const struct context *context)
 {
-	struct cluster *applied = allocate(sizeof(*applied));
+	AUTO_FREE struct in_force *in_force = in_force_read(context->machine.root);
 	const char *reason;
-	bool left = machine_read_applied(&context->machine, applied) == 0 &&
-		    cluster_find_self(applied, NULL, &context->addresses, &reason);
 
-	free(applied);
-	return left && !context_has_node_address(context);
+	return cluster_find_self(
+		   &in_force->cluster, NULL, &context->addresses, &reason) &&
+	       !context_has_node_address(context);
 }
 
 int

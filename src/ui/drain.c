@@ -7,7 +7,6 @@
 
 #include "apply/handover.h"
 #include "apply/service.h"
-#include "apply/upgrade.h"
 #include "base/file.h"
 #include "base/value.h"
 #include "base/vrrp_directory.h"
@@ -16,6 +15,7 @@
 #include "host/watch_report.h"
 #include "overview/judgement.h"
 #include "overview/view.h"
+#include "plan/in_force.h"
 #include "ui/command.h"
 #include "ui/context.h"
 
@@ -28,13 +28,16 @@
 static int
 begin(struct context *context, const char *command, int *lock)
 {
+	AUTO_FREE struct in_force *in_force = in_force_read("");
 	int status = context_require_root(context, command);
 
 	if (status)
 		return status;
-	context->self = upgrade_read_self(&context->machine, &context->cluster);
-	if (context->self)
+	if (in_force->self) {
+		context->cluster = in_force->cluster;
+		context->self = cluster_node(&context->cluster, in_force->self->name);
 		return context_lock(context, lock);
+	}
 	log_warnx(
 	    "nothing is applied on this host: run \"cmonha-ui %s\" on the node itself",
 	    command);

@@ -1,10 +1,10 @@
 #include "ui/others.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "overview/query.h"
 #include "overview/view.h"
+#include "plan/in_force.h"
 
 #define QUERY_MS 2000
 
@@ -24,13 +24,12 @@ void
 others_report_leaving(const struct machine *machine, const struct cluster *cluster,
     const struct node *self)
 {
-	struct cluster *before = allocate(sizeof(*before));
+	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
+	const struct cluster *before = &in_force->cluster;
 	struct answer answers[NODES_MAX] = {{0}};
-	size_t count =
-	    machine_read_applied(machine, before) == 0 ? before->node_count : 0;
 	bool asked = false;
 
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < before->node_count; i++) {
 		const struct node *node = &before->nodes[i];
 		char address[ADDRESS_TEXT_MAX];
 
@@ -50,7 +49,6 @@ others_report_leaving(const struct machine *machine, const struct cluster *clust
 				: "run \"cmonha-ui remove\" there");
 	}
 	query_free(answers);
-	free(before);
 }
 
 void

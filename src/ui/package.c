@@ -1,6 +1,5 @@
 #include "ui/package.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
 #include <unistd.h>
@@ -15,6 +14,7 @@
 #include "base/process.h"
 #include "host/drain.h"
 #include "host/watch_report.h"
+#include "plan/in_force.h"
 #include "plan/plan.h"
 #include "ui/answers.h"
 #include "ui/command.h"
@@ -145,12 +145,12 @@ xinetd_stopping(const struct arguments *arguments)
 {
 	const struct arguments how = {.upgrade = true, .xinetd_stops = true};
 	const struct machine machine = machine_at(NULL);
-	struct cluster *applied = allocate(sizeof(*applied));
-	bool may_change = machine_read_applied(&machine, applied) == 0 &&
-			  applied->server == SERVER_AUTO && file_exists(XINETD_FILE);
+	AUTO_FREE struct in_force *in_force = in_force_read("");
+	bool may_change = in_force->cluster.node_count &&
+			  in_force->cluster.server == SERVER_AUTO &&
+			  file_exists(XINETD_FILE);
 
 	(void)arguments;
-	free(applied);
 	if (!may_change || !service_has_job(service_unit(SERVICE_XINETD)) ||
 	    service_has_job("shutdown.target") || machine_is_locked(&machine))
 		return 0;

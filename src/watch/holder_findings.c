@@ -5,15 +5,6 @@
 
 #include "cluster/finding.h"
 
-static bool
-is_peer(const struct settings *settings, const struct holder *holder)
-{
-	for (size_t i = 0; i < settings->peers.count; i++)
-		if (address_equal(&settings->peers.at[i], &holder->address))
-			return true;
-	return false;
-}
-
 /* Whether another node has one of its addresses. One node may answer on two interfaces.
  */
 static bool
@@ -62,7 +53,7 @@ holder_findings_add(json_t *findings, const struct lookout *lookout,
 		if (!holder->is_node)
 			finding_add(findings, "foreign-holder", NULL,
 			    "%s, and is no node", has);
-		else if (!is_peer(settings, holder))
+		else if (vrrp_addresses_find(&settings->peers, &holder->address) < 0)
 			finding_add(findings, "unlisted-holder", NULL,
 			    "%s, and is no proxy node of this cluster file", has);
 		else if (is_second)

@@ -83,9 +83,8 @@ read_neighbour(struct lookout *lookout, const struct settings *settings)
 		return true;
 	if (address_equal(&said.address, &settings->address))
 		holders_identify(&lookout->holders, said.mac, NULL);
-	for (size_t i = 0; i < settings->peers.count; i++)
-		if (address_equal(&said.address, &settings->peers.at[i]))
-			holders_identify(&lookout->holders, said.mac, &said.address);
+	if (vrrp_addresses_find(&settings->peers, &said.address) >= 0)
+		holders_identify(&lookout->holders, said.mac, &said.address);
 	return true;
 }
 

@@ -14,13 +14,14 @@
 #include <sys/param.h>
 #include <sysexits.h>
 
+#include "base/file.h"
 #include "base/loaded.h"
 #include "base/process.h"
 #include "base/service_notify.h"
 #include "base/vrrp_directory.h"
 #include "host/drain.h"
 #include "host/watch_report.h"
-#include "watch/applied.h"
+#include "plan/in_force.h"
 #include "watch/haproxy_clock.h"
 #include "watch/keepalived_care.h"
 #include "watch/report.h"
@@ -34,7 +35,7 @@
 #define KEEPALIVED_PROGRAM "/usr/sbin/keepalived"
 
 static struct watched now = {.transitions.fd = -1, .lookout = LOOKOUT_CLOSED};
-static struct applied applied;
+static struct in_force *in_force;
 static struct fitness_facts facts;
 static struct keepalived_care care;
 static struct haproxy_clock haproxy_clock;
@@ -180,7 +181,7 @@ follow_leader(void)
 {
 	static int led = -1;
 	bool leads =
-	    applied.self && strcmp(now.leadership.name, applied.self->name) == 0;
+	    in_force->self && strcmp(now.leadership.name, in_force->self->name) == 0;
 
 	if (leads == led || (leads && now.leadership.unconfirmed))
 		return;
@@ -217,6 +218,20 @@ care_for_files(void)
 	}
 }
 
+/* Every file is replaced by a rename, which changes the time of its directory. */
+static void
+follow_cluster_file(void)
+{
+	static uint64_t known;
+	uint64_t stamp = file_stamp(STATE_DIRECTORY);
+
+	if (in_force && stamp == known)
+		return;
+	known = stamp;
+	free(in_force);
+	in_force = in_force_read("");
+}
+
 static void
 read_settings(void)
 {
@@ -235,8 +250,9 @@ begin_second(void)
 		exit(EX_OK);
 	}
 	service_notify("WATCHDOG=1");
-	applied_follow(&applied);
-	now.is_controller_only = applied.self && !(applied.self->roles & NODE_PROXY);
+	follow_cluster_file();
+	now.is_controller_only =
+	    in_force->self && !(in_force->self->roles & NODE_PROXY);
 	transitions_open(&now.transitions, "");
 	now.started = vrrp_interface("");
 	program_look(&now.haproxy, HAPROXY_PROGRAM);
@@ -252,8 +268,8 @@ end_second(void)
 		care_for_files();
 		watched_count_conflict(&now);
 	}
-	leadership_ask(
-	    &now.leadership, &applied.cluster, applied.self, applied.asked_port);
+	leadership_ask(&now.leadership, &in_force->cluster, in_force->self,
+	    former_asked_port(&in_force->former, &in_force->cluster));
 	next_second = clock_now() + SECOND_MS;
 }
 
@@ -329,7 +345,7 @@ static void
 run_turn(void)
 {
 	bool is_second = clock_left(next_second) == 0;
-	bool has_news = leadership_read(&now.leadership, &applied.cluster);
+	bool has_news = leadership_read(&now.leadership, &in_force->cluster);
 
 	if (is_second)
 		begin_second();
@@ -361,6 +377,7 @@ main(int argc, char **argv)
 	if (settings_read(SETTINGS_FILE, &now.settings) < 0)
 		return EX_CONFIG;
 	sigaction(SIGHUP, &hangup, NULL);
+	follow_cluster_file();
 	own_network_open(&now.network);
 	report_restore("", &now.transitions);
 	report = watch_report_read("");

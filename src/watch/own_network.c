@@ -103,7 +103,7 @@ own_network_has_moved(const struct local_addresses *addresses,
     const struct settings *settings, const struct prefix *vip)
 {
 	const struct local_address *own = network_find(addresses, &settings->address);
-	int whole = vip->address.family == AF_INET ? 32 : 128;
+	int whole = address_bits(&vip->address);
 
 	if (own && strcmp(own->interface, settings->interface) == 0)
 		return prefix_contains(&own->prefix, &vip->address) &&

@@ -1,19 +1,19 @@
 #include "watch/settings.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/file.h"
 #include "base/value.h"
+#include "base/vrrp_instance.h"
 #include "cluster/ini.h"
 
 #define SETTINGS_MAX (16 * 1024)
 
 static const char *
-add_peer(struct peer_list *peers, const char *value)
+add_peer(struct vrrp_addresses *peers, const char *value)
 {
-	const char *reason = peers->count == NODES_MAX
+	const char *reason = peers->count == COUNT_OF(peers->at)
 				 ? "is one peer too many"
 				 : address_parse(value, &peers->at[peers->count]);
 
@@ -45,24 +45,17 @@ set(struct settings *settings, const char *key, const char *value)
 static void
 parse(const struct text *content, struct settings *settings, struct problems *problems)
 {
-	struct ini *ini = allocate(sizeof(*ini));
 	const char *reason;
+	struct ini ini;
 
-	ini_begin(ini, content, problems);
-	while (ini_next(ini)) {
-		struct place place = {ini->number, ini->section, ini->key};
-
-		if (!ini->key)
-			continue;
-		reason = set(settings, ini->key, ini->value);
-		if (reason)
-			problem_error(problems, place, "\"%s\" %s", ini->value, reason);
-	}
+	for (ini_begin(&ini, content, problems); ini_next_key(&ini);)
+		if ((reason = set(settings, ini.key, ini.value)))
+			problem_error(
+			    problems, ini_place(&ini), "\"%s\" %s", ini.value, reason);
 	if (!problems->errors && (settings->address.family == AF_UNSPEC ||
 				     !*settings->interface || !settings->check_port))
 		problem_error(problems, (struct place){0},
 		    "address, interface or check_port is missing");
-	free(ini);
 }
 
 int
@@ -80,7 +73,6 @@ settings_read(const char *path, struct settings *settings)
 	problems_print(&problems);
 	if (!problems.errors)
 		*settings = parsed;
-	problems_free(&problems);
 	text_free(&content);
 	return problems.errors ? -1 : 0;
 }

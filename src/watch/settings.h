@@ -7,18 +7,14 @@
 #include <net/if.h>
 #include <stdbool.h>
 
+#include "base/vrrp_instance.h"
 #include "cluster/cluster.h"
 
 #define SETTINGS_FILE "/etc/cmonha-ui/watch.conf"
 
-struct peer_list {
-	struct address at[NODES_MAX];
-	size_t count;
-};
-
 struct settings {
 	struct address address;      /* the node's own */
-	struct peer_list peers;      /* the other nodes with HAProxy and keepalived */
+	struct vrrp_addresses peers; /* the other nodes with HAProxy and keepalived */
 	int check_port;              /* of each node's cmonhachk */
 	char interface[IF_NAMESIZE]; /* of the virtual IP */
 };

@@ -13,7 +13,7 @@
 
 #define FILE_NAME "/etc/cmonha-ui/ui.pem"
 
-static const struct place place = {3, "ui", "certificate"};
+static const struct place place = {3, "ui", "certificate", NULL};
 
 static void
 configure(const char *path)

@@ -54,13 +54,15 @@ static const struct {
 static void
 put_applied(int port, struct cluster *cluster)
 {
+	AUTO(problems) ignored = {0};
 	char *text = format_string(PLANNED_CLUSTER
 	    "[check]\nport = %d\n[node cc1]\n"
 	    "address = 127.0.0.2\n[node cc2]\naddress = 127.0.0.1\n",
 	    port);
 
 	scratch_put("root" CLUSTER_FILE_APPLIED, text, 0644);
-	ck_assert_int_eq(machine_read_applied(&rooted_machine, cluster), 0);
+	ck_assert_int_eq(
+	    cluster_read_applied(rooted_machine.root, cluster, &ignored), 0);
 	free(text);
 }
 

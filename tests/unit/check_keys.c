@@ -131,16 +131,15 @@ END_TEST
 START_TEST(lines_are_found_by_section_and_name)
 {
 	const struct node *nodes = parsed_cluster->nodes;
-	char label[SECTION_LABEL_MAX];
 
 	ck_assert_int_eq(
 	    parsed_from(VIP "interface = eth1\n" NODES "interface = eth2\n"), 0);
 	ck_assert_int_eq(
 	    key_place(parsed_cluster, SECTION_CLUSTER, "interface").line, 3);
 	ck_assert_int_eq(key_place(parsed_cluster, SECTION_CHECK, "port").line, 0);
-	ck_assert_int_eq(key_node_place(&nodes[1], "interface", label).line, 0);
-	ck_assert_int_eq(key_node_place(&nodes[2], "interface", label).line, 10);
-	ck_assert_str_eq(label, "node cc3");
+	ck_assert_int_eq(key_node_place(&nodes[1], "interface").line, 0);
+	ck_assert_int_eq(key_node_place(&nodes[2], "interface").line, 10);
+	ck_assert_str_eq(key_node_place(&nodes[2], "address").section, "node cc3");
 }
 END_TEST
 

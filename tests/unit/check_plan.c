@@ -381,8 +381,8 @@ START_TEST(wrong_templates)
 			     "root/etc/cmonha-ui/templates/haproxy.state")),
 	    0);
 	planned = planned_site(PLANNED_CLUSTER PLANNED_NODES, "cc1", true);
-	expect_problems("%s/haproxy.cfg:2: unknown variable \"bogus\"\n"
-			"%s/haproxy.state: cannot read the template: Is a directory\n"
+	expect_problems("%s/haproxy.state: cannot read the template: Is a directory\n"
+			"%s/haproxy.cfg:2: unknown variable \"bogus\"\n"
 			"%s/keepalived.conf:3: section is not closed: \"vips\"\n",
 	    planned->site.templates_own, planned->site.templates_own,
 	    planned->site.templates_own);

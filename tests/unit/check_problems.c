@@ -25,9 +25,9 @@ START_TEST(places)
 {
 	problem_error(&problems, (struct place){0}, "whole %s", "file");
 	problem_error(&problems, (struct place){.line = 7}, "line");
-	problem_error(&problems, (struct place){7, "node a", NULL}, "section");
-	problem_error(&problems, (struct place){7, "node a", "key"}, "key");
-	problem_error(&problems, (struct place){0, "ui", "key"}, "no line");
+	problem_error(&problems, (struct place){7, "node a", NULL, NULL}, "section");
+	problem_error(&problems, (struct place){7, "node a", "key", NULL}, "key");
+	problem_error(&problems, (struct place){0, "ui", "key", NULL}, "no line");
 	problem_warning(&problems, (struct place){.line = 8}, "careful");
 	ck_assert_str_eq(problems.lines.data, "f: whole file\n"
 					      "f:7: line\n"

@@ -91,7 +91,12 @@ START_TEST(of_one_node)
 	expect("any_node", "false");
 	expect("leader_port", "10001");
 	expect("rpc_port", "9501");
-	ck_assert_uint_eq(json_object_size(variables), 51);
+	/* Keys that variables.c does not name. */
+	expect("deadline", "800");
+	expect("quorum", "true");
+	expect("s9s_home", "\"/var/lib/cmonha-ui\"");
+	ck_assert_ptr_null(json_object_get(variables, "port"));
+	ck_assert_uint_eq(json_object_size(variables), 56);
 	free(checksum);
 }
 END_TEST

@@ -1,0 +1,50 @@
+#include "plan/in_force.h"
+
+#include "base/file.h"
+#include "plan/plan.h"
+
+/* The word after `before` in the file, if it can be a node's name; or NULL. */
+static char *
+find_name(const char *root, const char *target, const char *before)
+{
+	AUTO(text) content = {0};
+	const char *at;
+	size_t length;
+
+	if (file_read_below(root, target, &content) < 0 ||
+	    !(at = strstr(content.data, before)))
+		return NULL;
+	at += strlen(before);
+	length = cluster_name_span(at);
+	return length && length <= NAME_LENGTH ? format_string("%.*s", (int)length, at)
+					       : NULL;
+}
+
+char *
+in_force_node(const char *root)
+{
+	static const char *const marks[] = {PLAN_MARK " for node ", "--node "};
+	char *name = find_name(root, NODE_FILE, "");
+
+	/* Version 0.1.0 had no NODE_FILE. */
+	FOR_EACH_OF (mark, marks)
+		for (size_t i = 0; !name && i < plan_target_count(); i++)
+			if (!streq(plan_target(i), CLUSTER_FILE_APPLIED))
+				name = find_name(root, plan_target(i), *mark);
+	return name;
+}
+
+struct in_force *
+in_force_read(const char *root)
+{
+	struct in_force *in_force = allocate(sizeof(*in_force));
+	AUTO(problems) ignored = {0};
+	AUTO_FREE char *name = NULL;
+
+	if (cluster_read_applied(root, &in_force->cluster, &ignored) < 0)
+		in_force->cluster.node_count = in_force->cluster.vips.count = 0;
+	else if ((name = in_force_node(root)))
+		in_force->self = cluster_node(&in_force->cluster, name);
+	former_read(root, &in_force->former);
+	return in_force;
+}
