@@ -15,6 +15,7 @@
 #include "apply/services_line.h"
 #include "apply/verify.h"
 #include "base/file.h"
+#include "base/haproxy_stat.h"
 #include "base/listener.h"
 #include "base/member.h"
 #include "cluster/finding.h"
@@ -204,24 +205,15 @@ node_status_urls(const struct machine *machine, const struct cluster *cluster,
 static json_t *
 list_servers(const json_t *state)
 {
-	static const char *const words[][2] = {{"up", "UP"}, {"down", "DOWN"},
-	    {"maintenance", "MAINT"}, {"drain", "DRAIN"}, {"no-check", "no check"}};
-	const json_t *haproxy = json_object_get(state, "haproxy");
-	json_t *servers, *server;
-	size_t i;
+	json_t *servers =
+	    member_is_true(state, "haproxy.answers") ? json_object() : NULL;
 
-	if (!member_is_true(haproxy, "answers"))
-		return NULL;
-	servers = json_object();
-	json_array_foreach (json_object_get(haproxy, "servers"), i, server) {
+	FOR_EACH_ITEM (server, member(state, "haproxy.servers")) {
 		const char *name = member_string(server, "name");
-		const char *word = member_string(server, "state");
 
-		for (size_t j = 0; j < sizeof(words) / sizeof(words[0]); j++)
-			if (strcmp(word, words[j][0]) == 0)
-				word = words[j][1];
-		if (!json_object_get(servers, name))
-			json_object_set_new(servers, name, json_string(word));
+		if (servers && !json_object_get(servers, name))
+			member_set_string(servers, name,
+			    haproxy_status(member_string(server, "state")));
 	}
 	return servers;
 }
@@ -242,7 +234,7 @@ find_server_up(json_t *servers)
 static void
 add_leader(const struct cluster *cluster, json_t *servers, json_t *status)
 {
-	struct answer answers[NODES_MAX];
+	AUTO_ANSWERS(answers);
 	json_t *leadership;
 
 	query_nodes(cluster, QUERY_MS, -1, answers);
@@ -252,7 +244,6 @@ add_leader(const struct cluster *cluster, json_t *servers, json_t *status)
 		? find_server_up(servers)
 		: json_copy(member(leadership, "name")));
 	json_object_set_new(status, "leadership", leadership);
-	query_free(answers);
 }
 
 /* As strings. Those that are no problem join the warnings. */

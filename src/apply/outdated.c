@@ -43,7 +43,7 @@ static bool
 is_indispensable(const struct machine *machine)
 {
 	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
-	struct answer answers[NODES_MAX];
+	AUTO_ANSWERS(answers);
 	bool is_needed = false;
 
 	FOR_EACH_IN (vip, &in_force->cluster.vips)
@@ -52,7 +52,6 @@ is_indispensable(const struct machine *machine)
 		query_nodes(&in_force->cluster, QUERY_MS, -1, answers);
 		is_needed = !judgement_has_successor(
 		    &in_force->cluster, answers, in_force->self);
-		query_free(answers);
 	}
 	return is_needed;
 }

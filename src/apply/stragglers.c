@@ -32,7 +32,7 @@ find_nodes(const struct cluster *cluster, const struct node *self,
     const struct cluster *applied, const struct former *kept, struct former *former)
 {
 	struct cluster *asked = allocate(sizeof(*asked));
-	struct answer answers[NODES_MAX] = {{0}};
+	AUTO_ANSWERS(answers);
 
 	/* By which query_nodes() knows from where to ask. */
 	asked->nodes[asked->node_count++] = *self;
@@ -47,7 +47,6 @@ find_nodes(const struct cluster *cluster, const struct node *self,
 		if (runs(&answers[i]) &&
 		    !member_is(answers[i].status, "checksum", cluster->checksum))
 			former->nodes[former->node_count++] = asked->nodes[i].address;
-	query_free(answers);
 	free(asked);
 }
 
@@ -56,7 +55,8 @@ static void
 find_port(const struct cluster *cluster, const struct node *self, int port,
     const struct former *kept, struct former *former)
 {
-	struct answer at_new[NODES_MAX], at_former[NODES_MAX];
+	AUTO_ANSWERS(at_new);
+	AUTO_ANSWERS(at_former);
 	struct cluster *before = allocate(sizeof(*before));
 	bool is_needed = former->node_count > 0;
 
@@ -76,8 +76,6 @@ find_port(const struct cluster *cluster, const struct node *self, int port,
 		}
 	}
 	former->port = is_needed ? port : 0;
-	query_free(at_new);
-	query_free(at_former);
 	free(before);
 }
 

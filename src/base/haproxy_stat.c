@@ -41,6 +41,7 @@ haproxy_next_server(char **rest, struct haproxy_server *server)
 			continue;
 		while (line && count < COLUMNS)
 			columns[count++] = strsep(&line, ",");
+		/* A node's name has no colon. */
 		if (count < COLUMNS || starts_with(columns[COLUMN_NAME], "page:"))
 			continue;
 		*server = (struct haproxy_server){
@@ -57,4 +58,27 @@ haproxy_next_server(char **rest, struct haproxy_server *server)
 		return true;
 	}
 	return false;
+}
+
+static const struct {
+	const char *status, *state;
+} words[] = {{"UP", "up"}, {"DOWN", "down"}, {"MAINT", "maintenance"},
+    {"DRAIN", "drain"}, {"NOLB", "drain"}, {"no check", "no-check"}};
+
+const char *
+haproxy_state(const char *status)
+{
+	FOR_EACH_OF (word, words)
+		if (starts_with(status, word->status))
+			return word->state;
+	return "unknown";
+}
+
+const char *
+haproxy_status(const char *state)
+{
+	FOR_EACH_OF (word, words)
+		if (streq(state, word->state))
+			return word->status;
+	return state;
 }

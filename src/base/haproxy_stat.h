@@ -28,4 +28,8 @@ bool haproxy_next_server(char **rest, struct haproxy_server *server);
 /* The value of a key; NULL if there is none. The caller frees it. */
 char *haproxy_info(const char *output, const char *key);
 
+/* A server's state as /status has it, "up" for "UP 1/3" say; and back, "UP". */
+const char *haproxy_state(const char *status);
+const char *haproxy_status(const char *state);
+
 #endif

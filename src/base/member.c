@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sysexits.h>
 
+#include "base/file.h"
 #include "base/text.h"
 
 json_t *
@@ -93,10 +94,7 @@ members_map(json_t *value, char *(*map)(const char *string))
 static char *
 copy_printable(const char *string)
 {
-	char *copy = copy_string(string);
-
-	text_make_printable(copy);
-	return copy;
+	return text_make_printable(copy_string(string));
 }
 
 void
@@ -121,4 +119,22 @@ members_show(const json_t *value)
 {
 	if (json_dumpf(value, stdout, JSON_INDENT(2)) == 0)
 		puts("");
+}
+
+json_t *
+members_read(const char *path)
+{
+	AUTO(text) content = {0};
+
+	file_read(path, FILE_LIMIT, &content);
+	return json_loadb(text_string(&content), content.length, 0, NULL);
+}
+
+int
+members_write(const char *path, const json_t *value)
+{
+	AUTO(text) content = {0};
+
+	members_print(&content, value, JSON_COMPACT);
+	return file_replace(path, &content, 0644);
 }

@@ -46,4 +46,9 @@ void members_print(struct text *text, const json_t *value, size_t flags);
 /* The same to standard output, indented. */
 void members_show(const json_t *value);
 
+/* Of a file that everybody may read: NULL if it has no JSON; and 0, or -1 after a
+ * message. */
+json_t *members_read(const char *path);
+int members_write(const char *path, const json_t *value);
+
 #endif

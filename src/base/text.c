@@ -153,7 +153,7 @@ text_free(struct text *text)
 	*text = (struct text){0};
 }
 
-void
+char *
 text_make_printable(char *string)
 {
 	size_t left = strlen(string), length;
@@ -168,6 +168,7 @@ text_make_printable(char *string)
 		    utf8_plain(code) == 0)
 			memset(at, '?', length);
 	}
+	return string;
 }
 
 uint64_t

@@ -54,9 +54,9 @@ void text_free(struct text *text);
  * Replaces by "?" each byte of foreign text that a terminal or a log must not get: of
  * control characters (C0, DEL and C1, with which escape sequences begin), of characters
  * that cannot be seen or that change the direction of writing (utf8_plain()), and what
- * is not UTF-8. The length stays.
+ * is not UTF-8. The length stays. Returns the string.
  */
-void text_make_printable(char *string);
+char *text_make_printable(char *string);
 
 bool text_equal(const struct text *a, const struct text *b);
 

@@ -91,11 +91,8 @@ privileges_detach_socket(void)
 	int fd = fcntl(0, F_DUPFD_CLOEXEC, 3);
 	int null = open("/dev/null", O_RDWR | O_CLOEXEC);
 
-	if (fd < 0 || null < 0)
-		log_fatal(
-		    EX_OSERR, "cannot set up file descriptors: %s", strerror(errno));
 	for (int i = 0; i < 3; i++)
-		if (dup2(null, i) < 0)
+		if (fd < 0 || null < 0 || dup2(null, i) < 0)
 			log_fatal(EX_OSERR, "cannot set up file descriptors: %s",
 			    strerror(errno));
 	if (null > 2)

@@ -1,38 +1,11 @@
 #include "check/status_json.h"
 
 #include <jansson.h>
-#include <sysexits.h>
 #include <unistd.h>
 
 #include "base/member.h"
 #include "cluster/finding.h"
 #include "probe/quorum.h"
-
-/* For text that may not be UTF-8, which jansson refuses, such as a host name. */
-static json_t *
-text_or_null(const char *text)
-{
-	json_t *value = *text ? json_string(text) : NULL;
-
-	return value ? value : json_null();
-}
-
-static json_t *
-address_or_null(const struct address *address)
-{
-	char text[ADDRESS_TEXT_MAX];
-
-	return address->family == AF_UNSPEC
-		   ? json_null()
-		   : json_string(address_format(address, text));
-}
-
-static void
-append_json(json_t *list, json_t *value)
-{
-	if (json_array_append_new(list, value) < 0)
-		log_fatal(EX_OSERR, "out of memory");
-}
 
 static json_t *
 peers_to_json(
@@ -44,10 +17,10 @@ peers_to_json(
 		const struct peer_state *peer = &verdict->peers[i];
 		bool answered = peer->last_answer != NEVER;
 
-		append_json(list,
-		    json_pack("{s:s, s:o, s:s, s:b, s:o, s:s}", "name",
+		json_array_append_new(list,
+		    json_pack("{s:s, s:s, s:s, s:b, s:o, s:s}", "name",
 			config->peers[i].name, "address",
-			address_or_null(&config->peers[i].endpoint.address), "role",
+			ADDRESS_TEXT(&config->peers[i].endpoint.address), "role",
 			role_name(answered ? peer->last_role : ROLE_UNKNOWN),
 			"reachable", quorum_peer_is_reachable(peer, now),
 			"last_answer_ms",
@@ -79,7 +52,7 @@ ui_to_json(const struct config *config, const struct verdict *verdict)
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < forwards->count; i++)
-		append_json(list,
+		json_array_append_new(list,
 		    json_pack("{s:i, s:o}", "port", forwards->at[i].port, "accepts",
 			verdict->ui_known ? json_boolean(verdict->ui_open[i])
 					  : json_null()));
@@ -108,7 +81,7 @@ transitions_to_json(const struct counters *counters, clock_ms_t now)
 		const struct transition *at =
 		    &counters->last[(counters->transitions - 1 - i) % TRANSITIONS_KEPT];
 
-		append_json(list,
+		json_array_append_new(list,
 		    json_pack("{s:I, s:I, s:s, s:s}", "at", (json_int_t)at->second,
 			"ago_ms", (json_int_t)(now - at->at), "role",
 			role_name(at->role), "reason", reason_name(at->reason)));
@@ -127,9 +100,9 @@ roles_to_json(const struct config *config)
 		return json_null();
 	list = json_array();
 	if (self->roles & NODE_CONTROLLER)
-		append_json(list, json_string("controller"));
+		json_array_append_new(list, json_string("controller"));
 	if (self->roles & NODE_PROXY)
-		append_json(list, json_string("proxy"));
+		json_array_append_new(list, json_string("proxy"));
 	return list;
 }
 
@@ -193,35 +166,41 @@ status_json_make(const struct status *from)
 	const struct counters *counters = from->counters;
 	const json_t *facts = node_state_get(from->node, config);
 	clock_ms_t now = clock_now();
-	struct text explanation = {0};
-	json_t *status;
+	AUTO(text) explanation = {0};
+	json_t *all = json_object();
 
 	verdict_explain(&explanation, verdict);
-	status = json_pack(
-	    "{s:i, s:s, s:s, s:o, s:s, s:b, s:s, s:I, s:I, s:o, s:o, s:o, "
-	    "s:o, s:o, s:o, s:o, s:o, s:o, s:s, s:i, s:I, s:o, s:i}",
-	    "schema", STATUS_SCHEMA, "role", role_name(verdict->role), "reason",
-	    reason_name(verdict->reason), "explanation",
-	    text_or_null(text_string(&explanation)), "claim", role_name(verdict->claim),
-	    "shown", verdict->shown, "source", source_name(verdict->source), "age_ms",
-	    (json_int_t)(now - verdict->at), "since_ms",
-	    (json_int_t)(now - counters->since), "node", text_or_null(config->name),
-	    "address", address_or_null(&config->address), "roles",
-	    roles_to_json(config), "checksum", text_or_null(config->cluster.checksum),
-	    "quorum", quorum_to_json(config, verdict), "peers",
-	    peers_to_json(config, verdict, now), "ui", ui_to_json(config, verdict),
-	    "web_ui", web_ui_to_json(config, verdict), "counters",
-	    counters_to_json(verdict, counters), "version", CMONHA_VERSION, "pid",
-	    (int)getpid(), "uptime_ms", (json_int_t)(now - counters->started),
-	    "transitions", transitions_to_json(counters, now), "asked_port",
-	    former_asked_port(&config->former, &config->cluster));
-	if (json_object_update_missing(status, (json_t *)facts) < 0 ||
-	    json_object_set_new(status, "problems",
-		problems_to_json(config, verdict, facts, text_string(&explanation))) <
-		0)
-		log_fatal(EX_SOFTWARE, "cannot format the status");
-	text_free(&explanation);
-	return status;
+	member_set_integer(all, "schema", STATUS_SCHEMA);
+	member_set_string(all, "role", role_name(verdict->role));
+	member_set_string(all, "reason", reason_name(verdict->reason));
+	member_set_string(all, "explanation", explanation.data);
+	member_set_string(all, "claim", role_name(verdict->claim));
+	member_set_bool(all, "shown", verdict->shown);
+	member_set_string(all, "source", source_name(verdict->source));
+	member_set_integer(all, "age_ms", now - verdict->at);
+	member_set_integer(all, "since_ms", now - counters->since);
+	member_set_string(all, "node", *config->name ? config->name : NULL);
+	member_set_string(all, "address",
+	    config->address.family != AF_UNSPEC ? ADDRESS_TEXT(&config->address)
+						: NULL);
+	json_object_set_new(all, "roles", roles_to_json(config));
+	member_set_string(all, "checksum",
+	    *config->cluster.checksum ? config->cluster.checksum : NULL);
+	json_object_set_new(all, "quorum", quorum_to_json(config, verdict));
+	json_object_set_new(all, "peers", peers_to_json(config, verdict, now));
+	json_object_set_new(all, "ui", ui_to_json(config, verdict));
+	json_object_set_new(all, "web_ui", web_ui_to_json(config, verdict));
+	json_object_set_new(all, "counters", counters_to_json(verdict, counters));
+	member_set_string(all, "version", CMONHA_VERSION);
+	member_set_integer(all, "pid", getpid());
+	member_set_integer(all, "uptime_ms", now - counters->started);
+	json_object_set_new(all, "transitions", transitions_to_json(counters, now));
+	member_set_integer(
+	    all, "asked_port", former_asked_port(&config->former, &config->cluster));
+	json_object_update_missing(all, (json_t *)facts);
+	json_object_set_new(all, "problems",
+	    problems_to_json(config, verdict, facts, explanation.data));
+	return all;
 }
 
 void

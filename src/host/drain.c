@@ -1,6 +1,5 @@
 #include "host/drain.h"
 
-#include <stdlib.h>
 #include <time.h>
 
 #include "base/clock.h"
@@ -10,14 +9,9 @@
 json_t *
 drain_read(const char *root)
 {
-	char *line = file_read_line(root, DRAIN_FILE, FILE_LIMIT);
-	json_t *drain = line ? json_loads(line, 0, NULL) : NULL;
+	json_auto_t *drain = members_read(BELOW(root, DRAIN_FILE));
 
-	free(line);
-	if (json_integer_value(member(drain, "until")) > time(NULL))
-		return drain;
-	json_decref(drain);
-	return NULL;
+	return member_integer(drain, "until") > time(NULL) ? json_incref(drain) : NULL;
 }
 
 bool
@@ -30,35 +24,17 @@ drain_is_on(const char *root)
 	return is_on;
 }
 
-static json_t *
-make_printable(const char *string)
-{
-	char *copy = format_string("%.*s", DRAIN_TEXT_MAX, string);
-	json_t *value;
-
-	text_make_printable(copy);
-	value = json_string(copy);
-	free(copy);
-	return value;
-}
-
 int
 drain_begin(const char *root, const char *reason, const char *author, int64_t seconds)
 {
+	AUTO_FREE char *why = format_string("%.*s", DRAIN_TEXT_MAX, reason);
+	AUTO_FREE char *who = format_string("%.*s", DRAIN_TEXT_MAX, author);
 	json_int_t now = time(NULL);
-	json_t *drain =
-	    json_pack("{s:o, s:o, s:I, s:I}", "reason", make_printable(reason),
-		"author", make_printable(author), "since", now, "until", now + seconds);
-	char *path = format_string("%s" DRAIN_FILE, root);
-	struct text content = {0};
-	int result;
+	json_auto_t *drain = json_pack("{s:s, s:s, s:I, s:I}", "reason",
+	    text_make_printable(why), "author", text_make_printable(who), "since", now,
+	    "until", now + seconds);
 
-	members_print(&content, drain, JSON_COMPACT);
-	result = file_replace(path, &content, 0644);
-	text_free(&content);
-	free(path);
-	json_decref(drain);
-	return result;
+	return members_write(BELOW(root, DRAIN_FILE), drain);
 }
 
 char *
@@ -67,6 +43,8 @@ drain_describe(const json_t *drain)
 	const char *reason = member_string(drain, "reason");
 	char end[CLOCK_STAMP_MAX];
 
+	if (!json_is_object(drain))
+		return NULL;
 	return format_string("by %s until %s%s%s", member_string(drain, "author"),
 	    clock_format(json_integer_value(member(drain, "until")), end),
 	    *reason ? ": " : "", reason);

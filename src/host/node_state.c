@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/statvfs.h>
-#include <sysexits.h>
 #include <time.h>
 
 #include "base/file.h"
@@ -58,29 +57,22 @@ find_vips(const struct config *config)
 static json_t *
 find_edited(const char *root, json_t *problems)
 {
-	char *edited = format_string("%s" CLUSTER_FILE, root);
-	char *applied = format_string("%s" CLUSTER_FILE_APPLIED, root);
-	struct text first = {0}, second = {0};
-	json_t *differs = NULL;
+	AUTO(text) edited = {0}, applied = {0};
 
-	if (file_read(edited, FILE_LIMIT, &first) < 0)
-		goto out;
-	if (file_read(applied, FILE_LIMIT, &second) == 0)
-		differs = json_boolean(!text_equal(&first, &second));
-	else if (errno == ENOENT)
-		finding_add(problems, "never-applied", NULL,
-		    "the cluster file was never applied on this node, which therefore "
-		    "shows no web UI");
-	if (json_is_true(differs))
-		finding_add(problems, "not-applied", NULL,
-		    "the cluster file was edited, and what is in force is the one "
-		    "before");
-out:
-	text_free(&first);
-	text_free(&second);
-	free(edited);
-	free(applied);
-	return differs;
+	if (file_read_below(root, CLUSTER_FILE, &edited) < 0)
+		return NULL;
+	if (file_read_below(root, CLUSTER_FILE_APPLIED, &applied) < 0) {
+		if (errno == ENOENT)
+			finding_add(problems, "never-applied", NULL,
+			    "the cluster file was never applied on this node, which "
+			    "therefore shows no web UI");
+		return NULL;
+	}
+	if (text_equal(&edited, &applied))
+		return json_false();
+	finding_add(problems, "not-applied", NULL,
+	    "the cluster file was edited, and what is in force is the one before");
+	return json_true();
 }
 
 /* The watcher's problems, and that there is no report though there was one. */
@@ -91,7 +83,7 @@ find_report(const char *root, json_t *problems)
 	json_t *problem;
 	size_t i;
 
-	/* Each is a finding, or the sentence of one. */
+	/* The watcher of an earlier version writes bare sentences. */
 	json_array_foreach (member(report, "problems"), i, problem)
 		if (json_is_string(problem))
 			finding_add(
@@ -108,20 +100,14 @@ find_report(const char *root, json_t *problems)
 
 /* Files stay as they were then: what was found last, and an apply that fails. */
 static void
-check_room(const char *root, json_t *problems)
+check_room(const char *root, const char *directory, json_t *problems)
 {
-	static const char *const directories[] = {RUNTIME_DIRECTORY, STATE_DIRECTORY};
 	struct statvfs room;
 
-	for (size_t i = 0; i < 2; i++) {
-		char *path = format_string("%s%s", root, directories[i]);
-
-		if (statvfs(path, &room) == 0 &&
-		    room.f_bfree * room.f_frsize < ROOM_BYTES)
-			finding_add(problems, "full", NULL,
-			    "there is less than 1 MB of space for %s", directories[i]);
-		free(path);
-	}
+	if (statvfs(BELOW(root, directory), &room) == 0 &&
+	    room.f_bfree * room.f_frsize < ROOM_BYTES)
+		finding_add(problems, "full", NULL,
+		    "there is less than 1 MB of space for %s", directory);
 }
 
 /*
@@ -170,15 +156,15 @@ node_state_get(struct node_state *state, const struct config *config)
 	    "edited", find_edited(state->root, problems));
 	json_array_foreach (member(report, "haproxy.servers"), i, server)
 		check_server(server, problems);
-	check_room(state->root, problems);
+	check_room(state->root, RUNTIME_DIRECTORY, problems);
+	check_room(state->root, STATE_DIRECTORY, problems);
 	if (self)
 		ports_find_foreign(&config->cluster, self, &config->users, problems);
 	json_object_del(report, "pid");
 	json_object_del(report, "installed");
 	json_object_update(facts, report);
 	json_decref(report);
-	if (!facts || json_object_set_new(facts, "problems", problems) < 0)
-		log_fatal(EX_OSERR, "out of memory");
+	json_object_set_new(facts, "problems", problems);
 	json_decref(state->facts);
 	state->facts = facts;
 	state->expires = now + NODE_STATE_LIFE_MS;

@@ -14,6 +14,7 @@
 #include "base/haproxy_socket.h"
 #include "base/listener.h"
 #include "base/loaded.h"
+#include "base/member.h"
 #include "base/paths.h"
 #include "base/process.h"
 #include "base/value.h"
@@ -43,29 +44,13 @@ static const struct unit {
     {"cmonha-ui-watch.service", "cmonha-ui-watch", NULL, NULL, NULL},
 };
 
-static bool
-get_status(
-    const char *root, const char *directory, const char *name, struct stat *status)
-{
-	char *path = format_string("%s%s%s", root, directory, name);
-	bool found = stat(path, status) == 0;
-	int error = errno;
-
-	free(path);
-	errno = error;
-	return found;
-}
-
 /* NULL if it has none. */
 static const char *
 find_pid_file(const char *root, const struct unit *unit)
 {
-	struct stat status;
-
-	if (unit->old_pid_file && !get_status(root, "", unit->pid_file, &status) &&
-	    errno == ENOENT && get_status(root, "", unit->old_pid_file, &status))
-		return unit->old_pid_file;
-	return unit->pid_file;
+	return unit->old_pid_file && !file_exists(BELOW(root, unit->pid_file))
+		   ? unit->old_pid_file
+		   : unit->pid_file;
 }
 
 /*
@@ -76,17 +61,10 @@ find_pid_file(const char *root, const struct unit *unit)
 static bool
 is_running(const char *root, pid_t pid, const char *program)
 {
-	char *path, *name;
-	bool same;
+	AUTO_FREE char *name =
+	    file_read_line(root, PATH("/proc/%d/comm", pid), LINE_MAX_BYTES);
 
-	if (kill(pid, 0) < 0 && errno == ESRCH)
-		return false;
-	path = format_string("/proc/%d/comm", (int)pid);
-	name = file_read_line(root, path, LINE_MAX_BYTES);
-	same = !name || strcmp(name, program) == 0;
-	free(name);
-	free(path);
-	return same;
+	return (kill(pid, 0) == 0 || errno != ESRCH) && (!name || streq(name, program));
 }
 
 /* 0 if it does not run, -1 if that cannot be found out. */
@@ -99,18 +77,6 @@ find_process(const char *root, const struct unit *unit, const json_t *report)
 			: (pid_t)json_integer_value(json_object_get(report, "pid"));
 
 	return pid > 0 && !is_running(root, pid, unit->program) ? 0 : pid;
-}
-
-/* Whether it starts at boot: `systemctl enable` makes a link. */
-static bool
-is_enabled(const char *root, const char *unit)
-{
-	char *link = format_string("%s" WANTS "/%s", root, unit);
-	struct stat status;
-	bool enabled = lstat(link, &status) == 0;
-
-	free(link);
-	return enabled;
 }
 
 static int64_t
@@ -132,25 +98,20 @@ nanoseconds_of(clockid_t clock)
 static int64_t
 find_start(const char *root, pid_t pid)
 {
-	char *path = format_string("/proc/%d/stat", (int)pid);
-	char *line = file_read_line(root, path, LINE_MAX_BYTES);
+	AUTO_FREE char *line =
+	    file_read_line(root, PATH("/proc/%d/stat", pid), LINE_MAX_BYTES);
 	/* The name before it may have blanks and brackets: field 2. */
-	char *field = line ? strrchr(line, ')') : NULL;
-	int64_t ticks = -1;
+	const char *fields = line ? strrchr(line, ')') : NULL;
+	int number = 2;
+	int64_t ticks;
 
-	for (int i = 2; field && i < STARTTIME; i++)
-		field = strchr(field + 1, ' ');
-	if (field) {
-		field++;
-		field[strcspn(field, " ")] = '\0';
-		value_number(field, 0, INT64_MAX / NS_PER_S, &ticks);
-	}
-	free(line);
-	free(path);
-	if (ticks < 0)
-		return 0;
-	return nanoseconds_of(CLOCK_REALTIME) - nanoseconds_of(CLOCK_BOOTTIME) +
-	       ticks * (NS_PER_S / sysconf(_SC_CLK_TCK));
+	FOR_EACH_WORD (field, fields ? fields : "", " ")
+		if (number++ == STARTTIME &&
+		    !value_number(field, 0, INT64_MAX / NS_PER_S, &ticks))
+			return nanoseconds_of(CLOCK_REALTIME) -
+			       nanoseconds_of(CLOCK_BOOTTIME) +
+			       ticks * (NS_PER_S / sysconf(_SC_CLK_TCK));
+	return 0;
 }
 
 /*
@@ -167,11 +128,12 @@ is_outdated(const char *root, const struct unit *unit, pid_t pid)
 	int64_t loaded = find_start(root, pid), written = 0;
 	struct stat file;
 
-	if (get_status(root, "", find_pid_file(root, unit), &file))
+	if (stat(BELOW(root, find_pid_file(root, unit)), &file) == 0)
 		written = nanoseconds(file.st_mtim);
 	if (written > loaded && written <= nanoseconds_of(CLOCK_REALTIME))
 		loaded = written;
-	return loaded && get_status(root, PROGRAMS "/", unit->program, &file) &&
+	return loaded &&
+	       stat(PATH("%s" PROGRAMS "/%s", root, unit->program), &file) == 0 &&
 	       nanoseconds(file.st_ctim) > loaded;
 }
 
@@ -182,19 +144,15 @@ is_outdated(const char *root, const struct unit *unit, pid_t pid)
 static char *
 find_replaced(const char *root, const struct unit *unit, pid_t pid)
 {
-	char *path = format_string("%s/proc/%d/maps", root, (int)pid), *replaced = NULL;
-	struct text maps = {0};
+	AUTO(text) maps = {0};
 
 	if (pid <= 0 || !unit->verb)
-		goto out;
-	if (file_read(path, FILE_LIMIT, &maps) == 0)
-		replaced = loaded_find_replaced(&maps);
-	else if (is_outdated(root, unit, pid))
-		replaced = format_string(PROGRAMS "/%s", unit->program);
-out:
-	text_free(&maps);
-	free(path);
-	return replaced;
+		return NULL;
+	if (file_read_below(root, PATH("/proc/%d/maps", pid), &maps) == 0)
+		return loaded_find_replaced(&maps);
+	return is_outdated(root, unit, pid)
+		   ? format_string(PROGRAMS "/%s", unit->program)
+		   : NULL;
 }
 
 static char *
@@ -224,36 +182,25 @@ unit_describe_outdated(const char *root, const char *name)
 static bool
 lacks_raw_sockets(const char *root, int pid)
 {
-	char *name = format_string("/proc/%d/status", pid);
-	struct text status = {0};
-	const char *line;
-	bool lacks;
+	AUTO(text) status = {0};
+	const char *bits;
 
-	file_read_below(root, name, &status);
-	line = strstr(text_string(&status), "\nCapEff:");
-	lacks = line && !(strtoull(strchr(line, ':') + 1, NULL, 16) >> CAP_NET_RAW & 1);
-	text_free(&status);
-	free(name);
-	return lacks;
+	file_read_below(root, PATH("/proc/%d/status", pid), &status);
+	bits = text_find_directive(&status, "CapEff:");
+	return bits && !(strtoull(bits, NULL, 16) >> CAP_NET_RAW & 1);
 }
 
 bool
 units_watcher_is_outdated(const char *root)
 {
-	json_t *report = watch_report_read(root);
-	int pid = (int)json_integer_value(json_object_get(report, "pid"));
-	char *path = format_string("%s/proc/%d/maps", root, pid), *replaced;
-	struct text maps = {0};
-	bool outdated;
+	json_auto_t *report = watch_report_read(root);
+	int pid = (int)member_integer(report, "pid");
+	AUTO_FREE char *replaced = NULL;
+	AUTO(text) maps = {0};
 
-	file_read(path, FILE_LIMIT, &maps);
+	file_read_below(root, PATH("/proc/%d/maps", pid), &maps);
 	replaced = loaded_find_replaced(&maps);
-	outdated = pid && (replaced || !maps.length || lacks_raw_sockets(root, pid));
-	json_decref(report);
-	text_free(&maps);
-	free(replaced);
-	free(path);
-	return outdated;
+	return pid && (replaced || !maps.length || lacks_raw_sockets(root, pid));
 }
 
 void
@@ -272,15 +219,12 @@ units_find_outdated(const char *root, json_t *findings)
 static json_t *
 find_enabled(const char *root, const char *name, bool running, json_t *findings)
 {
-	bool enabled = is_enabled(root, name);
-	char *remedy;
+	AUTO_FREE char *remedy = format_string("run \"systemctl enable %s\"", name);
+	bool enabled = file_has_entry(PATH("%s" WANTS "/%s", root, name));
 
-	if (running && !enabled) {
-		remedy = format_string("run \"systemctl enable %s\"", name);
+	if (running && !enabled)
 		finding_add(
 		    findings, "disabled", remedy, "%s does not start at boot", name);
-		free(remedy);
-	}
 	return json_boolean(enabled);
 }
 
@@ -289,7 +233,7 @@ find_unit(
     const char *root, const struct unit *unit, const json_t *report, json_t *findings)
 {
 	pid_t pid = find_process(root, unit, report);
-	char *outdated = describe_outdated(root, unit, pid);
+	AUTO_FREE char *outdated = describe_outdated(root, unit, pid);
 	json_t *installed =
 	    json_object_get(json_object_get(report, "installed"), unit->program);
 	json_t *version =
@@ -300,7 +244,6 @@ find_unit(
 	/* keepalived does not tell; what is not outdated is what is installed. */
 	if (!version && pid > 0 && !outdated)
 		version = installed;
-	free(outdated);
 	return json_pack("{s:o?, s:o, s:o, s:O?, s:O?}", "running",
 	    pid < 0 ? NULL : json_boolean(pid), "enabled",
 	    find_enabled(root, unit->name, pid != 0, findings), "outdated",
@@ -312,9 +255,8 @@ find_unit(
 static json_t *
 find_leader_unit(const char *root, const struct cluster *cluster, json_t *findings)
 {
-	bool running;
+	bool running = listener_is_there(&address_loopback, cluster->leader_port);
 
-	running = listener_is_there(&address_loopback, cluster->leader_port);
 	return json_pack("{s:b, s:o, s:n, s:n, s:n}", "running", running, "enabled",
 	    find_enabled(root, LEADER_UNIT, running, findings), "outdated", "version",
 	    "installed");

@@ -3,6 +3,7 @@
 #include <time.h>
 
 #include "base/file.h"
+#include "base/member.h"
 
 static json_t *
 unknown(const char *why, json_int_t pid)
@@ -12,44 +13,25 @@ unknown(const char *why, json_int_t pid)
 	    "installed", "haproxy", "keepalived", "problems", "pid", pid);
 }
 
-/* NULL if there is none, or a watcher of another version wrote it. */
-static json_t *
-read_file(const char *root)
-{
-	struct text content = {0};
-	json_t *report = NULL;
-
-	if (file_read_below(root, WATCH_REPORT_FILE, &content) == 0)
-		report = json_loadb(text_string(&content), content.length, 0, NULL);
-	if (json_integer_value(json_object_get(report, "version")) !=
-	    WATCH_REPORT_VERSION) {
-		json_decref(report);
-		report = NULL;
-	}
-	text_free(&content);
-	return report;
-}
-
 json_t *
 watch_report_read(const char *root)
 {
-	json_t *report = read_file(root), *vrrp = json_object_get(report, "vrrp");
+	json_auto_t *report = members_read(BELOW(root, WATCH_REPORT_FILE));
+	json_t *vrrp = json_object_get(report, "vrrp");
 	json_int_t since = json_integer_value(json_object_get(vrrp, "since"));
 	json_int_t pid = json_integer_value(json_object_get(report, "pid"));
 	json_int_t now = time(NULL);
 	json_int_t age = now - json_integer_value(json_object_get(report, "updated"));
 
-	if (!report)
+	if (member_integer(report, "version") != WATCH_REPORT_VERSION)
 		return unknown("absent", 0);
 	/* The clock may have been set back a little. */
-	if (age > WATCH_REPORT_LIFE || age < -WATCH_REPORT_LIFE) {
-		json_decref(report);
+	if (age > WATCH_REPORT_LIFE || age < -WATCH_REPORT_LIFE)
 		return unknown("stale", pid);
-	}
 	json_object_set_new(report, "watch", json_string("current"));
 	json_object_set_new(vrrp, "since_ms",
 	    since && since <= now ? json_integer((now - since) * 1000) : json_null());
 	json_object_del(report, "version");
 	json_object_del(report, "updated");
-	return report;
+	return json_incref(report);
 }

@@ -25,7 +25,7 @@
  *	          servers: [{backend, name, state, since_ms, sessions, reason}]}
  *	leader    {name, since, before}, see watch/leadership.h; may be absent
  *	installed {haproxy, keepalived}: their versions
- *	problems  [text]
+ *	problems  of cluster/finding.h
  *	pid       of the watcher; 0: there is no report
  *
  * Unless it is current, the state is "unknown", the rest null or empty.

@@ -101,11 +101,9 @@ render(struct text *page, const char *template, json_t *variables)
 {
 	const struct text source = {
 	    .data = (char *)template, .length = strlen(template)};
-	struct problems problems = {0};
 
 	/* The one error that is possible, a page that is too large, cuts it. */
-	template_render(&source, variables, page, &problems);
-	problems_free(&problems);
+	template_render(&source, variables, page, NULL);
 }
 
 void

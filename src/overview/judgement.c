@@ -66,14 +66,13 @@ judge_vips(
 {
 	json_t *vips = json_array();
 
-	for (size_t i = 0; i < cluster->vips.count; i++) {
+	FOR_EACH_IN (prefix, &cluster->vips) {
+		const char *vip = ADDRESS_TEXT(&prefix->address);
 		struct text holders = {0};
-		char vip[ADDRESS_TEXT_MAX];
 		size_t count = 0;
 
-		address_format(&cluster->vips.at[i].address, vip);
 		for (size_t j = 0; j < cluster->node_count; j++)
-			if (view_has_vip(answers[j].status, vip))
+			if (view_has_vip(answers[j].status, &prefix->address))
 				text_addf(&holders, "%s%s", count++ ? ", " : "",
 				    cluster->nodes[j].name);
 		if (count == 0)

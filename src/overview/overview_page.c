@@ -1,14 +1,13 @@
+#include <ctype.h>
+
 #include "base/member.h"
 #include "cluster/finding.h"
-#include "overview/page.h"
-
-#include <ctype.h>
-#include <stdlib.h>
-
 #include "host/drain.h"
 #include "overview/html.h"
+#include "overview/page.h"
 #include "overview/timeline.h"
 #include "overview/view.h"
+#include "plan/vip.h"
 
 #define TIME "<time datetime=\"{{machine}}\">{{people}}</time>"
 
@@ -45,26 +44,13 @@ static const char body[] =
 	HTML_CELL("Node", "{{node}}") HTML_CELL("New state", "{{text}}"))
     "{{/events}}" HTML_TABLE_END "{{/changed}}"
     "{{/judged}}</main>\n<footer>\n<nav aria-label=\"Links\">\n<ul>\n"
-    "{{#forwards}}<li><a href=\"{{scheme}}://{{vip}}:{{port}}/\">ClusterControl, port {{port}}</a></li>\n"
+    "{{#forwards}}<li><a href=\"{{url}}\">ClusterControl, port {{port}}</a></li>\n"
     "{{/forwards}}<li><a href=\"/haproxy\">HAProxy's statistics</a></li>\n"
     "{{#refresh}}<li><a href=\"/still\">Do not reload</a></li>\n{{/refresh}}"
     "{{^refresh}}<li><a href=\"/\">Reload automatically</a></li>\n{{/refresh}}"
     "</ul>\n</nav>\n<p>As seen by {{viewer}} at " TIME ". In a shell: "
     "<code>cmonha-ui status --cluster --watch</code></p>\n</footer>\n";
 /* clang-format on */
-
-/* Names with commas between them. */
-struct names {
-	struct text text;
-	int count;
-};
-
-static void
-add_name(struct names *names, const json_t *node)
-{
-	text_addf(&names->text, "%s%s", names->count++ ? ", " : "",
-	    member_string(node, "name"));
-}
 
 /* Whether users are sent to every node that works: also to those of a pool. */
 static bool
@@ -83,39 +69,32 @@ has_no_leader(const struct cluster *cluster, const json_t *judged)
 static json_t *
 make_state(const struct cluster *cluster, const json_t *judged, bool any)
 {
-	struct names shown = {0}, claims = {0};
-	json_t *node, *state;
-	size_t i;
+	AUTO(text) shown = {0}, claims = {0};
+	int leaders = 0, claimants = 0;
 
-	json_array_foreach (json_object_get(judged, "nodes"), i, node) {
-		const json_t *status = json_object_get(node, "status");
-
-		if (view_has_data(status))
-			add_name(&shown, node);
-		if (view_claims_to_lead(status))
-			add_name(&claims, node);
-	}
 	if (cluster->node_count == 0)
-		state = json_string("This node has no usable cluster file");
-	else if (!judged)
-		state = json_string("Querying the nodes");
-	else if (any && shown.count > 0)
-		state = json_sprintf("Users may be sent to %s", shown.text.data);
-	else if (any)
-		state = json_string("No web UI is shown");
-	else if (shown.count > 1)
-		state = json_sprintf(
-		    "%d nodes are leaders: %s", shown.count, shown.text.data);
-	else if (shown.count == 1)
-		state = json_sprintf("%s is the leader", shown.text.data);
-	else if (claims.count > 1)
-		state = json_sprintf(
-		    "%d controllers claim to lead: %s", claims.count, claims.text.data);
-	else
-		state = json_string("There is no leader");
-	text_free(&shown.text);
-	text_free(&claims.text);
-	return state;
+		return json_string("This node has no usable cluster file");
+	if (!judged)
+		return json_string("Querying the nodes");
+	FOR_EACH_ITEM (node, member(judged, "nodes"))
+		if (view_has_data(member(node, "status"))) {
+			text_add_item(&shown, member_string(node, "name"));
+			leaders++;
+		} else if (view_claims_to_lead(member(node, "status"))) {
+			text_add_item(&claims, member_string(node, "name"));
+			claimants++;
+		}
+	if (any)
+		return leaders ? json_sprintf("Users may be sent to %s", shown.data)
+			       : json_string("No web UI is shown");
+	if (leaders > 1)
+		return json_sprintf("%d nodes are leaders: %s", leaders, shown.data);
+	if (leaders == 1)
+		return json_sprintf("%s is the leader", shown.data);
+	if (claimants > 1)
+		return json_sprintf(
+		    "%d controllers claim to lead: %s", claimants, claims.data);
+	return json_string("There is no leader");
 }
 
 /* The class of the style for a severity. */
@@ -169,29 +148,21 @@ find_role(const struct node *node, const json_t *status, const char **class)
 static json_t *
 make_node(const struct node *node, const json_t *report, int64_t second)
 {
-	const json_t *status = json_object_get(report, "status");
-	json_int_t since = json_integer_value(json_object_get(status, "since_ms"));
-	char address[ADDRESS_TEXT_MAX];
-	const char *class, *role;
-	char *drain = drain_describe(member(status, "drain"));
-	json_t *made;
+	const json_t *status =
+	    json_is_object(member(report, "status")) ? member(report, "status") : NULL;
+	json_int_t since = member_integer(status, "since_ms");
+	AUTO_FREE char *drain = drain_describe(member(status, "drain"));
+	json_t *made = view_make_row(status);
+	const char *class;
 
-	if (!json_is_object(status))
-		status = NULL;
-	made = view_make_row(status);
-	role = find_role(node, status, &class);
-	json_object_set_new(made, "role", json_string(role));
-	json_object_set_new(made, "class", json_string(class));
-	json_object_set_new(made, "name", json_string(node->name));
-	json_object_set_new(
-	    made, "address", json_string(address_format(&node->address, address)));
-	json_object_set_new(made, "leads", json_boolean(view_has_data(status)));
+	member_set_string(made, "role", find_role(node, status, &class));
+	member_set_string(made, "class", class);
+	member_set_string(made, "name", node->name);
+	member_set_string(made, "address", ADDRESS_TEXT(&node->address));
+	member_set_string(made, "drain", drain);
+	member_set_bool(made, "leads", view_has_data(status));
 	if (!status)
-		json_object_set_new(
-		    made, "explanation", json_copy(json_object_get(report, "fault")));
-	json_object_set_new(made, "drain",
-	    json_string(json_is_object(member(status, "drain")) ? drain : ""));
-	free(drain);
+		member_set_string(made, "explanation", member_string(report, "fault"));
 	timeline_set_time(made, second - since / 1000, since);
 	return made;
 }
@@ -200,15 +171,14 @@ static json_t *
 make_forwards(const struct cluster *cluster)
 {
 	json_t *forwards = json_array();
+	char url[VIP_URL_MAX];
 
-	for (size_t i = 0; i < cluster->forwards.count && cluster->vips.count > 0;
-	     i++) {
-		const struct forward *forward = &cluster->forwards.at[i];
-
-		json_array_append_new(forwards,
-		    json_pack("{s:s, s:i}", "scheme", forward->http ? "http" : "https",
-			"port", forward->listen));
-	}
+	FOR_EACH_IN (forward, &cluster->forwards)
+		if (cluster->vips.count)
+			json_array_append_new(forwards,
+			    json_pack("{s:i, s:s}", "port", forward->listen, "url",
+				vip_url(&cluster->vips.at[0].address, forward,
+				    *cluster->certificate, url)));
 	return forwards;
 }
 
@@ -220,9 +190,9 @@ page_add_overview(struct text *page, const struct cluster *cluster,
 	bool any = has_no_leader(cluster, judged);
 	json_t *state = make_state(cluster, judged, any),
 	       *events = timeline_make(judged);
-	json_t *nodes = json_array(), *variables, *node;
-	char vip[ADDRESS_TEXT_MAX];
-	size_t i, answering = 0;
+	json_t *nodes = json_array(), *all = json_object(), *node;
+	int answering = 0;
+	size_t i;
 
 	json_array_foreach (json_object_get(judged, "nodes"), i, node) {
 		answering += json_is_object(json_object_get(node, "status"));
@@ -230,22 +200,26 @@ page_add_overview(struct text *page, const struct cluster *cluster,
 			json_array_append_new(
 			    nodes, make_node(&cluster->nodes[i], node, view->second));
 	}
-	variables = json_pack(
-	    "{s:o, s:o, s:o, s:o*, s:o*, s:o, s:o, s:s, s:s, s:s, s:s, "
-	    "s:i, s:i, s:i, s:i, s:b, s:b, s:b}",
-	    "title",
+	json_object_set_new(all, "title",
 	    problems ? json_sprintf("%s (%d problem%s)", json_string_value(state),
 			   problems, problems > 1 ? "s" : "")
-		     : json_copy(state),
-	    "state", state, "nodes", nodes, "vips",
-	    json_deep_copy(member(judged, "vips")), "problems", make_problems(judged),
-	    "events", events, "forwards", make_forwards(cluster), "class",
-	    class_of(judged), "viewer", view->node, "verb", any ? "been shown" : "led",
-	    "vip", address_format_url(&cluster->vips.at[0].address, vip), "refresh",
-	    view->refresh, "problem_count", problems, "node_count",
-	    (int)cluster->node_count, "answering", (int)answering, "silent",
-	    answering != cluster->node_count, "changed", json_array_size(events) != 0,
-	    "judged", judged && cluster->node_count > 0);
-	timeline_set_time(variables, view->second, 0);
-	html_add_page(page, body, variables);
+		     : json_copy(state));
+	json_object_set_new(all, "state", state);
+	json_object_set_new(all, "nodes", nodes);
+	json_object_set_new(all, "vips", json_deep_copy(member(judged, "vips")));
+	json_object_set_new(all, "problems", make_problems(judged));
+	json_object_set_new(all, "events", events);
+	json_object_set_new(all, "forwards", make_forwards(cluster));
+	member_set_string(all, "class", class_of(judged));
+	member_set_string(all, "viewer", view->node);
+	member_set_string(all, "verb", any ? "been shown" : "led");
+	member_set_integer(all, "refresh", view->refresh);
+	member_set_integer(all, "problem_count", problems);
+	member_set_integer(all, "node_count", (int)cluster->node_count);
+	member_set_integer(all, "answering", answering);
+	member_set_bool(all, "silent", answering != (int)cluster->node_count);
+	member_set_bool(all, "changed", json_array_size(events));
+	member_set_bool(all, "judged", judged && cluster->node_count > 0);
+	timeline_set_time(all, view->second, 0);
+	html_add_page(page, body, all);
 }

@@ -101,3 +101,8 @@ query_free(struct answer answers[static NODES_MAX])
 		answers[i].status = NULL;
 	}
 }
+
+void query_release(struct answer (*answers)[NODES_MAX])
+{
+	query_free(*answers);
+}

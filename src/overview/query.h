@@ -32,4 +32,10 @@ void query_path(const struct cluster *cluster, const char *path, int millisecond
     int stop, struct answer answers[static NODES_MAX]);
 void query_free(struct answer answers[static NODES_MAX]);
 
+/* Declares answers that are freed with their block. */
+#define AUTO_ANSWERS(name)                                                             \
+	__attribute__((cleanup(query_release))) struct answer name[NODES_MAX] = {{0}}
+
+void query_release(struct answer (*answers)[NODES_MAX]);
+
 #endif

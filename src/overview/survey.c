@@ -1,6 +1,5 @@
 #include "overview/survey.h"
 
-#include <stdlib.h>
 #include <sys/eventfd.h>
 #include <sysexits.h>
 #include <time.h>
@@ -16,15 +15,11 @@
 json_t *
 survey_nodes(const struct survey *survey)
 {
-	struct answer *answers = allocate(NODES_MAX * sizeof(*answers));
-	json_t *judged;
+	AUTO_ANSWERS(answers);
 
 	query_nodes(survey->cluster, survey->cluster->deadline + SURVEY_EXTRA_MS,
 	    survey->stop, answers);
-	judged = judgement_make(survey->cluster, answers);
-	query_free(answers);
-	free(answers);
-	return judged;
+	return judgement_make(survey->cluster, answers);
 }
 
 json_t *

@@ -14,13 +14,10 @@ view_claims_to_lead(const json_t *status)
 }
 
 bool
-view_has_vip(const json_t *status, const char *vip)
+view_has_vip(const json_t *status, const struct address *vip)
 {
-	json_t *item;
-	size_t i;
-
-	json_array_foreach (member(status, "vips"), i, item)
-		if (member_is(item, "address", vip))
+	FOR_EACH_ITEM (item, member(status, "vips"))
+		if (member_is(item, "address", ADDRESS_TEXT(vip)))
 			return member_is_true(item, "here");
 	return false;
 }

@@ -5,6 +5,7 @@
 #ifndef CMONHA_OVERVIEW_VIEW_H
 #define CMONHA_OVERVIEW_VIEW_H
 
+#include "base/address.h"
 #include "base/member.h"
 #include "base/text.h"
 
@@ -20,8 +21,8 @@ bool view_has_data(const json_t *status);
  * it. */
 bool view_claims_to_lead(const json_t *status);
 
-/* Whether it has this virtual IP, in the form of address_format(). */
-bool view_has_vip(const json_t *status, const char *vip);
+/* Whether it has this virtual IP. */
+bool view_has_vip(const json_t *status, const struct address *vip);
 
 /* Whether it has the virtual IP or would take it, and can serve there. */
 bool view_is_healthy_proxy(const json_t *status);

@@ -40,33 +40,25 @@ parse_word(const char *at, const char *end, char *word)
 }
 
 static void
-parse_addresses(char *list, struct cmon_env *result)
+parse_addresses(const char *list, struct cmon_env *result)
 {
-	char *rest;
-
 	result->count = 0;
-	for (char *item = strtok_r(list, ", \t\n", &rest); item;
-	     item = strtok_r(NULL, ", \t\n", &rest)) {
-		size_t length = strlen(item);
-
-		if (result->count == BIND_ADDRESSES_MAX || length >= BIND_ADDRESS_MAX)
-			continue;
-		memcpy(result->addresses[result->count++], item, length + 1);
-	}
+	FOR_EACH_WORD (item, list, ", \t\n")
+		if (result->count < BIND_ADDRESSES_MAX &&
+		    strlen(item) < BIND_ADDRESS_MAX)
+			strcpy(result->addresses[result->count++], item);
 }
 
 static void
-parse_options(char *words, struct cmon_env *result)
+parse_options(const char *words, struct cmon_env *result)
 {
 	const char *before = "";
-	char *rest;
 	bool on;
 
 	/* EXTRA_OPTS="$EXTRA_OPTS …" keeps what was said. */
 	if (!strstr(words, "EXTRA_OPTS"))
 		result->pool = POOL_UNSAID;
-	for (char *word = strtok_r(words, "= \t\n", &rest); word;
-	     word = strtok_r(NULL, "= \t\n", &rest)) {
+	FOR_EACH_WORD (word, words, "= \t\n") {
 		if (strcmp(word, "--pool") == 0)
 			result->pool = POOL_ON;
 		else if (strcmp(before, "--pool") == 0 && !value_bool(word, &on) && !on)
@@ -76,18 +68,17 @@ parse_options(char *words, struct cmon_env *result)
 }
 
 static void
-apply_assignment(const char *name, size_t length, char *value, struct cmon_env *result)
+apply_assignment(const char *assignment, const char *value, struct cmon_env *result)
 {
 	int64_t port;
 
-	if (length == 8 && memcmp(name, "RPC_PORT", 8) == 0) {
-		if (!value_number(value, 1, 65535, &port))
-			result->rpc_port = (int)port;
-	} else if (length == 18 && memcmp(name, "RPC_BIND_ADDRESSES", 18) == 0) {
+	if (starts_with(assignment, "RPC_PORT=") &&
+	    !value_number(value, 1, 65535, &port))
+		result->rpc_port = (int)port;
+	else if (starts_with(assignment, "RPC_BIND_ADDRESSES="))
 		parse_addresses(value, result);
-	} else if (length == 10 && memcmp(name, "EXTRA_OPTS", 10) == 0) {
+	else if (starts_with(assignment, "EXTRA_OPTS="))
 		parse_options(value, result);
-	}
 }
 
 /* At the beginning of a line. Returns the end of what was parsed. */
@@ -110,7 +101,7 @@ parse_statement(const char *at, const char *end, struct cmon_env *result)
 	value_end = parse_word(at + 1, end, value);
 	if (!value_end)
 		return at;
-	apply_assignment(name, (size_t)(at - name), value, result);
+	apply_assignment(name, value, result);
 	return value_end;
 }
 

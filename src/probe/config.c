@@ -2,7 +2,6 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
 #include <unistd.h>
@@ -37,29 +36,16 @@ config_watch(struct config *config, const char *path)
 		log_fatal(EX_SOFTWARE, "%s: too many files to watch", path);
 	file = &config->watched[config->watched_count++];
 	snprintf(file->path, sizeof(file->path), "%s", path);
-	file->exists = stat(file->path, &file->status) == 0;
+	file->stamp = file_stamp(path);
 	return file;
 }
 
 bool
 config_is_outdated(const struct config *config)
 {
-	for (size_t i = 0; i < config->watched_count; i++) {
-		const struct watched_file *file = &config->watched[i];
-		const struct stat *then = &file->status;
-		struct stat now;
-
-		if (stat(file->path, &now) != 0) {
-			if (file->exists)
-				return true;
-			continue;
-		}
-		if (!file->exists || now.st_dev != then->st_dev ||
-		    now.st_ino != then->st_ino || now.st_size != then->st_size ||
-		    now.st_mtim.tv_sec != then->st_mtim.tv_sec ||
-		    now.st_mtim.tv_nsec != then->st_mtim.tv_nsec)
+	FOR_EACH (file, config->watched, config->watched_count)
+		if (file_stamp(file->path) != file->stamp)
 			return true;
-	}
 	return false;
 }
 
@@ -67,11 +53,9 @@ config_is_outdated(const struct config *config)
 static const char *
 watch_default(struct config *config, const char *root, const char *path)
 {
-	char *whole = format_string("%s%s", root, path);
-	const struct watched_file *file = config_watch(config, whole);
+	const struct watched_file *file = config_watch(config, BELOW(root, path));
 
-	free(whole);
-	return file->exists ? file->path : NULL;
+	return file->stamp ? file->path : NULL;
 }
 
 /*
@@ -190,19 +174,16 @@ use_node(struct config *config, const struct node *self, const struct cmon_env *
 static void
 find_web_ui(struct config *config, const char *root, const struct node *self)
 {
-	char *path, *line;
+	AUTO_FREE char *line = NULL;
 
 	if (!cluster_follows(&config->cluster) || !(self->roles & NODE_CONTROLLER))
 		return;
-	path = format_string("%s%s", root, WEB_UI_FILE);
-	config_watch(config, path);
+	watch_default(config, root, WEB_UI_FILE);
 	line = file_read_line(root, WEB_UI_FILE, FILE_LIMIT);
 	config->ui_follows = line && strcmp(line, WEB_UI_FOLLOWS) == 0;
 	if (!config->ui_follows)
 		snprintf(config->ui_reason, sizeof(config->ui_reason), "%s",
 		    line ? line : "\"cmonha-ui apply\" has not looked for it yet");
-	free(line);
-	free(path);
 }
 
 static void
@@ -210,7 +191,7 @@ use_cluster_file(struct config *config, const char *path,
     const struct config_options *options, const struct cmon_env *env)
 {
 	bool in_force = cluster_is_applied(options->root, path);
-	struct problems problems = {.in_force = in_force};
+	AUTO(problems) problems = {.in_force = in_force};
 	const struct node *self;
 	const char *reason;
 
@@ -219,16 +200,12 @@ use_cluster_file(struct config *config, const char *path,
 	if ((in_force && !options->file
 		    ? cluster_read_applied(options->root, &config->cluster, &problems)
 		    : cluster_read(path, &config->cluster, &problems)) < 0) {
-		for (size_t i = 0; i < json_array_size(problems.findings); i++)
-			log_warnx(
-			    "%s", member_string(
-				      json_array_get(problems.findings, i), "text"));
+		FOR_EACH_ITEM (finding, problems.findings)
+			log_warnx("%s", member_string(finding, "text"));
 		set_unusable(config, REASON_NOT_CONFIGURED, "%s", path);
 		set_default_cluster(config);
-		problems_free(&problems);
 		return;
 	}
-	problems_free(&problems);
 	self =
 	    cluster_find_self(&config->cluster, options->node, &config->local, &reason);
 	if (self) {

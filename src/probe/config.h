@@ -8,7 +8,6 @@
 
 #include <limits.h>
 #include <stdbool.h>
-#include <sys/stat.h>
 
 #include "base/network.h"
 #include "cluster/cluster.h"
@@ -47,8 +46,7 @@ struct peer {
 /* A file, as it was when it was read. */
 struct watched_file {
 	char path[PATH_MAX];
-	bool exists;
-	struct stat status;
+	uint64_t stamp; /* see file_stamp() */
 };
 
 struct config {

@@ -40,10 +40,8 @@ probe_create(const struct config *config)
 {
 	struct probe *probe = allocate(sizeof(*probe));
 
-	if (curl_global_init(CURL_GLOBAL_ALL) != 0)
-		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
-	probe->multi = curl_multi_init();
-	if (!probe->multi)
+	if (curl_global_init(CURL_GLOBAL_ALL) != 0 ||
+	    !(probe->multi = curl_multi_init()))
 		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
 	curl_multi_setopt(probe->multi, CURLMOPT_MAXCONNECTS,
 	    (long)(config->own_count + config->peer_count +
@@ -121,20 +119,6 @@ probe_idle(struct probe *probe, clock_ms_t until)
 	probe->woken = false;
 }
 
-/* Whether such a listener is there, see trusted_users.h; if so `detail` has whose. */
-static bool
-is_foreign(const struct probe *probe, const struct address *address, int port,
-    char *detail, size_t size)
-{
-	const struct listener *foreign = trusted_users_find_foreign(
-	    &probe->config->users, &probe->listeners, address, port);
-
-	if (foreign)
-		snprintf(
-		    detail, size, "port %d, user %u", port, (unsigned)foreign->user);
-	return foreign != NULL;
-}
-
 /* One query, at most until the deadline. */
 static struct reply
 query_endpoint(struct probe *probe, const struct endpoint *endpoint, const char *path,
@@ -208,14 +192,16 @@ query_controller(struct probe *probe, clock_ms_t deadline)
 	probe->on_loopback = false;
 	for (i = 0; i < config->own_count && !probe->stopped; i++) {
 		const struct endpoint *own = &config->own[i];
-		clock_ms_t begin;
+		const struct listener *foreign = trusted_users_find_foreign(
+		    &config->users, &probe->listeners, &own->address, own->port);
+		clock_ms_t begin = clock_now();
 
-		if (is_foreign(probe, &own->address, own->port, probe->own_reply.detail,
-			REPLY_DETAIL)) {
+		if (foreign) {
+			snprintf(probe->own_reply.detail, REPLY_DETAIL, FOREIGN_DETAIL,
+			    own->port, foreign->user);
 			probe->own_reply.reason = REASON_FOREIGN_LISTENER;
 			return;
 		}
-		begin = clock_now();
 		probe->pings++;
 		probe->own_reply = query_endpoint(probe, own, RPC_PING, deadline);
 		probe->pings_ms += (unsigned long)(clock_now() - begin);
@@ -250,76 +236,6 @@ query_role(struct probe *probe, clock_ms_t deadline)
 	return SOURCE_S9S;
 }
 
-/*
- * The kernel's table of listeners is used first; a connection is made only if it has
- * none: one per check would fill the log of a web interface that speaks TLS.
- */
-static bool
-port_is_open(const struct probe *probe, const struct address *address, int port,
-    clock_ms_t deadline)
-{
-	int fd;
-
-	if (listeners_accept(&probe->listeners, address, port))
-		return true;
-	fd = network_connect(address, port, deadline);
-	if (fd < 0)
-		return false;
-	close(fd);
-	return true;
-}
-
-static bool
-ui_is_open(
-    const struct probe *probe, const struct forward *forward, clock_ms_t deadline)
-{
-	const struct address *address = &probe->config->address;
-
-	return (forward->found &&
-		   port_is_open(probe, address, UI_TLS_PORT, deadline)) ||
-	       port_is_open(probe, address, forward->port, deadline);
-}
-
-/*
- * Why users cannot use the web interface; REASONS if they can. The last requests count,
- * and new ones begin: the round does not wait for them.
- */
-static enum reason
-check_ui_ports(struct probe *probe, struct verdict *verdict)
-{
-	const struct config *config = probe->config;
-	const struct forward_list *forwards = &config->cluster.forwards;
-	clock_ms_t deadline = clock_now() + UI_CONNECT_MS;
-	enum reason reason = REASONS;
-
-	ui_query(&probe->ui);
-	verdict->ui_known = true;
-	for (size_t i = 0; i < forwards->count; i++) {
-		int port = forwards->at[i].port;
-		const char *fault = ui_fault(&probe->ui, i);
-
-		if ((!forwards->at[i].bytes &&
-			is_foreign(probe, &config->address, port, verdict->detail,
-			    sizeof(verdict->detail))) ||
-		    (forwards->at[i].found &&
-			is_foreign(probe, &config->address, UI_TLS_PORT,
-			    verdict->detail, sizeof(verdict->detail))))
-			return REASON_FOREIGN_LISTENER;
-		verdict->ui_open[i] =
-		    !fault && ui_is_open(probe, &forwards->at[i], deadline);
-		/* The first is named: the next may only have had no time left. */
-		if (verdict->ui_open[i] || reason != REASONS)
-			continue;
-		reason = REASON_UI_DOWN;
-		if (fault)
-			snprintf(verdict->detail, sizeof(verdict->detail), "%s", fault);
-		else
-			snprintf(verdict->detail, sizeof(verdict->detail),
-			    "port %d does not accept connections", port);
-	}
-	return reason;
-}
-
 /* The own controller says leader: may users be sent here? */
 static void
 verify_leader(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
@@ -334,7 +250,7 @@ verify_leader(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 	};
 	struct quorum_result result;
 
-	enum reason fault = check_ui_ports(probe, verdict);
+	enum reason fault = ui_judge(&probe->ui, &probe->listeners, verdict);
 
 	/* Web UIs that follow the leader need its controller alone. */
 	if (fault != REASONS && !cluster_follows(&config->cluster)) {
@@ -361,12 +277,36 @@ verify_leader(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 		const struct peer *other = &config->peers[result.other_leader];
 		char address[ADDRESS_TEXT_MAX];
 
-		snprintf(verdict->detail, sizeof(verdict->detail), "%s, %s",
-		    other->name, address_format(&other->endpoint.address, address));
+		verdict_set_detail(verdict, "%s, %s", other->name,
+		    address_format(&other->endpoint.address, address));
 	} else {
-		snprintf(verdict->detail, sizeof(verdict->detail),
+		verdict_set_detail(verdict,
 		    "%zu of %zu reachable, this node included; %zu required",
 		    result.reachable + 1, config->peer_count + 1, result.needed + 1);
+	}
+}
+
+/* As ui_judge(), which a leader's verdict has been through already. */
+static enum reason
+find_ui_fault(struct probe *probe, struct verdict *verdict)
+{
+	enum reason reason = verdict->ui_known
+				 ? verdict->reason
+				 : ui_judge(&probe->ui, &probe->listeners, verdict);
+
+	return reason == REASON_UI_DOWN || reason == REASON_FOREIGN_LISTENER ? reason
+									     : REASONS;
+}
+
+/* Where no role is needed, the web interface decides on the reason. */
+static void
+explain_without_role(struct verdict *verdict, enum reason fault)
+{
+	if (fault != REASONS) {
+		verdict->reason = fault;
+	} else if (verdict->shown && verdict->claim == ROLE_UNKNOWN) {
+		verdict->reason = REASON_SERVING;
+		verdict->detail[0] = '\0';
 	}
 }
 
@@ -378,23 +318,14 @@ verify_leader(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 static void
 verify_any(struct probe *probe, struct verdict *verdict)
 {
-	enum reason fault = REASONS;
+	enum reason fault;
 
 	if (!probe->own_reply.is_from_cmon || verdict->reason == REASON_TRY_AGAIN ||
 	    verdict->reason == REASON_REJECTED)
 		return;
-	if (!verdict->ui_known)
-		fault = check_ui_ports(probe, verdict);
-	if (fault != REASONS)
-		verdict->reason = fault;
-	if (verdict->reason == REASON_UI_DOWN ||
-	    verdict->reason == REASON_FOREIGN_LISTENER)
-		return;
-	verdict->shown = true;
-	if (verdict->claim == ROLE_UNKNOWN) {
-		verdict->reason = REASON_SERVING;
-		verdict->detail[0] = '\0';
-	}
+	fault = find_ui_fault(probe, verdict);
+	verdict->shown = fault == REASONS;
+	explain_without_role(verdict, fault);
 }
 
 /*
@@ -404,35 +335,21 @@ verify_any(struct probe *probe, struct verdict *verdict)
 static void
 verify_follower(struct probe *probe, struct verdict *verdict)
 {
-	enum reason fault = REASONS;
+	enum reason fault;
 
-	if (!verdict->speaks)
-		verdict->speaks = has_no_leader(probe);
-	if (!probe->config->ui_follows) {
-		verdict->shown = verdict->role == ROLE_LEADER;
-		if (verdict->role != ROLE_UNKNOWN || !verdict->speaks)
-			return;
-	} else {
+	verdict->speaks |= has_no_leader(probe);
+	verdict->shown = verdict->role == ROLE_LEADER;
+	if (probe->config->ui_follows)
 		follow_query(&probe->follow);
-	}
-	if (!verdict->ui_known)
-		fault = check_ui_ports(probe, verdict);
-	else if (verdict->reason == REASON_UI_DOWN ||
-		 verdict->reason == REASON_FOREIGN_LISTENER)
-		fault = verdict->reason;
-	verdict->reaches_leader = probe->config->ui_follows &&
-				  follow_reaches_leader(&probe->follow, clock_now());
-	verdict->shown =
-	    fault == REASONS && (!probe->config->ui_follows ||
-				    !follow_is_cut_off(&probe->follow, clock_now()));
-	if (!has_no_leader(probe))
+	else if (verdict->role != ROLE_UNKNOWN || !verdict->speaks)
 		return;
-	if (fault != REASONS) {
-		verdict->reason = fault;
-	} else if (verdict->shown) {
-		verdict->reason = REASON_SERVING;
-		verdict->detail[0] = '\0';
-	}
+	fault = find_ui_fault(probe, verdict);
+	/* Neither is true of a web UI that does not follow. */
+	verdict->reaches_leader = follow_reaches_leader(&probe->follow, clock_now());
+	verdict->shown =
+	    fault == REASONS && !follow_is_cut_off(&probe->follow, clock_now());
+	if (has_no_leader(probe))
+		explain_without_role(verdict, fault);
 }
 
 /* Whether there is a controller to query; if not, the verdict has the reason. */
@@ -444,22 +361,15 @@ has_controller(struct probe *probe, struct verdict *verdict)
 
 	if (config->unusable != REASONS) {
 		verdict->reason = config->unusable;
-		snprintf(verdict->detail, sizeof(verdict->detail), "%.191s",
-		    config->explanation);
+		verdict_set_detail(verdict, "%s", config->explanation);
 		return false;
 	}
 	/* At boot the check may start before the node's address is configured. */
-	if (!probe->has_address) {
-		struct local_addresses *now = allocate(sizeof(*now));
-
-		network_local_addresses(now);
-		probe->has_address = network_find(now, &config->address) != NULL;
-		free(now);
-	}
+	probe->has_address = probe->has_address || network_has(&config->address);
 	if (probe->has_address)
 		return true;
 	verdict->reason = REASON_NOT_A_NODE;
-	snprintf(verdict->detail, sizeof(verdict->detail),
+	verdict_set_detail(verdict,
 	    "this machine does not have the address %s of node %.60s",
 	    address_format(&config->address, address), config->name);
 	return false;

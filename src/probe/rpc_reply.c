@@ -141,14 +141,8 @@ parse_status(json_t *root, struct reply *reply)
 		return;
 	}
 	reply->role = rpc_reply_role(json_string_value(status));
-	switch (reply->role) {
-	case ROLE_LEADER:
-		reply->reason = REASON_LEADER;
-		break;
-	case ROLE_FOLLOWER:
-		reply->reason = REASON_FOLLOWER;
-		break;
-	case ROLE_UNKNOWN:
+	reply->reason = reply->role == ROLE_LEADER ? REASON_LEADER : REASON_FOLLOWER;
+	if (reply->role == ROLE_UNKNOWN) {
 		reply->reason = REASON_UNKNOWN_STATUS;
 		rpc_reply_set_detail(
 		    reply, "controller_status ", json_string_value(status));

@@ -179,6 +179,57 @@ ui_fault(const struct ui *ui, size_t i)
 	return port->failures >= UI_FAILURES ? port->fault : NULL;
 }
 
+/*
+ * The kernel's table of listeners is used first; a connection is made only if it has
+ * none: one per check would fill the log of a web interface that speaks TLS.
+ */
+static bool
+is_open(const struct listeners *listeners, const struct address *address, int port,
+    clock_ms_t deadline)
+{
+	return listeners_accept(listeners, address, port) ||
+	       network_accepts(address, port, clock_left(deadline));
+}
+
+enum reason
+ui_judge(struct ui *ui, const struct listeners *listeners, struct verdict *verdict)
+{
+	const struct address *own = &ui->config->address;
+	clock_ms_t deadline = clock_now() + UI_CONNECT_MS;
+	enum reason reason = REASONS;
+	const struct listener *foreign;
+
+	ui_query(ui);
+	verdict->ui_known = true;
+	for (size_t i = 0; i < ui->config->cluster.forwards.count; i++) {
+		const struct forward *forward = &ui->config->cluster.forwards.at[i];
+		const char *fault = ui_fault(ui, i);
+		int port = forward->port;
+
+		if (!forward->bytes &&
+		    (foreign = trusted_users_find_foreign(
+			 &ui->config->users, listeners, own, port))) {
+			verdict_set_detail(
+			    verdict, FOREIGN_DETAIL, port, foreign->user);
+			return REASON_FOREIGN_LISTENER;
+		}
+		verdict->ui_open[i] =
+		    !fault && ((forward->found &&
+				   is_open(listeners, own, UI_TLS_PORT, deadline)) ||
+				  is_open(listeners, own, port, deadline));
+		/* The first is named: the next may only have had no time left. */
+		if (verdict->ui_open[i] || reason != REASONS)
+			continue;
+		reason = REASON_UI_DOWN;
+		if (fault)
+			verdict_set_detail(verdict, "%s", fault);
+		else
+			verdict_set_detail(
+			    verdict, "port %d does not accept connections", port);
+	}
+	return reason;
+}
+
 enum ui_answer
 ui_probe(const struct address *address, int port, bool tls_first,
     char location[static UI_LOCATION_MAX])

@@ -47,6 +47,13 @@ bool ui_finish(struct ui *ui, const struct transfer *ended);
  */
 const char *ui_fault(const struct ui *ui, size_t i);
 
+/*
+ * Why users cannot use the web interface; REASONS if they can. Notes its ports and the
+ * details in the verdict. The last requests count, and new ones begin.
+ */
+enum reason
+ui_judge(struct ui *ui, const struct listeners *listeners, struct verdict *verdict);
+
 enum ui_answer {
 	UI_SILENT, /* not reachable, no answer, or another protocol */
 	UI_HTTP,

@@ -137,3 +137,13 @@ verdict_explain(struct text *text, const struct verdict *verdict)
 	if (*verdict->detail)
 		text_addf(text, " (%s)", verdict->detail);
 }
+
+void
+verdict_set_detail(struct verdict *verdict, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(verdict->detail, sizeof(verdict->detail), format, arguments);
+	va_end(arguments);
+}

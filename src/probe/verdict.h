@@ -105,6 +105,13 @@ struct verdict {
 
 void peer_state_init(struct peer_state *peer);
 
+/* The detail of REASON_FOREIGN_LISTENER. */
+#define FOREIGN_DETAIL "port %d, user %u"
+
+/* Cut where it is full. */
+void
+verdict_set_detail(struct verdict *verdict, const char *format, ...) PRINTF_LIKE(2, 3);
+
 /* Of role unknown, made now and expired now. */
 void verdict_init(struct verdict *verdict, enum reason reason, clock_ms_t now);
 

@@ -68,7 +68,7 @@ static size_t
 try_once(const struct trial *trial, json_t *findings)
 {
 	const struct cluster *cluster = trial->cluster;
-	struct answer reports[NODES_MAX];
+	AUTO_ANSWERS(reports);
 	size_t passed;
 
 	json_array_clear(findings);
@@ -81,7 +81,6 @@ try_once(const struct trial *trial, json_t *findings)
 						     : "run \"cmonha-ui verify\" there",
 			    "connections from %s were not tried",
 			    cluster->nodes[i].name);
-	query_free(reports);
 	return passed;
 }
 

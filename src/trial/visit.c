@@ -71,11 +71,9 @@ note_page(
     struct trial *trial, const char *typed, const struct endpoint *at, long status)
 {
 	struct text holders = {0}, sources = {0}, line = {0};
-	char vip[ADDRESS_TEXT_MAX];
 
-	address_format(&at->address, vip);
 	for (size_t i = 0; i < trial->cluster->node_count; i++) {
-		if (view_has_vip(trial->answers[i].status, vip))
+		if (view_has_vip(trial->answers[i].status, &at->address))
 			text_add_item(&holders, trial->cluster->nodes[i].name);
 		if (view_has_data(trial->answers[i].status))
 			text_add_item(&sources, trial->cluster->nodes[i].name);

@@ -1,5 +1,4 @@
 #include <poll.h>
-#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/member.h"
@@ -99,9 +98,9 @@ trial_vrrp(struct trial *trial)
 {
 	const struct address *own = &trial->self->address;
 	struct hearing hearing = {.strangers.count = 0};
-	int listener =
+	AUTO_CLOSE int listener =
 	    trial->self->roles & NODE_PROXY ? vrrp_socket_open(own->family, NULL) : -1;
-	int sender = listener < 0 ? -1 : vrrp_socket_open(own->family, own);
+	AUTO_CLOSE int sender = listener < 0 ? -1 : vrrp_socket_open(own->family, own);
 
 	if (sender < 0) {
 		finding_add(trial->findings, "untried", "run this as root on a proxy",
@@ -112,8 +111,5 @@ trial_vrrp(struct trial *trial)
 		for (int i = 0; i < TRIAL_MS / REPEAT_MS; i++)
 			ask_and_listen(trial->cluster, sender, listener, &hearing);
 		judge(trial, &hearing);
-		close(sender);
 	}
-	if (listener >= 0)
-		close(listener);
 }

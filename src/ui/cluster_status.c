@@ -48,18 +48,15 @@ static void
 add_notes(struct text *text, const json_t *judged)
 {
 	const char *leader = json_string_value(member(judged, "leadership.name"));
-	char *words = format_string("leader: %s", leader ? leader : "none");
-	json_t *node;
-	size_t i;
+	AUTO_FREE char *heading = format_string("leader: %s", leader ? leader : "none");
 
-	cluster_status_add_term(text, words, member(judged, "leadership"));
-	free(words);
-	json_array_foreach (member(judged, "nodes"), i, node) {
-		if (!json_is_object(member(node, "status.drain")))
-			continue;
-		words = drain_describe(member(node, "status.drain"));
-		text_addf(text, "drained: %s %s\n", member_string(node, "name"), words);
-		free(words);
+	cluster_status_add_term(text, heading, member(judged, "leadership"));
+	FOR_EACH_ITEM (node, member(judged, "nodes")) {
+		AUTO_FREE char *drain = drain_describe(member(node, "status.drain"));
+
+		if (drain)
+			text_addf(text, "drained: %s %s\n", member_string(node, "name"),
+			    drain);
 	}
 }
 

@@ -79,12 +79,10 @@ static const char *
 find_holder(const struct context *context, const struct answer *answers)
 {
 	const struct cluster *cluster = &context->cluster;
-	char vip[ADDRESS_TEXT_MAX];
 
-	address_format(&cluster->vips.at[0].address, vip);
 	for (size_t i = 0; i < cluster->node_count; i++)
 		if (&cluster->nodes[i] != context->self &&
-		    view_has_vip(answers[i].status, vip))
+		    view_has_vip(answers[i].status, &cluster->vips.at[0].address))
 			return cluster->nodes[i].name;
 	return NULL;
 }

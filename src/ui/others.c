@@ -11,11 +11,8 @@
 static bool
 is_active(const struct cluster *cluster, const json_t *status)
 {
-	char vip[ADDRESS_TEXT_MAX];
-
-	for (size_t i = 0; i < cluster->vips.count; i++)
-		if (view_has_vip(
-			status, address_format(&cluster->vips.at[i].address, vip)))
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (view_has_vip(status, &vip->address))
 			return true;
 	return false;
 }
@@ -26,7 +23,7 @@ others_report_leaving(const struct machine *machine, const struct cluster *clust
 {
 	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
 	const struct cluster *before = &in_force->cluster;
-	struct answer answers[NODES_MAX] = {{0}};
+	AUTO_ANSWERS(answers);
 	bool asked = false;
 
 	for (size_t i = 0; i < before->node_count; i++) {
@@ -48,13 +45,12 @@ others_report_leaving(const struct machine *machine, const struct cluster *clust
 				? "apply this file there, or if it is replaced run \"cmonha-ui remove\""
 				: "run \"cmonha-ui remove\" there");
 	}
-	query_free(answers);
 }
 
 void
 others_report_behind(const struct cluster *cluster, const struct former *former)
 {
-	struct answer answers[NODES_MAX] = {{0}};
+	AUTO_ANSWERS(answers);
 
 	if (former->port)
 		log_info(
@@ -74,5 +70,4 @@ others_report_behind(const struct cluster *cluster, const struct former *former)
 			    "%s has another cluster file: apply the same one there",
 			    name);
 	}
-	query_free(answers);
 }

@@ -102,7 +102,7 @@ print_drain(const json_t *drain)
 {
 	char *words = drain_describe(drain);
 
-	if (json_is_object(drain))
+	if (words)
 		printf("  drained     %s\n", words);
 	free(words);
 }

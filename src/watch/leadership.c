@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include <unistd.h>
 
 #include "base/member.h"
 #include "base/network.h"
@@ -56,8 +55,7 @@ end_question(struct leadership *leadership, size_t node)
 	if (leadership->sockets[node] < 0)
 		return;
 	await(leadership, EPOLL_CTL_DEL, node, 0);
-	close(leadership->sockets[node]);
-	leadership->sockets[node] = -1;
+	close_descriptor(&leadership->sockets[node]);
 }
 
 void

@@ -1,7 +1,6 @@
 #include "watch/lookout.h"
 
 #include <string.h>
-#include <unistd.h>
 
 #include "base/vrrp_socket.h"
 
@@ -28,9 +27,7 @@ int
 lookout_open(struct lookout *lookout, const struct settings *settings)
 {
 	neighbour_close(&lookout->link);
-	if (lookout->adverts >= 0)
-		close(lookout->adverts);
-	lookout->adverts = -1;
+	close_descriptor(&lookout->adverts);
 	lookout->interface = if_nametoindex(settings->interface);
 	if (!lookout->instance.vips.count)
 		return 0;

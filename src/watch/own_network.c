@@ -4,7 +4,6 @@
 #include <ifaddrs.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/log.h"
 
@@ -19,10 +18,8 @@ subscribe(void)
 	int fd =
 	    socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, NETLINK_ROUTE);
 
-	if (fd >= 0 && bind(fd, (struct sockaddr *)&name, sizeof(name)) < 0) {
-		close(fd);
-		fd = -1;
-	}
+	if (fd >= 0 && bind(fd, (struct sockaddr *)&name, sizeof(name)) < 0)
+		close_descriptor(&fd);
 	return fd;
 }
 

@@ -34,7 +34,7 @@ void
 transitions_open(struct transitions *transitions, const char *root)
 {
 	char *path = format_string("%s%s", root, VRRP_FIFO);
-	int fd = open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC | O_NOFOLLOW);
+	AUTO_CLOSE int fd = open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC | O_NOFOLLOW);
 	struct stat status;
 
 	if (fd >= 0 && fstat(fd, &status) == 0 && S_ISFIFO(status.st_mode)) {
@@ -43,8 +43,6 @@ transitions_open(struct transitions *transitions, const char *root)
 		transitions->fd = fd;
 		fd = before;
 	}
-	if (fd >= 0)
-		close(fd);
 	free(path);
 }
 
@@ -72,12 +70,10 @@ transitions_read(struct transitions *transitions)
 {
 	static char lines[64 * 1024 + 1];
 	ssize_t got = read(transitions->fd, lines, sizeof(lines) - 1);
-	char *rest = lines, *line;
 	bool changed = false;
 
 	lines[got > 0 ? got : 0] = '\0';
-	while ((line = strsep(&rest, "\n")))
-		if (note(transitions, line))
-			changed = true;
+	FOR_EACH_LINE (line, lines)
+		changed |= note(transitions, line);
 	return changed;
 }

@@ -21,6 +21,7 @@
 	"\",\"state\":\"" state                                                        \
 	"\",\"since_ms\":42000,\"sessions\":3,\"reason\":\"" reason "\"}"
 
+#define WATCH     "{\"kind\":\"watch\",\"severity\":\"warning\",\"text\":"
 #define NO_LEADER "\"leader\":{\"name\":null,\"since\":null,\"before\":null},"
 
 static struct watched now;
@@ -79,7 +80,8 @@ START_TEST(all)
 		"cc2", "down", "L7STS/200") "," ENTRY("cc3", "maintenance",
 		"/200") "]},"
 			"\"installed\":{\"haproxy\":\"2.6.13\",\"keepalived\":null}," NO_LEADER
-			"\"problems\":[\"interface eth1 was made again, and keepalived has to be restarted\"]}");
+			"\"problems\":[" WATCH
+			"\"interface eth1 was made again, and keepalived has to be restarted\"}]}");
 }
 END_TEST
 
@@ -107,10 +109,10 @@ START_TEST(problems)
 	    "\"haproxy\":{\"answers\":false,\"version\":null,"
 	    "\"old_workers\":0,\"servers\":[]},"
 	    "\"installed\":{\"haproxy\":null,\"keepalived\":null}," NO_LEADER
-	    "\"problems\":["
-	    "\"HAProxy does not answer: see \\\"journalctl -u cmonha-ui-haproxy\\\"\","
-	    "\"this node does not have its address 10.0.0.101\","
-	    "\"there is no interface eth1\"]}");
+	    "\"problems\":[" WATCH "\"HAProxy does not answer\","
+	    "\"remedy\":\"see \\\"journalctl -u cmonha-ui-haproxy\\\"\"}," WATCH
+	    "\"this node does not have its address 10.0.0.101\"}," WATCH
+	    "\"there is no interface eth1\"}]}");
 }
 END_TEST
 
