@@ -1,7 +1,6 @@
 #include "apply/activation.h"
 
 #include <fcntl.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -44,12 +43,11 @@ stop(const struct activation *activation, enum service service)
 static int
 reload_xinetd(const struct machine *machine)
 {
-	char *path = machine_path(machine, CLUSTER_FILE_APPLIED);
+	const char *path = BELOW(machine->root, CLUSTER_FILE_APPLIED);
 	int result = service_reload(SERVICE_XINETD);
 
 	if (result == 0 && utimensat(AT_FDCWD, path, NULL, AT_SYMLINK_NOFOLLOW) < 0)
 		log_warn("%s: cannot set its time", path);
-	free(path);
 	return result;
 }
 

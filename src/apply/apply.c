@@ -67,25 +67,20 @@ static int
 validate_all(const struct machine *machine, int number, const struct plan *installed,
     const struct plan *plan)
 {
-	const struct plan_file *users = plan_find(plan, "users.cfg");
-	char *directory = format_string("%s" GENERATIONS "/%d", machine->root, number);
-	char *users_path = format_string("%s/%s", directory, users->name);
+	const char *directory = GENERATION_DIRECTORY(machine, number);
 	/* HAProxy tests leader.cfg together with the key that it names. */
 	int result = plan->follows ? leader_key_ensure(machine) : 0;
 
-	for (size_t i = 0; i < plan->file_count; i++) {
-		const struct plan_file *file = &plan->files[i];
-		bool has_users =
-		    users->wanted && file == plan_find(plan, "haproxy.cfg");
-		char *path = format_string("%s/%s", directory, file->name);
+	FOR_EACH_FILE (file, plan) {
+		bool has_users = streq(file->target, HAPROXY_CFG) &&
+				 plan_find(plan, "users.cfg")->wanted;
 
 		if (file->wanted && file->validator &&
-		    (has_users || target_differs(&installed->files[i], file)))
-			result |= validate(file, path, has_users ? users_path : NULL);
-		free(path);
+		    (has_users ||
+			target_differs(plan_find(installed, file->name), file)))
+			result |= validate(file, PATH("%s/%s", directory, file->name),
+			    has_users ? BELOW(directory, "/users.cfg") : NULL);
 	}
-	free(users_path);
-	free(directory);
 	return result;
 }
 
@@ -116,7 +111,7 @@ plan_services_line(const struct machine *machine, const char *entry,
 static void
 update_services_line(const struct machine *machine, const char *entry)
 {
-	struct plan_file before = {0}, after;
+	AUTO(plan_file) before = {0}, after = {0};
 
 	if (plan_services_line(machine, entry, &before, &after) < 0 ||
 	    target_write(machine, SERVICES_FILE, &after) < 0)
@@ -124,8 +119,6 @@ update_services_line(const struct machine *machine, const char *entry)
 		    "%s%s is not changed: nothing depends on the line \"%s\", and "
 		    "with \"services_line = no\" in section [check] none is added",
 		    machine->root, SERVICES_FILE, *entry ? entry : "cmonhachk");
-	text_free(&before.content);
-	text_free(&after.content);
 }
 
 /* For the next boot. An upgrade enables only a socket that takes over from xinetd. */
@@ -213,14 +206,15 @@ complete(const struct machine *machine, const struct plan *installed,
 enum apply_result
 apply_plan(const struct machine *machine, const struct plan *plan)
 {
-	struct plan installed = {0}, next = *plan;
+	AUTO(plan) installed = {0};
+	struct plan next = *plan;
 	int from = generation_number(machine, CURRENT_LINK, 0), to = from;
-	enum apply_result result = APPLY_FAILED;
+	enum apply_result result = APPLY_DONE;
 	sigset_t signals;
 
 	if (from < 0 || generation_finish(machine, from) < 0 ||
 	    generation_read(machine, GENERATION_INSTALLED, &installed) < 0)
-		goto out;
+		return APPLY_FAILED;
 	for (size_t i = 0; i < next.file_count; i++) {
 		next.files[i].owner = installed.files[i].owner;
 		next.files[i].group = installed.files[i].group;
@@ -234,14 +228,11 @@ apply_plan(const struct machine *machine, const struct plan *plan)
 	} else {
 		history_report_edits(machine, from, &installed, plan);
 		complete(machine, &installed, plan);
-		result = APPLY_DONE;
 	}
 	recovery_release_signals(&signals);
 	if (result == APPLY_DONE && machine->services &&
 	    plan->services[SERVICE_KEEPALIVED])
 		verify_vips(plan, VERIFY_MS);
-out:
-	plan_free(&installed);
 	return result;
 }
 
@@ -260,8 +251,7 @@ apply_differences(const struct machine *machine, const struct plan *plan,
 		bool last = i == plan->file_count;
 		const struct plan_file *before = last ? &line[0] : &installed.files[i];
 		const struct plan_file *after = last ? &line[1] : &plan->files[i];
-		char *path = machine_path(machine, after->target);
-		struct difference difference = {path,
+		struct difference difference = {BELOW(machine->root, after->target),
 		    before->wanted ? &before->content : NULL,
 		    after->wanted ? &after->content : NULL};
 
@@ -269,7 +259,6 @@ apply_differences(const struct machine *machine, const struct plan *plan,
 			report(context, &difference);
 			count++;
 		}
-		free(path);
 	}
 	text_free(&line[0].content);
 	text_free(&line[1].content);

@@ -4,42 +4,36 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "apply/ccmgr_conf.h"
+#include "apply/target.h"
 #include "base/file.h"
 #include "probe/transfer.h"
 #include "probe/web_ui.h"
 
-#define RELOAD_MS     5000
-#define URL_LINES_MAX (2 * CCMGR_URL_MAX)
+#define RELOAD_MS 5000
 
 /* ccmgr.yaml as it is, and what it says. */
 struct installed {
-	char *path;
-	struct text content;
-	struct stat status;
+	struct plan_file file;
 	struct ccmgr_conf conf;
 };
 
 static void
 installed_free(struct installed *installed)
 {
-	text_free(&installed->content);
-	free(installed->path);
+	plan_file_free(&installed->file);
 }
 
 /* NULL, or why the web UI cannot be pointed at another controller. */
 static const char *
 installed_read(const struct machine *machine, struct installed *installed)
 {
-	*installed = (struct installed){.path = machine_path(machine, CCMGR_FILE)};
-	if (file_read(installed->path, FILE_LIMIT, &installed->content) < 0 ||
-	    stat(installed->path, &installed->status) < 0)
-		return errno == ENOENT || errno == ENOTDIR
-			   ? "ClusterControl's web UI server (ccmgr) is not installed"
-			   : "its file " CCMGR_FILE " cannot be read";
-	ccmgr_conf_parse(&installed->content, &installed->conf);
+	if (target_read(machine, CCMGR_FILE, &installed->file) < 0)
+		return "its file " CCMGR_FILE " cannot be read";
+	if (!installed->file.wanted)
+		return "ClusterControl's web UI server (ccmgr) is not installed";
+	ccmgr_conf_parse(&installed->file.content, &installed->conf);
 	return installed->conf.fault;
 }
 
@@ -66,20 +60,17 @@ static int
 set_url(
     const struct machine *machine, const struct installed *installed, const char *url)
 {
-	char *staged = file_staged_name(installed->path);
-	struct text changed = {0};
-	int result;
+	const struct plan_file *file = &installed->file;
+	AUTO(text) changed = {0};
 
-	ccmgr_conf_replace(&installed->content, &installed->conf, url, &changed);
-	result = file_write(staged, &changed, installed->status.st_mode & 07777,
-	    installed->status.st_uid, installed->status.st_gid);
-	if (result == 0)
-		result = file_rename(staged, installed->path);
-	if (result == 0 && machine->services)
+	ccmgr_conf_replace(&file->content, &installed->conf, url, &changed);
+	/* Never through a link: the directory may be another user's. */
+	if (file_replace_as(BELOW(machine->root, CCMGR_FILE), &changed, file->mode,
+		file->owner, file->group) < 0)
+		return -1;
+	if (machine->services)
 		reload(installed);
-	text_free(&changed);
-	free(staged);
-	return result;
+	return 0;
 }
 
 /* The two lines of CCMGR_FORMER_FILE; false if there are none. */
@@ -87,47 +78,20 @@ static bool
 read_former(const struct machine *machine, char written[static CCMGR_URL_MAX],
     char former[static CCMGR_URL_MAX])
 {
-	char *path = machine_path(machine, CCMGR_FORMER_FILE);
-	struct text lines = {0};
-	bool found = file_read(path, URL_LINES_MAX, &lines) == 0 &&
-		     sscanf(text_string(&lines), "%255s %255s", written, former) == 2;
+	AUTO(text) lines = {0};
 
-	text_free(&lines);
-	free(path);
-	return found;
+	return file_read_below(machine->root, CCMGR_FORMER_FILE, &lines) == 0 &&
+	       sscanf(lines.data, "%255s %255s", written, former) == 2;
 }
 
+/* Not if it is so already: the check starts again when a file changes. */
 static int
 write_line(const struct machine *machine, const char *target, const char *line)
 {
-	char *path = machine_path(machine, target);
-	struct text content = {0}, before = {0};
-	int result = 0;
+	AUTO(plan_file) file = {.wanted = true, .mode = 0644};
 
-	text_addf(&content, "%s\n", line);
-	/* The check starts again when the file changes. */
-	if (file_read(path, FILE_LIMIT, &before) < 0 || !text_equal(&before, &content))
-		result = file_replace(path, &content, 0644);
-	text_free(&before);
-	text_free(&content);
-	free(path);
-	return result;
-}
-
-static int
-remove_line(const struct machine *machine, const char *target)
-{
-	char *path = machine_path(machine, target);
-	int result = file_remove(path);
-
-	free(path);
-	return result;
-}
-
-static void
-format_leader_url(const struct cluster *cluster, char url[static CCMGR_URL_MAX])
-{
-	snprintf(url, CCMGR_URL_MAX, "127.0.0.1:%d", cluster->leader_port);
+	text_addf(&file.content, "%s\n", line);
+	return target_write(machine, target, &file);
 }
 
 /* Whether the URL leads to one of the cluster's controllers, and so may be changed. */
@@ -144,49 +108,27 @@ is_of_cluster(const struct cluster *cluster, const char *url)
 	end = strchr(host, *url == '[' ? ']' : ':');
 	if (end)
 		*end = '\0';
-	if (strcmp(host, "localhost") == 0)
-		return true;
-	if (address_parse(host, &address))
-		return false;
-	if (address_is_loopback(&address))
-		return true;
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (address_equal(&cluster->nodes[i].address, &address))
-			return true;
-	return false;
+	return streq(host, "localhost") || (!address_parse(host, &address) &&
+					       (address_is_loopback(&address) ||
+						   cluster_node_at(cluster, &address)));
 }
 
-/* Why it does not follow, in `reason`; false if it does. */
-static bool
-find_reason(const struct cluster *cluster, const struct installed *installed,
-    const char *fault, struct text *reason)
-{
-	char url[CCMGR_URL_MAX];
-
-	format_leader_url(cluster, url);
-	if (fault)
-		text_addf(reason, "%s", fault);
-	else if (!installed->conf.is_recent)
-		text_addf(reason, "its server (ccmgr) is older than 2.4, which logs "
-				  "its users in again by itself");
-	else if (strcmp(installed->conf.url, url) != 0)
-		text_addf(reason, "it uses the controller at %s, by " CCMGR_FILE,
-		    installed->conf.url);
-	return reason->length > 0;
-}
-
+/* Whether it uses this URL now, or why not. */
 static void
-note(const struct machine *machine, const struct cluster *cluster)
+note(const struct machine *machine, const char *url)
 {
-	struct installed installed;
-	struct text reason = {0};
-	const char *fault = installed_read(machine, &installed);
-	bool follows = !find_reason(cluster, &installed, fault, &reason);
+	AUTO(installed) installed = {0};
+	const char *reason = installed_read(machine, &installed);
+	AUTO_FREE char *other = format_string(
+	    "it uses the controller at %s, by " CCMGR_FILE, installed.conf.url);
 
-	write_line(
-	    machine, WEB_UI_FILE, follows ? WEB_UI_FOLLOWS : text_string(&reason));
-	text_free(&reason);
-	installed_free(&installed);
+	if (!reason && !installed.conf.is_recent)
+		reason =
+		    "its server (ccmgr) is older than 2.4, which logs its users in "
+		    "again by itself";
+	if (!reason)
+		reason = streq(installed.conf.url, url) ? WEB_UI_FOLLOWS : other;
+	write_line(machine, WEB_UI_FILE, reason);
 }
 
 void
@@ -194,12 +136,12 @@ ccmgr_follow(
     const struct machine *machine, const struct cluster *cluster, bool by_request)
 {
 	char url[CCMGR_URL_MAX], written[CCMGR_URL_MAX], former[CCMGR_URL_MAX];
-	struct installed installed;
+	AUTO(installed) installed = {0};
 	bool was_changed = read_former(machine, written, former), is_ours;
 	const char *fault = installed_read(machine, &installed);
 	const char *now = installed.conf.url;
 
-	format_leader_url(cluster, url);
+	snprintf(url, sizeof(url), "127.0.0.1:%d", cluster->leader_port);
 	is_ours = was_changed && strcmp(now, written) == 0;
 	if (!fault && installed.conf.is_recent && strcmp(now, url) != 0 &&
 	    (is_ours ||
@@ -212,26 +154,20 @@ ccmgr_follow(
 			log_info("the web UI of this node follows the leader now");
 		free(lines);
 	}
-	installed_free(&installed);
-	note(machine, cluster);
+	note(machine, url);
 }
 
 int
 ccmgr_restore(const struct machine *machine)
 {
 	char written[CCMGR_URL_MAX], former[CCMGR_URL_MAX];
-	struct installed installed;
+	AUTO(installed) installed = {0};
 	int result = 0;
 
-	if (read_former(machine, written, former)) {
-		if (!installed_read(machine, &installed) &&
-		    strcmp(installed.conf.url, written) == 0)
-			result = set_url(machine, &installed, former);
-		installed_free(&installed);
-	}
+	if (read_former(machine, written, former) &&
+	    !installed_read(machine, &installed) && streq(installed.conf.url, written))
+		result = set_url(machine, &installed, former);
 	if (result == 0)
-		result = remove_line(machine, CCMGR_FORMER_FILE);
-	if (remove_line(machine, WEB_UI_FILE) < 0)
-		result = -1;
-	return result;
+		result = machine_remove(machine, CCMGR_FORMER_FILE);
+	return machine_remove(machine, WEB_UI_FILE) | result;
 }

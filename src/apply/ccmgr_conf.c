@@ -6,8 +6,6 @@
 #include "base/value.h"
 #include "cluster/keys.h"
 
-#define LINE_MAX_BYTES 1024
-
 /* One controller of the list `instances`. */
 struct instance {
 	char xid[CCMGR_URL_MAX], name[CCMGR_URL_MAX], url[CCMGR_URL_MAX];
@@ -114,18 +112,12 @@ parse_instance(struct parser *parser, const char *line, size_t start)
 static void
 parse_lines(struct parser *parser, const struct text *content, bool first_pass)
 {
-	const char *text = text_string(content);
-	char line[LINE_MAX_BYTES];
-	size_t offset, length, next;
+	size_t offset, length, next = 0;
 
-	for (size_t start = 0; start < content->length; start = next) {
-		size_t line_length = strcspn(text + start, "\n");
+	FOR_EACH_LINE (line, text_string(content)) {
+		size_t start = next;
 
-		next = start + line_length + 1;
-		if (line_length >= sizeof(line))
-			continue;
-		memcpy(line, text + start, line_length);
-		line[line_length] = '\0';
+		next += strlen(line) + 1;
 		if (!line[strspn(line, " \r")] || line[strspn(line, " ")] == '#')
 			continue;
 		if (first_pass)

@@ -105,7 +105,7 @@ void
 certificate_file_check(const struct machine *machine, const struct cluster *cluster,
     struct place place, struct problems *problems)
 {
-	char *path = machine_path(machine, cluster->certificate);
+	const char *path = BELOW(machine->root, cluster->certificate);
 	struct text content = {0};
 	X509 *certificate;
 
@@ -126,7 +126,6 @@ certificate_file_check(const struct machine *machine, const struct cluster *clus
 	}
 	X509_free(certificate);
 	free_secret(&content);
-	free(path);
 }
 
 /* Of the first forward that HAProxy ends TLS for; 0: there is none. */
@@ -143,7 +142,7 @@ void
 certificate_file_compare(const struct machine *machine, const struct cluster *cluster,
     const struct node *self, struct place place, struct problems *problems)
 {
-	char *path = machine_path(machine, cluster->certificate);
+	const char *path = BELOW(machine->root, cluster->certificate);
 	struct text content = {0};
 	int port = find_port(cluster);
 	X509 *own = NULL, *other;
@@ -166,5 +165,4 @@ certificate_file_compare(const struct machine *machine, const struct cluster *cl
 	}
 	X509_free(own);
 	free_secret(&content);
-	free(path);
 }

@@ -44,17 +44,20 @@ counts_adverts(const struct machine *machine)
 	       major * 10000 + minor * 100 + patch >= 20203;
 }
 
+/* An own template may never have the setting, whichever version is installed. */
 bool
 facts_keepalived_differs(const struct machine *machine)
 {
-	struct text content = {0};
-	bool differs = file_read_below(machine->root,
-			   CONFIG_DIRECTORY "/keepalived.conf", &content) == 0 &&
-		       (strstr(text_string(&content), "down_timer_adverts") != NULL) !=
-			   counts_adverts(machine);
+	static const char setting[] = "down_timer_adverts";
+	AUTO(text) content = {0}, own = {0};
 
-	text_free(&content);
-	return differs;
+	if (file_read_below(machine->root, TEMPLATES_OWN "/keepalived.conf", &own) ==
+		0 &&
+	    !strstr(own.data, setting))
+		return false;
+	return file_read_below(machine->root, KEEPALIVED_CONF, &content) == 0 &&
+	       (text_find_directive(&content, setting) != NULL) !=
+		   counts_adverts(machine);
 }
 
 /* 1: the file was read, 0: it does not exist, -1: after an error in `problems`. */
@@ -62,32 +65,27 @@ static int
 read_passwords(
     const char *path, bool make, struct host_facts *facts, struct problems *problems)
 {
-	struct place place = {0};
 	struct stat status;
 
 	if (file_read(path, PASSWORDS_FILE_MAX, &facts->passwords_file) == 0 &&
 	    stat(path, &status) == 0) {
 		facts->passwords_mode = status.st_mode & 0770;
-		if (facts->passwords_file.length)
-			return passwords_parse(&facts->passwords_file,
-				   &facts->passwords, problems) < 0
-				   ? -1
-				   : 1;
-		problem_error(problems, place,
-		    "the file is empty: remove it, and apply creates new passwords");
-		return -1;
+		if (!facts->passwords_file.length)
+			return problem_error(problems, WHOLE_FILE,
+			    "the file is empty: remove it, and apply creates new passwords");
+		return passwords_parse(
+			   &facts->passwords_file, &facts->passwords, problems) < 0
+			   ? -1
+			   : 1;
 	}
-	if (errno == ENOENT && lstat(path, &status) == 0) {
-		problem_error(
-		    problems, place, "is a link to a file that does not exist");
-		return -1;
-	}
+	if (errno == ENOENT && file_has_entry(path))
+		return problem_error(
+		    problems, WHOLE_FILE, "is a link to a file that does not exist");
 	/* Only root can read it; the commands that need it require root. */
 	if (errno == ENOENT || errno == ENOTDIR || (errno == EACCES && !make))
 		return 0;
-	problem_error(problems, place, "cannot read: %s; the file is not changed",
-	    strerror(errno));
-	return -1;
+	return problem_error(problems, WHOLE_FILE,
+	    "cannot read: %s; the file is not changed", strerror(errno));
 }
 
 /*
@@ -109,7 +107,7 @@ static enum facts_result
 find_passwords(const struct machine *machine, bool make, struct host_facts *facts,
     struct problems *problems)
 {
-	char *path = machine_path(machine, PASSWORDS_FILE);
+	const char *path = BELOW(machine->root, PASSWORDS_FILE);
 	struct problems own = {.file = path};
 	struct text installed = {0};
 	bool hashed = !machine->validate || verifies_hashes();
@@ -118,7 +116,7 @@ find_passwords(const struct machine *machine, bool make, struct host_facts *fact
 	if (found == 0 && make)
 		passwords_generate(&facts->passwords);
 	file_read_below(machine->root, USERS_FILE, &installed);
-	file_read_below(machine->root, CONFIG_DIRECTORY "/haproxy.cfg", &installed);
+	file_read_below(machine->root, HAPROXY_CFG, &installed);
 	if (found > 0 || (found == 0 && make)) {
 		passwords_credentials("admin", facts->passwords.admin, hashed,
 		    &installed, facts->admin_credentials);
@@ -129,7 +127,6 @@ find_passwords(const struct machine *machine, bool make, struct host_facts *fact
 	}
 	problems_append(problems, &own);
 	text_free(&installed);
-	free(path);
 	return found < 0 ? FACTS_PASSWORDS : FACTS_DONE;
 }
 
@@ -145,23 +142,20 @@ find_interface(const struct cluster *cluster, const struct node *self,
 	snprintf(facts->interface, sizeof(facts->interface), "%s", name);
 	if (*name)
 		return 0;
-	problem_error(problems,
+	return problem_error(problems,
 	    (struct place){.section = "cluster", .key = "interface"},
 	    "node %s is not this host, so its interface is unknown; set it here",
 	    self->name);
-	return -1;
 }
 
 /* The page is a template too: the administrator's copy comes first. */
 static void
 find_page(const struct machine *machine, struct host_facts *facts)
 {
-	char *path = machine_path(machine, TEMPLATES_OWN "/no-leader.http");
-
-	facts->no_leader_own = access(path, R_OK) == 0;
+	facts->no_leader_own =
+	    access(BELOW(machine->root, TEMPLATES_OWN "/no-leader.http"), R_OK) == 0;
 	facts->no_leader_page = format_string("%s/no-leader.http",
 	    facts->no_leader_own ? TEMPLATES_OWN : TEMPLATES_PACKAGED);
-	free(path);
 }
 
 /*
@@ -200,9 +194,11 @@ facts_gather(const struct machine *machine, const struct cluster *cluster,
 	    (ports_is_free(NATURAL_TLS_PORT) && ports_is_free(NATURAL_HTTP_PORT));
 	facts->counts_adverts = !(self->roles & NODE_PROXY) || counts_adverts(machine);
 	find_page(machine, facts);
-	facts->templates_own = machine_path(machine, TEMPLATES_OWN);
-	facts->templates_packaged = machine_path(machine, TEMPLATES_PACKAGED);
-	facts->templates_released = machine_path(machine, TEMPLATES_RELEASED);
+	facts->templates_own = format_string("%s" TEMPLATES_OWN, machine->root);
+	facts->templates_packaged =
+	    format_string("%s" TEMPLATES_PACKAGED, machine->root);
+	facts->templates_released =
+	    format_string("%s" TEMPLATES_RELEASED, machine->root);
 	if (find_interface(cluster, self, facts, problems) < 0)
 		result = FACTS_FAILED;
 	if (self->roles & NODE_PROXY && cluster->stats &&

@@ -1,21 +1,12 @@
 #include "apply/generation.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <limits.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "apply/target.h"
 #include "base/file.h"
 #include "base/value.h"
-
-char *
-generation_path(int number, const char *name)
-{
-	return format_string(GENERATIONS "/%d/%s", number, name);
-}
 
 static int
 parse_number(const char *name)
@@ -30,68 +21,55 @@ parse_number(const char *name)
 int
 generation_number(const struct machine *machine, const char *link, int otherwise)
 {
-	char *path = machine_path(machine, link);
+	const char *path = BELOW(machine->root, link);
 	char to[16] = "";
-	ssize_t length = readlink(path, to, sizeof(to) - 1);
-	int number = -1;
 
-	if (length < 0 && (errno == ENOENT || errno == EINVAL))
-		number = otherwise;
-	else if (length < 0)
-		log_warn("%s: cannot read", path);
-	else if ((number = parse_number(to)) < 0)
+	if (readlink(path, to, sizeof(to) - 1) < 0)
+		return errno == ENOENT || errno == EINVAL
+			   ? otherwise
+			   : log_warn("%s: cannot read", path);
+	if (parse_number(to) < 0)
 		log_warnx(
 		    "%s: must be a link to the bare number of a generation", path);
-	free(path);
-	return number;
+	return parse_number(to);
 }
 
 static int
 set_link(const struct machine *machine, const char *link, int number)
 {
-	char *path = machine_path(machine, link), *to = format_string("%d", number);
-	int result = file_replace_link(path, to);
-
-	free(to);
-	free(path);
-	return result;
+	return file_replace_link(BELOW(machine->root, link), PATH("%d", number));
 }
 
 int
 generation_read(const struct machine *machine, int number, struct plan *plan)
 {
-	int result = 0;
-
 	plan_begin(plan);
-	for (size_t i = 0; i < plan->file_count && result == 0; i++) {
-		struct plan_file *file = &plan->files[i];
-		char *path = generation_path(number, file->name);
+	FOR_EACH_FILE (file, plan) {
+		const char *path = number == GENERATION_INSTALLED
+				       ? file->target
+				       : GENERATION_FILE(number, file->name);
 
-		result = target_read(machine,
-		    number == GENERATION_INSTALLED ? file->target : path, file);
+		if (target_read(machine, path, file) < 0)
+			return -1;
 		if (file->wanted && file->service != SERVICES && !plan_is_foreign(file))
 			plan->services[file->service] = true;
-		free(path);
 	}
-	return result;
+	return 0;
 }
 
 int
 generation_write(const struct machine *machine, int number, const struct plan *plan)
 {
-	char *directory = format_string("%s" GENERATIONS "/%d", machine->root, number);
-	int result = machine_leads_out(machine, directory)
-			 ? -1
-			 : file_make_directories(directory);
+	const char *directory = GENERATION_DIRECTORY(machine, number);
 
-	for (size_t i = 0; i < plan->file_count && result == 0; i++) {
-		char *path = generation_path(number, plan->files[i].name);
-
-		result = target_write(machine, path, &plan->files[i]);
-		free(path);
-	}
-	free(directory);
-	return result;
+	if (machine_leads_out(machine, directory) ||
+	    file_make_directories(directory) < 0)
+		return -1;
+	FOR_EACH_FILE (file, plan)
+		if (target_write(machine, GENERATION_FILE(number, file->name), file) <
+		    0)
+			return -1;
+	return 0;
 }
 
 int
@@ -125,32 +103,24 @@ generation_use(const struct machine *machine, int number, const struct plan *pla
 static void
 prune(const char *directory, int current)
 {
-	DIR *stream = opendir(directory);
-	const struct dirent *entry;
+	AUTO_FREE char *names = file_list(directory);
 
-	while (stream && (entry = readdir(stream))) {
-		char *path = format_string("%s/%s", directory, entry->d_name);
-		int number = parse_number(entry->d_name);
+	FOR_EACH_WORD (name, names, "/") {
+		int number = parse_number(name);
 
 		if (number < 0
-			? strstr(entry->d_name, FILE_STAGED_SUFFIX) != NULL
+			? ends_with(name, FILE_STAGED_SUFFIX)
 			: number > current || number <= current - GENERATIONS_KEPT)
-			file_remove_tree(path);
-		free(path);
+			file_remove_tree(PATH("%s/%s", directory, name));
 	}
-	if (stream)
-		closedir(stream);
 }
 
 /* Also if only the flush has failed. A read-only /etc without the link is no error. */
 static bool
 remove_link(const struct machine *machine, const char *link)
 {
-	char *path = machine_path(machine, link);
-
 	if (generation_number(machine, link, INT_MAX) != INT_MAX)
-		file_remove(path);
-	free(path);
+		file_remove(BELOW(machine->root, link));
 	return generation_number(machine, link, INT_MAX) == INT_MAX ||
 	       !machine_has(machine, link);
 }
@@ -158,7 +128,7 @@ remove_link(const struct machine *machine, const char *link)
 int
 generation_finish(const struct machine *machine, int number)
 {
-	char *directory = machine_path(machine, GENERATIONS);
+	const char *directory = BELOW(machine->root, GENERATIONS);
 	bool final = !machine_leads_out(machine, directory) &&
 		     (number > 0 || remove_link(machine, CURRENT_LINK)) &&
 		     remove_link(machine, PREVIOUS_LINK);
@@ -167,6 +137,5 @@ generation_finish(const struct machine *machine, int number)
 		file_remove_tree(directory);
 	else if (final)
 		prune(directory, number);
-	free(directory);
 	return final ? 0 : -1;
 }

@@ -15,8 +15,11 @@
 #define CURRENT_LINK     GENERATIONS "/current"
 #define PREVIOUS_LINK    GENERATIONS "/previous"
 
-/* Of a file in a generation, without the machine's root. Allocated. */
-char *generation_path(int number, const char *name);
+/* Of a file in a generation, without the machine's root; and of the directory, with it.
+ */
+#define GENERATION_FILE(number, name) PATH(GENERATIONS "/%d/%s", number, name)
+#define GENERATION_DIRECTORY(machine, number)                                          \
+	PATH("%s" GENERATIONS "/%d", (machine)->root, number)
 
 /* The generation that a link names; `otherwise` without the link. */
 int generation_number(const struct machine *machine, const char *link, int otherwise);

@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 #include <jansson.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
@@ -18,12 +17,10 @@ static bool
 read_file(
     const struct machine *machine, int number, const char *name, struct text *content)
 {
-	char *path = generation_path(number, name);
 	struct plan_file file = {.content = *content};
 
-	target_read(machine, path, &file);
+	target_read(machine, GENERATION_FILE(number, name), &file);
 	*content = file.content;
-	free(path);
 	return file.wanted;
 }
 
@@ -37,22 +34,15 @@ history_cluster_file(const struct machine *machine, int number, struct text *con
 static json_t *
 list_settings(const struct plan *plan)
 {
-	struct ini *ini = allocate(sizeof(*ini));
-	struct problems ignored = {0};
 	json_t *settings = json_object();
+	struct ini ini;
 
-	ini_begin(ini, &plan_find(plan, "cluster.conf")->content, &ignored);
-	while (ini_next(ini)) {
-		char *name;
+	ini_begin(&ini, &plan_find(plan, "cluster.conf")->content, NULL);
+	while (ini_next_key(&ini)) {
+		AUTO_FREE char *name = format_string("[%s] %s", ini.section, ini.key);
 
-		if (!ini->key)
-			continue;
-		name = format_string("[%s] %s", ini->section, ini->key);
-		json_object_set_new(settings, name, json_string_nocheck(ini->value));
-		free(name);
+		json_object_set_new(settings, name, json_string_nocheck(ini.value));
 	}
-	problems_free(&ignored);
-	free(ini);
 	return settings;
 }
 
@@ -103,8 +93,7 @@ int
 history_note(const struct machine *machine, int number, const struct plan *installed,
     const struct plan *plan)
 {
-	struct plan_file note = {.wanted = true, .mode = 0644};
-	char *path = generation_path(number, NOTE);
+	AUTO(plan_file) note = {.wanted = true, .mode = 0644};
 	struct text change = {0};
 	int result;
 
@@ -113,10 +102,8 @@ history_note(const struct machine *machine, int number, const struct plan *insta
 	for (size_t i = 0; i < plan->file_count; i++)
 		if (plan->files[i].wanted && plan->files[i].rendered)
 			add_checksum(&plan->files[i], &note.content);
-	result = target_write(machine, path, &note);
-	text_free(&note.content);
+	result = target_write(machine, GENERATION_FILE(number, NOTE), &note);
 	text_free(&change);
-	free(path);
 	return result;
 }
 
@@ -149,16 +136,13 @@ history_report_edits(const struct machine *machine, int number,
 bool
 history_describe(const struct machine *machine, int number, struct text *line)
 {
-	char *path =
-	    format_string("%s" GENERATIONS "/%d/cluster.conf", machine->root, number);
 	char when[32] = "", *version = NULL, *change = NULL, *rest = NULL;
 	struct text note = {0};
 	struct stat status;
 	struct tm local;
-	bool exists = stat(path, &status) == 0;
 
-	free(path);
-	if (!exists)
+	if (stat(BELOW(machine->root, GENERATION_FILE(number, "cluster.conf")),
+		&status) < 0)
 		return false;
 	if (localtime_r(&status.st_mtime, &local))
 		strftime(when, sizeof(when), "%F %T", &local);

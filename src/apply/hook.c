@@ -7,17 +7,16 @@
 #include <sysexits.h>
 
 #include "apply/ccmgr.h"
+#include "apply/downgrade.h"
 #include "apply/handover.h"
 #include "apply/leader_key.h"
 #include "apply/outdated.h"
 #include "apply/recovery.h"
-#include "apply/service.h"
 #include "apply/stragglers.h"
 #include "apply/users_file.h"
 #include "base/file.h"
 #include "base/haproxy_socket.h"
 #include "base/network.h"
-#include "base/process.h"
 #include "base/server_state.h"
 #include "base/vrrp_directory.h"
 #include "cluster/cluster.h"
@@ -26,9 +25,7 @@
 
 #define ALL_DOWN STATE_DIRECTORY "/haproxy.state"
 
-#define LOCK_WAIT_MS 10000
-#define STATE_MS     2000
-#define EDIT_MS      5000
+#define STATE_MS 2000
 /* Below systemd's default limit of a start, 90 s. */
 #define ADDRESS_MS      60000
 #define ADDRESS_POLL_MS 100
@@ -37,34 +34,6 @@
 /* With nodes that have another file, and so wait their turn: watch/holders.h. */
 #define ELECTION_SECONDS 8
 
-/* Reads and writes whole files below the machine's root. 0, or -1 after a message. */
-static int
-read_state(const struct machine *machine, const char *target, struct text *content)
-{
-	char *path = machine_path(machine, target);
-	int result = file_read(path, FILE_LIMIT, content);
-
-	if (result < 0)
-		log_warn("%s: cannot read", path);
-	free(path);
-	return result;
-}
-
-static int
-write_state(
-    const struct machine *machine, const char *target, const struct text *content)
-{
-	char *directory = machine_path(machine, RUNTIME_DIRECTORY);
-	char *path = machine_path(machine, target);
-	int result = file_make_directories(directory);
-
-	if (result == 0)
-		result = file_replace(path, content, 0644);
-	free(path);
-	free(directory);
-	return result;
-}
-
 /*
  * After a loss of power in the middle of an apply the node starts with the old files,
  * not with a mix. A running apply holds the lock, and has caused this restart itself.
@@ -72,7 +41,7 @@ write_state(
 static int
 recover(const struct machine *machine)
 {
-	int lock = machine_lock(machine, 0);
+	AUTO_CLOSE int lock = machine_lock(machine, 0);
 	enum recovery recovery;
 
 	if (lock < 0)
@@ -80,22 +49,29 @@ recover(const struct machine *machine)
 	recovery = recovery_run_at_start(machine);
 	if (recovery > RECOVERY_NONE)
 		log_info("rolled back an interrupted run");
-	machine_unlock(lock);
 	return recovery == RECOVERY_FAILED ? EX_UNAVAILABLE : 0;
+}
+
+/* For the next HAProxy process: all servers are down, but for what `live` knows. */
+static int
+write_state(const struct machine *machine, const struct text *live)
+{
+	const char *path = BELOW(machine->root, SERVER_STATE_FILE);
+	AUTO(text) all_down = {0}, state = {0};
+
+	if (file_read_below(machine->root, ALL_DOWN, &all_down) < 0)
+		return log_warn("%s" ALL_DOWN ": cannot read", machine->root);
+	server_state_merge(&all_down, live, &state);
+	return file_make_parents(path) < 0 ? -1 : file_replace(path, &state, 0644);
 }
 
 static int
 haproxy_starting(const struct machine *machine)
 {
-	struct text state = {0};
-	int status = EX_OSERR;
-
 	recover(machine);
-	if (read_state(machine, ALL_DOWN, &state) == 0 &&
-	    write_state(machine, SERVER_STATE_FILE, &state) == 0)
-		status = users_file_publish(machine);
-	text_free(&state);
-	return status;
+	return write_state(machine, &(struct text){0}) < 0
+		   ? EX_OSERR
+		   : users_file_publish(machine);
 }
 
 static int
@@ -115,23 +91,14 @@ haproxy_stopped(const struct machine *machine)
 static int
 haproxy_reloading(const struct machine *machine)
 {
-	struct text live = {0}, all_down = {0}, state = {0};
-	int status = EX_OSERR;
+	AUTO(text) live = {0};
 
 	if (haproxy_query(machine->root, HAPROXY_SOCKET, "show servers state",
 		clock_now() + STATE_MS, &live) < 0)
 		log_warn("%s: no response, so the new HAProxy starts with all servers "
 			 "down",
 		    HAPROXY_SOCKET);
-	if (read_state(machine, ALL_DOWN, &all_down) == 0) {
-		server_state_merge(&all_down, &live, &state);
-		if (write_state(machine, SERVER_STATE_FILE, &state) == 0)
-			status = 0;
-	}
-	text_free(&live);
-	text_free(&all_down);
-	text_free(&state);
-	return status;
+	return write_state(machine, &live) < 0 ? EX_OSERR : 0;
 }
 
 /*
@@ -314,37 +281,6 @@ ui_changed(const struct machine *machine)
 	return 0;
 }
 
-/*
- * A version before 0.3.0 is about to take the place of this one. It knows neither these
- * keys of the applied file nor these services, and its web UIs use their own
- * controllers.
- */
-static int
-downgrading(const struct machine *machine)
-{
-	static const char *const files[] = {
-	    CONFIG_DIRECTORY "/leader.cfg", CONFIG_DIRECTORY "/address.nft"};
-	const char *applied = BELOW(machine->root, CLUSTER_FILE_APPLIED);
-	const char *edit =
-	    "/^[[:space:]]*(follow|leader_port|certificate)[[:space:]]*=/d";
-	int status;
-
-	/* First, or cmonha-ui-follow.service would turn the web UI round again. */
-	if (file_exists(applied))
-		free(process_read(ARGV("sed", "-i", "-E", edit, applied), EDIT_MS));
-	status = ccmgr_restore(machine) < 0 ? EX_OSERR : 0;
-	if (!machine->services)
-		service_disable(machine, SERVICE_LEADER);
-	else if (service_stop_or_reload(SERVICE_LEADER) < 0)
-		status = EX_OSERR;
-	if (machine->services)
-		service_stop_unit("cmonha-ui-address.service");
-	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
-		if (machine_remove(machine, files[i]) < 0)
-			status = EX_OSERR;
-	return status;
-}
-
 const struct hook *
 hook_find(const char *name)
 {
@@ -364,7 +300,8 @@ hook_find(const char *name)
 	    {"leader-starting", leader_starting},
 	    {"ui-changed", ui_changed},
 	    {"stragglers", stragglers_await},
-	    {"downgrading", downgrading},
+	    {"downgrading", downgrade_before_follow},
+	    {"plain-files", downgrade_before_generations},
 	    {"programs-replaced", outdated_replace},
 	};
 

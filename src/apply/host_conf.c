@@ -2,7 +2,6 @@
 
 #include <glob.h>
 #include <libgen.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/file.h"
@@ -15,15 +14,13 @@ host_conf_scan(
     struct host_conf *conf, const struct text *content, struct problems *problems)
 {
 	struct host_line line = {.problems = problems};
-	char *copy = copy_string(text_string(content)), *rest = copy;
 
-	while (rest) {
-		line.text = value_trim(strsep(&rest, "\n"));
+	FOR_EACH_LINE (text, text_string(content)) {
+		line.text = value_trim(text);
 		line.place.line++;
 		if (*line.text && *line.text != '#')
 			conf->take(conf, &line);
 	}
-	free(copy);
 }
 
 static void
@@ -40,34 +37,24 @@ scan_file(struct host_conf *conf, const char *path, struct problems *problems)
 	text_free(&content);
 }
 
-static char *
-path_beside(const char *file, const char *name)
-{
-	char *copy = copy_string(file);
-	char *path = format_string("%s/%s", dirname(copy), name);
-
-	free(copy);
-	return path;
-}
-
 void
 host_conf_include(
     struct host_conf *conf, const char *pattern, struct problems *problems)
 {
 	bool selects = conf->ignores && strchr(pattern, '*');
 	glob_t found = {0};
-	char *path;
+	const char *path;
 
 	if (!conf->machine)
 		return;
-	path = *pattern == '/' ? machine_path(conf->machine, pattern)
-			       : path_beside(problems->file, pattern);
+	path = *pattern == '/'
+		   ? BELOW(conf->machine->root, pattern)
+		   : PATH("%s/%s", dirname(PATH("%s", problems->file)), pattern);
 	glob(path, GLOB_BRACE, NULL, &found);
 	for (size_t i = 0; i < found.gl_pathc && conf->files < HOST_CONF_FILES; i++)
 		if (!selects || !conf->ignores(basename(found.gl_pathv[i])))
 			scan_file(conf, found.gl_pathv[i], problems);
 	globfree(&found);
-	free(path);
 }
 
 char *

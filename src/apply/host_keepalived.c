@@ -3,7 +3,6 @@
 #include <regex.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "apply/host_conf.h"
 
@@ -78,18 +77,6 @@ check_line(struct host_conf *conf, const struct host_line *line)
 		    search->router_id);
 }
 
-/* A link counts, wherever it leads: in an image systemd's are absolute. */
-static bool
-has_file(const struct machine *machine, const char *target)
-{
-	char *path = machine_path(machine, target);
-	struct stat status;
-	bool has = lstat(path, &status) == 0;
-
-	free(path);
-	return has;
-}
-
 void
 host_keepalived_check(
     const struct machine *machine, int router_id, struct problems *problems)
@@ -99,7 +86,8 @@ host_keepalived_check(
 	    .machine = machine, .take = check_line, .context = &search};
 
 	/* Enterprise Linux installs an example, and a manual setup leaves its file. */
-	if (!has_file(machine, ENABLED) && !has_file(machine, PID_FILE))
+	if (!file_has_entry(BELOW(machine->root, ENABLED)) &&
+	    !file_has_entry(BELOW(machine->root, PID_FILE)))
 		return;
 	if (regcomp(&search.by_name, BY_NAME, REG_EXTENDED) != 0)
 		return;

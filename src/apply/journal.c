@@ -15,35 +15,26 @@
 static bool
 means(const struct machine *machine, const char *path, const char *target)
 {
-	char *place = machine_path(machine, target), *real = realpath(place, NULL);
-	const char *end = strstr(path, target);
-	bool same = (end && !end[strlen(target)]) || (real && strcmp(real, path) == 0);
+	AUTO_FREE char *real = realpath(BELOW(machine->root, target), NULL);
 
-	free(real);
-	free(place);
-	return same;
+	return ends_with(path, target) || (real && streq(real, path));
 }
 
 /* An image's journal may come from anybody: only files of cmonha-ui are written. */
 static int
 restore(const struct machine *machine, const char *path, const struct plan_file *old)
 {
-	int result = 1;
-
-	for (size_t i = 0; i <= plan_target_count() && result > 0; i++) {
+	for (size_t i = 0; i <= plan_target_count(); i++) {
 		const char *target =
 		    i < plan_target_count() ? plan_target(i) : SERVICES_FILE;
-		char *saved = target_saved_path(target);
+		AUTO_FREE char *saved = target_saved_path(target);
 
 		if (means(machine, path, saved))
-			result = target_write(machine, saved, old);
-		else if (means(machine, path, target))
-			result = target_write(machine, target, old);
-		free(saved);
+			return target_write(machine, saved, old);
+		if (means(machine, path, target))
+			return target_write(machine, target, old);
 	}
-	if (result > 0)
-		log_warnx(JOURNAL_FILE ": %s is not a file of cmonha-ui", path);
-	return result ? -1 : 0;
+	return log_warnx(JOURNAL_FILE ": %s is not a file of cmonha-ui", path);
 }
 
 /* Never through a link, which may lead to a secret. */
@@ -61,46 +52,38 @@ static int
 undo_line(
     const struct machine *machine, const char *journal, int number, const char *line)
 {
-	char *content = format_string("%s.old.%d", journal, number);
-	struct plan_file old = {.wanted = strncmp(line, "new ", 4) != 0};
-	int at = old.wanted ? 0 : 4, result = -1;
+	const char *content = PATH("%s.old.%d", journal, number);
+	AUTO(plan_file) old = {.wanted = !starts_with(line, "new ")};
+	int at = old.wanted ? 0 : 4;
 
 	sscanf(line, "had %o %u %u %n", &old.mode, &old.owner, &old.group, &at);
 	if (!at || old.mode > (*machine->root ? 0777 : 07777))
-		log_warnx("%s: line %d is malformed", journal, number + 2);
-	else if (old.wanted && !read_plain(content, &old.content))
-		log_warnx("%s: cannot read, so %s is not restored", content, line + at);
-	else
-		result = restore(machine, line + at, &old);
-	text_free(&old.content);
-	free(content);
-	return result;
+		return log_warnx("%s: line %d is malformed", journal, number + 2);
+	if (old.wanted && !read_plain(content, &old.content))
+		return log_warnx(
+		    "%s: cannot read, so %s is not restored", content, line + at);
+	return restore(machine, line + at, &old);
 }
 
 int
 journal_undo(const struct machine *machine)
 {
-	char *path = machine_path(machine, JOURNAL_FILE), *line = NULL, *rest;
-	struct text journal = {0};
-	int result = machine_leads_out(machine, path) ? -1 : 0;
+	static const char heading[] = "cmonha-ui journal 1\n";
+	const char *path = BELOW(machine->root, JOURNAL_FILE);
+	AUTO(text) journal = {0};
+	int result = 0, number = 0;
 
-	if (result == 0 && read_plain(path, &journal) && journal.length)
-		line = strtok_r(journal.data, "\n", &rest);
-	if (line && strcmp(line, "cmonha-ui journal 1") == 0) {
-		for (int i = 0; (line = strtok_r(NULL, "\n", &rest)); i++)
-			result |= undo_line(machine, path, i, line);
-		result = result < 0 ? -1 : file_remove(path);
-	} else if (result == 0 && file_exists(path)) {
-		log_warnx("%s: is not a journal of cmonha-ui", path);
-		result = -1;
+	if (machine_leads_out(machine, path))
+		return -1;
+	if (read_plain(path, &journal) && starts_with(text_string(&journal), heading)) {
+		FOR_EACH_WORD (line, journal.data + strlen(heading), "\n")
+			result |= undo_line(machine, path, number++, line);
+		if (result < 0 || file_remove(path) < 0)
+			return -1;
+	} else if (file_exists(path)) {
+		return log_warnx("%s: is not a journal of cmonha-ui", path);
 	}
-	for (int i = 0; i < LINES_MAX && result == 0; i++) {
-		char *old = format_string("%s.old.%d", path, i);
-
-		remove(old);
-		free(old);
-	}
-	text_free(&journal);
-	free(path);
-	return result;
+	for (int i = 0; i < LINES_MAX; i++)
+		remove(PATH("%s.old.%d", path, i));
+	return 0;
 }

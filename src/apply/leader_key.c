@@ -3,7 +3,6 @@
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 #include <openssl/x509.h>
-#include <stdlib.h>
 
 #include "base/file.h"
 
@@ -50,22 +49,12 @@ make_key(struct text *pem)
 int
 leader_key_ensure(const struct machine *machine)
 {
-	char *directory = machine_path(machine, RUNTIME_DIRECTORY);
-	char *path = machine_path(machine, LEADER_KEY_FILE);
-	struct text pem = {0};
-	int result = 0;
+	const char *path = BELOW(machine->root, LEADER_KEY_FILE);
+	AUTO(text) pem = {0};
 
-	if (!file_exists(path)) {
-		if (!make_key(&pem)) {
-			log_warnx("%s: OpenSSL cannot make a key", path);
-			result = -1;
-		} else if (file_make_directories(directory) < 0 ||
-			   file_replace(path, &pem, 0600) < 0) {
-			result = -1;
-		}
-	}
-	text_free(&pem);
-	free(path);
-	free(directory);
-	return result;
+	if (file_exists(path))
+		return 0;
+	if (!make_key(&pem))
+		return log_warnx("%s: OpenSSL cannot make a key", path);
+	return file_make_parents(path) < 0 ? -1 : file_replace(path, &pem, 0600);
 }

@@ -1,6 +1,5 @@
 #include "apply/machine.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -8,7 +7,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <unistd.h>
+#include <sysexits.h>
 
 #include "base/clock.h"
 #include "base/file.h"
@@ -25,20 +24,12 @@ machine_at(const char *root)
 	return machine;
 }
 
-char *
-machine_path(const struct machine *machine, const char *target)
-{
-	return format_string("%s%s", machine->root, target);
-}
-
 int
 machine_remove(const struct machine *machine, const char *target)
 {
-	char *path = machine_path(machine, target);
-	int result = file_exists(path) ? file_remove(path) : 0;
+	const char *path = BELOW(machine->root, target);
 
-	free(path);
-	return result;
+	return file_exists(path) ? file_remove(path) : 0;
 }
 
 static bool
@@ -53,11 +44,9 @@ is_below(const char *path, const char *root)
 bool
 machine_leads_out(const struct machine *machine, const char *path)
 {
-	char *place = copy_string(path);
-	char *root = *machine->root ? realpath(machine->root, NULL) : NULL;
-	char *real = NULL;
+	AUTO_FREE char *root = *machine->root ? realpath(machine->root, NULL) : NULL;
+	AUTO_FREE char *place = copy_string(path), *real = NULL;
 	struct stat status;
-	bool out = false;
 
 	/* The path itself, or the nearest directory above it that exists. */
 	while (root && !(real = realpath(place, NULL)) && strrchr(place, '/') > place) {
@@ -65,38 +54,28 @@ machine_leads_out(const struct machine *machine, const char *path)
 			break;
 		*strrchr(place, '/') = '\0';
 	}
-	if (root && real && !is_below(real, root)) {
+	if (!root || (real && is_below(real, root)))
+		return false;
+	if (real)
 		log_warnx("%s: points to %s, outside of %s", path, real, machine->root);
-		out = true;
-	} else if (root && !real) {
+	else
 		log_warnx("%s: is a link to nothing in %s", place, machine->root);
-		out = true;
-	}
-	free(place);
-	free(root);
-	free(real);
-	if (out)
-		errno = EXDEV;
-	return out;
+	errno = EXDEV;
+	return true;
 }
 
 bool
 machine_has_links_out_of(const struct machine *machine, const char *directory)
 {
-	bool out = machine_leads_out(machine, directory);
-	DIR *stream = out ? NULL : opendir(directory);
-	struct dirent *entry;
+	AUTO_FREE char *names = NULL;
 
-	while (!out && stream && (entry = readdir(stream))) {
-		char *path = format_string("%s/%s", directory, entry->d_name);
-
-		out = strcmp(entry->d_name, "..") != 0 &&
-		      machine_leads_out(machine, path);
-		free(path);
-	}
-	if (stream)
-		closedir(stream);
-	return out;
+	if (machine_leads_out(machine, directory))
+		return true;
+	names = file_list(directory);
+	FOR_EACH_WORD (name, names, "/")
+		if (machine_leads_out(machine, PATH("%s/%s", directory, name)))
+			return true;
+	return false;
 }
 
 bool
@@ -105,80 +84,62 @@ machine_has_links_out(const struct machine *machine)
 	static const char *const directories[] = {CONFIG_DIRECTORY,
 	    CONFIG_DIRECTORY "/templates", CMONHA_DATADIR, CMONHA_DATADIR "/templates",
 	    STATE_DIRECTORY, STATE_DIRECTORY "/before"};
-	bool out = false;
 
-	for (size_t i = 0;
-	     *machine->root && !out && i < sizeof(directories) / sizeof(directories[0]);
-	     i++) {
-		char *directory = machine_path(machine, directories[i]);
-
-		out = machine_has_links_out_of(machine, directory);
-		free(directory);
-	}
-	return out;
+	FOR_EACH_OF (directory, directories)
+		if (*machine->root &&
+		    machine_has_links_out_of(machine, BELOW(machine->root, *directory)))
+			return true;
+	return false;
 }
 
 int
 machine_lock(const struct machine *machine, int milliseconds)
 {
+	const char *path = BELOW(machine->root, LOCK_FILE);
 	clock_ms_t deadline = clock_now() + milliseconds;
-	char *directory = machine_path(machine, STATE_DIRECTORY);
-	char *path = machine_path(machine, LOCK_FILE);
-	int fd = -1;
-	int kept_errno;
+	int fd;
 
-	if (!machine_leads_out(machine, directory) &&
-	    file_make_directories(directory) == 0) {
-		fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-		if (fd < 0)
-			log_warn("%s: cannot open", path);
-	}
-	while (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) < 0) {
-		kept_errno = errno;
-		if (kept_errno != EINTR &&
-		    (kept_errno != EWOULDBLOCK || clock_left(deadline) == 0)) {
-			if (kept_errno != EWOULDBLOCK)
-				log_warn("%s: cannot lock", path);
-			close(fd);
-			fd = -1;
-			errno = kept_errno;
-		} else {
+	if (machine_leads_out(machine, BELOW(machine->root, STATE_DIRECTORY)) ||
+	    file_make_parents(path) < 0)
+		return -1;
+	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	if (fd < 0)
+		return log_warn("%s: cannot open", path);
+	while (fd >= 0 && TEMP_FAILURE_RETRY(flock(fd, LOCK_EX | LOCK_NB)) < 0) {
+		if (errno != EWOULDBLOCK)
+			log_warn("%s: cannot lock", path);
+		if (errno == EWOULDBLOCK && clock_left(deadline) > 0)
 			poll(NULL, 0, RETRY_LOCK_MS);
-		}
+		else
+			close_descriptor(&fd);
 	}
-	kept_errno = errno;
-	free(path);
-	free(directory);
-	errno = kept_errno;
 	return fd;
-}
-
-void
-machine_unlock(int lock)
-{
-	if (lock >= 0)
-		close(lock);
 }
 
 bool
 machine_has(const struct machine *machine, const char *target)
 {
-	char *path = machine_path(machine, target);
-	bool has = file_exists(path);
-
-	free(path);
-	return has;
+	return file_exists(BELOW(machine->root, target));
 }
 
 bool
 machine_is_locked(const struct machine *machine)
 {
-	char *path = machine_path(machine, LOCK_FILE);
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-	bool locked =
-	    fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+	AUTO_CLOSE int fd = open(BELOW(machine->root, LOCK_FILE),
+	    O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
 
-	machine_unlock(fd);
-	free(path);
-	return locked;
+	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+}
+
+int
+machine_require_lock(const struct machine *machine, int milliseconds, int *lock)
+{
+	*lock = machine_lock(machine, milliseconds);
+	if (*lock >= 0)
+		return 0;
+	if (errno != EWOULDBLOCK)
+		return EX_CANTCREAT;
+	log_warnx(
+	    "another instance is running (lock file %s" LOCK_FILE ")", machine->root);
+	return EX_TEMPFAIL;
 }

@@ -1,7 +1,7 @@
 /*
  * The machine that is changed: this one, or an image of one below a directory
  * (`--root DIR`), in which files are written and no service is touched. Every path of
- * src/apply goes through machine_path().
+ * src/apply goes through BELOW(machine->root, …).
  */
 #ifndef CMONHA_APPLY_MACHINE_H
 #define CMONHA_APPLY_MACHINE_H
@@ -9,6 +9,7 @@
 #include <stdbool.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/paths.h"
 #include "cluster/cluster.h"
 
@@ -28,16 +29,13 @@ struct machine {
 /* This machine if `root` is NULL, "" or "/". */
 struct machine machine_at(const char *root);
 
-/* The path of `target` on that machine. Allocated; the caller frees it. */
-char *machine_path(const struct machine *machine, const char *target);
-
-/* file_exists() of that path. */
+/* file_exists() of the target on that machine. */
 bool machine_has(const struct machine *machine, const char *target);
 /* file_remove() of it, if it is there. */
 int machine_remove(const struct machine *machine, const char *target);
 
 /*
- * Whether links in an image lead from this path of machine_path() out of it: an
+ * Whether links in an image lead from this path, with its root, out of it: an
  * absolute link there points into the running machine. True after a message, with errno
  * EXDEV; also for a link to nothing, which cannot be judged. Never for this machine.
  */
@@ -48,20 +46,22 @@ bool machine_leads_out(const struct machine *machine, const char *path);
  * into files of the image. To be called before anything is read.
  */
 bool machine_has_links_out(const struct machine *machine);
-/* The same of one directory, a path of machine_path(). */
+/* The same of one directory, with its root. */
 bool machine_has_links_out_of(const struct machine *machine, const char *directory);
 
 /*
  * One instance at a time: flock(2) on a file of the state directory, which is created,
  * but never outside of an image; the lock goes away with the process. Waits up to
- * `milliseconds` for another instance. Returns a descriptor for machine_unlock(); or
+ * `milliseconds` for another instance. Returns a descriptor to be closed; or
  * -1, with errno EWOULDBLOCK and no message if another instance holds it, with another
  * errno after a message.
  */
 int machine_lock(const struct machine *machine, int milliseconds);
+/* The same for a command: 0; or after a message EX_TEMPFAIL, or else EX_CANTCREAT. */
+#define LOCK_WAIT_MS 10000
+int machine_require_lock(const struct machine *machine, int milliseconds, int *lock);
+
 /* Whether an instance runs. False too for whoever may not read the lock file. */
 bool machine_is_locked(const struct machine *machine);
-/* -1 is ignored. */
-void machine_unlock(int lock);
 
 #endif

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sysexits.h>
 #include <unistd.h>
 
 #include "apply/apply.h"
@@ -31,18 +30,11 @@
 
 /* Nothing depends on the line in /etc/services, and apply goes on without it. */
 static bool
-differs(json_t *differing)
+differs(const json_t *differing)
 {
-	json_t *target;
-	size_t i;
-
-	json_array_foreach (differing, i, target) {
-		const char *name = json_string_value(target);
-		size_t length = strlen(name), tail = strlen(SERVICES_FILE);
-
-		if (length < tail || strcmp(name + length - tail, SERVICES_FILE) != 0)
+	FOR_EACH_ITEM (target, differing)
+		if (!ends_with(json_string_value(target), SERVICES_FILE))
 			return true;
-	}
 	return false;
 }
 
@@ -179,8 +171,8 @@ node_status_urls(const struct machine *machine, const struct cluster *cluster,
     const struct host_facts *facts)
 {
 	struct natural_address natural = natural_address_find(cluster);
-	char *nft = machine_path(machine, NFT_PROGRAM);
-	bool has_nft = facts->natural_address && file_exists(nft);
+	bool has_nft =
+	    facts->natural_address && file_exists(BELOW(machine->root, NFT_PROGRAM));
 	json_t *urls = json_array();
 
 	for (size_t i = 0; i < cluster->vips.count; i++) {
@@ -197,7 +189,6 @@ node_status_urls(const struct machine *machine, const struct cluster *cluster,
 			    urls, json_string(vip_url(vip, &cluster->forwards.at[j],
 				      *cluster->certificate, url)));
 	}
-	free(nft);
 	return urls;
 }
 
@@ -276,7 +267,7 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 	json_t *state =
 	    is_reported ? json_incref(check) : find_node_state(machine, plan);
 	json_t *files = collect_files(machine, plan, findings);
-	json_t *servers = list_servers(state), *problems, *status;
+	json_t *servers = list_servers(state), *problems, *status = json_object();
 
 	if (is_reported && geteuid() == 0)
 		add_what_root_sees(plan, check, findings);
@@ -289,16 +280,21 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 	json_array_extend(findings, found->findings);
 	problems_free(found);
 	problems = list_problems(findings, warnings);
-	status = json_pack(
-	    "{s:s, s:s, s:s, s:o, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o*, s:o*}",
-	    "node", plan->self->name, "version", CMONHA_VERSION, "checksum",
-	    plan->cluster->checksum, "applied", find_applied(machine), "well",
-	    json_array_size(problems) == 0, "problems", problems, "warnings", warnings,
-	    "files_differing", files, "services", list_services(plan, state), "vips",
-	    list_vips(state), "urls", node_status_urls(machine, plan->cluster, facts),
-	    "check", check, "haproxy_servers", servers);
-	if (!status)
-		log_fatal(EX_OSERR, "cannot build the status: out of memory");
+	member_set_string(status, "node", plan->self->name);
+	member_set_string(status, "version", CMONHA_VERSION);
+	member_set_string(status, "checksum", plan->cluster->checksum);
+	json_object_set_new(status, "applied", find_applied(machine));
+	member_set_bool(status, "well", json_array_size(problems) == 0);
+	json_object_set_new(status, "problems", problems);
+	json_object_set_new(status, "warnings", warnings);
+	json_object_set_new(status, "files_differing", files);
+	json_object_set_new(status, "services", list_services(plan, state));
+	json_object_set_new(status, "vips", list_vips(state));
+	json_object_set_new(
+	    status, "urls", node_status_urls(machine, plan->cluster, facts));
+	/* What is NULL is left out. */
+	json_object_set_new(status, "check", check);
+	json_object_set_new(status, "haproxy_servers", servers);
 	json_object_set(status, "drain", member(state, "drain"));
 	if (servers || member(state, "leader"))
 		add_leader(plan->cluster, servers, status);

@@ -1,8 +1,6 @@
 #include "apply/outdated.h"
 
-#include <errno.h>
 #include <poll.h>
-#include <stdlib.h>
 #include <sysexits.h>
 
 #include "apply/service.h"
@@ -27,14 +25,13 @@ describe(const struct machine *machine, enum service service)
 static bool
 is_outdated(const struct machine *machine, enum service service)
 {
-	char *sentence;
+	AUTO_FREE char *sentence = NULL;
 
 	/* It would start again by itself, but be missed by a status meanwhile. */
 	if (service == SERVICE_WATCH)
 		return units_watcher_is_outdated(machine->root) &&
 		       !service_is_stopped(service);
 	sentence = service_is_active(service) ? describe(machine, service) : NULL;
-	free(sentence);
 	return sentence != NULL;
 }
 
@@ -60,7 +57,7 @@ static int
 replace(const struct machine *machine, enum service service, int (*how)(enum service))
 {
 	clock_ms_t deadline;
-	char *sentence;
+	AUTO_FREE char *sentence = NULL;
 
 	if (how(service) < 0)
 		return -1;
@@ -68,9 +65,8 @@ replace(const struct machine *machine, enum service service, int (*how)(enum ser
 	while (is_outdated(machine, service)) {
 		if (clock_left(deadline) == 0) {
 			sentence = describe(machine, service);
-			log_warnx("%s", sentence ? sentence : service_unit(service));
-			free(sentence);
-			return -1;
+			return log_warnx(
+			    "%s", sentence ? sentence : service_unit(service));
 		}
 		poll(NULL, 0, POLL_MS);
 	}
@@ -81,7 +77,7 @@ replace(const struct machine *machine, enum service service, int (*how)(enum ser
 static int
 replace_keepalived(const struct machine *machine)
 {
-	char *sentence;
+	AUTO_FREE char *sentence = NULL;
 
 	if (!is_indispensable(machine))
 		return replace(machine, SERVICE_KEEPALIVED, service_restart);
@@ -90,21 +86,17 @@ replace_keepalived(const struct machine *machine)
 		log_warnx(
 		    "this node has the virtual IP, and no other could take it: %s",
 		    sentence);
-	free(sentence);
 	return 0;
 }
 
 int
 outdated_replace(const struct machine *machine)
 {
-	int lock = machine_lock(machine, LOCK_MS), status = 0;
+	AUTO_CLOSE int lock = -1;
+	int status = machine_require_lock(machine, LOCK_MS, &lock);
 
-	if (lock < 0 && errno == EWOULDBLOCK) {
-		log_warnx("another instance of cmonha-ui is running");
-		return EX_TEMPFAIL;
-	}
-	if (lock < 0)
-		return EX_CANTCREAT;
+	if (status)
+		return status;
 	if (is_outdated(machine, SERVICE_HAPROXY) &&
 	    replace(machine, SERVICE_HAPROXY, service_reload) < 0)
 		status = EX_UNAVAILABLE;
@@ -113,6 +105,5 @@ outdated_replace(const struct machine *machine)
 	if (is_outdated(machine, SERVICE_WATCH) &&
 	    replace(machine, SERVICE_WATCH, service_restart) < 0)
 		status = EX_UNAVAILABLE;
-	machine_unlock(lock);
 	return status;
 }

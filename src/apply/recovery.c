@@ -57,14 +57,14 @@ restore_files(struct activation *activation, struct plan *plan)
 	int previous = generation_number(machine, PREVIOUS_LINK, GENERATION_INSTALLED);
 	bool switched = previous != GENERATION_INSTALLED;
 	int number = switched ? previous : generation_number(machine, CURRENT_LINK, 0);
-	struct plan installed = {0}, abandoned = {0};
+	AUTO(plan) installed = {0}, abandoned = {0};
 
 	if (number < 0 ||
 	    generation_read(machine, GENERATION_INSTALLED, &installed) < 0 ||
 	    generation_read(machine, number + 1, &abandoned) < 0 ||
 	    journal_undo(machine) < 0 || generation_read(machine, previous, plan) < 0)
-		number = -1;
-	for (size_t i = 0; number >= 0 && i < plan->file_count; i++) {
+		return -1;
+	for (size_t i = 0; i < plan->file_count; i++) {
 		struct plan_file *file = &plan->files[i];
 
 		/* The administrator's file stays as it is now, unless that run made it.
@@ -72,17 +72,12 @@ restore_files(struct activation *activation, struct plan *plan)
 		file->kept &= file->wanted || !abandoned.files[i].wanted;
 		file->wanted &= !(file->kept && installed.files[i].wanted);
 	}
-	if (number >= 0)
-		activation_compare(activation, &installed);
-	if (number >= 0 && switched) {
-		/* An earlier recovery may have ended between files and services. */
-		activation_compare(activation, &abandoned);
-		if (generation_use(machine, number, plan) < 0)
-			number = -1;
-	}
-	plan_free(&installed);
-	plan_free(&abandoned);
-	return number;
+	activation_compare(activation, &installed);
+	if (!switched)
+		return number;
+	/* An earlier recovery may have ended between files and services. */
+	activation_compare(activation, &abandoned);
+	return generation_use(machine, number, plan) < 0 ? -1 : number;
 }
 
 static int

@@ -1,7 +1,6 @@
 #include "apply/target.h"
 
 #include <errno.h>
-#include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -31,7 +30,7 @@ find_link(const char *path)
 int
 target_read(const struct machine *machine, const char *path, struct plan_file *file)
 {
-	char *place = machine_path(machine, path);
+	const char *place = BELOW(machine->root, path);
 	struct stat status = {0};
 	int result = machine_leads_out(machine, place) ? -1 : 0;
 
@@ -44,7 +43,6 @@ target_read(const struct machine *machine, const char *path, struct plan_file *f
 	file->mode = status.st_mode & 07777;
 	file->owner = status.st_uid;
 	file->group = status.st_gid;
-	free(place);
 	return result;
 }
 
@@ -59,44 +57,36 @@ is_same(const struct plan_file *a, const struct plan_file *b)
 static int
 replace(const char *path, const struct plan_file *file)
 {
-	char *directory = copy_string(path);
-	int result = file->wanted ? file_make_directories(dirname(directory))
-				  : file_remove(path);
-
-	if (result == 0 && file->wanted)
-		result = file_replace_as(
-		    path, &file->content, file->mode, file->owner, file->group);
-	free(directory);
-	return result;
+	if (!file->wanted)
+		return file_remove(path);
+	if (file_make_parents(path) < 0)
+		return -1;
+	return file_replace_as(
+	    path, &file->content, file->mode, file->owner, file->group);
 }
 
 int
 target_write(
     const struct machine *machine, const char *path, const struct plan_file *file)
 {
-	char *place = machine_path(machine, path);
+	const char *place = BELOW(machine->root, path);
 	enum link link = find_link(place);
-	char *real = link == FOREIGN_LINK ? realpath(place, NULL) : copy_string(place);
-	struct plan_file present = {0};
-	int result = link == UNKNOWN_LINK ? -1 : target_read(machine, path, &present);
+	AUTO_FREE char *real =
+	    link == FOREIGN_LINK ? realpath(place, NULL) : copy_string(place);
+	AUTO_FREE char *staged = real ? file_staged_name(real) : NULL;
+	AUTO(plan_file) present = {0};
 
-	if (result == 0 && real) {
-		char *staged = file_staged_name(real);
-
+	if (link == UNKNOWN_LINK || target_read(machine, path, &present) < 0)
+		return -1;
+	if (staged)
 		unlink(staged); /* of a run that was killed */
-		free(staged);
-		if (link == OWN_LINK || !is_same(&present, file))
-			result = replace(real, file);
-	} else if (result == 0 && !is_same(&present, file)) {
-		log_warnx("%s: is a link to a file that does not exist; create that "
-			  "file, or remove the link",
-		    place);
-		result = -1;
-	}
-	text_free(&present.content);
-	free(real);
-	free(place);
-	return result;
+	if (link != OWN_LINK && is_same(&present, file))
+		return 0;
+	if (real)
+		return replace(real, file);
+	return log_warnx("%s: is a link to a file that does not exist; create that "
+			 "file, or remove the link",
+	    place);
 }
 
 char *
@@ -120,7 +110,7 @@ target_differs(const struct plan_file *present, const struct plan_file *file)
 static int
 install_copy(const struct machine *machine, const struct plan_file *file)
 {
-	struct plan_file present = {.target = file->target}, saved = {0}, none = {0};
+	AUTO(plan_file) present = {.target = file->target}, saved = {0}, none = {0};
 	char *path = target_saved_path(file->target);
 	int result = target_read(machine, file->target, &present);
 	bool differs = target_differs(&present, file);
@@ -133,8 +123,6 @@ install_copy(const struct machine *machine, const struct plan_file *file)
 	    target_read(machine, path, &saved) == 0 &&
 	    (!saved.wanted || is_same(&saved, file)))
 		result = target_write(machine, path, &none);
-	text_free(&present.content);
-	text_free(&saved.content);
 	free(path);
 	return result;
 }
@@ -142,35 +130,27 @@ install_copy(const struct machine *machine, const struct plan_file *file)
 int
 target_install(const struct machine *machine, const struct plan_file *file, bool link)
 {
-	char *path = machine_path(machine, file->target);
-	char *to = format_string(IN_FORCE "%s", strrchr(file->target, '/') + 1);
+	const char *path = BELOW(machine->root, file->target);
 	enum link found = find_link(path);
-	int result = found == UNKNOWN_LINK ? -1 : 0;
 
 	if (!link || !file->wanted || file->kept || found == FOREIGN_LINK ||
 	    !plan_is_in(file, CONFIG_DIRECTORY))
-		result = install_copy(machine, file);
-	else if (found == NO_LINK)
-		result = file_replace_link(path, to);
-	free(to);
-	free(path);
-	return result;
+		return install_copy(machine, file);
+	if (found == NO_LINK)
+		return file_replace_link(
+		    path, BELOW(IN_FORCE, strrchr(file->target, '/') + 1));
+	return found == OWN_LINK ? 0 : -1;
 }
 
 int
 target_restore(const struct machine *machine, const char *target)
 {
-	struct plan_file present = {.target = target}, saved = {.target = target};
-	char *path = target_saved_path(target);
-	int result = -1;
+	AUTO(plan_file) present = {.target = target}, saved = {.target = target};
+	AUTO_FREE char *path = target_saved_path(target);
 
+	if (target_read(machine, path, &saved) < 0 ||
+	    target_read(machine, target, &present) < 0)
+		return -1;
 	/* What somebody has put in the place of our file since is newer. */
-	if (target_read(machine, path, &saved) == 0 &&
-	    target_read(machine, target, &present) == 0)
-		result = install_copy(
-		    machine, plan_is_foreign(&present) ? &present : &saved);
-	text_free(&present.content);
-	text_free(&saved.content);
-	free(path);
-	return result;
+	return install_copy(machine, plan_is_foreign(&present) ? &present : &saved);
 }

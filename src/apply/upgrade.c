@@ -1,12 +1,8 @@
 #include "apply/upgrade.h"
 
 #include <poll.h>
-#include <string.h>
 
-#include "apply/generation.h"
-#include "apply/recovery.h"
 #include "apply/service.h"
-#include "apply/target.h"
 #include "apply/xinetd.h"
 #include "base/file.h"
 #include "base/network.h"
@@ -143,8 +139,7 @@ upgrade_limit(struct machine *machine, struct plan *plan)
 			machine->left_alone &= ~(1u << service);
 			continue;
 		}
-		text_addf(
-		    &names, "%s%s", names.length ? ", " : "", service_unit(service));
+		text_add_item(&names, service_unit(service));
 		plan->services[service] = false;
 		for (size_t i = 0; i < plan->file_count; i++)
 			if (plan->files[i].service == service)
@@ -153,27 +148,4 @@ upgrade_limit(struct machine *machine, struct plan *plan)
 	if (names.length)
 		log_info("not running, and not started: %s", text_string(&names));
 	text_free(&names);
-}
-
-int
-upgrade_leave_generations(const struct machine *machine)
-{
-	struct plan installed = {0};
-	int result = recovery_run(machine) == RECOVERY_FAILED
-			 ? -1
-			 : generation_read(machine, GENERATION_INSTALLED, &installed);
-
-	/* The version before would leave what is kept for other nodes behind. */
-	if (machine->services && installed.services[SERVICE_FORMER_SOCKET])
-		service_stop_or_reload(SERVICE_FORMER_SOCKET);
-	for (size_t i = 0; i < installed.file_count && result == 0; i++) {
-		struct plan_file *file = &installed.files[i];
-
-		if (file->service == SERVICE_FORMER_SOCKET ||
-		    strcmp(file->target, FORMER_FILE) == 0)
-			file->wanted = false;
-		result = target_install(machine, file, false);
-	}
-	plan_free(&installed);
-	return result < 0 ? -1 : generation_finish(machine, 0);
 }

@@ -30,7 +30,4 @@ unsigned upgrade_inactive(const struct machine *machine);
  */
 void upgrade_limit(struct machine *machine, struct plan *plan);
 
-/* For a downgrade: plain files in place of links. 0, or -1 after a message. */
-int upgrade_leave_generations(const struct machine *machine);
-
 #endif

@@ -51,22 +51,20 @@ users_file_is_read(const struct machine *machine)
 int
 users_file_publish(const struct machine *machine)
 {
-	struct plan_file users = {0};
-	int result = target_read(machine, USERS_FILE, &users);
-	struct plan_file copy = {
-	    .wanted = true, .mode = 0600, .content = users.content};
+	AUTO(plan_file) users = {0};
 
-	if (result == 0)
-		result = target_write(machine, USERS_COPY, &copy);
-	text_free(&users.content);
-	return result < 0 ? EX_OSERR : 0;
+	if (target_read(machine, USERS_FILE, &users) < 0)
+		return EX_OSERR;
+	users =
+	    (struct plan_file){.wanted = true, .mode = 0600, .content = users.content};
+	return target_write(machine, USERS_COPY, &users) < 0 ? EX_OSERR : 0;
 }
 
 /* They return to haproxy.cfg, which is all that the unit of that version names. */
 int
 users_file_withdraw(const struct machine *machine)
 {
-	struct plan_file whole = {0}, users = {0}, none = {0};
+	AUTO(plan_file) whole = {0}, users = {0}, none = {0};
 	bool failed = target_read(machine, HAPROXY_CFG, &whole) < 0 ||
 		      target_read(machine, USERS_FILE, &users) < 0;
 
@@ -76,7 +74,5 @@ users_file_withdraw(const struct machine *machine)
 			 target_write(machine, USERS_FILE, &none) < 0 ||
 			 users_file_publish(machine) != 0;
 	}
-	text_free(&whole.content);
-	text_free(&users.content);
 	return failed ? EX_CANTCREAT : 0;
 }

@@ -3,13 +3,12 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "apply/service.h"
 #include "base/haproxy_socket.h"
 #include "base/listener.h"
+#include "base/member.h"
 #include "base/network.h"
 #include "probe/transfer.h"
 
@@ -38,35 +37,20 @@ verify_query_check(
 }
 
 /* These try once. NULL if the service serves the plan, else a reason. */
-typedef const char *
-find_fault(const struct machine *machine, const struct plan *plan, pid_t before);
-
-static pid_t
-pid_in(const json_t *status)
-{
-	return (pid_t)json_integer_value(json_object_get(status, "pid"));
-}
-
 static const char *
-check_fault(const struct machine *machine, const struct plan *plan, pid_t before)
+check_fault(const struct plan *plan, pid_t before)
 {
-	const char *reason = NULL;
-	const char *checksum;
-	json_t *status = verify_query_check(&plan->self->address,
+	const char *reason;
+	json_auto_t *status = verify_query_check(&plan->self->address,
 	    plan->cluster->check_port, plan->cluster->deadline + 500, &reason);
 
-	(void)machine;
 	if (!status)
 		return reason;
-	checksum = json_string_value(json_object_get(status, "checksum"));
-	if (!checksum || strcmp(checksum, plan->cluster->checksum) != 0)
-		reason = "it still uses an earlier cluster file";
-	else if (before && pid_in(status) == before)
-		reason = "it still runs as its earlier file started it";
-	else
-		reason = NULL;
-	json_decref(status);
-	return reason;
+	if (!member_is(status, "checksum", plan->cluster->checksum))
+		return "it still uses an earlier cluster file";
+	if (before && member_integer(status, "pid") == before)
+		return "it still runs as its earlier file started it";
+	return NULL;
 }
 
 /* The present worker, from the master's "show proc" (management guide, 9.4). */
@@ -88,67 +72,45 @@ haproxy_worker(const struct machine *machine)
 }
 
 /*
- * The text of the line "description" of a haproxy.cfg, which HAProxy reports;
- * allocated. NULL if an administrator's template has none.
+ * The description in haproxy.cfg, which HAProxy reports; allocated. NULL if that of an
+ * administrator's template does not say from which inputs the file was made.
  */
 static char *
-find_description(const char *line)
+find_proof(const struct plan *plan)
 {
-	for (; line; line = strchr(line, '\n')) {
-		line += strspn(line, " \t\n");
-		if (strncmp(line, "description", 11) == 0 && strspn(line + 11, " \t")) {
-			line += 11 + strspn(line + 11, " \t");
-			return format_string("%.*s", (int)strcspn(line, "\n"), line);
-		}
-	}
+	const char *at = text_find_directive(
+	    &plan_find(plan, "haproxy.cfg")->content, "description");
+	AUTO_FREE char *line =
+	    at ? format_string("%.*s", (int)strcspn(at, "\n"), at) : NULL;
+
+	if (line &&
+	    (strstr(line, plan->digest) || strstr(line, plan->cluster->checksum)))
+		return copy_string(line);
 	return NULL;
-}
-
-static char *
-planned_description(const struct plan *plan)
-{
-	return find_description(text_string(&plan_find(plan, "haproxy.cfg")->content));
-}
-
-/* Whether it says from which inputs the file was made. */
-static bool
-is_proof(const struct plan *plan, const char *description)
-{
-	return description && (strstr(description, plan->digest) ||
-				  strstr(description, plan->cluster->checksum));
-}
-
-static const char *
-description_fault(const struct machine *machine, const char *description)
-{
-	struct text info = {0};
-	const char *reason = NULL;
-
-	if (haproxy_query(machine->root, HAPROXY_SOCKET, "show info",
-		clock_now() + HAPROXY_MS, &info) < 0)
-		reason = strerror(errno);
-	else if (!strstr(text_string(&info), description))
-		reason = "it still uses an earlier configuration";
-	text_free(&info);
-	return reason;
 }
 
 static const char *
 haproxy_fault(const struct machine *machine, const struct plan *plan, pid_t before)
 {
 	pid_t worker = haproxy_worker(machine);
-	char *description = planned_description(plan);
-	const char *reason = NULL;
+	AUTO_FREE char *proof = find_proof(plan);
+	AUTO(text) info = {0};
 
 	if (before && worker == before)
-		reason = "the new configuration could not be loaded, so it still uses "
-			 "the earlier one";
-	else if (!is_proof(plan, description))
-		reason = worker ? NULL : "its master process does not answer";
-	else
-		reason = description_fault(machine, description);
-	free(description);
-	return reason;
+		return "the new configuration could not be loaded, so it still uses "
+		       "the earlier one";
+	if (!proof && !worker)
+		return "its master process does not answer";
+	if (!proof)
+		log_warnx("haproxy.cfg, from a template of the administrator, has no "
+			  "line \"description cmonha-ui {{name}} {{digest}}\": only "
+			  "that HAProxy has loaded a file is verified, not which");
+	else if (haproxy_query(machine->root, HAPROXY_SOCKET, "show info",
+		     clock_now() + HAPROXY_MS, &info) < 0)
+		return strerror(errno);
+	else if (!strstr(text_string(&info), proof))
+		return "it still uses an earlier configuration";
+	return NULL;
 }
 
 /*
@@ -157,16 +119,10 @@ haproxy_fault(const struct machine *machine, const struct plan *plan, pid_t befo
  * unit starts it again and again. So the file is live if the main process lives on.
  */
 static const char *
-keepalived_fault(const struct machine *machine, const struct plan *plan, pid_t before)
+keepalived_fault(void)
 {
-	int pid;
+	int pid = service_main_pid(SERVICE_KEEPALIVED);
 
-	(void)machine;
-	(void)plan;
-	(void)before;
-	if (!service_is_active(SERVICE_KEEPALIVED))
-		return "it is not running";
-	pid = service_main_pid(SERVICE_KEEPALIVED);
 	poll(NULL, 0, SETTLE_MS);
 	if (!service_is_active(SERVICE_KEEPALIVED) ||
 	    service_main_pid(SERVICE_KEEPALIVED) != pid)
@@ -174,72 +130,37 @@ keepalived_fault(const struct machine *machine, const struct plan *plan, pid_t b
 	return NULL;
 }
 
-static const char *
-leader_fault(const struct machine *machine, const struct plan *plan, pid_t before)
-{
-	int fd;
-
-	(void)machine;
-	(void)before;
-	if (!service_is_active(SERVICE_LEADER))
-		return "it is not running";
-	fd = network_connect(
-	    &address_loopback, plan->cluster->leader_port, clock_now() + CONNECT_MS);
-	if (fd < 0)
-		return strerror(errno);
-	close(fd);
-	return NULL;
-}
-
 pid_t
 verify_process(const struct machine *machine, const struct plan *plan,
     enum service service, int check_port)
 {
+	json_auto_t *status = NULL;
 	const char *reason;
-	json_t *status;
-	pid_t pid = 0;
 
 	if (service == SERVICE_HAPROXY)
 		return haproxy_worker(machine);
-	if ((service != SERVICE_XINETD && service != SERVICE_CHECK_SOCKET) ||
-	    !check_port)
-		return 0;
-	status = verify_query_check(
-	    &plan->self->address, check_port, CHECK_GONE_MS, &reason);
+	if ((service == SERVICE_XINETD || service == SERVICE_CHECK_SOCKET) &&
+	    check_port)
+		status = verify_query_check(
+		    &plan->self->address, check_port, CHECK_GONE_MS, &reason);
 	/* Then both answer, until xinetd has stopped. */
-	if (status && !machine->xinetd_stops)
-		pid = pid_in(status);
-	json_decref(status);
-	return pid;
-}
-
-static void
-warn_without_proof(const struct plan *plan)
-{
-	char *description = planned_description(plan);
-
-	if (!is_proof(plan, description))
-		log_warnx("haproxy.cfg, from a template of the administrator, has no "
-			  "line \"description cmonha-ui {{name}} {{digest}}\": only "
-			  "that HAProxy has loaded a file is verified, not which");
-	free(description);
+	return machine->xinetd_stops ? 0 : (pid_t)member_integer(status, "pid");
 }
 
 static const char *
 service_fault(const struct machine *machine, const struct plan *plan,
     enum service service, pid_t before)
 {
-	static find_fault *const faults[SERVICES] = {
-	    [SERVICE_XINETD] = check_fault,
-	    [SERVICE_CHECK_SOCKET] = check_fault,
-	    [SERVICE_LEADER] = leader_fault,
-	    [SERVICE_HAPROXY] = haproxy_fault,
-	    [SERVICE_KEEPALIVED] = keepalived_fault,
-	};
-
-	if (faults[service])
-		return faults[service](machine, plan, before);
-	return service_is_active(service) ? NULL : "it is not running";
+	if (service == SERVICE_XINETD || service == SERVICE_CHECK_SOCKET)
+		return check_fault(plan, before);
+	if (service == SERVICE_HAPROXY)
+		return haproxy_fault(machine, plan, before);
+	if (!service_is_active(service))
+		return "it is not running";
+	if (service == SERVICE_LEADER &&
+	    !network_accepts(&address_loopback, plan->cluster->leader_port, CONNECT_MS))
+		return strerror(errno);
+	return service == SERVICE_KEEPALIVED ? keepalived_fault() : NULL;
 }
 
 int
@@ -256,8 +177,6 @@ verify_service(const struct machine *machine, const struct plan *plan,
 		log_warnx("%s does not serve the new configuration: %s (see "
 			  "\"journalctl -u %s\")",
 		    service_unit(service), reason, service_unit(service));
-	else if (service == SERVICE_HAPROXY)
-		warn_without_proof(plan);
 	return reason ? -1 : 0;
 }
 
@@ -265,16 +184,10 @@ verify_service(const struct machine *machine, const struct plan *plan,
 static const char *
 vips_fault(const struct plan *plan)
 {
-	const struct cluster *cluster = plan->cluster;
-
-	for (size_t i = 0; i < cluster->vips.count; i++) {
-		int fd = network_connect(&cluster->vips.at[i].address,
-		    cluster->forwards.at[0].listen, clock_now() + CONNECT_MS);
-
-		if (fd < 0)
+	FOR_EACH_IN (vip, &plan->cluster->vips)
+		if (!network_accepts(&vip->address,
+			plan->cluster->forwards.at[0].listen, CONNECT_MS))
 			return strerror(errno);
-		close(fd);
-	}
 	return NULL;
 }
 
@@ -292,35 +205,34 @@ verify_vips(const struct plan *plan, int milliseconds)
 		    reason);
 }
 
+static bool
+check_answers(const struct address *address, int port, int milliseconds)
+{
+	const char *reason;
+	json_auto_t *status = verify_query_check(address, port, milliseconds, &reason);
+
+	return status != NULL;
+}
+
 int
 verify_check_stopped(const struct address *address, int port, int milliseconds)
 {
 	clock_ms_t deadline = clock_now() + milliseconds;
-	const char *reason;
-	json_t *status;
 
-	while ((status = verify_query_check(address, port, CHECK_GONE_MS, &reason)) &&
-	       clock_left(deadline) > 0) {
-		json_decref(status);
-		poll(NULL, 0, RETRY_MS);
-	}
-	if (!status)
-		return 0;
-	log_warnx("cmonhachk still answers on port %d", port);
-	json_decref(status);
-	return -1;
+	for (; check_answers(address, port, CHECK_GONE_MS); poll(NULL, 0, RETRY_MS))
+		if (clock_left(deadline) == 0)
+			return log_warnx("cmonhachk still answers on port %d", port);
+	return 0;
 }
 
 void
 verify_port_free(int port, int milliseconds)
 {
 	clock_ms_t deadline = clock_now() + milliseconds;
-	const char *reason;
 
 	while (port && listener_is_there(&address_loopback, port) &&
 	       clock_left(deadline) > 0) {
-		json_decref(
-		    verify_query_check(&address_loopback, port, RETRY_MS, &reason));
+		check_answers(&address_loopback, port, RETRY_MS);
 		poll(NULL, 0, RETRY_MS);
 	}
 }

@@ -1,7 +1,6 @@
 #include "apply/xinetd_conf.h"
 
 #include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "apply/host_conf.h"
@@ -18,13 +17,10 @@ struct findings {
 };
 
 static bool
-has_word(const char *words, const char *word)
+has_word(const char *words, const char *wanted)
 {
-	size_t length = strlen(word);
-
-	for (const char *at = words; (at = strstr(at, word)); at += length)
-		if ((at == words || strchr(" \t", at[-1])) &&
-		    (!at[length] || strchr(" \t", at[length])))
+	FOR_EACH_WORD (word, words, " \t")
+		if (streq(word, wanted))
 			return true;
 	return false;
 }
@@ -71,15 +67,12 @@ static void
 include(struct host_conf *conf, char *path, bool directory, struct problems *problems)
 {
 	struct findings *findings = conf->context;
-	char *pattern;
 
 	while (*path && path[strlen(path) - 1] == '/')
 		path[strlen(path) - 1] = '\0';
 	if (strcmp(path, directory ? DIRECTORY : DIRECTORY "/" SERVICE) == 0)
 		findings->includes = true;
-	pattern = format_string("%s%s", path, directory ? "/*" : "");
-	host_conf_include(conf, pattern, problems);
-	free(pattern);
+	host_conf_include(conf, BELOW(path, directory ? "/*" : ""), problems);
 }
 
 static void

@@ -1,5 +1,6 @@
 #include "base/file.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
@@ -99,16 +100,12 @@ file_write(
 {
 	int fd;
 
-	if (unlink(path) < 0 && errno != ENOENT) {
-		log_warn("%s: cannot replace", path);
-		return -1;
-	}
+	if (unlink(path) < 0 && errno != ENOENT)
+		return log_warn("%s: cannot replace", path);
 	/* Readable by the owner only, until owner and mode are set. */
 	fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-	if (fd < 0) {
-		log_warn("%s: cannot create", path);
-		return -1;
-	}
+	if (fd < 0)
+		return log_warn("%s: cannot create", path);
 	if ((geteuid() == 0 && fchown(fd, owner, group) < 0) || fchmod(fd, mode) < 0 ||
 	    write_all(fd, content->data, content->length) < 0 || fsync(fd) < 0) {
 		log_warn("%s: cannot write", path);
@@ -127,10 +124,8 @@ file_write(
 int
 file_rename(const char *from, const char *to)
 {
-	if (rename(from, to) < 0) {
-		log_warn("%s: cannot rename to %s", from, to);
-		return -1;
-	}
+	if (rename(from, to) < 0)
+		return log_warn("%s: cannot rename to %s", from, to);
 	return flush_directory_of(to);
 }
 
@@ -241,4 +236,19 @@ file_make_parents(const char *path)
 			return log_warn("%s: cannot create", copy);
 	}
 	return 0;
+}
+
+char *
+file_list(const char *directory)
+{
+	DIR *stream = opendir(directory);
+	struct text names = {0};
+
+	text_reserve(&names, 0);
+	for (const struct dirent *entry; stream && (entry = readdir(stream));)
+		if (!streq(entry->d_name, ".") && !streq(entry->d_name, ".."))
+			text_addf(&names, "%s/", entry->d_name);
+	if (stream)
+		closedir(stream);
+	return names.data;
 }

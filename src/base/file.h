@@ -90,4 +90,8 @@ int file_make_directories(const char *path);
 /* The same of the directory that the file is to be in. */
 int file_make_parents(const char *path);
 
+/* The names in a directory, but for "." and "..", each before a "/". Never NULL;
+ * allocated. */
+char *file_list(const char *directory);
+
 #endif

@@ -33,10 +33,8 @@ network_local_addresses(struct local_addresses *addresses)
 	struct address mask;
 
 	addresses->count = 0;
-	if (getifaddrs(&list) < 0) {
-		log_warn("cannot list the addresses of this host");
-		return -1;
-	}
+	if (getifaddrs(&list) < 0)
+		return log_warn("cannot list the addresses of this host");
 	for (struct ifaddrs *entry = list; entry; entry = entry->ifa_next) {
 		struct local_address *local = &addresses->at[addresses->count];
 

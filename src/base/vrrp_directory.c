@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -109,14 +108,13 @@ vrrp_interface(const char *root)
 void
 vrrp_keep_instance(const char *root)
 {
-	char *path = format_string("%s%s", root, LOADED);
+	const char *path = BELOW(root, LOADED);
 	struct text content = {0};
 
 	if (file_read_below(root, CONFIGURED, &content) < 0 ||
 	    file_replace(path, &content, 0600) < 0)
 		unlink(path);
 	text_free(&content);
-	free(path);
 }
 
 /* There is no copy if /run is full, or keepalived runs since an earlier version. */

@@ -353,15 +353,14 @@ int
 cluster_read_applied(
     const char *root, struct cluster *cluster, struct problems *problems)
 {
-	char *path = format_string("%s" CLUSTER_FILE_APPLIED, root);
 	struct text content = {0}, defaults = {0};
 	int result;
 
 	problems->in_force = true;
 	file_read_below(root, CLUSTER_DEFAULTS, &defaults);
-	result = cluster_load(path, &defaults, &content, cluster, problems);
+	result = cluster_load(
+	    BELOW(root, CLUSTER_FILE_APPLIED), &defaults, &content, cluster, problems);
 	text_free(&defaults);
 	text_free(&content);
-	free(path);
 	return result;
 }

@@ -150,10 +150,9 @@ passwords_parse(
 		    problems, place, "the line \"stats PASSWORD\" is missing");
 	if (problems->errors == errors)
 		return 0;
-	problem_error(problems, place,
+	return problem_error(problems, place,
 	    "the file is not changed: correct it, or remove it, and apply creates new "
 	    "passwords");
-	return -1;
 }
 
 const char *

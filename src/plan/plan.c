@@ -311,11 +311,16 @@ plan_is_foreign(const struct plan_file *file)
 }
 
 void
+plan_file_free(struct plan_file *file)
+{
+	text_free(&file->content);
+	free(file->template);
+}
+
+void
 plan_free(struct plan *plan)
 {
-	for (size_t i = 0; i < plan->file_count; i++) {
-		text_free(&plan->files[i].content);
-		free(plan->files[i].template);
-	}
+	FOR_EACH_FILE (file, plan)
+		plan_file_free(file);
 	plan->file_count = 0;
 }

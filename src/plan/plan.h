@@ -111,6 +111,7 @@ struct plan {
 int plan_make(const struct cluster *cluster, const struct text *source,
     const struct host_facts *facts, struct plan *plan, struct problems *problems);
 void plan_free(struct plan *plan);
+void plan_file_free(struct plan_file *file);
 
 /* Whether the directory has a template of any of the files. */
 bool plan_has_templates(const char *directory);

@@ -27,20 +27,15 @@ static bool
 read_settings(const char *path, void (*use)(const struct ini *setting, void *context),
     void *context)
 {
-	struct ini *ini = allocate(sizeof(*ini));
-	struct problems problems = {.file = path};
-	struct text content = {0};
-	bool usable = file_read(path, FILE_LIMIT, &content) == 0;
+	AUTO(problems) problems = {.file = path};
+	AUTO(text) content = {0};
+	struct ini ini;
 
-	ini_begin(ini, &content, &problems);
-	while (usable && ini_next(ini))
-		if (ini->key)
-			use(ini, context);
-	usable = usable && !problems.errors;
-	problems_free(&problems);
-	text_free(&content);
-	free(ini);
-	return usable;
+	if (file_read(path, FILE_LIMIT, &content) < 0)
+		return false;
+	for (ini_begin(&ini, &content, &problems); ini_next_key(&ini);)
+		use(&ini, context);
+	return !problems.errors;
 }
 
 struct answers {

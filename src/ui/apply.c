@@ -33,26 +33,11 @@ reject_combinations(const struct arguments *arguments)
 	return 0;
 }
 
+/* Whether cmonha-ui-setup.service has something to do at the next boot. */
 static bool
 is_pending(const struct context *context)
 {
 	return machine_has(&context->machine, SETUP_PENDING_FILE);
-}
-
-/* Whether cmonha-ui-setup.service has something to do at the next boot. */
-static int
-set_pending(const struct context *context, bool pending)
-{
-	char *path = machine_path(&context->machine, SETUP_PENDING_FILE);
-	struct text empty = {0};
-	int result = 0;
-
-	if (!pending)
-		result = file_remove(path);
-	else if (!is_pending(context))
-		result = file_replace(path, &empty, 0644);
-	free(path);
-	return result;
 }
 
 static bool
@@ -172,7 +157,8 @@ defer(struct context *context, bool *pending)
 	*pending = status == 0 && !has_node_address(context);
 	if (!*pending)
 		return status;
-	if (set_pending(context, true) < 0)
+	if (!is_pending(context) &&
+	    file_replace(SETUP_PENDING_FILE, &(struct text){0}, 0644) < 0)
 		return EX_CANTCREAT;
 	log_info("%s: this host does not have the address of a node yet; "
 		 "cmonha-ui-setup.service applies the file as soon as it has one",
@@ -184,10 +170,9 @@ int
 command_apply(const struct arguments *arguments)
 {
 	struct arguments own = *arguments;
-	struct context *context;
+	AUTO_CONTEXT *context = NULL;
 	char *applied = NULL;
 	bool pending = false, done = false, systemd;
-	int lock = -1;
 	int status = reject_combinations(&own);
 
 	if (status == 0 && own.dry_run) {
@@ -209,9 +194,8 @@ command_apply(const struct arguments *arguments)
 	status = context_require_root(context, "apply");
 	/* Before the cluster file is read: it may have errors, or not exist. */
 	if (status == 0 && recovery_is_due(&context->machine)) {
-		status = context_recover(context, &lock);
-		machine_unlock(lock);
-		lock = -1;
+		status = context_recover(context);
+		close_descriptor(&context->lock);
 	}
 	if (status == 0 && own.wait) {
 		pending = is_pending(context);
@@ -222,16 +206,14 @@ command_apply(const struct arguments *arguments)
 	if (status == 0 && !done && !own.upgrade)
 		status = context_find_self(context);
 	if (status == 0 && !done)
-		status = context_recover(context, &lock);
+		status = context_recover(context);
 	/* Another run may have been first. */
 	if (status == 0 && !done && (!pending || is_pending(context)))
 		status = apply(context, &own, systemd);
 	/* What cannot be applied needs an administrator, not another try; a lock does.
 	 */
 	if (own.defer && status != 0 && status != EX_NOPERM && status != EX_TEMPFAIL)
-		set_pending(context, false);
-	machine_unlock(lock);
-	context_free(context);
+		file_remove(SETUP_PENDING_FILE);
 	free(applied);
 	return status;
 }

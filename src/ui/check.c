@@ -7,7 +7,7 @@
 int
 command_check(const struct arguments *arguments)
 {
-	struct context *context;
+	AUTO_CONTEXT *context = NULL;
 	struct arguments own = *arguments;
 	int status;
 
@@ -26,6 +26,5 @@ command_check(const struct arguments *arguments)
 		printf("%s: %zu node%s, no errors\n", context->file,
 		    context->cluster.node_count,
 		    context->cluster.node_count == 1 ? "" : "s");
-	context_free(context);
 	return status;
 }

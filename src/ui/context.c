@@ -1,6 +1,5 @@
 #include "ui/context.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <sysexits.h>
 #include <unistd.h>
@@ -16,20 +15,19 @@
 #include "plan/in_force.h"
 #include "ui/others.h"
 
-#define LOCK_WAIT_MS 10000
-
 struct context *
 context_create(const struct arguments *arguments)
 {
 	struct context *context = allocate(sizeof(*context));
 
 	context->arguments = arguments;
+	context->lock = -1;
 	context->machine = machine_at(arguments->root);
 	if (machine_has_links_out(&context->machine))
 		exit(EX_UNAVAILABLE);
-	context->file = arguments->config
-			    ? copy_string(arguments->config)
-			    : machine_path(&context->machine, CLUSTER_FILE);
+	context->file =
+	    copy_string(arguments->config ? arguments->config
+					  : BELOW(context->machine.root, CLUSTER_FILE));
 	return context;
 }
 
@@ -59,7 +57,15 @@ context_free(struct context *context)
 	text_free(&context->defaults);
 	free(context->file);
 	free(context->defaults_file);
+	close_descriptor(&context->lock);
 	free(context);
+}
+
+void
+context_release(struct context **context)
+{
+	if (*context)
+		context_free(*context);
 }
 
 int
@@ -72,16 +78,9 @@ context_require_root(const struct context *context, const char *command)
 }
 
 int
-context_lock(const struct context *context, int *lock)
+context_lock(struct context *context)
 {
-	*lock = machine_lock(&context->machine, LOCK_WAIT_MS);
-	if (*lock >= 0)
-		return 0;
-	if (errno != EWOULDBLOCK)
-		return EX_CANTCREAT;
-	log_warnx("another instance is running (lock file %s%s)", context->machine.root,
-	    LOCK_FILE);
-	return EX_TEMPFAIL;
+	return machine_require_lock(&context->machine, LOCK_WAIT_MS, &context->lock);
 }
 
 int
@@ -103,7 +102,6 @@ context_read(struct context *context)
 	if (result == 0 && context->report)
 		problems_append(context->report, &problems);
 	problems_print(&problems);
-	problems_free(&problems);
 	if (result < 0) {
 		if (recovery_is_interrupted(&context->machine))
 			log_warnx(RECOVERY_INTERRUPTED);
@@ -191,7 +189,6 @@ make_plan(struct context *context, const struct node *self, bool applies,
 		result = plan_make(&context->cluster, &context->source, &context->facts,
 		    &context->plan, &problems);
 	problems_print(&problems);
-	problems_free(&problems);
 	return result < 0 ? EX_CONFIG : 0;
 }
 
@@ -217,14 +214,13 @@ context_preflight(const struct context *context)
 	    &context->machine, &context->plan, &context->facts, &problems);
 
 	problems_print(&problems);
-	problems_free(&problems);
 	return result < 0 ? EX_CONFIG : 0;
 }
 
 void
 context_report_edit(const struct context *context)
 {
-	char *path = machine_path(&context->machine, CLUSTER_FILE);
+	const char *path = BELOW(context->machine.root, CLUSTER_FILE);
 	struct text edited = {0};
 
 	if (file_read(path, FILE_LIMIT, &edited) < 0)
@@ -235,7 +231,6 @@ context_report_edit(const struct context *context)
 		    "\"cmonha-ui diff\" shows what \"cmonha-ui apply\" would change",
 		    path);
 	text_free(&edited);
-	free(path);
 }
 
 /* A command that was copied from another node's terminal has that node's name. */
@@ -286,10 +281,10 @@ context_apply(struct context *context, bool preflight)
 }
 
 int
-context_recover(struct context *context, int *lock)
+context_recover(struct context *context)
 {
 	struct machine *machine = &context->machine;
-	int status = context_lock(context, lock);
+	int status = context_lock(context);
 	enum recovery recovery;
 
 	if (status)

@@ -14,6 +14,7 @@
 struct context {
 	const struct arguments *arguments; /* not owned */
 	struct machine machine;
+	int lock;                /* of the machine; -1: not held */
 	char *file;              /* the cluster file's path */
 	char *defaults_file;     /* beside it, if it is a generation's; else NULL */
 	struct problems *report; /* gets its warnings; NULL: they are printed */
@@ -39,16 +40,17 @@ struct context *context_follow(const struct arguments *arguments);
 void context_use_generation(struct context *context, const char *directory);
 void context_free(struct context *context);
 
+/* A pointer to one that is freed, and so unlocked, with its block. */
+#define AUTO_CONTEXT __attribute__((cleanup(context_release))) struct context
+void context_release(struct context **context);
+
 /* EX_NOPERM unless this is root, or the machine is an image below --root. */
 int context_require_root(const struct context *context, const char *command);
 
-/*
- * Waits up to 10 s for another instance. EX_TEMPFAIL if it still holds the lock,
- * EX_CANTCREAT if the lock file cannot be created. Release with machine_unlock().
- */
-int context_lock(const struct context *context, int *lock);
+/* As machine_require_lock(), until the context is freed. */
+int context_lock(struct context *context);
 /* The same; and what an interrupted run has left is undone. */
-int context_recover(struct context *context, int *lock);
+int context_recover(struct context *context);
 
 /* Parses the cluster file and lists the machine's addresses. */
 int context_read(struct context *context);

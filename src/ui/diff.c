@@ -55,7 +55,7 @@ print_difference(void *context, const struct difference *difference)
 int
 command_diff(const struct arguments *arguments)
 {
-	struct context *context = context_create(arguments);
+	AUTO_CONTEXT *context = context_create(arguments);
 	int differences = 0;
 	int status = context_find_self(context);
 
@@ -72,6 +72,5 @@ command_diff(const struct arguments *arguments)
 	}
 	if (status == 0 && differences > 0)
 		status = 1;
-	context_free(context);
 	return status;
 }

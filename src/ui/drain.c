@@ -26,7 +26,7 @@
 
 /* By the file in force: a pending edit keeps nobody from maintenance. */
 static int
-begin(struct context *context, const char *command, int *lock)
+begin(struct context *context, const char *command)
 {
 	AUTO_FREE struct in_force *in_force = in_force_read("");
 	int status = context_require_root(context, command);
@@ -36,7 +36,7 @@ begin(struct context *context, const char *command, int *lock)
 	if (in_force->self) {
 		context->cluster = in_force->cluster;
 		context->self = cluster_node(&context->cluster, in_force->self->name);
-		return context_lock(context, lock);
+		return context_lock(context);
 	}
 	log_warnx(
 	    "nothing is applied on this host: run \"cmonha-ui %s\" on the node itself",
@@ -212,9 +212,9 @@ command_drain(const struct arguments *arguments)
 	const char *duration =
 	    arguments->duration ? arguments->duration : DEFAULT_DURATION;
 	struct answer answers[NODES_MAX];
-	struct context *context;
+	AUTO_CONTEXT *context = NULL;
 	int64_t milliseconds;
-	int lock = -1, status;
+	int status;
 
 	if (value_duration(duration, 1000, LONGEST_MS, &milliseconds))
 		return usage_error(
@@ -223,14 +223,12 @@ command_drain(const struct arguments *arguments)
 		return usage_error(
 		    "drain", "--reason is longer than %d bytes", DRAIN_TEXT_MAX);
 	context = context_create(arguments);
-	status = begin(context, "drain", &lock);
+	status = begin(context, "drain");
 	if (status == 0) {
 		query_nodes(&context->cluster, QUERY_MS, -1, answers);
 		status = drain(context, answers, milliseconds / 1000);
 		query_free(answers);
 	}
-	machine_unlock(lock);
-	context_free(context);
 	return status;
 }
 
@@ -251,12 +249,10 @@ undrain(const struct node *self)
 int
 command_undrain(const struct arguments *arguments)
 {
-	struct context *context = context_create(arguments);
-	int lock = -1, status = begin(context, "undrain", &lock);
+	AUTO_CONTEXT *context = context_create(arguments);
+	int status = begin(context, "undrain");
 
 	if (status == 0)
 		status = undrain(context->self);
-	machine_unlock(lock);
-	context_free(context);
 	return status;
 }

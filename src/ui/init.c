@@ -1,5 +1,4 @@
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
 
@@ -42,26 +41,17 @@ join(const struct values *values, struct text *list)
 static int
 write_valid(const struct text *file, const char *path)
 {
-	struct cluster *cluster = allocate(sizeof(*cluster));
+	AUTO_FREE struct cluster *cluster = allocate(sizeof(*cluster));
 	struct problems problems = {.file = path};
-	char *directory = copy_string(path);
-	char *slash = strrchr(directory, '/');
-	int status = EX_CONFIG, result = cluster_parse(file, cluster, &problems);
+	int result = cluster_parse(file, cluster, &problems);
 
-	if (slash)
-		*slash = '\0';
 	problems_print(&problems);
 	if (result < 0) {
 		log_warnx("%s was not written", path);
-	} else {
-		if (slash && *directory)
-			file_make_directories(directory);
-		status = file_replace(path, file, 0644) < 0 ? EX_CANTCREAT : 0;
+		return EX_CONFIG;
 	}
-	problems_free(&problems);
-	free(directory);
-	free(cluster);
-	return status;
+	file_make_parents(path);
+	return file_replace(path, file, 0644) < 0 ? EX_CANTCREAT : 0;
 }
 
 int

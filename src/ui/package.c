@@ -1,24 +1,19 @@
 #include "ui/package.h"
 
 #include <string.h>
-#include <sysexits.h>
 #include <unistd.h>
 
+#include "apply/facts.h"
 #include "apply/machine.h"
 #include "apply/outdated.h"
 #include "apply/service.h"
-#include "apply/upgrade.h"
-#include "apply/users_file.h"
 #include "apply/xinetd.h"
 #include "base/file.h"
 #include "base/process.h"
-#include "host/drain.h"
-#include "host/watch_report.h"
 #include "plan/in_force.h"
 #include "plan/plan.h"
 #include "ui/answers.h"
 #include "ui/command.h"
-#include "ui/context.h"
 
 #define START_MS    5000
 #define POLICY      "/usr/sbin/policy-rc.d"
@@ -160,40 +155,6 @@ xinetd_stopping(const struct arguments *arguments)
 	return command_apply(&how);
 }
 
-/* What versions before 0.5.0 know nothing of, and so would never end. */
-static void
-end_what_is_new(const struct machine *machine)
-{
-	machine_remove(machine, DRAIN_FILE);
-	machine_remove(machine, XINETD_STOPPED_FILE);
-	if (!machine->services)
-		return;
-	/* They would take the last report of a node that is no proxy for a problem. */
-	if (!machine_has(machine, CONFIG_DIRECTORY "/keepalived.conf")) {
-		service_stop_or_reload(SERVICE_WATCH);
-		machine_remove(machine, WATCH_REPORT_FILE);
-	}
-	service_stop_unit("cmonha-ui-leader.target");
-	service_stop_unit("cmonha-ui-stragglers.service");
-	service_stop_unit("cmonha-ui-xinetd.service");
-}
-
-static int
-leave_generations(const struct arguments *arguments)
-{
-	struct context *context = context_create(arguments);
-	int lock, status = context_lock(context, &lock);
-
-	end_what_is_new(&context->machine);
-	if (status == 0 && upgrade_leave_generations(&context->machine) < 0)
-		status = EX_CANTCREAT;
-	if (status == 0)
-		status = users_file_withdraw(&context->machine);
-	machine_unlock(lock);
-	context_free(context);
-	return status;
-}
-
 package_event *
 package_find_event(const char *name)
 {
@@ -206,7 +167,6 @@ package_find_event(const char *name)
 	    {"xinetd-stopping", xinetd_stopping},
 	    {"answers", answers_print},
 	    {"answered", answers_write},
-	    {"plain-files", leave_generations},
 	};
 
 	for (size_t i = 0; i < sizeof(events) / sizeof(events[0]); i++)

@@ -16,7 +16,7 @@
  *	triggered     another package has replaced or removed a program
  *	answers       see answers_print()
  *	answered      see answers_write()
- *	plain-files   a downgrade to a version without generations
+ *	xinetd-stopping: systemd's socket takes the check over
  *
  * NULL if there is none of that name.
  */

@@ -34,7 +34,7 @@ print_pin(const struct context *context, const struct node *node)
 int
 command_pins(const struct arguments *arguments)
 {
-	struct context *context = context_follow(arguments);
+	AUTO_CONTEXT *context = context_follow(arguments);
 	int status = context_read(context);
 	bool readable = status == 0;
 
@@ -44,6 +44,5 @@ command_pins(const struct arguments *arguments)
 
 		status = own > status ? own : status;
 	}
-	context_free(context);
 	return status;
 }

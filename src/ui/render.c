@@ -1,5 +1,4 @@
 #include <stdio.h>
-#include <stdlib.h>
 #include <sysexits.h>
 
 #include "base/file.h"
@@ -10,13 +9,10 @@ static int
 write_file(
     const char *directory, const struct plan_file *file, const struct text *content)
 {
-	char *path = format_string("%s/%s", directory, file->name);
-	int result = file_make_directories(directory);
+	const char *path = PATH("%s/%s", directory, file->name);
 
-	if (result == 0)
-		result = file_replace(path, content, file->mode);
-	free(path);
-	return result;
+	return file_make_parents(path) < 0 ? -1
+					   : file_replace(path, content, file->mode);
 }
 
 /* Prints the node's files, or writes them to `directory` if that is not NULL. */
@@ -54,14 +50,10 @@ render_all(struct context *context, const char *output)
 {
 	int status = context_read(context);
 
-	for (size_t i = 0; status == 0 && i < context->cluster.node_count; i++) {
-		const struct node *node = &context->cluster.nodes[i];
-		char *directory =
-		    output ? format_string("%s/%s", output, node->name) : NULL;
-
-		status = render_node(context, node, directory);
-		free(directory);
-	}
+	FOR_EACH_NODE (node, &context->cluster)
+		if (status == 0)
+			status = render_node(context, node,
+			    output ? PATH("%s/%s", output, node->name) : NULL);
 	return status;
 }
 
@@ -69,7 +61,7 @@ int
 command_render(const struct arguments *arguments)
 {
 	const char *output = arguments->output;
-	struct context *context;
+	AUTO_CONTEXT *context = NULL;
 	int status;
 
 	if (arguments->all && arguments->node)
@@ -78,13 +70,8 @@ command_render(const struct arguments *arguments)
 		return usage_error("render", "--output must name a directory");
 	context = context_create(arguments);
 	context->prints = true;
-	if (arguments->all) {
-		status = render_all(context, output);
-	} else {
-		status = context_find_self(context);
-		if (status == 0)
-			status = render_node(context, context->self, output);
-	}
-	context_free(context);
-	return status;
+	if (arguments->all)
+		return render_all(context, output);
+	status = context_find_self(context);
+	return status ? status : render_node(context, context->self, output);
 }

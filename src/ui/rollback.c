@@ -71,7 +71,7 @@ roll_back(struct context *context, struct arguments *arguments, int wanted)
 {
 	const struct machine *machine = &context->machine;
 	int number = choose(machine, wanted), status = EX_UNAVAILABLE;
-	char *directory = format_string("%s" GENERATIONS "/%d", machine->root, number);
+	const char *directory = GENERATION_DIRECTORY(machine, number);
 	char *node = NULL;
 
 	if (number >= 0 && !machine_has_links_out_of(machine, directory)) {
@@ -89,7 +89,6 @@ roll_back(struct context *context, struct arguments *arguments, int wanted)
 	}
 	arguments->node = NULL;
 	free(node);
-	free(directory);
 	return status;
 }
 
@@ -97,9 +96,9 @@ int
 command_rollback(const struct arguments *arguments)
 {
 	struct arguments own = *arguments;
-	struct context *context;
+	AUTO_CONTEXT *context = NULL;
 	int64_t wanted = NOT_GIVEN;
-	int lock = -1, status;
+	int status;
 
 	if (own.list && (own.words.count || own.force))
 		return usage_error("rollback", "--list excludes NUMBER and --force");
@@ -108,16 +107,12 @@ command_rollback(const struct arguments *arguments)
 		    "\"%s\" is not the number of a generation; " SEE_LIST,
 		    own.words.at[0]);
 	context = context_follow(&own);
-	if (own.list) {
-		status = print_list(&context->machine);
-	} else {
-		status = context_require_root(context, "rollback");
-		if (status == 0)
-			status = context_recover(context, &lock);
-		if (status == 0)
-			status = roll_back(context, &own, (int)wanted);
-	}
-	machine_unlock(lock);
-	context_free(context);
+	if (own.list)
+		return print_list(&context->machine);
+	status = context_require_root(context, "rollback");
+	if (status == 0)
+		status = context_recover(context);
+	if (status == 0)
+		status = roll_back(context, &own, (int)wanted);
 	return status;
 }

@@ -162,65 +162,52 @@ make_page_url(const struct cluster *cluster, const struct node *self)
 static int
 print_node(const struct arguments *arguments)
 {
-	struct context *context = context_follow(arguments);
-	struct problems problems = {.file = context->file};
-	json_t *found;
+	AUTO_CONTEXT *context = context_follow(arguments);
+	AUTO(problems) problems = {.file = context->file};
+	json_auto_t *found = NULL;
 	int status;
 
 	context->report = &problems;
 	status = context_find_self(context);
 	if (status == 0)
 		status = context_plan_report(context, context->self, &problems);
-	if (status == 0) {
-		found = node_status_collect(
-		    &context->machine, &context->plan, &context->facts, &problems);
-		if (context->cluster.stats && context->self->roles & NODE_PROXY)
-			json_object_set_new(found, "page",
-			    make_page_url(&context->cluster, context->self));
-		if (arguments->json) {
-			json_dumpf(found, stdout, JSON_INDENT(2));
-			puts("");
-		} else {
-			print_text(found);
-		}
-		status = member_is_true(found, "well") ? 0 : 1;
-		json_decref(found);
-	}
-	problems_free(&problems);
-	context_free(context);
-	return status;
+	if (status)
+		return status;
+	found = node_status_collect(
+	    &context->machine, &context->plan, &context->facts, &problems);
+	if (context->cluster.stats && context->self->roles & NODE_PROXY)
+		json_object_set_new(
+		    found, "page", make_page_url(&context->cluster, context->self));
+	if (arguments->json)
+		members_show(found);
+	else
+		print_text(found);
+	return member_is_true(found, "well") ? 0 : 1;
 }
 
 /* 0 to 3 for monitoring; else 0, or 1 if there are problems. */
 static int
 print_cluster(const struct arguments *arguments)
 {
-	struct answer *answers = allocate(NODES_MAX * sizeof(*answers));
-	struct context *context = context_follow(arguments);
+	AUTO_CONTEXT *context = context_follow(arguments);
 	int status = context_read(context);
-	struct text output = {0};
-	json_t *judged;
+	json_auto_t *judged = NULL;
+	AUTO(text) output = {0};
+	AUTO_ANSWERS(answers);
 
-	if (status == 0) {
-		query_nodes(&context->cluster, QUERY_MS, -1, answers);
-		judged = judgement_make(&context->cluster, answers);
-		status = (int)finding_severity(judged);
-		if (arguments->monitoring)
-			cluster_status_add_plugin(&output, judged);
-		else if (!arguments->json)
-			cluster_status_add_table(&output, judged);
-		else if (json_dumpf(judged, stdout, JSON_INDENT(2)) == 0)
-			puts("");
-		fputs(text_string(&output), stdout);
-		if (!arguments->monitoring)
-			status = status == SEVERITY_OK ? 0 : 1;
-		json_decref(judged);
-	}
-	query_free(answers);
-	text_free(&output);
-	context_free(context);
-	free(answers);
-	return status;
+	if (status)
+		return status;
+	query_nodes(&context->cluster, QUERY_MS, -1, answers);
+	judged = judgement_make(&context->cluster, answers);
+	if (arguments->monitoring)
+		cluster_status_add_plugin(&output, judged);
+	else if (arguments->json)
+		members_show(judged);
+	else
+		cluster_status_add_table(&output, judged);
+	fputs(text_string(&output), stdout);
+	status = (int)finding_severity(judged);
+	return arguments->monitoring ? status : status != SEVERITY_OK;
 }
 
 /* NULL, or why standard input and output are no terminal that can be redrawn. */
@@ -240,13 +227,12 @@ terminal_unusable(void)
 static int
 watch_cluster(const struct arguments *arguments)
 {
-	struct context *context = context_follow(arguments);
+	AUTO_CONTEXT *context = context_follow(arguments);
 	char *config = format_string("--config=%s", context->file);
 	const char *argv[] = {"watch", "--interval=1", "--differences", "--exec",
 	    realpath("/proc/self/exe", NULL), "status", "--cluster", config, NULL};
 	int status = context_read(context);
 
-	context_free(context);
 	if (status != 0)
 		return status;
 	execvp(argv[0], (char *const *)argv);

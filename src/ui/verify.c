@@ -86,8 +86,7 @@ print(const struct trial *trial, bool as_json)
 
 	members_make_printable(all);
 	if (as_json) {
-		json_dumpf(all, stdout, JSON_INDENT(2));
-		puts("");
+		members_show(all);
 	} else {
 		print_findings(stdout, trial->findings);
 		json_array_foreach (trial->seen, i, line)
@@ -102,7 +101,7 @@ print(const struct trial *trial, bool as_json)
 int
 command_verify(const struct arguments *arguments)
 {
-	struct context *context = context_follow(arguments);
+	AUTO_CONTEXT *context = context_follow(arguments);
 	struct problems problems = {.file = context->file};
 	int status = context_find_self(context);
 	struct trial trial;
@@ -119,6 +118,5 @@ command_verify(const struct arguments *arguments)
 		end(&trial);
 	}
 	problems_free(&problems);
-	context_free(context);
 	return status;
 }

@@ -65,10 +65,8 @@ settings_read(const char *path, struct settings *settings)
 	struct settings parsed = {.address.family = AF_UNSPEC};
 	struct text content = {0};
 
-	if (file_read(path, SETTINGS_MAX, &content) < 0) {
-		log_warn("%s: cannot read", path);
-		return -1;
-	}
+	if (file_read(path, SETTINGS_MAX, &content) < 0)
+		return log_warn("%s: cannot read", path);
 	parse(&content, &parsed, &problems);
 	problems_print(&problems);
 	if (!problems.errors)

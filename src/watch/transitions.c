@@ -2,11 +2,11 @@
 
 #include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/text.h"
 #include "base/vrrp_directory.h"
 #include "host/watch_report.h"
@@ -33,8 +33,8 @@ vrrp_state_find(const char *name)
 void
 transitions_open(struct transitions *transitions, const char *root)
 {
-	char *path = format_string("%s%s", root, VRRP_FIFO);
-	AUTO_CLOSE int fd = open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC | O_NOFOLLOW);
+	AUTO_CLOSE int fd =
+	    open(BELOW(root, VRRP_FIFO), O_RDWR | O_NONBLOCK | O_CLOEXEC | O_NOFOLLOW);
 	struct stat status;
 
 	if (fd >= 0 && fstat(fd, &status) == 0 && S_ISFIFO(status.st_mode)) {
@@ -43,7 +43,6 @@ transitions_open(struct transitions *transitions, const char *root)
 		transitions->fd = fd;
 		fd = before;
 	}
-	free(path);
 }
 
 /* INSTANCE "NAME" STATE PRIORITY; other lines and words are no states. */

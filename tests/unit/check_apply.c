@@ -40,14 +40,13 @@ describe_inodes(void)
 	for (size_t i = 0; i < plan_target_count() + 1; i++) {
 		const char *target =
 		    i < plan_target_count() ? plan_target(i) : "/etc/services";
-		char *path = machine_path(&rooted_machine, target);
+		const char *path = BELOW(rooted_machine.root, target);
 		struct stat status = {0};
 
 		stat(path, &status);
 		text_addf(&all, "%s %lu %lld.%ld\n", target,
 		    (unsigned long)status.st_ino, (long long)status.st_ctim.tv_sec,
 		    status.st_ctim.tv_nsec);
-		free(path);
 	}
 	return all.data;
 }

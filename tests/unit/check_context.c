@@ -65,17 +65,16 @@ END_TEST
 
 START_TEST(locks)
 {
-	int lock;
 
-	ck_assert_int_eq(context_lock(context, &lock), 0);
-	ck_assert_int_ge(lock, 0);
-	machine_unlock(lock);
+	ck_assert_int_eq(context_lock(context), 0);
+	ck_assert_int_ge(context->lock, 0);
+	close_descriptor(&context->lock);
 	/* No state directory is not another instance. */
 	ck_assert_int_eq(unlink(scratch_path("root/var/lib/cmonha-ui/lock")), 0);
 	ck_assert_int_eq(rmdir(scratch_path("root/var/lib/cmonha-ui")), 0);
 	scratch_put("root/var/lib/cmonha-ui", "a file", 0644);
-	ck_assert_int_eq(context_lock(context, &lock), EX_CANTCREAT);
-	ck_assert_int_eq(lock, -1);
+	ck_assert_int_eq(context_lock(context), EX_CANTCREAT);
+	ck_assert_int_eq(context->lock, -1);
 }
 END_TEST
 

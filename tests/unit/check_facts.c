@@ -301,6 +301,18 @@ START_TEST(keepalived_version)
 }
 END_TEST
 
+/* Each true makes a trigger of the package apply once more. */
+START_TEST(file_for_another_keepalived)
+{
+	scratch_put("root" KEEPALIVED_CONF, "\tdown_timer_adverts 7\n", 0644);
+	ck_assert(!facts_keepalived_differs(&rooted_machine));
+	scratch_put("root" KEEPALIVED_CONF, "# down_timer_adverts 7\n", 0644);
+	ck_assert(facts_keepalived_differs(&rooted_machine));
+	scratch_put("root" TEMPLATES_OWN "/keepalived.conf", "advert_int 1\n", 0644);
+	ck_assert(!facts_keepalived_differs(&rooted_machine));
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -311,6 +323,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
 	tcase_add_checked_fixture(cases, begin, end);
 	tcase_add_test(cases, xinetd_where_it_is_not_used);
+	tcase_add_test(cases, file_for_another_keepalived);
 	tcase_add_test(cases, passwords_are_made);
 	tcase_add_test(cases, passwords_are_kept);
 	tcase_add_test(cases, hashes_are_kept);

@@ -2,7 +2,7 @@
 
 #include "applied.h"
 #include "apply/recovery.h"
-#include "apply/upgrade.h"
+#include "apply/downgrade.h"
 #include "killed.h"
 #include "unit.h"
 
@@ -36,7 +36,7 @@ prepare(bool plain)
 	applied_put_recipe();
 	applied_apply(XINETD, "cc1");
 	if (plain)
-		ck_assert_int_eq(upgrade_leave_generations(&rooted_machine), 0);
+		ck_assert_int_eq(downgrade_before_generations(&rooted_machine), 0);
 	applied_plan(CHANGED, "cc1");
 	return scratch_describe("root");
 }

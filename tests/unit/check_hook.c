@@ -133,7 +133,7 @@ expect_rollback(const char *hook)
 	lock = machine_lock(&rooted_machine, 0);
 	ck_assert_int_eq(run(hook), 0);
 	scratch_expect("root/etc/xinetd.d/cmonhachk", "new");
-	machine_unlock(lock);
+	close(lock);
 	ck_assert_int_eq(run(hook), 0);
 	scratch_expect("root/etc/xinetd.d/cmonhachk", "old");
 }

@@ -4,15 +4,10 @@
 
 START_TEST(paths)
 {
-	char *path = machine_path(&rooted_machine, "/etc/services");
 	struct machine image = machine_at("/srv/image"), here = machine_at(NULL);
 	struct machine slash = machine_at("/");
 
-	ck_assert_str_eq(path, scratch_path("root/etc/services"));
-	free(path);
-	path = machine_path(&here, "/etc/services");
-	ck_assert_str_eq(path, "/etc/services");
-	free(path);
+	ck_assert_str_eq(here.root, "");
 	ck_assert_str_eq(image.root, "/srv/image");
 	/* An image has no services that could be reloaded, and no programs that test.
 	 */
@@ -37,11 +32,11 @@ START_TEST(one_at_a_time)
 	second = machine_lock(&rooted_machine, 0);
 	ck_assert_int_eq(second, -1);
 	ck_assert_int_eq(errno, EWOULDBLOCK);
-	machine_unlock(lock);
-	machine_unlock(-1);
+	close(lock);
+	close(-1);
 	second = machine_lock(&rooted_machine, 0);
 	ck_assert_int_ge(second, 0);
-	machine_unlock(second);
+	close(second);
 }
 END_TEST
 

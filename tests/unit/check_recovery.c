@@ -112,7 +112,7 @@ START_TEST(hostile_links)
 	applied_plan(XINETD, "cc1");
 	apply_remove(&rooted_machine);
 	apply_plan(&rooted_machine, &planned->plan);
-	machine_unlock(machine_lock(&rooted_machine, 0));
+	close(machine_lock(&rooted_machine, 0));
 	scratch_expect_tree("outside", before);
 	ck_assert(!scratch_has("outside/lock"));
 }
@@ -226,7 +226,7 @@ START_TEST(interrupted_or_running)
 	put_journal("new /etc/xinetd.d/cmonhachk\n");
 	ck_assert(recovery_is_due(&rooted_machine));
 	ck_assert(!recovery_is_interrupted(&rooted_machine));
-	machine_unlock(lock);
+	close(lock);
 	ck_assert(recovery_is_interrupted(&rooted_machine));
 }
 END_TEST
