@@ -1,7 +1,6 @@
 #include "apply/activation.h"
 
 #include <fcntl.h>
-#include <string.h>
 #include <sys/stat.h>
 
 #include "apply/service.h"
@@ -22,7 +21,7 @@ activation_compare(struct activation *activation, const struct plan *used)
 						     activation->machine->xinetd_stops))
 			continue;
 		activation->changed[file->service] = true;
-		if (strcmp(file->name, service_unit(file->service)) == 0)
+		if (streq(file->name, service_unit(file->service)))
 			activation->unit_changed[file->service] = true;
 	}
 }

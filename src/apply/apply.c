@@ -1,7 +1,6 @@
 #include "apply/apply.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "apply/activation.h"
@@ -187,14 +186,13 @@ complete(const struct machine *machine, const struct plan *installed,
 {
 	for (size_t i = 0; i < plan->file_count; i++) {
 		const struct plan_file *file = &installed->files[i];
-		char *saved = target_saved_path(file->target);
+		AUTO_FREE char *saved = target_saved_path(file->target);
 
 		if (plan_is_foreign(file) && target_differs(file, &plan->files[i]))
 			log_info(
 			    "%s was not created by cmonha-ui: saved as %s, \"cmonha-ui "
 			    "remove\" restores it",
 			    file->target, saved);
-		free(saved);
 	}
 	update_services_line(machine, plan->services_line);
 	if (plan->follows)
@@ -236,34 +234,37 @@ apply_plan(const struct machine *machine, const struct plan *plan)
 	return result;
 }
 
+/* Returns how many differences that is. */
+static int
+compare(const struct machine *machine, const struct plan_file *before,
+    const struct plan_file *after, difference_report *report, void *context)
+{
+	struct difference difference = {BELOW(machine->root, after->target),
+	    before->wanted ? &before->content : NULL,
+	    after->wanted ? &after->content : NULL};
+
+	if (!target_differs(before, after))
+		return 0;
+	report(context, &difference);
+	return 1;
+}
+
 int
 apply_differences(const struct machine *machine, const struct plan *plan,
-    void (*report)(void *context, const struct difference *difference), void *context)
+    difference_report *report, void *context)
 {
-	struct plan_file line[2] = {{.target = SERVICES_FILE}};
-	struct plan installed;
-	int count = generation_read(machine, GENERATION_INSTALLED, &installed);
+	AUTO(plan_file) before = {.target = SERVICES_FILE}, after = {0};
+	AUTO(plan) installed = {0};
+	int count = 0;
 
+	if (generation_read(machine, GENERATION_INSTALLED, &installed) < 0)
+		return -1;
+	FOR_EACH_FILE (file, plan)
+		count += compare(
+		    machine, plan_find(&installed, file->name), file, report, context);
 	/* If it cannot be read, that is reported and no difference. */
-	if (count == 0)
-		plan_services_line(machine, plan->services_line, &line[0], &line[1]);
-	for (size_t i = 0; count >= 0 && i <= plan->file_count; i++) {
-		bool last = i == plan->file_count;
-		const struct plan_file *before = last ? &line[0] : &installed.files[i];
-		const struct plan_file *after = last ? &line[1] : &plan->files[i];
-		struct difference difference = {BELOW(machine->root, after->target),
-		    before->wanted ? &before->content : NULL,
-		    after->wanted ? &after->content : NULL};
-
-		if (target_differs(before, after)) {
-			report(context, &difference);
-			count++;
-		}
-	}
-	text_free(&line[0].content);
-	text_free(&line[1].content);
-	plan_free(&installed);
-	return count;
+	plan_services_line(machine, plan->services_line, &before, &after);
+	return count + compare(machine, &before, &after, report, context);
 }
 
 /* A package must be removable: also without a way back, which a full disk cannot hold.
@@ -272,7 +273,7 @@ static int
 remove_files(const struct machine *machine)
 {
 	int number = generation_number(machine, CURRENT_LINK, 0), result = 0;
-	struct plan installed;
+	AUTO(plan) installed = {0};
 
 	if (generation_read(machine, GENERATION_INSTALLED, &installed) == 0 &&
 	    number > 0)
@@ -282,7 +283,6 @@ remove_files(const struct machine *machine)
 			log_warnx("%s%s remains", machine->root, plan_target(i));
 			result = -1;
 		}
-	plan_free(&installed);
 	return generation_finish(machine, 0) | result;
 }
 

@@ -29,12 +29,14 @@ struct difference {
 	const struct text *after;  /* NULL: the file is to be removed */
 };
 
+typedef void difference_report(void *context, const struct difference *difference);
+
 /*
  * Passes each file of the machine that differs from the plan to `report`. Returns how
  * many, or -1 with errno after a message (EACCES, EPERM: root is needed).
  */
 int apply_differences(const struct machine *machine, const struct plan *plan,
-    void (*report)(void *context, const struct difference *difference), void *context);
+    difference_report *report, void *context);
 
 /*
  * Stops the services and removes all that apply_plan() created, except the cluster file

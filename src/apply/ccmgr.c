@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "apply/ccmgr_conf.h"
@@ -102,7 +101,7 @@ is_of_cluster(const struct cluster *cluster, const char *url)
 	struct address address;
 	char *end;
 
-	if (strncmp(url, "https://", 8) == 0)
+	if (starts_with(url, "https://"))
 		url += 8;
 	snprintf(host, sizeof(host), "%s", *url == '[' ? url + 1 : url);
 	end = strchr(host, *url == '[' ? ']' : ':');
@@ -142,17 +141,17 @@ ccmgr_follow(
 	const char *now = installed.conf.url;
 
 	snprintf(url, sizeof(url), "127.0.0.1:%d", cluster->leader_port);
-	is_ours = was_changed && strcmp(now, written) == 0;
-	if (!fault && installed.conf.is_recent && strcmp(now, url) != 0 &&
+	is_ours = was_changed && streq(now, written);
+	if (!fault && installed.conf.is_recent && !streq(now, url) &&
 	    (is_ours ||
 		(is_of_cluster(cluster, now) && (by_request || !was_changed)))) {
-		char *lines = format_string("%s\n%s", url, is_ours ? former : now);
+		AUTO_FREE char *lines =
+		    format_string("%s\n%s", url, is_ours ? former : now);
 
 		/* Noted first: what was changed can always be taken back. */
 		if (write_line(machine, CCMGR_FORMER_FILE, lines) == 0 &&
 		    set_url(machine, &installed, url) == 0)
 			log_info("the web UI of this node follows the leader now");
-		free(lines);
 	}
 	note(machine, url);
 }

@@ -1,6 +1,5 @@
 #include "apply/ccmgr_conf.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/value.h"
@@ -55,9 +54,9 @@ end_instance(struct parser *parser)
 	const struct instance *instance = &parser->instance;
 
 	if (*instance->url &&
-	    (!*parser->single || strcmp(parser->single, instance->xid) == 0 ||
-		strcmp(parser->single, instance->url) == 0 ||
-		strcmp(parser->single, instance->name) == 0)) {
+	    (!*parser->single || streq(parser->single, instance->xid) ||
+		streq(parser->single, instance->url) ||
+		streq(parser->single, instance->name))) {
 		parser->found = *instance;
 		parser->count++;
 	}
@@ -72,10 +71,10 @@ parse_top(struct parser *parser, const char *line)
 	int64_t number;
 
 	end_instance(parser);
-	parser->in_instances = strncmp(line, "instances:", 10) == 0;
+	parser->in_instances = starts_with(line, "instances:");
 	parser->item = SIZE_MAX;
 	if (parser->in_instances && line[10 + strspn(line + 10, " \r")] &&
-	    strcmp(line, "instances: []") != 0)
+	    !streq(line, "instances: []"))
 		parser->conf->fault = "its list of controllers is not in block style";
 	if (parse_pair(line, "pool_visible", value, &offset, &length))
 		parser->conf->is_recent = true;
@@ -133,7 +132,7 @@ parse_lines(struct parser *parser, const struct text *content, bool first_pass)
 void
 ccmgr_conf_parse(const struct text *content, struct ccmgr_conf *conf)
 {
-	struct parser *parser = allocate(sizeof(*parser));
+	AUTO_FREE struct parser *parser = allocate(sizeof(*parser));
 
 	*conf = (struct ccmgr_conf){.fault = NULL};
 	parser->conf = conf;
@@ -150,7 +149,6 @@ ccmgr_conf_parse(const struct text *content, struct ccmgr_conf *conf)
 		conf->start = parser->found.start;
 		conf->length = parser->found.length;
 	}
-	free(parser);
 }
 
 void

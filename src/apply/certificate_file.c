@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <openssl/pem.h>
 #include <openssl/x509.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -20,8 +19,8 @@ is_hidden(const char *path)
 	static const char *const hidden[] = {
 	    "/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/"};
 
-	for (size_t i = 0; i < sizeof(hidden) / sizeof(hidden[0]); i++)
-		if (strncmp(path, hidden[i], strlen(hidden[i])) == 0)
+	for (size_t i = 0; i < COUNT_OF(hidden); i++)
+		if (starts_with(path, hidden[i]))
 			return true;
 	return false;
 }
@@ -64,7 +63,7 @@ check_key(const char *path, const struct text *content, const X509 *certificate,
     struct place place, struct problems *problems)
 {
 	EVP_PKEY *key = read_key(content);
-	char *beside = format_string("%s.key", path);
+	AUTO_FREE char *beside = format_string("%s.key", path);
 	struct text other = {0};
 
 	if (!key && file_read(beside, FILE_LIMIT, &other) == 0)
@@ -79,7 +78,6 @@ check_key(const char *path, const struct text *content, const X509 *certificate,
 		    "%s has a key that does not fit its certificate", path);
 	EVP_PKEY_free(key);
 	free_secret(&other);
-	free(beside);
 }
 
 static void
@@ -132,9 +130,9 @@ certificate_file_check(const struct machine *machine, const struct cluster *clus
 static int
 find_port(const struct cluster *cluster)
 {
-	for (size_t i = 0; i < cluster->forwards.count; i++)
-		if (!cluster->forwards.at[i].bytes)
-			return cluster->forwards.at[i].listen;
+	FOR_EACH_IN (forward, &cluster->forwards)
+		if (!forward->bytes)
+			return forward->listen;
 	return 0;
 }
 

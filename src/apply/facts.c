@@ -109,7 +109,7 @@ find_passwords(const struct machine *machine, bool make, struct host_facts *fact
 {
 	const char *path = BELOW(machine->root, PASSWORDS_FILE);
 	struct problems own = {.file = path};
-	struct text installed = {0};
+	AUTO(text) installed = {0};
 	bool hashed = !machine->validate || verifies_hashes();
 	int found = read_passwords(path, make, facts, &own);
 
@@ -126,7 +126,6 @@ find_passwords(const struct machine *machine, bool make, struct host_facts *fact
 		keep_credentials(&installed, facts);
 	}
 	problems_append(problems, &own);
-	text_free(&installed);
 	return found < 0 ? FACTS_PASSWORDS : FACTS_DONE;
 }
 

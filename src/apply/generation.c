@@ -87,15 +87,15 @@ generation_use(const struct machine *machine, int number, const struct plan *pla
 	int result = 0;
 
 	/* Before the switch, after which their links would lead nowhere. */
-	for (size_t i = 0; i < plan->file_count; i++)
-		if (!plan->files[i].wanted)
-			result |= target_install(machine, &plan->files[i], false);
+	FOR_EACH_FILE (file, plan)
+		if (!file->wanted)
+			result |= target_install(machine, file, false);
 	if (generation_number(machine, CURRENT_LINK, 0) != number &&
 	    set_link(machine, CURRENT_LINK, number) < 0)
 		return -1;
-	for (size_t i = 0; i < plan->file_count; i++)
-		if (plan->files[i].wanted)
-			result |= target_install(machine, &plan->files[i], number > 0);
+	FOR_EACH_FILE (file, plan)
+		if (file->wanted)
+			result |= target_install(machine, file, number > 0);
 	return result;
 }
 

@@ -15,7 +15,9 @@
 #define CURRENT_LINK     GENERATIONS "/current"
 #define PREVIOUS_LINK    GENERATIONS "/previous"
 
-/* Of a file in a generation, without the machine's root; and of the directory, with it.
+/*
+ * Of a file in a generation, without the machine's root; and of the directory, with
+ * it.
  */
 #define GENERATION_FILE(number, name) PATH(GENERATIONS "/%d/%s", number, name)
 #define GENERATION_DIRECTORY(machine, number)                                          \

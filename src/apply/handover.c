@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "base/file.h"
@@ -145,25 +144,23 @@ delete_address(const char *root, const struct local_address *local)
 void
 handover_finish(const struct vrrp_instance *instance)
 {
-	struct local_addresses *lingering = list_lingering(instance);
+	AUTO_FREE struct local_addresses *lingering = list_lingering(instance);
 
 	if (lingering->count && wait_until_taken(instance)) {
 		poll(NULL, 0, IN_FLIGHT_MS);
 		for (size_t i = 0; i < lingering->count; i++)
 			delete_address("", &lingering->at[i]);
 	}
-	free(lingering);
 }
 
 int
 handover_drop(const char *root, const struct address *vip)
 {
-	struct local_addresses *list = allocate(sizeof(*list));
+	AUTO_FREE struct local_addresses *list = allocate(sizeof(*list));
 	int result = network_local_addresses(list);
 
 	for (size_t i = 0; i < list->count; i++)
 		if (address_equal(&list->at[i].prefix.address, vip))
 			result |= delete_address(root, &list->at[i]);
-	free(list);
 	return result;
 }

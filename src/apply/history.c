@@ -50,7 +50,8 @@ static void
 add_changed_settings(
     const struct plan *installed, const struct plan *plan, struct text *line)
 {
-	json_t *before = list_settings(installed), *after = list_settings(plan), *value;
+	json_auto_t *before = list_settings(installed), *after = list_settings(plan);
+	json_t *value;
 	const char *name;
 
 	json_object_foreach (after, name, value)
@@ -60,8 +61,6 @@ add_changed_settings(
 	json_object_foreach (before, name, value)
 		if (!json_object_get(after, name))
 			text_addf(line, "%s%s removed", line->length ? "; " : "", name);
-	json_decref(before);
-	json_decref(after);
 }
 
 /* The settings that differ; if none does, the files. */
@@ -94,24 +93,21 @@ history_note(const struct machine *machine, int number, const struct plan *insta
     const struct plan *plan)
 {
 	AUTO(plan_file) note = {.wanted = true, .mode = 0644};
-	struct text change = {0};
-	int result;
+	AUTO(text) change = {0};
 
 	describe_change(installed, plan, &change);
 	text_addf(&note.content, CMONHA_VERSION "\n%s\n", text_string(&change));
-	for (size_t i = 0; i < plan->file_count; i++)
-		if (plan->files[i].wanted && plan->files[i].rendered)
-			add_checksum(&plan->files[i], &note.content);
-	result = target_write(machine, GENERATION_FILE(number, NOTE), &note);
-	text_free(&change);
-	return result;
+	FOR_EACH_FILE (file, plan)
+		if (file->wanted && file->rendered)
+			add_checksum(file, &note.content);
+	return target_write(machine, GENERATION_FILE(number, NOTE), &note);
 }
 
 void
 history_report_edits(const struct machine *machine, int number,
     const struct plan *installed, const struct plan *plan)
 {
-	struct text note = {0}, line = {0};
+	AUTO(text) note = {0}, line = {0};
 
 	read_file(machine, number, NOTE, &note);
 	for (size_t i = 0; note.length && i < installed->file_count; i++) {
@@ -129,15 +125,13 @@ history_report_edits(const struct machine *machine, int number,
 			    "For a lasting change, edit a copy of its template in " TEMPLATES_OWN,
 			    file->target, number, file->name);
 	}
-	text_free(&line);
-	text_free(&note);
 }
 
 bool
 history_describe(const struct machine *machine, int number, struct text *line)
 {
 	char when[32] = "", *version = NULL, *change = NULL, *rest = NULL;
-	struct text note = {0};
+	AUTO(text) note = {0};
 	struct stat status;
 	struct tm local;
 
@@ -153,6 +147,5 @@ history_describe(const struct machine *machine, int number, struct text *line)
 	text_addf(line, HISTORY_COLUMNS, when, version ? version : "-",
 	    change ? change : "taken over from an earlier version");
 	text_make_printable(line->data);
-	text_free(&note);
 	return true;
 }

@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sysexits.h>
 
 #include "apply/ccmgr.h"
@@ -135,9 +134,9 @@ wait_for_peers(const struct cluster *cluster, const struct node *self)
 	struct address peers[NODES_MAX];
 	size_t count = 0;
 
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (&cluster->nodes[i] != self)
-			peers[count++] = cluster->nodes[i].address;
+	FOR_EACH_NODE (node, cluster)
+		if (node != self)
+			peers[count++] = node->address;
 	while (clock_left(deadline) > 0) {
 		if (!count || network_reaches_any(
 				  &self->address, peers, count, cluster->check_port))
@@ -216,7 +215,7 @@ keepalived_reloading(const struct machine *machine)
 	/* For keepalived that is another instance, which begins as a backup. */
 	if (before.router_id != next.router_id ||
 	    !address_equal(&before.own, &next.own) ||
-	    strcmp(before.interface, next.interface) != 0)
+	    !streq(before.interface, next.interface))
 		handover_begin(&next, ELECTION_SECONDS);
 	return status;
 }
@@ -305,8 +304,8 @@ hook_find(const char *name)
 	    {"programs-replaced", outdated_replace},
 	};
 
-	for (size_t i = 0; i < sizeof(hooks) / sizeof(hooks[0]); i++)
-		if (strcmp(hooks[i].name, name) == 0)
-			return &hooks[i];
+	FOR_EACH_OF (hook, hooks)
+		if (streq(hook->name, name))
+			return hook;
 	return NULL;
 }

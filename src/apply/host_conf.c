@@ -27,14 +27,13 @@ static void
 scan_file(struct host_conf *conf, const char *path, struct problems *problems)
 {
 	struct problems own = {.file = path};
-	struct text content = {0};
+	AUTO(text) content = {0};
 
 	conf->files++;
 	if (!machine_leads_out(conf->machine, path) &&
 	    file_read(path, FILE_LIMIT, &content) == 0)
 		host_conf_scan(conf, &content, &own);
 	problems_append(problems, &own);
-	text_free(&content);
 }
 
 void

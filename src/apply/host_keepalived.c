@@ -2,7 +2,6 @@
 
 #include <regex.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "apply/host_conf.h"
 
@@ -64,11 +63,11 @@ check_line(struct host_conf *conf, const struct host_line *line)
 	check_command(conf, line);
 	keyword = host_conf_word(&rest);
 	/* Also includer, includem and the like. */
-	if (strncmp(keyword, "include", strlen("include")) == 0)
+	if (starts_with(keyword, "include"))
 		host_conf_include(conf, host_conf_word(&rest), line->problems);
-	else if (strcmp(keyword, "script") == 0)
+	else if (streq(keyword, "script"))
 		check_scripts(conf, rest, line->problems);
-	else if (strcmp(keyword, "virtual_router_id") == 0 &&
+	else if (streq(keyword, "virtual_router_id") &&
 		 strtol(rest, NULL, 10) == search->router_id)
 		problem_warning(line->problems, line->place,
 		    "the host's own keepalived has the router ID %d too, and on one "

@@ -17,7 +17,7 @@
 struct machine
 machine_at(const char *root)
 {
-	struct machine machine = {.root = root && strcmp(root, "/") != 0 ? root : ""};
+	struct machine machine = {.root = root && !streq(root, "/") ? root : ""};
 
 	machine.validate = !*machine.root;
 	machine.services = !*machine.root && file_exists("/run/systemd/system");

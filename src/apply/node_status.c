@@ -2,8 +2,6 @@
 
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "apply/apply.h"
@@ -111,7 +109,7 @@ check_unit(const struct plan *plan)
 static json_t *
 find_node_state(const struct machine *machine, const struct plan *plan)
 {
-	struct config *config = allocate(sizeof(*config));
+	AUTO_FREE struct config *config = allocate(sizeof(*config));
 	struct node_state state;
 	json_t *facts;
 
@@ -122,7 +120,6 @@ find_node_state(const struct machine *machine, const struct plan *plan)
 	state.check_unit = check_unit(plan);
 	facts = json_incref((json_t *)node_state_get(&state, config));
 	node_state_clear(&state);
-	free(config);
 	return facts;
 }
 
@@ -146,10 +143,9 @@ list_services(const struct plan *plan, const json_t *state)
 	json_t *services = json_pack("{s:s}", check_unit(plan), "active"), *unit;
 	const char *name;
 
-	json_object_foreach (json_object_get(state, "units"), name, unit)
-		json_object_set_new(services, name,
-		    json_string(
-			member_is_true(unit, "running") ? "active" : "inactive"));
+	json_object_foreach (member(state, "units"), name, unit)
+		member_set_string(services, name,
+		    member_is_true(unit, "running") ? "active" : "inactive");
 	return services;
 }
 
@@ -157,11 +153,10 @@ list_services(const struct plan *plan, const json_t *state)
 static json_t *
 list_vips(const json_t *state)
 {
-	json_t *vips = json_deep_copy(json_object_get(state, "vips")), *vip;
-	size_t i;
+	json_t *vips = json_deep_copy(member(state, "vips"));
 
-	json_array_foreach (vips, i, vip)
-		if (json_is_null(json_object_get(vip, "interface")))
+	FOR_EACH_ITEM (vip, vips)
+		if (json_is_null(member(vip, "interface")))
 			json_object_del(vip, "interface");
 	return vips ? vips : json_array();
 }
@@ -177,17 +172,16 @@ node_status_urls(const struct machine *machine, const struct cluster *cluster,
 
 	for (size_t i = 0; i < cluster->vips.count; i++) {
 		const struct address *vip = &cluster->vips.at[i].address;
-		char url[VIP_URL_MAX], text[ADDRESS_TEXT_MAX];
+		char url[VIP_URL_MAX];
 
 		if (has_nft && natural.http)
 			json_array_append_new(urls,
 			    json_sprintf("%s://%s/",
 				natural.tls && *cluster->certificate ? "https" : "http",
-				address_format_url(vip, text)));
-		for (size_t j = 0; j < cluster->forwards.count; j++)
-			json_array_append_new(
-			    urls, json_string(vip_url(vip, &cluster->forwards.at[j],
-				      *cluster->certificate, url)));
+				ADDRESS_URL(vip)));
+		FOR_EACH_IN (forward, &cluster->forwards)
+			json_array_append_new(urls, json_string(vip_url(vip, forward,
+							*cluster->certificate, url)));
 	}
 	return urls;
 }
@@ -216,7 +210,7 @@ find_server_up(json_t *servers)
 	json_t *word;
 
 	json_object_foreach (servers, name, word)
-		if (strcmp(json_string_value(word), "UP") == 0)
+		if (streq(json_string_value(word), "UP"))
 			return json_string(name);
 	return json_null();
 }
@@ -241,17 +235,15 @@ add_leader(const struct cluster *cluster, json_t *servers, json_t *status)
 static json_t *
 list_problems(json_t *findings, json_t *warnings)
 {
-	json_t *problems = json_array(), *finding;
-	size_t i;
+	json_t *problems = json_array();
 
 	findings_settle(findings);
-	json_array_foreach (findings, i, finding) {
-		char *line = finding_format(finding);
+	FOR_EACH_ITEM (finding, findings) {
+		AUTO_FREE char *line = finding_format(finding);
 
 		json_array_append_new(
 		    finding_severity(finding) == SEVERITY_OK ? warnings : problems,
 		    json_string(line));
-		free(line);
 	}
 	return problems;
 }
@@ -260,11 +252,12 @@ json_t *
 node_status_collect(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts, struct problems *found)
 {
-	json_t *findings = json_array(), *warnings = json_array();
+	json_auto_t *findings = json_array();
+	json_t *warnings = json_array();
 	json_t *check = query_check(plan, findings);
 	/* Below a root is not the machine that answers; 0.1.0 knew the role alone. */
 	bool is_reported = !*machine->root && member(check, "units");
-	json_t *state =
+	json_auto_t *state =
 	    is_reported ? json_incref(check) : find_node_state(machine, plan);
 	json_t *files = collect_files(machine, plan, findings);
 	json_t *servers = list_servers(state), *problems, *status = json_object();
@@ -300,7 +293,5 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 		add_leader(plan->cluster, servers, status);
 	/* Whoever answers on the ports chooses some of the words. */
 	members_make_printable(status);
-	json_decref(findings);
-	json_decref(state);
 	return status;
 }

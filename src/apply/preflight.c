@@ -98,13 +98,12 @@ check_interface(
 	unsigned index = if_nametoindex(facts->interface);
 	char name[IF_NAMESIZE] = "";
 	struct if_nameindex *all;
-	struct text names = {0};
+	AUTO(text) names = {0};
 
-	for (size_t i = 0; i < facts->addresses->count; i++)
-		if (strcmp(facts->addresses->at[i].interface, facts->interface) == 0)
+	FOR_EACH_IN (local, facts->addresses)
+		if (streq(local->interface, facts->interface))
 			return;
-	if (index && if_indextoname(index, name) &&
-	    strcmp(name, facts->interface) != 0) {
+	if (index && if_indextoname(index, name) && !streq(name, facts->interface)) {
 		problem_error(problems, place,
 		    "%s is another name of the interface %s: use %s", facts->interface,
 		    name, name);
@@ -114,14 +113,13 @@ check_interface(
 		return;
 	all = if_nameindex();
 	for (size_t i = 0; all && all[i].if_index; i++)
-		if (strcmp(all[i].if_name, "lo") != 0)
+		if (!streq(all[i].if_name, "lo"))
 			text_add_item(&names, all[i].if_name);
 	if (all)
 		if_freenameindex(all);
 	problem_error(problems, place, "there is no interface %s; there %s %s",
 	    facts->interface, strchr(text_string(&names), ',') ? "are" : "is",
 	    names.length ? names.data : "only lo");
-	text_free(&names);
 }
 
 /*
@@ -178,8 +176,8 @@ xinetd_has(int port)
 	struct listener_program programs[PROGRAMS_MAX];
 	size_t count = listener_programs(&address_any, port, programs, PROGRAMS_MAX);
 
-	for (size_t i = 0; i < count; i++)
-		if (strcmp(programs[i].name, "xinetd") == 0)
+	FOR_EACH (program, programs, count)
+		if (streq(program->name, "xinetd"))
 			return true;
 	return false;
 }

@@ -105,21 +105,20 @@ static int
 derive_state(const struct machine *machine)
 {
 	int number = generation_number(machine, CURRENT_LINK, 0);
-	struct plan plan = {0};
+	AUTO(plan) plan = {0};
 	int result = number > 0 ? generation_read(machine, number, &plan) : number;
 
 	for (size_t i = 0; i < plan.file_count && result == 0; i++)
 		if (plan_is_in(&plan.files[i], STATE_DIRECTORY) &&
 		    !machine_has(machine, plan.files[i].target))
 			result = target_install(machine, &plan.files[i], false);
-	plan_free(&plan);
 	return result;
 }
 
 static enum recovery
 recover(const struct machine *machine, bool at_start)
 {
-	struct plan plan = {0};
+	AUTO(plan) plan = {0};
 	struct activation activation = {
 	    .machine = machine, .plan = &plan, .back = true};
 	enum recovery result = RECOVERY_DONE;
@@ -143,7 +142,6 @@ recover(const struct machine *machine, bool at_start)
 		log_warnx("not all files are restored; the next run tries again");
 		result = RECOVERY_FAILED;
 	}
-	plan_free(&plan);
 	recovery_release_signals(&before);
 	return result;
 }

@@ -1,7 +1,6 @@
 #include "apply/service.h"
 
 #include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/file.h"
@@ -131,11 +130,10 @@ service_property(const char *unit, const char *name)
 static int
 get_number(const char *unit, const char *name)
 {
-	char *value = service_property(unit, name);
+	AUTO_FREE char *value = service_property(unit, name);
 	int64_t number = 0;
 
 	value_number(value_trim(value), 0, INT_MAX, &number);
-	free(value);
 	return (int)number;
 }
 

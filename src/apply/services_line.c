@@ -60,7 +60,7 @@ is_entry(const struct line *line, const char *entry)
 	if (sscanf(copy, "%63s %63s", name, port) != 2 ||
 	    sscanf(entry, "%63s %63s", wanted_name, wanted_port) != 2)
 		return false;
-	return strcmp(name, wanted_name) == 0 && strcmp(port, wanted_port) == 0;
+	return streq(name, wanted_name) && streq(port, wanted_port);
 }
 
 static bool

@@ -1,7 +1,6 @@
 #include "apply/stragglers.h"
 
 #include <poll.h>
-#include <stdlib.h>
 
 #include "apply/service.h"
 #include "base/member.h"
@@ -31,23 +30,22 @@ static void
 find_nodes(const struct cluster *cluster, const struct node *self,
     const struct cluster *applied, const struct former *kept, struct former *former)
 {
-	struct cluster *asked = allocate(sizeof(*asked));
+	AUTO_FREE struct cluster *asked = allocate(sizeof(*asked));
 	AUTO_ANSWERS(answers);
 
 	/* By which query_nodes() knows from where to ask. */
 	asked->nodes[asked->node_count++] = *self;
 	asked->check_port = kept->port ? kept->port : applied->check_port;
-	for (size_t i = 0; i < kept->node_count; i++)
-		add_candidate(asked, cluster, &kept->nodes[i]);
-	for (size_t i = 0; i < applied->node_count; i++)
-		add_candidate(asked, cluster, &applied->nodes[i].address);
+	FOR_EACH_NODE (node, kept)
+		add_candidate(asked, cluster, node);
+	FOR_EACH_NODE (node, applied)
+		add_candidate(asked, cluster, &node->address);
 	if (asked->node_count > 1)
 		query_nodes(asked, QUERY_MS, -1, answers);
 	for (size_t i = 1; i < asked->node_count; i++)
 		if (runs(&answers[i]) &&
 		    !member_is(answers[i].status, "checksum", cluster->checksum))
 			former->nodes[former->node_count++] = asked->nodes[i].address;
-	free(asked);
 }
 
 /* A node that is silent may come back as it was: for it, what is kept stays. */
@@ -57,7 +55,7 @@ find_port(const struct cluster *cluster, const struct node *self, int port,
 {
 	AUTO_ANSWERS(at_new);
 	AUTO_ANSWERS(at_former);
-	struct cluster *before = allocate(sizeof(*before));
+	AUTO_FREE struct cluster *before = allocate(sizeof(*before));
 	bool is_needed = former->node_count > 0;
 
 	*before = *cluster;
@@ -68,15 +66,14 @@ find_port(const struct cluster *cluster, const struct node *self, int port,
 		if (&cluster->nodes[i] == self)
 			continue;
 		if (runs(&at_new[i])) {
-			is_needed |= json_integer_value(member(
-					 at_new[i].status, "asked_port")) == port;
+			is_needed |=
+			    member_integer(at_new[i].status, "asked_port") == port;
 		} else if (runs(&at_former[i]) || kept->port == port) {
 			is_needed = true;
 			former->is_asked |= runs(&at_former[i]) || kept->is_asked;
 		}
 	}
 	former->port = is_needed ? port : 0;
-	free(before);
 }
 
 void
@@ -97,8 +94,10 @@ stragglers_find(const struct machine *machine, const struct cluster *cluster,
 		find_port(cluster, self, port, kept, former);
 }
 
-/* Whether anything is kept. Not made by this process, which an upgrade may have
- * outdated. */
+/*
+ * Whether anything is kept. Not made by this process, which an upgrade may have
+ * outdated.
+ */
 static bool
 refresh_files(const struct machine *machine)
 {

@@ -20,7 +20,7 @@ find_link(const char *path)
 	char to[sizeof(IN_FORCE)] = "";
 
 	if (readlink(path, to, sizeof(to) - 1) >= 0)
-		return strcmp(to, IN_FORCE) == 0 ? OWN_LINK : FOREIGN_LINK;
+		return streq(to, IN_FORCE) ? OWN_LINK : FOREIGN_LINK;
 	if (errno == EINVAL || errno == ENOENT || errno == ENOTDIR)
 		return NO_LINK;
 	log_warn("%s: cannot read", path);
@@ -111,7 +111,7 @@ static int
 install_copy(const struct machine *machine, const struct plan_file *file)
 {
 	AUTO(plan_file) present = {.target = file->target}, saved = {0}, none = {0};
-	char *path = target_saved_path(file->target);
+	AUTO_FREE char *path = target_saved_path(file->target);
 	int result = target_read(machine, file->target, &present);
 	bool differs = target_differs(&present, file);
 
@@ -123,7 +123,6 @@ install_copy(const struct machine *machine, const struct plan_file *file)
 	    target_read(machine, path, &saved) == 0 &&
 	    (!saved.wanted || is_same(&saved, file)))
 		result = target_write(machine, path, &none);
-	free(path);
 	return result;
 }
 

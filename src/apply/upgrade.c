@@ -67,9 +67,8 @@ static bool
 has_file_of(
     const struct machine *machine, const struct plan *plan, enum service service)
 {
-	for (size_t i = 0; i < plan->file_count; i++)
-		if (plan->files[i].service == service &&
-		    machine_has(machine, plan->files[i].target))
+	FOR_EACH_FILE (file, plan)
+		if (file->service == service && machine_has(machine, file->target))
 			return true;
 	return false;
 }
@@ -129,7 +128,7 @@ upgrade_inactive(const struct machine *machine)
 void
 upgrade_limit(struct machine *machine, struct plan *plan)
 {
-	struct text names = {0};
+	AUTO(text) names = {0};
 
 	for (enum service service = 0; service < SERVICES; service++) {
 		if (!plan->services[service] || !(machine->left_alone & 1u << service))
@@ -141,11 +140,10 @@ upgrade_limit(struct machine *machine, struct plan *plan)
 		}
 		text_add_item(&names, service_unit(service));
 		plan->services[service] = false;
-		for (size_t i = 0; i < plan->file_count; i++)
-			if (plan->files[i].service == service)
-				plan->files[i].service = SERVICES;
+		FOR_EACH_FILE (file, plan)
+			if (file->service == service)
+				file->service = SERVICES;
 	}
 	if (names.length)
 		log_info("not running, and not started: %s", text_string(&names));
-	text_free(&names);
 }

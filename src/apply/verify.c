@@ -57,7 +57,7 @@ check_fault(const struct plan *plan, pid_t before)
 static pid_t
 haproxy_worker(const struct machine *machine)
 {
-	struct text processes = {0};
+	AUTO(text) processes = {0};
 	const char *line = NULL;
 	int pid = 0, length = 0;
 
@@ -67,7 +67,6 @@ haproxy_worker(const struct machine *machine)
 	if (!line || sscanf(line, "# workers\n%d worker%n", &pid, &length) != 1 ||
 	    !length)
 		pid = 0;
-	text_free(&processes);
 	return pid;
 }
 

@@ -11,13 +11,10 @@
 static bool
 is_on_link(const struct host_facts *facts, const struct address *address)
 {
-	for (size_t i = 0; i < facts->addresses->count; i++) {
-		const struct local_address *local = &facts->addresses->at[i];
-
-		if (strcmp(local->interface, facts->interface) == 0 &&
+	FOR_EACH_IN (local, facts->addresses)
+		if (streq(local->interface, facts->interface) &&
 		    prefix_contains(&local->prefix, address))
 			return true;
-	}
 	return false;
 }
 
@@ -42,9 +39,8 @@ may_be_replaced(const struct cluster *cluster, const struct cluster *applied,
 		is_in_use |= address_equal(&applied->vips.at[i].address, vip);
 	if (!is_in_use || !has_check(cluster, vip))
 		return false;
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (&cluster->nodes[i] != self &&
-		    has_check(cluster, &cluster->nodes[i].address))
+	FOR_EACH_NODE (node, cluster)
+		if (node != self && has_check(cluster, &node->address))
 			return true;
 	return false;
 }
@@ -66,14 +62,11 @@ vip_holder_check(const struct cluster *cluster, const struct cluster *applied,
 	size_t count = 0, vips;
 	bool certain = true;
 
-	for (size_t i = 0; i < cluster->vips.count; i++)
-		if (!network_find(facts->addresses, &cluster->vips.at[i].address))
-			list[count++] =
-			    (struct neighbour){.address = cluster->vips.at[i].address};
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (!network_find(facts->addresses, &vip->address))
+			list[count++] = (struct neighbour){.address = vip->address};
 	vips = count;
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		const struct node *node = &cluster->nodes[i];
-
+	FOR_EACH_NODE (node, cluster) {
 		if (node == facts->self)
 			continue;
 		list[count++] = (struct neighbour){.address = node->address};

@@ -91,11 +91,11 @@ xinetd_check(const struct machine *machine, struct problems *problems)
 	const char *reason = missing ? NULL : check_conf(machine, path, &own);
 
 	if (missing)
-		problem_error(&own, (struct place){0},
+		problem_error(&own, WHOLE_FILE,
 		    "not installed, so nothing serves the check: install xinetd, or set "
 		    "server = auto in [check]");
 	else if (reason)
-		problem_error(&own, (struct place){0},
+		problem_error(&own, WHOLE_FILE,
 		    "cannot read: %s, so xinetd does not serve the check: correct it, "
 		    "or set server = systemd in [check]",
 		    reason);

@@ -38,14 +38,14 @@ check_attribute(const struct host_line *line, struct findings *findings)
 	while (equals > name && strchr("+- \t", equals[-1]))
 		equals--;
 	*equals = '\0';
-	if (strcmp(name, "only_from") == 0) {
+	if (streq(name, "only_from")) {
 		problem_error(line->problems, line->place,
 		    "only_from in defaults keeps xinetd from starting cmonhachk, whose "
 		    "clients it cannot see (wait = yes)" REMEDY);
-	} else if (strcmp(name, "disabled") == 0 && has_word(value, SERVICE)) {
+	} else if (streq(name, "disabled") && has_word(value, SERVICE)) {
 		problem_error(line->problems, line->place,
 		    "disabled in defaults has " SERVICE REMEDY);
-	} else if (strcmp(name, "enabled") == 0) {
+	} else if (streq(name, "enabled")) {
 		findings->enabled = findings->enabled || has_word(value, SERVICE);
 		problems_free(&findings->not_enabled);
 		findings->not_enabled = (struct problems){.file = line->problems->file};
@@ -60,7 +60,7 @@ static bool
 is_ignored(const char *name)
 {
 	return strchr(name, '.') || name[strlen(name) - 1] == '~' ||
-	       strcmp(name, SERVICE) == 0;
+	       streq(name, SERVICE);
 }
 
 static void
@@ -70,7 +70,7 @@ include(struct host_conf *conf, char *path, bool directory, struct problems *pro
 
 	while (*path && path[strlen(path) - 1] == '/')
 		path[strlen(path) - 1] = '\0';
-	if (strcmp(path, directory ? DIRECTORY : DIRECTORY "/" SERVICE) == 0)
+	if (streq(path, directory ? DIRECTORY : DIRECTORY "/" SERVICE))
 		findings->includes = true;
 	host_conf_include(conf, BELOW(path, directory ? "/*" : ""), problems);
 }
@@ -81,14 +81,14 @@ check_line(struct host_conf *conf, const struct host_line *line)
 	struct findings *findings = conf->context;
 	char *rest = line->text;
 
-	if (strncmp(rest, "defaults", strlen("defaults")) == 0) {
+	if (starts_with(rest, "defaults")) {
 		findings->in_defaults = true;
 	} else if (*rest == '}') {
 		findings->in_defaults = false;
 	} else if (findings->in_defaults) {
 		check_attribute(line, findings);
-	} else if (strncmp(rest, "include", strlen("include")) == 0) {
-		bool directory = strcmp(host_conf_word(&rest), "includedir") == 0;
+	} else if (starts_with(rest, "include")) {
+		bool directory = streq(host_conf_word(&rest), "includedir");
 
 		include(conf, host_conf_word(&rest), directory, line->problems);
 	}
@@ -110,7 +110,7 @@ xinetd_conf_check(const struct machine *machine, const struct text *content,
 	else
 		problems_append(problems, &findings.not_enabled);
 	if (!findings.includes)
-		problem_error(problems, (struct place){0},
+		problem_error(problems, WHOLE_FILE,
 		    "the line \"includedir " DIRECTORY
 		    "\" is missing: add it, or set server = systemd in [check]");
 }

@@ -6,7 +6,6 @@
 #include <ftw.h>
 #include <libgen.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -170,12 +169,11 @@ int
 file_replace_as(
     const char *path, const struct text *content, mode_t mode, uid_t owner, gid_t group)
 {
-	char *staged = file_staged_name(path);
+	AUTO_FREE char *staged = file_staged_name(path);
 	int result = file_write(staged, content, mode, owner, group);
 
 	if (result == 0 && (result = file_rename(staged, path)) < 0)
 		unlink(staged);
-	free(staged);
 	return result;
 }
 
@@ -188,7 +186,7 @@ file_replace(const char *path, const struct text *content, mode_t mode)
 int
 file_replace_link(const char *path, const char *to)
 {
-	char *staged = file_staged_name(path);
+	AUTO_FREE char *staged = file_staged_name(path);
 	int result = -1;
 
 	unlink(staged);
@@ -196,7 +194,6 @@ file_replace_link(const char *path, const char *to)
 		log_warn("%s: cannot create", staged);
 	else if ((result = file_rename(staged, path)) < 0)
 		unlink(staged);
-	free(staged);
 	return result;
 }
 

@@ -65,7 +65,9 @@ int file_rename(const char *from, const char *to);
  */
 bool file_exists(const char *path);
 
-/* Whether the name exists. A link counts wherever it leads, as systemd's in an image.
+/*
+ * Whether the name exists. A link counts wherever it leads, as systemd's in an
+ * image.
  */
 bool file_has_entry(const char *path);
 
@@ -90,8 +92,10 @@ int file_make_directories(const char *path);
 /* The same of the directory that the file is to be in. */
 int file_make_parents(const char *path);
 
-/* The names in a directory, but for "." and "..", each before a "/". Never NULL;
- * allocated. */
+/*
+ * The names in a directory, but for "." and "..", each before a "/". Never NULL;
+ * allocated.
+ */
 char *file_list(const char *directory);
 
 #endif

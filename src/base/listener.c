@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/log.h"
+#include "base/macros.h"
 
 /* The kernel replies during send(2); this limits a wait that should not happen. */
 #define REPLY_MS 100
@@ -188,8 +189,8 @@ bool
 listeners_accept(
     const struct listeners *listeners, const struct address *address, int port)
 {
-	for (size_t i = 0; i < listeners->count; i++)
-		if (listener_accepts(&listeners->at[i], address, port))
+	FOR_EACH_IN (listener, listeners)
+		if (listener_accepts(listener, address, port))
 			return true;
 	return false;
 }
@@ -197,13 +198,10 @@ listeners_accept(
 bool
 listener_is_there(const struct address *address, int port)
 {
-	struct listeners listeners = {0};
-	bool found;
+	AUTO(listeners) listeners = {0};
 
 	listeners_read(&listeners);
-	found = listeners_accept(&listeners, address, port);
-	listeners_free(&listeners);
-	return found;
+	return listeners_accept(&listeners, address, port);
 }
 
 size_t

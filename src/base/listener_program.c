@@ -1,7 +1,6 @@
 #include "base/listener_program.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/listener.h"
@@ -23,7 +22,7 @@ add_program(struct program_list *list, const struct listener_program *program)
 {
 	for (size_t i = 0; i < list->count; i++)
 		if (list->at[i].user == program->user &&
-		    strcmp(list->at[i].name, program->name) == 0) {
+		    streq(list->at[i].name, program->name)) {
 			if (program->pid < list->at[i].pid)
 				list->at[i].pid = program->pid;
 			return;
@@ -47,7 +46,8 @@ add_programs(
     struct program_list *list, const struct listener *listener, const char *sockets)
 {
 	struct listener_program program = {.user = listener->user};
-	char *inode = format_string(" ino:%lu ", (unsigned long)listener->inode);
+	AUTO_FREE char *inode =
+	    format_string(" ino:%lu ", (unsigned long)listener->inode);
 	const char *end = strstr(sockets, inode), *at = end;
 	bool found = false;
 
@@ -61,7 +61,6 @@ add_programs(
 		}
 	if (!found)
 		add_program(list, &(struct listener_program){.user = listener->user});
-	free(inode);
 }
 
 size_t
@@ -69,18 +68,16 @@ listener_programs(const struct address *address, int port,
     struct listener_program *programs, size_t size)
 {
 	struct program_list list = {.at = programs, .size = size};
-	struct listeners listeners = {0};
-	char *sockets = NULL;
+	AUTO(listeners) listeners = {0};
+	AUTO_FREE char *sockets = NULL;
 
 	listeners_read(&listeners);
-	for (size_t i = 0; i < listeners.count; i++) {
-		if (!listener_accepts(&listeners.at[i], address, port))
+	FOR_EACH_IN (listener, &listeners) {
+		if (!listener_accepts(listener, address, port))
 			continue;
 		if (!sockets)
 			sockets = list_sockets(port);
-		add_programs(&list, &listeners.at[i], sockets);
+		add_programs(&list, listener, sockets);
 	}
-	free(sockets);
-	listeners_free(&listeners);
 	return list.count;
 }

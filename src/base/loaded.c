@@ -10,8 +10,8 @@
 static bool
 is_installed_file(const char *path)
 {
-	return strncmp(path, "/usr/", 5) == 0 || strncmp(path, "/lib", 4) == 0 ||
-	       strncmp(path, "/opt/", 5) == 0;
+	return starts_with(path, "/usr/") || starts_with(path, "/lib") ||
+	       starts_with(path, "/opt/");
 }
 
 /* "ADDRESS PERMISSIONS OFFSET DEVICE INODE PATH": only a path has slashes. */

@@ -7,6 +7,8 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "base/macros.h"
+
 static const char *program_name;
 static bool use_syslog;
 
@@ -32,7 +34,7 @@ static void
 write_message(int priority, const char *reason, const char *format, va_list arguments)
 {
 	int kept_errno = errno;
-	char *message;
+	AUTO_FREE char *message = NULL;
 
 	if (vasprintf(&message, format, arguments) < 0)
 		message = NULL;
@@ -43,7 +45,6 @@ write_message(int priority, const char *reason, const char *format, va_list argu
 		fprintf(stderr, "%s%s%s%s%s\n", program_name ? program_name : "",
 		    program_name ? ": " : "", message ? message : format,
 		    reason ? ": " : "", reason ? reason : "");
-	free(message);
 	errno = kept_errno;
 }
 

@@ -1,13 +1,15 @@
 /*
  * Variables that are released when their block ends, however it ends, and loops over
  * arrays. The first is an extension of gcc and clang, as in jansson's json_auto_t: such
- * a variable needs an initializer, and no goto may jump past it.
+ * a variable needs an initializer, and no goto may jump past it. What is handed on must
+ * not be one.
  */
 #ifndef CMONHA_BASE_MACROS_H
 #define CMONHA_BASE_MACROS_H
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 /* AUTO(text) is a struct text that text_free() is called for. */
@@ -19,7 +21,10 @@
 static inline void
 free_pointer(void *variable)
 {
-	free(*(void **)variable);
+	void *pointer;
+
+	memcpy(&pointer, variable, sizeof(pointer));
+	free(pointer);
 }
 
 static inline void
@@ -35,11 +40,13 @@ close_descriptor(int *fd)
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
-/* They declare the pointer `item`: to so many, to all, to those of a struct {at,
- * count}. */
+/*
+ * They declare the pointer `item`: to so many, to all, to those of a struct {at,
+ * count}.
+ */
 #define FOR_EACH(item, array, count)                                                   \
-	for (__typeof__(*(array)) *(item) = (array); (item) != (array) + (count);      \
-	     (item)++)
+	for (__typeof__(*(array)) *(item) = (array);                                   \
+	     (count) > 0 && (item) != (array) + (count); (item)++)
 #define FOR_EACH_OF(item, array) FOR_EACH (item, array, COUNT_OF(array))
 #define FOR_EACH_IN(item, list)  FOR_EACH (item, (list)->at, (list)->count)
 

@@ -1,7 +1,6 @@
 #include "base/member.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
 
@@ -84,10 +83,9 @@ members_map(json_t *value, char *(*map)(const char *string))
 	json_object_foreach (value, name, item)
 		members_map(item, map);
 	if (json_is_string(value)) {
-		char *string = map(json_string_value(value));
+		AUTO_FREE char *string = map(json_string_value(value));
 
 		json_string_set(value, string);
-		free(string);
 	}
 }
 
@@ -106,12 +104,11 @@ members_make_printable(json_t *value)
 void
 members_print(struct text *text, const json_t *value, size_t flags)
 {
-	char *printed = json_dumps(value, flags);
+	AUTO_FREE char *printed = json_dumps(value, flags);
 
 	if (!printed)
 		log_fatal(EX_OSERR, "out of memory");
 	text_addf(text, "%s\n", printed);
-	free(printed);
 }
 
 void

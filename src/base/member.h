@@ -23,12 +23,13 @@ json_int_t member_integer(const json_t *object, const char *path);
 const char *member_text(const json_t *object, const char *path);
 
 /* Declares `json_t *item`. What is no array has no items; `break` ends both loops. */
-#define FOR_EACH_ITEM(item, array)                                                     \
-	for (size_t item##_at = 0, item##_left = 0;                                    \
-	     !item##_left && item##_at < json_array_size(array); item##_at++)          \
-		for (json_t *item =                                                    \
-			 (item##_left = 1, json_array_get(array, item##_at));          \
-		     item##_left; item##_left = 0)
+/* clang-format off */
+#define FOR_EACH_ITEM(item, array) \
+	for (size_t item##_at = 0, item##_done = 0; \
+	     item##_done == item##_at && item##_at < json_array_size(array); item##_at++) \
+		for (json_t *(item) = json_array_get(array, item##_at); \
+		     item##_done == item##_at; item##_done++)
+/* clang-format on */
 
 /* A string that is NULL, or no UTF-8, becomes null. */
 void member_set_string(json_t *object, const char *name, const char *value);
@@ -46,8 +47,10 @@ void members_print(struct text *text, const json_t *value, size_t flags);
 /* The same to standard output, indented. */
 void members_show(const json_t *value);
 
-/* Of a file that everybody may read: NULL if it has no JSON; and 0, or -1 after a
- * message. */
+/*
+ * Of a file that everybody may read: NULL if it has no JSON; and 0, or -1 after a
+ * message.
+ */
 json_t *members_read(const char *path);
 int members_write(const char *path, const json_t *value);
 

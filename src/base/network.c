@@ -4,7 +4,6 @@
 #include <ifaddrs.h>
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -64,25 +63,25 @@ network_local_addresses(struct local_addresses *addresses)
 const struct local_address *
 network_find(const struct local_addresses *addresses, const struct address *address)
 {
-	for (size_t i = 0; i < addresses->count; i++)
-		if (address_equal(&addresses->at[i].prefix.address, address))
-			return &addresses->at[i];
+	FOR_EACH_IN (local, addresses)
+		if (address_equal(&local->prefix.address, address))
+			return local;
 	return NULL;
 }
 
 bool
 network_lingers(const char *interface, const struct address *vip)
 {
-	return strcmp(interface, "lo") == 0 && !address_is_loopback(vip);
+	return streq(interface, "lo") && !address_is_loopback(vip);
 }
 
 const struct local_address *
 network_find_held(const struct local_addresses *addresses, const struct address *vip)
 {
-	for (size_t i = 0; i < addresses->count; i++)
-		if (address_equal(&addresses->at[i].prefix.address, vip) &&
-		    !network_lingers(addresses->at[i].interface, vip))
-			return &addresses->at[i];
+	FOR_EACH_IN (local, addresses)
+		if (address_equal(&local->prefix.address, vip) &&
+		    !network_lingers(local->interface, vip))
+			return local;
 	return NULL;
 }
 
@@ -210,7 +209,7 @@ bool
 network_reaches_any(
     const struct address *own, const struct address *hosts, size_t count, int port)
 {
-	struct pollfd *attempts = allocate(count * sizeof(*attempts));
+	AUTO_FREE struct pollfd *attempts = allocate(count * sizeof(*attempts));
 	bool reached = false;
 
 	for (size_t i = 0; i < count; i++) {
@@ -230,6 +229,5 @@ network_reaches_any(
 			reached = true;
 		close(attempts[i].fd);
 	}
-	free(attempts);
 	return reached;
 }

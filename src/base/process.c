@@ -238,12 +238,11 @@ process_describe_end(const struct process_result *result, char buffer[static 64]
 pid_t
 process_read_pid(const char *root, const char *file)
 {
-	char *line = file_read_line(root, file, PID_FILE_LIMIT);
+	AUTO_FREE char *line = file_read_line(root, file, PID_FILE_LIMIT);
 	int64_t pid = -1;
 
 	if (!line)
 		return errno == ENOENT ? 0 : -1;
 	value_number(line, 1, PID_LAST, &pid);
-	free(line);
 	return (pid_t)pid;
 }

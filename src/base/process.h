@@ -65,7 +65,9 @@ void process_result_free(struct process_result *result);
 /* The same, with standard error in the output, and no other option. */
 struct process_result process_capture(const char *const argv[], int milliseconds);
 
-/* Its standard output alone, whatever its status, which the caller frees; never NULL.
+/*
+ * Its standard output alone, whatever its status, which the caller frees; never
+ * NULL.
  */
 char *process_read(const char *const argv[], int milliseconds);
 

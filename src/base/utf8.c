@@ -71,10 +71,10 @@ static const struct {
 int
 utf8_plain(uint32_t code)
 {
-	for (size_t i = 0; i < sizeof(ranges) / sizeof(ranges[0]); i++)
-		if (code >= ranges[i].first && code <= ranges[i].last)
-			return ranges[i].plain == 1 ? (int)(code - 0xff01 + '!')
-						    : ranges[i].plain;
+	FOR_EACH_OF (range, ranges)
+		if (code >= range->first && code <= range->last)
+			return range->plain == 1 ? (int)(code - 0xff01 + '!')
+						 : range->plain;
 	return -1;
 }
 

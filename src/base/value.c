@@ -4,6 +4,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/text.h"
+
 static const char *
 read_digits(const char *text, int64_t *number, const char **rest)
 {
@@ -53,8 +55,8 @@ value_duration(const char *text, int64_t low, int64_t high, int64_t *millisecond
 	reason = read_digits(text, &total, &rest);
 	if (reason)
 		return reason;
-	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-		if (strcmp(rest, units[i].unit) != 0)
+	for (size_t i = 0; i < COUNT_OF(units); i++) {
+		if (!streq(rest, units[i].unit))
 			continue;
 		if (__builtin_mul_overflow(total, units[i].factor, &total) ||
 		    total < low || total > high)
@@ -74,7 +76,7 @@ value_bool(const char *text, bool *truth)
 	} words[] = {{"yes", true}, {"no", false}, {"true", true}, {"false", false},
 	    {"on", true}, {"off", false}};
 
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+	for (size_t i = 0; i < COUNT_OF(words); i++) {
 		if (strcasecmp(text, words[i].word) == 0) {
 			*truth = words[i].truth;
 			return NULL;

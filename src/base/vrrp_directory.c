@@ -109,24 +109,22 @@ void
 vrrp_keep_instance(const char *root)
 {
 	const char *path = BELOW(root, LOADED);
-	struct text content = {0};
+	AUTO(text) content = {0};
 
 	if (file_read_below(root, CONFIGURED, &content) < 0 ||
 	    file_replace(path, &content, 0600) < 0)
 		unlink(path);
-	text_free(&content);
 }
 
 /* There is no copy if /run is full, or keepalived runs since an earlier version. */
 void
 vrrp_read_instance(const char *root, struct vrrp_instance *instance)
 {
-	struct text content = {0};
+	AUTO(text) content = {0};
 
 	if (file_read_below(root, LOADED, &content) < 0)
 		file_read_below(root, CONFIGURED, &content);
 	vrrp_instance_parse(text_string(&content), instance);
-	text_free(&content);
 }
 
 uint64_t

@@ -22,15 +22,15 @@ add_address(struct vrrp_addresses *list, const char *word)
 static void
 add_item(struct vrrp_instance *instance, const char *block, const char *word)
 {
-	bool is_advertised = strcmp(block, "virtual_ipaddress") == 0;
+	bool is_advertised = streq(block, "virtual_ipaddress");
 
 	if (is_advertised && !instance->advertised.count)
 		prefix_parse(word, &instance->first);
 	if (is_advertised)
 		add_address(&instance->advertised, word);
-	if (is_advertised || strcmp(block, "virtual_ipaddress_excluded") == 0)
+	if (is_advertised || streq(block, "virtual_ipaddress_excluded"))
 		add_address(&instance->vips, word);
-	if (strcmp(block, "unicast_peer") == 0)
+	if (streq(block, "unicast_peer"))
 		add_address(&instance->peers, word);
 }
 
@@ -40,15 +40,15 @@ set(struct vrrp_instance *instance, const char *key, const char *value)
 	double number = strtod(value, NULL);
 	int thousandths = number > 0 && number < 256 ? (int)(number * 1000.0001) : 0;
 
-	if (strcmp(key, "virtual_router_id") == 0)
+	if (streq(key, "virtual_router_id"))
 		instance->router_id = thousandths / 1000;
-	else if (strcmp(key, "interface") == 0)
+	else if (streq(key, "interface"))
 		sscanf(value, "%15s", instance->interface);
-	else if (strcmp(key, "unicast_src_ip") == 0)
+	else if (streq(key, "unicast_src_ip"))
 		address_parse(value, &instance->own);
-	else if (strcmp(key, "advert_int") == 0)
+	else if (streq(key, "advert_int"))
 		instance->interval = thousandths;
-	else if (strcmp(key, "down_timer_adverts") == 0)
+	else if (streq(key, "down_timer_adverts"))
 		instance->patience = thousandths / 1000;
 }
 
@@ -65,8 +65,8 @@ vrrp_instance_parse(const char *configuration, struct vrrp_instance *instance)
 
 		line[strcspn(line, "#!")] = '\0';
 		sscanf(line, "%63s %63s", key, value);
-		if (depth == 0 && (strcmp(key, "vrrp_instance") != 0 ||
-				      strncmp(value, "CMONHA_UI_", 10) != 0))
+		if (depth == 0 &&
+		    (!streq(key, "vrrp_instance") || !starts_with(value, "CMONHA_UI_")))
 			continue;
 		if (depth == 1) {
 			set(instance, key, value);
@@ -95,8 +95,8 @@ vrrp_addresses_find(const struct vrrp_addresses *list, const struct address *add
 bool
 vrrp_instance_moves(const struct vrrp_instance *from, const struct vrrp_instance *to)
 {
-	for (size_t i = 0; i < to->vips.count; i++)
-		if (vrrp_addresses_find(&from->vips, &to->vips.at[i]) >= 0)
+	FOR_EACH_IN (vip, &to->vips)
+		if (vrrp_addresses_find(&from->vips, vip) >= 0)
 			return false;
 	return from->vips.count && to->vips.count;
 }

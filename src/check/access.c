@@ -8,15 +8,15 @@ access_allows(const struct config *config, const struct address *client)
 	if (config->allow_all || address_is_loopback(client) ||
 	    network_find(&config->local, client) || cluster_node_at(cluster, client))
 		return true;
-	for (size_t i = 0; i < config->former.node_count; i++)
-		if (address_equal(&config->former.nodes[i], client))
+	FOR_EACH_NODE (node, &config->former)
+		if (address_equal(node, client))
 			return true;
 	/* The address alone: its length is that of a whole subnet. */
-	for (size_t i = 0; i < cluster->vips.count; i++)
-		if (address_equal(&cluster->vips.at[i].address, client))
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (address_equal(&vip->address, client))
 			return true;
-	for (size_t i = 0; i < cluster->allow.count; i++)
-		if (prefix_contains(&cluster->allow.at[i], client))
+	FOR_EACH_IN (prefix, &cluster->allow)
+		if (prefix_contains(prefix, client))
 			return true;
 	return false;
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/text.h"
 #include "base/value.h"
 
 void
@@ -48,8 +49,7 @@ find_method(const char *line)
 	};
 	enum http_method method = METHOD_GET;
 
-	while (method < METHOD_OTHER &&
-	       strncmp(line, names[method], strlen(names[method])) != 0)
+	while (method < METHOD_OTHER && !starts_with(line, names[method]))
 		method++;
 	return method;
 }
@@ -69,9 +69,9 @@ parse_path(struct http_request *request, const char *path)
 	 * HAProxy's question during an upgrade: earlier versions drop the query, and
 	 * answer whether they lead.
 	 */
-	if (strcmp(path, "/leader?ui") == 0)
+	if (streq(path, "/leader?ui"))
 		path = "/ui";
-	if (strcmp(path, "*") == 0) /* of OPTIONS */
+	if (streq(path, "*")) /* of OPTIONS */
 		path = "/";
 	/* Load balancers that join paths send "/leader/" and "//leader". */
 	for (; *path && *path != '?' && length < sizeof(request->path); path++)
@@ -98,12 +98,12 @@ parse_request_line(struct http_request *request)
 		return;
 	}
 	/* A balancer's PROXY protocol: skipped, and its addresses are not believed. */
-	if (strcmp(line, "PROXY") == 0)
+	if (streq(line, "PROXY"))
 		return;
 	version = strchrnul(++path, ' ');
 	is_simple = *path == '/' && !version[strspn(version, " ")];
-	if (version == path || (!is_simple && strcmp(version, " HTTP/1.0") != 0 &&
-				   strcmp(version, " HTTP/1.1") != 0)) {
+	if (version == path || (!is_simple && !streq(version, " HTTP/1.0") &&
+				   !streq(version, " HTTP/1.1"))) {
 		reject(request, "The request line must end in HTTP/1.0 or HTTP/1.1.");
 		return;
 	}
@@ -164,7 +164,7 @@ parse_header(struct http_request *request)
 	else if (strcasecmp(name, "Accept") == 0)
 		parse_accept(request, value);
 	else if (strcasecmp(name, "X-Haproxy-Server-State") == 0)
-		request->is_down = strncmp(value, "DOWN", 4) == 0;
+		request->is_down = starts_with(value, "DOWN");
 }
 
 static void

@@ -63,7 +63,7 @@ http_response_make(struct text *response, const struct status *status)
 {
 	const struct http_request *request = status->request;
 	const struct route *route = route_find(request);
-	struct text body = {0};
+	AUTO(text) body = {0};
 	const char *type = route ? route->add_body(&body, status) : PLAIN_TYPE;
 	const char *code = route ? "200 OK" : add_error(&body, request);
 
@@ -84,5 +84,4 @@ http_response_make(struct text *response, const struct status *status)
 	text_addf(response, "\r\n");
 	if (request->method != METHOD_HEAD)
 		text_add_bytes(response, body.data, body.length);
-	text_free(&body);
 }

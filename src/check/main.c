@@ -2,7 +2,6 @@
  * cmonhachk: reports whether this node's controller is the leader. The kind of
  * descriptor 0 decides how it is queried; cmonhachk(8) documents that.
  */
-#include <stdlib.h>
 #include <sys/socket.h>
 #include <sysexits.h>
 
@@ -39,7 +38,7 @@ int
 main(int argc, char **argv)
 {
 	enum input input;
-	struct config *config;
+	AUTO_FREE struct config *config = NULL;
 	struct options options;
 	int fd = -1, status;
 
@@ -66,6 +65,5 @@ main(int argc, char **argv)
 		status = EX_CONFIG;
 	else
 		status = once_print(config, options.json);
-	free(config);
 	return status;
 }

@@ -139,15 +139,14 @@ derive(const json_t *status)
 	static const char *const vrrp_states[] = {WATCH_REPORT_STATES, NULL};
 	json_t *all = json_deep_copy(status), *problems = member(all, "problems"),
 	       *item;
-	json_int_t drain_end = json_integer_value(member(status, "drain.until"));
+	json_int_t drain_end = member_integer(status, "drain.until");
 	const char *name;
 	size_t i;
 
-	json_object_set_new(all, "has_data", json_boolean(view_has_data(status)));
-	json_object_set_new(all, "drained", json_boolean(drain_end));
+	member_set_bool(all, "has_data", view_has_data(status));
+	member_set_bool(all, "drained", drain_end);
 	if (drain_end)
-		json_object_set_new(
-		    all, "drain_end_ms", json_integer(drain_end * 1000));
+		member_set_integer(all, "drain_end_ms", drain_end * 1000);
 	for (enum role role = 0; role <= ROLE_LEADER; role++)
 		append_state(all, "role_set", "role", role_name(role));
 	for (enum reason reason = 0; reason < REASONS; reason++)
@@ -161,12 +160,11 @@ derive(const json_t *status)
 		bool drained = member_is(item, "state", "drain") ||
 			       member_is(item, "state", "maintenance");
 
-		json_object_set_new(item, "drained", json_boolean(drained));
-		json_object_set_new(
-		    item, "up", json_boolean(member_is(item, "state", "up")));
+		member_set_bool(item, "drained", drained);
+		member_set_bool(item, "up", member_is(item, "state", "up"));
 	}
 	json_object_foreach (member(all, "units"), name, item) {
-		json_object_set_new(item, "name", json_string(name));
+		member_set_string(item, "name", name);
 		append(all, "unit_list", json_incref(item));
 	}
 	for (i = 0; (name = finding_kind(i)); i++)
@@ -184,7 +182,7 @@ static void
 add_labels(struct text *body, const struct samples *samples, const json_t *item)
 {
 	for (size_t i = 0; samples->labels[i][0]; i++) {
-		const char *at = json_string_value(member(item, samples->labels[i][1]));
+		const char *at = member_text(item, samples->labels[i][1]);
 
 		text_addf(body, "%c%s=\"", i ? ',' : '{', samples->labels[i][0]);
 		for (; at && *at; at++)
@@ -207,7 +205,7 @@ add_sample(struct text *body, const struct family *family, const json_t *item)
 	text_addf(body, "cmonha_%s%s", family->name, types[family->type].suffix);
 	if (family->type == SUMMARY) /* the pings are the only one; no quantiles */
 		text_addf(body, "_count %lld\ncmonha_%s_sum",
-		    json_integer_value(member(item, "counters.pings")), family->name);
+		    member_integer(item, "counters.pings"), family->name);
 	if (family->samples)
 		add_labels(body, family->samples, item);
 	if (strstr(family->name, "_seconds"))
@@ -223,7 +221,7 @@ add_family(struct text *body, const struct family *family, const json_t *all, bo
 	const char *list = family->samples ? family->samples->list : NULL;
 	const char *name = family->name,
 		   *suffix = open ? "" : types[family->type].suffix;
-	struct text samples = {0};
+	AUTO(text) samples = {0};
 
 	if (!list)
 		add_sample(&samples, family, all);
@@ -237,17 +235,15 @@ add_family(struct text *body, const struct family *family, const json_t *all, bo
 		text_addf(body, "# UNIT cmonha_%s seconds\n", name);
 	text_addf(body, "# HELP cmonha_%s%s %s\n%s", name, suffix, family->help,
 	    samples.data);
-	text_free(&samples);
 }
 
 const char *
 metrics_add(struct text *body, const json_t *status, enum metrics_format format)
 {
-	json_t *all = derive(status);
+	json_auto_t *all = derive(status);
 
-	for (size_t i = 0; i < sizeof(families) / sizeof(families[0]); i++)
-		add_family(body, &families[i], all, format == METRICS_OPEN);
-	json_decref(all);
+	FOR_EACH_OF (family, families)
+		add_family(body, family, all, format == METRICS_OPEN);
 	if (format == METRICS_TEXT)
 		return "text/plain; version=0.0.4; charset=utf-8";
 	text_addf(body, "# EOF\n");

@@ -11,7 +11,7 @@ once_print(const struct config *config, bool json)
 	clock_ms_t begin = clock_now();
 	struct counters counters = {.started = begin, .since = begin};
 	struct probe *probe = probe_create(config);
-	struct text output = {0};
+	AUTO(text) output = {0};
 	struct node_state node;
 	struct verdict verdict;
 	struct status status = {.config = config,
@@ -33,7 +33,6 @@ once_print(const struct config *config, bool json)
 		text_addf(&output, "\n");
 	}
 	fputs(text_string(&output), stdout);
-	text_free(&output);
 	if (verdict.role == ROLE_UNKNOWN)
 		return 2;
 	return verdict.role == ROLE_LEADER ? 0 : 1;

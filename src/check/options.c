@@ -3,7 +3,6 @@
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sysexits.h>
 
 static const char help[] =
@@ -31,7 +30,7 @@ static void
 parse_source(const char *word, struct config_options *options)
 {
 	for (enum source source = SOURCE_AUTO; source <= SOURCE_S9S; source++)
-		if (strcmp(word, source_name(source)) == 0) {
+		if (streq(word, source_name(source))) {
 			options->source = source;
 			options->source_given = true;
 			return;

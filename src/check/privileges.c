@@ -6,7 +6,6 @@
 #include <malloc.h>
 #include <pwd.h>
 #include <signal.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -65,12 +64,10 @@ privileges_limit(void)
 static bool
 is_orphan(pid_t parent)
 {
-	char *name =
+	AUTO_FREE char *name =
 	    parent == 1 ? file_read_line("", "/proc/1/comm", NAME_LIMIT) : NULL;
-	bool orphan = name && strcmp(name, "xinetd") != 0;
 
-	free(name);
-	return orphan;
+	return name && !streq(name, "xinetd");
 }
 
 void

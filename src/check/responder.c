@@ -48,7 +48,7 @@ note_change(struct responder *responder, const struct verdict *verdict)
 	const struct verdict *before = &responder->verdict;
 	bool is_first = before->rounds == 0;
 	clock_ms_t now = clock_now(), lasted = now - counters->since;
-	struct text explanation = {0};
+	AUTO(text) explanation = {0};
 
 	if (!responder->resident || (!is_first && before->role == verdict->role &&
 					before->reason == verdict->reason))
@@ -63,7 +63,6 @@ note_change(struct responder *responder, const struct verdict *verdict)
 		    role_name(verdict->role), reason_name(verdict->reason),
 		    (long long)(lasted / 1000), (int)(lasted % 1000),
 		    text_string(&explanation));
-	text_free(&explanation);
 	counters->since = now;
 	if (!is_first)
 		counters->last[counters->transitions++ % TRANSITIONS_KEPT] =
@@ -141,7 +140,6 @@ static void
 note_refused(struct responder *responder, const struct address *client)
 {
 	clock_ms_t now = clock_now();
-	char text[ADDRESS_TEXT_MAX];
 
 	responder->counters.refused++;
 	if (!responder->resident || now < responder->refused_quiet_until)
@@ -149,7 +147,7 @@ note_refused(struct responder *responder, const struct address *client)
 	responder->refused_quiet_until = now + REFUSED_QUIET_MS;
 	log_info(
 	    "refused the query of %s, which is not in \"allow\" of the cluster file",
-	    address_format(client, text));
+	    ADDRESS_TEXT(client));
 }
 
 void

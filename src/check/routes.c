@@ -1,6 +1,5 @@
 #include "check/routes.h"
 
-#include <string.h>
 #include <time.h>
 
 #include "base/member.h"
@@ -66,11 +65,10 @@ add_metrics(struct text *body, const struct status *status)
 	float text = status->request->accepts_text,
 	      open = status->request->accepts_openmetrics;
 	bool older = (text > 0 && text > open) || open == 0;
-	json_t *object = status_json_make(status);
+	json_auto_t *object = status_json_make(status);
 	const char *type =
 	    metrics_add(body, object, older ? METRICS_TEXT : METRICS_OPEN);
 
-	json_decref(object);
 	return type;
 }
 
@@ -132,7 +130,7 @@ route_find(const struct http_request *request)
 	if (request->state != REQUEST_COMPLETE || request->method == METHOD_OTHER)
 		return NULL;
 	for (const struct route *route = routes; route->path; route++)
-		if (strcmp(route->path, request->path) == 0)
+		if (streq(route->path, request->path))
 			return route;
 	return NULL;
 }

@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
@@ -161,13 +160,10 @@ read_client(struct server *server, struct client *client)
 static void
 respond_to_waiting(struct server *server, enum route_need need)
 {
-	for (size_t i = 0; i < server->used; i++) {
-		struct client *client = &server->clients[i];
-
+	FOR_EACH (client, server->clients, server->used)
 		if ((client->phase == PHASE_WAITING || client->phase == PHASE_HELD) &&
 		    client->route->need == need)
 			respond_or_hold(server, client);
-	}
 }
 
 static void
@@ -271,9 +267,7 @@ begin_exit(struct server *server, const char *why)
 	close(server->listener);
 	server->listener = -1;
 	server->linger = EXIT_MS;
-	for (size_t i = 0; i < server->used; i++) {
-		struct client *client = &server->clients[i];
-
+	FOR_EACH (client, server->clients, server->used) {
 		if (client->phase == PHASE_HELD)
 			client->deadline = now;
 		else if (client->phase != PHASE_FREE &&
@@ -424,7 +418,7 @@ open_signals(void)
 int
 server_run(const struct config *config, int socket, bool listens)
 {
-	struct server *server = allocate(sizeof(*server));
+	AUTO_FREE struct server *server = allocate(sizeof(*server));
 	struct sockaddr_storage from = {.ss_family = AF_UNSPEC};
 	socklen_t length = sizeof(from);
 	struct rlimit files = {.rlim_cur = 0};
@@ -458,6 +452,5 @@ server_run(const struct config *config, int socket, bool listens)
 	run_loop(server);
 	responder_stop(&server->responder);
 	close(server->fds[FD_SIGNALS].fd);
-	free(server);
 	return 0;
 }

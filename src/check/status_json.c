@@ -138,7 +138,7 @@ static json_t *
 problems_to_json(const struct config *config, const struct verdict *verdict,
     const json_t *facts, const char *explanation)
 {
-	json_t *problems = json_copy(json_object_get(facts, "problems"));
+	json_t *problems = json_copy(member(facts, "problems"));
 	bool is_told = verdict->reason == REASON_FOREIGN_LISTENER &&
 		       findings_count(problems, "foreign-listener");
 
@@ -206,8 +206,7 @@ status_json_make(const struct status *from)
 void
 status_json_add(struct text *body, const struct status *from)
 {
-	json_t *status = status_json_make(from);
+	json_auto_t *status = status_json_make(from);
 
 	members_print(body, status, JSON_INDENT(2));
-	json_decref(status);
 }

@@ -10,7 +10,7 @@ browsers_refuse(int port)
 	    990, 993, 995, 1719, 1720, 1723, 2049, 3659, 4045, 4190, 5060, 5061, 6000,
 	    6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10080};
 
-	for (size_t i = 0; i < sizeof(blocked) / sizeof(blocked[0]); i++)
+	for (size_t i = 0; i < COUNT_OF(blocked); i++)
 		if (blocked[i] == port)
 			return true;
 	return false;

@@ -18,9 +18,9 @@ cluster_name_span(const char *text)
 const struct node *
 cluster_node(const struct cluster *cluster, const char *name)
 {
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (strcmp(cluster->nodes[i].name, name) == 0)
-			return &cluster->nodes[i];
+	FOR_EACH_NODE (node, cluster)
+		if (streq(node->name, name))
+			return node;
 	return NULL;
 }
 
@@ -35,15 +35,15 @@ cluster_find_self(const struct cluster *cluster, const char *name,
 		*reason = self ? NULL : "no node of that name in the cluster file";
 		return self;
 	}
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		if (!network_find(addresses, &cluster->nodes[i].address))
+	FOR_EACH_NODE (node, cluster) {
+		if (!network_find(addresses, &node->address))
 			continue;
 		if (self) {
 			*reason = "this host has the addresses of more than one node; "
 				  "use --node NAME";
 			return NULL;
 		}
-		self = &cluster->nodes[i];
+		self = node;
 	}
 	*reason = self ? NULL
 		       : "no node has an address of this host; add a [node] section "
@@ -55,8 +55,8 @@ const struct address *
 cluster_source(const struct cluster *cluster, const struct local_addresses *addresses,
     const struct address *to)
 {
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		const struct address *own = &cluster->nodes[i].address;
+	FOR_EACH_NODE (node, cluster) {
+		const struct address *own = &node->address;
 
 		if (own->family == to->family && network_find(addresses, own))
 			return own;
@@ -82,8 +82,8 @@ cluster_count(const struct cluster *cluster, enum node_role role)
 {
 	size_t count = 0;
 
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (cluster->nodes[i].roles & role)
+	FOR_EACH_NODE (node, cluster)
+		if (node->roles & role)
 			count++;
 	return count;
 }
@@ -155,8 +155,8 @@ cluster_uses_port(const struct cluster *cluster, int port)
 const struct node *
 cluster_node_at(const struct cluster *cluster, const struct address *address)
 {
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (address_equal(&cluster->nodes[i].address, address))
-			return &cluster->nodes[i];
+	FOR_EACH_NODE (node, cluster)
+		if (address_equal(&node->address, address))
+			return node;
 	return NULL;
 }

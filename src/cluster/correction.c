@@ -1,7 +1,6 @@
 #include "cluster/correction.h"
 
 #include <regex.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Bytes: nobody copies a longer line from a message. */
@@ -67,28 +66,25 @@ undo(const struct habit *habit, struct text *value)
 static bool
 is_valid(const struct key *key, const char *value)
 {
-	void *field = allocate(key->size);
-	char *copy = copy_string(value);
-	bool valid = !key->parse(key, copy, field);
+	AUTO_FREE void *field = allocate(key->size);
+	AUTO_FREE char *copy = copy_string(value);
 
-	free(copy);
-	free(field);
-	return valid;
+	return !key->parse(key, copy, field);
 }
 
 bool
 correction_find(const struct key *key, const char *value, struct text *advice)
 {
-	struct text meant = {0}, names = {0};
+	AUTO(text) meant = {0}, names = {0};
 	bool valid = false;
 
 	if (strlen(value) > VALUE_MAX)
 		return false;
 	text_addf(&meant, "%s", value);
-	for (size_t i = 0; i < sizeof(habits) / sizeof(habits[0]) && !valid; i++) {
+	for (size_t i = 0; i < COUNT_OF(habits) && !valid; i++) {
 		const struct habit *habit = &habits[i];
 
-		if ((habit->key && strcmp(habit->key, key->name) != 0) ||
+		if ((habit->key && !streq(habit->key, key->name)) ||
 		    !undo(habit, &meant))
 			continue;
 		text_addf(&names, "%s%s", names.length ? " and " : "", habit->name);
@@ -97,7 +93,5 @@ correction_find(const struct key *key, const char *value, struct text *advice)
 	if (valid)
 		text_addf(advice, "the value has %s: write %s =%s%s", names.data,
 		    key->name, meant.length ? " " : "", text_string(&meant));
-	text_free(&names);
-	text_free(&meant);
 	return valid;
 }

@@ -1,7 +1,6 @@
 #include "cluster/finding.h"
 
 #include <stdarg.h>
-#include <string.h>
 #include <sysexits.h>
 
 #include "base/log.h"
@@ -94,7 +93,7 @@ static const struct row {
     {"advice", SEVERITY_OK, NULL, "", false},
     {"disabled", SEVERITY_OK, NULL, "never-applied", true},
 };
-#define ROWS (sizeof(rows) / sizeof(rows[0]))
+#define ROWS COUNT_OF(rows)
 
 const char *
 severity_name(enum severity severity)
@@ -110,7 +109,7 @@ find_row(const char *kind)
 {
 	size_t row = 0;
 
-	while (row < ROWS && strcmp(rows[row].kind, kind) != 0)
+	while (row < ROWS && !streq(rows[row].kind, kind))
 		row++;
 	return row;
 }
@@ -120,7 +119,7 @@ finding_add(
     json_t *findings, const char *kind, const char *remedy, const char *format, ...)
 {
 	size_t row = find_row(kind);
-	struct text text = {0};
+	AUTO(text) text = {0};
 	va_list arguments;
 	json_t *finding;
 
@@ -135,7 +134,6 @@ finding_add(
 	    severity_name(rows[row].severity), "text", text.data, "remedy",
 	    remedy ? remedy : rows[row].remedy);
 	json_array_append_new(findings, finding);
-	text_free(&text);
 	return finding;
 }
 
@@ -163,14 +161,12 @@ findings_explain(const json_t *findings, const json_t *finding)
 void
 findings_add_missing(json_t *findings, const json_t *others)
 {
-	json_t *own = json_copy(findings), *finding;
-	size_t i;
+	json_auto_t *own = json_copy(findings);
 
-	json_array_foreach (others, i, finding)
+	FOR_EACH_ITEM (finding, others)
 		if (json_is_string(member(finding, "text")) &&
 		    !findings_count(own, member_string(finding, "kind")))
 			json_array_append(findings, finding);
-	json_decref(own);
 }
 
 /* The worst first, and among these in the order of the rows. */
@@ -184,11 +180,10 @@ rank(const json_t *finding)
 void
 findings_settle(json_t *findings)
 {
-	json_t *all = json_copy(findings), *finding;
-	size_t i;
+	json_auto_t *all = json_copy(findings);
 
 	json_array_clear(findings);
-	json_array_foreach (all, i, finding) {
+	FOR_EACH_ITEM (finding, all) {
 		size_t place = json_array_size(findings);
 
 		while (
@@ -197,7 +192,6 @@ findings_settle(json_t *findings)
 		if (!findings_explain(all, finding))
 			json_array_insert(findings, place, finding);
 	}
-	json_decref(all);
 }
 
 enum severity
@@ -213,7 +207,7 @@ finding_severity(const json_t *finding)
 char *
 finding_format(const json_t *finding)
 {
-	const char *remedy = json_string_value(member(finding, "remedy"));
+	const char *remedy = member_text(finding, "remedy");
 
 	return format_string("%s%s%s", member_string(finding, "text"),
 	    remedy ? ": " : "", remedy ? remedy : "");

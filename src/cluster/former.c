@@ -1,7 +1,5 @@
 #include "cluster/former.h"
 
-#include <string.h>
-
 #include "base/file.h"
 #include "base/value.h"
 #include "cluster/ini.h"
@@ -11,12 +9,12 @@ set(struct former *former, const char *key, const char *value)
 {
 	int64_t port;
 
-	if (strcmp(key, "node") == 0 && former->node_count < NODES_MAX &&
+	if (streq(key, "node") && former->node_count < NODES_MAX &&
 	    !address_parse(value, &former->nodes[former->node_count]))
 		former->node_count++;
-	else if (strcmp(key, "port") == 0 && !value_number(value, 1, 65535, &port))
+	else if (streq(key, "port") && !value_number(value, 1, 65535, &port))
 		former->port = (int)port;
-	else if (strcmp(key, "asked") == 0)
+	else if (streq(key, "asked"))
 		value_bool(value, &former->is_asked);
 }
 
@@ -35,13 +33,10 @@ former_read(const char *root, struct former *former)
 void
 former_write(const struct former *former, struct text *content)
 {
-	char text[ADDRESS_TEXT_MAX];
-
 	if (former->node_count || former->port)
 		text_addf(content, "[former]\n");
-	for (size_t i = 0; i < former->node_count; i++)
-		text_addf(
-		    content, "node = %s\n", address_format(&former->nodes[i], text));
+	FOR_EACH_NODE (node, former)
+		text_addf(content, "node = %s\n", ADDRESS_TEXT(node));
 	if (former->port)
 		text_addf(content, "port = %d\nasked = %s\n", former->port,
 		    former->is_asked ? "yes" : "no");

@@ -51,7 +51,7 @@ replace_lookalikes(struct ini *ini)
 	const char *path = find_path(ini->line), *at = ini->line;
 	size_t left = strlen(at);
 	char *to = ini->line;
-	struct text what = {0};
+	AUTO(text) what = {0};
 	size_t number = 0;
 	bool replaced = true;
 
@@ -89,7 +89,6 @@ replace_lookalikes(struct ini *ini)
 		ini->in_section = false;
 	if (number)
 		problem_error(ini->problems, place_of(ini, NULL), "%s", what.data);
-	text_free(&what);
 	return replaced;
 }
 
@@ -156,7 +155,7 @@ parse_key(struct ini *ini, char *line)
 {
 	char *after_name = line + strspn(line, "abcdefghijklmnopqrstuvwxyz_");
 	/* As in YAML. The key is read all the same, so that it is not missed too. */
-	bool colon = after_name > line && strncmp(after_name, ": ", 2) == 0;
+	bool colon = after_name > line && starts_with(after_name, ": ");
 	char *equals = colon ? after_name : strchr(line, '=');
 
 	if (!equals) {

@@ -33,8 +33,10 @@ struct ini {
 	char line[INI_LINE_MAX];
 };
 
-/* Starts to parse `content`, which must stay. Nothing is to be freed; `problems` may be
- * NULL. */
+/*
+ * Starts to parse `content`, which must stay. Nothing is to be freed; `problems` may
+ * be NULL.
+ */
 void ini_begin(struct ini *ini, const struct text *content, struct problems *problems);
 
 /*
@@ -43,7 +45,7 @@ void ini_begin(struct ini *ini, const struct text *content, struct problems *pro
  */
 bool ini_next(struct ini *ini);
 
-/* The same, but for headings. */
+/* The same, skipping headings. */
 bool ini_next_key(struct ini *ini);
 
 /* Of the current heading or key. */

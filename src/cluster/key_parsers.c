@@ -204,7 +204,7 @@ key_parse_interface(const struct key *key, char *value, void *field)
 const char *
 key_parse_users(const struct key *key, char *value, void *field)
 {
-	struct text list = {0};
+	AUTO(text) list = {0};
 	const char *reason = NULL;
 	char *item;
 
@@ -221,7 +221,6 @@ key_parse_users(const struct key *key, char *value, void *field)
 			text_addf(&list, "%s%s", list.length ? "," : "", item);
 	}
 	snprintf(field, USERS_LENGTH + 1, "%s", text_string(&list));
-	text_free(&list);
 	return reason;
 }
 

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "cluster/key_parsers.h"
@@ -199,8 +198,8 @@ const struct key keys[] = {
 };
 /* clang-format on */
 
-const size_t key_count = sizeof(keys) / sizeof(keys[0]);
-_Static_assert(sizeof(keys) / sizeof(keys[0]) <= KEYS_MAX, "KEYS_MAX is too small");
+const size_t key_count = COUNT_OF(keys);
+_Static_assert(COUNT_OF(keys) <= KEYS_MAX, "KEYS_MAX is too small");
 
 const char *
 section_name(enum section section)
@@ -215,7 +214,7 @@ section_find(const char *name)
 {
 	enum section section = 0;
 
-	while (section < SECTIONS && strcmp(section_name(section), name) != 0)
+	while (section < SECTIONS && !streq(section_name(section), name))
 		section++;
 	return section;
 }
@@ -223,9 +222,9 @@ section_find(const char *name)
 const struct key *
 key_find(enum section section, const char *name)
 {
-	for (size_t i = 0; i < key_count; i++)
-		if (keys[i].section == section && strcmp(keys[i].name, name) == 0)
-			return &keys[i];
+	FOR_EACH (key, keys, key_count)
+		if (key->section == section && streq(key->name, name))
+			return key;
 	return NULL;
 }
 
@@ -298,7 +297,8 @@ key_summary(const struct key *key)
 static void
 explain_key(const struct key *key, struct text *text)
 {
-	char *help = copy_string(key->help), *rest = help, range[RANGE_MAX];
+	AUTO_FREE char *help = copy_string(key->help);
+	char *rest = help, range[RANGE_MAX];
 
 	text_addf(text, "    %s = %s\n", key->name, key->form);
 	while (rest) {
@@ -306,7 +306,6 @@ explain_key(const struct key *key, struct text *text)
 		if (rest)
 			text_addf(text, "\n");
 	}
-	free(help);
 	if (*format_range(key, "Range: ", range))
 		text_addf(text, "        %s\n", range);
 	if (!key->default_value)

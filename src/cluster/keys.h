@@ -54,7 +54,9 @@ const struct key *key_find(enum section section, const char *name);
 const char *key_set(
     const struct key *key, const char *value, void *owner, char buffer[KEY_REASON_MAX]);
 
-/* Its value as a new number, boolean or string; NULL for a list, an address or a word.
+/*
+ * Its value as a new number, boolean or string; NULL for a list, an address or a
+ * word.
  */
 json_t *key_value(const struct key *key, const void *owner);
 
@@ -70,7 +72,9 @@ void keys_explain(struct text *text);
 /* Where the line of a key is kept, of one node if `node` is not NULL. */
 int *key_line(struct cluster *cluster, struct node *node, const struct key *key);
 
-/* For a message about a key, which must exist in that section: line 0 if it is not set.
+/*
+ * For a message about a key, which must exist in that section: line 0 if it is not
+ * set.
  */
 struct place
 key_place(const struct cluster *cluster, enum section section, const char *name);

@@ -3,6 +3,7 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "base/value.h"
 
 /* The last of 43 characters has four bits of the 32 bytes, and two that are 0. */
@@ -13,8 +14,7 @@ is_base64(const char *text)
 	    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 	size_t last = PIN_LENGTH - strlen(PIN_PREFIX) - 2;
 
-	return strspn(text, characters) == last + 1 &&
-	       strcmp(text + last + 1, "=") == 0 &&
+	return strspn(text, characters) == last + 1 && streq(text + last + 1, "=") &&
 	       (strchr(characters, text[last]) - characters) % 4 == 0;
 }
 
@@ -29,7 +29,7 @@ pins_parse(char *list, char pins[static PINS_LENGTH + 1])
 	while ((item = value_next_item(&list))) {
 		size_t size = strlen(item);
 
-		if (strncmp(item, PIN_PREFIX, strlen(PIN_PREFIX)) != 0) {
+		if (!starts_with(item, PIN_PREFIX)) {
 			reason = "is not the pin of a key";
 			continue;
 		}

@@ -44,16 +44,13 @@ priorities_complete(struct cluster *cluster)
 
 	if (apart > most_apart)
 		apart = most_apart;
-	for (size_t n = 0; n < cluster->node_count; n++) {
-		const struct node *node = &cluster->nodes[n];
-
+	FOR_EACH_NODE (node, cluster) {
 		if (node->roles & NODE_PROXY && node->priority)
 			written[node->priority] = true;
 		else if (node->roles & NODE_PROXY)
 			missing++;
 	}
-	for (size_t n = 0; n < cluster->node_count; n++) {
-		struct node *node = &cluster->nodes[n];
+	FOR_EACH_NODE (node, cluster) {
 		bool is_proxy = node->roles & NODE_PROXY;
 
 		if (is_proxy && !node->priority)

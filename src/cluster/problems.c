@@ -9,7 +9,7 @@ static void
 add(struct problems *problems, struct place place, const char *warning,
     const char *format, va_list arguments)
 {
-	struct text line = {0};
+	AUTO(text) line = {0};
 	const json_t *finding;
 
 	text_addf(&line, "%s:", place.file ? place.file : problems->file);
@@ -28,7 +28,6 @@ add(struct problems *problems, struct place place, const char *warning,
 	text_addf(&problems->lines, "%s\n", member_string(finding, "text"));
 	problems->warnings += warning != NULL;
 	problems->errors += warning == NULL;
-	text_free(&line);
 }
 
 int

@@ -39,9 +39,11 @@ struct place {
 #define IN_FILE(path) ((struct place){.file = (path)})
 
 /* Returns -1. Here `problems` may be NULL, of a caller that ignores them. */
-int
-problem_error(struct problems *problems, struct place place, const char *format, ...);
-/* The file is usable, but the operator should know: "warning: " comes first. Returns 0.
+int problem_error(struct problems *problems, struct place place, const char *format,
+    ...) PRINTF_LIKE(3, 4);
+/*
+ * The file is usable, but the operator should know: "warning: " comes first. Returns
+ * 0.
  */
 int problem_warning(struct problems *problems, struct place place, const char *format,
     ...) PRINTF_LIKE(3, 4);

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/file.h"
@@ -55,10 +54,10 @@ set_defaults(void *owner, enum section first, enum section last)
 {
 	char buffer[KEY_REASON_MAX];
 
-	for (size_t i = 0; i < key_count; i++)
-		if (keys[i].section >= first && keys[i].section <= last &&
-		    keys[i].default_value && !keys[i].default_text)
-			key_set(&keys[i], keys[i].default_value, owner, buffer);
+	FOR_EACH (key, keys, key_count)
+		if (key->section >= first && key->section <= last &&
+		    key->default_value && !key->default_text)
+			key_set(key, key->default_value, owner, buffer);
 }
 
 static void
@@ -124,7 +123,7 @@ handle_line(struct reader *reader)
 	const struct key *key;
 	char buffer[KEY_REASON_MAX];
 	const char *reason;
-	struct text advice = {0};
+	AUTO(text) advice = {0};
 	void *owner;
 	int *first;
 
@@ -154,7 +153,6 @@ handle_line(struct reader *reader)
 	if (reason)
 		problem_error(reader->problems, place, "%s",
 		    correction_find(key, line->value, &advice) ? advice.data : reason);
-	text_free(&advice);
 	/* So that it breaks no rule too. */
 	if (reason && !reader->problems->in_force)
 		key_clear(key, owner);
@@ -176,14 +174,14 @@ require(struct reader *reader, const struct key *key, struct node *node)
 static void
 check_required(struct reader *reader)
 {
-	for (size_t i = 0; i < key_count; i++) {
-		if (keys[i].default_value)
+	FOR_EACH (key, keys, key_count) {
+		if (key->default_value)
 			continue;
-		if (keys[i].section != SECTION_NODE)
-			require(reader, &keys[i], NULL);
+		if (key->section != SECTION_NODE)
+			require(reader, key, NULL);
 		else
-			for (size_t n = 0; n < reader->cluster->node_count; n++)
-				require(reader, &keys[i], &reader->cluster->nodes[n]);
+			FOR_EACH_NODE (node, reader->cluster)
+				require(reader, key, node);
 	}
 }
 
@@ -193,9 +191,9 @@ drop_nodes_without_address(struct cluster *cluster)
 {
 	size_t count = 0;
 
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (cluster->nodes[i].address.family != AF_UNSPEC)
-			cluster->nodes[count++] = cluster->nodes[i];
+	FOR_EACH_NODE (node, cluster)
+		if (node->address.family != AF_UNSPEC)
+			cluster->nodes[count++] = *node;
 	cluster->node_count = count;
 }
 
@@ -265,7 +263,7 @@ static int
 parse(const struct text *content, const struct text *defaults, struct cluster *cluster,
     struct problems *problems)
 {
-	struct reader *reader = allocate(sizeof(*reader));
+	AUTO_FREE struct reader *reader = allocate(sizeof(*reader));
 	size_t errors = problems->errors;
 
 	*cluster = (struct cluster){.node_count = 0};
@@ -287,10 +285,9 @@ parse(const struct text *content, const struct text *defaults, struct cluster *c
 	snprintf(cluster->checksum, sizeof(cluster->checksum), "%016" PRIx64,
 	    text_sum(content, TEXT_SUM_START));
 	rules_check(cluster, reader->headings, problems);
-	free(reader);
 	if (problems->in_force && !(cluster->vips.count && cluster->node_count)) {
 		problems->in_force = false;
-		problem_error(problems, (struct place){0},
+		problem_error(problems, WHOLE_FILE,
 		    "the file cannot be used: it has no %s",
 		    cluster->vips.count ? "node with an address" : "virtual IP");
 		problems->in_force = true;
@@ -313,8 +310,8 @@ cluster_load(const char *path, const struct text *defaults, struct text *content
 	int result = -1;
 
 	if (file_read(path, FILE_LIMIT, content) < 0)
-		problem_error(&own, (struct place){0},
-		    "cannot read the cluster file: %s%s", strerror(errno),
+		problem_error(&own, WHOLE_FILE, "cannot read the cluster file: %s%s",
+		    strerror(errno),
 		    errno == ENOENT
 			? " (create it with \"cmonha-ui init --vip ADDRESS --node NAME=ADDRESS …\")"
 			: "");
@@ -328,39 +325,30 @@ cluster_load(const char *path, const struct text *defaults, struct text *content
 int
 cluster_read(const char *path, struct cluster *cluster, struct problems *problems)
 {
-	struct text content = {0};
-	int result = cluster_load(path, NULL, &content, cluster, problems);
+	AUTO(text) content = {0};
 
-	text_free(&content);
-	return result;
+	return cluster_load(path, NULL, &content, cluster, problems);
 }
 
 bool
 cluster_is_applied(const char *root, const char *path)
 {
-	struct text applied = {0}, own = {0};
-	bool same =
-	    ends_with(path, CLUSTER_FILE_APPLIED) ||
-	    (file_read_below(root, CLUSTER_FILE_APPLIED, &applied) == 0 &&
-		file_read(path, FILE_LIMIT, &own) == 0 && text_equal(&applied, &own));
+	AUTO(text) applied = {0}, own = {0};
 
-	text_free(&applied);
-	text_free(&own);
-	return same;
+	return ends_with(path, CLUSTER_FILE_APPLIED) ||
+	       (file_read_below(root, CLUSTER_FILE_APPLIED, &applied) == 0 &&
+		   file_read(path, FILE_LIMIT, &own) == 0 &&
+		   text_equal(&applied, &own));
 }
 
 int
 cluster_read_applied(
     const char *root, struct cluster *cluster, struct problems *problems)
 {
-	struct text content = {0}, defaults = {0};
-	int result;
+	AUTO(text) content = {0}, defaults = {0};
 
 	problems->in_force = true;
 	file_read_below(root, CLUSTER_DEFAULTS, &defaults);
-	result = cluster_load(
+	return cluster_load(
 	    BELOW(root, CLUSTER_FILE_APPLIED), &defaults, &content, cluster, problems);
-	text_free(&defaults);
-	text_free(&content);
-	return result;
 }

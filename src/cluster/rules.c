@@ -36,15 +36,14 @@ static void
 check_length(const struct rules *rules, const struct prefix *vip, struct place place)
 {
 	const char *reason = prefix_unusable(vip);
-	char name[ADDRESS_TEXT_MAX];
 
 	if (reason && vip->length == 0)
 		problem_error(
-		    rules->problems, place, "%s %s", prefix_format(vip, name), reason);
+		    rules->problems, place, "%s %s", PREFIX_TEXT(vip), reason);
 	else if (reason)
 		problem_warning(rules->problems, place,
-		    "%s %s: leave out the length, or correct it",
-		    prefix_format(vip, name), reason);
+		    "%s %s: leave out the length, or correct it", PREFIX_TEXT(vip),
+		    reason);
 }
 
 /* A VIP that is also a node's own address would be used by two hosts at once. */
@@ -68,12 +67,12 @@ check_vips(const struct rules *rules)
 			if (address_equal(vip, &cluster->vips.at[j].address))
 				problem_error(rules->problems, place,
 				    "duplicate address %s", name);
-		for (size_t n = 0; n < cluster->node_count; n++)
-			if (address_equal(vip, &cluster->nodes[n].address))
+		FOR_EACH_NODE (node, cluster)
+			if (address_equal(vip, &node->address))
 				problem_error(rules->problems, place,
 				    "%s is the address of node %s: a virtual IP "
 				    "must not belong to any host",
-				    name, cluster->nodes[n].name);
+				    name, node->name);
 	}
 }
 
@@ -102,9 +101,7 @@ check_families(const struct rules *rules)
 	const struct cluster *cluster = rules->cluster;
 	const struct node *first = NULL;
 
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		const struct node *node = &cluster->nodes[i];
-
+	FOR_EACH_NODE (node, cluster) {
 		if (!(node->roles & NODE_PROXY) || node->address.family == AF_UNSPEC)
 			continue;
 		if (!first)
@@ -142,8 +139,8 @@ check_counts(const struct rules *rules)
 		    "no nodes: add a [node NAME] section for each node");
 		return;
 	}
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (!cluster->nodes[i].roles)
+	FOR_EACH_NODE (node, cluster)
+		if (!node->roles)
 			return;
 	if (controllers == 0)
 		problem_error(
@@ -170,19 +167,19 @@ static void
 check_port_list(const struct rules *rules, const struct port *ports, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
-		for (size_t j = 0; j < i; j++)
-			if (ports[i].number && ports[i].number == ports[j].number)
+		FOR_EACH (port, ports, i)
+			if (ports[i].number && ports[i].number == port->number)
 				problem_error(rules->problems,
 				    at_key(rules, ports[i].section, ports[i].key),
 				    "port %d conflicts with %s", ports[i].number,
-				    ports[j].what);
+				    port->what);
 }
 
 static bool
 has_both_roles(const struct cluster *cluster)
 {
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (cluster->nodes[i].roles == (NODE_CONTROLLER | NODE_PROXY))
+	FOR_EACH_NODE (node, cluster)
+		if (node->roles == (NODE_CONTROLLER | NODE_PROXY))
 			return true;
 	return false;
 }
@@ -238,12 +235,12 @@ check_browsers(const struct rules *rules)
 {
 	const struct cluster *cluster = rules->cluster;
 
-	for (size_t i = 0; i < cluster->forwards.count; i++)
-		if (browsers_refuse_forward(&cluster->forwards.at[i]))
+	FOR_EACH_IN (forward, &cluster->forwards)
+		if (browsers_refuse_forward(forward))
 			problem_warning(rules->problems,
 			    at_key(rules, SECTION_UI, "forward"),
 			    BROWSERS_REFUSE ": use another, such as 8081",
-			    cluster->forwards.at[i].listen);
+			    forward->listen);
 	if (browsers_refuse(cluster->stats))
 		problem_warning(rules->problems, at_key(rules, SECTION_UI, "stats"),
 		    BROWSERS_REFUSE ": use another, such as 8081", cluster->stats);
@@ -256,9 +253,7 @@ check_pins(const struct rules *rules)
 	const struct cluster *cluster = rules->cluster;
 	bool pinned = false;
 
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		const struct node *node = &cluster->nodes[i];
-
+	FOR_EACH_NODE (node, cluster) {
 		if (*node->pins && !(node->roles & NODE_CONTROLLER))
 			problem_error(rules->problems, at_node_key(node, "pin"),
 			    "this node has no controller");

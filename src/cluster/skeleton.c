@@ -1,6 +1,5 @@
 #include "cluster/skeleton.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/value.h"
@@ -12,8 +11,8 @@ given_value(const struct skeleton *skeleton, const struct key *key)
 	for (size_t i = skeleton->count; i > 0; i--) {
 		const struct setting *setting = &skeleton->settings[i - 1];
 
-		if (strcmp(setting->section, section_name(key->section)) == 0 &&
-		    strcmp(setting->key, key->name) == 0)
+		if (streq(setting->section, section_name(key->section)) &&
+		    streq(setting->key, key->name))
 			return setting->value;
 	}
 	return NULL;
@@ -28,7 +27,7 @@ add_sections(const struct skeleton *skeleton, struct text *file)
 		const struct key *key = &keys[i];
 		const char *given = given_value(skeleton, key);
 		const char *value = key->default_value ? key->default_value : "";
-		char *summary = key_summary(key);
+		AUTO_FREE char *summary = key_summary(key);
 
 		if (key->section != section) {
 			section = key->section;
@@ -37,7 +36,6 @@ add_sections(const struct skeleton *skeleton, struct text *file)
 			text_addf(file, "\n");
 		}
 		text_add_wrapped(file, "# ", 76, summary);
-		free(summary);
 		if (key->default_text)
 			text_addf(file, "# Default: %s.\n", key->default_text);
 		if (given)
@@ -68,7 +66,7 @@ add_nodes(char *list, struct text *file)
 const char *
 skeleton_write(const struct skeleton *skeleton, struct text *file)
 {
-	char *nodes = copy_string(skeleton->nodes);
+	AUTO_FREE char *nodes = copy_string(skeleton->nodes);
 	const char *reason = NULL;
 
 	if (strchr(nodes, '\n'))
@@ -91,6 +89,5 @@ skeleton_write(const struct skeleton *skeleton, struct text *file)
 	    "\n# A section for each node. Optional keys: priority, interface, roles, pin.\n");
 	if (!reason)
 		reason = add_nodes(nodes, file);
-	free(nodes);
 	return reason;
 }

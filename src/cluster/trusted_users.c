@@ -33,8 +33,7 @@ find_local(const char *name, uid_t user, struct passwd *entry, char *buffer)
 
 	while (
 	    file && !found && fgetpwent_r(file, entry, buffer, ENTRY_MAX, &next) == 0)
-		found =
-		    name ? strcmp(entry->pw_name, name) == 0 : entry->pw_uid == user;
+		found = name ? streq(entry->pw_name, name) : entry->pw_uid == user;
 	if (file)
 		fclose(file);
 	return found;
@@ -138,12 +137,9 @@ const struct listener *
 trusted_users_find_foreign(const struct trusted_users *users,
     const struct listeners *listeners, const struct address *address, int port)
 {
-	for (size_t i = 0; i < listeners->count; i++) {
-		const struct listener *listener = &listeners->at[i];
-
+	FOR_EACH_IN (listener, listeners)
 		if (listener_accepts(listener, address, port) &&
 		    !trusted_users_have(users, port, listener->user))
 			return listener;
-	}
 	return NULL;
 }

@@ -17,11 +17,9 @@ drain_read(const char *root)
 bool
 drain_is_on(const char *root)
 {
-	json_t *drain = drain_read(root);
-	bool is_on = drain != NULL;
+	json_auto_t *drain = drain_read(root);
 
-	json_decref(drain);
-	return is_on;
+	return drain != NULL;
 }
 
 int
@@ -46,6 +44,6 @@ drain_describe(const json_t *drain)
 	if (!json_is_object(drain))
 		return NULL;
 	return format_string("by %s until %s%s%s", member_string(drain, "author"),
-	    clock_format(json_integer_value(member(drain, "until")), end),
-	    *reason ? ": " : "", reason);
+	    clock_format(member_integer(drain, "until"), end), *reason ? ": " : "",
+	    reason);
 }

@@ -25,8 +25,10 @@ bool drain_is_on(const char *root);
 int
 drain_begin(const char *root, const char *reason, const char *author, int64_t seconds);
 
-/* "by alice until 2026-12-25 14:30:00 UTC: new kernel". The caller frees it; NULL of
- * what is no drain. */
+/*
+ * "by alice until 2026-12-25 14:30:00 UTC: new kernel". The caller frees it; NULL of
+ * what is no drain.
+ */
 char *drain_describe(const json_t *drain);
 
 #endif

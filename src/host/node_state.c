@@ -1,8 +1,6 @@
 #include "host/node_state.h"
 
 #include <errno.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/statvfs.h>
 #include <time.h>
 
@@ -34,7 +32,7 @@ node_state_clear(struct node_state *state)
 static json_t *
 find_vips(const struct config *config)
 {
-	struct local_addresses *local = allocate(sizeof(*local));
+	AUTO_FREE struct local_addresses *local = allocate(sizeof(*local));
 	const struct prefix_list *list = &config->cluster.vips;
 	json_t *vips = json_array();
 
@@ -42,14 +40,12 @@ find_vips(const struct config *config)
 	for (size_t i = 0; i < list->count; i++) {
 		const struct local_address *here =
 		    network_find_held(local, &list->at[i].address);
-		char text[ADDRESS_TEXT_MAX];
 
-		json_array_append_new(vips,
-		    json_pack("{s:s, s:b, s:s?}", "address",
-			address_format(&list->at[i].address, text), "here",
-			here != NULL, "interface", here ? here->interface : NULL));
+		json_array_append_new(
+		    vips, json_pack("{s:s, s:b, s:s?}", "address",
+			      ADDRESS_TEXT(&list->at[i].address), "here", here != NULL,
+			      "interface", here ? here->interface : NULL));
 	}
-	free(local);
 	return vips;
 }
 
@@ -80,11 +76,9 @@ static json_t *
 find_report(const char *root, json_t *problems)
 {
 	json_t *report = watch_report_read(root);
-	json_t *problem;
-	size_t i;
 
 	/* The watcher of an earlier version writes bare sentences. */
-	json_array_foreach (member(report, "problems"), i, problem)
+	FOR_EACH_ITEM (problem, member(report, "problems"))
 		if (json_is_string(problem))
 			finding_add(
 			    problems, "watch", NULL, "%s", json_string_value(problem));
@@ -122,12 +116,12 @@ check_server(const json_t *server, json_t *problems)
 	const char *backend = member_string(server, "backend");
 	const char *state = member_string(server, "state");
 
-	if (strcmp(state, "maintenance") == 0 || strcmp(state, "drain") == 0)
+	if (streq(state, "maintenance") || streq(state, "drain"))
 		finding_add(problems, "drained", NULL,
 		    "HAProxy: server %s of %s is in the state %s, until it is enabled "
 		    "or HAProxy is reloaded",
 		    name, backend, state);
-	else if (strcmp(state, "no-check") == 0)
+	else if (streq(state, "no-check"))
 		finding_add(problems, "unchecked", NULL,
 		    "HAProxy: server %s of %s is not checked and gets users whatever "
 		    "it answers, until its health checks are enabled",
@@ -142,8 +136,8 @@ node_state_get(struct node_state *state, const struct config *config)
 {
 	const struct node *self = cluster_node(&config->cluster, config->name);
 	clock_ms_t now = clock_now();
-	json_t *problems, *facts, *report, *server;
-	size_t i;
+	json_t *problems, *facts;
+	json_auto_t *report = NULL;
 
 	if (state->facts && now < state->expires)
 		return state->facts;
@@ -154,7 +148,7 @@ node_state_get(struct node_state *state, const struct config *config)
 	    units_find(state->root, &config->cluster, self, state->check_unit, report,
 		problems),
 	    "edited", find_edited(state->root, problems));
-	json_array_foreach (member(report, "haproxy.servers"), i, server)
+	FOR_EACH_ITEM (server, member(report, "haproxy.servers"))
 		check_server(server, problems);
 	check_room(state->root, RUNTIME_DIRECTORY, problems);
 	check_room(state->root, STATE_DIRECTORY, problems);
@@ -163,7 +157,6 @@ node_state_get(struct node_state *state, const struct config *config)
 	json_object_del(report, "pid");
 	json_object_del(report, "installed");
 	json_object_update(facts, report);
-	json_decref(report);
 	json_object_set_new(facts, "problems", problems);
 	json_decref(state->facts);
 	state->facts = facts;

@@ -1,7 +1,5 @@
 #include "host/ports.h"
 
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "base/listener.h"
@@ -17,8 +15,8 @@ is_expected(const char *program)
 	static const char *const names[] = {
 	    "haproxy", "xinetd", "cmonhachk", "systemd", "cmonha-ui"};
 
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		if (strcmp(program, names[i]) == 0)
+	for (size_t i = 0; i < COUNT_OF(names); i++)
+		if (streq(program, names[i]))
 			return true;
 	return false;
 }
@@ -27,7 +25,7 @@ is_expected(const char *program)
 static void
 add_program(struct text *text, const struct listener_program *program)
 {
-	char *user = user_describe(program->user);
+	AUTO_FREE char *user = user_describe(program->user);
 
 	text_addf(text, "%s", text->length ? ", " : "");
 	if (program->pid)
@@ -35,7 +33,6 @@ add_program(struct text *text, const struct listener_program *program)
 		    user);
 	else
 		text_addf(text, "a program of user %s", user);
-	free(user);
 }
 
 void
@@ -43,15 +40,13 @@ ports_check(int port, bool own, struct place place, const struct trusted_users *
     port_report *report, struct problems *problems)
 {
 	struct listener_program programs[PROGRAMS_MAX];
-	struct text who = {0};
+	AUTO(text) who = {0};
 	size_t count;
 
 	if (!port || !listener_is_there(&address_any, port))
 		return;
 	count = listener_programs(&address_any, port, programs, PROGRAMS_MAX);
-	for (size_t i = 0; i < count; i++) {
-		const struct listener_program *program = &programs[i];
-
+	FOR_EACH (program, programs, count) {
 		/* A name is chosen by its program, but a user is not. */
 		bool ours = trusted_users_have(users, port, program->user) &&
 			    (!program->pid || is_expected(program->name));
@@ -68,7 +63,6 @@ ports_check(int port, bool own, struct place place, const struct trusted_users *
 		    "port %d is in use by another program; "
 		    "\"ss -ltnp sport = :%d\" shows which",
 		    port, port);
-	text_free(&who);
 }
 
 bool
@@ -78,8 +72,8 @@ ports_is_free(int port)
 	size_t count = listener_programs(&address_any, port, programs, PROGRAMS_MAX);
 
 	/* Root alone sees the programs of others, and `apply` is root's. */
-	for (size_t i = 0; i < count; i++)
-		if (programs[i].pid && strcmp(programs[i].name, "haproxy") != 0)
+	FOR_EACH (program, programs, count)
+		if (program->pid && !streq(program->name, "haproxy"))
 			return false;
 	return true;
 }
@@ -98,7 +92,7 @@ find_foreign(const struct trusted_users *users, const struct listeners *listener
     const struct address *address, int port, json_t *findings)
 {
 	struct listener_program programs[PROGRAMS_MAX];
-	struct text who = {0};
+	AUTO(text) who = {0};
 	const struct listener *foreign =
 	    trusted_users_find_foreign(users, listeners, address, port);
 	size_t count = 0;
@@ -108,9 +102,9 @@ find_foreign(const struct trusted_users *users, const struct listeners *listener
 		count = listener_programs(address, port, programs, PROGRAMS_MAX);
 	else if (foreign)
 		add_program(&who, &(struct listener_program){.user = foreign->user});
-	for (size_t i = 0; i < count; i++)
-		if (!trusted_users_have(users, port, programs[i].user))
-			add_program(&who, &programs[i]);
+	FOR_EACH (program, programs, count)
+		if (!trusted_users_have(users, port, program->user))
+			add_program(&who, program);
 	if (who.length)
 		finding_add(findings, "foreign-listener",
 		    trusted_users_are_late()
@@ -119,7 +113,6 @@ find_foreign(const struct trusted_users *users, const struct listeners *listener
 		    "port %d is in use by %s, whose user is not in listener_users, so "
 		    "this node gets no users",
 		    port, who.data);
-	text_free(&who);
 }
 
 /*

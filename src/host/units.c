@@ -72,9 +72,8 @@ static pid_t
 find_process(const char *root, const struct unit *unit, const json_t *report)
 {
 	const char *pid_file = find_pid_file(root, unit);
-	pid_t pid = pid_file
-			? process_read_pid(root, pid_file)
-			: (pid_t)json_integer_value(json_object_get(report, "pid"));
+	pid_t pid = pid_file ? process_read_pid(root, pid_file)
+			     : (pid_t)member_integer(report, "pid");
 
 	return pid > 0 && !is_running(root, pid, unit->program) ? 0 : pid;
 }
@@ -158,23 +157,23 @@ find_replaced(const char *root, const struct unit *unit, pid_t pid)
 static char *
 describe_outdated(const char *root, const struct unit *unit, pid_t pid)
 {
-	char *replaced = find_replaced(root, unit, pid), *sentence = NULL;
+	AUTO_FREE char *replaced = find_replaced(root, unit, pid);
+	char *sentence = NULL;
 
 	if (replaced)
 		sentence = format_string("%s runs an older %s than is installed; run "
 					 "when it suits: systemctl %s %s",
 		    unit->name, replaced, unit->verb, unit->name);
-	free(replaced);
 	return sentence;
 }
 
 char *
 unit_describe_outdated(const char *root, const char *name)
 {
-	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
-		if (strcmp(units[i].name, name) == 0)
+	FOR_EACH_OF (unit, units)
+		if (streq(unit->name, name))
 			return describe_outdated(
-			    root, &units[i], find_process(root, &units[i], NULL));
+			    root, unit, find_process(root, unit, NULL));
 	return NULL;
 }
 
@@ -206,12 +205,11 @@ units_watcher_is_outdated(const char *root)
 void
 units_find_outdated(const char *root, json_t *findings)
 {
-	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-		char *sentence = unit_describe_outdated(root, units[i].name);
+	FOR_EACH_OF (unit, units) {
+		AUTO_FREE char *sentence = unit_describe_outdated(root, unit->name);
 
 		if (sentence)
 			finding_add(findings, "outdated", NULL, "%s", sentence);
-		free(sentence);
 	}
 }
 
@@ -234,10 +232,8 @@ find_unit(
 {
 	pid_t pid = find_process(root, unit, report);
 	AUTO_FREE char *outdated = describe_outdated(root, unit, pid);
-	json_t *installed =
-	    json_object_get(json_object_get(report, "installed"), unit->program);
-	json_t *version =
-	    json_object_get(json_object_get(report, unit->program), "version");
+	json_t *installed = json_object_get(member(report, "installed"), unit->program);
+	json_t *version = member(json_object_get(report, unit->program), "version");
 
 	if (outdated)
 		finding_add(findings, "outdated", NULL, "%s", outdated);
@@ -265,23 +261,22 @@ find_leader_unit(const char *root, const struct cluster *cluster, json_t *findin
 static void
 add_stopped(json_t *found, json_t *findings)
 {
-	struct text stopped = {0};
+	AUTO(text) stopped = {0};
 	const char *name;
 	json_t *unit;
 
 	json_object_foreach (found, name, unit)
-		if (json_is_false(json_object_get(unit, "running")))
+		if (json_is_false(member(unit, "running")))
 			text_add_item(&stopped, name);
 	/* Which is not part of the target, being shared with others. */
 	unit = json_object_get(found, "xinetd.service");
 	if (stopped.length)
 		finding_add(findings, "unit",
-		    json_is_false(json_object_get(unit, "running"))
+		    json_is_false(member(unit, "running"))
 			? "run \"systemctl start xinetd cmonha-ui.target\""
 			: NULL,
 		    "%s %s not running", stopped.data,
 		    strchr(stopped.data, ',') ? "are" : "is");
-	text_free(&stopped);
 }
 
 json_t *
@@ -297,10 +292,10 @@ units_find(const char *root, const struct cluster *cluster, const struct node *s
 	if (self && self->roles & NODE_CONTROLLER && cluster_follows(cluster))
 		json_object_set_new(
 		    found, LEADER_UNIT, find_leader_unit(root, cluster, findings));
-	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
+	FOR_EACH_OF (unit, units)
 		if (self && self->roles & NODE_PROXY)
-			json_object_set_new(found, units[i].name,
-			    find_unit(root, &units[i], report, findings));
+			json_object_set_new(
+			    found, unit->name, find_unit(root, unit, report, findings));
 	add_stopped(found, findings);
 	return found;
 }

@@ -1,7 +1,5 @@
 #include "overview/judgement.h"
 
-#include <stdlib.h>
-#include <string.h>
 #include <sysexits.h>
 
 #include "overview/view.h"
@@ -26,7 +24,7 @@ static void
 judge_leader(
     const struct cluster *cluster, const struct answer *answers, json_t *findings)
 {
-	struct text reasons = {0}, rivals = {0};
+	AUTO(text) reasons = {0}, rivals = {0};
 	size_t leaders = 0, shown = 0, silent = 0, open = 0;
 
 	for (size_t i = 0; i < cluster->node_count; i++) {
@@ -55,8 +53,6 @@ judge_leader(
 	if (leaders > 1 && cluster->show != SHOW_ANY)
 		finding_add(
 		    findings, "two-leaders", NULL, "%zu nodes are leaders", leaders);
-	text_free(&reasons);
-	text_free(&rivals);
 }
 
 /* Returns who has each. */
@@ -68,7 +64,7 @@ judge_vips(
 
 	FOR_EACH_IN (prefix, &cluster->vips) {
 		const char *vip = ADDRESS_TEXT(&prefix->address);
-		struct text holders = {0};
+		AUTO(text) holders = {0};
 		size_t count = 0;
 
 		for (size_t j = 0; j < cluster->node_count; j++)
@@ -85,7 +81,6 @@ judge_vips(
 		json_array_append_new(
 		    vips, json_pack("{s:s, s:s, s:b}", "address", vip, "holders",
 			      text_string(&holders), "well", count == 1));
-		text_free(&holders);
 	}
 	return vips;
 }
@@ -110,7 +105,7 @@ judge_same(const struct cluster *cluster, const struct answer *answers,
     const char *path, const char *what, const char *kind, json_t *findings)
 {
 	const char *first = NULL;
-	struct text seen = {0};
+	AUTO(text) seen = {0};
 	bool differs = false;
 
 	for (size_t i = 0; i < cluster->node_count; i++) {
@@ -118,14 +113,13 @@ judge_same(const struct cluster *cluster, const struct answer *answers,
 
 		if (!answers[i].status)
 			continue;
-		differs = differs || (first && strcmp(first, string) != 0);
+		differs = differs || (first && !streq(first, string));
 		first = string;
 		text_add_item(&seen, cluster->nodes[i].name);
 		text_addf(&seen, " %s", string);
 	}
 	if (differs)
 		finding_add(findings, kind, NULL, "%s differ: %s", what, seen.data);
-	text_free(&seen);
 }
 
 /* What the node reports, but for what the whole cluster's findings say better. */
@@ -147,9 +141,8 @@ judge_node(const struct node *node, const struct answer *answer, json_t *finding
 		    (member_is(problem, "kind", "controller") &&
 			member_is(answer->status, "reason", "two-leaders")))
 			continue;
-		finding = finding_add(findings, "node",
-		    json_string_value(member(problem, "remedy")), "%s: %s", node->name,
-		    member_string(problem, "text"));
+		finding = finding_add(findings, "node", member_text(problem, "remedy"),
+		    "%s: %s", node->name, member_string(problem, "text"));
 		if (finding_severity(problem) > finding_severity(finding))
 			json_object_set(
 			    finding, "severity", member(problem, "severity"));
@@ -160,14 +153,10 @@ judge_node(const struct node *node, const struct answer *answer, json_t *finding
 static void
 add_remedies_to_texts(json_t *findings)
 {
-	json_t *finding;
-	size_t i;
+	FOR_EACH_ITEM (finding, findings) {
+		AUTO_FREE char *text = finding_format(finding);
 
-	json_array_foreach (findings, i, finding) {
-		char *text = finding_format(finding);
-
-		json_object_set_new(finding, "text", json_string(text));
-		free(text);
+		member_set_string(finding, "text", text);
 	}
 }
 
@@ -202,12 +191,11 @@ judgement_make(
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		const struct node *node = &cluster->nodes[i];
 		const struct answer *answer = &answers[i];
-		char address[ADDRESS_TEXT_MAX];
 
 		json_array_append_new(
 		    nodes, json_pack("{s:s, s:s, s:s?, s:O?}", "name", node->name,
-			       "address", address_format(&node->address, address),
-			       "fault", answer->status ? NULL : answer->fault, "status",
+			       "address", ADDRESS_TEXT(&node->address), "fault",
+			       answer->status ? NULL : answer->fault, "status",
 			       answer->status));
 	}
 	findings_settle(findings);
@@ -236,7 +224,7 @@ judgement_find_leadership(
 			name = cluster->nodes[i].name;
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		const json_t *seen = member(answers[i].status, "leader");
-		json_int_t since = json_integer_value(member(seen, "since"));
+		json_int_t since = member_integer(seen, "since");
 		bool agrees = name ? member_is(seen, "name", name)
 				   : json_is_null(member(seen, "name"));
 		bool is_first = since && (!first || since < first);
@@ -254,8 +242,8 @@ judgement_find_leadership(
 static bool
 has_any_server(const struct cluster *cluster, const json_t *status)
 {
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (view_has_server(status, cluster->nodes[i].name))
+	FOR_EACH_NODE (node, cluster)
+		if (view_has_server(status, node->name))
 			return true;
 	return false;
 }

@@ -1,5 +1,3 @@
-#include <stdlib.h>
-
 #include "base/member.h"
 #include "overview/html.h"
 #include "overview/page.h"
@@ -24,7 +22,7 @@ static const struct {
 static enum reason
 reason_of(const json_t *node)
 {
-	const json_t *status = json_object_get(node, "status");
+	const json_t *status = member(node, "status");
 	enum reason reason = 0;
 
 	while (reason < REASONS && !member_is(status, "reason", reason_name(reason)))
@@ -35,20 +33,17 @@ reason_of(const json_t *node)
 static const char *
 find_cause(const struct cluster *cluster, const json_t *judged)
 {
-	json_t *node;
-	size_t i;
-
 	if (cluster->node_count == 0)
 		return "The cluster file of this node cannot be used.";
 	if (!judged)
 		return "The nodes are being queried.";
-	json_array_foreach (json_object_get(judged, "nodes"), i, node)
-		if (view_has_data(json_object_get(node, "status")))
+	FOR_EACH_ITEM (node, member(judged, "nodes"))
+		if (view_has_data(member(node, "status")))
 			return "There is a leader again; it is about to be shown.";
 	if (cluster->show == SHOW_ANY)
 		return "No node has a controller and a web interface that respond.";
-	for (size_t cause = 0; cause < sizeof(causes) / sizeof(causes[0]); cause++)
-		json_array_foreach (json_object_get(judged, "nodes"), i, node)
+	for (size_t cause = 0; cause < COUNT_OF(causes); cause++)
+		FOR_EACH_ITEM (node, member(judged, "nodes"))
 			if (reason_of(node) == causes[cause].reason)
 				return causes[cause].words;
 	return "No controller says that it is the leader.";
@@ -72,7 +67,7 @@ describe(const json_t *node)
 {
 	enum reason reason = reason_of(node);
 
-	if (!json_is_object(json_object_get(node, "status")))
+	if (!json_is_object(member(node, "status")))
 		return "The node does not answer.";
 	return reason < REASONS ? reason_sentence(reason) : "Unknown.";
 }
@@ -81,11 +76,11 @@ void
 page_add_no_leader(struct text *page, const struct cluster *cluster,
     const json_t *judged, const struct page_view *view)
 {
-	char *whole = format_string(body, find_cause(cluster, judged));
+	AUTO_FREE char *whole = format_string(body, find_cause(cluster, judged));
 	json_t *controllers = json_array(), *node;
 	size_t i;
 
-	json_array_foreach (json_object_get(judged, "nodes"), i, node)
+	json_array_foreach (member(judged, "nodes"), i, node)
 		if (i < cluster->node_count &&
 		    cluster->nodes[i].roles & NODE_CONTROLLER)
 			json_array_append_new(controllers,
@@ -98,5 +93,4 @@ page_add_no_leader(struct text *page, const struct cluster *cluster,
 		    : "No ClusterControl leader right now",
 		"refresh", view->refresh, "judged", judged && cluster->node_count > 0,
 		"controllers", controllers));
-	free(whole);
 }

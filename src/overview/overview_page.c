@@ -56,10 +56,7 @@ static const char body[] =
 static bool
 has_no_leader(const struct cluster *cluster, const json_t *judged)
 {
-	json_t *node;
-	size_t i;
-
-	json_array_foreach (json_object_get(judged, "nodes"), i, node)
+	FOR_EACH_ITEM (node, member(judged, "nodes"))
 		if (member_is(node, "status.reason", "serving"))
 			return true;
 	return cluster->show == SHOW_ANY;
@@ -111,11 +108,9 @@ class_of(const json_t *judged)
 static json_t *
 make_problems(const json_t *judged)
 {
-	json_t *problems = json_deep_copy(json_object_get(judged, "problems"));
-	json_t *problem;
-	size_t i;
+	json_t *problems = json_deep_copy(member(judged, "problems"));
 
-	json_array_foreach (problems, i, problem) {
+	FOR_EACH_ITEM (problem, problems) {
 		const char *severity = member_string(problem, "severity");
 
 		json_object_set_new(problem, "word",
@@ -186,7 +181,7 @@ void
 page_add_overview(struct text *page, const struct cluster *cluster,
     const json_t *judged, const struct page_view *view)
 {
-	int problems = (int)json_array_size(json_object_get(judged, "problems"));
+	int problems = (int)json_array_size(member(judged, "problems"));
 	bool any = has_no_leader(cluster, judged);
 	json_t *state = make_state(cluster, judged, any),
 	       *events = timeline_make(judged);
@@ -194,8 +189,8 @@ page_add_overview(struct text *page, const struct cluster *cluster,
 	int answering = 0;
 	size_t i;
 
-	json_array_foreach (json_object_get(judged, "nodes"), i, node) {
-		answering += json_is_object(json_object_get(node, "status"));
+	json_array_foreach (member(judged, "nodes"), i, node) {
+		answering += json_is_object(member(node, "status"));
 		if (i < cluster->node_count)
 			json_array_append_new(
 			    nodes, make_node(&cluster->nodes[i], node, view->second));

@@ -2,7 +2,6 @@
 
 #include <curl/curl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sysexits.h>
 
 #include "base/clock.h"
@@ -13,7 +12,7 @@ static void
 read_answer(const struct transfer *query, struct answer *answer)
 {
 	const char *fault = "its answer is not that of cmonhachk";
-	json_t *status = json_loadb(text_string(&query->body.text),
+	json_auto_t *status = json_loadb(text_string(&query->body.text),
 	    query->body.text.length, JSON_REJECT_DUPLICATES, NULL);
 
 	*answer = (struct answer){.refused = query->status == 403};
@@ -30,7 +29,6 @@ read_answer(const struct transfer *query, struct answer *answer)
 		answer->status = json_incref(status);
 	if (!answer->status && !*answer->fault)
 		snprintf(answer->fault, QUERY_FAULT_MAX, "%s", fault);
-	json_decref(status);
 }
 
 /* Until all have ended, or the deadline, or `stop` can be read. */
@@ -55,8 +53,8 @@ query_path(const struct cluster *cluster, const char *path, int milliseconds, in
     struct answer answers[static NODES_MAX])
 {
 	clock_ms_t deadline = clock_now() + milliseconds;
-	struct transfer *queries = allocate(NODES_MAX * sizeof(*queries));
-	struct local_addresses *local = allocate(sizeof(*local));
+	AUTO_FREE struct transfer *queries = allocate(NODES_MAX * sizeof(*queries));
+	AUTO_FREE struct local_addresses *local = allocate(sizeof(*local));
 	CURLM *multi;
 
 	if (curl_global_init(CURL_GLOBAL_ALL) != 0 || !(multi = curl_multi_init()))
@@ -82,8 +80,6 @@ query_path(const struct cluster *cluster, const char *path, int milliseconds, in
 	}
 	curl_multi_cleanup(multi);
 	curl_global_cleanup();
-	free(queries);
-	free(local);
 }
 
 void

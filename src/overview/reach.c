@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/member.h"
 #include "base/network.h"
 
 struct attempts {
@@ -57,10 +58,9 @@ reach_find(const struct cluster *cluster, const struct node *self)
 		if (wait.fd < 0)
 			continue;
 		if (poll(&wait, 1, clock_left(deadline)) <= 0)
-			json_object_set_new(result, "error", json_string("no answer"));
+			member_set_string(result, "error", "no answer");
 		else if (network_finish_connect(wait.fd) < 0)
-			json_object_set_new(
-			    result, "error", json_string(strerror(errno)));
+			member_set_string(result, "error", strerror(errno));
 		close(wait.fd);
 	}
 	return json_pack("{s:o}", "ports", attempts.results);

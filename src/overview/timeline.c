@@ -1,6 +1,5 @@
 #include "overview/timeline.h"
 
-#include <string.h>
 #include <time.h>
 
 #include "base/clock.h"
@@ -30,9 +29,8 @@ timeline_set_time(json_t *object, time_t second, json_int_t ago)
 
 	if (gmtime_r(&second, &utc))
 		strftime(machine, sizeof(machine), "%Y-%m-%dT%H:%M:%SZ", &utc);
-	json_object_set_new(object, "machine", json_string(machine));
-	json_object_set_new(
-	    object, "people", json_string(clock_format(second, people)));
+	member_set_string(object, "machine", machine);
+	member_set_string(object, "people", clock_format(second, people));
 	json_object_set_new(object, "duration", make_duration(ago));
 }
 
@@ -41,38 +39,36 @@ static void
 insert(json_t *events, const json_t *node, const json_t *at, const json_t *ago,
     json_t *text)
 {
-	json_t *event = json_pack("{s:O?, s:s, s:o}", "ago", ago, "node",
+	json_auto_t *event = json_pack("{s:O?, s:s, s:o}", "ago", ago, "node",
 	    member_string(node, "name"), "text", text);
 	size_t place = json_array_size(events);
 
-	while (place > 0 && json_integer_value(member(json_array_get(events, place - 1),
-				"ago")) > json_integer_value(ago))
+	while (place > 0 && member_integer(json_array_get(events, place - 1), "ago") >
+				json_integer_value(ago))
 		place--;
 	timeline_set_time(event, json_integer_value(at), json_integer_value(ago));
 	if (json_is_integer(at) && json_is_integer(ago))
 		json_array_insert(events, place, event);
 	json_array_remove(events, TIMELINE_MAX);
-	json_decref(event);
 }
 
 json_t *
 timeline_make(const json_t *judged)
 {
-	json_t *events = json_array(), *node, *change;
-	size_t i, j;
+	json_t *events = json_array();
 
-	json_array_foreach (member(judged, "nodes"), i, node) {
+	FOR_EACH_ITEM (node, member(judged, "nodes")) {
 		const json_t *vrrp = member(node, "status.vrrp");
 		bool is_drained = json_is_object(member(node, "status.drain")) &&
 				  member_is(vrrp, "state", "fault");
 
-		json_array_foreach (member(node, "status.transitions"), j, change) {
+		FOR_EACH_ITEM (change, member(node, "status.transitions")) {
 			const char *role = member_string(change, "role");
 			const char *reason = member_string(change, "reason");
 
 			insert(events, node, member(change, "at"),
 			    member(change, "ago_ms"),
-			    strcmp(role, reason) == 0
+			    streq(role, reason)
 				? json_string(role)
 				: json_sprintf("%s (%s)", role, reason));
 		}

@@ -38,23 +38,17 @@ unsigned
 view_count_sessions(const json_t *status, const char *name)
 {
 	unsigned count = 0;
-	json_t *server;
-	size_t i;
 
-	json_array_foreach (member(status, "haproxy.servers"), i, server)
+	FOR_EACH_ITEM (server, member(status, "haproxy.servers"))
 		if (member_is(server, "name", name))
-			count +=
-			    (unsigned)json_integer_value(member(server, "sessions"));
+			count += (unsigned)member_integer(server, "sessions");
 	return count;
 }
 
 bool
 view_has_server(const json_t *status, const char *name)
 {
-	json_t *server;
-	size_t i;
-
-	json_array_foreach (member(status, "haproxy.servers"), i, server)
+	FOR_EACH_ITEM (server, member(status, "haproxy.servers"))
 		if (member_is(server, "state", "up") && member_is(server, "name", name))
 			return true;
 	return false;
@@ -66,8 +60,9 @@ view_make_row(const json_t *status)
 	static const char *const words[] = {"role", "reason", "explanation", "version"};
 	const char *no_server =
 	    json_is_object(member(status, "haproxy")) ? "none" : "-";
-	json_t *listed = json_object(), *row, *item;
-	struct text vips = {0}, servers = {0};
+	json_auto_t *listed = json_object();
+	json_t *row, *item;
+	AUTO(text) vips = {0}, servers = {0};
 	size_t i;
 
 	json_array_foreach (member(status, "vips"), i, item)
@@ -84,11 +79,8 @@ view_make_row(const json_t *status)
 	}
 	row = json_pack("{s:s, s:s}", "vips", vips.length ? vips.data + 1 : "-",
 	    "servers", servers.length ? servers.data + 1 : no_server);
-	for (i = 0; i < sizeof(words) / sizeof(words[0]); i++)
-		json_object_set_new(row, words[i],
-		    json_string(status ? member_string(status, words[i]) : "-"));
-	text_free(&vips);
-	text_free(&servers);
-	json_decref(listed);
+	for (i = 0; i < COUNT_OF(words); i++)
+		member_set_string(
+		    row, words[i], status ? member_string(status, words[i]) : "-");
 	return row;
 }

@@ -23,11 +23,11 @@ find_name(const struct text *haproxy_cfg, long number, char name[static WORD_MAX
 		/* Blanks before the words do not count, in HAProxy neither. */
 		if (sscanf(line, "%15s %255s", word, value) != 2)
 			continue;
-		if (strcmp(word, "backend") == 0 || strcmp(word, "listen") == 0)
+		if (streq(word, "backend") || streq(word, "listen"))
 			strcpy(backend, value);
-		else if (strcmp(word, "frontend") == 0)
+		else if (streq(word, "frontend"))
 			backend[0] = '\0';
-		else if (strcmp(word, "id") == 0 && *backend && atol(value) == number) {
+		else if (streq(word, "id") && *backend && atol(value) == number) {
 			strcpy(name, backend);
 			return true;
 		}

@@ -23,14 +23,17 @@ find_name(const char *root, const char *target, const char *before)
 char *
 in_force_node(const char *root)
 {
+	/* Version 0.1.0 had no NODE_FILE, and these. */
+	static const char *const files[] = {HAPROXY_CFG, KEEPALIVED_CONF, XINETD_FILE,
+	    UNITS_DIRECTORY "/cmonha-ui-check.socket",
+	    UNITS_DIRECTORY "/cmonha-ui-check.service"};
 	static const char *const marks[] = {PLAN_MARK " for node ", "--node "};
 	char *name = find_name(root, NODE_FILE, "");
 
-	/* Version 0.1.0 had no NODE_FILE. */
 	FOR_EACH_OF (mark, marks)
-		for (size_t i = 0; !name && i < plan_target_count(); i++)
-			if (!streq(plan_target(i), CLUSTER_FILE_APPLIED))
-				name = find_name(root, plan_target(i), *mark);
+		FOR_EACH_OF (file, files)
+			if (!name)
+				name = find_name(root, *file, *mark);
 	return name;
 }
 

@@ -2,7 +2,6 @@
 
 #include <crypt.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 #include <sysexits.h>
@@ -49,7 +48,7 @@ passwords_generate(struct passwords *passwords)
 static bool
 check_characters(const char *line, struct place place, struct problems *problems)
 {
-	struct text what = {0};
+	AUTO(text) what = {0};
 	size_t length = strlen(line), at = 0;
 
 	while (at < length && !what.length) {
@@ -72,7 +71,6 @@ check_characters(const char *line, struct place place, struct problems *problems
 		problem_error(problems, place,
 		    "byte %zu is %s; a password may have any printable character",
 		    at + 1, what.data);
-	text_free(&what);
 	return at == length;
 }
 
@@ -86,9 +84,9 @@ parse_line(char *line, struct place place, struct passwords *passwords,
 	if (*password)
 		*password++ = '\0';
 	password = value_trim(password);
-	if (strcmp(line, "admin") == 0) {
+	if (streq(line, "admin")) {
 		to = passwords->admin;
-	} else if (strcmp(line, "stats") == 0) {
+	} else if (streq(line, "stats")) {
 		to = passwords->stats;
 	} else {
 		/* Not repeated in the message: it may be a password. */
@@ -125,7 +123,7 @@ passwords_parse(
 	while (at < end) {
 		const char *newline = memchr(at, '\n', (size_t)(end - at));
 		size_t length = (size_t)((newline ? newline : end) - at);
-		char *copy = format_string("%.*s", (int)length, at);
+		AUTO_FREE char *copy = format_string("%.*s", (int)length, at);
 		char *line = value_trim(copy);
 
 		place.line++;
@@ -138,7 +136,6 @@ passwords_parse(
 			 check_characters(copy, place, problems))
 			parse_line(line, place, passwords, problems);
 		at += length + (newline ? 1 : 0);
-		free(copy);
 	}
 	place.line = 0;
 	errors_of_lines = problems->errors;
@@ -175,12 +172,10 @@ passwords_quote(const char *password, char buffer[static PASSWORD_WORDS_MAX])
 static bool
 is_hash_of(const char *password, const char *hash)
 {
-	struct crypt_data *data = allocate(sizeof(*data));
+	AUTO_FREE struct crypt_data *data = allocate(sizeof(*data));
 	const char *result = crypt_r(password, hash, data);
-	bool same = result && *result != '*' && strcmp(result, hash) == 0;
 
-	free(data);
-	return same;
+	return result && *result != '*' && streq(result, hash);
 }
 
 bool
@@ -203,7 +198,7 @@ passwords_credentials(const char *user, const char *password, bool hashed,
 {
 	char quoted[PASSWORD_WORDS_MAX];
 	char setting[sizeof(HASH_METHOD) + SALT_LENGTH] = HASH_METHOD;
-	struct crypt_data *data;
+	AUTO_FREE struct crypt_data *data = NULL;
 
 	if (hashed && passwords_installed(user, haproxy_cfg, buffer) &&
 	    is_hash_of(password, buffer + strlen("password ")))
@@ -215,7 +210,6 @@ passwords_credentials(const char *user, const char *password, bool hashed,
 	else
 		snprintf(buffer, PASSWORD_WORDS_MAX, "insecure-password %.*s",
 		    PASSWORD_WORDS_MAX - 24, passwords_quote(password, quoted));
-	free(data);
 	return buffer;
 }
 
@@ -231,8 +225,8 @@ find_end_of_users(const char *line)
 
 		line += strcspn(line, "\n");
 		line += *line == '\n';
-		if ((length == 4 && strncmp(word, "user", 4) == 0) ||
-		    (length == 5 && strncmp(word, "group", 5) == 0))
+		if ((length == 4 && starts_with(word, "user")) ||
+		    (length == 5 && starts_with(word, "group")))
 			end = line;
 		else if (length)
 			break;
@@ -270,7 +264,7 @@ find_secret(const char *name, const char *line)
 	static const char *const before[] = {
 	    "password", "insecure-password", "auth_pass", "auth"};
 	const char *end = line + strcspn(line, "\n"), *next;
-	bool is_own = strcmp(name, "stats.passwords") == 0;
+	bool is_own = streq(name, "stats.passwords");
 
 	for (const char *at = line + strspn(line, " \t"); at < end; at = next) {
 		size_t length = strcspn(at, " \t\n");
@@ -280,7 +274,7 @@ find_secret(const char *name, const char *line)
 			return NULL;
 		if (is_own)
 			return next;
-		for (size_t i = 0; i < sizeof(before) / sizeof(before[0]); i++)
+		for (size_t i = 0; i < COUNT_OF(before); i++)
 			if (strlen(before[i]) == length &&
 			    memcmp(at, before[i], length) == 0 &&
 			    (length != strlen("auth") ||
@@ -310,8 +304,8 @@ passwords_mask(const char *path, const struct text *file, const struct text *bef
 	const char *line = text_string(file);
 	bool has_secrets = false;
 
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		has_secrets = has_secrets || strcmp(name, names[i]) == 0;
+	for (size_t i = 0; i < COUNT_OF(names); i++)
+		has_secrets = has_secrets || streq(name, names[i]);
 	if (!has_secrets) {
 		text_add_bytes(masked, text_string(file), file->length);
 		return;

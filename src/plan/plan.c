@@ -67,7 +67,7 @@ static const struct row {
     {"setup-pending", SETUP_PENDING_FILE, 0644, WRITTEN, SERVICES, NULL},
 };
 
-#define ROWS (sizeof(rows) / sizeof(rows[0]))
+#define ROWS COUNT_OF(rows)
 _Static_assert(ROWS <= PLAN_FILES_MAX, "PLAN_FILES_MAX is too small");
 
 /*
@@ -89,7 +89,7 @@ row_of(const char *name)
 {
 	size_t row = 0;
 
-	while (row < ROWS - 1 && strcmp(rows[row].name, name) != 0)
+	while (row < ROWS - 1 && !streq(rows[row].name, name))
 		row++;
 	return row;
 }
@@ -189,7 +189,9 @@ render(const struct cluster *cluster, json_t *variables, struct plan_file *file,
 	problems_append(problems, &own);
 }
 
-/* HAProxy reports the digest, so that it is known from which inputs its file was made.
+/*
+ * HAProxy reports the digest, so that it is known from which inputs its file was
+ * made.
  */
 static void
 render_all(struct plan *plan, const struct host_facts *facts, struct problems *problems)
@@ -259,8 +261,10 @@ plan_make(const struct cluster *cluster, const struct text *source,
 		write_passwords(facts, &plan->files[row_of("stats.passwords")]);
 	render_all(plan, facts, problems);
 
-	/* Templates may be of any version: what must agree is taken from what was
-	 * rendered. */
+	/*
+	 * Templates may be of any version: what must agree is taken from what was
+	 * rendered.
+	 */
 	if (cluster->cut_sessions)
 		end_old_workers(haproxy_cfg);
 	if (facts->users_apart)
@@ -299,7 +303,7 @@ plan_target(size_t number)
 bool
 plan_is_in(const struct plan_file *file, const char *directory)
 {
-	return strncmp(file->target, directory, strlen(directory)) == 0;
+	return starts_with(file->target, directory);
 }
 
 bool

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/file.h"
+#include "base/member.h"
 
 #define NAME_MAX_LENGTH 64
 
@@ -151,8 +152,7 @@ static size_t
 render_section(struct rendering *rendering, const struct tag *tag, enum mode mode)
 {
 	size_t end = tag->end;
-	json_t *value, *item;
-	size_t i;
+	json_t *value;
 
 	if (rendering->nested == TEMPLATE_DEPTH_MAX) {
 		report(rendering, tag->begin, "sections are nested too deeply at",
@@ -166,7 +166,7 @@ render_section(struct rendering *rendering, const struct tag *tag, enum mode mod
 	} else if (!json_is_array(value) || tag->kind == '^') {
 		end = render_part(rendering, tag->end, tag, RENDER);
 	} else {
-		json_array_foreach (value, i, item) {
+		FOR_EACH_ITEM (item, value) {
 			rendering->scopes[rendering->depth++] = item;
 			end = render_part(rendering, tag->end, tag, RENDER);
 			rendering->depth--;
@@ -208,7 +208,7 @@ render_part(
 			break;
 		at = tag.end;
 		if (tag.kind == '/') {
-			if (section && strcmp(section->name, tag.name) == 0)
+			if (section && streq(section->name, tag.name))
 				return at;
 			report(rendering, tag.begin, "section is not open:", tag.name);
 		} else if (tag.kind == '#' || tag.kind == '^') {

@@ -9,7 +9,9 @@
 #define NO_LEADER_PAGE "no-leader.http"
 #define IN_A_NAME      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
 
-/* An object with a member for each line that is not empty: how often the file has it.
+/*
+ * An object with a member for each line that is not empty: how often the file has
+ * it.
  */
 static json_t *
 read_lines(const char *path)
@@ -94,8 +96,10 @@ list_missing(json_t *packaged, json_t *own, bool variables, struct text *missing
 			    missing->length ? ", " : ", and lacks ", name);
 }
 
-/* The version whose template `own` is nearer to than `least`, of equals the newest; or
- * NULL. */
+/*
+ * The version whose template `own` is nearer to than `least`, of equals the newest;
+ * or NULL.
+ */
 static char *
 find_release(const char *directory, const char *name, json_t *own, size_t least)
 {

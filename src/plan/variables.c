@@ -45,21 +45,22 @@ list_vips(
     const struct cluster *cluster, const struct host_facts *facts, bool of_own_family)
 {
 	json_t *list = json_array();
-	char text[ADDRESS_TEXT_MAX];
 
 	for (size_t i = 0; i < cluster->vips.count; i++) {
 		struct prefix vip = vip_complete(&cluster->vips.at[i], facts);
 
 		if ((vip.address.family == facts->self->address.family) ==
 		    of_own_family)
-			json_array_append_new(list,
-			    json_pack("{s:s, s:b}", "vip", prefix_format(&vip, text),
-				"vip_ipv6", vip.address.family == AF_INET6));
+			json_array_append_new(
+			    list, json_pack("{s:s, s:b}", "vip", PREFIX_TEXT(&vip),
+				      "vip_ipv6", vip.address.family == AF_INET6));
 	}
 	return list;
 }
 
-/* What comes to the virtual IP without a port: for one forward, or with NULL for any.
+/*
+ * What comes to the virtual IP without a port: for one forward, or with NULL for
+ * any.
  */
 static json_t *
 list_natural_ports(const struct natural_address *natural, const struct forward *forward)
@@ -130,11 +131,11 @@ make_forward(const struct cluster *cluster, const struct forward *forward,
 static bool
 has_ipv6(const struct cluster *cluster)
 {
-	for (size_t i = 0; i < cluster->vips.count; i++)
-		if (cluster->vips.at[i].address.family == AF_INET6)
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (vip->address.family == AF_INET6)
 			return true;
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (cluster->nodes[i].address.family == AF_INET6)
+	FOR_EACH_NODE (node, cluster)
+		if (node->address.family == AF_INET6)
 			return true;
 	return false;
 }
@@ -185,8 +186,10 @@ variables_count_three_adverts(json_t *variables, const struct cluster *cluster)
 	set_interval(variables, interval < most ? interval : most);
 }
 
-/* A section of a list is repeated for each item: `other_vips_any` makes one block for
- * all. */
+/*
+ * A section of a list is repeated for each item: `other_vips_any` makes one block
+ * for all.
+ */
 static void
 add_vrrp(json_t *all, const struct cluster *cluster, const struct host_facts *facts)
 {

@@ -1,7 +1,6 @@
 #include "plan/vip.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "base/network.h"
 
@@ -16,16 +15,13 @@ find_network(const struct address *vip, const struct host_facts *facts, bool els
 {
 	const struct local_address *found = NULL;
 
-	for (size_t i = 0; i < facts->addresses->count; i++) {
-		const struct local_address *local = &facts->addresses->at[i];
-
-		if ((strcmp(local->interface, facts->interface) != 0) == elsewhere &&
+	FOR_EACH_IN (local, facts->addresses)
+		if ((!streq(local->interface, facts->interface)) == elsewhere &&
 		    (length < 0 || local->prefix.length == length) &&
 		    !address_equal(&local->prefix.address, vip) &&
 		    prefix_contains(&local->prefix, vip) &&
 		    (!found || local->prefix.length > found->prefix.length))
 			found = local;
-	}
 	return found;
 }
 
@@ -70,19 +66,17 @@ void
 vip_check_subnets(const struct cluster *cluster, const struct host_facts *facts,
     struct place place, struct problems *problems)
 {
-	for (size_t i = 0; i < cluster->vips.count; i++) {
-		const struct prefix *vip = &cluster->vips.at[i];
+	FOR_EACH_IN (vip, &cluster->vips) {
 		const struct local_address *local =
 		    find_network(&vip->address, facts, false, -1);
 		const struct local_address *other =
 		    find_network(&vip->address, facts, true, -1);
-		char name[ADDRESS_TEXT_MAX];
 
 		if (network_is_gateway(facts->interface, &vip->address))
 			problem_error(problems, place,
 			    "%s is a gateway of this node (see \"ip route\"), and taking it "
 			    "would cut the network off: choose an unused address",
-			    address_format(&vip->address, name));
+			    ADDRESS_TEXT(&vip->address));
 		else if (local)
 			check_subnet(vip, &local->prefix, facts, place, problems);
 		else if (network_is_on_link(facts->interface, &vip->address))
@@ -91,14 +85,14 @@ vip_check_subnets(const struct cluster *cluster, const struct host_facts *facts,
 			problem_error(problems, place,
 			    "%s is in the network of interface %s of this node, not of "
 			    "%s: set interface = %s",
-			    address_format(&vip->address, name), other->interface,
+			    ADDRESS_TEXT(&vip->address), other->interface,
 			    facts->interface, other->interface);
 		else
 			problem_warning(problems, place,
 			    "%s is not in any subnet of interface %s of this node, and "
 			    "no route of this node has it there: other hosts reach it "
 			    "only if the network expects it on this interface",
-			    address_format(&vip->address, name), facts->interface);
+			    ADDRESS_TEXT(&vip->address), facts->interface);
 	}
 }
 
@@ -106,10 +100,8 @@ const char *
 vip_url(const struct address *vip, const struct forward *forward, bool has_certificate,
     char buffer[static VIP_URL_MAX])
 {
-	char text[ADDRESS_TEXT_MAX];
-
 	snprintf(buffer, VIP_URL_MAX, "%s://%s:%d/",
-	    forward->http && !has_certificate ? "http" : "https",
-	    address_format_url(vip, text), forward->listen);
+	    forward->http && !has_certificate ? "http" : "https", ADDRESS_URL(vip),
+	    forward->listen);
 	return buffer;
 }

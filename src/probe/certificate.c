@@ -22,7 +22,7 @@ find_certificate(CURL *easy)
 	if (curl_easy_getinfo(easy, CURLINFO_CERTINFO, &chain) == CURLE_OK && chain &&
 	    chain->num_of_certs > 0)
 		line = chain->certinfo[0];
-	while (line && strncmp(line->data, NAME, strlen(NAME)) != 0)
+	while (line && !starts_with(line->data, NAME))
 		line = line->next;
 	pem = line ? BIO_new_mem_buf(line->data + strlen(NAME), -1) : NULL;
 	if (pem)

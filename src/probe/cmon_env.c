@@ -59,9 +59,9 @@ parse_options(const char *words, struct cmon_env *result)
 	if (!strstr(words, "EXTRA_OPTS"))
 		result->pool = POOL_UNSAID;
 	FOR_EACH_WORD (word, words, "= \t\n") {
-		if (strcmp(word, "--pool") == 0)
+		if (streq(word, "--pool"))
 			result->pool = POOL_ON;
-		else if (strcmp(before, "--pool") == 0 && !value_bool(word, &on) && !on)
+		else if (streq(before, "--pool") && !value_bool(word, &on) && !on)
 			result->pool = POOL_OFF;
 		before = word;
 	}

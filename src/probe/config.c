@@ -2,7 +2,6 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 #include <sysexits.h>
 #include <unistd.h>
 
@@ -150,13 +149,12 @@ use_node(struct config *config, const struct node *self, const struct cmon_env *
 	/* Where alone CMON listens by default. */
 	add_own(config, &address_loopback, cluster->rpc_port, true);
 	add_own(config, &address_loopback, env->rpc_port, false);
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		const struct node *node = &cluster->nodes[i];
+	FOR_EACH_NODE (node, cluster) {
 		struct peer *peer = &config->peers[config->peer_count];
 
 		if (node == self || !(node->roles & NODE_CONTROLLER))
 			continue;
-		snprintf(peer->name, sizeof(peer->name), "%s", node->name);
+		memcpy(peer->name, node->name, sizeof(peer->name));
 		peer->endpoint = (struct endpoint){.address = node->address,
 		    .port = cluster->rpc_port,
 		    .tls = true,
@@ -180,7 +178,7 @@ find_web_ui(struct config *config, const char *root, const struct node *self)
 		return;
 	watch_default(config, root, WEB_UI_FILE);
 	line = file_read_line(root, WEB_UI_FILE, FILE_LIMIT);
-	config->ui_follows = line && strcmp(line, WEB_UI_FOLLOWS) == 0;
+	config->ui_follows = line && streq(line, WEB_UI_FOLLOWS);
 	if (!config->ui_follows)
 		snprintf(config->ui_reason, sizeof(config->ui_reason), "%s",
 		    line ? line : "\"cmonha-ui apply\" has not looked for it yet");
@@ -221,7 +219,7 @@ struct config *
 config_create(const struct config_options *options)
 {
 	struct config *config = allocate(sizeof(*config));
-	struct text content = {0};
+	AUTO(text) content = {0};
 	struct cmon_env env;
 	const char *cluster_file, *env_file;
 
@@ -236,7 +234,6 @@ config_create(const struct config_options *options)
 		log_warn("%s: cannot read it, using the defaults", env_file);
 	cmon_env_parse(&content, &env);
 	config->pool = env.pool;
-	text_free(&content);
 	network_local_addresses(&config->local);
 	if (*options->fault) {
 		set_unusable(

@@ -13,16 +13,16 @@ follow_init(struct follow *follow, const struct config *config, CURLM *multi)
 	    .started = NEVER,
 	    .reached = NEVER,
 	    .cut_off_since = NEVER};
-	for (size_t i = 0; i < config->peer_count; i++)
-		follow->peers[i].reached = NEVER;
+	FOR_EACH (peer, follow->peers, config->peer_count)
+		peer->reached = NEVER;
 }
 
 void
 follow_clear(struct follow *follow)
 {
 	transfer_clear(&follow->rpc);
-	for (size_t i = 0; i < follow->config->peer_count; i++)
-		transfer_clear(&follow->peers[i].request);
+	FOR_EACH (peer, follow->peers, follow->config->peer_count)
+		transfer_clear(&peer->request);
 }
 
 static void
@@ -67,8 +67,8 @@ follow_query(struct follow *follow)
 static bool
 others_reach_leader(const struct follow *follow, clock_ms_t now)
 {
-	for (size_t i = 0; i < follow->config->peer_count; i++) {
-		clock_ms_t reached = follow->peers[i].reached;
+	FOR_EACH (peer, follow->peers, follow->config->peer_count) {
+		clock_ms_t reached = peer->reached;
 
 		if (reached != NEVER && now - reached < FOLLOW_MEMORY_MS &&
 		    (follow->reached == NEVER ||
@@ -109,9 +109,7 @@ follow_finish(struct follow *follow, const struct transfer *ended)
 		follow_handle_reply(follow, &reply);
 		return true;
 	}
-	for (size_t i = 0; i < follow->config->peer_count; i++) {
-		struct follow_peer *peer = &follow->peers[i];
-
+	FOR_EACH (peer, follow->peers, follow->config->peer_count) {
 		if (ended != &peer->request)
 			continue;
 		if (ended->code == CURLE_OK && ended->status == 200)

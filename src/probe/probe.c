@@ -275,10 +275,9 @@ verify_leader(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 		verdict->role = ROLE_LEADER;
 	} else if (result.reason == REASON_TWO_LEADERS) {
 		const struct peer *other = &config->peers[result.other_leader];
-		char address[ADDRESS_TEXT_MAX];
 
 		verdict_set_detail(verdict, "%s, %s", other->name,
-		    address_format(&other->endpoint.address, address));
+		    ADDRESS_TEXT(&other->endpoint.address));
 	} else {
 		verdict_set_detail(verdict,
 		    "%zu of %zu reachable, this node included; %zu required",
@@ -357,7 +356,6 @@ static bool
 has_controller(struct probe *probe, struct verdict *verdict)
 {
 	const struct config *config = probe->config;
-	char address[ADDRESS_TEXT_MAX];
 
 	if (config->unusable != REASONS) {
 		verdict->reason = config->unusable;
@@ -371,7 +369,7 @@ has_controller(struct probe *probe, struct verdict *verdict)
 	verdict->reason = REASON_NOT_A_NODE;
 	verdict_set_detail(verdict,
 	    "this machine does not have the address %s of node %.60s",
-	    address_format(&config->address, address), config->name);
+	    ADDRESS_TEXT(&config->address), config->name);
 	return false;
 }
 

@@ -7,8 +7,8 @@ quorum_init(struct quorum *quorum, const struct config *config, CURLM *multi)
 {
 	*quorum =
 	    (struct quorum){.config = config, .multi = multi, .round_start = NEVER};
-	for (size_t i = 0; i < config->peer_count; i++)
-		peer_state_init(&quorum->peers[i]);
+	FOR_EACH (peer, quorum->peers, config->peer_count)
+		peer_state_init(peer);
 }
 
 void
@@ -30,12 +30,9 @@ void
 quorum_begin_round(struct quorum *quorum)
 {
 	quorum->round_start = clock_now();
-	for (size_t i = 0; i < quorum->config->peer_count; i++) {
-		struct peer_state *peer = &quorum->peers[i];
-
+	FOR_EACH (peer, quorum->peers, quorum->config->peer_count)
 		if (!counts_on(peer, quorum->round_start))
 			peer->settled = peer->answered = false;
-	}
 }
 
 void
@@ -137,8 +134,7 @@ next_change(const struct quorum_input *input, clock_ms_t now)
 
 	if (grace_end > now && grace_end < next)
 		next = grace_end;
-	for (size_t i = 0; i < input->count; i++) {
-		const struct peer_state *peer = &input->peers[i];
+	FOR_EACH (peer, input->peers, input->count) {
 		clock_ms_t silent = peer->settled ? NEVER : silent_at(peer);
 		clock_ms_t forgotten = peer->last_answer == NEVER
 					   ? NEVER
@@ -160,8 +156,7 @@ majority_end(const struct quorum_input *input, size_t needed, clock_ms_t now)
 
 	if (needed == 0)
 		return INT64_MAX;
-	for (size_t i = 0; i < input->count; i++) {
-		const struct peer_state *peer = &input->peers[i];
+	FOR_EACH (peer, input->peers, input->count) {
 		size_t as_new = 0;
 
 		for (size_t j = 0; j < input->count; j++)

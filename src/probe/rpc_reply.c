@@ -88,7 +88,7 @@ rpc_reply_is_error(json_t *root, struct reply *reply)
 	    {"AccessDenied", REASON_AUTH_REQUIRED}, {"TryAgain", REASON_TRY_AGAIN},
 	    {"ConnectError", REASON_NO_ANSWER}, /* of the s9s client itself */
 	};
-	const char *status = json_string_value(json_object_get(root, "request_status"));
+	const char *status = member_text(root, "request_status");
 
 	if (!status) {
 		set_role(reply, ROLE_UNKNOWN, REASON_MALFORMED);
@@ -99,9 +99,9 @@ rpc_reply_is_error(json_t *root, struct reply *reply)
 	if (strcasecmp(status, "Ok") == 0 || strcasecmp(status, "Redirect") == 0)
 		return false;
 	set_role(reply, ROLE_UNKNOWN, REASON_REJECTED);
-	for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++)
-		if (strcasecmp(status, errors[i].status) == 0)
-			reply->reason = errors[i].reason;
+	FOR_EACH_OF (error, errors)
+		if (strcasecmp(status, error->status) == 0)
+			reply->reason = error->reason;
 	rpc_reply_set_detail(reply, "request_status ", status);
 	return true;
 }
@@ -113,7 +113,7 @@ rpc_reply_is_error(json_t *root, struct reply *reply)
 static void
 parse_redirect(json_t *root, struct reply *reply)
 {
-	const char *status = json_string_value(json_object_get(root, "status"));
+	const char *status = member_text(root, "status");
 
 	if (status && rpc_reply_role(status) == ROLE_FOLLOWER)
 		set_role(reply, ROLE_FOLLOWER, REASON_FOLLOWER);
@@ -124,8 +124,8 @@ parse_redirect(json_t *root, struct reply *reply)
 static void
 parse_status(json_t *root, struct reply *reply)
 {
-	json_t *controllers = json_object_get(root, "controllers");
-	json_t *status = json_object_get(root, "controller_status");
+	json_t *controllers = member(root, "controllers");
+	json_t *status = member(root, "controller_status");
 
 	if (!status || json_is_null(status)) {
 		bool alone =
@@ -152,7 +152,8 @@ parse_status(json_t *root, struct reply *reply)
 void
 rpc_reply_parse(long http_status, const char *bytes, size_t length, struct reply *reply)
 {
-	json_t *root = rpc_reply_load(bytes, length), *pool = member(root, "pool_id");
+	json_auto_t *root = rpc_reply_load(bytes, length);
+	json_t *pool = member(root, "pool_id");
 	bool is_ok = strcasecmp(member_string(root, "request_status"), "Ok") == 0;
 
 	*reply = rpc_reply_none(REASON_MALFORMED);
@@ -174,5 +175,4 @@ rpc_reply_parse(long http_status, const char *bytes, size_t length, struct reply
 		snprintf(reply->detail, sizeof(reply->detail), "HTTP status %ld",
 		    http_status);
 	}
-	json_decref(root);
 }

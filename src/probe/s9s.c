@@ -1,9 +1,9 @@
 #include "probe/s9s.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "base/member.h"
 #include "base/process.h"
 
 #define ONLINE "CmonHostOnline"
@@ -60,7 +60,7 @@ row_fit(const struct config *config, json_t *row)
 static enum role
 online_role(json_t *row)
 {
-	return strcmp(field(row, "hoststatus"), ONLINE) == 0
+	return streq(field(row, "hoststatus"), ONLINE)
 		   ? rpc_reply_role(field(row, "role"))
 		   : ROLE_UNKNOWN;
 }
@@ -115,7 +115,7 @@ parse_own_row(const struct search *search, bool redirected, struct reply *reply)
 	}
 	reply->reason = REASON_OFFLINE;
 	rpc_reply_set_detail(reply, "hoststatus ", field(search->own, "hoststatus"));
-	if (strcmp(field(search->own, "hoststatus"), ONLINE) != 0)
+	if (!streq(field(search->own, "hoststatus"), ONLINE))
 		return;
 	reply->reason = REASON_UNKNOWN_STATUS;
 	rpc_reply_set_detail(reply, "role ", field(search->own, "role"));
@@ -134,7 +134,7 @@ void
 s9s_parse(
     const struct config *config, const char *bytes, size_t length, struct reply *reply)
 {
-	json_t *root = rpc_reply_load(bytes, length);
+	json_auto_t *root = rpc_reply_load(bytes, length);
 	struct search search = {.config = config};
 
 	*reply = rpc_reply_none(REASON_MALFORMED);
@@ -144,7 +144,7 @@ s9s_parse(
 		return;
 	}
 	if (!rpc_reply_is_error(root, reply)) {
-		json_t *controllers = json_object_get(root, "controllers");
+		json_t *controllers = member(root, "controllers");
 
 		if (!json_is_array(controllers) && !json_is_object(controllers))
 			rpc_reply_set_detail(
@@ -156,7 +156,6 @@ s9s_parse(
 			    strcasecmp(field(root, "request_status"), "Ok") != 0,
 			    reply);
 	}
-	json_decref(root);
 }
 
 /* The exit status is ignored if there is output: s9s fails too if there is no leader.
@@ -164,7 +163,7 @@ s9s_parse(
 bool
 s9s_query(const struct config *config, int milliseconds, struct reply *reply)
 {
-	char *home = format_string("HOME=%s", config->cluster.s9s_home);
+	AUTO_FREE char *home = format_string("HOME=%s", config->cluster.s9s_home);
 	char path[] =
 	    "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 	char language[] = "LANG=C.UTF-8";
@@ -184,6 +183,5 @@ s9s_query(const struct config *config, int milliseconds, struct reply *reply)
 		rpc_reply_set_detail(
 		    reply, "s9s ", process_describe_end(&result, words));
 	}
-	free(home);
 	return result.end != PROCESS_NOT_STARTED;
 }

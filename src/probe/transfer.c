@@ -27,7 +27,7 @@ CURL *
 transfer_prepare(struct transfer *transfer, const struct endpoint *endpoint,
     const char *path, int milliseconds, size_t limit)
 {
-	char address[ADDRESS_TEXT_MAX], text[ADDRESS_TEXT_MAX + 64];
+	char text[ADDRESS_TEXT_MAX + 64];
 	CURL *easy = transfer->easy ? transfer->easy : curl_easy_init();
 
 	if (!easy)
@@ -55,11 +55,10 @@ transfer_prepare(struct transfer *transfer, const struct endpoint *endpoint,
 	curl_easy_setopt(
 	    easy, CURLOPT_TIMEOUT_MS, milliseconds > 0 ? (long)milliseconds : 1L);
 	snprintf(text, sizeof(text), "%s://%s:%d%s", endpoint->tls ? "https" : "http",
-	    address_format_url(&endpoint->address, address), endpoint->port, path);
+	    ADDRESS_URL(&endpoint->address), endpoint->port, path);
 	curl_easy_setopt(easy, CURLOPT_URL, text);
 	/* "host!": libcurl must not look for an interface of that name. */
-	snprintf(
-	    text, sizeof(text), "host!%s", address_format(&endpoint->source, address));
+	snprintf(text, sizeof(text), "host!%s", ADDRESS_TEXT(&endpoint->source));
 	if (endpoint->source.family != AF_UNSPEC)
 		curl_easy_setopt(easy, CURLOPT_INTERFACE, text);
 	if (endpoint->pins && *endpoint->pins &&

@@ -33,8 +33,8 @@ ui_init(struct ui *ui, const struct config *config, CURLM *multi)
 void
 ui_clear(struct ui *ui)
 {
-	for (size_t i = 0; i < ui->count; i++)
-		transfer_clear(&ui->ports[i].request);
+	FOR_EACH (port, ui->ports, ui->count)
+		transfer_clear(&port->request);
 }
 
 static void
@@ -52,8 +52,7 @@ ui_query(struct ui *ui)
 {
 	clock_ms_t now = clock_now();
 
-	for (size_t i = 0; i < ui->count; i++) {
-		struct ui_port *port = &ui->ports[i];
+	FOR_EACH (port, ui->ports, ui->count) {
 		clock_ms_t started = port->request.started;
 
 		if (port->unknown || port->request.running ||

@@ -75,8 +75,7 @@ static const struct {
 	"This node has no controller: it is only a proxy."},
 };
 
-_Static_assert(
-    sizeof(reasons) / sizeof(reasons[0]) == REASONS, "a reason has no sentence");
+_Static_assert(COUNT_OF(reasons) == REASONS, "a reason has no sentence");
 
 const char *
 role_name(enum role role)
@@ -126,8 +125,8 @@ verdict_init(struct verdict *verdict, enum reason reason, clock_ms_t now)
 	    .at = now,
 	    .expires = now,
 	};
-	for (size_t i = 0; i < NODES_MAX; i++)
-		peer_state_init(&verdict->peers[i]);
+	FOR_EACH (peer, verdict->peers, NODES_MAX)
+		peer_state_init(peer);
 }
 
 void

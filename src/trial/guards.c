@@ -40,7 +40,7 @@ lists(const struct text *output, const char *begin, int port)
 	for (char *at = output->data; (at = strstr(at, begin));) {
 		at += strlen(begin);
 		at += strspn(at, " ");
-		if (strncmp(at, "udp", 3) == 0)
+		if (starts_with(at, "udp"))
 			continue;
 		while (*(at += strcspn(at, "0123456789\n")) >= '0') {
 			long first = strtol(at, &at, 10);
@@ -57,18 +57,16 @@ lists(const struct text *output, const char *begin, int port)
 static bool
 is_on(const char *root, const char *file)
 {
-	char *line = file_read_line(root, file, FILE_LIMIT);
-	bool on = line && *line == '1';
+	AUTO_FREE char *line = file_read_line(root, file, FILE_LIMIT);
 
-	free(line);
-	return on;
+	return line && *line == '1';
 }
 
 /* HAProxy may bind and connect to ports of the web's types alone. */
 static void
 try_selinux(struct trial *trial)
 {
-	struct text types = {0}, denied = {0};
+	AUTO(text) types = {0}, denied = {0};
 	struct ports ports;
 	unsigned kinds = 0;
 
@@ -84,16 +82,14 @@ try_selinux(struct trial *trial)
 		    "install semanage, and run this as root",
 		    "SELinux enforces, and the types of ports cannot be read");
 	else
-		for (size_t i = 0; i < ports.count; i++)
-			if (!lists(&types, "\nhttp_port_t ", ports.at[i]) &&
-			    !lists(&types, "\nhttp_cache_port_t ", ports.at[i]))
-				text_addf(&denied, " %d", ports.at[i]);
+		FOR_EACH_IN (port, &ports)
+			if (!lists(&types, "\nhttp_port_t ", *port) &&
+			    !lists(&types, "\nhttp_cache_port_t ", *port))
+				text_addf(&denied, " %d", *port);
 	if (denied.length)
 		finding_add(trial->findings, "selinux",
 		    "run \"semanage port -a -t http_port_t -p tcp PORT\" for each",
 		    "SELinux keeps HAProxy from the ports%s", denied.data);
-	text_free(&types);
-	text_free(&denied);
 }
 
 /* Appends what the services of the zone open. */
@@ -118,7 +114,7 @@ try_firewalld(struct trial *trial)
 	const char *which[] = {
 	    "firewall-cmd", "--get-zone-of-interface", trial->interface, NULL};
 	const char *argv[] = {"firewall-cmd", "--list-all", NULL, NULL};
-	struct text name = {0}, zone = {0}, closed = {0};
+	AUTO(text) name = {0}, zone = {0}, closed = {0};
 	struct ports ports = {.count = 0};
 	char option[64] = "--zone=";
 
@@ -128,16 +124,13 @@ try_firewalld(struct trial *trial)
 		add_services(&zone);
 		ports = list_ports(trial, PORT_LISTEN | PORT_CHECK);
 	}
-	for (size_t i = 0; i < ports.count; i++)
-		if (!lists(&zone, " ports:", ports.at[i]))
-			text_addf(&closed, " %d", ports.at[i]);
+	FOR_EACH_IN (port, &ports)
+		if (!lists(&zone, " ports:", *port))
+			text_addf(&closed, " %d", *port);
 	if (closed.length)
 		finding_add(trial->findings, "firewall", "see Firewall in cmonha-ui(7)",
 		    "firewalld's zone of %s does not open the ports%s",
 		    trial->interface, closed.data);
-	text_free(&name);
-	text_free(&zone);
-	text_free(&closed);
 }
 
 void

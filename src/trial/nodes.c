@@ -7,7 +7,7 @@
 void
 trial_web_uis(struct trial *trial)
 {
-	struct text following = {0};
+	AUTO(text) following = {0};
 
 	for (size_t i = 0; i < trial->cluster->node_count; i++) {
 		const json_t *web_ui = member(trial->answers[i].status, "web_ui");
@@ -28,7 +28,6 @@ trial_web_uis(struct trial *trial)
 	if (following.length)
 		json_array_append_new(trial->seen,
 		    json_sprintf("web UIs that follow the leader: %s", following.data));
-	text_free(&following);
 }
 
 void
@@ -37,8 +36,7 @@ trial_clocks(struct trial *trial, int64_t asked, int64_t answered)
 	size_t agreeing = 0;
 
 	for (size_t i = 0; i < trial->cluster->node_count; i++) {
-		json_int_t time =
-		    json_integer_value(member(trial->answers[i].status, "time"));
+		json_int_t time = member_integer(trial->answers[i].status, "time");
 		bool is_ahead = time > answered + CLOCK_SECONDS;
 
 		if (time <= 0) /* no answer, or one of an earlier version */

@@ -10,12 +10,9 @@
 static const json_t *
 find_attempt(const struct answer *report, const char *node, json_int_t port)
 {
-	json_t *attempt;
-	size_t i;
-
-	json_array_foreach (member(report->status, "ports"), i, attempt)
+	FOR_EACH_ITEM (attempt, member(report->status, "ports"))
 		if (member_is(attempt, "node", node) &&
-		    json_integer_value(member(attempt, "port")) == port)
+		    member_integer(attempt, "port") == port)
 			return attempt;
 	return NULL;
 }
@@ -25,7 +22,7 @@ static size_t
 judge_port(const struct cluster *cluster, const struct answer *reports, size_t to,
     json_int_t port, json_t *findings)
 {
-	struct text blocked = {0};
+	AUTO(text) blocked = {0};
 	const char *error = NULL;
 	bool listens = false;
 	size_t passed = 0;
@@ -46,7 +43,6 @@ judge_port(const struct cluster *cluster, const struct answer *reports, size_t t
 		finding_add(findings, "blocked", NULL,
 		    "TCP port %lld of %s cannot be reached from %s (%s)", port,
 		    cluster->nodes[to].name, blocked.data, error);
-	text_free(&blocked);
 	return passed;
 }
 
@@ -88,7 +84,7 @@ try_once(const struct trial *trial, json_t *findings)
 void
 trial_tcp(struct trial *trial)
 {
-	json_t *findings = json_array();
+	json_auto_t *findings = json_array();
 	size_t passed = try_once(trial, findings);
 
 	if (json_array_size(findings)) {
@@ -99,5 +95,4 @@ trial_tcp(struct trial *trial)
 		json_array_append_new(trial->seen,
 		    json_sprintf("%zu TCP connections between the nodes", passed));
 	json_array_extend(trial->findings, findings);
-	json_decref(findings);
 }

@@ -1,7 +1,6 @@
 #include <openssl/x509.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "cluster/browsers.h"
 #include "overview/view.h"
@@ -29,17 +28,17 @@ is_ours(const struct trial *trial, int port)
 static bool
 follow_redirect(const struct trial *trial, const char *url, struct endpoint *at)
 {
-	char *host = NULL, *port = NULL, own[ADDRESS_TEXT_MAX];
+	char *host = NULL, *port = NULL;
 	CURLU *parts = curl_url();
-	bool stays = parts && strncmp(url, "http", 4) == 0 &&
+	bool stays = parts && starts_with(url, "http") &&
 		     !curl_url_set(parts, CURLUPART_URL, url, 0) &&
 		     !curl_url_get(parts, CURLUPART_HOST, &host, 0) &&
 		     !curl_url_get(parts, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT) &&
-		     strcmp(host, address_format_url(&at->address, own)) == 0;
+		     streq(host, ADDRESS_URL(&at->address));
 
 	if (stays) {
 		at->port = (int)strtol(port, NULL, 10);
-		at->tls = strncmp(url, "https", 5) == 0;
+		at->tls = starts_with(url, "https");
 	}
 	curl_free(host);
 	curl_free(port);
@@ -70,7 +69,7 @@ static void
 note_page(
     struct trial *trial, const char *typed, const struct endpoint *at, long status)
 {
-	struct text holders = {0}, sources = {0}, line = {0};
+	AUTO(text) holders = {0}, sources = {0}, line = {0};
 
 	for (size_t i = 0; i < trial->cluster->node_count; i++) {
 		if (view_has_vip(trial->answers[i].status, &at->address))
@@ -88,9 +87,6 @@ note_page(
 		add_certificate(&line, NULL, &at->address, at->port);
 	}
 	json_array_append_new(trial->seen, json_string(line.data));
-	text_free(&holders);
-	text_free(&sources);
-	text_free(&line);
 }
 
 /* Returns where the response redirects to, or NULL. */
@@ -110,21 +106,21 @@ get(struct transfer *request, const struct endpoint *at, const char *url)
 static void
 visit(struct trial *trial, struct endpoint at)
 {
-	char host[ADDRESS_TEXT_MAX], port[16] = "", *typed, *next;
+	char port[16] = "";
+	AUTO_FREE char *typed = NULL, *next = NULL;
 	struct transfer request = {0};
 	int redirects = 0;
 
 	if (at.port != (at.tls ? UI_TLS_PORT : 80))
 		snprintf(port, sizeof(port), ":%d", at.port);
-	typed = format_string("%s://%s%s/", at.tls ? "https" : "http",
-	    address_format_url(&at.address, host), port);
+	typed = format_string(
+	    "%s://%s%s/", at.tls ? "https" : "http", ADDRESS_URL(&at.address), port);
 	next = get(&request, &at, typed);
 	while (
 	    next && follow_redirect(trial, next, &at) && redirects++ < REDIRECTS_MAX) {
-		char *url = next;
+		AUTO_FREE char *url = next;
 
 		next = get(&request, &at, url);
-		free(url);
 	}
 	if (next)
 		finding_add(trial->findings, "redirect", NULL, "%s redirects to %s, %s",
@@ -140,8 +136,6 @@ visit(struct trial *trial, struct endpoint at)
 	else
 		note_page(trial, typed, &at, request.status);
 	transfer_clear(&request);
-	free(typed);
-	free(next);
 }
 
 /* With `certificate` the proxies show it; else each web UI shows its own. */
@@ -151,7 +145,8 @@ compare_certificates(struct trial *trial, const struct forward *forward)
 	const struct cluster *cluster = trial->cluster;
 	bool is_shared = *cluster->certificate && !forward->bytes, differ = false;
 	int ui_port = forward->found ? UI_TLS_PORT : forward->port;
-	struct text last = {0}, all = {0};
+	struct text last = {0};
+	AUTO(text) all = {0};
 	size_t count = 0;
 
 	for (size_t i = 0; i < cluster->node_count; i++) {
@@ -181,7 +176,6 @@ compare_certificates(struct trial *trial, const struct forward *forward)
 		    json_sprintf("%zu nodes show the same certificate behind port %d",
 			count, forward->listen));
 	text_free(&last);
-	text_free(&all);
 }
 
 void
@@ -189,8 +183,7 @@ trial_visit(struct trial *trial)
 {
 	const struct cluster *cluster = trial->cluster;
 
-	for (size_t i = 0; i < cluster->forwards.count; i++) {
-		const struct forward *forward = &cluster->forwards.at[i];
+	FOR_EACH_IN (forward, &cluster->forwards) {
 		bool tls = forward->bytes ? forward->port == UI_TLS_PORT
 					  : !forward->http || *cluster->certificate;
 		bool is_natural = trial->has_natural_address &&

@@ -69,7 +69,6 @@ static void
 judge(struct trial *trial, const struct hearing *hearing)
 {
 	const struct cluster *cluster = trial->cluster;
-	char text[ADDRESS_TEXT_MAX];
 
 	for (size_t i = 0; i < cluster->node_count; i++)
 		if (hearing->replied[i])
@@ -84,7 +83,7 @@ judge(struct trial *trial, const struct hearing *hearing)
 	for (size_t i = 0; i < hearing->strangers.count; i++)
 		finding_add(trial->findings, "router-id", NULL,
 		    "%s advertises router ID %d too, and is no node",
-		    address_format(&hearing->strangers.at[i], text),
+		    ADDRESS_TEXT(&hearing->strangers.at[i]),
 		    cluster->virtual_router_id);
 	if (!hearing->strangers.count)
 		json_array_append_new(trial->seen,

@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sysexits.h>
 
 #include "base/file.h"
@@ -48,22 +47,21 @@ static void
 add_answer(const struct ini *setting, void *context)
 {
 	struct answers *answers = context;
-	char *name = format_string("%s.%s", setting->kind, setting->key);
+	AUTO_FREE char *name = format_string("%s.%s", setting->kind, setting->key);
 
-	if (strcmp(name, "node.address") == 0)
+	if (streq(name, "node.address"))
 		text_addf(&answers->nodes, "%s%s=%s", answers->nodes.length ? ", " : "",
 		    setting->label, setting->value);
-	else if (strcmp(name, "ui.follow") == 0)
+	else if (streq(name, "ui.follow"))
 		snprintf(answers->follow, sizeof(answers->follow), "ui.follow=%s",
 		    setting->value);
-	else if (strcmp(name, "cluster.vip") == 0 || strcmp(name, "ui.forward") == 0)
+	else if (streq(name, "cluster.vip") || streq(name, "ui.forward"))
 		text_addf(&answers->lines, "%s %s\n", setting->key, setting->value);
-	else if (strcmp(name, "check.services_line") == 0)
+	else if (streq(name, "check.services_line"))
 		text_addf(&answers->lines, "services-line %s\n",
-		    strcmp(setting->value, "no") == 0 ? "false" : "true");
+		    streq(setting->value, "no") ? "false" : "true");
 	else
 		answers->others = true;
-	free(name);
 }
 
 /* False after a message. Its texts are freed; `out` gets them, unless it is NULL. */
@@ -118,7 +116,7 @@ answers_write(const struct arguments *arguments)
 		return 0;
 	if (*words[FORWARD])
 		init.forwards = (struct values){{words[FORWARD]}, 1};
-	if (strcmp(words[SERVICES_LINE], "true") != 0)
+	if (!streq(words[SERVICES_LINE], "true"))
 		init.settings.at[init.settings.count++] = no_line;
 	status = command_init(&init);
 	if (status)
@@ -133,7 +131,7 @@ answers_write(const struct arguments *arguments)
 static void
 add_setting(const struct ini *setting, void *context)
 {
-	if (strcmp(setting->key, "follow") != 0 || strcmp(setting->value, "no") != 0)
+	if (!streq(setting->key, "follow") || !streq(setting->value, "no"))
 		text_addf(context, "%s.%s=%s\n", setting->section, setting->key,
 		    setting->value);
 }
@@ -141,20 +139,17 @@ add_setting(const struct ini *setting, void *context)
 static bool
 has_same_settings(const char *path, const char *other)
 {
-	struct text first = {0}, second = {0};
-	bool same = read_settings(path, add_setting, &first) &&
-		    read_settings(other, add_setting, &second) &&
-		    text_equal(&first, &second);
+	AUTO(text) first = {0}, second = {0};
 
-	text_free(&first);
-	text_free(&second);
-	return same;
+	return read_settings(path, add_setting, &first) &&
+	       read_settings(other, add_setting, &second) &&
+	       text_equal(&first, &second);
 }
 
 bool
 answers_replace_file(void)
 {
-	struct text before = {0};
+	AUTO(text) before = {0};
 	bool replaced = file_exists(NEW_FILE) &&
 			!has_same_settings(CLUSTER_FILE, NEW_FILE) &&
 			file_read(CLUSTER_FILE, FILE_LIMIT, &before) == 0 &&
@@ -162,6 +157,5 @@ answers_replace_file(void)
 			file_rename(NEW_FILE, CLUSTER_FILE) == 0;
 
 	file_remove(NEW_FILE);
-	text_free(&before);
 	return replaced;
 }

@@ -9,6 +9,7 @@
 #include "apply/recovery.h"
 #include "apply/service.h"
 #include "base/file.h"
+#include "base/member.h"
 #include "plan/in_force.h"
 #include "ui/command.h"
 #include "ui/context.h"
@@ -90,14 +91,11 @@ wait_for_address(struct context *context, bool pending, bool *done)
 static void
 print_urls(const struct context *context)
 {
-	json_t *urls =
+	json_auto_t *urls =
 	    node_status_urls(&context->machine, &context->cluster, &context->facts);
-	const json_t *url;
-	size_t i;
 
-	json_array_foreach (urls, i, url)
+	FOR_EACH_ITEM (url, urls)
 		printf("the UI is at %s\n", json_string_value(url));
-	json_decref(urls);
 }
 
 /* With the lock held. `systemd`: it runs there, whether or not it is to be used. */
@@ -171,7 +169,7 @@ command_apply(const struct arguments *arguments)
 {
 	struct arguments own = *arguments;
 	AUTO_CONTEXT *context = NULL;
-	char *applied = NULL;
+	AUTO_FREE char *applied = NULL;
 	bool pending = false, done = false, systemd;
 	int status = reject_combinations(&own);
 
@@ -214,6 +212,5 @@ command_apply(const struct arguments *arguments)
 	 */
 	if (own.defer && status != 0 && status != EX_NOPERM && status != EX_TEMPFAIL)
 		file_remove(SETUP_PENDING_FILE);
-	free(applied);
 	return status;
 }

@@ -1,7 +1,6 @@
 #include "ui/arguments.h"
 
 #include <getopt.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "ui/command.h"
@@ -55,7 +54,7 @@ arguments_parse(
 	struct option table[ARGUMENTS_OPTIONS_MAX + 2] = {{0}};
 	size_t count = count_rows(command->options);
 	/* getopt's messages begin with argv[0]. */
-	char *name = format_string("cmonha-ui %s", command->name);
+	AUTO_FREE char *name = format_string("cmonha-ui %s", command->name);
 	char *kept_name = argv[0];
 	int index, result, status = 0;
 
@@ -98,7 +97,6 @@ arguments_parse(
 	if (status == 0 && arguments->root && *arguments->root != '/')
 		status = usage_error(command->name, "--root must be an absolute path");
 	argv[0] = kept_name;
-	free(name);
 	return status;
 }
 
@@ -111,7 +109,7 @@ arguments_synopsis(const struct command *command, struct text *text)
 	text_addf(text, "usage: cmonha-ui %s", command->name);
 	for (const struct option_row *row = command->options;; row++) {
 		bool required = row->kind == OPTION_REQUIRED;
-		char *item;
+		AUTO_FREE char *item = NULL;
 
 		if (row->name)
 			item = format_string("%s--%s%s%s%s%s", required ? "" : "[",
@@ -127,7 +125,6 @@ arguments_synopsis(const struct command *command, struct text *text)
 		if (*item)
 			text_addf(text, " %s", item);
 		column += 1 + strlen(item);
-		free(item);
 		if (!row->name)
 			break;
 	}
@@ -137,11 +134,10 @@ arguments_synopsis(const struct command *command, struct text *text)
 static void
 explain(const struct option_row *row, struct text *text)
 {
-	char *term = format_string("--%s%s%s", row->name, row->argument ? " " : "",
-	    row->argument ? row->argument : "");
+	AUTO_FREE char *term = format_string("--%s%s%s", row->name,
+	    row->argument ? " " : "", row->argument ? row->argument : "");
 
 	text_addf(text, "  %-*s %s\n", MEANING_FIRST - 3, term, row->meaning);
-	free(term);
 }
 
 void

@@ -17,8 +17,8 @@ static void
 add_row(struct text *text, const json_t *node)
 {
 	static const char *const names[] = {"role", "reason", "vips", "servers"};
-	const json_t *status = json_object_get(node, "status");
-	json_t *row = view_make_row(status);
+	const json_t *status = member(node, "status");
+	json_auto_t *row = view_make_row(status);
 
 	text_addf(text, "%-16s ", member_string(node, "name"));
 	for (size_t i = 0; i < 4 && json_is_object(status); i++)
@@ -27,15 +27,14 @@ add_row(struct text *text, const json_t *node)
 	text_addf(text, "%s\n",
 	    json_is_object(status) ? member_string(row, "version")
 				   : member_string(node, "fault"));
-	json_decref(row);
 }
 
 void
 cluster_status_add_term(
     struct text *text, const char *heading, const json_t *leadership)
 {
-	json_int_t since = json_integer_value(member(leadership, "since"));
-	const char *before = json_string_value(member(leadership, "before"));
+	json_int_t since = member_integer(leadership, "since");
+	const char *before = member_text(leadership, "before");
 	char stamp[CLOCK_STAMP_MAX];
 
 	if (since)
@@ -47,7 +46,7 @@ cluster_status_add_term(
 static void
 add_notes(struct text *text, const json_t *judged)
 {
-	const char *leader = json_string_value(member(judged, "leadership.name"));
+	const char *leader = member_text(judged, "leadership.name");
 	AUTO_FREE char *heading = format_string("leader: %s", leader ? leader : "none");
 
 	cluster_status_add_term(text, heading, member(judged, "leadership"));
@@ -68,10 +67,10 @@ cluster_status_add_table(struct text *text, const json_t *judged)
 
 	text_addf(text, "%-16s %-8s %-16s %-16s %-16s %s\n", "NODE", "ROLE", "REASON",
 	    "VIRTUAL IP", "USERS GO TO", "VERSION");
-	json_array_foreach (json_object_get(judged, "nodes"), i, item)
+	json_array_foreach (member(judged, "nodes"), i, item)
 		add_row(text, item);
 	add_notes(text, judged);
-	json_array_foreach (json_object_get(judged, "problems"), i, item)
+	json_array_foreach (member(judged, "problems"), i, item)
 		text_addf(text, "%s: %s\n", member_string(item, "severity"),
 		    member_string(item, "text"));
 	if (i == 0)
@@ -82,13 +81,13 @@ void
 cluster_status_add_plugin(struct text *text, const json_t *judged)
 {
 	static const char *const words[] = {"OK", "WARNING", "CRITICAL"};
-	const json_t *nodes = json_object_get(judged, "nodes");
-	json_t *problems = json_object_get(judged, "problems");
+	const json_t *nodes = member(judged, "nodes");
+	json_t *problems = member(judged, "problems");
 	json_t *item;
 	size_t i, answering = 0;
 
 	json_array_foreach ((json_t *)nodes, i, item)
-		answering += json_is_object(json_object_get(item, "status"));
+		answering += json_is_object(member(item, "status"));
 	text_addf(text, "CMONHA %s: ", words[finding_severity(judged)]);
 	/* A bar would begin the performance data. */
 	json_array_foreach (problems, i, item) {

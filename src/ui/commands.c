@@ -1,6 +1,5 @@
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 #include <sysexits.h>
 
 #include "cluster/cluster.h"
@@ -102,21 +101,21 @@ const struct command commands[] = {
     {"version", "", 0, "print the version", command_version, no_options},
 };
 
-const size_t command_count = sizeof(commands) / sizeof(commands[0]);
+const size_t command_count = COUNT_OF(commands);
 
 const struct command *
 command_find(const char *name)
 {
-	for (size_t i = 0; i < command_count; i++)
-		if (strcmp(commands[i].name, name) == 0)
-			return &commands[i];
+	FOR_EACH (command, commands, command_count)
+		if (streq(command->name, name))
+			return command;
 	return NULL;
 }
 
 int
 usage_error(const char *command, const char *format, ...)
 {
-	struct text usage = {0};
+	AUTO(text) usage = {0};
 	va_list arguments;
 
 	if (format) {
@@ -132,6 +131,5 @@ usage_error(const char *command, const char *format, ...)
 	else
 		text_addf(&usage, "\"cmonha-ui help\" lists the commands\n");
 	fputs(text_string(&usage), stderr);
-	text_free(&usage);
 	return EX_USAGE;
 }

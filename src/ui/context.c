@@ -113,9 +113,8 @@ context_read(struct context *context)
 bool
 context_has_node_address(const struct context *context)
 {
-	for (size_t i = 0; i < context->cluster.node_count; i++)
-		if (network_find(
-			&context->addresses, &context->cluster.nodes[i].address))
+	FOR_EACH_NODE (node, &context->cluster)
+		if (network_find(&context->addresses, &node->address))
 			return true;
 	return false;
 }
@@ -180,7 +179,7 @@ make_plan(struct context *context, const struct node *self, bool applies,
 	if (templates) {
 		context->facts.templates_given = copy_string(templates);
 		if (!plan_has_templates(templates)) {
-			problem_error(&problems, (struct place){0},
+			problem_error(&problems, WHOLE_FILE,
 			    "--templates: there is no template in %s", templates);
 			result = FACTS_FAILED;
 		}
@@ -221,7 +220,7 @@ void
 context_report_edit(const struct context *context)
 {
 	const char *path = BELOW(context->machine.root, CLUSTER_FILE);
-	struct text edited = {0};
+	AUTO(text) edited = {0};
 
 	if (file_read(path, FILE_LIMIT, &edited) < 0)
 		log_warn("%s: cannot read; the applied copy of it stays in use", path);
@@ -230,7 +229,6 @@ context_report_edit(const struct context *context)
 		    "%s differs from the applied file, which stays in use; "
 		    "\"cmonha-ui diff\" shows what \"cmonha-ui apply\" would change",
 		    path);
-	text_free(&edited);
 }
 
 /* A command that was copied from another node's terminal has that node's name. */
@@ -238,14 +236,13 @@ static int
 require_address(const struct context *context)
 {
 	const struct node *self = context->self;
-	char address[ADDRESS_TEXT_MAX];
 
 	if (!context->machine.services || context->arguments->upgrade ||
 	    network_find(&context->addresses, &self->address))
 		return 0;
 	log_warnx(
 	    "%s: this host does not have the address of node %s, %s; nothing was changed. Run the command on that node%s",
-	    context->file, self->name, address_format(&self->address, address),
+	    context->file, self->name, ADDRESS_TEXT(&self->address),
 	    context->defaults_file ? "" : ", or leave out --node");
 	return EX_CONFIG;
 }

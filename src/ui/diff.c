@@ -21,14 +21,13 @@ static int
 mask_in_memory(const char *target, const struct text *text, const struct text *before)
 {
 	int fd = memfd_create("cmonha-ui", 0);
-	struct text masked = {0};
+	AUTO(text) masked = {0};
 
 	if (text)
 		passwords_mask(target, text, before, &masked);
 	if (fd < 0 ||
 	    write(fd, text_string(&masked), masked.length) != (ssize_t)masked.length)
 		log_fatal(EX_OSERR, "cannot write to memory");
-	text_free(&masked);
 	return fd;
 }
 

@@ -64,10 +64,9 @@ leave_state(const char *state)
 	if (!service_is_active(SERVICE_WATCH) || service_reload(SERVICE_WATCH) < 0)
 		return false;
 	while (!has_left && clock_left(deadline) > 0) {
-		json_t *report = watch_report_read("");
+		json_auto_t *report = watch_report_read("");
 
 		has_left = !member_is(report, "vrrp.state", state);
-		json_decref(report);
 		/* Afterwards /status shows it too. */
 		poll(NULL, 0, NODE_STATE_LIFE_MS);
 	}
@@ -149,12 +148,12 @@ print_consequences(
 {
 	const struct node *self = context->self;
 	const json_t *own = answers[self - context->cluster.nodes].status;
-	json_t *note = drain_read("");
-	char *words = drain_describe(note);
+	json_auto_t *note = drain_read("");
+	AUTO_FREE char *words = drain_describe(note);
 	unsigned sessions = 0;
 
 	printf("%s is drained %s\n", self->name,
-	    note ? words : "no longer: the time is over");
+	    words ? words : "no longer: the time is over");
 	printf("the virtual IP is on %s\n", holder ? holder : "no other node");
 	for (size_t i = 0; i < context->cluster.node_count; i++)
 		sessions += view_count_sessions(answers[i].status, self->name);
@@ -167,8 +166,6 @@ print_consequences(
 		puts("its controller leads, and CMON cannot hand that over: an "
 		     "election of 5 to 7.5 s will follow when it stops");
 	puts("afterwards run: cmonha-ui undrain");
-	free(words);
-	json_decref(note);
 }
 
 static int
@@ -211,7 +208,7 @@ command_drain(const struct arguments *arguments)
 {
 	const char *duration =
 	    arguments->duration ? arguments->duration : DEFAULT_DURATION;
-	struct answer answers[NODES_MAX];
+	AUTO_ANSWERS(answers);
 	AUTO_CONTEXT *context = NULL;
 	int64_t milliseconds;
 	int status;
@@ -224,12 +221,10 @@ command_drain(const struct arguments *arguments)
 		    "drain", "--reason is longer than %d bytes", DRAIN_TEXT_MAX);
 	context = context_create(arguments);
 	status = begin(context, "drain");
-	if (status == 0) {
-		query_nodes(&context->cluster, QUERY_MS, -1, answers);
-		status = drain(context, answers, milliseconds / 1000);
-		query_free(answers);
-	}
-	return status;
+	if (status)
+		return status;
+	query_nodes(&context->cluster, QUERY_MS, -1, answers);
+	return drain(context, answers, milliseconds / 1000);
 }
 
 static int

@@ -1,6 +1,5 @@
 #include <ctype.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "cluster/keys.h"
 #include "ui/command.h"
@@ -11,8 +10,8 @@ print_overview(void)
 	puts("cmonha-ui: one virtual IP that always shows the ClusterControl leader's "
 	     "UI\n");
 	puts("usage: cmonha-ui COMMAND …\n");
-	for (size_t i = 0; i < command_count; i++)
-		printf("  %-8s %s\n", commands[i].name, commands[i].summary);
+	FOR_EACH (command, commands, command_count)
+		printf("  %-8s %s\n", command->name, command->summary);
 	puts("\n\"cmonha-ui help COMMAND\" describes the options of a command, "
 	     "\"cmonha-ui help\n"
 	     "config\" the keys of the cluster file, " CLUSTER_FILE ".\n"
@@ -22,27 +21,25 @@ print_overview(void)
 static void
 print_config(void)
 {
-	struct text text = {0};
+	AUTO(text) text = {0};
 
 	text_addf(&text,
 	    "The cluster file, " CLUSTER_FILE ", is the same on all nodes.\n"
 	    "Durations are written as 250ms, 2s or 1m. # begins a comment.\n\n");
 	keys_explain(&text);
 	fputs(text_string(&text), stdout);
-	text_free(&text);
 }
 
 void
 help_print_command(const struct command *command)
 {
-	struct text text = {0};
+	AUTO(text) text = {0};
 
 	arguments_synopsis(command, &text);
 	text_addf(&text, "\n%c%s. See cmonha-ui(8).\n\n", toupper(*command->summary),
 	    command->summary + 1);
 	arguments_explain(command, &text);
 	fputs(text_string(&text), stdout);
-	text_free(&text);
 }
 
 int
@@ -55,7 +52,7 @@ command_help(const struct arguments *arguments)
 		print_overview();
 		return 0;
 	}
-	if (strcmp(topic, "config") == 0) {
+	if (streq(topic, "config")) {
 		print_config();
 		return 0;
 	}

@@ -59,7 +59,7 @@ command_init(const struct arguments *arguments)
 {
 	const char *path = arguments->config ? arguments->config : CLUSTER_FILE;
 	struct skeleton skeleton = {0};
-	struct text vips = {0}, nodes = {0}, file = {0};
+	AUTO(text) vips = {0}, nodes = {0}, file = {0};
 	const char *reason = NULL;
 	int status;
 
@@ -89,8 +89,5 @@ command_init(const struct arguments *arguments)
 		printf(
 		    "wrote %s; copy it to every node and run \"cmonha-ui apply\" there\n",
 		    path);
-	text_free(&vips);
-	text_free(&nodes);
-	text_free(&file);
 	return status;
 }

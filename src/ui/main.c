@@ -1,8 +1,6 @@
 /*
  * cmonha-ui: from one cluster file to this node's HAProxy, keepalived and check.
  */
-#include <string.h>
-
 #include "base/process.h"
 #include "ui/cluster_status.h"
 #include "ui/command.h"
@@ -20,9 +18,9 @@ main(int argc, char **argv)
 
 	process_prepare();
 	log_to_stderr("cmonha-ui");
-	if (strcmp(name, "--help") == 0 || strcmp(name, "-h") == 0)
+	if (streq(name, "--help") || streq(name, "-h"))
 		name = help;
-	else if (strcmp(name, "--version") == 0 || strcmp(name, "-V") == 0)
+	else if (streq(name, "--version") || streq(name, "-V"))
 		name = "version";
 	command = command_find(name);
 	if (!command || command->run == command_status)

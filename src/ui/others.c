@@ -1,7 +1,5 @@
 #include "ui/others.h"
 
-#include <string.h>
-
 #include "overview/query.h"
 #include "overview/view.h"
 #include "plan/in_force.h"
@@ -28,17 +26,16 @@ others_report_leaving(const struct machine *machine, const struct cluster *clust
 
 	for (size_t i = 0; i < before->node_count; i++) {
 		const struct node *node = &before->nodes[i];
-		char address[ADDRESS_TEXT_MAX];
 
 		if (cluster_node_at(cluster, &node->address) ||
-		    strcmp(node->name, self->name) == 0)
+		    streq(node->name, self->name))
 			continue;
 		if (!asked)
 			query_nodes(before, QUERY_MS, -1, answers);
 		asked = true;
 		if (answers[i].status)
 			log_info("%s at %s is not in the new file, and still %s: %s",
-			    node->name, address_format(&node->address, address),
+			    node->name, ADDRESS_TEXT(&node->address),
 			    is_active(before, answers[i].status) ? "has the virtual IP"
 								 : "runs",
 			    cluster_node(cluster, node->name)

@@ -1,6 +1,5 @@
 #include "ui/package.h"
 
-#include <string.h>
 #include <unistd.h>
 
 #include "apply/facts.h"
@@ -169,8 +168,8 @@ package_find_event(const char *name)
 	    {"answered", answers_write},
 	};
 
-	for (size_t i = 0; i < sizeof(events) / sizeof(events[0]); i++)
-		if (strcmp(events[i].name, name) == 0)
+	for (size_t i = 0; i < COUNT_OF(events); i++)
+		if (streq(events[i].name, name))
 			return events[i].event;
 	return NULL;
 }

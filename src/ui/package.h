@@ -12,11 +12,11 @@
 /*
  * The events are hooks of the command line, see cmonha-ui(8):
  *
- *	installed     installation, upgrade or reconfiguration, with the new files
- *	triggered     another package has replaced or removed a program
- *	answers       see answers_print()
- *	answered      see answers_write()
- *	xinetd-stopping: systemd's socket takes the check over
+ *	installed        installation, upgrade or reconfiguration, with the new files
+ *	triggered        another package has replaced or removed a program
+ *	answers          see answers_print()
+ *	answered         see answers_write()
+ *	xinetd-stopping  systemd's socket takes the check over
  *
  * NULL if there is none of that name.
  */

@@ -11,7 +11,7 @@
 static int
 print_pin(const struct context *context, const struct node *node)
 {
-	char address[ADDRESS_TEXT_MAX], pin[PIN_LENGTH + 1];
+	char pin[PIN_LENGTH + 1];
 	int port = context->cluster.rpc_port;
 	const struct address *source =
 	    cluster_source(&context->cluster, &context->addresses, &node->address);
@@ -20,7 +20,7 @@ print_pin(const struct context *context, const struct node *node)
 
 	if (reason) {
 		log_warnx("the controller of %s, %s port %d, shows no certificate: %s",
-		    node->name, address_format(&node->address, address), port, reason);
+		    node->name, ADDRESS_TEXT(&node->address), port, reason);
 		return EX_UNAVAILABLE;
 	}
 	printf("[node %s]\npin = %s\n", node->name, pin);

@@ -20,7 +20,7 @@ static int
 render_node(struct context *context, const struct node *node, const char *directory)
 {
 	int status = context_plan(context, node, false);
-	struct text content = {0};
+	AUTO(text) content = {0};
 
 	for (size_t i = 0; status == 0 && i < context->plan.file_count; i++) {
 		const struct plan_file *file = &context->plan.files[i];
@@ -41,7 +41,6 @@ render_node(struct context *context, const struct node *node, const char *direct
 	if (status == 0 && !directory && *context->plan.services_line)
 		printf("### %s: a line in /etc/services\n%s\n\n", node->name,
 		    context->plan.services_line);
-	text_free(&content);
 	return status;
 }
 

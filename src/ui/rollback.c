@@ -1,6 +1,5 @@
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sysexits.h>
 
 #include "apply/generation.h"
@@ -17,7 +16,7 @@ static int
 print_list(const struct machine *machine)
 {
 	int current = generation_number(machine, CURRENT_LINK, 0);
-	struct text line = {0};
+	AUTO(text) line = {0};
 
 	if (current < 0)
 		return EX_UNAVAILABLE;
@@ -33,7 +32,6 @@ print_list(const struct machine *machine)
 			printf("%c%5d  %s\n", number == current ? '*' : ' ', number,
 			    line.data);
 	}
-	text_free(&line);
 	return 0;
 }
 
@@ -45,7 +43,7 @@ static int
 choose(const struct machine *machine, int wanted)
 {
 	int current = generation_number(machine, CURRENT_LINK, 0), found = -1;
-	struct text in_force = {0}, file = {0};
+	AUTO(text) in_force = {0}, file = {0};
 
 	history_cluster_file(machine, current, &in_force);
 	for (int number = current; found < 0 && number > current - GENERATIONS_KEPT;
@@ -60,8 +58,6 @@ choose(const struct machine *machine, int wanted)
 		log_warnx("no earlier generation has another cluster file; " SEE_LIST);
 	else if (found < 0)
 		log_warnx("there is no generation %d; " SEE_LIST, wanted);
-	text_free(&in_force);
-	text_free(&file);
 	return found;
 }
 
@@ -72,11 +68,11 @@ roll_back(struct context *context, struct arguments *arguments, int wanted)
 	const struct machine *machine = &context->machine;
 	int number = choose(machine, wanted), status = EX_UNAVAILABLE;
 	const char *directory = GENERATION_DIRECTORY(machine, number);
-	char *node = NULL;
+	AUTO_FREE char *node = NULL;
 
 	if (number >= 0 && !machine_has_links_out_of(machine, directory)) {
-		arguments->node = node =
-		    file_read_line(directory, "/node", NAME_LENGTH + 1);
+		node = file_read_line(directory, "/node", NAME_LENGTH + 1);
+		arguments->node = node;
 		context_use_generation(context, directory);
 		status = context_find_self(context);
 	}
@@ -88,7 +84,6 @@ roll_back(struct context *context, struct arguments *arguments, int wanted)
 		context_report_edit(context);
 	}
 	arguments->node = NULL;
-	free(node);
 	return status;
 }
 

@@ -1,11 +1,11 @@
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sysexits.h>
 #include <unistd.h>
 
 #include "apply/node_status.h"
 #include "base/member.h"
+#include "base/process.h"
 #include "host/drain.h"
 #include "ui/cluster_status.h"
 #include "ui/command.h"
@@ -16,12 +16,12 @@
 static void
 print_role(const json_t *status)
 {
-	const json_t *check = json_object_get(status, "check");
+	const json_t *check = member(status, "check");
 
 	if (!check)
 		return;
 	printf("  role        %s", member_string(check, "role"));
-	if (strcmp(member_string(check, "role"), member_string(check, "reason")) != 0)
+	if (!streq(member_string(check, "role"), member_string(check, "reason")))
 		printf(" (%s)", member_string(check, "reason"));
 	printf("\n              %s\n", member_string(check, "explanation"));
 }
@@ -54,7 +54,7 @@ print_pairs(const char *heading, json_t *object, const char *well)
 	json_t *value;
 
 	json_object_foreach (object, name, value) {
-		if (well && strcmp(json_string_value(value), well) == 0)
+		if (well && streq(json_string_value(value), well))
 			continue;
 		printf("  %-11s %-30s %s\n", heading, name, json_string_value(value));
 		heading = "";
@@ -64,10 +64,7 @@ print_pairs(const char *heading, json_t *object, const char *well)
 static void
 print_lines(const json_t *status, const char *name, const char *heading)
 {
-	json_t *value;
-	size_t i;
-
-	json_array_foreach (json_object_get(status, name), i, value)
+	FOR_EACH_ITEM (value, json_object_get(status, name))
 		printf("%s%s\n", heading, json_string_value(value));
 }
 
@@ -75,15 +72,15 @@ print_lines(const json_t *status, const char *name, const char *heading)
 static bool
 lacks_leader(const json_t *status)
 {
-	return json_is_null(json_object_get(status, "leader")) &&
+	return json_is_null(member(status, "leader")) &&
 	       !member_is(status, "check.reason", "serving");
 }
 
 static void
 print_leader(const json_t *status)
 {
-	const json_t *leader = json_object_get(status, "leader");
-	struct text term = {0};
+	const json_t *leader = member(status, "leader");
+	AUTO(text) term = {0};
 
 	if (json_is_string(leader))
 		printf("  leader      %s\n", json_string_value(leader));
@@ -94,17 +91,15 @@ print_leader(const json_t *status)
 		cluster_status_add_term(
 		    &term, "             ", member(status, "leadership"));
 	fputs(text_string(&term), stdout);
-	text_free(&term);
 }
 
 static void
 print_drain(const json_t *drain)
 {
-	char *words = drain_describe(drain);
+	AUTO_FREE char *words = drain_describe(drain);
 
 	if (words)
 		printf("  drained     %s\n", words);
-	free(words);
 }
 
 /* What is wrong comes first, and then the less the worse it is. */
@@ -120,25 +115,23 @@ print_text(json_t *status)
 	printf("node %s, cluster file %s, cmonha-ui %s\n",
 	    member_string(status, "node"), member_string(status, "checksum"),
 	    member_string(status, "version"));
-	if (json_is_null(json_object_get(status, "applied")))
+	if (json_is_null(member(status, "applied")))
 		return; /* nothing runs yet */
 	print_drain(member(status, "drain"));
 	print_role(status);
 	print_web_ui(status);
-	json_array_foreach (json_object_get(status, "vips"), i, value)
+	json_array_foreach (member(status, "vips"), i, value)
 		printf("  %-11s %s is %s\n", i ? "" : "virtual IP",
 		    member_string(value, "address"),
 		    member_is_true(value, "here") ? "on this node"
 						  : "not on this node");
-	json_array_foreach (json_object_get(status, "urls"), i, value)
+	json_array_foreach (member(status, "urls"), i, value)
 		if (well)
 			printf("  %-11s %s\n", i ? "" : "UI", json_string_value(value));
 	if (well && member(status, "page"))
 		printf("  page        %s\n", member_string(status, "page"));
-	print_pairs(
-	    "services", json_object_get(status, "services"), well ? NULL : "active");
-	print_pairs(
-	    "haproxy", json_object_get(status, "haproxy_servers"), well ? NULL : "UP");
+	print_pairs("services", member(status, "services"), well ? NULL : "active");
+	print_pairs("haproxy", member(status, "haproxy_servers"), well ? NULL : "UP");
 	print_leader(status);
 	/* Plugins look for one or the other: "all is well" was 0.1.0's. */
 	if (well)
@@ -218,7 +211,7 @@ terminal_unusable(void)
 
 	if (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO))
 		return "needs a terminal";
-	if (!kind || !*kind || strcmp(kind, "dumb") == 0)
+	if (!kind || !*kind || streq(kind, "dumb"))
 		return "needs a terminal that can be redrawn (see TERM)";
 	return NULL;
 }
@@ -228,9 +221,10 @@ static int
 watch_cluster(const struct arguments *arguments)
 {
 	AUTO_CONTEXT *context = context_follow(arguments);
-	char *config = format_string("--config=%s", context->file);
-	const char *argv[] = {"watch", "--interval=1", "--differences", "--exec",
-	    realpath("/proc/self/exe", NULL), "status", "--cluster", config, NULL};
+	AUTO_FREE char *program = realpath("/proc/self/exe", NULL);
+	const char *const *argv =
+	    ARGV("watch", "--interval=1", "--differences", "--exec", program, "status",
+		"--cluster", PATH("--config=%s", context->file));
 	int status = context_read(context);
 
 	if (status != 0)

@@ -1,5 +1,6 @@
+#include "ui/verify.h"
+
 #include <stdio.h>
-#include <stdlib.h>
 #include <time.h>
 
 #include "apply/preflight.h"
@@ -8,7 +9,6 @@
 #include "plan/natural_address.h"
 #include "trial/trial.h"
 #include "ui/command.h"
-#include "ui/verify.h"
 
 static void
 begin(struct trial *trial, const struct context *context)
@@ -34,16 +34,12 @@ end(struct trial *trial)
 static void
 print_findings(FILE *stream, const json_t *findings)
 {
-	json_t *finding;
-	size_t i;
-
-	json_array_foreach (findings, i, finding) {
+	FOR_EACH_ITEM (finding, findings) {
 		enum severity severity = finding_severity(finding);
-		char *line = finding_format(finding);
+		AUTO_FREE char *line = finding_format(finding);
 
 		fprintf(stream, "%s: %s\n",
 		    severity == SEVERITY_OK ? "note" : severity_name(severity), line);
-		free(line);
 	}
 }
 
@@ -79,22 +75,19 @@ print(const struct trial *trial, bool as_json)
 {
 	const json_t *worst = json_array_get(trial->findings, 0);
 	enum severity severity = worst ? finding_severity(worst) : SEVERITY_OK;
-	json_t *all = json_pack("{s:s, s:O, s:O}", "severity", severity_name(severity),
-		   "problems", trial->findings, "seen", trial->seen),
-	       *line;
-	size_t i;
+	json_auto_t *all = json_pack("{s:s, s:O, s:O}", "severity",
+	    severity_name(severity), "problems", trial->findings, "seen", trial->seen);
 
 	members_make_printable(all);
 	if (as_json) {
 		members_show(all);
 	} else {
 		print_findings(stdout, trial->findings);
-		json_array_foreach (trial->seen, i, line)
+		FOR_EACH_ITEM (line, trial->seen)
 			printf("ok: %s\n", json_string_value(line));
 		if (severity == SEVERITY_OK)
 			puts("verify: OK");
 	}
-	json_decref(all);
 	return severity == SEVERITY_OK ? 0 : 1;
 }
 
@@ -102,7 +95,7 @@ int
 command_verify(const struct arguments *arguments)
 {
 	AUTO_CONTEXT *context = context_follow(arguments);
-	struct problems problems = {.file = context->file};
+	AUTO(problems) problems = {.file = context->file};
 	int status = context_find_self(context);
 	struct trial trial;
 
@@ -117,6 +110,5 @@ command_verify(const struct arguments *arguments)
 		status = print(&trial, arguments->json);
 		end(&trial);
 	}
-	problems_free(&problems);
 	return status;
 }

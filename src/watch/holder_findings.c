@@ -1,6 +1,5 @@
 #include "watch/holder_findings.h"
 
-#include <stdlib.h>
 #include <strings.h>
 
 #include "cluster/finding.h"
@@ -10,14 +9,11 @@
 static bool
 shares_with_node(const struct holders *holders, const struct holder *holder)
 {
-	for (size_t i = 0; i < holders->count; i++) {
-		const struct holder *other = &holders->at[i];
-
+	FOR_EACH_IN (other, holders)
 		if (other != holder && other->is_node &&
 		    holder_vips(other) & holder_vips(holder) &&
 		    !address_equal(&other->address, &holder->address))
 			return true;
-	}
 	return false;
 }
 
@@ -42,10 +38,9 @@ holder_findings_add(json_t *findings, const struct lookout *lookout,
 {
 	const struct holders *holders = &lookout->holders;
 
-	for (size_t i = 0; i < holders->count; i++) {
-		const struct holder *holder = &holders->at[i];
+	FOR_EACH_IN (holder, holders) {
 		bool is_second = is_here || shares_with_node(holders, holder);
-		char *has;
+		AUTO_FREE char *has = NULL;
 
 		if (!holder_vips(holder) || (!is_second && holders->hearing))
 			continue;
@@ -64,6 +59,5 @@ holder_findings_add(json_t *findings, const struct lookout *lookout,
 			finding_add(findings, "unheard-holder", NULL,
 			    "%s, and this node gets no advertisement of it that it accepts",
 			    has);
-		free(has);
 	}
 }

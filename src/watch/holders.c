@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "base/macros.h"
+
 /* garp_master_refresh of keepalived.conf, and what an announcement may be late. */
 #define REFRESH_MS 1000
 #define LATE_MS    200
@@ -33,8 +35,8 @@ holders_pass(struct holders *holders, int milliseconds)
 	clock_count_down(&holders->hearing, milliseconds);
 	clock_count_down(&holders->doubt, milliseconds);
 	clock_count_down(&holders->question, milliseconds);
-	for (size_t i = 0; i < holders->count; i++)
-		clock_count_down(&holders->at[i].announced, milliseconds);
+	FOR_EACH_IN (holder, holders)
+		clock_count_down(&holder->announced, milliseconds);
 	if (holders->contest)
 		holders->contest += milliseconds;
 }
@@ -50,16 +52,16 @@ holders_note_advert(struct holders *holders, int priority, int interval, int cou
 	holders->period = announcing_period(interval);
 	holders->doubt = 0;
 	if (priority == 0 && !holders->gives_way)
-		for (size_t i = 0; i < holders->count; i++)
-			holders->at[i].announced = 0;
+		FOR_EACH_IN (holder, holders)
+			holder->announced = 0;
 }
 
 static struct holder *
 find(struct holders *holders, const unsigned char *mac)
 {
-	for (size_t i = 0; i < holders->count; i++)
-		if (memcmp(holders->at[i].mac, mac, MAC_LENGTH) == 0)
-			return &holders->at[i];
+	FOR_EACH_IN (holder, holders)
+		if (memcmp(holder->mac, mac, MAC_LENGTH) == 0)
+			return holder;
 	return NULL;
 }
 
@@ -127,9 +129,7 @@ begin_question(struct holders *holders, bool forget_answers)
 {
 	size_t kept = 0;
 
-	for (size_t i = 0; i < holders->count; i++) {
-		struct holder *holder = &holders->at[i];
-
+	FOR_EACH_IN (holder, holders) {
 		if (!holder->announced && !holder->answers[0] && !holder->answers[1])
 			continue;
 		holder->answers[1] = forget_answers ? 0 : holder->answers[0];
@@ -148,8 +148,8 @@ holders_question_is_due(struct holders *holders, bool is_active)
 	bool was_alert = holders->is_alert;
 	size_t announcing = 0;
 
-	for (size_t i = 0; i < holders->count; i++)
-		announcing += announces(holders, &holders->at[i]);
+	FOR_EACH_IN (holder, holders)
+		announcing += announces(holders, holder);
 	holders->is_alert = announcing > expected(holders, is_active) ||
 			    is_in_doubt(holders, is_active);
 	/* Who answered before the alert may be the one that has just died. */
@@ -182,8 +182,7 @@ holders_judge(struct holders *holders, bool is_active, bool serves)
 	bool before = holders->gives_way, is_highest = true;
 	size_t rivals = 0;
 
-	for (size_t i = 0; i < holders->count; i++) {
-		const struct holder *holder = &holders->at[i];
+	FOR_EACH_IN (holder, holders) {
 		bool is_alive = holder->is_node && announces(holders, holder);
 
 		if (!holder_vips(holder) ||

@@ -21,9 +21,9 @@ void
 leadership_open(struct leadership *leadership, const json_t *report)
 {
 	*leadership = (struct leadership){.events = epoll_create1(EPOLL_CLOEXEC),
-	    .since = (time_t)json_integer_value(member(report, "since"))};
-	set_name(leadership->name, json_string_value(member(report, "name")));
-	set_name(leadership->before, json_string_value(member(report, "before")));
+	    .since = (time_t)member_integer(report, "since")};
+	set_name(leadership->name, member_text(report, "name"));
+	set_name(leadership->before, member_text(report, "before"));
 	for (size_t i = 0; i < NODES_MAX; i++)
 		leadership->sockets[i] = -1;
 }
@@ -72,7 +72,7 @@ leadership_ask(struct leadership *leadership, const struct cluster *cluster,
 		const struct node *node = &cluster->nodes[i];
 
 		if (!(node->roles & NODE_CONTROLLER) ||
-		    (!asks_all && strcmp(node->name, leadership->name) != 0))
+		    (!asks_all && !streq(node->name, leadership->name)))
 			continue;
 		leadership->sockets[i] = network_begin_connect(
 		    address_source(&self->address, &node->address), &node->address,
@@ -85,7 +85,7 @@ leadership_ask(struct leadership *leadership, const struct cluster *cluster,
 static bool
 read_answer(struct leadership *leadership, int fd, const char *name)
 {
-	bool is_known = strcmp(name, leadership->name) == 0;
+	bool is_known = streq(name, leadership->name);
 	char head[1024] = "";
 
 	if (recv(fd, head, sizeof(head) - 1, 0) <= 0)

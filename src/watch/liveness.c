@@ -1,8 +1,6 @@
 #include "watch/liveness.h"
 
 #include <errno.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "base/haproxy_socket.h"
 #include "base/haproxy_stat.h"
@@ -15,33 +13,32 @@ enum liveness
 liveness_ask(const char *root, struct text *report)
 {
 	clock_ms_t deadline = clock_now() + LIVENESS_SILENT_MS;
-	struct text answer = {0};
+	AUTO(text) answer = {0};
 	int result = haproxy_query(root, HAPROXY_SOCKET, REPORT, deadline, &answer);
 	bool in_time = clock_now() < deadline + LATE_MS;
 	/* EAGAIN: it has accepted none of the last hundred connections. */
 	bool is_silent = result < 0 && (errno == EAGAIN || errno == ETIMEDOUT);
 
 	if (result == 0 && answer.length) {
-		text_free(report);
-		*report = answer;
+		text_clear(report);
+		text_add(report, &answer);
 		return LIVENESS_ANSWERS;
 	}
-	text_free(&answer);
 	return is_silent && in_time ? LIVENESS_SILENT : LIVENESS_UNKNOWN;
 }
 
 enum servers
 liveness_of_servers(const struct text *report)
 {
-	char *copy = copy_string(text_string(report)), *rest = copy;
+	AUTO_FREE char *copy = copy_string(text_string(report));
+	char *rest = copy;
 	enum servers servers = SERVERS_DOWN;
 	struct haproxy_server server;
 
 	while (servers != SERVERS_UP && haproxy_next_server(&rest, &server))
-		if (strncmp(server.status, "UP", 2) == 0)
+		if (starts_with(server.status, "UP"))
 			servers = SERVERS_UP;
-		else if (strcmp(server.check_code, "403") == 0)
+		else if (streq(server.check_code, "403"))
 			servers = SERVERS_REFUSE;
-	free(copy);
 	return servers;
 }

@@ -93,17 +93,16 @@ ask_for_names(struct lookout *lookout, const struct settings *settings)
 	size_t before = lookout->nameless;
 
 	lookout->nameless = 0;
-	for (size_t i = 0; i < holders->count; i++)
-		lookout->nameless += holders->at[i].address.family == AF_UNSPEC &&
-				     !holders->at[i].is_echo;
+	FOR_EACH_IN (holder, holders)
+		lookout->nameless +=
+		    holder->address.family == AF_UNSPEC && !holder->is_echo;
 	if (!lookout->nameless ||
 	    (lookout->nameless <= before && clock_left(lookout->next_names) > 0))
 		return;
 	lookout->next_names = clock_now() + NAMES_MS;
 	neighbour_ask(&lookout->link, &settings->address, NULL);
-	for (size_t i = 0; i < settings->peers.count; i++)
-		neighbour_ask(
-		    &lookout->link, &settings->peers.at[i], &settings->address);
+	FOR_EACH_IN (peer, &settings->peers)
+		neighbour_ask(&lookout->link, peer, &settings->address);
 }
 
 /* Advertisements come last: a resignation outdates that node's announcements. */
@@ -118,6 +117,6 @@ lookout_run(struct lookout *lookout, const struct settings *settings, bool is_ac
 		;
 	ask_for_names(lookout, settings);
 	if (holders_question_is_due(&lookout->holders, is_active))
-		for (size_t i = 0; i < vips->count; i++)
-			neighbour_ask(&lookout->link, &vips->at[i], NULL);
+		FOR_EACH_IN (vip, vips)
+			neighbour_ask(&lookout->link, vip, NULL);
 }

@@ -16,6 +16,7 @@
 
 #include "base/file.h"
 #include "base/loaded.h"
+#include "base/member.h"
 #include "base/process.h"
 #include "base/service_notify.h"
 #include "base/vrrp_directory.h"
@@ -180,8 +181,7 @@ static void
 follow_leader(void)
 {
 	static int led = -1;
-	bool leads =
-	    in_force->self && strcmp(now.leadership.name, in_force->self->name) == 0;
+	bool leads = in_force->self && streq(now.leadership.name, in_force->self->name);
 
 	if (leads == led || (leads && now.leadership.unconfirmed))
 		return;
@@ -286,7 +286,7 @@ wait_for_events(void)
 	    {.fd = now.lookout.link.fds[0], .events = POLLIN},
 	    {.fd = now.lookout.link.fds[1], .events = POLLIN},
 	};
-	size_t count = now.is_controller_only ? 1 : sizeof(events) / sizeof(events[0]);
+	size_t count = now.is_controller_only ? 1 : COUNT_OF(events);
 	int wait = clock_left(next_second);
 
 	if (holders->hearing)
@@ -362,11 +362,20 @@ run_turn(void)
 		report_write(&now, "");
 }
 
+/* From where an earlier watcher has stopped. */
+static void
+resume(void)
+{
+	json_auto_t *report = watch_report_read("");
+
+	report_restore("", &now.transitions);
+	leadership_open(&now.leadership, member(report, "leader"));
+}
+
 int
 main(int argc, char **argv)
 {
 	const struct sigaction hangup = {.sa_handler = note_hangup};
-	json_t *report;
 
 	(void)argv;
 	process_prepare();
@@ -379,10 +388,7 @@ main(int argc, char **argv)
 	sigaction(SIGHUP, &hangup, NULL);
 	follow_cluster_file();
 	own_network_open(&now.network);
-	report_restore("", &now.transitions);
-	report = watch_report_read("");
-	leadership_open(&now.leadership, json_object_get(report, "leader"));
-	json_decref(report);
+	resume();
 	follow_state();
 	vrrp_make_fifo("");
 	service_notify("READY=1");

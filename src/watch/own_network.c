@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <ifaddrs.h>
 #include <linux/rtnetlink.h>
-#include <string.h>
 
 #include "base/log.h"
 
@@ -80,7 +79,7 @@ own_network_look(struct own_network *network, const struct settings *settings,
 	}
 	network->has_address = network->has_vip = network->is_running = false;
 	for (const struct ifaddrs *one = all; one; one = one->ifa_next) {
-		if (strcmp(one->ifa_name, settings->interface) == 0 &&
+		if (streq(one->ifa_name, settings->interface) &&
 		    (one->ifa_flags & IFF_UP) && (one->ifa_flags & IFF_RUNNING))
 			network->is_running = true;
 		if (!one->ifa_addr || !address_from_socket(one->ifa_addr, &address))
@@ -102,13 +101,13 @@ own_network_has_moved(const struct local_addresses *addresses,
 	const struct local_address *own = network_find(addresses, &settings->address);
 	int whole = address_bits(&vip->address);
 
-	if (own && strcmp(own->interface, settings->interface) == 0)
+	if (own && streq(own->interface, settings->interface))
 		return prefix_contains(&own->prefix, &vip->address) &&
 		       vip->length != own->prefix.length && vip->length != whole;
-	for (size_t i = 0; i < addresses->count; i++) {
-		const struct address *address = &addresses->at[i].prefix.address;
+	FOR_EACH_IN (local, addresses) {
+		const struct address *address = &local->prefix.address;
 
-		if (strcmp(addresses->at[i].interface, settings->interface) == 0 &&
+		if (streq(local->interface, settings->interface) &&
 		    !address_unusable(address) &&
 		    !address_equal(address, &vip->address))
 			return false;

@@ -1,7 +1,6 @@
 #include "watch/report.h"
 
 #include <jansson.h>
-#include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -20,7 +19,7 @@ static json_t *
 list_servers(const struct text *haproxy)
 {
 	json_t *servers = json_array();
-	char *copy = copy_string(text_string(haproxy));
+	AUTO_FREE char *copy = copy_string(text_string(haproxy));
 	char *rest = copy;
 	struct haproxy_server server;
 
@@ -33,7 +32,6 @@ list_servers(const struct text *haproxy)
 			"sessions", server.sessions, "reason",
 			json_sprintf("%s%s%s", server.check,
 			    *server.check_code ? "/" : "", server.check_code)));
-	free(copy);
 	return servers;
 }
 
@@ -47,14 +45,13 @@ watched_is_deaf(const struct watched *now)
 void
 watched_count_conflict(struct watched *now)
 {
-	json_t *findings = json_array();
+	json_auto_t *findings = json_array();
 
 	holder_findings_add(
 	    findings, &now->lookout, &now->settings, now->network.has_vip);
 	now->conflict = json_array_size(findings) && !clock_left(now->lookout.handover)
 			    ? now->conflict + 1
 			    : 0;
-	json_decref(findings);
 }
 
 static json_t *

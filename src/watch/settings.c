@@ -1,7 +1,6 @@
 #include "watch/settings.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "base/file.h"
 #include "base/value.h"
@@ -29,14 +28,14 @@ set(struct settings *settings, const char *key, const char *value)
 	int64_t port;
 	char end;
 
-	if (strcmp(key, "address") == 0)
+	if (streq(key, "address"))
 		return address_parse(value, &settings->address);
-	if (strcmp(key, "peer") == 0)
+	if (streq(key, "peer"))
 		return add_peer(&settings->peers, value);
-	if (strcmp(key, "check_port") == 0 &&
+	if (streq(key, "check_port") &&
 	    !(reason = value_number(value, 1, 65535, &port)))
 		settings->check_port = (int)port;
-	if (strcmp(key, "interface") == 0 &&
+	if (streq(key, "interface") &&
 	    sscanf(value, "%15[^ /]%c", settings->interface, &end) != 1)
 		return "is not an interface name";
 	return reason;
@@ -54,7 +53,7 @@ parse(const struct text *content, struct settings *settings, struct problems *pr
 			    problems, ini_place(&ini), "\"%s\" %s", ini.value, reason);
 	if (!problems->errors && (settings->address.family == AF_UNSPEC ||
 				     !*settings->interface || !settings->check_port))
-		problem_error(problems, (struct place){0},
+		problem_error(problems, WHOLE_FILE,
 		    "address, interface or check_port is missing");
 }
 
@@ -63,7 +62,7 @@ settings_read(const char *path, struct settings *settings)
 {
 	struct problems problems = {.file = path};
 	struct settings parsed = {.address.family = AF_UNSPEC};
-	struct text content = {0};
+	AUTO(text) content = {0};
 
 	if (file_read(path, SETTINGS_MAX, &content) < 0)
 		return log_warn("%s: cannot read", path);
@@ -71,6 +70,5 @@ settings_read(const char *path, struct settings *settings)
 	problems_print(&problems);
 	if (!problems.errors)
 		*settings = parsed;
-	text_free(&content);
 	return problems.errors ? -1 : 0;
 }

@@ -26,8 +26,8 @@ vrrp_state_find(const char *name)
 	for (int i = 0; i < VRRP_STATES; i++)
 		if (strcasecmp(name, names[i]) == 0)
 			return (enum vrrp_state)i;
-	return strcmp(name, "STOP") == 0 || strcmp(name, "DELETED") == 0 ? VRRP_STOPPED
-									 : VRRP_UNKNOWN;
+	return streq(name, "STOP") || streq(name, "DELETED") ? VRRP_STOPPED
+							     : VRRP_UNKNOWN;
 }
 
 void

@@ -27,7 +27,8 @@ def linked(command, status):
 def no_files_left(product, _):
     """A server that the operating system gives no more than one descriptor."""
     with product.place() as place, socket.create_server(("127.0.0.1", 0)) as listener:
-        place.run("cmonhachk --config {here}/good.conf", 71, under=["prlimit", "--nofile=4"], stdin=listener)
+        under = ["env", "ASAN_OPTIONS=detect_leaks=0", "prlimit", "--nofile=4"]  # the search for leaks needs one too
+        place.run("cmonhachk --config {here}/good.conf", 71, under=under, stdin=listener)
 
 
 EXIT = {

@@ -63,8 +63,8 @@ START_TEST(respects_another_choice)
 	scratch_put(YAML, WITH_URL("localhost:9501"), 0644);
 	follow(false);
 	scratch_expect(YAML, WITH_URL("localhost:9501"));
-	ck_assert_ptr_nonnull(strstr(
-	    file_read_line("", scratch_path(NOTE), FILE_LIMIT), "localhost:9501"));
+	scratch_expect(
+	    NOTE, "it uses the controller at localhost:9501, by " CCMGR_FILE "\n");
 	ck_assert_int_eq(ccmgr_restore(&rooted_machine), 0);
 	scratch_expect(YAML, WITH_URL("localhost:9501"));
 	follow(true);
