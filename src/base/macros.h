@@ -46,7 +46,7 @@ close_descriptor(int *fd)
  */
 #define FOR_EACH(item, array, count)                                                   \
 	for (__typeof__(*(array)) *(item) = (array);                                   \
-	     (count) > 0 && (item) != (array) + (count); (item)++)
+	     (count) > 0 && (item) < (array) + (count); (item)++)
 #define FOR_EACH_OF(item, array) FOR_EACH (item, array, COUNT_OF(array))
 #define FOR_EACH_IN(item, list)  FOR_EACH (item, (list)->at, (list)->count)
 

@@ -23,8 +23,7 @@ enum need {
 	SYSTEMD = 8,
 	FOLLOW = 16,
 	FORMER_PORT = 32,
-	WRITTEN =
-	    64, /* never: it has no template, and is wanted if it gets a content */
+	WRITTEN = 64, /* never: it is wanted if it gets a content */
 };
 
 #define IN(directory, name) name, directory "/" name
@@ -189,10 +188,7 @@ render(const struct cluster *cluster, json_t *variables, struct plan_file *file,
 	problems_append(problems, &own);
 }
 
-/*
- * HAProxy reports the digest, so that it is known from which inputs its file was
- * made.
- */
+/* HAProxy reports the digest, which tells from which inputs its file was made. */
 static void
 render_all(struct plan *plan, const struct host_facts *facts, struct problems *problems)
 {

@@ -65,6 +65,17 @@ no_leader_has(const char *words)
 
 #define H1(class, words) "<h1 class=\"" class "\">" words "</h1>"
 
+START_TEST(link_to_the_ui)
+{
+	reported_all_is_well();
+	reported_cluster->forwards =
+	    (struct forward_list){{{.listen = 81, .port = 80, .http = true}}, 1};
+	overview_has("href=\"http://10.0.0.200:81/\"");
+	strcpy(reported_cluster->certificate, "/etc/cmonha-ui/vip.pem");
+	overview_has("href=\"https://10.0.0.200:81/\"");
+}
+END_TEST
+
 START_TEST(leader)
 {
 	reported_all_is_well();
@@ -347,6 +358,7 @@ unit_suite(void)
 	TCase *cases = tcase_create("all");
 
 	tcase_add_checked_fixture(cases, reported_begin, end);
+	tcase_add_test(cases, link_to_the_ui);
 	tcase_add_test(cases, leader);
 	tcase_add_test(cases, since_when);
 	tcase_add_test(cases, no_leader);
