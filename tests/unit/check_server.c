@@ -560,7 +560,13 @@ START_TEST(who_has_least_to_lose_makes_room)
 	for (int i = 0; i < PLACES - 1; i++) {
 		held[i] = served_connect();
 		served_send(held[i], "GET /follower/wait HTTP/1.0\r\n\r\n");
-		poll(NULL, 0, i ? 0 : 5);
+		if (i > 0)
+			continue;
+		/* The first must be held before the others, however late the server
+		 * runs. */
+		served_expect(
+		    served_query("GET / HTTP/1.0\r\n\r\n"), "HTTP/1.1 200 ", "leader");
+		poll(NULL, 0, 5);
 	}
 	silent = served_connect();
 	held[PLACES - 1] = begin_to_wait("GET /follower/wait HTTP/1.0\r\n\r\n");
