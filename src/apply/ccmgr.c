@@ -79,7 +79,8 @@ read_former(const struct machine *machine, char written[static CCMGR_URL_MAX],
 {
 	AUTO(text) lines = {0};
 
-	return file_read_below(machine->root, CCMGR_FORMER_FILE, &lines) == 0 &&
+	return file_read(BELOW(machine->root, CCMGR_FORMER_FILE), 2 * CCMGR_URL_MAX,
+		   &lines) == 0 &&
 	       sscanf(lines.data, "%255s %255s", written, former) == 2;
 }
 

@@ -5,6 +5,8 @@
 #include "base/value.h"
 #include "cluster/keys.h"
 
+#define LINE_MAX_BYTES 1024
+
 /* One controller of the list `instances`. */
 struct instance {
 	char xid[CCMGR_URL_MAX], name[CCMGR_URL_MAX], url[CCMGR_URL_MAX];
@@ -117,6 +119,8 @@ parse_lines(struct parser *parser, const struct text *content, bool first_pass)
 		size_t start = next;
 
 		next += strlen(line) + 1;
+		if (strlen(line) >= LINE_MAX_BYTES)
+			continue;
 		if (!line[strspn(line, " \r")] || line[strspn(line, " ")] == '#')
 			continue;
 		if (first_pass)

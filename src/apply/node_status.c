@@ -11,7 +11,6 @@
 #include "apply/service.h"
 #include "apply/services_line.h"
 #include "apply/verify.h"
-#include "base/file.h"
 #include "base/haproxy_stat.h"
 #include "base/listener.h"
 #include "base/member.h"
@@ -166,8 +165,7 @@ node_status_urls(const struct machine *machine, const struct cluster *cluster,
     const struct host_facts *facts)
 {
 	struct natural_address natural = natural_address_find(cluster);
-	bool has_nft =
-	    facts->natural_address && file_exists(BELOW(machine->root, NFT_PROGRAM));
+	bool has_nft = facts->natural_address && machine_has(machine, NFT_PROGRAM);
 	json_t *urls = json_array();
 
 	for (size_t i = 0; i < cluster->vips.count; i++) {

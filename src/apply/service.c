@@ -1,7 +1,6 @@
 #include "apply/service.h"
 
 #include <limits.h>
-#include <string.h>
 
 #include "base/file.h"
 #include "base/process.h"
@@ -75,14 +74,15 @@ find_activity(enum service service)
 	AUTO(process_result) result = process_capture(
 	    ARGV("systemctl", "is-active", "--no-pager", services[service].unit),
 	    SYSTEMCTL_MS);
+	const char *state = text_string(&result.output);
 
 	if (process_succeeded(&result))
 		return RUNS;
 	if (result.end != PROCESS_EXITED || (result.status != 3 && result.status != 4))
 		return UNKNOWN;
-	/* Or "deactivating". */
-	return strstr(text_string(&result.output), "activating") ? STARTS_OR_STOPS
-								 : STOPPED;
+	if (starts_with(state, "activating") || starts_with(state, "deactivating"))
+		return STARTS_OR_STOPS;
+	return STOPPED;
 }
 
 bool
@@ -172,7 +172,7 @@ is_installed(const struct machine *machine, const char *unit)
 static bool
 links_lead_out(const struct machine *machine)
 {
-	const char *units = BELOW(machine->root, "/etc/systemd/system");
+	const char *units = BELOW(machine->root, UNITS_DIRECTORY);
 
 	return machine_leads_out(machine, units) ||
 	       machine_leads_out(machine, BELOW(units, "/multi-user.target.wants")) ||

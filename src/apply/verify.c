@@ -79,8 +79,7 @@ find_proof(const struct plan *plan)
 {
 	const char *at = text_find_directive(
 	    &plan_find(plan, "haproxy.cfg")->content, "description");
-	AUTO_FREE char *line =
-	    at ? format_string("%.*s", (int)strcspn(at, "\n"), at) : NULL;
+	AUTO_FREE char *line = copy_first_line(at);
 
 	if (line &&
 	    (strstr(line, plan->digest) || strstr(line, plan->cluster->checksum)))

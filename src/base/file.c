@@ -61,7 +61,7 @@ file_read_line(const char *root, const char *name, size_t limit)
 
 	if (file_read(BELOW(root, name), limit, &content) < 0)
 		return NULL;
-	return format_string("%.*s", (int)strcspn(content.data, "\n"), content.data);
+	return copy_first_line(content.data);
 }
 
 char *

@@ -186,6 +186,12 @@ text_equal(const struct text *a, const struct text *b)
 	       (a->length == 0 || memcmp(a->data, b->data, a->length) == 0);
 }
 
+char *
+copy_first_line(const char *string)
+{
+	return string ? require(strndup(string, strcspn(string, "\n"))) : NULL;
+}
+
 bool
 streq(const char *a, const char *b)
 {

@@ -72,6 +72,9 @@ void *allocate(size_t size);
 char *copy_string(const char *string);
 char *format_string(const char *format, ...) PRINTF_LIKE(1, 2);
 
+/* Without its newline; of NULL, NULL. The caller frees it. */
+char *copy_first_line(const char *string);
+
 bool streq(const char *a, const char *b);
 bool starts_with(const char *string, const char *begin);
 bool ends_with(const char *string, const char *end);

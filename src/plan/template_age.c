@@ -106,12 +106,15 @@ find_release(const char *directory, const char *name, json_t *own, size_t least)
 	AUTO_FREE struct dirent **versions = NULL;
 	char *nearest = NULL;
 
+	if (least == 0) /* as of every packaged template */
+		return NULL;
 	for (int i = scandir(directory, &versions, NULL, versionsort); i-- > 0;) {
 		json_auto_t *lines =
 		    read_lines(PATH("%s/%s/%s", directory, versions[i]->d_name, name));
+		size_t apart = distance(own, lines);
 
-		if (distance(own, lines) < least) {
-			least = distance(own, lines);
+		if (apart < least) {
+			least = apart;
 			free(nearest);
 			nearest = copy_string(versions[i]->d_name);
 		}

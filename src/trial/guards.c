@@ -97,8 +97,7 @@ static void
 add_services(struct text *zone)
 {
 	const char *line = text_find_directive(zone, "services:");
-	AUTO_FREE char *names =
-	    line ? format_string("%.*s", (int)strcspn(line, "\n"), line) : NULL;
+	AUTO_FREE char *names = copy_first_line(line);
 
 	FOR_EACH_WORD (name, names ? names : "", " ")
 		run(ARGV("firewall-cmd", "--info-service", name), zone);

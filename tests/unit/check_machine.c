@@ -7,7 +7,9 @@ START_TEST(paths)
 	struct machine image = machine_at("/srv/image"), here = machine_at(NULL);
 	struct machine slash = machine_at("/");
 
-	ck_assert_str_eq(here.root, "");
+	ck_assert_str_eq(BELOW(rooted_machine.root, "/etc/services"),
+	    scratch_path("root/etc/services"));
+	ck_assert_str_eq(BELOW(here.root, "/etc/services"), "/etc/services");
 	ck_assert_str_eq(image.root, "/srv/image");
 	/* An image has no services that could be reloaded, and no programs that test.
 	 */
@@ -33,7 +35,6 @@ START_TEST(one_at_a_time)
 	ck_assert_int_eq(second, -1);
 	ck_assert_int_eq(errno, EWOULDBLOCK);
 	close(lock);
-	close(-1);
 	second = machine_lock(&rooted_machine, 0);
 	ck_assert_int_ge(second, 0);
 	close(second);
