@@ -10,7 +10,7 @@
 
 Name:           cmonha-ui
 # Written in by "make srpm" and "make rpm", from NEWS.md.
-Version:        0.5.1
+Version:        0.6.0
 Release:        1%{?dist}
 Summary:        One virtual IP that always shows the ClusterControl leader's UI
 License:        MIT
@@ -218,6 +218,9 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
+* Fri Dec 25 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.6.0-1
+- See NEWS.md.
+
 * Fri Dec 25 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.5.1-1
 - See NEWS.md.
 
