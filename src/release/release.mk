@@ -1,0 +1,65 @@
+# Builds the packages and publishes them. The top Makefile includes this file; README.md beside it has the details.
+
+# Packages are built from a copy of what is under version control, as it is now (without git: of what
+# was not built), dated as the changelog is: the same sources make the same package anywhere.
+PACKED = { git -c safe.directory='*' ls-files -z 2>/dev/null | grep -z . || \
+         find . \( -path ./build -o -path ./.git -o -name __pycache__ \) -prune -o -type f -print0; } | \
+         xargs -0 sh -c 'for f; do [ ! -e "$$f" ] || printf "%s\0" "$$f"; done' sh
+NOT_PACKED = git -c safe.directory='*' ls-files -o --exclude-standard 2>/dev/null | sed 's/^/not packed, unknown to git: /' >&2
+PACK_DATE = @$(shell date -d "$$(sed -n 's/^ -- .*>  //p' debian/changelog 2>/dev/null | head -n 1)" +%s)
+PACK = $(PACKED) | LC_ALL=C tar -c --null --files-from=- --sort=name --mtime=$(PACK_DATE) \
+       --owner=0 --group=0 --numeric-owner --mode=go=u-w --format=gnu --transform 's,^\(\./\)\?,cmonha-ui-$(VERSION)/,'
+
+# SUITE=trixie: the package for that Debian suite, built in a clean root of it; the lab's nodes have that suite too.
+SUITE ?=
+ifneq ($(SUITE),)
+export LAB_SUITE = $(SUITE)
+endif
+BUILD_PACKAGE = dpkg-buildpackage -us -uc -b $(DEB_OPTIONS)
+DEB_DIR = $(BUILD)/deb$(SUITE:%=-%)
+DEB = $(DEB_DIR)/cmonha-ui_$(VERSION)_$(shell dpkg --print-architecture 2>/dev/null).deb
+deb: $(DEB) ## Build the Debian package into build/deb/. SUITE=trixie: in a root of that suite, into build/deb-trixie/
+$(DEB): $(LIBRARY_C) $(TOOL_C) $(CHECK_C) $(WATCH_C) $(HEADERS) $(wildcard conf/* conf/*/* debian/* debian/*/* src/release/*) Makefile NEWS.md
+	$(Q)rm -rf $(DEB_DIR) && mkdir -p $(DEB_DIR)
+	$(Q)$(NOT_PACKED)
+	$(Q)$(PACK) | tar -x -p -C $(DEB_DIR)
+	$(Q)$(if $(SUITE),SAN=$(SAN) tests/versions/build $(SUITE) $(DEB_DIR) cmonha-ui-$(VERSION) $(BUILD_PACKAGE), \
+		cd $(DEB_DIR)/cmonha-ui-$(VERSION) && SAN=$(SAN) $(BUILD_PACKAGE))
+	$(Q)rm -rf $(DEB_DIR)/cmonha-ui-$(VERSION)
+	@echo $(DEB)
+
+# On Enterprise Linux plain rpmbuild does; on Debian the macros that its rpm lacks are given, and what
+# BuildRequires names is installed under Debian's names. An RPM built on Debian is for tests: it requires
+# Debian's versions of the libraries. The source RPM is the same everywhere.
+RPM_DIR = $(BUILD)/rpm
+RPMBUILD = rpmbuild --define '_topdir $(CURDIR)/$(RPM_DIR)' $(if $(wildcard /etc/debian_version),--nodeps --load rpm/debian.macros)
+$(RPM_DIR)/SPECS/cmonha-ui.spec:
+	$(Q)rm -rf $(RPM_DIR)/SOURCES $(RPM_DIR)/SPECS && mkdir -p $(RPM_DIR)/SOURCES $(RPM_DIR)/SPECS
+	$(Q)$(NOT_PACKED)
+	$(Q)$(PACK) | gzip -n >$(RPM_DIR)/SOURCES/cmonha-ui-$(VERSION).tar.gz
+	$(Q)sed 's/^\(Version: *\).*/\1$(VERSION)/' rpm/cmonha-ui.spec >$@
+
+srpm: $(RPM_DIR)/SPECS/cmonha-ui.spec ## Build the source RPM into build/rpm/SRPMS/, for rpmbuild --rebuild or mock
+	$(Q)rm -rf $(RPM_DIR)/SRPMS && $(RPMBUILD) -bs $<
+	@ls $(RPM_DIR)/SRPMS/*.src.rpm
+
+rpm: $(RPM_DIR)/SPECS/cmonha-ui.spec ## Build the RPM package into build/rpm/RPMS/
+	$(Q)rm -rf $(RPM_DIR)/RPMS && $(RPMBUILD) -bb $<
+	@ls $(RPM_DIR)/RPMS/*/*.rpm
+
+REPO_DIR ?= build/repo
+repo: ## Publish into signed apt and yum repositories. REPO_DIR=build/repo REPO_URL=https://… REPO_KEY=FINGERPRINT (else a test key) PACKAGES="…" (else built) WITHDRAW=VERSION
+	@tests/setup repo
+	@[ -n "$(PACKAGES)$(WITHDRAW)" ] || $(MAKE) --no-print-directory deb rpm
+	$(Q)REPO_URL='$(REPO_URL)' REPO_KEY='$(REPO_KEY)' KEY_HOME='$(or $(KEY_HOME),build/repo-key)' WITHDRAW='$(WITHDRAW)' \
+		src/release/publish '$(REPO_DIR)' $(or $(PACKAGES),$(if $(WITHDRAW),,$(DEB) $(RPM_DIR)/RPMS/*/*.rpm))
+	@echo "published; see $(REPO_DIR)/INSTALL"
+
+DISTRIBUTION = $(or $(SUITE),$(shell . /etc/os-release && echo "$${PLATFORM_ID:-$$VERSION_CODENAME}" | sed 's/^platform://'))
+FOR_EL = $(filter el%,$(DISTRIBUTION))
+bundle: ## One file that installs a node without a network, into build/bundle/. SUITE=trixie (else this distribution) PACKAGE=FILE (else built) SOURCES=FILE
+	@[ -n "$(PACKAGE)" ] || $(MAKE) --no-print-directory $(if $(FOR_EL),rpm,deb)
+	$(Q)SOURCES='$(SOURCES)' src/release/bundle build/bundle $(DISTRIBUTION) \
+		$(or $(PACKAGE),$(if $(FOR_EL),$(RPM_DIR)/RPMS/*/cmonha-ui-$(VERSION)-*.rpm,$(DEB)))
+
+.PHONY: $(RPM_DIR)/SPECS/cmonha-ui.spec deb srpm rpm repo bundle

@@ -1,0 +1,75 @@
+# Tests of the packages on each platform. The top Makefile includes this file.
+
+check-bundle: ## The bundles of both packages on nodes without any repository
+	@tests/setup lab && tests/setup repo
+	@$(MAKE) --no-print-directory deb rpm
+	@tests/repo/offline $(DEB) && tests/repo/offline $(RPM_DIR)/RPMS/*/*.rpm
+
+check-packages: ## lintian of two suites, rpmlint, reproducible, source RPM, dnf against the signed repository
+	@tests/setup lab && tests/setup repo
+	@$(MAKE) --no-print-directory deb rpm srpm
+	@tests/repo/run $(DEB) $(RPM_DIR)/RPMS/*/*.rpm $(RPM_DIR)/SRPMS/*.src.rpm
+
+check-debian: ## autopkgtest and piuparts in the lab's root, a cross build for arm64
+	@tests/setup debian
+	@$(MAKE) --no-print-directory deb
+	$(Q)rm -rf build/source && mkdir -p build/source && $(PACK) | tar -x -C build/source
+	@tests/repo/debian $(DEB) build/source/cmonha-ui-$(VERSION)
+
+check-provisioning: ## The role of conf/provisioning/ansible, and its cloud-init.yaml at a first boot, on new machines
+	@tests/setup provisioning
+	@$(MAKE) --no-print-directory deb
+	@tests/lab/end-to-end $(DEB) debconf ansible cloud-init
+
+# The released versions, for tests of the upgrade: from the history, which a shallow clone does not have. Each is built once.
+RELEASED = tests/upgrade/released
+OLD_VERSIONS = $(shell sed -n 's/^\([0-9][^ ]*\) .*/\1/p' $(RELEASED))
+OLD_DEB = build/old/cmonha-ui_%_$(shell dpkg --print-architecture 2>/dev/null).deb
+OLD_RPM = build/old-rpm/cmonha-ui-%-1.el9.$(shell uname -m).rpm
+# OLD_SOURCES: the sources of version $* in $(@D)/source-$*.
+define OLD_SOURCES
+	$(Q)commit=$$(sed -n 's/^$* //p' $(RELEASED)) && { git cat-file -e "$$commit^{commit}" 2>/dev/null || \
+		{ echo "version $*: its commit $$commit is not in this clone; to fetch the history: git fetch --unshallow" >&2; exit 1; }; } && \
+		rm -rf $(@D)/source-$* && mkdir -p $(@D)/source-$*/cmonha-ui && git archive "$$commit" | tar -x -C $(@D)/source-$*/cmonha-ui
+endef
+
+deb-old: $(foreach version,$(OLD_VERSIONS),$(subst %,$(version),$(OLD_DEB))) ## Build the packages of all released versions into build/old/, from the history
+$(OLD_DEB):
+	$(OLD_SOURCES)
+	$(Q)cd $(@D)/source-$*/cmonha-ui && MAKEFLAGS= SAN= SUITE= DEB_BUILD_OPTIONS=nocheck dpkg-buildpackage -us -uc -b >../log 2>&1 || { tail -n 20 ../log; exit 1; }
+	$(Q)mv $(@D)/source-$*/cmonha-ui_*.deb $@ && rm -rf $(@D)/source-$*
+	@echo $@
+
+rpm-old: $(foreach version,$(OLD_VERSIONS),$(subst %,$(version),$(OLD_RPM))) ## Build the RPM packages of all released versions into build/old-rpm/, from the history
+$(OLD_RPM):
+	$(OLD_SOURCES)
+	$(Q)echo '%_without_check 1' >$(@D)/source-$*/.rpmmacros
+	$(Q)HOME=$(CURDIR)/$(@D)/source-$* MAKEFLAGS= SAN= $(MAKE) -C $(@D)/source-$*/cmonha-ui rpm >$(@D)/source-$*/log 2>&1 || { tail -n 20 $(@D)/source-$*/log; exit 1; }
+	$(Q)mv $(@D)/source-$*/cmonha-ui/build/rpm/RPMS/*/cmonha-ui-$*-*.rpm $@ && rm -rf $(@D)/source-$*
+	@echo $@
+
+check-upgrade: ## From each released version to this one and back, by apt and by dnf, on nodes that an administrator has touched, under load
+	@tests/setup lab && tests/setup repo
+	@$(MAKE) --no-print-directory deb deb-old rpm rpm-old
+	@status=0; for package in $(DEB) $(RPM_DIR)/RPMS/*/*.rpm; do tests/upgrade/run $$package || status=1; done; exit $$status
+
+check-monitoring: ## A real Prometheus in the lab: every alert fires at its fault and clears after it, with a table
+	@tests/setup lab
+	@$(MAKE) --no-print-directory deb
+	@tests/lab/end-to-end $(DEB) monitoring
+
+check-el: ## The RPM package on three nodes like Enterprise Linux: by dnf from the signed repository to the erase
+	@tests/setup lab && tests/setup repo
+	@$(MAKE) --no-print-directory rpm rpm-old
+	@tests/lab/end-to-end $(RPM_DIR)/RPMS/*/*.rpm
+
+check-mixed: ## Three platforms in one cluster: this Debian, the next one, and a node like Enterprise Linux; old and new package
+	@tests/setup lab && tests/setup repo
+	@$(MAKE) --no-print-directory deb deb-old rpm
+	@tests/lab/end-to-end $(DEB) $(RPM_DIR)/RPMS/*/*.rpm
+
+check-versions: $(TOOL) ## Golden files against HAProxy and keepalived of Debian 11 to testing, or of SUITE=…. FRESH=1: with new roots
+	@tests/setup lab
+	@FRESH=$(FRESH) tests/versions/run $(TOOL) $(SUITE)
+
+.PHONY: check-bundle check-packages check-debian check-provisioning deb-old rpm-old check-upgrade check-monitoring check-el check-mixed check-versions

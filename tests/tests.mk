@@ -1,0 +1,126 @@
+# Builds and runs the tests. The top Makefile includes this file; README.md beside it says which test is for what.
+
+UNIT_C     = $(wildcard tests/unit/check_*.c)
+FUZZ_C     = $(wildcard tests/fuzz/fuzz_*.c)
+SUPPORT_C  = $(wildcard tests/unit/support/*.c)
+SUPPORT    = $(BUILD)/libsupport.a
+UNIT       = $(patsubst tests/unit/%.c,$(BUILD)/unit/%,$(UNIT_C))
+FUZZERS    = $(patsubst tests/fuzz/%.c,build/fuzz/%,$(FUZZ_C))
+
+# Fixtures are a library too: a test program links only those that it uses.
+$(SUPPORT): $(call object,$(SUPPORT_C))
+	$(call say,AR,$@)
+	$(Q)rm -f $@
+	$(Q)ar rcs $@ $^
+
+$(BUILD)/unit/%: $(BUILD)/tests/unit/%.o $(BUILD)/tests/unit/support/unit.o $(SUPPORT) $(LIBRARY)
+	$(call say,LD,$@)
+	$(Q)mkdir -p $(@D)
+	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) $(LDFLAGS) -o $@ $(filter %.o,$^) $(filter %.a,$^) $(LIBS) -lssl $$(pkg-config --libs check)
+
+# The commands are not in the library.
+$(BUILD)/unit/check_arguments $(BUILD)/unit/check_context $(BUILD)/unit/check_cluster_status: $(call object,$(filter-out src/ui/main.c,$(TOOL_C)))
+
+$(BUILD)/model/%: $(call object,tests/model/%.c tests/model/world.c tests/model/search.c) $(LIBRARY)
+	$(call say,LD,$@)
+	$(Q)mkdir -p $(@D)
+	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) $(LDFLAGS) -o $@ $^ $(LIBS)
+
+build/fuzz/fuzz_%: build/fuzz/tests/fuzz/fuzz_%.o $(LIBRARY)
+	$(call say,LD,$@)
+	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) -fsanitize=fuzzer $(LDFLAGS) -o $@ $^ $(LIBS)
+
+# The fuzzers, which only "make fuzz" runs, must at least compile.
+check-unit: $(UNIT) $(call object,$(FUZZ_C)) ## Run the unit tests: seconds, no root
+	@tests/alone tests/run-unit $(UNIT)
+
+check-model: $(BUILD)/model/holder $(BUILD)/model/leader ## Visit every state of the failover protocol: seconds, no root. WAYS=1 shows how each situation arises
+	@COMPILE='$(CC) -D_GNU_SOURCE -Isrc $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' tests/model/run $(BUILD) $(if $(WAYS),-w)
+
+check-cli: $(TOOL) $(CHECK) ## Run the command line's tests: seconds, no root
+	@tests/alone tests/cli/run $(TOOL)
+
+check-contract: all ## Hold the public interface line by line, as tests/contract/interface.txt has it: seconds, no root
+	@rm -rf $(BUILD)/contract && $(MAKE) --no-print-directory DESTDIR='$(CURDIR)/$(BUILD)/contract' install >/dev/null
+	@tests/contract/run $(BUILD)/contract
+
+check-golden: $(TOOL) ## Compare rendered files with the stored ones; test them with haproxy and keepalived
+	@tests/alone tests/golden/run $(TOOL)
+
+golden-update: $(TOOL) ## Store what is rendered now (then read git diff)
+	@tests/golden/run --accept $(TOOL)
+
+check: ## Run every test; as root also the lab. Installs its dependencies by apt. SAN=1: with sanitizers. SUITE=trixie: package and lab of that suite alone
+	@SUITE='$(SUITE)' tests/run-all
+
+SECONDS ?= 60
+fuzz: ## Fuzz every input for SECONDS (60) each. Installs clang by apt
+	@tests/setup fuzz
+	@$(MAKE) --no-print-directory FUZZ=1 $(FUZZERS)
+	@tests/run-fuzz $(SECONDS) $(FUZZERS)
+
+check-neighbours: ## Hostile clients, foreign origins, another HAProxy on the same ports, a busy host: in the lab
+	@tests/setup lab
+	@$(MAKE) --no-print-directory deb
+	@tests/lab/end-to-end $(DEB) neighbours busy
+	@tests/lab/end-to-end $(DEB) host
+
+check-changes: ## Every kind of change of the cluster file, node by node, in the lab: one holder, and what a client and a person lose
+	@tests/setup browser
+	@$(MAKE) --no-print-directory deb
+	@tests/lab/end-to-end $(DEB) changes
+	@tests/browser/person $(DEB) $(addprefix --only=,router-id second-vip node leader-port check-port xinetd check-port)
+
+check-browser: ## The pages in Chromium, and a UI that is open while the leader moves. Installs Chromium by apt
+	@tests/setup browser
+	@$(MAKE) --no-print-directory deb
+	@tests/browser/run $(DEB) $(SCREENSHOTS)
+
+ROUNDS ?= 1
+check-person: ## A person in Chromium who works while things happen to the cluster: do they notice? ROUNDS=N; EVENTS="leader power …"
+	@tests/setup browser
+	@$(MAKE) --no-print-directory deb
+	@tests/browser/person $(DEB) --rounds $(ROUNDS) $(EVENTS:%=--only %)
+
+screenshots: SCREENSHOTS = $(CURDIR)/tests/browser
+screenshots: check-browser ## The same, and the pages are photographed into tests/browser/
+
+demo: ## See it live: somebody works in the web UI while nodes fail. KEEP=1 leaves the nodes up, to look around
+	@KEEP=$(KEEP) tests/lab/demo
+
+EVERY ?= 1
+faults: ## Make each kind of system call of apply and remove fail once, and be the last one once; EVERY=N: each Nth
+	@tests/setup lab
+	@$(MAKE) --no-print-directory deb
+	@tests/lab/faults $(DEB) --every $(EVERY)
+
+MINUTES ?= 30
+nemesis: ## Inject random failures and check the invariants: MINUTES=30 SEED=…
+	@tests/setup lab
+	@$(MAKE) --no-print-directory deb
+	@tests/lab/nemesis $(DEB) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
+
+soak: ## Query the checks 200 times a second for an hour, or MINUTES=…: no leak, no wrong response
+	@tests/setup lab
+	@$(MAKE) --no-print-directory deb
+	@tests/lab/soak $(DEB) $(if $(filter file,$(origin MINUTES)),,--minutes $(MINUTES))
+
+slow-network: ## Lose and delay frames for 30 minutes, or MINUTES=…: no failover
+	@tests/setup lab
+	@$(MAKE) --no-print-directory deb
+	@tests/lab/slow-network $(DEB) --minutes $(MINUTES)
+
+bench: ## Measure against the manual setup, in one run
+	@tests/setup bench && tests/setup browser
+	@$(MAKE) --no-print-directory deb
+	@tests/bench/run $(DEB)
+
+lab-down: ## Remove the lab, whatever its state
+	@tests/lab/lab down
+	@LAB_NAME=$${LAB_NAME:-lab}2 tests/lab/lab down # the second one of `make check`
+
+# clang-tidy over one C file, with the flags that build it: `make src/ui/check.c.lint`. tests/style asks for those it lints.
+%.lint: %
+	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
+
+.PHONY: check-unit check-model check-cli check-contract check-golden golden-update check fuzz check-neighbours check-changes check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down
