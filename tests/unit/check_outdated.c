@@ -34,7 +34,7 @@ run_service(const char *unit, const char *pid_file, pid_t pid, const char *maps,
 
 	stand_in_set_active(unit);
 	scratch_put(pid_file, number, 0644);
-	scratch_put(file, maps, 0444);
+	scratch_put(file, maps, 0644);
 	script = format_string("echo >%s\n", scratch_path(file));
 	scratch_put(name, script, 0644);
 	free(number);

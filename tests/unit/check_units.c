@@ -239,13 +239,13 @@ START_TEST(library_replaced)
 
 	scratch_put(PROGRAM, "", 0755);
 	put_pid(PID_FILE, getpid());
-	scratch_put(path, "1000-2000 r-xp 0 00:38 42 /usr/sbin/haproxy\n", 0444);
+	scratch_put(path, "1000-2000 r-xp 0 00:38 42 /usr/sbin/haproxy\n", 0644);
 	find();
 	expect(HAPROXY, "outdated", "false");
 	scratch_put(path,
 	    "1000-2000 r-xp 0 00:38 42 /usr/sbin/haproxy\n"
 	    "2000-3000 r-xp 0 00:38 43 /usr/lib/libssl.so.3 (deleted)\n",
-	    0444);
+	    0644);
 	find();
 	expect(HAPROXY, "outdated", "true");
 	ck_assert(
