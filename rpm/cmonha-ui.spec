@@ -16,9 +16,13 @@ Summary:        One virtual IP that always shows the ClusterControl leader's UI
 License:        MIT
 Source0:        %{name}-%{version}.tar.gz
 
+# On Enterprise Linux 9, jansson-devel is in the CRB repository.
+BuildRequires:  diffutils
+BuildRequires:  findutils
 BuildRequires:  firewalld-filesystem
 BuildRequires:  gcc
 BuildRequires:  make
+BuildRequires:  sed
 BuildRequires:  systemd-rpm-macros
 BuildRequires:  pkgconfig(jansson)
 BuildRequires:  pkgconfig(libcrypto)
@@ -29,16 +33,30 @@ BuildRequires:  %{_bindir}/checkmodule
 BuildRequires:  %{_bindir}/semodule_package
 %endif
 %if %{with check}
-BuildRequires:  diffutils
+BuildRequires:  gawk
 BuildRequires:  iproute
+BuildRequires:  jq
+BuildRequires:  openssl
 BuildRequires:  pkgconfig(check)
 BuildRequires:  pkgconfig(libssl)
+BuildRequires:  procps-ng
+BuildRequires:  python3
 BuildRequires:  util-linux
 %endif
+# The programs that the units, the scriptlets and cmonha-ui itself run. Those that have moved between packages are
+# required by path.
+Requires:       /usr/bin/getent
+Requires:       /usr/bin/kill
+Requires:       coreutils
 Requires:       diffutils
 Requires:       haproxy >= 2.2
 Requires:       iproute
 Requires:       keepalived >= 2.1.5
+Requires:       sed
+Requires:       systemd
+Requires(pre):  /usr/bin/getent
+Requires(pre):  coreutils
+Requires(postun): coreutils
 %if ! 0%{?rpm_makes_users}
 Requires(pre):  shadow-utils
 %endif
