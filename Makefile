@@ -46,7 +46,7 @@ OUR_LDFLAGS  = $(HARDEN_LINK) $(SANITIZE) $(SANITIZE_LINK) -Wl,--as-needed -pthr
 LIBS         = -lcurl -ljansson -lcrypt -lcrypto
 
 LIBRARY_C  = $(filter-out $(TOOL_C) $(CHECK_C) $(WATCH_C),$(wildcard src/*/*.c))
-TOOL_C     = $(wildcard src/ui/*.c)
+TOOL_C     = src/cli/main.c
 CHECK_C    = src/check/main.c
 WATCH_C    = src/watch/main.c
 HEADERS    = $(wildcard src/*/*.h tests/unit/*.h tests/unit/support/*.h)

@@ -18,9 +18,6 @@ $(BUILD)/unit/%: $(BUILD)/tests/unit/%.o $(BUILD)/tests/unit/support/unit.o $(SU
 	$(Q)mkdir -p $(@D)
 	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) $(LDFLAGS) -o $@ $(filter %.o,$^) $(filter %.a,$^) $(LIBS) -lssl $$(pkg-config --libs check)
 
-# The commands are not in the library.
-$(BUILD)/unit/check_arguments $(BUILD)/unit/check_context $(BUILD)/unit/check_cluster_status: $(call object,$(filter-out src/ui/main.c,$(TOOL_C)))
-
 $(BUILD)/model/%: $(call object,tests/model/%.c tests/model/world.c tests/model/search.c) $(LIBRARY)
 	$(call say,LD,$@)
 	$(Q)mkdir -p $(@D)
@@ -119,7 +116,7 @@ lab-down: ## Remove the lab, whatever its state
 	@tests/lab/lab down
 	@LAB_NAME=$${LAB_NAME:-lab}2 tests/lab/lab down # the second one of `make check`
 
-# clang-tidy over one C file, with the flags that build it: `make src/ui/check.c.lint`. tests/style asks for those it lints.
+# clang-tidy over one C file, with the flags that build it: `make src/cli/check.c.lint`. tests/style asks for those it lints.
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 

@@ -3,10 +3,10 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
-#include "apply/service.h"
-#include "apply/target.h"
-#include "apply/verify.h"
-#include "apply/xinetd.h"
+#include "apply/readiness.h"
+#include "programs/xinetd.h"
+#include "system/managed_file.h"
+#include "system/service.h"
 
 void
 activation_compare(struct activation *activation, const struct plan *used)
@@ -14,7 +14,7 @@ activation_compare(struct activation *activation, const struct plan *used)
 	for (size_t i = 0; i < used->file_count; i++) {
 		const struct plan_file *file = &activation->plan->files[i];
 
-		if (!target_differs(&used->files[i], file))
+		if (!managed_file_differs(&used->files[i], file))
 			continue;
 		activation->units |= plan_is_in(file, "/etc/systemd");
 		if (file->service == SERVICES || (file->service == SERVICE_XINETD &&
@@ -33,7 +33,7 @@ stop(const struct activation *activation, enum service service)
 
 	if (service != SERVICE_XINETD)
 		return result;
-	verify_port_free(activation->check_port, VERIFY_MS);
+	readiness_port_free(activation->check_port, READINESS_MS);
 	return xinetd_restore(activation->machine) | result;
 }
 
@@ -62,7 +62,7 @@ start_or_reload(const struct activation *activation, enum service service)
 		return service_is_active(service) ? 0 : service_start(service);
 	/* The socket goes on listening if only the service that it starts has changed.
 	 */
-	if ((service == SERVICE_CHECK_SOCKET || service == SERVICE_FORMER_SOCKET) &&
+	if ((service == SERVICE_CHECK_SOCKET || service == SERVICE_OLD_PORT_SOCKET) &&
 	    !activation->unit_changed[service])
 		return service_replace(service);
 	return service == SERVICE_XINETD ? reload_xinetd(machine)
@@ -75,8 +75,8 @@ serve(const struct activation *activation, enum service service)
 	const struct plan *plan = activation->plan;
 
 	if (start_or_reload(activation, service) == 0 &&
-	    (!plan->self || verify_service(activation->machine, plan, service,
-				activation->before[service], VERIFY_MS) == 0))
+	    (!plan->self || readiness_service(activation->machine, plan, service,
+				activation->before[service], READINESS_MS) == 0))
 		return 0;
 	/* Without a controller the node serves users also without its check. */
 	if (plan->self && !(plan->self->roles & NODE_CONTROLLER) &&
@@ -98,13 +98,13 @@ int
 activation_run(const struct activation *activation)
 {
 	const bool *wanted = activation->plan->services;
-	bool opens_former =
-	    wanted[SERVICE_FORMER_SOCKET] && !service_is_active(SERVICE_FORMER_SOCKET);
+	bool opens_old_port = wanted[SERVICE_OLD_PORT_SOCKET] &&
+			      !service_is_active(SERVICE_OLD_PORT_SOCKET);
 	int result;
 
 	/* A socket lets go of its port when systemd reads that it has another. */
-	if (opens_former)
-		service_start_unit(service_unit(SERVICE_FORMER_SOCKET));
+	if (opens_old_port)
+		service_start_unit(service_unit(SERVICE_OLD_PORT_SOCKET));
 	result = activation->units ? service_reload_units() : 0;
 	/*
 	 * Stops come first: xinetd and systemd's socket want the same port. keepalived
@@ -114,11 +114,11 @@ activation_run(const struct activation *activation)
 		if (!wanted[i] && activation->changed[i])
 			result |= stop(activation, (enum service)i);
 	for (enum service i = 0; i < SERVICES; i++)
-		if (wanted[i] && !(opens_former && i == SERVICE_FORMER_SOCKET) &&
+		if (wanted[i] && !(opens_old_port && i == SERVICE_OLD_PORT_SOCKET) &&
 		    (activation->back ? activation->changed[i] : result == 0))
 			result |= serve(activation, i);
 	/* For the next boot; and now, if the check's socket did not share the port. */
-	if (result == 0 && opens_former)
-		result = service_start(SERVICE_FORMER_SOCKET);
+	if (result == 0 && opens_old_port)
+		result = service_start(SERVICE_OLD_PORT_SOCKET);
 	return result;
 }

@@ -2,8 +2,8 @@
 #ifndef CMONHA_APPLY_ACTIVATION_H
 #define CMONHA_APPLY_ACTIVATION_H
 
-#include "apply/machine.h"
 #include "plan/plan.h"
+#include "system/machine.h"
 
 struct activation {
 	const struct machine *machine;

@@ -7,11 +7,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "host/ports.h"
-#include "apply/xinetd.h"
 #include "base/file.h"
 #include "base/process.h"
-#include "plan/natural_address.h"
+#include "host/ports.h"
+#include "plan/default_ports.h"
+#include "programs/xinetd.h"
 
 #define VERSION_MS         5000
 #define PASSWORDS_FILE_MAX (64 * 1024)
@@ -183,14 +183,14 @@ facts_gather(const struct machine *machine, const struct cluster *cluster,
 	enum facts_result result = has_xinetd < 0 ? FACTS_FAILED : FACTS_DONE;
 
 	*facts = (struct host_facts){.self = self, .addresses = addresses};
-	former_read(machine->root, &facts->former);
-	if (cluster_uses_port(cluster, facts->former.port))
-		facts->former.port = 0;
+	rollout_read(machine->root, &facts->rollout);
+	if (cluster_uses_port(cluster, facts->rollout.port))
+		facts->rollout.port = 0;
 	facts->has_xinetd = has_xinetd > 0;
 	/* Not of this host's concern in an image. */
-	facts->natural_address =
+	facts->default_ports =
 	    (*machine->root && !machine->services) ||
-	    (ports_is_free(NATURAL_TLS_PORT) && ports_is_free(NATURAL_HTTP_PORT));
+	    (ports_is_free(REDIRECT_TLS_PORT) && ports_is_free(REDIRECT_HTTP_PORT));
 	facts->counts_adverts = !(self->roles & NODE_PROXY) || counts_adverts(machine);
 	find_page(machine, facts);
 	facts->templates_own = format_string("%s" TEMPLATES_OWN, machine->root);

@@ -5,9 +5,9 @@
 #ifndef CMONHA_APPLY_FACTS_H
 #define CMONHA_APPLY_FACTS_H
 
-#include "apply/machine.h"
 #include "base/network.h"
 #include "plan/plan.h"
+#include "system/machine.h"
 
 enum facts_result {
 	FACTS_FAILED = -2,

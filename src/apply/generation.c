@@ -4,9 +4,9 @@
 #include <limits.h>
 #include <unistd.h>
 
-#include "apply/target.h"
 #include "base/file.h"
 #include "base/value.h"
+#include "system/managed_file.h"
 
 static int
 parse_number(const char *name)
@@ -49,7 +49,7 @@ generation_read(const struct machine *machine, int number, struct plan *plan)
 				       ? file->target
 				       : GENERATION_FILE(number, file->name);
 
-		if (target_read(machine, path, file) < 0)
+		if (managed_file_read(machine, path, file) < 0)
 			return -1;
 		if (file->wanted && file->service != SERVICES && !plan_is_foreign(file))
 			plan->services[file->service] = true;
@@ -66,8 +66,8 @@ generation_write(const struct machine *machine, int number, const struct plan *p
 	    file_make_directories(directory) < 0)
 		return -1;
 	FOR_EACH_FILE (file, plan)
-		if (target_write(machine, GENERATION_FILE(number, file->name), file) <
-		    0)
+		if (managed_file_write(
+			machine, GENERATION_FILE(number, file->name), file) < 0)
 			return -1;
 	return 0;
 }
@@ -89,13 +89,13 @@ generation_use(const struct machine *machine, int number, const struct plan *pla
 	/* Before the switch, after which their links would lead nowhere. */
 	FOR_EACH_FILE (file, plan)
 		if (!file->wanted)
-			result |= target_install(machine, file, false);
+			result |= managed_file_install(machine, file, false);
 	if (generation_number(machine, CURRENT_LINK, 0) != number &&
 	    set_link(machine, CURRENT_LINK, number) < 0)
 		return -1;
 	FOR_EACH_FILE (file, plan)
 		if (file->wanted)
-			result |= target_install(machine, file, number > 0);
+			result |= managed_file_install(machine, file, number > 0);
 	return result;
 }
 

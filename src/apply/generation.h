@@ -7,8 +7,8 @@
 #ifndef CMONHA_APPLY_GENERATION_H
 #define CMONHA_APPLY_GENERATION_H
 
-#include "apply/machine.h"
 #include "plan/plan.h"
+#include "system/machine.h"
 
 #define GENERATIONS      CONFIG_DIRECTORY "/generations"
 #define GENERATIONS_KEPT 10

@@ -7,8 +7,8 @@
 #include <time.h>
 
 #include "apply/generation.h"
-#include "apply/target.h"
 #include "cluster/ini.h"
+#include "system/managed_file.h"
 
 /* Its lines: the version, the change, and the checksum of each rendered file. */
 #define NOTE "about"
@@ -19,7 +19,7 @@ read_file(
 {
 	struct plan_file file = {.content = *content};
 
-	target_read(machine, GENERATION_FILE(number, name), &file);
+	managed_file_read(machine, GENERATION_FILE(number, name), &file);
 	*content = file.content;
 	return file.wanted;
 }
@@ -75,7 +75,7 @@ describe_change(
 	if (line->length)
 		return;
 	for (size_t i = 0; i < plan->file_count; i++)
-		if (target_differs(&installed->files[i], &plan->files[i]))
+		if (managed_file_differs(&installed->files[i], &plan->files[i]))
 			text_addf(line, "%s%s",
 			    line->length ? ", " : "same settings; new ",
 			    plan->files[i].name);
@@ -100,7 +100,7 @@ history_note(const struct machine *machine, int number, const struct plan *insta
 	FOR_EACH_FILE (file, plan)
 		if (file->wanted && file->rendered)
 			add_checksum(file, &note.content);
-	return target_write(machine, GENERATION_FILE(number, NOTE), &note);
+	return managed_file_write(machine, GENERATION_FILE(number, NOTE), &note);
 }
 
 void
@@ -114,7 +114,7 @@ history_report_edits(const struct machine *machine, int number,
 		const struct plan_file *file = &installed->files[i];
 
 		if (!file->wanted || !file->rendered ||
-		    !target_differs(file, &plan->files[i]))
+		    !managed_file_differs(file, &plan->files[i]))
 			continue;
 		text_clear(&line);
 		add_checksum(file, &line);

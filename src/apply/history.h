@@ -6,8 +6,8 @@
 #ifndef CMONHA_APPLY_HISTORY_H
 #define CMONHA_APPLY_HISTORY_H
 
-#include "apply/machine.h"
 #include "plan/plan.h"
+#include "system/machine.h"
 
 /* Notes that the generation, `plan`, replaces `installed`. 0, or -1 after a message. */
 int history_note(const struct machine *machine, int number,

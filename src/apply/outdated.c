@@ -3,11 +3,11 @@
 #include <poll.h>
 #include <sysexits.h>
 
-#include "apply/service.h"
 #include "base/network.h"
 #include "host/units.h"
 #include "overview/judgement.h"
-#include "plan/in_force.h"
+#include "plan/applied.h"
+#include "system/service.h"
 
 /* An apply that runs meanwhile reloads too. */
 #define LOCK_MS 30000
@@ -39,16 +39,16 @@ is_outdated(const struct machine *machine, enum service service)
 static bool
 is_indispensable(const struct machine *machine)
 {
-	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
 	AUTO_ANSWERS(answers);
 	bool is_needed = false;
 
-	FOR_EACH_IN (vip, &in_force->cluster.vips)
+	FOR_EACH_IN (vip, &applied->cluster.vips)
 		is_needed |= network_holds(&vip->address);
-	if (is_needed && in_force->self) {
-		query_nodes(&in_force->cluster, QUERY_MS, -1, answers);
-		is_needed = !judgement_has_successor(
-		    &in_force->cluster, answers, in_force->self);
+	if (is_needed && applied->self) {
+		query_nodes(&applied->cluster, QUERY_MS, -1, answers);
+		is_needed =
+		    !judgement_has_successor(&applied->cluster, answers, applied->self);
 	}
 	return is_needed;
 }

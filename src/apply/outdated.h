@@ -5,8 +5,8 @@
 #ifndef CMONHA_APPLY_OUTDATED_H
 #define CMONHA_APPLY_OUTDATED_H
 
-#include "apply/machine.h"
 #include "plan/plan.h"
+#include "system/machine.h"
 
 /*
  * Makes them run what is installed: HAProxy is reloaded, the watcher restarted, and

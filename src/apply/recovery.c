@@ -2,10 +2,10 @@
 
 #include "apply/activation.h"
 #include "apply/generation.h"
-#include "apply/journal.h"
-#include "apply/service.h"
-#include "apply/target.h"
-#include "plan/in_force.h"
+#include "compat/journal.h"
+#include "plan/applied.h"
+#include "system/managed_file.h"
+#include "system/service.h"
 
 void
 recovery_hold_signals(sigset_t *before)
@@ -29,9 +29,9 @@ recovery_release_signals(const sigset_t *before)
 int
 recovery_check_port(const struct machine *machine)
 {
-	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
 
-	return in_force->cluster.check_port;
+	return applied->cluster.check_port;
 }
 
 bool
@@ -84,11 +84,11 @@ static int
 restore_services(struct activation *activation, struct plan *plan, bool at_start)
 {
 	const struct machine *machine = activation->machine;
-	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
-	struct cluster *cluster = &in_force->cluster;
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	struct cluster *cluster = &applied->cluster;
 
 	plan->cluster = cluster;
-	plan->self = at_start ? NULL : in_force->self;
+	plan->self = at_start ? NULL : applied->self;
 	/* The change may have been made because the node has lost that address. */
 	if (plan->self)
 		cluster->nodes[plan->self - cluster->nodes].address = address_loopback;
@@ -111,7 +111,7 @@ derive_state(const struct machine *machine)
 	for (size_t i = 0; i < plan.file_count && result == 0; i++)
 		if (plan_is_in(&plan.files[i], STATE_DIRECTORY) &&
 		    !machine_has(machine, plan.files[i].target))
-			result = target_install(machine, &plan.files[i], false);
+			result = managed_file_install(machine, &plan.files[i], false);
 	return result;
 }
 

@@ -7,7 +7,7 @@
 
 #include <signal.h>
 
-#include "apply/machine.h"
+#include "system/machine.h"
 
 enum recovery {
 	RECOVERY_FAILED = -1, /* after a message: some files are not restored */

@@ -2,13 +2,13 @@
 
 #include <poll.h>
 
-#include "apply/service.h"
-#include "apply/xinetd.h"
 #include "base/file.h"
 #include "base/network.h"
 #include "cluster/cluster.h"
 #include "host/ports.h"
-#include "plan/in_force.h"
+#include "plan/applied.h"
+#include "programs/xinetd.h"
+#include "system/service.h"
 
 #define JOBS_MS      30000 /* longer than both services take to stop */
 #define POLL_JOBS_MS 50
@@ -20,20 +20,20 @@
 static void
 add_listener_users(const struct machine *machine, struct text *defaults)
 {
-	AUTO_FREE struct in_force *in_force = in_force_read(machine->root);
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
 	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
-	const struct node *self = in_force->self;
+	const struct node *self = applied->self;
 	AUTO(text) users = {0};
 	const char *reason;
 
 	if (!self && network_local_addresses(addresses) == 0)
-		self = cluster_find_self(&in_force->cluster, NULL, addresses, &reason);
+		self = cluster_find_self(&applied->cluster, NULL, addresses, &reason);
 	/* An image does not have the listeners of this host. */
 	if (self && (machine->services || !*machine->root))
-		ports_add_foreign_users(&in_force->cluster, self, &users);
+		ports_add_foreign_users(&applied->cluster, self, &users);
 	if (users.length)
 		text_addf(defaults, "\n[check]\nlistener_users = %s%s\n",
-		    in_force->cluster.listener_users, users.data);
+		    applied->cluster.listener_users, users.data);
 }
 
 void

@@ -6,8 +6,8 @@
 #ifndef CMONHA_APPLY_UPGRADE_H
 #define CMONHA_APPLY_UPGRADE_H
 
-#include "apply/machine.h"
 #include "plan/plan.h"
+#include "system/machine.h"
 
 /*
  * Appends the text of CLUSTER_DEFAULTS for the applied cluster file: as it is, or,

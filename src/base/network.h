@@ -36,7 +36,7 @@ network_find(const struct local_addresses *addresses, const struct address *addr
 
 /*
  * The same of a virtual IP. One that lingers on lo while it is handed over to another
- * host (apply/handover.h) is not held any more.
+ * host (vrrp/handover.h) is not held any more.
  */
 const struct local_address *
 network_find_held(const struct local_addresses *addresses, const struct address *vip);

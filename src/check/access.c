@@ -8,7 +8,7 @@ access_allows(const struct config *config, const struct address *client)
 	if (config->allow_all || address_is_loopback(client) ||
 	    network_find(&config->local, client) || cluster_node_at(cluster, client))
 		return true;
-	FOR_EACH_NODE (node, &config->former)
+	FOR_EACH_NODE (node, &config->rollout)
 		if (address_equal(node, client))
 			return true;
 	/* The address alone: its length is that of a whole subnet. */

@@ -196,7 +196,7 @@ status_json_make(const struct status *from)
 	member_set_integer(all, "uptime_ms", now - counters->started);
 	json_object_set_new(all, "transitions", transitions_to_json(counters, now));
 	member_set_integer(
-	    all, "asked_port", former_asked_port(&config->former, &config->cluster));
+	    all, "asked_port", rollout_asked_port(&config->rollout, &config->cluster));
 	json_object_update_missing(all, (json_t *)facts);
 	json_object_set_new(all, "problems",
 	    problems_to_json(config, verdict, facts, explanation.data));

@@ -31,7 +31,7 @@ static const struct row {
     {"versions-differ", SEVERITY_WARNING, "upgrade the older nodes", "", false},
     /* What a node reports, or that it does not answer. */
     {"node", SEVERITY_WARNING, NULL, "", false},
-    /* Of "cmonha-ui verify": trial/trial.h. */
+    /* Of "cmonha-ui verify": verify/verification.h. */
     {"no-page", SEVERITY_CRITICAL,
 	"open that port on the proxies, and see \"cmonha-ui status\" there",
 	"no-data two-leaders vip", false},

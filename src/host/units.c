@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "base/file.h"
-#include "base/haproxy_socket.h"
 #include "base/listener.h"
 #include "base/loaded.h"
 #include "base/member.h"
@@ -19,6 +18,7 @@
 #include "base/process.h"
 #include "base/value.h"
 #include "cluster/finding.h"
+#include "haproxy/haproxy_socket.h"
 #include "host/watch_report.h"
 
 #define LEADER_UNIT    "cmonha-ui-leader.service"

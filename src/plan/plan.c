@@ -22,7 +22,7 @@ enum need {
 	XINETD = 4,
 	SYSTEMD = 8,
 	FOLLOW = 16,
-	FORMER_PORT = 32,
+	OLD_PORT = 32,
 	WRITTEN = 64, /* never: it is wanted if it gets a content */
 };
 
@@ -51,12 +51,12 @@ static const struct row {
     {IN(CONFIG_DIRECTORY, "address.nft"), 0644, NODE_PROXY, SERVICES, NULL},
     {IN(CONFIG_DIRECTORY, "leader.cfg"), 0644, NODE_CONTROLLER | FOLLOW, SERVICE_LEADER,
 	haproxy_validator},
-    {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.socket"), 0644, FORMER_PORT,
-	SERVICE_FORMER_SOCKET, NULL},
-    {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.service"), 0644, FORMER_PORT,
-	SERVICE_FORMER_SOCKET, NULL},
+    {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.socket"), 0644, OLD_PORT,
+	SERVICE_OLD_PORT_SOCKET, NULL},
+    {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.service"), 0644, OLD_PORT,
+	SERVICE_OLD_PORT_SOCKET, NULL},
     /* Before the cluster file, so that the check refuses nobody in between. */
-    {"former.conf", FORMER_FILE, 0644, WRITTEN, SERVICES, NULL},
+    {"former.conf", ROLLOUT_FILE, 0644, WRITTEN, SERVICES, NULL},
     {"cluster.conf", CLUSTER_FILE_APPLIED, 0644, WRITTEN, SERVICES, NULL},
     {"stats.passwords", PASSWORDS_FILE, 0600, WRITTEN, SERVICES, NULL},
     {"node", NODE_FILE, 0644, WRITTEN, SERVICES, NULL},
@@ -128,7 +128,7 @@ find_traits(const struct cluster *cluster, const struct host_facts *facts)
 
 	return facts->self->roles | (xinetd ? XINETD : SYSTEMD) |
 	       (cluster_follows(cluster) ? FOLLOW : 0) |
-	       (facts->former.port ? FORMER_PORT : 0);
+	       (facts->rollout.port ? OLD_PORT : 0);
 }
 
 /* The administrator's if there is one; the packaged one if nobody gave one. */
@@ -139,7 +139,7 @@ find_template(const struct host_facts *facts, const struct plan_file *file)
 	    facts->templates_own, facts->templates_given};
 
 	/* The check's units once more, as packaged: an own one may name its socket. */
-	if (file->service == SERVICE_FORMER_SOCKET)
+	if (file->service == SERVICE_OLD_PORT_SOCKET)
 		return format_string("%s/cmonha-ui-check%s", facts->templates_packaged,
 		    strrchr(file->name, '.'));
 	FOR_EACH_OF (directory, directories)
@@ -151,13 +151,13 @@ find_template(const struct host_facts *facts, const struct plan_file *file)
 /* Where the service listens for the check, or asks it. */
 static int
 check_port_of(
-    const struct cluster *cluster, const struct former *former, enum service service)
+    const struct cluster *cluster, const struct rollout *rollout, enum service service)
 {
-	if (service == SERVICE_FORMER_SOCKET)
-		return former->port;
+	if (service == SERVICE_OLD_PORT_SOCKET)
+		return rollout->port;
 	if (service == SERVICE_XINETD || service == SERVICE_CHECK_SOCKET)
 		return cluster->check_port;
-	return former_asked_port(former, cluster);
+	return rollout_asked_port(rollout, cluster);
 }
 
 /*
@@ -209,7 +209,7 @@ render_all(struct plan *plan, const struct host_facts *facts, struct problems *p
 	member_set_string(variables, "digest", plan->digest);
 	FOR_EACH_FILE (file, plan) {
 		member_set_integer(variables, "check_port",
-		    check_port_of(plan->cluster, &facts->former, file->service));
+		    check_port_of(plan->cluster, &facts->rollout, file->service));
 		if (file->wanted)
 			render(plan->cluster, variables, file, problems);
 	}
@@ -250,7 +250,7 @@ plan_make(const struct cluster *cluster, const struct text *source,
 
 	text_add(content_of(plan, "cluster.conf"), source);
 	text_addf(content_of(plan, "node"), "%s\n", facts->self->name);
-	former_write(&facts->former, content_of(plan, "former.conf"));
+	rollout_write(&facts->rollout, content_of(plan, "former.conf"));
 	if (facts->defaults)
 		text_add(content_of(plan, "defaults.conf"), facts->defaults);
 	if (traits & NODE_PROXY && cluster->stats)

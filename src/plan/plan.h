@@ -11,7 +11,7 @@
 
 #include "base/paths.h"
 #include "cluster/cluster.h"
-#include "cluster/former.h"
+#include "cluster/rollout.h"
 #include "plan/passwords.h"
 
 /* The first words of every rendered file, by which `apply` recognises its own. */
@@ -38,10 +38,10 @@ struct host_facts {
 	const struct node *self;
 	const struct local_addresses *addresses; /* of the host; not owned */
 	char interface[IF_NAMESIZE];             /* of the VIPs */
-	bool has_xinetd;      /* can serve the check; if server = auto */
-	bool natural_address; /* HAProxy can have the ports for it */
-	bool counts_adverts;  /* keepalived has down_timer_adverts: 2.2.3 and later */
-	struct former former;
+	bool has_xinetd;     /* can serve the check; if server = auto */
+	bool default_ports;  /* HAProxy can have the ports for it */
+	bool counts_adverts; /* keepalived has down_timer_adverts: 2.2.3 and later */
+	struct rollout rollout;
 	/* Of the statistics page, if this node has it. */
 	struct passwords passwords;
 	struct text passwords_file; /* their file as it is; empty: there is none */
@@ -62,7 +62,7 @@ struct host_facts {
 
 /* The programs that read the files, in the order in which they are started. */
 enum service {
-	SERVICE_FORMER_SOCKET,
+	SERVICE_OLD_PORT_SOCKET,
 	SERVICE_XINETD,
 	SERVICE_CHECK_SOCKET,
 	SERVICE_LEADER,

@@ -2,7 +2,7 @@
 
 #include "base/member.h"
 #include "cluster/keys.h"
-#include "plan/natural_address.h"
+#include "plan/default_ports.h"
 #include "plan/vip.h"
 
 static json_t *
@@ -63,27 +63,28 @@ list_vips(
  * any.
  */
 static json_t *
-list_natural_ports(const struct natural_address *natural, const struct forward *forward)
+list_natural_ports(const struct default_ports *defaults, const struct forward *forward)
 {
 	json_t *list = json_array();
 
-	if (natural->tls && (!forward || natural->tls == forward))
+	if (defaults->tls && (!forward || defaults->tls == forward))
+		json_array_append_new(
+		    list, json_pack("{s:i, s:i}", "haproxy_port", REDIRECT_TLS_PORT,
+			      "port", UI_TLS_PORT));
+	if (defaults->http && (!forward || defaults->http == forward))
 		json_array_append_new(list, json_pack("{s:i, s:i}", "haproxy_port",
-						NATURAL_TLS_PORT, "port", UI_TLS_PORT));
-	if (natural->http && (!forward || natural->http == forward))
-		json_array_append_new(list, json_pack("{s:i, s:i}", "haproxy_port",
-						NATURAL_HTTP_PORT, "port", 80));
+						REDIRECT_HTTP_PORT, "port", 80));
 	return list;
 }
 
 static json_t *
 list_natural_addresses(
-    const struct cluster *cluster, const struct natural_address *natural)
+    const struct cluster *cluster, const struct default_ports *defaults)
 {
 	json_t *list = json_array();
 
 	FOR_EACH_IN (vip, &cluster->vips) {
-		json_auto_t *ports = list_natural_ports(natural, NULL);
+		json_auto_t *ports = list_natural_ports(defaults, NULL);
 
 		FOR_EACH_ITEM (item, ports) {
 			member_set_string(item, "family",
@@ -101,7 +102,7 @@ list_natural_addresses(
  */
 static json_t *
 make_forward(const struct cluster *cluster, const struct forward *forward,
-    const struct natural_address *natural)
+    const struct default_ports *defaults)
 {
 	bool tls = !forward->http && !forward->bytes;
 	bool ends_tls = *cluster->certificate && !forward->bytes;
@@ -124,7 +125,7 @@ make_forward(const struct cluster *cluster, const struct forward *forward,
 	member_set_bool(item, "checks", forward == cluster->forwards.at);
 	member_set_integer(item, "checked_by", cluster->forwards.at[0].listen);
 	json_object_set_new(
-	    item, "natural_ports", list_natural_ports(natural, forward));
+	    item, "natural_ports", list_natural_ports(defaults, forward));
 	return item;
 }
 
@@ -209,18 +210,18 @@ add_vrrp(json_t *all, const struct cluster *cluster, const struct host_facts *fa
 static void
 add_forwards(json_t *all, const struct cluster *cluster, const struct host_facts *facts)
 {
-	struct natural_address natural = {NULL, NULL};
+	struct default_ports defaults = {NULL, NULL};
 	bool follows = cluster_follows(cluster);
 	json_t *forwards = json_array();
 
-	if (facts->natural_address)
-		natural = natural_address_find(cluster);
+	if (facts->default_ports)
+		defaults = default_ports_find(cluster);
 	FOR_EACH_IN (forward, &cluster->forwards)
 		json_array_append_new(
-		    forwards, make_forward(cluster, forward, &natural));
+		    forwards, make_forward(cluster, forward, &defaults));
 	json_object_set_new(all, "forwards", forwards);
 	json_object_set_new(
-	    all, "natural_addresses", list_natural_addresses(cluster, &natural));
+	    all, "natural_addresses", list_natural_addresses(cluster, &defaults));
 	json_object_set_new(all, "controllers",
 	    list_nodes(cluster, NODE_CONTROLLER, facts->self, NULL));
 	member_set_bool(all, "http_any", cluster_ports(cluster, PORT_UI).count);

@@ -72,8 +72,8 @@ find_cluster_file(struct config *config, const struct config_options *options)
 	if (!path)
 		return watch_default(config, options->root, CLUSTER_FILE);
 	watch_default(config, options->root, CLUSTER_DEFAULTS);
-	if (watch_default(config, options->root, FORMER_FILE))
-		former_read(options->root, &config->former);
+	if (watch_default(config, options->root, ROLLOUT_FILE))
+		rollout_read(options->root, &config->rollout);
 	config->before_upgrade = !watch_default(config, options->root, NODE_FILE);
 	return path;
 }
@@ -188,14 +188,14 @@ static void
 use_cluster_file(struct config *config, const char *path,
     const struct config_options *options, const struct cmon_env *env)
 {
-	bool in_force = cluster_is_applied(options->root, path);
-	AUTO(problems) problems = {.in_force = in_force};
+	bool applied = cluster_is_applied(options->root, path);
+	AUTO(problems) problems = {.in_force = applied};
 	const struct node *self;
 	const char *reason;
 
 	if (options->node)
 		snprintf(config->name, sizeof(config->name), "%s", options->node);
-	if ((in_force && !options->file
+	if ((applied && !options->file
 		    ? cluster_read_applied(options->root, &config->cluster, &problems)
 		    : cluster_read(path, &config->cluster, &problems)) < 0) {
 		FOR_EACH_ITEM (finding, problems.findings)

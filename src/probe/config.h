@@ -11,7 +11,7 @@
 
 #include "base/network.h"
 #include "cluster/cluster.h"
-#include "cluster/former.h"
+#include "cluster/rollout.h"
 #include "cluster/trusted_users.h"
 #include "probe/cmon_env.h"
 #include "probe/verdict.h"
@@ -57,7 +57,7 @@ struct config {
 
 	/* As in its file; without one it has no nodes, and defaults for the check. */
 	struct cluster cluster;
-	struct former former;
+	struct rollout rollout;
 
 	char name[256];         /* the node's, or the host's */
 	struct address address; /* the node's; AF_UNSPEC: not known */

@@ -32,7 +32,7 @@ ask_peer(struct follow *follow, size_t number)
 	/* Its check knows this node by the address in the cluster file. */
 	struct endpoint check = {.address = controller->address,
 	    .port =
-		former_asked_port(&follow->config->former, &follow->config->cluster),
+		rollout_asked_port(&follow->config->rollout, &follow->config->cluster),
 	    .source = controller->source};
 	struct transfer *request = &follow->peers[number].request;
 

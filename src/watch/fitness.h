@@ -1,6 +1,6 @@
 /*
  * Whether this node may hold the virtual IP, and if not, why: what the file that
- * keepalived tracks must say (base/vrrp_directory.h). Pure, so that tests/model can
+ * keepalived tracks must say (vrrp/vrrp_directory.h). Pure, so that tests/model can
  * search it; times are milliseconds that are left.
  *
  * After its link was down another node must be reached first: a switch may not forward

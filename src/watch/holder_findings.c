@@ -19,7 +19,7 @@ shares_with_node(const struct holders *holders, const struct holder *holder)
 
 /* "10.0.0.101 (02:00:0a:00:00:65) has the virtual IP 10.0.0.200"; allocated. */
 static char *
-describe(const struct lookout *lookout, const struct holder *holder)
+describe(const struct vip_monitor *monitor, const struct holder *holder)
 {
 	char address[ADDRESS_TEXT_MAX] = "a machine", vip[ADDRESS_TEXT_MAX];
 	const unsigned char *mac = holder->mac;
@@ -27,16 +27,16 @@ describe(const struct lookout *lookout, const struct holder *holder)
 	if (holder->address.family != AF_UNSPEC)
 		address_format(&holder->address, address);
 	address_format(
-	    &lookout->instance.vips.at[ffs((int)holder_vips(holder)) - 1], vip);
+	    &monitor->instance.vips.at[ffs((int)holder_vips(holder)) - 1], vip);
 	return format_string("%s (%02x:%02x:%02x:%02x:%02x:%02x) has the virtual IP %s",
 	    address, mac[0], mac[1], mac[2], mac[3], mac[4], mac[5], vip);
 }
 
 void
-holder_findings_add(json_t *findings, const struct lookout *lookout,
+holder_findings_add(json_t *findings, const struct vip_monitor *monitor,
     const struct settings *settings, bool is_here)
 {
-	const struct holders *holders = &lookout->holders;
+	const struct holders *holders = &monitor->holders;
 
 	FOR_EACH_IN (holder, holders) {
 		bool is_second = is_here || shares_with_node(holders, holder);
@@ -44,7 +44,7 @@ holder_findings_add(json_t *findings, const struct lookout *lookout,
 
 		if (!holder_vips(holder) || (!is_second && holders->hearing))
 			continue;
-		has = describe(lookout, holder);
+		has = describe(monitor, holder);
 		if (!holder->is_node)
 			finding_add(findings, "foreign-holder", NULL,
 			    "%s, and is no node", has);

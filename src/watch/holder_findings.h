@@ -6,10 +6,10 @@
 
 #include <jansson.h>
 
-#include "watch/lookout.h"
+#include "watch/vip_monitor.h"
 
 /* Appends one for each machine that is out of place. `is_here`: this node has them. */
-void holder_findings_add(json_t *findings, const struct lookout *lookout,
+void holder_findings_add(json_t *findings, const struct vip_monitor *monitor,
     const struct settings *settings, bool is_here);
 
 #endif

@@ -8,8 +8,8 @@
  * does only while it runs and its HAProxy works. And it is a node: a peer, or a machine
  * that asks for an address which it has itself, as none but a watcher does.
  *
- * Pure: lookout.h tells it what happens on the link, and so does tests/model. Times are
- * milliseconds that are left.
+ * Pure: vip_monitor.h tells it what happens on the link, and so does tests/model. Times
+ * are milliseconds that are left.
  */
 #ifndef CMONHA_WATCH_HOLDERS_H
 #define CMONHA_WATCH_HOLDERS_H

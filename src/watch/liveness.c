@@ -2,8 +2,8 @@
 
 #include <errno.h>
 
-#include "base/haproxy_socket.h"
-#include "base/haproxy_stat.h"
+#include "haproxy/haproxy_socket.h"
+#include "haproxy/haproxy_stat.h"
 
 #define REPORT "show info;show stat -1 4 -1"
 /* A wait that ends so much later than it should was not HAProxy's fault. */

@@ -19,10 +19,10 @@
 #include "base/member.h"
 #include "base/process.h"
 #include "base/service_notify.h"
-#include "base/vrrp_directory.h"
 #include "host/drain.h"
 #include "host/watch_report.h"
-#include "plan/in_force.h"
+#include "plan/applied.h"
+#include "vrrp/vrrp_directory.h"
 #include "watch/haproxy_clock.h"
 #include "watch/keepalived_care.h"
 #include "watch/report.h"
@@ -35,8 +35,8 @@
 #define HAPROXY_PROGRAM    "/usr/sbin/haproxy"
 #define KEEPALIVED_PROGRAM "/usr/sbin/keepalived"
 
-static struct watched now = {.transitions.fd = -1, .lookout = LOOKOUT_CLOSED};
-static struct in_force *in_force;
+static struct watched now = {.transitions.fd = -1, .monitor = VIP_MONITOR_CLOSED};
+static struct applied *applied;
 static struct fitness_facts facts;
 static struct keepalived_care care;
 static struct haproxy_clock haproxy_clock;
@@ -66,9 +66,9 @@ is_active(void)
 }
 
 static void
-open_lookout(void)
+open_monitor(void)
 {
-	if (lookout_open(&now.lookout, &now.settings) == 0 || errno == ENODEV)
+	if (vip_monitor_open(&now.monitor, &now.settings) == 0 || errno == ENODEV)
 		return;
 	log_warn("%s: cannot see who else has the virtual IP", now.settings.interface);
 }
@@ -85,9 +85,9 @@ follow_instance(void)
 		return false;
 	known = stamp;
 	vrrp_read_instance("", &next);
-	facts.is_moving = vrrp_instance_moves(&now.lookout.instance, &next);
-	now.lookout.instance = next;
-	open_lookout();
+	facts.is_moving = vrrp_instance_moves(&now.monitor.instance, &next);
+	now.monitor.instance = next;
+	open_monitor();
 	return true;
 }
 
@@ -96,9 +96,9 @@ look_at_network(void)
 {
 	const struct settings *settings = &now.settings;
 
-	own_network_look(&now.network, settings, &now.lookout.instance.vips);
-	if (now.network.number != now.lookout.interface)
-		open_lookout();
+	own_network_look(&now.network, settings, &now.monitor.instance.vips);
+	if (now.network.number != now.monitor.interface)
+		open_monitor();
 	facts.has_address = now.network.has_address;
 	facts.has_link = now.network.is_running && !now.network.was_down;
 	now.network.was_down = false;
@@ -119,7 +119,7 @@ pass_time(void)
 
 	last = time;
 	fitness_pass(&now.fitness, passed);
-	holders_pass(&now.lookout.holders, passed);
+	holders_pass(&now.monitor.holders, passed);
 }
 
 /* `haproxy` must be of this moment: it may have exited since an earlier answer. */
@@ -132,7 +132,7 @@ judge(enum liveness haproxy)
 	facts.haproxy = haproxy;
 	facts.is_refused = now.settings.peers.count && now.servers == SERVERS_REFUSE;
 	facts.is_drained = drain_is_on("");
-	facts.gives_way = now.lookout.holders.gives_way;
+	facts.gives_way = now.monitor.holders.gives_way;
 	facts.is_moving = facts.is_moving && now.transitions.state == VRRP_MASTER;
 	facts.is_declared_fit = vrrp_is_fit("");
 	is_fit = fitness_judge(&now.fitness, &facts);
@@ -181,7 +181,7 @@ static void
 follow_leader(void)
 {
 	static int led = -1;
-	bool leads = in_force->self && streq(now.leadership.name, in_force->self->name);
+	bool leads = applied->self && streq(now.leadership.name, applied->self->name);
 
 	if (leads == led || (leads && now.leadership.unconfirmed))
 		return;
@@ -209,7 +209,7 @@ care_for_files(void)
 
 	if (network_local_addresses(&addresses) < 0 ||
 	    !own_network_has_moved(
-		&addresses, &now.settings, &now.lookout.instance.first)) {
+		&addresses, &now.settings, &now.monitor.instance.first)) {
 		seconds = 0;
 	} else if (++seconds == MOVED_SECONDS) {
 		log_info(
@@ -225,11 +225,11 @@ follow_cluster_file(void)
 	static uint64_t known;
 	uint64_t stamp = file_stamp(STATE_DIRECTORY);
 
-	if (in_force && stamp == known)
+	if (applied && stamp == known)
 		return;
 	known = stamp;
-	free(in_force);
-	in_force = in_force_read("");
+	free(applied);
+	applied = applied_read("");
 }
 
 static void
@@ -251,8 +251,7 @@ begin_second(void)
 	}
 	service_notify("WATCHDOG=1");
 	follow_cluster_file();
-	now.is_controller_only =
-	    in_force->self && !(in_force->self->roles & NODE_PROXY);
+	now.is_controller_only = applied->self && !(applied->self->roles & NODE_PROXY);
 	transitions_open(&now.transitions, "");
 	now.started = vrrp_interface("");
 	program_look(&now.haproxy, HAPROXY_PROGRAM);
@@ -268,8 +267,8 @@ end_second(void)
 		care_for_files();
 		watched_count_conflict(&now);
 	}
-	leadership_ask(&now.leadership, &in_force->cluster, in_force->self,
-	    former_asked_port(&in_force->former, &in_force->cluster));
+	leadership_ask(&now.leadership, &applied->cluster, applied->self,
+	    rollout_asked_port(&applied->rollout, &applied->cluster));
 	next_second = clock_now() + SECOND_MS;
 }
 
@@ -277,14 +276,14 @@ end_second(void)
 static void
 wait_for_events(void)
 {
-	const struct holders *holders = &now.lookout.holders;
+	const struct holders *holders = &now.monitor.holders;
 	struct pollfd events[] = {
 	    {.fd = now.leadership.events, .events = POLLIN},
 	    {.fd = now.network.fd, .events = POLLIN},
 	    {.fd = now.transitions.fd, .events = POLLIN},
-	    {.fd = now.lookout.adverts, .events = POLLIN},
-	    {.fd = now.lookout.link.fds[0], .events = POLLIN},
-	    {.fd = now.lookout.link.fds[1], .events = POLLIN},
+	    {.fd = now.monitor.adverts, .events = POLLIN},
+	    {.fd = now.monitor.link.fds[0], .events = POLLIN},
+	    {.fd = now.monitor.link.fds[1], .events = POLLIN},
 	};
 	size_t count = now.is_controller_only ? 1 : COUNT_OF(events);
 	int wait = clock_left(next_second);
@@ -301,7 +300,7 @@ wait_for_events(void)
 static bool
 handle_events(bool is_second)
 {
-	struct holders *holders = &now.lookout.holders;
+	struct holders *holders = &now.monitor.holders;
 	bool has_news = is_second;
 
 	pass_time();
@@ -316,7 +315,7 @@ handle_events(bool is_second)
 	has_news |= own_network_changed(&now.network);
 	if (has_news)
 		look_at_network();
-	lookout_run(&now.lookout, &now.settings, is_active());
+	vip_monitor_run(&now.monitor, &now.settings, is_active());
 	has_news |= holders_judge(holders, is_active(), now.servers == SERVERS_UP);
 	/* What keeps this node back must not wait for HAProxy's answer. */
 	if (has_news || now.fitness.reason)
@@ -345,7 +344,7 @@ static void
 run_turn(void)
 {
 	bool is_second = clock_left(next_second) == 0;
-	bool has_news = leadership_read(&now.leadership, &in_force->cluster);
+	bool has_news = leadership_read(&now.leadership, &applied->cluster);
 
 	if (is_second)
 		begin_second();

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 
 #include "base/network.h"
-#include "base/vrrp_instance.h"
+#include "vrrp/vrrp_instance.h"
 #include "watch/settings.h"
 
 struct own_network {

@@ -5,11 +5,11 @@
 #include <unistd.h>
 
 #include "base/file.h"
-#include "base/haproxy_socket.h"
-#include "base/haproxy_stat.h"
 #include "base/member.h"
 #include "base/process.h"
 #include "cluster/finding.h"
+#include "haproxy/haproxy_socket.h"
+#include "haproxy/haproxy_stat.h"
 #include "host/watch_report.h"
 #include "watch/holder_findings.h"
 
@@ -48,8 +48,8 @@ watched_count_conflict(struct watched *now)
 	json_auto_t *findings = json_array();
 
 	holder_findings_add(
-	    findings, &now->lookout, &now->settings, now->network.has_vip);
-	now->conflict = json_array_size(findings) && !clock_left(now->lookout.handover)
+	    findings, &now->monitor, &now->settings, now->network.has_vip);
+	now->conflict = json_array_size(findings) && !clock_left(now->monitor.handover)
 			    ? now->conflict + 1
 			    : 0;
 }
@@ -80,7 +80,7 @@ list_problems(const struct watched *now)
 		    interface);
 	if (now->conflict >= CONFLICT_SECONDS)
 		holder_findings_add(
-		    found, &now->lookout, &now->settings, now->network.has_vip);
+		    found, &now->monitor, &now->settings, now->network.has_vip);
 	if (now->transitions.state != VRRP_FAULT || json_array_size(found) ||
 	    clock_left(now->drained_until) > 0)
 		return found;

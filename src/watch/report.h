@@ -7,10 +7,10 @@
 
 #include "watch/fitness.h"
 #include "watch/leadership.h"
-#include "watch/lookout.h"
 #include "watch/own_network.h"
 #include "watch/programs.h"
 #include "watch/transitions.h"
+#include "watch/vip_monitor.h"
 
 /* What the watcher knows of this node now. */
 struct watched {
@@ -20,7 +20,7 @@ struct watched {
 	struct text report;      /* its last one */
 	enum servers servers;    /* by that */
 	struct fitness fitness;
-	struct lookout lookout;
+	struct vip_monitor monitor;
 	int conflict; /* seconds in a row with a holder that is out of place */
 	clock_ms_t drained_until; /* keepalived's FAULT is no problem before */
 	struct leadership leadership;

@@ -4,8 +4,8 @@
 
 #include "base/file.h"
 #include "base/value.h"
-#include "base/vrrp_instance.h"
 #include "cluster/ini.h"
+#include "vrrp/vrrp_instance.h"
 
 #define SETTINGS_MAX (16 * 1024)
 

@@ -7,8 +7,8 @@
 #include <net/if.h>
 #include <stdbool.h>
 
-#include "base/vrrp_instance.h"
 #include "cluster/cluster.h"
+#include "vrrp/vrrp_instance.h"
 
 #define SETTINGS_FILE "/etc/cmonha-ui/watch.conf"
 

@@ -8,8 +8,8 @@
 
 #include "base/file.h"
 #include "base/text.h"
-#include "base/vrrp_directory.h"
 #include "host/watch_report.h"
+#include "vrrp/vrrp_directory.h"
 
 static const char *const names[VRRP_STATES] = {WATCH_REPORT_STATES};
 

@@ -76,7 +76,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct text content = fuzz_text(data, size);
 	struct problems problems = {.file = "fuzz"}, again = {.file = "fuzz"};
-	struct problems in_force = {.file = "fuzz", .in_force = true};
+	struct problems applied = {.file = "fuzz", .in_force = true};
 	struct cluster cluster;
 	size_t lines = 0;
 	int result = cluster_parse(&content, &cluster, &problems);
@@ -88,9 +88,9 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (result == 0)
 		check(&cluster);
 	assert(
-	    cluster_parse(&content, &cluster, &in_force) == (in_force.errors ? -1 : 0));
-	assert(in_force.errors <= 1 && in_force.errors <= problems.errors);
-	if (!in_force.errors)
+	    cluster_parse(&content, &cluster, &applied) == (applied.errors ? -1 : 0));
+	assert(applied.errors <= 1 && applied.errors <= problems.errors);
+	if (!applied.errors)
 		check(&cluster);
 	/* A comment at the end changes nothing. */
 	text_addf(&content, "\n# [node x]\n");
@@ -99,6 +99,6 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	text_free(&content);
 	problems_free(&problems);
 	problems_free(&again);
-	problems_free(&in_force);
+	problems_free(&applied);
 	return 0;
 }

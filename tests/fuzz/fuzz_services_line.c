@@ -1,8 +1,8 @@
 /*
  * Our line in /etc/services: after it is added and removed the file is the same.
  */
-#include "apply/services_line.h"
 #include "fuzz.h"
+#include "programs/services_line.h"
 
 #define ENTRY "cmonhachk 9201/tcp"
 #define OTHER "cmonhachk 9999/tcp"

@@ -1,8 +1,8 @@
 /*
  * /etc/xinetd.conf, which is not ours: any text is read, and a comment changes nothing.
  */
-#include "apply/xinetd_conf.h"
 #include "fuzz.h"
+#include "programs/xinetd_conf.h"
 
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -171,7 +171,7 @@ stop_keepalived(struct world *world, int node)
 	world->hosts[node].faults &= ~BIT(KEEPALIVED_HANGS);
 }
 
-/* The watcher: what its main.c and lookout.c find out, and do with the results. */
+/* The watcher: what its main.c and vip_monitor.c find out, and do with the results. */
 
 static bool
 is_reached(const struct world *world, int a, int b)

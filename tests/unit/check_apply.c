@@ -1,6 +1,6 @@
-#include "apply/apply.h"
+#include "apply/transaction.h"
 
-#include "apply/xinetd.h"
+#include "programs/xinetd.h"
 
 #include <poll.h>
 #include <sched.h>

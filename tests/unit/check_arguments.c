@@ -2,8 +2,8 @@
 #include <string.h>
 #include <sysexits.h>
 
+#include "cli/command.h"
 #include "scratch.h"
-#include "ui/command.h"
 #include "unit.h"
 
 static struct arguments arguments;

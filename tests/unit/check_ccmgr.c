@@ -1,4 +1,4 @@
-#include "apply/ccmgr.h"
+#include "programs/ccmgr.h"
 
 #include "probe/web_ui.h"
 #include "rooted.h"

@@ -1,4 +1,4 @@
-#include "apply/ccmgr_conf.h"
+#include "programs/ccmgr_conf.h"
 
 #include <string.h>
 

@@ -5,9 +5,9 @@
 #include <openssl/pem.h>
 #include <openssl/x509.h>
 
-#include "apply/certificate_file.h"
 #include "listening.h"
 #include "parsed.h"
+#include "preflight/certificate_file.h"
 #include "rooted.h"
 #include "tls_server.h"
 

@@ -11,11 +11,11 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "cli/cluster_status.h"
 #include "fake_cmon.h"
 #include "overview/view.h"
 #include "own_network.h"
 #include "reported.h"
-#include "ui/cluster_status.h"
 #include "unit.h"
 
 #define NODES  16

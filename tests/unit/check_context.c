@@ -1,8 +1,8 @@
 #include <sysexits.h>
 
+#include "apply/context.h"
 #include "planned.h"
 #include "scratch.h"
-#include "ui/context.h"
 #include "unit.h"
 
 static struct arguments arguments;

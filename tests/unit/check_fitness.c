@@ -8,9 +8,9 @@
 #include <unistd.h>
 
 #include "base/network.h"
-#include "base/vrrp_directory.h"
 #include "scratch.h"
 #include "unit.h"
+#include "vrrp/vrrp_directory.h"
 
 static struct fitness fitness;
 static struct fitness_facts facts;

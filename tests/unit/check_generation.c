@@ -2,7 +2,7 @@
 
 #include "applied.h"
 #include "apply/recovery.h"
-#include "apply/downgrade.h"
+#include "hooks/downgrade.h"
 #include "killed.h"
 #include "unit.h"
 

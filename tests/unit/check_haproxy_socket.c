@@ -1,4 +1,4 @@
-#include "base/haproxy_socket.h"
+#include "haproxy/haproxy_socket.h"
 
 #include <errno.h>
 #include <sys/socket.h>

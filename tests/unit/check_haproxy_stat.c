@@ -1,4 +1,4 @@
-#include "base/haproxy_stat.h"
+#include "haproxy/haproxy_stat.h"
 
 #include <stdlib.h>
 

@@ -10,16 +10,17 @@
 #include "unit.h"
 #include "watch/holder_findings.h"
 
-static struct lookout lookout;
-static struct holders *const holders = &lookout.holders;
+static struct vip_monitor monitor;
+static struct holders *const holders = &monitor.holders;
 static struct settings settings;
 static const unsigned char low[MAC_LENGTH] = {2, 1}, high[MAC_LENGTH] = {2, 3};
 
 static void
 begin(void)
 {
-	lookout = (struct lookout){.holders.own_mac = {2, 2}, .instance.vips.count = 1};
-	address_parse("10.0.0.200", lookout.instance.vips.at);
+	monitor =
+	    (struct vip_monitor){.holders.own_mac = {2, 2}, .instance.vips.count = 1};
+	address_parse("10.0.0.200", monitor.instance.vips.at);
 	address_parse("10.0.0.101", settings.peers.at);
 	settings.peers.count = 1;
 	holders_begin(holders, 70);
@@ -89,7 +90,7 @@ expect(bool is_here, const char *kind, const char *text)
 {
 	json_t *findings = json_array();
 
-	holder_findings_add(findings, &lookout, &settings, is_here);
+	holder_findings_add(findings, &monitor, &settings, is_here);
 	ck_assert_uint_eq(json_array_size(findings), kind != NULL);
 	if (kind) {
 		ck_assert(member_is(json_array_get(findings, 0), "kind", kind));

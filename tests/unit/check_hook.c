@@ -1,4 +1,4 @@
-#include "apply/hook.h"
+#include "hooks/unit_hooks.h"
 
 #include <ifaddrs.h>
 #include <net/if.h>

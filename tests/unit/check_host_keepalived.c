@@ -1,4 +1,4 @@
-#include "apply/host_keepalived.h"
+#include "preflight/host_keepalived.h"
 
 #include "parsed.h"
 #include "rooted.h"

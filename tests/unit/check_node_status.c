@@ -1,10 +1,10 @@
-#include "apply/node_status.h"
+#include "cli/node_status.h"
 
 #include <arpa/inet.h>
 #include <sys/prctl.h>
 #include <time.h>
 
-#include "apply/apply.h"
+#include "apply/transaction.h"
 #include "serving.h"
 #include "skip.h"
 #include "unit.h"

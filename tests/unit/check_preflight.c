@@ -1,6 +1,6 @@
-#include "apply/preflight.h"
+#include "preflight/preflight.h"
 
-#include "apply/xinetd_conf.h"
+#include "programs/xinetd_conf.h"
 
 #include <arpa/inet.h>
 #include <net/if.h>

@@ -1,4 +1,4 @@
-#include "apply/service.h"
+#include "system/service.h"
 
 #include "rooted.h"
 #include "scratch.h"

@@ -1,7 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "apply/services_line.h"
+#include "programs/services_line.h"
 #include "unit.h"
 
 #define ENTRY    "cmonhachk 9201/tcp"

@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
-#include "base/vrrp_directory.h"
 #include "scratch.h"
 #include "unit.h"
+#include "vrrp/vrrp_directory.h"
 
 static struct transitions transitions;
 

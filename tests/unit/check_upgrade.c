@@ -1,7 +1,7 @@
 #include "apply/upgrade.h"
 
-#include "apply/apply.h"
-#include "plan/in_force.h"
+#include "apply/transaction.h"
+#include "plan/applied.h"
 #include "serving.h"
 #include "skip.h"
 #include "unit.h"
@@ -322,7 +322,7 @@ START_TEST(finds_node)
 	char *name;
 
 	scratch_put(path, nodes[_i].content, 0644);
-	name = in_force_node(rooted_machine.root);
+	name = applied_node(rooted_machine.root);
 	if (nodes[_i].name)
 		ck_assert_str_eq(name, nodes[_i].name);
 	else

@@ -5,7 +5,7 @@
 
 static struct local_addresses addresses; /* none */
 static json_t *variables;
-static bool counts_adverts = true, natural_address;
+static bool counts_adverts = true, default_ports;
 
 static void
 end(void)
@@ -21,7 +21,7 @@ make(const char *content, const char *node)
 	char page[] = "/page";
 	struct host_facts facts = {.addresses = &addresses,
 	    .interface = "eth1",
-	    .natural_address = natural_address,
+	    .default_ports = natural_address,
 	    .counts_adverts = counts_adverts,
 	    .passwords = {"secret", "it's known"},
 	    .admin_credentials = "password $6$a$b",
@@ -213,9 +213,9 @@ START_TEST(natural_addresses)
 	const json_t *list, *item;
 	size_t i;
 
-	natural_address = true;
+	default_ports = true;
 	make(content, "cc1");
-	natural_address = false;
+	default_ports = false;
 	json_array_foreach (json_object_get(variables, "natural_addresses"), i, item) {
 		ck_assert_str_eq(
 		    json_string_value(json_object_get(item, "vip")), "10.0.0.200");

@@ -1,8 +1,8 @@
-#include "base/vrrp_instance.h"
+#include "vrrp/vrrp_instance.h"
 
-#include "base/vrrp_directory.h"
 #include "scratch.h"
 #include "unit.h"
+#include "vrrp/vrrp_directory.h"
 
 #define INSTANCE(name, keys, vip)                                                      \
 	"vrrp_instance " name " {\n" keys "virtual_ipaddress {\n" vip "\n}\n}\n"

@@ -1,4 +1,4 @@
-#include "apply/xinetd.h"
+#include "programs/xinetd.h"
 
 #include "parsed.h"
 #include "rooted.h"

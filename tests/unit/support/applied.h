@@ -8,8 +8,8 @@
 #ifndef CMONHA_UNIT_APPLIED_H
 #define CMONHA_UNIT_APPLIED_H
 
-#include "apply/apply.h"
 #include "apply/generation.h"
+#include "apply/transaction.h"
 #include "planned.h"
 #include "scratch.h"
 #include "unit.h"

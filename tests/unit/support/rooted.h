@@ -7,8 +7,8 @@
 #ifndef CMONHA_UNIT_ROOTED_H
 #define CMONHA_UNIT_ROOTED_H
 
-#include "apply/machine.h"
 #include "scratch.h"
+#include "system/machine.h"
 #include "unit.h"
 
 extern struct machine rooted_machine;

@@ -1,0 +1,80 @@
+/*
+ * What most commands begin with: the cluster file parsed, this node found, its plan
+ * made. Every step returns 0, or the exit status after messages.
+ */
+#ifndef CMONHA_APPLY_CONTEXT_H
+#define CMONHA_APPLY_CONTEXT_H
+
+#include "apply/facts.h"
+#include "base/network.h"
+#include "cli/arguments.h"
+#include "plan/plan.h"
+#include "system/machine.h"
+
+struct context {
+	const struct arguments *arguments; /* not owned */
+	struct machine machine;
+	int lock;                /* of the machine; -1: not held */
+	char *file;              /* the cluster file's path */
+	char *defaults_file;     /* beside it, if it is a generation's; else NULL */
+	struct problems *report; /* gets its warnings; NULL: they are printed */
+	bool follows;            /* see context_follow() */
+	bool prints;          /* the files are only printed, masked: each is complete */
+	struct text source;   /* its text */
+	struct text defaults; /* of keys that it lacks, see CLUSTER_DEFAULTS */
+	struct cluster cluster;
+	struct local_addresses addresses;
+	const struct node *self;
+	struct host_facts facts;
+	struct plan plan;
+};
+
+/* `arguments` must outlive the context; never NULL. */
+struct context *context_create(const struct arguments *arguments);
+/*
+ * For commands that only look at the nodes: errors of a file that is in force are
+ * warnings, see cluster_parse().
+ */
+struct context *context_follow(const struct arguments *arguments);
+/* The cluster file is the one in that directory, and counts as applied. */
+void context_use_generation(struct context *context, const char *directory);
+void context_free(struct context *context);
+
+/* A pointer to one that is freed, and so unlocked, with its block. */
+#define AUTO_CONTEXT __attribute__((cleanup(context_release))) struct context
+void context_release(struct context **context);
+
+/* EX_NOPERM unless this is root, or the machine is an image below --root. */
+int context_require_root(const struct context *context, const char *command);
+
+/* As machine_require_lock(), until the context is freed. */
+int context_lock(struct context *context);
+/* The same; and what an interrupted run has left is undone. */
+int context_recover(struct context *context);
+
+/* Parses the cluster file and lists the machine's addresses. */
+int context_read(struct context *context);
+/* After that: whether this host has the address of any node. */
+bool context_has_node_address(const struct context *context);
+/* context_read(), and finds which node this is. */
+int context_find_self(struct context *context);
+/*
+ * Gathers the facts for `self` and makes its plan; may be called again. Only for one
+ * that is applied are passwords made, and other nodes asked.
+ */
+int context_plan(struct context *context, const struct node *self, bool applies);
+/*
+ * The same for a report: if only the file of passwords is wrong, that is added to
+ * `problems`, and the plan is made with what haproxy.cfg has of them.
+ */
+int context_plan_report(
+    struct context *context, const struct node *self, struct problems *problems);
+/* Whether the plan fits this host. */
+int context_preflight(const struct context *context);
+
+/* Makes the plan of this node and applies it, with the lock held. */
+int context_apply(struct context *context, bool preflight);
+/* Says so if the administrator's file is not the one that was read. */
+void context_report_edit(const struct context *context);
+
+#endif

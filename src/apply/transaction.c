@@ -1,0 +1,322 @@
+#include "apply/transaction.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "apply/activation.h"
+#include "apply/generation.h"
+#include "apply/history.h"
+#include "apply/readiness.h"
+#include "apply/recovery.h"
+#include "base/process.h"
+#include "host/drain.h"
+#include "programs/ccmgr.h"
+#include "programs/leader_key.h"
+#include "programs/services_line.h"
+#include "programs/xinetd.h"
+#include "system/managed_file.h"
+#include "system/service.h"
+
+#define VALIDATOR_MS        15000
+#define VALIDATOR_ARGUMENTS 8
+
+/* Runs the program that will read the file on its new content, and on `second`. */
+static int
+validate(const struct plan_file *file, const char *staged, const char *second)
+{
+	/*
+	 * keepalived 2.2.7 kills its own test by SIGTERM when a script has a user other
+	 * than root: it mistakes its parent for a dead main process. Blocked, that has
+	 * no effect, and needs no privilege, as a process namespace would.
+	 */
+	struct process_options how = {.milliseconds = VALIDATOR_MS,
+	    .capture_stderr = true,
+	    .block_sigterm = true};
+	AUTO(process_result) result = {0};
+	const char *argv[VALIDATOR_ARGUMENTS + 3] = {NULL};
+	size_t i;
+	AUTO_FREE char *name = NULL;
+	char words[64];
+
+	for (i = 0; file->validator[i] && i < VALIDATOR_ARGUMENTS; i++) {
+		const char *place = strstr(file->validator[i], "{}");
+
+		argv[i] = file->validator[i];
+		if (place) {
+			name = format_string(
+			    "%.*s%s", (int)(place - argv[i]), argv[i], staged);
+			argv[i] = name;
+		}
+	}
+	argv[i] = second ? "-f" : NULL;
+	argv[i + 1] = second;
+	result = process_run(argv, how);
+	if (result.end == PROCESS_NOT_STARTED && result.status == ENOENT)
+		return log_warnx(
+		    "%s is not installed, so %s cannot be tested", argv[0], file->name);
+	if (!process_succeeded(&result))
+		return log_warnx("%s rejects the new %s (%s); nothing was changed\n%s",
+		    argv[0], file->name, process_describe_end(&result, words),
+		    text_string(&result.output));
+	return 0;
+}
+
+/* Tests what is new in the generation. */
+static int
+validate_all(const struct machine *machine, int number, const struct plan *installed,
+    const struct plan *plan)
+{
+	const char *directory = GENERATION_DIRECTORY(machine, number);
+	/* HAProxy tests leader.cfg together with the key that it names. */
+	int result = plan->follows ? leader_key_ensure(machine) : 0;
+
+	FOR_EACH_FILE (file, plan) {
+		bool has_users = streq(file->target, HAPROXY_CFG) &&
+				 plan_find(plan, "users.cfg")->wanted;
+
+		if (file->wanted && file->validator &&
+		    (has_users ||
+			managed_file_differs(plan_find(installed, file->name), file)))
+			result |= validate(file, PATH("%s/%s", directory, file->name),
+			    has_users ? BELOW(directory, "/users.cfg") : NULL);
+	}
+	return result;
+}
+
+static int
+prepare(const struct machine *machine, int number, const struct plan *installed,
+    const struct plan *plan)
+{
+	if (generation_write(machine, number, plan) < 0 ||
+	    history_note(machine, number, installed, plan) < 0)
+		return -1;
+	return machine->validate ? validate_all(machine, number, installed, plan) : 0;
+}
+
+/* /etc/services as it is, and with `entry` as for services_line_put(). */
+static int
+plan_services_line(const struct machine *machine, const char *entry,
+    struct plan_file *before, struct plan_file *after)
+{
+	int result = managed_file_read(machine, SERVICES_FILE, before);
+
+	*after = *before;
+	after->content = (struct text){0};
+	services_line_put(&before->content, entry, &after->content);
+	return result;
+}
+
+/* Nothing depends on the line, so it is no reason to fail. */
+static void
+update_services_line(const struct machine *machine, const char *entry)
+{
+	AUTO(plan_file) before = {0}, after = {0};
+
+	if (plan_services_line(machine, entry, &before, &after) < 0 ||
+	    managed_file_write(machine, SERVICES_FILE, &after) < 0)
+		log_warnx(
+		    "%s%s is not changed: nothing depends on the line \"%s\", and "
+		    "with \"services_line = no\" in section [check] none is added",
+		    machine->root, SERVICES_FILE, *entry ? entry : "cmonhachk");
+}
+
+/* For the next boot. An upgrade enables only a socket that takes over from xinetd. */
+static void
+enable_services(const struct machine *machine, const struct plan *installed,
+    const struct plan *plan)
+{
+	bool failed = plan->services[SERVICE_XINETD] && !xinetd_is_enabled(machine);
+
+	for (enum service i = 0; i < SERVICES; i++)
+		if (plan->services[i] &&
+		    (!machine->keep_enabled ||
+			(i == SERVICE_CHECK_SOCKET && !installed->services[i])))
+			failed |= service_enable(machine, i) < 0;
+	if (failed)
+		log_warnx(
+		    "the services are not enabled: they will not start at the next boot");
+}
+
+/* From generation `from` to `to`, which is the same if no file changes. */
+static int
+switch_and_serve(const struct machine *machine, int from, int to,
+    const struct plan *installed, const struct plan *plan)
+{
+	struct activation activation = {.machine = machine,
+	    .plan = plan,
+	    .check_port = recovery_check_port(machine)};
+
+	activation_compare(&activation, installed);
+	for (enum service i = 0; i < SERVICES; i++)
+		if (!machine->services && !plan->services[i])
+			service_disable(machine, i); /* while its unit file exists */
+		else if (machine->services && plan->services[i] &&
+			 activation.changed[i])
+			activation.before[i] =
+			    readiness_process(machine, plan, i, activation.check_port);
+	/* Before the port that it uses is closed. */
+	if (!plan->follows)
+		ccmgr_restore(machine);
+	if (to != from && (generation_begin(machine, from, installed) < 0 ||
+			      generation_use(machine, to, plan) < 0))
+		return -1;
+	if (machine->services && activation_run(&activation) < 0)
+		return -1;
+	return generation_finish(machine, to);
+}
+
+static enum apply_result
+roll_back(const struct machine *machine, int number)
+{
+	enum recovery recovery = recovery_run(machine);
+
+	if (recovery == RECOVERY_NONE && generation_finish(machine, number) == 0)
+		log_warnx("no file was changed");
+	else if (recovery == RECOVERY_DONE)
+		log_warnx("rolled back to the previous configuration");
+	else
+		return APPLY_INCOMPLETE;
+	return APPLY_FAILED;
+}
+
+/* What follows a change that is final; none of it can fail. */
+static void
+complete(const struct machine *machine, const struct plan *installed,
+    const struct plan *plan)
+{
+	for (size_t i = 0; i < plan->file_count; i++) {
+		const struct plan_file *file = &installed->files[i];
+		AUTO_FREE char *saved = managed_file_saved_path(file->target);
+
+		if (plan_is_foreign(file) &&
+		    managed_file_differs(file, &plan->files[i]))
+			log_info(
+			    "%s was not created by cmonha-ui: saved as %s, \"cmonha-ui "
+			    "remove\" restores it",
+			    file->target, saved);
+	}
+	update_services_line(machine, plan->services_line);
+	if (plan->follows)
+		ccmgr_follow(machine, plan->cluster, !machine->keep_enabled);
+	if (!machine->services)
+		enable_services(machine, installed, plan);
+}
+
+enum apply_result
+apply_plan(const struct machine *machine, const struct plan *plan)
+{
+	AUTO(plan) installed = {0};
+	struct plan next = *plan;
+	int from = generation_number(machine, CURRENT_LINK, 0), to = from;
+	enum apply_result result = APPLY_DONE;
+	sigset_t signals;
+
+	if (from < 0 || generation_finish(machine, from) < 0 ||
+	    generation_read(machine, GENERATION_INSTALLED, &installed) < 0)
+		return APPLY_FAILED;
+	for (size_t i = 0; i < next.file_count; i++) {
+		next.files[i].owner = installed.files[i].owner;
+		next.files[i].group = installed.files[i].group;
+		if (managed_file_differs(&installed.files[i], &next.files[i]))
+			to = from + 1;
+	}
+	recovery_hold_signals(&signals);
+	if ((to != from && prepare(machine, to, &installed, &next) < 0) ||
+	    switch_and_serve(machine, from, to, &installed, &next) < 0) {
+		result = roll_back(machine, from);
+	} else {
+		history_report_edits(machine, from, &installed, plan);
+		complete(machine, &installed, plan);
+	}
+	recovery_release_signals(&signals);
+	if (result == APPLY_DONE && machine->services &&
+	    plan->services[SERVICE_KEEPALIVED])
+		readiness_vips(plan, READINESS_MS);
+	return result;
+}
+
+/* Returns how many differences that is. */
+static int
+compare(const struct machine *machine, const struct plan_file *before,
+    const struct plan_file *after, difference_report *report, void *context)
+{
+	struct difference difference = {BELOW(machine->root, after->target),
+	    before->wanted ? &before->content : NULL,
+	    after->wanted ? &after->content : NULL};
+
+	if (!managed_file_differs(before, after))
+		return 0;
+	report(context, &difference);
+	return 1;
+}
+
+int
+apply_differences(const struct machine *machine, const struct plan *plan,
+    difference_report *report, void *context)
+{
+	AUTO(plan_file) before = {.target = SERVICES_FILE}, after = {0};
+	AUTO(plan) installed = {0};
+	int count = 0;
+
+	if (generation_read(machine, GENERATION_INSTALLED, &installed) < 0)
+		return -1;
+	FOR_EACH_FILE (file, plan)
+		count += compare(
+		    machine, plan_find(&installed, file->name), file, report, context);
+	/* If it cannot be read, that is reported and no difference. */
+	plan_services_line(machine, plan->services_line, &before, &after);
+	return count + compare(machine, &before, &after, report, context);
+}
+
+/* A package must be removable: also without a way back, which a full disk cannot hold.
+ */
+static int
+remove_files(const struct machine *machine)
+{
+	int number = generation_number(machine, CURRENT_LINK, 0), result = 0;
+	AUTO(plan) installed = {0};
+
+	if (generation_read(machine, GENERATION_INSTALLED, &installed) == 0 &&
+	    number > 0)
+		generation_begin(machine, number, &installed);
+	for (size_t i = 0; i < plan_target_count(); i++)
+		if (managed_file_restore(machine, plan_target(i)) < 0) {
+			log_warnx("%s%s remains", machine->root, plan_target(i));
+			result = -1;
+		}
+	return generation_finish(machine, 0) | result;
+}
+
+enum apply_result
+apply_remove(const struct machine *machine)
+{
+	int port = recovery_check_port(machine), result;
+	sigset_t signals;
+
+	recovery_hold_signals(&signals);
+	result = ccmgr_restore(machine);
+	/* keepalived first; xinetd last, when its file is removed. */
+	for (enum service i = SERVICES; i-- > 0;)
+		if (!machine->services)
+			service_disable(machine, i);
+		else if (i != SERVICE_XINETD)
+			result |= service_stop_or_reload(i);
+	if (machine->services)
+		service_stop_unit("cmonha-ui.target");
+	/* Once more after an error: when the package is gone, nobody can try again. */
+	if (remove_files(machine) < 0)
+		result |= remove_files(machine);
+	result |= machine_remove(machine, DRAIN_FILE);
+	result |= machine_remove(machine, XINETD_STOPPED_FILE);
+	update_services_line(machine, "");
+	if (machine->services) {
+		result |= service_reload_units();
+		result |= service_stop_or_reload(SERVICE_XINETD);
+		result |= port ? readiness_check_stopped(
+				     &address_loopback, port, READINESS_MS)
+			       : 0;
+	}
+	result |= xinetd_restore(machine);
+	recovery_release_signals(&signals);
+	return result < 0 ? APPLY_INCOMPLETE : APPLY_DONE;
+}

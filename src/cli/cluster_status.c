@@ -1,0 +1,132 @@
+#include "cli/cluster_status.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sysexits.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/member.h"
+#include "host/drain.h"
+#include "overview/view.h"
+
+#define PLUGIN_UNKNOWN 3
+
+static void
+add_row(struct text *text, const json_t *node)
+{
+	static const char *const names[] = {"role", "reason", "vips", "servers"};
+	const json_t *status = member(node, "status");
+	json_auto_t *row = view_make_row(status);
+
+	text_addf(text, "%-16s ", member_string(node, "name"));
+	for (size_t i = 0; i < 4 && json_is_object(status); i++)
+		text_addf(text, "%-*s ", i ? 16 : 8,
+		    json_string_value(json_object_get(row, names[i])));
+	text_addf(text, "%s\n",
+	    json_is_object(status) ? member_string(row, "version")
+				   : member_string(node, "fault"));
+}
+
+void
+cluster_status_add_term(
+    struct text *text, const char *heading, const json_t *leadership)
+{
+	json_int_t since = member_integer(leadership, "since");
+	const char *before = member_text(leadership, "before");
+	char stamp[CLOCK_STAMP_MAX];
+
+	if (since)
+		text_addf(text, "%s since %s%s%s\n", heading,
+		    clock_format(since, stamp), before ? "; before: " : "",
+		    before ? before : "");
+}
+
+static void
+add_notes(struct text *text, const json_t *judged)
+{
+	const char *leader = member_text(judged, "leadership.name");
+	AUTO_FREE char *heading = format_string("leader: %s", leader ? leader : "none");
+
+	cluster_status_add_term(text, heading, member(judged, "leadership"));
+	FOR_EACH_ITEM (node, member(judged, "nodes")) {
+		AUTO_FREE char *drain = drain_describe(member(node, "status.drain"));
+
+		if (drain)
+			text_addf(text, "drained: %s %s\n", member_string(node, "name"),
+			    drain);
+	}
+}
+
+void
+cluster_status_add_table(struct text *text, const json_t *judged)
+{
+	json_t *item;
+	size_t i;
+
+	text_addf(text, "%-16s %-8s %-16s %-16s %-16s %s\n", "NODE", "ROLE", "REASON",
+	    "VIRTUAL IP", "USERS GO TO", "VERSION");
+	json_array_foreach (member(judged, "nodes"), i, item)
+		add_row(text, item);
+	add_notes(text, judged);
+	json_array_foreach (member(judged, "problems"), i, item)
+		text_addf(text, "%s: %s\n", member_string(item, "severity"),
+		    member_string(item, "text"));
+	if (i == 0)
+		text_addf(text, "status: OK\n");
+}
+
+void
+cluster_status_add_plugin(struct text *text, const json_t *judged)
+{
+	static const char *const words[] = {"OK", "WARNING", "CRITICAL"};
+	const json_t *nodes = member(judged, "nodes");
+	json_t *problems = member(judged, "problems");
+	json_t *item;
+	size_t i, answering = 0;
+
+	json_array_foreach ((json_t *)nodes, i, item)
+		answering += json_is_object(member(item, "status"));
+	text_addf(text, "CMONHA %s: ", words[finding_severity(judged)]);
+	/* A bar would begin the performance data. */
+	json_array_foreach (problems, i, item) {
+		text_addf(text, "%s", i ? "; " : "");
+		for (const char *at = member_string(item, "text"); *at; at++)
+			text_addf(text, "%c", *at == '|' ? '/' : *at);
+	}
+	if (i == 0)
+		text_addf(text, "%zu nodes", answering);
+	text_addf(text, " | nodes_answering=%zu;;;0;%zu problems=%zu;;;0\n", answering,
+	    json_array_size(nodes), json_array_size(problems));
+}
+
+static void
+end_as_plugin(int status, void *unused)
+{
+	const char *reason = "cmonha-ui failed; standard error has the reason";
+
+	(void)unused;
+	if (status <= SEVERITY_CRITICAL)
+		return;
+	if (status == EX_USAGE)
+		reason =
+		    "wrong arguments; use: cmonha-ui status --cluster --monitoring";
+	if (status == EX_CONFIG)
+		reason = "the cluster file cannot be used";
+	printf("CMONHA UNKNOWN: %s\n", reason);
+	fflush(stdout);
+	_exit(PLUGIN_UNKNOWN);
+}
+
+void
+cluster_status_guard_plugin(char *const words[])
+{
+	for (; *words; words++) {
+		size_t length = strcspn(*words, "=");
+
+		/* getopt_long(3) takes the beginning of an option too. */
+		if (length > 2 && strncmp(*words, "--monitoring", length) == 0)
+			on_exit(end_as_plugin, NULL);
+	}
+}

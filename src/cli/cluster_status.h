@@ -1,0 +1,26 @@
+/*
+ * The forms of a judgement (see overview/judgement.h) for people in a shell and for
+ * monitoring.
+ */
+#ifndef CMONHA_CLI_CLUSTER_STATUS_H
+#define CMONHA_CLI_CLUSTER_STATUS_H
+
+#include "overview/judgement.h"
+
+/* Appends a table of the nodes, and the problems. */
+void cluster_status_add_table(struct text *text, const json_t *judged);
+
+/* Appends one line as monitoring plugins print: the result, and performance data. */
+void cluster_status_add_plugin(struct text *text, const json_t *judged);
+
+/*
+ * With --monitoring among the words of the command line, every failure from now on ends
+ * as the guidelines of the Monitoring Plugins want: one line, and the exit status 3.
+ */
+void cluster_status_guard_plugin(char *const words[]);
+
+/* The line "HEADING since TIME; before: NODE", if that is known. */
+void cluster_status_add_term(
+    struct text *text, const char *heading, const json_t *leadership);
+
+#endif

@@ -1,0 +1,135 @@
+#include <stdarg.h>
+#include <stdio.h>
+#include <sysexits.h>
+
+#include "cli/command.h"
+#include "cluster/cluster.h"
+
+/* A row's fields from `kind` on, for a member of struct arguments. */
+#define FLAG(member) OPTION_FLAG, NULL, offsetof(struct arguments, member)
+#define OPTION(kind, member, argument)                                                 \
+	OPTION_##kind, argument, offsetof(struct arguments, member)
+
+/* clang-format off */
+#define CONFIG    {"config", OPTION(VALUE, config, "FILE"), "cluster file (default: " CLUSTER_FILE ")"}
+#define NODE      {"node", OPTION(VALUE, node, "NAME"), "act as this node (default: by its addresses)"}
+#define ROOT      {"root", OPTION(VALUE, root, "DIR"), "work on the files below DIR, e.g. an image being built"}
+#define TEMPLATES {"templates", OPTION(VALUE, templates, "DIR"), "use the templates in DIR before the packaged ones"}
+/* clang-format on */
+
+static const struct option_row no_options[] = {{0}};
+
+static const struct option_row init_options[] = {
+    {"vip", OPTION(REQUIRED, vips, "ADDRESS"), "virtual IP, with or without /LENGTH"},
+    {"node", OPTION(REQUIRED, nodes, "NAME=ADDRESS"), "name and address of a node"},
+    {"forward", OPTION(REPEATED, forwards, "LIST"), "ports, as LISTEN:PORT, …"},
+    {"set", OPTION(REPEATED, settings, "SECTION.KEY=VALUE"), "any other key"},
+    {"config", OPTION(VALUE, config, "FILE"),
+	"file to write (default: " CLUSTER_FILE ")"},
+    {"force", FLAG(force), "overwrite the file if it exists"}, {0}};
+
+static const struct option_row check_options[] = {
+    {"live", FLAG(live), "check also whether it fits this host, as apply does"}, CONFIG,
+    NODE, ROOT, TEMPLATES, {0}};
+
+static const struct option_row render_options[] = {
+    {"all", FLAG(all), "the files of every node"},
+    {"output", OPTION(VALUE, output, "DIR"), "write them to DIR, by node with --all"},
+    CONFIG, NODE, ROOT, TEMPLATES, {0}};
+
+static const struct option_row diff_options[] = {CONFIG, NODE, ROOT, TEMPLATES, {0}};
+
+static const struct option_row apply_options[] = {
+    {"dry-run", FLAG(dry_run), "show what would change, and change nothing"},
+    {"force", FLAG(force), "skip the checks of this host (see check --live)"},
+    {"no-start", FLAG(no_start), "start and reload nothing; enable for the next boot"},
+    {"wait", FLAG(wait), "wait until this host has the address of a node"},
+    {"defer", FLAG(defer), "until it has one, leave that to cmonha-ui-setup.service"},
+    {"upgrade", FLAG(upgrade), "apply the applied file again; start nothing"}, CONFIG,
+    NODE, ROOT, TEMPLATES, {0}};
+
+static const struct option_row rollback_options[] = {
+    {"list", FLAG(list), "list the generations, and change nothing"},
+    {"force", FLAG(force), "skip the checks of this host (see check --live)"}, ROOT,
+    {0}};
+
+static const struct option_row status_options[] = {
+    {"json", FLAG(json), "print a JSON object"},
+    {"cluster", FLAG(cluster), "of all nodes; works on any machine in `allow`"},
+    {"monitoring", FLAG(monitoring), "with --cluster: as a monitoring plugin"},
+    {"watch", FLAG(watch), "with --cluster: again each second, by watch(1)"}, CONFIG,
+    NODE, ROOT, TEMPLATES, {0}};
+
+static const struct option_row verify_options[] = {
+    {"json", FLAG(json), "print a JSON object"}, CONFIG, NODE, {0}};
+
+static const struct option_row drain_options[] = {
+    {"for", OPTION(VALUE, duration, "DURATION"),
+	"end by itself after 90s, 2h, … (default: 30m)"},
+    {"reason", OPTION(VALUE, reason, "TEXT"), "shown in status, page and metrics"},
+    {"force", FLAG(force), "even if no other node can have the virtual IP"}, {0}};
+
+/* Of commands that only read the cluster file. */
+static const struct option_row file_options[] = {CONFIG, ROOT, {0}};
+
+static const struct option_row remove_options[] = {ROOT, {0}};
+
+const struct command commands[] = {
+    {"init", "", 0, "write the cluster file", command_init, init_options},
+    {"check", "[FILE]", 1, "report every error in the cluster file", command_check,
+	check_options},
+    {"render", "", 0, "print or write a node's files", command_render, render_options},
+    {"diff", "", 0, "show what apply would change", command_diff, diff_options},
+    {"apply", "", 0, "apply the cluster file to this node", command_apply,
+	apply_options},
+    {"rollback", "[NUMBER]", 1, "apply an earlier cluster file again", command_rollback,
+	rollback_options},
+    {"status", "", 0, "show the status of this node", command_status, status_options},
+    {"verify", "", 0, "try the UI as a browser does, and the nodes' network",
+	command_verify, verify_options},
+    {"drain", "", 0, "give the virtual IP away before maintenance", command_drain,
+	drain_options},
+    {"undrain", "", 0, "let this node have the virtual IP again", command_undrain,
+	no_options},
+    {"targets", "", 0, "print the nodes as targets for Prometheus", command_targets,
+	file_options},
+    {"pins", "", 0, "print the keys of the controllers, for pin in the cluster file",
+	command_pins, file_options},
+    {"remove", "", 0, "undo everything that apply did", command_remove, remove_options},
+    {"hook", "NAME", 5, "for the units of this package only", command_hook, no_options},
+    {"help", "[config | COMMAND]", 1, "show help", command_help, no_options},
+    {"version", "", 0, "print the version", command_version, no_options},
+};
+
+const size_t command_count = COUNT_OF(commands);
+
+const struct command *
+command_find(const char *name)
+{
+	FOR_EACH (command, commands, command_count)
+		if (streq(command->name, name))
+			return command;
+	return NULL;
+}
+
+int
+usage_error(const char *command, const char *format, ...)
+{
+	AUTO(text) usage = {0};
+	va_list arguments;
+
+	if (format) {
+		fprintf(stderr, "cmonha-ui%s%s: ", command ? " " : "",
+		    command ? command : "");
+		va_start(arguments, format);
+		vfprintf(stderr, format, arguments);
+		va_end(arguments);
+		fputc('\n', stderr);
+	}
+	if (command)
+		arguments_synopsis(command_find(command), &usage);
+	else
+		text_addf(&usage, "\"cmonha-ui help\" lists the commands\n");
+	fputs(text_string(&usage), stderr);
+	return EX_USAGE;
+}

@@ -1,0 +1,161 @@
+#include "cli/debconf.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sysexits.h>
+
+#include "base/file.h"
+#include "cli/command.h"
+#include "cluster/ini.h"
+#include "plan/plan.h"
+
+#define NEW_FILE CLUSTER_FILE ".dpkg-new"
+#define OLD_FILE CLUSTER_FILE ".dpkg-old"
+
+enum word { HOOK, VIP, NODES, FORWARD, SERVICES_LINE, WORDS };
+
+bool
+debconf_are_reconfigured(void)
+{
+	return getenv("DEBCONF_RECONFIGURE") && file_exists(CLUSTER_FILE) &&
+	       !file_exists(SETUP_PENDING_FILE);
+}
+
+/* Calls `use` for each setting of the file. False if it cannot be read. */
+static bool
+read_settings(const char *path, void (*use)(const struct ini *setting, void *context),
+    void *context)
+{
+	AUTO(problems) problems = {.file = path};
+	AUTO(text) content = {0};
+	struct ini ini;
+
+	if (file_read(path, FILE_LIMIT, &content) < 0)
+		return false;
+	for (ini_begin(&ini, &content, &problems); ini_next_key(&ini);)
+		use(&ini, context);
+	return !problems.errors;
+}
+
+struct answers {
+	struct text lines, nodes;
+	char follow[32]; /* not asked for, and kept: as for --set */
+	bool others;     /* the file has settings that are not asked for */
+};
+
+static void
+add_answer(const struct ini *setting, void *context)
+{
+	struct answers *answers = context;
+	AUTO_FREE char *name = format_string("%s.%s", setting->kind, setting->key);
+
+	if (streq(name, "node.address"))
+		text_addf(&answers->nodes, "%s%s=%s", answers->nodes.length ? ", " : "",
+		    setting->label, setting->value);
+	else if (streq(name, "ui.follow"))
+		snprintf(answers->follow, sizeof(answers->follow), "ui.follow=%s",
+		    setting->value);
+	else if (streq(name, "cluster.vip") || streq(name, "ui.forward"))
+		text_addf(&answers->lines, "%s %s\n", setting->key, setting->value);
+	else if (streq(name, "check.services_line"))
+		text_addf(&answers->lines, "services-line %s\n",
+		    streq(setting->value, "no") ? "false" : "true");
+	else
+		answers->others = true;
+}
+
+/* False after a message. Its texts are freed; `out` gets them, unless it is NULL. */
+static bool
+read_answers(struct answers *answers, FILE *out)
+{
+	bool whole =
+	    read_settings(CLUSTER_FILE, add_answer, answers) && !answers->others;
+
+	if (!whole)
+		log_warnx(CLUSTER_FILE " has settings that are not asked for, and was "
+				       "not changed; edit it and run: cmonha-ui apply");
+	else if (out)
+		fprintf(out, "%snodes %s\n", text_string(&answers->lines),
+		    text_string(&answers->nodes));
+	text_free(&answers->lines);
+	text_free(&answers->nodes);
+	return whole;
+}
+
+int
+debconf_print(const struct arguments *arguments)
+{
+	struct answers answers = {.others = false};
+
+	(void)arguments;
+	return read_answers(&answers, stdout) ? 0 : EX_CONFIG;
+}
+
+int
+debconf_write(const struct arguments *arguments)
+{
+	char *const *words = arguments->words.at;
+	struct arguments init = {
+	    .vips = {{words[VIP]}, 1}, .nodes = {{words[NODES]}, 1}};
+	struct answers before = {.follow = "ui.follow=no"};
+	char no_line[] = "check.services_line=no";
+	bool again = debconf_are_reconfigured();
+	int status;
+
+	if (arguments->words.count != WORDS)
+		return usage_error(
+		    "hook", "answered needs VIP NODES FORWARD SERVICES-LINE");
+	if (again) {
+		file_remove(NEW_FILE);
+		init.config = NEW_FILE;
+		init.quiet = true;
+		init.settings.at[init.settings.count++] = before.follow;
+	}
+	if ((again ? !read_answers(&before, NULL) : file_exists(CLUSTER_FILE)) ||
+	    !*words[VIP])
+		return 0;
+	if (*words[FORWARD])
+		init.forwards = (struct values){{words[FORWARD]}, 1};
+	if (!streq(words[SERVICES_LINE], "true"))
+		init.settings.at[init.settings.count++] = no_line;
+	status = command_init(&init);
+	if (status)
+		log_warnx(
+		    "no cluster file was written from these answers; see init in cmonha-ui(8)");
+	else if (!again)
+		file_replace(SETUP_PENDING_FILE, &(struct text){0}, 0644);
+	return status;
+}
+
+/* Comments do not count, nor a default that is written. */
+static void
+add_setting(const struct ini *setting, void *context)
+{
+	if (!streq(setting->key, "follow") || !streq(setting->value, "no"))
+		text_addf(context, "%s.%s=%s\n", setting->section, setting->key,
+		    setting->value);
+}
+
+static bool
+has_same_settings(const char *path, const char *other)
+{
+	AUTO(text) first = {0}, second = {0};
+
+	return read_settings(path, add_setting, &first) &&
+	       read_settings(other, add_setting, &second) &&
+	       text_equal(&first, &second);
+}
+
+bool
+debconf_replace_file(void)
+{
+	AUTO(text) before = {0};
+	bool replaced = file_exists(NEW_FILE) &&
+			!has_same_settings(CLUSTER_FILE, NEW_FILE) &&
+			file_read(CLUSTER_FILE, FILE_LIMIT, &before) == 0 &&
+			file_replace(OLD_FILE, &before, 0644) == 0 &&
+			file_rename(NEW_FILE, CLUSTER_FILE) == 0;
+
+	file_remove(NEW_FILE);
+	return replaced;
+}

@@ -1,0 +1,253 @@
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sysexits.h>
+#include <unistd.h>
+
+#include "apply/context.h"
+#include "base/file.h"
+#include "base/value.h"
+#include "cli/command.h"
+#include "host/drain.h"
+#include "host/node_state.h"
+#include "host/watch_report.h"
+#include "overview/judgement.h"
+#include "overview/view.h"
+#include "plan/applied.h"
+#include "system/service.h"
+#include "vrrp/handover.h"
+#include "vrrp/vrrp_directory.h"
+
+#define DEFAULT_DURATION "30m"
+#define LONGEST_MS       (INT64_C(720) * 3600 * 1000)
+#define QUERY_MS         2000
+#define FOLLOW_MS        6000 /* for the watcher and keepalived, at most */
+
+/* By the file in force: a pending edit keeps nobody from maintenance. */
+static int
+begin(struct context *context, const char *command)
+{
+	AUTO_FREE struct applied *applied = applied_read("");
+	int status = context_require_root(context, command);
+
+	if (status)
+		return status;
+	if (applied->self) {
+		context->cluster = applied->cluster;
+		context->self = cluster_node(&context->cluster, applied->self->name);
+		return context_lock(context);
+	}
+	log_warnx(
+	    "nothing is applied on this host: run \"cmonha-ui %s\" on the node itself",
+	    command);
+	return EX_CONFIG;
+}
+
+static const char *
+find_author(void)
+{
+	const char *name = getenv("SUDO_USER");
+
+	if (!name || !*name)
+		name = getlogin();
+	return name ? name : "root";
+}
+
+/* Wakes the watcher, and waits until keepalived has left that state. */
+static bool
+leave_state(const char *state)
+{
+	clock_ms_t deadline = clock_now() + FOLLOW_MS;
+	bool has_left = false;
+
+	if (!service_is_active(SERVICE_WATCH) || service_reload(SERVICE_WATCH) < 0)
+		return false;
+	while (!has_left && clock_left(deadline) > 0) {
+		json_auto_t *report = watch_report_read("");
+
+		has_left = !member_is(report, "vrrp.state", state);
+		/* Afterwards /status shows it too. */
+		poll(NULL, 0, NODE_STATE_LIFE_MS);
+	}
+	return has_left;
+}
+
+/* Which other node has the virtual IP; NULL: none that answers. */
+static const char *
+find_holder(const struct context *context, const struct answer *answers)
+{
+	const struct cluster *cluster = &context->cluster;
+
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (&cluster->nodes[i] != context->self &&
+		    view_has_vip(answers[i].status, &cluster->vips.at[0].address))
+			return cluster->nodes[i].name;
+	return NULL;
+}
+
+static const char *
+wait_for_holder(const struct context *context, int milliseconds)
+{
+	clock_ms_t deadline = clock_now() + milliseconds;
+	struct answer answers[NODES_MAX];
+	const char *name;
+
+	do {
+		poll(NULL, 0, NODE_STATE_LIFE_MS);
+		query_nodes(&context->cluster, QUERY_MS, -1, answers);
+		name = find_holder(context, answers);
+		query_free(answers);
+	} while (!name && clock_left(deadline) > 0);
+	return name;
+}
+
+/* NULL, or why the node cannot be drained without harm. */
+static const char *
+find_obstacle(const struct context *context, const struct answer *answers)
+{
+	if (!service_is_active(SERVICE_KEEPALIVED))
+		return NULL;
+	if (!service_is_active(SERVICE_WATCH))
+		return "the watcher does not run: run \"systemctl start cmonha-ui.target\"";
+	if (!context->arguments->force &&
+	    !judgement_has_successor(&context->cluster, answers, context->self))
+		return "no other proxy is healthy, so users would lose the UI: see "
+		       "\"cmonha-ui status --cluster\", or use --force";
+	return NULL;
+}
+
+/*
+ * Each HAProxy alone knows who uses which web UI, and the next one begins with the
+ * first that serves: where people are, unless that one was away when they came.
+ */
+static void
+print_displaced(
+    const struct cluster *cluster, const struct node *self, const json_t *status)
+{
+	const char *first = NULL;
+
+	for (size_t i = 0; i < cluster->node_count && cluster_keeps_users(cluster);
+	     i++) {
+		const char *name = cluster->nodes[i].name;
+
+		if (first && &cluster->nodes[i] != self &&
+		    view_count_sessions(status, name))
+			printf("people who used the web UI of %s are sent to %s "
+			       "now, and may have to log in again\n",
+			    name, first);
+		if (!first && view_has_server(status, name))
+			first = name;
+	}
+}
+
+/* `answers` are from before the move, which has ended the connections. */
+static void
+print_consequences(
+    const struct context *context, const struct answer *answers, const char *holder)
+{
+	const struct node *self = context->self;
+	const json_t *own = answers[self - context->cluster.nodes].status;
+	json_auto_t *note = drain_read("");
+	AUTO_FREE char *words = drain_describe(note);
+	unsigned sessions = 0;
+
+	printf("%s is drained %s\n", self->name,
+	    words ? words : "no longer: the time is over");
+	printf("the virtual IP is on %s\n", holder ? holder : "no other node");
+	for (size_t i = 0; i < context->cluster.node_count; i++)
+		sessions += view_count_sessions(answers[i].status, self->name);
+	if (sessions)
+		printf("its web UI has %u connection%s: these people will have to "
+		       "log in again when it stops\n",
+		    sessions, sessions == 1 ? "" : "s");
+	print_displaced(&context->cluster, self, own);
+	if (member_is(own, "claim", "leader"))
+		puts("its controller leads, and CMON cannot hand that over: an "
+		     "election of 5 to 7.5 s will follow when it stops");
+	puts("afterwards run: cmonha-ui undrain");
+}
+
+static int
+drain(const struct context *context, const struct answer *answers, int64_t seconds)
+{
+	const struct arguments *arguments = context->arguments;
+	const char *obstacle = find_obstacle(context, answers);
+	const char *holder = find_holder(context, answers);
+	struct vrrp_instance instance;
+	bool holds;
+
+	if (obstacle) {
+		log_warnx("not drained: %s", obstacle);
+		return EX_UNAVAILABLE;
+	}
+	vrrp_read_instance("", &instance);
+	holds = handover_is_holder(&instance);
+	handover_begin(&instance, VRRP_LINGER_SECONDS);
+	if (drain_begin("", arguments->reason ? arguments->reason : "", find_author(),
+		seconds) < 0)
+		return EX_CANTCREAT;
+	leave_state(holds ? "master" : "backup");
+	if (holds)
+		holder =
+		    wait_for_holder(context, arguments->force ? QUERY_MS : FOLLOW_MS);
+	if (holds &&
+	    (handover_is_holder(&instance) || (!holder && !arguments->force))) {
+		file_remove(DRAIN_FILE);
+		leave_state("fault");
+		log_warnx("not drained: the virtual IP has not moved; see "
+			  "\"cmonha-ui verify\"");
+		return EX_UNAVAILABLE;
+	}
+	print_consequences(context, answers, holder);
+	return 0;
+}
+
+int
+command_drain(const struct arguments *arguments)
+{
+	const char *duration =
+	    arguments->duration ? arguments->duration : DEFAULT_DURATION;
+	AUTO_ANSWERS(answers);
+	AUTO_CONTEXT *context = NULL;
+	int64_t milliseconds;
+	int status;
+
+	if (value_duration(duration, 1000, LONGEST_MS, &milliseconds))
+		return usage_error(
+		    "drain", "--for must be from 1s to 720h, as in 90s, 45m or 2h");
+	if (arguments->reason && strlen(arguments->reason) > DRAIN_TEXT_MAX)
+		return usage_error(
+		    "drain", "--reason is longer than %d bytes", DRAIN_TEXT_MAX);
+	context = context_create(arguments);
+	status = begin(context, "drain");
+	if (status)
+		return status;
+	query_nodes(&context->cluster, QUERY_MS, -1, answers);
+	return drain(context, answers, milliseconds / 1000);
+}
+
+static int
+undrain(const struct node *self)
+{
+	bool was_drained = drain_is_on("");
+
+	if (file_remove(DRAIN_FILE) < 0)
+		return EX_CANTCREAT;
+	printf("%s is %s drained\n", self->name, was_drained ? "no longer" : "not");
+	if (was_drained && self->roles & NODE_PROXY &&
+	    (!leave_state("fault") || !service_is_active(SERVICE_KEEPALIVED)))
+		puts("it cannot have the virtual IP yet: see \"cmonha-ui status\"");
+	return 0;
+}
+
+int
+command_undrain(const struct arguments *arguments)
+{
+	AUTO_CONTEXT *context = context_create(arguments);
+	int status = begin(context, "undrain");
+
+	if (status == 0)
+		status = undrain(context->self);
+	return status;
+}

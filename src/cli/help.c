@@ -1,0 +1,72 @@
+#include <ctype.h>
+#include <stdio.h>
+
+#include "cli/command.h"
+#include "cluster/keys.h"
+
+static void
+print_overview(void)
+{
+	puts("cmonha-ui: one virtual IP that always shows the ClusterControl leader's "
+	     "UI\n");
+	puts("usage: cmonha-ui COMMAND …\n");
+	FOR_EACH (command, commands, command_count)
+		printf("  %-8s %s\n", command->name, command->summary);
+	puts("\n\"cmonha-ui help COMMAND\" describes the options of a command, "
+	     "\"cmonha-ui help\n"
+	     "config\" the keys of the cluster file, " CLUSTER_FILE ".\n"
+	     "See also cmonha-ui(8).");
+}
+
+static void
+print_config(void)
+{
+	AUTO(text) text = {0};
+
+	text_addf(&text,
+	    "The cluster file, " CLUSTER_FILE ", is the same on all nodes.\n"
+	    "Durations are written as 250ms, 2s or 1m. # begins a comment.\n\n");
+	keys_explain(&text);
+	fputs(text_string(&text), stdout);
+}
+
+void
+help_print_command(const struct command *command)
+{
+	AUTO(text) text = {0};
+
+	arguments_synopsis(command, &text);
+	text_addf(&text, "\n%c%s. See cmonha-ui(8).\n\n", toupper(*command->summary),
+	    command->summary + 1);
+	arguments_explain(command, &text);
+	fputs(text_string(&text), stdout);
+}
+
+int
+command_help(const struct arguments *arguments)
+{
+	const char *topic = arguments->words.count ? arguments->words.at[0] : NULL;
+	const struct command *command;
+
+	if (!topic) {
+		print_overview();
+		return 0;
+	}
+	if (streq(topic, "config")) {
+		print_config();
+		return 0;
+	}
+	command = command_find(topic);
+	if (!command)
+		return usage_error(NULL, "there is no help for \"%s\"", topic);
+	help_print_command(command);
+	return 0;
+}
+
+int
+command_version(const struct arguments *arguments)
+{
+	(void)arguments;
+	puts("cmonha-ui " CMONHA_VERSION);
+	return 0;
+}

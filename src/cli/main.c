@@ -1,0 +1,36 @@
+/*
+ * cmonha-ui: from one cluster file to this node's HAProxy, keepalived and check.
+ */
+#include "base/process.h"
+#include "cli/cluster_status.h"
+#include "cli/command.h"
+
+int
+main(int argc, char **argv)
+{
+	static char help[] = "help";
+	char *no_words[] = {help, NULL};
+	char **words = argc > 1 ? argv + 1 : no_words;
+	const char *name = words[0];
+	const struct command *command;
+	struct arguments arguments;
+	int status;
+
+	process_prepare();
+	log_to_stderr("cmonha-ui");
+	if (streq(name, "--help") || streq(name, "-h"))
+		name = help;
+	else if (streq(name, "--version") || streq(name, "-V"))
+		name = "version";
+	command = command_find(name);
+	if (!command || command->run == command_status)
+		cluster_status_guard_plugin(words);
+	if (!command)
+		return usage_error(NULL, "unknown command \"%s\"", name);
+	status = arguments_parse(command, argc > 1 ? argc - 1 : 1, words, &arguments);
+	if (status == 0 && arguments.help)
+		help_print_command(command);
+	else if (status == 0)
+		status = command->run(&arguments);
+	return status;
+}

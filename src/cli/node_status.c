@@ -1,0 +1,296 @@
+#include "cli/node_status.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "apply/readiness.h"
+#include "apply/recovery.h"
+#include "apply/transaction.h"
+#include "base/listener.h"
+#include "base/member.h"
+#include "cluster/finding.h"
+#include "haproxy/haproxy_stat.h"
+#include "host/node_state.h"
+#include "host/ports.h"
+#include "host/units.h"
+#include "overview/judgement.h"
+#include "plan/applied.h"
+#include "plan/default_ports.h"
+#include "plan/vip.h"
+#include "preflight/certificate_file.h"
+#include "preflight/preflight.h"
+#include "programs/services_line.h"
+#include "system/service.h"
+
+#define QUERY_MS 1500
+
+/* Nothing depends on the line in /etc/services, and apply goes on without it. */
+static bool
+differs(const json_t *differing)
+{
+	FOR_EACH_ITEM (target, differing)
+		if (!ends_with(json_string_value(target), SERVICES_FILE))
+			return true;
+	return false;
+}
+
+static void
+add_difference(void *context, const struct difference *difference)
+{
+	json_array_append_new(context, json_string(difference->target));
+}
+
+static json_t *
+collect_files(const struct machine *machine, const struct plan *plan, json_t *findings)
+{
+	json_t *differing;
+
+	if (recovery_is_interrupted(machine))
+		finding_add(findings, "interrupted", NULL, "%s", RECOVERY_INTERRUPTED);
+	if (!*machine->root && geteuid() != 0)
+		return json_null();
+	differing = json_array();
+	if (apply_differences(machine, plan, add_difference, differing) < 0)
+		finding_add(findings, "files", NULL, "the files cannot be compared");
+	if (differs(differing))
+		finding_add(
+		    findings, "files", NULL, "files differ from the cluster file");
+	return differing;
+}
+
+/* Of the file in force; null if there is none. */
+static json_t *
+find_applied(const struct machine *machine)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+
+	return applied->cluster.node_count ? json_string(applied->cluster.checksum)
+					   : json_null();
+}
+
+/* Without a controller, where another program has the port: see apply_plan(). */
+static bool
+is_without_check(const struct plan *plan)
+{
+	return !(plan->self->roles & NODE_CONTROLLER) &&
+	       listener_is_there(&address_any, plan->cluster->check_port);
+}
+
+/* NULL, and a finding, if cmonhachk does not answer. */
+static json_t *
+query_check(const struct plan *plan, json_t *findings)
+{
+	const char *reason = NULL;
+	json_t *check;
+
+	/* What it found before this command began is not to be shown. */
+	poll(NULL, 0, NODE_STATE_LIFE_MS);
+	check = readiness_query_check(
+	    &plan->self->address, plan->cluster->check_port, QUERY_MS, &reason);
+	if (check && !member_is(check, "checksum", plan->cluster->checksum))
+		finding_add(findings, "configuration", NULL,
+		    "cmonhachk uses another cluster file");
+	if (!check && !is_without_check(plan))
+		finding_add(
+		    findings, "check", NULL, "cmonhachk does not answer (%s)", reason);
+	return check;
+}
+
+static const char *
+check_unit(const struct plan *plan)
+{
+	return service_unit(
+	    plan->services[SERVICE_XINETD] ? SERVICE_XINETD : SERVICE_CHECK_SOCKET);
+}
+
+/* What cmonhachk would find, if it ran there. The caller frees it. */
+static json_t *
+find_node_state(const struct machine *machine, const struct plan *plan)
+{
+	AUTO_FREE struct config *config = allocate(sizeof(*config));
+	struct node_state state;
+	json_t *facts;
+
+	config->cluster = *plan->cluster;
+	snprintf(config->name, sizeof(config->name), "%s", plan->self->name);
+	trusted_users_find(&config->users, plan->cluster);
+	node_state_init(&state, machine->root);
+	state.check_unit = check_unit(plan);
+	facts = json_incref((json_t *)node_state_get(&state, config));
+	node_state_clear(&state);
+	return facts;
+}
+
+/* Replaced libraries, and the names of the programs that cmonhachk complains of. */
+static void
+add_what_root_sees(const struct plan *plan, const json_t *check, json_t *findings)
+{
+	struct trusted_users users;
+
+	units_find_outdated("", findings);
+	if (findings_count(member(check, "problems"), "foreign-listener")) {
+		trusted_users_find(&users, plan->cluster);
+		ports_find_foreign(plan->cluster, plan->self, &users, findings);
+	}
+}
+
+static json_t *
+list_services(const struct plan *plan, const json_t *state)
+{
+	/* A check that answers does not list what started it. */
+	json_t *services = json_pack("{s:s}", check_unit(plan), "active"), *unit;
+	const char *name;
+
+	json_object_foreach (member(state, "units"), name, unit)
+		member_set_string(services, name,
+		    member_is_true(unit, "running") ? "active" : "inactive");
+	return services;
+}
+
+/* Without the interface of those that are elsewhere. */
+static json_t *
+list_vips(const json_t *state)
+{
+	json_t *vips = json_deep_copy(member(state, "vips"));
+
+	FOR_EACH_ITEM (vip, vips)
+		if (json_is_null(member(vip, "interface")))
+			json_object_del(vip, "interface");
+	return vips ? vips : json_array();
+}
+
+json_t *
+node_status_urls(const struct machine *machine, const struct cluster *cluster,
+    const struct host_facts *facts)
+{
+	struct default_ports defaults = default_ports_find(cluster);
+	bool has_nft = facts->default_ports && machine_has(machine, NFT_PROGRAM);
+	json_t *urls = json_array();
+
+	for (size_t i = 0; i < cluster->vips.count; i++) {
+		const struct address *vip = &cluster->vips.at[i].address;
+		char url[VIP_URL_MAX];
+
+		if (has_nft && defaults.http)
+			json_array_append_new(
+			    urls, json_sprintf("%s://%s/",
+				      defaults.tls && *cluster->certificate ? "https"
+									    : "http",
+				      ADDRESS_URL(vip)));
+		FOR_EACH_IN (forward, &cluster->forwards)
+			json_array_append_new(urls, json_string(vip_url(vip, forward,
+							*cluster->certificate, url)));
+	}
+	return urls;
+}
+
+/* In HAProxy's words, of the first backend that has the server; NULL: not known. */
+static json_t *
+list_servers(const json_t *state)
+{
+	json_t *servers =
+	    member_is_true(state, "haproxy.answers") ? json_object() : NULL;
+
+	FOR_EACH_ITEM (server, member(state, "haproxy.servers")) {
+		const char *name = member_string(server, "name");
+
+		if (servers && !json_object_get(servers, name))
+			member_set_string(servers, name,
+			    haproxy_status(member_string(server, "state")));
+	}
+	return servers;
+}
+
+static json_t *
+find_server_up(json_t *servers)
+{
+	const char *name;
+	json_t *word;
+
+	json_object_foreach (servers, name, word)
+		if (streq(json_string_value(word), "UP"))
+			return json_string(name);
+	return json_null();
+}
+
+/* Where every web UI shows the leader's data, HAProxy does not know who leads. */
+static void
+add_leader(const struct cluster *cluster, json_t *servers, json_t *status)
+{
+	AUTO_ANSWERS(answers);
+	json_t *leadership;
+
+	query_nodes(cluster, QUERY_MS, -1, answers);
+	leadership = judgement_find_leadership(cluster, answers);
+	json_object_set_new(status, "leader",
+	    servers && !cluster_follows(cluster)
+		? find_server_up(servers)
+		: json_copy(member(leadership, "name")));
+	json_object_set_new(status, "leadership", leadership);
+}
+
+/* As strings. Those that are no problem join the warnings. */
+static json_t *
+list_problems(json_t *findings, json_t *warnings)
+{
+	json_t *problems = json_array();
+
+	findings_settle(findings);
+	FOR_EACH_ITEM (finding, findings) {
+		AUTO_FREE char *line = finding_format(finding);
+
+		json_array_append_new(
+		    finding_severity(finding) == SEVERITY_OK ? warnings : problems,
+		    json_string(line));
+	}
+	return problems;
+}
+
+json_t *
+node_status_collect(const struct machine *machine, const struct plan *plan,
+    const struct host_facts *facts, struct problems *found)
+{
+	json_auto_t *findings = json_array();
+	json_t *warnings = json_array();
+	json_t *check = query_check(plan, findings);
+	/* Below a root is not the machine that answers; 0.1.0 knew the role alone. */
+	bool is_reported = !*machine->root && member(check, "units");
+	json_auto_t *state =
+	    is_reported ? json_incref(check) : find_node_state(machine, plan);
+	json_t *files = collect_files(machine, plan, findings);
+	json_t *servers = list_servers(state), *problems, *status = json_object();
+
+	if (is_reported && geteuid() == 0)
+		add_what_root_sees(plan, check, findings);
+	findings_add_missing(findings, member(state, "problems"));
+	findings_add_missing(findings, member(check, "problems"));
+	preflight_check(machine, plan, facts, found);
+	if (*plan->cluster->certificate && plan->self->roles & NODE_PROXY)
+		certificate_file_compare(machine, plan->cluster, plan->self,
+		    (struct place){.section = "ui", .key = "certificate"}, found);
+	json_array_extend(findings, found->findings);
+	problems_free(found);
+	problems = list_problems(findings, warnings);
+	member_set_string(status, "node", plan->self->name);
+	member_set_string(status, "version", CMONHA_VERSION);
+	member_set_string(status, "checksum", plan->cluster->checksum);
+	json_object_set_new(status, "applied", find_applied(machine));
+	member_set_bool(status, "well", json_array_size(problems) == 0);
+	json_object_set_new(status, "problems", problems);
+	json_object_set_new(status, "warnings", warnings);
+	json_object_set_new(status, "files_differing", files);
+	json_object_set_new(status, "services", list_services(plan, state));
+	json_object_set_new(status, "vips", list_vips(state));
+	json_object_set_new(
+	    status, "urls", node_status_urls(machine, plan->cluster, facts));
+	/* What is NULL is left out. */
+	json_object_set_new(status, "check", check);
+	json_object_set_new(status, "haproxy_servers", servers);
+	json_object_set(status, "drain", member(state, "drain"));
+	if (servers || member(state, "leader"))
+		add_leader(plan->cluster, servers, status);
+	/* Whoever answers on the ports chooses some of the words. */
+	members_make_printable(status);
+	return status;
+}

@@ -1,0 +1,42 @@
+/*
+ * The state of this node as one JSON object, for both forms of `cmonha-ui status`: what
+ * cmonhachk reports, or in its place host/node_state.h, and what `apply` would do.
+ */
+#ifndef CMONHA_CLI_NODE_STATUS_H
+#define CMONHA_CLI_NODE_STATUS_H
+
+#include <jansson.h>
+
+#include "apply/facts.h"
+
+/*
+ * A new object; the caller frees it with json_decref(). Its members, as documented in
+ * cmonha-ui(8):
+ *
+ *	node, version    strings
+ *	checksum         string: of the cluster file
+ *	applied          the same of the file that is in force; null if there is none
+ *	well             boolean: whether there are no problems
+ *	problems         array of strings: see cluster/finding.h; causes come first
+ *	warnings         array of strings: what may be intended, see
+ *preflight/preflight.h files_differing  array of paths; null if not root, who alone can
+ *read them services         object: unit name -> "active" or "inactive" vips array of
+ *{address, here, interface (if here)} urls             array of strings: where users
+ *open the UI check            what cmonhachk reports at /status; absent if it does not
+ *answer haproxy_servers  object: node name -> state; absent if unknown leader node name
+ *of the server that is up, null if none is; absent if unknown. That there is no leader
+ *is no problem of this node leadership       of overview/judgement.h; absent with
+ *`leader` drain            of host/drain.h, or null
+ *
+ * `found` has the cluster file's name, and what was found wrong
+ * before, and is freed. Waits up to 1.5 s for cmonhachk, and as long as
+ * preflight_check().
+ */
+json_t *node_status_collect(const struct machine *machine, const struct plan *plan,
+    const struct host_facts *facts, struct problems *found);
+
+/* Where users open the UI: strings. Without a port, where nft(8) makes that work. */
+json_t *node_status_urls(const struct machine *machine, const struct cluster *cluster,
+    const struct host_facts *facts);
+
+#endif

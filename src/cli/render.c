@@ -1,0 +1,76 @@
+#include <stdio.h>
+#include <sysexits.h>
+
+#include "apply/context.h"
+#include "base/file.h"
+#include "cli/command.h"
+
+static int
+write_file(
+    const char *directory, const struct plan_file *file, const struct text *content)
+{
+	const char *path = PATH("%s/%s", directory, file->name);
+
+	return file_make_parents(path) < 0 ? -1
+					   : file_replace(path, content, file->mode);
+}
+
+/* Prints the node's files, or writes them to `directory` if that is not NULL. */
+static int
+render_node(struct context *context, const struct node *node, const char *directory)
+{
+	int status = context_plan(context, node, false);
+	AUTO(text) content = {0};
+
+	for (size_t i = 0; status == 0 && i < context->plan.file_count; i++) {
+		const struct plan_file *file = &context->plan.files[i];
+
+		/* The others are of this machine. */
+		if (!file->wanted || !file->rendered)
+			continue;
+		text_clear(&content);
+		passwords_mask(file->name, &file->content, NULL, &content);
+		if (directory)
+			status = write_file(directory, file, &content) < 0
+				     ? EX_CANTCREAT
+				     : 0;
+		else
+			printf("### %s: %s\n%s\n", node->name, file->target,
+			    text_string(&content));
+	}
+	if (status == 0 && !directory && *context->plan.services_line)
+		printf("### %s: a line in /etc/services\n%s\n\n", node->name,
+		    context->plan.services_line);
+	return status;
+}
+
+static int
+render_all(struct context *context, const char *output)
+{
+	int status = context_read(context);
+
+	FOR_EACH_NODE (node, &context->cluster)
+		if (status == 0)
+			status = render_node(context, node,
+			    output ? PATH("%s/%s", output, node->name) : NULL);
+	return status;
+}
+
+int
+command_render(const struct arguments *arguments)
+{
+	const char *output = arguments->output;
+	AUTO_CONTEXT *context = NULL;
+	int status;
+
+	if (arguments->all && arguments->node)
+		return usage_error("render", "--all and --node exclude each other");
+	if (output && !*output)
+		return usage_error("render", "--output must name a directory");
+	context = context_create(arguments);
+	context->prints = true;
+	if (arguments->all)
+		return render_all(context, output);
+	status = context_find_self(context);
+	return status ? status : render_node(context, context->self, output);
+}

@@ -1,0 +1,253 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <sysexits.h>
+#include <unistd.h>
+
+#include "apply/context.h"
+#include "base/member.h"
+#include "base/process.h"
+#include "cli/cluster_status.h"
+#include "cli/command.h"
+#include "cli/node_status.h"
+#include "host/drain.h"
+
+#define QUERY_MS 2000
+
+static void
+print_role(const json_t *status)
+{
+	const json_t *check = member(status, "check");
+
+	if (!check)
+		return;
+	printf("  role        %s", member_string(check, "role"));
+	if (!streq(member_string(check, "role"), member_string(check, "reason")))
+		printf(" (%s)", member_string(check, "reason"));
+	printf("\n              %s\n", member_string(check, "explanation"));
+}
+
+/* What it means for the users, and what to do about it. */
+static void
+print_web_ui(const json_t *status)
+{
+	const json_t *web_ui = member(status, "check.web_ui");
+
+	if (!json_is_object(web_ui))
+		return;
+	if (member_is_true(web_ui, "follows"))
+		printf("  web UI      shows the leader's data%s\n",
+		    member_is_true(web_ui, "reaches_leader")
+			? ""
+			: ", but no leader is reached now");
+	else
+		printf("  web UI      shows this node's controller: %s.\n"
+		       "              Its users log in again when the leader changes. "
+		       "To change that: cmonha-ui apply\n",
+		    member_string(web_ui, "reason"));
+}
+
+/* Of a node in trouble only what is not as it should be. */
+static void
+print_pairs(const char *heading, json_t *object, const char *well)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach (object, name, value) {
+		if (well && streq(json_string_value(value), well))
+			continue;
+		printf("  %-11s %-30s %s\n", heading, name, json_string_value(value));
+		heading = "";
+	}
+}
+
+static void
+print_lines(const json_t *status, const char *name, const char *heading)
+{
+	FOR_EACH_ITEM (value, json_object_get(status, name))
+		printf("%s%s\n", heading, json_string_value(value));
+}
+
+/* A pool, or a controller that stands alone, has none at any time. */
+static bool
+lacks_leader(const json_t *status)
+{
+	return json_is_null(member(status, "leader")) &&
+	       !member_is(status, "check.reason", "serving");
+}
+
+static void
+print_leader(const json_t *status)
+{
+	const json_t *leader = member(status, "leader");
+	AUTO(text) term = {0};
+
+	if (json_is_string(leader))
+		printf("  leader      %s\n", json_string_value(leader));
+	else if (lacks_leader(status))
+		puts("  leader      none now: users see no data. \"cmonha-ui status "
+		     "--cluster\" says why");
+	if (json_equal(leader, member(status, "leadership.name")))
+		cluster_status_add_term(
+		    &term, "             ", member(status, "leadership"));
+	fputs(text_string(&term), stdout);
+}
+
+static void
+print_drain(const json_t *drain)
+{
+	AUTO_FREE char *words = drain_describe(drain);
+
+	if (words)
+		printf("  drained     %s\n", words);
+}
+
+/* What is wrong comes first, and then the less the worse it is. */
+static void
+print_text(json_t *status)
+{
+	bool well = member_is_true(status, "well");
+	json_t *value;
+	size_t i;
+
+	print_lines(status, "problems", "problem: ");
+	print_lines(status, "warnings", "");
+	printf("node %s, cluster file %s, cmonha-ui %s\n",
+	    member_string(status, "node"), member_string(status, "checksum"),
+	    member_string(status, "version"));
+	if (json_is_null(member(status, "applied")))
+		return; /* nothing runs yet */
+	print_drain(member(status, "drain"));
+	print_role(status);
+	print_web_ui(status);
+	json_array_foreach (member(status, "vips"), i, value)
+		printf("  %-11s %s is %s\n", i ? "" : "virtual IP",
+		    member_string(value, "address"),
+		    member_is_true(value, "here") ? "on this node"
+						  : "not on this node");
+	json_array_foreach (member(status, "urls"), i, value)
+		if (well)
+			printf("  %-11s %s\n", i ? "" : "UI", json_string_value(value));
+	if (well && member(status, "page"))
+		printf("  page        %s\n", member_string(status, "page"));
+	print_pairs("services", member(status, "services"), well ? NULL : "active");
+	print_pairs("haproxy", member(status, "haproxy_servers"), well ? NULL : "UP");
+	print_leader(status);
+	/* Plugins look for one or the other: "all is well" was 0.1.0's. */
+	if (well)
+		puts(lacks_leader(status)
+			 ? "status: OK (this node; no controller leads)"
+			 : "status: OK (all is well)");
+}
+
+/* By address: under a name the web UI's HSTS may keep browsers from plain HTTP. */
+static json_t *
+make_page_url(const struct cluster *cluster, const struct node *self)
+{
+	const char *host = self->address.family == AF_INET ? "127.0.0.1" : "[::1]";
+	char text[ADDRESS_TEXT_MAX];
+
+	if (cluster->stats_bind != STATS_LOCALHOST)
+		host = address_format_url(&self->address, text);
+	return json_sprintf("http://%s:%d/", host, cluster->stats);
+}
+
+static int
+print_node(const struct arguments *arguments)
+{
+	AUTO_CONTEXT *context = context_follow(arguments);
+	AUTO(problems) problems = {.file = context->file};
+	json_auto_t *found = NULL;
+	int status;
+
+	context->report = &problems;
+	status = context_find_self(context);
+	if (status == 0)
+		status = context_plan_report(context, context->self, &problems);
+	if (status)
+		return status;
+	found = node_status_collect(
+	    &context->machine, &context->plan, &context->facts, &problems);
+	if (context->cluster.stats && context->self->roles & NODE_PROXY)
+		json_object_set_new(
+		    found, "page", make_page_url(&context->cluster, context->self));
+	if (arguments->json)
+		members_show(found);
+	else
+		print_text(found);
+	return member_is_true(found, "well") ? 0 : 1;
+}
+
+/* 0 to 3 for monitoring; else 0, or 1 if there are problems. */
+static int
+print_cluster(const struct arguments *arguments)
+{
+	AUTO_CONTEXT *context = context_follow(arguments);
+	int status = context_read(context);
+	json_auto_t *judged = NULL;
+	AUTO(text) output = {0};
+	AUTO_ANSWERS(answers);
+
+	if (status)
+		return status;
+	query_nodes(&context->cluster, QUERY_MS, -1, answers);
+	judged = judgement_make(&context->cluster, answers);
+	if (arguments->monitoring)
+		cluster_status_add_plugin(&output, judged);
+	else if (arguments->json)
+		members_show(judged);
+	else
+		cluster_status_add_table(&output, judged);
+	fputs(text_string(&output), stdout);
+	status = (int)finding_severity(judged);
+	return arguments->monitoring ? status : status != SEVERITY_OK;
+}
+
+/* NULL, or why standard input and output are no terminal that can be redrawn. */
+static const char *
+terminal_unusable(void)
+{
+	const char *kind = getenv("TERM");
+
+	if (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO))
+		return "needs a terminal";
+	if (!kind || !*kind || streq(kind, "dumb"))
+		return "needs a terminal that can be redrawn (see TERM)";
+	return NULL;
+}
+
+/* Becomes watch(1), which runs the same without --watch; the file can be read now. */
+static int
+watch_cluster(const struct arguments *arguments)
+{
+	AUTO_CONTEXT *context = context_follow(arguments);
+	AUTO_FREE char *program = realpath("/proc/self/exe", NULL);
+	const char *const *argv =
+	    ARGV("watch", "--interval=1", "--differences", "--exec", program, "status",
+		"--cluster", PATH("--config=%s", context->file));
+	int status = context_read(context);
+
+	if (status != 0)
+		return status;
+	execvp(argv[0], (char *const *)argv);
+	log_warn("cannot start watch(1); install the package procps (procps-ng on "
+		 "Enterprise Linux)");
+	return EX_UNAVAILABLE;
+}
+
+int
+command_status(const struct arguments *arguments)
+{
+	if (arguments->monitoring && !arguments->cluster)
+		return usage_error("status", "--monitoring needs --cluster");
+	if (arguments->watch && !arguments->cluster)
+		return usage_error("status", "--watch needs --cluster");
+	if (arguments->watch && (arguments->json || arguments->monitoring))
+		return usage_error(
+		    "status", "--watch excludes --json and --monitoring");
+	if (arguments->watch && terminal_unusable())
+		return usage_error("status", "--watch %s", terminal_unusable());
+	if (arguments->watch)
+		return watch_cluster(arguments);
+	return arguments->cluster ? print_cluster(arguments) : print_node(arguments);
+}

@@ -1,0 +1,31 @@
+#include <jansson.h>
+
+#include "apply/context.h"
+#include "base/member.h"
+#include "cli/command.h"
+
+/*
+ * Prometheus documentation, "file_sd_config": a list of groups, each of addresses and
+ * of the labels that their samples get. A group for each node, for the label with its
+ * name.
+ */
+int
+command_targets(const struct arguments *arguments)
+{
+	AUTO_CONTEXT *context = context_follow(arguments);
+	const struct cluster *cluster = &context->cluster;
+	json_auto_t *groups = json_array();
+	int status = context_read(context);
+
+	if (status)
+		return status;
+	FOR_EACH_NODE (node, cluster)
+		json_array_append_new(groups,
+		    json_pack("{s:[o], s:{s:s, s:s}}", "targets",
+			json_sprintf(
+			    "%s:%d", ADDRESS_URL(&node->address), cluster->check_port),
+			"labels", "cluster", ADDRESS_TEXT(&cluster->vips.at[0].address),
+			"node", node->name));
+	members_show(groups);
+	return 0;
+}

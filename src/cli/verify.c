@@ -1,0 +1,116 @@
+#include "cli/verify.h"
+
+#include <stdio.h>
+#include <time.h>
+
+#include "base/member.h"
+#include "cli/command.h"
+#include "overview/judgement.h"
+#include "plan/default_ports.h"
+#include "preflight/preflight.h"
+#include "verify/verification.h"
+
+static void
+begin(struct verification *verification, const struct context *context)
+{
+	*verification = (struct verification){.cluster = &context->cluster,
+	    .self = context->self,
+	    .interface = context->facts.interface,
+	    .has_default_ports = context->facts.default_ports &&
+				 machine_has(&context->machine, NFT_PROGRAM),
+	    .findings = json_array(),
+	    .seen = json_array()};
+	verify_host_security(verification, "");
+}
+
+static void
+end(struct verification *verification)
+{
+	query_free(verification->answers);
+	json_decref(verification->findings);
+	json_decref(verification->seen);
+}
+
+static void
+print_findings(FILE *stream, const json_t *findings)
+{
+	FOR_EACH_ITEM (finding, findings) {
+		enum severity severity = finding_severity(finding);
+		AUTO_FREE char *line = finding_format(finding);
+
+		fprintf(stream, "%s: %s\n",
+		    severity == SEVERITY_OK ? "note" : severity_name(severity), line);
+	}
+}
+
+void
+verify_print_host_security(const struct context *context)
+{
+	struct verification verification;
+
+	begin(&verification, context);
+	print_findings(stderr, verification.findings);
+	end(&verification);
+}
+
+static void
+run(struct verification *verification)
+{
+	time_t asked = time(NULL);
+
+	query_nodes(verification->cluster, VERIFY_MS, -1, verification->answers);
+	verify_clocks(verification, asked, time(NULL));
+	json_decref(judgement_find(
+	    verification->cluster, verification->answers, verification->findings));
+	verify_web_uis(verification);
+	verify_http(verification);
+	verify_vrrp(verification);
+	/* Last: the nodes keep its result for a second. */
+	verify_tcp(verification);
+	findings_settle(verification->findings);
+}
+
+/* Returns the exit status. */
+static int
+print(const struct verification *verification, bool as_json)
+{
+	const json_t *worst = json_array_get(verification->findings, 0);
+	enum severity severity = worst ? finding_severity(worst) : SEVERITY_OK;
+	json_auto_t *all =
+	    json_pack("{s:s, s:O, s:O}", "severity", severity_name(severity),
+		"problems", verification->findings, "seen", verification->seen);
+
+	members_make_printable(all);
+	if (as_json) {
+		members_show(all);
+	} else {
+		print_findings(stdout, verification->findings);
+		FOR_EACH_ITEM (line, verification->seen)
+			printf("ok: %s\n", json_string_value(line));
+		if (severity == SEVERITY_OK)
+			puts("verify: OK");
+	}
+	return severity == SEVERITY_OK ? 0 : 1;
+}
+
+int
+command_verify(const struct arguments *arguments)
+{
+	AUTO_CONTEXT *context = context_follow(arguments);
+	AUTO(problems) problems = {.file = context->file};
+	int status = context_find_self(context);
+	struct verification verification;
+
+	if (status == 0)
+		status = context_plan_report(context, context->self, &problems);
+	if (status == 0) {
+		preflight_check(
+		    &context->machine, &context->plan, &context->facts, &problems);
+		begin(&verification, context);
+		json_array_extend(verification.findings, problems.findings);
+		run(&verification);
+		status = print(&verification, arguments->json);
+		end(&verification);
+	}
+	return status;
+}

@@ -1,0 +1,31 @@
+/*
+ * What this node keeps of an earlier cluster file while other nodes still run that one.
+ * Nodes that have left may go on asking the check: one may have the virtual IP. A new
+ * check port comes in three steps, each when all nodes have made the one before: listen
+ * on both, ask at the new one, close the former. See apply/peers.h.
+ */
+#ifndef CMONHA_CLUSTER_ROLLOUT_H
+#define CMONHA_CLUSTER_ROLLOUT_H
+
+#include "base/paths.h"
+#include "cluster/cluster.h"
+
+#define ROLLOUT_FILE STATE_DIRECTORY "/former.conf"
+
+struct rollout {
+	struct address nodes[NODES_MAX];
+	size_t node_count;
+	int port;      /* the check listens there too; 0: none */
+	bool is_asked; /* and the other nodes are asked there */
+};
+
+/* Of the machine below the directory `root`; nothing if there is no such file. */
+void rollout_read(const char *root, struct rollout *rollout);
+
+/* Appends the text of the file: none if nothing is kept. */
+void rollout_write(const struct rollout *rollout, struct text *content);
+
+/* Where this node asks the checks. */
+int rollout_asked_port(const struct rollout *rollout, const struct cluster *cluster);
+
+#endif

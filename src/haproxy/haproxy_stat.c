@@ -1,0 +1,84 @@
+#include "haproxy/haproxy_stat.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/text.h"
+
+/* Counted from 0. */
+enum column {
+	COLUMN_BACKEND = 0,
+	COLUMN_NAME = 1,
+	COLUMN_SESSIONS = 4,
+	COLUMN_STATUS = 17,
+	COLUMN_SINCE = 23,
+	COLUMN_CHECK = 36,
+	COLUMN_CHECK_CODE = 37,
+	COLUMNS,
+};
+
+char *
+haproxy_info(const char *output, const char *key)
+{
+	AUTO_FREE char *begin = format_string("%s: ", key);
+
+	FOR_EACH_WORD (line, output, "\r\n")
+		if (starts_with(line, begin))
+			return copy_string(line + strlen(begin));
+	return NULL;
+}
+
+bool
+haproxy_next_server(char **rest, struct haproxy_server *server)
+{
+	char *columns[COLUMNS];
+	char *line;
+
+	while (*rest && (line = strsep(rest, "\n"))) {
+		int count = 0;
+
+		if (*line == '#')
+			continue;
+		while (line && count < COLUMNS)
+			columns[count++] = strsep(&line, ",");
+		/* A node's name has no colon. */
+		if (count < COLUMNS || starts_with(columns[COLUMN_NAME], "page:"))
+			continue;
+		*server = (struct haproxy_server){
+		    .backend = columns[COLUMN_BACKEND],
+		    .name = columns[COLUMN_NAME],
+		    .status = columns[COLUMN_STATUS],
+		    /* "* " is before it while the next check runs. */
+		    .check =
+			columns[COLUMN_CHECK] + strspn(columns[COLUMN_CHECK], "* "),
+		    .check_code = columns[COLUMN_CHECK_CODE],
+		    .since = atoi(columns[COLUMN_SINCE]),
+		    .sessions = atoi(columns[COLUMN_SESSIONS]),
+		};
+		return true;
+	}
+	return false;
+}
+
+static const struct {
+	const char *status, *state;
+} words[] = {{"UP", "up"}, {"DOWN", "down"}, {"MAINT", "maintenance"},
+    {"DRAIN", "drain"}, {"NOLB", "drain"}, {"no check", "no-check"}};
+
+const char *
+haproxy_state(const char *status)
+{
+	FOR_EACH_OF (word, words)
+		if (starts_with(status, word->status))
+			return word->state;
+	return "unknown";
+}
+
+const char *
+haproxy_status(const char *state)
+{
+	FOR_EACH_OF (word, words)
+		if (streq(state, word->state))
+			return word->status;
+	return state;
+}

@@ -1,0 +1,89 @@
+#include "hooks/downgrade.h"
+
+#include <sysexits.h>
+
+#include "apply/generation.h"
+#include "apply/recovery.h"
+#include "base/process.h"
+#include "host/drain.h"
+#include "host/watch_report.h"
+#include "programs/ccmgr.h"
+#include "programs/users_file.h"
+#include "programs/xinetd.h"
+#include "system/managed_file.h"
+#include "system/service.h"
+
+#define EDIT_MS     5000
+#define DELETE_KEYS "/^[[:space:]]*(follow|leader_port|certificate)[[:space:]]*=/d"
+
+int
+downgrade_before_follow(const struct machine *machine)
+{
+	const char *applied = BELOW(machine->root, CLUSTER_FILE_APPLIED);
+	int result;
+
+	/* First, or cmonha-ui-follow.service would turn the web UI round again. */
+	if (file_exists(applied))
+		free(process_read(
+		    ARGV("sed", "-i", "-E", DELETE_KEYS, applied), EDIT_MS));
+	result = ccmgr_restore(machine);
+	if (machine->services) {
+		result |= service_stop_or_reload(SERVICE_LEADER);
+		service_stop_unit("cmonha-ui-address.service");
+	} else {
+		service_disable(machine, SERVICE_LEADER);
+	}
+	result |= machine_remove(machine, CONFIG_DIRECTORY "/leader.cfg");
+	result |= machine_remove(machine, CONFIG_DIRECTORY "/address.nft");
+	return result < 0 ? EX_OSERR : 0;
+}
+
+static void
+stop_new_units(const struct machine *machine)
+{
+	/* The last report of a node that is no proxy would be taken for a problem. */
+	if (!machine_has(machine, KEEPALIVED_CONF)) {
+		service_stop_or_reload(SERVICE_WATCH);
+		machine_remove(machine, WATCH_REPORT_FILE);
+	}
+	service_stop_unit("cmonha-ui-leader.target");
+	service_stop_unit("cmonha-ui-stragglers.service");
+	service_stop_unit("cmonha-ui-xinetd.service");
+}
+
+static int
+leave_generations(const struct machine *machine)
+{
+	AUTO(plan) installed = {0};
+
+	if (recovery_run(machine) == RECOVERY_FAILED ||
+	    generation_read(machine, GENERATION_INSTALLED, &installed) < 0)
+		return -1;
+	/* What is kept for other nodes would be left behind. */
+	if (machine->services && installed.services[SERVICE_OLD_PORT_SOCKET])
+		service_stop_or_reload(SERVICE_OLD_PORT_SOCKET);
+	FOR_EACH_FILE (file, &installed) {
+		if (file->service == SERVICE_OLD_PORT_SOCKET ||
+		    streq(file->target, ROLLOUT_FILE))
+			file->wanted = false;
+		if (managed_file_install(machine, file, false) < 0)
+			return -1;
+	}
+	return generation_finish(machine, 0);
+}
+
+int
+downgrade_before_generations(const struct machine *machine)
+{
+	AUTO_CLOSE int lock = -1;
+	int status = machine_require_lock(machine, LOCK_WAIT_MS, &lock);
+
+	machine_remove(machine, DRAIN_FILE);
+	machine_remove(machine, XINETD_STOPPED_FILE);
+	if (machine->services)
+		stop_new_units(machine);
+	if (status)
+		return status;
+	return leave_generations(machine) < 0 ? EX_CANTCREAT
+					      : users_file_withdraw(machine);
+}

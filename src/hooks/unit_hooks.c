@@ -1,0 +1,311 @@
+#include "hooks/unit_hooks.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <sysexits.h>
+
+#include "apply/outdated.h"
+#include "apply/peers.h"
+#include "apply/recovery.h"
+#include "base/file.h"
+#include "base/network.h"
+#include "cluster/cluster.h"
+#include "haproxy/haproxy_socket.h"
+#include "haproxy/server_state.h"
+#include "hooks/downgrade.h"
+#include "host/drain.h"
+#include "plan/applied.h"
+#include "programs/ccmgr.h"
+#include "programs/leader_key.h"
+#include "programs/users_file.h"
+#include "vrrp/handover.h"
+#include "vrrp/vrrp_directory.h"
+
+#define ALL_DOWN STATE_DIRECTORY "/haproxy.state"
+
+#define STATE_MS 2000
+/* Below systemd's default limit of a start, 90 s. */
+#define ADDRESS_MS      60000
+#define ADDRESS_POLL_MS 100
+#define PEERS_POLL_MS   50
+#define RESIGN_MS       3000
+/* With nodes that have another file, and so wait their turn: watch/holders.h. */
+#define ELECTION_SECONDS 8
+
+/*
+ * After a loss of power in the middle of an apply the node starts with the old files,
+ * not with a mix. A running apply holds the lock, and has caused this restart itself.
+ */
+static int
+recover(const struct machine *machine)
+{
+	AUTO_CLOSE int lock = machine_lock(machine, 0);
+	enum recovery recovery;
+
+	if (lock < 0)
+		return errno == EWOULDBLOCK ? 0 : EX_CANTCREAT;
+	recovery = recovery_run_at_start(machine);
+	if (recovery > RECOVERY_NONE)
+		log_info("rolled back an interrupted run");
+	return recovery == RECOVERY_FAILED ? EX_UNAVAILABLE : 0;
+}
+
+/* For the next HAProxy process: all servers are down, but for what `live` knows. */
+static int
+write_state(const struct machine *machine, const struct text *live)
+{
+	const char *path = BELOW(machine->root, SERVER_STATE_FILE);
+	AUTO(text) all_down = {0}, state = {0};
+
+	if (file_read_below(machine->root, ALL_DOWN, &all_down) < 0)
+		return log_warn("%s" ALL_DOWN ": cannot read", machine->root);
+	server_state_merge(&all_down, live, &state);
+	return file_make_parents(path) < 0 ? -1 : file_replace(path, &state, 0644);
+}
+
+static int
+haproxy_starting(const struct machine *machine)
+{
+	recover(machine);
+	return write_state(machine, &(struct text){0}) < 0
+		   ? EX_OSERR
+		   : users_file_publish(machine);
+}
+
+static int
+haproxy_started(const struct machine *machine)
+{
+	return vrrp_set_fit(machine->root, !drain_is_on(machine->root)) < 0 ? EX_OSERR
+									    : 0;
+}
+
+static int
+haproxy_stopped(const struct machine *machine)
+{
+	return vrrp_set_fit(machine->root, false) < 0 ? EX_OSERR : 0;
+}
+
+/* The next HAProxy process starts with what this one knows. */
+static int
+haproxy_reloading(const struct machine *machine)
+{
+	AUTO(text) live = {0};
+
+	if (haproxy_query(machine->root, HAPROXY_SOCKET, "show servers state",
+		clock_now() + STATE_MS, &live) < 0)
+		log_warn("%s: no response, so the new HAProxy starts with all servers "
+			 "down",
+		    HAPROXY_SOCKET);
+	return write_state(machine, &live) < 0 ? EX_OSERR : 0;
+}
+
+/*
+ * Version 0.1.0 had keepalived run this as a script. A keepalived that was not reloaded
+ * since does so still, and one with an administrator's template of that time.
+ */
+static int
+haproxy_alive(const struct machine *machine)
+{
+	return vrrp_is_fit(machine->root) ? 0 : 1;
+}
+
+/* 0, or -1 after a message if the time is over. */
+static int
+wait_for_address(const struct address *address)
+{
+	clock_ms_t deadline = clock_now() + ADDRESS_MS;
+
+	if (!network_has(address))
+		log_info("waiting until this node has its address %s",
+		    ADDRESS_TEXT(address));
+	for (; !network_has(address); poll(NULL, 0, ADDRESS_POLL_MS))
+		if (clock_left(deadline) == 0)
+			return log_warnx("this node still does not have its address %s",
+			    ADDRESS_TEXT(address));
+	return 0;
+}
+
+/* The link may just have come up: watch/fitness.h says why that matters. */
+static void
+wait_for_peers(const struct cluster *cluster, const struct node *self)
+{
+	clock_ms_t deadline = clock_now() + NETWORK_FORWARDS_MS;
+	struct address peers[NODES_MAX];
+	size_t count = 0;
+
+	FOR_EACH_NODE (node, cluster)
+		if (node != self)
+			peers[count++] = node->address;
+	while (clock_left(deadline) > 0) {
+		if (!count || network_reaches_any(
+				  &self->address, peers, count, cluster->check_port))
+			return;
+		poll(NULL, 0, PEERS_POLL_MS);
+	}
+	log_info("no other node can be reached: starting without them");
+}
+
+/*
+ * A keepalived that starts before the node's address is there goes to the state FAULT
+ * and stays in it when the address comes; one that starts before its interface is there
+ * exits. 0, also if the node is not known; or -1 after a message.
+ */
+static int
+wait_for_own_network(const struct machine *machine)
+{
+	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	const struct node *self = applied->self;
+
+	if (!self)
+		return 0;
+	if (wait_for_address(&self->address) < 0)
+		return -1;
+	network_local_addresses(addresses);
+	if (vrrp_set_interface(machine->root,
+		if_nametoindex(cluster_interface(&applied->cluster, self, addresses))) <
+	    0)
+		return -1;
+	wait_for_peers(&applied->cluster, self);
+	return 0;
+}
+
+/*
+ * Until HAProxy's own unit reports that it serves, it is not. The file of version 0.1.0
+ * counts on.
+ */
+static int
+prepare_vrrp_directory(const struct machine *machine)
+{
+	const char *root = machine->root;
+
+	return vrrp_make_fitness(root) < 0 || vrrp_make_fifo(root) < 0 ? EX_OSERR : 0;
+}
+
+static int
+keepalived_starting(const struct machine *machine)
+{
+	int status = prepare_vrrp_directory(machine);
+
+	if (status == 0 && wait_for_own_network(machine) < 0)
+		status = EX_TEMPFAIL;
+	if (status == 0)
+		vrrp_keep_instance(machine->root);
+	return status;
+}
+
+/*
+ * An active keepalived stays so through a reload, and would take new virtual IPs that
+ * other nodes have had since their apply. So the watcher makes it resign first.
+ */
+static int
+keepalived_reloading(const struct machine *machine)
+{
+	clock_ms_t deadline = clock_now() + RESIGN_MS;
+	int status = prepare_vrrp_directory(machine);
+	struct vrrp_instance before, next;
+
+	vrrp_read_instance(machine->root, &before);
+	vrrp_keep_instance(machine->root);
+	vrrp_read_instance(machine->root, &next);
+	while (vrrp_instance_moves(&before, &next) && clock_left(deadline) > 0 &&
+	       handover_is_holder(&before))
+		poll(NULL, 0, ADDRESS_POLL_MS);
+	/* For keepalived that is another instance, which begins as a backup. */
+	if (before.router_id != next.router_id ||
+	    !address_equal(&before.own, &next.own) ||
+	    !streq(before.interface, next.interface))
+		handover_begin(&next, ELECTION_SECONDS);
+	return status;
+}
+
+/*
+ * Before a unit makes keepalived resign. systemd sets no MAINPID if the process has
+ * ended already, and a single proxy is its own peer: nobody is worth waiting for then.
+ */
+static int
+resigning(const struct machine *machine)
+{
+	struct vrrp_instance instance;
+
+	vrrp_read_instance(machine->root, &instance);
+	if (getenv("MAINPID") && !address_is_loopback(&instance.peers.at[0]))
+		handover_begin(&instance, VRRP_LINGER_SECONDS);
+	return 0;
+}
+
+static int
+resigned(const struct machine *machine)
+{
+	struct vrrp_instance instance;
+
+	vrrp_read_instance(machine->root, &instance);
+	handover_finish(&instance);
+	return 0;
+}
+
+/*
+ * A keepalived that was killed leaves the virtual IP on the interface while another
+ * node takes over: however it exited, the address is removed.
+ */
+static int
+keepalived_stopped(const struct machine *machine)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	int result = 0;
+
+	FOR_EACH_IN (vip, &applied->cluster.vips)
+		result |= handover_drop(machine->root, &vip->address);
+	return result < 0 ? EX_OSERR : 0;
+}
+
+static int
+leader_starting(const struct machine *machine)
+{
+	return leader_key_ensure(machine) < 0 ? EX_OSERR : 0;
+}
+
+/* ccmgr was installed, or its file was changed, by itself or by an administrator. */
+static int
+ui_changed(const struct machine *machine)
+{
+	AUTO_CLOSE int lock = machine_lock(machine, LOCK_WAIT_MS);
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+
+	/* A running apply looks at it itself. */
+	if (lock >= 0 && applied->cluster.node_count &&
+	    cluster_follows(&applied->cluster))
+		ccmgr_follow(machine, &applied->cluster, false);
+	return 0;
+}
+
+const struct hook *
+hook_find(const char *name)
+{
+	static const struct hook hooks[] = {
+	    {"recover", recover},
+	    {"haproxy-starting", haproxy_starting},
+	    {"haproxy-started", haproxy_started},
+	    {"haproxy-users", users_file_publish},
+	    {"haproxy-reloading", haproxy_reloading},
+	    {"haproxy-stopped", haproxy_stopped},
+	    {"haproxy-alive", haproxy_alive},
+	    {"keepalived-starting", keepalived_starting},
+	    {"keepalived-reloading", keepalived_reloading},
+	    {"keepalived-stopped", keepalived_stopped},
+	    {"resigning", resigning},
+	    {"resigned", resigned},
+	    {"leader-starting", leader_starting},
+	    {"ui-changed", ui_changed},
+	    {"stragglers", peers_await_rollout},
+	    {"downgrading", downgrade_before_follow},
+	    {"plain-files", downgrade_before_generations},
+	    {"programs-replaced", outdated_replace},
+	};
+
+	FOR_EACH_OF (hook, hooks)
+		if (streq(hook->name, name))
+			return hook;
+	return NULL;
+}

@@ -1,0 +1,22 @@
+/*
+ * What the last apply has put in force on a machine, read back: for all who act on the
+ * node as it runs, whatever the administrator's file says by now.
+ */
+#ifndef CMONHA_PLAN_APPLIED_H
+#define CMONHA_PLAN_APPLIED_H
+
+#include "cluster/rollout.h"
+
+struct applied {
+	struct cluster cluster;  /* without nodes and virtual IPs if none can be used */
+	const struct node *self; /* NULL: not known */
+	struct rollout rollout;
+};
+
+/* Of the machine below the directory `root`. Never NULL; the caller frees it. */
+struct applied *applied_read(const char *root);
+
+/* The name of `self` alone, which the caller frees; NULL if it is not known. */
+char *applied_node(const char *root);
+
+#endif

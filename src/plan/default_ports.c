@@ -1,0 +1,24 @@
+#include "plan/default_ports.h"
+
+struct default_ports
+default_ports_find(const struct cluster *cluster)
+{
+	struct default_ports defaults = {NULL, NULL};
+
+	for (size_t i = cluster->forwards.count; i-- > 0;) {
+		const struct forward *forward = &cluster->forwards.at[i];
+
+		if (forward->bytes)
+			continue;
+		defaults.http = forward;
+		if (forward->found || !forward->http || *cluster->certificate)
+			defaults.tls = forward;
+	}
+	if (cluster_uses_port(cluster, UI_TLS_PORT) ||
+	    cluster_uses_port(cluster, REDIRECT_TLS_PORT))
+		defaults.tls = NULL;
+	if (cluster_uses_port(cluster, 80) ||
+	    cluster_uses_port(cluster, REDIRECT_HTTP_PORT))
+		defaults.http = NULL;
+	return defaults;
+}

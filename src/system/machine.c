@@ -1,0 +1,145 @@
+#include "system/machine.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <sysexits.h>
+
+#include "base/clock.h"
+#include "base/file.h"
+
+#define RETRY_LOCK_MS 50
+
+struct machine
+machine_at(const char *root)
+{
+	struct machine machine = {.root = root && !streq(root, "/") ? root : ""};
+
+	machine.validate = !*machine.root;
+	machine.services = !*machine.root && file_exists("/run/systemd/system");
+	return machine;
+}
+
+int
+machine_remove(const struct machine *machine, const char *target)
+{
+	const char *path = BELOW(machine->root, target);
+
+	return file_exists(path) ? file_remove(path) : 0;
+}
+
+static bool
+is_below(const char *path, const char *root)
+{
+	size_t length = strlen(root);
+
+	return strncmp(path, root, length) == 0 &&
+	       (!path[length] || path[length] == '/');
+}
+
+bool
+machine_leads_out(const struct machine *machine, const char *path)
+{
+	AUTO_FREE char *root = *machine->root ? realpath(machine->root, NULL) : NULL;
+	AUTO_FREE char *place = copy_string(path), *real = NULL;
+	struct stat status;
+
+	/* The path itself, or the nearest directory above it that exists. */
+	while (root && !(real = realpath(place, NULL)) && strrchr(place, '/') > place) {
+		if (lstat(place, &status) == 0 && S_ISLNK(status.st_mode))
+			break;
+		*strrchr(place, '/') = '\0';
+	}
+	if (!root || (real && is_below(real, root)))
+		return false;
+	if (real)
+		log_warnx("%s: points to %s, outside of %s", path, real, machine->root);
+	else
+		log_warnx("%s: is a link to nothing in %s", place, machine->root);
+	errno = EXDEV;
+	return true;
+}
+
+bool
+machine_has_links_out_of(const struct machine *machine, const char *directory)
+{
+	AUTO_FREE char *names = NULL;
+
+	if (machine_leads_out(machine, directory))
+		return true;
+	names = file_list(directory);
+	FOR_EACH_WORD (name, names, "/")
+		if (machine_leads_out(machine, PATH("%s/%s", directory, name)))
+			return true;
+	return false;
+}
+
+bool
+machine_has_links_out(const struct machine *machine)
+{
+	static const char *const directories[] = {CONFIG_DIRECTORY,
+	    CONFIG_DIRECTORY "/templates", CMONHA_DATADIR, CMONHA_DATADIR "/templates",
+	    STATE_DIRECTORY, STATE_DIRECTORY "/before"};
+
+	FOR_EACH_OF (directory, directories)
+		if (*machine->root &&
+		    machine_has_links_out_of(machine, BELOW(machine->root, *directory)))
+			return true;
+	return false;
+}
+
+int
+machine_lock(const struct machine *machine, int milliseconds)
+{
+	const char *path = BELOW(machine->root, LOCK_FILE);
+	clock_ms_t deadline = clock_now() + milliseconds;
+	int fd;
+
+	if (machine_leads_out(machine, BELOW(machine->root, STATE_DIRECTORY)) ||
+	    file_make_parents(path) < 0)
+		return -1;
+	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	if (fd < 0)
+		return log_warn("%s: cannot open", path);
+	while (fd >= 0 && TEMP_FAILURE_RETRY(flock(fd, LOCK_EX | LOCK_NB)) < 0) {
+		if (errno != EWOULDBLOCK)
+			log_warn("%s: cannot lock", path);
+		if (errno == EWOULDBLOCK && clock_left(deadline) > 0)
+			poll(NULL, 0, RETRY_LOCK_MS);
+		else
+			close_descriptor(&fd);
+	}
+	return fd;
+}
+
+bool
+machine_has(const struct machine *machine, const char *target)
+{
+	return file_exists(BELOW(machine->root, target));
+}
+
+bool
+machine_is_locked(const struct machine *machine)
+{
+	AUTO_CLOSE int fd = open(BELOW(machine->root, LOCK_FILE),
+	    O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+
+	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+}
+
+int
+machine_require_lock(const struct machine *machine, int milliseconds, int *lock)
+{
+	*lock = machine_lock(machine, milliseconds);
+	if (*lock >= 0)
+		return 0;
+	if (errno != EWOULDBLOCK)
+		return EX_CANTCREAT;
+	log_warnx(
+	    "another instance is running (lock file %s" LOCK_FILE ")", machine->root);
+	return EX_TEMPFAIL;
+}

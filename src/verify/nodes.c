@@ -1,0 +1,58 @@
+#include "base/member.h"
+#include "verify/verification.h"
+
+/* More than rounding explains. Logs and certificates mind it; failover does not. */
+#define CLOCK_SECONDS 2
+
+void
+verify_web_uis(struct verification *verification)
+{
+	AUTO(text) following = {0};
+
+	for (size_t i = 0; i < verification->cluster->node_count; i++) {
+		const json_t *web_ui =
+		    member(verification->answers[i].status, "web_ui");
+		const char *name = verification->cluster->nodes[i].name;
+
+		if (!json_is_object(web_ui))
+			continue;
+		if (!member_is_true(web_ui, "follows"))
+			finding_add(verification->findings, "not-following", NULL,
+			    "the web UI of %s does not follow the leader (%s)", name,
+			    member_string(web_ui, "reason"));
+		else if (!member_is_true(web_ui, "reaches_leader"))
+			finding_add(verification->findings, "cut-off", NULL,
+			    "the web UI of %s does not reach the leader", name);
+		else
+			text_add_item(&following, name);
+	}
+	if (following.length)
+		json_array_append_new(verification->seen,
+		    json_sprintf("web UIs that follow the leader: %s", following.data));
+}
+
+void
+verify_clocks(struct verification *verification, int64_t asked, int64_t answered)
+{
+	size_t agreeing = 0;
+
+	for (size_t i = 0; i < verification->cluster->node_count; i++) {
+		json_int_t time =
+		    member_integer(verification->answers[i].status, "time");
+		bool is_ahead = time > answered + CLOCK_SECONDS;
+
+		if (time <= 0) /* no answer, or one of an earlier version */
+			continue;
+		if (is_ahead || time < asked - CLOCK_SECONDS)
+			finding_add(verification->findings, "clock", NULL,
+			    "the clock of %s is %lld s %s that of %s",
+			    verification->cluster->nodes[i].name,
+			    is_ahead ? time - answered : asked - time,
+			    is_ahead ? "ahead of" : "behind", verification->self->name);
+		else
+			agreeing++;
+	}
+	if (agreeing > 1)
+		json_array_append_new(verification->seen,
+		    json_sprintf("the clocks of %zu nodes agree", agreeing));
+}

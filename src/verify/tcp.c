@@ -1,0 +1,99 @@
+#include <poll.h>
+
+#include "base/member.h"
+#include "verify/verification.h"
+
+/* Longer than a node keeps its result. */
+#define AGAIN_MS 1100
+
+/* NULL if the node that reports has not tried it. */
+static const json_t *
+find_attempt(const struct answer *report, const char *node, json_int_t port)
+{
+	FOR_EACH_ITEM (attempt, member(report->status, "ports"))
+		if (member_is(attempt, "node", node) &&
+		    member_integer(attempt, "port") == port)
+			return attempt;
+	return NULL;
+}
+
+/* One line for a port that some reach and others do not. Returns how many others do. */
+static size_t
+judge_port(const struct cluster *cluster, const struct answer *reports, size_t to,
+    json_int_t port, json_t *findings)
+{
+	AUTO(text) blocked = {0};
+	const char *error = NULL;
+	bool listens = false;
+	size_t passed = 0;
+
+	for (size_t from = 0; from < cluster->node_count; from++) {
+		const json_t *attempt =
+		    find_attempt(&reports[from], cluster->nodes[to].name, port);
+
+		if (json_is_null(member(attempt, "error"))) {
+			listens = true;
+			passed += from != to;
+		} else if (attempt) {
+			error = member_string(attempt, "error");
+			text_add_item(&blocked, cluster->nodes[from].name);
+		}
+	}
+	if (listens && error)
+		finding_add(findings, "blocked", NULL,
+		    "TCP port %lld of %s cannot be reached from %s (%s)", port,
+		    cluster->nodes[to].name, blocked.data, error);
+	return passed;
+}
+
+size_t
+verify_judge_tcp(
+    const struct cluster *cluster, const struct answer *reports, json_t *findings)
+{
+	struct ports ports = cluster_ports(
+	    cluster, PORT_CHECK | PORT_RPC | PORT_UI | PORT_SERVICE | PORT_UI_TLS);
+	size_t passed = 0;
+
+	for (size_t to = 0; to < cluster->node_count; to++)
+		FOR_EACH_IN (port, &ports)
+			passed += judge_port(cluster, reports, to, *port, findings);
+	return passed;
+}
+
+static size_t
+try_once(const struct verification *verification, json_t *findings)
+{
+	const struct cluster *cluster = verification->cluster;
+	AUTO_ANSWERS(reports);
+	size_t passed;
+
+	json_array_clear(findings);
+	query_path(cluster, "/ports", cluster->deadline + VERIFY_MS, -1, reports);
+	passed = verify_judge_tcp(cluster, reports, findings);
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (!json_is_array(member(reports[i].status, "ports")))
+			finding_add(findings, "untried",
+			    verification->answers[i].status
+				? "upgrade it"
+				: "run \"cmonha-ui verify\" there",
+			    "connections from %s were not tried",
+			    cluster->nodes[i].name);
+	return passed;
+}
+
+/* One lost packet is no firewall. */
+void
+verify_tcp(struct verification *verification)
+{
+	json_auto_t *findings = json_array();
+	size_t passed = try_once(verification, findings);
+
+	if (json_array_size(findings)) {
+		poll(NULL, 0, AGAIN_MS);
+		passed = try_once(verification, findings);
+	}
+	if (passed)
+		json_array_append_new(verification->seen,
+		    json_sprintf("%zu TCP connections between the nodes", passed));
+	json_array_extend(verification->findings, findings);
+}

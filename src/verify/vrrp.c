@@ -1,0 +1,117 @@
+#include <poll.h>
+
+#include "base/clock.h"
+#include "base/member.h"
+#include "verify/verification.h"
+#include "vrrp/vrrp_instance.h"
+#include "vrrp/vrrp_socket.h"
+
+#define REPEAT_MS 500
+
+struct hearing {
+	bool awaited[NODES_MAX], replied[NODES_MAX];
+	struct vrrp_addresses strangers;
+};
+
+static void
+note(const struct cluster *cluster, const struct vrrp_packet *packet,
+    struct hearing *hearing)
+{
+	const struct node *node = cluster_node_at(cluster, &packet->sender);
+	struct vrrp_addresses *strangers = &hearing->strangers;
+
+	if (node && vrrp_packet_is_echo(packet, VRRP_ECHO_REPLY))
+		hearing->replied[node - cluster->nodes] = true;
+	if (!node && packet->length > 1 &&
+	    packet->bytes[1] == cluster->virtual_router_id &&
+	    strangers->count < VRRP_ADDRESSES_MAX &&
+	    vrrp_addresses_find(strangers, &packet->sender) < 0)
+		strangers->at[strangers->count++] = packet->sender;
+}
+
+static void
+ask_and_listen(
+    const struct cluster *cluster, int sender, int listener, struct hearing *hearing)
+{
+	struct pollfd wait = {.fd = listener, .events = POLLIN};
+	clock_ms_t deadline = clock_now() + REPEAT_MS;
+	struct vrrp_packet packet;
+
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (hearing->awaited[i] && !hearing->replied[i])
+			vrrp_socket_send_echo(
+			    sender, &cluster->nodes[i].address, VRRP_ECHO_REQUEST);
+	while (clock_left(deadline) > 0)
+		if (poll(&wait, 1, clock_left(deadline)) > 0 &&
+		    vrrp_socket_receive(listener, &packet))
+			note(cluster, &packet, hearing);
+}
+
+/* A watcher that reports who leads is new enough to reply. */
+static void
+choose_peers(struct verification *verification, struct hearing *hearing)
+{
+	for (size_t i = 0; i < verification->cluster->node_count; i++) {
+		const struct node *node = &verification->cluster->nodes[i];
+		const json_t *status = verification->answers[i].status;
+
+		if (node == verification->self || !(node->roles & NODE_PROXY))
+			continue;
+		hearing->awaited[i] = member(status, "leader") &&
+				      !member_is(status, "vrrp.state", "stopped");
+		if (status && !hearing->awaited[i])
+			finding_add(verification->findings, "untried",
+			    "start or upgrade it", "VRRP to %s was not tried",
+			    node->name);
+	}
+}
+
+static void
+judge(struct verification *verification, const struct hearing *hearing)
+{
+	const struct cluster *cluster = verification->cluster;
+
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (hearing->replied[i])
+			json_array_append_new(
+			    verification->seen, json_sprintf("VRRP to %s and back",
+						    cluster->nodes[i].name));
+		else if (hearing->awaited[i])
+			finding_add(verification->findings, "blocked",
+			    "allow it in the firewalls of both, and in the network",
+			    "IP protocol 112 (VRRP) does not pass from %s to %s and back",
+			    verification->self->name, cluster->nodes[i].name);
+	for (size_t i = 0; i < hearing->strangers.count; i++)
+		finding_add(verification->findings, "router-id", NULL,
+		    "%s advertises router ID %d too, and is no node",
+		    ADDRESS_TEXT(&hearing->strangers.at[i]),
+		    cluster->virtual_router_id);
+	if (!hearing->strangers.count)
+		json_array_append_new(verification->seen,
+		    json_sprintf("no stranger advertised router ID %d in %d s",
+			cluster->virtual_router_id, VERIFY_MS / 1000));
+}
+
+/* A socket that is bound to this node's address gets no multicast, hence two. */
+void
+verify_vrrp(struct verification *verification)
+{
+	const struct address *own = &verification->self->address;
+	struct hearing hearing = {.strangers.count = 0};
+	AUTO_CLOSE int listener = verification->self->roles & NODE_PROXY
+				      ? vrrp_socket_open(own->family, NULL)
+				      : -1;
+	AUTO_CLOSE int sender = listener < 0 ? -1 : vrrp_socket_open(own->family, own);
+
+	if (sender < 0) {
+		finding_add(verification->findings, "untried",
+		    "run this as root on a proxy", "VRRP was not tried");
+	} else {
+		vrrp_socket_join(listener, own->family, verification->interface);
+		choose_peers(verification, &hearing);
+		for (int i = 0; i < VERIFY_MS / REPEAT_MS; i++)
+			ask_and_listen(
+			    verification->cluster, sender, listener, &hearing);
+		judge(verification, &hearing);
+	}
+}

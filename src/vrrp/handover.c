@@ -1,0 +1,166 @@
+#include "vrrp/handover.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/neighbour.h"
+#include "base/process.h"
+
+#define IP_MS   2000
+#define POLL_MS 20
+/* Of a wait for an address that somebody else has put on lo, for good. */
+#define WAIT_MS 10000
+/* For packets that clients sent before they heard of the next node. */
+#define IN_FLIGHT_MS 30
+
+/* "ip address VERB ADDRESS dev NAME". 0, or -1 after a message; `quiet`: always 0. */
+static int
+run_ip(const char *const argv[], bool quiet)
+{
+	AUTO(process_result) result = process_capture(argv, IP_MS);
+
+	if (process_succeeded(&result) || quiet)
+		return 0;
+	return log_warnx("cannot %s the virtual IP %s on %s: %s", argv[2], argv[3],
+	    argv[5], text_string(&result.output));
+}
+
+/* Where this host has them on lo. The caller frees the list. */
+static struct local_addresses *
+list_lingering(const struct vrrp_instance *instance)
+{
+	struct local_addresses *list = allocate(sizeof(*list));
+	size_t kept = 0;
+
+	network_local_addresses(list);
+	for (size_t i = 0; i < list->count; i++) {
+		const struct address *address = &list->at[i].prefix.address;
+
+		if (vrrp_addresses_find(&instance->vips, address) >= 0 &&
+		    network_lingers(list->at[i].interface, address))
+			list->at[kept++] = list->at[i];
+	}
+	list->count = kept;
+	return list;
+}
+
+static bool
+lingers(const struct vrrp_instance *instance)
+{
+	AUTO_FREE struct local_addresses *list = list_lingering(instance);
+
+	return list->count > 0;
+}
+
+bool
+handover_is_holder(const struct vrrp_instance *instance)
+{
+	FOR_EACH_IN (vip, &instance->vips)
+		if (network_holds(vip))
+			return true;
+	return false;
+}
+
+/* preferred_lft 0: it is not to be the source of this host's own connections. */
+void
+handover_begin(const struct vrrp_instance *instance, int seconds)
+{
+	AUTO_FREE char *lifetime = format_string("%d", seconds);
+
+	FOR_EACH_IN (vip, &instance->vips)
+		if (network_holds(vip))
+			run_ip(
+			    ARGV("ip", "address", "replace", ADDRESS_TEXT(vip), "dev",
+				"lo", "valid_lft", lifetime, "preferred_lft", "0"),
+			    false);
+}
+
+static bool
+hears_announcement(
+    const struct neighbour_link *link, const struct vrrp_instance *instance)
+{
+	struct neighbour_message said;
+
+	return neighbour_wait(link, POLL_MS) && neighbour_receive(link, &said) &&
+	       said.kind == NEIGHBOUR_ANNOUNCES &&
+	       vrrp_addresses_find(&instance->vips, &said.address) >= 0;
+}
+
+/* If the first announcement is missed, keepalived repeats it within a second. */
+static bool
+wait_until_taken(const struct vrrp_instance *instance)
+{
+	clock_ms_t deadline = clock_now() + WAIT_MS;
+	bool has_resigned = false, is_taken = false;
+	struct neighbour_link link;
+
+	neighbour_open(&link, instance->interface);
+	while (!is_taken && lingers(instance) && clock_left(deadline) > 0) {
+		bool holds = handover_is_holder(instance);
+
+		is_taken =
+		    (holds && has_resigned) || hears_announcement(&link, instance);
+		has_resigned |= !holds;
+	}
+	neighbour_close(&link);
+	return is_taken;
+}
+
+/* Sets the interface's promote_secondaries. What it was; 0 if it is unchanged. */
+static char
+set_promotion(const char *root, const char *interface, char value)
+{
+	AUTO_CLOSE int fd = open(
+	    PATH("%s/proc/sys/net/ipv4/conf/%s/promote_secondaries", root, interface),
+	    O_RDWR | O_CLOEXEC);
+	char before;
+
+	if (fd >= 0 && pread(fd, &before, 1, 0) == 1 && before != value &&
+	    pwrite(fd, &value, 1, 0) == 1)
+		return before;
+	return 0;
+}
+
+/*
+ * If the virtual IP is the first address of its subnet, Linux would remove the others,
+ * the node's own among them, together with it (ip-sysctl, promote_secondaries). One
+ * that lingers may just have expired.
+ */
+static int
+delete_address(const char *root, const struct local_address *local)
+{
+	char before = set_promotion(root, local->interface, '1');
+	int result = run_ip(ARGV("ip", "address", "delete", PREFIX_TEXT(&local->prefix),
+				"dev", local->interface),
+	    network_lingers(local->interface, &local->prefix.address));
+
+	if (before)
+		set_promotion(root, local->interface, before);
+	return result;
+}
+
+void
+handover_finish(const struct vrrp_instance *instance)
+{
+	AUTO_FREE struct local_addresses *lingering = list_lingering(instance);
+
+	if (lingering->count && wait_until_taken(instance)) {
+		poll(NULL, 0, IN_FLIGHT_MS);
+		for (size_t i = 0; i < lingering->count; i++)
+			delete_address("", &lingering->at[i]);
+	}
+}
+
+int
+handover_drop(const char *root, const struct address *vip)
+{
+	AUTO_FREE struct local_addresses *list = allocate(sizeof(*list));
+	int result = network_local_addresses(list);
+
+	for (size_t i = 0; i < list->count; i++)
+		if (address_equal(&list->at[i].prefix.address, vip))
+			result |= delete_address(root, &list->at[i]);
+	return result;
+}

@@ -1,0 +1,28 @@
+/*
+ * Gives the virtual IPs away without a gap. keepalived drops them when it resigns, a
+ * tenth of a second before the next node has them, and a client whose first packet
+ * falls into that time waits a second. So they linger on lo meanwhile, with a lifetime
+ * after which the kernel removes them, whatever becomes of this process.
+ */
+#ifndef CMONHA_VRRP_HANDOVER_H
+#define CMONHA_VRRP_HANDOVER_H
+
+#include "base/network.h"
+#include "vrrp/vrrp_instance.h"
+
+/* Whether this node holds one of the instance's virtual IPs. */
+bool handover_is_holder(const struct vrrp_instance *instance);
+
+/* Before keepalived resigns: those that it holds linger for so long. */
+void handover_begin(const struct vrrp_instance *instance, int seconds);
+
+/*
+ * Waits, while they linger, until another node announces one or this node has taken
+ * them again, and removes them from lo: a node that stops must attract no clients.
+ */
+void handover_finish(const struct vrrp_instance *instance);
+
+/* Removes the address from every interface. 0, or -1 after a message. */
+int handover_drop(const char *root, const struct address *vip);
+
+#endif

@@ -1,0 +1,134 @@
+#include "vrrp/vrrp_directory.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/text.h"
+#include "base/value.h"
+
+/*
+ * The second one is that of version 0.1.0: a keepalived with its configuration runs on
+ * after an upgrade of the package that could not be applied.
+ */
+#define FITNESS     VRRP_DIRECTORY "/fault"
+#define FITNESS_OLD RUNTIME_DIRECTORY "/haproxy.gone"
+#define INTERFACE   VRRP_DIRECTORY "/interface"
+#define LOADED      VRRP_DIRECTORY "/loaded.conf"
+#define CONFIGURED  CONFIG_DIRECTORY "/keepalived.conf"
+#define LINE_LIMIT  64
+
+/*
+ * HAProxy's unit and the watcher may write the same file at the same moment: nobody
+ * waits, the last one counts, and the file is never empty or missing, also if there is
+ * no space for another one.
+ */
+static int
+write_line(const char *root, const char *target, unsigned number, int flags)
+{
+	const char *path = BELOW(root, target);
+	AUTO_CLOSE int fd = -1;
+	int length;
+
+	file_make_parents(path);
+	fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | flags, 0644);
+	if (fd < 0 && errno == EEXIST)
+		return 0;
+	if (fd < 0 || (length = dprintf(fd, "%u\n", number)) < 0 ||
+	    ftruncate(fd, length) < 0)
+		return log_warn("%s: cannot write", path);
+	return 0;
+}
+
+/* The number in the file, or -1. */
+static int64_t
+read_line(const char *root, const char *target)
+{
+	AUTO_FREE char *line = file_read_line(root, target, LINE_LIMIT);
+	int64_t number = -1;
+
+	if (line)
+		value_number(value_trim(line), 0, INT_MAX, &number);
+	return number;
+}
+
+int
+vrrp_set_fit(const char *root, bool fit)
+{
+	int result = write_line(root, FITNESS, !fit, 0);
+
+	return write_line(root, FITNESS_OLD, !fit, 0) < 0 ? -1 : result;
+}
+
+bool
+vrrp_is_fit(const char *root)
+{
+	int64_t number = read_line(root, FITNESS);
+
+	return (number < 0 ? read_line(root, FITNESS_OLD) : number) == 0;
+}
+
+int
+vrrp_make_fitness(const char *root)
+{
+	bool fit = vrrp_is_fit(root);
+	int result = write_line(root, FITNESS, !fit, O_EXCL);
+
+	return write_line(root, FITNESS_OLD, !fit, O_EXCL) < 0 ? -1 : result;
+}
+
+int
+vrrp_make_fifo(const char *root)
+{
+	const char *path = BELOW(root, VRRP_FIFO);
+
+	if (file_make_parents(path) < 0 || (mkfifo(path, 0600) < 0 && errno != EEXIST))
+		return log_warn("%s: cannot make the FIFO", path);
+	return 0;
+}
+
+int
+vrrp_set_interface(const char *root, unsigned number)
+{
+	return write_line(root, INTERFACE, number, 0);
+}
+
+unsigned
+vrrp_interface(const char *root)
+{
+	int64_t number = read_line(root, INTERFACE);
+
+	return number > 0 ? (unsigned)number : 0;
+}
+
+void
+vrrp_keep_instance(const char *root)
+{
+	const char *path = BELOW(root, LOADED);
+	AUTO(text) content = {0};
+
+	if (file_read_below(root, CONFIGURED, &content) < 0 ||
+	    file_replace(path, &content, 0600) < 0)
+		unlink(path);
+}
+
+/* There is no copy if /run is full, or keepalived runs since an earlier version. */
+void
+vrrp_read_instance(const char *root, struct vrrp_instance *instance)
+{
+	AUTO(text) content = {0};
+
+	if (file_read_below(root, LOADED, &content) < 0)
+		file_read_below(root, CONFIGURED, &content);
+	vrrp_instance_parse(text_string(&content), instance);
+}
+
+uint64_t
+vrrp_instance_stamp(const char *root)
+{
+	return file_stamp(BELOW(root, LOADED));
+}

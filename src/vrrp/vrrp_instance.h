@@ -1,0 +1,56 @@
+/*
+ * This package's VRRP instance, and which advertisements it accepts. It is read from
+ * keepalived.conf, not from the cluster file: the administrator's template may say
+ * something else.
+ */
+#ifndef CMONHA_VRRP_VRRP_INSTANCE_H
+#define CMONHA_VRRP_VRRP_INSTANCE_H
+
+#include <net/if.h>
+#include <stddef.h>
+
+#include "base/address.h"
+
+#define VRRP_PROTOCOL      112
+#define VRRP_ADDRESSES_MAX 64
+/* How long a node that resigns in order may still answer: vrrp/handover.h. */
+#define VRRP_LINGER_SECONDS 3
+
+struct vrrp_addresses {
+	struct address at[VRRP_ADDRESSES_MAX];
+	size_t count;
+};
+
+struct vrrp_instance {
+	char interface[IF_NAMESIZE];
+	int router_id;
+	int interval;        /* between advertisements, in milliseconds */
+	int patience;        /* intervals without one until the election */
+	struct address own;  /* unicast_src_ip; AF_UNSPEC: none */
+	struct prefix first; /* virtual IP, with the length of its network */
+	struct vrrp_addresses vips, advertised; /* all, and those not excluded */
+	struct vrrp_addresses peers;            /* none: anybody, by multicast */
+};
+
+struct vrrp_advert {
+	int priority;
+	int interval; /* in milliseconds */
+};
+
+/* An instance that is missing, or is not understood, has no virtual IPs. */
+void vrrp_instance_parse(const char *configuration, struct vrrp_instance *instance);
+
+/* The index of the address, or -1. */
+int
+vrrp_addresses_find(const struct vrrp_addresses *list, const struct address *address);
+
+/* Whether both have virtual IPs, and none in common. */
+bool
+vrrp_instance_moves(const struct vrrp_instance *from, const struct vrrp_instance *to);
+
+/* Whether the packet, without its IP header, is an advertisement for this instance. */
+bool vrrp_instance_accepts(const struct vrrp_instance *instance,
+    const struct address *sender, const unsigned char *packet, size_t length,
+    struct vrrp_advert *advert);
+
+#endif

@@ -1,0 +1,88 @@
+#include "vrrp/vrrp_socket.h"
+
+#include <netinet/ip.h>
+#include <string.h>
+
+#include "base/log.h"
+#include "vrrp/vrrp_instance.h"
+
+/* Version 3, a type that is not assigned, router ID 0: RFC 5798, 5.1. */
+static const unsigned char echoes[][8] = {
+    [VRRP_ECHO_REQUEST] = {0x3e}, [VRRP_ECHO_REPLY] = {0x3f}};
+
+int
+vrrp_socket_open(int family, const struct address *own)
+{
+	int fd = socket(family, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, VRRP_PROTOCOL);
+	struct sockaddr_storage name;
+	const int on = 1, hops = MAXTTL;
+
+	if (fd < 0)
+		return -1;
+	/* The address may come later. */
+	if (family == AF_INET) {
+		setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &on, sizeof(on));
+		setsockopt(fd, IPPROTO_IP, IP_TTL, &hops, sizeof(hops));
+	} else {
+		setsockopt(fd, IPPROTO_IPV6, IPV6_FREEBIND, &on, sizeof(on));
+		setsockopt(fd, IPPROTO_IPV6, IPV6_UNICAST_HOPS, &hops, sizeof(hops));
+	}
+	if (own &&
+	    bind(fd, (struct sockaddr *)&name, address_to_socket(own, 0, &name)) < 0)
+		log_warn(
+		    "cannot listen for advertisements to this node's address alone");
+	return fd;
+}
+
+void
+vrrp_socket_join(int fd, int family, const char *interface)
+{
+	struct group_req request = {.gr_interface = if_nametoindex(interface)};
+	struct address group;
+
+	address_parse(family == AF_INET ? "224.0.0.18" : "ff02::12", &group);
+	address_to_socket(&group, 0, &request.gr_group);
+	if (setsockopt(fd, family == AF_INET ? IPPROTO_IP : IPPROTO_IPV6,
+		MCAST_JOIN_GROUP, &request, sizeof(request)) < 0)
+		log_warn("%s: cannot listen for multicast advertisements", interface);
+}
+
+/* Those of IPv4 come with their header: raw(7). */
+bool
+vrrp_socket_receive(int fd, struct vrrp_packet *packet)
+{
+	union {
+		struct iphdr ip;
+		unsigned char bytes[sizeof(packet->bytes)];
+	} whole;
+	struct sockaddr_storage from = {0};
+	socklen_t size = sizeof(from);
+	ssize_t got =
+	    recvfrom(fd, &whole, sizeof(whole), 0, (struct sockaddr *)&from, &size);
+	ssize_t header = got > 0 && from.ss_family == AF_INET ? whole.ip.ihl * 4 : 0;
+
+	packet->length = 0;
+	if (got > header && (!header || whole.ip.ttl == MAXTTL)) {
+		packet->length = (size_t)(got - header);
+		memcpy(packet->bytes, whole.bytes + header, packet->length);
+	}
+	return got >= 0 &&
+	       address_from_socket((struct sockaddr *)&from, &packet->sender);
+}
+
+void
+vrrp_socket_send_echo(int fd, const struct address *to, enum vrrp_echo kind)
+{
+	struct sockaddr_storage name;
+	socklen_t length = address_to_socket(to, 0, &name);
+
+	sendto(fd, echoes[kind], sizeof(echoes[kind]), 0, (struct sockaddr *)&name,
+	    length);
+}
+
+bool
+vrrp_packet_is_echo(const struct vrrp_packet *packet, enum vrrp_echo kind)
+{
+	return packet->length == sizeof(echoes[kind]) &&
+	       memcmp(packet->bytes, echoes[kind], packet->length) == 0;
+}

@@ -1,0 +1,36 @@
+/*
+ * Packets of IP protocol 112, beside keepalived: every raw socket gets a copy of what
+ * the firewall lets in. Needs CAP_NET_RAW.
+ *
+ * Only the active node advertises, so the other directions are tried by an echo, which
+ * the watcher returns. It has router ID 0, which no VRRP router has, and all ignore.
+ */
+#ifndef CMONHA_VRRP_VRRP_SOCKET_H
+#define CMONHA_VRRP_VRRP_SOCKET_H
+
+#include <stddef.h>
+
+#include "base/address.h"
+
+enum vrrp_echo { VRRP_ECHO_REQUEST, VRRP_ECHO_REPLY };
+
+struct vrrp_packet {
+	struct address sender;
+	unsigned char bytes[1500]; /* without the IP header */
+	size_t length;             /* 0 if a router has forwarded it */
+};
+
+/* Non-blocking; with `own` it sends from there, and gets only what is sent there. */
+int vrrp_socket_open(int family, const struct address *own);
+
+/* It gets multicast advertisements of that interface too. */
+void vrrp_socket_join(int fd, int family, const char *interface);
+
+/* False if there is no packet. */
+bool vrrp_socket_receive(int fd, struct vrrp_packet *packet);
+
+/* An error is like a loss. */
+void vrrp_socket_send_echo(int fd, const struct address *to, enum vrrp_echo kind);
+bool vrrp_packet_is_echo(const struct vrrp_packet *packet, enum vrrp_echo kind);
+
+#endif

@@ -1,0 +1,38 @@
+/*
+ * The sockets behind holders.h: listens to advertisements beside keepalived, and to
+ * what is said of the virtual IPs on their link, and asks who has them. Never waits.
+ */
+#ifndef CMONHA_WATCH_VIP_MONITOR_H
+#define CMONHA_WATCH_VIP_MONITOR_H
+
+#include "vrrp/vrrp_instance.h"
+#include "watch/holders.h"
+#include "watch/settings.h"
+
+struct vip_monitor {
+	struct vrrp_instance instance; /* as keepalived runs it */
+	struct holders holders;
+	struct neighbour_link link;
+	int adverts;           /* the socket; -1: none */
+	unsigned interface;    /* the number of the one that was opened */
+	size_t nameless;       /* holders that are no known peers */
+	clock_ms_t handover;   /* until when a node that resigned may still answer */
+	clock_ms_t next_names; /* when the peers are asked again because of them */
+};
+
+#define VIP_MONITOR_CLOSED                                                             \
+	{                                                                              \
+		.link.fds = {-1, -1}, .adverts = -1                                    \
+	}
+
+/*
+ * For a new instance or interface. 0, or -1 with errno as neighbour_open(): then no
+ * holder is found, and keepalived decides alone.
+ */
+int vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings);
+
+/* Reads what has arrived, and asks if that is due. */
+void vip_monitor_run(
+    struct vip_monitor *monitor, const struct settings *settings, bool is_active);
+
+#endif

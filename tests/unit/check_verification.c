@@ -1,0 +1,155 @@
+/*
+ * What verify finds where the lab has nothing to try: SELinux, firewalld, clocks,
+ * pools.
+ */
+#include "base/member.h"
+#include "reported.h"
+#include "scratch.h"
+#include "stand_in.h"
+#include "verify/verification.h"
+
+static struct verification verification;
+
+static void
+begin(void)
+{
+	stand_in_begin();
+	stand_in_program("firewall-cmd", "exit 252");
+	reported_cluster->nodes[0].roles = NODE_CONTROLLER | NODE_PROXY;
+	reported_cluster->forwards =
+	    (struct forward_list){{{.listen = 81, .port = 80}}, 1};
+	reported_cluster->check_port = 9201;
+	reported_cluster->rpc_port = 9501;
+	reported_cluster->stats = 9600;
+	verification = (struct verification){.cluster = reported_cluster,
+	    .self = reported_cluster->nodes,
+	    .interface = "eth1",
+	    .has_default_ports = true,
+	    .findings = json_array(),
+	    .seen = json_array()};
+}
+
+static void
+end(void)
+{
+	query_free(verification.answers);
+	json_decref(verification.findings);
+	json_decref(verification.seen);
+}
+
+static void
+answer(size_t node, const char *json)
+{
+	verification.answers[node].status = json_loads(json, 0, NULL);
+	ck_assert_ptr_nonnull(verification.answers[node].status);
+}
+
+/* The findings since the last time. */
+static void
+expect(const char *lines)
+{
+	struct text found = {0};
+
+	for (size_t i = 0; i < json_array_size(verification.findings); i++)
+		text_addf(&found, "%s\n",
+		    member_string(json_array_get(verification.findings, i), "text"));
+	ck_assert_str_eq(text_string(&found), lines);
+	json_array_clear(verification.findings);
+	text_free(&found);
+}
+
+START_TEST(selinux)
+{
+	stand_in_program("semanage",
+	    "echo 'http_cache_port_t    tcp  8080, 10001-10010'\n"
+	    "echo 'http_cache_port_t    udp  9600'\n"
+	    "echo 'http_port_t          tcp  80, 81, 443'\n"
+	    "echo 'pegasus_http_port_t  tcp  9201'");
+	scratch_put("sys/fs/selinux/enforce", "0", 0644);
+	verify_host_security(&verification, scratch);
+	expect("");
+	scratch_put("sys/fs/selinux/enforce", "1", 0644);
+	verify_host_security(&verification, scratch);
+	expect("SELinux keeps HAProxy from the ports 9600 9201\n");
+	stand_in_program("semanage", "exit 1");
+	verify_host_security(&verification, scratch);
+	expect("SELinux enforces, and the types of ports cannot be read\n");
+	scratch_put("sys/fs/selinux/booleans/haproxy_connect_any", "1 1", 0644);
+	verify_host_security(&verification, scratch);
+	expect("");
+}
+END_TEST
+
+START_TEST(firewalld)
+{
+	stand_in_program("firewall-cmd",
+	    "case $2 in eth1) echo work ;; eth2) echo trusted ;;\n"
+	    "--zone=trusted) echo '  target: ACCEPT' ;;\n"
+	    "--zone=work) echo '  services: ssh cmonha-ui'\n"
+	    "  echo '  ports: 81/udp 10000-10002/tcp'\n"
+	    "  echo '  source-ports: 10003/tcp' ;;\n"
+	    "cmonha-ui) echo '  ports: 9201/tcp' ;; esac");
+	verify_host_security(&verification, scratch);
+	expect("firewalld's zone of eth1 does not open the ports 81 10003\n");
+	verification.interface = "eth2";
+	verify_host_security(&verification, scratch);
+	expect("");
+}
+END_TEST
+
+START_TEST(clocks)
+{
+	answer(0, "{\"time\": 1001}");
+	answer(1, "{\"time\": 1062}");
+	answer(2, "{\"time\": 990}");
+	verify_clocks(&verification, 1000, 1002);
+	expect("the clock of cc2 is 60 s ahead of that of cc1\n"
+	       "the clock of cc3 is 10 s behind that of cc1\n");
+}
+END_TEST
+
+START_TEST(web_uis)
+{
+	answer(0, "{\"web_ui\": {\"follows\": true, \"reaches_leader\": true}}");
+	answer(1, "{\"web_ui\": {\"follows\": false, \"reason\": \"why\"}}");
+	answer(2, "{\"web_ui\": {\"follows\": true, \"reaches_leader\": false}}");
+	verify_web_uis(&verification);
+	expect("the web UI of cc2 does not follow the leader (why)\n"
+	       "the web UI of cc3 does not reach the leader\n");
+}
+END_TEST
+
+#define OF_CC3(check)                                                                  \
+	"{\"ports\": [{\"node\": \"cc3\", \"port\": 9201, \"error\": " check "},"      \
+	"{\"node\": \"cc3\", \"port\": 9501, \"error\": \"Connection refused\"}]}"
+
+/* cc3 cannot be asked, and its controller listens on loopback, as in a pool. */
+START_TEST(blocked_or_closed)
+{
+	answer(0, OF_CC3("\"no answer\""));
+	answer(1, OF_CC3("null"));
+	ck_assert_uint_eq(verify_judge_tcp(reported_cluster, verification.answers,
+			      verification.findings),
+	    1);
+	expect("TCP port 9201 of cc3 cannot be reached from cc1 (no answer)\n");
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("verification");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(cases, scratch_empty, NULL);
+	tcase_add_checked_fixture(cases, reported_begin, reported_end);
+	tcase_add_checked_fixture(cases, begin, end);
+	tcase_add_test(cases, selinux);
+	tcase_add_test(cases, firewalld);
+	tcase_add_test(cases, clocks);
+	tcase_add_test(cases, web_uis);
+	tcase_add_test(cases, blocked_or_closed);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
