@@ -21,7 +21,7 @@ make(const char *content, const char *node)
 	char page[] = "/page";
 	struct host_facts facts = {.addresses = &addresses,
 	    .interface = "eth1",
-	    .default_ports = natural_address,
+	    .default_ports = default_ports,
 	    .counts_adverts = counts_adverts,
 	    .passwords = {"secret", "it's known"},
 	    .admin_credentials = "password $6$a$b",
