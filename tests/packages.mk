@@ -41,11 +41,15 @@ $(OLD_DEB):
 	@echo $@
 
 rpm-old: $(foreach version,$(OLD_VERSIONS),$(subst %,$(version),$(OLD_RPM))) ## Build the RPM packages of all released versions into build/old-rpm/, from the history
-$(OLD_RPM):
+# Their own "make rpm" would require Debian's symbol versions, which the lab's nodes refuse as Enterprise Linux does. So each is
+# built from its own spec file, but against the stubs. That of 0.1.0 takes its version from the macro our_version.
+$(OLD_RPM): $(RPM_STUBS)/done
 	$(OLD_SOURCES)
-	$(Q)echo '%_without_check 1' >$(@D)/source-$*/.rpmmacros
-	$(Q)HOME=$(CURDIR)/$(@D)/source-$* MAKEFLAGS= SAN= $(MAKE) -C $(@D)/source-$*/cmonha-ui rpm >$(@D)/source-$*/log 2>&1 || { tail -n 20 $(@D)/source-$*/log; exit 1; }
-	$(Q)mv $(@D)/source-$*/cmonha-ui/build/rpm/RPMS/*/cmonha-ui-$*-*.rpm $@ && rm -rf $(@D)/source-$*
+	$(Q)mkdir $(@D)/source-$*/SOURCES
+	$(Q)tar -czf $(@D)/source-$*/SOURCES/cmonha-ui-$*.tar.gz -C $(@D)/source-$* --transform 's,^cmonha-ui,&-$*,S' cmonha-ui
+	$(Q)MAKEFLAGS= SAN= $(call rpmbuild_in,$(@D)/source-$*,$(@D)/source-$*/cmonha-ui/rpm/debian.macros) --define 'our_version $*' \
+		--without check -bb $(@D)/source-$*/cmonha-ui/rpm/cmonha-ui.spec >$(@D)/source-$*/log 2>&1 || { tail -n 20 $(@D)/source-$*/log; exit 1; }
+	$(Q)mv $(@D)/source-$*/RPMS/*/cmonha-ui-$*-*.rpm $@ && rm -rf $(@D)/source-$*
 	@echo $@
 
 check-upgrade: ## From each released version to this one and back, by apt and by dnf, on nodes that an administrator has touched, under load

@@ -28,11 +28,19 @@ $(DEB): $(LIBRARY_C) $(TOOL_C) $(CHECK_C) $(WATCH_C) $(HEADERS) $(wildcard conf/
 	$(Q)rm -rf $(DEB_DIR)/cmonha-ui-$(VERSION)
 	@echo $(DEB)
 
-# On Enterprise Linux plain rpmbuild does; on Debian the macros that its rpm lacks are given, and what
-# BuildRequires names is installed under Debian's names. An RPM built on Debian is for tests: it requires
-# Debian's versions of the libraries. The source RPM is the same everywhere.
+# On Enterprise Linux, rpmbuild needs no options. On Debian and Ubuntu it gets the macros that their rpm lacks, cannot check
+# BuildRequires because the packages have other names there, and links against stubs, so that the RPM does not require
+# Debian's symbol versions. The source RPM is the same everywhere.
+ON_DEBIAN = $(wildcard /etc/debian_version)
 RPM_DIR = $(BUILD)/rpm
-RPMBUILD = rpmbuild --define '_topdir $(CURDIR)/$(RPM_DIR)' $(if $(wildcard /etc/debian_version),--nodeps --load rpm/debian.macros)
+RPM_STUBS = build/rpm-stubs
+# rpmbuild_in TOP_DIRECTORY,MACRO_FILE
+rpmbuild_in = rpmbuild --define '_topdir $(abspath $(1))' $(if $(ON_DEBIAN),--nodeps --load $(2) \
+              --define "build_ldflags $$(rpm --load $(2) --eval '%{build_ldflags}') -L$(abspath $(RPM_STUBS))")
+RPMBUILD = $(call rpmbuild_in,$(RPM_DIR),rpm/debian.macros)
+$(RPM_STUBS)/done: src/release/make-stubs $(wildcard src/release/stubs/*)
+	$(Q)CC='$(CC)' src/release/make-stubs $(@D) libcurl.so.4 libjansson.so.4 && touch $@
+
 $(RPM_DIR)/SPECS/cmonha-ui.spec:
 	$(Q)rm -rf $(RPM_DIR)/SOURCES $(RPM_DIR)/SPECS && mkdir -p $(RPM_DIR)/SOURCES $(RPM_DIR)/SPECS
 	$(Q)$(NOT_PACKED)
@@ -43,8 +51,8 @@ srpm: $(RPM_DIR)/SPECS/cmonha-ui.spec ## Build the source RPM into build/rpm/SRP
 	$(Q)rm -rf $(RPM_DIR)/SRPMS && $(RPMBUILD) -bs $<
 	@ls $(RPM_DIR)/SRPMS/*.src.rpm
 
-rpm: $(RPM_DIR)/SPECS/cmonha-ui.spec ## Build the RPM package into build/rpm/RPMS/
-	$(Q)rm -rf $(RPM_DIR)/RPMS && $(RPMBUILD) -bb $<
+rpm: $(RPM_DIR)/SPECS/cmonha-ui.spec $(if $(ON_DEBIAN),$(RPM_STUBS)/done) ## Build the RPM package into build/rpm/RPMS/
+	$(Q)rm -rf $(RPM_DIR)/RPMS && $(RPMBUILD) $(RPM_OPTIONS) -bb $<
 	@ls $(RPM_DIR)/RPMS/*/*.rpm
 
 REPO_DIR ?= build/repo

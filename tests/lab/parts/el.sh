@@ -5,13 +5,19 @@
 # It has rpm and dnf and neither dpkg nor apt; presets that disable every service; HAProxy and keepalived under EL's unit
 # names, with its sysconfig files and its active sample configurations. It has neither SELinux nor xinetd, and programs,
 # systemd and libraries are Debian's. HAProxy and keepalived are RPM packages in the nodes' repository, made by ../el/*.spec
-# around Debian's programs; el-base is installed and provides what the root has otherwise.
+# around Debian's programs; el-base is installed and stands for the rest of the distribution. It provides what the real one
+# does and not what Debian's libraries do, so dnf refuses here what it would refuse there.
+
+# shellcheck source-path=SCRIPTDIR source=../../../src/release/targets.sh
+. "$LAB_DIR/../../src/release/targets.sh"
 
 EL_ROOT_PACKAGES='rpm dnf passwd diffutils libcurl4 libjansson4 haproxy keepalived'
-EL_VERSION=1 # to be raised when the functions here change
 
-# What makes a cached root another one.
-el_key() { printf '%s\n' "$EL_VERSION" "$EL_ROOT_PACKAGES"; cat "$LAB_DIR"/el/*.spec; }
+# The recipe of the root. A cached root is built again when any of it changes.
+el_key() {
+	target_packages el9
+	cat "$LAB_DIR"/parts/el.sh "$LAB_DIR"/el/*.spec "$RELEASE_DIR/targets.sh"
+}
 
 # Hook of mmdebstrap: the stand-in packages, from the programs of ROOT, into REPO; then the root loses its Debian packages
 # of the two, and has their libraries still.
@@ -42,13 +48,21 @@ el_build() {
 # shellcheck disable=SC2016 # dpkg's variable
 el_version() { chroot "$1" dpkg-query -W -f '${Version}' "$2" | sed 's/^[0-9]*://; s/-.*//'; }
 
-# The libraries that our package needs, by rpm's own words for them, and names of packages.
+# el_provides ROOT: what Enterprise Linux 9 provides, according to src/release/targets/el9. Left out are the packages whose
+# files ROOT does not have, such as those of SELinux, and the two that are packages of their own here.
 el_provides() {
-	local library
-	for library in libc.so.6 ld-linux-x86-64.so.2 ld-linux-aarch64.so.1 libcrypt.so.1 libcrypto.so.3 libcurl.so.4 libjansson.so.4; do
-		find "$1"/lib/*-linux-gnu* "$1"/usr/lib/*-linux-gnu* "$1"/lib64 -maxdepth 1 -name "$library" 2>/dev/null
-	done | xargs -r readlink -f | sort -u | /usr/lib/rpm/elfdeps --provides
-	printf '%s\n' /bin/sh /usr/sbin/useradd diffutils iproute setup shadow-utils systemd 'rtld(GNU_HASH)'
+	local words
+	target_packages el9 | while read -ra words; do
+		if [ ! -e "$LAB_DIR/el/${words[0]}.spec" ] && el_has_files "$1" "${words[@]}"; then echo "${words[*]}"; fi
+	done | rpm_provides
+}
+
+# el_has_files ROOT WORD...: whether each word that is a path exists there. Debian keeps some programs of sbin in bin.
+el_has_files() {
+	local word
+	for word in "${@:2}"; do
+		[[ $word != /* ]] || chroot "$1" test -e "$word" -o -e "${word/sbin/bin}" || return 1
+	done
 }
 
 # Hook of mmdebstrap, after fit_root: what the administrator of such a machine has.
