@@ -10,6 +10,10 @@ PACK_DATE = @$(shell date -d "$$(sed -n 's/^ -- .*>  //p' debian/changelog 2>/de
 PACK = $(PACKED) | LC_ALL=C tar -c --null --files-from=- --sort=name --mtime=$(PACK_DATE) \
        --owner=0 --group=0 --numeric-owner --mode=go=u-w --format=gnu --transform 's,^\(\./\)\?,cmonha-ui-$(VERSION)/,'
 
+# A package that was built on a newer system is of use there, so the build only warns. "repo" and "bundle" refuse it.
+warn_of_targets = src/release/satisfiable $(1) || \
+                  echo 'warning: this package does not install on every supported system; one built on Debian 12 does' >&2
+
 # SUITE=trixie: the package for that Debian suite, built in a clean root of it; the lab's nodes have that suite too.
 SUITE ?=
 ifneq ($(SUITE),)
@@ -19,13 +23,14 @@ BUILD_PACKAGE = dpkg-buildpackage -us -uc -b $(DEB_OPTIONS)
 DEB_DIR = $(BUILD)/deb$(SUITE:%=-%)
 DEB = $(DEB_DIR)/cmonha-ui_$(VERSION)_$(shell dpkg --print-architecture 2>/dev/null).deb
 deb: $(DEB) ## Build the Debian package into build/deb/. SUITE=trixie: in a root of that suite, into build/deb-trixie/
-$(DEB): $(LIBRARY_C) $(TOOL_C) $(CHECK_C) $(WATCH_C) $(HEADERS) $(wildcard conf/* conf/*/* debian/* debian/*/* src/release/*) Makefile NEWS.md
+$(DEB): $(LIBRARY_C) $(TOOL_C) $(CHECK_C) $(WATCH_C) $(HEADERS) $(wildcard conf/* conf/*/* debian/* debian/*/* src/release/* src/release/*/*) Makefile NEWS.md
 	$(Q)rm -rf $(DEB_DIR) && mkdir -p $(DEB_DIR)
 	$(Q)$(NOT_PACKED)
 	$(Q)$(PACK) | tar -x -p -C $(DEB_DIR)
 	$(Q)$(if $(SUITE),SAN=$(SAN) tests/versions/build $(SUITE) $(DEB_DIR) cmonha-ui-$(VERSION) $(BUILD_PACKAGE), \
 		cd $(DEB_DIR)/cmonha-ui-$(VERSION) && SAN=$(SAN) $(BUILD_PACKAGE))
 	$(Q)rm -rf $(DEB_DIR)/cmonha-ui-$(VERSION)
+	$(Q)$(call warn_of_targets,$(DEB))
 	@echo $(DEB)
 
 # On Enterprise Linux, rpmbuild needs no options. On Debian and Ubuntu it gets the macros that their rpm lacks, cannot check
@@ -53,19 +58,28 @@ srpm: $(RPM_DIR)/SPECS/cmonha-ui.spec ## Build the source RPM into build/rpm/SRP
 
 rpm: $(RPM_DIR)/SPECS/cmonha-ui.spec $(if $(ON_DEBIAN),$(RPM_STUBS)/done) ## Build the RPM package into build/rpm/RPMS/
 	$(Q)rm -rf $(RPM_DIR)/RPMS && $(RPMBUILD) $(RPM_OPTIONS) -bb $<
+	$(Q)$(call warn_of_targets,$(RPM_DIR)/RPMS/*/cmonha-ui-$(VERSION)-*.rpm)
 	@ls $(RPM_DIR)/RPMS/*/*.rpm
 
+# The systems that the repository serves, and therefore the formats that are built. Enterprise Linux cannot build a .deb.
+ALL_TARGETS = $(notdir $(wildcard src/release/targets/*))
+TARGETS ?= $(if $(ON_DEBIAN)$(PACKAGES),$(ALL_TARGETS),el9)
+TARGET_FILES = $(foreach target,$(TARGETS),$(if $(findstring /,$(target)),,src/release/targets/)$(target))
+FORMATS = $(if $(PACKAGES)$(WITHDRAW),,$(or $(sort $(shell sed -n 's/^@format //p' $(TARGET_FILES) </dev/null)),$(error TARGETS must name some of: $(ALL_TARGETS))))
+BUILT_deb = $(DEB)
+BUILT_rpm = $(RPM_DIR)/RPMS/*/*.rpm
 REPO_DIR ?= build/repo
-repo: ## Publish into signed apt and yum repositories. REPO_DIR=build/repo REPO_URL=https://… REPO_KEY=FINGERPRINT (else a test key) PACKAGES="…" (else built) WITHDRAW=VERSION
-	@tests/setup repo
-	@[ -n "$(PACKAGES)$(WITHDRAW)" ] || $(MAKE) --no-print-directory deb rpm
-	$(Q)REPO_URL='$(REPO_URL)' REPO_KEY='$(REPO_KEY)' KEY_HOME='$(or $(KEY_HOME),build/repo-key)' WITHDRAW='$(WITHDRAW)' \
-		src/release/publish '$(REPO_DIR)' $(or $(PACKAGES),$(if $(WITHDRAW),,$(DEB) $(RPM_DIR)/RPMS/*/*.rpm))
+repo: ## Publish into signed apt and yum repositories. REPO_DIR=build/repo REPO_URL=https://… REPO_KEY=FINGERPRINT (else a test key) PACKAGES="…" (else built) TARGETS="jammy el9 …" WITHDRAW=VERSION
+	@src/release/setup repo $(FORMATS)
+	@$(if $(FORMATS),$(MAKE) --no-print-directory $(FORMATS))
+	$(Q)REPO_URL='$(REPO_URL)' REPO_KEY='$(REPO_KEY)' KEY_HOME='$(or $(KEY_HOME),build/repo-key)' WITHDRAW='$(WITHDRAW)' TARGETS='$(TARGETS)' \
+		src/release/publish '$(REPO_DIR)' $(or $(PACKAGES),$(foreach format,$(FORMATS),$(BUILT_$(format))))
 	@echo "published; see $(REPO_DIR)/INSTALL"
 
 DISTRIBUTION = $(or $(SUITE),$(shell . /etc/os-release && echo "$${PLATFORM_ID:-$$VERSION_CODENAME}" | sed 's/^platform://'))
 FOR_EL = $(filter el%,$(DISTRIBUTION))
 bundle: ## One file that installs a node without a network, into build/bundle/. SUITE=trixie (else this distribution) PACKAGE=FILE (else built) SOURCES=FILE
+	@src/release/setup bundle $(if $(PACKAGE),,$(if $(FOR_EL),rpm,deb))
 	@[ -n "$(PACKAGE)" ] || $(MAKE) --no-print-directory $(if $(FOR_EL),rpm,deb)
 	$(Q)SOURCES='$(SOURCES)' src/release/bundle build/bundle $(DISTRIBUTION) \
 		$(or $(PACKAGE),$(if $(FOR_EL),$(RPM_DIR)/RPMS/*/cmonha-ui-$(VERSION)-*.rpm,$(DEB)))

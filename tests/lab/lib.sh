@@ -31,6 +31,15 @@ say()  { printf '%s\n' "$*" >&2; }
 die()  { say "${0##*/}: $*"; exit 1; }
 have() { command -v "$1" >/dev/null 2>&1; }
 
+# The lab makes its roots from the mirrors of the machine's own distribution, and its tests know only Debian's packages.
+need_debian() {
+	local name
+	# shellcheck disable=SC1091
+	name=$(. /etc/os-release && [ "$ID" = debian ] || echo "${PRETTY_NAME:-$ID}")
+	[ -z "$name" ] || die "the demo and the lab need a Debian 12 or 13 machine, and this is $name. Run them in a virtual" \
+		"machine with Debian. Building the package and \"make check-fast\" do not need one."
+}
+
 case $LAB_NAME in *[!a-z0-9]*) die "LAB_NAME: small letters and digits only" ;; esac
 
 # ---------------------------------------------------------------- time
@@ -172,6 +181,7 @@ lab_end() {
 
 # What a crashed run left is taken down; a lab that somebody keeps is not, except in CI.
 lab_guard() {
+	need_debian
 	[ "$(id -u)" = 0 ] || die "the lab needs root"
 	lab_lock
 	if [ -e "$LAB_RUN/kept" ] && [ "${CI:-}" != true ]; then

@@ -6,8 +6,28 @@ PROVISIONING=$LAB_DIR/../../conf/provisioning
 WEB=$LAB_RUN/web
 WEB_URL=http://$LAB_NET.10:8080
 
+# Prints the target (see src/release/targets) that the nodes are. A Debian suite that has no list there, such as testing, gets
+# one from what its nodes can install.
+signed_target() {
+	local suite
+	suite=$(sed 's/^el$/el9/' "$(node_dir cc1)/suite")
+	if [ -e "$LAB_DIR/../../src/release/targets/$suite" ]; then
+		echo "$suite"
+		return
+	fi
+	{
+		printf '@name %s\n@format deb\n' "$suite"
+		node_exec cc1 cat /var/lib/dpkg/status /srv/repo/Packages | awk -F ': ' '
+			$1 == "Package" { name = $2; provides = "" }
+			$1 == "Version" { version = $2 }
+			$1 == "Provides" { provides = $2; gsub(/ \(= /, "=", provides); gsub(/[,)]/, "", provides) }
+			!NF { print name, version, provides }'
+	} >"$LAB_RUN/target"
+	echo "$LAB_RUN/target"
+}
+
 # signed_make NAME KEYS: the package in a repository $WEB/NAME, signed by the key below KEYS, which is made if there is none.
-signed_make() { REPO_URL=$WEB_URL/$1 KEY_HOME=$2 "$LAB_DIR/../../src/release/publish" "$WEB/$1" "$PACKAGE"; }
+signed_make() { REPO_URL=$WEB_URL/$1 KEY_HOME=$2 TARGETS=$(signed_target) "$LAB_DIR/../../src/release/publish" "$WEB/$1" "$PACKAGE"; }
 
 signed_serve() {
 	# shellcheck disable=SC2016 # for the inner shell

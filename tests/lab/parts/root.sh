@@ -3,10 +3,14 @@
 # What this machine must be able to do, and the cached Debian root and package repository that all nodes share.
 # Sourced by ../lab.
 
+# shellcheck source-path=SCRIPTDIR source=../../../src/release/mirrors.sh
+. "$LAB_DIR/../../src/release/mirrors.sh"
+
 # ---------------------------------------------------------------- the machine
 
 check_machine() {
 	local tool
+	need_debian
 	[ "$(id -u)" = 0 ] || die "needs root"
 	for tool in systemd-nspawn mmdebstrap apt-ftparchive ip nft nsenter unshare flock setsid python3; do
 		have "$tool" || die "$tool is missing: apt-get install systemd-container mmdebstrap apt-utils iproute2 nftables util-linux python3"
@@ -42,9 +46,6 @@ check_netns() {
 ROOT_PACKAGES='systemd systemd-sysv dbus iproute2 procps python3 openssl curl netbase debconf apt-utils'
 REPO_PACKAGES='haproxy keepalived xinetd nftables libcurl4 libjansson4 libssl3 ucf adduser strace'
 ROOT_VERSION=1 # to be raised when fit_root or download_debs change
-
-# shellcheck disable=SC1091
-machine_suite() { (. /etc/os-release && printf '%s\n' "${VERSION_CODENAME:-}"); }
 
 # The Debian suite of the nodes, or "el": see el.sh.
 suite() {
@@ -126,50 +127,7 @@ root_packages() {
 # The first line tells for what suite a cached root was made.
 sources_list() {
 	! is_el || printf '# For the root of the suite el\n'
-	debian_sources
-}
-
-# The suite's sources on the mirrors of this machine's own Debian sources, whatever the format of the files they are written
-# in. Another suite than the machine's is looked for on the same mirrors; the machine's apt configuration stays as it is.
-debian_sources() {
-	local found
-	found=$(list_sources "$(debian_suite)")
-	[ -n "$found" ] || found=$(other_sources)
-	if [ -z "$found" ]; then
-		apt-get update >/dev/null
-		found=$(list_sources "$(debian_suite)")
-		[ -n "$found" ] || found=$(other_sources)
-	fi
-	[ -n "$found" ] && printf '%s\n' "$found"
-}
-
-# list_sources SUITE: those that this machine has of it.
-list_sources() {
-	# shellcheck disable=SC2016
-	apt-get indextargets --format '$(ORIGIN) $(CREATED_BY) $(REPO_URI) $(RELEASE) $(COMPONENT)' |
-		awk -v suite="$1" '
-			$1 == "Debian" && $2 == "Packages" && $4 ~ "^" suite "(-updates|-security)?$" && $5 == "main" && !seen[$0]++ {
-				print "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg]", $3, $4, $5
-			}'
-}
-
-# The machine's sources with the wanted suite's name, as far as the mirrors have them: unstable has no -security.
-other_sources() {
-	local own deb signed uri release component wanted
-	own=$(machine_suite)
-	[ -n "$own" ] || return 0
-	while read -r deb signed uri release component; do
-		wanted=$(debian_suite)${release#"$own"}
-		if mirror_has "$uri" "$wanted"; then printf '%s\n' "$deb $signed $uri $wanted $component"; fi
-	done < <(list_sources "$own")
-}
-
-mirror_has() {
-	local file found=0
-	file=$(mktemp)
-	/usr/lib/apt/apt-helper download-file "${1%/}/dists/$2/InRelease" "$file" >/dev/null 2>&1 || found=1
-	rm -f "$file" "$file.FAILED"
-	return "$found"
+	debian_sources "$(debian_suite)"
 }
 
 # How this machine reaches its mirror (proxies, checks that it leaves out) holds for the root's making too.
@@ -270,7 +228,7 @@ make_plain_root() {
 	say "Building a Debian root ($LAB_SUITE: $packages), once ..."
 	remove_tree "${dir%/*}"
 	mkdir -p "$dir"
-	debian_sources >"$dir/sources.list" || die "this machine's mirrors have no $LAB_SUITE"
+	debian_sources "$(debian_suite)" >"$dir/sources.list" || die "this machine's mirrors have no $LAB_SUITE"
 	apt_options >"$dir/apt.conf"
 	unshare --mount mmdebstrap --mode=root --variant="$variant" --format=directory --aptopt="$dir/apt.conf" \
 		--architectures="$(dpkg --print-architecture)${LAB_FOREIGN:+,$LAB_FOREIGN}" --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
