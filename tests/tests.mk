@@ -5,6 +5,7 @@ FUZZ_C     = $(wildcard tests/fuzz/fuzz_*.c)
 SUPPORT_C  = $(wildcard tests/unit/support/*.c)
 SUPPORT    = $(BUILD)/libsupport.a
 UNIT       = $(patsubst tests/unit/%.c,$(BUILD)/unit/%,$(UNIT_C))
+MODELS     = $(BUILD)/model/holder $(BUILD)/model/leader
 FUZZERS    = $(patsubst tests/fuzz/%.c,build/fuzz/%,$(FUZZ_C))
 
 # Fixtures are a library too: a test program links only those that it uses.
@@ -27,19 +28,36 @@ build/fuzz/fuzz_%: build/fuzz/tests/fuzz/fuzz_%.o $(LIBRARY)
 	$(call say,LD,$@)
 	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) -fsanitize=fuzzer $(LDFLAGS) -o $@ $^ $(LIBS)
 
-# The fuzzers, which only "make fuzz" runs, must at least compile.
-check-unit: $(UNIT) $(call object,$(FUZZ_C)) ## Run the unit tests: seconds, no root
-	@tests/alone tests/run-unit $(UNIT)
+$(BUILD)/hurry.so: tests/hosts/hurry.c
+	$(call say,CC,$<)
+	$(Q)mkdir -p $(@D)
+	$(Q)$(CC) -D_GNU_SOURCE -std=c11 -Wall $(WERROR) -fPIC -shared -o $@ $<
 
-check-model: $(BUILD)/model/holder $(BUILD)/model/leader ## Visit every state of the failover protocol: seconds, no root. WAYS=1 shows how each situation arises
+# The product as a package installs it, for the contract and for the hosts of tests/hosts.
+INSTALLED = $(BUILD)/installed
+$(INSTALLED): $(TOOL) $(CHECK) $(WATCH) $(BUILD)/hurry.so Makefile $(shell find conf)
+	$(Q)rm -rf $@ $@.new
+	$(Q)$(MAKE) --no-print-directory DESTDIR='$(abspath $@.new)' install >/dev/null
+	$(Q)mv $@.new $@ && touch $@
+
+# The fuzzers, which only "make fuzz" runs, must at least compile.
+test-programs: $(INSTALLED) $(UNIT) $(MODELS) $(call object,$(FUZZ_C))
+
+check-fast: ## Run every test that needs no lab: under three minutes, no root
+	@SAN='$(SAN)' tests/run-fast
+
+CHOSEN_UNIT = $(if $(ONLY),$(ONLY:%=$(BUILD)/unit/check_%),$(UNIT))
+check-unit: $(CHOSEN_UNIT) $(if $(ONLY),,$(call object,$(FUZZ_C))) ## Run the unit tests, or ONLY="NAME…" of tests/unit/check_NAME.c
+	@tests/run-unit $(CHOSEN_UNIT)
+
+check-model: $(MODELS) ## Visit every state of the failover protocol. WAYS=1 shows how each situation arises
 	@COMPILE='$(CC) -D_GNU_SOURCE -Isrc $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' tests/model/run $(BUILD) $(if $(WAYS),-w)
 
-check-cli: $(TOOL) $(CHECK) ## Run the command line's tests: seconds, no root
-	@tests/alone tests/cli/run $(TOOL)
+check-cli: $(INSTALLED) ## Run the command line's tests, or ONLY="NAME…" of tests/cli/NAME.sh
+	@tests/cli/run $(TOOL) $(ONLY)
 
-check-contract: all ## Hold the public interface line by line, as tests/contract/interface.txt has it: seconds, no root
-	@rm -rf $(BUILD)/contract && $(MAKE) --no-print-directory DESTDIR='$(CURDIR)/$(BUILD)/contract' install >/dev/null
-	@tests/contract/run $(BUILD)/contract
+check-contract: $(INSTALLED) ## Hold the public interface against tests/contract/interface.txt, or ONLY="BEGINNING" of lines
+	@tests/contract/run $(INSTALLED) $(if $(ONLY),'$(ONLY)')
 
 check-golden: $(TOOL) ## Compare rendered files with the stored ones; test them with haproxy and keepalived
 	@tests/alone tests/golden/run $(TOOL)
@@ -47,7 +65,7 @@ check-golden: $(TOOL) ## Compare rendered files with the stored ones; test them 
 golden-update: $(TOOL) ## Store what is rendered now (then read git diff)
 	@tests/golden/run --accept $(TOOL)
 
-check: ## Run every test; as root also the lab. Installs its dependencies by apt. SAN=1: with sanitizers. SUITE=trixie: package and lab of that suite alone
+check: ## Run check-fast, clang-tidy and, as root, the lab. Installs its dependencies by apt. SAN=1: with sanitizers. SUITE=trixie: package and lab of that suite alone
 	@SUITE='$(SUITE)' tests/run-all
 
 SECONDS ?= 60
@@ -120,4 +138,4 @@ lab-down: ## Remove the lab, whatever its state
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 
-.PHONY: check-unit check-model check-cli check-contract check-golden golden-update check fuzz check-neighbours check-changes check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down
+.PHONY: test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check fuzz check-neighbours check-changes check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down

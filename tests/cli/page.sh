@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # The pages for people as cmonhachk sends them: whole HTML that needs nothing else, and whose style its own policy allows.
+# Needs: network
 
 nobody_cluster 'deadline = 100ms' >nobody.conf
 

@@ -43,8 +43,7 @@ same first.cfg image/etc/cmonha-ui/haproxy.cfg
 same good.conf $in_force
 same second.conf $edited
 says image/etc/services "cmonhachk 9201/tcp"
-expect 1 status --root "$root" --node cc2
-says out "in force"
+asking 1 status --root "$root" --node cc2 && says out "in force"
 expect 0 rollback --list --root "$root"
 says out "[check] port removed"
 

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # status and hook, as far as they go without services.
+# Needs: network
 
 expect 64 hook
 expect 64 hook bogus

@@ -4,6 +4,7 @@
 import pathlib
 import sys
 import unittest
+import unittest.mock
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
@@ -14,6 +15,13 @@ from nemesislib.lab import Process  # noqa: E402
 from nemesislib.promises import MODEL  # noqa: E402
 from nemesislib.schedule import round_steps  # noqa: E402
 from nemesislib.watch import Census  # noqa: E402
+
+
+def setUpModule() -> None:
+    """The judge also reads the kernel's log, which only root may open and which says nothing about these histories."""
+    patch = unittest.mock.patch("nemesislib.invariants.KernelLog", **{"return_value.crashes.return_value": []})
+    patch.start()
+    unittest.addModuleCleanup(patch.stop)
 
 
 class Processes(unittest.TestCase):

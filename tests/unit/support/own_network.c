@@ -1,16 +1,24 @@
 #include "own_network.h"
 
+#include <errno.h>
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <poll.h>
 #include <sched.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/macros.h"
 #include "base/text.h"
 #include "fake_cmon.h"
 #include "skip.h"
 #include "unit.h"
+
+#define IP_PATH "/usr/sbin:/usr/bin:/sbin:/bin"
 
 void
 own_network_ip(const char *words, ...)
@@ -18,7 +26,7 @@ own_network_ip(const char *words, ...)
 	struct text command = {0};
 	va_list arguments;
 
-	text_addf(&command, "PATH=/usr/sbin:/usr/bin:/sbin:/bin exec ip ");
+	text_addf(&command, "PATH=" IP_PATH " exec ip ");
 	va_start(arguments, words);
 	text_vaddf(&command, words, arguments);
 	va_end(arguments);
@@ -26,11 +34,55 @@ own_network_ip(const char *words, ...)
 	text_free(&command);
 }
 
+static bool
+write_setting(const char *path, const char *value)
+{
+	AUTO_CLOSE int fd = open(path, O_WRONLY | O_CLOEXEC);
+
+	return fd >= 0 && write(fd, value, strlen(value)) > 0;
+}
+
+/* As an ambient capability it is inherited by ip(8), which the test runs. */
+static bool
+pass_on_net_admin(void)
+{
+	struct __user_cap_header_struct header = {
+	    .version = _LINUX_CAPABILITY_VERSION_3};
+	struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3];
+
+	if (syscall(SYS_capget, &header, sets) < 0)
+		return false;
+	sets[0].inheritable = 1U << CAP_NET_ADMIN;
+	return syscall(SYS_capset, &header, sets) == 0 &&
+	       prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, CAP_NET_ADMIN, 0, 0) == 0;
+}
+
+/* The user keeps the same IDs in it, and may create network namespaces. */
+static bool
+enter_user_namespace(void)
+{
+	AUTO_FREE char *user = format_string("%u %u 1", geteuid(), geteuid());
+	AUTO_FREE char *group = format_string("%u %u 1", getegid(), getegid());
+
+	return unshare(CLONE_NEWUSER) == 0 &&
+	       write_setting("/proc/self/setgroups", "deny") &&
+	       write_setting("/proc/self/uid_map", user) &&
+	       write_setting("/proc/self/gid_map", group) && pass_on_net_admin();
+}
+
 bool
 own_network_enter(void)
 {
-	if (unshare(CLONE_NEWNET) < 0) {
-		skip_test("a network namespace needs root");
+	if ((geteuid() != 0 && !enter_user_namespace()) || unshare(CLONE_NEWNET) < 0) {
+		AUTO_FREE char *reason =
+		    format_string("no network namespace (%s)", strerror(errno));
+
+		skip_test(reason);
+		return false;
+	}
+	/* A package's build root need not have it. */
+	if (system("PATH=" IP_PATH " command -v ip >/dev/null") != 0) {
+		skip_test("ip(8) is not installed");
 		return false;
 	}
 	own_network_ip("link set lo up");
