@@ -62,6 +62,14 @@ check-monitoring: ## A real Prometheus in the lab: every alert fires at its faul
 	@$(MAKE) --no-print-directory deb
 	@tests/lab/end-to-end $(DEB) monitoring
 
+# The short form of check-el, for "make check", which has run the tests of the packages' builds already.
+check-install: ## Every target can install the packages, which depend on all programs that they run; dnf installs three nodes from "make repo"
+	@tests/setup lab && tests/setup repo
+	@DEB_BUILD_OPTIONS=nocheck $(MAKE) --no-print-directory deb rpm RPM_OPTIONS='--quiet --without check'
+	@src/release/satisfiable $(DEB) $(if $(filter bookworm,$(DISTRIBUTION)),,$(DISTRIBUTION))
+	@tests/repo/programs $(DEB) $(RPM_DIR)/RPMS/*/*.rpm
+	@tests/lab/end-to-end $(RPM_DIR)/RPMS/*/*.rpm leader el-build
+
 check-el: ## The RPM package on three nodes like Enterprise Linux: by dnf from the signed repository to the erase
 	@tests/setup lab && tests/setup repo
 	@$(MAKE) --no-print-directory rpm rpm-old
@@ -76,4 +84,4 @@ check-versions: $(TOOL) ## Golden files against HAProxy and keepalived of Debian
 	@tests/setup lab
 	@FRESH=$(FRESH) tests/versions/run $(TOOL) $(SUITE)
 
-.PHONY: check-bundle check-packages check-debian check-provisioning deb-old rpm-old check-upgrade check-monitoring check-el check-mixed check-versions
+.PHONY: check-bundle check-packages check-debian check-provisioning deb-old rpm-old check-upgrade check-monitoring check-install check-el check-mixed check-versions

@@ -4,6 +4,8 @@
 . "$LAB_DIR/cases/common.sh"
 # shellcheck source=signed.sh
 . "$LAB_DIR/cases/signed.sh"
+# shellcheck source=../../repo/empty.sh
+. "$LAB_DIR/../repo/empty.sh"
 
 # Accounts stay on such a machine when a package is erased, and the distribution's file of accounts is rewritten with them.
 ACCOUNTS='  etc/(passwd|group|shadow|gshadow|subuid|subgid)( |$)|^etc/(passwd|group|shadow|gshadow|subuid|subgid) '
@@ -12,6 +14,19 @@ without_accounts() { grep -vE "$ACCOUNTS"; }
 # What build/repo/INSTALL tells an administrator to run, to the letter.
 instructions() { sed -n '/^Enterprise Linux/,/^Then,/s/^    //p' "$WEB/good/INSTALL"; }
 installed_by_dnf() { node_exec "$1" sh -euxc "$(instructions)" >"$(node_dir "$1")/install.log" 2>&1 || wrong "$1: $(tail -n 15 "$(node_dir "$1")/install.log")"; }
+
+published() {
+	make --no-print-directory -C "$LAB_DIR/../.." repo PACKAGES="$(readlink -f "$PACKAGE")" REPO_DIR="$WEB/good" REPO_URL="$WEB_URL/good" \
+		KEY_HOME="$LAB_RUN/key" >"$LAB_RUN/repo.log" 2>&1 || wrong "$(cat "$LAB_RUN/repo.log")"
+}
+
+# The nodes' libcurl is Debian's and does have this symbol version, but that of Enterprise Linux does not.
+debians_symbols_are_refused() {
+	cd "$(mktemp -d -p "$LAB_RUN")"
+	"$LAB" copy "$(REQUIRES='libcurl.so.4(CURL_OPENSSL_4)(64bit)' empty_rpm 1)" cc3:/srv/debian.rpm
+	exits 1 cc3 dnf install -y /srv/debian.rpm
+	said 'nothing provides libcurl.so.4\(CURL_OPENSSL_4\)'
+}
 
 unconfigured_changes_nothing() {
 	local before unit
@@ -80,7 +95,9 @@ every_file_is_known() {
 }
 paths() { grep -vE '^[0-9a-f]{32}  ' | sed 's/ .*//; s,^,/,' | grep -vE '\.wants|^/run/(keepalived-)?cmonha-ui/|^/etc/(yum.repos.d|pki)/' | sort -u; }
 
+t_run "make repo publishes the package" published
 signed_repository
+t_run "dnf refuses a package that requires Debian's symbol versions" debians_symbols_are_refused
 t_run "installed without configuration: nothing is enabled, an erase leaves nothing" unconfigured_changes_nothing
 t_run "installed by dnf on three nodes: the VIP shows the leader when dnf returns" install_all
 t_run "our services are enabled and run, the distribution's are not" services_of_each

@@ -1,5 +1,5 @@
-# What the rest of the root is to rpm and dnf: see ../parts/el.sh.
-Name:           el-base
+# What the rest of the root is to rpm and dnf: see ../parts/el.sh. With the macro stand_in it is another package, of that name.
+Name:           %{?stand_in}%{!?stand_in:el-base}
 Version:        9
 Release:        1
 Summary:        The distribution, as far as a lab's node needs it
