@@ -22,7 +22,7 @@ published() {
 
 # The nodes' libcurl is Debian's and does have this symbol version, but that of Enterprise Linux does not.
 debians_symbols_are_refused() {
-	cd "$(mktemp -d -p "$LAB_RUN")"
+	cd "$(mktemp -d -p "$LAB_RUN")" || exit
 	"$LAB" copy "$(REQUIRES='libcurl.so.4(CURL_OPENSSL_4)(64bit)' empty_rpm 1)" cc3:/srv/debian.rpm
 	exits 1 cc3 dnf install -y /srv/debian.rpm
 	said 'nothing provides libcurl.so.4\(CURL_OPENSSL_4\)'
