@@ -21,7 +21,7 @@ reports() {
 printf '{"schema": 1}\n' >old
 "$repository/tests/validate" "$schema" old 2>err
 case $? in
-77) skip "reports against the schema: python3-jsonschema is not installed" ;;
+77) skip "reports against the schema: python3-jsonschema 4 is not installed" ;;
 1)
 	ok
 	reports 2 --config proxy.conf --node p

@@ -1,0 +1,106 @@
+# shellcheck shell=sh
+# How the virtual IP leaves a node: by drain, by a stop of a service, and when a service fails.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+host up cc1 cc2
+for node in cc1 cc2; do
+	host exec $node systemctl start cmon
+	configure $node "cc1 cc2" ui.follow=no cluster.preempt=yes
+done
+exits 0 cc1 cmonha-ui apply
+eventually "cc1 does not get the virtual IP" holds cc1
+
+exits 69 cc1 cmonha-ui drain
+says err "no other proxy is healthy"
+is "the virtual IP has left the last proxy" holds cc1
+exits 1 cc1 test -e /var/lib/cmonha-ui/drain
+
+exits 0 cc2 cmonha-ui apply
+host exec cc1 ip -o monitor address >addresses &
+# With preempt it always returns to cc1.
+is_back() {
+	eventually "the virtual IP does not return to cc1" holds cc1
+	eventually "cc2 is not ready" reports cc2 '.vrrp.state == "backup" and any(.haproxy.servers[]; .state == "up") and .problems == []'
+	eventually "the virtual IP stays on lo" not holds cc1 lo
+	seen=$(wc -l <addresses)
+}
+has_moved() {
+	eventually "cc2 does not take the virtual IP" holds cc2
+	eventually "cc1 keeps the virtual IP" not holds cc1
+}
+# lingered SECONDS: cc1 put the address on lo for that long at most, and never as a source address.
+lingered() {
+	tail -n +$((seen + 1)) addresses | grep "^[0-9]*: lo .* $VIP/32 " | head -n 1 >out
+	says out "valid_lft ${1}sec preferred_lft 0sec"
+}
+
+# lasts SECONDS: the drain ends so long after the command, which ran between $begin and now.
+lasts() {
+	host exec cc1 cmonha-ui status --json | jq -r '.drain | "\(.until - .since) \(.since)"' >drain
+	read -r length since <drain
+	is "the drain lasts $length s, not $1 s" test "$length" = "$1"
+	is "the drain begins at $since, not at $begin" test "$since" -ge "$begin" -a "$since" -le "$(date +%s)"
+}
+is_back
+begin=$(date +%s)
+exits 0 cc1 env SUDO_USER=operator cmonha-ui drain --reason "new disk"
+says out "cc1 is drained by operator until "
+says out "the virtual IP is on cc2"
+has_moved
+lingered 3
+lasts 1800
+for duration in 90s:90 45m:2700 2h:7200 720h:2592000; do
+	exits 0 cc1 cmonha-ui drain --for "${duration%:*}"
+	lasts "${duration#*:}"
+done
+for duration in 721h 999ms 0s 10; do
+	exits 64 cc1 cmonha-ui drain --for $duration
+done
+lasts 2592000
+
+# The drain outlasts a restart of HAProxy, whose unit otherwise declares the node fit, also while no watcher corrects it.
+exits 0 cc1 sh -c 'systemctl stop cmonha-ui-watch && systemctl restart cmonha-ui-haproxy && cat /run/keepalived-cmonha-ui/fault'
+says out 1
+exits 0 cc1 systemctl start cmonha-ui-watch
+exits 0 cc1 cmonha-ui undrain
+is_back
+exits 0 cc1 cmonha-ui drain --for 3s
+says out "the virtual IP is on cc2"
+is_back
+eventually "the drain is still reported" reports cc1 '.drain == null'
+
+for service in haproxy keepalived; do
+	exits 0 cc1 systemctl stop cmonha-ui-$service
+	has_moved
+	lingered 3
+	exits 0 cc1 systemctl start cmonha-ui-$service
+	is_back
+done
+
+# The watcher gives the address away when HAProxy hangs.
+master=$(host exec cc1 systemctl show --property=MainPID --value cmonha-ui-haproxy)
+worker=$(cat "/proc/$master/task/$master/children")
+label="HAProxy hangs"
+kill -STOP "${worker% }"
+has_moved
+kill -CONT "${worker% }" 2>/dev/null || host exec cc1 systemctl restart cmonha-ui-haproxy
+is_back
+
+# With another router ID keepalived begins as a backup, and the address lingers for the election.
+configure cc1 "cc1 cc2" ui.follow=no cluster.preempt=yes cluster.virtual_router_id=52
+exits 0 cc2 cmonha-ui remove
+exits 0 cc1 cmonha-ui apply
+lingered 8
+eventually "cc1 does not get the virtual IP" holds cc1
+
+# A keepalived that was killed leaves the address behind. The hook removes it, and no other.
+master=$(host exec cc1 systemctl show --property=MainPID --value cmonha-ui-keepalived)
+exits 0 cc1 systemctl stop cmonha-ui-watch
+kill -KILL "-$master"
+exits 0 cc1 ip address replace $VIP/24 dev eth1
+exits 0 cc1 cmonha-ui hook keepalived-stopped
+is_not "the virtual IP stays" holds cc1
+exits 0 cc1 ip -o address show dev eth1
+says out " 10.0.0.101/24 "

@@ -1,0 +1,93 @@
+# shellcheck shell=sh
+# The mode and the owner of everything that the product writes on a node. A file that the table lacks is a failure too.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+# A generation has the same files as those in force, so the name decides.
+wanted_mode() {
+	case $1 in
+	d:*) echo 755 ;;
+	l:*) echo 777 ;;
+	f:*/templates/*) echo 644 ;;
+	f:*/haproxy.cfg | f:*/users.cfg | f:*/stats.passwords | f:*/leader.pem | f:*/loaded.conf | f:*/lock) echo 600 ;;
+	s:*/haproxy.sock | s:*/master.sock | p:*/transitions) echo 600 ;;
+	f:*/keepalived.conf) echo 640 ;;
+	f:*/cluster.conf | f:*/cluster.conf.dpkg-old | f:*/watch.conf | f:*/leader.cfg | f:*/address.nft | f:*/haproxy.state | f:*/node | \
+		f:*/about | f:*/former.conf | f:*/defaults.conf | f:*/cmonha-ui-check*.socket | f:*/cmonha-ui-check*.service | \
+		f:*/setup-pending | f:*/drain | f:*/web-ui | f:*/web-ui-controller | f:*/watch.json | f:*/*.pid | f:*/haproxy.gone | \
+		f:*/fault | f:*/interface | f:/etc/services) echo 644 ;;
+	*) echo "unknown to tests/cli/modes.sh" ;;
+	esac
+}
+
+# all_are_right HOST FILE…: of all its files, among which must be those that are named.
+all_are_right() {
+	target=$1 what=$label
+	shift
+	# Files with a dot at the beginning or a suffix that is added are about to be renamed.
+	on "$target" sh -c "find /etc/cmonha-ui /etc/services /etc/systemd/system /var/lib/cmonha-ui /run/*cmonha-ui \
+		! -name cmon.service ! -name 'watch.json?*' ! -name '.watch.json*' -printf '%y %m %u:%g %p\n'"
+	label="after $what"
+	while read -r kind bits owner path; do
+		is "$path has the mode $bits, not $(wanted_mode "$kind:$path")" test "$bits" = "$(wanted_mode "$kind:$path")"
+		is "$path belongs to $owner" test "$owner" = root:root
+	done <out
+	for path; do is "there is no $path" grep -q " $path\$" out; done
+	# Whatever a file is called, a secret in it is for root alone.
+	# shellcheck disable=SC2016 # a pattern
+	on "$target" sh -c 'find /etc /var/lib /run -path /run/cmon-sim -prune -o -type f -perm /077 -print0 |
+		xargs -0 grep -lE "[$]6[$]|PRIVATE KEY|top-secret"'
+	silent out
+}
+
+# With the umask 0 a mode that is too wide shows, and with 077 one that the program leaves to the umask.
+masked() {
+	mask=$1 target=$2
+	shift 2
+	# shellcheck disable=SC2016 # for the inner shell
+	exits 0 "$target" sh -c 'umask "$0" && exec "$@"' "$mask" "$@"
+}
+
+yaml=/usr/share/ccmgr/ccmgr.yaml
+for node in cc1:0 cc2:077; do
+	mask=${node#*:} node=${node%:*}
+	host up "$node"
+	host exec "$node" sh -c 'systemctl start cmon; rm -r /etc/cmonha-ui'
+	printf 'instances:\n    - url: 127.0.0.1:9501\npool_visible: true\n' | put "$node" $yaml
+	# Without root the host has no other user.
+	host exec "$node" sh -c "chmod 0660 $yaml; chown haproxy:haproxy $yaml; stat -c '%a %u:%g' $yaml" >before
+
+	masked "$mask" "$node" cmonha-ui hook answered -- $VIP/24 cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103 81:80 true
+	all_are_right "$node" $CONF /var/lib/cmonha-ui/setup-pending
+	masked "$mask" "$node" cmonha-ui apply --no-start
+	all_are_right "$node" /etc/cmonha-ui/stats.passwords /etc/cmonha-ui/generations/1/users.cfg
+	printf 'admin top-secret\nstats top-secret-too\n' | put "$node" /etc/cmonha-ui/stats.passwords
+	alone "$node" cluster.virtual_router_id=6"${node#cc}"
+	masked "$mask" "$node" cmonha-ui apply
+	all_are_right "$node" /run/cmonha-ui/users.cfg /run/cmonha-ui/leader.pem /run/cmonha-ui/haproxy.sock \
+		/run/keepalived-cmonha-ui/loaded.conf /var/lib/cmonha-ui/web-ui-controller
+	on "$node" sh -c "grep -q :10001 $yaml && stat -c '%a %u:%g' $yaml"
+	same out before
+
+	masked "$mask" "$node" cmonha-ui drain --force
+	masked "$mask" "$node" systemctl reload cmonha-ui-haproxy
+	masked "$mask" "$node" env DEBCONF_RECONFIGURE=1 sh -c "cmonha-ui init --force --vip $VIP/24 --forward 81:80 \
+		--node cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103 &&
+		cmonha-ui hook answered -- $VIP/24 cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103 82:80 true"
+	masked "$mask" "$node" env DEBCONF_RECONFIGURE=1 cmonha-ui hook installed
+	all_are_right "$node" /var/lib/cmonha-ui/drain $CONF.dpkg-old /run/cmonha-ui/watch.json
+	masked "$mask" "$node" cmonha-ui hook plain-files
+	all_are_right "$node" /etc/cmonha-ui/haproxy.cfg
+
+	masked "$mask" "$node" cmonha-ui remove
+	on "$node" sh -c "grep -q :9501 $yaml && stat -c '%a %u:%g' $yaml"
+	same out before
+	all_are_right "$node" /etc/services
+done
+
+# What the package installs is for everybody to read, and for root alone to change.
+label="make install"
+find "${tool%/*}/installed/usr" ! -type l -printf '%m %y %P\n' >out
+is_not "wrong modes: $(grep -vE '^(755 d |755 f (sbin|libexec)/|644 f (lib|share)/)' out | xargs)" \
+	grep -qvE '^(755 d |755 f (sbin|libexec)/|644 f (lib|share)/)' out

@@ -1,0 +1,125 @@
+# shellcheck shell=sh
+# The hooks that the packages' scripts call: what an installation, an upgrade and a downgrade do to the services.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+all="check.socket leader haproxy keepalived watch"
+pending=/var/lib/cmonha-ui/setup-pending
+nodes=cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103
+
+# policy HOST SCRIPT: what /usr/sbin/policy-rc.d does there. Like the common "exit 101" it has no line "#!".
+policy() {
+	echo "$2" | put "$1" /usr/sbin/policy-rc.d
+	host exec "$1" chmod 0755 /usr/sbin/policy-rc.d
+}
+# replace PROGRAM…: on cc1, as a package manager does it.
+replace() {
+	for program; do
+		# shellcheck disable=SC2016 # for the inner shell
+		host exec cc1 sh -c 'cp "$0" "$0.new" && mv "$0.new" "$0"' "$program"
+	done
+}
+new_template() { host exec cc1 sh -c 'echo "# newer" >>/usr/share/cmonha-ui/templates/haproxy.cfg'; }
+
+host up cc1 cc2 cc4
+host exec cc1 systemctl start cmon
+events cc1 >/dev/null
+replace /usr/sbin/haproxy /usr/sbin/keepalived
+
+# Without a cluster file nothing happens.
+exits 0 cc1 cmonha-ui hook installed
+says err "nothing is configured yet"
+exits 0 cc1 cmonha-ui hook triggered
+did cc1
+
+# policy-rc.d forbids the start: the files are written and the units enabled.
+policy cc2 "exit 101"
+exits 0 cc2 cmonha-ui hook answered -- $VIP/24 $nodes 81:80 true
+exits 0 cc2 cmonha-ui hook installed
+did cc2 enable "$all"
+exits 0 cc2 test -s /etc/cmonha-ui/haproxy.cfg
+
+# A host without a node's address leaves it to cmonha-ui-setup.service, unless nothing may be started.
+exits 0 cc4 cmonha-ui hook answered -- $VIP/24 $nodes 81:80 true
+# shellcheck disable=SC2016 # for the script
+policy cc4 '[ "$2" != start ] || exit 101'
+exits 0 cc4 cmonha-ui hook installed
+did cc4
+host exec cc4 rm /usr/sbin/policy-rc.d
+exits 0 cc4 cmonha-ui hook installed
+did cc4 queue setup
+exits 0 cc4 test -e $pending
+exits 0 cc4 cmonha-ui remove
+exits 1 cc4 test -e $pending
+
+# A policy that forbids only restarts does not concern an installation.
+# shellcheck disable=SC2016 # for the script
+policy cc1 '[ "$2" != restart ] || exit 101'
+alone cc1
+: | put cc1 $pending
+exits 0 cc1 cmonha-ui hook installed
+did cc1 enable "$all" start "$all"
+exits 1 cc1 test -e $pending
+eventually "cc1 does not get the virtual IP" holds cc1
+
+# It does concern an upgrade, also if it names one of the services alone.
+replace /usr/sbin/haproxy /usr/sbin/keepalived
+for service in haproxy keepalived; do
+	policy cc1 "[ \"\$*\" != 'cmonha-ui-$service restart' ] || exit 101"
+	new_template
+	exits 0 cc1 cmonha-ui hook installed
+	exits 0 cc1 cmonha-ui hook triggered
+	did cc1
+	exits 0 cc1 cmonha-ui diff
+done
+
+# Other exit statuses allow it. The only holder of the virtual IP keeps its outdated keepalived.
+policy cc1 "exit 104"
+exits 0 cc1 cmonha-ui hook triggered
+says err "no other could take it"
+on cc1 grep -E 'haproxy|keepalived' /run/systemd/events
+is "happened has: $(xargs <out)" test "$(cat out)" = "reload cmonha-ui-haproxy.service"
+events cc1 >/dev/null
+host exec cc1 rm /usr/sbin/policy-rc.d
+exits 0 cc1 cmonha-ui drain --force
+exits 0 cc1 cmonha-ui hook triggered
+did cc1 reload watch stop keepalived start keepalived
+exits 0 cc1 cmonha-ui hook triggered
+did cc1
+exits 0 cc1 cmonha-ui undrain
+events cc1 >/dev/null
+
+# An upgrade renders the applied file, and only reports an edit.
+new_template
+alone cc1 ui.stats=9601
+exits 0 cc1 cmonha-ui hook installed
+did cc1 reload "leader haproxy"
+exits 1 cc1 grep -q 9601 /etc/cmonha-ui/haproxy.cfg
+
+# A version before 0.5.0 knows no generations, drain or users.cfg, and one before 0.3.0 no second HAProxy.
+exits 0 cc1 cmonha-ui drain --force
+events cc1 >/dev/null
+exits 0 cc1 cmonha-ui hook plain-files
+did cc1
+exits 0 cc1 grep -q 'user admin password' /etc/cmonha-ui/haproxy.cfg
+exits 0 cc1 stat -c '%F %a' /etc/cmonha-ui/haproxy.cfg
+says out "regular file 600"
+for file in /etc/cmonha-ui/generations /etc/cmonha-ui/users.cfg /var/lib/cmonha-ui/drain; do
+	exits 1 cc1 test -e $file
+done
+exits 0 cc1 cmonha-ui hook downgrading
+did cc1 stop leader disable leader
+exits 1 cc1 grep -q '^follow' /var/lib/cmonha-ui/cluster.conf
+
+# Units that systemd has loaded and scripts of the package that is being replaced call the new program, so no hook may vanish.
+host up cc5
+for hook in recover haproxy-starting haproxy-started haproxy-users haproxy-reloading haproxy-stopped haproxy-alive \
+	keepalived-starting keepalived-reloading keepalived-stopped resigning resigned leader-starting ui-changed stragglers \
+	xinetd-stopping programs-replaced answers \
+	$(cat "$repository"/conf/units/* "$repository"/debian/*.p* "$repository"/rpm/*.spec | grep -v '^[[:space:]]*#' |
+		sed -n 's/.*cmonha-ui hook \([a-z-]*\).*/\1/p' | grep -vx answered | sort -u); do
+	on cc5 env LD_PRELOAD=/usr/lib/hosts/hurry.so cmonha-ui hook "$hook"
+	is "exit status $status" test "$status" -ne 64 -a "$status" -lt 124
+done
+exits 64 cc5 cmonha-ui hook nonsense

@@ -1,0 +1,91 @@
+# shellcheck shell=sh
+# Which services apply, rollback and remove start, reload, stop and enable, and which they leave alone.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+all="check.socket leader haproxy keepalived watch"
+host up cc1
+host exec cc1 systemctl start cmon
+alone cc1
+did cc1 start cmon
+
+for words in "check --live" render "apply --dry-run" "rollback --list" "apply --upgrade"; do
+	# shellcheck disable=SC2086 # words
+	on cc1 cmonha-ui $words
+	did cc1
+	exits 1 cc1 test -e /etc/cmonha-ui/haproxy.cfg
+done
+
+exits 0 cc1 cmonha-ui apply --no-start
+did cc1 enable "$all"
+exits 0 cc1 cmonha-ui apply
+says out "the UI is at http://$VIP:81/"
+# keepalived comes last, so that the virtual IP never arrives before HAProxy serves.
+on cc1 grep -E '^start cmonha-ui-(haproxy|keepalived)' /run/systemd/events
+is "keepalived was started before HAProxy" test "$(xargs <out)" = "start cmonha-ui-haproxy.service start cmonha-ui-keepalived.service"
+did cc1 start "$all"
+eventually "cc1 does not get the virtual IP" holds cc1
+exits 0 cc1 cmonha-ui apply
+did cc1
+exits 0 cc1 cmonha-ui apply --upgrade
+did cc1
+
+# A change is loaded without stopping anything that serves users.
+alone cc1 ui.stats=9601
+exits 0 cc1 cmonha-ui apply --no-start
+did cc1
+alone cc1 ui.stats=9602
+exits 0 cc1 cmonha-ui apply
+did cc1 reload "leader haproxy keepalived"
+exits 0 cc1 curl -s -o /dev/null http://10.0.0.101:9602/
+
+# New passwords concern HAProxy alone.
+printf 'admin first\nstats second\n' | put cc1 /etc/cmonha-ui/stats.passwords
+exits 0 cc1 cmonha-ui apply
+did cc1 reload haproxy
+exits 0 cc1 curl -fs -o /dev/null -u stats:second "http://10.0.0.101:9602/;csv"
+exits 22 cc1 curl -fs -o /dev/null -u stats:first "http://10.0.0.101:9602/;csv"
+
+# A service that fails takes the others back to the former files.
+alone cc1 ui.stats=9603
+: | put cc1 /run/systemd/fail.reload.cmonha-ui-keepalived.service
+exits 69 cc1 cmonha-ui apply
+says err "rolled back"
+exits 0 cc1 curl -s -o /dev/null http://10.0.0.101:9602/
+exits 0 cc1 grep -q "^stats = 9602" /var/lib/cmonha-ui/cluster.conf
+exits 0 cc1 cmonha-ui rollback
+exits 0 cc1 curl -s -o /dev/null http://10.0.0.101:9601/
+
+# An upgrade leaves alone what the administrator has stopped and disabled; an apply does not.
+# shellcheck disable=SC2016 # for the inner shell
+host exec cc1 sh -c 'systemctl stop cmonha-ui-keepalived; systemctl disable cmonha-ui-keepalived cmonha-ui-haproxy
+	for name in haproxy.cfg keepalived.conf; do echo "# newer" >>/usr/share/cmonha-ui/templates/$name; done'
+events cc1 >/dev/null
+exits 0 cc1 cmonha-ui apply --upgrade
+did cc1 reload "leader haproxy"
+exits 0 cc1 grep -q "^# newer" /etc/cmonha-ui/keepalived.conf
+alone cc1 ui.stats=9601
+exits 0 cc1 cmonha-ui apply
+did cc1 enable keepalived start keepalived
+host exec cc1 systemctl enable cmonha-ui-haproxy
+events cc1 >/dev/null
+
+# What the cluster file no longer wants is stopped and disabled.
+alone cc1 ui.follow=no
+exits 0 cc1 cmonha-ui apply
+did cc1 stop leader disable leader reload "haproxy keepalived"
+host exec cc1 sed -i '/^address = 10.0.0.101/a roles = controller' $CONF
+exits 0 cc1 cmonha-ui apply --force
+did cc1 stop "haproxy keepalived" disable "haproxy keepalived"
+is_not "the virtual IP stays" holds cc1
+
+alone cc1
+exits 0 cc1 cmonha-ui apply
+events cc1 >/dev/null
+exits 0 cc1 cmonha-ui remove
+did cc1 stop "$all" disable "$all"
+is_not "the virtual IP stays" holds cc1
+exits 0 cc1 systemctl is-active cmon
+exits 0 cc1 find /etc/cmonha-ui /etc/systemd/system /var/lib/cmonha-ui ! -type d ! -name cmon.service ! -name lock
+is "it leaves: $(xargs <out)" test "$(cat out)" = $CONF

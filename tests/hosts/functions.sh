@@ -1,0 +1,94 @@
+# shellcheck shell=sh disable=SC2034 # the variables are those of tests/cli/one and of the tests
+# What the files in tests/cli with "Needs: hosts" have in common, besides the functions of tests/cli/one.
+
+VIP=10.0.0.200
+CONF=/etc/cmonha-ui/cluster.conf
+
+# on HOST COMMAND…: runs it there, and leaves $status, out and err. A command that waits far too long fails with 124.
+on() {
+	label="$*"
+	timeout 60 host exec "$@" >out 2>err </dev/null
+	status=$?
+}
+
+# exits STATUS HOST COMMAND…
+exits() {
+	wanted=$1
+	shift
+	on "$@"
+	is "exit status $status, not $wanted" test "$status" -eq "$wanted"
+}
+
+# put HOST PATH: writes the standard input to that file.
+put() {
+	# shellcheck disable=SC2016 # for the inner shell
+	host exec "$1" sh -c 'mkdir -p "${0%/*}" && cat >"$0"' "$2"
+}
+
+# configure HOST "NODE…" [SECTION.KEY=VALUE…]: writes its cluster file.
+configure() {
+	target=$1 nodes=
+	for each in $2; do nodes=${nodes:+$nodes,}$each=10.0.0.10${each#cc}; done
+	shift 2
+	for setting; do
+		set -- "$@" --set "$setting"
+		shift
+	done
+	exits 0 "$target" cmonha-ui init --force --vip "$VIP/24" --node "$nodes" --forward 81:80 "$@"
+}
+
+# alone HOST [SECTION.KEY=VALUE…]: the same for the only host of a test, which need not wait long for the virtual IP.
+alone() {
+	target=$1
+	shift
+	configure "$target" "cc1 cc2 cc3" cluster.advert_interval=50ms cluster.lost_adverts=2 "$@"
+}
+
+# eventually WORDS COMMAND…: the command must succeed within 30 seconds. WORDS say what is wrong otherwise.
+eventually() {
+	words=$1 end=$(($(date +%s) + 30))
+	shift
+	until "$@" >/dev/null 2>&1; do
+		[ "$(date +%s)" -lt "$end" ] || { fail "$label" "$words" && return 1; }
+		sleep 0.1
+	done
+	ok
+}
+not() { ! "$@"; }
+
+# holds HOST [INTERFACE]: it has the virtual IP on eth1, or on that interface.
+holds() { host exec "$1" ip -o address show dev "${2:-eth1}" | grep -qF " $VIP/"; }
+# reports HOST FILTER: its /status satisfies this condition of jq.
+reports() { host exec "$1" curl -s -m 5 http://127.0.0.1:9201/status | jq -e -n "input | $2" >/dev/null; }
+
+# did HOST [VERB "UNIT…"]…: that is all that has happened to its units since the last call, in any order. The units are named
+# without "cmonha-ui-" and ".service". The targets and cmonhachk, which come and go in their own time, do not count.
+did() {
+	events "$1" | sed '/\.target$/d; /-check\.service$/d; s/cmonha-ui-//; s/\.service$//' | sort >happened
+	shift
+	while [ $# -gt 0 ]; do
+		for unit in $2; do echo "$1 $unit"; done
+		shift 2
+	done | sort >expected
+	is "what happened to the units (+) is not what was expected (-): $(diff -U0 expected happened | sed '1,2d; /^@/d' | xargs)" \
+		cmp -s expected happened
+}
+# events HOST: prints them, and forgets them.
+events() { host exec "$1" sh -c 'cat /run/systemd/events 2>/dev/null; : >/run/systemd/events'; }
+
+# hurried STATUS HOST COMMAND…: like `exits`, but the program's pauses take no time; see hurry.c.
+hurried() {
+	wanted=$1 target=$2
+	shift 2
+	exits "$wanted" "$target" env LD_PRELOAD=/usr/lib/hosts/hurry.so HURRY_REPORT=/run/hurry "$@"
+}
+
+# waited SECONDS: the last hurried command gave up after that time. A busy machine cannot upset this, because it only makes
+# the pauses fewer and the time on the clock longer.
+waited() {
+	read -r paused counted <<-END
+		$(host exec "$target" sh -c 'cat /run/hurry && rm /run/hurry' || echo 0 0)
+	END
+	is "it gave up after $counted ms, not $1 s" test "$counted" -ge $(($1 * 1000 - 10))
+	is "it paused for $paused ms, not $1 s" test "$paused" -le $(($1 * 1000 + 600))
+}
