@@ -118,17 +118,10 @@ install: all ## Install below DESTDIR (default: this machine)
 	install -m 0644 conf/man/*.7 $(DESTDIR)$(mandir)/man7
 	install -m 0644 conf/man/*.8 $(DESTDIR)$(mandir)/man8
 
-# Of Enterprise Linux alone, whose policy it extends: the RPM package has it, the administrator loads it.
-$(BUILD)/selinux/cmonha_ui.pp: conf/selinux/cmonha_ui.te conf/selinux/cmonha_ui.fc
-	$(call say,SE,$@)
-	$(Q)mkdir -p $(@D)
-	$(Q)checkmodule -M -m -o $(@D)/cmonha_ui.mod $<
-	$(Q)semodule_package -o $@ -m $(@D)/cmonha_ui.mod -f conf/selinux/cmonha_ui.fc
-
-install-selinux: $(BUILD)/selinux/cmonha_ui.pp ## Install the SELinux type of /run/cmonha-ui, and the policy module, without loading it
-	install -d $(DESTDIR)$(datadir)/selinux/packages $(DESTDIR)$(tmpfilesdir)
-	install -m 0644 conf/selinux/tmpfiles.conf $(DESTDIR)$(tmpfilesdir)/cmonha-ui-selinux.conf
-	install -m 0644 $< $(DESTDIR)$(datadir)/selinux/packages
+# The module extends the policy of Enterprise Linux, so only the RPM package has it. Its scriptlets load it.
+install-selinux: ## Install the SELinux policy module, without loading it
+	install -d $(DESTDIR)$(datadir)/selinux/packages/targeted
+	install -m 0644 conf/selinux/cmonha_ui.cil $(DESTDIR)$(datadir)/selinux/packages/targeted
 
 manual: $(TOOL) ## Regenerate the section KEYS of cmonha-ui.conf(5) from src/cluster/keys.c
 	$(Q)$(TOOL) help config | awk -f conf/man/keys.awk - conf/man/cmonha-ui.conf.5 >$(BUILD)/cmonha-ui.conf.5

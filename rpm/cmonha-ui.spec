@@ -1,6 +1,6 @@
 # --without check: without the tests that need neither root nor nodes, and the library that they need.
 %bcond_without  check
-# --without selinux: without the policy module, which the administrator loads; see cmonha-ui(7).
+# --without selinux: without the policy module that an enforcing host needs; see cmonha-ui(7).
 %bcond_without  selinux
 
 # From 4.19 on rpm itself makes the users of sysusers.d; from 4.20.1 on also locked ones ("u!").
@@ -28,10 +28,6 @@ BuildRequires:  pkgconfig(jansson)
 BuildRequires:  pkgconfig(libcrypto)
 BuildRequires:  pkgconfig(libcurl)
 BuildRequires:  pkgconfig(libxcrypt)
-%if %{with selinux}
-BuildRequires:  %{_bindir}/checkmodule
-BuildRequires:  %{_bindir}/semodule_package
-%endif
 %if %{with check}
 BuildRequires:  gawk
 BuildRequires:  iproute
@@ -57,6 +53,11 @@ Requires:       systemd
 Requires(pre):  /usr/bin/getent
 Requires(pre):  coreutils
 Requires(postun): coreutils
+%if %{with selinux}
+# The SELinux tools are not required: a host that has the policy has them too, and another host has no use for them.
+Requires(post): grep
+Requires(postun): grep
+%endif
 %if ! 0%{?rpm_makes_users}
 Requires(pre):  shadow-utils
 %endif
@@ -72,6 +73,26 @@ Recommends:     xinetd
 # Every directory that the Makefile knows, so that none is decided twice.
 %global firewalld_services %{_prefix}/lib/firewalld/services
 %global make_variables HARDENING= HARDEN_LINK= WERROR= CFLAGS="%{build_cflags}" LDFLAGS="%{build_ldflags}" prefix=%{_prefix} sbindir=%{_sbindir} libexecdir=%{_libexecdir} datadir=%{_datadir} mandir=%{_mandir} unitdir=%{_unitdir} tmpfilesdir=%{_tmpfilesdir} sysusersdir=%{_sysusersdir} firewalldir=%{firewalld_services}
+
+# The module is handled as in Fedora's guide to independent policy modules: it goes into the store of the targeted policy at
+# priority 200, even while SELinux is disabled, and the kernel's policy is reloaded if there is one. The macros of
+# selinux-policy are not used, because they are missing where the package is built on Debian, and do not report a failure.
+%global selinux_module %{_datadir}/selinux/packages/targeted/cmonha_ui.cil
+%global selinux_list semodule -s targeted --list-modules=full 2>/dev/null
+# Before 0.6.0 the administrator loaded a binary module of the same name, at priority 400, where it would hide this one.
+%global selinux_load %{expand:
+if %{selinux_list} | grep -q '^100 base '; then
+    former=
+    if %{selinux_list} | grep -q '^400 cmonha_ui  *pp'; then
+        echo "cmonha-ui: replacing the SELinux module cmonha_ui that was loaded by hand"
+        former='-X 400 -r cmonha_ui'
+    fi
+    if ! semodule -n -s targeted $former -X 200 -i %{selinux_module}; then
+        echo "cmonha-ui: the SELinux module was not loaded; correct the error above and run: semodule -X 200 -i %{selinux_module}" >&2
+    elif selinuxenabled && load_policy; then
+        restorecon -R -i %{_rundir}/cmonha-ui %{_rundir}/keepalived-cmonha-ui
+    fi
+fi}
 
 %description
 ClusterControl can run as a cluster of controllers (CMON HA), and only
@@ -119,10 +140,11 @@ fi
 exit 0
 
 %post
-%tmpfiles_create %{_tmpfilesdir}/cmonha-ui.conf
 %if %{with selinux}
-%tmpfiles_create %{_tmpfilesdir}/cmonha-ui-selinux.conf
+# First, so that the directories get their labels and the services can start.
+%selinux_load
 %endif
+%tmpfiles_create %{_tmpfilesdir}/cmonha-ui.conf
 # Where presets enable services these two are enabled now, and do nothing until "apply" has written their files.
 %systemd_post %{our_services}
 %firewalld_reload
@@ -152,6 +174,18 @@ elif [ ! -e %{_libexecdir}/cmonha-ui-watch ]; then
     systemctl disable cmonha-ui-watch.service >/dev/null 2>&1 || :
     [ ! -d /run/systemd/system ] || systemctl stop cmonha-ui-watch.service >/dev/null 2>&1 || :
 fi
+%if %{with selinux}
+# Last, when nothing that needs the module is running. A version that does not have the module needs it just as much.
+if [ ! -e %{selinux_module} ] && %{selinux_list} | grep -q '^200 cmonha_ui '; then
+    if [ "$1" -ne 0 ]; then
+        echo "cmonha-ui: the SELinux module stays loaded; after erasing the package run: semodule -X 200 -r cmonha_ui"
+    elif ! semodule -n -s targeted -X 200 -r cmonha_ui; then
+        echo "cmonha-ui: the SELinux module was not removed; correct the error above and run: semodule -X 200 -r cmonha_ui" >&2
+    elif selinuxenabled; then
+        load_policy
+    fi
+fi
+%endif
 exit 0
 
 # A downgrade, before its files come; rpm calls this at an upgrade from these versions too, when their program is there.
@@ -164,6 +198,14 @@ exit 0
 [ ! -d %{_sysconfdir}/cmonha-ui/generations ] || cmonha-ui hook plain-files || :
 [ ! -e %{_unitdir}/cmonha-ui-leader.service ] || cmonha-ui hook downgrading || :
 exit 0
+
+%if %{with selinux}
+# The policy is installed after this package, as it may be by the system's installer.
+%triggerin -- selinux-policy-targeted
+%{selinux_list} | grep -q '^200 cmonha_ui ' && exit 0
+%selinux_load
+exit 0
+%endif
 
 # Their own packages restart only the distribution's units, and a library's package none.
 %transfiletriggerin -- %{_sbindir}/haproxy %{_sbindir}/keepalived %{_libdir}/libssl.so.3 %{_libdir}/libcrypto.so.3
@@ -191,11 +233,11 @@ exit 0
 %dir %{firewalld_services}
 %{firewalld_services}/cmonha-ui.xml
 %if %{with selinux}
-%{_tmpfilesdir}/cmonha-ui-selinux.conf
 # The directories also of selinux-policy, which need not be installed.
 %dir %{_datadir}/selinux
 %dir %{_datadir}/selinux/packages
-%{_datadir}/selinux/packages/cmonha_ui.pp
+%dir %{_datadir}/selinux/packages/targeted
+%{selinux_module}
 %endif
 %{_mandir}/man5/cmonha-ui.conf.5*
 %{_mandir}/man7/cmonha-ui.7*
