@@ -4,7 +4,7 @@ import re
 import signal
 import subprocess
 
-from place import Broken, must_match
+from place import Broken, cluster_file, must_match
 
 INIT = "init --vip 10.0.0.200/24 --node cc1=10.0.0.101,cc2=10.0.0.102 --config {here}/new.conf"
 
@@ -52,6 +52,21 @@ def refuses_template(words):
                 for file in product.templates.iterdir():
                     place.write(f"own/{file.name}", file.read_text(encoding="utf-8") + "{{bogus}}\n")
                 must_match("own/haproxy.cfg:[0-9]+: .*bogus", place.run(form, 78))
+    return read
+
+
+def rolls_back(words, *patterns):
+    """After three applies, with the router IDs 61, 62 and 63."""
+    def read(product, line):
+        for form in forms(words, line):
+            with product.place() as place:
+                for number in (61, 62, 63):
+                    text = cluster_file([("cluster", "virtual_router_id", number)])
+                    place.write("root/etc/cmonha-ui/cluster.conf", text)
+                    place.run("apply --root {root}")
+                found = place.run(form) + place.read("root/etc/cmonha-ui/keepalived.conf")
+                for pattern in patterns:
+                    must_match(pattern, found)
     return read
 
 
@@ -112,6 +127,14 @@ COMMANDS = {
     "apply --node NAME": does("apply --root {root} --node cc2", "^# Made by cmonha-ui for node cc2"),
     "apply --root DIR": does("apply --root {root}", "^== root/etc/cmonha-ui/keepalived.conf$"),
     "apply --templates DIR": other_templates("apply --root {root} --templates {here}/own"),
+    "rollback": rolls_back("rollback --root {root}", "^\tvirtual_router_id 62$"),
+    "rollback NUMBER": rolls_back("rollback --root {root} 1", "^\tvirtual_router_id 61$"),
+    "rollback --list": rolls_back("rollback --root {root} --list", r"^\W*1 .*first apply$",
+                                  r"^ *(\* *3|3 *\*) .* = 63$", "^\tvirtual_router_id 63$"),
+    "rollback --force": rolls_back("rollback --root {root} --force", "^\tvirtual_router_id 62$"),
+    "rollback --root DIR": rolls_back("rollback --root {root}", "^\tvirtual_router_id 62$"),
+    "verify --config FILE": does("verify --config {here}/bad.conf", "bad.conf:2: ", status=78),
+    "verify --node NAME": does("verify --config {here}/good.conf --node cc9", "no node of that name", status=78),
     "status": does("status --root {root}", "^node cc1, ", status=1),
     "status --json": does("status --root {root} --json", '"node": "cc1"', status=1),
     "status --cluster": does("status --cluster --root {root}", "^critical: ", status=1),
@@ -139,11 +162,10 @@ COMMANDS = {
     "-h": does("-h", "^usage: cmonha-ui COMMAND"),
     "--version": does("--version", r"^cmonha-ui \d+\.\d+\.\d+$"),
     "-V": does("-V", r"^cmonha-ui \d+\.\d+\.\d+$"),
-    **{f"help {command}": does(f"help {command}", f"^usage: cmonha-ui {command} ?")
-       for command in "init check render diff apply status targets pins remove hook help version".split()},
-    **{f"{command} --help": does(f"{command} --help", f"^usage: cmonha-ui {command} ?")
-       for command in "init check render diff apply status targets pins remove".split()},
 }
+COMMANDS.update({words: does(words, f"^usage: cmonha-ui {command} ?")
+                 for command in {words.split()[0] for words in COMMANDS if words[0] != "-"} | {"drain", "undrain"}
+                 for words in (f"help {command}", f"{command} --help")})
 CHECKS = {
     "": does("cmonhachk", r"unknown \((refused|no-answer)\) by rpc", status=2),
     "--config FILE": does("cmonhachk --config {here}/good.conf", r"^cc1: unknown \(refused\)", status=2),

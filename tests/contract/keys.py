@@ -53,6 +53,8 @@ MEANINGS = {
     "cluster.preempt": (flag("preempt"), boolean),
     "ui.forward": ("{{#forwards}}{{listen}}:{{port}}:" + flag("http") + " {{/forwards}}", forwards),
     "ui.show": (flag("show_any"), lambda value: "yes" if value == "any" else "no"),
+    "ui.follow": (flag("follow"), boolean),
+    "ui.leader_port": ("{{leader_port}}", str),
     "ui.client_connections": ("{{client_connections}}", zero_if_off),
     "ui.request_timeout": ("{{request_timeout}}", lambda value: str(milliseconds(value))),
     "ui.stats": ("{{stats}}", zero_if_off),
@@ -63,6 +65,7 @@ MEANINGS = {
     "check.port": ("{{check_port}}", str),
     "check.interval": ("{{interval}}", lambda value: str(milliseconds(value))),
     "check.deadline": ("{{check_timeout}}", lambda value: str(milliseconds(value) + 200)),
+    "node cc1.address": ("{{address}}", re.escape),
     "node cc1.priority": ("{{priority}}", str),
     "node cc1.interface": ("{{interface}}", re.escape),
 }

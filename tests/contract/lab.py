@@ -1,4 +1,5 @@
 """The lab's three nodes, and what they answer."""
+import concurrent.futures
 import csv
 import json
 import re
@@ -53,13 +54,17 @@ class Shell:
 class Lab:
     """Three serving nodes, of which cc1 leads. cc3's controller is stopped meanwhile: its role is unknown."""
 
-    def __init__(self, lab, lines):
+    def __init__(self, lab, lines, booted=True):
         self.lines = lines
+        self.booted = booted  # with systemd, a package manager and other users, which the hosts of tests/hosts lack
         self.shells = {name: Shell(lab, name) for name in ("client", *NODES)}
         self.leader, self.follower, self.lost = (self.shells[name] for name in NODES)
 
     def __enter__(self):
         self.well = self.leader.run("cmonha-ui status --cluster --monitoring")
+        self.verified = self.leader.run("cmonha-ui verify")
+        drained = self.while_drained("--reason contract", "curl -s http://127.0.0.1:9201/status",
+                                     "cmonha-ui status --json || :", "curl -s http://127.0.0.1:9201/metrics")
         self.lost.get("systemctl stop cmon.service")
         self.lost.wait_for("curl -s http://127.0.0.1:9201/status", '"kind": "controller"')
         # With a node that does not exist, and a check that systemd serves.
@@ -75,9 +80,32 @@ class Lab:
             "cluster": [json.loads(self.leader.run(f"cmonha-ui status --cluster {other}")[1])],
             "targets": [json.loads(self.leader.get("cmonha-ui targets"))],
             "cmonhachk": [json.loads(self.leader.get("cmonhachk --json"))]}
+        self.metrics += drained[2]
+        self.documents["/status"] += [json.loads(drained[0]), self.with_follow()]
+        self.documents["status"].append(json.loads(drained[1]))
+        self.documents["verify"] = [json.loads(self.leader.run("cmonha-ui verify --json 2>/dev/null")[1])]
+        self.leader.wait_for("curl -s http://127.0.0.1:9201/ports", '"error": "')
+        self.documents["/ports"] = [json.loads(self.leader.get("curl -s http://127.0.0.1:9201/ports"))]
         self.passwords = dict(re.findall(r"^(\w+) (.*)$", self.leader.get("cat /etc/cmonha-ui/stats.passwords"), re.M))
         self.rows = list(csv.DictReader(self.ask("stats", "/;csv")[2].removeprefix("# ").splitlines()))
         return self
+
+    def with_follow(self):
+        """The status of a check whose file has follow = yes, which only then reports on the web UI."""
+        text = cluster_file([("ui", "follow", "yes"), ("cluster", "interface", "eth1")])
+        self.leader.get(f"cat >{FILE} <<'END'\n{text}END")
+        return json.loads(self.leader.run(f"cmonhachk --json --config {FILE} 2>/dev/null")[1])
+
+    def while_drained(self, words, *commands):
+        """The outputs of the commands on a node that is drained with these words. The virtual IP does not move."""
+        node = self.lost if f" {VIP}/" in self.follower.get("ip -o address") else self.follower
+        node.get(f"cmonha-ui drain {words}")
+        try:
+            node.wait_for("curl -s http://127.0.0.1:9201/status", '"until"')
+            return [node.get(f"{{ {command}; }} 2>/dev/null") for command in commands]
+        finally:
+            node.run("cmonha-ui undrain")
+            node.wait_for("curl -s http://127.0.0.1:9201/status", '"state": "backup"')
 
     def __exit__(self, *_):
         self.leader.run(f"rm -f {FILE}")
@@ -102,3 +130,19 @@ class Lab:
         body, _, last = client.get(shlex.join([*words, *more, url + path])).rpartition("\n")
         code, _, kind = last.partition(" ")
         return code, kind, body
+
+
+def start_hosts():
+    """Inside tests/hosts/run: three hosts with the cluster file of the lab's nodes."""
+    subprocess.run(["host", "up", *NODES], check=True)
+    text = cluster_file([("cluster", "interface", "eth1"), ("ui", "forward", "81:80"), ("check", "server", "auto")])
+    start = "cat >/etc/cmonha-ui/cluster.conf && systemctl start cmon && cmonha-ui apply >/dev/null"
+
+    def start_node(name):
+        subprocess.run(["host", "exec", name, "sh", "-c", start], input=text, text=True, check=True)
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        list(pool.map(start_node, NODES))
+    shell = Shell("host", "cc1")
+    shell.wait_for("cmonha-ui status --cluster --monitoring", "CMONHA OK")
+    shell.end()

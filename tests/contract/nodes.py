@@ -3,9 +3,10 @@ import json
 import re
 import shlex
 
-from place import Broken, cluster_file, must_match
+from place import Broken, Skipped, cluster_file, must_match
 
 AT_ONCE = 1  # each node has one shell
+FOR_THE_LAB = "only the lab can try it: tests/lab/cases/contract.sh"
 TYPES = {"string": str, "number": (int, float), "boolean": bool, "list": list, "object": dict}
 
 
@@ -33,6 +34,9 @@ def http(lab, line):
 def header(lab, line):
     """Of the leader, cc1."""
     must_match(f"^{re.escape(line)}\r?$", lab.ask("leader", "/", "GET", "-D", "-")[2])
+
+
+HEADER = {f"X-Cmonha-{words}": header for words in ("Role: leader", "Reason: leader", "Node: cc1")}
 
 
 def statistics(lab, line):
@@ -67,10 +71,11 @@ def of_type(value, wanted):
 
 
 def check_member(documents, path, wanted, everywhere, seen):
-    """`everywhere`: no document lacks it; `seen`: one has it, not null. "TYPE?" may be null in all of them."""
+    """`everywhere`: no document lacks it; `seen`: one has it, not null. See interface.txt for "?" and "*"."""
     found = []
-    seen = seen and not wanted.endswith("?")
-    wanted = wanted.rstrip("?")
+    seen = seen and wanted[-1] not in "?*"
+    everywhere = everywhere and not wanted.endswith("*")
+    wanted = wanted.rstrip("?*")
     for document in documents:
         try:
             found += members(document, path)
@@ -134,6 +139,41 @@ def well(pattern):
     return read
 
 
+def only_booted(read):
+    """The reader of a line that needs systemd, a package manager or another user."""
+    def read_if_booted(lab, line):
+        if not lab.booted:
+            raise Skipped(FOR_THE_LAB)
+        return read(lab, line)
+    return read_if_booted
+
+
+def drains(words, condition):
+    """What status reports of the drain satisfies the condition."""
+    def read(lab, _):
+        drain = json.loads(lab.while_drained(words, "cmonha-ui status --json || :")[0])["drain"]
+        if not condition(drain):
+            raise Broken(f"the drain is {drain}")
+    return read
+
+
+def undrains(lab, _):
+    must_match('^  "drain": null', lab.while_drained("", "cmonha-ui undrain && cmonha-ui status --json || :")[0])
+
+
+def verified(pattern):
+    """Of verify, before cc3's controller was stopped."""
+    def read(lab, _):
+        if lab.verified[0] != 0:
+            raise Broken(f"exit status {lab.verified[0]}: {lab.verified[1]}")
+        must_match(pattern, lab.verified[1])
+    return read
+
+
+def verified_as_json(lab, _):
+    must_match("answers 200", " ".join(lab.documents["verify"][0]["seen"]))
+
+
 PINS = "/run/contract.pins"
 OTHER_PIN = "sha256//" + "A" * 43 + "="
 
@@ -158,19 +198,28 @@ CLI = {
     "cmonha-ui apply --upgrade": does("cmonha-ui apply --upgrade"),
     "cmonha-ui status": does("cmonha-ui status", "^node cc1, "),
     "cmonha-ui status --cluster": does("cmonha-ui status --cluster", "^cc1 +leader +leader ", 1),
+    "cmonha-ui verify": verified("^ok: .* answers 200 "),
+    "cmonha-ui verify --json": verified_as_json,
+    "cmonha-ui drain": drains("", lambda drain: drain["until"] - drain["since"] == 1800),
+    "cmonha-ui drain --for DURATION": drains("--for 2h", lambda drain: drain["until"] - drain["since"] == 7200),
+    "cmonha-ui drain --reason TEXT": drains("--reason='new disk'", lambda drain: drain["reason"] == "new disk"),
+    "cmonha-ui drain --force": drains("--force", bool),
+    "cmonha-ui undrain": undrains,
     "cmonhachk": does("cmonhachk", "^cc1: leader"),
 }
 EXIT = {
     "cmonha-ui 0 status: no problems": does("cmonha-ui status"),
     "cmonha-ui 1 status: problems": does("cmonha-ui status", status=1, node="lost"),
-    "cmonha-ui 71 operating system": does(f"{NO_NETWORK} cmonha-ui render", status=71),
-    "cmonha-ui 77 not root": does("setpriv --reuid 65534 --clear-groups cmonha-ui apply", status=77),
+    "cmonha-ui 71 operating system": only_booted(does(f"{NO_NETWORK} cmonha-ui render", status=71)),
+    "cmonha-ui 77 not root": only_booted(does("setpriv --reuid 65534 --clear-groups cmonha-ui apply", status=77)),
+    "cmonha-ui 0 verify: no problems": verified(""),
+    "cmonha-ui 1 verify: problems": does("cmonha-ui verify", status=1),
     "cmonha-ui 0 pins: printed": pins(0, r"^\[node cc2\]\npin = sha256//"),
     "cmonha-ui 1 pins: another key than in the file": pins(1, "^.node cc1.\npin = ", ("node cc1", "pin", OTHER_PIN)),
     "cmonhachk 0 leader": does("cmonhachk"),
     "cmonhachk 1 follower": does("cmonhachk", status=1, node="follower"),
     "cmonhachk 2 role unknown": does("cmonhachk", status=2, node="lost"),
-    "cmonhachk 77 cannot give up root": does("setpriv --bounding-set=-setuid cmonhachk", status=77),
+    "cmonhachk 77 cannot give up root": only_booted(does("setpriv --bounding-set=-setuid cmonhachk", status=77)),
     "monitoring 0": well(""),
     "monitoring 1": does(MONITORING, status=1),
 }
@@ -179,6 +228,8 @@ TEXT = {
     "This node is a leader.": does(CHECK, r"^This node is a leader\."),
     "This node is a follower.": does(CHECK, r"^This node is a follower\.", node="follower"),
     "This node is in an unknown state.": does(CHECK, r"^This node is in an unknown state\.", node="lost"),
+    "This controller shows the cluster.": does(CHECK + "controller", r"^This controller shows the cluster\."),
+    "verify: OK": verified("^verify: OK"),
     "status: OK": does("cmonha-ui status", "^status: OK"),
     "problem: ": does("cmonha-ui status", "^problem: ", 1, "lost"),
     "cc1: leader (leader) by rpc": does("cmonhachk", r"^cc1: leader \(leader\) by rpc"),
@@ -196,7 +247,7 @@ def path(lab, line):
 
 
 def unit(lab, line):
-    must_match("^LoadState=loaded$", lab.leader.get(f"systemctl show -p LoadState {line}"))
+    must_match("^LoadState=loaded$", lab.leader.get(f"systemctl show --property=LoadState {line}"))
 
 
 def haproxy_socket(lab, line):
@@ -216,6 +267,7 @@ def debconf(lab, line):
 
 
 READERS = {
-    "cli": CLI, "exit": EXIT, "text": TEXT, "http": http, "header": header, "csv": statistics, "json": json_member,
-    "metric": metric, "word": word, "path": path, "unit": unit, "socket": haproxy_socket, "debconf": debconf,
+    "cli": CLI, "exit": EXIT, "text": TEXT, "http": http, "header": HEADER, "csv": statistics, "json": json_member,
+    "metric": metric, "word": word, "path": path, "unit": unit, "socket": haproxy_socket,
+    "debconf": only_booted(debconf),
 }

@@ -1,6 +1,5 @@
 """The places where the programs are tried: a directory for each line, with the image of a machine in it."""
 import contextlib
-import os
 import pathlib
 import re
 import shutil
@@ -10,8 +9,9 @@ import tempfile
 NODES = {"cc1": "10.0.0.101", "cc2": "10.0.0.102", "cc3": "10.0.0.103"}
 CLUSTER = {"cluster": {"vip": "10.0.0.200/24", "interface": "lo"}, "ui": {}, "check": {"server": "xinetd"},
            **{f"node {name}": {"address": address} for name, address in NODES.items()}}
-CONNECTING = ("--live", "status", "pins")  # of cmonha-ui; cmonhachk always connects
+CONNECTING = ("--live", "status", "pins", "verify")  # of cmonha-ui; cmonhachk always connects
 LIMIT_S = 60
+REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 
 
 class Broken(Exception):
@@ -19,7 +19,7 @@ class Broken(Exception):
 
 
 class Skipped(Exception):
-    """It cannot be tried on this machine."""
+    """It cannot be tried on this machine; the text says why."""
 
 
 def cluster_file(changes=(), names=()):
@@ -42,7 +42,7 @@ class Product:
 
     @contextlib.contextmanager
     def place(self, cluster=None):
-        with tempfile.TemporaryDirectory(prefix="contract.", dir=self.image) as here:
+        with tempfile.TemporaryDirectory(prefix="contract.", dir=self.image.parent) as here:
             yield Place(self, pathlib.Path(here), cluster or cluster_file())
 
 
@@ -53,7 +53,7 @@ class Place:
         self.product = product
         self.here = here
         self.root = here / "root"
-        shutil.copytree(product.templates, self.root / "usr/share/cmonha-ui/templates", copy_function=os.link)
+        shutil.copytree(product.templates, self.root / "usr/share/cmonha-ui/templates")
         self.write("root/etc/cmonha-ui/cluster.conf", cluster)
         self.write("good.conf", cluster)
         self.write("bad.conf", re.sub("vip = .*", "vip = nowhere", cluster))
@@ -82,7 +82,7 @@ class Place:
         words = [word.format(here=self.here, root=self.root)
                  for word in (words.split() if isinstance(words, str) else words)]
         program, *rest = words if words[0] == "cmonhachk" else ["cmonha-ui", *words]
-        if not self.product.alone and (program == "cmonhachk" or set(rest) & set(CONNECTING)):
+        if not self.product.alone and (program == "cmonhachk" and rest != ["--help"] or set(rest) & set(CONNECTING)):
             raise Skipped("no network namespace")
         done = subprocess.run([*under, self.product.image / "usr/sbin" / program, *rest], cwd=self.here, text=True,
                               check=False, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,

@@ -1,17 +1,14 @@
 """What the installed programs show without any serving node: a reader for each kind of line, or for each line."""
 import json
-import pathlib
 import re
 import subprocess
 
 from commands import CLI
 from keys import key, name
-from place import Broken, cluster_file
-from results import EXIT, INPUT, TEXT
+from place import REPOSITORY, Broken, cluster_file, must_match
+from results import EXIT, HEADER, INPUT, TEXT
 from stored import STORED
 from templates import tag, template, variable
-
-REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 
 
 def path(product, line):
@@ -21,11 +18,20 @@ def path(product, line):
 
 def made(product, line):
     """A file that apply makes on a machine with xinetd, or without."""
-    server = "systemd" if "/systemd/" in line else "xinetd"
-    with product.place(cluster_file([("check", "server", server)])) as place:
+    server = "systemd" if "/cmonha-ui-check." in line else "xinetd"
+    with product.place(cluster_file([("check", "server", server), ("ui", "follow", "yes")])) as place:
         place.run("apply --root {root}")
-        if not place.read(f"root{line}"):
-            raise Broken("the file is empty")
+        if "-former." in line:  # of the port that other nodes still ask at
+            place.write("root/var/lib/cmonha-ui/former.conf", "[former]\nport = 9377\nasked = yes\n")
+            place.run("apply --root {root} --upgrade")
+        found = place.root / line[1:]
+        if not (any(found.iterdir()) if found.is_dir() else place.read(f"root{line}") or found.name == "lock"):
+            raise Broken("it is empty")
+
+
+def alert(product, line):
+    rules = (product.image / "usr/share/cmonha-ui/monitoring/rules.yml").read_text(encoding="utf-8")
+    must_match(f"- alert: {line}$", rules)
 
 
 WORDS = {"cmonha_role": ["role"], "cmonha_reason": ["reason"], "cmonha_vrrp_state": ["vrrp", "state"],
@@ -58,5 +64,5 @@ AT_ONCE = 8
 READERS = {
     "cli": CLI, "exit": EXIT, "text": TEXT, "input": INPUT, "key": key, "name": name, "variable": variable, "tag": tag,
     "template": template, "path": path, "made": made, "word": word, "make": make,
-    "stored": STORED,
+    "stored": STORED, "alert": alert, "header": HEADER,
 }

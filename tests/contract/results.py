@@ -1,10 +1,13 @@
 """Exit statuses, the texts that scripts look for, and what cmonhachk does with its input."""
 import fcntl
+import os
 import socket
 import subprocess
+import sys
+import time
 
 from commands import INIT, does
-from place import Broken, must_match
+from place import LIMIT_S, REPOSITORY, Broken, Skipped, cluster_file, must_match
 
 
 def locked(product, _):
@@ -31,6 +34,11 @@ def no_files_left(product, _):
         place.run("cmonhachk --config {here}/good.conf", 71, under=under, stdin=listener)
 
 
+def full_output(product, _):
+    with product.place() as place:
+        place.run("cmonhachk --help", 74, under=["sh", "-c", 'exec "$@" >/dev/full', "sh"])
+
+
 EXIT = {
     "cmonha-ui 64 usage error": does("check --bogus", status=64),
     "cmonha-ui 64 unknown command": does("bogus", status=64),
@@ -46,6 +54,10 @@ EXIT = {
     "cmonha-ui 69 diff: failed": linked("diff", 69),
     "cmonha-ui 69 pins: failed": does("pins --root {root}", status=69),
     "cmonha-ui 70 remove --root: not everything": linked("remove", 70),
+    "cmonha-ui 64 drain: no such duration": does("drain --for 721h", "--for must be", status=64),
+    "cmonha-ui 69 rollback: no earlier file": does("rollback --root {root}", status=69, before="apply --root {root}"),
+    "cmonha-ui 78 verify: the cluster file is invalid": does("verify --config {here}/bad.conf", status=78),
+    "cmonhachk 74 cannot write its output": full_output,
     "cmonhachk 2 role unknown": does("cmonhachk --config {here}/good.conf", status=2),
     "cmonhachk 64 usage error": does("cmonhachk --bogus", status=64),
     "cmonhachk 71 operating system": no_files_left,
@@ -61,13 +73,13 @@ TEXT = {
 }
 
 
-def answer(product, listens):
+def answer(product, listens, cluster=None, path="/metrics"):
     """The answer of a cmonhachk whose input is a listening socket, or one connection."""
-    with product.place() as place, socket.create_server(("127.0.0.1", 0)) as listener:
+    with product.place(cluster) as place, socket.create_server(("127.0.0.1", 0)) as listener:
         if not product.alone:
             place.run("cmonhachk")  # says that it is skipped
         with socket.create_connection(listener.getsockname(), 30) as client:
-            client.sendall(b"GET /metrics HTTP/1.0\r\n\r\n")
+            client.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
             given = listener if listens else listener.accept()[0]
             words = [product.image / "usr/sbin/cmonhachk", "--config", place.here / "good.conf"]
             with subprocess.Popen(words, stdin=given) as process:
@@ -90,4 +102,24 @@ def connection(product, _):
     must_match("^HTTP/1.. 200 ", answer(product, False)[0])
 
 
+def on_loopback(product, line):
+    """Of a node whose controller listens on 127.0.0.1 alone, at a port that no other line uses."""
+    text = cluster_file([("check", "rpc_port", "9521"), ("check", "listener_users", os.geteuid())])
+    with product.place(text) as place:
+        words = [sys.executable, REPOSITORY / "tests/lab/cmon-sim", "--name", "cc1", "--address", "10.0.0.101",
+                 "--no-ha", "--rpc-bind", "127.0.0.1", "--rpc-port", "9521", "--plain-port", "off", "--ui-port", "off",
+                 "--state-dir", "."]
+        if not product.alone:
+            raise Skipped("no network namespace")
+        with subprocess.Popen(words, cwd=place.here) as controller:
+            end = time.monotonic() + LIMIT_S
+            while f"\n{line}\r" not in (found := answer(product, False, text, "/controller")[0]):
+                if time.monotonic() > end or controller.poll() is not None:
+                    break
+                time.sleep(0.1)
+            controller.terminate()
+    must_match(f"^{line}\r$", found)
+
+
+HEADER = {"X-Cmonha-Loopback: yes": on_loopback}
 INPUT = {"cmonhachk a listening socket": listening, "cmonhachk one connection": connection}

@@ -62,5 +62,78 @@ def before(product, _):
             raise Broken("it is not restored")
 
 
-STORED = {"applied state": applied_state, "stats.passwords": passwords, "journal": journal, "replaced files": before,
+def generations(product, _):
+    """Those of 0.5.0, which have no more than these files: one is listed and rolled back to."""
+    with product.place(cluster_file([("cluster", "virtual_router_id", "99")])) as place:
+        folder = "root/etc/cmonha-ui/generations"
+        for number in (6, 7):
+            text = cluster_file([("cluster", "virtual_router_id", f"7{number}")])
+            place.write(f"{folder}/{number}/cluster.conf", text)
+            place.write(f"{folder}/{number}/node", "cc2\n")
+            place.write(f"{folder}/{number}/about", f"0.5.0\n[cluster] virtual_router_id = 7{number}\n")
+        (place.here / folder / "current").symlink_to("7")
+        place.write("root/var/lib/cmonha-ui/cluster.conf", text)
+        place.write("root/var/lib/cmonha-ui/node", "cc2\n")
+        must_match(r"\b6 .* 0\.5\.0 +\[cluster\] virtual_router_id = 76$", place.run("rollback --list --root {root}"))
+        place.run("rollback --root {root}")
+        must_match("^\tvirtual_router_id 76$", place.read("root/etc/cmonha-ui/keepalived.conf"))
+        must_match("for node cc2", place.read(f"{folder}/8/keepalived.conf"))
+
+
+def interrupted_switch(product, _):
+    """The link "previous" of a run that was killed names the generation to return to."""
+    with product.place() as place:
+        place.run("apply --root {root}")
+        place.write("root/etc/cmonha-ui/cluster.conf", cluster_file([("cluster", "virtual_router_id", "99")]))
+        place.run("apply --root {root}")
+        (place.root / "etc/cmonha-ui/generations/previous").symlink_to("1")
+        place.run("apply --root {root} --upgrade")
+        must_match("^\tvirtual_router_id 51$", place.read("root/etc/cmonha-ui/keepalived.conf"))
+
+
+def kept(files, words, pattern, status=0, cluster=()):
+    """After an apply these files are as an earlier version wrote them; the command shows that it has read them."""
+    def read(product, _):
+        with product.place(cluster_file(cluster)) as place:
+            place.run("apply --root {root}")
+            for name, text in files.items():
+                place.write(f"root{name}" if name.startswith("/") else f"root/var/lib/cmonha-ui/{name}", text)
+            must_match(pattern, place.run(words, status) + place.written() + "".join(
+                place.read(f"root{name}") for name in files if name.startswith("/")))
+    return read
+
+
+def removed(name):
+    """A mark whose existence is all that counts: remove knows it."""
+    def read(product, _):
+        with product.place() as place:
+            place.run("apply --root {root}")
+            mark = place.write(f"root/var/lib/cmonha-ui/{name}", "")
+            place.run("remove --root {root}")
+            if mark.exists():
+                raise Broken("remove leaves it")
+    return read
+
+
+def saved(product, _):
+    with product.place() as place:
+        place.write("root/etc/xinetd.d/cmonhachk", "mine\n")
+        place.run("apply --root {root}")
+        must_match("^mine$", place.read("root/var/lib/cmonha-ui/before/etc%xinetd.d%cmonhachk"))
+
+
+UPGRADE = "apply --root {root} --upgrade"
+FILES = {
+    "before": saved,
+    "drain": kept({"drain": '{"reason": "disk", "author": "operator", "since": 1, "until": 4000000000}\n'},
+                  "status --root {root} --json", '"author": "operator"', 1),
+    "defaults.conf": kept({"defaults.conf": "[ui]\nclient_connections = 77\n"}, UPGRADE, r" 77\b"),
+    "former.conf": kept({"former.conf": "[former]\nport = 9377\nasked = yes\n"}, "render --root {root}", " port 9377 "),
+    "web-ui-controller": kept({"web-ui-controller": "127.0.0.1:10001\n127.0.0.1:9577\n", "/usr/share/ccmgr/ccmgr.yaml":
+                               "instances:\n    - url: 127.0.0.1:10001\npool_visible: true\n"},
+                              "remove --root {root}", "url: 127.0.0.1:9577$"),
+    **{name: removed(name) for name in ("setup-pending", "xinetd-enabled", "xinetd-stopped")},
+}
+STORED = {**FILES, "generations": generations, "generations/previous": interrupted_switch,
+          "applied state": applied_state, "stats.passwords": passwords, "journal": journal, "replaced files": before,
           **{f"node {node}": node_name for node in ("cc1", "cc-1", "cc1.example.com", "cc_2")}}

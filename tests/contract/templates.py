@@ -10,7 +10,8 @@ ALL_KEYS = cluster_file([
     ("cluster", "advert_interval", "90ms"), ("cluster", "lost_adverts", "7"), ("cluster", "preempt", "yes"),
     ("ui", "forward", "81:80, 82:443"), ("ui", "client_connections", "300"), ("ui", "request_timeout", "5s"),
     ("ui", "stats", "9601"), ("ui", "stats_admin", "yes"), ("check", "port", "9301"), ("check", "interval", "500ms"),
-    ("check", "deadline", "900ms"), ("node cc1", "priority", "200")])
+    ("check", "deadline", "900ms"), ("check", "rpc_port", "9511"), ("check", "s9s_home", "/var/lib/s9s"),
+    ("ui", "leader_port", "10005"), ("node cc1", "priority", "200")])
 # What the variables are on cc1 with that file: of the other proxies, of all controllers, yes or no, and plain ones.
 OTHERS = {"name": "cc2 cc3", "address": "10.0.0.102 10.0.0.103", "url_address": "10.0.0.102 10.0.0.103",
           "number": "1 2", "source": "10.0.0.101 10.0.0.101"}
@@ -21,7 +22,8 @@ FLAGS = {"preempt": "yes", "ipv4": "yes", "ipv6": "yes", "other_vips_any": "yes"
          "stats_node": "no", "stats_localhost": "no", "stats_admin": "yes", "http_any": "yes", "show_any": "no",
          "cut_sessions": "yes",
          "counts_adverts": "yes|no", "vips": "yes", "other_vips": "yes", "peers": "yesyes", "controllers": "yesyesyes",
-         "forwards": "yesyes"}
+         "forwards": "yesyes", "follow": "no", "any_node": "no", "asks_leader": "no", "keeps_users": "yes",
+         "no_leader_own": "no", "quorum": "yes", "services_line": "yes"}
 PLAIN = {
     "name": "cc1", "address": "10.0.0.101", "url_address": "10.0.0.101", "interface": "lo", "priority": "200",
     "mark": "Made by cmonha-ui", "checksum": "[0-9a-f]{16}", "digest": "[0-9a-f]{16}", "virtual_router_id": "77",
@@ -30,7 +32,11 @@ PLAIN = {
     "fast_interval": r"\d+", "down_interval": r"\d+",
     "failed_checks": r"\d+", "check_timeout": "1100", "client_connections": "300",
     "request_timeout": "5000", "admin_credentials": r"password \$6\$.+", "stats_credentials": r"password \$6\$.+",
-    "admin_password": "first", "stats_password": "second"}
+    "admin_password": "first", "stats_password": "second", "lost_adverts": "7", "leader_port": "10005",
+    "deadline": "900", "rpc_port": "9511", "s9s_home": "/var/lib/s9s"}
+# Of the forwards 81:80 and 82:443.
+FORWARD_FLAGS = {"tls": "noyes", "found": "nono", "tls_hello": "noyes", "ends_tls": "nono", "http_servers": "yesno",
+                 "splits": "noyes", "sends_on": "noyes", "sees_http": "yesyes"}
 # The template, and the pattern of what it becomes.
 VARIABLES = {
     **{name: (f"{{{{{name}}}}}", expected) for name, expected in PLAIN.items()},
@@ -41,13 +47,27 @@ VARIABLES = {
     "forwards.listen": (each("forwards", "listen"), "81 82"), "forwards.port": (each("forwards", "port"), "80 443"),
     "forwards.http": ("{{#forwards}}" + flag("http") + "{{/forwards}}", "yesno"),
     "forwards.checks": ("{{#forwards}}" + flag("checks") + "{{/forwards}}", "yesno"),
-    "forwards.checked_by": (each("forwards", "checked_by"), "81 81")}
+    "forwards.checked_by": (each("forwards", "checked_by"), "81 81"),
+    "forwards.tls_port": (each("forwards", "tls_port"), "443 443"),
+    **{f"forwards.{name}": ("{{#forwards}}" + flag(name) + "{{/forwards}}", expected)
+       for name, expected in FORWARD_FLAGS.items()},
+    "vips.vip_ipv6": ("{{#vips}}" + flag("vip_ipv6") + "{{/vips}}", "no"),
+    "other_vips.vip_ipv6": ("{{#other_vips}}" + flag("vip_ipv6") + "{{/other_vips}}", "yes")}
+# With the default forward, on a machine that has nft: the virtual IP without a port.
+WITHOUT_PORT = {
+    "natural_addresses": (flag("natural_addresses"), "yesyes"),
+    "forwards.natural_ports": ("{{#forwards}}" + flag("natural_ports") + "{{/forwards}}", "yesyes"),
+    **{f"natural_addresses.{name}": (each("natural_addresses", name), expected) for name, expected in {
+        "family": "ip ip", "vip": "10.0.0.200 10.0.0.200", "port": "443 80", "haproxy_port": "10002 10003"}.items()},
+    **{f"forwards.natural_ports.{name}": ("{{#forwards}}" + each("natural_ports", name) + "{{/forwards}}", expected)
+       for name, expected in {"port": "443 80", "haproxy_port": "10002 10003"}.items()}}
 
 
-def becomes(template_text, expected):
+def becomes(template_text, expected, cluster=ALL_KEYS):
     """The reader of a template."""
     def read(product, _):
-        with product.place(ALL_KEYS) as place:
+        with product.place(cluster) as place:
+            place.write("root/usr/sbin/nft", "", 0o755)
             shown = place.rendered(template_text)
             if "password" in template_text or "credentials" in template_text:  # which only apply puts in
                 place.write("root/etc/cmonha-ui/stats.passwords", "admin first\nstats second\n", 0o600)
@@ -59,6 +79,9 @@ def becomes(template_text, expected):
 
 
 variable = {name: becomes(*how) for name, how in VARIABLES.items()}
+variable.update({name: becomes(*how, cluster_file()) for name, how in WITHOUT_PORT.items()})
+variable["certificate"] = becomes("{{certificate}}", "/etc/ui.pem",
+                                  cluster_file([("ui", "certificate", "/etc/ui.pem")]))
 tag = {"{{x}}": becomes("{{name}}", "cc1"), "{{#x}}": becomes("{{#peers}}{{name}} {{/peers}}", "cc2 cc3"),
        "{{^x}}": becomes("{{^peers}}none{{/peers}}{{^show_any}}leader{{/show_any}}", "leader"),
        "{{! }}": becomes("a{{! says nothing }}b", "ab")}
@@ -91,7 +114,8 @@ def old_copy(product, file):
     """A copy from any released version takes precedence, and serves beside the packaged ones."""
     server = "systemd" if file.startswith("cmonha-ui-check") else "xinetd"
     for own in [version / file for version in VERSIONS if (version / file).exists()]:
-        with product.place(cluster_file([("check", "server", server)])) as place:
+        follow = "yes" if file == "leader.cfg" else "no"
+        with product.place(cluster_file([("check", "server", server), ("ui", "follow", follow)])) as place:
             text = own.read_text(encoding="utf-8") + "# my own, of {{name}}\n"
             place.write(f"root/etc/cmonha-ui/templates/{file}", text)
             files = place.files()
