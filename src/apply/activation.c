@@ -17,8 +17,9 @@ activation_compare(struct activation *activation, const struct plan *used)
 		if (!managed_file_differs(&used->files[i], file))
 			continue;
 		activation->units |= plan_is_in(file, "/etc/systemd");
-		if (file->service == SERVICES || (file->service == SERVICE_XINETD &&
-						     activation->machine->xinetd_stops))
+		if (file->service == SERVICES ||
+		    (file->service == SERVICE_XINETD &&
+			activation->scope->kind == SCOPE_XINETD_STOPS))
 			continue;
 		activation->changed[file->service] = true;
 		if (streq(file->name, service_unit(file->service)))
@@ -29,8 +30,12 @@ activation_compare(struct activation *activation, const struct plan *used)
 static int
 stop(const struct activation *activation, enum service service)
 {
-	int result = service_stop_or_reload(service);
+	int result;
 
+	/* A rollback may start again what this run has stopped. */
+	activation->scope->startable[service] =
+	    !scope_excludes(activation->scope, service);
+	result = service_stop_or_reload(service);
 	if (service != SERVICE_XINETD)
 		return result;
 	readiness_port_free(activation->check_port, READINESS_MS);
@@ -40,10 +45,10 @@ stop(const struct activation *activation, enum service service)
 /* xinetd lets its cmonhachk run on, which exits when its cluster file has a new time.
  */
 static int
-reload_xinetd(const struct machine *machine)
+reload_xinetd(const struct machine *machine, bool may_start)
 {
 	const char *path = BELOW(machine->root, CLUSTER_FILE_APPLIED);
-	int result = service_reload(SERVICE_XINETD);
+	int result = service_reload(SERVICE_XINETD, may_start);
 
 	if (result == 0 && utimensat(AT_FDCWD, path, NULL, AT_SYMLINK_NOFOLLOW) < 0)
 		log_warn("%s: cannot set its time", path);
@@ -54,19 +59,30 @@ static int
 start_or_reload(const struct activation *activation, enum service service)
 {
 	const struct machine *machine = activation->machine;
+	bool may_start = scope_may_start(activation->scope, service);
 
-	if (service == SERVICE_XINETD && !activation->back && !machine->keep_enabled &&
-	    xinetd_enable(machine) < 0)
+	if (service == SERVICE_XINETD && !activation->back &&
+	    activation->scope->kind == SCOPE_ALL && xinetd_enable(machine) < 0)
 		return -1;
 	if (!activation->changed[service])
-		return service_is_active(service) ? 0 : service_start(service);
+		return !may_start || service_is_active(service)
+			   ? 0
+			   : service_start(service);
 	/* The socket goes on listening if only the service that it starts has changed.
 	 */
-	if ((service == SERVICE_CHECK_SOCKET || service == SERVICE_OLD_PORT_SOCKET) &&
-	    !activation->unit_changed[service])
-		return service_replace(service);
-	return service == SERVICE_XINETD ? reload_xinetd(machine)
-					 : service_reload(service);
+	if (service_row(service)->activates && !activation->unit_changed[service])
+		return service_replace(service, may_start);
+	return service == SERVICE_XINETD ? reload_xinetd(machine, may_start)
+					 : service_reload(service, may_start);
+}
+
+static bool
+is_left_alone(const struct activation *activation, enum service service)
+{
+	if (!scope_excludes(activation->scope, service))
+		return false;
+	log_info("%s was stopped meanwhile, and is not started", service_unit(service));
+	return true;
 }
 
 static int
@@ -74,9 +90,14 @@ serve(const struct activation *activation, enum service service)
 {
 	const struct plan *plan = activation->plan;
 
+	if (is_left_alone(activation, service))
+		return 0;
 	if (start_or_reload(activation, service) == 0 &&
 	    (!plan->self || readiness_service(activation->machine, plan, service,
 				activation->before[service], READINESS_MS) == 0))
+		return 0;
+	/* A stop is no reason to roll back. */
+	if (is_left_alone(activation, service))
 		return 0;
 	/* Without a controller the node serves users also without its check. */
 	if (plan->self && !(plan->self->roles & NODE_CONTROLLER) &&
@@ -98,8 +119,10 @@ int
 activation_run(const struct activation *activation)
 {
 	const bool *wanted = activation->plan->services;
-	bool opens_old_port = wanted[SERVICE_OLD_PORT_SOCKET] &&
-			      !service_is_active(SERVICE_OLD_PORT_SOCKET);
+	bool opens_old_port =
+	    wanted[SERVICE_OLD_PORT_SOCKET] &&
+	    scope_may_start(activation->scope, SERVICE_OLD_PORT_SOCKET) &&
+	    !service_is_active(SERVICE_OLD_PORT_SOCKET);
 	int result;
 
 	/* A socket lets go of its port when systemd reads that it has another. */

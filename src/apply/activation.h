@@ -2,11 +2,13 @@
 #ifndef CMONHA_APPLY_ACTIVATION_H
 #define CMONHA_APPLY_ACTIVATION_H
 
+#include "apply/scope.h"
 #include "plan/plan.h"
 #include "system/machine.h"
 
 struct activation {
 	const struct machine *machine;
+	struct scope *scope;
 	const struct plan *plan; /* the new files; verified only if it has `self` */
 	bool back;      /* only what has changed, and all of that though some fail */
 	int check_port; /* before the switch; 0: not known */

@@ -6,38 +6,42 @@
 
 #include "apply/peers.h"
 #include "apply/recovery.h"
-#include "apply/transaction.h"
-#include "apply/upgrade.h"
 #include "base/file.h"
-#include "cli/others.h"
+#include "compat/defaults.h"
 #include "plan/applied.h"
 #include "preflight/preflight.h"
-#include "programs/users_file.h"
-#include "system/service.h"
+#include "programs/haproxy_secrets.h"
 
 struct context *
-context_create(const struct arguments *arguments)
+context_create(const struct inputs *inputs)
 {
 	struct context *context = allocate(sizeof(*context));
 
-	context->arguments = arguments;
+	context->inputs = *inputs;
 	context->lock = -1;
-	context->machine = machine_at(arguments->root);
+	context->machine = machine_at(inputs->root);
 	if (machine_has_links_out(&context->machine))
 		exit(EX_UNAVAILABLE);
 	context->file =
-	    copy_string(arguments->config ? arguments->config
-					  : BELOW(context->machine.root, CLUSTER_FILE));
+	    copy_string(inputs->config ? inputs->config
+				       : BELOW(context->machine.root, CLUSTER_FILE));
 	return context;
 }
 
 struct context *
-context_follow(const struct arguments *arguments)
+context_follow(const struct inputs *inputs)
 {
-	struct context *context = context_create(arguments);
+	struct context *context = context_create(inputs);
 
 	context->follows = true;
 	return context;
+}
+
+void
+context_use_applied(struct context *context)
+{
+	free(context->file);
+	context->file = copy_string(BELOW(context->machine.root, CLUSTER_FILE_APPLIED));
 }
 
 void
@@ -96,7 +100,7 @@ context_read(struct context *context)
 	if (context->defaults_file)
 		file_read(context->defaults_file, FILE_LIMIT, &context->defaults);
 	else if (applied)
-		upgrade_find_defaults(&context->machine, &context->defaults);
+		defaults_find(&context->machine, &context->defaults);
 	result = cluster_load(context->file, &context->defaults, &context->source,
 	    &context->cluster, &problems);
 	if (result == 0 && context->report)
@@ -141,7 +145,7 @@ context_find_self(struct context *context)
 	if (status)
 		return status;
 	context->self = cluster_find_self(
-	    &context->cluster, context->arguments->node, &context->addresses, &reason);
+	    &context->cluster, context->inputs.node, &context->addresses, &reason);
 	if (context->self)
 		return 0;
 	if (has_left(context))
@@ -154,25 +158,27 @@ context_find_self(struct context *context)
 
 /* `report`: where the errors of the file of passwords go; NULL: they are fatal. */
 static int
-make_plan(struct context *context, const struct node *self, bool applies,
+make_plan(struct context *context, const struct node *self, enum facts_purpose purpose,
     struct problems *report)
 {
-	const char *templates = context->arguments->templates;
+	const char *templates = context->inputs.templates;
 	struct problems problems = {.file = context->file};
 	int result;
 
 	facts_free(&context->facts);
 	plan_free(&context->plan);
 	result = facts_gather(&context->machine, &context->cluster, self,
-	    &context->addresses, applies, &context->facts, &problems);
+	    &context->addresses, purpose, &context->facts, &problems);
 	if (result == FACTS_PASSWORDS && report) {
 		problems_append(report, &problems);
 		problems = (struct problems){.file = context->file};
 		result = FACTS_DONE;
 	}
-	context->facts.users_apart = self->roles & NODE_PROXY && !context->prints &&
-				     users_file_is_read(&context->machine);
-	if (applies && context->machine.services)
+	context->facts.users_apart =
+	    self->roles & NODE_PROXY && purpose != FOR_PRINTING &&
+	    users_file_is_read(
+		&context->machine, purpose != FOR_PREVIEW && purpose != FOR_APPLY);
+	if (facts_are_applied(purpose) && context->machine.services)
 		peers_find_rollout(&context->machine, &context->cluster, self,
 		    &context->facts.rollout);
 	context->facts.defaults = &context->defaults;
@@ -192,17 +198,17 @@ make_plan(struct context *context, const struct node *self, bool applies,
 }
 
 int
-context_plan(struct context *context, const struct node *self, bool applies)
+context_plan(
+    struct context *context, const struct node *self, enum facts_purpose purpose)
 {
-	return make_plan(context, self, applies, NULL);
+	return make_plan(context, self, purpose, NULL);
 }
 
 int
 context_plan_report(
     struct context *context, const struct node *self, struct problems *problems)
 {
-	context->machine.keep_server = true;
-	return make_plan(context, self, false, problems);
+	return make_plan(context, self, FOR_REPORT, problems);
 }
 
 int
@@ -229,69 +235,4 @@ context_report_edit(const struct context *context)
 		    "%s differs from the applied file, which stays in use; "
 		    "\"cmonha-ui diff\" shows what \"cmonha-ui apply\" would change",
 		    path);
-}
-
-/* A command that was copied from another node's terminal has that node's name. */
-static int
-require_address(const struct context *context)
-{
-	const struct node *self = context->self;
-
-	if (!context->machine.services || context->arguments->upgrade ||
-	    network_find(&context->addresses, &self->address))
-		return 0;
-	log_warnx(
-	    "%s: this host does not have the address of node %s, %s; nothing was changed. Run the command on that node%s",
-	    context->file, self->name, ADDRESS_TEXT(&self->address),
-	    context->defaults_file ? "" : ", or leave out --node");
-	return EX_CONFIG;
-}
-
-int
-context_apply(struct context *context, bool preflight)
-{
-	bool advises = context->machine.services && !context->arguments->upgrade;
-	int status = require_address(context);
-	enum apply_result result;
-
-	if (status == 0)
-		status = context_plan(context, context->self, true);
-	if (status == 0 && preflight)
-		status = context_preflight(context);
-	if (status == 0 && context->arguments->upgrade)
-		upgrade_limit(&context->machine, &context->plan);
-	if (status)
-		return status;
-	if (advises)
-		peers_report_leaving(
-		    &context->machine, &context->cluster, context->self);
-	result = apply_plan(&context->machine, &context->plan);
-	if (result != APPLY_DONE)
-		return result == APPLY_FAILED ? EX_UNAVAILABLE : EX_SOFTWARE;
-	if (context->machine.services && context->plan.services[SERVICE_XINETD])
-		service_queue_unit("cmonha-ui-xinetd.service");
-	if (context->machine.services && machine_has(&context->machine, ROLLOUT_FILE))
-		service_queue_unit("cmonha-ui-stragglers.service");
-	if (advises)
-		peers_report_behind(&context->cluster, &context->facts.rollout);
-	return 0;
-}
-
-int
-context_recover(struct context *context)
-{
-	struct machine *machine = &context->machine;
-	int status = context_lock(context);
-	enum recovery recovery;
-
-	if (status)
-		return status;
-	if (context->arguments->upgrade && machine->services)
-		machine->left_alone = upgrade_inactive(machine);
-	recovery = recovery_run(machine);
-	if (recovery == RECOVERY_FAILED)
-		return EX_UNAVAILABLE;
-	if (recovery > RECOVERY_NONE)
-		log_info("rolled back an interrupted run");
-	return 0;
 }

@@ -7,21 +7,27 @@
 
 #include "apply/facts.h"
 #include "base/network.h"
-#include "cli/arguments.h"
 #include "plan/plan.h"
 #include "system/machine.h"
 
+/* What a caller chooses; NULL is the default. The strings are not owned. */
+struct inputs {
+	const char *root;      /* this machine */
+	const char *config;    /* CLUSTER_FILE */
+	const char *node;      /* by this host's addresses */
+	const char *templates; /* only the own and the packaged ones */
+};
+
 struct context {
-	const struct arguments *arguments; /* not owned */
+	struct inputs inputs;
 	struct machine machine;
 	int lock;                /* of the machine; -1: not held */
 	char *file;              /* the cluster file's path */
 	char *defaults_file;     /* beside it, if it is a generation's; else NULL */
 	struct problems *report; /* gets its warnings; NULL: they are printed */
 	bool follows;            /* see context_follow() */
-	bool prints;          /* the files are only printed, masked: each is complete */
-	struct text source;   /* its text */
-	struct text defaults; /* of keys that it lacks, see CLUSTER_DEFAULTS */
+	struct text source;      /* its text */
+	struct text defaults;    /* of keys that it lacks, see CLUSTER_DEFAULTS */
 	struct cluster cluster;
 	struct local_addresses addresses;
 	const struct node *self;
@@ -29,13 +35,15 @@ struct context {
 	struct plan plan;
 };
 
-/* `arguments` must outlive the context; never NULL. */
-struct context *context_create(const struct arguments *arguments);
+/* Never NULL. */
+struct context *context_create(const struct inputs *inputs);
 /*
  * For commands that only look at the nodes: errors of a file that is in force are
  * warnings, see cluster_parse().
  */
-struct context *context_follow(const struct arguments *arguments);
+struct context *context_follow(const struct inputs *inputs);
+/* The cluster file is the applied one. */
+void context_use_applied(struct context *context);
 /* The cluster file is the one in that directory, and counts as applied. */
 void context_use_generation(struct context *context, const char *directory);
 void context_free(struct context *context);
@@ -49,8 +57,6 @@ int context_require_root(const struct context *context, const char *command);
 
 /* As machine_require_lock(), until the context is freed. */
 int context_lock(struct context *context);
-/* The same; and what an interrupted run has left is undone. */
-int context_recover(struct context *context);
 
 /* Parses the cluster file and lists the machine's addresses. */
 int context_read(struct context *context);
@@ -62,7 +68,8 @@ int context_find_self(struct context *context);
  * Gathers the facts for `self` and makes its plan; may be called again. Only for one
  * that is applied are passwords made, and other nodes asked.
  */
-int context_plan(struct context *context, const struct node *self, bool applies);
+int context_plan(
+    struct context *context, const struct node *self, enum facts_purpose purpose);
 /*
  * The same for a report: if only the file of passwords is wrong, that is added to
  * `problems`, and the plan is made with what haproxy.cfg has of them.
@@ -72,8 +79,6 @@ int context_plan_report(
 /* Whether the plan fits this host. */
 int context_preflight(const struct context *context);
 
-/* Makes the plan of this node and applies it, with the lock held. */
-int context_apply(struct context *context, bool preflight);
 /* Says so if the administrator's file is not the one that was read. */
 void context_report_edit(const struct context *context);
 

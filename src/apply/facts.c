@@ -11,12 +11,34 @@
 #include "base/process.h"
 #include "host/ports.h"
 #include "plan/default_ports.h"
+#include "plan/vip.h"
 #include "programs/xinetd.h"
 
 #define VERSION_MS         5000
 #define PASSWORDS_FILE_MAX (64 * 1024)
-#define CHECK_SOCKET_FILE  "/etc/systemd/system/cmonha-ui-check.socket"
 #define PLACEHOLDER        "made-at-first-apply"
+
+static bool
+is_automatic(enum facts_purpose purpose)
+{
+	return purpose == FOR_REFRESH || purpose == FOR_XINETD_STOP;
+}
+
+bool
+facts_are_applied(enum facts_purpose purpose)
+{
+	return purpose == FOR_APPLY || is_automatic(purpose);
+}
+
+/*
+ * Whether the last apply has recorded what it used. Versions before 0.6.0 did not, so
+ * the first upgrade adopts the administrator's files as it finds them.
+ */
+static bool
+has_record(const struct machine *machine)
+{
+	return machine_has(machine, TEMPLATES_APPLIED);
+}
 
 /* HAProxy without crypt(3) accepts no hashes; its version text says so. */
 static bool
@@ -51,8 +73,10 @@ facts_keepalived_differs(const struct machine *machine)
 	static const char setting[] = "down_timer_adverts";
 	AUTO(text) content = {0}, own = {0};
 
-	if (file_read_below(machine->root, TEMPLATES_OWN "/keepalived.conf", &own) ==
-		0 &&
+	if (file_read_below(machine->root,
+		has_record(machine) ? TEMPLATES_APPLIED "/keepalived.conf"
+				    : TEMPLATES_OWN "/keepalived.conf",
+		&own) == 0 &&
 	    !strstr(own.data, setting))
 		return false;
 	return file_read_below(machine->root, KEEPALIVED_CONF, &content) == 0 &&
@@ -104,19 +128,27 @@ keep_credentials(const struct text *installed, struct host_facts *facts)
 
 /* FACTS_DONE or FACTS_PASSWORDS. */
 static enum facts_result
-find_passwords(const struct machine *machine, bool make, struct host_facts *facts,
-    struct problems *problems)
+find_passwords(const struct machine *machine, enum facts_purpose purpose,
+    struct host_facts *facts, struct problems *problems)
 {
 	const char *path = BELOW(machine->root, PASSWORDS_FILE);
 	struct problems own = {.file = path};
 	AUTO(text) installed = {0};
-	bool hashed = !machine->validate || verifies_hashes();
-	int found = read_passwords(path, make, facts, &own);
+	bool make = facts_are_applied(purpose), hashed;
+	int found;
 
-	if (found == 0 && make)
-		passwords_generate(&facts->passwords);
 	file_read_below(machine->root, USERS_FILE, &installed);
 	file_read_below(machine->root, HAPROXY_CFG, &installed);
+	facts->keeps_credentials =
+	    is_automatic(purpose) && has_record(machine) &&
+	    passwords_installed("admin", &installed, facts->admin_credentials) &&
+	    passwords_installed("stats", &installed, facts->stats_credentials);
+	if (facts->keeps_credentials)
+		return FACTS_DONE;
+	hashed = !machine->validate || verifies_hashes();
+	found = read_passwords(path, make, facts, &own);
+	if (found == 0 && make)
+		passwords_generate(&facts->passwords);
 	if (found > 0 || (found == 0 && make)) {
 		passwords_credentials("admin", facts->passwords.admin, hashed,
 		    &installed, facts->admin_credentials);
@@ -147,13 +179,22 @@ find_interface(const struct cluster *cluster, const struct node *self,
 	    self->name);
 }
 
-/* The page is a template too: the administrator's copy comes first. */
+/* HAProxy reads the page where the administrator keeps it, at each reload. */
 static void
-find_page(const struct machine *machine, struct host_facts *facts)
+find_templates(
+    const struct machine *machine, enum facts_purpose purpose, struct host_facts *facts)
 {
+	const char *root = machine->root;
+
+	facts->templates_own = copy_string(
+	    BELOW(root, is_automatic(purpose) && has_record(machine) ? TEMPLATES_APPLIED
+								     : TEMPLATES_OWN));
+	facts->templates_packaged = copy_string(BELOW(root, TEMPLATES_PACKAGED));
+	facts->templates_released = copy_string(BELOW(root, TEMPLATES_RELEASED));
 	facts->no_leader_own =
-	    access(BELOW(machine->root, TEMPLATES_OWN "/no-leader.http"), R_OK) == 0;
-	facts->no_leader_page = format_string("%s/no-leader.http",
+	    file_exists(BELOW(facts->templates_own, "/" NO_LEADER_PAGE)) &&
+	    access(BELOW(root, TEMPLATES_OWN "/" NO_LEADER_PAGE), R_OK) == 0;
+	facts->no_leader_page = format_string("%s/" NO_LEADER_PAGE,
 	    facts->no_leader_own ? TEMPLATES_OWN : TEMPLATES_PACKAGED);
 }
 
@@ -163,11 +204,15 @@ find_page(const struct machine *machine, struct host_facts *facts)
  * because somebody has installed xinetd meanwhile.
  */
 static int
-selects_xinetd(const struct machine *machine, struct problems *problems)
+selects_xinetd(const struct machine *machine, enum facts_purpose purpose,
+    struct problems *problems)
 {
-	bool keeps = machine->keep_server || machine_has(machine, XINETD_STOPPED_FILE);
+	bool keeps = purpose == FOR_REPORT || purpose == FOR_REFRESH ||
+		     machine_has(machine, XINETD_STOPPED_FILE);
 
-	if (machine->xinetd_stops || (keeps && machine_has(machine, CHECK_SOCKET_FILE)))
+	if (purpose == FOR_XINETD_STOP ||
+	    (keeps && machine_has(machine, BELOW(UNITS_DIRECTORY "/",
+					       service_unit(SERVICE_CHECK_SOCKET)))))
 		return 0;
 	return xinetd_is_usable(machine, problems);
 }
@@ -175,14 +220,17 @@ selects_xinetd(const struct machine *machine, struct problems *problems)
 enum facts_result
 facts_gather(const struct machine *machine, const struct cluster *cluster,
     const struct node *self, const struct local_addresses *addresses,
-    bool make_passwords, struct host_facts *facts, struct problems *problems)
+    enum facts_purpose purpose, struct host_facts *facts, struct problems *problems)
 {
 	/* Of no concern where the cluster file names the server. */
-	int has_xinetd =
-	    cluster->server == SERVER_AUTO ? selects_xinetd(machine, problems) : 0;
+	int has_xinetd = cluster->server == SERVER_AUTO
+			     ? selects_xinetd(machine, purpose, problems)
+			     : 0;
 	enum facts_result result = has_xinetd < 0 ? FACTS_FAILED : FACTS_DONE;
 
-	*facts = (struct host_facts){.self = self, .addresses = addresses};
+	*facts = (struct host_facts){.self = self,
+	    .addresses = addresses,
+	    .is_applied = facts_are_applied(purpose)};
 	rollout_read(machine->root, &facts->rollout);
 	if (cluster_uses_port(cluster, facts->rollout.port))
 		facts->rollout.port = 0;
@@ -192,16 +240,11 @@ facts_gather(const struct machine *machine, const struct cluster *cluster,
 	    (*machine->root && !machine->services) ||
 	    (ports_is_free(REDIRECT_TLS_PORT) && ports_is_free(REDIRECT_HTTP_PORT));
 	facts->counts_adverts = !(self->roles & NODE_PROXY) || counts_adverts(machine);
-	find_page(machine, facts);
-	facts->templates_own = format_string("%s" TEMPLATES_OWN, machine->root);
-	facts->templates_packaged =
-	    format_string("%s" TEMPLATES_PACKAGED, machine->root);
-	facts->templates_released =
-	    format_string("%s" TEMPLATES_RELEASED, machine->root);
+	find_templates(machine, purpose, facts);
 	if (find_interface(cluster, self, facts, problems) < 0)
 		result = FACTS_FAILED;
 	if (self->roles & NODE_PROXY && cluster->stats &&
-	    find_passwords(machine, make_passwords, facts, problems) < 0 &&
+	    find_passwords(machine, purpose, facts, problems) < 0 &&
 	    result == FACTS_DONE)
 		result = FACTS_PASSWORDS;
 	return result;
@@ -216,4 +259,29 @@ facts_free(struct host_facts *facts)
 	free(facts->templates_packaged);
 	free(facts->templates_released);
 	text_free(&facts->passwords_file);
+}
+
+json_t *
+facts_list_urls(const struct machine *machine, const struct cluster *cluster,
+    const struct host_facts *facts)
+{
+	struct default_ports defaults = default_ports_find(cluster);
+	bool has_nft = facts->default_ports && machine_has(machine, NFT_PROGRAM);
+	json_t *urls = json_array();
+
+	for (size_t i = 0; i < cluster->vips.count; i++) {
+		const struct address *vip = &cluster->vips.at[i].address;
+		char url[VIP_URL_MAX];
+
+		if (has_nft && defaults.http)
+			json_array_append_new(
+			    urls, json_sprintf("%s://%s/",
+				      defaults.tls && *cluster->certificate ? "https"
+									    : "http",
+				      ADDRESS_URL(vip)));
+		FOR_EACH_IN (forward, &cluster->forwards)
+			json_array_append_new(urls, json_string(vip_url(vip, forward,
+							*cluster->certificate, url)));
+	}
+	return urls;
 }

@@ -5,9 +5,23 @@
 #ifndef CMONHA_APPLY_FACTS_H
 #define CMONHA_APPLY_FACTS_H
 
+#include <jansson.h>
+
 #include "base/network.h"
 #include "plan/plan.h"
 #include "system/machine.h"
+
+/* What the plan is for. */
+enum facts_purpose {
+	FOR_PREVIEW,     /* what an apply would do: check, diff */
+	FOR_APPLY,       /* by an administrator */
+	FOR_PRINTING,    /* each file is complete by itself */
+	FOR_REPORT,      /* what only an administrator's apply chooses stays as it is */
+	FOR_REFRESH,     /* an automatic apply: the same, and no edit takes effect */
+	FOR_XINETD_STOP, /* the same, and the check leaves xinetd */
+};
+
+bool facts_are_applied(enum facts_purpose purpose);
 
 enum facts_result {
 	FACTS_FAILED = -2,
@@ -17,18 +31,22 @@ enum facts_result {
 
 /*
  * Fills `facts` for the node `self`; `addresses` are the host's own, and must outlive
- * the facts. If the file of passwords does not exist, new ones are generated if
- * `make_passwords`, else placeholders are used; a file that cannot be read or parsed is
+ * the facts. If the file of passwords does not exist, new ones are generated for an
+ * apply, else placeholders are used; a file that cannot be read or parsed is
  * an error, and what haproxy.cfg has of them is used. Errors are added to `problems`,
  * except those of the system, after a message. Free with facts_free() in all cases.
  */
 enum facts_result
 facts_gather(const struct machine *machine, const struct cluster *cluster,
     const struct node *self, const struct local_addresses *addresses,
-    bool make_passwords, struct host_facts *facts, struct problems *problems);
+    enum facts_purpose purpose, struct host_facts *facts, struct problems *problems);
 void facts_free(struct host_facts *facts);
 
 /* Whether keepalived.conf may be for another version than is installed now. */
 bool facts_keepalived_differs(const struct machine *machine);
+
+/* Where users open the UI: strings. Without a port, where nft(8) makes that work. */
+json_t *facts_list_urls(const struct machine *machine, const struct cluster *cluster,
+    const struct host_facts *facts);
 
 #endif

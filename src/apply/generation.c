@@ -73,6 +73,43 @@ generation_write(const struct machine *machine, int number, const struct plan *p
 }
 
 int
+generation_write_templates(
+    const struct machine *machine, int number, const struct plan *plan)
+{
+	const char *directory = GENERATION_FILE(number, "templates");
+
+	if (file_make_directories(BELOW(machine->root, directory)) < 0)
+		return -1;
+	FOR_EACH (template, plan->templates, plan->template_count)
+		if (managed_file_write(machine,
+			PATH("%s/%s", directory, template->name), template) < 0)
+			return -1;
+	return 0;
+}
+
+bool
+generation_has_templates(
+    const struct machine *machine, int number, const struct plan *plan)
+{
+	const char *directory =
+	    BELOW(machine->root, GENERATION_FILE(number, "templates"));
+	AUTO_FREE char *names = file_list(directory);
+	size_t count = 0;
+
+	for (const char *at = names; (at = strchr(at, '/')); at++)
+		count++;
+	FOR_EACH (template, plan->templates, plan->template_count) {
+		AUTO(text) copy = {0};
+
+		if (file_read(PATH("%s/%s", directory, template->name), FILE_LIMIT,
+			&copy) < 0 ||
+		    !text_equal(&copy, &template->content))
+			return false;
+	}
+	return count == plan->template_count && file_exists(directory);
+}
+
+int
 generation_begin(
     const struct machine *machine, int number, const struct plan *installed)
 {

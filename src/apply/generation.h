@@ -10,10 +10,7 @@
 #include "plan/plan.h"
 #include "system/machine.h"
 
-#define GENERATIONS      CONFIG_DIRECTORY "/generations"
 #define GENERATIONS_KEPT 10
-#define CURRENT_LINK     GENERATIONS "/current"
-#define PREVIOUS_LINK    GENERATIONS "/previous"
 
 /*
  * Of a file in a generation, without the machine's root; and of the directory, with
@@ -31,6 +28,15 @@ int generation_number(const struct machine *machine, const char *link, int other
 int generation_read(const struct machine *machine, int number, struct plan *plan);
 int
 generation_write(const struct machine *machine, int number, const struct plan *plan);
+
+/*
+ * A generation keeps the administrator's templates that it was made with, for automatic
+ * applies. Those of versions before 0.6.0 lack their directory.
+ */
+int generation_write_templates(
+    const struct machine *machine, int number, const struct plan *plan);
+bool generation_has_templates(
+    const struct machine *machine, int number, const struct plan *plan);
 
 /* Makes `number`, brought up to date with what is installed, the way back. */
 int generation_begin(

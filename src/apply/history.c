@@ -24,8 +24,8 @@ read_file(
 	return file.wanted;
 }
 
-bool
-history_cluster_file(const struct machine *machine, int number, struct text *content)
+static bool
+read_cluster_file(const struct machine *machine, int number, struct text *content)
 {
 	return read_file(machine, number, "cluster.conf", content);
 }
@@ -79,6 +79,8 @@ describe_change(
 			text_addf(line, "%s%s",
 			    line->length ? ", " : "same settings; new ",
 			    plan->files[i].name);
+	if (!line->length)
+		text_addf(line, "same settings and files; own templates recorded");
 }
 
 static void
@@ -148,4 +150,27 @@ history_describe(const struct machine *machine, int number, struct text *line)
 	    change ? change : "taken over from an earlier version");
 	text_make_printable(line->data);
 	return true;
+}
+
+int
+history_choose(const struct machine *machine, int wanted)
+{
+	int current = generation_number(machine, CURRENT_LINK, 0), found = -1;
+	AUTO(text) applied = {0}, file = {0};
+
+	read_cluster_file(machine, current, &applied);
+	for (int number = current; found < 0 && number > current - GENERATIONS_KEPT;
+	     number--) {
+		text_clear(&file);
+		if (read_cluster_file(machine, number, &file) &&
+		    (wanted == HISTORY_LATEST ? !text_equal(&file, &applied)
+					      : number == wanted))
+			found = number;
+	}
+	if (found < 0 && wanted == HISTORY_LATEST)
+		log_warnx(
+		    "no earlier generation has another cluster file; " HISTORY_SEE_LIST);
+	else if (found < 0)
+		log_warnx("there is no generation %d; " HISTORY_SEE_LIST, wanted);
+	return found;
 }

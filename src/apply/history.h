@@ -18,9 +18,13 @@ int history_note(const struct machine *machine, int number,
 void history_report_edits(const struct machine *machine, int number,
     const struct plan *installed, const struct plan *plan);
 
-/* Appends its cluster file. False if there is no such generation. */
-bool
-history_cluster_file(const struct machine *machine, int number, struct text *content);
+/*
+ * The generation `wanted`, or with HISTORY_LATEST the latest with another cluster file
+ * than the one in force: an upgrade makes one with the same. -1 after a message.
+ */
+#define HISTORY_LATEST   (-1)
+#define HISTORY_SEE_LIST "see \"cmonha-ui rollback --list\""
+int history_choose(const struct machine *machine, int wanted);
 
 /* Appends time, version and change as columns. False if there is no such generation. */
 #define HISTORY_COLUMNS "%-19s  %-7s  %s"

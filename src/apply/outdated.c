@@ -19,7 +19,8 @@
 static char *
 describe(const struct machine *machine, enum service service)
 {
-	return unit_describe_outdated(machine->root, service_unit(service));
+	return unit_describe_outdated(
+	    machine->root, service, service_main_pid(service));
 }
 
 static bool
@@ -54,13 +55,15 @@ is_indispensable(const struct machine *machine)
 }
 
 static int
-replace(const struct machine *machine, enum service service, int (*how)(enum service))
+replace(const struct machine *machine, enum service service)
 {
 	clock_ms_t deadline;
 	AUTO_FREE char *sentence = NULL;
 
-	if (how(service) < 0)
-		return -1;
+	if ((service_row(service)->replacement == REPLACED_BY_RELOAD
+		    ? service_reload(service, false)
+		    : service_restart(service)) < 0)
+		return service_is_withdrawn(service) ? 0 : -1;
 	deadline = clock_now() + REPLACED_MS;
 	while (is_outdated(machine, service)) {
 		if (clock_left(deadline) == 0) {
@@ -80,7 +83,7 @@ replace_keepalived(const struct machine *machine)
 	AUTO_FREE char *sentence = NULL;
 
 	if (!is_indispensable(machine))
-		return replace(machine, SERVICE_KEEPALIVED, service_restart);
+		return replace(machine, SERVICE_KEEPALIVED);
 	sentence = describe(machine, SERVICE_KEEPALIVED);
 	if (sentence)
 		log_warnx(
@@ -97,13 +100,12 @@ outdated_replace(const struct machine *machine)
 
 	if (status)
 		return status;
-	if (is_outdated(machine, SERVICE_HAPROXY) &&
-	    replace(machine, SERVICE_HAPROXY, service_reload) < 0)
-		status = EX_UNAVAILABLE;
-	if (is_outdated(machine, SERVICE_KEEPALIVED) && replace_keepalived(machine) < 0)
-		status = EX_UNAVAILABLE;
-	if (is_outdated(machine, SERVICE_WATCH) &&
-	    replace(machine, SERVICE_WATCH, service_restart) < 0)
-		status = EX_UNAVAILABLE;
+	service_set_jobs(JOBS_YIELDING);
+	FOR_EACH_SERVICE (service)
+		if (service_row(service)->replacement != REPLACED_BY_OTHERS &&
+		    is_outdated(machine, service) &&
+		    (service == SERVICE_KEEPALIVED ? replace_keepalived(machine)
+						   : replace(machine, service)) < 0)
+			status = EX_UNAVAILABLE;
 	return status;
 }

@@ -9,10 +9,10 @@
 #include "system/machine.h"
 
 /*
- * Makes them run what is installed: HAProxy is reloaded, the watcher restarted, and
- * keepalived too unless this node has a virtual IP that no other would take. What does
- * not run is not started. Returns an exit status: 0 too if keepalived was left alone,
- * after a message; else after a message.
+ * Makes them run what is installed: each HAProxy is reloaded, the watcher restarted,
+ * and keepalived too unless this node has a virtual IP that no other would take. What
+ * does not run is not started. Returns an exit status: 0 too if keepalived was left
+ * alone, after a message; else after a message.
  */
 int outdated_replace(const struct machine *machine);
 

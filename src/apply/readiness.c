@@ -141,8 +141,7 @@ readiness_process(const struct machine *machine, const struct plan *plan,
 	    check_port)
 		status = readiness_query_check(
 		    &plan->self->address, check_port, CHECK_GONE_MS, &reason);
-	/* Then both answer, until xinetd has stopped. */
-	return machine->xinetd_stops ? 0 : (pid_t)member_integer(status, "pid");
+	return (pid_t)member_integer(status, "pid");
 }
 
 static const char *
@@ -155,9 +154,9 @@ service_fault(const struct machine *machine, const struct plan *plan,
 		return haproxy_fault(machine, plan, before);
 	if (!service_is_active(service))
 		return "it is not running";
-	if (service == SERVICE_LEADER &&
-	    !network_accepts(&address_loopback, plan->cluster->leader_port, CONNECT_MS))
-		return strerror(errno);
+	if (service == SERVICE_LEADER && !listener_is_of_user(&address_loopback,
+					     plan->cluster->leader_port, geteuid()))
+		return "it does not have its port";
 	return service == SERVICE_KEEPALIVED ? keepalived_fault() : NULL;
 }
 

@@ -94,7 +94,7 @@ restore_services(struct activation *activation, struct plan *plan, bool at_start
 		cluster->nodes[plan->self - cluster->nodes].address = address_loopback;
 	for (enum service i = 0; i < SERVICES; i++)
 		if (plan->services[i] &&
-		    (machine->left_alone & 1u << i ||
+		    (activation->scope->stopped[i] ||
 			(at_start && (i == SERVICE_HAPROXY || service_is_inactive(i)))))
 			activation->changed[i] = false;
 	return activation_run(activation);
@@ -116,11 +116,11 @@ derive_state(const struct machine *machine)
 }
 
 static enum recovery
-recover(const struct machine *machine, bool at_start)
+recover(const struct machine *machine, struct scope *scope, bool at_start)
 {
 	AUTO(plan) plan = {0};
 	struct activation activation = {
-	    .machine = machine, .plan = &plan, .back = true};
+	    .machine = machine, .scope = scope, .plan = &plan, .back = true};
 	enum recovery result = RECOVERY_DONE;
 	sigset_t before;
 	int number;
@@ -147,9 +147,9 @@ recover(const struct machine *machine, bool at_start)
 }
 
 enum recovery
-recovery_run(const struct machine *machine)
+recovery_run(const struct machine *machine, struct scope *scope)
 {
-	return recover(machine, false);
+	return recover(machine, scope, false);
 }
 
 enum recovery
@@ -158,7 +158,7 @@ recovery_run_at_start(const struct machine *machine)
 	enum recovery result;
 
 	service_set_jobs(JOBS_QUEUED);
-	result = recover(machine, true);
+	result = recover(machine, WHOLE_SCOPE, true);
 	service_set_jobs(JOBS_AWAITED);
 	return result;
 }

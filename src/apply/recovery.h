@@ -7,6 +7,7 @@
 
 #include <signal.h>
 
+#include "apply/scope.h"
 #include "system/machine.h"
 
 enum recovery {
@@ -24,7 +25,7 @@ bool recovery_is_interrupted(const struct machine *machine);
 	"next boot; run it again to complete it"
 
 /* If it is interrupted itself, it is still due. The caller holds the machine's lock. */
-enum recovery recovery_run(const struct machine *machine);
+enum recovery recovery_run(const struct machine *machine, struct scope *scope);
 
 /*
  * The same while HAProxy's unit starts, after a loss of power for instance: HAProxy

@@ -11,7 +11,7 @@
 #include "base/process.h"
 #include "host/drain.h"
 #include "programs/ccmgr.h"
-#include "programs/leader_key.h"
+#include "programs/haproxy_secrets.h"
 #include "programs/services_line.h"
 #include "programs/xinetd.h"
 #include "system/managed_file.h"
@@ -88,6 +88,7 @@ prepare(const struct machine *machine, int number, const struct plan *installed,
     const struct plan *plan)
 {
 	if (generation_write(machine, number, plan) < 0 ||
+	    generation_write_templates(machine, number, plan) < 0 ||
 	    history_note(machine, number, installed, plan) < 0)
 		return -1;
 	return machine->validate ? validate_all(machine, number, installed, plan) : 0;
@@ -122,14 +123,14 @@ update_services_line(const struct machine *machine, const char *entry)
 
 /* For the next boot. An upgrade enables only a socket that takes over from xinetd. */
 static void
-enable_services(const struct machine *machine, const struct plan *installed,
-    const struct plan *plan)
+enable_services(const struct machine *machine, const struct scope *scope,
+    const struct plan *installed, const struct plan *plan)
 {
 	bool failed = plan->services[SERVICE_XINETD] && !xinetd_is_enabled(machine);
 
 	for (enum service i = 0; i < SERVICES; i++)
 		if (plan->services[i] &&
-		    (!machine->keep_enabled ||
+		    (scope->kind == SCOPE_ALL ||
 			(i == SERVICE_CHECK_SOCKET && !installed->services[i])))
 			failed |= service_enable(machine, i) < 0;
 	if (failed)
@@ -139,10 +140,11 @@ enable_services(const struct machine *machine, const struct plan *installed,
 
 /* From generation `from` to `to`, which is the same if no file changes. */
 static int
-switch_and_serve(const struct machine *machine, int from, int to,
+switch_and_serve(const struct machine *machine, struct scope *scope, int from, int to,
     const struct plan *installed, const struct plan *plan)
 {
 	struct activation activation = {.machine = machine,
+	    .scope = scope,
 	    .plan = plan,
 	    .check_port = recovery_check_port(machine)};
 
@@ -154,6 +156,9 @@ switch_and_serve(const struct machine *machine, int from, int to,
 			 activation.changed[i])
 			activation.before[i] =
 			    readiness_process(machine, plan, i, activation.check_port);
+	/* Both answer then, until xinetd has stopped. */
+	if (scope->kind == SCOPE_XINETD_STOPS)
+		activation.before[SERVICE_CHECK_SOCKET] = 0;
 	/* Before the port that it uses is closed. */
 	if (!plan->follows)
 		ccmgr_restore(machine);
@@ -166,9 +171,9 @@ switch_and_serve(const struct machine *machine, int from, int to,
 }
 
 static enum apply_result
-roll_back(const struct machine *machine, int number)
+roll_back(const struct machine *machine, struct scope *scope, int number)
 {
-	enum recovery recovery = recovery_run(machine);
+	enum recovery recovery = recovery_run(machine, scope);
 
 	if (recovery == RECOVERY_NONE && generation_finish(machine, number) == 0)
 		log_warnx("no file was changed");
@@ -181,8 +186,8 @@ roll_back(const struct machine *machine, int number)
 
 /* What follows a change that is final; none of it can fail. */
 static void
-complete(const struct machine *machine, const struct plan *installed,
-    const struct plan *plan)
+complete(const struct machine *machine, const struct scope *scope,
+    const struct plan *installed, const struct plan *plan)
 {
 	for (size_t i = 0; i < plan->file_count; i++) {
 		const struct plan_file *file = &installed->files[i];
@@ -197,13 +202,13 @@ complete(const struct machine *machine, const struct plan *installed,
 	}
 	update_services_line(machine, plan->services_line);
 	if (plan->follows)
-		ccmgr_follow(machine, plan->cluster, !machine->keep_enabled);
+		ccmgr_follow(machine, plan->cluster, scope->kind == SCOPE_ALL);
 	if (!machine->services)
-		enable_services(machine, installed, plan);
+		enable_services(machine, scope, installed, plan);
 }
 
 enum apply_result
-apply_plan(const struct machine *machine, const struct plan *plan)
+apply_plan(const struct machine *machine, struct scope *scope, const struct plan *plan)
 {
 	AUTO(plan) installed = {0};
 	struct plan next = *plan;
@@ -220,13 +225,15 @@ apply_plan(const struct machine *machine, const struct plan *plan)
 		if (managed_file_differs(&installed.files[i], &next.files[i]))
 			to = from + 1;
 	}
+	if (!generation_has_templates(machine, from, plan))
+		to = from + 1;
 	recovery_hold_signals(&signals);
 	if ((to != from && prepare(machine, to, &installed, &next) < 0) ||
-	    switch_and_serve(machine, from, to, &installed, &next) < 0) {
-		result = roll_back(machine, from);
+	    switch_and_serve(machine, scope, from, to, &installed, &next) < 0) {
+		result = roll_back(machine, scope, from);
 	} else {
 		history_report_edits(machine, from, &installed, plan);
-		complete(machine, &installed, plan);
+		complete(machine, scope, &installed, plan);
 	}
 	recovery_release_signals(&signals);
 	if (result == APPLY_DONE && machine->services &&
@@ -302,7 +309,7 @@ apply_remove(const struct machine *machine)
 		else if (i != SERVICE_XINETD)
 			result |= service_stop_or_reload(i);
 	if (machine->services)
-		service_stop_unit("cmonha-ui.target");
+		service_stop_unit(UNIT_TARGET);
 	/* Once more after an error: when the package is gone, nobody can try again. */
 	if (remove_files(machine) < 0)
 		result |= remove_files(machine);

@@ -4,6 +4,7 @@
 #ifndef CMONHA_APPLY_TRANSACTION_H
 #define CMONHA_APPLY_TRANSACTION_H
 
+#include "apply/scope.h"
 #include "plan/plan.h"
 #include "system/machine.h"
 
@@ -21,7 +22,8 @@ enum apply_result {
  * are waited for, neither of which can fail. Without changes nothing is written and
  * nothing reloaded.
  */
-enum apply_result apply_plan(const struct machine *machine, const struct plan *plan);
+enum apply_result
+apply_plan(const struct machine *machine, struct scope *scope, const struct plan *plan);
 
 struct difference {
 	const char *target;

@@ -112,7 +112,8 @@ read_reply(int fd, struct listeners *listeners)
 
 		if (left <= 0)
 			return -1;
-		for (struct nlmsghdr *header = &buffer.header; NLMSG_OK(header, left);
+		for (struct nlmsghdr *header = &buffer.header;
+		     left > 0 && NLMSG_OK(header, (unsigned)left);
 		     header = NLMSG_NEXT(header, left)) {
 			if (header->nlmsg_type == NLMSG_DONE)
 				return 0;
@@ -222,4 +223,16 @@ listeners_count_services(const struct listeners *listeners, int port)
 			count++;
 	}
 	return count;
+}
+
+bool
+listener_is_of_user(const struct address *address, int port, uid_t user)
+{
+	AUTO(listeners) now = {0};
+
+	listeners_read(&now);
+	FOR_EACH_IN (listener, &now)
+		if (listener_accepts(listener, address, port) && listener->user != user)
+			return false;
+	return listeners_accept(&now, address, port);
 }

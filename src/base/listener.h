@@ -50,6 +50,9 @@ bool listeners_accept(
 /* The same for this moment, where one question is all there is. */
 bool listener_is_there(const struct address *address, int port);
 
+/* The same, and all such listeners are of that user. */
+bool listener_is_of_user(const struct address *address, int port, uid_t user);
+
 /* How many services listen on the port, on any address of either family. */
 size_t listeners_count_services(const struct listeners *listeners, int port);
 

@@ -4,8 +4,14 @@
 #ifndef CMONHA_BASE_PATHS_H
 #define CMONHA_BASE_PATHS_H
 
-#define STATE_DIRECTORY   "/var/lib/cmonha-ui"
-#define CONFIG_DIRECTORY  "/etc/cmonha-ui"
+#define STATE_DIRECTORY  "/var/lib/cmonha-ui"
+#define CONFIG_DIRECTORY "/etc/cmonha-ui"
+#define GENERATIONS      CONFIG_DIRECTORY "/generations"
+#define CURRENT_LINK     GENERATIONS "/current"
+#define PREVIOUS_LINK    GENERATIONS "/previous"
+/* The copies of the administrator's templates that the last apply has used. */
+#define TEMPLATES_APPLIED CURRENT_LINK "/templates"
+#define UNITS_DIRECTORY "/etc/systemd/system"
 #define RUNTIME_DIRECTORY "/run/cmonha-ui"
 /*
  * What keepalived reads and writes: SELinux's policy lets it use files whose path

@@ -94,7 +94,7 @@ arguments_parse(
 			status =
 			    usage_error(command->name, "--%s is required", row->name);
 	}
-	if (status == 0 && arguments->root && *arguments->root != '/')
+	if (status == 0 && arguments->inputs.root && *arguments->inputs.root != '/')
 		status = usage_error(command->name, "--root must be an absolute path");
 	argv[0] = kept_name;
 	return status;

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "apply/context.h"
 #include "base/text.h"
 
 #define VALUES_MAX            64
@@ -21,15 +22,11 @@ struct values {
 
 /* The arguments of all commands together. The strings are those of argv. */
 struct arguments {
-	const char *config;    /* NULL: the default */
-	const char *node;      /* NULL: by its addresses */
-	const char *root;      /* NULL: this machine */
-	const char *templates; /* NULL: the packaged ones */
+	struct inputs inputs;
 	const char *output;
 	const char *duration, *reason; /* of drain */
 	bool all, cluster, defer, dry_run, force, help, json, list, live, monitoring,
 	    no_start, quiet, upgrade, wait, watch;
-	bool xinetd_stops; /* set by its hook; see system/machine.h */
 	struct values vips, nodes, forwards, settings; /* of init */
 	struct values words;                           /* without dashes */
 };

@@ -8,19 +8,19 @@ int
 command_check(const struct arguments *arguments)
 {
 	AUTO_CONTEXT *context = NULL;
-	struct arguments own = *arguments;
+	struct inputs inputs = arguments->inputs;
 	int status;
 
 	/* Also beside --config, which wrappers add to every command. */
-	if (own.words.count)
-		own.config = own.words.at[0];
-	context = context_create(&own);
-	status = own.live ? context_find_self(context) : context_read(context);
-	if (status == 0 && own.live)
-		status = context_plan(context, context->self, false);
-	if (status == 0 && own.live)
+	if (arguments->words.count)
+		inputs.config = arguments->words.at[0];
+	context = context_create(&inputs);
+	status = arguments->live ? context_find_self(context) : context_read(context);
+	if (status == 0 && arguments->live)
+		status = context_plan(context, context->self, FOR_PREVIEW);
+	if (status == 0 && arguments->live)
 		status = context_preflight(context);
-	if (status == 0 && own.live && !*context->machine.root)
+	if (status == 0 && arguments->live && !*context->machine.root)
 		verify_print_host_security(context);
 	if (status == 0)
 		printf("%s: %zu node%s, no errors\n", context->file,

@@ -11,10 +11,10 @@
 	OPTION_##kind, argument, offsetof(struct arguments, member)
 
 /* clang-format off */
-#define CONFIG    {"config", OPTION(VALUE, config, "FILE"), "cluster file (default: " CLUSTER_FILE ")"}
-#define NODE      {"node", OPTION(VALUE, node, "NAME"), "act as this node (default: by its addresses)"}
-#define ROOT      {"root", OPTION(VALUE, root, "DIR"), "work on the files below DIR, e.g. an image being built"}
-#define TEMPLATES {"templates", OPTION(VALUE, templates, "DIR"), "use the templates in DIR before the packaged ones"}
+#define CONFIG    {"config", OPTION(VALUE, inputs.config, "FILE"), "cluster file (default: " CLUSTER_FILE ")"}
+#define NODE      {"node", OPTION(VALUE, inputs.node, "NAME"), "act as this node (default: by its addresses)"}
+#define ROOT      {"root", OPTION(VALUE, inputs.root, "DIR"), "work on the files below DIR, e.g. an image being built"}
+#define TEMPLATES {"templates", OPTION(VALUE, inputs.templates, "DIR"), "use the templates in DIR before the packaged ones"}
 /* clang-format on */
 
 static const struct option_row no_options[] = {{0}};
@@ -24,7 +24,7 @@ static const struct option_row init_options[] = {
     {"node", OPTION(REQUIRED, nodes, "NAME=ADDRESS"), "name and address of a node"},
     {"forward", OPTION(REPEATED, forwards, "LIST"), "ports, as LISTEN:PORT, …"},
     {"set", OPTION(REPEATED, settings, "SECTION.KEY=VALUE"), "any other key"},
-    {"config", OPTION(VALUE, config, "FILE"),
+    {"config", OPTION(VALUE, inputs.config, "FILE"),
 	"file to write (default: " CLUSTER_FILE ")"},
     {"force", FLAG(force), "overwrite the file if it exists"}, {0}};
 

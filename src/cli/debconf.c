@@ -15,7 +15,7 @@
 enum word { HOOK, VIP, NODES, FORWARD, SERVICES_LINE, WORDS };
 
 bool
-debconf_are_reconfigured(void)
+debconf_is_reconfiguring(void)
 {
 	return getenv("DEBCONF_RECONFIGURE") && file_exists(CLUSTER_FILE) &&
 	       !file_exists(SETUP_PENDING_FILE);
@@ -83,11 +83,11 @@ read_answers(struct answers *answers, FILE *out)
 }
 
 int
-debconf_print(const struct arguments *arguments)
+debconf_print(const struct machine *machine)
 {
 	struct answers answers = {.others = false};
 
-	(void)arguments;
+	(void)machine;
 	return read_answers(&answers, stdout) ? 0 : EX_CONFIG;
 }
 
@@ -99,7 +99,7 @@ debconf_write(const struct arguments *arguments)
 	    .vips = {{words[VIP]}, 1}, .nodes = {{words[NODES]}, 1}};
 	struct answers before = {.follow = "ui.follow=no"};
 	char no_line[] = "check.services_line=no";
-	bool again = debconf_are_reconfigured();
+	bool again = debconf_is_reconfiguring();
 	int status;
 
 	if (arguments->words.count != WORDS)
@@ -107,7 +107,7 @@ debconf_write(const struct arguments *arguments)
 		    "hook", "answered needs VIP NODES FORWARD SERVICES-LINE");
 	if (again) {
 		file_remove(NEW_FILE);
-		init.config = NEW_FILE;
+		init.inputs.config = NEW_FILE;
 		init.quiet = true;
 		init.settings.at[init.settings.count++] = before.follow;
 	}

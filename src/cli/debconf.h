@@ -8,10 +8,10 @@
 #include "cli/arguments.h"
 
 /* Whether dpkg-reconfigure(8) runs, on a node that has had its first apply. */
-bool debconf_are_reconfigured(void);
+bool debconf_is_reconfiguring(void);
 
 /* Prints lines "QUESTION ANSWER". EX_CONFIG if they would not be the whole file. */
-int debconf_print(const struct arguments *arguments);
+int debconf_print(const struct machine *machine);
 
 /*
  * Makes a missing cluster file from the words VIP NODES FORWARD SERVICES-LINE, or at a

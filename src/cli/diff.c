@@ -54,12 +54,12 @@ print_difference(void *context, const struct difference *difference)
 int
 command_diff(const struct arguments *arguments)
 {
-	AUTO_CONTEXT *context = context_create(arguments);
+	AUTO_CONTEXT *context = context_create(&arguments->inputs);
 	int differences = 0;
 	int status = context_find_self(context);
 
 	if (status == 0)
-		status = context_plan(context, context->self, false);
+		status = context_plan(context, context->self, FOR_PREVIEW);
 	if (status == 0)
 		differences = apply_differences(
 		    &context->machine, &context->plan, print_difference, NULL);

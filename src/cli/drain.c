@@ -61,7 +61,8 @@ leave_state(const char *state)
 	clock_ms_t deadline = clock_now() + FOLLOW_MS;
 	bool has_left = false;
 
-	if (!service_is_active(SERVICE_WATCH) || service_reload(SERVICE_WATCH) < 0)
+	if (!service_is_active(SERVICE_WATCH) ||
+	    service_reload(SERVICE_WATCH, false) < 0)
 		return false;
 	while (!has_left && clock_left(deadline) > 0) {
 		json_auto_t *report = watch_report_read("");
@@ -104,13 +105,14 @@ wait_for_holder(const struct context *context, int milliseconds)
 
 /* NULL, or why the node cannot be drained without harm. */
 static const char *
-find_obstacle(const struct context *context, const struct answer *answers)
+find_obstacle(const struct context *context, const struct answer *answers, bool force)
 {
 	if (!service_is_active(SERVICE_KEEPALIVED))
 		return NULL;
 	if (!service_is_active(SERVICE_WATCH))
-		return "the watcher does not run: run \"systemctl start cmonha-ui.target\"";
-	if (!context->arguments->force &&
+		return "the watcher does not run: run \"systemctl start " UNIT_TARGET
+		       "\"";
+	if (!force &&
 	    !judgement_has_successor(&context->cluster, answers, context->self))
 		return "no other proxy is healthy, so users would lose the UI: see "
 		       "\"cmonha-ui status --cluster\", or use --force";
@@ -169,10 +171,10 @@ print_consequences(
 }
 
 static int
-drain(const struct context *context, const struct answer *answers, int64_t seconds)
+drain(const struct context *context, const struct arguments *arguments,
+    const struct answer *answers, int64_t seconds)
 {
-	const struct arguments *arguments = context->arguments;
-	const char *obstacle = find_obstacle(context, answers);
+	const char *obstacle = find_obstacle(context, answers, arguments->force);
 	const char *holder = find_holder(context, answers);
 	struct vrrp_instance instance;
 	bool holds;
@@ -219,12 +221,12 @@ command_drain(const struct arguments *arguments)
 	if (arguments->reason && strlen(arguments->reason) > DRAIN_TEXT_MAX)
 		return usage_error(
 		    "drain", "--reason is longer than %d bytes", DRAIN_TEXT_MAX);
-	context = context_create(arguments);
+	context = context_create(&arguments->inputs);
 	status = begin(context, "drain");
 	if (status)
 		return status;
 	query_nodes(&context->cluster, QUERY_MS, -1, answers);
-	return drain(context, answers, milliseconds / 1000);
+	return drain(context, arguments, answers, milliseconds / 1000);
 }
 
 static int
@@ -244,7 +246,7 @@ undrain(const struct node *self)
 int
 command_undrain(const struct arguments *arguments)
 {
-	AUTO_CONTEXT *context = context_create(arguments);
+	AUTO_CONTEXT *context = context_create(&arguments->inputs);
 	int status = begin(context, "undrain");
 
 	if (status == 0)

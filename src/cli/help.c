@@ -11,7 +11,8 @@ print_overview(void)
 	     "UI\n");
 	puts("usage: cmonha-ui COMMAND …\n");
 	FOR_EACH (command, commands, command_count)
-		printf("  %-8s %s\n", command->name, command->summary);
+		if (command->run != command_hook)
+			printf("  %-8s %s\n", command->name, command->summary);
 	puts("\n\"cmonha-ui help COMMAND\" describes the options of a command, "
 	     "\"cmonha-ui help\n"
 	     "config\" the keys of the cluster file, " CLUSTER_FILE ".\n"

@@ -1,20 +1,72 @@
-#include "hooks/unit_hooks.h"
-
+#include "apply/outdated.h"
+#include "apply/peers.h"
+#include "apply/trigger.h"
 #include "cli/command.h"
 #include "cli/debconf.h"
+#include "hooks/downgrade.h"
 #include "hooks/package_hooks.h"
+#include "hooks/unit_hooks.h"
+
+/* dpkg runs the same script for a reconfiguration. */
+static int
+configured(const struct machine *machine)
+{
+	if (!debconf_is_reconfiguring())
+		return hook_installed(machine);
+	return debconf_replace_file() ? hook_reconfigured(machine) : 0;
+}
+
+/* All hooks. One without a function reports its event. */
+static const struct hook {
+	const char *name;
+	int (*run)(const struct machine *machine);
+	int (*run_with_words)(const struct arguments *arguments);
+	enum event event;
+} hooks[] = {
+    /* Of the units. */
+    {"recover", .run = hook_recover},
+    {"setup", .event = EVENT_SETUP},
+    {"refresh", .event = EVENT_REFRESH},
+    {"xinetd-stopping", .event = EVENT_XINETD_STOPPING},
+    {"haproxy-starting", .run = hook_haproxy_starting},
+    {"haproxy-started", .run = hook_haproxy_started},
+    {"haproxy-users", .run = hook_haproxy_users},
+    {"haproxy-reloading", .run = hook_haproxy_reloading},
+    {"haproxy-stopped", .run = hook_haproxy_stopped},
+    {"haproxy-alive", .run = hook_haproxy_alive},
+    {"keepalived-starting", .run = hook_keepalived_starting},
+    {"keepalived-reloading", .run = hook_keepalived_reloading},
+    {"keepalived-stopped", .run = hook_keepalived_stopped},
+    {"resigning", .run = hook_resigning},
+    {"resigned", .run = hook_resigned},
+    {"leader-starting", .run = hook_leader_starting},
+    {"ui-changed", .run = hook_ui_changed},
+    {"stragglers", .run = peers_await_rollout},
+    /* Of the packages. */
+    {"installed", .run = configured},
+    {"triggered", .run = hook_triggered},
+    {"programs-replaced", .run = outdated_replace},
+    {"downgrading", .run = downgrade_before_follow},
+    {"plain-files", .run = downgrade_before_generations},
+    {"answers", .run = debconf_print},
+    {"answered", .run_with_words = debconf_write},
+};
 
 int
 command_hook(const struct arguments *arguments)
 {
 	const char *name = arguments->words.count ? arguments->words.at[0] : "";
-	package_event *event = package_find_event(name);
-	const struct hook *hook = hook_find(name);
 	struct machine machine = machine_at(NULL);
 
-	if (event != debconf_write && arguments->words.count > 1)
-		return usage_error("hook", "too many arguments");
-	if (event)
-		return event(arguments);
-	return hook ? hook->run(&machine) : usage_error("hook", "no such hook");
+	FOR_EACH_OF (hook, hooks) {
+		if (!streq(hook->name, name))
+			continue;
+		if (hook->run_with_words)
+			return hook->run_with_words(arguments);
+		if (arguments->words.count > 1)
+			return usage_error("hook", "too many arguments");
+		return hook->run ? hook->run(&machine)
+				 : trigger_fire(&machine, hook->event);
+	}
+	return usage_error("hook", "no such hook");
 }

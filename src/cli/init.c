@@ -57,7 +57,8 @@ write_valid(const struct text *file, const char *path)
 int
 command_init(const struct arguments *arguments)
 {
-	const char *path = arguments->config ? arguments->config : CLUSTER_FILE;
+	const char *path =
+	    arguments->inputs.config ? arguments->inputs.config : CLUSTER_FILE;
 	struct skeleton skeleton = {0};
 	AUTO(text) vips = {0}, nodes = {0}, file = {0};
 	const char *reason = NULL;

@@ -16,8 +16,6 @@
 #include "host/units.h"
 #include "overview/judgement.h"
 #include "plan/applied.h"
-#include "plan/default_ports.h"
-#include "plan/vip.h"
 #include "preflight/certificate_file.h"
 #include "preflight/preflight.h"
 #include "programs/services_line.h"
@@ -160,31 +158,6 @@ list_vips(const json_t *state)
 	return vips ? vips : json_array();
 }
 
-json_t *
-node_status_urls(const struct machine *machine, const struct cluster *cluster,
-    const struct host_facts *facts)
-{
-	struct default_ports defaults = default_ports_find(cluster);
-	bool has_nft = facts->default_ports && machine_has(machine, NFT_PROGRAM);
-	json_t *urls = json_array();
-
-	for (size_t i = 0; i < cluster->vips.count; i++) {
-		const struct address *vip = &cluster->vips.at[i].address;
-		char url[VIP_URL_MAX];
-
-		if (has_nft && defaults.http)
-			json_array_append_new(
-			    urls, json_sprintf("%s://%s/",
-				      defaults.tls && *cluster->certificate ? "https"
-									    : "http",
-				      ADDRESS_URL(vip)));
-		FOR_EACH_IN (forward, &cluster->forwards)
-			json_array_append_new(urls, json_string(vip_url(vip, forward,
-							*cluster->certificate, url)));
-	}
-	return urls;
-}
-
 /* In HAProxy's words, of the first backend that has the server; NULL: not known. */
 static json_t *
 list_servers(const json_t *state)
@@ -283,7 +256,7 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 	json_object_set_new(status, "services", list_services(plan, state));
 	json_object_set_new(status, "vips", list_vips(state));
 	json_object_set_new(
-	    status, "urls", node_status_urls(machine, plan->cluster, facts));
+	    status, "urls", facts_list_urls(machine, plan->cluster, facts));
 	/* What is NULL is left out. */
 	json_object_set_new(status, "check", check);
 	json_object_set_new(status, "haproxy_servers", servers);

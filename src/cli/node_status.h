@@ -35,8 +35,4 @@
 json_t *node_status_collect(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts, struct problems *found);
 
-/* Where users open the UI: strings. Without a port, where nft(8) makes that work. */
-json_t *node_status_urls(const struct machine *machine, const struct cluster *cluster,
-    const struct host_facts *facts);
-
 #endif

@@ -34,7 +34,7 @@ print_pin(const struct context *context, const struct node *node)
 int
 command_pins(const struct arguments *arguments)
 {
-	AUTO_CONTEXT *context = context_follow(arguments);
+	AUTO_CONTEXT *context = context_follow(&arguments->inputs);
 	int status = context_read(context);
 	bool readable = status == 0;
 

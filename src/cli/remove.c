@@ -8,13 +8,14 @@
 int
 command_remove(const struct arguments *arguments)
 {
-	AUTO_CONTEXT *context = context_create(arguments);
+	AUTO_CONTEXT *context = context_create(&arguments->inputs);
 	bool image = *context->machine.root;
 	int status = context_require_root(context, "remove");
 
 	if (status == 0)
 		status = context_lock(context);
-	if (status == 0 && recovery_run(&context->machine) == RECOVERY_FAILED && image)
+	if (status == 0 &&
+	    recovery_run(&context->machine, WHOLE_SCOPE) == RECOVERY_FAILED && image)
 		status = EX_UNAVAILABLE;
 	/* On this machine services were stopped: a package must be removable now. */
 	if (status == 0 && apply_remove(&context->machine) != APPLY_DONE)

@@ -19,7 +19,7 @@ write_file(
 static int
 render_node(struct context *context, const struct node *node, const char *directory)
 {
-	int status = context_plan(context, node, false);
+	int status = context_plan(context, node, FOR_PRINTING);
 	AUTO(text) content = {0};
 
 	for (size_t i = 0; status == 0 && i < context->plan.file_count; i++) {
@@ -63,12 +63,11 @@ command_render(const struct arguments *arguments)
 	AUTO_CONTEXT *context = NULL;
 	int status;
 
-	if (arguments->all && arguments->node)
+	if (arguments->all && arguments->inputs.node)
 		return usage_error("render", "--all and --node exclude each other");
 	if (output && !*output)
 		return usage_error("render", "--output must name a directory");
-	context = context_create(arguments);
-	context->prints = true;
+	context = context_create(&arguments->inputs);
 	if (arguments->all)
 		return render_all(context, output);
 	status = context_find_self(context);

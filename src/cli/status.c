@@ -155,7 +155,7 @@ make_page_url(const struct cluster *cluster, const struct node *self)
 static int
 print_node(const struct arguments *arguments)
 {
-	AUTO_CONTEXT *context = context_follow(arguments);
+	AUTO_CONTEXT *context = context_follow(&arguments->inputs);
 	AUTO(problems) problems = {.file = context->file};
 	json_auto_t *found = NULL;
 	int status;
@@ -182,7 +182,7 @@ print_node(const struct arguments *arguments)
 static int
 print_cluster(const struct arguments *arguments)
 {
-	AUTO_CONTEXT *context = context_follow(arguments);
+	AUTO_CONTEXT *context = context_follow(&arguments->inputs);
 	int status = context_read(context);
 	json_auto_t *judged = NULL;
 	AUTO(text) output = {0};
@@ -220,7 +220,7 @@ terminal_unusable(void)
 static int
 watch_cluster(const struct arguments *arguments)
 {
-	AUTO_CONTEXT *context = context_follow(arguments);
+	AUTO_CONTEXT *context = context_follow(&arguments->inputs);
 	AUTO_FREE char *program = realpath("/proc/self/exe", NULL);
 	const char *const *argv =
 	    ARGV("watch", "--interval=1", "--differences", "--exec", program, "status",

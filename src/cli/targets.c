@@ -12,7 +12,7 @@
 int
 command_targets(const struct arguments *arguments)
 {
-	AUTO_CONTEXT *context = context_follow(arguments);
+	AUTO_CONTEXT *context = context_follow(&arguments->inputs);
 	const struct cluster *cluster = &context->cluster;
 	json_auto_t *groups = json_array();
 	int status = context_read(context);

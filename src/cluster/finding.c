@@ -5,9 +5,10 @@
 
 #include "base/log.h"
 #include "base/member.h"
+#include "cluster/services.h"
 
 #define APPLY "run \"cmonha-ui apply\""
-#define START "run \"systemctl start cmonha-ui.target\""
+#define START "run \"systemctl start " UNIT_TARGET "\""
 
 /* Shown in this order; of those that follow from another one only the cause is shown.
  */
@@ -55,9 +56,10 @@ static const struct row {
     /* Of a node. The first is an error of problems.h: it keeps apply from it. */
     {"setting", SEVERITY_WARNING, NULL, "", false},
     {"never-applied", SEVERITY_WARNING, APPLY, "", true},
+    {"other-node", SEVERITY_WARNING, APPLY, "", true},
     {"interrupted", SEVERITY_WARNING, NULL, "", false},
     {"files", SEVERITY_WARNING, APPLY " (\"cmonha-ui diff\" shows what differs)",
-	"never-applied not-applied interrupted", false},
+	"never-applied not-applied interrupted other-node", false},
     {"check", SEVERITY_WARNING, "see \"journalctl -t cmonhachk -t xinetd\"",
 	"never-applied unit", false},
     {"not-applied", SEVERITY_WARNING, APPLY, "never-applied", true},

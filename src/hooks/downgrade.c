@@ -8,7 +8,7 @@
 #include "host/drain.h"
 #include "host/watch_report.h"
 #include "programs/ccmgr.h"
-#include "programs/users_file.h"
+#include "programs/haproxy_secrets.h"
 #include "programs/xinetd.h"
 #include "system/managed_file.h"
 #include "system/service.h"
@@ -29,7 +29,7 @@ downgrade_before_follow(const struct machine *machine)
 	result = ccmgr_restore(machine);
 	if (machine->services) {
 		result |= service_stop_or_reload(SERVICE_LEADER);
-		service_stop_unit("cmonha-ui-address.service");
+		service_stop_unit(UNIT_ADDRESS);
 	} else {
 		service_disable(machine, SERVICE_LEADER);
 	}
@@ -46,9 +46,9 @@ stop_new_units(const struct machine *machine)
 		service_stop_or_reload(SERVICE_WATCH);
 		machine_remove(machine, WATCH_REPORT_FILE);
 	}
-	service_stop_unit("cmonha-ui-leader.target");
-	service_stop_unit("cmonha-ui-stragglers.service");
-	service_stop_unit("cmonha-ui-xinetd.service");
+	service_stop_unit(UNIT_LEADER_TARGET);
+	service_stop_unit(UNIT_ROLLOUT);
+	service_stop_unit(UNIT_XINETD_GUARD);
 }
 
 static int
@@ -56,7 +56,7 @@ leave_generations(const struct machine *machine)
 {
 	AUTO(plan) installed = {0};
 
-	if (recovery_run(machine) == RECOVERY_FAILED ||
+	if (recovery_run(machine, WHOLE_SCOPE) == RECOVERY_FAILED ||
 	    generation_read(machine, GENERATION_INSTALLED, &installed) < 0)
 		return -1;
 	/* What is kept for other nodes would be left behind. */

@@ -5,20 +5,17 @@
 #include <stdlib.h>
 #include <sysexits.h>
 
-#include "apply/outdated.h"
-#include "apply/peers.h"
 #include "apply/recovery.h"
 #include "base/file.h"
 #include "base/network.h"
 #include "cluster/cluster.h"
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/server_state.h"
-#include "hooks/downgrade.h"
 #include "host/drain.h"
 #include "plan/applied.h"
 #include "programs/ccmgr.h"
-#include "programs/leader_key.h"
-#include "programs/users_file.h"
+#include "programs/haproxy_secrets.h"
+#include "system/service.h"
 #include "vrrp/handover.h"
 #include "vrrp/vrrp_directory.h"
 
@@ -29,7 +26,9 @@
 #define ADDRESS_MS      60000
 #define ADDRESS_POLL_MS 100
 #define PEERS_POLL_MS   50
-#define RESIGN_MS       3000
+/* The units start again after 100 ms, which is too often for this message. */
+#define REFUSAL_MS 1000
+#define RESIGN_MS  3000
 /* With nodes that have another file, and so wait their turn: watch/holders.h. */
 #define ELECTION_SECONDS 8
 
@@ -37,8 +36,8 @@
  * After a loss of power in the middle of an apply the node starts with the old files,
  * not with a mix. A running apply holds the lock, and has caused this restart itself.
  */
-static int
-recover(const struct machine *machine)
+int
+hook_recover(const struct machine *machine)
 {
 	AUTO_CLOSE int lock = machine_lock(machine, 0);
 	enum recovery recovery;
@@ -49,6 +48,50 @@ recover(const struct machine *machine)
 	if (recovery > RECOVERY_NONE)
 		log_info("rolled back an interrupted run");
 	return recovery == RECOVERY_FAILED ? EX_UNAVAILABLE : 0;
+}
+
+/* The node whose address a cloned disk has woken up with; NULL if it is no clone. */
+static const struct node *
+find_clone(const struct applied *applied)
+{
+	if (!applied->self || network_has(&applied->self->address))
+		return NULL;
+	FOR_EACH_NODE (node, &applied->cluster)
+		if (network_has(&node->address))
+			return node;
+	return NULL;
+}
+
+/*
+ * With the files of a peer a service would act as that peer. A unit that is refused
+ * tries again by itself, and by then UNIT_REFRESH has made this node's own files.
+ */
+static bool
+has_own_files(const struct machine *machine)
+{
+	AUTO_FREE char *other = applied_find_other_node(machine->root);
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	const struct node *clone =
+	    recovery_is_due(machine) ? NULL : find_clone(applied);
+
+	if (clone)
+		log_warnx(
+		    "the files were made for node %s, but this host has the address "
+		    "of node %s: run \"cmonha-ui apply\"",
+		    applied->self->name, clone->name);
+	else if (other)
+		log_warnx("the files in " CONFIG_DIRECTORY
+			  " were made for node %s; " UNIT_REFRESH
+			  " makes them again for this node",
+		    other);
+	else
+		return true;
+	if (machine->services) {
+		if (!clone)
+			service_queue_unit(UNIT_REFRESH);
+		poll(NULL, 0, REFUSAL_MS);
+	}
+	return false;
 }
 
 /* For the next HAProxy process: all servers are down, but for what `live` knows. */
@@ -64,31 +107,40 @@ write_state(const struct machine *machine, const struct text *live)
 	return file_make_parents(path) < 0 ? -1 : file_replace(path, &state, 0644);
 }
 
-static int
-haproxy_starting(const struct machine *machine)
+int
+hook_haproxy_starting(const struct machine *machine)
 {
-	recover(machine);
+	hook_recover(machine);
+	if (!has_own_files(machine))
+		return EX_TEMPFAIL;
 	return write_state(machine, &(struct text){0}) < 0
 		   ? EX_OSERR
 		   : users_file_publish(machine);
 }
 
-static int
-haproxy_started(const struct machine *machine)
+/* The first step of a reload. */
+int
+hook_haproxy_users(const struct machine *machine)
+{
+	return has_own_files(machine) ? users_file_publish(machine) : EX_TEMPFAIL;
+}
+
+int
+hook_haproxy_started(const struct machine *machine)
 {
 	return vrrp_set_fit(machine->root, !drain_is_on(machine->root)) < 0 ? EX_OSERR
 									    : 0;
 }
 
-static int
-haproxy_stopped(const struct machine *machine)
+int
+hook_haproxy_stopped(const struct machine *machine)
 {
 	return vrrp_set_fit(machine->root, false) < 0 ? EX_OSERR : 0;
 }
 
 /* The next HAProxy process starts with what this one knows. */
-static int
-haproxy_reloading(const struct machine *machine)
+int
+hook_haproxy_reloading(const struct machine *machine)
 {
 	AUTO(text) live = {0};
 
@@ -104,8 +156,8 @@ haproxy_reloading(const struct machine *machine)
  * Version 0.1.0 had keepalived run this as a script. A keepalived that was not reloaded
  * since does so still, and one with an administrator's template of that time.
  */
-static int
-haproxy_alive(const struct machine *machine)
+int
+hook_haproxy_alive(const struct machine *machine)
 {
 	return vrrp_is_fit(machine->root) ? 0 : 1;
 }
@@ -183,10 +235,11 @@ prepare_vrrp_directory(const struct machine *machine)
 	return vrrp_make_fitness(root) < 0 || vrrp_make_fifo(root) < 0 ? EX_OSERR : 0;
 }
 
-static int
-keepalived_starting(const struct machine *machine)
+int
+hook_keepalived_starting(const struct machine *machine)
 {
-	int status = prepare_vrrp_directory(machine);
+	int status =
+	    has_own_files(machine) ? prepare_vrrp_directory(machine) : EX_TEMPFAIL;
 
 	if (status == 0 && wait_for_own_network(machine) < 0)
 		status = EX_TEMPFAIL;
@@ -199,13 +252,15 @@ keepalived_starting(const struct machine *machine)
  * An active keepalived stays so through a reload, and would take new virtual IPs that
  * other nodes have had since their apply. So the watcher makes it resign first.
  */
-static int
-keepalived_reloading(const struct machine *machine)
+int
+hook_keepalived_reloading(const struct machine *machine)
 {
 	clock_ms_t deadline = clock_now() + RESIGN_MS;
 	int status = prepare_vrrp_directory(machine);
 	struct vrrp_instance before, next;
 
+	if (!has_own_files(machine))
+		return EX_TEMPFAIL;
 	vrrp_read_instance(machine->root, &before);
 	vrrp_keep_instance(machine->root);
 	vrrp_read_instance(machine->root, &next);
@@ -224,8 +279,8 @@ keepalived_reloading(const struct machine *machine)
  * Before a unit makes keepalived resign. systemd sets no MAINPID if the process has
  * ended already, and a single proxy is its own peer: nobody is worth waiting for then.
  */
-static int
-resigning(const struct machine *machine)
+int
+hook_resigning(const struct machine *machine)
 {
 	struct vrrp_instance instance;
 
@@ -235,8 +290,8 @@ resigning(const struct machine *machine)
 	return 0;
 }
 
-static int
-resigned(const struct machine *machine)
+int
+hook_resigned(const struct machine *machine)
 {
 	struct vrrp_instance instance;
 
@@ -249,8 +304,8 @@ resigned(const struct machine *machine)
  * A keepalived that was killed leaves the virtual IP on the interface while another
  * node takes over: however it exited, the address is removed.
  */
-static int
-keepalived_stopped(const struct machine *machine)
+int
+hook_keepalived_stopped(const struct machine *machine)
 {
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
 	int result = 0;
@@ -260,15 +315,17 @@ keepalived_stopped(const struct machine *machine)
 	return result < 0 ? EX_OSERR : 0;
 }
 
-static int
-leader_starting(const struct machine *machine)
+int
+hook_leader_starting(const struct machine *machine)
 {
+	if (!has_own_files(machine))
+		return EX_TEMPFAIL;
 	return leader_key_ensure(machine) < 0 ? EX_OSERR : 0;
 }
 
 /* ccmgr was installed, or its file was changed, by itself or by an administrator. */
-static int
-ui_changed(const struct machine *machine)
+int
+hook_ui_changed(const struct machine *machine)
 {
 	AUTO_CLOSE int lock = machine_lock(machine, LOCK_WAIT_MS);
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
@@ -278,34 +335,4 @@ ui_changed(const struct machine *machine)
 	    cluster_follows(&applied->cluster))
 		ccmgr_follow(machine, &applied->cluster, false);
 	return 0;
-}
-
-const struct hook *
-hook_find(const char *name)
-{
-	static const struct hook hooks[] = {
-	    {"recover", recover},
-	    {"haproxy-starting", haproxy_starting},
-	    {"haproxy-started", haproxy_started},
-	    {"haproxy-users", users_file_publish},
-	    {"haproxy-reloading", haproxy_reloading},
-	    {"haproxy-stopped", haproxy_stopped},
-	    {"haproxy-alive", haproxy_alive},
-	    {"keepalived-starting", keepalived_starting},
-	    {"keepalived-reloading", keepalived_reloading},
-	    {"keepalived-stopped", keepalived_stopped},
-	    {"resigning", resigning},
-	    {"resigned", resigned},
-	    {"leader-starting", leader_starting},
-	    {"ui-changed", ui_changed},
-	    {"stragglers", peers_await_rollout},
-	    {"downgrading", downgrade_before_follow},
-	    {"plain-files", downgrade_before_generations},
-	    {"programs-replaced", outdated_replace},
-	};
-
-	FOR_EACH_OF (hook, hooks)
-		if (streq(hook->name, name))
-			return hook;
-	return NULL;
 }

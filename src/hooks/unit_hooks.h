@@ -1,20 +1,26 @@
 /*
- * What the units and scripts of this package and keepalived call through `cmonha-ui
- * hook NAME`, as documented in cmonha-ui(8): the state that HAProxy and keepalived
- * exchange over a start, a reload and a stop.
+ * What the units call, as documented in cmonha-ui(8): mostly the state that HAProxy and
+ * keepalived exchange over a start, a reload and a stop. Each returns an exit status;
+ * unless that is 0, after a message.
  */
 #ifndef CMONHA_HOOKS_UNIT_HOOKS_H
 #define CMONHA_HOOKS_UNIT_HOOKS_H
 
 #include "system/machine.h"
 
-struct hook {
-	const char *name;
-	/* Returns the exit status, 0 if all went well; else after a message. */
-	int (*run)(const struct machine *machine);
-};
-
-/* NULL if there is none of that name. */
-const struct hook *hook_find(const char *name);
+int hook_haproxy_alive(const struct machine *machine);
+int hook_haproxy_reloading(const struct machine *machine);
+int hook_haproxy_started(const struct machine *machine);
+int hook_haproxy_starting(const struct machine *machine);
+int hook_haproxy_stopped(const struct machine *machine);
+int hook_haproxy_users(const struct machine *machine);
+int hook_keepalived_reloading(const struct machine *machine);
+int hook_keepalived_starting(const struct machine *machine);
+int hook_keepalived_stopped(const struct machine *machine);
+int hook_leader_starting(const struct machine *machine);
+int hook_recover(const struct machine *machine);
+int hook_resigned(const struct machine *machine);
+int hook_resigning(const struct machine *machine);
+int hook_ui_changed(const struct machine *machine);
 
 #endif

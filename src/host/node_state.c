@@ -11,6 +11,7 @@
 #include "host/ports.h"
 #include "host/units.h"
 #include "host/watch_report.h"
+#include "plan/applied.h"
 
 /* As HAProxy's statistics have the result of such a check: status and code. */
 #define REFUSED    "L7STS/403"
@@ -69,6 +70,17 @@ find_edited(const char *root, json_t *problems)
 	finding_add(problems, "not-applied", NULL,
 	    "the cluster file was edited, and what is in force is the one before");
 	return json_true();
+}
+
+static void
+check_owner(const char *root, json_t *problems)
+{
+	AUTO_FREE char *other = applied_find_other_node(root);
+
+	if (other)
+		finding_add(problems, "other-node", NULL,
+		    "the generated files in " CONFIG_DIRECTORY " were made for node %s",
+		    other);
 }
 
 /* The watcher's problems, and that there is no report though there was one. */
@@ -150,6 +162,7 @@ node_state_get(struct node_state *state, const struct config *config)
 	    "edited", find_edited(state->root, problems));
 	FOR_EACH_ITEM (server, member(report, "haproxy.servers"))
 		check_server(server, problems);
+	check_owner(state->root, problems);
 	check_room(state->root, RUNTIME_DIRECTORY, problems);
 	check_room(state->root, STATE_DIRECTORY, problems);
 	if (self)

@@ -5,6 +5,7 @@
 #include "base/listener.h"
 #include "base/listener_program.h"
 #include "cluster/finding.h"
+#include "cluster/services.h"
 
 #define PROGRAMS_MAX 4
 
@@ -36,16 +37,16 @@ add_program(struct text *text, const struct listener_program *program)
 }
 
 void
-ports_check(int port, bool own, struct place place, const struct trusted_users *users,
-    port_report *report, struct problems *problems)
+ports_check(const struct address *address, int port, bool own, struct place place,
+    const struct trusted_users *users, port_report *report, struct problems *problems)
 {
 	struct listener_program programs[PROGRAMS_MAX];
 	AUTO(text) who = {0};
 	size_t count;
 
-	if (!port || !listener_is_there(&address_any, port))
+	if (!port || !listener_is_there(address, port))
 		return;
-	count = listener_programs(&address_any, port, programs, PROGRAMS_MAX);
+	count = listener_programs(address, port, programs, PROGRAMS_MAX);
 	FOR_EACH (program, programs, count) {
 		/* A name is chosen by its program, but a user is not. */
 		bool ours = trusted_users_have(users, port, program->user) &&
@@ -139,17 +140,22 @@ ports_find_foreign(const struct cluster *cluster, const struct node *self,
     const struct trusted_users *users, json_t *findings)
 {
 	struct ports controller = list_controller_ports(cluster, self);
-	struct ports proxy = cluster_ports(
-	    cluster, self->roles & NODE_PROXY ? PORT_LISTEN | PORT_STATS : 0);
 	AUTO(listeners) now = {0};
 
 	listeners_read(&now);
 	find_foreign(users, &now, &address_any, cluster->check_port, findings);
 	FOR_EACH_IN (port, &controller)
 		find_foreign(users, &now, &self->address, *port, findings);
-	FOR_EACH_IN (port, &proxy) {
-		find_sharing(&now, *port, findings);
-		find_foreign(users, &now, &address_any, *port, findings);
+	FOR_EACH_SERVICE (service) {
+		struct ports own = service_ports(service, cluster);
+
+		if (!service_is_wanted(service, service_traits(cluster, self)))
+			continue;
+		FOR_EACH_IN (port, &own) {
+			find_sharing(&now, *port, findings);
+			find_foreign(
+			    users, &now, service_address(service), *port, findings);
+		}
 	}
 }
 

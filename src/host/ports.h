@@ -12,14 +12,15 @@
 #include "cluster/trusted_users.h"
 
 /*
- * A port of HAProxy or of the check. A listener on any address, of either family,
- * conflicts with one on all addresses. `own`: the applied configuration has the port
- * already, so that only a program or a user that is known not to be ours is an error.
- * `report` is problem_error, or problem_warning if the node serves without the port.
+ * A port of one of the services, at `address`. A listener on any address, of either
+ * family, conflicts with one on all addresses. `own`: the applied configuration has the
+ * port already, so that only a program or a user that is known not to be ours is an
+ * error. `report` is problem_error, or problem_warning if the node serves without the
+ * port.
  */
 typedef int
 port_report(struct problems *problems, struct place place, const char *format, ...);
-void ports_check(int port, bool own, struct place place,
+void ports_check(const struct address *address, int port, bool own, struct place place,
     const struct trusted_users *users, port_report *report, struct problems *problems);
 
 /*

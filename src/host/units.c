@@ -18,35 +18,17 @@
 #include "base/process.h"
 #include "base/value.h"
 #include "cluster/finding.h"
-#include "haproxy/haproxy_socket.h"
 #include "host/watch_report.h"
 
-#define LEADER_UNIT    "cmonha-ui-leader.service"
 #define WANTS          "/etc/systemd/system/multi-user.target.wants"
 #define PROGRAMS       "/usr/sbin"
 #define NS_PER_S       1000000000LL
 #define LINE_MAX_BYTES 1024 /* of a file below /proc/PID */
 #define STARTTIME      22 /* field of /proc/PID/stat, in clock ticks since boot: proc(5) */
 
-/* Of proxies. */
-static const struct unit {
-	const char *name;
-	const char *program; /* as /proc/PID/comm has it */
-	const char *verb;    /* of systemctl, to run what is installed */
-	/* Written at a start, and HAProxy's at a reload; NULL: the watcher reports. */
-	const char *pid_file;
-	/* Of a process that version 0.1.0 started, and an upgrade left running. */
-	const char *old_pid_file;
-} units[] = {
-    {"cmonha-ui-haproxy.service", "haproxy", "reload", HAPROXY_PID_FILE, NULL},
-    {"cmonha-ui-keepalived.service", "keepalived", "restart",
-	VRRP_DIRECTORY "/keepalived.pid", RUNTIME_DIRECTORY "/keepalived.pid"},
-    {"cmonha-ui-watch.service", "cmonha-ui-watch", NULL, NULL, NULL},
-};
-
 /* NULL if it has none. */
 static const char *
-find_pid_file(const char *root, const struct unit *unit)
+find_pid_file(const char *root, const struct service_row *unit)
 {
 	return unit->old_pid_file && !file_exists(BELOW(root, unit->pid_file))
 		   ? unit->old_pid_file
@@ -69,7 +51,7 @@ is_running(const char *root, pid_t pid, const char *program)
 
 /* 0 if it does not run, -1 if that cannot be found out. */
 static pid_t
-find_process(const char *root, const struct unit *unit, const json_t *report)
+find_process(const char *root, const struct service_row *unit, const json_t *report)
 {
 	const char *pid_file = find_pid_file(root, unit);
 	pid_t pid = pid_file ? process_read_pid(root, pid_file)
@@ -122,7 +104,7 @@ find_start(const char *root, pid_t pid)
  * change of status, which is when it got its name here: stat(2), rename(2).
  */
 static bool
-is_outdated(const char *root, const struct unit *unit, pid_t pid)
+is_outdated(const char *root, const struct service_row *unit, pid_t pid)
 {
 	int64_t loaded = find_start(root, pid), written = 0;
 	struct stat file;
@@ -141,11 +123,11 @@ is_outdated(const char *root, const struct unit *unit, pid_t pid)
  * too; for others the time of the program must do. The watcher starts itself again.
  */
 static char *
-find_replaced(const char *root, const struct unit *unit, pid_t pid)
+find_replaced(const char *root, const struct service_row *unit, pid_t pid)
 {
 	AUTO(text) maps = {0};
 
-	if (pid <= 0 || !unit->verb)
+	if (pid <= 0 || !unit->pid_file)
 		return NULL;
 	if (file_read_below(root, PATH("/proc/%d/maps", pid), &maps) == 0)
 		return loaded_find_replaced(&maps);
@@ -155,7 +137,7 @@ find_replaced(const char *root, const struct unit *unit, pid_t pid)
 }
 
 static char *
-describe_outdated(const char *root, const struct unit *unit, pid_t pid)
+describe_outdated(const char *root, const struct service_row *unit, pid_t pid)
 {
 	AUTO_FREE char *replaced = find_replaced(root, unit, pid);
 	char *sentence = NULL;
@@ -163,18 +145,19 @@ describe_outdated(const char *root, const struct unit *unit, pid_t pid)
 	if (replaced)
 		sentence = format_string("%s runs an older %s than is installed; run "
 					 "when it suits: systemctl %s %s",
-		    unit->name, replaced, unit->verb, unit->name);
+		    unit->unit, replaced,
+		    unit->replacement == REPLACED_BY_RELOAD ? "reload" : "restart",
+		    unit->unit);
 	return sentence;
 }
 
 char *
-unit_describe_outdated(const char *root, const char *name)
+unit_describe_outdated(const char *root, enum service service, pid_t main_pid)
 {
-	FOR_EACH_OF (unit, units)
-		if (streq(unit->name, name))
-			return describe_outdated(
-			    root, unit, find_process(root, unit, NULL));
-	return NULL;
+	const struct service_row *unit = service_row(service);
+	pid_t pid = find_process(root, unit, NULL);
+
+	return describe_outdated(root, unit, pid > 0 ? pid : main_pid);
 }
 
 /* An upgrade may start the new program before systemd knows what its unit allows. */
@@ -205,8 +188,8 @@ units_watcher_is_outdated(const char *root)
 void
 units_find_outdated(const char *root, json_t *findings)
 {
-	FOR_EACH_OF (unit, units) {
-		AUTO_FREE char *sentence = unit_describe_outdated(root, unit->name);
+	FOR_EACH_SERVICE (service) {
+		AUTO_FREE char *sentence = unit_describe_outdated(root, service, 0);
 
 		if (sentence)
 			finding_add(findings, "outdated", NULL, "%s", sentence);
@@ -227,8 +210,8 @@ find_enabled(const char *root, const char *name, bool running, json_t *findings)
 }
 
 static json_t *
-find_unit(
-    const char *root, const struct unit *unit, const json_t *report, json_t *findings)
+find_unit(const char *root, const struct service_row *unit, const json_t *report,
+    json_t *findings)
 {
 	pid_t pid = find_process(root, unit, report);
 	AUTO_FREE char *outdated = describe_outdated(root, unit, pid);
@@ -242,19 +225,33 @@ find_unit(
 		version = installed;
 	return json_pack("{s:o?, s:o, s:o, s:O?, s:O?}", "running",
 	    pid < 0 ? NULL : json_boolean(pid), "enabled",
-	    find_enabled(root, unit->name, pid != 0, findings), "outdated",
+	    find_enabled(root, unit->unit, pid != 0, findings), "outdated",
 	    pid > 0 ? json_boolean(outdated) : json_null(), "version", version,
 	    "installed", installed);
 }
 
-/* HAProxy between the web UI and the leader's controller. */
-static json_t *
-find_leader_unit(const char *root, const struct cluster *cluster, json_t *findings)
+/* Whether root listens on its port; nobody else can be one of these services. */
+static bool
+has_its_port(enum service service, const struct cluster *cluster)
 {
-	bool running = listener_is_there(&address_loopback, cluster->leader_port);
+	struct ports ports = service_ports(service, cluster);
 
-	return json_pack("{s:b, s:o, s:n, s:n, s:n}", "running", running, "enabled",
-	    find_enabled(root, LEADER_UNIT, running, findings), "outdated", "version",
+	return ports.count &&
+	       listener_is_of_user(service_address(service), ports.at[0], 0);
+}
+
+/* Versions before 0.6.0 started the leader's HAProxy without a PID file. */
+static json_t *
+find_service(const char *root, enum service service, const struct cluster *cluster,
+    const json_t *report, json_t *findings)
+{
+	const struct service_row *unit = service_row(service);
+
+	if (!unit->on_loopback || file_exists(BELOW(root, unit->pid_file)) ||
+	    !has_its_port(service, cluster))
+		return find_unit(root, unit, report, findings);
+	return json_pack("{s:b, s:o, s:n, s:n, s:n}", "running", true, "enabled",
+	    find_enabled(root, unit->unit, true, findings), "outdated", "version",
 	    "installed");
 }
 
@@ -269,11 +266,11 @@ add_stopped(json_t *found, json_t *findings)
 		if (json_is_false(member(unit, "running")))
 			text_add_item(&stopped, name);
 	/* Which is not part of the target, being shared with others. */
-	unit = json_object_get(found, "xinetd.service");
+	unit = json_object_get(found, service_unit(SERVICE_XINETD));
 	if (stopped.length)
 		finding_add(findings, "unit",
 		    json_is_false(member(unit, "running"))
-			? "run \"systemctl start xinetd cmonha-ui.target\""
+			? "run \"systemctl start xinetd " UNIT_TARGET "\""
 			: NULL,
 		    "%s %s not running", stopped.data,
 		    strchr(stopped.data, ',') ? "are" : "is");
@@ -289,13 +286,13 @@ units_find(const char *root, const struct cluster *cluster, const struct node *s
 		json_object_set_new(found, check_unit,
 		    json_pack("{s:b}", "running",
 			listener_is_there(&address_any, cluster->check_port)));
-	if (self && self->roles & NODE_CONTROLLER && cluster_follows(cluster))
-		json_object_set_new(
-		    found, LEADER_UNIT, find_leader_unit(root, cluster, findings));
-	FOR_EACH_OF (unit, units)
-		if (self && self->roles & NODE_PROXY)
-			json_object_set_new(
-			    found, unit->name, find_unit(root, unit, report, findings));
+	/* The watcher is listed where the virtual IP depends on it. */
+	FOR_EACH_SERVICE (service)
+		if (self && service_row(service)->program &&
+		    service_is_wanted(service, service_traits(cluster, self)) &&
+		    (service != SERVICE_WATCH || self->roles & NODE_PROXY))
+			json_object_set_new(found, service_unit(service),
+			    find_service(root, service, cluster, report, findings));
 	add_stopped(found, findings);
 	return found;
 }

@@ -8,7 +8,7 @@
 
 #include <jansson.h>
 
-#include "cluster/cluster.h"
+#include "cluster/services.h"
 
 /*
  * A new object of the units that this node should run, for json_decref():
@@ -36,9 +36,10 @@ units_find(const char *root, const struct cluster *cluster, const struct node *s
 
 /*
  * A sentence that names what was replaced since the unit was started, and what to run;
- * NULL if it runs what is installed, or does not run. The caller frees it.
+ * NULL if it runs what is installed, or does not run. The caller frees it. `main_pid`
+ * is for a process without a PID file; 0 if it is not known.
  */
-char *unit_describe_outdated(const char *root, const char *name);
+char *unit_describe_outdated(const char *root, enum service service, pid_t main_pid);
 
 /* The same of all, as findings: for root, who alone sees which libraries they use. */
 void units_find_outdated(const char *root, json_t *findings);

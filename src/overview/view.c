@@ -1,5 +1,7 @@
 #include "overview/view.h"
 
+#include "cluster/services.h"
+
 bool
 view_has_data(const json_t *status)
 {
@@ -30,7 +32,7 @@ view_is_healthy_proxy(const json_t *status)
 	       member_is_true(status, "haproxy.answers") &&
 	       !json_is_object(member(status, "drain")) &&
 	       !json_is_false(member(json_object_get(member(status, "units"),
-					 "cmonha-ui-keepalived.service"),
+					 service_unit(SERVICE_KEEPALIVED)),
 		   "running"));
 }
 

@@ -23,17 +23,14 @@ find_name(const char *root, const char *target, const char *before)
 char *
 applied_node(const char *root)
 {
-	/* Version 0.1.0 had no NODE_FILE, and these. */
-	static const char *const files[] = {HAPROXY_CFG, KEEPALIVED_CONF, XINETD_FILE,
-	    UNITS_DIRECTORY "/cmonha-ui-check.socket",
-	    UNITS_DIRECTORY "/cmonha-ui-check.service"};
+	/* Version 0.1.0 had no NODE_FILE, but named the node in its files. */
 	static const char *const marks[] = {PLAN_MARK " for node ", "--node "};
 	char *name = find_name(root, NODE_FILE, "");
 
 	FOR_EACH_OF (mark, marks)
-		FOR_EACH_OF (file, files)
-			if (!name)
-				name = find_name(root, *file, *mark);
+		for (size_t i = 0; !name && i < plan_target_count(); i++)
+			if (!starts_with(plan_target(i), STATE_DIRECTORY))
+				name = find_name(root, plan_target(i), *mark);
 	return name;
 }
 
@@ -50,4 +47,40 @@ applied_read(const char *root)
 		applied->self = cluster_node(&applied->cluster, name);
 	rollout_read(root, &applied->rollout);
 	return applied;
+}
+
+/* The node in the first line of a generated file, unless its template spells that out.
+ */
+static char *
+find_marked_node(const char *root, const char *target)
+{
+	const char *base = strrchr(target, '/');
+	const char *directory = file_exists(BELOW(root, TEMPLATES_APPLIED))
+				    ? TEMPLATES_APPLIED
+				    : TEMPLATES_OWN;
+	AUTO_FREE char *fixed = find_name(root, BELOW(directory, base), " for node ");
+
+	return fixed ? NULL : find_name(root, target, PLAN_MARK " for node ");
+}
+
+char *
+applied_find_other_node(const char *root)
+{
+	AUTO_FREE char *own = find_name(root, NODE_FILE, "");
+	char *name;
+
+	/* The files are being switched, and may have a new name. */
+	if (!own || file_has_entry(BELOW(root, PREVIOUS_LINK)))
+		return NULL;
+	name = find_name(root, CURRENT_LINK "/node", "");
+	for (size_t i = 0; i <= plan_target_count(); i++) {
+		if (name && !streq(name, own))
+			return name;
+		free(name);
+		name = i < plan_target_count() &&
+			       starts_with(plan_target(i), CONFIG_DIRECTORY)
+			   ? find_marked_node(root, plan_target(i))
+			   : NULL;
+	}
+	return NULL;
 }

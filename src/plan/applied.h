@@ -19,4 +19,10 @@ struct applied *applied_read(const char *root);
 /* The name of `self` alone, which the caller frees; NULL if it is not known. */
 char *applied_node(const char *root);
 
+/*
+ * The node that the generated files were made for, if that is not the applied one:
+ * somebody has copied them from a peer. Otherwise NULL. The caller frees it.
+ */
+char *applied_find_other_node(const char *root);
+
 #endif

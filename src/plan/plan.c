@@ -17,53 +17,52 @@ static const char *const haproxy_validator[] = {"haproxy", "-c", "-f", "{}", NUL
 static const char *const keepalived_validator[] = {
     "keepalived", "--config-test", "--use-file={}", NULL};
 
-/* What must all be true of a node for it to have a file, besides enum node_role. */
-enum need {
-	XINETD = 4,
-	SYSTEMD = 8,
-	FOLLOW = 16,
-	OLD_PORT = 32,
-	WRITTEN = 64, /* never: it is wanted if it gets a content */
-};
-
 #define IN(directory, name) name, directory "/" name
+
+#define TEMPLATE(service, reloads) true, service, reloads
+#define DATA(service)              false, service, true
 
 /* Every file that a node can have, in the order in which they are installed. */
 static const struct row {
 	const char *name;
 	const char *target;
 	mode_t mode;
-	unsigned needs;
+	/* A rendered file is wanted with its service, any other if it gets a content.
+	 */
+	bool rendered;
 	enum service service;
+	bool reloads; /* a change of it reloads the service */
 	const char *const *validator;
 } rows[] = {
-    {"haproxy.cfg", HAPROXY_CFG, 0600, NODE_PROXY, SERVICE_HAPROXY, haproxy_validator},
-    {IN(STATE_DIRECTORY, "haproxy.state"), 0644, NODE_PROXY, SERVICES, NULL},
-    {"keepalived.conf", KEEPALIVED_CONF, 0640, NODE_PROXY, SERVICE_KEEPALIVED,
-	keepalived_validator},
-    {IN(CONFIG_DIRECTORY, "watch.conf"), 0644, 0, SERVICE_WATCH, NULL},
-    {"xinetd", XINETD_FILE, 0644, XINETD, SERVICE_XINETD, NULL},
-    {IN(UNITS_DIRECTORY, "cmonha-ui-check.socket"), 0644, SYSTEMD, SERVICE_CHECK_SOCKET,
-	NULL},
-    {IN(UNITS_DIRECTORY, "cmonha-ui-check.service"), 0644, SYSTEMD,
-	SERVICE_CHECK_SOCKET, NULL},
-    /* Loaded at each start and reload of HAProxy. */
-    {IN(CONFIG_DIRECTORY, "address.nft"), 0644, NODE_PROXY, SERVICES, NULL},
-    {IN(CONFIG_DIRECTORY, "leader.cfg"), 0644, NODE_CONTROLLER | FOLLOW, SERVICE_LEADER,
+    {"haproxy.cfg", HAPROXY_CFG, 0600, TEMPLATE(SERVICE_HAPROXY, true),
 	haproxy_validator},
-    {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.socket"), 0644, OLD_PORT,
-	SERVICE_OLD_PORT_SOCKET, NULL},
-    {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.service"), 0644, OLD_PORT,
-	SERVICE_OLD_PORT_SOCKET, NULL},
+    {IN(STATE_DIRECTORY, "haproxy.state"), 0644, TEMPLATE(SERVICE_HAPROXY, false),
+	NULL},
+    {"keepalived.conf", KEEPALIVED_CONF, 0640, TEMPLATE(SERVICE_KEEPALIVED, true),
+	keepalived_validator},
+    {IN(CONFIG_DIRECTORY, "watch.conf"), 0644, TEMPLATE(SERVICE_WATCH, true), NULL},
+    {"xinetd", XINETD_FILE, 0644, TEMPLATE(SERVICE_XINETD, true), NULL},
+    {IN(UNITS_DIRECTORY, "cmonha-ui-check.socket"), 0644,
+	TEMPLATE(SERVICE_CHECK_SOCKET, true), NULL},
+    {IN(UNITS_DIRECTORY, "cmonha-ui-check.service"), 0644,
+	TEMPLATE(SERVICE_CHECK_SOCKET, true), NULL},
+    /* Loaded at each start and reload of HAProxy. */
+    {IN(CONFIG_DIRECTORY, "address.nft"), 0644, TEMPLATE(SERVICE_HAPROXY, false), NULL},
+    {IN(CONFIG_DIRECTORY, "leader.cfg"), 0644, TEMPLATE(SERVICE_LEADER, true),
+	haproxy_validator},
+    {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.socket"), 0644,
+	TEMPLATE(SERVICE_OLD_PORT_SOCKET, true), NULL},
+    {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.service"), 0644,
+	TEMPLATE(SERVICE_OLD_PORT_SOCKET, true), NULL},
     /* Before the cluster file, so that the check refuses nobody in between. */
-    {"former.conf", ROLLOUT_FILE, 0644, WRITTEN, SERVICES, NULL},
-    {"cluster.conf", CLUSTER_FILE_APPLIED, 0644, WRITTEN, SERVICES, NULL},
-    {"stats.passwords", PASSWORDS_FILE, 0600, WRITTEN, SERVICES, NULL},
-    {"node", NODE_FILE, 0644, WRITTEN, SERVICES, NULL},
-    {"defaults.conf", CLUSTER_DEFAULTS, 0644, WRITTEN, SERVICES, NULL},
-    {"users.cfg", USERS_FILE, 0600, WRITTEN, SERVICE_HAPROXY, NULL},
+    {"former.conf", ROLLOUT_FILE, 0644, DATA(SERVICES), NULL},
+    {"cluster.conf", CLUSTER_FILE_APPLIED, 0644, DATA(SERVICES), NULL},
+    {"stats.passwords", PASSWORDS_FILE, 0600, DATA(SERVICES), NULL},
+    {"node", NODE_FILE, 0644, DATA(SERVICES), NULL},
+    {"defaults.conf", CLUSTER_DEFAULTS, 0644, DATA(SERVICES), NULL},
+    {"users.cfg", USERS_FILE, 0600, DATA(SERVICE_HAPROXY), NULL},
     /* Removed by the first apply. */
-    {"setup-pending", SETUP_PENDING_FILE, 0644, WRITTEN, SERVICES, NULL},
+    {"setup-pending", SETUP_PENDING_FILE, 0644, DATA(SERVICES), NULL},
 };
 
 #define ROWS COUNT_OF(rows)
@@ -107,9 +106,9 @@ plan_begin(struct plan *plan)
 		plan->files[i] = (struct plan_file){.name = rows[i].name,
 		    .target = rows[i].target,
 		    .kept = streq(rows[i].target, PASSWORDS_FILE),
-		    .rendered = rows[i].needs != WRITTEN,
+		    .rendered = rows[i].rendered,
 		    .mode = rows[i].mode,
-		    .service = rows[i].service,
+		    .service = rows[i].reloads ? rows[i].service : SERVICES,
 		    .validator = rows[i].validator};
 }
 
@@ -119,33 +118,77 @@ content_of(struct plan *plan, const char *name)
 	return &plan->files[row_of(name)].content;
 }
 
-/* The needs that this node meets. */
 static unsigned
 find_traits(const struct cluster *cluster, const struct host_facts *facts)
 {
 	bool xinetd = cluster->server == SERVER_AUTO ? facts->has_xinetd
 						     : cluster->server == SERVER_XINETD;
 
-	return facts->self->roles | (xinetd ? XINETD : SYSTEMD) |
-	       (cluster_follows(cluster) ? FOLLOW : 0) |
-	       (facts->rollout.port ? OLD_PORT : 0);
+	return service_traits(cluster, facts->self) |
+	       (xinetd ? NODE_USES_XINETD : NODE_USES_SOCKET) |
+	       (facts->rollout.port ? NODE_KEEPS_OLD_PORT : 0);
 }
 
-/* The administrator's if there is one; the packaged one if nobody gave one. */
-static char *
-find_template(const struct host_facts *facts, const struct plan_file *file)
+/* Replaces the content of `file` by the template at `path`. */
+static void
+read_template(const char *path, struct plan_file *file, struct problems *problems)
+{
+	file->template = copy_string(path);
+	if (file_read(path, FILE_LIMIT, &file->content) < 0)
+		problem_error(problems, IN_FILE(file->template),
+		    "cannot read the template: %s", strerror(errno));
+}
+
+/*
+ * Adds the administrator's template of that name to the plan; NULL if there is none.
+ * Only root may read the copy, since a template can contain secrets.
+ */
+static const struct plan_file *
+add_own_template(struct plan *plan, const struct host_facts *facts, const char *name,
+    struct problems *problems)
 {
 	const char *const directories[] = {
 	    facts->templates_own, facts->templates_given};
 
-	/* The check's units once more, as packaged: an own one may name its socket. */
-	if (file->service == SERVICE_OLD_PORT_SOCKET)
-		return format_string("%s/cmonha-ui-check%s", facts->templates_packaged,
-		    strrchr(file->name, '.'));
-	FOR_EACH_OF (directory, directories)
-		if (*directory && file_exists(PATH("%s/%s", *directory, file->name)))
-			return format_string("%s/%s", *directory, file->name);
-	return format_string("%s/%s", facts->templates_packaged, file->name);
+	FOR_EACH_OF (directory, directories) {
+		struct plan_file *own = &plan->templates[plan->template_count];
+
+		if (!*directory || !file_exists(PATH("%s/%s", *directory, name)))
+			continue;
+		*own = (struct plan_file){.name = name, .wanted = true, .mode = 0600};
+		read_template(PATH("%s/%s", *directory, name), own, problems);
+		plan->template_count++;
+		return own;
+	}
+	return NULL;
+}
+
+/* The content of each wanted file becomes its template. */
+static void
+read_templates(
+    struct plan *plan, const struct host_facts *facts, struct problems *problems)
+{
+	FOR_EACH_FILE (file, plan) {
+		/* The check's units once more, as packaged: an own one may name its
+		 * socket. */
+		bool is_copy = file->service == SERVICE_OLD_PORT_SOCKET;
+		const struct plan_file *own = NULL;
+
+		if (file->rendered && !is_copy && (file->wanted || facts->is_applied))
+			own = add_own_template(plan, facts, file->name, problems);
+		if (file->wanted && own) {
+			file->template = copy_string(own->template);
+			text_add(&file->content, &own->content);
+		} else if (file->wanted) {
+			read_template(
+			    PATH("%s/%s%s", facts->templates_packaged,
+				is_copy ? "cmonha-ui-check" : "",
+				is_copy ? strrchr(file->name, '.') : file->name),
+			    file, problems);
+		}
+	}
+	if (facts->no_leader_own && facts->is_applied)
+		add_own_template(plan, facts, NO_LEADER_PAGE, problems);
 }
 
 /* Where the service listens for the check, or asks it. */
@@ -196,15 +239,10 @@ render_all(struct plan *plan, const struct host_facts *facts, struct problems *p
 	uint64_t sum = text_sum(content_of(plan, "cluster.conf"), TEXT_SUM_START);
 
 	sum = text_sum(content_of(plan, "defaults.conf"), sum);
-	FOR_EACH_FILE (file, plan) {
-		if (!file->wanted)
-			continue;
-		file->template = find_template(facts, file);
-		if (file_read(file->template, FILE_LIMIT, &file->content) < 0)
-			problem_error(problems, IN_FILE(file->template),
-			    "cannot read the template: %s", strerror(errno));
-		sum = text_sum(&file->content, sum);
-	}
+	read_templates(plan, facts, problems);
+	FOR_EACH_FILE (file, plan)
+		if (file->wanted)
+			sum = text_sum(&file->content, sum);
 	snprintf(plan->digest, sizeof(plan->digest), "%016" PRIx64, sum);
 	member_set_string(variables, "digest", plan->digest);
 	FOR_EACH_FILE (file, plan) {
@@ -238,11 +276,11 @@ plan_make(const struct cluster *cluster, const struct text *source,
 	plan_begin(plan);
 	plan->cluster = cluster;
 	plan->self = facts->self;
-	for (size_t i = 0; i < ROWS; i++) {
-		plan->files[i].wanted = !(rows[i].needs & ~traits);
-		if (plan->files[i].wanted && rows[i].service != SERVICES)
-			plan->services[rows[i].service] = true;
-	}
+	FOR_EACH_SERVICE (service)
+		plan->services[service] = service_is_wanted(service, traits);
+	for (size_t i = 0; i < ROWS; i++)
+		plan->files[i].wanted =
+		    rows[i].rendered && plan->services[rows[i].service];
 	plan->follows = plan->services[SERVICE_LEADER];
 	if (cluster->services_line)
 		snprintf(plan->services_line, sizeof(plan->services_line),
@@ -253,7 +291,7 @@ plan_make(const struct cluster *cluster, const struct text *source,
 	rollout_write(&facts->rollout, content_of(plan, "former.conf"));
 	if (facts->defaults)
 		text_add(content_of(plan, "defaults.conf"), facts->defaults);
-	if (traits & NODE_PROXY && cluster->stats)
+	if (traits & NODE_PROXY && cluster->stats && !facts->keeps_credentials)
 		write_passwords(facts, &plan->files[row_of("stats.passwords")]);
 	render_all(plan, facts, problems);
 
@@ -278,8 +316,7 @@ bool
 plan_has_templates(const char *directory)
 {
 	FOR_EACH_OF (row, rows)
-		if (row->needs != WRITTEN &&
-		    file_exists(PATH("%s/%s", directory, row->name)))
+		if (row->rendered && file_exists(PATH("%s/%s", directory, row->name)))
 			return true;
 	return false;
 }
@@ -322,5 +359,7 @@ plan_free(struct plan *plan)
 {
 	FOR_EACH_FILE (file, plan)
 		plan_file_free(file);
-	plan->file_count = 0;
+	FOR_EACH (template, plan->templates, plan->template_count)
+		plan_file_free(template);
+	plan->file_count = plan->template_count = 0;
 }

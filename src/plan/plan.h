@@ -12,6 +12,7 @@
 #include "base/paths.h"
 #include "cluster/cluster.h"
 #include "cluster/rollout.h"
+#include "cluster/services.h"
 #include "plan/passwords.h"
 
 /* The first words of every rendered file, by which `apply` recognises its own. */
@@ -19,7 +20,6 @@
 
 #define HAPROXY_CFG     CONFIG_DIRECTORY "/haproxy.cfg"
 #define KEEPALIVED_CONF CONFIG_DIRECTORY "/keepalived.conf"
-#define UNITS_DIRECTORY "/etc/systemd/system"
 
 /* The name of the node that the files were applied for, for an upgrade. */
 #define NODE_FILE "/var/lib/cmonha-ui/node"
@@ -32,6 +32,7 @@
 #define TEMPLATES_PACKAGED CMONHA_DATADIR "/templates"
 #define TEMPLATES_RELEASED CMONHA_DATADIR "/released"
 #define TEMPLATES_OWN      "/etc/cmonha-ui/templates"
+#define NO_LEADER_PAGE     "no-leader.http"
 
 /* What must be known of this host, besides the cluster file, to make the plan. */
 struct host_facts {
@@ -48,28 +49,18 @@ struct host_facts {
 	mode_t passwords_mode;      /* of that file, without rights of others */
 	char admin_credentials[PASSWORD_WORDS_MAX]; /* see passwords_credentials() */
 	char stats_credentials[PASSWORD_WORDS_MAX];
-	bool users_apart;     /* they are in USERS_FILE, not in haproxy.cfg */
+	bool keeps_credentials; /* the installed ones: their file was not read */
+	bool users_apart;       /* they are in USERS_FILE, not in haproxy.cfg */
 	char *no_leader_page; /* path of the page that HAProxy sends without a leader */
 	/* The text of CLUSTER_DEFAULTS for this cluster file; NULL or empty: none. */
 	const struct text *defaults;
 	bool no_leader_own; /* it is the administrator's */
+	bool is_applied;    /* so even an unused template must be readable */
 	/* Where templates are searched, in this order. */
 	char *templates_own;   /* need not exist */
 	char *templates_given; /* on the command line; NULL: none */
 	char *templates_packaged;
 	char *templates_released; /* those of earlier versions, a directory for each */
-};
-
-/* The programs that read the files, in the order in which they are started. */
-enum service {
-	SERVICE_OLD_PORT_SOCKET,
-	SERVICE_XINETD,
-	SERVICE_CHECK_SOCKET,
-	SERVICE_LEADER,
-	SERVICE_HAPROXY,
-	SERVICE_WATCH,
-	SERVICE_KEEPALIVED,
-	SERVICES,
 };
 
 struct plan_file {
@@ -93,6 +84,9 @@ struct plan_file {
 struct plan {
 	struct plan_file files[PLAN_FILES_MAX];
 	size_t file_count;
+	/* The templates that are not the packaged ones, also those that are unused. */
+	struct plan_file templates[PLAN_FILES_MAX];
+	size_t template_count;
 	bool services[SERVICES]; /* which must run */
 	bool follows;            /* the node's web UI is to show the leader's data */
 	char services_line[64];  /* of /etc/services; "": none */

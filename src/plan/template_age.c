@@ -6,8 +6,7 @@
 #include "base/member.h"
 #include "base/value.h"
 
-#define NO_LEADER_PAGE "no-leader.http"
-#define IN_A_NAME      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
+#define IN_A_NAME "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
 
 /*
  * An object with a member for each line that is not empty: how often the file has

@@ -1,5 +1,6 @@
 #include "preflight/preflight.h"
 
+#include <ctype.h>
 #include <net/if.h>
 #include <poll.h>
 #include <stdio.h>
@@ -7,6 +8,7 @@
 
 #include "base/file.h"
 #include "base/listener_program.h"
+#include "base/process.h"
 #include "cluster/keys.h"
 #include "host/ports.h"
 #include "plan/applied.h"
@@ -22,6 +24,7 @@
 #include "system/service.h"
 
 #define PROGRAMS_MAX   4
+#define VERSION_MS     5000
 #define PIN_MS         1000
 #define XINETD_MS      2000
 #define XINETD_POLL_MS 20
@@ -29,9 +32,53 @@
 static bool
 is_applied_port(const struct applied *applied, int port)
 {
-	return applied->cluster.node_count &&
-	       cluster_has_port(
-		   &applied->cluster, PORT_LISTEN | PORT_STATS | PORT_CHECK, port);
+	FOR_EACH_SERVICE (service)
+		if (applied->cluster.node_count &&
+		    cluster_has_port(
+			&applied->cluster, service_row(service)->ports, port))
+			return true;
+	return false;
+}
+
+/* The key that sets the port. */
+static struct place
+place_of_port(const struct cluster *cluster, int port)
+{
+	const char *key = port == cluster->stats ? "stats" : "forward";
+
+	return key_place(cluster, SECTION_UI,
+	    cluster_has_port(cluster, PORT_LEADER, port) ? "leader_port" : key);
+}
+
+static void
+check_ports(const struct cluster *cluster, enum service service,
+    const struct applied *applied, const struct trusted_users *users,
+    struct problems *problems)
+{
+	struct ports ports = service_ports(service, cluster);
+
+	/* The check's port has rules of its own, in check_check(). */
+	FOR_EACH_IN (port, &ports)
+		if (*port != cluster->check_port)
+			ports_check(service_address(service), *port,
+			    is_applied_port(applied, *port),
+			    place_of_port(cluster, *port), users, problem_error,
+			    problems);
+}
+
+/* leader.cfg has "wait-for-body", which came with HAProxy 2.4. */
+static void
+check_haproxy_version(const struct cluster *cluster, struct problems *problems)
+{
+	AUTO_FREE char *output = process_read(ARGV("haproxy", "-v"), VERSION_MS);
+	const char *word = strstr(output, "version ");
+	const char *version = word ? word + strlen("version ") : "";
+
+	if (isdigit((unsigned char)*version) && strverscmp(version, "2.4") < 0)
+		problem_error(problems, key_place(cluster, SECTION_UI, "follow"),
+		    "needs HAProxy 2.4 or later, but this node has %.*s: upgrade "
+		    "HAProxy, or set follow = no",
+		    (int)strspn(version, "0123456789."), version);
 }
 
 /*
@@ -234,7 +281,8 @@ check_check(const struct machine *machine, const struct plan *plan,
 
 	if (!own)
 		wait_for_xinetd(port);
-	ports_check(port, own, key_place(plan->cluster, SECTION_CHECK, "port"), users,
+	ports_check(&address_any, port, own,
+	    key_place(plan->cluster, SECTION_CHECK, "port"), users,
 	    plan->self->roles & NODE_CONTROLLER ? problem_error : problem_warning,
 	    problems);
 	if (plan->services[SERVICE_XINETD])
@@ -285,17 +333,15 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 		check_patience(plan, facts,
 		    key_place(cluster, SECTION_CLUSTER, "lost_adverts"), problems);
 		host_keepalived_check(machine, cluster->virtual_router_id, problems);
-		FOR_EACH_IN (forward, &cluster->forwards)
-			ports_check(forward->listen,
-			    is_applied_port(applied, forward->listen), at_forward,
-			    &users, problem_error, problems);
 		if (*cluster->certificate)
 			certificate_file_check(machine, cluster,
 			    key_place(cluster, SECTION_UI, "certificate"), problems);
-		ports_check(cluster->stats, is_applied_port(applied, cluster->stats),
-		    key_place(cluster, SECTION_UI, "stats"), &users, problem_error,
-		    problems);
 	}
+	FOR_EACH_SERVICE (service)
+		if (plan->services[service])
+			check_ports(cluster, service, applied, &users, problems);
+	if (plan->follows && machine->validate)
+		check_haproxy_version(cluster, problems);
 	check_check(machine, plan, applied, &users, problems);
 	for (enum service i = 0; machine->services && i < SERVICES; i++)
 		if (plan->services[i])

@@ -6,7 +6,8 @@
 #ifndef CMONHA_PREFLIGHT_PREFLIGHT_H
 #define CMONHA_PREFLIGHT_PREFLIGHT_H
 
-#include "apply/facts.h"
+#include "plan/plan.h"
+#include "system/machine.h"
 
 /*
  * On a proxy the interface must exist, the virtual IPs must fit its network and be used

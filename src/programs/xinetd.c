@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "plan/plan.h"
 #include "programs/xinetd_conf.h"
 #include "system/service.h"
 
@@ -47,16 +48,17 @@ is_masked(const struct machine *machine)
 {
 	char to[16] = "";
 
-	return readlink(BELOW(machine->root, UNITS_DIRECTORY "/xinetd.service"), to,
-		   sizeof(to) - 1) > 0 &&
+	return readlink(PATH("%s" UNITS_DIRECTORY "/%s", machine->root,
+			    service_unit(SERVICE_XINETD)),
+		   to, sizeof(to) - 1) > 0 &&
 	       !strcmp(to, "/dev/null");
 }
 
 bool
 xinetd_is_enabled(const struct machine *machine)
 {
-	bool enabled = has_entry(
-	    machine, UNITS_DIRECTORY "/multi-user.target.wants", "xinetd.service");
+	bool enabled = has_entry(machine, UNITS_DIRECTORY "/multi-user.target.wants",
+	    service_unit(SERVICE_XINETD));
 
 	for (int level = 2; level <= 5 && !enabled; level++)
 		enabled =

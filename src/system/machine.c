@@ -11,8 +11,11 @@
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/process.h"
 
 #define RETRY_LOCK_MS 50
+#define POLICY        "/usr/sbin/policy-rc.d"
+#define POLICY_MS     5000
 
 struct machine
 machine_at(const char *root)
@@ -82,8 +85,8 @@ bool
 machine_has_links_out(const struct machine *machine)
 {
 	static const char *const directories[] = {CONFIG_DIRECTORY,
-	    CONFIG_DIRECTORY "/templates", CMONHA_DATADIR, CMONHA_DATADIR "/templates",
-	    STATE_DIRECTORY, STATE_DIRECTORY "/before"};
+	    CONFIG_DIRECTORY "/templates", TEMPLATES_APPLIED, CMONHA_DATADIR,
+	    CMONHA_DATADIR "/templates", STATE_DIRECTORY, STATE_DIRECTORY "/before"};
 
 	FOR_EACH_OF (directory, directories)
 		if (*machine->root &&
@@ -142,4 +145,21 @@ machine_require_lock(const struct machine *machine, int milliseconds, int *lock)
 	log_warnx(
 	    "another instance is running (lock file %s" LOCK_FILE ")", machine->root);
 	return EX_TEMPFAIL;
+}
+
+bool
+machine_policy_forbids(const char *action)
+{
+	if (access(POLICY, X_OK) < 0)
+		return false;
+	FOR_EACH_WORD (service, "cmonha-ui-haproxy cmonha-ui-keepalived", " ") {
+		/* By env(1), which also runs the common "exit 101" without a line "#!".
+		 */
+		AUTO(process_result) result =
+		    process_capture(ARGV("env", POLICY, service, action), POLICY_MS);
+
+		if (result.end == PROCESS_EXITED && result.status == 101)
+			return true;
+	}
+	return false;
 }

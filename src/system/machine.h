@@ -1,7 +1,7 @@
 /*
  * The machine that is changed: this one, or an image of one below a directory
  * (`--root DIR`), in which files are written and no service is touched. Every path of
- * src/apply goes through BELOW(machine->root, …).
+ * this layer and those above goes through BELOW(machine->root, …).
  */
 #ifndef CMONHA_SYSTEM_MACHINE_H
 #define CMONHA_SYSTEM_MACHINE_H
@@ -17,13 +17,9 @@
 
 /* Independent facts, so that a test can have services below a scratch root. */
 struct machine {
-	const char *root;    /* "" for this one; no slash at its end; not owned */
-	bool services;       /* systemd runs there and can be called */
-	bool validate;       /* the programs that read the files can test them */
-	unsigned left_alone; /* bits of enum service: not to be started or reloaded */
-	bool keep_enabled;   /* no unit is enabled that was there before */
-	bool keep_server;    /* with `server = auto`, the check stays with systemd */
-	bool xinetd_stops;   /* as soon as this run has ended: it is left alone */
+	const char *root; /* "" for this one; no slash at its end; not owned */
+	bool services;    /* systemd runs there and can be called */
+	bool validate;    /* the programs that read the files can test them */
 };
 
 /* This machine if `root` is NULL, "" or "/". */
@@ -60,6 +56,9 @@ int machine_lock(const struct machine *machine, int milliseconds);
 /* The same for a command: 0; or after a message EX_TEMPFAIL, or else EX_CANTCREAT. */
 #define LOCK_WAIT_MS 10000
 int machine_require_lock(const struct machine *machine, int milliseconds, int *lock);
+
+/* Debian's way to say that packages must not "start" or "restart": invoke-rc.d(8). */
+bool machine_policy_forbids(const char *action);
 
 /* Whether an instance runs. False too for whoever may not read the lock file. */
 bool machine_is_locked(const struct machine *machine);

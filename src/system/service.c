@@ -9,22 +9,6 @@
 /* Longer than any start or stop takes, see TimeoutStopSec in the units. */
 #define SYSTEMCTL_MS 60000
 
-static const struct {
-	const char *unit;
-	bool shared;        /* others use it too */
-	const char *starts; /* the service that a socket starts */
-} services[SERVICES] = {
-    [SERVICE_OLD_PORT_SOCKET] = {"cmonha-ui-check-former.socket", false,
-	"cmonha-ui-check-former.service"},
-    [SERVICE_XINETD] = {"xinetd.service", true, NULL},
-    [SERVICE_CHECK_SOCKET] = {"cmonha-ui-check.socket", false,
-	"cmonha-ui-check.service"},
-    [SERVICE_LEADER] = {"cmonha-ui-leader.service", false, NULL},
-    [SERVICE_HAPROXY] = {"cmonha-ui-haproxy.service", false, NULL},
-    [SERVICE_KEEPALIVED] = {"cmonha-ui-keepalived.service", false, NULL},
-    [SERVICE_WATCH] = {"cmonha-ui-watch.service", false, NULL},
-};
-
 static enum service_jobs jobs;
 
 void
@@ -38,16 +22,11 @@ static const char *
 option(void)
 {
 	static const char *const options[] = {[JOBS_AWAITED] = "--quiet",
+	    [JOBS_YIELDING] = "--job-mode=fail",
 	    [JOBS_QUEUED] = "--no-block",
 	    [JOBS_UNORDERED] = "--job-mode=ignore-dependencies"};
 
 	return options[jobs];
-}
-
-const char *
-service_unit(enum service service)
-{
-	return services[service].unit;
 }
 
 /* systemctl's output is part of the message: it names the unit and the next step. */
@@ -65,14 +44,14 @@ systemctl(const char *verb, const char *option, const char *unit, bool quiet)
 	return process_succeeded(&result) ? 0 : -1;
 }
 
-enum activity { RUNS, STARTS_OR_STOPS, STOPPED, UNKNOWN };
+enum activity { RUNS, STARTS_OR_STOPS, STOPPED, FAILED, UNKNOWN };
 
 /* Exit statuses of systemctl(1): 0, running or reloading; 3, not; 4, no such unit. */
 static enum activity
 find_activity(enum service service)
 {
 	AUTO(process_result) result = process_capture(
-	    ARGV("systemctl", "is-active", "--no-pager", services[service].unit),
+	    ARGV("systemctl", "is-active", "--no-pager", service_unit(service)),
 	    SYSTEMCTL_MS);
 	const char *state = text_string(&result.output);
 
@@ -82,7 +61,7 @@ find_activity(enum service service)
 		return UNKNOWN;
 	if (starts_with(state, "activating") || starts_with(state, "deactivating"))
 		return STARTS_OR_STOPS;
-	return STOPPED;
+	return starts_with(state, "failed") ? FAILED : STOPPED;
 }
 
 bool
@@ -96,13 +75,26 @@ service_is_inactive(enum service service)
 {
 	enum activity activity = find_activity(service);
 
-	return activity == STOPPED || activity == STARTS_OR_STOPS;
+	return activity != RUNS && activity != UNKNOWN;
 }
 
 bool
 service_is_stopped(enum service service)
 {
-	return find_activity(service) == STOPPED;
+	enum activity activity = find_activity(service);
+
+	return activity == STOPPED || activity == FAILED;
+}
+
+/* The job is looked for first: when it is gone, the unit has stopped. */
+bool
+service_is_withdrawn(enum service service)
+{
+	AUTO_FREE char *job = process_read(
+	    ARGV("systemctl", "list-jobs", "--no-legend", service_unit(service)),
+	    SYSTEMCTL_MS);
+
+	return strstr(job, " stop ") || find_activity(service) == STOPPED;
 }
 
 /* Its output counts: it fails too for a unit that is static, or does not exist. */
@@ -110,7 +102,7 @@ enum service_state
 service_state(enum service service)
 {
 	AUTO_FREE char *state = process_read(
-	    ARGV("systemctl", "is-enabled", services[service].unit), SYSTEMCTL_MS);
+	    ARGV("systemctl", "is-enabled", service_unit(service)), SYSTEMCTL_MS);
 
 	if (starts_with(state, "masked"))
 		return SERVICE_MASKED;
@@ -140,7 +132,7 @@ get_number(const char *unit, const char *name)
 int
 service_main_pid(enum service service)
 {
-	return get_number(services[service].unit, "MainPID");
+	return get_number(service_unit(service), "MainPID");
 }
 
 bool
@@ -182,11 +174,11 @@ links_lead_out(const struct machine *machine)
 static int
 systemctl_offline(const struct machine *machine, const char *verb, enum service service)
 {
-	const char *unit = services[service].unit;
+	const char *unit = service_unit(service);
 	AUTO_FREE char *option =
 	    format_string("--root=%s", *machine->root ? machine->root : "/");
 
-	if (services[service].shared || !is_installed(machine, unit))
+	if (service_row(service)->shared || !is_installed(machine, unit))
 		return 0;
 	return links_lead_out(machine) ? -1 : systemctl(verb, option, unit, false);
 }
@@ -207,23 +199,24 @@ int
 service_set_enabled(enum service service, bool enabled)
 {
 	return systemctl(
-	    enabled ? "enable" : "disable", "--quiet", services[service].unit, false);
+	    enabled ? "enable" : "disable", "--quiet", service_unit(service), false);
 }
 
 int
 service_start(enum service service)
 {
-	const char *unit = services[service].unit;
+	const char *unit = service_unit(service);
 
 	/* A unit that failed too often before would be refused, though its file is new.
 	 */
 	systemctl("reset-failed", "--quiet", unit, true);
-	if (!services[service].shared && service_set_enabled(service, true) < 0)
+	if (!service_row(service)->shared && service_set_enabled(service, true) < 0)
 		return -1;
 	/* Left by a socket that failed: systemd would refuse to start it. */
-	if (services[service].starts &&
-	    systemctl("is-active", "--quiet", services[service].starts, true) == 0 &&
-	    systemctl("stop", option(), services[service].starts, false) < 0)
+	if (service_row(service)->activates &&
+	    systemctl("is-active", "--quiet", service_row(service)->activates, true) ==
+		0 &&
+	    systemctl("stop", option(), service_row(service)->activates, false) < 0)
 		return -1;
 	return systemctl("start", option(), unit, false);
 }
@@ -234,58 +227,66 @@ service_start(enum service service)
  * the socket; then nothing may start the service between its stop and the start.
  */
 static int
-restart_socket(enum service service)
+restart_socket(enum service service, const char *verb)
 {
-	const char *unit = services[service].unit;
+	const char *unit = service_unit(service);
 
-	if (systemctl("restart", option(), unit, true) == 0)
+	if (systemctl(verb, option(), unit, true) == 0)
 		return 0;
 	systemctl("stop", option(), unit, true);
-	if (systemctl("stop", option(), services[service].starts, false) < 0)
+	if (systemctl("stop", option(), service_row(service)->activates, false) < 0)
 		return -1;
 	systemctl("reset-failed", "--quiet", unit, true);
 	return systemctl("start", option(), unit, false);
 }
 
+/* Only systemd can tell without a race whether a unit was stopped meanwhile. */
+static int
+revive(enum service service, bool may_start)
+{
+	return may_start || find_activity(service) == FAILED ? service_start(service)
+							     : service_restart(service);
+}
+
 int
-service_reload(enum service service)
+service_reload(enum service service, bool may_start)
 {
 	if (service_is_inactive(service))
-		return service_start(service);
-	if (services[service].starts)
-		return restart_socket(service);
-	return systemctl("reload", option(), services[service].unit, false);
+		return revive(service, may_start);
+	if (service_row(service)->activates)
+		return restart_socket(service, may_start ? "restart" : "try-restart");
+	return systemctl("reload", option(), service_unit(service), false);
 }
 
 int
 service_restart(enum service service)
 {
-	return systemctl("restart", option(), services[service].unit, false);
+	return systemctl("try-restart", option(), service_unit(service), false);
 }
 
 int
-service_replace(enum service service)
+service_replace(enum service service, bool may_start)
 {
 	if (service_is_inactive(service))
-		return service_start(service);
-	return systemctl("stop", option(), services[service].starts, false);
+		return revive(service, may_start);
+	return systemctl("stop", option(), service_row(service)->activates, false);
 }
 
 int
 service_stop_or_reload(enum service service)
 {
-	const char *unit = services[service].unit;
+	const char *unit = service_unit(service);
 	bool inactive = service_is_inactive(service);
 
-	if (services[service].shared)
+	if (service_row(service)->shared)
 		return inactive ? 0 : systemctl("reload", option(), unit, false);
 	/* Also if it is not active: systemd may be about to start it again after a
 	   failure. That fails for a unit that does not exist. */
 	if (systemctl("stop", option(), unit, inactive) < 0 && !inactive)
 		return -1;
 	/* A service that a socket has started outlives it. */
-	if (services[service].starts)
-		systemctl("stop", option(), services[service].starts, true);
+	if (service_row(service)->activates)
+		systemctl("stop", option(), service_row(service)->activates, true);
 	systemctl("reset-failed", "--quiet", unit, true);
 	/* Fails if its file never existed. */
 	systemctl("disable", "--quiet", unit, true);

@@ -8,11 +8,8 @@
 
 #include <stdbool.h>
 
-#include "plan/plan.h"
+#include "cluster/services.h"
 #include "system/machine.h"
-
-/* The unit's name. */
-const char *service_unit(enum service service);
 
 /* Both are false if that cannot be found out. */
 bool service_is_active(enum service service);
@@ -20,6 +17,9 @@ bool service_is_inactive(enum service service);
 
 /* Inactive, and not about to start again by itself, as after a crash. */
 bool service_is_stopped(enum service service);
+
+/* Whether somebody has stopped it, or is stopping it. A unit that failed is not. */
+bool service_is_withdrawn(enum service service);
 
 /* Whether systemd starts the unit at boot. A masked one cannot be started at all. */
 enum service_state {
@@ -41,9 +41,10 @@ bool service_has_job(const char *unit);
 /*
  * The calls below wait until systemd has done what they request. A program that a unit
  * runs at its start or stop would wait for ever for units that are ordered with it: it
- * does not wait, or has the order ignored.
+ * does not wait, or has the order ignored. A yielding call fails rather than cancel a
+ * stop that somebody else has requested.
  */
-enum service_jobs { JOBS_AWAITED, JOBS_QUEUED, JOBS_UNORDERED };
+enum service_jobs { JOBS_AWAITED, JOBS_YIELDING, JOBS_QUEUED, JOBS_UNORDERED };
 void service_set_jobs(enum service_jobs how);
 
 /* All that follow return 0, or -1 after a message with systemctl's output. */
@@ -69,18 +70,18 @@ int service_start(enum service service);
  * Makes it read its changed files, as gently as it can; starts it if it is known to be
  * inactive, since the start of an active one would change nothing. A socket is bound
  * again, after the service that it has started was stopped, since systemd starts no
- * socket of an active service.
+ * socket of an active service. Without `may_start` a unit that was stopped stays so.
  */
-int service_reload(enum service service);
+int service_reload(enum service service, bool may_start);
 
-/* Stops and starts it. */
+/* Stops and starts it, unless it is stopped. */
 int service_restart(enum service service);
 
 /*
  * Stops the service that a socket has started: the next connection, which waits on the
- * socket meanwhile, starts it with its changed unit file. Starts an inactive socket.
+ * socket meanwhile, starts it with its changed unit file. `may_start` is as above.
  */
-int service_replace(enum service service);
+int service_replace(enum service service, bool may_start);
 
 /*
  * Stops and disables a unit of cmonha-ui. xinetd is only reloaded, unless it is known

@@ -4,11 +4,13 @@
 
 #include "base/file.h"
 #include "base/process.h"
+#include "cluster/services.h"
+#include "host/selinux.h"
 #include "plan/default_ports.h"
 #include "verify/verification.h"
 
-#define SELINUX    "/sys/fs/selinux"
-#define COMMAND_MS 20000 /* both tools are written in Python */
+#define SELINUX_MODULE "/usr/share/selinux/packages/targeted/cmonha_ui.cil"
+#define COMMAND_MS     20000 /* both tools are written in Python */
 
 static struct ports
 list_ports(const struct verification *verification, unsigned kinds)
@@ -54,43 +56,87 @@ lists(const struct text *output, const char *begin, int port)
 	return false;
 }
 
-static bool
-is_on(const char *root, const char *file)
+/* Lines are "PRIORITY NAME LANGUAGE [disabled]", the highest priority first. */
+static void
+try_module(struct verification *verification)
 {
-	AUTO_FREE char *line = file_read_line(root, file, FILE_LIMIT);
+	AUTO(text) modules = {0};
+	const char *at;
+	AUTO_FREE char *line = NULL;
 
-	return line && *line == '1';
+	if (!run(ARGV("semodule", "--list-modules=full"), &modules)) {
+		finding_add(verification->findings, "untried", "run this as root",
+		    "SELinux is enforcing, and its modules cannot be listed");
+		return;
+	}
+	at = strstr(modules.data, " cmonha_ui ");
+	line = copy_first_line(at);
+	if (!line)
+		finding_add(verification->findings, "selinux",
+		    "run \"semodule -X 200 -i " SELINUX_MODULE "\"",
+		    "SELinux is enforcing, and the policy module cmonha_ui is not loaded");
+	else if (strstr(line, "disabled"))
+		finding_add(verification->findings, "selinux",
+		    "run \"semodule -e cmonha_ui\"",
+		    "SELinux is enforcing, and the policy module cmonha_ui is disabled");
+	else if (!strstr(line, " cil"))
+		finding_add(verification->findings, "selinux",
+		    "run \"semodule -X 400 -r cmonha_ui\"",
+		    "the SELinux module cmonha_ui of an earlier version hides the packaged one");
+}
+
+/* What the module and the distribution's policy allow without any local port type. */
+static bool
+is_default_port(int port)
+{
+	static const int ports[] = {80, 81, 443, 9201, 9501, 9600, 10001, 10002, 10003};
+
+	FOR_EACH_OF (known, ports)
+		if (*known == port)
+			return true;
+	return false;
 }
 
 /* HAProxy may bind and connect to ports of the web's types alone. */
 static void
-try_selinux(struct verification *verification)
+try_port_types(struct verification *verification, unsigned kinds)
 {
+	struct ports ports = list_ports(verification, kinds | PORT_CHECK);
 	AUTO(text) types = {0}, denied = {0};
-	struct ports ports;
-	unsigned kinds = 0;
 
-	if (verification->self->roles & NODE_PROXY)
-		kinds = PORT_LISTEN | PORT_STATS | PORT_UI | PORT_SERVICE;
-	if (verification->self->roles & NODE_CONTROLLER &&
-	    cluster_follows(verification->cluster))
-		kinds |= PORT_LEADER | PORT_RPC;
-	if (!kinds)
-		return;
-	ports = list_ports(verification, kinds | PORT_CHECK);
-	if (!run(ARGV("semanage", "port", "--list"), &types))
-		finding_add(verification->findings, "untried",
-		    "install semanage, and run this as root",
-		    "SELinux enforces, and the types of ports cannot be read");
-	else
-		FOR_EACH_IN (port, &ports)
-			if (!lists(&types, "\nhttp_port_t ", *port) &&
-			    !lists(&types, "\nhttp_cache_port_t ", *port))
-				text_addf(&denied, " %d", *port);
+	FOR_EACH_IN (port, &ports) {
+		if (is_default_port(*port))
+			continue;
+		if (!types.length && !run(ARGV("semanage", "port", "--list"), &types)) {
+			finding_add(verification->findings, "untried",
+			    "install semanage, and run this as root",
+			    "SELinux is enforcing, and the types of ports cannot be read");
+			return;
+		}
+		if (!lists(&types, "\nhttp_port_t ", *port) &&
+		    !lists(&types, "\nhttp_cache_port_t ", *port))
+			text_addf(&denied, " %d", *port);
+	}
 	if (denied.length)
 		finding_add(verification->findings, "selinux",
 		    "run \"semanage port -a -t http_port_t -p tcp PORT\" for each",
 		    "SELinux keeps HAProxy from the ports%s", denied.data);
+}
+
+static void
+try_selinux(struct verification *verification, const char *root)
+{
+	unsigned traits = service_traits(verification->cluster, verification->self),
+		 kinds = 0;
+
+	if (service_is_wanted(SERVICE_HAPROXY, traits))
+		kinds = service_row(SERVICE_HAPROXY)->ports | PORT_UI | PORT_SERVICE;
+	if (service_is_wanted(SERVICE_LEADER, traits))
+		kinds |= service_row(SERVICE_LEADER)->ports | PORT_RPC;
+	if (kinds)
+		try_module(verification);
+	if (kinds && !selinux_has_boolean(root, "haproxy_connect_any"))
+		try_port_types(verification, kinds);
 }
 
 /* Appends what the services of the zone open. */
@@ -137,9 +183,8 @@ try_firewalld(struct verification *verification)
 void
 verify_host_security(struct verification *verification, const char *root)
 {
-	if (is_on(root, SELINUX "/enforce") &&
-	    !is_on(root, SELINUX "/booleans/haproxy_connect_any"))
-		try_selinux(verification);
+	if (selinux_is_enforcing(root))
+		try_selinux(verification, root);
 	if (verification->self->roles & NODE_PROXY)
 		try_firewalld(verification);
 }

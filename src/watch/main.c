@@ -19,6 +19,7 @@
 #include "base/member.h"
 #include "base/process.h"
 #include "base/service_notify.h"
+#include "cluster/services.h"
 #include "host/drain.h"
 #include "host/watch_report.h"
 #include "plan/applied.h"
@@ -41,11 +42,10 @@ static struct fitness_facts facts;
 static struct keepalived_care care;
 static struct haproxy_clock haproxy_clock;
 /* A unit that is not active is left alone. */
-static struct unit_command active_target = {.unit = "cmonha-ui-active.target"},
-			   leader_target = {.unit = "cmonha-ui-leader.target"},
-			   keepalived_unit = {.unit = "cmonha-ui-keepalived.service"},
-			   haproxy_unit = {.unit = "cmonha-ui-haproxy.service"},
-			   refresh_unit = {.unit = "cmonha-ui-refresh.service"};
+static struct unit_command active_target = {.unit = UNIT_ACTIVE_TARGET},
+			   leader_target = {.unit = UNIT_LEADER_TARGET},
+			   refresh_unit = {.unit = UNIT_REFRESH}, keepalived_unit,
+			   haproxy_unit;
 static clock_ms_t next_second;
 
 static volatile sig_atomic_t must_read_settings;
@@ -378,6 +378,8 @@ main(int argc, char **argv)
 
 	(void)argv;
 	process_prepare();
+	keepalived_unit.unit = service_unit(SERVICE_KEEPALIVED);
+	haproxy_unit.unit = service_unit(SERVICE_HAPROXY);
 	if (argc > 1) {
 		fprintf(stderr, "usage: cmonha-ui-watch\n");
 		return EX_USAGE;

@@ -8,6 +8,7 @@
 #include "base/member.h"
 #include "base/process.h"
 #include "cluster/finding.h"
+#include "cluster/services.h"
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/haproxy_stat.h"
 #include "host/watch_report.h"
@@ -96,7 +97,8 @@ list_problems(const struct watched *now)
 static int
 count_old_workers(const char *root)
 {
-	int master = process_read_pid(root, HAPROXY_PID_FILE), count = 0;
+	int master = process_read_pid(root, service_row(SERVICE_HAPROXY)->pid_file),
+	    count = 0;
 	AUTO_FREE char *pids = file_read_line(
 	    root, PATH("/proc/%d/task/%d/children", master, master), FILE_LIMIT);
 

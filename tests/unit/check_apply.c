@@ -179,7 +179,7 @@ START_TEST(all_or_nothing)
 	ck_assert_int_eq(file_make_directories(scratch_path(obstacles[_i])), 0);
 	before = scratch_describe("root");
 	applied_plan(XINETD, "cc1");
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), -1);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), -1);
 	applied_expect_as_before(before);
 	before = scratch_describe("root");
 	ck_assert_int_eq(apply_remove(&rooted_machine), APPLY_INCOMPLETE);
@@ -218,7 +218,7 @@ messages_of(enum apply_result (*change)(void), enum apply_result expected)
 static enum apply_result
 apply_planned(void)
 {
-	return apply_plan(&rooted_machine, &planned->plan);
+	return apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan);
 }
 
 static enum apply_result
@@ -401,7 +401,7 @@ killed_leaves_nothing(int steps, bool applied)
 		ck_assert_int_eq(apply_planned(), 0);
 	killed = killed_run(
 	    applied ? (int (*)(void))remove_all : (int (*)(void))apply_planned, steps);
-	ck_assert_int_ge(recovery_run(&rooted_machine), 0);
+	ck_assert_int_ge(recovery_run(&rooted_machine, WHOLE_SCOPE), 0);
 	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
 	applied_expect_as_before(before);
 	return killed;
@@ -445,7 +445,7 @@ serve_plan(const char *check_keys, const char *node_keys)
 {
 	serving_plan(check_keys, node_keys);
 	serving_answers_plan();
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 }
 
 START_TEST(starts_services)
@@ -455,11 +455,11 @@ START_TEST(starts_services)
 	    "reset-failed xinetd.service\nstart xinetd.service\n" START(HAPROXY)
 		START(WATCH) START(KEEPALIVED));
 	/* Nothing changed: nothing is written or reloaded. */
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	stand_in_expect_calls("");
 	/* Nor is a service left stopped. */
 	ck_assert_int_eq(unlink(scratch_path("systemd/active/" HAPROXY)), 0);
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	stand_in_expect_calls(START(HAPROXY));
 }
 END_TEST
@@ -486,7 +486,7 @@ START_TEST(enables_xinetd)
 	    "enable xinetd.service\nreset-failed xinetd.service\n"
 	    "start xinetd.service\n" START(HAPROXY) START(WATCH) START(KEEPALIVED));
 	ck_assert(scratch_has("root/etc/rc3.d/S01xinetd"));
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	stand_in_expect_calls("");
 	/* It is not needed any more. */
 	serve_plan("server = systemd\n", "");
@@ -508,7 +508,8 @@ START_TEST(rolls_back_xinetd)
 	before = scratch_describe("root/etc/rc3.d");
 	serving_plan("server = xinetd\n", "");
 	stand_in_fail("start", HAPROXY);
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), APPLY_FAILED);
+	ck_assert_int_eq(
+	    apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), APPLY_FAILED);
 	scratch_expect_tree("root/etc/rc3.d", before);
 	ck_assert(!scratch_has("root" XINETD_ENABLED_FILE));
 }
@@ -522,7 +523,7 @@ START_TEST(reloads_what_changed)
 		START(WATCH) START(KEEPALIVED));
 	/* keepalived.conf alone. */
 	scratch_put("root/etc/cmonha-ui/keepalived.conf", "changed", 0640);
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	stand_in_expect_calls("reload " KEEPALIVED "\n");
 	/* xinetd is not needed any more: it closes the port before the socket gets
 	 * it. */
@@ -554,7 +555,8 @@ START_TEST(check_units_change)
 	stand_in_set_active(CHECK);
 	unlink(scratch_path("systemd/log"));
 	scratch_put(files[_i], "# Made by cmonha-ui\n", 0644);
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), APPLY_DONE);
+	ck_assert_int_eq(
+	    apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), APPLY_DONE);
 	stand_in_expect_calls(calls[_i]);
 	ck_assert(stand_in_is_active(SOCKET));
 }
@@ -570,7 +572,8 @@ START_TEST(xinetd_file_changes)
 	    stat(scratch_path("root/var/lib/cmonha-ui/cluster.conf"), &before), 0);
 	unlink(scratch_path("systemd/log"));
 	scratch_put("root/etc/xinetd.d/cmonhachk", "# Made by cmonha-ui\n", 0644);
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), APPLY_DONE);
+	ck_assert_int_eq(
+	    apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), APPLY_DONE);
 	stand_in_expect_calls("reload xinetd.service\n");
 	ck_assert_int_eq(
 	    stat(scratch_path("root/var/lib/cmonha-ui/cluster.conf"), &after), 0);
@@ -593,8 +596,10 @@ START_TEST(final_when_served)
 	child = fork();
 	ck_assert_int_ge(child, 0);
 	if (child == 0)
-		_exit(
-		    apply_plan(&rooted_machine, &planned->plan) == APPLY_DONE ? 0 : 1);
+		_exit(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan) ==
+			      APPLY_DONE
+			  ? 0
+			  : 1);
 	while (!stand_in_is_active(KEEPALIVED) || recovery_is_due(&rooted_machine)) {
 		ck_assert_int_gt(clock_left(deadline), 0);
 		ck_assert_int_eq(waitpid(child, &status, WNOHANG), 0);
@@ -604,7 +609,7 @@ START_TEST(final_when_served)
 	kill(child, SIGKILL);
 	ck_assert_int_eq(waitpid(child, &status, 0), child);
 	ck_assert(WIFSIGNALED(status));
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_NONE);
+	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_NONE);
 	applied_expect("haproxy.cfg");
 }
 END_TEST
@@ -626,7 +631,7 @@ START_TEST(signals_wait_for_the_end)
 
 		signal(SIGHUP, SIG_DFL);
 		scratch_put("pid", pid, 0644);
-		apply_plan(&rooted_machine, &planned->plan);
+		apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan);
 		_exit(0);
 	}
 	ck_assert_int_eq(waitpid(child, &status, 0), child);
@@ -670,7 +675,8 @@ START_TEST(rolls_back)
 	serving_answers_plan();
 	stand_in_fail_once("reload", failures[_i].unit);
 	ck_assert_ptr_nonnull(freopen(path, "w", stderr));
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), APPLY_FAILED);
+	ck_assert_int_eq(
+	    apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), APPLY_FAILED);
 	fflush(stderr);
 	ck_assert_int_eq(file_read(path, FILE_LIMIT, &messages), 0);
 	ck_assert_ptr_nonnull(
@@ -681,7 +687,7 @@ START_TEST(rolls_back)
 	planned_free(planned);
 	planned = first;
 	serving_answers_plan();
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	stand_in_expect_calls("");
 	text_free(&messages);
 	free(path);
@@ -718,7 +724,7 @@ START_TEST(rolls_back_to_nothing)
 	serving_plan("server = systemd\n", "");
 	serving_answers_plan();
 	stand_in_fail("start", KEEPALIVED);
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), -1);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), -1);
 	stand_in_expect_calls("daemon-reload\n" START(SOCKET) START(HAPROXY) START(
 	    WATCH) START(KEEPALIVED) "daemon-reload\n" STOP(KEEPALIVED) STOP(WATCH)
 		STOP(HAPROXY) "stop " SOCKET "\nstop " CHECK "\nreset-failed " SOCKET
@@ -754,7 +760,7 @@ START_TEST(rolls_back_what_does_not_serve)
 	before = scratch_describe("root");
 	serving_plan("", "priority = 77\n");
 	/* The check and HAProxy still answer as of the first plan. */
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), -1);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), -1);
 	scratch_expect_tree("root", before);
 }
 END_TEST

@@ -29,13 +29,13 @@ START_TEST(kinds)
 	ck_assert_int_eq(parse("apply --node cc1 --dry-run --config a --config b"), 0);
 	ck_assert(arguments.dry_run);
 	ck_assert(!arguments.force);
-	ck_assert_str_eq(arguments.node, "cc1");
-	ck_assert_str_eq(arguments.config, "b");
-	ck_assert_ptr_null(arguments.root);
+	ck_assert_str_eq(arguments.inputs.node, "cc1");
+	ck_assert_str_eq(arguments.inputs.config, "b");
+	ck_assert_ptr_null(arguments.inputs.root);
 	ck_assert_int_eq(
 	    parse("init --vip 1 --node a=2 --vip 3 --force --node b=4"), 0);
 	ck_assert(arguments.force);
-	ck_assert_ptr_null(arguments.node);
+	ck_assert_ptr_null(arguments.inputs.node);
 	ck_assert_uint_eq(arguments.vips.count, 2);
 	ck_assert_str_eq(arguments.vips.at[1], "3");
 	ck_assert_uint_eq(arguments.nodes.count, 2);

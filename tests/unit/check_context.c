@@ -5,16 +5,16 @@
 #include "scratch.h"
 #include "unit.h"
 
-static struct arguments arguments;
+static struct inputs inputs;
 static struct context *context;
 
 static void
 begin(void)
 {
-	arguments = (struct arguments){.root = rooted_machine.root};
+	inputs = (struct inputs){.root = rooted_machine.root};
 	scratch_put(
 	    "root/etc/cmonha-ui/cluster.conf", PLANNED_CLUSTER PLANNED_NODES, 0644);
-	context = context_create(&arguments);
+	context = context_create(&inputs);
 }
 
 static void
@@ -27,7 +27,7 @@ static void
 create_again(void)
 {
 	context_free(context);
-	context = context_create(&arguments);
+	context = context_create(&inputs);
 }
 
 START_TEST(file)
@@ -35,10 +35,10 @@ START_TEST(file)
 	char *wanted = copy_string(scratch_path("root/etc/cmonha-ui/cluster.conf"));
 
 	ck_assert_str_eq(context->file, wanted);
-	arguments.config = "other.conf";
+	inputs.config = "other.conf";
 	create_again();
 	ck_assert_str_eq(context->file, "other.conf");
-	arguments = (struct arguments){0};
+	inputs = (struct inputs){0};
 	create_again();
 	ck_assert_str_eq(context->file, CLUSTER_FILE);
 	free(wanted);
@@ -51,12 +51,12 @@ START_TEST(root)
 	uid_t own = geteuid();
 
 	ck_assert_int_eq(context_require_root(context, "apply"), 0);
-	arguments.root = NULL;
+	inputs.root = NULL;
 	create_again();
 	if (own == 0)
 		ck_assert_int_eq(seteuid(65534), 0);
 	ck_assert_int_eq(context_require_root(context, "apply"), EX_NOPERM);
-	arguments.root = "/";
+	inputs.root = "/";
 	create_again();
 	ck_assert_int_eq(context_require_root(context, "apply"), EX_NOPERM);
 	ck_assert_int_eq(seteuid(own), 0);
@@ -84,14 +84,14 @@ START_TEST(finds_self)
 	/* As `apply --wait` does when the file has changed. */
 	ck_assert_int_eq(context_read(context), 0);
 	ck_assert_uint_eq(context->cluster.node_count, 3);
-	arguments.node = "cc2";
+	inputs.node = "cc2";
 	create_again();
 	ck_assert_int_eq(context_find_self(context), 0);
 	ck_assert_str_eq(context->self->name, "cc2");
-	arguments.node = "cc9";
+	inputs.node = "cc9";
 	create_again();
 	ck_assert_int_eq(context_find_self(context), EX_CONFIG);
-	arguments.config = "/nonexistent";
+	inputs.config = "/nonexistent";
 	create_again();
 	ck_assert_int_eq(context_read(context), EX_CONFIG);
 }
@@ -99,19 +99,20 @@ END_TEST
 
 START_TEST(plans)
 {
-	arguments.node = "cc1";
-	arguments.templates = "conf/templates";
+	inputs.node = "cc1";
+	inputs.templates = "conf/templates";
 	create_again();
 	ck_assert_int_eq(context_find_self(context), 0);
 	/* Again, for another node: nothing of the first is left. */
-	ck_assert_int_eq(context_plan(context, context->self, false), 0);
+	ck_assert_int_eq(context_plan(context, context->self, FOR_PREVIEW), 0);
 	ck_assert_int_eq(
-	    context_plan(context, cluster_node(&context->cluster, "cc2"), false), 0);
+	    context_plan(context, cluster_node(&context->cluster, "cc2"), FOR_PREVIEW),
+	    0);
 	ck_assert_str_eq(context->plan.self->name, "cc2");
-	arguments.templates = "/nonexistent";
+	inputs.templates = "/nonexistent";
 	create_again();
 	ck_assert_int_eq(context_find_self(context), 0);
-	ck_assert_int_eq(context_plan(context, context->self, false), EX_CONFIG);
+	ck_assert_int_eq(context_plan(context, context->self, FOR_PREVIEW), EX_CONFIG);
 }
 END_TEST
 

@@ -43,11 +43,11 @@ add_local(const char *interface, const char *prefix)
 }
 
 static int
-gather(const char *node, bool make_passwords)
+gather(const char *node, enum facts_purpose purpose)
 {
 	facts_free(&facts);
 	return facts_gather(&rooted_machine, parsed_cluster,
-	    cluster_node(parsed_cluster, node), addresses, make_passwords, &facts,
+	    cluster_node(parsed_cluster, node), addresses, purpose, &facts,
 	    &parsed_problems);
 }
 
@@ -60,10 +60,10 @@ START_TEST(xinetd_where_it_is_not_used)
 	scratch_put("root/usr/sbin/x", "", 0755);
 	ck_assert_int_eq(symlink("xinetd", scratch_path("root/usr/sbin/xinetd")), 0);
 	parse(PLANNED_CLUSTER "[check]\nserver = systemd\n" PLANNED_NODES);
-	ck_assert_int_eq(gather("cc1", false), FACTS_DONE);
+	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), FACTS_DONE);
 	ck_assert(!facts.has_xinetd);
 	parse(PLANNED_CLUSTER PLANNED_NODES);
-	ck_assert_int_eq(gather("cc1", false), FACTS_FAILED);
+	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), FACTS_FAILED);
 }
 END_TEST
 
@@ -72,18 +72,18 @@ START_TEST(passwords_are_made)
 	char admin[PASSWORD_MAX + 1];
 
 	parse(PLANNED_CLUSTER PLANNED_NODES);
-	ck_assert_int_eq(gather("cc1", true), 0);
+	ck_assert_int_eq(gather("cc1", FOR_APPLY), 0);
 	ck_assert_uint_eq(strlen(facts.passwords.admin), PASSWORD_LENGTH);
 	ck_assert_uint_eq(strlen(facts.passwords.stats), PASSWORD_LENGTH);
 	ck_assert_uint_eq(
 	    strspn(facts.passwords.admin, PASSWORD_LETTERS), PASSWORD_LENGTH);
 	ck_assert_str_ne(facts.passwords.admin, facts.passwords.stats);
 	strcpy(admin, facts.passwords.admin);
-	ck_assert_int_eq(gather("cc1", true), 0);
+	ck_assert_int_eq(gather("cc1", FOR_APPLY), 0);
 	ck_assert_str_ne(facts.passwords.admin, admin);
 	/* Nothing was written: that is for apply to do. */
 	ck_assert(!scratch_has("root"));
-	ck_assert_int_eq(gather("cc1", false), 0);
+	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), 0);
 	ck_assert_str_eq(facts.passwords.admin, "made-at-first-apply");
 	ck_assert_str_eq(facts.passwords.stats, "made-at-first-apply");
 }
@@ -96,11 +96,11 @@ START_TEST(passwords_are_kept)
 
 	parse(PLANNED_CLUSTER PLANNED_NODES);
 	scratch_put("root/etc/cmonha-ui/stats.passwords", content, 0600);
-	ck_assert_int_eq(gather("cc1", true), 0);
+	ck_assert_int_eq(gather("cc1", FOR_APPLY), 0);
 	ck_assert_str_eq(facts.passwords.admin, "p!\"'#\\");
 	ck_assert_str_eq(facts.passwords.stats, "b c");
 	ck_assert_str_eq(facts.passwords_file.data, content);
-	ck_assert_int_eq(gather("cc1", false), 0);
+	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), 0);
 	ck_assert_str_eq(facts.passwords.admin, "p!\"'#\\");
 }
 END_TEST
@@ -112,17 +112,17 @@ START_TEST(hashes_are_kept)
 
 	parse(PLANNED_CLUSTER PLANNED_NODES);
 	scratch_put("root/etc/cmonha-ui/stats.passwords", "admin a\nstats b\n", 0600);
-	ck_assert_int_eq(gather("cc1", true), 0);
+	ck_assert_int_eq(gather("cc1", FOR_APPLY), 0);
 	first = copy_string(facts.admin_credentials);
 	ck_assert_ptr_eq(strstr(first, "password $6$"), first);
-	ck_assert_int_eq(gather("cc1", true), 0);
+	ck_assert_int_eq(gather("cc1", FOR_APPLY), 0);
 	ck_assert_str_ne(facts.admin_credentials, first);
 	config = format_string("\tuser admin %s\n", first);
 	scratch_put("root/etc/cmonha-ui/haproxy.cfg", config, 0600);
-	ck_assert_int_eq(gather("cc1", true), 0);
+	ck_assert_int_eq(gather("cc1", FOR_APPLY), 0);
 	ck_assert_str_eq(facts.admin_credentials, first);
 	scratch_put("root/etc/cmonha-ui/stats.passwords", "admin c\nstats b\n", 0600);
-	ck_assert_int_eq(gather("cc1", true), 0);
+	ck_assert_int_eq(gather("cc1", FOR_APPLY), 0);
 	ck_assert_str_ne(facts.admin_credentials, first);
 	free(first);
 	free(config);
@@ -170,7 +170,7 @@ START_TEST(broken_passwords)
 	}
 	/* It matters only where the page is. */
 	parse(PLANNED_CLUSTER "[ui]\nstats = off\n" PLANNED_NODES);
-	ck_assert_int_eq(gather("cc1", true), 0);
+	ck_assert_int_eq(gather("cc1", FOR_APPLY), 0);
 	free(begin);
 }
 END_TEST
@@ -183,13 +183,13 @@ START_TEST(broken_passwords_in_a_report)
 	scratch_put("root/etc/cmonha-ui/haproxy.cfg",
 	    "userlist x\n\tuser admin password $6$a$b\n\tuser stats password $6$c$d\n",
 	    0600);
-	ck_assert_int_eq(gather("cc1", false), FACTS_PASSWORDS);
+	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), FACTS_PASSWORDS);
 	ck_assert_str_eq(facts.admin_credentials, "password $6$a$b");
 	ck_assert_str_eq(facts.stats_credentials, "password $6$c$d");
 	ck_assert_str_eq(facts.passwords_file.data, "admin\n");
 	ck_assert_uint_eq(facts.passwords_mode, 0640);
 	scratch_put("root/etc/cmonha-ui/haproxy.cfg", "", 0600);
-	ck_assert_int_eq(gather("cc1", false), FACTS_PASSWORDS);
+	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), FACTS_PASSWORDS);
 	ck_assert_str_eq(facts.admin_credentials, "password made-at-first-apply");
 }
 END_TEST
@@ -216,7 +216,7 @@ START_TEST(interface)
 	add_local("lo", "127.0.0.1/8");
 	add_local("eth7", "10.0.0.101/24");
 	parse(content);
-	ck_assert_int_eq(gather("cc1", false), 0);
+	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), 0);
 	ck_assert_str_eq(facts.interface, interfaces[_i].interface);
 	free(content);
 }
@@ -225,13 +225,13 @@ END_TEST
 START_TEST(unknown_interface)
 {
 	parse("[cluster]\nvip = 10.0.0.200\n" PLANNED_NODES "roles = controller\n");
-	ck_assert_int_eq(gather("cc2", false), FACTS_FAILED);
+	ck_assert_int_eq(gather("cc2", FOR_PREVIEW), FACTS_FAILED);
 	ck_assert_str_eq(parsed_problems.lines.data,
 	    "f: [cluster] interface: node cc2 is not this host, so its interface "
 	    "is unknown; set it here\n");
 	/* A node that is no proxy needs none. */
 	text_clear(&parsed_problems.lines);
-	ck_assert_int_eq(gather("cc3", false), 0);
+	ck_assert_int_eq(gather("cc3", FOR_PREVIEW), 0);
 	ck_assert_str_eq(facts.interface, "lo");
 }
 END_TEST
@@ -239,14 +239,14 @@ END_TEST
 START_TEST(files_of_the_administrator)
 {
 	parse(PLANNED_CLUSTER PLANNED_NODES);
-	ck_assert_int_eq(gather("cc1", false), 0);
+	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), 0);
 	ck_assert_str_eq(
 	    facts.no_leader_page, "/usr/share/cmonha-ui/templates/no-leader.http");
 	ck_assert(!facts.has_xinetd);
 	rooted_put_xinetd();
 	ck_assert_int_eq(chmod(scratch_path("root/usr/sbin/xinetd"), 0644), 0);
 	scratch_put("root/etc/cmonha-ui/templates/no-leader.http", "x", 0644);
-	ck_assert_int_eq(gather("cc1", false), 0);
+	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), 0);
 	/* As the node itself will name it: without the root. */
 	ck_assert_str_eq(
 	    facts.no_leader_page, "/etc/cmonha-ui/templates/no-leader.http");
@@ -254,7 +254,7 @@ START_TEST(files_of_the_administrator)
 	    facts.templates_own, scratch_path("root/etc/cmonha-ui/templates"));
 	ck_assert(!facts.has_xinetd);
 	ck_assert_int_eq(chmod(scratch_path("root/usr/sbin/xinetd"), 0755), 0);
-	ck_assert_int_eq(gather("cc1", false), 0);
+	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), 0);
 	ck_assert(facts.has_xinetd);
 }
 END_TEST
@@ -264,15 +264,13 @@ START_TEST(xinetd_comes_later)
 {
 	parse(PLANNED_CLUSTER PLANNED_NODES);
 	rooted_put_xinetd();
-	rooted_machine.keep_server = true;
-	ck_assert_int_eq(gather("cc1", false), 0);
+	ck_assert_int_eq(gather("cc1", FOR_REFRESH), 0);
 	ck_assert(facts.has_xinetd);
 	scratch_put("root/etc/systemd/system/cmonha-ui-check.socket", "", 0644);
-	ck_assert_int_eq(gather("cc1", false), 0);
+	ck_assert_int_eq(gather("cc1", FOR_REFRESH), 0);
 	ck_assert(!facts.has_xinetd);
 	/* An administrator's apply. */
-	rooted_machine.keep_server = false;
-	ck_assert_int_eq(gather("cc1", false), 0);
+	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), 0);
 	ck_assert(facts.has_xinetd);
 }
 END_TEST
@@ -294,7 +292,7 @@ START_TEST(keepalived_version)
 	stand_in_program("keepalived", body);
 	rooted_machine.validate = true;
 	parse(PLANNED_CLUSTER PLANNED_NODES);
-	ck_assert_int_eq(gather("cc1", true), 0);
+	ck_assert_int_eq(gather("cc1", FOR_APPLY), 0);
 	ck_assert_int_eq(facts.counts_adverts, versions[_i].counts);
 	rooted_machine.validate = false;
 	free(body);

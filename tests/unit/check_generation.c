@@ -12,13 +12,13 @@
 static int
 apply_planned(void)
 {
-	return apply_plan(&rooted_machine, &planned->plan);
+	return apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan);
 }
 
 static int
 recover(void)
 {
-	return recovery_run(&rooted_machine);
+	return recovery_run(&rooted_machine, WHOLE_SCOPE);
 }
 
 static void
@@ -45,7 +45,7 @@ START_TEST(one_rename_switches)
 {
 	struct planned *first = planned_make(XINETD, "cc1");
 
-	ck_assert_int_eq(apply_plan(&rooted_machine, &first->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &first->plan), 0);
 	applied_apply(CHANGED, "cc1");
 	ck_assert_int_eq(file_replace_link(scratch_path("root" CURRENT_LINK), "1"), 0);
 	planned_free(planned);

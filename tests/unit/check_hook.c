@@ -10,6 +10,7 @@
 #include "applied.h"
 #include "apply/generation.h"
 #include "base/network.h"
+#include "hooks/downgrade.h"
 #include "listening.h"
 #include "own_network.h"
 #include "skip.h"
@@ -27,47 +28,24 @@
 #define HEADER     "1\n# be_id be_name srv_id srv_name ...\n"
 #define SERVER(op) "81 ui 1 cc1 10.0.0.1 " op " 0 1 1 5 15 3 4 6 0 0 1 - 80\n"
 
-static int
-run(const char *name)
-{
-	const struct hook *hook = hook_find(name);
-
-	ck_assert_ptr_nonnull(hook);
-	return hook->run(&rooted_machine);
-}
-
-START_TEST(names)
-{
-	static const char *const hooks[] = {"recover", "haproxy-starting",
-	    "haproxy-started", "haproxy-reloading", "haproxy-stopped", "haproxy-alive",
-	    "keepalived-starting", "keepalived-reloading", "keepalived-stopped",
-	    "leader-starting", "ui-changed", "downgrading", "programs-replaced"};
-
-	for (size_t i = 0; i < sizeof(hooks) / sizeof(hooks[0]); i++)
-		ck_assert_str_eq(hook_find(hooks[i])->name, hooks[i]);
-	ck_assert_ptr_null(hook_find("haproxy"));
-	ck_assert_ptr_null(hook_find(""));
-}
-END_TEST
-
 /* The file that keepalived tracks: 1 from the stop to the next start; and that of
  * 0.1.0.
  */
 START_TEST(fitness)
 {
-	ck_assert_int_eq(run("haproxy-stopped"), 0);
+	ck_assert_int_eq(hook_haproxy_stopped(&rooted_machine), 0);
 	scratch_expect(FAULT, "1\n");
 	scratch_expect(GONE, "1\n");
 	ck_assert_int_eq(scratch_mode(FAULT), 0644);
-	ck_assert_int_eq(run("haproxy-started"), 0);
+	ck_assert_int_eq(hook_haproxy_started(&rooted_machine), 0);
 	scratch_expect(FAULT, "0\n");
 	scratch_expect(GONE, "0\n");
 	/* keepalived leaves it as it is, and until HAProxy has run it is 1. */
-	ck_assert_int_eq(run("keepalived-starting"), 0);
+	ck_assert_int_eq(hook_keepalived_starting(&rooted_machine), 0);
 	scratch_expect(FAULT, "0\n");
 	ck_assert_int_eq(unlink(scratch_path(FAULT)), 0);
 	ck_assert_int_eq(unlink(scratch_path(GONE)), 0);
-	ck_assert_int_eq(run("keepalived-starting"), 0);
+	ck_assert_int_eq(hook_keepalived_starting(&rooted_machine), 0);
 	scratch_expect(FAULT, "1\n");
 }
 END_TEST
@@ -78,33 +56,33 @@ START_TEST(upgraded)
 	struct stat status;
 
 	scratch_put(GONE, "0\n", 0644);
-	ck_assert_int_eq(run("haproxy-alive"), 0);
-	ck_assert_int_eq(run("keepalived-reloading"), 0);
+	ck_assert_int_eq(hook_haproxy_alive(&rooted_machine), 0);
+	ck_assert_int_eq(hook_keepalived_reloading(&rooted_machine), 0);
 	scratch_expect(FAULT, "0\n");
 	ck_assert_int_eq(stat(scratch_path(FIFO), &status), 0);
 	ck_assert(S_ISFIFO(status.st_mode));
 	ck_assert_int_eq(status.st_mode & 0777, 0600);
-	ck_assert_int_eq(run("haproxy-stopped"), 0);
-	ck_assert_int_eq(run("haproxy-alive"), 1);
+	ck_assert_int_eq(hook_haproxy_stopped(&rooted_machine), 0);
+	ck_assert_int_eq(hook_haproxy_alive(&rooted_machine), 1);
 }
 END_TEST
 
 START_TEST(gone_cannot_be_written)
 {
 	scratch_put("root/run", "a file", 0644);
-	ck_assert_int_eq(run("haproxy-started"), EX_OSERR);
-	ck_assert_int_eq(run("haproxy-stopped"), EX_OSERR);
-	ck_assert_int_eq(run("keepalived-starting"), EX_OSERR);
+	ck_assert_int_eq(hook_haproxy_started(&rooted_machine), EX_OSERR);
+	ck_assert_int_eq(hook_haproxy_stopped(&rooted_machine), EX_OSERR);
+	ck_assert_int_eq(hook_keepalived_starting(&rooted_machine), EX_OSERR);
 }
 END_TEST
 
 /* HAProxy starts with every server down, whatever the last one left. */
 START_TEST(starting)
 {
-	ck_assert_int_eq(run("haproxy-starting"), EX_OSERR);
+	ck_assert_int_eq(hook_haproxy_starting(&rooted_machine), EX_OSERR);
 	scratch_put(ALL_DOWN, HEADER SERVER("0"), 0644);
 	scratch_put(STATE, HEADER SERVER("2"), 0600);
-	ck_assert_int_eq(run("haproxy-starting"), 0);
+	ck_assert_int_eq(hook_haproxy_starting(&rooted_machine), 0);
 	scratch_expect(STATE, HEADER SERVER("0"));
 	ck_assert_int_eq(scratch_mode(STATE), 0644);
 }
@@ -124,47 +102,69 @@ interrupt_apply(void)
 }
 
 static void
-expect_rollback(const char *hook)
+expect_rollback(int (*hook)(const struct machine *))
 {
 	int lock;
 
 	interrupt_apply();
 	/* An apply that runs holds the lock: the start is its own. */
 	lock = machine_lock(&rooted_machine, 0);
-	ck_assert_int_eq(run(hook), 0);
+	ck_assert_int_eq(hook(&rooted_machine), 0);
 	scratch_expect("root/etc/xinetd.d/cmonhachk", "new");
 	close(lock);
-	ck_assert_int_eq(run(hook), 0);
+	ck_assert_int_eq(hook(&rooted_machine), 0);
 	scratch_expect("root/etc/xinetd.d/cmonhachk", "old");
 }
+
+static int (*const guarded[])(const struct machine *) = {hook_haproxy_starting,
+    hook_haproxy_users, hook_keepalived_starting, hook_keepalived_reloading,
+    hook_leader_starting};
+
+/* With its links by rsync or tar, or a single file by scp. */
+START_TEST(files_of_another_node)
+{
+	scratch_put(ALL_DOWN, HEADER, 0644);
+	scratch_put("root" NODE_FILE, "cc2\n", 0644);
+	scratch_put("root" CURRENT_LINK "/node", "cc1\n", 0644);
+	ck_assert_int_eq(guarded[_i](&rooted_machine), EX_TEMPFAIL);
+	scratch_put("root" CURRENT_LINK "/node", "cc2\n", 0644);
+	ck_assert_int_eq(guarded[_i](&rooted_machine), 0);
+	scratch_put("root" HAPROXY_CFG, "# " PLAN_MARK " for node cc1: x\n", 0600);
+	ck_assert_int_eq(guarded[_i](&rooted_machine), EX_TEMPFAIL);
+	/* Somebody has made an own template from a generated file. */
+	scratch_put("root" TEMPLATES_APPLIED "/haproxy.cfg",
+	    "# " PLAN_MARK " for node cc1: x\n", 0600);
+	ck_assert_int_eq(guarded[_i](&rooted_machine), 0);
+}
+END_TEST
 
 START_TEST(starting_rolls_back)
 {
 	scratch_put(ALL_DOWN, HEADER SERVER("0"), 0644);
-	expect_rollback("haproxy-starting");
+	expect_rollback(hook_haproxy_starting);
 }
 END_TEST
 
 /* The same on a node without HAProxy, by a unit of its own. */
 START_TEST(recovers)
 {
-	ck_assert_int_eq(run("recover"), 0);
-	expect_rollback("recover");
+	ck_assert_int_eq(hook_recover(&rooted_machine), 0);
+	expect_rollback(hook_recover);
 	scratch_put("root/var/lib/cmonha-ui/journal", "nonsense", 0600);
-	ck_assert_int_eq(run("recover"), EX_UNAVAILABLE);
+	ck_assert_int_eq(hook_recover(&rooted_machine), EX_UNAVAILABLE);
 }
 END_TEST
 
 START_TEST(reloading)
 {
-	ck_assert_int_eq(run("haproxy-reloading"), EX_OSERR);
+	ck_assert_int_eq(hook_haproxy_reloading(&rooted_machine), EX_OSERR);
 	scratch_put(ALL_DOWN, HEADER SERVER("0"), 0644);
 	/* HAProxy does not answer: all are down. */
-	ck_assert_int_eq(run("haproxy-reloading"), 0);
+	ck_assert_int_eq(hook_haproxy_reloading(&rooted_machine), 0);
 	scratch_expect(STATE, HEADER SERVER("0"));
 	scratch_put("live", HEADER SERVER("2"), 0644);
 	listening_unix("root/run/cmonha-ui/haproxy.sock", "live");
-	ck_assert_int_eq(run("haproxy-reloading"), 0);
+	ck_assert_int_eq(hook_haproxy_reloading(&rooted_machine), 0);
 	scratch_expect("live.requests", "show servers state\n");
 	scratch_expect(STATE, HEADER SERVER("2"));
 }
@@ -195,9 +195,9 @@ START_TEST(stopped_removes_vips)
 
 	stand_in_program("ip", "echo \"$@\" >>\"$0.calls\"\n");
 	/* Without an applied configuration there is nothing to remove. */
-	ck_assert_int_eq(run("keepalived-stopped"), 0);
+	ck_assert_int_eq(hook_keepalived_stopped(&rooted_machine), 0);
 	scratch_put(APPLIED, PLANNED_CLUSTER PLANNED_NODES, 0644);
-	ck_assert_int_eq(run("keepalived-stopped"), 0);
+	ck_assert_int_eq(hook_keepalived_stopped(&rooted_machine), 0);
 	ck_assert(!scratch_has("bin/ip.calls"));
 	if (!find_own_address(addresses, &own)) {
 		skip_test("this host has loopback addresses only");
@@ -217,11 +217,11 @@ START_TEST(stopped_removes_vips)
 	calls = format_string("address delete %s dev %s\n1\n",
 	    prefix_format(&own->prefix, prefix), own->interface);
 	scratch_put(APPLIED, content, 0644);
-	ck_assert_int_eq(run("keepalived-stopped"), 0);
+	ck_assert_int_eq(hook_keepalived_stopped(&rooted_machine), 0);
 	scratch_expect("bin/ip.calls", calls);
 	scratch_expect(promotion, "0\n");
 	stand_in_program("ip", "echo no; exit 2\n");
-	ck_assert_int_eq(run("keepalived-stopped"), EX_OSERR);
+	ck_assert_int_eq(hook_keepalived_stopped(&rooted_machine), EX_OSERR);
 	scratch_expect(promotion, "0\n");
 	free(promotion);
 	free(program);
@@ -259,7 +259,7 @@ START_TEST(starting_waits_for_address)
 		goto out;
 	}
 	put_node(address_format(&own->prefix.address, address));
-	ck_assert_int_eq(run("keepalived-starting"), 0);
+	ck_assert_int_eq(hook_keepalived_starting(&rooted_machine), 0);
 	number = format_string("%u\n", if_nametoindex("eth1"));
 	scratch_expect(NUMBER, number);
 	free(number);
@@ -267,7 +267,7 @@ START_TEST(starting_waits_for_address)
 	hook = fork();
 	ck_assert_int_ge(hook, 0);
 	if (hook == 0)
-		_exit(run("keepalived-starting"));
+		_exit(hook_keepalived_starting(&rooted_machine));
 	/* Several polls. */
 	poll(NULL, 0, 500);
 	ck_assert_int_eq(waitpid(hook, &status, WNOHANG), 0);
@@ -291,7 +291,7 @@ START_TEST(starting_asks_from_the_node)
 	    "[cluster]\nvip = 10.9.0.200/24\n[node cc1]\naddress = 10.9.0.101\n"
 	    "[node cc2]\naddress = 10.9.0.1\n",
 	    0644);
-	ck_assert_int_eq(run("keepalived-starting"), 0);
+	ck_assert_int_eq(hook_keepalived_starting(&rooted_machine), 0);
 	ck_assert_str_eq(own_network_client(listener, text), "10.9.0.101");
 	close(listener);
 }
@@ -310,7 +310,7 @@ START_TEST(earlier_version_comes)
 	    0644);
 	scratch_put("root/etc/cmonha-ui/leader.cfg", "", 0644);
 	scratch_put("root/etc/cmonha-ui/haproxy.cfg", "", 0600);
-	ck_assert_int_eq(run("downgrading"), 0);
+	ck_assert_int_eq(downgrade_before_follow(&rooted_machine), 0);
 	scratch_expect(APPLIED, "[ui]\n#follow = no\nshow = any\n");
 	ck_assert(!scratch_has("root/etc/cmonha-ui/leader.cfg"));
 	ck_assert(scratch_has("root/etc/cmonha-ui/haproxy.cfg"));
@@ -319,7 +319,7 @@ START_TEST(earlier_version_comes)
 	ck_assert(stand_in_is_active("cmonha-ui-haproxy.service"));
 	/* It can be repeated, where nothing was applied too. */
 	ck_assert_int_eq(unlink(scratch_path(APPLIED)), 0);
-	ck_assert_int_eq(run("downgrading"), 0);
+	ck_assert_int_eq(downgrade_before_follow(&rooted_machine), 0);
 }
 END_TEST
 
@@ -332,11 +332,11 @@ unit_suite(void)
 	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
 	tcase_add_checked_fixture(cases, stand_in_begin, listening_stop);
-	tcase_add_test(cases, names);
 	tcase_add_test(cases, fitness);
 	tcase_add_test(cases, upgraded);
 	tcase_add_test(cases, gone_cannot_be_written);
 	tcase_add_test(cases, starting);
+	tcase_add_loop_test(cases, files_of_another_node, 0, COUNT_OF(guarded));
 	tcase_add_test(cases, starting_rolls_back);
 	tcase_add_test(cases, recovers);
 	tcase_add_test(cases, reloading);

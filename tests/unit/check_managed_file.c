@@ -67,7 +67,7 @@ START_TEST(repairs)
 	    "root/etc/cmonha-ui/keepalived.conf", "# Made by cmonha-ui\nhacked");
 	ck_assert_int_eq(unlink(scratch_path("root/etc/cmonha-ui/haproxy.cfg")), 0);
 	ck_assert_int_eq(chmod(scratch_path("root/etc/xinetd.d/cmonhachk"), 0666), 0);
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	for (size_t i = 0; i < planned->plan.file_count; i++)
 		applied_expect(planned->plan.files[i].name);
 	text_free(&seen.lines);

@@ -66,7 +66,7 @@ START_TEST(units_of_a_proxy)
 	ck_assert_int_eq(json_object_size(get("units")), 3);
 	expect("problems",
 	    "[{\"kind\":\"unit\",\"severity\":\"warning\",\"text\":\"cmonha-ui-haproxy.service, "
-	    "cmonha-ui-keepalived.service, cmonha-ui-watch.service are not running\","
+	    "cmonha-ui-watch.service, cmonha-ui-keepalived.service are not running\","
 	    "\"remedy\":\"run \\\"systemctl start cmonha-ui.target\\\"\"}]");
 }
 END_TEST

@@ -72,7 +72,7 @@ begin(void)
 	make_plan("", "");
 	/* As it is after an apply. */
 	rooted_machine.services = false;
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	rooted_machine.services = true;
 	put_pid("root/run/cmonha-ui/haproxy.pid");
 	put_pid("root/run/keepalived-cmonha-ui/keepalived.pid");
@@ -416,7 +416,7 @@ START_TEST(controller_of_another_user)
 	make_plan(keys, "");
 	serving_answers_plan();
 	rooted_machine.services = false;
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	rooted_machine.services = true;
 	collect();
 	wanted =

@@ -17,6 +17,7 @@
 
 #define APPLIED "root/var/lib/cmonha-ui/cluster.conf"
 #define HAPROXY "cmonha-ui-haproxy.service"
+#define LEADER  "cmonha-ui-leader.service"
 #define VRRP    "cmonha-ui-keepalived.service"
 #define MAPS(p) "55e2a1c2b000-55e2a1e4d000 r-xp 00032000 00:38 4242 " p "\n"
 
@@ -54,7 +55,7 @@ static void
 run_keepalived(void)
 {
 	run_service(VRRP, "root/run/keepalived-cmonha-ui/keepalived.pid", getppid(),
-	    MAPS("/usr/sbin/keepalived (deleted)"), "restart");
+	    MAPS("/usr/sbin/keepalived (deleted)"), "try-restart");
 }
 
 START_TEST(replaced)
@@ -63,10 +64,21 @@ START_TEST(replaced)
 	run_haproxy();
 	run_keepalived();
 	ck_assert_int_eq(outdated_replace(&rooted_machine), 0);
-	stand_in_expect_calls("reload " HAPROXY "\nrestart " VRRP "\n");
+	stand_in_expect_calls("reload " HAPROXY "\ntry-restart " VRRP "\n");
 	/* Once. */
 	ck_assert_int_eq(outdated_replace(&rooted_machine), 0);
 	stand_in_expect_calls("");
+}
+END_TEST
+
+/* It carries the users' passwords. One that 0.5.1 started has no PID file. */
+START_TEST(leader_haproxy)
+{
+	run_service(LEADER, _i ? "root/run/cmonha-ui/leader.pid" : "pid", getpid(),
+	    MAPS("/usr/lib/libssl.so.3 (deleted)"), "reload");
+	scratch_put("systemd/on/show." LEADER, "[ ! -e ../pid ] || cat ../pid\n", 0644);
+	ck_assert_int_eq(outdated_replace(&rooted_machine), 0);
+	stand_in_expect_calls("reload " LEADER "\n");
 }
 END_TEST
 
@@ -87,7 +99,7 @@ START_TEST(reload_fails)
 	run_keepalived();
 	stand_in_fail("reload", HAPROXY);
 	ck_assert_int_eq(outdated_replace(&rooted_machine), EX_UNAVAILABLE);
-	stand_in_expect_calls("reload " HAPROXY "\nrestart " VRRP "\n");
+	stand_in_expect_calls("reload " HAPROXY "\ntry-restart " VRRP "\n");
 }
 END_TEST
 
@@ -123,9 +135,9 @@ START_TEST(watcher)
 
 	scratch_put("root/run/cmonha-ui/watch.json", report, 0644);
 	run_service("cmonha-ui-watch.service", "pid", getpid(),
-	    MAPS("/usr/libexec/cmonha-ui-watch (deleted)"), "restart");
+	    MAPS("/usr/libexec/cmonha-ui-watch (deleted)"), "try-restart");
 	ck_assert_int_eq(outdated_replace(&rooted_machine), 0);
-	stand_in_expect_calls("restart cmonha-ui-watch.service\n");
+	stand_in_expect_calls("try-restart cmonha-ui-watch.service\n");
 	free(report);
 }
 END_TEST
@@ -140,6 +152,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
 	tcase_add_checked_fixture(cases, stand_in_begin, NULL);
 	tcase_add_test(cases, replaced);
+	tcase_add_loop_test(cases, leader_haproxy, 0, 2);
 	tcase_add_test(cases, not_started);
 	tcase_add_test(cases, reload_fails);
 	tcase_add_test(cases, active_node);

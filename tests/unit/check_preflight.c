@@ -9,12 +9,14 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
+#include "apply/facts.h"
 #include "listening.h"
 #include "own_network.h"
 #include "parsed.h"
 #include "planned.h"
 #include "scratch.h"
 #include "skip.h"
+#include "stand_in.h"
 #include "tls_server.h"
 #include "unit.h"
 
@@ -62,8 +64,12 @@ check(const char *content, const char *node)
 	facts_free(&facts);
 	plan.self = cluster_node(parsed_cluster, node);
 	ck_assert_int_eq(facts_gather(&rooted_machine, parsed_cluster, plan.self,
-			     addresses, false, &facts, &parsed_problems),
+			     addresses, FOR_PREVIEW, &facts, &parsed_problems),
 	    0);
+	FOR_EACH_SERVICE (service)
+		plan.services[service] = service_is_wanted(
+		    service, service_traits(parsed_cluster, plan.self));
+	plan.follows = plan.services[SERVICE_LEADER];
 	return preflight_check(&rooted_machine, &plan, &facts, &parsed_problems);
 }
 
@@ -114,6 +120,51 @@ own_user(void)
 }
 
 static const struct address any4 = {.family = AF_INET};
+
+#define FOLLOWING(port_line)                                                           \
+	PLANNED_CLUSTER                                                                \
+	"[ui]\nfollow = yes\n" port_line                                               \
+	"forward = 20081:443\nstats = off\n[check]\nport = 20082\n" PLANNED_NODES
+
+START_TEST(leader_port_in_use)
+{
+	int port;
+	AUTO_CLOSE int fd = listening_socket(&address_loopback, &port);
+	AUTO_FREE char *content = format_string(FOLLOWING("leader_port = %d\n"), port);
+
+	add_local("eth1", "10.0.0.101/24");
+	ck_assert_int_eq(check(content, "cc1"), -1);
+	ck_assert_ptr_nonnull(strstr(text_string(&parsed_problems.lines),
+	    PATH("f:6: [ui] leader_port: port %d is in use by ", port)));
+}
+END_TEST
+
+static const struct {
+	const char *output, *problem;
+} haproxies[] = {
+    {"HA-Proxy version 2.2.9-2+deb11u6 2023/12/23",
+	"f:5: [ui] follow: needs HAProxy 2.4 or later, but this node has 2.2.9: upgrade "
+	"HAProxy, or set follow = no\n"},
+    {"HAProxy version 2.4.0-6cbbecf 2021/05/14", ""},
+    {"HAProxy version 2.10.1", ""},
+    {"HAProxy version 3.0.11", ""},
+    {"", ""},
+};
+
+START_TEST(haproxy_version)
+{
+	stand_in_begin();
+	stand_in_program("haproxy", PATH("echo '%s'\n", haproxies[_i].output));
+	rooted_machine.validate = true;
+	add_local("eth1", "10.0.0.101/24");
+	check(FOLLOWING(""), "cc1");
+	parsed_expect(haproxies[_i].problem);
+	check(PLANNED_CLUSTER
+	    "[ui]\nforward = 20081:443\nstats = off\n[check]\nport = 20082\n" PLANNED_NODES,
+	    "cc1");
+	parsed_expect("");
+}
+END_TEST
 
 START_TEST(ports_in_use)
 {
@@ -650,6 +701,8 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, begin, end);
 	tcase_add_test(cases, vip_subnets);
 	tcase_add_test(cases, ports_in_use);
+	tcase_add_test(cases, leader_port_in_use);
+	tcase_add_loop_test(cases, haproxy_version, 0, COUNT_OF(haproxies));
 	tcase_add_loop_test(cases, ports_of_one_address, 0, 2);
 	tcase_add_test(cases, ports_of_another_user);
 	tcase_add_test(cases, port_of_xinetd);

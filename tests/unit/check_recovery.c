@@ -72,7 +72,7 @@ START_TEST(hostile_journal)
 		     : copy_string(hostile_lines[_i]);
 	put_journal(line);
 	inside = scratch_describe("root");
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_FAILED);
+	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_FAILED);
 	scratch_expect_tree("outside", before);
 	scratch_expect_tree("root", inside);
 	free(line);
@@ -107,11 +107,11 @@ START_TEST(hostile_links)
 	}
 	ck_assert_int_eq(file_make_directories(scratch_path("root/etc")), 0);
 	put_link(links[_i].to, links[_i].name);
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_FAILED);
+	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_FAILED);
 	/* Nor does anything else follow them. */
 	applied_plan(XINETD, "cc1");
 	apply_remove(&rooted_machine);
-	apply_plan(&rooted_machine, &planned->plan);
+	apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan);
 	close(machine_lock(&rooted_machine, 0));
 	scratch_expect_tree("outside", before);
 	ck_assert(!scratch_has("outside/lock"));
@@ -129,7 +129,7 @@ START_TEST(linked_journal)
 	put_journal("had 644 0 0 /etc/services\n");
 	ck_assert_int_eq(unlink(scratch_path(names[_i])), 0);
 	ck_assert_int_eq(symlink("../../../etc/shadow", scratch_path(names[_i])), 0);
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_FAILED);
+	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_FAILED);
 	scratch_expect("root/etc/services", "x");
 }
 END_TEST
@@ -137,7 +137,7 @@ END_TEST
 static int
 apply_planned(void)
 {
-	return apply_plan(&rooted_machine, &planned->plan);
+	return apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan);
 }
 
 /* The image of a build that was killed is moved, or booted. */
@@ -153,7 +153,7 @@ START_TEST(moved_image)
 	ck_assert_int_eq(rename(scratch_path("root"), scratch_path("moved")), 0);
 	moved = copy_string(scratch_path("moved"));
 	machine = (struct machine){.root = moved};
-	ck_assert_int_eq(recovery_run(&machine), RECOVERY_DONE);
+	ck_assert_int_eq(recovery_run(&machine, WHOLE_SCOPE), RECOVERY_DONE);
 	scratch_expect_tree("moved", before);
 	free(moved);
 }
@@ -172,7 +172,7 @@ START_TEST(journal_of_an_earlier_version)
 	scratch_put("root/var/lib/cmonha-ui/before/etc%xinetd.d%cmonhachk", "x", 0644);
 	scratch_put(OLD, "old", 0600);
 	put_journal(lines);
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_DONE);
+	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_DONE);
 	scratch_expect("root/etc/xinetd.d/cmonhachk", "old");
 	ck_assert_int_eq(scratch_mode("root/etc/xinetd.d/cmonhachk"), 0640);
 	ck_assert(!scratch_has("root/var/lib/cmonha-ui/before/etc%xinetd.d%cmonhachk"));
@@ -189,7 +189,7 @@ START_TEST(strange_journal)
 {
 	scratch_put(JOURNAL, strange_journals[_i], 0600);
 	scratch_put("root/etc/services", "x", 0644);
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_FAILED);
+	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_FAILED);
 	scratch_expect(JOURNAL, strange_journals[_i]);
 	scratch_expect("root/etc/services", "x");
 }
@@ -202,7 +202,7 @@ START_TEST(damaged_journal)
 	scratch_put("root/etc/cmonha-ui/watch.conf", "new", 0644);
 	put_journal("had 644 0 0 /etc/services\nwhat?\nnew /etc/cmonha-ui/watch.conf\n"
 		    "had x y z /etc/services\n");
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_FAILED);
+	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_FAILED);
 	scratch_expect("root/etc/services", "new");
 	scratch_expect("root/etc/cmonha-ui/watch.conf", NULL);
 	ck_assert(scratch_has(JOURNAL));
@@ -212,7 +212,7 @@ END_TEST
 START_TEST(nothing_to_undo)
 {
 	scratch_put(OLD, "of a run that was killed before its journal", 0600);
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_NONE);
+	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_NONE);
 	scratch_expect(OLD, NULL);
 	ck_assert(!recovery_is_interrupted(&rooted_machine));
 }
@@ -277,7 +277,7 @@ START_TEST(first_apply_killed)
 	kill_after_swap("server = systemd\n");
 	stand_in_set_active(SOCKET);
 	stand_in_set_active(CHECK);
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_DONE);
+	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_DONE);
 	stand_in_expect_calls(
 	    "daemon-reload\nstop " KEEPALIVED "\nreset-failed " KEEPALIVED
 	    "\ndisable " KEEPALIVED "\nstop " WATCH "\nreset-failed " WATCH
@@ -296,7 +296,7 @@ START_TEST(port_is_free_after_a_first_apply)
 	stand_in_set_active("xinetd.service");
 	scratch_put("systemd/on/reload.xinetd.service", "exit 0\n", 0644);
 	listening_stop();
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_DONE);
+	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_DONE);
 	stand_in_expect_calls(
 	    "stop " KEEPALIVED "\nreset-failed " KEEPALIVED "\ndisable " KEEPALIVED
 	    "\nstop " WATCH "\nreset-failed " WATCH "\ndisable " WATCH "\nstop " HAPROXY
@@ -319,7 +319,7 @@ kill_change(void)
 START_TEST(change_killed)
 {
 	kill_change();
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_DONE);
+	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_DONE);
 	stand_in_expect_calls("reload xinetd.service\nreload " HAPROXY "\nreload " WATCH
 			      "\nreload " KEEPALIVED "\n");
 }
@@ -341,7 +341,8 @@ START_TEST(haproxy_does_not_follow)
 {
 	kill_change();
 	scratch_put("systemd/on/reload." HAPROXY, "", 0644);
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_INCOMPLETE);
+	ck_assert_int_eq(
+	    recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_INCOMPLETE);
 }
 END_TEST
 
@@ -350,7 +351,8 @@ START_TEST(check_does_not_follow)
 {
 	kill_change();
 	ck_assert_int_eq(rename(scratch_path("moved check"), scratch_path("check")), 0);
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_INCOMPLETE);
+	ck_assert_int_eq(
+	    recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_INCOMPLETE);
 }
 END_TEST
 
@@ -358,7 +360,8 @@ START_TEST(service_does_not_follow)
 {
 	kill_change();
 	stand_in_fail("reload", HAPROXY);
-	ck_assert_int_eq(recovery_run(&rooted_machine), RECOVERY_INCOMPLETE);
+	ck_assert_int_eq(
+	    recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_INCOMPLETE);
 	/* The files are restored, so nothing is left to undo. */
 	ck_assert(!recovery_is_due(&rooted_machine));
 }

@@ -10,16 +10,6 @@
 #define HAPROXY "cmonha-ui-haproxy.service"
 #define XINETD  "xinetd.service"
 
-START_TEST(units)
-{
-	ck_assert_str_eq(service_unit(SERVICE_XINETD), XINETD);
-	ck_assert_str_eq(service_unit(SERVICE_CHECK_SOCKET), SOCKET);
-	ck_assert_str_eq(service_unit(SERVICE_HAPROXY), HAPROXY);
-	ck_assert_str_eq(
-	    service_unit(SERVICE_KEEPALIVED), "cmonha-ui-keepalived.service");
-}
-END_TEST
-
 START_TEST(starts)
 {
 	ck_assert(!service_is_active(SERVICE_HAPROXY));
@@ -52,16 +42,16 @@ START_TEST(reloads)
 {
 	stand_in_set_active(HAPROXY);
 	stand_in_set_active(SOCKET);
-	ck_assert_int_eq(service_reload(SERVICE_HAPROXY), 0);
+	ck_assert_int_eq(service_reload(SERVICE_HAPROXY, true), 0);
 	stand_in_expect_calls("reload " HAPROXY "\n");
 	/* A socket cannot be reloaded. */
-	ck_assert_int_eq(service_reload(SERVICE_CHECK_SOCKET), 0);
+	ck_assert_int_eq(service_reload(SERVICE_CHECK_SOCKET, true), 0);
 	stand_in_expect_calls("restart " SOCKET "\n");
 	/* One that does not run is started instead. */
-	ck_assert_int_eq(service_reload(SERVICE_XINETD), 0);
+	ck_assert_int_eq(service_reload(SERVICE_XINETD, true), 0);
 	stand_in_expect_calls("reset-failed " XINETD "\nstart " XINETD "\n");
 	stand_in_fail("reload", HAPROXY);
-	ck_assert_int_eq(service_reload(SERVICE_HAPROXY), -1);
+	ck_assert_int_eq(service_reload(SERVICE_HAPROXY, true), -1);
 }
 END_TEST
 
@@ -87,7 +77,7 @@ START_TEST(socket_of_an_active_service)
 	stand_in_set_active(CHECK);
 	refuse_while_active("restart");
 	refuse_while_active("start");
-	ck_assert_int_eq(service_reload(SERVICE_CHECK_SOCKET), 0);
+	ck_assert_int_eq(service_reload(SERVICE_CHECK_SOCKET, true), 0);
 	ck_assert(stand_in_is_active(SOCKET));
 	ck_assert(!stand_in_is_active(CHECK));
 	stand_in_expect_calls("restart " SOCKET "\nstop " SOCKET "\nstop " CHECK
@@ -95,7 +85,7 @@ START_TEST(socket_of_an_active_service)
 	/* The service cannot be stopped: the socket cannot be started. */
 	stand_in_set_active(CHECK);
 	stand_in_fail("stop", CHECK);
-	ck_assert_int_eq(service_reload(SERVICE_CHECK_SOCKET), -1);
+	ck_assert_int_eq(service_reload(SERVICE_CHECK_SOCKET, true), -1);
 }
 END_TEST
 
@@ -115,15 +105,15 @@ START_TEST(replaces)
 {
 	stand_in_set_active(SOCKET);
 	stand_in_set_active(CHECK);
-	ck_assert_int_eq(service_replace(SERVICE_CHECK_SOCKET), 0);
+	ck_assert_int_eq(service_replace(SERVICE_CHECK_SOCKET, true), 0);
 	stand_in_expect_calls("stop " CHECK "\n");
 	ck_assert(stand_in_is_active(SOCKET));
 	stand_in_fail("stop", CHECK);
-	ck_assert_int_eq(service_replace(SERVICE_CHECK_SOCKET), -1);
+	ck_assert_int_eq(service_replace(SERVICE_CHECK_SOCKET, true), -1);
 	unlink(scratch_path("systemd/active/" SOCKET));
 	unlink(scratch_path("systemd/log"));
 	unlink(scratch_path("systemd/fail/stop." CHECK));
-	ck_assert_int_eq(service_replace(SERVICE_CHECK_SOCKET), 0);
+	ck_assert_int_eq(service_replace(SERVICE_CHECK_SOCKET, true), 0);
 	ck_assert(stand_in_is_active(SOCKET));
 }
 END_TEST
@@ -133,9 +123,9 @@ START_TEST(waits_for_nothing)
 {
 	stand_in_program("systemctl", "echo \"$*\" >>\"$0.calls\"\n");
 	service_set_jobs(JOBS_QUEUED);
-	ck_assert_int_eq(service_reload(SERVICE_KEEPALIVED), 0);
+	ck_assert_int_eq(service_reload(SERVICE_KEEPALIVED, true), 0);
 	service_set_jobs(JOBS_AWAITED);
-	ck_assert_int_eq(service_reload(SERVICE_KEEPALIVED), 0);
+	ck_assert_int_eq(service_reload(SERVICE_KEEPALIVED, true), 0);
 	scratch_expect("bin/systemctl.calls",
 	    "is-active --no-pager cmonha-ui-keepalived.service\n"
 	    "reload --no-block cmonha-ui-keepalived.service\n"
@@ -211,7 +201,7 @@ START_TEST(nobody_knows_what_runs)
 	stand_in_fail("is-active", XINETD);
 	ck_assert(!service_is_active(SERVICE_HAPROXY));
 	ck_assert(!service_is_inactive(SERVICE_HAPROXY));
-	ck_assert_int_eq(service_reload(SERVICE_HAPROXY), 0);
+	ck_assert_int_eq(service_reload(SERVICE_HAPROXY, true), 0);
 	stand_in_expect_calls("reload " HAPROXY "\n");
 	ck_assert_int_eq(service_stop_or_reload(SERVICE_XINETD), 0);
 	stand_in_expect_calls("reload " XINETD "\n");
@@ -256,7 +246,6 @@ unit_suite(void)
 	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
 	tcase_add_checked_fixture(cases, stand_in_begin, NULL);
-	tcase_add_test(cases, units);
 	tcase_add_test(cases, starts);
 	tcase_add_test(cases, start_fails);
 	tcase_add_test(cases, reloads);

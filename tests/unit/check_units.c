@@ -251,16 +251,16 @@ START_TEST(library_replaced)
 	ck_assert(
 	    has_problem(HAPROXY " runs an older /usr/lib/libssl.so.3 than is "
 				"installed; run when it suits: systemctl reload "));
-	sentence = unit_describe_outdated(scratch, HAPROXY);
+	sentence = unit_describe_outdated(scratch, SERVICE_HAPROXY, 0);
 	ck_assert_ptr_nonnull(sentence);
 	free(sentence);
-	ck_assert_ptr_null(unit_describe_outdated(scratch, KEEPALIVED));
-	ck_assert_ptr_null(unit_describe_outdated(scratch, "xinetd.service"));
+	ck_assert_ptr_null(unit_describe_outdated(scratch, SERVICE_KEEPALIVED, 0));
+	ck_assert_ptr_null(unit_describe_outdated(scratch, SERVICE_XINETD, 0));
 	free(path);
 }
 END_TEST
 
-/* Of these no PID is known: the port of the one, and of what serves the check. */
+/* No PID is known of what serves the check, nor of a leader port from before 0.6.0. */
 START_TEST(by_their_ports)
 {
 	struct address loopback;
@@ -276,18 +276,25 @@ START_TEST(by_their_ports)
 	scratch_put(WANTS LEADER, "", 0644);
 	find();
 	ck_assert_uint_eq(json_object_size(units), 1);
-	expect(LEADER, "running", "true");
+	/* Another user's listener is not this service. */
+	expect(LEADER, "running", geteuid() == 0 ? "true" : "false");
 	expect(LEADER, "enabled", "true");
+	put_pid("run/cmonha-ui/leader.pid", getpid());
+	put_comm(getpid(), "haproxy\n");
+	find();
+	expect(LEADER, "running", "true");
 	json_decref(units);
 	units = units_find(scratch, cluster, node, "xinetd.service", report, problems);
 	expect("xinetd.service", "running", "true");
 	ck_assert_uint_eq(json_array_size(problems), 0);
-	close(fds[0]);
+	/* The leader's HAProxy has exited, and somebody else has taken its port. */
+	put_comm(getpid(), "squatter\n");
 	close(fds[1]);
 	json_decref(units);
 	units = units_find(scratch, cluster, node, "xinetd.service", report, problems);
 	expect(LEADER, "running", "false");
 	ck_assert(has_problem("xinetd.service, " LEADER " are not running"));
+	close(fds[0]);
 }
 END_TEST
 

@@ -58,22 +58,52 @@ expect(const char *lines)
 	text_free(&found);
 }
 
+static const struct {
+	const char *semodule, *finding;
+} modules[] = {
+    {"echo '200 cmonha_ui         cil'", ""},
+    {"echo '100 haproxy           pp'",
+	"SELinux is enforcing, and the policy module cmonha_ui is not loaded\n"},
+    {"echo '200 cmonha_ui         cil disabled'",
+	"SELinux is enforcing, and the policy module cmonha_ui is disabled\n"},
+    {"echo '400 cmonha_ui         pp'; echo '200 cmonha_ui         cil'",
+	"the SELinux module cmonha_ui of an earlier version hides the packaged one\n"},
+    {"exit 1", "SELinux is enforcing, and its modules cannot be listed\n"},
+};
+
+/* The default ports need no semanage, which not every host has. */
+START_TEST(selinux_module)
+{
+	stand_in_program("semodule", modules[_i].semodule);
+	stand_in_program("semanage", "exit 127");
+	scratch_put("sys/fs/selinux/enforce", "1", 0644);
+	verify_host_security(&verification, scratch);
+	expect(modules[_i].finding);
+}
+END_TEST
+
 START_TEST(selinux)
 {
+	struct cluster *changed = (struct cluster *)verification.cluster;
+
+	changed->stats = 9601;
+	changed->check_port = 9202;
+	changed->forwards.at[0].listen = 8080;
+	stand_in_program("semodule", modules[0].semodule);
 	stand_in_program("semanage",
 	    "echo 'http_cache_port_t    tcp  8080, 10001-10010'\n"
-	    "echo 'http_cache_port_t    udp  9600'\n"
+	    "echo 'http_cache_port_t    udp  9601'\n"
 	    "echo 'http_port_t          tcp  80, 81, 443'\n"
-	    "echo 'pegasus_http_port_t  tcp  9201'");
+	    "echo 'pegasus_http_port_t  tcp  9202'");
 	scratch_put("sys/fs/selinux/enforce", "0", 0644);
 	verify_host_security(&verification, scratch);
 	expect("");
 	scratch_put("sys/fs/selinux/enforce", "1", 0644);
 	verify_host_security(&verification, scratch);
-	expect("SELinux keeps HAProxy from the ports 9600 9201\n");
+	expect("SELinux keeps HAProxy from the ports 9601 9202\n");
 	stand_in_program("semanage", "exit 1");
 	verify_host_security(&verification, scratch);
-	expect("SELinux enforces, and the types of ports cannot be read\n");
+	expect("SELinux is enforcing, and the types of ports cannot be read\n");
 	scratch_put("sys/fs/selinux/booleans/haproxy_connect_any", "1 1", 0644);
 	verify_host_security(&verification, scratch);
 	expect("");
@@ -145,6 +175,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, scratch_empty, NULL);
 	tcase_add_checked_fixture(cases, reported_begin, reported_end);
 	tcase_add_checked_fixture(cases, begin, end);
+	tcase_add_loop_test(cases, selinux_module, 0, COUNT_OF(modules));
 	tcase_add_test(cases, selinux);
 	tcase_add_test(cases, firewalld);
 	tcase_add_test(cases, clocks);

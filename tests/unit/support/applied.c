@@ -38,7 +38,7 @@ void
 applied_apply(const char *content, const char *node)
 {
 	applied_plan(content, node);
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 }
 
 void

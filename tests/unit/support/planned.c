@@ -25,9 +25,9 @@ planned_site(const char *content, const char *node, bool make_passwords)
 	text_clear(&made->problems.lines);
 	self = cluster_node(&made->cluster, node);
 	ck_assert_ptr_nonnull(self);
-	ck_assert_msg(
-	    facts_gather(&rooted_machine, &made->cluster, self, &made->addresses,
-		make_passwords, &made->site, &made->problems) == 0,
+	ck_assert_msg(facts_gather(&rooted_machine, &made->cluster, self,
+			  &made->addresses, make_passwords ? FOR_APPLY : FOR_PREVIEW,
+			  &made->site, &made->problems) == 0,
 	    "%s", text_string(&made->problems.lines));
 	free(made->site.templates_packaged);
 	made->site.templates_packaged = copy_string("conf/templates");

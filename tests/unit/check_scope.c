@@ -1,6 +1,7 @@
-#include "apply/upgrade.h"
+#include "apply/scope.h"
 
 #include "apply/transaction.h"
+#include "compat/defaults.h"
 #include "plan/applied.h"
 #include "serving.h"
 #include "skip.h"
@@ -10,9 +11,12 @@
 #define KEEPALIVED "cmonha-ui-keepalived.service"
 #define SOCKET     "cmonha-ui-check.socket"
 
+static struct scope scope;
+
 static void
 begin(void)
 {
+	scope = (struct scope){.kind = SCOPE_RUNNING};
 	serving_begin();
 	rooted_put_xinetd();
 }
@@ -24,8 +28,7 @@ put_applied(const char *check_keys)
 	serving_plan(check_keys, "");
 	serving_answers_plan();
 	rooted_machine.services = false;
-	rooted_machine.keep_enabled = true;
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, &scope, &planned->plan), 0);
 	rooted_machine.services = true;
 }
 
@@ -39,9 +42,9 @@ upgrade(const char *check_keys)
 	for (size_t i = 0; i < planned->plan.file_count; i++)
 		if (planned->plan.files[i].wanted)
 			text_addf(&planned->plan.files[i].content, "# new\n");
-	rooted_machine.left_alone = upgrade_inactive(&rooted_machine);
-	upgrade_limit(&rooted_machine, &planned->plan);
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	scope_note_stopped(&scope);
+	scope_limit(&scope, &rooted_machine, &planned->plan);
+	ck_assert_int_eq(apply_plan(&rooted_machine, &scope, &planned->plan), 0);
 	for (size_t i = 0; i < planned->plan.file_count; i++) {
 		const struct plan_file *file = &planned->plan.files[i];
 		char *path = format_string("root%s", file->target);
@@ -96,9 +99,10 @@ START_TEST(rolls_back)
 	unlink(scratch_path("systemd/log"));
 	serving_plan("", "priority = 77\n");
 	stand_in_fail_once("reload", KEEPALIVED);
-	rooted_machine.left_alone = upgrade_inactive(&rooted_machine);
-	upgrade_limit(&rooted_machine, &planned->plan);
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), APPLY_FAILED);
+	scope_note_stopped(&scope);
+	scope_limit(&scope, &rooted_machine, &planned->plan);
+	ck_assert_int_eq(
+	    apply_plan(&rooted_machine, &scope, &planned->plan), APPLY_FAILED);
 	stand_in_expect_calls("reload " KEEPALIVED "\nreload " KEEPALIVED "\n");
 	ck_assert(!stand_in_is_active(HAPROXY));
 }
@@ -115,9 +119,10 @@ START_TEST(starts_again_by_itself)
 	put_applied("");
 	scratch_put("systemd/before/is-active." KEEPALIVED, before, 0644);
 	free(before);
+	scratch_put(
+	    "systemd/on/try-restart." KEEPALIVED, ": >active/" KEEPALIVED "\n", 0644);
 	upgrade("");
-	stand_in_expect_calls("reset-failed " KEEPALIVED "\nenable " KEEPALIVED
-			      "\nstart " KEEPALIVED "\n");
+	stand_in_expect_calls("try-restart " KEEPALIVED "\n");
 	ck_assert(stand_in_is_active(KEEPALIVED));
 	ck_assert(!stand_in_is_active(HAPROXY));
 }
@@ -137,6 +142,30 @@ START_TEST(waits_for_stop)
 	upgrade("");
 	stand_in_expect_calls("reload xinetd.service\nreload " KEEPALIVED "\n");
 	ck_assert(!stand_in_is_active(HAPROXY));
+}
+END_TEST
+
+/* When the administrator's stop comes: each is a moment that the run cannot foresee. */
+static const struct {
+	const char *script, *content, *calls;
+} stops[] = {
+    {"on/reload.xinetd.service", "rm active/" HAPROXY "\n", ""},
+    {"on/list-jobs." HAPROXY, "echo '7 " HAPROXY " stop waiting'\n", ""},
+    {"before/reload." HAPROXY, "rm active/" HAPROXY "\n", "reload " HAPROXY "\n"},
+};
+
+START_TEST(stopped_meanwhile)
+{
+	AUTO_FREE char *calls = format_string(
+	    "reload xinetd.service\n%sreload " KEEPALIVED "\n", stops[_i].calls);
+
+	put_applied("");
+	stand_in_set_active("xinetd.service");
+	stand_in_set_active(HAPROXY);
+	stand_in_set_active(KEEPALIVED);
+	scratch_put(PATH("systemd/%s", stops[_i].script), stops[_i].content, 0644);
+	upgrade("");
+	stand_in_expect_calls(calls);
 }
 END_TEST
 
@@ -209,8 +238,7 @@ START_TEST(keeps_enabled)
 	scratch_put("root/usr/lib/systemd/system/" HAPROXY, "", 0644);
 	serving_plan("", "");
 	rooted_machine.services = false;
-	rooted_machine.keep_enabled = true;
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, &scope, &planned->plan), 0);
 	stand_in_expect_calls("");
 }
 END_TEST
@@ -222,21 +250,20 @@ END_TEST
 START_TEST(check_moves_in_an_image)
 {
 	rooted_machine.services = false;
-	rooted_machine.keep_enabled = true;
 	serving_plan("server = xinetd\n", "");
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, &scope, &planned->plan), 0);
 	stand_in_expect_calls("");
 	serving_plan("server = systemd\n", "");
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, &scope, &planned->plan), 0);
 	ck_assert(stand_in_is_enabled(SOCKET));
 	/* An administrator has disabled it. */
 	ck_assert_int_eq(unlink(scratch_path("systemd/enabled/" SOCKET)), 0);
 	serving_plan("server = systemd\n", "priority = 77\n");
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, &scope, &planned->plan), 0);
 	ck_assert(!stand_in_is_enabled(SOCKET));
 	scratch_put("systemd/enabled/" SOCKET, "", 0644);
 	serving_plan("server = xinetd\n", "");
-	ck_assert_int_eq(apply_plan(&rooted_machine, &planned->plan), 0);
+	ck_assert_int_eq(apply_plan(&rooted_machine, &scope, &planned->plan), 0);
 	ck_assert(!stand_in_is_enabled(SOCKET));
 }
 END_TEST
@@ -246,7 +273,7 @@ expect_defaults(const char *expected)
 {
 	struct text defaults = {0};
 
-	upgrade_find_defaults(&rooted_machine, &defaults);
+	defaults_find(&rooted_machine, &defaults);
 	ck_assert_str_eq(text_string(&defaults), expected);
 	text_free(&defaults);
 }
@@ -335,7 +362,7 @@ END_TEST
 Suite *
 unit_suite(void)
 {
-	Suite *suite = suite_create("upgrade");
+	Suite *suite = suite_create("scope");
 	TCase *cases = tcase_create("running");
 
 	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
@@ -346,6 +373,7 @@ unit_suite(void)
 	tcase_add_test(cases, rolls_back);
 	tcase_add_loop_test(cases, starts_again_by_itself, 0, 2);
 	tcase_add_test(cases, waits_for_stop);
+	tcase_add_loop_test(cases, stopped_meanwhile, 0, COUNT_OF(stops));
 	tcase_add_test(cases, xinetd_is_removed);
 	tcase_add_test(cases, check_moves);
 	tcase_add_test(cases, check_moves_back);

@@ -1,52 +1,12 @@
-#include "apply/upgrade.h"
+#include "apply/scope.h"
 
 #include <poll.h>
 
-#include "base/file.h"
-#include "base/network.h"
-#include "cluster/cluster.h"
-#include "host/ports.h"
-#include "plan/applied.h"
 #include "programs/xinetd.h"
 #include "system/service.h"
 
 #define JOBS_MS      30000 /* longer than both services take to stop */
 #define POLL_JOBS_MS 50
-
-/*
- * Version 0.1.0 believed every listener. On a controller those of now are its own and
- * that of the UI, whose users are noted.
- */
-static void
-add_listener_users(const struct machine *machine, struct text *defaults)
-{
-	AUTO_FREE struct applied *applied = applied_read(machine->root);
-	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
-	const struct node *self = applied->self;
-	AUTO(text) users = {0};
-	const char *reason;
-
-	if (!self && network_local_addresses(addresses) == 0)
-		self = cluster_find_self(&applied->cluster, NULL, addresses, &reason);
-	/* An image does not have the listeners of this host. */
-	if (self && (machine->services || !*machine->root))
-		ports_add_foreign_users(&applied->cluster, self, &users);
-	if (users.length)
-		text_addf(defaults, "\n[check]\nlistener_users = %s%s\n",
-		    applied->cluster.listener_users, users.data);
-}
-
-void
-upgrade_find_defaults(const struct machine *machine, struct text *defaults)
-{
-	if (file_read_below(machine->root, CLUSTER_DEFAULTS, defaults) < 0 &&
-	    !machine_has(machine, NODE_FILE)) {
-		text_addf(defaults,
-		    "# Made by the upgrade from version 0.1.0, for keys that the "
-		    "cluster file lacks.\n\n[ui]\nclient_connections = off\n");
-		add_listener_users(machine, defaults);
-	}
-}
 
 /*
  * `systemctl stop cmonha-ui.target` returns before the services have stopped, and a
@@ -110,32 +70,34 @@ replaces_running(
 		   (other == SERVICE_XINETD && xinetd_is_installed(machine) == 0));
 }
 
-unsigned
-upgrade_inactive(const struct machine *machine)
+void
+scope_note_stopped(struct scope *scope)
 {
-	unsigned inactive = 0;
+	bool xinetd_waits = scope->kind == SCOPE_XINETD_STOPS;
 
+	if (scope->kind == SCOPE_ALL)
+		return;
 	/* Those would wait for xinetd's, which waits for this. */
-	if (!machine->xinetd_stops)
+	if (!xinetd_waits)
 		wait_for_jobs();
-	for (enum service service = 0; service < SERVICES; service++)
-		if (service_is_stopped(service) ||
-		    (machine->xinetd_stops && service_has_job(service_unit(service))))
-			inactive |= 1u << service;
-	return inactive;
+	FOR_EACH_SERVICE (service)
+		scope->stopped[service] =
+		    service_is_stopped(service) ||
+		    (xinetd_waits && service_has_job(service_unit(service)));
 }
 
 void
-upgrade_limit(struct machine *machine, struct plan *plan)
+scope_limit(struct scope *scope, const struct machine *machine, struct plan *plan)
 {
 	AUTO(text) names = {0};
 
-	for (enum service service = 0; service < SERVICES; service++) {
-		if (!plan->services[service] || !(machine->left_alone & 1u << service))
+	FOR_EACH_SERVICE (service) {
+		if (!plan->services[service] || !scope->stopped[service])
 			continue;
 		if (is_new(machine, plan, service) ||
 		    replaces_running(machine, plan, service)) {
-			machine->left_alone &= ~(1u << service);
+			scope->stopped[service] = false;
+			scope->startable[service] = true;
 			continue;
 		}
 		text_add_item(&names, service_unit(service));
@@ -146,4 +108,17 @@ upgrade_limit(struct machine *machine, struct plan *plan)
 	}
 	if (names.length)
 		log_info("not running, and not started: %s", text_string(&names));
+}
+
+bool
+scope_may_start(const struct scope *scope, enum service service)
+{
+	return scope->kind == SCOPE_ALL || scope->startable[service];
+}
+
+bool
+scope_excludes(const struct scope *scope, enum service service)
+{
+	return !scope_may_start(scope, service) &&
+	       (scope->stopped[service] || service_is_withdrawn(service));
 }

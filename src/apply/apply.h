@@ -1,0 +1,39 @@
+/*
+ * The one way into an apply. Commands, package scripts and units describe what they
+ * want in a request, and apply_run() locks, recovers, plans, switches and verifies.
+ */
+#ifndef CMONHA_APPLY_APPLY_H
+#define CMONHA_APPLY_APPLY_H
+
+#include "apply/context.h"
+#include "apply/scope.h"
+
+/* Which cluster file is applied. */
+enum apply_source {
+	APPLY_EDITED, /* the administrator's, with today's templates and passwords */
+	APPLY_GENERATION, /* that of an earlier generation, with the same */
+	APPLY_APPLIED, /* the applied one, with the templates and passwords of then */
+};
+
+/* What happens if this host does not have the address of a node. */
+enum apply_address {
+	ADDRESS_REQUIRED,
+	ADDRESS_AWAITED,
+	ADDRESS_DEFERRED, /* the wait is left to UNIT_SETUP */
+};
+
+/* A zeroed request is a plain "cmonha-ui apply". */
+struct apply_request {
+	struct inputs inputs;
+	enum apply_source source;
+	int generation; /* of APPLY_GENERATION, as for history_choose() */
+	enum scope_kind scope;
+	enum apply_address address;
+	bool files_only;      /* nothing is started or reloaded */
+	bool skips_preflight; /* APPLY_APPLIED always does */
+};
+
+/* Returns an exit status; unless that is 0, after a message. */
+int apply_run(const struct apply_request *request);
+
+#endif

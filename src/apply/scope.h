@@ -1,0 +1,43 @@
+/*
+ * Which services a run may start. An administrator's apply starts all that the plan
+ * wants. An automatic one finds a node that may be in maintenance: it writes all files,
+ * but what is stopped, before it or meanwhile, stays stopped.
+ */
+#ifndef CMONHA_APPLY_SCOPE_H
+#define CMONHA_APPLY_SCOPE_H
+
+#include "plan/plan.h"
+#include "system/machine.h"
+
+enum scope_kind {
+	SCOPE_ALL,
+	SCOPE_RUNNING,
+	/* The same, while systemd waits for this run before it stops xinetd. */
+	SCOPE_XINETD_STOPS,
+};
+
+struct scope {
+	enum scope_kind kind;
+	bool stopped[SERVICES];   /* when the run began */
+	bool startable[SERVICES]; /* it is new, replaces another, or the run stopped it
+				   */
+};
+
+#define WHOLE_SCOPE (&(struct scope){.kind = SCOPE_ALL})
+
+/* Notes what is not active, after the jobs that systemd has begun for it. */
+void scope_note_stopped(struct scope *scope);
+
+/*
+ * Changes the plan so that apply_plan() neither starts, enables, reloads nor verifies a
+ * stopped service; its files are still written. The check is an exception when it moves
+ * between xinetd and systemd: the one follows the other.
+ */
+void scope_limit(struct scope *scope, const struct machine *machine, struct plan *plan);
+
+bool scope_may_start(const struct scope *scope, enum service service);
+
+/* Whether the service must be left alone at this moment. */
+bool scope_excludes(const struct scope *scope, enum service service);
+
+#endif

@@ -1,0 +1,124 @@
+#include "apply/trigger.h"
+
+#include <sysexits.h>
+
+#include "apply/apply.h"
+#include "apply/peers.h"
+#include "plan/applied.h"
+#include "programs/xinetd.h"
+#include "system/service.h"
+
+static bool
+is_first_installation(const struct machine *machine)
+{
+	return machine_has(machine, CLUSTER_FILE) &&
+	       machine_has(machine, SETUP_PENDING_FILE);
+}
+
+static bool
+is_configured(const struct machine *machine)
+{
+	return machine_has(machine, CLUSTER_FILE) ||
+	       machine_has(machine, CLUSTER_FILE_APPLIED);
+}
+
+/* Whoever removes xinetd (autoremove, a hardening role) does not think of the check. */
+static bool
+has_lost_xinetd(const struct machine *machine)
+{
+	return machine_has(machine, XINETD_FILE) && xinetd_is_installed(machine) == 0;
+}
+
+static bool
+has_files_of_other_node(const struct machine *machine)
+{
+	AUTO_FREE char *other = applied_find_other_node(machine->root);
+
+	return other != NULL;
+}
+
+/* The guard is also stopped with UNIT_TARGET, and when the host shuts down. */
+static bool
+is_losing_xinetd(const struct machine *machine)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+
+	return applied->cluster.node_count && applied->cluster.server == SERVER_AUTO &&
+	       machine_has(machine, XINETD_FILE) &&
+	       service_has_job(service_unit(SERVICE_XINETD)) &&
+	       !service_has_job("shutdown.target") && !machine_is_locked(machine);
+}
+
+/* What was stopped, disabled or edited since the last apply stays so. */
+#define AGAIN .source = APPLY_APPLIED, .scope = SCOPE_RUNNING
+
+static const struct trigger {
+	enum event event;
+	bool (*holds)(const struct machine *machine); /* NULL: always */
+	const char *reason;
+	const char *policy; /* the action that policy-rc.d may forbid */
+	struct apply_request request;
+} triggers[] = {
+    {EVENT_INSTALLED, is_first_installation, "the package was installed", "start",
+	{.address = ADDRESS_DEFERRED}},
+    {EVENT_INSTALLED, is_configured, "the package was upgraded", "restart", {AGAIN}},
+    {EVENT_RECONFIGURED, NULL, "the package was reconfigured", NULL,
+	{.source = APPLY_EDITED}},
+    {EVENT_SETUP, NULL, "the first apply was deferred", NULL,
+	{.address = ADDRESS_AWAITED}},
+    {EVENT_PROGRAMS_CHANGED, has_lost_xinetd, "xinetd was removed", "restart", {AGAIN}},
+    {EVENT_PROGRAMS_CHANGED, facts_keepalived_differs,
+	"the installed keepalived needs other settings", "restart", {AGAIN}},
+    {EVENT_REFRESH, has_files_of_other_node, "the files were made for another node",
+	NULL, {AGAIN}},
+    {EVENT_REFRESH, peers_have_caught_up,
+	"the other nodes no longer need all that was kept for them", NULL, {AGAIN}},
+    {EVENT_REFRESH, NULL, "this node's interface or network may have changed", NULL,
+	{AGAIN}},
+    {EVENT_XINETD_STOPPING, is_losing_xinetd,
+	"xinetd stops: systemd's socket serves the check from now on", NULL,
+	{.source = APPLY_APPLIED, .scope = SCOPE_XINETD_STOPS}},
+};
+
+/* The cluster file is blamed only for its own errors. */
+static void
+report_failure(const struct apply_request *request, int status)
+{
+	if (request->source == APPLY_APPLIED)
+		log_warnx(
+		    "not upgraded, the applied files stay in use; see the message "
+		    "above, then run: cmonha-ui apply");
+	else if (status == EX_CONFIG)
+		log_warnx("not applied; fix " CLUSTER_FILE " and run: cmonha-ui apply");
+	else
+		log_warnx(
+		    "not applied; see the message above, then run: cmonha-ui apply");
+}
+
+static int
+run(const struct machine *machine, const struct trigger *trigger)
+{
+	struct apply_request request = trigger->request;
+	int status;
+
+	log_info("%s, because %s",
+	    request.source == APPLY_APPLIED ? "generating the files again"
+					    : "applying " CLUSTER_FILE,
+	    trigger->reason);
+	request.inputs.root = machine->root;
+	request.files_only = trigger->policy && machine_policy_forbids(trigger->policy);
+	status = apply_run(&request);
+	if (status)
+		report_failure(&request, status);
+	return status;
+}
+
+int
+trigger_fire(const struct machine *machine, enum event event)
+{
+	FOR_EACH_OF (trigger, triggers)
+		if (trigger->event == event &&
+		    (!trigger->holds || trigger->holds(machine)))
+			return run(machine, trigger);
+	return 0;
+}

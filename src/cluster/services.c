@@ -1,0 +1,75 @@
+#include "cluster/services.h"
+
+#include "base/paths.h"
+
+static const struct service_row rows[SERVICES] = {
+    [SERVICE_OLD_PORT_SOCKET] = {.unit = "cmonha-ui-check-former.socket",
+	.activates = "cmonha-ui-check-former.service",
+	.needs = NODE_KEEPS_OLD_PORT},
+    [SERVICE_XINETD] = {.unit = "xinetd.service",
+	.shared = true,
+	.needs = NODE_USES_XINETD,
+	.ports = PORT_CHECK},
+    [SERVICE_CHECK_SOCKET] = {.unit = "cmonha-ui-check.socket",
+	.activates = "cmonha-ui-check.service",
+	.needs = NODE_USES_SOCKET,
+	.ports = PORT_CHECK},
+    [SERVICE_LEADER] = {.unit = "cmonha-ui-leader.service",
+	.needs = NODE_CONTROLLER | NODE_FOLLOWS,
+	.ports = PORT_LEADER,
+	.on_loopback = true,
+	.program = "haproxy",
+	.pid_file = RUNTIME_DIRECTORY "/leader.pid",
+	.replacement = REPLACED_BY_RELOAD},
+    [SERVICE_HAPROXY] = {.unit = "cmonha-ui-haproxy.service",
+	.needs = NODE_PROXY,
+	.ports = PORT_LISTEN | PORT_STATS,
+	.program = "haproxy",
+	.pid_file = RUNTIME_DIRECTORY "/haproxy.pid",
+	.replacement = REPLACED_BY_RELOAD},
+    [SERVICE_WATCH] = {.unit = "cmonha-ui-watch.service",
+	.program = "cmonha-ui-watch",
+	.replacement = REPLACED_BY_RESTART},
+    [SERVICE_KEEPALIVED] = {.unit = "cmonha-ui-keepalived.service",
+	.needs = NODE_PROXY,
+	.program = "keepalived",
+	.pid_file = VRRP_DIRECTORY "/keepalived.pid",
+	.old_pid_file = RUNTIME_DIRECTORY "/keepalived.pid",
+	.replacement = REPLACED_BY_RESTART},
+};
+
+const struct service_row *
+service_row(enum service service)
+{
+	return &rows[service];
+}
+
+const char *
+service_unit(enum service service)
+{
+	return rows[service].unit;
+}
+
+unsigned
+service_traits(const struct cluster *cluster, const struct node *node)
+{
+	return node->roles | (cluster_follows(cluster) ? NODE_FOLLOWS : 0);
+}
+
+bool
+service_is_wanted(enum service service, unsigned traits)
+{
+	return !(rows[service].needs & ~traits);
+}
+
+const struct address *
+service_address(enum service service)
+{
+	return rows[service].on_loopback ? &address_loopback : &address_any;
+}
+
+struct ports
+service_ports(enum service service, const struct cluster *cluster)
+{
+	return cluster_ports(cluster, rows[service].ports);
+}

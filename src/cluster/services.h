@@ -1,0 +1,76 @@
+/*
+ * The services of a node, one row each. The plan, status, preflight, the listener
+ * checks, upgrades and removal all read this table, so that none of them can forget a
+ * service.
+ */
+#ifndef CMONHA_CLUSTER_SERVICES_H
+#define CMONHA_CLUSTER_SERVICES_H
+
+#include "cluster/cluster.h"
+
+/* In the order in which they are started. */
+enum service {
+	SERVICE_OLD_PORT_SOCKET, /* the check's previous port: cluster/rollout.h */
+	SERVICE_XINETD,
+	SERVICE_CHECK_SOCKET,
+	SERVICE_LEADER,
+	SERVICE_HAPROXY,
+	SERVICE_WATCH,
+	SERVICE_KEEPALIVED,
+	SERVICES,
+};
+
+#define FOR_EACH_SERVICE(name) for (enum service name = 0; (name) < SERVICES; (name)++)
+
+/* What can be true of a node, as further bits beside those of enum node_role. */
+enum node_trait {
+	NODE_USES_XINETD = 4,
+	NODE_USES_SOCKET = 8,
+	NODE_FOLLOWS = 16,
+	NODE_KEEPS_OLD_PORT = 32,
+};
+
+/* How a running service comes to use a newer program or library. */
+enum replacement {
+	REPLACED_BY_OTHERS, /* it exits by itself, or belongs to another package */
+	REPLACED_BY_RELOAD,
+	REPLACED_BY_RESTART,
+};
+
+struct service_row {
+	const char *unit;
+	/* The service that a socket starts. A socket is restarted, never reloaded. */
+	const char *activates;
+	bool shared;    /* it is the administrator's too, and so is never stopped */
+	unsigned needs; /* a node runs it if it has all these roles and traits */
+	unsigned ports; /* bits of enum port_kind */
+	bool on_loopback;
+	const char *program; /* as in /proc/PID/comm; NULL: only its port is known */
+	/* Written at a start and a reload. NULL: the watcher's report has the PID. */
+	const char *pid_file;
+	const char *old_pid_file; /* of a process that version 0.1.0 started */
+	enum replacement replacement;
+};
+
+const struct service_row *service_row(enum service service);
+const char *service_unit(enum service service);
+
+/* The roles and traits that follow from the cluster file alone. */
+unsigned service_traits(const struct cluster *cluster, const struct node *node);
+bool service_is_wanted(enum service service, unsigned traits);
+
+/* Where it listens. */
+const struct address *service_address(enum service service);
+struct ports service_ports(enum service service, const struct cluster *cluster);
+
+/* The other units, which only these services or an event start. */
+#define UNIT_TARGET        "cmonha-ui.target"
+#define UNIT_ACTIVE_TARGET "cmonha-ui-active.target"
+#define UNIT_LEADER_TARGET "cmonha-ui-leader.target"
+#define UNIT_ADDRESS       "cmonha-ui-address.service"
+#define UNIT_SETUP         "cmonha-ui-setup.service"
+#define UNIT_REFRESH       "cmonha-ui-refresh.service"
+#define UNIT_ROLLOUT       "cmonha-ui-stragglers.service"
+#define UNIT_XINETD_GUARD  "cmonha-ui-xinetd.service"
+
+#endif

@@ -1,0 +1,32 @@
+/*
+ * The secrets that HAProxy reads from /run at each start.
+ *
+ * The hashes of the passwords reach it by a second -f in its unit. That names a copy of
+ * users.cfg, which is empty where there is none, since HAProxy refuses a missing file.
+ *
+ * The leader port needs a key and a certificate, because ccmgr speaks only TLS. It
+ * verifies no certificate, so a new one is made after each boot.
+ */
+#ifndef CMONHA_PROGRAMS_HAPROXY_SECRETS_H
+#define CMONHA_PROGRAMS_HAPROXY_SECRETS_H
+
+#include "system/machine.h"
+
+/*
+ * Whether the users can be kept out of haproxy.cfg. A reload keeps the command line, so
+ * not while a HAProxy of an earlier version runs, nor if a drop-in replaces that line.
+ * With `as_before` they stay where they are.
+ */
+bool users_file_is_read(const struct machine *machine, bool as_before);
+
+/* Hooks: the copy is made, or emptied for a downgrade. They return an exit status. */
+int users_file_publish(const struct machine *machine);
+int users_file_withdraw(const struct machine *machine);
+
+/* As leader.cfg names it. */
+#define LEADER_KEY_FILE RUNTIME_DIRECTORY "/leader.pem"
+
+/* Makes the file if there is none. 0, or -1 after a message. */
+int leader_key_ensure(const struct machine *machine);
+
+#endif
