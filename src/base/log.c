@@ -30,6 +30,7 @@ log_to_syslog(const char *program)
  * Not struct text, which reports a lack of memory by log_fatal(). Without memory the
  * format is the message: that of such a report has no arguments.
  */
+PRINTF_LIKE(3, 0)
 static void
 write_message(int priority, const char *reason, const char *format, va_list arguments)
 {

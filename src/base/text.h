@@ -23,7 +23,8 @@ struct text {
 
 /* All append: formatted as by printf(3), or bytes as they are. */
 void text_addf(struct text *text, const char *format, ...) PRINTF_LIKE(2, 3);
-void text_vaddf(struct text *text, const char *format, va_list arguments);
+void
+text_vaddf(struct text *text, const char *format, va_list arguments) PRINTF_LIKE(2, 0);
 void text_add_bytes(struct text *text, const void *bytes, size_t length);
 void text_add(struct text *text, const struct text *other);
 

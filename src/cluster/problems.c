@@ -5,8 +5,8 @@
 #include "base/member.h"
 #include "cluster/finding.h"
 
-static void
-add(struct problems *problems, struct place place, const char *warning,
+PRINTF_LIKE(4, 0)
+static void add(struct problems *problems, struct place place, const char *warning,
     const char *format, va_list arguments)
 {
 	AUTO(text) line = {0};
