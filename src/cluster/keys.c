@@ -70,7 +70,7 @@ const struct key keys[] = {
 	"controller, so that users stay logged in when the leader changes.\n"
 	"Otherwise, and with an older UI, users are sent to the leader's node. New "
 	"cluster files say yes; upgrades never change it, and \"cmonha-ui remove\" "
-	"undoes it. It has no effect with show = any."},
+	"undoes it. It needs HAProxy 2.4 or later, and has no effect with show = any."},
 {SECTION_UI, "leader_port", key_parse_number, IN_CLUSTER(leader_port), "10001", NULL, 1, 65535,
 	"PORT",
 	"TLS port on 127.0.0.1 that leads to the leader's controller, with follow = "
