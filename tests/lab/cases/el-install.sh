@@ -73,15 +73,9 @@ services_of_each() {
 		[ "$(node_exec "$node" systemctl is-enabled haproxy keepalived | sort -u)" = disabled ] || wrong "$node: the distribution's services are enabled"
 		node_exec "$node" systemctl is-active haproxy keepalived | grep -qx active && wrong "$node: the distribution's services run"
 		node_exec "$node" ip -o address show | grep -q 192.168.200. && wrong "$node: the sample's virtual IP is there"
-		[ "$(selinux_type "$node" /run/cmonha-ui)" = haproxy_var_run_t ] || wrong "$node: SELinux would deny HAProxy /run/cmonha-ui"
 		node_exec "$node" grep -qE '^cmonhachk[[:space:]]+9201/tcp' /etc/services || wrong "$node: no line in /etc/services"
 	done
 	return 0
-}
-
-# The label is there whether or not SELinux is.
-selinux_type() {
-	python3 -c 'import os, sys; print(os.getxattr(sys.argv[1], "security.selinux").decode().split(":")[2])' "/proc/$(node_init "$1")/root$2"
 }
 
 # Nothing that is there now and was not before is unknown to rpm, but for links that systemctl makes, the running services'

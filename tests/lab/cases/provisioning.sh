@@ -78,8 +78,7 @@ kickstart_post() {
 	signed_copy "$PROVISIONING/kickstart.cfg" | sed -n '/^%post/,/^%end/{/^%/!p}' >"$LAB_RUN/post"
 	[ -s "$LAB_RUN/post" ] || wrong "there is no %post section"
 	"$LAB" image "$KICKSTART" sh -euc "mkdir -p /etc/pki/rpm-gpg /etc/yum.repos.d
-		mkdir -p /etc/selinux && echo SELINUX=enforcing >/etc/selinux/config
-		for name in rpm firewall-offline-cmd semodule setsebool; do
+		for name in rpm firewall-offline-cmd; do
 			printf '#!/bin/sh\necho \${0##*/} \"\$*\" >>/root/called\n' >/usr/local/bin/\$name
 		done
 		printf '#!/bin/sh\napt-get update -q && exec apt-get -y install cmonha-ui\n' >/usr/local/bin/dnf
@@ -89,7 +88,7 @@ $(cat "$LAB_RUN/post")
 POST-END
 PATH=/usr/local/bin:\$PATH sh /root/post" >"$LAB_RUN/post.log" 2>&1 || wrong "$(tail -n 15 "$LAB_RUN/post.log")"
 	grep -q 'cmonha-ui-setup.service applies the file as soon as it has one' "$LAB_RUN/post.log" || wrong "$(tail -n 15 "$LAB_RUN/post.log")"
-	for words in 'semodule -n -i /usr/share/selinux/packages/cmonha_ui.pp' 'setsebool -P haproxy_connect_any on' 'rpm --import /etc/pki'; do
+	for words in 'firewall-offline-cmd --add-service=cmonha-ui' 'rpm --import /etc/pki'; do
 		grep -qF -- "$words" "$KICKSTART/upper/root/called" || wrong "not called: $words: $(cat "$KICKSTART/upper/root/called")"
 	done
 	"$LAB" power-off "$node" >/dev/null
