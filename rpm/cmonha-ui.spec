@@ -16,7 +16,7 @@ Summary:        One virtual IP that always shows the ClusterControl leader's UI
 License:        MIT
 Source0:        %{name}-%{version}.tar.gz
 
-# On Enterprise Linux 9, jansson-devel is in the CRB repository.
+# On Enterprise Linux 9, jansson-devel and libyaml-devel are in the CRB repository.
 BuildRequires:  diffutils
 BuildRequires:  findutils
 BuildRequires:  firewalld-filesystem
@@ -28,6 +28,7 @@ BuildRequires:  pkgconfig(jansson)
 BuildRequires:  pkgconfig(libcrypto)
 BuildRequires:  pkgconfig(libcurl)
 BuildRequires:  pkgconfig(libxcrypt)
+BuildRequires:  pkgconfig(yaml-0.1)
 %if %{with check}
 BuildRequires:  gawk
 BuildRequires:  iproute
@@ -272,6 +273,7 @@ exit 0
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/web-ui
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/web-ui-controller
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/drain
+%ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/rolled-back
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/setup-pending
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/xinetd-enabled
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/xinetd-stopped
