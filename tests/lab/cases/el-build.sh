@@ -23,16 +23,16 @@ add_repository() {
 }
 
 setup_on_el() {
-	local setup=/srv/source/src/release/setup id
+	local setup=/srv/source/src/release/setup in_crb='^(jansson|libyaml)-devel ' id
 	tar -c -C "$LAB_DIR/../.." src/release rpm | node_exec cc3 sh -c 'mkdir /srv/source && tar -x -C /srv/source'
-	target_packages el9 build | grep -v '^jansson-devel ' | stand_in_repository appstream
-	target_packages el9 build | grep '^jansson-devel ' | stand_in_repository crb
+	target_packages el9 build | grep -vE "$in_crb" | stand_in_repository appstream
+	target_packages el9 build | grep -E "$in_crb" | stand_in_repository crb
 	add_repository appstream appstream 1
 
 	exits 1 cc3 setpriv --reuid 65534 "$setup"
 	said 'missing packages: rpm-build' 'run this as root'
 	exits 1 cc3 "$setup"
-	said 'jansson-devel is in the repository CRB'
+	said 'are in the repository CRB'
 	for id in crb ol9_codeready_builder codeready-builder-for-rhel-9-x86_64-rpms; do
 		add_repository "$id" crb 0
 		exits 0 cc3 "$setup"

@@ -4,7 +4,7 @@
 . "$LAB_DIR/cases/common.sh"
 
 dependencies_first() {
-	LAB_PACKAGE='haproxy keepalived xinetd nftables adduser libcurl4 libjansson4' "$LAB" install --parallel cc1 cc2 cc3
+	LAB_PACKAGE='haproxy keepalived xinetd nftables adduser libcurl4 libjansson4 libyaml-0-2' "$LAB" install --parallel cc1 cc2 cc3
 }
 
 # Installed without any configuration it changes nothing, says what to do next, and is gone after a purge.
