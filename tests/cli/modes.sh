@@ -86,6 +86,21 @@ for node in cc1:0 cc2:077; do
 	all_are_right "$node" /etc/services
 done
 
+# A host without a node's address only notes that an apply is pending.
+host up cc4
+alone cc4
+masked 0 cc4 cmonha-ui apply --defer
+all_are_right cc4 /var/lib/cmonha-ui/setup-pending
+
+# With xinetd, whose file replaces that of a manual setup. The copy keeps its mode and owner for the way back.
+host up cc3
+host exec cc3 sh -c 'mkdir /etc/xinetd.d /etc/rc3.d && cd /etc && : >rc3.d/S01xinetd && echo "includedir /etc/xinetd.d" >xinetd.conf
+	install /dev/null /usr/sbin/xinetd && echo mine >xinetd.d/cmonhachk && chmod 0640 xinetd.d/cmonhachk'
+alone cc3
+masked 0 cc3 cmonha-ui apply --no-start --force
+exits 0 cc3 sh -c "stat -c '%a %u:%g' /etc/xinetd.d/cmonhachk /var/lib/cmonha-ui/before/*"
+is "the file and its copy have $(xargs <out)" test "$(xargs <out)" = "644 0:0 640 0:0"
+
 # What the package installs is for everybody to read, and for root alone to change.
 label="make install"
 find "${tool%/*}/installed/usr" ! -type l -printf '%m %y %P\n' >out
