@@ -73,8 +73,6 @@ def rolls_back(words, *patterns):
 def watch(product, _):
     """On a terminal the table of all nodes, until Ctrl-C is pressed."""
     with product.place() as place:
-        if not product.alone:
-            place.run("status")  # says that it is skipped
         master, terminal = pty.openpty()
         words = [product.image / "usr/sbin/cmonha-ui", "status", "--cluster", "--watch", "--root", place.root]
         with subprocess.Popen(words, stdin=terminal, stdout=terminal, stderr=terminal, env={"TERM": "xterm"}) as shows:

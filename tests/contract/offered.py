@@ -10,7 +10,7 @@ import socket
 import subprocess
 
 from nodes import BELOW, TYPES
-from place import LIMIT_S, REPOSITORY, Skipped, cluster_file
+from place import LIMIT_S, REPOSITORY, cluster_file
 
 SYSEXITS = {"OK": 0, "USAGE": 64, "DATAERR": 65, "NOINPUT": 66, "NOUSER": 67, "NOHOST": 68, "UNAVAILABLE": 69,
             "SOFTWARE": 70, "OSERR": 71, "OSFILE": 72, "CANTCREAT": 73, "IOERR": 74, "TEMPFAIL": 75, "PROTOCOL": 76,
@@ -104,9 +104,6 @@ def variables(product, lines):
 
 
 def routes(product, _):
-    if not product.alone:
-        raise Skipped("no network namespace")
-
     def exists(path):
         with socket.create_connection(listener.getsockname(), LIMIT_S) as client:
             client.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())

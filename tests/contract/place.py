@@ -9,7 +9,6 @@ import tempfile
 NODES = {"cc1": "10.0.0.101", "cc2": "10.0.0.102", "cc3": "10.0.0.103"}
 CLUSTER = {"cluster": {"vip": "10.0.0.200/24", "interface": "lo"}, "ui": {}, "check": {"server": "xinetd"},
            **{f"node {name}": {"address": address} for name, address in NODES.items()}}
-CONNECTING = ("--live", "status", "pins", "verify")  # of cmonha-ui; cmonhachk always connects
 LIMIT_S = 60
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 
@@ -35,9 +34,8 @@ def cluster_file(changes=(), names=()):
 class Product:
     """What "make install DESTDIR=IMAGE" has installed below `image`."""
 
-    def __init__(self, image, alone):
+    def __init__(self, image):
         self.image = pathlib.Path(image).resolve()
-        self.alone = alone  # in a network of its own, where cc1's address is this machine's and nobody answers
         self.templates = self.image / "usr/share/cmonha-ui/templates"
 
     @contextlib.contextmanager
@@ -82,8 +80,6 @@ class Place:
         words = [word.format(here=self.here, root=self.root)
                  for word in (words.split() if isinstance(words, str) else words)]
         program, *rest = words if words[0] == "cmonhachk" else ["cmonha-ui", *words]
-        if not self.product.alone and (program == "cmonhachk" and rest != ["--help"] or set(rest) & set(CONNECTING)):
-            raise Skipped("no network namespace")
         done = subprocess.run([*under, self.product.image / "usr/sbin" / program, *rest], cwd=self.here, text=True,
                               check=False, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                               timeout=LIMIT_S)

@@ -20,6 +20,8 @@ def made(product, line):
     """A file that apply makes on a machine with xinetd, or without."""
     server = "systemd" if "/cmonha-ui-check." in line else "xinetd"
     with product.place(cluster_file([("check", "server", server), ("ui", "follow", "yes")])) as place:
+        own = (product.templates / "watch.conf").read_text(encoding="utf-8")
+        place.write("root/etc/cmonha-ui/templates/watch.conf", own)  # which a generation keeps
         place.run("apply --root {root}")
         if "-former." in line:  # of the port that other nodes still ask at
             place.write("root/var/lib/cmonha-ui/former.conf", "[former]\nport = 9377\nasked = yes\n")

@@ -7,7 +7,7 @@ import sys
 import time
 
 from commands import INIT, does
-from place import LIMIT_S, REPOSITORY, Broken, Skipped, cluster_file, must_match
+from place import LIMIT_S, REPOSITORY, Broken, cluster_file, must_match
 
 
 def locked(product, _):
@@ -76,8 +76,6 @@ TEXT = {
 def answer(product, listens, cluster=None, path="/metrics"):
     """The answer of a cmonhachk whose input is a listening socket, or one connection."""
     with product.place(cluster) as place, socket.create_server(("127.0.0.1", 0)) as listener:
-        if not product.alone:
-            place.run("cmonhachk")  # says that it is skipped
         with socket.create_connection(listener.getsockname(), 30) as client:
             client.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
             given = listener if listens else listener.accept()[0]
@@ -109,8 +107,6 @@ def on_loopback(product, line):
         words = [sys.executable, REPOSITORY / "tests/lab/cmon-sim", "--name", "cc1", "--address", "10.0.0.101",
                  "--no-ha", "--rpc-bind", "127.0.0.1", "--rpc-port", "9521", "--plain-port", "off", "--ui-port", "off",
                  "--state-dir", "."]
-        if not product.alone:
-            raise Skipped("no network namespace")
         with subprocess.Popen(words, cwd=place.here) as controller:
             end = time.monotonic() + LIMIT_S
             while f"\n{line}\r" not in (found := answer(product, False, text, "/controller")[0]):
