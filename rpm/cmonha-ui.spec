@@ -112,6 +112,8 @@ administrator's own haproxy.service and keepalived.service are not changed.
 %if %{with selinux}
 %make_install %{make_variables} install-selinux
 %endif
+# Enterprise Linux has no ufw.
+rm -r %{buildroot}%{_sysconfdir}/ufw
 mkdir -p %{buildroot}%{_sysconfdir}/cmonha-ui/templates %{buildroot}%{_localstatedir}/lib/cmonha-ui
 %if 0%{?fedora} >= 42
 sed -i 's/^u /u! /' %{buildroot}%{_sysusersdir}/cmonha-ui.conf
@@ -232,7 +234,7 @@ exit 0
 # Also firewalld's own, which need not be installed.
 %dir %{_prefix}/lib/firewalld
 %dir %{firewalld_services}
-%{firewalld_services}/cmonha-ui.xml
+%{firewalld_services}/cmonha-ui*.xml
 %if %{with selinux}
 # The directories also of selinux-policy, which need not be installed.
 %dir %{_datadir}/selinux
