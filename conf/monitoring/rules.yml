@@ -49,7 +49,9 @@ groups:
         annotations:
           summary: The virtual IP {{ $labels.vip }} has moved in the last five minutes.
       - alert: CmonhaNodeSilent
-        expr: up{job="cmonha-ui"} == 0
+        expr: >
+          up{job="cmonha-ui"} == 0 unless on (job, instance) (last_over_time(cmonha_drained{job="cmonha-ui"}[1d]) == 1 and
+          last_over_time(cmonha_drain_end_timestamp_seconds{job="cmonha-ui"}[1d]) > time())
         for: 15s
         labels: {severity: warning}
         annotations:
@@ -61,7 +63,10 @@ groups:
         annotations:
           summary: 'Prometheus has no targets of the job cmonha-ui: see "targets" in cmonha-ui(8).'
       - alert: CmonhaClusterFilesDiffer
-        expr: count by (job, cluster) (count by (job, cluster, checksum) (cmonha_cluster_file_info{job="cmonha-ui"})) > 1
+        expr: >
+          count by (job, cluster) (count by (job, cluster, checksum) (cmonha_cluster_file_info{job="cmonha-ui"})) > 1 unless
+          max by (job, cluster) (count by (job, cluster, checksum) (cmonha_settings_info{job="cmonha-ui"})) ==
+          count by (job, cluster) (cmonha_cluster_file_info{job="cmonha-ui"})
         for: 10m
         labels: {severity: warning} # kind files-differ
         annotations:

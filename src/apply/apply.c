@@ -11,9 +11,12 @@
 #include "apply/recovery.h"
 #include "apply/transaction.h"
 #include "base/member.h"
+#include "host/inspection_report.h"
 #include "host/selinux.h"
 #include "plan/applied.h"
+#include "programs/nftables.h"
 #include "programs/xinetd.h"
+#include "system/managed_file.h"
 #include "system/service.h"
 
 #define POLL_ADDRESSES_MS 1000
@@ -227,14 +230,23 @@ plan(struct run *run)
 	return status;
 }
 
-/* The watcher wants both, but systemd tests their conditions only when it starts. */
+/* The services want them, but systemd tests their conditions only at a start. */
 static void
 start_helpers(const struct run *run)
 {
 	const struct context *context = run->context;
 
+	inspection_report_discard(context->machine.root);
+	inspection_request(context->machine.root);
 	if (scope_excludes(&run->scope, SERVICE_WATCH))
 		return;
+	service_queue_unit(UNIT_WEB_UI_PATH);
+	if (run->scope.kind == SCOPE_ALL) {
+		/* What they failed to do is done now. */
+		service_forget_failure(UNIT_SETUP);
+		service_forget_failure(UNIT_REFRESH);
+		nftables_repair(&context->machine);
+	}
 	if (context->plan.services[SERVICE_XINETD])
 		service_queue_unit(UNIT_XINETD_GUARD);
 	if (machine_has(&context->machine, ROLLOUT_FILE))
@@ -268,6 +280,22 @@ switch_over(struct run *run)
 	return 0;
 }
 
+/* So that status does not advise applying the same mistake again. */
+static void
+note_rollback(const struct run *run)
+{
+	const struct machine *machine = &run->context->machine;
+	AUTO(plan_file) edited = {.mode = 0644};
+
+	if (run->request->source == APPLY_APPLIED)
+		return;
+	edited.wanted =
+	    run->request->source == APPLY_GENERATION &&
+	    file_read_below(machine->root, CLUSTER_FILE, &edited.content) == 0 &&
+	    !text_equal(&edited.content, &run->context->source);
+	managed_file_write(machine, ROLLED_BACK_FILE, &edited);
+}
+
 static void
 print_urls(const struct context *context)
 {
@@ -284,6 +312,7 @@ conclude(const struct run *run)
 	const struct context *context = run->context;
 	enum apply_source source = run->request->source;
 
+	note_rollback(run);
 	if (source == APPLY_GENERATION)
 		printf("the cluster file of generation %d is in force on this node\n",
 		    run->generation);

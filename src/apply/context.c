@@ -37,6 +37,19 @@ context_follow(const struct inputs *inputs)
 	return context;
 }
 
+struct context *
+context_observe(const struct inputs *inputs)
+{
+	struct context *context = context_follow(inputs);
+	AUTO_FREE struct applied *applied = applied_read(context->machine.root);
+
+	context->is_behind = !inputs->config && applied->cluster.node_count &&
+			     !cluster_is_applied(context->machine.root, context->file);
+	if (context->is_behind)
+		context_use_applied(context);
+	return context;
+}
+
 void
 context_use_applied(struct context *context)
 {

@@ -26,6 +26,7 @@ struct context {
 	char *defaults_file;     /* beside it, if it is a generation's; else NULL */
 	struct problems *report; /* gets its warnings; NULL: they are printed */
 	bool follows;            /* see context_follow() */
+	bool is_behind;          /* context_observe() has passed over an edit */
 	struct text source;      /* its text */
 	struct text defaults;    /* of keys that it lacks, see CLUSTER_DEFAULTS */
 	struct cluster cluster;
@@ -42,6 +43,11 @@ struct context *context_create(const struct inputs *inputs);
  * warnings, see cluster_parse().
  */
 struct context *context_follow(const struct inputs *inputs);
+/*
+ * The same for those that judge a running node: by default they read the file that is
+ * in force, and not an edit that has yet to be applied.
+ */
+struct context *context_observe(const struct inputs *inputs);
 /* The cluster file is the applied one. */
 void context_use_applied(struct context *context);
 /* The cluster file is the one in that directory, and counts as applied. */

@@ -189,7 +189,8 @@ peers_report_behind(const struct cluster *cluster, const struct rollout *rollout
 			    "%s does not know this node yet: apply the same file there",
 			    name);
 		else if (answers[i].status &&
-			 !member_is(answers[i].status, "checksum", cluster->checksum))
+			 !member_is(answers[i].status, "checksum", cluster->checksum) &&
+			 !member_is(answers[i].status, "settings", cluster->settings))
 			log_info(
 			    "%s has another cluster file: apply the same one there",
 			    name);

@@ -4,6 +4,7 @@
 #include "apply/generation.h"
 #include "compat/journal.h"
 #include "plan/applied.h"
+#include "programs/ccmgr.h"
 #include "system/managed_file.h"
 #include "system/service.h"
 
@@ -142,6 +143,9 @@ recover(const struct machine *machine, struct scope *scope, bool at_start)
 		log_warnx("not all files are restored; the next run tries again");
 		result = RECOVERY_FAILED;
 	}
+	/* At a start the leader's unit does that, when its port is open. */
+	if (!at_start && result != RECOVERY_FAILED)
+		ccmgr_update(machine, false);
 	recovery_release_signals(&before);
 	return result;
 }

@@ -10,6 +10,7 @@
 #include "apply/recovery.h"
 #include "base/process.h"
 #include "host/drain.h"
+#include "plan/applied.h"
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
 #include "programs/services_line.h"
@@ -160,8 +161,9 @@ switch_and_serve(const struct machine *machine, struct scope *scope, int from, i
 	if (scope->kind == SCOPE_XINETD_STOPS)
 		activation.before[SERVICE_CHECK_SOCKET] = 0;
 	/* Before the port that it uses is closed. */
-	if (!plan->follows)
-		ccmgr_restore(machine);
+	if (!plan->follows && installed->services[SERVICE_LEADER] &&
+	    ccmgr_restore(machine) < 0)
+		return -1;
 	if (to != from && (generation_begin(machine, from, installed) < 0 ||
 			      generation_use(machine, to, plan) < 0))
 		return -1;
@@ -175,6 +177,9 @@ roll_back(const struct machine *machine, struct scope *scope, int number)
 {
 	enum recovery recovery = recovery_run(machine, scope);
 
+	/* The web UI was pointed back before the switch. */
+	if (recovery == RECOVERY_NONE)
+		ccmgr_update(machine, false);
 	if (recovery == RECOVERY_NONE && generation_finish(machine, number) == 0)
 		log_warnx("no file was changed");
 	else if (recovery == RECOVERY_DONE)
@@ -201,8 +206,7 @@ complete(const struct machine *machine, const struct scope *scope,
 			    file->target, saved);
 	}
 	update_services_line(machine, plan->services_line);
-	if (plan->follows)
-		ccmgr_follow(machine, plan->cluster, scope->kind == SCOPE_ALL);
+	ccmgr_update(machine, scope->kind == SCOPE_ALL);
 	if (!machine->services)
 		enable_services(machine, scope, installed, plan);
 }
@@ -314,6 +318,7 @@ apply_remove(const struct machine *machine)
 	if (remove_files(machine) < 0)
 		result |= remove_files(machine);
 	result |= machine_remove(machine, DRAIN_FILE);
+	result |= machine_remove(machine, ROLLED_BACK_FILE);
 	result |= machine_remove(machine, XINETD_STOPPED_FILE);
 	update_services_line(machine, "");
 	if (machine->services) {

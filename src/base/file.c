@@ -26,11 +26,18 @@ file_read(const char *path, size_t limit, struct text *content)
 {
 	/* O_NONBLOCK: opening a FIFO must not block. */
 	AUTO_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+
+	return fd < 0 ? -1 : file_read_descriptor(fd, limit, content);
+}
+
+int
+file_read_descriptor(int fd, size_t limit, struct text *content)
+{
 	size_t start = content->length;
 	struct stat status;
 	ssize_t got;
 
-	if (fd < 0 || fstat(fd, &status) < 0)
+	if (fstat(fd, &status) < 0)
 		return -1;
 	if (!S_ISREG(status.st_mode)) {
 		errno = EISDIR;

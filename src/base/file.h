@@ -31,6 +31,7 @@ char *file_format_path(char *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
  * `limit` bytes; EISDIR: not a regular file.
  */
 int file_read(const char *path, size_t limit, struct text *content);
+int file_read_descriptor(int fd, size_t limit, struct text *content);
 
 /* The same of `name` below the directory `root` ("": this machine), to FILE_LIMIT. */
 int file_read_below(const char *root, const char *name, struct text *content);

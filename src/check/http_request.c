@@ -149,6 +149,7 @@ static void
 parse_header(struct http_request *request)
 {
 	char *name = request->line, *value = strchr(name, ':');
+	int64_t port;
 
 	if (!cut_name(name, value)) {
 		reject(request, "A header line must be a name, a colon and a value.");
@@ -165,6 +166,9 @@ parse_header(struct http_request *request)
 		parse_accept(request, value);
 	else if (strcasecmp(name, "X-Haproxy-Server-State") == 0)
 		request->is_down = starts_with(value, "DOWN");
+	else if (strcasecmp(name, "X-Cmonha-Forward") == 0 &&
+		 !value_number(value, 1, 65535, &port))
+		request->forward = (int)port;
 }
 
 static void

@@ -31,6 +31,7 @@ struct http_request {
 	enum http_method method;
 	char path[32]; /* without a query and spare slashes; "": it is longer */
 	bool is_local; /* set by the server: its client is on this node */
+	int forward;   /* the port of the one that HAProxy asks for; 0: all */
 	bool is_down;  /* HAProxy, which asks, has this node down */
 	/* How much it wants each format of metrics, by Accept: 0 to 1; -1: not named.
 	 */

@@ -1,5 +1,7 @@
 #include "check/http_response.h"
 
+#include "base/member.h"
+#include "host/drain.h"
 #include "overview/html.h"
 
 /* Appends the body; returns the status. */
@@ -34,10 +36,26 @@ add_error(struct text *body, const struct http_request *request)
 	return "404 Not Found";
 }
 
+/* What the watchers of all nodes remember: watch/leadership.h. */
+static void
+add_watcher_headers(struct text *response, const struct status *status)
+{
+	json_auto_t *drain = status->node ? drain_read(status->node->root) : NULL;
+
+	if (status->verdict->claim == ROLE_LEADER && status->verdict->speaks &&
+	    status->verdict->role != ROLE_LEADER)
+		text_addf(response, "X-Cmonha-Leads: yes\r\n");
+	if (drain)
+		text_addf(response, "X-Cmonha-Drained-Until: %lld\r\n",
+		    member_integer(drain, "until"));
+}
+
 static void
 add_headers(
     struct text *response, const struct route *route, const struct status *status)
 {
+	const char *server_name = status->config->web_ui.server_name;
+
 	if (route->need != NEED_VERDICT) {
 		/* RFC 9110, 10.2.3: when a program should try again, in seconds. */
 		text_addf(response,
@@ -49,6 +67,11 @@ add_headers(
 	}
 	if (status->verdict->on_loopback)
 		text_addf(response, "X-Cmonha-Loopback: yes\r\n"); /* for leader.cfg */
+	/* HAProxy can keep a value for each server only under a name of its own. */
+	if (*server_name)
+		text_addf(response, "X-Cmonha-Server-Name-%s: %s\r\n",
+		    status->config->name, server_name);
+	add_watcher_headers(response, status);
 	text_addf(response,
 	    "X-Cmonha-Role: %s\r\nX-Cmonha-Reason: %s\r\nX-Cmonha-Node: ",
 	    role_name(status->verdict->role), reason_name(status->verdict->reason));

@@ -44,6 +44,8 @@ static const struct family {
 	"The node of the cluster file."},
     {"cluster_file", INFO, "checksum", EACH(NULL, {"checksum", "checksum"}),
 	"The applied cluster file."},
+    {"settings", INFO, "settings", EACH(NULL, {"checksum", "settings"}),
+	"Checksum of its settings alone, without comments."},
     {"haproxy", INFO, "haproxy.version", EACH(NULL, {"version", "haproxy.version"}),
 	"The running HAProxy."},
     {"role", STATESET, "is", EACH("role_set", {"cmonha_role", "name"}),
@@ -111,6 +113,8 @@ static const struct family {
 	"Versions of the unit's program."},
     {"problems", GAUGE, "count", EACH("kinds", {"kind", "name"}),
 	"Problems of this node by kind."},
+    {"notes", GAUGE, "note_count", NULL,
+	"Warnings of \"cmonha-ui status\" that are no problem."},
     {"problem", INFO, "kind",
 	EACH(
 	    "causes", {"kind", "kind"}, {"severity", "severity"}, {"remedy", "remedy"}),
@@ -144,6 +148,8 @@ derive(const json_t *status)
 	size_t i;
 
 	member_set_bool(all, "has_data", view_has_data(status));
+	member_set_integer(
+	    all, "note_count", (json_int_t)json_array_size(member(all, "notes")));
 	member_set_bool(all, "drained", drain_end);
 	if (drain_end)
 		member_set_integer(all, "drain_end_ms", drain_end * 1000);

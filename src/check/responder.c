@@ -150,6 +150,16 @@ note_refused(struct responder *responder, const struct address *client)
 	    ADDRESS_TEXT(client));
 }
 
+bool
+responder_is_good(const struct responder *responder, const struct route *route,
+    const struct http_request *request)
+{
+	struct verdict verdict = responder->verdict;
+
+	verdict_select_forward(&verdict, &responder->config->cluster, request->forward);
+	return route_is_good(route, request, &verdict);
+}
+
 void
 responder_respond(struct responder *responder, const struct http_request *request,
     const struct address *client, bool late, struct text *response)
@@ -166,5 +176,6 @@ responder_respond(struct responder *responder, const struct http_request *reques
 	/* A web UI that follows the leader does not need this node's controller. */
 	if (responder->config->ui_follows)
 		verdict.shown = responder->verdict.shown;
+	verdict_select_forward(&verdict, &responder->config->cluster, request->forward);
 	http_response_make(response, &status);
 }

@@ -48,4 +48,8 @@ void responder_update_verdict(struct responder *responder);
 void responder_respond(struct responder *responder, const struct http_request *request,
     const struct address *client, bool late, struct text *response);
 
+/* Whether the latest verdict makes the response a 200. */
+bool responder_is_good(const struct responder *responder, const struct route *route,
+    const struct http_request *request);
+
 #endif

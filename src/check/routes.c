@@ -139,6 +139,8 @@ bool
 route_is_good(const struct route *route, const struct http_request *request,
     const struct verdict *verdict)
 {
+	/* In a pool each web UI stays with its own controller, which has its sessions.
+	 */
 	const bool holds[] = {
 	    [ALWAYS] = true,
 	    [IF_LEADER] = verdict->role == ROLE_LEADER,
@@ -146,8 +148,9 @@ route_is_good(const struct route *route, const struct http_request *request,
 	    [IF_HEALTHY] =
 		verdict->claim != ROLE_UNKNOWN || verdict->reason == REASON_SERVING,
 	    [IF_SHOWN] = verdict->shown,
-	    [IF_SPEAKS] =
-		verdict->speaks && (!verdict->on_loopback || request->is_local),
+	    [IF_SPEAKS] = verdict->speaks &&
+			  (request->is_local ||
+			      (verdict->claim == ROLE_LEADER && !verdict->on_loopback)),
 	    [IF_REACHES] = verdict->reaches_leader,
 	};
 

@@ -112,7 +112,7 @@ respond_or_hold(struct server *server, struct client *client)
 		     (route->wait == WAIT_CHECK && client->request.is_down);
 
 	if (server->listener < 0 || !waits ||
-	    route_is_good(route, &client->request, &server->responder.verdict)) {
+	    responder_is_good(&server->responder, route, &client->request)) {
 		respond(server, client, false);
 		return;
 	}

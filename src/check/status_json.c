@@ -63,11 +63,11 @@ ui_to_json(const struct config *config, const struct verdict *verdict)
 static json_t *
 web_ui_to_json(const struct config *config, const struct verdict *verdict)
 {
-	if (!config->ui_follows && !*config->ui_reason)
+	if (!*config->web_ui.state)
 		return json_null();
 	return json_pack("{s:b, s:b, s:b, s:s}", "has_data", verdict->speaks, "follows",
 	    config->ui_follows, "reaches_leader", verdict->reaches_leader, "reason",
-	    config->ui_reason);
+	    config->ui_follows ? "" : config->web_ui.state);
 }
 
 /* Newest first. */
@@ -130,6 +130,23 @@ add_wrong_pins(
 			    config->peers[i].name);
 }
 
+/* What costs users this node, or one of its forwards, though its controller is well. */
+static void
+add_web_ui_problems(
+    const struct config *config, const struct verdict *verdict, json_t *problems)
+{
+	if (*config->web_ui.state && config->web_ui.is_astray)
+		finding_add(problems, "not-following", NULL,
+		    "the web UI does not follow the leader (%s)", config->web_ui.state);
+	if (verdict->is_cut_off)
+		finding_add(problems, "cut-off", NULL,
+		    "the web UI does not reach the leader, though others do, so this node gets no users");
+	if (*verdict->ui_fault && verdict->reason != REASON_UI_DOWN &&
+	    (verdict->speaks || !verdict->shown))
+		finding_add(problems, "forward", NULL,
+		    "users cannot be forwarded to this node: %s", verdict->ui_fault);
+}
+
 /*
  * Those of node_state.h, peers with a wrong key, and that the controller of a node of
  * that role does not say which role it has. That it does not lead is no problem.
@@ -147,6 +164,7 @@ problems_to_json(const struct config *config, const struct verdict *verdict,
 	    config->peer_count)
 		finding_add(problems, "loopback", NULL,
 		    "the controller listens on 127.0.0.1 alone, out of the others' reach");
+	add_web_ui_problems(config, verdict, problems);
 	if (verdict->reason == REASON_NOT_CONFIGURED ||
 	    verdict->reason == REASON_NOT_A_NODE)
 		finding_add(problems, "configuration", NULL, "%s", explanation);
@@ -186,6 +204,8 @@ status_json_make(const struct status *from)
 	json_object_set_new(all, "roles", roles_to_json(config));
 	member_set_string(all, "checksum",
 	    *config->cluster.checksum ? config->cluster.checksum : NULL);
+	member_set_string(all, "settings",
+	    *config->cluster.checksum ? config->cluster.settings : NULL);
 	json_object_set_new(all, "quorum", quorum_to_json(config, verdict));
 	json_object_set_new(all, "peers", peers_to_json(config, verdict, now));
 	json_object_set_new(all, "ui", ui_to_json(config, verdict));

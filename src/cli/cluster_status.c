@@ -70,11 +70,22 @@ cluster_status_add_table(struct text *text, const json_t *judged)
 	json_array_foreach (member(judged, "nodes"), i, item)
 		add_row(text, item);
 	add_notes(text, judged);
+	FOR_EACH_ITEM (note, member(judged, "notes"))
+		text_addf(text, "note: %s\n", json_string_value(note));
 	json_array_foreach (member(judged, "problems"), i, item)
 		text_addf(text, "%s: %s\n", member_string(item, "severity"),
 		    member_string(item, "text"));
 	if (i == 0)
 		text_addf(text, "status: OK\n");
+}
+
+/* A bar would begin the performance data. */
+static void
+add_for_plugin(struct text *text, const char *before, const char *sentence)
+{
+	text_addf(text, "%s", before);
+	for (const char *at = sentence; *at; at++)
+		text_addf(text, "%c", *at == '|' ? '/' : *at);
 }
 
 void
@@ -89,14 +100,12 @@ cluster_status_add_plugin(struct text *text, const json_t *judged)
 	json_array_foreach ((json_t *)nodes, i, item)
 		answering += json_is_object(member(item, "status"));
 	text_addf(text, "CMONHA %s: ", words[finding_severity(judged)]);
-	/* A bar would begin the performance data. */
-	json_array_foreach (problems, i, item) {
-		text_addf(text, "%s", i ? "; " : "");
-		for (const char *at = member_string(item, "text"); *at; at++)
-			text_addf(text, "%c", *at == '|' ? '/' : *at);
-	}
+	json_array_foreach (problems, i, item)
+		add_for_plugin(text, i ? "; " : "", member_string(item, "text"));
 	if (i == 0)
 		text_addf(text, "%zu nodes", answering);
+	FOR_EACH_ITEM (note, member(judged, "notes"))
+		add_for_plugin(text, "; ", json_string_value(note));
 	text_addf(text, " | nodes_answering=%zu;;;0;%zu problems=%zu;;;0\n", answering,
 	    json_array_size(nodes), json_array_size(problems));
 }

@@ -67,7 +67,7 @@ static const struct option_row drain_options[] = {
     {"for", OPTION(VALUE, duration, "DURATION"),
 	"end by itself after 90s, 2h, … (default: 30m)"},
     {"reason", OPTION(VALUE, reason, "TEXT"), "shown in status, page and metrics"},
-    {"force", FLAG(force), "even if no other node can have the virtual IP"}, {0}};
+    {"force", FLAG(force), "even if the virtual IP or the majority is at risk"}, {0}};
 
 /* Of commands that only read the cluster file. */
 static const struct option_row file_options[] = {CONFIG, ROOT, {0}};

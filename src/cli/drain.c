@@ -22,6 +22,7 @@
 #define DEFAULT_DURATION "30m"
 #define LONGEST_MS       (INT64_C(720) * 3600 * 1000)
 #define QUERY_MS         2000
+#define KNOWN_MS         2500
 #define FOLLOW_MS        6000 /* for the watcher and keepalived, at most */
 
 /* By the file in force: a pending edit keeps nobody from maintenance. */
@@ -101,6 +102,49 @@ wait_for_holder(const struct context *context, int milliseconds)
 		query_free(answers);
 	} while (!name && clock_left(deadline) > 0);
 	return name;
+}
+
+/* Work on a node usually ends in a reboot. True after a message. */
+static bool
+risks_majority(const struct context *context, const struct answer *answers)
+{
+	const struct cluster *cluster = &context->cluster;
+	struct majority majority = judgement_count_majority(cluster, answers);
+	AUTO(text) stopped = {0};
+
+	if (majority.running != majority.needed ||
+	    !judgement_controller_runs(&answers[context->self - cluster->nodes]))
+		return false;
+	judgement_add_stopped(cluster, answers, &stopped);
+	log_warnx(
+	    "not drained: stopping %s would lose the majority of the controllers, "
+	    "and with it the leader: %s%s%s--force",
+	    context->self->name,
+	    stopped.length ? "start cmon on " : "a third controller avoids that; ",
+	    text_string(&stopped), stopped.length ? " first, or use " : "use ");
+	return true;
+}
+
+/* The others then raise no alert while this node reboots. Their watchers ask each
+ * second. */
+static void
+wait_until_known(const struct context *context)
+{
+	clock_ms_t deadline = clock_now() + KNOWN_MS;
+	bool is_unknown = true;
+
+	while (is_unknown && clock_left(deadline) > 0) {
+		AUTO_ANSWERS(answers);
+
+		poll(NULL, 0, NODE_STATE_LIFE_MS);
+		query_nodes(&context->cluster, clock_left(deadline), -1, answers);
+		is_unknown = false;
+		for (size_t i = 0; i < context->cluster.node_count; i++)
+			is_unknown |=
+			    &context->cluster.nodes[i] != context->self &&
+			    member(answers[i].status, "drained_peers") &&
+			    !view_knows_drain(answers[i].status, context->self->name);
+	}
 }
 
 /* NULL, or why the node cannot be drained without harm. */
@@ -183,6 +227,8 @@ drain(const struct context *context, const struct arguments *arguments,
 		log_warnx("not drained: %s", obstacle);
 		return EX_UNAVAILABLE;
 	}
+	if (!arguments->force && risks_majority(context, answers))
+		return EX_UNAVAILABLE;
 	vrrp_read_instance("", &instance);
 	holds = handover_is_holder(&instance);
 	handover_begin(&instance, VRRP_LINGER_SECONDS);
@@ -201,6 +247,7 @@ drain(const struct context *context, const struct arguments *arguments,
 			  "\"cmonha-ui verify\"");
 		return EX_UNAVAILABLE;
 	}
+	wait_until_known(context);
 	print_consequences(context, answers, holder);
 	return 0;
 }

@@ -5,7 +5,10 @@
 #include "cli/debconf.h"
 #include "hooks/downgrade.h"
 #include "hooks/package_hooks.h"
+#include "hooks/pinned_relay.h"
 #include "hooks/unit_hooks.h"
+#include "inspect/inspection.h"
+#include "programs/nftables.h"
 
 /* dpkg runs the same script for a reconfiguration. */
 static int
@@ -41,6 +44,10 @@ static const struct hook {
     {"resigned", .run = hook_resigned},
     {"leader-starting", .run = hook_leader_starting},
     {"ui-changed", .run = hook_ui_changed},
+    {"address-loaded", .run = nftables_note_loaded},
+    {"firewall-changed", .run = hook_firewall_changed},
+    {"inspect", .run = inspection_hook},
+    {"pinned-relay", .run = pinned_relay_run},
     {"stragglers", .run = peers_await_rollout},
     /* Of the packages. */
     {"installed", .run = configured},

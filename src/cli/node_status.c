@@ -13,11 +13,9 @@
 #include "haproxy/haproxy_stat.h"
 #include "host/node_state.h"
 #include "host/ports.h"
-#include "host/units.h"
+#include "inspect/inspection.h"
 #include "overview/judgement.h"
 #include "plan/applied.h"
-#include "preflight/certificate_file.h"
-#include "preflight/preflight.h"
 #include "programs/services_line.h"
 #include "system/service.h"
 
@@ -39,6 +37,17 @@ add_difference(void *context, const struct difference *difference)
 	json_array_append_new(context, json_string(difference->target));
 }
 
+json_t *
+node_status_differing(const struct machine *machine, const struct plan *plan)
+{
+	json_t *differing = json_array();
+
+	if (apply_differences(machine, plan, add_difference, differing) >= 0)
+		return differing;
+	json_decref(differing);
+	return NULL;
+}
+
 static json_t *
 collect_files(const struct machine *machine, const struct plan *plan, json_t *findings)
 {
@@ -48,13 +57,13 @@ collect_files(const struct machine *machine, const struct plan *plan, json_t *fi
 		finding_add(findings, "interrupted", NULL, "%s", RECOVERY_INTERRUPTED);
 	if (!*machine->root && geteuid() != 0)
 		return json_null();
-	differing = json_array();
-	if (apply_differences(machine, plan, add_difference, differing) < 0)
+	differing = node_status_differing(machine, plan);
+	if (!differing)
 		finding_add(findings, "files", NULL, "the files cannot be compared");
 	if (differs(differing))
 		finding_add(
 		    findings, "files", NULL, "files differ from the cluster file");
-	return differing;
+	return differing ? differing : json_array();
 }
 
 /* Of the file in force; null if there is none. */
@@ -120,13 +129,12 @@ find_node_state(const struct machine *machine, const struct plan *plan)
 	return facts;
 }
 
-/* Replaced libraries, and the names of the programs that cmonhachk complains of. */
+/* The names of the programs that cmonhachk complains of. */
 static void
 add_what_root_sees(const struct plan *plan, const json_t *check, json_t *findings)
 {
 	struct trusted_users users;
 
-	units_find_outdated("", findings);
 	if (findings_count(member(check, "problems"), "foreign-listener")) {
 		trusted_users_find(&users, plan->cluster);
 		ports_find_foreign(plan->cluster, plan->self, &users, findings);
@@ -187,6 +195,20 @@ find_server_up(json_t *servers)
 	return json_null();
 }
 
+/* The cluster's problems but this node's own, as strings. */
+static json_t *
+list_elsewhere(
+    const struct cluster *cluster, const struct answer *answers, const char *self)
+{
+	json_auto_t *judged = judgement_make(cluster, answers);
+	json_t *lines = json_array();
+
+	FOR_EACH_ITEM (problem, member(judged, "problems"))
+		if (!starts_with(member_string(problem, "text"), BELOW(self, ": ")))
+			json_array_append(lines, member(problem, "text"));
+	return lines;
+}
+
 /* Where every web UI shows the leader's data, HAProxy does not know who leads. */
 static void
 add_leader(const struct cluster *cluster, json_t *servers, json_t *status)
@@ -201,6 +223,8 @@ add_leader(const struct cluster *cluster, json_t *servers, json_t *status)
 		? find_server_up(servers)
 		: json_copy(member(leadership, "name")));
 	json_object_set_new(status, "leadership", leadership);
+	json_object_set_new(status, "elsewhere",
+	    list_elsewhere(cluster, answers, member_string(status, "node")));
 }
 
 /* As strings. Those that are no problem join the warnings. */
@@ -224,7 +248,8 @@ json_t *
 node_status_collect(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts, struct problems *found)
 {
-	json_auto_t *findings = json_array();
+	/* First, so that the check reports no older result. */
+	json_auto_t *findings = inspection_run(machine, plan, facts, found);
 	json_t *warnings = json_array();
 	json_t *check = query_check(plan, findings);
 	/* Below a root is not the machine that answers; 0.1.0 knew the role alone. */
@@ -238,12 +263,7 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 		add_what_root_sees(plan, check, findings);
 	findings_add_missing(findings, member(state, "problems"));
 	findings_add_missing(findings, member(check, "problems"));
-	preflight_check(machine, plan, facts, found);
-	if (*plan->cluster->certificate && plan->self->roles & NODE_PROXY)
-		certificate_file_compare(machine, plan->cluster, plan->self,
-		    (struct place){.section = "ui", .key = "certificate"}, found);
-	json_array_extend(findings, found->findings);
-	problems_free(found);
+	findings_add_missing(findings, member(check, "notes"));
 	problems = list_problems(findings, warnings);
 	member_set_string(status, "node", plan->self->name);
 	member_set_string(status, "version", CMONHA_VERSION);

@@ -18,21 +18,28 @@
  *	applied          the same of the file that is in force; null if there is none
  *	well             boolean: whether there are no problems
  *	problems         array of strings: see cluster/finding.h; causes come first
- *	warnings         array of strings: what may be intended, see
- *preflight/preflight.h files_differing  array of paths; null if not root, who alone can
- *read them services         object: unit name -> "active" or "inactive" vips array of
- *{address, here, interface (if here)} urls             array of strings: where users
- *open the UI check            what cmonhachk reports at /status; absent if it does not
- *answer haproxy_servers  object: node name -> state; absent if unknown leader node name
- *of the server that is up, null if none is; absent if unknown. That there is no leader
- *is no problem of this node leadership       of overview/judgement.h; absent with
- *`leader` drain            of host/drain.h, or null
+ *	warnings         array of strings: what may be intended
+ *	files_differing  array of paths; null if not root, who alone can read them
+ *	services         object: unit name -> "active" or "inactive"
+ *	vips             array of {address, here, interface (if here)}
+ *	urls             array of strings: where users open the UI
+ *	check            what cmonhachk reports at /status; absent if it does not answer
+ *	haproxy_servers  object: node name -> state; absent if unknown
+ *	leader           node name of the server that is up, null if none is; absent if
+ *	                 unknown. That there is no leader is no problem of this node
+ *	leadership       of overview/judgement.h; absent with `leader`
+ *	elsewhere        array of strings: problems of the cluster and of other nodes;
+ *	                 absent with `leader`
+ *	drain            of host/drain.h, or null
  *
  * `found` has the cluster file's name, and what was found wrong
  * before, and is freed. Waits up to 1.5 s for cmonhachk, and as long as
- * preflight_check().
+ * inspection_run().
  */
 json_t *node_status_collect(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts, struct problems *found);
+
+/* The paths that an apply of the plan would change; NULL after a message. */
+json_t *node_status_differing(const struct machine *machine, const struct plan *plan);
 
 #endif

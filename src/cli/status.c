@@ -85,8 +85,7 @@ print_leader(const json_t *status)
 	if (json_is_string(leader))
 		printf("  leader      %s\n", json_string_value(leader));
 	else if (lacks_leader(status))
-		puts("  leader      none now: users see no data. \"cmonha-ui status "
-		     "--cluster\" says why");
+		puts("  leader      none now: users see no data");
 	if (json_equal(leader, member(status, "leadership.name")))
 		cluster_status_add_term(
 		    &term, "             ", member(status, "leadership"));
@@ -100,6 +99,18 @@ print_drain(const json_t *drain)
 
 	if (words)
 		printf("  drained     %s\n", words);
+}
+
+/* Of a node without problems. Plugins of version 0.1.0 look for "all is well". */
+static const char *
+summarize(const json_t *status)
+{
+	if (lacks_leader(status))
+		return "this node; no controller leads";
+	if (json_array_size(member(status, "elsewhere")))
+		return "this node; the cluster has problems";
+	return json_array_size(member(status, "warnings")) ? "with warnings"
+							   : "all is well";
 }
 
 /* What is wrong comes first, and then the less the worse it is. */
@@ -133,11 +144,9 @@ print_text(json_t *status)
 	print_pairs("services", member(status, "services"), well ? NULL : "active");
 	print_pairs("haproxy", member(status, "haproxy_servers"), well ? NULL : "UP");
 	print_leader(status);
-	/* Plugins look for one or the other: "all is well" was 0.1.0's. */
+	print_lines(status, "elsewhere", "cluster: ");
 	if (well)
-		puts(lacks_leader(status)
-			 ? "status: OK (this node; no controller leads)"
-			 : "status: OK (all is well)");
+		printf("status: OK (%s)\n", summarize(status));
 }
 
 /* By address: under a name the web UI's HSTS may keep browsers from plain HTTP. */
@@ -152,10 +161,41 @@ make_page_url(const struct cluster *cluster, const struct node *self)
 	return json_sprintf("http://%s:%d/", host, cluster->stats);
 }
 
+/*
+ * The node is judged by the applied file, but `checksum` and `files_differing` are
+ * about the edited one, and its errors are problems.
+ */
+static void
+add_edit(const struct inputs *inputs, json_t *status)
+{
+	AUTO_CONTEXT *edit = context_create(inputs);
+	AUTO(problems) found = {.file = edit->file};
+	const char *reason;
+
+	if (cluster_load(edit->file, NULL, &edit->source, &edit->cluster, &found) ==
+		0 &&
+	    network_local_addresses(&edit->addresses) == 0)
+		edit->self = cluster_find_self(
+		    &edit->cluster, inputs->node, &edit->addresses, &reason);
+	if (*edit->cluster.checksum)
+		member_set_string(status, "checksum", edit->cluster.checksum);
+	if (edit->self && json_is_array(member(status, "files_differing")) &&
+	    context_plan_report(edit, edit->self, &found) == 0)
+		json_object_set_new(status, "files_differing",
+		    node_status_differing(&edit->machine, &edit->plan));
+	FOR_EACH_ITEM (finding, found.findings)
+		if (finding_severity(finding) != SEVERITY_OK)
+			json_array_append(
+			    member(status, "problems"), member(finding, "text"));
+	member_set_bool(
+	    status, "well", json_array_size(member(status, "problems")) == 0);
+	members_make_printable(status);
+}
+
 static int
 print_node(const struct arguments *arguments)
 {
-	AUTO_CONTEXT *context = context_follow(&arguments->inputs);
+	AUTO_CONTEXT *context = context_observe(&arguments->inputs);
 	AUTO(problems) problems = {.file = context->file};
 	json_auto_t *found = NULL;
 	int status;
@@ -168,6 +208,8 @@ print_node(const struct arguments *arguments)
 		return status;
 	found = node_status_collect(
 	    &context->machine, &context->plan, &context->facts, &problems);
+	if (context->is_behind)
+		add_edit(&arguments->inputs, found);
 	if (context->cluster.stats && context->self->roles & NODE_PROXY)
 		json_object_set_new(
 		    found, "page", make_page_url(&context->cluster, context->self));
@@ -182,7 +224,7 @@ print_node(const struct arguments *arguments)
 static int
 print_cluster(const struct arguments *arguments)
 {
-	AUTO_CONTEXT *context = context_follow(&arguments->inputs);
+	AUTO_CONTEXT *context = context_observe(&arguments->inputs);
 	int status = context_read(context);
 	json_auto_t *judged = NULL;
 	AUTO(text) output = {0};
@@ -220,7 +262,7 @@ terminal_unusable(void)
 static int
 watch_cluster(const struct arguments *arguments)
 {
-	AUTO_CONTEXT *context = context_follow(&arguments->inputs);
+	AUTO_CONTEXT *context = context_observe(&arguments->inputs);
 	AUTO_FREE char *program = realpath("/proc/self/exe", NULL);
 	const char *const *argv =
 	    ARGV("watch", "--interval=1", "--differences", "--exec", program, "status",

@@ -96,7 +96,7 @@ print(const struct verification *verification, bool as_json)
 int
 command_verify(const struct arguments *arguments)
 {
-	AUTO_CONTEXT *context = context_follow(&arguments->inputs);
+	AUTO_CONTEXT *context = context_observe(&arguments->inputs);
 	AUTO(problems) problems = {.file = context->file};
 	int status = context_find_self(context);
 	struct verification verification;

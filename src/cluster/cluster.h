@@ -146,6 +146,8 @@ struct cluster {
 	size_t node_count;
 	int key_lines[KEYS_MAX]; /* see key_place() */
 	char checksum[17];       /* FNV-1a of the file's bytes, 16 hexadecimal digits */
+	char settings[17]; /* the same of what it means: comments and order do not count
+			    */
 };
 
 #define FOR_EACH_NODE(node, cluster)                                                   \

@@ -47,7 +47,8 @@ const struct key keys[] = {
 	"port 81; TLS goes to port 443, plain HTTP to port 80", 0, 0,
 	"LISTEN:PORT[/http|/tcp], comma list",
 	"Only needed for a UI on unusual ports, or for other services. HAProxy listens "
-	"on LISTEN and forwards to PORT on the node that serves the user.\n"
+	"on LISTEN and forwards to PORT on the node that serves the user. Each forward is "
+	"checked separately.\n"
 	"With /http, HAProxy parses requests and can show the no-leader page. A port "
 	"that only redirects is refused, because browsers would bypass HAProxy.\n"
 	"With /tcp, any protocol passes unchanged, such as SSH. The service is up if it "
@@ -192,7 +193,8 @@ const struct key keys[] = {
 	"sha256//HASH, comma list",
 	"Public key of this node's controller, as \"cmonha-ui pins\" prints it and curl "
 	"--pinnedpubkey takes it. The other nodes ignore a controller with any other "
-	"key.\n"
+	"key, and no login is sent to it. A reissued or expired certificate with that key "
+	"is accepted.\n"
 	"Pin all controllers or none. To replace a certificate, first add the new key "
 	"on every node, and remove the old one afterwards."},
 };
@@ -280,6 +282,45 @@ key_value(const struct key *key, const void *owner)
 	if (key->parse == key_parse_file || key->parse == key_parse_directory)
 		return json_string(field);
 	return NULL;
+}
+
+/* Field by field, since padding and the bytes after a string may differ. */
+static void
+add_value(struct text *text, const struct key *key, const void *owner)
+{
+	const void *field = (const char *)owner + key->offset;
+
+	text_addf(text, "\n%s=", key->name);
+	if (key->size <= sizeof(int))
+		text_add_bytes(text, field, key->size);
+	else if (streq(key->name, "address"))
+		text_addf(text, "%s", ADDRESS_TEXT(field));
+	else if (streq(key->name, "vip") || streq(key->name, "allow"))
+		FOR_EACH_IN (prefix, (const struct prefix_list *)field)
+			text_addf(text, "%s,", PREFIX_TEXT(prefix));
+	else if (streq(key->name, "forward"))
+		FOR_EACH_IN (forward, (const struct forward_list *)field)
+			text_addf(text, "%d:%d/%d%d%d,", forward->listen, forward->port,
+			    forward->http, forward->bytes, forward->found);
+	else
+		text_addf(text, "%.*s", (int)key->size, (const char *)field);
+}
+
+uint64_t
+keys_sum(const struct cluster *cluster)
+{
+	AUTO(text) values = {0};
+
+	FOR_EACH (key, keys, key_count)
+		if (key->section != SECTION_NODE)
+			add_value(&values, key, cluster);
+	FOR_EACH_NODE (node, cluster) {
+		text_addf(&values, "\n[%s]", node->name);
+		FOR_EACH (key, keys, key_count)
+			if (key->section == SECTION_NODE)
+				add_value(&values, key, node);
+	}
+	return text_sum(&values, TEXT_SUM_START);
 }
 
 void

@@ -60,6 +60,9 @@ const char *key_set(
  */
 json_t *key_value(const struct key *key, const void *owner);
 
+/* A checksum of the values of all keys, whether they were written or are defaults. */
+uint64_t keys_sum(const struct cluster *cluster);
+
 /* Sets the field to zero bytes, a value that breaks no rule. */
 void key_clear(const struct key *key, void *owner);
 

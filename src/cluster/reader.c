@@ -292,6 +292,8 @@ parse(const struct text *content, const struct text *defaults, struct cluster *c
 		    cluster->vips.count ? "node with an address" : "virtual IP");
 		problems->in_force = true;
 	}
+	snprintf(cluster->settings, sizeof(cluster->settings), "%016" PRIx64,
+	    keys_sum(cluster));
 	return problems->errors == errors ? 0 : -1;
 }
 

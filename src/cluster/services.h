@@ -68,6 +68,8 @@ struct ports service_ports(enum service service, const struct cluster *cluster);
 #define UNIT_ACTIVE_TARGET "cmonha-ui-active.target"
 #define UNIT_LEADER_TARGET "cmonha-ui-leader.target"
 #define UNIT_ADDRESS       "cmonha-ui-address.service"
+#define UNIT_WEB_UI_PATH   "cmonha-ui-follow.path"
+#define UNIT_INSPECT       "cmonha-ui-inspect.service"
 #define UNIT_SETUP         "cmonha-ui-setup.service"
 #define UNIT_REFRESH       "cmonha-ui-refresh.service"
 #define UNIT_ROLLOUT       "cmonha-ui-stragglers.service"

@@ -7,6 +7,7 @@
 #include "base/process.h"
 #include "host/drain.h"
 #include "host/watch_report.h"
+#include "plan/applied.h"
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
 #include "programs/xinetd.h"
@@ -30,6 +31,7 @@ downgrade_before_follow(const struct machine *machine)
 	if (machine->services) {
 		result |= service_stop_or_reload(SERVICE_LEADER);
 		service_stop_unit(UNIT_ADDRESS);
+		service_stop_unit(UNIT_WEB_UI_PATH);
 	} else {
 		service_disable(machine, SERVICE_LEADER);
 	}
@@ -79,6 +81,7 @@ downgrade_before_generations(const struct machine *machine)
 	int status = machine_require_lock(machine, LOCK_WAIT_MS, &lock);
 
 	machine_remove(machine, DRAIN_FILE);
+	machine_remove(machine, ROLLED_BACK_FILE);
 	machine_remove(machine, XINETD_STOPPED_FILE);
 	if (machine->services)
 		stop_new_units(machine);

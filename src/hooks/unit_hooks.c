@@ -12,14 +12,18 @@
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/server_state.h"
 #include "host/drain.h"
+#include "host/inspection_report.h"
 #include "plan/applied.h"
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
+#include "programs/nftables.h"
 #include "system/service.h"
 #include "vrrp/handover.h"
 #include "vrrp/vrrp_directory.h"
 
 #define ALL_DOWN STATE_DIRECTORY "/haproxy.state"
+
+#define HAPROXY_CHROOT RUNTIME_DIRECTORY "/chroot"
 
 #define STATE_MS 2000
 /* Below systemd's default limit of a start, 90 s. */
@@ -107,22 +111,30 @@ write_state(const struct machine *machine, const struct text *live)
 	return file_make_parents(path) < 0 ? -1 : file_replace(path, &state, 0644);
 }
 
+/* What haproxy.cfg and the unit's command line name in /run. */
+static int
+prepare_haproxy(const struct machine *machine)
+{
+	if (file_make_directories(BELOW(machine->root, HAPROXY_CHROOT)) < 0)
+		return EX_OSERR;
+	return users_file_publish(machine);
+}
+
 int
 hook_haproxy_starting(const struct machine *machine)
 {
 	hook_recover(machine);
 	if (!has_own_files(machine))
 		return EX_TEMPFAIL;
-	return write_state(machine, &(struct text){0}) < 0
-		   ? EX_OSERR
-		   : users_file_publish(machine);
+	return write_state(machine, &(struct text){0}) < 0 ? EX_OSERR
+							   : prepare_haproxy(machine);
 }
 
 /* The first step of a reload. */
 int
 hook_haproxy_users(const struct machine *machine)
 {
-	return has_own_files(machine) ? users_file_publish(machine) : EX_TEMPFAIL;
+	return has_own_files(machine) ? prepare_haproxy(machine) : EX_TEMPFAIL;
 }
 
 int
@@ -320,7 +332,10 @@ hook_leader_starting(const struct machine *machine)
 {
 	if (!has_own_files(machine))
 		return EX_TEMPFAIL;
-	return leader_key_ensure(machine) < 0 ? EX_OSERR : 0;
+	return file_make_directories(BELOW(machine->root, HAPROXY_CHROOT)) < 0 ||
+		       leader_key_ensure(machine) < 0
+		   ? EX_OSERR
+		   : 0;
 }
 
 /* ccmgr was installed, or its file was changed, by itself or by an administrator. */
@@ -328,11 +343,17 @@ int
 hook_ui_changed(const struct machine *machine)
 {
 	AUTO_CLOSE int lock = machine_lock(machine, LOCK_WAIT_MS);
-	AUTO_FREE struct applied *applied = applied_read(machine->root);
 
 	/* A running apply looks at it itself. */
-	if (lock >= 0 && applied->cluster.node_count &&
-	    cluster_follows(&applied->cluster))
-		ccmgr_follow(machine, &applied->cluster, false);
+	if (lock >= 0)
+		ccmgr_update(machine, false);
+	return 0;
+}
+
+int
+hook_firewall_changed(const struct machine *machine)
+{
+	nftables_repair(machine);
+	inspection_request(machine->root);
 	return 0;
 }

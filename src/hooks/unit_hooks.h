@@ -8,6 +8,7 @@
 
 #include "system/machine.h"
 
+int hook_firewall_changed(const struct machine *machine);
 int hook_haproxy_alive(const struct machine *machine);
 int hook_haproxy_reloading(const struct machine *machine);
 int hook_haproxy_started(const struct machine *machine);

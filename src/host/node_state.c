@@ -8,6 +8,7 @@
 #include "base/member.h"
 #include "cluster/finding.h"
 #include "host/drain.h"
+#include "host/inspection_report.h"
 #include "host/ports.h"
 #include "host/units.h"
 #include "host/watch_report.h"
@@ -67,8 +68,14 @@ find_edited(const char *root, json_t *problems)
 	}
 	if (text_equal(&edited, &applied))
 		return json_false();
-	finding_add(problems, "not-applied", NULL,
-	    "the cluster file was edited, and what is in force is the one before");
+	if (applied_was_rolled_back(root, &edited))
+		finding_add(problems, "not-applied",
+		    "to keep the rollback, run \"cp " CLUSTER_FILE_APPLIED
+		    " " CLUSTER_FILE "\"",
+		    "the node was rolled back, and the cluster file still has the edit");
+	else
+		finding_add(problems, "not-applied", NULL,
+		    "the cluster file was edited, and what is in force is the one before");
 	return json_true();
 }
 
@@ -81,6 +88,22 @@ check_owner(const char *root, json_t *problems)
 		finding_add(problems, "other-node", NULL,
 		    "the generated files in " CONFIG_DIRECTORY " were made for node %s",
 		    other);
+}
+
+/* Returns the advice among its findings, which is no problem. */
+static json_t *
+add_inspection(const char *root, const struct cluster *cluster, json_t *problems)
+{
+	json_auto_t *found = inspection_report_read(root, cluster),
+		    *serious = json_array();
+	json_t *notes = json_array();
+
+	FOR_EACH_ITEM (finding, found)
+		json_array_append(
+		    finding_severity(finding) == SEVERITY_OK ? notes : serious,
+		    finding);
+	findings_add_missing(problems, serious);
+	return notes;
 }
 
 /* The watcher's problems, and that there is no report though there was one. */
@@ -167,6 +190,8 @@ node_state_get(struct node_state *state, const struct config *config)
 	check_room(state->root, STATE_DIRECTORY, problems);
 	if (self)
 		ports_find_foreign(&config->cluster, self, &config->users, problems);
+	json_object_set_new(
+	    facts, "notes", add_inspection(state->root, &config->cluster, problems));
 	json_object_del(report, "pid");
 	json_object_del(report, "installed");
 	json_object_update(facts, report);

@@ -30,6 +30,7 @@ struct node_state {
 	 *	edited    whether the cluster file differs from the applied one; null if
 	 *	          one of them cannot be read
 	 *	problems  of cluster/finding.h; the kinds are in cmonhachk(8)
+	 *	notes     the same for advice, of inspection_report.h
 	 */
 	json_t *facts;
 };

@@ -20,6 +20,80 @@ is_shown_silently(
 	return false;
 }
 
+static bool
+has_role(const json_t *status)
+{
+	return member_is(status, "claim", "leader") ||
+	       member_is(status, "claim", "follower");
+}
+
+struct majority
+judgement_count_majority(
+    const struct cluster *cluster, const struct answer answers[static NODES_MAX])
+{
+	struct majority majority = {.all = cluster_count(cluster, NODE_CONTROLLER)};
+	bool elects = false;
+
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		majority.running += judgement_controller_runs(&answers[i]);
+		elects |= has_role(answers[i].status);
+	}
+	if (elects && majority.all > 1 && cluster->show != SHOW_ANY)
+		majority.needed = majority.all / 2 + 1;
+	return majority;
+}
+
+/* During an election a controller may name neither role. */
+bool
+judgement_controller_runs(const struct answer *answer)
+{
+	return has_role(answer->status) ||
+	       member_is(answer->status, "reason", "unknown-status") ||
+	       member_is(answer->status, "reason", "try-again");
+}
+
+void
+judgement_add_stopped(const struct cluster *cluster,
+    const struct answer answers[static NODES_MAX], struct text *names)
+{
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (cluster->nodes[i].roles & NODE_CONTROLLER &&
+		    !judgement_controller_runs(&answers[i]))
+			text_add_item(names, cluster->nodes[i].name);
+}
+
+static void
+explain_no_data(const struct cluster *cluster, const struct answer *answers,
+    const struct text *reasons, json_t *findings)
+{
+	struct majority majority = judgement_count_majority(cluster, answers);
+	AUTO(text) stopped = {0};
+	AUTO_FREE char *remedy = NULL;
+
+	if (majority.running >= majority.needed) {
+		finding_add(findings, "no-data", NULL, "no web UI is shown: %s",
+		    reasons->length ? reasons->data : "no controller answers");
+		return;
+	}
+	judgement_add_stopped(cluster, answers, &stopped);
+	remedy = format_string("start cmon on %zu of %s, or repair the network to them",
+	    majority.needed - majority.running, text_string(&stopped));
+	finding_add(findings, "no-data", remedy,
+	    "no web UI is shown: the majority is lost, since %zu of %zu controllers "
+	    "answer%s and a leader needs %zu",
+	    majority.running, majority.all, majority.running == 1 ? "s" : "",
+	    majority.needed);
+}
+
+/* With its web UI down it is still the leader, if the others show its data. */
+static bool
+leads(const json_t *status)
+{
+	return member_is(status, "role", "leader") ||
+	       (member_is(status, "claim", "leader") &&
+		   member_is_true(status, "web_ui.has_data"));
+}
+
 static void
 judge_leader(
     const struct cluster *cluster, const struct answer *answers, json_t *findings)
@@ -45,8 +119,7 @@ judge_leader(
 		    rivals.data);
 	/* It takes both a controller with the data and a web UI. */
 	if (!silent && (!shown || !open))
-		finding_add(findings, "no-data", NULL, "no web UI is shown: %s",
-		    reasons.length ? reasons.data : "no controller answers");
+		explain_no_data(cluster, answers, &reasons, findings);
 	/* Where web UIs follow the leader, users are sent to all of them. */
 	if (!cluster_follows(cluster))
 		leaders += silent;
@@ -85,6 +158,19 @@ judge_vips(
 	return vips;
 }
 
+/* One of its forwards is down, and another still gets users. */
+static bool
+is_partly_open(const json_t *status)
+{
+	size_t open = 0, closed = 0;
+
+	FOR_EACH_ITEM (port, member(status, "ui")) {
+		open += member_is_true(port, "accepts");
+		closed += json_is_false(member(port, "accepts"));
+	}
+	return open && closed;
+}
+
 /* Users of one proxy may not be sent to a node that reports that it is not shown. */
 static void
 judge_servers(const struct cluster *cluster, const struct answer *answers,
@@ -92,7 +178,8 @@ judge_servers(const struct cluster *cluster, const struct answer *answers,
 {
 	for (size_t i = 0; i < cluster->node_count; i++)
 		if (answers[i].status && !member_is_true(answers[i].status, "shown") &&
-		    view_has_server(status, cluster->nodes[i].name))
+		    view_has_server(status, cluster->nodes[i].name) &&
+		    !is_partly_open(answers[i].status))
 			finding_add(findings, "wrong-server", NULL,
 			    "HAProxy of %s sends users to %s, which reports that it "
 			    "may not have any",
@@ -120,6 +207,57 @@ judge_same(const struct cluster *cluster, const struct answer *answers,
 	}
 	if (differs)
 		finding_add(findings, kind, NULL, "%s differ: %s", what, seen.data);
+}
+
+/* Comments may differ. Versions before 0.6.0 report only a checksum of the bytes. */
+static bool
+have_same_settings(const struct cluster *cluster, const struct answer *answers)
+{
+	const char *first = NULL;
+
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		const char *settings = member_text(answers[i].status, "settings");
+
+		if (answers[i].status &&
+		    (!settings || (first && !streq(first, settings))))
+			return false;
+		first = settings ? settings : first;
+	}
+	return true;
+}
+
+/* Whether the node is silent during a drain that the other nodes remember. */
+static bool
+is_away(const struct cluster *cluster, const struct answer *answers, size_t at)
+{
+	for (size_t i = 0; i < cluster->node_count && !answers[at].status; i++)
+		if (view_knows_drain(answers[i].status, cluster->nodes[at].name))
+			return true;
+	return false;
+}
+
+/* What is worth knowing, and no problem. */
+static json_t *
+list_notes(const struct cluster *cluster, const struct answer *answers)
+{
+	json_t *notes = json_array();
+
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		const char *name = cluster->nodes[i].name;
+		size_t count = 0;
+
+		if (is_away(cluster, answers, i))
+			json_array_append_new(notes,
+			    json_sprintf("%s: is drained, and does not answer", name));
+		FOR_EACH_ITEM (note, member(answers[i].status, "notes")) {
+			AUTO_FREE char *text = finding_format(note);
+
+			if (count++ < PROBLEMS_MAX)
+				json_array_append_new(
+				    notes, json_sprintf("%s: %s", name, text));
+		}
+	}
+	return notes;
 }
 
 /* What the node reports, but for what the whole cluster's findings say better. */
@@ -168,14 +306,16 @@ judgement_find(const struct cluster *cluster,
 
 	judge_leader(cluster, answers, findings);
 	vips = judge_vips(cluster, answers, findings);
-	judge_same(cluster, answers, "checksum", "the applied cluster files",
-	    "files-differ", findings);
+	if (!have_same_settings(cluster, answers))
+		judge_same(cluster, answers, "checksum", "the applied cluster files",
+		    "files-differ", findings);
 	judge_same(
 	    cluster, answers, "version", "the versions", "versions-differ", findings);
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		judge_servers(cluster, answers, cluster->nodes[i].name,
 		    answers[i].status, findings);
-		judge_node(&cluster->nodes[i], &answers[i], findings);
+		if (!is_away(cluster, answers, i))
+			judge_node(&cluster->nodes[i], &answers[i], findings);
 	}
 	return vips;
 }
@@ -207,6 +347,7 @@ judgement_make(
 	    findings, "severity", severity_name(severity));
 	if (!judged)
 		log_fatal(EX_SOFTWARE, "cannot build the status of the cluster");
+	json_object_set_new(judged, "notes", list_notes(cluster, answers));
 	members_make_printable(judged);
 	return judged;
 }
@@ -220,7 +361,7 @@ judgement_find_leadership(
 	json_int_t first = 0;
 
 	for (size_t i = 0; i < cluster->node_count && !name; i++)
-		if (member_is(answers[i].status, "role", "leader"))
+		if (leads(answers[i].status))
 			name = cluster->nodes[i].name;
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		const json_t *seen = member(answers[i].status, "leader");

@@ -40,4 +40,16 @@ json_t *judgement_find_leadership(
 bool judgement_has_successor(const struct cluster *cluster,
     const struct answer answers[static NODES_MAX], const struct node *self);
 
+/* Of the controllers. `needed` is 0 where they elect no leader. */
+struct majority {
+	size_t all, running, needed;
+};
+struct majority judgement_count_majority(
+    const struct cluster *cluster, const struct answer answers[static NODES_MAX]);
+bool judgement_controller_runs(const struct answer *answer);
+
+/* Appends the names of the nodes whose controller does not. */
+void judgement_add_stopped(const struct cluster *cluster,
+    const struct answer answers[static NODES_MAX], struct text *names);
+
 #endif

@@ -86,3 +86,12 @@ view_make_row(const json_t *status)
 		    row, words[i], status ? member_string(status, words[i]) : "-");
 	return row;
 }
+
+bool
+view_knows_drain(const json_t *status, const char *name)
+{
+	FOR_EACH_ITEM (peer, member(status, "drained_peers"))
+		if (json_is_string(peer) && streq(json_string_value(peer), name))
+			return true;
+	return false;
+}

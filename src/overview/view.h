@@ -41,4 +41,7 @@ bool view_has_server(const json_t *status, const char *name);
  */
 json_t *view_make_row(const json_t *status);
 
+/* Whether it remembers a drain of that other node which has not ended. */
+bool view_knows_drain(const json_t *status, const char *name);
+
 #endif

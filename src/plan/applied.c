@@ -84,3 +84,12 @@ applied_find_other_node(const char *root)
 	}
 	return NULL;
 }
+
+bool
+applied_was_rolled_back(const char *root, const struct text *edited)
+{
+	AUTO(text) then = {0};
+
+	return file_read_below(root, ROLLED_BACK_FILE, &then) == 0 &&
+	       text_equal(&then, edited);
+}

@@ -25,4 +25,10 @@ char *applied_node(const char *root);
  */
 char *applied_find_other_node(const char *root);
 
+/* A copy of the administrator's file as a rollback has left it behind. */
+#define ROLLED_BACK_FILE STATE_DIRECTORY "/rolled-back"
+
+/* Whether the text of the administrator's file is what a rollback has taken back. */
+bool applied_was_rolled_back(const char *root, const struct text *edited);
+
 #endif

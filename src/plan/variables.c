@@ -8,8 +8,9 @@
 static json_t *
 make_node(const struct node *node)
 {
-	return json_pack("{s:s, s:s, s:s}", "name", node->name, "address",
-	    ADDRESS_TEXT(&node->address), "url_address", ADDRESS_URL(&node->address));
+	return json_pack("{s:b, s:s, s:s, s:s}", "pinned", *node->pins != '\0', "name",
+	    node->name, "address", ADDRESS_TEXT(&node->address), "url_address",
+	    ADDRESS_URL(&node->address));
 }
 
 /*
@@ -97,7 +98,7 @@ list_natural_addresses(
 }
 
 /*
- * The first forward checks the nodes; the others use its result. `splits`: TLS goes
+ * In templates before 0.6.0 the first forward `checks` for all. `splits`: TLS goes
  * its own way, and plain HTTP is served, or sent on to https://.
  */
 static json_t *
@@ -127,6 +128,15 @@ make_forward(const struct cluster *cluster, const struct forward *forward,
 	json_object_set_new(
 	    item, "natural_ports", list_natural_ports(defaults, forward));
 	return item;
+}
+
+static bool
+has_pins(const struct cluster *cluster)
+{
+	FOR_EACH_NODE (node, cluster)
+		if (*node->pins)
+			return true;
+	return false;
 }
 
 static bool
@@ -224,6 +234,8 @@ add_forwards(json_t *all, const struct cluster *cluster, const struct host_facts
 	    all, "natural_addresses", list_natural_addresses(cluster, &defaults));
 	json_object_set_new(all, "controllers",
 	    list_nodes(cluster, NODE_CONTROLLER, facts->self, NULL));
+	member_set_bool(all, "any_pinned", has_pins(cluster));
+	member_set_bool(all, "several_forwards", cluster->forwards.count > 1);
 	member_set_bool(all, "http_any", cluster_ports(cluster, PORT_UI).count);
 	member_set_bool(all, "show_any", cluster->show == SHOW_ANY);
 	member_set_bool(all, "follow", follows);
@@ -271,6 +283,7 @@ variables_make(const struct cluster *cluster, const struct host_facts *facts)
 	member_set_integer(all, "fast_interval", fast_interval(cluster));
 	member_set_integer(all, "down_interval", cluster->interval);
 	member_set_integer(all, "failed_checks", failed_checks(cluster));
+	member_set_integer(all, "silent_checks", 2 * failed_checks(cluster));
 	/* HAProxy waits longer than cmonhachk may take. */
 	member_set_integer(all, "check_timeout", cluster->deadline + 200);
 	add_vrrp(all, cluster, facts);

@@ -17,6 +17,7 @@
 #include "preflight/certificate_file.h"
 #include "preflight/host_keepalived.h"
 #include "preflight/vip_holder.h"
+#include "preflight/web_ui_ports.h"
 #include "probe/certificate.h"
 #include "probe/ui.h"
 #include "programs/services_line.h"
@@ -297,6 +298,46 @@ check_check(const struct machine *machine, const struct plan *plan,
 			       : "installed any more");
 }
 
+/* Whether VRRP gets there without a router, which keepalived would not accept. */
+static bool
+is_neighbour(const struct local_address *own, const struct address *address)
+{
+	return own->prefix.address.family != address->family ||
+	       prefix_contains(&own->prefix, address) ||
+	       network_is_on_link(own->interface, address);
+}
+
+/*
+ * A proxy outside the segment of the virtual IP would take the virtual IP too, and its
+ * prefix would cut this host off from the other nodes. What is applied already is only
+ * warned of.
+ */
+static void
+check_segment(const struct cluster *cluster, const struct applied *applied,
+    const struct host_facts *facts, struct problems *problems)
+{
+	const struct node *self = facts->self;
+	const struct local_address *own =
+	    network_find(facts->addresses, &self->address);
+	bool is_new = !applied->self || !(applied->self->roles & NODE_PROXY) ||
+		      !address_equal(&applied->self->address, &self->address);
+	bool has_vip_network =
+	    network_is_on_link(facts->interface, &cluster->vips.at[0].address);
+	AUTO(text) distant = {0};
+
+	FOR_EACH_NODE (node, cluster)
+		if (own && node != self && node->roles & NODE_PROXY &&
+		    !is_neighbour(own, &node->address))
+			text_add_item(&distant, node->name);
+	if (distant.length)
+		(is_new && !has_vip_network ? problem_error : problem_warning)(problems,
+		    (struct place){.line = self->line, .section = self->section},
+		    "a router is between this node and %s, but all proxies must share one "
+		    "network segment: write \"roles = controller\" for the nodes that are "
+		    "not on that of the virtual IP",
+		    distant.data);
+}
+
 /* Each step needs the one before. */
 static void
 check_network(const struct machine *machine, const struct cluster *cluster,
@@ -309,6 +350,8 @@ check_network(const struct machine *machine, const struct cluster *cluster,
 	check_interface(facts, place_of_interface(cluster, facts->self), problems);
 	if (problems->errors == errors)
 		vip_check_subnets(cluster, facts, vip, problems);
+	if (problems->errors == errors)
+		check_segment(cluster, applied, facts, problems);
 	/* An image does not have the interfaces of this host. */
 	if (problems->errors == errors && (machine->services || !*machine->root) &&
 	    if_nametoindex(facts->interface))
@@ -349,6 +392,8 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 			    i, i == SERVICE_XINETD ? at_server : WHOLE_FILE, problems);
 	check_services_file(machine, problems);
 	template_age_check(plan, facts, problems);
+	if (self->roles & NODE_CONTROLLER)
+		web_ui_check(machine, cluster, self, at_forward, problems);
 	check_pin(cluster, self, key_node_place(self, "pin"), problems);
 	FOR_EACH_IN (forward, &cluster->forwards)
 		if (self->roles & NODE_CONTROLLER && !forward->bytes && !forward->found)

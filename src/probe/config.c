@@ -148,7 +148,11 @@ use_node(struct config *config, const struct node *self, const struct cmon_env *
 	add_own(config, &self->address, cluster->rpc_port, true);
 	/* Where alone CMON listens by default. */
 	add_own(config, &address_loopback, cluster->rpc_port, true);
-	add_own(config, &address_loopback, env->rpc_port, false);
+	/* Logins go only to a controller whose own check believes it. */
+	FOR_EACH (own, config->own, config->own_count)
+		own->pins = self->pins;
+	if (!*self->pins)
+		add_own(config, &address_loopback, env->rpc_port, false);
 	FOR_EACH_NODE (node, cluster) {
 		struct peer *peer = &config->peers[config->peer_count];
 
@@ -172,16 +176,18 @@ use_node(struct config *config, const struct node *self, const struct cmon_env *
 static void
 find_web_ui(struct config *config, const char *root, const struct node *self)
 {
-	AUTO_FREE char *line = NULL;
+	struct web_ui *web_ui = &config->web_ui;
 
-	if (!cluster_follows(&config->cluster) || !(self->roles & NODE_CONTROLLER))
+	if (!(self->roles & NODE_CONTROLLER))
 		return;
 	watch_default(config, root, WEB_UI_FILE);
-	line = file_read_line(root, WEB_UI_FILE, FILE_LIMIT);
-	config->ui_follows = line && streq(line, WEB_UI_FOLLOWS);
-	if (!config->ui_follows)
-		snprintf(config->ui_reason, sizeof(config->ui_reason), "%s",
-		    line ? line : "\"cmonha-ui apply\" has not looked for it yet");
+	web_ui_read(root, web_ui);
+	if (!cluster_follows(&config->cluster))
+		*web_ui->state = '\0';
+	else if (!*web_ui->state)
+		snprintf(web_ui->state, sizeof(web_ui->state),
+		    "\"cmonha-ui apply\" has not looked for it yet");
+	config->ui_follows = streq(web_ui->state, WEB_UI_FOLLOWS);
 }
 
 static void

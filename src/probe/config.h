@@ -15,6 +15,7 @@
 #include "cluster/trusted_users.h"
 #include "probe/cmon_env.h"
 #include "probe/verdict.h"
+#include "probe/web_ui.h"
 
 #define OWN_ENDPOINTS_MAX 4
 #define WATCHED_MAX       6
@@ -35,7 +36,8 @@ struct endpoint {
 	int port;
 	bool tls;
 	struct address source; /* of the connection; AF_UNSPEC: the system chooses it */
-	const char *pins;      /* of its key, see cluster/pin.h; NULL or "": any key */
+	const char *server_name; /* that TLS asks for; NULL or "": none */
+	const char *pins; /* of its key, see cluster/pin.h; NULL or "": any key */
 };
 
 struct peer {
@@ -78,10 +80,9 @@ struct config {
 	 */
 	bool before_upgrade;
 
-	/* With follow = yes, of a controller's node: whether its web UI uses the
-	   leader's controller, and if not, why. */
+	struct web_ui
+	    web_ui; /* of a controller's node; `state` only with follow = yes */
 	bool ui_follows;
-	char ui_reason[384];
 
 	bool allow_all; /* every client may query; see check/access.h */
 

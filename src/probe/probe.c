@@ -327,6 +327,17 @@ verify_any(struct probe *probe, struct verdict *verdict)
 	explain_without_role(verdict, fault);
 }
 
+/* Users' passwords would go to whoever has taken it. */
+static bool
+has_lost_leader_port(const struct probe *probe)
+{
+	const struct config *config = probe->config;
+
+	return config->ui_follows &&
+	       trusted_users_find_foreign(&config->users, &probe->listeners,
+		   &address_loopback, config->cluster.leader_port);
+}
+
 /*
  * The web UI responds, and shows the cluster's data, by this node's controller or, with
  * `follow = yes`, by the leader's.
@@ -345,8 +356,9 @@ verify_follower(struct probe *probe, struct verdict *verdict)
 	fault = find_ui_fault(probe, verdict);
 	/* Neither is true of a web UI that does not follow. */
 	verdict->reaches_leader = follow_reaches_leader(&probe->follow, clock_now());
+	verdict->is_cut_off = follow_is_cut_off(&probe->follow, clock_now());
 	verdict->shown =
-	    fault == REASONS && !follow_is_cut_off(&probe->follow, clock_now());
+	    fault == REASONS && !verdict->is_cut_off && !has_lost_leader_port(probe);
 	if (has_no_leader(probe))
 		explain_without_role(verdict, fault);
 }
@@ -412,6 +424,7 @@ probe_round(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 		verify_follower(probe, verdict);
 	else
 		verdict->shown = verdict->role == ROLE_LEADER;
+	ui_settle(&probe->ui, verdict);
 	verdict->rounds = ++probe->rounds;
 	verdict->pings = probe->pings;
 	verdict->pings_ms = probe->pings_ms;

@@ -27,7 +27,10 @@ CURL *
 transfer_prepare(struct transfer *transfer, const struct endpoint *endpoint,
     const char *path, int milliseconds, size_t limit)
 {
-	char text[ADDRESS_TEXT_MAX + 64];
+	bool has_name =
+	    endpoint->tls && endpoint->server_name && *endpoint->server_name;
+	struct curl_slist *connect_to = transfer->connect_to;
+	char text[512];
 	CURL *easy = transfer->easy ? transfer->easy : curl_easy_init();
 
 	if (!easy)
@@ -38,6 +41,7 @@ transfer_prepare(struct transfer *transfer, const struct endpoint *endpoint,
 	    .code = CURLE_OPERATION_TIMEDOUT,
 	    .body.limit = limit};
 	curl_easy_reset(easy);
+	curl_slist_free_all(connect_to);
 	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
 	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
 	curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
@@ -55,8 +59,17 @@ transfer_prepare(struct transfer *transfer, const struct endpoint *endpoint,
 	curl_easy_setopt(
 	    easy, CURLOPT_TIMEOUT_MS, milliseconds > 0 ? (long)milliseconds : 1L);
 	snprintf(text, sizeof(text), "%s://%s:%d%s", endpoint->tls ? "https" : "http",
-	    ADDRESS_URL(&endpoint->address), endpoint->port, path);
+	    has_name ? endpoint->server_name : ADDRESS_URL(&endpoint->address),
+	    endpoint->port, path);
 	curl_easy_setopt(easy, CURLOPT_URL, text);
+	/* The name is never looked up. */
+	if (has_name) {
+		snprintf(text, sizeof(text), "::%s:", ADDRESS_URL(&endpoint->address));
+		transfer->connect_to = curl_slist_append(NULL, text);
+		if (!transfer->connect_to)
+			log_fatal(EX_OSERR, "out of memory");
+		curl_easy_setopt(easy, CURLOPT_CONNECT_TO, transfer->connect_to);
+	}
 	/* "host!": libcurl must not look for an interface of that name. */
 	snprintf(text, sizeof(text), "host!%s", ADDRESS_TEXT(&endpoint->source));
 	if (endpoint->source.family != AF_UNSPEC)
@@ -116,6 +129,7 @@ transfer_clear(struct transfer *transfer)
 {
 	transfer_cancel(transfer);
 	curl_easy_cleanup(transfer->easy);
+	curl_slist_free_all(transfer->connect_to);
 	text_free(&transfer->body.text);
 }
 
@@ -131,6 +145,7 @@ http_get(const struct endpoint *endpoint, const char *path, int milliseconds,
 
 	curl_easy_getinfo(easy, CURLINFO_OS_ERRNO, &system_error);
 	curl_easy_cleanup(easy);
+	curl_slist_free_all(transfer.connect_to);
 	*body = transfer.body;
 	if (code == CURLE_OK)
 		return 0;

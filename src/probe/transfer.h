@@ -21,6 +21,7 @@ struct http_body {
 /* Zeroed at first; used again and again, so that connections and TLS sessions are. */
 struct transfer {
 	CURL *easy;
+	struct curl_slist *connect_to;
 	CURLM *running; /* where; NULL: it does not */
 	clock_ms_t started;
 	/* When it has ended. */

@@ -40,8 +40,10 @@ ui_clear(struct ui *ui)
 static void
 begin_request(struct ui *ui, struct ui_port *port)
 {
-	struct endpoint endpoint = {
-	    .address = ui->config->address, .port = port->port, .tls = port->tls};
+	struct endpoint endpoint = {.address = ui->config->address,
+	    .port = port->port,
+	    .tls = port->tls,
+	    .server_name = ui->config->web_ui.server_name};
 
 	transfer_prepare(&port->request, &endpoint, "/", ui->answer_ms, UI_BODY_MAX);
 	transfer_start(&port->request, ui->multi);
@@ -195,7 +197,8 @@ ui_judge(struct ui *ui, const struct listeners *listeners, struct verdict *verdi
 {
 	const struct address *own = &ui->config->address;
 	clock_ms_t deadline = clock_now() + UI_CONNECT_MS;
-	enum reason reason = REASONS;
+	enum reason reason =
+	    ui->config->cluster.forwards.count ? REASON_UI_DOWN : REASONS;
 	const struct listener *foreign;
 
 	ui_query(ui);
@@ -217,16 +220,31 @@ ui_judge(struct ui *ui, const struct listeners *listeners, struct verdict *verdi
 				   is_open(listeners, own, UI_TLS_PORT, deadline)) ||
 				  is_open(listeners, own, port, deadline));
 		/* The first is named: the next may only have had no time left. */
-		if (verdict->ui_open[i] || reason != REASONS)
-			continue;
-		reason = REASON_UI_DOWN;
-		if (fault)
-			verdict_set_detail(verdict, "%s", fault);
-		else
-			verdict_set_detail(
-			    verdict, "port %d does not accept connections", port);
+		if (verdict->ui_open[i])
+			reason = REASONS;
+		else if (!*verdict->ui_fault && fault)
+			snprintf(
+			    verdict->ui_fault, sizeof(verdict->ui_fault), "%s", fault);
+		else if (!*verdict->ui_fault)
+			snprintf(verdict->ui_fault, sizeof(verdict->ui_fault),
+			    "port %d does not accept connections", port);
 	}
+	if (reason != REASONS)
+		verdict_set_detail(verdict, "%s", verdict->ui_fault);
 	return reason;
+}
+
+void
+ui_settle(const struct ui *ui, struct verdict *verdict)
+{
+	const struct forward_list *forwards = &ui->config->cluster.forwards;
+
+	verdict->at_open_port.role = verdict->role;
+	verdict->at_open_port.reason = verdict->reason;
+	verdict->at_open_port.shown = verdict->shown;
+	for (size_t i = 0; verdict->ui_known && i < forwards->count; i++)
+		if (!verdict->ui_open[i] && !forwards->at[i].bytes)
+			verdict_close_ui(verdict, &ui->config->cluster);
 }
 
 enum ui_answer

@@ -48,11 +48,17 @@ bool ui_finish(struct ui *ui, const struct transfer *ended);
 const char *ui_fault(const struct ui *ui, size_t i);
 
 /*
- * Why users cannot use the web interface; REASONS if they can. Notes its ports and the
- * details in the verdict. The last requests count, and new ones begin.
+ * Why users cannot use any of the ports; REASONS if they can use one. Notes its ports
+ * and the details in the verdict. The last requests count, and new ones begin.
  */
 enum reason
 ui_judge(struct ui *ui, const struct listeners *listeners, struct verdict *verdict);
+
+/*
+ * At the end of a round. A client that names no forward is told no if a port of the web
+ * interface is down, but not because of another service ("/tcp").
+ */
+void ui_settle(const struct ui *ui, struct verdict *verdict);
 
 enum ui_answer {
 	UI_SILENT, /* not reachable, no answer, or another protocol */

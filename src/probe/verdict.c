@@ -146,3 +146,38 @@ verdict_set_detail(struct verdict *verdict, const char *format, ...)
 	vsnprintf(verdict->detail, sizeof(verdict->detail), format, arguments);
 	va_end(arguments);
 }
+
+void
+verdict_close_ui(struct verdict *verdict, const struct cluster *cluster)
+{
+	/* A follower stays one, unless its role is of no interest. */
+	bool explains = verdict->reason == REASON_LEADER ||
+			verdict->reason == REASON_SERVING ||
+			(cluster->show == SHOW_ANY && verdict->shown);
+
+	verdict->shown = false;
+	if (verdict->role == ROLE_LEADER)
+		verdict->role = ROLE_UNKNOWN;
+	if (explains) {
+		verdict->reason = REASON_UI_DOWN;
+		verdict_set_detail(verdict, "%s", verdict->ui_fault);
+	}
+}
+
+void
+verdict_select_forward(
+    struct verdict *verdict, const struct cluster *cluster, int listen)
+{
+	for (size_t i = 0; listen && verdict->ui_known && i < cluster->forwards.count;
+	     i++) {
+		if (cluster->forwards.at[i].listen != listen)
+			continue;
+		if (verdict->reason != verdict->at_open_port.reason)
+			verdict->detail[0] = '\0';
+		verdict->role = verdict->at_open_port.role;
+		verdict->reason = verdict->at_open_port.reason;
+		verdict->shown = verdict->at_open_port.shown;
+		if (!verdict->ui_open[i])
+			verdict_close_ui(verdict, cluster);
+	}
+}

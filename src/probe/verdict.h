@@ -89,6 +89,7 @@ struct verdict {
 	/* Its controller has the cluster's data: it leads, or there is no leader. */
 	bool speaks;
 	bool reaches_leader; /* its web UI, which follows the leader, gets there */
+	bool is_cut_off;     /* it does not, though the others do */
 	bool on_loopback; /* its controller refuses connections at the node's address */
 	enum reason reason;
 	enum source source; /* SOURCE_RPC or SOURCE_S9S */
@@ -101,6 +102,13 @@ struct verdict {
 	struct peer_state peers[NODES_MAX];
 	bool ui_known;
 	bool ui_open[FORWARDS_MAX];
+	char ui_fault[192]; /* of the first port that is not open, or "" */
+	/* For the users of a port that is open, whatever the others do. */
+	struct {
+		enum role role;
+		enum reason reason;
+		bool shown;
+	} at_open_port;
 };
 
 void peer_state_init(struct peer_state *peer);
@@ -114,6 +122,13 @@ verdict_set_detail(struct verdict *verdict, const char *format, ...) PRINTF_LIKE
 
 /* Of role unknown, made now and expired now. */
 void verdict_init(struct verdict *verdict, enum reason reason, clock_ms_t now);
+
+/* Turns a verdict that lets users in into one that does not, because of `ui_fault`. */
+void verdict_close_ui(struct verdict *verdict, const struct cluster *cluster);
+
+/* Makes it the verdict for the forward that listens on that port; 0 changes nothing. */
+void verdict_select_forward(
+    struct verdict *verdict, const struct cluster *cluster, int listen);
 
 /* Appends the reason in whole sentences, with what is known of the details. */
 void verdict_explain(struct text *text, const struct verdict *verdict);

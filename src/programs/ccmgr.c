@@ -1,173 +1,389 @@
 #include "programs/ccmgr.h"
 
-#include <errno.h>
 #include <stdio.h>
-#include <string.h>
 
-#include "base/file.h"
-#include "probe/transfer.h"
+#include "base/process.h"
+#include "base/value.h"
+#include "plan/applied.h"
 #include "probe/web_ui.h"
-#include "programs/ccmgr_conf.h"
 #include "system/managed_file.h"
+#include "system/service.h"
 
-#define RELOAD_MS 5000
+#define RESOLVE_MS 2000
 
-/* ccmgr.yaml as it is, and what it says. */
-struct installed {
-	struct plan_file file;
-	struct ccmgr_conf conf;
+/* What CCMGR_FORMER_FILE says, or would. */
+struct record {
+	bool exists;
+	char written[CCMGR_URL_MAX], former[CCMGR_URL_MAX];
+	struct text instances; /* the lines "ID URL", each after a newline */
 };
 
 static void
-installed_free(struct installed *installed)
+record_free(struct record *record)
 {
-	plan_file_free(&installed->file);
+	text_free(&record->instances);
 }
 
-/* NULL, or why the web UI cannot be pointed at another controller. */
-static const char *
-installed_read(const struct machine *machine, struct installed *installed)
-{
-	if (managed_file_read(machine, CCMGR_FILE, &installed->file) < 0)
-		return "its file " CCMGR_FILE " cannot be read";
-	if (!installed->file.wanted)
-		return "ClusterControl's web UI server (ccmgr) is not installed";
-	ccmgr_conf_parse(&installed->file.content, &installed->conf);
-	return installed->conf.fault;
-}
-
-/* The reload tells nothing of its success; it also logs nobody out. */
+/* ccmgr.yaml may come from a backup that lacks the record: the defaults count then. */
 static void
-reload(const struct installed *installed)
-{
-	struct endpoint endpoint = {.address = address_loopback,
-	    .port = installed->conf.port ? installed->conf.port : 443,
-	    .tls = true};
-	struct http_body body = {.limit = FILE_LIMIT};
-
-	/* One that does not run reads its file when it starts. */
-	if (http_get(&endpoint, "/proxy/admin/reload", RELOAD_MS, &body) < 0 &&
-	    errno != ECONNREFUSED)
-		log_warnx("port %d: %s; the web UI uses its changed file after "
-			  "\"systemctl restart cmon-proxy\", which logs its users out",
-		    endpoint.port, strerror(errno));
-	text_free(&body.text);
-}
-
-/* Changes the URL alone; owner and mode of the file stay. 0, or -1 after a message. */
-static int
-set_url(
-    const struct machine *machine, const struct installed *installed, const char *url)
-{
-	const struct plan_file *file = &installed->file;
-	AUTO(text) changed = {0};
-
-	ccmgr_conf_replace(&file->content, &installed->conf, url, &changed);
-	/* Never through a link: the directory may be another user's. */
-	if (file_replace_as(BELOW(machine->root, CCMGR_FILE), &changed, file->mode,
-		file->owner, file->group) < 0)
-		return -1;
-	if (machine->services)
-		reload(installed);
-	return 0;
-}
-
-/* The two lines of CCMGR_FORMER_FILE; false if there are none. */
-static bool
-read_former(const struct machine *machine, char written[static CCMGR_URL_MAX],
-    char former[static CCMGR_URL_MAX])
+record_read(
+    const struct machine *machine, const struct cluster *applied, struct record *record)
 {
 	AUTO(text) lines = {0};
+	int length = 0;
 
-	return file_read(BELOW(machine->root, CCMGR_FORMER_FILE), 2 * CCMGR_URL_MAX,
-		   &lines) == 0 &&
-	       sscanf(lines.data, "%255s %255s", written, former) == 2;
+	record->exists =
+	    file_read_below(machine->root, CCMGR_FORMER_FILE, &lines) == 0 &&
+	    sscanf(text_string(&lines), "%255s %255s%n", record->written,
+		record->former, &length) == 2;
+	if (record->exists) {
+		text_addf(&record->instances, "%s", lines.data + length);
+		return;
+	}
+	*record->written = '\0';
+	if (applied->node_count && cluster_follows(applied))
+		snprintf(record->written, CCMGR_URL_MAX, "127.0.0.1:%d",
+		    applied->leader_port);
+	snprintf(record->former, CCMGR_URL_MAX, "127.0.0.1:%d", applied->rpc_port);
 }
 
 /* Not if it is so already: the check starts again when a file changes. */
 static int
-write_line(const struct machine *machine, const char *target, const char *line)
+write_note(
+    const struct machine *machine, const char *target, const struct text *content)
 {
-	AUTO(plan_file) file = {.wanted = true, .mode = 0644};
+	const struct plan_file file = {
+	    .wanted = true, .mode = 0644, .content = *content};
 
-	text_addf(&file.content, "%s\n", line);
 	return managed_file_write(machine, target, &file);
+}
+
+static int
+record_write(const struct machine *machine, const struct record *record)
+{
+	AUTO(text) lines = {0};
+
+	text_addf(&lines, "%s\n%s\n", record->written, record->former);
+	FOR_EACH_WORD (line, text_string(&record->instances), "\n")
+		text_addf(&lines, "%s\n", line);
+	return write_note(machine, CCMGR_FORMER_FILE, &lines);
+}
+
+/* The last line of its ID counts. */
+static void
+record_find(const struct record *record, const struct ccmgr_instance *instance,
+    char url[static CCMGR_URL_MAX])
+{
+	const char *begin = PATH("\n%s ", instance->xid.text);
+
+	snprintf(url, CCMGR_URL_MAX, "%s", record->former);
+	for (const char *at = text_string(&record->instances); (at = strstr(at, begin));
+	     at++)
+		snprintf(url, CCMGR_URL_MAX, "%.*s",
+		    (int)strcspn(at + strlen(begin), "\n"), at + strlen(begin));
+}
+
+/* Splits "[https://]HOST[:PORT][/]" in `buffer`; the port is 0 if there is none. */
+static const char *
+split_url(const char *url, char buffer[static CCMGR_URL_MAX], int *port)
+{
+	char *end, *colon;
+	int64_t number = 0;
+
+	snprintf(
+	    buffer, CCMGR_URL_MAX, "%s", starts_with(url, "https://") ? url + 8 : url);
+	buffer[strcspn(buffer, "/")] = '\0';
+	end = *buffer == '[' ? strchr(buffer, ']') : NULL;
+	colon = strchr(end ? end : buffer, ':');
+	if (colon) {
+		*colon = '\0';
+		value_number(colon + 1, 1, 65535, &number);
+	}
+	if (end)
+		*end = '\0';
+	*port = (int)number;
+	return end ? buffer + 1 : buffer;
+}
+
+/* People write the same URL in several ways. */
+static bool
+is_same_port(const char *url, const char *written)
+{
+	char buffer[CCMGR_URL_MAX];
+	const char *host;
+	int port, wanted;
+
+	split_url(written, buffer, &wanted);
+	host = split_url(url, buffer, &port);
+	return wanted && port == wanted &&
+	       (streq(host, "127.0.0.1") || streq(host, "localhost"));
+}
+
+static bool
+is_cluster_address(const struct cluster *cluster, const char *text)
+{
+	struct address address;
+
+	return !address_parse(text, &address) &&
+	       (address_is_loopback(&address) || cluster_node_at(cluster, &address));
 }
 
 /* Whether the URL leads to one of the cluster's controllers, and so may be changed. */
 static bool
-is_of_cluster(const struct cluster *cluster, const char *url)
+is_of_cluster(
+    const struct machine *machine, const struct cluster *cluster, const char *url)
 {
-	char host[CCMGR_URL_MAX + 32];
-	struct address address;
-	char *end;
+	char buffer[CCMGR_URL_MAX];
+	int port;
+	const char *host = split_url(url, buffer, &port);
+	AUTO_FREE char *addresses = NULL;
 
-	if (starts_with(url, "https://"))
-		url += 8;
-	snprintf(host, sizeof(host), "%s", *url == '[' ? url + 1 : url);
-	end = strchr(host, *url == '[' ? ']' : ':');
-	if (end)
-		*end = '\0';
-	return streq(host, "localhost") || (!address_parse(host, &address) &&
-					       (address_is_loopback(&address) ||
-						   cluster_node_at(cluster, &address)));
+	if (!*host || url[strcspn(url, " \t\r\n\"\\")])
+		return false;
+	if (streq(host, "localhost") || cluster_node(cluster, host) ||
+	    is_cluster_address(cluster, host))
+		return true;
+	/* An image has other names than this host. */
+	if (*machine->root)
+		return false;
+	addresses = process_read(ARGV("getent", "ahosts", "--", host), RESOLVE_MS);
+	FOR_EACH_WORD (word, addresses, " \t\n")
+		if (is_cluster_address(cluster, word))
+			return true;
+	return false;
 }
 
-/* Whether it uses this URL now, or why not. */
-static void
-note(const struct machine *machine, const char *url)
+static bool
+shows(const struct ccmgr_conf *conf, const char *url)
 {
-	AUTO(installed) installed = {0};
-	const char *reason = installed_read(machine, &installed);
-	AUTO_FREE char *other = format_string(
-	    "it uses the controller at %s, by " CCMGR_FILE, installed.conf.url);
+	FOR_EACH (instance, conf->instances, conf->count)
+		if (instance->is_shown && is_same_port(instance->url.text, url))
+			return true;
+	return false;
+}
 
-	if (!reason && !installed.conf.is_recent)
-		reason =
-		    "its server (ccmgr) is older than 2.4, which logs its users in "
-		    "again by itself";
-	if (!reason)
-		reason = streq(installed.conf.url, url) ? WEB_UI_FOLLOWS : other;
-	write_line(machine, WEB_UI_FILE, reason);
+/* The one instance of this cluster that users see; NULL if there is none, or several.
+ */
+static const struct ccmgr_instance *
+choose(const struct machine *machine, const struct cluster *cluster,
+    const struct ccmgr_conf *conf)
+{
+	const struct ccmgr_instance *chosen = NULL;
+
+	FOR_EACH (instance, conf->instances, conf->count) {
+		if (!instance->is_shown ||
+		    !is_of_cluster(machine, cluster, instance->url.text))
+			continue;
+		if (chosen)
+			return NULL;
+		chosen = instance;
+	}
+	return chosen;
+}
+
+static void
+record_add(struct record *record, const struct ccmgr_instance *instance, bool is_first)
+{
+	const char *xid = instance->xid.text;
+
+	if (is_first) {
+		text_clear(&record->instances);
+		snprintf(record->former, CCMGR_URL_MAX, "%s", instance->url.text);
+	} else if (*xid && !xid[strcspn(xid, " \r\n")]) {
+		text_addf(&record->instances, "\n%s %s", xid, instance->url.text);
+	}
+}
+
+/* Gives our instances the URL, and one more if users would see none. Whether any
+ * changed. */
+static bool
+repoint(const struct machine *machine, const struct cluster *cluster, const char *url,
+    bool by_request, struct ccmgr_server *server)
+{
+	const struct ccmgr_conf *conf = server->conf;
+	const struct ccmgr_instance *chosen = NULL;
+	AUTO(record) record = {0};
+	size_t ours = 0, changed = 0;
+
+	record_read(machine, cluster, &record);
+	if (!shows(conf, record.written) && !shows(conf, url) &&
+	    (by_request || !record.exists))
+		chosen = choose(machine, cluster, conf);
+	for (size_t i = 0; i < conf->count; i++) {
+		const char *now = conf->instances[i].url.text;
+		bool is_ours =
+		    is_same_port(now, record.written) || is_same_port(now, url);
+
+		ours += is_ours;
+		if ((is_ours && !is_same_port(now, url)) ||
+		    &conf->instances[i] == chosen)
+			changed += ccmgr_conf_set_url(&server->content, i, url);
+	}
+	if (!ours && !changed)
+		return false;
+	if (chosen)
+		record_add(&record, chosen, !ours);
+	/* Noted first: what was changed can always be taken back. */
+	snprintf(record.written, CCMGR_URL_MAX, "%s", url);
+	return record_write(machine, &record) == 0 && changed &&
+	       ccmgr_server_write(machine, server) == 0;
+}
+
+/* Why the file does not make it follow. */
+static void
+explain(const struct ccmgr_server *server, struct web_ui *note)
+{
+	AUTO(text) urls = {0}, state = {0};
+
+	FOR_EACH (instance, server->conf->instances, server->conf->count)
+		if (instance->is_shown)
+			text_add_item(&urls, instance->url.text);
+	if (!server->is_installed)
+		text_addf(
+		    &state, "ClusterControl's web UI server (ccmgr) is not installed");
+	else if (server->fault)
+		text_addf(&state, "its file " CCMGR_FILE " %s", server->fault);
+	else if (!server->conf->is_recent)
+		text_addf(&state,
+		    "its server (ccmgr) is older than 2.4, which logs its users in again by itself");
+	else if (!urls.length)
+		text_addf(&state, "its file " CCMGR_FILE " names no controller");
+	else
+		text_addf(
+		    &state, "it uses the controller at %s, by " CCMGR_FILE, urls.data);
+	text_make_printable(state.data);
+	snprintf(note->state, sizeof(note->state), "%s", state.data);
+	note->is_astray =
+	    server->is_installed && (server->fault || server->conf->is_recent);
+}
+
+/* With --no-start the port may not be open, and ccmgr could restart at any time. */
+static bool
+may_repoint(const struct machine *machine)
+{
+	return machine->services || !ccmgr_server_pid(machine) ||
+	       service_is_active(SERVICE_LEADER);
+}
+
+/*
+ * ccmgr reads its file only at a start and on request, and nothing tells which URL it
+ * uses. So it follows once it has accepted a request, or has started, since the change.
+ */
+static void
+follow(const struct machine *machine, const struct cluster *cluster, bool by_request,
+    struct web_ui *note)
+{
+	const char *url = PATH("127.0.0.1:%d", cluster->leader_port);
+	AUTO(ccmgr_server) server = {0};
+	bool is_usable, is_changed, is_loaded;
+	struct web_ui before;
+
+	web_ui_read(machine->root, &before);
+	ccmgr_server_read(machine, &server);
+	is_usable = !server.fault && server.conf->is_recent;
+	is_changed = is_usable && may_repoint(machine) &&
+		     repoint(machine, cluster, url, by_request, &server);
+	if (!is_changed) {
+		ccmgr_server_free(&server);
+		ccmgr_server_read(machine, &server);
+	}
+	if (!is_usable || !shows(server.conf, url)) {
+		explain(&server, note);
+		return;
+	}
+	is_loaded =
+	    !is_changed &&
+	    (streq(before.state, WEB_UI_FOLLOWS) ||
+		(before.stale_pid && before.stale_pid != ccmgr_server_pid(machine)));
+	/* An administrator's apply asks again: earlier versions noted it unasked. */
+	if (!is_loaded || (by_request && machine->services))
+		is_loaded |= ccmgr_server_reload(machine, &server);
+	if (is_loaded && !streq(before.state, WEB_UI_FOLLOWS))
+		log_info("the web UI of this node follows the leader now");
+	snprintf(note->state, sizeof(note->state), "%s",
+	    is_loaded
+		? WEB_UI_FOLLOWS
+		: "it has not loaded its changed file, which \"systemctl restart " CCMGR_UNIT
+		  "\" would do");
+	note->is_astray = !is_loaded;
+	note->stale_pid = is_loaded ? 0 : ccmgr_server_pid(machine);
 }
 
 void
-ccmgr_follow(
-    const struct machine *machine, const struct cluster *cluster, bool by_request)
+ccmgr_update(const struct machine *machine, bool by_request)
 {
-	char url[CCMGR_URL_MAX], written[CCMGR_URL_MAX], former[CCMGR_URL_MAX];
-	AUTO(installed) installed = {0};
-	bool was_changed = read_former(machine, written, former), is_ours;
-	const char *fault = installed_read(machine, &installed);
-	const char *now = installed.conf.url;
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	struct web_ui note = {.state = "the cluster file does not say follow = yes"};
+	AUTO(ccmgr_server) server = {0};
+	AUTO(text) content = {0};
+	bool follows;
 
-	snprintf(url, sizeof(url), "127.0.0.1:%d", cluster->leader_port);
-	is_ours = was_changed && streq(now, written);
-	if (!fault && installed.conf.is_recent && !streq(now, url) &&
-	    (is_ours ||
-		(is_of_cluster(cluster, now) && (by_request || !was_changed)))) {
-		AUTO_FREE char *lines =
-		    format_string("%s\n%s", url, is_ours ? former : now);
+	if (!applied->self || !(applied->self->roles & NODE_CONTROLLER))
+		return;
+	follows = cluster_follows(&applied->cluster);
+	if (follows)
+		follow(machine, &applied->cluster, by_request, &note);
+	if (by_request && note.is_astray)
+		log_warnx("the web UI of this node does not follow the leader: %s",
+		    note.state);
+	ccmgr_server_read(machine, &server);
+	snprintf(
+	    note.server_name, sizeof(note.server_name), "%s", server.conf->server_name);
+	web_ui_write(&note, &content);
+	if (follows || *note.server_name)
+		write_note(machine, WEB_UI_FILE, &content);
+	else
+		machine_remove(machine, WEB_UI_FILE);
+}
 
-		/* Noted first: what was changed can always be taken back. */
-		if (write_line(machine, CCMGR_FORMER_FILE, lines) == 0 &&
-		    set_url(machine, &installed, url) == 0)
-			log_info("the web UI of this node follows the leader now");
+/* NULL, or what is wrong with the file. */
+static const char *
+point_back(const struct machine *machine, const struct record *record)
+{
+	AUTO(ccmgr_server) server = {0};
+	char former[CCMGR_URL_MAX];
+	const char *fault = NULL;
+	size_t changed = 0;
+
+	ccmgr_server_read(machine, &server);
+	/* A file that is not understood matters if it may have the port. */
+	if (server.is_installed && server.fault &&
+	    (!server.conf->fault ||
+		strstr(text_string(&server.content), strrchr(record->written, ':'))))
+		return server.fault;
+	for (size_t i = 0; i < server.conf->count; i++) {
+		if (!is_same_port(server.conf->instances[i].url.text, record->written))
+			continue;
+		record_find(record, &server.conf->instances[i], former);
+		if (ccmgr_conf_set_url(&server.content, i, former))
+			changed++;
+		else
+			fault = "cannot be changed without changing something else";
 	}
-	note(machine, url);
+	if (changed && ccmgr_server_write(machine, &server) < 0)
+		return "cannot be written";
+	if (changed)
+		ccmgr_server_reload(machine, &server);
+	return fault;
 }
 
 int
 ccmgr_restore(const struct machine *machine)
 {
-	char written[CCMGR_URL_MAX], former[CCMGR_URL_MAX];
-	AUTO(installed) installed = {0};
-	int result = 0;
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	AUTO(record) record = {0};
+	const char *fault = NULL;
 
-	if (read_former(machine, written, former) &&
-	    !installed_read(machine, &installed) && streq(installed.conf.url, written))
-		result = set_url(machine, &installed, former);
-	if (result == 0)
-		result = machine_remove(machine, CCMGR_FORMER_FILE);
-	return machine_remove(machine, WEB_UI_FILE) | result;
+	record_read(machine, &applied->cluster, &record);
+	if (strchr(record.written, ':'))
+		fault = point_back(machine, &record);
+	/* Without a record we have changed nothing, whatever is wrong with the file. */
+	if (fault && record.exists)
+		return log_warnx(
+		    "%s" CCMGR_FILE " %s, so the web UI may still use the leader "
+		    "port: replace %s by %s in that file, and run \"systemctl "
+		    "restart " CCMGR_UNIT "\"",
+		    machine->root, fault, record.written, record.former);
+	return machine_remove(machine, CCMGR_FORMER_FILE) |
+	       machine_remove(machine, WEB_UI_FILE);
 }

@@ -1,167 +1,227 @@
 #include "programs/ccmgr_conf.h"
 
-#include <string.h>
+#include <stdio.h>
+#include <strings.h>
+#include <sysexits.h>
+#include <yaml.h>
 
 #include "base/value.h"
-#include "cluster/keys.h"
 
-#define LINE_MAX_BYTES 1024
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+#define IN_A_HOST_NAME                                                                 \
+	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-."
 
-/* One controller of the list `instances`. */
-struct instance {
-	char xid[CCMGR_URL_MAX], name[CCMGR_URL_MAX], url[CCMGR_URL_MAX];
-	size_t start, length; /* of the URL */
+struct source {
+	const struct text *content;
+	yaml_document_t document;
 };
 
-struct parser {
-	struct ccmgr_conf *conf;
-	char single[CCMGR_URL_MAX]; /* which instance users get; "": all of them */
-	bool in_instances;
-	size_t item, keys; /* columns of the dashes, and of an instance's keys */
-	struct instance instance;
-	struct instance found; /* the one that users get */
-	size_t count;          /* of those */
-};
-
-/* "key: value" from `at` on. False if it is none. The value is without its quotes. */
-static bool
-parse_pair(const char *at, const char *key, char value[static CCMGR_URL_MAX],
-    size_t *offset, size_t *length)
+static const char *
+scalar(const yaml_node_t *node)
 {
-	size_t key_length = strlen(key);
-	const char *end;
-	char quote;
-
-	if (strncmp(at, key, key_length) != 0 || at[key_length] != ':')
-		return false;
-	end = at + key_length + 1;
-	end += strspn(end, " ");
-	*offset = (size_t)(end - at);
-	quote = *end == '"' || *end == '\'' ? *end : '\0';
-	if (quote)
-		*length = 2 + strcspn(end + 1, quote == '"' ? "\"" : "'");
-	else
-		*length = strcspn(end, " \t\r");
-	if (*length >= CCMGR_URL_MAX || *length > strlen(end))
-		return false;
-	memcpy(value, end + (quote != 0), *length - (quote ? 2 : 0));
-	value[*length - (quote ? 2 : 0)] = '\0';
-	return true;
+	return node && node->type == YAML_SCALAR_NODE
+		   ? (const char *)node->data.scalar.value
+		   : "";
 }
 
-/* An instance is named by its id, its URL or its name. */
-static void
-end_instance(struct parser *parser)
+/* NULL if the node is no mapping, or lacks the key. */
+static yaml_node_t *
+find(struct source *source, const yaml_node_t *mapping, const char *key)
 {
-	const struct instance *instance = &parser->instance;
+	if (!mapping || mapping->type != YAML_MAPPING_NODE)
+		return NULL;
+	for (const yaml_node_pair_t *pair = mapping->data.mapping.pairs.start;
+	     pair < mapping->data.mapping.pairs.top; pair++)
+		if (streq(scalar(yaml_document_get_node(&source->document, pair->key)),
+			key))
+			return yaml_document_get_node(&source->document, pair->value);
+	return NULL;
+}
 
-	if (*instance->url &&
-	    (!*parser->single || streq(parser->single, instance->xid) ||
-		streq(parser->single, instance->url) ||
-		streq(parser->single, instance->name))) {
-		parser->found = *instance;
-		parser->count++;
-	}
-	parser->instance = (struct instance){.length = 0};
+/* NULL if the node is no sequence, or is shorter. */
+static yaml_node_t *
+find_item(struct source *source, const yaml_node_t *sequence, size_t number)
+{
+	if (!sequence || sequence->type != YAML_SEQUENCE_NODE ||
+	    number >= (size_t)(sequence->data.sequence.items.top -
+			       sequence->data.sequence.items.start))
+		return NULL;
+	return yaml_document_get_node(
+	    &source->document, sequence->data.sequence.items.start[number]);
+}
+
+/* libyaml counts characters, and no byte order mark. */
+static size_t
+offset_of(const struct text *content, yaml_mark_t mark)
+{
+	const char *text = text_string(content);
+	size_t at = starts_with(text, BYTE_ORDER_MARK) ? strlen(BYTE_ORDER_MARK) : 0;
+
+	for (size_t count = 0; count < mark.index && at < content->length; count++)
+		do
+			at++;
+		while ((text[at] & 0xc0) == 0x80);
+	return at;
 }
 
 static void
-parse_top(struct parser *parser, const char *line)
+read_value(struct source *source, const yaml_node_t *node, struct ccmgr_value *value)
 {
-	char value[CCMGR_URL_MAX];
-	size_t offset, length;
-	int64_t number;
-
-	end_instance(parser);
-	parser->in_instances = starts_with(line, "instances:");
-	parser->item = SIZE_MAX;
-	if (parser->in_instances && line[10 + strspn(line + 10, " \r")] &&
-	    !streq(line, "instances: []"))
-		parser->conf->fault = "its list of controllers is not in block style";
-	if (parse_pair(line, "pool_visible", value, &offset, &length))
-		parser->conf->is_recent = true;
-	if (parse_pair(line, "port", value, &offset, &length) &&
-	    !value_number(value, 1, 65535, &number))
-		parser->conf->port = (int)number;
-}
-
-static void
-parse_instance(struct parser *parser, const char *line, size_t start)
-{
-	struct instance *instance = &parser->instance;
-	size_t column = strspn(line, " "), offset, length;
-
-	if (line[column] == '-' && line[column + 1] == ' ' &&
-	    (parser->item == SIZE_MAX || column == parser->item)) {
-		end_instance(parser);
-		parser->item = column;
-		column += 1 + strspn(line + column + 1, " ");
-		parser->keys = column;
-	}
-	/* Deeper ones belong to the values of an instance. */
-	if (column != parser->keys)
+	if (!*scalar(node) || strlen(scalar(node)) >= sizeof(value->text))
 		return;
-	parse_pair(line + column, "xid", instance->xid, &offset, &length);
-	parse_pair(line + column, "name", instance->name, &offset, &length);
-	if (parse_pair(line + column, "url", instance->url, &offset, &length)) {
-		instance->start = start + column + offset;
-		instance->length = length;
-	}
+	snprintf(value->text, sizeof(value->text), "%s", scalar(node));
+	value->start = offset_of(source->content, node->start_mark);
+	value->end = offset_of(source->content, node->end_mark);
 }
 
-/* `single_controller` may stand behind the list, so it is read before the rest. */
+static int
+read_port(const yaml_node_t *node)
+{
+	int64_t port;
+
+	return value_number(scalar(node), 1, 65535, &port) ? 0 : (int)port;
+}
+
 static void
-parse_lines(struct parser *parser, const struct text *content, bool first_pass)
+read_instances(struct source *source, const yaml_node_t *list, struct ccmgr_conf *conf)
 {
-	size_t offset, length, next = 0;
+	const char *single = conf->single.text;
+	bool has_single = false;
 
-	FOR_EACH_LINE (line, text_string(content)) {
-		size_t start = next;
+	for (const yaml_node_t *item; (item = find_item(source, list, conf->count));) {
+		struct ccmgr_instance *instance;
 
-		next += strlen(line) + 1;
-		if (strlen(line) >= LINE_MAX_BYTES)
-			continue;
-		if (!line[strspn(line, " \r")] || line[strspn(line, " ")] == '#')
-			continue;
-		if (first_pass)
-			parse_pair(line, "single_controller", parser->single, &offset,
-			    &length);
-		else if (*line != ' ' && *line != '-')
-			parse_top(parser, line);
-		else if (parser->in_instances)
-			parse_instance(parser, line, start);
+		if (conf->count == CCMGR_INSTANCES_MAX) {
+			conf->fault = "names too many controllers";
+			return;
+		}
+		instance = &conf->instances[conf->count++];
+		read_value(source, find(source, item, "xid"), &instance->xid);
+		read_value(source, find(source, item, "url"), &instance->url);
+		/* ccmgr takes the first that matches. */
+		instance->is_shown =
+		    !*single ||
+		    (!has_single &&
+			(streq(single, instance->xid.text) ||
+			    streq(single, instance->url.text) ||
+			    streq(single, scalar(find(source, item, "name")))));
+		has_single |= instance->is_shown;
 	}
 }
 
-void
-ccmgr_conf_parse(const struct text *content, struct ccmgr_conf *conf)
+static void
+read_document(struct source *source, struct ccmgr_conf *conf)
 {
-	AUTO_FREE struct parser *parser = allocate(sizeof(*parser));
+	const yaml_node_t *top = yaml_document_get_root_node(&source->document);
+	const char *name =
+	    scalar(find_item(source, find(source, top, "acme_domains"), 0));
+	const char *acme = scalar(find(source, top, "acme_enabled"));
 
-	*conf = (struct ccmgr_conf){.fault = NULL};
-	parser->conf = conf;
-	parser->item = SIZE_MAX;
-	parse_lines(parser, content, true);
-	parse_lines(parser, content, false);
-	end_instance(parser);
-	if (!conf->fault && parser->count == 0)
-		conf->fault = "it names no controller";
-	else if (!conf->fault && parser->count > 1)
-		conf->fault = "it shows more than one controller";
-	if (!conf->fault) {
-		memcpy(conf->url, parser->found.url, sizeof(conf->url));
-		conf->start = parser->found.start;
-		conf->length = parser->found.length;
-	}
+	read_value(source, find(source, top, "single_controller"), &conf->single);
+	read_instances(source, find(source, top, "instances"), conf);
+	conf->port = read_port(find(source, top, "port"));
+	conf->http_port = read_port(find(source, top, "http_port"));
+	conf->is_recent = find(source, top, "pool_visible") != NULL;
+	/* The name goes into URLs and headers, and another user chooses it. */
+	if ((strcasecmp(acme, "true") == 0 || strcasecmp(acme, "yes") == 0) &&
+	    !name[strspn(name, IN_A_HOST_NAME)])
+		snprintf(conf->server_name, sizeof(conf->server_name), "%s", name);
 }
 
-void
-ccmgr_conf_replace(const struct text *content, const struct ccmgr_conf *conf,
-    const char *url, struct text *changed)
+struct ccmgr_conf *
+ccmgr_conf_parse(const struct text *content)
 {
-	size_t end = conf->start + conf->length;
+	struct ccmgr_conf *conf = allocate(sizeof(*conf));
+	struct source source = {.content = content};
+	yaml_parser_t parser;
 
-	text_add_bytes(changed, text_string(content), conf->start);
-	text_addf(changed, "%s", url);
-	text_add_bytes(changed, text_string(content) + end, content->length - end);
+	if (!yaml_parser_initialize(&parser))
+		log_fatal(EX_OSERR, "out of memory");
+	yaml_parser_set_input_string(
+	    &parser, (const unsigned char *)text_string(content), content->length);
+	if (!yaml_parser_load(&parser, &source.document)) {
+		conf->fault = "is not valid YAML";
+	} else {
+		if (parser.encoding == YAML_UTF8_ENCODING)
+			read_document(&source, conf);
+		else
+			conf->fault = "is not in UTF-8";
+		yaml_document_delete(&source.document);
+	}
+	yaml_parser_delete(&parser);
+	return conf;
+}
+
+/*
+ * Replaces the characters of the value, so that its quotes and its anchor stay; or with
+ * `quotes` all of it.
+ */
+static void
+splice(
+    struct text *content, const struct ccmgr_value *value, const char *url, bool quotes)
+{
+	size_t start = value->start, end = value->end, length = strlen(value->text);
+	const char *text = text_string(content);
+	const char *found = memmem(text + start, end - start, value->text, length);
+	struct text changed = {0};
+
+	quotes |= !found; /* it is written with escapes */
+	if (!quotes) {
+		start = (size_t)(found - text);
+		end = start + length;
+	}
+	text_add_bytes(&changed, text, start);
+	text_addf(&changed, quotes ? "\"%s\"" : "%s", url);
+	text_add_bytes(&changed, text + end, content->length - end);
+	text_free(content);
+	*content = changed;
+}
+
+/* Whether that URL is the only difference. Through an alias another might change too.
+ */
+static bool
+reads_back(const struct ccmgr_conf *before, const struct text *content, size_t number,
+    const char *url)
+{
+	AUTO_FREE struct ccmgr_conf *after = ccmgr_conf_parse(content);
+	bool is_same = !after->fault && after->count == before->count;
+
+	for (size_t i = 0; is_same && i < before->count; i++)
+		is_same =
+		    after->instances[i].is_shown == before->instances[i].is_shown &&
+		    streq(after->instances[i].url.text,
+			i == number ? url : before->instances[i].url.text);
+	return is_same;
+}
+
+bool
+ccmgr_conf_set_url(struct text *content, size_t number, const char *url)
+{
+	AUTO_FREE struct ccmgr_conf *conf = ccmgr_conf_parse(content);
+	const struct ccmgr_value *own, *single = &conf->single;
+	bool names_it;
+
+	if (conf->fault || number >= conf->count || !*conf->instances[number].url.text)
+		return false;
+	own = &conf->instances[number].url;
+	names_it = conf->instances[number].is_shown && streq(single->text, own->text) &&
+		   single->start != own->start;
+	/* "[::1]:9501" needs quotes, which ccmgr drops from a URL that does not. */
+	for (int quotes = 0; quotes <= 1; quotes++) {
+		AUTO(text) changed = {0};
+
+		text_add(&changed, content);
+		/* The later one first, so that the other stays where it is. */
+		if (names_it && single->start > own->start)
+			splice(&changed, single, url, quotes);
+		splice(&changed, own, url, quotes);
+		if (names_it && single->start < own->start)
+			splice(&changed, single, url, quotes);
+		if (reads_back(conf, &changed, number, url)) {
+			text_clear(content);
+			text_add(content, &changed);
+			return true;
+		}
+	}
+	return false;
 }

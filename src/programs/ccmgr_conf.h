@@ -1,8 +1,7 @@
 /*
- * The text of ccmgr.yaml, the file of ClusterControl's web UI server (2.x): which
- * controller the web UI uses, and where in the text that stands. ccmgr writes the file
- * itself, in YAML's block style; what is not in that style is not understood, and then
- * nothing is changed. Knows no machine and no plan.
+ * The text of ccmgr.yaml, the file of ClusterControl's web UI server (2.x): what it
+ * says, and how to change the URL of a controller and no other byte. Knows no machine
+ * and no plan.
  */
 #ifndef CMONHA_PROGRAMS_CCMGR_CONF_H
 #define CMONHA_PROGRAMS_CCMGR_CONF_H
@@ -11,20 +10,43 @@
 
 #include "base/text.h"
 
-#define CCMGR_URL_MAX 256
+#define CCMGR_URL_MAX       256
+#define CCMGR_INSTANCES_MAX 256
 
-struct ccmgr_conf {
-	char url[CCMGR_URL_MAX]; /* of the controller that users get; "": not found */
-	size_t start, length;    /* of that value in the text, with its quotes */
-	const char *fault;       /* why it was not found; static */
-	int port;                /* of the web UI; 0: not given */
-	bool is_recent;          /* written by ccmgr 2.4 or later */
+/* A string of the file, and where it stands there, with its quotes. */
+struct ccmgr_value {
+	char text[CCMGR_URL_MAX];
+	size_t start, end;
 };
 
-void ccmgr_conf_parse(const struct text *content, struct ccmgr_conf *conf);
+/* A controller of the list `instances`. */
+struct ccmgr_instance {
+	struct ccmgr_value xid, url;
+	bool is_shown; /* users see its clusters */
+};
 
-/* Appends the text with another URL in the place of that one. */
-void ccmgr_conf_replace(const struct text *content, const struct ccmgr_conf *conf,
-    const char *url, struct text *changed);
+/* Too large for the stack of a thread. */
+struct ccmgr_conf {
+	const char *fault; /* why the text cannot be understood; static */
+	struct ccmgr_instance instances[CCMGR_INSTANCES_MAX];
+	size_t count;
+	struct ccmgr_value
+	    single;          /* the ID, name or URL of the only one that is shown */
+	int port, http_port; /* 0: not given */
+	/* With Let's Encrypt it refuses a TLS client that does not ask for this name.
+	 */
+	char server_name[CCMGR_URL_MAX];
+	bool is_recent; /* written by ccmgr 2.4 or later */
+};
+
+/* Never NULL; the caller frees it. */
+struct ccmgr_conf *ccmgr_conf_parse(const struct text *content);
+
+/*
+ * Gives the instance of that number another URL; `single_controller` follows if it
+ * names the instance by its URL. False if that is not possible, and then the text is as
+ * it was.
+ */
+bool ccmgr_conf_set_url(struct text *content, size_t number, const char *url);
 
 #endif

@@ -48,11 +48,10 @@ enum activity { RUNS, STARTS_OR_STOPS, STOPPED, FAILED, UNKNOWN };
 
 /* Exit statuses of systemctl(1): 0, running or reloading; 3, not; 4, no such unit. */
 static enum activity
-find_activity(enum service service)
+find_activity(const char *unit)
 {
 	AUTO(process_result) result = process_capture(
-	    ARGV("systemctl", "is-active", "--no-pager", service_unit(service)),
-	    SYSTEMCTL_MS);
+	    ARGV("systemctl", "is-active", "--no-pager", unit), SYSTEMCTL_MS);
 	const char *state = text_string(&result.output);
 
 	if (process_succeeded(&result))
@@ -67,13 +66,19 @@ find_activity(enum service service)
 bool
 service_is_active(enum service service)
 {
-	return find_activity(service) == RUNS;
+	return find_activity(service_unit(service)) == RUNS;
+}
+
+bool
+service_unit_is_active(const char *unit)
+{
+	return find_activity(unit) == RUNS;
 }
 
 bool
 service_is_inactive(enum service service)
 {
-	enum activity activity = find_activity(service);
+	enum activity activity = find_activity(service_unit(service));
 
 	return activity != RUNS && activity != UNKNOWN;
 }
@@ -81,7 +86,7 @@ service_is_inactive(enum service service)
 bool
 service_is_stopped(enum service service)
 {
-	enum activity activity = find_activity(service);
+	enum activity activity = find_activity(service_unit(service));
 
 	return activity == STOPPED || activity == FAILED;
 }
@@ -94,7 +99,7 @@ service_is_withdrawn(enum service service)
 	    ARGV("systemctl", "list-jobs", "--no-legend", service_unit(service)),
 	    SYSTEMCTL_MS);
 
-	return strstr(job, " stop ") || find_activity(service) == STOPPED;
+	return strstr(job, " stop ") || find_activity(service_unit(service)) == STOPPED;
 }
 
 /* Its output counts: it fails too for a unit that is static, or does not exist. */
@@ -130,9 +135,15 @@ get_number(const char *unit, const char *name)
 }
 
 int
+service_unit_pid(const char *unit)
+{
+	return get_number(unit, "MainPID");
+}
+
+int
 service_main_pid(enum service service)
 {
-	return get_number(service_unit(service), "MainPID");
+	return service_unit_pid(service_unit(service));
 }
 
 bool
@@ -209,7 +220,7 @@ service_start(enum service service)
 
 	/* A unit that failed too often before would be refused, though its file is new.
 	 */
-	systemctl("reset-failed", "--quiet", unit, true);
+	service_forget_failure(unit);
 	if (!service_row(service)->shared && service_set_enabled(service, true) < 0)
 		return -1;
 	/* Left by a socket that failed: systemd would refuse to start it. */
@@ -236,26 +247,34 @@ restart_socket(enum service service, const char *verb)
 	systemctl("stop", option(), unit, true);
 	if (systemctl("stop", option(), service_row(service)->activates, false) < 0)
 		return -1;
-	systemctl("reset-failed", "--quiet", unit, true);
+	service_forget_failure(unit);
 	return systemctl("start", option(), unit, false);
 }
 
 /* Only systemd can tell without a race whether a unit was stopped meanwhile. */
 static int
-revive(enum service service, bool may_start)
+start_again(enum service service, bool may_start)
 {
-	return may_start || find_activity(service) == FAILED ? service_start(service)
-							     : service_restart(service);
+	return may_start || find_activity(service_unit(service)) == FAILED
+		   ? service_start(service)
+		   : service_restart(service);
 }
 
 int
 service_reload(enum service service, bool may_start)
 {
 	if (service_is_inactive(service))
-		return revive(service, may_start);
+		return start_again(service, may_start);
 	if (service_row(service)->activates)
 		return restart_socket(service, may_start ? "restart" : "try-restart");
 	return systemctl("reload", option(), service_unit(service), false);
+}
+
+int
+service_revive(enum service service)
+{
+	service_forget_failure(service_unit(service));
+	return systemctl("restart", option(), service_unit(service), false);
 }
 
 int
@@ -268,7 +287,7 @@ int
 service_replace(enum service service, bool may_start)
 {
 	if (service_is_inactive(service))
-		return revive(service, may_start);
+		return start_again(service, may_start);
 	return systemctl("stop", option(), service_row(service)->activates, false);
 }
 
@@ -287,7 +306,7 @@ service_stop_or_reload(enum service service)
 	/* A service that a socket has started outlives it. */
 	if (service_row(service)->activates)
 		systemctl("stop", option(), service_row(service)->activates, true);
-	systemctl("reset-failed", "--quiet", unit, true);
+	service_forget_failure(unit);
 	/* Fails if its file never existed. */
 	systemctl("disable", "--quiet", unit, true);
 	return 0;
@@ -309,4 +328,31 @@ void
 service_queue_unit(const char *unit)
 {
 	systemctl("start", "--no-block", unit, true);
+}
+
+void
+service_queue_reload(const char *unit)
+{
+	systemctl("try-reload-or-restart", "--no-block", unit, true);
+}
+
+char *
+service_list_failed(void)
+{
+	AUTO_FREE char *lines =
+	    process_read(ARGV("systemctl", "list-units", "--state=failed", "--plain",
+			     "--no-legend", "cmonha-ui*"),
+		SYSTEMCTL_MS);
+	AUTO(text) names = {0};
+
+	FOR_EACH_LINE (line, lines)
+		if (starts_with(line, "cmonha-ui"))
+			text_addf(&names, "%.*s ", (int)strcspn(line, " "), line);
+	return copy_string(text_string(&names));
+}
+
+void
+service_forget_failure(const char *unit)
+{
+	systemctl("reset-failed", "--quiet", unit, true);
 }

@@ -13,6 +13,7 @@
 
 /* Both are false if that cannot be found out. */
 bool service_is_active(enum service service);
+bool service_unit_is_active(const char *unit);
 bool service_is_inactive(enum service service);
 
 /* Inactive, and not about to start again by itself, as after a crash. */
@@ -31,6 +32,7 @@ enum service_state service_state(enum service service);
 
 /* The process ID of its main process; 0 if it does not run, or none is known. */
 int service_main_pid(enum service service);
+int service_unit_pid(const char *unit);
 
 /* As "systemctl show" prints it, allocated; empty if that fails. */
 char *service_property(const char *unit, const char *name);
@@ -74,6 +76,9 @@ int service_start(enum service service);
  */
 int service_reload(enum service service, bool may_start);
 
+/* Stops and starts it, whatever state systemd believes it to be in. */
+int service_revive(enum service service);
+
 /* Stops and starts it, unless it is stopped. */
 int service_restart(enum service service);
 
@@ -97,5 +102,12 @@ void service_stop_unit(const char *unit);
 /* Start a unit if that is possible, without enabling it; the second does not wait. */
 void service_start_unit(const char *unit);
 void service_queue_unit(const char *unit);
+/* Reloads it if it is active, and does not wait. */
+void service_queue_reload(const char *unit);
+
+/* The names of this package's units that have failed, each before a blank. Allocated.
+ */
+char *service_list_failed(void);
+void service_forget_failure(const char *unit);
 
 #endif

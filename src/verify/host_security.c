@@ -5,6 +5,7 @@
 #include "base/file.h"
 #include "base/process.h"
 #include "cluster/services.h"
+#include "host/firewall.h"
 #include "host/selinux.h"
 #include "plan/default_ports.h"
 #include "verify/verification.h"
@@ -35,23 +36,15 @@ run(const char *const argv[], struct text *output)
 	return process_succeeded(&result);
 }
 
-/* Whether a line that begins so lists it: "tcp 80, 10001-10010", or "80/tcp 53/udp". */
+/* Whether a line of semanage for that type has it: "TYPE tcp 80, 10001-10010". */
 static bool
-lists(const struct text *output, const char *begin, int port)
+lists(const struct text *output, const char *type, int port)
 {
-	for (char *at = output->data; (at = strstr(at, begin));) {
-		at += strlen(begin);
-		at += strspn(at, " ");
-		if (starts_with(at, "udp"))
-			continue;
-		while (*(at += strcspn(at, "0123456789\n")) >= '0') {
-			long first = strtol(at, &at, 10);
-			long last = *at == '-' ? strtol(at + 1, &at, 10) : first;
+	for (const char *at = output->data; (at = strstr(at, type));) {
+		AUTO_FREE char *line = copy_first_line(at += strlen(type));
 
-			if (first <= port && port <= last &&
-			    (*at != '/' || at[1] == 't'))
-				return true;
-		}
+		if (strstr(line, "tcp ") && firewall_list_has(line, port))
+			return true;
 	}
 	return false;
 }
@@ -109,7 +102,7 @@ try_port_types(struct verification *verification, unsigned kinds)
 			continue;
 		if (!types.length && !run(ARGV("semanage", "port", "--list"), &types)) {
 			finding_add(verification->findings, "untried",
-			    "install semanage, and run this as root",
+			    "run this as root, with semanage installed, when the host is less busy",
 			    "SELinux is enforcing, and the types of ports cannot be read");
 			return;
 		}
@@ -139,52 +132,12 @@ try_selinux(struct verification *verification, const char *root)
 		try_port_types(verification, kinds);
 }
 
-/* Appends what the services of the zone open. */
-static void
-add_services(struct text *zone)
-{
-	const char *line = text_find_directive(zone, "services:");
-	AUTO_FREE char *names = copy_first_line(line);
-
-	FOR_EACH_WORD (name, names ? names : "", " ")
-		run(ARGV("firewall-cmd", "--info-service", name), zone);
-}
-
-/*
- * A rich rule or another zone may let users in all the same, so it is a note. Other
- * firewalls show in what verify_tcp() and verify_vrrp() find.
- */
-static void
-try_firewalld(struct verification *verification)
-{
-	const char *which[] = {
-	    "firewall-cmd", "--get-zone-of-interface", verification->interface, NULL};
-	const char *argv[] = {"firewall-cmd", "--list-all", NULL, NULL};
-	AUTO(text) name = {0}, zone = {0}, closed = {0};
-	struct ports ports = {.count = 0};
-	char option[64] = "--zone=";
-
-	if (run(which, &name) && sscanf(name.data, "%50s", strchr(option, '\0')) == 1)
-		argv[2] = option;
-	if (run(argv, &zone) && !strstr(zone.data, "target: ACCEPT")) {
-		add_services(&zone);
-		ports = list_ports(verification, PORT_LISTEN | PORT_CHECK);
-	}
-	FOR_EACH_IN (port, &ports)
-		if (!lists(&zone, " ports:", *port))
-			text_addf(&closed, " %d", *port);
-	if (closed.length)
-		finding_add(verification->findings, "firewall",
-		    "see Firewall in cmonha-ui(7)",
-		    "firewalld's zone of %s does not open the ports%s",
-		    verification->interface, closed.data);
-}
-
 void
 verify_host_security(struct verification *verification, const char *root)
 {
 	if (selinux_is_enforcing(root))
 		try_selinux(verification, root);
 	if (verification->self->roles & NODE_PROXY)
-		try_firewalld(verification);
+		firewall_check(verification->cluster, verification->interface,
+		    verification->has_default_ports, verification->findings);
 }

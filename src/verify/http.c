@@ -96,8 +96,9 @@ get(struct transfer *request, const struct endpoint *at, const char *url)
 {
 	char *location = NULL;
 
-	curl_easy_setopt(transfer_prepare(request, at, "/", VERIFY_MS, QUERY_LIMIT),
-	    CURLOPT_URL, url);
+	transfer_prepare(request, at, "/", VERIFY_MS, QUERY_LIMIT);
+	if (!at->tls || !*at->server_name)
+		curl_easy_setopt(request->easy, CURLOPT_URL, url);
 	transfer_perform(request);
 	curl_easy_getinfo(request->easy, CURLINFO_REDIRECT_URL, &location);
 	return location ? copy_string(location) : NULL;
@@ -110,8 +111,13 @@ visit(struct verification *verification, struct endpoint at)
 	char port[16] = "";
 	AUTO_FREE char *typed = NULL, *next = NULL;
 	struct transfer request = {0};
+	struct web_ui web_ui;
 	int redirects = 0;
 
+	/* Without a certificate of ours, users must type the name that the web UI has.
+	 */
+	web_ui_read("", &web_ui);
+	at.server_name = *verification->cluster->certificate ? "" : web_ui.server_name;
 	if (at.port != (at.tls ? UI_TLS_PORT : 80))
 		snprintf(port, sizeof(port), ":%d", at.port);
 	typed = format_string(

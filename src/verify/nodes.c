@@ -12,12 +12,18 @@ verify_web_uis(struct verification *verification)
 	for (size_t i = 0; i < verification->cluster->node_count; i++) {
 		const json_t *web_ui =
 		    member(verification->answers[i].status, "web_ui");
+		const json_t *problems =
+		    member(verification->answers[i].status, "problems");
 		const char *name = verification->cluster->nodes[i].name;
 
 		if (!json_is_object(web_ui))
 			continue;
+		if (findings_count(problems, "not-following") ||
+		    findings_count(problems, "cut-off"))
+			continue; /* the node has said it */
 		if (!member_is_true(web_ui, "follows"))
-			finding_add(verification->findings, "not-following", NULL,
+			finding_add(verification->findings, "not-following",
+			    "run \"cmonha-ui apply\" there",
 			    "the web UI of %s does not follow the leader (%s)", name,
 			    member_string(web_ui, "reason"));
 		else if (!member_is_true(web_ui, "reaches_leader"))

@@ -9,6 +9,8 @@
 
 /* Not by libcurl, which with its libraries does not belong in a resident of root. */
 #define QUESTION "HEAD /leader HTTP/1.0\r\n\r\n"
+#define LEADS    "\r\nX-Cmonha-Leads: yes"
+#define DRAINED  "\r\nX-Cmonha-Drained-Until: "
 #define ROLE     "\r\nX-Cmonha-Role: "
 
 static void
@@ -21,6 +23,7 @@ void
 leadership_open(struct leadership *leadership, const json_t *report)
 {
 	*leadership = (struct leadership){.events = epoll_create1(EPOLL_CLOEXEC),
+	    .drains = json_object(),
 	    .since = (time_t)member_integer(report, "since")};
 	set_name(leadership->name, member_text(report, "name"));
 	set_name(leadership->before, member_text(report, "before"));
@@ -62,8 +65,9 @@ void
 leadership_ask(struct leadership *leadership, const struct cluster *cluster,
     const struct node *self, int port)
 {
-	bool asks_all = !*leadership->name || leadership->unconfirmed > 0;
-
+	leadership->is_open = !*leadership->name || leadership->unconfirmed > 0;
+	leadership->own = self ? (size_t)(self - cluster->nodes) : NODES_MAX;
+	leadership->own_silence += self != NULL;
 	if (*leadership->name && leadership->unconfirmed++ == LEADERSHIP_PATIENCE)
 		change(leadership, NULL);
 	for (size_t i = 0; i < NODES_MAX; i++)
@@ -71,9 +75,6 @@ leadership_ask(struct leadership *leadership, const struct cluster *cluster,
 	for (size_t i = 0; self && i < cluster->node_count; i++) {
 		const struct node *node = &cluster->nodes[i];
 
-		if (!(node->roles & NODE_CONTROLLER) ||
-		    (!asks_all && !streq(node->name, leadership->name)))
-			continue;
 		leadership->sockets[i] = network_begin_connect(
 		    address_source(&self->address, &node->address), &node->address,
 		    port);
@@ -81,22 +82,42 @@ leadership_ask(struct leadership *leadership, const struct cluster *cluster,
 	}
 }
 
+static void
+note_drain(struct leadership *leadership, const char *name, const char *head)
+{
+	const char *until = strstr(head, DRAINED);
+
+	if (until)
+		member_set_integer(leadership->drains, name,
+		    strtoll(until + strlen(DRAINED), NULL, 10));
+	else
+		json_object_del(leadership->drains, name);
+}
+
 /* The head of a response is one segment. Returns whether it is news. */
 static bool
-read_answer(struct leadership *leadership, int fd, const char *name)
+read_answer(struct leadership *leadership, size_t node, const char *name)
 {
-	bool is_known = streq(name, leadership->name);
+	bool is_known = streq(name, leadership->name), leads;
+	size_t drains = json_object_size(leadership->drains);
 	char head[1024] = "";
 
-	if (recv(fd, head, sizeof(head) - 1, 0) <= 0)
+	if (recv(leadership->sockets[node], head, sizeof(head) - 1, 0) <= 0)
 		return false;
-	if (strstr(head, is_known ? ROLE "follower" : ROLE "leader")) {
+	if (node == leadership->own)
+		leadership->own_silence = 0;
+	else
+		note_drain(leadership, name, head);
+	/* With its web UI down the role of a leader is unknown. */
+	leads = strstr(head, LEADS) || strstr(head, ROLE "leader");
+	if (is_known ? strstr(head, ROLE "follower") != NULL
+		     : leads && leadership->is_open) {
 		change(leadership, is_known ? NULL : name);
 		return true;
 	}
-	if (strstr(head, ROLE "leader"))
+	if (is_known && leads)
 		leadership->unconfirmed = 0;
-	return false;
+	return drains != json_object_size(leadership->drains);
 }
 
 bool
@@ -115,7 +136,7 @@ leadership_read(struct leadership *leadership, const struct cluster *cluster)
 			await(leadership, EPOLL_CTL_MOD, node, EPOLLIN);
 			continue;
 		}
-		has_changed |= read_answer(leadership, fd, cluster->nodes[node].name);
+		has_changed |= read_answer(leadership, node, cluster->nodes[node].name);
 		end_question(leadership, node);
 	}
 	return has_changed;
@@ -128,4 +149,16 @@ leadership_report(const struct leadership *leadership)
 	    *leadership->name ? leadership->name : NULL, "since",
 	    leadership->since ? json_integer(leadership->since) : NULL, "before",
 	    *leadership->before ? leadership->before : NULL);
+}
+
+json_t *
+leadership_list_drained(const struct leadership *leadership)
+{
+	json_t *names = json_array(), *until;
+	const char *name;
+
+	json_object_foreach (leadership->drains, name, until)
+		if (json_integer_value(until) > time(NULL))
+			json_array_append_new(names, json_string(name));
+	return names;
 }

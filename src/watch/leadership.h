@@ -1,7 +1,8 @@
 /*
  * Who leads, since when, and who did before, by the nodes' checks. Every watcher keeps
  * that, since the one node that would know best is often the one that has just failed.
- * Once a second it asks the leader, or all controllers if it knows none. Never waits.
+ * For the same reason it remembers which other nodes are drained. Once a second it asks
+ * every node, and so also learns whether its own check answers. Never waits.
  */
 #ifndef CMONHA_WATCH_LEADERSHIP_H
 #define CMONHA_WATCH_LEADERSHIP_H
@@ -18,8 +19,12 @@ struct leadership {
 	char name[NAME_LENGTH + 1];   /* "": no leader */
 	char before[NAME_LENGTH + 1]; /* "": not known */
 	time_t since;
-	int unconfirmed;        /* questions since its last yes */
-	int events;             /* epoll(7): leadership_read() is due */
+	int unconfirmed; /* questions since its last yes */
+	bool is_open;    /* another node may be found to lead */
+	int own_silence; /* questions in a row that this node's check left unanswered */
+	size_t own;      /* the number of this node */
+	json_t *drains;  /* the end of each drain that is known, by node */
+	int events;      /* epoll(7): leadership_read() is due */
 	int sockets[NODES_MAX]; /* by node; -1: no question is open */
 };
 
@@ -35,5 +40,8 @@ bool leadership_read(struct leadership *leadership, const struct cluster *cluste
 
 /* {name, since, before}, each null if there is none; for json_decref(). */
 json_t *leadership_report(const struct leadership *leadership);
+
+/* A new array with the names of the other nodes whose drain has not ended. */
+json_t *leadership_list_drained(const struct leadership *leadership);
 
 #endif

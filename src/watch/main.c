@@ -21,10 +21,12 @@
 #include "base/service_notify.h"
 #include "cluster/services.h"
 #include "host/drain.h"
+#include "host/inspection_report.h"
 #include "host/watch_report.h"
 #include "plan/applied.h"
 #include "vrrp/vrrp_directory.h"
 #include "watch/haproxy_clock.h"
+#include "watch/inspection_timer.h"
 #include "watch/keepalived_care.h"
 #include "watch/report.h"
 #include "watch/unit_command.h"
@@ -44,7 +46,8 @@ static struct haproxy_clock haproxy_clock;
 /* A unit that is not active is left alone. */
 static struct unit_command active_target = {.unit = UNIT_ACTIVE_TARGET},
 			   leader_target = {.unit = UNIT_LEADER_TARGET},
-			   refresh_unit = {.unit = UNIT_REFRESH}, keepalived_unit,
+			   refresh_unit = {.unit = UNIT_REFRESH},
+			   inspect_unit = {.unit = UNIT_INSPECT}, keepalived_unit,
 			   haproxy_unit;
 static clock_ms_t next_second;
 
@@ -261,6 +264,11 @@ begin_second(void)
 static void
 end_second(void)
 {
+	static int uninspected;
+
+	if (inspection_is_due(&uninspected, now.leadership.own_silence,
+		file_exists(INSPECTION_DUE_FILE)))
+		inspect_unit.verb = "start";
 	if (!now.is_controller_only) {
 		care_for_haproxy();
 		care_for_keepalived();
@@ -357,6 +365,7 @@ run_turn(void)
 	unit_command_run(&keepalived_unit);
 	unit_command_run(&haproxy_unit);
 	unit_command_run(&refresh_unit);
+	unit_command_run(&inspect_unit);
 	if (has_news)
 		report_write(&now, "");
 }
@@ -392,6 +401,7 @@ main(int argc, char **argv)
 	resume();
 	follow_state();
 	vrrp_make_fifo("");
+	inspection_request("");
 	service_notify("READY=1");
 	for (;;) {
 		if (must_read_settings)

@@ -140,6 +140,8 @@ report_write(const struct watched *now, const char *root)
 	    json_pack("{s:s?, s:s?}", "haproxy", *haproxy ? haproxy : NULL,
 		"keepalived", *keepalived ? keepalived : NULL));
 	json_object_set_new(all, "leader", leadership_report(&now->leadership));
+	json_object_set_new(
+	    all, "drained_peers", leadership_list_drained(&now->leadership));
 	json_object_set_new(all, "problems", list_problems(now));
 	return members_write(BELOW(root, WATCH_REPORT_FILE), all);
 }

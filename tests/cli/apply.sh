@@ -244,10 +244,13 @@ for file in bad.conf nothing; do
 	cp image/etc/cmonha-ui/haproxy.cfg image/var/lib/cmonha-ui/journal.old.0
 	rm image/etc/cmonha-ui/haproxy.cfg
 	printf 'cmonha-ui journal 1\nhad 600 %d %d /etc/cmonha-ui/haproxy.cfg\n' "$(id -u)" "$(id -g)" >image/var/lib/cmonha-ui/journal
-	for command in status diff; do
-		expect 78 $command --root "$here/image" --node cc1
-		says err "interrupted"
-	done
+	expect 78 diff --root "$here/image" --node cc1
+	says err "interrupted"
+	# status judges the applied file, and reports the edited one among the problems.
+	if asking 1 status --root "$here/image" --node cc1; then
+		says out "interrupted"
+		says out "problem: $here/image/etc/cmonha-ui/cluster.conf:"
+	fi
 	expect 78 apply --root "$here/image" --node cc1
 	says err "rolled back an interrupted run"
 	is "haproxy.cfg is not restored" test -s image/etc/cmonha-ui/haproxy.cfg

@@ -19,7 +19,7 @@ done
 mount -t tmpfs none /run
 cp "$tool" /usr/sbin/cmonha-ui
 chmod 0755 /usr/sbin/cmonha-ui
-mkdir -p /run/cmonha-ui /etc/cmonha-ui /var/lib/haproxy
+mkdir -p /run/cmonha-ui /etc/cmonha-ui /run/cmonha-ui/chroot
 cp -R "$repository/conf/templates" /etc/cmonha-ui/templates
 id cmonha-ui >/dev/null 2>&1 || { echo "cmonha-ui:x:990:990::/:/bin/false" >>/etc/passwd && echo "cmonha-ui:x:990:" >>/etc/group; }
 mkdir -p /var/lib/cmonha-ui && cp -R "$repository/conf/templates/haproxy.state" /var/lib/cmonha-ui/

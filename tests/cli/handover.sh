@@ -45,14 +45,17 @@ lasts() {
 }
 is_back
 begin=$(date +%s)
-exits 0 cc1 env SUDO_USER=operator cmonha-ui drain --reason "new disk"
+# Of two controllers neither can be spared.
+exits 69 cc1 cmonha-ui drain
+says err "stopping cc1 would lose the majority"
+exits 0 cc1 env SUDO_USER=operator cmonha-ui drain --force --reason "new disk"
 says out "cc1 is drained by operator until "
 says out "the virtual IP is on cc2"
 has_moved
 lingered 3
 lasts 1800
 for duration in 90s:90 45m:2700 2h:7200 720h:2592000; do
-	exits 0 cc1 cmonha-ui drain --for "${duration%:*}"
+	exits 0 cc1 cmonha-ui drain --force --for "${duration%:*}"
 	lasts "${duration#*:}"
 done
 for duration in 721h 999ms 0s 10; do
@@ -66,7 +69,7 @@ says out 1
 exits 0 cc1 systemctl start cmonha-ui-watch
 exits 0 cc1 cmonha-ui undrain
 is_back
-exits 0 cc1 cmonha-ui drain --for 3s
+exits 0 cc1 cmonha-ui drain --force --for 3s
 says out "the virtual IP is on cc2"
 is_back
 eventually "the drain is still reported" reports cc1 '.drain == null'

@@ -35,7 +35,7 @@ is "the line in force" grep -qE '^\* +3  [-0-9]{10} [:0-9]{8}  [.0-9]+ +same set
 says out "[check] port = 9301"
 says out "first apply"
 
-# Past the generation with the same file; the edited file stays, and is said not to be in force.
+# Past the generation with the same file; the edited file stays, and status says why it is not in force.
 expect 0 rollback --root "$root"
 says out "generation 1 is in force"
 says err "cluster.conf differs from the applied file"
@@ -43,7 +43,7 @@ same first.cfg image/etc/cmonha-ui/haproxy.cfg
 same good.conf $in_force
 same second.conf $edited
 says image/etc/services "cmonhachk 9201/tcp"
-asking 1 status --root "$root" --node cc2 && says out "in force"
+asking 1 status --root "$root" --node cc2 && says out "the node was rolled back"
 expect 0 rollback --list --root "$root"
 says out "[check] port removed"
 

@@ -24,6 +24,7 @@ says out "the UI is at http://$VIP:81/"
 # keepalived comes last, so that the virtual IP never arrives before HAProxy serves.
 on cc1 grep -E '^start cmonha-ui-(haproxy|keepalived)' /run/systemd/events
 is "keepalived was started before HAProxy" test "$(xargs <out)" = "start cmonha-ui-haproxy.service start cmonha-ui-keepalived.service"
+exits 0 cc1 grep -qx 'queue cmonha-ui-follow.path' /run/systemd/events
 did cc1 start "$all"
 eventually "cc1 does not get the virtual IP" holds cc1
 exits 0 cc1 cmonha-ui apply

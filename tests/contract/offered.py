@@ -16,6 +16,9 @@ SYSEXITS = {"OK": 0, "USAGE": 64, "DATAERR": 65, "NOINPUT": 66, "NOUSER": 67, "N
             "SOFTWARE": 70, "OSERR": 71, "OSFILE": 72, "CANTCREAT": 73, "IOERR": 74, "TEMPFAIL": 75, "PROTOCOL": 76,
             "NOPERM": 77, "CONFIG": 78}
 
+# Only our own programs exchange these, and no manual describes them. The lab's web-ui cases fail without them.
+OWN_HEADERS = tuple(f"X-Cmonha-{name}" for name in ("Controller", "Drained-Until", "Forward", "Leads", "Server-Name-"))
+
 
 def beginning(line, rest=""):
     """Any line that begins with these words lists it."""
@@ -120,7 +123,8 @@ def routes(product, _):
     for path in paths:
         yield f"http leader GET {path} STATUS TYPE", rf"http \w+ GET {re.escape(path)} "
     for header in in_sources(r"X-Cmonha-[A-Za-z-]+"):
-        yield beginning(f"header {header}:", "VALUE")
+        if not header.startswith(OWN_HEADERS):
+            yield beginning(f"header {header}:", "VALUE")
 
 
 def monitoring(product, _):

@@ -132,7 +132,7 @@ FILES = {
     "web-ui-controller": kept({"web-ui-controller": "127.0.0.1:10001\n127.0.0.1:9577\n", "/usr/share/ccmgr/ccmgr.yaml":
                                "instances:\n    - url: 127.0.0.1:10001\npool_visible: true\n"},
                               "remove --root {root}", "url: 127.0.0.1:9577$"),
-    **{name: removed(name) for name in ("setup-pending", "xinetd-enabled", "xinetd-stopped")},
+    **{name: removed(name) for name in ("rolled-back", "setup-pending", "xinetd-enabled", "xinetd-stopped")},
 }
 STORED = {**FILES, "generations": generations, "generations/previous": interrupted_switch,
           "applied state": applied_state, "stats.passwords": passwords, "journal": journal, "replaced files": before,

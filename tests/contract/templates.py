@@ -23,14 +23,15 @@ FLAGS = {"preempt": "yes", "ipv4": "yes", "ipv6": "yes", "other_vips_any": "yes"
          "cut_sessions": "yes",
          "counts_adverts": "yes|no", "vips": "yes", "other_vips": "yes", "peers": "yesyes", "controllers": "yesyesyes",
          "forwards": "yesyes", "follow": "no", "any_node": "no", "asks_leader": "no", "keeps_users": "yes",
-         "no_leader_own": "no", "quorum": "yes", "services_line": "yes"}
+         "no_leader_own": "no", "quorum": "yes", "services_line": "yes", "pinned": "no", "any_pinned": "no",
+         "several_forwards": "yes"}
 PLAIN = {
     "name": "cc1", "address": "10.0.0.101", "url_address": "10.0.0.101", "interface": "lo", "priority": "200",
     "mark": "Made by cmonha-ui", "checksum": "[0-9a-f]{16}", "digest": "[0-9a-f]{16}", "virtual_router_id": "77",
     "advert_interval": "0.09|0.24", "down_timer_adverts": "8", "stats": "9601",
     "loopback": "127.0.0.1", "no_leader_page": ".*/no-leader.http", "check_port": "9301", "interval": "500",
     "fast_interval": r"\d+", "down_interval": r"\d+",
-    "failed_checks": r"\d+", "check_timeout": "1100", "client_connections": "300",
+    "failed_checks": r"\d+", "silent_checks": r"\d+", "check_timeout": "1100", "client_connections": "300",
     "request_timeout": "5000", "admin_credentials": r"password \$6\$.+", "stats_credentials": r"password \$6\$.+",
     "admin_password": "first", "stats_password": "second", "lost_adverts": "7", "leader_port": "10005",
     "deadline": "900", "rpc_port": "9511", "s9s_home": "/var/lib/s9s"}
@@ -51,6 +52,7 @@ VARIABLES = {
     "forwards.tls_port": (each("forwards", "tls_port"), "443 443"),
     **{f"forwards.{name}": ("{{#forwards}}" + flag(name) + "{{/forwards}}", expected)
        for name, expected in FORWARD_FLAGS.items()},
+    "controllers.pinned": ("{{#controllers}}" + flag("pinned") + "{{/controllers}}", "nonono"),
     "vips.vip_ipv6": ("{{#vips}}" + flag("vip_ipv6") + "{{/vips}}", "no"),
     "other_vips.vip_ipv6": ("{{#other_vips}}" + flag("vip_ipv6") + "{{/other_vips}}", "yes")}
 # With the default forward, on a machine that has nft: the virtual IP without a port.

@@ -62,9 +62,10 @@ holds() { host exec "$1" ip -o address show dev "${2:-eth1}" | grep -qF " $VIP/"
 reports() { host exec "$1" curl -s -m 5 http://127.0.0.1:9201/status | jq -e -n "input | $2" >/dev/null; }
 
 # did HOST [VERB "UNIT…"]…: that is all that has happened to its units since the last call, in any order. The units are named
-# without "cmonha-ui-" and ".service". The targets and cmonhachk, which come and go in their own time, do not count.
+# without "cmonha-ui-" and ".service". The targets, cmonhachk and the helpers that watch a node come and go in their own time,
+# and do not count.
 did() {
-	events "$1" | sed '/\.target$/d; /-check\.service$/d; s/cmonha-ui-//; s/\.service$//' | sort >happened
+	events "$1" | sed -E '/(\.target|-(check|inspect)\.service|-follow\.path|-pinned\.socket)$/d; s/cmonha-ui-//; s/\.service$//' | sort >happened
 	shift
 	while [ $# -gt 0 ]; do
 		for unit in $2; do echo "$1 $unit"; done

@@ -18,88 +18,114 @@
 	"        - url: nothing\n"
 #define TAIL "port: 8443\npool_visible: true\n"
 
-static struct text content, changed;
-static struct ccmgr_conf conf;
+static struct text content;
+static struct ccmgr_conf *conf;
 
 static void
 parse(const char *file)
 {
 	text_clear(&content);
 	text_addf(&content, "%s", file);
-	ccmgr_conf_parse(&content, &conf);
+	free(conf);
+	conf = ccmgr_conf_parse(&content);
 }
 
 static void
 end(void)
 {
 	text_free(&content);
-	text_free(&changed);
+	free(conf);
+	conf = NULL;
 }
 
-/* Which controller users get: by the id, the name or the URL, wherever that stands. */
+/* Which controllers users get: by the id, the name or the URL, wherever that stands. */
+static const struct {
+	const char *file, *shown;
+} selections[] = {
+    {HEAD TAIL "single_controller: one\n", "127.0.0.1:9501"},
+    {"single_controller: two\n" HEAD TAIL, "10.0.0.9:9501"},
+    {HEAD TAIL "single_controller: local\n", "127.0.0.1:9501"},
+    {HEAD TAIL "single_controller: \"10.0.0.9:9501\" # this\n", "10.0.0.9:9501"},
+    {HEAD TAIL "single_controller: \"\"\n", "127.0.0.1:9501, 10.0.0.9:9501"},
+    {HEAD "single_controller: three\n", ""},
+    {"instances:\n- url: 'localhost:9501'\n  xid: x\n", "localhost:9501"},
+    {"# first\ninstances: # all\r\n    - url: a:1\r\n", "a:1"},
+    {"instances: [{name: my own, url: \"a:1\"}, {url: b}]\nsingle_controller: my own\n",
+	"a:1"},
+    {"", ""},
+    {"- a list\n", ""},
+    {"instances: {}\n", ""},
+    {"other:\n    - url: 127.0.0.1:9501\n", ""},
+};
+
 START_TEST(selected)
 {
-	static const struct {
-		const char *file, *url;
-	} cases[] = {
-	    {HEAD TAIL "single_controller: one\n", "127.0.0.1:9501"},
-	    {"single_controller: two\n" HEAD TAIL, "10.0.0.9:9501"},
-	    {HEAD TAIL "single_controller: local\n", "127.0.0.1:9501"},
-	    {HEAD TAIL "single_controller: \"10.0.0.9:9501\" # this\n",
-		"10.0.0.9:9501"},
-	    {"instances:\n- url: 'localhost:9501'\n  xid: x\n", "localhost:9501"},
-	    {"# first\ninstances:\r\n    - url: a:1\r\n", "a:1"},
-	};
+	AUTO(text) shown = {0};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		parse(cases[i].file);
-		ck_assert_msg(!conf.fault, "%s: %s", cases[i].file, conf.fault);
-		ck_assert_str_eq(conf.url, cases[i].url);
-	}
+	parse(selections[_i].file);
+	ck_assert_ptr_null(conf->fault);
+	FOR_EACH (instance, conf->instances, conf->count)
+		if (instance->is_shown)
+			text_add_item(&shown, instance->url.text);
+	ck_assert_str_eq(text_string(&shown), selections[_i].shown);
 }
 END_TEST
 
-START_TEST(not_understood)
+START_TEST(not_yaml)
 {
-	static const char *const files[] = {"", "port: 443\n", "instances: []\n",
-	    "instances: [{url: \"127.0.0.1:9501\"}]\n", HEAD TAIL,
-	    HEAD "single_controller: three\n", "instances:\n    - xid: one\n",
-	    "other:\n    - url: 127.0.0.1:9501\n"};
-
-	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
-		parse(files[i]);
-		ck_assert_msg(conf.fault, "understood: %s", files[i]);
-		ck_assert_str_eq(conf.url, "");
-	}
+	parse("instances:\n\t- url: a:1\n");
+	ck_assert_str_eq(conf->fault, "is not valid YAML");
+	ck_assert(!ccmgr_conf_set_url(&content, 0, "b:2"));
 }
 END_TEST
 
-START_TEST(port_and_version)
+START_TEST(ports_name_and_version)
 {
-	parse(HEAD TAIL "single_controller: one\n");
-	ck_assert_int_eq(conf.port, 8443);
-	ck_assert(conf.is_recent);
-	parse(HEAD "single_controller: one\n");
-	ck_assert_int_eq(conf.port, 0);
-	ck_assert(!conf.is_recent);
+	parse(HEAD TAIL
+	    "http_port: 8081\nacme_enabled: true\nacme_domains: [cc.example.net, b]\n");
+	ck_assert_int_eq(conf->port, 8443);
+	ck_assert_int_eq(conf->http_port, 8081);
+	ck_assert_str_eq(conf->server_name, "cc.example.net");
+	ck_assert(conf->is_recent);
+	parse(HEAD "acme_enabled: false\nacme_domains: [cc.example.net]\n");
+	ck_assert_int_eq(conf->port, 0);
+	ck_assert_str_eq(conf->server_name, "");
+	ck_assert(!conf->is_recent);
+	parse("acme_enabled: true\nacme_domains: [\"a\\r\\nSet-Cookie: x\"]\n");
+	ck_assert_str_eq(conf->server_name, "");
 }
 END_TEST
 
-/* Only the value changes, and back again to the byte, quotes included. */
-START_TEST(replaced)
-{
-	const char *file = "single_controller: two\n" HEAD TAIL;
+#define ONE(url) "instances:\n  - url: " url "\n"
 
-	parse(file);
-	ccmgr_conf_replace(&content, &conf, "127.0.0.1:10001", &changed);
-	ck_assert_ptr_nonnull(
-	    strstr(changed.data, "xid: two\n      url: 127.0.0.1:10001\n"));
-	ck_assert_ptr_nonnull(strstr(changed.data, "url: 127.0.0.1:9501\n"));
-	ccmgr_conf_parse(&changed, &conf);
-	ck_assert_str_eq(conf.url, "127.0.0.1:10001");
-	text_clear(&content);
-	ccmgr_conf_replace(&changed, &conf, "\"10.0.0.9:9501\"", &content);
-	ck_assert_str_eq(content.data, file);
+/* NULL: it is refused. */
+static const struct {
+	const char *before, *url, *after;
+} changes[] = {
+    {ONE("a:1 # mine"), "b:22", ONE("b:22 # mine")},
+    {ONE("\"[::1]:9501\""), "b:22", ONE("\"b:22\"")},
+    {ONE("'b:22'"), "[::1]:9501", ONE("'[::1]:9501'")},
+    {ONE("b:22"), "[::1]:9501", ONE("\"[::1]:9501\"")},
+    {ONE("\"\\x61:1\""), "b:22", ONE("\"b:22\"")},
+    {"\xef\xbb\xbf# Zürich 東京\r\n" ONE("a:1"), "b:22",
+	"\xef\xbb\xbf# Zürich 東京\r\n" ONE("b:22")},
+    {"single_controller: a:1\n" ONE("a:1") "x: a:1\n", "b:22",
+	"single_controller: b:22\n" ONE("b:22") "x: a:1\n"},
+    {ONE("a:1") "single_controller: 'a:1'\n", "b:22",
+	ONE("b:22") "single_controller: 'b:22'\n"},
+    {ONE("&u a:1") "single_controller: *u\n", "b:22",
+	ONE("&u b:22") "single_controller: *u\n"},
+    {ONE("&u a:1") "  - url: *u\n", "b:22", NULL},
+};
+
+START_TEST(changed)
+{
+	const char *after = changes[_i].after;
+
+	parse(changes[_i].before);
+	ck_assert_int_eq(
+	    ccmgr_conf_set_url(&content, 0, changes[_i].url), after != NULL);
+	ck_assert_str_eq(content.data, after ? after : changes[_i].before);
 }
 END_TEST
 
@@ -110,10 +136,10 @@ unit_suite(void)
 	TCase *cases = tcase_create("ccmgr_conf");
 
 	tcase_add_checked_fixture(cases, NULL, end);
-	tcase_add_test(cases, selected);
-	tcase_add_test(cases, not_understood);
-	tcase_add_test(cases, port_and_version);
-	tcase_add_test(cases, replaced);
+	tcase_add_loop_test(cases, selected, 0, COUNT_OF(selections));
+	tcase_add_test(cases, not_yaml);
+	tcase_add_test(cases, ports_name_and_version);
+	tcase_add_loop_test(cases, changed, 0, COUNT_OF(changes));
 	suite_add_tcase(suite, cases);
 	return suite;
 }

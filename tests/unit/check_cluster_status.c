@@ -71,6 +71,51 @@ START_TEST(no_leader)
 }
 END_TEST
 
+START_TEST(lost_majority)
+{
+	FOR_EACH (node, reported_cluster->nodes, reported_cluster->node_count)
+		node->roles |= NODE_CONTROLLER;
+	reported_answer(0, false, true, ",\"claim\":\"follower\"");
+	reported_unknown(1, "unknown", "refused");
+	reported_unknown(2, "unknown", "refused");
+	expect(SEVERITY_CRITICAL,
+	    "critical: no web UI is shown: the majority is lost, since 1 of 3 controllers "
+	    "answers and a leader needs 2: start cmon on 1 of cc2, cc3, or repair the "
+	    "network to them\n");
+	/* A controller in the middle of an election is running. */
+	reported_unknown(1, "unknown", "try-again");
+	expect(SEVERITY_CRITICAL, "critical: no web UI is shown: cc1 follower, cc2 "
+				  "try-again, cc3 refused" NO_DATA);
+}
+END_TEST
+
+START_TEST(comments_are_no_difference)
+{
+	for (size_t i = 0; i < 3; i++)
+		reported_answer(i, i == 0, i == 1, ",\"settings\":\"s\"");
+	json_object_set_new(reported_answers[2].status, "checksum", json_string("b"));
+	expect(SEVERITY_OK, "");
+	json_object_set_new(reported_answers[2].status, "settings", json_string("t"));
+	json_decref(judged);
+	judged = reported_judgement();
+	ck_assert_int_eq(finding_severity(judged), SEVERITY_WARNING);
+}
+END_TEST
+
+START_TEST(drained_node_may_be_silent)
+{
+	reported_all_is_well();
+	reported_answer(0, true, false, ",\"drained_peers\":[\"cc3\"]");
+	reported_silence(2, "no answer in time");
+	expect(SEVERITY_OK, "");
+	ck_assert_str_eq(
+	    json_string_value(json_array_get(json_object_get(judged, "notes"), 0)),
+	    "cc3: is drained, and does not answer");
+	reported_answer(0, true, false, ",\"drained_peers\":[\"cc2\"]");
+	expect(SEVERITY_WARNING, "warning: cc3: no answer in time\n");
+}
+END_TEST
+
 START_TEST(two_leaders)
 {
 	reported_all_is_well();
@@ -389,6 +434,9 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, reported_begin, end);
 	tcase_add_test(cases, well);
 	tcase_add_test(cases, no_leader);
+	tcase_add_test(cases, lost_majority);
+	tcase_add_test(cases, comments_are_no_difference);
+	tcase_add_test(cases, drained_node_may_be_silent);
 	tcase_add_test(cases, two_leaders);
 	tcase_add_test(cases, rivals);
 	tcase_add_test(cases, pool);

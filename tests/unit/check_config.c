@@ -12,8 +12,8 @@
 #include "probe/config.h"
 #include "probe/web_ui.h"
 
-#include "plan/plan.h"
 #include "local_address.h"
+#include "plan/plan.h"
 #include "scratch.h"
 #include "unit.h"
 
@@ -151,7 +151,7 @@ START_TEST(web_ui_follows_as_noted)
 	scratch_put(CMON_ENV_FILE, "RPC_PORT=9555\n", 0644);
 	make((struct config_options){.node = "cc1"});
 	ck_assert(!config->ui_follows);
-	ck_assert_str_ne(config->ui_reason, "");
+	ck_assert_str_ne(config->web_ui.state, "");
 	scratch_put(WEB_UI_FILE, WEB_UI_FOLLOWS "\n", 0644);
 	ck_assert(config_is_outdated(config));
 	release();

@@ -140,7 +140,7 @@ START_TEST(is_well)
 	expect("warnings", "[]");
 	expect("leader", "\"cc1\"");
 	expect("applied", checksum);
-	ck_assert_uint_eq(json_object_size(status), 16);
+	ck_assert_uint_eq(json_object_size(status), 17);
 	free(checksum);
 }
 END_TEST

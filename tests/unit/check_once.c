@@ -305,7 +305,8 @@ START_TEST(everything_is_printed_as_json)
 	    "source", "age_ms", "since_ms", "node", "address", "checksum", "quorum",
 	    "peers", "ui", "counters", "version", "pid", "uptime_ms", "schema", "shown",
 	    "roles", "transitions", "vips", "units", "edited", "watch", "vrrp",
-	    "haproxy", "problems", "web_ui", "time", "drain", "asked_port"};
+	    "haproxy", "problems", "web_ui", "time", "drain", "asked_port", "settings",
+	    "notes"};
 	struct text output = {0};
 	const char *role, *address;
 	json_t *root;

@@ -505,9 +505,12 @@ START_TEST(vip_is_used)
 	/* A node that is elsewhere may have it here. */
 	memcpy(strstr(others, "10.9.0.4\n"), "10.8.0.4\n", 9);
 	ck_assert_int_eq(check_link(others), 0);
-	parsed_expect("f:2: [cluster] vip: warning: " USED
-		      "seems not to be a node of this cluster: remove it there, or "
-		      "choose another virtual IP\n");
+	parsed_expect(
+	    "f:8: [node cc1] warning: a router is between this node and cc2, but all proxies must "
+	    "share one network segment: write \"roles = controller\" for the nodes that are not on that of the virtual IP\n"
+	    "f:2: [cluster] vip: warning: " USED
+	    "seems not to be a node of this cluster: remove it there, or "
+	    "choose another virtual IP\n");
 	free(others);
 }
 END_TEST

@@ -80,7 +80,7 @@ START_TEST(all)
 		"cc2", "down", "L7STS/200") "," ENTRY("cc3", "maintenance",
 		"/200") "]},"
 			"\"installed\":{\"haproxy\":\"2.6.13\",\"keepalived\":null}," NO_LEADER
-			"\"problems\":[" WATCH
+			"\"drained_peers\":[],\"problems\":[" WATCH
 			"\"interface eth1 was made again, and keepalived has to be restarted\"}]}");
 }
 END_TEST
@@ -92,7 +92,7 @@ START_TEST(nothing_is_known)
 		      "\"haproxy\":{\"answers\":false,\"version\":null,"
 		      "\"old_workers\":0,\"servers\":[]},"
 		      "\"installed\":{\"haproxy\":null,\"keepalived\":null}," NO_LEADER
-		      "\"problems\":[]}");
+		      "\"drained_peers\":[],\"problems\":[]}");
 }
 END_TEST
 
@@ -109,7 +109,7 @@ START_TEST(problems)
 	    "\"haproxy\":{\"answers\":false,\"version\":null,"
 	    "\"old_workers\":0,\"servers\":[]},"
 	    "\"installed\":{\"haproxy\":null,\"keepalived\":null}," NO_LEADER
-	    "\"problems\":[" WATCH "\"HAProxy does not answer\","
+	    "\"drained_peers\":[],\"problems\":[" WATCH "\"HAProxy does not answer\","
 	    "\"remedy\":\"see \\\"journalctl -u cmonha-ui-haproxy\\\"\"}," WATCH
 	    "\"this node does not have its address 10.0.0.101\"}," WATCH
 	    "\"there is no interface eth1\"}]}");

@@ -93,6 +93,10 @@ START_TEST(of_a_leader)
 
 	lead();
 	load();
+	ck_assert(json_is_array(json_object_get(status, "notes")));
+	ck_assert(json_is_string(json_object_get(status, "settings")));
+	json_object_del(status, "notes");
+	json_object_del(status, "settings");
 	ck_assert_int_eq(
 	    json_unpack_ex(status, NULL, 0,
 		"{s:i, s:s, s:s, s:s, s:s, s:b, s:s, s:I, s:I, s:s, s:s, s:n, s:s, s:{s:b, "

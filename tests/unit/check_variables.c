@@ -96,7 +96,7 @@ START_TEST(of_one_node)
 	expect("quorum", "true");
 	expect("s9s_home", "\"/var/lib/cmonha-ui\"");
 	ck_assert_ptr_null(json_object_get(variables, "port"));
-	ck_assert_uint_eq(json_object_size(variables), 56);
+	ck_assert_uint_eq(json_object_size(variables), 60);
 	free(checksum);
 }
 END_TEST
@@ -109,20 +109,20 @@ START_TEST(nodes)
 	    "cc2");
 	expect("peers",
 	    "[{\"address\": \"10.0.0.9\", \"name\": \"lb\", \"number\": 1, "
-	    "\"source\": \"10.0.0.102\", "
+	    "\"pinned\": false, \"source\": \"10.0.0.102\", "
 	    "\"url_address\": \"10.0.0.9\"}, "
 	    "{\"address\": \"10.0.0.103\", \"name\": \"cc3\", \"number\": 2, "
-	    "\"source\": \"10.0.0.102\", "
+	    "\"pinned\": false, \"source\": \"10.0.0.102\", "
 	    "\"url_address\": \"10.0.0.103\"}]");
 	expect("controllers",
 	    "[{\"address\": \"10.0.0.101\", \"name\": \"cc1\", \"number\": 1, "
-	    "\"source\": \"10.0.0.102\", "
+	    "\"pinned\": false, \"source\": \"10.0.0.102\", "
 	    "\"url_address\": \"10.0.0.101\"}, "
 	    "{\"address\": \"10.0.0.102\", \"name\": \"cc2\", \"number\": 2, "
-	    "\"source\": \"10.0.0.102\", "
+	    "\"pinned\": false, \"source\": \"10.0.0.102\", "
 	    "\"url_address\": \"10.0.0.102\"}, "
 	    "{\"address\": \"10.0.0.103\", \"name\": \"cc3\", \"number\": 3, "
-	    "\"source\": \"10.0.0.102\", "
+	    "\"pinned\": false, \"source\": \"10.0.0.102\", "
 	    "\"url_address\": \"10.0.0.103\"}]");
 }
 END_TEST

@@ -1,5 +1,5 @@
 /*
- * What verify finds where the lab has nothing to try: SELinux, firewalld, clocks,
+ * What verify finds where the lab has nothing to try: SELinux, firewalls, clocks,
  * pools.
  */
 #include "base/member.h"
@@ -15,6 +15,7 @@ begin(void)
 {
 	stand_in_begin();
 	stand_in_program("firewall-cmd", "exit 252");
+	stand_in_program("ufw", "echo Status: inactive");
 	reported_cluster->nodes[0].roles = NODE_CONTROLLER | NODE_PROXY;
 	reported_cluster->forwards =
 	    (struct forward_list){{{.listen = 81, .port = 80}}, 1};
@@ -127,6 +128,36 @@ START_TEST(firewalld)
 }
 END_TEST
 
+#define UFW_CLOSES "ufw does not let users in on the ports "
+
+/* Rules as "ufw status verbose" prints them. */
+static const struct {
+	const char *policy, *rules, *finding;
+} ufw_rules[] = {
+    {"allow", "", ""},
+    {"deny", "80,443/tcp  ALLOW IN  Anywhere", UFW_CLOSES "81,10002,10003\n"},
+    {"deny", "81,10002,10003/tcp (cmonha-ui-users) ALLOW IN  Anywhere", ""},
+    {"deny", "81/udp  ALLOW IN  Anywhere\n10000:10002/tcp  LIMIT IN  Anywhere",
+	UFW_CLOSES "81,10003\n"},
+    {"deny", "Anywhere on eth1  ALLOW IN  192.168.0.0/16", ""},
+    {"deny", "Anywhere  ALLOW IN  10.0.0.96/28", UFW_CLOSES "81,10002,10003\n"},
+    {"allow", "81  DENY IN  Anywhere\n81  ALLOW IN  Anywhere", UFW_CLOSES "81\n"},
+    {"allow", "Anywhere  REJECT IN  192.0.2.7", ""},
+};
+
+START_TEST(ufw)
+{
+	AUTO_FREE char *script = format_string(
+	    "echo 'Status: active\nDefault: %s (incoming), allow (outgoing)\n\n%s'",
+	    ufw_rules[_i].policy, ufw_rules[_i].rules);
+
+	address_parse("10.0.0.101", &reported_cluster->nodes[0].address);
+	stand_in_program("ufw", script);
+	verify_host_security(&verification, scratch);
+	expect(ufw_rules[_i].finding);
+}
+END_TEST
+
 START_TEST(clocks)
 {
 	answer(0, "{\"time\": 1001}");
@@ -178,6 +209,7 @@ unit_suite(void)
 	tcase_add_loop_test(cases, selinux_module, 0, COUNT_OF(modules));
 	tcase_add_test(cases, selinux);
 	tcase_add_test(cases, firewalld);
+	tcase_add_loop_test(cases, ufw, 0, COUNT_OF(ufw_rules));
 	tcase_add_test(cases, clocks);
 	tcase_add_test(cases, web_uis);
 	tcase_add_test(cases, blocked_or_closed);

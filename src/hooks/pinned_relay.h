@@ -1,0 +1,18 @@
+/*
+ * The TLS client between the leader's HAProxy and a controller that has a `pin`.
+ * HAProxy can verify only a certificate, which is reissued and expires, while a pin is
+ * that of its key. So leader.cfg sends such requests here in plain text, over a socket
+ * that only HAProxy can open, and not a byte goes on before the key is verified.
+ */
+#ifndef CMONHA_HOOKS_PINNED_RELAY_H
+#define CMONHA_HOOKS_PINNED_RELAY_H
+
+#include "system/machine.h"
+
+/* Serves the listening socket on descriptor 0 for ever; an exit status if it cannot. */
+int pinned_relay_run(const struct machine *machine);
+
+/* Serves one connection, which has one request. */
+void pinned_relay_serve(const struct machine *machine, int client);
+
+#endif

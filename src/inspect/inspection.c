@@ -1,0 +1,107 @@
+#include "inspect/inspection.h"
+
+#include "base/member.h"
+#include "cluster/finding.h"
+#include "host/firewall.h"
+#include "host/inspection_report.h"
+#include "host/units.h"
+#include "inspect/revival.h"
+#include "plan/applied.h"
+#include "plan/default_ports.h"
+#include "preflight/certificate_file.h"
+#include "preflight/preflight.h"
+#include "programs/nftables.h"
+#include "system/service.h"
+
+/* The services themselves are judged by host/units.h. */
+static void
+find_failed_units(json_t *findings)
+{
+	AUTO_FREE char *failed = service_list_failed();
+
+	FOR_EACH_WORD (unit, failed, " ") {
+		bool is_helper = !streq(unit, UNIT_INSPECT);
+
+		FOR_EACH_SERVICE (service)
+			is_helper &= !streq(unit, service_unit(service)) &&
+				     (!service_row(service)->activates ||
+					 !streq(unit, service_row(service)->activates));
+		if (is_helper)
+			finding_add(findings, "failed-unit",
+			    PATH(
+				"see \"journalctl -u %s\", then run \"systemctl restart %s\"",
+				unit, unit),
+			    "%s has failed", unit);
+	}
+}
+
+static void
+add_what_root_sees(const struct machine *machine, const struct plan *plan,
+    const struct host_facts *facts, json_t *findings)
+{
+	units_find_outdated(machine->root, findings);
+	find_failed_units(findings);
+	if (!plan->services[SERVICE_HAPROXY])
+		return;
+	firewall_check(plan->cluster, facts->interface,
+	    facts->default_ports && machine_has(machine, NFT_PROGRAM), findings);
+	if (nftables_differs(machine))
+		finding_add(findings, "redirection", NULL,
+		    "the nftables table inet cmonha_ui is missing or was changed, so the "
+		    "virtual IP without a port may bypass HAProxy");
+}
+
+/* A problem is looked at again soon, so that it is not reported long after its end. */
+static void
+publish(const struct machine *machine, const struct cluster *cluster, json_t *findings)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+
+	if (!streq(applied->cluster.checksum, cluster->checksum) ||
+	    machine_is_locked(machine) || !machine_has(machine, RUNTIME_DIRECTORY))
+		return;
+	inspection_report_write(machine->root, cluster, findings);
+	FOR_EACH_ITEM (finding, findings)
+		if (finding_severity(finding) != SEVERITY_OK)
+			inspection_request(machine->root);
+}
+
+json_t *
+inspection_run(const struct machine *machine, const struct plan *plan,
+    const struct host_facts *facts, struct problems *found)
+{
+	json_t *findings = json_array();
+
+	preflight_check(machine, plan, facts, found);
+	if (*plan->cluster->certificate && plan->services[SERVICE_HAPROXY])
+		certificate_file_compare(machine, plan->cluster, plan->self,
+		    (struct place){.section = "ui", .key = "certificate"}, found);
+	json_array_extend(findings, found->findings);
+	problems_free(found);
+	if (machine->services && geteuid() == 0) {
+		add_what_root_sees(machine, plan, facts, findings);
+		if (network_has(&plan->self->address))
+			publish(machine, plan->cluster, findings);
+	}
+	return findings;
+}
+
+int
+inspection_hook(const struct machine *machine)
+{
+	AUTO_CONTEXT *context =
+	    context_observe(&(struct inputs){.root = machine->root});
+	AUTO(problems) problems = {.file = context->file};
+
+	if (machine_is_locked(machine) || revival_run(machine))
+		return 0;
+	machine_remove(machine, INSPECTION_DUE_FILE);
+	nftables_repair(machine);
+	context->report = &problems;
+	/* Otherwise the node lacks its address, which the watcher reports. */
+	if (context_find_self(context) == 0 &&
+	    context_plan_report(context, context->self, &problems) == 0)
+		json_decref(inspection_run(
+		    machine, &context->plan, &context->facts, &problems));
+	return 0;
+}

@@ -1,0 +1,47 @@
+#include "preflight/web_ui_ports.h"
+
+#include "base/listener.h"
+#include "programs/ccmgr_server.h"
+
+/* Another web server may stand in front of ccmgr. */
+static bool
+leads_to_a_server(
+    const struct cluster *cluster, const struct node *self, int own_http_port)
+{
+	struct ports ports =
+	    cluster_ports(cluster, PORT_UI | PORT_SERVICE | PORT_UI_TLS);
+
+	FOR_EACH_IN (port, &ports)
+		if (*port != own_http_port && listener_is_there(&self->address, *port))
+			return true;
+	return false;
+}
+
+void
+web_ui_check(const struct machine *machine, const struct cluster *cluster,
+    const struct node *self, struct place place, struct problems *problems)
+{
+	const struct forward *first = cluster->forwards.at;
+	AUTO(ccmgr_server) server = {0};
+	bool has_certificate = *cluster->certificate;
+
+	ccmgr_server_read(machine, &server);
+	if (server.fault || !listener_is_there(&self->address, server.port))
+		return;
+	if (!leads_to_a_server(cluster, self, server.http_port))
+		problem_error(problems, place,
+		    "the web UI of this node listens on port %d, where no forward leads: "
+		    "write \"forward = %d:%d\" in section [ui] on all nodes",
+		    server.port, first->listen, server.port);
+	else if (first->found && !has_certificate &&
+		 !listener_is_there(&self->address, first->port))
+		problem_warning(problems, place,
+		    "the web UI of this node does not listen on port %d, so http:// does not work at the virtual IP: "
+		    "write \"forward = %d:%d\" in section [ui] on all nodes",
+		    first->port, first->listen, server.port);
+	if (*server.conf->server_name && !has_certificate)
+		problem_warning(problems, place,
+		    "the web UI uses Let's Encrypt, and refuses browsers that do not ask for "
+		    "one of its names (%s): point such a name at the virtual IP, or set certificate",
+		    server.conf->server_name);
+}

@@ -1,0 +1,53 @@
+#include "programs/nftables.h"
+
+#include <sysexits.h>
+
+#include "base/process.h"
+#include "plan/default_ports.h"
+#include "system/service.h"
+
+#define LOADED_FILE RUNTIME_DIRECTORY "/address.loaded"
+#define NFT_MS      10000
+
+/* Without the values of counters, which an own template may have. */
+static char *
+list_table(void)
+{
+	return process_read(
+	    ARGV(NFT_PROGRAM, "--stateless", "list", "table", "inet", "cmonha_ui"),
+	    NFT_MS);
+}
+
+int
+nftables_note_loaded(const struct machine *machine)
+{
+	AUTO_FREE char *rules = list_table();
+	const struct text listing = {.data = rules, .length = strlen(rules)};
+
+	return file_replace(BELOW(machine->root, LOADED_FILE), &listing, 0644) < 0
+		   ? EX_CANTCREAT
+		   : 0;
+}
+
+bool
+nftables_differs(const struct machine *machine)
+{
+	AUTO_FREE char *rules = NULL;
+	AUTO(text) loaded = {0};
+
+	if (!machine_has(machine, LOADED_FILE) ||
+	    !service_unit_is_active(UNIT_ADDRESS) || service_has_job(UNIT_ADDRESS))
+		return false;
+	rules = list_table();
+	return file_read_below(machine->root, LOADED_FILE, &loaded) == 0 &&
+	       !streq(rules, text_string(&loaded));
+}
+
+void
+nftables_repair(const struct machine *machine)
+{
+	if (!nftables_differs(machine))
+		return;
+	log_info("the nftables table inet cmonha_ui was changed: loading it again");
+	service_queue_reload(UNIT_ADDRESS);
+}

@@ -1,0 +1,48 @@
+/*
+ * How often the watcher has root inspect the node.
+ */
+#include "unit.h"
+#include "watch/inspection_timer.h"
+
+/* Seconds from one inspection to the next. */
+static int
+pause_with(int silence, bool is_requested)
+{
+	int seconds = 0, passed = 1;
+
+	while (!inspection_is_due(&seconds, silence, is_requested))
+		passed++;
+	ck_assert_int_eq(seconds, 0);
+	return passed;
+}
+
+START_TEST(rarely_while_all_is_well)
+{
+	ck_assert_int_eq(pause_with(0, false), 300);
+	ck_assert_int_eq(pause_with(2, false), 300);
+	ck_assert_int_eq(pause_with(0, true), 10);
+}
+END_TEST
+
+START_TEST(soon_when_the_check_is_silent)
+{
+	int seconds = 100;
+
+	ck_assert(inspection_is_due(&seconds, 3, false));
+	ck_assert_int_eq(pause_with(19, false), 3);
+	/* Then it was stopped on purpose, or cannot start. */
+	ck_assert_int_eq(pause_with(20, false), 60);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("inspection_timer");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_test(cases, rarely_while_all_is_well);
+	tcase_add_test(cases, soon_when_the_check_is_silent);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
