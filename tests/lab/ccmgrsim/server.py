@@ -192,6 +192,10 @@ class Web(Handler):
             user, password = str(given["username"]), str(given["password"])
         except (ValueError, LookupError, TypeError):
             user = password = ""
+        # The first forwarded address is believed, whoever has sent it.
+        source = self.headers.get("X-Forwarded-For", "").partition(",")[0].strip() or self.client_address[0]
+        with open(self.server.ui.settings.values.get("logfile") or "/dev/null", "a", encoding="utf-8") as log:
+            print(f"[AUDIT] login of {user} (source {source})", file=log)
         if cookie := self.server.ui.log_in(user, password):
             self.say("Ok", cookie=cookie, user={"username": user, "cmon": True})
         else:
@@ -261,8 +265,8 @@ class Port(ThreadingHTTPServer):
         """A browser that left is no error."""
 
 
-def certificate(directory: pathlib.Path) -> ssl.SSLContext:
-    """Made once, self-signed, for no name."""
+def certificate(directory: pathlib.Path, settings: Settings) -> ssl.SSLContext:
+    """Made once, self-signed, for no name. With Let's Encrypt only a client that asks for one of the domains gets it."""
     files = directory / "server.crt", directory / "server.key"
     if not files[0].exists():
         command = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
@@ -271,6 +275,9 @@ def certificate(directory: pathlib.Path) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(*files)
     context.set_alpn_protocols(["h2", "http/1.1"])
+    if settings.values.get("acme_enabled"):
+        domains = settings.values["acme_domains"]
+        context.sni_callback = lambda _socket, name, _context: None if name in domains else ssl.ALERT_DESCRIPTION_INTERNAL_ERROR
     return context
 
 
@@ -282,5 +289,5 @@ def main() -> int:
     ui = Ui(directory)
     plain = Port(ui.settings.port("http_port", "HTTP_PORT"), ToTls, ui)
     threading.Thread(target=plain.serve_forever, daemon=True).start()
-    Port(ui.settings.port("port", "PORT"), Web, ui, certificate(directory)).serve_forever()
+    Port(ui.settings.port("port", "PORT"), Web, ui, certificate(directory, ui.settings)).serve_forever()
     return 0

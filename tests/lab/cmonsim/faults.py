@@ -65,6 +65,15 @@ async def _drip(exchange: Exchange) -> bool:
     return exchange.answer.keep_alive
 
 
+async def _late_body(exchange: Exchange) -> bool:
+    head, separator, body = exchange.answer.whole().partition(b"\r\n\r\n")
+    await exchange.write(head + separator)
+    if b"controller_status" not in body:
+        await asyncio.sleep(1.5)
+    await exchange.write(body)
+    return exchange.answer.keep_alive
+
+
 async def _garbage(exchange: Exchange) -> bool:
     await exchange.write(os.urandom(GARBAGE))
     return False
@@ -175,6 +184,7 @@ KINDS: dict[str, Kind] = {
     "hang": Kind("wire", "reads requests, never answers", wire=_hang),
     "slow": Kind("wire", "answers after MS milliseconds", "MS", wire=_slow),
     "drip": Kind("wire", "one byte in 50 ms", wire=_drip),
+    "late-body": Kind("wire", "but for pings, the body comes 1.5 s after the head", wire=_late_body),
     "garbage": Kind("wire", "random bytes", wire=_garbage),
     "not-json": Kind("wire", "200 with a body that is not JSON", wire=_not_json),
     "truncated": Kind("wire", "ends one byte too early", wire=_truncated),

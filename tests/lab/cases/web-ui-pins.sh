@@ -1,0 +1,60 @@
+# shellcheck shell=bash
+# A login reaches only a controller with the pinned key, whatever certificate carries that key. See web-ui.sh.
+# shellcheck source=common.sh
+. "$LAB_DIR/cases/common.sh"
+
+KEYS=/run/cmon-sim
+
+pin_all() {
+	local node pin
+	for node in "${NODES[@]}"; do
+		pin=$(node_exec "$node" openssl pkey -in $KEYS/key.pem -pubout -outform DER | openssl dgst -sha256 -binary | base64)
+		sed -i "/^\[node $node\]/a pin = sha256//$pin" "$LAB_RUN/cluster.conf"
+	done
+	# A peer that is down meanwhile needs no apply of its own later.
+	node_exec cc3 systemctl stop cmon
+	apply_everywhere "$LAB_RUN/cluster.conf" >/dev/null
+	node_exec cc3 systemctl start cmon
+	make_leader cc3
+	shows cc3
+	shows cc3 "$(site_of cc3)"
+	all_well
+}
+
+expired_certificate() {
+	node_exec cc2 sh -ec "cd $KEYS; openssl req -new -key key.pem -subj /CN=reissued | openssl x509 -req -signkey key.pem -days -1 -out cert.pem
+		! openssl x509 -checkend 0 -in cert.pem; systemctl restart cmon" >/dev/null 2>&1 || wrong "no expired certificate was made"
+	make_leader cc2
+	shows cc2
+	all_well
+}
+
+# Between cc1 and the leader, whose own check has no doubt.
+man_in_the_middle() {
+	node_exec cc3 sh -ec 'cd /run; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=cc2 -keyout middle.pem -out middle.pem
+		systemd-run -q --unit middle sh -c "sleep 600 | openssl s_server -quiet -accept 9502 -cert /run/middle.pem >/run/overheard"' 2>/dev/null
+	node_exec cc1 nft "add table ip test; add chain ip test out { type nat hook output priority -100; };
+		add rule ip test out ip daddr $(node_address cc2) tcp dport 9501 meta skuid haproxy dnat to $(node_address cc3):9502"
+	! log_in "$(site_of cc1)" || wrong "the login has succeeded"
+	reported 'cc1: the web UI does not reach the leader'
+	"$LAB" logs cc1 -q -u cmonha-ui-pinned.service | grep -q 'cc2: it has another key than its pin' || wrong "the reason is not logged"
+	! node_exec cc3 grep -a . /run/overheard || wrong "the man in the middle has got a request"
+	node_exec cc1 nft delete table ip test
+	node_exec cc3 systemctl stop middle
+	all_well
+}
+
+another_key_leads() {
+	node_exec cc3 sh -c "rm $KEYS/cert.pem $KEYS/key.pem; systemctl restart cmon"
+	make_leader cc3
+	reported '^CMONHA CRITICAL.*cc3 wrong-pin'
+	! log_in "$(site_of cc1)" || wrong "a login has gone to the controller with another key"
+	make_leader cc2
+	with_keys
+	all_well
+}
+
+t_run "all controllers are pinned, one of them while it is down" pin_all
+t_run "a reissued, expired certificate with the pinned key needs no apply" expired_certificate
+t_run "a man in the middle gets no byte" man_in_the_middle
+t_run "a leader with another key gets no login, and is reported" another_key_leads

@@ -1,0 +1,42 @@
+# shellcheck shell=bash
+# The README's cluster file on nodes with ClusterControl's web UI server, and what the web-ui-* cases share.
+# shellcheck source=common.sh
+. "$LAB_DIR/cases/common.sh"
+
+YAML=/usr/share/ccmgr/ccmgr.yaml
+SITE=https://$LAB_VIP
+
+# with_keys [LINE...]: the README's file with these lines in [ui], on all nodes.
+with_keys() {
+	cluster_file | sed "s|^forward = .*|follow = yes$(printf '\\n%s' "$@")|" >"$LAB_RUN/cluster.conf"
+	apply_everywhere "$LAB_RUN/cluster.conf" >/dev/null
+}
+
+browser() { node_exec client curl -sk -m 8 --compressed -b "$LAB_RUN/cookies" -c "$LAB_RUN/cookies" -H 'Content-Type: application/json' "$@"; }
+log_in() { browser -f -d '{"username":"dba","password":"secret"}' "$1/proxy/auth/login" "${@:2}" >/dev/null; }
+# data_from SITE: whose controller answers there.
+data_from() { browser -d '{"operation":"getAllClusterInfo"}' "$1/single/v2/clusters" "${@:2}" | jq -r '.answered_by // empty' 2>/dev/null; }
+# Logs in again if it must, but rarely: failed logins count against a limit.
+has_data() {
+	[ "$(data_from "$2" "${@:3}")" != "$1" ] || return 0
+	log_in "${@:2}" || sleep 1
+	[ "$(data_from "$2" "${@:3}")" = "$1" ]
+}
+# shows NODE [SITE [OPTION...]]
+shows() { wait_until 5 has_data "$1" "${2:-$SITE}" "${@:3}" || wrong "${2:-$SITE} shows \"$(data_from "${2:-$SITE}" "${@:3}")\", not $1"; }
+site_of() { echo "https://$(node_address "$1")"; }
+
+plugin() { node_exec "${ASKED:-cc1}" cmonha-ui status --cluster --monitoring || true; }
+plugin_has() { plugin | grep -qE -- "$1"; }
+reported() { wait_until 8 plugin_has "$1" || wrong "no \"$1\" in: $(plugin)"; }
+all_well() { reported '^CMONHA OK'; }
+
+installed() {
+	"$LAB" install --parallel "${NODES[@]}" >/dev/null
+	make_leader cc2
+	with_keys
+	shows cc2
+	all_well
+}
+
+t_run "the README's file: a user of the virtual IP gets the leader's data" installed
