@@ -1,6 +1,8 @@
 #!/usr/bin/python3
 """Tests of what the nemesis concludes: no lab, no root. The last line is `N passed, M failed`."""
 
+import asyncio
+import json
 import pathlib
 import sys
 import unittest
@@ -9,11 +11,13 @@ import unittest.mock
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 
-from nemesislib.history import Event, Fault, History, Holding, Line, Reply, now  # noqa: E402
+from nemesislib import user  # noqa: E402
+from nemesislib.history import Event, Fault, Finding, History, Holding, Line, Reply, Report, now  # noqa: E402
 from nemesislib.invariants import Judge  # noqa: E402
-from nemesislib.lab import Process  # noqa: E402
+from nemesislib.lab import Outcome, Process  # noqa: E402
 from nemesislib.promises import MODEL  # noqa: E402
-from nemesislib.schedule import round_steps  # noqa: E402
+from nemesislib.schedule import FOLLOWING, PAGES, read_round, round_steps  # noqa: E402
+from nemesislib.status import read as read_report  # noqa: E402
 from nemesislib.watch import Census  # noqa: E402
 
 
@@ -38,7 +42,7 @@ class Processes(unittest.TestCase):
         self.assertEqual([one.rule for one in judge.leaks()], ["leaks"])
 
 
-class Round(unittest.TestCase):
+class Minute(unittest.TestCase):
     """A minute at whose begin cc1 leads and cc2 has the virtual IP. Times are in seconds."""
 
     def setUp(self) -> None:
@@ -61,6 +65,10 @@ class Round(unittest.TestCase):
 
     def holds(self, node: str, start: int, end: int) -> None:
         self.history.holdings += [Holding(start * 1000, node, True), Holding(end * 1000, node, False)]
+
+
+class Round(Minute):
+    """What is promised about the replies, the virtual IP and the processes."""
 
     def broken(self, *rules: str) -> None:
         violations = Judge(self.history, Census()).round_over((0, 60000), 50000)
@@ -149,10 +157,161 @@ class Round(unittest.TestCase):
             self.history.lines = [Line(1100, node, "haproxy", f"Main process exited, code=killed, status={status}")]
             self.broken(*rules)
 
+    def test_a_deposed_leader_counts_also_beside_a_dead_check(self) -> None:
+        self.fault("isolate cc1", 1, 25, ("cc1", "cc2"), ("cc1", "cc3"))
+        self.fault("no-check cc1", 1, 25)
+        self.elect(2, at=9)
+        self.sees("vip", "cc1", 0, 9)
+        self.broken()
+        self.sees("session", "cc1", 20, 21, every=1000)
+        self.broken("no deposed leader")
+
+    def test_a_check_must_come_back_while_nobody_helps_it(self) -> None:
+        for words in ("stop cc1 check all", "kill cc1 xinetd all"):
+            self.setUp()
+            self.fault(words, 1, 21)
+            self.history.replies = [Reply("cc1:9201", at, at + 5, "refused") for at in range(1000, 7000, 100)]
+            self.broken()
+            self.history.replies = [Reply("cc1:9201", at, at + 5, "refused") for at in range(1000, 21000, 100)]
+            self.broken("revival")
+
     def test_each_fault_of_the_model_is_made(self) -> None:
-        steps = [step for number in range(2000) for step in round_steps("1", number)]
+        tables = PAGES, FOLLOWING
+        steps = [step for table in tables for number in range(2000) for step in round_steps("1", number, table)]
         made = {" ".join([step.kind, *step.argument.split()[:words]]) for step in steps for words in (0, 1)}
         self.assertEqual({name for names, *_ in MODEL for name in names} - made, set())
+
+
+class Oracle(Minute):
+    """The user is on the web UI of cc3. Each test has an outage from second 10 on; all is healed at second 40."""
+
+    def outage(self, end: int, outcome: str = "503", node: str = "") -> None:
+        for at in range(0, 60000, 100):
+            seen = (outcome, node) if 10000 <= at < end * 1000 else ("200", "cc1")
+            self.history.replies.append(Reply("vip", at, at + 5, *seen, via="cc3"))
+
+    def says(self, finding: Finding | None, seconds: range = range(10, 40)) -> None:
+        found = {at: (finding,) for at in seconds if finding}
+        self.history.reports = [
+            Report(at * 1000, at * 1000 + 50, at not in found, found.get(at, ())) for at in range(80)
+        ]
+
+    def broken(self, *rules: str) -> None:
+        violations = Judge(self.history, Census(), follow=True).status_over((0, 60000), 40000)
+        self.assertEqual([one.rule for one in violations], list(rules))
+
+    def test_ok_is_wrong_after_15_seconds_without_data(self) -> None:
+        self.says(None)
+        self.outage(24)
+        self.broken()
+        self.history.replies.clear()
+        self.outage(26)
+        self.broken("explained")
+
+    def test_only_the_current_leaders_data_is_service(self) -> None:
+        self.says(None)
+        for node in ("", "cc3", "squatter"):  # a follower's redirection has the status 200 too
+            self.history.replies.clear()
+            self.outage(40, "200", node)
+            self.broken("explained")
+        self.history.replies.clear()
+        self.outage(40, "200", "cc1")
+        self.broken()
+        self.elect(2, at=40)
+        self.broken("explained")
+
+    def test_a_cause_on_the_users_way_explains_it(self) -> None:
+        self.outage(40)
+        for finding in (
+            Finding("no-data", "", ""),
+            Finding("redirection", "cc2", ""),
+            Finding("unit", "cc2", "cmonha-ui-haproxy.service is not running"),
+            Finding("not-following", "cc3", ""),
+            Finding("foreign-listener", "cc3", ""),
+            Finding("silent", "cc1", ""),
+        ):
+            with self.subTest(finding):
+                self.says(finding)
+                self.broken()
+
+    def test_an_unrelated_warning_is_no_excuse(self) -> None:
+        self.outage(40)
+        for finding in (
+            Finding("files-differ", "", ""),
+            Finding("full", "cc2", ""),
+            Finding("unit", "cc2", "cmonha-ui-watch.service is not running"),
+            Finding("redirection", "cc3", ""),
+            Finding("not-following", "cc2", ""),
+            Finding("controller", "cc3", ""),
+            Finding("silent", "cc4", ""),
+            Finding("no-report", "", ""),
+        ):
+            with self.subTest(finding):
+                self.says(finding)
+                self.broken("explained")
+
+    def test_a_cause_that_is_late_or_flickers_is_no_excuse(self) -> None:
+        self.outage(40)
+        self.says(Finding("no-data", "", ""), range(24, 40))
+        self.broken()
+        for seconds in (range(26, 40), range(10, 24), range(10, 40, 3)):
+            self.says(Finding("no-data", "", ""), seconds)
+            self.broken("explained")
+
+    def test_a_status_that_hangs_explains_nothing(self) -> None:
+        self.outage(40)
+        self.says(Finding("no-data", "", ""))
+        del self.history.reports[12:40]
+        self.broken("explained")
+
+    def test_status_must_be_ok_30_seconds_after_the_heal(self) -> None:
+        self.outage(10)
+        self.says(Finding("failed-unit", "cc3", ""), range(10, 69))
+        self.broken()
+        self.says(Finding("failed-unit", "cc3", ""), range(10, 72))
+        self.broken("status OK")
+        del self.history.reports[5:]
+        self.broken("status OK")
+
+
+class Observers(unittest.TestCase):
+    """How replies and reports are read, and when the user logs in."""
+
+    def test_only_printed_problems_are_findings(self) -> None:
+        own = [{"kind": "cut-off", "text": "hidden"}, {"kind": "not-following", "text": "astray"}]
+        nodes = [{"name": "cc1", "status": None}, {"name": "cc2", "status": {"problems": own}}]
+        printed = ("vip", "nobody"), ("node", "cc1: no answer"), ("node", "cc2: astray: apply")
+        text = json.dumps({"nodes": nodes, "problems": [{"kind": kind, "text": text} for kind, text in printed]})
+        report = read_report(0, 1, Outcome(1, text))
+        self.assertFalse(report.ok)
+        found = [(one.kind, one.node) for one in report.findings]
+        self.assertEqual(found, [("vip", ""), ("silent", "cc1"), ("not-following", "cc2")])
+        self.assertFalse(read_report(0, 1, Outcome(0, "")).ok)
+
+    def test_responses_in_chunks_and_with_a_length_follow_each_other(self) -> None:
+        async def read() -> list[str]:
+            reader = asyncio.StreamReader()
+            reader.feed_data(b'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\n{"a":\r\n2\r\n1}\r\n0\r\n\r\n')
+            reader.feed_data(b'HTTP/1.1 401 No\r\nContent-Length: 7\r\n\r\n{"a":2}')
+            reader.feed_eof()
+            return [(await user.read_response(reader)).member("a") for _ in range(2)]
+
+        self.assertEqual(asyncio.run(read()), ["1", "2"])
+
+    def test_a_refused_user_waits_longer_in_an_outage(self) -> None:
+        history = History()
+        person = user.User(history)
+        person._refused_at = 0
+        self.assertEqual([person.may_log_in(at) for at in (1000, 3000)], [False, True])
+        history.reports.append(Report(0, 1, False, (Finding("no-data", "", ""),)))
+        self.assertEqual([person.may_log_in(at) for at in (3000, 11000)], [False, True])
+
+    def test_a_listed_round_can_be_given(self) -> None:
+        for number in range(300):
+            listed = [str(step) for step in round_steps("1", number, FOLLOWING)]
+            self.assertEqual([str(step) for step in read_round("; ".join(listed), FOLLOWING)], listed)
+        for wrong in ("kill", "0 ms burn cc1", "0 ms kill cc9 check all"):
+            self.assertRaises(ValueError, read_round, wrong, FOLLOWING)
 
 
 def main() -> int:

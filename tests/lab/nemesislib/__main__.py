@@ -1,6 +1,7 @@
 """The command line; started by ../nemesis."""
 
 import argparse
+import itertools
 import secrets
 import signal
 import sys
@@ -10,22 +11,33 @@ from . import actions
 from .invariants import RULES
 from .promises import MODEL
 from .run import Run, main_loop
-from .schedule import KINDS, round_steps
+from .schedule import FOLLOWING, PAGES, Table, read_round, round_steps
 
 LISTED = 40  # rounds
 
 
 def arguments() -> argparse.Namespace:
     """Wrong use ends the program with status 2."""
-    parser = argparse.ArgumentParser(prog="nemesis DEB", description="breaks the product, checks what was seen")
+    parser = argparse.ArgumentParser(prog="nemesis DEB", description="breaks the product, checks what was seen",
+                                     allow_abbrev=False)  # ../nemesis looks for some options itself
     parser.add_argument("--minutes", type=float, default=30, help="how long (30)")
     parser.add_argument("--seed", default="", help="what decides on everything (default: a new one, printed)")
     parser.add_argument("--round", type=int, default=1, metavar="N", help="begin with this one (1)")
+    parser.add_argument("--given", action="append", default=[], metavar="ROUND",
+                        help="run this round, written as --list prints it, instead of the seed's; may be repeated")
+    parser.add_argument("--no-follow", action="store_false", dest="follow",
+                        help="only the leader's node gets users (default: the web UIs follow the leader)")
     parser.add_argument("--keep", action="store_true", help="leave the lab up")
     parser.add_argument("--list", action="store_true", help="print the schedule, break nothing")
     parser.add_argument("--rules", action="store_true", help="print what is checked, and during which faults")
     parser.add_argument("--try", action="store_true", dest="only_parse", help=argparse.SUPPRESS)
-    return parser.parse_args()
+    options = parser.parse_args()
+    options.table = FOLLOWING if options.follow else PAGES
+    try:
+        options.given = [read_round(text, options.table) for text in options.given]
+    except ValueError as error:
+        parser.error(f"--given: {error}")
+    return options
 
 
 def print_rules() -> None:
@@ -40,25 +52,26 @@ def print_rules() -> None:
     print((actions.__doc__ or "").partition("\n\n")[2].strip())
 
 
-def print_rounds(seed: str, first: int) -> None:
+def print_rounds(seed: str, first: int, table: Table) -> None:
     """What would be broken."""
     for number in range(first, first + LISTED):
-        print(f"{number}: {'; '.join(str(step) for step in round_steps(seed, number))}")
+        print(f"{number}: {'; '.join(str(step) for step in round_steps(seed, number, table))}")
 
 
 def main() -> int:
     """0: all invariants hold; 1: one does not."""
     options = arguments()
-    assert KINDS.keys() == actions.ACTIONS.keys()
+    assert {*PAGES.kinds, *FOLLOWING.kinds, "no-check"} == actions.ACTIONS.keys()
     seed = options.seed or secrets.token_hex(4)
     if options.only_parse:
         return 0
     if options.rules or options.list:
         signal.signal(signal.SIGPIPE, signal.SIG_DFL)
-        print_rules() if options.rules else print_rounds(seed, options.round)
+        print_rules() if options.rules else print_rounds(seed, options.round, options.table)
         return 0
     print(f"nemesis: seed {seed}, {options.minutes:g} minutes, from round {options.round}", flush=True)
-    return main_loop(Run(seed, options.minutes, options.round).whole())
+    rounds = options.given or (round_steps(seed, number, options.table) for number in itertools.count(options.round))
+    return main_loop(Run(seed, options.minutes, options.round, rounds, options.follow).whole())
 
 
 if __name__ == "__main__":

@@ -4,8 +4,7 @@ All nodes share this machine's clock, so what jumps is the wall clock as HAProxy
 node see it (jumping-clock.c). What a paused and continued virtual machine goes through is `freeze`: it stops every
 process of a node, its systemd included.
 
-A killed xinetd stays dead until the nemesis restarts it as an administrator would: on Debian 12 nothing else does. All
-other processes come back by themselves, or that is a violation.
+Every process that is killed comes back by itself, xinetd too, or that is a violation.
 """
 
 import asyncio
@@ -16,9 +15,9 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import IO
 
-from . import administrator, lab
+from . import administrator, following, lab
 from .hands import Hands, NoEffect, NotHealed, do_in_lab
-from .history import ADDRESSES, CLIENT, HOSTS, Fault, Pairs
+from .history import ADDRESSES, CLIENT, HOSTS, NODES, Fault, Pairs, address_of
 
 CLIENT_ADDRESS = "10.0.0.10"
 SWITCH = "switch"
@@ -65,9 +64,8 @@ async def kill(_: Hands, fault: Fault) -> None:
     fault.undo = fault.argument.startswith("xinetd")
 
 
-async def after_kill(_: Hands, fault: Fault) -> None:
-    """Debian 12 has an init script for xinetd, whose unit stays "active (exited)": nothing starts it again."""
-    await lab.execute(fault.node, "systemctl", "restart", "xinetd.service")
+async def after_kill(_hands: Hands, _fault: Fault) -> None:
+    """A killed xinetd counts as a fault that lasts, since the product takes seconds to restart it. Nobody helps it."""
 
 
 async def stop(_: Hands, fault: Fault) -> None:
@@ -153,11 +151,7 @@ async def flush(_: Hands, fault: Fault) -> None:
 
 async def give_back(_: Hands, fault: Fault) -> None:
     """Its own address comes again; a node that booted meanwhile has it, and one that is off gets it at its boot."""
-    await _ip(fault.node, "address", "add", f"{_own_address(fault.node)}/24", "dev", "eth1")
-
-
-def _own_address(node: str) -> str:
-    return next(address for address, name in ADDRESSES.items() if name == node)
+    await _ip(fault.node, "address", "add", f"{address_of(fault.node)}/24", "dev", "eth1")
 
 
 async def _ip(node: str, *words: str) -> lab.Outcome:
@@ -176,7 +170,7 @@ async def forge(_: Hands, fault: Fault) -> None:
         sender, to = (CLIENT_ADDRESS, "255"), [*ADDRESSES]
     else:
         peer = next(address for address, node in ADDRESSES.items() if node != fault.node)
-        sender, to = (peer, "64"), [_own_address(fault.node)]
+        sender, to = (peer, "64"), [address_of(fault.node)]
     fault.undo = await asyncio.create_subprocess_exec(
         "nsenter", f"--net={lab.namespace(CLIENT)}", "--", FORGE, *sender, "255", "120", *to,
         stdin=asyncio.subprocess.DEVNULL, stdout=asyncio.subprocess.DEVNULL
@@ -222,12 +216,21 @@ async def block(hands: Hands, fault: Fault) -> None:
 
 async def partition(hands: Hands, fault: Fault) -> None:
     """Groups that do not hear each other."""
-    groups = [group.split() for group in fault.argument.split("|")]
+    await _split(hands, fault, [group.split() for group in fault.argument.split("|")])
+
+
+async def isolate(hands: Hands, fault: Fault) -> None:
+    """The node loses the other nodes. The client hears everybody, or this node alone."""
+    side = [fault.node, CLIENT] if fault.argument == "with-client" else [fault.node]
+    await _split(hands, fault, [side, [node for node in NODES if node != fault.node]])
+
+
+async def _split(hands: Hands, fault: Fault, groups: list[list[str]]) -> None:
     fault.blocked = frozenset(
         (a, b) for one in groups for other in groups if one is not other for a in one for b in other
     )
     async with hands.network:
-        await do_in_lab("partition", fault.argument)
+        await do_in_lab("partition", "|".join(" ".join(group) for group in groups))
 
 
 async def undo(hands: Hands, _: Fault) -> None:
@@ -382,4 +385,11 @@ ACTIONS = {
     "lead": Actions(lead),
     "sim": Actions(sim_fault, no_sim_fault, 3),
     "ui": Actions(ui_down, ui_up, 3),
+    "isolate": Actions(isolate, undo),
+    "no-check": Actions(following.stop_check, following.start_check, 4),
+    "no-rpc": Actions(following.block_rpc, following.open_rpc),
+    "squat": Actions(following.squat, following.evict, 4),
+    "nftables": Actions(following.change_table),
+    "point-back": Actions(following.point_back, following.apply, 5),
+    "web-ui": Actions(following.stop_web_ui, following.start_web_ui, 4),
 }

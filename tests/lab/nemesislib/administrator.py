@@ -28,7 +28,7 @@ async def unit(_: Hands, fault: Fault) -> None:
 
 async def apply(_: Hands, fault: Fault) -> None:
     """Another interval."""
-    text = (lab.RUN / "cluster.conf").read_text() + f"\n[check]\ninterval = {fault.argument}\n"
+    text = (lab.RUN / "cluster.conf").read_text().replace("[check]", f"[check]\ninterval = {fault.argument}")
     changed = lab.RUN / f"cluster.{fault.node}.conf"
     changed.write_text(text)
     outcome = await _apply(fault.node, changed)
@@ -38,7 +38,13 @@ async def apply(_: Hands, fault: Fault) -> None:
 
 async def _apply(node: str, file: pathlib.Path) -> lab.Outcome:
     outcome = await lab.lab("copy", str(file), f"{node}:{CLUSTER_FILE}", limit=20)
-    return outcome if outcome.status else await lab.execute(node, "cmonha-ui", "apply", limit=60)
+    if not outcome.status:
+        outcome = await lab.execute(node, "cmonha-ui", "apply", limit=60)
+    if not outcome.status:
+        draft = lab.LATEST_FILE.with_suffix(".new")  # the status may be reading the file
+        draft.write_text(file.read_text())
+        draft.replace(lab.LATEST_FILE)
+    return outcome
 
 
 async def unapply(_: Hands, fault: Fault) -> None:
@@ -50,7 +56,10 @@ async def edit(_: Hands, fault: Fault) -> None:
     """Another cluster file, node after node; the last one is forgotten."""
     name, pause, *nodes = fault.argument.split()
     file = lab.RUN / "cluster.edited.conf"
-    file.write_text((lab.RUN / "cluster.conf").read_text().replace(*EDITS[name]))
+    text = (lab.RUN / "cluster.conf").read_text()
+    port = text.partition("forward = 81:")[2].split()[0]
+    old, new = (one.replace("PORT", port) for one in EDITS[name])
+    file.write_text(text.replace(old, new))
     fault.undo = [(nodes[-1], file), *((node, lab.RUN / "cluster.conf") for node in nodes)]
     for node in nodes[:-1]:
         if (await _apply(node, file)).status:

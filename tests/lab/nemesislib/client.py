@@ -4,10 +4,11 @@ import asyncio
 import errno
 import re
 import socket
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 
 from . import netns
-from .history import ADDRESSES, CLIENT, NODES, VIP, History, Reply, now
+from .history import ADDRESSES, CLIENT, VIP, History, Reply, now
 
 REPLY_MAX = 64 * 1024
 STALLED = 1.5  # seconds without a line after which a session is given up
@@ -34,20 +35,19 @@ class Question:
     limit: float = 2.0  # seconds
 
 
-def questions() -> list[Question]:
-    """Through the VIP, at each node's HAProxy, and each node's check from its own address."""
-    rows = [Question("vip", CLIENT, VIP, 81, "/")]
-    for address, node in ADDRESSES.items():
-        rows.append(Question(f"{node}:81", CLIENT, address, 81, "/"))
-        rows.append(Question(f"{node}:9201", node, address, 9201, "/leader"))
-    return rows
+def questions(follow: bool) -> list[Question]:
+    """Each node's check from its own address; and where pages need no login, the VIP and each node's HAProxy."""
+    checks = [Question(f"{node}:9201", node, address, 9201, "/leader") for address, node in ADDRESSES.items()]
+    pages = [Question(f"{node}:81", CLIENT, address, 81, "/") for address, node in ADDRESSES.items()]
+    return checks if follow else [Question("vip", CLIENT, VIP, 81, "/"), *pages, *checks]
 
 
 def _request(question: Question) -> bytes:
     return f"GET {question.path} HTTP/1.1\r\nHost: {question.address}\r\nConnection: close\r\n\r\n".encode()
 
 
-async def _connect(question: Question) -> socket.socket:
+async def connect(question: Question) -> socket.socket:
+    """Connects from the network of the question's host."""
     connection = netns.open_socket(question.host, socket.AF_INET, socket.SOCK_STREAM)
     try:
         await asyncio.get_running_loop().sock_connect(connection, (question.address, question.port))
@@ -59,7 +59,7 @@ async def _connect(question: Question) -> socket.socket:
 
 async def _exchange(question: Question) -> bytes:
     loop = asyncio.get_running_loop()
-    with await _connect(question) as connection:
+    with await connect(question) as connection:
         await loop.sock_sendall(connection, _request(question))
         reply = b""
         while len(reply) < REPLY_MAX and (part := await loop.sock_recv(connection, 16384)):
@@ -74,11 +74,12 @@ async def ask(question: Question) -> Reply:
         async with asyncio.timeout(question.limit):
             outcome, node, word = read_reply(await _exchange(question))
     except (TimeoutError, OSError) as error:
-        outcome, node, word = _failure(error), "", ""
+        outcome, node, word = failure(error), "", ""
     return Reply(question.name, start, now(), outcome, node, word)
 
 
-def _failure(error: BaseException) -> str:
+def failure(error: BaseException) -> str:
+    """Names what went wrong."""
     if isinstance(error, OSError) and error.errno:
         return ERRORS.get(error.errno, errno.errorcode.get(error.errno, "error"))
     return "time-out"
@@ -104,13 +105,13 @@ def read_reply(reply: bytes) -> tuple[str, str, str]:
     return status[1].decode(), fields.get(b"x-sim-node", ""), "/".join(filter(None, words))
 
 
-async def ask_on(question: Question, history: History) -> None:
+async def ask_on(question: Question, history: History, how: Callable[[Question], Awaitable[Reply]] = ask) -> None:
     """Forever. A try that hangs holds up none of the later ones."""
     loop = asyncio.get_running_loop()
     running: set[asyncio.Task[None]] = set()
 
     async def one() -> None:
-        history.replies.append(await ask(question))
+        history.replies.append(await how(question))
 
     due = loop.time()
     while True:
@@ -131,14 +132,14 @@ async def stay(history: History) -> None:
         try:
             await _session(question, history)
         except (TimeoutError, OSError) as error:
-            history.replies.append(Reply("session", now(), now(), _failure(error)))
+            history.replies.append(Reply("session", now(), now(), failure(error)))
         await asyncio.sleep(question.every)
 
 
 async def _session(question: Question, history: History) -> None:
     loop = asyncio.get_running_loop()
     async with asyncio.timeout(question.limit):
-        connection = await _connect(question)
+        connection = await connect(question)
     with connection:
         await loop.sock_sendall(connection, _request(question))
         buffer = b""
@@ -161,6 +162,6 @@ def _take_lines(buffer: bytes, history: History) -> bytes:
     return buffer[end:][-4096:]
 
 
-def names() -> list[str]:
+def names(follow: bool) -> list[str]:
     """Of all clients, in the order of the report."""
-    return ["vip", "session", *(f"{node}:{port}" for port in (81, 9201) for node in NODES)]
+    return ["vip", "session", *(question.name for question in questions(follow) if question.name != "vip")]

@@ -10,7 +10,7 @@ from .history import NODES, Fault, History, now
 from .schedule import Step
 from .watch import Watches
 
-NETWORK = ("cut", "block", "partition")
+NETWORK = ("cut", "block", "partition", "isolate")
 UNKNOWN = float("inf")
 
 
@@ -18,7 +18,7 @@ def _same(one: Fault, other: Fault) -> bool:
     """Two that would be undone together, though the history would not know."""
     families = [{"loss": "link", "delay": "link"}.get(fault.kind, fault.kind) for fault in (one, other)]
     parts = [fault.argument.split()[0] if fault.kind == "stop" else "" for fault in (one, other)]
-    lasting = one.kind not in NETWORK and one.kind not in ("kill", "reinstall")
+    lasting = one.kind not in NETWORK and one.kind not in ("kill", "reinstall", "nftables")
     return lasting and one.node == other.node and families[0] == families[1] and parts[0] == parts[1]
 
 
@@ -28,7 +28,7 @@ class Breaker:
     def __init__(self, history: History, watches: Watches) -> None:
         self.history = history
         self.watches = watches
-        self.hands = Hands()
+        self.hands = Hands(watches.leader)
 
     async def probe(self) -> None:
         """Finds out what this lab can do."""
@@ -81,7 +81,8 @@ class Breaker:
         """The node that plays the part now."""
         leader, holder = self.watches.leader(), self.watches.holder()
         others = [node for node in NODES if node not in (leader, holder)]
-        node = {"leader": leader, "holder": holder, "other": others[0]}.get(step.target, step.target)
-        if step.kind == "lead" and node == leader:
+        web_ui = next((one.via for one in reversed(self.history.replies) if one.via), "")
+        node = {"leader": leader, "holder": holder, "ui": web_ui, "other": others[0]}.get(step.target, step.target)
+        if step.kind in ("lead", "no-rpc") and node == leader:
             return others[0]
         return node or (NODES[0] if step.target else "")

@@ -23,6 +23,7 @@ class NotHealed(Exception):
 class Hands:
     """What several actions need."""
 
+    leader: Callable[[], str]  # who leads now
     network: asyncio.Lock = field(default_factory=asyncio.Lock)  # the lab makes its rules from files: one at a time
     delays: bool = False  # whether the lab can delay frames
 

@@ -4,6 +4,7 @@ import re
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from itertools import groupby
 from typing import Any, NamedTuple
 
 NODES = ("cc1", "cc2", "cc3")
@@ -19,6 +20,11 @@ Pairs = frozenset[tuple[str, str]]
 NO_PAIRS: Pairs = frozenset()
 
 
+def address_of(node: str) -> str:
+    """The node's own address."""
+    return next(address for address, name in ADDRESSES.items() if name == node)
+
+
 def now() -> float:
     """CLOCK_MONOTONIC in ms."""
     return time.monotonic_ns() / 1e6
@@ -27,15 +33,41 @@ def now() -> float:
 class Reply(NamedTuple):
     """One question and what came of it."""
 
-    client: str  # "vip", "session", "cc1:81", "cc1:9201"
+    client: str  # "vip", "session", "login", "cc1:81", "cc1:9201"
     start: float
     end: float
     outcome: str  # a status, or what went wrong
     node: str = ""  # whose page it was
     word: str = ""  # what it said of itself: role, reason
+    via: str = ""  # whose web UI passed it on
 
     def __str__(self) -> str:
-        return " ".join(part for part in (self.outcome, self.node, self.word) if part)
+        return " ".join(part for part in (self.outcome, self.node, self.word, self.via and f"via {self.via}") if part)
+
+
+class Finding(NamedTuple):
+    """A problem that `status --cluster` prints."""
+
+    kind: str  # the product's; "silent" for a node that does not answer
+    node: str  # "" for one of the whole cluster
+    text: str
+
+
+class Report(NamedTuple):
+    """One run of `status --cluster`."""
+
+    start: float
+    end: float
+    ok: bool
+    findings: tuple[Finding, ...] = ()
+
+    @property
+    def announces_outage(self) -> bool:
+        """It says that no web UI is shown."""
+        return any(finding.kind in ("no-data", "two-leaders") for finding in self.findings)
+
+    def __str__(self) -> str:
+        return "OK" if self.ok else "; ".join(" ".join(filter(None, finding)) for finding in self.findings)
 
 
 @dataclass(frozen=True)
@@ -116,6 +148,7 @@ class History:
 
     began: float = field(default_factory=now)
     replies: list[Reply] = field(default_factory=list)
+    reports: list[Report] = field(default_factory=list)
     holdings: list[Holding] = field(default_factory=list)
     events: list[Event] = field(default_factory=list)
     lines: list[Line] = field(default_factory=list)
@@ -140,6 +173,8 @@ class History:
             yield one.done, "fault", f"done  {one}"
             yield one.healing, "fault", f"HEAL  {one}"
             yield one.healed, "fault", f"healed {one}"
+        for text, same in groupby(self.reports, str):
+            yield next(same).start, "status", text
         for move in self.holdings:
             yield move.at, move.node, "VIP here" if move.has else "VIP gone"
         for event in self.events:

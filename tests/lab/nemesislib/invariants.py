@@ -8,12 +8,15 @@ from itertools import combinations
 
 from . import promises, truth
 from .history import NODES, Fault, History, Line, Reply, now
-from .promises import FORMER_LEADER, GUARANTEED, LIMITS, MAJORITY, ONE_HOLDER, SERVES
+from .oracle import OK_WITHIN, UNEXPLAINED, Oracle
+from .promises import FOLLOWING, FORMER_LEADER, GUARANTEED, LIMITS, MAJORITY, ONE_HOLDER, REVIVAL, SERVES
 from .truth import Span
 from .watch import Census, KernelLog, Life
 
 HEALS = 40.0  # seconds within which all is well again
 GAP = 500.0  # ms: what is wrong again so soon has not been right in between
+OUTAGE = 2000.0  # ms without the leader's data from which it is counted as one
+NOTICED = LIMITS[FORMER_LEADER]  # ms after which a node that is cut off has no users
 AFTERMATH = 20000.0  # ms after a fault in which processes of its node may still end: another fault may hold them up
 CRASHED = re.compile(
     r"Sanitizer|runtime error:|[Aa]ssertion|SECURITY VIOLATION|bogus VRRP|code=dumped|/(SEGV|BUS|ILL|FPE|SYS)\b"
@@ -43,11 +46,13 @@ class Violation:
 class Judge:
     """Checks the history piece by piece, as it grows."""
 
-    def __init__(self, history: History, census: Census) -> None:
+    def __init__(self, history: History, census: Census, follow: bool = False) -> None:
+        self.limits = FOLLOWING if follow else LIMITS
         self.history = history
         self.census = census
         self.kernel = KernelLog()
         self.judged: Counter[str] = Counter()  # by promise, the faults that lasted alone for longer than its limit
+        self.outages: list[tuple[float, float]] = []  # ms: how long, and for how long without a named cause
         self.recoveries: list[float] = []
         self.most_lines = (0, "")
         self._floods_told: set[tuple[str, str, int]] = set()
@@ -62,13 +67,42 @@ class Judge:
         self._note_recovery(replies, healed)
         return [
             *self._followers(replies, leaders),
+            *self._deposed(replies),
             *self._promises(replies, leaders, window),
             *self._crashes(lines),
             *self._ends(),
             *self._floods(lines),
         ]
 
+    def status_over(self, window: Span, healed: float) -> Iterator[Violation]:
+        """What the status said in that time, held against what users got."""
+        oracle = Oracle(self.history)
+        for start, end in oracle.outages(window):
+            if end - start < OUTAGE:
+                continue
+            silent = oracle.unexplained((start, end))
+            self.outages.append((end - start, silent))
+            if silent >= UNEXPLAINED:
+                said = oracle.last_word(start, (start + end) / 2) or "nothing"
+                text = f"users went without the leader's data for {end - start:.0f} ms from {self._at(start)}"
+                yield Violation("explained", start, end, f"{text}, {silent:.0f} ms with no cause named; status: {said}")
+        last = oracle.last_word(healed, healed + OK_WITHIN)
+        if not last or not last.ok:
+            yield Violation("status OK", healed, healed + OK_WITHIN, f"after the heal it says: {last or 'nothing'}")
+
     # What users see
+
+    def _deposed(self, replies: list[Reply]) -> Iterator[Violation]:
+        """Unlike the promises, this holds with any number of faults: a dead check must not weaken it."""
+        users = [one for one in replies if one.client in ("vip", "session") and shown(one)]
+        leaders = truth.known_leaders(self.history)
+        for node in NODES:
+            cuts = (fault for fault in self.history.faults if truth.isolated(fault, node))
+            alone = [(fault.done + NOTICED, fault.healing) for fault in cuts]
+            for start, end in truth.common(alone, ((one.start, one.end) for one in leaders if one.node != node)):
+                if wrong := [one for one in users if one.node == node and start <= one.start and one.end <= end]:
+                    text = f"{node} is shown {len(wrong)} times from {self._at(wrong[0].start)}"
+                    yield Violation("no deposed leader", wrong[0].start, wrong[-1].end, text)
 
     def _followers(self, replies: list[Reply], leaders: set[str]) -> Iterator[Violation]:
         for node in sorted(set(NODES) - leaders):
@@ -78,7 +112,7 @@ class Judge:
 
     def _promises(self, replies: list[Reply], leaders: set[str], window: Span) -> Iterator[Violation]:
         faults = [fault for fault in self.history.faults if fault.overlaps(*window)]
-        limits = GUARANTEED if len(faults) > 1 or any(fault.rolls for fault in faults) else LIMITS
+        limits = GUARANTEED if len(faults) > 1 or any(fault.rolls for fault in faults) else self.limits
         for span, fault in truth.steady(self.history, window):
             due = promises.during(fault, leaders)
             self.judged.update(promise for promise in due if fault and span[1] - span[0] > limits[promise])
@@ -102,6 +136,10 @@ class Judge:
             if fault and truth.isolated(fault, node):
                 claims = (one for one in replies if one.client == f"{node}:9201" and shown(one))
                 yield MAJORITY, f"the check of {node} says leader", _times(claims)
+        if fault:
+            tries = (one for one in replies if one.client == f"{fault.node}:9201")
+            dead = _times(one for one in tries if not one.outcome.isdigit())
+            yield REVIVAL, f"the check of {fault.node} does not answer", dead
 
     def _note_recovery(self, replies: list[Reply], healed: float) -> None:
         """From the last heal with a leader known to the last try that did not get it."""
@@ -210,14 +248,21 @@ def _within(promise: str) -> str:
 
 
 RULES = {
+    "explained": f"users are never without the current leader's data for {UNEXPLAINED / 1000:.0f} s of one outage "
+    "while `cmonha-ui status --cluster`, asked from their network, names no cause that lies on their way",
+    "status OK": f"{OK_WITHIN / 1000:.0f} s after each round at the latest, that status is OK",
     "heals": f"within {HEALS:.0f} s after each round: the leader by every way of asking, one holder, "
     "`cmonha-ui status` well on every node; a repeated apply or reinstall works",
     "no follower": "whatever is broken, not one reply shows a controller that has not called itself leader in this "
     "round: through the VIP, in a session, at a node's port 81, at its check",
-    SERVES: f"{_within(SERVES)} the VIP shows the leader that a majority knows",
+    "no deposed leader": "whatever else is broken, the VIP never shows a node that has been cut off for "
+    f"{NOTICED / 1000:.0f} s while the others have another leader",
+    SERVES: f"{_within(SERVES)} the VIP shows the leader that a majority knows; web UIs that follow always have "
+    f"{FOLLOWING[SERVES] / 1000:.0f} s",
     FORMER_LEADER: f"{_within(FORMER_LEADER)} nothing shows another controller than that one",
     ONE_HOLDER: f"{_within(ONE_HOLDER)} the VIP is on one running node at most",
     MAJORITY: f"{_within(MAJORITY)} the check of a node that is cut off from the others no longer says leader",
+    REVIVAL: f"{_within(REVIVAL)} a check that hangs, or whose xinetd is killed, answers again by itself",
     "crashes": "no dump, no sanitizer's or kernel's word of one; no process ends on a node that was left alone",
     "leaks": "in calm times neither descriptors nor memory nor processes of ours grow",
     "floods": f"no unit logs more than {LINES} lines in a minute, keepalived {KEEPALIVED_LINES}",

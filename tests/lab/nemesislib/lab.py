@@ -9,6 +9,7 @@ from typing import Any
 
 NAME = os.environ.get("LAB_NAME", "lab")
 RUN = pathlib.Path(f"/run/cmonha-{NAME}")
+LATEST_FILE = RUN / "cluster.latest.conf"  # the cluster file that was applied last, on whichever node
 LAB = str(pathlib.Path(__file__).resolve().parent.parent / "lab")
 
 UNITS = {

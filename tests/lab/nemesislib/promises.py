@@ -3,13 +3,16 @@
 from .history import Fault
 
 SERVES, ONE_HOLDER, FORMER_LEADER, MAJORITY = "serves", "one holder", "former leader", "majority"
+REVIVAL = "revival"
 
 # For how many ms on end a promise must be broken to count: twice the manual's worst case, so that a busy machine
 # passes. `make bench` measures the times themselves.
-LIMITS = {SERVES: 6000.0, ONE_HOLDER: 3000.0, FORMER_LEADER: 6000.0, MAJORITY: 3000.0}
+LIMITS = {SERVES: 6000.0, ONE_HOLDER: 3000.0, FORMER_LEADER: 6000.0, MAJORITY: 3000.0, REVIVAL: 12000.0}
 # After several faults, and while the files differ, the manual has only the longer times of GUARANTEES: 9 s for
 # the address and 4.5 s for the leader; 6 s with two holders.
 GUARANTEED = {**LIMITS, SERVES: 14000.0, ONE_HOLDER: 8000.0}
+# A user of a web UI that follows can be on any node, and must first be moved and then log in again.
+FOLLOWING = {**LIMITS, SERVES: GUARANTEED[SERVES]}
 
 ALL = {SERVES, ONE_HOLDER, FORMER_LEADER}
 SPLIT = {FORMER_LEADER, MAJORITY}
@@ -32,15 +35,21 @@ MODEL: tuple[tuple[tuple[str, ...], set[str], set[str]], ...] = (
     (("cut", "partition"), SPLIT, SPLIT),
     # Two that do not hear each other may both reach a majority.
     (("block",), {MAJORITY}, {MAJORITY}),
+    # Users move to a node whose web UI has the leader's data.
+    (("web-ui", "no-rpc", "point-back"), ALL, ALL),
+    # Another program on the leader port is only promised to be noticed.
+    (("squat",), {ONE_HOLDER}, {ONE_HOLDER}),
 )
+REVIVED = ("stop check", "kill xinetd")
 
 
 def during(fault: Fault | None, leaders: set[str]) -> set[str]:
     """What holds while this is the only fault, or there is none."""
     if fault is None:
         return ALL
-    for name in (" ".join([fault.kind, *fault.argument.split()[:1]]), fault.kind):
+    exact = " ".join([fault.kind, *fault.argument.split()[:1]])
+    for name in (exact, fault.kind):
         for names, on_leader, on_other in MODEL:
             if name in names:
-                return on_leader if fault.node in leaders else on_other
+                return (on_leader if fault.node in leaders else on_other) | ({REVIVAL} if exact in REVIVED else set())
     return set()

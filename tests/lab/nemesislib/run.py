@@ -5,16 +5,17 @@ import gc
 import os
 import sys
 from collections import Counter
-from collections.abc import Coroutine
+from collections.abc import Coroutine, Iterable
 from statistics import median
 from typing import Any
 
-from . import client, lab
+from . import client, lab, status, user
 from .actions import ACTIONS, NotHealed
 from .faults import Breaker
 from .history import NODES, History, Reply, now
 from .invariants import HEALS, RULES, Judge, Violation, shown
-from .schedule import Step, round_steps
+from .oracle import OK_WITHIN
+from .schedule import Step
 from .watch import Journal, Watches
 
 CALM = 1000.0  # ms for which all must be well
@@ -28,15 +29,17 @@ PRINTED = 3  # violations of a rule printed with what happened around them
 class Run:
     """One run of the nemesis on the lab that is up."""
 
-    def __init__(self, seed: str, minutes: float, first_round: int) -> None:
+    def __init__(self, seed: str, minutes: float, first_round: int, rounds: Iterable[list[Step]], follow: bool) -> None:
         self.seed = seed
+        self.rounds = rounds
+        self.follow = follow
         self.minutes = minutes
         self.number = first_round
         self.history = History()
         self.watches = Watches(self.history)
         self.breaker = Breaker(self.history, self.watches)
         self.journal = Journal(self.history)
-        self.judge = Judge(self.history, self.watches.census)
+        self.judge = Judge(self.history, self.watches.census, follow)
         self.violations: list[Violation] = []
         self.calm_at = now()  # when the last wait for calm ended
 
@@ -44,30 +47,38 @@ class Run:
         """The status to exit with."""
         os.nice(-10)  # who measures must not be late
         await self.breaker.probe()
-        clients = [client.ask_on(question, self.history) for question in client.questions()]
-        running = [asyncio.create_task(one) for one in (self.watches.run(), client.stay(self.history), *clients)]
+        running = [asyncio.create_task(one) for one in (self.watches.run(), *self._clients())]
         try:
             if await self._calm(now()):
                 await self._rounds()
         finally:
             for task in running:
                 task.cancel()
-            await asyncio.gather(*running, return_exceptions=True)
+            for ending in await asyncio.gather(*running, return_exceptions=True):
+                if isinstance(ending, Exception):  # nothing can be concluded from an observer that has died
+                    raise ending
         self._take(self.judge.leaks())
         return self._report()
 
+    def _clients(self) -> list[Coroutine[Any, Any, None]]:
+        asking = [client.ask_on(question, self.history) for question in client.questions(self.follow)]
+        asking.append(status.ask_on(self.history))
+        if not self.follow:
+            return [*asking, client.stay(self.history)]
+        person = user.User(self.history)
+        return [*asking, client.ask_on(user.QUESTION, self.history, person.ask), person.stay()]
+
     async def _rounds(self) -> None:
         end = now() + self.minutes * 60000
-        while now() < end:
+        for steps in self.rounds:
             gc.collect()
             gc.freeze()  # the history only grows: not to be looked through again
-            if not await self._round():
+            if not await self._round(steps) or now() >= end:
                 return
             self.number += 1
 
-    async def _round(self) -> bool:
+    async def _round(self, steps: list[Step]) -> bool:
         """False when the lab is not as before, so that nothing that follows could be concluded from it."""
-        steps = round_steps(self.seed, self.number)
         self._say(f"round {self.number}: {'; '.join(str(step) for step in steps)}")
         begin, calm_before = now(), self.calm_at
         await asyncio.gather(*(self._step(begin, step) for step in steps))
@@ -78,10 +89,12 @@ class Run:
         healed = now()
         self.history.mark("all is healed")
         calm = await self._calm(healed)
+        await self._status_ok(healed + OK_WITHIN)
         well = calm and await self._well()
         self.watches.census.weigh()
         await self.journal.read()
         self._take(self.judge.round_over((calm_before - CALM, self.calm_at), healed))
+        self._take(self.judge.status_over((calm_before, self.calm_at), healed))
         self._say(f"round {self.number} is over, {(self.calm_at - healed) / 1000:.1f} s after the heal")
         return well
 
@@ -119,6 +132,13 @@ class Run:
             await self._show_views()
         return not why
 
+    async def _status_ok(self, end: float) -> None:
+        """Waits until a status that was asked for after the calm is OK, or until it is too late for that."""
+        while not any(one.start > end or (one.start > self.calm_at and one.ok) for one in self.history.reports[-1:]):
+            if now() > end + status.LIMIT * 1000:
+                return
+            await asyncio.sleep(POLL)
+
     def _unrest(self, since: float) -> str:
         """What is not as it should be for the last second; "" for nothing."""
         if now() - since < SETTLED:
@@ -129,7 +149,7 @@ class Run:
         if [watch.has for watch in self.watches.vips.values()].count(True) != 1:
             return f"the VIP is on: {' '.join(node for node in NODES if self.watches.vips[node].has) or 'no node'}"
         recent = self._recent(now() - CALM)
-        for name in client.names():
+        for name in client.names(self.follow):
             if trouble := _trouble(name, recent.get(name, []), leader):
                 return trouble
         return ""
@@ -198,12 +218,15 @@ class Run:
     def _report_counts(self) -> None:
         faults = Counter(fault.kind for fault in self.history.faults if fault.had_effect)
         print(f"\nfaults: {_counted(faults)} ({sum(faults.values())}; {self._without_effect()} more had no effect)")
-        for name in client.names():
+        for name in client.names(self.follow) + ["login"] * self.follow:
             outcomes = Counter(_outcome(one) for one in self.history.replies if one.client == name)
             print(f"{name}: {_counted(outcomes)}")
         recoveries = self.judge.recoveries or [0.0]
         print(f"served again after the last heal with a leader known: median {median(recoveries):.0f} ms, "
               f"worst {max(recoveries):.0f} ms, n = {len(self.judge.recoveries)}")
+        lengths, silences = zip(*self.judge.outages or [(0.0, 0.0)])
+        print(f"outages: {len(self.judge.outages)}, the longest {max(lengths):.0f} ms; "
+              f"most of one with no cause named: {max(silences):.0f} ms")
         print(f"most in calm moments: {'; '.join(self.judge.sizes())}")
         print("most lines in a minute: {} of {}".format(*self.judge.most_lines))
         print(f"the program itself was late by {self.watches.lag:.0f} ms at worst")

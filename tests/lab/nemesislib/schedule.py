@@ -1,11 +1,13 @@
 """What is broken when: a pure function of the seed and the number of the round.
 
 A target is a node's name or a part that a node plays when the moment comes: leader, holder (of the VIP), other
-(neither). So the same seed breaks the same things again, though which node leads by then is the election's luck.
+(neither), ui (whose web UI the user is on). So the same seed breaks the same things again, though which node leads by
+then is the election's luck.
 """
 
+import re
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from random import Random
 
 from .history import CLIENT, HOSTS, NODES
@@ -24,7 +26,7 @@ UNIT_VERBS = (
     "restart cmonha-ui.target",
     "restart cmon.service",
 )
-# Legal edits of the cluster file: what is replaced, and by what.
+# Legal edits of the cluster file: what is replaced, and by what. PORT stands for that of the web UI.
 EDITS = {
     "router-id": ("[cluster]", "[cluster]\nvirtual_router_id = 77"),
     "second-vip": ("/24", "/24, 10.0.0.201/24"),
@@ -33,8 +35,8 @@ EDITS = {
     "priority": ("[node cc3]", "[node cc3]\npriority = 250"),
     "proxy-more": ("[node cc1]", "[node cc4]\naddress = 10.0.0.104\nroles = proxy\n\n[node cc1]"),
     "proxy-less": ("[node cc1]", "[node cc1]\nroles = controller"),
-    "check-port": ("[cluster]", "[check]\nport = 9202\n\n[cluster]"),
-    "ports": ("81:80", "81:80, 82:80\nstats = 9601"),
+    "check-port": ("[check]", "[check]\nport = 9202"),
+    "ports": ("81:PORT", "81:PORT, 82:PORT\nstats = 9601"),
 }
 LATEST_START = 2500.0
 
@@ -119,6 +121,7 @@ class Kind:
     argument: Draw = _nothing
     lasts: bool = True
     on_node: bool = True
+    targets: tuple[str, ...] = ()  # where those of the whole table would mostly miss the user
 
 
 KINDS = {
@@ -149,24 +152,77 @@ KINDS = {
 }
 
 
-def round_steps(seed: str, number: int) -> list[Step]:
+@dataclass(frozen=True)
+class Table:
+    """What the rounds of a run are drawn from."""
+
+    kinds: dict[str, Kind]
+    targets: tuple[str, ...]
+    long_hold: tuple[float, float]  # ms
+
+
+# The long faults outlast an election (5 to 7.5 s) and the limits of the promises.
+PAGES = Table(KINDS, TARGETS, (8000, 13000))
+
+ON_USERS_WAY = ("ui", "ui", "ui", "leader", "other")
+FOLLOWING_VERBS = ("restart cmon-proxy.service",) * 4 + ("restart cmonha-ui-leader.service",) * 2
+# Here they also outlast the time for which users may go without an explanation.
+FOLLOWING = Table(
+    {
+        **{name: kind for name, kind in KINDS.items() if name != "ui"},
+        "kill": Kind(22, lambda random: "xinetd all" if random.random() < 0.3 else _part(random), lasts=False),
+        "stop": Kind(18, lambda random: "check all" if random.random() < 0.3 else _part(random)),
+        "unit": Kind(14, _choice(*UNIT_VERBS, *FOLLOWING_VERBS), lasts=False),
+        "isolate": Kind(10, _choice("alone", "with-client"), targets=("leader",)),
+        "no-rpc": Kind(10, targets=ON_USERS_WAY),
+        "squat": Kind(10, targets=ON_USERS_WAY),
+        "nftables": Kind(14, _choice("flushed", "replaced"), lasts=False, targets=("holder", "holder", "other")),
+        "point-back": Kind(10, targets=ON_USERS_WAY),
+        "web-ui": Kind(10, _choice("down"), targets=ON_USERS_WAY),
+    },
+    (*TARGETS, "ui", "ui", "ui"),
+    (19000, 24000),
+)
+SPLITS = {"partition", "block", "isolate"}  # one of them in a round
+
+
+def round_steps(seed: str, number: int, table: Table) -> list[Step]:
     """The faults of this round, in the order in which they begin."""
     random = Random(f"cmonha-ui nemesis {seed}/{number}")
     steps: list[Step] = []
     count = random.choice((1, 1, 1, 2, 2, 3, 3))
     for index in range(count):
-        steps.append(_step(random, index, count, {step.kind for step in steps}))
+        steps.append(_step(random, table, index, count, {step.kind for step in steps}))
+    for step in [step for step in steps if step.kind == "isolate"]:
+        # The worst leader to be cut off: its check is dead, and it goes on serving its data after the election.
+        steps += [replace(step, kind="no-check", argument=""), replace(step, kind="sim", argument=CLAIM)]
     return sorted(steps, key=lambda step: step.start)
 
 
-def _step(random: Random, index: int, count: int, taken: set[str]) -> Step:
-    kinds = [name for name in KINDS if name not in ("partition", "block") or not taken & {"partition", "block"}]
-    name = random.choices(kinds, [KINDS[kind].weight for kind in kinds])[0]
-    kind = KINDS[name]
+def _step(random: Random, table: Table, index: int, count: int, taken: set[str]) -> Step:
+    kinds = [name for name in table.kinds if name not in SPLITS or not taken & SPLITS]
+    name = random.choices(kinds, [table.kinds[kind].weight for kind in kinds])[0]
+    kind = table.kinds[name]
     start = random.uniform(0, LATEST_START) if index else 0.0
-    # Mostly one fault of a round outlasts an election (5 to 7.5 s) and the limits of the promises.
-    hold = random.uniform(8000, 13000) if random.random() < 0.8 / count else random.uniform(200, 3500)
-    target = random.choice(TARGETS) if kind.on_node else ""
+    # Mostly one fault of a round is a long one.
+    is_long = random.random() < 0.8 / count or name == "isolate"
+    hold = random.uniform(*table.long_hold) if is_long else random.uniform(200, 3500)
+    target = random.choice(kind.targets or table.targets) if kind.on_node else ""
     argument = kind.argument(random)
-    lasts = kind.lasts or argument == "xinetd all"  # which nothing starts again
+    lasts = kind.lasts or argument == "xinetd all"  # which takes seconds to come back
     return Step(start, hold if lasts else 0.0, name, target, argument)
+
+
+def read_round(text: str, table: Table) -> list[Step]:
+    """Reads a round as --list prints it."""
+    kinds = {**table.kinds, "no-check": Kind(0)}
+    steps = []
+    for part in text.split(";"):
+        found = re.fullmatch(r"(\d+) ms (\S+) ?(.*?)(?: ?for (\d+) ms)?", part.strip())
+        if not found or found[2] not in kinds:
+            raise ValueError(f'"{part.strip()}" is not "N ms KIND [TARGET] [ARGUMENT] [for N ms]"; see --list')
+        target, _, argument = found[3].partition(" ") if kinds[found[2]].on_node else ("", "", found[3])
+        if kinds[found[2]].on_node and target not in table.targets:
+            raise ValueError(f'"{part.strip()}" needs one of the targets {", ".join(sorted(set(table.targets)))}')
+        steps.append(Step(float(found[1]), float(found[4] or 0), found[2], target, argument))
+    return steps
