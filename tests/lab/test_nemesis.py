@@ -291,7 +291,7 @@ class Observers(unittest.TestCase):
     def test_responses_in_chunks_and_with_a_length_follow_each_other(self) -> None:
         async def read() -> list[str]:
             reader = asyncio.StreamReader()
-            reader.feed_data(b'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\n{"a":\r\n2\r\n1}\r\n0\r\n\r\n')
+            reader.feed_data(b'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\n{"a\r\n4\r\n":1}\r\n0\r\n\r\n')
             reader.feed_data(b'HTTP/1.1 401 No\r\nContent-Length: 7\r\n\r\n{"a":2}')
             reader.feed_eof()
             return [(await user.read_response(reader)).member("a") for _ in range(2)]
