@@ -2,6 +2,7 @@
 """Tests of what the nemesis concludes: no lab, no root. The last line is `N passed, M failed`."""
 
 import asyncio
+import gzip
 import json
 import pathlib
 import sys
@@ -289,10 +290,13 @@ class Observers(unittest.TestCase):
         self.assertFalse(read_report(0, 1, Outcome(0, "")).ok)
 
     def test_responses_in_chunks_and_with_a_length_follow_each_other(self) -> None:
+        packed = gzip.compress(b'{"a":2}')
+
         async def read() -> list[str]:
             reader = asyncio.StreamReader()
             reader.feed_data(b'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\n{"a\r\n4\r\n":1}\r\n0\r\n\r\n')
-            reader.feed_data(b'HTTP/1.1 401 No\r\nContent-Length: 7\r\n\r\n{"a":2}')
+            reader.feed_data(b"HTTP/1.1 401 No\r\nContent-Encoding: gzip\r\nContent-Length: %d\r\n\r\n" % len(packed))
+            reader.feed_data(packed)
             reader.feed_eof()
             return [(await user.read_response(reader)).member("a") for _ in range(2)]
 

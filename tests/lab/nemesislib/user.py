@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import gzip
 import json
 import ssl
 from collections.abc import AsyncIterator
@@ -40,12 +41,13 @@ async def read_response(reader: asyncio.StreamReader) -> Response:
     _, status, *_ = first.split()
     headers = {name.lower(): value.strip() for name, _, value in (line.partition(":") for line in lines)}
     if headers.get("transfer-encoding") != "chunked":
-        return Response(status, headers, await reader.readexactly(int(headers.get("content-length", 0))))
-    body = b""
-    while size := int(await reader.readline(), 16):
-        body += (await reader.readexactly(size + 2))[:-2]
-    await reader.readline()
-    return Response(status, headers, body)
+        body = await reader.readexactly(int(headers.get("content-length", 0)))
+    else:
+        body = b""
+        while size := int(await reader.readline(), 16):
+            body += (await reader.readexactly(size + 2))[:-2]
+        await reader.readline()
+    return Response(status, headers, gzip.decompress(body) if headers.get("content-encoding") == "gzip" else body)
 
 
 Connection = tuple[asyncio.StreamReader, asyncio.StreamWriter]
@@ -135,6 +137,8 @@ class User:
         reader, writer = connection
         text = json.dumps(body) if body else ""
         lines = [f"{'POST' if body else 'GET'} {path} HTTP/1.1", f"Host: {VIP}", f"Cookie: {self._cookie}"]
+        # Like a browser. Without gzip ccmgr 2.4.0 sends the controller's Content-Length for a longer body, and fails.
+        lines += ["Accept-Encoding: gzip"]
         lines += ["Content-Type: application/json", f"Content-Length: {len(text)}", "", text]
         writer.write("\r\n".join(lines).encode())
         return await read_response(reader)
