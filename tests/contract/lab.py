@@ -97,8 +97,8 @@ class Lab:
         return json.loads(self.leader.run(f"cmonhachk --json --config {FILE} 2>/dev/null")[1])
 
     def while_drained(self, words, *commands):
-        """The outputs of the commands on a node that is drained with these words. The virtual IP does not move."""
-        node = self.lost if f" {VIP}/" in self.follower.get("ip -o address") else self.follower
+        """The outputs of the commands on a node that is drained with these words: cc3, which the majority can spare."""
+        node = self.lost
         node.get(f"cmonha-ui drain {words}")
         try:
             node.wait_for("curl -s http://127.0.0.1:9201/status", '"until"')
