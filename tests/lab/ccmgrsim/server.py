@@ -266,7 +266,7 @@ class Port(ThreadingHTTPServer):
 
 
 def certificate(directory: pathlib.Path, settings: Settings) -> ssl.SSLContext:
-    """Made once, self-signed, for no name. With Let's Encrypt only a client that asks for one of the domains gets it."""
+    """Made once, self-signed, for no name. With Let's Encrypt a client must ask for one of the domains."""
     files = directory / "server.crt", directory / "server.key"
     if not files[0].exists():
         command = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]

@@ -105,6 +105,15 @@ class Faults(WithCluster):
             self.assertEqual(b"".join(connection.recv(1) for _ in b"HTTP/"), b"HTTP/")
             self.assertGreater(time.monotonic() - began, 4 * faults.DRIP_PAUSE)
 
+    def test_late_body(self) -> None:
+        self.cc1.do("fault", "late-body")
+        with self.cc1.connect() as connection:
+            connection.sendall(post("/v2/clusters/", json.dumps({"operation": "getAllClusterInfo"})))
+            self.assertTrue(connection.recv(65536).endswith(b"\r\n\r\n"))
+            began = time.monotonic()
+            self.assertIn(b"request_status", connection.recv(65536))
+            self.assertGreater(time.monotonic() - began, 0.5)
+
     def test_ports(self) -> None:
         for fault, error, patience in (
             ("refuse", ConnectionRefusedError, PATIENCE), ("tls-fail", ssl.SSLError, PATIENCE),
