@@ -11,7 +11,7 @@
 #define PREVIOUS_LINK    GENERATIONS "/previous"
 /* The copies of the administrator's templates that the last apply has used. */
 #define TEMPLATES_APPLIED CURRENT_LINK "/templates"
-#define UNITS_DIRECTORY "/etc/systemd/system"
+#define UNITS_DIRECTORY   "/etc/systemd/system"
 #define RUNTIME_DIRECTORY "/run/cmonha-ui"
 /*
  * What keepalived reads and writes: SELinux's policy lets it use files whose path

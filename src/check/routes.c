@@ -139,7 +139,8 @@ bool
 route_is_good(const struct route *route, const struct http_request *request,
     const struct verdict *verdict)
 {
-	/* In a pool each web UI stays with its own controller, which has its sessions.
+	/*
+	 * In a pool each web UI stays with its own controller, which has its sessions.
 	 */
 	const bool holds[] = {
 	    [ALWAYS] = true,

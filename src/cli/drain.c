@@ -125,8 +125,10 @@ risks_majority(const struct context *context, const struct answer *answers)
 	return true;
 }
 
-/* The others then raise no alert while this node reboots. Their watchers ask each
- * second. */
+/*
+ * The others then raise no alert while this node reboots. Their watchers ask each
+ * second.
+ */
 static void
 wait_until_known(const struct context *context)
 {

@@ -10,8 +10,10 @@
 
 #define QUERY_MS 1000
 
-/* The other nodes find the leader by its check. A package must be removable all the
- * same. */
+/*
+ * The other nodes find the leader by its check. A package must be removable all the
+ * same.
+ */
 static void
 warn_if_leader(const struct machine *machine)
 {

@@ -6,7 +6,8 @@
 #include "cluster/finding.h"
 
 PRINTF_LIKE(4, 0)
-static void add(struct problems *problems, struct place place, const char *warning,
+static void
+add(struct problems *problems, struct place place, const char *warning,
     const char *format, va_list arguments)
 {
 	AUTO(text) line = {0};

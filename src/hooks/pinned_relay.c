@@ -13,7 +13,8 @@
 #include "probe/transfer.h"
 
 #define PROGRAM "/usr/sbin/cmonha-ui"
-/* HAProxy names its server in it, and removes the header that a client may have sent.
+/*
+ * HAProxy names its server in it, and removes the header that a client may have sent.
  */
 #define SERVER_HEADER "\r\nX-Cmonha-Controller: "
 /* Servers of leader.cfg that stand for this node's controller. */
@@ -25,7 +26,8 @@
 #define IDLE_MS    600000 /* as the timeouts of leader.cfg */
 #define PAUSE_MS   100
 
-/* Reads at least the head of the request. The name of the server, allocated; or NULL.
+/*
+ * Reads at least the head of the request. The name of the server, allocated; or NULL.
  */
 static char *
 read_head(int client, struct text *request)
@@ -38,7 +40,7 @@ read_head(int client, struct text *request)
 		    stream_wait(client, POLLIN, deadline) < 0 ||
 		    text_read(request, client) <= 0)
 			return NULL;
-	name = strcasestr(request->data, SERVER_HEADER);
+	name = strcasestr(text_string(request), SERVER_HEADER);
 	if (!name || name >= end)
 		return NULL;
 	name += strlen(SERVER_HEADER);
@@ -165,8 +167,10 @@ pinned_relay_run(const struct machine *machine)
 	for (;;) {
 		AUTO_CLOSE int client = -1;
 
-		/* An upgrade takes effect without a restart, which would end the
-		 * requests. */
+		/*
+		 * An upgrade takes effect without a restart, which would end the
+		 * requests.
+		 */
 		if (loaded_is_replaced())
 			execv(PROGRAM,
 			    (char *const *)ARGV(PROGRAM, "hook", "pinned-relay"));

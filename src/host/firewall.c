@@ -198,8 +198,10 @@ firewall_check(const struct cluster *cluster, const char *interface,
 	struct default_ports defaults = default_ports_find(cluster);
 	struct ports users = cluster_ports(cluster, PORT_LISTEN);
 
-	/* A host's firewall sees ports 443 and 80 of the virtual IP under these
-	 * numbers. */
+	/*
+	 * A host's firewall sees ports 443 and 80 of the virtual IP under these
+	 * numbers.
+	 */
 	ports_add(&users, has_default_ports && defaults.tls ? REDIRECT_TLS_PORT : 0);
 	ports_add(&users, has_default_ports && defaults.http ? REDIRECT_HTTP_PORT : 0);
 	check_firewalld(cluster, interface, &users, findings);

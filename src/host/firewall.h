@@ -16,8 +16,10 @@
 void firewall_check(const struct cluster *cluster, const char *interface,
     bool has_default_ports, json_t *findings);
 
-/* Whether the list has the TCP port: "80, 10001-10010", "80/tcp 53/udp" or
- * "80,90:99/tcp". */
+/*
+ * Whether the list has the TCP port: "80, 10001-10010", "80/tcp 53/udp" or
+ * "80,90:99/tcp".
+ */
 bool firewall_list_has(const char *list, int port);
 
 #endif

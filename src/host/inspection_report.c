@@ -12,8 +12,11 @@
 void
 inspection_request(const char *root)
 {
-	AUTO_CLOSE int fd = open(BELOW(root, INSPECTION_DUE_FILE),
+	int fd = open(BELOW(root, INSPECTION_DUE_FILE),
 	    O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644);
+
+	if (fd >= 0)
+		close(fd);
 }
 
 int

@@ -49,7 +49,8 @@ applied_read(const char *root)
 	return applied;
 }
 
-/* The node in the first line of a generated file, unless its template spells that out.
+/*
+ * The node in the first line of a generated file, unless its template spells that out.
  */
 static char *
 find_marked_node(const char *root, const char *target)

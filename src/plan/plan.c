@@ -27,7 +27,8 @@ static const struct row {
 	const char *name;
 	const char *target;
 	mode_t mode;
-	/* A rendered file is wanted with its service, any other if it gets a content.
+	/*
+	 * A rendered file is wanted with its service, any other if it gets a content.
 	 */
 	bool rendered;
 	enum service service;
@@ -169,8 +170,10 @@ read_templates(
     struct plan *plan, const struct host_facts *facts, struct problems *problems)
 {
 	FOR_EACH_FILE (file, plan) {
-		/* The check's units once more, as packaged: an own one may name its
-		 * socket. */
+		/*
+		 * The check's units once more, as packaged: an own one may name its
+		 * socket.
+		 */
 		bool is_copy = file->service == SERVICE_OLD_PORT_SOCKET;
 		const struct plan_file *own = NULL;
 

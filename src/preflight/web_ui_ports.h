@@ -1,4 +1,5 @@
-/* Whether the forwards lead to where ccmgr listens on this node, as its own files say.
+/*
+ * Whether the forwards lead to where ccmgr listens on this node, as its own files say.
  */
 #ifndef CMONHA_PREFLIGHT_WEB_UI_PORTS_H
 #define CMONHA_PREFLIGHT_WEB_UI_PORTS_H

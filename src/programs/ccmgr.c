@@ -107,14 +107,14 @@ split_url(const char *url, char buffer[static CCMGR_URL_MAX], int *port)
 
 /* People write the same URL in several ways. */
 static bool
-is_same_port(const char *url, const char *written)
+is_same_port(const char *found, const char *ours)
 {
 	char buffer[CCMGR_URL_MAX];
 	const char *host;
 	int port, wanted;
 
-	split_url(written, buffer, &wanted);
-	host = split_url(url, buffer, &port);
+	split_url(ours, buffer, &wanted);
+	host = split_url(found, buffer, &port);
 	return wanted && port == wanted &&
 	       (streq(host, "127.0.0.1") || streq(host, "localhost"));
 }
@@ -162,8 +162,7 @@ shows(const struct ccmgr_conf *conf, const char *url)
 	return false;
 }
 
-/* The one instance of this cluster that users see; NULL if there is none, or several.
- */
+/* The instance of this cluster that users see; NULL unless there is just one. */
 static const struct ccmgr_instance *
 choose(const struct machine *machine, const struct cluster *cluster,
     const struct ccmgr_conf *conf)
@@ -194,8 +193,10 @@ record_add(struct record *record, const struct ccmgr_instance *instance, bool is
 	}
 }
 
-/* Gives our instances the URL, and one more if users would see none. Whether any
- * changed. */
+/*
+ * Gives the URL to the instances that had our former one, and to one more if users
+ * would see none of them. Returns whether any has changed.
+ */
 static bool
 repoint(const struct machine *machine, const struct cluster *cluster, const char *url,
     bool by_request, struct ccmgr_server *server)

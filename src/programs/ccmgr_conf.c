@@ -177,7 +177,8 @@ splice(
 	*content = changed;
 }
 
-/* Whether that URL is the only difference. Through an alias another might change too.
+/*
+ * Whether that URL is the only difference. Through an alias another might change too.
  */
 static bool
 reads_back(const struct ccmgr_conf *before, const struct text *content, size_t number,

@@ -33,7 +33,8 @@ struct ccmgr_conf {
 	struct ccmgr_value
 	    single;          /* the ID, name or URL of the only one that is shown */
 	int port, http_port; /* 0: not given */
-	/* With Let's Encrypt it refuses a TLS client that does not ask for this name.
+	/*
+	 * With Let's Encrypt it refuses a TLS client that does not ask for this name.
 	 */
 	char server_name[CCMGR_URL_MAX];
 	bool is_recent; /* written by ccmgr 2.4 or later */

@@ -105,7 +105,8 @@ void service_queue_unit(const char *unit);
 /* Reloads it if it is active, and does not wait. */
 void service_queue_reload(const char *unit);
 
-/* The names of this package's units that have failed, each before a blank. Allocated.
+/*
+ * The names of this package's units that have failed, each before a blank. Allocated.
  */
 char *service_list_failed(void);
 void service_forget_failure(const char *unit);

@@ -114,8 +114,7 @@ visit(struct verification *verification, struct endpoint at)
 	struct web_ui web_ui;
 	int redirects = 0;
 
-	/* Without a certificate of ours, users must type the name that the web UI has.
-	 */
+	/* Unless `certificate` is set, users must type the web UI's own name. */
 	web_ui_read("", &web_ui);
 	at.server_name = *verification->cluster->certificate ? "" : web_ui.server_name;
 	if (at.port != (at.tls ? UI_TLS_PORT : 80))

@@ -2,8 +2,10 @@
 
 #include "host/inspection_report.h"
 
-/* A check that restarts, or a machine that is frozen for a snapshot, is silent for
- * less. */
+/*
+ * A check that restarts, or a machine that is frozen for a snapshot, is silent for
+ * less.
+ */
 #define SILENCE_SECONDS 3
 /* A check that is silent for longer was stopped on purpose, or cannot be started. */
 #define EAGER_SECONDS 20
