@@ -1,5 +1,8 @@
 #include "inspect/inspection.h"
 
+#include <poll.h>
+
+#include "base/clock.h"
 #include "base/member.h"
 #include "cluster/finding.h"
 #include "host/firewall.h"
@@ -12,6 +15,9 @@
 #include "preflight/preflight.h"
 #include "programs/nftables.h"
 #include "system/service.h"
+
+#define APPLY_MS 45000 /* half of the time that the unit has */
+#define PAUSE_MS 200
 
 /* The services themselves are judged by host/units.h. */
 static void
@@ -86,22 +92,46 @@ inspection_run(const struct machine *machine, const struct plan *plan,
 	return findings;
 }
 
-int
-inspection_hook(const struct machine *machine)
+/*
+ * An apply restarts services on purpose. The lock is not taken, so that an inspection
+ * never makes an administrator's command fail.
+ */
+static bool
+wait_for_apply(const struct machine *machine)
+{
+	clock_ms_t deadline = clock_now() + APPLY_MS;
+
+	while (machine_is_locked(machine)) {
+		if (clock_left(deadline) == 0)
+			return false;
+		poll(NULL, 0, PAUSE_MS);
+	}
+	return true;
+}
+
+static void
+inspect_applied(const struct machine *machine)
 {
 	AUTO_CONTEXT *context =
 	    context_observe(&(struct inputs){.root = machine->root});
 	AUTO(problems) problems = {.file = context->file};
 
-	if (machine_is_locked(machine) || revival_run(machine))
-		return 0;
-	machine_remove(machine, INSPECTION_DUE_FILE);
-	nftables_repair(machine);
 	context->report = &problems;
 	/* Otherwise the node lacks its address, which the watcher reports. */
 	if (context_find_self(context) == 0 &&
 	    context_plan_report(context, context->self, &problems) == 0)
 		json_decref(inspection_run(
 		    machine, &context->plan, &context->facts, &problems));
+}
+
+int
+inspection_hook(const struct machine *machine)
+{
+	if (!wait_for_apply(machine) || !machine_has(machine, CLUSTER_FILE_APPLIED) ||
+	    revival_run(machine))
+		return 0;
+	machine_remove(machine, INSPECTION_DUE_FILE);
+	nftables_repair(machine);
+	inspect_applied(machine);
 	return 0;
 }
