@@ -60,5 +60,5 @@ data_of() {
 	ui=https://$(node_address "$1")
 	cookie=$(node_exec client curl -sk -m 10 -o /dev/null -D - "$ui/proxy/auth/login" -d '{"username": "dba", "password": "secret"}' |
 		sed -n 's/^Set-Cookie: \([^;]*\).*/\1/pI')
-	node_exec client curl -sk -m 10 -b "$cookie" "$ui/single/v2/clusters" -d '{"operation": "getAllClusterInfo"}'
+	node_exec client curl -sk -m 10 --compressed -b "$cookie" "$ui/single/v2/clusters" -d '{"operation": "getAllClusterInfo"}'
 }

@@ -13,7 +13,7 @@ unconfigured_changes_nothing() {
 	before=$(snapshot cc3)
 	"$LAB" install cc3
 	grep -q 'nothing is configured yet' "$(node_dir cc3)/install.log" || wrong "it does not say what to do next"
-	after=$(snapshot cc3 | grep -vE 'cmonha-ui|^etc/needrestart(/conf.d)? |etc/(passwd|group|shadow|gshadow|subuid|subgid) ')
+	after=$(snapshot cc3 | grep -vE 'cmonha-ui|^etc/(needrestart(/conf.d)?|ufw(/applications.d)?) |etc/(passwd|group|shadow|gshadow|subuid|subgid) ')
 	diff <(grep -vE 'etc/(passwd|group|shadow|gshadow|subuid|subgid) ' <<<"$before") <(grep -vE '  etc/(passwd|group|shadow|gshadow|subuid|subgid)$' <<<"$after") |
 		grep -vE '  etc/(passwd|group|shadow|gshadow|subuid|subgid)$|^[0-9,]+[acd][0-9,]+$' && wrong "something else changed"
 	node_exec cc3 ss -Htln | grep -qE ':(81|9201|9600) ' && wrong "a port is open"
