@@ -228,6 +228,48 @@ tests:
       - eval_time: 23m
         alertname: CmonhaClusterFilesDiffer
         exp_alerts: []
+  - name: cluster files differ in comments, and later in settings
+    interval: 5s
+    input_series:
+      - series: 'cmonha_cluster_file_info{job="cmonha-ui", cluster="10.0.0.200", node="cc1", instance="10.0.0.101:9201", checksum="a"}'
+        values: '1x400'
+      - series: 'cmonha_cluster_file_info{job="cmonha-ui", cluster="10.0.0.200", node="cc2", instance="10.0.0.102:9201", checksum="b"}'
+        values: '1x400'
+      - series: 'cmonha_settings_info{job="cmonha-ui", cluster="10.0.0.200", node="cc1", instance="10.0.0.101:9201", checksum="s"}'
+        values: '1x400'
+      - series: 'cmonha_settings_info{job="cmonha-ui", cluster="10.0.0.200", node="cc2", instance="10.0.0.102:9201", checksum="s"}'
+        values: '1x179 stale'
+      - series: 'cmonha_settings_info{job="cmonha-ui", cluster="10.0.0.200", node="cc2", instance="10.0.0.102:9201", checksum="t"}'
+        values: '_x180 1x220'
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: CmonhaClusterFilesDiffer
+        exp_alerts: []
+      - eval_time: 26m
+        alertname: CmonhaClusterFilesDiffer
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "warning"}
+            exp_annotations:
+              summary: 'The nodes of 10.0.0.200 have applied 2 different cluster files.'
+  - name: a drained node is silent until after its drain
+    interval: 5s
+    input_series:
+      - series: 'up{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201"}'
+        values: '1x11 0x200'
+      - series: 'cmonha_drained{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201"}'
+        values: '1x11 stale'
+      - series: 'cmonha_drain_end_timestamp_seconds{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201"}'
+        values: '600x11 stale'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: CmonhaNodeSilent
+        exp_alerts: []
+      - eval_time: 11m
+        alertname: CmonhaNodeSilent
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", severity: "warning"}
+            exp_annotations:
+              summary: 'cmonhachk of cc3 does not respond.'
   - name: versions differ
     interval: 5s
     input_series:
