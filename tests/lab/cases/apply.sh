@@ -481,7 +481,7 @@ rollback_serves() {
 	every_try node_exec cc2 cmonha-ui rollback
 	wait_until 10 node_exec cc2 sh -c '! ss -Htln "sport = :82" | grep -q .' || wrong "the edit is still in force"
 	node_exec cc2 cmonha-ui status >"$LAB_RUN/status" || status=$?
-	[ "$status" = 1 ] && grep -q 'in force' "$LAB_RUN/status" || wrong "exit status $status: $(cat "$LAB_RUN/status")"
+	[ "$status" = 1 ] && grep -q 'was rolled back' "$LAB_RUN/status" || wrong "exit status $status: $(cat "$LAB_RUN/status")"
 	"$LAB" copy "$LAB_RUN/cluster.conf" cc2:/etc/cmonha-ui/cluster.conf
 	node_exec cc2 cmonha-ui diff
 }

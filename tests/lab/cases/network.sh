@@ -24,7 +24,8 @@ serves_alone() {
 	for node in $others; do node_exec "$node" systemctl start cmonha-ui.target; done
 	for node in $others; do wait_until 15 is_well "$node" || wrong "$node is not well after its start"; done
 }
-stopped() { ! node_exec "$1" systemctl is-active --quiet cmonha-ui-keepalived.service; }
+# The target stops before its units do, and a start meanwhile would cancel their stop.
+stopped() { [ -z "$(node_exec "$1" systemctl list-units --no-legend --state=active,deactivating 'cmonha-ui-keepalived.*' 'cmonha-ui-watch.*')" ]; }
 only_on() { [ "$(vip_holders)" = "$1" ]; }
 
 # A cable, a DHCP client, netplan: every address goes, the node's own comes back after a while.
