@@ -48,6 +48,9 @@ another_key_leads() {
 	node_exec cc3 sh -c "rm $KEYS/cert.pem $KEYS/key.pem; systemctl restart cmon"
 	make_leader cc3
 	reported '^CMONHA CRITICAL.*cc3 wrong-pin'
+	# For a moment the former leader is still used.
+	wait_until 3 prints '^503$' cc1 curl -sk -m 3 -o /dev/null -w '%{http_code}' https://127.0.0.1:10001/v2/controller -d '{"operation":"ping"}' ||
+		wrong "the leader port still leads to a controller"
 	! log_in "$(site_of cc1)" || wrong "a login has gone to the controller with another key"
 	make_leader cc2
 	with_keys
