@@ -12,7 +12,8 @@ saved_table() {
 
 # As after more announcements than its buffer holds.
 unnoticed_flush() {
-	node_exec cc1 sh -c 'systemctl mask --runtime --now cmonha-ui-flushed.socket cmonha-ui-flushed.service; nft flush ruleset' 2>/dev/null
+	node_exec cc1 sh -c 'systemctl mask --runtime --now cmonha-ui-flushed.socket cmonha-ui-flushed.service
+		systemctl reset-failed; nft flush ruleset' 2>/dev/null
 	exits 1 cc1 cmonha-ui status
 	said 'the nftables table inet cmonha_ui is missing or was changed'
 	node_exec cc1 systemctl unmask --runtime cmonha-ui-flushed.socket cmonha-ui-flushed.service 2>/dev/null
