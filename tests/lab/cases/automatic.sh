@@ -6,7 +6,7 @@
 logged() { "$LAB" logs "$1" -q -u "$2" | grep -qF -- "$3"; }
 
 draft_and_xinetd_restart() {
-	node_exec cc2 sh -ec 'cd /etc/cmonha-ui; { cat /usr/share/cmonha-ui/templates/haproxy.cfg; echo "{{typo}}"; } >templates/haproxy.cfg'
+	node_exec cc2 sh -ec 'cd /etc/cmonha-ui; mkdir -p templates; { cat /usr/share/cmonha-ui/templates/haproxy.cfg; echo "{{typo}}"; } >templates/haproxy.cfg'
 	node_exec cc2 systemctl restart xinetd.service
 	socket_serves cc2 || wrong "the draft has kept systemd's socket from taking over"
 	logged cc2 cmonha-ui-xinetd.service 'generating the files again, because xinetd stops' || wrong "the reason is not logged"
@@ -58,7 +58,11 @@ cloned_disk() {
 	node_exec cc3 systemctl stop cmonha-ui.target cmonha-ui-{haproxy,keepalived,watch}
 	node_exec cc1 tar -C / -c etc/cmonha-ui var/lib/cmonha-ui | node_exec cc3 tar -C / -x
 	! node_exec cc3 systemctl start cmonha-ui-haproxy.service 2>/dev/null || wrong "HAProxy was started"
-	logged cc3 cmonha-ui-haproxy.service 'made for node cc1, but this host has the address of node cc3' || wrong "the reason is not logged"
+	# Not from the journal, whose rate limit the cases before have used up.
+	exits 75 cc3 cmonha-ui hook haproxy-starting
+	said 'made for node cc1, but this host has the address of node cc3'
+	exits 1 cc3 cmonha-ui status
+	said 'cmonha-ui apply'
 	node_exec cc3 cmonha-ui apply >/dev/null
 	node_exec cc3 systemctl start cmonha-ui.target
 	serves cc3
