@@ -12,12 +12,14 @@ saved_table() {
 
 # As after more announcements than its buffer holds.
 unnoticed_flush() {
-	node_exec cc1 sh -c 'systemctl mask --runtime --now cmonha-ui-flushed.socket cmonha-ui-flushed.service
-		systemctl reset-failed; nft flush ruleset' 2>/dev/null
+	local repairers=(cmonha-ui-flushed.socket cmonha-ui-flushed.service cmonha-ui-inspect.service)
+	node_exec cc1 systemctl mask -q --runtime --now "${repairers[@]}"
+	wait_until 5 prints '^No jobs' cc1 systemctl list-jobs
+	node_exec cc1 sh -c 'systemctl reset-failed; nft flush ruleset'
 	exits 1 cc1 cmonha-ui status
 	said 'the nftables table inet cmonha_ui is missing or was changed'
-	node_exec cc1 systemctl unmask --runtime cmonha-ui-flushed.socket cmonha-ui-flushed.service 2>/dev/null
-	wait_until 5 maps_vip cc1 || wrong "the table is not repaired"
+	node_exec cc1 systemctl unmask -q --runtime "${repairers[@]}"
+	wait_until 15 maps_vip cc1 || wrong "the table is not repaired"
 	node_exec cc1 systemctl start cmonha-ui-flushed.socket
 	all_well
 }
