@@ -116,6 +116,19 @@ drained_node_reboots() {
 	all_well
 }
 
+# The node stays up, because its check does not notice.
+connection_is_refused() {
+	local active node
+	active=$(holder)
+	shows cc2
+	node=$(node_exec client curl -sk -m 5 "$SITE/node.txt")
+	node_exec "$active" nft "add table inet test; add chain inet test out { type filter hook output priority 0; };
+		add rule inet test out ip daddr $(node_address "$node") tcp dport 443 meta skuid haproxy reject with tcp reset"
+	data_from "$SITE" >/dev/null || true
+	node_exec "$active" nft delete table inet test
+	[ "$(data_from "$SITE")" = cc2 ] || wrong "the user has been moved from $node, and is logged out"
+}
+
 slow_reply() {
 	shows cc2
 	sim cc2 fault late-body >/dev/null
@@ -147,5 +160,6 @@ t_run "one forward is dead: the other works, either way round" one_forward_is_de
 t_run "the leader's web UI stops: it is still the leader" leader_without_its_ui
 t_run "drain spares the majority, and a lost one is called that" majority
 t_run "a drained node reboots: no alert" drained_node_reboots
+t_run "one connection to the user's web UI is refused: the user stays logged in" connection_is_refused
 t_run "a reply whose body is late passes" slow_reply
 t_run "a pool on network addresses: each web UI stays with its own controller" pool
