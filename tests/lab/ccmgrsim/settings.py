@@ -92,7 +92,8 @@ def _block(lines: list[tuple[int, str]], indent: int) -> Any:
         if not match or match[1] in found:
             raise ValueError("no key, or one twice")
         deeper = lines and (lines[0][0] > indent or (lines[0][0] == indent and _is_item(lines[0][1])))
-        found[match[1]] = _scalar(match[2]) if match[2] or not deeper else _block(lines, lines[0][0])
+        has_value = match[2] and not match[2].startswith("#")
+        found[match[1]] = _scalar(match[2]) if has_value or not deeper else _block(lines, lines[0][0])
     return found
 
 
