@@ -112,8 +112,6 @@ administrator's own haproxy.service and keepalived.service are not changed.
 %if %{with selinux}
 %make_install %{make_variables} install-selinux
 %endif
-# Enterprise Linux has no ufw.
-rm -r %{buildroot}%{_sysconfdir}/ufw
 mkdir -p %{buildroot}%{_sysconfdir}/cmonha-ui/templates %{buildroot}%{_localstatedir}/lib/cmonha-ui
 %if 0%{?fedora} >= 42
 sed -i 's/^u /u! /' %{buildroot}%{_sysusersdir}/cmonha-ui.conf
