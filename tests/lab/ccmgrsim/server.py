@@ -277,7 +277,8 @@ def certificate(directory: pathlib.Path, settings: Settings) -> ssl.SSLContext:
     context.set_alpn_protocols(["h2", "http/1.1"])
     if settings.values.get("acme_enabled"):
         domains = settings.values["acme_domains"]
-        context.sni_callback = lambda _socket, name, _context: None if name in domains else ssl.ALERT_DESCRIPTION_INTERNAL_ERROR
+        refusal = ssl.ALERT_DESCRIPTION_INTERNAL_ERROR
+        context.sni_callback = lambda _socket, name, _context: None if name in domains else refusal
     return context
 
 
