@@ -66,6 +66,28 @@ find_clone(const struct applied *applied)
 	return NULL;
 }
 
+/* Why the files are those of a peer, allocated; NULL if they are this node's. */
+static char *
+find_foreign_files(const struct machine *machine, bool *is_clone)
+{
+	AUTO_FREE char *other = applied_find_other_node(machine->root);
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	const struct node *clone =
+	    recovery_is_due(machine) ? NULL : find_clone(applied);
+
+	*is_clone = clone != NULL;
+	if (clone)
+		return format_string(
+		    "the files were made for node %s, but this host has the address "
+		    "of node %s: run \"cmonha-ui apply\"",
+		    applied->self->name, clone->name);
+	return other ? format_string("the files in " CONFIG_DIRECTORY
+				     " were made for node %s; " UNIT_REFRESH
+				     " makes them again for this node",
+			   other)
+		     : NULL;
+}
+
 /*
  * With the files of a peer a service would act as that peer. A unit that is refused
  * tries again by itself, and by then UNIT_REFRESH has made this node's own files.
@@ -73,29 +95,23 @@ find_clone(const struct applied *applied)
 static bool
 has_own_files(const struct machine *machine)
 {
-	AUTO_FREE char *other = applied_find_other_node(machine->root);
-	AUTO_FREE struct applied *applied = applied_read(machine->root);
-	const struct node *clone =
-	    recovery_is_due(machine) ? NULL : find_clone(applied);
+	bool is_clone;
+	AUTO_FREE char *reason = find_foreign_files(machine, &is_clone);
 
-	if (clone)
-		log_warnx(
-		    "the files were made for node %s, but this host has the address "
-		    "of node %s: run \"cmonha-ui apply\"",
-		    applied->self->name, clone->name);
-	else if (other)
-		log_warnx("the files in " CONFIG_DIRECTORY
-			  " were made for node %s; " UNIT_REFRESH
-			  " makes them again for this node",
-		    other);
-	else
+	if (!reason)
 		return true;
-	if (machine->services) {
-		if (!clone)
-			service_queue_unit(UNIT_REFRESH);
-		poll(NULL, 0, REFUSAL_MS);
-	}
-	return false;
+	log_warnx("%s", reason);
+	if (!machine->services)
+		return false;
+	if (!is_clone)
+		service_queue_unit(UNIT_REFRESH);
+	poll(NULL, 0, REFUSAL_MS);
+	if (!is_clone)
+		return false;
+	/* The start of an apply that came meanwhile has joined this one. */
+	free(reason);
+	reason = find_foreign_files(machine, &is_clone);
+	return !reason;
 }
 
 /* For the next HAProxy process: all servers are down, but for what `live` knows. */
