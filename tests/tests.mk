@@ -43,7 +43,7 @@ $(INSTALLED): $(TOOL) $(CHECK) $(WATCH) $(BUILD)/hurry.so Makefile $(shell find 
 # The fuzzers, which only "make fuzz" runs, must at least compile.
 test-programs: $(INSTALLED) $(UNIT) $(MODELS) $(call object,$(FUZZ_C))
 
-check-fast: ## Run every test that needs no lab: under three minutes, no root
+check-fast: ## Run every test that needs no lab: about three minutes, no root
 	@SAN='$(SAN)' tests/run-fast
 
 CHOSEN_UNIT = $(if $(ONLY),$(ONLY:%=$(BUILD)/unit/check_%),$(UNIT))
