@@ -186,6 +186,16 @@ process_read(const char *const argv[], int milliseconds)
 	return copy_string(text_string(&result.output));
 }
 
+bool
+process_append(const char *const argv[], int milliseconds, struct text *output)
+{
+	AUTO(process_result) result =
+	    process_run(argv, (struct process_options){.milliseconds = milliseconds});
+
+	text_addf(output, "\n%s", text_string(&result.output));
+	return process_succeeded(&result);
+}
+
 pid_t
 process_start(const char *const argv[])
 {

@@ -71,6 +71,9 @@ struct process_result process_capture(const char *const argv[], int milliseconds
  */
 char *process_read(const char *const argv[], int milliseconds);
 
+/* Appends a newline and its standard output. False if it fails, or is not installed. */
+bool process_append(const char *const argv[], int milliseconds, struct text *output);
+
 /*
  * Starts argv[0] and does not wait; what it prints goes to standard error. Its PID, for
  * process_is_running() until that is false; or 0 after a message.

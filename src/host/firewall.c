@@ -29,17 +29,6 @@ firewall_list_has(const char *list, int port)
 	return false;
 }
 
-/* Appends its output. False if it fails, or is not installed. */
-static bool
-run(const char *const argv[], struct text *output)
-{
-	AUTO(process_result) result =
-	    process_run(argv, (struct process_options){.milliseconds = COMMAND_MS});
-
-	text_addf(output, "\n%s", text_string(&result.output));
-	return process_succeeded(&result);
-}
-
 static bool
 zone_opens(const struct text *zone, int port)
 {
@@ -57,7 +46,8 @@ add_services(struct text *zone)
 	AUTO_FREE char *names = copy_first_line(text_find_directive(zone, "services:"));
 
 	FOR_EACH_WORD (name, names ? names : "", " ")
-		run(ARGV("firewall-cmd", "--info-service", name), zone);
+		process_append(
+		    ARGV("firewall-cmd", "--info-service", name), COMMAND_MS, zone);
 }
 
 /* A rich rule, or a zone for some sources, may let users in all the same. */
@@ -66,7 +56,7 @@ has_exceptions(const struct text *zone)
 {
 	AUTO(text) zones = {0};
 
-	run(ARGV("firewall-cmd", "--get-active-zones"), &zones);
+	process_append(ARGV("firewall-cmd", "--get-active-zones"), COMMAND_MS, &zones);
 	return text_find_directive(zone, "rule") || strstr(zones.data, "sources:");
 }
 
@@ -80,10 +70,12 @@ check_firewalld(const struct cluster *cluster, const char *interface,
 	const char *chosen = NULL;
 	size_t open = 0;
 
-	if (run(ARGV("firewall-cmd", "--get-zone-of-interface", interface), &name) &&
+	if (process_append(ARGV("firewall-cmd", "--get-zone-of-interface", interface),
+		COMMAND_MS, &name) &&
 	    sscanf(name.data, "%50s", strchr(option, '\0')) == 1)
 		chosen = option;
-	if (!run(ARGV("firewall-cmd", "--list-all", chosen), &zone) ||
+	if (!process_append(
+		ARGV("firewall-cmd", "--list-all", chosen), COMMAND_MS, &zone) ||
 	    strstr(zone.data, "target: ACCEPT"))
 		return;
 	add_services(&zone);
@@ -177,7 +169,7 @@ check_ufw(const struct cluster *cluster, const struct ports *users, json_t *find
 	AUTO(text) status = {0}, closed = {0};
 	size_t open = 0;
 
-	if (!run(ARGV("ufw", "status", "verbose"), &status) ||
+	if (!process_append(ARGV("ufw", "status", "verbose"), COMMAND_MS, &status) ||
 	    !strstr(status.data, "Status: active"))
 		return;
 	FOR_EACH_IN (port, users)

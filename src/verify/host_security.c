@@ -25,17 +25,6 @@ list_ports(const struct verification *verification, unsigned kinds)
 	return ports;
 }
 
-/* Appends its output. False if it fails, or is not installed. */
-static bool
-run(const char *const argv[], struct text *output)
-{
-	AUTO(process_result) result =
-	    process_run(argv, (struct process_options){.milliseconds = COMMAND_MS});
-
-	text_addf(output, "\n%s", text_string(&result.output));
-	return process_succeeded(&result);
-}
-
 /* Whether a line of semanage for that type has it: "TYPE tcp 80, 10001-10010". */
 static bool
 lists(const struct text *output, const char *type, int port)
@@ -57,7 +46,8 @@ try_module(struct verification *verification)
 	const char *at;
 	AUTO_FREE char *line = NULL;
 
-	if (!run(ARGV("semodule", "--list-modules=full"), &modules)) {
+	if (!process_append(
+		ARGV("semodule", "--list-modules=full"), COMMAND_MS, &modules)) {
 		finding_add(verification->findings, "untried", "run this as root",
 		    "SELinux is enforcing, and its modules cannot be listed");
 		return;
@@ -100,7 +90,8 @@ try_port_types(struct verification *verification, unsigned kinds)
 	FOR_EACH_IN (port, &ports) {
 		if (is_default_port(*port))
 			continue;
-		if (!types.length && !run(ARGV("semanage", "port", "--list"), &types)) {
+		if (!types.length && !process_append(ARGV("semanage", "port", "--list"),
+					 COMMAND_MS, &types)) {
 			finding_add(verification->findings, "untried",
 			    "run this as root, with semanage installed, when the host is less busy",
 			    "SELinux is enforcing, and the types of ports cannot be read");
