@@ -136,8 +136,9 @@ relay(CURL *easy, int client, struct text *request)
 	}
 }
 
-void
-pinned_relay_serve(const struct machine *machine, int client)
+/* Serves one connection, which has one request. */
+static void
+serve(const struct machine *machine, int client)
 {
 	__attribute__((cleanup(transfer_clear))) struct transfer controller = {0};
 	AUTO(text) request = {0}, refusal = {0};
@@ -183,7 +184,7 @@ pinned_relay_run(const struct machine *machine)
 			poll(NULL, 0, PAUSE_MS);
 		} else if (fork() == 0) {
 			close(STDIN_FILENO);
-			pinned_relay_serve(machine, client);
+			serve(machine, client);
 			_exit(0);
 		}
 	}

@@ -12,7 +12,4 @@
 /* Serves the listening socket on descriptor 0 for ever; an exit status if it cannot. */
 int pinned_relay_run(const struct machine *machine);
 
-/* Serves one connection, which has one request. */
-void pinned_relay_serve(const struct machine *machine, int client);
-
 #endif
