@@ -72,8 +72,7 @@ find_foreign_files(const struct machine *machine, bool *is_clone)
 {
 	AUTO_FREE char *other = applied_find_other_node(machine->root);
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
-	const struct node *clone =
-	    recovery_is_due(machine) ? NULL : find_clone(applied);
+	const struct node *clone = find_clone(applied);
 
 	*is_clone = clone != NULL;
 	if (clone)

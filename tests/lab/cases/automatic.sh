@@ -63,6 +63,12 @@ cloned_disk() {
 	said 'made for node cc1, but this host has the address of node cc3'
 	exits 1 cc3 cmonha-ui status
 	said 'cmonha-ui apply'
+	# An apply that fails goes back to the peer's files, and must not start them either.
+	node_exec cc3 systemctl mask -q --runtime cmonha-ui-keepalived.service
+	! node_exec cc3 cmonha-ui apply >/dev/null 2>&1 || wrong "the apply has succeeded without keepalived"
+	! prints 'cmonha-ui cc1' cc3 python3 -c 'import socket; s = socket.socket(socket.AF_UNIX)
+s.connect("/run/cmonha-ui/haproxy.sock"); s.send(b"show info\n"); print(s.makefile().read())' || wrong "HAProxy runs as cc1"
+	node_exec cc3 systemctl unmask -q --runtime cmonha-ui-keepalived.service
 	node_exec cc3 cmonha-ui apply >/dev/null
 	node_exec cc3 systemctl start cmonha-ui.target
 	serves cc3
