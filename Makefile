@@ -43,7 +43,7 @@ endif
 OUR_CPPFLAGS = -D_GNU_SOURCE -Isrc -Itests/unit/support -DCMONHA_VERSION='"$(VERSION)"' -DCMONHA_DATADIR='"$(datadir)/cmonha-ui"'
 OUR_CFLAGS   = -std=c11 $(WARNINGS) $(WERROR) $(HARDENING) $(SANITIZE) -pthread
 OUR_LDFLAGS  = $(HARDEN_LINK) $(SANITIZE) $(SANITIZE_LINK) -Wl,--as-needed -pthread
-LIBS         = -lcurl -ljansson -lcrypt -lcrypto -lyaml
+LIBS         = -lcurl -ljansson -lcrypt -lssl -lcrypto -lyaml
 
 LIBRARY_C  = $(filter-out $(TOOL_C) $(CHECK_C) $(WATCH_C),$(wildcard src/*/*.c))
 TOOL_C     = src/cli/main.c

@@ -25,6 +25,8 @@ struct arguments {
 	struct inputs inputs;
 	const char *output;
 	const char *duration, *reason; /* of drain */
+	const char *since;             /* of history */
+	struct values skipped;         /* nodes, of apply --cluster */
 	bool all, cluster, defer, dry_run, force, help, json, list, live, monitoring,
 	    no_start, quiet, upgrade, wait, watch;
 	struct values vips, nodes, forwards, settings; /* of init */

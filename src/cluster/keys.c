@@ -77,14 +77,30 @@ const struct key keys[] = {
 	"TLS port on 127.0.0.1 that leads to the leader's controller, with follow = "
 	"yes. The web UI uses it, and so can the s9s client."},
 {SECTION_UI, "certificate", key_parse_file, IN_CLUSTER(certificate), "",
-	"none, users see the certificate of their node", 0, 0, "FILE",
-	"PEM file with the certificate, chain and key for the virtual IP, the same on "
-	"every node. HAProxy then terminates TLS and sets X-Forwarded-For.\n"
-	"The key must have no passphrase, and may be in FILE.key instead. HAProxy "
-	"cannot see /home, /root or /tmp. After a renewal, run \"systemctl reload "
-	"cmonha-ui-haproxy\" on each node. \"cmonha-ui status\" warns if the "
-	"certificate expires within 30 days, does not match its key, or differs between "
-	"nodes."},
+	"none, users see the certificates of the web UIs", 0, 0, "FILE",
+	"Certificate for the virtual IPs in PEM format, the same on all proxy nodes. "
+	"HAProxy then terminates TLS, and users see one certificate whichever node serves "
+	"them. \"cmonha-ui certificate\" makes a self-signed one.\n"
+	"The file may also contain the chain and the private key, in any order. A renewed "
+	"file is validated and loaded within a minute; an invalid one is reported, and the "
+	"previous certificate stays in use. Forwards with /tcp are not affected."},
+{SECTION_UI, "key", key_parse_file, IN_CLUSTER(key), "",
+	"in the certificate's file, or beside it", 0, 0, "FILE",
+	"Private key of the certificate in PEM format, without a passphrase.\n"
+	"For a certificate cc.crt that contains no key, the files cc.crt.key, cc.key and "
+	"privkey.pem in the same directory are tried. The last is certbot's layout."},
+{SECTION_UI, "shared_login", key_parse_bool, IN_CLUSTER(shared_login), "no", NULL, 0, 0,
+	"yes | no",
+	"Whether a browser's login is made on every node, so that the user stays logged in "
+	"when a node fails. It needs a certificate and HAProxy 2.4 or later.\n"
+	"The browser repeats the login itself and keeps one session cookie for each node; "
+	"cmonha-ui stores no password. See SECURITY in cmonha-ui(7)."},
+{SECTION_UI, "rpc_address", key_parse_bool, IN_CLUSTER(rpc_address), "no", NULL, 0, 0,
+	"yes | no",
+	"Whether rpc_port (9501) of the virtual IPs leads to the leader's controller, for "
+	"programs such as s9s, cmon_exporter and Terraform. It needs HAProxy 2.4 or later.\n"
+	"A controller that listens on loopback alone is never published. CMON sees the "
+	"address of the active node instead of the client's."},
 {SECTION_UI, "client_connections", key_parse_number_or_off, IN_CLUSTER(client_connections),
 	"250", NULL, 10, 4000, "NUMBER | off",
 	"Connections per client address (IPv6: per /64) to each forward; further ones "
