@@ -45,26 +45,37 @@ const char *
 value_duration(const char *text, int64_t low, int64_t high, int64_t *milliseconds)
 {
 	static const struct {
-		const char *unit;
+		const char *name;
 		int64_t factor;
-	} units[] = {{"ms", 1}, {"s", 1000}, {"m", 60000}, {"h", 3600000}};
-	const char *rest;
-	const char *reason;
-	int64_t total;
+	} units[] = {
+	    {"d", 86400000}, {"h", 3600000}, {"m", 60000}, {"s", 1000}, {"ms", 1}};
+	size_t unit = 0;
+	int64_t total = 0;
 
-	reason = read_digits(text, &total, &rest);
-	if (reason)
-		return reason;
-	for (size_t i = 0; i < COUNT_OF(units); i++) {
-		if (!streq(rest, units[i].unit))
-			continue;
-		if (__builtin_mul_overflow(total, units[i].factor, &total) ||
-		    total < low || total > high)
+	do {
+		int64_t part;
+		const char *reason = read_digits(text, &part, &text);
+		size_t length;
+
+		if (reason)
+			return reason;
+		/* The search never goes back, so each unit is smaller than the last. */
+		length = strcspn(text, "0123456789");
+		while (
+		    unit < COUNT_OF(units) && !(strlen(units[unit].name) == length &&
+						  starts_with(text, units[unit].name)))
+			unit++;
+		if (unit == COUNT_OF(units))
+			return "must be a number with its unit, as in 250ms, 2s or 1m30s";
+		if (__builtin_mul_overflow(part, units[unit++].factor, &part) ||
+		    __builtin_add_overflow(total, part, &total))
 			return "is out of range";
-		*milliseconds = total;
-		return NULL;
-	}
-	return "must be a number with its unit, as in 250ms, 2s or 1m";
+		text += length;
+	} while (*text);
+	if (total < low || total > high)
+		return "is out of range";
+	*milliseconds = total;
+	return NULL;
 }
 
 const char *

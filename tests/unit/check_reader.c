@@ -546,7 +546,7 @@ static const struct {
     /* Durations. */
     {VIP "advert_interval = 200\n" NODES,
 	"f:3: [cluster] advert_interval: \"200\" must be a number with its unit, as "
-	"in 250ms, 2s or 1m (expected: DURATION, a multiple of 10ms, range 50ms to "
+	"in 250ms, 2s or 1m30s (expected: DURATION, a multiple of 10ms, range 50ms to "
 	"10000ms)\n"},
     {VIP "[check]\ninterval = 1d\n" NODES,
 	"f:4: [check] interval: \"1d\" must be a number with its unit, as in 250ms, "

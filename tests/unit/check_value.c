@@ -12,7 +12,7 @@
 #define NOT_WHOLE "must be a whole number"
 #define RANGE     "is out of range"
 #define DIGITS    "has too many digits"
-#define UNIT      "must be a number with its unit, as in 250ms, 2s or 1m"
+#define UNIT      "must be a number with its unit, as in 250ms, 2s or 1m30s"
 #define UNTOUCHED (-77)
 
 static void
@@ -82,7 +82,17 @@ static const struct number_row durations[] = {
     {"250msec", 0, 1000, UNIT, 0},
     {"2h", 0, INT64_MAX, NULL, 7200000},
     {"99999999999999h", 0, INT64_MAX, "is out of range", 0},
-    {"1d", 0, INT64_MAX, UNIT, 0},
+    {"1d", 0, INT64_MAX, NULL, 86400000},
+    {"1h30m", 0, INT64_MAX, NULL, 5400000},
+    {"1d2h3m4s5ms", 0, INT64_MAX, NULL, 93784005},
+    {"1m5ms", 0, INT64_MAX, NULL, 60005},
+    {"1m1s", 0, 60000, RANGE, 0},
+    {"106751991167d8h", 0, INT64_MAX, RANGE, 0},
+    {"1h30", 0, INT64_MAX, UNIT, 0},
+    {"30m1h", 0, INT64_MAX, UNIT, 0},
+    {"1h1h", 0, INT64_MAX, UNIT, 0},
+    {"1h 30m", 0, INT64_MAX, UNIT, 0},
+    {"1w", 0, INT64_MAX, UNIT, 0},
     {"2s ", 0, 9000, UNIT, 0},
     {"0.2s", 0, 9000, UNIT, 0},
     {"ms", 0, 9, NO_NUMBER, 0},
