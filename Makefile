@@ -11,6 +11,7 @@ unitdir      ?= /usr/lib/systemd/system
 tmpfilesdir  ?= /usr/lib/tmpfiles.d
 sysusersdir  ?= /usr/lib/sysusers.d
 firewalldir  ?= /usr/lib/firewalld/services
+bashcompdir  ?= $(datadir)/bash-completion/completions
 DESTDIR      ?=
 
 # These come first, so that a packager's CFLAGS, CPPFLAGS and LDFLAGS win.
@@ -114,6 +115,7 @@ install: all ## Install below DESTDIR (default: this machine)
 	install -m 0644 conf/tmpfiles.conf $(DESTDIR)$(tmpfilesdir)/cmonha-ui.conf
 	install -m 0644 conf/sysusers.conf $(DESTDIR)$(sysusersdir)/cmonha-ui.conf
 	install -m 0644 conf/firewall/*.xml $(DESTDIR)$(firewalldir)
+	install -D -m 0644 conf/completion.bash $(DESTDIR)$(bashcompdir)/cmonha-ui
 	install -m 0644 conf/man/*.5 $(DESTDIR)$(mandir)/man5
 	install -m 0644 conf/man/*.7 $(DESTDIR)$(mandir)/man7
 	install -m 0644 conf/man/*.8 $(DESTDIR)$(mandir)/man8

@@ -233,6 +233,10 @@ exit 0
 %dir %{_prefix}/lib/firewalld
 %dir %{firewalld_services}
 %{firewalld_services}/cmonha-ui*.xml
+# bash-completion need not be installed either.
+%dir %{_datadir}/bash-completion
+%dir %{_datadir}/bash-completion/completions
+%{_datadir}/bash-completion/completions/cmonha-ui
 %if %{with selinux}
 # The directories also of selinux-policy, which need not be installed.
 %dir %{_datadir}/selinux

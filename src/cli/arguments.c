@@ -3,6 +3,7 @@
 #include <getopt.h>
 #include <string.h>
 
+#include "base/suggestion.h"
 #include "cli/command.h"
 
 #define LINE_WIDTH    80
@@ -47,6 +48,22 @@ set_option(const char *command, const struct option_row *row, char *value,
 	return 0;
 }
 
+/* getopt_long(3) has already reported what is wrong with the word. */
+static int
+refuse_option(const char *command, const struct option *table, const char *word)
+{
+	AUTO_FREE char *name = format_string("%.*s", (int)strcspn(word, "="), word);
+	struct suggestion suggestion = {.typed = name + strspn(name, "-")};
+
+	for (const struct option *option = table; option->name; option++)
+		suggestion_offer(&suggestion, option->name);
+	/* An option may be abbreviated, so its beginning is no typing error. */
+	if (!starts_with(name, "--") || !suggestion.best ||
+	    starts_with(suggestion.best, suggestion.typed))
+		return usage_error(command, NULL);
+	return usage_error(command, "did you mean --%s?", suggestion.best);
+}
+
 int
 arguments_parse(
     const struct command *command, int argc, char **argv, struct arguments *arguments)
@@ -72,7 +89,7 @@ arguments_parse(
 	while (
 	    status == 0 && (result = getopt_long(argc, argv, "", table, &index)) >= 0) {
 		if (result == '?')
-			status = usage_error(command->name, NULL);
+			status = refuse_option(command->name, table, argv[optind - 1]);
 		else
 			status = set_option(command->name,
 			    (size_t)index < count ? &command->options[index]

@@ -59,6 +59,18 @@ add_notes(struct text *text, const json_t *judged)
 	}
 }
 
+/* What "check" calls a warning is a note here, since it leaves the status OK. */
+static void
+add_note(struct text *text, const char *note)
+{
+	static const char label[] = " warning:";
+	const char *found = strstr(note, label);
+
+	text_addf(text, "note: %.*s%s\n",
+	    (int)(found ? (size_t)(found - note) : strlen(note)), note,
+	    found ? found + strlen(label) : "");
+}
+
 void
 cluster_status_add_table(struct text *text, const json_t *judged)
 {
@@ -71,7 +83,7 @@ cluster_status_add_table(struct text *text, const json_t *judged)
 		add_row(text, item);
 	add_notes(text, judged);
 	FOR_EACH_ITEM (note, member(judged, "notes"))
-		text_addf(text, "note: %s\n", json_string_value(note));
+		add_note(text, json_string_value(note));
 	json_array_foreach (member(judged, "problems"), i, item)
 		text_addf(text, "%s: %s\n", member_string(item, "severity"),
 		    member_string(item, "text"));

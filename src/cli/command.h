@@ -23,6 +23,12 @@ extern const size_t command_count;
 /* NULL if there is none of that name. */
 const struct command *command_find(const char *name);
 
+/* Whether help, completion and suggestions name it. */
+bool command_is_public(const struct command *command);
+
+/* Appends ` (did you mean "NAME"?)` if a command has a name like this one. */
+void command_suggest(const char *name, struct text *text);
+
 int command_init(const struct arguments *arguments);
 int command_check(const struct arguments *arguments);
 int command_render(const struct arguments *arguments);

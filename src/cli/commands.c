@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <sysexits.h>
 
+#include "base/suggestion.h"
 #include "cli/command.h"
 #include "cluster/cluster.h"
 
@@ -110,6 +111,24 @@ command_find(const char *name)
 		if (streq(command->name, name))
 			return command;
 	return NULL;
+}
+
+bool
+command_is_public(const struct command *command)
+{
+	return command->run != command_hook;
+}
+
+void
+command_suggest(const char *name, struct text *text)
+{
+	struct suggestion suggestion = {.typed = name};
+
+	FOR_EACH (command, commands, command_count)
+		if (command_is_public(command))
+			suggestion_offer(&suggestion, command->name);
+	if (suggestion.best)
+		text_addf(text, " (did you mean \"%s\"?)", suggestion.best);
 }
 
 int

@@ -11,7 +11,7 @@ print_overview(void)
 	     "UI\n");
 	puts("usage: cmonha-ui COMMAND …\n");
 	FOR_EACH (command, commands, command_count)
-		if (command->run != command_hook)
+		if (command_is_public(command))
 			printf("  %-8s %s\n", command->name, command->summary);
 	puts("\n\"cmonha-ui help COMMAND\" describes the options of a command, "
 	     "\"cmonha-ui help\n"
@@ -26,7 +26,7 @@ print_config(void)
 
 	text_addf(&text,
 	    "The cluster file, " CLUSTER_FILE ", is the same on all nodes.\n"
-	    "Durations are written as 250ms, 2s or 1m. # begins a comment.\n\n");
+	    "Durations are written as 250ms, 2s or 1m30s. A # begins a comment.\n\n");
 	keys_explain(&text);
 	fputs(text_string(&text), stdout);
 }
@@ -58,8 +58,13 @@ command_help(const struct arguments *arguments)
 		return 0;
 	}
 	command = command_find(topic);
-	if (!command)
-		return usage_error(NULL, "there is no help for \"%s\"", topic);
+	if (!command) {
+		AUTO(text) hint = {0};
+
+		command_suggest(topic, &hint);
+		return usage_error(
+		    NULL, "there is no help for \"%s\"%s", topic, text_string(&hint));
+	}
 	help_print_command(command);
 	return 0;
 }

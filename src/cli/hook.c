@@ -2,6 +2,7 @@
 #include "apply/peers.h"
 #include "apply/trigger.h"
 #include "cli/command.h"
+#include "cli/completion.h"
 #include "cli/debconf.h"
 #include "hooks/downgrade.h"
 #include "hooks/package_hooks.h"
@@ -57,6 +58,8 @@ static const struct hook {
     {"plain-files", .run = downgrade_before_generations},
     {"answers", .run = debconf_print},
     {"answered", .run_with_words = debconf_write},
+    /* Of the shell. */
+    {"complete", .run = completion_print},
 };
 
 int

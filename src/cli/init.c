@@ -5,6 +5,7 @@
 #include "base/file.h"
 #include "cli/command.h"
 #include "cluster/cluster.h"
+#include "cluster/correction.h"
 #include "cluster/skeleton.h"
 
 static const char *
@@ -54,6 +55,22 @@ write_valid(const struct text *file, const char *path)
 	return file_replace(path, file, 0644) < 0 ? EX_CANTCREAT : 0;
 }
 
+static int
+refuse(const struct skeleton *skeleton, const char *reason)
+{
+	FOR_EACH (setting, skeleton->settings, skeleton->count) {
+		enum section section = section_find(setting->section);
+		const struct key *meant = correction_find_key(section, setting->key);
+
+		if (meant && meant->section != SECTION_NODE &&
+		    meant != key_find(section, setting->key))
+			return usage_error("init",
+			    "--set names a key that does not exist (did you mean %s.%s?)",
+			    section_name(meant->section), meant->name);
+	}
+	return usage_error("init", "%s", reason);
+}
+
 int
 command_init(const struct arguments *arguments)
 {
@@ -83,8 +100,7 @@ command_init(const struct arguments *arguments)
 		status = EX_CANTCREAT;
 	} else {
 		reason = skeleton_write(&skeleton, &file);
-		status = reason ? usage_error("init", "a --set or --node %s", reason)
-				: write_valid(&file, path);
+		status = reason ? refuse(&skeleton, reason) : write_valid(&file, path);
 	}
 	if (status == 0 && !arguments->quiet)
 		printf(

@@ -25,8 +25,13 @@ main(int argc, char **argv)
 	command = command_find(name);
 	if (!command || command->run == command_status)
 		cluster_status_guard_plugin(words);
-	if (!command)
-		return usage_error(NULL, "unknown command \"%s\"", name);
+	if (!command) {
+		AUTO(text) hint = {0};
+
+		command_suggest(name, &hint);
+		return usage_error(
+		    NULL, "unknown command \"%s\"%s", name, text_string(&hint));
+	}
 	status = arguments_parse(command, argc > 1 ? argc - 1 : 1, words, &arguments);
 	if (status == 0 && arguments.help)
 		help_print_command(command);

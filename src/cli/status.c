@@ -140,7 +140,10 @@ print_text(json_t *status)
 		if (well)
 			printf("  %-11s %s\n", i ? "" : "UI", json_string_value(value));
 	if (well && member(status, "page"))
-		printf("  page        %s\n", member_string(status, "page"));
+		printf(
+		    "  page        %s\n              Log in as admin or stats; the passwords are in " PASSWORDS_FILE
+		    ".\n",
+		    member_string(status, "page"));
 	print_pairs("services", member(status, "services"), well ? NULL : "active");
 	print_pairs("haproxy", member(status, "haproxy_servers"), well ? NULL : "UP");
 	print_leader(status);
@@ -149,7 +152,11 @@ print_text(json_t *status)
 		printf("status: OK (%s)\n", summarize(status));
 }
 
-/* By address: under a name the web UI's HSTS may keep browsers from plain HTTP. */
+/*
+ * By address: under a name the web UI's HSTS may keep browsers from plain HTTP. With a
+ * certificate the port accepts both schemes, and the password belongs in the secure
+ * one.
+ */
 static json_t *
 make_page_url(const struct cluster *cluster, const struct node *self)
 {
@@ -158,7 +165,8 @@ make_page_url(const struct cluster *cluster, const struct node *self)
 
 	if (cluster->stats_bind != STATS_LOCALHOST)
 		host = address_format_url(&self->address, text);
-	return json_sprintf("http://%s:%d/", host, cluster->stats);
+	return json_sprintf("%s://%s:%d/", *cluster->certificate ? "https" : "http",
+	    host, cluster->stats);
 }
 
 /*

@@ -3,6 +3,8 @@
 #include <regex.h>
 #include <string.h>
 
+#include "base/suggestion.h"
+
 /* Bytes: nobody copies a longer line from a message. */
 #define VALUE_MAX 400
 
@@ -94,4 +96,22 @@ correction_find(const struct key *key, const char *value, struct text *advice)
 		text_addf(advice, "the value has %s: write %s =%s%s", names.data,
 		    key->name, meant.length ? " " : "", text_string(&meant));
 	return valid;
+}
+
+const struct key *
+correction_find_key(enum section section, const char *name)
+{
+	struct suggestion suggestion = {.typed = name};
+	const struct key *meant = NULL;
+
+	FOR_EACH (key, keys, key_count)
+		if (key->section == section)
+			suggestion_offer(&suggestion, key->name);
+	FOR_EACH (key, keys, key_count)
+		suggestion_offer(&suggestion, key->name);
+	FOR_EACH (key, keys, key_count)
+		if (suggestion.best && streq(key->name, suggestion.best) &&
+		    (!meant || key->section == section))
+			meant = key;
+	return meant;
 }

@@ -13,4 +13,10 @@
  */
 bool correction_find(const struct key *key, const char *value, struct text *advice);
 
+/*
+ * The key whose name is most like this unknown one, or NULL. It may be in another
+ * section, but a key in `section` wins a tie.
+ */
+const struct key *correction_find_key(enum section section, const char *name);
+
 #endif

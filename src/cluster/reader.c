@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/file.h"
+#include "base/suggestion.h"
 #include "cluster/cluster.h"
 #include "cluster/correction.h"
 #include "cluster/ini.h"
@@ -89,6 +90,42 @@ begin_node(struct reader *reader)
 }
 
 static void
+report_unknown_section(struct reader *reader)
+{
+	struct suggestion suggestion = {.typed = reader->ini.kind};
+	struct place place = ini_place(&reader->ini);
+
+	for (enum section section = 0; section < SECTIONS; section++)
+		suggestion_offer(&suggestion, section_name(section));
+	if (suggestion.best)
+		problem_error(reader->problems, place,
+		    "unknown section (did you mean [%s%s]?)", suggestion.best,
+		    section_find(suggestion.best) == SECTION_NODE ? " NAME" : "");
+	else
+		problem_error(reader->problems, place,
+		    "unknown section: must be [cluster], [ui], [check] or [node NAME]");
+}
+
+static void
+report_unknown_key(struct reader *reader)
+{
+	const struct key *meant = correction_find_key(reader->section, reader->ini.key);
+	struct place place = ini_place(&reader->ini);
+
+	if (!meant)
+		problem_error(reader->problems, place,
+		    "unknown key (see \"cmonha-ui help config\")");
+	else if (meant->section == reader->section)
+		problem_error(reader->problems, place,
+		    "unknown key (did you mean \"%s\"?)", meant->name);
+	else
+		problem_error(reader->problems, place,
+		    "unknown key (did you mean \"%s\" in the section [%s%s]?)",
+		    meant->name, section_name(meant->section),
+		    meant->section == SECTION_NODE ? " NAME" : "");
+}
+
+static void
 begin_section(struct reader *reader)
 {
 	const struct ini *line = &reader->ini;
@@ -98,8 +135,7 @@ begin_section(struct reader *reader)
 	reader->section = section;
 	reader->node = NULL;
 	if (section == SECTIONS) {
-		problem_error(reader->problems, place,
-		    "unknown section: must be [cluster], [ui], [check] or [node NAME]");
+		report_unknown_section(reader);
 		return;
 	}
 	if (section == SECTION_NODE) {
@@ -137,8 +173,7 @@ handle_line(struct reader *reader)
 		return;
 	key = key_find(reader->section, line->key);
 	if (!key) {
-		problem_error(reader->problems, place,
-		    "unknown key (see \"cmonha-ui help config\")");
+		report_unknown_key(reader);
 		return;
 	}
 	first = key_line(reader->cluster, reader->node, key);

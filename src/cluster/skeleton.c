@@ -55,7 +55,7 @@ add_nodes(char *list, struct text *file)
 		char *equals = strchr(item, '=');
 
 		if (!equals)
-			return "must be a list of NAME=ADDRESS";
+			return "give each node a name and an address, as in cc1=10.0.0.101";
 		*equals = '\0';
 		text_addf(file, "\n[node %s]\naddress = %s\n", value_trim(item),
 		    value_trim(equals + 1));
@@ -70,15 +70,15 @@ skeleton_write(const struct skeleton *skeleton, struct text *file)
 	const char *reason = NULL;
 
 	if (strchr(nodes, '\n'))
-		reason = "contains a line break";
+		reason = "the list of nodes contains a line break";
 	for (size_t i = 0; i < skeleton->count; i++) {
 		enum section section = section_find(skeleton->settings[i].section);
 
 		if (section >= SECTION_NODE ||
 		    !key_find(section, skeleton->settings[i].key))
-			reason = "names a key that does not exist";
+			reason = "--set names a key that does not exist";
 		else if (strchr(skeleton->settings[i].value, '\n'))
-			reason = "contains a line break";
+			reason = "the value of a setting contains a line break";
 	}
 	text_addf(file, "# The cluster file of cmonha-ui: the same on all nodes. "
 			"After a change:\n"

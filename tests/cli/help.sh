@@ -53,7 +53,24 @@ silent out
 says err 'cmonha-ui: unknown command "bogus"'
 says err '"cmonha-ui help" lists the commands'
 expect 64 ''
-expect 64 Check
+for typo in Check:check aply:apply stauts:status roll:rollback undrian:undrain; do
+	expect 64 "${typo%:*}"
+	says err "unknown command \"${typo%:*}\" (did you mean \"${typo#*:}\"?)"
+	expect 64 help "${typo%:*}"
+	says err "(did you mean \"${typo#*:}\"?)"
+done
+for word in bogus hok x "$(printf %0100d 0)"; do
+	expect 64 "$word"
+	lacks err 'did you mean'
+done
+expect 64 apply --dryrun
+says err 'did you mean --dry-run?'
+expect 64 check --cofnig=good.conf
+says err 'did you mean --config?'
+expect 64 check --config
+lacks err 'did you mean'
+expect 64 init --vip 10.0.0.200 --node cc1=10.0.0.101 --config new.conf --set check.folow=yes
+says err 'did you mean ui.follow?'
 expect 64 --config good.conf check
 
 # The manual pages know every command, every key and every variable of the templates.

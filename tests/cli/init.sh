@@ -36,10 +36,10 @@ expect 64 init --node cc1=10.0.0.101 --config other.conf
 expect 64 init "$@" --config other.conf --set port=1
 expect 64 init "$@" --config other.conf --set check.port
 expect 64 init "$@" --config other.conf --set check.bogus=1
-says err 'a --set or --node names a key that does not exist'
+says err '--set names a key that does not exist'
 expect 64 init "$@" --config other.conf --set node.priority=1
 expect 64 init "$@" --config other.conf --node 10.0.0.104
-says err 'a --set or --node must be a list of NAME=ADDRESS'
+says err 'give each node a name and an address, as in cc1=10.0.0.101'
 expect 64 init "$@" --config other.conf --set "check.port=9201
 preempt = yes"
 absent other.conf

@@ -280,6 +280,18 @@ START_TEST(table)
 }
 END_TEST
 
+START_TEST(note_has_one_severity)
+{
+	AUTO(text) text = {0};
+
+	judged =
+	    json_pack("{s:[s,s]}", "notes", "cc1: f:3: [ui] a: warning: b", "cc2: c");
+	cluster_status_add_table(&text, judged);
+	ck_assert_ptr_nonnull(
+	    strstr(text.data, "\nnote: cc1: f:3: [ui] a: b\nnote: cc2: c\n"));
+}
+END_TEST
+
 START_TEST(monitoring_plugin)
 {
 	struct text text = {0};
@@ -448,6 +460,7 @@ unit_suite(void)
 	tcase_add_test(cases, silent_node_and_problems_of_nodes);
 	tcase_add_test(cases, strange_answers);
 	tcase_add_test(cases, table);
+	tcase_add_test(cases, note_has_one_severity);
 	tcase_add_test(cases, monitoring_plugin);
 	tcase_add_test(cases, silent_nodes_delay_nobody);
 	tcase_add_loop_test(

@@ -419,6 +419,7 @@ END_TEST
 #define EXPECT_FORWARD " (expected: LISTEN:PORT[/http|/tcp], comma list)\n"
 #define EXPECT_BOOL    " must be yes or no (expected: yes | no)\n"
 #define UNKNOWN        "unknown key (see \"cmonha-ui help config\")\n"
+#define MEANT(what)    "unknown key (did you mean " what "?)\n"
 #define NO_SECTION     "unknown section: must be [cluster], [ui], [check] or [node NAME]\n"
 #define BAD_NAME       "node name may contain only letters, digits, \"-\", \"_\" and \".\"\n"
 #define NO_NODES       "no nodes: add a [node NAME] section for each node\n"
@@ -431,21 +432,29 @@ static const struct {
     {VIP NODES, ""},
     /* Sections. */
     {VIP "[other]\nx = y\n" NODES, "f:3: [other] " NO_SECTION},
-    {VIP "[Cluster]\n" NODES, "f:3: [Cluster] " NO_SECTION},
-    {VIP "[nodes cc4]\naddress = x\n" NODES, "f:3: [nodes cc4] " NO_SECTION},
+    {VIP "[Cluster]\n" NODES,
+	"f:3: [Cluster] unknown section (did you mean [cluster]?)\n"},
+    {VIP "[nodes cc4]\naddress = x\n" NODES,
+	"f:3: [nodes cc4] unknown section (did you mean [node NAME]?)\n"},
     {VIP NODES "[cluster]\npreempt = yes\n",
 	"f:9: [cluster] duplicate section (first in line 1)\n"},
     {VIP "[ui]\n[check]\n[ui]\n" NODES,
 	"f:5: [ui] duplicate section (first in line 3)\n"},
     {VIP "[ui x]\n" NODES, "f:3: [ui x] must be [ui], without a name\n"},
     /* Keys. */
-    {VIP "vips = 10.0.0.201\n" NODES, "f:3: [cluster] vips: " UNKNOWN},
-    {VIP "VIP = 10.0.0.201\n" NODES, "f:3: [cluster] VIP: " UNKNOWN},
-    {VIP "port = 9201\n" NODES, "f:3: [cluster] port: " UNKNOWN},
+    {VIP "vips = 10.0.0.201\n" NODES, "f:3: [cluster] vips: " MEANT("\"vip\"")},
+    {VIP "VIP = 10.0.0.201\n" NODES, "f:3: [cluster] VIP: " MEANT("\"vip\"")},
+    {VIP "port = 9201\n" NODES,
+	"f:3: [cluster] port: " MEANT("\"port\" in the section [check]")},
+    {VIP "[check]\nalow = ::1\n" NODES, "f:4: [check] alow: " MEANT("\"allow\"")},
+    {VIP "adress = ::1\n" NODES,
+	"f:3: [cluster] adress: " MEANT("\"address\" in the section [node NAME]")},
+    {VIP NODES "interfcae = eth0\n",
+	"f:9: [node cc3] interfcae: " MEANT("\"interface\"")},
     {VIP CC1 "port = 9201\n" CC2,
-	"f:5: [node cc1] port: " UNKNOWN
-	"f: [check] quorum: warning: with two controllers the loss of one leaves no "
-	"majority, and so no leader: add a third one, or set quorum = no\n"},
+	"f:5: [node cc1] port: " MEANT(
+	    "\"port\" in the section [check]") "f: [check] quorum: warning: with two controllers the loss of one leaves no "
+					       "majority, and so no leader: add a third one, or set quorum = no\n"},
     {VIP "= x\n" NODES, "f:3: [cluster] : " UNKNOWN},
     {VIP "preempt = no\npreempt = yes\n" NODES,
 	"f:4: [cluster] preempt: duplicate key (first in line 3)\n"},
@@ -548,9 +557,9 @@ static const struct {
 	"f:3: [cluster] advert_interval: \"200\" must be a number with its unit, as "
 	"in 250ms, 2s or 1m30s (expected: DURATION, a multiple of 10ms, range 50ms to "
 	"10000ms)\n"},
-    {VIP "[check]\ninterval = 1d\n" NODES,
-	"f:4: [check] interval: \"1d\" must be a number with its unit, as in 250ms, "
-	"2s or 1m (expected: DURATION, range 100ms to 60000ms)\n"},
+    {VIP "[check]\ninterval = 1w\n" NODES,
+	"f:4: [check] interval: \"1w\" must be a number with its unit, as in 250ms, "
+	"2s or 1m30s (expected: DURATION, range 100ms to 60000ms)\n"},
     /* Words. */
     {VIP "preempt = 1\n" NODES, "f:3: [cluster] preempt: \"1\"" EXPECT_BOOL},
     {VIP "[ui]\ncut_sessions =\n" NODES, "f:4: [ui] cut_sessions: \"\"" EXPECT_BOOL},

@@ -132,6 +132,9 @@ START_TEST(everything)
 	set("ui", "stats_bind", "node");
 	set("ui", "stats_admin", "yes");
 	set("check", "port", "9999");
+	set("ui", "key", "/etc/ui.key");
+	set("ui", "shared_login", "no");
+	set("ui", "rpc_address", "yes");
 	set("check", "server", "systemd");
 	set("check", "source", "s9s");
 	set("check", "interval", "2s");
@@ -149,7 +152,7 @@ START_TEST(everything)
 	    "[ui]\nforward=81:443, 82:80\nstats=off\ncut_sessions=no\nshow=any\n"
 	    "follow=yes\nleader_port=10009\ncertificate=/etc/ui.pem\n"
 	    "client_connections=off\nrequest_timeout=5s\nstats_bind=node\n"
-	    "stats_admin=yes\n"
+	    "stats_admin=yes\nkey=/etc/ui.key\nshared_login=no\nrpc_address=yes\n"
 	    "[check]\nport=9999\nserver=systemd\nsource=s9s\ninterval=2s\n"
 	    "deadline=3s\nquorum=no\nrpc_port=9511\nallow=192.0.2.0/24\n"
 	    "listener_users=a, 5\ns9s_home=/srv\nservices_line=no\n"
@@ -165,7 +168,7 @@ START_TEST(everything_is_everything)
 
 	for (size_t i = 0; i < key_count; i++)
 		count += keys[i].section != SECTION_NODE;
-	ck_assert_uint_eq(count, 28);
+	ck_assert_uint_eq(count, 31);
 	ck_assert_uint_le(count, SETTINGS_MAX);
 }
 END_TEST
@@ -223,15 +226,17 @@ END_TEST
 static const struct {
 	const char *section, *key, *nodes, *reason;
 } wrongs[] = {
-    {"cluster", "vips", THREE, "names a key that does not exist"},
-    {"Cluster", "vip", THREE, "names a key that does not exist"},
-    {"node", "priority", THREE, "names a key that does not exist"},
-    {"node cc1", "priority", THREE, "names a key that does not exist"},
-    {"", "", THREE, "names a key that does not exist"},
-    {"ui", "port", THREE, "names a key that does not exist"},
-    {"ui", "stats", "10.0.0.101", "must be a list of NAME=ADDRESS"},
-    {"ui", "stats", "cc1=10.0.0.101,", "must be a list of NAME=ADDRESS"},
-    {"ui", "stats", "", "must be a list of NAME=ADDRESS"},
+    {"cluster", "vips", THREE, "--set names a key that does not exist"},
+    {"Cluster", "vip", THREE, "--set names a key that does not exist"},
+    {"node", "priority", THREE, "--set names a key that does not exist"},
+    {"node cc1", "priority", THREE, "--set names a key that does not exist"},
+    {"", "", THREE, "--set names a key that does not exist"},
+    {"ui", "port", THREE, "--set names a key that does not exist"},
+    {"ui", "stats", "10.0.0.101",
+	"give each node a name and an address, as in cc1=10.0.0.101"},
+    {"ui", "stats", "cc1=10.0.0.101,",
+	"give each node a name and an address, as in cc1=10.0.0.101"},
+    {"ui", "stats", "", "give each node a name and an address, as in cc1=10.0.0.101"},
 };
 
 START_TEST(refuses)
