@@ -13,6 +13,7 @@
 #include "plan/applied.h"
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
+#include "programs/served_certificate.h"
 #include "programs/services_line.h"
 #include "programs/xinetd.h"
 #include "system/managed_file.h"
@@ -95,6 +96,35 @@ prepare(const struct machine *machine, int number, const struct plan *installed,
 	return machine->validate ? validate_all(machine, number, installed, plan) : 0;
 }
 
+/*
+ * The preflight refuses a source that is invalid. A run without one, such as an upgrade
+ * or a rollback, goes on with the copy that it finds. An image may get its source
+ * later.
+ */
+static int
+prepare_certificate(const struct machine *machine, const struct scope *scope,
+    const struct plan *plan, struct certificate_update *update)
+{
+	const char *why;
+
+	if (!served_certificate_is_wanted(plan->cluster, plan->self))
+		return 0;
+	if (served_certificate_update(
+		machine, plan->cluster, scope->kind == SCOPE_ALL, update) < 0)
+		return -1;
+	why = text_string(&update->why);
+	if (!*why)
+		return 0;
+	if (machine_has(machine, SERVED_CERTIFICATE))
+		log_warnx("warning: the previous certificate stays in use: %s", why);
+	else if (machine->validate)
+		return log_warnx("%s", why);
+	else
+		log_warnx(
+		    "warning: HAProxy cannot start without a certificate: %s", why);
+	return 0;
+}
+
 /* /etc/services as it is, and with `entry` as for services_line_put(). */
 static int
 plan_services_line(const struct machine *machine, const char *entry,
@@ -142,7 +172,7 @@ enable_services(const struct machine *machine, const struct scope *scope,
 /* From generation `from` to `to`, which is the same if no file changes. */
 static int
 switch_and_serve(const struct machine *machine, struct scope *scope, int from, int to,
-    const struct plan *installed, const struct plan *plan)
+    const struct plan *installed, const struct plan *plan, bool has_new_certificate)
 {
 	struct activation activation = {.machine = machine,
 	    .scope = scope,
@@ -150,6 +180,8 @@ switch_and_serve(const struct machine *machine, struct scope *scope, int from, i
 	    .check_port = recovery_check_port(machine)};
 
 	activation_compare(&activation, installed);
+	activation.changed[SERVICE_HAPROXY] |=
+	    has_new_certificate && plan->services[SERVICE_HAPROXY];
 	for (enum service i = 0; i < SERVICES; i++)
 		if (!machine->services && !plan->services[i])
 			service_disable(machine, i); /* while its unit file exists */
@@ -205,6 +237,8 @@ complete(const struct machine *machine, const struct scope *scope,
 			    "remove\" restores it",
 			    file->target, saved);
 	}
+	if (!served_certificate_is_wanted(plan->cluster, plan->self))
+		served_certificate_remove(machine);
 	update_services_line(machine, plan->services_line);
 	ccmgr_update(machine, scope->kind == SCOPE_ALL);
 	if (!machine->services)
@@ -215,6 +249,7 @@ enum apply_result
 apply_plan(const struct machine *machine, struct scope *scope, const struct plan *plan)
 {
 	AUTO(plan) installed = {0};
+	AUTO(certificate_update) certificate = {0};
 	struct plan next = *plan;
 	int from = generation_number(machine, CURRENT_LINK, 0), to = from;
 	enum apply_result result = APPLY_DONE;
@@ -232,8 +267,11 @@ apply_plan(const struct machine *machine, struct scope *scope, const struct plan
 	if (!generation_has_templates(machine, from, plan))
 		to = from + 1;
 	recovery_hold_signals(&signals);
-	if ((to != from && prepare(machine, to, &installed, &next) < 0) ||
-	    switch_and_serve(machine, scope, from, to, &installed, &next) < 0) {
+	if (prepare_certificate(machine, scope, plan, &certificate) < 0 ||
+	    (to != from && prepare(machine, to, &installed, &next) < 0) ||
+	    switch_and_serve(
+		machine, scope, from, to, &installed, &next, certificate.changed) < 0) {
+		served_certificate_undo(machine, &certificate);
 		result = roll_back(machine, scope, from);
 	} else {
 		history_report_edits(machine, from, &installed, plan);
@@ -317,6 +355,7 @@ apply_remove(const struct machine *machine)
 	/* Once more after an error: when the package is gone, nobody can try again. */
 	if (remove_files(machine) < 0)
 		result |= remove_files(machine);
+	result |= served_certificate_remove(machine);
 	result |= machine_remove(machine, DRAIN_FILE);
 	result |= machine_remove(machine, ROLLED_BACK_FILE);
 	result |= machine_remove(machine, XINETD_STOPPED_FILE);

@@ -6,9 +6,11 @@
 
 #define STATE_DIRECTORY  "/var/lib/cmonha-ui"
 #define CONFIG_DIRECTORY "/etc/cmonha-ui"
-#define GENERATIONS      CONFIG_DIRECTORY "/generations"
-#define CURRENT_LINK     GENERATIONS "/current"
-#define PREVIOUS_LINK    GENERATIONS "/previous"
+/* The validated copy of the certificate that HAProxy serves. */
+#define SERVED_CERTIFICATE CONFIG_DIRECTORY "/haproxy.pem"
+#define GENERATIONS        CONFIG_DIRECTORY "/generations"
+#define CURRENT_LINK       GENERATIONS "/current"
+#define PREVIOUS_LINK      GENERATIONS "/previous"
 /* The copies of the administrator's templates that the last apply has used. */
 #define TEMPLATES_APPLIED CURRENT_LINK "/templates"
 #define UNITS_DIRECTORY   "/etc/systemd/system"

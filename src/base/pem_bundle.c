@@ -1,0 +1,369 @@
+#include "base/pem_bundle.h"
+
+#include <ctype.h>
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/pkcs12.h>
+#include <openssl/ssl.h>
+
+#define DASHES    "-----"
+#define BEGIN     DASHES "BEGIN "
+#define LABEL_MAX 40
+
+/* What lies between a BEGIN and its END. */
+struct part {
+	const char *file;
+	int line;
+	char label[LABEL_MAX + 1];
+	const char *body;
+	size_t length;
+};
+
+static int refuse(struct text *why, const char *format, ...) PRINTF_LIKE(2, 3);
+
+static int
+refuse(struct text *why, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	text_vaddf(why, format, arguments);
+	va_end(arguments);
+	/* libcurl would take what is left in the queue for an error of its own. */
+	ERR_clear_error();
+	return -1;
+}
+
+void
+pem_free_secret(struct text *text)
+{
+	if (text->data)
+		explicit_bzero(text->data, text->capacity);
+	text_free(text);
+}
+
+void
+pem_bundle_free(struct pem_bundle *bundle)
+{
+	for (size_t i = 0; i < bundle->certificate_count; i++)
+		X509_free(bundle->certificates[i]);
+	for (size_t i = 0; i < bundle->key_count; i++)
+		EVP_PKEY_free(bundle->keys[i]);
+	EVP_PKEY_free(bundle->dh_parameters);
+	*bundle = (struct pem_bundle){0};
+}
+
+/*
+ * OpenSSL's own reader insists on lines, which joining, indenting and pasting destroy.
+ * Returns the number of bytes, or a negative number.
+ */
+static long
+decode(const struct part *part, struct text *der)
+{
+	AUTO_SECRET digits = {0};
+	char *next = text_reserve(&digits, part->length);
+
+	for (size_t i = 0; i < part->length; i++)
+		if (!isspace((unsigned char)part->body[i]))
+			next[digits.length++] = part->body[i];
+	return EVP_DecodeBlock((unsigned char *)text_reserve(der, part->length),
+	    (unsigned char *)digits.data, (int)digits.length);
+}
+
+static int
+refuse_damaged(const struct part *part, struct text *why)
+{
+	return refuse(why,
+	    "%s: the %s that begins in line %d is damaged; copy the file again",
+	    part->file, part->label, part->line);
+}
+
+static int
+add_certificate(struct pem_bundle *bundle, const struct part *part,
+    const unsigned char *der, long length, struct text *why)
+{
+	X509 *certificate;
+
+	if (bundle->certificate_count == BUNDLE_CERTIFICATES_MAX)
+		return refuse(why,
+		    "%s has more than %d certificates; keep the server's and its chain",
+		    part->file, BUNDLE_CERTIFICATES_MAX);
+	certificate = d2i_X509(NULL, &der, length);
+	if (!certificate)
+		return refuse_damaged(part, why);
+	bundle->certificates[bundle->certificate_count++] = certificate;
+	return 0;
+}
+
+static int
+add_key(struct pem_bundle *bundle, const struct part *part, const unsigned char *der,
+    long length, struct text *why)
+{
+	EVP_PKEY *key;
+
+	if (starts_with(part->label, "ENCRYPTED") ||
+	    memmem(part->body, part->length, "Proc-Type:", strlen("Proc-Type:")))
+		return refuse(why,
+		    "%s: the private key has a passphrase, which nobody can type when "
+		    "HAProxy starts; remove it with \"openssl pkey\"",
+		    part->file);
+	if (starts_with(part->label, "OPENSSH"))
+		return refuse(
+		    why, "%s has a key for SSH, not that of a certificate", part->file);
+	if (bundle->key_count == BUNDLE_KEYS_MAX)
+		return refuse(why,
+		    "%s has more than %d private keys; keep that of the certificate",
+		    part->file, BUNDLE_KEYS_MAX);
+	key = d2i_AutoPrivateKey(NULL, &der, length);
+	if (!key)
+		return refuse_damaged(part, why);
+	bundle->keys[bundle->key_count++] = key;
+	return 0;
+}
+
+/* Returns 1 if the part is used, 0 if it is of no interest, or -1. */
+static int
+add_part(struct pem_bundle *bundle, const struct part *part, struct text *why)
+{
+	AUTO_SECRET decoded = {0};
+	long length = decode(part, &decoded);
+	const unsigned char *der = (unsigned char *)decoded.data;
+
+	length = length < 0 ? 0 : length;
+	if (ends_with(part->label, "CERTIFICATE"))
+		return add_certificate(bundle, part, der, length, why) < 0 ? -1 : 1;
+	if (ends_with(part->label, "PRIVATE KEY"))
+		return add_key(bundle, part, der, length, why) < 0 ? -1 : 1;
+	if (!streq(part->label, "DH PARAMETERS") || bundle->dh_parameters)
+		return 0;
+	bundle->dh_parameters = d2i_KeyParams(EVP_PKEY_DH, NULL, &der, length);
+	return bundle->dh_parameters ? 1 : refuse_damaged(part, why);
+}
+
+static const char *
+find(const char *from, const char *end, const char *words)
+{
+	return memmem(from, (size_t)(end - from), words, strlen(words));
+}
+
+/* Reads the part whose BEGIN is at `from`. Returns what follows it; NULL: no END. */
+static const char *
+read_part(const char *from, const char *end, struct part *part)
+{
+	const char *label = from + strlen(BEGIN);
+	size_t length = strspn(label, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789. ");
+	char closing[LABEL_MAX + sizeof(DASHES "END ")];
+	const char *found;
+
+	snprintf(part->label, sizeof(part->label), "%.*s", (int)length, label);
+	if (!starts_with(label + length, DASHES))
+		return NULL;
+	part->body = label + length + strlen(DASHES);
+	snprintf(closing, sizeof(closing), DASHES "END %s", part->label);
+	found = find(part->body, end, closing);
+	if (!found || find(part->body, found, BEGIN))
+		return NULL;
+	part->length = (size_t)(found - part->body);
+	return found + strlen(closing);
+}
+
+/* Of a file without a usable part. `label` is that of its last part, or "". */
+static int
+refuse_format(
+    const char *name, const struct text *content, const char *label, struct text *why)
+{
+	const unsigned char *der = (const unsigned char *)text_string(content);
+	PKCS12 *archive = d2i_PKCS12(NULL, &der, (long)content->length);
+	bool is_archive = archive != NULL;
+
+	PKCS12_free(archive);
+	if (content->length == 0)
+		return refuse(why, "%s is empty", name);
+	if (ends_with(label, "REQUEST"))
+		return refuse(why,
+		    "%s is a signing request; use the certificate that the authority "
+		    "issued for it",
+		    name);
+	if (streq(label, "PKCS7"))
+		return refuse(why,
+		    "%s is in the format PKCS #7; convert it with \"openssl pkcs7 "
+		    "-print_certs\"",
+		    name);
+	if (is_archive)
+		return refuse(why,
+		    "%s is in the format PKCS #12 (PFX); convert it with \"openssl pkcs12 "
+		    "-nodes\"",
+		    name);
+	/* A SEQUENCE with a length of several bytes. */
+	if (content->data[0] == '0' && (content->data[1] & 0x80))
+		return refuse(why,
+		    "%s is in the format DER; convert it with \"openssl x509 -inform der\", "
+		    "or a key with \"openssl pkey -inform der\"",
+		    name);
+	return refuse(
+	    why, "%s has no certificate and no private key in PEM format", name);
+}
+
+int
+pem_bundle_add(struct pem_bundle *bundle, const char *name, const struct text *content,
+    struct text *why)
+{
+	const char *at = text_string(content), *end = at + content->length,
+		   *counted = at;
+	struct part part = {.file = name, .line = 1};
+	bool is_used = false;
+
+	while ((at = find(at, end, BEGIN))) {
+		int result;
+
+		for (; counted < at; counted++)
+			part.line += *counted == '\n';
+		at = read_part(at, end, &part);
+		if (!at)
+			return refuse(why,
+			    "%s is incomplete: the part that begins in line %d has no END "
+			    "line; copy the file again",
+			    name, part.line);
+		result = add_part(bundle, &part, why);
+		if (result < 0)
+			return -1;
+		is_used |= result > 0;
+	}
+	ERR_clear_error();
+	return is_used ? 0 : refuse_format(name, content, part.label, why);
+}
+
+bool
+pem_is_current(const X509 *certificate)
+{
+	return X509_cmp_current_time(X509_get0_notBefore(certificate)) < 0 &&
+	       X509_cmp_current_time(X509_get0_notAfter(certificate)) > 0;
+}
+
+static EVP_PKEY *
+find_key(const struct pem_bundle *bundle, const X509 *certificate)
+{
+	EVP_PKEY *key = NULL;
+
+	for (size_t i = 0; i < bundle->key_count && !key; i++)
+		if (X509_check_private_key(certificate, bundle->keys[i]))
+			key = bundle->keys[i];
+	ERR_clear_error();
+	return key;
+}
+
+static bool
+is_better(const X509 *a, const X509 *b)
+{
+	if (pem_is_current(a) != pem_is_current(b))
+		return pem_is_current(a);
+	return ASN1_TIME_compare(X509_get0_notAfter(a), X509_get0_notAfter(b)) > 0;
+}
+
+X509 *
+pem_bundle_leaf(const struct pem_bundle *bundle)
+{
+	X509 *leaf = NULL;
+
+	for (size_t i = 0; i < bundle->certificate_count; i++) {
+		X509 *certificate = bundle->certificates[i];
+
+		if (find_key(bundle, certificate) &&
+		    (!leaf || is_better(certificate, leaf)))
+			leaf = certificate;
+	}
+	return leaf;
+}
+
+/* The leaf, and after it those that a client needs to verify it. */
+struct chain {
+	X509 *at[BUNDLE_CERTIFICATES_MAX];
+	size_t count;
+};
+
+static bool
+chain_has(const struct chain *chain, const X509 *certificate)
+{
+	for (size_t i = 0; i < chain->count; i++)
+		if (X509_cmp(chain->at[i], certificate) == 0)
+			return true;
+	return false;
+}
+
+/* A certificate can have two issuers, of which one is cross-signed: both are kept. */
+static void
+order_chain(const struct pem_bundle *bundle, struct chain *chain)
+{
+	chain->at[chain->count++] = pem_bundle_leaf(bundle);
+	for (size_t done = 0; done < chain->count; done++)
+		for (size_t i = 0; i < bundle->certificate_count; i++) {
+			X509 *other = bundle->certificates[i];
+
+			if (X509_NAME_cmp(X509_get_issuer_name(chain->at[done]),
+				X509_get_subject_name(other)) == 0 &&
+			    !chain_has(chain, other) && !find_key(bundle, other))
+				chain->at[chain->count++] = other;
+		}
+}
+
+/* HAProxy does the same, under the same security level of the host. */
+static bool
+can_serve(const struct chain *chain, EVP_PKEY *key, EVP_PKEY *dh_parameters)
+{
+	SSL_CTX *context = SSL_CTX_new(TLS_server_method());
+	bool can = context && SSL_CTX_use_certificate(context, chain->at[0]) &&
+		   SSL_CTX_use_PrivateKey(context, key);
+
+	for (size_t i = 1; can && i < chain->count; i++)
+		can = SSL_CTX_add1_chain_cert(context, chain->at[i]);
+	if (can && dh_parameters) {
+		can = SSL_CTX_set0_tmp_dh_pkey(context, dh_parameters);
+		/* The context has taken over a reference. */
+		if (can)
+			EVP_PKEY_up_ref(dh_parameters);
+	}
+	SSL_CTX_free(context);
+	return can;
+}
+
+static bool
+print(
+    const struct chain *chain, EVP_PKEY *key, EVP_PKEY *dh_parameters, struct text *pem)
+{
+	BIO *memory = BIO_new(BIO_s_secmem());
+	bool done = memory != NULL;
+	char *bytes = NULL;
+
+	for (size_t i = 0; done && i < chain->count; i++)
+		done = PEM_write_bio_X509(memory, chain->at[i]);
+	done = done &&
+	       PEM_write_bio_PrivateKey(memory, key, NULL, NULL, 0, NULL, NULL) &&
+	       (!dh_parameters || PEM_write_bio_Parameters(memory, dh_parameters));
+	if (done) {
+		long length = BIO_get_mem_data(memory, &bytes);
+
+		text_add_bytes(pem, bytes, (size_t)length);
+	}
+	BIO_free(memory);
+	return done;
+}
+
+int
+pem_bundle_write(const struct pem_bundle *bundle, const char *name, struct text *pem,
+    struct text *why)
+{
+	struct chain chain = {0};
+	const char *reason;
+	EVP_PKEY *key;
+
+	order_chain(bundle, &chain);
+	key = find_key(bundle, chain.at[0]);
+	if (can_serve(&chain, key, bundle->dh_parameters) &&
+	    print(&chain, key, bundle->dh_parameters, pem))
+		return 0;
+	reason = ERR_reason_error_string(ERR_peek_last_error());
+	return refuse(why,
+	    "%s: OpenSSL on this host refuses to serve it (%s); use keys and DH parameters "
+	    "of at least 2048 bits, or EC keys, and signatures with SHA-256",
+	    name, reason ? reason : "no reason given");
+}

@@ -1,0 +1,50 @@
+/*
+ * A server's certificate, its chain and its key, collected from PEM text in whatever
+ * order and layout people have them, and written in the one form that a TLS server
+ * accepts. Pure: a function that fails appends the reason to `why` and returns -1.
+ */
+#ifndef CMONHA_BASE_PEM_BUNDLE_H
+#define CMONHA_BASE_PEM_BUNDLE_H
+
+#include <openssl/x509.h>
+
+#include "base/text.h"
+
+#define BUNDLE_CERTIFICATES_MAX 256
+#define BUNDLE_KEYS_MAX         8
+
+/* A zeroed one is empty. */
+struct pem_bundle {
+	X509 *certificates[BUNDLE_CERTIFICATES_MAX];
+	EVP_PKEY *keys[BUNDLE_KEYS_MAX];
+	size_t certificate_count, key_count;
+	EVP_PKEY *dh_parameters; /* NULL: none */
+};
+
+void pem_bundle_free(struct pem_bundle *bundle);
+
+/* Adds the parts in the content of a file, which the reason calls `name`. */
+int pem_bundle_add(struct pem_bundle *bundle, const char *name,
+    const struct text *content, struct text *why);
+
+/*
+ * The server's certificate, which is the one that a key belongs to; of several, the
+ * valid one that lasts longest. NULL if there is none. The bundle owns it.
+ */
+X509 *pem_bundle_leaf(const struct pem_bundle *bundle);
+
+/*
+ * Appends the leaf, which must exist, its chain in order, its key and the DH
+ * parameters. Fails if the TLS library of this host would refuse to serve them.
+ */
+int pem_bundle_write(const struct pem_bundle *bundle, const char *name,
+    struct text *pem, struct text *why);
+
+/* Whether the certificate has begun and has not expired. */
+bool pem_is_current(const X509 *certificate);
+
+/* As text_free(), for a text that may contain a private key. */
+void pem_free_secret(struct text *text);
+#define AUTO_SECRET __attribute__((cleanup(pem_free_secret))) struct text
+
+#endif

@@ -1,0 +1,16 @@
+/* Makes a private key (P-256) and a certificate for a TLS server, signed with that key.
+ */
+#ifndef CMONHA_BASE_SELF_SIGNED_H
+#define CMONHA_BASE_SELF_SIGNED_H
+
+#include "base/text.h"
+
+/*
+ * Appends both in PEM format. `names` are DNS names and IP addresses, at least one; the
+ * first is also the subject. The validity of `days` begins a day ago, for clients whose
+ * clock is behind. 0, or -1 after a message.
+ */
+int
+self_signed_make(const char *const *names, size_t count, int days, struct text *pem);
+
+#endif

@@ -1,0 +1,42 @@
+/*
+ * SERVED_CERTIFICATE, the one file from which HAProxy takes the certificate of section
+ * [ui]. It is only ever replaced by a validated one, so no renewal can keep HAProxy
+ * from starting. It lies outside the generations, which therefore hold no private key.
+ * Whoever changes it holds the machine's lock.
+ */
+#ifndef CMONHA_PROGRAMS_SERVED_CERTIFICATE_H
+#define CMONHA_PROGRAMS_SERVED_CERTIFICATE_H
+
+#include "host/certificate_source.h"
+#include "system/machine.h"
+
+/* What an update has done, so that it can be undone. A zeroed one has done nothing. */
+struct certificate_update {
+	bool changed;
+	struct text before; /* empty: there was no copy */
+	struct text why;    /* the source was not used; empty if it was */
+};
+
+void certificate_update_free(struct certificate_update *update);
+
+/* Whether the node, which may be NULL, has a copy under this cluster file. */
+bool
+served_certificate_is_wanted(const struct cluster *cluster, const struct node *self);
+
+/* The certificate of the copy, which the caller frees; NULL if it cannot be read. */
+X509 *served_certificate_read(const struct machine *machine);
+
+/*
+ * Makes the copy from the source, unless that is invalid. A source that has expired or
+ * has not begun replaces a current copy only `on_request`, that of an administrator.
+ * 0 also if the source is not used; -1 after a message if the copy cannot be written.
+ */
+int served_certificate_update(const struct machine *machine,
+    const struct cluster *cluster, bool on_request, struct certificate_update *update);
+
+/* 0, or -1 after a message. A file that is not our copy is not removed. */
+int served_certificate_remove(const struct machine *machine);
+int served_certificate_undo(
+    const struct machine *machine, const struct certificate_update *update);
+
+#endif
