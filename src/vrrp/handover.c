@@ -7,6 +7,7 @@
 #include "base/file.h"
 #include "base/neighbour.h"
 #include "base/process.h"
+#include "vrrp/vrrp_socket.h"
 
 #define IP_MS   2000
 #define POLL_MS 20
@@ -61,6 +62,12 @@ handover_is_holder(const struct vrrp_instance *instance)
 		if (network_holds(vip))
 			return true;
 	return false;
+}
+
+bool
+handover_has_peers(const struct vrrp_instance *instance)
+{
+	return !address_is_loopback(&instance->peers.at[0]);
 }
 
 /* preferred_lft 0: it is not to be the source of this host's own connections. */
@@ -138,6 +145,47 @@ delete_address(const char *root, const struct local_address *local)
 
 	if (before)
 		set_promotion(root, local->interface, before);
+	return result;
+}
+
+/* The checksum needs both addresses, which a template with multicast does not name. */
+static void
+send_resignation(const struct vrrp_instance *instance)
+{
+	const struct address *own = &instance->own;
+	AUTO_CLOSE int fd = -1;
+	unsigned char packet[VRRP_ADVERT_MAX];
+
+	if (own->family == AF_UNSPEC)
+		return;
+	fd = vrrp_socket_open(own->family, own);
+	if (fd < 0) {
+		log_warn("cannot tell the other nodes to take the virtual IP");
+		return;
+	}
+	FOR_EACH_IN (peer, &instance->peers)
+		vrrp_socket_send(fd, peer, packet,
+		    vrrp_instance_resignation(instance, peer, packet));
+}
+
+int
+handover_resign(const char *root, const struct vrrp_instance *instance)
+{
+	AUTO_FREE struct local_addresses *list = allocate(sizeof(*list));
+	int result;
+
+	log_info("keepalived has left the virtual IP behind: handing it over");
+	handover_begin(instance, VRRP_LINGER_SECONDS);
+	result = network_local_addresses(list);
+	FOR_EACH_IN (local, list) {
+		const struct address *address = &local->prefix.address;
+
+		if (vrrp_addresses_find(&instance->vips, address) >= 0 &&
+		    !network_lingers(local->interface, address))
+			result |= delete_address(root, local);
+	}
+	if (result == 0)
+		send_resignation(instance);
 	return result;
 }
 

@@ -13,8 +13,18 @@
 /* Whether this node holds one of the instance's virtual IPs. */
 bool handover_is_holder(const struct vrrp_instance *instance);
 
+/* False for a single proxy, which is its own peer and has nobody to wait for. */
+bool handover_has_peers(const struct vrrp_instance *instance);
+
 /* Before keepalived resigns: those that it holds linger for so long. */
 void handover_begin(const struct vrrp_instance *instance, int seconds);
+
+/*
+ * Does what a keepalived that was killed has left undone: the virtual IPs leave their
+ * interface and linger, and the peers are told to elect at once. If that message is
+ * lost, they elect when they miss the advertisements. 0, or -1 after a message.
+ */
+int handover_resign(const char *root, const struct vrrp_instance *instance);
 
 /*
  * Waits, while they linger, until another node announces one or this node has taken

@@ -128,3 +128,46 @@ vrrp_instance_accepts(const struct vrrp_instance *instance,
 			       : ((packet[4] & 0xf) << 8 | packet[5]) * 10;
 	return advert->interval > 0;
 }
+
+/* Of 16-bit words in network byte order; the length is even. */
+static size_t
+sum_words(const unsigned char *bytes, size_t length)
+{
+	size_t sum = 0;
+
+	for (size_t i = 0; i < length; i += 2)
+		sum += (size_t)bytes[i] << 8 | bytes[i + 1];
+	return sum;
+}
+
+/*
+ * The checksum (RFC 5798, 5.2.8) includes a pseudo-header, which keepalived expects for
+ * IPv4 too. In both families its words add up to the addresses, the protocol and the
+ * length.
+ */
+size_t
+vrrp_instance_resignation(const struct vrrp_instance *instance,
+    const struct address *peer, unsigned char packet[static VRRP_ADVERT_MAX])
+{
+	size_t size = (size_t)address_bits(peer) / 8, length = HEADER_LENGTH, sum;
+	int hundredths = instance->interval / 10;
+
+	memset(packet, 0, HEADER_LENGTH);
+	packet[0] = 0x31; /* version 3, advertisement */
+	packet[1] = (unsigned char)instance->router_id;
+	packet[3] = (unsigned char)instance->advertised.count;
+	packet[4] = (unsigned char)(hundredths >> 8 & 0xf);
+	packet[5] = (unsigned char)hundredths;
+	FOR_EACH_IN (vip, &instance->advertised) {
+		memcpy(packet + length, address_bytes(vip), size);
+		length += size;
+	}
+	sum = sum_words(address_bytes(&instance->own), size) +
+	      sum_words(address_bytes(peer), size) + VRRP_PROTOCOL + length +
+	      sum_words(packet, length);
+	while (sum >> 16)
+		sum = (sum & 0xffff) + (sum >> 16);
+	packet[6] = (unsigned char)~(sum >> 8);
+	packet[7] = (unsigned char)~sum;
+	return length;
+}

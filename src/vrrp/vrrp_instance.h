@@ -13,6 +13,7 @@
 
 #define VRRP_PROTOCOL      112
 #define VRRP_ADDRESSES_MAX 64
+#define VRRP_ADVERT_MAX    (8 + 16 * VRRP_ADDRESSES_MAX)
 /* How long a node that resigns in order may still answer: vrrp/handover.h. */
 #define VRRP_LINGER_SECONDS 3
 
@@ -52,5 +53,13 @@ vrrp_instance_moves(const struct vrrp_instance *from, const struct vrrp_instance
 bool vrrp_instance_accepts(const struct vrrp_instance *instance,
     const struct address *sender, const unsigned char *packet, size_t length,
     struct vrrp_advert *advert);
+
+/*
+ * Makes the advertisement with priority 0 by which this node resigns, in version 3 and
+ * without an IP header, for the way from the instance's own address to the peer.
+ * Returns its length.
+ */
+size_t vrrp_instance_resignation(const struct vrrp_instance *instance,
+    const struct address *peer, unsigned char packet[static VRRP_ADVERT_MAX]);
 
 #endif

@@ -71,13 +71,18 @@ vrrp_socket_receive(int fd, struct vrrp_packet *packet)
 }
 
 void
-vrrp_socket_send_echo(int fd, const struct address *to, enum vrrp_echo kind)
+vrrp_socket_send(int fd, const struct address *to, const void *bytes, size_t length)
 {
 	struct sockaddr_storage name;
-	socklen_t length = address_to_socket(to, 0, &name);
+	socklen_t size = address_to_socket(to, 0, &name);
 
-	sendto(fd, echoes[kind], sizeof(echoes[kind]), 0, (struct sockaddr *)&name,
-	    length);
+	sendto(fd, bytes, length, 0, (struct sockaddr *)&name, size);
+}
+
+void
+vrrp_socket_send_echo(int fd, const struct address *to, enum vrrp_echo kind)
+{
+	vrrp_socket_send(fd, to, echoes[kind], sizeof(echoes[kind]));
 }
 
 bool

@@ -30,6 +30,8 @@ void vrrp_socket_join(int fd, int family, const char *interface);
 bool vrrp_socket_receive(int fd, struct vrrp_packet *packet);
 
 /* An error is like a loss. */
+void
+vrrp_socket_send(int fd, const struct address *to, const void *bytes, size_t length);
 void vrrp_socket_send_echo(int fd, const struct address *to, enum vrrp_echo kind);
 bool vrrp_packet_is_echo(const struct vrrp_packet *packet, enum vrrp_echo kind);
 

@@ -77,6 +77,7 @@ enum {
 	HUNG,
 	UNHEARD,
 	UNEXPLAINED,
+	NOT_HANDED_OVER,
 	UNSERVED,
 	UNREADY,
 	WRONGLY_FIT,
@@ -96,6 +97,8 @@ static const struct situation situations[SITUATIONS] = {
     [HUNG] = {"two holders, keepalived of one hangs", 11000},
     [UNHEARD] = {"two holders that do not hear each other, after one of these", 6000},
     [UNEXPLAINED] = {"two holders for another reason", FORBIDDEN},
+    [NOT_HANDED_OVER] = {"no next holder at once, though only keepalived was killed",
+	FORBIDDEN},
     [UNSERVED] = {"no holder that serves, though a node is sound", 9000},
     [UNREADY] = {"a sound node could not take over", 2000},
     [WRONGLY_FIT] = {"a node without HAProxy is declared fit", FORBIDDEN},
@@ -211,6 +214,21 @@ is_ready(const struct host *host)
 	       (host->keepalived.state != FAULT && !host->keepalived.is_deaf);
 }
 
+/* With one fault and no change of the file, nothing may delay the next holder. */
+static bool
+lingers_needlessly(const struct run *run)
+{
+	const struct scenario *scenario = run->scenario;
+
+	if (run->faults > 1 ||
+	    memcmp(&scenario->before, &scenario->after, sizeof(struct file)) != 0)
+		return false;
+	for (int node = 0; node < NODES; node++)
+		if (run->world.hosts[node].lingering)
+			return true;
+	return false;
+}
+
 static int
 judge(const void *state)
 {
@@ -225,6 +243,8 @@ judge(const void *state)
 		    has(host, WATCHER_STOPPED))
 			found = UNWATCHED;
 	}
+	if (!found && lingers_needlessly(run))
+		found = NOT_HANDED_OVER;
 	for (const struct host *host = hosts; !found && host < hosts + NODES; host++)
 		if (!host->faults && !is_served(&run->world, host->file.vips))
 			found = UNSERVED;

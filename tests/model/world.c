@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "vrrp/vrrp_instance.h"
+
 /* The defaults of advert_interval, and of lost_adverts + 1. */
 #define INTERVAL_MS    350
 #define PATIENCE       7
@@ -46,15 +48,26 @@ watches(const struct host *host)
 	return runs(host) && !has(host, WATCHER_STOPPED);
 }
 
+/* Only now does the unit of a killed keepalived go on, and start it again. */
+static void
+end_handover(struct host *host)
+{
+	host->lingering = host->lingered = 0;
+	host->faults &= ~BIT(KEEPALIVED_KILLED);
+}
+
 static void
 broadcast(struct world *world, int from, enum neighbour_kind kind, unsigned vips)
 {
 	for (int to = 0; to < NODES; to++) {
 		struct host *host = &world->hosts[to];
 
-		if (watches(host) && host->file.vips & vips &&
-		    (from == STRANGER || world_passes(world, from, to)))
+		if (from != STRANGER && !world_passes(world, from, to))
+			continue;
+		if (watches(host) && host->file.vips & vips)
 			holders_note(&host->watcher.holders, kind, macs[from], 0);
+		if (kind == NEIGHBOUR_ANNOUNCES && host->lingering & vips)
+			end_handover(host);
 	}
 }
 
@@ -164,11 +177,32 @@ run_keepalived(struct world *world, int node)
 	return true;
 }
 
+/* If it hangs it is killed, and the unit resigns in its place. */
 static void
 stop_keepalived(struct world *world, int node)
 {
+	struct host *host = &world->hosts[node];
+
+	if (has(host, KEEPALIVED_HANGS) && host->vips)
+		advertise(world, node, true);
 	leave(world, node, STOPPED);
-	world->hosts[node].faults &= ~BIT(KEEPALIVED_HANGS);
+	host->faults &= ~BIT(KEEPALIVED_HANGS);
+}
+
+/* ExecStopPost, in each tick after keepalived was killed. */
+static void
+hand_over(struct world *world, int node)
+{
+	struct host *host = &world->hosts[node];
+
+	if (host->vips) {
+		host->lingering = host->vips;
+		host->vips = 0;
+		host->keepalived.is_under_way = false;
+		advertise(world, node, true);
+	} else if (!host->lingering || ++host->lingered == VRRP_LINGER_SECONDS) {
+		end_handover(host);
+	}
 }
 
 /* The watcher: what its main.c and vip_monitor.c find out, and do with the results. */
@@ -190,7 +224,7 @@ ask(struct world *world, int node)
 	for (int other = 0; other < NODES; other++) {
 		if (!is_reached(world, node, other))
 			continue;
-		if (world->hosts[other].vips & host->file.vips)
+		if (answers_for(&world->hosts[other]) & host->file.vips)
 			holders_note(holders, NEIGHBOUR_ANSWERS, macs[other], 0);
 		if (host->file.priorities[other] &&
 		    !has(&world->hosts[other], NO_ADDRESS))
@@ -322,11 +356,11 @@ world_tick(struct world *world, bool is_close)
 			host->faults &= ~BIT(FORWARDS_LATE);
 			host->blocked = 0;
 		}
-		if (runs(host) && has(host, KEEPALIVED_KILLED)) {
-			host->faults &= ~BIT(KEEPALIVED_KILLED);
-			host->vips = 0; /* ExecStopPost */
-		}
 	}
+	for (int node = 0; node < NODES; node++)
+		if (runs(&world->hosts[node]) &&
+		    has(&world->hosts[node], KEEPALIVED_KILLED))
+			hand_over(world, node);
 	if (world->has_stranger)
 		broadcast(world, STRANGER, NEIGHBOUR_ANNOUNCES, 1);
 	for (int node = 0; node < NODES; node++) {
@@ -358,6 +392,7 @@ world_break(struct world *world, int node, enum fault fault)
 	switch (fault) {
 	case POWER_OFF:
 		host->vips = 0;
+		end_handover(host);
 		host->faults &= BIT(HAPROXY_STOPPED) - 1; /* those of processes end */
 		memset(&host->keepalived, 0, sizeof(host->keepalived));
 		/* fall through */

@@ -68,9 +68,11 @@ struct host {
 	struct watcher watcher;
 	struct keepalived keepalived;
 	struct file file;
-	unsigned faults; /* a bit for each */
-	uint8_t vips;    /* on its interface */
-	uint8_t blocked; /* ticks for which the switch has not forwarded */
+	unsigned faults;   /* a bit for each */
+	uint8_t vips;      /* on its interface */
+	uint8_t lingering; /* on lo, after keepalived was killed: vrrp/handover.h */
+	uint8_t lingered;  /* ticks for which they have been there */
+	uint8_t blocked;   /* ticks for which the switch has not forwarded */
 	bool is_declared_fit;
 };
 
@@ -89,6 +91,13 @@ static inline bool
 runs(const struct host *host)
 {
 	return !has(host, POWER_OFF) && !has(host, FROZEN);
+}
+
+/* The virtual IPs for which it answers. */
+static inline unsigned
+answers_for(const struct host *host)
+{
+	return host->vips | host->lingering;
 }
 
 /* Whether frames get from one node to the other; and advertisements that it accepts. */

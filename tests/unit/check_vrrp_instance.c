@@ -64,6 +64,39 @@ START_TEST(advertisements)
 }
 END_TEST
 
+/* The checksums are those that RFC 1071 gives with each family's pseudo-header. */
+static const struct {
+	const char *configuration, *peer;
+	unsigned char header[8];
+	size_t length;
+} resignations[] = {
+    {INSTANCE("CMONHA_UI_51",
+	 "virtual_router_id 51\nadvert_int 0.35\nunicast_src_ip 10.0.0.1\n",
+	 "10.0.0.200/24\n10.0.0.201"),
+	"10.0.0.2", {0x31, 51, 0, 2, 0, 35, 0xa4, 0x93}, 16},
+    {INSTANCE("CMONHA_UI_7",
+	 "virtual_router_id 7\nadvert_int 3\nunicast_src_ip fd00::1\n", "fd00::200/64"),
+	"fd00::2", {0x31, 7, 0, 1, 1, 44, 0xd4, 0x3d}, 24},
+};
+
+START_TEST(resignation)
+{
+	unsigned char packet[VRRP_ADVERT_MAX];
+	struct vrrp_advert advert;
+	struct address peer;
+	size_t length;
+
+	vrrp_instance_parse(resignations[_i].configuration, &instance);
+	address_parse(resignations[_i].peer, &peer);
+	length = vrrp_instance_resignation(&instance, &peer, packet);
+	ck_assert_uint_eq(length, resignations[_i].length);
+	ck_assert_mem_eq(packet, resignations[_i].header, 8);
+	ck_assert(
+	    vrrp_instance_accepts(&instance, &instance.own, packet, length, &advert));
+	ck_assert(advert.priority == 0 && advert.interval == instance.interval);
+}
+END_TEST
+
 /* A file that is written counts when keepalived loads it. */
 START_TEST(as_loaded)
 {
@@ -95,6 +128,7 @@ unit_suite(void)
 	tcase_add_loop_test(
 	    cases, not_understood, 0, sizeof(unusable) / sizeof(unusable[0]));
 	tcase_add_loop_test(cases, advertisements, 0, 4);
+	tcase_add_loop_test(cases, resignation, 0, 2);
 	tcase_add_test(cases, as_loaded);
 	suite_add_tcase(suite, cases);
 	return suite;
