@@ -16,8 +16,7 @@ def flag(name):
 
 
 def milliseconds(value):
-    number, unit = re.fullmatch(r"(\d+)(\w+)", value).groups()
-    return int(number) * UNIT_MS[unit]
+    return sum(int(number) * UNIT_MS[unit] for number, unit in re.findall(r"(\d+)([a-z]+)", value))
 
 
 def boolean(value):
