@@ -39,6 +39,7 @@ int command_status(const struct arguments *arguments);
 int command_verify(const struct arguments *arguments);
 int command_drain(const struct arguments *arguments);
 int command_undrain(const struct arguments *arguments);
+int command_certificate(const struct arguments *arguments);
 int command_pins(const struct arguments *arguments);
 int command_targets(const struct arguments *arguments);
 int command_remove(const struct arguments *arguments);

@@ -73,6 +73,11 @@ static const struct option_row drain_options[] = {
 /* Of commands that only read the cluster file. */
 static const struct option_row file_options[] = {CONFIG, ROOT, {0}};
 
+static const struct option_row certificate_options[] = {
+    {"output", OPTION(VALUE, output, "FILE"),
+	"file to write (default: as configured, or certificate.pem)"},
+    {"force", FLAG(force), "overwrite the file if it exists"}, CONFIG, ROOT, {0}};
+
 static const struct option_row remove_options[] = {ROOT, {0}};
 
 const struct command commands[] = {
@@ -94,6 +99,9 @@ const struct command commands[] = {
 	no_options},
     {"targets", "", 0, "print the nodes as targets for Prometheus", command_targets,
 	file_options},
+    {"certificate", "[NAME]...", 32,
+	"make a self-signed certificate for the virtual IPs", command_certificate,
+	certificate_options},
     {"pins", "", 0, "print the keys of the controllers, for pin in the cluster file",
 	command_pins, file_options},
     {"remove", "", 0, "undo everything that apply did", command_remove, remove_options},
