@@ -73,7 +73,7 @@ replace(const struct machine *machine, enum service service)
 		}
 		poll(NULL, 0, POLL_MS);
 	}
-	log_info("%s runs what is installed now", service_unit(service));
+	log_info("%s now runs the installed version", service_unit(service));
 	return 0;
 }
 

@@ -49,7 +49,7 @@ check_fault(const struct plan *plan, pid_t before)
 	if (!member_is(status, "checksum", plan->cluster->checksum))
 		return "it still uses an earlier cluster file";
 	if (before && member_integer(status, "pid") == before)
-		return "it still runs as its earlier file started it";
+		return "it has not been restarted with its new settings";
 	return NULL;
 }
 
@@ -100,9 +100,10 @@ haproxy_fault(const struct machine *machine, const struct plan *plan, pid_t befo
 	if (!proof && !worker)
 		return "its master process does not answer";
 	if (!proof)
-		log_warnx("haproxy.cfg, from a template of the administrator, has no "
-			  "line \"description cmonha-ui {{name}} {{digest}}\": only "
-			  "that HAProxy has loaded a file is verified, not which");
+		log_warnx(
+		    "your template haproxy.cfg has no line \"description cmonha-ui "
+		    "{{name}} {{digest}}\", so apply can verify that HAProxy has loaded a "
+		    "file, but not which one");
 	else if (haproxy_query(machine->root, HAPROXY_SOCKET, "show info",
 		     clock_now() + HAPROXY_MS, &info) < 0)
 		return strerror(errno);
@@ -124,7 +125,7 @@ keepalived_fault(void)
 	poll(NULL, 0, SETTLE_MS);
 	if (!service_is_active(SERVICE_KEEPALIVED) ||
 	    service_main_pid(SERVICE_KEEPALIVED) != pid)
-		return "it exits and is started again";
+		return "it keeps exiting and restarting";
 	return NULL;
 }
 
@@ -156,7 +157,7 @@ service_fault(const struct machine *machine, const struct plan *plan,
 		return "it is not running";
 	if (service == SERVICE_LEADER && !listener_is_of_user(&address_loopback,
 					     plan->cluster->leader_port, geteuid()))
-		return "it does not have its port";
+		return "it is not listening on its port";
 	return service == SERVICE_KEEPALIVED ? keepalived_fault() : NULL;
 }
 

@@ -72,11 +72,12 @@ static const struct trigger {
     {EVENT_REFRESH, has_files_of_other_node, "the files were made for another node",
 	NULL, {AGAIN}},
     {EVENT_REFRESH, peers_have_caught_up,
-	"the other nodes no longer need all that was kept for them", NULL, {AGAIN}},
+	"the other nodes no longer need the settings that were kept for them", NULL,
+	{AGAIN}},
     {EVENT_REFRESH, NULL, "this node's interface or network may have changed", NULL,
 	{AGAIN}},
     {EVENT_XINETD_STOPPING, is_losing_xinetd,
-	"xinetd stops: systemd's socket serves the check from now on", NULL,
+	"xinetd is stopping, so systemd's socket serves the check from now on", NULL,
 	{.source = APPLY_APPLIED, .scope = SCOPE_XINETD_STOPS}},
 };
 

@@ -20,8 +20,9 @@ static const char help[] =
     "  --help              show this help\n"
     "  --version           show the version\n"
     "\n"
-    "With a listening socket as standard input it is a server; with a connection it\n"
-    "answers one request; else it prints the role and the reason.\n"
+    "If standard input is a listening socket, it runs as a server. If it is a\n"
+    "connection, it answers one request. Otherwise it prints the role and "
+    "the reason.\n"
     "\n"
     "Exit status: 0 leader (or served), 1 follower, 2 unknown, 64 usage error,\n"
     "71 operating system error, 77 cannot give up root, 78 configuration error.\n";

@@ -13,7 +13,7 @@
 
 /* clang-format off */
 #define CONFIG    {"config", OPTION(VALUE, inputs.config, "FILE"), "cluster file (default: " CLUSTER_FILE ")"}
-#define NODE      {"node", OPTION(VALUE, inputs.node, "NAME"), "act as this node (default: by its addresses)"}
+#define NODE      {"node", OPTION(VALUE, inputs.node, "NAME"), "act as this node (default: found by address)"}
 #define ROOT      {"root", OPTION(VALUE, inputs.root, "DIR"), "work on the files below DIR, e.g. an image being built"}
 #define TEMPLATES {"templates", OPTION(VALUE, inputs.templates, "DIR"), "use the templates in DIR before the packaged ones"}
 /* clang-format on */
@@ -23,19 +23,21 @@ static const struct option_row no_options[] = {{0}};
 static const struct option_row init_options[] = {
     {"vip", OPTION(REQUIRED, vips, "ADDRESS"), "virtual IP, with or without /LENGTH"},
     {"node", OPTION(REQUIRED, nodes, "NAME=ADDRESS"), "name and address of a node"},
-    {"forward", OPTION(REPEATED, forwards, "LIST"), "ports, as LISTEN:PORT, …"},
-    {"set", OPTION(REPEATED, settings, "SECTION.KEY=VALUE"), "any other key"},
+    {"forward", OPTION(REPEATED, forwards, "LIST"),
+	"ports to forward, as LISTEN:PORT, …"},
+    {"set", OPTION(REPEATED, settings, "SECTION.KEY=VALUE"), "set any other key"},
     {"config", OPTION(VALUE, inputs.config, "FILE"),
 	"file to write (default: " CLUSTER_FILE ")"},
     {"force", FLAG(force), "overwrite the file if it exists"}, {0}};
 
 static const struct option_row check_options[] = {
-    {"live", FLAG(live), "check also whether it fits this host, as apply does"}, CONFIG,
-    NODE, ROOT, TEMPLATES, {0}};
+    {"live", FLAG(live), "also check whether it fits this host"}, CONFIG, NODE, ROOT,
+    TEMPLATES, {0}};
 
 static const struct option_row render_options[] = {
-    {"all", FLAG(all), "the files of every node"},
-    {"output", OPTION(VALUE, output, "DIR"), "write them to DIR, by node with --all"},
+    {"all", FLAG(all), "render the files of every node"},
+    {"output", OPTION(VALUE, output, "DIR"),
+	"write the files to DIR (with --all, to DIR/NODE)"},
     CONFIG, NODE, ROOT, TEMPLATES, {0}};
 
 static const struct option_row diff_options[] = {CONFIG, NODE, ROOT, TEMPLATES, {0}};
@@ -43,11 +45,11 @@ static const struct option_row diff_options[] = {CONFIG, NODE, ROOT, TEMPLATES, 
 static const struct option_row apply_options[] = {
     {"dry-run", FLAG(dry_run), "show what would change, and change nothing"},
     {"force", FLAG(force), "skip the checks of this host (see check --live)"},
-    {"no-start", FLAG(no_start), "start and reload nothing; enable for the next boot"},
+    {"no-start", FLAG(no_start), "enable the units, but do not start or reload them"},
     {"wait", FLAG(wait), "wait until this host has the address of a node"},
-    {"defer", FLAG(defer), "until it has one, leave that to cmonha-ui-setup.service"},
-    {"upgrade", FLAG(upgrade), "apply the applied file again; start nothing"}, CONFIG,
-    NODE, ROOT, TEMPLATES, {0}};
+    {"defer", FLAG(defer), "let cmonha-ui-setup.service wait for that address"},
+    {"upgrade", FLAG(upgrade), "reapply the applied file, but start no services"},
+    CONFIG, NODE, ROOT, TEMPLATES, {0}};
 
 static const struct option_row rollback_options[] = {
     {"list", FLAG(list), "list the generations, and change nothing"},
@@ -56,9 +58,9 @@ static const struct option_row rollback_options[] = {
 
 static const struct option_row status_options[] = {
     {"json", FLAG(json), "print a JSON object"},
-    {"cluster", FLAG(cluster), "of all nodes; works on any machine in `allow`"},
-    {"monitoring", FLAG(monitoring), "with --cluster: as a monitoring plugin"},
-    {"watch", FLAG(watch), "with --cluster: again each second, by watch(1)"}, CONFIG,
+    {"cluster", FLAG(cluster), "show all nodes; works on any host listed in allow"},
+    {"monitoring", FLAG(monitoring), "with --cluster, act as a monitoring plugin"},
+    {"watch", FLAG(watch), "with --cluster, refresh every second by watch(1)"}, CONFIG,
     NODE, ROOT, TEMPLATES, {0}};
 
 static const struct option_row verify_options[] = {
@@ -66,9 +68,10 @@ static const struct option_row verify_options[] = {
 
 static const struct option_row drain_options[] = {
     {"for", OPTION(VALUE, duration, "DURATION"),
-	"end by itself after 90s, 2h, … (default: 30m)"},
-    {"reason", OPTION(VALUE, reason, "TEXT"), "shown in status, page and metrics"},
-    {"force", FLAG(force), "even if the virtual IP or the majority is at risk"}, {0}};
+	"expire after 90s, 1h30m, 2d, … (default: 30m)"},
+    {"reason", OPTION(VALUE, reason, "TEXT"),
+	"show this reason in status, page and metrics"},
+    {"force", FLAG(force), "drain even if that risks an outage"}, {0}};
 
 /* Of commands that only read the cluster file. */
 static const struct option_row file_options[] = {CONFIG, ROOT, {0}};
@@ -91,10 +94,10 @@ const struct command commands[] = {
     {"rollback", "[NUMBER]", 1, "apply an earlier cluster file again", command_rollback,
 	rollback_options},
     {"status", "", 0, "show the status of this node", command_status, status_options},
-    {"verify", "", 0, "try the UI as a browser does, and the nodes' network",
+    {"verify", "", 0, "test the UI as a browser does, and test the nodes' network",
 	command_verify, verify_options},
-    {"drain", "", 0, "give the virtual IP away before maintenance", command_drain,
-	drain_options},
+    {"drain", "", 0, "hand the virtual IP over to another node before maintenance",
+	command_drain, drain_options},
     {"undrain", "", 0, "let this node have the virtual IP again", command_undrain,
 	no_options},
     {"targets", "", 0, "print the nodes as targets for Prometheus", command_targets,
@@ -105,7 +108,8 @@ const struct command commands[] = {
     {"pins", "", 0, "print the keys of the controllers, for pin in the cluster file",
 	command_pins, file_options},
     {"remove", "", 0, "undo everything that apply did", command_remove, remove_options},
-    {"hook", "NAME", 5, "for the units of this package only", command_hook, no_options},
+    {"hook", "NAME", 5, "run a step for the units and scripts of this package",
+	command_hook, no_options},
     {"help", "[config | COMMAND]", 1, "show help", command_help, no_options},
     {"version", "", 0, "print the version", command_version, no_options},
 };

@@ -26,8 +26,8 @@ print_pin(const struct context *context, const struct node *node)
 	printf("[node %s]\npin = %s\n", node->name, pin);
 	if (!*node->pins || pins_have(node->pins, pin))
 		return 0;
-	log_warnx("%s: [node %s] pin: the controller has another key", context->file,
-	    node->name);
+	log_warnx("%s: [node %s] pin: the controller has a different key",
+	    context->file, node->name);
 	return 1;
 }
 

@@ -32,9 +32,9 @@ warn_if_leader(const struct machine *machine)
 				 "claim", "leader"))
 		log_warnx(
 		    "this node is the leader, and the others (%s) cannot find it without "
-		    "cmonha-ui: their users and the virtual IP get no data until "
-		    "another controller leads (\"systemctl restart cmon\" here), or "
-		    "cmonha-ui is removed there too. This node's own web UI keeps working",
+		    "cmonha-ui. Their users and the virtual IP get no data until another "
+		    "controller leads (\"systemctl restart cmon\" here), or cmonha-ui is "
+		    "removed there too. This node's own web UI keeps working",
 		    others.data);
 }
 

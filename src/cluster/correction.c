@@ -25,9 +25,9 @@ static const struct habit {
     {"brackets", "[[({<] *| *[])}>]", "", NULL},
     {"a netmask", "[/ ]+255\\.[0-9.]+", "", "vip"},
     {"a prefix length", "/[0-9.]+$", "", "address"},
-    {"a blank too many", " +([/:]|m?s$|m$)|([0-9][/:]) +", "", NULL},
+    {"an extra blank", " +([/:]|m?s$|m$)|([0-9][/:]) +", "", NULL},
     {"a missing comma", "([^,; \t])[; \t]+([^,; \t])", ", ", NULL},
-    {"a separator too many", "^[, ]+|[,; ]+$|(,) *,", "", NULL},
+    {"an extra separator", "^[, ]+|[,; ]+$|(,) *,", "", NULL},
     {"leading zeros", "(^|[., ])0+([0-9])", "", NULL},
 };
 

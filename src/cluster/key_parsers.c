@@ -247,7 +247,8 @@ key_parse_file(const struct key *key, char *value, void *field)
 		return "must be an absolute path";
 	for (const char *at = value; *at; at++)
 		if (*at <= ' ' || *at > '~' || strchr("\"'#\\$", *at))
-			return "has a blank, a quote or another sign that no path here can have";
+			return "contains a blank, a quote or another character that is not allowed "
+			       "in this path";
 	memcpy(field, value, length + 1);
 	return NULL;
 }

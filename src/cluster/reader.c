@@ -249,8 +249,8 @@ use_defaults(struct reader *reader, const struct text *defaults)
 			continue;
 		problem_warning(reader->problems,
 		    key_place(reader->cluster, section, key->name),
-		    "is not set, and stays \"%s\" on this node as before its upgrade; "
-		    "set it, for the next edit that is applied makes it \"%s\"",
+		    "is not set, and stays \"%s\" on this node as before its upgrade; set "
+		    "it, because otherwise the next applied edit changes it to \"%s\"",
 		    ini->value, key->default_value);
 	}
 }

@@ -11,8 +11,8 @@ run_installed_programs(const struct machine *machine)
 {
 	if (machine->services && !machine_policy_forbids("restart") &&
 	    outdated_replace(machine) != 0)
-		log_warnx("not all services run what is installed; see: cmonha-ui "
-			  "status");
+		log_warnx(
+		    "some services do not run the installed version yet; see: cmonha-ui status");
 }
 
 int

@@ -109,7 +109,7 @@ find_foreign(const struct trusted_users *users, const struct listeners *listener
 	if (who.length)
 		finding_add(findings, "foreign-listener",
 		    trusted_users_are_late()
-			? "the directory server does not answer; write the user's number"
+			? "the directory server does not answer; list the user by numeric ID"
 			: NULL,
 		    "port %d is in use by %s, whose user is not in listener_users, so "
 		    "this node gets no users",

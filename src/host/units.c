@@ -143,8 +143,9 @@ describe_outdated(const char *root, const struct service_row *unit, pid_t pid)
 	char *sentence = NULL;
 
 	if (replaced)
-		sentence = format_string("%s runs an older %s than is installed; run "
-					 "when it suits: systemctl %s %s",
+		sentence = format_string(
+		    "%s runs an older %s than is installed; at a convenient time, run: "
+		    "systemctl %s %s",
 		    unit->unit, replaced,
 		    unit->replacement == REPLACED_BY_RELOAD ? "reload" : "restart",
 		    unit->unit);

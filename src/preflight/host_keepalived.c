@@ -34,8 +34,9 @@ check_command(struct host_conf *conf, const struct host_line *line)
 		return;
 	name = line->text[match[NAME_GROUP].rm_so] == 'h' ? "haproxy" : "keepalived";
 	problem_warning(line->problems, line->place,
-	    "this finds the %s of cmonha-ui too, even if the host's own has failed: "
-	    "name the unit instead, as in \"/usr/bin/systemctl is-active --quiet %s\"",
+	    "this command also finds the %s of cmonha-ui, even if the host's own "
+	    "has failed: name the unit instead, as in \"/usr/bin/systemctl "
+	    "is-active --quiet %s\"",
 	    name, name);
 }
 

@@ -30,8 +30,8 @@ web_ui_check(const struct machine *machine, const struct cluster *cluster,
 		return;
 	if (!leads_to_a_server(cluster, self, server.http_port))
 		problem_error(problems, place,
-		    "the web UI of this node listens on port %d, where no forward leads: "
-		    "write \"forward = %d:%d\" in section [ui] on all nodes",
+		    "the web UI of this node listens on port %d, to which no forward "
+		    "leads: write \"forward = %d:%d\" in section [ui] on all nodes",
 		    server.port, first->listen, server.port);
 	else if (first->found && !has_certificate &&
 		 !listener_is_there(&self->address, first->port))

@@ -77,7 +77,7 @@ check_conf(const struct machine *machine, const char *path, struct problems *fou
 	AUTO(text) content = {0};
 
 	if (machine_leads_out(machine, path))
-		return "a link to nothing in the image, or out of it";
+		return "it is a link whose target is missing or outside the image";
 	if (file_read(path, FILE_LIMIT, &content) < 0)
 		return errno == EISDIR ? "not a regular file" : strerror(errno);
 	xinetd_conf_check(machine, &content, found);
@@ -135,9 +135,8 @@ xinetd_enable(const struct machine *machine)
 	if (file_replace(path, &(struct text){0}, 0644) < 0 ||
 	    service_set_enabled(SERVICE_XINETD, true) < 0)
 		return -1;
-	log_info(
-	    "xinetd.service was not enabled: it is now, so that the check is served "
-	    "after a boot; \"cmonha-ui remove\" disables it");
+	log_info("xinetd.service was not enabled, and has been enabled so that the "
+		 "check is served after a boot; \"cmonha-ui remove\" disables it");
 	return 0;
 }
 

@@ -45,7 +45,7 @@ elif unshare --map-root-user --net ip link set lo up 2>err; then
 	sed -i "0,/^pin = /s|^pin = .*|pin = sha256//$(printf %032d 0 | openssl base64)|" two.conf
 	expect 1 pins --config two.conf
 	is "printed is $(cat out)" cmp -s out wanted
-	says err "two.conf: [node cc1] pin: the controller has another key"
+	says err "two.conf: [node cc1] pin: the controller has a different key"
 	tool=$connected
 else
 	skip "pins of controllers: no network namespace ($(head -n 1 err))"

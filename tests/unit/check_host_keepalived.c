@@ -3,7 +3,7 @@
 #include "parsed.h"
 #include "rooted.h"
 
-#define FINDS ": warning: this finds the haproxy of cmonha-ui too"
+#define FINDS ": warning: this command also finds the haproxy of cmonha-ui"
 
 /* `other` is the file d/other beside keepalived.conf. */
 static const struct {
@@ -20,7 +20,7 @@ static const struct {
     {"script /etc/keepalived/d/other\n", "! pidof haproxy && exit 1\n",
 	"/d/other:1" FINDS},
     {"script /etc/keepalived/d/other\n", "test -e ok || killall keepalived\n",
-	"/d/other:1: warning: this finds the keepalived"},
+	"/d/other:1: warning: this command also finds the keepalived"},
     {"virtual_router_id 51\n", "", ".conf:1: warning: the host's own keepalived has"},
     {"virtual_router_id 151\n", "", NULL},
     {"script \"/usr/bin/systemctl is-active --quiet haproxy\"\n", "", NULL},

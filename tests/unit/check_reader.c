@@ -494,7 +494,8 @@ static const struct {
     {"[cluster]\nvip = ui.example.com\n" NODES,
 	"f:2: [cluster] vip: \"ui.example.com\" is not an IPv4 or IPv6 address" EXPECT_VIP},
     {"[cluster]\nvip = 10.0.0.200/24,\n" NODES,
-	"f:2: [cluster] vip: the value has a separator too many: write vip = 10.0.0.200/24\n"},
+	"f:2: [cluster] vip: the value has an extra separator: write vip = "
+	"10.0.0.200/24\n"},
     {"[cluster]\nvip = 10.0.0.200/33\n" NODES,
 	"f:2: [cluster] vip: \"10.0.0.200/33\" has an invalid prefix length" EXPECT_VIP},
     {"[cluster]\nvip = 10.0.0.1, 10.0.0.2, 10.0.0.3, 10.0.0.4, 10.0.0.5, 10.0.0.6, "
@@ -536,13 +537,13 @@ static const struct {
     {VIP "[ui]\nforward =\n" NODES,
 	"f:4: [ui] forward: \"\" must be LISTEN:PORT" EXPECT_FORWARD},
     {VIP "[ui]\nforward = 81:80,\n" NODES,
-	"f:4: [ui] forward: the value has a separator too many: write forward = 81:80\n"},
+	"f:4: [ui] forward: the value has an extra separator: write forward = 81:80\n"},
     {VIP "[ui]\nforward = 0:80\n" NODES,
 	"f:4: [ui] forward: \"0:80\" has an invalid port" EXPECT_FORWARD},
     {VIP "[ui]\nforward = 81:65536\n" NODES,
 	"f:4: [ui] forward: \"81:65536\" has an invalid port" EXPECT_FORWARD},
     {VIP "[ui]\nforward = 81 : 80\n" NODES,
-	"f:4: [ui] forward: the value has a blank too many: write forward = 81:80\n"},
+	"f:4: [ui] forward: the value has an extra blank: write forward = 81:80\n"},
     {VIP "[ui]\nforward = 10.0.0.1:81:80\n" NODES,
 	"f:4: [ui] forward: \"10.0.0.1:81:80\" has an invalid port" EXPECT_FORWARD},
     {VIP "[ui]\nforward = 81:80/https\n" NODES,
@@ -588,8 +589,9 @@ static const struct {
 	"f:4: [ui] certificate: \"ui.pem\" must be an absolute path (expected: "
 	"FILE)\n"},
     {VIP "[ui]\ncertificate = /etc/my ui.pem\n" NODES,
-	"f:4: [ui] certificate: \"/etc/my ui.pem\" has a blank, a quote or another "
-	"sign that no path here can have (expected: FILE)\n"},
+	"f:4: [ui] certificate: \"/etc/my ui.pem\" contains a blank, a quote "
+	"or another character that is not allowed in this path (expected: "
+	"FILE)\n"},
     {VIP "interface = eth0123456789ab\n" NODES, ""},
     {VIP "interface = eth0123456789abc\n" NODES,
 	"f:3: [cluster] interface: \"eth0123456789abc\" is too long for an interface "

@@ -225,9 +225,9 @@ START_TEST(program_replaced)
 	ck_assert_int_eq(utime(scratch_path(PID_FILE), &before), 0);
 	find();
 	expect(HAPROXY, "outdated", "true");
-	ck_assert(
-	    has_problem(HAPROXY " runs an older /usr/sbin/haproxy than is installed; "
-				"run when it suits: systemctl reload " HAPROXY));
+	ck_assert(has_problem(HAPROXY
+	    " runs an older /usr/sbin/haproxy than is installed; at a convenient "
+	    "time, run: systemctl reload " HAPROXY));
 }
 END_TEST
 
@@ -248,9 +248,9 @@ START_TEST(library_replaced)
 	    0644);
 	find();
 	expect(HAPROXY, "outdated", "true");
-	ck_assert(
-	    has_problem(HAPROXY " runs an older /usr/lib/libssl.so.3 than is "
-				"installed; run when it suits: systemctl reload "));
+	ck_assert(has_problem(
+	    HAPROXY " runs an older /usr/lib/libssl.so.3 than is installed; at a "
+		    "convenient time, run: systemctl reload "));
 	sentence = unit_describe_outdated(scratch, SERVICE_HAPROXY, 0);
 	ck_assert_ptr_nonnull(sentence);
 	free(sentence);

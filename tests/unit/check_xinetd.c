@@ -124,8 +124,9 @@ static const struct {
     {conf_is_missing, "No such file or directory"},
     {conf_is_directory, "not a regular file"},
     {conf_is_fifo, "not a regular file"},
-    {conf_dangles, "a link to nothing in the image, or out of it"},
-    {conf_is_link_to_itself, "a link to nothing in the image, or out of it"},
+    {conf_dangles, "it is a link whose target is missing or outside the image"},
+    {conf_is_link_to_itself,
+	"it is a link whose target is missing or outside the image"},
 };
 
 START_TEST(conf_cannot_be_read)

@@ -58,7 +58,7 @@ other_ports() {
 	for node in "${NODES[@]}"; do set_yaml "$node" port ' 19051'; done
 	wait_until 5 prints 19051 cc1 ss -Hltn
 	exits 78 cc1 cmonha-ui apply
-	said 'listens on port 19051, where no forward leads: write "forward = 81:19051"'
+	said 'listens on port 19051, to which no forward leads: write "forward = 81:19051"'
 	with_keys 'forward = 81:19051'
 	shows cc2
 	all_well
