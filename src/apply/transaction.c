@@ -63,12 +63,10 @@ validate(const struct plan_file *file, const char *staged, const char *second)
 	return 0;
 }
 
-/* Tests what is new in the generation. */
-static int
-validate_all(const struct machine *machine, int number, const struct plan *installed,
-    const struct plan *plan)
+int
+apply_validate(const struct machine *machine, const char *directory,
+    const struct plan *installed, const struct plan *plan)
 {
-	const char *directory = GENERATION_DIRECTORY(machine, number);
 	/* HAProxy tests leader.cfg together with the key that it names. */
 	int result = plan->follows ? leader_key_ensure(machine) : 0;
 
@@ -93,7 +91,10 @@ prepare(const struct machine *machine, int number, const struct plan *installed,
 	    generation_write_templates(machine, number, plan) < 0 ||
 	    history_note(machine, number, installed, plan) < 0)
 		return -1;
-	return machine->validate ? validate_all(machine, number, installed, plan) : 0;
+	return machine->validate
+		   ? apply_validate(machine, GENERATION_DIRECTORY(machine, number),
+			 installed, plan)
+		   : 0;
 }
 
 /*
