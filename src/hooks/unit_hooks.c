@@ -312,7 +312,7 @@ hook_resigning(const struct machine *machine)
 	struct vrrp_instance instance;
 
 	vrrp_read_instance(machine->root, &instance);
-	if (getenv("MAINPID") && !address_is_loopback(&instance.peers.at[0]))
+	if (getenv("MAINPID") && handover_has_peers(&instance))
 		handover_begin(&instance, VRRP_LINGER_SECONDS);
 	return 0;
 }
@@ -328,15 +328,20 @@ hook_resigned(const struct machine *machine)
 }
 
 /*
- * A keepalived that was killed leaves the virtual IP on the interface while another
- * node takes over: however it exited, the address is removed.
+ * A keepalived that was killed leaves the virtual IP on the interface. It is handed
+ * over if there is another node, and hook_resigned() completes that; otherwise it is
+ * removed.
  */
 int
 hook_keepalived_stopped(const struct machine *machine)
 {
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	struct vrrp_instance instance;
 	int result = 0;
 
+	vrrp_read_instance(machine->root, &instance);
+	if (handover_has_peers(&instance) && handover_is_holder(&instance))
+		return handover_resign(machine->root, &instance) < 0 ? EX_OSERR : 0;
 	FOR_EACH_IN (vip, &applied->cluster.vips)
 		result |= handover_drop(machine->root, &vip->address);
 	return result < 0 ? EX_OSERR : 0;
