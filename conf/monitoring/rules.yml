@@ -39,7 +39,7 @@ groups:
         for: 15s
         labels: {severity: critical} # kind wrong-server
         annotations:
-          summary: HAProxy of {{ $labels.node }} sends users to {{ $labels.server }}, which reports that it may not have any.
+          summary: HAProxy of {{ $labels.node }} sends users to {{ $labels.server }}, which reports that it cannot serve users.
       - alert: CmonhaVipMoved
         # Not for a drain, which is remembered a little longer than its move.
         expr: >

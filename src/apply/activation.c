@@ -103,8 +103,9 @@ serve(const struct activation *activation, enum service service)
 	if (plan->self && !(plan->self->roles & NODE_CONTROLLER) &&
 	    (service == SERVICE_XINETD || service == SERVICE_CHECK_SOCKET)) {
 		log_warnx(
-		    "the check is not served, and all else is applied: this node has no "
-		    "controller. Free port %d, or change it in section [check]",
+		    "the check is not served, but everything else is applied, because "
+		    "this node has no controller. Free port %d, or change it in section "
+		    "[check]",
 		    plan->cluster->check_port);
 		return 0;
 	}

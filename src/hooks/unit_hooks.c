@@ -82,7 +82,7 @@ find_foreign_files(const struct machine *machine, bool *is_clone)
 		    applied->self->name, clone->name);
 	return other ? format_string("the files in " CONFIG_DIRECTORY
 				     " were made for node %s; " UNIT_REFRESH
-				     " makes them again for this node",
+				     " generates them again for this node",
 			   other)
 		     : NULL;
 }

@@ -75,7 +75,7 @@ find_edited(const char *root, json_t *problems)
 		    "the node was rolled back, and the cluster file still has the edit");
 	else
 		finding_add(problems, "not-applied", NULL,
-		    "the cluster file was edited, and what is in force is the one before");
+		    "the cluster file was edited, and the edit is not applied yet");
 	return json_true();
 }
 
@@ -121,8 +121,8 @@ find_report(const char *root, json_t *problems)
 			json_array_append(problems, problem);
 	if (member_is(report, "watch", "stale"))
 		finding_add(problems, "watch-stale", NULL,
-		    WATCH_REPORT_FILE " is older than 10 seconds: the watcher does not "
-				      "run, or hangs");
+		    WATCH_REPORT_FILE
+		    " is older than 10 seconds: the watcher is not running, or is hung");
 	json_object_del(report, "problems");
 	return report;
 }

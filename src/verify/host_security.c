@@ -104,7 +104,7 @@ try_port_types(struct verification *verification, unsigned kinds)
 	if (denied.length)
 		finding_add(verification->findings, "selinux",
 		    "run \"semanage port -a -t http_port_t -p tcp PORT\" for each",
-		    "SELinux keeps HAProxy from the ports%s", denied.data);
+		    "SELinux does not let HAProxy use the ports%s", denied.data);
 }
 
 static void

@@ -83,12 +83,12 @@ judge(struct verification *verification, const struct hearing *hearing)
 			    verification->self->name, cluster->nodes[i].name);
 	for (size_t i = 0; i < hearing->strangers.count; i++)
 		finding_add(verification->findings, "router-id", NULL,
-		    "%s advertises router ID %d too, and is no node",
+		    "%s also advertises router ID %d, but is not a node of this cluster",
 		    ADDRESS_TEXT(&hearing->strangers.at[i]),
 		    cluster->virtual_router_id);
 	if (!hearing->strangers.count)
 		json_array_append_new(verification->seen,
-		    json_sprintf("no stranger advertised router ID %d in %d s",
+		    json_sprintf("no other host advertised router ID %d in %d s",
 			cluster->virtual_router_id, VERIFY_MS / 1000));
 }
 

@@ -50,7 +50,7 @@ lines out 3 # one is about an interface that this host lacks
 says out 'problem: the cluster file was never applied on this node, which therefore shows no web UI: run "cmonha-ui apply"'
 sed 's/^vip = .*/&\ninterface = lo/' applied.conf >image/var/lib/cmonha-ui/cluster.conf
 expect 1 status --root "$here/image" --node p
-says out 'problem: the cluster file was edited, and what is in force is the one before: run "cmonha-ui apply"'
+says out 'problem: the cluster file was edited, and the edit is not applied yet: run "cmonha-ui apply"'
 lacks out "files differ"
 cp applied.conf image/var/lib/cmonha-ui/cluster.conf
 # An old copy of a template is a warning, and says what to do.
@@ -88,7 +88,7 @@ if unshare --map-root-user --net true 2>err; then
 	says out '"severity": "critical"'
 	expect 2 status --cluster --monitoring --config nobody.conf
 	lines out 1
-	says out "CMONHA CRITICAL: no web UI is shown: no controller answers: if that outlasts an election, "
+	says out "CMONHA CRITICAL: no web UI is shown: no controller answers: if this lasts longer than an election, "
 	says out " | nodes_answering=0;;;0;3 problems=5;;;0"
 	tool=$connected
 else

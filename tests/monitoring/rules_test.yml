@@ -183,7 +183,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", backend: "cmonha_ui_81_servers", server: "cc2", severity: "critical"}
             exp_annotations:
-              summary: 'HAProxy of cc3 sends users to cc2, which reports that it may not have any.'
+              summary: 'HAProxy of cc3 sends users to cc2, which reports that it cannot serve users.'
       - eval_time: 2m10s
         alertname: CmonhaUsersElsewhere
         exp_alerts: []

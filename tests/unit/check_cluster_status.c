@@ -22,9 +22,11 @@
 #define SILENT 5
 
 /* The ends of lines: what to do. */
-#define NO_DATA ": if that outlasts an election, run \"cmonhachk\" on the controllers\n"
-#define VIP     ": see \"journalctl -u cmonha-ui-keepalived\"\n"
-#define RELOAD  ": if that lasts, reload cmonha-ui-haproxy\n"
+#define NO_DATA                                                                        \
+	": if this lasts longer than an election, run \"cmonhachk\" on the "           \
+	"controllers\n"
+#define VIP    ": see \"journalctl -u cmonha-ui-keepalived\"\n"
+#define RELOAD ": if this persists, reload cmonha-ui-haproxy\n"
 
 static json_t *judged;
 
@@ -120,8 +122,9 @@ START_TEST(two_leaders)
 {
 	reported_all_is_well();
 	reported_answer(2, true, false, "");
-	expect(SEVERITY_CRITICAL, "critical: 2 nodes are leaders: if that lasts, "
-				  "restart cmon on one of them\n");
+	expect(SEVERITY_CRITICAL,
+	    "critical: 2 nodes are leaders: if this persists, restart cmon on one "
+	    "of them\n");
 	/* With show = any several nodes have users. */
 	reported_cluster->show = SHOW_ANY;
 	expect(SEVERITY_OK, "");
@@ -138,9 +141,9 @@ START_TEST(rivals)
 		    json_pack("[{s:s, s:s}]", "kind", "controller", "text", "rival"));
 	}
 	reported_answer(2, false, true, "");
-	expect(SEVERITY_CRITICAL, "critical: two controllers say that they lead, so no "
-				  "web UI is shown (cc1, cc2): if that lasts, restart "
-				  "cmon on one of them\n");
+	expect(SEVERITY_CRITICAL,
+	    "critical: two controllers say that they lead, so no web UI is shown "
+	    "(cc1, cc2): if this persists, restart cmon on one of them\n");
 }
 END_TEST
 
@@ -176,8 +179,9 @@ START_TEST(users_are_sent_elsewhere)
 	reported_answer(2, false, false, SERVERS("cc1"));
 	expect(SEVERITY_OK, "");
 	reported_answer(2, false, false, SERVERS("cc2"));
-	expect(SEVERITY_CRITICAL, "critical: HAProxy of cc3 sends users to cc2, which "
-				  "reports that it may not have any" RELOAD);
+	expect(SEVERITY_CRITICAL,
+	    "critical: HAProxy of cc3 sends users to cc2, which reports that it "
+	    "cannot serve users" RELOAD);
 }
 END_TEST
 
@@ -214,7 +218,8 @@ START_TEST(files_and_versions_differ)
 	json_object_set_new(reported_answers[1].status, "checksum", json_string("b"));
 	json_object_set_new(reported_answers[2].status, "version", json_string("2"));
 	expect(SEVERITY_WARNING,
-	    "warning: the applied cluster files differ: cc1 a, cc2 b, cc3 a: apply the same one on all nodes\n"
+	    "warning: the applied cluster files differ: cc1 a, cc2 b, cc3 a: "
+	    "apply the same file on all nodes\n"
 	    "warning: the versions differ: cc1 1, cc2 1, cc3 2: upgrade the older nodes\n");
 }
 END_TEST
@@ -231,8 +236,8 @@ START_TEST(silent_node_and_problems_of_nodes)
 	reported_answer(0, true, true, SERVERS("cc2"));
 	expect(SEVERITY_CRITICAL,
 	    "critical: 2 nodes have the virtual IP 10.0.0.200: cc1, cc2" VIP
-	    "critical: HAProxy of cc1 sends users to cc2, which reports that it may not "
-	    "have any" RELOAD
+	    "critical: HAProxy of cc1 sends users to cc2, which reports that it "
+	    "cannot serve users" RELOAD
 	    "warning: cc2: full ?[2J disk|\nwarning: cc3: no answer in time\n");
 }
 END_TEST
@@ -418,7 +423,8 @@ START_TEST(records_of_nodes)
 	json_object_set_new(reported_answers[2].status, "checksum", json_string("b"));
 	expect(SEVERITY_CRITICAL,
 	    "critical: cc3: it burns: run\n"
-	    "warning: the applied cluster files differ: cc1 a, cc2 a, cc3 b: apply the same one on all nodes\n");
+	    "warning: the applied cluster files differ: cc1 a, cc2 a, cc3 b: "
+	    "apply the same file on all nodes\n");
 }
 END_TEST
 

@@ -252,7 +252,7 @@ START_TEST(service_is_outdated)
 	ck_assert_str_eq(
 	    json_string_value(json_array_get(json_object_get(status, "problems"), 1)),
 	    "cmonha-ui-haproxy.service runs an older /usr/sbin/haproxy than is "
-	    "installed; run when it suits: systemctl reload "
+	    "installed; at a convenient time, run: systemctl reload "
 	    "cmonha-ui-haproxy.service");
 	expect("well", "false");
 	free(maps);
@@ -389,13 +389,15 @@ START_TEST(roles)
 	expect("check", "{\"reason\":\"not-a-controller\",\"role\":\"unknown\"}");
 	/* That it has no controller is no problem. */
 	expect("problems",
-	    "[\"the cluster file was edited, and what is in force is the one before: run \\\"cmonha-ui apply\\\"\"]");
+	    "[\"the cluster file was edited, and the edit is not applied yet: run "
+	    "\\\"cmonha-ui apply\\\"\"]");
 	/* Nor that another program has the port of the check. */
 	serving_check_answers("something else");
 	collect();
 	expect("check", "absent");
 	expect("problems",
-	    "[\"the cluster file was edited, and what is in force is the one before: run \\\"cmonha-ui apply\\\"\"]");
+	    "[\"the cluster file was edited, and the edit is not applied yet: run "
+	    "\\\"cmonha-ui apply\\\"\"]");
 }
 END_TEST
 

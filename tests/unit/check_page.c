@@ -110,10 +110,10 @@ START_TEST(no_leader)
 	reported_answer(0, false, false, "");
 	overview_has(H1("critical", "There is no leader"));
 	overview_has("<title>There is no leader (1 problem)</title>");
-	overview_has(
-	    "<li class=\"critical\"><strong>Critical:</strong> no web UI is "
-	    "shown: cc1 follower, cc2 follower, cc3 follower: if that outlasts an election, run "
-	    "&quot;cmonhachk&quot; on the controllers</li>");
+	overview_has("<li class=\"critical\"><strong>Critical:</strong> no web UI is "
+		     "shown: cc1 follower, cc2 follower, cc3 follower: if this lasts "
+		     "longer than an election, run &quot;cmonhachk&quot; on the "
+		     "controllers</li>");
 	page_lacks("class=\"role good\"");
 	reported_unknown(0, "leader", "ui-down");
 	overview_has(H1("critical", "There is no leader"));
@@ -327,7 +327,8 @@ END_TEST
 START_TEST(no_leader_page_when_there_is_one)
 {
 	reported_all_is_well();
-	no_leader_has("<p>There is a leader again; it is about to be shown.</p>");
+	no_leader_has(
+	    "<p>There is a leader again, and its web UI will appear shortly.</p>");
 }
 END_TEST
 

@@ -101,7 +101,7 @@ START_TEST(selinux)
 	expect("");
 	scratch_put("sys/fs/selinux/enforce", "1", 0644);
 	verify_host_security(&verification, scratch);
-	expect("SELinux keeps HAProxy from the ports 9601 9202\n");
+	expect("SELinux does not let HAProxy use the ports 9601 9202\n");
 	stand_in_program("semanage", "exit 1");
 	verify_host_security(&verification, scratch);
 	expect("SELinux is enforcing, and the types of ports cannot be read\n");
