@@ -35,7 +35,8 @@ nftables_differs(const struct machine *machine)
 	AUTO_FREE char *rules = NULL;
 	AUTO(text) loaded = {0};
 
-	if (!machine_has(machine, LOADED_FILE) ||
+	/* The table outlives an nft that was uninstalled, but cannot be read then. */
+	if (!machine_has(machine, LOADED_FILE) || !machine_has(machine, NFT_PROGRAM) ||
 	    !service_unit_is_active(UNIT_ADDRESS) || service_has_job(UNIT_ADDRESS))
 		return false;
 	rules = list_table();
