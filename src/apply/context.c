@@ -162,9 +162,10 @@ context_find_self(struct context *context)
 	if (context->self)
 		return 0;
 	if (has_left(context))
-		reason = "no node has an address of this host any more, and the file "
-			 "before is still in force; to take it out of the cluster, "
-			 "run \"cmonha-ui remove\"";
+		reason =
+		    "no node has an address of this host any more, and the previous file "
+		    "is still applied; to take this host out of the cluster, run "
+		    "\"cmonha-ui remove\"";
 	log_warnx("%s: %s", context->file, reason);
 	return EX_CONFIG;
 }

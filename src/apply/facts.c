@@ -40,6 +40,12 @@ has_record(const struct machine *machine)
 	return machine_has(machine, TEMPLATES_APPLIED);
 }
 
+static const char *
+root_of_edits(const struct machine *machine)
+{
+	return machine->staged ? machine->staged : machine->root;
+}
+
 /* HAProxy without crypt(3) accepts no hashes; its version text says so. */
 static bool
 verifies_hashes(void)
@@ -131,7 +137,7 @@ static enum facts_result
 find_passwords(const struct machine *machine, enum facts_purpose purpose,
     struct host_facts *facts, struct problems *problems)
 {
-	const char *path = BELOW(machine->root, PASSWORDS_FILE);
+	const char *path = BELOW(root_of_edits(machine), PASSWORDS_FILE);
 	struct problems own = {.file = path};
 	AUTO(text) installed = {0};
 	bool make = facts_are_applied(purpose), hashed;
@@ -184,16 +190,16 @@ static void
 find_templates(
     const struct machine *machine, enum facts_purpose purpose, struct host_facts *facts)
 {
-	const char *root = machine->root;
+	const char *root = machine->root, *edits = root_of_edits(machine);
 
-	facts->templates_own = copy_string(
-	    BELOW(root, is_automatic(purpose) && has_record(machine) ? TEMPLATES_APPLIED
-								     : TEMPLATES_OWN));
+	facts->templates_own = copy_string(is_automatic(purpose) && has_record(machine)
+					       ? BELOW(root, TEMPLATES_APPLIED)
+					       : BELOW(edits, TEMPLATES_OWN));
 	facts->templates_packaged = copy_string(BELOW(root, TEMPLATES_PACKAGED));
 	facts->templates_released = copy_string(BELOW(root, TEMPLATES_RELEASED));
 	facts->no_leader_own =
 	    file_exists(BELOW(facts->templates_own, "/" NO_LEADER_PAGE)) &&
-	    access(BELOW(root, TEMPLATES_OWN "/" NO_LEADER_PAGE), R_OK) == 0;
+	    access(BELOW(edits, TEMPLATES_OWN "/" NO_LEADER_PAGE), R_OK) == 0;
 	facts->no_leader_page = format_string("%s/" NO_LEADER_PAGE,
 	    facts->no_leader_own ? TEMPLATES_OWN : TEMPLATES_PACKAGED);
 }

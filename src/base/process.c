@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <sysexits.h>
@@ -21,6 +22,8 @@
 /* How often a child that has closed its output, or writes none, is polled. */
 #define POLL_MS        10
 #define PID_FILE_LIMIT 1024
+/* Between SIGTERM and SIGKILL. */
+#define GRACE_MS 1000
 
 void
 process_prepare(void)
@@ -214,6 +217,90 @@ process_is_running(pid_t pid)
 	struct process_result ignored;
 
 	return !reap(pid, WNOHANG, &ignored);
+}
+
+static int
+spawn_peer(
+    const char *const argv[], bool shares_terminal, int socket, int errors, pid_t *pid)
+{
+	posix_spawn_file_actions_t actions;
+	posix_spawnattr_t attributes;
+	sigset_t blocked;
+	int error;
+
+	sigemptyset(&blocked);
+	sigaddset(&blocked, SIGINT);
+	if (posix_spawn_file_actions_init(&actions) != 0 ||
+	    posix_spawnattr_init(&attributes) != 0)
+		log_fatal(EX_OSERR, "out of memory");
+	posix_spawn_file_actions_adddup2(&actions, socket, 0);
+	posix_spawn_file_actions_adddup2(&actions, socket, 1);
+	posix_spawn_file_actions_adddup2(&actions, errors, 2);
+	posix_spawnattr_setflags(
+	    &attributes, shares_terminal ? POSIX_SPAWN_SETSIGMASK
+					 : POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSID);
+	posix_spawnattr_setsigmask(&attributes, &blocked);
+	error = posix_spawnp(
+	    pid, argv[0], &actions, &attributes, (char *const *)argv, environ);
+	posix_spawnattr_destroy(&attributes);
+	posix_spawn_file_actions_destroy(&actions);
+	return error;
+}
+
+int
+process_connect(
+    const char *const argv[], bool shares_terminal, struct process_peer *peer)
+{
+	int sockets[2] = {-1, -1}, errors[2] = {-1, -1}, error;
+
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) < 0 ||
+	    pipe2(errors, O_CLOEXEC) < 0)
+		error = errno;
+	else
+		error = spawn_peer(
+		    argv, shares_terminal, sockets[1], errors[1], &peer->pid);
+	close_descriptor(&sockets[1]);
+	close_descriptor(&errors[1]);
+	if (error) {
+		close_descriptor(&sockets[0]);
+		close_descriptor(&errors[0]);
+		errno = error;
+		return -1;
+	}
+	fcntl(errors[0], F_SETFL, O_NONBLOCK);
+	peer->socket = sockets[0];
+	peer->errors = errors[0];
+	return 0;
+}
+
+static bool
+reap_within(pid_t pid, int milliseconds, struct process_result *result)
+{
+	clock_ms_t deadline = clock_now() + milliseconds;
+
+	while (!reap(pid, WNOHANG, result)) {
+		if (clock_left(deadline) == 0)
+			return false;
+		poll(NULL, 0, POLL_MS);
+	}
+	return true;
+}
+
+int
+process_finish(pid_t pid, int milliseconds, bool ends_it)
+{
+	struct process_result result;
+
+	if (reap_within(pid, milliseconds, &result))
+		return result.end == PROCESS_EXITED ? result.status : -1;
+	/* SIGTERM first, on which a program that asks for a password resets the
+	 * terminal. */
+	if (ends_it && kill(pid, SIGTERM) == 0 &&
+	    !reap_within(pid, GRACE_MS, &result)) {
+		kill(pid, SIGKILL);
+		reap(pid, 0, &result);
+	}
+	return -1;
 }
 
 bool

@@ -81,6 +81,27 @@ bool process_append(const char *const argv[], int milliseconds, struct text *out
 pid_t process_start(const char *const argv[]);
 bool process_is_running(pid_t pid);
 
+/* A child to talk to. The caller closes both descriptors. */
+struct process_peer {
+	pid_t pid;
+	int socket; /* its standard input and output */
+	int errors; /* its standard error; does not block */
+};
+
+/*
+ * Starts argv[0] with SIGINT blocked, so that Ctrl-C is the caller's to handle. With
+ * `shares_terminal` it stays in this process group and may ask the user questions;
+ * otherwise it has no terminal. 0, or -1 with errno and without a message.
+ */
+int process_connect(
+    const char *const argv[], bool shares_terminal, struct process_peer *peer);
+
+/*
+ * Waits for such a child to exit, and returns its exit status, or -1. One that outlasts
+ * the time is left running, or with `ends_it` is terminated.
+ */
+int process_finish(pid_t pid, int milliseconds, bool ends_it);
+
 /* Whether it exited with status 0. */
 bool process_succeeded(const struct process_result *result);
 

@@ -1,10 +1,21 @@
 #include "apply/apply.h"
 
 #include "cli/command.h"
+#include "fleet/fleet.h"
 
 static int
 reject_combinations(const struct arguments *arguments)
 {
+	const struct inputs *inputs = &arguments->inputs;
+
+	if (arguments->skipped.count && !arguments->cluster)
+		return usage_error("apply", "--skip needs --cluster");
+	if (arguments->cluster &&
+	    (inputs->config || inputs->node || inputs->root || inputs->templates ||
+		arguments->no_start || arguments->wait || arguments->defer ||
+		arguments->upgrade))
+		return usage_error("apply",
+		    "--cluster can be combined only with --dry-run, --force and --skip");
 	if (arguments->inputs.root && (arguments->defer || arguments->wait))
 		return usage_error("apply", "--%s is not possible with --root",
 		    arguments->defer ? "defer" : "wait");
@@ -32,6 +43,12 @@ command_apply(const struct arguments *arguments)
 
 	if (status)
 		return status;
+	if (arguments->cluster)
+		return fleet_apply(
+		    &(struct fleet_request){.skipped = arguments->skipped.at,
+			.skipped_count = arguments->skipped.count,
+			.dry_run = arguments->dry_run,
+			.skips_preflight = arguments->force});
 	if (arguments->dry_run) {
 		status = command_diff(arguments);
 		/* That there are differences is no failure. */

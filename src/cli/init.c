@@ -103,8 +103,9 @@ command_init(const struct arguments *arguments)
 		status = reason ? refuse(&skeleton, reason) : write_valid(&file, path);
 	}
 	if (status == 0 && !arguments->quiet)
-		printf(
-		    "wrote %s; copy it to every node and run \"cmonha-ui apply\" there\n",
-		    path);
+		printf("wrote %s; %s\n", path,
+		    streq(path, CLUSTER_FILE)
+			? "run \"cmonha-ui apply --cluster\" to apply it to all nodes"
+			: "copy it to every node and run \"cmonha-ui apply\" there");
 	return status;
 }

@@ -20,6 +20,11 @@ struct machine {
 	const char *root; /* "" for this one; no slash at its end; not owned */
 	bool services;    /* systemd runs there and can be called */
 	bool validate;    /* the programs that read the files can test them */
+	/*
+	 * The administrator's templates and passwords are read below this directory, to
+	 * try them before they are installed; NULL: below `root`. Not owned.
+	 */
+	const char *staged;
 };
 
 /* This machine if `root` is NULL, "" or "/". */

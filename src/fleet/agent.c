@@ -1,0 +1,277 @@
+#include "fleet/agent.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/file.h>
+#include <sys/mman.h>
+#include <sysexits.h>
+#include <time.h>
+
+#include "base/member.h"
+#include "fleet/change.h"
+#include "fleet/channel.h"
+#include "fleet/rehearsal.h"
+
+/* Not the machine's lock, which automatic applies need in the meantime. */
+#define CLUSTER_LOCK    RUNTIME_DIRECTORY "/cluster.lock"
+#define OPERATOR_LENGTH 200
+
+struct agent {
+	const struct machine *machine;
+	struct channel channel;
+	int lock;
+	char *operator_name;
+	json_t *checked; /* the request whose files have passed; NULL: none */
+	struct bundle bundle;
+	struct change change;
+};
+
+static void
+agent_free(struct agent *agent)
+{
+	change_free(&agent->change);
+	bundle_free(&agent->bundle);
+	json_decref(agent->checked);
+	free(agent->operator_name);
+	close_descriptor(&agent->lock);
+	channel_free(&agent->channel);
+}
+
+static int
+take_lock(struct agent *agent, const json_t *request, json_t *reply)
+{
+	AUTO_CLOSE int fd = -1;
+	char stamp[CLOCK_STAMP_MAX];
+
+	(void)reply;
+	if (file_make_parents(CLUSTER_LOCK) < 0)
+		return EX_CANTCREAT;
+	fd = open(CLUSTER_LOCK, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	if (fd < 0) {
+		log_warn(CLUSTER_LOCK ": cannot open");
+		return EX_CANTCREAT;
+	}
+	if (flock(fd, LOCK_EX | LOCK_NB) < 0) {
+		AUTO_FREE char *holder = file_read_line("", CLUSTER_LOCK, FILE_LIMIT);
+
+		log_warnx(
+		    "another \"apply --cluster\" is at work%s%s; try again when it "
+		    "has ended",
+		    holder && *holder ? ", by " : "", holder ? holder : "");
+		return EX_TEMPFAIL;
+	}
+	agent->operator_name = text_make_printable(
+	    format_string("%.*s", OPERATOR_LENGTH, member_string(request, "operator")));
+	setenv("CMONHA_UI_AUTHOR", agent->operator_name, 1);
+	if (ftruncate(fd, 0) == 0)
+		dprintf(fd, "%s since %s\n", agent->operator_name,
+		    clock_format(time(NULL), stamp));
+	agent->lock = fd;
+	fd = -1;
+	return 0;
+}
+
+static int
+export_files(struct agent *agent, const json_t *request, json_t *reply)
+{
+	AUTO_CONTEXT *context = context_create(&(struct inputs){0});
+	AUTO(bundle) files = {0};
+	AUTO(problems) known = {0};
+	int status;
+
+	(void)request;
+	context->report = &known;
+	status = context_read(context);
+	if (status)
+		return status;
+	if (bundle_collect(&context->cluster, agent->machine, &files) < 0)
+		return EX_CONFIG;
+	if (bundle_make_passwords(&files))
+		log_info("there is no " PASSWORDS_FILE
+			 " yet; all nodes get the same new passwords");
+	json_object_set_new(reply, "files", bundle_pack(&files));
+	return 0;
+}
+
+static struct apply_request
+make_request(const json_t *request)
+{
+	return (struct apply_request){.inputs.node = member_string(request, "node"),
+	    .skips_preflight = member_is_true(request, "force")};
+}
+
+static int
+check_files(struct agent *agent, const json_t *request, json_t *reply)
+{
+	struct apply_request apply = make_request(request);
+	int status = EX_CONFIG;
+
+	bundle_free(&agent->bundle);
+	if (bundle_unpack(member(request, "files"), &agent->bundle) == 0)
+		status = rehearsal_run(&agent->bundle, &apply, reply);
+	if (status == 0)
+		agent->checked = json_deep_copy(request);
+	return status;
+}
+
+static int
+undo(struct agent *agent, const json_t *request, json_t *reply)
+{
+	(void)request;
+	(void)reply;
+	return change_undo(&agent->change) < 0 ? EX_SOFTWARE : 0;
+}
+
+static int
+apply_files(struct agent *agent, const json_t *request, json_t *reply)
+{
+	struct apply_request apply = make_request(agent->checked);
+	int status = change_make(&agent->change, &agent->bundle, &apply);
+
+	if (status)
+		member_set_bool(reply, "undone", undo(agent, request, reply) == 0);
+	return status;
+}
+
+static int
+commit(struct agent *agent, const json_t *request, json_t *reply)
+{
+	(void)request;
+	(void)reply;
+	change_free(&agent->change);
+	return 0;
+}
+
+enum phase { GREETED, LOCKED, CHECKED, APPLIED };
+
+static const struct step {
+	const char *name;
+	enum phase phase; /* the only one in which it is possible */
+	int (*run)(struct agent *agent, const json_t *request, json_t *reply);
+} steps[] = {
+    {"lock", GREETED, take_lock},
+    {"export", LOCKED, export_files},
+    {"check", LOCKED, check_files},
+    {"apply", CHECKED, apply_files},
+    {"undo", APPLIED, undo},
+    {"commit", APPLIED, commit},
+};
+
+static enum phase
+find_phase(const struct agent *agent)
+{
+	if (agent->lock < 0)
+		return GREETED;
+	if (!agent->checked)
+		return LOCKED;
+	return agent->change.is_made ? APPLIED : CHECKED;
+}
+
+static int
+run_step(struct agent *agent, const json_t *request, json_t *reply)
+{
+	FOR_EACH_OF (step, steps)
+		if (member_is(request, "step", step->name) &&
+		    step->phase == find_phase(agent))
+			return step->run(agent, request, reply);
+	log_warnx(
+	    "the step \"%.20s\" is not possible now", member_string(request, "step"));
+	return EX_PROTOCOL;
+}
+
+/* What was written to one of the files in memory since the last call. */
+static json_t *
+take_output(FILE *stream)
+{
+	AUTO(text) printed = {0}, shown = {0};
+	int fd = fileno(stream);
+
+	fflush(stream);
+	lseek(fd, 0, SEEK_SET);
+	file_read_descriptor(fd, FILE_LIMIT, &printed);
+	if (ftruncate(fd, 0) == 0)
+		lseek(fd, 0, SEEK_SET);
+	rehearsal_hide_directory(&printed, &shown);
+	return channel_encode(&shown);
+}
+
+/* False if no more requests will come. */
+static bool
+serve_request(struct agent *agent)
+{
+	json_auto_t *request =
+	    channel_receive(&agent->channel, clock_now() + CHANNEL_SILENCE_MS);
+	json_auto_t *reply = NULL;
+
+	if (!request)
+		return errno == EAGAIN;
+	reply = json_object();
+	member_set_integer(reply, "status", run_step(agent, request, reply));
+	json_object_set_new(reply, "output", take_output(stdout));
+	json_object_set_new(reply, "messages", take_output(stderr));
+	return channel_send(&agent->channel, reply) == 0;
+}
+
+/* Nobody else is left to tell. */
+static int
+undo_alone(struct agent *agent)
+{
+	int result;
+
+	log_to_syslog("cmonha-ui");
+	log_info(
+	    "the connection to \"apply --cluster\" of %s is lost; undoing its change",
+	    agent->operator_name);
+	result = change_undo(&agent->change);
+	if (result < 0)
+		log_warnx("the change could not be undone; see \"cmonha-ui status\"");
+	return result < 0 ? EX_SOFTWARE : 0;
+}
+
+/* The steps print as commands do, so the channel gets descriptors of its own. */
+static int
+take_descriptors(struct agent *agent)
+{
+	int in = fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0);
+	int out = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
+	AUTO_CLOSE int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
+	AUTO_CLOSE int output = memfd_create("output", MFD_CLOEXEC);
+	AUTO_CLOSE int messages = memfd_create("messages", MFD_CLOEXEC);
+
+	if (in < 0 || out < 0 || null < 0 || output < 0 || messages < 0 ||
+	    dup2(null, STDIN_FILENO) < 0 || dup2(output, STDOUT_FILENO) < 0 ||
+	    dup2(messages, STDERR_FILENO) < 0)
+		return log_warn("cannot redirect the output");
+	agent->channel = channel_open(in, out);
+	log_to_stderr(NULL);
+	return 0;
+}
+
+int
+agent_run(const struct machine *machine)
+{
+	AUTO(agent) agent = {.machine = machine, .lock = -1};
+	json_auto_t *greeting = json_pack(
+	    "{s:i, s:s}", "protocol", CHANNEL_PROTOCOL, "version", CMONHA_VERSION);
+
+	if (isatty(STDIN_FILENO)) {
+		log_warnx("this hook is for \"cmonha-ui apply --cluster\" only");
+		return EX_PROTOCOL;
+	}
+	if (geteuid() != 0) {
+		execlp("sudo", "sudo", "-n", AGENT_PROGRAM, "hook", AGENT_HOOK,
+		    (char *)NULL);
+		log_warn("sudo cannot be started");
+		return EX_NOPERM;
+	}
+	/* What has begun is finished, whatever happens to the connection. */
+	signal(SIGHUP, SIG_IGN);
+	signal(SIGINT, SIG_IGN);
+	signal(SIGPIPE, SIG_IGN);
+	if (take_descriptors(&agent) < 0)
+		return EX_OSERR;
+	for (bool goes_on = channel_send(&agent.channel, greeting) == 0; goes_on;)
+		goes_on = serve_request(&agent);
+	return agent.change.is_made ? undo_alone(&agent) : 0;
+}

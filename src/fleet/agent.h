@@ -1,0 +1,28 @@
+/*
+ * What `apply --cluster` runs on every node, as root, for the whole of its run. It
+ * greets with {protocol, version}, and then answers each request on its standard input
+ * with {status, output, messages, …}: an exit status, and what the step has printed to
+ * standard output and error. A request names its `step`:
+ *
+ *	lock    {operator}      nobody else may run the command from now on
+ *	export                  replies with this node's `files`, see bundle.h
+ *	check   {node, files, force}  changes nothing; replies as in rehearsal.h
+ *	apply                   those files; after a failure, replies if it is `undone`
+ *	undo, commit
+ *
+ * If the input ends or falls silent between apply and commit, the agent undoes the
+ * change, as the command does on the other nodes when it loses one.
+ */
+#ifndef CMONHA_FLEET_AGENT_H
+#define CMONHA_FLEET_AGENT_H
+
+#include "system/machine.h"
+
+/* Always the same words, so that sudoers and authorized_keys can name them. */
+#define AGENT_PROGRAM "/usr/sbin/cmonha-ui"
+#define AGENT_HOOK    "cluster-agent"
+
+/* The hook. Returns an exit status. */
+int agent_run(const struct machine *machine);
+
+#endif

@@ -1,0 +1,22 @@
+/*
+ * Whether the nodes work as one cluster, by what they report at /status: the last step
+ * of `apply --cluster`.
+ */
+#ifndef CMONHA_FLEET_AGREEMENT_H
+#define CMONHA_FLEET_AGREEMENT_H
+
+#include "overview/query.h"
+
+/* Whether the node reports the settings of this cluster file. */
+bool agreement_has_settings(const struct cluster *cluster, const struct answer *answer);
+
+/*
+ * True if each virtual IP is on exactly one node, and the nodes that are `expected`
+ * have the cluster's settings. `text` then gets who has the addresses, and otherwise
+ * what is wrong.
+ */
+bool agreement_judge(const struct cluster *cluster,
+    const struct answer answers[static NODES_MAX],
+    const bool expected[static NODES_MAX], struct text *text);
+
+#endif

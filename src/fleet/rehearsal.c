@@ -1,0 +1,212 @@
+#include "fleet/rehearsal.h"
+
+#include <stdio.h>
+#include <sysexits.h>
+
+#include "apply/difference.h"
+#include "base/member.h"
+#include "fleet/channel.h"
+#include "host/certificate_source.h"
+#include "plan/applied.h"
+
+#define STAGED     RUNTIME_DIRECTORY "/staged"
+#define STAGED_PEM STAGED "/haproxy.pem"
+
+struct renaming {
+	const char *from, *to; /* an empty `from` is never found */
+};
+
+static void
+add_replaced(const struct text *text, const struct renaming *renamings, size_t count,
+    struct text *result)
+{
+	for (const char *at = text_string(text); *at;) {
+		const struct renaming *found = NULL;
+
+		FOR_EACH (each, renamings, count)
+			if (!found && *each->from && starts_with(at, each->from))
+				found = each;
+		if (found)
+			text_addf(result, "%s", found->to);
+		else
+			text_add_bytes(result, at, 1);
+		at += found ? strlen(found->from) : 1;
+	}
+}
+
+void
+rehearsal_hide_directory(const struct text *messages, struct text *shown)
+{
+	add_replaced(messages, &(struct renaming){STAGED "/", "/"}, 1, shown);
+}
+
+static int
+stage(const struct bundle *bundle)
+{
+	if (file_has_entry(STAGED))
+		file_remove_tree(STAGED);
+	if (mkdir(STAGED, 0700) < 0)
+		return log_warn(STAGED ": cannot create");
+	return bundle_write(bundle, &(struct machine){.root = STAGED});
+}
+
+/* The preflight is about to read the certificate and its key. */
+static int
+stage_certificate(struct cluster *cluster)
+{
+	char *const paths[] = {cluster->certificate, cluster->key};
+	AUTO(certificate_source) source = {0};
+
+	if (!*cluster->certificate)
+		return 0;
+	if (certificate_source_load(STAGED, cluster, &source) < 0)
+		return log_warnx("%s", text_string(&source.why));
+	FOR_EACH_OF (path, paths) {
+		const char *staged = BELOW(STAGED, *path);
+
+		if (**path)
+			snprintf(*path, PATH_MAX, "%.*s", PATH_MAX - 1, staged);
+	}
+	return file_replace(STAGED_PEM, &source.pem, 0600);
+}
+
+/* HAProxy opens the files that its configuration names, which are not in place yet. */
+static int
+validate(const struct context *context, const char *certificate)
+{
+	const struct renaming paths[] = {
+	    {SERVED_CERTIFICATE, STAGED_PEM},
+	    {certificate, STAGED_PEM},
+	    {TEMPLATES_OWN "/" NO_LEADER_PAGE, STAGED TEMPLATES_OWN "/" NO_LEADER_PAGE},
+	};
+	AUTO(plan) nothing = {0};
+
+	plan_begin(&nothing);
+	FOR_EACH_FILE (file, &context->plan) {
+		AUTO(text) content = {0};
+
+		add_replaced(&file->content, paths, COUNT_OF(paths), &content);
+		if (file->wanted &&
+		    file_replace(BELOW(STAGED "/", file->name), &content, 0600) < 0)
+			return -1;
+	}
+	return apply_validate(&context->machine, STAGED, &nothing, &context->plan);
+}
+
+static bool
+is_active(const struct context *context)
+{
+	AUTO_FREE struct applied *applied = applied_read(context->machine.root);
+
+	FOR_EACH_IN (vip, &applied->cluster.vips)
+		if (network_find(&context->addresses, &vip->address))
+			return true;
+	return false;
+}
+
+/* Against what is in force, because on the sending node the edited file is the same. */
+static void
+describe_file(const struct machine *machine, const struct bundle_file *next,
+    const struct plan_file *present, struct text *text)
+{
+	AUTO(plan_file) applied = {0};
+	const struct plan_file *before =
+	    bundle_file_read_applied(next, machine, &applied) ? &applied : present;
+
+	if (next->kind == BUNDLE_PASSWORDS || next->kind == BUNDLE_CERTIFICATE) {
+		if (!bundle_file_equal(present, &next->file))
+			text_addf(text, "%s %s\n", next->path,
+			    present->wanted ? "differs" : "is new");
+		return;
+	}
+	if (!bundle_file_equal(before, &next->file))
+		difference_format(&(struct difference){next->path,
+				      before->wanted ? &before->content : NULL,
+				      next->file.wanted ? &next->file.content : NULL},
+		    text);
+	if (present->wanted && !bundle_file_equal(present, before) &&
+	    !bundle_file_equal(present, &next->file))
+		text_addf(text,
+		    "%s has edits that were never applied; they would be kept aside\n",
+		    next->path);
+}
+
+static void
+add_generated(void *names, const struct difference *difference)
+{
+	if (!streq(difference->target, CLUSTER_FILE_APPLIED) &&
+	    !streq(difference->target, PASSWORDS_FILE))
+		text_add_item(names, difference->target);
+}
+
+static int
+describe(const struct context *context, const struct bundle *bundle, json_t *report)
+{
+	AUTO(text) copied = {0}, generated = {0}, differences = {0};
+	AUTO(bundle) present = {0};
+
+	if (bundle_read(bundle, &context->machine, &present) < 0 ||
+	    apply_differences(
+		&context->machine, &context->plan, add_generated, &generated) < 0)
+		return -1;
+	for (size_t i = 0; i < bundle->count; i++) {
+		const struct bundle_file *next = &bundle->at[i];
+
+		describe_file(
+		    &context->machine, next, &present.at[i].file, &differences);
+		if (next->file.wanted &&
+		    !bundle_file_equal(&present.at[i].file, &next->file))
+			text_add_item(&copied, bundle_file_name(next));
+	}
+	if (generated.length)
+		text_addf(
+		    &differences, "generated files that change: %s\n", generated.data);
+	member_set_bool(report, "is_active", is_active(context));
+	member_set_string(report, "copied", text_string(&copied));
+	json_object_set_new(report, "differences", channel_encode(&differences));
+	return 0;
+}
+
+static int
+try_staged(
+    const struct bundle *bundle, const struct apply_request *request, json_t *report)
+{
+	AUTO_CONTEXT *context = context_create(&(struct inputs){
+	    .config = STAGED CLUSTER_FILE, .node = request->inputs.node});
+	AUTO_FREE char *certificate = NULL;
+	int status = context_find_self(context);
+
+	if (status)
+		return status;
+	if (!network_find(&context->addresses, &context->self->address)) {
+		log_warnx(
+		    "the host that ssh has reached does not have this node's address, "
+		    "%s; correct the cluster file or ~/.ssh/config",
+		    ADDRESS_TEXT(&context->self->address));
+		return EX_CONFIG;
+	}
+	context->machine.staged = STAGED;
+	status = context_plan(context, context->self, FOR_APPLY);
+	if (status)
+		return status;
+	certificate = copy_string(context->cluster.certificate);
+	if (stage_certificate(&context->cluster) < 0)
+		return EX_CONFIG;
+	if (context->machine.services && !request->skips_preflight)
+		status = context_preflight(context);
+	if (status == 0 && (validate(context, certificate) < 0 ||
+			       describe(context, bundle, report) < 0))
+		status = EX_UNAVAILABLE;
+	return status;
+}
+
+int
+rehearsal_run(
+    const struct bundle *bundle, const struct apply_request *request, json_t *report)
+{
+	int status =
+	    stage(bundle) < 0 ? EX_CANTCREAT : try_staged(bundle, request, report);
+
+	file_remove_tree(STAGED);
+	return status;
+}

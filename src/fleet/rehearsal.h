@@ -1,0 +1,27 @@
+/*
+ * Whether an apply of other files would succeed on this node, found out without
+ * installing them: they are written to a directory below /run that only root can enter,
+ * and the plan, the preflight and the validators read them there.
+ */
+#ifndef CMONHA_FLEET_REHEARSAL_H
+#define CMONHA_FLEET_REHEARSAL_H
+
+#include "apply/apply.h"
+#include "fleet/bundle.h"
+
+/*
+ * Returns an exit status; unless that is 0, after messages. The caller holds the
+ * cluster's lock. `report` gets these members:
+ *
+ *	is_active    this node has a virtual IP now
+ *	copied       the names of the files that would be written
+ *	differences  for people, encoded by channel_encode(); empty if there are none
+ */
+int rehearsal_run(
+    const struct bundle *bundle, const struct apply_request *request, json_t *report);
+
+/* Appends the messages with the paths that the files would have, not the staged ones.
+ */
+void rehearsal_hide_directory(const struct text *messages, struct text *shown);
+
+#endif

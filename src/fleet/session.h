@@ -1,0 +1,48 @@
+/*
+ * The connection of `apply --cluster` to the agent on one node: a child process that is
+ * ssh, or for this host the agent itself. It is the system's ssh with the operator's
+ * configuration, except that an unknown host key is never accepted without a question.
+ */
+#ifndef CMONHA_FLEET_SESSION_H
+#define CMONHA_FLEET_SESSION_H
+
+#include <signal.h>
+
+#include "cluster/cluster.h"
+#include "fleet/channel.h"
+
+struct session {
+	const char *name; /* of the node, for messages; not owned */
+	char *host;       /* as ssh is told; NULL: this host */
+	pid_t pid;        /* 0: not connected */
+	struct channel channel;
+	int errors;       /* the child's standard error */
+	struct text said; /* there */
+	char *fault;      /* why it is not connected any more, with the remedy */
+};
+
+/* All sessions of a run: while one is waited for, the others are kept alive. */
+struct sessions {
+	struct session at[NODES_MAX + 1];
+	size_t count;
+	volatile sig_atomic_t *is_interrupted; /* ends the wait for a login */
+};
+
+/*
+ * Logs in to the node, or starts the agent here if `node` is NULL, and waits for its
+ * greeting. Never NULL: after a failure the session has a fault.
+ */
+struct session *
+session_open(struct sessions *sessions, const char *name, const struct node *node);
+
+/* The reply, for json_decref(); or NULL, and the session has a fault. */
+json_t *session_ask(struct sessions *sessions, struct session *session,
+    const json_t *request, int milliseconds);
+
+/* To be called every CHANNEL_PULSE_MS or so during other work. */
+void sessions_pulse(struct sessions *sessions);
+
+/* Ends all, and waits until the agents have released their locks. */
+void sessions_free(struct sessions *sessions);
+
+#endif

@@ -1,0 +1,26 @@
+# shellcheck shell=bash
+# Gives the nodes what `apply --cluster` needs. It is sourced by cases and is none itself; it needs only lib.sh.
+
+# ssh_between_nodes: every node runs sshd and has sudo, and root has a key and knows the host keys of all nodes.
+ssh_between_nodes() {
+	local node key=$LAB_RUN/ssh-key
+	[ ! -e "$LAB_RUN/known_hosts" ] || return 0
+	"$LAB" fetch openssh-server sudo
+	# shellcheck disable=SC2046 # words
+	LAB_PACKAGE='openssh-server sudo' "$LAB" install --parallel $(node_names)
+	for node in $(node_names); do
+		printf '%s,%s %s\n' "$node" "$(node_address "$node")" "$(node_exec "$node" cat /etc/ssh/ssh_host_ed25519_key.pub)"
+	done >"$LAB_RUN/known_hosts"
+	node_exec cc1 sh -ec 'ssh-keygen -q -t ed25519 -N "" -f /run/key; cat /run/key; rm /run/key /run/key.pub' >"$key"
+	for node in $(node_names); do
+		ssh_give_key "$node" root
+		node_exec "$node" systemctl start ssh.service
+	done
+}
+
+# ssh_give_key NODE USER: that user has the key, may be logged in to with it, and knows the hosts.
+ssh_give_key() {
+	node_exec "$1" runuser -u "$2" -- sh -ec 'umask 077; cd; mkdir -p .ssh; cd .ssh; cat >id_ed25519; ssh-keygen -y -f id_ed25519 >authorized_keys' \
+		<"$LAB_RUN/ssh-key"
+	node_exec "$1" runuser -u "$2" -- sh -ec 'cd; cat >.ssh/known_hosts' <"$LAB_RUN/known_hosts"
+}

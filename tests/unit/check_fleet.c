@@ -1,0 +1,223 @@
+#include <signal.h>
+#include <sys/socket.h>
+
+#include "base/member.h"
+#include "base/process.h"
+#include "fleet/agreement.h"
+#include "fleet/bundle.h"
+#include "fleet/channel.h"
+#include "reported.h"
+#include "rooted.h"
+
+#define CLUSTER "[cluster]\nvip = 10.0.0.200/24\n[node cc1]\naddress = 10.0.0.101\n"
+#define SOON_MS 20
+
+static int pair[2];
+static struct channel channel;
+
+static void
+open_channel(void)
+{
+	ck_assert_int_eq(socketpair(AF_UNIX, SOCK_STREAM, 0, pair), 0);
+	channel = channel_open(pair[0], pair[0]);
+	signal(SIGPIPE, SIG_IGN);
+}
+
+static void
+close_channel(void)
+{
+	channel_free(&channel);
+	close_descriptor(&pair[0]);
+	close_descriptor(&pair[1]);
+}
+
+static void
+arrive(const char *bytes)
+{
+	ck_assert_int_eq(write(pair[1], bytes, strlen(bytes)), strlen(bytes));
+}
+
+static void
+expect_no_message(int error)
+{
+	json_t *message = channel_receive(&channel, clock_now() + SOON_MS);
+	int found = errno;
+
+	ck_assert_ptr_null(message);
+	ck_assert_int_eq(found, error);
+}
+
+START_TEST(finds_a_message_in_pieces_after_a_banner)
+{
+	json_auto_t *message = NULL;
+
+	arrive("{\"a\":0}\ncmonha-ui: a warning\n\nunfinished " CHANNEL_MARK "{\"a\"");
+	for (int i = 0; i < 3; i++)
+		expect_no_message(EAGAIN);
+	expect_no_message(ETIMEDOUT);
+	arrive(":1}\n" CHANNEL_MARK "{broken\n" CHANNEL_MARK "{\"cut\":1}");
+	message = channel_receive(&channel, clock_now() + PATIENCE);
+	ck_assert_int_eq(member_integer(message, "a"), 1);
+	expect_no_message(EBADMSG);
+	close_descriptor(&pair[1]);
+	expect_no_message(EPIPE);
+	ck_assert_int_eq(channel_send(&channel, message), -1);
+}
+END_TEST
+
+START_TEST(an_endless_line_is_refused)
+{
+	AUTO_CLOSE int zeros = open("/dev/zero", O_RDONLY);
+
+	channel.in = zeros;
+	ck_assert_ptr_null(channel_receive(&channel, clock_now() + PATIENCE));
+	ck_assert_int_eq(errno, EMSGSIZE);
+}
+END_TEST
+
+START_TEST(bytes_of_each_length_come_back)
+{
+	AUTO(text) bytes = {0}, back = {0};
+	json_auto_t *encoded = NULL, *wrong = json_string("abc");
+
+	text_add_bytes(&bytes, "\0\xff\n\0\0\x80", (size_t)_i);
+	encoded = channel_encode(&bytes);
+	ck_assert(channel_decode(encoded, &back));
+	ck_assert(text_equal(&bytes, &back));
+	ck_assert(!channel_decode(wrong, &back) && !channel_decode(NULL, &back));
+}
+END_TEST
+
+static void
+add_sent(json_t *packed, const char *path, const char *content, int mode)
+{
+	AUTO(text) text = {0};
+
+	text_addf(&text, "%s", content);
+	json_object_set_new(packed, path,
+	    json_pack("{s:i, s:o}", "mode", mode, "content", channel_encode(&text)));
+}
+
+START_TEST(writes_secrets_for_root_and_removes_what_was_not_sent)
+{
+	json_auto_t *packed = json_object();
+	AUTO(bundle) bundle = {0};
+
+	scratch_put("root/etc/cmonha-ui/templates/watch.conf", "own", 0644);
+	scratch_put("root/etc/cmonha-ui/templates/notes", "no template", 0644);
+	scratch_put("root/etc/tls/privkey.pem", "of another program", 0600);
+	add_sent(packed, CLUSTER_FILE, CLUSTER "[ui]\ncertificate = /etc/tls/ui.crt\n",
+	    04777);
+	add_sent(packed, PASSWORDS_FILE, "admin a\nstats b\n", 0644);
+	add_sent(packed, TEMPLATES_OWN "/haproxy.cfg", "for a group", 0640);
+	add_sent(packed, "/etc/tls/ui.crt", "CERTIFICATE", 0644);
+	add_sent(packed, "/etc/tls/ui.key", "EC PRIVATE KEY", 0644);
+	ck_assert_int_eq(bundle_unpack(packed, &bundle), 0);
+	ck_assert(!bundle_make_passwords(&bundle));
+	ck_assert_int_eq(bundle_write(&bundle, &rooted_machine), 0);
+	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/cluster.conf"), 0644);
+	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/stats.passwords"), 0600);
+	ck_assert_int_eq(
+	    scratch_mode("root/etc/cmonha-ui/templates/haproxy.cfg"), 0600);
+	ck_assert_int_eq(scratch_mode("root/etc/tls/ui.crt"), 0644);
+	ck_assert_int_eq(scratch_mode("root/etc/tls/ui.key"), 0600);
+	scratch_expect("root/etc/cmonha-ui/templates/watch.conf", NULL);
+	scratch_expect("root/etc/cmonha-ui/templates/notes", "no template");
+	scratch_expect("root/etc/tls/privkey.pem", "of another program");
+}
+END_TEST
+
+START_TEST(accepts_no_path_that_the_cluster_file_does_not_imply)
+{
+	static const char *const paths[] = {
+	    "/etc/tls/ui.crt", TEMPLATES_OWN "/../notes", SERVED_CERTIFICATE};
+	json_auto_t *packed = json_object();
+	AUTO(bundle) without = {0}, bundle = {0};
+
+	add_sent(packed, paths[_i], "x", 0644);
+	ck_assert_int_eq(bundle_unpack(packed, &without), -1);
+	add_sent(packed, CLUSTER_FILE, CLUSTER, 0644);
+	ck_assert_int_eq(bundle_unpack(packed, &bundle), -1);
+}
+END_TEST
+
+static void
+expect_verdict(bool is_well, const bool *expected, const char *words)
+{
+	AUTO(text) text = {0};
+
+	ck_assert(agreement_judge(
+		      reported_cluster, reported_answers, expected, &text) == is_well);
+	ck_assert_str_eq(text.data, words);
+}
+
+START_TEST(agreement_needs_the_settings_and_one_holder)
+{
+	bool expected[NODES_MAX] = {true, true, true};
+
+	reported_all_is_well();
+	for (size_t i = 0; i < 3; i++)
+		member_set_string(
+		    reported_answers[i].status, "checksum", reported_cluster->checksum);
+	expect_verdict(true, expected, "cc2 has the virtual IP 10.0.0.200");
+	reported_answer(2, false, true, "");
+	member_set_string(reported_answers[2].status, "checksum", "other");
+	member_set_string(reported_answers[2].status, "settings", "other");
+	expect_verdict(false, expected,
+	    "cc3 reports other settings; cc2, cc3 all have the virtual IP 10.0.0.200");
+	reported_silence(2, "down");
+	expect_verdict(false, expected, "cc3 does not report its status (down)");
+	expected[2] = false;
+	expect_verdict(true, expected, "cc2 has the virtual IP 10.0.0.200");
+	expected[1] = false;
+	reported_silence(1, "down");
+	expect_verdict(
+	    false, expected, "no node that answers has the virtual IP 10.0.0.200");
+}
+END_TEST
+
+START_TEST(a_peer_that_does_not_end_is_terminated)
+{
+	struct process_peer peer;
+	char ready;
+
+	ck_assert_int_eq(process_connect(ARGV("/no/such/program"), true, &peer), -1);
+	ck_assert_int_eq(errno, ENOENT);
+	ck_assert_int_eq(
+	    process_connect(
+		ARGV("sh", "-c", "trap '' TERM; echo; read -r line"), true, &peer),
+	    0);
+	ck_assert_int_eq(read(peer.socket, &ready, 1), 1);
+	ck_assert_int_eq(process_finish(peer.pid, SOON_MS, false), -1);
+	ck_assert_int_eq(kill(peer.pid, 0), 0);
+	ck_assert_int_eq(process_finish(peer.pid, 0, true), -1);
+	ck_assert_int_eq(kill(peer.pid, 0), -1);
+	close(peer.socket);
+	close(peer.errors);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("fleet");
+	TCase *lines = tcase_create("channel"), *files = tcase_create("bundle");
+	TCase *nodes = tcase_create("agreement");
+
+	tcase_add_checked_fixture(lines, open_channel, close_channel);
+	tcase_add_test(lines, finds_a_message_in_pieces_after_a_banner);
+	tcase_add_test(lines, an_endless_line_is_refused);
+	tcase_add_loop_test(lines, bytes_of_each_length_come_back, 0, 7);
+	tcase_add_test(lines, a_peer_that_does_not_end_is_terminated);
+	suite_add_tcase(suite, lines);
+	tcase_add_unchecked_fixture(files, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(files, rooted_begin, rooted_end);
+	tcase_add_test(files, writes_secrets_for_root_and_removes_what_was_not_sent);
+	tcase_add_loop_test(
+	    files, accepts_no_path_that_the_cluster_file_does_not_imply, 0, 3);
+	suite_add_tcase(suite, files);
+	tcase_add_checked_fixture(nodes, reported_begin, reported_end);
+	tcase_add_test(nodes, agreement_needs_the_settings_and_one_holder);
+	suite_add_tcase(suite, nodes);
+	return suite;
+}
