@@ -11,9 +11,11 @@
 #include "apply/recovery.h"
 #include "apply/transaction.h"
 #include "base/member.h"
+#include "host/event_log.h"
 #include "host/inspection_report.h"
 #include "host/selinux.h"
 #include "plan/applied.h"
+#include "programs/ccmgr_server.h"
 #include "programs/nftables.h"
 #include "programs/xinetd.h"
 #include "system/managed_file.h"
@@ -31,6 +33,11 @@ struct run {
 	bool was_pending; /* when the wait for the address began */
 	int generation;   /* that is applied again */
 	char *node;       /* that the source was applied for */
+	/* What the switch has done. */
+	int made;            /* the new generation; 0: there is none */
+	struct text change;  /* of that, in a few words */
+	struct text started; /* the units that did not run before */
+	bool has_edited_web_ui;
 };
 
 static void
@@ -38,6 +45,8 @@ run_free(struct run *run)
 {
 	context_free(run->context);
 	free(run->node);
+	text_free(&run->change);
+	text_free(&run->started);
 }
 
 /* Whether UNIT_SETUP has something to do at the next boot. */
@@ -253,6 +262,67 @@ start_helpers(const struct run *run)
 		service_queue_unit(UNIT_ROLLOUT);
 }
 
+/* An image has no history: it would become that of each machine that is made from it.
+ */
+static void
+record(const struct run *run, int64_t time, bool has_failed)
+{
+	const struct apply_request *request = run->request;
+	const char *self = run->context->self->name;
+	bool is_rollback = request->source == APPLY_GENERATION;
+	json_auto_t *event = event_log_make(has_failed    ? "apply-failed"
+					    : is_rollback ? "rollback"
+							  : "apply",
+	    self, self);
+
+	if (*run->context->machine.root || !run->has_systemd)
+		return;
+	member_set_integer(event, "time_ms", time);
+	if (!has_failed)
+		member_set_integer(
+		    event, "generation", is_rollback ? run->generation : run->made);
+	event_log_set_text(event, "change", run->change.data);
+	event_log_set_text(
+	    event, "author", request->trigger ? NULL : event_log_author());
+	event_log_set_text(event, "reason", request->trigger);
+	event_log_record(event);
+}
+
+/* Only an administrator's apply starts what was stopped. */
+static void
+list_stopped(struct run *run)
+{
+	const struct context *context = run->context;
+
+	FOR_EACH_SERVICE (service)
+		if (context->machine.services && run->scope.kind == SCOPE_ALL &&
+		    context->plan.services[service] && !service_is_active(service))
+			text_add_item(&run->started, service_unit(service));
+}
+
+static enum apply_result
+switch_and_record(struct run *run)
+{
+	const struct machine *machine = &run->context->machine;
+	uint64_t web_ui = file_stamp(BELOW(machine->root, CCMGR_FILE));
+	int from = generation_number(machine, CURRENT_LINK, 0);
+	int64_t begun = event_log_time(); /* before the events that it causes */
+	enum apply_result result;
+
+	list_stopped(run);
+	result = apply_plan(machine, &run->scope, &run->context->plan);
+	if (result == APPLY_DONE &&
+	    generation_number(machine, CURRENT_LINK, 0) > from) {
+		run->made = from + 1;
+		history_summarize(machine, from, &run->context->plan, &run->change);
+	}
+	run->has_edited_web_ui = web_ui != file_stamp(BELOW(machine->root, CCMGR_FILE));
+	/* After a failed first apply the host is as if it had never been tried. */
+	if (run->made || (result != APPLY_DONE && from > 0))
+		record(run, begun, result != APPLY_DONE);
+	return result;
+}
+
 static int
 switch_over(struct run *run)
 {
@@ -267,7 +337,7 @@ switch_over(struct run *run)
 	if (run->scope.kind == SCOPE_XINETD_STOPS)
 		file_replace(
 		    BELOW(machine->root, XINETD_STOPPED_FILE), &(struct text){0}, 0644);
-	result = apply_plan(machine, &run->scope, &context->plan);
+	result = switch_and_record(run);
 	if (result != APPLY_DONE) {
 		if (machine->services)
 			selinux_explain_failure(machine->root);
@@ -275,7 +345,7 @@ switch_over(struct run *run)
 	}
 	if (machine->services)
 		start_helpers(run);
-	if (advises)
+	if (advises && !run->request->is_part_of_all)
 		peers_report_behind(&context->cluster, &context->facts.rollout);
 	return 0;
 }
@@ -297,13 +367,28 @@ note_rollback(const struct run *run)
 }
 
 static void
-print_urls(const struct context *context)
+print_outcome(const struct run *run)
+{
+	if (run->made)
+		printf("applied generation %d: %s\n", run->made, run->change.data);
+	else if (run->started.length)
+		printf(
+		    "no generated file has changed; started %s\n", run->started.data);
+	else if (run->has_edited_web_ui)
+		puts("no generated file has changed; updated " CCMGR_FILE);
+	else
+		puts("nothing to do");
+}
+
+/* The first is the one to tell people; "cmonha-ui status" has all. */
+static void
+print_url(const struct context *context)
 {
 	json_auto_t *urls =
 	    facts_list_urls(&context->machine, &context->cluster, &context->facts);
 
-	FOR_EACH_ITEM (url, urls)
-		printf("the UI is at %s\n", json_string_value(url));
+	if (json_array_size(urls))
+		printf("the UI is at %s\n", json_string_value(json_array_get(urls, 0)));
 }
 
 static int
@@ -313,6 +398,8 @@ conclude(const struct run *run)
 	enum apply_source source = run->request->source;
 
 	note_rollback(run);
+	if (run->made || !run->request->trigger)
+		print_outcome(run);
 	if (source == APPLY_GENERATION)
 		printf("the cluster file of generation %d is in force on this node\n",
 		    run->generation);
@@ -321,7 +408,7 @@ conclude(const struct run *run)
 	if (run->request->address == ADDRESS_AWAITED)
 		log_info("applied for node %s", context->self->name);
 	if (source == APPLY_EDITED && context->machine.services)
-		print_urls(context);
+		print_url(context);
 	if (run->has_systemd && run->request->files_only) {
 		if (service_reload_units() < 0)
 			return EX_UNAVAILABLE;

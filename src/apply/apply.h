@@ -29,8 +29,10 @@ struct apply_request {
 	int generation; /* of APPLY_GENERATION, as for history_choose() */
 	enum scope_kind scope;
 	enum apply_address address;
+	const char *trigger;  /* why, if no administrator has asked for it */
 	bool files_only;      /* nothing is started or reloaded */
 	bool skips_preflight; /* APPLY_APPLIED always does */
+	bool is_part_of_all;  /* of `apply --cluster`, which sees to the other nodes */
 };
 
 /* Returns an exit status; unless that is 0, after a message. */

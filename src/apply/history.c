@@ -83,6 +83,78 @@ describe_change(
 		text_addf(line, "same settings and files; own templates recorded");
 }
 
+/* "[check] allow" is "allow", and "[node cc3] address" is "address of cc3". */
+static void
+add_key(struct text *words, const char *name)
+{
+	const char *end = strrchr(name, ']');
+	const char *node = name + strlen("[node ");
+
+	text_add_item(words, end + strlen("] "));
+	if (starts_with(name, "[node "))
+		text_addf(words, " of %.*s", (int)(end - node), node);
+}
+
+static void
+add_changed_keys(
+    const struct plan *earlier, const struct plan *later, struct text *words)
+{
+	json_auto_t *before = list_settings(earlier), *after = list_settings(later);
+	json_t *value;
+	const char *name;
+
+	json_object_foreach (after, name, value)
+		if (!json_equal(value, json_object_get(before, name)))
+			add_key(words, name);
+	json_object_foreach (before, name, value)
+		if (!json_object_get(after, name))
+			add_key(words, name);
+}
+
+/* A change of the cluster file's bytes changes the checksum in most of the others. */
+static void
+add_changed_files(
+    const struct plan *earlier, const struct plan *later, struct text *words)
+{
+	bool is_edited = managed_file_differs(
+	    plan_find(earlier, "cluster.conf"), plan_find(later, "cluster.conf"));
+
+	if (is_edited && !words->length)
+		text_add_item(words, "comments or layout of cluster.conf");
+	for (size_t i = 0; i < later->file_count; i++) {
+		const struct plan_file *file = &later->files[i];
+
+		/* Those that only root may read have the passwords and the certificate.
+		 */
+		if (managed_file_differs(&earlier->files[i], file) &&
+		    (!is_edited ||
+			(file->wanted && !file->rendered && !(file->mode & 044))))
+			text_add_item(words, file->name);
+	}
+}
+
+void
+history_summarize(const struct machine *machine, int from, const struct plan *plan,
+    struct text *words)
+{
+	AUTO(plan) earlier = {0}, later = {0};
+
+	if (generation_read(machine, from, &earlier) < 0 ||
+	    generation_read(machine, from + 1, &later) < 0) {
+		text_addf(words, "unknown changes");
+	} else if (!plan_find(&earlier, "cluster.conf")->wanted) {
+		text_addf(words, "first apply");
+	} else {
+		add_changed_keys(&earlier, &later, words);
+		add_changed_files(&earlier, &later, words);
+		if (!words->length ||
+		    (machine_has(machine, GENERATION_FILE(from, "templates")) &&
+			!generation_has_templates(machine, from, plan)))
+			text_add_item(words, "own templates");
+		text_make_printable(words->data);
+	}
+}
+
 static void
 add_checksum(const struct plan_file *file, struct text *note)
 {

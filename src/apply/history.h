@@ -13,6 +13,13 @@
 int history_note(const struct machine *machine, int number,
     const struct plan *installed, const struct plan *plan);
 
+/*
+ * Appends in a few words what differs between the generation `from` and the next, which
+ * `plan` has made: the keys ("allow, deadline"), or else the files. It names no value.
+ */
+void history_summarize(const struct machine *machine, int from, const struct plan *plan,
+    struct text *words);
+
 /* Says where the hand-made edits of a generation, `installed`, are kept after `plan`.
  */
 void history_report_edits(const struct machine *machine, int number,

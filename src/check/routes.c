@@ -4,6 +4,7 @@
 
 #include "base/member.h"
 #include "check/metrics.h"
+#include "host/event_log.h"
 #include "overview/page.h"
 
 /* After how many seconds pages reload; the last one is for what is old or not known. */
@@ -55,6 +56,16 @@ add_ports(struct text *body, const struct status *status)
 		members_print(body, found, JSON_INDENT(2));
 	else
 		text_addf(body, "{\"ports\": null}\n");
+	return "application/json";
+}
+
+static const char *
+add_history(struct text *body, const struct status *status)
+{
+	json_auto_t *all =
+	    json_pack("{s:o}", "events", event_log_read(status->node->root, SIZE_MAX));
+
+	members_print(body, all, JSON_COMPACT);
 	return "application/json";
 }
 
@@ -116,6 +127,7 @@ const struct route routes[] = {
     {"/reaches-leader", NEED_VERDICT, WAIT_NOT, IF_REACHES, add_role},
     {"/status", NEED_VERDICT, WAIT_NOT, ALWAYS, add_status},
     {"/metrics", NEED_VERDICT, WAIT_NOT, ALWAYS, add_metrics},
+    {"/history", NEED_VERDICT, WAIT_NOT, ALWAYS, add_history},
     {"/ports", NEED_PORTS, WAIT_NOT, ALWAYS, add_ports},
     {"/overview", NEED_SURVEY, WAIT_NOT, ALWAYS, add_overview},
     {"/overview/still", NEED_SURVEY, WAIT_NOT, ALWAYS, add_still},

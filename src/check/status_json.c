@@ -5,6 +5,7 @@
 
 #include "base/member.h"
 #include "cluster/finding.h"
+#include "host/event_log.h"
 #include "probe/quorum.h"
 
 static json_t *
@@ -228,5 +229,8 @@ status_json_add(struct text *body, const struct status *from)
 {
 	json_auto_t *status = status_json_make(from);
 
+	/* Here, because the metrics need not pay for it. */
+	json_object_set_new(
+	    status, "history", event_log_read(from->node->root, EVENT_LOG_LATEST));
 	members_print(body, status, JSON_INDENT(2));
 }

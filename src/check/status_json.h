@@ -56,7 +56,7 @@ struct status {
 /* A new object, for json_decref(). */
 json_t *status_json_make(const struct status *status);
 
-/* Appends that object as text, with a newline at its end. */
+/* Appends that object and the latest events as text, with a newline at its end. */
 void status_json_add(struct text *body, const struct status *status);
 
 #endif

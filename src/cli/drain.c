@@ -10,6 +10,7 @@
 #include "base/value.h"
 #include "cli/command.h"
 #include "host/drain.h"
+#include "host/event_log.h"
 #include "host/node_state.h"
 #include "host/watch_report.h"
 #include "overview/judgement.h"
@@ -45,14 +46,19 @@ begin(struct context *context, const char *command)
 	return EX_CONFIG;
 }
 
-static const char *
-find_author(void)
+/* `seconds`: for how long; 0: it has no end. */
+static void
+record(const struct node *self, const char *kind, int64_t time, const char *reason,
+    int64_t seconds)
 {
-	const char *name = getenv("SUDO_USER");
+	json_auto_t *event = event_log_make(kind, self->name, self->name);
 
-	if (!name || !*name)
-		name = getlogin();
-	return name ? name : "root";
+	member_set_integer(event, "time_ms", time);
+	if (seconds)
+		member_set_integer(event, "duration_ms", seconds * 1000);
+	event_log_set_text(event, "author", event_log_author());
+	event_log_set_text(event, "reason", reason);
+	event_log_record(event);
 }
 
 /* Wakes the watcher, and waits until keepalived has left that state. */
@@ -222,6 +228,7 @@ drain(const struct context *context, const struct arguments *arguments,
 {
 	const char *obstacle = find_obstacle(context, answers, arguments->force);
 	const char *holder = find_holder(context, answers);
+	int64_t begun = event_log_time(); /* before the move that it causes */
 	struct vrrp_instance instance;
 	bool holds;
 
@@ -234,8 +241,8 @@ drain(const struct context *context, const struct arguments *arguments,
 	vrrp_read_instance("", &instance);
 	holds = handover_is_holder(&instance);
 	handover_begin(&instance, VRRP_LINGER_SECONDS);
-	if (drain_begin("", arguments->reason ? arguments->reason : "", find_author(),
-		seconds) < 0)
+	if (drain_begin("", arguments->reason ? arguments->reason : "",
+		event_log_author(), seconds) < 0)
 		return EX_CANTCREAT;
 	leave_state(holds ? "master" : "backup");
 	if (holds)
@@ -249,6 +256,7 @@ drain(const struct context *context, const struct arguments *arguments,
 			  "\"cmonha-ui verify\"");
 		return EX_UNAVAILABLE;
 	}
+	record(context->self, "drain", begun, arguments->reason, seconds);
 	wait_until_known(context);
 	print_consequences(context, answers, holder);
 	return 0;
@@ -266,7 +274,7 @@ command_drain(const struct arguments *arguments)
 
 	if (value_duration(duration, 1000, LONGEST_MS, &milliseconds))
 		return usage_error(
-		    "drain", "--for must be from 1s to 720h, as in 90s, 45m or 2h");
+		    "drain", "--for must be from 1s to 720h, as in 90s, 1h30m or 2d");
 	if (arguments->reason && strlen(arguments->reason) > DRAIN_TEXT_MAX)
 		return usage_error(
 		    "drain", "--reason is longer than %d bytes", DRAIN_TEXT_MAX);
@@ -285,6 +293,8 @@ undrain(const struct node *self)
 
 	if (file_remove(DRAIN_FILE) < 0)
 		return EX_CANTCREAT;
+	if (was_drained)
+		record(self, "undrain", event_log_time(), NULL, 0);
 	printf("%s is %s drained\n", self->name, was_drained ? "no longer" : "not");
 	if (was_drained && self->roles & NODE_PROXY &&
 	    (!leave_state("fault") || !service_is_active(SERVICE_KEEPALIVED)))

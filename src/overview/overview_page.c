@@ -32,22 +32,24 @@ static const char body[] =
     "</ul>\n{{/problem_count}}"
     HTML_TABLE("nodes", "Nodes",
 	HTML_COLUMN("Node") HTML_COLUMN("Role") HTML_COLUMN("Reason") HTML_COLUMN("Virtual IP")
-	HTML_COLUMN("HAProxy sends users to") HTML_COLUMN("Version"))
+	HTML_COLUMN("Users are on") HTML_COLUMN("Version"))
     "{{#nodes}}" HTML_ROW("{{name}}<small>{{address}}</small>",
 	HTML_CELL("Role", "<span class=\"role{{class}}\">{{role}}</span>")
 	HTML_CELL("Reason", "{{explanation}}") HTML_CELL("Virtual IP", "{{vips}}")
-	HTML_CELL("HAProxy sends users to", "{{servers}}") HTML_CELL("Version", "{{version}}"))
+	HTML_CELL("Users are on", "{{users}}{{#is_proxy}}<small>available: {{servers}}</small>{{/is_proxy}}")
+	 HTML_CELL("Version", "{{version}}"))
     "{{/nodes}}" HTML_TABLE_END
-    "{{#changed}}" HTML_TABLE("transitions", "Last transitions",
-	HTML_COLUMN("Time") HTML_COLUMN("Ago") HTML_COLUMN("Node") HTML_COLUMN("New state"))
+    "{{#changed}}" HTML_TABLE("history", "History",
+	HTML_COLUMN("Time") HTML_COLUMN("Ago") HTML_COLUMN("Event") HTML_COLUMN("Seen by"))
     "{{#events}}" HTML_ROW(TIME, HTML_CELL("Ago", "{{duration}}")
-	HTML_CELL("Node", "{{node}}") HTML_CELL("New state", "{{text}}"))
-    "{{/events}}" HTML_TABLE_END "{{/changed}}"
+	HTML_CELL("Event", "{{text}}") HTML_CELL("Seen by", "{{witnesses}}"))
+    "{{/events}}" HTML_TABLE_END
+    "<p>For earlier events run <code>cmonha-ui history</code>.</p>\n{{/changed}}"
     "{{/judged}}</main>\n<footer>\n<nav aria-label=\"Links\">\n<ul>\n"
     "{{#forwards}}<li><a href=\"{{url}}\">ClusterControl, port {{port}}</a></li>\n"
     "{{/forwards}}<li><a href=\"/haproxy\">HAProxy's statistics</a></li>\n"
-    "{{#refresh}}<li><a href=\"/still\">Do not reload</a></li>\n{{/refresh}}"
-    "{{^refresh}}<li><a href=\"/\">Reload automatically</a></li>\n{{/refresh}}"
+    "{{#refresh}}<li><a href=\"/still\">Pause refresh</a></li>\n{{/refresh}}"
+    "{{^refresh}}<li><a href=\"/\">Resume refresh</a></li>\n{{/refresh}}"
     "</ul>\n</nav>\n<p>As seen by {{viewer}} at " TIME ". In a shell: "
     "<code>cmonha-ui status --cluster --watch</code></p>\n</footer>\n";
 /* clang-format on */
@@ -155,6 +157,7 @@ make_node(const struct node *node, const json_t *report, int64_t second)
 	member_set_string(made, "name", node->name);
 	member_set_string(made, "address", ADDRESS_TEXT(&node->address));
 	member_set_string(made, "drain", drain);
+	member_set_bool(made, "is_proxy", json_is_object(member(status, "haproxy")));
 	member_set_bool(made, "leads", view_has_data(status));
 	if (!status)
 		member_set_string(made, "explanation", member_string(report, "fault"));
@@ -184,7 +187,7 @@ page_add_overview(struct text *page, const struct cluster *cluster,
 	int problems = (int)json_array_size(member(judged, "problems"));
 	bool any = has_no_leader(cluster, judged);
 	json_t *state = make_state(cluster, judged, any),
-	       *events = timeline_make(judged);
+	       *events = timeline_make(judged, view->second);
 	json_t *nodes = json_array(), *all = json_object(), *node;
 	int answering = 0;
 	size_t i;

@@ -9,7 +9,8 @@
 #include "probe/transfer.h"
 
 static void
-read_answer(const struct transfer *query, struct answer *answer)
+read_answer(const struct transfer *query, const struct address *address, int port,
+    struct answer *answer)
 {
 	const char *fault = "its answer is not that of cmonhachk";
 	json_auto_t *status = json_loadb(text_string(&query->body.text),
@@ -17,7 +18,13 @@ read_answer(const struct transfer *query, struct answer *answer)
 
 	*answer = (struct answer){.refused = query->status == 403};
 	if (query->code == CURLE_OPERATION_TIMEDOUT)
-		fault = "no answer in time";
+		snprintf(answer->fault, QUERY_FAULT_MAX,
+		    "no answer in time on %s:%d: down, firewalled or overloaded",
+		    ADDRESS_URL(address), port);
+	else if (query->code == CURLE_COULDNT_CONNECT)
+		snprintf(answer->fault, QUERY_FAULT_MAX,
+		    "no answer on %s:%d: down, firewalled or not installed",
+		    ADDRESS_URL(address), port);
 	else if (query->code != CURLE_OK)
 		fault = curl_easy_strerror(query->code);
 	else if (query->status == 403)
@@ -75,7 +82,8 @@ query_path(const struct cluster *cluster, const char *path, int milliseconds, in
 	}
 	run(multi, stop, deadline);
 	for (size_t i = 0; i < cluster->node_count; i++) {
-		read_answer(&queries[i], &answers[i]);
+		read_answer(&queries[i], &cluster->nodes[i].address,
+		    cluster->check_port, &answers[i]);
 		transfer_clear(&queries[i]);
 	}
 	curl_multi_cleanup(multi);

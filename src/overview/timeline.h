@@ -1,6 +1,6 @@
 /*
- * What has changed in the cluster, by the nodes' own reports: changes of role, and of
- * keepalived's state. Pure; keeps nothing itself.
+ * The history of the cluster: the events of all nodes (host/event_log.h) as one list.
+ * Pure; keeps nothing itself.
  */
 #ifndef CMONHA_OVERVIEW_TIMELINE_H
 #define CMONHA_OVERVIEW_TIMELINE_H
@@ -8,14 +8,25 @@
 #include <jansson.h>
 #include <time.h>
 
-#define TIMELINE_MAX 8
+#include "base/text.h"
 
 /*
- * The latest events of a judgement (see judgement.h), the newest first, for
- * json_decref(): [{ago, node, text}] and what timeline_set_time() adds. `ago` is in
- * milliseconds, and does not depend on the node's clock; the text is printable.
+ * Merges an array of the events of any nodes into a new one, the oldest first. What
+ * several nodes have seen is one event, with their names in `seen_by` in place of
+ * `observer`. An outage is cut to the time in which no other node is known to have
+ * served. Each event gets `text`, a sentence; all strings are printable.
  */
-json_t *timeline_make(const json_t *judged);
+json_t *timeline_merge(const json_t *events);
+
+/*
+ * The same of the latest events in a judgement (see judgement.h), the newest first,
+ * with `witnesses`, a string, and what timeline_set_time() adds. `second` is the
+ * present.
+ */
+json_t *timeline_make(const json_t *judged, int64_t second);
+
+/* Appends a merged array as a table. */
+void timeline_add_table(struct text *text, const json_t *timeline);
 
 /*
  * Adds a moment in words: `machine` (ISO 8601) and `people`, of that second since the

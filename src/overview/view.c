@@ -56,6 +56,38 @@ view_has_server(const json_t *status, const char *name)
 	return false;
 }
 
+/* `up`: the names of the servers, as the keys of an object. */
+static json_t *
+describe_users(const json_t *status, json_t *up)
+{
+	AUTO(text) users = {0};
+	const char *name;
+	json_t *unused;
+
+	if (!json_is_object(member(status, "haproxy")))
+		return json_string("-");
+	json_object_foreach (up, name, unused) {
+		unsigned count = view_count_sessions(status, name);
+
+		if (count)
+			text_addf(&users, ",%s(%u)", name, count);
+	}
+	if (users.length)
+		return json_string(users.data + 1);
+	return json_string(json_object_size(up) ? "no users" : "no server");
+}
+
+static const char *
+find_cause(const json_t *status)
+{
+	const char *reason = member_string(status, "reason");
+
+	if (!status || member_is(status, "role", reason))
+		return "-";
+	/* Nothing listens on the controller's port. */
+	return streq(reason, "refused") ? "cmon stopped" : reason;
+}
+
 json_t *
 view_make_row(const json_t *status)
 {
@@ -81,6 +113,8 @@ view_make_row(const json_t *status)
 	}
 	row = json_pack("{s:s, s:s}", "vips", vips.length ? vips.data + 1 : "-",
 	    "servers", servers.length ? servers.data + 1 : no_server);
+	json_object_set_new(row, "users", describe_users(status, listed));
+	member_set_string(row, "cause", find_cause(status));
 	for (i = 0; i < COUNT_OF(words); i++)
 		member_set_string(
 		    row, words[i], status ? member_string(status, words[i]) : "-");

@@ -57,7 +57,7 @@ holder_findings_add(json_t *findings, const struct vip_monitor *monitor,
 			    is_here ? "this" : "another");
 		else
 			finding_add(findings, "unheard-holder", NULL,
-			    "%s, and this node gets no advertisement of it that it accepts",
+			    "%s, but this node receives no VRRP from it, or none that matches its settings",
 			    has);
 	}
 }

@@ -12,6 +12,9 @@
 #define LEADS    "\r\nX-Cmonha-Leads: yes"
 #define DRAINED  "\r\nX-Cmonha-Drained-Until: "
 #define ROLE     "\r\nX-Cmonha-Role: "
+#define SERVING  "\r\nX-Cmonha-Reason: serving"
+
+#define INTERVAL_MS 1000 /* between two questions */
 
 static void
 set_name(char name[static NAME_LENGTH + 1], const char *value)
@@ -75,6 +78,8 @@ leadership_ask(struct leadership *leadership, const struct cluster *cluster,
 	for (size_t i = 0; self && i < cluster->node_count; i++) {
 		const struct node *node = &cluster->nodes[i];
 
+		if (leadership->silences[i] < INT_MAX)
+			leadership->silences[i]++;
 		leadership->sockets[i] = network_begin_connect(
 		    address_source(&self->address, &node->address), &node->address,
 		    port);
@@ -94,6 +99,13 @@ note_drain(struct leadership *leadership, const char *name, const char *head)
 		json_object_del(leadership->drains, name);
 }
 
+static void
+note_data(struct leadership *leadership, bool is_pool)
+{
+	leadership->data_until = clock_now() + INTERVAL_MS;
+	leadership->has_pool = is_pool;
+}
+
 /* The head of a response is one segment. Returns whether it is news. */
 static bool
 read_answer(struct leadership *leadership, size_t node, const char *name)
@@ -104,12 +116,17 @@ read_answer(struct leadership *leadership, size_t node, const char *name)
 
 	if (recv(leadership->sockets[node], head, sizeof(head) - 1, 0) <= 0)
 		return false;
+	leadership->silences[node] = 0;
+	if (strstr(head, SERVING))
+		note_data(leadership, true);
 	if (node == leadership->own)
 		leadership->own_silence = 0;
 	else
 		note_drain(leadership, name, head);
 	/* With its web UI down the role of a leader is unknown. */
 	leads = strstr(head, LEADS) || strstr(head, ROLE "leader");
+	if (leads && (is_known || leadership->is_open))
+		note_data(leadership, false);
 	if (is_known ? strstr(head, ROLE "follower") != NULL
 		     : leads && leadership->is_open) {
 		change(leadership, is_known ? NULL : name);
@@ -140,6 +157,15 @@ leadership_read(struct leadership *leadership, const struct cluster *cluster)
 		end_question(leadership, node);
 	}
 	return has_changed;
+}
+
+bool
+leadership_has_data(const struct leadership *leadership)
+{
+	return *leadership->name ||
+	       (leadership->has_pool &&
+		   clock_now() <
+		       leadership->data_until + LEADERSHIP_PATIENCE * INTERVAL_MS);
 }
 
 json_t *

@@ -10,6 +10,7 @@
 #include <jansson.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "cluster/cluster.h"
 
 /* Questions without a yes until a leader is none: sooner than CMON elects another. */
@@ -22,9 +23,14 @@ struct leadership {
 	int unconfirmed; /* questions since its last yes */
 	bool is_open;    /* another node may be found to lead */
 	int own_silence; /* questions in a row that this node's check left unanswered */
-	size_t own;      /* the number of this node */
-	json_t *drains;  /* the end of each drain that is known, by node */
-	int events;      /* epoll(7): leadership_read() is due */
+	int silences[NODES_MAX]; /* the same by node, with the open question */
+	/* When the next word of the leader is due, or of a controller that needs none.
+	 */
+	clock_ms_t data_until;
+	bool has_pool;          /* the last word was of the second kind */
+	size_t own;             /* the number of this node */
+	json_t *drains;         /* the end of each drain that is known, by node */
+	int events;             /* epoll(7): leadership_read() is due */
 	int sockets[NODES_MAX]; /* by node; -1: no question is open */
 };
 
@@ -37,6 +43,9 @@ void leadership_ask(struct leadership *leadership, const struct cluster *cluster
 
 /* Takes the answers that have come. Returns whether another node leads, or none. */
 bool leadership_read(struct leadership *leadership, const struct cluster *cluster);
+
+/* Whether a controller has the cluster's data: the leader, or one of a pool. */
+bool leadership_has_data(const struct leadership *leadership);
 
 /* {name, since, before}, each null if there is none; for json_decref(). */
 json_t *leadership_report(const struct leadership *leadership);

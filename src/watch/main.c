@@ -3,7 +3,7 @@
  * it. Started by its unit, without arguments. It asks HAProxy, listens to the kernel
  * and to keepalived, tells keepalived whether this node may hold the virtual IP, and
  * writes watch.json. If it exits, what it has written last stays in force. On every
- * node, also one that is no proxy, it follows who leads.
+ * node, also one that is no proxy, it follows who leads, and records the history.
  */
 #include <errno.h>
 #include <poll.h>
@@ -28,6 +28,7 @@
 #include "watch/haproxy_clock.h"
 #include "watch/inspection_timer.h"
 #include "watch/keepalived_care.h"
+#include "watch/recorder.h"
 #include "watch/report.h"
 #include "watch/unit_command.h"
 
@@ -43,6 +44,7 @@ static struct applied *applied;
 static struct fitness_facts facts;
 static struct keepalived_care care;
 static struct haproxy_clock haproxy_clock;
+static struct recorder recorder;
 /* A unit that is not active is left alone. */
 static struct unit_command active_target = {.unit = UNIT_ACTIVE_TARGET},
 			   leader_target = {.unit = UNIT_LEADER_TARGET},
@@ -366,6 +368,7 @@ run_turn(void)
 	unit_command_run(&haproxy_unit);
 	unit_command_run(&refresh_unit);
 	unit_command_run(&inspect_unit);
+	recorder_run(&recorder, &now, applied, is_active());
 	if (has_news)
 		report_write(&now, "");
 }
@@ -378,6 +381,7 @@ resume(void)
 
 	report_restore("", &now.transitions);
 	leadership_open(&now.leadership, member(report, "leader"));
+	recorder_open(&recorder);
 }
 
 int

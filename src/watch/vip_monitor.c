@@ -60,6 +60,7 @@ read_advert(struct vip_monitor *monitor)
 		return true;
 	holders_note_advert(
 	    &monitor->holders, advert.priority, advert.interval, instance->patience);
+	monitor->advert_due = clock_now() + (advert.priority ? advert.interval : 0);
 	if (advert.priority == 0)
 		monitor->handover = clock_now() + HANDOVER_MS;
 	return true;

@@ -17,6 +17,7 @@ struct vip_monitor {
 	unsigned interface;    /* the number of the one that was opened */
 	size_t nameless;       /* holders that are no known peers */
 	clock_ms_t handover;   /* until when a node that resigned may still answer */
+	clock_ms_t advert_due; /* until when another node is known to be active */
 	clock_ms_t next_names; /* when the peers are asked again because of them */
 };
 

@@ -96,7 +96,7 @@ class Run:
         """By everybody: eyes, keyboard, screen reader; the page that does not reload, so that it holds still."""
         self.see(browser, "cc1 is the leader", "/still")
         checks.is_readable(browser)
-        checks.is_accessible(browser, "Nodes", "Last transitions")
+        checks.is_accessible(browser, "Nodes", "History")
         assert ("navigation", "Links") in browser.accessible()
         checks.is_reachable(browser)
 
@@ -107,7 +107,7 @@ class Run:
         before = browser.run(moment)
         wait_until("it reloads", lambda: browser.run(moment) != before)
         browser.run("document.querySelector('a[href=\"/still\"]').click()")
-        wait_until("the other page", lambda: checks.has(browser, "Reload automatically"))
+        wait_until("the other page", lambda: checks.has(browser, "Resume refresh"))
         assert browser.run("return document.querySelector('meta[http-equiv=refresh]')") is None
         browser.run("document.querySelector('a[href=\"/haproxy\"]').click()")
         wait_until("statistics", lambda: checks.has(browser, "Statistics Report"))
@@ -117,8 +117,8 @@ class Run:
         self.see(browser, "cc1 is the leader")
         self._lab.lead("cc2")
         wait_until("the new leader", lambda: checks.heading(browser) == "cc2 is the leader")
-        first = browser.run("return [...document.querySelectorAll('table')].pop().innerText")
-        assert "leader" in first and "follower" in first, first
+        history = "return [...document.querySelectorAll('table')].pop().innerText"
+        wait_until("the history has it", lambda: "cc2 is the leader" in browser.run(history))
         self.save(browser, "failover")
 
     def node_down(self, browser: Browser) -> None:

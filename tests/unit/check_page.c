@@ -219,8 +219,8 @@ START_TEST(foreign_text_stays_text)
 #define TAME "&lt;/td&gt;&lt;script&gt;alert(&#39;x&#39;)&amp;&quot;?"
 	static const char rest[] =
 	    ",\"explanation\":\"" EVIL "\",\"problems\":[{\"text\":\"" EVIL
-	    "\"}],\"transitions\":[{\"at\":1,\"ago_ms\":1,\"role\":\"" EVIL
-	    "\",\"reason\":\"" EVIL "\"}],\"haproxy\":{\"servers\":[{\"name\":\"" EVIL
+	    "\"}],\"history\":[{\"time_ms\":1,\"kind\":\"" EVIL
+	    "\",\"observer\":\"" EVIL "\"}],\"haproxy\":{\"servers\":[{\"name\":\"" EVIL
 	    "\",\"state\":\"up\"}]}";
 	json_t *evil = json_loads("[\"" EVIL "\"]", 0, NULL);
 	size_t count = 0;
@@ -287,7 +287,7 @@ START_TEST(strange_reports)
 	    "\"vips\":[{\"address\":\"\",\"here\":true}],\"haproxy\":{\"servers\":["
 	    "{\"name\":\"\",\"state\":\"up\"}]},\"problems\":[{\"text\":\"\"}]}",
 	    "{\"role\":7,\"claim\":[],\"shown\":true,\"since_ms\":-9,\"vips\":{},"
-	    "\"haproxy\":3,\"transitions\":7,\"problems\":[1,{}]}"};
+	    "\"haproxy\":3,\"history\":7,\"problems\":[1,{}]}"};
 
 	for (size_t i = 0; i < 3; i++)
 		reported_answers[i].status = json_loads(texts[i], 0, NULL);

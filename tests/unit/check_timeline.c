@@ -1,108 +1,142 @@
 /*
- * The latest transitions of all nodes in one list: the order, the limit, and reports of
- * hostile nodes.
+ * The events of all nodes in one list: their order, what several nodes have seen,
+ * outages that one node has misjudged, and the reports of hostile nodes.
  */
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/text.h"
+#include "base/member.h"
+#include "host/event_log.h"
 #include "overview/timeline.h"
 #include "unit.h"
 
 static json_t *events;
 
 static void
+begin(void)
+{
+	events = json_array();
+}
+
+static void
 end(void)
 {
 	json_decref(events);
-	events = NULL;
 }
 
-static const char *
-event_has(size_t i, const char *member)
+/* `more`: further members, with ' in place of the quotation mark. */
+static void
+add(int second, const char *observer, const char *kind, const char *node,
+    const char *more)
 {
-	return json_string_value(json_object_get(json_array_get(events, i), member));
+	AUTO_FREE char *text = format_string("{%s}", more);
+	json_t *event = event_log_make(kind, node, observer);
+
+	for (char *at = text; (at = strchr(at, '\''));)
+		*at = '"';
+	member_set_integer(event, "time_ms", second * INT64_C(1000));
+	ck_assert_int_eq(json_object_update_new(event, json_loads(text, 0, NULL)), 0);
+	json_array_append_new(events, event);
 }
 
-static json_int_t
-event_ago(size_t i)
+/* Lines of the second, the sentence, and how many nodes have seen it. */
+static void
+expect(const char *wanted)
 {
-	return json_integer_value(json_object_get(json_array_get(events, i), "ago"));
+	json_auto_t *timeline = timeline_merge(events);
+	AUTO(text) lines = {0};
+
+	FOR_EACH_ITEM (entry, timeline)
+		text_addf(&lines, "%lld %s [%zu]\n",
+		    member_integer(entry, "time_ms") / 1000,
+		    member_string(entry, "text"),
+		    json_array_size(member(entry, "seen_by")));
+	ck_assert_str_eq(text_string(&lines), wanted);
 }
 
-static size_t
-make(const char *nodes)
+START_TEST(a_failover_is_told_once)
 {
-	char *whole = format_string("{\"nodes\":[%s]}", nodes);
-	json_t *judged = json_loads(whole, 0, NULL);
-
-	ck_assert_msg(judged != NULL, "%s", whole);
-	free(whole);
-	json_decref(events);
-	events = timeline_make(judged);
-	json_decref(judged);
-	return json_array_size(events);
-}
-
-#define TRANSITION(at, ago, role, reason)                                              \
-	"{\"at\":" #at ",\"ago_ms\":" #ago ",\"role\":\"" role                         \
-	"\",\"reason\":\"" reason "\"}"
-
-START_TEST(newest_first)
-{
-	size_t count = make("{\"name\":\"cc1\",\"status\":{\"transitions\":[" TRANSITION(
-	    7, 3000, "leader", "leader") "," TRANSITION(1, 9000, "unknown",
-	    "no-quorum") "]}},"
-			 "{\"name\":\"cc2\",\"status\":{\"transitions\":[],\"vrrp\":{\"state\":"
-			 "\"master\",\"since\":5,\"since_ms\":5000}}},"
-			 "{\"name\":\"cc3\",\"status\":null}");
-	struct text lines = {0};
-
-	for (size_t i = 0; i < count; i++)
-		text_addf(&lines, "%s %s %s: %s\n", event_has(i, "machine"),
-		    event_has(i, "duration"), event_has(i, "node"),
-		    event_has(i, "text"));
-	ck_assert_str_eq(text_string(&lines),
-	    "1970-01-01T00:00:07Z 3 s cc1: leader\n"
-	    "1970-01-01T00:00:05Z 5 s cc2: keepalived: master\n"
-	    "1970-01-01T00:00:01Z 9 s cc1: unknown (no-quorum)\n");
-	text_free(&lines);
+	add(10, "cc2", "node-lost", "cc1", "");
+	add(11, "cc2", "address-taken", "cc2", "");
+	add(12, "cc2", "leader", NULL, "");
+	add(17, "cc2", "leader", "cc3", "");
+	add(17, "cc2", "outage", NULL,
+	    "'duration_ms':6600,'causes':['no-holder','no-leader']");
+	add(11, "cc3", "node-lost", "cc1", "");
+	add(13, "cc3", "leader", NULL, "");
+	add(18, "cc3", "leader", "cc3", "");
+	add(90, "cc1", "started", "cc1", "'served_until_ms':2000");
+	add(91, "cc1", "leader", "cc3", "");
+	expect(
+	    "10 cc1 does not answer [2]\n"
+	    "11 cc2 took the virtual IP [1]\n"
+	    "12 there is no leader [2]\n"
+	    "17 cc3 is the leader [2]\n"
+	    "17 nobody was served for 7 s: no node had the virtual IP, there was no leader [1]\n"
+	    "90 cc1 started [1]\n");
 }
 END_TEST
 
-START_TEST(the_oldest_are_dropped)
+START_TEST(a_repetition_is_no_duplicate)
 {
-	struct text nodes = {0};
-	size_t count;
+	for (int second = 10; second <= 14; second += 4) {
+		add(second, "cc2", "node-lost", "cc1", "");
+		add(second + 1, "cc3", "node-lost", "cc1", "");
+	}
+	add(60, "cc4", "node-lost", "cc1", "");
+	expect("10 cc1 does not answer [2]\n14 cc1 does not answer [2]\n"
+	       "60 cc1 does not answer [1]\n");
+}
+END_TEST
 
-	for (int i = 0; i < 2 * TIMELINE_MAX; i++)
-		text_addf(&nodes,
-		    "%s{\"name\":\"n%d\",\"status\":{\"transitions\":[{\"at\":%d,"
-		    "\"ago_ms\":%d,\"role\":\"leader\",\"reason\":\"leader\"}]}}",
-		    i ? "," : "", i, i, 1000 * (i % 2 ? i : 100 - i));
-	count = make(nodes.data);
-	ck_assert_uint_eq(count, TIMELINE_MAX);
-	for (size_t i = 1; i < count; i++)
-		ck_assert_int_le(event_ago(i - 1), event_ago(i));
-	ck_assert_int_eq(event_ago(0), 1000);
-	ck_assert_int_eq(event_ago(TIMELINE_MAX - 1), 15000);
-	text_free(&nodes);
+START_TEST(a_node_that_was_cut_off_saw_no_outage_of_the_cluster)
+{
+	add(108, "cc2", "outage", NULL, "'duration_ms':8000");
+	add(160, "cc2", "address-released", "cc2",
+	    "'served_since_ms':108000,'served_until_ms':160000");
+	add(161, "cc1", "outage", NULL, "'duration_ms':61000");
+	expect(
+	    "108 nobody was served for 8 s [1]\n160 cc2 gave up the virtual IP [1]\n");
+}
+END_TEST
+
+START_TEST(an_outage_begins_when_the_last_node_went_down)
+{
+	add(1000, "cc1", "outage", NULL,
+	    "'duration_ms':900000,'causes':['down','no-leader']");
+	add(1100, "cc2", "started", "cc2", "'served_until_ms':700000");
+	/* Service after the outage says nothing about it. */
+	add(2000, "cc3", "started", "cc3", "'served_until_ms':1500000");
+	expect("1000 nobody was served for 5 min: nodes were down [1]\n"
+	       "1100 cc2 started [1]\n2000 cc3 started [1]\n");
+}
+END_TEST
+
+START_TEST(the_page_has_the_latest_first)
+{
+	json_auto_t *judged = json_pack("{s:[]}", "nodes"), *rows = NULL;
+
+	for (int i = 1; i <= 2 * EVENT_LOG_LATEST; i++) {
+		json_array_clear(events);
+		add(10 * i, "cc1", "undrain", "cc1", "'author':'root'");
+		json_array_append_new(member(judged, "nodes"),
+		    json_pack("{s:{s:o}}", "status", "history", json_copy(events)));
+	}
+	rows = timeline_make(judged, 20 * EVENT_LOG_LATEST + 3);
+	ck_assert_uint_eq(json_array_size(rows), EVENT_LOG_LATEST);
+	ck_assert(member_is(json_array_get(rows, 0), "duration", "3 s"));
+	ck_assert(member_is(json_array_get(rows, 1), "duration", "13 s"));
+	ck_assert(
+	    member_is(json_array_get(rows, 0), "text", "cc1 was undrained, by root"));
 }
 END_TEST
 
 START_TEST(strange_reports)
 {
-	ck_assert_uint_eq(make("{\"name\":\"a\",\"status\":{\"transitions\":7,\"vrrp\":"
-			       "[]}},{\"name\":\"b\",\"status\":{\"transitions\":[1,"
-			       "{},{\"at\":\"x\",\"ago_ms\":1}],\"vrrp\":{\"since\":"
-			       "null,\"since_ms\":null}}}"),
-	    0);
-	ck_assert_uint_eq(
-	    make("{\"name\":\"a\",\"status\":{\"transitions\":[{\"at\":1,\"ago_ms\":"
-		 "1,\"role\":7,\"reason\":\"\\u001b[2J<b>\"}]}}"),
-	    1);
-	ck_assert_str_eq(event_has(0, "text"), "unknown (?[2J<b>)");
+	json_array_append_new(events, json_integer(7));
+	add(1, "a", "leader", "b", "'time_ms':'x'");
+	add(1, "a", "leader", "b", "'time_ms':9223372036854775807");
+	add(1, "a", "leader", "b", "'observer':[]");
+	add(2, "a", "outage", NULL, "'duration_ms':9223372036854775807");
+	add(3, "a", "later", "b", "'reason':'\\u001b[2J','causes':[1],'seen_by':7");
+	expect("3 b later: ?[2J [1]\n");
 }
 END_TEST
 
@@ -113,6 +147,7 @@ static const struct {
     {-5, "0 s"},
     {59999, "59 s"},
     {60000, "1 min"},
+    {95000, "1 min 35 s"},
     {3599999, "59 min"},
     {12000000, "3 h 20 min"},
     {172799999, "47 h 59 min"},
@@ -136,9 +171,12 @@ unit_suite(void)
 	Suite *suite = suite_create("timeline");
 	TCase *cases = tcase_create("all");
 
-	tcase_add_checked_fixture(cases, NULL, end);
-	tcase_add_test(cases, newest_first);
-	tcase_add_test(cases, the_oldest_are_dropped);
+	tcase_add_checked_fixture(cases, begin, end);
+	tcase_add_test(cases, a_failover_is_told_once);
+	tcase_add_test(cases, a_repetition_is_no_duplicate);
+	tcase_add_test(cases, a_node_that_was_cut_off_saw_no_outage_of_the_cluster);
+	tcase_add_test(cases, an_outage_begins_when_the_last_node_went_down);
+	tcase_add_test(cases, the_page_has_the_latest_first);
 	tcase_add_test(cases, strange_reports);
 	tcase_add_loop_test(
 	    cases, durations_in_words, 0, sizeof(durations) / sizeof(durations[0]));

@@ -1,0 +1,63 @@
+/*
+ * What has happened, as this node has seen it: JSON objects, one on each line, in files
+ * that outlast reboots and that everybody may read. overview/timeline.h merges those of
+ * all nodes, and cmonhachk(8) documents their members.
+ *
+ * There are two logs, so that each has one writer at a time, and so that a flapping
+ * network cannot push out what administrators have done.
+ */
+#ifndef CMONHA_HOST_EVENT_LOG_H
+#define CMONHA_HOST_EVENT_LOG_H
+
+#include <jansson.h>
+#include <stdint.h>
+
+#include "base/paths.h"
+#include "base/text.h"
+
+/* A directory of its own: the watcher takes a change in STATE_DIRECTORY for an apply.
+ */
+#define EVENT_LOG_DIRECTORY STATE_DIRECTORY "/events"
+#define EVENT_LOG_WATCHER   EVENT_LOG_DIRECTORY "/watcher"
+#define EVENT_LOG_COMMANDS  EVENT_LOG_DIRECTORY "/commands"
+
+/* A log of this many bytes gets the suffix ".1", and replaces the one before. */
+#define EVENT_LOG_LIMIT (64 * 1024)
+/* How many events /status has, and the cluster page shows. */
+#define EVENT_LOG_LATEST 12
+
+/* The wall clock in milliseconds since the Epoch. */
+int64_t event_log_time(void);
+
+/* A new event of this moment, which `observer` has seen. `node` may be NULL. */
+json_t *event_log_make(const char *kind, const char *node, const char *observer);
+
+/* Sets a member to foreign text, which is cut and made printable. Ignores NULL and "".
+ */
+void event_log_set_text(json_t *event, const char *name, const char *text);
+
+/* Who has started this command. */
+const char *event_log_author(void);
+
+/*
+ * Appends a line to the log at `path` and waits until it is on the disk. 0, or -1 after
+ * a message.
+ */
+int event_log_append(const char *path, const struct text *line);
+
+/*
+ * Appends an event to EVENT_LOG_COMMANDS; the caller holds the machine's lock. A
+ * failure is reported, and is no reason for the command to fail.
+ */
+void event_log_record(const json_t *event);
+
+/*
+ * A new array with at most the `count` latest events of the machine below the directory
+ * `root`, the oldest first. Lines that a loss of power has damaged are skipped.
+ */
+json_t *event_log_read(const char *root, size_t count);
+
+/* Inserts an event into such an array, after all that are not later. */
+void event_log_insert(json_t *events, json_t *event);
+
+#endif

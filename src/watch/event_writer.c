@@ -1,0 +1,95 @@
+#include "watch/event_writer.h"
+
+#include <fcntl.h>
+#include <pthread.h>
+#include <signal.h>
+
+#include "base/file.h"
+#include "base/member.h"
+
+/* A pipe takes such a message whole or not at all, since it is below PIPE_BUF. */
+struct message {
+	int64_t served; /* for SERVED_FILE if there is no line */
+	char line[504];
+};
+
+static int queue[2] = {-1, -1};
+
+/* Its failure is not reported each minute: that of the next event is. */
+static void
+touch(int64_t time)
+{
+	const struct timespec moment = {time / 1000, time % 1000 * 1000000};
+	AUTO_CLOSE int fd =
+	    open(SERVED_FILE, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
+
+	if (fd >= 0)
+		futimens(fd, (const struct timespec[]){moment, moment});
+}
+
+static void *
+run(void *unused)
+{
+	struct message message;
+
+	while (TEMP_FAILURE_RETRY(read(queue[0], &message, sizeof(message))) ==
+	       sizeof(message)) {
+		const struct text line = {message.line, strlen(message.line), 0};
+
+		if (line.length)
+			event_log_append(EVENT_LOG_WATCHER, &line);
+		else
+			touch(message.served);
+	}
+	return unused;
+}
+
+void
+event_writer_start(void)
+{
+	sigset_t all, before;
+	pthread_t thread;
+
+	if (pipe2(queue, O_CLOEXEC) < 0 || fcntl(queue[1], F_SETFL, O_NONBLOCK) < 0) {
+		log_warn("cannot keep a history");
+		close_descriptor(&queue[1]);
+		return;
+	}
+	/* SIGHUP must interrupt the wait of the main thread. */
+	sigfillset(&all);
+	pthread_sigmask(SIG_SETMASK, &all, &before);
+	errno = pthread_create(&thread, NULL, run, NULL);
+	if (errno) {
+		log_warn("cannot keep a history");
+		close_descriptor(&queue[1]);
+	}
+	pthread_sigmask(SIG_SETMASK, &before, NULL);
+}
+
+static void
+send_message(const struct message *message)
+{
+	if (queue[1] >= 0 && write(queue[1], message, sizeof(*message)) < 0 &&
+	    *message->line)
+		log_warnx(EVENT_LOG_WATCHER ": the disk hangs, and an event is lost");
+}
+
+void
+event_writer_add(const json_t *event)
+{
+	struct message message = {0};
+	size_t room = sizeof(message.line) - sizeof("\n");
+	size_t length = json_dumpb(event, message.line, room, JSON_COMPACT);
+
+	/* Two names and a few numbers always fit. */
+	if (length == 0 || length > room)
+		return;
+	message.line[length] = '\n';
+	send_message(&message);
+}
+
+void
+event_writer_note_served(int64_t time)
+{
+	send_message(&(struct message){.served = time});
+}

@@ -1,0 +1,24 @@
+/*
+ * Writes the watcher's events to the disk in a thread of its own: a disk that hangs
+ * must not keep the watcher from moving the virtual IP. If it hangs for so long that a
+ * pipe fills up, further events are dropped.
+ */
+#ifndef CMONHA_WATCH_EVENT_WRITER_H
+#define CMONHA_WATCH_EVENT_WRITER_H
+
+#include <jansson.h>
+
+#include "host/event_log.h"
+
+/* Its time of modification is the last moment at which users were known to be served.
+ */
+#define SERVED_FILE EVENT_LOG_DIRECTORY "/served"
+
+/* Starts the thread. After a failure there is a message, and nothing is written. */
+void event_writer_start(void);
+
+/* Neither waits. The second sets the time of SERVED_FILE, in milliseconds. */
+void event_writer_add(const json_t *event);
+void event_writer_note_served(int64_t time);
+
+#endif

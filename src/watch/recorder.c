@@ -1,0 +1,213 @@
+#include "watch/recorder.h"
+
+#include "base/file.h"
+#include "base/member.h"
+#include "host/watch_report.h"
+#include "watch/event_writer.h"
+
+/* For the next watcher. It is gone after a reboot. */
+#define KNOWN_FILE RUNTIME_DIRECTORY "/recorded.json"
+
+/* When all nodes lose their power, the outage may be recorded as so much longer. */
+#define NOTE_INTERVAL_MS 60000
+/* Questions in a row, one a second, that a node leaves unanswered before it is lost. */
+#define LOST_AFTER 3
+
+/* 0 if there is no such file. */
+static int64_t
+modified(const char *path)
+{
+	struct stat status;
+
+	if (stat(path, &status) < 0)
+		return 0;
+	return (int64_t)status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1000000;
+}
+
+static int64_t
+to_wall_clock(clock_ms_t moment)
+{
+	return event_log_time() - (clock_now() - moment);
+}
+
+void
+recorder_open(struct recorder *recorder)
+{
+	json_t *known = members_read(KNOWN_FILE);
+	/* The report of a watcher that saw no outage has the second of its end. */
+	int64_t served = modified(
+	    member_is_true(known, "is_served") ? WATCH_REPORT_FILE : SERVED_FILE);
+
+	*recorder = (struct recorder){.known = known,
+	    .outage = {.was_served = served > 0,
+		.served_until = clock_now() - (event_log_time() - served),
+		.causes = OUTAGE_DOWN}};
+	event_writer_start();
+}
+
+/* overview/timeline.h corrects the outages of other nodes by the time of service. */
+static void
+record(struct recorder *recorder, json_t *event)
+{
+	if (recorder->serving_since) {
+		member_set_integer(event, "served_since_ms", recorder->serving_since);
+		member_set_integer(event, "served_until_ms",
+		    to_wall_clock(recorder->outage.served_until));
+	}
+	event_writer_add(event);
+	json_decref(event);
+	recorder->is_changed = true;
+}
+
+static void
+begin(struct recorder *recorder, const char *self, bool is_active)
+{
+	struct outage *outage = &recorder->outage;
+	json_t *event;
+
+	recorder->has_begun = true;
+	if (json_is_object(member(recorder->known, "lost"))) {
+		/* Only the watcher was away, and users do not need it. */
+		if (is_active && member_is_true(recorder->known, "is_active") &&
+		    member_is_true(recorder->known, "is_served"))
+			*outage = (struct outage){.was_served = true,
+			    .served_until = clock_now(),
+			    .was_active = true};
+		return;
+	}
+	json_decref(recorder->known);
+	recorder->known = json_pack("{s:{}}", "lost");
+	event = event_log_make("started", self, self);
+	if (outage->was_served)
+		member_set_integer(
+		    event, "served_until_ms", to_wall_clock(outage->served_until));
+	record(recorder, event);
+}
+
+static void
+follow_nodes(struct recorder *recorder, const struct leadership *leadership,
+    const struct applied *applied)
+{
+	json_t *lost = member(recorder->known, "lost");
+
+	for (size_t i = 0; i < applied->cluster.node_count; i++) {
+		const struct node *node = &applied->cluster.nodes[i];
+		bool is_lost = json_object_get(lost, node->name) != NULL;
+		json_t *event;
+
+		if (node == applied->self ||
+		    (is_lost ? leadership->silences[i] > 0
+			     : leadership->silences[i] <= LOST_AFTER))
+			continue;
+		event = event_log_make(is_lost ? "node-back" : "node-lost", node->name,
+		    applied->self->name);
+		if (is_lost) {
+			json_object_del(lost, node->name);
+		} else {
+			/* At the first question, so that it precedes its consequences.
+			 */
+			member_set_integer(event, "time_ms",
+			    event_log_time() - LOST_AFTER * INT64_C(1000));
+			member_set_bool(lost, node->name, true);
+		}
+		record(recorder, event);
+	}
+}
+
+static void
+follow_leader(
+    struct recorder *recorder, const struct leadership *leadership, const char *self)
+{
+	const char *before = member_text(recorder->known, "leader");
+	const char *name = *leadership->name ? leadership->name : NULL;
+
+	/* A watcher that has just started has not found out yet. */
+	if (!leadership->since || streq(before ? before : "", leadership->name))
+		return;
+	/* One leader can follow another without a moment at which none is known. */
+	if (before)
+		recorder->outage.causes |= OUTAGE_NO_LEADER;
+	member_set_string(recorder->known, "leader", name);
+	record(recorder, event_log_make("leader", name, self));
+}
+
+static void
+follow_address(struct recorder *recorder, const char *self, bool is_active)
+{
+	if (is_active == member_is_true(recorder->known, "is_active"))
+		return;
+	member_set_bool(recorder->known, "is_active", is_active);
+	record(
+	    recorder, event_log_make(is_active ? "address-taken" : "address-released",
+			  self, self));
+}
+
+static void
+record_outage(
+    struct recorder *recorder, const char *self, unsigned causes, clock_ms_t length)
+{
+	static const char *const names[] = {
+	    "down", "no-holder", "no-leader", "no-server"};
+	json_t *event = event_log_make("outage", NULL, self), *list = json_array();
+
+	for (size_t i = 0; i < COUNT_OF(names); i++)
+		if (causes & 1U << i)
+			json_array_append_new(list, json_string(names[i]));
+	member_set_integer(event, "duration_ms", length);
+	json_object_set_new(event, "causes", list);
+	record(recorder, event);
+}
+
+static void
+follow_service(struct recorder *recorder, const struct watched *now,
+    const struct applied *applied, bool is_active)
+{
+	clock_ms_t time = clock_now(), length = 0;
+	bool needs_leader = applied->cluster.show != SHOW_ANY;
+	const struct outage_facts facts = {.now = time,
+	    .is_active = is_active,
+	    .holder_until = now->monitor.advert_due,
+	    .has_data = !needs_leader || leadership_has_data(&now->leadership),
+	    .data_until = needs_leader ? now->leadership.data_until : time,
+	    .has_server = now->servers == SERVERS_UP};
+	struct outage *outage = &recorder->outage;
+	unsigned causes = outage_judge(outage, &facts, &length);
+	/* An advertisement that is a little late is not worth a write. */
+	bool is_served =
+	    !outage->causes ||
+	    (outage->was_served && time < outage->served_until + OUTAGE_SHORTEST_MS);
+	bool was_served = member_is_true(recorder->known, "is_served");
+
+	if (causes)
+		record_outage(recorder, applied->self->name, causes, length);
+	if (!is_active || outage->causes)
+		recorder->serving_since = 0;
+	else if (!recorder->serving_since)
+		recorder->serving_since = event_log_time();
+	if (is_served != was_served) {
+		member_set_bool(recorder->known, "is_served", is_served);
+		recorder->is_changed = true;
+	}
+	if (is_served != was_served || (is_served && time >= recorder->next_note)) {
+		event_writer_note_served(to_wall_clock(outage->served_until));
+		recorder->next_note = time + NOTE_INTERVAL_MS;
+	}
+}
+
+void
+recorder_run(struct recorder *recorder, const struct watched *now,
+    const struct applied *applied, bool is_active)
+{
+	if (!applied->self)
+		return;
+	if (!recorder->has_begun)
+		begin(recorder, applied->self->name, is_active);
+	follow_nodes(recorder, &now->leadership, applied);
+	follow_leader(recorder, &now->leadership, applied->self->name);
+	follow_address(recorder, applied->self->name, is_active);
+	if (!now->is_controller_only)
+		follow_service(recorder, now, applied, is_active);
+	if (recorder->is_changed)
+		members_write(KNOWN_FILE, recorder->known);
+	recorder->is_changed = false;
+}
