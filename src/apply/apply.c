@@ -165,8 +165,9 @@ choose_applied(struct run *run)
 	const struct machine *machine = &run->context->machine;
 
 	if (!machine_has(machine, CLUSTER_FILE_APPLIED)) {
-		log_info("nothing is applied on this host, and nothing was changed (to "
-			 "apply " CLUSTER_FILE ": cmonha-ui apply)");
+		log_info(
+		    "nothing is applied on this host, and nothing was changed (to apply " CLUSTER_FILE
+		    ": cmonha-ui apply)");
 		return NOTHING_TO_DO;
 	}
 	context_use_applied(run->context);
@@ -401,7 +402,8 @@ conclude(const struct run *run)
 	if (run->made || !run->request->trigger)
 		print_outcome(run);
 	if (source == APPLY_GENERATION)
-		printf("the cluster file of generation %d is in force on this node\n",
+		printf(
+		    "the cluster file of generation %d is now applied on this node\n",
 		    run->generation);
 	if (source != APPLY_EDITED)
 		context_report_edit(context);

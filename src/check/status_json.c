@@ -126,8 +126,7 @@ add_wrong_pins(
 	for (size_t i = 0; verdict->claim == ROLE_LEADER && i < config->peer_count; i++)
 		if (verdict->peers[i].last_reason == REASON_WRONG_PIN)
 			finding_add(problems, "wrong-pin", "see \"cmonha-ui pins\"",
-			    "the controller of %s has another key than its pin, and is "
-			    "not believed",
+			    "the controller of %s has a key that does not match its pin, and is ignored",
 			    config->peers[i].name);
 }
 
@@ -164,7 +163,7 @@ problems_to_json(const struct config *config, const struct verdict *verdict,
 	if (verdict->on_loopback && verdict->claim != ROLE_UNKNOWN &&
 	    config->peer_count)
 		finding_add(problems, "loopback", NULL,
-		    "the controller listens on 127.0.0.1 alone, out of the others' reach");
+		    "the controller listens only on 127.0.0.1, so the other nodes cannot reach it");
 	add_web_ui_problems(config, verdict, problems);
 	if (verdict->reason == REASON_NOT_CONFIGURED ||
 	    verdict->reason == REASON_NOT_A_NODE)

@@ -187,8 +187,8 @@ print_displaced(
 
 		if (first && &cluster->nodes[i] != self &&
 		    view_count_sessions(status, name))
-			printf("people who used the web UI of %s are sent to %s "
-			       "now, and may have to log in again\n",
+			printf(
+			    "users of the web UI of %s are now sent to %s, and may have to log in again\n",
 			    name, first);
 		if (!first && view_has_server(status, name))
 			first = name;
@@ -207,13 +207,14 @@ print_consequences(
 	unsigned sessions = 0;
 
 	printf("%s is drained %s\n", self->name,
-	    words ? words : "no longer: the time is over");
+	    words ? words : "no longer: the drain has expired");
 	printf("the virtual IP is on %s\n", holder ? holder : "no other node");
 	for (size_t i = 0; i < context->cluster.node_count; i++)
 		sessions += view_count_sessions(answers[i].status, self->name);
 	if (sessions)
-		printf("its web UI has %u connection%s: these people will have to "
-		       "log in again when it stops\n",
+		printf(
+		    "its web UI has %u connection%s: these users will have to log in "
+		    "again when it stops\n",
 		    sessions, sessions == 1 ? "" : "s");
 	print_displaced(&context->cluster, self, own);
 	if (member_is(own, "claim", "leader"))

@@ -181,8 +181,7 @@ judge_servers(const struct cluster *cluster, const struct answer *answers,
 		    view_has_server(status, cluster->nodes[i].name) &&
 		    !is_partly_open(answers[i].status))
 			finding_add(findings, "wrong-server", NULL,
-			    "HAProxy of %s sends users to %s, which reports that it "
-			    "may not have any",
+			    "HAProxy of %s sends users to %s, which reports that it cannot serve users",
 			    proxy, cluster->nodes[i].name);
 }
 

@@ -39,7 +39,7 @@ find_cause(const struct cluster *cluster, const json_t *judged)
 		return "The nodes are being queried.";
 	FOR_EACH_ITEM (node, member(judged, "nodes"))
 		if (view_has_data(member(node, "status")))
-			return "There is a leader again; it is about to be shown.";
+			return "There is a leader again, and its web UI will appear shortly.";
 	if (cluster->show == SHOW_ANY)
 		return "No node has a controller and a web interface that respond.";
 	for (size_t cause = 0; cause < COUNT_OF(causes); cause++)

@@ -40,7 +40,7 @@ find_reason(const struct fitness *fitness, const struct fitness_facts *facts)
 	if (!facts->has_address && !fitness->address_grace)
 		return "this node does not have its own address";
 	if (facts->gives_way)
-		return "another node has it, and they do not hear each other";
+		return "another node has it, and VRRP does not pass between the two";
 	if (facts->is_moving)
 		return "the virtual IP changes, and another node may have the new one";
 	if (facts->is_refused)

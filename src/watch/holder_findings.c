@@ -47,10 +47,10 @@ holder_findings_add(json_t *findings, const struct vip_monitor *monitor,
 		has = describe(monitor, holder);
 		if (!holder->is_node)
 			finding_add(findings, "foreign-holder", NULL,
-			    "%s, and is no node", has);
+			    "%s, but is not a node of this cluster", has);
 		else if (vrrp_addresses_find(&settings->peers, &holder->address) < 0)
 			finding_add(findings, "unlisted-holder", NULL,
-			    "%s, and is no proxy node of this cluster file", has);
+			    "%s, but is not a proxy node in this cluster file", has);
 		else if (is_second)
 			finding_add(findings, "two-holders", NULL,
 			    "%s, and so has %s node", has,

@@ -10,7 +10,7 @@ find_ailment(const struct keepalived_facts *facts)
 	if (!facts->is_declared_fit)
 		return facts->is_active ? "the virtual IP is not given up" : NULL;
 	if (facts->is_deaf)
-		return "its interface was made again";
+		return "its interface was recreated";
 	return facts->is_in_fault ? stuck : NULL;
 }
 

@@ -218,7 +218,7 @@ care_for_files(void)
 		seconds = 0;
 	} else if (++seconds == MOVED_SECONDS) {
 		log_info(
-		    "the network is not as the generated files say: making them again");
+		    "the network no longer matches the generated files: generating them again");
 		refresh_unit.verb = "start";
 	}
 }

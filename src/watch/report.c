@@ -77,7 +77,7 @@ list_problems(const struct watched *now)
 		finding_add(found, "watch", NULL, "interface %s is down", interface);
 	else if (watched_is_deaf(now))
 		finding_add(found, "watch", NULL,
-		    "interface %s was made again, and keepalived has to be restarted",
+		    "interface %s was recreated, and keepalived has to be restarted",
 		    interface);
 	if (now->conflict >= CONFLICT_SECONDS)
 		holder_findings_add(

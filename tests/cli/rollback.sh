@@ -37,7 +37,7 @@ says out "first apply"
 
 # Past the generation with the same file; the edited file stays, and status says why it is not in force.
 expect 0 rollback --root "$root"
-says out "generation 1 is in force"
+says out "generation 1 is now applied"
 says err "cluster.conf differs from the applied file"
 same first.cfg image/etc/cmonha-ui/haproxy.cfg
 same good.conf $in_force

@@ -81,7 +81,7 @@ START_TEST(all)
 		"/200") "]},"
 			"\"installed\":{\"haproxy\":\"2.6.13\",\"keepalived\":null}," NO_LEADER
 			"\"drained_peers\":[],\"problems\":[" WATCH
-			"\"interface eth1 was made again, and keepalived has to be restarted\"}]}");
+			"\"interface eth1 was recreated, and keepalived has to be restarted\"}]}");
 }
 END_TEST
 

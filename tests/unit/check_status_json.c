@@ -284,7 +284,7 @@ START_TEST(peer_with_another_key)
 	ck_assert_str_eq(
 	    json_string_value(json_object_get(problem, "kind")), "wrong-pin");
 	ck_assert_str_eq(json_string_value(json_object_get(problem, "text")),
-	    "the controller of cc3 has another key than its pin, and is not believed");
+	    "the controller of cc3 has a key that does not match its pin, and is ignored");
 	ck_assert_str_eq(json_string_value(json_object_get(problem, "remedy")),
 	    "see \"cmonha-ui pins\"");
 	json_decref(status);

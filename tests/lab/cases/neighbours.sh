@@ -186,9 +186,9 @@ pins() {
 	wait_until 10 has_problem "$leader" wrong-pin || wrong "the leader believes $other: $(node_exec "$leader" cmonhachk --json)"
 	node_exec "$leader" curl -s http://127.0.0.1:9201/status |
 		jq -e --arg name "$other" '.peers[] | select(.name == $name) | .last_reason == "wrong-pin" and (.reachable | not)' || wrong "$other is counted"
-	node_exec "$leader" cmonha-ui status | grep -q "^problem: the controller of $other has another key than its pin" ||
+	node_exec "$leader" cmonha-ui status | grep -q "^problem: the controller of $other has a key that does not match its pin" ||
 		wrong "status does not report it: $(node_exec "$leader" cmonha-ui status)"
-	node_exec "$other" cmonha-ui status 2>&1 | grep -q "^problem: .*\[node $other\] pin: this node's controller has another key" ||
+	node_exec "$other" cmonha-ui status 2>&1 | grep -q "^problem: .*\[node $other\] pin: this node's controller has a different key" ||
 		wrong "status of $other does not report it: $(node_exec "$other" cmonha-ui status 2>&1)"
 	! node_exec "$leader" cmonha-ui pins >"$LAB_RUN/pins" 2>&1 || wrong "pins does not report it"
 	page_of_leader 5 || wrong "the leader and one more are a majority"

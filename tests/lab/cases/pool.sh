@@ -20,7 +20,7 @@ ha_on_loopback() {
 	apply_everywhere "$LAB_RUN/pool.conf"
 	make_leader cc1
 	binds cc3 127.0.0.1 none
-	expect_plugin 'cc3: the controller listens on 127.0.0.1 alone.*RPC_BIND_ADDRESSES'
+	expect_plugin 'cc3: the controller listens only on 127.0.0.1.*RPC_BIND_ADDRESSES'
 }
 
 pool_serves() {
