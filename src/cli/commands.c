@@ -43,6 +43,8 @@ static const struct option_row render_options[] = {
 static const struct option_row diff_options[] = {CONFIG, NODE, ROOT, TEMPLATES, {0}};
 
 static const struct option_row apply_options[] = {
+    {"cluster", FLAG(cluster), "copy the files to all nodes by ssh, and apply them"},
+    {"skip", OPTION(REPEATED, skipped, "NODE"), "with --cluster: leave this node out"},
     {"dry-run", FLAG(dry_run), "show what would change, and change nothing"},
     {"force", FLAG(force), "skip the checks of this host (see check --live)"},
     {"no-start", FLAG(no_start), "enable the units, but do not start or reload them"},
@@ -89,7 +91,7 @@ const struct command commands[] = {
 	check_options},
     {"render", "", 0, "print or write a node's files", command_render, render_options},
     {"diff", "", 0, "show what apply would change", command_diff, diff_options},
-    {"apply", "", 0, "apply the cluster file to this node", command_apply,
+    {"apply", "", 0, "apply the cluster file to this node, or to all", command_apply,
 	apply_options},
     {"rollback", "[NUMBER]", 1, "apply an earlier cluster file again", command_rollback,
 	rollback_options},

@@ -4,6 +4,7 @@
 #include "cli/command.h"
 #include "cli/completion.h"
 #include "cli/debconf.h"
+#include "fleet/agent.h"
 #include "hooks/downgrade.h"
 #include "hooks/package_hooks.h"
 #include "hooks/pinned_relay.h"
@@ -58,6 +59,8 @@ static const struct hook {
     {"plain-files", .run = downgrade_before_generations},
     {"answers", .run = debconf_print},
     {"answered", .run_with_words = debconf_write},
+    /* Of "apply --cluster". */
+    {AGENT_HOOK, .run = agent_run},
     /* Of the shell. */
     {"complete", .run = completion_print},
 };
