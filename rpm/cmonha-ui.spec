@@ -66,6 +66,11 @@ Requires(pre):  shadow-utils
 Recommends:     nftables
 Recommends:     procps-ng
 Recommends:     xinetd
+Suggests:       bash-completion
+# For "apply --cluster".
+Suggests:       openssh-clients
+Suggests:       openssh-server
+Suggests:       sudo
 %{?systemd_requires}
 
 # What "apply" enables.
@@ -277,6 +282,12 @@ exit 0
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/web-ui
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/web-ui-controller
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/drain
+%ghost %dir %attr(0755,root,root) %{_localstatedir}/lib/cmonha-ui/events
+%ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/commands
+%ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/commands.1
+%ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/served
+%ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/watcher
+%ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/watcher.1
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/rolled-back
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/setup-pending
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/xinetd-enabled

@@ -86,6 +86,11 @@ check-changes: ## Every kind of change of the cluster file, node by node, in the
 	@tests/lab/end-to-end $(DEB) changes
 	@tests/browser/person $(DEB) $(addprefix --only=,router-id second-vip node leader-port check-port xinetd check-port)
 
+check-cluster: ## apply --cluster over real ssh, in the lab: a connection lost at each step, and two operators at once
+	@tests/setup lab
+	@$(MAKE) --no-print-directory deb
+	@tests/lab/end-to-end $(DEB) cluster-failures
+
 check-browser: ## The pages in Chromium, and a UI that is open while the leader moves. Installs Chromium by apt
 	@tests/setup browser
 	@$(MAKE) --no-print-directory deb
@@ -138,4 +143,4 @@ lab-down: ## Remove the lab, whatever its state
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 
-.PHONY: test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check fuzz check-neighbours check-changes check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down
+.PHONY: test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down
