@@ -106,6 +106,7 @@ run(const struct machine *machine, const struct trigger *trigger)
 	    request.source == APPLY_APPLIED ? "generating the files again"
 					    : "applying " CLUSTER_FILE,
 	    trigger->reason);
+	request.trigger = trigger->reason;
 	request.inputs.root = machine->root;
 	request.files_only = trigger->policy && machine_policy_forbids(trigger->policy);
 	status = apply_run(&request);

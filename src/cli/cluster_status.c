@@ -16,7 +16,7 @@
 static void
 add_row(struct text *text, const json_t *node)
 {
-	static const char *const names[] = {"role", "reason", "vips", "servers"};
+	static const char *const names[] = {"role", "cause", "vips", "users"};
 	const json_t *status = member(node, "status");
 	json_auto_t *row = view_make_row(status);
 
@@ -78,7 +78,7 @@ cluster_status_add_table(struct text *text, const json_t *judged)
 	size_t i;
 
 	text_addf(text, "%-16s %-8s %-16s %-16s %-16s %s\n", "NODE", "ROLE", "REASON",
-	    "VIRTUAL IP", "USERS GO TO", "VERSION");
+	    "VIRTUAL IP", "USERS ARE ON", "VERSION");
 	json_array_foreach (member(judged, "nodes"), i, item)
 		add_row(text, item);
 	add_notes(text, judged);

@@ -36,6 +36,8 @@ int command_diff(const struct arguments *arguments);
 int command_apply(const struct arguments *arguments);
 int command_rollback(const struct arguments *arguments);
 int command_status(const struct arguments *arguments);
+int command_history(const struct arguments *arguments);
+int command_report(const struct arguments *arguments);
 int command_verify(const struct arguments *arguments);
 int command_drain(const struct arguments *arguments);
 int command_undrain(const struct arguments *arguments);

@@ -44,7 +44,7 @@ static const struct option_row diff_options[] = {CONFIG, NODE, ROOT, TEMPLATES, 
 
 static const struct option_row apply_options[] = {
     {"cluster", FLAG(cluster), "copy the files to all nodes by ssh, and apply them"},
-    {"skip", OPTION(REPEATED, skipped, "NODE"), "with --cluster: leave this node out"},
+    {"skip", OPTION(REPEATED, skipped, "NODE"), "with --cluster, leave this node out"},
     {"dry-run", FLAG(dry_run), "show what would change, and change nothing"},
     {"force", FLAG(force), "skip the checks of this host (see check --live)"},
     {"no-start", FLAG(no_start), "enable the units, but do not start or reload them"},
@@ -64,6 +64,16 @@ static const struct option_row status_options[] = {
     {"monitoring", FLAG(monitoring), "with --cluster, act as a monitoring plugin"},
     {"watch", FLAG(watch), "with --cluster, refresh every second by watch(1)"}, CONFIG,
     NODE, ROOT, TEMPLATES, {0}};
+
+static const struct option_row history_options[] = {
+    {"since", OPTION(VALUE, since, "WHEN"),
+	"begin 12h, 2d, … ago, or at a date in UTC"},
+    {"json", FLAG(json), "print a JSON object"}, CONFIG, {0}};
+
+static const struct option_row report_options[] = {
+    {"output", OPTION(VALUE, output, "FILE"),
+	"file to create, or - for standard output"},
+    {0}};
 
 static const struct option_row verify_options[] = {
     {"json", FLAG(json), "print a JSON object"}, CONFIG, NODE, {0}};
@@ -96,6 +106,10 @@ const struct command commands[] = {
     {"rollback", "[NUMBER]", 1, "apply an earlier cluster file again", command_rollback,
 	rollback_options},
     {"status", "", 0, "show the status of this node", command_status, status_options},
+    {"history", "", 0, "show what has happened in the cluster", command_history,
+	history_options},
+    {"report", "", 0, "write an archive for support, without secrets", command_report,
+	report_options},
     {"verify", "", 0, "test the UI as a browser does, and test the nodes' network",
 	command_verify, verify_options},
     {"drain", "", 0, "hand the virtual IP over to another node before maintenance",

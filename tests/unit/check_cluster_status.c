@@ -273,11 +273,11 @@ START_TEST(table)
 	judged = reported_judgement();
 	cluster_status_add_table(&text, judged);
 	ck_assert_str_eq(text.data,
-	    "NODE             ROLE     REASON           VIRTUAL IP       USERS GO TO      "
+	    "NODE             ROLE     REASON           VIRTUAL IP       USERS ARE ON     "
 	    "VERSION\n"
-	    "cc1              leader   leader           10.0.0.200       cc1              "
+	    "cc1              leader   -                10.0.0.200       no users         "
 	    "1\n"
-	    "cc2              follower follower         -                -                "
+	    "cc2              follower -                -                -                "
 	    "1\n"
 	    "cc3              no answer in time\n"
 	    "warning: cc3: no answer in time\n");

@@ -1,0 +1,69 @@
+#include <stdio.h>
+#include <sysexits.h>
+#include <time.h>
+
+#include "apply/context.h"
+#include "base/member.h"
+#include "base/value.h"
+#include "cli/command.h"
+#include "overview/timeline_query.h"
+
+/* In UTC, as the times that are printed. */
+static bool
+parse_date(const char *text, int64_t *second)
+{
+	static const char *const formats[] = {"%Y-%m-%d", "%Y-%m-%d %H:%M",
+	    "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"};
+
+	FOR_EACH_OF (format, formats) {
+		struct tm utc = {0};
+		const char *rest = strptime(text, *format, &utc);
+		int day = utc.tm_mday;
+
+		if (!rest || (*rest && !streq(rest, "Z") && !streq(rest, " UTC")))
+			continue;
+		*second = timegm(&utc);
+		/* timegm(3) turns February 30 into a day of March. */
+		return utc.tm_mday == day && *second >= 0;
+	}
+	return false;
+}
+
+static bool
+parse_since(const char *text, int64_t *second)
+{
+	int64_t milliseconds;
+
+	if (value_duration(text, 0, INT64_MAX, &milliseconds))
+		return parse_date(text, second);
+	*second = time(NULL) - milliseconds / 1000;
+	return true;
+}
+
+int
+command_history(const struct arguments *arguments)
+{
+	AUTO_CONTEXT *context = NULL;
+	json_auto_t *found = NULL;
+	AUTO(text) output = {0};
+	int64_t since = 0;
+	int status;
+
+	if (arguments->since && !parse_since(arguments->since, &since))
+		return usage_error("history",
+		    "--since must be a duration, as in 90m or 2d, or a time in UTC, as in "
+		    "2026-03-01 or \"2026-03-01 22:00\"");
+	context = context_observe(&arguments->inputs);
+	status = context_read(context);
+	if (status)
+		return status;
+	found = timeline_query(&context->cluster, since);
+	if (arguments->json)
+		members_print(&output, found, JSON_INDENT(2));
+	else
+		timeline_query_add_text(&output, found);
+	fputs(text_string(&output), stdout);
+	return json_array_size(member(found, "missing")) < context->cluster.node_count
+		   ? 0
+		   : EX_UNAVAILABLE;
+}
