@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/listener.h"
 #include "base/process.h"
 #include "host/ports.h"
 #include "plan/default_ports.h"
@@ -267,6 +268,19 @@ facts_free(struct host_facts *facts)
 	text_free(&facts->passwords_file);
 }
 
+/*
+ * The default forward passes on both schemes, and a web UI that has TLS answers plain
+ * HTTP only with a redirect. This node's web UI stands for those of the others.
+ */
+static bool
+serves_https(const struct machine *machine, const struct cluster *cluster,
+    const struct host_facts *facts, const struct forward *forward)
+{
+	return *cluster->certificate || !forward->http ||
+	       (forward->found && !*machine->root &&
+		   listener_is_there(&facts->self->address, UI_TLS_PORT));
+}
+
 json_t *
 facts_list_urls(const struct machine *machine, const struct cluster *cluster,
     const struct host_facts *facts)
@@ -282,12 +296,15 @@ facts_list_urls(const struct machine *machine, const struct cluster *cluster,
 		if (has_nft && defaults.http)
 			json_array_append_new(
 			    urls, json_sprintf("%s://%s/",
-				      defaults.tls && *cluster->certificate ? "https"
-									    : "http",
+				      defaults.tls && serves_https(machine, cluster,
+							  facts, defaults.tls)
+					  ? "https"
+					  : "http",
 				      ADDRESS_URL(vip)));
 		FOR_EACH_IN (forward, &cluster->forwards)
-			json_array_append_new(urls, json_string(vip_url(vip, forward,
-							*cluster->certificate, url)));
+			json_array_append_new(urls,
+			    json_string(vip_url(vip, forward,
+				serves_https(machine, cluster, facts, forward), url)));
 	}
 	return urls;
 }

@@ -6,6 +6,8 @@
 #include "apply/generation.h"
 #include "apply/recovery.h"
 #include "apply/transaction.h"
+#include "base/member.h"
+#include "host/event_log.h"
 #include "plan/applied.h"
 #include "system/managed_file.h"
 
@@ -125,6 +127,7 @@ note_present(
 	if (recovery_run(machine, WHOLE_SCOPE) == RECOVERY_FAILED ||
 	    bundle_read(bundle, machine, &change->before) < 0)
 		return EX_UNAVAILABLE;
+	change->generation = generation_number(machine, CURRENT_LINK, 0);
 	change->was_applied = machine_has(machine, CLUSTER_FILE_APPLIED);
 	change->was_pending = machine_has(machine, SETUP_PENDING_FILE);
 	if (change->was_applied)
@@ -151,6 +154,23 @@ change_make(struct change *change, const struct bundle *bundle,
 }
 
 static int
+restore_plan(const struct change *change, const struct machine *machine)
+{
+	const char *self = change->way_back->self->name;
+	json_auto_t *event = event_log_make("rollback", self, self);
+	int from = generation_number(machine, CURRENT_LINK, 0);
+
+	if (apply_plan(machine, WHOLE_SCOPE, &change->way_back->plan) != APPLY_DONE)
+		return -1;
+	member_set_integer(event, "generation", change->generation);
+	event_log_set_text(event, "author", event_log_author());
+	event_log_set_text(event, "reason", "apply --cluster was given up");
+	if (from != change->generation)
+		event_log_record(event);
+	return 0;
+}
+
+static int
 switch_back(const struct change *change, const struct machine *machine)
 {
 	AUTO_CLOSE int lock = -1;
@@ -162,10 +182,7 @@ switch_back(const struct change *change, const struct machine *machine)
 	    recovery_run(machine, WHOLE_SCOPE) == RECOVERY_FAILED)
 		return -1;
 	if (change->was_applied)
-		return apply_plan(machine, WHOLE_SCOPE, &change->way_back->plan) ==
-			       APPLY_DONE
-			   ? 0
-			   : -1;
+		return restore_plan(change, machine);
 	if (apply_remove(machine) != APPLY_DONE)
 		return -1;
 	return change->was_pending

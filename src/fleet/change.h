@@ -17,6 +17,7 @@ struct change {
 	struct bundle before; /* the administrator's files as they were */
 	char *kept;           /* the directory with those that were replaced, or NULL */
 	bool has_switched;    /* the apply has not failed and rolled itself back */
+	int generation;       /* that was in force */
 	bool was_applied, was_pending;
 	struct context *way_back; /* has the plan that was in force; NULL: not known */
 };

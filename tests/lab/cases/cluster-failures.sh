@@ -225,6 +225,19 @@ host_keys_are_checked() {
 	[ "$(node_exec "$SOURCE" grep -c . /root/.ssh/known_hosts)" = 1 ] || wrong "a key was accepted"
 }
 
+host_key_is_asked_about() {
+	cast
+	node_exec "$SOURCE" sed -i "/^$OTHER,/d" /root/.ssh/known_hosts
+	: >"$LAB_RUN/said"
+	# shellcheck disable=SC2094 # the answer follows the question
+	{
+		wait_until 15 grep -q 'continue connecting' "$LAB_RUN/said"
+		echo yes
+		wait_until 30 grep -qE "^$ACTIVE: |no node was changed" "$LAB_RUN/said"
+	} | node_exec "$SOURCE" script -qefc 'cmonha-ui apply --cluster --dry-run' /dev/null >"$LAB_RUN/said"
+	said 'fingerprint is' "^$OTHER: (nothing to do|would change)"
+}
+
 missing_package() {
 	cast
 	node_exec "$OTHER" mv /usr/sbin/cmonha-ui /usr/sbin/away
@@ -287,6 +300,7 @@ t_run "a port is in use on one node" port_in_use_on_one_node
 t_run "a change that leaves two holders is undone" failed_verification_is_undone
 t_run "an unreachable node is named first, and can be skipped" unreachable_node_is_skipped
 t_run "unknown and changed host keys are refused, whatever ssh's configuration says" host_keys_are_checked
+t_run "on a terminal, ssh asks about an unknown host key" host_key_is_asked_about
 t_run "a node without the package" missing_package
 t_run "a node with an earlier version" old_package
 t_run "an operator who is not root, with and without sudo" operator_with_sudo

@@ -1,0 +1,49 @@
+# shellcheck shell=sh
+# Needs: hosts
+# What `apply --cluster` decides without ssh: its options, and its agent on the node where it is typed. The lab's cases
+# `cluster` and `cluster-failures` have the other nodes.
+# shellcheck source=../hosts/functions.sh disable=SC2154 # the variables are those of `one`
+. "$repository/tests/hosts/functions.sh"
+
+for words in "--skip cc1" "--cluster --node cc1" "--cluster --config good.conf" "--cluster --root image" "--cluster --wait" \
+	"--cluster --no-start" "--cluster --upgrade"; do
+	# shellcheck disable=SC2086 # two or three words
+	expect 64 apply $words
+	says err --cluster
+done
+
+host up cc1
+alone cc1 ui.follow=no
+exits 64 cc1 cmonha-ui apply --cluster --skip cc9
+says err 'has no node "cc9"'
+exits 64 cc1 cmonha-ui apply --cluster --skip cc1 --skip cc2 --skip cc3
+says err 'leaves no node'
+
+# No sshd runs on the other addresses, or ssh is not installed.
+host up cc2 cc3
+exits 69 cc1 cmonha-ui apply --cluster
+says err 'add --skip cc2 --skip cc3'
+says err 'no node was changed'
+
+exits 0 cc1 cmonha-ui apply --cluster --dry-run --skip cc2 --skip cc3
+says out 'cc1: would change'
+says out '/etc/cmonha-ui/stats.passwords is new'
+exits 0 cc1 ls -A /etc/cmonha-ui
+lines out 1
+
+exits 75 cc1 flock /run/cmonha-ui/cluster.lock cmonha-ui apply --cluster --skip cc2 --skip cc3
+says err 'another "apply --cluster" is at work'
+
+# A step out of order does nothing.
+echo 'cmonha-ui:{"step":"apply"}' | put cc1 /run/request
+exits 0 cc1 sh -c 'cmonha-ui hook cluster-agent </run/request'
+says out '"status":76'
+
+exits 0 cc1 cmonha-ui apply --cluster --skip cc2 --skip cc3
+says out 'cc1: copied stats.passwords; '
+says out "verified: 1 node has the same settings; cc1 has the virtual IP $VIP"
+is "cc1 does not have the virtual IP" holds cc1
+
+printf 'admin only\n' | put cc1 /etc/cmonha-ui/stats.passwords
+exits 78 cc1 cmonha-ui apply --cluster --skip cc2 --skip cc3
+says err 'cc1: /etc/cmonha-ui/stats.passwords: the line "stats PASSWORD" is missing'

@@ -1,0 +1,25 @@
+# shellcheck shell=sh
+# status and apply print the URLs with the scheme that the web UI serves, and say where the page's passwords are.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+host up cc1
+host exec cc1 systemctl start cmon
+alone cc1
+exits 0 cc1 sed -i '/^forward/d' "$CONF"
+exits 0 cc1 cmonha-ui apply
+eventually "cc1 does not get the virtual IP" holds cc1
+exits 0 cc1 cmonha-ui status
+says out "http://$VIP:81/"
+lacks out https:
+says out "http://10.0.0.101:9600/"
+says out "the passwords are in /etc/cmonha-ui/stats.passwords"
+
+# The web UI also listens on the port for TLS, as that of ClusterControl 2 does.
+on cc1 /usr/bin/python3 -c '
+import socket, subprocess
+with socket.create_server(("", 443)):
+    subprocess.run(["cmonha-ui", "status", "--json"])'
+says out "\"https://$VIP:81/\""
+lacks out "http://$VIP"
