@@ -98,12 +98,16 @@ exits 0 cc1 cmonha-ui apply
 lingered 8
 eventually "cc1 does not get the virtual IP" holds cc1
 
-# A keepalived that was killed leaves the address behind. The hook removes it, and no other.
+# A keepalived that was killed leaves the address behind. On a single proxy the hook removes it at once, and no other.
+configure cc1 cc1 ui.follow=no cluster.virtual_router_id=52
+exits 0 cc1 cmonha-ui apply
+eventually "cc1 does not get the virtual IP" holds cc1
 master=$(host exec cc1 systemctl show --property=MainPID --value cmonha-ui-keepalived)
 exits 0 cc1 systemctl stop cmonha-ui-watch
 kill -KILL "-$master"
 exits 0 cc1 ip address replace $VIP/24 dev eth1
 exits 0 cc1 cmonha-ui hook keepalived-stopped
 is_not "the virtual IP stays" holds cc1
+is_not "the virtual IP lingers" holds cc1 lo
 exits 0 cc1 ip -o address show dev eth1
 says out " 10.0.0.101/24 "

@@ -33,13 +33,26 @@ stays_away() {
 }
 vip_is_on() { vip_holders | grep -qx "$1"; }
 
+# keepalived_killed [PID FILE]: all of its processes, or that one. No first packet of a connection may be lost.
 keepalived_killed() {
-	local from
+	local from node
+	for node in "${NODES[@]}"; do serves "$node"; done
 	from=$(holder)
-	kill_unit "$from" cmonha-ui-keepalived.service KILL
-	wait_until 5 holder_is_not "$from" || wrong "the VIP is on: $(vip_holders | xargs)"
+	without_lost_packet kill_keepalived "$from" "$@" || wrong "the VIP did not answer all the time"
 	page_of_leader 5 || wrong "the VIP does not answer"
+	serves "$from"
+	stays_away "$from"
 }
+kill_keepalived() {
+	if [ $# = 1 ]; then
+		kill_unit "$1" cmonha-ui-keepalived.service KILL
+	else
+		node_exec "$1" kill -KILL "$(node_exec "$1" cat "/run/keepalived-cmonha-ui/$2")"
+	fi
+	wait_until 5 holder_is_not "$1" || wrong "the VIP is on: $(vip_holders | xargs)"
+	wait_until 1 has_let_go "$1" || wrong "the VIP stays on lo"
+}
+has_let_go() { [ -z "$(ip -n "$LAB_NS$1" -o address show to "$LAB_VIP")" ]; }
 
 holder_cut_off() {
 	local from
@@ -113,7 +126,8 @@ runs_on() {
 
 t_run "HAProxy killed on the VIP holder" haproxy_killed
 t_run "HAProxy hangs on the VIP holder: the VIP moves and stays" haproxy_hangs
-t_run "keepalived killed on the VIP holder: one holder" keepalived_killed
+t_run "keepalived killed on the VIP holder: the VIP moves without a gap" keepalived_killed
+t_run "its VRRP process alone is killed: the same" keepalived_killed vrrp.pid
 t_run "the VIP holder is cut off: the VIP moves, and stays after the heal" holder_cut_off
 t_run "the VIP holder is cut off with its link up: the client finds back after the heal" holder_cut_off_silently
 t_run "the VIP holder is powered off and boots" holder_powered_off
