@@ -73,13 +73,16 @@ close_client(struct server *server, struct client *client)
 	client->deadline = INT64_MAX;
 }
 
-/* As much as the socket accepts. */
+/*
+ * As much as the socket accepts. With MSG_MORE the last bytes and the FIN are one
+ * segment, which saves a packet and wakes the client once.
+ */
 static void
 send_response(struct server *server, struct client *client)
 {
 	const struct text *response = &client->response;
 	ssize_t sent = send(client->fd, response->data + client->sent,
-	    response->length - client->sent, MSG_NOSIGNAL | MSG_DONTWAIT);
+	    response->length - client->sent, MSG_NOSIGNAL | MSG_DONTWAIT | MSG_MORE);
 
 	if (sent > 0)
 		client->sent += (size_t)sent;

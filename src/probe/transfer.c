@@ -4,7 +4,12 @@
 #include <stdio.h>
 #include <sysexits.h>
 
-#define BUFFER_BYTES 4096L /* of libcurl, for each transfer */
+/*
+ * libcurl allocates these for each transfer. With its default of 64 KiB for a request,
+ * the heap grows and shrinks in every round.
+ */
+#define BUFFER_BYTES        4096L
+#define UPLOAD_BUFFER_BYTES 16384L /* the least that it allows */
 
 static size_t
 receive(char *bytes, size_t size, size_t count, void *context)
@@ -52,6 +57,7 @@ transfer_prepare(struct transfer *transfer, const struct endpoint *endpoint,
 	curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
 	curl_easy_setopt(easy, CURLOPT_USERAGENT, "cmonhachk/" CMONHA_VERSION);
 	curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, BUFFER_BYTES);
+	curl_easy_setopt(easy, CURLOPT_UPLOAD_BUFFERSIZE, UPLOAD_BUFFER_BYTES);
 	curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, receive);
 	curl_easy_setopt(easy, CURLOPT_WRITEDATA, &transfer->body);
 	curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
