@@ -1,11 +1,11 @@
 /*
- * ask ADDRESS PORT COUNT [PAUSE_MS]: asks a check COUNT times, a new connection each
- * time, one after the other.
+ * ask ADDRESS PORT COUNT: asks a check COUNT times, a new connection each time, one
+ * after the other.
  *
  * Prints one JSON object: us, the microseconds from connect() to the end of each
  * answer; resets, connections that ended in a reset before or after the answer; empty,
  * those that ended without a byte; bad, answers that are not HTTP; leader, those with
- * status 200. PAUSE_MS: from one beginning to the next.
+ * status 200.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -30,15 +30,6 @@ now_us(void)
 
 	clock_gettime(CLOCK_MONOTONIC, &now);
 	return now.tv_sec * 1000000LL + now.tv_nsec / 1000;
-}
-
-static void
-sleep_until(long long us)
-{
-	struct timespec at = {.tv_sec = us / 1000000, .tv_nsec = us % 1000000 * 1000};
-
-	while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &at, NULL) == EINTR) {
-	}
 }
 
 /* Whether a reset has come, be it after the end of the answer. */
@@ -92,13 +83,12 @@ main(int argc, char **argv)
 	struct sockaddr_in to = {.sin_family = AF_INET};
 	struct tally tally = {0};
 
-	if (argc < 4 || inet_pton(AF_INET, argv[1], &to.sin_addr) != 1) {
-		fprintf(stderr, "usage: ask ADDRESS PORT COUNT [PAUSE_MS]\n");
+	if (argc != 4 || inet_pton(AF_INET, argv[1], &to.sin_addr) != 1) {
+		fprintf(stderr, "usage: ask ADDRESS PORT COUNT\n");
 		return 64;
 	}
 	to.sin_port = htons((uint16_t)atoi(argv[2]));
 	long count = atol(argv[3]);
-	long long pause = argc > 4 ? atoll(argv[4]) * 1000 : 0, due = now_us();
 	printf("{\"us\": [");
 	for (long i = 0; i < count; i++) {
 		long long took = ask(&to, &tally);
@@ -107,10 +97,6 @@ main(int argc, char **argv)
 			return 1;
 		}
 		printf("%s%lld", i ? ", " : "", took);
-		due += pause;
-		if (pause) {
-			sleep_until(due);
-		}
 	}
 	printf("], \"resets\": %ld, \"empty\": %ld, \"bad\": %ld, \"leader\": %ld}\n",
 	    tally.resets, tally.empty, tally.bad, tally.leader);

@@ -19,8 +19,8 @@ set lmargin at screen 0.245
 set rmargin at screen 0.97
 
 # ---- what a user saw in one move
-set label 1 "{/:Bold=18 What the user sees when leadership moves}  (a typical case)" at screen 0.012, screen 1 - 26.0 / height tc rgb INK
-set label 2 "by hand" at screen 0.235, first 1 right tc rgb "#d1590a"
+set label 1 "{/:Bold=18 What a new connection gets when the leader moves}  (a typical sample)" at screen 0.012, screen 1 - 26.0 / height tc rgb INK
+set label 2 "manual setup" at screen 0.235, first 1 right tc rgb "#d1590a"
 set label 3 "{/:Bold cmonha-ui}" at screen 0.235, first 0 right tc rgb "#0068b5"
 set tmargin at screen 1 - 48.0 / height
 set bmargin at screen 1 - 172.0 / height
@@ -34,11 +34,11 @@ plot data . "/story.dat" using ($1 / 1000):(1 - $3):($1 / 1000):($2 / 1000):(1 -
 unset label
 
 # ---- the distribution of each case
-set label 1 "{/:Bold=18 How long the leader's page is away after a failure}" at screen 0.012, screen 1 - 226.0 / height tc rgb INK
-set label 2 "dots: samples,  {/:Bold thick line and number:} median,  thin lines: p95, p99" at screen 0.97, screen 1 - 250.0 / height right tc rgb "#777777" font ",12"
+set label 1 "{/:Bold=18 Outage of the leader's page after a failure}" at screen 0.012, screen 1 - 226.0 / height tc rgb INK
+set label 2 "dots: samples,  {/:Bold thick line and number:} median,  thin lines: shortest and longest" at screen 0.97, screen 1 - 250.0 / height right tc rgb "#777777" font ",12"
 set label 3 footer at screen 0.97, screen 14.0 / height right tc rgb "#777777" font ",12"
-set label 4 "{/:Bold by hand}" at screen 0.012, screen 1 - 250.0 / height tc rgb "#d1590a" font ",13"
-set label 5 "{/:Bold cmonha-ui}" at screen 0.085, screen 1 - 250.0 / height tc rgb "#0068b5" font ",13"
+set label 4 "{/:Bold manual setup}" at screen 0.012, screen 1 - 250.0 / height tc rgb "#d1590a" font ",13"
+set label 5 "{/:Bold cmonha-ui}" at screen 0.115, screen 1 - 250.0 / height tc rgb "#0068b5" font ",13"
 set tmargin at screen 1 - 262.0 / height
 set bmargin at screen 84.0 / height
 set logscale x

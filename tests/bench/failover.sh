@@ -14,7 +14,6 @@ sample() {
 	[ "$status" -lt 2 ] || die "$1: the fault itself failed"
 	[ -n "$PROBED" ] || die "$1: no measurement"
 	PROBED_MS=$(sed -E 's/^\{"ms": ([0-9.]+|null).*/\1/' <<<"$PROBED")
-	PROBED_AT=$(sed -E 's/.*"at": ([0-9.]+).*/\1/' <<<"$PROBED")
 }
 
 random_pause() {
@@ -25,16 +24,7 @@ random_pause() {
 keep() {
 	printf '{"probe": %s, "limit": %s%s}\n' "$PROBED" "$((LIMIT * 1000))" "${2:+, $2}" >>"$OUT/$PHASE.$1.jsonl"
 	[ "$PROBED_MS" = null ] && PROBED_MS="more than ${LIMIT}000"
-	report "$PHASE, $1 ($DONE of $N): ${PROBED_MS%.*} ms${2:+  ($(tr -d '"' <<<"$2"))}"
-}
-
-# repeat N CASE: runs the case's function so many times.
-repeat() {
-	N=$1 DONE=0
-	while [ "$DONE" -lt "$N" ]; do
-		DONE=$((DONE + 1))
-		"case_${2//-/_}" "$2"
-	done
+	report "$PHASE, $1: ${PROBED_MS%.*} ms${2:+  ($(tr -d '"' <<<"$2"))}"
 }
 
 # ---------------------------------------------------------------- leadership
@@ -56,28 +46,12 @@ case_leader_moved() {
 	keep "$1" "\"from\": \"$from\", \"to\": \"$to\", \"cut_at\": ${cut:-null}, \"watched_until\": $(now_ms)"
 }
 
-# The election is the controllers' own affair; when it ended is in the simulator's log.
-case_leader_off() {
-	local from=''
-	settle_apart
-	from=$LEADER
-	sample "$1" role=leader "node=!$from" -- "$LAB" power-off "$from"
-	keep "$1" "\"elected_at\": $(elected_at "$("$LAB" leader)")"
-	"$LAB" boot "$from"
-}
-
 # ---------------------------------------------------------------- HAProxy
 
-case_haproxy_killed() {
-	settle_apart
-	sample "$1" role=leader -- "$LAB" kill "$HOLDER" "$(unit haproxy)" KILL
-	keep "$1"
-}
-
-# Nobody starts it again: what killing it means where it cannot start, and what the recipe's 3.9 s were measured with.
+# systemd does not start it again, so another node has to take over.
 case_haproxy_gone() {
 	local drop
-	settle_apart
+	settle_for "$2"
 	drop=/run/systemd/system/$(unit haproxy).d
 	node_exec "$HOLDER" sh -c "mkdir -p $drop && printf '[Service]\nRestart=no\n' >$drop/bench.conf &&
 		systemctl daemon-reload"
@@ -87,7 +61,7 @@ case_haproxy_gone() {
 }
 
 case_haproxy_hangs() {
-	settle_apart
+	settle_for "$2"
 	sample "$1" role=leader -- "$LAB" kill "$HOLDER" "$(unit haproxy)" STOP
 	keep "$1"
 	"$LAB" kill "$HOLDER" "$(unit haproxy)" CONT >/dev/null || true
@@ -95,43 +69,19 @@ case_haproxy_hangs() {
 
 # ---------------------------------------------------------------- the VIP's holder
 
-# The recipe has no way but to stop keepalived.
-case_planned_move() {
-	local away=(cmonha-ui drain) back=(cmonha-ui undrain)
-	[ "$PHASE" = ours ] || away=(systemctl stop keepalived) back=(systemctl start keepalived)
-	settle_apart
-	sample "$1" role=leader -- "$LAB" exec "$HOLDER" "${away[@]}"
-	keep "$1"
-	[ "$(holder)" != "$HOLDER" ] || die "$1: the VIP has not moved"
-	node_exec "$HOLDER" "${back[@]}" >/dev/null
-}
-
-# The same move without the handover.
-case_keepalived_resigns() {
-	settle_apart
-	sample "$1" role=leader -- "$LAB" kill "$HOLDER" "$(unit keepalived)" TERM
-	keep "$1"
-}
-
-# Whoever is left with the VIP: a keepalived that is killed cannot take it off.
+# A keepalived that is killed cannot remove the VIP. The client goes on for longer than the address may linger and than an
+# election takes, so that it would see a gap after either.
 case_keepalived_killed() {
-	settle_apart
-	sample "$1" role=leader -- "$LAB" kill "$HOLDER" "$(unit keepalived)" KILL
+	settle_for "$2"
+	sample "$1" --hold 4 role=leader -- "$LAB" kill "$HOLDER" "$(unit keepalived)" KILL
 	keep "$1" "\"holders\": $(vip_holders | wc -l)"
 	node_exec "$HOLDER" systemctl start "$(unit keepalived)"
-}
-
-case_holder_cut_off() {
-	settle_apart
-	sample "$1" role=leader -- "$LAB" cut "$HOLDER"
-	keep "$1"
-	"$LAB" heal
 }
 
 # The link stays up, so the cut-off node keeps the VIP as well: how long do two have it after the heal?
 case_holder_silent() {
 	local healed
-	settle_apart
+	settle_for "$2"
 	sample "$1" role=leader -- "$LAB" cut "$HOLDER" silent
 	random_pause
 	"$LAB" heal
@@ -140,13 +90,4 @@ case_holder_silent() {
 	wait_until 30 one_holder || die "two nodes keep the VIP"
 	now_us
 	keep "$1" "\"two_holders\": $(((NOW_US - healed) / 1000))"
-}
-
-case_holder_off() {
-	local from
-	settle_apart
-	from=$HOLDER
-	sample "$1" role=leader -- "$LAB" power-off "$from"
-	keep "$1"
-	"$LAB" boot "$from"
 }

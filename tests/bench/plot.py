@@ -4,7 +4,7 @@ import pathlib
 import subprocess
 from statistics import median
 
-from figures import CASES, NEVER, Case, Json, leader_page, load, percentile
+from figures import CASES, NEVER, Case, Json, leader_page, load
 
 LANES = {"recipe": 0.19, "ours": -0.19}  # above and below the case's own line
 SPREAD = 0.20  # height over which the samples of a lane are spread, so that equal ones can be seen
@@ -25,7 +25,7 @@ def lane_rows(case: Case, y: float, lane: int, values: list[float], limit: float
         f"{max(LEAST, min(ms, limit)):.1f} {y + (i * 7 % len(values)) * height - SPREAD / 2:.3f} {lane}"
         for i, ms in enumerate(values)
     ]
-    marks = [median(values), percentile(values, 0.95), percentile(values, 0.99)]
+    marks = [median(values), min(values), max(values)]
     drawn = " ".join(f"{max(LEAST, min(ms, limit)):.1f}" for ms in marks)
     text = f"> {limit / 1000:.0f} s" if marks[0] == NEVER else seconds(marks[0])
     return points, f'{drawn} {y:.3f} {lane} "{text}" {max(LEAST, min(max(values), limit)):.1f}'

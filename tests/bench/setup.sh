@@ -22,7 +22,6 @@ build_tools() {
 	# shellcheck disable=SC2086 # a list
 	{
 		${CC:-cc} $flags -o "$OUT/s9s" "$BENCH/s9s.c" -ljansson -lssl -lcrypto
-		${CC:-cc} $flags -o "$OUT/canned" "$BENCH/canned.c"
 		${CC:-cc} $flags -o "$OUT/ask" "$BENCH/ask.c"
 	}
 	[ -e "$OUT/s9s.pub" ] || {
@@ -40,11 +39,12 @@ fetch_psmisc() {
 # ---------------------------------------------------------------- the two phases
 
 nodes_up() {
-	local node tool
+	local node
+	"$LAB" down
 	"$LAB" up "$@"
 	for node in "${NODES[@]}"; do
 		node_exec "$node" mkdir -p /opt/bench
-		for tool in ask canned; do "$LAB" copy "$OUT/$tool" "$node:/opt/bench/$tool"; done
+		"$LAB" copy "$OUT/ask" "$node:/opt/bench/ask"
 	done
 }
 
@@ -62,12 +62,32 @@ recipe_up() {
 	done
 }
 
-ours_up() {
+# cluster_file LINE...: with these lines in [ui], on all nodes.
+cluster_file() {
 	local node file=$OUT/cluster.conf
-	nodes_up --deb "$DEB"
-	printf '[cluster]\nvip = %s/24\n\n[ui]\nforward = 81:80\n' "$LAB_VIP" >"$file"
-	for node in "${NODES[@]}"; do printf '\n[node %s]\naddress = %s\n' "$node" "$(node_address "$node")"; done >>"$file"
+	printf '%s\n' '[cluster]' "vip = $LAB_VIP/24" '[ui]' "$@" >"$file"
+	for node in "${NODES[@]}"; do printf '[node %s]\naddress = %s\n' "$node" "$(node_address "$node")"; done >>"$file"
 	for node in "${NODES[@]}"; do "$LAB" copy "$file" "$node:/etc/cmonha-ui/cluster.conf"; done
+}
+
+# Users are sent to the leader's own page, as in the manual setup.
+ours_up() {
+	nodes_up --deb "$DEB"
+	cluster_file 'forward = 81:80'
+	"$LAB" install --parallel "${NODES[@]}"
+}
+
+# The README's setup: web UIs that follow the leader, one certificate, and shared logins.
+following_up() {
+	local node
+	LAB_UI=ccmgr nodes_up --deb "$DEB"
+	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365 -subj /CN=bench \
+		-addext "subjectAltName=IP:$LAB_VIP" -keyout - -out - 2>/dev/null >"$OUT/certificate.pem"
+	for node in "${NODES[@]}"; do
+		"$LAB" copy "$OUT/certificate.pem" "$node:/etc/cmonha-ui/certificate.pem"
+		node_exec "$node" chmod 600 /etc/cmonha-ui/certificate.pem
+	done
+	cluster_file 'follow = yes' 'certificate = /etc/cmonha-ui/certificate.pem' 'shared_login = yes'
 	"$LAB" install --parallel "${NODES[@]}"
 }
 
@@ -136,17 +156,24 @@ settle() {
 	HOLDER=$(holder)
 }
 
-# settle_apart: and the leader is on another node than the VIP, so that one thing at a time fails. Chance says on which.
-settle_apart() {
-	local to
+# A node that has just come back may not get its votes at the first try.
+lead() { [ "$("$LAB" leader || true)" = "$1" ] || wait_until 20 "$LAB" lead "$1" || die "$1 does not become the leader"; }
+
+# settle_for NUMBER: in odd samples the active node is also the leader, which is the worse case; in even ones it is not.
+settle_for() {
 	wait_until 40 vip_is_settled || die "the VIP is on: $(vip_holders | xargs)"
-	to=$(random_other "$(holder)")
-	if [ "$("$LAB" leader || true)" != "$to" ]; then
-		# A node that just booted may not get its votes at the first try.
-		wait_until 20 "$LAB" lead "$to" || die "$to does not become the leader"
-	fi
+	if (($1 % 2)); then lead "$(holder)"; else lead "$(random_other "$(holder)")"; fi
 	settle
-	[ "$HOLDER" != "$LEADER" ] || settle_apart
+}
+
+# Undoes whatever a sample that failed may have left.
+repair() {
+	local node
+	"$LAB" heal
+	for node in "${NODES[@]}"; do
+		node_exec "$node" sh -c "rm -f /run/systemd/system/*.d/bench.conf && systemctl daemon-reload &&
+			systemctl restart $(unit haproxy) $(unit keepalived)"
+	done
 }
 
 random_other() {
