@@ -1,6 +1,7 @@
 #include "hooks/pinned_relay.h"
 
 #include <fcntl.h>
+#include <openssl/ssl.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/socket.h>
@@ -13,39 +14,17 @@
 #include "probe/transfer.h"
 
 #define PROGRAM "/usr/sbin/cmonha-ui"
-/*
- * HAProxy names its server in it, and removes the header that a client may have sent.
- */
-#define SERVER_HEADER "\r\nX-Cmonha-Controller: "
-/* Servers of leader.cfg that stand for this node's controller. */
-#define OWN_PREFIX "own:"
 
-#define HEAD_MAX   65536
-#define HEAD_MS    10000
+#define HELLO_MS   10000
 #define CONNECT_MS 3000
-#define IDLE_MS    600000 /* as the timeouts of leader.cfg */
+#define IDLE_MS    (3 * 3600 * 1000) /* as "timeout tunnel" of leader.cfg */
 #define PAUSE_MS   100
 
-/*
- * Reads at least the head of the request. The name of the server, allocated; or NULL.
- */
-static char *
-read_head(int client, struct text *request)
-{
-	clock_ms_t deadline = clock_now() + HEAD_MS;
-	const char *end, *name;
-
-	while (!(end = strstr(text_string(request), "\r\n\r\n")))
-		if (request->length > HEAD_MAX ||
-		    stream_wait(client, POLLIN, deadline) < 0 ||
-		    text_read(request, client) <= 0)
-			return NULL;
-	name = strcasestr(text_string(request), SERVER_HEADER);
-	if (!name || name >= end)
-		return NULL;
-	name += strlen(SERVER_HEADER);
-	return format_string("%.*s", (int)strcspn(name, "\r"), name);
-}
+/* One connection of HAProxy, which has a process of its own. */
+struct connection {
+	const struct machine *machine;
+	struct transfer controller;
+};
 
 static CURLcode
 connect_to(struct transfer *controller, const struct applied *applied,
@@ -66,26 +45,61 @@ connect_to(struct transfer *controller, const struct applied *applied,
 	return controller->code;
 }
 
-/* NULL, or why nothing may be sent. */
+/*
+ * `wanted` is a node's name, followed by ":published" for a client of rpc_address.
+ * Returns NULL, or why nothing may be sent.
+ */
 static const char *
-connect_verified(
-    const struct machine *machine, const char *name, struct transfer *controller)
+connect_verified(struct connection *connection, const char *wanted)
 {
-	AUTO_FREE struct applied *applied = applied_read(machine->root);
-	bool is_own = starts_with(name, OWN_PREFIX);
-	const struct node *node =
-	    is_own ? applied->self : cluster_node(&applied->cluster, name);
+	AUTO_FREE struct applied *applied = applied_read(connection->machine->root);
+	AUTO_FREE char *name =
+	    format_string("%.*s", (int)cluster_name_span(wanted), wanted);
+	const struct node *node = cluster_node(&applied->cluster, name);
 	CURLcode code;
 
 	if (!node || !applied->self)
 		return "it is not in the applied cluster file";
-	code = connect_to(controller, applied, node, &node->address);
+	code = connect_to(&connection->controller, applied, node, &node->address);
 	/* By default CMON listens on loopback alone. */
-	if (code == CURLE_COULDNT_CONNECT && node == applied->self)
-		code = connect_to(controller, applied, node, &address_loopback);
+	if (code == CURLE_COULDNT_CONNECT && node == applied->self &&
+	    streq(name, wanted))
+		code = connect_to(
+		    &connection->controller, applied, node, &address_loopback);
 	if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH)
 		return "it has another key than its pin";
 	return code == CURLE_OK ? NULL : curl_easy_strerror(code);
+}
+
+/* HAProxy sends no request before its handshake succeeds, and tries again if it fails.
+ */
+static int
+on_server_name(SSL *client, int *alert, void *context)
+{
+	const char *name = SSL_get_servername(client, TLSEXT_NAMETYPE_host_name);
+	struct connection *connection = context;
+	const char *fault;
+
+	*alert = SSL_AD_HANDSHAKE_FAILURE;
+	if (!name)
+		return SSL_TLSEXT_ERR_ALERT_FATAL;
+	fault = connect_verified(connection, name);
+	if (!fault)
+		return SSL_TLSEXT_ERR_OK;
+	log_warnx("nothing is sent to the controller of %.*s: %s",
+	    (int)cluster_name_span(name), name, fault);
+	return SSL_TLSEXT_ERR_ALERT_FATAL;
+}
+
+/* After a call of OpenSSL that returned `result`: whether it is to be repeated. */
+static bool
+is_ready_again(SSL *client, int result, clock_ms_t deadline)
+{
+	int error = SSL_get_error(client, result);
+
+	return (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE) &&
+	       stream_wait(SSL_get_fd(client),
+		   error == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT, deadline) == 0;
 }
 
 static bool
@@ -105,61 +119,101 @@ send_all(CURL *easy, int fd, const char *bytes, size_t length)
 	return true;
 }
 
-/* Until TLS has nothing more, which poll(2) cannot tell. False at the end. */
+/* Each passes bytes until TLS has no more, which poll(2) cannot tell. False at the end.
+ */
 static bool
-pass_reply(CURL *easy, int client)
+pass_request(SSL *client, CURL *easy, int fd)
+{
+	char bytes[16384];
+	int length;
+
+	while ((length = SSL_read(client, bytes, sizeof(bytes))) > 0)
+		if (!send_all(easy, fd, bytes, (size_t)length))
+			return false;
+	return SSL_get_error(client, length) == SSL_ERROR_WANT_READ;
+}
+
+static bool
+pass_reply(CURL *easy, SSL *client)
 {
 	char bytes[16384];
 	size_t length;
 	CURLcode code;
+	int result;
 
-	while ((code = curl_easy_recv(easy, bytes, sizeof(bytes), &length)) == CURLE_OK)
-		if (!length || stream_write(client,
-				   &(struct text){.data = bytes, .length = length},
-				   clock_now() + IDLE_MS) < 0)
+	while (
+	    (code = curl_easy_recv(easy, bytes, sizeof(bytes), &length)) == CURLE_OK) {
+		if (!length)
 			return false;
+		while ((result = SSL_write(client, bytes, (int)length)) <= 0)
+			if (!is_ready_again(client, result, clock_now() + IDLE_MS))
+				return false;
+	}
 	return code == CURLE_AGAIN;
 }
 
 static void
-relay(CURL *easy, int client, struct text *request)
+relay(CURL *easy, SSL *client)
 {
 	struct pollfd ends[] = {
-	    {.fd = client, .events = POLLIN}, {.fd = -1, .events = POLLIN}};
+	    {.fd = SSL_get_fd(client), .events = POLLIN}, {.fd = -1, .events = POLLIN}};
 
 	curl_easy_getinfo(easy, CURLINFO_ACTIVESOCKET, &ends[1].fd);
-	while (send_all(easy, ends[1].fd, request->data, request->length) &&
-	       pass_reply(easy, client) && poll(ends, COUNT_OF(ends), IDLE_MS) > 0) {
-		text_clear(request);
-		if (ends[0].revents && text_read(request, client) <= 0)
-			return;
-	}
+	while (pass_request(client, easy, ends[1].fd) && pass_reply(easy, client) &&
+	       poll(ends, COUNT_OF(ends), IDLE_MS) > 0)
+		continue;
+	SSL_shutdown(client);
 }
 
-/* Serves one connection, which has one request. */
 static void
-serve(const struct machine *machine, int client)
+serve(const struct machine *machine, SSL_CTX *tls, int fd)
 {
-	__attribute__((cleanup(transfer_clear))) struct transfer controller = {0};
-	AUTO(text) request = {0}, refusal = {0};
-	AUTO_FREE char *name = read_head(client, &request);
-	const char *fault = name ? connect_verified(machine, name, &controller) : NULL;
+	struct connection connection = {.machine = machine};
+	clock_ms_t deadline = clock_now() + HELLO_MS;
+	SSL *client = SSL_new(tls);
+	int result = 0;
 
-	if (name && !fault)
-		relay(controller.easy, client, &request);
-	if (!fault)
-		return;
-	log_warnx("nothing is sent to the controller of %s: %s", name, fault);
-	text_addf(&refusal,
-	    "HTTP/1.1 503 Service Unavailable\r\nContent-Type: text/plain\r\n"
-	    "Connection: close\r\n\r\nThe leader's controller is not used: %s.\n",
-	    fault);
-	stream_write(client, &refusal, clock_now() + HEAD_MS);
+	SSL_CTX_set_tlsext_servername_arg(tls, &connection);
+	if (client && SSL_set_fd(client, fd))
+		while ((result = SSL_accept(client)) <= 0 &&
+		       is_ready_again(client, result, deadline))
+			continue;
+	if (result > 0 && connection.controller.easy)
+		relay(connection.controller.easy, client);
+	SSL_free(client);
+	transfer_clear(&connection.controller);
+}
+
+/* HAProxy does not verify this key: only its own account can open the socket. */
+static SSL_CTX *
+make_context(void)
+{
+	SSL_CTX *tls = SSL_CTX_new(TLS_server_method());
+	EVP_PKEY *key = EVP_EC_gen("P-256");
+	X509 *certificate = X509_new();
+
+	if (!tls || !key || !certificate ||
+	    !X509_gmtime_adj(X509_getm_notBefore(certificate), 0) ||
+	    !X509_gmtime_adj(X509_getm_notAfter(certificate), 0) ||
+	    !X509_set_pubkey(certificate, key) ||
+	    X509_sign(certificate, key, EVP_sha256()) <= 0 ||
+	    !SSL_CTX_use_certificate(tls, certificate) ||
+	    !SSL_CTX_use_PrivateKey(tls, key))
+		log_fatal(EX_SOFTWARE, "OpenSSL cannot make a key");
+	/* A resumed session would bring its own server name. */
+	SSL_CTX_set_options(tls, SSL_OP_NO_TICKET);
+	SSL_CTX_set_num_tickets(tls, 0);
+	SSL_CTX_set_tlsext_servername_callback(tls, on_server_name);
+	X509_free(certificate);
+	EVP_PKEY_free(key);
+	return tls;
 }
 
 int
 pinned_relay_run(const struct machine *machine)
 {
+	SSL_CTX *tls = make_context();
+
 	if (curl_global_init(CURL_GLOBAL_ALL) != 0)
 		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
 	fcntl(STDIN_FILENO, F_SETFL, 0);
@@ -175,16 +229,18 @@ pinned_relay_run(const struct machine *machine)
 		if (loaded_is_replaced())
 			execv(PROGRAM,
 			    (char *const *)ARGV(PROGRAM, "hook", "pinned-relay"));
-		client = accept4(STDIN_FILENO, NULL, NULL, SOCK_CLOEXEC);
+		client =
+		    accept4(STDIN_FILENO, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 		if (client < 0 && (errno == ENOTSOCK || errno == EINVAL)) {
 			log_warnx("standard input is not a listening socket");
+			SSL_CTX_free(tls);
 			return EX_OSERR;
 		}
 		if (client < 0) {
 			poll(NULL, 0, PAUSE_MS);
 		} else if (fork() == 0) {
 			close(STDIN_FILENO);
-			serve(machine, client);
+			serve(machine, tls, client);
 			_exit(0);
 		}
 	}

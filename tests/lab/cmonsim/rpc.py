@@ -14,6 +14,7 @@ from .settings import Settings
 from .sockets import Listener
 
 IDLE = 60.0  # seconds a connection may stay silent
+EVENT_INTERVAL = 0.2
 
 
 class RpcServer:
@@ -100,8 +101,19 @@ class RpcServer:
             if request is None:
                 return
             self._counters.requests += 1
+            if request.path == "/v2/subscribe_events":
+                await self._send_events(writer)
+                return
             answer = await self._answer(request, own)
             lives = await self._deliver(reader, writer, answer, request.version)
+
+    async def _send_events(self, writer: asyncio.StreamWriter) -> None:
+        """As s9s reads them: without an HTTP header, each after a record separator."""
+        event = {"class_name": "CmonEvent", "event_class": "EventLog", "event_name": "LogMessage"}
+        while not writer.is_closing():
+            origins = {"sender_file": self._controller.role, "sender_line": 1}
+            writer.write(b"\x1e" + json.dumps(event | {"event_origins": origins}).encode() + b"\n\n")
+            await asyncio.sleep(EVENT_INTERVAL)
 
     async def _answer(self, request: Request, own: bool) -> Answer:
         try:
