@@ -7,6 +7,6 @@
   <port protocol="tcp" port="443"/>
   <port protocol="tcp" port="9201"/>
   <port protocol="tcp" port="9501"/>
-  <port protocol="tcp" port="10002-10003"/>
+  <port protocol="tcp" port="10002-10004"/>
   <protocol value="vrrp"/>
 </service>

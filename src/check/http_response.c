@@ -67,6 +67,9 @@ add_headers(
 	}
 	if (status->verdict->on_loopback)
 		text_addf(response, "X-Cmonha-Loopback: yes\r\n"); /* for leader.cfg */
+	if (status->verdict->is_leaderless)
+		text_addf(
+		    response, "X-Cmonha-Leaderless: yes\r\n"); /* for haproxy.cfg */
 	/* HAProxy can keep a value for each server only under a name of its own. */
 	if (*server_name)
 		text_addf(response, "X-Cmonha-Server-Name-%s: %s\r\n",

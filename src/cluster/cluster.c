@@ -100,6 +100,28 @@ cluster_keeps_users(const struct cluster *cluster)
 	return cluster->show == SHOW_AUTO || cluster_follows(cluster);
 }
 
+bool
+cluster_is_tls_port(int port)
+{
+	return port == UI_TLS_PORT || port == 8443 || port == 9443 || port == 19051;
+}
+
+/* A web UI may be forwarded with /tcp too, and its users must keep their node. */
+bool
+cluster_sends_to_leader(const struct cluster *cluster, const struct forward *forward)
+{
+	return cluster_follows(cluster) && forward->bytes && forward->port != 80 &&
+	       !cluster_is_tls_port(forward->port);
+}
+
+bool
+cluster_closes_without_leader(
+    const struct cluster *cluster, const struct forward *forward)
+{
+	return cluster_follows(cluster) && !*cluster->certificate && !forward->bytes &&
+	       (forward->found || !forward->http);
+}
+
 static bool
 ports_have(const struct ports *ports, int port)
 {
@@ -131,8 +153,10 @@ cluster_ports(const struct cluster *cluster, unsigned kinds)
 		    &ports, kinds & PORT_UI_TLS && forward->found ? UI_TLS_PORT : 0);
 	}
 	ports_add(&ports, kinds & PORT_STATS ? cluster->stats : 0);
-	ports_add(
-	    &ports, kinds & PORT_LEADER && cluster->follow ? cluster->leader_port : 0);
+	if (kinds & PORT_LISTEN && cluster->rpc_address)
+		ports_add(&ports, RPC_ADDRESS_PORT);
+	if (kinds & PORT_LEADER && (cluster->follow || cluster->rpc_address))
+		ports_add(&ports, cluster->leader_port);
 	ports_add(&ports, kinds & PORT_CHECK ? cluster->check_port : 0);
 	return ports;
 }

@@ -87,6 +87,8 @@ struct forward {
 };
 
 #define UI_TLS_PORT 443
+/* Where HAProxy listens for rpc_port of the virtual IPs: plan/default_ports.h. */
+#define RPC_ADDRESS_PORT 10004
 
 struct forward_list {
 	struct forward at[FORWARDS_MAX];
@@ -214,8 +216,8 @@ cluster_node_at(const struct cluster *cluster, const struct address *address);
 enum port_kind {
 	PORT_CHECK = 1,
 	PORT_RPC = 2,
-	PORT_LEADER = 4, /* with follow = yes */
-	PORT_LISTEN = 8, /* of the forwards, on proxies */
+	PORT_LEADER = 4, /* with follow or rpc_address */
+	PORT_LISTEN = 8, /* of the forwards and of rpc_address, on proxies */
 	PORT_STATS = 16,
 	PORT_UI = 32,      /* where the forwards lead, on controllers */
 	PORT_SERVICE = 64, /* the same of those with "/tcp" */
@@ -224,7 +226,7 @@ enum port_kind {
 
 /* Each once, and never 0. */
 struct ports {
-	int at[2 * FORWARDS_MAX + 8];
+	int at[2 * FORWARDS_MAX + 10];
 	size_t count;
 };
 
@@ -268,6 +270,20 @@ bool cluster_follows(const struct cluster *cluster);
  * leader's may, the logins are in the memory of each.
  */
 bool cluster_keeps_users(const struct cluster *cluster);
+
+/* Whether a forward is for the leader alone, although every node serves the web UI. */
+bool
+cluster_sends_to_leader(const struct cluster *cluster, const struct forward *forward);
+
+/*
+ * Whether the connections of a forward are closed while no controller leads, because
+ * HAProxy cannot read them and so cannot hold back the logins alone.
+ */
+bool cluster_closes_without_leader(
+    const struct cluster *cluster, const struct forward *forward);
+
+/* Whether web UIs are known to speak TLS on that port. */
+bool cluster_is_tls_port(int port);
 
 /* How many nodes have the role. */
 size_t cluster_count(const struct cluster *cluster, enum node_role role);

@@ -213,13 +213,16 @@ check_ports(const struct rules *rules)
 {
 	const struct cluster *cluster = rules->cluster;
 	struct ports uis = cluster_ports(cluster, PORT_UI | PORT_SERVICE | PORT_UI_TLS);
-	struct port ports[FORWARDS_MAX + 4] = {
+	struct port ports[FORWARDS_MAX + 5] = {
 	    {cluster->check_port, "[check] port", "port", SECTION_CHECK},
 	    {cluster->rpc_port, "[check] rpc_port", "rpc_port", SECTION_CHECK},
 	    {cluster->stats, "[ui] stats", "stats", SECTION_UI}};
 	size_t count = 3;
 
-	if (cluster->follow)
+	if (cluster->rpc_address)
+		ports[count++] = (struct port){
+		    RPC_ADDRESS_PORT, "[ui] rpc_address", "rpc_address", SECTION_UI};
+	if (cluster->follow || cluster->rpc_address)
 		ports[count++] = (struct port){cluster->leader_port, "[ui] leader_port",
 		    "leader_port", SECTION_UI};
 	FOR_EACH_IN (forward, &cluster->forwards)
@@ -269,6 +272,32 @@ check_pins(const struct rules *rules)
 	}
 }
 
+/* Browsers follow 20 redirects, and a login needs one for each node. */
+static void
+check_logins(const struct rules *rules)
+{
+	const struct cluster *cluster = rules->cluster;
+	struct place place = at_key(rules, SECTION_UI, "shared_login");
+	const size_t most = 16;
+
+	if (*cluster->key && !*cluster->certificate)
+		problem_error(rules->problems, at_key(rules, SECTION_UI, "key"),
+		    "there is no certificate for this key: set certificate in section [ui] too");
+	if (!cluster->shared_login)
+		return;
+	if (!*cluster->certificate)
+		problem_error(rules->problems, place,
+		    "HAProxy cannot read logins without a certificate: set certificate in "
+		    "section [ui] (\"cmonha-ui certificate\" makes one)");
+	if (cluster_count(cluster, NODE_CONTROLLER) > most)
+		problem_error(rules->problems, place,
+		    "a login can be shared by %zu controllers at most: set it to no",
+		    most);
+	if (!cluster_keeps_users(cluster) && cluster->show != SHOW_ANY)
+		problem_warning(rules->problems, place,
+		    "it has no effect while only the leader gets users: set follow = yes");
+}
+
 /* VRRP version 3 has units of 10 ms, RFC 5798 section 5.2.7. */
 static void
 check_advert_interval(const struct rules *rules)
@@ -292,5 +321,6 @@ rules_check(const struct cluster *cluster, const int headings[SECTION_NODE],
 	check_ports(&rules);
 	check_browsers(&rules);
 	check_pins(&rules);
+	check_logins(&rules);
 	check_advert_interval(&rules);
 }

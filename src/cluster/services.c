@@ -15,7 +15,7 @@ static const struct service_row rows[SERVICES] = {
 	.needs = NODE_USES_SOCKET,
 	.ports = PORT_CHECK},
     [SERVICE_LEADER] = {.unit = "cmonha-ui-leader.service",
-	.needs = NODE_CONTROLLER | NODE_FOLLOWS,
+	.needs = NODE_NEEDS_LEADER,
 	.ports = PORT_LEADER,
 	.on_loopback = true,
 	.program = "haproxy",
@@ -53,7 +53,11 @@ service_unit(enum service service)
 unsigned
 service_traits(const struct cluster *cluster, const struct node *node)
 {
-	return node->roles | (cluster_follows(cluster) ? NODE_FOLLOWS : 0);
+	bool needs_leader =
+	    (node->roles & NODE_CONTROLLER && cluster_follows(cluster)) ||
+	    (node->roles & NODE_PROXY && cluster->rpc_address);
+
+	return node->roles | (needs_leader ? NODE_NEEDS_LEADER : 0);
 }
 
 bool

@@ -26,7 +26,7 @@ enum service {
 enum node_trait {
 	NODE_USES_XINETD = 4,
 	NODE_USES_SOCKET = 8,
-	NODE_FOLLOWS = 16,
+	NODE_NEEDS_LEADER = 16, /* for its web UI, or for rpc_address */
 	NODE_KEEPS_OLD_PORT = 32,
 };
 

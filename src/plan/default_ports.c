@@ -3,7 +3,8 @@
 struct default_ports
 default_ports_find(const struct cluster *cluster)
 {
-	struct default_ports defaults = {NULL, NULL};
+	struct default_ports defaults = {
+	    .rpc = cluster->rpc_address ? cluster->rpc_port : 0};
 
 	for (size_t i = cluster->forwards.count; i-- > 0;) {
 		const struct forward *forward = &cluster->forwards.at[i];

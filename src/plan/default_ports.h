@@ -18,6 +18,7 @@
 struct default_ports {
 	const struct forward *tls;  /* what comes to port 443 */
 	const struct forward *http; /* what comes to port 80 */
+	int rpc; /* the port that leads to the leader's controller; 0: none */
 };
 
 struct default_ports default_ports_find(const struct cluster *cluster);

@@ -284,7 +284,8 @@ plan_make(const struct cluster *cluster, const struct text *source,
 	for (size_t i = 0; i < ROWS; i++)
 		plan->files[i].wanted =
 		    rows[i].rendered && plan->services[rows[i].service];
-	plan->follows = plan->services[SERVICE_LEADER];
+	plan->follows =
+	    facts->self->roles & NODE_CONTROLLER && cluster_follows(cluster);
 	if (cluster->services_line)
 		snprintf(plan->services_line, sizeof(plan->services_line),
 		    "cmonhachk %d/tcp", cluster->check_port);

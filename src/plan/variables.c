@@ -75,6 +75,21 @@ list_natural_ports(const struct default_ports *defaults, const struct forward *f
 	if (defaults->http && (!forward || defaults->http == forward))
 		json_array_append_new(list, json_pack("{s:i, s:i}", "haproxy_port",
 						REDIRECT_HTTP_PORT, "port", 80));
+	if (defaults->rpc && !forward)
+		json_array_append_new(
+		    list, json_pack("{s:i, s:i}", "haproxy_port", RPC_ADDRESS_PORT,
+			      "port", defaults->rpc));
+	return list;
+}
+
+static json_t *
+list_vip_addresses(const struct cluster *cluster)
+{
+	json_t *list = json_array();
+
+	FOR_EACH_IN (vip, &cluster->vips)
+		json_array_append_new(
+		    list, json_pack("{s:s}", "vip", ADDRESS_TEXT(&vip->address)));
 	return list;
 }
 
@@ -123,6 +138,11 @@ make_forward(const struct cluster *cluster, const struct forward *forward,
 	member_set_bool(item, "splits", sends_on || forward->found);
 	member_set_bool(item, "sends_on", sends_on);
 	member_set_bool(item, "sees_http", forward->http || sends_on);
+	member_set_bool(item, "names_node",
+	    ends_tls && (cluster_keeps_users(cluster) || cluster->show == SHOW_ANY));
+	member_set_bool(item, "gated", cluster_closes_without_leader(cluster, forward));
+	member_set_bool(item, "names_forward",
+	    cluster->forwards.count > 1 || cluster_sends_to_leader(cluster, forward));
 	member_set_bool(item, "checks", forward == cluster->forwards.at);
 	member_set_integer(item, "checked_by", cluster->forwards.at[0].listen);
 	json_object_set_new(
@@ -220,12 +240,12 @@ add_vrrp(json_t *all, const struct cluster *cluster, const struct host_facts *fa
 static void
 add_forwards(json_t *all, const struct cluster *cluster, const struct host_facts *facts)
 {
-	struct default_ports defaults = {NULL, NULL};
+	struct default_ports defaults = default_ports_find(cluster);
 	bool follows = cluster_follows(cluster);
 	json_t *forwards = json_array();
 
-	if (facts->default_ports)
-		defaults = default_ports_find(cluster);
+	if (!facts->default_ports)
+		defaults.tls = defaults.http = NULL;
 	FOR_EACH_IN (forward, &cluster->forwards)
 		json_array_append_new(
 		    forwards, make_forward(cluster, forward, &defaults));
@@ -239,6 +259,9 @@ add_forwards(json_t *all, const struct cluster *cluster, const struct host_facts
 	member_set_bool(all, "http_any", cluster_ports(cluster, PORT_UI).count);
 	member_set_bool(all, "show_any", cluster->show == SHOW_ANY);
 	member_set_bool(all, "follow", follows);
+	member_set_bool(all, "stays", follows || cluster->shared_login);
+	member_set_integer(all, "rpc_listen", RPC_ADDRESS_PORT);
+	json_object_set_new(all, "vip_addresses", list_vip_addresses(cluster));
 	member_set_bool(all, "any_node", cluster->show == SHOW_ANY || follows);
 	member_set_bool(all, "keeps_users", cluster_keeps_users(cluster));
 	member_set_bool(all, "asks_leader", cluster->show == SHOW_LEADER && !follows);
@@ -275,6 +298,9 @@ variables_make(const struct cluster *cluster, const struct host_facts *facts)
 		    streq(key->name, "port") ? "check_port" : key->name,
 		    key->section == SECTION_NODE ? key_value(key, facts->self)
 						 : key_value(key, cluster));
+	if (*cluster->certificate)
+		member_set_string(all, "certificate", SERVED_CERTIFICATE);
+	member_set_bool(all, "is_controller", facts->self->roles & NODE_CONTROLLER);
 	member_set_string(all, "mark", PLAN_MARK);
 	member_set_string(all, "checksum", cluster->checksum);
 	member_set_string(all, "loopback", ipv4 ? "127.0.0.1" : "::1");

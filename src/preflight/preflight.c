@@ -12,6 +12,7 @@
 #include "cluster/keys.h"
 #include "host/ports.h"
 #include "plan/applied.h"
+#include "plan/default_ports.h"
 #include "plan/template_age.h"
 #include "plan/vip.h"
 #include "preflight/certificate_file.h"
@@ -71,15 +72,18 @@ check_ports(const struct cluster *cluster, enum service service,
 static void
 check_haproxy_version(const struct cluster *cluster, struct problems *problems)
 {
+	const char *key = cluster_follows(cluster) ? "follow"
+			  : cluster->rpc_address   ? "rpc_address"
+						   : "shared_login";
 	AUTO_FREE char *output = process_read(ARGV("haproxy", "-v"), VERSION_MS);
 	const char *word = strstr(output, "version ");
 	const char *version = word ? word + strlen("version ") : "";
 
 	if (isdigit((unsigned char)*version) && strverscmp(version, "2.4") < 0)
-		problem_error(problems, key_place(cluster, SECTION_UI, "follow"),
+		problem_error(problems, key_place(cluster, SECTION_UI, key),
 		    "needs HAProxy 2.4 or later, but this node has %.*s: upgrade "
-		    "HAProxy, or set follow = no",
-		    (int)strspn(version, "0123456789."), version);
+		    "HAProxy, or set %s = no",
+		    (int)strspn(version, "0123456789."), version, key);
 }
 
 /*
@@ -383,7 +387,16 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 	FOR_EACH_SERVICE (service)
 		if (plan->services[service])
 			check_ports(cluster, service, applied, &users, problems);
-	if (plan->follows && machine->validate)
+	if (self->roles & NODE_PROXY && cluster->rpc_address &&
+	    !machine_has(machine, NFT_PROGRAM))
+		problem_warning(problems, key_place(cluster, SECTION_UI, "rpc_address"),
+		    "nft is not installed, so programs must use port %d of the virtual IP: install nftables",
+		    RPC_ADDRESS_PORT);
+	if (machine->validate &&
+	    (plan->services[SERVICE_LEADER] ||
+		(self->roles & NODE_PROXY &&
+		    (cluster->shared_login ||
+			(cluster_follows(cluster) && *cluster->certificate)))))
 		check_haproxy_version(cluster, problems);
 	check_check(machine, plan, applied, &users, problems);
 	for (enum service i = 0; machine->services && i < SERVICES; i++)

@@ -2,6 +2,9 @@
 
 #include "probe/timing.h"
 
+/* CMON elects within 7.5 s by its published defaults. */
+#define ELECTION_MS 9000
+
 void
 follow_init(struct follow *follow, const struct config *config, CURLM *multi)
 {
@@ -10,6 +13,7 @@ follow_init(struct follow *follow, const struct config *config, CURLM *multi)
 	    .port = {.address = address_loopback,
 		.port = config->cluster.leader_port,
 		.tls = true},
+	    .asked_since = NEVER,
 	    .started = NEVER,
 	    .reached = NEVER,
 	    .cut_off_since = NEVER};
@@ -51,6 +55,8 @@ follow_query(struct follow *follow)
 	if (follow->started != NEVER && now - follow->started < FOLLOW_INTERVAL_MS)
 		return;
 	follow->started = now;
+	if (follow->asked_since == NEVER)
+		follow->asked_since = now;
 	if (!follow->rpc.running)
 		rpc_start(&follow->rpc, follow->multi, &follow->port, RPC_PING,
 		    FOLLOW_ANSWER_MS);
@@ -95,8 +101,10 @@ follow_handle_reply(struct follow *follow, const struct reply *reply)
 	clock_ms_t now = clock_now();
 
 	/* A controller without a role, in a pool say, has no leader to show. */
-	if (reply->is_from_cmon && reply->role != ROLE_FOLLOWER)
+	if (reply->is_from_cmon && reply->role != ROLE_FOLLOWER) {
 		follow->reached = now;
+		follow->asked_since = NEVER;
+	}
 	follow_judge(follow, now);
 }
 
@@ -131,4 +139,10 @@ follow_is_cut_off(const struct follow *follow, clock_ms_t now)
 {
 	return follow->cut_off_since != NEVER &&
 	       now - follow->cut_off_since >= FOLLOW_PATIENCE_MS;
+}
+
+bool
+follow_is_leaderless(const struct follow *follow, clock_ms_t now)
+{
+	return follow->asked_since != NEVER && now - follow->asked_since >= ELECTION_MS;
 }

@@ -20,8 +20,9 @@ struct follow {
 	struct endpoint port;
 	struct transfer rpc;
 	struct follow_peer peers[NODES_MAX]; /* as in the configuration */
-	clock_ms_t started;                  /* the last ping; NEVER: none yet */
-	clock_ms_t reached;                  /* its last answer of a leader; or NEVER */
+	clock_ms_t asked_since; /* the first ping after the last answer; or NEVER */
+	clock_ms_t started;     /* the last ping; NEVER: none yet */
+	clock_ms_t reached;     /* its last answer of a leader; or NEVER */
 	clock_ms_t
 	    cut_off_since; /* others reach the leader, this node does not; or NEVER */
 };
@@ -44,5 +45,8 @@ bool follow_reaches_leader(const struct follow *follow, clock_ms_t now);
 
 /* Whether users must leave this node, since others do and it does not, for long. */
 bool follow_is_cut_off(const struct follow *follow, clock_ms_t now);
+
+/* Whether it has asked in vain for longer than an election takes. */
+bool follow_is_leaderless(const struct follow *follow, clock_ms_t now);
 
 #endif

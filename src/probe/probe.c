@@ -252,8 +252,9 @@ verify_leader(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 
 	enum reason fault = ui_judge(&probe->ui, &probe->listeners, verdict);
 
-	/* Web UIs that follow the leader need its controller alone. */
-	if (fault != REASONS && !cluster_follows(&config->cluster)) {
+	/* Web UIs that follow the leader, and programs, need its controller alone. */
+	if (fault != REASONS && !cluster_follows(&config->cluster) &&
+	    !config->cluster.rpc_address) {
 		verdict->reason = fault;
 		return;
 	}
@@ -357,6 +358,8 @@ verify_follower(struct probe *probe, struct verdict *verdict)
 	/* Neither is true of a web UI that does not follow. */
 	verdict->reaches_leader = follow_reaches_leader(&probe->follow, clock_now());
 	verdict->is_cut_off = follow_is_cut_off(&probe->follow, clock_now());
+	verdict->is_leaderless = probe->config->ui_follows && !verdict->speaks &&
+				 follow_is_leaderless(&probe->follow, clock_now());
 	verdict->shown =
 	    fault == REASONS && !verdict->is_cut_off && !has_lost_leader_port(probe);
 	if (has_no_leader(probe))

@@ -176,7 +176,10 @@ verdict_select_forward(
 			verdict->detail[0] = '\0';
 		verdict->role = verdict->at_open_port.role;
 		verdict->reason = verdict->at_open_port.reason;
-		verdict->shown = verdict->at_open_port.shown;
+		verdict->shown =
+		    cluster_sends_to_leader(cluster, &cluster->forwards.at[i])
+			? verdict->speaks
+			: verdict->at_open_port.shown;
 		if (!verdict->ui_open[i])
 			verdict_close_ui(verdict, cluster);
 	}

@@ -44,6 +44,19 @@ START_TEST(reaches)
 }
 END_TEST
 
+/* An election is no outage yet, and the first answer of a leader ends one. */
+START_TEST(leaderless)
+{
+	ck_assert(!follow_is_leaderless(&follow, now + 60000));
+	follow.asked_since = now;
+	answered(REASON_FOLLOWER, ROLE_FOLLOWER, true);
+	ck_assert(!follow_is_leaderless(&follow, now + 7500));
+	ck_assert(follow_is_leaderless(&follow, now + 10000));
+	answered(REASON_LEADER, ROLE_LEADER, true);
+	ck_assert(!follow_is_leaderless(&follow, now + 10000));
+}
+END_TEST
+
 /* Others get there, this node does not: after a while its users leave. */
 START_TEST(cut_off)
 {
@@ -75,6 +88,7 @@ unit_suite(void)
 
 	tcase_add_checked_fixture(cases, begin, end);
 	tcase_add_test(cases, reaches);
+	tcase_add_test(cases, leaderless);
 	tcase_add_test(cases, cut_off);
 	tcase_add_test(cases, leader_died);
 	suite_add_tcase(suite, cases);

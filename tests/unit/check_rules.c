@@ -1,6 +1,9 @@
 #include "parsed.h"
 #include "unit.h"
 
+#define ONE(n)   "[node n" #n "]\naddress = 10.0.1." #n "\nroles = controller\n"
+#define SEVEN(n) ONE(n##1) ONE(n##2) ONE(n##3) ONE(n##4) ONE(n##5) ONE(n##6) ONE(n##7)
+
 #define PIN       "pin = sha256//XrCAf+WdZU8TwdiMs6EZV4K64F22W+5MppekGzKqEu4=\n"
 #define ONE_PROXY "warning: only one proxy node: the virtual IP cannot fail over\n"
 #define LENGTH    ": leave out the length, or correct it\n"
@@ -99,6 +102,16 @@ static const struct {
 	"f:4: [ui] forward: port 9600 conflicts with [ui] stats\n"},
     {VIP "[ui]\nforward = 10001:80\nfollow = yes\n" NODES,
 	"f:4: [ui] forward: port 10001 conflicts with [ui] leader_port\n"},
+    {VIP "[ui]\nforward = 10004:80\nrpc_address = yes\n" NODES,
+	"f:4: [ui] forward: port 10004 conflicts with [ui] rpc_address\n"},
+    {VIP "[ui]\nkey = /cc.key\n" NODES,
+	"f:4: [ui] key: there is no certificate for this key: set certificate in section [ui] too\n"},
+    {VIP "[ui]\nshared_login = yes\n" NODES,
+	"f:4: [ui] shared_login: HAProxy cannot read logins without a certificate: set certificate in section [ui] (\"cmonha-ui certificate\" makes one)\n"},
+    {VIP "[ui]\nshared_login = yes\ncertificate = /cc.pem\nshow = leader\n" NODES,
+	"f:4: [ui] shared_login: warning: it has no effect while only the leader gets users: set follow = yes\n"},
+    {VIP "[ui]\nshared_login = yes\ncertificate = /cc.pem\n" NODES SEVEN(1) SEVEN(2),
+	"f:4: [ui] shared_login: a login can be shared by 16 controllers at most: set it to no\n"},
     {VIP "[ui]\nforward = 9501:80\nstats = off\n[check]\nport = 9501\n" NODES,
 	"f:6: [check] rpc_port: port 9501 conflicts with [check] port\n"
 	"f:4: [ui] forward: port 9501 conflicts with [check] port\n"

@@ -96,7 +96,10 @@ START_TEST(of_one_node)
 	expect("quorum", "true");
 	expect("s9s_home", "\"/var/lib/cmonha-ui\"");
 	ck_assert_ptr_null(json_object_get(variables, "port"));
-	ck_assert_uint_eq(json_object_size(variables), 60);
+	expect("is_controller", "true");
+	expect("stays", "false");
+	expect("vip_addresses", "[{\"vip\": \"10.0.0.200\"}]");
+	ck_assert_uint_eq(json_object_size(variables), 67);
 	free(checksum);
 }
 END_TEST
