@@ -4,6 +4,7 @@ An event is a generator: what it does before its `yield` is what the person may 
 happened; after it everything is put in order again, which the person must not notice either.
 """
 
+import json
 import pathlib
 import re
 import subprocess
@@ -26,6 +27,7 @@ class Lab:
     services: tuple[str, ...] = ("cmonha-ui.target",)  # what is stopped for maintenance
 
     def __init__(self, command: str, package: pathlib.Path | None) -> None:
+        self.ui = ""  # the node whose web UI the person uses when an event begins
         self._command = command
         self._package = package
         self._upgrades = 0
@@ -142,11 +144,6 @@ def leader_together(lab: Lab, _: str) -> bool:
     return lab.lead(lab.holder())
 
 
-def leader_elsewhere(lab: Lab, ui: str) -> bool:
-    """Neither the active node leads nor the one whose web UI the person uses."""
-    return lab.lead(other(ui, lab.holder()))
-
-
 # ---------------------------------------------------------------- the events
 
 
@@ -181,13 +178,58 @@ def address_loses_power(lab: Lab) -> Event:
     yield from _power_off(lab, lab.holder())
 
 
+def user_loses_power(lab: Lab) -> Event:
+    """The node whose web UI the person uses."""
+    yield from _power_off(lab, lab.ui)
+
+
+def other_loses_power(lab: Lab) -> Event:
+    """A node that the person does not use, and that is not active."""
+    yield from _power_off(lab, other(lab.ui, lab.holder()))
+
+
 def _power_off(lab: Lab, node: str) -> Event:
-    lab.do("power-off", node)
+    led = lab.leader() == node
+    at = float(lab.do("power-off", node).split()[-1])
     assert not lab.ask("exec", node, "true") and re.search(rf"(?m)^{node} .* off", lab.do("status")), f"{node} is on"
     wait_until("another leader and another active node",
                lambda: lab.leader() not in ("", node) and lab.holder() not in ("", node), SETTLED)
-    yield f"{node}; {lab.leader()} leads, {lab.holder()} is active"
+    election = f" after {_elected_at(lab) - at:.0f} ms" if led else ""
+    yield f"{node}; {lab.leader()} leads{election}, {lab.holder()} is active"
     lab.do("boot", node)
+
+
+def _elected_at(lab: Lab) -> float:
+    lines = lab.do("exec", lab.leader(), "cat", "/run/cmon-sim/events.jsonl").splitlines()
+    return float([event for event in map(json.loads, lines) if event.get("role") == "leader"][-1]["monotonic_ms"])
+
+
+def ui_restarts(lab: Lab) -> Event:
+    """That of the person; it forgets all sessions."""
+    before = lab.main_pid(lab.ui, "cmon-proxy")
+    lab.do("exec", lab.ui, "systemctl", "restart", "cmon-proxy")
+    assert before != lab.main_pid(lab.ui, "cmon-proxy"), f"process {before} still runs"
+    yield f"on {lab.ui}"
+
+
+def node_has_returned(lab: Lab, ui: str) -> bool:
+    """The person's node was away and is back, so a HAProxy without a memory would send them to the wrong one."""
+    lab.do("exec", ui, "systemctl", "stop", "cmon-proxy")
+    wait_until(f"{ui} is reported", lambda: not lab.whole())
+    lab.do("exec", ui, "systemctl", "start", "cmon-proxy")
+    lab.settle()
+    return True
+
+
+def address_is_drained(lab: Lab) -> Event:
+    """Twice, so that two HAProxys take over."""
+    holders = [lab.holder()]
+    for _ in range(2):
+        lab.do("exec", holders[-1], "cmonha-ui", "drain")
+        lab.do("exec", holders[-1], "cmonha-ui", "undrain")
+        holders.append(wait_until("another active node", lambda: lab.holder() != holders[-1] and lab.holder()))
+        lab.settle()
+    yield " to ".join(holders)
 
 
 def address_moves(lab: Lab) -> Event:
@@ -236,9 +278,15 @@ def node_is_upgraded(lab: Lab) -> Event:
 
 
 EVENTS: dict[str, tuple[str, Arrangement, Callable[[Lab], Event]]] = {
+    # First, while the first node has the virtual IP, the user and the leader, as after an installation.
+    "power-user": ("the user's node loses power", as_it_is, user_loses_power),
     "leader": ("the leader moves", as_it_is, leader_moves),
     "controller": ("the leader's controller restarts", as_it_is, controller_restarts),
-    "power": ("the leader's node loses power", leader_elsewhere, leader_loses_power),
+    "power": ("the leader's node loses power", as_it_is, leader_loses_power),
+    "power-active": ("the active node loses power", as_it_is, address_loses_power),
+    "power-other": ("another node loses power", as_it_is, other_loses_power),
+    "ui": ("the user's web UI restarts", as_it_is, ui_restarts),
+    "drain": ("two drains after a node's return", node_has_returned, address_is_drained),
     "address": ("the virtual IP moves", as_it_is, address_moves),
     "haproxy": ("HAProxy dies", as_it_is, haproxy_dies),
     "freeze-leader": ("the leader's node freezes", leader_apart, leader_freezes),
@@ -247,4 +295,4 @@ EVENTS: dict[str, tuple[str, Arrangement, Callable[[Lab], Event]]] = {
     "upgrade": ("the active node is upgraded", as_it_is, node_is_upgraded),
 }
 
-WITHOUT_LEADER = ("address", "haproxy", "freeze-address", "upgrade")  # of these, what can happen there
+WITHOUT_LEADER = ("address", "haproxy", "ui")  # of these, what can happen there

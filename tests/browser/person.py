@@ -7,6 +7,7 @@ a second; nothing is reloaded unless the page does not come back by itself.
 import argparse
 import contextlib
 import dataclasses
+import itertools
 import json
 import pathlib
 import statistics
@@ -18,6 +19,9 @@ from events import EVENTS, NODES, WITHOUT_LEADER, Lab, ManualLab, PoolLab
 from webdriver import Browser, WebDriverError, wait_until
 
 KNOWN = EVENTS | CHANGES  # the latter only by --only
+REBOOTS = "reboots"  # also only by --only: a round of it is one of the six orders
+TITLES = {name: event[0] for name, event in KNOWN.items()} | {REBOOTS: "all nodes reboot in turn"}
+ORDERS = itertools.cycle(itertools.permutations(NODES))
 PATIENCE = 30.0  # seconds until a person does something about a page without data
 BETWEEN = 5.0  # the same before an event, where nothing is measured
 AGAIN = 15_000.0  # ms until they reload a page once more
@@ -40,9 +44,9 @@ class Result:
     asked: int = 0
 
     def __str__(self) -> str:
-        if self.steps:
-            return f"no data for {self.gap / 1000:.0f} s, until they {', '.join(self.steps)} ({self.proof})"
         lost = f"{self.failed} of {self.asked} requests failed"
+        if self.steps:
+            return f"no data for {self.gap / 1000:.0f} s, until they {', '.join(self.steps)}; {lost} ({self.proof})"
         return f"nothing to do; no data for {self.gap:.0f} ms, {lost} ({self.proof})"
 
 
@@ -143,6 +147,12 @@ class Person:
         wait_until("the person is in", step, limit=IN_AT_LAST)
         return list(dict.fromkeys(steps))
 
+    def log_in_afresh(self) -> None:
+        """As on the next morning: a node that has restarted gets a session only by a login."""
+        self._browser.run("show(false); return fetch('/proxy/auth/logout').then(() => 0)")
+        self._log_in()
+        self.go_on(BETWEEN)
+
     def _open(self) -> None:
         self._past = self.requests()
         with contextlib.suppress(WebDriverError):  # what the browser shows then is a page too
@@ -176,9 +186,9 @@ def live_through(lab: Lab, person: Person, name: str) -> Result:
     person.go_on(BETWEEN)
     if arrange(lab, person.ui()):
         person.go_on(BETWEEN)
-    ui, since = person.ui(), person.now()
+    lab.ui, since = person.ui(), person.now()
     course = event(lab)
-    proof = f"{next(course)}; web UI of {ui}"
+    proof = f"{next(course)}; web UI of {lab.ui}"
     try:
         steps = person.go_on()
     finally:
@@ -186,6 +196,20 @@ def live_through(lab: Lab, person: Person, name: str) -> Result:
     lab.settle()
     steps += [step for step in person.go_on() if step not in steps]
     return Result(proof, steps, *judge(person.requests(), since, person.now()))
+
+
+def reboot_all(lab: Lab, person: Person) -> Result:
+    """One node after the other, as the manual says. Each login is a step of its own."""
+    order, since, steps = next(ORDERS), person.now(), []
+    for node in order:
+        lab.do("exec", node, "cmonha-ui", "drain")
+        lab.do("shutdown", node)
+        steps += person.go_on()
+        lab.do("boot", node)
+        lab.settle()
+        lab.do("exec", node, "cmonha-ui", "undrain")
+        steps += person.go_on()
+    return Result(", ".join(order), steps, *judge(person.requests(), since, person.now()))
 
 
 def table(results: dict[str, list[Result]]) -> None:
@@ -196,7 +220,7 @@ def table(results: dict[str, list[Result]]) -> None:
         done = f"{', '.join(steps)} ({sum(bool(result.steps) for result in found)} times)" if steps else "nothing to do"
         gaps = [result.gap for result in found]
         times = f"{statistics.median(gaps):6.0f} ms {max(gaps):6.0f} ms"
-        print(f"{KNOWN[name][0]:34} {len(found):2}  {done:46}  {times}")
+        print(f"{TITLES[name]:34} {len(found):2}  {done:46}  {times}")
 
 
 def main() -> int:
@@ -208,7 +232,7 @@ def main() -> int:
     parser.add_argument("--no-leader", action="store_true", help="the controllers have none: a pool, or one alone")
     parser.add_argument("--url", required=True, help="what the person types")
     parser.add_argument("--rounds", type=int, default=1, help="of each event (default 1)")
-    parser.add_argument("--only", action="append", choices=KNOWN, metavar="EVENT", help=", ".join(KNOWN))
+    parser.add_argument("--only", action="append", choices=TITLES, metavar="EVENT", help=", ".join(TITLES))
     parser.add_argument("--samples", type=pathlib.Path, metavar="FILE", help="one line of JSON for each event")
     options = parser.parse_args()
     kind = PoolLab if options.no_leader else Lab
@@ -223,10 +247,14 @@ def main() -> int:
         assert first == ["reload", "accept a certificate", "log in"], f"at first: {first}"
         events = options.only or (WITHOUT_LEADER if options.no_leader else EVENTS)
         wanted = [name for name in events for _ in range(options.rounds)]
-        for name in wanted:
-            what = KNOWN[name][0]
+        if REBOOTS in wanted and options.rounds > 1:
+            wanted += [REBOOTS] * (-options.rounds % 6)  # all orders
+        for before, name in zip(["", *wanted], wanted):
+            what = TITLES[name]
             try:
-                result = live_through(lab, person, name)
+                if before.startswith(("power", "ui", "drain", REBOOTS)) and not options.manual:
+                    person.log_in_afresh()
+                result = reboot_all(lab, person) if name == REBOOTS else live_through(lab, person, name)
             except (AssertionError, WebDriverError) as error:
                 failed += 1
                 print(f"FAIL  {what}: {error}", flush=True)
@@ -235,8 +263,9 @@ def main() -> int:
             if options.samples:
                 with options.samples.open("a") as samples:
                     print(json.dumps({"event": name, "title": what} | dataclasses.asdict(result)), file=samples)
-            failed += bool(result.steps)
-            print(f"{'FAIL' if result.steps else 'ok  '}  {what}: {result}", flush=True)
+            good = not result.steps or (name == REBOOTS and result.steps == ["log in"])
+            failed += not good
+            print(f"{'ok  ' if good else 'FAIL'}  {what}: {result}", flush=True)
     table(results)
     print(f"{len(wanted) - failed} passed, {failed} failed, 0 skipped")
     return 1 if failed else 0

@@ -161,3 +161,14 @@ said() {
 	for pattern; do grep -qE -- "$pattern" "$LAB_RUN/said" || wrong "no \"$pattern\" in: $(cat "$LAB_RUN/said")"; done
 }
 prints() { node_exec "${@:2}" 2>&1 | grep -qE -- "$1"; }
+
+# One self-signed certificate on all nodes, for the line $CERTIFICATE in [ui].
+# shellcheck disable=SC2034 # for the other cases
+CERTIFICATE='certificate = /etc/cmonha-ui/certificate.pem'
+make_certificate() {
+	local node
+	node_exec cc1 cmonha-ui certificate --force >/dev/null
+	for node in cc2 cc3; do
+		node_exec cc1 cat /etc/cmonha-ui/certificate.pem | node_exec "$node" sh -c 'umask 077; cat >/etc/cmonha-ui/certificate.pem'
+	done
+}

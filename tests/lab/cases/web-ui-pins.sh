@@ -7,6 +7,7 @@ KEYS=/run/cmon-sim
 
 pin_all() {
 	local node pin
+	sed -i '/^follow/a rpc_address = yes' "$LAB_RUN/cluster.conf"
 	for node in "${NODES[@]}"; do
 		pin=$(node_exec "$node" openssl pkey -in $KEYS/key.pem -pubout -outform DER | openssl dgst -sha256 -binary | base64)
 		sed -i "/^\[node $node\]/a pin = sha256//$pin" "$LAB_RUN/cluster.conf"
@@ -18,6 +19,7 @@ pin_all() {
 	make_leader cc3
 	shows cc3
 	shows cc3 "$(site_of cc3)"
+	serves_s9s client "$LAB_VIP:9501"
 	all_well
 }
 
@@ -35,7 +37,9 @@ man_in_the_middle() {
 		systemd-run -q --unit middle sh -c "sleep 600 | openssl s_server -quiet -accept 9502 -cert /run/middle.pem >/run/overheard"' 2>/dev/null
 	node_exec cc1 nft "add table ip test; add chain ip test out { type nat hook output priority -100; };
 		add rule ip test out ip daddr $(node_address cc2) tcp dport 9501 meta skuid haproxy dnat to $(node_address cc3):9502"
-	! log_in "$(site_of cc1)" || wrong "the login has succeeded"
+	# The connections that are kept have been verified.
+	node_exec cc1 systemctl restart cmonha-ui-leader.service
+	! log_in "$(site_of cc1)" -m 2 || wrong "the login has succeeded"
 	reported 'cc1: the web UI does not reach the leader'
 	"$LAB" logs cc1 -q -u cmonha-ui-pinned.service | grep -q 'cc2: it has another key than its pin' || wrong "the reason is not logged"
 	! node_exec cc3 grep -a . /run/overheard || wrong "the man in the middle has got a request"
@@ -49,9 +53,10 @@ another_key_leads() {
 	make_leader cc3
 	reported '^CMONHA CRITICAL.*cc3 wrong-pin'
 	# For a moment the former leader is still used.
-	wait_until 3 prints '^503$' cc1 curl -sk -m 3 -o /dev/null -w '%{http_code}' https://127.0.0.1:10001/v2/controller -d '{"operation":"ping"}' ||
+	wait_until 3 prints '^(000|503)$' cc1 curl -sk -m 2 -o /dev/null -w '%{http_code}' https://127.0.0.1:10001/v2/controller -d '{"operation":"ping"}' ||
 		wrong "the leader port still leads to a controller"
-	! log_in "$(site_of cc1)" || wrong "a login has gone to the controller with another key"
+	! node_exec client curl -sfk -m 2 "https://$LAB_VIP:9501/v2/controller" -d '{"operation":"ping"}' || wrong "rpc_address leads there"
+	! log_in "$(site_of cc1)" -m 2 || wrong "a login has gone to the controller with another key"
 	make_leader cc2
 	with_keys
 	all_well

@@ -31,6 +31,37 @@ plugin_has() { plugin | grep -qE -- "$1"; }
 reported() { wait_until 8 plugin_has "$1" || wrong "no \"$1\" in: $(plugin)"; }
 all_well() { reported '^CMONHA OK'; }
 
+move_address() {
+	local active
+	active=$(holder)
+	node_exec "$active" cmonha-ui drain >/dev/null
+	node_exec "$active" cmonha-ui undrain >/dev/null
+	wait_until 5 holder_is_not "$active" || wrong "the virtual IP stays on $active"
+}
+
+# refusing NODE MATCH COMMAND...: meanwhile the node's outgoing packets that match are rejected.
+refusing() {
+	local status=0
+	node_exec "$1" nft "add table inet test; add chain inet test out { type filter hook output priority 0; };
+		add rule inet test out $2 reject with tcp reset"
+	"${@:3}" || status=$?
+	node_exec "$1" nft delete table inet test
+	return "$status"
+}
+
+# like_s9s NODE ADDRESS:PORT PATH OPERATION: HAProxy would refuse this request as HTTP. Prints the beginning of the reply.
+like_s9s() {
+	local body="{\"operation\":\"$4\"}"
+	printf 'POST %s HTTP/1.0\r\nUser-Agent: s9s-tools/1.0\r\nTransfer-Encoding: identity\r\nContent-Length: %d\r\n\r\n%s' "$3" "${#body}" "$body" |
+		node_exec "$1" timeout 3 openssl s_client -quiet -connect "$2" 2>/dev/null | head -c 600
+}
+
+# serves_s9s NODE ADDRESS:PORT
+serves_s9s() {
+	[[ $(like_s9s "$@" /v2/controller ping) = *CmonControllerLeader* ]] || wrong "$2 does not pass a request of s9s"
+	[[ $(like_s9s "$@" /v2/subscribe_events subscribe) = $'\x1e'*'"leader"'* ]] || wrong "$2 does not pass the event stream"
+}
+
 installed() {
 	"$LAB" install --parallel "${NODES[@]}" >/dev/null
 	make_leader cc2

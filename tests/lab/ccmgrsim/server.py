@@ -9,6 +9,7 @@ import socket
 import ssl
 import subprocess
 import threading
+import time
 from http.cookies import CookieError, SimpleCookie
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
@@ -20,8 +21,9 @@ from .settings import Settings
 TLS_HANDSHAKE = b"\x16"  # how a TLS client begins
 HANDSHAKE_WITHIN = 10.0  # seconds
 IDLE = 180.0
+FAILURES, FAILURES_COUNT_FOR = 10, 300.0  # of logins from one address, after which it is locked out; seconds
 WRONG_PROTOCOL = b"HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n"
-STATUS = {"Ok": 200, "AuthRequired": 401, "AccessDenied": 401}  # of answers that are this server's own
+STATUS = {"Ok": 200, "AuthRequired": 401, "AccessDenied": 401, "TooMany": 429}  # of answers that are this server's own
 
 Json = dict[str, Any]
 
@@ -35,6 +37,7 @@ class Ui:
         self._sessions: dict[str, str] = {}  # cookie -> user
         self._passwords: dict[str, str] = {}
         self._controllers: dict[tuple[str, str], Controller] = {}  # by user and URL
+        self.failures: dict[str, list[float]] = {}  # by address: when its logins have failed
 
     def log_in(self, user: str, password: str) -> str | None:
         """The cookie of a new session, if a controller knows the user."""
@@ -162,6 +165,8 @@ class Web(Handler):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         if path.startswith("/proxy/"):
             self._own(path, body)
+        elif path == "/single/v2/auth" and b'"authenticateWithPassword"' in body:
+            self._log_in(body, "user_name")
         elif path.startswith("/single/v2/"):
             self._pass_on(path.removeprefix("/single"), body)
         else:
@@ -171,7 +176,9 @@ class Web(Handler):
         ui = self.server.ui
         user = ui.user(self.cookie)
         if path == "/proxy/auth/login":
-            self._log_in(body)
+            self._log_in(body, "username")
+        elif path == "/proxy/auth/elevate-session":
+            self.say("AuthRequired", "Invalid credentials")
         elif path == "/proxy/auth/check":
             if user:
                 self.say("Ok", user={"username": user, "cmon": True})
@@ -186,19 +193,24 @@ class Web(Handler):
         else:
             self.answer(404, b"404 page not found", "text/plain")
 
-    def _log_in(self, body: bytes) -> None:
+    def _log_in(self, body: bytes, member: str) -> None:
         try:
             given = json.loads(body)
-            user, password = str(given["username"]), str(given["password"])
+            user, password = str(given[member]), str(given["password"])
         except (ValueError, LookupError, TypeError):
             user = password = ""
         # The first forwarded address is believed, whoever has sent it.
         source = self.headers.get("X-Forwarded-For", "").partition(",")[0].strip() or self.client_address[0]
         with open(self.server.ui.settings.values.get("logfile") or "/dev/null", "a", encoding="utf-8") as log:
             print(f"[AUDIT] login of {user} (source {source})", file=log)
-        if cookie := self.server.ui.log_in(user, password):
+        failures = self.server.ui.failures.setdefault(source, [])
+        if sum(time.monotonic() - at < FAILURES_COUNT_FOR for at in failures) >= FAILURES:
+            self.say("TooMany", "Too many failed attempts, please wait")
+        elif cookie := self.server.ui.log_in(user, password):
+            failures.clear()
             self.say("Ok", cookie=cookie, user={"username": user, "cmon": True})
         else:
+            failures.append(time.monotonic())
             self.say("AccessDenied", "User not found or wrong password")
 
     def _pass_on(self, path: str, body: bytes) -> None:

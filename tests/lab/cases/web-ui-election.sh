@@ -1,0 +1,113 @@
+# shellcheck shell=bash
+# An election is a pause, and a longer outage locks nobody out. See web-ui.sh. OUTAGE is its length in seconds.
+# shellcheck source=common.sh
+. "$LAB_DIR/cases/common.sh"
+
+OUTAGE=${OUTAGE:-15}
+
+# logging_in COMMAND...: four clients log in once a second meanwhile; $LAB_RUN/logins has what they got.
+logging_in() {
+	rm -f "$LAB_RUN/logins"
+	{ wait_until 5 test -s "$LAB_RUN/logins"; "$@" >&2; } | node_exec client "$LAB_DIR/log-in" "$LAB_VIP" 4 >"$LAB_RUN/logins"
+	[ "${PIPESTATUS[*]}" = '0 0' ] || wrong "$*: failed"
+	echo "      logins by result: $(sort "$LAB_RUN/logins" | uniq -c | xargs)"
+}
+has_leader() { [ -n "$(leader)" ]; }
+
+# The leader is lost in this way. Its node is neither the active one nor that of the users' web UI.
+election() {
+	"$@" >/dev/null
+	wait_until 10 has_leader
+	shows "$(leader)"
+}
+
+logins_wait() {
+	logging_in election node_exec cc2 systemctl stop cmon
+	node_exec cc2 systemctl start cmon
+	make_leader cc2
+	all_well
+	[ "$(sort -u "$LAB_RUN/logins")" = 200 ] || wrong "a correct login was refused"
+}
+
+# The requests that were on their way cannot be repeated, but each later one waits.
+leader_loses_power() {
+	logging_in election "$LAB" power-off cc2
+	"$LAB" boot cc2 >/dev/null
+	make_leader cc2
+	all_well
+	[ "$(grep -vc 200 "$LAB_RUN/logins")" -le 1 ] || wrong "correct logins were refused"
+	[ "$(data_from "$SITE")" = cc2 ] || wrong "the first request to the returned leader is lost"
+}
+
+# cc2 has the request when it dies, and may have carried it out.
+request_is_not_repeated() {
+	local client
+	shows cc2
+	"$LAB" kill cc2 cmon.service STOP >/dev/null
+	browser -m 30 -d "{\"operation\":\"getAllClusterInfo\",\"long\":\"$(printf '%04000d' 0)\"}" "$SITE/single/v2/clusters" >"$LAB_RUN/answered" &
+	client=$!
+	wait_until 3 has_unread_request || wrong "the request has not reached cc2"
+	"$LAB" kill cc2 cmon.service >/dev/null
+	wait "$client" || true
+	node_exec cc2 systemctl restart cmon
+	make_leader cc2
+	! grep -q answered_by "$LAB_RUN/answered" || wrong "it was sent again: $(cat "$LAB_RUN/answered")"
+}
+# Longer than a ping of the checks.
+has_unread_request() { node_exec cc2 ss -Htn 'sport = 9501' | awk '$2 > 4000 { found = 1 } END { exit !found }'; }
+
+# On one connection, as the web UI keeps it.
+no_request_for_a_former_leader() {
+	node_exec cc1 python3 -c '
+import http.client, json, ssl, subprocess, time
+port = http.client.HTTPSConnection("127.0.0.1", 10001, context=ssl._create_unverified_context())
+def role():
+    port.request("POST", "/v2/controller", """{"operation": "ping"}""")
+    return json.load(port.getresponse())["controller_status"]
+leader, connection = role(), port.sock
+subprocess.run(["/opt/cmon-sim/cmon-simctl", "lead"], check=True)
+deadline = time.monotonic() + 10
+while role() != leader:
+    assert time.monotonic() < deadline, "the connection stays with the former leader"
+assert {role() for _ in range(50)} == {leader} and port.sock is connection' >/dev/null
+	make_leader cc2
+}
+
+is_turned_away() { [[ $(browser -o /dev/null -w '%{http_code}' "$SITE/node.txt") = "$1" ]]; }
+# outage STATUS: that of a request for a page after the time of an election.
+outage() {
+	local end=$((SECONDS + OUTAGE))
+	node_exec cc3 systemctl stop cmon
+	node_exec cc2 systemctl stop cmon
+	wait_until 12 is_turned_away "$1" || wrong "users still reach the web UI"
+	[[ $(node_exec client curl -s -m 5 "http://$LAB_VIP/") = *cc2*refuses* ]] || wrong "the page does not say why"
+	! within $((end > SECONDS ? end - SECONDS : 1)) is_turned_away 200 || wrong "users were let in without a leader"
+	node_exec cc2 systemctl start cmon
+	node_exec cc3 systemctl start cmon
+	make_leader cc2
+	wait_until 5 is_turned_away 200 || wrong "users are still turned away"
+}
+
+long_outage() {
+	shows cc2
+	logging_in outage "$1"
+	! grep -q 429 "$LAB_RUN/logins" || wrong "users are locked out"
+	[ "$(grep -c '^40' "$LAB_RUN/logins")" -le 4 ] || wrong "logins have reached the web UI during the outage"
+	[ "$(data_from "$SITE")" = cc2 ] || wrong "the user has lost the session"
+	log_in "$SITE" || wrong "a login fails afterwards"
+}
+
+with_a_certificate() {
+	make_certificate
+	with_keys "$CERTIFICATE"
+	long_outage 503
+	with_keys
+	all_well
+}
+
+t_run "the leader's controller stops: logins wait for the next one" logins_wait
+t_run "the leader loses power: the same" leader_loses_power
+t_run "a request that the leader has received is not sent again" request_is_not_repeated
+t_run "a kept connection follows the leader" no_request_for_a_former_leader
+t_run "no leader for $OUTAGE s: connections are closed, and nobody is logged out or locked out" long_outage 000
+t_run "the same with a certificate: users get the page" with_a_certificate
