@@ -37,41 +37,49 @@ const struct key keys[] = {
 {SECTION_CLUSTER, "lost_adverts", key_parse_number, IN_CLUSTER(lost_adverts), "6",
 	"6; 5 if advert_interval is set", 2, 20, "NUMBER",
 	"How many consecutive advertisements may be lost without a failover.\n"
-	"Many short intervals tolerate loss better than a few long ones. keepalived "
-	"before 2.2.3 always waits for three, so its interval is stretched to match. "
-	"Beside newer versions that holds only with lost_adverts = 2."},
+	"Many short intervals tolerate loss better than a few long ones. "
+	"keepalived before 2.2.3 always waits for three, so its interval is "
+	"stretched to match. If the nodes mix older and newer versions of "
+	"keepalived, set lost_adverts = 2."},
 {SECTION_CLUSTER, "preempt", key_parse_bool, IN_CLUSTER(preempt), "no", NULL, 0, 0, "yes | no",
 	"Whether a returning node with a higher priority takes the virtual IP back. "
 	"Each move closes the users' connections."},
 {SECTION_UI, "forward", key_parse_forwards, IN_CLUSTER(forwards), "81:80",
 	"port 81; TLS goes to port 443, plain HTTP to port 80", 0, 0,
 	"LISTEN:PORT[/http|/tcp], comma list",
-	"Only needed for a UI on unusual ports, or for other services. HAProxy listens "
-	"on LISTEN and forwards to PORT on the node that serves the user. Each forward is "
-	"checked separately.\n"
-	"With /http, HAProxy parses requests and can show the no-leader page. A port "
-	"that only redirects is refused, because browsers would bypass HAProxy.\n"
-	"With /tcp, any protocol passes unchanged, such as SSH. The service is up if it "
-	"accepts connections; listener_users and request_timeout do not apply.\n"
-	"Without a suffix, ports 443, 8443, 9443 and 19051 are taken for a UI with TLS, "
-	"and all others for /http. TLS is passed through, and plain HTTP is redirected "
-	"to HTTPS, except for 8443.\n"
-	"LISTEN ports must differ from each other, from stats and, where a node has "
-	"both roles, from every PORT. Neither may be a port of [check]."},
+	"Ports to forward, which need to be set only for a UI on unusual "
+	"ports or for other services. HAProxy listens on LISTEN and forwards "
+	"to PORT on the node that serves the user. Each forward is checked "
+	"separately.\n"
+	"With /http, HAProxy parses requests and can show the no-leader page. "
+	"A port that only redirects is refused, because browsers would "
+	"bypass HAProxy.\n"
+	"With /tcp, any protocol passes unchanged, such as SSH. The service "
+	"is up if it accepts connections; listener_users and request_timeout "
+	"do not apply.\n"
+	"Without a suffix, ports 443, 8443, 9443 and 19051 are assumed to "
+	"serve a UI with TLS, and all others are treated as /http. TLS is "
+	"passed through, and plain HTTP is redirected to HTTPS, except for "
+	"8443.\n"
+	"LISTEN ports must differ from each other, from stats and, where a "
+	"node has both roles, from every PORT. Neither may be a port of "
+	"[check]."},
 {SECTION_UI, "show", key_parse_word, IN_CLUSTER(show), "auto", NULL, 0, 0,
 	"leader | any | auto",
-	"Which nodes get users. leader: only the leader of CMON HA. any: every node "
-	"whose controller and UI respond. auto: every node whose UI shows the cluster's "
-	"data.\n"
-	"That is the leader, every node that uses follow, every member of a controller "
-	"pool, or a standalone controller. Each client address stays on one node for as "
-	"long as it can serve."},
+	"Which nodes serve users. With leader, only the leader of CMON HA "
+	"does. With any, every node whose controller and UI respond does. "
+	"With auto, every node whose UI shows the cluster's data does.\n"
+	"The last group consists of the leader, every node that uses follow, "
+	"every member of a controller pool, or a standalone controller. Each "
+	"client address stays on one node for as long as it can serve."},
 {SECTION_UI, "follow", key_parse_bool, IN_CLUSTER(follow), "no", NULL, 0, 0, "yes | no",
-	"Whether every node's web UI (ccmgr 2.4 or later) is pointed at the leader's "
-	"controller, so that users stay logged in when the leader changes.\n"
-	"Otherwise, and with an older UI, users are sent to the leader's node. New "
-	"cluster files say yes; upgrades never change it, and \"cmonha-ui remove\" "
-	"undoes it. It needs HAProxy 2.4 or later, and has no effect with show = any."},
+	"Whether every node's web UI (ccmgr 2.4 or later) is pointed at the "
+	"leader's controller, so that users stay logged in when the leader "
+	"changes.\n"
+	"Otherwise, and with an older UI, users are sent to the leader's "
+	"node. The command init sets the key to yes, upgrades never change "
+	"it, and \"cmonha-ui remove\" undoes it. It needs HAProxy 2.4 or "
+	"later, and has no effect with show = any."},
 {SECTION_UI, "leader_port", key_parse_number, IN_CLUSTER(leader_port), "10001", NULL, 1, 65535,
 	"PORT",
 	"TLS port on 127.0.0.1 that leads to the leader's controller, with follow = "
@@ -103,9 +111,10 @@ const struct key keys[] = {
 	"address of the active node instead of the client's."},
 {SECTION_UI, "client_connections", key_parse_number_or_off, IN_CLUSTER(client_connections),
 	"250", NULL, 10, 4000, "NUMBER | off",
-	"Connections per client address (IPv6: per /64) to each forward; further ones "
-	"are closed. Raise it if many users share an address.\n"
-	"A browser opens up to 6, and HAProxy accepts 8192 in total."},
+	"Connections per client address (IPv6: per /64) to each forward; "
+	"further connections are closed. Raise it if many users share an "
+	"address.\n"
+	"A browser opens up to 6 connections, and HAProxy accepts 8192 in total."},
 {SECTION_UI, "request_timeout", key_parse_duration, IN_CLUSTER(request_timeout), "10s", NULL,
 	1000, 60000, "DURATION",
 	"How long a client may take to send its request header or TLS hello. Slower "
@@ -135,18 +144,21 @@ const struct key keys[] = {
 	"A proxy-only node still serves users if this port is taken."},
 {SECTION_CHECK, "server", key_parse_word, IN_CLUSTER(server), "auto", NULL, 1, 0,
 	"xinetd | systemd | auto",
-	"What listens on that port and starts cmonhachk. auto: xinetd where it is "
-	"installed, enabled and usable, otherwise systemd.\n"
-	"With auto, systemd takes over when xinetd is stopped, restarted or removed; "
-	"a newly installed xinetd is used from the next apply. With xinetd, apply "
-	"enables xinetd if necessary, and remove disables it again."},
+	"The program that listens on that port and starts cmonhachk. With "
+	"auto, this is xinetd where it is installed, enabled and usable, and "
+	"systemd elsewhere.\n"
+	"With auto, systemd takes over when xinetd is stopped, restarted or "
+	"removed; a newly installed xinetd is used from the next apply. With "
+	"xinetd, apply enables xinetd if necessary, and remove disables it "
+	"again."},
 {SECTION_CHECK, "source", key_parse_word, IN_CLUSTER(source), "auto", NULL, 1, 0,
 	"rpc | s9s | auto",
-	"Where the role comes from: an RPC ping, which needs no login, or the s9s "
-	"client. auto: s9s only if the RPC reply cannot be understood.\n"
-	"That covers the reasons malformed, no-status, unknown-status and redirected, "
-	"if s9s is installed. It runs at most once a second, so changes are noticed "
-	"later."},
+	"Where the role comes from: an RPC ping, which needs no login, or the "
+	"s9s client. With auto, s9s is used only if the RPC reply cannot be "
+	"understood.\n"
+	"That covers the reasons malformed, no-status, unknown-status and "
+	"redirected, if s9s is installed. It runs at most once a second, so "
+	"changes are noticed later."},
 {SECTION_CHECK, "interval", key_parse_duration, IN_CLUSTER(interval), "250ms", NULL, 100, 60000,
 	"DURATION",
 	"How often each HAProxy checks each controller node; see TIMING in "
@@ -155,11 +167,13 @@ const struct key keys[] = {
 	"DURATION",
 	"Maximum response time of cmonhachk. A slower controller fails the check."},
 {SECTION_CHECK, "quorum", key_parse_bool, IN_CLUSTER(quorum), "yes", NULL, 0, 0, "yes | no",
-	"Whether a leader must reach a majority of the controllers, itself included. "
-	"This keeps users off an isolated leader.\n"
-	"With two controllers, losing either one leaves no leader. Add a third, or set "
-	"no and accept that users may reach the wrong side of a network split. Two "
-	"leaders that can reach each other are rejected either way."},
+	"Whether a leader must reach a majority of the controllers, itself "
+	"included. This prevents users from reaching a leader that is cut off "
+	"from the other controllers.\n"
+	"With two controllers, losing either one leaves no leader. Add a "
+	"third, or set no and accept that users may reach the wrong side of a "
+	"network split. Two leaders that can reach each other are rejected "
+	"either way."},
 {SECTION_CHECK, "rpc_port", key_parse_number, IN_CLUSTER(rpc_port), "9501", NULL, 1, 65535,
 	"PORT",
 	"TLS port of the controllers' RPC interface."},
@@ -171,27 +185,30 @@ const struct key keys[] = {
 	"whole family, and IPv4-mapped addresses count as IPv4."},
 {SECTION_CHECK, "listener_users", key_parse_users, IN_CLUSTER(listener_users), "s9s_cc",
 	NULL, 0, 0, "USER, comma list",
-	"Users besides root whose programs may listen on controller and UI ports above "
-	"1023. s9s_cc runs ClusterControl's web server, cmon-proxy.\n"
-	"Any other listener takes the node out of service, since a local account could "
-	"impersonate a stopped controller. Give names or numbers; unknown users are "
-	"ignored."},
+	"Users besides root whose programs may listen on controller and UI "
+	"ports above 1023. s9s_cc runs ClusterControl's web server, "
+	"cmon-proxy.\n"
+	"Any other listener takes the node out of service, since a local "
+	"account could impersonate a stopped controller. Give user names or "
+	"numeric IDs; unknown users are ignored."},
 {SECTION_CHECK, "s9s_home", key_parse_directory, IN_CLUSTER(s9s_home), "/var/lib/cmonha-ui",
 	NULL, 0, 0, "DIRECTORY",
 	"Home directory of the s9s client, with .s9s/s9s.conf and its keys. It must be "
 	"absolute, and readable by the user cmonha-ui."},
 {SECTION_CHECK, "services_line", key_parse_bool, IN_CLUSTER(services_line), "yes", NULL, 0, 0,
 	"yes | no",
-	"Whether \"cmonhachk PORT/tcp\" is added to /etc/services. Nothing depends on "
-	"it.\n"
-	"With no, an added line is removed; your own is never touched. On Debian, an "
-	"upgrade of netbase may ask about the changed file, so give unattended upgrades "
-	"the dpkg options --force-confdef and --force-confold."},
+	"Whether \"cmonhachk PORT/tcp\" is added to /etc/services. Nothing "
+	"depends on it.\n"
+	"With no, a line that cmonha-ui added is removed, but a line that you "
+	"added is never changed. On Debian, an upgrade of netbase may ask "
+	"about the changed file, so give unattended upgrades the dpkg options "
+	"--force-confdef and --force-confold."},
 {SECTION_NODE, "address", key_parse_address, IN_NODE(address), NULL, NULL, 0, 0, "ADDRESS",
-	"The node's own IPv4 or IPv6 address, not a host name. Each host finds its "
-	"section by it.\n"
-	"Addresses must be distinct, and those of proxy nodes of one family. If any "
-	"address in the file is IPv6, HAProxy and cmonhachk listen on both families."},
+	"The node's own IPv4 or IPv6 address, not a host name. Each host "
+	"finds its section by it.\n"
+	"Addresses must be distinct, and all proxy nodes must use the same "
+	"address family. If any address in the file is IPv6, HAProxy and "
+	"cmonhachk listen on both families."},
 {SECTION_NODE, "priority", key_parse_number, IN_NODE(priority), "",
 	"180, 140, 100 and so on; closer for six proxies or more", 1, 254, "NUMBER",
 	"VRRP priority: among the available proxy nodes, the highest wins an election.\n"
@@ -207,12 +224,12 @@ const struct key keys[] = {
 	"A cluster needs at least one of each, and two proxies for failover."},
 {SECTION_NODE, "pin", key_parse_pins, IN_NODE(pins), "", "none, any key is accepted", 0, 0,
 	"sha256//HASH, comma list",
-	"Public key of this node's controller, as \"cmonha-ui pins\" prints it and curl "
-	"--pinnedpubkey takes it. The other nodes ignore a controller with any other "
-	"key, and no login is sent to it. A reissued or expired certificate with that key "
-	"is accepted.\n"
-	"Pin all controllers or none. To replace a certificate, first add the new key "
-	"on every node, and remove the old one afterwards."},
+	"Public key of this node's controller, as \"cmonha-ui pins\" prints "
+	"it and curl --pinnedpubkey takes it. The other nodes ignore a "
+	"controller with any other key, and no login is sent to it. A "
+	"reissued or expired certificate with that key is accepted.\n"
+	"Pin all controllers or none. To replace a certificate, first add the "
+	"new key on every node, and remove the old one afterwards."},
 };
 /* clang-format on */
 

@@ -267,8 +267,8 @@ check_pins(const struct rules *rules)
 
 		if (node->roles & NODE_CONTROLLER && !*node->pins)
 			problem_warning(rules->problems, at_node_key(node, "pin"),
-			    "other controllers have pins, and this one has none: it is "
-			    "believed whatever its key (see \"cmonha-ui pins\")");
+			    "other controllers have pins, and this one has none: any key is "
+			    "accepted for it (see \"cmonha-ui pins\")");
 	}
 }
 

@@ -67,7 +67,7 @@ connect_verified(struct connection *connection, const char *wanted)
 		code = connect_to(
 		    &connection->controller, applied, node, &address_loopback);
 	if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH)
-		return "it has another key than its pin";
+		return "its key does not match its pin";
 	return code == CURLE_OK ? NULL : curl_easy_strerror(code);
 }
 

@@ -57,8 +57,8 @@ check_subnet(const struct prefix *vip, const struct prefix *subnet,
 	else if (vip->length >= 0 && vip->length < longest &&
 		 !find_network(&vip->address, facts, false, vip->length))
 		problem_warning(problems, place,
-		    "%s has another length than the network of interface %s of this "
-		    "node, %s: leave out the length, or correct it",
+		    "%s has a different prefix length from the network of interface %s of "
+		    "this node, %s: leave out the length, or correct it",
 		    name, facts->interface, network);
 }
 
@@ -89,9 +89,9 @@ vip_check_subnets(const struct cluster *cluster, const struct host_facts *facts,
 			    facts->interface, other->interface);
 		else
 			problem_warning(problems, place,
-			    "%s is not in any subnet of interface %s of this node, and "
-			    "no route of this node has it there: other hosts reach it "
-			    "only if the network expects it on this interface",
+			    "%s is not in any subnet of interface %s of this node, and no route "
+			    "of this node leads to it there: other hosts reach it only if the "
+			    "network expects it on this interface",
 			    ADDRESS_TEXT(&vip->address), facts->interface);
 	}
 }

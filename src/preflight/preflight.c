@@ -128,9 +128,9 @@ check_pin(const struct cluster *cluster, const struct node *self, struct place p
 	    !certificate_pin(NULL, &self->address, cluster->rpc_port, PIN_MS, pin) &&
 	    !pins_have(self->pins, pin))
 		problem_error(problems, place,
-		    "this node's controller has another key, so the others do not "
-		    "believe it: use %s, or both while its certificate is being "
-		    "changed (or --force)",
+		    "this node's controller has a different key, so the other nodes "
+		    "ignore it: use %s, or both while its certificate is being changed "
+		    "(or --force)",
 		    pin);
 }
 
@@ -194,9 +194,9 @@ check_patience(const struct plan *plan, const struct host_facts *facts,
 	    cluster_count(cluster, NODE_PROXY) < 2)
 		return;
 	problem_warning(problems, place,
-	    "%s has no down_timer_adverts, so this node takes over from one that has "
-	    "it after a pause of %dms, not %dms: unless all nodes are alike, set "
-	    "lost_adverts = 2 and advert_interval = %dms",
+	    "%s has no down_timer_adverts, so this node takes over from one that "
+	    "has it after a pause of %dms, not %dms: if the nodes differ in this, "
+	    "set lost_adverts = 2 and advert_interval = %dms",
 	    facts->counts_adverts ? "your template keepalived.conf"
 				  : "keepalived before 2.2.3",
 	    2 * interval, lost * interval, stretched < most ? stretched : most);
@@ -298,7 +298,7 @@ check_check(const struct machine *machine, const struct plan *plan,
 		    key_place(plan->cluster, SECTION_CHECK, "server"),
 		    "xinetd, which serves the check, is not %s; \"cmonha-ui apply\" "
 		    "changes to systemd's socket",
-		    has_xinetd ? "enabled or its defaults do not let it"
+		    has_xinetd ? "enabled, or its defaults prevent it from serving"
 			       : "installed any more");
 }
 
@@ -337,8 +337,8 @@ check_segment(const struct cluster *cluster, const struct applied *applied,
 		(is_new && !has_vip_network ? problem_error : problem_warning)(problems,
 		    (struct place){.line = self->line, .section = self->section},
 		    "a router is between this node and %s, but all proxies must share one "
-		    "network segment: write \"roles = controller\" for the nodes that are "
-		    "not on that of the virtual IP",
+		    "network segment: write \"roles = controller\" for the nodes that "
+		    "are not on the segment of the virtual IP",
 		    distant.data);
 }
 

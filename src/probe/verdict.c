@@ -16,13 +16,13 @@ static const struct {
     [REASON_TLS_FAILURE] = {"tls-failure",
 	"TLS handshake with the controller failed: is rpc_port its TLS port?"},
     [REASON_WRONG_PIN] = {"wrong-pin",
-	"The controller's certificate has another key than the pin of its section "
-	"[node]: \"cmonha-ui pins\" prints the keys."},
+	"The key of the controller's certificate does not match the pin in "
+	"its [node] section: \"cmonha-ui pins\" prints the keys."},
 
     [REASON_FOREIGN_LISTENER] = {"foreign-listener",
-	"A program of another user than root listens on a port of the controller or of "
-	"its web interface, and is not believed. If it is the right one, add the user "
-	"to listener_users in section [check]."},
+	"A program that does not run as root listens on a port of the "
+	"controller or of its web UI, and is not trusted. If it is the right "
+	"program, add its user to listener_users in section [check]."},
 
     [REASON_HTTP_ERROR] = {"http-error", "The controller replied with an HTTP error: "
 					 "is rpc_port its RPC port?"},
@@ -41,8 +41,8 @@ static const struct {
     [REASON_TRY_AGAIN] = {"try-again", "The controller is not ready yet."},
     [REASON_REJECTED] = {"rejected", "The controller rejected the request."},
     [REASON_HA_NOT_ENABLED] = {"ha-not-enabled",
-	"No other controllers known: CMON HA is not enabled. For a controller that "
-	"stands alone write show = any in section [ui]."},
+	"The controller knows no other controllers: CMON HA is not enabled. "
+	"For a standalone controller, write show = any in section [ui]."},
     [REASON_POOL] = {"pool",
 	"The controller is in a controller pool, which has no leader: write show = any "
 	"in section [ui]."},
@@ -60,7 +60,8 @@ static const struct {
 	"The list of controllers shows this node as not online."},
 
     [REASON_UI_DOWN] = {"ui-down",
-	"Its controller responds, but its web interface does not."},
+	"Its controller responds, but its web interface does not: try "
+	"\"systemctl restart cmon-proxy\"."},
     [REASON_NO_QUORUM] = {"no-quorum",
 	"Its controller says that it is the leader, but no majority of the "
 	"controllers is reachable."},

@@ -74,7 +74,8 @@ check(const char *content, const char *node)
 }
 
 #define OFF_LINK                                                                       \
-	" of interface eth1 of this node, and no route of this node has it there: "    \
+	" of interface eth1 of this node, and no route of this node leads to "         \
+	"it there: "                                                                   \
 	"other hosts reach it only if the network expects it on this interface\n"
 
 START_TEST(vip_subnets)
@@ -506,8 +507,10 @@ START_TEST(vip_is_used)
 	memcpy(strstr(others, "10.9.0.4\n"), "10.8.0.4\n", 9);
 	ck_assert_int_eq(check_link(others), 0);
 	parsed_expect(
-	    "f:8: [node cc1] warning: a router is between this node and cc2, but all proxies must "
-	    "share one network segment: write \"roles = controller\" for the nodes that are not on that of the virtual IP\n"
+	    "f:8: [node cc1] warning: a router is between this node and cc2, but "
+	    "all proxies must share one network segment: write \"roles = "
+	    "controller\" for the nodes that are not on the segment of the "
+	    "virtual IP\n"
 	    "f:2: [cluster] vip: warning: " USED
 	    "seems not to be a node of this cluster: remove it there, or "
 	    "choose another virtual IP\n");
@@ -643,8 +646,8 @@ START_TEST(key_of_the_controller)
 	ck_assert_int_eq(check(content, "cc3"), pins[_i].wrong ? -1 : 0);
 	parsed_expect(
 	    pins[_i].wrong
-		? "f:14: [node cc3] pin: this node's controller has another key, so the "
-		  "others do not believe it: use " TLS_SERVER_OTHER_PIN
+		? "f:14: [node cc3] pin: this node's controller has a different key, so "
+		  "the other nodes ignore it: use " TLS_SERVER_OTHER_PIN
 		  ", or both while its certificate is being changed (or --force)\n"
 		: "");
 	/* A controller that is down is not an error of the cluster file. */
@@ -659,7 +662,7 @@ static const struct {
 	const char *warning;
 } patiences[] = {
     {"", NULL,
-	"700ms, not 2100ms: unless all nodes are alike, set lost_adverts = 2 "
+	"700ms, not 2100ms: if the nodes differ in this, set lost_adverts = 2 "
 	"and advert_interval = 1050ms\n"},
     {"lost_adverts = 2\nadvert_interval = 1050ms\n", NULL, NULL},
     {"advert_interval = 70ms\n", NULL, "advert_interval = 180ms\n"},

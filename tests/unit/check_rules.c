@@ -144,8 +144,8 @@ static const struct {
     {VIP CC1 PIN CC2 PIN CC3 PIN, ""},
     {VIP CC1 PIN CC2 PIN CC3 "roles = proxy\n[check]\nquorum = no\n", ""},
     {VIP CC1 CC2 PIN CC3 PIN,
-	"f:3: [node cc1] pin: warning: other controllers have pins, and this one has "
-	"none: it is believed whatever its key (see \"cmonha-ui pins\")\n"},
+	"f:3: [node cc1] pin: warning: other controllers have pins, and this "
+	"one has none: any key is accepted for it (see \"cmonha-ui pins\")\n"},
     {VIP CC1 PIN CC2 PIN CC3 PIN "roles = proxy\n[check]\nquorum = no\n",
 	"f:11: [node cc3] pin: this node has no controller\n"},
     /* Durations. */

@@ -69,15 +69,16 @@ START_TEST(lengths)
 }
 END_TEST
 
-#define OFF_LINK(vip, interface)                                                                                        \
-	"f: [cluster] vip: warning: " vip                                                                               \
-	" is not in any subnet of interface " interface " of this node, and no route of this node has it there: other " \
+#define OFF_LINK(vip, interface)                                                                                             \
+	"f: [cluster] vip: warning: " vip                                                                                    \
+	" is not in any subnet of interface " interface " of this node, and no route of this node leads to it there: other " \
 	"hosts reach it only if the network expects it on this interface\n"
 #define OTHER(vip)                                                                     \
 	"f: [cluster] vip: " vip " is in the network of interface eth9 of this node, " \
 	"not of eth1: set interface = eth9\n"
 #define LENGTH(vip, interface, network)                                                \
-	"f: [cluster] vip: warning: " vip " has another length than the network of "   \
+	"f: [cluster] vip: warning: " vip                                              \
+	" has a different prefix length from the network of "                          \
 	"interface " interface " of this node, " network ": leave out the length, or " \
 	"correct it\n"
 

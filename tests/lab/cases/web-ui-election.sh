@@ -80,7 +80,7 @@ outage() {
 	node_exec cc3 systemctl stop cmon
 	node_exec cc2 systemctl stop cmon
 	wait_until 12 is_turned_away "$1" || wrong "users still reach the web UI"
-	[[ $(node_exec client curl -s -m 5 "http://$LAB_VIP/") = *cc2*refuses* ]] || wrong "the page does not say why"
+	wait_until 3 prints 'refuses connections' client curl -s -m 5 "http://$LAB_VIP/" || wrong "the page does not say why"
 	! within $((end > SECONDS ? end - SECONDS : 1)) is_turned_away 200 || wrong "users were let in without a leader"
 	node_exec cc2 systemctl start cmon
 	node_exec cc3 systemctl start cmon

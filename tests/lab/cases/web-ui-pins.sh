@@ -41,7 +41,7 @@ man_in_the_middle() {
 	node_exec cc1 systemctl restart cmonha-ui-leader.service
 	! log_in "$(site_of cc1)" -m 2 || wrong "the login has succeeded"
 	reported 'cc1: the web UI does not reach the leader'
-	"$LAB" logs cc1 -q -u cmonha-ui-pinned.service | grep -q 'cc2: it has another key than its pin' || wrong "the reason is not logged"
+	"$LAB" logs cc1 -q -u cmonha-ui-pinned.service | grep -q 'cc2: its key does not match its pin' || wrong "the reason is not logged"
 	! node_exec cc3 grep -a . /run/overheard || wrong "the man in the middle has got a request"
 	node_exec cc1 nft delete table ip test
 	node_exec cc3 systemctl stop middle
