@@ -39,10 +39,10 @@ agent_free(struct agent *agent)
 }
 
 static int
-take_lock(struct agent *agent, const json_t *request, json_t *reply)
+acquire_lock(struct agent *agent, const json_t *request, json_t *reply)
 {
-	AUTO_CLOSE int fd = -1;
 	char stamp[CLOCK_STAMP_MAX];
+	int fd;
 
 	(void)reply;
 	if (file_make_parents(CLUSTER_LOCK) < 0)
@@ -59,6 +59,7 @@ take_lock(struct agent *agent, const json_t *request, json_t *reply)
 		    "another \"apply --cluster\" is at work%s%s; try again when it "
 		    "has ended",
 		    holder && *holder ? ", by " : "", holder ? holder : "");
+		close(fd);
 		return EX_TEMPFAIL;
 	}
 	agent->operator_name = text_make_printable(
@@ -68,7 +69,6 @@ take_lock(struct agent *agent, const json_t *request, json_t *reply)
 		dprintf(fd, "%s since %s\n", agent->operator_name,
 		    clock_format(time(NULL), stamp));
 	agent->lock = fd;
-	fd = -1;
 	return 0;
 }
 
@@ -151,7 +151,7 @@ static const struct step {
 	enum phase phase; /* the only one in which it is possible */
 	int (*run)(struct agent *agent, const json_t *request, json_t *reply);
 } steps[] = {
-    {"lock", GREETED, take_lock},
+    {"lock", GREETED, acquire_lock},
     {"export", LOCKED, export_files},
     {"check", LOCKED, check_files},
     {"apply", CHECKED, apply_files},
@@ -183,7 +183,7 @@ run_step(struct agent *agent, const json_t *request, json_t *reply)
 
 /* What was written to one of the files in memory since the last call. */
 static json_t *
-take_output(FILE *stream)
+collect_output(FILE *stream)
 {
 	AUTO(text) printed = {0}, shown = {0};
 	int fd = fileno(stream);
@@ -209,8 +209,8 @@ serve_request(struct agent *agent)
 		return errno == EAGAIN;
 	reply = json_object();
 	member_set_integer(reply, "status", run_step(agent, request, reply));
-	json_object_set_new(reply, "output", take_output(stdout));
-	json_object_set_new(reply, "messages", take_output(stderr));
+	json_object_set_new(reply, "output", collect_output(stdout));
+	json_object_set_new(reply, "messages", collect_output(stderr));
 	return channel_send(&agent->channel, reply) == 0;
 }
 
@@ -232,7 +232,7 @@ undo_alone(struct agent *agent)
 
 /* The steps print as commands do, so the channel gets descriptors of its own. */
 static int
-take_descriptors(struct agent *agent)
+redirect(struct agent *agent)
 {
 	int in = fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0);
 	int out = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
@@ -270,7 +270,7 @@ agent_run(const struct machine *machine)
 	signal(SIGHUP, SIG_IGN);
 	signal(SIGINT, SIG_IGN);
 	signal(SIGPIPE, SIG_IGN);
-	if (take_descriptors(&agent) < 0)
+	if (redirect(&agent) < 0)
 		return EX_OSERR;
 	for (bool goes_on = channel_send(&agent.channel, greeting) == 0; goes_on;)
 		goes_on = serve_request(&agent);

@@ -59,7 +59,7 @@ channel_pulse(struct channel *channel)
 
 /* A login script may have left a line of its own unfinished before the mark. */
 static json_t *
-take_line(struct text *received, size_t length)
+remove_line(struct text *received, size_t length)
 {
 	const char *mark =
 	    memmem(received->data, length, CHANNEL_MARK "{", sizeof(CHANNEL_MARK));
@@ -87,7 +87,7 @@ channel_receive(struct channel *channel, clock_ms_t deadline)
 		ssize_t got;
 
 		if (end)
-			return take_line(received, (size_t)(end - all) + 1);
+			return remove_line(received, (size_t)(end - all) + 1);
 		searched = received->length;
 		if (searched > CHANNEL_LIMIT) {
 			errno = EMSGSIZE;

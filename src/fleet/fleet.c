@@ -411,7 +411,7 @@ conclude_one(struct fleet *fleet, struct target *target, bool commits)
 	return status == 0;
 }
 
-/* What a lost node reports, once it has had the time to undo the change. */
+/* Its /status may still answer. */
 static void
 print_lost(struct fleet *fleet, const struct target *target)
 {

@@ -288,7 +288,7 @@ t_run "lost before the apply" lost_at apply 'hang_up; exit' 'it reports its earl
 t_run "lost during the apply" lost_at apply hang_up 'undoes by itself'
 t_run "lost before the undo" lost_at_undo
 t_run "lost before and during the commit: the next run converges" lost_at_commit
-t_run "the network falls silent during an apply" silent_network
+t_run "the network to a node falls silent before the commit" silent_network
 t_run "the operator presses Ctrl-C" operator_gets INT 75
 t_run "the operator's command is killed" operator_gets KILL 137
 t_run "a second operator is told who is at work" two_operators
