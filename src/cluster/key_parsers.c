@@ -124,13 +124,6 @@ key_parse_clients(const struct key *key, char *value, void *field)
 	return reason;
 }
 
-/* On these ports the web server speaks TLS, so HAProxy cannot send a page itself. */
-static bool
-is_tls_port(int port)
-{
-	return port == 443 || port == 8443 || port == 9443 || port == 19051;
-}
-
 /* The port stays 0 if there is none. */
 static const char *
 parse_forward(char *item, struct forward *forward)
@@ -148,7 +141,7 @@ parse_forward(char *item, struct forward *forward)
 	    value_number(colon + 1, 1, 65535, &port))
 		return "has an invalid port";
 	*forward = (struct forward){.listen = (int)listen, .port = (int)port};
-	forward->http = !is_tls_port(forward->port);
+	forward->http = !cluster_is_tls_port(forward->port);
 	if (!protocol)
 		return NULL;
 	if (strcasecmp(protocol, "http") != 0 && strcasecmp(protocol, "tcp") != 0)
