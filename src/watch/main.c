@@ -31,6 +31,7 @@
 #include "watch/recorder.h"
 #include "watch/report.h"
 #include "watch/unit_command.h"
+#include "watch/user_care.h"
 
 #define SECOND_MS     1000
 #define MOVED_SECONDS 3
@@ -176,6 +177,11 @@ care_for_keepalived(void)
 static void
 follow_state(void)
 {
+	static bool was_master;
+
+	if (was_master && now.transitions.state != VRRP_MASTER)
+		user_care_forget_nodes(&applied->cluster);
+	was_master = now.transitions.state == VRRP_MASTER;
 	if (now.transitions.state != VRRP_UNKNOWN)
 		active_target.verb =
 		    now.transitions.state == VRRP_MASTER ? "start" : "stop";
@@ -275,6 +281,8 @@ end_second(void)
 		care_for_haproxy();
 		care_for_keepalived();
 		care_for_files();
+		if (!*now.leadership.name)
+			user_care_close_connections(&applied->cluster, &now.report);
 		watched_count_conflict(&now);
 	}
 	leadership_ask(&now.leadership, &applied->cluster, applied->self,
