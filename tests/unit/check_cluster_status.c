@@ -374,8 +374,8 @@ START_TEST(silent_nodes_delay_nobody)
 		ck_assert_int_eq(
 		    reported_answers[i].status != NULL, i < NODES - SILENT);
 		if (i >= NODES - SILENT)
-			ck_assert_str_eq(
-			    reported_answers[i].fault, "no answer in time");
+			ck_assert(starts_with(reported_answers[i].fault,
+			    "no answer in time on 127.0.0."));
 		close(listeners[i].fd);
 	}
 }

@@ -95,6 +95,8 @@ START_TEST(of_a_leader)
 	load();
 	ck_assert(json_is_array(json_object_get(status, "notes")));
 	ck_assert(json_is_string(json_object_get(status, "settings")));
+	ck_assert(json_is_array(json_object_get(status, "history")));
+	json_object_del(status, "history");
 	json_object_del(status, "notes");
 	json_object_del(status, "settings");
 	ck_assert_int_eq(

@@ -47,10 +47,10 @@ START_TEST(query_on_request)
 		ck_assert_int_eq(poll(&wait, 1, 60000), 1);
 		survey_update(&survey);
 		judged = survey_judgement(&survey);
-		ck_assert_str_eq(
+		ck_assert(starts_with(
 		    json_string_value(json_object_get(
 			json_array_get(json_object_get(judged, "nodes"), 0), "fault")),
-		    "no answer in time");
+		    "no answer in time on 127.0.0.1:"));
 		ck_assert_int_eq(poll(&wait, 1, 0), 0);
 	}
 	survey.made -= FOREVER;
