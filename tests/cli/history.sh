@@ -1,0 +1,91 @@
+# shellcheck shell=sh
+# What history and the cluster page tell after applies, drains, a leader change, a lost node and a loss of power.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+all="cc1 cc2 cc3"
+units="cmonha-ui-watch cmonha-ui-keepalived"
+settings() { configure "$1" "$all" ui.follow=no cluster.advert_interval=250ms "$2"; }
+# tells HOST FILTER: an event of its history satisfies this condition of jq.
+tells() { host exec "$1" cmonha-ui history --json | jq -e -n "input | any(.events[]; $2)"; }
+is_ready() { reports "$1" '.leader.name != null and any(.haproxy.servers[]; .state == "up") and .vrrp.state == "'"$2"'"'; }
+
+for since in yesterday 10 2026-02-30 "2026-03-01 25:00"; do
+	expect 64 history --since "$since"
+	says err "--since must be a duration"
+done
+
+# shellcheck disable=SC2086 # a list
+host up $all
+for node in $all; do
+	host exec "$node" systemctl start cmon
+	settings "$node" check.allow=10.0.0.50
+done
+exits 69 cc1 cmonha-ui history
+says out "only cc2 has seen are missing: no answer on 10.0.0.102:9201: down, firewalled or not installed"
+for node in $all; do exits 0 "$node" env SUDO_USER=alice cmonha-ui apply; done
+says out "applied generation 1: first apply"
+eventually "cc1 does not serve" is_ready cc1 master
+eventually "cc2 is not ready" is_ready cc2 backup
+eventually "cc3 is not ready" is_ready cc3 backup
+exits 0 cc3 cmonha-ui apply
+is "it prints: $(cat out)" test "$(xargs <out)" = "nothing to do the UI is at http://$VIP:81/"
+eventually "the first leader is missing" tells cc1 '.text == "cc1 is the leader"'
+is_not "the installation counts as an outage" tells cc1 '.kind == "outage"' >/dev/null
+
+settings cc3 check.allow=10.0.0.50,10.0.0.51
+exits 0 cc3 env SUDO_USER=root CMONHA_UI_AUTHOR="bob on cc1" cmonha-ui apply
+says out "applied generation 2: allow"
+exits 0 cc3 env SUDO_USER=bob cmonha-ui rollback
+exits 0 cc1 env SUDO_USER=carol cmonha-ui drain --for 1h30m --reason "new <disk>"
+exits 0 cc1 env SUDO_USER=carol cmonha-ui undrain
+exits 0 cc2 cmonha-ui history --since 1h
+for words in "cc1 applied generation 1 (first apply), by alice" "cc3 applied generation 2 (allow), by bob on cc1" \
+	"cc3 was rolled back to generation 1 (allow), by bob" "cc1 was drained for 1 h 30 min, by carol: new <disk>" \
+	"cc1 gave up the virtual IP" "cc2 took the virtual IP" "cc1 was undrained, by carol"; do
+	says out "$words"
+done
+exits 0 cc2 curl -s http://127.0.0.1:9201/overview
+says out "cc1 was drained for 1 h 30 min, by carol: new &lt;disk&gt;"
+exits 0 cc2 cmonha-ui history --since 2200-01-01
+says out "no events"
+
+# The leader's node is lost. A new watcher neither repeats what is known nor misses what follows.
+exits 0 cc2 systemctl restart cmonha-ui-watch
+eventually "cc2 is not ready again" is_ready cc2 master
+before=$(date +%s)
+ip link set cc1 down
+eventually "no outage is recorded" tells cc2 ".kind == \"outage\" and .time_ms > ${before}000"
+exits 0 cc3 cmonha-ui history --json
+jq -r --argjson since "${before}000" '.missing[].node, (.events[] | select(.time_ms > $since - 1000 or .kind == "started") |
+	"\(.kind) \(.node) \(.seen_by | sort | join(",")) \(.causes)")' out >told
+says told "node-lost cc1 cc2,cc3 null"
+says told 'outage null cc2 ["no-leader"'
+is "cc2 has started twice: $(cat told)" test "$(grep -c '^started cc2' told)" -eq 1
+is "cc1 is not named as missing" grep -qx cc1 told
+length=$(jq '[.events[] | select(.kind == "outage")] | last.duration_ms' out)
+is "the outage has $length ms" test "$length" -gt 2000 -a "$length" -le $((($(date +%s) + 1 - before) * 1000))
+
+# The rest loses its power for an hour. cc1 was cut off before, and so must not lengthen the outage.
+# shellcheck disable=SC2086 # a list
+for node in $all; do host exec "$node" systemctl stop $units; done
+for node in $all; do
+	host exec "$node" sh -c 'cd /var/lib/cmonha-ui/events && rm -f /run/cmonha-ui/recorded.json /run/cmonha-ui/watch.json &&
+		touch -c -r served -d "-1 hour" served &&
+		jq -cR "fromjson? | with_entries(if .key | test(\"(time|since|until)_ms\") then .value -= 3600000 else . end)" watcher >earlier &&
+		printf "{\"time_ms\":17" >>earlier && cat earlier >watcher && rm earlier'
+done
+ip link set cc1 up
+# shellcheck disable=SC2086 # a list
+for node in cc2 cc3 cc1; do host exec "$node" systemctl start $units; done
+eventually "the hour is not recorded" tells cc3 '.text == "nobody was served for 1 h 0 min: nodes were down"'
+is "the earlier events are gone" tells cc3 '.text == "cc1 does not answer"' >/dev/null
+
+# A node whose check is dead still tells its own.
+exits 0 cc3 systemctl stop cmonha-ui-check.socket cmonha-ui-check.service
+is "the events of cc3 are missing there" tells cc3 '.kind == "rollback"' >/dev/null
+eventually "cc3 is not lost" tells cc2 '.text == "cc3 does not answer" and .time_ms > (now - 60) * 1000'
+exits 0 cc3 cmonha-ui rollback 3
+says out "no generated file has changed; started cmonha-ui-check.socket"
+eventually "cc3 is not back" tells cc2 '.text == "cc3 answers again" and .time_ms > (now - 60) * 1000'
