@@ -13,8 +13,15 @@
 #define STAGED_PEM STAGED "/haproxy.pem"
 
 struct renaming {
-	const char *from, *to; /* an empty `from` is never found */
+	const char *from, *to; /* a file, or a directory with a slash at its end */
 };
+
+static bool
+begins_with_path(const char *text, const char *path)
+{
+	return *path && starts_with(text, path) &&
+	       (ends_with(path, "/") || strchr(" \t\n\"'", text[strlen(path)]));
+}
 
 static void
 add_replaced(const struct text *text, const struct renaming *renamings, size_t count,
@@ -24,7 +31,7 @@ add_replaced(const struct text *text, const struct renaming *renamings, size_t c
 		const struct renaming *found = NULL;
 
 		FOR_EACH (each, renamings, count)
-			if (!found && *each->from && starts_with(at, each->from))
+			if (!found && begins_with_path(at, each->from))
 				found = each;
 		if (found)
 			text_addf(result, "%s", found->to);
@@ -72,11 +79,13 @@ stage_certificate(struct cluster *cluster)
 
 /* HAProxy opens the files that its configuration names, which are not in place yet. */
 static int
-validate(const struct context *context, const char *certificate)
+validate(const struct context *context, const char *certificate, const char *key)
 {
 	const struct renaming paths[] = {
 	    {SERVED_CERTIFICATE, STAGED_PEM},
-	    {certificate, STAGED_PEM},
+	    /* An own template may name them. */
+	    {certificate, context->cluster.certificate},
+	    {key, context->cluster.key},
 	    {TEMPLATES_OWN "/" NO_LEADER_PAGE, STAGED TEMPLATES_OWN "/" NO_LEADER_PAGE},
 	};
 	AUTO(plan) nothing = {0};
@@ -173,7 +182,7 @@ try_staged(
 {
 	AUTO_CONTEXT *context = context_create(&(struct inputs){
 	    .config = STAGED CLUSTER_FILE, .node = request->inputs.node});
-	AUTO_FREE char *certificate = NULL;
+	AUTO_FREE char *certificate = NULL, *key = NULL;
 	int status = context_find_self(context);
 
 	if (status)
@@ -190,11 +199,12 @@ try_staged(
 	if (status)
 		return status;
 	certificate = copy_string(context->cluster.certificate);
+	key = copy_string(context->cluster.key);
 	if (stage_certificate(&context->cluster) < 0)
 		return EX_CONFIG;
 	if (context->machine.services && !request->skips_preflight)
 		status = context_preflight(context);
-	if (status == 0 && (validate(context, certificate) < 0 ||
+	if (status == 0 && (validate(context, certificate, key) < 0 ||
 			       describe(context, bundle, report) < 0))
 		status = EX_UNAVAILABLE;
 	return status;
