@@ -95,11 +95,23 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: HAProxy of {{ $labels.node }} sends no users to {{ $labels.server }}, which an administrator disabled or drained.
+      - alert: CmonhaCertificateExpiring
+        expr: (cmonha_certificate_expiry_timestamp_seconds{job="cmonha-ui"} - time() >= 0) < 21 * 86400
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate that {{ $labels.node }} serves expires in {{ $value | humanizeDuration }}.
+      - alert: CmonhaCertificateExpired
+        expr: cmonha_certificate_expiry_timestamp_seconds{job="cmonha-ui"} < time()
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The certificate that {{ $labels.node }} serves has expired, and browsers refuse it.
       - alert: CmonhaProblem
         # Severity and remedy are the node's own; before version 0.5.0 it names neither.
         expr: >
-          cmonha_problem_info{job="cmonha-ui", kind!~"drained|not-applied|outdated"} or on (job, instance, kind)
-          cmonha_problems{job="cmonha-ui", kind!~"drained|not-applied|outdated"} > 0
+          cmonha_problem_info{job="cmonha-ui", kind!~"certificate-expir.*|drained|not-applied|outdated"} or on (job, instance, kind)
+          cmonha_problems{job="cmonha-ui", kind!~"certificate-expir.*|drained|not-applied|outdated"} > 0
         for: 1m
         labels: {severity: '{{ if eq $labels.severity "critical" }}critical{{ else }}warning{{ end }}'}
         annotations:

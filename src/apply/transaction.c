@@ -11,6 +11,7 @@
 #include "base/process.h"
 #include "host/drain.h"
 #include "plan/applied.h"
+#include "probe/certificate.h"
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
 #include "programs/served_certificate.h"
@@ -222,6 +223,31 @@ roll_back(const struct machine *machine, struct scope *scope, int number)
 	return APPLY_FAILED;
 }
 
+/* The health check is not to report the previous certificate until the next inspection.
+ */
+static void
+complete_certificate(const struct machine *machine, const struct plan *plan,
+    const struct certificate_update *update)
+{
+	AUTO_X509 *copy = served_certificate_read(machine);
+	char date[CLOCK_STAMP_MAX];
+
+	if (!served_certificate_is_wanted(plan->cluster, plan->self)) {
+		served_certificate_remove(machine);
+		return;
+	}
+	if (!copy || !machine->services)
+		return;
+	clock_format(certificate_seconds(X509_get0_notAfter(copy)), date);
+	if (update->changed) {
+		served_certificate_record(machine, copy);
+		log_info("installed the certificate in %s, valid until %s",
+		    plan->cluster->certificate, date);
+	} else if (X509_cmp_current_time(X509_get0_notAfter(copy)) < 0) {
+		log_warnx("warning: the served certificate expired on %s", date);
+	}
+}
+
 /* What follows a change that is final; none of it can fail. */
 static void
 complete(const struct machine *machine, const struct scope *scope,
@@ -238,8 +264,6 @@ complete(const struct machine *machine, const struct scope *scope,
 			    "remove\" restores it",
 			    file->target, saved);
 	}
-	if (!served_certificate_is_wanted(plan->cluster, plan->self))
-		served_certificate_remove(machine);
 	update_services_line(machine, plan->services_line);
 	ccmgr_update(machine, scope->kind == SCOPE_ALL);
 	if (!machine->services)
@@ -276,6 +300,7 @@ apply_plan(const struct machine *machine, struct scope *scope, const struct plan
 		result = roll_back(machine, scope, from);
 	} else {
 		history_report_edits(machine, from, &installed, plan);
+		complete_certificate(machine, plan, &certificate);
 		complete(machine, scope, &installed, plan);
 	}
 	recovery_release_signals(&signals);

@@ -43,6 +43,12 @@ pem_free_secret(struct text *text)
 }
 
 void
+pem_release_certificate(X509 **certificate)
+{
+	X509_free(*certificate);
+}
+
+void
 pem_bundle_free(struct pem_bundle *bundle)
 {
 	for (size_t i = 0; i < bundle->certificate_count; i++)

@@ -43,6 +43,10 @@ int pem_bundle_write(const struct pem_bundle *bundle, const char *name,
 /* Whether the certificate has begun and has not expired. */
 bool pem_is_current(const X509 *certificate);
 
+/* Declares a pointer to a certificate that is freed with its block. */
+#define AUTO_X509 __attribute__((cleanup(pem_release_certificate))) X509
+void pem_release_certificate(X509 **certificate);
+
 /* As text_free(), for a text that may contain a private key. */
 void pem_free_secret(struct text *text);
 #define AUTO_SECRET __attribute__((cleanup(pem_free_secret))) struct text

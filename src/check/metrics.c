@@ -62,6 +62,8 @@ static const struct family {
 	"Who has drained this node, and why."},
     {"drain_end_timestamp_seconds", GAUGE, "drain_end_ms", NULL,
 	"When the drain expires."},
+    {"certificate_expiry_timestamp_seconds", GAUGE, "certificate_end_ms", NULL,
+	"When the certificate that HAProxy serves expires."},
     {"role_age_seconds", GAUGE, "since_ms", NULL,
 	"Time since role or reason last changed."},
     {"reply_age_seconds", GAUGE, "age_ms", NULL, "Age of the controller's reply."},
@@ -153,6 +155,9 @@ derive(const json_t *status)
 	member_set_bool(all, "drained", drain_end);
 	if (drain_end)
 		member_set_integer(all, "drain_end_ms", drain_end * 1000);
+	if (member(status, "certificate"))
+		member_set_integer(all, "certificate_end_ms",
+		    member_integer(status, "certificate.not_after") * 1000);
 	for (enum role role = 0; role <= ROLE_LEADER; role++)
 		append_state(all, "role_set", "role", role_name(role));
 	for (enum reason reason = 0; reason < REASONS; reason++)

@@ -8,6 +8,7 @@
 #include "cluster/services.h"
 
 #define APPLY "run \"cmonha-ui apply\""
+#define RENEW "renew the file that \"certificate\" in section [ui] names"
 #define START "run \"systemctl start " UNIT_TARGET "\""
 
 /* Shown in this order; of those that follow from another one only the cause is shown.
@@ -43,11 +44,12 @@ static const struct row {
     {"blocked", SEVERITY_WARNING, "open it in the firewall", "", false},
     {"router-id", SEVERITY_WARNING, "choose another virtual_router_id", "", false},
     {"certificate", SEVERITY_WARNING,
-	"copy one file to all proxies, and reload cmonha-ui-haproxy there", "", false},
+	"run \"cmonha-ui apply --cluster\" on the node with the right one", "", false},
     {"clock", SEVERITY_WARNING, "run \"timedatectl set-ntp true\" on both", "", false},
     {"selinux", SEVERITY_WARNING, NULL, "", false},
     {"own-certificates", SEVERITY_OK,
 	"set certificate in [ui], so that all nodes present the same one", "", false},
+    {"certificate-name", SEVERITY_OK, NULL, "", false},
     {"firewall", SEVERITY_OK, NULL, "", false},
     {"untried", SEVERITY_OK, NULL, "", false},
     /* Of a node. The first is an error of problems.h: it keeps apply from it. */
@@ -91,6 +93,13 @@ static const struct row {
     {"redirection", SEVERITY_WARNING, "run \"systemctl reload " UNIT_ADDRESS "\"",
 	"unit", true},
     {"failed-unit", SEVERITY_WARNING, NULL, "never-applied", true},
+    {"certificate-expired", SEVERITY_CRITICAL, RENEW, "", true},
+    {"certificate-early", SEVERITY_CRITICAL,
+	"correct the clock, or install another certificate", "", true},
+    {"certificate-expiring", SEVERITY_WARNING, RENEW, "", true},
+    {"certificate-renewal", SEVERITY_WARNING,
+	"correct that, or run \"cmonha-ui apply\" to install the file regardless", "",
+	true},
     {"wrong-pin", SEVERITY_WARNING, NULL, "", true},
     {"foreign-listener", SEVERITY_WARNING,
 	"stop it, or add its user if it is the right program", "", true},

@@ -17,6 +17,7 @@
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
 #include "programs/nftables.h"
+#include "programs/served_certificate.h"
 #include "system/service.h"
 #include "vrrp/handover.h"
 #include "vrrp/vrrp_directory.h"
@@ -126,12 +127,27 @@ write_state(const struct machine *machine, const struct text *live)
 	return file_make_parents(path) < 0 ? -1 : file_replace(path, &state, 0644);
 }
 
-/* What haproxy.cfg and the unit's command line name in /run. */
+/* HAProxy goes on with the copy that it has if the administrator's files are no good.
+ */
+static void
+renew_certificate(const struct machine *machine)
+{
+	AUTO(certificate_update) update = {0};
+	int lock = served_certificate_renew(machine, &update);
+
+	if (update.why.length)
+		log_warnx(
+		    "the certificate is not renewed: %s", text_string(&update.why));
+	close_descriptor(&lock);
+}
+
+/* What haproxy.cfg and the unit's command line name. */
 static int
 prepare_haproxy(const struct machine *machine)
 {
 	if (file_make_directories(BELOW(machine->root, HAPROXY_CHROOT)) < 0)
 		return EX_OSERR;
+	renew_certificate(machine);
 	return users_file_publish(machine);
 }
 

@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+#include "base/file.h"
+
 /* The first `length` bytes of `base`, and `end`. */
 static void
 add(struct key_paths *paths, const char *base, size_t length, const char *end)
@@ -25,4 +27,16 @@ certificate_key_paths(const struct cluster *cluster, struct key_paths *paths)
 	if (dot)
 		add(paths, path, (size_t)(dot - path), ".key");
 	add(paths, path, (size_t)(name - path), "privkey.pem");
+}
+
+uint64_t
+certificate_stamp(const char *root, const struct cluster *cluster)
+{
+	uint64_t stamp = file_stamp(BELOW(root, cluster->certificate));
+	struct key_paths paths;
+
+	certificate_key_paths(cluster, &paths);
+	for (size_t i = 0; stamp && i < paths.count; i++)
+		stamp += file_stamp(BELOW(root, paths.at[i]));
+	return stamp;
 }

@@ -14,4 +14,7 @@ struct key_paths {
 /* The files that may have the key, in the order in which they are tried. */
 void certificate_key_paths(const struct cluster *cluster, struct key_paths *paths);
 
+/* Changes when one of the files does; 0 if the certificate's own cannot be seen. */
+uint64_t certificate_stamp(const char *root, const struct cluster *cluster);
+
 #endif

@@ -7,6 +7,7 @@
 #include "base/file.h"
 #include "base/member.h"
 #include "cluster/finding.h"
+#include "host/certificate_record.h"
 #include "host/drain.h"
 #include "host/inspection_report.h"
 #include "host/ports.h"
@@ -185,6 +186,10 @@ node_state_get(struct node_state *state, const struct config *config)
 	    "edited", find_edited(state->root, problems));
 	FOR_EACH_ITEM (server, member(report, "haproxy.servers"))
 		check_server(server, problems);
+	if (*config->cluster.certificate)
+		json_object_set_new(
+		    facts, "certificate", certificate_record_read(state->root));
+	certificate_record_judge(member(facts, "certificate"), time(NULL), problems);
 	check_owner(state->root, problems);
 	check_room(state->root, RUNTIME_DIRECTORY, problems);
 	check_room(state->root, STATE_DIRECTORY, problems);

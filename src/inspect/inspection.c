@@ -8,10 +8,10 @@
 #include "host/firewall.h"
 #include "host/inspection_report.h"
 #include "host/units.h"
+#include "inspect/renewal.h"
 #include "inspect/revival.h"
 #include "plan/applied.h"
 #include "plan/default_ports.h"
-#include "preflight/certificate_file.h"
 #include "preflight/preflight.h"
 #include "programs/nftables.h"
 #include "system/service.h"
@@ -79,11 +79,10 @@ inspection_run(const struct machine *machine, const struct plan *plan,
 	json_t *findings = json_array();
 
 	preflight_check(machine, plan, facts, found);
-	if (*plan->cluster->certificate && plan->services[SERVICE_HAPROXY])
-		certificate_file_compare(machine, plan->cluster, plan->self,
-		    (struct place){.section = "ui", .key = "certificate"}, found);
 	json_array_extend(findings, found->findings);
 	problems_free(found);
+	if (*plan->cluster->certificate && plan->services[SERVICE_HAPROXY])
+		renewal_inspect(machine, plan->cluster, plan->self, findings);
 	if (machine->services && geteuid() == 0) {
 		add_what_root_sees(machine, plan, facts, findings);
 		if (network_has(&plan->self->address))
@@ -132,6 +131,7 @@ inspection_hook(const struct machine *machine)
 		return 0;
 	machine_remove(machine, INSPECTION_DUE_FILE);
 	nftables_repair(machine);
+	renewal_load(machine);
 	inspect_applied(machine);
 	return 0;
 }

@@ -2,13 +2,15 @@
 
 #include <openssl/evp.h>
 #include <openssl/pem.h>
-#include <openssl/x509.h>
+#include <openssl/x509v3.h>
 #include <string.h>
+#include <time.h>
 
 #include "probe/transfer.h"
 
-#define NAME       "Cert:" /* of the certificate itself, CURLINFO_CERTINFO(3) */
-#define SUM_LENGTH 32
+#define NAME        "Cert:" /* of the certificate itself, CURLINFO_CERTINFO(3) */
+#define SUM_LENGTH  32
+#define NAMES_SHOWN 3
 
 /* As libcurl gives it, in PEM; NULL if it does not. The caller frees it. */
 static X509 *
@@ -80,4 +82,48 @@ certificate_pin(const struct address *source, const struct address *address, int
 		reason = "its certificate cannot be read";
 	X509_free(certificate);
 	return reason;
+}
+
+int64_t
+certificate_seconds(const ASN1_TIME *date)
+{
+	struct tm parts;
+
+	return ASN1_TIME_to_tm(date, &parts) ? timegm(&parts) : 0;
+}
+
+static void
+list_dns_names(const X509 *certificate, struct text *list)
+{
+	GENERAL_NAMES *names =
+	    X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+
+	for (int i = 0, shown = 0;
+	     i < sk_GENERAL_NAME_num(names) && shown < NAMES_SHOWN; i++) {
+		const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, i);
+
+		if (name->type == GEN_DNS)
+			text_addf(list, "%s%.*s", shown++ ? ", " : "",
+			    ASN1_STRING_length(name->d.dNSName),
+			    (const char *)ASN1_STRING_get0_data(name->d.dNSName));
+	}
+	GENERAL_NAMES_free(names);
+}
+
+char *
+certificate_explain_mismatch(X509 *certificate, const struct address *address)
+{
+	AUTO(text) names = {0};
+
+	if (X509_check_ip(certificate, address_bytes(address),
+		(size_t)address_bits(address) / 8, 0) == 1)
+		return NULL;
+	list_dns_names(certificate, &names);
+	if (!names.length)
+		return format_string(
+		    "the certificate covers neither %s nor a DNS name, so browsers warn of it",
+		    ADDRESS_TEXT(address));
+	return format_string(
+	    "the certificate does not cover %s, so users must open the UI by name (%s)",
+	    ADDRESS_TEXT(address), text_make_printable(names.data));
 }

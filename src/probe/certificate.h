@@ -6,6 +6,7 @@
 #define CMONHA_PROBE_CERTIFICATE_H
 
 #include <openssl/types.h>
+#include <stdint.h>
 
 #include "base/address.h"
 #include "cluster/pin.h"
@@ -21,5 +22,14 @@ const char *certificate_fetch(const struct address *source,
 /* The same, and its key as a pin. */
 const char *certificate_pin(const struct address *source, const struct address *address,
     int port, int milliseconds, char pin[static PIN_LENGTH + 1]);
+
+/* One of a certificate's dates, in seconds since the Epoch. */
+int64_t certificate_seconds(const ASN1_TIME *date);
+
+/*
+ * NULL if a browser accepts the certificate for a URL with this address. Otherwise a
+ * sentence with the names that users must type instead, which the caller frees.
+ */
+char *certificate_explain_mismatch(X509 *certificate, const struct address *address);
 
 #endif

@@ -1,6 +1,19 @@
 #include "programs/served_certificate.h"
 
-#define MARK "# A copy made by cmonha-ui; see \"certificate\" in cmonha-ui.conf(5).\n"
+#include <fcntl.h>
+#include <sys/file.h>
+
+#include "base/member.h"
+#include "base/process.h"
+#include "host/certificate_record.h"
+#include "host/inspection_report.h"
+#include "plan/applied.h"
+#include "plan/plan.h"
+#include "probe/certificate.h"
+
+#define TEST_MS     5000
+#define SUBJECT_MAX 256
+#define MARK        "# A copy made by cmonha-ui; see \"certificate\" in cmonha-ui.conf(5).\n"
 
 void
 certificate_update_free(struct certificate_update *update)
@@ -32,11 +45,9 @@ served_certificate_read(const struct machine *machine)
 static bool
 is_step_back(const struct machine *machine, const X509 *next)
 {
-	X509 *present = served_certificate_read(machine);
-	bool is = present && pem_is_current(present) && !pem_is_current(next);
+	AUTO_X509 *present = served_certificate_read(machine);
 
-	X509_free(present);
-	return is;
+	return present && pem_is_current(present) && !pem_is_current(next);
 }
 
 static int
@@ -66,6 +77,7 @@ served_certificate_update(const struct machine *machine, const struct cluster *c
 
 	if (certificate_source_load(machine->root, cluster, &source) < 0) {
 		text_add(&update->why, &source.why);
+		update->is_invalid = true;
 		return 0;
 	}
 	/* Links of an image may lead to the keys of the machine that builds it. */
@@ -103,8 +115,79 @@ served_certificate_remove(const struct machine *machine)
 {
 	AUTO_SECRET content = {0};
 
+	machine_remove(machine, CERTIFICATE_RECORD_FILE);
 	file_read_below(machine->root, SERVED_CERTIFICATE, &content);
 	return starts_with(text_string(&content), MARK)
 		   ? machine_remove(machine, SERVED_CERTIFICATE)
 		   : 0;
+}
+
+/* An administrator's template may ask more of a certificate than OpenSSL does. */
+static bool
+haproxy_accepts(const struct machine *machine)
+{
+	const char *users = machine_has(machine, USERS_FILE) ? "-f" : NULL;
+	AUTO(process_result) result = process_run(
+	    ARGV("haproxy", "-c", "-q", "-f", HAPROXY_CFG, users, USERS_FILE),
+	    (struct process_options){.milliseconds = TEST_MS, .capture_stderr = true});
+
+	return process_succeeded(&result);
+}
+
+int
+served_certificate_renew(
+    const struct machine *machine, struct certificate_update *update)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	int lock;
+
+	if (!*applied->cluster.certificate)
+		return -1;
+	lock = machine_lock(machine, 0);
+	if (lock < 0) {
+		inspection_request(machine->root);
+		return -1;
+	}
+	/* An apply may have ended just before the lock was taken. */
+	free(applied);
+	applied = applied_read(machine->root);
+	if (!served_certificate_is_wanted(&applied->cluster, applied->self))
+		return lock;
+	if (served_certificate_update(machine, &applied->cluster, false, update) < 0) {
+		text_addf(&update->why, SERVED_CERTIFICATE " cannot be written");
+	} else if (update->changed && update->before.length && machine->validate &&
+		   !haproxy_accepts(machine)) {
+		served_certificate_undo(machine, update);
+		text_addf(&update->why, "HAProxy rejects " HAPROXY_CFG " with %s",
+		    applied->cluster.certificate);
+	}
+	update->changed &= update->why.length == 0;
+	return lock;
+}
+
+void
+served_certificate_record(const struct machine *machine, const X509 *certificate)
+{
+	const char *path = BELOW(machine->root, CERTIFICATE_RECORD_FILE);
+	AUTO_CLOSE int directory =
+	    open(BELOW(machine->root, RUNTIME_DIRECTORY), O_RDONLY | O_CLOEXEC);
+	unsigned char sum[EVP_MAX_MD_SIZE];
+	char subject[SUBJECT_MAX] = "";
+	json_auto_t *record = NULL;
+	AUTO(text) digits = {0};
+	unsigned length = 0;
+
+	/* Nothing runs, or another inspection is writing the same. */
+	if (flock(directory, LOCK_EX | LOCK_NB) < 0)
+		return;
+	X509_digest(certificate, EVP_sha256(), sum, &length);
+	for (unsigned i = 0; i < length; i++)
+		text_addf(&digits, "%02x", sum[i]);
+	X509_NAME_oneline(X509_get_subject_name(certificate), subject, sizeof(subject));
+	record = json_pack("{s:s, s:s, s:I, s:I}", "subject",
+	    subject + (*subject == '/'), "sha256", text_string(&digits), "not_before",
+	    (json_int_t)certificate_seconds(X509_get0_notBefore(certificate)),
+	    "not_after",
+	    (json_int_t)certificate_seconds(X509_get0_notAfter(certificate)));
+	members_write(path, record);
 }

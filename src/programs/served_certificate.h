@@ -15,6 +15,7 @@ struct certificate_update {
 	bool changed;
 	struct text before; /* empty: there was no copy */
 	struct text why;    /* the source was not used; empty if it was */
+	bool is_invalid;    /* because it cannot be loaded at all */
 };
 
 void certificate_update_free(struct certificate_update *update);
@@ -33,6 +34,17 @@ X509 *served_certificate_read(const struct machine *machine);
  */
 int served_certificate_update(const struct machine *machine,
     const struct cluster *cluster, bool on_request, struct certificate_update *update);
+
+/*
+ * The same for the applied cluster file, without an administrator: HAProxy tests the
+ * new copy too. Returns the machine's lock, which the caller closes; or -1 if there is
+ * no certificate, or if the lock is taken: an inspection then tries again.
+ */
+int served_certificate_renew(
+    const struct machine *machine, struct certificate_update *update);
+
+/* Tells the health check what is served: host/certificate_record.h. */
+void served_certificate_record(const struct machine *machine, const X509 *certificate);
 
 /* 0, or -1 after a message. A file that is not our copy is not removed. */
 int served_certificate_remove(const struct machine *machine);

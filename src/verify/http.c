@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/pem_bundle.h"
 #include "cluster/browsers.h"
 #include "overview/view.h"
 #include "plan/default_ports.h"
@@ -63,6 +64,19 @@ add_certificate(struct text *text, const struct address *source,
 		text_addf(text, "%s (SHA-256 %02X:%02X:%02X:%02X…)",
 		    subject + (*subject == '/'), sum[0], sum[1], sum[2], sum[3]);
 	X509_free(certificate);
+}
+
+static void
+check_name(struct verification *verification, const struct endpoint *at)
+{
+	AUTO_X509 *certificate = NULL;
+	AUTO_FREE char *mismatch = NULL;
+
+	if (!certificate_fetch(NULL, &at->address, at->port, VERIFY_MS, &certificate))
+		mismatch = certificate_explain_mismatch(certificate, &at->address);
+	if (mismatch && !findings_count(verification->findings, "certificate-name"))
+		finding_add(
+		    verification->findings, "certificate-name", NULL, "%s", mismatch);
 }
 
 /* Whose data it is, the page tells only after a login: so the nodes are believed. */
@@ -212,6 +226,10 @@ verify_http(struct verification *verification)
 			visit(verification,
 			    (struct endpoint){
 				.address = vip, .port = forward->listen, .tls = tls});
+			if (*cluster->certificate && !forward->bytes)
+				check_name(
+				    verification, &(struct endpoint){.address = vip,
+						      .port = forward->listen});
 		}
 		if (tls || forward->found)
 			compare_certificates(verification, forward);

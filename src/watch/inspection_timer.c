@@ -10,6 +10,8 @@
 /* A check that is silent for longer was stopped on purpose, or cannot be started. */
 #define EAGER_SECONDS 20
 #define LATER_SECONDS 60
+/* With the wait for the inspection and its own time, that is less than a minute. */
+#define UNSEEN_SECONDS 40
 
 bool
 inspection_is_due(int *seconds, int silence, bool is_requested)
@@ -24,4 +26,15 @@ inspection_is_due(int *seconds, int silence, bool is_requested)
 		return false;
 	*seconds = 0;
 	return true;
+}
+
+bool
+renewal_is_due(struct renewal_timer *timer, uint64_t stamp)
+{
+	bool has_changed = stamp != timer->stamp;
+
+	timer->stamp = stamp;
+	if (stamp)
+		timer->unseen_seconds = 0;
+	return has_changed || (!stamp && timer->unseen_seconds++ % UNSEEN_SECONDS == 0);
 }

@@ -20,6 +20,7 @@
 #include "base/process.h"
 #include "base/service_notify.h"
 #include "cluster/services.h"
+#include "host/certificate_paths.h"
 #include "host/drain.h"
 #include "host/inspection_report.h"
 #include "host/watch_report.h"
@@ -272,8 +273,12 @@ begin_second(void)
 static void
 end_second(void)
 {
+	static struct renewal_timer renewal;
 	static int uninspected;
 
+	if (!now.is_controller_only && *applied->cluster.certificate &&
+	    renewal_is_due(&renewal, certificate_stamp("", &applied->cluster)))
+		inspection_request("");
 	if (inspection_is_due(&uninspected, now.leadership.own_silence,
 		file_exists(INSPECTION_DUE_FILE)))
 		inspect_unit.verb = "start";

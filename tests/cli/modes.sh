@@ -10,7 +10,8 @@ wanted_mode() {
 	d:*) echo 755 ;;
 	l:*) echo 777 ;;
 	f:*/templates/*) echo 644 ;;
-	f:*/haproxy.cfg | f:*/users.cfg | f:*/stats.passwords | f:*/leader.pem | f:*/loaded.conf | f:*/lock) echo 600 ;;
+	f:*/haproxy.cfg | f:*/users.cfg | f:*/stats.passwords | f:*/*.pem | f:*/loaded.conf | f:*/lock) echo 600 ;;
+	f:*/certificate.json) echo 644 ;;
 	s:*/haproxy.sock | s:*/master.sock | p:*/transitions) echo 600 ;;
 	f:*/keepalived.conf) echo 640 ;;
 	f:*/cluster.conf | f:*/cluster.conf.dpkg-old | f:*/watch.conf | f:*/leader.cfg | f:*/address.nft | f:*/haproxy.state | f:*/node | \

@@ -411,3 +411,55 @@ tests:
       - eval_time: 35m
         alertname: CmonhaServerDrained
         exp_alerts: []
+  - name: the certificate has 21 days left at the second minute, and is renewed at the sixth
+    interval: 5s
+    input_series:
+      - series: 'cmonha_certificate_expiry_timestamp_seconds{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201"}'
+        values: '1814520x71 7776000x24'
+      - series: 'cmonha_problems{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201", kind="certificate-expiring"}'
+        values: '0x23 1x47 0x24'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: CmonhaCertificateExpiring
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: CmonhaCertificateExpiring
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", severity: "warning"}
+            exp_annotations:
+              summary: 'The certificate that cc3 serves expires in 20d 23h 57m 0s.'
+      - eval_time: 5m
+        alertname: CmonhaCertificateExpired
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: CmonhaProblem
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: CmonhaCertificateExpiring
+        exp_alerts: []
+  - name: the certificate expires at the second minute, and is renewed at the sixth
+    interval: 5s
+    input_series:
+      - series: 'cmonha_certificate_expiry_timestamp_seconds{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201"}'
+        values: '120x71 7776000x24'
+      - series: 'cmonha_problems{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201", kind="certificate-expired"}'
+        values: '0x23 1x47 0x24'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: CmonhaCertificateExpired
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: CmonhaCertificateExpired
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", severity: "critical"}
+            exp_annotations:
+              summary: 'The certificate that cc3 serves has expired, and browsers refuse it.'
+      - eval_time: 5m
+        alertname: CmonhaCertificateExpiring
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: CmonhaProblem
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: CmonhaCertificateExpired
+        exp_alerts: []

@@ -35,6 +35,29 @@ START_TEST(soon_when_the_check_is_silent)
 }
 END_TEST
 
+START_TEST(when_the_certificate_changes)
+{
+	struct renewal_timer timer = {0};
+
+	ck_assert(renewal_is_due(&timer, 7));
+	for (int i = 0; i < 100; i++)
+		ck_assert(!renewal_is_due(&timer, 7));
+	ck_assert(renewal_is_due(&timer, 8));
+	ck_assert(renewal_is_due(&timer, 0));
+}
+END_TEST
+
+START_TEST(within_a_minute_if_the_certificate_is_hidden)
+{
+	struct renewal_timer timer = {0};
+	int requests = 0;
+
+	for (int i = 0; i < 120; i++)
+		requests += renewal_is_due(&timer, 0);
+	ck_assert_int_eq(requests, 3);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -43,6 +66,8 @@ unit_suite(void)
 
 	tcase_add_test(cases, rarely_while_all_is_well);
 	tcase_add_test(cases, soon_when_the_check_is_silent);
+	tcase_add_test(cases, when_the_certificate_changes);
+	tcase_add_test(cases, within_a_minute_if_the_certificate_is_hidden);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

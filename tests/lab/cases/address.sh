@@ -74,15 +74,33 @@ page_with_certificate() {
 is_secure() { secure "$1" | grep -q "^HTTP/.* 200"; }
 secure() { node_exec client curl -sS -m 3 --cacert "$LAB_RUN/ui.crt" -D - -o /dev/null "$1" 2>&1; }
 
+is_secure_as_other() {
+	node_exec client curl -s -m 3 -o /dev/null --cacert "$LAB_RUN/ui.crt" --resolve "other:81:$(node_address cc1)" https://other:81/
+}
+
 another_certificate() {
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 9 -subj /CN=other \
 		-keyout "$LAB_RUN/ui.key" -out "$LAB_RUN/ui.crt" 2>"$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 	cat "$LAB_RUN/ui.crt" "$LAB_RUN/ui.key" >"$LAB_RUN/ui.pem"
 	"$LAB" copy "$LAB_RUN/ui.pem" cc1:/etc/cmonha-ui/ui.pem
-	node_exec cc1 systemctl reload cmonha-ui-haproxy
-	node_exec cc1 cmonha-ui status >"$LAB_RUN/said" || wrong "a warning is no failure: $(cat "$LAB_RUN/said")"
-	grep -q 'warning: .* ends in 8 days\|warning: .* ends in 9 days' "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
+	wait_until 60 is_secure_as_other || wrong "the renewal is not loaded"
+	! node_exec cc1 cmonha-ui status >"$LAB_RUN/said" || wrong "the end is no problem: $(cat "$LAB_RUN/said")"
+	grep -q 'the served certificate expires on' "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 	grep -q 'warning: node cc2 shows users another certificate' "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
+}
+
+# The sandboxes of HAProxy and of the watcher hide that directory, and an ordinary user cannot read it.
+certificate_in_home() {
+	sed 's|^certificate = .*|certificate = /root/ui.pem|' "$LAB_RUN/certificate.conf" >"$LAB_RUN/home.conf"
+	"$LAB" copy "$LAB_RUN/home.conf" cc1:/etc/cmonha-ui/cluster.conf
+	node_exec cc1 sh -ec 'cmonha-ui certificate other && cmonha-ui apply' >"$LAB_RUN/said" 2>&1 || wrong "$(cat "$LAB_RUN/said")"
+	for loader in true 'systemctl reload cmonha-ui-haproxy'; do
+		wait_until 30 node_exec cc1 sh -c 'cd /run/cmonha-ui && test -e inspection.json -a ! -e inspection-due' || wrong "no inspection"
+		node_exec cc1 sh -ec "cmonha-ui certificate --force other >/dev/null; $loader; cat /root/ui.pem" >"$LAB_RUN/ui.crt"
+		wait_until "$([ "$loader" = true ] && echo 60 || echo 3)" is_secure_as_other || wrong "the renewal is not loaded ($loader)"
+	done
+	node_exec cc1 runuser -u nobody -- /usr/sbin/cmonha-ui status >"$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
+	! grep -q /root/ui.pem "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 }
 
 as_before() { apply_everywhere "$LAB_RUN/cluster.conf"; }
@@ -93,4 +111,5 @@ t_run "a stop takes the rules for the address away, and no others" stopped
 t_run "a certificate for the virtual IP: https everywhere, and plain HTTP is sent on to it" own_certificate
 t_run "a certificate for the virtual IP: the cluster page has it too" page_with_certificate
 t_run "a certificate that ends soon, and is another one on one node: status warns" another_certificate
+t_run "a certificate in /root: a renewal is loaded within a minute, or at once by a reload" certificate_in_home
 t_run "the file as before" as_before

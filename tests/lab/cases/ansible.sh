@@ -120,6 +120,41 @@ same_passwords() {
 	for node in "${NODES[@]}"; do recap "$node" | grep -q 'changed=0 .*failed=0' || wrong "$node: $(recap "$node")"; done
 }
 
+# all_serve CERTIFICATE: a client that trusts it alone opens cc.example.com on every node.
+all_serve() {
+	local node
+	for node in "${NODES[@]}"; do
+		node_exec client curl -sS -m 5 -o /dev/null --cacert "$1" --resolve "cc.example.com:81:$(node_address "$node")" \
+			https://cc.example.com:81/ || wrong "$node does not serve $1"
+	done
+	! grep -q 'PRIVATE KEY' "$ANSIBLE/log" || wrong "the output shows a key"
+}
+
+self_signed_certificate() {
+	local node variables='{"cmonha_ui_certificate": "self-signed", "cmonha_ui_certificate_names": ["cc.example.com"],
+		"cmonha_ui_shared_login": true}'
+	played --diff -v --extra-vars "$variables"
+	node_exec cc1 sed -n '/BEGIN CERT/,/END CERT/p' /etc/cmonha-ui/certificate.pem >"$ANSIBLE/made.crt"
+	all_serve "$ANSIBLE/made.crt"
+	node_exec cc3 grep -qx 'shared_login = yes' /etc/cmonha-ui/cluster.conf || wrong "the login is not shared"
+	# A node that has lost it gets that of the others, and no new one.
+	node_exec cc1 rm /etc/cmonha-ui/certificate.pem
+	played --extra-vars "$variables"
+	recap cc2 | grep -q 'changed=0 .*failed=0' || wrong "cc2: $(recap cc2)"
+	node_exec cc1 sed -n '/BEGIN CERT/,/END CERT/p' /etc/cmonha-ui/certificate.pem | cmp - "$ANSIBLE/made.crt" || wrong "cc1 has another"
+}
+
+# The first expires soon, which must not stop the play. The second is a renewal, with the same cluster file.
+given_certificate() {
+	local days
+	for days in 9 90; do
+		openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days "$days" -subj /CN=cc.example.com \
+			-keyout "$ANSIBLE/given.key" -out "$ANSIBLE/given.crt" 2>"$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
+		played --diff --extra-vars 'cmonha_ui_certificate=given.crt cmonha_ui_certificate_key=given.key'
+		all_serve "$ANSIBLE/given.crt"
+	done
+}
+
 # not_played WORDS VARS: refused with these words, for the variables given as JSON.
 not_played() {
 	! play ${2:+--extra-vars "$2"} || wrong "it is accepted: ${2:-$1}"
@@ -134,6 +169,7 @@ wrong_is_named() {
 	not_played 'cmonha_ui_forward: must be LISTEN:PORT' '{"cmonha_ui_forward": "81"}'
 	not_played 'cmonha_ui_settings: may have the sections' '{"cmonha_ui_settings": {"clutser": {"virtual_router_id": 7}}}'
 	not_played 'cmonha_ui_passwords: must have the users' '{"cmonha_ui_passwords": {"admin": "x"}}'
+	not_played 'cmonha_ui_certificate_key: needs a file' '{"cmonha_ui_certificate_key": "given.key"}'
 	not_played 'cmonha_ui_hosts: .* does not have cc1' '{"cmonha_ui_hosts": ["cc2", "cc3"]}'
 	not_played 'virtual_router: unknown key' '{"cmonha_ui_settings": {"cluster": {"virtual_router": 7}}}'
 	for variable in cmonha_ui_key cmonha_ui_repository; do
@@ -172,4 +208,6 @@ t_run "ansible: a task that hides its output shows why it failed" no_hidden_reas
 t_run "ansible: a changed cluster file rolls node by node, under load" change_rolls
 t_run "ansible: passwords from a vault are the same on every node, and shown nowhere" same_passwords
 t_run "ansible: wrong variables are refused, each by its own name" wrong_is_named
+t_run "ansible: one self-signed certificate is made for all nodes, and kept" self_signed_certificate
+t_run "ansible: a given certificate and its key are distributed, and renewed" given_certificate
 signed_end

@@ -11,6 +11,25 @@
 # Ports as LISTEN:PORT, only if the UI does not have the ports 443 or 80: '81:8443'.
 cmonha_ui_forward: ''
 
+# The certificate for the virtual IP. It is one of these:
+#
+#   ''            none: users see the certificates of the web UIs
+#   self-signed   the first node makes one for the virtual IP and cmonha_ui_certificate_names,
+#                 and the others get a copy. Later runs keep it; to replace it, run
+#                 "cmonha-ui certificate --force NAME" and "cmonha-ui apply --cluster" on a node.
+#   a path        a PEM file on the control machine, which may be encrypted by ansible-vault.
+#                 Run the play again after each renewal.
+cmonha_ui_certificate: ''
+
+# The file with the private key on the control machine, if the certificate's file lacks it.
+cmonha_ui_certificate_key: ''
+
+# The DNS names of a self-signed certificate: [cc.example.com].
+cmonha_ui_certificate_names: []
+
+# Whether users stay logged in when a node fails. It needs a certificate.
+cmonha_ui_shared_login: false
+
 # Any other keys of the cluster file, by section; see cmonha-ui.conf(5). For example
 #
 #   cmonha_ui_settings:

@@ -21,6 +21,9 @@
     validate: /usr/sbin/cmonha-ui check %s
   register: cmonha_ui_file
 
+- name: Install the certificate
+  ansible.builtin.import_tasks: certificate.yml
+
 - name: What must not show its output
   block:
     - name: Write the passwords of the page of the cluster
@@ -48,15 +51,19 @@
 
 - name: Apply the file
   ansible.builtin.command: cmonha-ui apply
-  when: cmonha_ui_diff.rc | default(1) == 1
+  when: cmonha_ui_diff.rc | default(1) == 1 or cmonha_ui_certificate_copied is changed
   changed_when: true
 
+# A certificate that is about to expire is no reason to leave the other nodes unchanged.
 - name: Wait until the node is well
-  ansible.builtin.command: cmonha-ui status
+  ansible.builtin.command: cmonha-ui status --json
   register: cmonha_ui_status
-  until: cmonha_ui_status.rc == 0
+  until: >-
+    cmonha_ui_status.stdout != '' and
+    (cmonha_ui_status.stdout | from_json).problems | reject('match', 'the served certificate expires') | list == []
+  failed_when: cmonha_ui_status.rc not in [0, 1]
   retries: 10
   delay: 1
   changed_when: false
   check_mode: false
-  when: not ansible_check_mode or cmonha_ui_diff.rc | default(1) == 0
+  when: not ansible_check_mode or (cmonha_ui_diff.rc | default(1) == 0 and cmonha_ui_certificate_copied is not changed)

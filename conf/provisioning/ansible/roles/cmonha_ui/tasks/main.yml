@@ -22,6 +22,15 @@
     - name: cmonha_ui_passwords
       right: "{{ cmonha_ui_passwords == {} or cmonha_ui_passwords | sort == ['admin', 'stats'] }}"
       must_be: must have the users admin and stats, or be empty
+    - name: cmonha_ui_certificate
+      right: "{{ not (cmonha_ui_certificate and 'certificate' in cmonha_ui_settings.ui | default({})) }}"
+      must_be: must be empty if cmonha_ui_settings names a certificate
+    - name: cmonha_ui_certificate_key
+      right: "{{ not cmonha_ui_certificate_key or cmonha_ui_certificate not in ['', 'self-signed'] }}"
+      must_be: needs a file in cmonha_ui_certificate
+    - name: cmonha_ui_certificate_names
+      right: '{{ cmonha_ui_certificate_names is sequence and cmonha_ui_certificate_names is not string }}'
+      must_be: must be a list
     - name: cmonha_ui_hosts
       right: '{{ inventory_hostname in cmonha_ui_hosts }}'
       must_be: 'must have every host of the play, and does not have {{ inventory_hostname }}'

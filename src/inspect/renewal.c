@@ -1,0 +1,133 @@
+#include "inspect/renewal.h"
+
+#include <poll.h>
+
+#include "apply/readiness.h"
+#include "cluster/finding.h"
+#include "plan/applied.h"
+#include "probe/certificate.h"
+#include "programs/served_certificate.h"
+#include "system/service.h"
+
+/* For "cmonha-ui status", which publishes an inspection too but never tries a renewal.
+ */
+#define REFUSAL_FILE RUNTIME_DIRECTORY "/inspection-renewal"
+
+#define CONNECT_MS 1000
+#define RETRY_MS   100
+
+/* A port on which HAProxy ends TLS; 0 if there is none. */
+static int
+find_port(const struct cluster *cluster)
+{
+	FOR_EACH_IN (forward, &cluster->forwards)
+		if (!forward->bytes)
+			return forward->listen;
+	return cluster->stats;
+}
+
+/* NULL if the node does not answer. The caller frees it. */
+static X509 *
+fetch(const struct cluster *cluster, const struct node *self, const struct node *node)
+{
+	X509 *certificate = NULL;
+	int port = find_port(cluster);
+
+	if (port)
+		certificate_fetch(address_source(&self->address, &node->address),
+		    &node->address, port, CONNECT_MS, &certificate);
+	return certificate;
+}
+
+static bool
+differ(const X509 *a, const X509 *b)
+{
+	return a && b && X509_cmp(a, b) != 0;
+}
+
+/* A reload only sends a signal, and the old worker answers for a moment longer. */
+static void
+wait_until_served(const struct machine *machine, const struct applied *applied)
+{
+	clock_ms_t deadline = clock_now() + READINESS_MS;
+	AUTO_X509 *copy = served_certificate_read(machine);
+
+	for (; clock_left(deadline) > 0; poll(NULL, 0, RETRY_MS)) {
+		AUTO_X509 *served =
+		    fetch(&applied->cluster, applied->self, applied->self);
+
+		if (!differ(served, copy))
+			return;
+	}
+}
+
+/* The lock is held until the end, so that the reload of an apply cannot join this one.
+ */
+void
+renewal_load(const struct machine *machine)
+{
+	AUTO(certificate_update) update = {0};
+	AUTO_CLOSE int lock = served_certificate_renew(machine, &update);
+	AUTO_FREE struct applied *applied = NULL;
+
+	if (update.changed && service_is_active(SERVICE_HAPROXY)) {
+		applied = applied_read(machine->root);
+		service_set_jobs(JOBS_YIELDING);
+		if (service_reload(SERVICE_HAPROXY, false) == 0) {
+			wait_until_served(machine, applied);
+			log_warnx(
+			    "HAProxy was reloaded with the renewed certificate in %s",
+			    applied->cluster.certificate);
+		} else {
+			served_certificate_undo(machine, &update);
+			text_addf(&update.why, "HAProxy cannot be reloaded");
+		}
+		service_set_jobs(JOBS_AWAITED);
+	}
+	if (update.why.length && !update.is_invalid)
+		file_replace(BELOW(machine->root, REFUSAL_FILE), &update.why, 0644);
+	else
+		machine_remove(machine, REFUSAL_FILE);
+}
+
+/* An apply or a reload may have installed the file since it was refused. */
+static void
+report_refusal(const struct machine *machine, const struct cluster *cluster,
+    const X509 *copy, json_t *findings)
+{
+	AUTO_FREE char *why = file_read_line(machine->root, REFUSAL_FILE, FILE_LIMIT);
+	AUTO(certificate_source) source = {0};
+
+	if (why && certificate_source_load(machine->root, cluster, &source) == 0 &&
+	    differ(source.leaf, copy))
+		finding_add(findings, "certificate-renewal", NULL,
+		    "the previous certificate stays in use, because %s", why);
+}
+
+void
+renewal_inspect(const struct machine *machine, const struct cluster *cluster,
+    const struct node *self, json_t *findings)
+{
+	AUTO_X509 *served = fetch(cluster, self, self);
+	AUTO_X509 *copy = served_certificate_read(machine);
+
+	/* A HAProxy that is stopped will serve the copy. */
+	if (machine->services && geteuid() == 0 && (served || copy))
+		served_certificate_record(machine, served ? served : copy);
+	report_refusal(machine, cluster, copy, findings);
+	if (differ(served, copy))
+		finding_add(findings, "advice",
+		    "run \"systemctl reload cmonha-ui-haproxy\"",
+		    "HAProxy serves another certificate than %s", cluster->certificate);
+	FOR_EACH_NODE (node, cluster) {
+		AUTO_X509 *other = served && node != self && (node->roles & NODE_PROXY)
+				       ? fetch(cluster, self, node)
+				       : NULL;
+
+		if (differ(served, other))
+			finding_add(findings, "advice",
+			    "run \"cmonha-ui apply --cluster\" on the node with the right one",
+			    "node %s shows users another certificate than this node",
+			    node->name);
+	}
+}

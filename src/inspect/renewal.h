@@ -1,0 +1,22 @@
+/* The inspection's part for the certificate of section [ui]. */
+#ifndef CMONHA_INSPECT_RENEWAL_H
+#define CMONHA_INSPECT_RENEWAL_H
+
+#include <jansson.h>
+
+#include "system/machine.h"
+
+/*
+ * Makes HAProxy serve a renewed certificate. If a valid file is refused, the reason is
+ * kept for renewal_inspect(); the preflight reports an invalid one.
+ */
+void renewal_load(const struct machine *machine);
+
+/*
+ * Asks this node's HAProxy and the other proxies which certificate they serve, up to 1
+ * s each, and notes differences. Root also records the answer for the health check.
+ */
+void renewal_inspect(const struct machine *machine, const struct cluster *cluster,
+    const struct node *self, json_t *findings);
+
+#endif

@@ -1,0 +1,137 @@
+# shellcheck shell=sh
+# What HAProxy serves while the certificate's files are renewed, spoilt and left to expire, and who is told.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+COPY=/etc/cmonha-ui/haproxy.pem LIVE=/etc/letsencrypt/live/cc
+
+printf '%s\n' '[ca]' default_ca=own '[own]' database=index serial=serial new_certs_dir=. default_md=sha256 policy=any \
+	unique_subject=no copy_extensions=copy '[any]' commonName=supplied >ca.conf
+: >index
+echo 01 >serial
+
+# issue NAME END: NAME.crt and NAME.key, valid until then in the words of date(1).
+issue() {
+	openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$1" -addext subjectAltName=DNS:cc.example.com \
+		-keyout "$1.key" -out "$1.csr" 2>err &&
+		openssl ca -config ca.conf -batch -notext -selfsign -keyfile "$1.key" -in "$1.csr" -out "$1.crt" \
+			-startdate 20200101000000Z -enddate "$(date -u -d "$2" +%Y%m%d%H%M%SZ)" 2>err || fail "issue $1" "$(cat err)"
+}
+
+# renew HOST CERTIFICATE [KEY]: as certbot does it, with new files and links to them.
+renew() {
+	put "$1" "/etc/letsencrypt/archive/$2.crt" <"$2.crt"
+	put "$1" "/etc/letsencrypt/archive/${3:-$2}.key" <"${3:-$2}.key"
+	exits 0 "$1" sh -c "chmod 700 /etc/letsencrypt/archive && mkdir -p $LIVE && cd $LIVE &&
+		ln -sf ../../archive/${3:-$2}.key privkey.pem && ln -sf ../../archive/$2.crt fullchain.pem"
+}
+
+serves() { host exec "$1" openssl s_client -connect 127.0.0.1:81 </dev/null 2>/dev/null | grep -q "^subject=CN *= *$2\$"; }
+has_problem() { reports cc1 "any(.problems[]; .kind == \"$1\" and .severity == \"$2\")"; }
+expiry() { host exec cc1 curl -s -m 5 http://127.0.0.1:9201/metrics | sed -n 's/^cmonha_certificate_expiry_timestamp_seconds //p'; }
+end_of() { date -d "$(openssl x509 -noout -enddate -in "$1.crt" | cut -d = -f 2)" +%s.000; }
+# The watcher starts it within ten seconds of a request, but on these hosts such a start is left to the test.
+inspect() { exits 0 cc1 systemctl start cmonha-ui-inspect.service; }
+
+issue first '90 days'
+issue second '91 days'
+issue soon '9 days'
+issue expired yesterday
+
+host up cc1
+host exec cc1 systemctl start cmon
+alone cc1 "ui.certificate=$LIVE/fullchain.pem"
+renew cc1 first second
+exits 78 cc1 cmonha-ui apply
+says err "private key in $LIVE/privkey.pem does not belong to the certificate in $LIVE/fullchain.pem"
+exits 69 cc1 cmonha-ui apply --force
+says err 'does not belong to the certificate'
+exits 1 cc1 test -e $COPY
+
+renew cc1 first
+exits 0 cc1 cmonha-ui apply
+says err 'users must open the UI by name (cc.example.com)'
+is "the first certificate is not served" serves cc1 first
+is "the metric is $(expiry)" test "$(expiry)" = "$(end_of first)"
+exits 0 cc1 stat -c %a $COPY
+says out '600'
+exits 1 cc1 grep -rl 'PRIVATE KEY' /etc/cmonha-ui/generations /var/lib/cmonha-ui
+
+# The watcher notices a renewal, and the inspection loads it.
+is_requested() { host exec cc1 test -e /run/cmonha-ui/inspection-due; }
+is_at_rest() { host exec cc1 systemctl start cmonha-ui-inspect.service && ! is_requested; }
+eventually "the inspections do not end" is_at_rest
+renew cc1 second
+eventually "the watcher requests no inspection" is_requested
+inspect
+eventually "the renewal is not loaded" serves cc1 second
+eventually "the renewal is not reported" reports cc1 '.certificate.subject == "CN=second"'
+
+# A renewal with the wrong key is reported, and survives a reload, a restart and an upgrade.
+renew cc1 soon first
+inspect
+eventually "the wrong key is not reported" reports cc1 'any(.problems[]; .text | test("does not belong.*stays in use"))'
+for command in 'systemctl reload cmonha-ui-haproxy' 'systemctl restart cmonha-ui-haproxy' 'cmonha-ui apply --upgrade'; do
+	exits 0 cc1 sh -c "$command"
+	eventually "the previous certificate is not served" serves cc1 second
+done
+says err 'the previous certificate stays in use'
+
+# An apply that fails puts the previous copy back.
+renew cc1 first
+host exec cc1 cat $COPY >before
+echo nonsense | put cc1 /etc/cmonha-ui/templates/haproxy.cfg
+exits 69 cc1 cmonha-ui apply
+exits 0 cc1 cat $COPY
+is "the copy has changed" cmp -s out before
+host exec cc1 rm /etc/cmonha-ui/templates/haproxy.cfg
+
+# Neither does a renewal stay that HAProxy's own test rejects.
+host exec cc1 sh -c 'cp /etc/cmonha-ui/haproxy.cfg /run/kept && echo nonsense >>/etc/cmonha-ui/haproxy.cfg'
+inspect
+eventually "the refusal is not reported" has_problem certificate-renewal warning
+exits 0 cc1 cat $COPY
+is "the copy has changed" cmp -s out before
+host exec cc1 sh -c 'cat /run/kept >/etc/cmonha-ui/haproxy.cfg'
+
+# A reload loads it at once, and so does an apply that changes nothing else.
+exits 0 cc1 systemctl reload cmonha-ui-haproxy
+eventually "a reload does not load the certificate" serves cc1 first
+renew cc1 soon
+exits 0 cc1 cmonha-ui apply
+eventually "an apply does not load the certificate" serves cc1 soon
+eventually "the end is not announced" has_problem certificate-expiring warning
+eventually "the warning causes one inspection after the other" is_at_rest
+
+# An expired certificate is installed only on request, and what is served is judged, not the file.
+renew cc1 expired
+inspect
+eventually "the refusal is not reported" has_problem certificate-renewal warning
+is "a valid certificate was replaced by an expired one" serves cc1 soon
+is "the metric is $(expiry)" test "$(expiry)" = "$(end_of soon)"
+exits 0 cc1 cmonha-ui apply
+says err 'fullchain.pem expired on '
+exits 1 cc1 cmonha-ui status
+says out 'the served certificate expired on '
+exits 2 cc1 cmonha-ui status --cluster --monitoring
+says out 'cc1: the served certificate expired on '
+exits 1 cc1 cmonha-ui verify
+says out 'critical: cc1: the served certificate expired on '
+says out 'note: the certificate does not cover 10.0.0.200'
+
+# Another node with another certificate is named.
+host up cc2
+renew cc2 first
+alone cc2 "ui.certificate=$LIVE/fullchain.pem"
+exits 0 cc2 cmonha-ui apply
+on cc1 cmonha-ui status
+says out 'node cc2 shows users another certificate than this node'
+
+# The copy goes with the key of the cluster file, and with the product.
+alone cc1
+exits 0 cc1 cmonha-ui apply
+exits 1 cc1 test -e $COPY
+eventually "a certificate is still reported" reports cc1 'has("certificate") | not'
+exits 0 cc2 cmonha-ui remove
+exits 0 cc2 test ! -e $COPY -a -e $LIVE/privkey.pem

@@ -1,0 +1,47 @@
+# shellcheck shell=sh
+# certificate: a self-signed certificate for the virtual IPs and the given names.
+
+mkdir -p image/etc/cmonha-ui
+conf=image/etc/cmonha-ui/cluster.conf made=image/etc/cmonha-ui/certificate.pem
+expect 66 certificate --root "$here/image"
+nobody_cluster '' >$conf
+
+(umask 0 && "$tool" certificate --root "$here/image" cc.example.com '*.example.net' 2001:db8::1 CC.example.com >out 2>err)
+label="cmonha-ui certificate"
+says out 'for cc.example.com, *.example.net, 2001:db8::1, 192.0.2.200,'
+says out '    certificate = /etc/cmonha-ui/certificate.pem'
+says out '    shared_login = yes'
+says out '    cmonha-ui apply --cluster'
+is "others may read the key" test "$(stat -c %a $made)" = 600
+
+trusted_as() { openssl verify -CAfile $made -purpose sslserver "$@" $made >/dev/null 2>&1; }
+is "it is not valid for the virtual IP" trusted_as -verify_ip 192.0.2.200
+is "it is not valid for the given address" trusted_as -verify_ip 2001:db8::1
+is "it is not valid for the name" trusted_as -verify_hostname cc.example.com
+is "it is not valid for the wildcard" trusted_as -verify_hostname ui.example.net
+is_not "it is valid for another name" trusted_as -verify_hostname other.example.com
+date_of() { date -d "$(openssl x509 -noout "$1" -in $made | cut -d = -f 2)" +%s; }
+is "it does not last 825 days" test $((($(date_of -enddate) - $(date_of -startdate)) / 60)) -eq $((825 * 24 * 60))
+
+# Nothing is replaced by accident, and a new one has another serial number.
+cp $made first.pem
+expect 73 certificate --root "$here/image"
+says err 'certificate.pem exists; --force replaces it'
+is "the file was replaced" cmp -s $made first.pem
+expect 0 certificate --root "$here/image" --force
+is "the serial number is the same" test "$(openssl x509 -noout -serial -in $made)" != "$(openssl x509 -noout -serial -in first.pem)"
+
+for name in https://cc.example.com 'a,DNS:b' cc..example.com cc-.example.com 10.0.0.256 10.0.0.200/24 ''; do
+	expect 64 certificate --root "$here/image" --force "$name"
+	says err 'is neither a DNS name'
+done
+expect 73 certificate --root "$here/image" --output missing/ui.pem
+expect 0 certificate --config $conf --output ui.pem
+says out "    certificate = $(pwd -P)/ui.pem"
+
+# The configured file is the default, and an apply accepts what was written.
+printf '[ui]\ncertificate = /etc/ui.pem\n' >>$conf
+expect 0 certificate --root "$here/image"
+says out 'The cluster file names it already'
+expect 0 apply --root "$here/image" --node cc1
+is "the copy is not the certificate" test "$(openssl x509 -in image/etc/ui.pem)" = "$(openssl x509 -in image/etc/cmonha-ui/haproxy.pem)"
