@@ -10,6 +10,7 @@
 #include "apply/recovery.h"
 #include "base/process.h"
 #include "host/drain.h"
+#include "host/event_log.h"
 #include "plan/applied.h"
 #include "probe/certificate.h"
 #include "programs/ccmgr.h"
@@ -385,6 +386,7 @@ apply_remove(const struct machine *machine)
 	result |= machine_remove(machine, DRAIN_FILE);
 	result |= machine_remove(machine, ROLLED_BACK_FILE);
 	result |= machine_remove(machine, XINETD_STOPPED_FILE);
+	file_remove_tree(BELOW(machine->root, EVENT_LOG_DIRECTORY));
 	update_services_line(machine, "");
 	if (machine->services) {
 		result |= service_reload_units();

@@ -73,9 +73,10 @@ try_once(const struct verification *verification, json_t *findings)
 	for (size_t i = 0; i < cluster->node_count; i++)
 		if (!json_is_array(member(reports[i].status, "ports")))
 			finding_add(findings, "untried",
-			    verification->answers[i].status
-				? "upgrade it"
-				: "run \"cmonha-ui verify\" there",
+			    verification->answers[i].status ? "upgrade it"
+			    : verification->answers[i].refused
+				? "run \"cmonha-ui verify\" there"
+				: NULL,
 			    "connections from %s were not tried",
 			    cluster->nodes[i].name);
 	return passed;

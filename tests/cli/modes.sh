@@ -18,6 +18,7 @@ wanted_mode() {
 		f:*/about | f:*/former.conf | f:*/defaults.conf | f:*/cmonha-ui-check*.socket | f:*/cmonha-ui-check*.service | \
 		f:*/setup-pending | f:*/drain | f:*/web-ui | f:*/web-ui-controller | f:*/watch.json | f:*/*.pid | f:*/haproxy.gone | \
 		f:*/fault | f:*/interface | f:*/inspection* | f:*/rolled-back | f:*/address.loaded | f:/etc/services) echo 644 ;;
+	f:*/events/* | f:*/recorded.json) echo 644 ;;
 	*) echo "unknown to tests/cli/modes.sh" ;;
 	esac
 }
@@ -28,7 +29,7 @@ all_are_right() {
 	shift
 	# Files with a dot at the beginning or a suffix that is added are about to be renamed.
 	on "$target" sh -c "find /etc/cmonha-ui /etc/services /etc/systemd/system /var/lib/cmonha-ui /run/*cmonha-ui \
-		! -name cmon.service ! -name 'watch.json?*' ! -name '.watch.json*' -printf '%y %m %u:%g %p\n'"
+		! -name cmon.service ! -name 'watch.json?*' ! -name '.watch.json*' ! -name '.recorded.json*' -printf '%y %m %u:%g %p\n'"
 	label="after $what"
 	while read -r kind bits owner path; do
 		is "$path has the mode $bits, not $(wanted_mode "$kind:$path")" test "$bits" = "$(wanted_mode "$kind:$path")"
