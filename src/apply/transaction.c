@@ -70,7 +70,7 @@ apply_validate(const struct machine *machine, const char *directory,
     const struct plan *installed, const struct plan *plan)
 {
 	/* HAProxy tests leader.cfg together with the key that it names. */
-	int result = plan->follows ? leader_key_ensure(machine) : 0;
+	int result = plan->services[SERVICE_LEADER] ? leader_key_ensure(machine) : 0;
 
 	FOR_EACH_FILE (file, plan) {
 		bool has_users = streq(file->target, HAPROXY_CFG) &&
