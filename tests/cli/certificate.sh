@@ -3,8 +3,8 @@
 
 mkdir -p image/etc/cmonha-ui
 conf=image/etc/cmonha-ui/cluster.conf made=image/etc/cmonha-ui/certificate.pem
-expect 66 certificate --root "$here/image"
-nobody_cluster '' >$conf
+expect 78 certificate --root "$here/image"
+nobody_cluster '' | sed 's/^vip.*/&\ninterface = eth1/' >$conf
 
 (umask 0 && "$tool" certificate --root "$here/image" cc.example.com '*.example.net' 2001:db8::1 CC.example.com >out 2>err)
 label="cmonha-ui certificate"
