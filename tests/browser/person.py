@@ -247,8 +247,8 @@ def main() -> int:
         assert first == ["reload", "accept a certificate", "log in"], f"at first: {first}"
         events = options.only or (WITHOUT_LEADER if options.no_leader else EVENTS)
         wanted = [name for name in events for _ in range(options.rounds)]
-        if REBOOTS in wanted and options.rounds > 1:
-            wanted += [REBOOTS] * (-options.rounds % 6)  # all orders
+        if wanted.count(REBOOTS) > 1:
+            wanted += [REBOOTS] * (-wanted.count(REBOOTS) % 6)  # all orders
         for before, name in zip(["", *wanted], wanted):
             what = TITLES[name]
             try:

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The README's cluster file on nodes with ClusterControl's web UI server, and what the web-ui-* cases share.
+# What the web-ui-* cases share, on nodes with ClusterControl's web UI server. They begin with the README's installation.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
@@ -12,7 +12,8 @@ with_keys() {
 	apply_everywhere "$LAB_RUN/cluster.conf" >/dev/null
 }
 
-browser() { node_exec client curl -sk -m 8 --compressed -b "$LAB_RUN/cookies" -c "$LAB_RUN/cookies" -H 'Content-Type: application/json' "$@"; }
+# curl 7.88 reads its cookies again before it saves them, which would bring deleted ones back; a pipe is empty by then.
+browser() { node_exec client curl -sk -m 8 --compressed -b <(cat "$LAB_RUN/cookies" 2>/dev/null) -c "$LAB_RUN/cookies" -H 'Content-Type: application/json' "$@"; }
 log_in() { browser -f -d '{"username":"dba","password":"secret"}' "$1/proxy/auth/login" "${@:2}" >/dev/null; }
 # data_from SITE: whose controller answers there.
 data_from() { browser -d '{"operation":"getAllClusterInfo"}' "$1/single/v2/clusters" "${@:2}" | jq -r '.answered_by // empty' 2>/dev/null; }
@@ -62,12 +63,6 @@ serves_s9s() {
 	[[ $(like_s9s "$@" /v2/subscribe_events subscribe) = $'\x1e'*'"leader"'* ]] || wrong "$2 does not pass the event stream"
 }
 
-installed() {
-	"$LAB" install --parallel "${NODES[@]}" >/dev/null
-	make_leader cc2
-	with_keys
-	shows cc2
-	all_well
-}
-
-t_run "the README's file: a user of the virtual IP gets the leader's data" installed
+# shellcheck source=web-ui-readme.sh
+. "$LAB_DIR/cases/web-ui-readme.sh"
+t_run "the first file again, which the other cases begin with" with_keys

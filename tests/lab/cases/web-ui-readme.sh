@@ -1,0 +1,60 @@
+# shellcheck shell=bash
+# The README's installation commands and its table of ports, as they stand. They begin on nodes without the package.
+# shellcheck source=common.sh
+. "$LAB_DIR/cases/common.sh"
+# shellcheck source=readme-steps.sh
+. "$LAB_DIR/cases/readme-steps.sh"
+
+# opened ROW COLUMN: nftables rules that accept what this cell of the table names.
+opened() {
+	local cell from=''
+	cell=$(awk -F ' *[|] *' -v row="$1" -v column="$2" '$2 == row { print $column }' "$README")
+	[ -n "$cell" ] || wrong "README.md has no ports for $1"
+	[ "$1" != nodes ] || from="ip saddr $(node_address cc1)-$(node_address cc3)"
+	sed -E "s/TCP ([0-9, ]+)/$from tcp dport { \\1 } accept/; s/IP protocol ([0-9]+)/$from meta l4proto \\1 accept/" <<<"$cell"
+}
+
+# firewall HOST HOOK RULES: all else is dropped on the lab's network.
+firewall() {
+	node_exec "$1" nft "table inet readme { chain all { type filter hook $2 priority 0; policy drop;
+		meta ${2:0:1}ifname lo accept; ct state established,related accept; $3; }; }"
+}
+
+# The client is user and administrator, behind the firewall in the network. The simulated controllers vote on a port of their own.
+firewalls() {
+	local node rules
+	rules="$(opened users 3); $(opened nodes 3); $(opened administrators 3); udp dport 9502 accept"
+	LAB_PACKAGE=nftables "$LAB" install --parallel "${NODES[@]}" 2>/dev/null
+	for node in "${NODES[@]}"; do firewall "$node" input "$rules"; done
+	firewall client output "$(opened users 4); $(opened administrators 4)"
+}
+
+quietly() { "$@" >"$LAB_RUN/said" 2>&1 || wrong "$*: $(tail -n 20 "$LAB_RUN/said")"; }
+
+first_file() {
+	quietly ssh_between_nodes
+	firewalls
+	quietly readme_install "$PACKAGE"
+	make_leader cc2
+	quietly readme_run 'first file' cc1
+	shows cc2
+	shows cc2 "$SITE:81"
+	all_well
+}
+
+certificate() {
+	local password
+	quietly readme_run certificate cc1
+	said '^verify: OK'
+	for node in "${NODES[@]}"; do exits 0 "$node" cmonha-ui verify; done
+	node_exec cc3 openssl x509 -in /etc/cmonha-ui/certificate.pem >"$LAB_RUN/authority.pem"
+	password=$(node_exec cc1 sed -n 's/^stats //p' /etc/cmonha-ui/stats.passwords)
+	move_address
+	node_exec client curl -sfL -m 5 -o /dev/null --cacert "$LAB_RUN/authority.pem" "http://$LAB_VIP/" || wrong "the address without a port fails"
+	node_exec client curl -sf -m 5 -o /dev/null --cacert "$LAB_RUN/authority.pem" -u "stats:$password" "$SITE:9600/" || wrong "the cluster page fails"
+	shows cc2
+	for node in "${NODES[@]}" client; do node_exec "$node" nft delete table inet readme; done
+}
+
+t_run "the README's first commands, behind its firewalls: a user gets the leader's data" first_file
+t_run "its commands for a certificate: the UI and the cluster page have it, also on the next node" certificate
