@@ -143,12 +143,12 @@ not_allowed() {
 	gets '200 0' /proxy/auth/check
 }
 
-# logs_out STATUS OPTION...: the browser is logged out afterwards; sets FORMER.
+# logs_out COMMAND...: the browser is logged out afterwards; sets FORMER to the cookies that it had.
 logs_out() {
 	local node
 	declare -gA FORMER
 	for node in "${NODES[@]}"; do FORMER[$node]=$(cookie "sid.$node"); done
-	gets "$1" /proxy/auth/logout "${@:2}"
+	"$@"
 	gets '401 0' /proxy/auth/check
 }
 forgotten_by() {
@@ -160,11 +160,11 @@ forgotten_by() {
 logout() {
 	local victim
 	shared
-	logs_out '200 2'
+	logs_out gets '200 2' /proxy/auth/logout
 	forgotten_by "${NODES[@]}"
 	for victim in cc1 cc3; do
 		shared
-		refusing "$(holder)" "ip daddr $(node_address "$victim") tcp dport 443 meta skuid haproxy" logs_out '200 [23]'
+		logs_out refusing "$(holder)" "ip daddr $(node_address "$victim") tcp dport 443 meta skuid haproxy" gets '200 [23]' /proxy/auth/logout
 		# shellcheck disable=SC2046 # a list
 		forgotten_by $(printf '%s\n' "${NODES[@]}" | grep -v "$victim")
 	done
@@ -172,11 +172,11 @@ logout() {
 
 interrupted_logout() {
 	shared
-	logs_out '307 0' --no-location
+	logs_out gets '307 0' /proxy/auth/logout --no-location
 	has_sessions ''
 	# The page is gone before the first response, so the browser keeps all its cookies.
 	shared
-	logs_out '307 0' --no-location -c /dev/null
+	logs_out gets '307 0' /proxy/auth/logout --no-location -c /dev/null
 	has_sessions 'sid.cc1 sid.cc2 sid.cc3'
 	shared_by /proxy/auth/login "$LOGIN"
 	gets '200 0' /proxy/auth/check

@@ -45,7 +45,7 @@ refusing() {
 	local status=0
 	node_exec "$1" nft "add table inet test; add chain inet test out { type filter hook output priority 0; };
 		add rule inet test out $2 reject with tcp reset"
-	"${@:3}" || status=$?
+	("${@:3}") || status=$?
 	node_exec "$1" nft delete table inet test
 	return "$status"
 }
