@@ -115,6 +115,16 @@ def removed(name):
     return read
 
 
+def kept_aside(product, _):
+    """The files that apply --cluster has replaced are the administrator's, and outlast apply and remove."""
+    with product.place() as place:
+        copy = place.write("root/var/lib/cmonha-ui/replaced/2026-12-25T22:00:00.000Z/etc/cmonha-ui/cluster.conf", "")
+        place.run("apply --root {root}")
+        place.run("remove --root {root}")
+        if not copy.exists():
+            raise Broken("the copy is gone")
+
+
 def saved(product, _):
     with product.place() as place:
         place.write("root/etc/xinetd.d/cmonhachk", "mine\n")
@@ -134,6 +144,6 @@ FILES = {
                               "remove --root {root}", "url: 127.0.0.1:9577$"),
     **{name: removed(name) for name in ("rolled-back", "setup-pending", "xinetd-enabled", "xinetd-stopped")},
 }
-STORED = {**FILES, "generations": generations, "generations/previous": interrupted_switch,
+STORED = {**FILES, "generations": generations, "generations/previous": interrupted_switch, "replaced": kept_aside,
           "applied state": applied_state, "stats.passwords": passwords, "journal": journal, "replaced files": before,
           **{f"node {node}": node_name for node in ("cc1", "cc-1", "cc1.example.com", "cc_2")}}
