@@ -16,7 +16,7 @@
 static void
 add_row(struct text *text, const json_t *node)
 {
-	static const char *const names[] = {"role", "cause", "vips", "users"};
+	static const char *const names[] = {"role", "reason", "vips", "users"};
 	const json_t *status = member(node, "status");
 	json_auto_t *row = view_make_row(status);
 

@@ -53,6 +53,9 @@ MEANINGS = {
     "ui.forward": ("{{#forwards}}{{listen}}:{{port}}:" + flag("http") + " {{/forwards}}", forwards),
     "ui.show": (flag("show_any"), lambda value: "yes" if value == "any" else "no"),
     "ui.follow": (flag("follow"), boolean),
+    "ui.key": ("{{key}}", re.escape),
+    "ui.shared_login": (flag("shared_login"), boolean),
+    "ui.rpc_address": (flag("rpc_address"), boolean),
     "ui.leader_port": ("{{leader_port}}", str),
     "ui.client_connections": ("{{client_connections}}", zero_if_off),
     "ui.request_timeout": ("{{request_timeout}}", lambda value: str(milliseconds(value))),
@@ -86,6 +89,8 @@ def of_roles(value):
 
 # The files that a node has with a value of the key, and those it has not.
 FILES = {"check.server": of_server, "check.services_line": of_services_line, "node cc1.roles": of_roles}
+# The settings without which a key makes no sense.
+NEEDS = dict.fromkeys(("ui.key", "ui.shared_login"), [("ui", "certificate", "/etc/ui.pem")])
 
 
 def key(product, line):
@@ -93,7 +98,7 @@ def key(product, line):
     where, value = line.split(" = ", 1)
     where = re.sub(r"^node(\d)\.", r"node cc\1.", where)
     section, word = where.split(".")
-    with product.place(cluster_file([(section, word, value)])) as place:
+    with product.place(cluster_file([*NEEDS.get(where, []), (section, word, value)])) as place:
         must_match("no errors", place.run("check {here}/good.conf"))
         if where in MEANINGS:
             template_text, expected = MEANINGS[where]

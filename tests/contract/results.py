@@ -27,6 +27,12 @@ def linked(command, status):
     return read
 
 
+def agent_on_terminal(product, _):
+    master, terminal = os.openpty()
+    with product.place() as place, open(master, "rb"), open(terminal, "rb") as typed:
+        place.run("hook cluster-agent", 76, stdin=typed)
+
+
 def no_files_left(product, _):
     """A server that the operating system gives no more than one descriptor."""
     with product.place() as place, socket.create_server(("127.0.0.1", 0)) as listener:
@@ -48,6 +54,7 @@ EXIT = {
     "cmonha-ui 73 init: the file exists": does(INIT, status=73, before=INIT),
     "cmonha-ui 73 render: cannot write": does("render --root {root} --output {here}/good.conf", status=73),
     "cmonha-ui 78 the cluster file is invalid": does("check {here}/bad.conf", status=78),
+    "cmonha-ui 76 the other end is not apply --cluster": agent_on_terminal,
     "cmonha-ui 75 another instance is running": locked,
     "cmonha-ui 1 status: problems": does("status --root {root}", status=1),
     "cmonha-ui 69 apply: failed": linked("apply", 69),

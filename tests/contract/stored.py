@@ -115,14 +115,16 @@ def removed(name):
     return read
 
 
-def kept_aside(product, _):
-    """The files that apply --cluster has replaced are the administrator's, and outlast apply and remove."""
-    with product.place() as place:
-        copy = place.write("root/var/lib/cmonha-ui/replaced/2026-12-25T22:00:00.000Z/etc/cmonha-ui/cluster.conf", "")
-        place.run("apply --root {root}")
-        place.run("remove --root {root}")
-        if not copy.exists():
-            raise Broken("the copy is gone")
+def kept_aside(name):
+    """The reader of a file of the administrator, which outlasts apply and remove."""
+    def read(product, _):
+        with product.place() as place:
+            copy = place.write(f"root/var/lib/cmonha-ui/{name}", "")
+            place.run("apply --root {root}")
+            place.run("remove --root {root}")
+            if not copy.exists():
+                raise Broken("the file is gone")
+    return read
 
 
 def saved(product, _):
@@ -144,6 +146,8 @@ FILES = {
                               "remove --root {root}", "url: 127.0.0.1:9577$"),
     **{name: removed(name) for name in ("rolled-back", "setup-pending", "xinetd-enabled", "xinetd-stopped")},
 }
-STORED = {**FILES, "generations": generations, "generations/previous": interrupted_switch, "replaced": kept_aside,
+STORED = {**FILES, "generations": generations, "generations/previous": interrupted_switch,
+          ".s9s": kept_aside(".s9s/s9s.conf"),
+          "replaced": kept_aside("replaced/2026-12-25T22:00:00.000Z/etc/cmonha-ui/cluster.conf"),
           "applied state": applied_state, "stats.passwords": passwords, "journal": journal, "replaced files": before,
           **{f"node {node}": node_name for node in ("cc1", "cc-1", "cc1.example.com", "cc_2")}}

@@ -24,7 +24,8 @@ FLAGS = {"preempt": "yes", "ipv4": "yes", "ipv6": "yes", "other_vips_any": "yes"
          "counts_adverts": "yes|no", "vips": "yes", "other_vips": "yes", "peers": "yesyes", "controllers": "yesyesyes",
          "forwards": "yesyes", "follow": "no", "any_node": "no", "asks_leader": "no", "keeps_users": "yes",
          "no_leader_own": "no", "quorum": "yes", "services_line": "yes", "pinned": "no", "any_pinned": "no",
-         "several_forwards": "yes"}
+         "several_forwards": "yes", "shared_login": "no", "rpc_address": "no", "is_controller": "yes", "stays": "no",
+         "vip_addresses": "yesyes"}
 PLAIN = {
     "name": "cc1", "address": "10.0.0.101", "url_address": "10.0.0.101", "interface": "lo", "priority": "200",
     "mark": "Made by cmonha-ui", "checksum": "[0-9a-f]{16}", "digest": "[0-9a-f]{16}", "virtual_router_id": "77",
@@ -34,10 +35,11 @@ PLAIN = {
     "failed_checks": r"\d+", "silent_checks": r"\d+", "check_timeout": "1100", "client_connections": "300",
     "request_timeout": "5000", "admin_credentials": r"password \$6\$.+", "stats_credentials": r"password \$6\$.+",
     "admin_password": "first", "stats_password": "second", "lost_adverts": "7", "leader_port": "10005",
-    "deadline": "900", "rpc_port": "9511", "s9s_home": "/var/lib/s9s"}
+    "deadline": "900", "rpc_port": "9511", "s9s_home": "/var/lib/s9s", "rpc_listen": "10004"}
 # Of the forwards 81:80 and 82:443.
 FORWARD_FLAGS = {"tls": "noyes", "found": "nono", "tls_hello": "noyes", "ends_tls": "nono", "http_servers": "yesno",
-                 "splits": "noyes", "sends_on": "noyes", "sees_http": "yesyes"}
+                 "splits": "noyes", "sends_on": "noyes", "sees_http": "yesyes", "gated": "nono", "names_node": "nono",
+                 "names_forward": "yesyes"}
 # The template, and the pattern of what it becomes.
 VARIABLES = {
     **{name: (f"{{{{{name}}}}}", expected) for name, expected in PLAIN.items()},
@@ -45,6 +47,7 @@ VARIABLES = {
     **{f"peers.{name}": (each("peers", name), expected) for name, expected in OTHERS.items()},
     **{f"controllers.{name}": (each("controllers", name), expected) for name, expected in CONTROLLERS.items()},
     "vips.vip": (each("vips", "vip"), "10.0.0.200/24"), "other_vips.vip": (each("other_vips", "vip"), "fd00:c::200/64"),
+    "vip_addresses.vip": (each("vip_addresses", "vip"), "10.0.0.200 fd00:c::200"),
     "forwards.listen": (each("forwards", "listen"), "81 82"), "forwards.port": (each("forwards", "port"), "80 443"),
     "forwards.http": ("{{#forwards}}" + flag("http") + "{{/forwards}}", "yesno"),
     "forwards.checks": ("{{#forwards}}" + flag("checks") + "{{/forwards}}", "yesno"),
@@ -82,8 +85,10 @@ def becomes(template_text, expected, cluster=ALL_KEYS):
 
 variable = {name: becomes(*how) for name, how in VARIABLES.items()}
 variable.update({name: becomes(*how, cluster_file()) for name, how in WITHOUT_PORT.items()})
-variable["certificate"] = becomes("{{certificate}}", "/etc/ui.pem",
-                                  cluster_file([("ui", "certificate", "/etc/ui.pem")]))
+WITH_CERTIFICATE = cluster_file([("ui", "certificate", "/etc/ui.pem"), ("ui", "key", "/etc/ui.key")])
+# The file for HAProxy's "crt": the validated copy of certificate, chain and key.
+variable["certificate"] = becomes("{{certificate}}", "/etc/cmonha-ui/haproxy.pem", WITH_CERTIFICATE)
+variable["key"] = becomes("{{key}}", "/etc/ui.key", WITH_CERTIFICATE)
 tag = {"{{x}}": becomes("{{name}}", "cc1"), "{{#x}}": becomes("{{#peers}}{{name}} {{/peers}}", "cc2 cc3"),
        "{{^x}}": becomes("{{^peers}}none{{/peers}}{{^show_any}}leader{{/show_any}}", "leader"),
        "{{! }}": becomes("a{{! says nothing }}b", "ab")}

@@ -275,9 +275,9 @@ START_TEST(table)
 	ck_assert_str_eq(text.data,
 	    "NODE             ROLE     REASON           VIRTUAL IP       USERS ARE ON     "
 	    "VERSION\n"
-	    "cc1              leader   -                10.0.0.200       no users         "
+	    "cc1              leader   leader           10.0.0.200       no users         "
 	    "1\n"
-	    "cc2              follower -                -                -                "
+	    "cc2              follower follower         -                -                "
 	    "1\n"
 	    "cc3              no answer in time\n"
 	    "warning: cc3: no answer in time\n");
