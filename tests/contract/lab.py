@@ -88,7 +88,22 @@ class Lab:
         self.documents["/ports"] = [json.loads(self.leader.get("curl -s http://127.0.0.1:9201/ports"))]
         self.passwords = dict(re.findall(r"^(\w+) (.*)$", self.leader.get("cat /etc/cmonha-ui/stats.passwords"), re.M))
         self.rows = list(csv.DictReader(self.ask("stats", "/;csv")[2].removeprefix("# ").splitlines()))
+        status, metrics = self.with_certificate("/status", "/metrics")
+        self.documents["/status"].append(json.loads(status))
+        self.metrics += metrics
         return self
+
+    def with_certificate(self, *paths):
+        """What the check of cc3 answers while that node serves a certificate."""
+        node, pem, applied = self.lost, "/run/contract.pem", "/var/lib/cmonha-ui/cluster.conf"
+        node.get(f"cmonha-ui certificate --output {pem}")
+        node.get(f"sed '/^.ui.$/a certificate = {pem}' {applied} >{FILE}")
+        try:
+            node.get(f"cmonha-ui apply --config {FILE} 2>&1")
+            node.wait_for("curl -s http://127.0.0.1:9201/status", '"not_after"')
+            return [node.get(f"curl -s http://127.0.0.1:9201{path}") for path in paths]
+        finally:
+            node.get(f"rm {pem} {FILE}; cmonha-ui apply 2>&1")
 
     def with_follow(self):
         """The status of a check whose file has follow = yes, which only then reports on the web UI."""
