@@ -74,18 +74,7 @@ describe_users(const json_t *status, json_t *up)
 	}
 	if (users.length)
 		return json_string(users.data + 1);
-	return json_string(json_object_size(up) ? "no users" : "no server");
-}
-
-static const char *
-find_cause(const json_t *status)
-{
-	const char *reason = member_string(status, "reason");
-
-	if (!status || member_is(status, "role", reason))
-		return "-";
-	/* Nothing listens on the controller's port. */
-	return streq(reason, "refused") ? "cmon stopped" : reason;
+	return json_string(json_object_size(up) ? "nobody" : "no-server");
 }
 
 json_t *
@@ -114,7 +103,6 @@ view_make_row(const json_t *status)
 	row = json_pack("{s:s, s:s}", "vips", vips.length ? vips.data + 1 : "-",
 	    "servers", servers.length ? servers.data + 1 : no_server);
 	json_object_set_new(row, "users", describe_users(status, listed));
-	member_set_string(row, "cause", find_cause(status));
 	for (i = 0; i < COUNT_OF(words); i++)
 		member_set_string(
 		    row, words[i], status ? member_string(status, words[i]) : "-");

@@ -275,7 +275,7 @@ START_TEST(table)
 	ck_assert_str_eq(text.data,
 	    "NODE             ROLE     REASON           VIRTUAL IP       USERS ARE ON     "
 	    "VERSION\n"
-	    "cc1              leader   leader           10.0.0.200       no users         "
+	    "cc1              leader   leader           10.0.0.200       nobody           "
 	    "1\n"
 	    "cc2              follower follower         -                -                "
 	    "1\n"
