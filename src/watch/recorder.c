@@ -33,7 +33,9 @@ to_wall_clock(clock_ms_t moment)
 void
 recorder_open(struct recorder *recorder)
 {
-	json_t *known = members_read(KNOWN_FILE);
+	/* "cmonha-ui remove" deletes the log, and then all has to be recorded anew. */
+	json_t *known =
+	    file_exists(EVENT_LOG_WATCHER) ? members_read(KNOWN_FILE) : NULL;
 	/* The report of a watcher that saw no outage has the second of its end. */
 	int64_t served = modified(
 	    member_is_true(known, "is_served") ? WATCH_REPORT_FILE : SERVED_FILE);

@@ -89,3 +89,17 @@ eventually "cc3 is not lost" tells cc2 '.text == "cc3 does not answer" and .time
 exits 0 cc3 cmonha-ui rollback 3
 says out "no generated file has changed; started cmonha-ui-check.socket"
 eventually "cc3 is not back" tells cc2 '.text == "cc3 answers again" and .time_ms > (now - 60) * 1000'
+
+# An apply that fails, and one that nobody has asked for.
+exits 0 cc3 touch /run/systemd/fail.reload.cmonha-ui-haproxy.service
+exits 69 cc3 env SUDO_USER=dave cmonha-ui apply
+exits 0 cc3 sh -c 'echo "# edited" >>/etc/cmonha-ui/watch.conf && systemctl start cmonha-ui-refresh'
+exits 0 cc3 cmonha-ui history --since 5m
+says out "cc3 failed to apply the cluster file, by dave"
+says out "cc3 applied generation 4 (watch.conf): this node's interface or network"
+
+# A disk that hangs, for which a FIFO without a reader stands, does not stop the watcher.
+exits 0 cc3 sh -c 'cd /var/lib/cmonha-ui/events && rm served && mkfifo served && systemctl restart cmonha-ui-watch'
+watcher=$(host exec cc3 systemctl show --property=MainPID --value cmonha-ui-watch)
+eventually "the disk does not hang" sh -c "grep -qE 'wait_for_partner|fifo_open' /proc/$watcher/task/*/wchan"
+eventually "the watcher hangs too" host exec cc3 jq -e ".updated > $(date +%s) + 1" /run/cmonha-ui/watch.json

@@ -55,6 +55,22 @@ START_TEST(one_watcher)
 }
 END_TEST
 
+START_TEST(a_pool_has_data_without_a_leader)
+{
+	reported_cluster->node_count = 1;
+	address_parse("127.0.0.1", &reported_cluster->nodes[0].address);
+	listener = fake_cmon_listen("127.0.0.1", &port);
+	leadership_open(&leadership, NULL);
+	ask("follower");
+	ck_assert(!leadership_has_data(&leadership));
+	ask("unknown\r\nX-Cmonha-Reason: serving");
+	ck_assert(leadership_has_data(&leadership));
+	ck_assert_str_eq(leadership.name, "");
+	leadership.data_until -= 10000;
+	ck_assert(!leadership_has_data(&leadership));
+}
+END_TEST
+
 /* cc1 has booted since, and cc3 has not noticed yet. */
 START_TEST(all_watchers)
 {
@@ -81,6 +97,7 @@ unit_suite(void)
 
 	tcase_add_checked_fixture(cases, reported_begin, reported_end);
 	tcase_add_test(cases, one_watcher);
+	tcase_add_test(cases, a_pool_has_data_without_a_leader);
 	tcase_add_test(cases, all_watchers);
 	suite_add_tcase(suite, cases);
 	return suite;
