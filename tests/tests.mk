@@ -125,6 +125,11 @@ soak: ## Query the checks 200 times a second for an hour, or MINUTES=…: no lea
 	@$(MAKE) --no-print-directory deb
 	@tests/lab/soak $(DEB) $(if $(filter file,$(origin MINUTES)),,--minutes $(MINUTES))
 
+check-history: ## Pull plugs in the lab, and compare the recorded outages with what a client has measured
+	@tests/setup lab
+	@$(MAKE) --no-print-directory deb
+	@tests/lab/end-to-end $(DEB) history
+
 slow-network: ## Lose and delay frames for 30 minutes, or MINUTES=…: no failover
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
@@ -143,4 +148,4 @@ lab-down: ## Remove the lab, whatever its state
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 
-.PHONY: test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down
+.PHONY: check-history test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down

@@ -168,7 +168,8 @@ COMMANDS = {
     "-V": does("-V", r"^cmonha-ui \d+\.\d+\.\d+$"),
 }
 COMMANDS.update({words: does(words, f"^usage: cmonha-ui {command} ?")
-                 for command in {words.split()[0] for words in COMMANDS if words[0] != "-"} | {"drain", "undrain"}
+                 for command in {words.split()[0] for words in COMMANDS if words[0] != "-"}
+                 | {"drain", "undrain", "history", "report"}
                  for words in (f"help {command}", f"{command} --help")})
 CHECKS = {
     "": does("cmonhachk", r"unknown \((refused|no-answer)\) by rpc", status=2),

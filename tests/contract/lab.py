@@ -79,6 +79,8 @@ class Lab:
                        for node, words in [*((node, "--json") for node in each), (self.leader, other)]],
             "cluster": [json.loads(self.leader.run(f"cmonha-ui status --cluster {other}")[1])],
             "targets": [json.loads(self.leader.get("cmonha-ui targets"))],
+            "history": [json.loads(self.leader.get(f"cmonha-ui history {other}"))],
+            "/history": [json.loads(self.leader.get("curl -s http://127.0.0.1:9201/history"))],
             "cmonhachk": [json.loads(self.leader.get("cmonhachk --json"))]}
         self.metrics += drained[2]
         self.documents["/status"] += [json.loads(drained[0]), self.with_follow()]

@@ -3,6 +3,7 @@ import json
 import re
 import shlex
 
+from lab import FILE
 from place import Broken, Skipped, cluster_file, must_match
 
 AT_ONCE = 1  # each node has one shell
@@ -186,6 +187,7 @@ def pins(status, pattern, *pin):
 
 
 NO_NETWORK = "systemd-run -q --wait --pipe -p RestrictAddressFamilies=AF_UNIX"
+IN_NEW_DIRECTORY = "(cd $(mktemp -d -p /run) && trap 'rm -r $PWD' EXIT && {})"
 MONITORING = "cmonha-ui status --cluster --monitoring"
 CLI = {
     "cmonha-ui check --live": does("cmonha-ui check --live", "no errors"),
@@ -207,6 +209,13 @@ CLI = {
     "cmonha-ui drain --reason TEXT": drains("--reason='new disk'", lambda drain: drain["reason"] == "new disk"),
     "cmonha-ui drain --force": drains("--force", bool),
     "cmonha-ui undrain": undrains,
+    "cmonha-ui history": does("cmonha-ui history", " cc3 was drained .*: contract "),
+    "cmonha-ui history --since WHEN": does("cmonha-ui history --since 2200-01-01", "^no events"),
+    "cmonha-ui history --json": does("cmonha-ui history --json", '"kind": "drain"'),
+    "cmonha-ui history --config FILE": does(f"cmonha-ui history --config {FILE}", " cc3 was undrained"),
+    "cmonha-ui report": does(IN_NEW_DIRECTORY.format("cmonha-ui report && tar -tf *.tar"), "/pings/cc2-"),
+    "cmonha-ui report --output FILE": does(IN_NEW_DIRECTORY.format("cmonha-ui report --output r && tar -tf r"),
+                                           "/status.json$"),
     "cmonhachk": does("cmonhachk", "^cc1: leader"),
 }
 EXIT = {

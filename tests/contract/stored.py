@@ -139,6 +139,7 @@ FILES = {
     "before": saved,
     "drain": kept({"drain": '{"reason": "disk", "author": "operator", "since": 1, "until": 4000000000}\n'},
                   "status --root {root} --json", '"author": "operator"', 1),
+    "events": removed("events"),
     "defaults.conf": kept({"defaults.conf": "[ui]\nclient_connections = 77\n"}, UPGRADE, r" 77\b"),
     "former.conf": kept({"former.conf": "[former]\nport = 9377\nasked = yes\n"}, "render --root {root}", " port 9377 "),
     "web-ui-controller": kept({"web-ui-controller": "127.0.0.1:10001\n127.0.0.1:9577\n", "/usr/share/ccmgr/ccmgr.yaml":
