@@ -10,12 +10,14 @@
 #include "plan/applied.h"
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
+#include "programs/served_certificate.h"
 #include "programs/xinetd.h"
 #include "system/managed_file.h"
 #include "system/service.h"
 
-#define EDIT_MS     5000
-#define DELETE_KEYS "/^[[:space:]]*(follow|leader_port|certificate)[[:space:]]*=/d"
+#define EDIT_MS 5000
+#define DELETE_KEYS                                                                    \
+	"/^[[:space:]]*(follow|leader_port|certificate|key|shared_login|rpc_address)[[:space:]]*=/d"
 
 int
 downgrade_before_follow(const struct machine *machine)
@@ -35,6 +37,7 @@ downgrade_before_follow(const struct machine *machine)
 	} else {
 		service_disable(machine, SERVICE_LEADER);
 	}
+	result |= served_certificate_remove(machine);
 	result |= machine_remove(machine, CONFIG_DIRECTORY "/leader.cfg");
 	result |= machine_remove(machine, CONFIG_DIRECTORY "/address.nft");
 	return result < 0 ? EX_OSERR : 0;

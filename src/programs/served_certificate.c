@@ -126,9 +126,10 @@ served_certificate_remove(const struct machine *machine)
 static bool
 haproxy_accepts(const struct machine *machine)
 {
-	const char *users = machine_has(machine, USERS_FILE) ? "-f" : NULL;
+	const char *file = HAPROXY_CFG, *users = USERS_FILE;
+	const char *second = machine_has(machine, users) ? "-f" : NULL;
 	AUTO(process_result) result = process_run(
-	    ARGV("haproxy", "-c", "-q", "-f", HAPROXY_CFG, users, USERS_FILE),
+	    ARGV("haproxy", "-c", "-q", "-f", file, second, users),
 	    (struct process_options){.milliseconds = TEST_MS, .capture_stderr = true});
 
 	return process_succeeded(&result);

@@ -14,9 +14,9 @@ echo 01 >serial
 # issue NAME END: NAME.crt and NAME.key, valid until then in the words of date(1).
 issue() {
 	openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$1" -addext subjectAltName=DNS:cc.example.com \
-		-keyout "$1.key" -out "$1.csr" 2>err &&
-		openssl ca -config ca.conf -batch -notext -selfsign -keyfile "$1.key" -in "$1.csr" -out "$1.crt" \
-			-startdate 20200101000000Z -enddate "$(date -u -d "$2" +%Y%m%d%H%M%SZ)" 2>err || fail "issue $1" "$(cat err)"
+		-keyout "$1.key" -out "$1.csr" 2>err
+	openssl ca -config ca.conf -batch -notext -selfsign -keyfile "$1.key" -in "$1.csr" -out "$1.crt" \
+		-startdate 20200101000000Z -enddate "$(date -u -d "$2" +%Y%m%d%H%M%SZ)" 2>err || fail "issue $1" "$(cat err)"
 }
 
 # renew HOST CERTIFICATE [KEY]: as certbot does it, with new files and links to them.
