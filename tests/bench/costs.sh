@@ -49,8 +49,8 @@ cpu_us() { sed -n 's/^usage_usec //p' "$1/cpu.stat"; }
 case_leader_port() {
 	local i urls=() seen
 	settle_together
-	report "$PHASE: 400 pings through the leader port, and 400 direct ones"
-	for ((i = 0; i <= 400; i++)); do
+	report "$PHASE: 2,000 pings through the leader port, and as many direct ones"
+	for ((i = 0; i <= 2000; i++)); do
 		urls+=(-o /dev/null "https://$(node_address "$LEADER"):9501/v2/controller/" -o /dev/null https://127.0.0.1:10001/v2/controller/)
 	done
 	seen=$(node_exec "$(random_other "$LEADER")" curl -sSfk --fail-early --http1.1 -m 10 -H 'Content-Type: application/json' \
