@@ -265,6 +265,7 @@ exit 0
 %ghost %config(noreplace) %attr(0600,root,root) %{_sysconfdir}/cmonha-ui/haproxy.cfg
 %ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/cmonha-ui/leader.cfg
 %ghost %config(noreplace) %attr(0600,root,root) %{_sysconfdir}/cmonha-ui/users.cfg
+%ghost %config(noreplace) %attr(0600,root,root) %{_sysconfdir}/cmonha-ui/haproxy.pem
 %ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/cmonha-ui/address.nft
 %ghost %config(noreplace) %attr(0640,root,root) %{_sysconfdir}/cmonha-ui/keepalived.conf
 %ghost %config(noreplace) %attr(0600,root,root) %{_sysconfdir}/cmonha-ui/stats.passwords

@@ -44,7 +44,7 @@ int
 hook_reconfigured(const struct machine *machine)
 {
 	log_info("wrote " CLUSTER_FILE
-		 "; copy it to every node and run \"cmonha-ui apply\" there");
+		 "; run \"cmonha-ui apply --cluster\" to apply it to all nodes");
 	trigger_fire(machine, EVENT_RECONFIGURED);
 	return 0;
 }
