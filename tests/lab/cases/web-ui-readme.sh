@@ -16,7 +16,7 @@ opened() {
 
 # firewall HOST HOOK RULES: all else is dropped on the lab's network.
 firewall() {
-	node_exec "$1" nft "table inet readme { chain all { type filter hook $2 priority 0; policy drop;
+	node_exec "$1" nft "table inet readme { chain wall { type filter hook $2 priority 0; policy drop;
 		meta ${2:0:1}ifname lo accept; ct state established,related accept; $3; }; }"
 }
 
