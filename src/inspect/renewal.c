@@ -106,8 +106,9 @@ report_refusal(const struct machine *machine, const struct cluster *cluster,
 
 void
 renewal_inspect(const struct machine *machine, const struct cluster *cluster,
-    const struct node *self, json_t *findings)
+    const struct node *self, struct problems *problems, json_t *findings)
 {
+	const struct place place = {.section = "ui", .key = "certificate"};
 	AUTO_X509 *served = fetch(cluster, self, self);
 	AUTO_X509 *copy = served_certificate_read(machine);
 
@@ -116,18 +117,19 @@ renewal_inspect(const struct machine *machine, const struct cluster *cluster,
 		served_certificate_record(machine, served ? served : copy);
 	report_refusal(machine, cluster, copy, findings);
 	if (differ(served, copy))
-		finding_add(findings, "advice",
-		    "run \"systemctl reload cmonha-ui-haproxy\"",
-		    "HAProxy serves another certificate than %s", cluster->certificate);
+		problem_warning(problems, place,
+		    "HAProxy serves another certificate than %s: run \"systemctl reload "
+		    "cmonha-ui-haproxy\"",
+		    cluster->certificate);
 	FOR_EACH_NODE (node, cluster) {
 		AUTO_X509 *other = served && node != self && (node->roles & NODE_PROXY)
 				       ? fetch(cluster, self, node)
 				       : NULL;
 
 		if (differ(served, other))
-			finding_add(findings, "advice",
-			    "run \"cmonha-ui apply --cluster\" on the node with the right one",
-			    "node %s shows users another certificate than this node",
+			problem_warning(problems, place,
+			    "node %s shows users another certificate than this node: run "
+			    "\"cmonha-ui apply --cluster\" on the node with the right one",
 			    node->name);
 	}
 }

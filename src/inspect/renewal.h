@@ -14,9 +14,9 @@ void renewal_load(const struct machine *machine);
 
 /*
  * Asks this node's HAProxy and the other proxies which certificate they serve, up to 1
- * s each, and notes differences. Root also records the answer for the health check.
+ * s each, and warns of differences. Root also records the answer for the health check.
  */
 void renewal_inspect(const struct machine *machine, const struct cluster *cluster,
-    const struct node *self, json_t *findings);
+    const struct node *self, struct problems *problems, json_t *findings);
 
 #endif
