@@ -35,7 +35,7 @@ struct run {
 	char *node;       /* that the source was applied for */
 	/* What the switch has done. */
 	int made;            /* the new generation; 0: there is none */
-	struct text change;  /* of that, in a few words */
+	struct text change;  /* of that and of the certificate, in a few words */
 	struct text started; /* the units that did not run before */
 	bool has_edited_web_ui;
 };
@@ -279,7 +279,7 @@ record(const struct run *run, int64_t time, bool has_failed)
 	if (*run->context->machine.root || !run->has_systemd)
 		return;
 	member_set_integer(event, "time_ms", time);
-	if (!has_failed)
+	if (run->made)
 		member_set_integer(
 		    event, "generation", is_rollback ? run->generation : run->made);
 	event_log_set_text(event, "change", run->change.data);
@@ -306,6 +306,7 @@ switch_and_record(struct run *run)
 {
 	const struct machine *machine = &run->context->machine;
 	uint64_t web_ui = file_stamp(BELOW(machine->root, CCMGR_FILE));
+	uint64_t certificate = file_stamp(BELOW(machine->root, SERVED_CERTIFICATE));
 	int from = generation_number(machine, CURRENT_LINK, 0);
 	int64_t begun = event_log_time(); /* before the events that it causes */
 	enum apply_result result;
@@ -317,9 +318,14 @@ switch_and_record(struct run *run)
 		run->made = from + 1;
 		history_summarize(machine, from, &run->context->plan, &run->change);
 	}
+	/* It is in no generation. */
+	if (result == APPLY_DONE && certificate &&
+	    certificate != file_stamp(BELOW(machine->root, SERVED_CERTIFICATE)) &&
+	    !strstr(text_string(&run->change), "certificate"))
+		text_add_item(&run->change, "certificate");
 	run->has_edited_web_ui = web_ui != file_stamp(BELOW(machine->root, CCMGR_FILE));
 	/* After a failed first apply the host is as if it had never been tried. */
-	if (run->made || (result != APPLY_DONE && from > 0))
+	if (run->change.length || (result != APPLY_DONE && from > 0))
 		record(run, begun, result != APPLY_DONE);
 	return result;
 }
@@ -372,6 +378,8 @@ print_outcome(const struct run *run)
 {
 	if (run->made)
 		printf("applied generation %d: %s\n", run->made, run->change.data);
+	else if (run->change.length)
+		printf("applied: %s\n", run->change.data);
 	else if (run->started.length)
 		printf(
 		    "no generated file has changed; started %s\n", run->started.data);
@@ -399,7 +407,7 @@ conclude(const struct run *run)
 	enum apply_source source = run->request->source;
 
 	note_rollback(run);
-	if (run->made || !run->request->trigger)
+	if (run->change.length || !run->request->trigger)
 		print_outcome(run);
 	if (source == APPLY_GENERATION)
 		printf(

@@ -15,8 +15,8 @@ static const struct wording {
     {"outage", "nobody was served"},
     {"drain", "was drained"},
     {"undrain", "was undrained"},
-    {"apply", "applied generation"},
-    {"rollback", "was rolled back to generation"},
+    {"apply", "applied"},
+    {"rollback", "was rolled back"},
     {"apply-failed", "failed to apply the cluster file"},
 };
 
@@ -85,7 +85,11 @@ event_words_add(struct text *text, const json_t *event)
 	text_addf(text, "%s%s%s", node ? node : "", node ? " " : "",
 	    find_words(kinds, COUNT_OF(kinds), kind));
 	if (member_integer(event, "generation"))
-		text_addf(text, " %lld", member_integer(event, "generation"));
+		text_addf(text, "%s generation %lld",
+		    streq(kind, "rollback") ? " to" : "",
+		    member_integer(event, "generation"));
+	else if (streq(kind, "apply"))
+		text_addf(text, " a change");
 	if (duration > 0 && duration < INT64_MAX - 500) {
 		text_addf(text, " for ");
 		event_words_add_duration(text, duration + 500);

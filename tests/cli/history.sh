@@ -98,6 +98,19 @@ exits 0 cc3 cmonha-ui history --since 5m
 says out "cc3 failed to apply the cluster file, by dave"
 says out "cc3 applied generation 4 (watch.conf): this node's interface or network"
 
+# A renewed certificate makes no generation, and is a change all the same.
+certify() { exits 0 cc3 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=ui \
+	-keyout /etc/ui.pem.key -out /etc/ui.pem; }
+certify
+settings cc3 ui.certificate=/etc/ui.pem
+exits 0 cc3 cmonha-ui apply
+exits 0 cc3 cmonha-ui apply
+says out "nothing to do"
+certify
+exits 0 cc3 cmonha-ui apply
+says out "applied: certificate"
+is "the renewal is missing" tells cc3 '.text | startswith("cc3 applied a change (certificate), by ")' >/dev/null
+
 # A disk that hangs, for which a FIFO without a reader stands, does not stop the watcher.
 exits 0 cc3 sh -c 'cd /var/lib/cmonha-ui/events && rm served && mkfifo served && systemctl restart cmonha-ui-watch'
 watcher=$(host exec cc3 systemctl show --property=MainPID --value cmonha-ui-watch)

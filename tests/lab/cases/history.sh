@@ -26,10 +26,10 @@ loses_leader() {
 	make_leader "$from"
 	page "$from" || wrong "$from is not shown"
 	wait_until 5 prints "^leader: $from " "$(other "$from")" cmonha-ui status --cluster
-	begin=$(now_ms)
+	begin=$(date +%s%3N)
 	"$LAB" "$1" "$from" "${@:2}" >/dev/null
 	page_of_leader 30 || wrong "no new leader is shown"
-	end=$(now_ms)
+	end=$(date +%s%3N)
 }
 
 plug_is_pulled() {
@@ -43,6 +43,7 @@ node_is_cut_off() {
 	loses_leader cut silent
 	within 6 false || true # so that its own view differs from that of the others
 	"$LAB" heal >/dev/null
+	wait_until 10 prints "^leader: cc" "$from" cmonha-ui status --cluster
 	all_serve
 	is_recorded "$from" "$begin" "$end" 3000
 }
@@ -50,11 +51,11 @@ node_is_cut_off() {
 all_lose_power() {
 	local node begin
 	all_serve
-	begin=$(now_ms)
+	begin=$(date +%s%3N)
 	for node in "${NODES[@]}"; do "$LAB" power-off "$node" >/dev/null; done
 	for node in "${NODES[@]}"; do "$LAB" boot "$node" --no-wait; done
 	page_of_leader 90 || wrong "no leader is shown"
-	end=$(now_ms)
+	end=$(date +%s%3N)
 	all_serve
 	is_recorded cc1 "$begin" "$end" 63000
 	exits 0 cc1 cmonha-ui history
