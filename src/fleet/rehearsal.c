@@ -10,7 +10,8 @@
 #include "plan/applied.h"
 
 #define STAGED     RUNTIME_DIRECTORY "/staged"
-#define STAGED_PEM STAGED "/haproxy.pem"
+#define GENERATED  STAGED "/generated"
+#define STAGED_PEM GENERATED "/haproxy.pem"
 
 struct renaming {
 	const char *from, *to; /* a file, or a directory with a slash at its end */
@@ -44,7 +45,9 @@ add_replaced(const struct text *text, const struct renaming *renamings, size_t c
 void
 rehearsal_hide_directory(const struct text *messages, struct text *shown)
 {
-	add_replaced(messages, &(struct renaming){STAGED "/", "/"}, 1, shown);
+	static const struct renaming paths[] = {{GENERATED "/", ""}, {STAGED "/", "/"}};
+
+	add_replaced(messages, paths, COUNT_OF(paths), shown);
 }
 
 static int
@@ -52,7 +55,7 @@ stage(const struct bundle *bundle)
 {
 	if (file_has_entry(STAGED))
 		file_remove_tree(STAGED);
-	if (mkdir(STAGED, 0700) < 0)
+	if (mkdir(STAGED, 0700) < 0 || mkdir(GENERATED, 0700) < 0)
 		return log_warn(STAGED ": cannot create");
 	return bundle_write(bundle, &(struct machine){.root = STAGED});
 }
@@ -96,10 +99,10 @@ validate(const struct context *context, const char *certificate, const char *key
 
 		add_replaced(&file->content, paths, COUNT_OF(paths), &content);
 		if (file->wanted &&
-		    file_replace(BELOW(STAGED "/", file->name), &content, 0600) < 0)
+		    file_replace(BELOW(GENERATED "/", file->name), &content, 0600) < 0)
 			return -1;
 	}
-	return apply_validate(&context->machine, STAGED, &nothing, &context->plan);
+	return apply_validate(&context->machine, GENERATED, &nothing, &context->plan);
 }
 
 static bool

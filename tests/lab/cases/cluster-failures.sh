@@ -161,13 +161,14 @@ renewal_is_undone() {
 
 bad_template_changes_nothing() {
 	cast
-	node_exec "$SOURCE" sh -c "echo '	no-such-keyword' >>$TEMPLATES/haproxy.cfg"
+	node_exec "$SOURCE" sh -c "echo no-such-keyword >$TEMPLATES/haproxy.cfg"
 	note_states
 	to_all 69
 	said "^$ACTIVE: haproxy rejects the new haproxy.cfg" 'no node was changed'
+	said 'parsing \[haproxy.cfg:1\]'
 	never_said /staged/
 	all_are_as_noted
-	node_exec "$SOURCE" rm "$TEMPLATES"/{no-leader.http,haproxy.cfg}
+	node_exec "$SOURCE" rm -f "$TEMPLATES"/{no-leader.http,haproxy.cfg}
 	to_all 0
 }
 
@@ -187,14 +188,14 @@ port_in_use_on_one_node() {
 	all_are_as_noted
 }
 
-# Without a node that has another router ID, the cluster would have two holders.
+# The active node does not learn of the second address, and the others do not take it from their place as standbys.
 failed_verification_is_undone() {
 	cast
-	node_exec "$SOURCE" sed -i '/^\[cluster\]/a virtual_router_id = 77' "$CONF"
-	trap 'node_exec "$SOURCE" sed -i "/^virtual_router_id = 77/d" "$CONF"' EXIT
+	node_exec "$SOURCE" sed -i "s|^vip = .*|&, $LAB_NET.201/24|" "$CONF"
+	trap 'node_exec "$SOURCE" sed -i "/^vip = /s/,.*//" "$CONF"' EXIT
 	note_states
-	to_all 69 --skip "$ACTIVE" --force
-	said 'the verification has failed: .* all have the virtual IP' "^$OTHER: restored"
+	to_all 69 --skip "$ACTIVE"
+	said "the verification has failed: no node that answers has the virtual IP $LAB_NET.201" "^$OTHER: restored"
 	all_are_as_noted
 }
 
@@ -215,11 +216,14 @@ unreachable_node_is_skipped() {
 	all_have
 }
 
+# known_hosts_by SED-SCRIPT: root's file on the source, without the keys that ssh has learned since.
+known_hosts_by() { sed "$1" "$LAB_RUN/known_hosts" | node_exec "$SOURCE" sh -c 'cat >/root/.ssh/known_hosts'; }
+
 host_keys_are_checked() {
 	cast
-	trap 'ssh_give_key "$SOURCE" root; node_exec "$SOURCE" rm /root/.ssh/config; prepare_ssh' EXIT
+	trap 'known_hosts_by ""; node_exec "$SOURCE" rm /root/.ssh/config' EXIT
 	node_exec "$SOURCE" sh -c 'echo StrictHostKeyChecking no >/root/.ssh/config'
-	node_exec "$SOURCE" sed -i "/^$OTHER,/d; /^$ACTIVE,/d; s/^$SOURCE,[^ ]*/$ACTIVE,$(node_address "$ACTIVE")/" /root/.ssh/known_hosts
+	known_hosts_by "/^$OTHER,/d; /^$ACTIVE,/d; s/^$SOURCE,[^ ]*/$ACTIVE,$(node_address "$ACTIVE")/"
 	exits 69 "$SOURCE" setsid -w cmonha-ui apply --cluster
 	said "^$OTHER: its host key is not known" "^$ACTIVE: its host key is not the one"
 	[ "$(node_exec "$SOURCE" grep -c . /root/.ssh/known_hosts)" = 1 ] || wrong "a key was accepted"
@@ -227,7 +231,7 @@ host_keys_are_checked() {
 
 host_key_is_asked_about() {
 	cast
-	node_exec "$SOURCE" sed -i "/^$OTHER,/d" /root/.ssh/known_hosts
+	known_hosts_by "/^$OTHER,/d"
 	: >"$LAB_RUN/said"
 	# shellcheck disable=SC2094 # the answer follows the question
 	{
@@ -297,7 +301,7 @@ t_run "a certificate, its key and own templates reach all nodes" certificate_and
 t_run "a renewed certificate is taken back when a node fails" renewal_is_undone
 t_run "a template that HAProxy rejects changes no node" bad_template_changes_nothing
 t_run "a port is in use on one node" port_in_use_on_one_node
-t_run "a change that leaves two holders is undone" failed_verification_is_undone
+t_run "a change that leaves a virtual IP without a holder is undone" failed_verification_is_undone
 t_run "an unreachable node is named first, and can be skipped" unreachable_node_is_skipped
 t_run "unknown and changed host keys are refused, whatever ssh's configuration says" host_keys_are_checked
 t_run "on a terminal, ssh asks about an unknown host key" host_key_is_asked_about
