@@ -56,8 +56,7 @@ acquire_lock(struct agent *agent, const json_t *request, json_t *reply)
 		AUTO_FREE char *holder = file_read_line("", CLUSTER_LOCK, FILE_LIMIT);
 
 		log_warnx(
-		    "another \"apply --cluster\" is at work%s%s; try again when it "
-		    "has ended",
+		    "another \"apply --cluster\" is running%s%s; try again when it has finished",
 		    holder && *holder ? ", by " : "", holder ? holder : "");
 		close(fd);
 		return EX_TEMPFAIL;

@@ -110,8 +110,8 @@ plan_way_back(const struct machine *machine)
 	if (status == 0 && context_plan(context, context->self, FOR_REFRESH) == 0)
 		return context;
 	context_free(context);
-	log_warnx("warning: the configuration that was in force cannot be made again, "
-		  "so this node cannot return to it if another node fails");
+	log_warnx("warning: the previous configuration cannot be generated again, so "
+		  "this node cannot return to it if another node fails");
 	return NULL;
 }
 
@@ -176,8 +176,9 @@ switch_back(const struct change *change, const struct machine *machine)
 	AUTO_CLOSE int lock = -1;
 
 	if (change->was_applied && !change->way_back)
-		return log_warnx("the new configuration stays in force; \"cmonha-ui "
-				 "rollback\" returns to the cluster file before");
+		return log_warnx(
+		    "the new configuration stays applied; \"cmonha-ui rollback\" restores "
+		    "the previous cluster file");
 	if (machine_require_lock(machine, LOCK_WAIT_MS, &lock) != 0 ||
 	    recovery_run(machine, WHOLE_SCOPE) == RECOVERY_FAILED)
 		return -1;

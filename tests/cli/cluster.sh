@@ -32,7 +32,7 @@ exits 0 cc1 ls -A /etc/cmonha-ui
 lines out 1
 
 exits 75 cc1 flock /run/cmonha-ui/cluster.lock cmonha-ui apply --cluster --skip cc2 --skip cc3
-says err 'another "apply --cluster" is at work'
+says err 'another "apply --cluster" is running'
 
 # A step out of order does nothing.
 echo 'cmonha-ui:{"step":"apply"}' | put cc1 /run/request

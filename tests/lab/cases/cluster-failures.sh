@@ -103,7 +103,7 @@ two_operators() {
 	in_background
 	is_held "$ACTIVE"
 	exits 75 "$ACTIVE" cmonha-ui apply --cluster
-	said "is at work, by root on $SOURCE since" 'no node was changed'
+	said "is running, by root on $SOURCE since" 'no node was changed'
 	node_exec "$ACTIVE" rm /run/held
 	ended 0
 	all_have
