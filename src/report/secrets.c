@@ -48,8 +48,14 @@ read_template(struct redaction *redaction, const char *path, const struct text *
 static void
 read_settings(struct redaction *redaction, const char *path, const struct text *text)
 {
+	AUTO(text) settings = {0};
+
 	(void)path;
-	redaction_learn(redaction, SYNTAX_PROSE, text);
+	/* A comment such as "Optional keys: roles" names no secret. */
+	FOR_EACH_LINE (line, text_string(text))
+		if (*value_trim(line) != '#')
+			text_addf(&settings, "%s\n", line);
+	redaction_learn(redaction, SYNTAX_PROSE, &settings);
 }
 
 /* The journal reaches back to the times of earlier generations. */

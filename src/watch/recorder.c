@@ -33,7 +33,7 @@ to_wall_clock(clock_ms_t moment)
 void
 recorder_open(struct recorder *recorder)
 {
-	/* "cmonha-ui remove" deletes the log, and then all has to be recorded anew. */
+	/* "cmonha-ui remove" deletes the log, and then all has to be recorded again. */
 	json_t *known =
 	    file_exists(EVENT_LOG_WATCHER) ? members_read(KNOWN_FILE) : NULL;
 	/* The report of a watcher that saw no outage has the second of its end. */

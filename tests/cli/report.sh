@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154 # the variables of tests/cli/one
 # What is in the archive of report, and that none of many planted secrets is. Each of them has the word "planted".
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
@@ -98,6 +98,7 @@ is_clean
 says report/history.txt "cc1 was drained for 30 min"
 says report/history.txt "only cc3 has seen are missing"
 says report/status.json '"node": "cc1"'
+says report/status.json '"roles": ['
 says report/cluster.json '"address": "10.0.0.103"'
 says report/clustercontrol.json '@127.0.0.1:9501"'
 says report/files/etc/cmonha-ui/cluster.conf "address = 10.0.0.101"
