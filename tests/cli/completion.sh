@@ -27,7 +27,8 @@ completes 'cmonha-ui  ro' rollback
 completes 'cmonha-ui ro' rollback ' --list'
 completes 'cmonha-ui ho' ''
 completes 'cmonha-ui bogus ' ''
-completes 'cmonha-ui help c' 'config check'
+completes 'cmonha-ui help co' config
+completes 'cmonha-ui help ch' check
 completes 'cmonha-ui help check ' ''
 completes 'cmonha-ui undrain ' --help
 completes 'cmonha-ui apply --force --dr' --dry-run

@@ -23,7 +23,7 @@ for name in $commands; do
 	*)
 		expect 0 "$name" --help
 		says out "usage: cmonha-ui $name"
-		expect 64 "$name" one two
+		expect 64 "$name" no_such_word two
 		silent out
 		says err "usage: cmonha-ui $name"
 		;;
