@@ -7,7 +7,7 @@ KEYS=/run/cmon-sim
 
 pin_all() {
 	local node pin
-	sed -i '/^follow/a rpc_address = yes' "$LAB_RUN/cluster.conf"
+	cluster_file | sed 's/^forward = .*/follow = yes\nrpc_address = yes/' >"$LAB_RUN/cluster.conf"
 	for node in "${NODES[@]}"; do
 		pin=$(node_exec "$node" openssl pkey -in $KEYS/key.pem -pubout -outform DER | openssl dgst -sha256 -binary | base64)
 		sed -i "/^\[node $node\]/a pin = sha256//$pin" "$LAB_RUN/cluster.conf"

@@ -103,7 +103,8 @@ real_clients() {
 		s9s_is_served "$node" || wrong "change $change: s9s does not reach $node"
 		exporter_is_up || wrong "change $change: cmon_exporter does not reach $node"
 	done
-	[[ $(S9S_SECONDS=3 s9s event --list --batch --print-json) = *leader* ]] || wrong "s9s gets no events"
+	S9S_SECONDS=3 s9s event --list --batch --output-file="$LAB_RUN/events" >/dev/null </dev/null || true
+	grep -q leader "$LAB_RUN/events" || wrong "s9s gets no events"
 	make_leader cc2
 	with_keys
 }
