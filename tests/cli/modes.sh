@@ -7,6 +7,8 @@
 # A generation has the same files as those in force, so the name decides.
 wanted_mode() {
 	case $1 in
+	d:*/chroot/leader) echo 750 ;;
+	s:*/chroot/leader/*.sock) echo 666 ;;
 	d:*) echo 755 ;;
 	l:*) echo 777 ;;
 	f:*/templates/*) echo 644 ;;
@@ -33,7 +35,7 @@ all_are_right() {
 	label="after $what"
 	while read -r kind bits owner path; do
 		is "$path has the mode $bits, not $(wanted_mode "$kind:$path")" test "$bits" = "$(wanted_mode "$kind:$path")"
-		is "$path belongs to $owner" test "$owner" = root:root
+		is "$path belongs to $owner" test "$owner" = root:root -o "$owner $path" = "root:haproxy /run/cmonha-ui/chroot/leader"
 	done <out
 	for path; do is "there is no $path" grep -q " $path\$" out; done
 	# Whatever a file is called, a secret in it is for root alone.
