@@ -8,13 +8,14 @@ OUTAGE=${OUTAGE:-15}
 # logging_in COMMAND...: four clients log in once a second meanwhile; $LAB_RUN/logins has what they got.
 logging_in() {
 	rm -f "$LAB_RUN/logins"
-	{ wait_until 5 test -s "$LAB_RUN/logins"; "$@" >&2; } | node_exec client "$LAB_DIR/log-in" "$LAB_VIP" 4 >"$LAB_RUN/logins"
+	{ wait_until 5 all_have_begun; "$@" >&2; } | node_exec client "$LAB_DIR/log-in" "$LAB_VIP" 4 >"$LAB_RUN/logins"
 	[ "${PIPESTATUS[*]}" = '0 0' ] || wrong "$*: failed"
 	echo "      logins by result: $(sort "$LAB_RUN/logins" | uniq -c | xargs)"
 }
+all_have_begun() { [ "$(wc -l <"$LAB_RUN/logins")" -ge 4 ]; }
 has_leader() { [ -n "$(leader)" ]; }
 
-# The leader is lost in this way. Its node is neither the active one nor that of the users' web UI.
+# election COMMAND...: by which the leader is lost.
 election() {
 	"$@" >/dev/null
 	wait_until 10 has_leader
@@ -29,13 +30,13 @@ logins_wait() {
 	[ "$(sort -u "$LAB_RUN/logins")" = 200 ] || wrong "a correct login was refused"
 }
 
-# The requests that were on their way cannot be repeated, but each later one waits.
+# If that node is the active one too, the clients' connections are closed.
 leader_loses_power() {
 	logging_in election "$LAB" power-off cc2
 	"$LAB" boot cc2 >/dev/null
 	make_leader cc2
 	all_well
-	[ "$(grep -vc 200 "$LAB_RUN/logins")" -le 1 ] || wrong "correct logins were refused"
+	! grep -qvE '200|closed' "$LAB_RUN/logins" || wrong "correct logins were refused"
 	[ "$(data_from "$SITE")" = cc2 ] || wrong "the first request to the returned leader is lost"
 }
 
