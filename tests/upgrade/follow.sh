@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Web UIs that follow the leader, as no released version knows it: a downgrade gives them back their own controllers. Sourced
+# Web UIs that follow the leader. A downgrade to a version without that gives them back their own controllers. Sourced
 # by run; the nodes have web UI servers as ClusterControl 2.x has them (LAB_UI=ccmgr).
 
 ABOUT[follow]="web UIs that follow the leader; and back"
@@ -37,6 +37,31 @@ follow_and_back() {
 	on_all serves
 	step follow "$NEW"
 	for node in "${NODES[@]}"; do uses_its_own "$node" "$NEW"; done
+}
+
+ABOUT[following]="web UIs that follow already, and a certificate: a user stays logged in; and back"
+
+file_following() { cluster_file | sed 's|^forward = .*|follow = yes\ncertificate = /etc/ssl/cc.pem|'; }
+page_following() { page_follow; }
+before_following() {
+	[ -e "$LAB_RUN/cc.pem" ] || openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=cc -days 90 \
+		-keyout - >"$LAB_RUN/cc.pem" 2>/dev/null
+	node_exec "$1" sh -c 'umask 077; cat >/etc/ssl/cc.pem' <"$LAB_RUN/cc.pem"
+}
+
+as_user() { node_exec client curl -sk -m 10 --compressed -b "$LAB_RUN/cookies" -c "$LAB_RUN/cookies" "https://$LAB_VIP:81$1" -d "$2"; }
+user_logs_in() { as_user /proxy/auth/login '{"username": "dba", "password": "secret"}' | grep -q '"Ok"'; }
+user_has_data() { as_user /single/v2/clusters '{"operation": "getAllClusterInfo"}' | grep -q answered_by; }
+look_following() { wait_until 5 user_has_data || wrong "the user is logged out after $1 has got version $2"; }
+
+upgraded_following() {
+	old_serves following "$1"
+	wait_until 5 user_logs_in || wrong "version $1 accepts no login"
+	LEADER='cc[123]' under_load following "$1" "$PAGE" following_and_back "$1"
+}
+following_and_back() {
+	step following "$NEW"
+	step following "$1"
 }
 
 # The controller of the file, and the one that answers who logs in.
