@@ -67,7 +67,8 @@ void
 renewal_load(const struct machine *machine)
 {
 	AUTO(certificate_update) update = {0};
-	AUTO_CLOSE int lock = served_certificate_renew(machine, &update);
+	__attribute__((unused)) AUTO_CLOSE int lock =
+	    served_certificate_renew(machine, &update);
 	AUTO_FREE struct applied *applied = NULL;
 
 	if (update.changed && service_is_active(SERVICE_HAPROXY)) {

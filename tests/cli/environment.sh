@@ -37,7 +37,7 @@ ip link set cmonha-peer up
 ip link set eth1 up
 ip address add 10.0.0.101/24 dev eth1
 status=0
-(eval "$words /usr/sbin/cmonha-ui apply") </dev/null || status=$?
+(eval "$words /usr/sbin/cmonha-ui apply") </dev/null >&2 || status=$?
 find /etc/cmonha-ui /etc/systemd/system /var/lib/cmonha-ui -xtype f ! -name lock -exec stat -L -c '%n %a %u' {} + -exec cksum {} + | sort
 echo "status $status"
 END
