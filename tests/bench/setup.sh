@@ -89,6 +89,12 @@ following_up() {
 	done
 	cluster_file 'follow = yes' 'certificate = /etc/cmonha-ui/certificate.pem' 'shared_login = yes'
 	"$LAB" install --parallel "${NODES[@]}"
+	for node in "${NODES[@]}"; do wait_until 15 is_inspected "$node" || report "$node: an inspection is still due"; done
+}
+
+# An installation ends with an inspection, some seconds after apt has returned.
+is_inspected() {
+	node_exec "$1" test ! -e /run/cmonha-ui/inspection-due && [ "$(node_exec "$1" systemctl is-active cmonha-ui-inspect)" = inactive ]
 }
 
 # ---------------------------------------------------------------- at rest
