@@ -68,7 +68,8 @@ exits 0 cc1 cmonha-ui drain --force --reason "token=planted-reason"
 exits 0 cc2 /usr/lib/hosts/cmon-simctl status-text follower 'Odd planted-rpc'
 hash=$(host exec cc1 grep -om 1 '[^$]\{80,\}$' /etc/cmonha-ui/users.cfg)
 is "there is no hash to look for" test -n "$hash"
-put cc1 /usr/bin/journalctl <<END
+# Found before the real one, which an ordinary user cannot replace.
+put cc1 /usr/sbin/journalctl <<END
 #!/bin/sh
 cat <<'JOURNAL'
 watcher: an ordinary line
@@ -82,7 +83,7 @@ haproxy: -----END PRIVATE KEY-----
 watcher: the last line
 JOURNAL
 END
-host exec cc1 chmod +x /usr/bin/journalctl
+host exec cc1 chmod +x /usr/sbin/journalctl
 
 is_clean() {
 	grep -r -e planted -e "$hash" report >found
