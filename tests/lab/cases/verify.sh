@@ -41,7 +41,7 @@ stranger_and_redirect() {
 	trap "kill $!; sim cc2 ui up >/dev/null" EXIT
 	sim cc2 ui redirect >/dev/null
 	exits 1 cc3 cmonha-ui verify
-	said "^warning: $LAB_NET.10 advertises router ID 51 too.*: choose another" "^critical: http://$LAB_VIP:81/ redirects to https://.*past HAProxy"
+	said "^warning: $LAB_NET.10 also advertises router ID 51.*: choose another" "^critical: http://$LAB_VIP:81/ redirects to https://.*past HAProxy"
 }
 
 useless_port() {
