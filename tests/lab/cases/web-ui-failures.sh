@@ -59,12 +59,13 @@ cut_off_from_the_leader() {
 	all_well
 }
 
+gets_no_users() { [ "$(check_answer "$1" /ui)" = 503 ]; }
 leader_port_is_taken() {
 	node_exec cc1 systemctl stop cmonha-ui-leader.service
 	node_exec cc1 systemd-run -q --unit squatter --uid nobody python3 -m http.server --bind 127.0.0.1 10001
 	reported 'cc1: port 10001 is in use by'
 	reported 'cc1: cmonha-ui-leader.service is not running'
-	[ "$(check_answer cc1 /ui)" = 503 ] || wrong "users are still sent to cc1"
+	wait_until 1 gets_no_users cc1 || wrong "users are still sent to cc1"
 	node_exec cc1 sh -c 'systemctl stop squatter && systemctl start cmonha-ui-leader.service'
 	all_well
 }
