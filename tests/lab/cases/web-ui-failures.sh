@@ -75,11 +75,11 @@ one_forward_is_dead() {
 	with_keys 'forward = 81:443, 8082:8081/tcp'
 	shows cc2
 	reported '^CMONHA WARNING: cc2: users cannot be forwarded to this node: port 8081'
-	node_exec cc3 systemd-run -q --unit other python3 -m http.server 8081
+	node_exec cc2 systemd-run -q --unit other python3 -m http.server 8081
 	for node in "${NODES[@]}"; do node_exec "$node" systemctl stop cmon-proxy; done
 	wait_until 5 node_exec client curl -sf -m 2 "http://$LAB_VIP:8082/" || wrong "the dead web UIs have ended the other forward"
 	for node in "${NODES[@]}"; do node_exec "$node" systemctl start cmon-proxy; done
-	node_exec cc3 systemctl stop other
+	node_exec cc2 systemctl stop other
 	with_keys
 	all_well
 }
