@@ -36,7 +36,7 @@ static const char body[] =
     "{{#nodes}}" HTML_ROW("{{name}}<small>{{address}}</small>",
 	HTML_CELL("Role", "<span class=\"role{{class}}\">{{role}}</span>")
 	HTML_CELL("Reason", "{{explanation}}") HTML_CELL("Virtual IP", "{{vips}}")
-	HTML_CELL("Users are on", "{{users}}{{#is_proxy}}<small>available: {{servers}}</small>{{/is_proxy}}")
+	HTML_CELL("Users are on", "{{users}}{{#is_proxy}} <small>(available: {{servers}})</small>{{/is_proxy}}")
 	 HTML_CELL("Version", "{{version}}"))
     "{{/nodes}}" HTML_TABLE_END
     "{{#changed}}" HTML_TABLE("history", "History",
