@@ -40,16 +40,28 @@ leader_loses_power() {
 	[ "$(data_from "$SITE")" = cc2 ] || wrong "the first request to the returned leader is lost"
 }
 
+# Sets CLIENT. A stopped controller can receive a request only on a connection that is open already. If all of those are
+# busy with the checks' pings, it is continued for another try.
+stopped_with_a_request() {
+	local stopped
+	stopped=$(node_exec cc2 systemctl show -p MainPID --value cmon)
+	node_exec cc2 kill -STOP "$stopped"
+	browser -m 30 -d "{\"operation\":\"getAllClusterInfo\",\"long\":\"$(printf '%04000d' 0)\"}" "$SITE/single/v2/clusters" >"$LAB_RUN/answered" &
+	CLIENT=$!
+	within 1 has_unread_request && return
+	node_exec cc2 kill -CONT "$stopped"
+	wait "$CLIENT"
+	make_leader cc2
+	data_from "$SITE"
+	return 1
+}
+
 # cc2 has the request when it dies, and may have carried it out.
 request_is_not_repeated() {
-	local client
 	shows cc2
-	"$LAB" kill cc2 cmon.service STOP >/dev/null
-	browser -m 30 -d "{\"operation\":\"getAllClusterInfo\",\"long\":\"$(printf '%04000d' 0)\"}" "$SITE/single/v2/clusters" >"$LAB_RUN/answered" &
-	client=$!
-	wait_until 3 has_unread_request || wrong "the request has not reached cc2"
+	wait_until 10 stopped_with_a_request || wrong "no request has reached cc2"
 	"$LAB" kill cc2 cmon.service >/dev/null
-	wait "$client" || true
+	wait "$CLIENT" || true
 	node_exec cc2 systemctl restart cmon
 	make_leader cc2
 	! grep -q answered_by "$LAB_RUN/answered" || wrong "it was sent again: $(cat "$LAB_RUN/answered")"
