@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 int
 stream_wait(int fd, short events, clock_ms_t deadline)
@@ -15,12 +16,23 @@ stream_wait(int fd, short events, clock_ms_t deadline)
 	return ready > 0 ? 0 : -1;
 }
 
+/* Only a socket can be told not to raise SIGPIPE and not to block. */
+static ssize_t
+write_some(int fd, const char *bytes, size_t length)
+{
+	ssize_t sent = send(fd, bytes, length, MSG_NOSIGNAL | MSG_DONTWAIT);
+
+	if (sent < 0 && errno == ENOTSOCK)
+		return TEMP_FAILURE_RETRY(write(fd, bytes, length));
+	return sent;
+}
+
 int
 stream_write(int fd, const struct text *message, clock_ms_t deadline)
 {
 	for (size_t done = 0; done < message->length;) {
-		ssize_t sent = send(fd, message->data + done, message->length - done,
-		    MSG_NOSIGNAL | MSG_DONTWAIT);
+		ssize_t sent =
+		    write_some(fd, message->data + done, message->length - done);
 
 		if (sent >= 0)
 			done += (size_t)sent;

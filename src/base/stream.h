@@ -1,5 +1,5 @@
 /*
- * Whole messages over a connected socket, until a deadline.
+ * Whole messages over a connected socket or a pipe, until a deadline.
  */
 #ifndef CMONHA_BASE_STREAM_H
 #define CMONHA_BASE_STREAM_H
@@ -11,7 +11,10 @@
  * with errno (ETIMEDOUT: the deadline has passed). */
 int stream_wait(int fd, short events, clock_ms_t deadline);
 
-/* Sends all of it. 0, or -1 with errno (ETIMEDOUT: the deadline has passed). */
+/*
+ * Sends all of it. 0, or -1 with errno (ETIMEDOUT: the deadline has passed). For a
+ * pipe, the caller sets O_NONBLOCK and ignores SIGPIPE.
+ */
 int stream_write(int fd, const struct text *message, clock_ms_t deadline);
 
 /* Appends all bytes until the peer closes. 0, or -1: EMSGSIZE above `limit` bytes. */

@@ -23,22 +23,6 @@ channel_free(struct channel *channel)
 	text_free(&channel->received);
 }
 
-/* sshd gives its command pipes, so stream_write() cannot be used. */
-static int
-send_text(int fd, const struct text *text, clock_ms_t deadline)
-{
-	for (size_t done = 0; done < text->length;) {
-		ssize_t sent = TEMP_FAILURE_RETRY(
-		    write(fd, text->data + done, text->length - done));
-
-		if (sent >= 0)
-			done += (size_t)sent;
-		else if (errno != EAGAIN || stream_wait(fd, POLLOUT, deadline) < 0)
-			return -1;
-	}
-	return 0;
-}
-
 int
 channel_send(struct channel *channel, const json_t *message)
 {
@@ -46,7 +30,7 @@ channel_send(struct channel *channel, const json_t *message)
 
 	text_addf(&line, CHANNEL_MARK);
 	members_print(&line, message, JSON_COMPACT);
-	return send_text(channel->out, &line, clock_now() + SEND_MS);
+	return stream_write(channel->out, &line, clock_now() + SEND_MS);
 }
 
 void
@@ -54,7 +38,7 @@ channel_pulse(struct channel *channel)
 {
 	char newline[] = "\n";
 
-	send_text(channel->out, &(struct text){.data = newline, .length = 1}, 0);
+	stream_write(channel->out, &(struct text){.data = newline, .length = 1}, 0);
 }
 
 /* A login script may have left a line of its own unfinished before the mark. */

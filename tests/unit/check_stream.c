@@ -1,3 +1,4 @@
+#include <fcntl.h>
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
@@ -130,6 +131,27 @@ START_TEST(writing_stops_at_the_deadline)
 }
 END_TEST
 
+/* sshd gives its command pipes. */
+START_TEST(writes_to_a_pipe_until_the_deadline)
+{
+	struct text message = {0}, received = {0};
+	int ends[2];
+
+	ck_assert_int_eq(pipe2(ends, O_NONBLOCK), 0);
+	text_addf(&message, "hello");
+	ck_assert_int_eq(stream_write(ends[1], &message, clock_now() + PATIENCE), 0);
+	ck_assert_int_eq(text_read(&received, ends[0]), 5);
+	ck_assert_str_eq(received.data, "hello");
+	text_addf(&message, "%*s", fcntl(ends[1], F_GETPIPE_SZ), "");
+	ck_assert_int_eq(stream_write(ends[1], &message, clock_now() + SOON_MS), -1);
+	ck_assert_int_eq(errno, ETIMEDOUT);
+	close(ends[0]);
+	close(ends[1]);
+	text_free(&message);
+	text_free(&received);
+}
+END_TEST
+
 /* An error, not SIGPIPE. */
 START_TEST(writing_to_a_closed_socket)
 {
@@ -155,6 +177,7 @@ unit_suite(void)
 	tcase_add_test(cases, reading_stops_at_the_deadline);
 	tcase_add_test(cases, writes_all);
 	tcase_add_test(cases, writing_stops_at_the_deadline);
+	tcase_add_test(cases, writes_to_a_pipe_until_the_deadline);
 	tcase_add_test(cases, writing_to_a_closed_socket);
 	tcase_add_test(cases, slow_peers);
 	suite_add_tcase(suite, cases);
