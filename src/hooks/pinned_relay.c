@@ -8,7 +8,9 @@
 #include <sysexits.h>
 
 #include "base/loaded.h"
+#include "base/pem_bundle.h"
 #include "base/process.h"
+#include "base/self_signed.h"
 #include "base/stream.h"
 #include "plan/applied.h"
 #include "probe/transfer.h"
@@ -189,23 +191,20 @@ static SSL_CTX *
 make_context(void)
 {
 	SSL_CTX *tls = SSL_CTX_new(TLS_server_method());
-	EVP_PKEY *key = EVP_EC_gen("P-256");
-	X509 *certificate = X509_new();
+	const char *name = "localhost";
+	AUTO_SECRET pem = {0};
+	AUTO(pem_bundle) own = {0};
+	AUTO(text) why = {0};
 
-	if (!tls || !key || !certificate ||
-	    !X509_gmtime_adj(X509_getm_notBefore(certificate), 0) ||
-	    !X509_gmtime_adj(X509_getm_notAfter(certificate), 0) ||
-	    !X509_set_pubkey(certificate, key) ||
-	    X509_sign(certificate, key, EVP_sha256()) <= 0 ||
-	    !SSL_CTX_use_certificate(tls, certificate) ||
-	    !SSL_CTX_use_PrivateKey(tls, key))
+	if (!tls || self_signed_make(&name, 1, 1, &pem) < 0 ||
+	    pem_bundle_add(&own, name, &pem, &why) < 0 ||
+	    !SSL_CTX_use_certificate(tls, own.certificates[0]) ||
+	    !SSL_CTX_use_PrivateKey(tls, own.keys[0]))
 		log_fatal(EX_SOFTWARE, "OpenSSL cannot make a key");
 	/* A resumed session would bring its own server name. */
 	SSL_CTX_set_options(tls, SSL_OP_NO_TICKET);
 	SSL_CTX_set_num_tickets(tls, 0);
 	SSL_CTX_set_tlsext_servername_callback(tls, on_server_name);
-	X509_free(certificate);
-	EVP_PKEY_free(key);
 	return tls;
 }
 

@@ -80,9 +80,9 @@ users_file_withdraw(const struct machine *machine)
 }
 
 int
-self_signed_key_ensure(const struct machine *machine, const char *target)
+leader_key_ensure(const struct machine *machine)
 {
-	const char *path = BELOW(machine->root, target), *name = "localhost";
+	const char *path = BELOW(machine->root, LEADER_KEY_FILE), *name = "localhost";
 	AUTO_SECRET pem = {0};
 
 	if (file_exists(path))
@@ -91,10 +91,4 @@ self_signed_key_ensure(const struct machine *machine, const char *target)
 	    file_make_parents(path) < 0)
 		return -1;
 	return file_replace(path, &pem, 0600);
-}
-
-int
-leader_key_ensure(const struct machine *machine)
-{
-	return self_signed_key_ensure(machine, LEADER_KEY_FILE);
 }

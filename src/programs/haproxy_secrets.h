@@ -27,10 +27,9 @@ int users_file_withdraw(const struct machine *machine);
 #define LEADER_KEY_FILE RUNTIME_DIRECTORY "/leader.pem"
 
 /*
- * Make a key and a certificate for "localhost" if the file does not exist. 0, or -1
+ * Makes a key and a certificate for "localhost" if the file does not exist. 0, or -1
  * after a message.
  */
-int self_signed_key_ensure(const struct machine *machine, const char *target);
 int leader_key_ensure(const struct machine *machine);
 
 #endif
