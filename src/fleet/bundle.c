@@ -97,8 +97,7 @@ bundle_make_passwords(struct bundle *bundle)
 		if (file->kind != BUNDLE_PASSWORDS || file->file.wanted)
 			continue;
 		passwords_generate(&passwords);
-		text_addf(&file->file.content, "admin %s\nstats %s\n", passwords.admin,
-		    passwords.stats);
+		passwords_format(&passwords, &file->file.content);
 		file->file.wanted = true;
 		return true;
 	}

@@ -44,6 +44,12 @@ passwords_generate(struct passwords *passwords)
 	random_letters(passwords->stats, PASSWORD_LENGTH, letters);
 }
 
+void
+passwords_format(const struct passwords *passwords, struct text *content)
+{
+	text_addf(content, "admin %s\nstats %s\n", passwords->admin, passwords->stats);
+}
+
 /* Adds the first character that cannot be printed, or is another kind of blank. */
 static bool
 check_characters(const char *line, struct place place, struct problems *problems)

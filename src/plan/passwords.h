@@ -26,6 +26,9 @@ struct passwords {
 /* New random passwords. */
 void passwords_generate(struct passwords *passwords);
 
+/* Appends the file that has them. */
+void passwords_format(const struct passwords *passwords, struct text *content);
+
 /*
  * Parses the file: both lines in either order, empty lines and lines that begin with
  * "#". A password is the rest of its line without blanks around it, and may have any

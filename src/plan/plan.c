@@ -264,8 +264,7 @@ write_passwords(const struct host_facts *facts, struct plan_file *file)
 	if (file->content.length)
 		file->mode = facts->passwords_mode;
 	else
-		text_addf(&file->content, "admin %s\nstats %s\n",
-		    facts->passwords.admin, facts->passwords.stats);
+		passwords_format(&facts->passwords, &file->content);
 }
 
 int
