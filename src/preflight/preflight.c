@@ -68,7 +68,20 @@ check_ports(const struct cluster *cluster, enum service service,
 			    problems);
 }
 
-/* leader.cfg has "wait-for-body", which came with HAProxy 2.4. */
+/* For example, leader.cfg has "wait-for-body", which came with that version. */
+static bool
+needs_haproxy_2_4(const struct plan *plan)
+{
+	const struct cluster *cluster = plan->cluster;
+
+	if (plan->services[SERVICE_LEADER])
+		return true;
+	if (!(plan->self->roles & NODE_PROXY))
+		return false;
+	return cluster->shared_login ||
+	       (cluster_follows(cluster) && *cluster->certificate);
+}
+
 static void
 check_haproxy_version(const struct cluster *cluster, struct problems *problems)
 {
@@ -392,11 +405,7 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 		problem_warning(problems, key_place(cluster, SECTION_UI, "rpc_address"),
 		    "nft is not installed, so programs must use port %d of the virtual IP: install nftables",
 		    RPC_ADDRESS_PORT);
-	if (machine->validate &&
-	    (plan->services[SERVICE_LEADER] ||
-		(self->roles & NODE_PROXY &&
-		    (cluster->shared_login ||
-			(cluster_follows(cluster) && *cluster->certificate)))))
+	if (machine->validate && needs_haproxy_2_4(plan))
 		check_haproxy_version(cluster, problems);
 	check_check(machine, plan, applied, &users, problems);
 	for (enum service i = 0; machine->services && i < SERVICES; i++)
