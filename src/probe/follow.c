@@ -2,9 +2,6 @@
 
 #include "probe/timing.h"
 
-/* CMON elects within 7.5 s by its published defaults. */
-#define ELECTION_MS 9000
-
 void
 follow_init(struct follow *follow, const struct config *config, CURLM *multi)
 {

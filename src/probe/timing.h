@@ -65,6 +65,9 @@
 #define FOLLOW_MEMORY_MS   1500
 #define FOLLOW_PATIENCE_MS 2000
 
+/* CMON elects within 7.5 s by its published defaults. */
+#define ELECTION_MS 9000
+
 /* Of a host name in /etc/default/cmon, once, at the start. */
 #define RESOLVE_MS 500
 
