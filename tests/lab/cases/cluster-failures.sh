@@ -66,14 +66,19 @@ lost_at_undo() {
 	lost_at apply 'hang_up; exit' "^$OTHER: out of reach"
 }
 
+# The command runs in the background, and waits on the active node until /run/held is removed there.
+run_until_last_node() {
+	at "$ACTIVE" apply hold
+	in_background
+	is_held "$ACTIVE"
+}
+
 # Neither end sees the connection close.
 silent_network() {
 	cast
 	edit
 	note_states
-	at "$ACTIVE" apply hold
-	in_background
-	is_held "$ACTIVE"
+	run_until_last_node
 	"$LAB" block "$SOURCE" "$ACTIVE" >/dev/null
 	trap '"$LAB" heal' EXIT
 	node_exec "$ACTIVE" rm /run/held
@@ -87,9 +92,7 @@ operator_gets() {
 	cast
 	edit
 	note_states
-	at "$ACTIVE" apply hold
-	in_background
-	is_held "$ACTIVE"
+	run_until_last_node
 	node_exec "$SOURCE" sh -c "kill -$1 \$(cat /run/operator)"
 	node_exec "$ACTIVE" rm /run/held
 	ended "$2"
@@ -99,9 +102,7 @@ operator_gets() {
 two_operators() {
 	cast
 	edit
-	at "$ACTIVE" apply hold
-	in_background
-	is_held "$ACTIVE"
+	run_until_last_node
 	exits 75 "$ACTIVE" cmonha-ui apply --cluster
 	said "is running, by root on $SOURCE since" 'no node was changed'
 	node_exec "$ACTIVE" rm /run/held
