@@ -67,9 +67,11 @@ add_headers(
 	}
 	if (status->verdict->on_loopback)
 		text_addf(response, "X-Cmonha-Loopback: yes\r\n"); /* for leader.cfg */
+	/* Both are for haproxy.cfg. */
+	if (status->verdict->awaits_leader)
+		text_addf(response, "X-Cmonha-Awaits-Leader: yes\r\n");
 	if (status->verdict->is_leaderless)
-		text_addf(
-		    response, "X-Cmonha-Leaderless: yes\r\n"); /* for haproxy.cfg */
+		text_addf(response, "X-Cmonha-Leaderless: 1\r\n");
 	/* HAProxy can keep a value for each server only under a name of its own. */
 	if (*server_name)
 		text_addf(response, "X-Cmonha-Server-Name-%s: %s\r\n",

@@ -13,6 +13,7 @@ follow_init(struct follow *follow, const struct config *config, CURLM *multi)
 	    .asked_since = NEVER,
 	    .started = NEVER,
 	    .reached = NEVER,
+	    .awaited = NEVER,
 	    .cut_off_since = NEVER};
 	FOR_EACH (peer, follow->peers, config->peer_count)
 		peer->reached = NEVER;
@@ -136,6 +137,12 @@ follow_is_cut_off(const struct follow *follow, clock_ms_t now)
 {
 	return follow->cut_off_since != NEVER &&
 	       now - follow->cut_off_since >= FOLLOW_PATIENCE_MS;
+}
+
+bool
+follow_awaits_leader(const struct follow *follow, clock_ms_t now)
+{
+	return follow->awaited != NEVER && now - follow->awaited < FOLLOW_SPREAD_MS;
 }
 
 bool

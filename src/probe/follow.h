@@ -23,6 +23,7 @@ struct follow {
 	clock_ms_t asked_since; /* the first ping after the last answer; or NEVER */
 	clock_ms_t started;     /* the last ping; NEVER: none yet */
 	clock_ms_t reached;     /* its last answer of a leader; or NEVER */
+	clock_ms_t awaited;     /* the last verdict without a leader; or NEVER */
 	clock_ms_t
 	    cut_off_since; /* others reach the leader, this node does not; or NEVER */
 };
@@ -48,5 +49,8 @@ bool follow_is_cut_off(const struct follow *follow, clock_ms_t now);
 
 /* Whether it has asked in vain for longer than an election takes. */
 bool follow_is_leaderless(const struct follow *follow, clock_ms_t now);
+
+/* There is no leader, or one so new that other nodes may not have reached it yet. */
+bool follow_awaits_leader(const struct follow *follow, clock_ms_t now);
 
 #endif

@@ -358,8 +358,12 @@ verify_follower(struct probe *probe, struct verdict *verdict)
 	/* Neither is true of a web UI that does not follow. */
 	verdict->reaches_leader = follow_reaches_leader(&probe->follow, clock_now());
 	verdict->is_cut_off = follow_is_cut_off(&probe->follow, clock_now());
-	verdict->is_leaderless = probe->config->ui_follows && !verdict->speaks &&
-				 follow_is_leaderless(&probe->follow, clock_now());
+	if (probe->config->ui_follows && !verdict->speaks && !verdict->reaches_leader) {
+		probe->follow.awaited = clock_now();
+		verdict->is_leaderless =
+		    follow_is_leaderless(&probe->follow, clock_now());
+	}
+	verdict->awaits_leader = follow_awaits_leader(&probe->follow, clock_now());
 	verdict->shown =
 	    fault == REASONS && !verdict->is_cut_off && !has_lost_leader_port(probe);
 	if (has_no_leader(probe))

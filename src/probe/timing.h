@@ -67,6 +67,8 @@
 
 /* CMON elects within 7.5 s by its published defaults. */
 #define ELECTION_MS 9000
+/* All nodes notice a new leader within this time of each other. */
+#define FOLLOW_SPREAD_MS (2 * FOLLOW_INTERVAL_MS)
 
 /* Of a host name in /etc/default/cmon, once, at the start. */
 #define RESOLVE_MS 500

@@ -90,7 +90,8 @@ struct verdict {
 	bool speaks;
 	bool reaches_leader; /* its web UI, which follows the leader, gets there */
 	bool is_cut_off;     /* it does not, though the others do */
-	bool is_leaderless;  /* it has not for longer than an election takes */
+	bool awaits_leader;  /* it does not, or only since a moment ago */
+	bool is_leaderless;  /* it has waited for longer than an election takes */
 	bool on_loopback; /* its controller refuses connections at the node's address */
 	enum reason reason;
 	enum source source; /* SOURCE_RPC or SOURCE_S9S */

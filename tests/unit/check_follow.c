@@ -45,6 +45,15 @@ START_TEST(reaches)
 END_TEST
 
 /* An election is no outage yet, and the first answer of a leader ends one. */
+START_TEST(a_new_leader_is_awaited_until_all_have_pinged_it)
+{
+	ck_assert(!follow_awaits_leader(&follow, now));
+	follow.awaited = now;
+	ck_assert(follow_awaits_leader(&follow, now + 750));
+	ck_assert(!follow_awaits_leader(&follow, now + 1000));
+}
+END_TEST
+
 START_TEST(leaderless)
 {
 	ck_assert(!follow_is_leaderless(&follow, now + 60000));
@@ -89,6 +98,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, begin, end);
 	tcase_add_test(cases, reaches);
 	tcase_add_test(cases, leaderless);
+	tcase_add_test(cases, a_new_leader_is_awaited_until_all_have_pinged_it);
 	tcase_add_test(cases, cut_off);
 	tcase_add_test(cases, leader_died);
 	suite_add_tcase(suite, cases);
