@@ -46,21 +46,38 @@ list_settings(const struct plan *plan)
 	return settings;
 }
 
-static void
-add_changed_settings(
-    const struct plan *installed, const struct plan *plan, struct text *line)
+/* The same for those that differ: the later value, or null if the key was removed. */
+static json_t *
+list_changed_settings(const struct plan *earlier, const struct plan *later)
 {
-	json_auto_t *before = list_settings(installed), *after = list_settings(plan);
-	json_t *value;
+	json_auto_t *before = list_settings(earlier), *after = list_settings(later);
+	json_t *changed = json_object(), *value;
 	const char *name;
 
 	json_object_foreach (after, name, value)
 		if (!json_equal(value, json_object_get(before, name)))
-			text_addf(line, "%s%s = %s", line->length ? "; " : "", name,
-			    json_string_value(value));
+			json_object_set(changed, name, value);
 	json_object_foreach (before, name, value)
 		if (!json_object_get(after, name))
-			text_addf(line, "%s%s removed", line->length ? "; " : "", name);
+			json_object_set_new(changed, name, json_null());
+	return changed;
+}
+
+static void
+add_changed_settings(
+    const struct plan *installed, const struct plan *plan, struct text *line)
+{
+	json_auto_t *changed = list_changed_settings(installed, plan);
+	json_t *value;
+	const char *name;
+
+	json_object_foreach (changed, name, value) {
+		text_addf(line, "%s%s", line->length ? "; " : "", name);
+		if (json_is_null(value))
+			text_addf(line, " removed");
+		else
+			text_addf(line, " = %s", json_string_value(value));
+	}
 }
 
 /* The settings that differ; if none does, the files. */
@@ -99,16 +116,12 @@ static void
 add_changed_keys(
     const struct plan *earlier, const struct plan *later, struct text *words)
 {
-	json_auto_t *before = list_settings(earlier), *after = list_settings(later);
+	json_auto_t *changed = list_changed_settings(earlier, later);
 	json_t *value;
 	const char *name;
 
-	json_object_foreach (after, name, value)
-		if (!json_equal(value, json_object_get(before, name)))
-			add_key(words, name);
-	json_object_foreach (before, name, value)
-		if (!json_object_get(after, name))
-			add_key(words, name);
+	json_object_foreach (changed, name, value)
+		add_key(words, name);
 }
 
 /* A change of the cluster file's bytes changes the checksum in most of the others. */
