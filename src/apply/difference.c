@@ -3,6 +3,7 @@
 #include <sys/mman.h>
 #include <sysexits.h>
 
+#include "base/file.h"
 #include "base/process.h"
 
 #define DIFF_MS 10000
@@ -19,8 +20,7 @@ mask_in_memory(const char *target, const struct text *text, const struct text *b
 
 	if (text)
 		passwords_mask(target, text, before, &masked);
-	if (fd < 0 ||
-	    write(fd, text_string(&masked), masked.length) != (ssize_t)masked.length)
+	if (fd < 0 || file_write_descriptor(fd, &masked) < 0)
 		log_fatal(EX_OSERR, "cannot write to memory");
 	return fd;
 }

@@ -91,12 +91,17 @@ flush_directory_of(const char *path)
 	return fd < 0 || fsync(fd) < 0 ? log_warn("%s: cannot flush", directory) : 0;
 }
 
-static int
-write_all(int fd, const char *bytes, size_t length)
+int
+file_write_descriptor(int fd, const struct text *content)
 {
-	for (ssize_t done; length; bytes += done, length -= (size_t)done)
-		if ((done = TEMP_FAILURE_RETRY(write(fd, bytes, length))) < 0)
+	for (size_t done = 0; done < content->length;) {
+		ssize_t written = TEMP_FAILURE_RETRY(
+		    write(fd, content->data + done, content->length - done));
+
+		if (written < 0)
 			return -1;
+		done += (size_t)written;
+	}
 	return 0;
 }
 
@@ -113,7 +118,7 @@ file_write(
 	if (fd < 0)
 		return log_warn("%s: cannot create", path);
 	if ((geteuid() == 0 && fchown(fd, owner, group) < 0) || fchmod(fd, mode) < 0 ||
-	    write_all(fd, content->data, content->length) < 0 || fsync(fd) < 0) {
+	    file_write_descriptor(fd, content) < 0 || fsync(fd) < 0) {
 		log_warn("%s: cannot write", path);
 		close(fd);
 		unlink(path);

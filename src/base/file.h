@@ -57,6 +57,9 @@ char *file_staged_name(const char *target);
 int file_write(const char *path, const struct text *content, mode_t mode, uid_t owner,
     gid_t group);
 
+/* Writes all of it, however long a pipe's reader takes. 0, or -1 with errno. */
+int file_write_descriptor(int fd, const struct text *content);
+
 /* rename(2) and a flush of the directory. 0, or -1 after a message. */
 int file_rename(const char *from, const char *to);
 

@@ -29,14 +29,8 @@ write_archive(int fd, const char *name, const char *path)
 	AUTO(text) archive = {0};
 
 	contents_collect(name, &archive);
-	for (size_t done = 0; done < archive.length;) {
-		ssize_t written = TEMP_FAILURE_RETRY(
-		    write(fd, archive.data + done, archive.length - done));
-
-		if (written < 0)
-			return log_warn("%s: cannot write", path);
-		done += (size_t)written;
-	}
+	if (file_write_descriptor(fd, &archive) < 0)
+		return log_warn("%s: cannot write", path);
 	return 0;
 }
 
