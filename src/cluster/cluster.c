@@ -101,6 +101,12 @@ cluster_keeps_users(const struct cluster *cluster)
 }
 
 bool
+cluster_shows_followers(const struct cluster *cluster)
+{
+	return cluster->show == SHOW_ANY || cluster_keeps_users(cluster);
+}
+
+bool
 cluster_is_tls_port(int port)
 {
 	return port == UI_TLS_PORT || port == 8443 || port == 9443 || port == 19051;

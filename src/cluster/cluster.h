@@ -271,6 +271,9 @@ bool cluster_follows(const struct cluster *cluster);
  */
 bool cluster_keeps_users(const struct cluster *cluster);
 
+/* Whether users may be sent to another node's web UI than the leader's. */
+bool cluster_shows_followers(const struct cluster *cluster);
+
 /* Whether a forward is for the leader alone, although every node serves the web UI. */
 bool
 cluster_sends_to_leader(const struct cluster *cluster, const struct forward *forward);

@@ -293,7 +293,7 @@ check_logins(const struct rules *rules)
 		problem_error(rules->problems, place,
 		    "a login can be shared by %zu controllers at most: set it to no",
 		    most);
-	if (!cluster_keeps_users(cluster) && cluster->show != SHOW_ANY)
+	if (!cluster_shows_followers(cluster))
 		problem_warning(rules->problems, place,
 		    "it has no effect while only the leader gets users: set follow = yes");
 }

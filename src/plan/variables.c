@@ -138,8 +138,8 @@ make_forward(const struct cluster *cluster, const struct forward *forward,
 	member_set_bool(item, "splits", sends_on || forward->found);
 	member_set_bool(item, "sends_on", sends_on);
 	member_set_bool(item, "sees_http", forward->http || sends_on);
-	member_set_bool(item, "names_node",
-	    ends_tls && (cluster_keeps_users(cluster) || cluster->show == SHOW_ANY));
+	member_set_bool(
+	    item, "names_node", ends_tls && cluster_shows_followers(cluster));
 	member_set_bool(item, "gated", cluster_closes_without_leader(cluster, forward));
 	member_set_bool(item, "names_forward",
 	    cluster->forwards.count > 1 || cluster_sends_to_leader(cluster, forward));
