@@ -1,5 +1,6 @@
 #include <ctype.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "cli/command.h"
 #include "cluster/keys.h"
@@ -7,12 +8,16 @@
 static void
 print_overview(void)
 {
+	int width = 0;
+
+	FOR_EACH (command, commands, command_count)
+		width = MAX(width, (int)strlen(command->name));
 	puts("cmonha-ui: one virtual IP that always shows the ClusterControl leader's "
 	     "UI\n");
 	puts("usage: cmonha-ui COMMAND …\n");
 	FOR_EACH (command, commands, command_count)
 		if (command_is_public(command))
-			printf("  %-8s %s\n", command->name, command->summary);
+			printf("  %-*s  %s\n", width, command->name, command->summary);
 	puts("\n\"cmonha-ui help COMMAND\" describes the options of a command, "
 	     "\"cmonha-ui help\n"
 	     "config\" the keys of the cluster file, " CLUSTER_FILE ".\n"

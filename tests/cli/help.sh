@@ -13,6 +13,7 @@ commands=$(sed -n 's/^  \([a-z][a-z]*\)  *[a-z].*/\1/p' overview)
 for name in init check render diff apply status targets remove help version; do
 	is "does not list $name" grep -qE "^  $name " overview
 done
+is "the summaries do not begin in one column" test "$(grep -oE '^  [a-z]+ +' overview | awk '{ print length }' | sort -u | wc -l)" = 1
 for name in $commands; do
 	expect 0 help "$name"
 	says out "usage: cmonha-ui $name"
