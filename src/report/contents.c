@@ -1,10 +1,12 @@
 #include "report/contents.h"
 
+#include <stdio.h>
 #include <time.h>
 
 #include "base/file.h"
 #include "base/member.h"
 #include "base/process.h"
+#include "cluster/services.h"
 #include "overview/timeline_query.h"
 #include "plan/applied.h"
 #include "plan/plan.h"
@@ -55,18 +57,21 @@ static const struct command {
     {"host.txt", {"ss", "-ltnp"}},
 };
 
-/* Each has its own file, so that a talkative unit cannot push out the others. */
-static const char *const journals[][8] = {
-    {"watch", "--unit=cmonha-ui-watch"},
-    {"check", "--identifier=cmonhachk"},
-    {"haproxy", "--unit=cmonha-ui-haproxy"},
-    {"leader", "--unit=cmonha-ui-leader", "--unit=cmonha-ui-pinned"},
-    {"keepalived", "--unit=cmonha-ui-keepalived"},
-    {"inspect", "--unit=cmonha-ui-inspect"},
-    {"address", "--unit=cmonha-ui-address", "--unit=cmonha-ui-flushed"},
-    {"automatic", "--unit=cmonha-ui-setup", "--unit=cmonha-ui-refresh",
-	"--unit=cmonha-ui-recovery", "--unit=cmonha-ui-follow",
-	"--unit=cmonha-ui-stragglers", "--unit=cmonha-ui-xinetd"},
+/*
+ * Those of the units that are not in the table of services. The check's is found by its
+ * name, because xinetd may have started it.
+ */
+static const struct journal {
+	const char *name;
+	const char *filters[8];
+} helper_journals[] = {
+    {"check", {"--identifier=cmonhachk"}},
+    {"pinned", {"--unit=cmonha-ui-pinned.service"}},
+    {"inspect", {"--unit=" UNIT_INSPECT}},
+    {"address", {"--unit=" UNIT_ADDRESS, "--unit=cmonha-ui-flushed.service"}},
+    {"automatic", {"--unit=" UNIT_SETUP, "--unit=" UNIT_REFRESH, "--unit=" UNIT_ROLLOUT,
+		      "--unit=" UNIT_XINETD_GUARD, "--unit=cmonha-ui-recovery.service",
+		      "--unit=cmonha-ui-follow.service"}},
 };
 
 static void
@@ -142,21 +147,34 @@ add_commands(struct report *report)
 	}
 }
 
+/* Each has its own file, so that a talkative unit cannot push out the others. */
+static void
+add_journal(struct report *report, const char *name, const char *const filters[])
+{
+	const char *argv[16] = {"journalctl", "--no-pager", "--utc",
+	    "--output=short-iso-precise", "--lines=1000"};
+	size_t count = 5;
+	AUTO(text) text = {0};
+
+	while (*filters)
+		argv[count++] = *filters++;
+	add_transcript(&text, argv, argv);
+	add(report, PATH("journal/%s.txt", name), SYNTAX_PROSE, &text);
+}
+
 static void
 add_journals(struct report *report)
 {
-	for (size_t i = 0; i < COUNT_OF(journals); i++) {
-		const char *argv[16] = {"journalctl", "--no-pager", "--utc",
-		    "--output=short-iso-precise", "--lines=1000"};
-		size_t count = 5;
-		AUTO(text) text = {0};
+	FOR_EACH_SERVICE (service) {
+		const char *unit = service_unit(service);
+		char name[32];
 
-		for (size_t j = 1; journals[i][j]; j++)
-			argv[count++] = journals[i][j];
-		add_transcript(&text, argv, argv);
-		add(report, PATH("journal/%s.txt", journals[i][0]), SYNTAX_PROSE,
-		    &text);
+		if (service_row(service)->program &&
+		    sscanf(unit, "cmonha-ui-%31[^.]", name) == 1)
+			add_journal(report, name, ARGV(PATH("--unit=%s", unit)));
 	}
+	FOR_EACH_OF (journal, helper_journals)
+		add_journal(report, journal->name, journal->filters);
 }
 
 static void

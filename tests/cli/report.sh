@@ -96,6 +96,9 @@ exits 0 cc1 cmonha-ui report --output -
 mv out piped.tar
 unpack piped.tar
 is_clean
+for unit in "$repository"/conf/units/*.service; do
+	is "the journal of ${unit##*/} is missing" grep -rqF -e " --unit=${unit##*/}" report/journal
+done
 says report/history.txt "cc1 was drained for 30 min"
 says report/history.txt "only cc3 has seen are missing"
 says report/status.json '"node": "cc1"'
