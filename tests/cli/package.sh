@@ -22,6 +22,12 @@ replace() {
 }
 new_template() { host exec cc1 sh -c 'echo "# newer" >>/usr/share/cmonha-ui/templates/haproxy.cfg'; }
 
+# rpm needs these names before it has unpacked the sources, so the spec file has its own list.
+label=rpm/cmonha-ui.spec
+is "our_services are not the units that apply enables" test \
+	"$(sed -n 's/^%global our_services //p' "$repository/$label" | xargs -n 1 | sort)" = \
+	"$(cd "$repository/conf/units" && grep -l '^WantedBy=' -- *.service | sort)"
+
 host up cc1 cc2 cc4
 host exec cc1 systemctl start cmon
 events cc1 >/dev/null
