@@ -79,7 +79,8 @@ struct plan_file {
 	const char *const *validator;
 };
 
-#define PLAN_FILES_MAX 18
+/* More than the table in plan.c has rows, so that a new file is one more row. */
+#define PLAN_FILES_MAX 24
 
 struct plan {
 	struct plan_file files[PLAN_FILES_MAX];
