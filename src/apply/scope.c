@@ -41,8 +41,9 @@ has_file_of(
 static bool
 is_new(const struct machine *machine, const struct plan *plan, enum service service)
 {
-	if (service != SERVICE_WATCH && (service != SERVICE_CHECK_SOCKET ||
-					    has_file_of(machine, plan, SERVICE_XINETD)))
+	if (!service_row(service)->may_be_new ||
+	    (service == SERVICE_CHECK_SOCKET &&
+		has_file_of(machine, plan, SERVICE_XINETD)))
 		return false;
 	return !has_file_of(machine, plan, service) &&
 	       (service_is_active(SERVICE_KEEPALIVED) ||

@@ -50,6 +50,8 @@ struct service_row {
 	const char *pid_file;
 	const char *old_pid_file; /* of a process that version 0.1.0 started */
 	enum replacement replacement;
+	/* An earlier version may not have run it, and then an upgrade starts it. */
+	bool may_be_new;
 };
 
 const struct service_row *service_row(enum service service);
