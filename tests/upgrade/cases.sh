@@ -3,6 +3,7 @@
 #
 #   file_CASE VERSION          the cluster file
 #   before_CASE NODE VERSION   what the node has before it is applied
+#   look_CASE NODE VERSION     what has to hold when that node has got the version
 #   after_CASE VERSION         what has to hold after the upgrade, while the clients still poll
 
 CASES=(priority tcp web_server vip_length names proxy controller haproxy_cfg keepalived_conf templates many_connections)
@@ -10,7 +11,7 @@ CASES=(priority tcp web_server vip_length names proxy controller haproxy_cfg kee
 
 # What a version itself refuses, or does not show to users. 0.1.0 is removed together with xinetd.
 # 0.3.0 and later know web UIs that follow the leader, and leave them so.
-declare -A REFUSES=([0.3.0]=' follow ' [0.4.0]=' follow ' [0.5.0]=' follow ' [0.5.1]=' follow ' [0.1.0]=' no_xinetd following ' [0.2.0]=' following priority tcp web_server vip_length names proxy many_connections ')
+declare -A REFUSES=([0.3.0]=' follow ' [0.4.0]=' follow ' [0.5.0]=' follow ' [0.5.1]=' follow ' [0.1.0]=' no_xinetd following ' [0.2.0]=' following priority tcp vip_length names proxy ')
 
 URL=http://$LAB_VIP:81/
 
@@ -51,7 +52,11 @@ ABOUT[tcp]="/tcp to a service that greets first"
 file_tcp() { cluster_file | sed "s,^forward = .*,&\, $SERVICE:$GREETER/tcp,"; }
 
 ABOUT[web_server]="UI behind a web server of another user"
-file_web_server() { cluster_file | sed 's/^forward = .*/forward = 81:8080/'; }
+# 0.1.0 trusted every listener; later versions have to be told the user.
+file_web_server() {
+	cluster_file | sed 's/^forward = .*/forward = 81:8080/'
+	[ "$1" = 0.1.0 ] || printf '\n[check]\nlistener_users = www-data\n'
+}
 before_web_server() {
 	unit "$1" web.service '[Service]' User=www-data 'ExecStart=/usr/bin/python3 /opt/service relay 8080 80' '[Install]' 'WantedBy=multi-user.target'
 }
@@ -78,6 +83,12 @@ before_proxy() {
 	[ "$1" = cc3 ] || return 0
 	node_exec "$1" systemctl disable --now -q cmon.service
 	unit "$1" other.service '[Service]' "ExecStart=/usr/bin/python3 /opt/service greet 9201 $1" '[Install]' 'WantedBy=multi-user.target'
+}
+# Without xinetd it is systemd that cannot open the port. The upgrade passes on its words, and says what they mean.
+TOLERATED[proxy]='^Job failed\. '
+look_proxy() {
+	! grep -q "${TOLERATED[proxy]}" "$LAB_RUN/$1.out" || { [ "$1" = cc3 ] && grep -q 'Free port 9201' "$LAB_RUN/$1.out"; } ||
+		wrong "$1: a failure is not explained: $(tail -n 20 "$LAB_RUN/$1.out")"
 }
 after_proxy() { look_upgraded; }
 
@@ -146,6 +157,10 @@ after_templates() {
 }
 
 ABOUT[many_connections]="400 connections from one address"
+# 0.1.0 had no limit; that of later versions is 250 unless it is raised.
+file_many_connections() {
+	if [ "$1" = 0.1.0 ]; then cluster_file; else cluster_file | sed '/^forward = /a client_connections = 500'; fi
+}
 after_many_connections() {
 	node_exec client /usr/bin/python3 - "$LAB_VIP" <<-'EOF' || wrong "not all are served"
 		import socket, sys

@@ -10,7 +10,7 @@ LEADER=cc1
 GREETER=2222           # the port of a service on each node that is no web UI
 SERVICE=2200           # the port at which HAProxy forwards it
 ORDINARY_FAILOVER=3000 # ms, at most, on a busy machine; a median of 430 on an idle one
-declare -A ABOUT
+declare -A ABOUT TOLERATED
 
 old_package() { find "$HERE/../../build/old" "$HERE/../../build/old-rpm" -name "cmonha-ui[_-]$1[_-]*.${PACKAGE##*.}" 2>/dev/null | head -n 1; }
 
@@ -51,7 +51,8 @@ manager() {
 	esac >"$LAB_RUN/$1.out" 2>&1 </dev/null || wrong "$1: $MANAGER ${*:2}: $(tail -n 15 "$LAB_RUN/$1.out")"
 }
 
-# get NODE VERSION: up or down; at an upgrade neither the package manager nor cmonha-ui reports a failure.
+# get NODE VERSION [PATTERN]: up or down; at an upgrade neither the package manager nor cmonha-ui reports a failure, except in
+# lines that match the pattern.
 get() {
 	local word=install
 	case $MANAGER in
@@ -66,7 +67,8 @@ get() {
 	esac
 	version_is "$1" "$2" || wrong "$1 does not have version $2"
 	[ "$2" = "$NEW" ] || return 0
-	! grep -qiE '^cmonha-ui: not (applied|upgraded|all|running)|\b(error|failed|fails|failure|cannot|rolled back)\b' "$LAB_RUN/$1.out" || wrong "$1: $MANAGER succeeds, and says: $(tail -n 20 "$LAB_RUN/$1.out")"
+	! grep -v "${3:-^$}" "$LAB_RUN/$1.out" | grep -iE '^cmonha-ui: not (applied|upgraded|all|running)|\b(error|failed|fails|failure|cannot|rolled back)\b' ||
+		wrong "$1: $MANAGER succeeds, and says: $(tail -n 20 "$LAB_RUN/$1.out")"
 }
 version_is() { node_exec "$1" cmonha-ui version | grep -qwF -- "$2"; }
 
@@ -193,7 +195,7 @@ step() {
 	local node
 	for node in "${NODES[@]}"; do
 		mark "$node" "$2"
-		get "$node" "$2"
+		get "$node" "$2" "${TOLERATED[$1]:-}"
 		[ "$2" = "$NEW" ] || back_on "$node"
 		STEPS=$((STEPS + 1))
 		serves "$node"
