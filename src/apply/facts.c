@@ -186,23 +186,40 @@ find_interface(const struct cluster *cluster, const struct node *self,
 	    self->name);
 }
 
-/* HAProxy reads the page where the administrator keeps it, at each reload. */
+static bool
+has_draft_of_page(const char *root)
+{
+	AUTO(text) applied = {0}, edited = {0};
+
+	file_read_below(root, TEMPLATES_APPLIED "/" NO_LEADER_PAGE, &applied);
+	file_read_below(root, TEMPLATES_OWN "/" NO_LEADER_PAGE, &edited);
+	return !text_equal(&applied, &edited);
+}
+
+/*
+ * HAProxy reads the no-leader page where the administrator keeps it, so that a reload
+ * by hand loads an edit. The reload of an automatic apply must not, and therefore gets
+ * the generation's copy.
+ */
 static void
 find_templates(
     const struct machine *machine, enum facts_purpose purpose, struct host_facts *facts)
 {
-	const char *root = machine->root, *edits = root_of_edits(machine);
+	const char *root = machine->root, *page_directory = TEMPLATES_OWN;
+	bool uses_record = is_automatic(purpose) && has_record(machine);
 
-	facts->templates_own = copy_string(is_automatic(purpose) && has_record(machine)
-					       ? BELOW(root, TEMPLATES_APPLIED)
-					       : BELOW(edits, TEMPLATES_OWN));
+	facts->templates_own =
+	    copy_string(uses_record ? BELOW(root, TEMPLATES_APPLIED)
+				    : BELOW(root_of_edits(machine), TEMPLATES_OWN));
 	facts->templates_packaged = copy_string(BELOW(root, TEMPLATES_PACKAGED));
 	facts->templates_released = copy_string(BELOW(root, TEMPLATES_RELEASED));
 	facts->no_leader_own =
-	    file_exists(BELOW(facts->templates_own, "/" NO_LEADER_PAGE)) &&
-	    access(BELOW(edits, TEMPLATES_OWN "/" NO_LEADER_PAGE), R_OK) == 0;
-	facts->no_leader_page = format_string("%s/" NO_LEADER_PAGE,
-	    facts->no_leader_own ? TEMPLATES_OWN : TEMPLATES_PACKAGED);
+	    access(BELOW(facts->templates_own, "/" NO_LEADER_PAGE), R_OK) == 0;
+	if (!facts->no_leader_own)
+		page_directory = TEMPLATES_PACKAGED;
+	else if (uses_record && has_draft_of_page(root))
+		page_directory = TEMPLATES_APPLIED;
+	facts->no_leader_page = format_string("%s/" NO_LEADER_PAGE, page_directory);
 }
 
 /*

@@ -88,6 +88,18 @@ generation_write_templates(
 }
 
 bool
+generation_has_template(
+    const struct machine *machine, int number, const struct plan_file *template)
+{
+	AUTO(text) copy = {0};
+
+	return file_read_below(machine->root,
+		   GENERATION_FILE(number, PATH("templates/%s", template->name)),
+		   &copy) == 0 &&
+	       text_equal(&copy, &template->content);
+}
+
+bool
 generation_has_templates(
     const struct machine *machine, int number, const struct plan *plan)
 {
@@ -98,14 +110,9 @@ generation_has_templates(
 
 	for (const char *at = names; (at = strchr(at, '/')); at++)
 		count++;
-	FOR_EACH (template, plan->templates, plan->template_count) {
-		AUTO(text) copy = {0};
-
-		if (file_read(PATH("%s/%s", directory, template->name), FILE_LIMIT,
-			&copy) < 0 ||
-		    !text_equal(&copy, &template->content))
+	FOR_EACH (template, plan->templates, plan->template_count)
+		if (!generation_has_template(machine, number, template))
 			return false;
-	}
 	return count == plan->template_count && file_exists(directory);
 }
 

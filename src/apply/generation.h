@@ -35,6 +35,8 @@ generation_write(const struct machine *machine, int number, const struct plan *p
  */
 int generation_write_templates(
     const struct machine *machine, int number, const struct plan *plan);
+bool generation_has_template(
+    const struct machine *machine, int number, const struct plan_file *template);
 bool generation_has_templates(
     const struct machine *machine, int number, const struct plan *plan);
 

@@ -73,11 +73,13 @@ apply_validate(const struct machine *machine, const char *directory,
 	int result = plan->services[SERVICE_LEADER] ? leader_key_ensure(machine) : 0;
 
 	FOR_EACH_FILE (file, plan) {
-		bool has_users = streq(file->target, HAPROXY_CFG) &&
-				 plan_find(plan, "users.cfg")->wanted;
+		/* HAProxy also reads other files, which may be the ones that changed.
+		 */
+		bool is_haproxy = streq(file->target, HAPROXY_CFG);
+		bool has_users = is_haproxy && plan_find(plan, "users.cfg")->wanted;
 
 		if (file->wanted && file->validator &&
-		    (has_users ||
+		    (is_haproxy ||
 			managed_file_differs(plan_find(installed, file->name), file)))
 			result |= validate(file, PATH("%s/%s", directory, file->name),
 			    has_users ? BELOW(directory, "/users.cfg") : NULL);
@@ -172,6 +174,16 @@ enable_services(const struct machine *machine, const struct scope *scope,
 		    "the services are not enabled: they will not start at the next boot");
 }
 
+/* An edit of the administrator's no-leader page changes no generated file. */
+static bool
+has_new_page(const struct machine *machine, int from, const struct plan *plan)
+{
+	FOR_EACH (template, plan->templates, plan->template_count)
+		if (streq(template->name, NO_LEADER_PAGE))
+			return !generation_has_template(machine, from, template);
+	return false;
+}
+
 /* From generation `from` to `to`, which is the same if no file changes. */
 static int
 switch_and_serve(const struct machine *machine, struct scope *scope, int from, int to,
@@ -184,7 +196,8 @@ switch_and_serve(const struct machine *machine, struct scope *scope, int from, i
 
 	activation_compare(&activation, installed);
 	activation.changed[SERVICE_HAPROXY] |=
-	    has_new_certificate && plan->services[SERVICE_HAPROXY];
+	    plan->services[SERVICE_HAPROXY] &&
+	    (has_new_certificate || has_new_page(machine, from, plan));
 	for (enum service i = 0; i < SERVICES; i++)
 		if (!machine->services && !plan->services[i])
 			service_disable(machine, i); /* while its unit file exists */

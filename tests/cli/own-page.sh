@@ -1,0 +1,56 @@
+# shellcheck shell=sh
+# The administrator's no-leader.http, which HAProxy reads in place: when an edit of it takes effect, and when it does not.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+page=/etc/cmonha-ui/templates/no-leader.http
+write_page() { printf 'HTTP/1.0 503 No leader\r\n\r\n%s\n' "$1" | put cc1 $page; }
+shows() { host exec cc1 curl -s -m 3 http://10.0.0.101:81/ | grep -qx "$1"; }
+# As a new version of the package does, so that HAProxy is reloaded.
+upgrade() {
+	host exec cc1 sh -c 'echo "# newer" >>/usr/share/cmonha-ui/templates/haproxy.cfg'
+	events cc1 >/dev/null
+	exits 0 cc1 cmonha-ui apply --upgrade
+	did cc1 reload haproxy
+	eventually "HAProxy's previous worker does not end" has_one_worker
+}
+has_one_worker() { [ "$(host exec cc1 sh -c 'pgrep -c -P "$(cat /run/cmonha-ui/haproxy.pid)"')" = 1 ]; }
+
+# No controller runs, so there is no leader.
+host up cc1
+alone cc1 ui.follow=no ui.stats=off
+write_page first
+exits 0 cc1 cmonha-ui apply
+eventually "the page is not shown" shows first
+
+write_page reloaded
+exits 0 cc1 systemctl reload cmonha-ui-haproxy
+eventually "a reload does not load the edit" shows reloaded
+write_page applied
+exits 0 cc1 cmonha-ui apply
+eventually "an apply does not load the edit" shows applied
+
+# A draft, one that is too large for HAProxy, and a deleted page.
+write_page draft
+upgrade
+is "an automatic apply has loaded the draft" shows applied
+write_page "$(printf %020000d 0)"
+upgrade
+is "the applied page is gone" shows applied
+exits 69 cc1 cmonha-ui apply
+says err "haproxy rejects the new haproxy.cfg"
+host exec cc1 rm $page
+upgrade
+exits 0 cc1 systemctl restart cmonha-ui-haproxy
+eventually "the applied page is gone" shows applied
+
+write_page last
+exits 0 cc1 cmonha-ui apply
+eventually "the page is not shown" shows last
+exits 0 cc1 grep -q "errorfile 503 $page" /etc/cmonha-ui/haproxy.cfg
+
+# Nothing but the page has changed, and it is tested all the same.
+write_page "$(printf %020000d 0)"
+exits 69 cc1 cmonha-ui apply
+says err "haproxy rejects the new haproxy.cfg"
