@@ -84,11 +84,13 @@ before_proxy() {
 	node_exec "$1" systemctl disable --now -q cmon.service
 	unit "$1" other.service '[Service]' "ExecStart=/usr/bin/python3 /opt/service greet 9201 $1" '[Install]' 'WantedBy=multi-user.target'
 }
-# Without xinetd it is systemd that cannot open the port. The upgrade passes on its words, and says what they mean.
-TOLERATED[proxy]='^Job failed\. '
+# Without xinetd it is systemd that cannot open the port. The upgrade passes on its words and says what they mean, or leaves the
+# socket as the old version has left it.
+TOLERATED[proxy]='^Job failed\. \|not started: cmonha-ui-check.socket$'
 look_proxy() {
-	! grep -q "${TOLERATED[proxy]}" "$LAB_RUN/$1.out" || { [ "$1" = cc3 ] && grep -q 'Free port 9201' "$LAB_RUN/$1.out"; } ||
-		wrong "$1: a failure is not explained: $(tail -n 20 "$LAB_RUN/$1.out")"
+	local said=$LAB_RUN/$1.out
+	[ "$1" = cc3 ] || ! grep "${TOLERATED[proxy]}" "$said" || wrong "$1: the check is not served"
+	! grep '^Job failed' "$said" || grep -q 'Free port 9201' "$said" || wrong "$1: the failure is not explained"
 }
 after_proxy() { look_upgraded; }
 
