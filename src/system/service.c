@@ -31,17 +31,24 @@ option(void)
 
 /* systemctl's output is part of the message: it names the unit and the next step. */
 static int
+report_failure(const char *verb, const char *unit, const struct process_result *result)
+{
+	char words[64];
+
+	return log_warnx("systemctl %s%s%s %s\n%s", verb, unit ? " " : "",
+	    unit ? unit : "", process_describe_end(result, words),
+	    text_string(&result->output));
+}
+
+static int
 systemctl(const char *verb, const char *option, const char *unit, bool quiet)
 {
 	AUTO(process_result) result =
 	    process_capture(ARGV("systemctl", verb, option, unit), SYSTEMCTL_MS);
-	char words[64];
 
-	if (!process_succeeded(&result) && !quiet)
-		log_warnx("systemctl %s%s%s %s\n%s", verb, unit ? " " : "",
-		    unit ? unit : "", process_describe_end(&result, words),
-		    text_string(&result.output));
-	return process_succeeded(&result) ? 0 : -1;
+	if (process_succeeded(&result))
+		return 0;
+	return quiet ? -1 : report_failure(verb, unit, &result);
 }
 
 enum activity { RUNS, STARTS_OR_STOPS, STOPPED, FAILED, UNKNOWN };
@@ -260,14 +267,29 @@ start_again(enum service service, bool may_start)
 		   : service_restart(service);
 }
 
+/*
+ * The process may exit at any moment, and the watcher does so during every upgrade,
+ * when it notices its new program. Its reload then fails, but its next start reads the
+ * files.
+ */
 int
 service_reload(enum service service, bool may_start)
 {
+	const char *unit = service_unit(service);
+	int pid = service_main_pid(service);
+	AUTO(process_result) result = {0};
+
 	if (service_is_inactive(service))
 		return start_again(service, may_start);
 	if (service_row(service)->activates)
 		return restart_socket(service, may_start ? "restart" : "try-restart");
-	return systemctl("reload", option(), service_unit(service), false);
+	result =
+	    process_capture(ARGV("systemctl", "reload", option(), unit), SYSTEMCTL_MS);
+	if (process_succeeded(&result))
+		return 0;
+	if (pid && service_main_pid(service) != pid)
+		return start_again(service, may_start);
+	return report_failure("reload", unit, &result);
 }
 
 int

@@ -8,6 +8,7 @@
 #define SOCKET  "cmonha-ui-check.socket"
 #define CHECK   "cmonha-ui-check.service"
 #define HAPROXY "cmonha-ui-haproxy.service"
+#define WATCH   "cmonha-ui-watch.service"
 #define XINETD  "xinetd.service"
 
 START_TEST(starts)
@@ -52,6 +53,26 @@ START_TEST(reloads)
 	stand_in_expect_calls("reset-failed " XINETD "\nstart " XINETD "\n");
 	stand_in_fail("reload", HAPROXY);
 	ck_assert_int_eq(service_reload(SERVICE_HAPROXY, true), -1);
+}
+END_TEST
+
+START_TEST(exits_before_its_reload)
+{
+	bool may_start = _i;
+
+	stand_in_set_active(WATCH);
+	scratch_put(
+	    "systemd/on/show." WATCH, "[ ! -e active/$unit ] || echo 1234\n", 0644);
+	scratch_put("systemd/before/reload." WATCH, "rm active/$unit\n", 0644);
+	ck_assert_int_eq(service_reload(SERVICE_WATCH, may_start), 0);
+	stand_in_expect_calls(may_start ? "reload " WATCH "\nreset-failed " WATCH
+					  "\nenable " WATCH "\nstart " WATCH "\n"
+					: "reload " WATCH "\ntry-restart " WATCH "\n");
+	/* A process that lives on has refused its files. */
+	stand_in_set_active(WATCH);
+	stand_in_fail("reload", WATCH);
+	ck_assert_int_eq(service_reload(SERVICE_WATCH, may_start), -1);
+	stand_in_expect_calls("reload " WATCH "\n");
 }
 END_TEST
 
@@ -121,7 +142,7 @@ END_TEST
 /* A program of a unit's start does not wait for units that wait for its own. */
 START_TEST(waits_for_nothing)
 {
-	stand_in_program("systemctl", "echo \"$*\" >>\"$0.calls\"\n");
+	stand_in_program("systemctl", "[ $1 = show ] || echo \"$*\" >>\"$0.calls\"\n");
 	service_set_jobs(JOBS_QUEUED);
 	ck_assert_int_eq(service_reload(SERVICE_KEEPALIVED, true), 0);
 	service_set_jobs(JOBS_AWAITED);
@@ -249,6 +270,7 @@ unit_suite(void)
 	tcase_add_test(cases, starts);
 	tcase_add_test(cases, start_fails);
 	tcase_add_test(cases, reloads);
+	tcase_add_loop_test(cases, exits_before_its_reload, 0, 2);
 	tcase_add_test(cases, socket_of_an_active_service);
 	tcase_add_test(cases, starts_socket_of_an_active_service);
 	tcase_add_test(cases, replaces);
