@@ -73,8 +73,7 @@ apply_validate(const struct machine *machine, const char *directory,
 	int result = plan->services[SERVICE_LEADER] ? leader_key_ensure(machine) : 0;
 
 	FOR_EACH_FILE (file, plan) {
-		/* HAProxy also reads other files, which may be the ones that changed.
-		 */
+		/* HAProxy also reads other files, and those may have changed. */
 		bool is_haproxy = streq(file->target, HAPROXY_CFG);
 		bool has_users = is_haproxy && plan_find(plan, "users.cfg")->wanted;
 
