@@ -33,7 +33,10 @@ follow_and_back() {
 	# Nothing turns them round again.
 	for node in "${NODES[@]}"; do uses_its_own "$node" "$1"; done
 	# The old version does not know the key; with the file as it knows it all is as before.
-	on_all configure
+	for node in "${NODES[@]}"; do
+		put "$node" /etc/cmonha-ui/cluster.conf <"$LAB_RUN/cluster.conf"
+		back_on "$node"
+	done
 	on_all serves
 	step follow "$NEW"
 	for node in "${NODES[@]}"; do uses_its_own "$node" "$NEW"; done
