@@ -185,10 +185,11 @@ only_failovers() {
 # After a downgrade the old version is applied by hand: 0.2.0 says so where names have dots, and 0.1.0 cannot replace a socket
 # that is in use.
 back_on() {
-	# While the socket listens, HAProxy's next check starts the service again.
-	[ "$MANAGER" = apt ] || ! version_is "$1" 0.1.0 || node_exec "$1" systemctl stop cmonha-ui-check.socket
-	# 5: it is not loaded, since nobody has asked it yet.
-	[ "$MANAGER" = apt ] || node_exec "$1" systemctl stop cmonha-ui-check.service || [ $? = 5 ]
+	local type
+	if [ "$MANAGER" = dnf ] && version_is "$1" 0.1.0; then
+		# The socket first, or HAProxy's next check starts the service again. Status 5: this node does not have the unit.
+		for type in socket service; do node_exec "$1" systemctl stop "cmonha-ui-check.$type" || [ $? = 5 ]; done
+	fi
 	wait_until 120 applied "$1" || wrong "$1: $(tail -n 5 "$LAB_RUN/$1.out")"
 }
 
