@@ -14,6 +14,7 @@
 #include "programs/xinetd.h"
 #include "system/managed_file.h"
 #include "system/service.h"
+#include "vrrp/vrrp_directory.h"
 
 #define EDIT_MS 5000
 #define DELETE_KEYS                                                                    \
@@ -86,6 +87,8 @@ downgrade_before_generations(const struct machine *machine)
 	machine_remove(machine, DRAIN_FILE);
 	machine_remove(machine, ROLLED_BACK_FILE);
 	machine_remove(machine, XINETD_STOPPED_FILE);
+	/* The old version would let the copy go stale until the next upgrade. */
+	vrrp_forget_instance(machine->root);
 	if (machine->services)
 		stop_new_units(machine);
 	if (status)

@@ -116,6 +116,12 @@ vrrp_keep_instance(const char *root)
 		unlink(path);
 }
 
+void
+vrrp_forget_instance(const char *root)
+{
+	unlink(BELOW(root, LOADED));
+}
+
 /* There is no copy if /run is full, or keepalived runs since an earlier version. */
 void
 vrrp_read_instance(const char *root, struct vrrp_instance *instance)

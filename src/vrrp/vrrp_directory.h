@@ -45,6 +45,7 @@ unsigned vrrp_interface(const char *root);
  * The stamp is another one after each time.
  */
 void vrrp_keep_instance(const char *root);
+void vrrp_forget_instance(const char *root);
 void vrrp_read_instance(const char *root, struct vrrp_instance *instance);
 uint64_t vrrp_instance_stamp(const char *root);
 

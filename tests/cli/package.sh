@@ -106,12 +106,14 @@ exits 1 cc1 grep -q 9601 /etc/cmonha-ui/haproxy.cfg
 # A version before 0.5.0 knows no generations, drain or users.cfg, and one before 0.3.0 no second HAProxy.
 exits 0 cc1 cmonha-ui drain --force
 events cc1 >/dev/null
+loaded=/run/keepalived-cmonha-ui/loaded.conf
+exits 0 cc1 test -e $loaded
 exits 0 cc1 cmonha-ui hook plain-files
 did cc1
 exits 0 cc1 grep -q 'user admin password' /etc/cmonha-ui/haproxy.cfg
 exits 0 cc1 stat -c '%F %a' /etc/cmonha-ui/haproxy.cfg
 says out "regular file 600"
-for file in /etc/cmonha-ui/generations /etc/cmonha-ui/users.cfg /var/lib/cmonha-ui/drain; do
+for file in /etc/cmonha-ui/generations /etc/cmonha-ui/users.cfg /var/lib/cmonha-ui/drain $loaded; do
 	exits 1 cc1 test -e $file
 done
 exits 0 cc1 cmonha-ui hook downgrading
