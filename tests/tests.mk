@@ -44,11 +44,11 @@ $(INSTALLED): $(TOOL) $(CHECK) $(WATCH) $(BUILD)/hurry.so Makefile $(shell find 
 test-programs: $(INSTALLED) $(UNIT) $(MODELS) $(call object,$(FUZZ_C))
 
 check-fast: ## Run every test that needs no lab: about three minutes, no root
-	@SAN='$(SAN)' tests/run-fast
+	@SAN='$(SAN)' tests/run/fast
 
 CHOSEN_UNIT = $(if $(ONLY),$(ONLY:%=$(BUILD)/unit/check_%),$(UNIT))
 check-unit: $(CHOSEN_UNIT) $(if $(ONLY),,$(call object,$(FUZZ_C))) ## Run the unit tests, or ONLY="NAME…" of tests/unit/check_NAME.c
-	@tests/run-unit $(CHOSEN_UNIT)
+	@tests/run/unit $(CHOSEN_UNIT)
 
 check-model: $(MODELS) ## Visit every state of the failover protocol. WAYS=1 shows how each situation arises
 	@COMPILE='$(CC) -D_GNU_SOURCE -Isrc $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' tests/model/run $(BUILD) $(if $(WAYS),-w)
@@ -60,19 +60,19 @@ check-contract: $(INSTALLED) ## Hold the public interface against tests/contract
 	@tests/contract/run $(INSTALLED) $(if $(ONLY),'$(ONLY)')
 
 check-golden: $(TOOL) ## Compare rendered files with the stored ones; test them with haproxy and keepalived
-	@tests/alone tests/golden/run $(TOOL)
+	@tests/run/alone tests/golden/run $(TOOL)
 
 golden-update: $(TOOL) ## Store what is rendered now (then read git diff)
 	@tests/golden/run --accept $(TOOL)
 
 check: ## Run check-fast, clang-tidy and, as root, the lab. Installs its dependencies by apt. SAN=1: with sanitizers. SUITE=trixie: package and lab of that suite alone
-	@SUITE='$(SUITE)' tests/run-all
+	@SUITE='$(SUITE)' tests/run/all
 
 SECONDS ?= 60
 fuzz: ## Fuzz every input for SECONDS (60) each. Installs clang by apt
 	@tests/setup fuzz
 	@$(MAKE) --no-print-directory FUZZ=1 $(FUZZERS)
-	@tests/run-fuzz $(SECONDS) $(FUZZERS)
+	@tests/run/fuzz $(SECONDS) $(FUZZERS)
 
 check-neighbours: ## Hostile clients, foreign origins, another HAProxy on the same ports, a busy host: in the lab
 	@tests/setup lab

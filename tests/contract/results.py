@@ -111,7 +111,7 @@ def on_loopback(product, line):
     """Of a node whose controller listens on 127.0.0.1 alone, at a port that no other line uses."""
     text = cluster_file([("check", "rpc_port", "9521"), ("check", "listener_users", os.geteuid())])
     with product.place(text) as place:
-        words = [sys.executable, REPOSITORY / "tests/lab/cmon-sim", "--name", "cc1", "--address", "10.0.0.101",
+        words = [sys.executable, REPOSITORY / "tests/sim/cmon-sim", "--name", "cc1", "--address", "10.0.0.101",
                  "--no-ha", "--rpc-bind", "127.0.0.1", "--rpc-port", "9521", "--plain-port", "off", "--ui-port", "off",
                  "--state-dir", "."]
         with subprocess.Popen(words, cwd=place.here) as controller:

@@ -3,7 +3,7 @@
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
-rude() { node_exec "$(other "$1")" /opt/cmon-sim/rude-client "$(node_address "$1")" 9201 "${@:2}"; }
+rude() { node_exec "$(other "$1")" /opt/lab/rude-client "$(node_address "$1")" 9201 "${@:2}"; }
 
 # What CMON does wrong is told as such, and is never a leader.
 fault_is_told() {

@@ -26,7 +26,7 @@ prepare() {
 	wait_until 5 one_holder
 	node=$(holder)
 	make_leader "$node"
-	node_exec "$node" systemd-run --quiet --unit=tls-page /opt/cmon-sim/tls-page /run/cmon-sim/cert.pem /run/cmon-sim/key.pem 443
+	node_exec "$node" systemd-run --quiet --unit=tls-page /opt/lab/tls-page /run/cmon-sim/cert.pem /run/cmon-sim/key.pem 443
 	wait_until 5 node_exec "$node" curl -sk -m 2 -o /dev/null "https://$(node_address "$node")/" || wrong "no web server speaks TLS"
 	apply_ui "$node" 'forward = 81:80, 82:443' "client_connections = $LIMIT" "request_timeout = ${PATIENCE}s" \
 		'stats_admin = yes' 'stats_bind = node'

@@ -32,7 +32,7 @@ write_ccmgr() {
 	echo "severalnines:x:$id:" >>"$disk/etc/group"
 	mkdir -p "$disk"/usr/{bin,share/ccmgr} "$disk/var/log/ccmgr" "$disk$CCMGR_PAGE"
 	if [ -n "${LAB_CCMGR:-}" ]; then install -m 0755 "$LAB_CCMGR" "$disk/usr/bin/ccmgr"; else ln -s /opt/cmon-sim/ccmgr "$disk/usr/bin/ccmgr"; fi
-	cp "$LAB_DIR/ccmgrsim/page/index.html" "$disk$CCMGR_PAGE/"
+	cp "$LAB_DIR/../sim/ccmgrsim/page/index.html" "$disk$CCMGR_PAGE/"
 	echo "$node" >"$disk$CCMGR_PAGE/node.txt"
 	write_ccmgr_yaml "$node" >"$disk/usr/share/ccmgr/ccmgr.yaml"
 	chmod -R u=rwX,go=rX "$disk/usr" "$disk/var"

@@ -141,7 +141,7 @@ become_node() {
 	exec systemd-nspawn --quiet --boot --keep-unit --register=no --directory="$dir/root" \
 		--machine="$LAB_NS$node" --hostname="$node" --network-namespace-path="/run/netns/$LAB_NS$node" \
 		--capability=CAP_NET_ADMIN,CAP_IPC_LOCK --resolv-conf=off --timezone=off --link-journal=no --console=read-only \
-		--bind-ro="$repo:/srv/repo" --bind-ro="$ro:/opt/cmon-sim" \
+		--bind-ro="$repo:/srv/repo" --bind-ro="${ro%/lab}/sim:/opt/cmon-sim" --bind-ro="$ro:/opt/lab" \
 		--bind-ro="$LAB_RUN/clock:/opt/lab-clock"
 }
 

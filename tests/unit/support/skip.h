@@ -1,5 +1,5 @@
 /*
- * Tests that cannot run on this host: tests/run-unit counts them as skipped.
+ * Tests that cannot run on this host: tests/run/unit counts them as skipped.
  */
 #ifndef CMONHA_UNIT_SKIP_H
 #define CMONHA_UNIT_SKIP_H
