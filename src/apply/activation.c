@@ -5,8 +5,8 @@
 
 #include "apply/readiness.h"
 #include "programs/xinetd.h"
-#include "system/managed_file.h"
-#include "system/service.h"
+#include "deploy/managed_file.h"
+#include "deploy/service.h"
 
 void
 activation_compare(struct activation *activation, const struct plan *used)

@@ -4,7 +4,7 @@
 
 #include "apply/scope.h"
 #include "plan/plan.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 struct activation {
 	const struct machine *machine;

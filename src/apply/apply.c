@@ -6,7 +6,7 @@
 #include <sysexits.h>
 
 #include "apply/generation.h"
-#include "apply/history.h"
+#include "apply/changelog.h"
 #include "apply/peers.h"
 #include "apply/recovery.h"
 #include "apply/transaction.h"
@@ -18,8 +18,8 @@
 #include "programs/ccmgr_server.h"
 #include "programs/nftables.h"
 #include "programs/xinetd.h"
-#include "system/managed_file.h"
-#include "system/service.h"
+#include "deploy/managed_file.h"
+#include "deploy/service.h"
 
 #define POLL_ADDRESSES_MS 1000
 /* What a step returns if there is nothing more to do; no exit status. */
@@ -179,7 +179,7 @@ static int
 choose_generation(struct run *run)
 {
 	const struct machine *machine = &run->context->machine;
-	int number = history_choose(machine, run->request->generation);
+	int number = changelog_choose(machine, run->request->generation);
 	const char *directory = GENERATION_DIRECTORY(machine, number);
 
 	if (number < 0 || machine_has_links_out_of(machine, directory))
@@ -316,7 +316,7 @@ switch_and_record(struct run *run)
 	if (result == APPLY_DONE &&
 	    generation_number(machine, CURRENT_LINK, 0) > from) {
 		run->made = from + 1;
-		history_summarize(machine, from, &run->context->plan, &run->change);
+		changelog_summarize(machine, from, &run->context->plan, &run->change);
 	}
 	/* It is in no generation. */
 	if (result == APPLY_DONE && certificate &&

@@ -8,7 +8,7 @@
 #include "apply/facts.h"
 #include "base/network.h"
 #include "plan/plan.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* What a caller chooses; NULL is the default. The strings are not owned. */
 struct inputs {

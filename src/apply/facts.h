@@ -9,7 +9,7 @@
 
 #include "base/network.h"
 #include "plan/plan.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* What the plan is for. */
 enum facts_purpose {

@@ -6,7 +6,7 @@
 
 #include "base/file.h"
 #include "base/value.h"
-#include "system/managed_file.h"
+#include "deploy/managed_file.h"
 
 static int
 parse_number(const char *name)

@@ -8,7 +8,7 @@
 #define CMONHA_APPLY_GENERATION_H
 
 #include "plan/plan.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 #define GENERATIONS_KEPT 10
 

@@ -7,7 +7,7 @@
 #include "host/units.h"
 #include "overview/judgement.h"
 #include "plan/applied.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 /* An apply that runs meanwhile reloads too. */
 #define LOCK_MS 30000

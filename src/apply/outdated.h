@@ -6,7 +6,7 @@
 #define CMONHA_APPLY_OUTDATED_H
 
 #include "plan/plan.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /*
  * Makes them run what is installed: each HAProxy is reloaded, the watcher restarted,

@@ -6,7 +6,7 @@
 #include "overview/query.h"
 #include "overview/view.h"
 #include "plan/applied.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 #define QUERY_MS 2000
 #define PAUSE_MS 5000

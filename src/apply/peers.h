@@ -6,7 +6,7 @@
 #define CMONHA_APPLY_PEERS_H
 
 #include "cluster/rollout.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /*
  * What is to be kept when `cluster` is applied for `self`. Takes up to 6 s, but nobody

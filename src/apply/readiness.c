@@ -10,7 +10,7 @@
 #include "base/network.h"
 #include "haproxy/haproxy_socket.h"
 #include "probe/transfer.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 #define RETRY_MS      50
 #define RESPONSE_MAX  (256 * 1024)

@@ -9,7 +9,7 @@
 #include <sys/types.h>
 
 #include "plan/plan.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 #define READINESS_MS 5000
 

@@ -5,8 +5,8 @@
 #include "compat/journal.h"
 #include "plan/applied.h"
 #include "programs/ccmgr.h"
-#include "system/managed_file.h"
-#include "system/service.h"
+#include "deploy/managed_file.h"
+#include "deploy/service.h"
 
 void
 recovery_hold_signals(sigset_t *before)

@@ -8,7 +8,7 @@
 #include <signal.h>
 
 #include "apply/scope.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 enum recovery {
 	RECOVERY_FAILED = -1, /* after a message: some files are not restored */

@@ -3,7 +3,7 @@
 #include <poll.h>
 
 #include "programs/xinetd.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 #define JOBS_MS      30000 /* longer than both services take to stop */
 #define POLL_JOBS_MS 50

@@ -7,7 +7,7 @@
 #define CMONHA_APPLY_SCOPE_H
 
 #include "plan/plan.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 enum scope_kind {
 	SCOPE_ALL,

@@ -5,7 +5,7 @@
 
 #include "apply/activation.h"
 #include "apply/generation.h"
-#include "apply/history.h"
+#include "apply/changelog.h"
 #include "apply/readiness.h"
 #include "apply/recovery.h"
 #include "base/process.h"
@@ -18,8 +18,8 @@
 #include "programs/served_certificate.h"
 #include "programs/services_line.h"
 #include "programs/xinetd.h"
-#include "system/managed_file.h"
-#include "system/service.h"
+#include "deploy/managed_file.h"
+#include "deploy/service.h"
 
 #define VALIDATOR_MS        15000
 #define VALIDATOR_ARGUMENTS 8
@@ -92,7 +92,7 @@ prepare(const struct machine *machine, int number, const struct plan *installed,
 {
 	if (generation_write(machine, number, plan) < 0 ||
 	    generation_write_templates(machine, number, plan) < 0 ||
-	    history_note(machine, number, installed, plan) < 0)
+	    changelog_note(machine, number, installed, plan) < 0)
 		return -1;
 	return machine->validate
 		   ? apply_validate(machine, GENERATION_DIRECTORY(machine, number),
@@ -312,7 +312,7 @@ apply_plan(const struct machine *machine, struct scope *scope, const struct plan
 		served_certificate_undo(machine, &certificate);
 		result = roll_back(machine, scope, from);
 	} else {
-		history_report_edits(machine, from, &installed, plan);
+		changelog_report_edits(machine, from, &installed, plan);
 		complete_certificate(machine, plan, &certificate);
 		complete(machine, scope, &installed, plan);
 	}

@@ -6,7 +6,7 @@
 
 #include "apply/scope.h"
 #include "plan/plan.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 enum apply_result {
 	APPLY_INCOMPLETE =

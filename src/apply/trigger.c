@@ -6,7 +6,7 @@
 #include "apply/peers.h"
 #include "plan/applied.h"
 #include "programs/xinetd.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 static bool
 is_first_installation(const struct machine *machine)

@@ -5,7 +5,7 @@
 #ifndef CMONHA_APPLY_TRIGGER_H
 #define CMONHA_APPLY_TRIGGER_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 enum event {
 	EVENT_INSTALLED,        /* the package was installed or upgraded */

@@ -5,7 +5,7 @@
 #ifndef CMONHA_CLI_COMPLETION_H
 #define CMONHA_CLI_COMPLETION_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* The exit status that asks the shell to complete a file name itself. */
 #define COMPLETION_FILE_NAME 1

@@ -16,7 +16,7 @@
 #include "overview/judgement.h"
 #include "overview/view.h"
 #include "plan/applied.h"
-#include "system/service.h"
+#include "deploy/service.h"
 #include "vrrp/handover.h"
 #include "vrrp/vrrp_directory.h"
 

@@ -17,7 +17,7 @@
 #include "overview/judgement.h"
 #include "plan/applied.h"
 #include "programs/services_line.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 #define QUERY_MS 1500
 

@@ -4,7 +4,7 @@
 
 #include "apply/apply.h"
 #include "apply/generation.h"
-#include "apply/history.h"
+#include "apply/changelog.h"
 #include "base/file.h"
 #include "base/value.h"
 #include "cli/command.h"
@@ -22,10 +22,10 @@ print_list(const struct machine *machine)
 		    "there are no generations yet: each apply that changes something makes one");
 		return 0;
 	}
-	printf("NUMBER  " HISTORY_COLUMNS "\n", "APPLIED", "VERSION", "CHANGE");
+	printf("NUMBER  " CHANGELOG_COLUMNS "\n", "APPLIED", "VERSION", "CHANGE");
 	for (int number = current; number > current - GENERATIONS_KEPT; number--) {
 		text_clear(&line);
-		if (history_describe(machine, number, &line))
+		if (changelog_describe(machine, number, &line))
 			printf("%c%5d  %s\n", number == current ? '*' : ' ', number,
 			    line.data);
 	}
@@ -38,14 +38,14 @@ command_rollback(const struct arguments *arguments)
 	struct apply_request request = {.inputs = arguments->inputs,
 	    .source = APPLY_GENERATION,
 	    .skips_preflight = arguments->force};
-	int64_t wanted = HISTORY_LATEST;
+	int64_t wanted = CHANGELOG_LATEST;
 
 	if (arguments->list && (arguments->words.count || arguments->force))
 		return usage_error("rollback", "--list excludes NUMBER and --force");
 	if (arguments->words.count &&
 	    value_number(arguments->words.at[0], 0, INT_MAX, &wanted))
 		return usage_error("rollback",
-		    "\"%s\" is not the number of a generation; " HISTORY_SEE_LIST,
+		    "\"%s\" is not the number of a generation; " CHANGELOG_SEE_LIST,
 		    arguments->words.at[0]);
 	if (arguments->list) {
 		AUTO_CONTEXT *context = context_create(&arguments->inputs);

@@ -2,7 +2,7 @@
 #ifndef CMONHA_COMPAT_DEFAULTS_H
 #define CMONHA_COMPAT_DEFAULTS_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /*
  * Appends the text of CLUSTER_DEFAULTS for the applied cluster file: as it is, or,

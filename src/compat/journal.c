@@ -7,7 +7,7 @@
 
 #include "base/file.h"
 #include "programs/services_line.h"
-#include "system/managed_file.h"
+#include "deploy/managed_file.h"
 
 #define LINES_MAX 32
 

@@ -2,7 +2,7 @@
 #ifndef CMONHA_COMPAT_JOURNAL_H
 #define CMONHA_COMPAT_JOURNAL_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 #define JOURNAL_FILE STATE_DIRECTORY "/journal"
 

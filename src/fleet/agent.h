@@ -16,7 +16,7 @@
 #ifndef CMONHA_FLEET_AGENT_H
 #define CMONHA_FLEET_AGENT_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* Always the same words, so that sudoers and authorized_keys can name them. */
 #define AGENT_PROGRAM "/usr/sbin/cmonha-ui"

@@ -4,7 +4,7 @@
 #include "fleet/channel.h"
 #include "host/certificate_paths.h"
 #include "host/certificate_source.h"
-#include "system/managed_file.h"
+#include "deploy/managed_file.h"
 
 static void
 add(struct bundle *bundle, enum bundle_kind kind, const char *path)

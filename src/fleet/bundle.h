@@ -9,7 +9,7 @@
 #include <jansson.h>
 
 #include "plan/plan.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 enum bundle_kind {
 	BUNDLE_CLUSTER,

@@ -9,7 +9,7 @@
 #include "base/member.h"
 #include "host/event_log.h"
 #include "plan/applied.h"
-#include "system/managed_file.h"
+#include "deploy/managed_file.h"
 
 static int
 is_visible(const struct dirent *entry)

@@ -12,8 +12,8 @@
 #include "programs/haproxy_secrets.h"
 #include "programs/served_certificate.h"
 #include "programs/xinetd.h"
-#include "system/managed_file.h"
-#include "system/service.h"
+#include "deploy/managed_file.h"
+#include "deploy/service.h"
 #include "vrrp/vrrp_directory.h"
 
 #define EDIT_MS 5000

@@ -5,7 +5,7 @@
 #ifndef CMONHA_HOOKS_DOWNGRADE_H
 #define CMONHA_HOOKS_DOWNGRADE_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* Before 0.3.0: each web UI uses its own controller. */
 int downgrade_before_follow(const struct machine *machine);

@@ -4,7 +4,7 @@
 #include "apply/trigger.h"
 #include "plan/plan.h"
 #include "programs/xinetd.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 static void
 run_installed_programs(const struct machine *machine)

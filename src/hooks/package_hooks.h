@@ -6,7 +6,7 @@
 #ifndef CMONHA_HOOKS_PACKAGE_HOOKS_H
 #define CMONHA_HOOKS_PACKAGE_HOOKS_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* After an installation or an upgrade, with the new files. */
 int hook_installed(const struct machine *machine);

@@ -8,7 +8,7 @@
 #ifndef CMONHA_HOOKS_PINNED_RELAY_H
 #define CMONHA_HOOKS_PINNED_RELAY_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* Serves the listening socket on descriptor 0 for ever; an exit status if it cannot. */
 int pinned_relay_run(const struct machine *machine);

@@ -18,7 +18,7 @@
 #include "programs/haproxy_secrets.h"
 #include "programs/nftables.h"
 #include "programs/served_certificate.h"
-#include "system/service.h"
+#include "deploy/service.h"
 #include "vrrp/handover.h"
 #include "vrrp/vrrp_directory.h"
 

@@ -6,7 +6,7 @@
 #ifndef CMONHA_HOOKS_UNIT_HOOKS_H
 #define CMONHA_HOOKS_UNIT_HOOKS_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 int hook_firewall_changed(const struct machine *machine);
 int hook_haproxy_alive(const struct machine *machine);

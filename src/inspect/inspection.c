@@ -14,7 +14,7 @@
 #include "plan/default_ports.h"
 #include "preflight/preflight.h"
 #include "programs/nftables.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 #define APPLY_MS 45000 /* half of the time that the unit has */
 #define PAUSE_MS 200

@@ -7,7 +7,7 @@
 #include "plan/applied.h"
 #include "probe/certificate.h"
 #include "programs/served_certificate.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 /* For "cmonha-ui status", which publishes an inspection too but never tries a renewal.
  */

@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /*
  * Makes HAProxy serve a renewed certificate. If a valid file is refused, the reason is

@@ -6,7 +6,7 @@
 #include "plan/applied.h"
 #include "plan/plan.h"
 #include "probe/transfer.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 #define ANSWER_MS    1000
 #define PROGRAMS_MAX 8

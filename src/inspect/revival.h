@@ -5,7 +5,7 @@
 #ifndef CMONHA_INSPECT_REVIVAL_H
 #define CMONHA_INSPECT_REVIVAL_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* Whether it had to act. What an administrator has stopped stays stopped. */
 bool revival_run(const struct machine *machine);

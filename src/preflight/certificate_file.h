@@ -3,7 +3,7 @@
 #define CMONHA_PREFLIGHT_CERTIFICATE_FILE_H
 
 #include "cluster/cluster.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /*
  * An error if they cannot, and a warning if every user may read the key. The dates and

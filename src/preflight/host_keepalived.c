@@ -3,7 +3,7 @@
 #include <regex.h>
 #include <stdlib.h>
 
-#include "system/host_conf.h"
+#include "deploy/host_conf.h"
 
 #define CONF     "/etc/keepalived/keepalived.conf"
 #define ENABLED  "/etc/systemd/system/multi-user.target.wants/keepalived.service"

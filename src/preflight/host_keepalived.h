@@ -6,7 +6,7 @@
 #ifndef CMONHA_PREFLIGHT_HOST_KEEPALIVED_H
 #define CMONHA_PREFLIGHT_HOST_KEEPALIVED_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /*
  * If keepalived.service is enabled or runs, adds a warning for each such line of its

@@ -23,7 +23,7 @@
 #include "probe/ui.h"
 #include "programs/services_line.h"
 #include "programs/xinetd.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 #define PROGRAMS_MAX   4
 #define VERSION_MS     5000

@@ -7,7 +7,7 @@
 #define CMONHA_PREFLIGHT_PREFLIGHT_H
 
 #include "plan/plan.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /*
  * On a proxy the interface must exist, the virtual IPs must fit its network and be used

@@ -4,7 +4,7 @@
 #ifndef CMONHA_PREFLIGHT_WEB_UI_PORTS_H
 #define CMONHA_PREFLIGHT_WEB_UI_PORTS_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /*
  * Proxies cannot read the files of other nodes, so a mismatch is added to `problems` at

@@ -6,8 +6,8 @@
 #include "base/value.h"
 #include "plan/applied.h"
 #include "probe/web_ui.h"
-#include "system/managed_file.h"
-#include "system/service.h"
+#include "deploy/managed_file.h"
+#include "deploy/service.h"
 
 #define RESOLVE_MS 2000
 

@@ -6,7 +6,7 @@
 #include "base/process.h"
 #include "base/value.h"
 #include "probe/transfer.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 #define ENVIRONMENT_FILE "/etc/default/cmon-proxy.env"
 #define RELOAD_MS        5000

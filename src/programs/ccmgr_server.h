@@ -6,7 +6,7 @@
 #define CMONHA_PROGRAMS_CCMGR_SERVER_H
 
 #include "programs/ccmgr_conf.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 #define CCMGR_FILE "/usr/share/ccmgr/ccmgr.yaml"
 #define CCMGR_UNIT "cmon-proxy.service"

@@ -6,8 +6,8 @@
 #include "base/file.h"
 #include "base/pem_bundle.h"
 #include "base/self_signed.h"
-#include "system/managed_file.h"
-#include "system/service.h"
+#include "deploy/managed_file.h"
+#include "deploy/service.h"
 
 #define VALID_DAYS (20 * 365)
 #define USERS_COPY RUNTIME_DIRECTORY "/users.cfg"

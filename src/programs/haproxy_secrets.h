@@ -10,7 +10,7 @@
 #ifndef CMONHA_PROGRAMS_HAPROXY_SECRETS_H
 #define CMONHA_PROGRAMS_HAPROXY_SECRETS_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /*
  * Whether the users can be kept out of haproxy.cfg. A reload keeps the command line, so

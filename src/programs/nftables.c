@@ -4,7 +4,7 @@
 
 #include "base/process.h"
 #include "plan/default_ports.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 #define LOADED_FILE RUNTIME_DIRECTORY "/address.loaded"
 #define NFT_MS      10000

@@ -6,7 +6,7 @@
 #ifndef CMONHA_PROGRAMS_NFTABLES_H
 #define CMONHA_PROGRAMS_NFTABLES_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* Whether the table should be there, and is missing or has other rules. */
 bool nftables_differs(const struct machine *machine);

@@ -8,7 +8,7 @@
 #define CMONHA_PROGRAMS_SERVED_CERTIFICATE_H
 
 #include "host/certificate_source.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* What an update has done, so that it can be undone. A zeroed one has done nothing. */
 struct certificate_update {

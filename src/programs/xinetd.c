@@ -9,7 +9,7 @@
 #include "base/file.h"
 #include "plan/plan.h"
 #include "programs/xinetd_conf.h"
-#include "system/service.h"
+#include "deploy/service.h"
 
 #define XINETD      "/usr/sbin/xinetd"
 #define XINETD_CONF "/etc/xinetd.conf"

@@ -6,7 +6,7 @@
 #define CMONHA_PROGRAMS_XINETD_H
 
 #include "cluster/problems.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* Exists while xinetd is enabled only because xinetd_enable() has done it. */
 #define XINETD_ENABLED_FILE STATE_DIRECTORY "/xinetd-enabled"

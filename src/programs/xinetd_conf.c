@@ -3,7 +3,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-#include "system/host_conf.h"
+#include "deploy/host_conf.h"
 
 #define SERVICE   "cmonhachk"
 #define DIRECTORY "/etc/xinetd.d"

@@ -6,7 +6,7 @@
 #ifndef CMONHA_PROGRAMS_XINETD_CONF_H
 #define CMONHA_PROGRAMS_XINETD_CONF_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /*
  * Adds each such line of the file's text to `problems`, as an error; and of the files

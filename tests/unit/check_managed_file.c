@@ -1,4 +1,4 @@
-#include "system/managed_file.h"
+#include "deploy/managed_file.h"
 
 #include "applied.h"
 #include "skip.h"

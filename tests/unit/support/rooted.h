@@ -8,7 +8,7 @@
 #define CMONHA_UNIT_ROOTED_H
 
 #include "scratch.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 #include "unit.h"
 
 extern struct machine rooted_machine;

@@ -2,10 +2,10 @@
  * The configuration of another program of this host, line by line and through the files
  * that it includes. It is only read, and no more of it than HOST_CONF_FILES files.
  */
-#ifndef CMONHA_SYSTEM_HOST_CONF_H
-#define CMONHA_SYSTEM_HOST_CONF_H
+#ifndef CMONHA_DEPLOY_HOST_CONF_H
+#define CMONHA_DEPLOY_HOST_CONF_H
 
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* This also ends a file that includes itself. */
 #define HOST_CONF_FILES 256

@@ -1,4 +1,4 @@
-#include "apply/history.h"
+#include "apply/changelog.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -8,7 +8,7 @@
 
 #include "apply/generation.h"
 #include "cluster/ini.h"
-#include "system/managed_file.h"
+#include "deploy/managed_file.h"
 
 /* Its lines: the version, the change, and the checksum of each rendered file. */
 #define NOTE "about"
@@ -147,7 +147,7 @@ add_changed_files(
 }
 
 void
-history_summarize(const struct machine *machine, int from, const struct plan *plan,
+changelog_summarize(const struct machine *machine, int from, const struct plan *plan,
     struct text *words)
 {
 	AUTO(plan) earlier = {0}, later = {0};
@@ -176,7 +176,7 @@ add_checksum(const struct plan_file *file, struct text *note)
 }
 
 int
-history_note(const struct machine *machine, int number, const struct plan *installed,
+changelog_note(const struct machine *machine, int number, const struct plan *installed,
     const struct plan *plan)
 {
 	AUTO(plan_file) note = {.wanted = true, .mode = 0644};
@@ -191,7 +191,7 @@ history_note(const struct machine *machine, int number, const struct plan *insta
 }
 
 void
-history_report_edits(const struct machine *machine, int number,
+changelog_report_edits(const struct machine *machine, int number,
     const struct plan *installed, const struct plan *plan)
 {
 	AUTO(text) note = {0}, line = {0};
@@ -215,7 +215,7 @@ history_report_edits(const struct machine *machine, int number,
 }
 
 bool
-history_describe(const struct machine *machine, int number, struct text *line)
+changelog_describe(const struct machine *machine, int number, struct text *line)
 {
 	char when[32] = "", *version = NULL, *change = NULL, *rest = NULL;
 	AUTO(text) note = {0};
@@ -231,14 +231,14 @@ history_describe(const struct machine *machine, int number, struct text *line)
 		version = strtok_r(note.data, "\n", &rest);
 		change = strtok_r(NULL, "\n", &rest);
 	}
-	text_addf(line, HISTORY_COLUMNS, when, version ? version : "-",
+	text_addf(line, CHANGELOG_COLUMNS, when, version ? version : "-",
 	    change ? change : "taken over from an earlier version");
 	text_make_printable(line->data);
 	return true;
 }
 
 int
-history_choose(const struct machine *machine, int wanted)
+changelog_choose(const struct machine *machine, int wanted)
 {
 	int current = generation_number(machine, CURRENT_LINK, 0), found = -1;
 	AUTO(text) applied = {0}, file = {0};
@@ -248,14 +248,14 @@ history_choose(const struct machine *machine, int wanted)
 	     number--) {
 		text_clear(&file);
 		if (read_cluster_file(machine, number, &file) &&
-		    (wanted == HISTORY_LATEST ? !text_equal(&file, &applied)
-					      : number == wanted))
+		    (wanted == CHANGELOG_LATEST ? !text_equal(&file, &applied)
+						: number == wanted))
 			found = number;
 	}
-	if (found < 0 && wanted == HISTORY_LATEST)
+	if (found < 0 && wanted == CHANGELOG_LATEST)
 		log_warnx(
-		    "no earlier generation has another cluster file; " HISTORY_SEE_LIST);
+		    "no earlier generation has another cluster file; " CHANGELOG_SEE_LIST);
 	else if (found < 0)
-		log_warnx("there is no generation %d; " HISTORY_SEE_LIST, wanted);
+		log_warnx("there is no generation %d; " CHANGELOG_SEE_LIST, wanted);
 	return found;
 }

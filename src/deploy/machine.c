@@ -1,4 +1,4 @@
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 #include <errno.h>
 #include <fcntl.h>

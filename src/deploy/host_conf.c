@@ -1,4 +1,4 @@
-#include "system/host_conf.h"
+#include "deploy/host_conf.h"
 
 #include <glob.h>
 #include <libgen.h>

@@ -3,11 +3,11 @@
  * wanted, and so can be repeated. A link of the administrator stays: the file behind it
  * is replaced. All return 0, or -1 with errno after a message.
  */
-#ifndef CMONHA_SYSTEM_MANAGED_FILE_H
-#define CMONHA_SYSTEM_MANAGED_FILE_H
+#ifndef CMONHA_DEPLOY_MANAGED_FILE_H
+#define CMONHA_DEPLOY_MANAGED_FILE_H
 
 #include "plan/plan.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* Content, mode and owner; `wanted` is whether it exists. `path` lacks the root. */
 int managed_file_read(

@@ -3,13 +3,13 @@
  * others: it is started if it does not run, reloaded after a change, and never stopped;
  * programs/xinetd.h enables it. The other units are cmonha-ui's.
  */
-#ifndef CMONHA_SYSTEM_SERVICE_H
-#define CMONHA_SYSTEM_SERVICE_H
+#ifndef CMONHA_DEPLOY_SERVICE_H
+#define CMONHA_DEPLOY_SERVICE_H
 
 #include <stdbool.h>
 
 #include "cluster/services.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* Both are false if that cannot be found out. */
 bool service_is_active(enum service service);

@@ -1,4 +1,4 @@
-#include "system/service.h"
+#include "deploy/service.h"
 
 #include <limits.h>
 

@@ -3,38 +3,38 @@
  * changed, and whether its files were edited since. It is noted in a file beside them,
  * on which no switch depends.
  */
-#ifndef CMONHA_APPLY_HISTORY_H
-#define CMONHA_APPLY_HISTORY_H
+#ifndef CMONHA_APPLY_CHANGELOG_H
+#define CMONHA_APPLY_CHANGELOG_H
 
 #include "plan/plan.h"
-#include "system/machine.h"
+#include "deploy/machine.h"
 
 /* Notes that the generation, `plan`, replaces `installed`. 0, or -1 after a message. */
-int history_note(const struct machine *machine, int number,
+int changelog_note(const struct machine *machine, int number,
     const struct plan *installed, const struct plan *plan);
 
 /*
  * Appends in a few words what differs between the generation `from` and the next, which
  * `plan` has made: the keys ("allow, deadline"), or else the files. It names no value.
  */
-void history_summarize(const struct machine *machine, int from, const struct plan *plan,
-    struct text *words);
+void changelog_summarize(const struct machine *machine, int from,
+    const struct plan *plan, struct text *words);
 
 /* Says where the hand-made edits of a generation, `installed`, are kept after `plan`.
  */
-void history_report_edits(const struct machine *machine, int number,
+void changelog_report_edits(const struct machine *machine, int number,
     const struct plan *installed, const struct plan *plan);
 
 /*
- * The generation `wanted`, or with HISTORY_LATEST the latest with another cluster file
- * than the one in force: an upgrade makes one with the same. -1 after a message.
+ * The generation `wanted`, or with CHANGELOG_LATEST the latest with another cluster
+ * file than the one in force: an upgrade makes one with the same. -1 after a message.
  */
-#define HISTORY_LATEST   (-1)
-#define HISTORY_SEE_LIST "see \"cmonha-ui rollback --list\""
-int history_choose(const struct machine *machine, int wanted);
+#define CHANGELOG_LATEST   (-1)
+#define CHANGELOG_SEE_LIST "see \"cmonha-ui rollback --list\""
+int changelog_choose(const struct machine *machine, int wanted);
 
 /* Appends time, version and change as columns. False if there is no such generation. */
-#define HISTORY_COLUMNS "%-19s  %-7s  %s"
-bool history_describe(const struct machine *machine, int number, struct text *line);
+#define CHANGELOG_COLUMNS "%-19s  %-7s  %s"
+bool changelog_describe(const struct machine *machine, int number, struct text *line);
 
 #endif

@@ -3,8 +3,8 @@
  * (`--root DIR`), in which files are written and no service is touched. Every path of
  * this layer and those above goes through BELOW(machine->root, …).
  */
-#ifndef CMONHA_SYSTEM_MACHINE_H
-#define CMONHA_SYSTEM_MACHINE_H
+#ifndef CMONHA_DEPLOY_MACHINE_H
+#define CMONHA_DEPLOY_MACHINE_H
 
 #include <stdbool.h>
 

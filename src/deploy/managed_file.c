@@ -1,4 +1,4 @@
-#include "system/managed_file.h"
+#include "deploy/managed_file.h"
 
 #include <errno.h>
 #include <stdlib.h>
