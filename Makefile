@@ -57,6 +57,8 @@ LIBRARY    = $(BUILD)/libcmonha.a
 TOOL       = $(BUILD)/cmonha-ui
 CHECK      = $(BUILD)/cmonhachk
 WATCH      = $(BUILD)/cmonha-ui-watch
+# The templates as they are installed. They are the same for every BUILD, and the tests read them here.
+TEMPLATES  = $(patsubst conf/%,build/%,$(wildcard conf/templates/*)) build/templates/haproxy.cfg
 
 ifneq ($(V),1)
 Q = @
@@ -75,7 +77,17 @@ $(BUILD)/%.o: %.c Makefile $(BUILD)/version
 	$(Q)mkdir -p $(@D)
 	$(Q)$(CC) $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) -MMD -MP -c $< -o $@
 
-$(LIBRARY): $(call object,$(LIBRARY_C))
+build/templates/haproxy.cfg: $(wildcard conf/haproxy/*)
+	$(call say,JOIN,$@)
+	$(Q)mkdir -p $(@D)
+	$(Q)awk -f conf/haproxy/join.awk conf/haproxy/main.cfg >build/joined.$$$$ && mv build/joined.$$$$ $@
+
+build/templates/%: conf/templates/%
+	$(Q)mkdir -p $(@D)
+	$(Q)cp $< $@
+
+# Whatever is linked with the library finds current templates when it runs.
+$(LIBRARY): $(call object,$(LIBRARY_C)) | $(TEMPLATES)
 	$(call say,AR,$@)
 	$(Q)rm -f $@
 	$(Q)ar rcs $@ $^
@@ -101,7 +113,7 @@ install: all ## Install below DESTDIR (default: this machine)
 	        $(DESTDIR)$(mandir)/man8
 	install -m 0755 $(TOOL) $(CHECK) $(DESTDIR)$(sbindir)
 	install -m 0755 $(WATCH) $(DESTDIR)$(libexecdir)
-	install -m 0644 conf/templates/* $(DESTDIR)$(datadir)/cmonha-ui/templates
+	install -m 0644 $(TEMPLATES) $(DESTDIR)$(datadir)/cmonha-ui/templates
 	cp -R conf/released $(DESTDIR)$(datadir)/cmonha-ui
 	chmod -R u=rwX,go=rX $(DESTDIR)$(datadir)/cmonha-ui/released
 	install -m 0644 conf/cluster.conf.example conf/status.schema.json $(DESTDIR)$(datadir)/cmonha-ui

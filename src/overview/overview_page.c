@@ -11,7 +11,7 @@
 
 #define TIME "<time datetime=\"{{machine}}\">{{people}}</time>"
 
-/* The paths are those of HAProxy's frontend, see conf/templates/haproxy.cfg. */
+/* The paths are those of HAProxy's frontend, see conf/haproxy/cluster-page.cfg. */
 /* clang-format off */
 static const char body[] =
     "<header>\n<h1 class=\"{{class}}\">{{state}}</h1>\n</header>\n<main>\n"

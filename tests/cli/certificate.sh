@@ -43,5 +43,5 @@ says out "    certificate = $(pwd -P)/ui.pem"
 printf '[ui]\ncertificate = /etc/ui.pem\n' >>$conf
 expect 0 certificate --root "$here/image"
 says out 'The cluster file names it already'
-expect 0 apply --root "$here/image" --node cc1 --templates "$repository/conf/templates"
+expect 0 apply --root "$here/image" --node cc1 --templates "$repository/build/templates"
 is "the copy is not the certificate" test "$(openssl x509 -in image/etc/ui.pem)" = "$(openssl x509 -in image/etc/cmonha-ui/haproxy.pem)"

@@ -55,5 +55,5 @@ expect 78 check --live --root "$here/image" --node cc1 live.conf
 says err "live.conf:3: [cluster] interface: there is no interface cmonha-none; there "
 lacks err "/etc/cmonha-ui/cluster.conf"
 lacks err "live.conf: [cluster] vip"
-expect 78 check --live --node cc1 --config live.conf --templates "$repository/conf/templates"
+expect 78 check --live --node cc1 --config live.conf --templates "$repository/build/templates"
 says err "live.conf:3: [cluster] interface: "

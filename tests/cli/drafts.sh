@@ -5,7 +5,7 @@ own=image/etc/cmonha-ui/templates
 generations=image/etc/cmonha-ui/generations
 haproxy=image/etc/cmonha-ui/haproxy.cfg
 mkdir "$own"
-edit_template() { { cat "$repository/conf/templates/$1" && echo "$2"; } >"$own/$1"; }
+edit_template() { { cat "$repository/build/templates/$1" && echo "$2"; } >"$own/$1"; }
 # As a new version of the package does, so that the files are really made again.
 upgrade() {
 	echo "# version $1" >>image/usr/share/cmonha-ui/templates/keepalived.conf
@@ -54,7 +54,7 @@ says image/etc/systemd/system/cmonha-ui-check.socket '# applied'
 
 # What --templates gave was applied too.
 mkdir given
-{ cat "$repository/conf/templates/haproxy.cfg" && echo '# given'; } >given/haproxy.cfg
+{ cat "$repository/build/templates/haproxy.cfg" && echo '# given'; } >given/haproxy.cfg
 expect 0 apply --root "$here/image" --node cc1 --templates given
 upgrade 8
 says "$haproxy" '# given'

@@ -20,9 +20,9 @@ mount -t tmpfs none /run
 cp "$tool" /usr/sbin/cmonha-ui
 chmod 0755 /usr/sbin/cmonha-ui
 mkdir -p /run/cmonha-ui /etc/cmonha-ui /run/cmonha-ui/chroot
-cp -R "$repository/conf/templates" /etc/cmonha-ui/templates
+cp -R "$repository/build/templates" /etc/cmonha-ui/templates
 id cmonha-ui >/dev/null 2>&1 || { echo "cmonha-ui:x:990:990::/:/bin/false" >>/etc/passwd && echo "cmonha-ui:x:990:" >>/etc/group; }
-mkdir -p /var/lib/cmonha-ui && cp -R "$repository/conf/templates/haproxy.state" /var/lib/cmonha-ui/
+mkdir -p /var/lib/cmonha-ui && cp -R "$repository/build/templates/haproxy.state" /var/lib/cmonha-ui/
 : >/run/cmonha-ui/haproxy.state
 : >/run/cmonha-ui/haproxy.gone
 printf '[cluster]\nvip = 10.0.0.200/24\n[ui]\nstats = 9600\n[check]\nserver = systemd\n[node cc1]\naddress = 10.0.0.101\n[node cc2]\naddress = 10.0.0.102\n[node cc3]\naddress = 10.0.0.103\n' >/etc/cmonha-ui/cluster.conf

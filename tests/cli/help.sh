@@ -87,7 +87,7 @@ if [ -e "$repository/conf/man/cmonha-ui.conf.5" ]; then
 	"$tool" help config | awk -f "$repository/conf/man/keys.awk" - "$repository/conf/man/cmonha-ui.conf.5" >manual
 	is "differs from the table of keys: run make manual" cmp -s manual "$repository/conf/man/cmonha-ui.conf.5"
 	"$tool" help config | sed -n 's/^    \([a-z_0-9]*\) = .*/\1/p' | sort -u >keys
-	sed -n 's/{{[#^]\{0,1\}\([a-z_0-9]*\)}}/\n<\1>\n/gp' "$repository"/conf/templates/* |
+	sed -n 's/{{[#^]\{0,1\}\([a-z_0-9]*\)}}/\n<\1>\n/gp' "$repository"/build/templates/* |
 		sed -n 's/^<\(.*\)>$/\1/p' | sort -u >variables
 	while read -r word; do
 		is "does not document $word" grep -qE "\b$word\b" "$repository/conf/man/cmonha-ui.conf.5"

@@ -2,7 +2,7 @@
 # render: prints or writes the files of a node.
 
 image
-templates="--templates $repository/conf/templates --root $here/image"
+templates="--templates $repository/build/templates --root $here/image"
 # What a copy of the templates of 0.1.0 lacks is packaged.
 expect 0 render --templates "$repository/conf/released/0.1.0" --root "$here/image" --config good.conf --node cc2 --output old
 is "a copy of the templates of 0.1.0 is rendered, and watch.conf" test -s old/watch.conf -a -s old/haproxy.cfg

@@ -37,7 +37,7 @@ printf 'admin planted-former\nstats planted "quoted" one\n' | put cc1 /etc/cmonh
 exits 0 cc1 cmonha-ui apply
 printf 'admin planted-admin\nstats planted "quoted" one\n' | put cc1 /etc/cmonha-ui/stats.passwords
 {
-	cat "$repository/conf/templates/haproxy.cfg"
+	cat "$repository/build/templates/haproxy.cfg"
 	cat <<-'END'
 		# planted-template-comment
 		userlist mine

@@ -1,6 +1,6 @@
 /*
  * The cluster file; and when it is right, or in force and usable, every template
- * rendered for every node. Runs where conf/templates is.
+ * rendered for every node. Runs where build/templates is.
  */
 #include <glob.h>
 
@@ -22,7 +22,7 @@ LLVMFuzzerInitialize(int *argc, char ***argv)
 
 	(void)argc;
 	(void)argv;
-	assert(glob("conf/templates/*[!p]", 0, NULL, &found) == 0); /* not *.http */
+	assert(glob("build/templates/*[!p]", 0, NULL, &found) == 0); /* not *.http */
 	assert(found.gl_pathc <= TEMPLATES_MAX);
 	for (; template_count < found.gl_pathc; template_count++)
 		assert(file_read(found.gl_pathv[template_count], FILE_LIMIT,

@@ -100,7 +100,7 @@ END_TEST
 START_TEST(plans)
 {
 	inputs.node = "cc1";
-	inputs.templates = "conf/templates";
+	inputs.templates = "build/templates";
 	create_again();
 	ck_assert_int_eq(context_find_self(context), 0);
 	/* Again, for another node: nothing of the first is left. */

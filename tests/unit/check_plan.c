@@ -254,14 +254,14 @@ static const struct {
     {"haproxy.cfg", "conf/released/0.2.0", NULL, NULL, "cmonha_ui_81_servers"},
     {"haproxy.state", "conf/released/0.1.0", NULL, NULL, "cmonha_ui_81_servers"},
     {"haproxy.state", "conf/released/0.2.0", NULL, NULL, "cmonha_ui_81_servers"},
-    {"haproxy.cfg", "conf/templates", "\nbackend cmonha_ui_{{listen}}_servers",
+    {"haproxy.cfg", "build/templates", "\nbackend cmonha_ui_{{listen}}_servers",
 	"\n  backend  cc-{{listen}}.ui from x", "cc-81.ui"},
-    {"haproxy.cfg", "conf/templates", "\nbackend cmonha_ui_{{listen}}_servers",
+    {"haproxy.cfg", "build/templates", "\nbackend cmonha_ui_{{listen}}_servers",
 	"\nlisten cc_{{listen}}", "cc_81"},
     {"haproxy.cfg", "conf/released/0.1.0", "frontend cmonha_ui_{{listen}}",
 	"backend mine\nfrontend cmonha_ui_{{listen}}\n\tid {{listen}}", "cmonha_ui_81"},
     /* Without a number it is known by the packaged name alone. */
-    {"haproxy.cfg", "conf/templates", "id {{listen}}", "", "cmonha_ui_81_servers"},
+    {"haproxy.cfg", "build/templates", "id {{listen}}", "", "cmonha_ui_81_servers"},
 };
 
 START_TEST(backends_are_named_alike)

@@ -10,7 +10,7 @@
 #include "scratch.h"
 #include "unit.h"
 
-#define TODAY "conf/templates"
+#define TODAY "build/templates"
 
 /* Typical ones: what is replaced, and by what. */
 static const struct edit {
@@ -146,7 +146,7 @@ START_TEST(every_release_is_known)
 		    "conf/released/%.*s", (int)strcspn(at + 4, " "), at + 4);
 
 		ck_assert_msg(count++ == 0 || file_exists(path),
-		    "%s: copy conf/templates of that version there", path);
+		    "%s: copy build/templates of that version there", path);
 		free(path);
 	}
 	ck_assert_int_ge(count, 3);
@@ -165,7 +165,7 @@ START_TEST(what_is_missing)
 	ck_assert_ptr_nonnull(strstr(said, ", down_timer_adverts, "));
 	ck_assert_ptr_null(strstr(said, "garp_master_delay"));
 	ck_assert_ptr_nonnull(
-	    strstr(said, ": copy conf/templates/keepalived.conf again, "));
+	    strstr(said, ": copy build/templates/keepalived.conf again, "));
 	ck_assert_ptr_nonnull(
 	    strstr(said, "\"diff conf/released/0.1.0/keepalived.conf "));
 }

@@ -30,7 +30,7 @@ planned_site(const char *content, const char *node, bool make_passwords)
 			  &made->site, &made->problems) == 0,
 	    "%s", text_string(&made->problems.lines));
 	free(made->site.templates_packaged);
-	made->site.templates_packaged = copy_string("conf/templates");
+	made->site.templates_packaged = copy_string("build/templates");
 	free(made->site.templates_released);
 	made->site.templates_released = copy_string("conf/released");
 	return made;
