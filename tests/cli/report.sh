@@ -65,7 +65,7 @@ instances:
     password: planted-ccmgr
 END
 exits 0 cc1 cmonha-ui drain --force --reason "token=planted-reason"
-exits 0 cc2 /usr/lib/hosts/cmon-simctl status-text follower 'Odd planted-rpc'
+exits 0 cc2 /usr/lib/hosts/cmon-simctl habit follower-word='Odd planted-rpc'
 hash=$(host exec cc1 grep -om 1 '[^$]\{80,\}$' /etc/cmonha-ui/users.cfg)
 is "there is no hash to look for" test -n "$hash"
 # Found before the real one, which an ordinary user cannot replace.

@@ -25,6 +25,11 @@ put() {
 	host exec "$1" sh -c 'mkdir -p "${0%/*}" && cat >"$0"' "$2"
 }
 
+# give_s9s HOST: installs s9s, the stand-in or $LAB_S9S, with a login that only root can read.
+give_s9s() {
+	host exec "$1" sh -c 'cd /usr/lib/hosts && install s9s /usr/bin && install -m 0600 s9s.conf /etc'
+}
+
 # configure HOST "NODE…" [SECTION.KEY=VALUE…]: writes its cluster file.
 configure() {
 	target=$1 nodes=

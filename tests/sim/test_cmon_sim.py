@@ -17,13 +17,14 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 from simtests.ccmgr import Ccmgr  # noqa: E402
 from simtests.elections import Elections  # noqa: E402
 from simtests.faults import Faults  # noqa: E402
+from simtests.habits import Habits, S9s  # noqa: E402
 from simtests.life import Life  # noqa: E402
 from simtests.replies import RecordedReplies  # noqa: E402
 from simtests.rpc import Rpc  # noqa: E402
 from simtests.ui import Ui  # noqa: E402
 
 # It is here that unittest looks for them.
-__all__ = ["Ccmgr", "Elections", "Faults", "Life", "RecordedReplies", "Rpc", "Ui"]
+__all__ = ["Ccmgr", "Elections", "Faults", "Habits", "Life", "RecordedReplies", "Rpc", "S9s", "Ui"]
 
 
 def main() -> int:

@@ -63,7 +63,7 @@ write_cmon_unit() {
 		EnvironmentFile=-/etc/default/cmon
 		RuntimeDirectory=cmon-sim
 		RuntimeDirectoryPreserve=yes
-		ExecStart=/opt/cmon-sim/cmon-sim --name $1 --address $2 --peers $(peers) --state-dir /run/cmon-sim $(ccmgr_sim_options "$1") ${LAB_SIM_OPTIONS:-}
+		ExecStart=/opt/cmon-sim/cmon-sim --name $1 --address $2 --peers $(peers) --state-dir /run/cmon-sim --user admin=s9s-secret $(ccmgr_sim_options "$1") ${LAB_SIM_OPTIONS:-}
 		Restart=on-failure
 		RestartSec=1
 		TimeoutStopSec=5

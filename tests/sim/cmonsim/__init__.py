@@ -8,5 +8,6 @@ where a fact is open, a command or an option lets a test choose.
     http       requests in, answers out          controller  what it says: dicts in and out
     sockets    listeners, TLS certificate        faults    what can be made to go wrong
     rpc        the controller's ports            ui        the web UI's ports
-    control    the unix socket                   node      puts it all together
+    control    the unix socket                   habits    how healthy controllers differ
+    node       puts it all together
 """

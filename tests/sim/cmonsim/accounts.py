@@ -9,6 +9,7 @@ start, so that a session is known to one controller alone, and only while it run
 import asyncio
 import base64
 import binascii
+import collections
 import hashlib
 import hmac
 import pathlib
@@ -18,6 +19,7 @@ import time
 SESSION_LASTS = 3600  # seconds
 CHALLENGE_LASTS = 60
 CHALLENGES_KEPT = 1000
+FAILURES_THAT_SUSPEND = 3
 COOKIE = "cmon-sid"
 
 
@@ -31,7 +33,8 @@ class Accounts:
         cluster: str | None,
         scratch: pathlib.Path,
     ) -> None:
-        self._passwords = passwords
+        self.failures: collections.Counter[str] = collections.Counter()  # of each user, in a row
+        self._passwords = dict(passwords)
         self._keys = keys
         self._secret = secrets.token_bytes(32) if cluster is None else hashlib.sha256(cluster.encode()).digest()
         self._scratch = scratch
@@ -61,6 +64,15 @@ class Accounts:
         if known is None or not hmac.compare_digest(known.encode(), password.encode()):
             return None
         return self._session(user)
+
+    def set_password(self, user: str, password: str) -> None:
+        """Also adds the user, or ends a suspension. Sessions stay."""
+        self._passwords[user] = password
+        del self.failures[user]
+
+    def challenged(self, cookie: str) -> str:
+        """Who got the challenge of this cookie."""
+        return self._challenges.get(cookie, ("",))[0]
 
     def user(self, cookie: str) -> str | None:
         """Who is logged in with this cookie, on whatever node that was."""

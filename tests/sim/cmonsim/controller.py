@@ -6,8 +6,10 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any
 
-from .accounts import Accounts
+from .accounts import FAILURES_THAT_SUSPEND, Accounts
 from .election import Elector
+from .events import Counters
+from .habits import ABSENT, Habits
 from .settings import Settings
 
 VERSION = "1.9.8.6000"
@@ -25,6 +27,7 @@ class Call:
     request: Json
     cookie: str = ""
     new_cookie: str = ""  # set by a login
+    path: str = ""
 
 
 Operations = dict[str, Callable[[Call], Awaitable[Json]]]
@@ -37,7 +40,7 @@ def timestamp() -> str:
 
 
 class Controller:
-    """Answers for one node. Open facts of the real one are attributes a test can set."""
+    """Answers for one node. Open facts of the real one are habits that a test can choose."""
 
     def __init__(
         self, settings: Settings, elector: Elector | None, accounts: Accounts
@@ -45,12 +48,8 @@ class Controller:
         self.claims_leader = False  # whatever the election says
         self.denies_ha = False
         self.in_pool = False  # of controllers, which has no leader
-        self.redirects_login = False  # a follower redirects /v2/auth too
-        self.status_text: dict[str, str | None] = {
-            "leader": "CmonControllerLeader",
-            "follower": "CmonControllerFollower",
-            "no-ha": None,  # no such field
-        }
+        self.habits = Habits(settings.habits)
+        self.counters = Counters()
         self.host_status: dict[str, str] = {}  # address -> what the table says
         self._settings = settings
         self._elector = elector
@@ -76,24 +75,28 @@ class Controller:
         leads = self.claims_leader or self._elector.is_leader
         return "leader" if leads else "follower"
 
+    @property
+    def suspended(self) -> list[str]:
+        """The users who cannot log in, whatever their password."""
+        if self.habits["suspends"] == "no":
+            return []
+        return [user for user, count in self._accounts.failures.items() if count >= FAILURES_THAT_SUSPEND]
+
     def operations(self, path: str) -> Operations:
         """The operations at this path, with or without the last slash; empty: none."""
         return self._paths.get(path.removesuffix("/"), {})
 
     async def reply(self, path: str, call: Call) -> Json:
         """The reply object, complete."""
-        operation = self.operations(path).get(call.operation)
-        if operation is None:
-            text = f"Operation '{call.operation}' is not known here."
-            return self.refusal(call, "InvalidRequest", text)
-        redirected = self.redirects_login and path.startswith("/v2/auth")
-        if redirected and self.role == "follower":
-            return self.redirect(call)
-        return await operation(call)
+        call.path = path
+        operation = self.operations(path).get(call.operation, self._unknown)
+        redirected = self.habits["follower-login"] == "redirect" and path.startswith("/v2/auth")
+        reply = self.redirect(call) if redirected and self.role == "follower" else await operation(call)
+        return {"controller_id": self._id} | reply
 
     def refusal(self, call: Call, status: str, text: str) -> Json:
         """A reply that something did not work."""
-        return _stamped(call, request_status=status, error_string=text)
+        return _stamped(call, request_status=status, error_string=text, request_path=call.path.strip("/").split("/"))
 
     def redirect(self, call: Call) -> Json:
         """Go to the leader: look for it among these."""
@@ -102,7 +105,7 @@ class Controller:
             call,
             error_string="Redirect notification.",
             request_status="Redirect",
-            status=self.status_text["follower"],
+            status=self.habits["follower-word"],
             controllers={
                 f"{settings.names[address]}:{settings.rpc_port}": self._entry(address)
                 for address in settings.peers
@@ -113,21 +116,37 @@ class Controller:
         """The table of a controller without HA."""
         return _stamped(call, total=0, controllers=[])
 
+    async def _unknown(self, call: Call) -> Json:
+        return self.refusal(call, "InvalidRequest", f"Operation '{call.operation}' is not known here.")
+
+    def _identity(self, call: Call) -> Json:
+        """What every kind of ping says."""
+        known = self._accounts.user(call.cookie) is not None
+        return _stamped(call, authenticated=known, package_name="cmon", package_version="1.9.8", rpc_version="2.0")
+
     async def _ping(self, call: Call) -> Json:
-        reply = _stamped(
-            call,
-            controller_id=self._id,
-            package_name="clustercontrol-controller",
-            package_version="1.9.8-6000",
-            rpc_version="2.0",
-        )
-        text = self.status_text[self.role]
-        return reply if text is None else reply | {"controller_status": text}
+        habits, reply = self.habits, self._identity(call)
+        if habits["ping"] == "unknown-operation":
+            return await self._unknown(call)
+        if habits["ping"] == "login" and not reply["authenticated"]:
+            return self.refusal(call, "AuthRequired", "Authentication is required.")
+        if self.role == "follower" and habits["follower-ping"] != "serve":
+            reply = self.redirect(call)
+            if habits["follower-ping"] == "bare-redirect":
+                del reply["status"]
+            return reply
+        word = habits[f"{self.role}-word"]
+        return reply if word == ABSENT or habits["ping"] == "no-role" else reply | {"controller_status": word}
 
     async def _info(self, call: Call) -> Json:
-        if not self.in_pool:
-            return _stamped(call)
-        return _stamped(call, pool_id="pool")
+        pool_id = self.habits["pool-id"]
+        if pool_id == ABSENT and not self.in_pool:
+            return self._identity(call)
+        if pool_id == "own" or (pool_id == "auto" and self.role == "no-ha" and not self.in_pool):
+            pool_id = self._id
+        elif pool_id in ("auto", ABSENT):
+            pool_id = str(uuid.uuid5(uuid.NAMESPACE_URL, "cmon-sim:" + ",".join(sorted(self._settings.peers))))
+        return self._identity(call) | {"pool_id": pool_id}
 
     async def _get_controllers(self, call: Call) -> Json:
         if self._accounts.user(call.cookie) is None:
@@ -143,24 +162,27 @@ class Controller:
         user = str(call.request.get("username") or call.request.get("user_name") or "")
         given = self._accounts.challenge(user)
         if given is None:
-            return self.refusal(call, "AccessDenied", f"User '{user}' has no key here.")
+            return self._logged_in(call, user, None)
         call.new_cookie, challenge = given
         return _stamped(call, challenge=challenge)
 
     async def _authenticate_response(self, call: Call) -> Json:
         signature = str(call.request.get("signature", ""))
-        session = await self._accounts.respond(call.cookie, signature)
-        return self._logged_in(call, session)
+        user = self._accounts.challenged(call.cookie)
+        return self._logged_in(call, user, await self._accounts.respond(call.cookie, signature))
 
     async def _authenticate_with_password(self, call: Call) -> Json:
         user, password = (str(call.request.get(k, "")) for k in ("user_name", "password"))
-        return self._logged_in(call, self._accounts.password(user, password))
+        return self._logged_in(call, user, self._accounts.password(user, password))
 
-    def _logged_in(self, call: Call, session: str | None) -> Json:
-        if session is None:
+    def _logged_in(self, call: Call, name: str, session: str | None) -> Json:
+        if session is None or name in self.suspended:
+            self.counters.failed_logins += 1
+            self._accounts.failures[name] += 1
             return self.refusal(call, "AccessDenied", "The login was refused.")
+        self.counters.logins += 1
+        del self._accounts.failures[name]
         call.new_cookie = session
-        name = self._accounts.user(session)
         user = {"class_name": "CmonUser", "user_name": name, "origin": "CmonDb", "groups": []}
         return _stamped(call, user=user)
 

@@ -4,7 +4,7 @@ import json
 import os
 import pathlib
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 
 def monotonic_ms() -> float:
@@ -35,6 +35,7 @@ class EventLog:
 class Counters:
     """What reached the ports since the start or the last reset-counters."""
 
+    since_ms: float = field(default_factory=monotonic_ms)
     connections: int = 0  # accepted on the RPC ports
     tls_handshakes: int = 0  # finished
     tls_resumed: int = 0  # of those, with the session of an earlier connection
@@ -44,6 +45,8 @@ class Counters:
     own_pings: int = 0  # of those, by somebody with this node's address
     own_ping_at_ms: float = 0.0  # the last of them
     own_ping_gap_ms: float | None = None  # the shortest time between two of them
+    logins: int = 0  # that succeeded
+    failed_logins: int = 0  # refused; a Redirect is neither
     ui_connections: int = 0
     ui_requests: int = 0
 

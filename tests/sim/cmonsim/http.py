@@ -30,6 +30,7 @@ class Request:
     version: str
     headers: dict[str, str]
     body: bytes = b""
+    query: str = ""
 
     @property
     def keep_alive(self) -> bool:
@@ -48,10 +49,11 @@ class Answer:
     headers: dict[str, str] = field(default_factory=dict)
     keep_alive: bool = True
     head_only: bool = False
+    has_length: bool = True
 
     def head(self, framing: str | None = None) -> bytes:
         """Status line and headers; framing replaces Content-Length, "" leaves it out."""
-        if framing is None:
+        if framing is None and self.has_length:
             framing = f"Content-Length: {len(self.body)}"
         lines = [
             f"HTTP/1.1 {self.status} {HTTPStatus(self.status).phrase}",
@@ -73,13 +75,14 @@ async def read_request(
     try:
         async with asyncio.timeout(idle):
             head = await reader.readuntil(b"\r\n\r\n")
-            method, path, version, headers = _parse_head(head)
+            method, target, version, headers = _parse_head(head)
             body = await reader.readexactly(_body_length(headers))
     except asyncio.LimitOverrunError:
         raise HttpError(431, "header too long") from None
     except (asyncio.IncompleteReadError, TimeoutError):
         return None
-    return Request(method, path, version, headers, body)
+    path, _, query = target.partition("?")
+    return Request(method, path, version, headers, body, query)
 
 
 def _parse_head(head: bytes) -> tuple[str, str, str, dict[str, str]]:
@@ -96,7 +99,7 @@ def _parse_head(head: bytes) -> tuple[str, str, str, dict[str, str]]:
             raise HttpError(400, "malformed header line")
         if headers.setdefault(name.lower(), text.strip()) != text.strip():
             headers[name.lower()] += ", " + text.strip()
-    return words[0], words[1].partition("?")[0], words[2], headers
+    return words[0], words[1], words[2], headers
 
 
 def _body_length(headers: dict[str, str]) -> int:

@@ -13,7 +13,7 @@ from .accounts import Accounts
 from .control import Command, Control, Refused
 from .controller import Controller
 from .election import Elector, VoteFile
-from .events import Counters, EventLog, monotonic_ms
+from .events import EventLog, monotonic_ms
 from .rpc import RpcServer
 from .settings import Settings, duration_or_never, parse
 from .sockets import notify_systemd, tls_context
@@ -31,17 +31,17 @@ class Node:
         self._settings = settings
         settings.state_dir.mkdir(parents=True, exist_ok=True)
         self._events = EventLog(settings.state_dir / "events.jsonl", settings.name)
-        self._counters = Counters()
         self._elector = self._make_elector() if settings.ha else None
-        accounts = Accounts(
+        self._accounts = Accounts(
             settings.passwords,
             settings.keys,
             cluster=None if settings.own_sessions else ",".join(sorted(settings.peers)),
             scratch=settings.state_dir,
         )
         tls = tls_context(settings.state_dir, settings.name)
-        self._controller = Controller(settings, self._elector, accounts)
-        self._rpc = RpcServer(settings, self._controller, tls, self._counters)
+        self._controller = Controller(settings, self._elector, self._accounts)
+        self._counters = self._controller.counters
+        self._rpc = RpcServer(settings, self._controller, tls)
         self._ui = UiServer(settings, self._ui_facts, tls, self._counters)
         self._control = Control(settings.state_dir / "control", self._commands())
 
@@ -111,13 +111,12 @@ class Node:
             Command("fault NAME ...", f"one of: {_fault_usages()}", self._set_fault),
             Command("ui up|down|redirect", "the web UI; redirect: as 2.x on port 80",
                     self._set_ui),
-            Command("status-text leader|follower|no-ha TEXT",
-                    "controller_status in pings; TEXT - leaves the field out",
-                    self._set_status_text),
+            Command("habit [reset] NAME=VALUE...", "change habits, until the next start; see --help",
+                    self._set_habits),
+            Command("password USER PASSWORD", "change it at this controller, and end a suspension",
+                    self._set_password),
             Command("host-status NODE TEXT", "hoststatus in this node's tables; auto",
                     self._set_host_status),
-            Command("login here|redirect", "what a follower does at /v2/auth",
-                    self._set_login),
             Command("reset-counters", "all counters to zero", self._reset_counters),
         )
         return {row.usage.split()[0]: row for row in rows}
@@ -139,6 +138,8 @@ class Node:
             **(election or {"role": "no-ha"}),
             "rpc_role": self._controller.role,
             "fault": str(self._rpc.fault),
+            "habits": self._controller.habits.values,
+            "suspended": self._controller.suspended,
             "ui": self._ui.mode,
             "open_connections": self._rpc.open_connections,
             "open_ui_connections": self._ui.open_connections,
@@ -182,9 +183,13 @@ class Node:
         self._events.write("ui", mode=mode)
         return {"ui": mode}
 
-    async def _set_status_text(self, words: list[str]) -> None:
-        role = _one_of(words[0], tuple(self._controller.status_text))
-        self._controller.status_text[role] = None if words[1] == "-" else words[1]
+    async def _set_habits(self, words: list[str]) -> Json:
+        self._controller.habits.change(words)
+        self._events.write("habit", words=words)
+        return {"habits": self._controller.habits.values}
+
+    async def _set_password(self, words: list[str]) -> None:
+        self._accounts.set_password(*words)
 
     async def _set_host_status(self, words: list[str]) -> None:
         node, text = words
@@ -195,10 +200,6 @@ class Node:
         self._controller.host_status[address] = text
         if text == "auto":
             del self._controller.host_status[address]
-
-    async def _set_login(self, words: list[str]) -> None:
-        where = _one_of(words[0], ("here", "redirect"))
-        self._controller.redirects_login = where == "redirect"
 
     async def _reset_counters(self, _: list[str]) -> None:
         self._counters.reset()

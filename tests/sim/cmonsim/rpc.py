@@ -2,12 +2,13 @@
 
 import asyncio
 import json
+import socket
 import ssl
+import urllib.parse
 from http.cookies import CookieError, SimpleCookie
 
 from .accounts import COOKIE
 from .controller import SERVER, Call, Controller
-from .events import Counters
 from .faults import Exchange, Fault
 from .http import Answer, HttpError, Request, linger, read_request
 from .settings import Settings
@@ -25,13 +26,13 @@ class RpcServer:
         settings: Settings,
         controller: Controller,
         tls: ssl.SSLContext,
-        counters: Counters,
     ) -> None:
         self._controller = controller
-        self._counters = counters
-        self._unknown_session = settings.own_sessions or 200  # the HTTP status
+        self._counters = controller.counters
+        self._habits = controller.habits
         self._fault = Fault()
         secure = Listener(settings.rpc_bind, settings.rpc_port, self._converse, tls)
+        secure.handshake_delay = lambda: self._habits.seconds("handshake-delay")
         self._listeners = [secure]
         if settings.plain_port:
             plain = Listener(("127.0.0.1",), settings.plain_port, self._converse)
@@ -126,7 +127,7 @@ class RpcServer:
     async def _execute(self, request: Request, own: bool) -> Answer:
         if not self._controller.operations(request.path):
             raise HttpError(404, "no such path")
-        if request.method != "POST":
+        if request.method != "POST" and not _is_ping_by_get(request):
             raise HttpError(405, "only POST", Allow="POST")
         call = _parse_call(request)
         if call.operation == "ping":
@@ -134,8 +135,10 @@ class RpcServer:
         reply = await self._controller.reply(request.path, call)
         if spoil := self._fault.kind.reply:
             reply = spoil(self._controller, call, reply, self._fault.argument)
-        status = self._unknown_session if reply["request_status"] == "AuthRequired" else 200
-        answer = Answer(status, json.dumps(reply).encode(), keep_alive=request.keep_alive)
+        habits = self._habits
+        statuses = {"AuthRequired": habits["refusal-status"], "AccessDenied": habits["denial-status"]}
+        body = habits.serialize(reply, call.operation == "ping")
+        answer = Answer(int(statuses.get(reply["request_status"], 200)), body, keep_alive=request.keep_alive)
         answer.headers["Server"] = SERVER
         if call.new_cookie:
             answer.headers["Set-Cookie"] = f"{COOKIE}={call.new_cookie}; Path=/"
@@ -148,12 +151,25 @@ class RpcServer:
         answer: Answer,
         version: str,
     ) -> bool:
-        fault = self._fault
-        exchange = Exchange(reader, writer, answer, fault.argument, version)
-        return await fault.kind.wire(exchange)
+        if delay := self._habits.seconds("delay"):
+            await asyncio.sleep(delay)
+        fault, connections = self._fault, self._habits["connections"]
+        answer.keep_alive &= connections == "keep"
+        answer.has_length = not connections.startswith("until")
+        lives = await fault.kind.wire(Exchange(reader, writer, answer, fault.argument, version))
+        if connections == "until-abrupt-eof":
+            writer.get_extra_info("socket").shutdown(socket.SHUT_WR)
+        return lives
+
+
+def _is_ping_by_get(request: Request) -> bool:
+    """The vendor's liveness probe asks in this way."""
+    return request.method == "GET" and urllib.parse.parse_qs(request.query).get("operation") == ["ping"]
 
 
 def _parse_call(request: Request) -> Call:
+    if _is_ping_by_get(request):
+        return Call("ping", {}, _session_cookie(request))
     try:
         body = json.loads(request.body)
     except (ValueError, RecursionError):

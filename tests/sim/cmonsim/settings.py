@@ -8,6 +8,8 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from . import habits
+
 
 @dataclass(frozen=True)
 class Timers:
@@ -41,6 +43,7 @@ class Settings:
     passwords: dict[str, str]
     keys: dict[str, pathlib.Path]
     own_sessions: int | None  # HTTP status for a session of another controller; None: known to all
+    habits: dict[str, str]  # those that were chosen
 
 
 def duration(text: str) -> float:
@@ -86,7 +89,8 @@ def _pair(text: str) -> tuple[str, str]:
 
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
-        prog="cmon-sim", description="simulated CMON controller and web UI of one node"
+        prog="cmon-sim", description="simulated CMON controller and web UI of one node",
+        epilog=habits.describe(), formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     option = parser.add_argument
     option("--name", required=True, help="short name of this node, shown by the UI")
@@ -118,6 +122,7 @@ def _parser() -> argparse.ArgumentParser:
            help="public key file for a login by signature")
     option("--own-sessions", type=int, choices=(200, 401), help="a session is known to one "
            "controller alone; the others refuse it with this HTTP status")
+    option("--habit", action="append", default=[], metavar="NAME=VALUE", help="see below")
     return parser
 
 
@@ -142,6 +147,10 @@ def parse(arguments: Sequence[str] | None = None) -> Settings:
     if given.address not in peers:
         parser.error("--address must be one of --peers")
     names = _host_names(parser, peers, given.names)
+    try:
+        chosen = habits.parse([f"refusal-status={given.own_sessions or 200}", *given.habit])
+    except ValueError as error:
+        parser.error(str(error))
     return Settings(
         name=given.name,
         address=given.address,
@@ -164,4 +173,5 @@ def parse(arguments: Sequence[str] | None = None) -> Settings:
         passwords=dict(given.user),
         keys={user: pathlib.Path(path) for user, path in given.user_key},
         own_sessions=given.own_sessions,
+        habits=chosen,
     )

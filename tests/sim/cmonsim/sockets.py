@@ -42,6 +42,7 @@ class Listener:
         tls: ssl.SSLContext | None = None,
     ) -> None:
         self.tls_fault = ""  # "tls-fail" or "hang-tls" in place of the handshake
+        self.handshake_delay: Callable[[], float] = lambda: 0.0
         self.accepted: Callable[[], None] = lambda: None
         self.shaken: Callable[[ssl.SSLObject | None], None] = lambda _: None
         self._addresses = addresses
@@ -106,6 +107,8 @@ class Listener:
             if self._tls and self.tls_fault:
                 await self._spoil_handshake(connection)
                 return
+            if self._tls and (delay := self.handshake_delay()):
+                await asyncio.sleep(delay)
             reader, writer = await self._streams(connection)
             await self._handler(reader, writer)
             writer.close()

@@ -189,6 +189,7 @@ class Cluster:
         self.rpc_port, self.ha_port = free_port(), free_port()
         self.ui_port, self.ui_tls_port = free_port(), free_port()
         self.tls = ssl._create_unverified_context()
+        self.tls.options &= ~ssl.OP_IGNORE_UNEXPECTED_EOF
         self.key = self.directory / "ops.key"
         public = self.directory / "ops.pub"
         openssl("genrsa", "-out", self.key, "2048")
@@ -250,7 +251,8 @@ class WithCluster(unittest.TestCase):
                 sim.start()
             sim.do("fault", "none")
             sim.do("ui", "up")
-            sim.do("login", "here")
+            sim.do("habit", "reset")
+            sim.do("password", "dba", "secret")
         self.cc1.do("lead")
         wait_until("cc1 is known to lead", lambda: all(
             sim.control("status")["leader"] == self.cc1.address for sim in self.sims

@@ -78,7 +78,7 @@ class Life(WithCluster):
         self.assertEqual(mode, 0o600)
         for line in ("bogus", "fault", "fault bogus", "fault slow", "fault slow x",
                      "fault hang x", "ui", "ui sideways", "status x", "stepdown-after soon",
-                     "host-status nobody x", "status-text king x", "login there", ""):
+                     "host-status nobody x", "habit king=x", "habit ping=there", ""):
             with self.subTest(line):
                 answer = self.cc1.control(*line.split())
                 self.assertFalse(answer["ok"])

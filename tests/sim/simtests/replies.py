@@ -95,7 +95,7 @@ class RecordedReplies(unittest.IsolatedAsyncioTestCase):
         self.assertLessEqual(STAMPS, reply.keys())
         for stamp in STAMPS:
             self.assertRegex(reply[stamp], r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$")
-        return {key: value for key, value in reply.items() if key not in STAMPS}
+        return {key: value for key, value in reply.items() if key not in STAMPS | {"controller_id"}}
 
     async def test_scenarios(self) -> None:
         for scenario in (*LISTS, "ha-not-enabled"):

@@ -24,13 +24,6 @@ class Rpc(WithCluster):
             self.assertEqual(reply["request_created"], PING["request_created"])
             self.assertLessEqual(STAMPS | {"controller_id", "rpc_version"}, reply.keys())
 
-    def test_status_text_can_be_changed(self) -> None:
-        self.cc1.do("status-text", "leader", "LEADER")
-        self.assertEqual(self.cc1.ping()["controller_status"], "LEADER")
-        self.cc1.do("status-text", "leader", "-")
-        self.assertNotIn("controller_status", self.cc1.ping())
-        self.cc1.do("status-text", "leader", "CmonControllerLeader")
-
     def test_plain_port_on_loopback(self) -> None:
         connection = http.client.HTTPConnection("127.0.0.1", self.cc2.plain_port)
         with contextlib.closing(connection):
@@ -102,11 +95,6 @@ class Rpc(WithCluster):
             for cookie in ("", "cmon-sid=646261.9999999999.00", "cmon-sid=x"):
                 reply, _ = sim.rpc("/v2/host/", {"operation": "getControllers"}, cookie)
                 self.assertEqual(reply["request_status"], "AuthRequired")
-
-    def test_follower_that_redirects_the_login_too(self) -> None:
-        self.cc2.do("login", "redirect")
-        reply, _ = self.cc2.rpc("/v2/auth", {"operation": "authenticate"})
-        self.assertEqual(reply["request_status"], "Redirect")
 
     def test_host_status(self) -> None:
         body = {"operation": "authenticateWithPassword", "user_name": "dba",
