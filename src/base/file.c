@@ -7,8 +7,11 @@
 #include <libgen.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#include "base/file_place.h"
 
 char *
 file_format_path(char *buffer, const char *format, ...)
@@ -28,6 +31,26 @@ file_read(const char *path, size_t limit, struct text *content)
 	AUTO_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 
 	return fd < 0 ? -1 : file_read_descriptor(fd, limit, content);
+}
+
+int
+file_read_trusted(const char *path, struct text *content, struct text *why)
+{
+	AUTO(file_place) place = FILE_PLACE_NONE;
+	AUTO_CLOSE int fd = file_place_find(&place, path, FILE_READABLE) < 0
+				? -1
+				: openat(place.directory, place.name,
+				      O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
+	AUTO_FREE char *reason = NULL;
+	int error;
+
+	if (fd >= 0 && file_read_descriptor(fd, FILE_LIMIT, content) == 0)
+		return 0;
+	error = errno;
+	reason = file_place_explain(&place);
+	text_addf(why, "cannot read %s: %s", path, reason);
+	errno = error;
+	return -1;
 }
 
 int
@@ -81,14 +104,29 @@ file_staged_name(const char *target)
 	    "%s/.%s" FILE_STAGED_SUFFIX, dirname(copy), slash ? slash + 1 : target);
 }
 
+/* As file_place_find() of the name itself, but after a message. */
 static int
-flush_directory_of(const char *path)
+find_place(struct file_place *place, const char *path, const char *verb)
 {
-	AUTO_FREE char *copy = copy_string(path);
-	const char *directory = dirname(copy);
-	AUTO_CLOSE int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	AUTO_FREE char *why = NULL;
 
-	return fd < 0 || fsync(fd) < 0 ? log_warn("%s: cannot flush", directory) : 0;
+	if (file_place_find(place, path, FILE_ENTRY) == 0)
+		return 0;
+	if (!place->stranger)
+		return log_warn("%s: cannot %s", path, verb);
+	why = file_place_explain(place);
+	return log_warnx("%s: cannot %s: %s", path, verb, why);
+}
+
+static int
+flush_directory_of(const struct file_place *place)
+{
+	AUTO_CLOSE int fd =
+	    openat(place->directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	return fd < 0 || fsync(fd) < 0
+		   ? log_warn("%s: cannot flush its directory", place->path)
+		   : 0;
 }
 
 int
@@ -105,39 +143,52 @@ file_write_descriptor(int fd, const struct text *content)
 	return 0;
 }
 
+static int
+write_at(const struct file_place *place, const char *path, const struct text *content,
+    const struct stat *as)
+{
+	int fd, result = 0;
+
+	if (unlinkat(place->directory, place->name, 0) < 0 && errno != ENOENT)
+		return log_warn("%s: cannot replace", path);
+	/* Readable by the owner only, until owner and mode are set. */
+	fd = openat(place->directory, place->name,
+	    O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+	if (fd < 0)
+		return log_warn("%s: cannot create", path);
+	if ((geteuid() == 0 && fchown(fd, as->st_uid, as->st_gid) < 0) ||
+	    fchmod(fd, as->st_mode) < 0 || file_write_descriptor(fd, content) < 0 ||
+	    fsync(fd) < 0)
+		result = log_warn("%s: cannot write", path);
+	if (close(fd) < 0 && result == 0)
+		result = log_warn("%s: cannot write", path);
+	if (result < 0)
+		unlinkat(place->directory, place->name, 0);
+	return result;
+}
+
 int
 file_write(
     const char *path, const struct text *content, mode_t mode, uid_t owner, gid_t group)
 {
-	int fd;
+	AUTO(file_place) place = FILE_PLACE_NONE;
 
-	if (unlink(path) < 0 && errno != ENOENT)
-		return log_warn("%s: cannot replace", path);
-	/* Readable by the owner only, until owner and mode are set. */
-	fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-	if (fd < 0)
-		return log_warn("%s: cannot create", path);
-	if ((geteuid() == 0 && fchown(fd, owner, group) < 0) || fchmod(fd, mode) < 0 ||
-	    file_write_descriptor(fd, content) < 0 || fsync(fd) < 0) {
-		log_warn("%s: cannot write", path);
-		close(fd);
-		unlink(path);
+	if (find_place(&place, path, "create") < 0)
 		return -1;
-	}
-	if (close(fd) < 0) {
-		log_warn("%s: cannot write", path);
-		unlink(path);
-		return -1;
-	}
-	return 0;
+	return write_at(&place, path, content,
+	    &(struct stat){.st_mode = mode, .st_uid = owner, .st_gid = group});
 }
 
 int
 file_rename(const char *from, const char *to)
 {
-	if (rename(from, to) < 0)
+	AUTO(file_place) old = FILE_PLACE_NONE, new = FILE_PLACE_NONE;
+
+	if (find_place(&old, from, "rename") < 0 || find_place(&new, to, "create") < 0)
+		return -1;
+	if (renameat(old.directory, old.name, new.directory, new.name) < 0)
 		return log_warn("%s: cannot rename to %s", from, to);
-	return flush_directory_of(to);
+	return flush_directory_of(&new);
 }
 
 bool
@@ -170,11 +221,29 @@ file_stamp(const char *path)
 int
 file_remove(const char *path)
 {
-	if (unlink(path) == 0)
-		return flush_directory_of(path);
-	return errno == ENOENT || errno == ENOTDIR
-		   ? 0
-		   : log_warn("%s: cannot remove", path);
+	AUTO(file_place) place = FILE_PLACE_NONE;
+
+	if (!file_has_entry(path) && (errno == ENOENT || errno == ENOTDIR))
+		return 0;
+	if (find_place(&place, path, "remove") < 0)
+		return -1;
+	if (unlinkat(place.directory, place.name, 0) == 0)
+		return flush_directory_of(&place);
+	return errno == ENOENT ? 0 : log_warn("%s: cannot remove", path);
+}
+
+/* Renames what is staged to `path`, which is in the same directory. */
+static int
+install_staged(const struct file_place *staged, const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	if (renameat(staged->directory, staged->name, staged->directory,
+		slash ? slash + 1 : path) == 0)
+		return flush_directory_of(staged);
+	log_warn("%s: cannot rename to %s", staged->path, path);
+	unlinkat(staged->directory, staged->name, 0);
+	return -1;
 }
 
 int
@@ -182,11 +251,13 @@ file_replace_as(
     const char *path, const struct text *content, mode_t mode, uid_t owner, gid_t group)
 {
 	AUTO_FREE char *staged = file_staged_name(path);
-	int result = file_write(staged, content, mode, owner, group);
+	AUTO(file_place) place = FILE_PLACE_NONE;
 
-	if (result == 0 && (result = file_rename(staged, path)) < 0)
-		unlink(staged);
-	return result;
+	if (find_place(&place, staged, "create") < 0 ||
+	    write_at(&place, staged, content,
+		&(struct stat){.st_mode = mode, .st_uid = owner, .st_gid = group}) < 0)
+		return -1;
+	return install_staged(&place, path);
 }
 
 int
@@ -199,14 +270,28 @@ int
 file_replace_link(const char *path, const char *to)
 {
 	AUTO_FREE char *staged = file_staged_name(path);
-	int result = -1;
+	AUTO(file_place) place = FILE_PLACE_NONE;
 
-	unlink(staged);
-	if (symlink(to, staged) < 0)
-		log_warn("%s: cannot create", staged);
-	else if ((result = file_rename(staged, path)) < 0)
-		unlink(staged);
-	return result;
+	if (find_place(&place, staged, "create") < 0)
+		return -1;
+	unlinkat(place.directory, place.name, 0);
+	if (symlinkat(to, place.directory, place.name) < 0)
+		return log_warn("%s: cannot create", staged);
+	return install_staged(&place, path);
+}
+
+int
+file_lock(const char *path)
+{
+	int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	struct stat status;
+
+	/* Whoever can open the file can hold the lock, and flock(1) creates it so. */
+	if (fd >= 0 && fstat(fd, &status) == 0 && status.st_mode & (S_IRWXG | S_IRWXO))
+		fchmod(fd, 0600);
+	if (fd >= 0 && TEMP_FAILURE_RETRY(flock(fd, LOCK_EX | LOCK_NB)) < 0)
+		close_descriptor(&fd);
+	return fd;
 }
 
 static int
@@ -240,8 +325,14 @@ file_make_parents(const char *path)
 	AUTO_FREE char *copy = copy_string(path);
 
 	for (char *at = copy; *at && (at = strchr(at + 1, '/')); *at = '/') {
+		AUTO(file_place) place = FILE_PLACE_NONE;
+
 		*at = '\0';
-		if (mkdir(copy, 0755) < 0 && errno != EEXIST)
+		if (file_has_entry(copy))
+			continue;
+		if (find_place(&place, copy, "create") < 0)
+			return -1;
+		if (mkdirat(place.directory, place.name, 0755) < 0 && errno != EEXIST)
 			return log_warn("%s: cannot create", copy);
 	}
 	return 0;

@@ -1,7 +1,8 @@
 /*
  * Whole files, read with a limit and replaced atomically: the new content is staged (a
  * file in the directory of the target, with its final mode and owner, flushed to disk)
- * and then renamed to the target.
+ * and then renamed to the target. No function that writes, renames or removes one file
+ * lets root follow a link of another account: see file_place.h.
  */
 #ifndef CMONHA_BASE_FILE_H
 #define CMONHA_BASE_FILE_H
@@ -32,6 +33,12 @@ char *file_format_path(char *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
  */
 int file_read(const char *path, size_t limit, struct text *content);
 int file_read_descriptor(int fd, size_t limit, struct text *content);
+
+/*
+ * The same, to FILE_LIMIT, of a file whose content root passes on, and whose directory
+ * may be another account's. After a failure a sentence is appended to `why`.
+ */
+int file_read_trusted(const char *path, struct text *content, struct text *why);
 
 /* The same of `name` below the directory `root` ("": this machine), to FILE_LIMIT. */
 int file_read_below(const char *root, const char *name, struct text *content);
@@ -86,6 +93,12 @@ int file_replace(const char *path, const struct text *content, mode_t mode);
 int file_replace_as(const char *path, const struct text *content, mode_t mode,
     uid_t owner, gid_t group);
 int file_replace_link(const char *path, const char *to);
+
+/*
+ * flock(2), without waiting, on a file that only its owner can open. A descriptor to be
+ * closed; or -1 with errno and without a message, EWOULDBLOCK if the lock is held.
+ */
+int file_lock(const char *path);
 
 /* Removes all that it can, without following links, and reports the rest. */
 void file_remove_tree(const char *path);

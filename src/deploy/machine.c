@@ -105,17 +105,11 @@ machine_lock(const struct machine *machine, int milliseconds)
 	if (machine_leads_out(machine, BELOW(machine->root, STATE_DIRECTORY)) ||
 	    file_make_parents(path) < 0)
 		return -1;
-	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd < 0)
-		return log_warn("%s: cannot open", path);
-	while (fd >= 0 && TEMP_FAILURE_RETRY(flock(fd, LOCK_EX | LOCK_NB)) < 0) {
-		if (errno != EWOULDBLOCK)
-			log_warn("%s: cannot lock", path);
-		if (errno == EWOULDBLOCK && clock_left(deadline) > 0)
-			poll(NULL, 0, RETRY_LOCK_MS);
-		else
-			close_descriptor(&fd);
-	}
+	while ((fd = file_lock(path)) < 0 && errno == EWOULDBLOCK &&
+	       clock_left(deadline) > 0)
+		poll(NULL, 0, RETRY_LOCK_MS);
+	if (fd < 0 && errno != EWOULDBLOCK)
+		return log_warn("%s: cannot lock", path);
 	return fd;
 }
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/file_place.h"
 
 #define SAVED_DIRECTORY STATE_DIRECTORY "/before/"
 /* Relative, so that it holds in an image too. */
@@ -66,28 +67,43 @@ replace(const char *path, const struct plan_file *file)
 	    path, &file->content, file->mode, file->owner, file->group);
 }
 
+/* The file behind a link of the administrator, allocated; NULL after a message. */
+static char *
+resolve(const char *link)
+{
+	AUTO(file_place) place = FILE_PLACE_NONE;
+	AUTO_FREE char *why = NULL;
+
+	if (file_place_find(&place, link, FILE_TARGET) == 0 &&
+	    file_has_entry(place.path))
+		return copy_string(place.path);
+	why = errno == ENOENT ? copy_string("is a link to a file that does not exist; "
+					    "create that file, or remove the link")
+			      : file_place_explain(&place);
+	log_warnx("%s: %s", link, why);
+	return NULL;
+}
+
 int
 managed_file_write(
     const struct machine *machine, const char *path, const struct plan_file *file)
 {
 	const char *place = BELOW(machine->root, path);
 	enum link link = find_link(place);
-	AUTO_FREE char *real =
-	    link == FOREIGN_LINK ? realpath(place, NULL) : copy_string(place);
-	AUTO_FREE char *staged = real ? file_staged_name(real) : NULL;
+	AUTO_FREE char *real = NULL, *staged = NULL;
 	AUTO(plan_file) present = {0};
 
 	if (link == UNKNOWN_LINK || managed_file_read(machine, path, &present) < 0)
 		return -1;
-	if (staged)
-		unlink(staged); /* of a run that was killed */
-	if (link != OWN_LINK && is_same(&present, file))
+	if (link == FOREIGN_LINK && is_same(&present, file))
 		return 0;
-	if (real)
-		return replace(real, file);
-	return log_warnx("%s: is a link to a file that does not exist; create that "
-			 "file, or remove the link",
-	    place);
+	real = link == FOREIGN_LINK ? resolve(place) : copy_string(place);
+	if (!real)
+		return -1;
+	staged = file_staged_name(real);
+	if (file_has_entry(staged))
+		file_remove(staged); /* of a run that was killed */
+	return link == NO_LINK && is_same(&present, file) ? 0 : replace(real, file);
 }
 
 char *

@@ -1,7 +1,8 @@
 /*
  * The files of a plan on the disk. Each write is atomic, does nothing if the file is as
  * wanted, and so can be repeated. A link of the administrator stays: the file behind it
- * is replaced. All return 0, or -1 with errno after a message.
+ * is replaced, unless the link belongs to another account than root. All return 0, or
+ * -1 with errno after a message.
  */
 #ifndef CMONHA_DEPLOY_MANAGED_FILE_H
 #define CMONHA_DEPLOY_MANAGED_FILE_H

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
-#include <sys/file.h>
 #include <sys/mman.h>
 #include <sysexits.h>
 #include <time.h>
@@ -47,18 +46,17 @@ acquire_lock(struct agent *agent, const json_t *request, json_t *reply)
 	(void)reply;
 	if (file_make_parents(CLUSTER_LOCK) < 0)
 		return EX_CANTCREAT;
-	fd = open(CLUSTER_LOCK, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd < 0) {
-		log_warn(CLUSTER_LOCK ": cannot open");
+	fd = file_lock(CLUSTER_LOCK);
+	if (fd < 0 && errno != EWOULDBLOCK) {
+		log_warn(CLUSTER_LOCK ": cannot lock");
 		return EX_CANTCREAT;
 	}
-	if (flock(fd, LOCK_EX | LOCK_NB) < 0) {
+	if (fd < 0) {
 		AUTO_FREE char *holder = file_read_line("", CLUSTER_LOCK, FILE_LIMIT);
 
 		log_warnx(
 		    "another \"apply --cluster\" is running%s%s; try again when it has finished",
 		    holder && *holder ? ", by " : "", holder ? holder : "");
-		close(fd);
 		return EX_TEMPFAIL;
 	}
 	agent->operator_name = text_make_printable(

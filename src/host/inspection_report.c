@@ -1,13 +1,13 @@
 #include "host/inspection_report.h"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <time.h>
 
 #include "base/file.h"
 #include "base/member.h"
 
-#define REPORT_FILE RUNTIME_DIRECTORY "/inspection.json"
+#define REPORT_FILE  RUNTIME_DIRECTORY "/inspection.json"
+#define PUBLISH_LOCK RUNTIME_DIRECTORY "/publish.lock"
 
 void
 inspection_request(const char *root)
@@ -20,19 +20,23 @@ inspection_request(const char *root)
 }
 
 int
+inspection_publish(const char *root, const char *file, const json_t *value)
+{
+	AUTO_CLOSE int lock = file_lock(BELOW(root, PUBLISH_LOCK));
+
+	/* Otherwise nothing runs, or another inspection is writing the same. */
+	return lock < 0 ? 0 : members_write(BELOW(root, file), value);
+}
+
+int
 inspection_report_write(
     const char *root, const struct cluster *cluster, json_t *findings)
 {
 	json_auto_t *report =
 	    json_pack("{s:I, s:s, s:O}", "updated", (json_int_t)time(NULL), "checksum",
 		cluster->checksum, "findings", findings);
-	AUTO_CLOSE int lock =
-	    open(BELOW(root, RUNTIME_DIRECTORY), O_RDONLY | O_CLOEXEC);
 
-	/* Another inspection is writing the same. */
-	if (flock(lock, LOCK_EX | LOCK_NB) < 0)
-		return 0;
-	return members_write(BELOW(root, REPORT_FILE), report);
+	return inspection_publish(root, REPORT_FILE, report);
 }
 
 json_t *

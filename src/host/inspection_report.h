@@ -29,4 +29,7 @@ json_t *inspection_report_read(const char *root, const struct cluster *cluster);
 /* After a change of the node its findings no longer hold. */
 void inspection_report_discard(const char *root);
 
+/* Writes a file of RUNTIME_DIRECTORY for the check. 0, or -1 after a message. */
+int inspection_publish(const char *root, const char *file, const json_t *value);
+
 #endif

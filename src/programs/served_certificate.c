@@ -1,8 +1,5 @@
 #include "programs/served_certificate.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
-
 #include "base/member.h"
 #include "base/process.h"
 #include "host/certificate_record.h"
@@ -169,18 +166,12 @@ served_certificate_renew(
 void
 served_certificate_record(const struct machine *machine, const X509 *certificate)
 {
-	const char *path = BELOW(machine->root, CERTIFICATE_RECORD_FILE);
-	AUTO_CLOSE int directory =
-	    open(BELOW(machine->root, RUNTIME_DIRECTORY), O_RDONLY | O_CLOEXEC);
 	unsigned char sum[EVP_MAX_MD_SIZE];
 	char subject[SUBJECT_MAX] = "";
 	json_auto_t *record = NULL;
 	AUTO(text) digits = {0};
 	unsigned length = 0;
 
-	/* Nothing runs, or another inspection is writing the same. */
-	if (flock(directory, LOCK_EX | LOCK_NB) < 0)
-		return;
 	X509_digest(certificate, EVP_sha256(), sum, &length);
 	for (unsigned i = 0; i < length; i++)
 		text_addf(&digits, "%02x", sum[i]);
@@ -190,5 +181,5 @@ served_certificate_record(const struct machine *machine, const X509 *certificate
 	    (json_int_t)certificate_seconds(X509_get0_notBefore(certificate)),
 	    "not_after",
 	    (json_int_t)certificate_seconds(X509_get0_notAfter(certificate)));
-	members_write(path, record);
+	inspection_publish(machine->root, CERTIFICATE_RECORD_FILE, record);
 }

@@ -17,11 +17,14 @@ ERRORS = {
     "openat": ("EACCES", "EIO"),
     "read": ("EIO", "EINTR"),
     "write": ("ENOSPC", "EINTR"),
-    "rename": ("EACCES", "ENOSPC"),
+    "renameat": ("EACCES", "ENOSPC"),
+    "unlinkat": ("EACCES", "EIO"),
+    "mkdirat": ("ENOSPC", "EROFS"),
+    "symlinkat": ("ENOSPC",),
+    "readlinkat": ("EACCES",),
     "unlink": ("EACCES", "EIO"),
     "mkdir": ("ENOSPC", "EROFS"),
     "rmdir": ("EIO",),
-    "symlink": ("ENOSPC",),
     "fsync": ("EIO",),
     "fchmod": ("EIO",),
     "fchown": ("EIO",),
@@ -40,7 +43,7 @@ ERRORS = {
     "recvfrom": ("ECONNRESET", "EINTR"),
     "setsockopt": ("EIO",),
 }
-CHANGES = ("write", "rename", "unlink", "mkdir", "rmdir", "symlink", "fsync", "fchmod", "fchown")
+CHANGES = ("write", "renameat", "unlink", "unlinkat", "mkdir", "mkdirat", "rmdir", "symlinkat", "fsync", "fchmod", "fchown")
 STARTS = ("vfork", "clone3")
 # What was started or queried may change something meanwhile.
 WAITS = ("wait4", "sendto")
@@ -75,6 +78,9 @@ class Point:
 
 def target_of(line: str) -> str:
     """The path that the call is about, of its descriptor or its first argument; empty if it has none."""
+    inside = re.match(r'\w+at\((?:"[^"]*", )?\d+<(/[^>]*)>, "([^/"][^"]*)"', line)
+    if inside:
+        return re.sub(r"\d+", "N", f"{inside.group(1).rstrip('/')}/{inside.group(2)}")
     match = re.match(r'\w+\(\d+<(/[^>]*)>', line) or re.match(r'\w+\((?:"[^/][^"]*", )?[^"]*?"(/[^"]*)"', line)
     return re.sub(r"\d+", "N", match.group(1)) if match else ""
 

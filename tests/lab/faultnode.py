@@ -110,7 +110,7 @@ def go(name: str) -> None:
 
 def interrupt() -> bool:
     """An apply that is killed after the switch, before the last file in /var is derived."""
-    traced("-P /var/lib/cmonha-ui/.cluster.conf.cmonha-new -e trace=rename -e inject=rename:signal=KILL", "apply")
+    traced("-P .cluster.conf.cmonha-new -e trace=renameat -e inject=renameat:signal=KILL", "apply")
     return is_unfinished()
 
 

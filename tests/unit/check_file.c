@@ -188,6 +188,87 @@ START_TEST(write_gives_owner)
 }
 END_TEST
 
+/* The links of user 12, in a directory of that user, lead to what is root's. */
+static bool
+plant_links(void)
+{
+	if (geteuid() != 0) {
+		skip_test("only root can give a link to another account");
+		return false;
+	}
+	scratch_put("roots/precious", "old", 0600);
+	scratch_put("theirs/own", "theirs", 0600);
+	ck_assert_int_eq(symlink("../roots", scratch_path("theirs/directory")), 0);
+	ck_assert_int_eq(symlink("../roots/precious", scratch_path("theirs/file")), 0);
+	ck_assert_int_eq(symlink("own", scratch_path("theirs/harmless")), 0);
+	ck_assert_int_eq(symlink("theirs/directory", scratch_path("indirect")), 0);
+	ck_assert_int_eq(symlink("theirs/../roots", scratch_path("trusted")), 0);
+	FOR_EACH_WORD (name, ". own directory file harmless", " ")
+		ck_assert_int_eq(
+		    lchown(scratch_path(PATH("theirs/%s", name)), 12, 12), 0);
+	return true;
+}
+
+static const char *const planted[] = {"theirs/directory", "indirect"};
+
+START_TEST(root_writes_by_no_link_of_another_account)
+{
+	const char *way = planted[_i];
+	AUTO(text) content = words("new");
+
+	if (!plant_links())
+		return;
+	ck_assert_int_eq(
+	    file_replace(scratch_path(PATH("%s/precious", way)), &content, 0644), -1);
+	ck_assert_int_eq(
+	    file_replace_link(scratch_path(PATH("%s/precious", way)), "x"), -1);
+	ck_assert_int_eq(file_rename(scratch_path("theirs/own"),
+			     scratch_path(PATH("%s/precious", way))),
+	    -1);
+	ck_assert_int_eq(file_remove(scratch_path(PATH("%s/precious", way))), -1);
+	ck_assert_int_eq(file_make_directories(scratch_path(PATH("%s/new", way))), -1);
+	ck_assert(!scratch_has("roots/new"));
+	scratch_expect("roots/precious", "old");
+	ck_assert_int_eq(file_replace(scratch_path("theirs/own"), &content, 0644), 0);
+	ck_assert_int_eq(
+	    file_replace(scratch_path("trusted/precious"), &content, 0644), 0);
+	scratch_expect("roots/precious", "new");
+}
+END_TEST
+
+START_TEST(link_of_an_account_gives_root_only_files_of_that_account)
+{
+	AUTO(text) content = {0}, why = {0};
+
+	if (!plant_links())
+		return;
+	FOR_EACH_WORD (
+	    name, "theirs/file theirs/directory/precious indirect/precious", " ")
+		ck_assert_int_eq(
+		    file_read_trusted(scratch_path(name), &content, &why), -1);
+	ck_assert_ptr_nonnull(
+	    strstr(why.data, "theirs/file is a link of the account with user ID 12"));
+	ck_assert_int_eq(
+	    file_read_trusted(scratch_path("theirs/harmless"), &content, &why), 0);
+	ck_assert_int_eq(
+	    file_read_trusted(scratch_path("trusted/precious"), &content, &why), 0);
+	ck_assert_str_eq(content.data, "theirsold");
+}
+END_TEST
+
+START_TEST(lock_is_closed_to_others_and_has_one_holder)
+{
+	AUTO_CLOSE int lock = -1;
+
+	scratch_put("lock", "", 0644);
+	lock = file_lock(scratch_path("lock"));
+	ck_assert_int_ge(lock, 0);
+	ck_assert_int_eq(scratch_mode("lock"), 0600);
+	ck_assert_int_eq(file_lock(scratch_path("lock")), -1);
+	ck_assert_int_eq(errno, EWOULDBLOCK);
+}
+END_TEST
+
 START_TEST(write_fails)
 {
 	struct text content = words("x");
@@ -366,6 +447,10 @@ unit_suite(void)
 	tcase_add_test(cases, mode_defies_umask);
 	tcase_add_test(cases, write_follows_no_link);
 	tcase_add_test(cases, write_gives_owner);
+	tcase_add_loop_test(
+	    cases, root_writes_by_no_link_of_another_account, 0, COUNT_OF(planted));
+	tcase_add_test(cases, link_of_an_account_gives_root_only_files_of_that_account);
+	tcase_add_test(cases, lock_is_closed_to_others_and_has_one_holder);
 	tcase_add_test(cases, write_fails);
 	tcase_add_test(cases, moves);
 	tcase_add_test(cases, removes);
