@@ -143,6 +143,22 @@ generation_use(const struct machine *machine, int number, const struct plan *pla
 	return result;
 }
 
+/* Versions before 0.7.0 let everybody read what they made of a private template. */
+static void
+close_to_others(const char *generation)
+{
+	AUTO_FREE char *names = file_list(PATH("%s/templates", generation));
+
+	FOR_EACH_WORD (name, names, "/") {
+		const char *path = PATH("%s/%s", generation, name);
+		struct stat status;
+
+		if (lstat(path, &status) == 0 && S_ISREG(status.st_mode) &&
+		    status.st_mode & S_IRWXO)
+			chmod(path, status.st_mode & (S_IRWXU | S_IRWXG));
+	}
+}
+
 /* What cannot be deleted does no harm, and the next run tries again. */
 static void
 prune(const char *directory, int current)
@@ -156,6 +172,8 @@ prune(const char *directory, int current)
 			? ends_with(name, FILE_STAGED_SUFFIX)
 			: number > current || number <= current - GENERATIONS_KEPT)
 			file_remove_tree(PATH("%s/%s", directory, name));
+		else if (number > 0 && number < current)
+			close_to_others(PATH("%s/%s", directory, name));
 	}
 }
 

@@ -49,7 +49,7 @@ static const struct row {
 	TEMPLATE(SERVICE_CHECK_SOCKET, true), NULL},
     /* Loaded at each start and reload of HAProxy. */
     {IN(CONFIG_DIRECTORY, "address.nft"), 0644, TEMPLATE(SERVICE_HAPROXY, false), NULL},
-    {IN(CONFIG_DIRECTORY, "leader.cfg"), 0644, TEMPLATE(SERVICE_LEADER, true),
+    {IN(CONFIG_DIRECTORY, "leader.cfg"), 0600, TEMPLATE(SERVICE_LEADER, true),
 	haproxy_validator},
     {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.socket"), 0644,
 	TEMPLATE(SERVICE_OLD_PORT_SOCKET, true), NULL},
@@ -182,6 +182,9 @@ read_templates(
 		if (file->wanted && own) {
 			file->template = copy_string(own->template);
 			text_add(&file->content, &own->content);
+			/* It may have a secret. systemd shows units to everybody. */
+			if (!plan_is_in(file, UNITS_DIRECTORY))
+				file->mode &= ~(mode_t)S_IRWXO;
 		} else if (file->wanted) {
 			read_template(
 			    PATH("%s/%s%s", facts->templates_packaged,

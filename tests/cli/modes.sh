@@ -11,12 +11,14 @@ wanted_mode() {
 	s:*/chroot/leader/*.sock) echo 666 ;;
 	d:*) echo 755 ;;
 	l:*) echo 777 ;;
+	f:*/generations/*/templates/*) echo 600 ;;
 	f:*/templates/*) echo 644 ;;
-	f:*/haproxy.cfg | f:*/users.cfg | f:*/stats.passwords | f:*/*.pem | f:*/loaded.conf | f:*/lock) echo 600 ;;
+	f:*/generations/3/watch.conf) echo 640 ;;
+	f:*/haproxy.cfg | f:*/leader.cfg | f:*/users.cfg | f:*/stats.passwords | f:*/*.pem | f:*/loaded.conf | f:*lock) echo 600 ;;
 	f:*/certificate.json) echo 644 ;;
 	s:*/haproxy.sock | s:*/master.sock | p:*/transitions) echo 600 ;;
 	f:*/keepalived.conf) echo 640 ;;
-	f:*/cluster.conf | f:*/cluster.conf.dpkg-old | f:*/watch.conf | f:*/leader.cfg | f:*/address.nft | f:*/haproxy.state | f:*/node | \
+	f:*/cluster.conf | f:*/cluster.conf.dpkg-old | f:*/watch.conf | f:*/address.nft | f:*/haproxy.state | f:*/node | \
 		f:*/about | f:*/former.conf | f:*/defaults.conf | f:*/cmonha-ui-check*.socket | f:*/cmonha-ui-check*.service | \
 		f:*/setup-pending | f:*/drain | f:*/web-ui | f:*/web-ui-controller | f:*/watch.json | f:*/*.pid | f:*/haproxy.gone | \
 		f:*/fault | f:*/interface | f:*/inspection* | f:*/rolled-back | f:*/address.loaded | f:/etc/services) echo 644 ;;
@@ -40,7 +42,7 @@ all_are_right() {
 	for path; do is "there is no $path" grep -q " $path\$" out; done
 	# Whatever a file is called, a secret in it is for root alone.
 	# shellcheck disable=SC2016 # a pattern
-	on "$target" sh -c 'find /etc /var/lib /run -path /run/cmon-sim -prune -o -type f -perm /077 -print0 |
+	on "$target" sh -c 'find /etc /var/lib /run -path /run/cmon-sim -prune -o -type f -perm /077 ! -perm 640 -print0 |
 		xargs -0 grep -lE "[$]6[$]|PRIVATE KEY|top-secret"'
 	silent out
 }
@@ -73,6 +75,17 @@ for node in cc1:0 cc2:077; do
 		/run/keepalived-cmonha-ui/loaded.conf /var/lib/cmonha-ui/web-ui-controller
 	on "$node" sh -c "grep -q :10001 $yaml && stat -c '%a %u:%g' $yaml"
 	same out before
+
+	# What is made of an own template may have its secrets, in earlier generations too.
+	host exec "$node" sh -c 'umask 077; cd /etc/cmonha-ui; mkdir -p templates
+		(cat /usr/share/cmonha-ui/templates/watch.conf; echo "# top-secret") >templates/watch.conf'
+	masked "$mask" "$node" cmonha-ui apply
+	exits 0 "$node" stat -L -c %a /etc/cmonha-ui/watch.conf
+	says out 640
+	host exec "$node" sh -c 'chmod 644 /etc/cmonha-ui/watch.conf; rm -r /etc/cmonha-ui/templates'
+	masked "$mask" "$node" cmonha-ui apply
+	exits 0 "$node" sh -c 'grep -l top-secret /etc/cmonha-ui/generations/*/watch.conf | xargs stat -c %a'
+	says out 640
 
 	masked "$mask" "$node" cmonha-ui drain --force
 	masked "$mask" "$node" systemctl reload cmonha-ui-haproxy

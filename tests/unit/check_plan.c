@@ -75,7 +75,7 @@ static const struct {
     {"cmonha-ui-check.service", "/etc/systemd/system/cmonha-ui-check.service", 0644,
 	SERVICE_CHECK_SOCKET},
     {"address.nft", "/etc/cmonha-ui/address.nft", 0644, SERVICES},
-    {"leader.cfg", "/etc/cmonha-ui/leader.cfg", 0644, SERVICE_LEADER},
+    {"leader.cfg", "/etc/cmonha-ui/leader.cfg", 0600, SERVICE_LEADER},
     {"cmonha-ui-check-former.socket",
 	"/etc/systemd/system/cmonha-ui-check-former.socket", 0644,
 	SERVICE_OLD_PORT_SOCKET},
