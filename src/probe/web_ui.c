@@ -23,6 +23,7 @@ web_ui_read(const char *root, struct web_ui *web_ui)
 	snprintf(
 	    web_ui->server_name, sizeof(web_ui->server_name), "%s", name ? name : "");
 	web_ui->is_astray = text_find_directive(&content, "astray") != NULL;
+	web_ui->is_confirmed = text_find_directive(&content, "confirmed") != NULL;
 	if (pid && !value_number(pid, 1, PID_LAST, &number))
 		web_ui->stale_pid = (int)number;
 }
@@ -33,6 +34,8 @@ web_ui_write(const struct web_ui *web_ui, struct text *content)
 	text_addf(content, "%s\n", web_ui->state);
 	if (web_ui->is_astray)
 		text_addf(content, "astray yes\n");
+	if (web_ui->is_confirmed)
+		text_addf(content, "confirmed yes\n");
 	if (web_ui->stale_pid)
 		text_addf(content, "stale-pid %d\n", web_ui->stale_pid);
 	if (*web_ui->server_name)

@@ -17,6 +17,8 @@ struct web_ui {
 	char state[384]; /* WEB_UI_FOLLOWS, or why it does not; "": not known */
 	/* It could follow, so an administrator has something to do. */
 	bool is_astray;
+	/* It has loaded its file on request; some versions noted the state unasked. */
+	bool is_confirmed;
 	int stale_pid; /* this process has not loaded its changed file; 0: none */
 	char server_name[256]; /* that TLS clients must ask for; "": any */
 };

@@ -10,6 +10,8 @@
 #include "deploy/service.h"
 
 #define RESOLVE_MS 2000
+/* For a pass over the instances, each of which can cost a lookup or an edit. */
+#define PASS_MS 4000
 
 /* What CCMGR_FORMER_FILE says, or would. */
 struct record {
@@ -167,9 +169,12 @@ static const struct ccmgr_instance *
 choose(const struct machine *machine, const struct cluster *cluster,
     const struct ccmgr_conf *conf)
 {
+	clock_ms_t deadline = clock_now() + PASS_MS;
 	const struct ccmgr_instance *chosen = NULL;
 
 	FOR_EACH (instance, conf->instances, conf->count) {
+		if (instance->is_shown && clock_left(deadline) == 0)
+			return NULL;
 		if (!instance->is_shown ||
 		    !is_of_cluster(machine, cluster, instance->url.text))
 			continue;
@@ -205,16 +210,20 @@ repoint(const struct machine *machine, const struct cluster *cluster, const char
 	const struct ccmgr_instance *chosen = NULL;
 	AUTO(record) record = {0};
 	size_t ours = 0, changed = 0;
+	clock_ms_t deadline;
 
 	record_read(machine, cluster, &record);
 	if (!shows(conf, record.written) && !shows(conf, url) &&
 	    (by_request || !record.exists))
 		chosen = choose(machine, cluster, conf);
+	deadline = clock_now() + PASS_MS;
 	for (size_t i = 0; i < conf->count; i++) {
 		const char *now = conf->instances[i].url.text;
 		bool is_ours =
 		    is_same_port(now, record.written) || is_same_port(now, url);
 
+		if (clock_left(deadline) == 0)
+			return false;
 		ours += is_ours;
 		if ((is_ours && !is_same_port(now, url)) ||
 		    &conf->instances[i] == chosen)
@@ -296,9 +305,11 @@ follow(const struct machine *machine, const struct cluster *cluster, bool by_req
 	    !is_changed &&
 	    (streq(before.state, WEB_UI_FOLLOWS) ||
 		(before.stale_pid && before.stale_pid != ccmgr_server_pid(machine)));
-	/* An administrator's apply asks again: earlier versions noted it unasked. */
-	if (!is_loaded || (by_request && machine->services))
-		is_loaded |= ccmgr_server_reload(machine, &server);
+	/* No more often than that, since ccmgr writes its file anew at each request. */
+	note->is_confirmed = is_loaded && (before.is_confirmed || before.stale_pid);
+	if (!is_loaded || (!note->is_confirmed && machine->services))
+		note->is_confirmed = ccmgr_server_reload(machine, &server);
+	is_loaded |= note->is_confirmed;
 	if (is_loaded && !streq(before.state, WEB_UI_FOLLOWS))
 		log_info("the web UI of this node follows the leader now");
 	snprintf(note->state, sizeof(note->state), "%s",
@@ -342,6 +353,7 @@ static const char *
 point_back(const struct machine *machine, const struct record *record)
 {
 	AUTO(ccmgr_server) server = {0};
+	clock_ms_t deadline = clock_now() + PASS_MS;
 	char former[CCMGR_URL_MAX];
 	const char *fault = NULL;
 	size_t changed = 0;
@@ -355,6 +367,8 @@ point_back(const struct machine *machine, const struct record *record)
 	for (size_t i = 0; i < server.conf->count; i++) {
 		if (!is_same_port(server.conf->instances[i].url.text, record->written))
 			continue;
+		if (clock_left(deadline) == 0)
+			return "is too large to be changed in time";
 		record_find(record, &server.conf->instances[i], former);
 		if (ccmgr_conf_set_url(&server.content, i, former))
 			changed++;

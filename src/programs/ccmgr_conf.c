@@ -11,6 +11,10 @@
 #define IN_A_HOST_NAME                                                                 \
 	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-."
 
+/* ccmgr's own files are five levels deep, and have no anchors. */
+#define DEPTH_MAX 64
+#define NAMES_MAX 1000
+
 struct source {
 	const struct text *content;
 	yaml_document_t document;
@@ -128,6 +132,46 @@ read_document(struct source *source, struct ccmgr_conf *conf)
 		snprintf(conf->server_name, sizeof(conf->server_name), "%s", name);
 }
 
+static void
+begin_parser(yaml_parser_t *parser, const struct text *content)
+{
+	if (!yaml_parser_initialize(parser))
+		log_fatal(EX_OSERR, "out of memory");
+	yaml_parser_set_input_string(
+	    parser, (const unsigned char *)text_string(content), content->length);
+}
+
+/*
+ * libyaml's time grows with the square of the depth, and of the number of anchors and
+ * directives. Another account writes the file, and root reads it under its lock.
+ */
+static bool
+is_too_complex(const struct text *content)
+{
+	int depth = 0, names = 0;
+	yaml_token_type_t type;
+	yaml_parser_t parser;
+
+	begin_parser(&parser, content);
+	do {
+		yaml_token_t token;
+
+		type = yaml_parser_scan(&parser, &token) ? token.type : YAML_NO_TOKEN;
+		yaml_token_delete(&token);
+		depth += type == YAML_BLOCK_SEQUENCE_START_TOKEN ||
+			 type == YAML_BLOCK_MAPPING_START_TOKEN ||
+			 type == YAML_FLOW_SEQUENCE_START_TOKEN ||
+			 type == YAML_FLOW_MAPPING_START_TOKEN;
+		depth -= depth > 0 && (type == YAML_BLOCK_END_TOKEN ||
+					  type == YAML_FLOW_SEQUENCE_END_TOKEN ||
+					  type == YAML_FLOW_MAPPING_END_TOKEN);
+		names += type == YAML_ANCHOR_TOKEN || type == YAML_ALIAS_TOKEN ||
+			 type == YAML_TAG_TOKEN || type == YAML_TAG_DIRECTIVE_TOKEN;
+	} while (type != YAML_NO_TOKEN && depth <= DEPTH_MAX && names <= NAMES_MAX);
+	yaml_parser_delete(&parser);
+	return type != YAML_NO_TOKEN;
+}
+
 struct ccmgr_conf *
 ccmgr_conf_parse(const struct text *content)
 {
@@ -135,10 +179,11 @@ ccmgr_conf_parse(const struct text *content)
 	struct source source = {.content = content};
 	yaml_parser_t parser;
 
-	if (!yaml_parser_initialize(&parser))
-		log_fatal(EX_OSERR, "out of memory");
-	yaml_parser_set_input_string(
-	    &parser, (const unsigned char *)text_string(content), content->length);
+	if (is_too_complex(content)) {
+		conf->fault = "is nested too deeply, or has too many anchors or tags";
+		return conf;
+	}
+	begin_parser(&parser, content);
 	if (!yaml_parser_load(&parser, &source.document)) {
 		conf->fault = "is not valid YAML";
 	} else {

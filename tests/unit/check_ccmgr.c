@@ -44,7 +44,7 @@ START_TEST(follows_and_returns)
 	follow(true);
 	scratch_expect(YAML, LEADERS);
 	ck_assert_int_eq(scratch_mode(YAML), 0640);
-	scratch_expect(NOTE, WEB_UI_FOLLOWS "\n");
+	scratch_expect(NOTE, WEB_UI_FOLLOWS "\nconfirmed yes\n");
 	follow(true);
 	scratch_expect(YAML, LEADERS);
 	ck_assert_int_eq(ccmgr_restore(&rooted_machine), 0);
@@ -186,7 +186,7 @@ START_TEST(follows_only_when_loaded)
 	ck_assert_ptr_nonnull(strstr(note.state, "has not loaded"));
 	scratch_put("systemd/on/show." CCMGR_UNIT, "echo 42\n", 0644);
 	follow(false);
-	scratch_expect(NOTE, WEB_UI_FOLLOWS "\n");
+	scratch_expect(NOTE, WEB_UI_FOLLOWS "\nconfirmed yes\n");
 }
 END_TEST
 

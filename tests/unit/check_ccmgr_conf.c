@@ -129,6 +129,25 @@ START_TEST(changed)
 }
 END_TEST
 
+/* Each is repeated, with a number for its "#"; libyaml would need minutes for that. */
+static const char *const costly[] = {"[", "{a: ", "- ", "- &a# x\n", "%TAG !a#! b\n"};
+
+START_TEST(work_is_bounded)
+{
+	const char *piece = costly[_i], *mark = strchr(piece, '#');
+	AUTO(text) file = {0};
+
+	for (int i = 0; i < 60000; i++)
+		if (mark)
+			text_addf(
+			    &file, "%.*s%d%s", (int)(mark - piece), piece, i, mark + 1);
+		else
+			text_addf(&file, "%s", piece);
+	parse(file.data);
+	ck_assert_ptr_nonnull(strstr(conf->fault, "nested too deeply"));
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -138,6 +157,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, NULL, end);
 	tcase_add_loop_test(cases, selected, 0, COUNT_OF(selections));
 	tcase_add_test(cases, not_yaml);
+	tcase_add_loop_test(cases, work_is_bounded, 0, COUNT_OF(costly));
 	tcase_add_test(cases, ports_name_and_version);
 	tcase_add_loop_test(cases, changed, 0, COUNT_OF(changes));
 	suite_add_tcase(suite, cases);
