@@ -164,6 +164,9 @@ problems_to_json(const struct config *config, const struct verdict *verdict,
 	    config->peer_count)
 		finding_add(problems, "loopback", NULL,
 		    "the controller listens only on 127.0.0.1, so the other nodes cannot reach it");
+	else if (verdict->on_loopback && config->cluster.rpc_address)
+		finding_add(problems, "loopback", NULL,
+		    "the controller listens only on 127.0.0.1, so rpc_address does not lead to it");
 	add_web_ui_problems(config, verdict, problems);
 	if (verdict->reason == REASON_NOT_CONFIGURED ||
 	    verdict->reason == REASON_NOT_A_NODE)

@@ -64,6 +64,7 @@ run(struct verification *verification)
 	    verification->cluster, verification->answers, verification->findings));
 	verify_web_uis(verification);
 	verify_http(verification);
+	verify_other_ports(verification);
 	verify_vrrp(verification);
 	/* Last: the nodes keep its result for a second. */
 	verify_tcp(verification);

@@ -5,8 +5,8 @@
 #include <stdio.h>
 
 void
-rpc_start(struct transfer *rpc, CURLM *multi, const struct endpoint *endpoint,
-    const char *path, int milliseconds)
+rpc_prepare(struct transfer *rpc, const struct endpoint *endpoint, const char *path,
+    int milliseconds)
 {
 	static char type[] = "Content-Type: application/json";
 	static struct curl_slist headers = {.data = type};
@@ -19,6 +19,13 @@ rpc_start(struct transfer *rpc, CURLM *multi, const struct endpoint *endpoint,
 	    clock_stamp(stamp), ++count);
 	curl_easy_setopt(easy, CURLOPT_HTTPHEADER, &headers);
 	curl_easy_setopt(easy, CURLOPT_COPYPOSTFIELDS, request);
+}
+
+void
+rpc_start(struct transfer *rpc, CURLM *multi, const struct endpoint *endpoint,
+    const char *path, int milliseconds)
+{
+	rpc_prepare(rpc, endpoint, path, milliseconds);
 	transfer_start(rpc, multi);
 }
 

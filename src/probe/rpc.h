@@ -16,6 +16,10 @@
 void rpc_start(struct transfer *rpc, CURLM *multi, const struct endpoint *endpoint,
     const char *path, int milliseconds);
 
+/* The same ping, for transfer_perform(). */
+void rpc_prepare(struct transfer *rpc, const struct endpoint *endpoint,
+    const char *path, int milliseconds);
+
 /* Of one that has ended; a time-out if it was canceled. */
 struct reply rpc_result(const struct transfer *rpc);
 

@@ -24,6 +24,9 @@ struct verification {
 /* visit.c: each virtual IP, as a browser opens it; and the certificates behind it. */
 void verify_http(struct verification *verification);
 
+/* other_ports.c: rpc_address, the forwards that are not for browsers, the page. */
+void verify_other_ports(struct verification *verification);
+
 /* nodes.c: by `answers`, which came between these seconds of this host's clock. */
 void verify_web_uis(struct verification *verification);
 void verify_clocks(struct verification *verification, int64_t asked, int64_t answered);
