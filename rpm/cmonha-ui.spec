@@ -214,8 +214,16 @@ exit 0
 %endif
 
 # Their own packages restart only the distribution's units, and a library's package none.
-%transfiletriggerin -- %{_sbindir}/haproxy %{_sbindir}/keepalived %{_libdir}/libssl.so.3 %{_libdir}/libcrypto.so.3
-cmonha-ui hook triggered || :
+# rpm compares the prefixes of this kind of trigger with directories only, and passes it the files that it has installed there.
+# %%filetriggerin would run too early, while the replaced library still exists.
+%transfiletriggerin -- %{_sbindir} %{_libdir}
+replaced=
+while read -r file; do
+    case $file in
+    */haproxy | */keepalived | */libssl.so.* | */libcrypto.so.*) replaced=yes ;;
+    esac
+done
+[ -z "$replaced" ] || cmonha-ui hook triggered || :
 exit 0
 
 # Without xinetd systemd's socket serves the check.

@@ -1,5 +1,7 @@
 # shellcheck shell=bash
 # From version 0.1.0 to this one by dnf, on nodes that serve; back; and what an upgrade must not start.
+# shellcheck source-path=SCRIPTDIR source=../parts/el.sh
+. "$LAB_DIR/parts/el.sh"
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
@@ -93,6 +95,37 @@ edit_is_not_applied() {
 	unchanged cc3
 }
 
+# Debian's files stand for those of OpenSSL, under the names that Enterprise Linux gives them.
+openssl_package() {
+	mkdir -p "$LAB_RUN/openssl"
+	el_build "$LAB_RUN/openssl" updates/openssl-stand-in "our_version $1" "library $LAB_RUN/libssl"
+	"$LAB" copy "$LAB_RUN"/openssl/RPMS/*/openssl-stand-in-"$1"-*.rpm "cc3:/root/openssl-$1.rpm"
+}
+
+# mapped UNIT PATTERN: the files of that name which its main process has loaded.
+mapped() { node_exec cc3 sh -c "grep -o '/.*$2.*' /proc/\$(systemctl show --value -p MainPID $1)/maps | sort -u"; }
+
+updates_take_effect() {
+	local program version
+	for program in haproxy keepalived; do
+		dnf cc3 reinstall "$program"
+		dnf_says cc3 "cmonha-ui-$program.service now runs the installed version"
+		[ "$(mapped "cmonha-ui-$program" "sbin/$program")" = "/usr/sbin/$program" ] || wrong "the replaced $program still runs"
+	done
+	node_exec cc3 sh -c 'cat /usr/lib/*/libssl.so.3' >"$LAB_RUN/libssl"
+	for version in 3.0.1 3.0.2; do openssl_package "$version"; done
+	node_exec cc3 sh -c 'mkdir -p /run/systemd/system/cmonha-ui-haproxy.service.d && cd /run/systemd/system/cmonha-ui-haproxy.service.d &&
+		printf "[Service]\nEnvironment=LD_LIBRARY_PATH=/usr/lib64\n" >library.conf && systemctl daemon-reload'
+	dnf cc3 install /root/openssl-3.0.1.rpm
+	node_exec cc3 systemctl restart cmonha-ui-haproxy
+	dnf cc3 upgrade /root/openssl-3.0.2.rpm
+	[ "$(mapped cmonha-ui-haproxy libssl)" = /usr/lib64/libssl.so.3.0.2 ] || wrong "HAProxy has $(mapped cmonha-ui-haproxy libssl)"
+	node_exec cc3 sh -c 'rm -r /run/systemd/system/cmonha-ui-haproxy.service.d && systemctl daemon-reload'
+	dnf cc3 remove openssl-stand-in
+	node_exec cc3 systemctl restart cmonha-ui-haproxy
+	serves cc3
+}
+
 if [ -e "$OLD_PACKAGE" ]; then
 	t_run "from 0.1.0, one node after the other: every try of a client meets the leader" rolling
 	t_run "downgraded to 0.1.0 and upgraded again: it serves, and no file is lost" downgraded
@@ -102,3 +135,4 @@ fi
 t_run "upgrade: what is stopped stays stopped" stopped_stays_stopped
 t_run "upgrade: what was removed stays removed" removed_stays_removed
 t_run "upgrade: an edit that was not applied is reported, and not applied" edit_is_not_applied
+t_run "an update of HAProxy, keepalived or OpenSSL by dnf replaces the running processes" updates_take_effect
