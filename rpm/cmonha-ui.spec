@@ -34,6 +34,7 @@ BuildRequires:  gawk
 BuildRequires:  iproute
 BuildRequires:  jq
 BuildRequires:  openssl
+BuildRequires:  perl-Test-Harness
 BuildRequires:  pkgconfig(check)
 BuildRequires:  pkgconfig(libssl)
 BuildRequires:  procps-ng

@@ -3,23 +3,23 @@
 check-bundle: ## The bundles of both packages on nodes without any repository
 	@tests/setup lab && tests/setup repo
 	@$(MAKE) --no-print-directory deb rpm
-	@tests/repo/offline $(DEB) && tests/repo/offline $(RPM_DIR)/RPMS/*/*.rpm
+	@$(PROVE) 'tests/repo/offline $(DEB)' 'tests/repo/offline $(RPM_DIR)/RPMS/*/*.rpm'
 
 check-packages: ## lintian of two suites, rpmlint, reproducible, source RPM, dnf against the signed repository
 	@tests/setup lab && tests/setup repo
 	@$(MAKE) --no-print-directory deb rpm srpm
-	@tests/repo/run $(DEB) $(RPM_DIR)/RPMS/*/*.rpm $(RPM_DIR)/SRPMS/*.src.rpm
+	@$(PROVE) 'tests/repo/run $(DEB) $(RPM_DIR)/RPMS/*/*.rpm $(RPM_DIR)/SRPMS/*.src.rpm'
 
 check-debian: ## autopkgtest and piuparts in the lab's root, a cross build for arm64
 	@tests/setup debian
 	@$(MAKE) --no-print-directory deb
 	$(Q)rm -rf build/source && mkdir -p build/source && $(PACK) | tar -x -C build/source
-	@tests/repo/debian $(DEB) build/source/cmonha-ui-$(VERSION)
+	@$(PROVE) 'tests/repo/debian $(DEB) build/source/cmonha-ui-$(VERSION)'
 
 check-provisioning: ## The role of conf/provisioning/ansible, and its cloud-init.yaml at a first boot, on new machines
 	@tests/setup provisioning
 	@$(MAKE) --no-print-directory deb
-	@tests/lab/end-to-end $(DEB) debconf ansible cloud-init
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) debconf ansible cloud-init'
 
 # The released versions, for tests of the upgrade: from the history, which a shallow clone does not have. Each is built once.
 RELEASED = tests/upgrade/released
@@ -55,33 +55,31 @@ $(OLD_RPM): $(RPM_STUBS)/done
 check-upgrade: ## From each released version to this one and back, by apt and by dnf, on nodes that an administrator has touched, under load
 	@tests/setup lab && tests/setup repo
 	@$(MAKE) --no-print-directory deb deb-old rpm rpm-old
-	@status=0; for package in $(DEB) $(RPM_DIR)/RPMS/*/*.rpm; do tests/upgrade/run $$package || status=1; done; exit $$status
+	@$(PROVE) 'tests/upgrade/run $(DEB)' 'tests/upgrade/run $(RPM_DIR)/RPMS/*/*.rpm'
 
 check-monitoring: ## A real Prometheus in the lab: every alert fires at its fault and clears after it, with a table
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
-	@tests/lab/end-to-end $(DEB) monitoring
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) monitoring'
 
-# The short form of check-el, for "make check", which has run the tests of the packages' builds already.
+# The short form of check-el.
 check-install: ## Every target can install the packages, which depend on all programs that they run; dnf installs three nodes from "make repo"
 	@tests/setup lab && tests/setup repo
 	@DEB_BUILD_OPTIONS=nocheck $(MAKE) --no-print-directory deb rpm RPM_OPTIONS='--quiet --without check'
-	@src/release/satisfiable $(DEB) $(if $(filter bookworm,$(DISTRIBUTION)),,$(DISTRIBUTION))
-	@tests/repo/programs $(DEB) $(RPM_DIR)/RPMS/*/*.rpm
-	@tests/lab/end-to-end $(RPM_DIR)/RPMS/*/*.rpm leader el-build
+	@$(PROVE) 'tests/repo/installable $(DEB) $(RPM_DIR)/RPMS/*/*.rpm' 'tests/lab/end-to-end $(RPM_DIR)/RPMS/*/*.rpm el-install leader el-build'
 
 check-el: ## The RPM package on three nodes like Enterprise Linux: by dnf from the signed repository to the erase
 	@tests/setup lab && tests/setup repo
 	@$(MAKE) --no-print-directory rpm rpm-old
-	@tests/lab/end-to-end $(RPM_DIR)/RPMS/*/*.rpm
+	@$(PROVE) 'tests/lab/end-to-end $(RPM_DIR)/RPMS/*/*.rpm el-install leader failover apply el-upgrade el-erase el-build'
 
 check-mixed: ## Three platforms in one cluster: this Debian, the next one, and a node like Enterprise Linux; old and new package
 	@tests/setup lab && tests/setup repo
 	@$(MAKE) --no-print-directory deb deb-old rpm
-	@tests/lab/end-to-end $(DEB) $(RPM_DIR)/RPMS/*/*.rpm
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) $(RPM_DIR)/RPMS/*/*.rpm mixed leader failover'
 
 check-versions: $(TOOL) ## Golden files against HAProxy and keepalived of Debian 11 to testing, or of SUITE=…. FRESH=1: with new roots
 	@tests/setup lab
-	@FRESH=$(FRESH) tests/versions/run $(TOOL) $(SUITE)
+	@FRESH=$(FRESH) $(PROVE) 'tests/versions/run $(TOOL) $(SUITE)'
 
 .PHONY: check-bundle check-packages check-debian check-provisioning deb-old rpm-old check-upgrade check-monitoring check-install check-el check-mixed check-versions

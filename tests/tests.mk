@@ -43,64 +43,77 @@ $(INSTALLED): $(TOOL) $(CHECK) $(WATCH) $(BUILD)/hurry.so Makefile $(shell find 
 # The fuzzers, which only "make fuzz" runs, must at least compile.
 test-programs: $(INSTALLED) $(UNIT) $(MODELS) $(call object,$(FUZZ_C))
 
-check-fast: ## Run every test that needs no lab: about three minutes, no root
-	@SAN='$(SAN)' tests/run/fast
+# The parts of the table tests/parts. Their programs are built into a directory of their own with -O1, which compiles much faster
+# than -O2 -g and still lets the model be searched quickly. The programs leave LeakSanitizer off by themselves, see lab/sanitized.c.
+SANITIZED_RUN = $(filter 1,$(SAN))
+FAST = build/fast$(if $(SANITIZED_RUN),-san)
+SUBMAKE = $(MAKE_COMMAND) --no-print-directory say= SAN=$(SAN)
+PARTS = $(if $(SANITIZED_RUN),ASAN_OPTIONS=detect_leaks=1) DEB_BUILD_OPTIONS="nocheck $$DEB_BUILD_OPTIONS" SUITE='$(SUITE)' BUILD=$(FAST) \
+        SUBMAKE='$(SUBMAKE)' SUBMAKE_FAST="$(SUBMAKE) -j$$(nproc) BUILD=$(FAST) CFLAGS=-O1" \
+        DEB=$(DEB) TRIXIE_DEB=$(BUILD)/deb-trixie/$(notdir $(DEB)) RPM='build/rpm/RPMS/*/*.rpm' SRPM='build/rpm/SRPMS/*.src.rpm' tests/run/parts
+BUILT_PARTS = BUILT=1 BUILD=$(BUILD) tests/run/parts
+PROVE = tests/run/prove
+
+check-fast: ## Run the quick tests, which need neither the lab nor root
+check: ## Run check-fast and, where the machine can boot the lab, the package's life on three nodes. Installs its dependencies by apt
+check-all: ## Run check, the other lab files, upgrades, faults, browser, nemesis and linters. ONLY="PART…" of tests/parts. SAN=1: with sanitizers
+# Each includes the one before it, so of several that are named only the largest runs. SUITE: package and lab of that suite alone.
+check-fast check check-all:
+	@$(if $(filter $@,$(lastword $(filter $(MAKECMDGOALS),check-fast check check-all))), \
+		tests/run/prepare $@ && $(PARTS) $(or $(ONLY),$(if $(SUITE),lab versions),$@),:)
 
 CHOSEN_UNIT = $(if $(ONLY),$(ONLY:%=$(BUILD)/unit/check_%),$(UNIT))
 check-unit: $(CHOSEN_UNIT) $(if $(ONLY),,$(call object,$(FUZZ_C))) ## Run the unit tests, or ONLY="NAME…" of tests/unit/check_NAME.c
-	@tests/run/unit $(CHOSEN_UNIT)
+	@$(BUILT_PARTS) $(or $(ONLY:%=unit/%),unit)
 
 check-model: $(MODELS) ## Visit every state of the failover protocol. WAYS=1 shows how each situation arises
-	@COMPILE='$(CC) -D_GNU_SOURCE -Isrc $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' tests/model/run $(BUILD) $(if $(WAYS),-w)
+	@COMPILE='$(CC) -D_GNU_SOURCE -Isrc $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' $(PROVE) 'tests/model/run $(BUILD) $(if $(WAYS),-w)'
 
 check-cli: $(INSTALLED) ## Run the command line's tests, or ONLY="NAME…" of tests/cli/NAME.sh
-	@tests/cli/run $(TOOL) $(ONLY)
+	@$(BUILT_PARTS) $(or $(ONLY:%=cli/%),cli)
 
 check-contract: $(INSTALLED) ## Hold the public interface against tests/contract/interface.txt, or ONLY="BEGINNING" of lines
-	@tests/contract/run $(INSTALLED) $(if $(ONLY),'$(ONLY)')
+	@BEGINNING='$(ONLY)' $(BUILT_PARTS) contract
 
 check-golden: $(TOOL) ## Compare rendered files with the stored ones; test them with haproxy and keepalived
-	@tests/run/alone tests/golden/run $(TOOL)
+	@$(BUILT_PARTS) golden
 
 golden-update: $(TOOL) ## Store what is rendered now (then read git diff)
-	@tests/golden/run --accept $(TOOL)
-
-check: ## Run check-fast, clang-tidy and, as root, the lab. Installs its dependencies by apt. SAN=1: with sanitizers. SUITE=trixie: package and lab of that suite alone
-	@SUITE='$(SUITE)' tests/run/all
+	@tests/golden/run --accept $(TOOL) >$(BUILD)/golden.log || { grep -v '^ok - ' $(BUILD)/golden.log; exit 1; }
 
 SECONDS ?= 60
 fuzz: ## Fuzz every input for SECONDS (60) each. Installs clang by apt
 	@tests/setup fuzz
 	@$(MAKE) --no-print-directory FUZZ=1 $(FUZZERS)
-	@tests/run/fuzz $(SECONDS) $(FUZZERS)
+	@$(PROVE) 'tests/run/fuzz $(SECONDS) $(FUZZERS)'
 
 check-neighbours: ## Hostile clients, foreign origins, another HAProxy on the same ports, a busy host: in the lab
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
-	@tests/lab/end-to-end $(DEB) neighbours busy
-	@tests/lab/end-to-end $(DEB) host
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) neighbours busy' \
+		'tests/lab/end-to-end $(DEB) host'
 
 check-changes: ## Every kind of change of the cluster file, node by node, in the lab: one holder, and what a client and a person lose
 	@tests/setup browser
 	@$(MAKE) --no-print-directory deb
-	@tests/lab/end-to-end $(DEB) changes
-	@tests/browser/person $(DEB) $(addprefix --only=,router-id second-vip node leader-port check-port xinetd check-port)
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) changes' \
+		'tests/browser/person $(DEB) $(addprefix --only=,router-id second-vip node leader-port check-port xinetd check-port)'
 
 check-cluster: ## apply --cluster over real ssh, in the lab: a connection lost at each step, and two operators at once
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
-	@tests/lab/end-to-end $(DEB) cluster-failures
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) cluster-failures'
 
 check-browser: ## The pages in Chromium, and a UI that is open while the leader moves. Installs Chromium by apt
 	@tests/setup browser
 	@$(MAKE) --no-print-directory deb
-	@tests/browser/run $(DEB) $(SCREENSHOTS)
+	@$(PROVE) 'tests/browser/run $(DEB) $(SCREENSHOTS)'
 
 ROUNDS ?= 1
 check-person: ## A person in Chromium who works while things happen to the cluster: do they notice? ROUNDS=N; EVENTS="leader power …"
 	@tests/setup browser
 	@$(MAKE) --no-print-directory deb
-	@tests/browser/person $(DEB) --rounds $(ROUNDS) $(EVENTS:%=--only %)
+	@$(PROVE) 'tests/browser/person $(DEB) --rounds $(ROUNDS) $(EVENTS:%=--only %)'
 
 screenshots: SCREENSHOTS = $(CURDIR)/tests/browser
 screenshots: check-browser ## The same, and the pages are photographed into tests/browser/
@@ -112,13 +125,13 @@ EVERY ?= 1
 faults: ## Make each kind of system call of apply and remove fail once, and be the last one once; EVERY=N: each Nth
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
-	@tests/lab/faults $(DEB) --every $(EVERY)
+	@$(PROVE) 'tests/lab/faults $(DEB) --every $(EVERY)'
 
 MINUTES ?= 30
 nemesis: ## Inject random failures and check the invariants: MINUTES=30 SEED=…
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
-	@tests/lab/nemesis $(DEB) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
+	@$(PROVE) 'tests/lab/nemesis $(DEB) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))'
 
 soak: ## Query the checks 200 times a second for an hour, or MINUTES=…: no leak, no wrong response
 	@tests/setup lab
@@ -128,7 +141,7 @@ soak: ## Query the checks 200 times a second for an hour, or MINUTES=…: no lea
 check-history: ## Pull plugs in the lab, and compare the recorded outages with what a client has measured
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
-	@tests/lab/end-to-end $(DEB) history
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) history'
 
 slow-network: ## Lose and delay frames for 30 minutes, or MINUTES=…: no failover
 	@tests/setup lab
@@ -148,4 +161,4 @@ lab-down: ## Remove the lab, whatever its state
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 
-.PHONY: check-history test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down
+.PHONY: check-history test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check check-all fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down

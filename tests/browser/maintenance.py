@@ -37,7 +37,7 @@ def maintain(lab: Lab, person: Person, node: str, version: str) -> bool:
     after = person.go_on()
     good = not after and (announced if ui == node else not steps)
     result = Result(f"web UI of {ui}", steps + after, *judge(person.requests(), since, person.now()))
-    print(f"{'ok  ' if good else 'FAIL'}  maintenance of {node}: {result}\n", flush=True)
+    print(f"{'ok' if good else 'not ok'} - maintenance of {node}: {result}\n", flush=True)
     return good
 
 
@@ -57,7 +57,6 @@ def main() -> int:
         passed = sum(maintain(lab, person, node, version) for node in options.nodes)
     said = show(lab, NODES[0], "cmonha-ui", "verify")
     assert "follow the leader: cc1, cc2, cc3" in said and "; certificate " in said and "certificates differ" in said
-    print(f"{passed} passed, {len(NODES) - passed} failed, 0 skipped")
     return 0 if passed == len(NODES) else 1
 
 

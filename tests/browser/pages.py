@@ -50,19 +50,19 @@ class Run:
     def __init__(self, lab: Lab, screenshots: pathlib.Path | None) -> None:
         self._lab = lab
         self._screenshots = screenshots
-        self.failed = 0
+        self.failed = False
 
     def case(self, name: str, function: Callable[[], None]) -> None:
         """Run it, and print what came of it."""
         begin = time.monotonic()
         try:
             function()
-            verdict = "ok  "
+            verdict = "ok"
         except Exception:  # a case that fails must not hide those after it
             traceback.print_exc(file=sys.stdout)
-            self.failed += 1
-            verdict = "FAIL"
-        print(f"{verdict}  {name}  ({(time.monotonic() - begin) * 1000:.0f} ms)", flush=True)
+            self.failed = True
+            verdict = "not ok"
+        print(f"{verdict} - {name}  ({(time.monotonic() - begin) * 1000:.0f} ms)", flush=True)
 
     def save(self, browser: Browser, name: str, width: int = 1080, dark: bool = False) -> None:
         """A screenshot, if they are wanted."""
@@ -207,7 +207,6 @@ def main() -> int:
         run.case("no leader: the reasons, then the UI by itself", lambda: run.no_leader(page, user))
         lab.lead("cc2")
         run.case("a node is off: a warning", lambda: run.node_down(page))
-    print(f"{9 - run.failed} passed, {run.failed} failed, 0 skipped")
     return 1 if run.failed else 0
 
 

@@ -257,7 +257,7 @@ def main() -> int:
                 result = reboot_all(lab, person) if name == REBOOTS else live_through(lab, person, name)
             except (AssertionError, WebDriverError) as error:
                 failed += 1
-                print(f"FAIL  {what}: {error}", flush=True)
+                print(f"not ok - {what}: {error}", flush=True)
                 continue
             results.setdefault(name, []).append(result)
             if options.samples:
@@ -265,9 +265,8 @@ def main() -> int:
                     print(json.dumps({"event": name, "title": what} | dataclasses.asdict(result)), file=samples)
             good = not result.steps or (name == REBOOTS and result.steps == ["log in"])
             failed += not good
-            print(f"{'ok  ' if good else 'FAIL'}  {what}: {result}", flush=True)
+            print(f"{'ok' if good else 'not ok'} - {what}: {result}", flush=True)
     table(results)
-    print(f"{len(wanted) - failed} passed, {failed} failed, 0 skipped")
     return 1 if failed else 0
 
 

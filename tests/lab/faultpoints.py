@@ -15,7 +15,6 @@ import faultcalls
 import faultnode as node
 from faultcalls import Point
 
-TOTALS = "/run/faults/totals"
 LIMIT = 30  # seconds for what follows a run: a rollback by HAProxy's unit, a leader that is found
 
 
@@ -123,11 +122,12 @@ def try_point(scenario: Scenario, point: Point, state: str, tally: Tally) -> Non
     problems = verdict(scenario, point, start, goal, first)
     after = node.foreign()
     problems += [f"the administrator's {path} has changed" for path in mine.keys() | after.keys() if mine.get(path) != after.get(path)]
+    name = f"{point.scenario}, {start} to {goal}: {point.call} {point.number} ({point.target}): {point.fault}"
+    print(f"{'not ok' if problems else 'ok'} - {socket.gethostname()}: {name}", flush=True)
     if not problems:
         tally.passed += 1
         return
     tally.failed += 1
-    say(f"FAIL  {point.scenario}, {start} to {goal}: {point.call} {point.number} ({point.target}): {point.fault}")
     for problem in problems:
         say(f"      {problem}")
     say(f"      the call: {hit[-1][:200]}")
@@ -174,10 +174,8 @@ def try_all(points: list[Point]) -> int:
         left = sum(map(len, queues.values()))
         if left % 50 == 0:
             say(f"{left} left after {time.monotonic() - tally.begun:.0f} s")
-    say(f"{tally.passed} passed, {tally.failed} failed, in {time.monotonic() - tally.begun:.0f} s")
+    say(f"done in {time.monotonic() - tally.begun:.0f} s")
     say(f"{tally.others} points met another call of that name, {tally.missed} none: loops that wait go differently each time")
-    with open(TOTALS, "w", encoding="utf-8") as file:
-        print(tally.passed, tally.failed, file=file)
     return 1 if tally.failed or not tally.passed else 0
 
 

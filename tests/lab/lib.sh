@@ -12,7 +12,7 @@
 #   now_ms                       CLOCK_MONOTONIC in ms; the same in all nodes, in cmon-sim's events and in probe
 #   t_case NAME; pass|fail|skip  one test, said by hand
 #   t_run NAME FUNCTION...       one test, a function: status 0 = pass, 77 = skip, else fail
-#   t_end                        the closing line; status 1 when something failed
+#   t_end                        status 1 when something failed
 
 # shellcheck disable=SC2034 # some are for those who source this
 LAB_DIR=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -24,6 +24,9 @@ LAB_NS=cmonha-$LAB_NAME-
 LAB_NET=10.0.0
 LAB_NET6=fd00:c: # the host's number is appended: fd00:c::101
 LAB_VIP=${LAB_VIP:-$LAB_NET.200}
+
+# shellcheck source-path=SCRIPTDIR source=../run/tap.sh
+. "$LAB_DIR/../run/tap.sh"
 
 # ---------------------------------------------------------------- messages
 
@@ -139,6 +142,29 @@ vip_holders() {
 	done
 }
 
+# The node's whole journal, also when it is off.
+node_journal() {
+	local options=(--no-pager -q -o short-precise)
+	if node_on "$1"; then
+		timeout 20 "$LAB" exec "$1" journalctl "${options[@]}"
+	else
+		journalctl "${options[@]}" --directory "$(node_dir "$1")/disk/upper/var/log/journal"
+	fi
+}
+
+# keep_journals NAME: in build/journals/, so that a failure can be examined after its lab is gone.
+keep_journals() {
+	local node directory
+	[ -e "$LAB_RUN/names" ] || return 0
+	directory=$(realpath -m "$LAB_DIR/../../build/journals/$1.$LAB_NAME.$(date +%Y%m%dT%H%M%S)")
+	mkdir -p "$directory" || return 0
+	for node in $(node_names); do
+		node_journal "$node" >"$directory/$node.journal" 2>&1 || true
+		! node_on "$node" || node_events "$node" >"$directory/$node.events.jsonl" || true
+	done
+	say "The journals are in $directory"
+}
+
 # What the node's simulated controller wrote down; read from outside, so that it costs the node nothing.
 node_events() { cat "/proc/$(node_init "$1")/root/run/cmon-sim/events.jsonl" 2>/dev/null; }
 
@@ -169,6 +195,7 @@ lab_end() {
 	local status=$?
 	trap - EXIT
 	trap '' INT TERM HUP
+	((status == 0 || status > 128 || ${LAB_JOURNALS_KEPT:-0})) || keep_journals "${0##*/}"
 	if [ "${KEEP:-0}" = 1 ] && [ -d "$LAB_RUN" ]; then
 		: >"$LAB_RUN/kept"
 		say "The lab stays up. Look around:  $LAB status | shell cc1 | exec cc2 CMD | exec client curl http://$LAB_VIP:81/"
@@ -197,7 +224,7 @@ lab_guard() {
 
 # ---------------------------------------------------------------- tests
 
-T_PASSED=0 T_FAILED=0 T_SKIPPED=0 T_NAME='' T_SINCE=''
+T_NAME='' T_SINCE=''
 
 t_case() {
 	[ -z "$T_NAME" ] || fail "ended without a verdict"
@@ -207,16 +234,21 @@ t_case() {
 	T_START=$NOW_US
 }
 
+# t_verdict tap_ok|tap_fail [REMARK]
 t_verdict() {
 	now_us
-	printf '%-4s  %s  (%d ms)%s\n' "$1" "$T_NAME" $(((NOW_US - T_START) / 1000)) "${2:+: $2}"
+	"$1" "$T_NAME  ($(((NOW_US - T_START) / 1000)) ms)${2:+: $2}"
 	T_NAME=''
 }
 
 # shellcheck disable=SC2120 # what they take is optional
-pass() { T_PASSED=$((T_PASSED + 1)); t_verdict ok "$*"; }
-skip() { T_SKIPPED=$((T_SKIPPED + 1)); t_verdict skip "$*"; }
-fail() { T_FAILED=$((T_FAILED + 1)); t_verdict FAIL "$*"; t_logs; }
+pass() { t_verdict tap_ok "$*"; }
+skip() { tap_skip "$T_NAME" "${*:-$T_NAME}"; T_NAME=''; }
+fail() {
+	t_verdict tap_fail "$*"
+	[ -z "${T_SEQUENCE:-}" ] || : >"$LAB_RUN/failed"
+	t_logs
+}
 
 # A case that is over before it began: skip_case NAME WHY.
 skip_case() { t_case "$1"; skip "$2"; }
@@ -239,11 +271,16 @@ t_logs() {
 }
 
 # The function runs in a subshell of its own with `set -e` in force: the first command that fails, fails the test. (In
-# an `if` or after `||` bash would ignore errors, hence the detour.)
+# an `if` or after `||` bash would ignore errors, hence the detour.) With T_SEQUENCE the tests build on each other, so those
+# after a failure are skipped.
 t_run() {
 	local name=$1 status
 	shift
 	t_case "$name"
+	if [ -n "${T_SEQUENCE:-}" ] && [ -e "$LAB_RUN/failed" ]; then
+		skip "an earlier test of this file has failed"
+		return
+	fi
 	set +e
 	(
 		trap - EXIT
@@ -264,6 +301,5 @@ wrong() { printf '      wrong: %s\n' "$*"; exit 1; }
 
 t_end() {
 	[ -z "$T_NAME" ] || fail "ended without a verdict"
-	printf '%d passed, %d failed, %d skipped\n' "$T_PASSED" "$T_FAILED" "$T_SKIPPED"
-	[ "$T_FAILED" = 0 ]
+	tap_end
 }

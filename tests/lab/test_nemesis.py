@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Tests of what the nemesis concludes: no lab, no root. The last line is `N passed, M failed`."""
+"""Tests of what the nemesis concludes: no lab, no root."""
 
 import asyncio
 import gzip
@@ -318,12 +318,5 @@ class Observers(unittest.TestCase):
             self.assertRaises(ValueError, read_round, wrong, FOLLOWING)
 
 
-def main() -> int:
-    result = unittest.main(exit=False).result
-    bad = len(result.failures) + len(result.errors)
-    print(f"{result.testsRun - bad} passed, {bad} failed")
-    return 1 if bad else 0
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    unittest.main()

@@ -1,8 +1,7 @@
 #!/usr/bin/python3
 """Tests of the simulator itself: loopback only, free ports, short timers.
 
-The last line is `N passed, M failed[, K skipped]`, the exit code 0 if M is 0. With
-CMON_SIM_RECORDINGS=DIR the table in simtests/replies.py is compared with the recordings
+With CMON_SIM_RECORDINGS=DIR the table in simtests/replies.py is compared with the recordings
 it was made from. The tests are in simtests/, by subject; a name chooses one or a class of
 them, as in `test_cmon_sim.py Rpc.test_ping`.
 """
@@ -27,16 +26,5 @@ from simtests.ui import Ui  # noqa: E402
 __all__ = ["Ccmgr", "Elections", "Faults", "Habits", "Life", "RecordedReplies", "Rpc", "S9s", "Ui"]
 
 
-def main() -> int:
-    result = unittest.main(exit=False).result
-    bad = {getattr(test, "test_case", test).id()
-           for test, _ in result.failures + result.errors}  # a test, not its subtests
-    skipped = len(result.skipped)
-    passed = max(result.testsRun - len(bad) - skipped, 0)
-    counts = f"{passed} passed, {len(bad)} failed"
-    print(counts + (f", {skipped} skipped" if skipped else ""))
-    return 1 if bad else 0
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    unittest.main()

@@ -63,4 +63,3 @@ t_run "erased with HAProxy and keepalived: nothing is left but the cluster file"
 t_run "installed again with the kept cluster file: it serves" installed_again
 t_run "erased while another instance holds the lock: the services are stopped" erased_while_locked
 t_run "erased on the other nodes" erased_everywhere
-signed_end

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # From a bare machine like Enterprise Linux to the leader's page at the VIP, by dnf from the signed repository.
+# Needs: new nodes
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 # shellcheck source=signed.sh

@@ -1,11 +1,8 @@
 # shellcheck shell=bash
 # From a bare Debian to the leader's page at the VIP.
+# Needs: new nodes
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
-
-dependencies_first() {
-	LAB_PACKAGE='haproxy keepalived xinetd nftables adduser libcurl4 libjansson4 libyaml-0-2' "$LAB" install --parallel cc1 cc2 cc3
-}
 
 # Installed without any configuration it changes nothing, says what to do next, and is gone after a purge.
 unconfigured_changes_nothing() {
@@ -75,7 +72,7 @@ no_cycle() {
 	wrong "$said"
 }
 
-t_run "apt installs HAProxy, keepalived and xinetd" dependencies_first
+t_run "apt installs HAProxy, keepalived and xinetd" install_dependencies
 t_run "installed without configuration: nothing changes, purge leaves nothing" unconfigured_changes_nothing
 t_run "nonsense answers in debconf: told, nothing configured, dpkg content" bad_answers_are_told
 t_run "installed on three nodes: the VIP shows the leader when apt returns" install_all

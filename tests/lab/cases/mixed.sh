@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # One cluster of three platforms, as during the replacement of one distribution by another: this machine's Debian, the next
 # Debian, and a node like Enterprise Linux; and of two versions of the package, as during an upgrade.
+# Needs: new nodes
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 

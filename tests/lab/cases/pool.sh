@@ -81,7 +81,7 @@ ha_again() {
 	page cc1 30
 }
 
-# Later parts compare /etc with its state before the installation.
+# Later files compare /etc with its state before the installation.
 for node in "${NODES[@]}"; do node_exec "$node" cp -p /etc/default/cmon /run/cmon.before; done
 t_run "CMON HA with a controller on loopback: status names the setting" ha_on_loopback
 t_run "a pool on loopback: every node serves, with its own controller" pool_serves

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # The files of conf/provisioning as they are, but for the repository's URL and key: debconf answers, an image that is
 # made in a chroot without systemd, and three machines cloned from it. Every node is a new machine afterwards.
+# Needs: new nodes
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 # shellcheck source=signed.sh

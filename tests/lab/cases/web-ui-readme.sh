@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # The README's installation commands and its table of ports, as they stand. They begin on nodes without the package.
+# Needs: new nodes
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 # shellcheck source=readme-steps.sh
@@ -58,3 +59,4 @@ certificate() {
 
 t_run "the README's first commands, behind its firewalls: a user gets the leader's data" first_file
 t_run "its commands for a certificate: the UI and the cluster page have it, also on the next node" certificate
+t_run "the first file again, which the other cases begin with" with_keys

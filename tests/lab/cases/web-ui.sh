@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the web-ui-* cases share, on nodes with ClusterControl's web UI server. They begin with the README's installation.
+# What the web-ui-* cases share, on nodes with ClusterControl's web UI server. end-to-end sources it for them.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
@@ -62,7 +62,3 @@ serves_s9s() {
 	[[ $(like_s9s "$@" /v2/controller ping) = *CmonControllerLeader* ]] || wrong "$2 does not pass a request of s9s"
 	[[ $(like_s9s "$@" /v2/subscribe_events subscribe) = $'\x1e'*'"leader"'* ]] || wrong "$2 does not pass the event stream"
 }
-
-# shellcheck source=web-ui-readme.sh
-. "$LAB_DIR/cases/web-ui-readme.sh"
-t_run "the first file again, which the other cases begin with" with_keys

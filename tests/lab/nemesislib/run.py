@@ -208,12 +208,10 @@ class Run:
         self._report_counts()
         broken = Counter(violation.rule for violation in self.violations)
         for rule, promise in RULES.items():
-            verdict = f"FAIL  {rule} ({broken[rule]} violations)" if broken[rule] else f"ok    {rule}"
+            verdict = f"not ok - {rule} ({broken[rule]} violations)" if broken[rule] else f"ok - {rule}"
             print(f"{verdict}: {promise}")
-        failed = sum(bool(broken[rule]) for rule in RULES)
         print(f"seed {self.seed}, rounds up to {self.number}, {self._minutes():.1f} minutes")
-        print(f"{len(RULES) - failed} passed, {failed} failed, 0 skipped")
-        return 1 if failed else 0
+        return 1 if self.violations else 0
 
     def _report_counts(self) -> None:
         faults = Counter(fault.kind for fault in self.history.faults if fault.had_effect)

@@ -12,10 +12,10 @@ check_machine() {
 	local tool
 	need_debian
 	[ "$(id -u)" = 0 ] || die "needs root"
+	unshare --mount true 2>/dev/null || die "this machine lets root make no mount namespace (a container without privileges?)"
 	for tool in systemd-nspawn mmdebstrap apt-ftparchive ip nft nsenter unshare flock setsid python3; do
 		have "$tool" || die "$tool is missing: apt-get install systemd-container mmdebstrap apt-utils iproute2 nftables util-linux python3"
 	done
-	unshare --mount true 2>/dev/null || die "this machine lets root make no mount namespace (a container without privileges?)"
 	check_cgroup2 || die "this machine cannot mount cgroup2 or lets no group be made in it (a container without privileges?)"
 	check_overlay || die "this machine cannot mount overlayfs on tmpfs"
 	check_netns || die "this machine lets root make no network namespace or no bridge in one"

@@ -1,0 +1,141 @@
+# The harness with which prove runs the table tests/parts: it selects the parts, skips those that this machine cannot run, and
+# starts each of the others when its needs allow. The table explains them.
+package Parts;
+use strict;
+use warnings;
+use parent 'TAP::Harness';
+use File::Basename qw(dirname);
+use List::Util qw(any first);
+use TAP::Parser::Scheduler::Job;
+
+my $RUN = dirname(__FILE__);
+my $TABLE = 'tests/parts';
+my %ROOM = (cpu => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 8);    # most of the others wait more than they compute
+my %KEYWORD = map { $_ => 1 } qw(- cpu user root containers lab);
+my (@sections, @parts, %named);
+
+sub read_table {
+	open(my $table, '<', $TABLE) or die "$TABLE: $!\n";
+	while (<$table>) {
+		next if /^\s*(#|$)/;
+		push(@sections, $1), next if /^\[(.*)\]$/;
+		my ($name, $needs, $command) = /^(\S+)\s+(\S+)\s+(.+)/ or die "$TABLE:$.: write a name, its needs and a command\n";
+		my ($before, $after) = split /\*/, $name, 2;
+		for my $file (defined $after ? glob "tests/$name" : '') {
+			my ($stem) = $file =~ m{^tests/\Q$before\E(.*)\Q@{[ $after // '' ]}\E$};
+			push @parts, {
+				name => $file ? dirname($name) . "/$stem" : $name,
+				command => $file ? $command =~ s/%/$stem/gr : $command,
+				needs => { map { $_ => 1 } split /,/, $needs },
+				section => $#sections,
+			};
+		}
+	}
+	%named = map { $_->{name} => $_ } @parts;
+	# A misspelt part must not pass for a program that is not installed.
+	for my $need (map { keys %{ $_->{needs} } } @parts) {
+		die "$TABLE: there is no part \"$need\"\n" if $need =~ m{/} && !$named{$need};
+	}
+}
+
+sub prerequisites { return grep { defined } @named{ sort keys %{ $_[0]{needs} } } }
+
+sub choose {
+	my ($part) = @_;
+	$part->{state} = 'waiting';
+	choose($_) for $ENV{BUILT} ? () : prerequisites($part);
+}
+
+# The name of a section, of a part, or of a group.
+sub matching {
+	my ($name) = @_;
+	my $section = first { $sections[$_] eq $name } 0 .. $#sections;
+	my @found = grep { defined $section ? $_->{section} <= $section : $_->{name} =~ m{^\Q$name\E(/|$)} } @parts;
+	return @found ? @found : die "there is no part \"$name\" in $TABLE\n";
+}
+
+sub why_no_lab {
+	our $why //= qx(tests/lab/lab usable 2>&1) =~ s/^lab: |\n//gr || ($? ? 'the lab cannot be booted here' : '');
+	return $why;
+}
+
+sub why_skipped {
+	my ($part) = @_;
+	my $needs = $part->{needs};
+	return 'needs root' if $needs->{root} && $> != 0;
+	return why_no_lab() if ($needs->{lab} || $needs->{containers}) && why_no_lab();
+	for my $program (grep { !$KEYWORD{$_} && !$named{$_} } sort keys %$needs) {
+		return "$program is not installed" unless any { -x "$_/$program" } split /:/, $ENV{PATH};
+	}
+	my $lacking = first { $_->{state} && !$_->{passed} } prerequisites($part);
+	return $lacking && ($lacking->{skipped} || "$lacking->{name} has failed");
+}
+
+sub rooms_of {
+	my @rooms = grep { $_[0]{needs}{$_} } qw(cpu lab);
+	return @rooms ? @rooms : 'other';
+}
+
+sub in_state { my ($state) = @_; return grep { ($_->{state} // '') eq $state } @parts }
+
+sub may_start {
+	my ($part, $open, $running) = @_;
+	return 0 if any { $_->{state} && $_->{state} ne 'ended' } prerequisites($part);
+	return 0 if $part->{needs}{lab} && $open->{section} == 0 && $part->{section} > 0;
+	return !any { ($running->{$_} // 0) >= $ROOM{$_} } rooms_of($part);
+}
+
+sub command_of {
+	my ($part) = @_;
+	return ['echo', "1..0 # SKIP $part->{skipped}"] if $part->{skipped} = why_skipped($part);
+	my @before = $part->{needs}{user} && !$ENV{BUILT} ? "$RUN/unprivileged" : ();
+	if ($part->{needs}{lab}) {
+		my %taken = map { $_->{lab} ? ($_->{lab} => 1) : () } in_state('running');
+		$part->{lab} = first { !$taken{$_} } 1 .. $ROOM{lab};
+		unshift @before, 'env', 'LAB_NAME=' . ($ENV{LAB_NAME} || 'lab') . ($part->{lab} > 1 ? $part->{lab} : '');
+	}
+	return ["$RUN/tap", "build/logs/$part->{name}.tap", @before, 'sh', '-c', $part->{command}];
+}
+
+# The parts remove their labs and files before prove ends.
+sub interrupt {
+	$SIG{$_} = 'IGNORE' for qw(INT TERM HUP);
+	if (open(my $children, '<', "/proc/$$/task/$$/children")) { kill 'TERM', map { split } <$children> }
+	1 while wait > 0;
+	exit 130;
+}
+
+# ---------------------------------------------------------------- the methods of TAP::Harness
+
+sub runtests {
+	my ($self, @names) = @_;
+	read_table();
+	choose($_) for map { matching($_) } @names;
+	local @SIG{qw(INT TERM HUP)} = (\&interrupt) x 3;
+	$self->jobs($ROOM{cpu} + $ROOM{lab} + $ROOM{other});
+	$self->exec(sub { command_of($named{ $_[1] }) });
+	$self->callback(after_test => sub {
+		my ($job, $parser) = @_;
+		@{ $named{ $job->[0] } }{qw(state passed)} = ('ended', !$parser->has_problems && !$parser->skip_all);
+	});
+	return $self->SUPER::runtests(map { $_->{name} } in_state('waiting'));
+}
+
+sub make_scheduler { return $_[0] }
+
+sub job_of { return TAP::Parser::Scheduler::Job->new(($_[0]{name}) x 2) }
+
+sub get_all { return map { job_of($_) } in_state('waiting') }
+
+sub get_job {
+	my %running;
+	$running{$_}++ for map { rooms_of($_) } in_state('running');
+	my $open = first { $_->{state} && $_->{state} ne 'ended' } @parts;
+	my $part = first { may_start($_, $open, \%running) } in_state('waiting');
+	die "$TABLE: $open->{name} waits for itself\n" if !$part && $open && !%running;
+	return unless $part;
+	$part->{state} = 'running';
+	return job_of($part);
+}
+
+1;
