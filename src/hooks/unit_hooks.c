@@ -346,7 +346,9 @@ hook_resigned(const struct machine *machine)
 /*
  * A keepalived that was killed leaves the virtual IP on the interface. It is handed
  * over if there is another node, and hook_resigned() completes that; otherwise it is
- * removed.
+ * removed. A VRRP process that outlives its parent resigns by itself, and the address
+ * cannot linger then. --dont-release-vrrp would prevent that, but also keep keepalived
+ * from restoring promote_secondaries and deleting its VMAC interfaces at every stop.
  */
 int
 hook_keepalived_stopped(const struct machine *machine)

@@ -17,8 +17,8 @@ applies() {
 	exits 0 "$1" cmonha-ui apply
 }
 
-# hands_over NETWORK LENGTH
-hands_over() {
+# prepare NETWORK LENGTH
+prepare() {
 	network=$1 length=$2 VIP=${1}200
 	applies cc1 50ms
 	eventually "cc1 does not get the virtual IP" holds cc1
@@ -27,7 +27,10 @@ hands_over() {
 	applies cc2 2s
 	eventually "cc2 is not ready" reports cc2 '.vrrp.state == "backup"'
 	is "the virtual IP has left cc1 too early" holds cc1
+}
 
+hands_over() {
+	prepare "$@"
 	label="the VRRP process is killed"
 	kill -KILL "$(host exec cc1 cat /run/keepalived-cmonha-ui/vrrp.pid)"
 	eventually "keepalived goes on" not host exec cc1 systemctl is-active cmonha-ui-keepalived
@@ -41,3 +44,12 @@ hands_over() {
 }
 hands_over 10.0.0. 24
 hands_over fd00:: 64
+
+# On these hosts nothing kills the VRRP process after its parent, so it always wins the race against the unit.
+prepare 10.0.0. 24
+label="the main process alone is killed"
+kill -KILL "$(host exec cc1 cat /run/keepalived-cmonha-ui/keepalived.pid)"
+eventually "the VRRP process does not resign" not holds cc1
+exits 0 cc1 sh -c 'cmonha-ui hook keepalived-stopped && cmonha-ui hook resigned'
+exits 0 cc2 timeout 8 sh -c "until ip address show dev eth1 | grep -qF ' $VIP/'; do sleep 0.1; done"
+is_not "it stays on lo" holds cc1 lo

@@ -138,11 +138,12 @@ back_to_xinetd() { node_exec "$1" sh -c 'rm -f /var/lib/cmonha-ui/xinetd-stopped
 # stop_xinetd NODE: and nothing takes its place, as with server = xinetd.
 stop_xinetd() { node_exec "$1" sh -ec 'systemctl stop cmonha-ui-xinetd.service; systemctl stop xinetd.service'; }
 
-# knocked COMMAND...: sets TRIES and LOST, of new connections to the VIP (or KNOCK) meanwhile; see ../knock.
+# knocked COMMAND...: sets TRIES, LOST and FAILED, of new connections to the VIP (or KNOCK) meanwhile; see ../knock.
 knocked() {
 	{ sleep 0.3; "$@" >&2; sleep 0.3; } | node_exec client "$LAB_DIR/knock" "${KNOCK:-$LAB_VIP}" 81 >"$LAB_RUN/knocks"
 	[ "${PIPESTATUS[0]}" = 0 ] || wrong "$*: failed"
-	read -r TRIES LOST <"$LAB_RUN/knocks"
+	# shellcheck disable=SC2034 # for the cases
+	read -r TRIES LOST FAILED <"$LAB_RUN/knocks"
 	printf '      %s of %s new connections lost\n' "$LOST" "$TRIES"
 }
 without_lost_packet() {

@@ -33,24 +33,27 @@ stays_away() {
 }
 vip_is_on() { vip_holders | grep -qx "$1"; }
 
-# keepalived_killed [PID FILE]: all of its processes, or that one. No first packet of a connection may be lost.
+# keepalived_killed WATCH SIGNAL PID-FILE...: these processes, in this order, while WATCH opens connections.
 keepalived_killed() {
 	local from node
 	for node in "${NODES[@]}"; do serves "$node"; done
 	from=$(holder)
-	without_lost_packet kill_keepalived "$from" "$@" || wrong "the VIP did not answer all the time"
+	"$1" kill_keepalived "$from" "${@:2}" || wrong "the VIP did not answer as it should"
 	page_of_leader 5 || wrong "the VIP does not answer"
 	serves "$from"
 	stays_away "$from"
 }
+# The main process may have ended by itself, after its child.
 kill_keepalived() {
-	if [ $# = 1 ]; then
-		kill_unit "$1" cmonha-ui-keepalived.service KILL
-	else
-		node_exec "$1" kill -KILL "$(node_exec "$1" cat "/run/keepalived-cmonha-ui/$2")"
-	fi
+	# shellcheck disable=SC2016 # for the inner shell
+	node_exec "$1" sh -c 'cd /run/keepalived-cmonha-ui && kill "-$0" $(cat "$@")' "${@:2}" || true
 	wait_until 5 holder_is_not "$1" || wrong "the VIP is on: $(vip_holders | xargs)"
 	wait_until 1 has_let_go "$1" || wrong "the VIP stays on lo"
+}
+# Each connection is made, if only by the first repetition of its first packet.
+without_failed_connection() {
+	knocked "$@"
+	[ "$TRIES" -gt 0 ] && [ "$FAILED" = 0 ]
 }
 has_let_go() { [ -z "$(ip -n "$LAB_NS$1" -o address show to "$LAB_VIP")" ]; }
 
@@ -126,8 +129,10 @@ runs_on() {
 
 t_run "HAProxy killed on the VIP holder" haproxy_killed
 t_run "HAProxy hangs on the VIP holder: the VIP moves and stays" haproxy_hangs
-t_run "keepalived killed on the VIP holder: the VIP moves without a gap" keepalived_killed
-t_run "its VRRP process alone is killed: the same" keepalived_killed vrrp.pid
+t_run "keepalived killed on the VIP holder: the VIP moves without a gap" keepalived_killed without_lost_packet KILL vrrp.pid keepalived.pid
+t_run "its VRRP process alone is killed: the same" keepalived_killed without_lost_packet KILL vrrp.pid
+# At the death of its parent the VRRP process gets SIGTERM from Linux, and may or may not act on it before systemd kills it.
+t_run "its VRRP process resigns by itself: connections wait, and none fails" keepalived_killed without_failed_connection TERM vrrp.pid
 t_run "the VIP holder is cut off: the VIP moves, and stays after the heal" holder_cut_off
 t_run "the VIP holder is cut off with its link up: the client finds back after the heal" holder_cut_off_silently
 t_run "the VIP holder is powered off and boots" holder_powered_off
