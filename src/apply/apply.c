@@ -247,7 +247,6 @@ start_helpers(const struct run *run)
 	const struct context *context = run->context;
 
 	inspection_report_discard(context->machine.root);
-	inspection_request(context->machine.root);
 	if (scope_excludes(&run->scope, SERVICE_WATCH))
 		return;
 	service_queue_unit(UNIT_WEB_UI_PATH);

@@ -8,6 +8,7 @@
 #include "apply/recovery.h"
 #include "base/file.h"
 #include "compat/defaults.h"
+#include "host/inspection_report.h"
 #include "plan/applied.h"
 #include "preflight/preflight.h"
 #include "programs/haproxy_secrets.h"
@@ -43,6 +44,7 @@ context_observe(const struct inputs *inputs)
 	struct context *context = context_follow(inputs);
 	AUTO_FREE struct applied *applied = applied_read(context->machine.root);
 
+	context->era = inspection_era(context->machine.root);
 	context->is_behind = !inputs->config && applied->cluster.node_count &&
 			     !cluster_is_applied(context->machine.root, context->file);
 	if (context->is_behind)

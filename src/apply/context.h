@@ -27,6 +27,7 @@ struct context {
 	struct problems *report; /* gets its warnings; NULL: they are printed */
 	bool follows;            /* see context_follow() */
 	bool is_behind;          /* context_observe() has passed over an edit */
+	uint64_t era;            /* of host/inspection_report.h, when that began */
 	struct text source;      /* its text */
 	struct text defaults;    /* of keys that it lacks, see CLUSTER_DEFAULTS */
 	struct cluster cluster;

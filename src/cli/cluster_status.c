@@ -59,16 +59,40 @@ add_notes(struct text *text, const json_t *judged)
 	}
 }
 
+/* "NODE: SENTENCE: REMEDY", allocated. */
+static char *
+format_note(const json_t *note)
+{
+	AUTO_FREE char *sentence = finding_format(note);
+
+	return format_string("%s: %s", member_string(note, "node"), sentence);
+}
+
 /* What "check" calls a warning is a note here, since it leaves the status OK. */
 static void
-add_note(struct text *text, const char *note)
+add_note(struct text *text, const json_t *note)
 {
-	static const char label[] = " warning:";
-	const char *found = strstr(note, label);
+	AUTO_FREE char *line =
+	    member(note, "reason")
+		? format_string("%s: %s %s", member_string(note, "node"),
+		      member_string(note, "place"), member_string(note, "reason"))
+		: format_note(note);
 
-	text_addf(text, "note: %.*s%s\n",
-	    (int)(found ? (size_t)(found - note) : strlen(note)), note,
-	    found ? found + strlen(label) : "");
+	text_addf(text, "note: %s\n", line);
+}
+
+json_t *
+cluster_status_make_json(const json_t *judged)
+{
+	json_t *copy = json_copy((json_t *)judged), *lines = json_array();
+
+	FOR_EACH_ITEM (note, member(judged, "notes")) {
+		AUTO_FREE char *line = format_note(note);
+
+		json_array_append_new(lines, json_string(line));
+	}
+	json_object_set_new(copy, "notes", lines);
+	return copy;
 }
 
 void
@@ -83,7 +107,7 @@ cluster_status_add_table(struct text *text, const json_t *judged)
 		add_row(text, item);
 	add_notes(text, judged);
 	FOR_EACH_ITEM (note, member(judged, "notes"))
-		add_note(text, json_string_value(note));
+		add_note(text, note);
 	json_array_foreach (member(judged, "problems"), i, item)
 		text_addf(text, "%s: %s\n", member_string(item, "severity"),
 		    member_string(item, "text"));
@@ -116,8 +140,11 @@ cluster_status_add_plugin(struct text *text, const json_t *judged)
 		add_for_plugin(text, i ? "; " : "", member_string(item, "text"));
 	if (i == 0)
 		text_addf(text, "%zu nodes", answering);
-	FOR_EACH_ITEM (note, member(judged, "notes"))
-		add_for_plugin(text, "; ", json_string_value(note));
+	FOR_EACH_ITEM (note, member(judged, "notes")) {
+		AUTO_FREE char *line = format_note(note);
+
+		add_for_plugin(text, "; ", line);
+	}
 	text_addf(text, " | nodes_answering=%zu;;;0;%zu problems=%zu;;;0\n", answering,
 	    json_array_size(nodes), json_array_size(problems));
 }

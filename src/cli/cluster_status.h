@@ -10,6 +10,9 @@
 /* Appends a table of the nodes, and the problems. */
 void cluster_status_add_table(struct text *text, const json_t *judged);
 
+/* A new object for --json, in which the notes are sentences. */
+json_t *cluster_status_make_json(const json_t *judged);
+
 /* Appends one line as monitoring plugins print: the result, and performance data. */
 void cluster_status_add_plugin(struct text *text, const json_t *judged);
 

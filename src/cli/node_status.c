@@ -14,6 +14,7 @@
 #include "host/node_state.h"
 #include "host/ports.h"
 #include "inspect/inspection.h"
+#include "inspect/renewal.h"
 #include "overview/judgement.h"
 #include "plan/applied.h"
 #include "programs/services_line.h"
@@ -204,7 +205,7 @@ list_elsewhere(
 	json_t *lines = json_array();
 
 	FOR_EACH_ITEM (problem, member(judged, "problems"))
-		if (!starts_with(member_string(problem, "text"), BELOW(self, ": ")))
+		if (!member_is(problem, "node", self))
 			json_array_append(lines, member(problem, "text"));
 	return lines;
 }
@@ -244,12 +245,26 @@ list_problems(json_t *findings, json_t *warnings)
 	return problems;
 }
 
+/* What is found of other nodes is not published: their next apply would outdate it. */
+static json_t *
+inspect(const struct machine *machine, const struct plan *plan,
+    const struct host_facts *facts, uint64_t era, struct problems *found)
+{
+	json_t *findings = inspection_run(machine, plan, facts, era, found);
+
+	if (*plan->cluster->certificate && plan->services[SERVICE_HAPROXY])
+		renewal_compare_nodes(plan->cluster, plan->self, found);
+	json_array_extend(findings, found->findings);
+	problems_free(found);
+	return findings;
+}
+
 json_t *
 node_status_collect(const struct machine *machine, const struct plan *plan,
-    const struct host_facts *facts, struct problems *found)
+    const struct host_facts *facts, uint64_t era, struct problems *found)
 {
 	/* First, so that the check reports no older result. */
-	json_auto_t *findings = inspection_run(machine, plan, facts, found);
+	json_auto_t *findings = inspect(machine, plan, facts, era, found);
 	json_t *warnings = json_array();
 	json_t *check = query_check(plan, findings);
 	/* Below a root is not the machine that answers; 0.1.0 knew the role alone. */

@@ -34,10 +34,10 @@
  *
  * `found` has the cluster file's name, and what was found wrong
  * before, and is freed. Waits up to 1.5 s for cmonhachk, and as long as
- * inspection_run().
+ * inspection_run(), which explains `era`.
  */
 json_t *node_status_collect(const struct machine *machine, const struct plan *plan,
-    const struct host_facts *facts, struct problems *found);
+    const struct host_facts *facts, uint64_t era, struct problems *found);
 
 /* The paths that an apply of the plan would change; NULL after a message. */
 json_t *node_status_differing(const struct machine *machine, const struct plan *plan);

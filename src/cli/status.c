@@ -214,8 +214,8 @@ print_node(const struct arguments *arguments)
 		status = context_plan_report(context, context->self, &problems);
 	if (status)
 		return status;
-	found = node_status_collect(
-	    &context->machine, &context->plan, &context->facts, &problems);
+	found = node_status_collect(&context->machine, &context->plan, &context->facts,
+	    context->era, &problems);
 	if (context->is_behind)
 		add_edit(&arguments->inputs, found);
 	if (context->cluster.stats && context->self->roles & NODE_PROXY)
@@ -234,7 +234,7 @@ print_cluster(const struct arguments *arguments)
 {
 	AUTO_CONTEXT *context = context_observe(&arguments->inputs);
 	int status = context_read(context);
-	json_auto_t *judged = NULL;
+	json_auto_t *judged = NULL, *shown = NULL;
 	AUTO(text) output = {0};
 	AUTO_ANSWERS(answers);
 
@@ -245,7 +245,7 @@ print_cluster(const struct arguments *arguments)
 	if (arguments->monitoring)
 		cluster_status_add_plugin(&output, judged);
 	else if (arguments->json)
-		members_show(judged);
+		members_show(shown = cluster_status_make_json(judged));
 	else
 		cluster_status_add_table(&output, judged);
 	fputs(text_string(&output), stdout);

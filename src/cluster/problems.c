@@ -10,22 +10,26 @@ static void
 add(struct problems *problems, struct place place, const char *warning,
     const char *format, va_list arguments)
 {
-	AUTO(text) line = {0};
-	const json_t *finding;
+	AUTO(text) where = {0}, reason = {0};
+	json_t *finding;
 
-	text_addf(&line, "%s:", place.file ? place.file : problems->file);
+	text_addf(&where, "%s:", place.file ? place.file : problems->file);
 	if (place.line)
-		text_addf(&line, "%d:", place.line);
+		text_addf(&where, "%d:", place.line);
 	if (place.section)
-		text_addf(&line, " [%s]", place.section);
+		text_addf(&where, " [%s]", place.section);
 	if (place.key)
-		text_addf(&line, " %s:", place.key);
-	text_addf(&line, " %s", warning ? warning : "");
-	text_vaddf(&line, format, arguments);
+		text_addf(&where, " %s:", place.key);
+	text_addf(&reason, "%s", warning ? warning : "");
+	text_vaddf(&reason, format, arguments);
 	if (!problems->findings)
 		problems->findings = json_array();
-	finding = finding_add(
-	    problems->findings, warning ? "advice" : "setting", NULL, "%s", line.data);
+	finding = finding_add(problems->findings, warning ? "advice" : "setting", NULL,
+	    "%s %s%s", where.data, warning ? PROBLEM_WARNING : "", reason.data);
+	if (warning) {
+		member_set_string(finding, "place", text_make_printable(where.data));
+		member_set_string(finding, "reason", text_make_printable(reason.data));
+	}
 	text_addf(&problems->lines, "%s\n", member_string(finding, "text"));
 	problems->warnings += warning != NULL;
 	problems->errors += warning == NULL;
@@ -38,7 +42,7 @@ problem_error(struct problems *problems, struct place place, const char *format,
 
 	va_start(arguments, format);
 	if (problems)
-		add(problems, place, problems->in_force ? PROBLEM_IN_FORCE : NULL,
+		add(problems, place, problems->in_force ? PROBLEM_REFUSED : NULL,
 		    format, arguments);
 	va_end(arguments);
 	return -1;
@@ -50,7 +54,7 @@ problem_warning(struct problems *problems, struct place place, const char *forma
 	va_list arguments;
 
 	va_start(arguments, format);
-	add(problems, place, "warning: ", format, arguments);
+	add(problems, place, "", format, arguments);
 	va_end(arguments);
 	return 0;
 }

@@ -1,6 +1,7 @@
 /*
  * Every error and warning about a file, not only the first. Each is one line
- * "file:line: [section] key: reason", the form that editors can follow.
+ * "file:line: [section] key: reason", the form that editors can follow. The record of a
+ * warning also has `place` and `reason` apart, for those who label it in another way.
  */
 #ifndef CMONHA_CLUSTER_PROBLEMS_H
 #define CMONHA_CLUSTER_PROBLEMS_H
@@ -24,8 +25,10 @@ struct problems {
 	bool in_force;
 };
 
+#define PROBLEM_WARNING "warning: "
+#define PROBLEM_REFUSED "a new apply refuses this: "
 /* What then is before the reason. */
-#define PROBLEM_IN_FORCE "warning: a new apply refuses this: "
+#define PROBLEM_IN_FORCE PROBLEM_WARNING PROBLEM_REFUSED
 
 /* Where a problem is. Line 0: no particular one; section and key may be NULL. */
 struct place {

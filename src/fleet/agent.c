@@ -11,6 +11,7 @@
 #include "fleet/change.h"
 #include "fleet/channel.h"
 #include "fleet/rehearsal.h"
+#include "host/inspection_report.h"
 
 /* Not the machine's lock, which automatic applies need in the meantime. */
 #define CLUSTER_LOCK    RUNTIME_DIRECTORY "/cluster.lock"
@@ -138,6 +139,8 @@ commit(struct agent *agent, const json_t *request, json_t *reply)
 	(void)request;
 	(void)reply;
 	change_free(&agent->change);
+	/* It may have seen other nodes before their turn. */
+	inspection_report_discard(agent->machine->root);
 	return 0;
 }
 

@@ -8,6 +8,7 @@
 
 #define REPORT_FILE  RUNTIME_DIRECTORY "/inspection.json"
 #define PUBLISH_LOCK RUNTIME_DIRECTORY "/publish.lock"
+#define ERA_FILE     RUNTIME_DIRECTORY "/inspection-era"
 
 void
 inspection_request(const char *root)
@@ -17,6 +18,12 @@ inspection_request(const char *root)
 
 	if (fd >= 0)
 		close(fd);
+}
+
+uint64_t
+inspection_era(const char *root)
+{
+	return file_stamp(BELOW(root, ERA_FILE));
 }
 
 int
@@ -30,11 +37,11 @@ inspection_publish(const char *root, const char *file, const json_t *value)
 
 int
 inspection_report_write(
-    const char *root, const struct cluster *cluster, json_t *findings)
+    const char *root, const struct cluster *cluster, uint64_t era, json_t *findings)
 {
-	json_auto_t *report =
-	    json_pack("{s:I, s:s, s:O}", "updated", (json_int_t)time(NULL), "checksum",
-		cluster->checksum, "findings", findings);
+	json_auto_t *report = json_pack("{s:I, s:s, s:I, s:O}", "updated",
+	    (json_int_t)time(NULL), "checksum", cluster->checksum, "era",
+	    (json_int_t)era, "findings", findings);
 
 	return inspection_publish(root, REPORT_FILE, report);
 }
@@ -47,6 +54,7 @@ inspection_report_read(const char *root, const struct cluster *cluster)
 
 	if (!json_is_array(findings) ||
 	    !member_is(report, "checksum", cluster->checksum) ||
+	    member_integer(report, "era") != (json_int_t)inspection_era(root) ||
 	    llabs(time(NULL) - member_integer(report, "updated")) >
 		2LL * INSPECTION_SECONDS)
 		return json_array();
@@ -57,4 +65,7 @@ void
 inspection_report_discard(const char *root)
 {
 	unlink(BELOW(root, REPORT_FILE));
+	if (file_exists(BELOW(root, RUNTIME_DIRECTORY)))
+		file_replace(BELOW(root, ERA_FILE), &(struct text){0}, 0644);
+	inspection_request(root);
 }

@@ -1,6 +1,10 @@
 /*
  * What root has found on this node that the check cannot see itself: the host checks,
  * the firewall, the nftables table, failed units. inspect/inspection.h writes it.
+ *
+ * Each apply begins a new era, and a report counts only in the era in which its
+ * inspection began. What an apply on another node can change does not belong here, but
+ * to overview/judgement.h.
  */
 #ifndef CMONHA_HOST_INSPECTION_REPORT_H
 #define CMONHA_HOST_INSPECTION_REPORT_H
@@ -19,14 +23,17 @@
 /* All paths are below the directory `root`. */
 void inspection_request(const char *root);
 
+/* To be asked before anything is read that an inspection will judge. */
+uint64_t inspection_era(const char *root);
+
 /* `cluster` is the applied one. 0, or -1 after a message. */
 int inspection_report_write(
-    const char *root, const struct cluster *cluster, json_t *findings);
+    const char *root, const struct cluster *cluster, uint64_t era, json_t *findings);
 
 /* A new array of the findings; empty if they are old, or about another cluster file. */
 json_t *inspection_report_read(const char *root, const struct cluster *cluster);
 
-/* After a change of the node its findings no longer hold. */
+/* Begins a new era, and requests an inspection. */
 void inspection_report_discard(const char *root);
 
 /* Writes a file of RUNTIME_DIRECTORY for the check. 0, or -1 after a message. */

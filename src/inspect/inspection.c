@@ -57,24 +57,31 @@ add_what_root_sees(const struct machine *machine, const struct plan *plan,
 		    "virtual IP without a port may bypass HAProxy");
 }
 
-/* A problem is looked at again soon, so that it is not reported long after its end. */
+/*
+ * A problem is looked at again soon, so that it is not reported long after its end. So
+ * is new advice, which may be about a change that was not complete yet.
+ */
 static void
-publish(const struct machine *machine, const struct cluster *cluster, json_t *findings)
+publish(const struct machine *machine, const struct cluster *cluster, uint64_t era,
+    json_t *findings)
 {
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	json_auto_t *before = inspection_report_read(machine->root, cluster);
 
 	if (!streq(applied->cluster.checksum, cluster->checksum) ||
-	    machine_is_locked(machine) || !machine_has(machine, RUNTIME_DIRECTORY))
+	    machine_is_locked(machine) || era != inspection_era(machine->root) ||
+	    !machine_has(machine, RUNTIME_DIRECTORY))
 		return;
-	inspection_report_write(machine->root, cluster, findings);
+	inspection_report_write(machine->root, cluster, era, findings);
 	FOR_EACH_ITEM (finding, findings)
-		if (finding_severity(finding) != SEVERITY_OK)
+		if (finding_severity(finding) != SEVERITY_OK ||
+		    !json_equal(before, findings))
 			inspection_request(machine->root);
 }
 
 json_t *
 inspection_run(const struct machine *machine, const struct plan *plan,
-    const struct host_facts *facts, struct problems *found)
+    const struct host_facts *facts, uint64_t era, struct problems *found)
 {
 	json_t *findings = json_array();
 
@@ -86,7 +93,7 @@ inspection_run(const struct machine *machine, const struct plan *plan,
 	if (machine->services && geteuid() == 0) {
 		add_what_root_sees(machine, plan, facts, findings);
 		if (network_has(&plan->self->address))
-			publish(machine, plan->cluster, findings);
+			publish(machine, plan->cluster, era, findings);
 	}
 	return findings;
 }
@@ -120,7 +127,7 @@ inspect_applied(const struct machine *machine)
 	if (context_find_self(context) == 0 &&
 	    context_plan_report(context, context->self, &problems) == 0)
 		json_decref(inspection_run(
-		    machine, &context->plan, &context->facts, &problems));
+		    machine, &context->plan, &context->facts, context->era, &problems));
 }
 
 int

@@ -12,10 +12,11 @@
 
 /*
  * A new array of findings about the planned node. It includes those of `found`, which
- * is freed. They are published if this is root and the plan is of the applied file.
+ * is freed. They are published if this is root, the plan is of the applied file, and no
+ * apply has ended `era`.
  */
 json_t *inspection_run(const struct machine *machine, const struct plan *plan,
-    const struct host_facts *facts, struct problems *found);
+    const struct host_facts *facts, uint64_t era, struct problems *found);
 
 /* The hook of UNIT_INSPECT. Returns an exit status. */
 int inspection_hook(const struct machine *machine);

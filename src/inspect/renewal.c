@@ -4,6 +4,7 @@
 
 #include "apply/readiness.h"
 #include "cluster/finding.h"
+#include "host/inspection_report.h"
 #include "plan/applied.h"
 #include "probe/certificate.h"
 #include "programs/served_certificate.h"
@@ -110,11 +111,14 @@ renewal_inspect(const struct machine *machine, const struct cluster *cluster,
     const struct node *self, struct problems *problems, json_t *findings)
 {
 	const struct place place = {.section = "ui", .key = "certificate"};
+	uint64_t era = inspection_era(machine->root);
 	AUTO_X509 *served = fetch(cluster, self, self);
 	AUTO_X509 *copy = served_certificate_read(machine);
 
-	/* A HAProxy that is stopped will serve the copy. */
-	if (machine->services && geteuid() == 0 && (served || copy))
+	/* A HAProxy that is stopped will serve the copy. An apply keeps its own record.
+	 */
+	if (machine->services && geteuid() == 0 && (served || copy) &&
+	    !machine_is_locked(machine) && era == inspection_era(machine->root))
 		served_certificate_record(machine, served ? served : copy);
 	report_refusal(machine, cluster, copy, findings);
 	if (differ(served, copy))
@@ -122,6 +126,15 @@ renewal_inspect(const struct machine *machine, const struct cluster *cluster,
 		    "HAProxy serves another certificate than %s: run \"systemctl reload "
 		    "cmonha-ui-haproxy\"",
 		    cluster->certificate);
+}
+
+void
+renewal_compare_nodes(
+    const struct cluster *cluster, const struct node *self, struct problems *problems)
+{
+	const struct place place = {.section = "ui", .key = "certificate"};
+	AUTO_X509 *served = fetch(cluster, self, self);
+
 	FOR_EACH_NODE (node, cluster) {
 		AUTO_X509 *other = served && node != self && (node->roles & NODE_PROXY)
 				       ? fetch(cluster, self, node)

@@ -13,10 +13,14 @@
 void renewal_load(const struct machine *machine);
 
 /*
- * Asks this node's HAProxy and the other proxies which certificate they serve, up to 1
- * s each, and warns of differences. Root also records the answer for the health check.
+ * Asks this node's HAProxy which certificate it serves, and warns if that is not the
+ * installed one. Root also records the answer for the health check.
  */
 void renewal_inspect(const struct machine *machine, const struct cluster *cluster,
     const struct node *self, struct problems *problems, json_t *findings);
+
+/* Asks the other proxies too, up to 1 s each, and warns of differences. */
+void renewal_compare_nodes(
+    const struct cluster *cluster, const struct node *self, struct problems *problems);
 
 #endif

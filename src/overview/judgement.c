@@ -235,6 +235,38 @@ is_away(const struct cluster *cluster, const struct answer *answers, size_t at)
 	return false;
 }
 
+/* Says which node the finding is about. */
+static json_t *
+of_node(json_t *finding, const struct node *node)
+{
+	member_set_string(finding, "node", node->name);
+	return finding;
+}
+
+/* By what each node reports now, so that the apply which ends a difference ends this.
+ */
+static void
+compare_certificates(
+    const struct cluster *cluster, const struct answer *answers, json_t *notes)
+{
+	const char *first = NULL, *first_name = NULL;
+
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		const char *sum = member_text(answers[i].status, "certificate.sha256");
+
+		if (sum && !first) {
+			first = sum;
+			first_name = cluster->nodes[i].name;
+		} else if (sum && !streq(sum, first)) {
+			of_node(
+			    finding_add(notes, "advice",
+				"run \"cmonha-ui apply --cluster\" on the node with the right one",
+				"shows users another certificate than %s", first_name),
+			    &cluster->nodes[i]);
+		}
+	}
+}
+
 /* What is worth knowing, and no problem. */
 static json_t *
 list_notes(const struct cluster *cluster, const struct answer *answers)
@@ -242,20 +274,19 @@ list_notes(const struct cluster *cluster, const struct answer *answers)
 	json_t *notes = json_array();
 
 	for (size_t i = 0; i < cluster->node_count; i++) {
-		const char *name = cluster->nodes[i].name;
+		const struct node *node = &cluster->nodes[i];
 		size_t count = 0;
 
 		if (is_away(cluster, answers, i))
-			json_array_append_new(notes,
-			    json_sprintf("%s: is drained, and does not answer", name));
-		FOR_EACH_ITEM (note, member(answers[i].status, "notes")) {
-			AUTO_FREE char *text = finding_format(note);
-
-			if (count++ < PROBLEMS_MAX)
+			of_node(finding_add(notes, "advice", NULL,
+				    "is drained, and does not answer"),
+			    node);
+		FOR_EACH_ITEM (note, member(answers[i].status, "notes"))
+			if (json_is_object(note) && count++ < PROBLEMS_MAX)
 				json_array_append_new(
-				    notes, json_sprintf("%s: %s", name, text));
-		}
+				    notes, of_node(json_copy(note), node));
 	}
+	compare_certificates(cluster, answers, notes);
 	return notes;
 }
 
@@ -267,8 +298,9 @@ judge_node(const struct node *node, const struct answer *answer, json_t *finding
 	size_t i;
 
 	if (!answer->status)
-		finding_add(
-		    findings, "node", NULL, "%s: %s", node->name, answer->fault);
+		of_node(finding_add(findings, "node", NULL, "%s: %s", node->name,
+			    answer->fault),
+		    node);
 	json_array_foreach (member(answer->status, "problems"), i, problem) {
 		json_t *finding;
 
@@ -280,6 +312,7 @@ judge_node(const struct node *node, const struct answer *answer, json_t *finding
 			continue;
 		finding = finding_add(findings, "node", member_text(problem, "remedy"),
 		    "%s: %s", node->name, member_string(problem, "text"));
+		of_node(finding, node);
 		if (finding_severity(problem) > finding_severity(finding))
 			json_object_set(
 			    finding, "severity", member(problem, "severity"));

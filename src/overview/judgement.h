@@ -18,9 +18,11 @@
  *	leadership  as below
  *	vips      [{address, holders, well}]; the names of the nodes that have it
  *	problems  of cluster/finding.h, the critical ones first; the text has the remedy
+ *	notes     the same for what is no problem; the text has neither remedy nor node
  *	severity  the highest, for finding_severity()
  *
- * All text in it is printable, and so is that of the answers afterwards.
+ * A finding about one node names it in `node`. All text in it is printable, and so is
+ *that of the answers afterwards.
  */
 json_t *judgement_make(
     const struct cluster *cluster, const struct answer answers[static NODES_MAX]);

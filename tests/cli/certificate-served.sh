@@ -127,6 +127,32 @@ alone cc2 "ui.certificate=$LIVE/fullchain.pem"
 exits 0 cc2 cmonha-ui apply
 on cc1 cmonha-ui status
 says out 'node cc2 shows users another certificate than this node'
+on cc1 cmonha-ui status --cluster
+says out 'note: cc2: shows users another certificate than cc1: run'
+
+# The apply that cures it, on the other node, ends that at once.
+renew cc2 expired
+exits 0 cc2 cmonha-ui apply
+on cc1 cmonha-ui status --cluster
+lacks out 'another certificate'
+
+# An inspection that began before an apply publishes nothing after it. This one is held up at a call of systemctl.
+echo 'cmonhachk 9201/tcp' | host exec cc1 tee -a /etc/services >out
+DUPLICATE='any(.notes[]; .text | test("duplicate line"))'
+inspect
+eventually "the duplicate is not reported" reports cc1 "$DUPLICATE"
+put cc1 /run/held/systemctl <<-'END'
+	#!/bin/sh
+	case $* in *list-units*) touch /run/held/reached && cat /run/held/gate ;; esac
+	exec /run/held/real "$@"
+END
+exits 0 cc1 sh -c 'cd /run/held && mkfifo gate && chmod +x systemctl && cp /usr/bin/systemctl real'
+host exec cc1 unshare --mount sh -c 'mount --bind /run/held/systemctl /usr/bin/systemctl && cmonha-ui hook inspect' &
+inspection=$!
+eventually "the inspection is not held up" host exec cc1 test -e /run/held/reached
+exits 0 cc1 sh -c 'sed -i "$ d" /etc/services && cmonha-ui apply && : >/run/held/gate'
+wait $inspection
+is "the finding outlives the apply" reports cc1 "$DUPLICATE | not"
 
 # The copy goes with the key of the cluster file, and with the product.
 alone cc1

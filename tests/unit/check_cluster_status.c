@@ -104,15 +104,23 @@ START_TEST(comments_are_no_difference)
 }
 END_TEST
 
+/* As --json prints them. */
+static void
+expect_notes(const char *expected)
+{
+	json_auto_t *shown = cluster_status_make_json(judged);
+	AUTO_FREE char *notes = json_dumps(json_object_get(shown, "notes"), 0);
+
+	ck_assert_str_eq(notes, expected);
+}
+
 START_TEST(drained_node_may_be_silent)
 {
 	reported_all_is_well();
 	reported_answer(0, true, false, ",\"drained_peers\":[\"cc3\"]");
 	reported_silence(2, "no answer in time");
 	expect(SEVERITY_OK, "");
-	ck_assert_str_eq(
-	    json_string_value(json_array_get(json_object_get(judged, "notes"), 0)),
-	    "cc3: is drained, and does not answer");
+	expect_notes("[\"cc3: is drained, and does not answer\"]");
 	reported_answer(0, true, false, ",\"drained_peers\":[\"cc2\"]");
 	expect(SEVERITY_WARNING, "warning: cc3: no answer in time\n");
 }
@@ -289,11 +297,15 @@ START_TEST(note_has_one_severity)
 {
 	AUTO(text) text = {0};
 
-	judged =
-	    json_pack("{s:[s,s]}", "notes", "cc1: f:3: [ui] a: warning: b", "cc2: c");
+	reported_all_is_well();
+	reported_answer(0, true, false,
+	    ",\"notes\":[{\"text\":\"a warning: b:3: warning: c\","
+	    "\"place\":\"a warning: b:3:\",\"reason\":\"c\"},{\"text\":\"d\",\"remedy\":\"e\"}]");
+	judged = reported_judgement();
 	cluster_status_add_table(&text, judged);
 	ck_assert_ptr_nonnull(
-	    strstr(text.data, "\nnote: cc1: f:3: [ui] a: b\nnote: cc2: c\n"));
+	    strstr(text.data, "\nnote: cc1: a warning: b:3: c\nnote: cc1: d: e\n"));
+	expect_notes("[\"cc1: a warning: b:3: warning: c\", \"cc1: d: e\"]");
 }
 END_TEST
 

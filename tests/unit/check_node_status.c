@@ -96,7 +96,7 @@ collect(void)
 
 	json_decref(status);
 	status = node_status_collect(
-	    &rooted_machine, &planned->plan, &planned->site, &found);
+	    &rooted_machine, &planned->plan, &planned->site, 0, &found);
 }
 
 /* The member as compact JSON, "absent" if there is none. */
