@@ -39,7 +39,7 @@ need_debian() {
 	local name
 	# shellcheck disable=SC1091
 	name=$(. /etc/os-release && [ "$ID" = debian ] || echo "${PRETTY_NAME:-$ID}")
-	[ -z "$name" ] || die "the demo and the lab need a Debian 12 or 13 machine, and this is $name. Run them in a virtual" \
+	[ -z "$name" ] || die "the lab needs a Debian 12 or 13 machine, and this is $name. Run it in a virtual" \
 		"machine with Debian. Building the package and \"make check-fast\" do not need one."
 }
 

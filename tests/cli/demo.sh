@@ -1,0 +1,14 @@
+# shellcheck shell=sh
+# The story that `make demo` tells where the lab cannot boot.
+# Needs: hosts
+# shellcheck disable=SC2154,SC2034 # the variables are those of `one`
+
+label="demo --on-hosts"
+TMPDIR=$here "$repository/tests/lab/demo" --on-hosts >out 2>err
+is "it has failed: $(cat out)" test $? -eq 0
+is "no plug is pulled" grep -Eq "the user's node loses power +[0-9.]+ s" out
+is "the leader does not move" grep -Eq "the leader moves +[0-9.]+ s" out
+says out 'The user had nothing to do.'
+says out 'status: OK'
+lacks out 'note:'
+silent err
