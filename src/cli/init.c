@@ -40,9 +40,8 @@ join(const struct values *values, struct text *list)
 
 /* Writes the file only if `check` would accept it. */
 static int
-write_valid(const struct text *file, const char *path)
+write_valid(const struct text *file, const char *path, struct cluster *cluster)
 {
-	AUTO_FREE struct cluster *cluster = allocate(sizeof(*cluster));
 	struct problems problems = {.file = path};
 	int result = cluster_parse(file, cluster, &problems);
 
@@ -78,6 +77,7 @@ command_init(const struct arguments *arguments)
 	    arguments->inputs.config ? arguments->inputs.config : CLUSTER_FILE;
 	struct skeleton skeleton = {0};
 	AUTO(text) vips = {0}, nodes = {0}, file = {0};
+	AUTO_FREE struct cluster *cluster = allocate(sizeof(*cluster));
 	const char *reason = NULL;
 	int status;
 
@@ -100,8 +100,14 @@ command_init(const struct arguments *arguments)
 		status = EX_CANTCREAT;
 	} else {
 		reason = skeleton_write(&skeleton, &file);
-		status = reason ? refuse(&skeleton, reason) : write_valid(&file, path);
+		status = reason ? refuse(&skeleton, reason)
+				: write_valid(&file, path, cluster);
 	}
+	if (status == 0 && !arguments->quiet && cluster->follow)
+		puts(
+		    "follow = yes keeps users logged in when the leader changes, but the SSH "
+		    "console then\nworks only in the leader's own web UI; "
+		    "--set ui.follow=no keeps the console instead");
 	if (status == 0 && !arguments->quiet)
 		printf("wrote %s; %s\n", path,
 		    streq(path, CLUSTER_FILE)

@@ -4,9 +4,12 @@
 set -- --vip 10.0.0.200/24 --node cc1=10.0.0.101 --node cc2=10.0.0.102 --node cc3=10.0.0.103
 expect 0 init "$@" --config new/made/cluster.conf
 says out 'wrote new/made/cluster.conf'
+says out 'SSH console'
 silent err
 mode new/made/cluster.conf 644
 cp new/made/cluster.conf first.conf
+expect 0 init "$@" --set ui.follow=no --config plain.conf
+lacks out 'SSH console'
 expect 0 check first.conf
 silent err
 expect 73 init "$@" --config new/made/cluster.conf
