@@ -17,8 +17,8 @@
 
 #define PROGRAM "/usr/sbin/cmonha-ui"
 
-#define HELLO_MS   10000
-#define CONNECT_MS 3000
+#define HELLO_MS   12000
+#define CONNECT_MS 11000 /* as "timeout connect" of leader.cfg */
 #define IDLE_MS    (3 * 3600 * 1000) /* as "timeout tunnel" of leader.cfg */
 #define PAUSE_MS   100
 

@@ -23,6 +23,14 @@ pin_all() {
 	all_well
 }
 
+# A request of s9s always gets a new connection.
+slow_handshake() {
+	sim cc3 habit handshake-delay=4000 >/dev/null
+	prints CmonControllerLeader cc1 curl -sk -m 8 -A s9s-tools/1.0 'https://127.0.0.1:10001/v2/controller?operation=ping' ||
+		wrong "the relay gives up on a handshake of 4 s"
+	sim cc3 habit reset >/dev/null
+}
+
 expired_certificate() {
 	node_exec cc2 sh -ec "cd $KEYS; openssl req -new -key key.pem -subj /CN=reissued | openssl x509 -req -signkey key.pem -days -1 -out cert.pem
 		! openssl x509 -checkend 0 -in cert.pem; systemctl restart cmon" >/dev/null 2>&1 || wrong "no expired certificate was made"
@@ -63,6 +71,7 @@ another_key_leads() {
 }
 
 t_run "all controllers are pinned, one of them while it is down" pin_all
+t_run "a pinned controller may be slow to shake hands" slow_handshake
 t_run "a reissued, expired certificate with the pinned key needs no apply" expired_certificate
 t_run "a man in the middle gets no byte" man_in_the_middle
 t_run "a leader with another key gets no login, and is reported" another_key_leads

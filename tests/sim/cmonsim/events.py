@@ -47,6 +47,7 @@ class Counters:
     own_ping_gap_ms: float | None = None  # the shortest time between two of them
     logins: int = 0  # that succeeded
     failed_logins: int = 0  # refused; a Redirect is neither
+    echoed: list[str] = field(default_factory=list)  # the query of each request to /echo
     ui_connections: int = 0
     ui_requests: int = 0
 

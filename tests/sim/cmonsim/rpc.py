@@ -125,6 +125,9 @@ class RpcServer:
         return answer
 
     async def _execute(self, request: Request, own: bool) -> Answer:
+        if request.path == "/echo":  # CMON has no such path; a test chooses the reply with it
+            self._counters.echoed.append(request.query)
+            return Answer(200, request.body, keep_alive=request.keep_alive)
         if not self._controller.operations(request.path):
             raise HttpError(404, "no such path")
         if request.method != "POST" and not _is_ping_by_get(request):

@@ -1,0 +1,236 @@
+"""The cases of leader-port.sh, which runs them on a host that has the virtual IP and a simulated controller.
+
+With CMON_REPLIES=DIRECTORY, the replies of a real CMON that are recorded there as *-rep.json are passed through too.
+"""
+
+import concurrent.futures
+import http.client
+import itertools
+import json
+import os
+import pathlib
+import re
+import socket
+import ssl
+import struct
+import time
+import unittest
+from collections.abc import Callable
+from typing import Any
+
+LEADER_PORT, RPC_ADDRESS = ("127.0.0.1", 10001), ("10.0.0.200", 10004)
+PATIENCE = 30.0
+RETRY_PAUSE = 1.0  # of HAProxy, between two tries to connect
+S9S = "s9s-tools/1.0"
+REFUSED = b'"request_status":"AuthRequired"'
+TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+TLS.check_hostname = False
+TLS.verify_mode = ssl.CERT_NONE
+
+Address = tuple[str, int]
+
+
+def sim(*words: str) -> dict[str, Any]:
+    with socket.socket(socket.AF_UNIX) as connection:
+        connection.connect("/run/cmon-sim/control")
+        connection.sendall(json.dumps(words).encode() + b"\n")
+        answer: dict[str, Any] = json.loads(connection.makefile().readline())
+    assert answer["ok"], answer
+    return answer
+
+
+def counted(name: str) -> Any:
+    return sim("status")["counters"][name]
+
+
+def connect(address: Address) -> ssl.SSLSocket:
+    return TLS.wrap_socket(socket.create_connection(address, PATIENCE))
+
+
+def send(address: Address, path: str, body: bytes, agent: str = "Go-http-client/1.1", more: str = "",
+         in_pieces: bool = False) -> ssl.SSLSocket:
+    connection = connect(address)
+    head = f"POST {path} HTTP/1.1\r\nHost: cmon\r\nUser-Agent: {agent}\r\n{more}Content-Length: {len(body)}\r\n\r\n"
+    if in_pieces:
+        connection.sendall(head.encode())
+        time.sleep(0.02)
+    connection.sendall(body if in_pieces else head.encode() + body)
+    return connection
+
+
+def receive(connection: ssl.SSLSocket) -> tuple[int, bytes]:
+    with connection, http.client.HTTPResponse(connection) as response:
+        response.begin()
+        return response.status, response.read()
+
+
+def wait_until(what: str, condition: Callable[[], bool]) -> None:
+    until = time.monotonic() + PATIENCE
+    while not condition():
+        assert time.monotonic() < until, f"never came: {what}"
+        time.sleep(0.05)
+
+
+def set_leading(leads: bool) -> None:
+    """Returns when the leader port knows it. The health check's requests are those that it never keeps waiting."""
+    sim("fault", "claim-leader" if leads else "none")
+    wanted = 200 if leads else 503
+    wait_until(f"status {wanted}", lambda: receive(send(LEADER_PORT, "/echo", b"{}", "cmonhachk/0"))[0] == wanted)
+
+
+class Case(unittest.TestCase):
+    def setUp(self) -> None:
+        self.addCleanup(sim, "habit", "reset")
+        set_leading(True)
+        sim("reset-counters")
+
+
+class Replies(Case):
+    """A refused session gets status 401, no other reply does, and no body changes."""
+
+    def passes(self, status: int, *bodies: bytes) -> None:
+        for framing in ("keep", "close", "until-eof"):
+            sim("habit", f"connections={framing}")
+            for body in bodies:
+                with self.subTest(framing=framing, body=body[:80]):
+                    self.assertEqual(receive(send(LEADER_PORT, "/echo", body)), (status, body))
+
+    def test_refusals(self) -> None:
+        before = (
+            b"", b'"request_path":["v2","clusters"],', b'"a":{"request_status":"Ok","b":[{"c":[]}]},',
+            rb'"text":"] } [ \" \\",', b'"zone":"Z\xfcrich",', b'"id":1,"id":-2.5e3,"none":null,',
+            b'"messages":[%b"last"],' % (b'"a line of a log",' * 3000),
+        )
+        self.passes(401, *(b"{%b%b}" % (members, REFUSED) for members in before))
+        self.passes(401, b'\n{\n\t"list": [ ],\r\n\t"request_status"\t:\n"AuthRequired"\n}\n')
+        self.passes(401, b'{%b,"messages":[%b0]}' % (REFUSED, b"0," * 100_000))
+
+    def test_other_replies(self) -> None:
+        """The web UI repeats a request after a 401, so these would be carried out twice."""
+        others = (
+            b'"job":{%b}' % REFUSED, b'"jobs":[{%b}]' % REFUSED, b'"text":%b' % json.dumps(REFUSED.decode()).encode(),
+            rb'"a\"request_status":"AuthRequired"', b'"last_request_status":"AuthRequired"',
+            b'"a":"request_status","AuthRequired":1', b'"job":{"a":{},"b":"}",%b}' % REFUSED,
+            b'"data":[%b{%b}]' % (b"0," * 100_000, REFUSED),
+        )
+        self.passes(200, *(b'{%b,"request_status":"Ok"}' % members for members in others))
+        self.passes(200, b"[{%b}]" % REFUSED, b'{"request_status":"AuthRequiredSoon"}', b"not JSON", b"")
+
+    @unittest.skipUnless("CMON_REPLIES" in os.environ, "no recordings given")
+    def test_recordings(self) -> None:
+        bodies = [path.read_bytes() for path in pathlib.Path(os.environ["CMON_REPLIES"]).glob("*-rep.json")]
+        self.assertTrue(bodies)
+        self.passes(200, *bodies)
+        for body in bodies:
+            self.assertEqual(receive(send(RPC_ADDRESS, "/echo", body, S9S)), (200, body))
+
+
+class ChangedPassword(Case):
+    """ccmgr renews a session with the password of the user's login, and sends the refused cookie along."""
+
+    def log_in(self, password: str, session: str = "", address: Address = LEADER_PORT) -> str:
+        body = {"operation": "authenticateWithPassword", "user_name": self.id(), "password": password}
+        cookie = f"Cookie: cmon-sid={session}\r\n" if session else ""
+        _, reply = receive(send(address, "/v2/auth", json.dumps(body).encode(), more=cookie))
+        return str(json.loads(reply)["request_status"])
+
+    def test_an_old_password_is_tried_once(self) -> None:
+        sim("password", self.id(), "new")
+        for status in ("200", "401", "403"):
+            sim("habit", f"denial-status={status}", "delay=100")
+            sim("reset-counters")
+            with self.subTest(status), concurrent.futures.ThreadPoolExecutor(6) as page:
+                outcomes = set(page.map(self.log_in, [f"old{status}"] * 12, "abcdefghijkl"))
+                self.assertEqual((outcomes, counted("failed_logins")), ({"AccessDenied"}, 1))
+        self.assertEqual(self.log_in("new", "a"), "Ok")
+
+    def test_people_and_programs_always_reach_the_controller(self) -> None:
+        for _ in range(2):
+            self.log_in("wrong")
+            self.log_in("wrong", "a", RPC_ADDRESS)
+        self.assertEqual(counted("failed_logins"), 4)
+
+    def test_a_login_lifts_the_bar(self) -> None:
+        self.assertEqual(self.log_in("right", "a"), "AccessDenied")
+        sim("password", self.id(), "right")
+        self.assertEqual([self.log_in("right", session) for session in ("a", "", "a")], ["AccessDenied", "Ok", "Ok"])
+
+    def test_only_a_refusal_bars(self) -> None:
+        sim("password", self.id(), "right")
+        sim("fault", "none")
+        sim("habit", "follower-word=CmonControllerLeader", "follower-login=redirect")
+        self.assertEqual(self.log_in("right", "a"), "Redirect")
+        sim("fault", "claim-leader")
+        self.assertEqual(self.log_in("right", "a"), "Ok")
+
+
+class Leavers(Case):
+    """Clients that do not wait."""
+
+    def test_an_abandoned_request_is_not_carried_out(self) -> None:
+        set_leading(False)
+        abandoned = []
+        kinds = [(S9S, size) for size in (1, 7000, 15_000, 200_000)] + [("curl", size) for size in (1, 15_000, 59_000)]
+        for kind in itertools.product((LEADER_PORT, RPC_ADDRESS), kinds, (False, True), (False, True)):
+            address, (agent, size), in_pieces, resets = kind
+            path = "/echo?" + re.sub(r"\W+", "-", str(kind))
+            try:
+                connection = send(address, path, b"{%b}" % (b" " * size), agent, in_pieces=in_pieces)
+            except OSError:
+                self.assertTrue(agent == S9S and (in_pieces or size > 8000), "only these may fail at once")
+                continue
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", resets, 0))
+            abandoned.append(connection)
+        patient = [send(address, "/echo?patient", b"{}", S9S) for address in (LEADER_PORT, RPC_ADDRESS)]
+        time.sleep(RETRY_PAUSE / 4)
+        for connection in abandoned:
+            # Unread session tickets would turn every close into a reset.
+            connection.setblocking(False)
+            try:
+                connection.recv(1)
+            except OSError:
+                pass
+            connection.close()
+        set_leading(True)
+        self.assertEqual([receive(connection)[0] for connection in patient], [200, 200])
+        time.sleep(RETRY_PAUSE * 1.2)
+        self.assertEqual([query for query in counted("echoed") if query], ["patient"] * 2)
+
+    def test_a_long_request_is_served(self) -> None:
+        for address in (LEADER_PORT, RPC_ADDRESS):
+            self.assertEqual(receive(send(address, "/echo", b" " * 200_000, S9S)), (200, b" " * 200_000))
+
+    def test_a_client_without_a_request_disturbs_nobody(self) -> None:
+        with connect(LEADER_PORT) as bystander:
+            for address in (LEADER_PORT, RPC_ADDRESS) * 10:
+                connect(address).close()
+                socket.create_connection(address).close()
+                for first in (b"", b"P"):
+                    with connect(address) as connection:
+                        connection.sendall(first)
+                        connection.shutdown(socket.SHUT_WR)
+                        try:
+                            while connection.recv(4096):
+                                pass
+                        except ConnectionResetError:
+                            pass
+            bystander.sendall(b"POST /echo HTTP/1.0\r\n\r\n")
+            self.assertEqual(receive(bystander)[0], 200)
+
+
+class Slow(Case):
+    """The check keeps its connection, so only the users' new ones meet the delay."""
+
+    def test_a_handshake_may_take_10_s(self) -> None:
+        sim("habit", "connections=close")
+        receive(send(LEADER_PORT, "/echo", b"{}"))
+        sim("habit", "reset")
+        pings = counted("pings")
+        wait_until("the check has a connection again", lambda: counted("pings") > pings + 3)
+        sim("habit", "handshake-delay=10000")
+        users = [send(LEADER_PORT, "/echo", b"{}", agent) for agent in (S9S, "curl", "curl")]
+        self.assertEqual([receive(user)[0] for user in users], [200] * 3)
+
+
+if __name__ == "__main__":
+    unittest.main()
