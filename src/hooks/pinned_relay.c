@@ -1,26 +1,24 @@
 #include "hooks/pinned_relay.h"
 
-#include <fcntl.h>
 #include <openssl/ssl.h>
 #include <poll.h>
-#include <signal.h>
-#include <sys/socket.h>
 #include <sysexits.h>
 
-#include "base/loaded.h"
 #include "base/pem_bundle.h"
-#include "base/process.h"
 #include "base/self_signed.h"
 #include "base/stream.h"
+#include "hooks/forking_server.h"
 #include "plan/applied.h"
 #include "probe/transfer.h"
-
-#define PROGRAM "/usr/sbin/cmonha-ui"
 
 #define HELLO_MS   12000
 #define CONNECT_MS 11000 /* as "timeout connect" of leader.cfg */
 #define IDLE_MS    (3 * 3600 * 1000) /* as "timeout tunnel" of leader.cfg */
-#define PAUSE_MS   100
+
+struct service_context {
+	const struct machine *machine;
+	SSL_CTX *tls;
+};
 
 /* One connection of HAProxy, which has a process of its own. */
 struct connection {
@@ -168,14 +166,15 @@ relay(CURL *easy, SSL *client)
 }
 
 static void
-serve(const struct machine *machine, SSL_CTX *tls, int fd)
+serve(int fd, void *context)
 {
-	struct connection connection = {.machine = machine};
+	const struct service_context *service = context;
+	struct connection connection = {.machine = service->machine};
 	clock_ms_t deadline = clock_now() + HELLO_MS;
-	SSL *client = SSL_new(tls);
+	SSL *client = SSL_new(service->tls);
 	int result = 0;
 
-	SSL_CTX_set_tlsext_servername_arg(tls, &connection);
+	SSL_CTX_set_tlsext_servername_arg(service->tls, &connection);
 	if (client && SSL_set_fd(client, fd))
 		while ((result = SSL_accept(client)) <= 0 &&
 		       is_ready_again(client, result, deadline))
@@ -211,36 +210,9 @@ make_context(void)
 int
 pinned_relay_run(const struct machine *machine)
 {
-	SSL_CTX *tls = make_context();
+	struct service_context context = {.machine = machine, .tls = make_context()};
+	int status = forking_server_run("pinned-relay", serve, &context);
 
-	if (curl_global_init(CURL_GLOBAL_ALL) != 0)
-		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
-	fcntl(STDIN_FILENO, F_SETFL, 0);
-	signal(SIGCHLD, SIG_IGN);
-	signal(SIGPIPE, SIG_IGN);
-	for (;;) {
-		AUTO_CLOSE int client = -1;
-
-		/*
-		 * An upgrade takes effect without a restart, which would end the
-		 * requests.
-		 */
-		if (loaded_is_replaced())
-			execv(PROGRAM,
-			    (char *const *)ARGV(PROGRAM, "hook", "pinned-relay"));
-		client =
-		    accept4(STDIN_FILENO, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
-		if (client < 0 && (errno == ENOTSOCK || errno == EINVAL)) {
-			log_warnx("standard input is not a listening socket");
-			SSL_CTX_free(tls);
-			return EX_OSERR;
-		}
-		if (client < 0) {
-			poll(NULL, 0, PAUSE_MS);
-		} else if (fork() == 0) {
-			close(STDIN_FILENO);
-			serve(machine, tls, client);
-			_exit(0);
-		}
-	}
+	SSL_CTX_free(context.tls);
+	return status;
 }
