@@ -15,6 +15,7 @@
 #define TEMPLATES_APPLIED CURRENT_LINK "/templates"
 #define UNITS_DIRECTORY   "/etc/systemd/system"
 #define RUNTIME_DIRECTORY "/run/cmonha-ui"
+#define HAPROXY_CHROOT    RUNTIME_DIRECTORY "/chroot"
 /*
  * What keepalived reads and writes: SELinux's policy lets it use files whose path
  * begins with /run/keepalived (keepalived.fc), and no others of /run.

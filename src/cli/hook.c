@@ -6,6 +6,7 @@
 #include "cli/debconf.h"
 #include "fleet/agent.h"
 #include "hooks/downgrade.h"
+#include "hooks/login_service.h"
 #include "hooks/package_hooks.h"
 #include "hooks/pinned_relay.h"
 #include "hooks/unit_hooks.h"
@@ -49,6 +50,7 @@ static const struct hook {
     {"address-loaded", .run = nftables_note_loaded},
     {"firewall-changed", .run = hook_firewall_changed},
     {"inspect", .run = inspection_hook},
+    {"login", .run = login_service_run},
     {"pinned-relay", .run = pinned_relay_run},
     {"stragglers", .run = peers_await_rollout},
     /* Of the packages. */

@@ -24,8 +24,6 @@
 
 #define ALL_DOWN STATE_DIRECTORY "/haproxy.state"
 
-#define HAPROXY_CHROOT RUNTIME_DIRECTORY "/chroot"
-
 #define STATE_MS 2000
 /* Below systemd's default limit of a start, 90 s. */
 #define ADDRESS_MS      60000

@@ -1,0 +1,36 @@
+/*
+ * The response of the login service to its client.
+ */
+#ifndef CMONHA_LOGIN_ANSWER_H
+#define CMONHA_LOGIN_ANSWER_H
+
+#include "login/calls.h"
+
+struct answer {
+	long status;
+	struct text headers; /* with their CRLF */
+	struct text body;
+};
+
+/* One of the service's own, in the form of ccmgr's. `error` is NULL for a success. */
+void answer_make(struct answer *answer, long status, const char *error);
+
+/* A node's own. With `sessions`, that is the value of its cookie "sid"; "" deletes it.
+ */
+void answer_relay(struct answer *answer, const struct call *call, const char *sessions);
+
+/* Deletes the cookie "sid" where no node has shown its attributes. */
+void answer_drop_sessions(struct answer *answer);
+
+/*
+ * Deletes the cookies in which version 0.6.0 kept sessions. A node that still runs it
+ * would prefer them, and with them the previous user.
+ */
+void
+answer_drop_old_cookies(struct answer *answer, const struct login_request *request);
+
+/* False if the client has left. */
+bool answer_send(const struct answer *answer, int fd);
+void answer_free(struct answer *answer);
+
+#endif

@@ -1,0 +1,259 @@
+#include "login/shared_login.h"
+
+#include <poll.h>
+
+#include "base/member.h"
+#include "base/stream.h"
+#include "cluster/session_cookie.h"
+#include "login/answer.h"
+
+#define CHECK_PATH  "/proxy/auth/check"
+#define LOGOUT_PATH "/proxy/auth/logout"
+
+#define REQUEST_MS 5000
+/* What slow nodes may add to a login or a logout: 2 s, less our own work. */
+#define PATIENCE_MS 1800
+#define HOME_MS     1000 /* the part of it for a sign of life from the client's node */
+#define LATE_MS     15000 /* for calls that no client waits for, or if all nodes are slow \
+			   */
+
+static void
+log_miss(const struct call *call, const char *what)
+{
+	AUTO_FREE char *why = call_explain(call);
+
+	log_warnx("%s has missed a %s: %s", call->node, what, why);
+}
+
+static bool
+has_succeeded(const struct call *call)
+{
+	return call_is_answered(call) && call->transfer.status == 200;
+}
+
+/*
+ * Starts a GET at each node that has a session. Nodes that are down are tried but not
+ * awaited: their web UIs may well run, and keep the session.
+ */
+static void
+visit_sessions(struct calls *calls, const char *path)
+{
+	const struct login_request *request = calls->request;
+
+	FOR_EACH (node, request->nodes, request->node_count) {
+		AUTO_FREE char *session =
+		    session_cookie_find(request->sessions, node->name);
+
+		if (session)
+			calls_get(calls, node->name, path, session)->is_awaited =
+			    node->is_up;
+	}
+}
+
+static void
+finish_visits(struct calls *calls)
+{
+	FOR_EACH_IN (call, calls)
+		call->is_awaited = true;
+	calls_wait(calls, clock_now() + LATE_MS);
+}
+
+static void
+renew(const struct login_request *request, int fd)
+{
+	AUTO(calls) checks = {.request = request};
+	AUTO(answer) answer = {0};
+
+	answer_make(&answer, 200, NULL);
+	answer_send(&answer, fd);
+	/* The only request that renews a session in every version of ccmgr. */
+	visit_sessions(&checks, CHECK_PATH);
+	finish_visits(&checks);
+}
+
+static void
+log_out(const struct login_request *request, int fd)
+{
+	AUTO(calls) logouts = {.request = request};
+	AUTO(answer) answer = {0};
+
+	visit_sessions(&logouts, LOGOUT_PATH);
+	calls_wait(&logouts, clock_now() + PATIENCE_MS);
+	FOR_EACH_IN (call, &logouts)
+		if (!answer.status && has_succeeded(call))
+			answer_relay(&answer, call, "");
+	/* Without its cookie the client is logged out, whatever the nodes do. */
+	if (!answer.status) {
+		answer_make(&answer, 200, NULL);
+		answer_drop_sessions(&answer);
+	}
+	answer_drop_old_cookies(&answer, request);
+	answer_send(&answer, fd);
+	finish_visits(&logouts);
+	FOR_EACH_IN (call, &logouts)
+		if (!has_succeeded(call))
+			log_miss(call, "logout");
+}
+
+/*
+ * The node that gets the password first, allocated; NULL if none answers. While its
+ * verdict is open the password cannot go to another, or a wrong one would count twice.
+ * So a request without the password finds a web UI that works, the client's own if
+ * possible.
+ */
+static char *
+find_first(const struct login_request *request)
+{
+	AUTO(calls) checks = {.request = request};
+	const struct call *call;
+
+	calls_get(&checks, request->home, CHECK_PATH, NULL);
+	call = calls_wait_first(&checks, clock_now() + HOME_MS);
+	if (!call) {
+		FOR_EACH (node, request->nodes, request->node_count)
+			if (node->is_up)
+				calls_get(&checks, node->name, CHECK_PATH, NULL);
+		call = calls_wait_first(&checks, clock_now() + LATE_MS);
+	}
+	return call ? call_header(call, NODE_HEADER, "") : NULL;
+}
+
+/* The session that a login has brought, allocated; NULL if it has failed. */
+static char *
+session_of(const struct call *call)
+{
+	char *session =
+	    has_succeeded(call) ? call_header(call, "Set-Cookie", "sid=") : NULL;
+
+	if (session)
+		*strchrnul(session, ';') = '\0';
+	return session;
+}
+
+/*
+ * A user in the file of that one ccmgr. The others would offer the password to the
+ * controller, which counts it against its own account of that name.
+ */
+static bool
+is_local_user(const struct call *call)
+{
+	const struct text *body = &call->transfer.body.text;
+	json_auto_t *reply = json_loadb(text_string(body), body->length, 0, NULL);
+
+	return member(reply, "user.username") && !member_is_true(reply, "user.cmon") &&
+	       !member_is_true(reply, "user.ldap");
+}
+
+/* Adds the other nodes' sessions. A node whose session would not fit is not asked. */
+static void
+share(const struct login_request *request, const char *first, size_t session_length,
+    clock_ms_t deadline, struct text *cookie)
+{
+	AUTO(calls) logins = {.request = request};
+	size_t length = cookie->length;
+
+	FOR_EACH (node, request->nodes, request->node_count) {
+		if (!node->is_up || streq(node->name, first))
+			continue;
+		length += session_cookie_field(node->name, session_length);
+		if (session_cookie_fits(length))
+			calls_repeat(&logins, node->name);
+	}
+	calls_wait(&logins, deadline);
+	FOR_EACH_IN (call, &logins) {
+		AUTO_FREE char *session = session_of(call);
+
+		if (!session || !session_cookie_add(cookie, call->node, session))
+			log_miss(call, "login");
+	}
+}
+
+/* The first node decides, and its response is the client's. True if it has accepted. */
+static bool
+ask_nodes(const struct login_request *request, const char *node, clock_ms_t patience,
+    struct answer *answer)
+{
+	AUTO(calls) calls = {.request = request};
+	AUTO(text) cookie = {0};
+	AUTO_FREE char *session = NULL;
+	const struct call *first = calls_repeat(&calls, node);
+	clock_ms_t took;
+
+	calls_wait(&calls, first->transfer.started + CALL_MS);
+	took = clock_now() - first->transfer.started;
+	if (!call_is_answered(first)) {
+		log_miss(first, "login");
+		answer_make(
+		    answer, 503, "The web UI failed during the login. Try again.");
+		return false;
+	}
+	session = session_of(first);
+	/* Where every login takes long, as with a distant LDAP server, no node is slow.
+	 */
+	if (session && session_cookie_add(&cookie, node, session) &&
+	    !is_local_user(first))
+		share(request, node, strlen(session), clock_now() + took + patience,
+		    &cookie);
+	answer_relay(answer, first, cookie.length ? cookie.data : NULL);
+	return session != NULL;
+}
+
+static void
+log_in(const struct login_request *request, int fd)
+{
+	clock_ms_t patient_until = clock_now() + PATIENCE_MS;
+	AUTO(calls) logouts = {.request = request};
+	AUTO(answer) answer = {0};
+	AUTO_FREE char *first = find_first(request);
+	bool is_accepted = false;
+
+	if (first)
+		is_accepted =
+		    ask_nodes(request, first, clock_left(patient_until), &answer);
+	else
+		answer_make(&answer, 503, "No node's web UI answers. Try again later.");
+	if (is_accepted)
+		answer_drop_old_cookies(&answer, request);
+	/* A late response may set the previous user's cookie again. It opens nothing.
+	 */
+	if (answer_send(&answer, fd) && is_accepted) {
+		visit_sessions(&logouts, LOGOUT_PATH);
+		finish_visits(&logouts);
+	}
+}
+
+static enum login_reading
+receive(int fd, struct login_request *request)
+{
+	clock_ms_t deadline = clock_now() + REQUEST_MS;
+	enum login_reading reading = READING_PARTIAL;
+	AUTO(text) bytes = {0};
+
+	while (reading == READING_PARTIAL && clock_left(deadline) &&
+	       stream_wait(fd, POLLIN, deadline) == 0 && text_read(&bytes, fd) > 0)
+		reading = login_request_parse(request, &bytes);
+	return reading;
+}
+
+void
+shared_login_serve(int fd)
+{
+	AUTO(login_request) request = {0};
+	AUTO(answer) refusal = {0};
+	enum login_reading reading = receive(fd, &request);
+
+	if (reading == READING_PARTIAL) {
+		answer_make(&refusal, 408, "The request did not arrive in full.");
+		answer_send(&refusal, fd);
+	} else if (reading == READING_BAD) {
+		log_warnx("a request is refused: %s", request.fault);
+		answer_make(&refusal, 400, request.fault);
+		answer_send(&refusal, fd);
+	} else if (request.task == TASK_LOGIN) {
+		log_in(&request, fd);
+	} else if (request.task == TASK_LOGOUT) {
+		log_out(&request, fd);
+	} else {
+		renew(&request, fd);
+	}
+}
