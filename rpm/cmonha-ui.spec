@@ -181,6 +181,10 @@ elif [ ! -e %{_libexecdir}/cmonha-ui-watch ]; then
     systemctl disable cmonha-ui-watch.service >/dev/null 2>&1 || :
     [ ! -d /run/systemd/system ] || systemctl stop cmonha-ui-watch.service >/dev/null 2>&1 || :
 fi
+# A downgrade to a version without the login service.
+if [ "$1" -ne 0 ] && [ ! -e %{_unitdir}/cmonha-ui-login.socket ] && [ -d /run/systemd/system ]; then
+    systemctl stop cmonha-ui-login.socket cmonha-ui-login.service >/dev/null 2>&1 || :
+fi
 %if %{with selinux}
 # Last, when nothing that needs the module is running. A version that does not have the module needs it just as much.
 if [ ! -e %{selinux_module} ] && %{selinux_list} | grep -q '^200 cmonha_ui '; then

@@ -101,7 +101,7 @@ const struct key keys[] = {
 	"yes | no",
 	"Whether a browser's login is made on every node, so that the user stays logged in "
 	"when a node fails. It needs a certificate and HAProxy 2.4 or later.\n"
-	"The browser repeats the login itself and keeps one session cookie for each node; "
+	"A service on the active node repeats the login, and one cookie holds all sessions; "
 	"cmonha-ui stores no password. See SECURITY in cmonha-ui(7)."},
 {SECTION_UI, "rpc_address", key_parse_bool, IN_CLUSTER(rpc_address), "no", NULL, 0, 0,
 	"yes | no",

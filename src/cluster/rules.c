@@ -1,6 +1,7 @@
 #include "cluster/rules.h"
 
 #include "cluster/browsers.h"
+#include "cluster/session_cookie.h"
 
 struct rules {
 	const struct cluster *cluster;
@@ -272,13 +273,12 @@ check_pins(const struct rules *rules)
 	}
 }
 
-/* Browsers follow 20 redirects, and a login needs one for each node. */
 static void
 check_logins(const struct rules *rules)
 {
 	const struct cluster *cluster = rules->cluster;
 	struct place place = at_key(rules, SECTION_UI, "shared_login");
-	const size_t most = 16;
+	size_t most = session_cookie_capacity(cluster);
 
 	if (*cluster->key && !*cluster->certificate)
 		problem_error(rules->problems, at_key(rules, SECTION_UI, "key"),
@@ -290,9 +290,10 @@ check_logins(const struct rules *rules)
 		    "HAProxy cannot read logins without a certificate: set certificate in "
 		    "section [ui] (\"cmonha-ui certificate\" makes one)");
 	if (cluster_count(cluster, NODE_CONTROLLER) > most)
-		problem_error(rules->problems, place,
-		    "a login can be shared by %zu controllers at most: set it to no",
-		    most);
+		problem_warning(rules->problems, place,
+		    "the sessions of only %zu of the %zu controllers fit into a cookie, "
+		    "so each login is shared by that many",
+		    most, cluster_count(cluster, NODE_CONTROLLER));
 	if (!cluster_shows_followers(cluster))
 		problem_warning(rules->problems, place,
 		    "it has no effect while only the leader gets users: set follow = yes");

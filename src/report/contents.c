@@ -66,6 +66,7 @@ static const struct journal {
 	const char *filters[8];
 } helper_journals[] = {
     {"check", {"--identifier=cmonhachk"}},
+    {"login", {"--unit=cmonha-ui-login.service"}},
     {"pinned", {"--unit=cmonha-ui-pinned.service"}},
     {"inspect", {"--unit=" UNIT_INSPECT}},
     {"address", {"--unit=" UNIT_ADDRESS, "--unit=cmonha-ui-flushed.service"}},

@@ -70,7 +70,7 @@ reports() { host exec "$1" curl -s -m 5 http://127.0.0.1:9201/status | jq -e -n 
 # without "cmonha-ui-" and ".service". The targets, cmonhachk and the helpers that watch a node come and go in their own time,
 # and do not count.
 did() {
-	events "$1" | sed -E '/(\.target|-(check|inspect)\.service|-follow\.path|-pinned\.socket)$/d; s/cmonha-ui-//; s/\.service$//' | sort >happened
+	events "$1" | sed -E '/(\.target|-(check|inspect)\.service|-follow\.path|-(login|pinned)\.socket)$/d; s/cmonha-ui-//; s/\.service$//' | sort >happened
 	shift
 	while [ $# -gt 0 ]; do
 		for unit in $2; do echo "$1 $unit"; done

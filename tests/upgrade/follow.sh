@@ -67,6 +67,42 @@ following_and_back() {
 	step following "$1"
 }
 
+ABOUT[following_shared]="shared logins: a browser stays logged in, and the login service comes and goes; and back"
+
+file_following_shared() { file_following | sed '/^follow = /a shared_login = yes'; }
+page_following_shared() { page_follow; }
+before_following_shared() { before_following "$@"; }
+
+# curl would read its jar again before it saves it, and so bring deleted cookies back.
+as_browser() {
+	node_exec client curl -skL -m 10 --compressed -H 'Sec-Fetch-Mode: cors' -b <(cat "$LAB_RUN/jar" 2>/dev/null) -c "$LAB_RUN/jar" \
+		"https://$LAB_VIP:81$1" -d "$2"
+}
+browser_logs_in() { as_browser /proxy/auth/login '{"username": "dba", "password": "secret"}' | grep -q '"Ok"'; }
+browser_has_data() { as_browser /single/v2/clusters '{"operation": "getAllClusterInfo"}' | grep -q answered_by; }
+has_one_cookie() { browser_logs_in && [ "$(grep -o '~cc.:\|sid[.]cc' "$LAB_RUN/jar" | sort | xargs)" = '~cc1: ~cc2: ~cc3:' ]; }
+login_units() { node_exec "$1" systemctl list-units --all --plain --no-legend 'cmonha-ui-login.*'; }
+
+upgraded_following_shared() {
+	old_serves following_shared "$1"
+	wait_until 5 browser_logs_in || wrong "version $1 accepts no login"
+	LEADER='cc[123]' under_load following_shared "$1" "$PAGE" shared_and_back "$1"
+}
+look_following_shared() {
+	[ "$2" != "$NEW" ] || wait_until 5 browser_has_data || wrong "the user is logged out after $1 has got version $2"
+}
+shared_and_back() {
+	local node
+	step following_shared "$NEW"
+	wait_until 5 has_one_cookie || wrong "the login service makes no login: $(login_units "$(holder)")"
+	step following_shared "$1"
+	for node in "${NODES[@]}"; do
+		[ -z "$(login_units "$node")" ] || wrong "$node keeps: $(login_units "$node")"
+		node_exec "$node" test ! -e /run/cmonha-ui/chroot/login.sock || wrong "$node keeps the socket"
+	done
+	if ! browser_logs_in || ! browser_has_data; then wrong "version $1 accepts no login after the downgrade"; fi
+}
+
 # The controller of the file, and the one that answers who logs in.
 uses_its_own() {
 	local who=followers

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Users stay logged in when the virtual IP moves and, with shared_login, when their node fails. See web-ui.sh.
+# tests/cli/login.sh has what needs neither systemd nor a firewall.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
@@ -16,8 +17,9 @@ gets() {
 }
 new_browser() { rm -f "$LAB_RUN/cookies"; }
 cookie() { awk -v name="$1" '$6 == name { print $7 }' "$LAB_RUN/cookies"; }
-sessions() { awk '$6 ~ /^sid/ { print $6 }' "$LAB_RUN/cookies" | sort | xargs; }
-has_sessions() { [ "$(sessions)" = "$1" ] || wrong "the browser has \"$(sessions)\", not \"$1\""; }
+sessions() { cookie sid | grep -o '~[^:]*' | tr -d '~' | sort | xargs; }
+session_of() { cookie sid | tr '~' '\n' | sed -n "s/^$1://p"; }
+has_sessions() { [ "$(sessions)" = "$1" ] || wrong "the browser has sessions of \"$(sessions)\", not \"$1\""; }
 is_user() { jq -e .user "$LAB_RUN/body" >/dev/null || wrong "the page gets no user: $(cat "$LAB_RUN/body")"; }
 knows() { node_exec client curl -sfk -m 5 -o /dev/null -H "Cookie: sid=$2" "$(site_of "$1")/proxy/auth/check"; }
 is_logged_in() { [ "$(data_from "$SITE")" = "$(leader)" ]; }
@@ -57,129 +59,77 @@ earlier_logins_stay() {
 	with_keys "$CERTIFICATE" 'shared_login = yes'
 	all_up
 	gets '200 0' /single/v2/clusters -d "$DATA"
-	has_sessions sid
 	gets '200 0' /proxy/auth/logout
 	gets '401 0' /proxy/auth/check
-	new_browser
-	log_in "$SITE"
-	has_sessions sid
-	is_logged_in || wrong "a program is not logged in"
 }
 
-# shared_by PATH BODY
-shared_by() {
+shared() {
 	local node
-	gets '200 2' "$1" -d "$2"
-	is_user
-	has_sessions 'sid.cc1 sid.cc2 sid.cc3'
-	for node in "${NODES[@]}"; do knows "$node" "$(cookie "sid.$node")" || wrong "$node does not know its session"; done
-}
-shared() { new_browser && shared_by /proxy/auth/login "$LOGIN"; }
-second_path() { new_browser && shared_by /single/v2/auth '{"operation":"authenticateWithPassword","user_name":"dba","password":"secret"}'; }
-
-wrong_password() {
 	new_browser
-	gets '40[13] 0' /proxy/auth/login -d '{"username":"dba","password":"wrong"}'
-	has_sessions ''
+	gets '200 0' /proxy/auth/login -d "$LOGIN"
+	is_user
+	has_sessions "${NODES[*]}"
+	for node in "${NODES[@]}"; do knows "$node" "$(session_of "$node")" || wrong "$node does not know its session"; done
+}
+
+service_is_gone() { [ "$(node_exec "$1" systemctl is-active cmonha-ui-login.{socket,service} | xargs)" = 'inactive inactive' ]; }
+service_is_confined() {
+	local active pid
+	active=$(holder)
+	pid=$(node_exec "$active" systemctl show --value --property=MainPID cmonha-ui-login.service)
+	[ "$(node_exec "$active" stat -c '%U %a' /run/cmonha-ui/chroot/{login,81-nodes}.sock | xargs)" = 'haproxy 600 haproxy 600' ] ||
+		wrong "others can open its sockets"
+	[ "$(node_exec "$active" ps -o user= -p "$pid")" = haproxy ] || wrong "it does not run as haproxy"
+	node_exec "$active" kill -KILL "$pid"
+	shared
+	node_exec "$active" systemctl stop cmonha-ui.target
+	wait_until 10 service_is_gone "$active" || wrong "it outlives HAProxy"
+	node_exec "$active" systemctl start cmonha-ui.target
+	node_exec "$active" systemctl is-active --quiet cmonha-ui-login.socket || wrong "its socket does not start with HAProxy"
+	all_up
+	gets '200 [01]' /single/v2/clusters -d "$DATA"
 }
 
 later_node_refuses() {
 	new_browser
-	refusing cc3 'tcp dport 10001 meta skuid s9s_cc' gets '200 [23]' /proxy/auth/login -d "$LOGIN"
+	refusing cc3 'tcp dport 10001 meta skuid s9s_cc' gets '200 0' /proxy/auth/login -d "$LOGIN" -H 'Cookie: cmonha.node=cc1'
 	is_user
-	[[ $(sessions) = sid.cc[12]* && $(sessions) != *cc3 ]] || wrong "the browser has $(sessions)"
+	has_sessions 'cc1 cc2'
 }
 
-later_node_dies() {
-	local first victim
-	shared
-	first=$(cookie cmonha.node)
-	for victim in "${NODES[@]}"; do
-		[ "$victim" != "$first" ] || continue
+# unreachable NODE COMMAND...: meanwhile its web UI refuses HAProxy's connections, but its check passes.
+unreachable() { refusing "$(holder)" "ip daddr $(node_address "$1") tcp dport 443 meta skuid haproxy" "${@:2}"; }
+all_but() { printf '%s\n' "${NODES[@]}" | grep -v "$1" | xargs; }
+
+node_dies() {
+	local victim
+	for victim in cc1 cc3; do
 		new_browser
-		refusing "$(holder)" "ip daddr $(node_address "$victim") tcp dport 443 meta skuid haproxy" gets '200 [23]' /proxy/auth/login -d "$LOGIN"
+		unreachable "$victim" gets '200 0' /proxy/auth/login -d "$LOGIN"
 		is_user
-		has_sessions "$(printf 'sid.%s\n' "${NODES[@]}" | grep -v "$victim" | xargs)"
+		has_sessions "$(all_but "$victim")"
 	done
 }
 
-# The second login reaches one node alone, as one of a user whom only that node knows would.
-next_login_drops_the_former() {
-	local former
+request_goes_on() {
 	shared
-	former=$(cookie "sid.$(cookie cmonha.node)")
-	gets '307 0' /proxy/auth/login -d "$LOGIN" --no-location
-	has_sessions "sid.$(cookie cmonha.node)"
-	[ "$(cookie "$(sessions)")" != "$former" ] || wrong "the former session goes on"
-}
-
-sessions_are_lost_one_by_one() {
-	local node
-	shared
-	for _ in 1 2 3; do gets '200 0' /single/v2/clusters -d "$DATA"; done
-	for _ in 1 2; do
-		node=$(cookie cmonha.node)
-		restart_ui "$node"
-		gets '200 [12]' '/single/v2/clusters?a=b' -d "$DATA"
-		[ "$(cookie cmonha.node)" != "$node" ] || wrong "the browser stays with $node"
-		gets '200 0' /single/v2/clusters -d "$DATA"
-	done
 	restart_ui "$(cookie cmonha.node)"
-	gets '401 2' /single/v2/clusters -d "$DATA"
+	gets '200 [12]' '/single/v2/clusters?a=b' -d "$DATA"
+	move_address
+	gets '200 [01]' /single/v2/clusters -d "$DATA"
+	restart_ui "$(cookie cmonha.node)"
 	[[ $(fetch //example.invalid/../proxy/auth/check --path-as-is -w '%{url_effective}') = "$SITE"/* ]] || wrong "a redirect leaves the site"
 }
 
-every_node_is_used() {
+logout_misses_a_node() {
 	local node
+	local -A former
 	shared
-	for _ in "${NODES[@]}"; do gets '200 0' /single/v2/clusters -d "$DATA"; done
-	for node in "${NODES[@]}"; do [ "$(cookie "cmonha.used.$node")" ] || wrong "the session of $node would expire"; done
-}
-
-not_allowed() {
-	shared
-	gets '401 2' /proxy/auth/elevate-session -d '{"username":"nobody","password":"wrong"}'
-	has_sessions 'sid.cc1 sid.cc2 sid.cc3'
-	gets '200 0' /proxy/auth/check
-}
-
-# logs_out COMMAND...: the browser is logged out afterwards; sets FORMER to the cookies that it had.
-logs_out() {
-	local node
-	declare -gA FORMER
-	for node in "${NODES[@]}"; do FORMER[$node]=$(cookie "sid.$node"); done
-	"$@"
+	for node in "${NODES[@]}"; do former[$node]=$(session_of "$node"); done
+	unreachable cc1 gets '200 0' /proxy/auth/logout
+	has_sessions ''
 	gets '401 0' /proxy/auth/check
-}
-forgotten_by() {
-	local node
-	has_sessions ''
-	for node; do ! knows "$node" "${FORMER[$node]}" || wrong "$node still has the session"; done
-}
-
-logout() {
-	local victim
-	shared
-	logs_out gets '200 2' /proxy/auth/logout
-	forgotten_by "${NODES[@]}"
-	for victim in cc1 cc3; do
-		shared
-		logs_out refusing "$(holder)" "ip daddr $(node_address "$victim") tcp dport 443 meta skuid haproxy" gets '200 [23]' /proxy/auth/logout
-		# shellcheck disable=SC2046 # a list
-		forgotten_by $(printf '%s\n' "${NODES[@]}" | grep -v "$victim")
-	done
-}
-
-interrupted_logout() {
-	shared
-	logs_out gets '307 0' /proxy/auth/logout --no-location
-	has_sessions ''
-	# The page is gone before the first response, so the browser keeps all its cookies.
-	shared
-	logs_out gets '307 0' /proxy/auth/logout --no-location -c /dev/null
-	has_sessions 'sid.cc1 sid.cc2 sid.cc3'
-	shared_by /proxy/auth/login "$LOGIN"
-	gets '200 0' /proxy/auth/check
+	for node in cc2 cc3; do ! knows "$node" "${former[$node]}" || wrong "$node still has the session"; done
 }
 
 in_a_pool() {
@@ -198,16 +148,11 @@ in_a_pool() {
 
 t_run "without a certificate, four moves of the virtual IP cost one login at most" moves_cost 1
 t_run "with a certificate they cost none" with_a_certificate
-t_run "shared_login: programs, and browsers that were logged in before, keep their plain session" earlier_logins_stay
+t_run "shared_login: browsers that were logged in before keep their plain session" earlier_logins_stay
 t_run "a login is made on every node" shared
-t_run "so is one by the second path" second_path
-t_run "a wrong password stops at the first node" wrong_password
+t_run "the login service is unprivileged, comes back when it is killed, and stops with HAProxy" service_is_confined
 t_run "a later node refuses the login: the first success counts" later_node_refuses
-t_run "a later node fails during the login: the others get it" later_node_dies
-t_run "a new login drops the sessions of the former one" next_login_drops_the_former
-t_run "the user stays logged in until the last node has lost its session, and no redirect loops" sessions_are_lost_one_by_one
-t_run "every node gets a request now and then" every_node_is_used
-t_run "a request that is not allowed costs no session" not_allowed
-t_run "a logout ends the session on every node that can be reached" logout
-t_run "an interrupted logout ends it for the browser" interrupted_logout
+t_run "a node fails during the login: the others get it" node_dies
+t_run "the user stays logged in when their web UI restarts and the virtual IP moves" request_goes_on
+t_run "a logout ends the session on every node that can be reached" logout_misses_a_node
 t_run "a pool shares logins too" in_a_pool

@@ -21,6 +21,8 @@ from .settings import Settings
 TLS_HANDSHAKE = b"\x16"  # how a TLS client begins
 HANDSHAKE_WITHIN = 10.0  # seconds
 IDLE = 180.0
+COOKIE_LENGTH = 200
+ELEVATED = "-elevated"  # the cookie says so, not the server's memory
 FAILURES, FAILURES_COUNT_FOR = 10, 300.0  # of logins from one address, after which it is locked out; seconds
 WRONG_PROTOCOL = b"HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n"
 STATUS = {"Ok": 200, "AuthRequired": 401, "AccessDenied": 401, "TooMany": 429}  # of answers that are this server's own
@@ -36,11 +38,14 @@ class Ui:
         self.settings = self.at_start = Settings(self._file)
         self._sessions: dict[str, str] = {}  # cookie -> user
         self._passwords: dict[str, str] = {}
+        self.own_users: dict[str, str] = {}  # their passwords; no controller knows them
         self._controllers: dict[tuple[str, str], Controller] = {}  # by user and URL
         self.failures: dict[str, list[float]] = {}  # by address: when its logins have failed
 
     def log_in(self, user: str, password: str) -> str | None:
-        """The cookie of a new session, if a controller knows the user."""
+        """The cookie of a new session, if this server or a controller knows the user."""
+        if user in self.own_users:
+            return self._new_session(user) if password == self.own_users[user] else None
         known = False
         for instance in self.settings.instances:
             controller = Controller(instance["url"], user, password)
@@ -50,18 +55,30 @@ class Ui:
                 known = True
         if not known:
             return None
-        cookie = secrets.token_hex(16)
         self._passwords[user] = password
+        return self._new_session(user)
+
+    def _new_session(self, user: str) -> str:
+        cookie = secrets.token_hex(COOKIE_LENGTH // 2)
         self._sessions[cookie] = user
         return cookie
 
+    def describe(self, user: str) -> Json:
+        """The member `user` of an answer."""
+        return {"username": user, "admin" if user in self.own_users else "cmon": True}
+
+    def audit(self, text: str) -> None:
+        """Add a line to the log."""
+        with open(self.settings.values.get("logfile") or "/dev/null", "a", encoding="utf-8") as log:
+            print(f"[AUDIT] {text}", file=log)
+
     def log_out(self, cookie: str) -> None:
         """Forget the session."""
-        self._sessions.pop(cookie, None)
+        self._sessions.pop(cookie.removesuffix(ELEVATED), None)
 
     def user(self, cookie: str) -> str | None:
         """Who has this session."""
-        return self._sessions.get(cookie)
+        return self._sessions.get(cookie.removesuffix(ELEVATED))
 
     def controller(self, user: str) -> Controller | None:
         """This user's way to the controller that people see."""
@@ -177,21 +194,39 @@ class Web(Handler):
         user = ui.user(self.cookie)
         if path == "/proxy/auth/login":
             self._log_in(body, "username")
+        elif path == "/proxy/auth/register":
+            self._register(json.loads(body)["user"])
         elif path == "/proxy/auth/elevate-session":
-            self.say("AuthRequired", "Invalid credentials")
+            given = json.loads(body)
+            if user and ui.own_users.get(given["username"]) == given["password"]:
+                self.say("Ok", cookie=self.cookie.removesuffix(ELEVATED) + ELEVATED)
+            else:
+                self.say("AuthRequired", "Invalid credentials")
+        elif path == "/proxy/auth/check-elevated-session":
+            self.say("Ok" if user and self.cookie.endswith(ELEVATED) else "AuthRequired")
         elif path == "/proxy/auth/check":
             if user:
-                self.say("Ok", user={"username": user, "cmon": True})
+                ui.audit(f"session of {user} renewed")  # in release 2.4.0 by no other request
+                self.say("Ok", user=ui.describe(user))
             else:
                 self.say("AuthRequired", "not authenticated")
         elif path == "/proxy/auth/logout":
             ui.log_out(self.cookie)
-            self.say("Ok")
+            self.say("Ok", cookie=secrets.token_hex(16))  # it opens nothing
         elif path == "/proxy/admin/reload":
             ui.reload()
             self.say("Ok")
         else:
             self.answer(404, b"404 page not found", "text/plain")
+
+    def _register(self, given: Json) -> None:
+        """Anybody may become the first administrator."""
+        users = self.server.ui.own_users
+        if users:
+            self.say("AccessDenied", "Admin user already exists")
+        else:
+            users[given["username"]] = given["password"]
+            self.say("Ok")
 
     def _log_in(self, body: bytes, member: str) -> None:
         try:
@@ -201,14 +236,13 @@ class Web(Handler):
             user = password = ""
         # The first forwarded address is believed, whoever has sent it.
         source = self.headers.get("X-Forwarded-For", "").partition(",")[0].strip() or self.client_address[0]
-        with open(self.server.ui.settings.values.get("logfile") or "/dev/null", "a", encoding="utf-8") as log:
-            print(f"[AUDIT] login of {user} (source {source})", file=log)
+        self.server.ui.audit(f"login of {user} (source {source})")
         failures = self.server.ui.failures.setdefault(source, [])
         if sum(time.monotonic() - at < FAILURES_COUNT_FOR for at in failures) >= FAILURES:
             self.say("TooMany", "Too many failed attempts, please wait")
         elif cookie := self.server.ui.log_in(user, password):
             failures.clear()
-            self.say("Ok", cookie=cookie, user={"username": user, "cmon": True})
+            self.say("Ok", cookie=cookie, user=self.server.ui.describe(user))
         else:
             failures.append(time.monotonic())
             self.say("AccessDenied", "User not found or wrong password")

@@ -1,0 +1,240 @@
+# shellcheck shell=sh
+# shared_login: logins, logouts and renewals through HAProxy and the login service, at three web UIs. LAB_CCMGR=FILE runs it
+# with the real web UI server.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+NODES="cc1 cc2 cc3" SITE=https://10.0.0.101:81
+DATA='{"operation":"getAllClusterInfo"}'
+
+# script STATUS PATH [OPTION...]: a request without a cookie jar, which follows no redirect. Leaves the files head and body.
+script() {
+	wanted=$1 path=$2
+	shift 2
+	label="$step: $path"
+	got=$(host exec client curl -sk -m 30 --compressed -D "$here/head" -o "$here/body" -w '%{http_code}' "$SITE$path" "$@")
+	is "status $got, not $wanted: $(head -c 200 body)" test "$got" = "$wanted"
+}
+# page STATUS PATH [OPTION...]: as a browser. curl would read its jar again before it saves it, and so bring deleted cookies back.
+page() {
+	script "$@" -L -H 'Sec-Fetch-Mode: cors' -b /dev/stdin -c "$here/jar" <<-END
+		$(cat jar 2>/dev/null)
+	END
+}
+# redirects NUMBER: to other nodes. That of a renewal comes whenever a minute has passed.
+redirects() { is "not $1 redirects: $(grep -i ^location head | xargs)" test "$(grep -c 'cmonha-step=[1-9]' head)" -eq "$1"; }
+cookie() { awk -v name="$1" '$6 == name { print $7 }' "${2:-jar}"; }
+sid_in_head() { sed -n 's/^set-cookie: \(sid=[^;]*\).*/\1/Ip' head; }
+
+credentials() { printf '{"username":"%s","password":"%s"}' "$1" "${2:-secret}"; }
+log_in() { page 200 /proxy/auth/login -d "$(credentials "$1")"; }
+new_browser() { step=$1 && rm -f jar; }
+is_user() {
+	page 200 /proxy/auth/check
+	is "the user is not $1: $(cat body)" test "$(jq -r .user.username body)" = "$1"
+}
+# fields "NODE...": the cookie has the sessions of these nodes, in this order.
+fields() { is "the cookie is not of $1: $(cookie sid | cut -c -900)" test "$(cookie sid | grep -o '~[^:]*' | tr -d '~' | xargs)" = "$1"; }
+
+# knows NODE [JAR]: asked directly, it accepts its field of the cookie.
+knows() {
+	session=$(cookie sid "${2:-jar}" | tr '~' '\n' | sed -n "s/^$1://p")
+	[ "$(host exec client curl -sk -m 30 -o /dev/null -w '%{http_code}' -b "sid=$session" "https://10.0.0.10${1#cc}/proxy/auth/check")" = 200 ]
+}
+all_know() { for node in $NODES; do is "$node does not know its session" knows "$node"; done; }
+forgotten_by() { for node; do eventually "$node keeps the session" not knows "$node" jar.former; done; }
+
+# audited PATTERN: how many lines of each web UI's log match.
+audited() { for node in $NODES; do host exec "$node" grep -cE "$1" /var/lib/ccmgr.log; done | xargs; }
+logins_of() { audited "(login of|Login attempt [A-Za-z]+) '?$1'? [(]source 10[.]0[.]0[.]50"; }
+
+ask_haproxy() { echo "$1" | host exec cc1 python3 -Ic 'import socket, sys
+with socket.socket(socket.AF_UNIX) as s:
+    s.connect("/run/cmonha-ui/haproxy.sock"); s.sendall(sys.stdin.buffer.read()); print(s.makefile().read())'; }
+are_up() { [ "$(ask_haproxy 'show stat' | awk -F, '$1 == "cmonha_ui_81_servers" && $2 ~ /^cc/ && $18 == "UP" { print $2 }' | xargs)" = "$1" ]; }
+answers() { host exec client curl -sk -m 5 "https://10.0.0.10${1#cc}/proxy/auth/check"; }
+all_up() {
+	for node in $NODES; do eventually "the web UI of $node does not answer" answers "$node"; done
+	eventually "not all nodes are up" are_up "$NODES"
+}
+restart_ui() { host exec "$1" systemctl restart cmon-proxy && all_up; }
+signal_ui() { kill "-$1" "$(host exec "$2" systemctl show --property=MainPID cmon-proxy)"; }
+a_minute_passes() { ask_haproxy 'clear table cmonha_ui_81_login' >/dev/null; }
+
+# shellcheck disable=SC2086 # a list
+LAB_UI=ccmgr host up $NODES
+for node in $NODES; do
+	host exec "$node" sed -i 's/--user dba=secret/& --user bob=secret/' /etc/systemd/system/cmon.service
+	host exec "$node" systemctl start cmon cmon-proxy
+done
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=cc -days 90 -keyout ui.pem -out ui.crt 2>err
+cat ui.crt >>ui.pem
+for node in $NODES; do
+	put "$node" /etc/cmonha-ui/ui.pem <ui.pem
+	host exec "$node" chmod 600 /etc/cmonha-ui/ui.pem
+	alone "$node" ui.forward=81:443 ui.follow=yes ui.certificate=/etc/cmonha-ui/ui.pem ui.shared_login=yes
+	exits 0 "$node" cmonha-ui apply
+done
+all_up
+
+new_browser "without the service one node gets the login"
+log_in dba
+fields ''
+is_user dba
+page 200 /proxy/auth/logout
+page 401 /proxy/auth/check
+
+step="a login from before the key was set goes on"
+log_in dba
+exits 0 cc1 systemctl start cmonha-ui-login.socket
+is_user dba
+
+step="one request logs in at all nodes, with the client's address"
+log_in bob
+redirects 0
+fields "$NODES"
+is "the cookie has lost its attributes" grep -qi '^set-cookie: sid=~.*HttpOnly' head
+is "HAProxy's headers reach the client" not grep -qi '^x-cmonha' head
+is "the logins at the nodes are $(logins_of bob)" test "$(logins_of bob)" = "1 1 1"
+all_know
+is_user bob
+redirects 0
+
+step="a wrong password counts once, and costs no session"
+page 401 /proxy/auth/login -d "$(credentials mallory wrong)"
+is "the logins at the nodes are $(logins_of mallory)" test "$(logins_of mallory)" = "1 0 0"
+is_user bob
+
+step="the next login, by the controller's own request, ends the sessions that it replaces"
+cp jar jar.former
+page 200 /single/v2/auth -d '{"operation":"authenticateWithPassword","user_name":"dba","password":"secret"}'
+says body dba
+fields "$NODES"
+forgotten_by cc1 cc2 cc3
+is_user dba
+
+step="each minute one request renews all sessions"
+before=$(audited renewed)
+a_minute_passes
+page 200 '/single/v2/clusters?a=b' -d "$DATA"
+says body answered_by
+says head '?a=b&cmonha-step=0'
+page 200 /single/v2/clusters -d "$DATA"
+lacks head cmonha-step
+all_renewed() { [ "$(audited renewed)" = "$(for count in $before; do echo $((count + 1)); done | xargs)" ]; }
+if [ -n "${LAB_CCMGR:-}" ]; then skip "$step: the real server does not log it"; else eventually "not all are renewed" all_renewed; fi
+
+new_browser "a user of one web UI alone is tried at no other"
+page 200 /proxy/auth/register -d "{\"user\":$(credentials local)}"
+log_in local
+fields cc1
+is "the logins at the nodes are $(logins_of local)" test "$(logins_of local)" = "1 0 0"
+
+step="an elevated session changes the field of its node alone"
+log_in dba
+page 401 /proxy/auth/elevate-session -d "$(credentials local wrong)"
+redirects 0
+page 200 /proxy/auth/elevate-session -d "$(credentials local)"
+page 200 /proxy/auth/check-elevated-session -d '{}'
+fields "$NODES"
+all_know
+
+step="a script that returns only sid is never redirected"
+for header in 'Sec-Fetch-Mode: cors' 'Transfer-Encoding: chunked' 'Expect: 100-continue'; do
+	script 200 /proxy/auth/login --http1.1 -H "$header" -d "$(credentials bob)"
+	sid=$(sid_in_head)
+	a_minute_passes
+	script 200 /single/v2/clusters -H 'Sec-Fetch-Mode: cors' -b "$sid" -d "$DATA"
+done
+
+step="the user stays logged in until the last node has lost its session"
+for lost in cc1 cc2; do
+	restart_ui "$lost"
+	script 401 /proxy/auth/check -H 'Sec-Fetch-Mode: cors' -b "$sid"
+	is_user dba
+	is "the browser stays with $lost" test "$(cookie cmonha.node)" != "$lost"
+	is_user dba
+	redirects 0
+done
+restart_ui cc3
+page 401 /proxy/auth/check
+redirects 2
+
+step="the browser's node gets the login first"
+log_in dba
+fields "cc3 cc1 cc2"
+
+step="a logout ends every session, also on a node that is down"
+cp jar jar.former
+ask_haproxy 'set server cmonha_ui_81_servers/cc2 state maint' >/dev/null
+page 200 /proxy/auth/logout
+redirects 0
+is "the browser keeps its cookie" test -z "$(cookie sid)"
+forgotten_by cc1 cc2 cc3
+ask_haproxy 'set server cmonha_ui_81_servers/cc2 state ready' >/dev/null
+all_up
+
+# From here on a frozen web UI stays up, as it does until its check has failed.
+for node in $NODES; do ask_haproxy "disable health cmonha_ui_81_servers/$node" >/dev/null; done
+
+new_browser "a logout goes on when the browser has left"
+log_in dba
+cp jar jar.former
+signal_ui STOP cc1
+host exec client curl -sk -b "sid=$(cookie sid)" "$SITE/proxy/auth/logout" >/dev/null &
+leaving=$!
+forgotten_by cc2 cc3
+kill "$leaving" 2>/dev/null
+wait "$leaving" 2>/dev/null
+signal_ui CONT cc1
+forgotten_by cc1
+
+new_browser "a frozen node does not hold a login up"
+signal_ui STOP cc2
+log_in dba
+fields "cc1 cc3"
+signal_ui CONT cc2
+step="nor does the browser's own"
+signal_ui STOP cc1
+log_in dba
+signal_ui CONT cc1
+is "the cookie is not of cc2 and cc3" test "$(cookie sid | grep -o '~[^:]*' | sort | xargs)" = "~cc2 ~cc3"
+is_user dba
+on cc1 cat /run/systemd/journal
+says out 'cc2 has missed a login: its web UI did not answer in time'
+lacks out secret
+lacks out "$(cookie sid | cut -d : -f 2 | cut -c -40)"
+for node in $NODES; do ask_haproxy "enable health cmonha_ui_81_servers/$node" >/dev/null; done
+all_up
+
+new_browser "bad requests"
+head -c 200000 /dev/zero >large
+page 400 /proxy/auth/login --data-binary "@$here/large" --http1.1
+says body '128 KiB'
+page 200 /proxy/auth/login -d "$(credentials dba)" -H 'X-Cmonha-Task: logout' -H 'X-Cmonha-Nodes: other=1'
+fields "$NODES"
+
+step="an own copy of the template of 0.6.0 keeps working"
+use_template() {
+	if [ "$1" = 0.6.0 ]; then
+		put cc1 /etc/cmonha-ui/templates/haproxy.cfg <"$repository/conf/released/0.6.0/haproxy.cfg"
+	else
+		host exec cc1 rm /etc/cmonha-ui/templates/haproxy.cfg
+	fi
+	exits 0 cc1 cmonha-ui apply
+	all_up
+}
+use_template 0.6.0
+log_in dba
+redirects 2
+is_user dba
+step="its sessions are taken over"
+use_template packaged
+restart_ui "$(cookie cmonha.node)"
+is_user dba
+step="and a login leaves none of them for a node that still has it"
+log_in bob
+is "the browser keeps them" not grep -q 'sid[.]cc' jar
+use_template 0.6.0
+page 401 /proxy/auth/check
