@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "base/value.h"
 #include "cli/command.h"
+#include "haproxy/requests.h"
 #include "host/drain.h"
 #include "host/event_log.h"
 #include "host/node_state.h"
@@ -25,6 +26,9 @@
 #define QUERY_MS         2000
 #define KNOWN_MS         2500
 #define FOLLOW_MS        6000 /* for the watcher and keepalived, at most */
+#define FINISH_SECONDS   60   /* for requests, as hard-stop-after allows at a reload */
+#define FINISH_POLL_MS   20
+#define SILENT_MS        1000
 
 /* By the file in force: a pending edit keeps nobody from maintenance. */
 static int
@@ -223,14 +227,38 @@ print_consequences(
 	puts("afterwards run: cmonha-ui undrain");
 }
 
+/* The move of the virtual IP breaks every connection. */
+static void
+let_requests_finish(void)
+{
+	clock_ms_t deadline = clock_now() + (clock_ms_t)FINISH_SECONDS * 1000;
+	clock_ms_t silent_until = clock_now() + SILENT_MS;
+	time_t begun = time(NULL);
+	bool has_told = false;
+
+	while (requests_are_under_way(begun)) {
+		if (clock_left(deadline) == 0) {
+			log_warnx(
+			    "requests are still under way, and will be interrupted");
+			return;
+		}
+		if (!has_told && clock_left(silent_until) == 0) {
+			log_info("waiting up to %d s for requests that are under way",
+			    FINISH_SECONDS);
+			has_told = true;
+		}
+		poll(NULL, 0, FINISH_POLL_MS);
+	}
+}
+
 static int
 drain(const struct context *context, const struct arguments *arguments,
     const struct answer *answers, int64_t seconds)
 {
 	const char *obstacle = find_obstacle(context, answers, arguments->force);
 	const char *holder = find_holder(context, answers);
-	int64_t begun = event_log_time(); /* before the move that it causes */
 	struct vrrp_instance instance;
+	int64_t begun;
 	bool holds;
 
 	if (obstacle) {
@@ -240,6 +268,9 @@ drain(const struct context *context, const struct arguments *arguments,
 	if (!arguments->force && risks_majority(context, answers))
 		return EX_UNAVAILABLE;
 	vrrp_read_instance("", &instance);
+	if (!arguments->force && handover_is_holder(&instance))
+		let_requests_finish();
+	begun = event_log_time(); /* before the move that it causes */
 	holds = handover_is_holder(&instance);
 	handover_begin(&instance, VRRP_LINGER_SECONDS);
 	if (drain_begin("", arguments->reason ? arguments->reason : "",

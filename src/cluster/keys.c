@@ -88,7 +88,7 @@ const struct key keys[] = {
 	"none, users see the certificates of the web UIs", 0, 0, "FILE",
 	"Certificate for the virtual IPs in PEM format, the same on all proxy nodes. "
 	"HAProxy then terminates TLS, and users see one certificate whichever node serves "
-	"them. \"cmonha-ui certificate\" makes a self-signed one.\n"
+	"them. \"cmonha-ui certificate\" makes a self-signed one. It needs HAProxy 2.4 or later.\n"
 	"The file may also contain the chain and the private key, in any order. A renewed "
 	"file is validated and loaded within a minute; an invalid one is reported, and the "
 	"previous certificate stays in use. Forwards with /tcp are not affected."},
@@ -137,8 +137,8 @@ const struct key keys[] = {
 	"yes | no",
 	"Whether connections to a node are closed when it is marked DOWN, so that "
 	"nobody keeps working on a former leader.\n"
-	"With no, they last until they are closed or idle for three hours. A reload of "
-	"HAProxy ends old connections after 5 seconds, or with no after 5 minutes."},
+	"With no, they last until they are closed or idle for three hours. After a reload of "
+	"HAProxy, old connections last for a minute at most, or with no for 5 minutes."},
 {SECTION_CHECK, "port", key_parse_number, IN_CLUSTER(check_port), "9201", NULL, 1, 65535, "PORT",
 	"Port of cmonhachk on every node.\n"
 	"A proxy-only node still serves users if this port is taken."},

@@ -12,6 +12,8 @@ enum column {
 	COLUMN_SESSIONS = 4,
 	COLUMN_STATUS = 17,
 	COLUMN_SINCE = 23,
+	COLUMN_BACKEND_ID = 27,
+	COLUMN_TRACKED = 31,
 	COLUMN_CHECK = 36,
 	COLUMN_CHECK_CODE = 37,
 	COLUMNS,
@@ -28,6 +30,13 @@ haproxy_info(const char *output, const char *key)
 	return NULL;
 }
 
+/* A node's name has no colon. "<none>" stands for a server that is not chosen yet. */
+bool
+haproxy_is_node(const char *server)
+{
+	return !starts_with(server, "page:") && *server != '<';
+}
+
 bool
 haproxy_next_server(char **rest, struct haproxy_server *server)
 {
@@ -41,11 +50,12 @@ haproxy_next_server(char **rest, struct haproxy_server *server)
 			continue;
 		while (line && count < COLUMNS)
 			columns[count++] = strsep(&line, ",");
-		/* A node's name has no colon. */
-		if (count < COLUMNS || starts_with(columns[COLUMN_NAME], "page:"))
+		if (count < COLUMNS || !haproxy_is_node(columns[COLUMN_NAME]))
 			continue;
 		*server = (struct haproxy_server){
 		    .backend = columns[COLUMN_BACKEND],
+		    .backend_id = atoi(columns[COLUMN_BACKEND_ID]),
+		    .tracked = columns[COLUMN_TRACKED],
 		    .name = columns[COLUMN_NAME],
 		    .status = columns[COLUMN_STATUS],
 		    /* "* " is before it while the next check runs. */

@@ -10,7 +10,9 @@
 /* All strings are in the output. */
 struct haproxy_server {
 	const char *backend;
+	int backend_id;
 	const char *name;
+	const char *tracked;    /* "BACKEND/SERVER" whose state it takes, or "" */
 	const char *status;     /* "UP", "UP 1/3", "DOWN", "MAINT", "no check", … */
 	const char *check;      /* of the last health check: "L7OK", … or "" */
 	const char *check_code; /* with which it was answered, or "" */
@@ -24,6 +26,9 @@ struct haproxy_server {
  * are no nodes, but make pages of this one: "page:…" in haproxy.cfg.
  */
 bool haproxy_next_server(char **rest, struct haproxy_server *server);
+
+/* By the name of a server. */
+bool haproxy_is_node(const char *server);
 
 /* The value of a key; NULL if there is none. The caller frees it. */
 char *haproxy_info(const char *output, const char *key);

@@ -24,6 +24,10 @@
 
 #define ALL_DOWN STATE_DIRECTORY "/haproxy.state"
 
+/* HAProxy binds this socket outside its chroot, and connects to it from within. */
+#define PEERS_LINK   HAPROXY_CHROOT HAPROXY_CHROOT "/peers.sock"
+#define PEERS_TARGET "../../../peers.sock"
+
 #define STATE_MS 2000
 /* Below systemd's default limit of a start, 90 s. */
 #define ADDRESS_MS      60000
@@ -143,7 +147,9 @@ renew_certificate(const struct machine *machine)
 static int
 prepare_haproxy(const struct machine *machine)
 {
-	if (file_make_directories(BELOW(machine->root, HAPROXY_CHROOT)) < 0)
+	const char *link = BELOW(machine->root, PEERS_LINK);
+
+	if (file_make_parents(link) < 0 || file_replace_link(link, PEERS_TARGET) < 0)
 		return EX_OSERR;
 	renew_certificate(machine);
 	return users_file_publish(machine);

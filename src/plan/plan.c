@@ -11,6 +11,7 @@
 #include "base/paths.h"
 #include "plan/backends.h"
 #include "plan/template.h"
+#include "plan/template_age.h"
 #include "plan/variables.h"
 
 static const char *const haproxy_validator[] = {"haproxy", "-c", "-f", "{}", NULL};
@@ -71,15 +72,18 @@ _Static_assert(ROWS <= PLAN_FILES_MAX, "PLAN_FILES_MAX is too small");
 
 /*
  * The templates before version 0.4.0 let the HAProxy workers that a reload replaced
- * live for five minutes: a program ended them when the leader changed.
+ * live for five minutes, and relied on a program to end them. In any other template
+ * that time is the administrator's choice.
  */
 static void
-end_old_workers(struct text *haproxy_cfg)
+end_old_workers(struct plan_file *file, const struct host_facts *facts)
 {
 	static const char minutes[] = "hard-stop-after 5m\n";
-	char *found = haproxy_cfg->length ? strstr(haproxy_cfg->data, minutes) : NULL;
+	char *found = file->content.length ? strstr(file->content.data, minutes) : NULL;
+	AUTO_FREE char *version =
+	    found ? template_age_release(file->template, file->name, facts) : NULL;
 
-	if (found)
+	if (version && strverscmp(version, "0.4.0") < 0)
 		found[sizeof(minutes) - 3] = 's';
 }
 
@@ -306,7 +310,7 @@ plan_make(const struct cluster *cluster, const struct text *source,
 	 * rendered.
 	 */
 	if (cluster->cut_sessions)
-		end_old_workers(haproxy_cfg);
+		end_old_workers(&plan->files[row_of("haproxy.cfg")], facts);
 	if (facts->users_apart)
 		passwords_move_users(haproxy_cfg, content_of(plan, "users.cfg"));
 	backends_match(haproxy_cfg, content_of(plan, "haproxy.state"));

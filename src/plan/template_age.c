@@ -122,6 +122,17 @@ find_release(const char *directory, const char *name, json_t *own, size_t least)
 	return nearest;
 }
 
+char *
+template_age_release(const char *path, const char *name, const struct host_facts *facts)
+{
+	json_auto_t *own = read_lines(path),
+		    *packaged =
+			read_lines(PATH("%s/%s", facts->templates_packaged, name));
+
+	return find_release(
+	    facts->templates_released, name, own, distance(own, packaged));
+}
+
 static void
 check(const char *path, const char *name, const struct host_facts *facts,
     struct problems *problems)
@@ -130,8 +141,7 @@ check(const char *path, const char *name, const struct host_facts *facts,
 		   *released_path;
 	json_auto_t *own = read_lines(path), *packaged = read_lines(packaged_path),
 		    *released = NULL;
-	AUTO_FREE char *version =
-	    find_release(facts->templates_released, name, own, distance(own, packaged));
+	AUTO_FREE char *version = template_age_release(path, name, facts);
 	AUTO(text) missing = {0};
 
 	if (!version || !json_object_size(packaged))

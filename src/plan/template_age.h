@@ -10,6 +10,13 @@
 #include "plan/plan.h"
 
 /*
+ * The earlier version from whose template `name` the file `path` was copied, allocated;
+ * NULL if it is a copy of today's, or of none.
+ */
+char *template_age_release(
+    const char *path, const char *name, const struct host_facts *facts);
+
+/*
  * A warning for each such template that the plan uses: what it lacks, and what to do.
  * One that resembles no template of any version is the administrator's own work.
  */

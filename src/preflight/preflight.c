@@ -76,10 +76,7 @@ needs_haproxy_2_4(const struct plan *plan)
 
 	if (plan->services[SERVICE_LEADER])
 		return true;
-	if (!(plan->self->roles & NODE_PROXY))
-		return false;
-	return cluster->shared_login ||
-	       (cluster_follows(cluster) && *cluster->certificate);
+	return plan->self->roles & NODE_PROXY && *cluster->certificate;
 }
 
 static void
@@ -87,7 +84,8 @@ check_haproxy_version(const struct cluster *cluster, struct problems *problems)
 {
 	const char *key = cluster_follows(cluster) ? "follow"
 			  : cluster->rpc_address   ? "rpc_address"
-						   : "shared_login";
+						   : "certificate";
+	bool is_switch = !streq(key, "certificate");
 	AUTO_FREE char *output = process_read(ARGV("haproxy", "-v"), VERSION_MS);
 	const char *word = strstr(output, "version ");
 	const char *version = word ? word + strlen("version ") : "";
@@ -95,8 +93,9 @@ check_haproxy_version(const struct cluster *cluster, struct problems *problems)
 	if (isdigit((unsigned char)*version) && strverscmp(version, "2.4") < 0)
 		problem_error(problems, key_place(cluster, SECTION_UI, key),
 		    "needs HAProxy 2.4 or later, but this node has %.*s: upgrade "
-		    "HAProxy, or set %s = no",
-		    (int)strspn(version, "0123456789."), version, key);
+		    "HAProxy, or %s %s%s",
+		    (int)strspn(version, "0123456789."), version,
+		    is_switch ? "set" : "remove", key, is_switch ? " = no" : "");
 }
 
 /*

@@ -181,7 +181,7 @@ follow_state(void)
 	static bool was_master;
 
 	if (was_master && now.transitions.state != VRRP_MASTER)
-		user_care_forget_nodes(&applied->cluster);
+		user_care_forget_nodes(&applied->cluster, &now.report);
 	was_master = now.transitions.state == VRRP_MASTER;
 	if (now.transitions.state != VRRP_UNKNOWN)
 		active_target.verb =
@@ -286,8 +286,8 @@ end_second(void)
 		care_for_haproxy();
 		care_for_keepalived();
 		care_for_files();
-		if (!*now.leadership.name)
-			user_care_close_connections(&applied->cluster, &now.report);
+		user_care_close_connections(
+		    &applied->cluster, &now.report, *now.leadership.name);
 		watched_count_conflict(&now);
 	}
 	leadership_ask(&now.leadership, &applied->cluster, applied->self,

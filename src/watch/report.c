@@ -13,6 +13,7 @@
 #include "haproxy/haproxy_stat.h"
 #include "host/watch_report.h"
 #include "watch/holder_findings.h"
+#include "watch/old_workers.h"
 
 #define CONFLICT_SECONDS 3
 
@@ -92,21 +93,6 @@ list_problems(const struct watched *now)
 	return found;
 }
 
-/* Left by a reload, as hard-stop-after in haproxy.cfg allows: all children of HAProxy's
- * master but one. proc(5): /proc/PID/task/TID/children. */
-static int
-count_old_workers(const char *root)
-{
-	int master = process_read_pid(root, service_row(SERVICE_HAPROXY)->pid_file),
-	    count = 0;
-	AUTO_FREE char *pids = file_read_line(
-	    root, PATH("/proc/%d/task/%d/children", master, master), FILE_LIMIT);
-
-	FOR_EACH_WORD (pid, pids ? pids : "", " ")
-		count++;
-	return count > 1 ? count - 1 : 0;
-}
-
 static json_t *
 describe_haproxy(const struct watched *now, const char *root)
 {
@@ -115,7 +101,7 @@ describe_haproxy(const struct watched *now, const char *root)
 
 	member_set_bool(haproxy, "answers", now->liveness == LIVENESS_ANSWERS);
 	member_set_string(haproxy, "version", version);
-	member_set_integer(haproxy, "old_workers", count_old_workers(root));
+	member_set_integer(haproxy, "old_workers", old_workers_count(root));
 	json_object_set_new(haproxy, "servers", list_servers(&now->report));
 	return haproxy;
 }

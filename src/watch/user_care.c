@@ -2,61 +2,182 @@
 
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/haproxy_stat.h"
+#include "watch/old_workers.h"
 
 /* Short, since the watcher has a virtual IP to look after meanwhile. */
 #define COMMAND_MS 100
 
+/* The servers of a report. Their strings are in `copy`. */
+struct server_list {
+	char *copy;
+	struct haproxy_server *at;
+	size_t count;
+};
+
 static void
-command(const char *words, struct text *output)
+server_list_free(struct server_list *list)
 {
-	haproxy_query("", HAPROXY_SOCKET, words, clock_now() + COMMAND_MS, output);
+	free(list->copy);
+	free(list->at);
+}
+
+static struct server_list
+list_servers(const struct text *report)
+{
+	struct server_list list = {.copy = copy_string(text_string(report))};
+	char *rest = list.copy;
+	size_t lines = 1;
+
+	for (const char *at = rest; (at = strchr(at, '\n')); at++)
+		lines++;
+	list.at = allocate(lines * sizeof(*list.at));
+	while (haproxy_next_server(&rest, &list.at[list.count]))
+		list.count++;
+	return list;
+}
+
+/* Its id is the forward's port, whatever an administrator's template calls it. */
+static const char *
+find_backend(const struct server_list *servers, const struct forward *forward)
+{
+	FOR_EACH_IN (server, servers)
+		if (server->backend_id == forward->listen)
+			return server->backend;
+	return NULL;
+}
+
+/* The backend for TLS has no id: its servers track those of the forward's own. */
+static bool
+tracks(const struct haproxy_server *server, const char *backend)
+{
+	return starts_with(server->tracked, backend) &&
+	       server->tracked[strlen(backend)] == '/';
+}
+
+/* NULL for a backend that an administrator has added. */
+static const struct forward *
+find_forward(const struct cluster *cluster, const struct server_list *servers,
+    const struct haproxy_server *server)
+{
+	FOR_EACH_IN (forward, &cluster->forwards) {
+		const char *backend = find_backend(servers, forward);
+
+		if (backend &&
+		    (streq(server->backend, backend) || tracks(server, backend)))
+			return forward;
+	}
+	return NULL;
+}
+
+/* Of commands that print nothing when they succeed. */
+static void
+order(const char *words)
+{
+	AUTO(text) output = {0};
+	const char *refusal;
+
+	haproxy_query("", HAPROXY_SOCKET, words, clock_now() + COMMAND_MS, &output);
+	refusal = text_string(&output) + strspn(text_string(&output), "\n");
+	if (*refusal)
+		log_warnx("HAProxy answers \"%s\" with: %.*s", words,
+		    (int)strcspn(refusal, "\n"), refusal);
 }
 
 void
-user_care_forget_nodes(const struct cluster *cluster)
+user_care_forget_nodes(const struct cluster *cluster, const struct text *report)
 {
-	AUTO(text) words = {0}, output = {0};
+	AUTO(server_list) servers = list_servers(report);
+	AUTO(text) words = {0};
 
 	if (!cluster_keeps_users(cluster) || cluster_count(cluster, NODE_PROXY) < 2)
 		return;
-	FOR_EACH_IN (forward, &cluster->forwards)
-		text_addf(&words, "%sclear table cmonha_ui_%d_servers",
-		    words.length ? ";" : "", forward->listen);
-	command(text_string(&words), &output);
+	FOR_EACH_IN (forward, &cluster->forwards) {
+		const char *backend = find_backend(&servers, forward);
+
+		if (backend)
+			text_addf(&words, "%sclear table %s", words.length ? ";" : "",
+			    backend);
+	}
+	if (words.length)
+		order(words.data);
 }
 
 static bool
-is_closed_backend(const struct cluster *cluster, const char *backend)
+is_leaderless(void)
 {
-	FOR_EACH_IN (forward, &cluster->forwards) {
-		AUTO_FREE char *name = format_string("cmonha_ui_%d_%s", forward->listen,
-		    forward->found ? "tls" : "servers");
+	AUTO(text) output = {0};
 
-		if (cluster_closes_without_leader(cluster, forward) &&
-		    streq(backend, name))
-			return true;
-	}
-	return false;
+	haproxy_query("", HAPROXY_SOCKET, "get var proc.leaderless",
+	    clock_now() + COMMAND_MS, &output);
+	return strstr(text_string(&output), "value=<1>");
 }
 
-void
-user_care_close_connections(const struct cluster *cluster, const struct text *report)
+/* Whether it carries connections that HAProxy cannot read, which end in an outage. */
+static bool
+is_gated(const struct cluster *cluster, const struct forward *forward,
+    const struct haproxy_server *server)
 {
-	AUTO(text) words = {0}, output = {0};
-	AUTO_FREE char *copy = copy_string(text_string(report));
-	struct haproxy_server server;
-	char *rest = copy;
+	return forward && cluster_closes_without_leader(cluster, forward) &&
+	       (!forward->found || server->backend_id != forward->listen);
+}
 
-	while (cluster->cut_sessions && haproxy_next_server(&rest, &server))
-		if (server.sessions && is_closed_backend(cluster, server.backend))
+struct situation {
+	const struct cluster *cluster;
+	const struct server_list *servers;
+	bool is_leaderless;
+};
+
+/* As the present worker would have decided. The node may have left the cluster file. */
+static bool
+must_close(const char *backend, const char *name, const void *context)
+{
+	const struct situation *now = context;
+	const struct forward *forward = NULL;
+
+	FOR_EACH_IN (server, now->servers) {
+		const char *state = haproxy_state(server->status);
+
+		if (!streq(server->backend, backend))
+			continue;
+		forward = find_forward(now->cluster, now->servers, server);
+		if (forward && streq(server->name, name))
+			return streq(state, "down") || streq(state, "maintenance") ||
+			       (now->is_leaderless &&
+				   is_gated(now->cluster, forward, server));
+	}
+	return forward != NULL;
+}
+
+static void
+close_gated(const struct situation *now)
+{
+	AUTO(text) words = {0};
+
+	FOR_EACH_IN (server, now->servers)
+		if (server->sessions &&
+		    is_gated(now->cluster,
+			find_forward(now->cluster, now->servers, server), server))
 			text_addf(&words, "%sshutdown sessions server %s/%s",
-			    words.length ? ";" : "", server.backend, server.name);
+			    words.length ? ";" : "", server->backend, server->name);
 	if (!words.length)
-		return;
-	command("get var proc.leaderless", &output);
-	if (!strstr(text_string(&output), "value=<1>"))
 		return;
 	log_info(
 	    "no controller has led for longer than an election: closing the users' connections");
-	command(words.data, &output);
+	order(words.data);
+}
+
+void
+user_care_close_connections(
+    const struct cluster *cluster, const struct text *report, bool knows_leader)
+{
+	AUTO(server_list) servers = list_servers(report);
+	struct situation now = {.cluster = cluster, .servers = &servers};
+
+	if (!cluster->cut_sessions)
+		return;
+	now.is_leaderless =
+	    !knows_leader && cluster_follows(cluster) && is_leaderless();
+	if (now.is_leaderless)
+		close_gated(&now);
+	old_workers_close(report, must_close, &now, clock_now() + COMMAND_MS);
 }

@@ -1,6 +1,7 @@
 /*
  * What HAProxy cannot do for the users by its configuration alone, by commands on its
  * socket. A command that fails is not repeated: users then lose a login, nothing more.
+ * `report` has HAProxy's "show info" and "show stat".
  */
 #ifndef CMONHA_WATCH_USER_CARE_H
 #define CMONHA_WATCH_USER_CARE_H
@@ -11,14 +12,15 @@
  * When the virtual IP has left this node. The next one sends users to the first node
  * that serves, and a memory of their former node would log them out at each later move.
  */
-void user_care_forget_nodes(const struct cluster *cluster);
+void user_care_forget_nodes(const struct cluster *cluster, const struct text *report);
 
 /*
- * Once a second while no leader is known; `report` has HAProxy's "show stat". When that
- * has lasted longer than an election, HAProxy refuses new connections that it cannot
- * read. This closes the open ones, whose logins the web UI would count as wrong.
+ * Once a second. After more than an election without a leader, HAProxy refuses new
+ * connections that it cannot read; this closes the open ones, whose logins the web UI
+ * would count as wrong. It also closes those that a replaced worker has to a node that
+ * is down, which may be a former leader.
  */
-void
-user_care_close_connections(const struct cluster *cluster, const struct text *report);
+void user_care_close_connections(
+    const struct cluster *cluster, const struct text *report, bool knows_leader);
 
 #endif

@@ -16,7 +16,7 @@ wanted_mode() {
 	f:*/generations/3/watch.conf) echo 640 ;;
 	f:*/haproxy.cfg | f:*/leader.cfg | f:*/users.cfg | f:*/stats.passwords | f:*/*.pem | f:*/loaded.conf | f:*lock) echo 600 ;;
 	f:*/certificate.json) echo 644 ;;
-	s:*/haproxy.sock | s:*/master.sock | p:*/transitions) echo 600 ;;
+	s:*/haproxy.sock | s:*/master.sock | s:*/peers.sock | p:*/transitions) echo 600 ;;
 	f:*/keepalived.conf) echo 640 ;;
 	f:*/cluster.conf | f:*/cluster.conf.dpkg-old | f:*/watch.conf | f:*/address.nft | f:*/haproxy.state | f:*/node | \
 		f:*/about | f:*/former.conf | f:*/defaults.conf | f:*/cmonha-ui-check*.socket | f:*/cmonha-ui-check*.service | \
@@ -37,7 +37,8 @@ all_are_right() {
 	label="after $what"
 	while read -r kind bits owner path; do
 		is "$path has the mode $bits, not $(wanted_mode "$kind:$path")" test "$bits" = "$(wanted_mode "$kind:$path")"
-		is "$path belongs to $owner" test "$owner" = root:root -o "$owner $path" = "root:haproxy /run/cmonha-ui/chroot/leader"
+		is "$path belongs to $owner" test "$owner" = root:root -o "$owner $path" = "root:haproxy /run/cmonha-ui/chroot/leader" \
+			-o "$owner $path" = "haproxy:root /run/cmonha-ui/chroot/peers.sock"
 	done <out
 	for path; do is "there is no $path" grep -q " $path\$" out; done
 	# Whatever a file is called, a secret in it is for root alone.

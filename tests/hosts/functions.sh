@@ -65,6 +65,15 @@ not() { ! "$@"; }
 holds() { host exec "$1" ip -o address show dev "${2:-eth1}" | grep -qF " $VIP/"; }
 # reports HOST FILTER: its /status satisfies this condition of jq.
 reports() { host exec "$1" curl -s -m 5 http://127.0.0.1:9201/status | jq -e -n "input | $2" >/dev/null; }
+# ask_haproxy HOST COMMAND: prints the answer of its HAProxy's socket.
+ask_haproxy() {
+	host exec "$1" /usr/bin/python3 -IS -c '
+import socket, sys
+with socket.socket(socket.AF_UNIX) as connection:
+    connection.connect("/run/cmonha-ui/haproxy.sock")
+    connection.sendall(sys.argv[1].encode() + b"\n")
+    print(connection.makefile().read())' "$2"
+}
 
 # did HOST [VERB "UNIT…"]…: that is all that has happened to its units since the last call, in any order. The units are named
 # without "cmonha-ui-" and ".service". The targets, cmonhachk and the helpers that watch a node come and go in their own time,

@@ -33,6 +33,7 @@ START_TEST(servers)
 	ck_assert(haproxy_next_server(&rest, &server));
 	ck_assert_str_eq(server.backend, "b");
 	ck_assert_str_eq(server.name, "cc1");
+	ck_assert_str_eq(server.tracked, "");
 	ck_assert_str_eq(server.status, "UP 2/3");
 	ck_assert_str_eq(server.check, "L7OK");
 	ck_assert_str_eq(server.check_code, "200");
@@ -44,6 +45,7 @@ START_TEST(servers)
 	ck_assert_str_eq(server.check, "");
 	ck_assert_str_eq(server.check_code, "");
 	ck_assert_int_eq(server.since, 7);
+	ck_assert_int_eq(server.backend_id, 2);
 	ck_assert(!haproxy_next_server(&rest, &server));
 	ck_assert(!haproxy_next_server(&rest, &server));
 }

@@ -330,26 +330,39 @@ START_TEST(same_silence_is_tolerated)
 }
 END_TEST
 
-/* An administrator's own time stays. */
+/* An administrator's own time stays. Each template gets the line of the early ones. */
 static const struct {
-	const char *section, *template, *wanted;
+	const char *section, *directory, *wanted;
 } old_workers[] = {
-    {"", "a\n\thard-stop-after 5m\nb\n", "a\n\thard-stop-after 5s\nb\n"},
-    {"", "hard-stop-after 1h\n", "hard-stop-after 1h\n"},
-    {"[ui]\ncut_sessions = no\n", "hard-stop-after 5m\n", "hard-stop-after 5m\n"},
+    {"", "conf/released/0.1.0", "5s"},
+    {"", "conf/released/0.3.0", "5s"},
+    {"[ui]\ncut_sessions = no\n", "conf/released/0.3.0", "5m"},
+    {"", "conf/released/0.4.0", "5m"},
+    {"", "conf/released/0.6.0", "5m"},
+    {"", "build/templates", "5m"},
+    {"", NULL, "5m"},
 };
 
 START_TEST(old_workers_end)
 {
-	char *file =
+	AUTO_FREE char *file =
 	    format_string(PLANNED_CLUSTER "%s" PLANNED_NODES, old_workers[_i].section);
+	AUTO(text) packaged = {0}, own = {0};
+	const char *made;
 
-	scratch_put(
-	    "root/etc/cmonha-ui/templates/haproxy.cfg", old_workers[_i].template, 0644);
+	if (old_workers[_i].directory)
+		ck_assert_int_eq(
+		    file_read(PATH("%s/haproxy.cfg", old_workers[_i].directory),
+			FILE_LIMIT, &packaged),
+		    0);
+	text_addf(&own, "hard-stop-after 5m\n");
+	FOR_EACH_LINE (line, text_string(&packaged))
+		if (!strstr(line, "hard-stop-after"))
+			text_addf(&own, "%s\n", line);
+	scratch_put("root/etc/cmonha-ui/templates/haproxy.cfg", own.data, 0644);
 	planned = planned_make(file, "cc1");
-	ck_assert_str_eq(
-	    planned_file(planned, "haproxy.cfg")->content.data, old_workers[_i].wanted);
-	free(file);
+	made = planned_file(planned, "haproxy.cfg")->content.data;
+	ck_assert_mem_eq(made + strlen("hard-stop-after "), old_workers[_i].wanted, 2);
 }
 END_TEST
 

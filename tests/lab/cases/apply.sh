@@ -46,11 +46,11 @@ bad_file() {
 }
 answers() { case $(check_answer "$1") in 200|503) reason_is "$1" leader || reason_is "$1" follower ;; *) return 1 ;; esac; }
 
-# A changed interval is taken in by reload: a session ends only after 5 s, when the browser has made another, and nobody meets a follower.
+# A changed interval is taken in by reload: a session goes on in the old process, and nobody meets a follower.
 reload_ends_sessions_late() {
 	local node stream history
 	node=$(holder)
-	node_exec client curl -sN -m 60 "http://$LAB_VIP:81/stream" >"$LAB_RUN/stream" &
+	nsenter --net="/run/netns/${LAB_NS}client" -- curl -sN -m 60 "http://$LAB_VIP:81/stream" >"$LAB_RUN/stream" &
 	stream=$!
 	probe follow --all --seconds 6 >"$LAB_RUN/history" &
 	history=$!
@@ -58,7 +58,9 @@ reload_ends_sessions_late() {
 	node_exec "$node" sh -c 'printf "\n[check]\ninterval = 300ms\n" >>/etc/cmonha-ui/cluster.conf && cmonha-ui apply'
 	node_exec "$node" cat /etc/cmonha-ui/haproxy.cfg >"$LAB_RUN/haproxy.cfg"
 	wait "$history"
-	wait_until 10 ended "$stream" || { kill "$stream"; wrong "the session goes on in the old process"; }
+	! ended "$stream" || wrong "the reload has ended the session"
+	kill "$stream"
+	wait_until 5 no_old_haproxy "$node" || wrong "the old process outlives its last session"
 	"$LAB" copy "$LAB_RUN/cluster.conf" "$node:/etc/cmonha-ui/cluster.conf"
 	node_exec "$node" cmonha-ui apply
 	! grep -q 'role=follower' "$LAB_RUN/history" || wrong "a follower was shown"
@@ -334,7 +336,7 @@ check_units_change() {
 
 port_is_open() { node_exec "$1" ss -Htln "sport = :$2" | grep -q .; }
 
-# A port that HAProxy cannot bind: the old worker stops too, since its abstract sockets cannot pause; apply says so and rolls back.
+# A port that HAProxy cannot bind: apply says so and rolls back.
 port_in_use() {
 	local listener status=0
 	node_exec cc2 python3 -c '
@@ -556,7 +558,7 @@ t_run "a cluster file with a mistake: exit 78, what works goes on" bad_file
 t_run "rollback: the file before serves again, and the edited one is reported" rollback_serves
 t_run "a read-only /etc: no obstacle without a change, and named with one" etc_is_read_only
 t_run "apply with the name of another node: refused, nothing touched" name_of_another_node
-t_run "a reload ends sessions after 5 s, and shows no follower" reload_ends_sessions_late
+t_run "a reload lets sessions go on, and shows no follower" reload_ends_sessions_late
 t_run "a connection of before a reload, used after it, meets the leader" connection_from_before_a_reload
 t_run "a session of before a reload is cut when the leader moves" session_from_before_a_reload
 t_run "two reloads of HAProxy in a row on each node: every try of a client meets the leader" two_reloads

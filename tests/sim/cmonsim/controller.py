@@ -1,5 +1,7 @@
 """What the controller says: RPC operations, from a request object to a reply object."""
 
+import asyncio
+import contextlib
 import datetime
 import uuid
 from collections.abc import Awaitable, Callable
@@ -51,6 +53,8 @@ class Controller:
         self.habits = Habits(settings.habits)
         self.counters = Counters()
         self.host_status: dict[str, str] = {}  # address -> what the table says
+        self.record: Callable[..., None] = lambda event, **fields: None  # as EventLog.write
+        self._hurry = asyncio.Event()
         self._settings = settings
         self._elector = elector
         self._accounts = accounts
@@ -59,6 +63,7 @@ class Controller:
             "/v2/info": {"ping": self._info},
             "/v2/host": {"getControllers": self._get_controllers},
             "/v2/clusters": {"ping": self._data, "getAllClusterInfo": self._data},
+            "/v2/jobs": {"createJobInstance": self._create_job},
             "/v2/auth": {
                 "authenticate": self._authenticate,
                 "authenticateResponse": self._authenticate_response,
@@ -192,7 +197,22 @@ class Controller:
             return self.refusal(call, "AuthRequired", "Authentication is required.")
         if self.role == "follower":
             return self.redirect(call)
-        return _stamped(call, answered_by=self._settings.name, total=0, clusters=[])
+        user = self._accounts.user(call.cookie)
+        return _stamped(call, answered_by=self._settings.name, asked_by=user, total=0, clusters=[])
+
+    async def _create_job(self, call: Call) -> Json:
+        """Records the job's `title`, and answers after the seconds that the request says it `takes`."""
+        reply = await self._data(call)
+        if reply["request_status"] == "Ok":
+            self.record("job", title=call.request.get("title"), user=reply["asked_by"])
+            with contextlib.suppress(asyncio.TimeoutError):
+                await asyncio.wait_for(self._hurry.wait(), float(call.request.get("takes", 0)))
+        return reply
+
+    def finish_jobs(self) -> None:
+        """Those that are waiting are answered now."""
+        self._hurry.set()
+        self._hurry = asyncio.Event()
 
     def _entry(self, address: str) -> Json:
         """A row of the controller table, as this node sees the other."""

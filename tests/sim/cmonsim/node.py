@@ -40,6 +40,7 @@ class Node:
         )
         tls = tls_context(settings.state_dir, settings.name)
         self._controller = Controller(settings, self._elector, self._accounts)
+        self._controller.record = self._events.write
         self._counters = self._controller.counters
         self._rpc = RpcServer(settings, self._controller, tls)
         self._ui = UiServer(settings, self._ui_facts, tls, self._counters)
@@ -117,6 +118,7 @@ class Node:
                     self._set_password),
             Command("host-status NODE TEXT", "hoststatus in this node's tables; auto",
                     self._set_host_status),
+            Command("finish-jobs", "answer the jobs that are taking their time", self._finish_jobs),
             Command("reset-counters", "all counters to zero", self._reset_counters),
         )
         return {row.usage.split()[0]: row for row in rows}
@@ -200,6 +202,9 @@ class Node:
         self._controller.host_status[address] = text
         if text == "auto":
             del self._controller.host_status[address]
+
+    async def _finish_jobs(self, _: list[str]) -> None:
+        self._controller.finish_jobs()
 
     async def _reset_counters(self, _: list[str]) -> None:
         self._counters.reset()

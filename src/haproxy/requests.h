@@ -1,0 +1,18 @@
+/*
+ * The HTTP requests that HAProxy is working on, from the tables of
+ * conf/haproxy/once.cfg. It cannot see those in connections whose TLS it passes on.
+ */
+#ifndef CMONHA_HAPROXY_REQUESTS_H
+#define CMONHA_HAPROXY_REQUESTS_H
+
+#include <stdbool.h>
+#include <time.h>
+
+/*
+ * Whether a request that began no later than `second` is under way, or a browser's
+ * change of any age. False if HAProxy does not answer, or its template lacks the
+ * tables.
+ */
+bool requests_are_under_way(time_t second);
+
+#endif

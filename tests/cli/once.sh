@@ -1,0 +1,214 @@
+# shellcheck shell=sh disable=SC2154 # the variables are those of ./one
+# A change is carried out at most once, although the browser repeats it whenever its connection breaks.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+BROWSER='Sec-Fetch-Site: same-origin'
+SCRIPT='Sec-Fetch-Mode: cors' # Node.js sends this, as browsers do
+LOGIN='{"username": "dba", "password": "secret"}'
+READ='{"operation": "getAllClusterInfo"}'
+
+# send NAME HEADER METHOD PATH BODY: with the cookies NAME.sent. Leaves NAME.status, NAME.reply and the new cookies NAME.got.
+send() {
+	# From a pipe, because curl reads a file again before it saves the cookies, and would then lose their new values.
+	# shellcheck disable=SC2002
+	cat "$1.sent" | host exec client curl -sk --compressed -L -m 50 --keepalive-time 1 -H "$2" -H "$SCRIPT" -X "$3" -d "$5" -b /dev/stdin -c "$here/$1.got" \
+		-o "$here/$1.reply" -w '%{http_code}' "https://$VIP:81$4" >"$1.status"
+}
+
+# fetch NAME METHOD PATH BODY: as a browser does it, with the cookies in the file jar.
+fetch() {
+	name=$1
+	shift
+	cp jar "$name.sent"
+	for _ in $(seq 200); do
+		if send "$name" "$BROWSER" "$@" && [ "$(cat "$name.status")" != 421 ]; then
+			cp "$name.got" jar
+			return
+		fi
+		sleep 0.1
+	done
+}
+
+got() { is "$1 got $(cat "$1.status" "$1.reply"), not $2" test "$(cat "$1.status")" = "$2"; }
+refused() {
+	got "$1" 500
+	is "$1: the reply is $(cat "$1.reply")" jq -e -n --slurpfile reply "$1.reply" \
+		'$reply[0] | .request_status == "UnknownError" and (.error_string | contains("outcome of this request is unknown"))' >/dev/null
+}
+logs_in() { fetch login POST /proxy/auth/login "$LOGIN" && [ "$(cat login.status)" = 200 ]; }
+log_in() { eventually "no login" logs_in || exit; }
+job() { fetch "$1" POST /single/v2/jobs "{\"operation\": \"createJobInstance\", \"title\": \"$1\", \"takes\": ${2:-0}}"; }
+
+# The controller of cc3 leads, and nothing happens to that node.
+control() { exits 0 cc3 /usr/lib/hosts/cmon-simctl "$@"; }
+has_jobs() { [ "$(host exec cc3 grep -c "\"title\": \"$1\"" /run/cmon-sim/events.jsonl)" = "$2" ]; }
+carried_out() { is "the controller has not got $1 exactly $2 times" has_jobs "$1" "$2"; }
+
+# begin NAME: the controller has this job, and does not answer yet. lost NAME: it stays the only one, and the page is told.
+begin() {
+	label=$1
+	log_in
+	job "$1" 40 &
+	waiting=$!
+	eventually "the job does not arrive" has_jobs "$1" 1
+}
+lost() {
+	wait "$waiting"
+	refused "$1"
+	carried_out "$1" 1
+}
+finished() {
+	control finish-jobs
+	wait "$waiting"
+	got "$1" 200
+	carried_out "$1" 1
+}
+
+users_node() { awk '$6 == "cmonha.node" { print $7 }' jar; }
+tell_haproxy() { ask_haproxy "$(host vip)" "$1" >/dev/null; }
+serves() { reports "$1" '[.haproxy.servers[].state == "up"] | length > 0 and all'; }
+has_old_worker() { reports "$1" '.haproxy.old_workers > 0'; }
+is_ready() { reports "$1" '.vrrp.state == "backup" or .vrrp.state == "master"' && serves "$1"; }
+settle() { for node in cc1 cc2; do eventually "$node is not ready" is_ready "$node"; done; }
+reload() {
+	exits 0 "$(host vip)" systemctl reload cmonha-ui-haproxy
+	eventually "HAProxy was not reloaded" has_old_worker "$(host vip)"
+}
+
+# apply_all [SECTION.KEY=VALUE]
+apply_all() {
+	for node in cc1 cc2 cc3; do
+		configure "$node" "cc1 cc2 cc3" ui.certificate=/etc/cmonha-ui/certificate.pem "$@"
+		exits 0 "$node" sed -i -e "/^forward/d" -e '/^\[node cc3\]/a roles = controller' "$CONF"
+		exits 0 "$node" cmonha-ui apply
+	done
+	settle
+}
+
+web_ui_dies() {
+	begin "$1"
+	node=$(users_node)
+	exits 0 "$node" systemctl stop cmon-proxy
+	lost "$1"
+	exits 0 "$node" systemctl start cmon-proxy
+	settle
+}
+
+haproxy_dies() {
+	begin "$1"
+	node=$(host vip)
+	# shellcheck disable=SC2016 # for the inner shell
+	exits 0 "$node" sh -c 'master=$(cat /run/cmonha-ui/haproxy.pid); kill -KILL $master $(pgrep -P $master)'
+	exits 0 "$node" systemctl restart cmonha-ui-haproxy
+	lost "$1"
+	settle
+}
+
+LAB_UI=ccmgr host up cc1 cc2 cc3
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=test -addext "subjectAltName=IP:$VIP" \
+	-keyout - >certificate.pem 2>/dev/null
+for node in cc1 cc2 cc3; do
+	put "$node" /etc/cmonha-ui/certificate.pem <certificate.pem
+	exits 0 "$node" chmod 600 /etc/cmonha-ui/certificate.pem
+	exits 0 "$node" systemctl start cmon cmon-proxy
+done
+eventually "cc3 does not lead" host lead cc3
+apply_all
+: >jar
+
+label="the socket for the next worker"
+is "it is open to other accounts" test "$(host exec cc1 stat -c %a /run/cmonha-ui/chroot/peers.sock)" = 600
+is_not "a socket has no permissions" host exec cc1 grep -q @cmonha /proc/net/unix
+
+# Without a failure nothing is refused, not even the same change while the first is under way.
+begin twin
+job twin 40 &
+eventually "the second job does not arrive" has_jobs twin 2
+control finish-jobs
+wait
+got twin 200
+
+# The node stays up, as when ccmgr gives up on a slow reply. The user may then try again.
+begin cut
+tell_haproxy "shutdown sessions server cmonha_ui_81_tls/$(users_node)"
+lost cut
+job cut 40 &
+waiting=$!
+eventually "the user cannot try again" has_jobs cut 2
+control finish-jobs
+wait "$waiting"
+got cut 200
+
+web_ui_dies web-ui
+
+begin reload
+reload
+job after-reload
+got after-reload 200
+finished reload
+
+# The next worker knows what the former one had begun.
+begin reload-and-cut
+reload
+tell_haproxy "set server cmonha_ui_81_servers/$(users_node) state maint"
+lost reload-and-cut
+tell_haproxy "set server cmonha_ui_81_servers/$(users_node) state ready"
+settle
+
+haproxy_dies haproxy
+
+begin drain
+node=$(host vip)
+host exec "$node" cmonha-ui drain >drain.out 2>&1 &
+eventually "the drain does not wait" grep -q "requests that are under way" drain.out
+finished drain
+is "the drain fails" wait $!
+is_not "$node has kept the virtual IP" holds "$node"
+exits 0 "$node" cmonha-ui undrain
+
+# The page was idle during that move, so its cookie names the other node's HAProxy.
+cp jar idle.sent
+# idle STATUS HEADER METHOD PATH BODY
+idle() {
+	label=$(printf "after a move: %.150s" "$*") wanted=$1
+	shift
+	send idle "$@"
+	if [ "$wanted" = refused ]; then refused idle; else got idle "$wanted"; fi
+}
+idle 200 "$BROWSER" POST /single/v2/clusters "$READ"
+idle 200 "$BROWSER" POST /proxy/auth/check '{}'
+idle 200 "$BROWSER" GET /node.txt ''
+idle 200 "$SCRIPT" POST /single/v2/jobs '{"operation": "createJobInstance", "title": "script"}'
+idle 200 "$SCRIPT" POST /single/v2/jobs '{"operation": "createJobInstance", "title": "script"}'
+for method in POST PUT PATCH DELETE; do idle refused "$BROWSER" "$method" /single/k8s/thing "$READ"; done
+idle refused "$BROWSER" POST /proxy/auth/setpassword '{}'
+idle refused "$BROWSER" POST /single/v2/jobs '{"operation": "getAndDeleteJob"}'
+idle refused "$BROWSER" POST /single/v2/jobs '{"job": {"operation": "ping"}, "operation": "createJobInstance"}'
+idle refused "$BROWSER" POST /single/v2/jobs '{"operation": "createJobInstance", "job": {"operation": "ping"}}'
+idle refused "$BROWSER" POST /single/v2/jobs \
+	"{\"job\": {\"operation\": \"ping\", \"text\": \"$(printf '%020000d' 0)\"}, \"operation\": \"createJobInstance\"}"
+cp idle.got jar
+job after-refusal
+got after-refusal 200
+idle 200 "$BROWSER" POST /single/v2/auth '{"operation": "authenticateWithPassword", "user_name": "dba", "password": "secret"}'
+idle 200 "$BROWSER" POST /proxy/auth/login "$LOGIN"
+idle 200 "$BROWSER" POST /proxy/auth/logout '{}'
+
+# With a shared login the other nodes would accept the copy.
+apply_all ui.shared_login=yes
+web_ui_dies shared-web-ui
+job shared-next
+got shared-next 200
+
+begin move
+node=$(host vip)
+exits 0 "$node" cmonha-ui drain --force
+lost move
+exits 0 "$node" cmonha-ui undrain
+settle
+
+begin power
+host power-off "$(host vip)"
+lost power

@@ -1,0 +1,60 @@
+# shellcheck shell=sh disable=SC2154 # the variables are those of ./one
+# What the watcher does with HAProxy's connections and tables, here with backends that the administrator has renamed.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+# The connection of a browser, which HAProxy passes on unread. It ends only when the other side closes it.
+connect() {
+	rm -f closed
+	{
+		host exec client /usr/bin/python3 -c '
+import socket, ssl, sys
+with ssl._create_unverified_context().wrap_socket(socket.create_connection((sys.argv[1], 81))) as connection:
+    connection.recv(1)' "$VIP"
+		: >closed
+	} 2>/dev/null &
+	eventually "the connection does not arrive" reports "$(host vip)" '[.haproxy.servers[].sessions] | add > 0'
+}
+reload() {
+	exits 0 "$(host vip)" systemctl reload cmonha-ui-haproxy
+	eventually "no worker keeps the connection" reports "$(host vip)" '.haproxy.old_workers == 1'
+}
+serves() { reports "$1" '[.haproxy.servers[].state == "up"] | length > 0 and all'; }
+remembers_users() { ask_haproxy "$1" 'show table web_81_servers' | grep -q key=; }
+
+LAB_UI=ccmgr host up cc1 cc2 cc3
+for node in cc1 cc2 cc3; do
+	exits 0 "$node" systemctl start cmon cmon-proxy
+	sed 's/cmonha_ui_{{listen}}_/web_{{listen}}_/g' "$repository/build/templates/haproxy.cfg" | put "$node" /etc/cmonha-ui/templates/haproxy.cfg
+	configure "$node" "cc1 cc2 cc3"
+	exits 0 "$node" sed -i '/^forward/d' "$CONF"
+done
+for node in cc1 cc2 cc3; do exits 0 "$node" cmonha-ui apply; done
+for node in cc1 cc2 cc3; do eventually "$node does not serve" serves "$node"; done
+eventually "no node has the virtual IP" sh -c 'host vip | grep -q .'
+
+# The table goes from worker to worker, and is emptied when the virtual IP leaves.
+connect
+reload
+holder=$(host vip)
+eventually "the next worker does not know the user's node" remembers_users "$holder"
+
+# The user is on cc1, which stops serving while its web UI lives on.
+absent closed
+exits 0 cc1 systemctl stop cmonha-ui-leader
+eventually "the former worker keeps the user on a node that is down" test -e closed
+exits 0 cc1 systemctl start cmonha-ui-leader
+
+is "the table is empty too early" remembers_users "$holder"
+exits 0 "$holder" cmonha-ui drain
+eventually "$holder remembers the user's node" not remembers_users "$holder"
+
+# A long time without a leader closes the connections of both workers.
+connect
+reload
+first=$!
+connect
+for node in cc2 cc3; do exits 0 "$node" systemctl stop cmon; done
+eventually "a connection of the former worker stays open" not kill -0 "$first"
+eventually "a connection stays open" not kill -0 $!
