@@ -213,6 +213,8 @@ status_json_make(const struct status *from)
 	json_object_set_new(all, "peers", peers_to_json(config, verdict, now));
 	json_object_set_new(all, "ui", ui_to_json(config, verdict));
 	json_object_set_new(all, "web_ui", web_ui_to_json(config, verdict));
+	if (*config->web_ui.registration)
+		member_set_string(all, "registration", config->web_ui.registration);
 	json_object_set_new(all, "counters", counters_to_json(verdict, counters));
 	member_set_string(all, "version", CMONHA_VERSION);
 	member_set_integer(all, "pid", getpid());

@@ -33,6 +33,8 @@ static const struct row {
     {"versions-differ", SEVERITY_WARNING, "upgrade the older nodes", "", false},
     /* What a node reports, or that it does not answer. */
     {"node", SEVERITY_WARNING, NULL, "", false},
+    /* Of the cluster's web UIs, which have no metrics. */
+    {"registration", SEVERITY_WARNING, "run \"ccmgradm adduser\" there", "", false},
     /* Of "cmonha-ui verify": verify/verification.h. */
     {"no-page", SEVERITY_CRITICAL,
 	"open that port on the proxies, and see \"cmonha-ui status\" there",

@@ -208,6 +208,25 @@ judge_same(const struct cluster *cluster, const struct answer *answers,
 		finding_add(findings, kind, NULL, "%s differ: %s", what, seen.data);
 }
 
+/* Who has registered at the virtual IP believes that nobody else can any more. */
+static void
+judge_registration(
+    const struct cluster *cluster, const struct answer *answers, json_t *findings)
+{
+	AUTO(text) open = {0};
+	bool is_any_closed = false;
+
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		is_any_closed |= member_is(answers[i].status, "registration", "closed");
+		if (member_is(answers[i].status, "registration", "open"))
+			text_add_item(&open, cluster->nodes[i].name);
+	}
+	if (is_any_closed && open.length)
+		finding_add(findings, "registration", NULL,
+		    "anybody can still register as the administrator of the web UI on %s",
+		    open.data);
+}
+
 /* Comments may differ. Versions before 0.6.0 report only a checksum of the bytes. */
 static bool
 have_same_settings(const struct cluster *cluster, const struct answer *answers)
@@ -343,6 +362,7 @@ judgement_find(const struct cluster *cluster,
 		    "files-differ", findings);
 	judge_same(
 	    cluster, answers, "version", "the versions", "versions-differ", findings);
+	judge_registration(cluster, answers, findings);
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		judge_servers(cluster, answers, cluster->nodes[i].name,
 		    answers[i].status, findings);

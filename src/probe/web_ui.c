@@ -10,7 +10,7 @@ void
 web_ui_read(const char *root, struct web_ui *web_ui)
 {
 	AUTO(text) content = {0};
-	AUTO_FREE char *state = NULL, *pid = NULL, *name = NULL;
+	AUTO_FREE char *state = NULL, *pid = NULL, *name = NULL, *registration = NULL;
 	int64_t number = 0;
 
 	*web_ui = (struct web_ui){.stale_pid = 0};
@@ -19,6 +19,9 @@ web_ui_read(const char *root, struct web_ui *web_ui)
 	state = copy_first_line(text_string(&content));
 	pid = copy_first_line(text_find_directive(&content, "stale-pid"));
 	name = copy_first_line(text_find_directive(&content, "server-name"));
+	registration = copy_first_line(text_find_directive(&content, "registration"));
+	snprintf(web_ui->registration, sizeof(web_ui->registration), "%s",
+	    registration ? registration : "");
 	snprintf(web_ui->state, sizeof(web_ui->state), "%s", state);
 	snprintf(
 	    web_ui->server_name, sizeof(web_ui->server_name), "%s", name ? name : "");
@@ -38,6 +41,8 @@ web_ui_write(const struct web_ui *web_ui, struct text *content)
 		text_addf(content, "confirmed yes\n");
 	if (web_ui->stale_pid)
 		text_addf(content, "stale-pid %d\n", web_ui->stale_pid);
+	if (*web_ui->registration)
+		text_addf(content, "registration %s\n", web_ui->registration);
 	if (*web_ui->server_name)
 		text_addf(content, "server-name %s\n", web_ui->server_name);
 }

@@ -341,8 +341,12 @@ ccmgr_update(const struct machine *machine, bool by_request)
 	ccmgr_server_read(machine, &server);
 	snprintf(
 	    note.server_name, sizeof(note.server_name), "%s", server.conf->server_name);
+	if (server.is_installed && !server.fault)
+		strcpy(note.registration, server.conf->has_users ? "closed" : "open");
+	if (!follows && !*note.server_name)
+		*note.state = '\0';
 	web_ui_write(&note, &content);
-	if (follows || *note.server_name)
+	if (*note.state || *note.registration)
 		write_note(machine, WEB_UI_FILE, &content);
 	else
 		machine_remove(machine, WEB_UI_FILE);

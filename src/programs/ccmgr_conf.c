@@ -125,6 +125,7 @@ read_document(struct source *source, struct ccmgr_conf *conf)
 	read_instances(source, find(source, top, "instances"), conf);
 	conf->port = read_port(find(source, top, "port"));
 	conf->http_port = read_port(find(source, top, "http_port"));
+	conf->has_users = find_item(source, find(source, top, "users"), 0) != NULL;
 	conf->is_recent = find(source, top, "pool_visible") != NULL;
 	/* The name goes into URLs and headers, and another user chooses it. */
 	if ((strcasecmp(acme, "true") == 0 || strcasecmp(acme, "yes") == 0) &&

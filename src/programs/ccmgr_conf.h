@@ -37,6 +37,7 @@ struct ccmgr_conf {
 	 * With Let's Encrypt it refuses a TLS client that does not ask for this name.
 	 */
 	char server_name[CCMGR_URL_MAX];
+	bool has_users; /* of its own; until then anybody may register as the first */
 	bool is_recent; /* written by ccmgr 2.4 or later */
 };
 

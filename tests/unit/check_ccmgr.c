@@ -44,13 +44,26 @@ START_TEST(follows_and_returns)
 	follow(true);
 	scratch_expect(YAML, LEADERS);
 	ck_assert_int_eq(scratch_mode(YAML), 0640);
-	scratch_expect(NOTE, WEB_UI_FOLLOWS "\nconfirmed yes\n");
+	scratch_expect(NOTE, WEB_UI_FOLLOWS "\nconfirmed yes\nregistration open\n");
 	follow(true);
 	scratch_expect(YAML, LEADERS);
 	ck_assert_int_eq(ccmgr_restore(&rooted_machine), 0);
 	scratch_expect(YAML, OWN);
 	scratch_expect(NOTE, NULL);
 	scratch_expect(FORMER, NULL);
+}
+END_TEST
+
+/* Also without follow, of which the note then says nothing. */
+START_TEST(notes_the_registration)
+{
+	put_cluster("follow = no");
+	scratch_put(YAML, OWN "users: []\n", 0644);
+	follow(false);
+	scratch_expect(NOTE, "\nregistration open\n");
+	scratch_put(YAML, OWN "users:\n  - username: admin\n", 0644);
+	follow(false);
+	scratch_expect(NOTE, "\nregistration closed\n");
 }
 END_TEST
 
@@ -74,7 +87,7 @@ START_TEST(respects_another_choice)
 	follow(false);
 	scratch_expect(YAML, WITH_URL("localhost:9501"));
 	scratch_expect(NOTE, "it uses the controller at localhost:9501, by " CCMGR_FILE
-			     "\nastray yes\n");
+			     "\nastray yes\nregistration open\n");
 	ck_assert_int_eq(ccmgr_restore(&rooted_machine), 0);
 	scratch_expect(YAML, WITH_URL("localhost:9501"));
 	follow(true);
@@ -186,7 +199,7 @@ START_TEST(follows_only_when_loaded)
 	ck_assert_ptr_nonnull(strstr(note.state, "has not loaded"));
 	scratch_put("systemd/on/show." CCMGR_UNIT, "echo 42\n", 0644);
 	follow(false);
-	scratch_expect(NOTE, WEB_UI_FOLLOWS "\nconfirmed yes\n");
+	scratch_expect(NOTE, WEB_UI_FOLLOWS "\nconfirmed yes\nregistration open\n");
 }
 END_TEST
 
@@ -327,6 +340,7 @@ unit_suite(void)
 	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(cases, begin, rooted_end);
 	tcase_add_test(cases, follows_and_returns);
+	tcase_add_test(cases, notes_the_registration);
 	tcase_add_test(cases, keeps_later_changes);
 	tcase_add_test(cases, respects_another_choice);
 	tcase_add_test(cases, changes_port);

@@ -232,6 +232,19 @@ START_TEST(files_and_versions_differ)
 }
 END_TEST
 
+START_TEST(registration_differs)
+{
+	reported_all_is_well();
+	member_set_string(reported_answers[0].status, "registration", "open");
+	member_set_string(reported_answers[2].status, "registration", "open");
+	expect(SEVERITY_OK, "");
+	member_set_string(reported_answers[1].status, "registration", "closed");
+	expect(SEVERITY_WARNING,
+	    "warning: anybody can still register as the administrator of the web UI on "
+	    "cc1, cc3: run \"ccmgradm adduser\" there\n");
+}
+END_TEST
+
 /* A warning alone; what is critical comes first whichever was found first. */
 START_TEST(silent_node_and_problems_of_nodes)
 {
@@ -475,6 +488,7 @@ unit_suite(void)
 	tcase_add_test(cases, silent_leader_is_shown);
 	tcase_add_test(cases, servers_are_listed_once);
 	tcase_add_test(cases, files_and_versions_differ);
+	tcase_add_test(cases, registration_differs);
 	tcase_add_test(cases, silent_node_and_problems_of_nodes);
 	tcase_add_test(cases, strange_answers);
 	tcase_add_test(cases, table);
