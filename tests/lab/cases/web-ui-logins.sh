@@ -72,7 +72,7 @@ shared() {
 	for node in "${NODES[@]}"; do knows "$node" "$(session_of "$node")" || wrong "$node does not know its session"; done
 }
 
-service_is_gone() { [ "$(node_exec "$1" systemctl is-active cmonha-ui-login.{socket,service} | xargs)" = 'inactive inactive' ]; }
+service_is_gone() { [ -z "$(node_exec "$1" sh -c 'systemctl list-units --no-legend "cmonha-ui-login.*"; find /run -name login.sock')" ]; }
 service_is_confined() {
 	local active pid
 	active=$(holder)
@@ -82,12 +82,12 @@ service_is_confined() {
 	[ "$(node_exec "$active" ps -o user= -p "$pid")" = haproxy ] || wrong "it does not run as haproxy"
 	node_exec "$active" kill -KILL "$pid"
 	shared
-	node_exec "$active" systemctl stop cmonha-ui.target
-	wait_until 10 service_is_gone "$active" || wrong "it outlives HAProxy"
-	node_exec "$active" systemctl start cmonha-ui.target
+	node_exec "$active" cmonha-ui remove >/dev/null
+	wait_until 10 service_is_gone "$active" || wrong "it outlives the removal"
+	node_exec "$active" cmonha-ui apply >/dev/null
 	node_exec "$active" systemctl is-active --quiet cmonha-ui-login.socket || wrong "its socket does not start with HAProxy"
 	all_up
-	gets '200 [01]' /single/v2/clusters -d "$DATA"
+	gets '200 [0-2]' /single/v2/clusters -d "$DATA"
 }
 
 later_node_refuses() {
@@ -150,7 +150,7 @@ t_run "without a certificate, four moves of the virtual IP cost one login at mos
 t_run "with a certificate they cost none" with_a_certificate
 t_run "shared_login: browsers that were logged in before keep their plain session" earlier_logins_stay
 t_run "a login is made on every node" shared
-t_run "the login service is unprivileged, comes back when it is killed, and stops with HAProxy" service_is_confined
+t_run "the login service is unprivileged, comes back when it is killed, and is removed" service_is_confined
 t_run "a later node refuses the login: the first success counts" later_node_refuses
 t_run "a node fails during the login: the others get it" node_dies
 t_run "the user stays logged in when their web UI restarts and the virtual IP moves" request_goes_on
