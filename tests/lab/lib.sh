@@ -11,7 +11,7 @@
 #   within SECONDS CMD...        the same, and no moment longer: for what must not happen in that time
 #   now_ms                       CLOCK_MONOTONIC in ms; the same in all nodes, in cmon-sim's events and in probe
 #   t_case NAME; pass|fail|skip  one test, said by hand
-#   t_run NAME FUNCTION...       one test, a function: status 0 = pass, 77 = skip, else fail
+#   t_run NAME FUNCTION...       one test, a function: status 0 = pass, else fail; `cannot REASON` in it skips
 #   t_end                        status 1 when something failed
 
 # shellcheck disable=SC2034 # some are for those who source this
@@ -243,7 +243,7 @@ t_verdict() {
 
 # shellcheck disable=SC2120 # what they take is optional
 pass() { t_verdict tap_ok "$*"; }
-skip() { tap_skip "$T_NAME" "${*:-$T_NAME}"; T_NAME=''; }
+skip() { tap_skip "$T_NAME" "$*"; T_NAME=''; }
 fail() {
 	t_verdict tap_fail "$*"
 	[ -z "${T_SEQUENCE:-}" ] || : >"$LAB_RUN/failed"
@@ -274,13 +274,14 @@ t_logs() {
 # an `if` or after `||` bash would ignore errors, hence the detour.) With T_SEQUENCE the tests build on each other, so those
 # after a failure are skipped.
 t_run() {
-	local name=$1 status
+	local name=$1 status T_REASON
 	shift
 	t_case "$name"
 	if [ -n "${T_SEQUENCE:-}" ] && [ -e "$LAB_RUN/failed" ]; then
 		skip "an earlier test of this file has failed"
 		return
 	fi
+	T_REASON=$(mktemp)
 	set +e
 	(
 		trap - EXIT
@@ -289,15 +290,20 @@ t_run() {
 	)
 	status=$?
 	set -e
-	case $status in
-	0)  pass ;;
-	77) skip ;;
-	*)  fail "$1 ended with status $status" ;;
-	esac
+	if [ "$status" != 0 ]; then
+		fail "$1 ended with status $status"
+	elif [ -s "$T_REASON" ]; then
+		skip "$(<"$T_REASON")"
+	else
+		pass
+	fi
+	rm -f "$T_REASON"
 }
 
 # For use inside a function under t_run: say what is wrong and end the test.
 wrong() { printf '      wrong: %s\n' "$*"; exit 1; }
+# Likewise: say why the test cannot run here, and skip it. No exit status means that, since 77 is one of the product's too.
+cannot() { printf '%s\n' "$*" >"$T_REASON"; exit 0; }
 
 t_end() {
 	[ -z "$T_NAME" ] || fail "ended without a verdict"

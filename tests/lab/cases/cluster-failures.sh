@@ -252,7 +252,7 @@ missing_package() {
 }
 
 old_package() {
-	[ -e "$OLD_PACKAGE" ] || return 77
+	[ -e "$OLD_PACKAGE" ] || cannot "there is no package of version 0.1.0: make deb-old"
 	cast
 	dpkg-deb --fsys-tarfile "$OLD_PACKAGE" | tar -xO ./usr/sbin/cmonha-ui >"$LAB_RUN/old"
 	"$LAB" copy "$LAB_RUN/old" "$OTHER:/root/old"

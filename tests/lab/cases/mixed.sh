@@ -52,7 +52,7 @@ each_holds() {
 
 old_version() {
 	local node=cc1
-	[ "$(cat "$(node_dir "$node")/suite")" != el ] || exit 77
+	[ "$(cat "$(node_dir "$node")/suite")" != el ] || cannot "cc1 has no apt"
 	node_exec "$node" env DEBIAN_FRONTEND=noninteractive sh -c 'apt-get purge -y -q cmonha-ui && apt-get update -q' >"$LAB_RUN/old.apt" 2>&1
 	"$LAB" copy "$LAB_RUN/cluster.conf" "$node:/etc/cmonha-ui/cluster.conf"
 	node_exec "$node" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --allow-downgrades cmonha-ui=0.1.0 >>"$LAB_RUN/old.apt" 2>&1 ||

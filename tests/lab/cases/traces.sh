@@ -74,7 +74,7 @@ foreign_xinetd_file() {
 reinstalled() { before; with_cluster_file; got install cmonha-ui; got install --reinstall cmonha-ui; it_serves; got purge cmonha-ui; as_before; }
 
 upgraded() {
-	[ -n "$(old_version)" ] || exit 77
+	[ -n "$(old_version)" ] || cannot "there is no package of version 0.1.0: make deb-old"
 	before
 	with_cluster_file
 	got install "$(old_version)"
@@ -85,7 +85,7 @@ upgraded() {
 }
 
 downgraded() {
-	[ -n "$(old_version)" ] || exit 77
+	[ -n "$(old_version)" ] || cannot "there is no package of version 0.1.0: make deb-old"
 	before
 	with_cluster_file
 	got install cmonha-ui

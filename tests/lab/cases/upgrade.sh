@@ -44,7 +44,7 @@ upgrade_all() {
 
 # One node after the other, while a client polls: it meets the leader at each try.
 rolling() {
-	[ -e "$OLD_PACKAGE" ] || exit 77 # ../end-to-end
+	[ -e "$OLD_PACKAGE" ] || cannot "there is no package of version 0.1.0: make deb-old"
 	local node
 	purged "${NODES[@]}"
 	for node in "${NODES[@]}"; do

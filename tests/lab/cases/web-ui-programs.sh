@@ -87,7 +87,7 @@ exporter_is_up() { node_exec client curl -s -m 20 http://127.0.0.1:9954/metrics 
 
 real_clients() {
 	local change node
-	[ -n "${LAB_S9S:-}" ] && [ -n "${LAB_EXPORTER:-}" ] || return 77
+	[ -n "${LAB_S9S:-}" ] && [ -n "${LAB_EXPORTER:-}" ] || cannot "LAB_S9S and LAB_EXPORTER name no programs of the vendor"
 	with_keys 'rpc_address = yes'
 	node_exec client ip link set lo up
 	CMON_ENDPOINT=https://$RPC CMON_USERNAME=dba CMON_PASSWORD=secret \
