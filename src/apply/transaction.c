@@ -13,6 +13,7 @@
 #include "host/event_log.h"
 #include "plan/applied.h"
 #include "probe/certificate.h"
+#include "probe/listing.h"
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
 #include "programs/served_certificate.h"
@@ -396,6 +397,7 @@ apply_remove(const struct machine *machine)
 		result |= remove_files(machine);
 	result |= served_certificate_remove(machine);
 	result |= machine_remove(machine, DRAIN_FILE);
+	result |= listing_forget_refusals(machine->root);
 	result |= machine_remove(machine, ROLLED_BACK_FILE);
 	result |= machine_remove(machine, XINETD_STOPPED_FILE);
 	file_remove_tree(BELOW(machine->root, EVENT_LOG_DIRECTORY));

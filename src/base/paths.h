@@ -22,4 +22,7 @@
  */
 #define VRRP_DIRECTORY "/run/keepalived-cmonha-ui"
 
+/* The user of the health check; the packages create it. */
+#define CHECK_USER "cmonha-ui"
+
 #endif

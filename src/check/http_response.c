@@ -3,6 +3,7 @@
 #include "base/member.h"
 #include "host/drain.h"
 #include "overview/html.h"
+#include "probe/peer_check.h"
 
 /* Appends the body; returns the status. */
 static const char *
@@ -48,6 +49,20 @@ add_watcher_headers(struct text *response, const struct status *status)
 	if (drain)
 		text_addf(response, "X-Cmonha-Drained-Until: %lld\r\n",
 		    member_integer(drain, "until"));
+	if (status->verdict->needs_list && status->config->root_lists)
+		text_addf(response, "X-Cmonha-Needs-List: yes\r\n");
+}
+
+static void
+add_peer_headers(struct text *response, const struct verdict *verdict)
+{
+	if (verdict->leader_replied != NEVER)
+		text_addf(response, HEADER_REPLY_AGE ": %lld\r\n",
+		    (long long)(clock_now() - verdict->leader_replied));
+	if (verdict->is_slow_leader)
+		text_addf(response, HEADER_SLOW ": yes\r\n");
+	if (*verdict->evidence && verdict->role == ROLE_UNKNOWN)
+		text_addf(response, HEADER_MODE ": %s\r\n", verdict->evidence);
 }
 
 static void
@@ -65,8 +80,11 @@ add_headers(
 		    route->condition == AT_NO_TIME ? "Retry-After: 2\r\n" : "");
 		return;
 	}
+	/* Both are for leader.cfg. */
 	if (status->verdict->on_loopback)
-		text_addf(response, "X-Cmonha-Loopback: yes\r\n"); /* for leader.cfg */
+		text_addf(response, "X-Cmonha-Loopback: yes\r\n");
+	if (status->verdict->is_undecided)
+		text_addf(response, "X-Cmonha-Undecided: yes\r\n");
 	/* Both are for haproxy.cfg. */
 	if (status->verdict->awaits_leader)
 		text_addf(response, "X-Cmonha-Awaits-Leader: yes\r\n");
@@ -77,6 +95,7 @@ add_headers(
 		text_addf(response, "X-Cmonha-Server-Name-%s: %s\r\n",
 		    status->config->name, server_name);
 	add_watcher_headers(response, status);
+	add_peer_headers(response, status->verdict);
 	text_addf(response,
 	    "X-Cmonha-Role: %s\r\nX-Cmonha-Reason: %s\r\nX-Cmonha-Node: ",
 	    role_name(status->verdict->role), reason_name(status->verdict->reason));

@@ -6,6 +6,7 @@
 #include <sysexits.h>
 
 #include "base/log.h"
+#include "base/paths.h"
 #include "base/process.h"
 #include "check/once.h"
 #include "check/options.h"
@@ -57,6 +58,7 @@ main(int argc, char **argv)
 	privileges_limit();
 	if (options.end_with_parent)
 		privileges_exit_with_parent();
+	options.config.is_resident = input == INPUT_LISTENER;
 	config = config_create(&options.config);
 	if (input != INPUT_OTHER)
 		status = server_run(config, fd, input == INPUT_LISTENER);

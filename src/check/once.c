@@ -4,6 +4,7 @@
 
 #include "check/status_json.h"
 #include "probe/probe.h"
+#include "probe/timing.h"
 
 int
 once_print(const struct config *config, bool json)
@@ -19,7 +20,8 @@ once_print(const struct config *config, bool json)
 	    .counters = &counters,
 	    .node = &node};
 
-	probe_round(probe, begin + probe_round_ms(config), &verdict);
+	/* A person can wait for a slow controller, its peers and s9s. */
+	probe_round(probe, begin + 2 * REPLY_MS + S9S_MS, &verdict);
 	probe_free(probe);
 	if (json) {
 		node_state_init(&node, "");

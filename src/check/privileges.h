@@ -7,9 +7,6 @@
 
 #include <stdbool.h>
 
-/* The packages create it. */
-#define CHECK_USER "cmonha-ui"
-
 /* root changes to this user if it exists. Exits if that fails. */
 void privileges_drop(const char *name);
 

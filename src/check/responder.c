@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "check/lister_thread.h"
 #include "probe/probe_thread.h"
 
 #define REFUSED_QUIET_MS 60000
@@ -83,6 +84,8 @@ read_verdict(struct responder *responder)
 		return;
 	note_change(responder, &verdict);
 	responder->verdict = verdict;
+	if (responder->resident && !responder->config->root_lists)
+		lister_thread_tell(responder->config, &verdict);
 }
 
 bool
@@ -129,6 +132,7 @@ time_out(struct verdict *verdict, const struct verdict *latest)
 {
 	verdict_init(verdict, REASON_TIME_OUT, latest->at);
 	verdict->source = latest->source;
+	verdict->needs_list = latest->needs_list;
 	verdict->rounds = latest->rounds;
 	verdict->pings = latest->pings;
 	verdict->pings_ms = latest->pings_ms;
@@ -164,11 +168,14 @@ void
 responder_respond(struct responder *responder, const struct http_request *request,
     const struct address *client, bool late, struct text *response)
 {
+	const struct route *route = route_find(request);
 	struct verdict verdict = responder->verdict;
 	struct status status = {responder->config, &verdict, &responder->counters,
 	    &responder->node, &responder->survey, request, &responder->ports};
 
 	responder->counters.answers++;
+	if (route && route->condition == IF_REACHES && !request->is_local)
+		probe_thread_note_doubt(responder->probe_thread);
 	if (request->state == REQUEST_REFUSED)
 		note_refused(responder, client);
 	if (late)

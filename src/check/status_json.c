@@ -6,7 +6,9 @@
 #include "base/member.h"
 #include "cluster/finding.h"
 #include "host/event_log.h"
+#include "probe/listing.h"
 #include "probe/quorum.h"
+#include "probe/timing.h"
 
 static json_t *
 peers_to_json(
@@ -69,6 +71,38 @@ web_ui_to_json(const struct config *config, const struct verdict *verdict)
 	return json_pack("{s:b, s:b, s:b, s:s}", "has_data", verdict->speaks, "follows",
 	    config->ui_follows, "reaches_leader", verdict->reaches_leader, "reason",
 	    config->ui_follows ? "" : config->web_ui.state);
+}
+
+static json_t *
+controller_to_json(const struct verdict *verdict)
+{
+	return json_pack("{s:s, s:s?, s:o?}", "mode", mode_name(verdict->mode), "word",
+	    *verdict->word ? verdict->word : NULL, "reply_ms",
+	    verdict->reply_ms < 0 ? NULL : json_integer(verdict->reply_ms));
+}
+
+/* The last two are read now, not with the verdict: see lister/lister.h. */
+static json_t *
+s9s_to_json(const struct config *config, const struct verdict *verdict, clock_ms_t now)
+{
+	struct listing listing;
+
+	listing_read(config, &listing);
+	return json_pack("{s:b, s:b, s:b, s:i}", "needed", verdict->needs_list,
+	    "lacking", verdict->lacks_list, "running", now < listing.running_until,
+	    "refusals", listing.refusals);
+}
+
+static json_t *
+notes_to_json(const struct verdict *verdict, const json_t *facts)
+{
+	json_t *notes = json_copy(member(facts, "notes"));
+
+	if (verdict->reply_ms >= SLOW_MS)
+		finding_add(notes, "slow", NULL,
+		    "the controller is slow: it takes %.1f s to reply, and is given up after %d s",
+		    verdict->reply_ms / 1000.0, REPLY_MS / 1000);
+	return notes;
 }
 
 /* Newest first. */
@@ -209,6 +243,8 @@ status_json_make(const struct status *from)
 	    *config->cluster.checksum ? config->cluster.checksum : NULL);
 	member_set_string(all, "settings",
 	    *config->cluster.checksum ? config->cluster.settings : NULL);
+	json_object_set_new(all, "controller", controller_to_json(verdict));
+	json_object_set_new(all, "s9s", s9s_to_json(config, verdict, now));
 	json_object_set_new(all, "quorum", quorum_to_json(config, verdict));
 	json_object_set_new(all, "peers", peers_to_json(config, verdict, now));
 	json_object_set_new(all, "ui", ui_to_json(config, verdict));
@@ -223,6 +259,7 @@ status_json_make(const struct status *from)
 	member_set_integer(
 	    all, "asked_port", rollout_asked_port(&config->rollout, &config->cluster));
 	json_object_update_missing(all, (json_t *)facts);
+	json_object_set_new(all, "notes", notes_to_json(verdict, facts));
 	json_object_set_new(all, "problems",
 	    problems_to_json(config, verdict, facts, explanation.data));
 	return all;

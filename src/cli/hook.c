@@ -9,6 +9,7 @@
 #include "hooks/login_service.h"
 #include "hooks/package_hooks.h"
 #include "hooks/pinned_relay.h"
+#include "hooks/s9s_hook.h"
 #include "hooks/unit_hooks.h"
 #include "inspect/inspection.h"
 #include "programs/nftables.h"
@@ -52,6 +53,7 @@ static const struct hook {
     {"inspect", .run = inspection_hook},
     {"login", .run = login_service_run},
     {"pinned-relay", .run = pinned_relay_run},
+    {"s9s", .run = hook_s9s},
     {"stragglers", .run = peers_await_rollout},
     /* Of the packages. */
     {"installed", .run = configured},

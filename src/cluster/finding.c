@@ -51,6 +51,9 @@ static const struct row {
     {"certificate", SEVERITY_WARNING,
 	"run \"cmonha-ui apply --cluster\" on the node with the right one", "", false},
     {"clock", SEVERITY_WARNING, "run \"timedatectl set-ntp true\" on both", "", false},
+    {"s9s-differs", SEVERITY_WARNING,
+	"unless the leader has just changed, set source = s9s in section [check]", "",
+	false},
     {"selinux", SEVERITY_WARNING, NULL, "", false},
     {"own-certificates", SEVERITY_OK,
 	"set certificate in [ui], so that all nodes present the same one", "", false},
@@ -116,6 +119,7 @@ static const struct row {
     {"outdated", SEVERITY_WARNING, NULL, "never-applied", true},
     /* An administrator may want it so. The first is a warning of problems.h. */
     {"advice", SEVERITY_OK, NULL, "", false},
+    {"slow", SEVERITY_OK, NULL, "", true},
     {"disabled", SEVERITY_OK, NULL, "never-applied", true},
 };
 #define ROWS COUNT_OF(rows)

@@ -72,6 +72,7 @@ struct ports service_ports(enum service service, const struct cluster *cluster);
 #define UNIT_ADDRESS       "cmonha-ui-address.service"
 #define UNIT_WEB_UI_PATH   "cmonha-ui-follow.path"
 #define UNIT_INSPECT       "cmonha-ui-inspect.service"
+#define UNIT_S9S           "cmonha-ui-s9s.service"
 #define UNIT_SETUP         "cmonha-ui-setup.service"
 #define UNIT_REFRESH       "cmonha-ui-refresh.service"
 #define UNIT_ROLLOUT       "cmonha-ui-stragglers.service"

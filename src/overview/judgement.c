@@ -48,6 +48,9 @@ bool
 judgement_controller_runs(const struct answer *answer)
 {
 	return has_role(answer->status) ||
+	       member_is(answer->status, "reason", "superseded") ||
+	       (member_is(answer->status, "controller.mode", "ha") &&
+		   json_is_integer(member(answer->status, "controller.reply_ms"))) ||
 	       member_is(answer->status, "reason", "unknown-status") ||
 	       member_is(answer->status, "reason", "try-again");
 }

@@ -15,8 +15,11 @@ read_answer(const struct transfer *query, const struct address *address, int por
 	const char *fault = "its answer is not that of cmonhachk";
 	json_auto_t *status = json_loadb(text_string(&query->body.text),
 	    query->body.text.length, JSON_REJECT_DUPLICATES, NULL);
+	long system_error = 0;
 
-	*answer = (struct answer){.refused = query->status == 403};
+	curl_easy_getinfo(query->easy, CURLINFO_OS_ERRNO, &system_error);
+	*answer = (struct answer){
+	    .is_closed = system_error == ECONNREFUSED, .refused = query->status == 403};
 	if (query->code == CURLE_OPERATION_TIMEDOUT)
 		snprintf(answer->fault, QUERY_FAULT_MAX,
 		    "no answer in time on %s:%d: down, firewalled or overloaded",

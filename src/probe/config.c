@@ -210,6 +210,8 @@ use_cluster_file(struct config *config, const char *path,
 		set_default_cluster(config);
 		return;
 	}
+	/* That unit goes by the resident check, which has no --source. */
+	config->root_lists = applied && !options->source_given;
 	self =
 	    cluster_find_self(&config->cluster, options->node, &config->local, &reason);
 	if (self) {
@@ -230,6 +232,8 @@ config_create(const struct config_options *options)
 	const char *cluster_file, *env_file;
 
 	config->unusable = REASONS;
+	config->is_resident = options->is_resident;
+	config->root = options->root;
 	set_default_cluster(config);
 	if (gethostname(config->host_name, sizeof(config->host_name) - 1) < 0)
 		log_warn("cannot get the host name");

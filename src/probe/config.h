@@ -26,7 +26,8 @@ struct config_options {
 	const char *node; /* its name; NULL: found by its addresses */
 	bool source_given;
 	enum source source;
-	char fault[128];  /* what is wrong with the command line; "": nothing */
+	char fault[128]; /* what is wrong with the command line; "": nothing */
+	bool is_resident;
 	const char *root; /* before all paths that are not given; "" but in tests */
 };
 
@@ -83,6 +84,10 @@ struct config {
 	struct web_ui
 	    web_ui; /* of a controller's node; `state` only with follow = yes */
 	bool ui_follows;
+
+	bool is_resident; /* the check outlives its clients, and paces its pings */
+	bool root_lists;  /* a unit of root runs s9s, not the check itself */
+	const char *root; /* see config_options */
 
 	bool allow_all; /* every client may query; see check/access.h */
 

@@ -1,6 +1,14 @@
 #include "probe/follow.h"
 
+#include <sys/param.h>
+
+#include "base/value.h"
+#include "probe/peer_check.h"
 #include "probe/timing.h"
+
+/* leader.cfg answers this one with 204. An own copy of an older one passes it on. */
+#define KNOCK_PATH   RPC_PING "?knock"
+#define KNOCK_STATUS 204
 
 void
 follow_init(struct follow *follow, const struct config *config, CURLM *multi)
@@ -10,119 +18,190 @@ follow_init(struct follow *follow, const struct config *config, CURLM *multi)
 	    .port = {.address = address_loopback,
 		.port = config->cluster.leader_port,
 		.tls = true},
-	    .asked_since = NEVER,
-	    .started = NEVER,
+	    .knock.started = NEVER,
+	    .replied = NEVER,
 	    .reached = NEVER,
+	    .asked_since = NEVER,
+	    .peers_asked = NEVER,
+	    .slow_until = NEVER,
+	    .hurried_until = NEVER,
 	    .awaited = NEVER,
-	    .cut_off_since = NEVER};
+	    .cut_off_since = NEVER,
+	    .cut_off_until = NEVER};
+	contact_init(&follow->leader, multi);
 	FOR_EACH (peer, follow->peers, config->peer_count)
-		peer->reached = NEVER;
+		peer->replied = NEVER;
 }
 
 void
 follow_clear(struct follow *follow)
 {
-	transfer_clear(&follow->rpc);
+	contact_clear(&follow->leader);
+	transfer_clear(&follow->knock);
 	FOR_EACH (peer, follow->peers, follow->config->peer_count)
 		transfer_clear(&peer->request);
 }
 
+/*
+ * Only the dates of real replies are compared, so that a leader that has died for all
+ * is no reason to leave, however long the news of it takes.
+ */
 static void
-ask_peer(struct follow *follow, size_t number)
+compare_with_peers(struct follow *follow, clock_ms_t now)
 {
-	const struct endpoint *controller = &follow->config->peers[number].endpoint;
-	/* Its check knows this node by the address in the cluster file. */
-	struct endpoint check = {.address = controller->address,
-	    .port =
-		rollout_asked_port(&follow->config->rollout, &follow->config->cluster),
-	    .source = controller->source};
-	struct transfer *request = &follow->peers[number].request;
+	clock_ms_t latest = NEVER;
 
-	if (request->running)
-		return;
-	transfer_prepare(
-	    request, &check, "/reaches-leader", FOLLOW_ANSWER_MS, REPLY_LIMIT);
-	transfer_start(request, follow->multi);
+	FOR_EACH (peer, follow->peers, follow->config->peer_count)
+		latest = MAX(latest, peer->replied);
+	if (latest <= follow->replied || latest <= now - 2 * FOLLOW_MEMORY_MS)
+		latest = follow->cut_off_since = NEVER;
+	else if (follow->cut_off_since == NEVER)
+		follow->cut_off_since = latest;
+	follow->cut_off_until = latest;
+}
+
+static void
+note_success(struct follow *follow, clock_ms_t now)
+{
+	follow->replied = follow->reached = now;
+	follow->asked_since = NEVER;
+	compare_with_peers(follow, now);
+}
+
+static bool
+has_waited(const struct follow *follow, int milliseconds, clock_ms_t now)
+{
+	clock_ms_t since = contact_open_since(&follow->leader);
+
+	return since != NEVER && now - since >= milliseconds;
+}
+
+static bool
+is_due(clock_ms_t last, clock_ms_t now)
+{
+	return last == NEVER || now - last >= FOLLOW_INTERVAL_MS;
+}
+
+/* All nodes together get one share of the leader's attention, however many they are. */
+static int
+pace(const struct follow *follow, bool spares, clock_ms_t now)
+{
+	if (!follow->is_proven || now < follow->hurried_until ||
+	    !follow_reaches_leader(follow, now))
+		return spares ? CLOSING_PACE_MS : VERDICT_LIFE_MS / 2;
+	return (int)(follow->config->peer_count + 1) *
+	       (spares ? CLOSING_PEER_MS : FOLLOW_SHARE_MS);
 }
 
 void
-follow_query(struct follow *follow)
+follow_query(struct follow *follow, bool spares)
 {
 	clock_ms_t now = clock_now();
+	/* Without a leader the port refuses pings at once, and they cost nothing. */
+	bool costs = follow->is_proven || follow->leader.reply.is_from_cmon;
 
-	if (follow->started != NEVER && now - follow->started < FOLLOW_INTERVAL_MS)
-		return;
-	follow->started = now;
 	if (follow->asked_since == NEVER)
 		follow->asked_since = now;
-	if (!follow->rpc.running)
-		rpc_start(&follow->rpc, follow->multi, &follow->port, RPC_PING,
+	contact_ping(
+	    &follow->leader, &follow->port, 1, pace(follow, spares && costs, now));
+	/* A slow leader is reached for as long as a ping may take. */
+	if (now < follow->slow_until && has_waited(follow, PROMPT_MS, now) &&
+	    (follow->leader.ended == NEVER ||
+		follow->leader.reply.reason != REASON_TIME_OUT))
+		note_success(follow, now);
+	if (follow->is_proven && !follow->knock.running &&
+	    is_due(follow->knock.started, now)) {
+		rpc_start(&follow->knock, follow->multi, &follow->port, KNOCK_PATH,
 		    FOLLOW_ANSWER_MS);
-	if (!follow_reaches_leader(follow, now))
-		for (size_t i = 0; i < follow->config->peer_count; i++)
-			ask_peer(follow, i);
-}
-
-/*
- * An answer of another node is up to FOLLOW_MEMORY_MS old news. So that a leader that
- * died for all is no reason to leave, it counts if it is newer than this node's last
- * success all the same.
- */
-static bool
-others_reach_leader(const struct follow *follow, clock_ms_t now)
-{
-	FOR_EACH (peer, follow->peers, follow->config->peer_count) {
-		clock_ms_t reached = peer->reached;
-
-		if (reached != NEVER && now - reached < FOLLOW_MEMORY_MS &&
-		    (follow->reached == NEVER ||
-			reached - FOLLOW_MEMORY_MS >
-			    follow->reached + FOLLOW_INTERVAL_MS))
-			return true;
 	}
-	return false;
+	if ((!follow->is_proven || has_waited(follow, PROMPT_MS, now)) &&
+	    is_due(follow->peers_asked, now)) {
+		follow->peers_asked = now;
+		for (size_t i = 0; i < follow->config->peer_count; i++)
+			peer_check_ask(&follow->peers[i].request, follow->multi,
+			    follow->config, i, "/reaches-leader");
+	}
 }
 
-/* After each answer: it must have been so all the time. */
-void
-follow_judge(struct follow *follow, clock_ms_t now)
+/* A controller without a role, in a pool say, has no leader to show. */
+static bool
+shows_the_data(const struct reply *reply)
 {
-	if (!others_reach_leader(follow, now))
-		follow->cut_off_since = NEVER;
-	else if (follow->cut_off_since == NEVER)
-		follow->cut_off_since = now;
+	return reply->is_from_cmon && !reply->shows_ha && reply->role != ROLE_FOLLOWER;
 }
 
 void
-follow_handle_reply(struct follow *follow, const struct reply *reply)
+follow_note_reply(struct follow *follow, const struct reply *reply, clock_ms_t now)
 {
-	clock_ms_t now = clock_now();
+	follow->is_proven = shows_the_data(reply);
+	if (follow->is_proven)
+		note_success(follow, now);
+}
 
-	/* A controller without a role, in a pool say, has no leader to show. */
-	if (reply->is_from_cmon && reply->role != ROLE_FOLLOWER) {
+void
+follow_note_knock(struct follow *follow, bool has_leader, clock_ms_t now)
+{
+	follow->is_proven &= has_leader;
+	if (follow->is_proven && !has_waited(follow, FOLLOW_ANSWER_MS, now)) {
 		follow->reached = now;
 		follow->asked_since = NEVER;
 	}
-	follow_judge(follow, now);
+}
+
+void
+follow_note_peer(struct follow *follow, size_t peer, clock_ms_t replied, clock_ms_t now)
+{
+	follow->peers[peer].replied = replied;
+	compare_with_peers(follow, now);
+}
+
+void
+follow_note_slow(struct follow *follow, clock_ms_t now)
+{
+	follow->slow_until = now + FOLLOW_MEMORY_MS;
+}
+
+/* Versions before 0.7.0 tell no age; theirs is at most FOLLOW_MEMORY_MS. */
+static void
+read_peer(struct follow *follow, size_t peer, clock_ms_t now)
+{
+	const struct transfer *request = &follow->peers[peer].request;
+	AUTO_FREE char *slow = peer_check_header(request, HEADER_SLOW);
+	AUTO_FREE char *text = peer_check_header(request, HEADER_REPLY_AGE);
+	int64_t age;
+
+	if (slow)
+		follow_note_slow(follow, now);
+	if (!text || value_number(text, 0, INT_MAX, &age))
+		age = FOLLOW_MEMORY_MS;
+	follow_note_peer(follow, peer,
+	    request->code == CURLE_OK && request->status == 200 ? request->started - age
+								: NEVER,
+	    now);
 }
 
 bool
 follow_finish(struct follow *follow, const struct transfer *ended)
 {
-	if (ended == &follow->rpc) {
+	enum contact_event event = contact_finish(&follow->leader, ended);
+	clock_ms_t now = clock_now();
+
+	if (event == CONTACT_OUTCOME)
+		follow_note_reply(follow, &follow->leader.reply, now);
+	if (event != CONTACT_FOREIGN)
+		return true;
+	if (ended == &follow->knock) {
 		struct reply reply = rpc_result(ended);
 
-		follow_handle_reply(follow, &reply);
+		follow_note_knock(follow,
+		    ended->status == KNOCK_STATUS || shows_the_data(&reply), now);
 		return true;
 	}
-	FOR_EACH (peer, follow->peers, follow->config->peer_count) {
-		if (ended != &peer->request)
-			continue;
-		if (ended->code == CURLE_OK && ended->status == 200)
-			peer->reached = clock_now();
-		follow_judge(follow, clock_now());
-		return true;
-	}
+	for (size_t i = 0; i < follow->config->peer_count; i++)
+		if (ended == &follow->peers[i].request) {
+			read_peer(follow, i, now);
+			return true;
+		}
 	return false;
 }
 
@@ -133,10 +212,10 @@ follow_reaches_leader(const struct follow *follow, clock_ms_t now)
 }
 
 bool
-follow_is_cut_off(const struct follow *follow, clock_ms_t now)
+follow_is_cut_off(const struct follow *follow)
 {
 	return follow->cut_off_since != NEVER &&
-	       now - follow->cut_off_since >= FOLLOW_PATIENCE_MS;
+	       follow->cut_off_until - follow->cut_off_since >= FOLLOW_PATIENCE_MS;
 }
 
 bool

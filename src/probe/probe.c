@@ -5,15 +5,20 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/param.h>
 #include <sysexits.h>
 #include <unistd.h>
 
 #include "base/listener.h"
 #include "probe/follow.h"
+#include "probe/peers.h"
 #include "probe/quorum.h"
-#include "probe/s9s.h"
+#include "probe/role.h"
 #include "probe/timing.h"
 #include "probe/ui.h"
+
+/* While a round waits, its pings are tended this often. */
+#define TEND_MS 100
 
 struct probe {
 	const struct config *config;
@@ -24,15 +29,13 @@ struct probe {
 	bool has_address;           /* this machine has the node's address */
 	struct listeners listeners; /* of this machine, at the beginning of the round */
 
-	struct transfer own;
-	struct reply own_reply;
-	bool on_loopback;
-
-	struct quorum quorum;
-	bool is_claimed; /* the own controller said leader in the last round */
+	struct own_role own;
+	struct peer_pings peers;
+	clock_ms_t claim_since; /* the own controller has said leader; or NEVER */
 	struct ui ui;
 	struct follow follow; /* used if the web UI follows the leader */
-	unsigned long rounds, pings, pings_ms;
+	atomic_bool is_asked; /* see probe_note_doubt() */
+	unsigned long rounds;
 };
 
 struct probe *
@@ -45,13 +48,15 @@ probe_create(const struct config *config)
 		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
 	curl_multi_setopt(probe->multi, CURLMOPT_MAXCONNECTS,
 	    (long)(config->own_count + config->peer_count +
-		   config->cluster.forwards.count + 2));
+		   config->cluster.forwards.count + 4));
 	probe->config = config;
 	probe->has_address = !config->address_missing;
 	probe->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (probe->wake < 0)
 		log_fatal(EX_OSERR, "too many open files");
-	quorum_init(&probe->quorum, config, probe->multi);
+	probe->claim_since = NEVER;
+	own_role_init(&probe->own, config, probe->multi);
+	peer_pings_init(&probe->peers, config, probe->multi);
 	ui_init(&probe->ui, config, probe->multi);
 	follow_init(&probe->follow, config, probe->multi);
 	return probe;
@@ -60,8 +65,8 @@ probe_create(const struct config *config)
 void
 probe_free(struct probe *probe)
 {
-	transfer_clear(&probe->own);
-	quorum_clear(&probe->quorum);
+	own_role_clear(&probe->own);
+	peer_pings_clear(&probe->peers);
 	ui_clear(&probe->ui);
 	follow_clear(&probe->follow);
 	curl_multi_cleanup(probe->multi);
@@ -86,6 +91,12 @@ probe_wake(struct probe *probe)
 }
 
 void
+probe_note_doubt(struct probe *probe)
+{
+	probe->is_asked = true;
+}
+
+void
 probe_stop(struct probe *probe)
 {
 	probe->stopped = true;
@@ -106,9 +117,19 @@ run_queries(struct probe *probe, clock_ms_t until)
 		probe->woken = true;
 	curl_multi_perform(probe->multi, &running);
 	while ((ended = transfer_next(probe->multi)))
-		if (ended != &probe->own && !ui_finish(&probe->ui, ended) &&
+		if (!own_role_finish(&probe->own, ended) &&
+		    !ui_finish(&probe->ui, ended) &&
 		    !follow_finish(&probe->follow, ended))
-			quorum_handle_reply(&probe->quorum, ended);
+			peer_pings_finish(&probe->peers, ended);
+	contact_tend(&probe->own.contact);
+	contact_tend(&probe->follow.leader);
+	peer_pings_tend(&probe->peers);
+}
+
+static void
+wait_in_round(struct probe *probe, clock_ms_t until)
+{
+	run_queries(probe, MIN(until, clock_now() + TEND_MS));
 }
 
 void
@@ -119,121 +140,32 @@ probe_idle(struct probe *probe, clock_ms_t until)
 	probe->woken = false;
 }
 
-/* One query, at most until the deadline. */
-static struct reply
-query_endpoint(struct probe *probe, const struct endpoint *endpoint, const char *path,
-    clock_ms_t deadline)
-{
-	rpc_start(&probe->own, probe->multi, endpoint, path, clock_left(deadline));
-	while (probe->own.running && !probe->stopped && clock_left(deadline) > 0)
-		run_queries(probe, deadline);
-	transfer_cancel(&probe->own);
-	return rpc_result(&probe->own);
-}
-
-/* Whether the controller works, and does not say that it has any role. */
-static bool
-names_no_role(const struct reply *reply)
-{
-	return reply->reason == REASON_NO_STATUS ||
-	       reply->reason == REASON_HA_NOT_ENABLED ||
-	       reply->reason == REASON_AUTH_REQUIRED;
-}
-
-/*
- * A controller of a pool, or one that stands alone, has no leader. Several that know
- * nothing of each other show different clusters.
- */
-static bool
-has_no_leader(const struct probe *probe)
-{
-	return probe->own_reply.reason == REASON_POOL ||
-	       (names_no_role(&probe->own_reply) && probe->config->peer_count == 0);
-}
-
-/* Whether this reply is good enough without a role: nobody else is asked then. */
-static bool
-needs_no_role(const struct probe *probe)
-{
-	const struct cluster *cluster = &probe->config->cluster;
-
-	return cluster->show == SHOW_ANY ||
-	       (cluster_keeps_users(cluster) && has_no_leader(probe));
-}
-
-/*
- * A controller of a pool has no role that is known here, and its reply to the ping does
- * not say why; its options do, or a second query. A pool_id alone does not count beside
- * an unknown role, which may be that of CMON HA in an election.
- */
+/* All pings at once: a round is shorter, and wakes this thread less often. */
 static void
-query_pool(struct probe *probe, const struct endpoint *endpoint, clock_ms_t deadline)
+find_role(struct probe *probe, clock_ms_t deadline)
 {
-	struct reply info = {0}, *reply = &probe->own_reply;
+	struct own_role *own = &probe->own;
+	clock_ms_t begin = clock_now(), until;
 
-	if (probe->config->pool == POOL_UNSAID)
-		info = query_endpoint(probe, endpoint, RPC_INFO, deadline);
-	if (probe->config->pool == POOL_ON || info.pool_size ||
-	    (info.has_pool_id && names_no_role(reply)))
-		*reply = (struct reply){.reason = REASON_POOL, .is_from_cmon = true};
-	if (info.pool_size)
-		snprintf(reply->detail, sizeof(reply->detail), "%zu controller%s",
-		    info.pool_size, info.pool_size == 1 ? "" : "s");
-}
-
-/* The next endpoint is tried only if the one before refuses connections. */
-static void
-query_controller(struct probe *probe, clock_ms_t deadline)
-{
-	const struct config *config = probe->config;
-	size_t i;
-
-	probe->own_reply = rpc_reply_none(REASON_REFUSED);
-	probe->on_loopback = false;
-	for (i = 0; i < config->own_count && !probe->stopped; i++) {
-		const struct endpoint *own = &config->own[i];
-		const struct listener *foreign = trusted_users_find_foreign(
-		    &config->users, &probe->listeners, &own->address, own->port);
-		clock_ms_t begin = clock_now();
-
-		if (foreign) {
-			snprintf(probe->own_reply.detail, REPLY_DETAIL, FOREIGN_DETAIL,
-			    own->port, foreign->user);
-			probe->own_reply.reason = REASON_FOREIGN_LISTENER;
-			return;
-		}
-		probe->pings++;
-		probe->own_reply = query_endpoint(probe, own, RPC_PING, deadline);
-		probe->pings_ms += (unsigned long)(clock_now() - begin);
-		if (probe->own_reply.reason != REASON_REFUSED)
-			break;
+	own_role_query(own, &probe->listeners);
+	if (probe->claim_since != NEVER)
+		peer_pings_query(&probe->peers);
+	while (until = MIN(own_role_awaited_until(own, clock_now()), deadline),
+	    clock_now() < until && !probe->stopped) {
+		wait_in_round(probe, until);
+		/* If a slow controller turns out to lead, its peers may be slow too. */
+		if (!own_role_is_known(own, clock_now()) &&
+		    clock_now() - begin >= PROMPT_MS)
+			peer_pings_query(&probe->peers);
 	}
-	probe->on_loopback = i > 0 && probe->own_reply.is_from_cmon;
-	if (!needs_no_role(probe) &&
-	    (names_no_role(&probe->own_reply) ||
-		probe->own_reply.reason == REASON_UNKNOWN_STATUS))
-		query_pool(probe, &config->own[i], deadline);
-}
-
-/* The reply comes from one source or the other, never from both. */
-static enum source
-query_role(struct probe *probe, clock_ms_t deadline)
-{
-	const struct cluster *cluster = &probe->config->cluster;
-	enum source source = cluster->source;
-	struct reply reply;
-
-	if (source != SOURCE_S9S) {
-		query_controller(probe, deadline);
-		if (source == SOURCE_RPC || needs_no_role(probe) ||
-		    !rpc_reply_is_unusable(&probe->own_reply))
-			return SOURCE_RPC;
-	}
-	if (!s9s_query(probe->config, clock_left(deadline), &reply) &&
-	    source == SOURCE_AUTO)
-		return SOURCE_RPC;
-	probe->own_reply = reply;
-	return SOURCE_S9S;
+	own_role_judge(own, deadline);
+	if (probe->config->is_resident || !own_role_awaits_evidence(own))
+		return;
+	/* There is no next round that could use the evidence. */
+	while (
+	    own_role_awaits_evidence(own) && clock_now() < deadline && !probe->stopped)
+		wait_in_round(probe, deadline);
+	own_role_judge_again(own);
 }
 
 /* The own controller says leader: may users be sent here? */
@@ -242,10 +174,11 @@ verify_leader(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 {
 	const struct config *config = probe->config;
 	struct quorum_input input = {
-	    .peers = probe->quorum.peers,
+	    .peers = probe->peers.states,
 	    .count = config->peer_count,
 	    .required = config->cluster.quorum,
-	    .claimed_at = verdict->at,
+	    .claimed_at = probe->own.dated,
+	    .claim_since = probe->claim_since,
 	    .deadline = deadline,
 	};
 	struct quorum_result result;
@@ -258,10 +191,10 @@ verify_leader(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 		verdict->reason = fault;
 		return;
 	}
-	quorum_query(&probe->quorum);
+	peer_pings_query(&probe->peers);
 	result = quorum_judge(&input, clock_now());
 	while (result.wait && !probe->stopped) {
-		run_queries(probe, result.judge_at);
+		wait_in_round(probe, result.judge_at);
 		result = quorum_judge(&input, clock_now());
 	}
 	verdict->reason = result.reason;
@@ -274,7 +207,7 @@ verify_leader(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 		verdict->reason = fault;
 	} else if (verdict->speaks) {
 		verdict->role = ROLE_LEADER;
-	} else if (result.reason == REASON_TWO_LEADERS) {
+	} else if (result.reason != REASON_NO_QUORUM) {
 		const struct peer *other = &config->peers[result.other_leader];
 
 		verdict_set_detail(verdict, "%s, %s", other->name,
@@ -320,7 +253,7 @@ verify_any(struct probe *probe, struct verdict *verdict)
 {
 	enum reason fault;
 
-	if (!probe->own_reply.is_from_cmon || verdict->reason == REASON_TRY_AGAIN ||
+	if (!probe->own.reply.is_from_cmon || verdict->reason == REASON_TRY_AGAIN ||
 	    verdict->reason == REASON_REJECTED)
 		return;
 	fault = find_ui_fault(probe, verdict);
@@ -339,6 +272,21 @@ has_lost_leader_port(const struct probe *probe)
 		   &address_loopback, config->cluster.leader_port);
 }
 
+static void
+query_leader_port(struct probe *probe, struct verdict *verdict)
+{
+	struct follow *follow = &probe->follow;
+	clock_ms_t now = clock_now();
+
+	verdict->is_slow_leader = verdict->speaks && verdict->reply_ms >= SLOW_MS;
+	if (verdict->is_slow_leader)
+		follow_note_slow(follow, now);
+	if (atomic_exchange(&probe->is_asked, false))
+		follow->hurried_until = now + FOLLOW_MEMORY_MS;
+	follow_query(follow, contact_closes(&probe->own.contact));
+	verdict->leader_replied = follow->replied;
+}
+
 /*
  * The web UI responds, and shows the cluster's data, by this node's controller or, with
  * `follow = yes`, by the leader's.
@@ -348,25 +296,29 @@ verify_follower(struct probe *probe, struct verdict *verdict)
 {
 	enum reason fault;
 
-	verdict->speaks |= has_no_leader(probe);
+	verdict->speaks |= own_role_needs_no_leader(&probe->own);
 	verdict->shown = verdict->role == ROLE_LEADER;
 	if (probe->config->ui_follows)
-		follow_query(&probe->follow);
+		query_leader_port(probe, verdict);
 	else if (verdict->role != ROLE_UNKNOWN || !verdict->speaks)
 		return;
 	fault = find_ui_fault(probe, verdict);
 	/* Neither is true of a web UI that does not follow. */
 	verdict->reaches_leader = follow_reaches_leader(&probe->follow, clock_now());
-	verdict->is_cut_off = follow_is_cut_off(&probe->follow, clock_now());
+	verdict->is_cut_off = follow_is_cut_off(&probe->follow);
 	if (probe->config->ui_follows && !verdict->speaks && !verdict->reaches_leader) {
 		probe->follow.awaited = clock_now();
 		verdict->is_leaderless =
 		    follow_is_leaderless(&probe->follow, clock_now());
 	}
 	verdict->awaits_leader = follow_awaits_leader(&probe->follow, clock_now());
-	verdict->shown =
-	    fault == REASONS && !verdict->is_cut_off && !has_lost_leader_port(probe);
-	if (has_no_leader(probe))
+	/* leader.cfg then connects the web UI to its own controller, leader or not. */
+	verdict->is_undecided = verdict->is_leaderless &&
+				probe->own.ping.has_response &&
+				verdict->claim == ROLE_UNKNOWN;
+	verdict->shown = fault == REASONS && !verdict->is_cut_off &&
+			 !verdict->is_undecided && !has_lost_leader_port(probe);
+	if (own_role_needs_no_leader(&probe->own))
 		explain_without_role(verdict, fault);
 }
 
@@ -392,39 +344,62 @@ has_controller(struct probe *probe, struct verdict *verdict)
 	return false;
 }
 
+static void
+describe_role(struct probe *probe, struct verdict *verdict)
+{
+	const struct own_role *own = &probe->own;
+	clock_ms_t now = clock_now(), change = own_role_next_change(own);
+	int reply_ms = contact_reply_ms(&own->contact, now);
+
+	verdict->source = own->source;
+	verdict->mode = own->mode;
+	verdict->claim = own->reply.role;
+	verdict->reason = own->reply.reason;
+	memcpy(verdict->detail, own->reply.detail, REPLY_DETAIL);
+	memcpy(verdict->word, *own->reply.word ? own->reply.word : own->ping.word,
+	    WORD_MAX);
+	verdict->needs_list = own->needs_list;
+	verdict->lacks_list = own->lacks_list;
+	verdict->is_unsettled = reply_ms >= PROMPT_MS;
+	verdict->at = now;
+	verdict->expires = now + VERDICT_LIFE_MS;
+	if (change > now && change < verdict->expires)
+		verdict->expires = change;
+	if (!own->ping.has_response)
+		return;
+	verdict->at = own->contact.ended;
+	verdict->reply_ms = reply_ms;
+	verdict->on_loopback = own->contact.replied_at > 0 && own->ping.is_from_cmon;
+	mode_tell(&own->evidence, verdict->claim, verdict->evidence);
+}
+
 bool
 probe_round(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 {
-	clock_ms_t begin = clock_now(), since;
+	clock_ms_t begin = clock_now();
 
 	verdict_init(verdict, REASON_NO_ANSWER, begin);
-	quorum_begin_round(&probe->quorum);
+	verdict->expires = begin + VERDICT_LIFE_MS;
 	if (has_controller(probe, verdict)) {
 		listeners_read(&probe->listeners);
-		/* All at once: a round is shorter, and wakes this thread less often. */
-		if (probe->is_claimed)
-			quorum_query(&probe->quorum);
-		verdict->source = query_role(probe, deadline);
-		probe->quorum.any_reply_counts = verdict->source == SOURCE_S9S;
-		verdict->at = clock_now();
-		verdict->on_loopback = probe->on_loopback;
-		verdict->claim = probe->own_reply.role;
-		verdict->reason = probe->own_reply.reason;
-		memcpy(verdict->detail, probe->own_reply.detail, REPLY_DETAIL);
+		run_queries(probe, begin);
+		find_role(probe, deadline);
+		describe_role(probe, verdict);
+		/* Those who have waited in vain get this verdict, and nobody else. */
+		if (own_role_awaited_until(&probe->own, clock_now()) == INT64_MAX)
+			verdict->expires = clock_now();
 	}
-	/*
-	 * Silence ages from the beginning of its round, so by its end it is used for
-	 * those who waited and for nobody else: a controller that stalled once is
-	 * queried again before its node is given up.
-	 */
-	since = verdict->reason == REASON_TIME_OUT ? begin : verdict->at;
-	verdict->expires = since + (verdict->source == SOURCE_S9S ? S9S_VERDICT_LIFE_MS
-								  : VERDICT_LIFE_MS);
-	probe->is_claimed = verdict->claim == ROLE_LEADER;
-	if (probe->is_claimed)
+	if (verdict->claim == ROLE_LEADER) {
+		if (probe->claim_since == NEVER)
+			probe->claim_since = probe->own.dated;
+		probe->peers.any_response_counts = !probe->own.ping.is_from_cmon;
 		verify_leader(probe, deadline, verdict);
-	else
+		verdict->is_unsettled |=
+		    peer_pings_are_slow(&probe->peers, clock_now());
+	} else {
+		probe->claim_since = NEVER;
 		verdict->role = verdict->claim;
+	}
 	if (probe->config->cluster.show == SHOW_ANY)
 		verify_any(probe, verdict);
 	else if (cluster_keeps_users(&probe->config->cluster))
@@ -433,10 +408,9 @@ probe_round(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 		verdict->shown = verdict->role == ROLE_LEADER;
 	ui_settle(&probe->ui, verdict);
 	verdict->rounds = ++probe->rounds;
-	verdict->pings = probe->pings;
-	verdict->pings_ms = probe->pings_ms;
-	memcpy(verdict->peers, probe->quorum.peers,
+	verdict->pings = probe->own.contact.pings;
+	verdict->pings_ms = probe->own.contact.pings_ms;
+	memcpy(verdict->peers, probe->peers.states,
 	    probe->config->peer_count * sizeof(*verdict->peers));
-	quorum_end_round(&probe->quorum);
 	return !probe->stopped;
 }

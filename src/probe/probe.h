@@ -4,7 +4,7 @@
  * connections, and what is remembered of the peers between rounds; never serves
  * clients.
  *
- * Belongs to one thread; probe_wake() and probe_stop() may be called from others.
+ * Belongs to one thread; the last three functions may be called from others.
  */
 #ifndef CMONHA_PROBE_PROBE_H
 #define CMONHA_PROBE_PROBE_H
@@ -27,6 +27,9 @@ bool probe_round(struct probe *probe, clock_ms_t deadline, struct verdict *verdi
 
 /* Between rounds: handles late replies until then, or until probe_wake() is called. */
 void probe_idle(struct probe *probe, clock_ms_t until);
+
+/* Another node doubts its own way to the leader, and needs fresh news of this one's. */
+void probe_note_doubt(struct probe *probe);
 
 void probe_wake(struct probe *probe);
 /* Aborts the running round, and all later ones. */

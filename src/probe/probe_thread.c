@@ -30,7 +30,8 @@ next_round(const struct probe_thread *thread)
 {
 	if (thread->requested)
 		return 0;
-	return thread->repeats ? thread->verdict.expires : INT64_MAX;
+	return thread->repeats || thread->verdict.is_unsettled ? thread->verdict.expires
+							       : INT64_MAX;
 }
 
 /* Whether the caller must know of it, and not only when it asks. */
@@ -135,6 +136,12 @@ probe_thread_repeat(struct probe_thread *probe_thread, bool repeat)
 	probe_thread->repeats = repeat;
 	pthread_mutex_unlock(&probe_thread->mutex);
 	probe_wake(probe_thread->probe);
+}
+
+void
+probe_thread_note_doubt(struct probe_thread *probe_thread)
+{
+	probe_note_doubt(probe_thread->probe);
 }
 
 bool

@@ -24,6 +24,9 @@ void probe_thread_request(struct probe_thread *probe_thread);
 /* Whether rounds go on without requests, the next one when a verdict expires. */
 void probe_thread_repeat(struct probe_thread *probe_thread, bool repeat);
 
+/* See probe_note_doubt(). */
+void probe_thread_note_doubt(struct probe_thread *probe_thread);
+
 /* Copies the latest verdict; false, and nothing is copied, if it was read before. */
 bool probe_thread_read(struct probe_thread *probe_thread, struct verdict *verdict);
 

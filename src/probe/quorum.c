@@ -1,128 +1,74 @@
 #include "probe/quorum.h"
 
+#include <sys/param.h>
+
 #include "probe/timing.h"
 
 void
-quorum_init(struct quorum *quorum, const struct config *config, CURLM *multi)
+quorum_note_ping(struct peer_state *peer, clock_ms_t now)
 {
-	*quorum =
-	    (struct quorum){.config = config, .multi = multi, .round_start = NEVER};
-	FOR_EACH (peer, quorum->peers, config->peer_count)
-		peer_state_init(peer);
-}
-
-void
-quorum_clear(struct quorum *quorum)
-{
-	for (size_t i = 0; i < quorum->config->peer_count; i++)
-		transfer_clear(&quorum->rpcs[i]);
-}
-
-/* A follower need not be asked again in each round; whoever said leader must be. */
-static bool
-counts_on(const struct peer_state *peer, clock_ms_t now)
-{
-	return peer->answered && peer->last_role == ROLE_FOLLOWER &&
-	       now - peer->last_answer < PEER_FRESH_MS;
-}
-
-void
-quorum_begin_round(struct quorum *quorum)
-{
-	quorum->round_start = clock_now();
-	FOR_EACH (peer, quorum->peers, quorum->config->peer_count)
-		if (!counts_on(peer, quorum->round_start))
-			peer->settled = peer->answered = false;
-}
-
-void
-quorum_end_round(struct quorum *quorum)
-{
-	quorum->round_start = NEVER;
-}
-
-static void
-query_peer(struct quorum *quorum, size_t i)
-{
-	struct peer_state *peer = &quorum->peers[i];
-
-	rpc_start(&quorum->rpcs[i], quorum->multi, &quorum->config->peers[i].endpoint,
-	    RPC_PING, PEER_QUERY_MS);
-	peer->settled = false;
 	if (peer->waiting_since == NEVER)
-		peer->waiting_since = clock_now();
+		peer->waiting_since = now;
 }
 
 void
-quorum_query(struct quorum *quorum)
+quorum_note_reply(struct peer_state *peer, const struct reply *reply, clock_ms_t asked,
+    clock_ms_t now, int pace)
 {
-	for (size_t i = 0; i < quorum->config->peer_count; i++) {
-		struct transfer *rpc = &quorum->rpcs[i];
+	if (reply->role == ROLE_LEADER) {
+		/* Claims with a long pause between them are not in a row. */
+		bool goes_on =
+		    peer->last_role == ROLE_LEADER && asked < peer->stands_until;
 
-		if (rpc->running && clock_now() - rpc->started >= PEER_CONNECT_MS &&
-		    rpc_is_connecting(rpc))
-			transfer_cancel(rpc);
-		if (!rpc->running && !quorum->peers[i].answered)
-			query_peer(quorum, i);
+		peer->claimed_before = goes_on ? peer->claimed_at : NEVER;
+		peer->claim_since = goes_on ? peer->claim_since : asked;
+		peer->claimed_at = asked;
+		peer->claims_until = now + MAX(PEER_MEMORY_MS, 2 * (now - asked));
 	}
+	peer->last_answer = now;
+	peer->last_role = reply->role;
+	peer->last_reason = reply->reason;
+	peer->waiting_since = NEVER;
+	peer->stands_until = now + pace + REPLY_MS;
+	peer->heard_until = now + pace + PEER_SLACK_MS;
+	peer->hangs = false;
 }
 
 void
-quorum_handle_reply(struct quorum *quorum, const struct transfer *rpc)
+quorum_note_failure(struct peer_state *peer, enum reason reason)
 {
-	struct reply reply = rpc_result(rpc);
-	size_t i = (size_t)(rpc - quorum->rpcs);
-	struct peer_state *peer = &quorum->peers[i];
+	peer->last_reason = reason;
+	peer->waiting_since = peer->stands_until = NEVER;
+	peer->hangs = reason == REASON_TIME_OUT;
+}
 
-	peer->last_reason = reply.reason;
-	if (reply.role != ROLE_UNKNOWN ||
-	    (quorum->any_reply_counts && reply.is_from_cmon)) {
-		peer->last_answer = clock_now();
-		peer->waiting_since = NEVER;
-		peer->last_role = reply.role;
-		peer->failed = false;
-		peer->settled = peer->answered = true;
-	} else if (reply.reason != REASON_TIME_OUT) {
-		peer->failed = peer->settled = true;
-	} else if (rpc->started < quorum->round_start) {
-		/* That was the query of an earlier round; this one makes its own. */
-		query_peer(quorum, i);
-	} else {
-		peer->settled = true;
-	}
+static clock_ms_t
+reachable_until(const struct peer_state *peer)
+{
+	return MIN(peer->stands_until, peer->heard_until);
 }
 
 bool
 quorum_peer_is_reachable(const struct peer_state *peer, clock_ms_t now)
 {
-	return !peer->failed && peer->last_answer != NEVER &&
-	       now - peer->last_answer < PEER_MEMORY_MS;
+	return now < reachable_until(peer);
 }
 
-/*
- * From when on the peer's silence means that it is down, unless it answers before.
- * Silence begins with its last answer if it was queried all the time since then, else
- * with the first query.
- */
+/* Until when a reply to its open ping is worth waiting for. */
 static clock_ms_t
-silent_at(const struct peer_state *peer)
+expected_until(const struct peer_state *peer)
 {
-	clock_ms_t since = peer->waiting_since;
-	clock_ms_t patient;
-
-	if (since == NEVER)
-		return INT64_MAX;
-	patient = since + PEER_PATIENCE_MS;
-	if (peer->last_answer != NEVER && since - peer->last_answer <= PEER_MEMORY_MS)
-		since = peer->last_answer;
-	return since + PEER_MEMORY_MS > patient ? since + PEER_MEMORY_MS : patient;
+	if (peer->waiting_since == NEVER || peer->hangs)
+		return NEVER;
+	return MAX(peer->waiting_since + PEER_PATIENCE_MS, peer->heard_until);
 }
 
-/* Whether the peer can still change the result of this round. */
-static bool
-is_open(const struct peer_state *peer, clock_ms_t now)
+/* Until when a leader that has its majority waits for it. */
+static clock_ms_t
+grace_until(const struct peer_state *peer)
 {
-	return !peer->settled && now < silent_at(peer);
+	return expected_until(peer) == NEVER ? NEVER
+					     : peer->waiting_since + PEER_GRACE_MS;
 }
 
 /* The next moment at which the passing of time alone can change the judgement. */
@@ -130,59 +76,57 @@ static clock_ms_t
 next_change(const struct quorum_input *input, clock_ms_t now)
 {
 	clock_ms_t next = input->deadline;
-	clock_ms_t grace_end = input->claimed_at + PEER_GRACE_MS;
 
-	if (grace_end > now && grace_end < next)
-		next = grace_end;
 	FOR_EACH (peer, input->peers, input->count) {
-		clock_ms_t silent = peer->settled ? NEVER : silent_at(peer);
-		clock_ms_t forgotten = peer->last_answer == NEVER
-					   ? NEVER
-					   : peer->last_answer + PEER_MEMORY_MS;
+		const clock_ms_t moments[] = {
+		    reachable_until(peer), expected_until(peer), grace_until(peer)};
 
-		if (silent > now && silent < next)
-			next = silent;
-		if (forgotten > now && forgotten < next)
-			next = forgotten;
+		FOR_EACH_OF (moment, moments)
+			if (*moment > now && *moment < next)
+				next = *moment;
 	}
 	return next;
 }
 
 /* When so many of the reachable peers are forgotten that too few are left. */
 static clock_ms_t
-majority_end(const struct quorum_input *input, size_t needed, clock_ms_t now)
+majority_end(const struct quorum_input *input, size_t needed)
 {
-	clock_ms_t newest = NEVER;
+	clock_ms_t end = NEVER;
 
 	if (needed == 0)
 		return INT64_MAX;
 	FOR_EACH (peer, input->peers, input->count) {
-		size_t as_new = 0;
+		size_t as_long = 0;
 
-		for (size_t j = 0; j < input->count; j++)
-			if (quorum_peer_is_reachable(&input->peers[j], now) &&
-			    input->peers[j].last_answer >= peer->last_answer)
-				as_new++;
-		if (quorum_peer_is_reachable(peer, now) && as_new >= needed &&
-		    peer->last_answer > newest)
-			newest = peer->last_answer;
+		FOR_EACH (other, input->peers, input->count)
+			as_long += reachable_until(other) >= reachable_until(peer);
+		if (as_long >= needed)
+			end = MAX(end, reachable_until(peer));
 	}
-	return newest + PEER_MEMORY_MS;
+	return end;
+}
+
+/* That ends the own claim for good, whatever the peer does afterwards. */
+static bool
+has_newer_claim(const struct quorum_input *input, const struct peer_state *peer)
+{
+	return peer->claimed_at > input->claimed_at ||
+	       (peer->claimed_at == input->claimed_at &&
+		   peer->last_role == ROLE_LEADER);
 }
 
 /*
- * Whether a leader that has its majority should wait for this peer: during the grace
- * for every one, later only for one whose last, still fresh role was leader. That claim
- * is not counted as a second one, since the role may have changed.
+ * The own claim ends an older one, which may be a deposed leader's last word. Not so if
+ * the peer has repeated it while the own controller was claiming too.
  */
 static bool
-is_awaited(
+keeps_claiming(
     const struct quorum_input *input, const struct peer_state *peer, clock_ms_t now)
 {
-	if (!is_open(peer, now) || now >= input->deadline)
-		return false;
-	return now < input->claimed_at + PEER_GRACE_MS ||
-	       (quorum_peer_is_reachable(peer, now) && peer->last_role == ROLE_LEADER);
+	return peer->last_role == ROLE_LEADER &&
+	       peer->claimed_before >= input->claim_since && now < peer->claims_until &&
+	       quorum_peer_is_reachable(peer, now);
 }
 
 struct quorum_result
@@ -194,31 +138,33 @@ quorum_judge(const struct quorum_input *input, clock_ms_t now)
 	    .judge_at = next_change(input, now),
 	};
 	size_t possible = 0;
-	bool awaited = false;
+	bool is_in_grace = false;
 
 	for (size_t i = 0; i < input->count; i++) {
 		const struct peer_state *peer = &input->peers[i];
 
-		if (peer->answered && peer->last_role == ROLE_LEADER) {
-			result.reason = REASON_TWO_LEADERS;
+		if (has_newer_claim(input, peer) || keeps_claiming(input, peer, now)) {
+			result.reason =
+			    peer->claim_since > input->claimed_at + PEER_GRACE_MS
+				? REASON_SUPERSEDED
+				: REASON_TWO_LEADERS;
 			result.other_leader = i;
 		}
 		if (quorum_peer_is_reachable(peer, now))
 			result.reachable++;
-		else if (is_open(peer, now))
+		else if (now < expected_until(peer))
 			possible++;
-		if (is_awaited(input, peer, now))
-			awaited = true;
+		is_in_grace |= now < grace_until(peer);
 	}
-	if (result.reason == REASON_TWO_LEADERS)
+	if (result.reason != REASON_NO_QUORUM)
 		return result;
 	if (result.reachable >= result.needed) {
 		result.reason = REASON_LEADER;
-		result.expires = majority_end(input, result.needed, now);
-		result.wait = awaited;
+		result.expires = majority_end(input, result.needed);
+		result.wait = is_in_grace;
 	} else {
-		result.wait = result.reachable + possible >= result.needed &&
-			      now < input->deadline;
+		result.wait = result.reachable + possible >= result.needed;
 	}
+	result.wait &= now < input->deadline;
 	return result;
 }

@@ -4,7 +4,7 @@
 #include <stdatomic.h>
 #include <stdio.h>
 
-void
+CURL *
 rpc_prepare(struct transfer *rpc, const struct endpoint *endpoint, const char *path,
     int milliseconds)
 {
@@ -19,6 +19,7 @@ rpc_prepare(struct transfer *rpc, const struct endpoint *endpoint, const char *p
 	    clock_stamp(stamp), ++count);
 	curl_easy_setopt(easy, CURLOPT_HTTPHEADER, &headers);
 	curl_easy_setopt(easy, CURLOPT_COPYPOSTFIELDS, request);
+	return easy;
 }
 
 void
@@ -70,15 +71,6 @@ rpc_result(const struct transfer *rpc)
 		    rpc->body.text.length, &reply);
 	else if (reply.reason == REASON_MALFORMED || reply.reason == REASON_TLS_FAILURE)
 		rpc_reply_set_detail(&reply, "", curl_easy_strerror(rpc->code));
+	reply.has_response = rpc->status && reply.reason != REASON_TIME_OUT;
 	return reply;
-}
-
-bool
-rpc_is_connecting(const struct transfer *rpc)
-{
-	double seconds = 0;
-
-	return curl_easy_getinfo(rpc->easy, CURLINFO_CONNECT_TIME, &seconds) ==
-		   CURLE_OK &&
-	       seconds <= 0;
 }

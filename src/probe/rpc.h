@@ -11,19 +11,16 @@
 #define RPC_PING "/v2/controller/" /* the role of the controller */
 #define RPC_INFO "/v2/info"        /* whether it is in a pool */
 
-/* Adds a ping at that path to `multi`, where it ends by itself after so long at most.
+/* Makes it a ping at that path, which ends after so long at most. Returns the handle.
  */
-void rpc_start(struct transfer *rpc, CURLM *multi, const struct endpoint *endpoint,
+CURL *rpc_prepare(struct transfer *rpc, const struct endpoint *endpoint,
     const char *path, int milliseconds);
 
-/* The same ping, for transfer_perform(). */
-void rpc_prepare(struct transfer *rpc, const struct endpoint *endpoint,
+/* The same, added to `multi`. */
+void rpc_start(struct transfer *rpc, CURLM *multi, const struct endpoint *endpoint,
     const char *path, int milliseconds);
 
 /* Of one that has ended; a time-out if it was canceled. */
 struct reply rpc_result(const struct transfer *rpc);
-
-/* Whether there is no connection yet: its first packet may be lost. */
-bool rpc_is_connecting(const struct transfer *rpc);
 
 #endif

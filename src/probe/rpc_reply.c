@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "base/member.h"
+#include "probe/lenient_json.h"
 
 struct reply
 rpc_reply_none(enum reason reason)
@@ -12,37 +13,35 @@ rpc_reply_none(enum reason reason)
 	return (struct reply){.role = ROLE_UNKNOWN, .reason = reason};
 }
 
-bool
-rpc_reply_is_unusable(const struct reply *reply)
+static void
+keep_printable(char *text)
 {
-	return reply->reason == REASON_MALFORMED || reply->reason == REASON_NO_STATUS ||
-	       reply->reason == REASON_UNKNOWN_STATUS ||
-	       reply->reason == REASON_REDIRECTED;
+	for (char *at = text; *at; at++)
+		if (*at < ' ' || *at > '~')
+			*at = '?';
 }
 
 void
 rpc_reply_set_detail(struct reply *reply, const char *before, const char *text)
 {
 	snprintf(reply->detail, sizeof(reply->detail), "%s%s", before, text);
-	for (char *at = reply->detail; *at; at++)
-		if (*at < ' ' || *at > '~')
-			*at = '?';
+	keep_printable(reply->detail);
+}
+
+void
+rpc_reply_copy_word(char to[static WORD_MAX], const char *word)
+{
+	snprintf(to, WORD_MAX, "%s", word ? word : "");
+	keep_printable(to);
 }
 
 json_t *
 rpc_reply_load(const char *bytes, size_t length)
 {
-	json_t *root;
+	static const char *const decisive[] = {
+	    "request_status", "controller_status", NULL};
 
-	if (length > REPLY_LIMIT)
-		return NULL;
-	/* A duplicate key would make the reply ambiguous. */
-	root = json_loadb(bytes, length, JSON_REJECT_DUPLICATES, NULL);
-	if (root && !json_is_object(root)) {
-		json_decref(root);
-		root = NULL;
-	}
-	return root;
+	return length > REPLY_LIMIT ? NULL : lenient_json_load(bytes, length, decisive);
 }
 
 /* Past the word, in any case, and one "_" or "-" after it; `at` if there is another. */
@@ -96,8 +95,11 @@ rpc_reply_is_error(json_t *root, struct reply *reply)
 		return true;
 	}
 	reply->is_from_cmon = true;
-	if (strcasecmp(status, "Ok") == 0 || strcasecmp(status, "Redirect") == 0)
+	reply->shows_ha = strcasecmp(status, "Redirect") == 0;
+	if (strcasecmp(status, "Ok") == 0 || reply->shows_ha)
 		return false;
+	reply->lacks_ping = strcasecmp(status, "InvalidRequest") == 0 ||
+			    strcasecmp(status, "ObjectNotFound") == 0;
 	set_role(reply, ROLE_UNKNOWN, REASON_REJECTED);
 	FOR_EACH_OF (error, errors)
 		if (strcasecmp(status, error->status) == 0)
@@ -115,6 +117,7 @@ parse_redirect(json_t *root, struct reply *reply)
 {
 	const char *status = member_text(root, "status");
 
+	rpc_reply_copy_word(reply->word, status);
 	if (status && rpc_reply_role(status) == ROLE_FOLLOWER)
 		set_role(reply, ROLE_FOLLOWER, REASON_FOLLOWER);
 	else
@@ -140,6 +143,7 @@ parse_status(json_t *root, struct reply *reply)
 		rpc_reply_set_detail(reply, "", "controller_status is not a string");
 		return;
 	}
+	rpc_reply_copy_word(reply->word, json_string_value(status));
 	reply->role = rpc_reply_role(json_string_value(status));
 	reply->reason = reply->role == ROLE_LEADER ? REASON_LEADER : REASON_FOLLOWER;
 	if (reply->role == ROLE_UNKNOWN) {
@@ -149,11 +153,22 @@ parse_status(json_t *root, struct reply *reply)
 	}
 }
 
+/* It is a string in the vendor's programs; a number is taken too. */
+static void
+parse_pool(json_t *root, struct reply *reply)
+{
+	json_t *id = member(root, "pool_id");
+
+	rpc_reply_copy_word(reply->pool_id, json_string_value(id));
+	if (json_number_value(id) != 0)
+		snprintf(reply->pool_id, WORD_MAX, "%.17g", json_number_value(id));
+	reply->pool_size = json_array_size(member(root, "controllers_pool"));
+}
+
 void
 rpc_reply_parse(long http_status, const char *bytes, size_t length, struct reply *reply)
 {
 	json_auto_t *root = rpc_reply_load(bytes, length);
-	json_t *pool = member(root, "pool_id");
 	bool is_ok = strcasecmp(member_string(root, "request_status"), "Ok") == 0;
 
 	*reply = rpc_reply_none(REASON_MALFORMED);
@@ -161,9 +176,7 @@ rpc_reply_parse(long http_status, const char *bytes, size_t length, struct reply
 		rpc_reply_set_detail(reply, "", "not a JSON object");
 	} else if (is_ok) {
 		reply->is_from_cmon = true;
-		reply->has_pool_id =
-		    json_string_length(pool) || json_integer_value(pool);
-		reply->pool_size = json_array_size(member(root, "controllers_pool"));
+		parse_pool(root, reply);
 		parse_status(root, reply);
 	} else if (!rpc_reply_is_error(root, reply)) {
 		parse_redirect(root, reply);

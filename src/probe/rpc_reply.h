@@ -13,15 +13,18 @@
 #include "probe/verdict.h"
 
 #define REPLY_LIMIT  (64 * 1024) /* bytes; CMON's have some 300 */
-#define REPLY_DETAIL 96          /* with the NUL */
+#define REPLY_DETAIL 160         /* with the NUL */
 
 struct reply {
 	enum role role;
 	enum reason reason;
-	bool is_from_cmon; /* it is a CMON reply, whatever is in it */
-	/* At /v2/info: it has a pool_id; and so many controllers are in its pool's
-	 * list. */
-	bool has_pool_id;
+	bool has_response;   /* something has answered in HTTP */
+	bool is_from_cmon;   /* it is a CMON reply, whatever is in it */
+	bool shows_ha;       /* it is a Redirect, or a list with a leader */
+	bool lacks_ping;     /* the controller works, but does not know the operation */
+	char word[WORD_MAX]; /* that it has for the role, or "" */
+	/* At /v2/info: its pool_id, or ""; and how many its pool's list has. */
+	char pool_id[WORD_MAX];
 	size_t pool_size;
 	/* What is wrong with it, in printable ASCII; "" if the reason says it all. */
 	char detail[REPLY_DETAIL];
@@ -36,9 +39,6 @@ void rpc_reply_parse(
 
 /* In place of a reply that did not arrive. */
 struct reply rpc_reply_none(enum reason reason);
-
-/* Whether a reply arrived that may contain the role, but not in a form known here. */
-bool rpc_reply_is_unusable(const struct reply *reply);
 
 /* The object, within the limits, or NULL; the caller calls json_decref(). */
 json_t *rpc_reply_load(const char *bytes, size_t length);
@@ -58,5 +58,8 @@ enum role rpc_reply_role(const char *word);
 
 /* Sets the detail: truncated where it is full, "?" for characters not printable. */
 void rpc_reply_set_detail(struct reply *reply, const char *before, const char *text);
+
+/* The same of a word. NULL is "". */
+void rpc_reply_copy_word(char to[static WORD_MAX], const char *word);
 
 #endif

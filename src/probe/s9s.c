@@ -3,10 +3,16 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/file.h"
 #include "base/member.h"
 #include "base/process.h"
+#include "probe/timing.h"
 
 #define ONLINE "CmonHostOnline"
+
+/* Exit statuses of the client. */
+#define EXIT_DENIED      3
+#define EXIT_BAD_OPTIONS 6
 
 /* How well a row fits this node; the best fit must be one row alone. */
 enum fit { FIT_NONE, FIT_SHORT_NAME, FIT_NAME, FIT_ADDRESS };
@@ -67,7 +73,7 @@ online_role(json_t *row)
 
 struct search {
 	const struct config *config;
-	json_t *own;
+	json_t *own, *leader;
 	enum fit fit;
 	bool ambiguous;
 	size_t leaders; /* online */
@@ -78,8 +84,10 @@ match_row(struct search *search, json_t *row)
 {
 	enum fit fit = row_fit(search->config, row);
 
-	if (online_role(row) == ROLE_LEADER)
+	if (online_role(row) == ROLE_LEADER) {
 		search->leaders++;
+		search->leader = row;
+	}
 	if (fit == FIT_NONE || fit < search->fit)
 		return;
 	search->ambiguous = fit == search->fit;
@@ -113,6 +121,7 @@ parse_own_row(const struct search *search, bool redirected, struct reply *reply)
 		rpc_reply_set_detail(reply, "", "more than one row matches this node");
 		return;
 	}
+	rpc_reply_copy_word(reply->word, field(search->own, "role"));
 	reply->reason = REASON_OFFLINE;
 	rpc_reply_set_detail(reply, "hoststatus ", field(search->own, "hoststatus"));
 	if (!streq(field(search->own, "hoststatus"), ONLINE))
@@ -130,58 +139,122 @@ parse_own_row(const struct search *search, bool redirected, struct reply *reply)
 	}
 }
 
-void
-s9s_parse(
-    const struct config *config, const char *bytes, size_t length, struct reply *reply)
+static void
+parse_list(const struct config *config, json_t *root, struct listing *listing)
 {
-	json_auto_t *root = rpc_reply_load(bytes, length);
+	json_t *controllers = member(root, "controllers");
+	struct reply *reply = &listing->reply;
 	struct search search = {.config = config};
 
-	*reply = rpc_reply_none(REASON_MALFORMED);
-	if (!root) {
+	listing->has_list = json_is_array(controllers) || json_is_object(controllers);
+	if (!listing->has_list)
 		rpc_reply_set_detail(
-		    reply, "", "the output of s9s is not a JSON object");
-		return;
-	}
-	if (!rpc_reply_is_error(root, reply)) {
-		json_t *controllers = member(root, "controllers");
-
-		if (!json_is_array(controllers) && !json_is_object(controllers))
-			rpc_reply_set_detail(
-			    reply, "", "no list of controllers in the output of s9s");
-		else if (match_rows(&search, controllers) == 0)
-			reply->reason = REASON_HA_NOT_ENABLED;
-		else
-			parse_own_row(&search,
-			    strcasecmp(field(root, "request_status"), "Ok") != 0,
-			    reply);
+		    reply, "", "no list of controllers in the output of s9s");
+	else if (match_rows(&search, controllers) == 0)
+		reply->reason =
+		    reply->shows_ha ? REASON_REDIRECTED : REASON_HA_NOT_ENABLED;
+	else
+		parse_own_row(&search, reply->shows_ha, reply);
+	reply->shows_ha |= search.leaders > 0;
+	if (search.leaders == 1) {
+		rpc_reply_copy_word(
+		    listing->leader_name, field(search.leader, "hostname"));
+		rpc_reply_copy_word(
+		    listing->leader_address, field(search.leader, "ip"));
 	}
 }
 
-/* The exit status is ignored if there is output: s9s fails too if there is no leader.
- */
-bool
-s9s_query(const struct config *config, int milliseconds, struct reply *reply)
+void
+s9s_parse(const struct config *config, const char *bytes, size_t length,
+    struct listing *listing)
 {
-	AUTO_FREE char *home = format_string("HOME=%s", config->cluster.s9s_home);
+	json_auto_t *root = rpc_reply_load(bytes, length);
+
+	*listing = (struct listing){.reply = rpc_reply_none(REASON_MALFORMED)};
+	if (!root)
+		rpc_reply_set_detail(
+		    &listing->reply, "", "the output of s9s is not a JSON object");
+	else if (!rpc_reply_is_error(root, &listing->reply))
+		parse_list(config, root, listing);
+}
+
+bool
+s9s_is_installed(void)
+{
+	const char *path = getenv("PATH");
+
+	FOR_EACH_WORD (directory, path ? path : "", ":")
+		if (access(PATH("%s/s9s", directory), F_OK) == 0)
+			return true;
+	return false;
+}
+
+/*
+ * The client exits with EXIT_DENIED whenever its login ends in anything but "Ok". What
+ * is not known to be harmless counts as a refusal then: the account is at stake.
+ */
+static enum s9s_login
+judge_login(const struct process_result *result)
+{
+	static const struct {
+		const char *status;
+		enum s9s_login login;
+	} words[] = {{"Ok", S9S_ACCEPTED}, {"Redirect", S9S_UNTOLD},
+	    {"TryAgain", S9S_UNTOLD}, {"ConnectError", S9S_UNTOLD},
+	    {"AuthRequired", S9S_NO_SESSION}, {"AccessDenied", S9S_REFUSED}};
+	json_auto_t *root =
+	    rpc_reply_load(text_string(&result->output), result->output.length);
+	const char *status = member_string(root, "request_status");
+
+	FOR_EACH_OF (word, words)
+		if (strcasecmp(status, word->status) == 0)
+			return word->login;
+	if (result->end == PROCESS_EXITED && result->status == EXIT_DENIED)
+		return S9S_REFUSED;
+	if (result->end == PROCESS_EXITED && result->status == EXIT_BAD_OPTIONS)
+		return S9S_NO_LOGIN;
+	return S9S_UNTOLD;
+}
+
+/* Whatever has gone wrong is the client's failure, not one of the controller's ping. */
+static void
+explain_failure(const struct process_result *result, struct s9s_run *run)
+{
+	struct reply *reply = &run->listing.reply;
+	char words[64];
+
+	reply->reason = REASON_S9S_FAILED;
+	reply->is_from_cmon = false;
+	if (run->login == S9S_NO_LOGIN)
+		rpc_reply_set_detail(
+		    reply, "", "s9s has no user and password, or cannot read its key");
+	else if (!result->output.length || result->end != PROCESS_EXITED)
+		rpc_reply_set_detail(
+		    reply, "s9s ", process_describe_end(result, words));
+}
+
+/* The exit status alone says little: s9s fails too if there is no leader. */
+void
+s9s_query(const struct config *config, const char *home, int milliseconds,
+    struct s9s_run *run)
+{
+	AUTO_FREE char *variable = format_string("HOME=%s", home);
 	char path[] =
 	    "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 	char language[] = "LANG=C.UTF-8";
-	char *const environment[] = {home, path, language, NULL};
+	char *const environment[] = {variable, path, language, NULL};
 	struct process_options how = {
 	    .environment = environment, .milliseconds = milliseconds};
+	clock_ms_t asked = clock_now();
 	AUTO(process_result) result = process_run(
 	    ARGV("s9s", "controller", "--list", "--long", "--print-json"), how);
-	char words[64];
+	clock_ms_t now = clock_now();
 
-	if (result.end == PROCESS_EXITED && result.output.length) {
-		s9s_parse(config, result.output.data, result.output.length, reply);
-	} else {
-		*reply =
-		    rpc_reply_none(result.end == PROCESS_TIMED_OUT ? REASON_TIME_OUT
-								   : REASON_S9S_FAILED);
-		rpc_reply_set_detail(
-		    reply, "s9s ", process_describe_end(&result, words));
-	}
-	return result.end != PROCESS_NOT_STARTED;
+	s9s_parse(config, text_string(&result.output),
+	    result.end == PROCESS_EXITED ? result.output.length : 0, &run->listing);
+	run->login = judge_login(&result);
+	if (!run->listing.has_list)
+		explain_failure(&result, run);
+	run->listing.asked = asked;
+	run->listing.expires = now + LIST_LIFE_MS + (now - asked);
 }

@@ -6,14 +6,30 @@
 #ifndef CMONHA_PROBE_S9S_H
 #define CMONHA_PROBE_S9S_H
 
-#include "probe/rpc_reply.h"
-#include "probe/config.h"
+#include "probe/listing.h"
 
-/* The role of this node in the printed JSON. Pure. */
-void s9s_parse(
-    const struct config *config, const char *bytes, size_t length, struct reply *reply);
+/* What the printed JSON says of this node, and who leads. Pure; sets no times. */
+void s9s_parse(const struct config *config, const char *bytes, size_t length,
+    struct listing *listing);
 
-/* Runs the client, at most so long. False if it cannot be started. */
-bool s9s_query(const struct config *config, int milliseconds, struct reply *reply);
+/* What has become of the client's login. */
+enum s9s_login {
+	S9S_NO_LOGIN, /* it has no credentials, and has asked no controller */
+	S9S_UNTOLD,   /* a redirect, an election or a failure came between */
+	S9S_ACCEPTED,
+	S9S_NO_SESSION, /* refused, or else lost in a change of the leader */
+	S9S_REFUSED,
+};
+
+struct s9s_run {
+	struct listing listing;
+	enum s9s_login login;
+};
+
+bool s9s_is_installed(void);
+
+/* Runs the client as the present user with that home directory, at most so long. */
+void s9s_query(const struct config *config, const char *home, int milliseconds,
+    struct s9s_run *run);
 
 #endif

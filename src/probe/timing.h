@@ -4,52 +4,90 @@
  *
  * Round. A request must be answered within the cluster file's `deadline` (800 by
  * default). RESPONSE_MS of it are kept for reading the request and writing the
- * response; the rest, 750, is the longest round. A peer's query may last PEER_QUERY_MS,
- * longer than a round, so that a slow reply is not lost but counts in the next round.
+ * response; the rest, 750, is the longest round. A verdict is used for VERDICT_LIFE_MS,
+ * however many clients there are.
  *
- * Age. A verdict is used for VERDICT_LIFE_MS from the arrival of the controller's
- * reply. So a controller is queried at most 1000 / 175 = 5.7 times a second, however
- * many clients there are, and a change of role is visible after 175 ms plus one round.
- * A controller that did not reply in time is queried again by the next request. The s9s
- * client is a process that costs some 100 ms of CPU time, hence S9S_VERDICT_LIFE_MS.
+ * Slow is not dead. A ping stays open for REPLY_MS, whatever the rounds do, and until
+ * it ends the previous reply stands. A round that has such a reply waits PROMPT_MS for
+ * a newer one. So a hung controller is dropped one pace and REPLY_MS after its last
+ * reply. A ping that takes twice as long as the last one, and HEDGE_MS at least, may be
+ * stuck by itself: a second one, renewed every HEDGE_MS, can overtake it.
  *
- * Quorum. A peer counts as reachable for PEER_MEMORY_MS after its last reply, and a
- * leader's verdict never outlives its majority: a leader cut off from its peers stops
- * being one after 1000 ms, plus at most one round of PEER_GRACE_MS, for which a leader
- * that has its majority waits for the other peers. Silence means nothing before a query
- * has been open for PEER_PATIENCE_MS, more than one retransmission of TCP (200 ms at
- * least in Linux). A lost first packet of a connection is retransmitted by the kernel
- * only after 1000 ms, so a query that is not connected after PEER_CONNECT_MS is
- * repeated by the next round: 2 * 300 still fit into PEER_MEMORY_MS.
+ * Pace. A controller is pinged by its own check, by the leader's, and, if it leads,
+ * through the leader port of every node. The paces are chosen so that it gets at most 5
+ * requests a second, or 2 if it closes its connection after each:
  *
- * Clients that wait for a change keep the rounds going. A follower's answer then counts
- * for every second one, PEER_FRESH_MS: only a second leader is found a round later.
+ *               own check        + the leader's check   or + all leader ports
+ *   kept        VERDICT_LIFE_MS    PEER_FRESH_MS           FOLLOW_SHARE_MS
+ *   closed      CLOSING_PACE_MS    CLOSING_PEER_MS         CLOSING_PEER_MS
+ *
+ * While s9s supplies the role, LISTED_PACE_MS leaves room for its requests.
+ *
+ * Quorum. A peer counts while its last reply stands and its host is heard, and a
+ * leader's verdict never outlives its majority. A reply is heard for one pace and
+ * PEER_SLACK_MS, together PEER_MEMORY_MS. While a slow controller thinks, its kernel
+ * acknowledges the request and then a keepalive probe every second, and each is heard
+ * for ACKNOWLEDGED_MS. Silence means nothing before a ping has been open for
+ * PEER_PATIENCE_MS, more than one retransmission of TCP (200 ms at least in Linux). A
+ * leader that has its majority waits PEER_GRACE_MS for the other peers. The kernel
+ * retransmits a lost first packet only after 1000 ms, and later ones ever more rarely,
+ * so a ping is repeated if it is not connected after PING_CONNECT_MS, or unheard after
+ * UNHEARD_MS.
+ *
+ * The list of s9s counts for LIST_LIFE_MS after it was printed, plus the time that s9s
+ * took. The leader's node asks again after LIST_LEADER_MS. The others need a new list
+ * only when no node has the data, and then ask after LIST_EAGER_MS.
  *
  * Web interface. A leader that gets users is sent one request per UI_INTERVAL_MS and
  * port, beside its rounds. UI_FAILURES in a row, each an error or UI_ANSWER_MS without
  * an answer, and it is down: at most 7 s after it hung, and a server that is slow once
  * stays up. Results are forgotten after UI_MEMORY_MS without a request.
  *
- * A web interface that follows the leader: its way there is tried every
- * FOLLOW_INTERVAL_MS, and an answer counts for FOLLOW_MEMORY_MS. Users leave the node
- * when for FOLLOW_PATIENCE_MS others got there and it did not, 4 s after it did last: a
- * new leader reaches all nodes within less.
+ * A web interface that follows the leader: its leader port is asked every
+ * FOLLOW_INTERVAL_MS whether it knows a leader, and an answer counts for
+ * FOLLOW_MEMORY_MS. Users leave the node when others have had replies of the leader for
+ * FOLLOW_PATIENCE_MS and it has had none: a new leader reaches all nodes within less.
  */
 #ifndef CMONHA_PROBE_TIMING_H
 #define CMONHA_PROBE_TIMING_H
 
 #define DEFAULT_DEADLINE_MS 800 /* without a cluster file */
 #define RESPONSE_MS         50
+#define VERDICT_LIFE_MS     320
 
-#define VERDICT_LIFE_MS     175
-#define S9S_VERDICT_LIFE_MS 1000
+/* The vendor's own probe allows a controller 10 s. */
+#define REPLY_MS  10200
+#define PROMPT_MS 250
+#define HEDGE_MS  1000
+#define SLOW_MS   750 /* from here on status mentions it */
 
-#define PEER_MEMORY_MS   1000
-#define PEER_FRESH_MS    250
+#define PEER_FRESH_MS   600
+#define FOLLOW_SHARE_MS 600 /* times the number of controllers */
+#define CLOSING_PACE_MS 700
+#define CLOSING_PEER_MS 2000
+#define LISTED_PACE_MS  640
+
+#define PEER_SLACK_MS    400
+#define PEER_MEMORY_MS   (PEER_FRESH_MS + PEER_SLACK_MS)
+#define ACKNOWLEDGED_MS  1250
 #define PEER_PATIENCE_MS 500
 #define PEER_GRACE_MS    100
-#define PEER_QUERY_MS    800
-#define PEER_CONNECT_MS  300
+#define PING_CONNECT_MS  300
+#define UNHEARD_MS       800
+
+#define LIST_LIFE_MS   15000
+#define LIST_EAGER_MS  1000
+#define LIST_LEADER_MS 2500
+#define LIST_IDLE_MS   10000
+/* A login by key, one redirect and the list are four requests. */
+#define S9S_MS (4 * REPLY_MS)
+
+/* How often the ID of the pool is read again, and compared with the other nodes'. */
+#define POOL_INFO_MS  10000
+#define POOL_PEERS_MS 1000
+
+/* For the check of another node. */
+#define PEER_CHECK_MS 1000
 
 /*
  * To this machine's own address a connection is made at once, or not at all: for all
@@ -63,7 +101,7 @@
 #define FOLLOW_INTERVAL_MS 500
 #define FOLLOW_ANSWER_MS   1000
 #define FOLLOW_MEMORY_MS   1500
-#define FOLLOW_PATIENCE_MS 2000
+#define FOLLOW_PATIENCE_MS 2500
 
 /* CMON elects within 7.5 s by its published defaults. */
 #define ELECTION_MS 9000

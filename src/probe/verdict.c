@@ -52,8 +52,8 @@ static const struct {
 	"such node."},
 
     [REASON_S9S_FAILED] = {"s9s-failed",
-	"The s9s client failed: try \"s9s controller --list\" as the user "
-	"cmonha-ui with HOME set to s9s_home."},
+	"The s9s client, which is to tell the role, gave no list of controllers: try "
+	"\"s9s controller --list\" as root."},
     [REASON_NOT_LISTED] = {"not-listed",
 	"This node is not in the list of controllers that s9s prints."},
     [REASON_OFFLINE] = {"offline",
@@ -67,6 +67,9 @@ static const struct {
 	"controllers is reachable."},
     [REASON_TWO_LEADERS] = {"two-leaders",
 	"Its controller says that it is the leader, and so does another one."},
+    [REASON_SUPERSEDED] = {"superseded",
+	"Its controller has not replied since another one has said that it is the "
+	"leader."},
 
     [REASON_NOT_CONFIGURED] = {"not-configured",
 	"The cluster file cannot be used: run \"cmonha-ui check\" for the reason."},
@@ -84,6 +87,14 @@ role_name(enum role role)
 	static const char *const names[] = {"unknown", "follower", "leader"};
 
 	return names[role];
+}
+
+const char *
+mode_name(enum mode mode)
+{
+	static const char *const names[] = {"unknown", "ha", "pool", "single"};
+
+	return names[mode];
 }
 
 const char *
@@ -111,8 +122,14 @@ peer_state_init(struct peer_state *peer)
 {
 	*peer = (struct peer_state){
 	    .last_answer = NEVER,
-	    .waiting_since = NEVER,
 	    .last_reason = REASON_NO_ANSWER,
+	    .stands_until = NEVER,
+	    .heard_until = NEVER,
+	    .waiting_since = NEVER,
+	    .claim_since = NEVER,
+	    .claimed_before = NEVER,
+	    .claimed_at = NEVER,
+	    .claims_until = NEVER,
 	};
 }
 
@@ -123,6 +140,8 @@ verdict_init(struct verdict *verdict, enum reason reason, clock_ms_t now)
 	    .role = ROLE_UNKNOWN,
 	    .reason = reason,
 	    .source = SOURCE_RPC,
+	    .reply_ms = -1,
+	    .leader_replied = NEVER,
 	    .at = now,
 	    .expires = now,
 	};

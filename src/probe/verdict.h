@@ -15,6 +15,13 @@
 
 #define NEVER INT64_MIN
 
+/* Bytes with the NUL: of a word from a controller, and of what mode.h tells. */
+#define WORD_MAX     72
+#define EVIDENCE_MAX (WORD_MAX + 8)
+
+/* How the controllers work together, as far as this node has found out. */
+enum mode { MODE_UNKNOWN, MODE_HA, MODE_POOL, MODE_SINGLE };
+
 /* Clients see two states: unknown is answered like "no". */
 enum role { ROLE_UNKNOWN, ROLE_FOLLOWER, ROLE_LEADER };
 
@@ -56,6 +63,7 @@ enum reason {
 	REASON_UI_DOWN,
 	REASON_NO_QUORUM,
 	REASON_TWO_LEADERS,
+	REASON_SUPERSEDED,
 
 	/* No controller could be queried. */
 	REASON_NOT_CONFIGURED,
@@ -66,19 +74,23 @@ enum reason {
 };
 
 const char *role_name(enum role role);           /* "leader" */
+const char *mode_name(enum mode mode);           /* "pool" */
 const char *source_name(enum source source);     /* "rpc" */
 const char *reason_name(enum reason reason);     /* "no-quorum" */
 const char *reason_sentence(enum reason reason); /* ends in a full stop */
 
-/* What is known of one peer. All times are those of clock_now(). */
+/* What is known of one peer. All times are those of clock_now(), or NEVER. */
 struct peer_state {
-	clock_ms_t last_answer;   /* that counted; or NEVER */
-	clock_ms_t waiting_since; /* first query since then; or NEVER */
+	clock_ms_t last_answer;   /* that counted */
 	enum role last_role;      /* in that answer */
-	enum reason last_reason;  /* how its last query ended */
-	bool failed;              /* its last query ended in an error */
-	bool settled;             /* its query ended in this round, in any way */
-	bool answered;            /* in this round, with an answer that counts */
+	enum reason last_reason;  /* how its last ping ended */
+	clock_ms_t stands_until;  /* that answer; NEVER after a failure */
+	clock_ms_t heard_until;   /* its host is known to be there */
+	clock_ms_t waiting_since; /* for the open ping, with its repetitions */
+	bool hangs;               /* its last ping was open in vain for REPLY_MS */
+	/* Its claims to lead: the first in a row, the last but one, and the last. */
+	clock_ms_t claim_since, claimed_before, claimed_at;
+	clock_ms_t claims_until; /* one that keeps claiming has done so again by then */
 };
 
 /* All that a response needs. Copied, never shared. */
@@ -92,12 +104,23 @@ struct verdict {
 	bool is_cut_off;     /* it does not, though the others do */
 	bool awaits_leader;  /* it does not, or only since a moment ago */
 	bool is_leaderless;  /* it has waited for longer than an election takes */
+	bool is_undecided;   /* and its controller replies without a role */
+	bool is_slow_leader; /* its controller has the data, and a ping must wait for it
+			      */
+	bool is_unsettled;   /* a slow reply is due, so rounds go on without clients */
+	bool needs_list;     /* s9s is to be asked */
+	bool lacks_list;     /* and soon, since it has not said anything that counts */
 	bool on_loopback; /* its controller refuses connections at the node's address */
 	enum reason reason;
 	enum source source; /* SOURCE_RPC or SOURCE_S9S */
 	char detail[192];   /* in ASCII, or "" */
-	clock_ms_t at;      /* when the own controller's reply arrived */
-	clock_ms_t expires; /* from then on it must not be used any more */
+	enum mode mode;
+	char word[WORD_MAX];         /* for the role, in that source; or "" */
+	char evidence[EVIDENCE_MAX]; /* for the other nodes: see mode.h */
+	int reply_ms;                /* how long its controller takes; -1: not known */
+	clock_ms_t leader_replied;   /* through the leader port; or NEVER */
+	clock_ms_t at;               /* when the own controller's reply arrived */
+	clock_ms_t expires;          /* from then on it must not be used any more */
 	unsigned long rounds, pings;
 	unsigned long pings_ms;   /* how long all pings together took */
 	size_t reachable, needed; /* peers; only known of a leader */

@@ -68,7 +68,7 @@ static const struct journal {
     {"check", {"--identifier=cmonhachk"}},
     {"login", {"--unit=cmonha-ui-login.service"}},
     {"pinned", {"--unit=cmonha-ui-pinned.service"}},
-    {"inspect", {"--unit=" UNIT_INSPECT}},
+    {"inspect", {"--unit=" UNIT_INSPECT, "--unit=" UNIT_S9S}},
     {"address", {"--unit=" UNIT_ADDRESS, "--unit=cmonha-ui-flushed.service"}},
     {"automatic", {"--unit=" UNIT_SETUP, "--unit=" UNIT_REFRESH, "--unit=" UNIT_ROLLOUT,
 		      "--unit=" UNIT_XINETD_GUARD, "--unit=cmonha-ui-recovery.service",

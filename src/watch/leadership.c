@@ -11,6 +11,7 @@
 #define QUESTION "HEAD /leader HTTP/1.0\r\n\r\n"
 #define LEADS    "\r\nX-Cmonha-Leads: yes"
 #define DRAINED  "\r\nX-Cmonha-Drained-Until: "
+#define NEEDS    "\r\nX-Cmonha-Needs-List: yes"
 #define ROLE     "\r\nX-Cmonha-Role: "
 #define SERVING  "\r\nX-Cmonha-Reason: serving"
 
@@ -119,10 +120,12 @@ read_answer(struct leadership *leadership, size_t node, const char *name)
 	leadership->silences[node] = 0;
 	if (strstr(head, SERVING))
 		note_data(leadership, true);
-	if (node == leadership->own)
+	if (node == leadership->own) {
 		leadership->own_silence = 0;
-	else
+		leadership->needs_s9s = strstr(head, NEEDS) != NULL;
+	} else {
 		note_drain(leadership, name, head);
+	}
 	/* With its web UI down the role of a leader is unknown. */
 	leads = strstr(head, LEADS) || strstr(head, ROLE "leader");
 	if (leads && (is_known || leadership->is_open))

@@ -29,6 +29,7 @@ struct leadership {
 	clock_ms_t data_until;
 	bool has_pool;          /* the last word was of the second kind */
 	size_t own;             /* the number of this node */
+	bool needs_s9s;         /* by the last answer of its check */
 	json_t *drains;         /* the end of each drain that is known, by node */
 	int events;             /* epoll(7): leadership_read() is due */
 	int sockets[NODES_MAX]; /* by node; -1: no question is open */

@@ -36,6 +36,7 @@
 
 #define SECOND_MS     1000
 #define MOVED_SECONDS 3
+#define S9S_AGAIN_MS  5000
 
 /* As the units have them. */
 #define HAPROXY_PROGRAM    "/usr/sbin/haproxy"
@@ -51,8 +52,8 @@ static struct recorder recorder;
 static struct unit_command active_target = {.unit = UNIT_ACTIVE_TARGET},
 			   leader_target = {.unit = UNIT_LEADER_TARGET},
 			   refresh_unit = {.unit = UNIT_REFRESH},
-			   inspect_unit = {.unit = UNIT_INSPECT}, keepalived_unit,
-			   haproxy_unit;
+			   inspect_unit = {.unit = UNIT_INSPECT},
+			   s9s_unit = {.unit = UNIT_S9S}, keepalived_unit, haproxy_unit;
 static clock_ms_t next_second;
 
 static volatile sig_atomic_t must_read_settings;
@@ -199,6 +200,18 @@ follow_leader(void)
 		return;
 	leader_target.verb = leads ? "start" : "stop";
 	led = leads;
+}
+
+/* The unit exits after a change of the node, so it is started again and again. */
+static void
+care_for_s9s(void)
+{
+	static clock_ms_t next;
+
+	if (!now.leadership.needs_s9s || clock_left(next) > 0)
+		return;
+	s9s_unit.verb = "start";
+	next = clock_now() + S9S_AGAIN_MS;
 }
 
 static void
@@ -375,6 +388,8 @@ run_turn(void)
 	if (is_second)
 		end_second();
 	follow_leader();
+	care_for_s9s();
+	unit_command_run(&s9s_unit);
 	unit_command_run(&leader_target);
 	unit_command_run(&active_target);
 	unit_command_run(&keepalived_unit);

@@ -19,7 +19,7 @@ SYSEXITS = {"OK": 0, "USAGE": 64, "DATAERR": 65, "NOINPUT": 66, "NOUSER": 67, "N
 # Only our own programs exchange these, and no manual describes them. The lab's web-ui cases fail without them.
 OWN_HEADERS = tuple(f"X-Cmonha-{name}"
                     for name in ("Awaits-Leader", "Controller", "Drained-Until", "Forward", "Leaderless", "Leads",
-                                 "Server-Name-"))
+                                 "Leader-Reply-Age", "Mode", "Needs-List", "Server-Name-", "Slow-Leader", "Undecided"))
 
 
 def beginning(line, rest=""):

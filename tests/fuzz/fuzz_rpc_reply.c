@@ -24,6 +24,9 @@ check_leader(const char *bytes, size_t length)
 	const char *request_status = NULL, *status = NULL;
 	json_t *root = json_loadb(bytes, length, JSON_REJECT_DUPLICATES, NULL);
 
+	/* Of a flawed reply there is no second reading. */
+	if (!root)
+		return;
 	assert(json_unpack(root, "{s:s, s:s}", "request_status", &request_status,
 		   "controller_status", &status) == 0);
 	assert(strcasecmp(request_status, "Ok") == 0);
@@ -46,7 +49,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	rpc_reply_parse(500, bytes, size, &other);
 	check(&other);
 	assert(other.role == (reply.role == ROLE_LEADER ? ROLE_UNKNOWN : reply.role));
-	/* Without its last byte it says nothing, unless that byte is a blank. */
+	/* Without its last byte it says nothing, unless that is a blank or a NUL. */
 	if (reply.role == ROLE_UNKNOWN || strchr(" \t\r\n", bytes[size - 1]))
 		return 0;
 	rpc_reply_parse(200, bytes, size - 1, &other);

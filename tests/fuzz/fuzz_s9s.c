@@ -34,7 +34,7 @@ check_backwards(json_t *root, const struct reply *reply)
 {
 	json_t *controllers = json_object_get(root, "controllers");
 	json_t *reversed = json_array();
-	struct reply other;
+	struct listing other;
 	json_t *row;
 	char *text;
 	size_t i;
@@ -44,8 +44,10 @@ check_backwards(json_t *root, const struct reply *reply)
 	json_object_set_new(root, "controllers", reversed);
 	text = json_dumps(root, JSON_COMPACT);
 	s9s_parse(&config, text, strlen(text), &other);
-	check(&other);
-	assert(other.role == reply->role && other.reason == reply->reason);
+	check(&other.reply);
+	/* Reals take more room than the numbers that they were read from. */
+	assert(strlen(text) > REPLY_LIMIT || (other.reply.role == reply->role &&
+						 other.reply.reason == reply->reason));
 	free(text);
 }
 
@@ -53,13 +55,13 @@ int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	json_t *root = rpc_reply_load((const char *)data, size);
-	struct reply reply;
+	struct listing listing;
 
-	s9s_parse(&config, (const char *)data, size, &reply);
-	check(&reply);
-	assert(root || reply.reason == REASON_MALFORMED);
+	s9s_parse(&config, (const char *)data, size, &listing);
+	check(&listing.reply);
+	assert(root || listing.reply.reason == REASON_MALFORMED);
 	if (json_is_array(json_object_get(root, "controllers")))
-		check_backwards(root, &reply);
+		check_backwards(root, &listing.reply);
 	json_decref(root);
 	return 0;
 }

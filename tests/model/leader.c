@@ -2,7 +2,8 @@
  * Whose data a person sees. Controllers, links and HAProxy's health checks are models;
  * whether a leader is believed (probe/quorum.c) and whether people must leave a web UI
  * (probe/follow.c) the product decides. The person may be at any node's HAProxy, and on
- * any server that is up there. Faults are counted as in holder.c.
+ * any server that is up there. Faults are counted as in holder.c. A slow controller
+ * decides on its reply at once and delivers it late, which makes it as stale as can be.
  */
 #include <string.h>
 
@@ -15,6 +16,8 @@
 /* Eight checks without an answer take 2.4 s; eight that say no, less than a tick. */
 #define SILENT_TICKS   5
 #define FAULTS_ALLOWED 2 /* an election is one */
+#define SLOW_TICKS     3
+#define SLOW_REPLY_MS  (SLOW_TICKS * TICK_MS)
 #define PEERS          (NODES - 1)
 
 enum fault { FROZEN, SILENT, CUT_FROM_NEXT, STOPPED, LIES, FAULTS };
@@ -28,7 +31,15 @@ static const char *const commands[FAULTS][2] = {
 };
 
 enum { TICK, ELECT, TOGGLE = ELECT + NODES };
-enum { WELL, UNCONTRADICTED, WRONG_DATA, NO_DATA, SITUATIONS };
+enum {
+	WELL,
+	UNCONTRADICTED,
+	WRONG_DATA,
+	NO_DATA,
+	SLOW_WRONG_DATA,
+	SLOW_NO_DATA,
+	SITUATIONS
+};
 
 /* cmonha-ui(7) has them under GUARANTEES. */
 static const struct situation situations[SITUATIONS] = {
@@ -36,12 +47,25 @@ static const struct situation situations[SITUATIONS] = {
 	WITH_ITS_CAUSE},
     [WRONG_DATA] = {"people get the data of another controller than the leader", 500},
     [NO_DATA] = {"people get nothing, though the leader is visible", 4500},
+    [SLOW_WRONG_DATA] = {"with slow replies, people get the data of another controller",
+	1500 + 3 * SLOW_REPLY_MS},
+    [SLOW_NO_DATA] = {"with slow replies, people get nothing",
+	4500 + 3 * SLOW_REPLY_MS},
+};
+
+/* An open ping. */
+struct ping {
+	uint8_t ticks; /* for which it has been open, plus one; 0: it is not */
+	bool says_leader;
 };
 
 /* It is always the time 0, so that states repeat: what has happened moves back. */
 struct host {
 	struct peer_state peers[PEERS];
-	clock_ms_t reached, peers_reached[PEERS], cut_off_since; /* of struct follow */
+	clock_ms_t claimed_at, claim_since; /* as its check knows them; or NEVER */
+	clock_ms_t replied, cut_off_since;  /* of struct follow */
+	struct ping own_ping, pings[PEERS];
+	bool is_slow;
 	bool faults[FAULTS];
 	bool leads;                             /* its controller thinks so */
 	bool speaks, is_shown, reaches;         /* what its check answers */
@@ -52,7 +76,7 @@ struct run {
 	struct host hosts[NODES];
 	int leader; /* who was elected last */
 	int faults; /* since it was whole and calm */
-	bool follows;
+	bool follows, has_slow;
 };
 
 static int
@@ -108,32 +132,109 @@ age(clock_ms_t *time, int limit)
 		*time -= TICK_MS;
 }
 
+/* Beyond the limit it is as if it had never been. */
+static void
+forget(clock_ms_t *time, int limit)
+{
+	age(time, limit);
+	if (*time <= -limit)
+		*time = NEVER;
+}
+
+/* Returns whether the reply comes in this tick; `asked` is then the date of its claim.
+ */
+static bool
+run_ping(const struct run *run, int from, int to, struct ping *ping, clock_ms_t *asked)
+{
+	const struct host *target = &run->hosts[to];
+
+	if (!replies(run, from, to)) {
+		*ping = (struct ping){0};
+		return false;
+	}
+	if (ping->ticks++ == 0)
+		ping->says_leader = claims(target);
+	if (target->is_slow && ping->ticks <= SLOW_TICKS)
+		return false;
+	*asked = (clock_ms_t)(1 - ping->ticks) * TICK_MS;
+	ping->ticks = 0;
+	return true;
+}
+
+#define CLAIM_MEMORY_MS (3 * (SLOW_REPLY_MS + TICK_MS))
+
+static void
+run_own_ping(struct run *run, int node)
+{
+	struct host *host = &run->hosts[node];
+	clock_ms_t asked;
+
+	age(&host->claimed_at, CLAIM_MEMORY_MS);
+	age(&host->claim_since, CLAIM_MEMORY_MS);
+	if (run_ping(run, node, node, &host->own_ping, &asked))
+		host->claimed_at = host->own_ping.says_leader ? asked : NEVER;
+	if (host->faults[STOPPED])
+		host->claimed_at = NEVER;
+	if (host->claimed_at == NEVER || host->claim_since == NEVER)
+		host->claim_since = host->claimed_at;
+}
+
+/* No controller of this model hangs, so a reply stands for as long as its host is
+ * heard. */
+static void
+age_peer(struct peer_state *peer)
+{
+	forget(&peer->heard_until, 0);
+	forget(&peer->claims_until, 0);
+	forget(&peer->claimed_at, CLAIM_MEMORY_MS);
+	forget(&peer->claimed_before, CLAIM_MEMORY_MS);
+	peer->claim_since = peer->last_answer = NEVER; /* they only choose the words */
+	if (peer->heard_until == NEVER && peer->claimed_at == NEVER)
+		peer_state_init(peer);
+}
+
+static void
+run_peer_ping(struct run *run, int node, int number)
+{
+	struct host *host = &run->hosts[node];
+	struct peer_state *peer = &host->peers[number];
+	struct ping *ping = &host->pings[number];
+	int other = peer_of(node, number);
+	clock_ms_t asked;
+
+	age_peer(peer);
+	if (host->claimed_at == NEVER && !ping->ticks)
+		return;
+	if (run_ping(run, node, other, ping, &asked))
+		quorum_note_reply(peer,
+		    &(struct reply){
+			.role = ping->says_leader ? ROLE_LEADER : ROLE_FOLLOWER},
+		    asked, 0, PEER_FRESH_MS);
+	else if (ping->ticks)
+		peer->heard_until = PEER_MEMORY_MS; /* its kernel acknowledges */
+	else if (is_reached(run, node, other))
+		quorum_note_failure(peer, REASON_REFUSED);
+}
+
 /* A round whose deadline has come. */
 static void
 run_quorum(struct run *run, int node)
 {
 	struct host *host = &run->hosts[node];
-	const struct quorum_input input = {
+	struct quorum_input input = {
 	    .peers = host->peers, .count = PEERS, .required = true};
 
-	for (int i = 0; i < PEERS; i++) {
-		struct peer_state *peer = &host->peers[i];
-		int other = peer_of(node, i);
-
-		age(&peer->last_answer, 2 * PEER_MEMORY_MS);
-		peer->answered = claims(host) && replies(run, node, other);
-		if (claims(host) && is_reached(run, node, other))
-			peer->failed = !peer->answered;
-		if (peer->answered)
-			peer->last_answer = 0;
-		peer->last_role = peer->answered && claims(&run->hosts[other])
-				      ? ROLE_LEADER
-				      : ROLE_FOLLOWER;
-	}
-	host->speaks = claims(host) && quorum_judge(&input, 0).reason == REASON_LEADER;
+	run_own_ping(run, node);
+	for (int i = 0; i < PEERS; i++)
+		run_peer_ping(run, node, i);
+	input.claimed_at = host->claimed_at;
+	input.claim_since = host->claim_since;
+	host->speaks = host->claimed_at != NEVER &&
+		       quorum_judge(&input, 0).reason == REASON_LEADER;
 	host->is_shown = host->speaks;
 }
 
+/* A slow leader counts as replying, as follow_query() has it. */
 static void
 run_follow(struct run *run, int node)
 {
@@ -141,26 +242,28 @@ run_follow(struct run *run, int node)
 	static struct follow follow = {.config = &config};
 	struct host *host = &run->hosts[node];
 	int controller = source(run, node);
+	bool is_answered = controller >= 0 && claims(&run->hosts[controller]);
 
-	age(&host->reached, 2 * FOLLOW_MEMORY_MS + FOLLOW_INTERVAL_MS);
-	age(&host->cut_off_since, FOLLOW_PATIENCE_MS);
-	if (controller >= 0 && claims(&run->hosts[controller]))
-		host->reached = 0;
-	follow.reached = host->reached;
+	forget(&host->replied, 2 * FOLLOW_MEMORY_MS);
+	age(&host->cut_off_since, FOLLOW_PATIENCE_MS + 2 * FOLLOW_MEMORY_MS);
+	follow.replied = follow.reached = host->replied;
 	follow.cut_off_since = host->cut_off_since;
-	host->reaches = follow_reaches_leader(&follow, 0);
 	for (int i = 0; i < PEERS; i++) {
-		int other = peer_of(node, i);
+		const struct host *other = &run->hosts[peer_of(node, i)];
 
-		age(&host->peers_reached[i], FOLLOW_MEMORY_MS);
-		if (!host->reaches && is_reached(run, node, other) &&
-		    run->hosts[other].reaches)
-			host->peers_reached[i] = 0;
-		follow.peers[i].reached = host->peers_reached[i];
+		follow.peers[i].replied =
+		    is_reached(run, node, peer_of(node, i)) && other->reaches
+			? other->replied
+			: NEVER;
 	}
-	follow_judge(&follow, 0);
+	follow_note_peer(&follow, 0, follow.peers[0].replied, 0);
+	if (is_answered)
+		follow_note_reply(&follow,
+		    &(struct reply){.role = ROLE_LEADER, .is_from_cmon = true}, 0);
+	host->replied = follow.replied;
 	host->cut_off_since = follow.cut_off_since;
-	host->is_shown = !follow_is_cut_off(&follow, 0);
+	host->reaches = follow_reaches_leader(&follow, 0);
+	host->is_shown = !follow_is_cut_off(&follow);
 }
 
 static void
@@ -239,6 +342,8 @@ judge(const void *state)
 
 		found = here ? here : found;
 	}
+	if (found && run->has_slow)
+		return found == WRONG_DATA ? SLOW_WRONG_DATA : SLOW_NO_DATA;
 	return found;
 }
 
@@ -289,14 +394,31 @@ step(void *state, int number)
 static const char *
 begin(void *state, int scenario)
 {
-	static const char *const names[] = {"follow = no", "follow = yes", NULL};
+	static const struct {
+		const char *name;
+		bool follows;
+		unsigned slow; /* a bit for each node */
+	} scenarios[] = {{"follow = no", false, 0}, {"follow = yes", true, 0},
+	    {"follow = no, cc1 is slow", false, 1},
+	    {"follow = no, cc1 alone is fast", false, 6},
+	    {"follow = yes, all are slow", true, 7}, {NULL, false, 0}};
 	struct run *run = memset(state, 0, sizeof(*run));
 
-	run->follows = scenario == 1;
+	run->follows = scenarios[scenario].follows;
+	run->has_slow = scenarios[scenario].slow;
+	for (int i = 0; i < NODES; i++) {
+		struct host *host = &run->hosts[i];
+
+		host->is_slow = scenarios[scenario].slow & 1U << i;
+		host->claimed_at = host->claim_since = NEVER;
+		host->replied = host->cut_off_since = NEVER;
+		FOR_EACH_OF (peer, host->peers)
+			peer_state_init(peer);
+	}
 	run->hosts[0].leads = true;
-	for (int i = 0; i < 20; i++)
+	for (int i = 0; i < 40; i++)
 		tick(run);
-	return names[scenario];
+	return scenarios[scenario].name;
 }
 
 static void

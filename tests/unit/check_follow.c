@@ -28,7 +28,7 @@ answered(enum reason reason, enum role role, bool is_from_cmon)
 
 	reply.role = role;
 	reply.is_from_cmon = is_from_cmon;
-	follow_handle_reply(&follow, &reply);
+	follow_note_reply(&follow, &reply, now);
 }
 
 START_TEST(reaches)
@@ -66,26 +66,67 @@ START_TEST(leaderless)
 }
 END_TEST
 
-/* Others get there, this node does not: after a while its users leave. */
-START_TEST(cut_off)
+/* Between two pings a knock does, but not alone. */
+START_TEST(knocks_stand_for_pings)
 {
-	follow.reached = now - 10000;
-	follow.peers[1].reached = now;
-	answered(REASON_NO_ANSWER, ROLE_UNKNOWN, false);
-	ck_assert(!follow_is_cut_off(&follow, now));
-	ck_assert(follow_is_cut_off(&follow, clock_now() + FOLLOW_PATIENCE_MS));
+	follow_note_knock(&follow, true, now);
+	ck_assert(!follow_reaches_leader(&follow, now));
 	answered(REASON_LEADER, ROLE_LEADER, true);
-	ck_assert(!follow_is_cut_off(&follow, clock_now() + FOLLOW_PATIENCE_MS));
+	follow_note_knock(&follow, true, now + 5000);
+	ck_assert(follow_reaches_leader(&follow, now + 5000));
+	follow_note_knock(&follow, false, now + 5500);
+	follow_note_knock(&follow, true, now + 7000);
+	ck_assert(!follow_reaches_leader(&follow, now + 7000));
 }
 END_TEST
 
-/* Nobody leads: the answers of the others are from before the leader's end. */
-START_TEST(leader_died)
+/* The peer gets a reply every half second, and is asked as often. */
+static void
+peer_is_served(clock_ms_t from, clock_ms_t until)
 {
-	follow.reached = now - FOLLOW_MEMORY_MS;
-	follow.peers[0].reached = follow.peers[1].reached = now;
-	answered(REASON_NO_ANSWER, ROLE_UNKNOWN, false);
-	ck_assert(!follow_is_cut_off(&follow, clock_now() + FOLLOW_PATIENCE_MS));
+	for (clock_ms_t at = from; at <= until; at += FOLLOW_INTERVAL_MS)
+		follow_note_peer(&follow, 1, at, at);
+}
+
+/* Others get there, this node does not: after a while its users leave. */
+START_TEST(cut_off)
+{
+	answered(REASON_LEADER, ROLE_LEADER, true);
+	peer_is_served(now + 500, now + FOLLOW_PATIENCE_MS);
+	ck_assert(!follow_is_cut_off(&follow));
+	peer_is_served(now + FOLLOW_PATIENCE_MS, now + FOLLOW_PATIENCE_MS + 500);
+	ck_assert(follow_is_cut_off(&follow));
+	now += FOLLOW_PATIENCE_MS + 600;
+	answered(REASON_LEADER, ROLE_LEADER, true);
+	ck_assert(!follow_is_cut_off(&follow));
+}
+END_TEST
+
+/*
+ * This node has missed 2 s of the leader, which then dies. The peer goes on saying that
+ * it reaches the leader, but its last reply grows no newer.
+ */
+START_TEST(old_news_is_no_reason_to_leave)
+{
+	clock_ms_t death = now + 2000;
+
+	answered(REASON_LEADER, ROLE_LEADER, true);
+	peer_is_served(now + 500, death);
+	for (clock_ms_t at = death; at < death + 5000; at += 100) {
+		follow_note_peer(&follow, 1, death, at);
+		ck_assert(!follow_is_cut_off(&follow));
+	}
+}
+END_TEST
+
+/* Nor is it that another node has found the new leader first. */
+START_TEST(an_election_starts_the_count_again)
+{
+	answered(REASON_LEADER, ROLE_LEADER, true);
+	peer_is_served(now + 500, now + 1000);
+	follow_note_peer(&follow, 1, NEVER, now + 2000);
+	peer_is_served(now + 2500, now + 4000);
+	ck_assert(!follow_is_cut_off(&follow));
 }
 END_TEST
 
@@ -100,7 +141,9 @@ unit_suite(void)
 	tcase_add_test(cases, leaderless);
 	tcase_add_test(cases, a_new_leader_is_awaited_until_all_have_pinged_it);
 	tcase_add_test(cases, cut_off);
-	tcase_add_test(cases, leader_died);
+	tcase_add_test(cases, knocks_stand_for_pings);
+	tcase_add_test(cases, old_news_is_no_reason_to_leave);
+	tcase_add_test(cases, an_election_starts_the_count_again);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

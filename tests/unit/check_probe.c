@@ -185,9 +185,70 @@ START_TEST(silence_ends_at_the_deadline)
 	expect(ROLE_UNKNOWN, REASON_TIME_OUT);
 	ck_assert_int_ge(took, SHORT_MS - 1);
 	ck_assert_int_lt(took, SHORT_MS + PATIENCE);
+	/* That ping is stuck for good; a second one overtakes it. */
 	own.hangs = false;
-	run_round();
+	ck_assert_int_lt(run_round_for(REPLY_MS), REPLY_MS / 2);
 	expect(ROLE_LEADER, REASON_LEADER);
+}
+END_TEST
+
+/* As a resident check runs them. */
+static void
+run_next_round(void)
+{
+	probe_idle(probe, verdict.expires);
+	run_round();
+}
+
+START_TEST(a_slow_controller_keeps_its_role)
+{
+	clock_ms_t end = clock_now() + 3000;
+
+	run_round();
+	own.delay = 900;
+	while (clock_left(end) > 0) {
+		run_next_round();
+		expect(ROLE_LEADER, REASON_LEADER);
+	}
+	ck_assert_int_ge(verdict.reply_ms, 900);
+	ck_assert(verdict.is_unsettled);
+}
+END_TEST
+
+/* The rounds after the drop do not wait either: HAProxy needs eight of them. */
+START_TEST(a_hung_controller_is_dropped)
+{
+	clock_ms_t hung;
+
+	run_round();
+	hung = verdict.at;
+	own.hangs = true;
+	while (verdict.role == ROLE_LEADER) {
+		ck_assert_int_le(verdict.expires, hung + 10600);
+		run_next_round();
+	}
+	expect(ROLE_UNKNOWN, REASON_TIME_OUT);
+	ck_assert_int_ge(clock_now() - hung, 10000);
+	ck_assert_int_lt(run_fast_round(), PROMPT_MS);
+}
+END_TEST
+
+/* The fake closes every connection. */
+START_TEST(a_controller_that_closes_is_spared)
+{
+	clock_ms_t begin;
+	int pings;
+
+	config->is_resident = true;
+	while (own.pings < 2)
+		run_next_round();
+	begin = clock_now();
+	pings = own.pings;
+	for (int i = 0; i < 6; i++)
+		run_next_round();
+	ck_assert_int_le(
+	    own.pings - pings, (clock_now() - begin) / CLOSING_PACE_MS + 1);
+	ck_assert_int_gt(own.pings, pings);
 }
 END_TEST
 
@@ -199,13 +260,16 @@ START_TEST(slow_drip_ends_at_the_deadline)
 }
 END_TEST
 
-/* Counted from its arrival: no second query comes earlier than that. */
-START_TEST(late_replies_live_as_long_as_others)
+/* Counted from the ping: no second one comes earlier than that. */
+START_TEST(verdicts_live_until_the_next_ping)
 {
-	own.delay = VERDICT_LIFE_MS / 2;
+	clock_ms_t begin = clock_now();
+
+	own.delay = VERDICT_LIFE_MS / 4;
 	run_round();
 	expect(ROLE_LEADER, REASON_LEADER);
-	ck_assert_int_eq(verdict.expires, verdict.at + VERDICT_LIFE_MS);
+	ck_assert_int_ge(verdict.expires, begin + VERDICT_LIFE_MS);
+	ck_assert_int_le(verdict.expires, clock_now() + VERDICT_LIFE_MS);
 }
 END_TEST
 
@@ -419,7 +483,11 @@ START_TEST(pool_is_named)
 	expect(ROLE_UNKNOWN, REASON_POOL);
 	ck_assert_str_eq(verdict.detail, "2 controllers");
 	ck_assert(!verdict.shown);
-	/* In no pool: what the reply to the ping was stays the reason. */
+}
+END_TEST
+
+START_TEST(without_a_pool_the_ping_gives_the_reason)
+{
 	fake_cmon_reply_json(&own, "{\"request_status\": \"Ok\"}");
 	run_round();
 	expect(ROLE_UNKNOWN, REASON_NO_STATUS);
@@ -504,16 +572,13 @@ START_TEST(nothing_is_queried_without_a_configuration)
 }
 END_TEST
 
-/* A process per query: its verdict is used for longer. */
-START_TEST(verdicts_of_the_client_live_longer)
+START_TEST(the_role_in_a_ping_does_not_count_with_source_s9s)
 {
 	config->cluster.source = SOURCE_S9S;
 	setenv("PATH", "/nonexistent", 1);
 	run_round();
 	expect(ROLE_UNKNOWN, REASON_S9S_FAILED);
-	ck_assert_int_eq(own.pings, 0);
-	ck_assert_int_le(verdict.expires - verdict.at, S9S_VERDICT_LIFE_MS);
-	ck_assert_int_gt(verdict.expires - verdict.at, VERDICT_LIFE_MS);
+	ck_assert_str_eq(verdict.detail, "it is not installed");
 }
 END_TEST
 
@@ -591,7 +656,7 @@ START_TEST(two_leaders_are_none)
 }
 END_TEST
 
-/* It answers only after the grace, so it must be waited for once it is known. */
+/* It answers only after the grace, so its claims count from round to round. */
 START_TEST(slow_second_leader_is_seen)
 {
 	fake_cmon_reply_status(&others[1], "CmonControllerLeader");
@@ -599,63 +664,48 @@ START_TEST(slow_second_leader_is_seen)
 	run_round();
 	expect(ROLE_LEADER, REASON_LEADER);
 	for (int i = 0; i < 10 && verdict.reason == REASON_LEADER; i++)
-		run_round();
+		run_next_round();
 	expect(ROLE_UNKNOWN, REASON_TWO_LEADERS);
-	run_round();
+	run_next_round();
 	expect(ROLE_UNKNOWN, REASON_TWO_LEADERS);
 }
 END_TEST
 
-START_TEST(answers_without_a_role_do_not_count)
+START_TEST(any_reply_of_a_cmon_counts)
 {
+	fake_cmon_reply(&others[0], "HTTP/1.1 500 No\r\n\r\n");
+	fake_cmon_reply(&others[1], "HTTP/1.1 200 OK\r\n\r\n{}");
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_NO_QUORUM);
 	fake_cmon_reply_json(&others[0], "{\"request_status\": \"TryAgain\"}");
-	fake_cmon_reply(&others[1], "HTTP/1.1 500 No\r\n\r\n");
 	run_round();
-	expect(ROLE_UNKNOWN, REASON_NO_QUORUM);
+	expect(ROLE_LEADER, REASON_LEADER);
 }
 END_TEST
 
-/* Both peers stop responding: the majority lasts a second, and not much longer. */
-START_TEST(isolated_leader_is_none)
+/* For longer than TCP's keepalive takes to show that their hosts are there. */
+START_TEST(slow_peers_keep_the_majority)
 {
-	clock_ms_t silent, lost;
-	int queries, slow_rounds = 0;
+	clock_ms_t end = clock_now() + 3 * PEER_MEMORY_MS;
 
 	run_round();
-	expect(ROLE_LEADER, REASON_LEADER);
 	others[0].hangs = others[1].hangs = true;
-	silent = clock_now();
-	do {
-		int took = run_round();
-
-		if (took >= 300)
-			slow_rounds++;
-		if (verdict.role == ROLE_LEADER) {
-			clock_ms_t late = silent + PEER_MEMORY_MS - 125;
-
-			/* Even a round that begins when the memory is nearly over. */
-			ck_assert_int_le(verdict.expires, silent + PEER_MEMORY_MS);
-			poll(NULL, 0,
-			    clock_left(clock_now() < late && late < verdict.expires
-					   ? late
-					   : verdict.expires));
-		}
-		lost = clock_now();
-		ck_assert_int_lt(lost - silent, PEER_MEMORY_MS + PATIENCE);
-	} while (verdict.role == ROLE_LEADER);
-	expect(ROLE_UNKNOWN, REASON_NO_QUORUM);
-	ck_assert_int_ge(lost - silent, PEER_MEMORY_MS - 50);
-	/* It does not wait for its peers until the end of each round. */
-	ck_assert_int_le(slow_rounds, 1);
-	/* An open query is not repeated. */
-	queries = others[0].pings;
-	ck_assert_int_le(queries, 4);
-	others[0].hangs = false;
-	for (int i = 0; i < 20 && verdict.role != ROLE_LEADER; i++) {
-		poll(NULL, 0, clock_left(verdict.expires));
-		run_round();
+	while (clock_left(end) > 0) {
+		run_next_round();
+		expect(ROLE_LEADER, REASON_LEADER);
 	}
-	expect(ROLE_LEADER, REASON_LEADER);
+}
+END_TEST
+
+START_TEST(a_newer_claim_ends_that_of_a_slow_controller)
+{
+	run_round();
+	own.hangs = true;
+	fake_cmon_reply_status(&others[0], "CmonControllerLeader");
+	wait_until_answers_are_old();
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_SUPERSEDED);
+	ck_assert_str_eq(verdict.detail, "peer0, 127.0.0.1");
 }
 END_TEST
 
@@ -670,7 +720,7 @@ START_TEST(first_round_waits_for_a_majority)
 	expect(ROLE_LEADER, REASON_LEADER);
 	ck_assert_int_ge(took, 300);
 	/* Then it has its majority, and does not wait for the silent one. */
-	ck_assert_int_lt(took, PEER_QUERY_MS);
+	ck_assert_int_lt(took, PATIENCE);
 }
 END_TEST
 
@@ -688,7 +738,6 @@ START_TEST(leader_queries_all_at_once)
 	poll(NULL, 0, PEER_FRESH_MS);
 	own.hangs = true;
 	run_round_for(SHORT_MS);
-	expect(ROLE_UNKNOWN, REASON_TIME_OUT);
 	ck_assert_int_eq(others[0].pings, 2);
 }
 END_TEST
@@ -721,6 +770,13 @@ static const struct {
     {2, OK(", \"pool_id\": \"p\", \"controller_status\": \"candidate\""), POOL_UNSAID,
 	REASON_UNKNOWN_STATUS},
     {2, "{\"request_status\": \"TryAgain\"}", POOL_ON, REASON_TRY_AGAIN},
+    /* What the administrator has declared outranks a word, but not a Redirect. */
+    {2, OK(", \"controller_status\": \"leader\""), POOL_ON, REASON_SERVING},
+    {2, OK(", \"controller_status\": \"follower\""), POOL_ON, REASON_SERVING},
+    {0, OK(", \"controller_status\": \"follower\""), POOL_UNSAID, REASON_SERVING},
+    {0, OK(", \"controller_status\": \"standalone\""), POOL_UNSAID, REASON_SERVING},
+    {0, "{\"request_status\": \"InvalidRequest\"}", POOL_UNSAID, REASON_SERVING},
+    {0, "{\"request_status\": \"Redirect\"}", POOL_UNSAID, REASON_REDIRECTED},
 };
 
 START_TEST(controllers_without_a_leader)
@@ -736,6 +792,54 @@ START_TEST(controllers_without_a_leader)
 }
 END_TEST
 
+static const struct {
+	const char *header; /* of the other nodes' checks */
+	enum reason reason;
+} evidence[] = {
+    {"X-Cmonha-Mode: id p", REASON_SERVING},
+    {"X-Cmonha-Role: unknown", REASON_SERVING}, /* an earlier version */
+    {"X-Cmonha-Mode: id q", REASON_NO_STATUS},
+    {"X-Cmonha-Mode: id ", REASON_NO_STATUS},
+    {"X-Cmonha-Mode: ha", REASON_NO_STATUS},
+    {"X-Cmonha-Role: leader", REASON_NO_STATUS},
+};
+
+START_TEST(a_pool_is_what_all_nodes_agree_on)
+{
+	struct fake_cmon check;
+	AUTO_FREE char *head =
+	    format_string("HTTP/1.1 503 No\r\n%s\r\n\r\n", evidence[_i].header);
+
+	fake_cmon_open(&check, "");
+	check.is_check = true;
+	fake_cmon_reply(&check, head);
+	fake_cmon_start(&check);
+	config->cluster.check_port = check.port;
+	config->cluster.show = SHOW_AUTO;
+	fake_cmon_reply_json(&own, OK(", \"pool_id\": \"p\""));
+	run_round_for(PATIENCE);
+	expect(ROLE_UNKNOWN, evidence[_i].reason);
+	/* A stranger that goes down leaves no pool behind. */
+	fake_cmon_stop(&check);
+	poll(NULL, 0, POOL_PEERS_MS);
+	run_next_round();
+	run_next_round();
+	expect(ROLE_UNKNOWN, evidence[_i].reason);
+}
+END_TEST
+
+START_TEST(a_redirect_is_not_forgotten_for_a_pool_id)
+{
+	config->cluster.show = SHOW_AUTO;
+	fake_cmon_reply_json(&own, "{\"request_status\": \"Redirect\"}");
+	run_round();
+	fake_cmon_reply_json(&own, OK(", \"pool_id\": \"p\""));
+	run_round_for(PATIENCE);
+	expect(ROLE_UNKNOWN, REASON_NO_STATUS);
+	ck_assert_int_eq(verdict.mode, MODE_HA);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -748,7 +852,10 @@ unit_suite(void)
 	    alone, replies_over_the_wire, 0, sizeof(wires) / sizeof(wires[0]));
 	tcase_add_test(alone, silence_ends_at_the_deadline);
 	tcase_add_test(alone, slow_drip_ends_at_the_deadline);
-	tcase_add_test(alone, late_replies_live_as_long_as_others);
+	tcase_add_test(alone, verdicts_live_until_the_next_ping);
+	tcase_add_test(alone, a_slow_controller_keeps_its_role);
+	tcase_add_test(alone, a_hung_controller_is_dropped);
+	tcase_add_test(alone, a_controller_that_closes_is_spared);
 	tcase_add_test(alone, silence_is_not_used_again);
 	tcase_add_test(alone, connections_of_before_a_restart_do_no_harm);
 	tcase_add_test(alone, refusal_is_reported_at_once);
@@ -759,10 +866,11 @@ unit_suite(void)
 	tcase_add_test(alone, foreign_listeners_are_not_believed);
 	tcase_add_test(alone, foreign_web_interface_gets_no_users);
 	tcase_add_test(alone, pool_is_named);
+	tcase_add_test(alone, without_a_pool_the_ping_gives_the_reason);
 	tcase_add_loop_test(alone, any_controller_that_responds_is_shown, 0,
 	    sizeof(any) / sizeof(any[0]));
 	tcase_add_test(alone, nothing_is_queried_without_a_configuration);
-	tcase_add_test(alone, verdicts_of_the_client_live_longer);
+	tcase_add_test(alone, the_role_in_a_ping_does_not_count_with_source_s9s);
 	suite_add_tcase(suite, alone);
 	tcase_add_checked_fixture(unreachable, begin_in_own_network, end);
 	tcase_add_test(unreachable, ports_of_web_interface_share_one_deadline);
@@ -774,13 +882,17 @@ unit_suite(void)
 	tcase_add_test(peers, two_leaders_are_none);
 	tcase_add_test(peers, followers_are_not_queried_in_each_round);
 	tcase_add_test(peers, slow_second_leader_is_seen);
-	tcase_add_test(peers, answers_without_a_role_do_not_count);
-	tcase_add_test(peers, isolated_leader_is_none);
+	tcase_add_test(peers, any_reply_of_a_cmon_counts);
+	tcase_add_test(peers, slow_peers_keep_the_majority);
+	tcase_add_test(peers, a_newer_claim_ends_that_of_a_slow_controller);
 	tcase_add_test(peers, first_round_waits_for_a_majority);
 	tcase_add_test(peers, leader_queries_all_at_once);
 	tcase_add_test(peers, stopping_aborts_a_round);
 	tcase_add_loop_test(peers, controllers_without_a_leader, 0,
 	    sizeof(leaderless) / sizeof(leaderless[0]));
+	tcase_add_loop_test(
+	    peers, a_pool_is_what_all_nodes_agree_on, 0, COUNT_OF(evidence));
+	tcase_add_test(peers, a_redirect_is_not_forgotten_for_a_pool_id);
 	suite_add_tcase(suite, peers);
 	return suite;
 }

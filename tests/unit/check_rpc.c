@@ -213,7 +213,7 @@ END_TEST
 START_TEST(canceled_and_used_again)
 {
 	rpc_start(&rpc, multi, &endpoint, RPC_PING, PATIENCE);
-	ck_assert(rpc_is_connecting(&rpc));
+	ck_assert(rpc.running);
 	transfer_cancel(&rpc);
 	ck_assert(!rpc.running);
 	transfer_cancel(&rpc);

@@ -119,12 +119,28 @@ static const struct {
 	false},
     {200, "{" OK ", \"controller_status\": \"lea", ROLE_UNKNOWN, REASON_MALFORMED,
 	false},
-    {200, STATUS("\"leader\", \"a\": \"\xff\xfe\""), ROLE_UNKNOWN, REASON_MALFORMED,
-	false},
-    {200, STATUS("\"leader\\u0000\""), ROLE_UNKNOWN, REASON_MALFORMED, false},
-    /* Said twice: which of the two? */
+    {200, STATUS("\"leader\\u0000\""), ROLE_UNKNOWN, REASON_UNKNOWN_STATUS, true},
+    {200, STATUS("\"leader\xff\""), ROLE_UNKNOWN, REASON_UNKNOWN_STATUS, true},
+    /* Flaws elsewhere do not hide the role. */
+    {200, STATUS("\"leader\", \"zone\": \"Z\xfcrich\""), ROLE_LEADER, REASON_LEADER,
+	true},
+    {200, STATUS("\"leader\", \"\xe9\": \"a\n\tb\""), ROLE_LEADER, REASON_LEADER, true},
+    {200, STATUS("\"leader\", \"a\": \"\\u0000 \\ud800 \\u12 C:\\dir \\\\\""),
+	ROLE_LEADER, REASON_LEADER, true},
+    {200, STATUS("\"leader\", \"a\": 18446744073709551615"), ROLE_LEADER, REASON_LEADER,
+	true},
+    {200, "\xef\xbb\xbf" STATUS("\"leader\""), ROLE_LEADER, REASON_LEADER, true},
+    {200, STATUS("\"leader\", \"a\": 1, \"a\": 2"), ROLE_LEADER, REASON_LEADER, true},
+    {200, STATUS("\"leader\", " OK ", \"controller_status\": \"leader\""), ROLE_LEADER,
+	REASON_LEADER, true},
+    {200, STATUS("\"leader\", \"peer\": {\"controller_status\": \"follower\"}"),
+	ROLE_LEADER, REASON_LEADER, true},
+    /* Said twice, and differently: which of the two? */
     {200, STATUS("\"follower\", \"controller_status\": \"leader\""), ROLE_UNKNOWN,
 	REASON_MALFORMED, false},
+    {200,
+	"{\"request_status\": \"Redirect\", " OK ", \"controller_status\": \"leader\"}",
+	ROLE_UNKNOWN, REASON_MALFORMED, false},
     /* The body counts, whatever the status. */
     {401, "{\"request_status\": \"AuthRequired\"}", ROLE_UNKNOWN, REASON_AUTH_REQUIRED,
 	true},
@@ -264,19 +280,6 @@ START_TEST(details_are_short_and_printable)
 }
 END_TEST
 
-/* The other source is tried for these alone: a reply without a usable role. */
-START_TEST(few_reasons_lead_to_the_other_source)
-{
-	for (enum reason reason = 0; reason < REASONS; reason++) {
-		struct reply reply = rpc_reply_none(reason);
-
-		ck_assert_int_eq(rpc_reply_is_unusable(&reply),
-		    reason == REASON_MALFORMED || reason == REASON_NO_STATUS ||
-			reason == REASON_UNKNOWN_STATUS || reason == REASON_REDIRECTED);
-	}
-}
-END_TEST
-
 Suite *
 unit_suite(void)
 {
@@ -290,7 +293,6 @@ unit_suite(void)
 	tcase_add_test(cases, depth_has_a_limit);
 	tcase_add_test(cases, size_has_a_limit);
 	tcase_add_test(cases, details_are_short_and_printable);
-	tcase_add_test(cases, few_reasons_lead_to_the_other_source);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

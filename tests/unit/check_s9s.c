@@ -156,11 +156,11 @@ START_TEST(recordings_are_parsed)
 	struct config *config =
 	    make_config(recordings[_i].address, recordings[_i].host_name);
 	struct text output = {0};
-	struct reply reply;
+	struct listing listing;
 
 	read_recording(recordings[_i].recording, &output);
-	s9s_parse(config, output.data, output.length, &reply);
-	expect(&reply, recordings[_i].role, recordings[_i].reason);
+	s9s_parse(config, output.data, output.length, &listing);
+	expect(&listing.reply, recordings[_i].role, recordings[_i].reason);
 	text_free(&output);
 	free(config);
 }
@@ -169,10 +169,10 @@ END_TEST
 START_TEST(other_output_is_parsed)
 {
 	struct config *config = make_config("10.0.0.1", "n1");
-	struct reply reply;
+	struct listing listing;
 
-	s9s_parse(config, outputs[_i].output, strlen(outputs[_i].output), &reply);
-	expect(&reply, outputs[_i].role, outputs[_i].reason);
+	s9s_parse(config, outputs[_i].output, strlen(outputs[_i].output), &listing);
+	expect(&listing.reply, outputs[_i].role, outputs[_i].reason);
 	free(config);
 }
 END_TEST
@@ -181,14 +181,14 @@ START_TEST(local_addresses_count)
 {
 	struct config *config = make_config("", "a");
 	struct text output = {0};
-	struct reply reply;
+	struct listing listing;
 
 	config->local.count = 1;
 	ck_assert_ptr_null(
 	    address_parse("10.0.0.101", &config->local.at[0].prefix.address));
 	read_recording("three-by-hostname", &output);
-	s9s_parse(config, output.data, output.length, &reply);
-	expect(&reply, ROLE_FOLLOWER, REASON_FOLLOWER);
+	s9s_parse(config, output.data, output.length, &listing);
+	expect(&listing.reply, ROLE_FOLLOWER, REASON_FOLLOWER);
 	text_free(&output);
 	free(config);
 }
@@ -207,18 +207,47 @@ install_client(const char *script)
 	free(path);
 }
 
+static struct s9s_run run;
+
 static struct reply
-query_client(int milliseconds, bool started)
+query_client(int milliseconds, bool is_installed)
 {
 	struct config *config = make_config("10.0.0.1", "n1");
-	struct reply reply;
 
-	snprintf(
-	    config->cluster.s9s_home, sizeof(config->cluster.s9s_home), "/the/home");
-	ck_assert_int_eq(s9s_query(config, milliseconds, &reply), started);
+	ck_assert_int_eq(s9s_is_installed(), is_installed);
+	s9s_query(config, "/the/home", milliseconds, &run);
 	free(config);
-	return reply;
+	return run.listing.reply;
 }
+
+/* What the real client prints, and its exit status. */
+static const struct {
+	const char *status;
+	int exit_status;
+	enum s9s_login login;
+} logins[] = {
+    {"Ok", 0, S9S_ACCEPTED},
+    {"AccessDenied", 3, S9S_REFUSED},
+    {"AuthRequired", 3, S9S_NO_SESSION},
+    {"SomethingNew", 3, S9S_REFUSED},
+    {"SomethingNew", 2, S9S_UNTOLD},
+    {"Redirect", 3, S9S_UNTOLD},
+    {"TryAgain", 3, S9S_UNTOLD},
+    {"ConnectError", 5, S9S_UNTOLD},
+    {"", 6, S9S_NO_LOGIN},
+};
+
+START_TEST(refusals_are_told_from_elections)
+{
+	AUTO_FREE char *script =
+	    format_string("#!/bin/sh\necho '{\"request_status\": \"%s\"}'\nexit %d\n",
+		logins[_i].status, logins[_i].exit_status);
+
+	install_client(script);
+	ck_assert_int_eq(query_client(5000, true).reason, REASON_S9S_FAILED);
+	ck_assert_int_eq(run.login, logins[_i].login);
+}
+END_TEST
 
 START_TEST(client_is_run_with_its_own_environment)
 {
@@ -258,7 +287,8 @@ START_TEST(client_that_hangs_is_killed)
 	    "echo '" LIST(ROW("n1", "", "CmonHostOnline", "leader")) "'\n"
 								     "exec sleep 60\n");
 	reply = query_client(200, true);
-	expect(&reply, ROLE_UNKNOWN, REASON_TIME_OUT);
+	expect(&reply, ROLE_UNKNOWN, REASON_S9S_FAILED);
+	ck_assert_str_eq(reply.detail, "s9s timed out");
 	ck_assert_int_lt(clock_now() - begin, 30000);
 }
 END_TEST
@@ -289,6 +319,8 @@ unit_suite(void)
 	tcase_add_unchecked_fixture(client, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(client, scratch_empty, NULL);
 	tcase_add_test(client, client_is_run_with_its_own_environment);
+	tcase_add_loop_test(
+	    client, refusals_are_told_from_elections, 0, COUNT_OF(logins));
 	tcase_add_test(client, client_that_fails_is_no_leader);
 	tcase_add_test(client, client_that_hangs_is_killed);
 	tcase_add_test(client, missing_client_is_reported);

@@ -21,7 +21,9 @@
 #include "unit.h"
 
 /* How old an answer may be, by cmonhachk(8) and not by the program. */
-#define MANUAL_AGE_MS 175
+#define MANUAL_AGE_MS 320
+/* Of a controller that has closed two connections, as the fake does. */
+#define MANUAL_CLOSING_AGE_MS 700
 
 static const struct {
 	const char *status; /* of the controller */
@@ -309,7 +311,7 @@ START_TEST(a_thousand_answers_no_reset)
 
 		served_expect(
 		    served_query("GET / HTTP/1.0\r\n\r\n"), "HTTP/1.1 200 ", "leader");
-		if (start > seen && start - seen > MANUAL_AGE_MS)
+		if (start > seen && start - seen > MANUAL_CLOSING_AGE_MS)
 			ck_assert_int_gt(served.cmon.pings, before);
 		if (served.cmon.pings > before)
 			seen = clock_now();

@@ -77,10 +77,10 @@ lead(void)
 	verdict.pings_ms = 26;
 	verdict.ui_known = verdict.ui_open[0] = true;
 	verdict.peers[0].last_answer = clock_now();
+	verdict.peers[0].stands_until = verdict.peers[0].heard_until = INT64_MAX;
 	verdict.peers[0].last_role = ROLE_FOLLOWER;
 	verdict.peers[0].last_reason = REASON_FOLLOWER;
 	verdict.peers[1].last_reason = REASON_TIME_OUT;
-	verdict.peers[1].failed = true;
 }
 
 START_TEST(of_a_leader)
@@ -96,6 +96,13 @@ START_TEST(of_a_leader)
 	ck_assert(json_is_array(json_object_get(status, "notes")));
 	ck_assert(json_is_string(json_object_get(status, "settings")));
 	ck_assert(json_is_array(json_object_get(status, "history")));
+	ck_assert_int_eq(
+	    json_unpack(status, "{s:{s:s, s:n, s:n !}, s:{s:b, s:b, s:b, s:i !}}",
+		"controller", "mode", &role, "word", "reply_ms", "s9s", "needed",
+		&shown, "lacking", &shown, "running", &shown, "refusals", &refused),
+	    0);
+	json_object_del(status, "controller");
+	json_object_del(status, "s9s");
 	json_object_del(status, "history");
 	json_object_del(status, "notes");
 	json_object_del(status, "settings");

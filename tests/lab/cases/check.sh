@@ -11,7 +11,7 @@ fault_is_told() {
 	node=$(leader)
 	# shellcheck disable=SC2086 # words of the fault
 	sim "$node" fault $fault >/dev/null
-	wait_until 4 reason_is "$node" "$reason" || got=$(check_reason "$node")
+	wait_until 13 reason_is "$node" "$reason" || got=$(check_reason "$node")
 	if [ -n "$got" ]; then
 		sim "$node" fault none >/dev/null
 		wrong "the reason is $got, not $reason"

@@ -25,7 +25,7 @@ MODEL: tuple[tuple[tuple[str, ...], set[str], set[str]], ...] = (
     (("stop keepalived",), ALL - {ONE_HOLDER}, ALL - {ONE_HOLDER}),
     # Without the leader's node users wait for CMON, or for the administrator.
     (("power-off", "shutdown", "freeze", "address", "ui", "kill xinetd"), ALL - {SERVES}, ALL),
-    # A leader that does not answer keeps its users for eight time-outs.
+    # A leader that does not answer keeps its users for 11 s.
     (("sim", "stop cmon", "stop check", "stop xinetd"), {ONE_HOLDER}, ALL),
     # Two leaders get no users; another machine with the address gets some.
     (("sim claim-leader", "answer"), ALL - {SERVES}, ALL - {SERVES}),

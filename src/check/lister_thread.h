@@ -1,0 +1,16 @@
+/*
+ * The lister in a thread of the check, as the check's own user, where no unit of root
+ * runs it: without an applied cluster file, or with --source.
+ */
+#ifndef CMONHA_CHECK_LISTER_THREAD_H
+#define CMONHA_CHECK_LISTER_THREAD_H
+
+#include "probe/config.h"
+
+/*
+ * Passes on what the verdict wants of s9s, and starts the thread when it first wants
+ * anything. The thread ends with the process, which must not wait for s9s to exit.
+ */
+void lister_thread_tell(const struct config *config, const struct verdict *verdict);
+
+#endif

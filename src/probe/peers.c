@@ -1,0 +1,109 @@
+#include "probe/peers.h"
+
+#include <sys/param.h>
+
+#include "probe/quorum.h"
+#include "probe/timing.h"
+
+void
+peer_pings_init(struct peer_pings *peers, const struct config *config, CURLM *multi)
+{
+	peers->config = config;
+	for (size_t i = 0; i < config->peer_count; i++) {
+		contact_init(&peers->contacts[i], multi);
+		peer_state_init(&peers->states[i]);
+	}
+}
+
+void
+peer_pings_clear(struct peer_pings *peers)
+{
+	FOR_EACH (contact, peers->contacts, peers->config->peer_count)
+		contact_clear(contact);
+}
+
+static bool
+is_spared(const struct peer_pings *peers, size_t i)
+{
+	return peers->config->is_resident && contact_closes(&peers->contacts[i]);
+}
+
+static int
+pace_at_rest(const struct peer_pings *peers, size_t i)
+{
+	return is_spared(peers, i) ? CLOSING_PEER_MS : PEER_FRESH_MS;
+}
+
+/* One that has failed, or claims to lead, is asked in every round. */
+static int
+pace(const struct peer_pings *peers, size_t i)
+{
+	const struct peer_state *state = &peers->states[i];
+
+	if (state->stands_until != NEVER && state->last_role != ROLE_LEADER)
+		return pace_at_rest(peers, i);
+	return is_spared(peers, i) ? CLOSING_PACE_MS : 0;
+}
+
+void
+peer_pings_query(struct peer_pings *peers)
+{
+	for (size_t i = 0; i < peers->config->peer_count; i++) {
+		struct contact *contact = &peers->contacts[i];
+
+		contact_ping(
+		    contact, &peers->config->peers[i].endpoint, 1, pace(peers, i));
+		if (contact_open_since(contact) != NEVER)
+			quorum_note_ping(
+			    &peers->states[i], contact_open_since(contact));
+	}
+}
+
+static void
+note_outcome(struct peer_pings *peers, size_t i)
+{
+	const struct contact *contact = &peers->contacts[i];
+	const struct reply *reply = &contact->reply;
+
+	if (reply->is_from_cmon || (peers->any_response_counts && reply->has_response))
+		quorum_note_reply(&peers->states[i], reply, contact->asked,
+		    contact->ended, pace_at_rest(peers, i));
+	else
+		quorum_note_failure(&peers->states[i], reply->reason);
+}
+
+bool
+peer_pings_finish(struct peer_pings *peers, const struct transfer *ended)
+{
+	for (size_t i = 0; i < peers->config->peer_count; i++) {
+		enum contact_event event = contact_finish(&peers->contacts[i], ended);
+
+		if (event == CONTACT_OUTCOME)
+			note_outcome(peers, i);
+		if (event != CONTACT_FOREIGN)
+			return true;
+	}
+	return false;
+}
+
+void
+peer_pings_tend(struct peer_pings *peers)
+{
+	for (size_t i = 0; i < peers->config->peer_count; i++) {
+		struct peer_state *state = &peers->states[i];
+
+		if (contact_tend(&peers->contacts[i]))
+			state->last_reason = REASON_TIME_OUT;
+		state->heard_until =
+		    MAX(state->heard_until, peers->contacts[i].heard_until);
+	}
+}
+
+bool
+peer_pings_are_slow(const struct peer_pings *peers, clock_ms_t now)
+{
+	FOR_EACH (contact, peers->contacts, peers->config->peer_count)
+		if (contact_reply_ms(contact, now) > PROMPT_MS)
+			return true;
+	return false;
+}
