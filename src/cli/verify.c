@@ -62,6 +62,8 @@ run(struct verification *verification)
 	verify_clocks(verification, asked, time(NULL));
 	json_decref(judgement_find(
 	    verification->cluster, verification->answers, verification->findings));
+	verify_controllers(verification);
+	verify_s9s(verification);
 	verify_web_uis(verification);
 	verify_http(verification);
 	verify_other_ports(verification);

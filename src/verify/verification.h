@@ -31,6 +31,15 @@ void verify_other_ports(struct verification *verification);
 void verify_web_uis(struct verification *verification);
 void verify_clocks(struct verification *verification, int64_t asked, int64_t answered);
 
+/*
+ * controllers.c: what each node has found out about its controller; and, as root,
+ * whether s9s sees the same leader. The third judges what s9s has said.
+ */
+struct listing;
+void verify_controllers(struct verification *verification);
+void verify_s9s(struct verification *verification);
+void verify_judge_s9s(struct verification *verification, const struct listing *listing);
+
 /* tcp.c: from every node to every other. The second judges answers at /ports. */
 void verify_tcp(struct verification *verification);
 size_t verify_judge_tcp(
