@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <sysexits.h>
 
+#include "apply/audience.h"
 #include "apply/generation.h"
 #include "apply/changelog.h"
 #include "apply/peers.h"
@@ -15,6 +16,7 @@
 #include "host/inspection_report.h"
 #include "host/selinux.h"
 #include "plan/applied.h"
+#include "probe/listing.h"
 #include "programs/ccmgr_server.h"
 #include "programs/nftables.h"
 #include "programs/xinetd.h"
@@ -343,6 +345,9 @@ switch_over(struct run *run)
 	if (run->scope.kind == SCOPE_XINETD_STOPS)
 		file_replace(
 		    BELOW(machine->root, XINETD_STOPPED_FILE), &(struct text){0}, 0644);
+	/* Before the services start, whose own refusals must not be forgotten. */
+	if (advises)
+		listing_forget_refusals(machine->root);
 	result = switch_and_record(run);
 	if (result != APPLY_DONE) {
 		if (machine->services)
@@ -418,6 +423,9 @@ conclude(const struct run *run)
 		log_info("applied for node %s", context->self->name);
 	if (source == APPLY_EDITED && context->machine.services)
 		print_url(context);
+	if (source != APPLY_APPLIED && context->machine.services &&
+	    !run->request->is_part_of_all)
+		audience_report(&context->cluster);
 	if (run->has_systemd && run->request->files_only) {
 		if (service_reload_units() < 0)
 			return EX_UNAVAILABLE;

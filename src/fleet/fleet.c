@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <sysexits.h>
 
+#include "apply/audience.h"
 #include "apply/context.h"
 #include "base/member.h"
 #include "fleet/agreement.h"
@@ -519,6 +520,8 @@ apply_all(struct fleet *fleet)
 	if (!works && worked)
 		return undo_all(fleet, EX_UNAVAILABLE);
 	status = commit_all(fleet);
+	if (status == 0 && !works)
+		audience_report(&fleet->context->cluster);
 	if (status == 0 && works)
 		print_success(fleet, &verdict);
 	else if (status == 0)
