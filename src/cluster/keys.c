@@ -154,18 +154,18 @@ const struct key keys[] = {
 {SECTION_CHECK, "source", key_parse_word, IN_CLUSTER(source), "auto", NULL, 1, 0,
 	"rpc | s9s | auto",
 	"Where the role comes from: an RPC ping, which needs no login, or the "
-	"s9s client. With auto, s9s is used only if the RPC reply cannot be "
-	"understood.\n"
-	"That covers the reasons malformed, no-status, unknown-status and "
-	"redirected, if s9s is installed. It runs at most once a second, so "
-	"changes are noticed later."},
+	"list of the s9s client. With auto, s9s is asked whenever the controller "
+	"replies to the ping without a usable role.\n"
+	"It then needs no configuration wherever it works for root, and a change "
+	"of the leader is noticed some seconds later; see THE ROLE in cmonhachk(8)."},
 {SECTION_CHECK, "interval", key_parse_duration, IN_CLUSTER(interval), "250ms", NULL, 100, 60000,
 	"DURATION",
 	"How often each HAProxy checks each controller node; see TIMING in "
 	"cmonha-ui(7)."},
 {SECTION_CHECK, "deadline", key_parse_duration, IN_CLUSTER(deadline), "800ms", NULL, 100, 10000,
 	"DURATION",
-	"Maximum response time of cmonhachk. A slower controller fails the check."},
+	"Maximum response time of cmonhachk. It does not limit the controller, "
+	"which may take 10 s."},
 {SECTION_CHECK, "quorum", key_parse_bool, IN_CLUSTER(quorum), "yes", NULL, 0, 0, "yes | no",
 	"Whether a leader must reach a majority of the controllers, itself "
 	"included. This prevents users from reaching a leader that is cut off "
@@ -194,7 +194,7 @@ const struct key keys[] = {
 {SECTION_CHECK, "s9s_home", key_parse_directory, IN_CLUSTER(s9s_home), "/var/lib/cmonha-ui",
 	NULL, 0, 0, "DIRECTORY",
 	"Home directory of the s9s client, with .s9s/s9s.conf and its keys. It must be "
-	"absolute, and readable by the user cmonha-ui."},
+	"absolute, and readable by the user cmonha-ui. If it has no login, root's is used."},
 {SECTION_CHECK, "services_line", key_parse_bool, IN_CLUSTER(services_line), "yes", NULL, 0, 0,
 	"yes | no",
 	"Whether \"cmonhachk PORT/tcp\" is added to /etc/services. Nothing "
