@@ -20,6 +20,7 @@
 #include "programs/ccmgr_server.h"
 #include "programs/nftables.h"
 #include "programs/xinetd.h"
+#include "deploy/lineage.h"
 #include "deploy/managed_file.h"
 #include "deploy/service.h"
 
@@ -310,6 +311,7 @@ switch_and_record(struct run *run)
 	uint64_t certificate = file_stamp(BELOW(machine->root, SERVED_CERTIFICATE));
 	int from = generation_number(machine, CURRENT_LINK, 0);
 	int64_t begun = event_log_time(); /* before the events that it causes */
+	json_auto_t *before = lineage_observe(machine);
 	enum apply_result result;
 
 	list_stopped(run);
@@ -324,6 +326,10 @@ switch_and_record(struct run *run)
 	    certificate != file_stamp(BELOW(machine->root, SERVED_CERTIFICATE)) &&
 	    !strstr(text_string(&run->change), "certificate"))
 		text_add_item(&run->change, "certificate");
+	/* An upgrade only adopts files, and an image has no past. */
+	if (result == APPLY_DONE && !*machine->root &&
+	    (run->request->source != APPLY_APPLIED || !run->made))
+		lineage_note(machine, before);
 	run->has_edited_web_ui = web_ui != file_stamp(BELOW(machine->root, CCMGR_FILE));
 	/* After a failed first apply the host is as if it had never been tried. */
 	if (run->change.length || (result != APPLY_DONE && from > 0))

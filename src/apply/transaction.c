@@ -9,6 +9,8 @@
 #include "apply/readiness.h"
 #include "apply/recovery.h"
 #include "base/process.h"
+#include "deploy/lineage.h"
+#include "host/certificate_received.h"
 #include "host/drain.h"
 #include "host/event_log.h"
 #include "plan/applied.h"
@@ -255,7 +257,8 @@ complete_certificate(const struct machine *machine, const struct plan *plan,
 	clock_format(certificate_seconds(X509_get0_notAfter(copy)), date);
 	if (update->changed) {
 		served_certificate_record(machine, copy);
-		log_info("installed the certificate in %s, valid until %s",
+		log_info("installed the certificate %s %s, valid until %s",
+		    update->is_received ? "that was received for" : "in",
 		    plan->cluster->certificate, date);
 	} else if (X509_cmp_current_time(X509_get0_notAfter(copy)) < 0) {
 		log_warnx("warning: the served certificate expired on %s", date);
@@ -315,6 +318,8 @@ apply_plan(const struct machine *machine, struct scope *scope, const struct plan
 	} else {
 		changelog_report_edits(machine, from, &installed, plan);
 		complete_certificate(machine, plan, &certificate);
+		if (scope->kind == SCOPE_ALL || certificate.changed)
+			certificate_received_retire(machine->root, plan->cluster);
 		complete(machine, scope, &installed, plan);
 	}
 	recovery_release_signals(&signals);
@@ -396,6 +401,9 @@ apply_remove(const struct machine *machine)
 	if (remove_files(machine) < 0)
 		result |= remove_files(machine);
 	result |= served_certificate_remove(machine);
+	file_remove_tree(BELOW(machine->root, RECEIVED_DIRECTORY));
+	result |= machine_remove(machine, LEADER_KEY_FILE);
+	result |= machine_remove(machine, LINEAGE_FILE);
 	result |= machine_remove(machine, DRAIN_FILE);
 	result |= listing_forget_refusals(machine->root);
 	result |= machine_remove(machine, ROLLED_BACK_FILE);

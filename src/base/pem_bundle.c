@@ -3,8 +3,10 @@
 #include <ctype.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
-#include <openssl/pkcs12.h>
+#include <openssl/pkcs7.h>
 #include <openssl/ssl.h>
+
+#include "base/pem_format.h"
 
 #define DASHES    "-----"
 #define BEGIN     DASHES "BEGIN "
@@ -84,21 +86,60 @@ refuse_damaged(const struct part *part, struct text *why)
 	    part->file, part->label, part->line);
 }
 
+/* Takes the certificate over. Returns 1, or -1. */
 static int
-add_certificate(struct pem_bundle *bundle, const struct part *part,
-    const unsigned char *der, long length, struct text *why)
+keep_certificate(
+    struct pem_bundle *bundle, const char *file, X509 *certificate, struct text *why)
 {
-	X509 *certificate;
-
-	if (bundle->certificate_count == BUNDLE_CERTIFICATES_MAX)
+	if (bundle->certificate_count == BUNDLE_CERTIFICATES_MAX) {
+		X509_free(certificate);
 		return refuse(why,
 		    "%s has more than %d certificates; keep the server's and its chain",
-		    part->file, BUNDLE_CERTIFICATES_MAX);
-	certificate = d2i_X509(NULL, &der, length);
-	if (!certificate)
-		return refuse_damaged(part, why);
+		    file, BUNDLE_CERTIFICATES_MAX);
+	}
 	bundle->certificates[bundle->certificate_count++] = certificate;
-	return 0;
+	return 1;
+}
+
+/*
+ * One certificate, or those of PKCS #7, which Windows labels as one too. Returns 1 and
+ * advances `der`; 0 if it is neither; or -1.
+ */
+static int
+add_certificates(struct pem_bundle *bundle, const char *file, const unsigned char **der,
+    long length, struct text *why)
+{
+	const unsigned char *start = *der;
+	X509 *certificate = d2i_X509(NULL, der, length);
+	PKCS7 *container;
+	int result = 0;
+
+	if (certificate)
+		return keep_certificate(bundle, file, certificate, why);
+	*der = start;
+	container = d2i_PKCS7(NULL, der, length);
+	if (container && PKCS7_type_is_signed(container) && container->d.sign)
+		while (result >= 0 &&
+		       (certificate = sk_X509_shift(container->d.sign->cert)))
+			result = keep_certificate(bundle, file, certificate, why);
+	PKCS7_free(container);
+	if (result == 0)
+		*der = start;
+	return result;
+}
+
+/* Takes the key over. Returns 1, or -1. */
+static int
+keep_key(struct pem_bundle *bundle, const char *file, EVP_PKEY *key, struct text *why)
+{
+	if (bundle->key_count == BUNDLE_KEYS_MAX) {
+		EVP_PKEY_free(key);
+		return refuse(why,
+		    "%s has more than %d private keys; keep that of the certificate",
+		    file, BUNDLE_KEYS_MAX);
+	}
+	bundle->keys[bundle->key_count++] = key;
+	return 1;
 }
 
 static int
@@ -116,15 +157,8 @@ add_key(struct pem_bundle *bundle, const struct part *part, const unsigned char 
 	if (starts_with(part->label, "OPENSSH"))
 		return refuse(
 		    why, "%s has a key for SSH, not that of a certificate", part->file);
-	if (bundle->key_count == BUNDLE_KEYS_MAX)
-		return refuse(why,
-		    "%s has more than %d private keys; keep that of the certificate",
-		    part->file, BUNDLE_KEYS_MAX);
 	key = d2i_AutoPrivateKey(NULL, &der, length);
-	if (!key)
-		return refuse_damaged(part, why);
-	bundle->keys[bundle->key_count++] = key;
-	return 0;
+	return key ? keep_key(bundle, part->file, key, why) : refuse_damaged(part, why);
 }
 
 /* Returns 1 if the part is used, 0 if it is of no interest, or -1. */
@@ -136,10 +170,17 @@ add_part(struct pem_bundle *bundle, const struct part *part, struct text *why)
 	const unsigned char *der = (unsigned char *)decoded.data;
 
 	length = length < 0 ? 0 : length;
-	if (ends_with(part->label, "CERTIFICATE"))
-		return add_certificate(bundle, part, der, length, why) < 0 ? -1 : 1;
+	if (ends_with(part->label, "CERTIFICATE") ||
+	    starts_with(part->label, "PKCS7") || starts_with(part->label, "PKCS #7") ||
+	    streq(part->label, "CMS")) {
+		int result = add_certificates(bundle, part->file, &der, length, why);
+
+		return result || !ends_with(part->label, "CERTIFICATE")
+			   ? result
+			   : refuse_damaged(part, why);
+	}
 	if (ends_with(part->label, "PRIVATE KEY"))
-		return add_key(bundle, part, der, length, why) < 0 ? -1 : 1;
+		return add_key(bundle, part, der, length, why);
 	if (!streq(part->label, "DH PARAMETERS") || bundle->dh_parameters)
 		return 0;
 	bundle->dh_parameters = d2i_KeyParams(EVP_PKEY_DH, NULL, &der, length);
@@ -157,7 +198,7 @@ static const char *
 read_part(const char *from, const char *end, struct part *part)
 {
 	const char *label = from + strlen(BEGIN);
-	size_t length = strspn(label, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789. ");
+	size_t length = strspn(label, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.# ");
 	char closing[LABEL_MAX + sizeof(DASHES "END ")];
 	const char *found;
 
@@ -173,39 +214,45 @@ read_part(const char *from, const char *end, struct part *part)
 	return found + strlen(closing);
 }
 
-/* Of a file without a usable part. `label` is that of its last part, or "". */
+/* Certificates and keys in DER, one after the other. Returns as add_part(). */
 static int
-refuse_format(
-    const char *name, const struct text *content, const char *label, struct text *why)
+add_binary(struct pem_bundle *bundle, const char *name, const struct text *content,
+    struct text *why)
 {
-	const unsigned char *der = (const unsigned char *)text_string(content);
-	PKCS12 *archive = d2i_PKCS12(NULL, &der, (long)content->length);
-	bool is_archive = archive != NULL;
+	const unsigned char *start = (const unsigned char *)text_string(content);
+	const unsigned char *der = start, *end = start + content->length;
 
-	PKCS12_free(archive);
+	while (der < end) {
+		const unsigned char *next = der;
+		int result = add_certificates(bundle, name, &next, end - der, why);
+		EVP_PKEY *key =
+		    result ? NULL : d2i_AutoPrivateKey(NULL, &next, end - der);
+
+		if (key)
+			result = keep_key(bundle, name, key, why);
+		if (result < 0)
+			return -1;
+		if (result == 0)
+			break;
+		der = next;
+	}
+	return der > start;
+}
+
+/* Of a file without a usable part. */
+static int
+refuse_format(const char *name, const struct text *content, struct text *why)
+{
 	if (content->length == 0)
 		return refuse(why, "%s is empty", name);
-	if (ends_with(label, "REQUEST"))
-		return refuse(why,
-		    "%s is a signing request; use the certificate that the authority "
-		    "issued for it",
-		    name);
-	if (streq(label, "PKCS7"))
-		return refuse(why,
-		    "%s is in the format PKCS #7; convert it with \"openssl pkcs7 "
-		    "-print_certs\"",
-		    name);
-	if (is_archive)
-		return refuse(why,
-		    "%s is in the format PKCS #12 (PFX); convert it with \"openssl pkcs12 "
-		    "-nodes\"",
-		    name);
+	if (pem_format_explain(name, content, why))
+		return refuse(why, "%s", "");
 	/* A SEQUENCE with a length of several bytes. */
 	if (content->data[0] == '0' && (content->data[1] & 0x80))
 		return refuse(why,
-		    "%s is in the format DER; convert it with \"openssl x509 -inform der\", "
-		    "or a key with \"openssl pkey -inform der\"",
-		    name);
+		    "%s is in the format DER, but is cut off or is no certificate and no "
+		    "key; \"openssl asn1parse -inform der -in %s\" shows what it has",
+		    name, name);
 	return refuse(
 	    why, "%s has no certificate and no private key in PEM format", name);
 }
@@ -217,8 +264,11 @@ pem_bundle_add(struct pem_bundle *bundle, const char *name, const struct text *c
 	const char *at = text_string(content), *end = at + content->length,
 		   *counted = at;
 	struct part part = {.file = name, .line = 1};
-	bool is_used = false;
+	int binary = add_binary(bundle, name, content, why);
+	bool is_used = binary > 0;
 
+	if (binary < 0)
+		return -1;
 	while ((at = find(at, end, BEGIN))) {
 		int result;
 
@@ -236,7 +286,32 @@ pem_bundle_add(struct pem_bundle *bundle, const char *name, const struct text *c
 		is_used |= result > 0;
 	}
 	ERR_clear_error();
-	return is_used ? 0 : refuse_format(name, content, part.label, why);
+	return is_used ? 0 : refuse_format(name, content, why);
+}
+
+bool
+pem_has_key(const struct text *content)
+{
+	AUTO(pem_bundle) bundle = {0};
+	AUTO(text) why = {0};
+
+	if (find(text_string(content), text_string(content) + content->length,
+		"PRIVATE KEY" DASHES))
+		return true;
+	add_binary(&bundle, "", content, &why);
+	ERR_clear_error();
+	return bundle.key_count > 0;
+}
+
+X509 *
+pem_read_leaf(const struct text *content)
+{
+	AUTO(pem_bundle) bundle = {0};
+	AUTO(text) why = {0};
+
+	if (pem_bundle_add(&bundle, "", content, &why) < 0 || !pem_bundle_leaf(&bundle))
+		return NULL;
+	return X509_dup(pem_bundle_leaf(&bundle));
 }
 
 bool

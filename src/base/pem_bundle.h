@@ -1,7 +1,8 @@
 /*
- * A server's certificate, its chain and its key, collected from PEM text in whatever
- * order and layout people have them, and written in the one form that a TLS server
- * accepts. Pure: a function that fails appends the reason to `why` and returns -1.
+ * A server's certificate, its chain and its key, collected from PEM, DER or PKCS #7 in
+ * whatever order and layout people have them, and written in the one form that a TLS
+ * server accepts. Pure: a function that fails appends the reason to `why` and returns
+ * -1.
  */
 #ifndef CMONHA_BASE_PEM_BUNDLE_H
 #define CMONHA_BASE_PEM_BUNDLE_H
@@ -39,6 +40,12 @@ X509 *pem_bundle_leaf(const struct pem_bundle *bundle);
  */
 int pem_bundle_write(const struct pem_bundle *bundle, const char *name,
     struct text *pem, struct text *why);
+
+/* Whether the content of a file has a private key, even one that cannot be used. */
+bool pem_has_key(const struct text *content);
+
+/* pem_bundle_leaf() of one file's content, or NULL. The caller frees it. */
+X509 *pem_read_leaf(const struct text *content);
 
 /* Whether the certificate has begun and has not expired. */
 bool pem_is_current(const X509 *certificate);

@@ -25,6 +25,11 @@
 /* Between SIGTERM and SIGKILL. */
 #define GRACE_MS 1000
 
+#define USUAL_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
+/* A string of the first environment, which setenv(3) leaves alone. */
+static const char *inherited_path;
+
 void
 process_prepare(void)
 {
@@ -43,11 +48,21 @@ process_prepare(void)
 	sigaction(SIGCHLD, &action, NULL);
 	umask(022);
 	json_set_alloc_funcs(allocate, free);
+	inherited_path = getenv("PATH");
 	/* LANGUAGE would win over LC_ALL, see gettext(3). */
-	if (setenv("PATH",
-		"/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-		1) < 0 ||
-	    setenv("LC_ALL", "C.UTF-8", 1) < 0 || unsetenv("LANGUAGE") < 0)
+	if (setenv("PATH", USUAL_PATH, 1) < 0 || setenv("LC_ALL", "C.UTF-8", 1) < 0 ||
+	    unsetenv("LANGUAGE") < 0)
+		log_fatal(EX_OSERR, "out of memory");
+}
+
+void
+process_restore_path(void)
+{
+	AUTO_FREE char *path = inherited_path && *inherited_path
+				   ? format_string("%s:" USUAL_PATH, inherited_path)
+				   : NULL;
+
+	if (path && setenv("PATH", path, 1) < 0)
 		log_fatal(EX_OSERR, "out of memory");
 }
 

@@ -49,6 +49,9 @@ struct process_options {
  */
 void process_prepare(void);
 
+/* From now on programs are looked for in the caller's own PATH first. */
+void process_restore_path(void);
+
 /*
  * The PID in the first line of a PID file below the directory `root`; 0 if there is no
  * such file, -1 if it cannot be read.

@@ -139,6 +139,15 @@ text_string(const struct text *text)
 }
 
 void
+text_keep_end(struct text *text, size_t length)
+{
+	if (text->length <= length)
+		return;
+	memmove(text->data, text->data + text->length - length, length + 1);
+	text->length = length;
+}
+
+void
 text_clear(struct text *text)
 {
 	text->length = 0;

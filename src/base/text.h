@@ -47,6 +47,9 @@ ssize_t text_read(struct text *text, int fd);
 /* Allocates room for `more` bytes, and the NUL, after the end; returns the end. */
 char *text_reserve(struct text *text, size_t more);
 
+/* Drops all but the last `length` bytes. */
+void text_keep_end(struct text *text, size_t length);
+
 /* text_clear() empties the text and keeps the memory; text_free() frees it. */
 void text_clear(struct text *text);
 void text_free(struct text *text);

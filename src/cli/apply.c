@@ -10,12 +10,14 @@ reject_combinations(const struct arguments *arguments)
 
 	if (arguments->skipped.count && !arguments->cluster)
 		return usage_error("apply", "--skip needs --cluster");
+	if (arguments->overwrite && !arguments->cluster)
+		return usage_error("apply", "--overwrite needs --cluster");
 	if (arguments->cluster &&
 	    (inputs->config || inputs->node || inputs->root || inputs->templates ||
 		arguments->no_start || arguments->wait || arguments->defer ||
 		arguments->upgrade))
 		return usage_error("apply",
-		    "--cluster can be combined only with --dry-run, --force and --skip");
+		    "--cluster can be combined only with --dry-run, --force, --overwrite and --skip");
 	if (arguments->inputs.root && (arguments->defer || arguments->wait))
 		return usage_error("apply", "--%s is not possible with --root",
 		    arguments->defer ? "defer" : "wait");
@@ -48,6 +50,7 @@ command_apply(const struct arguments *arguments)
 		    &(struct fleet_request){.skipped = arguments->skipped.at,
 			.skipped_count = arguments->skipped.count,
 			.dry_run = arguments->dry_run,
+			.overwrites = arguments->overwrite,
 			.skips_preflight = arguments->force});
 	if (arguments->dry_run) {
 		status = command_diff(arguments);

@@ -28,7 +28,7 @@ struct arguments {
 	const char *since;             /* of history */
 	struct values skipped;         /* nodes, of apply --cluster */
 	bool all, cluster, defer, dry_run, force, help, json, list, live, monitoring,
-	    no_start, quiet, upgrade, wait, watch;
+	    no_start, overwrite, quiet, upgrade, wait, watch;
 	struct values vips, nodes, forwards, settings; /* of init */
 	struct values words;                           /* without dashes */
 };

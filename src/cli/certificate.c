@@ -96,6 +96,30 @@ print_next_steps(const struct context *context, const char *target)
 	       "    cmonha-ui apply --cluster\n");
 }
 
+/* One file of this user's alone, with a key and a certificate that signs itself. */
+static bool
+is_of_this_command(const char *path)
+{
+	AUTO_SECRET content = {0};
+	AUTO_X509 *leaf =
+	    file_read(path, FILE_LIMIT, &content) < 0 ? NULL : pem_read_leaf(&content);
+	struct stat status;
+
+	return leaf && X509_self_signed(leaf, 1) == 1 && lstat(path, &status) == 0 &&
+	       status.st_mode == (S_IFREG | 0600) && status.st_uid == geteuid();
+}
+
+/* Of the file that the cluster file names, which may be that of ccmgr or certbot. */
+static bool
+may_write(const struct context *context)
+{
+	const char *named = context->cluster.certificate;
+	const char *path = BELOW(context->machine.root, named);
+
+	return *named && (machine_owns(&context->machine, named) ||
+			     !file_has_entry(path) || is_of_this_command(path));
+}
+
 int
 command_certificate(const struct arguments *arguments)
 {
@@ -120,7 +144,7 @@ command_certificate(const struct arguments *arguments)
 	status = context_read(context);
 	if (status)
 		return status;
-	target = *cluster->certificate ? cluster->certificate : DEFAULT_FILE;
+	target = may_write(context) ? cluster->certificate : DEFAULT_FILE;
 	path = output ? output : BELOW(context->machine.root, target);
 	if (!output && machine_leads_out(&context->machine, path))
 		return EX_CANTCREAT;

@@ -45,6 +45,8 @@ static const struct option_row diff_options[] = {CONFIG, NODE, ROOT, TEMPLATES, 
 static const struct option_row apply_options[] = {
     {"cluster", FLAG(cluster), "copy the files to all nodes by ssh, and apply them"},
     {"skip", OPTION(REPEATED, skipped, "NODE"), "with --cluster, leave this node out"},
+    {"overwrite", FLAG(overwrite),
+	"with --cluster, even if another node has later files"},
     {"dry-run", FLAG(dry_run), "show what would change, and change nothing"},
     {"force", FLAG(force), "skip the checks of this host (see check --live)"},
     {"no-start", FLAG(no_start), "enable the units, but do not start or reload them"},

@@ -5,6 +5,7 @@
 #include "apply/transaction.h"
 #include "base/member.h"
 #include "cli/command.h"
+#include "fleet/kept_keys.h"
 #include "overview/query.h"
 #include "plan/applied.h"
 
@@ -55,5 +56,7 @@ command_remove(const struct arguments *arguments)
 	/* On this machine services were stopped: a package must be removable now. */
 	if (status == 0 && apply_remove(&context->machine) != APPLY_DONE)
 		status = image ? EX_SOFTWARE : 0;
+	if (status == 0)
+		kept_keys_settle(&context->machine);
 	return status;
 }

@@ -105,6 +105,7 @@ static const struct row {
     {"certificate-early", SEVERITY_CRITICAL,
 	"correct the clock, or install another certificate", "", true},
     {"certificate-expiring", SEVERITY_WARNING, RENEW, "", true},
+    {"certificate-chain", SEVERITY_WARNING, NULL, "", true},
     {"certificate-renewal", SEVERITY_WARNING,
 	"correct that, or run \"cmonha-ui apply\" to install the file regardless", "",
 	true},

@@ -86,7 +86,7 @@ const struct key keys[] = {
 	"yes. The web UI uses it, and so can the s9s client."},
 {SECTION_UI, "certificate", key_parse_file, IN_CLUSTER(certificate), "",
 	"none, users see the certificates of the web UIs", 0, 0, "FILE",
-	"Certificate for the virtual IPs in PEM format, the same on all proxy nodes. "
+	"Certificate for the virtual IPs in PEM, DER or PKCS #7, the same on all nodes. "
 	"HAProxy then terminates TLS, and users see one certificate whichever node serves "
 	"them. \"cmonha-ui certificate\" makes a self-signed one. It needs HAProxy 2.4 or later.\n"
 	"The file may also contain the chain and the private key, in any order. A renewed "
@@ -94,7 +94,7 @@ const struct key keys[] = {
 	"previous certificate stays in use. Forwards with /tcp are not affected."},
 {SECTION_UI, "key", key_parse_file, IN_CLUSTER(key), "",
 	"in the certificate's file, or beside it", 0, 0, "FILE",
-	"Private key of the certificate in PEM format, without a passphrase.\n"
+	"Private key of the certificate in PEM or DER, without a passphrase.\n"
 	"For a certificate cc.crt that contains no key, the files cc.crt.key, cc.key and "
 	"privkey.pem in the same directory are tried. The last is certbot's layout."},
 {SECTION_UI, "shared_login", key_parse_bool, IN_CLUSTER(shared_login), "no", NULL, 0, 0,

@@ -59,6 +59,24 @@ problem_warning(struct problems *problems, struct place place, const char *forma
 	return 0;
 }
 
+/* Its finding has a severity of its own, and so only the printed line has the label. */
+void
+problem_alert(struct problems *problems, struct place place, const char *kind,
+    const char *format, ...)
+{
+	va_list arguments;
+	json_t *advice;
+
+	va_start(arguments, format);
+	add(problems, place, "", format, arguments);
+	va_end(arguments);
+	advice =
+	    json_array_get(problems->findings, json_array_size(problems->findings) - 1);
+	finding_add(problems->findings, kind, NULL, "%s %s",
+	    member_string(advice, "place"), member_string(advice, "reason"));
+	json_array_remove(problems->findings, json_array_size(problems->findings) - 2);
+}
+
 void
 problems_append(struct problems *problems, struct problems *from)
 {

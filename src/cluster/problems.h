@@ -51,6 +51,10 @@ int problem_error(struct problems *problems, struct place place, const char *for
 int problem_warning(struct problems *problems, struct place place, const char *format,
     ...) PRINTF_LIKE(3, 4);
 
+/* A warning that monitoring hears of too, as a finding of that kind. */
+void problem_alert(struct problems *problems, struct place place, const char *kind,
+    const char *format, ...) PRINTF_LIKE(4, 5);
+
 /* Moves all problems of `from`, about another file, to the end; frees `from`. */
 void problems_append(struct problems *problems, struct problems *from);
 

@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/file_place.h"
 #include "base/process.h"
 
 #define RETRY_LOCK_MS 50
@@ -93,6 +94,23 @@ machine_has_links_out(const struct machine *machine)
 		    machine_has_links_out_of(machine, BELOW(machine->root, *directory)))
 			return true;
 	return false;
+}
+
+bool
+machine_owns(const struct machine *machine, const char *target)
+{
+	AUTO(file_place) own = FILE_PLACE_NONE, place = FILE_PLACE_NONE;
+
+	if (!is_below(target, CONFIG_DIRECTORY) || strstr(target, "/../"))
+		return false;
+	/* After ENOENT the path is that of the first directory that is missing. */
+	if ((file_place_find(
+		 &own, BELOW(machine->root, CONFIG_DIRECTORY), FILE_TARGET) < 0 &&
+		errno != ENOENT) ||
+	    (file_place_find(&place, BELOW(machine->root, target), FILE_TARGET) < 0 &&
+		errno != ENOENT))
+		return false;
+	return is_below(place.path, own.path);
 }
 
 int

@@ -21,8 +21,9 @@ struct machine {
 	bool services;    /* systemd runs there and can be called */
 	bool validate;    /* the programs that read the files can test them */
 	/*
-	 * The administrator's templates and passwords are read below this directory, to
-	 * try them before they are installed; NULL: below `root`. Not owned.
+	 * The administrator's templates, passwords and certificate are read below this
+	 * directory, to try them before they are installed; NULL: below `root`. Not
+	 * owned.
 	 */
 	const char *staged;
 };
@@ -49,6 +50,12 @@ bool machine_leads_out(const struct machine *machine, const char *path);
 bool machine_has_links_out(const struct machine *machine);
 /* The same of one directory, with its root. */
 bool machine_has_links_out_of(const struct machine *machine, const char *directory);
+
+/*
+ * Whether that path, which lacks the root, leads to a place in CONFIG_DIRECTORY. It
+ * need not exist. Anywhere else a certificate or a key may be another program's.
+ */
+bool machine_owns(const struct machine *machine, const char *target);
 
 /*
  * One instance at a time: flock(2) on a file of the state directory, which is created,

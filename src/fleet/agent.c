@@ -8,14 +8,18 @@
 #include <time.h>
 
 #include "base/member.h"
+#include "base/process.h"
+#include "deploy/lineage.h"
 #include "fleet/change.h"
 #include "fleet/channel.h"
+#include "fleet/conflict.h"
 #include "fleet/rehearsal.h"
 #include "host/inspection_report.h"
 
 /* Not the machine's lock, which automatic applies need in the meantime. */
 #define CLUSTER_LOCK    RUNTIME_DIRECTORY "/cluster.lock"
 #define OPERATOR_LENGTH 200
+#define EXECUTE_MS      5000
 
 struct agent {
 	const struct machine *machine;
@@ -76,6 +80,8 @@ export_files(struct agent *agent, const json_t *request, json_t *reply)
 	AUTO_CONTEXT *context = context_create(&(struct inputs){0});
 	AUTO(bundle) files = {0};
 	AUTO(problems) known = {0};
+	json_auto_t *lineage = lineage_read(agent->machine);
+	json_auto_t *in_force = lineage_observe(agent->machine);
 	int status;
 
 	(void)request;
@@ -89,6 +95,17 @@ export_files(struct agent *agent, const json_t *request, json_t *reply)
 		log_info("there is no " PASSWORDS_FILE
 			 " yet; all nodes get the same new passwords");
 	json_object_set_new(reply, "files", bundle_pack(&files));
+	lineage_merge(lineage, in_force);
+	bundle_add_to_lineage(&files, lineage);
+	json_object_set(reply, "lineage", lineage);
+	return 0;
+}
+
+static int
+note_sent(struct agent *agent, const json_t *request, json_t *reply)
+{
+	(void)reply;
+	lineage_store(agent->machine, member(request, "lineage"));
 	return 0;
 }
 
@@ -104,11 +121,16 @@ static int
 check_files(struct agent *agent, const json_t *request, json_t *reply)
 {
 	struct apply_request apply = make_request(request);
-	int status = EX_CONFIG;
+	AUTO(text) conflicts = {0};
+	int status;
 
 	bundle_free(&agent->bundle);
-	if (bundle_unpack(member(request, "files"), &agent->bundle) == 0)
-		status = rehearsal_run(&agent->bundle, &apply, reply);
+	if (bundle_unpack(member(request, "files"), agent->machine, &agent->bundle) < 0)
+		return EX_CONFIG;
+	conflict_describe(
+	    agent->machine, &agent->bundle, member(request, "lineage"), &conflicts);
+	json_object_set_new(reply, "conflicts", channel_encode(&conflicts));
+	status = rehearsal_run(&agent->bundle, &apply, reply);
 	if (status == 0)
 		agent->checked = json_deep_copy(request);
 	return status;
@@ -126,7 +148,8 @@ static int
 apply_files(struct agent *agent, const json_t *request, json_t *reply)
 {
 	struct apply_request apply = make_request(agent->checked);
-	int status = change_make(&agent->change, &agent->bundle, &apply);
+	int status = change_make(
+	    &agent->change, &agent->bundle, member(agent->checked, "lineage"), &apply);
 
 	if (status)
 		member_set_bool(reply, "undone", undo(agent, request, reply) == 0);
@@ -153,6 +176,7 @@ static const struct step {
 } steps[] = {
     {"lock", GREETED, acquire_lock},
     {"export", LOCKED, export_files},
+    {"sent", LOCKED, note_sent},
     {"check", LOCKED, check_files},
     {"apply", CHECKED, apply_files},
     {"undo", APPLIED, undo},
@@ -249,12 +273,29 @@ redirect(struct agent *agent)
 	return 0;
 }
 
+/* By the addresses the command knows whom ssh has reached, before it sends a secret. */
+static json_t *
+make_greeting(void)
+{
+	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+	AUTO(process_result) trial =
+	    process_capture(ARGV(AGENT_PROGRAM, "version"), EXECUTE_MS);
+	json_t *list = json_array();
+
+	network_local_addresses(addresses);
+	FOR_EACH_IN (local, addresses)
+		json_array_append_new(
+		    list, json_string(ADDRESS_TEXT(&local->prefix.address)));
+	return json_pack("{s:i, s:s, s:o, s:b}", "protocol", CHANNEL_PROTOCOL,
+	    "version", CMONHA_VERSION, "addresses", list, "may_not_execute",
+	    trial.end == PROCESS_NOT_STARTED && getenv("SUDO_USER"));
+}
+
 int
 agent_run(const struct machine *machine)
 {
 	AUTO(agent) agent = {.machine = machine, .lock = -1};
-	json_auto_t *greeting = json_pack(
-	    "{s:i, s:s}", "protocol", CHANNEL_PROTOCOL, "version", CMONHA_VERSION);
+	json_auto_t *greeting = NULL;
 
 	if (isatty(STDIN_FILENO)) {
 		log_warnx("this hook is for \"cmonha-ui apply --cluster\" only");
@@ -272,6 +313,7 @@ agent_run(const struct machine *machine)
 	signal(SIGPIPE, SIG_IGN);
 	if (redirect(&agent) < 0)
 		return EX_OSERR;
+	greeting = make_greeting();
 	for (bool goes_on = channel_send(&agent.channel, greeting) == 0; goes_on;)
 		goes_on = serve_request(&agent);
 	return agent.change.is_made ? undo_alone(&agent) : 0;

@@ -1,10 +1,14 @@
 #include "fleet/bundle.h"
 
 #include "base/member.h"
+#include "deploy/lineage.h"
+#include "deploy/managed_file.h"
 #include "fleet/channel.h"
 #include "host/certificate_paths.h"
-#include "host/certificate_source.h"
-#include "deploy/managed_file.h"
+#include "host/certificate_received.h"
+
+/* The member of a packed bundle that is no path. */
+#define VALIDATED "certificate"
 
 static void
 add(struct bundle *bundle, enum bundle_kind kind, const char *path)
@@ -41,6 +45,7 @@ bundle_free(struct bundle *bundle)
 		plan_file_free(&file->file);
 	}
 	bundle->count = 0;
+	pem_free_secret(&bundle->certificate);
 }
 
 int
@@ -62,14 +67,38 @@ bundle_collect(
 {
 	AUTO(certificate_source) source = {0};
 	AUTO(bundle) names = {0};
+	bool is_own = true;
 
 	add_fixed(&names, cluster);
 	if (*cluster->certificate &&
-	    certificate_source_load(machine->root, cluster, &source) < 0)
+	    certificate_received_choose(machine->root, cluster, &source) < 0)
 		return log_warnx("%s", text_string(&source.why));
+	if (source.is_received && machine_has(machine, cluster->certificate))
+		log_info(
+		    "sending the certificate that this node has received, because its "
+		    "own %s has not changed since",
+		    cluster->certificate);
+	text_add(&bundle->certificate, &source.pem);
 	FOR_EACH (path, source.files, source.file_count)
+		is_own &= starts_with(*path, CONFIG_DIRECTORY "/");
+	FOR_EACH (path, source.files, is_own ? source.file_count : 0)
 		add(&names, BUNDLE_CERTIFICATE, *path);
 	return bundle_read(&names, machine, bundle);
+}
+
+/* Those who could read or edit the file still can. */
+static struct plan_file
+take_over(const struct plan_file *present, const struct plan_file *next)
+{
+	struct plan_file file = *next;
+
+	if (!present->wanted)
+		return file;
+	file.owner = present->owner;
+	file.group = present->group;
+	if (next->mode & S_IROTH || !(present->mode & S_IRWXO))
+		file.mode = present->mode;
+	return file;
 }
 
 int
@@ -79,11 +108,15 @@ bundle_write(const struct bundle *bundle, const struct machine *machine)
 
 	FOR_EACH_IN (file, bundle) {
 		AUTO(plan_file) present = {0};
+		struct plan_file next;
 
-		if (managed_file_read(machine, file->path, &present) < 0)
+		if (managed_file_read(machine, file->path, &present) < 0) {
 			result = -1;
-		else if (!bundle_file_equal(&present, &file->file))
-			result |= managed_file_write(machine, file->path, &file->file);
+			continue;
+		}
+		next = take_over(&present, &file->file);
+		if (!bundle_file_equal(&present, &next))
+			result |= managed_file_write(machine, file->path, &next);
 	}
 	return result;
 }
@@ -107,11 +140,7 @@ bundle_make_passwords(struct bundle *bundle)
 static mode_t
 limit_mode(const struct bundle_file *file, mode_t mode)
 {
-	const struct text *content = &file->file.content;
-	static const char key[] = "PRIVATE KEY";
-
-	if (file->kind == BUNDLE_PASSWORDS ||
-	    memmem(text_string(content), content->length, key, strlen(key)))
+	if (file->kind == BUNDLE_PASSWORDS || pem_has_key(&file->file.content))
 		return 0600;
 	/* Its group is not copied, so what was only for that group is only for root. */
 	return mode & S_IROTH ? 0644 : 0600;
@@ -128,17 +157,33 @@ bundle_pack(const struct bundle *bundle)
 			    json_pack("{s:i, s:o}", "mode",
 				(int)limit_mode(file, file->file.mode), "content",
 				channel_encode(&file->file.content)));
+	if (bundle->certificate.length)
+		json_object_set_new(
+		    packed, VALIDATED, channel_encode(&bundle->certificate));
 	return packed;
 }
 
-/* A key that is not sent is left alone: it may be that of another program. */
+void
+bundle_add_received(struct bundle *bundle, const struct machine *machine,
+    const struct cluster *cluster, const struct text *pem)
+{
+	struct bundle_file *file = &bundle->at[bundle->count++];
+
+	*file = (struct bundle_file){.path = certificate_received_path(cluster),
+	    .kind = BUNDLE_RECEIVED,
+	    .file.mode = 0600};
+	file->file.wanted = pem && certificate_received_format(machine->root, cluster,
+				       pem, &file->file.content);
+}
+
+/* A key that is not sent is left alone: it may be that of another certificate. */
 static void
 add_sent_certificate(
     struct bundle *bundle, const struct cluster *cluster, const json_t *packed)
 {
 	struct key_paths keys;
 
-	if (!*cluster->certificate)
+	if (!*cluster->certificate || !json_object_get(packed, cluster->certificate))
 		return;
 	add(bundle, BUNDLE_CERTIFICATE, cluster->certificate);
 	certificate_key_paths(cluster, &keys);
@@ -147,13 +192,45 @@ add_sent_certificate(
 			add(bundle, BUNDLE_CERTIFICATE, *key);
 }
 
+/*
+ * The files from `first` on are the certificate's. If one would land elsewhere, by a
+ * link for example, all give way to the validated copy.
+ */
+static int
+place_certificate(struct bundle *bundle, size_t first, const struct machine *machine,
+    const struct cluster *cluster)
+{
+	AUTO(pem_bundle) parts = {0};
+	AUTO_SECRET ignored = {0};
+	AUTO(text) why = {0};
+	bool has_files = bundle->count > first;
+
+	/* This host may allow less than the sender, by its security level. */
+	if (pem_bundle_add(&parts, cluster->certificate, &bundle->certificate, &why) <
+		0 ||
+	    !pem_bundle_leaf(&parts) ||
+	    pem_bundle_write(&parts, cluster->certificate, &ignored, &why) < 0)
+		return log_warnx("the certificate that was sent cannot be used: %s",
+		    why.length ? why.data : "it lacks its key");
+	for (size_t i = first; i < bundle->count; i++)
+		has_files &= machine_owns(machine, bundle->at[i].path);
+	while (!has_files && bundle->count > first) {
+		free(bundle->at[--bundle->count].path);
+		plan_file_free(&bundle->at[bundle->count].file);
+	}
+	bundle_add_received(
+	    bundle, machine, cluster, has_files ? NULL : &bundle->certificate);
+	return 0;
+}
+
 int
-bundle_unpack(const json_t *packed, struct bundle *bundle)
+bundle_unpack(
+    const json_t *packed, const struct machine *machine, struct bundle *bundle)
 {
 	AUTO_FREE struct cluster *cluster = allocate(sizeof(*cluster));
 	AUTO(problems) problems = {.file = CLUSTER_FILE};
 	AUTO(text) source = {0};
-	size_t count = 0;
+	size_t count = 0, fixed;
 
 	if (!channel_decode(
 		member(json_object_get(packed, CLUSTER_FILE), "content"), &source))
@@ -163,6 +240,7 @@ bundle_unpack(const json_t *packed, struct bundle *bundle)
 		return -1;
 	}
 	add_fixed(bundle, cluster);
+	fixed = bundle->count;
 	add_sent_certificate(bundle, cluster, packed);
 	FOR_EACH_IN (file, bundle) {
 		const json_t *sent = json_object_get(packed, file->path);
@@ -173,11 +251,27 @@ bundle_unpack(const json_t *packed, struct bundle *bundle)
 		    limit_mode(file, (mode_t)member_integer(sent, "mode"));
 		count += file->file.wanted;
 	}
+	if (*cluster->certificate)
+		count +=
+		    channel_decode(member(packed, VALIDATED), &bundle->certificate);
 	if (count != json_object_size(packed))
 		return log_warnx("a file was sent that cmonha-ui " CMONHA_VERSION
 				 " does not use with this cluster file; install the "
 				 "same version on all nodes");
-	return 0;
+	return *cluster->certificate
+		   ? place_certificate(bundle, fixed, machine, cluster)
+		   : 0;
+}
+
+void
+bundle_add_to_lineage(const struct bundle *bundle, json_t *lineage)
+{
+	FOR_EACH_IN (file, bundle)
+		if (file->file.wanted && file->kind < BUNDLE_CERTIFICATE)
+			lineage_add(
+			    lineage, bundle_file_name(file), &file->file.content);
+	if (bundle->certificate.length)
+		lineage_add(lineage, LINEAGE_CERTIFICATE, &bundle->certificate);
 }
 
 bool
@@ -189,6 +283,8 @@ bundle_file_equal(const struct plan_file *a, const struct plan_file *b)
 const char *
 bundle_file_name(const struct bundle_file *file)
 {
+	if (file->kind == BUNDLE_RECEIVED)
+		return "the certificate";
 	return file->kind == BUNDLE_TEMPLATE ? file->path + strlen(CONFIG_DIRECTORY "/")
 					     : strrchr(file->path, '/') + 1;
 }

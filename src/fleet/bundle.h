@@ -2,6 +2,10 @@
  * The administrator's files, which `apply --cluster` makes the same on all nodes. Which
  * files these are follows from the cluster file alone, so a node accepts no other path.
  * A file that the bundle names but does not have is removed where it is written.
+ *
+ * Nothing is written outside of cmonha-ui's directories. The files of a certificate are
+ * copied only if they lie in CONFIG_DIRECTORY on both nodes; otherwise the node gets a
+ * validated copy, see host/certificate_received.h.
  */
 #ifndef CMONHA_FLEET_BUNDLE_H
 #define CMONHA_FLEET_BUNDLE_H
@@ -11,11 +15,13 @@
 #include "plan/plan.h"
 #include "deploy/machine.h"
 
+/* From the passwords on, their content is never shown. */
 enum bundle_kind {
 	BUNDLE_CLUSTER,
 	BUNDLE_TEMPLATE,
 	BUNDLE_PASSWORDS,
-	BUNDLE_CERTIFICATE
+	BUNDLE_CERTIFICATE,
+	BUNDLE_RECEIVED
 };
 
 struct bundle_file {
@@ -28,6 +34,7 @@ struct bundle_file {
 struct bundle {
 	struct bundle_file at[PLAN_FILES_MAX + 8];
 	size_t count;
+	struct text certificate; /* as HAProxy reads it; empty: there is none */
 };
 
 /*
@@ -43,8 +50,8 @@ int bundle_read(
     const struct bundle *bundle, const struct machine *machine, struct bundle *copy);
 
 /*
- * A file that has the content already keeps its mode and owner. Writes all that it can.
- * 0, or -1 after a message.
+ * A file that exists keeps its owner and group, and its mode unless that would show a
+ * secret to everybody. Writes all that it can. 0, or -1 after a message.
  */
 int bundle_write(const struct bundle *bundle, const struct machine *machine);
 
@@ -53,11 +60,22 @@ bool bundle_make_passwords(struct bundle *bundle);
 
 /* The mode goes with each file, but is 0600 for one that has a password or a key. */
 json_t *bundle_pack(const struct bundle *bundle);
-/* 0, or -1 after a message. Free the bundle in both cases. */
-int bundle_unpack(const json_t *packed, struct bundle *bundle);
+/* For that machine. 0, or -1 after a message. Free the bundle in both cases. */
+int bundle_unpack(
+    const json_t *packed, const struct machine *machine, struct bundle *bundle);
+
+/*
+ * Adds the file that makes the machine use `pem` as the certificate of that cluster; or
+ * with NULL, its own files.
+ */
+void bundle_add_received(struct bundle *bundle, const struct machine *machine,
+    const struct cluster *cluster, const struct text *pem);
+
+/* Adds its files to a lineage of deploy/lineage.h. */
+void bundle_add_to_lineage(const struct bundle *bundle, json_t *lineage);
 
 bool bundle_file_equal(const struct plan_file *a, const struct plan_file *b);
-/* The last part of its path; of a template, the last two. */
+/* For people and for a lineage: "cluster.conf", "templates/watch.conf". */
 const char *bundle_file_name(const struct bundle_file *file);
 
 /*

@@ -7,6 +7,8 @@
 #include "apply/recovery.h"
 #include "apply/transaction.h"
 #include "base/member.h"
+#include "base/pem_bundle.h"
+#include "deploy/lineage.h"
 #include "host/event_log.h"
 #include "plan/applied.h"
 #include "deploy/managed_file.h"
@@ -74,7 +76,7 @@ keep_replaced(
 		    .wanted = true, .mode = 0600, .content = present->file.content};
 		const char *loss;
 
-		if (!present->file.wanted ||
+		if (!present->file.wanted || present->kind == BUNDLE_RECEIVED ||
 		    bundle_file_equal(&present->file, &bundle->at[i].file))
 			continue;
 		if ((!change->kept && make_directory(change) < 0) ||
@@ -125,8 +127,10 @@ note_present(
 	if (status)
 		return status;
 	if (recovery_run(machine, WHOLE_SCOPE) == RECOVERY_FAILED ||
-	    bundle_read(bundle, machine, &change->before) < 0)
+	    bundle_read(bundle, machine, &change->before) < 0 ||
+	    managed_file_read(machine, LINEAGE_FILE, &change->lineage) < 0)
 		return EX_UNAVAILABLE;
+	lineage_read_applied(machine, LINEAGE_CERTIFICATE, &change->served);
 	change->generation = generation_number(machine, CURRENT_LINK, 0);
 	change->was_applied = machine_has(machine, CLUSTER_FILE_APPLIED);
 	change->was_pending = machine_has(machine, SETUP_PENDING_FILE);
@@ -136,7 +140,7 @@ note_present(
 }
 
 int
-change_make(struct change *change, const struct bundle *bundle,
+change_make(struct change *change, const struct bundle *bundle, const json_t *lineage,
     const struct apply_request *request)
 {
 	struct machine machine = machine_at(NULL);
@@ -150,7 +154,27 @@ change_make(struct change *change, const struct bundle *bundle,
 		return EX_CANTCREAT;
 	status = apply_run(request);
 	change->has_switched = status == 0 || status == EX_SOFTWARE;
+	if (status == 0)
+		lineage_store(&machine, lineage);
 	return status;
+}
+
+/* With the certificate that was served: the node's files may have a refused one. */
+static int
+apply_way_back(const struct change *change, const struct machine *machine)
+{
+	const struct cluster *cluster = &change->way_back->cluster;
+	AUTO(bundle) served = {0}, present = {0};
+	int result = -1;
+
+	if (*cluster->certificate && change->served.length)
+		bundle_add_received(&served, machine, cluster, &change->served);
+	if (bundle_read(&served, machine, &present) < 0)
+		return -1;
+	if (bundle_write(&served, machine) == 0 &&
+	    apply_plan(machine, WHOLE_SCOPE, &change->way_back->plan) == APPLY_DONE)
+		result = 0;
+	return bundle_write(&present, machine) | result;
 }
 
 static int
@@ -160,8 +184,9 @@ restore_plan(const struct change *change, const struct machine *machine)
 	json_auto_t *event = event_log_make("rollback", self, self);
 	int from = generation_number(machine, CURRENT_LINK, 0);
 
-	if (apply_plan(machine, WHOLE_SCOPE, &change->way_back->plan) != APPLY_DONE)
+	if (apply_way_back(change, machine) < 0)
 		return -1;
+	managed_file_write(machine, LINEAGE_FILE, &change->lineage);
 	member_set_integer(event, "generation", change->generation);
 	event_log_set_text(event, "author", event_log_author());
 	event_log_set_text(event, "reason", "apply --cluster was given up");
@@ -218,6 +243,8 @@ void
 change_free(struct change *change)
 {
 	bundle_free(&change->before);
+	pem_free_secret(&change->served);
+	plan_file_free(&change->lineage);
 	free(change->kept);
 	context_release(&change->way_back);
 	*change = (struct change){0};

@@ -18,16 +18,18 @@ struct change {
 	char *kept;           /* the directory with those that were replaced, or NULL */
 	bool has_switched;    /* the apply has not failed and rolled itself back */
 	int generation;       /* that was in force */
+	struct text served;   /* the certificate that was; empty: none */
+	struct plan_file lineage; /* its file as it was */
 	bool was_applied, was_pending;
 	struct context *way_back; /* has the plan that was in force; NULL: not known */
 };
 
 /*
  * Returns an exit status. If that is not 0, after a message, the caller undoes the
- * change.
+ * change. The node inherits `lineage`, that of the sender.
  */
 int change_make(struct change *change, const struct bundle *bundle,
-    const struct apply_request *request);
+    const json_t *lineage, const struct apply_request *request);
 
 /*
  * Back to the configuration that was in force, with its templates, passwords and

@@ -7,7 +7,8 @@
 #include "base/member.h"
 #include "base/stream.h"
 
-#define SEND_MS 20000
+#define SEND_MS     20000
+#define OTHER_LIMIT 4096
 
 struct channel
 channel_open(int in, int out)
@@ -21,6 +22,7 @@ void
 channel_free(struct channel *channel)
 {
 	text_free(&channel->received);
+	text_free(&channel->other);
 }
 
 int
@@ -43,8 +45,9 @@ channel_pulse(struct channel *channel)
 
 /* A login script may have left a line of its own unfinished before the mark. */
 static json_t *
-remove_line(struct text *received, size_t length)
+remove_line(struct channel *channel, size_t length)
 {
+	struct text *received = &channel->received;
 	const char *mark =
 	    memmem(received->data, length, CHANNEL_MARK "{", sizeof(CHANNEL_MARK));
 	const char *start = mark ? mark + strlen(CHANNEL_MARK) : NULL;
@@ -53,6 +56,11 @@ remove_line(struct text *received, size_t length)
 		? json_loadb(start, length - (size_t)(start - received->data), 0, NULL)
 		: NULL;
 
+	if (!mark && length > 1 && length <= OTHER_LIMIT) {
+		if (channel->other.length > OTHER_LIMIT)
+			text_keep_end(&channel->other, OTHER_LIMIT / 2);
+		text_add_bytes(&channel->other, received->data, length);
+	}
 	received->length -= length;
 	memmove(received->data, received->data + length, received->length + 1);
 	errno = mark ? EBADMSG : EAGAIN;
@@ -71,7 +79,7 @@ channel_receive(struct channel *channel, clock_ms_t deadline)
 		ssize_t got;
 
 		if (end)
-			return remove_line(received, (size_t)(end - all) + 1);
+			return remove_line(channel, (size_t)(end - all) + 1);
 		searched = received->length;
 		if (searched > CHANNEL_LIMIT) {
 			errno = EMSGSIZE;

@@ -12,7 +12,7 @@
 #include "base/text.h"
 
 /* Changes when an agent of one version cannot serve the command of another. */
-#define CHANNEL_PROTOCOL 1
+#define CHANNEL_PROTOCOL 2
 #define CHANNEL_MARK     "cmonha-ui:"
 /* Bytes of a line. It has all files, each of up to FILE_LIMIT, in base64. */
 #define CHANNEL_LIMIT (32 * 1024 * 1024)
@@ -28,6 +28,7 @@
 struct channel {
 	int in, out; /* not owned; they may be the same */
 	struct text received;
+	struct text other; /* the last lines that were no messages */
 };
 
 /* Makes both descriptors non-blocking. */

@@ -8,6 +8,7 @@
 #include "apply/audience.h"
 #include "apply/context.h"
 #include "base/member.h"
+#include "base/process.h"
 #include "fleet/agreement.h"
 #include "fleet/session.h"
 #include "plan/applied.h"
@@ -43,6 +44,7 @@ struct fleet {
 	    warnings; /* of the cluster file, which every node would repeat */
 	struct sessions sessions;
 	struct session *local;
+	json_t *lineage;             /* of this host, with the files that it sends */
 	struct target at[NODES_MAX]; /* in the order of the cluster file */
 	size_t count;
 	struct target *order[NODES_MAX]; /* in which they are applied */
@@ -94,6 +96,7 @@ fleet_free(struct fleet *fleet)
 		json_decref(target->checked);
 		json_decref(target->told);
 	}
+	json_decref(fleet->lineage);
 	text_free(&fleet->urls);
 	problems_free(&fleet->warnings);
 	context_free(fleet->context);
@@ -252,6 +255,7 @@ export_files(struct fleet *fleet, json_t **files)
 	if (status)
 		return status;
 	*files = json_incref(member(reply, "files"));
+	fleet->lineage = json_incref(member(reply, "lineage"));
 	channel_decode(
 	    member(json_object_get(*files, CLUSTER_FILE), "content"), &source);
 	if (text_equal(&source, &fleet->context->source))
@@ -259,6 +263,32 @@ export_files(struct fleet *fleet, json_t **files)
 	log_warnx(
 	    CLUSTER_FILE " was changed in the meantime; look at it, and try again");
 	return EX_TEMPFAIL;
+}
+
+/* Returns an exit status. */
+static int
+judge_conflicts(const struct fleet *fleet)
+{
+	AUTO(text) ahead = {0};
+
+	FOR_EACH_IN (target, fleet) {
+		AUTO(text) conflicts = {0};
+
+		channel_decode(member(target->checked, "conflicts"), &conflicts);
+		if (!conflicts.length)
+			continue;
+		text_add_item(&ahead, target->node->name);
+		fprintf(stderr, "%s: has applied what this host has never had:\n",
+		    target->node->name);
+		FOR_EACH_WORD (line, conflicts.data, "\n")
+			print_foreign(stderr, line);
+	}
+	if (!ahead.length || fleet->request->overwrites)
+		return 0;
+	log_warnx("this host is behind %s; run the command there, or take the "
+		  "differences into the files here and add --overwrite",
+	    ahead.data);
+	return EX_CONFIG;
 }
 
 static int
@@ -271,9 +301,9 @@ check_all(struct fleet *fleet)
 	if (status)
 		return status;
 	FOR_EACH_IN (target, fleet) {
-		json_auto_t *request = json_pack("{s:s, s:s, s:O, s:b}", "step",
-		    "check", "node", target->node->name, "files", files, "force",
-		    fleet->request->skips_preflight);
+		json_auto_t *request = json_pack("{s:s, s:s, s:O, s:O?, s:b}", "step",
+		    "check", "node", target->node->name, "files", files, "lineage",
+		    fleet->lineage, "force", fleet->request->skips_preflight);
 		int own;
 
 		if (!target->session || is_interrupted)
@@ -288,6 +318,8 @@ check_all(struct fleet *fleet)
 	}
 	if (status)
 		log_warnx("the check has failed on %s", failed.data);
+	if (judge_conflicts(fleet) && status == 0)
+		status = EX_CONFIG;
 	return status ? status : check_interruption();
 }
 
@@ -496,6 +528,20 @@ print_success(const struct fleet *fleet, const struct text *holders)
 		print_foreign(stdout, line);
 }
 
+/* Or the next run would find on the nodes what this host has never applied. */
+static void
+note_sent(struct fleet *fleet)
+{
+	json_auto_t *request =
+	    json_pack("{s:s, s:O?}", "step", "sent", "lineage", fleet->lineage);
+
+	FOR_EACH_IN (target, fleet)
+		if (target->session == fleet->local)
+			return;
+	json_decref(
+	    session_ask(&fleet->sessions, fleet->local, request, SHORT_STEP_MS));
+}
+
 /*
  * A cluster that did not work before keeps the change even if it does not work
  * afterwards, since the change may be one step of its repair.
@@ -507,6 +553,7 @@ apply_all(struct fleet *fleet)
 	AUTO(text) verdict = {0};
 	int status;
 
+	note_sent(fleet);
 	FOR_EACH (target, fleet->order, fleet->order_count) {
 		status = apply_one(fleet, *target);
 		if (status)
@@ -549,6 +596,8 @@ fleet_apply(const struct fleet_request *request)
 	if (status)
 		return status;
 	catch_signals();
+	/* For ssh, and for what the operator's configuration has it run. */
+	process_restore_path();
 	status = connect_all(&fleet);
 	if (status == 0)
 		status = check_all(&fleet);

@@ -14,6 +14,7 @@ struct fleet_request {
 	size_t skipped_count;
 	bool dry_run;
 	bool skips_preflight;
+	bool overwrites; /* what other nodes have applied and this host has never had */
 };
 
 /* Returns an exit status; unless that is 0, after a message. */

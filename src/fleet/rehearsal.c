@@ -6,10 +6,8 @@
 #include "apply/difference.h"
 #include "base/member.h"
 #include "fleet/channel.h"
-#include "host/certificate_source.h"
 #include "plan/applied.h"
 
-#define STAGED     RUNTIME_DIRECTORY "/staged"
 #define GENERATED  STAGED "/generated"
 #define STAGED_PEM GENERATED "/haproxy.pem"
 
@@ -60,35 +58,42 @@ stage(const struct bundle *bundle)
 	return bundle_write(bundle, &(struct machine){.root = STAGED});
 }
 
-/* The preflight is about to read the certificate and its key. */
+/* For the preflight, whatever this node's own files are; and for HAProxy. */
 static int
-stage_certificate(struct cluster *cluster)
+stage_certificate(const struct bundle *bundle, const struct cluster *cluster)
 {
-	char *const paths[] = {cluster->certificate, cluster->key};
-	AUTO(certificate_source) source = {0};
+	const struct machine staged = {.root = STAGED};
+	AUTO(bundle) received = {0};
 
 	if (!*cluster->certificate)
 		return 0;
-	if (certificate_source_load(STAGED, cluster, &source) < 0)
-		return log_warnx("%s", text_string(&source.why));
-	FOR_EACH_OF (path, paths) {
-		const char *staged = BELOW(STAGED, *path);
+	bundle_add_received(&received, &staged, cluster, &bundle->certificate);
+	if (bundle_write(&received, &staged) < 0)
+		return -1;
+	return file_replace(STAGED_PEM, &bundle->certificate, 0600);
+}
 
-		if (**path)
-			snprintf(*path, PATH_MAX, "%.*s", PATH_MAX - 1, staged);
-	}
-	return file_replace(STAGED_PEM, &source.pem, 0600);
+/* The path if the bundle has such a file, and else one that no text begins with. */
+static const char *
+if_staged(const struct bundle *bundle, const char *path)
+{
+	FOR_EACH_IN (file, bundle)
+		if (streq(file->path, path))
+			return path;
+	return "";
 }
 
 /* HAProxy opens the files that its configuration names, which are not in place yet. */
 static int
-validate(const struct context *context, const char *certificate, const char *key)
+validate(const struct context *context, const struct bundle *bundle)
 {
+	const struct cluster *cluster = &context->cluster;
 	const struct renaming paths[] = {
 	    {SERVED_CERTIFICATE, STAGED_PEM},
 	    /* An own template may name them. */
-	    {certificate, context->cluster.certificate},
-	    {key, context->cluster.key},
+	    {if_staged(bundle, cluster->certificate),
+		BELOW(STAGED, cluster->certificate)},
+	    {if_staged(bundle, cluster->key), BELOW(STAGED, cluster->key)},
 	    {TEMPLATES_OWN "/" NO_LEADER_PAGE, STAGED TEMPLATES_OWN "/" NO_LEADER_PAGE},
 	};
 	AUTO(plan) nothing = {0};
@@ -125,9 +130,11 @@ describe_file(const struct machine *machine, const struct bundle_file *next,
 	const struct plan_file *before =
 	    bundle_file_read_applied(next, machine, &applied) ? &applied : present;
 
-	if (next->kind == BUNDLE_PASSWORDS || next->kind == BUNDLE_CERTIFICATE) {
+	if (next->kind >= BUNDLE_PASSWORDS) {
 		if (!bundle_file_equal(present, &next->file))
-			text_addf(text, "%s %s\n", next->path,
+			text_addf(text, "%s %s\n",
+			    next->kind == BUNDLE_RECEIVED ? "the received certificate"
+							  : next->path,
 			    present->wanted ? "differs" : "is new");
 		return;
 	}
@@ -185,30 +192,20 @@ try_staged(
 {
 	AUTO_CONTEXT *context = context_create(&(struct inputs){
 	    .config = STAGED CLUSTER_FILE, .node = request->inputs.node});
-	AUTO_FREE char *certificate = NULL, *key = NULL;
 	int status = context_find_self(context);
 
 	if (status)
 		return status;
-	if (!network_find(&context->addresses, &context->self->address)) {
-		log_warnx(
-		    "the host that ssh has reached does not have this node's address, "
-		    "%s; correct the cluster file or ~/.ssh/config",
-		    ADDRESS_TEXT(&context->self->address));
-		return EX_CONFIG;
-	}
 	context->machine.staged = STAGED;
 	status = context_plan(context, context->self, FOR_APPLY);
 	if (status)
 		return status;
-	certificate = copy_string(context->cluster.certificate);
-	key = copy_string(context->cluster.key);
-	if (stage_certificate(&context->cluster) < 0)
+	if (stage_certificate(bundle, &context->cluster) < 0)
 		return EX_CONFIG;
 	if (context->machine.services && !request->skips_preflight)
 		status = context_preflight(context);
-	if (status == 0 && (validate(context, certificate, key) < 0 ||
-			       describe(context, bundle, report) < 0))
+	if (status == 0 &&
+	    (validate(context, bundle) < 0 || describe(context, bundle, report) < 0))
 		status = EX_UNAVAILABLE;
 	return status;
 }

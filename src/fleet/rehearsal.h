@@ -9,6 +9,8 @@
 #include "apply/apply.h"
 #include "fleet/bundle.h"
 
+#define STAGED RUNTIME_DIRECTORY "/staged"
+
 /*
  * Returns an exit status; unless that is 0, after messages. The caller holds the
  * cluster's lock. `report` gets these members:

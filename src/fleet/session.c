@@ -1,71 +1,17 @@
 #include "fleet/session.h"
 
 #include <sys/socket.h>
-#include <sysexits.h>
 
 #include "base/member.h"
 #include "base/process.h"
 #include "fleet/agent.h"
+#include "fleet/refusal.h"
+#include "fleet/ssh_route.h"
 
-#define LOOKUP_MS 3000
 /* A person may be asked for a passphrase, or about a host key. */
 #define LOGIN_MS   120000
 #define CLOSE_MS   3000
 #define SAID_LIMIT (16 * 1024)
-
-/* Exit statuses of ssh(1) and of the remote shell. */
-#define SSH_FAILED        255
-#define COMMAND_NOT_FOUND 127
-
-static char *
-find_ssh_setting(const char *host, const char *name)
-{
-	AUTO(process_result) result = process_run(ARGV("ssh", "-G", "--", host),
-	    (struct process_options){.milliseconds = LOOKUP_MS});
-
-	FOR_EACH_LINE (line, text_string(&result.output))
-		if (starts_with(line, name) && line[strlen(name)] == ' ')
-			return copy_string(line + strlen(name) + 1);
-	return copy_string("");
-}
-
-/*
- * The operator's configuration and known hosts are more likely to have the name, but
- * only the address is sure to be the node. getent(1), unlike getaddrinfo(3), can be
- * given a time limit.
- */
-static char *
-choose_host(const struct node *node)
-{
-	const char *address = ADDRESS_TEXT(&node->address);
-	AUTO_FREE char *host = find_ssh_setting(node->name, "hostname");
-	AUTO_FREE char *found = NULL;
-
-	if (streq(host, address))
-		return copy_string(node->name);
-	found = process_read(ARGV("getent", "ahosts", "--", host), LOOKUP_MS);
-	FOR_EACH_WORD (word, found, " \t\n")
-		if (streq(word, address))
-			return copy_string(node->name);
-	return copy_string(address);
-}
-
-static int
-start_ssh(struct session *session, struct process_peer *peer)
-{
-	AUTO_FREE char *strict =
-	    find_ssh_setting(session->host, "stricthostkeychecking");
-
-	return process_connect(
-	    ARGV("ssh", "-T", "-a", "-x", "-o",
-		streq(strict, "true") ? "StrictHostKeyChecking=yes"
-				      : "StrictHostKeyChecking=ask",
-		"-o", "ClearAllForwardings=yes", "-o", "RemoteCommand=none", "-o",
-		"ConnectTimeout=10", "-o", "ServerAliveInterval=5", "-o",
-		"ServerAliveCountMax=3", "--", session->host, AGENT_PROGRAM, "hook",
-		AGENT_HOOK),
-	    true, peer);
-}
 
 /* The end of it has the reason; a banner comes first. */
 static void
@@ -74,8 +20,7 @@ read_errors(struct session *session)
 	for (size_t count = 0; count < SAID_LIMIT;) {
 		ssize_t got;
 
-		if (session->said.length > SAID_LIMIT)
-			text_clear(&session->said);
+		text_keep_end(&session->said, SAID_LIMIT);
 		got = text_read(&session->said, session->errors);
 		if (got <= 0)
 			return;
@@ -90,59 +35,12 @@ disconnect(struct session *session, int milliseconds)
 	int status;
 
 	shutdown(session->channel.out, SHUT_WR);
-	status = process_finish(session->pid, milliseconds, session->host != NULL);
+	status = process_finish(session->pid, milliseconds, session->is_remote);
 	read_errors(session);
 	close(session->channel.in);
 	close(session->errors);
 	session->pid = 0;
 	return status;
-}
-
-static char *
-copy_last_line(const struct text *text)
-{
-	char *last = NULL;
-
-	FOR_EACH_WORD (line, text_string(text), "\r\n") {
-		free(last);
-		last = text_make_printable(copy_string(line));
-	}
-	return last ? last : copy_string("the connection was closed");
-}
-
-static char *
-explain_login(const struct session *session, int status)
-{
-	const char *said = text_string(&session->said), *host = session->host;
-	AUTO_FREE char *last = copy_last_line(&session->said);
-
-	if (status == SSH_FAILED && strstr(said, "HOST IDENTIFICATION HAS CHANGED"))
-		return format_string("its host key is not the one that ssh knows; "
-				     "\"ssh %s\" shows the details",
-		    host);
-	if (status == SSH_FAILED && strstr(said, "Host key verification failed"))
-		return format_string("its host key is not known; run \"ssh %s\" once, "
-				     "and compare the fingerprint",
-		    host);
-	if (status == SSH_FAILED && strstr(said, "Permission denied"))
-		return format_string(
-		    "ssh cannot log in (%s); authorize your key there, "
-		    "or set the user for %s in ~/.ssh/config",
-		    last, host);
-	if (status == SSH_FAILED)
-		return format_string("cannot be reached (%s)", last);
-	if (status == COMMAND_NOT_FOUND)
-		return copy_string(
-		    "cmonha-ui is not installed; install the package there");
-	if (status == EX_USAGE)
-		return copy_string("its cmonha-ui is too old for \"apply --cluster\"; "
-				   "upgrade the package there");
-	if (strstr(said, "sudo"))
-		return format_string("cannot become root (%s); log in as root, or let "
-				     "sudo run \"" AGENT_PROGRAM " hook " AGENT_HOOK
-				     "\" without a password",
-		    last);
-	return format_string("cmonha-ui did not answer (%s)", last);
 }
 
 void
@@ -181,68 +79,136 @@ await(
 }
 
 static void
-give_up(struct session *session, int error, bool is_login)
+give_up(struct session *session, int error)
 {
 	bool has_ended = error == EPIPE || error == ECONNRESET;
-	int status = disconnect(session, has_ended ? CLOSE_MS : 0);
-	AUTO_FREE char *last = copy_last_line(&session->said);
+	AUTO(text) quote = {0};
 
-	if (has_ended && is_login)
-		session->fault = explain_login(session, status);
-	else if (has_ended && session->said.length)
-		session->fault = format_string("the connection was lost (%s)", last);
+	disconnect(session, has_ended ? CLOSE_MS : 0);
+	refusal_quote(&session->said, &quote);
+	if (has_ended && quote.length)
+		session->fault =
+		    format_string("the connection was lost (%s)", quote.data);
 	else if (has_ended)
 		session->fault = copy_string("the connection was lost");
 	else if (error == ETIMEDOUT)
 		session->fault = copy_string("it did not answer in time");
-	else if (error == EINTR)
-		session->fault = copy_string("the login was interrupted");
 	else
 		session->fault =
 		    format_string("its answer cannot be read (%s)", strerror(error));
 }
 
-static void
-await_greeting(struct sessions *sessions, struct session *session)
+static bool
+has_address(const json_t *greeting, const struct node *node)
 {
-	json_auto_t *greeting = await(sessions, session, LOGIN_MS, true);
+	FOR_EACH_ITEM (address, member(greeting, "addresses"))
+		if (json_is_string(address) &&
+		    streq(json_string_value(address), ADDRESS_TEXT(&node->address)))
+			return true;
+	return false;
+}
 
-	if (!greeting) {
-		give_up(session, errno, true);
-	} else if (member_integer(greeting, "protocol") != CHANNEL_PROTOCOL) {
-		disconnect(session, CLOSE_MS);
-		session->fault = text_make_printable(format_string(
+/* NULL if the agent can be worked with; or the fault, which the caller frees. */
+static char *
+judge_greeting(
+    const json_t *greeting, const struct node *node, const struct ssh_route *route)
+{
+	if (member_integer(greeting, "protocol") != CHANNEL_PROTOCOL)
+		return text_make_printable(format_string(
 		    "its cmonha-ui %.20s cannot work with this one, " CMONHA_VERSION
 		    "; install the same version on all nodes",
 		    member_string(greeting, "version")));
-	}
+	if (route && !has_address(greeting, node))
+		return format_string(
+		    "the host that \"ssh %s\" reaches does not have this "
+		    "node's address, %s; correct the cluster file or "
+		    "~/.ssh/config",
+		    route->host, ADDRESS_TEXT(&node->address));
+	if (member_is_true(greeting, "may_not_execute"))
+		return copy_string(
+		    "sudo lets cmonha-ui start no program there; add "
+		    "\"Defaults!" AGENT_PROGRAM " !noexec\" to sudoers, and "
+		    "take the tag NOEXEC out of its rule");
+	return NULL;
+}
+
+static char *
+explain_silence(struct session *session, const struct ssh_route *route, int error)
+{
+	bool has_ended = error == EPIPE || error == ECONNRESET;
+	struct channel *channel = &session->channel;
+	int status = disconnect(session, has_ended ? CLOSE_MS : 0);
+
+	if (error == EINTR)
+		return copy_string("the login was interrupted");
+	/* The last line may lack its end. */
+	text_add(&channel->other, &channel->received);
+	return refusal_explain(&(struct refusal){.route = route,
+	    .status = status,
+	    .has_timed_out = error == ETIMEDOUT,
+	    .is_under_sudo = route && getuid() == 0 && getenv("SUDO_USER") &&
+			     !streq(getenv("SUDO_USER"), "root"),
+	    .errors = &session->said,
+	    .output = &channel->other});
+}
+
+/* By that route, or without one on this host. Returns as judge_greeting(). */
+static char *
+log_in(struct sessions *sessions, struct session *session, const struct node *node,
+    const struct ssh_route *route)
+{
+	json_auto_t *greeting = NULL;
+	struct process_peer peer;
+	char *fault;
+
+	if ((route ? ssh_route_connect(route, &peer)
+		   : process_connect(
+			 ARGV(AGENT_PROGRAM, "hook", AGENT_HOOK), false, &peer)) < 0)
+		return route && errno == ENOENT
+			   ? copy_string("ssh is not installed on this host; install "
+					 "the client of OpenSSH")
+			   : format_string("%s cannot be started: %s",
+				 route ? "ssh" : AGENT_PROGRAM, strerror(errno));
+	channel_free(&session->channel);
+	text_clear(&session->said);
+	session->pid = peer.pid;
+	session->errors = peer.errors;
+	session->channel = channel_open(peer.socket, peer.socket);
+	greeting = await(sessions, session, LOGIN_MS, true);
+	if (!greeting)
+		return explain_silence(session, route, errno);
+	fault = judge_greeting(greeting, node, route);
+	if (fault)
+		disconnect(session, CLOSE_MS);
+	return fault;
 }
 
 struct session *
 session_open(struct sessions *sessions, const char *name, const struct node *node)
 {
 	struct session *session = &sessions->at[sessions->count++];
-	struct process_peer peer;
-	int result;
+	struct ssh_routes routes;
+	AUTO(text) faults = {0};
 
-	*session =
-	    (struct session){.name = name, .host = node ? choose_host(node) : NULL};
-	result = node ? start_ssh(session, &peer)
-		      : process_connect(
-			    ARGV(AGENT_PROGRAM, "hook", AGENT_HOOK), false, &peer);
-	if (result < 0 && node && errno == ENOENT) {
-		session->fault =
-		    copy_string("ssh is not installed on this host; install "
-				"the client of OpenSSH");
-	} else if (result < 0) {
-		session->fault = format_string("%s cannot be started: %s",
-		    node ? "ssh" : AGENT_PROGRAM, strerror(errno));
-	} else {
-		session->pid = peer.pid;
-		session->errors = peer.errors;
-		session->channel = channel_open(peer.socket, peer.socket);
-		await_greeting(sessions, session);
+	*session = (struct session){.name = name, .is_remote = node != NULL};
+	if (!node) {
+		session->fault = log_in(sessions, session, NULL, NULL);
+		return session;
 	}
+	ssh_routes_find(node, &routes);
+	FOR_EACH_IN (route, &routes) {
+		AUTO_FREE char *fault = log_in(sessions, session, node, route);
+
+		if (!fault)
+			return session;
+		if (!faults.length)
+			text_addf(&faults, "%s", fault);
+		else if (!streq(faults.data, fault))
+			text_addf(&faults, "\n%s: by its address: %s", name, fault);
+		if (*sessions->is_interrupted)
+			break;
+	}
+	session->fault = copy_string(text_string(&faults));
 	return session;
 }
 
@@ -257,7 +223,7 @@ session_ask(struct sessions *sessions, struct session *session, const json_t *re
 	if (channel_send(&session->channel, request) == 0)
 		reply = await(sessions, session, milliseconds, false);
 	if (!reply)
-		give_up(session, errno, false);
+		give_up(session, errno);
 	return reply;
 }
 
@@ -269,7 +235,6 @@ sessions_free(struct sessions *sessions)
 			disconnect(session, CLOSE_MS);
 		channel_free(&session->channel);
 		text_free(&session->said);
-		free(session->host);
 		free(session->fault);
 	}
 	sessions->count = 0;

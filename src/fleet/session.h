@@ -1,7 +1,6 @@
 /*
  * The connection of `apply --cluster` to the agent on one node: a child process that is
- * ssh, or for this host the agent itself. It is the system's ssh with the operator's
- * configuration, except that an unknown host key is never accepted without a question.
+ * ssh (see ssh_route.h), or for this host the agent itself.
  */
 #ifndef CMONHA_FLEET_SESSION_H
 #define CMONHA_FLEET_SESSION_H
@@ -13,7 +12,7 @@
 
 struct session {
 	const char *name; /* of the node, for messages; not owned */
-	char *host;       /* as ssh is told; NULL: this host */
+	bool is_remote;   /* by ssh */
 	pid_t pid;        /* 0: not connected */
 	struct channel channel;
 	int errors;       /* the child's standard error */

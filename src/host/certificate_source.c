@@ -19,10 +19,9 @@ add_file(struct certificate_source *source, struct pem_bundle *bundle, const cha
 {
 	AUTO_SECRET content = {0};
 
-	if (file_read(path, FILE_LIMIT, &content) == 0)
+	if (file_read_trusted(path, &content, &source->why) == 0)
 		return pem_bundle_add(bundle, path, &content, &source->why);
 	source->is_denied |= errno == EACCES && geteuid() != 0;
-	text_addf(&source->why, "cannot read %s: %s", path, strerror(errno));
 	return -1;
 }
 
@@ -104,4 +103,13 @@ certificate_source_load(
 	if (load_pair(source, root, cluster->certificate, key, &lacks_key) == 0)
 		return 0;
 	return lacks_key && !key ? search_key(source, root, cluster) : -1;
+}
+
+int
+certificate_source_load_file(
+    const char *root, const char *file, struct certificate_source *source)
+{
+	bool lacks_key;
+
+	return load_pair(source, root, file, NULL, &lacks_key);
 }

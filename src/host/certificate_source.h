@@ -13,8 +13,9 @@ struct certificate_source {
 	 */
 	char *files[2];
 	size_t file_count;
-	X509 *leaf;      /* the server's certificate; it may have expired */
-	struct text pem; /* that, its chain and its key, as HAProxy reads them */
+	X509 *leaf;       /* the server's certificate; it may have expired */
+	struct text pem;  /* that, its chain and its key, as HAProxy reads them */
+	bool is_received; /* from another node: see certificate_received.h */
 	/* After a failure, only these two are set. */
 	struct text why; /* a sentence that names the file and the remedy */
 	bool is_denied; /* this user may not read a file, which says nothing about it */
@@ -26,6 +27,9 @@ struct certificate_source {
  */
 int certificate_source_load(
     const char *root, const struct cluster *cluster, struct certificate_source *source);
+/* The same of one file that has everything. */
+int certificate_source_load_file(
+    const char *root, const char *file, struct certificate_source *source);
 void certificate_source_free(struct certificate_source *source);
 
 #endif

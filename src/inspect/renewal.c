@@ -5,6 +5,7 @@
 #include "apply/readiness.h"
 #include "cluster/finding.h"
 #include "host/inspection_report.h"
+#include "host/certificate_received.h"
 #include "plan/applied.h"
 #include "probe/certificate.h"
 #include "programs/served_certificate.h"
@@ -100,7 +101,7 @@ report_refusal(const struct machine *machine, const struct cluster *cluster,
 	AUTO_FREE char *why = file_read_line(machine->root, REFUSAL_FILE, FILE_LIMIT);
 	AUTO(certificate_source) source = {0};
 
-	if (why && certificate_source_load(machine->root, cluster, &source) == 0 &&
+	if (why && certificate_received_choose(machine->root, cluster, &source) == 0 &&
 	    differ(source.leaf, copy))
 		finding_add(findings, "certificate-renewal", NULL,
 		    "the previous certificate stays in use, because %s", why);

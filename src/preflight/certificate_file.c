@@ -2,6 +2,8 @@
 
 #include <time.h>
 
+#include "base/pem_judge.h"
+#include "host/certificate_received.h"
 #include "host/certificate_record.h"
 #include "probe/certificate.h"
 #include "programs/served_certificate.h"
@@ -54,23 +56,45 @@ check_names(const struct cluster *cluster, X509 *leaf, struct place place,
 	}
 }
 
+static void
+check_chain(const char *path, const struct text *pem, struct place place,
+    struct problems *problems)
+{
+	AUTO(pem_bundle) bundle = {0};
+	AUTO(text) why = {0};
+	AUTO_FREE char *fault = pem_bundle_add(&bundle, path, pem, &why) < 0
+				    ? NULL
+				    : pem_judge_chain(&bundle);
+
+	if (fault)
+		problem_alert(
+		    problems, place, "certificate-chain", "%s: %s", path, fault);
+}
+
 void
 certificate_file_check(const struct machine *machine, const struct cluster *cluster,
     struct place place, struct problems *problems)
 {
 	AUTO(certificate_source) source = {0};
 	AUTO_X509 *installed = served_certificate_read(machine);
-	const char *key;
+	const char *root = machine->staged ? machine->staged : machine->root;
+	const char *path = BELOW(machine->root, cluster->certificate), *key;
 
-	if (certificate_source_load(machine->root, cluster, &source) < 0) {
+	if (certificate_received_choose(root, cluster, &source) < 0) {
 		if (!source.is_denied)
-			problem_error(problems, place, "%s%s", text_string(&source.why),
+			problem_error(problems, place, "%s%s%s",
+			    text_string(&source.why),
+			    file_has_entry(path)
+				? ""
+				: "; if another node has it, run \"cmonha-ui "
+				  "apply --cluster\" there",
 			    installed ? " (the previous certificate stays in use)"
 				      : "");
 		return;
 	}
+	check_chain(path, &source.pem, place, problems);
 	key = source.files[source.file_count - 1];
-	if (is_public(machine->root, key))
+	if (is_public(root, key))
 		problem_warning(problems, place,
 		    "every user of this host can read the private key: run \"chmod o-r %s\"",
 		    BELOW(machine->root, key));
@@ -78,7 +102,6 @@ certificate_file_check(const struct machine *machine, const struct cluster *clus
 	if (installed ? X509_cmp(installed, source.leaf) == 0
 		      : machine_has(machine, SERVED_CERTIFICATE))
 		return;
-	check_dates(
-	    BELOW(machine->root, cluster->certificate), source.leaf, place, problems);
+	check_dates(path, source.leaf, place, problems);
 	check_names(cluster, source.leaf, place, problems);
 }

@@ -6,7 +6,8 @@
 #include "deploy/machine.h"
 
 /*
- * An error if they cannot, and a warning if every user may read the key. The dates and
+ * An error if they cannot, and a warning if every user may read the key or if clients
+ * cannot verify the chain. The dates and
  * names of a certificate are warned of only before it is installed; afterwards the
  * health check and "cmonha-ui verify" judge what is served.
  */

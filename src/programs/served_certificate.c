@@ -1,7 +1,10 @@
 #include "programs/served_certificate.h"
 
 #include "base/member.h"
+#include "base/pem_judge.h"
 #include "base/process.h"
+#include "deploy/lineage.h"
+#include "host/certificate_received.h"
 #include "host/certificate_record.h"
 #include "host/inspection_report.h"
 #include "plan/applied.h"
@@ -28,23 +31,19 @@ served_certificate_is_wanted(const struct cluster *cluster, const struct node *s
 X509 *
 served_certificate_read(const struct machine *machine)
 {
-	AUTO(pem_bundle) bundle = {0};
 	AUTO_SECRET content = {0};
-	AUTO(text) why = {0};
 
-	if (file_read_below(machine->root, SERVED_CERTIFICATE, &content) < 0 ||
-	    pem_bundle_add(&bundle, SERVED_CERTIFICATE, &content, &why) < 0 ||
-	    !pem_bundle_leaf(&bundle))
-		return NULL;
-	return X509_dup(pem_bundle_leaf(&bundle));
+	file_read_below(machine->root, SERVED_CERTIFICATE, &content);
+	return pem_read_leaf(&content);
 }
 
-static bool
-is_step_back(const struct machine *machine, const X509 *next)
+/* NULL if the certificate may take the place of the copy unasked. */
+static const char *
+find_objection(const struct machine *machine, const X509 *next)
 {
 	AUTO_X509 *present = served_certificate_read(machine);
 
-	return present && pem_is_current(present) && !pem_is_current(next);
+	return present ? pem_judge_renewal(present, next) : NULL;
 }
 
 static int
@@ -70,9 +69,9 @@ served_certificate_update(const struct machine *machine, const struct cluster *c
 {
 	AUTO(certificate_source) source = {0};
 	AUTO_SECRET copy = {0};
-	const char *path = BELOW(machine->root, cluster->certificate);
+	const char *objection;
 
-	if (certificate_source_load(machine->root, cluster, &source) < 0) {
+	if (certificate_received_choose(machine->root, cluster, &source) < 0) {
 		text_add(&update->why, &source.why);
 		update->is_invalid = true;
 		return 0;
@@ -84,15 +83,15 @@ served_certificate_update(const struct machine *machine, const struct cluster *c
 	/* An administrator's file that has the name of the copy is served as it is. */
 	if (streq(cluster->certificate, SERVED_CERTIFICATE))
 		return 0;
-	if (!on_request && is_step_back(machine, source.leaf)) {
-		text_addf(&update->why, "the certificate in %s %s", path,
-		    X509_cmp_current_time(X509_get0_notAfter(source.leaf)) < 0
-			? "has expired"
-			: "is not valid yet");
+	objection = on_request ? NULL : find_objection(machine, source.leaf);
+	if (objection) {
+		text_addf(&update->why, "the certificate in %s%s %s", machine->root,
+		    source.files[0], objection);
 		return 0;
 	}
 	file_read_below(machine->root, SERVED_CERTIFICATE, &update->before);
 	text_addf(&copy, MARK "%s", text_string(&source.pem));
+	update->is_received = source.is_received;
 	update->changed = !text_equal(&update->before, &copy);
 	return update->changed || !is_private(machine) ? write_copy(machine, &copy) : 0;
 }
@@ -137,6 +136,7 @@ served_certificate_renew(
     const struct machine *machine, struct certificate_update *update)
 {
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	json_auto_t *before = NULL;
 	int lock;
 
 	if (!*applied->cluster.certificate)
@@ -151,6 +151,7 @@ served_certificate_renew(
 	applied = applied_read(machine->root);
 	if (!served_certificate_is_wanted(&applied->cluster, applied->self))
 		return lock;
+	before = lineage_observe(machine);
 	if (served_certificate_update(machine, &applied->cluster, false, update) < 0) {
 		text_addf(&update->why, SERVED_CERTIFICATE " cannot be written");
 	} else if (update->changed && update->before.length && machine->validate &&
@@ -160,6 +161,10 @@ served_certificate_renew(
 		    applied->cluster.certificate);
 	}
 	update->changed &= update->why.length == 0;
+	if (update->changed) {
+		lineage_note(machine, before);
+		certificate_received_retire(machine->root, &applied->cluster);
+	}
 	return lock;
 }
 

@@ -13,6 +13,7 @@
 /* What an update has done, so that it can be undone. A zeroed one has done nothing. */
 struct certificate_update {
 	bool changed;
+	bool is_received;   /* the source is what another node has sent */
 	struct text before; /* empty: there was no copy */
 	struct text why;    /* the source was not used; empty if it was */
 	bool is_invalid;    /* because it cannot be loaded at all */
@@ -28,8 +29,9 @@ served_certificate_is_wanted(const struct cluster *cluster, const struct node *s
 X509 *served_certificate_read(const struct machine *machine);
 
 /*
- * Makes the copy from the source, unless that is invalid. A source that has expired or
- * has not begun replaces a current copy only `on_request`, that of an administrator.
+ * Makes the copy from the source, or from what was received for it, unless that is
+ * invalid. What is no renewal of the copy (base/pem_judge.h) replaces it only
+ * `on_request`, that of an administrator.
  * 0 also if the source is not used; -1 after a message if the copy cannot be written.
  */
 int served_certificate_update(const struct machine *machine,

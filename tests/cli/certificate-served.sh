@@ -11,9 +11,9 @@ printf '%s\n' '[ca]' default_ca=own '[own]' database=index serial=serial new_cer
 : >index
 echo 01 >serial
 
-# issue NAME END: NAME.crt and NAME.key, valid until then in the words of date(1).
+# issue NAME END [HOST]: NAME.crt and NAME.key, valid until then in the words of date(1).
 issue() {
-	openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$1" -addext subjectAltName=DNS:cc.example.com \
+	openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$1" -addext "subjectAltName=DNS:${3:-cc.example.com}" \
 		-keyout "$1.key" -out "$1.csr" 2>err
 	openssl ca -config ca.conf -batch -notext -selfsign -keyfile "$1.key" -in "$1.csr" -out "$1.crt" \
 		-startdate 20200101000000Z -enddate "$(date -u -d "$2" +%Y%m%d%H%M%SZ)" 2>err || fail "issue $1" "$(cat err)"
@@ -36,6 +36,8 @@ inspect() { exits 0 cc1 systemctl start cmonha-ui-inspect.service; }
 
 issue first '90 days'
 issue second '91 days'
+issue third '92 days'
+issue stranger '93 days' other.example.com
 issue soon '9 days'
 issue expired yesterday
 
@@ -87,17 +89,26 @@ exits 0 cc1 cat $COPY
 is "the copy has changed" cmp -s out before
 host exec cc1 rm /etc/cmonha-ui/templates/haproxy.cfg
 
+# What is no renewal waits for an administrator.
+for each in first:'is an earlier one' stranger:'is for other names'; do
+	renew cc1 "${each%:*}"
+	inspect
+	eventually "the refusal is not reported" reports cc1 "any(.problems[]; .text | test(\"${each#*:}\"))"
+	is "the certificate was replaced" serves cc1 second
+done
+renew cc1 third
+
 # Neither does a renewal stay that HAProxy's own test rejects.
 host exec cc1 sh -c 'cp /etc/cmonha-ui/haproxy.cfg /run/kept && echo nonsense >>/etc/cmonha-ui/haproxy.cfg'
 inspect
-eventually "the refusal is not reported" has_problem certificate-renewal warning
+eventually "the refusal is not reported" reports cc1 'any(.problems[]; .text | test("HAProxy rejects"))'
 exits 0 cc1 cat $COPY
 is "the copy has changed" cmp -s out before
 host exec cc1 sh -c 'cat /run/kept >/etc/cmonha-ui/haproxy.cfg'
 
 # A reload loads it at once, and so does an apply that changes nothing else.
 exits 0 cc1 systemctl reload cmonha-ui-haproxy
-eventually "a reload does not load the certificate" serves cc1 first
+eventually "a reload does not load the certificate" serves cc1 third
 renew cc1 soon
 exits 0 cc1 cmonha-ui apply
 eventually "an apply does not load the certificate" serves cc1 soon

@@ -39,9 +39,18 @@ expect 73 certificate --root "$here/image" --output missing/ui.pem
 expect 0 certificate --config $conf --output ui.pem
 says out "    certificate = $(pwd -P)/ui.pem"
 
-# The configured file is the default, and an apply accepts what was written.
+# A configured file elsewhere may be another program's, and is left alone.
 printf '[ui]\ncertificate = /etc/ui.pem\n' >>$conf
-expect 0 certificate --root "$here/image"
-says out 'The cluster file names it already'
+echo theirs >image/etc/ui.pem
+expect 0 certificate --root "$here/image" --force
+says out '    certificate = /etc/cmonha-ui/certificate.pem'
+says image/etc/ui.pem theirs
+
+# Otherwise the configured file is the default, and an apply accepts what was written.
+rm image/etc/ui.pem
+for option in '' --force; do
+	expect 0 certificate --root "$here/image" $option
+	says out 'The cluster file names it already'
+done
 expect 0 apply --root "$here/image" --node cc1 --templates "$repository/build/templates"
 is "the copy is not the certificate" test "$(openssl x509 -in image/etc/ui.pem)" = "$(openssl x509 -in image/etc/cmonha-ui/haproxy.pem)"

@@ -5,7 +5,7 @@
 # shellcheck source=../hosts/functions.sh disable=SC2154 # the variables are those of `one`
 . "$repository/tests/hosts/functions.sh"
 
-for words in "--skip cc1" "--cluster --node cc1" "--cluster --config good.conf" "--cluster --root image" "--cluster --wait" \
+for words in "--skip cc1" --overwrite "--cluster --node cc1" "--cluster --config good.conf" "--cluster --root image" "--cluster --wait" \
 	"--cluster --no-start" "--cluster --upgrade"; do
 	# shellcheck disable=SC2086 # two or three words
 	expect 64 apply $words

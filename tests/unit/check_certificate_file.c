@@ -20,6 +20,7 @@
 /* The pieces that files are made of, each named by a character; see make_pieces(). */
 static struct text pieces[128];
 static BIO *memory;
+static EVP_PKEY *authority; /* it signs all */
 
 static void
 keep(int name)
@@ -55,7 +56,7 @@ issue(const char *subject, EVP_PKEY *key, const char *issuer, int begin, int end
 	X509_set_pubkey(certificate, key);
 	X509_add_ext(certificate, names, -1);
 	X509_EXTENSION_free(names);
-	ck_assert_int_gt(X509_sign(certificate, key, EVP_sha256()), 0);
+	ck_assert_int_gt(X509_sign(certificate, authority, EVP_sha256()), 0);
 	return certificate;
 }
 
@@ -76,10 +77,45 @@ keep_key(int name, EVP_PKEY *key, const EVP_CIPHER *cipher)
 	keep(name);
 }
 
+static X509 *
+read_piece(int name)
+{
+	BIO *pem = BIO_new_mem_buf(pieces[name].data, -1);
+	X509 *certificate = PEM_read_bio_X509(pem, NULL, NULL, NULL);
+
+	BIO_free(pem);
+	return certificate;
+}
+
+/* The leaf and its issuer in PKCS #7: in DER, in PEM, and as Windows labels that. */
+static void
+make_containers(X509 *leaf)
+{
+	AUTO_X509 *middle = read_piece('M');
+	PKCS7 *container = PKCS7_new();
+
+	PKCS7_set_type(container, NID_pkcs7_signed);
+	PKCS7_content_new(container, NID_pkcs7_data);
+	PKCS7_add_certificate(container, middle);
+	PKCS7_add_certificate(container, leaf);
+	i2d_PKCS7_bio(memory, container);
+	keep('7');
+	PEM_write_bio_PKCS7(memory, container);
+	keep('8');
+	PEM_write_bio(memory, "CERTIFICATE", "", (unsigned char *)pieces['7'].data,
+	    (long)pieces['7'].length);
+	keep('9');
+	PKCS7_free(container);
+	text_add_bytes(&pieces['6'], "\xff\xfe", 2);
+	for (size_t i = 0; i < pieces['L'].length; i++)
+		text_add_bytes(&pieces['5'], (char[]){pieces['L'].data[i], 0}, 2);
+	text_add_bytes(&pieces['h'], pieces['B'].data, 100);
+}
+
 static void
 make_other_formats(EVP_PKEY *key)
 {
-	AUTO_X509 *leaf = issue("server", key, "middle", -1, 90);
+	AUTO_X509 *leaf = read_piece('L');
 	PKCS12 *archive = PKCS12_create("", "", key, leaf, NULL, 0, 0, 0, 0, 0);
 	EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_id(EVP_PKEY_DH, NULL);
 	EVP_PKEY *parameters = NULL;
@@ -87,6 +123,12 @@ make_other_formats(EVP_PKEY *key)
 
 	i2d_X509_bio(memory, leaf);
 	keep('B');
+	i2d_PrivateKey_bio(memory, key);
+	keep('y');
+	i2d_PKCS8PrivateKey_bio(
+	    memory, key, EVP_aes_128_cbc(), NULL, 0, NULL, passphrase);
+	keep('z');
+	make_containers(leaf);
 	i2d_PKCS12_bio(memory, archive);
 	keep('P');
 	PEM_write_bio_PrivateKey_traditional(memory, key, NULL, NULL, 0, NULL, NULL);
@@ -108,12 +150,18 @@ static void
 make_pieces(void)
 {
 	EVP_PKEY *key = EVP_EC_gen("P-256"), *other = EVP_EC_gen("P-256");
-	EVP_PKEY *authority = EVP_EC_gen("P-256"), *weak = EVP_RSA_gen(512);
+	EVP_PKEY *weak = EVP_RSA_gen(512);
 
+	authority = EVP_EC_gen("P-256");
 	memory = BIO_new(BIO_s_mem());
 	keep_certificate('L', issue("server", key, "middle", -1, 90));
 	keep_certificate('M', issue("middle", authority, "root", -1, 900));
 	keep_certificate('R', issue("root", authority, "root", -1, 900));
+	keep_certificate('X', issue("middle", authority, "root", -900, -2));
+	keep_certificate('Y', issue("middle", other, "root", -1, 900));
+	keep_certificate('O', issue("server", key, "middle", -30, 800));
+	keep_certificate('I', issue("server", key, "server", -1, 90));
+	keep_certificate('T', issue("middle", authority, "middle", -1, 900));
 	keep_certificate('U', issue("unrelated", authority, "unrelated", -1, 900));
 	keep_certificate('S', issue("server", key, "middle", -1, 20));
 	keep_certificate('E', issue("server", key, "middle", -90, -2));
@@ -201,9 +249,11 @@ expect(const char *words, size_t errors)
 
 static const struct {
 	const char *file, *newline, *served;
-} layouts[] = {{"Lk", "\n", "Lk"}, {"kRML", "\n", "LMRk"}, {"MkRL", "", "LMRk"},
-    {"bLMk", "\r\n", "LMk"}, {"#L#M#t", "\n   ", "LMk"}, {"DLk", "\n", "LkD"},
-    {"LUMMLk", "\n", "LMk"}, {"ESLFk", "\n", "Lk"}, {"roLk", "\n", "Lk"}};
+} layouts[] = {{"Ik", "\n", "Ik"}, {"kRML", "\n", "LMRk"}, {"MkRL", "", "LMRk"},
+    {"bLMk", "\r\n", "LMk"}, {"#L#M#t", "\n   ", "LMk"}, {"DLMk", "\n", "LMkD"},
+    {"LUMMLk", "\n", "LMk"}, {"ESLFMk", "\n", "LMk"}, {"roLMk", "\n", "LMk"},
+    {"8k", "\n", "LMk"}, {"9k", "\r\n", "LMk"}, {"7y", "\n", "LMk"},
+    {"BMk", "\n", "LMk"}, {"LXMk", "\n", "LXMk"}};
 
 START_TEST(any_layout_is_served_in_order)
 {
@@ -251,7 +301,14 @@ static const struct {
     {"L", "has no private key, and none of cc.crt.key, cc.key, privkey.pem", 1},
     {"k", "has no certificate; if it is the private key", 1},
     {"Lo", "does not belong to the certificate", 1}, {"Lp", "has a passphrase", 1},
-    {"Lq", "has a passphrase", 1}, {"B", "format DER", 1}, {"P", "format PKCS #12", 1},
+    {"Lq", "has a passphrase", 1}, {"h", "format DER, but is cut off", 1},
+    {"P", "format PKCS #12", 1},
+    {"z", "has a passphrase; remove that with \"openssl pkey -inform der -in /", 1},
+    {"65", "iconv -f UTF-16 -t UTF-8 /", 1}, {"5", "iconv -f UTF-16LE", 1},
+    {"Lk", "lacks the certificate of the issuer CN=middle", 0},
+    {"LRk", "lacks the certificate of the issuer CN=middle", 0},
+    {"LYk", "lacks the certificate of the issuer CN=middle", 0},
+    {"LXRk", "issuer CN=middle in its chain has expired", 0},
     {"r", "is a signing request", 1}, {"#ck", "begins in line 3 has no END", 1},
     {"cLk", "begins in line 1 has no END", 1},
     {"#dLk", "CERTIFICATE that begins in line 3 is damaged", 1},
@@ -269,9 +326,25 @@ START_TEST(mistake_is_named)
 }
 END_TEST
 
+/* What this host trusts stands for what a client does, but only its roots. */
+static const struct {
+	const char *file, *trusted, *words;
+} stores[] = {
+    {"Lk", "MR", "lacks the certificate"}, {"Lk", "T", NULL}, {"LXk", "T", NULL}};
+
+START_TEST(only_a_root_of_the_host_completes_the_chain)
+{
+	put("cc.crt", stores[_i].file, "\n");
+	put("store", stores[_i].trusted, "\n");
+	setenv("SSL_CERT_FILE", BELOW(rooted_machine.root, "/tls/store"), 1);
+	expect(stores[_i].words, 0);
+	unsetenv("SSL_CERT_FILE");
+}
+END_TEST
+
 START_TEST(public_key_file_is_warned_of)
 {
-	put("cc.crt", "L", "\n");
+	put("cc.crt", "LM", "\n");
 	put("cc.key", "k", "\n");
 	chmod(BELOW(rooted_machine.root, "/tls/cc.crt"), 0644);
 	expect(NULL, 0);
@@ -285,7 +358,7 @@ END_TEST
 /* Root reads the file, and any other user cannot judge it. */
 START_TEST(protected_key_is_no_mistake)
 {
-	put("cc.crt", "L", "\n");
+	put("cc.crt", "LM", "\n");
 	put("cc.key", "k", "\n");
 	chmod(BELOW(rooted_machine.root, "/tls/cc.key"), 0);
 	expect(NULL, 0);
@@ -299,7 +372,9 @@ static const struct {
 } renewals[] = {{"Sk", "Lk", false, ""}, {"Lk", "LMk", false, ""},
     {"Lk", "So", true, "does not belong"}, {"Lk", "Ek", false, "has expired"},
     {"Lk", "Fk", false, "is not valid yet"}, {"Lk", "Ek", true, ""},
-    {"Ek", "Fk", false, ""}};
+    {"Ek", "Fk", false, ""}, {"Lk", "Sk", false, "an earlier one"},
+    {"Lk", "Ok", false, "an earlier one"}, {"Ok", "Lk", false, ""},
+    {"Sk", "Nk", false, "other names"}, {"Lk", "Nk", true, ""}};
 
 static void
 copy_is(const char *names)
@@ -394,6 +469,8 @@ unit_suite(void)
 	    cases, key_that_fits_is_found_beside_it, 0, COUNT_OF(key_files));
 	tcase_add_test(cases, named_key_is_the_only_one);
 	tcase_add_loop_test(cases, mistake_is_named, 0, COUNT_OF(mistakes));
+	tcase_add_loop_test(
+	    cases, only_a_root_of_the_host_completes_the_chain, 0, COUNT_OF(stores));
 	tcase_add_test(cases, public_key_file_is_warned_of);
 	tcase_add_test(cases, protected_key_is_no_mistake);
 	tcase_add_loop_test(

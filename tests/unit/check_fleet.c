@@ -3,9 +3,12 @@
 
 #include "base/member.h"
 #include "base/process.h"
+#include "base/self_signed.h"
 #include "fleet/agreement.h"
 #include "fleet/bundle.h"
 #include "fleet/channel.h"
+#include "fleet/refusal.h"
+#include "host/certificate_received.h"
 #include "reported.h"
 #include "rooted.h"
 
@@ -98,32 +101,130 @@ add_sent(json_t *packed, const char *path, const char *content, int mode)
 	    json_pack("{s:i, s:o}", "mode", mode, "content", channel_encode(&text)));
 }
 
+/* A cluster file that names this certificate, and the validated copy. */
+static json_t *
+pack_with_certificate(const char *path, struct text *pem)
+{
+	json_t *packed = json_object();
+
+	ck_assert_int_eq(
+	    self_signed_make((const char *[]){"cc.example.com"}, 1, 90, pem), 0);
+	json_object_set_new(packed, "certificate", channel_encode(pem));
+	add_sent(packed, CLUSTER_FILE, PATH(CLUSTER "[ui]\ncertificate = %s\n", path),
+	    04777);
+	return packed;
+}
+
 START_TEST(writes_secrets_for_root_and_removes_what_was_not_sent)
 {
-	json_auto_t *packed = json_object();
+	AUTO(text) pem = {0};
+	json_auto_t *packed =
+	    pack_with_certificate(CONFIG_DIRECTORY "/tls/ui.crt", &pem);
 	AUTO(bundle) bundle = {0};
 
 	scratch_put("root/etc/cmonha-ui/templates/watch.conf", "own", 0644);
+	scratch_put("root/etc/cmonha-ui/templates/leader.cfg", "public so far", 0644);
+	scratch_put("root/etc/cmonha-ui/templates/xinetd", "for a group here", 0660);
 	scratch_put("root/etc/cmonha-ui/templates/notes", "no template", 0644);
-	scratch_put("root/etc/tls/privkey.pem", "of another program", 0600);
-	add_sent(packed, CLUSTER_FILE, CLUSTER "[ui]\ncertificate = /etc/tls/ui.crt\n",
-	    04777);
+	scratch_put("root/etc/cmonha-ui/tls/privkey.pem", "of another one", 0600);
 	add_sent(packed, PASSWORDS_FILE, "admin a\nstats b\n", 0644);
 	add_sent(packed, TEMPLATES_OWN "/haproxy.cfg", "for a group", 0640);
-	add_sent(packed, "/etc/tls/ui.crt", "CERTIFICATE", 0644);
-	add_sent(packed, "/etc/tls/ui.key", "EC PRIVATE KEY", 0644);
-	ck_assert_int_eq(bundle_unpack(packed, &bundle), 0);
+	add_sent(packed, TEMPLATES_OWN "/leader.cfg", "secret", 0600);
+	add_sent(packed, TEMPLATES_OWN "/xinetd", "new", 0644);
+	add_sent(packed, CONFIG_DIRECTORY "/tls/ui.crt", "CERTIFICATE", 0644);
+	add_sent(packed, CONFIG_DIRECTORY "/tls/ui.key", "EC PRIVATE KEY-----", 0644);
+	ck_assert_int_eq(bundle_unpack(packed, &rooted_machine, &bundle), 0);
 	ck_assert(!bundle_make_passwords(&bundle));
 	ck_assert_int_eq(bundle_write(&bundle, &rooted_machine), 0);
 	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/cluster.conf"), 0644);
 	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/stats.passwords"), 0600);
 	ck_assert_int_eq(
 	    scratch_mode("root/etc/cmonha-ui/templates/haproxy.cfg"), 0600);
-	ck_assert_int_eq(scratch_mode("root/etc/tls/ui.crt"), 0644);
-	ck_assert_int_eq(scratch_mode("root/etc/tls/ui.key"), 0600);
+	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/templates/leader.cfg"), 0600);
+	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/templates/xinetd"), 0660);
+	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/tls/ui.crt"), 0644);
+	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/tls/ui.key"), 0600);
 	scratch_expect("root/etc/cmonha-ui/templates/watch.conf", NULL);
 	scratch_expect("root/etc/cmonha-ui/templates/notes", "no template");
-	scratch_expect("root/etc/tls/privkey.pem", "of another program");
+	scratch_expect("root/etc/cmonha-ui/tls/privkey.pem", "of another one");
+	ck_assert(!machine_has(&rooted_machine, RECEIVED_DIRECTORY));
+}
+END_TEST
+
+/* Each leads to /etc/tls/ui.pem. */
+static const char *const ways_out[] = {"/etc/tls/ui.pem",
+    CONFIG_DIRECTORY "/../tls/ui.pem", CONFIG_DIRECTORY "/file.pem",
+    CONFIG_DIRECTORY "/directory/ui.pem"};
+
+START_TEST(writes_no_certificate_outside_of_our_directories)
+{
+	AUTO(text) pem = {0};
+	json_auto_t *packed = pack_with_certificate(ways_out[_i], &pem);
+	AUTO(bundle) bundle = {0};
+
+	scratch_put("root/etc/tls/ui.pem", "of another program", 0600);
+	scratch_put("root/etc/cmonha-ui/cluster.conf", "", 0644);
+	ck_assert_int_eq(
+	    symlink("../tls/ui.pem", scratch_path("root/etc/cmonha-ui/file.pem")), 0);
+	ck_assert_int_eq(
+	    symlink("../tls", scratch_path("root/etc/cmonha-ui/directory")), 0);
+	add_sent(packed, ways_out[_i], pem.data, 0600);
+	ck_assert_int_eq(bundle_unpack(packed, &rooted_machine, &bundle), 0);
+	ck_assert_int_eq(bundle_write(&bundle, &rooted_machine), 0);
+	scratch_expect("root/etc/tls/ui.pem", "of another program");
+	ck_assert(machine_has(&rooted_machine, RECEIVED_DIRECTORY));
+}
+END_TEST
+
+#define BANNER "Permission denied (to all who use sudo: see the policy)\n1\n2\n3\n"
+
+/* As OpenSSH 9.2, sudo 1.9 and the shells print it. */
+static const struct {
+	int status;
+	bool is_under_sudo;
+	const char *errors, *output, *end;
+} refusals[] = {
+    {255, false,
+	"Received disconnect from h port 22:2: Too many authentication failures\r\n"
+	"Disconnected from h port 22\r\n",
+	"",
+	"failures / Disconnected from h port 22); name the right key for cc2 in "
+	"~/.ssh/config, by IdentityFile and \"IdentitiesOnly yes\""},
+    {142, false, BANNER, "Log in as admin.\n\n",
+	"did not answer (1 / 2 / 3 / Log in as admin.)"},
+    {1, false, "", "This account is currently not available.\033[2J",
+	"not available.?[2J)"},
+    {1, false, "", "", "(it exited with status 1, and said nothing)"},
+    {255, false, "Unable to negotiate with h port 22: no matching cipher found.\n", "",
+	"no matching cipher found.)"},
+    {255, true, "Host key verification failed.\n", "",
+	"failed.); under sudo this is root's ssh: "
+	"to use your own, leave sudo out"},
+    {1, false, "sudo: sorry, you must have a tty to run sudo\n", "",
+	"!requiretty\" to sudoers there"},
+    {1, false, "sudo: a password is required\n", "", "without a password"},
+    {1, false, "sudo: account validation failure, is your account locked?\n", "",
+	"locked?)"},
+    {127, true, "sh: 1: /usr/sbin/cmonha-ui: not found\n", "",
+	"install the package there"},
+    {127, false, "sh: 1: menu: not found\n", "",
+	"did not answer (sh: 1: menu: not found)"},
+};
+
+START_TEST(refusal_is_quoted_with_the_advice_that_fits)
+{
+	AUTO(text) errors = {0}, output = {0};
+	AUTO_FREE char *said = NULL;
+
+	text_addf(&errors, "%s", refusals[_i].errors);
+	text_addf(&output, "%s", refusals[_i].output);
+	said = refusal_explain(
+	    &(struct refusal){.route = &(struct ssh_route){.host = "cc2"},
+		.status = refusals[_i].status,
+		.is_under_sudo = refusals[_i].is_under_sudo,
+		.errors = &errors,
+		.output = &output});
+	ck_assert_msg(ends_with(said, refusals[_i].end), "%s", said);
 }
 END_TEST
 
@@ -135,9 +236,9 @@ START_TEST(accepts_no_path_that_the_cluster_file_does_not_imply)
 	AUTO(bundle) without = {0}, bundle = {0};
 
 	add_sent(packed, paths[_i], "x", 0644);
-	ck_assert_int_eq(bundle_unpack(packed, &without), -1);
+	ck_assert_int_eq(bundle_unpack(packed, &rooted_machine, &without), -1);
 	add_sent(packed, CLUSTER_FILE, CLUSTER, 0644);
-	ck_assert_int_eq(bundle_unpack(packed, &bundle), -1);
+	ck_assert_int_eq(bundle_unpack(packed, &rooted_machine, &bundle), -1);
 }
 END_TEST
 
@@ -209,12 +310,16 @@ unit_suite(void)
 	tcase_add_test(lines, an_endless_line_is_refused);
 	tcase_add_loop_test(lines, bytes_of_each_length_come_back, 0, 7);
 	tcase_add_test(lines, a_peer_that_does_not_end_is_terminated);
+	tcase_add_loop_test(
+	    lines, refusal_is_quoted_with_the_advice_that_fits, 0, COUNT_OF(refusals));
 	suite_add_tcase(suite, lines);
 	tcase_add_unchecked_fixture(files, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(files, rooted_begin, rooted_end);
 	tcase_add_test(files, writes_secrets_for_root_and_removes_what_was_not_sent);
 	tcase_add_loop_test(
 	    files, accepts_no_path_that_the_cluster_file_does_not_imply, 0, 3);
+	tcase_add_loop_test(files, writes_no_certificate_outside_of_our_directories, 0,
+	    COUNT_OF(ways_out));
 	suite_add_tcase(suite, files);
 	tcase_add_checked_fixture(nodes, reported_begin, reported_end);
 	tcase_add_test(nodes, agreement_needs_the_settings_and_one_holder);

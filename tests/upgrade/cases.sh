@@ -6,12 +6,12 @@
 #   look_CASE NODE VERSION     what has to hold when that node has got the version
 #   after_CASE VERSION         what has to hold after the upgrade, while the clients still poll
 
-CASES=(priority tcp web_server vip_length names proxy controller haproxy_cfg keepalived_conf templates many_connections)
+CASES=(priority tcp web_server vip_length names proxy controller haproxy_cfg keepalived_conf templates many_connections copied_certificate)
 [ "$MANAGER" = dnf ] || CASES+=(xinetd no_xinetd) # Enterprise Linux 9 has none
 
 # What a version itself refuses, or does not show to users. 0.1.0 is removed together with xinetd.
-# 0.3.0 and later know web UIs that follow the leader, and leave them so.
-declare -A REFUSES=([0.3.0]=' follow ' [0.4.0]=' follow ' [0.5.0]=' follow ' [0.5.1]=' follow ' [0.6.0]=' follow ' [0.1.0]=' no_xinetd following ' [0.2.0]=' following priority tcp vip_length names proxy ')
+# Certificates travel since 0.6.0. 0.3.0 and later know web UIs that follow the leader, and leave them so.
+declare -A REFUSES=([0.3.0]=' copied_certificate follow ' [0.4.0]=' copied_certificate follow ' [0.5.0]=' copied_certificate follow ' [0.5.1]=' copied_certificate follow ' [0.6.0]=' follow ' [0.1.0]=' copied_certificate no_xinetd following ' [0.2.0]=' copied_certificate following priority tcp vip_length names proxy ')
 
 URL=http://$LAB_VIP:81/
 
@@ -209,4 +209,44 @@ after_no_xinetd() {
 	for node in "${NODES[@]}"; do
 		node_exec "$node" systemctl is-active --quiet cmonha-ui-check.socket || wrong "$node: systemd does not serve the check"
 	done
+}
+
+ABOUT[copied_certificate]="a certificate that apply --cluster has copied outside of our directories"
+COPIED=/etc/ssl/copied
+
+# A script stands for ssh, since the nodes like Enterprise Linux have none: a socket on each node starts the agent.
+before_copied_certificate() {
+	printf '[Service]\nExecStart=/usr/sbin/cmonha-ui hook cluster-agent\nStandardInput=socket\nStandardError=journal\n' |
+		put "$1" /etc/systemd/system/agent@.service
+	unit "$1" agent.socket '[Socket]' 'ListenStream=2022' 'Accept=yes' '[Install]' 'WantedBy=sockets.target'
+	put "$1" /usr/local/bin/ssh <"$HERE/ssh"
+	node_exec "$1" chmod +x /usr/local/bin/ssh
+}
+
+# issue_on_cc1 NAME DAYS
+issue_on_cc1() {
+	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$1" -days "$2" -keyout - \
+		-addext "subjectAltName=IP:$LAB_VIP" 2>/dev/null | node_exec cc1 sh -c "umask 077; mkdir -p $COPIED; cat >$COPIED/ui.pem"
+}
+presents() { node_exec client curl -skv -m 3 "https://$(node_address "$1"):81/" 2>&1 | grep -q "subject: CN *= *$2"; }
+all_present() { for node in "${NODES[@]}"; do wait_until 10 presents "$node" "$1" || wrong "$node does not present $1"; done; }
+
+upgraded_copied_certificate() {
+	local node before
+	old_serves copied_certificate "$1"
+	issue_on_cc1 first 60
+	node_exec cc1 sed -i "/^\[ui\]/a certificate = $COPIED/ui.pem" /etc/cmonha-ui/cluster.conf
+	exits 0 cc1 cmonha-ui apply --cluster
+	before=$(node_exec cc2 md5sum $COPIED/ui.pem)
+	for node in "${NODES[@]}"; do get "$node" "$NEW"; done
+	all_present first
+	exits 0 cc2 cmonha-ui apply --cluster
+	said '^cc1: nothing to do' '^cc2: nothing to do' '^cc3: nothing to do'
+	issue_on_cc1 renewed 90
+	exits 78 cc2 cmonha-ui apply --cluster
+	exits 0 cc1 cmonha-ui apply --cluster
+	exits 0 cc2 sh -c 'cmonha-ui apply --cluster && systemctl restart cmonha-ui-haproxy'
+	all_present renewed
+	[ "$(node_exec cc2 md5sum $COPIED/ui.pem)" = "$before" ] || wrong "the file of cc2 was written"
+	for node in "${NODES[@]}"; do node_exec "$node" sh -c "systemctl disable --now -q agent.socket; rm -r /usr/local/bin/ssh $COPIED"; done
 }

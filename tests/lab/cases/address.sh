@@ -83,7 +83,8 @@ another_certificate() {
 		-keyout "$LAB_RUN/ui.key" -out "$LAB_RUN/ui.crt" 2>"$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 	cat "$LAB_RUN/ui.crt" "$LAB_RUN/ui.key" >"$LAB_RUN/ui.pem"
 	"$LAB" copy "$LAB_RUN/ui.pem" cc1:/etc/cmonha-ui/ui.pem
-	wait_until 60 is_secure_as_other || wrong "the renewal is not loaded"
+	node_exec cc1 cmonha-ui apply >"$LAB_RUN/said" 2>&1 || wrong "$(cat "$LAB_RUN/said")"
+	wait_until 5 is_secure_as_other || wrong "the certificate is not loaded"
 	! node_exec cc1 cmonha-ui status >"$LAB_RUN/said" || wrong "the end is no problem: $(cat "$LAB_RUN/said")"
 	grep -q 'the served certificate expires on' "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 	grep -q 'warning: node cc2 shows users another certificate' "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"

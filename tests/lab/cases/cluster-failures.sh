@@ -282,6 +282,17 @@ operator_with_sudo() {
 	prints "alice on $SOURCE" "$ACTIVE" cmonha-ui history || wrong "the history does not name the operator"
 }
 
+# refused_by_sudo SETTING PATTERN: after operator_with_sudo.
+refused_by_sudo() {
+	cast
+	node_exec "$OTHER" sh -c "echo 'Defaults $1' >/etc/sudoers.d/strict"
+	trap 'node_exec "$OTHER" rm /etc/sudoers.d/strict' EXIT
+	exits 69 "$SOURCE" runuser -u alice -- cmonha-ui apply --cluster --dry-run
+	said "^$OTHER: $2"
+	sed -n 's/.*add "\(Defaults[^"]*\)".*/\1/p' "$LAB_RUN/said" | head -n 1 | node_exec "$OTHER" sh -c 'cat >>/etc/sudoers.d/strict'
+	exits 0 "$SOURCE" runuser -u alice -- cmonha-ui apply --cluster --dry-run
+}
+
 t_run "the nodes have ssh" prepare_ssh
 t_run "a first run that fails leaves new nodes as they were" first_run_is_undone
 t_run "init and apply --cluster give a whole cluster; a second run has nothing to do" whole_cluster_from_one_node
@@ -309,3 +320,5 @@ t_run "on a terminal, ssh asks about an unknown host key" host_key_is_asked_abou
 t_run "a node without the package" missing_package
 t_run "a node with an earlier version" old_package
 t_run "an operator who is not root, with and without sudo" operator_with_sudo
+t_run "sudo wants a terminal: the advice helps" refused_by_sudo requiretty 'cannot become root .*must have a tty'
+t_run "sudo forbids other programs: the advice helps" refused_by_sudo noexec 'sudo lets cmonha-ui start no program'

@@ -1,0 +1,13 @@
+/* The private keys that would stay in cmonha-ui's directories after `remove`. */
+#ifndef CMONHA_FLEET_KEPT_KEYS_H
+#define CMONHA_FLEET_KEPT_KEYS_H
+
+#include "deploy/machine.h"
+
+/*
+ * Deletes what a killed rehearsal has left, and names the others: they are the
+ * administrator's, and may be the only copy.
+ */
+void kept_keys_settle(const struct machine *machine);
+
+#endif

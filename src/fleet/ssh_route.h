@@ -1,0 +1,33 @@
+/*
+ * How ssh is run for a node. It is the operator's ssh with the operator's
+ * configuration, except that an unknown host key is never accepted without a question.
+ */
+#ifndef CMONHA_FLEET_SSH_ROUTE_H
+#define CMONHA_FLEET_SSH_ROUTE_H
+
+#include "base/process.h"
+#include "cluster/cluster.h"
+
+struct ssh_route {
+	char host[NAME_LENGTH + ADDRESS_TEXT_MAX]; /* as ssh is told */
+	/* What the configuration says for that host. */
+	bool is_strict;      /* not even a question is asked */
+	bool has_time_limit; /* for the connection */
+	bool forgets_keys;   /* its file of known hosts is /dev/null */
+};
+
+struct ssh_routes {
+	struct ssh_route at[2];
+	size_t count;
+};
+
+/*
+ * In the order in which they are tried: the node's name if ssh can make anything of it,
+ * and its address unless the name leads there. There is at least one.
+ */
+void ssh_routes_find(const struct node *node, struct ssh_routes *routes);
+
+/* Starts the agent there. Returns as process_connect(). */
+int ssh_route_connect(const struct ssh_route *route, struct process_peer *peer);
+
+#endif

@@ -1,0 +1,32 @@
+/*
+ * The validated copy of a certificate that `apply --cluster` has brought. The file that
+ * the cluster file names may be another program's, so it is never written: the copy
+ * stands in for it until it changes. There is one copy for each path, so that a
+ * rollback finds that of an earlier cluster file.
+ */
+#ifndef CMONHA_HOST_CERTIFICATE_RECEIVED_H
+#define CMONHA_HOST_CERTIFICATE_RECEIVED_H
+
+#include "base/paths.h"
+#include "host/certificate_source.h"
+
+#define RECEIVED_DIRECTORY STATE_DIRECTORY "/received"
+
+/* Of the copy for that cluster file, without the root. The caller frees it. */
+char *certificate_received_path(const struct cluster *cluster);
+
+/*
+ * Appends the content of the copy that makes the machine below `root` use `pem`. False,
+ * and nothing is appended, if its own files have just that.
+ */
+bool certificate_received_format(const char *root, const struct cluster *cluster,
+    const struct text *pem, struct text *content);
+
+/* As certificate_source_load(), of the copy or else of the machine's own files. */
+int certificate_received_choose(
+    const char *root, const struct cluster *cluster, struct certificate_source *source);
+
+/* Deletes the copy if the own files have taken its place. */
+void certificate_received_retire(const char *root, const struct cluster *cluster);
+
+#endif

@@ -1,0 +1,141 @@
+# shellcheck shell=sh
+# Needs: hosts
+# What `apply --cluster` writes on other nodes, and when it stops because they have something later. A script in the
+# operator's PATH stands for ssh; the lab's case `cluster-failures` has the real one.
+# shellcheck source=../hosts/functions.sh disable=SC2154 # the variables are those of `one`
+. "$repository/tests/hosts/functions.sh"
+
+TLS=/etc/theirs
+
+mkdir own
+cat >own/ssh <<END
+#!/bin/sh
+[ "\$1" != -G ] || exec echo "hostname management-\$3"
+while [ "\$1" != -- ]; do shift; done
+pid=\$(cat "$here/pid.\$2" 2>/dev/null) || { echo "ssh: connect to host \$2 port 22: Connection refused" >&2; exit 255; }
+shift 2
+exec nsenter -t "\$pid" --net --mount --uts "\$@"
+END
+chmod +x own/ssh
+
+# from HOST STATUS [OPTION…]
+from() {
+	sender=$1 expected_status=$2
+	shift 2
+	exits "$expected_status" "$sender" env PATH="$here/own" /usr/sbin/cmonha-ui apply --cluster "$@"
+}
+# edit HOST NUMBER: gives its cluster file that many client_connections.
+edit() { host exec "$1" sed -i "/^client_connections =/d; /^\[ui\]/a client_connections = $2" $CONF; }
+# issue NAME DAYS [HOST]
+issue() {
+	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$1" -days "$2" \
+		-addext "subjectAltName=DNS:${3:-cc.example.com},IP:$VIP" -keyout "$1.key" -out "$1.crt" 2>err
+}
+# own HOST NAME: that is the certificate of another program there.
+own() {
+	put "$1" $TLS/ui.crt <"$2.crt"
+	put "$1" $TLS/ui.key <"$2.key"
+	host exec "$1" chmod 600 $TLS/ui.key
+}
+serves() { host exec "$1" openssl s_client -connect 127.0.0.1:81 </dev/null 2>/dev/null | grep -q "^subject=CN *= *$2\$"; }
+are_serving() { serves cc1 "$1" && serves cc2 "$1" && serves cc3 "$1"; }
+all_serve() { eventually "not all nodes serve $1" are_serving "$1"; }
+# stored [DIRECTORY]: the files of all nodes.
+stored() {
+	for node in cc1 cc2 cc3; do
+		host exec $node sh -c "find ${1:-/etc/cmonha-ui /var/lib/cmonha-ui} -name events -prune -o -type f -printf '%p %i %m %T@\n' 2>/dev/null | sort"
+	done
+}
+unchanged() { stored "$@" >now && is "files have changed: $(diff noted now | xargs)" cmp -s noted now; }
+
+issue first 60
+issue renewed 90
+issue latest 120
+issue foreign 900 localhost
+
+host up cc1 cc2 cc3
+for node in cc1 cc2 cc3; do cp "$HOSTS/$node/pid" pid.$node; done
+alone cc1 ui.follow=no ui.certificate=$TLS/ui.crt
+own cc1 first
+own cc2 foreign
+
+# No secret goes to a host that is not the node.
+cp pid.cc3 pid.cc2
+from cc1 69
+says err 'cc2: the host that "ssh cc2" reaches does not have this node'
+says err 'cc2: by its address: cannot be reached (ssh: connect to host 10.0.0.102'
+cp "$HOSTS/cc2/pid" pid.cc2
+
+# The certificate reaches a node that has another file of that name, and one that has none.
+stored $TLS >noted
+from cc1 0
+says out 'cc2: copied cluster.conf, stats.passwords, the certificate; '
+all_serve first
+unchanged $TLS
+stored >noted
+from cc3 0
+says out 'cc2: nothing to do'
+unchanged
+exits 0 cc2 sh -c 'cmonha-ui apply && systemctl start cmonha-ui-inspect.service && cmonha-ui check --live'
+is "cc2 has gone back to its own file" serves cc2 first
+
+# A renewal on one node is not undone from another, whether or not it is loaded yet.
+own cc1 renewed
+edit cc2 300
+for loaded in no yes; do
+	[ $loaded = no ] || exits 0 cc1 systemctl reload cmonha-ui-haproxy
+	stored >noted
+	from cc2 78 --force
+	says err 'its certificate: CN=renewed'
+	says err 'this host is behind cc1'
+	unchanged
+done
+from cc1 0
+all_serve renewed
+
+# A node that was left out is behind, and no node is behind one that was left out.
+edit cc1 301
+from cc1 0 --skip cc3
+edit cc3 302
+from cc3 78
+says err '-client_connections = 301'
+says err 'this host is behind cc1, cc2'
+edit cc1 303
+from cc1 0 --skip cc2
+from cc3 0
+edit cc3 304
+from cc3 0 --skip cc3
+edit cc3 305
+from cc3 0
+
+# A template and passwords count too, and --overwrite overrides it.
+host exec cc2 sh -c 'cd /etc/cmonha-ui && mkdir -p templates && cp /usr/share/cmonha-ui/templates/watch.conf templates &&
+	printf "admin top-secret\nstats top-secret\n" >stats.passwords'
+exits 0 cc2 cmonha-ui apply
+from cc1 78
+says err 'templates/watch.conf'
+says err 'stats.passwords has other passwords'
+is_not "a password is shown" grep -q top-secret err
+from cc1 0 --overwrite
+exits 1 cc2 test -e /etc/cmonha-ui/templates/watch.conf
+
+# Going back on purpose is no conflict, and neither is what an earlier version has applied.
+edit cc2 306
+exits 0 cc2 sh -c 'cmonha-ui apply && rm /var/lib/cmonha-ui/lineage.json'
+exits 0 cc3 cmonha-ui rollback
+edit cc1 301
+own cc1 first
+from cc1 0
+all_serve first
+
+# A node's own file takes over when it is renewed.
+own cc2 latest
+exits 0 cc2 systemctl reload cmonha-ui-haproxy
+eventually "cc2 does not serve its renewed file" serves cc2 latest
+exits 1 cc2 grep -rq 'PRIVATE KEY' /var/lib/cmonha-ui
+
+put cc3 /var/lib/cmonha-ui/replaced/earlier/etc/ui.key <first.key
+exits 0 cc3 cmonha-ui remove
+says err '/var/lib/cmonha-ui/replaced/earlier/etc/ui.key has a private key'
+exits 0 cc3 grep -rl 'PRIVATE KEY' /etc/cmonha-ui /var/lib/cmonha-ui /run/cmonha-ui
+lines out 1
