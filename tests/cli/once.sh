@@ -198,6 +198,7 @@ idle 200 "$BROWSER" POST /proxy/auth/logout '{}'
 
 # With a shared login the other nodes would accept the copy.
 apply_all ui.shared_login=yes
+for node in cc1 cc2; do exits 0 "$node" systemctl start cmonha-ui-login.socket; done
 web_ui_dies shared-web-ui
 job shared-next
 got shared-next 200
