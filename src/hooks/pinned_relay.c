@@ -12,7 +12,7 @@
 #include "probe/transfer.h"
 
 #define HELLO_MS   12000
-#define CONNECT_MS 11000 /* as "timeout connect" of leader.cfg */
+#define CONNECT_MS 11000             /* as "timeout connect" of leader.cfg */
 #define IDLE_MS    (3 * 3600 * 1000) /* as "timeout tunnel" of leader.cfg */
 
 struct service_context {

@@ -14,8 +14,8 @@
 /* What slow nodes may add to a login or a logout: 2 s, less our own work. */
 #define PATIENCE_MS 1800
 #define HOME_MS     1000 /* the part of it for a sign of life from the client's node */
-#define LATE_MS     15000 /* for calls that no client waits for, or if all nodes are slow \
-			   */
+/* For calls that no client waits for, and for a sign of life if all nodes are slow. */
+#define LATE_MS 15000
 
 static void
 log_miss(const struct call *call, const char *what)

@@ -110,7 +110,8 @@ static const struct {
 	"f:4: [ui] shared_login: HAProxy cannot read logins without a certificate: set certificate in section [ui] (\"cmonha-ui certificate\" makes one)\n"},
     {VIP "[ui]\nshared_login = yes\ncertificate = /cc.pem\nshow = leader\n" NODES,
 	"f:4: [ui] shared_login: warning: it has no effect while only the leader gets users: set follow = yes\n"},
-    {VIP "[ui]\nshared_login = yes\ncertificate = /cc.pem\n" NODES SEVEN(1) SEVEN(2) SEVEN(3),
+    {VIP "[ui]\nshared_login = yes\ncertificate = /cc.pem\n" NODES SEVEN(1) SEVEN(2)
+	    SEVEN(3),
 	"f:4: [ui] shared_login: warning: the sessions of only 18 of the 24 controllers fit into a cookie, so each login is shared by that many\n"},
     {VIP "[ui]\nforward = 9501:80\nstats = off\n[check]\nport = 9501\n" NODES,
 	"f:6: [check] rpc_port: port 9501 conflicts with [check] port\n"
