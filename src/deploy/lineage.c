@@ -149,6 +149,8 @@ lineage_note(const struct machine *machine, const json_t *before)
 			continue;
 		add_all(changed, name, then);
 		add_all(changed, name, now);
+		if (!now)
+			add_all(changed, BELOW(LINEAGE_REMOVED, name), then);
 	}
 	if (json_object_size(changed))
 		lineage_store(machine, changed);

@@ -5,7 +5,8 @@
  * until it is replaced or sent.
  *
  * A lineage is {NAME: [DIGEST, …]}, the oldest first. The names are "cluster.conf",
- * "stats.passwords", "templates/NAME" and LINEAGE_CERTIFICATE.
+ * "stats.passwords", "templates/NAME" and LINEAGE_CERTIFICATE; under LINEAGE_REMOVED
+ * "NAME" are the versions that were removed.
  */
 #ifndef CMONHA_DEPLOY_LINEAGE_H
 #define CMONHA_DEPLOY_LINEAGE_H
@@ -16,6 +17,7 @@
 
 #define LINEAGE_FILE        STATE_DIRECTORY "/lineage.json"
 #define LINEAGE_CERTIFICATE "certificate"
+#define LINEAGE_REMOVED     "removed "
 
 /* What is stored, and what is in force now. Never NULL; the caller frees them. */
 json_t *lineage_read(const struct machine *machine);

@@ -14,6 +14,13 @@ struct sides {
 	const json_t *ours, *theirs; /* the lineages */
 };
 
+static bool
+is_news(const struct sides *sides, const char *name, const struct text *content)
+{
+	return lineage_has(sides->ours, name, content) &&
+	       !lineage_has(sides->theirs, name, content);
+}
+
 static void
 describe_file(
     const struct sides *sides, const struct bundle_file *sent, struct text *text)
@@ -21,9 +28,13 @@ describe_file(
 	const char *name = bundle_file_name(sent);
 	AUTO_SECRET applied = {0};
 
-	if (!lineage_read_applied(sides->machine, name, &applied) ||
-	    !lineage_has(sides->ours, name, &applied) ||
-	    lineage_has(sides->theirs, name, &applied))
+	if (!lineage_read_applied(sides->machine, name, &applied)) {
+		if (sent->kind == BUNDLE_TEMPLATE && sent->file.wanted &&
+		    is_news(sides, BELOW(LINEAGE_REMOVED, name), &sent->file.content))
+			text_addf(text, "%s was removed there\n", sent->path);
+		return;
+	}
+	if (!is_news(sides, name, &applied))
 		return;
 	if (sent->kind == BUNDLE_PASSWORDS)
 		text_addf(text, "%s has other passwords\n", sent->path);
