@@ -339,6 +339,8 @@ process_describe_end(const struct process_result *result, char buffer[static 64]
 	case PROCESS_TIMED_OUT:
 		return "timed out";
 	case PROCESS_NOT_STARTED:
+		if (result->status < 0)
+			return "cannot be started: " PROCESS_FORBIDDEN;
 		snprintf(buffer, 64, "cannot be started: %s", strerror(result->status));
 		break;
 	case PROCESS_OUTPUT_EXCEEDED:

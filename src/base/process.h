@@ -19,6 +19,9 @@
 /* Bytes of output; a child that writes more is killed. */
 #define PROCESS_OUTPUT_LIMIT (256 * 1024)
 
+/* What an error number below 0 means: the library that sudo preloads returns it. */
+#define PROCESS_FORBIDDEN "sudo forbids it, by noexec in sudoers"
+
 enum process_end {
 	PROCESS_EXITED,      /* `status` is its exit status */
 	PROCESS_LOST,        /* exited; SIGCHLD is ignored, so the status is unknown */

@@ -168,7 +168,8 @@ log_in(struct sessions *sessions, struct session *session, const struct node *no
 			   ? copy_string("ssh is not installed on this host; install "
 					 "the client of OpenSSH")
 			   : format_string("%s cannot be started: %s",
-				 route ? "ssh" : AGENT_PROGRAM, strerror(errno));
+				 route ? "ssh" : AGENT_PROGRAM,
+				 errno < 0 ? PROCESS_FORBIDDEN : strerror(errno));
 	channel_free(&session->channel);
 	text_clear(&session->said);
 	session->pid = peer.pid;
@@ -203,7 +204,7 @@ session_open(struct sessions *sessions, const char *name, const struct node *nod
 			return session;
 		if (!faults.length)
 			text_addf(&faults, "%s", fault);
-		else if (!streq(faults.data, fault))
+		else if (!routes.at[0].is_chosen && !streq(faults.data, fault))
 			text_addf(&faults, "\n%s: by its address: %s", name, fault);
 		if (*sessions->is_interrupted)
 			break;

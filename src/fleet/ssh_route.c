@@ -38,8 +38,9 @@ static void
 add_route(struct ssh_routes *routes, const char *host, const char *settings)
 {
 	struct ssh_route *route = &routes->at[routes->count++];
+	AUTO_FREE char *real = find_setting(settings, "hostname");
 
-	*route = (struct ssh_route){
+	*route = (struct ssh_route){.is_chosen = *real && strcasecmp(real, host) != 0,
 	    .is_strict = is_set_to(settings, "stricthostkeychecking", "true"),
 	    .has_time_limit = !is_set_to(settings, "connecttimeout", "none") &&
 			      !is_set_to(settings, "connecttimeout", ""),

@@ -11,7 +11,8 @@
 struct ssh_route {
 	char host[NAME_LENGTH + ADDRESS_TEXT_MAX]; /* as ssh is told */
 	/* What the configuration says for that host. */
-	bool is_strict;      /* not even a question is asked */
+	bool is_chosen; /* it has a HostName, so its failure is the one to report */
+	bool is_strict; /* not even a question is asked */
 	bool has_time_limit; /* for the connection */
 	bool forgets_keys;   /* its file of known hosts is /dev/null */
 };

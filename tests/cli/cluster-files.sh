@@ -63,7 +63,7 @@ own cc2 foreign
 cp pid.cc3 pid.cc2
 from cc1 69
 says err 'cc2: the host that "ssh cc2" reaches does not have this node'
-says err 'cc2: by its address: cannot be reached (ssh: connect to host 10.0.0.102'
+is_not "a way that the operator has not chosen is blamed" grep -q 'Connection refused' err
 cp "$HOSTS/cc2/pid" pid.cc2
 
 # The certificate reaches a node that has another file of that name, and one that has none.
@@ -116,8 +116,13 @@ from cc1 78
 says err 'templates/watch.conf'
 says err 'stats.passwords has other passwords'
 is_not "a password is shown" grep -q top-secret err
+from cc2 0 --skip cc3
+host exec cc2 rm /etc/cmonha-ui/templates/watch.conf
+exits 0 cc2 cmonha-ui apply
+from cc1 78
+says err 'watch.conf was removed there'
 from cc1 0 --overwrite
-exits 1 cc2 test -e /etc/cmonha-ui/templates/watch.conf
+exits 0 cc2 test -e /etc/cmonha-ui/templates/watch.conf
 
 # Going back on purpose is no conflict, and neither is what an earlier version has applied.
 edit cc2 306
