@@ -115,6 +115,20 @@ eventually "an apply does not load the certificate" serves cc1 soon
 eventually "the end is not announced" has_problem certificate-expiring warning
 eventually "the warning causes one inspection after the other" is_at_rest
 
+# Without its intermediate certificate clients cannot verify it.
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=authority -keyout authority.key -out authority.crt 2>err
+openssl x509 -req -in first.csr -copy_extensions copy -CA authority.crt -CAkey authority.key -days 90 -out bare.crt 2>err
+renew cc1 bare first
+exits 0 cc1 cmonha-ui apply
+says err 'lacks the certificate of the issuer CN=authority'
+for command in status verify; do
+	exits 1 cc1 cmonha-ui $command
+	says out 'lacks the certificate of the issuer CN=authority'
+done
+eventually "monitoring does not hear of it" has_problem certificate-chain warning
+renew cc1 soon
+exits 0 cc1 cmonha-ui apply
+
 # An expired certificate is installed only on request, and what is served is judged, not the file.
 renew cc1 expired
 inspect

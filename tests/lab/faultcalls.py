@@ -43,7 +43,8 @@ ERRORS = {
     "recvfrom": ("ECONNRESET", "EINTR"),
     "setsockopt": ("EIO",),
 }
-CHANGES = ("write", "renameat", "unlink", "unlinkat", "mkdir", "mkdirat", "rmdir", "symlinkat", "fsync", "fchmod", "fchown")
+CHANGES = ("write", "renameat", "unlink", "unlinkat", "mkdir", "mkdirat", "rmdir", "symlinkat",
+           "fsync", "fchmod", "fchown")
 STARTS = ("vfork", "clone3")
 # What was started or queried may change something meanwhile.
 WAITS = ("wait4", "sendto")
