@@ -67,15 +67,20 @@ client_run(const struct config *config, struct s9s_run *run)
 	s9s_query(config, roots_home, S9S_MS, run);
 }
 
-/* Sums are added, so that the order of a directory does not matter. */
+/*
+ * Sums are added, so that the order of a directory does not matter. Comments and
+ * headings do not count: the client's first run writes a file of nothing else.
+ */
 static uint64_t
 sum_file(const char *path)
 {
-	AUTO(text) content = {0};
+	AUTO(text) content = {0}, settings = {0};
 
-	if (file_read(path, FILE_LIMIT, &content) < 0)
-		return 0;
-	return text_sum(&content, TEXT_SUM_START);
+	file_read(path, FILE_LIMIT, &content);
+	FOR_EACH_WORD (line, text_string(&content), "\r\n")
+		if (!strchr("#;[", line[strspn(line, " \t")]))
+			text_addf(&settings, "%s\n", line);
+	return settings.length ? text_sum(&settings, TEXT_SUM_START) : 0;
 }
 
 /* Not s9s.state, which the client itself rewrites. */

@@ -10,7 +10,7 @@ habit() { for node in $NODES; do sim "$node" habit "$@" >/dev/null; done; }
 all_report() { for node in $NODES; do reports "$node" "$1" || return; done; }
 failed_logins() { for node in $NODES; do sim "$node" status; done | jq -s 'map(.counters.failed_logins) | add'; }
 leads() { reports "$1" '.role == "leader" and .source == "s9s"' && all_report '.shown and .web_ui.reaches_leader'; }
-set_password() { host exec "$1" sed -i "s/^cmon_password.*/cmon_password = \"$2\"/" "${3:-/etc/s9s.conf}"; }
+set_password() { host exec "$1" sed -i "s/^cmon_password.*/cmon_password = \"$2\"/" /etc/s9s.conf; }
 # The stand-in for systemd only queues what the watcher starts.
 was_queued() { events "$1" | grep -qx 'queue cmonha-ui-s9s.service'; }
 run_unit() {
@@ -42,19 +42,20 @@ is "a check takes its own controller for the leader" all_report '.web_ui.reaches
 label="with a wrong password on all nodes"
 for node in $NODES; do
 	give_s9s "$node"
-	set_password "$node" wrong
+	host exec "$node" sed -i '/^root:/s|:/root:|:/var/lib:|' /etc/passwd # not the home of whoever runs this
+	set_password "$node" mistyped
 done
 for node in $NODES; do run_unit "$node"; done
 eventually "not every node names the refusal" all_report '.explanation | test("CMON refused its login on cc")'
 on cc3 cmonha-ui verify
 says out "s9s could not be compared with the checks (CMON refused its login"
 for node in $NODES; do
-	host exec "$node" touch /etc/s9s.conf
+	host exec "$node" sh -c 'echo "# no new credentials" >>/etc/s9s.conf'
 	exits 0 "$node" systemctl restart cmonha-ui-s9s.service
 done
 sleep 3 # for logins that must not come
 is "$(failed_logins) logins have failed" test "$(failed_logins)" -eq 2
-exits 1 cc1 sh -c 'grep -rq -e wrong -e s9s-secret /run/cmonha-ui/s9s.json /var/lib/cmonha-ui/s9s-* -s || exit 1'
+exits 1 cc1 grep -r mistyped /run/cmonha-ui/s9s.json /var/lib/cmonha-ui
 
 label="with the right password, which only root can read"
 for node in $NODES; do set_password "$node" s9s-secret; done
@@ -84,7 +85,7 @@ eventually "cc2 does not lead" leads cc2
 if host exec cc2 id cmonha-ui >/dev/null 2>&1; then
 	label="a login in s9s_home comes first"
 	host exec cc2 install -D -m 0600 -o cmonha-ui /etc/s9s.conf /var/lib/cmonha-ui/.s9s/s9s.conf
-	set_password cc2 wrong
+	set_password cc2 mistyped
 	on cc2 cmonha-ui verify
 	says out "s9s agrees that cc2 leads"
 else

@@ -3,6 +3,7 @@
  * pools.
  */
 #include "base/member.h"
+#include "probe/listing.h"
 #include "reported.h"
 #include "scratch.h"
 #include "stand_in.h"
@@ -196,6 +197,25 @@ START_TEST(blocked_or_closed)
 }
 END_TEST
 
+START_TEST(s9s_is_compared_with_the_checks)
+{
+	struct listing listing = {.has_list = true, .leader_name = "cc1.example.net"};
+
+	answer(0, "{\"claim\": \"leader\"}");
+	answer(1, "{\"claim\": \"follower\"}");
+	verify_judge_s9s(&verification, &listing);
+	expect("");
+	ck_assert_str_eq(json_string_value(json_array_get(verification.seen, 0)),
+	    "s9s agrees that cc1 leads");
+	strcpy(listing.leader_name, "cc10");
+	verify_judge_s9s(&verification, &listing);
+	expect("s9s lists cc10 as the leader, but the checks have found cc1\n");
+	strcpy(listing.leader_name, "");
+	verify_judge_s9s(&verification, &listing);
+	expect("s9s lists nobody as the leader, but the checks have found cc1\n");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -212,6 +232,7 @@ unit_suite(void)
 	tcase_add_loop_test(cases, ufw, 0, COUNT_OF(ufw_rules));
 	tcase_add_test(cases, clocks);
 	tcase_add_test(cases, web_uis);
+	tcase_add_test(cases, s9s_is_compared_with_the_checks);
 	tcase_add_test(cases, blocked_or_closed);
 	suite_add_tcase(suite, cases);
 	return suite;
