@@ -1,0 +1,54 @@
+# shellcheck shell=sh
+# The moments in which the nodes disagree about the leader, each made to last, and what a logged-in user sees of them.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+LAB_UI=ccmgr host up cc1 cc2 cc3
+for node in cc1 cc2 cc3; do
+	host exec $node systemctl start cmon cmon-proxy
+	eventually "the web UI of $node does not start" host exec $node curl -sfk https://127.0.0.1/node.txt
+	exits 0 $node cmonha-ui init --vip "$VIP/24" --node cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103 \
+		--set cluster.advert_interval=50ms --set cluster.lost_adverts=10
+	exits 0 $node cmonha-ui apply
+done
+
+# browser PATH BODY: to the web UI of cc3.
+browser() { host exec client curl -sk -m 20 --compressed -b "$here/cookies" -c "$here/cookies" -d "$2" "https://10.0.0.103$1"; }
+data() { browser /single/v2/clusters '{"operation":"getAllClusterInfo"}'; }
+shows() { data | jq -e -n "input.answered_by == \"$1\""; }
+all_is_well() { eventually "the cluster is not well" host exec cc1 cmonha-ui status --cluster; }
+# signal NAME HOST…: to their checks. Of one that does not run the number is 0, which would mean this test itself.
+signal() {
+	name=$1
+	shift
+	for node; do
+		pid=$(host exec "$node" systemctl show --property=MainPID --value cmonha-ui-check)
+		{ [ "$pid" -gt 0 ] && kill "-$name" "$pid"; } || fail "$label" "the check of $node does not run"
+	done
+}
+
+all_is_well
+browser /proxy/auth/login '{"username":"dba","password":"secret"}' >out
+eventually "the user sees no data" shows cc1
+
+# The checks of both controllers stand still, so HAProxy sends the request to the former leader, which answers Redirect.
+label="the leader moves before a check has noticed"
+signal STOP cc1 cc2
+host lead cc2 >out
+data >answer &
+request=$!
+sleep 0.3 # in which it must not be answered
+signal CONT cc2 cc1
+wait $request
+is "the request is lost: $(cat answer)" test "$(jq -r .answered_by answer)" = cc2
+
+# A controller that goes on redirecting is asked for a limited time, and its reply passes as it is.
+label="the Redirect lasts"
+all_is_well
+signal STOP cc2
+exits 0 cc2 /usr/lib/hosts/cmon-simctl fault redirect
+exits 0 cc3 curl -sk -m 20 -w '%{stderr}%{http_code}' -d '{"operation":"getAllClusterInfo"}' https://127.0.0.1:10001/v2/clusters
+is "the reply is changed: $(cat err out)" test "$(cat err) $(jq -r .request_status out)" = "200 Redirect"
+exits 0 cc2 /usr/lib/hosts/cmon-simctl fault none
+signal CONT cc2
