@@ -13,23 +13,25 @@ for node in cc1 cc2 cc3; do
 	exits 0 $node cmonha-ui apply
 done
 
-# browser PATH BODY: to the web UI of cc3.
-browser() { host exec client curl -sk -m 20 --compressed -b "$here/cookies" -c "$here/cookies" -d "$2" "https://10.0.0.103$1"; }
+# browser PATH BODY: to the web UI at $site.
+site=https://10.0.0.103
+browser() { host exec client curl -sk -m 20 --compressed -b "$here/cookies" -c "$here/cookies" -d "$2" "$site$1"; }
 data() { browser /single/v2/clusters '{"operation":"getAllClusterInfo"}'; }
+log_in() { browser /proxy/auth/login '{"username":"dba","password":"secret"}' >out; }
 shows() { data | jq -e -n "input.answered_by == \"$1\""; }
+data_comes() { data | jq -e -n 'input.answered_by'; }
 all_is_well() { eventually "the cluster is not well" host exec cc1 cmonha-ui status --cluster; }
-# signal NAME HOST…: to their checks. Of one that does not run the number is 0, which would mean this test itself.
+# main_pid HOST UNIT: nothing if it does not run, since kill would take 0 for this test itself.
+main_pid() { host exec "$1" systemctl show --property=MainPID --value "$2" | grep -vx 0; }
+# signal NAME HOST…: to their checks.
 signal() {
 	name=$1
 	shift
-	for node; do
-		pid=$(host exec "$node" systemctl show --property=MainPID --value cmonha-ui-check)
-		{ [ "$pid" -gt 0 ] && kill "-$name" "$pid"; } || fail "$label" "the check of $node does not run"
-	done
+	for node; do is "the check of $node does not run" kill "-$name" "$(main_pid "$node" cmonha-ui-check)"; done
 }
 
 all_is_well
-browser /proxy/auth/login '{"username":"dba","password":"secret"}' >out
+log_in
 eventually "the user sees no data" shows cc1
 
 # The checks of both controllers stand still, so HAProxy sends the request to the former leader, which answers Redirect.
@@ -52,3 +54,24 @@ exits 0 cc3 curl -sk -m 20 -w '%{stderr}%{http_code}' -d '{"operation":"getAllCl
 is "the reply is changed: $(cat err out)" test "$(cat err) $(jq -r .request_status out)" = "200 Redirect"
 exits 0 cc2 /usr/lib/hosts/cmon-simctl fault none
 signal CONT cc2
+
+# The user's node loses the leader 1.5 s before the others do. Their last successes are old news then, and no reason to leave.
+site=https://$VIP:81
+all_is_well
+log_in
+eventually "the user sees no data at the virtual IP" data_comes
+home=$(host exec client curl -sk --compressed "$site/node.txt")
+master=$(main_pid "$home" cmonha-ui-leader)
+worker=$(tr -d ' ' <"/proc/$master/task/$master/children")
+controllers="$(main_pid cc1 cmon) $(main_pid cc2 cmon) $(main_pid cc3 cmon)"
+kill -STOP "$worker"
+sleep 1.5
+# shellcheck disable=SC2086 # three numbers
+kill -KILL $controllers
+kill -CONT "$worker"
+# For longer than a node bears being cut off, and shorter than an election.
+on "$home" timeout 5 sh -c 'while curl -s -o /dev/null -w "%{http_code}\n" http://127.0.0.1:9201/ui; do sleep 0.05; done'
+label="a node loses the leader before the others"
+is "$home turns its users away: $(sort out | uniq -c | xargs)" test "$(sort -u out)" = 200
+for node in cc1 cc2 cc3; do host exec $node systemctl start cmon; done
+eventually "the user has lost the session" data_comes
