@@ -12,7 +12,7 @@ Name:           cmonha-ui
 # Written in by "make srpm" and "make rpm", from NEWS.md.
 Version:        0.7.0
 Release:        1%{?dist}
-Summary:        One virtual IP that always shows the ClusterControl leader's UI
+Summary:        One virtual IP that always shows the ClusterControl leader's data
 License:        MIT
 Source0:        %{name}-%{version}.tar.gz
 
@@ -102,10 +102,12 @@ if %{selinux_list} | grep -q '^100 base '; then
 fi}
 
 %description
-ClusterControl can run as a cluster of controllers (CMON HA), and only
-the leader's web UI is usable. This package, installed on every node with an
-identical cluster file, provides one virtual IP that always shows it. The
-administrator's own haproxy.service and keepalived.service are not changed.
+cmonha-ui gives a cluster of ClusterControl controllers one virtual IP that
+always shows the leader's data. With CMON HA only the elected leader is usable;
+in a controller pool, or with one controller, the address leads to a node that
+works. The package is installed on every node with one identical file, and
+configures and watches HAProxy and keepalived. The administrator's own
+haproxy.service and keepalived.service are not changed.
 
 %prep
 %setup -q
@@ -152,7 +154,7 @@ exit 0
 %selinux_load
 %endif
 %tmpfiles_create %{_tmpfilesdir}/cmonha-ui.conf
-# Where presets enable services these two are enabled now, and do nothing until "apply" has written their files.
+# Where presets enable services these are enabled now, and do nothing until "apply" has written their files.
 %systemd_post %{our_services}
 %firewalld_reload
 cmonha-ui hook installed || :

@@ -116,7 +116,7 @@ check-person: ## A person in Chromium who works while things happen to the clust
 	@$(PROVE) 'tests/browser/person $(DEB) --rounds $(ROUNDS) $(EVENTS:%=--only %)'
 
 screenshots: SCREENSHOTS = $(CURDIR)/tests/browser
-screenshots: check-browser ## The same, and the pages are photographed into tests/browser/
+screenshots: check-browser ## The same, and the picture of the README is taken again
 
 demo: ## See it live: somebody works in the web UI while nodes fail. KEEP=1 leaves the nodes up, to look around
 	@KEEP=$(KEEP) tests/lab/demo

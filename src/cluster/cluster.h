@@ -4,17 +4,21 @@
  *
  * node        a host of the cluster: a controller, a proxy, or both
  * controller  a node where cmon and a web UI run
- * leader      the controller whose UI users must reach; the others are followers
+ * leader      the controller whose data users must see; the others are followers
+ * follow      a web UI uses the leader's controller instead of its own
+ * shown       users may be sent to the node
  * proxy       a node that runs HAProxy and keepalived
  * VIP         the virtual IP; the proxy that holds it is the active node
  * quorum      the majority of controllers that a leader must reach
  * peer        another controller, as one controller sees it
  * probe       one round of queries to the local controller and to the peers
  * verdict     the result of a probe: a role, and the reason for it
+ * finding     a problem or a note, as a record: kind, severity, sentence, remedy
  * facts       what must be known of the host besides the cluster file
  * plan        the files and units that this node must have; a file's path is its target
  * template    the source of a planned file
  * generation  the files of one apply; a link says which is in force
+ * rollout     the time in which nodes have different cluster files
  */
 #ifndef CMONHA_CLUSTER_CLUSTER_H
 #define CMONHA_CLUSTER_CLUSTER_H

@@ -1,7 +1,7 @@
 /*
  * For how long nobody was served, as one node sees it. Users are served while a node
  * has the virtual IP, a controller has the cluster's data, and HAProxy has a server.
- * Every proxy keeps track, because the one that ends an outage was often a standby when
+ * Every proxy keeps track, because the one that ends an outage was often a backup when
  * it began. Pure; times are those of clock_now().
  */
 #ifndef CMONHA_WATCH_OUTAGE_H

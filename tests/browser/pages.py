@@ -50,6 +50,7 @@ class Run:
     def __init__(self, lab: Lab, screenshots: pathlib.Path | None) -> None:
         self._lab = lab
         self._screenshots = screenshots
+        self._off = ""
         self.failed = False
 
     def case(self, name: str, function: Callable[[], None]) -> None:
@@ -64,11 +65,11 @@ class Run:
             verdict = "not ok"
         print(f"{verdict} - {name}  ({(time.monotonic() - begin) * 1000:.0f} ms)", flush=True)
 
-    def save(self, browser: Browser, name: str, width: int = 1080, dark: bool = False) -> None:
-        """A screenshot, if they are wanted."""
+    def save(self, browser: Browser) -> None:
+        """The README's picture, if it is wanted."""
         if self._screenshots:
-            browser.set_view(width, 600, dark, phone=width < 600)
-            browser.save(self._screenshots / f"{name}.png")
+            browser.set_view(1080, 600, checks.LIGHT)
+            browser.save(self._screenshots / "leader.png")
             browser.set_view(1280, 900, checks.LIGHT)
 
     def see(self, browser: Browser, heading: str, path: str = "/") -> None:
@@ -89,8 +90,6 @@ class Run:
         assert "red" not in checks.hues(browser, "body *").values(), "something is red"
         assert checks.has(browser, "Its controller follows another controller.")
         assert checks.has(browser, f"Virtual IP {self._lab.vip} is on")
-        self.save(browser, "leader")
-        self.save(browser, "phone", width=checks.PHONE, dark=True)
 
     def use(self, browser: Browser) -> None:
         """By everybody: eyes, keyboard, screen reader; the page that does not reload, so that it holds still."""
@@ -119,20 +118,28 @@ class Run:
         wait_until("the new leader", lambda: checks.heading(browser) == "cc2 is the leader")
         history = "return [...document.querySelectorAll('table')].pop().innerText"
         wait_until("the history has it", lambda: "cc2 is the leader" in browser.run(history))
-        self.save(browser, "failover")
 
     def node_down(self, browser: Browser) -> None:
         """A warning, and no more: users are served."""
         holder = self._lab.holder()
         node = next(name for name in NODES if name not in ("cc2", holder))
         self._lab.do("power-off", node)
+        self._off = node
         self.see(browser, "cc2 is the leader")
         wait_until("it is missed", lambda: checks.has(browser, "2 of 3"))
         # The other HAProxy may still be on its way to the leader, which is red.
         wait_until("a warning is left", lambda: checks.hues(browser, "h1") == {"cc2 is the leader": "yellow"})
         assert checks.hues(browser, ".role")["no answer"] == "red"
         checks.is_readable(browser)
-        self.save(browser, "node-down", dark=True)
+
+    def node_returns(self, page: Browser, user: Browser) -> None:
+        """All is well again, and the page counts the user's connection."""
+        self._lab.do("boot", self._off)
+        wait_until("all is well", lambda: checks.hues(page, "h1") == {"cc2 is the leader": "green"}, limit=60)
+        user.open(f"http://{self._lab.vip}:81/")
+        user.run("window.stream = fetch('/stream')")
+        wait_until("the user", lambda: checks.has(page, "cc2("))
+        self.save(page)
 
     # ------------------------------------------------------------ without a leader, and what users see
 
@@ -144,9 +151,7 @@ class Run:
         wait_until("the problem", lambda: "claims to lead" in checks.hues(page, ".role"))
         assert checks.hues(page, "h1") == {heading: "red"}
         assert checks.hues(page, ".role")["claims to lead"] == "red"
-        self.save(page, "two-leaders")
         self.see_no_leader(user, "Two controllers claim to lead.")
-        self.save(user, "users")
         self._lab.do("sim", "cc1", "fault", "none")
         wait_until("the UI by itself", lambda: checks.has(user, "node: cc2"))
 
@@ -157,7 +162,6 @@ class Run:
         self.see(page, "There is no leader")
         wait_until("the reason", lambda: checks.has(page, "it is not running on this node"))
         checks.is_readable(page)
-        self.save(page, "no-leader")
         self.see_no_leader(user, "The controller refuses connections")
         checks.is_accessible(user, "What the nodes report")
         checks.is_readable(user)
@@ -207,6 +211,7 @@ def main() -> int:
         run.case("no leader: the reasons, then the UI by itself", lambda: run.no_leader(page, user))
         lab.lead("cc2")
         run.case("a node is off: a warning", lambda: run.node_down(page))
+        run.case("it returns, and a user is counted", lambda: run.node_returns(page, user))
     return 1 if run.failed else 0
 
 
