@@ -5,13 +5,13 @@ use strict;
 use warnings;
 use parent 'TAP::Harness';
 use File::Basename qw(dirname);
-use List::Util qw(any first);
+use List::Util qw(any first sum);
 use TAP::Parser::Scheduler::Job;
 
 my $RUN = dirname(__FILE__);
 my $TABLE = 'tests/parts';
-my %ROOM = (cpu => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 8);    # most of the others wait more than they compute
-my %KEYWORD = map { $_ => 1 } qw(- cpu user root containers lab);
+my %ROOM = (cpu => 1, heavy => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 8);    # most of the others wait more than they compute
+my %KEYWORD = map { $_ => 1 } qw(- cpu heavy user root containers lab);
 my (@sections, @parts, %named);
 
 sub read_table {
@@ -72,7 +72,7 @@ sub why_skipped {
 }
 
 sub rooms_of {
-	my @rooms = grep { $_[0]{needs}{$_} } qw(cpu lab);
+	my @rooms = grep { $_[0]{needs}{$_} } qw(cpu heavy lab);
 	return @rooms ? @rooms : 'other';
 }
 
@@ -112,7 +112,7 @@ sub runtests {
 	read_table();
 	choose($_) for map { matching($_) } @names;
 	local @SIG{qw(INT TERM HUP)} = (\&interrupt) x 3;
-	$self->jobs($ROOM{cpu} + $ROOM{lab} + $ROOM{other});
+	$self->jobs(sum values %ROOM);
 	$self->exec(sub { command_of($named{ $_[1] }) });
 	$self->callback(after_test => sub {
 		my ($job, $parser) = @_;
