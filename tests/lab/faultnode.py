@@ -109,8 +109,8 @@ def go(name: str) -> None:
 
 
 def interrupt() -> bool:
-    """An apply that is killed after the switch, before the last file in /var is derived."""
-    traced("-P .cluster.conf.cmonha-new -e trace=renameat -e inject=renameat:signal=KILL", "apply")
+    """An apply that is killed after the switch, before the files in /var are derived."""
+    traced("-P /var/lib/cmonha-ui -e trace=renameat -e inject=renameat:signal=KILL", "apply")
     return is_unfinished()
 
 
