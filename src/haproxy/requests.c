@@ -6,28 +6,22 @@
 
 #define QUERY_MS 1000
 
-/* Each entry is a line such as "0x55d0: key=1798273294 use=1 exp=0 conn_cur=1". */
+/*
+ * Each entry is a line such as "0x55d0: key=1798273294 use=1 exp=0 conn_cur=1". The key
+ * of a change begins with a word, and so counts as the second 0.
+ */
 #define KEY ": key="
-
-static struct text
-list_in_use(const char *table)
-{
-	AUTO_FREE char *command =
-	    format_string("show table %s data.conn_cur gt 0", table);
-	struct text entries = {0};
-
-	haproxy_query("", HAPROXY_SOCKET, command, clock_now() + QUERY_MS, &entries);
-	return entries;
-}
 
 bool
 requests_are_under_way(time_t second)
 {
-	AUTO(text) requests = list_in_use("cmonha_ui_requests");
-	AUTO(text) changes = list_in_use("cmonha_ui_changes");
+	AUTO(text) entries = {0};
 
-	for (const char *at = text_string(&requests); (at = strstr(at, KEY)); at++)
+	haproxy_query("", HAPROXY_SOCKET,
+	    "show table cmonha_ui_requests data.conn_cur gt 0", clock_now() + QUERY_MS,
+	    &entries);
+	for (const char *at = text_string(&entries); (at = strstr(at, KEY)); at++)
 		if (strtoll(at + strlen(KEY), NULL, 10) <= second)
 			return true;
-	return strstr(text_string(&changes), KEY);
+	return false;
 }

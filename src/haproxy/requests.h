@@ -1,6 +1,6 @@
 /*
- * The HTTP requests that HAProxy is working on, from the tables of
- * conf/haproxy/once.cfg. It cannot see those in connections whose TLS it passes on.
+ * The HTTP requests that HAProxy is working on, from its table cmonha_ui_requests. It
+ * cannot see those in connections whose TLS it passes on.
  */
 #ifndef CMONHA_HAPROXY_REQUESTS_H
 #define CMONHA_HAPROXY_REQUESTS_H
@@ -10,8 +10,7 @@
 
 /*
  * Whether a request that began no later than `second` is under way, or a browser's
- * change of any age. False if HAProxy does not answer, or its template lacks the
- * tables.
+ * change of any age. False if HAProxy does not answer, or its template lacks the table.
  */
 bool requests_are_under_way(time_t second);
 

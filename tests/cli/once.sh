@@ -32,10 +32,12 @@ fetch() {
 }
 
 got() { is "$1 got $(cat "$1.status" "$1.reply"), not $2" test "$(cat "$1.status")" = "$2"; }
+says_unknown() {
+	jq -e -n 'input | .request_status == "UnknownError" and (.error_string | contains("outcome of this request is unknown"))' "$1" >/dev/null
+}
 refused() {
 	got "$1" 500
-	is "$1: the reply is $(cat "$1.reply")" jq -e -n --slurpfile reply "$1.reply" \
-		'$reply[0] | .request_status == "UnknownError" and (.error_string | contains("outcome of this request is unknown"))' >/dev/null
+	is "$1: the reply is $(cat "$1.reply")" says_unknown "$1.reply"
 }
 logs_in() { fetch login POST /proxy/auth/login "$LOGIN" && [ "$(cat login.status)" = 200 ]; }
 log_in() { eventually "no login" logs_in || exit; }
@@ -106,6 +108,17 @@ haproxy_dies() {
 	settle
 }
 
+drain_waits_for() {
+	node=$(host vip)
+	host exec "$node" cmonha-ui drain >"$1.drain" 2>&1 &
+	eventually "the drain does not wait for $1" grep -q "requests that are under way" "$1.drain"
+	finished "$1"
+	is "the drain fails" wait $!
+	is_not "$node has kept the virtual IP" holds "$node"
+	exits 0 "$node" cmonha-ui undrain
+	settle
+}
+
 LAB_UI=ccmgr host up cc1 cc2 cc3
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=test -addext "subjectAltName=IP:$VIP" \
 	-keyout - >certificate.pem 2>/dev/null
@@ -159,14 +172,14 @@ settle
 
 haproxy_dies haproxy
 
+log_in
+cp jar slow-script.sent
+send slow-script "$SCRIPT" POST /single/v2/jobs '{"operation": "createJobInstance", "title": "slow-script", "takes": 40}' &
+waiting=$!
+eventually "the script's job does not arrive" has_jobs slow-script 1
+drain_waits_for slow-script
 begin drain
-node=$(host vip)
-host exec "$node" cmonha-ui drain >drain.out 2>&1 &
-eventually "the drain does not wait" grep -q "requests that are under way" drain.out
-finished drain
-is "the drain fails" wait $!
-is_not "$node has kept the virtual IP" holds "$node"
-exits 0 "$node" cmonha-ui undrain
+drain_waits_for drain
 
 # The page was idle during that move, so its cookie names the other node's HAProxy.
 cp jar idle.sent
@@ -179,7 +192,7 @@ idle() {
 }
 idle 200 "$BROWSER" POST /single/v2/clusters "$READ"
 idle 200 "$BROWSER" POST /proxy/auth/check '{}'
-idle 200 "$BROWSER" GET /node.txt ''
+idle 200 "$BROWSER" GET /ccmgr.js ''
 idle 200 "$SCRIPT" POST /single/v2/jobs '{"operation": "createJobInstance", "title": "script"}'
 idle 200 "$SCRIPT" POST /single/v2/jobs '{"operation": "createJobInstance", "title": "script"}'
 for method in POST PUT PATCH DELETE; do idle refused "$BROWSER" "$method" /single/k8s/thing "$READ"; done
