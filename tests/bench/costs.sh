@@ -31,6 +31,20 @@ case_idle() {
 	load "$1" --seconds "$seconds"
 }
 
+# What each controller gets at rest; in the second sample it closes its connection after every reply.
+case_requests() {
+	local ways=(keep close) node
+	settle_together
+	report "$PHASE: requests at rest for 30 s, with connections=${ways[$2 - 1]}"
+	for node in "${NODES[@]}"; do sim "$node" habit "connections=${ways[$2 - 1]}" >/dev/null; done
+	sleep 5
+	for node in "${NODES[@]}"; do sim "$node" reset-counters >/dev/null; done
+	sleep 30
+	for node in "${NODES[@]}"; do sim "$node" status; done | jq -sc '{way: .[0].habits.connections, controllers: map({role,
+		seconds: ((.monotonic_ms - .counters.since_ms) / 1000)} + (.counters | {requests, connections}))}' >>"$OUT/$PHASE.$1.jsonl"
+	for node in "${NODES[@]}"; do sim "$node" habit reset >/dev/null; done
+}
+
 # Another node asks the leader's check, with a new connection each time.
 case_check() {
 	local count=10000 group before seen
