@@ -42,7 +42,7 @@ start_at(struct file_place *place, const char *directory)
 
 /* Moves the first name of `rest` to the place. Returns what follows it, or NULL. */
 static const char *
-take_name(struct file_place *place, const char *rest)
+append_name(struct file_place *place, const char *rest)
 {
 	const char *name = rest + strspn(rest, "/");
 	size_t length = strcspn(name, "/"), used = strlen(place->path);
@@ -106,7 +106,7 @@ walk(struct file_place *place, const char *path, bool follows_last, uid_t tolera
 		return fail(ENOENT);
 	if (start_at(place, *path == '/' ? "/" : ".") < 0)
 		return -1;
-	for (int links = 0; (rest = take_name(place, rest));) {
+	for (int links = 0; (rest = append_name(place, rest));) {
 		AUTO_CLOSE int entry = -1;
 		struct stat status;
 		char *next;

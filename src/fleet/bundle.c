@@ -88,7 +88,7 @@ bundle_collect(
 
 /* Those who could read or edit the file still can. */
 static struct plan_file
-take_over(const struct plan_file *present, const struct plan_file *next)
+with_rights_of(const struct plan_file *present, const struct plan_file *next)
 {
 	struct plan_file file = *next;
 
@@ -114,7 +114,7 @@ bundle_write(const struct bundle *bundle, const struct machine *machine)
 			result = -1;
 			continue;
 		}
-		next = take_over(&present, &file->file);
+		next = with_rights_of(&present, &file->file);
 		if (!bundle_file_equal(&present, &next))
 			result |= managed_file_write(machine, file->path, &next);
 	}

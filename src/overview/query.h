@@ -17,7 +17,7 @@ struct answer {
 	json_t *status;              /* an object; NULL: no usable answer */
 	char fault[QUERY_FAULT_MAX]; /* why there is none; printable */
 	bool is_closed; /* the host is there, and nothing listens on the port */
-	bool refused;                /* because this machine may not ask */
+	bool refused;   /* because this machine may not ask */
 };
 
 /*

@@ -305,7 +305,7 @@ follow(const struct machine *machine, const struct cluster *cluster, bool by_req
 	    !is_changed &&
 	    (streq(before.state, WEB_UI_FOLLOWS) ||
 		(before.stale_pid && before.stale_pid != ccmgr_server_pid(machine)));
-	/* No more often than that, since ccmgr writes its file anew at each request. */
+	/* No more often than that, since ccmgr rewrites its file at each request. */
 	note->is_confirmed = is_loaded && (before.is_confirmed || before.stale_pid);
 	if (!is_loaded || (!note->is_confirmed && machine->services))
 		note->is_confirmed = ccmgr_server_reload(machine, &server);

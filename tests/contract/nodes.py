@@ -195,7 +195,8 @@ CLI = {
     "cmonha-ui apply": does("cmonha-ui apply"),
     "cmonha-ui apply --force": does("cmonha-ui apply --force"),
     "cmonha-ui apply --cluster": does("cmonha-ui apply --cluster --dry-run --skip cc2 --skip cc3", "^cc1: "),
-    "cmonha-ui apply --overwrite": does("cmonha-ui apply --cluster --dry-run --overwrite --skip cc2 --skip cc3", "^cc1: "),
+    "cmonha-ui apply --overwrite":
+        does("cmonha-ui apply --cluster --dry-run --overwrite --skip cc2 --skip cc3", "^cc1: "),
     "cmonha-ui apply --skip NODE": does("cmonha-ui apply --cluster --dry-run --skip cc2 --skip=cc3", "^cc1: "),
     "cmonha-ui apply --no-start": does("cmonha-ui apply --no-start"),
     "cmonha-ui apply --wait": does("cmonha-ui apply --wait"),
