@@ -1,6 +1,6 @@
 /*
  * The HTTP requests that HAProxy is working on, from its table cmonha_ui_requests. It
- * cannot see those in connections whose TLS it passes on.
+ * has no GET requests, nor those in connections whose TLS it passes on.
  */
 #ifndef CMONHA_HAPROXY_REQUESTS_H
 #define CMONHA_HAPROXY_REQUESTS_H
