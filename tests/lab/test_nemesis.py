@@ -13,7 +13,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 
 from nemesislib import user  # noqa: E402
-from nemesislib.history import Event, Fault, Finding, History, Holding, Line, Reply, Report, now  # noqa: E402
+from nemesislib.history import Event, Fault, Finding, History, Holding, Job, Line, Reply, Report, now  # noqa: E402
 from nemesislib.invariants import Judge  # noqa: E402
 from nemesislib.lab import Outcome, Process  # noqa: E402
 from nemesislib.promises import MODEL  # noqa: E402
@@ -273,6 +273,24 @@ class Oracle(Minute):
         self.broken("status OK")
         del self.history.reports[5:]
         self.broken("status OK")
+
+
+class Jobs(unittest.TestCase):
+    """What controllers have got, and what people were told."""
+
+    def broken(self, arrivals: list[tuple[str, str, str]], answered_for: str = "alice") -> list[str]:
+        history = History()
+        history.events += [Event(1, node, "job", {"title": title, "user": name}) for node, title, name in arrivals]
+        history.jobs.append(Job(0, 2, "alice-1", "alice", "200", answered_for, 1))
+        return [one.rule for one in Judge(history, Census()).jobs()]
+
+    def test_a_job_counts_at_all_controllers(self) -> None:
+        self.assertEqual(self.broken([("cc1", "alice-1", "alice"), ("cc1", "bob-2", "bob")]), [])
+        self.assertEqual(self.broken([("cc1", "alice-1", "alice"), ("cc2", "alice-1", "alice")]), ["once"])
+
+    def test_another_user_is_found_in_the_job_and_in_the_reply(self) -> None:
+        self.assertEqual(self.broken([("cc1", "alice-1", "bob")], answered_for=""), ["own user"])
+        self.assertEqual(self.broken([], answered_for="bob"), ["own user"])
 
 
 class Observers(unittest.TestCase):

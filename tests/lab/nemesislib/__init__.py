@@ -5,6 +5,7 @@
     following   the kinds that need web UIs which follow the leader
     netns, lab  the lab as seen from this process
     client      the clients; user: the one that logs in; status: what `status --cluster` says meanwhile
+    jobs        two more users, who start numbered jobs
     watch       what the nodes report: VIP, election, processes, journal
     history     all that happened, by one clock; and as text
     truth       who led, who was cut off, who had the VIP: derived from the history

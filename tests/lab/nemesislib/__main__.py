@@ -27,11 +27,15 @@ def arguments() -> argparse.Namespace:
                         help="run this round, written as --list prints it, instead of the seed's; may be repeated")
     parser.add_argument("--no-follow", action="store_false", dest="follow",
                         help="only the leader's node gets users (default: the web UIs follow the leader)")
+    parser.add_argument("--certificate", action="store_true",
+                        help="with a certificate and shared_login, and a browser that repeats its jobs")
     parser.add_argument("--keep", action="store_true", help="leave the lab up")
     parser.add_argument("--list", action="store_true", help="print the schedule, break nothing")
     parser.add_argument("--rules", action="store_true", help="print what is checked, and during which faults")
     parser.add_argument("--try", action="store_true", dest="only_parse", help=argparse.SUPPRESS)
     options = parser.parse_args()
+    if options.certificate and not options.follow:
+        parser.error("--certificate needs the web UIs, which --no-follow leaves out")
     options.table = FOLLOWING if options.follow else PAGES
     try:
         options.given = [read_round(text, options.table) for text in options.given]
@@ -71,7 +75,7 @@ def main() -> int:
         return 0
     print(f"nemesis: seed {seed}, {options.minutes:g} minutes, from round {options.round}", flush=True)
     rounds = options.given or (round_steps(seed, number, options.table) for number in itertools.count(options.round))
-    return main_loop(Run(seed, options.minutes, options.round, rounds, options.follow).whole())
+    return main_loop(Run(seed, options.minutes, options.round, rounds, options.follow, options.certificate).whole())
 
 
 if __name__ == "__main__":

@@ -45,6 +45,18 @@ class Reply(NamedTuple):
         return " ".join(part for part in (self.outcome, self.node, self.word, self.via and f"via {self.via}") if part)
 
 
+class Job(NamedTuple):
+    """A job that a person has started, and what they were told."""
+
+    start: float
+    end: float
+    title: str
+    user: str
+    outcome: str  # a status, or "broken"
+    answered_for: str  # the user that the reply names
+    tries: int
+
+
 class Finding(NamedTuple):
     """A problem that `status --cluster` prints."""
 
@@ -148,6 +160,7 @@ class History:
 
     began: float = field(default_factory=now)
     replies: list[Reply] = field(default_factory=list)
+    jobs: list[Job] = field(default_factory=list)
     reports: list[Report] = field(default_factory=list)
     holdings: list[Holding] = field(default_factory=list)
     events: list[Event] = field(default_factory=list)
@@ -175,6 +188,8 @@ class History:
             yield one.healed, "fault", f"healed {one}"
         for text, same in groupby(self.reports, str):
             yield next(same).start, "status", text
+        for job in self.jobs:
+            yield job.end, job.user, f"job {job.title}: {job.outcome} at try {job.tries}"
         for move in self.holdings:
             yield move.at, move.node, "VIP here" if move.has else "VIP gone"
         for event in self.events:

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from itertools import combinations
 
-from . import promises, truth
+from . import jobs, promises, truth
 from .history import NODES, Fault, History, Line, Reply, now
 from .oracle import OK_WITHIN, UNEXPLAINED, Oracle
 from .promises import FOLLOWING, FORMER_LEADER, GUARANTEED, LIMITS, MAJORITY, ONE_HOLDER, REVIVAL, SERVES
@@ -187,6 +187,11 @@ class Judge:
                 often = "; ".join(f"{count} × {text}" for text, count in texts.most_common(3))
                 yield Violation("floods", start, start, f"{node}: {unit}: {minutes[minute]} lines in a minute: {often}")
 
+    def jobs(self) -> Iterator[Violation]:
+        """At the end of the run, since a copy may arrive late."""
+        yield from (Violation("once", *breach) for breach in jobs.doubled(self.history))
+        yield from (Violation("own user", *breach) for breach in jobs.mistaken(self.history))
+
     def leaks(self) -> Iterator[Violation]:
         """At the end of the run, by what was noted in calm moments."""
         for life in self.census.all:
@@ -263,6 +268,8 @@ RULES = {
     ONE_HOLDER: f"{_within(ONE_HOLDER)} the VIP is on one running node at most",
     MAJORITY: f"{_within(MAJORITY)} the check of a node that is cut off from the others no longer says leader",
     REVIVAL: f"{_within(REVIVAL)} a check that hangs, or whose xinetd is killed, answers again by itself",
+    "once": "whatever is broken, no controller gets a job twice; with --certificate the browser repeats it meanwhile",
+    "own user": "whatever is broken, no job is started or answered as that of the person who was logged in before",
     "crashes": "no dump, no sanitizer's or kernel's word of one; no process ends on a node that was left alone",
     "leaks": "in calm times neither descriptors nor memory nor processes of ours grow",
     "floods": f"no unit logs more than {LINES} lines in a minute, keepalived {KEEPALIVED_LINES}",

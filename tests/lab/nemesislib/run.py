@@ -9,7 +9,7 @@ from collections.abc import Coroutine, Iterable
 from statistics import median
 from typing import Any
 
-from . import client, lab, status, user
+from . import client, jobs, lab, status, user
 from .actions import ACTIONS, NotHealed
 from .faults import Breaker
 from .history import NODES, History, Reply, now
@@ -29,10 +29,12 @@ PRINTED = 3  # violations of a rule printed with what happened around them
 class Run:
     """One run of the nemesis on the lab that is up."""
 
-    def __init__(self, seed: str, minutes: float, first_round: int, rounds: Iterable[list[Step]], follow: bool) -> None:
+    def __init__(self, seed: str, minutes: float, first_round: int, rounds: Iterable[list[Step]], follow: bool,
+                 certificate: bool) -> None:
         self.seed = seed
         self.rounds = rounds
         self.follow = follow
+        self.certificate = certificate
         self.minutes = minutes
         self.number = first_round
         self.history = History()
@@ -58,6 +60,9 @@ class Run:
                 if isinstance(ending, Exception):  # nothing can be concluded from an observer that has died
                     raise ending
         self._take(self.judge.leaks())
+        self._take(self.judge.jobs())
+        if self.follow and not any(job.answered_for for job in self.history.jobs):
+            self._take([Violation("once", now(), now(), "no job was carried out at all")])
         return self._report()
 
     def _clients(self) -> list[Coroutine[Any, Any, None]]:
@@ -66,7 +71,8 @@ class Run:
         if not self.follow:
             return [*asking, client.stay(self.history)]
         person = user.User(self.history)
-        return [*asking, client.ask_on(user.QUESTION, self.history, person.ask), person.stay()]
+        operators = jobs.Operators(self.history, repeats=self.certificate)
+        return [*asking, client.ask_on(user.QUESTION, self.history, person.ask), person.stay(), operators.work()]
 
     async def _rounds(self) -> None:
         end = now() + self.minutes * 60000
@@ -219,6 +225,8 @@ class Run:
         for name in client.names(self.follow) + ["login"] * self.follow:
             outcomes = Counter(_outcome(one) for one in self.history.replies if one.client == name)
             print(f"{name}: {_counted(outcomes)}")
+        ends = Counter(job.outcome + " after a repetition" * (job.tries > 1) for job in self.history.jobs)
+        print(f"jobs: {_counted(ends)}")
         recoveries = self.judge.recoveries or [0.0]
         print(f"served again after the last heal with a leader known: median {median(recoveries):.0f} ms, "
               f"worst {max(recoveries):.0f} ms, n = {len(self.judge.recoveries)}")

@@ -26,6 +26,7 @@ class Response(NamedTuple):
     status: str
     headers: dict[str, str]
     body: bytes
+    cookies: list[str]  # each Set-Cookie
 
     def member(self, name: str) -> str:
         """Returns a member of the JSON object in the body, or "" if there is none."""
@@ -39,7 +40,8 @@ async def read_response(reader: asyncio.StreamReader) -> Response:
     """Reads one response, with a length or in chunks, and leaves the connection usable."""
     first, *lines = (await reader.readuntil(b"\r\n\r\n")).decode("latin-1").split("\r\n")
     _, status, *_ = first.split()
-    headers = {name.lower(): value.strip() for name, _, value in (line.partition(":") for line in lines)}
+    fields = [(name.lower(), value.strip()) for name, _, value in (line.partition(":") for line in lines)]
+    headers = dict(fields)
     if headers.get("transfer-encoding") != "chunked":
         body = await reader.readexactly(int(headers.get("content-length", 0)))
     else:
@@ -47,23 +49,68 @@ async def read_response(reader: asyncio.StreamReader) -> Response:
         while size := int(await reader.readline(), 16):
             body += (await reader.readexactly(size + 2))[:-2]
         await reader.readline()
-    return Response(status, headers, gzip.decompress(body) if headers.get("content-encoding") == "gzip" else body)
+    body = gzip.decompress(body) if headers.get("content-encoding") == "gzip" else body
+    return Response(status, headers, body, [value for name, value in fields if name == "set-cookie"])
 
 
 Connection = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 
 
-class User:
-    """One browser: all of its connections share the cookie."""
+class Browser:
+    """All of its connections share the cookies."""
 
-    def __init__(self, history: History) -> None:
-        self._history = history
-        self._cookie = ""
-        self._logging_in = False
-        self._refused_at = float("-inf")
+    def __init__(self) -> None:
+        self._jar: dict[str, str] = {}
         self._tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         self._tls.check_hostname = False
         self._tls.verify_mode = ssl.CERT_NONE  # each node's web UI has a self-signed certificate
+
+    @contextlib.asynccontextmanager
+    async def _connection(self) -> AsyncIterator[Connection]:
+        async with asyncio.timeout(QUESTION.limit):
+            plain = await client.connect(QUESTION)
+            reader, writer = await asyncio.open_connection(sock=plain, ssl=self._tls, server_hostname="")
+        try:
+            yield reader, writer
+        finally:
+            writer.transport.abort()
+
+    def _cookies(self) -> str:
+        return "; ".join(f"{name}={value}" for name, value in self._jar.items())
+
+    async def _request(self, connection: Connection, path: str, body: dict[str, Any] | None = None,
+                       cookies: str | None = None) -> Response:
+        """Follows the redirects by which a request goes on to another node, with the cookies of that moment."""
+        reader, writer = connection
+        text = json.dumps(body) if body else ""
+        for _ in range(len(NODES) + 1):
+            lines = [f"{'POST' if body else 'GET'} {path} HTTP/1.1", f"Host: {VIP}"]
+            lines += [f"Cookie: {cookies or self._cookies()}", "Sec-Fetch-Site: same-origin", "Sec-Fetch-Mode: cors"]
+            # Without gzip ccmgr 2.4.0 sends the controller's Content-Length for a longer body, and fails.
+            lines += ["Accept-Encoding: gzip"]
+            lines += ["Content-Type: application/json", f"Content-Length: {len(text)}", "", text]
+            writer.write("\r\n".join(lines).encode())
+            response = await read_response(reader)
+            for cookie in response.cookies:
+                name, _, value = cookie.partition(";")[0].partition("=")
+                self._jar[name] = value
+                if "max-age=0" in cookie.lower():
+                    del self._jar[name]
+            location = response.headers.get("location", "")
+            if response.status != "307" or not location.startswith("?"):
+                break
+            path, cookies = path.partition("?")[0] + location, None
+        return response
+
+
+class User(Browser):
+    """The person who watches the clusters."""
+
+    def __init__(self, history: History) -> None:
+        super().__init__()
+        self._history = history
+        self._logging_in = False
+        self._refused_at = float("-inf")
 
     async def ask(self, question: client.Question) -> Reply:
         """Tries once on a new connection, and notes whose web UI it has reached."""
@@ -115,33 +162,12 @@ class User:
                 self._refused_at = start  # also if the answer never comes
                 response = await self._request(connection, "/proxy/auth/login", LOGIN)
             if response.status == "200":
-                self._cookie = response.headers.get("set-cookie", "").partition(";")[0]
                 self._refused_at = float("-inf")
             self._history.replies.append(Reply("login", start, now(), response.status))
         except BROKEN as error:
             self._history.replies.append(Reply("login", start, now(), _failure(error)))
         finally:
             self._logging_in = False
-
-    @contextlib.asynccontextmanager
-    async def _connection(self) -> AsyncIterator[Connection]:
-        async with asyncio.timeout(QUESTION.limit):
-            plain = await client.connect(QUESTION)
-            reader, writer = await asyncio.open_connection(sock=plain, ssl=self._tls, server_hostname="")
-        try:
-            yield reader, writer
-        finally:
-            writer.transport.abort()
-
-    async def _request(self, connection: Connection, path: str, body: dict[str, Any] | None = None) -> Response:
-        reader, writer = connection
-        text = json.dumps(body) if body else ""
-        lines = [f"{'POST' if body else 'GET'} {path} HTTP/1.1", f"Host: {VIP}", f"Cookie: {self._cookie}"]
-        # Like a browser. Without gzip ccmgr 2.4.0 sends the controller's Content-Length for a longer body, and fails.
-        lines += ["Accept-Encoding: gzip"]
-        lines += ["Content-Type: application/json", f"Content-Length: {len(text)}", "", text]
-        writer.write("\r\n".join(lines).encode())
-        return await read_response(reader)
 
 
 def _failure(error: BaseException) -> str:
