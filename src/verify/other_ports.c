@@ -2,6 +2,7 @@
 #include "base/member.h"
 #include "cluster/browsers.h"
 #include "probe/rpc.h"
+#include "probe/timing.h"
 #include "verify/verification.h"
 
 /* A controller that keeps to loopback is not offered to the network. NULL: none does.
@@ -26,7 +27,7 @@ try_rpc_address(struct verification *verification, const struct address *vip)
 	    .tls = true};
 	struct transfer request = {0};
 
-	rpc_prepare(&request, &at, RPC_PING, VERIFY_MS);
+	rpc_prepare(&request, &at, RPC_PING, REPLY_MS);
 	transfer_perform(&request);
 	if (rpc_result(&request).is_from_cmon)
 		json_array_append_new(verification->seen,
