@@ -1,6 +1,7 @@
 """Breaks the product at random and checks all that was seen meanwhile. `nemesis --help`.
 
     schedule    what is broken when: a pure function of the seed
+    habits      which kind of CMON is met: a pure function of the seed too
     actions     how each kind is made and undone; faults: the same as faults of the history
     following   the kinds that need web UIs which follow the leader
     netns, lab  the lab as seen from this process

@@ -7,7 +7,7 @@ import signal
 import sys
 import textwrap
 
-from . import actions
+from . import actions, habits
 from .invariants import RULES
 from .promises import MODEL
 from .run import Run, main_loop
@@ -29,6 +29,8 @@ def arguments() -> argparse.Namespace:
                         help="only the leader's node gets users (default: the web UIs follow the leader)")
     parser.add_argument("--certificate", action="store_true",
                         help="with a certificate and shared_login, and a browser that repeats its jobs")
+    parser.add_argument("--habit", action="append", default=[], metavar="NAME=VALUE",
+                        help="a habit of cmon-sim instead of the seed's; may be repeated")
     parser.add_argument("--keep", action="store_true", help="leave the lab up")
     parser.add_argument("--list", action="store_true", help="print the schedule, break nothing")
     parser.add_argument("--rules", action="store_true", help="print what is checked, and during which faults")
@@ -67,13 +69,16 @@ def main() -> int:
     options = arguments()
     assert {*PAGES.kinds, *FOLLOWING.kinds, "no-check"} == actions.ACTIONS.keys()
     seed = options.seed or secrets.token_hex(4)
+    chosen = habits.chosen(seed, options.habit)
     if options.only_parse:
+        print(*(f"--habit={word}" for word in chosen))
         return 0
     if options.rules or options.list:
         signal.signal(signal.SIGPIPE, signal.SIG_DFL)
         print_rules() if options.rules else print_rounds(seed, options.round, options.table)
         return 0
-    print(f"nemesis: seed {seed}, {options.minutes:g} minutes, from round {options.round}", flush=True)
+    print(f"nemesis: seed {seed}, {options.minutes:g} minutes, from round {options.round}")
+    print("controllers:", *chosen, flush=True)
     rounds = options.given or (round_steps(seed, number, options.table) for number in itertools.count(options.round))
     return main_loop(Run(seed, options.minutes, options.round, rounds, options.follow, options.certificate).whole())
 

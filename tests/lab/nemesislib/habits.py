@@ -1,0 +1,27 @@
+"""Which kind of CMON a run meets: a pure function of the seed, for all controllers and the whole run.
+
+These are the habits of cmon-sim under which every rule of the nemesis holds with its usual limits. Replies that take
+seconds, and a role that only s9s knows, have weaker guarantees; the lab's case web-ui-habits has those.
+"""
+
+from random import Random
+
+CHOICES = {
+    "connections": ("keep", "keep", "keep", "close", "until-eof", "until-abrupt-eof"),
+    "delay": ("0", "0", "15", "50"),
+    "handshake-delay": ("0", "0", "20"),
+    "layout": ("spaced", "indented", "compact"),
+    "flaw": ("none", "none", "duplicate-key", "latin-1"),
+    "pool-id": ("auto", "auto", "own", "-"),
+    "leader-word": ("CmonControllerLeader", "CmonControllerLeader", "LEADER"),
+    "follower-ping": ("serve", "serve", "redirect"),
+    "follower-login": ("serve", "redirect"),
+    "refusal-status": ("200", "401"),
+}
+
+
+def chosen(seed: str, given: list[str]) -> list[str]:
+    """Words NAME=VALUE. Those that are given replace the seed's."""
+    random = Random(f"cmonha-ui nemesis {seed}/habits")
+    words = {name: f"{name}={random.choice(values)}" for name, values in CHOICES.items()}
+    return list((words | {word.partition("=")[0]: word for word in given}).values())
