@@ -46,7 +46,7 @@ all_know() { for node in $NODES; do is "$node does not know its session" knows "
 forgotten_by() { for node; do eventually "$node keeps the session" not knows "$node" jar.former; done; }
 
 # audited PATTERN: how many lines of each web UI's log match.
-audited() { for node in $NODES; do host exec "$node" grep -cE "$1" /var/lib/ccmgr.log; done | xargs; }
+audited() { for node in $NODES; do host exec "$node" grep -cE "$1" /var/log/ccmgr/ccmgr.log; done | xargs; }
 logins_of() { audited "(login of|Login attempt [A-Za-z]+) '?$1'? [(]source 10[.]0[.]0[.]50"; }
 
 ask_haproxy() { echo "$1" | host exec cc1 python3 -Ic 'import socket, sys
