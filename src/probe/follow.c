@@ -86,8 +86,10 @@ is_due(clock_ms_t last, clock_ms_t now)
 static int
 pace(const struct follow *follow, bool spares, clock_ms_t now)
 {
-	if (!follow->is_proven || now < follow->hurried_until ||
-	    !follow_reaches_leader(follow, now))
+	/* Of a slow leader the other nodes learn from its check. */
+	bool is_hurried = now < follow->hurried_until && now >= follow->slow_until;
+
+	if (!follow->is_proven || is_hurried || !follow_reaches_leader(follow, now))
 		return spares ? CLOSING_PACE_MS : VERDICT_LIFE_MS / 2;
 	return (int)(follow->config->peer_count + 1) *
 	       (spares ? CLOSING_PEER_MS : FOLLOW_SHARE_MS);
@@ -114,7 +116,7 @@ follow_query(struct follow *follow, bool spares)
 		rpc_start(&follow->knock, follow->multi, &follow->port, KNOCK_PATH,
 		    FOLLOW_ANSWER_MS);
 	}
-	if ((!follow->is_proven || has_waited(follow, PROMPT_MS, now)) &&
+	if ((!follow->is_proven || has_waited(follow, SLOW_MS, now)) &&
 	    is_due(follow->peers_asked, now)) {
 		follow->peers_asked = now;
 		for (size_t i = 0; i < follow->config->peer_count; i++)
