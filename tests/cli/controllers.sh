@@ -12,8 +12,8 @@ leads() { reports "$1" '.role == "leader"' && all_follow; }
 
 # shellcheck disable=SC2086 # a list
 LAB_UI=ccmgr host up $NODES
+start_controllers "$NODES"
 for node in $NODES; do
-	host exec "$node" systemctl start cmon cmon-proxy
 	configure "$node" "$NODES" ui.forward=81:443
 	exits 0 "$node" cmonha-ui apply
 done
@@ -32,6 +32,7 @@ gets_at_most() {
 		is "$node got $count in $took ms" test "$count" -gt 0 -a "$count" -le $(($2 * took / 1000 + 3))
 	done
 }
+sleep 2 # nodes that had no leader yet have made the others hurry
 gets_at_most requests 5
 habit connections=close
 sleep 3 # for each client to see that twice

@@ -5,8 +5,8 @@
 . "$repository/tests/hosts/functions.sh"
 
 LAB_UI=ccmgr host up cc1 cc2 cc3
+start_controllers "cc1 cc2 cc3"
 for node in cc1 cc2 cc3; do
-	host exec $node systemctl start cmon cmon-proxy
 	eventually "the web UI of $node does not start" host exec $node curl -sfk https://127.0.0.1/node.txt
 	exits 0 $node cmonha-ui init --vip "$VIP/24" --node cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103 \
 		--set cluster.advert_interval=50ms --set cluster.lost_adverts=10

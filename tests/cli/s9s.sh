@@ -23,8 +23,8 @@ own_controller_answers() {
 
 # shellcheck disable=SC2086 # a list
 LAB_UI=ccmgr host up $NODES
+start_controllers "$NODES"
 for node in $NODES; do
-	host exec "$node" systemctl start cmon cmon-proxy
 	configure "$node" "$NODES" ui.forward=81:443
 	exits 0 "$node" cmonha-ui apply
 done

@@ -24,8 +24,8 @@ serves() { reports "$1" '[.haproxy.servers[].state == "up"] | length > 0 and all
 remembers_users() { ask_haproxy "$1" 'show table web_81_servers' | grep -q key=; }
 
 LAB_UI=ccmgr host up cc1 cc2 cc3
+start_controllers "cc1 cc2 cc3"
 for node in cc1 cc2 cc3; do
-	exits 0 "$node" systemctl start cmon cmon-proxy
 	sed 's/cmonha_ui_{{listen}}_/web_{{listen}}_/g' "$repository/build/templates/haproxy.cfg" | put "$node" /etc/cmonha-ui/templates/haproxy.cfg
 	configure "$node" "cc1 cc2 cc3"
 	exits 0 "$node" sed -i '/^forward/d' "$CONF"

@@ -25,6 +25,14 @@ put() {
 	host exec "$1" sh -c 'mkdir -p "${0%/*}" && cat >"$0"' "$2"
 }
 
+# start_controllers "HOST…": with their web UIs, and cc1 as the leader. It begins as that, but steps down if it is left alone
+# for as long as an election takes.
+start_controllers() {
+	for each in $1; do exits 0 "$each" systemctl start cmon; done
+	eventually "cc1 does not become the leader" host lead cc1
+	for each in $1; do exits 0 "$each" systemctl start cmon-proxy; done
+}
+
 # give_s9s HOST: installs s9s, the stand-in or $LAB_S9S, with a login that only root can read.
 give_s9s() {
 	host exec "$1" sh -c 'cd /usr/lib/hosts && install s9s /usr/bin && install -m 0600 s9s.conf /etc'
