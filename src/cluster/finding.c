@@ -33,7 +33,7 @@ static const struct row {
     {"versions-differ", SEVERITY_WARNING, "upgrade the older nodes", "", false},
     /* What a node reports, or that it does not answer. */
     {"node", SEVERITY_WARNING, NULL, "", false},
-    /* Of the cluster's web UIs, which have no metrics. */
+    /* Of all web UIs together, which have no metrics. */
     {"registration", SEVERITY_WARNING, "run \"ccmgradm adduser\" there", "", false},
     /* Of "cmonha-ui verify": verify/verification.h. */
     {"no-page", SEVERITY_CRITICAL,

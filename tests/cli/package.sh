@@ -126,7 +126,7 @@ for hook in recover haproxy-starting haproxy-started haproxy-users haproxy-reloa
 	keepalived-starting keepalived-reloading keepalived-stopped resigning resigned leader-starting ui-changed stragglers \
 	xinetd-stopping programs-replaced answers \
 	$(cat "$repository"/conf/units/* "$repository"/debian/*.p* "$repository"/rpm/*.spec | grep -v '^[[:space:]]*#' |
-		sed -n 's/.*cmonha-ui hook \([a-z-]*\).*/\1/p' | grep -vx answered | sort -u); do
+		sed -n 's/.*cmonha-ui hook \([a-z0-9-]*\).*/\1/p' | grep -vx answered | sort -u); do
 	on cc5 env LD_PRELOAD=/usr/lib/hosts/hurry.so cmonha-ui hook "$hook"
 	is "exit status $status" test "$status" -ne 64 -a "$status" -lt 124
 done

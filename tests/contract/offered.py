@@ -19,7 +19,8 @@ SYSEXITS = {"OK": 0, "USAGE": 64, "DATAERR": 65, "NOINPUT": 66, "NOUSER": 67, "N
 # Only our own programs exchange these, and no manual describes them. The lab's web-ui cases fail without them.
 OWN_HEADERS = tuple(f"X-Cmonha-{name}"
                     for name in ("Awaits-Leader", "Controller", "Drained-Until", "Forward", "Leaderless", "Leads",
-                                 "Leader-Reply-Age", "Mode", "Needs-List", "Server-Name-", "Slow-Leader", "Undecided"))
+                                 "Leader-Reply-Age", "Mode", "Needs-List", "Nodes", "Server-Name-", "Slow-Leader",
+                                 "Task", "Undecided"))
 
 
 def beginning(line, rest=""):
@@ -175,7 +176,7 @@ def written_files(product, _):
     for unit in in_sources(r'"(cmonha-ui[\w-]*\.(?:service|socket|target|path|timer))"'):
         yield f"unit {unit}", rf"(unit |made /etc/systemd/system/){re.escape(unit)}$"
     for name in in_sources(r'(?:STATE_DIRECTORY "|"/var/lib/cmonha-ui)/([\w.-]+)'):
-        yield f"stored {name}", rf"(made /var/lib/cmonha-ui/|stored ){re.escape(name)}$"
+        yield f"stored {name}", rf"(made /var/lib/cmonha-ui/|stored ){re.escape(name)}\d*$"
 
 
 def packaging(*_):

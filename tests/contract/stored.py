@@ -145,7 +145,8 @@ FILES = {
     "web-ui-controller": kept({"web-ui-controller": "127.0.0.1:10001\n127.0.0.1:9577\n", "/usr/share/ccmgr/ccmgr.yaml":
                                "instances:\n    - url: 127.0.0.1:10001\npool_visible: true\n"},
                               "remove --root {root}", "url: 127.0.0.1:9577$"),
-    **{name: removed(name) for name in ("rolled-back", "setup-pending", "xinetd-enabled", "xinetd-stopped")},
+    **{name: removed(name) for name in ("rolled-back", "setup-pending", "xinetd-enabled", "xinetd-stopped",
+                                        "lineage.json", "received", "s9s-refusal-1", "s9s-refusal-2")},
 }
 STORED = {**FILES, "generations": generations, "generations/previous": interrupted_switch,
           ".s9s": kept_aside(".s9s/s9s.conf"),

@@ -104,9 +104,9 @@ def starts_down(files):
     backend, servers = "", 0
     for line in files[HAPROXY].splitlines():
         words = line.split() or [""]
-        if words[0] in ("frontend", "backend", "listen"):
-            backend = words[1]
-        elif words[0] == "server" and words[1] in NODES:
+        if words[0] in ("frontend", "backend", "listen", "peers"):
+            backend = "" if words[0] == "peers" else words[1]
+        elif backend and words[0] == "server" and words[1] in NODES:
             servers += 1
             if "track" in words:  # it has the state of another
                 backend_of_state = words[words.index("track") + 1].split("/")[0]
