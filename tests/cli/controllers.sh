@@ -23,8 +23,8 @@ eventually "cc1 does not lead" leads cc1
 # leader, and the first request of each may fall into the beginning of the time.
 gets_at_most() {
 	label="$1 at rest"
-	for node in $NODES; do sim "$node" reset-counters >/dev/null; done
 	begin=$(date +%s%3N)
+	for node in $NODES; do sim "$node" reset-counters >/dev/null; done
 	sleep 6
 	for node in $NODES; do
 		count=$(sim "$node" status | jq ".counters.$1")
