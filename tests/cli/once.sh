@@ -102,7 +102,7 @@ haproxy_dies() {
 	begin "$1"
 	node=$(host vip)
 	# shellcheck disable=SC2016 # for the inner shell
-	exits 0 "$node" sh -c 'master=$(cat /run/cmonha-ui/haproxy.pid); kill -KILL $master $(pgrep -P $master)'
+	exits 0 "$node" sh -c 'master=$(cat /run/cmonha-ui/haproxy.pid); kill -STOP $master; kill -KILL $(pgrep -P $master) $master'
 	exits 0 "$node" systemctl restart cmonha-ui-haproxy
 	lost "$1"
 	settle
