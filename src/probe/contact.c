@@ -17,8 +17,6 @@ contact_init(struct contact *contact, CURLM *multi)
 	    .reply = rpc_reply_none(REASON_TIME_OUT),
 	    .asked = NEVER,
 	    .ended = NEVER};
-	FOR_EACH_OF (fd, contact->sockets)
-		*fd = -1;
 }
 
 void
@@ -28,30 +26,37 @@ contact_clear(struct contact *contact)
 	transfer_clear(&contact->hedge);
 }
 
-/* libcurl does not tell the socket of a running transfer, so these two keep a list. */
+/* 0 if it is no socket. */
+static uint64_t
+cookie_of(int fd)
+{
+	uint64_t cookie = 0;
+	socklen_t length = sizeof(cookie);
+
+	getsockopt(fd, SOL_SOCKET, SO_COOKIE, &cookie, &length);
+	return cookie;
+}
+
+static bool
+is_open(const struct known_socket *known)
+{
+	return known->cookie && known->cookie == cookie_of(known->fd);
+}
+
+/* libcurl tells neither the socket of a running transfer, nor of every one that it
+ * closes. */
 static int
 note_socket(void *context, curl_socket_t opened, curlsocktype purpose)
 {
 	struct contact *contact = context;
 
 	(void)purpose;
-	FOR_EACH_OF (fd, contact->sockets)
-		if (*fd < 0) {
-			*fd = opened;
+	FOR_EACH_OF (known, contact->sockets)
+		if (!is_open(known)) {
+			*known = (struct known_socket){opened, cookie_of(opened)};
 			break;
 		}
 	return CURL_SOCKOPT_OK;
-}
-
-static int
-close_socket(void *context, curl_socket_t closed)
-{
-	struct contact *contact = context;
-
-	FOR_EACH_OF (fd, contact->sockets)
-		if (*fd == closed)
-			*fd = -1;
-	return close(closed);
 }
 
 static void
@@ -62,8 +67,6 @@ start(struct contact *contact, struct transfer *transfer, int milliseconds)
 
 	curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, note_socket);
 	curl_easy_setopt(easy, CURLOPT_SOCKOPTDATA, contact);
-	curl_easy_setopt(easy, CURLOPT_CLOSESOCKETFUNCTION, close_socket);
-	curl_easy_setopt(easy, CURLOPT_CLOSESOCKETDATA, contact);
 	curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
 	curl_easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, 1L);
 	curl_easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, 1L);
@@ -136,13 +139,13 @@ listen_to_tcp(struct contact *contact, clock_ms_t now)
 {
 	bool is_connected = false;
 
-	FOR_EACH_OF (fd, contact->sockets) {
+	FOR_EACH_OF (known, contact->sockets) {
 		struct tcp_info info;
 		socklen_t length = sizeof(info);
 		clock_ms_t until;
 
-		if (*fd < 0 ||
-		    getsockopt(*fd, IPPROTO_TCP, TCP_INFO, &info, &length) < 0 ||
+		if (!is_open(known) ||
+		    getsockopt(known->fd, IPPROTO_TCP, TCP_INFO, &info, &length) < 0 ||
 		    info.tcpi_state == TCP_SYN_SENT || info.tcpi_state == TCP_CLOSE)
 			continue;
 		is_connected = true;

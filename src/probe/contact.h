@@ -11,14 +11,19 @@
 
 #define CONTACT_SOCKETS_MAX 4
 
-/* libcurl keeps its address until the CURLM handle is cleaned up. */
+/* A number alone may be another socket's by now; the kernel never repeats a cookie. */
+struct known_socket {
+	int fd;
+	uint64_t cookie; /* 0: the place is free */
+};
+
 struct contact {
 	CURLM *multi;
 	const struct endpoint *endpoints; /* the next is tried if one refuses */
 	size_t count, at;
 	struct transfer ping, hedge;
-	int sockets[CONTACT_SOCKETS_MAX]; /* -1: free */
-	clock_ms_t heard_until;           /* by its host's acknowledgements; or NEVER */
+	struct known_socket sockets[CONTACT_SOCKETS_MAX];
+	clock_ms_t heard_until; /* by its host's acknowledgements; or NEVER */
 
 	/* The outcome of the last ping, which stays while the next one is open. */
 	struct reply reply;
