@@ -242,12 +242,14 @@ print_cluster(const struct arguments *arguments)
 		return status;
 	query_nodes(&context->cluster, QUERY_MS, -1, answers);
 	judged = judgement_make(&context->cluster, answers);
-	if (arguments->monitoring)
+	if (arguments->monitoring) {
 		cluster_status_add_plugin(&output, judged);
-	else if (arguments->json)
-		members_show(shown = cluster_status_make_json(judged));
-	else
+	} else if (arguments->json) {
+		shown = cluster_status_make_json(judged);
+		members_show(shown);
+	} else {
 		cluster_status_add_table(&output, judged);
+	}
 	fputs(text_string(&output), stdout);
 	status = (int)finding_severity(judged);
 	return arguments->monitoring ? status : status != SEVERITY_OK;
