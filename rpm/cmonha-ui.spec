@@ -278,7 +278,7 @@ exit 0
 # in place at an erase, and at a downgrade to a version that does not list them; "remove" has deleted the generated ones.
 %ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/cmonha-ui/cluster.conf
 %ghost %config(noreplace) %attr(0600,root,root) %{_sysconfdir}/cmonha-ui/haproxy.cfg
-%ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/cmonha-ui/leader.cfg
+%ghost %config(noreplace) %attr(0600,root,root) %{_sysconfdir}/cmonha-ui/leader.cfg
 %ghost %config(noreplace) %attr(0600,root,root) %{_sysconfdir}/cmonha-ui/users.cfg
 %ghost %config(noreplace) %attr(0600,root,root) %{_sysconfdir}/cmonha-ui/haproxy.pem
 %ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/cmonha-ui/address.nft
@@ -304,6 +304,10 @@ exit 0
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/served
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/watcher
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/watcher.1
+%ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lineage.json
+%ghost %dir %attr(0700,root,root) %{_localstatedir}/lib/cmonha-ui/received
+%ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/s9s-refusal-1
+%ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/s9s-refusal-2
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/rolled-back
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/setup-pending
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/xinetd-enabled
