@@ -305,7 +305,7 @@ exit 0
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/watcher
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/watcher.1
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lineage.json
-%ghost %dir %attr(0700,root,root) %{_localstatedir}/lib/cmonha-ui/received
+%ghost %dir %attr(0755,root,root) %{_localstatedir}/lib/cmonha-ui/received
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/s9s-refusal-1
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/s9s-refusal-2
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/rolled-back
