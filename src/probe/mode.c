@@ -106,7 +106,7 @@ mode_note(struct mode_evidence *mode, const struct reply *reply)
 	}
 	if (reply->reason == REASON_REFUSED || reply->reason == REASON_HA_NOT_ENABLED)
 		mode->saw_ha = false;
-	mode->saw_ha |= reply->shows_ha || reply->role != ROLE_UNKNOWN;
+	mode->saw_ha |= reply->shows_ha;
 }
 
 bool

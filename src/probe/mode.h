@@ -22,7 +22,7 @@ struct mode_evidence {
 	struct transfer request; /* for the ID; started NEVER: none yet */
 	bool has_info;
 	struct reply info;
-	bool saw_ha; /* a role, a Redirect, or a leader in the list of s9s */
+	bool saw_ha; /* a Redirect, or a leader in the list of s9s */
 	bool is_pool;
 	struct mode_peer peers[NODES_MAX]; /* as in the configuration */
 	clock_ms_t peers_asked;

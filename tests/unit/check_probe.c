@@ -830,11 +830,8 @@ END_TEST
 
 START_TEST(a_sign_of_ha_is_not_forgotten_for_a_pool_id)
 {
-	static const char *const signs[] = {"{\"request_status\": \"Redirect\"}",
-	    OK(", \"controller_status\": \"follower\"")};
-
 	config->cluster.show = SHOW_AUTO;
-	fake_cmon_reply_json(&own, signs[_i]);
+	fake_cmon_reply_json(&own, "{\"request_status\": \"Redirect\"}");
 	run_round();
 	fake_cmon_reply_json(&own, OK(", \"pool_id\": \"p\""));
 	run_round_for(PATIENCE);
@@ -895,7 +892,7 @@ unit_suite(void)
 	    sizeof(leaderless) / sizeof(leaderless[0]));
 	tcase_add_loop_test(
 	    peers, a_pool_is_what_all_nodes_agree_on, 0, COUNT_OF(evidence));
-	tcase_add_loop_test(peers, a_sign_of_ha_is_not_forgotten_for_a_pool_id, 0, 2);
+	tcase_add_test(peers, a_sign_of_ha_is_not_forgotten_for_a_pool_id);
 	suite_add_tcase(suite, peers);
 	return suite;
 }
