@@ -46,21 +46,31 @@ is_short_form(const char *a, const char *b)
 }
 
 static enum fit
+name_fit(const char *listed, const char *name)
+{
+	if (*listed && strcasecmp(listed, name) == 0)
+		return FIT_NAME;
+	return is_short_form(listed, name) || is_short_form(name, listed)
+		   ? FIT_SHORT_NAME
+		   : FIT_NONE;
+}
+
+bool
+s9s_name_fits(const char *listed, const char *name)
+{
+	return name_fit(listed, name) != FIT_NONE;
+}
+
+static enum fit
 row_fit(const struct config *config, json_t *row)
 {
-	const char *const own[] = {config->host_name, config->name};
 	const char *name = field(row, "hostname");
-	enum fit best = FIT_NONE;
+	enum fit of_host = name_fit(name, config->host_name);
+	enum fit of_node = name_fit(name, config->name);
 
 	if (is_own_address(config, field(row, "ip")) || is_own_address(config, name))
 		return FIT_ADDRESS;
-	for (size_t i = 0; i < 2 && *name; i++) {
-		if (strcasecmp(own[i], name) == 0)
-			return FIT_NAME;
-		if (is_short_form(own[i], name) || is_short_form(name, own[i]))
-			best = FIT_SHORT_NAME;
-	}
-	return best;
+	return of_host > of_node ? of_host : of_node;
 }
 
 static enum role

@@ -12,6 +12,9 @@
 void s9s_parse(const struct config *config, const char *bytes, size_t length,
     struct listing *listing);
 
+/* Whether a host name in the list can mean that name; either may have a domain. */
+bool s9s_name_fits(const char *listed, const char *name);
+
 /* What has become of the client's login. */
 enum s9s_login {
 	S9S_NO_LOGIN, /* it has no credentials, and has asked no controller */

@@ -1,5 +1,4 @@
 #include <poll.h>
-#include <strings.h>
 
 #include "base/member.h"
 #include "lister/lister.h"
@@ -45,18 +44,15 @@ verify_controllers(struct verification *verification)
 	}
 }
 
-/* A list may name its controllers with their domain. */
 static bool
 is_listed_leader(const struct listing *listing, const struct node *node)
 {
-	size_t length = strlen(node->name);
 	struct address address;
 
 	return (!address_parse(listing->leader_address, &address) &&
 		   address_equal(&address, &node->address)) ||
 	       streq(listing->leader_name, ADDRESS_TEXT(&node->address)) ||
-	       (strncasecmp(listing->leader_name, node->name, length) == 0 &&
-		   strchr(".", listing->leader_name[length]));
+	       s9s_name_fits(listing->leader_name, node->name);
 }
 
 void

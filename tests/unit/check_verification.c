@@ -213,6 +213,10 @@ START_TEST(s9s_is_compared_with_the_checks)
 	strcpy(listing.leader_name, "");
 	verify_judge_s9s(&verification, &listing);
 	expect("s9s lists nobody as the leader, but the checks have found cc1\n");
+	strcpy(reported_cluster->nodes[0].name, "cc1.example.net");
+	strcpy(listing.leader_name, "cc1");
+	verify_judge_s9s(&verification, &listing);
+	expect("");
 }
 END_TEST
 
