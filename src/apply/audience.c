@@ -8,8 +8,7 @@
 #include "overview/view.h"
 #include "probe/timing.h"
 
-#define QUERY_EXTRA_MS 200
-#define RETRY_MS       250
+#define RETRY_MS 250
 /* For leader.cfg to learn that the web UI is to use its own controller. */
 #define FALLBACK_MS 2000
 
@@ -47,7 +46,7 @@ audience_report(const struct cluster *cluster)
 		AUTO_FREE char *reason = NULL;
 		int at;
 
-		query_nodes(cluster, cluster->deadline + QUERY_EXTRA_MS, -1, answers);
+		query_nodes(cluster, query_time_limit(cluster), -1, answers);
 		at = find_undecided(cluster, answers);
 		if (at < 0)
 			return;

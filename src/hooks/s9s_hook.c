@@ -4,6 +4,7 @@
 #include "base/loaded.h"
 #include "base/member.h"
 #include "lister/lister.h"
+#include "overview/query.h"
 
 /* A check that restarts, or a controller that does, will need the list again. */
 #define LINGER_MS 10000
@@ -25,7 +26,7 @@ hook_s9s(const struct machine *machine)
 		const char *reason;
 		json_auto_t *status =
 		    readiness_query_check(&config->address, config->cluster.check_port,
-			config->cluster.deadline + 500, &reason);
+			query_time_limit(&config->cluster), &reason);
 		struct list_demand demand = {member_is_true(status, "s9s.needed"),
 		    member_is_true(status, "s9s.lacking")};
 

@@ -16,19 +16,11 @@
 
 /* Between two turns, and a random part more, so that nodes do not stay in step. */
 #define TURN_MS 500
-/* The checks have their deadline, and this much for the network. */
-#define QUERY_EXTRA_MS 700
 
 void
 lister_init(struct lister *lister, const struct config *config)
 {
 	*lister = (struct lister){.config = config, .ended = NEVER};
-}
-
-static int
-query_ms(const struct config *config)
-{
-	return config->cluster.deadline + QUERY_EXTRA_MS;
 }
 
 static void
@@ -88,7 +80,7 @@ ask_others(struct lister *lister, struct risk *risk)
 	AUTO_ANSWERS(answers);
 	bool has_unseen = false;
 
-	query_nodes(cluster, query_ms(lister->config), -1, answers);
+	query_nodes(cluster, query_time_limit(cluster), -1, answers);
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		const struct node *node = &cluster->nodes[i];
 		const json_t *status = answers[i].status;
@@ -137,7 +129,8 @@ run_if_safe(struct lister *lister, struct listing *published, struct listing *re
 		explain_refusal(config->name, result);
 		return LISTER_REFUSED;
 	}
-	published->running_until = clock_now() + query_ms(config) + 2 * S9S_MS;
+	published->running_until =
+	    clock_now() + query_time_limit(&config->cluster) + 2 * S9S_MS;
 	listing_write(config, published);
 	ask_others(lister, &risk);
 	if (published->refusals)
@@ -210,7 +203,7 @@ is_served(const struct config *config)
 {
 	AUTO_ANSWERS(answers);
 
-	query_nodes(&config->cluster, query_ms(config), -1, answers);
+	query_nodes(&config->cluster, query_time_limit(&config->cluster), -1, answers);
 	FOR_EACH (answer, answers, config->cluster.node_count)
 		if (view_has_data(answer->status))
 			return true;

@@ -8,6 +8,8 @@
 #include "base/network.h"
 #include "probe/transfer.h"
 
+#define NETWORK_MS 700
+
 static void
 read_answer(const struct transfer *query, const struct address *address, int port,
     struct answer *answer)
@@ -91,6 +93,12 @@ query_path(const struct cluster *cluster, const char *path, int milliseconds, in
 	}
 	curl_multi_cleanup(multi);
 	curl_global_cleanup();
+}
+
+int
+query_time_limit(const struct cluster *cluster)
+{
+	return cluster->deadline + NETWORK_MS;
 }
 
 void

@@ -20,6 +20,9 @@ struct answer {
 	bool refused;   /* because this machine may not ask */
 };
 
+/* How long to wait for a check's response: its deadline, and time for the network. */
+int query_time_limit(const struct cluster *cluster);
+
 /*
  * Queries all nodes, and waits at most `milliseconds` for all together, or until the
  * descriptor `stop` can be read (-1: none). The caller frees the answers with
