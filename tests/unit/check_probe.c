@@ -16,88 +16,13 @@
 #include "probe/timing.h"
 #include "fake_cmon.h"
 #include "own_network.h"
+#include "probed.h"
 #include "skip.h"
 #include "unit.h"
 
-#define PEERS_MAX 2
-#define ROUND_MS  750
-#define SHORT_MS  200 /* where it is known to run out */
+#define SHORT_MS 200 /* where it is known to run out */
 
 static bool in_own_network;
-static struct fake_cmon own, others[PEERS_MAX];
-static struct config *config;
-static struct probe *probe;
-static struct verdict verdict;
-
-static struct endpoint
-endpoint_of(const struct fake_cmon *fake)
-{
-	struct endpoint endpoint = {.port = fake->port};
-
-	ck_assert_ptr_null(address_parse("127.0.0.1", &endpoint.address));
-	return endpoint;
-}
-
-static void
-begin(size_t peers)
-{
-	fake_cmon_open(&own, "CmonControllerLeader");
-	fake_cmon_start(&own);
-	config = allocate(sizeof(*config));
-	config->unusable = REASONS;
-	config->users.at[config->users.count++] = geteuid();
-	config->cluster.source = SOURCE_RPC;
-	config->cluster.quorum = true;
-	config->own[config->own_count++] = endpoint_of(&own);
-	config->address = config->own[0].address;
-	for (size_t i = 0; i < peers; i++) {
-		struct peer *peer = &config->peers[config->peer_count++];
-
-		fake_cmon_open(&others[i], "CmonControllerFollower");
-		fake_cmon_start(&others[i]);
-		snprintf(peer->name, sizeof(peer->name), "peer%zu", i);
-		peer->endpoint = endpoint_of(&others[i]);
-	}
-	probe = probe_create(config);
-}
-
-static void
-begin_alone(void)
-{
-	begin(0);
-}
-
-static void
-begin_with_peers(void)
-{
-	begin(PEERS_MAX);
-}
-
-static void
-end(void)
-{
-	probe_free(probe);
-	fake_cmon_stop(&own);
-	for (size_t i = 0; i < config->peer_count; i++)
-		if (!others[i].stop)
-			fake_cmon_stop(&others[i]);
-	free(config);
-}
-
-static int
-run_round_for(int milliseconds)
-{
-	clock_ms_t start = clock_now();
-
-	ck_assert(probe_round(probe, start + milliseconds, &verdict));
-	return (int)(clock_now() - start);
-}
-
-static int
-run_round(void)
-{
-	return run_round_for(ROUND_MS);
-}
 
 /* What a round takes that is not held up by other programs. */
 static int
@@ -119,13 +44,6 @@ static void
 wait_until_answers_are_old(void)
 {
 	poll(NULL, 0, PEER_FRESH_MS);
-}
-
-static void
-expect(enum role role, enum reason reason)
-{
-	ck_assert_msg(verdict.role == role && verdict.reason == reason, "%s, %s (%s)",
-	    role_name(verdict.role), reason_name(verdict.reason), verdict.detail);
 }
 
 /* As the bytes come; what the JSON can say is in check_rpc_reply.c. */
@@ -191,14 +109,6 @@ START_TEST(silence_ends_at_the_deadline)
 	expect(ROLE_LEADER, REASON_LEADER);
 }
 END_TEST
-
-/* As a resident check runs them. */
-static void
-run_next_round(void)
-{
-	probe_idle(probe, verdict.expires);
-	run_round();
-}
 
 START_TEST(a_slow_controller_keeps_its_role)
 {
@@ -362,7 +272,7 @@ static void
 begin_in_own_network(void)
 {
 	in_own_network = own_network_enter_with_peer();
-	begin(0);
+	begin_alone();
 }
 
 /* Of an address that nobody has, a connection just takes its time. */
@@ -469,73 +379,6 @@ START_TEST(foreign_web_interface_gets_no_users)
 	forwards->at[0].bytes = true;
 	run_round();
 	expect(ROLE_LEADER, REASON_LEADER);
-}
-END_TEST
-
-#define POOL                                                                           \
-	"{\"request_status\": \"Ok\", \"pool_id\": \"p\", \"controllers_pool\": "      \
-	"[{\"hostname\": \"cc1\"}, {\"hostname\": \"cc2\"}]}"
-
-START_TEST(pool_is_named)
-{
-	fake_cmon_reply_json(&own, POOL);
-	run_round();
-	expect(ROLE_UNKNOWN, REASON_POOL);
-	ck_assert_str_eq(verdict.detail, "2 controllers");
-	ck_assert(!verdict.shown);
-}
-END_TEST
-
-START_TEST(without_a_pool_the_ping_gives_the_reason)
-{
-	fake_cmon_reply_json(&own, "{\"request_status\": \"Ok\"}");
-	run_round();
-	expect(ROLE_UNKNOWN, REASON_NO_STATUS);
-	fake_cmon_reply_status(&own, "CmonControllerMain");
-	run_round();
-	expect(ROLE_UNKNOWN, REASON_UNKNOWN_STATUS);
-	ck_assert_str_eq(verdict.detail, "controller_status CmonControllerMain");
-}
-END_TEST
-
-static const struct {
-	const char *json;
-	enum role role;
-	enum reason reason;
-	bool shown;
-} any[] = {
-    {POOL, ROLE_UNKNOWN, REASON_SERVING, true},
-    {"{\"request_status\": \"Ok\"}", ROLE_UNKNOWN, REASON_SERVING, true},
-    {"{\"request_status\": \"Ok\", \"controllers\": []}", ROLE_UNKNOWN, REASON_SERVING,
-	true},
-    {"{\"request_status\": \"AuthRequired\"}", ROLE_UNKNOWN, REASON_SERVING, true},
-    {"{\"request_status\": \"Ok\", \"controller_status\": \"leader\"}", ROLE_LEADER,
-	REASON_LEADER, true},
-    {"{\"request_status\": \"Redirect\", \"status\": \"follower\"}", ROLE_FOLLOWER,
-	REASON_FOLLOWER, true},
-    {"{\"request_status\": \"TryAgain\"}", ROLE_UNKNOWN, REASON_TRY_AGAIN, false},
-    {"{\"request_status\": \"UnknownError\"}", ROLE_UNKNOWN, REASON_REJECTED, false},
-    {"{}", ROLE_UNKNOWN, REASON_MALFORMED, false},
-};
-
-START_TEST(any_controller_that_responds_is_shown)
-{
-	struct forward_list *forwards = &config->cluster.forwards;
-	int port = 0;
-	int fd = fake_cmon_listen("127.0.0.1", &port);
-
-	config->cluster.show = SHOW_ANY;
-	forwards->at[forwards->count++].port = port;
-	fake_cmon_reply_json(&own, any[_i].json);
-	run_round();
-	expect(any[_i].role, any[_i].reason);
-	ck_assert_int_eq(verdict.shown, any[_i].shown);
-	ck_assert_int_eq(own.pings, 1);
-	close(fd);
-	run_round();
-	ck_assert(!verdict.shown);
-	if (any[_i].shown)
-		ck_assert_int_eq(verdict.reason, REASON_UI_DOWN);
 }
 END_TEST
 
@@ -750,96 +593,6 @@ START_TEST(stopping_aborts_a_round)
 }
 END_TEST
 
-#define OK(rest) "{\"request_status\": \"Ok\"" rest "}"
-#define LOG_IN   "{\"request_status\": \"AuthRequired\"}"
-
-static const struct {
-	size_t peers;
-	const char *json;
-	enum pool_mode pool;
-	enum reason reason;
-} leaderless[] = {
-    {2, OK(", \"pool_id\": \"p\""), POOL_UNSAID, REASON_SERVING},
-    {2, OK(", \"pool_id\": 7, \"controllers\": []"), POOL_UNSAID, REASON_SERVING},
-    {2, OK(""), POOL_ON, REASON_SERVING},
-    {2, LOG_IN, POOL_ON, REASON_SERVING},
-    {0, LOG_IN, POOL_UNSAID, REASON_SERVING},
-    {2, LOG_IN, POOL_UNSAID, REASON_AUTH_REQUIRED},
-    {2, OK(", \"pool_id\": \"\""), POOL_UNSAID, REASON_NO_STATUS},
-    {2, OK(", \"pool_id\": \"p\""), POOL_OFF, REASON_NO_STATUS},
-    {2, OK(", \"pool_id\": \"p\", \"controller_status\": \"candidate\""), POOL_UNSAID,
-	REASON_UNKNOWN_STATUS},
-    {2, "{\"request_status\": \"TryAgain\"}", POOL_ON, REASON_TRY_AGAIN},
-    /* What the administrator has declared outranks a word, but not a Redirect. */
-    {2, OK(", \"controller_status\": \"leader\""), POOL_ON, REASON_SERVING},
-    {2, OK(", \"controller_status\": \"follower\""), POOL_ON, REASON_SERVING},
-    {0, OK(", \"controller_status\": \"follower\""), POOL_UNSAID, REASON_SERVING},
-    {0, OK(", \"controller_status\": \"standalone\""), POOL_UNSAID, REASON_SERVING},
-    {0, "{\"request_status\": \"InvalidRequest\"}", POOL_UNSAID, REASON_SERVING},
-    {0, "{\"request_status\": \"Redirect\"}", POOL_UNSAID, REASON_REDIRECTED},
-};
-
-START_TEST(controllers_without_a_leader)
-{
-	config->cluster.show = SHOW_AUTO;
-	config->pool = leaderless[_i].pool;
-	config->peer_count = leaderless[_i].peers;
-	fake_cmon_reply_json(&own, leaderless[_i].json);
-	run_round_for(PATIENCE);
-	config->peer_count = PEERS_MAX;
-	expect(ROLE_UNKNOWN, leaderless[_i].reason);
-	ck_assert_int_eq(verdict.shown, verdict.reason == REASON_SERVING);
-}
-END_TEST
-
-static const struct {
-	const char *header; /* of the other nodes' checks */
-	enum reason reason;
-} evidence[] = {
-    {"X-Cmonha-Mode: id p", REASON_SERVING},
-    {"X-Cmonha-Role: unknown", REASON_SERVING}, /* an earlier version */
-    {"X-Cmonha-Mode: id q", REASON_NO_STATUS},
-    {"X-Cmonha-Mode: id ", REASON_NO_STATUS},
-    {"X-Cmonha-Mode: ha", REASON_NO_STATUS},
-    {"X-Cmonha-Role: leader", REASON_NO_STATUS},
-};
-
-START_TEST(a_pool_is_what_all_nodes_agree_on)
-{
-	struct fake_cmon check;
-	AUTO_FREE char *head =
-	    format_string("HTTP/1.1 503 No\r\n%s\r\n\r\n", evidence[_i].header);
-
-	fake_cmon_open(&check, "");
-	check.is_check = true;
-	fake_cmon_reply(&check, head);
-	fake_cmon_start(&check);
-	config->cluster.check_port = check.port;
-	config->cluster.show = SHOW_AUTO;
-	fake_cmon_reply_json(&own, OK(", \"pool_id\": \"p\""));
-	run_round_for(PATIENCE);
-	expect(ROLE_UNKNOWN, evidence[_i].reason);
-	/* A stranger that goes down leaves no pool behind. */
-	fake_cmon_stop(&check);
-	poll(NULL, 0, POOL_PEERS_MS);
-	run_next_round();
-	run_next_round();
-	expect(ROLE_UNKNOWN, evidence[_i].reason);
-}
-END_TEST
-
-START_TEST(a_sign_of_ha_is_not_forgotten_for_a_pool_id)
-{
-	config->cluster.show = SHOW_AUTO;
-	fake_cmon_reply_json(&own, "{\"request_status\": \"Redirect\"}");
-	run_round();
-	fake_cmon_reply_json(&own, OK(", \"pool_id\": \"p\""));
-	run_round_for(PATIENCE);
-	expect(ROLE_UNKNOWN, REASON_NO_STATUS);
-	ck_assert_int_eq(verdict.mode, MODE_HA);
-}
-END_TEST
-
 Suite *
 unit_suite(void)
 {
@@ -847,7 +600,7 @@ unit_suite(void)
 	TCase *alone = tcase_create("alone"), *peers = tcase_create("peers");
 	TCase *unreachable = tcase_create("unreachable");
 
-	tcase_add_checked_fixture(alone, begin_alone, end);
+	tcase_add_checked_fixture(alone, begin_alone, end_probe);
 	tcase_add_loop_test(
 	    alone, replies_over_the_wire, 0, sizeof(wires) / sizeof(wires[0]));
 	tcase_add_test(alone, silence_ends_at_the_deadline);
@@ -865,17 +618,13 @@ unit_suite(void)
 	tcase_add_test(alone, web_interface_is_not_connected_to);
 	tcase_add_test(alone, foreign_listeners_are_not_believed);
 	tcase_add_test(alone, foreign_web_interface_gets_no_users);
-	tcase_add_test(alone, pool_is_named);
-	tcase_add_test(alone, without_a_pool_the_ping_gives_the_reason);
-	tcase_add_loop_test(alone, any_controller_that_responds_is_shown, 0,
-	    sizeof(any) / sizeof(any[0]));
 	tcase_add_test(alone, nothing_is_queried_without_a_configuration);
 	tcase_add_test(alone, the_role_in_a_ping_does_not_count_with_source_s9s);
 	suite_add_tcase(suite, alone);
-	tcase_add_checked_fixture(unreachable, begin_in_own_network, end);
+	tcase_add_checked_fixture(unreachable, begin_in_own_network, end_probe);
 	tcase_add_test(unreachable, ports_of_web_interface_share_one_deadline);
 	suite_add_tcase(suite, unreachable);
-	tcase_add_checked_fixture(peers, begin_with_peers, end);
+	tcase_add_checked_fixture(peers, begin_with_peers, end_probe);
 	tcase_add_test(peers, follower_queries_no_peer);
 	tcase_add_test(peers, leader_has_its_majority);
 	tcase_add_test(peers, only_a_leader_is_shown_otherwise);
@@ -888,11 +637,6 @@ unit_suite(void)
 	tcase_add_test(peers, first_round_waits_for_a_majority);
 	tcase_add_test(peers, leader_queries_all_at_once);
 	tcase_add_test(peers, stopping_aborts_a_round);
-	tcase_add_loop_test(peers, controllers_without_a_leader, 0,
-	    sizeof(leaderless) / sizeof(leaderless[0]));
-	tcase_add_loop_test(
-	    peers, a_pool_is_what_all_nodes_agree_on, 0, COUNT_OF(evidence));
-	tcase_add_test(peers, a_sign_of_ha_is_not_forgotten_for_a_pool_id);
 	suite_add_tcase(suite, peers);
 	return suite;
 }

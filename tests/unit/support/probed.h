@@ -1,0 +1,35 @@
+/*
+ * A probe whose own controller leads, with or without two followers, and its rounds.
+ *
+ *	tcase_add_checked_fixture(cases, begin_with_peers, end_probe);
+ */
+#ifndef CMONHA_UNIT_PROBED_H
+#define CMONHA_UNIT_PROBED_H
+
+#include "probe/probe.h"
+#include "fake_cmon.h"
+
+#define PEERS_MAX 2
+#define ROUND_MS  750
+
+extern struct fake_cmon own, others[PEERS_MAX];
+extern struct config *config;
+extern struct probe *probe;
+extern struct verdict verdict; /* of the last round */
+
+void begin_alone(void);
+void begin_with_peers(void);
+void end_probe(void);
+
+struct endpoint endpoint_of(const struct fake_cmon *fake);
+
+/* These return how many milliseconds the round took. */
+int run_round_for(int milliseconds);
+int run_round(void);
+/* As a resident check runs them: when the last verdict has expired. */
+void run_next_round(void);
+
+/* The test fails unless that is the verdict. */
+void expect(enum role role, enum reason reason);
+
+#endif
