@@ -230,9 +230,9 @@ may_be_pool(const struct own_role *own)
 }
 
 static bool
-is_pool(struct own_role *own, bool awaits_list)
+is_pool(struct own_role *own)
 {
-	return may_be_pool(own) && mode_judge(&own->evidence, awaits_list) &&
+	return may_be_pool(own) && mode_judge(&own->evidence, own->awaits_list) &&
 	       (names_no_role(&own->ping) || own->evidence.info.pool_size);
 }
 
@@ -241,7 +241,6 @@ static void
 judge_otherwise(struct own_role *own, clock_ms_t deadline)
 {
 	enum source source = own->config->cluster.source;
-	bool awaits_list = false;
 
 	if (source == SOURCE_S9S) {
 		own->reply = rpc_reply_none(REASON_S9S_FAILED);
@@ -250,12 +249,12 @@ judge_otherwise(struct own_role *own, clock_ms_t deadline)
 				       : "it is not installed");
 	}
 	if (source != SOURCE_RPC && s9s_is_installed())
-		awaits_list = consult_list(own, deadline);
+		own->awaits_list = consult_list(own, deadline);
 	if (follow_declaration(own) || own->reply.role != ROLE_UNKNOWN)
 		return;
 	if (may_be_pool(own))
 		mode_query(&own->evidence, &own->config->own[own->contact.replied_at]);
-	if (is_pool(own, awaits_list))
+	if (is_pool(own))
 		treat_as_pool(own);
 }
 
@@ -273,7 +272,7 @@ own_role_judge(struct own_role *own, clock_ms_t deadline)
 	own->dated = own->contact.asked;
 	own->source = cluster->source == SOURCE_S9S ? SOURCE_S9S : SOURCE_RPC;
 	own->mode = MODE_UNKNOWN;
-	own->needs_list = own->lacks_list = false;
+	own->needs_list = own->lacks_list = own->awaits_list = false;
 	if (own->ping.has_response &&
 	    (cluster->source == SOURCE_S9S ||
 		(cluster->show != SHOW_ANY && !follow_declaration(own) &&
@@ -298,7 +297,7 @@ own_role_awaits_evidence(const struct own_role *own)
 void
 own_role_judge_again(struct own_role *own)
 {
-	if (own->reply.role == ROLE_UNKNOWN && is_pool(own, false))
+	if (own->reply.role == ROLE_UNKNOWN && is_pool(own))
 		treat_as_pool(own);
 }
 

@@ -26,6 +26,7 @@ struct own_role {
 	enum mode mode;
 	clock_ms_t dated; /* when the question for `reply` was asked */
 	bool needs_list, lacks_list;
+	bool awaits_list; /* it is lacking, and may still come */
 };
 
 void own_role_init(struct own_role *own, const struct config *config, CURLM *multi);

@@ -7,6 +7,8 @@
 
 #include "probe/timing.h"
 #include "probed.h"
+#include "scratch.h"
+#include "stand_in.h"
 #include "unit.h"
 
 #define POOL                                                                           \
@@ -166,6 +168,22 @@ START_TEST(a_sign_of_ha_is_not_forgotten_for_a_pool_id)
 }
 END_TEST
 
+/* The list may yet show a leader, also to a check that has only one round. */
+START_TEST(no_pool_before_s9s_has_answered)
+{
+	stand_in_begin();
+	stand_in_program("s9s", "exit 1");
+	config->root = scratch;
+	config->root_lists = true;
+	config->cluster.source = SOURCE_AUTO;
+	config->cluster.show = SHOW_AUTO;
+	fake_cmon_reply_json(&own, OK(", \"pool_id\": \"p\""));
+	run_round_for(PATIENCE);
+	expect(ROLE_UNKNOWN, REASON_NO_STATUS);
+	ck_assert(!verdict.shown);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -177,12 +195,14 @@ unit_suite(void)
 	tcase_add_test(alone, without_a_pool_the_ping_gives_the_reason);
 	tcase_add_loop_test(
 	    alone, any_controller_that_responds_is_shown, 0, COUNT_OF(any));
+	tcase_add_unchecked_fixture(peers, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(peers, begin_with_peers, end_probe);
 	tcase_add_loop_test(
 	    peers, controllers_without_a_leader, 0, COUNT_OF(leaderless));
 	tcase_add_loop_test(
 	    peers, a_pool_is_what_all_nodes_agree_on, 0, COUNT_OF(evidence));
 	tcase_add_test(peers, a_sign_of_ha_is_not_forgotten_for_a_pool_id);
+	tcase_add_test(peers, no_pool_before_s9s_has_answered);
 	suite_add_tcase(suite, alone);
 	suite_add_tcase(suite, peers);
 	return suite;
