@@ -4,19 +4,10 @@
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 
-NODES='cc1 cc2 cc3'
-sim() { target=$1 && shift && host exec "$target" /usr/lib/hosts/cmon-simctl "$@"; }
-habit() { for node in $NODES; do sim "$node" habit "$@" >/dev/null; done; }
 all_follow() { for node in $NODES; do reports "$node" '.shown and .web_ui.reaches_leader' || return; done; }
 leads() { reports "$1" '.role == "leader"' && all_follow; }
 
-# shellcheck disable=SC2086 # a list
-LAB_UI=ccmgr host up $NODES
-start_controllers "$NODES"
-for node in $NODES; do
-	configure "$node" "$NODES" ui.forward=81:443
-	exits 0 "$node" cmonha-ui apply
-done
+serve_on_three
 eventually "cc1 does not lead" leads cc1
 
 # gets_at_most COUNTER RATE: each controller, a second, at rest. A busy machine can only lower the count. Five clients ask a

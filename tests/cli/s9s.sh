@@ -4,9 +4,6 @@
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 
-NODES='cc1 cc2 cc3'
-sim() { target=$1 && shift && host exec "$target" /usr/lib/hosts/cmon-simctl "$@"; }
-habit() { for node in $NODES; do sim "$node" habit "$@" >/dev/null; done; }
 all_report() { for node in $NODES; do reports "$node" "$1" || return; done; }
 failed_logins() { for node in $NODES; do sim "$node" status; done | jq -s 'map(.counters.failed_logins) | add'; }
 leads() { reports "$1" '.role == "leader" and .source == "s9s"' && all_report '.shown and .web_ui.reaches_leader'; }
@@ -21,13 +18,7 @@ own_controller_answers() {
 	host exec "$1" curl -sk -m 2 -d '{"operation":"ping"}' https://127.0.0.1:10001/v2/controller | grep -q request_status
 }
 
-# shellcheck disable=SC2086 # a list
-LAB_UI=ccmgr host up $NODES
-start_controllers "$NODES"
-for node in $NODES; do
-	configure "$node" "$NODES" ui.forward=81:443
-	exits 0 "$node" cmonha-ui apply
-done
+serve_on_three
 
 habit ping=no-role follower-login=redirect
 exits 0 cc1 cmonha-ui apply

@@ -33,6 +33,21 @@ start_controllers() {
 	for each in $1; do exits 0 "$each" systemctl start cmon-proxy; done
 }
 
+# serve_on_three: creates the hosts $NODES with controllers and web UIs, and applies a cluster file in which these follow the leader.
+serve_on_three() {
+	NODES='cc1 cc2 cc3'
+	LAB_UI=ccmgr host up cc1 cc2 cc3
+	start_controllers "$NODES"
+	for node in $NODES; do
+		configure "$node" "$NODES" ui.forward=81:443
+		exits 0 "$node" cmonha-ui apply
+	done
+}
+
+# sim HOST WORD…: cmon-simctl there. habit NAME=VALUE…: of the controllers of all $NODES.
+sim() { target=$1 && shift && host exec "$target" /usr/lib/hosts/cmon-simctl "$@"; }
+habit() { for node in $NODES; do sim "$node" habit "$@" >/dev/null; done; }
+
 # give_s9s HOST: installs s9s, the stand-in or $LAB_S9S, with a login that only root can read.
 give_s9s() {
 	host exec "$1" sh -c 'cd /usr/lib/hosts && install s9s /usr/bin && install -m 0600 s9s.conf /etc'
