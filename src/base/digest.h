@@ -6,7 +6,8 @@
 
 #define DIGEST_LENGTH 32
 
-/* The first half of their SHA-256 in hexadecimal; it lasts until the end of the block.
+/*
+ * The first half of their SHA-256 in hexadecimal; it lasts until the end of the block.
  */
 #define DIGEST(text) digest_format(text, (char[DIGEST_LENGTH + 1]){""})
 char *digest_format(const struct text *text, char digits[static DIGEST_LENGTH + 1]);

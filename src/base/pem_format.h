@@ -1,4 +1,5 @@
-/* What a file really is that was given as a certificate or a key, but cannot be read.
+/*
+ * What a file really is that was given as a certificate or a key, but cannot be read.
  */
 #ifndef CMONHA_BASE_PEM_FORMAT_H
 #define CMONHA_BASE_PEM_FORMAT_H

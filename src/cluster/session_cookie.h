@@ -21,7 +21,8 @@ bool session_cookie_add(struct text *cookie, const char *node, const char *sessi
 /* The node's session, allocated; NULL if it has none. */
 char *session_cookie_find(const char *cookie, const char *node);
 
-/* How many controllers, in the order of the file, fit with the sessions of ccmgr 2.4.
+/*
+ * How many controllers, in the order of the file, fit with the sessions of ccmgr 2.4.
  */
 size_t session_cookie_capacity(const struct cluster *cluster);
 

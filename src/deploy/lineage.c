@@ -143,7 +143,8 @@ lineage_note(const struct machine *machine, const json_t *before)
 		const json_t *then = json_object_get(before, name);
 		const json_t *now = json_object_get(after, name);
 
-		/* Each node makes up its first passwords, and nobody has chosen them.
+		/*
+		 * Each node makes up its first passwords, and nobody has chosen them.
 		 */
 		if (json_equal(then, now) || (!then && streq(name, PASSWORDS)))
 			continue;

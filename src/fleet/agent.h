@@ -1,17 +1,18 @@
 /*
  * What `apply --cluster` runs on every node, as root, for the whole of its run. It
  * greets with {protocol, version, addresses, may_not_execute}, and then answers each
- * request on its standard input
- * with {status, output, messages, …}: an exit status, and what the step has printed to
- * standard output and error. A request names its `step`:
+ * request on its standard input with {status, output, messages, …}: an exit status, and
+ * what the step has printed to standard output and error. A request names its `step`:
  *
  *	lock    {operator}      nobody else may run the command from now on
  *	export                  replies with this node's `files`, see bundle.h, and with
  *	                        its `lineage` including them, see deploy/lineage.h
  *	sent    {lineage}       of a host that sends the files and does not apply them
- *	check   {node, files, lineage, force}  changes nothing; replies as in
- *rehearsal.h, and with the `conflicts` of conflict.h apply                   those
- *files; after a failure, replies if it is `undone` undo, commit
+ *	check   {node, files, lineage, force}
+ *	                        changes nothing; replies as in rehearsal.h, and with the
+ *	                        `conflicts` of conflict.h
+ *	apply                   those files; after a failure, replies if it is `undone`
+ *	undo, commit
  *
  * If the input ends or falls silent between apply and commit, the agent undoes the
  * change, as the command does on the other nodes when it loses one.

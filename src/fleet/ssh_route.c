@@ -5,8 +5,10 @@
 
 #include "fleet/agent.h"
 
-/* The configuration may run programs. Two of these and a lookup stay below
- * CHANNEL_SILENCE_MS. */
+/*
+ * The configuration may run programs. Two of these and a lookup stay below
+ * CHANNEL_SILENCE_MS.
+ */
 #define SETTINGS_MS 8000
 #define LOOKUP_MS   3000
 

@@ -116,7 +116,8 @@ renewal_inspect(const struct machine *machine, const struct cluster *cluster,
 	AUTO_X509 *served = fetch(cluster, self, self);
 	AUTO_X509 *copy = served_certificate_read(machine);
 
-	/* A HAProxy that is stopped will serve the copy. An apply keeps its own record.
+	/*
+	 * A HAProxy that is stopped will serve the copy. An apply keeps its own record.
 	 */
 	if (machine->services && geteuid() == 0 && (served || copy) &&
 	    !machine_is_locked(machine) && era == inspection_era(machine->root))

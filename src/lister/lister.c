@@ -1,9 +1,7 @@
 #include "lister/lister.h"
 
-#include <fcntl.h>
 #include <inttypes.h>
 #include <poll.h>
-#include <sys/file.h>
 #include <sys/random.h>
 
 #include "base/file.h"
@@ -169,12 +167,9 @@ lister_ask(struct lister *lister, struct listing *listing)
 	int refusals;
 
 	/* The unit and "cmonha-ui verify" are one node's logins. */
-	if (config->root_lists) {
-		lock = open(BELOW(config->root, LOCK_FILE),
-		    O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-		if (lock < 0 || flock(lock, LOCK_EX | LOCK_NB) < 0)
-			return LISTER_NOT_NOW;
-	}
+	if (config->root_lists &&
+	    (lock = file_lock(BELOW(config->root, LOCK_FILE))) < 0)
+		return LISTER_NOT_NOW;
 	listing_read(config, &published);
 	result = run_if_safe(lister, &published, listing);
 	refusals = published.refusals;

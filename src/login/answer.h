@@ -15,7 +15,8 @@ struct answer {
 /* One of the service's own, in the form of ccmgr's. `error` is NULL for a success. */
 void answer_make(struct answer *answer, long status, const char *error);
 
-/* A node's own. With `sessions`, that is the value of its cookie "sid"; "" deletes it.
+/*
+ * A node's own. With `sessions`, that is the value of its cookie "sid"; "" deletes it.
  */
 void answer_relay(struct answer *answer, const struct call *call, const char *sessions);
 

@@ -51,7 +51,8 @@ prepare(struct calls *calls, const char *node, const char *target)
 	curl_easy_setopt(easy, CURLOPT_ACCEPT_ENCODING, "gzip");
 	curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, receive_header);
 	curl_easy_setopt(easy, CURLOPT_HEADERDATA, &call->headers);
-	/* The web UI logs and limits logins by the client's address, which is in them.
+	/*
+	 * The web UI logs and limits logins by the client's address, which is in them.
 	 */
 	FOR_EACH_WORD (line, text_string(&calls->request->headers), "\n")
 		send_header(call, line, "");

@@ -10,7 +10,8 @@
 #include "login/login_request.h"
 #include "probe/transfer.h"
 
-/* In a request, the node that is to get it; in a response, the one that has answered.
+/*
+ * In a request, the node that is to get it; in a response, the one that has answered.
  */
 #define NODE_HEADER "X-Cmonha-Node"
 

@@ -188,7 +188,8 @@ ask_nodes(const struct login_request *request, const char *node, clock_ms_t pati
 		return false;
 	}
 	session = session_of(first);
-	/* Where every login takes long, as with a distant LDAP server, no node is slow.
+	/*
+	 * Where every login takes long, as with a distant LDAP server, no node is slow.
 	 */
 	if (session && session_cookie_add(&cookie, node, session) &&
 	    !is_local_user(first))
@@ -214,7 +215,8 @@ log_in(const struct login_request *request, int fd)
 		answer_make(&answer, 503, "No node's web UI answers. Try again later.");
 	if (is_accepted)
 		answer_drop_old_cookies(&answer, request);
-	/* A late response may set the previous user's cookie again. It opens nothing.
+	/*
+	 * A late response may set the previous user's cookie again. It opens nothing.
 	 */
 	if (answer_send(&answer, fd) && is_accepted) {
 		visit_sessions(&logouts, LOGOUT_PATH);

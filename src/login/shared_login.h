@@ -7,7 +7,8 @@
 #ifndef CMONHA_LOGIN_SHARED_LOGIN_H
 #define CMONHA_LOGIN_SHARED_LOGIN_H
 
-/* Reads one request from the connection, and carries it out even if the client leaves.
+/*
+ * Reads one request from the connection, and carries it out even if the client leaves.
  */
 void shared_login_serve(int fd);
 

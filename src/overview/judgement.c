@@ -265,7 +265,8 @@ of_node(json_t *finding, const struct node *node)
 	return finding;
 }
 
-/* By what each node reports now, so that the apply which ends a difference ends this.
+/*
+ * By what each node reports now, so that the apply which ends a difference ends this.
  */
 static void
 compare_certificates(

@@ -22,7 +22,7 @@
  *	severity  the highest, for finding_severity()
  *
  * A finding about one node names it in `node`. All text in it is printable, and so is
- *that of the answers afterwards.
+ * that of the answers afterwards.
  */
 json_t *judgement_make(
     const struct cluster *cluster, const struct answer answers[static NODES_MAX]);

@@ -43,8 +43,10 @@ is_open(const struct known_socket *known)
 	return known->cookie && known->cookie == cookie_of(known->fd);
 }
 
-/* libcurl tells neither the socket of a running transfer, nor of every one that it
- * closes. */
+/*
+ * libcurl tells neither the socket of a running transfer, nor of every one that it
+ * closes.
+ */
 static int
 note_socket(void *context, curl_socket_t opened, curlsocktype purpose)
 {

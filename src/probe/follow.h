@@ -33,7 +33,8 @@ struct follow {
 	clock_ms_t slow_until;    /* the leader's check has said that it is slow */
 	clock_ms_t hurried_until; /* another node wants to know of fresh replies */
 	clock_ms_t awaited;       /* the last verdict without a leader */
-	/* The first and the last reply that others have had while this node had none.
+	/*
+	 * The first and the last reply that others have had while this node had none.
 	 */
 	clock_ms_t cut_off_since, cut_off_until;
 };

@@ -11,7 +11,8 @@
 #define RPC_PING "/v2/controller/" /* the role of the controller */
 #define RPC_INFO "/v2/info"        /* whether it is in a pool */
 
-/* Makes it a ping at that path, which ends after so long at most. Returns the handle.
+/*
+ * Makes it a ping at that path, which ends after so long at most. Returns the handle.
  */
 CURL *rpc_prepare(struct transfer *rpc, const struct endpoint *endpoint,
     const char *path, int milliseconds);

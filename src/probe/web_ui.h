@@ -20,7 +20,8 @@ struct web_ui {
 	/* It has loaded its file on request; some versions noted the state unasked. */
 	bool is_confirmed;
 	int stale_pid; /* this process has not loaded its changed file; 0: none */
-	/* Of its first administrator: "open" to anybody, "closed", or "" if not known.
+	/*
+	 * Of its first administrator: "open" to anybody, "closed", or "" if not known.
 	 */
 	char registration[8];
 	char server_name[256]; /* that TLS clients must ask for; "": any */

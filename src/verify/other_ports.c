@@ -5,7 +5,8 @@
 #include "probe/timing.h"
 #include "verify/verification.h"
 
-/* A controller that keeps to loopback is not offered to the network. NULL: none does.
+/*
+ * A controller that keeps to loopback is not offered to the network. NULL: none does.
  */
 static const char *
 find_loopback_remedy(const struct verification *verification)

@@ -141,7 +141,8 @@ forget(clock_ms_t *time, int limit)
 		*time = NEVER;
 }
 
-/* Returns whether the reply comes in this tick; `asked` is then the date of its claim.
+/*
+ * Returns whether the reply comes in this tick; `asked` is then the date of its claim.
  */
 static bool
 run_ping(const struct run *run, int from, int to, struct ping *ping, clock_ms_t *asked)
@@ -179,8 +180,10 @@ run_own_ping(struct run *run, int node)
 		host->claim_since = host->claimed_at;
 }
 
-/* No controller of this model hangs, so a reply stands for as long as its host is
- * heard. */
+/*
+ * No controller of this model hangs, so a reply stands for as long as its host is
+ * heard.
+ */
 static void
 age_peer(struct peer_state *peer)
 {

@@ -1,4 +1,5 @@
-/* Whether a controller's host is heard. Slow and hung controllers are in check_probe.c.
+/*
+ * Whether a controller's host is heard. Slow and hung controllers are in check_probe.c.
  */
 #include <poll.h>
 

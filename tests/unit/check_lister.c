@@ -1,4 +1,5 @@
-/* When s9s is run, given what the other nodes report and what became of earlier logins.
+/*
+ * When s9s is run, given what the other nodes report and what became of earlier logins.
  */
 #include "fake_cmon.h"
 #include "lister/lister.h"
