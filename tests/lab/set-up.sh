@@ -9,14 +9,8 @@ usual_file() {
 	if [ "${LAB_UI:-}" = ccmgr ]; then cluster_file | sed 's/^forward = .*/follow = yes/'; else cluster_file; fi
 }
 
-install_dependencies() {
-	LAB_PACKAGE='haproxy keepalived xinetd nftables adduser libcurl4 libjansson4 libyaml-0-2' "$LAB" install --parallel "${NODES[@]}"
-}
-
 set_up_nodes() {
 	local node
-	# The nodes like Enterprise Linux have other dependencies, which an erase takes along.
-	grep -qx el "$LAB_RUN"/nodes/*/suite || install_dependencies
 	usual_file >"$LAB_RUN/cluster.conf"
 	for node in "${NODES[@]}"; do
 		snapshot "$node" >"$LAB_RUN/before.$node"

@@ -4,6 +4,8 @@
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
+install_dependencies() { LAB_PACKAGE=$DEPENDENCIES "$LAB" install --parallel "${NODES[@]}"; }
+
 # Installed without any configuration it changes nothing, says what to do next, and is gone after a purge.
 unconfigured_changes_nothing() {
 	local before after

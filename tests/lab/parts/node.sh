@@ -9,6 +9,7 @@ suite_wanted() {
 }
 
 node_suite() { cat "$(node_dir "$1")/suite"; }
+node_root() { cat "$(node_dir "$1")/lower"; }
 
 peers() {
 	local node list=''
@@ -30,7 +31,7 @@ write_node() {
 	write_cmon_unit "$node" "$address" >"$disk/etc/systemd/system/cmon.service"
 	[ ! -e "$LAB_RUN/clock/$node" ] || write_clock_units "$node" "$disk/etc/systemd/system"
 	quiet_generators "$disk/etc/systemd/system-generators"
-	! has_ccmgr || write_ccmgr "$node" "$disk" "$(LAB_SUITE=$(node_suite "$node") cache)/root"
+	! has_ccmgr || write_ccmgr "$node" "$disk" "$(node_root "$node")"
 	ln -s /etc/systemd/system/cmon.service "$disk/etc/systemd/system/multi-user.target.wants/cmon.service"
 	chmod -R u=rwX,go=rX "$disk/etc"
 	chmod 444 "$disk/etc/machine-id"
@@ -115,7 +116,7 @@ launch() {
 	local dir suite
 	dir=$(node_dir "$1")
 	suite=$(node_suite "$1")
-	setsid unshare --mount --propagation slave "$BASH" "$LAB" __node "$1" "$(LAB_SUITE=$suite cache)/root" \
+	setsid unshare --mount --propagation slave "$BASH" "$LAB" __node "$1" "$(node_root "$1")" \
 		"$LAB_RUN/repo/$suite" >"$dir/console" 2>&1 </dev/null &
 	echo $! >"$dir/pid"
 	disown # how it ends is not for bash to announce

@@ -109,6 +109,34 @@ build_cache() {
 	say "Done in $(((NOW_US - start) / 1000000)) s: $dir"
 }
 
+# cached_root root|equipped: its directory. The second is a copy of the first in which the package's dependencies are installed,
+# since that takes longer than a boot and the package's own installation together. Nodes like Enterprise Linux have none.
+cached_root() {
+	local dir lock
+	dir=$(cache)
+	if [ "$1" = root ] || is_el; then
+		printf '%s\n' "$dir/root"
+		return
+	fi
+	exec {lock}<"$dir"
+	flock "$lock"
+	[ -e "$dir/equipped" ] || equip "$dir" >"$dir/log" 2>&1 </dev/null || die "cannot install $DEPENDENCIES: $(tail -n 5 "$dir/log")"
+	exec {lock}<&-
+	printf '%s\n' "$dir/equipped"
+}
+
+# shellcheck disable=SC2016 # for the inner shell
+equip() {
+	remove_tree "$1/equipped.new" && cp -a "$1/root" "$1/equipped.new" &&
+		unshare --mount --net --pid --fork sh -euc '
+			mount -t proc proc "$0/proc"
+			mount -t tmpfs -o mode=755 run "$0/run"
+			mount --bind "$1" "$0/srv/repo"
+			exec chroot "$0" /usr/bin/env -i LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive PATH=/usr/sbin:/usr/bin:/sbin:/bin \
+				sh -c "apt-get update -q && apt-get install -y $2"' "$1/equipped.new" "$1/repo" "$DEPENDENCIES" &&
+		mv "$1/equipped.new" "$1/equipped"
+}
+
 # In a mount namespace of its own: interrupted, mmdebstrap would leave /proc, /sys and /dev of the new root mounted.
 # shellcheck disable=SC2016 # the hooks' variables are for the shell that mmdebstrap starts
 make_root() {
