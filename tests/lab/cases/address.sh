@@ -13,7 +13,7 @@ two_settings() {
 	local address
 	cluster_file | grep -v '^forward\|^\[ui\]' >"$LAB_RUN/minimal.conf"
 	! grep -q forward "$LAB_RUN/minimal.conf" || wrong "$(cat "$LAB_RUN/minimal.conf")"
-	apply_everywhere "$LAB_RUN/minimal.conf"
+	apply_at_once "$LAB_RUN/minimal.conf"
 	wait_until 5 one_holder
 	for address in "$LAB_VIP:81" "$LAB_VIP"; do shows_leader "http://$address/"; done
 	make_leader "$(other "$(leader)")"
@@ -53,7 +53,7 @@ own_certificate() {
 		"$LAB" copy "$LAB_RUN/ui.pem" "$node:$pem"
 		node_exec "$node" chmod 600 "$pem"
 	done
-	apply_everywhere "$LAB_RUN/certificate.conf"
+	apply_at_once "$LAB_RUN/certificate.conf"
 	for address in "$LAB_VIP:81" "$LAB_VIP"; do
 		wait_until 5 is_secure "https://$address/" || wrong "https://$address/: $(secure "https://$address/")"
 		secure "http://$address/" | tr -d '\r' | grep -qix "location: https://$address/" || wrong "http://$address/: $(secure "http://$address/")"
@@ -104,7 +104,7 @@ certificate_in_home() {
 	! grep -q /root/ui.pem "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 }
 
-as_before() { apply_everywhere "$LAB_RUN/cluster.conf"; }
+as_before() { apply_at_once "$LAB_RUN/cluster.conf"; }
 
 t_run "a file with the virtual IP and the nodes alone: the leader's UI, also without a port" two_settings
 t_run "the firewall's rules are flushed: the address without a port works again" flushed

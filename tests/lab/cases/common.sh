@@ -92,6 +92,18 @@ apply_everywhere() {
 	done
 }
 
+# apply_at_once FILE: the same on all nodes together, which is quicker where the way there is not what is tested.
+apply_at_once() {
+	local node pid pids=() status=0
+	for node in "${NODES[@]}"; do
+		"$LAB" copy "$1" "$node:/etc/cmonha-ui/cluster.conf"
+		node_exec "$node" cmonha-ui apply &
+		pids+=($!)
+	done
+	for pid in "${pids[@]}"; do wait "$pid" || status=$?; done
+	return "$status"
+}
+
 # binds NODE ADDRESSES FAULT: its controller starts again, on these addresses. By default CMON has 127.0.0.1 alone.
 binds() {
 	node_exec "$1" sed -i "s/^RPC_BIND_ADDRESSES=.*/RPC_BIND_ADDRESSES=$2/" /etc/default/cmon

@@ -17,7 +17,7 @@ has_controller() {
 
 ha_on_loopback() {
 	cluster_file | sed 's/^forward = .*/follow = yes\nleader_port = 9555/' >"$LAB_RUN/pool.conf"
-	apply_everywhere "$LAB_RUN/pool.conf"
+	apply_at_once "$LAB_RUN/pool.conf"
 	make_leader cc1
 	binds cc3 127.0.0.1 none
 	expect_plugin 'cc3: the controller listens only on 127.0.0.1.*RPC_BIND_ADDRESSES'

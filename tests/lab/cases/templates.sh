@@ -21,7 +21,7 @@ copy_templates() {
 		own_template "$node" xinetd 's/\(server_args .*\)$/\1 --source auto/'
 		own_template "$node" no-leader.http 's/No ClusterControl leader right now/Call 555-0100/'
 	done
-	apply_everywhere "$LAB_RUN/cluster.conf"
+	apply_at_once "$LAB_RUN/cluster.conf"
 	for node in "${NODES[@]}"; do serves "$node"; done
 	page_of_leader || wrong "the leader is not shown"
 }
@@ -139,14 +139,14 @@ any_service_is_passed_through() {
 		node_exec "$node" systemd-run --quiet --unit=greeter --uid=nobody python3 -c "$GREETER"
 	done
 	sed 's|^forward = .*|forward = 81:80, 3306:13306/tcp|' "$LAB_RUN/cluster.conf" >"$LAB_RUN/greeter.conf"
-	apply_everywhere "$LAB_RUN/greeter.conf"
+	apply_at_once "$LAB_RUN/greeter.conf"
 	for node in "${NODES[@]}"; do serves "$node"; done
 	wait_until 10 greets || wrong "no greeting at the virtual IP"
 	# The leader's node goes on to be believed: the check says nothing to the service, and waits for nothing from it.
 	! node_exec "$(leader)" journalctl -q -b -u greeter.service | grep -q Traceback || wrong "the service was disturbed"
 	page_of_leader || wrong "the leader is not shown"
 	for node in "${NODES[@]}"; do node_exec "$node" systemctl stop greeter.service; done
-	apply_everywhere "$LAB_RUN/cluster.conf"
+	apply_at_once "$LAB_RUN/cluster.conf"
 }
 greets() { [ "$(node_exec client timeout 1 bash -c "read -r line <>/dev/tcp/$LAB_VIP/3306 && echo \"\$line\"")" = 5.5.5-GREETING ]; }
 

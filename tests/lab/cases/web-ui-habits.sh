@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# The README's installation before three kinds of CMON, each time with a logged-in user and a change of leader. See web-ui.sh.
+# Three kinds of CMON, each with a logged-in user and a change of leader. See web-ui.sh. The README's installation meets the
+# two unusual ones here, and the documented one in web-ui-readme.sh.
 # Every node has s9s (LAB_S9S: the vendor's), with a login that only root can read.
 # Needs: new nodes
 # shellcheck source=common.sh
@@ -19,14 +20,18 @@ prepare() {
 	"$LAB" s9s "${NODES[@]}"
 }
 
+have_habits() {
+	every_controller habit reset pool-id=auto follower-login=redirect layout=compact suspends=yes "$@"
+	make_leader cc2
+}
+
 # installed_before HABIT...
 installed_before() {
 	local node
 	for node in cc1 cc2 cc3; do
 		if node_exec "$node" test -e /usr/sbin/cmonha-ui; then quietly node_exec "$node" apt-get purge -y cmonha-ui; fi
 	done
-	every_controller habit reset pool-id=auto follower-login=redirect layout=compact suspends=yes "$@"
-	make_leader cc2
+	have_habits "$@"
 	quietly readme_install "$PACKAGE"
 	quietly readme_run 'first file' cc1
 	quietly readme_run certificate cc1
@@ -44,7 +49,10 @@ stays_logged_in() {
 }
 
 as_documented() {
-	installed_before
+	have_habits
+	shows cc2
+	all_well
+	exits 0 cc1 cmonha-ui verify
 	said 'controller of cc2: CMON HA, role "CmonControllerLeader" by ping'
 	stays_logged_in
 }

@@ -9,7 +9,7 @@ SITE=https://$LAB_VIP
 # with_keys [LINE...]: the README's file with these lines in [ui], on all nodes.
 with_keys() {
 	cluster_file | sed "s|^forward = .*|follow = yes$(printf '\\n%s' "$@")|" >"$LAB_RUN/cluster.conf"
-	apply_everywhere "$LAB_RUN/cluster.conf" >/dev/null
+	apply_at_once "$LAB_RUN/cluster.conf" >/dev/null
 }
 
 # curl 7.88 reads its cookies again before it saves them, which would bring deleted ones back; a pipe is empty by then.
