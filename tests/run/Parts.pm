@@ -11,7 +11,7 @@ use TAP::Parser::Scheduler::Job;
 my $RUN = dirname(__FILE__);
 my $TABLE = 'tests/parts';
 my %ROOM = (cpu => 1, heavy => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 8);    # most of the others wait more than they compute
-my %KEYWORD = map { $_ => 1 } qw(- cpu heavy user root containers lab);
+my %KEYWORD = map { $_ => 1 } qw(- cpu idle heavy user root containers lab);
 my (@sections, @parts, %named);
 
 sub read_table {
@@ -23,8 +23,10 @@ sub read_table {
 		my ($before, $after) = split /\*/, $name, 2;
 		for my $file (defined $after ? glob "tests/$name" : '') {
 			my ($stem) = $file =~ m{^tests/\Q$before\E(.*)\Q@{[ $after // '' ]}\E$};
+			my $part = $file ? dirname($name) . "/$stem" : $name;
+			next if $file && any { $_->{name} eq $part } @parts;
 			push @parts, {
-				name => $file ? dirname($name) . "/$stem" : $name,
+				name => $part,
 				command => $file ? $command =~ s/%/$stem/gr : $command,
 				needs => { map { $_ => 1 } split /,/, $needs },
 				section => $#sections,
@@ -78,10 +80,12 @@ sub rooms_of {
 
 sub in_state { my ($state) = @_; return grep { ($_->{state} // '') eq $state } @parts }
 
+sub unfinished { return grep { $_->{state} && $_->{state} ne 'ended' } @parts }
+
 sub may_start {
-	my ($part, $open, $running) = @_;
+	my ($part, $running) = @_;
 	return 0 if any { $_->{state} && $_->{state} ne 'ended' } prerequisites($part);
-	return 0 if $part->{needs}{lab} && $open->{section} == 0 && $part->{section} > 0;
+	return 0 if $part->{needs}{lab} && $part->{section} > 0 && any { $_->{section} == 0 && !$_->{needs}{idle} } unfinished();
 	return !any { ($running->{$_} // 0) >= $ROOM{$_} } rooms_of($part);
 }
 
@@ -94,7 +98,7 @@ sub command_of {
 		$part->{lab} = first { !$taken{$_} } 1 .. $ROOM{lab};
 		unshift @before, 'env', 'LAB_NAME=' . ($ENV{LAB_NAME} || 'lab') . ($part->{lab} > 1 ? $part->{lab} : '');
 	}
-	return ["$RUN/tap", "build/logs/$part->{name}.tap", @before, 'sh', '-c', $part->{command}];
+	return ["$RUN/tap", $part->{needs}{idle} ? '--yield' : (), "build/logs/$part->{name}.tap", @before, 'sh', '-c', $part->{command}];
 }
 
 # The parts remove their labs and files before prove ends.
@@ -130,8 +134,8 @@ sub get_all { return map { job_of($_) } in_state('waiting') }
 sub get_job {
 	my %running;
 	$running{$_}++ for map { rooms_of($_) } in_state('running');
-	my $open = first { $_->{state} && $_->{state} ne 'ended' } @parts;
-	my $part = first { may_start($_, $open, \%running) } in_state('waiting');
+	my ($open) = unfinished();
+	my $part = first { may_start($_, \%running) } in_state('waiting');
 	die "$TABLE: $open->{name} waits for itself\n" if !$part && $open && !%running;
 	return unless $part;
 	$part->{state} = 'running';
