@@ -10,7 +10,7 @@ use TAP::Parser::Scheduler::Job;
 
 my $RUN = dirname(__FILE__);
 my $TABLE = 'tests/parts';
-my %ROOM = (cpu => 1, heavy => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 8);    # most of the others wait more than they compute
+my %ROOM = (cpu => 1, idle => 2, heavy => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 8);    # most of the others wait more than they compute
 my %KEYWORD = map { $_ => 1 } qw(- cpu idle heavy user root containers lab);
 my (@sections, @parts, %named);
 
@@ -74,7 +74,7 @@ sub why_skipped {
 }
 
 sub rooms_of {
-	my @rooms = grep { $_[0]{needs}{$_} } qw(cpu heavy lab);
+	my @rooms = grep { $_[0]{needs}{$_} } qw(cpu idle heavy lab);
 	return @rooms ? @rooms : 'other';
 }
 
