@@ -145,13 +145,18 @@ def member(source, path, kind):
 
 
 def schema_members(product, _):
+    schema = json.loads((product.image / "usr/share/cmonha-ui/status.schema.json").read_bytes())
+
     def below(part, path):
+        if "$ref" in part:
+            _, group, name = part["$ref"].split("/")
+            part = schema[group][name]
         for name, inner in part.get("properties", {}).items():
             yield member("/status", f"{path}.{name}".lstrip("."), "TYPE")
             yield from below(inner, f"{path}.{name}".lstrip("."))
         yield from below(part["items"], f"{path}[]") if "items" in part else ()
 
-    yield from below(json.loads((product.image / "usr/share/cmonha-ui/status.schema.json").read_bytes()), "")
+    yield from below(schema, "")
 
 
 def installed_files(product, _):
