@@ -96,6 +96,7 @@ old_serves() {
 }
 configure() {
 	put "$1" /etc/cmonha-ui/cluster.conf <"$LAB_RUN/cluster.conf"
+	node_exec "$1" cmonha-ui check >"$LAB_RUN/$1.out" 2>&1 || wrong "$1: $(tail -n 5 "$LAB_RUN/$1.out")"
 	# An old version may give up a service that starts slowly on a busy machine.
 	wait_until 120 applied "$1" || wrong "$1: $(tail -n 5 "$LAB_RUN/$1.out")"
 }
