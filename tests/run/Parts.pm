@@ -74,8 +74,9 @@ sub why_skipped {
 }
 
 sub rooms_of {
-	my @rooms = grep { $_[0]{needs}{$_} } qw(cpu idle heavy lab);
-	return @rooms ? @rooms : 'other';
+	my $needs = $_[0]{needs};
+	my @rooms = grep { $needs->{$_} } qw(cpu heavy lab);
+	return @rooms ? @rooms : $needs->{idle} ? 'idle' : 'other';
 }
 
 sub in_state { my ($state) = @_; return grep { ($_->{state} // '') eq $state } @parts }
