@@ -167,9 +167,11 @@ lister_ask(struct lister *lister, struct listing *listing)
 	int refusals;
 
 	/* The unit and "cmonha-ui verify" are one node's logins. */
-	if (config->root_lists &&
-	    (lock = file_lock(BELOW(config->root, LOCK_FILE))) < 0)
-		return LISTER_NOT_NOW;
+	if (config->root_lists) {
+		lock = file_lock(BELOW(config->root, LOCK_FILE));
+		if (lock < 0)
+			return LISTER_NOT_NOW;
+	}
 	listing_read(config, &published);
 	result = run_if_safe(lister, &published, listing);
 	refusals = published.refusals;
