@@ -81,12 +81,12 @@ sub rooms_of {
 
 sub in_state { my ($state) = @_; return grep { ($_->{state} // '') eq $state } @parts }
 
-sub unfinished { return grep { $_->{state} && $_->{state} ne 'ended' } @parts }
+sub unfinished { return grep { $_->{state} && $_->{state} ne 'ended' } @_ }
 
 sub may_start {
 	my ($part, $running) = @_;
-	return 0 if any { $_->{state} && $_->{state} ne 'ended' } prerequisites($part);
-	return 0 if $part->{needs}{lab} && $part->{section} > 0 && any { $_->{section} == 0 && !$_->{needs}{idle} } unfinished();
+	return 0 if unfinished(prerequisites($part));
+	return 0 if $part->{needs}{lab} && $part->{section} > 0 && any { $_->{section} == 0 && !$_->{needs}{idle} } unfinished(@parts);
 	return !any { ($running->{$_} // 0) >= $ROOM{$_} } rooms_of($part);
 }
 
@@ -135,7 +135,7 @@ sub get_all { return map { job_of($_) } in_state('waiting') }
 sub get_job {
 	my %running;
 	$running{$_}++ for map { rooms_of($_) } in_state('running');
-	my ($open) = unfinished();
+	my ($open) = unfinished(@parts);
 	my $part = first { may_start($_, \%running) } in_state('waiting');
 	die "$TABLE: $open->{name} waits for itself\n" if !$part && $open && !%running;
 	return unless $part;
