@@ -140,12 +140,14 @@ reap(pid_t pid, int flags, struct process_result *result)
 static void
 wait_for(pid_t pid, int output, clock_ms_t deadline, struct process_result *result)
 {
-	for (int more = 1;;) {
+	for (int more = 1, soon = 1;;) {
 		struct pollfd wait = {.fd = more ? output : -1, .events = POLLIN};
 		int left = clock_left(deadline);
+		/* The output usually ends just before the exit status is there. */
+		int pause = more || soon == POLL_MS ? POLL_MS : soon++;
 		bool exited;
 
-		poll(&wait, 1, left < POLL_MS ? left : POLL_MS);
+		poll(&wait, 1, left < pause ? left : pause);
 		exited = reap(pid, WNOHANG, result);
 		more = more ? collect(output, &result->output) : 0;
 		if (exited && more >= 0)
