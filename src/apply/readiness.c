@@ -9,6 +9,7 @@
 #include "base/member.h"
 #include "base/network.h"
 #include "haproxy/haproxy_socket.h"
+#include "overview/query.h"
 #include "probe/transfer.h"
 #include "deploy/service.h"
 
@@ -42,7 +43,7 @@ check_fault(const struct plan *plan, pid_t before)
 {
 	const char *reason;
 	json_auto_t *status = readiness_query_check(&plan->self->address,
-	    plan->cluster->check_port, plan->cluster->deadline + 500, &reason);
+	    plan->cluster->check_port, query_time_limit(plan->cluster), &reason);
 
 	if (!status)
 		return reason;
