@@ -133,6 +133,14 @@ node_exec() {
 		PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$@"
 }
 
+# on_all FUNCTION [ARGUMENT...]: calls it for all nodes at once, with the node as its first argument. Fails if one call does.
+on_all() {
+	local node pid pids=() status=0
+	for node in $(node_names); do "$1" "$node" "${@:2}" & pids+=($!); done
+	for pid in "${pids[@]}"; do wait "$pid" || status=$?; done
+	return "$status"
+}
+
 # vip_holders [ADDRESS]: the running nodes that have it on an interface at this moment, one a line. On lo it is being handed over.
 # shellcheck disable=SC2120 # the argument is optional
 vip_holders() {

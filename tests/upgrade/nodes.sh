@@ -14,13 +14,6 @@ declare -A ABOUT TOLERATED
 
 old_package() { find "$HERE/../../build/old" "$HERE/../../build/old-rpm" -name "cmonha-ui[_-]$1[_-]*.${PACKAGE##*.}" 2>/dev/null | head -n 1; }
 
-on_all() {
-	local node pid pids=() status=0
-	for node in "${NODES[@]}"; do "$1" "$node" "${@:2}" & pids+=($!); done
-	for pid in "${pids[@]}"; do wait "$pid" || status=1; done
-	return "$status"
-}
-
 # put NODE PATH: standard input becomes that file.
 put() {
 	# shellcheck disable=SC2016 # for the inner shell

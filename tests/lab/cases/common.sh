@@ -83,26 +83,16 @@ every_try() {
 	! grep -qv 'status=200' "$LAB_RUN/history" || wrong "not every try was answered: $(grep -v 'status=200' "$LAB_RUN/history" | head -n 3)"
 }
 
+apply_on() { "$LAB" copy "$2" "$1:/etc/cmonha-ui/cluster.conf" && node_exec "$1" cmonha-ui apply; }
+
 # apply_everywhere FILE: this cluster file on each node.
 apply_everywhere() {
 	local node
-	for node in "${NODES[@]}"; do
-		"$LAB" copy "$1" "$node:/etc/cmonha-ui/cluster.conf"
-		node_exec "$node" cmonha-ui apply
-	done
+	for node in "${NODES[@]}"; do apply_on "$node" "$1"; done
 }
 
 # apply_at_once FILE: the same on all nodes together, which is quicker where the way there is not what is tested.
-apply_at_once() {
-	local node pid pids=() status=0
-	for node in "${NODES[@]}"; do
-		"$LAB" copy "$1" "$node:/etc/cmonha-ui/cluster.conf"
-		node_exec "$node" cmonha-ui apply &
-		pids+=($!)
-	done
-	for pid in "${pids[@]}"; do wait "$pid" || status=$?; done
-	return "$status"
-}
+apply_at_once() { on_all apply_on "$1"; }
 
 # binds NODE ADDRESSES FAULT: its controller starts again, on these addresses. By default CMON has 127.0.0.1 alone.
 binds() {

@@ -85,9 +85,8 @@ no_leader_end() { sim "$(cat "$LAB_RUN/hanging")" fault none; }
 two_leaders_begin() { other "$(leader)" >"$LAB_RUN/second"; sim "$(cat "$LAB_RUN/second")" fault claim-leader; }
 two_leaders_end() { sim "$(cat "$LAB_RUN/second")" fault none; }
 
-on_all() { local node; for node in "${NODES[@]}"; do node_exec "$node" "$@"; done; }
-no_keepalived_begin() { on_all systemctl stop cmonha-ui-keepalived.service; }
-no_keepalived_end() { on_all systemctl start cmonha-ui-keepalived.service; }
+no_keepalived_begin() { on_all node_exec systemctl stop cmonha-ui-keepalived.service; }
+no_keepalived_end() { on_all node_exec systemctl start cmonha-ui-keepalived.service; }
 
 # The nodes do not hear each other, but the client hears all.
 partition_begin() { "$LAB" partition "$(holder)|$(printf '%s\n' "${NODES[@]}" | grep -vx "$(holder)" | xargs)"; }

@@ -14,13 +14,9 @@ readme_run() {
 }
 
 # readme_install DEB: on all nodes at once. The administrator answers apt with yes.
-readme_install() {
-	local node pid pids=()
-	for node in $(node_names); do
-		"$LAB" copy "$1" "$node:/root/${1##*/}"
-		node_exec "$node" sh -c 'echo "APT::Get::Assume-Yes true;" >/etc/apt/apt.conf.d/yes'
-		readme_run 'every node' "$node" &
-		pids+=($!)
-	done
-	for pid in "${pids[@]}"; do wait "$pid"; done
+readme_install() { on_all readme_install_on "$1"; }
+readme_install_on() {
+	"$LAB" copy "$2" "$1:/root/${2##*/}" &&
+		node_exec "$1" sh -c 'echo "APT::Get::Assume-Yes true;" >/etc/apt/apt.conf.d/yes' &&
+		readme_run 'every node' "$1"
 }
