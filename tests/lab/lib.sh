@@ -103,12 +103,13 @@ node_exists()  { [ -d "$LAB_RUN/nodes/$1" ]; }
 # The pid (in our view) of the node's PID 1: the child of its systemd-nspawn that is number 1 in there. Queried again each
 # time, as a node that reboots itself gets another one.
 node_init() {
-	local nspawn child children=''
+	local nspawn child children='' status
 	read -r nspawn 2>/dev/null <"$LAB_RUN/nodes/$1/pid" || return 1
 	read -r children 2>/dev/null <"/proc/$nspawn/task/$nspawn/children" || true # the line has no end
 	for child in $children; do
-		if [ "/proc/$child/ns/net" -ef "/run/netns/$LAB_NS$1" ] &&
-			grep -q '^NSpid:.*[[:space:]]1$' "/proc/$child/status" 2>/dev/null; then
+		status=''
+		read -rd '' status 2>/dev/null <"/proc/$child/status" || true # without a process, since every node_exec comes here
+		if [ "/proc/$child/ns/net" -ef "/run/netns/$LAB_NS$1" ] && [[ $status = *$'\t1\nNSpgid:'* ]]; then
 			printf '%s\n' "$child"
 			return 0
 		fi
