@@ -24,7 +24,7 @@ LAB_NS=cmonha-$LAB_NAME-
 LAB_NET=10.0.0
 LAB_NET6=fd00:c: # the host's number is appended: fd00:c::101
 LAB_VIP=${LAB_VIP:-$LAB_NET.200}
-# Of the package, as Debian names them. A change needs a new ROOT_VERSION in parts/root.sh.
+# Of the package, as Debian names them.
 DEPENDENCIES='haproxy keepalived xinetd nftables adduser libcurl4 libjansson4 libyaml-0-2'
 
 # shellcheck source-path=SCRIPTDIR source=../run/tap.sh

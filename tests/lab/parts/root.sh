@@ -45,7 +45,7 @@ check_netns() {
 # in: the tests look whether apt does, and whether a purge leaves a trace.
 ROOT_PACKAGES='systemd systemd-sysv dbus iproute2 procps python3 openssl curl netbase debconf apt-utils'
 REPO_PACKAGES='haproxy keepalived xinetd nftables libcurl4 libjansson4 libssl3 libyaml-0-2 ucf adduser strace'
-ROOT_VERSION=1 # to be raised when fit_root or download_debs change
+ROOT_VERSION=1 # to be raised when fit_root, download_debs or equip change
 
 # The Debian suite of the nodes, or "el": see el.sh.
 suite() {
@@ -61,7 +61,7 @@ debian_suite() { if is_el; then machine_suite; else suite; fi; }
 
 cache_key() {
 	{
-		printf '%s\n' "$ROOT_VERSION" "$ROOT_PACKAGES" "$REPO_PACKAGES" "$(suite)" "$(dpkg --print-architecture)"
+		printf '%s\n' "$ROOT_VERSION" "$ROOT_PACKAGES" "$REPO_PACKAGES" "$DEPENDENCIES" "$(suite)" "$(dpkg --print-architecture)"
 		! is_el || el_key
 	} | sha256sum | cut -c1-12
 }
@@ -101,6 +101,7 @@ build_cache() {
 	fi
 	! is_el || el_without_apt "$work/root"
 	index_repo "$work/repo"
+	is_el || equip "$work" >"$LAB_CACHE/log" 2>&1 </dev/null || die "cannot install $DEPENDENCIES: $(tail -n 5 "$LAB_CACHE/log")"
 	: >"$work/complete"
 	remove_old_caches "$(suite)"
 	mv "$work" "$dir"
@@ -111,30 +112,17 @@ build_cache() {
 
 # cached_root root|equipped: its directory. The second is a copy of the first in which the package's dependencies are installed,
 # since that takes longer than a boot and the package's own installation together. Nodes like Enterprise Linux have none.
-cached_root() {
-	local dir lock
-	dir=$(cache)
-	if [ "$1" = root ] || is_el; then
-		printf '%s\n' "$dir/root"
-		return
-	fi
-	exec {lock}<"$dir"
-	flock "$lock"
-	[ -e "$dir/equipped" ] || equip "$dir" >"$dir/log" 2>&1 </dev/null || die "cannot install $DEPENDENCIES: $(tail -n 5 "$dir/log")"
-	exec {lock}<&-
-	printf '%s\n' "$dir/equipped"
-}
+cached_root() { if is_el; then echo "$(cache)/root"; else echo "$(cache)/$1"; fi; }
 
 # shellcheck disable=SC2016 # for the inner shell
 equip() {
-	remove_tree "$1/equipped.new" && cp -a "$1/root" "$1/equipped.new" &&
+	cp -a "$1/root" "$1/equipped" &&
 		unshare --mount --net --pid --fork sh -euc '
 			mount -t proc proc "$0/proc"
 			mount -t tmpfs -o mode=755 run "$0/run"
 			mount --bind "$1" "$0/srv/repo"
 			exec chroot "$0" /usr/bin/env -i LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive PATH=/usr/sbin:/usr/bin:/sbin:/bin \
-				sh -c "apt-get update -q && apt-get install -y $2"' "$1/equipped.new" "$1/repo" "$DEPENDENCIES" &&
-		mv "$1/equipped.new" "$1/equipped"
+				sh -c "apt-get update -q && apt-get install -y $2"' "$1/equipped" "$1/repo" "$DEPENDENCIES"
 }
 
 # In a mount namespace of its own: interrupted, mmdebstrap would leave /proc, /sys and /dev of the new root mounted.
