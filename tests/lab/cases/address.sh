@@ -90,15 +90,16 @@ another_certificate() {
 	grep -q 'warning: node cc2 shows users another certificate' "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 }
 
-# The sandboxes of HAProxy and of the watcher hide that directory, and an ordinary user cannot read it.
+# The sandboxes of HAProxy and of the watcher hide that directory, and an ordinary user cannot read it. So the watcher asks for
+# an inspection when it starts, and then at the interval that unit/check_inspection_timer.c holds.
 certificate_in_home() {
 	sed 's|^certificate = .*|certificate = /root/ui.pem|' "$LAB_RUN/certificate.conf" >"$LAB_RUN/home.conf"
 	"$LAB" copy "$LAB_RUN/home.conf" cc1:/etc/cmonha-ui/cluster.conf
 	node_exec cc1 sh -ec 'cmonha-ui certificate other && cmonha-ui apply' >"$LAB_RUN/said" 2>&1 || wrong "$(cat "$LAB_RUN/said")"
-	for loader in true 'systemctl reload cmonha-ui-haproxy'; do
+	for loader in 'restart cmonha-ui-watch' 'reload cmonha-ui-haproxy'; do
 		wait_until 30 node_exec cc1 sh -c 'cd /run/cmonha-ui && test -e inspection.json -a ! -e inspection-due' || wrong "no inspection"
-		node_exec cc1 sh -ec "cmonha-ui certificate --force other >/dev/null; $loader; cat /root/ui.pem" >"$LAB_RUN/ui.crt"
-		wait_until "$([ "$loader" = true ] && echo 60 || echo 3)" is_secure_as_other || wrong "the renewal is not loaded ($loader)"
+		node_exec cc1 sh -ec "cmonha-ui certificate --force other >/dev/null; systemctl $loader; cat /root/ui.pem" >"$LAB_RUN/ui.crt"
+		wait_until "$([[ $loader = restart* ]] && echo 15 || echo 3)" is_secure_as_other || wrong "the renewal is not loaded ($loader)"
 	done
 	node_exec cc1 runuser -u nobody -- /usr/sbin/cmonha-ui status >"$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 	! grep -q /root/ui.pem "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
@@ -112,5 +113,5 @@ t_run "a stop takes the rules for the address away, and no others" stopped
 t_run "a certificate for the virtual IP: https everywhere, and plain HTTP is sent on to it" own_certificate
 t_run "a certificate for the virtual IP: the cluster page has it too" page_with_certificate
 t_run "a certificate that ends soon, and is another one on one node: status warns" another_certificate
-t_run "a certificate in /root: a renewal is loaded within a minute, or at once by a reload" certificate_in_home
+t_run "a certificate in /root: a renewal is loaded by an inspection, or at once by a reload" certificate_in_home
 t_run "the file as before" as_before

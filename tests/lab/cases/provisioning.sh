@@ -19,7 +19,6 @@ reinstall_all() {
 # Three new machines, one of which has the package's user, by somebody's tool, and not its group, which the check needs. The time counts from apt's start on the first to the leader's page at the VIP.
 preseeded() {
 	local node since
-	reinstall_all
 	node_exec cc3 useradd --system --gid nogroup --no-create-home cmonha-ui
 	for node in "${NODES[@]}"; do node_exec "$node" debconf-set-selections <"$PROVISIONING/preseed.cfg"; done
 	now_us

@@ -20,10 +20,8 @@ traced_exec() { node_exec "$TRACED" env DEBIAN_FRONTEND=noninteractive "$@"; }
 apt() { traced_exec apt-get -y -q -o Dpkg::Use-Pty=0 "$@" >"$LAB_RUN/traces.log" 2>&1; }
 got() { apt "$@" || wrong "apt $*: $(tail -n 5 "$LAB_RUN/traces.log")"; }
 
-before() {
-	traced_exec apt-get update -q >/dev/null
-	files_of "$TRACED" >"$LAB_RUN/traces.before"
-}
+# Each test shows that it leaves the files so, and the next one can compare with the same list.
+note_files() { files_of "$TRACED" >"$LAB_RUN/traces.before"; }
 as_before() {
 	local state
 	state=$(traced_exec sh -c "dpkg-query -W -f '\${db:Status-Status}' cmonha-ui" 2>/dev/null || true)
@@ -34,7 +32,6 @@ as_before() {
 	return 0
 }
 with_cluster_file() { "$LAB" copy "$LAB_RUN/cluster.conf" "$TRACED:/etc/cmonha-ui/cluster.conf"; }
-# The other nodes have no package by now, so there need not be a leader.
 it_serves() { wait_until 10 runs || wrong "the node does not serve: $(node_exec "$TRACED" cmonha-ui status 2>&1)"; }
 runs() {
 	traced_exec systemctl is-active --quiet cmonha-ui-haproxy.service cmonha-ui-keepalived.service &&
@@ -44,10 +41,9 @@ runs() {
 # The previous release, as NAME=VERSION for apt.
 old_version() { traced_exec apt-cache madison cmonha-ui | awk '$3 == "0.1.0" { print "cmonha-ui=" $3; exit }'; }
 
-no_configuration() { before; got install cmonha-ui; got purge cmonha-ui; as_before; }
+no_configuration() { got install cmonha-ui; got purge cmonha-ui; as_before; }
 
 by_preseed() {
-	before
 	traced_exec debconf-set-selections <<-EOF
 		cmonha-ui cmonha-ui/vip string $LAB_VIP/24
 		cmonha-ui cmonha-ui/nodes string cc1=10.0.0.101, cc2=10.0.0.102, cc3=10.0.0.103
@@ -58,24 +54,24 @@ by_preseed() {
 	as_before
 }
 
-by_cluster_file() { before; with_cluster_file; got install cmonha-ui; it_serves; got purge cmonha-ui; as_before; }
+by_cluster_file() { with_cluster_file; got install cmonha-ui; it_serves; got purge cmonha-ui; as_before; }
 
 foreign_xinetd_file() {
 	traced_exec sh -c 'printf "service cmonhachk\n{\n\tdisable = yes\n}\n" >/etc/xinetd.d/cmonhachk && chmod 0640 /etc/xinetd.d/cmonhachk && chgrp mail /etc/xinetd.d/cmonhachk'
-	before
+	note_files
 	with_cluster_file
 	got install cmonha-ui
 	it_serves
 	got purge cmonha-ui
 	as_before
 	traced_exec rm /etc/xinetd.d/cmonhachk
+	note_files
 }
 
-reinstalled() { before; with_cluster_file; got install cmonha-ui; got install --reinstall cmonha-ui; it_serves; got purge cmonha-ui; as_before; }
+reinstalled() { with_cluster_file; got install cmonha-ui; got install --reinstall cmonha-ui; it_serves; got purge cmonha-ui; as_before; }
 
 upgraded() {
 	[ -n "$(old_version)" ] || cannot "there is no package of version 0.1.0: make deb-old"
-	before
 	with_cluster_file
 	got install "$(old_version)"
 	got install cmonha-ui
@@ -86,7 +82,6 @@ upgraded() {
 
 downgraded() {
 	[ -n "$(old_version)" ] || cannot "there is no package of version 0.1.0: make deb-old"
-	before
 	with_cluster_file
 	got install cmonha-ui
 	got install --allow-downgrades "$(old_version)"
@@ -97,7 +92,6 @@ downgraded() {
 
 # Where the configuration directory has to be is a file: postinst fails, and so dpkg.
 failed_install() {
-	before
 	traced_exec touch /etc/cmonha-ui
 	! apt install cmonha-ui || wrong "it installed over a file in place of its directory"
 	traced_exec rm /etc/cmonha-ui
@@ -106,7 +100,6 @@ failed_install() {
 }
 
 removed_then_purged() {
-	before
 	with_cluster_file
 	got install cmonha-ui
 	got remove cmonha-ui
@@ -116,7 +109,6 @@ removed_then_purged() {
 }
 
 dependencies_gone_first() {
-	before
 	with_cluster_file
 	got install cmonha-ui
 	traced_exec dpkg --force-depends --purge haproxy keepalived >"$LAB_RUN/traces.log" 2>&1 || wrong "$(cat "$LAB_RUN/traces.log")"
@@ -125,15 +117,9 @@ dependencies_gone_first() {
 	as_before
 }
 
-# The other nodes serve, so that there is a leader; this one begins without the package, whatever part came before.
-cluster_file >"$LAB_RUN/cluster.conf"
-for node in "${NODES[@]}"; do
-	[ "$node" != "$TRACED" ] || continue
-	"$LAB" copy "$LAB_RUN/cluster.conf" "$node:/etc/cmonha-ui/cluster.conf"
-	"$LAB" install "$node"
-	node_exec "$node" cmonha-ui apply
-done
+# The other nodes serve, so that there is a leader.
 traced_exec apt-get purge -y -q cmonha-ui >/dev/null
+note_files
 t_run "no trace: installed without configuration" no_configuration
 t_run "no trace: configured by preseed" by_preseed
 t_run "no trace: configured by a cluster file" by_cluster_file

@@ -19,12 +19,11 @@ no_flag() { on_node test ! -e /var/lib/cmonha-ui/setup-pending || wrong "the nod
 logged() { "$LAB" logs "$UPGRADED" -q -b -u cmonha-ui-setup.service -o cat | grep -F -- "$1"; }
 
 purged() { for node; do got "$node" purge cmonha-ui; done; }
-# The package of this version, on the one node, with the file applied and served.
-installed() {
-	purged "$UPGRADED"
-	put_cluster_file "$UPGRADED"
-	got "$UPGRADED" install cmonha-ui
+# The one node has the package of this version already. Its file is applied and served.
+serving() {
+	on_node cmonha-ui apply >/dev/null
 	serves "$UPGRADED"
+	[ "$(states is-enabled | sort -u)" = enabled ] || wrong "it is not enabled to begin with"
 }
 reinstalled() { got "$UPGRADED" install --reinstall cmonha-ui; }
 
@@ -63,7 +62,7 @@ rolling() {
 
 # For maintenance: the target was stopped.
 stopped_stays_stopped() {
-	installed
+	serving
 	on_node systemctl stop cmonha-ui.target
 	reinstalled
 	is_stopped
@@ -74,7 +73,7 @@ stopped_stays_stopped() {
 }
 
 disabled_stays_disabled() {
-	installed
+	serving
 	# shellcheck disable=SC2086 # a list
 	on_node systemctl disable --now -q $UNITS
 	reinstalled
@@ -84,7 +83,7 @@ disabled_stays_disabled() {
 
 # Disabled for the next boot only: it runs on, with the new files.
 disabled_and_running() {
-	installed
+	serving
 	# shellcheck disable=SC2086 # a list
 	on_node systemctl disable -q $UNITS
 	reinstalled
@@ -93,7 +92,7 @@ disabled_and_running() {
 }
 
 removed_stays_removed() {
-	installed
+	serving
 	on_node cmonha-ui remove
 	reinstalled
 	is_stopped
@@ -106,7 +105,7 @@ removed_stays_removed() {
 
 # The package was removed and is installed again: that is a first installation.
 installed_again() {
-	installed
+	serving
 	got "$UPGRADED" remove cmonha-ui
 	is_stopped
 	got "$UPGRADED" install cmonha-ui
@@ -115,7 +114,7 @@ installed_again() {
 }
 
 edit_is_not_applied() {
-	installed
+	serving
 	on_node sed -i 's/^forward = .*/forward = 82:80/' /etc/cmonha-ui/cluster.conf
 	reinstalled
 	apt_says "$UPGRADED" '/etc/cmonha-ui/cluster.conf differs from the applied file, which stays in use'

@@ -27,10 +27,7 @@ have_habits() {
 
 # installed_before HABIT...
 installed_before() {
-	local node
-	for node in cc1 cc2 cc3; do
-		if node_exec "$node" test -e /usr/sbin/cmonha-ui; then quietly node_exec "$node" apt-get purge -y cmonha-ui; fi
-	done
+	if node_exec cc1 test -e /usr/sbin/cmonha-ui; then quietly on_all node_exec apt-get purge -y cmonha-ui; fi
 	have_habits "$@"
 	quietly readme_install "$PACKAGE"
 	quietly readme_run 'first file' cc1
