@@ -133,7 +133,7 @@ port_changes() {
 	all_proxies_show cc2
 	node_exec cc1 ss -Htln 'sport = :9201' | grep -q . && wrong "9201 is still open"
 	node_exec cc1 grep -q '^cmonhachk 9301/tcp' /etc/services || wrong "/etc/services has not followed"
-	apply_everywhere "$LAB_RUN/cluster.conf"
+	apply_at_once "$LAB_RUN/cluster.conf"
 	nothing_is_kept
 	page_of_leader
 }
@@ -429,7 +429,7 @@ second_vip_of_ipv6() {
 	both_families_answer "$node" || wrong "net.ipv6.bindv6only = 1: a family is not served: $(node_exec "$node" ss -Htln)"
 	wait_until 10 node_exec "$node" cmonha-ui status || wrong "net.ipv6.bindv6only = 1: $(node_exec "$node" cmonha-ui status)"
 	bindv6only "$node" 0
-	apply_everywhere "$LAB_RUN/cluster.conf"
+	apply_at_once "$LAB_RUN/cluster.conf"
 	! probe until role=leader --limit 1 --url 'http://[fd00:c::200]:81/' >/dev/null 2>&1 || wrong "the address taken out of the file still answers"
 	page_of_leader
 }

@@ -10,25 +10,28 @@ VIP6=$LAB_NET6:200
 with() { printf '/^vip/a %s\n' "$@"; }
 without() { printf '/^\\[node %s]/,+1d\n' "$1"; }
 
-# edit_on EDIT NODE...: each applies the usual file with this edit; one that it leaves out is removed.
+write_edited() { cluster_file | sed "$1" >"$LAB_RUN/edited.conf"; }
+# A node that the file leaves out is removed.
+adopt_edited() {
+	local command=apply
+	grep -q "node $1" "$LAB_RUN/edited.conf" || command=remove
+	"$LAB" copy "$LAB_RUN/edited.conf" "$1:/etc/cmonha-ui/cluster.conf"
+	node_exec "$1" cmonha-ui "$command" >"$LAB_RUN/applied.$1" 2>&1 || wrong "$1: $(cat "$LAB_RUN/applied.$1")"
+}
+
+# edit_on EDIT NODE...: one after the other, they get the usual file with this edit.
 edit_on() {
-	local node file=$LAB_RUN/edited.conf
-	cluster_file | sed "$1" >"$file"
-	for node in "${@:2}"; do
-		"$LAB" copy "$file" "$node:/etc/cmonha-ui/cluster.conf"
-		if grep -q "node $node" "$file"; then
-			node_exec "$node" cmonha-ui apply
-		else
-			node_exec "$node" cmonha-ui remove
-		fi >"$LAB_RUN/applied" 2>&1 || wrong "$node: $(cat "$LAB_RUN/applied")"
-	done
+	local node
+	write_edited "$1"
+	for node in "${@:2}"; do adopt_edited "$node"; done
 }
 
 # begin_with EDIT [ADDRESS]: all have that file, cc1 is the active node, and cc2 leads.
 begin_with() {
 	local node
 	make_leader cc2
-	edit_on "$1" "${NODES[@]}"
+	write_edited "$1"
+	on_all adopt_edited
 	nothing_is_kept # which ends with an apply, and that starts what is stopped meanwhile
 	if ! held_by cc1 "${2:-}"; then
 		for node in cc2 cc3; do node_exec "$node" systemctl stop cmonha-ui-keepalived; done

@@ -61,7 +61,7 @@ address_moves() {
 alone_serves() {
 	sed -i '/^\[node cc[23]\]/a roles = proxy' "$LAB_RUN/pool.conf"
 	sim cc1 fault no-ha >/dev/null
-	apply_everywhere "$LAB_RUN/pool.conf"
+	apply_at_once "$LAB_RUN/pool.conf"
 	expect_plugin '^CMONHA OK'
 	wait_until 10 has_controller cc1 || wrong "its web UI has no controller"
 	sim cc1 fault refuse >/dev/null
@@ -77,7 +77,7 @@ ha_again() {
 		node_exec "$node" mv /run/cmon.before /etc/default/cmon
 	done
 	make_leader cc1
-	apply_everywhere "$LAB_RUN/cluster.conf"
+	apply_at_once "$LAB_RUN/cluster.conf"
 	page cc1 30
 }
 

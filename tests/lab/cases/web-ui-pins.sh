@@ -14,7 +14,7 @@ pin_all() {
 	done
 	# A peer that is down meanwhile needs no apply of its own later.
 	node_exec cc3 systemctl stop cmon
-	apply_everywhere "$LAB_RUN/cluster.conf" >/dev/null
+	apply_at_once "$LAB_RUN/cluster.conf" >/dev/null
 	node_exec cc3 systemctl start cmon
 	make_leader cc3
 	shows cc3

@@ -55,7 +55,7 @@ loopback_is_not_published() {
 without_follow() {
 	local node
 	cluster_file | sed -e 's/^forward = .*/rpc_address = yes/' -e '/^\[node cc1\]/a roles = proxy' >"$LAB_RUN/cluster.conf"
-	apply_everywhere "$LAB_RUN/cluster.conf" >/dev/null 2>&1
+	apply_at_once "$LAB_RUN/cluster.conf" >/dev/null 2>&1
 	for node in cc2 cc3; do node_exec "$node" systemctl stop cmonha-ui-keepalived; done
 	wait_until 5 prints "$LAB_VIP/" cc1 ip address
 	node_exec cc2 systemctl stop cmon-proxy

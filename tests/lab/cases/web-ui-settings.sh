@@ -85,7 +85,7 @@ lets_encrypt() {
 	exits 0 cc1 cmonha-ui verify
 	# Its reload needs the name too, and so does the check without follow.
 	sed -i 's/^follow = yes/follow = no/' "$LAB_RUN/cluster.conf"
-	apply_everywhere "$LAB_RUN/cluster.conf" >/dev/null 2>&1
+	apply_at_once "$LAB_RUN/cluster.conf" >/dev/null 2>&1
 	shows cc2 "https://$NAME" --resolve "$NAME:443:$LAB_VIP"
 	with_keys "certificate = $PEM"
 	shows cc2
