@@ -1,4 +1,4 @@
-"""The lab's three nodes, and what they answer."""
+"""Three nodes, of the lab or of tests/hosts, and what they answer."""
 import concurrent.futures
 import csv
 import json
@@ -51,14 +51,29 @@ class Shell:
         self.process.wait()
 
 
-class Lab:
-    """Three serving nodes, of which cc1 leads. cc3's controller is stopped meanwhile: its role is unknown."""
+class Nodes:
+    """Three serving nodes, with a shell in each. The lab's are booted: they have systemd, a package manager and other
+    users."""
 
-    def __init__(self, lab, lines, booted=True):
-        self.lines = lines
-        self.booted = booted  # with systemd, a package manager and other users, which the hosts of tests/hosts lack
+    booted = True
+
+    def __init__(self, lab):
         self.shells = {name: Shell(lab, name) for name in ("client", *NODES)}
         self.leader, self.follower, self.lost = (self.shells[name] for name in NODES)
+
+    def close(self):
+        for shell in self.shells.values():
+            shell.end()
+
+
+class Hosts(Nodes):
+    """Those of tests/hosts, of which cc1 leads. cc3's controller is stopped meanwhile: its role is unknown."""
+
+    booted = False
+
+    def __init__(self, lines):
+        super().__init__("host")
+        self.lines = lines
 
     def __enter__(self):
         self.well = self.leader.run("cmonha-ui status --cluster --monitoring")
@@ -128,8 +143,7 @@ class Lab:
         self.leader.run(f"rm -f {FILE}")
         self.lost.get("systemctl start cmon.service")
         self.lost.wait_for("curl -s http://127.0.0.1:9201/", "This node is a follower.")
-        for shell in self.shells.values():
-            shell.end()
+        self.close()
 
     def ask(self, who, path, method="GET", *more):
         """Status code, type and body of a node's answer; `who` is the node that is asked, or who asks the leader."""

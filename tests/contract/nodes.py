@@ -8,6 +8,7 @@ from place import Broken, Skipped, cluster_file, must_match
 
 AT_ONCE = 1  # each node has one shell
 FOR_THE_LAB = "only the lab can try it: tests/lab/cases/contract.sh"
+OF_THE_LAB = set()  # readers of what depends on systemd, on the package or on other users
 TYPES = {"string": str, "number": (int, float), "boolean": bool, "list": list, "object": dict}
 
 
@@ -146,6 +147,7 @@ def only_booted(read):
         if not lab.booted:
             raise Skipped(FOR_THE_LAB)
         return read(lab, line)
+    OF_THE_LAB.add(read_if_booted)
     return read_if_booted
 
 
@@ -279,6 +281,7 @@ def debconf(lab, line):
     must_match(f"^0 {kind}$", lab.leader.get(ask))
 
 
+OF_THE_LAB |= {path, unit}
 READERS = {
     "cli": CLI, "exit": EXIT, "text": TEXT, "http": http, "header": HEADER, "csv": statistics, "json": json_member,
     "metric": metric, "word": word, "path": path, "unit": unit, "socket": haproxy_socket,
