@@ -2,40 +2,19 @@
  * The probe in its thread: rounds begin on request, one at a time, and can be aborted.
  */
 #include <poll.h>
-#include <stdlib.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "fake_cmon.h"
 #include "probe/probe_thread.h"
 #include "probe/timing.h"
+#include "probed.h"
 #include "unit.h"
-
-static struct fake_cmon own;
-static struct config *config;
-static struct verdict verdict;
 
 static void
 begin(void)
 {
-	fake_cmon_open(&own, "CmonControllerLeader");
-	fake_cmon_start(&own);
-	config = allocate(sizeof(*config));
-	config->unusable = REASONS;
-	config->users.at[config->users.count++] = geteuid();
-	config->cluster.source = SOURCE_RPC;
+	begin_controllers(0);
 	config->cluster.deadline = PATIENCE;
-	config->own_count = 1;
-	config->own[0].port = own.port;
-	ck_assert_ptr_null(address_parse("127.0.0.1", &config->own[0].address));
-	config->address = config->own[0].address;
-}
-
-static void
-end(void)
-{
-	fake_cmon_stop(&own);
-	free(config);
 }
 
 /* A client that finds the old verdict expired just then must not begin a second round.
@@ -144,7 +123,7 @@ unit_suite(void)
 	Suite *suite = suite_create("probe_thread");
 	TCase *cases = tcase_create("probe_thread");
 
-	tcase_add_checked_fixture(cases, begin, end);
+	tcase_add_checked_fixture(cases, begin, end_controllers);
 	tcase_add_test(cases, unread_verdict_is_read_first);
 	tcase_add_test(cases, rounds_repeat);
 	tcase_add_test(cases, requests_share_a_round);

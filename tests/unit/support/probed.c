@@ -20,8 +20,8 @@ endpoint_of(const struct fake_cmon *fake)
 	return endpoint;
 }
 
-static void
-begin(size_t peers)
+void
+begin_controllers(size_t peers)
 {
 	fake_cmon_open(&own, "CmonControllerLeader");
 	fake_cmon_start(&own);
@@ -40,25 +40,32 @@ begin(size_t peers)
 		snprintf(peer->name, sizeof(peer->name), "peer%zu", i);
 		peer->endpoint = endpoint_of(&others[i]);
 	}
-	probe = probe_create(config);
 }
 
 void
 begin_alone(void)
 {
-	begin(0);
+	begin_controllers(0);
+	probe = probe_create(config);
 }
 
 void
 begin_with_peers(void)
 {
-	begin(PEERS_MAX);
+	begin_controllers(PEERS_MAX);
+	probe = probe_create(config);
 }
 
 void
 end_probe(void)
 {
 	probe_free(probe);
+	end_controllers();
+}
+
+void
+end_controllers(void)
+{
 	fake_cmon_stop(&own);
 	for (size_t i = 0; i < config->peer_count; i++)
 		if (!others[i].stop)

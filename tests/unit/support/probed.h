@@ -20,6 +20,9 @@ extern struct verdict verdict; /* of the last round */
 void begin_alone(void);
 void begin_with_peers(void);
 void end_probe(void);
+/* The controllers and `config` alone, for a test that makes its own probe. */
+void begin_controllers(size_t peers);
+void end_controllers(void);
 
 struct endpoint endpoint_of(const struct fake_cmon *fake);
 
