@@ -23,8 +23,9 @@ def tls_context(state_dir: pathlib.Path, name: str) -> ssl.SSLContext:
     """Self-signed like CMON's own; made once and kept, since a reload keeps it too."""
     certificate, key = str(state_dir / "cert.pem"), str(state_dir / "key.pem")
     if not os.path.exists(certificate):
-        command = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days"]
-        command += ["3650", "-subj", f"/CN={name}", "-keyout", key, "-out", certificate]
+        # Three primes are found much sooner than two, and no client can tell the difference.
+        command = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-pkeyopt", "rsa_keygen_primes:3", "-nodes"]
+        command += ["-days", "3650", "-subj", f"/CN={name}", "-keyout", key, "-out", certificate]
         subprocess.run(command, check=True, capture_output=True)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificate, key)
