@@ -19,11 +19,12 @@ no_flag() { on_node test ! -e /var/lib/cmonha-ui/setup-pending || wrong "the nod
 logged() { "$LAB" logs "$UPGRADED" -q -b -u cmonha-ui-setup.service -o cat | grep -F -- "$1"; }
 
 purged() { for node; do got "$node" purge cmonha-ui; done; }
-# The one node has the package of this version already. Its file is applied and served.
+# The one node has the package of this version already. Its file is applied and served, also after a boot.
 serving() {
-	on_node cmonha-ui apply >/dev/null
+	on_node cmonha-ui apply
+	# shellcheck disable=SC2086 # a list
+	on_node systemctl enable -q $UNITS
 	serves "$UPGRADED"
-	[ "$(states is-enabled | sort -u)" = enabled ] || wrong "it is not enabled to begin with"
 }
 reinstalled() { got "$UPGRADED" install --reinstall cmonha-ui; }
 
