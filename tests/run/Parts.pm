@@ -30,6 +30,7 @@ sub read_table {
 				command => $file ? $command =~ s/%/$stem/gr : $command,
 				needs => { map { $_ => 1 } split /,/, $needs },
 				section => $#sections,
+				row => $.,
 			};
 		}
 	}
@@ -83,10 +84,14 @@ sub in_state { my ($state) = @_; return grep { ($_->{state} // '') eq $state } @
 
 sub unfinished { return grep { $_->{state} && $_->{state} ne 'ended' } @_ }
 
+# The tests that the labs wait for.
+sub quick { return grep { $_->{section} == 0 && !$_->{needs}{idle} } @_ }
+
 sub may_start {
 	my ($part, $running) = @_;
 	return 0 if unfinished(prerequisites($part));
-	return 0 if $part->{needs}{lab} && $part->{section} > 0 && any { $_->{section} == 0 && !$_->{needs}{idle} } unfinished(@parts);
+	return 0 if $part->{needs}{lab} && $part->{section} > 0 && quick(unfinished(@parts));
+	return 0 if $part->{needs}{idle} && any { $_->{row} < $part->{row} } quick(in_state('waiting'));
 	return !any { ($running->{$_} // 0) >= $ROOM{$_} } rooms_of($part);
 }
 
