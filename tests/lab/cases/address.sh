@@ -90,6 +90,10 @@ another_certificate() {
 	grep -q 'warning: node cc2 shows users another certificate' "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 }
 
+no_inspection_is_due() {
+	node_exec cc1 sh -c 'systemctl start cmonha-ui-inspect.service; cd /run/cmonha-ui && test -e inspection.json -a ! -e inspection-due'
+}
+
 # The sandboxes of HAProxy and of the watcher hide that directory, and an ordinary user cannot read it. So the watcher asks for
 # an inspection when it starts, and then at the interval that unit/check_inspection_timer.c holds.
 certificate_in_home() {
@@ -97,7 +101,7 @@ certificate_in_home() {
 	"$LAB" copy "$LAB_RUN/home.conf" cc1:/etc/cmonha-ui/cluster.conf
 	node_exec cc1 sh -ec 'cmonha-ui certificate other && cmonha-ui apply' >"$LAB_RUN/said" 2>&1 || wrong "$(cat "$LAB_RUN/said")"
 	for loader in 'restart cmonha-ui-watch' 'reload cmonha-ui-haproxy'; do
-		wait_until 30 node_exec cc1 sh -c 'cd /run/cmonha-ui && test -e inspection.json -a ! -e inspection-due' || wrong "no inspection"
+		wait_until 30 no_inspection_is_due || wrong "no inspection"
 		node_exec cc1 sh -ec "cmonha-ui certificate --force other >/dev/null; systemctl $loader; cat /root/ui.pem" >"$LAB_RUN/ui.crt"
 		wait_until "$([[ $loader = restart* ]] && echo 15 || echo 3)" is_secure_as_other || wrong "the renewal is not loaded ($loader)"
 	done
