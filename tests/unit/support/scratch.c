@@ -184,8 +184,14 @@ void
 scratch_expect_tree(const char *directory, char *before)
 {
 	char *after = scratch_describe(directory);
+	size_t line = 0;
 
-	ck_assert_str_eq(after, before);
+	/* Check exits without a verdict if a message is as long as a whole tree. */
+	for (size_t i = 0; after[i] && after[i] == before[i]; i++)
+		if (after[i] == '\n')
+			line = i + 1;
+	ck_assert_msg(streq(after, before), "\"%.200s\" was \"%.200s\"", after + line,
+	    before + line);
 	free(before);
 	free(after);
 }
