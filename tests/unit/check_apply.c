@@ -11,6 +11,7 @@
 #include "applied.h"
 #include "apply/recovery.h"
 #include "killed.h"
+#include "own_network.h"
 #include "serving.h"
 #include "skip.h"
 #include "unit.h"
@@ -193,7 +194,7 @@ make_immutable(const char *name)
 {
 	const char *path = scratch_path(name);
 
-	if (unshare(CLONE_NEWNS | (geteuid() == 0 ? 0 : CLONE_NEWUSER)) == 0 &&
+	if ((geteuid() == 0 || enter_user_namespace()) && unshare(CLONE_NEWNS) == 0 &&
 	    mount(NULL, "/", NULL, MS_PRIVATE | MS_REC, NULL) == 0 &&
 	    mount(path, path, NULL, MS_BIND, NULL) == 0)
 		return true;

@@ -57,8 +57,7 @@ pass_on_net_admin(void)
 	       prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, CAP_NET_ADMIN, 0, 0) == 0;
 }
 
-/* The user keeps the same IDs in it, and may create network namespaces. */
-static bool
+bool
 enter_user_namespace(void)
 {
 	AUTO_FREE char *user = format_string("%u %u 1", geteuid(), geteuid());

@@ -10,6 +10,10 @@
 #include "base/address.h"
 #include "base/log.h"
 
+/* For an ordinary user, who keeps the same IDs in it and may create other namespaces.
+ */
+bool enter_user_namespace(void);
+
 /* With lo up. False, and the test must return, if not allowed; counted as skipped. */
 bool own_network_enter(void);
 
