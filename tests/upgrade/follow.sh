@@ -46,10 +46,10 @@ ABOUT[following]="web UIs that follow already, and a certificate: a user stays l
 
 file_following() { cluster_file | sed 's|^forward = .*|follow = yes\ncertificate = /etc/ssl/cc.pem|'; }
 page_following() { page_follow; }
-before_following() {
-	[ -e "$LAB_RUN/cc.pem" ] || openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=cc -days 90 \
-		-keyout - >"$LAB_RUN/cc.pem" 2>/dev/null
-	node_exec "$1" sh -c 'umask 077; cat >/etc/ssl/cc.pem' <"$LAB_RUN/cc.pem"
+before_following() { node_exec "$1" sh -c 'umask 077; cat >/etc/ssl/cc.pem' <"$LAB_RUN/cc.pem"; }
+# Not in before_following, which runs for all nodes at once.
+make_pem() {
+	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=cc -days 90 -keyout - >"$LAB_RUN/cc.pem" 2>/dev/null
 }
 
 as_user() { node_exec client curl -sk -m 10 --compressed -b "$LAB_RUN/cookies" -c "$LAB_RUN/cookies" "https://$LAB_VIP:81$1" -d "$2"; }
@@ -58,6 +58,7 @@ user_has_data() { as_user /single/v2/clusters '{"operation": "getAllClusterInfo"
 look_following() { wait_until 5 user_has_data || wrong "the user is logged out after $1 has got version $2"; }
 
 upgraded_following() {
+	make_pem
 	old_serves following "$1"
 	wait_until 5 user_logs_in || wrong "version $1 accepts no login"
 	LEADER='cc[123]' under_load following "$1" "$PAGE" following_and_back "$1"
@@ -84,6 +85,7 @@ has_one_cookie() { browser_logs_in && [ "$(grep -o '~cc.:\|sid[.]cc' "$LAB_RUN/j
 login_units() { node_exec "$1" systemctl list-units --all --plain --no-legend 'cmonha-ui-login.*'; }
 
 upgraded_following_shared() {
+	make_pem
 	old_serves following_shared "$1"
 	wait_until 5 browser_logs_in || wrong "version $1 accepts no login"
 	LEADER='cc[123]' under_load following_shared "$1" "$PAGE" shared_and_back "$1"

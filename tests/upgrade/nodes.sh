@@ -90,10 +90,18 @@ old_serves() {
 configure() {
 	put "$1" /etc/cmonha-ui/cluster.conf <"$LAB_RUN/cluster.conf"
 	node_exec "$1" cmonha-ui check >"$LAB_RUN/$1.out" 2>&1 || wrong "$1: $(tail -n 5 "$LAB_RUN/$1.out")"
-	# An old version may give up a service that starts slowly on a busy machine.
-	wait_until 120 applied "$1" || wrong "$1: $(tail -n 5 "$LAB_RUN/$1.out")"
+	old_applies "$1"
 }
 applied() { node_exec "$1" cmonha-ui apply >"$LAB_RUN/$1.out" 2>&1; }
+# An old version may give up a service that starts slowly on a busy machine.
+old_applies() {
+	local end=$((SECONDS + 120))
+	until applied "$1"; do
+		((SECONDS < end)) || wrong "$1: $(tail -n 5 "$LAB_RUN/$1.out")"
+		printf '      %s: the old version is applied again, after: %s\n' "$1" "$(tail -n 1 "$LAB_RUN/$1.out")"
+		sleep 2
+	done
+}
 
 # ---------------------------------------------------------------- clients
 
@@ -184,7 +192,7 @@ back_on() {
 		# The socket first, or HAProxy's next check starts the service again. Status 5: this node does not have the unit.
 		for type in socket service; do node_exec "$1" systemctl stop "cmonha-ui-check.$type" || [ $? = 5 ]; done
 	fi
-	wait_until 120 applied "$1" || wrong "$1: $(tail -n 5 "$LAB_RUN/$1.out")"
+	old_applies "$1"
 }
 
 # step CASE VERSION: the nodes get that version, one after the other; the case looks at each.
