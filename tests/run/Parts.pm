@@ -13,6 +13,7 @@ my $TABLE = 'tests/parts';
 my %ROOM = (cpu => 1, idle => 2, heavy => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 8);    # most of the others wait more than they compute
 my %KEYWORD = map { $_ => 1 } qw(- cpu idle heavy user root containers lab);
 my (@sections, @parts, %named);
+my $is_full;    # nothing can start before a part ends; prove asks again after each line of output
 
 sub read_table {
 	open(my $table, '<', $TABLE) or die "$TABLE: $!\n";
@@ -89,10 +90,12 @@ sub quick { return grep { $_->{section} == 0 && !$_->{needs}{idle} } @_ }
 
 sub may_start {
 	my ($part, $running) = @_;
+	return 0 if any { ($running->{$_} // 0) >= $ROOM{$_} } rooms_of($part);
 	return 0 if unfinished(prerequisites($part));
 	return 0 if $part->{needs}{lab} && $part->{section} > 0 && quick(unfinished(@parts));
-	return 0 if $part->{needs}{idle} && any { $_->{row} < $part->{row} } quick(in_state('waiting'));
-	return !any { ($running->{$_} // 0) >= $ROOM{$_} } rooms_of($part);
+	my @above = grep { $_->{row} < $part->{row} } in_state('waiting');
+	return 0 if $part->{needs}{idle} && quick(@above);
+	return !($part->{needs}{cpu} && any { $_->{needs}{cpu} } @above);
 }
 
 sub command_of {
@@ -127,6 +130,7 @@ sub runtests {
 	$self->callback(after_test => sub {
 		my ($job, $parser) = @_;
 		@{ $named{ $job->[0] } }{qw(state passed)} = ('ended', !$parser->has_problems && !$parser->skip_all);
+		$is_full = 0;
 	});
 	return $self->SUPER::runtests(map { $_->{name} } in_state('waiting'));
 }
@@ -138,12 +142,13 @@ sub job_of { return TAP::Parser::Scheduler::Job->new(($_[0]{name}) x 2) }
 sub get_all { return map { job_of($_) } in_state('waiting') }
 
 sub get_job {
+	return if $is_full;
 	my %running;
 	$running{$_}++ for map { rooms_of($_) } in_state('running');
 	my ($open) = unfinished(@parts);
 	my $part = first { may_start($_, \%running) } in_state('waiting');
 	die "$TABLE: $open->{name} waits for itself\n" if !$part && $open && !%running;
-	return unless $part;
+	return if $is_full = !$part;
 	$part->{state} = 'running';
 	return job_of($part);
 }
