@@ -47,7 +47,7 @@ unconfigured_changes_nothing() {
 
 # When dnf returns on all three the VIP shows the leader.
 install_all() {
-	local node pid pids=() since
+	local node since
 	cluster_file >"$LAB_RUN/cluster.conf"
 	for node in "${NODES[@]}"; do
 		snapshot "$node" >"$LAB_RUN/before.$node"
@@ -55,8 +55,7 @@ install_all() {
 	done
 	now_us
 	since=$NOW_US
-	for node in "${NODES[@]}"; do installed_by_dnf "$node" & pids+=($!); done
-	for pid in "${pids[@]}"; do wait "$pid" || exit 1; done
+	on_all installed_by_dnf
 	page_of_leader 5 || wrong "the VIP does not show the leader's page"
 	now_us
 	printf '      from dnf install to the leader at the VIP, three nodes at once: %d ms\n' $(((NOW_US - since) / 1000))
