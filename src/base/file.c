@@ -232,6 +232,14 @@ file_remove(const char *path)
 	return errno == ENOENT ? 0 : log_warn("%s: cannot remove", path);
 }
 
+int
+file_discard_staged(const char *target)
+{
+	AUTO_FREE char *staged = file_staged_name(target);
+
+	return file_has_entry(staged) ? file_remove(staged) : 0;
+}
+
 /* Renames what is staged to `path`, which is in the same directory. */
 static int
 install_staged(const struct file_place *staged, const char *path)

@@ -56,6 +56,9 @@ char *file_read_line(const char *root, const char *name, size_t limit);
 #define FILE_STAGED_SUFFIX ".cmonha-new"
 char *file_staged_name(const char *target);
 
+/* Removes what a run that was killed has staged for the target. As file_remove(). */
+int file_discard_staged(const char *target);
+
 /*
  * Writes `content` to `path` and flushes it to disk. An existing file, or a link, is
  * replaced, not followed. The owner is set only by root. Directories are not created.

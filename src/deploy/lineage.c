@@ -153,6 +153,9 @@ lineage_note(const struct machine *machine, const json_t *before)
 		if (!now)
 			add_all(changed, BELOW(LINEAGE_REMOVED, name), then);
 	}
+	/* After a run that was killed here, the next one finds nothing changed. */
 	if (json_object_size(changed))
 		lineage_store(machine, changed);
+	else
+		file_discard_staged(BELOW(machine->root, LINEAGE_FILE));
 }

@@ -33,7 +33,7 @@ machine_remove(const struct machine *machine, const char *target)
 {
 	const char *path = BELOW(machine->root, target);
 
-	return file_exists(path) ? file_remove(path) : 0;
+	return file_discard_staged(path) | (file_exists(path) ? file_remove(path) : 0);
 }
 
 static bool

@@ -33,7 +33,7 @@ struct machine machine_at(const char *root);
 
 /* file_exists() of the target on that machine. */
 bool machine_has(const struct machine *machine, const char *target);
-/* file_remove() of it, if it is there. */
+/* file_remove() of it, if it is there, and of what is staged for it. */
 int machine_remove(const struct machine *machine, const char *target);
 
 /*

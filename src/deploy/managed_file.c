@@ -90,7 +90,7 @@ managed_file_write(
 {
 	const char *place = BELOW(machine->root, path);
 	enum link link = find_link(place);
-	AUTO_FREE char *real = NULL, *staged = NULL;
+	AUTO_FREE char *real = NULL;
 	AUTO(plan_file) present = {0};
 
 	if (link == UNKNOWN_LINK || managed_file_read(machine, path, &present) < 0)
@@ -100,9 +100,7 @@ managed_file_write(
 	real = link == FOREIGN_LINK ? resolve(place) : copy_string(place);
 	if (!real)
 		return -1;
-	staged = file_staged_name(real);
-	if (file_has_entry(staged))
-		file_remove(staged); /* of a run that was killed */
+	file_discard_staged(real);
 	return link == NO_LINK && is_same(&present, file) ? 0 : replace(real, file);
 }
 

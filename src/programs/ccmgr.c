@@ -368,6 +368,8 @@ point_back(const struct machine *machine, const struct record *record)
 	    (!server.conf->fault ||
 		strstr(text_string(&server.content), strrchr(record->written, ':'))))
 		return server.fault;
+	if (server.is_installed && !server.fault)
+		file_discard_staged(BELOW(machine->root, CCMGR_FILE));
 	for (size_t i = 0; i < server.conf->count; i++) {
 		if (!is_same_port(server.conf->instances[i].url.text, record->written))
 			continue;

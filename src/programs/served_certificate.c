@@ -112,6 +112,7 @@ served_certificate_remove(const struct machine *machine)
 	AUTO_SECRET content = {0};
 
 	machine_remove(machine, CERTIFICATE_RECORD_FILE);
+	file_discard_staged(BELOW(machine->root, SERVED_CERTIFICATE));
 	file_read_below(machine->root, SERVED_CERTIFICATE, &content);
 	return starts_with(text_string(&content), MARK)
 		   ? machine_remove(machine, SERVED_CERTIFICATE)

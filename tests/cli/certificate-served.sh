@@ -184,5 +184,9 @@ alone cc1
 exits 0 cc1 cmonha-ui apply
 exits 1 cc1 test -e $COPY
 eventually "a certificate is still reported" reports cc1 'has("certificate") | not'
-exits 0 cc2 cmonha-ui remove
-exits 0 cc2 test ! -e $COPY -a -e $LIVE/privkey.pem
+
+# So does what runs that were killed have staged; an apply with nothing to do also tidies up.
+staged_key=/etc/cmonha-ui/.haproxy.pem.cmonha-new staged_lineage=/var/lib/cmonha-ui/.lineage.json.cmonha-new
+exits 0 cc1 sh -c "touch $staged_lineage && cmonha-ui apply && test ! -e $staged_lineage"
+exits 0 cc2 sh -c "cp $COPY $staged_key && touch $staged_lineage && cmonha-ui remove"
+exits 0 cc2 test ! -e $COPY -a ! -e $staged_key -a ! -e $staged_lineage -a -e $LIVE/privkey.pem

@@ -152,6 +152,20 @@ START_TEST(restores_without_record)
 }
 END_TEST
 
+/* The copy that a killed run has staged holds the web UI's secrets. */
+START_TEST(restore_leaves_nothing_staged)
+{
+	const char *staged[] = {"root/usr/share/ccmgr/.ccmgr.yaml" FILE_STAGED_SUFFIX,
+	    "root" STATE_DIRECTORY "/.web-ui" FILE_STAGED_SUFFIX};
+
+	scratch_put(YAML, OWN, 0644);
+	scratch_put(staged[_i], LEADERS, 0600);
+	ck_assert_int_eq(ccmgr_restore(&rooted_machine), 0);
+	scratch_expect(YAML, OWN);
+	scratch_expect(staged[_i], NULL);
+}
+END_TEST
+
 START_TEST(keeps_record_if_it_cannot_restore)
 {
 	scratch_put(YAML, OWN, 0644);
@@ -346,6 +360,7 @@ unit_suite(void)
 	tcase_add_test(cases, changes_port);
 	tcase_add_test(cases, leaves_alone);
 	tcase_add_test(cases, restores_without_record);
+	tcase_add_loop_test(cases, restore_leaves_nothing_staged, 0, 2);
 	tcase_add_test(cases, keeps_record_if_it_cannot_restore);
 	tcase_add_test(cases, trusts_neither_link_nor_mode);
 	tcase_add_test(cases, follows_only_when_loaded);
