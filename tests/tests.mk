@@ -122,7 +122,7 @@ demo: ## See it live: somebody works in the web UI while nodes fail. KEEP=1 leav
 	@KEEP=$(KEEP) tests/lab/demo
 
 EVERY ?= 1
-faults: ## Make each kind of system call of apply and remove fail once, and be the last one once; EVERY=N: each Nth
+faults: ## Make each kind of system call of apply and remove fail once, and be the last one once; EVERY=N: one in N
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
 	@$(PROVE) 'tests/lab/faults $(DEB) --every $(EVERY)'

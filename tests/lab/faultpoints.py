@@ -9,6 +9,8 @@ import re
 import socket
 import sys
 import time
+import zlib
+from collections import Counter
 from dataclasses import asdict, dataclass, field
 
 import faultcalls
@@ -179,12 +181,30 @@ def try_all(points: list[Point]) -> int:
     return 1 if tally.failed or not tally.passed else 0
 
 
+def describe(point: Point) -> str:
+    """The point without the number of its call, which differs from run to run."""
+    return f"{point.scenario}: {point.call} ({point.target}): {point.fault}"
+
+
+def sample(points: list[Point], every: int, first: int) -> list[Point]:
+    """One point in `every`. By name and not by position, or one more turn of a loop that waits would make another sample."""
+    seen: Counter[str] = Counter()
+    chosen = []
+    for point in points:
+        name = describe(point)
+        if (zlib.crc32(name.encode()) + seen[name]) % every == first % every:
+            chosen.append(point)
+        seen[name] += 1
+    return chosen
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(prog="faultpoints", description=__doc__)
     parser.add_argument("action", choices=("list", "try"))
     parser.add_argument("file")
-    parser.add_argument("--every", type=int, default=1, help="try each Nth point only")
-    parser.add_argument("--first", type=int, default=0, help="beginning with this point, from 0")
+    parser.add_argument("--every", type=int, default=1, help="try one point in N only")
+    parser.add_argument("--first", type=int, default=0, help="which of the N samples, from 0")
+    parser.add_argument("--only", default="", help='the points whose "SCENARIO: CALL (FILE): FAULT" matches this pattern')
     parser.add_argument("--share", type=int, default=0, help="of those the ones of this node, from 0")
     parser.add_argument("--shares", type=int, default=1, help="how many nodes share the points")
     options = parser.parse_args()
@@ -193,7 +213,8 @@ def main() -> int:
         return 0
     with open(options.file, encoding="utf-8") as file:
         points = [Point(**point) for point in json.load(file)]
-    return try_all(points[options.first :: options.every][options.share :: options.shares])
+    chosen = [point for point in sample(points, options.every, options.first) if re.search(options.only, describe(point))]
+    return try_all(chosen[options.share :: options.shares])
 
 
 if __name__ == "__main__":
