@@ -130,6 +130,7 @@ activation_run(const struct activation *activation)
 	if (opens_old_port)
 		service_start_unit(service_unit(SERVICE_OLD_PORT_SOCKET));
 	result = activation->units ? service_reload_units() : 0;
+	service_begin_batch();
 	/*
 	 * Stops come first: xinetd and systemd's socket want the same port. keepalived
 	 * before HAProxy: the virtual IP fails over while that still serves.
@@ -144,5 +145,6 @@ activation_run(const struct activation *activation)
 	/* For the next boot; and now, if the check's socket did not share the port. */
 	if (result == 0 && opens_old_port)
 		result = service_start(SERVICE_OLD_PORT_SOCKET);
+	service_end_batch();
 	return result;
 }

@@ -389,6 +389,7 @@ apply_remove(const struct machine *machine)
 
 	recovery_hold_signals(&signals);
 	result = ccmgr_restore(machine);
+	service_begin_batch();
 	/* keepalived first; xinetd last, when its file is removed. */
 	for (enum service i = SERVICES; i-- > 0;)
 		if (!machine->services)
@@ -417,6 +418,7 @@ apply_remove(const struct machine *machine)
 				     &address_loopback, port, READINESS_MS)
 			       : 0;
 	}
+	service_end_batch();
 	result |= xinetd_restore(machine);
 	recovery_release_signals(&signals);
 	return result < 0 ? APPLY_INCOMPLETE : APPLY_DONE;

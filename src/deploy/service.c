@@ -10,6 +10,7 @@
 #define SYSTEMCTL_MS 60000
 
 static enum service_jobs jobs;
+static bool is_in_batch, owes_reload;
 
 void
 service_set_jobs(enum service_jobs how)
@@ -162,7 +163,33 @@ service_has_job(const char *unit)
 int
 service_reload_units(void)
 {
+	owes_reload = false;
 	return systemctl("daemon-reload", "--quiet", NULL, false);
+}
+
+void
+service_begin_batch(void)
+{
+	is_in_batch = true;
+}
+
+void
+service_end_batch(void)
+{
+	is_in_batch = false;
+	if (owes_reload)
+		service_reload_units();
+}
+
+/* "enable" or "disable". */
+static int
+change_links(const char *verb, enum service service, bool quiet)
+{
+	int result = systemctl(verb, is_in_batch ? "--no-reload" : "--quiet",
+	    service_unit(service), quiet);
+
+	owes_reload |= is_in_batch && result == 0;
+	return result;
 }
 
 static bool
@@ -216,8 +243,7 @@ service_disable(const struct machine *machine, enum service service)
 int
 service_set_enabled(enum service service, bool enabled)
 {
-	return systemctl(
-	    enabled ? "enable" : "disable", "--quiet", service_unit(service), false);
+	return change_links(enabled ? "enable" : "disable", service, false);
 }
 
 int
@@ -330,7 +356,7 @@ service_stop_or_reload(enum service service)
 		systemctl("stop", option(), service_row(service)->activates, true);
 	service_forget_failure(unit);
 	/* Fails if its file never existed. */
-	systemctl("disable", "--quiet", unit, true);
+	change_links("disable", service, true);
 	return 0;
 }
 

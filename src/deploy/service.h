@@ -49,6 +49,14 @@ bool service_has_job(const char *unit);
 enum service_jobs { JOBS_AWAITED, JOBS_YIELDING, JOBS_QUEUED, JOBS_UNORDERED };
 void service_set_jobs(enum service_jobs how);
 
+/*
+ * systemd reloads all units of the host whenever one is enabled or disabled, which can
+ * take seconds. Between these two calls it does so once, at the end. The links on the
+ * disk decide the next boot, so a failure of that reload is only reported.
+ */
+void service_begin_batch(void);
+void service_end_batch(void);
+
 /* All that follow return 0, or -1 after a message with systemctl's output. */
 
 /* systemctl daemon-reload. */

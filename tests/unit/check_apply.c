@@ -440,6 +440,7 @@ END_TEST
 #define WATCH       "cmonha-ui-watch.service"
 #define START(unit) "reset-failed " unit "\nenable " unit "\nstart " unit "\n"
 #define STOP(unit)  "stop " unit "\nreset-failed " unit "\ndisable " unit "\n"
+#define RELOAD      "daemon-reload\n"
 
 static void
 serve_plan(const char *check_keys, const char *node_keys)
@@ -454,14 +455,14 @@ START_TEST(starts_services)
 	serve_plan("", "");
 	stand_in_expect_calls(
 	    "reset-failed xinetd.service\nstart xinetd.service\n" START(HAPROXY)
-		START(WATCH) START(KEEPALIVED));
+		START(WATCH) START(KEEPALIVED) RELOAD);
 	/* Nothing changed: nothing is written or reloaded. */
 	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	stand_in_expect_calls("");
 	/* Nor is a service left stopped. */
 	ck_assert_int_eq(unlink(scratch_path("systemd/active/" HAPROXY)), 0);
 	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
-	stand_in_expect_calls(START(HAPROXY));
+	stand_in_expect_calls(START(HAPROXY) RELOAD);
 }
 END_TEST
 
@@ -483,9 +484,9 @@ START_TEST(enables_xinetd)
 	put_disabled_xinetd();
 	before = scratch_describe("root/etc");
 	serve_plan("server = xinetd\n", "");
-	stand_in_expect_calls(
-	    "enable xinetd.service\nreset-failed xinetd.service\n"
-	    "start xinetd.service\n" START(HAPROXY) START(WATCH) START(KEEPALIVED));
+	stand_in_expect_calls("enable xinetd.service\nreset-failed xinetd.service\n"
+			      "start xinetd.service\n" START(HAPROXY) START(WATCH)
+				  START(KEEPALIVED) RELOAD);
 	ck_assert(scratch_has("root/etc/rc3.d/S01xinetd"));
 	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	stand_in_expect_calls("");
@@ -521,7 +522,7 @@ START_TEST(reloads_what_changed)
 	serve_plan("", "");
 	stand_in_expect_calls(
 	    "reset-failed xinetd.service\nstart xinetd.service\n" START(HAPROXY)
-		START(WATCH) START(KEEPALIVED));
+		START(WATCH) START(KEEPALIVED) RELOAD);
 	/* keepalived.conf alone. */
 	scratch_put("root/etc/cmonha-ui/keepalived.conf", "changed", 0640);
 	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
@@ -530,17 +531,17 @@ START_TEST(reloads_what_changed)
 	 * it. */
 	serve_plan("server = systemd\n", "");
 	stand_in_expect_calls("daemon-reload\nreload xinetd.service\n" START(
-	    SOCKET) "reload " HAPROXY "\nreload " KEEPALIVED "\n");
+	    SOCKET) "reload " HAPROXY "\nreload " KEEPALIVED "\n" RELOAD);
 	stand_in_set_active(CHECK);
 	/* And back: the socket and its service stop first. */
 	serve_plan("", "");
 	stand_in_expect_calls(
 	    "daemon-reload\nstop " SOCKET "\nstop " CHECK "\nreset-failed " SOCKET
 	    "\ndisable " SOCKET "\nreload xinetd.service\nreload " HAPROXY
-	    "\nreload " KEEPALIVED "\n");
+	    "\nreload " KEEPALIVED "\n" RELOAD);
 	/* A node that is no proxy any more: keepalived stops first. */
 	serve_plan("", "roles = controller\n");
-	stand_in_expect_calls(STOP(KEEPALIVED) STOP(HAPROXY));
+	stand_in_expect_calls(STOP(KEEPALIVED) STOP(HAPROXY) RELOAD);
 }
 END_TEST
 
@@ -727,9 +728,9 @@ START_TEST(rolls_back_to_nothing)
 	stand_in_fail("start", KEEPALIVED);
 	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), -1);
 	stand_in_expect_calls("daemon-reload\n" START(SOCKET) START(HAPROXY) START(
-	    WATCH) START(KEEPALIVED) "daemon-reload\n" STOP(KEEPALIVED) STOP(WATCH)
+	    WATCH) START(KEEPALIVED) RELOAD RELOAD STOP(KEEPALIVED) STOP(WATCH)
 		STOP(HAPROXY) "stop " SOCKET "\nstop " CHECK "\nreset-failed " SOCKET
-			      "\ndisable " SOCKET "\n");
+			      "\ndisable " SOCKET "\n" RELOAD);
 	applied_expect_as_before(before);
 }
 END_TEST

@@ -283,7 +283,7 @@ START_TEST(first_apply_killed)
 	    "\ndisable " KEEPALIVED "\nstop " WATCH "\nreset-failed " WATCH
 	    "\ndisable " WATCH "\nstop " HAPROXY "\nreset-failed " HAPROXY
 	    "\ndisable " HAPROXY "\nstop " SOCKET "\nstop " CHECK
-	    "\nreset-failed " SOCKET "\ndisable " SOCKET "\n");
+	    "\nreset-failed " SOCKET "\ndisable " SOCKET "\ndaemon-reload\n");
 	scratch_expect_tree("root/etc", before);
 	ck_assert(!recovery_is_due(&rooted_machine));
 }
@@ -300,7 +300,8 @@ START_TEST(port_is_free_after_a_first_apply)
 	stand_in_expect_calls(
 	    "stop " KEEPALIVED "\nreset-failed " KEEPALIVED "\ndisable " KEEPALIVED
 	    "\nstop " WATCH "\nreset-failed " WATCH "\ndisable " WATCH "\nstop " HAPROXY
-	    "\nreset-failed " HAPROXY "\ndisable " HAPROXY "\nreload xinetd.service\n");
+	    "\nreset-failed " HAPROXY "\ndisable " HAPROXY
+	    "\nreload xinetd.service\ndaemon-reload\n");
 }
 END_TEST
 

@@ -164,6 +164,22 @@ START_TEST(reloads_units)
 }
 END_TEST
 
+START_TEST(reloads_units_once_for_a_batch)
+{
+	stand_in_program("systemctl", "echo \"$*\" >>\"$0.calls\"\n");
+	service_begin_batch();
+	service_end_batch();
+	service_begin_batch();
+	ck_assert_int_eq(service_set_enabled(SERVICE_HAPROXY, true), 0);
+	ck_assert_int_eq(service_set_enabled(SERVICE_WATCH, false), 0);
+	service_end_batch();
+	ck_assert_int_eq(service_set_enabled(SERVICE_WATCH, true), 0);
+	scratch_expect("bin/systemctl.calls",
+	    "enable --no-reload " HAPROXY "\ndisable --no-reload " WATCH "\n"
+	    "daemon-reload --quiet\nenable --quiet " WATCH "\n");
+}
+END_TEST
+
 START_TEST(stops)
 {
 	stand_in_set_active(HAPROXY);
@@ -276,6 +292,7 @@ unit_suite(void)
 	tcase_add_test(cases, replaces);
 	tcase_add_test(cases, waits_for_nothing);
 	tcase_add_test(cases, reloads_units);
+	tcase_add_test(cases, reloads_units_once_for_a_batch);
 	tcase_add_test(cases, stops);
 	tcase_add_test(cases, stop_fails);
 	tcase_add_test(cases, xinetd_is_never_stopped);

@@ -9,7 +9,7 @@ static const char systemctl[] =
     "shift\n"
     "for word; do\n"
     "	case $word in\n"
-    "	--quiet | --no-block | --job-mode=* | --no-legend) ;;\n"
+    "	--quiet | --no-block | --no-reload | --job-mode=* | --no-legend) ;;\n"
     "	--root=*) root=\" $word\" ;;\n"
     "	*) unit=$word ;;\n"
     "	esac\n"
