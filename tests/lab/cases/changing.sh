@@ -15,8 +15,7 @@ write_edited() { cluster_file | sed "$1" >"$LAB_RUN/edited.conf"; }
 adopt_edited() {
 	local command=apply
 	grep -q "node $1" "$LAB_RUN/edited.conf" || command=remove
-	"$LAB" copy "$LAB_RUN/edited.conf" "$1:/etc/cmonha-ui/cluster.conf"
-	node_exec "$1" cmonha-ui "$command" >"$LAB_RUN/applied.$1" 2>&1 || wrong "$1: $(cat "$LAB_RUN/applied.$1")"
+	apply_on "$1" "$LAB_RUN/edited.conf" "$command" >"$LAB_RUN/applied.$1" 2>&1 || wrong "$1: $(cat "$LAB_RUN/applied.$1")"
 }
 
 # edit_on EDIT NODE...: one after the other, they get the usual file with this edit.

@@ -83,7 +83,7 @@ every_try() {
 	! grep -qv 'status=200' "$LAB_RUN/history" || wrong "not every try was answered: $(grep -v 'status=200' "$LAB_RUN/history" | head -n 3)"
 }
 
-apply_on() { "$LAB" copy "$2" "$1:/etc/cmonha-ui/cluster.conf" && node_exec "$1" cmonha-ui apply; }
+apply_on() { "$LAB" copy "$2" "$1:/etc/cmonha-ui/cluster.conf" && node_exec "$1" cmonha-ui "${3:-apply}"; }
 
 # apply_everywhere FILE: this cluster file on each node.
 apply_everywhere() {
@@ -159,6 +159,7 @@ exits() {
 	node_exec "${@:2}" >"$LAB_RUN/said" 2>&1 || status=$?
 	[ "$status" = "$1" ] || wrong "${*:2}: exit status $status, not $1: $(cat "$LAB_RUN/said")"
 }
+quietly() { "$@" >"$LAB_RUN/said" 2>&1 || wrong "$*: $(tail -n 20 "$LAB_RUN/said")"; }
 said() {
 	local pattern
 	for pattern; do grep -qE -- "$pattern" "$LAB_RUN/said" || wrong "no \"$pattern\" in: $(cat "$LAB_RUN/said")"; done

@@ -1,23 +1,20 @@
 # shellcheck shell=bash
-# Three kinds of CMON, each with a logged-in user and a change of leader. See web-ui.sh. The README's installation meets the
-# two unusual ones here, and the documented one in web-ui-readme.sh.
-# Every node has s9s (LAB_S9S: the vendor's), with a login that only root can read.
-# Needs: new nodes
+# Three kinds of CMON, each with a logged-in user and a change of leader. See web-ui.sh. The two unusual ones meet a first
+# apply of the README's file. Every node has s9s (LAB_S9S: the vendor's), with a login that only root can read.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
-# shellcheck source=readme-steps.sh
-. "$LAB_DIR/cases/readme-steps.sh"
 
-quietly() { "$@" >"$LAB_RUN/said" 2>&1 || wrong "$*: $(tail -n 20 "$LAB_RUN/said")"; }
 every_controller() { for node in "${NODES[@]}"; do quietly sim "$node" "$@"; done; }
 failed_logins() { for node in "${NODES[@]}"; do sim "$node" status; done | jq -s 'map(.counters.failed_logins) | add'; }
+ui_reaches_leader() { node_exec "$1" curl -sf -m 3 http://127.0.0.1:9201/reaches-leader; }
 # Unlike `shows`, this never logs in again.
 gets() { [ "$(data_from "$SITE" -m 30)" = "$1" ]; }
 still_gets() { wait_until 20 gets "$1" || wrong "the user does not get the data of $1: $(plugin)"; }
 
 prepare() {
-	quietly ssh_between_nodes
 	"$LAB" s9s "${NODES[@]}"
+	make_certificate
+	every_controller reset-counters
 }
 
 have_habits() {
@@ -25,13 +22,15 @@ have_habits() {
 	make_leader cc2
 }
 
-# installed_before HABIT...
-installed_before() {
-	if node_exec cc1 test -e /usr/sbin/cmonha-ui; then quietly on_all node_exec apt-get purge -y cmonha-ui; fi
+# first_applied_with HABIT...
+first_applied_with() {
+	quietly on_all node_exec cmonha-ui remove
 	have_habits "$@"
-	quietly readme_install "$PACKAGE"
-	quietly readme_run 'first file' cc1
-	quietly readme_run certificate cc1
+	with_keys "$CERTIFICATE" 'shared_login = yes'
+	# verify judges the moment, and the first ping through the leader port takes as long as any reply.
+	wait_until 10 on_all ui_reaches_leader || wrong "not every web UI reaches the leader: $(plugin)"
+	all_well
+	exits 0 cc1 cmonha-ui verify
 	said '^verify: OK' 's9s agrees that cc2 leads'
 }
 
@@ -70,19 +69,30 @@ changed_password() {
 }
 
 slow_replies() {
-	installed_before delay=2000
+	first_applied_with delay=2000
 	said 'controller of cc2: CMON HA, .* replies in 2[0-9]{3} ms'
 	stays_logged_in
 }
 
 no_role() {
-	installed_before ping=no-role
+	first_applied_with ping=no-role
 	said 'controller of cc2: CMON HA, .* by s9s'
 	stays_logged_in
 }
 
-t_run "the nodes have ssh and s9s" prepare
+as_before() {
+	every_controller password dba secret
+	every_controller habit reset
+	on_all node_exec rm /usr/bin/s9s /etc/s9s.conf
+	rm "$LAB_RUN/cookies"
+	with_keys
+	make_leader cc2
+	shows cc2
+}
+
+t_run "the nodes have s9s and a certificate" prepare
 t_run "every reply takes 2 s" slow_replies
 t_run "the ping names no role, and only root can read /etc/s9s.conf" no_role
 t_run "CMON is as documented" as_documented
 t_run "a changed password fails once, and suspends nobody" changed_password
+t_run "the usual controllers and the usual file again" as_before

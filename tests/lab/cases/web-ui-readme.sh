@@ -30,8 +30,6 @@ firewalls() {
 	firewall client output "$(opened users 4); $(opened administrators 4)"
 }
 
-quietly() { "$@" >"$LAB_RUN/said" 2>&1 || wrong "$*: $(tail -n 20 "$LAB_RUN/said")"; }
-
 first_file() {
 	quietly ssh_between_nodes
 	firewalls
