@@ -74,11 +74,13 @@ alone() {
 
 # eventually WORDS COMMAND…: the command must succeed within 30 seconds. WORDS say what is wrong otherwise.
 eventually() {
-	words=$1 end=$(($(date +%s) + 30))
+	words=$1 end=$(($(date +%s) + 30)) tenths=0
 	shift
 	until "$@" >/dev/null 2>&1; do
 		[ "$(date +%s)" -lt "$end" ] || { fail "$label" "$words" && return 1; }
-		sleep 0.1
+		# A try starts several programs, and other tests wait for the processors.
+		[ "$tenths" -eq 5 ] || tenths=$((tenths + 1))
+		sleep "0.$tenths"
 	done
 	ok
 }
