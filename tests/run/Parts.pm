@@ -10,7 +10,7 @@ use TAP::Parser::Scheduler::Job;
 
 my $RUN = dirname(__FILE__);
 my $TABLE = 'tests/parts';
-my %ROOM = (cpu => 1, idle => 2, heavy => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 8);    # most of the others wait more than they compute
+my %ROOM = (cpu => 1, idle => 2, heavy => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 6);    # most of the others wait more than they compute
 my %KEYWORD = map { $_ => 1 } qw(- cpu idle heavy user root containers lab);
 my (@sections, @parts, %named);
 my $is_full;    # nothing can start before a part ends; prove asks again after each line of output
