@@ -91,10 +91,15 @@ apply_all() {
 
 web_ui_dies() {
 	begin "$1"
-	node=$(users_node)
-	exits 0 "$node" systemctl stop cmon-proxy
+	dead=$(users_node)
+	exits 0 "$dead" systemctl stop cmon-proxy
 	lost "$1"
-	exits 0 "$node" systemctl start cmon-proxy
+	# Until HAProxy has noticed, a change waits for that web UI, and is then cut off like one that was sent.
+	job "$1-meanwhile"
+	if [ "$(cat "$1-meanwhile.status")" = 200 ]; then carried_out "$1-meanwhile" 1; else carried_out "$1-meanwhile" 0; fi
+	# Otherwise settle could take the state from before the stop for that after the start.
+	for node in cc1 cc2; do eventually "$node does not notice that the web UI of $dead is down" not serves "$node"; done
+	exits 0 "$dead" systemctl start cmon-proxy
 	settle
 }
 
