@@ -99,10 +99,11 @@ check-changes: ## Every kind of change of the cluster file, node by node, in the
 	@$(PROVE) 'tests/lab/end-to-end $(DEB) changes' \
 		'tests/browser/person $(DEB) $(addprefix --only=,router-id second-vip node leader-port check-port xinetd check-port)'
 
-check-cluster: ## apply --cluster over real ssh, in the lab: a connection lost at each step, and two operators at once
+check-cluster: ## apply --cluster over real ssh, in the lab: a connection lost at each step, two operators at once, slow controllers
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/lab/end-to-end $(DEB) cluster-failures'
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) cluster-failures' \
+		'env LAB_SIM_OPTIONS=--habit=delay=2000 tests/lab/end-to-end $(DEB) web-ui-readme'
 
 check-browser: ## The pages in Chromium, and a UI that is open while the leader moves. Installs Chromium by apt
 	@tests/setup browser
