@@ -123,7 +123,8 @@ drained_end() { node_exec cc3 systemctl reload cmonha-ui-haproxy.service; }
 
 files_differ_begin() { edited_begin && node_exec cc3 cmonha-ui apply; }
 files_differ_end() { edited_end && node_exec cc3 cmonha-ui apply; }
-edited_begin() { node_exec cc3 sh -c 'echo "# edited" >>/etc/cmonha-ui/cluster.conf'; }
+# A setting, because a comment is no difference.
+edited_begin() { node_exec cc3 sh -c 'echo "interval = 300ms" >>/etc/cmonha-ui/cluster.conf'; }
 edited_end() { node_exec cc3 sed -i '$d' /etc/cmonha-ui/cluster.conf; }
 
 # changed_program FROM TO FILE: as an upgrade does, a new file in place of the old one; the same with another version in it.
@@ -153,6 +154,25 @@ outdated_end() {
 
 unit_begin() { node_exec cc3 systemctl stop cmonha-ui-watch.service; }
 unit_end() { node_exec cc3 systemctl start cmonha-ui-watch.service; }
+
+# serves_until TIME: cc3 gets a certificate that expires then, in the words of date(1).
+serves_until() {
+	local ca=$LAB_RUN/ca
+	mkdir -p "$ca" && : >"$ca/index" &&
+		printf '[ca]\ndefault_ca = own\n[own]\ndatabase = %s/index\nnew_certs_dir = %s\nrand_serial = yes\ndefault_md = sha256\npolicy = any\n[any]\nCN = supplied\n' \
+			"$ca" "$ca" >"$ca/conf" &&
+		openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$LAB_VIP" -keyout "$ca/key" -out "$ca/request" &&
+		openssl ca -config "$ca/conf" -batch -notext -selfsign -keyfile "$ca/key" -in "$ca/request" -out "$ca/certificate" \
+			-enddate "$(date -u -d "$1" +%Y%m%d%H%M%SZ)" &&
+		cat "$ca/certificate" "$ca/key" | node_exec cc3 sh -c 'umask 077; cat >/etc/cmonha-ui/certificate.pem' &&
+		sed "/^forward/a $CERTIFICATE" "$LAB_RUN/monitored.conf" >"$ca/cluster.conf" &&
+		apply_on cc3 "$ca/cluster.conf"
+}
+expiring_begin() { serves_until '1 day'; }
+expiring_end() { apply_on cc3 "$LAB_RUN/monitored.conf"; }
+# apply refuses one that has expired already.
+expired_begin() { serves_until '20 seconds'; }
+expired_end() { expiring_end; }
 
 no_targets_begin() { rm "$PROMETHEUS/cmonha-ui/lab.json"; }
 no_targets_end() { make_targets; }
@@ -187,6 +207,8 @@ t_run "CmonhaVersionsDiffer: another version of the check on cc3" alert CmonhaVe
 t_run "CmonhaServerDrained: a server is disabled in HAProxy of cc3, until a reload" alert CmonhaServerDrained drained
 t_run "CmonhaReloadNeeded: another version of HAProxy is installed on cc3, until a reload" alert CmonhaReloadNeeded outdated
 t_run "CmonhaProblem: the watcher of cc3 is stopped" alert CmonhaProblem unit
+t_run "CmonhaCertificateExpiring: cc3 serves a certificate that expires tomorrow" alert CmonhaCertificateExpiring expiring
+t_run "CmonhaCertificateExpired: it expires while cc3 serves it" alert CmonhaCertificateExpired expired
 t_run "every alert of rules.yml was made to fire" every_alert_was_made
 t_run "Prometheus exits" stop_prometheus
 printf '%-24s %6s %6s %8s %8s\n' ALERT FOR "in lab" "fired, s" "cleared"
