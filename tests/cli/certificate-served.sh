@@ -6,18 +6,8 @@
 
 COPY=/etc/cmonha-ui/haproxy.pem LIVE=/etc/letsencrypt/live/cc
 
-printf '%s\n' '[ca]' default_ca=own '[own]' database=index serial=serial new_certs_dir=. default_md=sha256 policy=any \
-	unique_subject=no copy_extensions=copy '[any]' commonName=supplied >ca.conf
-: >index
-echo 01 >serial
-
 # issue NAME END [HOST]: NAME.crt and NAME.key, valid until then in the words of date(1).
-issue() {
-	openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$1" -addext "subjectAltName=DNS:${3:-cc.example.com}" \
-		-keyout "$1.key" -out "$1.csr" 2>err
-	openssl ca -config ca.conf -batch -notext -selfsign -keyfile "$1.key" -in "$1.csr" -out "$1.crt" \
-		-startdate 20200101000000Z -enddate "$(date -u -d "$2" +%Y%m%d%H%M%SZ)" 2>err || fail "issue $1" "$(cat err)"
-}
+issue() { "$repository/tests/lab/issue-certificate" "$@" 2>err || fail "issue $1" "$(cat err)"; }
 
 # renew HOST CERTIFICATE [KEY]: as certbot does it, with new files and links to them.
 renew() {

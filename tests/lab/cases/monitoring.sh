@@ -158,13 +158,8 @@ unit_end() { node_exec cc3 systemctl start cmonha-ui-watch.service; }
 # serves_until TIME: cc3 gets a certificate that expires then, in the words of date(1).
 serves_until() {
 	local ca=$LAB_RUN/ca
-	mkdir -p "$ca" && : >"$ca/index" &&
-		printf '[ca]\ndefault_ca = own\n[own]\ndatabase = %s/index\nnew_certs_dir = %s\nrand_serial = yes\ndefault_md = sha256\npolicy = any\n[any]\nCN = supplied\n' \
-			"$ca" "$ca" >"$ca/conf" &&
-		openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$LAB_VIP" -keyout "$ca/key" -out "$ca/request" &&
-		openssl ca -config "$ca/conf" -batch -notext -selfsign -keyfile "$ca/key" -in "$ca/request" -out "$ca/certificate" \
-			-enddate "$(date -u -d "$1" +%Y%m%d%H%M%SZ)" &&
-		cat "$ca/certificate" "$ca/key" | node_exec cc3 sh -c 'umask 077; cat >/etc/cmonha-ui/certificate.pem' &&
+	mkdir -p "$ca" && env -C "$ca" "$LAB_DIR/issue-certificate" cc3 "$1" &&
+		cat "$ca/cc3.crt" "$ca/cc3.key" | node_exec cc3 sh -c 'umask 077; cat >/etc/cmonha-ui/certificate.pem' &&
 		sed "/^forward/a $CERTIFICATE" "$LAB_RUN/monitored.conf" >"$ca/cluster.conf" &&
 		apply_on cc3 "$ca/cluster.conf"
 }
