@@ -10,7 +10,7 @@
 
 Name:           cmonha-ui
 # Written in by "make srpm" and "make rpm", from NEWS.md.
-Version:        0.7.0
+Version:        0.8.0
 Release:        1%{?dist}
 Summary:        One virtual IP that always shows the ClusterControl leader's data
 License:        MIT
@@ -315,6 +315,9 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
+* Sun Dec 27 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.8.0-1
+- See NEWS.md.
+
 * Sat Dec 26 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.7.0-1
 - See NEWS.md.
 
