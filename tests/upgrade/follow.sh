@@ -99,6 +99,7 @@ shared_and_back() {
 	wait_until 5 has_one_cookie || wrong "the login service makes no login: $(login_units "$(holder)")"
 	step following_shared "$1"
 	for node in "${NODES[@]}"; do
+		[ "$1" = 0.6.0 ] || break # later versions have the service too
 		[ -z "$(login_units "$node")" ] || wrong "$node keeps: $(login_units "$node")"
 		node_exec "$node" test ! -e /run/cmonha-ui/chroot/login.sock || wrong "$node keeps the socket"
 	done
