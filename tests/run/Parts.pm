@@ -6,12 +6,15 @@ use warnings;
 use parent 'TAP::Harness';
 use File::Basename qw(dirname);
 use List::Util qw(any first sum);
+use Report;
 use TAP::Parser::Scheduler::Job;
+use Tally;
 
 my $RUN = dirname(__FILE__);
 my $TABLE = 'tests/parts';
 my %ROOM = (cpu => 1, idle => 2, heavy => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 6);    # most of the others wait more than they compute
 my %KEYWORD = map { $_ => 1 } qw(- cpu idle heavy user root containers lab);
+my $ROUNDS = delete($ENV{REPEAT}) // '';    # the parts must not inherit it
 my (@sections, @parts, %named);
 my $is_full;    # nothing can start before a part ends; prove asks again after each line of output
 
@@ -107,7 +110,7 @@ sub command_of {
 		$part->{lab} = first { !$taken{$_} } 1 .. $ROOM{lab};
 		unshift @before, 'env', 'LAB_NAME=' . ($ENV{LAB_NAME} || 'lab') . ($part->{lab} > 1 ? $part->{lab} : '');
 	}
-	return ["$RUN/tap", $part->{needs}{idle} ? '--yield' : (), "build/logs/$part->{name}.tap", @before, 'sh', '-c', $part->{command}];
+	return ["$RUN/tap", $part->{needs}{idle} ? '--yield' : (), "$Report::logs/$part->{name}.tap", @before, 'sh', '-c', $part->{command}];
 }
 
 # The parts remove their labs and files before prove ends.
@@ -115,13 +118,33 @@ sub interrupt {
 	$SIG{$_} = 'IGNORE' for qw(INT TERM HUP);
 	if (open(my $children, '<', "/proc/$$/task/$$/children")) { kill 'TERM', map { split } <$children> }
 	1 while wait > 0;
+	Tally::report() if $ROUNDS;
 	exit 130;
+}
+
+# Runs the parts that are waiting again and again. The result is that of the first round that has failed.
+sub repeat {
+	my ($run) = @_;
+	my @chosen = in_state('waiting');
+	my ($failed, $result);
+	for my $round (1 .. $ROUNDS) {
+		@$_{qw(state passed)} = ('waiting', 0) for @chosen;
+		$is_full = 0;
+		local $Report::logs = "$Report::logs/round-$round";
+		print "Round $round of $ROUNDS\n";
+		$result = $run->();
+		Tally::add($result);
+		$failed //= $result if $result->has_errors;
+	}
+	Tally::report();
+	return $failed // $result;
 }
 
 # ---------------------------------------------------------------- the methods of TAP::Harness
 
 sub runtests {
 	my ($self, @names) = @_;
+	die "REPEAT=$ROUNDS: write the number of rounds, as in REPEAT=10\n" if $ROUNDS !~ /^([1-9][0-9]*)?$/;
 	read_table();
 	choose($_) for map { matching($_) } @names;
 	local @SIG{qw(INT TERM HUP)} = (\&interrupt) x 3;
@@ -132,7 +155,9 @@ sub runtests {
 		@{ $named{ $job->[0] } }{qw(state passed)} = ('ended', !$parser->has_problems && !$parser->skip_all);
 		$is_full = 0;
 	});
-	return $self->SUPER::runtests(map { $_->{name} } in_state('waiting'));
+	$self->callback(made_parser => sub { Tally::watch(@_) }) if $ROUNDS;
+	my $run = sub { $self->SUPER::runtests(map { $_->{name} } in_state('waiting')) };
+	return $ROUNDS ? repeat($run) : $run->();
 }
 
 sub make_scheduler { return $_[0] }

@@ -8,7 +8,12 @@ use parent 'TAP::Formatter::Base';
 # How many lines are shown between two points, and of one part. Its log has all.
 my ($CONTEXT, $MOST) = (150, 300);
 
-sub prepare { STDOUT->autoflush(1) }
+our $logs = 'build/logs';
+
+sub prepare {
+	STDOUT->autoflush(1);
+	$_[0]{since} = time;
+}
 
 sub open_test {
 	my ($self, $name, $parser) = @_;
@@ -31,8 +36,8 @@ sub summary {
 		$totals[$_] += $counts[$_] for 0 .. 2;
 		push @failed, $name if $counts[1];
 	}
-	print "\nFailed, with their logs in build/logs/: ", join(', ', @failed), "\n" if @failed;
-	printf "\n%d s in all\n%d passed, %d failed, %d skipped\n", time - $^T, @totals;
+	print "\nFailed, with their logs in $logs/: ", join(', ', @failed), "\n" if @failed;
+	printf "\n%d s in all\n%d passed, %d failed, %d skipped\n", time - $self->{since}, @totals;
 }
 
 package Report::Part;
