@@ -40,6 +40,13 @@ leader() {
 	done
 }
 
+# For the time after a partition or a boot, when the controllers may still be electing.
+settled_leader() {
+	wait_until 10 has_one_leader || wrong "these controllers lead: $(leader | xargs)" >&2
+	echo "${BASH_REMATCH[0]}"
+}
+has_one_leader() { [[ $(leader) =~ ^cc[0-9]+$ ]]; }
+
 # Another node than the one named.
 other() { printf "%s\n" "${NODES[@]}" | grep -vx "$1" | head -n 1; }
 
@@ -48,9 +55,12 @@ one_holder() { [ "$(vip_holders | wc -l)" = 1 ]; }
 # By one look: between two, the node may have resigned and no other have followed yet.
 holder_is_not() { [[ $(vip_holders) =~ ^cc[0-9]+$ && ${BASH_REMATCH[0]} != "$1" ]]; }
 
-# page NODE: the VIP shows the page of NODE as the leader, within the limit (no measure, just patience).
-page() { probe until "node=$1" role=leader --limit "${2:-15}" >/dev/null; }
-page_of_leader() { probe until role=leader --limit "${1:-15}" >/dev/null; }
+# page NODE [SECONDS]: the VIP comes to show the page of NODE as the leader. SECONDS are those of wait_until.
+page() { page_of_leader "${2:-15}" "node=$1"; }
+page_of_leader() { probe until role=leader "${@:2}" --limit $((${1:-15} * LAB_PATIENCE)) --try-limit "$LAB_PATIENCE" >/dev/null; }
+
+# status_has NODE FILTER: its /status satisfies this condition of jq.
+status_has() { node_exec "$1" curl -s -m 30 http://127.0.0.1:9201/status | jq -e -n "input | $2" >/dev/null; }
 
 # A node that just booted may not get its votes at the first try.
 make_leader() { wait_until 10 leads_now "$1"; }
@@ -140,12 +150,13 @@ back_to_xinetd() { node_exec "$1" sh -c 'rm -f /var/lib/cmonha-ui/xinetd-stopped
 # stop_xinetd NODE: and nothing takes its place, as with server = xinetd.
 stop_xinetd() { node_exec "$1" sh -ec 'systemctl stop cmonha-ui-xinetd.service; systemctl stop xinetd.service'; }
 
-# knocked COMMAND...: sets TRIES, LOST and FAILED, of new connections to the VIP (or KNOCK) meanwhile; see ../knock.
+# knocked COMMAND...: sets TRIES, LOST, LATE and FAILED, of new connections to the VIP (or KNOCK) meanwhile; see ../knock.
 knocked() {
-	{ sleep 0.3; "$@" >&2; sleep 0.3; } | node_exec client "$LAB_DIR/knock" "${KNOCK:-$LAB_VIP}" 81 >"$LAB_RUN/knocks"
+	rm -f "$LAB_RUN/knocks"
+	{ wait_until 5 test -s "$LAB_RUN/knocks"; "$@" >&2; } | node_exec client "$LAB_DIR/knock" "${KNOCK:-$LAB_VIP}" 81 >"$LAB_RUN/knocks"
 	[ "${PIPESTATUS[0]}" = 0 ] || wrong "$*: failed"
 	# shellcheck disable=SC2034 # for the cases
-	read -r TRIES LOST FAILED <"$LAB_RUN/knocks"
+	read -r TRIES LOST LATE FAILED < <(tail -n 1 "$LAB_RUN/knocks")
 	printf '      %s of %s new connections lost\n' "$LOST" "$TRIES"
 }
 without_lost_packet() {

@@ -88,11 +88,11 @@ reboots() {
 	! socket_serves "$from" || wrong "the shutdown has taken the check from xinetd"
 }
 
-# What the cases above would see without the handover.
+# What the cases above would see without the handover. The gap is still shorter than a client's first repetition.
 crash_is_no_move() {
 	all_stand_by
 	knocked leaves "$(holder)" kill_unit "$(holder)" cmonha-ui-keepalived.service TERM
-	[ "$LOST" -gt 0 ]
+	[ "$LOST" -gt 0 ] && [ "$LATE" = 0 ]
 }
 
 applies() {

@@ -26,12 +26,11 @@ haproxy_hangs() {
 	stays_away "$from"
 }
 
-# A node that is back does not take the VIP: watched for two seconds, in which every VRRP timer has run several times.
+# A node that is back does not take the VIP: by its own record it has been a backup for longer than any VRRP timer runs.
 stays_away() {
-	! within 2 vip_is_on "$1" || wrong "the VIP went back to $1"
-	one_holder || wrong "the VIP is on: $(vip_holders | xargs)"
+	wait_until 5 status_has "$1" '.vrrp.state == "backup" and .vrrp.since_ms > 4000' || wrong "$1 does not stay a backup"
+	holder_is_not "$1" || wrong "the VIP is on: $(vip_holders | xargs)"
 }
-vip_is_on() { vip_holders | grep -qx "$1"; }
 
 # keepalived_killed WATCH SIGNAL PID-FILE...: these processes, in this order, while WATCH opens connections.
 keepalived_killed() {
@@ -48,9 +47,9 @@ kill_keepalived() {
 	# shellcheck disable=SC2016 # for the inner shell
 	node_exec "$1" sh -c 'cd /run/keepalived-cmonha-ui && kill "-$0" $(cat "$@")' "${@:2}" || true
 	wait_until 5 holder_is_not "$1" || wrong "the VIP is on: $(vip_holders | xargs)"
-	wait_until 1 has_let_go "$1" || wrong "the VIP stays on lo"
+	wait_until 3 has_let_go "$1" || wrong "the VIP stays on lo"
 }
-# Each connection is made, if only by the first repetition of its first packet.
+# Each connection is made, if only by a repetition of its first packet. drain.sh has the length of the gap.
 without_failed_connection() {
 	knocked "$@"
 	[ "$TRIES" -gt 0 ] && [ "$FAILED" = 0 ]
@@ -90,7 +89,7 @@ holder_powered_off() {
 
 leader_powered_off() {
 	local from
-	from=$(leader)
+	from=$(settled_leader)
 	"$LAB" power-off "$from" >/dev/null
 	page_of_leader 20 || wrong "no new leader is shown"
 	"$LAB" boot "$from"

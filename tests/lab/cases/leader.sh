@@ -20,14 +20,19 @@ shown_when_leading() {
 # The page of nobody else after the new leader's page was first seen, and a session to the former leader is cut.
 leader_moves() {
 	local from to=cc1 seen
-	from=$(leader)
+	from=$(settled_leader)
 	[ "$from" != cc1 ] || to=cc2
 	page "$from"
-	node_exec client curl -sN -m 20 "http://$LAB_VIP:81/stream" >"$LAB_RUN/stream" &
+	# Without a time limit, which would end the session as well.
+	node_exec client curl -sN "http://$LAB_VIP:81/stream" >"$LAB_RUN/stream" &
 	seen=$!
 	wait_until 5 test -s "$LAB_RUN/stream" || wrong "no stream"
-	probe during "node=$to" role=leader -- "$LAB" sim "$to" lead >/dev/null || wrong "the VIP does not show $to"
-	wait_until 3 ended "$seen" || { kill "$seen"; wrong "the session to the former leader lives on"; }
+	make_leader "$to"
+	page "$to" || wrong "the VIP does not show $to"
+	wait_until 3 ended "$seen" || wrong "the session to the former leader lives on"
+	for _ in $(seq 20); do
+		node_exec client curl -s -m 60 -o /dev/null -D - "http://$LAB_VIP:81/" | grep -qi "^X-Sim-Node: $to" || wrong "the VIP has left $to"
+	done
 }
 ended() { ! kill -0 "$1" 2>/dev/null; }
 

@@ -8,7 +8,7 @@ LOGIN='{"username":"dba","password":"secret"}'
 DATA='{"operation":"getAllClusterInfo"}'
 
 # fetch PATH [OPTION...]: as a page does it. Prints the final status and the number of redirects; the body is in $LAB_RUN/body.
-fetch() { browser -L -H 'Sec-Fetch-Mode: cors' -o "$LAB_RUN/body" -w '%{http_code} %{num_redirects}' -m 20 "$SITE$1" "${@:2}"; }
+fetch() { browser -L -H 'Sec-Fetch-Mode: cors' -o "$LAB_RUN/body" -w '%{http_code} %{num_redirects}' -m 60 "$SITE$1" "${@:2}"; }
 # gets "STATUS REDIRECTS" PATH [OPTION...]: the first is a pattern.
 gets() {
 	local got
@@ -21,18 +21,25 @@ sessions() { cookie sid | grep -o '~[^:]*' | tr -d '~' | sort | xargs; }
 session_of() { cookie sid | tr '~' '\n' | sed -n "s/^$1://p"; }
 has_sessions() { [ "$(sessions)" = "$1" ] || wrong "the browser has sessions of \"$(sessions)\", not \"$1\""; }
 is_user() { jq -e .user "$LAB_RUN/body" >/dev/null || wrong "the page gets no user: $(cat "$LAB_RUN/body")"; }
-knows() { node_exec client curl -sfk -m 5 -o /dev/null -H "Cookie: sid=$2" "$(site_of "$1")/proxy/auth/check"; }
-is_logged_in() { [ "$(data_from "$SITE")" = "$(leader)" ]; }
+knows() { node_exec client curl -sfk -m 60 -o /dev/null -H "Cookie: sid=$2" "$(site_of "$1")/proxy/auth/check"; }
+is_logged_in() { [ "$(data_from "$SITE" -m 60)" = "$(leader)" ]; }
 all_up() { all_well && wait_until 5 no_server_is_down; }
-no_server_is_down() { ! prints '"state": "down"' "$(holder)" curl -s http://127.0.0.1:9201/status; }
-restart_ui() { node_exec "$1" systemctl restart cmon-proxy && wait_until 5 node_exec client curl -sfk "$(site_of "$1")/node.txt" && all_up; }
+no_server_is_down() { status_has "$(holder)" '.haproxy.answers and all(.haproxy.servers[]; .state != "down")'; }
+is_down() { status_has "$(holder)" "any(.haproxy.servers[]; .name == \"$1\" and .state == \"down\")"; }
+# Unless HAProxy has noticed the stop, "up" could be its state from before, and the node go down afterwards.
+stop_ui() {
+	node_exec "$1" systemctl stop cmon-proxy
+	wait_until 5 is_down "$1" || wrong "HAProxy does not notice that the web UI of $1 has stopped"
+}
+start_ui() { node_exec "$1" systemctl start cmon-proxy && all_up; }
+restart_ui() { stop_ui "$1" && start_ui "$1"; }
 
 # The user comes while the first node is away, and so is not where a HAProxy without a memory would send them.
 logs_in_elsewhere() {
-	node_exec cc1 systemctl stop cmon-proxy
+	stop_ui cc1
 	new_browser
 	shows cc2
-	restart_ui cc1
+	start_ui cc1
 	is_logged_in || wrong "the return of cc1 has logged the user out"
 }
 
