@@ -20,8 +20,7 @@ CFLAGS      ?= -O2 -g
 WARNINGS     = -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes \
                -Wconversion -Wno-sign-conversion -Wpointer-arith -Wvla -Wwrite-strings \
                -Wformat=2 -Wimplicit-fallthrough
-WERROR      ?= -Werror
-HARDENING   ?= -fstack-protector-strong -fstack-clash-protection -fPIE -D_FORTIFY_SOURCE=2
+HARDENING   ?= -fstack-protector-strong -fstack-clash-protection -fPIE $(FORTIFY)
 HARDEN_LINK ?= -pie -Wl,-z,relro -Wl,-z,now
 SANITIZE     =
 BUILD        = build
@@ -41,7 +40,18 @@ HARDENING    = -fPIE
 BUILD        = build/fuzz
 endif
 
-OUR_CPPFLAGS = -D_GNU_SOURCE -Isrc -Itests/unit/support -DCMONHA_VERSION='"$(VERSION)"' -DCMONHA_DATADIR='"$(datadir)/cmonha-ui"'
+# A second definition of _FORTIFY_SOURCE is a warning, and so is one without optimization. The packager's level therefore
+# replaces that of the compiler, and ours is for builds that have neither.
+PREDEFINED := $(shell $(CC) $(CPPFLAGS) $(CFLAGS) -w -dM -E - </dev/null 2>/dev/null | grep -owE '__OPTIMIZE__|_FORTIFY_SOURCE')
+UNFORTIFY    = $(if $(findstring _FORTIFY_SOURCE,$(CPPFLAGS) $(CFLAGS))$(SANITIZE),-U_FORTIFY_SOURCE)
+FORTIFY      = $(if $(UNFORTIFY)$(filter _FORTIFY_SOURCE,$(PREDEFINED)),,$(if $(PREDEFINED),-D_FORTIFY_SOURCE=2))
+
+# Warnings are errors for the tests. A user's build goes on, because a new compiler brings new warnings.
+ifneq ($(filter check% %-programs fuzz %.lint,$(MAKECMDGOALS)),)
+export WERROR ?= -Werror
+endif
+
+OUR_CPPFLAGS = $(UNFORTIFY) -D_GNU_SOURCE -Isrc -Itests/unit/support -DCMONHA_VERSION='"$(VERSION)"' -DCMONHA_DATADIR='"$(datadir)/cmonha-ui"'
 OUR_CFLAGS   = -std=c11 $(WARNINGS) $(WERROR) $(HARDENING) $(SANITIZE) -pthread
 OUR_LDFLAGS  = $(HARDEN_LINK) $(SANITIZE) $(SANITIZE_LINK) -Wl,--as-needed -pthread
 LIBS         = -lcurl -ljansson -lcrypt -lssl -lcrypto -lyaml
