@@ -40,8 +40,9 @@ $(INSTALLED): $(TOOL) $(CHECK) $(WATCH) $(BUILD)/hurry.so Makefile $(shell find 
 	$(Q)$(MAKE) --no-print-directory DESTDIR='$(abspath $@.new)' install >/dev/null
 	$(Q)mv $@.new $@ && touch $@
 
+unit-programs: $(UNIT)
 # The fuzzers, which only "make fuzz" runs, must at least compile.
-test-programs: $(INSTALLED) $(UNIT) $(MODELS) $(call object,$(FUZZ_C))
+test-programs: $(INSTALLED) unit-programs $(MODELS) $(call object,$(FUZZ_C))
 
 # The parts of the table tests/parts. Their programs are built into a directory of their own with -O1, which compiles much faster
 # than -O2 -g and still lets the model be searched quickly. The programs leave LeakSanitizer off by themselves, see lab/sanitized.c.
@@ -54,7 +55,7 @@ PARTS = $(if $(SANITIZED_RUN),ASAN_OPTIONS=detect_leaks=1) DEB_BUILD_OPTIONS="no
 BUILT_PARTS = BUILT=1 BUILD=$(BUILD) tests/run/parts
 PROVE = tests/run/prove
 
-check-fast: ## Run the quick tests, which need neither the lab nor root
+check-fast: ## Run the quick tests, which need neither the lab nor root. REPEAT=N: so many times, and count what has failed
 check: ## Run check-fast and, where the machine can boot the lab, the package's life on three nodes. Installs its dependencies by apt
 check-all: ## Run check, the other lab files, upgrades, faults, browser, nemesis and linters. ONLY="PART…" of tests/parts. SAN=1: with sanitizers
 # Each includes the one before it, so of several that are named only the largest runs. SUITE: package and lab of that suite alone.
@@ -67,7 +68,7 @@ check-unit: $(CHOSEN_UNIT) $(if $(ONLY),,$(call object,$(FUZZ_C))) ## Run the un
 	@$(BUILT_PARTS) $(or $(ONLY:%=unit/%),unit)
 
 check-model: $(MODELS) ## Visit every state of the failover protocol. WAYS=1 shows how each situation arises
-	@COMPILE='$(CC) -D_GNU_SOURCE -Isrc $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' $(PROVE) 'tests/model/run $(BUILD) $(if $(WAYS),-w)'
+	@COMPILE='$(CC) $(UNFORTIFY) -D_GNU_SOURCE -Isrc $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' $(PROVE) 'tests/model/run $(BUILD) $(if $(WAYS),-w)'
 
 check-cli: $(INSTALLED) ## Run the command line's tests, or ONLY="NAME…" of tests/cli/NAME.sh
 	@$(BUILT_PARTS) $(or $(ONLY:%=cli/%),cli)
@@ -162,4 +163,4 @@ lab-down: ## Remove the lab, whatever its state
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 
-.PHONY: check-history test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check check-all fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down
+.PHONY: check-history unit-programs test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check check-all fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down

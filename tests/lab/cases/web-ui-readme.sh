@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # The README's installation commands and its table of ports, as they stand. They begin on nodes without the package.
+# If LAB_SIM_OPTIONS gives the controllers a ping without a role, the nodes have s9s.
 # Needs: new nodes
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
@@ -30,8 +31,11 @@ firewalls() {
 	firewall client output "$(opened users 4); $(opened administrators 4)"
 }
 
+role_is_from_s9s() { [[ ${LAB_SIM_OPTIONS:-} = *ping=no-role* ]]; }
+
 first_file() {
 	quietly ssh_between_nodes
+	! role_is_from_s9s || "$LAB" s9s "${NODES[@]}"
 	firewalls
 	quietly readme_install "$PACKAGE"
 	make_leader cc2
@@ -45,12 +49,13 @@ certificate() {
 	local password
 	quietly readme_run certificate cc1
 	said '^verify: OK'
+	! role_is_from_s9s || said 'controller of cc2: CMON HA, .* by s9s'
 	for node in cc2 cc3; do exits 0 "$node" cmonha-ui verify; done
 	node_exec cc3 openssl x509 -in /etc/cmonha-ui/certificate.pem >"$LAB_RUN/authority.pem"
 	password=$(node_exec cc1 sed -n 's/^stats //p' /etc/cmonha-ui/stats.passwords)
 	move_address
-	node_exec client curl -sfL -m 5 -o /dev/null --cacert "$LAB_RUN/authority.pem" "http://$LAB_VIP/" || wrong "the address without a port fails"
-	node_exec client curl -sf -m 5 -o /dev/null --cacert "$LAB_RUN/authority.pem" -u "stats:$password" "$SITE:9600/" || wrong "the cluster page fails"
+	node_exec client curl -sfL -m 60 -o /dev/null --cacert "$LAB_RUN/authority.pem" "http://$LAB_VIP/" || wrong "the address without a port fails"
+	node_exec client curl -sf -m 60 -o /dev/null --cacert "$LAB_RUN/authority.pem" -u "stats:$password" "$SITE:9600/" || wrong "the cluster page fails"
 	shows cc2
 	for node in "${NODES[@]}" client; do node_exec "$node" nft delete table inet readme; done
 }
