@@ -153,6 +153,7 @@ stop_xinetd() { node_exec "$1" sh -ec 'systemctl stop cmonha-ui-xinetd.service; 
 # knocked COMMAND...: sets TRIES, LOST, LATE and FAILED, of new connections to the VIP (or KNOCK) meanwhile; see ../knock.
 knocked() {
 	rm -f "$LAB_RUN/knocks"
+	# shellcheck disable=SC2094 # the command waits for the first line of knock
 	{ wait_until 5 test -s "$LAB_RUN/knocks"; "$@" >&2; } | node_exec client "$LAB_DIR/knock" "${KNOCK:-$LAB_VIP}" 81 >"$LAB_RUN/knocks"
 	[ "${PIPESTATUS[0]}" = 0 ] || wrong "$*: failed"
 	# shellcheck disable=SC2034 # for the cases
