@@ -391,8 +391,8 @@ START_TEST(silent_nodes_delay_nobody)
 		    "HTTP/1.0 200 OK\r\nContent-Length: 17\r\n\r\n{\"role\":\"leader\"}");
 	start = clock_now();
 	query_nodes(reported_cluster, 1000, -1, reported_answers);
-	/* A busy machine may be late; five limits in a row would take 5 s. */
-	ck_assert_int_lt(clock_now() - start, 3000);
+	/* They share one limit. */
+	ck_assert_int_lt(clock_now() - start, 2000);
 	kill(child, SIGKILL);
 	waitpid(child, NULL, 0);
 	for (int i = 0; i < NODES; i++) {

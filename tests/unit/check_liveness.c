@@ -11,6 +11,7 @@
 
 #include "listening.h"
 #include "scratch.h"
+#include "test_clock.h"
 #include "unit.h"
 
 #define SOCKET "run/cmonha-ui/haproxy.sock"
@@ -88,7 +89,8 @@ START_TEST(stopped_itself)
 		_exit((int)liveness_ask(scratch, &report));
 	connection = accept(fd, NULL, NULL);
 	ck_assert_int_eq(kill(pid, SIGSTOP), 0);
-	usleep(1000 * (LIVENESS_SILENT_MS + 500));
+	ck_assert_int_eq(waitpid(pid, &status, WUNTRACED), pid);
+	test_clock_jump(LIVENESS_SILENT_MS + 500);
 	ck_assert_int_eq(kill(pid, SIGCONT), 0);
 	ck_assert_int_eq(waitpid(pid, &status, 0), pid);
 	ck_assert(WIFEXITED(status));

@@ -29,6 +29,14 @@ START_TEST(answers)
 
 	if (!own_network_enter_with_peer())
 		return;
+	/* The kernel takes its own time to bring a new link into service. */
+	for (size_t i = 2; i <= 3; i++) {
+		struct neighbour first = list[i];
+
+		ck_assert_int_eq(
+		    neighbour_query("t0", NULL, &first, 1, 2, PATIENCE), 0);
+		ck_assert(first.answered);
+	}
 	begin = clock_now();
 	ck_assert_int_eq(neighbour_query("t0", NULL, list, 5, 2, 500), 0);
 	ck_assert_int_ge(clock_now() - begin, 500);

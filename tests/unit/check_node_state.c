@@ -7,6 +7,7 @@
 #include "host/watch_report.h"
 #include "listening.h"
 #include "scratch.h"
+#include "test_clock.h"
 #include "unit.h"
 
 static struct config *config;
@@ -110,6 +111,7 @@ START_TEST(report_of_the_watcher)
 	char *text;
 
 	config->cluster.nodes[0].roles = NODE_CONTROLLER;
+	test_clock_hold_date();
 	text = format_string("{\"version\":2,\"updated\":%lld,\"vrrp\":{\"state\":"
 			     "\"backup\",\"since\":null},\"problems\":[\"p\"]}",
 	    (long long)time(NULL));
@@ -131,7 +133,10 @@ END_TEST
 /* That a server is down is no decision of an administrator. */
 START_TEST(servers)
 {
-	char *text = format_string(
+	char *text;
+
+	test_clock_hold_date();
+	text = format_string(
 	    "{\"version\":2,\"updated\":%lld,\"vrrp\":{},\"haproxy\":{\"servers\":["
 	    "{\"backend\":\"b\",\"name\":\"cc1\",\"state\":\"down\"},"
 	    "{\"backend\":\"b\",\"name\":\"cc2\",\"state\":\"drain\"},"
@@ -140,7 +145,6 @@ START_TEST(servers)
 	    "{\"backend\":\"b\",\"name\":\"cc6\",\"state\":\"no-check\"},"
 	    "{\"backend\":\"b\",\"name\":\"cc5\",\"state\":\"down\",\"reason\":\"L7STS/403\"}]}}",
 	    (long long)time(NULL));
-
 	config->cluster.nodes[0].roles = NODE_CONTROLLER;
 	scratch_put("run/cmonha-ui/watch.json", text, 0644);
 	free(text);

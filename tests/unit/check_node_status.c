@@ -7,6 +7,7 @@
 #include "apply/transaction.h"
 #include "serving.h"
 #include "skip.h"
+#include "test_clock.h"
 #include "unit.h"
 
 #define SERVER(backend, name, state)                                                   \
@@ -48,11 +49,12 @@ put_pid(const char *file)
 static void
 put_report(const char *servers)
 {
-	char *report =
-	    format_string("{\"version\":2,\"updated\":%lld,\"pid\":%d,\"vrrp\":{},"
-			  "\"haproxy\":{\"answers\":true,\"servers\":[%s]}}",
-		(long long)time(NULL), (int)getpid(), servers);
+	char *report;
 
+	test_clock_hold_date();
+	report = format_string("{\"version\":2,\"updated\":%lld,\"pid\":%d,\"vrrp\":{},"
+			       "\"haproxy\":{\"answers\":true,\"servers\":[%s]}}",
+	    (long long)time(NULL), (int)getpid(), servers);
 	scratch_put("root/run/cmonha-ui/watch.json", report, 0644);
 	free(report);
 }

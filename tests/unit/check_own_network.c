@@ -25,7 +25,7 @@ look(void)
 static void
 wait_for_carrier(void)
 {
-	clock_ms_t deadline = clock_now() + 5000;
+	clock_ms_t deadline = clock_now() + PATIENCE;
 
 	do {
 		poll(NULL, 0, 10);
@@ -50,6 +50,9 @@ START_TEST(short_loss_of_carrier)
 	wait_for_carrier();
 	ck_assert(network.has_address);
 	network.was_down = false;
+	/* The kernel would report a new link-local address whenever it has tested it.
+	 */
+	own_network_ip("link set t0 addrgenmode none");
 	own_network_ip("link set t0 down");
 	own_network_ip("link set t0 up");
 	ck_assert(own_network_changed(&network));

@@ -13,6 +13,7 @@
 #include "local_address.h"
 #include "overview/html.h"
 #include "served.h"
+#include "test_clock.h"
 #include "unit.h"
 
 static int silent; /* a node that accepts connections and says nothing */
@@ -64,6 +65,7 @@ query_until(const char *request, const char *words)
 
 	while (!strstr(answer, words) && clock_left(deadline) > 0) {
 		free(answer);
+		test_clock_pause();
 		answer = served_query(request);
 	}
 	return answer;
@@ -139,8 +141,8 @@ START_TEST(clients_share_one_survey)
 	root = json_loads(strstr(status, "\r\n\r\n"), 0, NULL);
 	answers = json_integer_value(
 	    json_object_get(json_object_get(root, "counters"), "answers"));
-	/* A busy machine may need a second survey, or a third. */
-	ck_assert_int_le(answers, 50 + 1 + 3);
+	/* The pages, the survey's query and this one. */
+	ck_assert_int_eq(answers, 50 + 1 + 1);
 	json_decref(root);
 	free(status);
 }
@@ -171,6 +173,7 @@ START_TEST(silent_node_delays_no_page)
 			strstr(answer, "no answer in time") &&
 			strstr(answer, ">1 of 2<");
 		free(answer);
+		test_clock_pause();
 	}
 }
 END_TEST

@@ -2,7 +2,6 @@
  * Rounds against controllers that answer, over real connections, in every way that a
  * controller can fail to.
  */
-#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -23,21 +22,6 @@
 #define SHORT_MS 200 /* where it is known to run out */
 
 static bool in_own_network;
-
-/* What a round takes that is not held up by other programs. */
-static int
-run_fast_round(void)
-{
-	int fastest = run_round();
-
-	for (int i = 0; i < 9; i++) {
-		int took = run_round();
-
-		if (took < fastest)
-			fastest = took;
-	}
-	return fastest;
-}
 
 /* Then a follower is queried again: what it said last counts no more. */
 static void
@@ -90,7 +74,7 @@ START_TEST(replies_over_the_wire)
 	expect(wires[_i].reason == REASON_LEADER ? ROLE_LEADER : ROLE_UNKNOWN,
 	    wires[_i].reason);
 	/* libcurl must not have queried anything else. */
-	ck_assert_int_eq(own.pings, wires[_i].answer[0] ? 1 : own.pings);
+	ck_assert_int_eq(own.pings, 1);
 }
 END_TEST
 
@@ -102,7 +86,7 @@ START_TEST(silence_ends_at_the_deadline)
 	took = run_round_for(SHORT_MS);
 	expect(ROLE_UNKNOWN, REASON_TIME_OUT);
 	ck_assert_int_ge(took, SHORT_MS - 1);
-	ck_assert_int_lt(took, SHORT_MS + PATIENCE);
+	ck_assert_int_lt(took, 2 * SHORT_MS);
 	/* That ping is stuck for good; a second one overtakes it. */
 	own.hangs = false;
 	ck_assert_int_lt(run_round_for(REPLY_MS), REPLY_MS / 2);
@@ -139,7 +123,7 @@ START_TEST(a_hung_controller_is_dropped)
 	}
 	expect(ROLE_UNKNOWN, REASON_TIME_OUT);
 	ck_assert_int_ge(clock_now() - hung, 10000);
-	ck_assert_int_lt(run_fast_round(), PROMPT_MS);
+	ck_assert_int_lt(run_round(), PROMPT_MS);
 }
 END_TEST
 
@@ -165,7 +149,7 @@ END_TEST
 START_TEST(slow_drip_ends_at_the_deadline)
 {
 	own.bytes_at_once = 1;
-	ck_assert_int_lt(run_round_for(SHORT_MS), SHORT_MS + PATIENCE);
+	ck_assert_int_lt(run_round_for(SHORT_MS), 2 * SHORT_MS);
 	expect(ROLE_UNKNOWN, REASON_TIME_OUT);
 }
 END_TEST
@@ -210,7 +194,7 @@ END_TEST
 START_TEST(refusal_is_reported_at_once)
 {
 	fake_cmon_stop(&own);
-	ck_assert_int_lt(run_fast_round(), 300);
+	ck_assert_int_lt(run_round(), 300);
 	expect(ROLE_UNKNOWN, REASON_REFUSED);
 }
 END_TEST
@@ -279,16 +263,13 @@ begin_in_own_network(void)
 START_TEST(ports_of_web_interface_share_one_deadline)
 {
 	struct forward_list *forwards = &config->cluster.forwards;
-	int took = INT_MAX;
 
 	if (!in_own_network)
 		return;
 	ck_assert_ptr_null(address_parse("10.9.0.77", &config->address));
 	while (forwards->count < FORWARDS_MAX)
 		forwards->at[forwards->count++].port = 80;
-	for (int i = 0; i < 5 && took >= UI_CONNECT_MS * FORWARDS_MAX / 2; i++)
-		took = run_round();
-	ck_assert_int_lt(took, UI_CONNECT_MS * FORWARDS_MAX / 2);
+	ck_assert_int_lt(run_round(), 2 * UI_CONNECT_MS);
 	expect(ROLE_UNKNOWN, REASON_UI_DOWN);
 }
 END_TEST
@@ -436,20 +417,14 @@ END_TEST
 
 START_TEST(leader_has_its_majority)
 {
-	clock_ms_t deadline = clock_now() + PATIENCE;
-
 	run_round();
 	expect(ROLE_LEADER, REASON_LEADER);
-	/* With the first peer it has its majority, and does not wait long for another.
-	 */
-	while (verdict.reachable < 2 && clock_left(deadline) > 0)
-		run_round();
 	ck_assert_uint_eq(verdict.reachable, 2);
 	ck_assert_int_ge(others[0].pings, 1);
 	ck_assert_int_ge(others[1].pings, 1);
 	fake_cmon_stop(&others[0]);
 	wait_until_answers_are_old();
-	ck_assert_int_lt(run_fast_round(), PEER_GRACE_MS);
+	ck_assert_int_lt(run_round(), PEER_GRACE_MS);
 	expect(ROLE_LEADER, REASON_LEADER);
 	ck_assert_uint_eq(verdict.reachable, 1);
 	fake_cmon_stop(&others[1]);
@@ -468,12 +443,11 @@ END_TEST
 /* But whoever said leader is, in each round. */
 START_TEST(followers_are_not_queried_in_each_round)
 {
-	clock_ms_t begin = clock_now();
 	int pings;
 
 	run_round();
 	run_round();
-	ck_assert(others[0].pings == 1 || clock_now() - begin >= PEER_FRESH_MS);
+	ck_assert_int_eq(others[0].pings, 1);
 	fake_cmon_reply_status(&others[0], "CmonControllerLeader");
 	wait_until_answers_are_old();
 	pings = others[0].pings;
@@ -563,7 +537,7 @@ START_TEST(first_round_waits_for_a_majority)
 	expect(ROLE_LEADER, REASON_LEADER);
 	ck_assert_int_ge(took, 300);
 	/* Then it has its majority, and does not wait for the silent one. */
-	ck_assert_int_lt(took, PATIENCE);
+	ck_assert_int_lt(took, ROUND_MS);
 }
 END_TEST
 

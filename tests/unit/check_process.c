@@ -12,8 +12,7 @@
 #include "descriptors.h"
 #include "unit.h"
 
-#define SLEEP   "60" /* seconds: much longer than any test takes */
-#define SLEEP_S 60
+#define SLEEP "60" /* seconds: much longer than any test takes */
 
 static struct process_result result;
 
@@ -145,23 +144,16 @@ END_TEST
 /* The whole group is killed, children of the child too; the output is kept. */
 START_TEST(deadline)
 {
-	int allowed = 50, tries = 0;
-	clock_ms_t begin, took;
+	int allowed = 200, tries = 0;
+	clock_ms_t begin = clock_now(), took;
 	pid_t child;
 
-	/* On a busy machine the shell needs a while until it has begun. */
-	do {
-		forget();
-		allowed *= 4;
-		begin = clock_now();
-		run_shell(
-		    "trap '' TERM; sleep " SLEEP " & echo $!; wait", allowed, false);
-		took = clock_now() - begin;
-	} while (result.output.length == 0 && allowed < PATIENCE);
+	run_shell("trap '' TERM; sleep " SLEEP " & echo $!; wait", allowed, false);
+	took = clock_now() - begin;
 	ck_assert_int_eq(result.end, PROCESS_TIMED_OUT);
 	ck_assert_str_eq(words(), "timed out");
 	/* As long as allowed, and not until the child's own sleep was over. */
-	ck_assert_msg(took >= allowed && took < SLEEP_S * 1000, "%d ms", (int)took);
+	ck_assert_msg(took >= allowed && took < 2 * allowed, "%d ms", (int)took);
 	child = atoi(text_string(&result.output));
 	ck_assert_int_gt(child, 1);
 	/* It was killed; its new parent may need a moment to reap it. */
@@ -196,7 +188,7 @@ START_TEST(daemon_left_behind)
 
 	run_shell("sleep " SLEEP " & echo $!", PATIENCE, false);
 	ck_assert_str_eq(words(), "exited with status 0");
-	ck_assert_int_lt(clock_now() - begin, SLEEP_S * 1000);
+	ck_assert_int_lt(clock_now() - begin, PATIENCE);
 	child = atoi(text_string(&result.output));
 	ck_assert_int_gt(child, 1);
 	ck_assert_int_eq(kill(child, SIGKILL), 0);

@@ -18,6 +18,7 @@
 #include "probe/timing.h"
 #include "scratch.h"
 #include "served.h"
+#include "test_clock.h"
 #include "unit.h"
 
 /* How old an answer may be, by cmonhachk(8) and not by the program. */
@@ -81,6 +82,7 @@ finish_new_round(void)
 	while (served.cmon.pings == before) {
 		ck_assert_int_gt(clock_left(deadline), 0);
 		free(served_query("GET / HTTP/1.0\r\n\r\n"));
+		test_clock_pause();
 	}
 }
 
@@ -153,7 +155,7 @@ START_TEST(request_may_come_in_pieces)
 
 		served_send(fd, byte);
 		if (*request == '\n')
-			poll(NULL, 0, 5);
+			test_clock_pause();
 	}
 	served_expect(served_receive(fd), "HTTP/1.1 200 ", "leader");
 }
@@ -248,6 +250,7 @@ START_TEST(silent_controller_is_reported_within_the_deadline)
 	served_expect(served_query("GET /health HTTP/1.0\r\n\r\n"), "HTTP/1.1 503 ",
 	    "\r\nX-Cmonha-Reason: time-out\r\n");
 	ck_assert_int_ge(clock_now() - begin, SERVED_SHORT_MS - 100);
+	ck_assert_int_lt(clock_now() - begin, SERVED_SHORT_MS + 100);
 }
 END_TEST
 
@@ -315,6 +318,8 @@ START_TEST(a_thousand_answers_no_reset)
 			ck_assert_int_gt(served.cmon.pings, before);
 		if (served.cmon.pings > before)
 			seen = clock_now();
+		if (i % 4 == 0)
+			test_clock_pause();
 	}
 	ck_assert_int_le(served.cmon.pings, (clock_now() - begin) / MANUAL_AGE_MS + 1);
 }
@@ -338,6 +343,7 @@ START_TEST(answers_are_fresh)
 		fresh = strncmp(answer, "HTTP/1.1 503 ", 13) == 0;
 		free(answer);
 		ck_assert(fresh || start - changed <= MANUAL_AGE_MS);
+		test_clock_pause();
 	} while (!fresh);
 	ck_assert_int_eq(served.cmon.pings, 2);
 }
@@ -377,7 +383,7 @@ START_TEST(changes_are_awaited)
 	changed = clock_now();
 	served_expect(served_receive(fd), "HTTP/1.1 200 ", "Role: follower\r\n");
 	/* Not only because its wait was over. */
-	ck_assert_int_lt(clock_now() - changed, 3000);
+	ck_assert_int_lt(clock_now() - changed, 2 * MANUAL_CLOSING_AGE_MS);
 	served_expect(served_query("GET /follower/wait HTTP/1.0\r\n\r\n"),
 	    "HTTP/1.1 200 ", "Role: follower\r\n");
 	fd = begin_to_wait("GET /leader/wait HTTP/1.0\r\n\r\n");
@@ -401,7 +407,7 @@ START_TEST(wait_ends_without_a_change)
 	fd = begin_to_wait("GET /follower/wait HTTP/1.0\r\n\r\n");
 	begin = clock_now();
 	ck_assert_int_eq(served_terminate(SIGTERM), 0);
-	ck_assert_int_lt(clock_now() - begin, 3000);
+	ck_assert_int_lt(clock_now() - begin, 1000);
 	served_expect(served_receive(fd), "HTTP/1.1 503 ", "Role: leader\r\n");
 }
 END_TEST
@@ -450,7 +456,8 @@ START_TEST(check_is_held_no_longer_than_it_may_last)
 	served_expect(served_query("GET /leader" HAPROXY_SAYS("DOWN")), "HTTP/1.1 503 ",
 	    "Role: follower\r\n");
 	ck_assert_int_ge(clock_now() - begin, SERVED_SHORT_MS - 1);
-	ck_assert_int_lt(clock_now() - begin, 3000);
+	/* HAProxy waits so much longer. */
+	ck_assert_int_lt(clock_now() - begin, SERVED_SHORT_MS + 200);
 }
 END_TEST
 
@@ -514,15 +521,20 @@ START_TEST(silent_clients_delay_nobody_else)
 	char byte;
 	int half;
 
-	for (int i = 0; i < SILENT; i++)
+	for (int i = 0; i < SILENT; i++) {
 		fds[i] = served_connect_from("127.0.0.2");
+		/* The server tells their age in milliseconds. */
+		if (i % 100 == 0)
+			test_clock_pause();
+	}
+	test_clock_pause();
 	half = served_connect_from("127.0.0.3");
 	served_send(half, "GET / HTTP/1.0\r\n");
 	begin = clock_now();
 	served_expect(
 	    served_query("GET / HTTP/1.0\r\n\r\n"), "HTTP/1.1 200 ", "leader");
 	/* It did not wait for the silent ones to reach their deadline. */
-	ck_assert_int_lt(clock_now() - begin, PATIENCE);
+	ck_assert_int_lt(clock_now() - begin, SERVED_SHORT_MS);
 	for (int i = 0; i < 50; i++)
 		served_expect(
 		    served_query("GET / HTTP/1.0\r\n\r\n"), "HTTP/1.1 200 ", "leader");
@@ -556,6 +568,7 @@ restart_with_descriptors(rlim_t count)
 START_TEST(who_has_least_to_lose_makes_room)
 {
 	enum { PLACES = 32 };
+	AUTO_FREE char *dropped = NULL;
 	int held[PLACES], silent;
 
 	restart_with_descriptors(2 * PLACES);
@@ -568,7 +581,7 @@ START_TEST(who_has_least_to_lose_makes_room)
 		 * runs. */
 		served_expect(
 		    served_query("GET / HTTP/1.0\r\n\r\n"), "HTTP/1.1 200 ", "leader");
-		poll(NULL, 0, 5);
+		test_clock_pause();
 	}
 	silent = served_connect();
 	held[PLACES - 1] = begin_to_wait("GET /follower/wait HTTP/1.0\r\n\r\n");
@@ -577,7 +590,8 @@ START_TEST(who_has_least_to_lose_makes_room)
 		ck_assert(!has_response(held[i]));
 	served_expect(
 	    served_query("GET / HTTP/1.0\r\n\r\n"), "HTTP/1.1 200 ", "leader");
-	served_expect(served_receive(held[0]), "", "");
+	dropped = served_receive(held[0]);
+	ck_assert_str_eq(dropped, "");
 	ck_assert(!has_response(held[1]));
 	fake_cmon_reply_status(&served.cmon, "CmonControllerFollower");
 	for (int i = 1; i < PLACES; i++)
@@ -602,7 +616,7 @@ START_TEST(slow_reader_gets_all)
 	length = address_to_socket(&local, served.port, &at);
 	ck_assert_int_eq(connect(fd, (struct sockaddr *)&at, length), 0);
 	served_send(fd, "GET /overview HTTP/1.0\r\n\r\n");
-	poll(NULL, 0, 50);
+	test_clock_pause();
 	response = served_receive(fd);
 	ck_assert_uint_eq(strtoul(strstr(response, "Content-Length: ") + 16, NULL, 10),
 	    strlen(strstr(response, "\r\n\r\n") + 4));

@@ -4,11 +4,10 @@
 #include "watch/unit_command.h"
 
 #include <poll.h>
-#include <signal.h>
-#include <sys/wait.h>
 
 #include "scratch.h"
 #include "stand_in.h"
+#include "test_clock.h"
 #include "unit.h"
 
 #define TARGET "cmonha-ui-active.target"
@@ -24,23 +23,15 @@ finish(void)
 	} while (target.systemctl);
 }
 
-/* systemctl, held up while it runs; once more if it was faster than that. */
+/* systemctl does not exit before the file "go" is there. */
 static void
 start_slowly(void)
 {
-	siginfo_t state;
-
-	for (;;) {
-		target.verb = "start";
-		unit_command_run(&target);
-		kill(target.systemctl, SIGSTOP);
-		waitid(P_PID, (id_t)target.systemctl, &state,
-		    WSTOPPED | WEXITED | WNOWAIT);
-		if (state.si_code == CLD_STOPPED)
-			return;
-		finish();
-		stand_in_expect_calls("start " TARGET "\n");
-	}
+	scratch_put("systemd/on/start." TARGET,
+	    "until [ -e ../go ] || [ ! -d ../bin ]; do sleep 0.01; done\n", 0644);
+	target.verb = "start";
+	unit_command_run(&target);
+	ck_assert_int_gt(target.systemctl, 0);
 }
 
 /* However soon the state changes again: one after the other, the last one last. */
@@ -54,9 +45,11 @@ START_TEST(changes_in_a_row)
 	unit_command_run(&target);
 	target.verb = "stop";
 	unit_command_run(&target);
-	kill(target.systemctl, SIGCONT);
+	test_clock_pause();
+	stand_in_expect_calls("start " TARGET "\n");
+	scratch_put("go", "", 0644);
 	finish();
-	stand_in_expect_calls("start " TARGET "\nstop " TARGET "\n");
+	stand_in_expect_calls("stop " TARGET "\n");
 }
 END_TEST
 

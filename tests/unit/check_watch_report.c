@@ -5,6 +5,7 @@
 
 #include "host/watch_report.h"
 #include "scratch.h"
+#include "test_clock.h"
 #include "unit.h"
 
 static json_t *report;
@@ -99,6 +100,7 @@ unit_suite(void)
 
 	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(cases, scratch_empty, end);
+	tcase_add_checked_fixture(cases, test_clock_hold_date, NULL);
 	tcase_add_test(cases, current);
 	tcase_add_test(cases, not_current);
 	suite_add_tcase(suite, cases);

@@ -156,7 +156,7 @@ fake_cmon_run(void *context)
 		struct pollfd wait = {.fd = fake->listener, .events = POLLIN};
 		int fd;
 
-		if (poll(&wait, 1, 10) != 1)
+		if (poll(&wait, 1, -1) != 1)
 			continue;
 		fd = accept4(fake->listener, NULL, NULL, SOCK_CLOEXEC);
 		if (fd >= 0)
@@ -184,8 +184,10 @@ void
 fake_cmon_stop(struct fake_cmon *fake)
 {
 	fake->stop = true;
-	if (fake->runs)
+	if (fake->runs) {
+		shutdown(fake->listener, SHUT_RD); /* which wakes the thread */
 		pthread_join(fake->thread, NULL);
+	}
 	fake->runs = false;
 	close(fake->listener);
 	while (fake->held_count)

@@ -10,7 +10,7 @@ Suite *unit_suite(void);
 
 /*
  * Milliseconds that a test waits for what must come. It ends a test that has failed,
- * and measures nothing: a busy machine takes many times as long as an idle one.
+ * and measures nothing. Like all times here, it is by the clock of test_clock.h.
  */
 #define PATIENCE 30000
 
