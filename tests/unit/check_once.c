@@ -191,10 +191,13 @@ END_TEST
 
 START_TEST(connection_without_a_request_gets_nothing)
 {
-	int fd = serve_connection();
+	AUTO_CLOSE int fd = serve_connection();
+	AUTO(text) response = {0};
 
 	shutdown(fd, SHUT_WR);
-	expect_response(fd, "", "");
+	ck_assert_int_eq(stream_read(fd, LIMIT, clock_now() + PATIENCE, &response), 0);
+	ck_assert_uint_eq(response.length, 0);
+	ck_assert_int_eq(wait_for_exit(), 0);
 	ck_assert_int_eq(cmon.pings, 0);
 }
 END_TEST

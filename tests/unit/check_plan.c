@@ -112,6 +112,8 @@ END_TEST
 /* Operators and `apply` can recognise a file of this program. */
 START_TEST(files_are_marked)
 {
+	size_t marked = 0;
+
 	planned = planned_make(
 	    PLANNED_CLUSTER "[check]\nserver = systemd\n" PLANNED_NODES, "cc1");
 	for (size_t i = 0; i < planned->plan.file_count; i++) {
@@ -124,7 +126,9 @@ START_TEST(files_are_marked)
 		    strncmp(file->content.data, "# " PLAN_MARK " for node cc1",
 			strlen("# " PLAN_MARK " for node cc1")) == 0,
 		    "%s", file->name);
+		marked++;
 	}
+	ck_assert_uint_gt(marked, 0);
 }
 END_TEST
 

@@ -255,7 +255,7 @@ START_TEST(it_exits_without_a_parent)
 	ck_assert_int_eq(waitpid(parent, &status, 0), parent);
 	state.fd = pipefd[0];
 	ck_assert_int_eq(poll(&state, 1, PATIENCE), 1);
-	ck_assert_int_le(read(pipefd[0], &byte, 1), 1);
+	ck_assert_int_ge(read(pipefd[0], &byte, 1), 0);
 	close(pipefd[0]);
 	if (byte == 's') {
 		skip_test("orphans of this session are not adopted by PID 1");

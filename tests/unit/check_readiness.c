@@ -3,7 +3,7 @@
 #include "serving.h"
 #include "unit.h"
 
-/* Long enough for a loaded machine; where the test waits for a failure, a short one. */
+/* Where the test waits for a failure. */
 #define SHORT_MS 100
 
 static struct address node;
@@ -214,10 +214,22 @@ END_TEST
 /* Only reports: whether a VIP answers decides nothing. */
 START_TEST(vips)
 {
-	serving_answers_plan();
+	AUTO(text) messages = {0};
+	clock_ms_t begin = clock_now();
+
+	ck_assert_ptr_nonnull(freopen(scratch_path("err"), "w", stderr));
 	readiness_vips(&planned->plan, PATIENCE);
+	fflush(stderr);
+	scratch_expect("err", "");
+	ck_assert_int_lt(clock_now() - begin, PATIENCE);
 	listening_stop();
+	begin = clock_now();
 	readiness_vips(&planned->plan, SHORT_MS);
+	ck_assert_int_ge(clock_now() - begin, SHORT_MS);
+	fflush(stderr);
+	ck_assert_int_eq(file_read(scratch_path("err"), FILE_LIMIT, &messages), 0);
+	ck_assert_ptr_nonnull(strstr(text_string(&messages),
+	    "the virtual IP does not answer yet: Connection refused"));
 }
 END_TEST
 
@@ -237,6 +249,7 @@ END_TEST
 START_TEST(waits_for_the_port)
 {
 	int port = listening_tcp("127.0.0.1", "old");
+	clock_ms_t begin;
 
 	readiness_port_free(0, PATIENCE);
 	ck_assert(!scratch_has("old.requests"));
@@ -244,7 +257,9 @@ START_TEST(waits_for_the_port)
 	readiness_port_free(port, SHORT_MS);
 	ck_assert(scratch_has("old.requests"));
 	listening_stop();
+	begin = clock_now();
 	readiness_port_free(port, PATIENCE);
+	ck_assert_int_lt(clock_now() - begin, PATIENCE);
 }
 END_TEST
 
