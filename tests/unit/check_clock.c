@@ -1,7 +1,12 @@
 #include <limits.h>
+#include <signal.h>
 #include <stdio.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "base/clock.h"
+#include "skip.h"
+#include "test_clock.h"
 #include "unit.h"
 
 START_TEST(time_left)
@@ -41,6 +46,32 @@ START_TEST(only_forward)
 }
 END_TEST
 
+/* All other tests rely on this. usleep(3) takes the real time. */
+START_TEST(test_clock_stands_while_a_process_is_stalled)
+{
+	clock_ms_t begin;
+	pid_t child;
+
+	if (access("/proc/thread-self/children", R_OK) < 0) {
+		skip_test(
+		    "this kernel lists no children, so the tests' clock always runs");
+		return;
+	}
+	child = fork();
+	ck_assert_int_ge(child, 0);
+	if (child == 0)
+		_exit(raise(SIGSTOP));
+	ck_assert_int_eq(waitpid(child, NULL, WUNTRACED), child);
+	begin = clock_now();
+	usleep(300 * 1000);
+	ck_assert_int_lt(clock_now() - begin, 50);
+	ck_assert_int_eq(kill(child, SIGKILL), 0);
+	ck_assert_int_eq(waitpid(child, NULL, 0), child);
+	test_clock_pause();
+	ck_assert_int_gt(clock_now(), begin);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -50,6 +81,7 @@ unit_suite(void)
 	tcase_add_test(cases, time_left);
 	tcase_add_test(cases, time_stamp);
 	tcase_add_test(cases, only_forward);
+	tcase_add_test(cases, test_clock_stands_while_a_process_is_stalled);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -152,7 +152,7 @@ clock_gettime(clockid_t clock, struct timespec *result)
 	/* Newer versions of libcurl read the raw one. */
 	if (!now || (clock != CLOCK_MONOTONIC && clock != CLOCK_MONOTONIC_RAW))
 		return (int)syscall(SYS_clock_gettime, clock, result);
-	*result = to_timespec(*now += LOOK_NS);
+	*result = to_timespec(atomic_fetch_add(now, LOOK_NS));
 	return 0;
 }
 
