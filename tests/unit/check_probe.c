@@ -443,23 +443,27 @@ END_TEST
 /* But whoever said leader is, in each round. */
 START_TEST(followers_are_not_queried_in_each_round)
 {
-	int pings;
-
 	run_round();
 	run_round();
 	ck_assert_int_eq(others[0].pings, 1);
 	fake_cmon_reply_status(&others[0], "CmonControllerLeader");
 	wait_until_answers_are_old();
-	pings = others[0].pings;
-	run_round();
-	run_round();
-	expect(ROLE_UNKNOWN, REASON_TWO_LEADERS);
-	ck_assert_int_eq(others[0].pings, pings + 2);
+	for (int i = 0; i < 3; i++) {
+		int pings = others[0].pings;
+
+		run_round();
+		expect(ROLE_UNKNOWN, REASON_TWO_LEADERS);
+		/* If it replies before the own controller, it is asked once more. */
+		ck_assert_int_ge(others[0].pings, pings + 1);
+		ck_assert_int_le(others[0].pings, pings + 2);
+	}
 }
 END_TEST
 
+/* In both orders of their replies. */
 START_TEST(two_leaders_are_none)
 {
+	(_i ? &own : &others[1])->delay = PEER_GRACE_MS / 5;
 	run_round();
 	expect(ROLE_LEADER, REASON_LEADER);
 	fake_cmon_reply_status(&others[1], "CmonControllerLeader");
@@ -468,6 +472,8 @@ START_TEST(two_leaders_are_none)
 	expect(ROLE_UNKNOWN, REASON_TWO_LEADERS);
 	ck_assert_str_eq(verdict.detail, "peer1, 127.0.0.1");
 	fake_cmon_reply_status(&others[1], "CmonControllerFollower");
+	/* The round that asks it need not wait for its reply; the next one knows it. */
+	run_round();
 	run_round();
 	expect(ROLE_LEADER, REASON_LEADER);
 }
@@ -602,7 +608,7 @@ unit_suite(void)
 	tcase_add_test(peers, follower_queries_no_peer);
 	tcase_add_test(peers, leader_has_its_majority);
 	tcase_add_test(peers, only_a_leader_is_shown_otherwise);
-	tcase_add_test(peers, two_leaders_are_none);
+	tcase_add_loop_test(peers, two_leaders_are_none, 0, 2);
 	tcase_add_test(peers, followers_are_not_queried_in_each_round);
 	tcase_add_test(peers, slow_second_leader_is_seen);
 	tcase_add_test(peers, any_reply_of_a_cmon_counts);

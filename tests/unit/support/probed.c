@@ -6,6 +6,8 @@
 
 #include "unit.h"
 
+#define SETTLE_MS 40
+
 struct fake_cmon own, others[PEERS_MAX];
 struct config *config;
 struct probe *probe;
@@ -77,9 +79,12 @@ int
 run_round_for(int milliseconds)
 {
 	clock_ms_t start = clock_now();
+	int took;
 
 	ck_assert(probe_round(probe, start + milliseconds, &verdict));
-	return (int)(clock_now() - start);
+	took = (int)(clock_now() - start);
+	probe_idle(probe, clock_now() + SETTLE_MS);
+	return took;
 }
 
 int

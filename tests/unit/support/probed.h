@@ -26,7 +26,11 @@ void end_controllers(void);
 
 struct endpoint endpoint_of(const struct fake_cmon *fake);
 
-/* These return how many milliseconds the round took. */
+/*
+ * These return how many milliseconds the round took. A round may leave pings open;
+ * those that nothing delays have ended on return, whichever controller has replied
+ * first.
+ */
 int run_round_for(int milliseconds);
 int run_round(void);
 /* As a resident check runs them: when the last verdict has expired. */
