@@ -31,7 +31,10 @@ start_controllers() {
 	for each in $1; do exits 0 "$each" systemctl start cmon; done
 	eventually "cc1 does not become the leader" host lead cc1
 	for each in $1; do exits 0 "$each" systemctl start cmon-proxy; done
+	for each in $1; do await_web_ui "$each"; done
 }
+# await_web_ui HOST: its unit is active before the server has read its file and listens.
+await_web_ui() { eventually "the web UI of $1 does not start" host exec "$1" curl -sk -m 20 https://127.0.0.1/node.txt; }
 
 # serve_on_three: creates the hosts $NODES with controllers and web UIs, and applies a cluster file in which these follow the leader.
 serve_on_three() {
@@ -65,11 +68,11 @@ configure() {
 	exits 0 "$target" cmonha-ui init --force --vip "$VIP/24" --node "$nodes" --forward 81:80 "$@"
 }
 
-# alone HOST [SECTION.KEY=VALUE…]: the same for the only host of a test, which need not wait long for the virtual IP.
+# alone HOST [SECTION.KEY=VALUE…]: the same for a host that starts before the others, and need not wait long for the virtual IP.
 alone() {
 	target=$1
 	shift
-	configure "$target" "cc1 cc2 cc3" cluster.advert_interval=50ms cluster.lost_adverts=2 "$@"
+	configure "$target" "cc1 cc2 cc3" cluster.advert_interval=50ms cluster.lost_adverts=10 "$@"
 }
 
 # eventually WORDS COMMAND…: the command must succeed within 30 seconds. WORDS say what is wrong otherwise.
@@ -88,8 +91,19 @@ not() { ! "$@"; }
 
 # holds HOST [INTERFACE]: it has the virtual IP on eth1, or on that interface.
 holds() { host exec "$1" ip -o address show dev "${2:-eth1}" | grep -qF " $VIP/"; }
-# reports HOST FILTER: its /status satisfies this condition of jq.
-reports() { host exec "$1" curl -s -m 5 http://127.0.0.1:9201/status | jq -e -n "input | $2" >/dev/null; }
+# record_addresses HOST: from now on the file `addresses` gets a line for each address that comes or goes there.
+record_addresses() {
+	host exec "$1" ip -o monitor address >addresses &
+	eventually "the addresses of $1 are not recorded" records_addresses "$1"
+}
+records_addresses() { host exec "$1" sh -c 'ip address add 127.0.0.9/32 dev lo && ip address del 127.0.0.9/32 dev lo' && test -s addresses; }
+# reported HOST FILTER: prints what this filter of jq makes of its /status, and fails if that is false.
+reported() { host exec "$1" curl -s -m 20 http://127.0.0.1:9201/status | jq -e -n "input | $2"; }
+# reports HOST FILTER: its /status satisfies this condition.
+reports() { reported "$@" >/dev/null; }
+# has_one_worker HOST: HAProxy's previous worker, which accepts connections for a moment after a reload, has ended.
+# shellcheck disable=SC2016 # for the inner shell
+has_one_worker() { [ "$(host exec "$1" sh -c 'pgrep -c -P "$(cat /run/cmonha-ui/haproxy.pid)"')" = 1 ]; }
 # ask_haproxy HOST COMMAND: prints the answer of its HAProxy's socket.
 ask_haproxy() {
 	host exec "$1" /usr/bin/python3 -IS -c '
@@ -127,7 +141,7 @@ hurried() {
 # the pauses fewer and the time on the clock longer.
 waited() {
 	read -r paused counted <<-END
-		$(host exec "$target" sh -c 'cat /run/hurry && rm /run/hurry' || echo 0 0)
+		$(host exec "$target" sh -c 'cat /run/hurry && rm /run/hurry' || echo none none)
 	END
 	is "it gave up after $counted ms, not $1 s" test "$counted" -ge $(($1 * 1000 - 10))
 	is "it paused for $paused ms, not $1 s" test "$paused" -le $(($1 * 1000 + 600))
