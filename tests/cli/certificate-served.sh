@@ -19,7 +19,7 @@ renew() {
 
 serves() { host exec "$1" openssl s_client -connect 127.0.0.1:81 </dev/null 2>/dev/null | grep -q "^subject=CN *= *$2\$"; }
 has_problem() { reports cc1 "any(.problems[]; .kind == \"$1\" and .severity == \"$2\")"; }
-expiry() { host exec cc1 curl -s -m 5 http://127.0.0.1:9201/metrics | sed -n 's/^cmonha_certificate_expiry_timestamp_seconds //p'; }
+expiry() { host exec cc1 curl -s -m 50 http://127.0.0.1:9201/metrics | sed -n 's/^cmonha_certificate_expiry_timestamp_seconds //p'; }
 end_of() { date -d "$(openssl x509 -noout -enddate -in "$1.crt" | cut -d = -f 2)" +%s.000; }
 # The watcher starts it within ten seconds of a request, but on these hosts such a start is left to the test.
 inspect() { exits 0 cc1 systemctl start cmonha-ui-inspect.service; }

@@ -7,6 +7,7 @@
 all_follow() { for node in $NODES; do reports "$node" '.shown and .web_ui.reaches_leader' || return; done; }
 leads() { reports "$1" '.role == "leader"' && all_follow; }
 
+export HOSTS_ELECTIONS=no
 serve_on_three
 eventually "cc1 does not lead" leads cc1
 
@@ -23,25 +24,38 @@ gets_at_most() {
 		is "$node got $count in $took ms" test "$count" -gt 0 -a "$count" -le $(($2 * took / 1000 + 3))
 	done
 }
-sleep 2 # nodes that had no leader yet have made the others hurry
+# await_pings OWN OTHERS: until each controller has had so many further pings from its own node, and from the others.
+await_pings() {
+	for node in $NODES; do sim "$node" reset-counters >/dev/null; done
+	for node in $NODES; do eventually "$node is not pinged" is_pinged "$node" "$@"; done
+}
+is_pinged() { sim "$1" status | jq -e -n "input.counters | .own_pings >= $2 and .pings - .own_pings >= $3"; }
+
+# Nodes that had no leader yet have made the others hurry, for five of their rounds.
+await_pings 7 0
 gets_at_most requests 5
 habit connections=close
-sleep 3 # for each client to see that twice
+# A client slows down when it has needed a new connection twice.
+await_pings 4 3
 gets_at_most connections 2
 habit connections=keep
 
+# Times are those of the check's own clock, uptime_ms. What it has heard 4 s after the change was a slow reply.
 label="every reply takes 2 s"
-changes=$(host exec cc1 curl -s http://127.0.0.1:9201/status | jq .counters.transitions)
+changes=$(reported cc1 .counters.transitions)
 habit delay=2000
-eventually "no slow reply arrives" reports cc1 '.controller.reply_ms >= 2000 and all(.peers[]; .last_answer_ms > 1500 and .reachable)'
+slow=$(reported cc1 '.uptime_ms + 4000')
+eventually "no slow reply of its own controller arrives" reports cc1 ".controller.reply_ms >= 2000 and .uptime_ms - .age_ms > $slow"
+for peer in 0 1; do
+	eventually "no slow reply of peer $peer arrives" reports cc1 ".uptime_ms - .peers[$peer].last_answer_ms > $slow"
+done
 is "cc1 has lost its role" reports cc1 ".role == \"leader\" and .counters.transitions == $changes"
 is "a web UI has lost the leader" all_follow
 on cc2 cmonha-ui status
-cat out err >both
-says both "the controller is slow: it takes 2."
+is "the delay is not reported: $(cat out err)" grep -qE 'the controller is slow: it takes [2-9]\.' out err
 exits 0 cc1 cmonhachk
 says out "cc1: leader (leader) by rpc"
-host lead cc2 >/dev/null
+exits 0 cc2 /usr/lib/hosts/cmon-simctl lead
 eventually "the leadership does not move to cc2" leads cc2
 eventually "cc1 is no follower" reports cc1 '.role == "follower"'
 
@@ -49,7 +63,14 @@ eventually "cc1 is no follower" reports cc1 '.role == "follower"'
 label="a leader whose slow peers fall silent"
 sim cc2 habit delay=0 >/dev/null
 for node in cc1 cc3; do sim "$node" habit delay=9000 >/dev/null; done
-eventually "no ping is open for long" reports cc2 '.role == "leader" and all(.peers[]; .last_answer_ms > 2700)'
+for peer in 0 1; do
+	eventually "peer $peer does not count while it thinks" \
+		reports cc2 ".role == \"leader\" and (.peers[$peer] | .last_answer_ms > 2700 and .reachable)"
+done
+before=$(reported cc2 .uptime_ms)
 ip link set cc2 nomaster
+after=$(reported cc2 .uptime_ms)
 eventually "it keeps its majority" reports cc2 '.reason == "no-quorum"'
-is "it has waited for the replies" reports cc2 'all(.peers[]; .last_answer_ms < 10000)'
+lost=$(reported cc2 ".uptime_ms - (.transitions | min_by(.ago_ms) | select(.reason == \"no-quorum\").ago_ms)")
+is "it lost its majority at $lost ms, before the link went at $before ms" test "$lost" -ge "$before"
+is "it has waited for the replies, from $after to $lost ms" test "$lost" -lt $((after + 4000))

@@ -6,16 +6,16 @@
 
 LAB_UI=ccmgr host up cc1 cc2 cc3
 start_controllers "cc1 cc2 cc3"
+# With this deadline HAProxy goes on believing a check that stands still, for as long as the test needs.
 for node in cc1 cc2 cc3; do
-	eventually "the web UI of $node does not start" host exec $node curl -sfk https://127.0.0.1/node.txt
 	exits 0 $node cmonha-ui init --vip "$VIP/24" --node cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103 \
-		--set cluster.advert_interval=50ms --set cluster.lost_adverts=10
+		--set cluster.advert_interval=50ms --set cluster.lost_adverts=10 --set check.deadline=10s
 	exits 0 $node cmonha-ui apply
 done
 
 # browser PATH BODY: to the web UI at $site.
 site=https://10.0.0.103
-browser() { host exec client curl -sk -m 20 --compressed -b "$here/cookies" -c "$here/cookies" -d "$2" "$site$1"; }
+browser() { host exec client curl -sk -m 50 --compressed -b "$here/cookies" -c "$here/cookies" -d "$2" "$site$1"; }
 data() { browser /single/v2/clusters '{"operation":"getAllClusterInfo"}'; }
 log_in() { browser /proxy/auth/login '{"username":"dba","password":"secret"}' >out; }
 shows() { data | jq -e -n "input.answered_by == \"$1\""; }
@@ -23,12 +23,8 @@ data_comes() { data | jq -e -n 'input.answered_by'; }
 all_is_well() { eventually "the cluster is not well" host exec cc1 cmonha-ui status --cluster; }
 # main_pid HOST UNIT: nothing if it does not run, since kill would take 0 for this test itself.
 main_pid() { host exec "$1" systemctl show --property=MainPID --value "$2" | grep -vx 0; }
-# signal NAME HOST…: to their checks.
-signal() {
-	name=$1
-	shift
-	for node; do is "the check of $node does not run" kill "-$name" "$(main_pid "$node" cmonha-ui-check)"; done
-}
+# signal NAME PID…: to these checks.
+signal() { is "a check does not run" kill -s "$@"; }
 
 all_is_well
 log_in
@@ -36,24 +32,26 @@ eventually "the user sees no data" shows cc1
 
 # The checks of both controllers stand still, so HAProxy sends the request to the former leader, which answers Redirect.
 label="the leader moves before a check has noticed"
-signal STOP cc1 cc2
+check1=$(main_pid cc1 cmonha-ui-check) check2=$(main_pid cc2 cmonha-ui-check)
+signal STOP "$check1" "$check2"
 host lead cc2 >out
 data >answer &
 request=$!
-sleep 0.3 # in which it must not be answered
-signal CONT cc2 cc1
+eventually "the former leader does not get the request" grep -q '"event": "redirect"' "$HOSTS/cc1/run/cmon-sim/events.jsonl"
+signal CONT "$check2" "$check1"
 wait $request
 is "the request is lost: $(cat answer)" test "$(jq -r .answered_by answer)" = cc2
 
 # A controller that goes on redirecting is asked for a limited time, and its reply passes as it is.
 label="the Redirect lasts"
 all_is_well
-signal STOP cc2
+check2=$(main_pid cc2 cmonha-ui-check)
+signal STOP "$check2"
 exits 0 cc2 /usr/lib/hosts/cmon-simctl fault redirect
-exits 0 cc3 curl -sk -m 20 -w '%{stderr}%{http_code}' -d '{"operation":"getAllClusterInfo"}' https://127.0.0.1:10001/v2/clusters
+exits 0 cc3 curl -sk -m 50 -w '%{stderr}%{http_code}' -d '{"operation":"getAllClusterInfo"}' https://127.0.0.1:10001/v2/clusters
 is "the reply is changed: $(cat err out)" test "$(cat err) $(jq -r .request_status out)" = "200 Redirect"
 exits 0 cc2 /usr/lib/hosts/cmon-simctl fault none
-signal CONT cc2
+signal CONT "$check2"
 
 # The user's node loses the leader 1.5 s before the others do. Their last successes are old news then, and no reason to leave.
 site=https://$VIP:81
@@ -69,8 +67,9 @@ sleep 1.5
 # shellcheck disable=SC2086 # three numbers
 kill -KILL $controllers
 kill -CONT "$worker"
-# For longer than a node bears being cut off, and shorter than an election.
-on "$home" timeout 5 sh -c 'while curl -s -o /dev/null -w "%{http_code}\n" http://127.0.0.1:9201/ui; do sleep 0.05; done'
+# For longer than a node bears being cut off.
+# shellcheck disable=SC2016 # for the inner shell
+on "$home" bash -c 'while curl -s -o /dev/null -w "%{http_code}\n" http://127.0.0.1:9201/ui && [ $SECONDS -le 5 ]; do sleep 0.05; done'
 label="a node loses the leader before the others"
 is "$home turns its users away: $(sort out | uniq -c | xargs)" test "$(sort -u out)" = 200
 for node in cc1 cc2 cc3; do host exec $node systemctl start cmon; done

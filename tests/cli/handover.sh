@@ -4,7 +4,7 @@
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 
-host up cc1 cc2
+HOSTS_ELECTIONS=no host up cc1 cc2
 for node in cc1 cc2; do
 	host exec $node systemctl start cmon
 	configure $node "cc1 cc2" ui.follow=no cluster.preempt=yes
@@ -18,7 +18,7 @@ is "the virtual IP has left the last proxy" holds cc1
 exits 1 cc1 test -e /var/lib/cmonha-ui/drain
 
 exits 0 cc2 cmonha-ui apply
-host exec cc1 ip -o monitor address >addresses &
+record_addresses cc1
 # With preempt it always returns to cc1.
 is_back() {
 	eventually "the virtual IP does not return to cc1" holds cc1
@@ -32,9 +32,10 @@ has_moved() {
 }
 # lingered SECONDS: cc1 put the address on lo for that long at most, and never as a source address.
 lingered() {
-	tail -n +$((seen + 1)) addresses | grep "^[0-9]*: lo .* $VIP/32 " | head -n 1 >out
+	eventually "the virtual IP was not put on lo" was_on_lo
 	says out "valid_lft ${1}sec preferred_lft 0sec"
 }
+was_on_lo() { tail -n +$((seen + 1)) addresses | grep -m 1 "^[0-9]*: lo .* $VIP/32 " >out; }
 
 # lasts SECONDS: the drain ends so long after the command, which ran between $begin and now.
 lasts() {
@@ -69,8 +70,10 @@ says out 1
 exits 0 cc1 systemctl start cmonha-ui-watch
 exits 0 cc1 cmonha-ui undrain
 is_back
-exits 0 cc1 cmonha-ui drain --force --for 3s
+# A drain ends by itself. It is shortened only after the move, which may take longer than that on a busy machine.
+exits 0 cc1 cmonha-ui drain --force
 says out "the virtual IP is on cc2"
+exits 0 cc1 cmonha-ui drain --force --for 2s
 is_back
 eventually "the drain is still reported" reports cc1 '.drain == null'
 

@@ -22,6 +22,7 @@ for node in $all; do
 	host exec "$node" systemctl start cmon
 	settings "$node" check.allow=10.0.0.50
 done
+eventually "cc1 does not become the leader" host lead cc1
 exits 69 cc1 cmonha-ui history
 says out "only cc2 has seen are missing: no answer on 10.0.0.102:9201: down, firewalled or not installed"
 for node in $all; do exits 0 "$node" env SUDO_USER=alice cmonha-ui apply; done
@@ -32,7 +33,8 @@ eventually "cc3 is not ready" is_ready cc3 backup
 exits 0 cc3 cmonha-ui apply
 is "it prints: $(cat out)" test "$(xargs <out)" = "nothing to do the UI is at http://$VIP:81/"
 eventually "the first leader is missing" tells cc1 '.text == "cc1 is the leader"'
-is_not "the installation counts as an outage" tells cc1 '.kind == "outage"' >/dev/null
+exits 0 cc1 cmonha-ui history --json
+is "the installation counts as an outage" jq -e -n 'input | all(.events[]; .kind != "outage")' out >/dev/null
 
 settings cc3 check.allow=10.0.0.50,10.0.0.51
 exits 0 cc3 env SUDO_USER=root CMONHA_UI_AUTHOR="bob on cc1" cmonha-ui apply
@@ -40,6 +42,10 @@ says out "applied generation 2: allow"
 exits 0 cc3 env SUDO_USER=bob cmonha-ui rollback
 exits 0 cc1 env SUDO_USER=carol cmonha-ui drain --for 1h30m --reason "new <disk>"
 exits 0 cc1 env SUDO_USER=carol cmonha-ui undrain
+# The watchers record the move in their own time.
+for text in "cc1 gave up the virtual IP" "cc2 took the virtual IP"; do
+	eventually "the move is not recorded" tells cc2 ".text | startswith(\"$text\")"
+done
 exits 0 cc2 cmonha-ui history --since 1h
 for words in "cc1 applied generation 1 (first apply), by alice" "cc3 applied generation 2 (allow), by bob on cc1" \
 	"cc3 was rolled back to generation 1 (allow), by bob" "cc1 was drained for 1 h 30 min, by carol: new <disk>" \
@@ -57,6 +63,7 @@ eventually "cc2 is not ready again" is_ready cc2 master
 before=$(date +%s)
 ip link set cc1 down
 eventually "no outage is recorded" tells cc2 ".kind == \"outage\" and .time_ms > ${before}000"
+eventually "the loss is not recorded by both" tells cc3 '.kind == "node-lost" and .node == "cc1" and (.seen_by | length) == 2'
 exits 0 cc3 cmonha-ui history --json
 jq -r --argjson since "${before}000" '.missing[].node, (.events[] | select(.time_ms > $since - 1000 or .kind == "started") |
 	"\(.kind) \(.node) \(.seen_by | sort | join(",")) \(.causes)")' out >told
@@ -76,19 +83,22 @@ for node in $all; do
 		jq -cR "fromjson? | with_entries(if .key | test(\"(time|since|until)_ms\") then .value -= 3600000 else . end)" watcher >earlier &&
 		printf "{\"time_ms\":17" >>earlier && cat earlier >watcher && rm earlier'
 done
+back=$(date +%s%3N)
 ip link set cc1 up
 # shellcheck disable=SC2086 # a list
 for node in cc2 cc3 cc1; do host exec "$node" systemctl start $units; done
-eventually "the hour is not recorded" tells cc3 '.text == "nobody was served for 1 h 0 min: nodes were down"'
+# The time that this test has taken since the last outage began is part of it.
+eventually "the hour is not recorded" tells cc3 "(.text | test(\"^nobody was served for 1 h [0-9]+ min: nodes were down$\")) and
+	.duration_ms <= (now - $before + 3600) * 1000"
 is "the earlier events are gone" tells cc3 '.text == "cc1 does not answer"' >/dev/null
 
 # A node whose check is dead still tells its own.
 exits 0 cc3 systemctl stop cmonha-ui-check.socket cmonha-ui-check.service
 is "the events of cc3 are missing there" tells cc3 '.kind == "rollback"' >/dev/null
-eventually "cc3 is not lost" tells cc2 '.text == "cc3 does not answer" and .time_ms > (now - 60) * 1000'
+eventually "cc3 is not lost" tells cc2 ".text == \"cc3 does not answer\" and .time_ms > $back"
 exits 0 cc3 cmonha-ui rollback 3
 says out "no generated file has changed; started cmonha-ui-check.socket"
-eventually "cc3 is not back" tells cc2 '.text == "cc3 answers again" and .time_ms > (now - 60) * 1000'
+eventually "cc3 is not back" tells cc2 ".text == \"cc3 answers again\" and .time_ms > $back"
 
 # An apply that fails, and one that nobody has asked for.
 exits 0 cc3 touch /run/systemd/fail.reload.cmonha-ui-haproxy.service

@@ -33,7 +33,8 @@ all_are_right() {
 	shift
 	# Files with a dot at the beginning or a suffix that is added are about to be renamed.
 	on "$target" sh -c "find /etc/cmonha-ui /etc/services /etc/systemd/system /var/lib/cmonha-ui /run/*cmonha-ui \
-		! -name cmon.service ! -name 'watch.json?*' ! -name '.watch.json*' ! -name '.recorded.json*' -printf '%y %m %u:%g %p\n'"
+		! -name cmon.service ! -name 'watch.json?*' ! -name '.watch.json*' ! -name '.recorded.json*' \
+		! -name '*.sock.*.tmp' ! -name '*.sock.*.bak' -printf '%y %m %u:%g %p\n'"
 	label="after $what"
 	while read -r kind bits owner path; do
 		is "$path has the mode $bits, not $(wanted_mode "$kind:$path")" test "$bits" = "$(wanted_mode "$kind:$path")"
@@ -59,7 +60,7 @@ masked() {
 yaml=/usr/share/ccmgr/ccmgr.yaml
 for node in cc1:0 cc2:077; do
 	mask=${node#*:} node=${node%:*}
-	host up "$node"
+	HOSTS_ELECTIONS=no host up "$node"
 	host exec "$node" sh -c 'systemctl start cmon; rm -r /etc/cmonha-ui'
 	printf 'instances:\n    - url: 127.0.0.1:9501\npool_visible: true\n' | put "$node" $yaml
 	# Without root the host has no other user.

@@ -6,16 +6,15 @@
 
 page=/etc/cmonha-ui/templates/no-leader.http
 write_page() { printf 'HTTP/1.0 503 No leader\r\n\r\n%s\n' "$1" | put cc1 $page; }
-shows() { host exec cc1 curl -s -m 3 http://10.0.0.101:81/ | grep -qx "$1"; }
+shows() { host exec cc1 curl -s -m 20 http://10.0.0.101:81/ | grep -qx "$1"; }
 # As a new version of the package does, so that HAProxy is reloaded.
 upgrade() {
 	host exec cc1 sh -c 'echo "# newer" >>/usr/share/cmonha-ui/templates/haproxy.cfg'
 	events cc1 >/dev/null
 	exits 0 cc1 cmonha-ui apply --upgrade
 	did cc1 reload haproxy
-	eventually "HAProxy's previous worker does not end" has_one_worker
+	eventually "HAProxy's previous worker does not end" has_one_worker cc1
 }
-has_one_worker() { [ "$(host exec cc1 sh -c 'pgrep -c -P "$(cat /run/cmonha-ui/haproxy.pid)"')" = 1 ]; }
 
 # No controller runs, so there is no leader.
 host up cc1

@@ -28,7 +28,7 @@ is "our_services are not the units that apply enables" test \
 	"$(sed -n 's/^%global our_services //p' "$repository/$label" | xargs -n 1 | sort)" = \
 	"$(cd "$repository/conf/units" && grep -l '^WantedBy=' -- *.service | sort)"
 
-host up cc1 cc2 cc4
+HOSTS_ELECTIONS=no host up cc1 cc2 cc4
 host exec cc1 systemctl start cmon
 events cc1 >/dev/null
 replace /usr/sbin/haproxy /usr/sbin/keepalived
@@ -68,6 +68,7 @@ exits 0 cc1 cmonha-ui hook installed
 did cc1 enable "$all" start "$all"
 exits 1 cc1 test -e $pending
 eventually "cc1 does not get the virtual IP" holds cc1
+eventually "cc1 is not reported as the master" reports cc1 '.vrrp.state == "master"'
 
 # It does concern an upgrade, also if it names one of the services alone.
 replace /usr/sbin/haproxy /usr/sbin/keepalived

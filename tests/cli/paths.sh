@@ -5,8 +5,9 @@
 . "$repository/tests/hosts/functions.sh"
 
 YAML=/usr/share/ccmgr/ccmgr.yaml
-LAB_UI=ccmgr host up cc1
+HOSTS_ELECTIONS=no LAB_UI=ccmgr host up cc1
 host exec cc1 systemctl start cmon cmon-proxy
+await_web_ui cc1
 exits 0 cc1 cmonha-ui init --vip $VIP/24 --node cc1=10.0.0.101 --set cluster.advert_interval=50ms --set ui.rpc_address=yes
 exits 0 cc1 cmonha-ui apply
 says err 'follows the leader now'

@@ -17,10 +17,10 @@ register() {
 	eventually "$1 does not report it" reports "$1" '.registration == "closed"'
 }
 
-LAB_UI=ccmgr host up cc1 cc2
+HOSTS_ELECTIONS=no LAB_UI=ccmgr host up cc1 cc2
 for node in cc1 cc2; do
 	exits 0 "$node" systemctl start cmon cmon-proxy
-	eventually "the web UI of $node does not start" host exec "$node" curl -sk -m 5 https://127.0.0.1/
+	await_web_ui "$node"
 	configure "$node" "cc1 cc2" ui.follow=no
 	exits 0 "$node" sed -i "/^forward/d" "$CONF"
 	exits 0 "$node" cmonha-ui apply

@@ -10,7 +10,7 @@ unpack() {
 	is "tar cannot read it" tar -xf "$1" -C report --strip-components=1
 }
 
-host up cc1 cc2
+HOSTS_ELECTIONS=no host up cc1 cc2
 
 # Nothing is configured, and nothing runs.
 exits 0 cc1 sh -c "cd '$here' && cmonha-ui report"

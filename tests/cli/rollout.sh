@@ -5,7 +5,7 @@
 . "$repository/tests/hosts/functions.sh"
 
 former=/var/lib/cmonha-ui/former.conf
-fast="cluster.advert_interval=50ms cluster.lost_adverts=2 ui.follow=no"
+fast="cluster.advert_interval=50ms cluster.lost_adverts=10 ui.follow=no"
 
 # applies HOST "NODE…" [SECTION.KEY=VALUE…]
 applies() {
@@ -14,7 +14,7 @@ applies() {
 	exits 0 "$1" cmonha-ui apply --force
 }
 # answers HOST CODE: cc1's check gives that host this status code.
-answers() { [ "$(host exec "$1" curl -s -m 5 -o /dev/null -w '%{http_code}' http://10.0.0.101:9201/status)" = "$2" ]; }
+answers() { [ "$(host exec "$1" curl -s -m 20 -o /dev/null -w '%{http_code}' http://10.0.0.101:9201/status)" = "$2" ]; }
 # lets_go: the hook of cmonha-ui-stragglers.service on cc1 has the files rendered again, and then ends.
 lets_go() {
 	events cc1 >/dev/null

@@ -5,7 +5,7 @@
 . "$repository/tests/hosts/functions.sh"
 
 all="check.socket leader haproxy keepalived watch"
-host up cc1
+HOSTS_ELECTIONS=no host up cc1
 host exec cc1 systemctl start cmon
 alone cc1
 did cc1 start cmon
@@ -45,6 +45,7 @@ exits 0 cc1 curl -s -o /dev/null http://10.0.0.101:9602/
 printf 'admin first\nstats second\n' | put cc1 /etc/cmonha-ui/stats.passwords
 exits 0 cc1 cmonha-ui apply
 did cc1 reload haproxy
+eventually "HAProxy's previous worker does not end" has_one_worker cc1
 exits 0 cc1 curl -fs -o /dev/null -u stats:second "http://10.0.0.101:9602/;csv"
 exits 22 cc1 curl -fs -o /dev/null -u stats:first "http://10.0.0.101:9602/;csv"
 

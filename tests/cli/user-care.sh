@@ -6,15 +6,17 @@
 
 # The connection of a browser, which HAProxy passes on unread. It ends only when the other side closes it.
 connect() {
-	rm -f closed
+	rm -f connected closed
 	{
 		host exec client /usr/bin/python3 -c '
 import socket, ssl, sys
 with ssl._create_unverified_context().wrap_socket(socket.create_connection((sys.argv[1], 81))) as connection:
-    connection.recv(1)' "$VIP"
+    print("yes", flush=True)
+    connection.recv(1)' "$VIP" >connected
 		: >closed
 	} 2>/dev/null &
-	eventually "the connection does not arrive" reports "$(host vip)" '[.haproxy.servers[].sessions] | add > 0'
+	eventually "the connection is not made" test -s connected
+	eventually "the connection is not reported" reports "$(host vip)" '[.haproxy.servers[].sessions] | add > 0'
 }
 reload() {
 	exits 0 "$(host vip)" systemctl reload cmonha-ui-haproxy
@@ -45,6 +47,7 @@ absent closed
 exits 0 cc1 systemctl stop cmonha-ui-leader
 eventually "the former worker keeps the user on a node that is down" test -e closed
 exits 0 cc1 systemctl start cmonha-ui-leader
+for node in cc1 cc2 cc3; do eventually "$node does not serve again" serves "$node"; done
 
 is "the table is empty too early" remembers_users "$holder"
 exits 0 "$holder" cmonha-ui drain

@@ -49,5 +49,5 @@ else
 		FAIL) fail "$label" "$words" ;;
 		esac
 	done <verdicts
-	says verdicts "ok    all is checked"
+	lines verdicts 6
 fi

@@ -196,6 +196,7 @@ class Controller:
         if self._accounts.user(call.cookie) is None:
             return self.refusal(call, "AuthRequired", "Authentication is required.")
         if self.role == "follower":
+            self.record("redirect", operation=call.operation)
             return self.redirect(call)
         user = self._accounts.user(call.cookie)
         return _stamped(call, answered_by=self._settings.name, asked_by=user, total=0, clusters=[])
