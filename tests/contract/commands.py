@@ -4,7 +4,7 @@ import re
 import signal
 import subprocess
 
-from place import Broken, cluster_file, must_match
+from place import LIMIT_S, Broken, cluster_file, must_match
 
 INIT = "init --vip 10.0.0.200/24 --node cc1=10.0.0.101,cc2=10.0.0.102 --config {here}/new.conf"
 
@@ -81,7 +81,7 @@ def watch(product, _):
                 while b"cc3" not in shown and shows.poll() is None:
                     shown += screen.read(4096)
                 shows.send_signal(signal.SIGINT)
-                shows.wait(10)
+                shows.wait(LIMIT_S)
     if shows.returncode or b"cc3" not in shown:
         raise Broken(f"exit status {shows.returncode}, shown: {shown.decode()}")
 

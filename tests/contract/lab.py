@@ -148,7 +148,7 @@ class Hosts(Nodes):
     def ask(self, who, path, method="GET", *more):
         """Status code, type and body of a node's answer; `who` is the node that is asked, or who asks the leader."""
         client, url = self.leader, f"http://{NODES['cc1']}"
-        words = ["curl", "-s", "-m", "10", "-w", r"\n%{http_code} %{content_type}"]
+        words = ["curl", "-s", "-m", str(LIMIT_S), "-w", r"\n%{http_code} %{content_type}"]
         if who in ("stats", "admin", "nobody"):
             url += ":9600"
             words += ["-u", f"{who}:{self.passwords[who]}"] if who in self.passwords else []
@@ -165,7 +165,7 @@ class Hosts(Nodes):
 
 def start_hosts():
     """Inside tests/hosts/run: three hosts with the cluster file of the lab's nodes."""
-    subprocess.run(["host", "up", *NODES], check=True)
+    subprocess.run(["env", "HOSTS_ELECTIONS=no", "host", "up", *NODES], check=True)
     text = cluster_file([("cluster", "interface", "eth1"), ("ui", "forward", "81:80"), ("check", "server", "auto")])
     start = "cat >/etc/cmonha-ui/cluster.conf && systemctl start cmon && cmonha-ui apply >/dev/null"
 

@@ -80,31 +80,38 @@ TEXT = {
 }
 
 
-def answer(product, listens, cluster=None, path="/metrics"):
-    """The answer of a cmonhachk whose input is a listening socket, or one connection."""
+def answers(product, listens, cluster=None, path="/metrics"):
+    """The answers of a cmonhachk whose input is one connection, or a listening socket, at which two clients ask in turn."""
+    def ask():
+        client = socket.create_connection(listener.getsockname(), LIMIT_S)
+        client.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
+        return client
+
+    def read(client):
+        with client:
+            return b"".join(iter(lambda: client.recv(65536), b"")).decode()
+
     with product.place(cluster) as place, socket.create_server(("127.0.0.1", 0)) as listener:
-        with socket.create_connection(listener.getsockname(), 30) as client:
-            client.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
-            given = listener if listens else listener.accept()[0]
-            words = [product.image / "usr/sbin/cmonhachk", "--config", place.here / "good.conf"]
-            with subprocess.Popen(words, stdin=given) as process:
-                if not listens:
-                    given.close()
-                text = b"".join(iter(lambda: client.recv(65536), b"")).decode()
-                still_there = process.poll() is None
+        first = ask()
+        given = listener.dup() if listens else listener.accept()[0]
+        words = [product.image / "usr/sbin/cmonhachk", "--config", place.here / "good.conf"]
+        with subprocess.Popen(words, stdin=given) as process:
+            given.close()
+            try:
+                return [read(first), read(ask())] if listens else [read(first)]
+            except TimeoutError as error:
+                raise Broken("a client gets no answer") from error
+            finally:
                 process.terminate()
-    return text, still_there
 
 
 def listening(product, _):
-    text, still_there = answer(product, True)
-    must_match("^HTTP/1.. 200 ", text)
-    if not still_there:
-        raise Broken("it does not stay to answer the next one")
+    for text in answers(product, True):
+        must_match("^HTTP/1.. 200 ", text)
 
 
 def connection(product, _):
-    must_match("^HTTP/1.. 200 ", answer(product, False)[0])
+    must_match("^HTTP/1.. 200 ", answers(product, False)[0])
 
 
 def on_loopback(product, line):
@@ -117,7 +124,7 @@ def on_loopback(product, line):
                  "--state-dir", "."]
         with subprocess.Popen(words, cwd=place.here) as controller:
             end = time.monotonic() + LIMIT_S
-            while f"\n{line}\r" not in (found := answer(product, False, text, "/controller")[0]):
+            while f"\n{line}\r" not in (found := answers(product, False, text, "/controller")[0]):
                 if time.monotonic() > end or controller.poll() is not None:
                     break
                 time.sleep(0.1)

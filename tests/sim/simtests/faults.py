@@ -1,13 +1,17 @@
 """Faults: the name of each stands in a test of this file."""
 
+import asyncio
 import json
 import pathlib
 import socket
 import ssl
 import time
+import unittest.mock
 
 from cmonsim import faults
+from cmonsim.http import Answer
 
+from .clock import on_own_clock
 from .cluster import WithCluster, post
 from .common import PATIENCE, PING
 
@@ -108,11 +112,20 @@ class Faults(WithCluster):
     def test_late_body(self) -> None:
         self.cc1.do("fault", "late-body")
         with self.cc1.connect() as connection:
+            began = time.monotonic()
             connection.sendall(post("/v2/clusters/", json.dumps({"operation": "getAllClusterInfo"})))
             self.assertTrue(connection.recv(65536).endswith(b"\r\n\r\n"))
-            began = time.monotonic()
             self.assertIn(b"request_status", connection.recv(65536))
-            self.assertGreater(time.monotonic() - began, 0.5)
+            self.assertGreater(time.monotonic() - began, 1.4)
+
+    @on_own_clock
+    async def test_the_head_of_a_late_body_is_not_late(self) -> None:
+        written: list[float] = []
+        writer = unittest.mock.Mock(drain=unittest.mock.AsyncMock())
+        writer.write = lambda _: written.append(asyncio.get_running_loop().time())
+        exchange = faults.Exchange(asyncio.StreamReader(), writer, Answer(200, b"{}"), "", "HTTP/1.1")
+        await faults.KINDS["late-body"].wire(exchange)
+        self.assertEqual(written, [0, 1.5])
 
     def test_ports(self) -> None:
         for fault, error, patience in (
@@ -120,11 +133,13 @@ class Faults(WithCluster):
             ("hang-tls", TimeoutError, 0.3),
         ):
             with self.subTest(fault), self.cc1.connect() as before:
-                before.settimeout(PATIENCE)
+                # After an answer the server has finished its side of the handshake too.
+                before.sendall(post("/v2/controller/", json.dumps(PING)).replace(b"close", b"keep-alive"))
+                self.assertIn(b"request_status", before.recv(65536))
                 self.cc1.do("fault", fault)
                 try:
                     self.assertEqual(before.recv(1), b"", "open connections are cut")
-                except OSError:
+                except (ConnectionError, ssl.SSLError):
                     pass
                 with self.assertRaises(error):
                     self.shake_hands(patience)

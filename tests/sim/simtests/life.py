@@ -6,7 +6,6 @@ import json
 import signal
 import socket
 import subprocess
-import time
 
 from cmonsim import settings as settings_module
 
@@ -57,10 +56,12 @@ class Life(WithCluster):
             sim.stop(signal.SIGKILL)
         self.addCleanup(self.cc1.do, "stepdown-after", "never")
         self.cc1.do("stepdown-after", "never")
-        time.sleep(SOON_MS / 1000)
-        self.assertEqual(self.cc1.do("status")["role"], "leader")
+        # That such a leader outlasts an election is shown in elections.py.
+        status = self.cc1.do("status")
+        self.assertEqual((status["role"], status["stepdown_ms"]), ("leader", None))
         self.cc1.do("stepdown-after", f"{SOON_MS}ms")
         wait_until("step-down", lambda: self.cc1.control("status")["role"] != "leader")
+        self.assertEqual(self.role_events([self.cc1])[-1]["why"], "no majority")
         self.assertFalse(self.cc1.control("step-down")["ok"])
 
     def test_end_and_second_start(self) -> None:

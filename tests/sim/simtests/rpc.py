@@ -42,11 +42,13 @@ class Rpc(WithCluster):
                     connection.sendall(request)
                     self.assertIn(b"CmonControllerLeader", connection.recv(4096))
                 session = connection.session
-        counters = self.cc1.do("status")["counters"]
+        status = self.cc1.do("status")
+        counters = status["counters"]
         expected = {"connections": 2, "tls_handshakes": 2, "tls_resumed": 1,
                     "tls_failed": 0, "requests": 100, "pings": 100, "own_pings": 100}
         self.assertEqual(counters | expected, counters)
-        self.assertTrue(0 < counters["own_ping_gap_ms"] < 1000)
+        mean_gap = (status["monotonic_ms"] - counters["since_ms"]) / 99
+        self.assertTrue(0 < counters["own_ping_gap_ms"] <= mean_gap, counters)
 
     def key_login(self, sim: Sim, key: pathlib.Path) -> tuple[Json, str]:
         asked = {"operation": "authenticate", "username": "ops"}
