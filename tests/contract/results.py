@@ -81,7 +81,7 @@ TEXT = {
 
 
 def answers(product, listens, cluster=None, path="/metrics"):
-    """The answers of a cmonhachk whose input is one connection, or a listening socket, at which two clients ask in turn."""
+    """The answers of a cmonhachk whose input is one connection, or a listening socket that two clients use."""
     def ask():
         client = socket.create_connection(listener.getsockname(), LIMIT_S)
         client.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
