@@ -20,7 +20,6 @@ from typing import Any
 
 LEADER_PORT, RPC_ADDRESS = ("127.0.0.1", 10001), ("10.0.0.200", 10004)
 PATIENCE = 30.0
-RETRY_PAUSE = 1.0  # of HAProxy, between two tries to connect
 S9S = "s9s-tools/1.0"
 REFUSED = b'"request_status":"AuthRequired"'
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -182,7 +181,9 @@ class Leavers(Case):
             connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", resets, 0))
             abandoned.append(connection)
         patient = [send(address, "/echo?patient", b"{}", S9S) for address in (LEADER_PORT, RPC_ADDRESS)]
-        time.sleep(RETRY_PAUSE / 4)
+        # Each HAProxy has read what came before the request that it answers.
+        for address in (LEADER_PORT, RPC_ADDRESS):
+            self.assertEqual(receive(send(address, "/echo", b"{}", "cmonhachk/0"))[0], 503)
         for connection in abandoned:
             # Unread session tickets would turn every close into a reset.
             connection.setblocking(False)
@@ -193,7 +194,8 @@ class Leavers(Case):
             connection.close()
         set_leading(True)
         self.assertEqual([receive(connection)[0] for connection in patient], [200, 200])
-        time.sleep(RETRY_PAUSE * 1.2)
+        # By HAProxy's own clock this takes 2 s, in which every request that still waits has its next try.
+        receive(send(LEADER_PORT, "/echo", b'{"request_status":"Redirect"}'))
         self.assertEqual([query for query in counted("echoed") if query], ["patient"] * 2)
 
     def test_a_long_request_is_served(self) -> None:

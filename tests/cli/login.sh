@@ -58,12 +58,18 @@ all_up() {
 	for node in $NODES; do eventually "the web UI of $node does not answer" answers "$node"; done
 	eventually "not all nodes are up" are_up "$NODES"
 }
-restart_ui() { host exec "$1" systemctl restart cmon-proxy && all_up; }
+# Unless HAProxy has noticed the stop, "up" could be its state from before, and the node go down afterwards.
+restart_ui() {
+	host exec "$1" systemctl stop cmon-proxy
+	eventually "HAProxy does not notice that the web UI of $1 has stopped" not are_up "$NODES"
+	host exec "$1" systemctl start cmon-proxy
+	all_up
+}
 signal_ui() { kill "-$1" "$(host exec "$2" systemctl show --property=MainPID cmon-proxy)"; }
 a_minute_passes() { ask_haproxy 'clear table cmonha_ui_81_login' >/dev/null; }
 
 # shellcheck disable=SC2086 # a list
-LAB_UI=ccmgr host up $NODES
+HOSTS_ELECTIONS=no LAB_UI=ccmgr host up $NODES
 for node in $NODES; do
 	host exec "$node" sed -i 's/--user dba=secret/& --user bob=secret/' /etc/systemd/system/cmon.service
 	host exec "$node" systemctl start cmon cmon-proxy

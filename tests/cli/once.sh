@@ -8,12 +8,13 @@ BROWSER='Sec-Fetch-Site: same-origin'
 SCRIPT='Sec-Fetch-Mode: cors' # Node.js sends this, as browsers do
 LOGIN='{"username": "dba", "password": "secret"}'
 READ='{"operation": "getAllClusterInfo"}'
+HELD=600 # seconds: such a job ends only when the test says so
 
 # send NAME HEADER METHOD PATH BODY: with the cookies NAME.sent. Leaves NAME.status, NAME.reply and the new cookies NAME.got.
 send() {
 	# From a pipe, because curl reads a file again before it saves the cookies, and would then lose their new values.
 	# shellcheck disable=SC2002
-	cat "$1.sent" | host exec client curl -sk --compressed -L -m 50 --keepalive-time 1 -H "$2" -H "$SCRIPT" -X "$3" -d "$5" -b /dev/stdin -c "$here/$1.got" \
+	cat "$1.sent" | host exec client curl -sk --compressed -L -m 240 --keepalive-time 1 -H "$2" -H "$SCRIPT" -X "$3" -d "$5" -b /dev/stdin -c "$here/$1.got" \
 		-o "$here/$1.reply" -w '%{http_code}' "https://$VIP:81$4" >"$1.status"
 }
 
@@ -52,7 +53,7 @@ carried_out() { is "the controller has not got $1 exactly $2 times" has_jobs "$1
 begin() {
 	label=$1
 	log_in
-	job "$1" 40 &
+	job "$1" $HELD &
 	waiting=$!
 	eventually "the job does not arrive" has_jobs "$1" 1
 }
@@ -142,7 +143,7 @@ is_not "a socket has no permissions" host exec cc1 grep -q @cmonha /proc/net/uni
 
 # Without a failure nothing is refused, not even the same change while the first is under way.
 begin twin
-job twin 40 &
+job twin $HELD &
 eventually "the second job does not arrive" has_jobs twin 2
 control finish-jobs
 wait
@@ -152,7 +153,7 @@ got twin 200
 begin cut
 tell_haproxy "shutdown sessions server cmonha_ui_81_tls/$(users_node)"
 lost cut
-job cut 40 &
+job cut $HELD &
 waiting=$!
 eventually "the user cannot try again" has_jobs cut 2
 control finish-jobs
@@ -179,7 +180,7 @@ haproxy_dies haproxy
 
 log_in
 cp jar slow-script.sent
-send slow-script "$SCRIPT" POST /single/v2/jobs '{"operation": "createJobInstance", "title": "slow-script", "takes": 40}' &
+send slow-script "$SCRIPT" POST /single/v2/jobs "{\"operation\": \"createJobInstance\", \"title\": \"slow-script\", \"takes\": $HELD}" &
 waiting=$!
 eventually "the script's job does not arrive" has_jobs slow-script 1
 drain_waits_for slow-script
