@@ -10,7 +10,7 @@ import socket
 import subprocess
 
 from nodes import BELOW, TYPES
-from place import LIMIT_S, REPOSITORY, cluster_file
+from place import LIMIT_S, REPOSITORY, check_socket, cluster_file
 
 SYSEXITS = {"OK": 0, "USAGE": 64, "DATAERR": 65, "NOINPUT": 66, "NOUSER": 67, "NOHOST": 68, "UNAVAILABLE": 69,
             "SOFTWARE": 70, "OSERR": 71, "OSFILE": 72, "CANTCREAT": 73, "IOERR": 74, "TEMPFAIL": 75, "PROTOCOL": 76,
@@ -115,7 +115,7 @@ def routes(product, _):
             client.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
             return client.makefile("rb").readline().split()[1] != b"404"
 
-    with product.place() as place, socket.create_server(("127.0.0.1", 0)) as listener:
+    with product.place() as place, check_socket() as listener:
         words = [product.image / "usr/sbin/cmonhachk", "--config", place.here / "good.conf"]
         with subprocess.Popen(words, stdin=listener) as server:
             try:

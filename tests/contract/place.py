@@ -3,6 +3,7 @@ import contextlib
 import pathlib
 import re
 import shutil
+import socket
 import subprocess
 import tempfile
 
@@ -11,6 +12,13 @@ CLUSTER = {"cluster": {"vip": "10.0.0.200/24", "interface": "lo"}, "ui": {}, "ch
            **{f"node {name}": {"address": address} for name, address in NODES.items()}}
 LIMIT_S = 60
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
+
+
+def check_socket():
+    """cmonhachk allows a client less than a second for its request, so it gets none before that has arrived."""
+    listener = socket.create_server(("127.0.0.1", 0))
+    listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_DEFER_ACCEPT, LIMIT_S)
+    return listener
 
 
 class Broken(Exception):

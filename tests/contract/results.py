@@ -7,7 +7,7 @@ import sys
 import time
 
 from commands import INIT, does
-from place import LIMIT_S, REPOSITORY, Broken, cluster_file, must_match
+from place import LIMIT_S, REPOSITORY, Broken, check_socket, cluster_file, must_match
 
 
 def locked(product, _):
@@ -91,7 +91,7 @@ def answers(product, listens, cluster=None, path="/metrics"):
         with client:
             return b"".join(iter(lambda: client.recv(65536), b"")).decode()
 
-    with product.place(cluster) as place, socket.create_server(("127.0.0.1", 0)) as listener:
+    with product.place(cluster) as place, check_socket() as listener:
         first = ask()
         given = listener.dup() if listens else listener.accept()[0]
         words = [product.image / "usr/sbin/cmonhachk", "--config", place.here / "good.conf"]
