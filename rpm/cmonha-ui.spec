@@ -47,7 +47,7 @@ Requires:       /usr/bin/getent
 Requires:       /usr/bin/kill
 Requires:       coreutils
 Requires:       diffutils
-Requires:       haproxy >= 2.2
+Requires:       haproxy >= 2.4
 Requires:       iproute
 Requires:       keepalived >= 2.1.5
 Requires:       sed

@@ -78,7 +78,7 @@ check-mixed: ## Three platforms in one cluster: this Debian, the next one, and a
 	@$(MAKE) --no-print-directory deb deb-old rpm
 	@$(PROVE) 'tests/lab/end-to-end $(DEB) $(RPM_DIR)/RPMS/*/*.rpm mixed leader failover'
 
-check-versions: $(INSTALLED) ## Golden files against HAProxy and keepalived of Debian 11 to testing, or of SUITE=…. FRESH=1: with new roots
+check-versions: $(INSTALLED) ## Golden files against HAProxy and keepalived of Debian 12 to testing, or of SUITE=…. FRESH=1: with new roots
 	@tests/setup lab
 	@FRESH=$(FRESH) $(PROVE) 'tests/versions/run $(TOOL) $(SUITE)'
 

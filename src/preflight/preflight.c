@@ -1,6 +1,5 @@
 #include "preflight/preflight.h"
 
-#include <ctype.h>
 #include <net/if.h>
 #include <poll.h>
 #include <stdio.h>
@@ -26,7 +25,6 @@
 #include "deploy/service.h"
 
 #define PROGRAMS_MAX   4
-#define VERSION_MS     5000
 #define PIN_MS         1000
 #define XINETD_MS      2000
 #define XINETD_POLL_MS 20
@@ -66,36 +64,6 @@ check_ports(const struct cluster *cluster, enum service service,
 			    is_applied_port(applied, *port),
 			    place_of_port(cluster, *port), users, problem_error,
 			    problems);
-}
-
-/* For example, leader.cfg has "wait-for-body", which came with that version. */
-static bool
-needs_haproxy_2_4(const struct plan *plan)
-{
-	const struct cluster *cluster = plan->cluster;
-
-	if (plan->services[SERVICE_LEADER])
-		return true;
-	return plan->self->roles & NODE_PROXY && *cluster->certificate;
-}
-
-static void
-check_haproxy_version(const struct cluster *cluster, struct problems *problems)
-{
-	const char *key = cluster_follows(cluster) ? "follow"
-			  : cluster->rpc_address   ? "rpc_address"
-						   : "certificate";
-	bool is_switch = !streq(key, "certificate");
-	AUTO_FREE char *output = process_read(ARGV("haproxy", "-v"), VERSION_MS);
-	const char *word = strstr(output, "version ");
-	const char *version = word ? word + strlen("version ") : "";
-
-	if (isdigit((unsigned char)*version) && strverscmp(version, "2.4") < 0)
-		problem_error(problems, key_place(cluster, SECTION_UI, key),
-		    "needs HAProxy 2.4 or later, but this node has %.*s: upgrade "
-		    "HAProxy, or %s %s%s",
-		    (int)strspn(version, "0123456789."), version,
-		    is_switch ? "set" : "remove", key, is_switch ? " = no" : "");
 }
 
 /*
@@ -404,8 +372,6 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 		problem_warning(problems, key_place(cluster, SECTION_UI, "rpc_address"),
 		    "nft is not installed, so programs must use port %d of the virtual IP: install nftables",
 		    RPC_ADDRESS_PORT);
-	if (machine->validate && needs_haproxy_2_4(plan))
-		check_haproxy_version(cluster, problems);
 	check_check(machine, plan, applied, &users, problems);
 	for (enum service i = 0; machine->services && i < SERVICES; i++)
 		if (plan->services[i])

@@ -140,33 +140,6 @@ START_TEST(leader_port_in_use)
 }
 END_TEST
 
-static const struct {
-	const char *output, *problem;
-} haproxies[] = {
-    {"HA-Proxy version 2.2.9-2+deb11u6 2023/12/23",
-	"f:5: [ui] follow: needs HAProxy 2.4 or later, but this node has 2.2.9: upgrade "
-	"HAProxy, or set follow = no\n"},
-    {"HAProxy version 2.4.0-6cbbecf 2021/05/14", ""},
-    {"HAProxy version 2.10.1", ""},
-    {"HAProxy version 3.0.11", ""},
-    {"", ""},
-};
-
-START_TEST(haproxy_version)
-{
-	stand_in_begin();
-	stand_in_program("haproxy", PATH("echo '%s'\n", haproxies[_i].output));
-	rooted_machine.validate = true;
-	add_local("eth1", "10.0.0.101/24");
-	check(FOLLOWING(""), "cc1");
-	parsed_expect(haproxies[_i].problem);
-	check(PLANNED_CLUSTER
-	    "[ui]\nforward = 20081:443\nstats = off\n[check]\nport = 20082\n" PLANNED_NODES,
-	    "cc1");
-	parsed_expect("");
-}
-END_TEST
-
 START_TEST(ports_in_use)
 {
 	int fds[3], ports[3];
@@ -708,7 +681,6 @@ unit_suite(void)
 	tcase_add_test(cases, vip_subnets);
 	tcase_add_test(cases, ports_in_use);
 	tcase_add_test(cases, leader_port_in_use);
-	tcase_add_loop_test(cases, haproxy_version, 0, COUNT_OF(haproxies));
 	tcase_add_loop_test(cases, ports_of_one_address, 0, 2);
 	tcase_add_test(cases, ports_of_another_user);
 	tcase_add_test(cases, port_of_xinetd);
