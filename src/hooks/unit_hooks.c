@@ -27,6 +27,9 @@
 /* HAProxy binds this socket outside its chroot, and connects to it from within. */
 #define PEERS_LINK   HAPROXY_CHROOT HAPROXY_CHROOT "/peers.sock"
 #define PEERS_TARGET "../../../peers.sock"
+/* The same for the directory with the sockets of leader.cfg. */
+#define LEADER_LINK   HAPROXY_CHROOT HAPROXY_CHROOT "/leader"
+#define LEADER_TARGET "../../../leader"
 
 #define STATE_MS 2000
 /* Below systemd's default limit of a start, 90 s. */
@@ -372,9 +375,12 @@ hook_keepalived_stopped(const struct machine *machine)
 int
 hook_leader_starting(const struct machine *machine)
 {
+	const char *link = BELOW(machine->root, LEADER_LINK);
+
 	if (!has_own_files(machine))
 		return EX_TEMPFAIL;
-	return file_make_directories(BELOW(machine->root, HAPROXY_CHROOT)) < 0 ||
+	return file_make_parents(link) < 0 ||
+		       file_replace_link(link, LEADER_TARGET) < 0 ||
 		       leader_key_ensure(machine) < 0
 		   ? EX_OSERR
 		   : 0;

@@ -241,6 +241,26 @@ render(const struct cluster *cluster, json_t *variables, struct plan_file *file,
 	problems_append(problems, &own);
 }
 
+/*
+ * The leader port's digest covers only what its own file says, so that a change of
+ * anything else does not reload it.
+ */
+static void
+render_leader(const struct cluster *cluster, json_t *variables, struct plan_file *file,
+    struct problems *problems)
+{
+	json_auto_t *own = json_copy(variables);
+	struct problems repeated = {.file = file->template};
+	AUTO(text) trial = {0};
+
+	member_set_string(own, "digest", "");
+	template_render(&file->content, own, &trial, &repeated);
+	problems_free(&repeated);
+	json_object_set_new(own, "digest",
+	    json_sprintf("%016" PRIx64, text_sum(&trial, TEXT_SUM_START)));
+	render(cluster, own, file, problems);
+}
+
 /* HAProxy reports the digest, which tells from which inputs its file was made. */
 static void
 render_all(struct plan *plan, const struct host_facts *facts, struct problems *problems)
@@ -258,7 +278,9 @@ render_all(struct plan *plan, const struct host_facts *facts, struct problems *p
 	FOR_EACH_FILE (file, plan) {
 		member_set_integer(variables, "check_port",
 		    check_port_of(plan->cluster, &facts->rollout, file->service));
-		if (file->wanted)
+		if (file->wanted && file->service == SERVICE_LEADER)
+			render_leader(plan->cluster, variables, file, problems);
+		else if (file->wanted)
 			render(plan->cluster, variables, file, problems);
 	}
 }

@@ -13,6 +13,7 @@ import re
 import socket
 import ssl
 import struct
+import subprocess
 import time
 import unittest
 from collections.abc import Callable
@@ -75,6 +76,19 @@ def set_leading(leads: bool) -> None:
     sim("fault", "claim-leader" if leads else "none")
     wanted = 200 if leads else 503
     wait_until(f"status {wanted}", lambda: receive(send(LEADER_PORT, "/echo", b"{}", "cmonhachk/0"))[0] == wanted)
+
+
+def workers() -> set[str]:
+    master = pathlib.Path("/run/cmonha-ui/leader.pid").read_text().strip()
+    return set(pathlib.Path(f"/proc/{master}/task/{master}/children").read_text().split())
+
+
+def reload() -> None:
+    """Returns when the former worker has handed over and ended."""
+    before = workers()
+    subprocess.run(["systemctl", "reload", "cmonha-ui-leader"], check=True)
+    wait_until("only a new worker", lambda: bool(workers()) and not workers() & before)
+    set_leading(True)
 
 
 class Case(unittest.TestCase):
@@ -153,6 +167,25 @@ class ChangedPassword(Case):
         self.assertEqual(self.log_in("right", "a"), "AccessDenied")
         sim("password", self.id(), "right")
         self.assertEqual([self.log_in("right", session) for session in ("a", "", "a")], ["AccessDenied", "Ok", "Ok"])
+
+    def test_the_bar_outlasts_reloads(self) -> None:
+        sim("habit", "connections=close")  # a kept one would keep the former worker for a minute
+        receive(send(LEADER_PORT, "/echo", b"{}"))
+        for _ in range(3):
+            self.assertEqual(self.log_in("wrong", "a"), "AccessDenied")
+            reload()
+        self.assertEqual(counted("failed_logins"), 1)
+
+    def test_unfinished_logins_hold_nobody_up(self) -> None:
+        """They fill HAProxy's buffer by their body or by their header, and meet each of its queues."""
+        sim("password", self.id(), "right")
+        for number in range(128):
+            header, body = (b"", b" " * 70_000) if number % 2 else (b"x" * 63_000, b" " * 3000)
+            connection = connect(LEADER_PORT)
+            self.addCleanup(connection.close)
+            connection.sendall(b"POST /v2/auth HTTP/1.1\r\nHost: x\r\nCookie: cmon-sid=x%b\r\n"
+                               b"Content-Length: 99999\r\n\r\n%d%b" % (header, number, body))
+        self.assertEqual(self.log_in("right", "a"), "Ok")
 
     def test_only_a_refusal_bars(self) -> None:
         sim("password", self.id(), "right")
