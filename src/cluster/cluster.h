@@ -124,8 +124,9 @@ struct cluster {
 	/* [ui] */
 	struct forward_list forwards;
 	int client_connections; /* of one client to one forward; 0: no limit */
-	int request_timeout;    /* for the header of a request, or a TLS hello */
-	int stats;              /* port of HAProxy's statistics page; 0: none */
+	struct prefix_list trusted_proxies; /* that name their clients' addresses */
+	int request_timeout; /* for the header of a request, or a TLS hello */
+	int stats;           /* port of HAProxy's statistics page; 0: none */
 	enum stats_bind stats_bind;
 	bool stats_admin; /* its user admin can disable servers */
 	bool cut_sessions;

@@ -78,8 +78,8 @@ const struct key keys[] = {
 	"changes.\n"
 	"Otherwise, and with an older UI, users are sent to the leader's "
 	"node. The command init sets the key to yes, upgrades never change "
-	"it, and \"cmonha-ui remove\" undoes it. It needs HAProxy 2.4 or "
-	"later, and has no effect with show = any."},
+	"it, and \"cmonha-ui remove\" undoes it. It "
+	"has no effect with show = any."},
 {SECTION_UI, "leader_port", key_parse_number, IN_CLUSTER(leader_port), "10001", NULL, 1, 65535,
 	"PORT",
 	"TLS port on 127.0.0.1 that leads to the leader's controller, with follow = "
@@ -88,7 +88,7 @@ const struct key keys[] = {
 	"none, users see the certificates of the web UIs", 0, 0, "FILE",
 	"Certificate for the virtual IPs in PEM, DER or PKCS #7, the same on all nodes. "
 	"HAProxy then terminates TLS, and users see one certificate whichever node serves "
-	"them. \"cmonha-ui certificate\" makes a self-signed one. It needs HAProxy 2.4 or later.\n"
+	"them. \"cmonha-ui certificate\" makes a self-signed one.\n"
 	"The file may also contain the chain and the private key, in any order. A renewed "
 	"file is validated and loaded within a minute; an invalid one is reported, and the "
 	"previous certificate stays in use. Forwards with /tcp are not affected."},
@@ -100,13 +100,13 @@ const struct key keys[] = {
 {SECTION_UI, "shared_login", key_parse_bool, IN_CLUSTER(shared_login), "no", NULL, 0, 0,
 	"yes | no",
 	"Whether a browser's login is made on every node, so that the user stays logged in "
-	"when a node fails. It needs a certificate and HAProxy 2.4 or later.\n"
+	"when a node fails. It needs a certificate.\n"
 	"A service on the active node repeats the login, and one cookie holds all sessions; "
 	"cmonha-ui stores no password. See SECURITY in cmonha-ui(7)."},
 {SECTION_UI, "rpc_address", key_parse_bool, IN_CLUSTER(rpc_address), "no", NULL, 0, 0,
 	"yes | no",
 	"Whether rpc_port (9501) of the virtual IPs leads to the leader's controller, for "
-	"programs such as s9s, cmon_exporter and Terraform. It needs HAProxy 2.4 or later.\n"
+	"programs such as s9s, cmon_exporter and Terraform.\n"
 	"A controller that listens on loopback alone is never published. CMON sees the "
 	"address of the active node instead of the client's."},
 {SECTION_UI, "client_connections", key_parse_number_or_off, IN_CLUSTER(client_connections),
@@ -114,7 +114,14 @@ const struct key keys[] = {
 	"Connections per client address (IPv6: per /64) to each forward; "
 	"further connections are closed. Raise it if many users share an "
 	"address.\n"
-	"A browser opens up to 6 connections, and HAProxy accepts 8192 in total."},
+	"A browser opens up to 6 connections, and HAProxy accepts 8192 in total. "
+	"\"cmonha-ui status\" names the clients that were refused in the last hour."},
+{SECTION_UI, "trusted_proxies", key_parse_clients, IN_CLUSTER(trusted_proxies), "", "none", 0,
+	ALLOWED_MAX, "ADDRESS[/LENGTH], comma list",
+	"Proxies or load balancers in front of the cluster whose X-Forwarded-For reaches "
+	"the web UI, so that it logs and limits logins by the user's address.\n"
+	"With a certificate, that header, X-Real-IP and Forwarded are removed from the "
+	"requests of all other clients. client_connections does not limit these proxies."},
 {SECTION_UI, "request_timeout", key_parse_duration, IN_CLUSTER(request_timeout), "10s", NULL,
 	1000, 60000, "DURATION",
 	"How long a client may take to send its request header or TLS hello. Slower "
@@ -323,12 +330,17 @@ add_value(struct text *text, const struct key *key, const void *owner)
 {
 	const void *field = (const char *)owner + key->offset;
 
+	/* Nodes of version 0.7.0 lack this key, and must have the same sum without it.
+	 */
+	if (streq(key->name, "trusted_proxies") &&
+	    !((const struct prefix_list *)field)->count)
+		return;
 	text_addf(text, "\n%s=", key->name);
 	if (key->size <= sizeof(int))
 		text_add_bytes(text, field, key->size);
 	else if (streq(key->name, "address"))
 		text_addf(text, "%s", ADDRESS_TEXT(field));
-	else if (streq(key->name, "vip") || streq(key->name, "allow"))
+	else if (streq(key->name, "vip") || key->parse == key_parse_clients)
 		FOR_EACH_IN (prefix, (const struct prefix_list *)field)
 			text_addf(text, "%s,", PREFIX_TEXT(prefix));
 	else if (streq(key->name, "forward"))

@@ -94,6 +94,17 @@ list_vip_addresses(const struct cluster *cluster)
 }
 
 static json_t *
+list_trusted_proxies(const struct cluster *cluster)
+{
+	json_t *list = json_array();
+
+	FOR_EACH_IN (prefix, &cluster->trusted_proxies)
+		json_array_append_new(
+		    list, json_pack("{s:s}", "prefix", PREFIX_TEXT(prefix)));
+	return list;
+}
+
+static json_t *
 list_natural_addresses(
     const struct cluster *cluster, const struct default_ports *defaults)
 {
@@ -262,6 +273,7 @@ add_forwards(json_t *all, const struct cluster *cluster, const struct host_facts
 	member_set_bool(all, "stays", follows || cluster->shared_login);
 	member_set_integer(all, "rpc_listen", RPC_ADDRESS_PORT);
 	json_object_set_new(all, "vip_addresses", list_vip_addresses(cluster));
+	json_object_set_new(all, "trusted_proxies", list_trusted_proxies(cluster));
 	member_set_bool(all, "any_node", cluster->show == SHOW_ANY || follows);
 	member_set_bool(all, "keeps_users", cluster_keeps_users(cluster));
 	member_set_bool(all, "asks_leader", cluster->show == SHOW_LEADER && !follows);

@@ -58,6 +58,7 @@ MEANINGS = {
     "ui.rpc_address": (flag("rpc_address"), boolean),
     "ui.leader_port": ("{{leader_port}}", str),
     "ui.client_connections": ("{{client_connections}}", zero_if_off),
+    "ui.trusted_proxies": (each("trusted_proxies", "prefix"), lambda value: re.escape(value.replace(",", ""))),
     "ui.request_timeout": ("{{request_timeout}}", lambda value: str(milliseconds(value))),
     "ui.stats": ("{{stats}}", zero_if_off),
     "ui.stats_bind": ("{{#stats_any}}any{{/stats_any}}{{#stats_node}}node{{/stats_node}}"

@@ -334,6 +334,19 @@ START_TEST(same_silence_is_tolerated)
 }
 END_TEST
 
+/* Nodes compare this sum, so a key that 0.7.0 lacks changes it only where it is set. */
+START_TEST(settings_agree_with_earlier_versions)
+{
+	struct planned *other = planned_make(
+	    PLANNED_CLUSTER "[ui]\ntrusted_proxies = 10.0.0.9\n" PLANNED_NODES, "cc1");
+
+	planned = planned_make(PLANNED_CLUSTER PLANNED_NODES, "cc1");
+	ck_assert_str_eq(planned->cluster.settings, "14a7f1577a8c67cd");
+	ck_assert_str_ne(other->cluster.settings, planned->cluster.settings);
+	planned_free(other);
+}
+END_TEST
+
 /* An administrator's own time stays. Each template gets the line of the early ones. */
 static const struct {
 	const char *section, *directory, *wanted;
@@ -477,6 +490,7 @@ unit_suite(void)
 	    cases, backends_are_named_alike, 0, sizeof(backends) / sizeof(backends[0]));
 	tcase_add_loop_test(cases, same_silence_is_tolerated, 0,
 	    sizeof(silences) / sizeof(silences[0]));
+	tcase_add_test(cases, settings_agree_with_earlier_versions);
 	tcase_add_loop_test(
 	    cases, old_workers_end, 0, sizeof(old_workers) / sizeof(old_workers[0]));
 	tcase_add_test(cases, given_templates);

@@ -168,7 +168,7 @@ START_TEST(everything_is_everything)
 
 	for (size_t i = 0; i < key_count; i++)
 		count += keys[i].section != SECTION_NODE;
-	ck_assert_uint_eq(count, 31);
+	ck_assert_uint_eq(count, 32);
 	ck_assert_uint_le(count, SETTINGS_MAX);
 }
 END_TEST

@@ -99,7 +99,7 @@ START_TEST(of_one_node)
 	expect("is_controller", "true");
 	expect("stays", "false");
 	expect("vip_addresses", "[{\"vip\": \"10.0.0.200\"}]");
-	ck_assert_uint_eq(json_object_size(variables), 67);
+	ck_assert_uint_eq(json_object_size(variables), 68);
 	free(checksum);
 }
 END_TEST
