@@ -13,9 +13,9 @@
 void
 answer_make(struct answer *answer, long status, const char *error)
 {
-	const char *word = !error ? "Ok" : status < 500 ? "InvalidRequest" : "TryAgain";
+	const char *word = status < 500 ? "InvalidRequest" : "TryAgain";
 	json_auto_t *reply =
-	    json_pack("{s:s, s:s*}", "request_status", word, "error_string", error);
+	    json_pack("{s:s, s:s}", "request_status", word, "error_string", error);
 
 	answer->status = status;
 	text_addf(&answer->headers,

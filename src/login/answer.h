@@ -12,7 +12,7 @@ struct answer {
 	struct text body;
 };
 
-/* One of the service's own, in the form of ccmgr's. `error` is NULL for a success. */
+/* One of the service's own, in the form of ccmgr's errors. None is a success. */
 void answer_make(struct answer *answer, long status, const char *error);
 
 /*

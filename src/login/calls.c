@@ -41,7 +41,6 @@ prepare(struct calls *calls, const char *node, const char *target)
 	CURL *easy = transfer_prepare(&call->transfer, &any, "/", CALL_MS, BODY_LIMIT);
 
 	call->node = node;
-	call->is_awaited = true;
 	curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, socket);
 	curl_easy_setopt(easy, CURLOPT_REQUEST_TARGET, target);
 	curl_easy_setopt(easy, CURLOPT_USERAGENT, NULL);
@@ -88,7 +87,15 @@ calls_repeat(struct calls *calls, const char *node)
 {
 	const struct text *body = &calls->request->body;
 	struct call *call = prepare(calls, node, calls->request->target);
+	AUTO(text) cookies = {0};
 
+	/* ccmgr 2.3 makes its own session from the controller's, which is in a cookie.
+	 */
+	FOR_EACH_WORD (cookie, text_string(&calls->request->cookies), "; ")
+		if (!starts_with(cookie, "sid=") && !starts_with(cookie, "sid."))
+			text_addf(&cookies, "%s%s", cookies.length ? "; " : "", cookie);
+	if (cookies.length)
+		send_header(call, "Cookie: ", cookies.data);
 	curl_easy_setopt(
 	    call->transfer.easy, CURLOPT_POSTFIELDSIZE, (long)body->length);
 	curl_easy_setopt(call->transfer.easy, CURLOPT_POSTFIELDS, text_string(body));
@@ -96,10 +103,10 @@ calls_repeat(struct calls *calls, const char *node)
 }
 
 static bool
-awaits_any(const struct calls *calls)
+is_any_running(const struct calls *calls)
 {
 	FOR_EACH_IN (call, calls)
-		if (call->is_awaited && call->transfer.running)
+		if (call->transfer.running)
 			return true;
 	return false;
 }
@@ -119,7 +126,7 @@ advance(struct calls *calls)
 static bool
 pause_for(struct calls *calls, clock_ms_t deadline)
 {
-	return awaits_any(calls) && clock_left(deadline) &&
+	return is_any_running(calls) && clock_left(deadline) &&
 	       curl_multi_poll(calls->multi, NULL, 0, clock_left(deadline), NULL) ==
 		   CURLM_OK;
 }

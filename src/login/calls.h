@@ -20,7 +20,6 @@
 
 struct call {
 	const char *node; /* that is asked; "": whichever HAProxy chooses */
-	bool is_awaited;  /* by calls_wait() */
 	struct transfer transfer;
 	struct curl_slist *sent;
 	struct text headers; /* of the response, a line each, without the status line */
@@ -39,10 +38,11 @@ struct calls {
 struct call *
 calls_get(struct calls *calls, const char *node, const char *path, const char *session);
 
-/* Starts a POST of the client's own request, without any of its cookies. */
+/* Starts a POST of the client's own request, without the sessions of its cookie "sid".
+ */
 struct call *calls_repeat(struct calls *calls, const char *node);
 
-/* Lets all run until the awaited ones have ended, or until the deadline. */
+/* Lets all run until they have ended, or until the deadline. */
 void calls_wait(struct calls *calls, clock_ms_t deadline);
 
 /* The same, but only until one is answered, which it returns; otherwise NULL. */

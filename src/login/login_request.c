@@ -193,6 +193,9 @@ parse(struct login_request *request, const char *bytes, size_t length)
 	fault = parse_head(request, &framing);
 	if (fault)
 		return reject(request, fault);
+	/* No other body is used, and one that never comes must not hold a process. */
+	if (request->task != TASK_LOGIN)
+		return READING_COMPLETE;
 	if (framing.is_chunked)
 		return parse_chunks(request, body, bytes + length);
 	if (bytes + length - body < framing.length)

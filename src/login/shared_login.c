@@ -6,11 +6,13 @@
 #include "base/stream.h"
 #include "cluster/session_cookie.h"
 #include "login/answer.h"
+#include "login/slots.h"
 
 #define CHECK_PATH  "/proxy/auth/check"
 #define LOGOUT_PATH "/proxy/auth/logout"
 
 #define REQUEST_MS 5000
+#define RENEWAL_MS 3000
 /* What slow nodes may add to a login or a logout: 2 s, less our own work. */
 #define PATIENCE_MS 1800
 #define HOME_MS     1000 /* the part of it for a sign of life from the client's node */
@@ -31,65 +33,77 @@ has_succeeded(const struct call *call)
 	return call_is_answered(call) && call->transfer.status == 200;
 }
 
-/*
- * Starts a GET at each node that has a session. Nodes that are down are tried but not
- * awaited: their web UIs may well run, and keep the session.
- */
+/* Allocated; NULL if it has none there. A plain one, of one node, may be of any. */
+static char *
+session_at(const struct login_request *request, const char *node)
+{
+	if (*request->sessions && *request->sessions != '~')
+		return copy_string(request->sessions);
+	return session_cookie_find(request->sessions, node);
+}
+
+/* The web UI of a node that is down may well run, and keep the session. */
 static void
-visit_sessions(struct calls *calls, const char *path)
+visit_sessions(struct calls *calls, const char *path, bool also_down)
 {
 	const struct login_request *request = calls->request;
 
 	FOR_EACH (node, request->nodes, request->node_count) {
-		AUTO_FREE char *session =
-		    session_cookie_find(request->sessions, node->name);
+		AUTO_FREE char *session = session_at(request, node->name);
 
-		if (session)
-			calls_get(calls, node->name, path, session)->is_awaited =
-			    node->is_up;
+		if (session && (node->is_up || also_down))
+			calls_get(calls, node->name, path, session);
 	}
 }
 
+/* HAProxy makes a redirect of the answer. Its body is for clients that do not follow.
+ */
 static void
-finish_visits(struct calls *calls)
-{
-	FOR_EACH_IN (call, calls)
-		call->is_awaited = true;
-	calls_wait(calls, clock_now() + LATE_MS);
-}
-
-static void
-renew(const struct login_request *request, int fd)
+renew(const struct login_request *request, int fd, int slots)
 {
 	AUTO(calls) checks = {.request = request};
 	AUTO(answer) answer = {0};
 
-	answer_make(&answer, 200, NULL);
+	answer_make(&answer, 503,
+	    "This request was not carried out. Send it again, or follow the redirect.");
 	answer_send(&answer, fd);
+	if (!slots_claim(slots, SLOT_RENEWAL))
+		return;
 	/* The only request that renews a session in every version of ccmgr. */
-	visit_sessions(&checks, CHECK_PATH);
-	finish_visits(&checks);
+	visit_sessions(&checks, CHECK_PATH, false);
+	calls_wait(&checks, clock_now() + RENEWAL_MS);
+}
+
+static bool
+have_all_succeeded(const struct calls *calls)
+{
+	FOR_EACH_IN (call, calls)
+		if (!has_succeeded(call))
+			return false;
+	return calls->count > 0;
 }
 
 static void
-log_out(const struct login_request *request, int fd)
+log_out(const struct login_request *request, int fd, int slots)
 {
 	AUTO(calls) logouts = {.request = request};
 	AUTO(answer) answer = {0};
 
-	visit_sessions(&logouts, LOGOUT_PATH);
+	if (slots_claim(slots, SLOT_LOGOUT))
+		visit_sessions(&logouts, LOGOUT_PATH, true);
 	calls_wait(&logouts, clock_now() + PATIENCE_MS);
-	FOR_EACH_IN (call, &logouts)
-		if (!answer.status && has_succeeded(call))
-			answer_relay(&answer, call, "");
-	/* Without its cookie the client is logged out, whatever the nodes do. */
-	if (!answer.status) {
-		answer_make(&answer, 200, NULL);
+	if (have_all_succeeded(&logouts)) {
+		answer_relay(&answer, logouts.at, "");
+	} else {
+		answer_make(&answer, 503,
+		    "This browser is logged out, but not every node has confirmed it. The "
+		    "session may stay open there until it expires.");
 		answer_drop_sessions(&answer);
 	}
 	answer_drop_old_cookies(&answer, request);
 	answer_send(&answer, fd);
-	finish_visits(&logouts);
+	if (slots_claim(slots, SLOT_LATE_LOGOUT))
+		calls_wait(&logouts, clock_now() + LATE_MS);
 	FOR_EACH_IN (call, &logouts)
 		if (!has_succeeded(call))
 			log_miss(call, "logout");
@@ -219,8 +233,8 @@ log_in(const struct login_request *request, int fd)
 	 * A late response may set the previous user's cookie again. It opens nothing.
 	 */
 	if (answer_send(&answer, fd) && is_accepted) {
-		visit_sessions(&logouts, LOGOUT_PATH);
-		finish_visits(&logouts);
+		visit_sessions(&logouts, LOGOUT_PATH, true);
+		calls_wait(&logouts, clock_now() + LATE_MS);
 	}
 }
 
@@ -238,7 +252,7 @@ receive(int fd, struct login_request *request)
 }
 
 void
-shared_login_serve(int fd)
+shared_login_serve(int fd, int slots)
 {
 	AUTO(login_request) request = {0};
 	AUTO(answer) refusal = {0};
@@ -254,8 +268,8 @@ shared_login_serve(int fd)
 	} else if (request.task == TASK_LOGIN) {
 		log_in(&request, fd);
 	} else if (request.task == TASK_LOGOUT) {
-		log_out(&request, fd);
+		log_out(&request, fd, slots);
 	} else {
-		renew(&request, fd);
+		renew(&request, fd, slots);
 	}
 }

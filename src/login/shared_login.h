@@ -9,7 +9,8 @@
 
 /*
  * Reads one request from the connection, and carries it out even if the client leaves.
+ * `slots` is from slots_open().
  */
-void shared_login_serve(int fd);
+void shared_login_serve(int fd, int slots);
 
 #endif
