@@ -38,9 +38,9 @@ is_user() {
 fields() { is "the cookie is not of $1: $(cookie sid | cut -c -900)" test "$(cookie sid | grep -o '~[^:]*' | tr -d '~' | xargs)" = "$1"; }
 
 # knows NODE [JAR]: asked directly, it accepts its field of the cookie.
-knows() {
-	session=$(cookie sid "${2:-jar}" | tr '~' '\n' | sed -n "s/^$1://p")
-	[ "$(host exec client curl -sk -m 30 -o /dev/null -w '%{http_code}' -b "sid=$session" "https://10.0.0.10${1#cc}/proxy/auth/check")" = 200 ]
+knows() { accepts "$1" "$(cookie sid "${2:-jar}" | tr '~' '\n' | sed -n "s/^$1://p")"; }
+accepts() {
+	[ "$(host exec client curl -sk -m 30 -o /dev/null -w '%{http_code}' -b "sid=$2" "https://10.0.0.10${1#cc}/proxy/auth/check")" = 200 ]
 }
 all_know() { for node in $NODES; do is "$node does not know its session" knows "$node"; done; }
 forgotten_by() { for node; do eventually "$node keeps the session" not knows "$node" jar.former; done; }
@@ -95,6 +95,7 @@ step="a login from before the key was set goes on"
 log_in dba
 exits 0 cc1 systemctl start cmonha-ui-login.socket
 is_user dba
+plain=$(cookie sid)
 
 step="one request logs in at all nodes, with the client's address"
 log_in bob
@@ -106,6 +107,7 @@ is "the logins at the nodes are $(logins_of bob)" test "$(logins_of bob)" = "1 1
 all_know
 is_user bob
 redirects 0
+eventually "the former plain session stays open" not accepts cc1 "$plain"
 
 step="a wrong password counts once, and costs no session"
 page 401 /proxy/auth/login -d "$(credentials mallory wrong)"
@@ -123,6 +125,10 @@ is_user dba
 step="each minute one request renews all sessions"
 before=$(audited renewed)
 a_minute_passes
+page 200 /single/v2/jobs -d '{"operation":"createJobInstance"}'
+lacks head cmonha-step
+page 200 /single/v2/clusters -d "$DATA" -H 'Sec-Fetch-Site: same-site'
+lacks head cmonha-step
 page 200 '/single/v2/clusters?a=b' -d "$DATA"
 says body answered_by
 says head '?a=b&cmonha-step=0'
@@ -154,9 +160,28 @@ for header in 'Sec-Fetch-Mode: cors' 'Transfer-Encoding: chunked' 'Expect: 100-c
 	script 200 /single/v2/clusters -H 'Sec-Fetch-Mode: cors' -b "$sid" -d "$DATA"
 done
 
+step="a program that returns only the last cookie stays logged in when its node fails"
+last_cookie() { sed -n 's/^set-cookie: \([^;]*\).*/\1/Ip' head | tail -n 1 | grep . || echo "$last"; }
+joined_cookies() { sed -n 's/\r//; s/^set-cookie: //Ip' head | paste -sd, | sed 's/,/, /g' | grep . || echo "$joined"; }
+programs_ask() {
+	script 200 /single/v2/clusters -H "Cookie: $last" -d "$DATA"
+	last=$(last_cookie)
+	script 200 /single/v2/clusters -H "Cookie: $joined" -d "$DATA"
+	joined=$(joined_cookies)
+}
+script 200 /proxy/auth/login -d "$(credentials bob)"
+last=$(last_cookie) joined=$(joined_cookies)
+programs_ask
+ask_haproxy 'set server cmonha_ui_81_servers/cc1 state maint' >/dev/null
+programs_ask
+programs_ask
+ask_haproxy 'set server cmonha_ui_81_servers/cc1 state ready' >/dev/null
+all_up
+
 step="the user stays logged in until the last node has lost its session"
 for lost in cc1 cc2; do
 	restart_ui "$lost"
+	[ "$lost" != cc1 ] || programs_ask # they have not come back to it
 	script 401 /proxy/auth/check -H 'Sec-Fetch-Mode: cors' -b "$sid"
 	is_user dba
 	is "the browser stays with $lost" test "$(cookie cmonha.node)" != "$lost"
@@ -196,6 +221,25 @@ wait "$leaving" 2>/dev/null
 signal_ui CONT cc1
 forgotten_by cc1
 
+new_browser "a logout that misses a node says so"
+log_in dba
+cp jar jar.former
+signal_ui STOP cc2
+page 503 /proxy/auth/logout
+says body 'not every node has confirmed it'
+is "the browser keeps its cookie" test -z "$(cookie sid)"
+forgotten_by cc1 cc3
+
+# Each of these would hold a process until cc2 answers, or its body comes.
+step="a crowd with made-up cookies does not hold a login up"
+is "the crowd cannot connect" host exec client python3 -IB "$repository/tests/cli/crowd.py" 10.0.0.101 81 cc2
+tasks=$(host exec cc1 sed -n 's/^TasksMax=//p' /usr/lib/systemd/system/cmonha-ui-login.service)
+processes=$(pgrep -c -P "$(host exec cc1 systemctl show --property=MainPID cmonha-ui-login)")
+is "$processes of its $tasks processes are taken" test "$processes" -le $((tasks - 200))
+log_in dba
+fields "cc1 cc3"
+signal_ui CONT cc2
+
 new_browser "a frozen node does not hold a login up"
 signal_ui STOP cc2
 log_in dba
@@ -217,9 +261,27 @@ all_up
 new_browser "bad requests"
 head -c 200000 /dev/zero >large
 page 400 /proxy/auth/login --data-binary "@$here/large" --http1.1
-says body '128 KiB'
+says body '48 kB'
 page 200 /proxy/auth/login -d "$(credentials dba)" -H 'X-Cmonha-Task: logout' -H 'X-Cmonha-Nodes: other=1'
 fields "$NODES"
+
+step="without the service a logout says that it is not complete"
+exits 0 cc1 systemctl stop cmonha-ui-login.socket cmonha-ui-login.service
+page 503 /proxy/auth/logout
+says body 'not every node has confirmed it'
+is "the browser keeps its cookie" test -z "$(cookie sid)"
+exits 0 cc1 systemctl start cmonha-ui-login.socket
+
+step="the address that a client claims counts only if it is a trusted proxy"
+page 200 /proxy/auth/login -d "$(credentials dba)" -H 'X-Forwarded-For: 192.0.2.7'
+is "it is believed" test "$(audited 'source 192[.]0[.]2[.]7')" = "0 0 0"
+exits 0 cc1 sed -i '/^\[ui\]/a trusted_proxies = 10.0.0.48/30' $CONF
+events cc1 >/dev/null
+exits 0 cc1 cmonha-ui apply
+is_not "the leader port is reloaded" sh -c "echo '$(events cc1)' | grep -q cmonha-ui-leader.service"
+all_up
+page 200 /proxy/auth/login -d "$(credentials dba)" -H 'X-Forwarded-For: 192.0.2.7'
+is_not "it is not believed" test "$(audited 'source 192[.]0[.]2[.]7')" = "0 0 0"
 
 step="an own copy of the template of 0.6.0 keeps working"
 use_template() {

@@ -6,6 +6,7 @@
 
 BROWSER='Sec-Fetch-Site: same-origin'
 SCRIPT='Sec-Fetch-Mode: cors' # Node.js sends this, as browsers do
+ORIGIN=https://portal.example.org
 LOGIN='{"username": "dba", "password": "secret"}'
 READ='{"operation": "getAllClusterInfo"}'
 HELD=600 # seconds: such a job ends only when the test says so
@@ -14,7 +15,7 @@ HELD=600 # seconds: such a job ends only when the test says so
 send() {
 	# From a pipe, because curl reads a file again before it saves the cookies, and would then lose their new values.
 	# shellcheck disable=SC2002
-	cat "$1.sent" | host exec client curl -sk --compressed -L -m 240 --keepalive-time 1 -H "$2" -H "$SCRIPT" -X "$3" -d "$5" -b /dev/stdin -c "$here/$1.got" \
+	cat "$1.sent" | host exec client curl -sk --compressed -L -m 240 --keepalive-time 1 -H "$2" -H "$SCRIPT" -H "Origin: $ORIGIN" -D "$here/$1.head" -X "$3" -d "$5" -b /dev/stdin -c "$here/$1.got" \
 		-o "$here/$1.reply" -w '%{http_code}' "https://$VIP:81$4" >"$1.status"
 }
 
@@ -39,10 +40,12 @@ says_unknown() {
 refused() {
 	got "$1" 500
 	is "$1: the reply is $(cat "$1.reply")" says_unknown "$1.reply"
+	is "$1: a page of another origin cannot read the refusal" grep -qi "^access-control-allow-origin: $ORIGIN" "$1.head"
 }
 logs_in() { fetch login POST /proxy/auth/login "$LOGIN" && [ "$(cat login.status)" = 200 ]; }
 log_in() { eventually "no login" logs_in || exit; }
-job() { fetch "$1" POST /single/v2/jobs "{\"operation\": \"createJobInstance\", \"title\": \"$1\", \"takes\": ${2:-0}}"; }
+job_body() { printf '{"operation": "createJobInstance", "title": "%s", "takes": %s, "text": "%s"}' "$1" "${2:-0}" "${3:-}"; }
+job() { fetch "$1" POST /single/v2/jobs "$(job_body "$@")"; }
 
 # The controller of cc3 leads, and nothing happens to that node.
 control() { exits 0 cc3 /usr/lib/hosts/cmon-simctl "$@"; }
@@ -141,13 +144,24 @@ label="the socket for the next worker"
 is "it is open to other accounts" test "$(host exec cc1 stat -c %a /run/cmonha-ui/chroot/peers.sock)" = 600
 is_not "a socket has no permissions" host exec cc1 grep -q @cmonha /proc/net/unix
 
-# Without a failure nothing is refused, not even the same change while the first is under way.
+# A double click, or the copy of a request whose broken connection HAProxy has not noticed.
 begin twin
-job twin $HELD &
-eventually "the second job does not arrive" has_jobs twin 2
-control finish-jobs
+cp twin.sent copy.sent
+send copy "$BROWSER" POST /single/v2/jobs "$(job_body twin $HELD)"
+refused copy
+says copy.reply 'double click'
+# These begin alike, but differ beyond the 48 kB that HAProxy reads.
+for end in 1 2; do
+	cp twin.sent "long$end.sent"
+	send "long$end" "$BROWSER" POST /single/v2/jobs "$(job_body long $HELD "$(printf '%050000d' $end)")" &
+	eventually "long job $end does not arrive" has_jobs long $end
+done
+finished twin
 wait
-got twin 200
+got long1 200
+got long2 200
+eventually "status has no note of the refusal" reports "$(host vip)" \
+	'any(.notes[]; .kind == "refusals" and (.text | test("refused 1 possibly repeated change, from 10.0.0.50")))'
 
 # The node stays up, as when ccmgr gives up on a slow reply. The user may then try again.
 begin cut
@@ -180,7 +194,7 @@ haproxy_dies haproxy
 
 log_in
 cp jar slow-script.sent
-send slow-script "$SCRIPT" POST /single/v2/jobs "{\"operation\": \"createJobInstance\", \"title\": \"slow-script\", \"takes\": $HELD}" &
+send slow-script "$SCRIPT" POST /single/v2/jobs "$(job_body slow-script $HELD)" &
 waiting=$!
 eventually "the script's job does not arrive" has_jobs slow-script 1
 drain_waits_for slow-script
@@ -194,7 +208,11 @@ idle() {
 	label=$(printf "after a move: %.150s" "$*") wanted=$1
 	shift
 	send idle "$@"
-	if [ "$wanted" = refused ]; then refused idle; else got idle "$wanted"; fi
+	case $wanted in
+	refused) refused idle && says idle.reply 'load balancer' ;;
+	passed) is_not "it is refused" says_unknown idle.reply 2>/dev/null ;;
+	*) got idle "$wanted" ;;
+	esac
 }
 idle 200 "$BROWSER" POST /single/v2/clusters "$READ"
 idle 200 "$BROWSER" POST /proxy/auth/check '{}'
@@ -203,11 +221,17 @@ idle 200 "$SCRIPT" POST /single/v2/jobs '{"operation": "createJobInstance", "tit
 idle 200 "$SCRIPT" POST /single/v2/jobs '{"operation": "createJobInstance", "title": "script"}'
 for method in POST PUT PATCH DELETE; do idle refused "$BROWSER" "$method" /single/k8s/thing "$READ"; done
 idle refused "$BROWSER" POST /proxy/auth/setpassword '{}'
-idle refused "$BROWSER" POST /single/v2/jobs '{"operation": "getAndDeleteJob"}'
+for operation in getLicense listTemplates getCommands getclusterinfo verifyCredentials; do
+	idle passed "$BROWSER" POST /api/v2/config "{\"operation\": \"$operation\"}"
+done
+idle passed "$BROWSER" POST /single/v2/stat/prometheus/query '{"operation": "/prometheus"}'
+for operation in getAndDeleteJob getanddeletejob listJobsAndKill forget; do
+	idle refused "$BROWSER" POST /single/v2/jobs "{\"operation\": \"$operation\"}"
+done
 idle refused "$BROWSER" POST /single/v2/jobs '{"job": {"operation": "ping"}, "operation": "createJobInstance"}'
 idle refused "$BROWSER" POST /single/v2/jobs '{"operation": "createJobInstance", "job": {"operation": "ping"}}'
 idle refused "$BROWSER" POST /single/v2/jobs \
-	"{\"job\": {\"operation\": \"ping\", \"text\": \"$(printf '%020000d' 0)\"}, \"operation\": \"createJobInstance\"}"
+	"{\"job\": {\"operation\": \"ping\", \"text\": \"$(printf '%050000d' 0)\"}, \"operation\": \"createJobInstance\"}"
 cp idle.got jar
 job after-refusal
 got after-refusal 200

@@ -133,7 +133,8 @@ logout_misses_a_node() {
 	local -A former
 	shared
 	for node in "${NODES[@]}"; do former[$node]=$(session_of "$node"); done
-	unreachable cc1 gets '200 0' /proxy/auth/logout
+	unreachable cc1 gets '503 0' /proxy/auth/logout
+	grep -q 'not every node has confirmed it' "$LAB_RUN/body" || wrong "it says: $(cat "$LAB_RUN/body")"
 	has_sessions ''
 	gets '401 0' /proxy/auth/check
 	for node in cc2 cc3; do ! knows "$node" "${former[$node]}" || wrong "$node still has the session"; done
@@ -161,5 +162,5 @@ t_run "the login service is unprivileged, comes back when it is killed, and is r
 t_run "a later node refuses the login: the first success counts" later_node_refuses
 t_run "a node fails during the login: the others get it" node_dies
 t_run "the user stays logged in when their web UI restarts and the virtual IP moves" request_goes_on
-t_run "a logout ends the session on every node that can be reached" logout_misses_a_node
+t_run "a logout ends the session on every node that can be reached, and says that one cannot" logout_misses_a_node
 t_run "a pool shares logins too" in_a_pool
