@@ -35,6 +35,7 @@ static const struct row {
     {"node", SEVERITY_WARNING, NULL, "", false},
     /* Of all web UIs together, which have no metrics. */
     {"registration", SEVERITY_WARNING, "run \"ccmgradm adduser\" there", "", false},
+    {"cannot-follow", SEVERITY_OK, NULL, "", false},
     /* Of "cmonha-ui verify": verify/verification.h. */
     {"no-page", SEVERITY_CRITICAL,
 	"open that port on the proxies, and see \"cmonha-ui status\" there",
@@ -121,6 +122,7 @@ static const struct row {
     /* An administrator may want it so. The first is a warning of problems.h. */
     {"advice", SEVERITY_OK, NULL, "", false},
     {"slow", SEVERITY_OK, NULL, "", true},
+    {"refusals", SEVERITY_OK, NULL, "", true},
     {"disabled", SEVERITY_OK, NULL, "never-applied", true},
 };
 #define ROWS COUNT_OF(rows)

@@ -197,6 +197,8 @@ node_state_get(struct node_state *state, const struct config *config)
 		ports_find_foreign(&config->cluster, self, &config->users, problems);
 	json_object_set_new(
 	    facts, "notes", add_inspection(state->root, &config->cluster, problems));
+	json_array_extend(member(facts, "notes"), member(report, "notes"));
+	json_object_del(report, "notes");
 	json_object_del(report, "pid");
 	json_object_del(report, "installed");
 	json_object_update(facts, report);

@@ -26,6 +26,7 @@
  *	leader    {name, since, before}, see watch/leadership.h; may be absent
  *	installed {haproxy, keepalived}: their versions
  *	problems  of cluster/finding.h
+ *	notes     the same; may be absent
  *	pid       of the watcher; 0: there is no report
  *
  * Unless it is current, the state is "unknown", the rest null or empty.

@@ -4,8 +4,9 @@
 
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/haproxy_stat.h"
+#include "haproxy/refusals.h"
 
-#define REPORT "show info;show stat -1 4 -1"
+#define REPORT "show info;show stat -1 4 -1;" REFUSALS_QUERY
 /* A wait that ends so much later than it should was not HAProxy's fault. */
 #define LATE_MS 200
 

@@ -11,6 +11,7 @@
 #include "cluster/services.h"
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/haproxy_stat.h"
+#include "haproxy/refusals.h"
 #include "host/watch_report.h"
 #include "watch/holder_findings.h"
 #include "watch/old_workers.h"
@@ -93,6 +94,35 @@ list_problems(const struct watched *now)
 	return found;
 }
 
+static void
+note_refusals(const struct watched *now, const char *table, const char *what,
+    const char *remedy, json_t *notes)
+{
+	struct refusals refused = refusals_read(text_string(&now->report), table);
+
+	if (refused.count)
+		finding_add(notes, "refusals", remedy,
+		    "in the last hour HAProxy has refused %lld %s%s, %sfrom %s",
+		    refused.count, what, refused.count > 1 ? "s" : "",
+		    refused.clients > 1 ? "most often " : "",
+		    ADDRESS_TEXT(&refused.most));
+}
+
+static json_t *
+list_notes(const struct watched *now)
+{
+	json_t *notes = json_array();
+
+	note_refusals(now, REFUSED_CONNECTIONS, "connection",
+	    "if many users share that address, raise client_connections in section [ui]",
+	    notes);
+	note_refusals(now, REFUSED_CHANGES, "possibly repeated change",
+	    "without a failover or a double click, see that a load balancer keeps each "
+	    "client on one proxy",
+	    notes);
+	return notes;
+}
+
 static json_t *
 describe_haproxy(const struct watched *now, const char *root)
 {
@@ -129,6 +159,7 @@ report_write(const struct watched *now, const char *root)
 	json_object_set_new(
 	    all, "drained_peers", leadership_list_drained(&now->leadership));
 	json_object_set_new(all, "problems", list_problems(now));
+	json_object_set_new(all, "notes", list_notes(now));
 	return members_write(BELOW(root, WATCH_REPORT_FILE), all);
 }
 

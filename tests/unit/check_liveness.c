@@ -9,13 +9,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "haproxy/refusals.h"
 #include "listening.h"
 #include "scratch.h"
 #include "test_clock.h"
 #include "unit.h"
 
-#define SOCKET "run/cmonha-ui/haproxy.sock"
-#define REPORT "Name: HAProxy\nUptime_sec: 5\n"
+#define SOCKET   "run/cmonha-ui/haproxy.sock"
+#define QUESTION "show info;show stat -1 4 -1;" REFUSALS_QUERY "\n"
+#define REPORT   "Name: HAProxy\nUptime_sec: 5\n"
 
 static struct text report;
 
@@ -49,8 +51,7 @@ START_TEST(answers)
 		ck_assert_int_eq(liveness_ask(scratch, &report), LIVENESS_ANSWERS);
 		ck_assert_str_eq(text_string(&report), REPORT);
 	}
-	scratch_expect("answer.requests",
-	    "show info;show stat -1 4 -1\nshow info;show stat -1 4 -1\n");
+	scratch_expect("answer.requests", QUESTION QUESTION);
 }
 END_TEST
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/member.h"
 #include "host/watch_report.h"
 #include "scratch.h"
 #include "unit.h"
@@ -80,7 +81,7 @@ START_TEST(all)
 		"cc2", "down", "L7STS/200") "," ENTRY("cc3", "maintenance",
 		"/200") "]},"
 			"\"installed\":{\"haproxy\":\"2.6.13\",\"keepalived\":null}," NO_LEADER
-			"\"drained_peers\":[],\"problems\":[" WATCH
+			"\"drained_peers\":[],\"notes\":[],\"problems\":[" WATCH
 			"\"interface eth1 was recreated, and keepalived has to be restarted\"}]}");
 }
 END_TEST
@@ -92,7 +93,7 @@ START_TEST(nothing_is_known)
 		      "\"haproxy\":{\"answers\":false,\"version\":null,"
 		      "\"old_workers\":0,\"servers\":[]},"
 		      "\"installed\":{\"haproxy\":null,\"keepalived\":null}," NO_LEADER
-		      "\"drained_peers\":[],\"problems\":[]}");
+		      "\"drained_peers\":[],\"notes\":[],\"problems\":[]}");
 }
 END_TEST
 
@@ -109,10 +110,31 @@ START_TEST(problems)
 	    "\"haproxy\":{\"answers\":false,\"version\":null,"
 	    "\"old_workers\":0,\"servers\":[]},"
 	    "\"installed\":{\"haproxy\":null,\"keepalived\":null}," NO_LEADER
-	    "\"drained_peers\":[],\"problems\":[" WATCH "\"HAProxy does not answer\","
+	    "\"drained_peers\":[],\"notes\":[],\"problems\":[" WATCH
+	    "\"HAProxy does not answer\","
 	    "\"remedy\":\"see \\\"journalctl -u cmonha-ui-haproxy\\\"\"}," WATCH
 	    "\"this node does not have its address 10.0.0.101\"}," WATCH
 	    "\"there is no interface eth1\"}]}");
+}
+END_TEST
+
+START_TEST(refusals_are_noted)
+{
+	json_auto_t *written = NULL;
+	const json_t *note;
+
+	text_addf(&now.report,
+	    "# table: cmonha_ui_refused_connections, type: ipv6, size:100, used:2\n"
+	    "0x1: key=::ffff:10.0.0.52 use=0 exp=9 conn_rate(3600000)=2\n"
+	    "0x2: key=::ffff:10.0.0.53 use=0 exp=9 conn_rate(3600000)=20\n");
+	ck_assert_int_eq(report_write(&now, scratch), 0);
+	written = json_load_file(scratch_path(WATCH_REPORT_FILE + 1), 0, NULL);
+	ck_assert_uint_eq(json_array_size(member(written, "notes")), 1);
+	note = json_array_get(member(written, "notes"), 0);
+	ck_assert_str_eq(member_string(note, "text"),
+	    "in the last hour HAProxy has refused 22 connections, most often from 10.0.0.53");
+	ck_assert_ptr_nonnull(
+	    strstr(member_string(note, "remedy"), "client_connections"));
 }
 END_TEST
 
@@ -146,6 +168,7 @@ unit_suite(void)
 	tcase_add_test(cases, all);
 	tcase_add_test(cases, nothing_is_known);
 	tcase_add_test(cases, problems);
+	tcase_add_test(cases, refusals_are_noted);
 	tcase_add_test(cases, restored);
 	suite_add_tcase(suite, cases);
 	return suite;
