@@ -105,9 +105,10 @@ command_init(const struct arguments *arguments)
 	}
 	if (status == 0 && !arguments->quiet && cluster->follow)
 		puts(
-		    "follow = yes keeps users logged in when the leader changes, but the SSH "
-		    "console then\nworks only in the leader's own web UI; "
-		    "--set ui.follow=no keeps the console instead");
+		    "With ClusterControl 2.4 or later, follow = yes keeps users logged in when "
+		    "the leader\nchanges, but the SSH console then works only in the leader's "
+		    "own web UI;\n--set ui.follow=no keeps the console instead. Earlier "
+		    "versions ask for a new login.");
 	if (status == 0 && !arguments->quiet)
 		printf("wrote %s; %s\n", path,
 		    streq(path, CLUSTER_FILE)

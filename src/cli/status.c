@@ -26,7 +26,7 @@ print_role(const json_t *status)
 	printf("\n              %s\n", member_string(check, "explanation"));
 }
 
-/* What it means for the users, and what to do about it. */
+/* What it means for the users. If an apply would help, a problem says so. */
 static void
 print_web_ui(const json_t *status)
 {
@@ -40,9 +40,9 @@ print_web_ui(const json_t *status)
 			? ""
 			: ", but no leader is reached now");
 	else
-		printf("  web UI      shows this node's controller: %s.\n"
-		       "              Its users log in again when the leader changes. "
-		       "To change that: cmonha-ui apply\n",
+		printf(
+		    "  web UI      shows this node's controller: %s.\n"
+		    "              Its users log in again when the leader changes.\n",
 		    member_string(web_ui, "reason"));
 }
 

@@ -230,6 +230,32 @@ judge_registration(
 		    open.data);
 }
 
+void
+judgement_note_web_uis(
+    const struct cluster *cluster, const struct answer *answers, json_t *findings)
+{
+	AUTO(text) names = {0};
+	const char *reason = NULL;
+
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		const json_t *web_ui = member(answers[i].status, "web_ui");
+
+		/* A node reports that problem if its web UI could follow. */
+		if (!json_is_object(web_ui) || member_is_true(web_ui, "follows") ||
+		    findings_count(
+			member(answers[i].status, "problems"), "not-following"))
+			continue;
+		text_add_item(&names, cluster->nodes[i].name);
+		reason = reason ? reason : member_string(web_ui, "reason");
+	}
+	if (reason)
+		finding_add(findings, "cannot-follow", NULL,
+		    "follow has no effect on %s (%s), so users are sent to the leader's own "
+		    "web UI, and log in again when the leader changes%s",
+		    names.data, reason,
+		    cluster->shared_login ? ", in spite of shared_login" : "");
+}
+
 /* Comments may differ. Versions before 0.6.0 report only a checksum of the bytes. */
 static bool
 have_same_settings(const struct cluster *cluster, const struct answer *answers)
@@ -310,6 +336,7 @@ list_notes(const struct cluster *cluster, const struct answer *answers)
 				    notes, of_node(json_copy(note), node));
 	}
 	compare_certificates(cluster, answers, notes);
+	judgement_note_web_uis(cluster, answers, notes);
 	return notes;
 }
 

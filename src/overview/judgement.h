@@ -54,4 +54,9 @@ bool judgement_controller_runs(const struct answer *answer);
 void judgement_add_stopped(const struct cluster *cluster,
     const struct answer answers[static NODES_MAX], struct text *names);
 
+/* Appends one note for the web UIs that cannot follow the leader, whatever is applied.
+ */
+void judgement_note_web_uis(
+    const struct cluster *cluster, const struct answer *answers, json_t *findings);
+
 #endif

@@ -255,7 +255,7 @@ explain(const struct ccmgr_server *server, struct web_ui *note)
 		text_addf(&state, "its file " CCMGR_FILE " %s", server->fault);
 	else if (!server->conf->is_recent)
 		text_addf(&state,
-		    "its server (ccmgr) is older than 2.4, which logs its users in again by itself");
+		    "ccmgr is older than 2.4, and cannot log its users in at another leader");
 	else if (!urls.length)
 		text_addf(&state, "its file " CCMGR_FILE " names no controller");
 	else

@@ -1,4 +1,5 @@
 #include "base/member.h"
+#include "overview/judgement.h"
 #include "verify/verification.h"
 
 /* More than rounding explains. Logs and certificates mind it; failover does not. */
@@ -16,22 +17,17 @@ verify_web_uis(struct verification *verification)
 		    member(verification->answers[i].status, "problems");
 		const char *name = verification->cluster->nodes[i].name;
 
-		if (!json_is_object(web_ui))
-			continue;
-		if (findings_count(problems, "not-following") ||
+		if (!member_is_true(web_ui, "follows") ||
 		    findings_count(problems, "cut-off"))
-			continue; /* the node has said it */
-		if (!member_is_true(web_ui, "follows"))
-			finding_add(verification->findings, "not-following",
-			    "run \"cmonha-ui apply\" there",
-			    "the web UI of %s does not follow the leader (%s)", name,
-			    member_string(web_ui, "reason"));
-		else if (!member_is_true(web_ui, "reaches_leader"))
+			continue; /* the node has said it, or the note below does */
+		if (!member_is_true(web_ui, "reaches_leader"))
 			finding_add(verification->findings, "cut-off", NULL,
 			    "the web UI of %s does not reach the leader", name);
 		else
 			text_add_item(&following, name);
 	}
+	judgement_note_web_uis(
+	    verification->cluster, verification->answers, verification->findings);
 	if (following.length)
 		json_array_append_new(verification->seen,
 		    json_sprintf("web UIs that follow the leader: %s", following.data));

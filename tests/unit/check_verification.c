@@ -176,8 +176,12 @@ START_TEST(web_uis)
 	answer(1, "{\"web_ui\": {\"follows\": false, \"reason\": \"why\"}}");
 	answer(2, "{\"web_ui\": {\"follows\": true, \"reaches_leader\": false}}");
 	verify_web_uis(&verification);
-	expect("the web UI of cc2 does not follow the leader (why)\n"
-	       "the web UI of cc3 does not reach the leader\n");
+	ck_assert_int_eq(
+	    finding_severity(json_array_get(verification.findings, 1)), SEVERITY_OK);
+	expect(
+	    "the web UI of cc3 does not reach the leader\n"
+	    "follow has no effect on cc2 (why), so users are sent to the leader's own "
+	    "web UI, and log in again when the leader changes\n");
 }
 END_TEST
 

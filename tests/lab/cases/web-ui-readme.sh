@@ -50,6 +50,7 @@ certificate() {
 	quietly readme_run certificate cc1
 	said '^verify: OK'
 	! role_is_from_s9s || said 'controller of cc2: CMON HA, .* by s9s'
+	! ui_is_old || said '^note: follow has no effect on cc1, cc2, cc3 .*older than 2.4'
 	for node in cc2 cc3; do exits 0 "$node" cmonha-ui verify; done
 	node_exec cc3 openssl x509 -in /etc/cmonha-ui/certificate.pem >"$LAB_RUN/authority.pem"
 	password=$(node_exec cc1 sed -n 's/^stats //p' /etc/cmonha-ui/stats.passwords)
@@ -60,6 +61,22 @@ certificate() {
 	for node in "${NODES[@]}" client; do node_exec "$node" nft delete table inet readme; done
 }
 
+serves_alone() { status_has "$(holder)" "[.haproxy.servers[] | select(.state == \"up\") | .name] | unique == [\"$1\"]"; }
+# Only the leader's own web UI serves. The user's address was last sent to another one.
+first_login_after_a_move() {
+	local node
+	for node in cc3 cc2; do
+		make_leader "$node"
+		wait_until 5 serves_alone "$node" || wrong "the users are not sent to $node: $(plugin)"
+		log_in "$SITE" -m 60 || wrong "the first login at $node fails"
+		[ "$(data_from "$SITE" -m 60)" = "$node" ] || wrong "the first login at $node is lost"
+		browser -f -m 60 -d '{"username":"dba"}' "$SITE/proxy/auth/apply-controller-session" >/dev/null ||
+			wrong "the web UI of $node does not get the controller's cookie"
+	done
+	all_well
+}
+
 t_run "the README's first commands, behind its firewalls: a user gets the leader's data" first_file
 t_run "its commands for a certificate: the UI and the cluster page have it, also on the next node" certificate
+! ui_is_old || t_run "with release 2.3.4 a change of leader costs one login" first_login_after_a_move
 t_run "the first file again, which the other cases begin with" with_keys

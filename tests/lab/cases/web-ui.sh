@@ -14,7 +14,15 @@ with_keys() {
 
 # curl 7.88 reads its cookies again before it saves them, which would bring deleted ones back; a pipe is empty by then.
 browser() { node_exec client curl -sk -m 8 --compressed -b <(cat "$LAB_RUN/cookies" 2>/dev/null) -c "$LAB_RUN/cookies" -H 'Content-Type: application/json' "$@"; }
-log_in() { browser -f -d '{"username":"dba","password":"secret"}' "$1/proxy/auth/login" "${@:2}" >/dev/null; }
+ui_is_old() { [ "${LAB_UI_RELEASE:-}" = 2.3.4 ]; }
+log_in() {
+	if ui_is_old; then
+		browser -f -d '{"operation":"authenticateWithPassword","user_name":"dba","password":"secret"}' "$1/single/v2/auth" "${@:2}" |
+			jq -e -n 'input | .request_status == "Ok"' >/dev/null
+	else
+		browser -f -d '{"username":"dba","password":"secret"}' "$1/proxy/auth/login" "${@:2}" >/dev/null
+	fi
+}
 # data_from SITE: whose controller answers there.
 data_from() { browser -d '{"operation":"getAllClusterInfo"}' "$1/single/v2/clusters" "${@:2}" | jq -r '.answered_by // empty' 2>/dev/null; }
 # Logs in again if it must, but rarely: failed logins count against a limit.

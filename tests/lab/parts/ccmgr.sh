@@ -6,6 +6,8 @@
 # Each node has a certificate and logins of its own. User dba, password secret; a controller does not know the sessions of
 # another one. It is not known how CMON refuses such a session: that of cc2 does it with HTTP status 200 and AuthRequired,
 # the others with status 401 (LAB_SIM_OPTIONS='--own-sessions 401': all of them).
+#
+# LAB_UI_RELEASE=2.3.4: the simulated server has the habits of that release, and the tests log in as its users do.
 
 CCMGR_PAGE=/var/www/html/clustercontrol-mcc
 
@@ -60,7 +62,7 @@ write_ccmgr_yaml() {
 }
 
 write_ccmgr_unit() {
-	cat <<-'EOF'
+	cat <<-EOF
 		[Unit]
 		Description=ClusterControl's web UI server
 		After=network.target
@@ -69,9 +71,10 @@ write_ccmgr_unit() {
 		User=s9s_cc
 		Group=severalnines
 		AmbientCapabilities=CAP_NET_BIND_SERVICE
+		Environment=LAB_UI_RELEASE=${LAB_UI_RELEASE:-}
 		EnvironmentFile=-/etc/default/cmon-proxy.env
 		ExecStart=/usr/bin/ccmgr --basedir=/usr/share/ccmgr/
-		ExecReload=/bin/kill -HUP $MAINPID
+		ExecReload=/bin/kill -HUP \$MAINPID
 		Restart=always
 
 		[Install]

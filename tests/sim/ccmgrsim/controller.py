@@ -18,6 +18,27 @@ class Unreachable(Exception):
     """The controller did not answer, or does not know the user."""
 
 
+def unverified() -> ssl.SSLContext:
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    tls.check_hostname = False
+    tls.verify_mode = ssl.CERT_NONE
+    return tls
+
+
+def relay(url: str, path: str, body: bytes, cookies: str) -> tuple[int, bytes, str]:
+    """Status, body and cookie of the reply to a request with the browser's own cookies."""
+    connection = http.client.HTTPSConnection(url, timeout=ANSWER_WITHIN, context=unverified())
+    try:
+        connection.request("POST", path, body, {"Cookie": cookies})
+        response = connection.getresponse()
+        cookie = response.headers.get("Set-Cookie", "").partition(";")[0]
+        return response.status, response.read(), cookie and f"{cookie}; Path=/"
+    except (OSError, http.client.HTTPException):
+        return 500, b'{"request_status":"UnknownError"}', ""
+    finally:
+        connection.close()
+
+
 class Controller:
     """Asks, and logs in first if the controller wants that. Connections are kept and used again."""
 
@@ -27,9 +48,7 @@ class Controller:
         self._cookie = ""
         self._idle: list[http.client.HTTPSConnection] = []
         self._lock = threading.Lock()
-        self._tls = ssl.create_default_context()
-        self._tls.check_hostname = False
-        self._tls.verify_mode = ssl.CERT_NONE
+        self._tls = unverified()
 
     def log_in(self) -> dict[str, Any]:
         """The user, as the controller knows them."""

@@ -14,9 +14,9 @@ from http.cookies import CookieError, SimpleCookie
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-from .controller import Controller, Unreachable
+from .controller import Controller, Unreachable, relay
 from .http2 import Session
-from .settings import Settings
+from .settings import IS_OLD, Settings
 
 TLS_HANDSHAKE = b"\x16"  # how a TLS client begins
 HANDSHAKE_WITHIN = 10.0  # seconds
@@ -45,7 +45,7 @@ class Ui:
     def log_in(self, user: str, password: str) -> str | None:
         """The cookie of a new session, if this server or a controller knows the user."""
         if user in self.own_users:
-            return self._new_session(user) if password == self.own_users[user] else None
+            return self.new_session(user) if password == self.own_users[user] else None
         known = False
         for instance in self.settings.instances:
             controller = Controller(instance["url"], user, password)
@@ -56,9 +56,9 @@ class Ui:
         if not known:
             return None
         self._passwords[user] = password
-        return self._new_session(user)
+        return self.new_session(user)
 
-    def _new_session(self, user: str) -> str:
+    def new_session(self, user: str) -> str:
         cookie = secrets.token_hex(COOKIE_LENGTH // 2)
         self._sessions[cookie] = user
         return cookie
@@ -167,7 +167,7 @@ class Web(Handler):
             shown = self.server.ui.at_start
             facts = {
                 "SINGLE_CONTROLLER": shown.values["single_controller"],
-                "POOL_VISIBLE": shown.values["pool_visible"],
+                "POOL_VISIBLE": shown.values.get("pool_visible"),
                 "INSTANCES": shown.instances,
             }
             self.answer(200, f"window.CCMGR = {json.dumps(facts)};".encode(), "application/javascript")
@@ -182,6 +182,8 @@ class Web(Handler):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         if path.startswith("/proxy/"):
             self._own(path, body)
+        elif IS_OLD and path.startswith("/single/v2/"):
+            self._relay(path.removeprefix("/single"), body)
         elif path == "/single/v2/auth" and b'"authenticateWithPassword"' in body:
             self._log_in(body, "user_name")
         elif path.startswith("/single/v2/"):
@@ -194,6 +196,8 @@ class Web(Handler):
         user = ui.user(self.cookie)
         if path == "/proxy/auth/login":
             self._log_in(body, "username")
+        elif IS_OLD and path == "/proxy/auth/apply-controller-session":
+            self._adopt_session()
         elif path == "/proxy/auth/register":
             self._register(json.loads(body)["user"])
         elif path == "/proxy/auth/elevate-session":
@@ -258,6 +262,21 @@ class Web(Handler):
         except Unreachable as error:
             status, reply = 502, {"error": str(error)}
         self.answer(status, json.dumps(reply).encode(), "application/json")
+
+    def _ask_as_browser(self, path: str, body: bytes) -> tuple[int, bytes, str]:
+        single = self.server.ui.settings.single or {"url": ""}
+        return relay(single["url"], path, body, "; ".join(self.headers.get_all("Cookie", [])))
+
+    def _relay(self, path: str, body: bytes) -> None:
+        status, reply, cookie = self._ask_as_browser(path, body)
+        self.answer(status, reply, "application/json", **({"Set_Cookie": cookie} if cookie else {}))
+
+    def _adopt_session(self) -> None:
+        """A session of this server, for a browser that has one of the controller."""
+        if b'"answered_by"' in self._ask_as_browser("/v2/clusters", b'{"operation":"getAllClusterInfo"}')[1]:
+            self.say("Ok", cookie=self.server.ui.new_session("adopted"))
+        else:
+            self.say("AccessDenied", "User not found or wrong password")
 
     def _file(self, path: str) -> None:
         """What is no file is the page: it finds its way by itself."""

@@ -26,6 +26,11 @@ DEFAULTS: Map = {
     "http_port": 80,
 }
 
+# Release 2.3.4 lacks this key, and hands the controller's own cookie to the browser.
+IS_OLD = os.environ.get("LAB_UI_RELEASE") == "2.3.4"
+if IS_OLD:
+    del DEFAULTS["pool_visible"]
+
 _KEY = re.compile(r"([A-Za-z0-9_.-]+):(?: +(.*))?")
 _PLAIN = re.compile(r"[A-Za-z0-9/_][A-Za-z0-9/_.@:-]*[A-Za-z0-9/_.@-]|[A-Za-z0-9/_]")
 _WORDS = {"true": True, "false": False, "null": None, "~": None, "": None, "[]": [], "{}": {}}
