@@ -1,0 +1,145 @@
+"""comparison [--long] [--seed SEED] [--count N] [--certificate] PEM: the cases of ../transparency.sh, on its host.
+
+It sends the same requests directly and along each way, and compares what the server and the client have got.
+"""
+
+import argparse
+import concurrent.futures
+import itertools
+import pathlib
+import subprocess
+import sys
+import time
+from dataclasses import dataclass, replace
+
+import client
+import messages
+import server
+from client import Address
+from differences import DIFFERENCES, Exchange
+from messages import Case, Message, Progress
+
+NODE, VIP = "10.0.0.101", "10.0.0.200"
+WEB_UI, PLAIN_WEB_UI, CONTROLLER = Address(NODE, 443), Address(NODE, 80, False), Address(NODE, 9501)
+PEOPLE, PROGRAMS = ("browser", "script", "program"), ("program", "program", "s9s")
+MANUAL = pathlib.Path(__file__).parents[3] / "conf/man/cmonha-ui.7"
+numbers = itertools.count(1)
+
+
+@dataclass(frozen=True)
+class Way:
+    name: str
+    address: Address
+    server: Address
+    stages: tuple[str, ...]
+    clients: tuple[str, ...]
+    versions: tuple[str, ...] = ("1.1", "1.1", "1.0")
+    prefix: str = ""
+
+
+RPC_ADDRESS = Way("rpc_address", Address(VIP, 10004), CONTROLLER, ("http", "leader"), PROGRAMS)
+WITHOUT_CERTIFICATE = (
+    Way("TLS without a certificate", Address(VIP, 81), WEB_UI, (), PEOPLE),
+    Way("plain HTTP", Address(VIP, 82, False), PLAIN_WEB_UI, ("http",), PEOPLE),
+    RPC_ADDRESS)
+WITH_CERTIFICATE = (
+    Way("shared_login", Address(VIP, 81), WEB_UI, ("http", "certificate"), PEOPLE, ("1.1", "1.0", "2"), "/single"),
+    Way("the leader port", Address("127.0.0.1", 10001), CONTROLLER, ("http", "leader"), PROGRAMS),
+    replace(RPC_ADDRESS, name="rpc_address with a certificate"))
+
+
+def get_page(address: Address, kind: str = "browser") -> Message:
+    case = Case(client=kind, method="GET")
+    return client.ask(address, case, "/", client.make_headers(case, "", []), Progress())
+
+
+def await_way(way: Way) -> None:
+    until = time.monotonic() + client.PATIENCE
+    while True:
+        try:
+            if get_page(way.address).body == server.LEADER:
+                return
+        except OSError:
+            pass
+        assert time.monotonic() < until, f"{way.name} does not open"
+        time.sleep(0.1)
+
+
+def choose_cookies(way: Way, case: Case, is_direct: bool) -> list[str]:
+    session = f"s{case.number}"
+    cookies = [f"sid={session}"] if case.cookies in ("plain", "shared") else []
+    if "certificate" in way.stages and not is_direct:
+        if case.cookies == "shared":
+            cookies = [f"sid=~cc1:{session}~cc9:other"]
+        if case.client != "program":
+            cookies += [line.partition(";")[0] for line in get_page(way.address, case.client).values("set-cookie")]
+    return cookies
+
+
+def exchange(way: Way, case: Case, is_direct: bool) -> Exchange:
+    address, target = way.server if is_direct else way.address, way.prefix + case.target
+    entry = server.expected[str(case.number)] = server.Expected(case)
+    headers = client.make_headers(case, str(case.number), choose_cookies(way, case, is_direct))
+    if is_direct:
+        case = replace(case, version=case.version.replace("2", "1.1"), pause=0, idle=0)
+        entry.case = case
+    responses = [client.ask(address, case, target, headers, entry.progress)]
+    while responses[-1].start == "307" and len(responses) < 5:
+        location = target.partition("?")[0] + responses[-1].values("location")[0]
+        responses.append(client.ask(address, case, location, headers, entry.progress))
+    assert len(entry.requests) == 1, f"it has arrived {len(entry.requests)} times, with status {responses[-1].start}"
+    return Exchange(entry.requests[0], responses[-1], responses[:-1])
+
+
+def compare(way: Way, case: Case) -> str:
+    """What is wrong; empty if nothing is."""
+    try:
+        direct, ours = exchange(way, case, True), exchange(way, case, False)
+        assert (direct.request.body, direct.response.body) == (case.body, case.reply), "the direct way fails"
+        for _, stage, undo in DIFFERENCES:
+            if stage in way.stages:
+                undo(case, direct, ours)
+        assert not ours.redirects, "it is redirected"
+        for wanted, got in (direct.request, ours.request), (direct.response, ours.response):
+            assert got.start == wanted.start, f"{got.start}, not {wanted.start}"
+            assert got.headers == wanted.headers, f"these headers differ: {set(got.headers) ^ set(wanted.headers)}"
+            assert got.body == wanted.body, f"{got.start}: {len(got.body)} other bytes, {got.body[:40]!r}"
+    except (AssertionError, OSError, ValueError, subprocess.CalledProcessError) as error:
+        return f"{error!r:.300} in {case}"
+    return ""
+
+
+def report(name: str, faults: list[str]) -> None:
+    print(*(f"      {fault}\n" for fault in faults), "not ok - " if faults else "ok - ", name, sep="", flush=True)
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--long", action="store_true")
+    parser.add_argument("--seed", default="1")
+    parser.add_argument("--count", type=int, default=40)
+    parser.add_argument("--certificate", action="store_true")
+    parser.add_argument("pem")
+    options = parser.parse_args()
+    for address in WEB_UI, PLAIN_WEB_UI, CONTROLLER:
+        server.listen(address.port, options.pem if address.has_tls else None)
+    ways = WITH_CERTIFICATE if options.certificate else WITHOUT_CERTIFICATE
+    for way in ways:
+        await_way(way)
+    outcomes = {}
+    # The long pauses pass side by side.
+    with concurrent.futures.ThreadPoolExecutor(50 if options.long else 2) as pool:
+        for way in ways:
+            cases = (messages.long_pauses(tuple(sorted(set(way.clients)))) if options.long else
+                     messages.sample(options.seed + way.name, options.count, way.clients, way.versions))
+            outcomes[way] = [pool.submit(compare, way, replace(case, number=next(numbers))) for case in cases]
+    for way, futures in outcomes.items():
+        faults = [future.result() for future in futures if future.result()]
+        report(f"{way.name}: {len(futures)} requests pass as they do directly", faults)
+    manual = MANUAL.read_text()
+    report("the manual lists these differences", [each for each, _, _ in DIFFERENCES if f".It {each}\n" not in manual])
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,81 @@
+"""The intended differences between a request through cmonha-ui and a direct one.
+
+Each function undoes one of them in both exchanges, and asserts what is promised instead. Whatever still differs
+is a fault. The titles are those of the list "What differs from a direct connection" in cmonha-ui(7).
+"""
+
+from collections.abc import Callable
+from dataclasses import dataclass, field
+
+from messages import READ, Case, Message
+
+
+@dataclass
+class Exchange:
+    request: Message
+    response: Message
+    redirects: list[Message] = field(default_factory=list)
+
+
+def spelling(_: Case, direct: Exchange, ours: Exchange) -> None:
+    """Headers in small letters and in order, each cookie by itself, and nothing that concerns only one connection."""
+    for message in (direct.request, direct.response, ours.request, ours.response):
+        cookies = [cookie for value in message.values("cookie") for cookie in value.split("; ")]
+        message.remove("connection", "content-length", "transfer-encoding", "cookie")
+        headers = [(name.lower(), value) for name, value in message.headers] + [("cookie", each) for each in cookies]
+        message.headers = sorted(headers, key=lambda header: header[0])
+
+
+def address(_: Case, direct: Exchange, ours: Exchange) -> None:
+    told = ours.request.values("x-forwarded-for")
+    assert told == ["10.0.0.101"], f"the address is {told}"
+    assert ours.request.values("x-forwarded-proto") == ["https"]
+    for request in (direct.request, ours.request):
+        request.remove("x-forwarded-for", "x-forwarded-proto")
+
+
+def cookies(case: Case, direct: Exchange, ours: Exchange) -> None:
+    got = ours.response.values("set-cookie")
+    if case.client != "browser" and got and (case.reply_cookie or case.cookies in ("plain", "shared")):
+        assert got[-1].startswith("sid="), "a program's last cookie is not its session"
+    ours.request.headers = [each for each in ours.request.headers if not each[1].startswith("cmonha.")]
+    ours.response.headers = [
+        (name, value.replace("sid=~cc1:", "sid=").replace("~cc9:other", "") if case.cookies == "shared" else value)
+        for name, value in ours.response.headers if not value.startswith("cmonha.")]
+
+
+def renewal(case: Case, direct: Exchange, ours: Exchange) -> None:
+    if ours.redirects:
+        redirect = ours.redirects.pop()
+        assert case.method == "GET" or (case.method == "POST" and case.operation == READ), "a change is redirected"
+        assert case.client == "script" or (case.client == "browser" and case.site == "same-origin")
+        assert b'"Ok"' not in redirect.body
+
+
+def expect_at_web_ui(case: Case, direct: Exchange, ours: Exchange) -> None:
+    if case.client in ("browser", "script"):
+        direct.request.remove("expect")
+
+
+def expect_at_controller(case: Case, direct: Exchange, ours: Exchange) -> None:
+    if len(case.body) < 1000 and not case.is_chunked:
+        direct.request.remove("expect")
+
+
+def compression(case: Case, direct: Exchange, ours: Exchange) -> None:
+    if case.client != "s9s":
+        direct.request.remove("accept-encoding")
+
+
+Undo = Callable[[Case, Exchange, Exchange], None]
+
+# By the stage that makes them: "http" is any that reads HTTP.
+DIFFERENCES: tuple[tuple[str, str, Undo], ...] = (
+    ("Spelling", "http", spelling),
+    ("The client's address", "certificate", address),
+    ("Cookies", "certificate", cookies),
+    ("Renewal", "certificate", renewal),
+    ("Expect", "certificate", expect_at_web_ui),
+    ("Expect", "leader", expect_at_controller),
+    ("Compression", "leader", compression),
+)

@@ -1,0 +1,90 @@
+"""Stands for the web UI and for the controller. It records each request of a case, and replies as the case says."""
+
+import contextlib
+import socket
+import ssl
+import threading
+from dataclasses import dataclass, field
+
+import wire
+from messages import Case, Message, Progress
+
+LEADER = b'{"request_status":"Ok","controller_status":"CmonControllerLeader"}'
+PATIENCE = 60.0
+
+
+@dataclass
+class Expected:
+    case: Case
+    requests: list[Message] = field(default_factory=list)
+    progress: Progress = field(default_factory=Progress)
+
+
+expected: dict[str, Expected] = {}  # by the header X-Case
+
+
+def reply(connection: socket.socket, entry: Expected, version: str) -> bool:
+    """True if the connection stays open."""
+    case = entry.case
+    framing = "end" if version == "HTTP/1.0" and case.reply_framing != "length" else case.reply_framing
+    content_type = "text/event-stream" if framing == "stream" else "application/json"
+    headers = [("Content-Type", content_type), ("X-Other", "a, b")]
+    if case.reply_cookie:
+        headers.append(("Set-Cookie", f"sid={'n' * case.reply_cookie}; Path=/; HttpOnly"))
+    headers.append({"length": ("Content-Length", str(len(case.reply))), "end": ("Connection", "close")}.get(
+        framing, ("Transfer-Encoding", "chunked")))
+    head = wire.format_head(f"HTTP/1.1 {case.status} Status", headers)
+    first, second = wire.halves(case.reply, framing in ("chunks", "stream"))
+    if framing == "stream":
+        connection.sendall(head + first)
+        if not entry.progress.has_begun.wait(PATIENCE):
+            return False
+        head = first = b""
+    wire.send(connection, head + first, case.pause, second)
+    return framing != "end" and version == "HTTP/1.1"
+
+
+def converse(connection: socket.socket) -> None:
+    with connection.makefile("rb") as stream:
+        stays = True
+        while stays:
+            request = wire.read_head(stream)
+            request.start, _, version = request.start.rpartition(" ")
+            if request.values("expect"):
+                connection.sendall(b"HTTP/1.1 100 Continue\r\nX-Interim: server\r\n\r\n")
+            wire.read_body(stream, request, False)
+            entry = expected.get("".join(request.values("x-case")))
+            # The others are health checks, and renewals, which have the client's headers.
+            if entry and "/proxy/auth/" not in request.start:
+                entry.requests.append(request)
+                # HAProxy may cut a reply off that it reads along with the interim one: see "Expect" in the manual.
+                if request.values("expect") and not entry.progress.has_interim.wait(PATIENCE):
+                    return
+                stays = reply(connection, entry, version)
+            else:
+                connection.sendall(wire.format_head("HTTP/1.1 200 OK", [("Content-Length", str(len(LEADER)))]) + LEADER)
+
+
+def handle(connection: socket.socket, tls: ssl.SSLContext | None) -> None:
+    with contextlib.suppress(OSError, ValueError), connection:
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        if tls is None:
+            converse(connection)
+            return
+        with tls.wrap_socket(connection, server_side=True) as secure:
+            converse(secure)
+            secure.unwrap()
+
+
+def listen(port: int, certificate: str | None) -> None:
+    tls = None
+    if certificate:
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(certificate)
+    listener = socket.create_server(("", port))
+
+    def accept() -> None:
+        while True:
+            threading.Thread(target=handle, args=(listener.accept()[0], tls), daemon=True).start()
+
+    threading.Thread(target=accept, daemon=True).start()

@@ -1,0 +1,25 @@
+# shellcheck shell=sh
+# What works directly works along each way that the product offers; see comparison/. COMPARISON has further options for
+# that program: --long for pauses of minutes, or --seed and --count for another sample.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+# compare [OPTION]: the program is the web UI and the controller too.
+compare() {
+	exits 0 cc1 cmonha-ui apply --force
+	eventually "cc1 does not get the virtual IP" holds cc1
+	# shellcheck disable=SC2086 # words
+	is "the comparison has stopped" host exec cc1 python3 -EsB "$repository/tests/cli/comparison" ${COMPARISON:-} "$@" $PEM
+}
+
+PEM=/etc/cmonha-ui/certificate.pem
+host up cc1
+alone cc1 check.quorum=no ui.rpc_address=yes ui.forward=81:443,82:80
+exits 0 cc1 cmonha-ui certificate
+# Its stages have the same time limits as those below.
+[ "${COMPARISON:-}" = --long ] || compare
+
+alone cc1 check.quorum=no ui.rpc_address=yes ui.forward=81:443 ui.certificate=$PEM ui.shared_login=yes
+exits 0 cc1 systemctl start cmonha-ui-login.socket
+compare --certificate
