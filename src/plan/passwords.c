@@ -240,6 +240,28 @@ find_end_of_users(const char *line)
 	return end;
 }
 
+/* Whether a conditional block is open at `end`, or one begins or ends in the next line.
+ */
+static bool
+touches_condition(const char *all, const char *end)
+{
+	AUTO_FREE char *before = format_string("%.*s", (int)(end - all), all);
+	int depth = 0;
+
+	FOR_EACH_WORD (line, before, "\n") {
+		const char *word = line + strspn(line, " \t");
+
+		depth += starts_with(word, ".if") - starts_with(word, ".endif");
+	}
+	FOR_EACH_WORD (line, end, "\r\n") {
+		const char *word = line + strspn(line, " \t");
+
+		if (*word && *word != '#')
+			return depth || *word == '.';
+	}
+	return depth;
+}
+
 void
 passwords_move_users(struct text *haproxy_cfg, struct text *users)
 {
@@ -247,10 +269,12 @@ passwords_move_users(struct text *haproxy_cfg, struct text *users)
 	const char *all = text_string(haproxy_cfg), *start = strstr(all, heading), *end;
 	struct text rest = {0};
 
-	/* A conditional block of an own template must stay in one file. */
-	if (!start || strstr(all, ".endif"))
+	if (!start)
 		return;
 	end = find_end_of_users(start + strlen(heading));
+	/* A conditional block of an own template must stay in one file. */
+	if (touches_condition(all, end))
+		return;
 	text_add_bytes(users, start + 1, (size_t)(end - start - 1));
 	text_addf(&rest,
 	    "%.*s\n# The users of the page are in " USERS_FILE

@@ -235,6 +235,9 @@ static const struct {
 	"\nuserlist mine\nuser b\n"},
     {"global\n" USERS "user a", USERS "user a", "global\n#"},
     {"\n" USERS ".if 1\nuser a\n.endif\n", "", USERS ".if 1\nuser a\n"},
+    {".if 1\n" USERS "user a\nfrontend b\n.endif\n", "", ".if 1\n" USERS "user a\n"},
+    {".if 1\n.endif\n" USERS "user a\nfrontend b\n.if 2\n.endif\n", USERS "user a\n",
+	"\nfrontend b\n.if 2\n"},
     {"global\n", "", "global\n"},
 };
 
