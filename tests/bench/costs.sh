@@ -73,14 +73,15 @@ case_leader_port() {
 		<<<"$seen" >>"$OUT/$PHASE.$1.jsonl"
 }
 
-# The users have ten addresses, because by default one address may have only 250 connections.
+# The users have ten addresses, because by default one address may have only 250 connections. Those of the third sample ask
+# seldom, which shows whether connections are kept.
 case_users() {
-	local counts=(50 500) address options=()
+	local counts=(50 500 50) pauses=(3 3 15) seconds=(15 15 45) address options=()
 	settle_together
 	for address in "$LAB_NET".2{0..9}; do
 		node_exec client ip address replace "$address/24" dev eth1
 		options+=(--source "$address")
 	done
-	report "$PHASE: ${counts[$2 - 1]} users for 15 s"
-	load "$1" --seconds 15 --users "${counts[$2 - 1]}" --site "$LAB_VIP" "${options[@]}"
+	report "$PHASE: ${counts[$2 - 1]} users for ${seconds[$2 - 1]} s"
+	load "$1" --seconds "${seconds[$2 - 1]}" --users "${counts[$2 - 1]}" --every "${pauses[$2 - 1]}" --site "$LAB_VIP" --home "$LEADER" "${options[@]}"
 }

@@ -6,6 +6,7 @@ happened; after it everything is put in order again, which the person must not n
 
 import json
 import pathlib
+import random
 import re
 import subprocess
 import tempfile
@@ -139,6 +140,11 @@ def leader_apart(lab: Lab, _: str) -> bool:
     return lab.leader() == holder and lab.lead(other(holder))
 
 
+def leader_not_used(lab: Lab, ui: str) -> bool:
+    """Who leads is not the person's node."""
+    return lab.leader() == ui and lab.lead(other(ui))
+
+
 def leader_together(lab: Lab, _: str) -> bool:
     """Who leads is the active node."""
     return lab.lead(lab.holder())
@@ -261,10 +267,15 @@ def address_freezes(lab: Lab) -> Event:
     yield from _freeze(lab, lab.holder())
 
 
-def _freeze(lab: Lab, node: str) -> Event:
-    said = lab.do("freeze", node, str(FREEZE))
+def address_freezes_at_random(lab: Lab) -> Event:
+    """A client sends again after about 1.6 s and 3.2 s, so any fixed length would measure one side of that step."""
+    yield from _freeze(lab, lab.holder(), round(random.uniform(1, 2), 2))
+
+
+def _freeze(lab: Lab, node: str, seconds: float = FREEZE) -> Event:
+    said = lab.do("freeze", node, str(seconds))
     found = re.search(r"frozen ([0-9]+) ms", said)
-    assert found and int(found[1]) >= FREEZE * 1000, said
+    assert found and int(found[1]) >= int(seconds * 1000), said
     yield f"{node}, {found[1]} ms"
 
 
@@ -293,6 +304,13 @@ EVENTS: dict[str, tuple[str, Arrangement, Callable[[Lab], Event]]] = {
     "freeze-address": ("the active node freezes", leader_apart, address_freezes),
     "freeze-both": ("the node that is both freezes", leader_together, address_freezes),
     "upgrade": ("the active node is upgraded", as_it_is, node_is_upgraded),
+}
+
+# For the benchmark, where each row is to measure one thing.
+MEASURED: dict[str, tuple[str, Arrangement, Callable[[Lab], Event]]] = {
+    "power-user-follower": ("the user's node loses power", leader_not_used, user_loses_power),
+    "power-active-follower": ("the active node loses power", leader_apart, address_loses_power),
+    "freeze-random": ("the node that is both freezes", leader_together, address_freezes_at_random),
 }
 
 WITHOUT_LEADER = ("address", "haproxy", "ui")  # of these, what can happen there

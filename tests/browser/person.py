@@ -15,10 +15,10 @@ import sys
 import time
 
 from changes import CHANGES
-from events import EVENTS, NODES, WITHOUT_LEADER, Lab, ManualLab, PoolLab
+from events import EVENTS, MEASURED, NODES, WITHOUT_LEADER, Lab, ManualLab, PoolLab
 from webdriver import Browser, WebDriverError, wait_until
 
-KNOWN = EVENTS | CHANGES  # the latter only by --only
+KNOWN = EVENTS | MEASURED | CHANGES  # the last two only by --only
 REBOOTS = "reboots"  # also only by --only: a round of it is one of the six orders
 TITLES = {name: event[0] for name, event in KNOWN.items()} | {REBOOTS: "all nodes reboot in turn"}
 ORDERS = itertools.cycle(itertools.permutations(NODES))
