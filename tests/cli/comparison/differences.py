@@ -58,8 +58,11 @@ def expect_at_web_ui(case: Case, direct: Exchange, ours: Exchange) -> None:
 
 
 def expect_at_controller(case: Case, direct: Exchange, ours: Exchange) -> None:
-    if len(case.body) < 1000 and not case.is_chunked:
+    if not 1000 <= len(case.body) <= 60_000:
         direct.request.remove("expect")
+    elif len(case.body) + sum(len(name + value) + 8 for name, value in direct.request.headers) > 63_000:
+        for request in (direct.request, ours.request):
+            request.remove("expect")
 
 
 def compression(case: Case, direct: Exchange, ours: Exchange) -> None:
