@@ -9,7 +9,7 @@
 #include "base/text.h"
 #include "cluster/cluster.h"
 
-/* Bytes of the head and the body together: twice tune.bufsize of haproxy.cfg. */
+/* Bytes of the head and the body together: more than haproxy.cfg passes on. */
 #define LOGIN_REQUEST_LIMIT 131072
 
 enum login_task { TASK_NONE, TASK_LOGIN, TASK_LOGOUT, TASK_RENEWAL };

@@ -305,7 +305,7 @@ echo '# edited' >>image/etc/cmonha-ui/cluster.conf
 expect 0 apply --upgrade --root "$here/image"
 exists image/var/lib/cmonha-ui/defaults.conf
 expect 1 diff --root "$here/image" --node cc2
-says out '+	tcp-request connection reject if { sc0_conn_cur gt 250 }'
+says out '+	acl too_many sc0_conn_cur gt 250'
 expect 0 apply --root "$here/image" --node cc2
 silent err
 absent image/var/lib/cmonha-ui/defaults.conf

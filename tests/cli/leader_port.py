@@ -21,6 +21,7 @@ from typing import Any
 
 LEADER_PORT, RPC_ADDRESS = ("127.0.0.1", 10001), ("10.0.0.200", 10004)
 PATIENCE = 30.0
+RELOAD = ["systemctl", "reload", "cmonha-ui-leader"]
 S9S = "s9s-tools/1.0"
 REFUSED = b'"request_status":"AuthRequired"'
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -84,9 +85,10 @@ def workers() -> set[str]:
 
 
 def reload() -> None:
-    """Returns when the former worker has handed over and ended."""
+    """Returns when the former worker has handed over and ended, which a connection to the controller would delay."""
+    set_leading(False)
     before = workers()
-    subprocess.run(["systemctl", "reload", "cmonha-ui-leader"], check=True)
+    subprocess.run(RELOAD, check=True)
     wait_until("only a new worker", lambda: bool(workers()) and not workers() & before)
     set_leading(True)
 
@@ -169,8 +171,6 @@ class ChangedPassword(Case):
         self.assertEqual([self.log_in("right", session) for session in ("a", "", "a")], ["AccessDenied", "Ok", "Ok"])
 
     def test_the_bar_outlasts_reloads(self) -> None:
-        sim("habit", "connections=close")  # a kept one would keep the former worker for a minute
-        receive(send(LEADER_PORT, "/echo", b"{}"))
         for _ in range(3):
             self.assertEqual(self.log_in("wrong", "a"), "AccessDenied")
             reload()
@@ -254,9 +254,16 @@ class Leavers(Case):
 
 
 class Slow(Case):
-    """The check keeps its connection, so only the users' new ones meet the delay."""
+    def test_a_request_outlasts_a_reload(self) -> None:
+        sim("habit", "delay=7000")
+        user = send(LEADER_PORT, "/echo?slow", b"{}")
+        wait_until("the controller has the request", lambda: "slow" in counted("echoed"))
+        sim("habit", "reset")
+        subprocess.run(RELOAD, check=True)
+        self.assertEqual(receive(user), (200, b"{}"))
 
     def test_a_handshake_may_take_10_s(self) -> None:
+        """The check keeps its connection, so only the users' new ones meet the delay."""
         sim("habit", "connections=close")
         receive(send(LEADER_PORT, "/echo", b"{}"))
         sim("habit", "reset")

@@ -34,7 +34,7 @@ eventually "an apply does not load the edit" shows applied
 write_page draft
 upgrade
 is "an automatic apply has loaded the draft" shows applied
-write_page "$(printf %020000d 0)"
+write_page "$(printf %080000d 0)"
 upgrade
 is "the applied page is gone" shows applied
 exits 69 cc1 cmonha-ui apply
@@ -50,6 +50,6 @@ eventually "the page is not shown" shows last
 exits 0 cc1 grep -q "errorfile 503 $page" /etc/cmonha-ui/haproxy.cfg
 
 # Nothing but the page has changed, and it is tested all the same.
-write_page "$(printf %020000d 0)"
+write_page "$(printf %080000d 0)"
 exits 69 cc1 cmonha-ui apply
 says err "haproxy rejects the new haproxy.cfg"

@@ -101,7 +101,7 @@ events cc1 >/dev/null
 new_template
 alone cc1 ui.stats=9601
 exits 0 cc1 cmonha-ui hook installed
-did cc1 reload "leader haproxy"
+did cc1 reload haproxy
 exits 1 cc1 grep -q 9601 /etc/cmonha-ui/haproxy.cfg
 
 # A version before 0.5.0 knows no generations, drain or users.cfg, and one before 0.3.0 no second HAProxy.

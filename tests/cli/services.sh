@@ -38,7 +38,7 @@ exits 0 cc1 cmonha-ui apply --no-start
 did cc1
 alone cc1 ui.stats=9602
 exits 0 cc1 cmonha-ui apply
-did cc1 reload "leader haproxy keepalived"
+did cc1 reload "haproxy keepalived"
 exits 0 cc1 curl -s -o /dev/null http://10.0.0.101:9602/
 
 # New passwords concern HAProxy alone.
@@ -65,7 +65,7 @@ host exec cc1 sh -c 'systemctl stop cmonha-ui-keepalived; systemctl disable cmon
 	for name in haproxy.cfg keepalived.conf; do echo "# newer" >>/usr/share/cmonha-ui/templates/$name; done'
 events cc1 >/dev/null
 exits 0 cc1 cmonha-ui apply --upgrade
-did cc1 reload "leader haproxy"
+did cc1 reload haproxy
 exits 0 cc1 grep -q "^# newer" /etc/cmonha-ui/keepalived.conf
 alone cc1 ui.stats=9601
 exits 0 cc1 cmonha-ui apply

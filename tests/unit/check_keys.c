@@ -75,7 +75,8 @@ START_TEST(ranges_are_complete)
 
 	for (size_t i = 0; i < key_count; i++)
 		if (keys[i].high && strcmp(keys[i].name, "vip") != 0 &&
-		    strcmp(keys[i].name, "allow") != 0)
+		    strcmp(keys[i].name, "allow") != 0 &&
+		    strcmp(keys[i].name, "trusted_proxies") != 0)
 			ranged++;
 	ck_assert_uint_eq(ranged, RANGES);
 }
