@@ -109,6 +109,17 @@ def compare(way: Way, case: Case) -> str:
     return ""
 
 
+def find_delay(way: Way) -> list[str]:
+    """The least of HAProxy's waits is 100 ms. A busy machine may delay some connections as long, but not all."""
+    def seconds() -> float:
+        began = time.monotonic()
+        get_page(way.address)
+        return time.monotonic() - began
+
+    least = min(seconds() for _ in range(50))
+    return [f"the quickest has taken {least:.3f} s"] if least >= 0.1 else []
+
+
 def report(name: str, faults: list[str]) -> None:
     print(*(f"      {fault}\n" for fault in faults), "not ok - " if faults else "ok - ", name, sep="", flush=True)
 
@@ -136,6 +147,8 @@ def main() -> int:
     for way, futures in outcomes.items():
         faults = [future.result() for future in futures if future.result()]
         report(f"{way.name}: {len(futures)} requests pass as they do directly", faults)
+        if options.long:
+            report(f"{way.name}: a new connection waits for nothing", find_delay(way))
     manual = MANUAL.read_text()
     report("the manual lists these differences", [each for each, _, _ in DIFFERENCES if f".It {each}\n" not in manual])
     return 0
