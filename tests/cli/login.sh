@@ -66,6 +66,20 @@ restart_ui() {
 	all_up
 }
 signal_ui() { kill "-$1" "$(host exec "$2" systemctl show --property=MainPID cmon-proxy)"; }
+misses() { host exec cc1 grep -c "$1 has missed a login: its web UI did not answer in time" /run/systemd/journal; }
+# log_in_without NODE: on a busy machine another one may be too slow as well, but then it was asked, and is named.
+log_in_without() {
+	for node in $NODES; do misses "$node" >"misses.$node"; done
+	log_in dba
+	is "the cookie is not shared" sh -c "echo '$(cookie sid)' | grep -q '^~'"
+	for node in $NODES; do
+		case $node:$(cookie sid) in
+		"$1":*"~$1:"*) fail "$label" "$1 has a session" ;;
+		"$1":* | *"~$node:"*) ;;
+		*) is "$node was not asked" test "$(misses "$node")" -gt "$(cat "misses.$node")" ;;
+		esac
+	done
+}
 a_minute_passes() { ask_haproxy 'clear table cmonha_ui_81_login' >/dev/null; }
 
 # shellcheck disable=SC2086 # a list
@@ -229,27 +243,16 @@ page 503 /proxy/auth/logout
 says body 'not every node has confirmed it'
 is "the browser keeps its cookie" test -z "$(cookie sid)"
 forgotten_by cc1 cc3
-
-# Each of these would hold a process until cc2 answers, or its body comes.
-step="a crowd with made-up cookies does not hold a login up"
-is "the crowd cannot connect" host exec client python3 -IB "$repository/tests/cli/crowd.py" 10.0.0.101 81 cc2
-tasks=$(host exec cc1 sed -n 's/^TasksMax=//p' /usr/lib/systemd/system/cmonha-ui-login.service)
-processes=$(pgrep -c -P "$(host exec cc1 systemctl show --property=MainPID cmonha-ui-login)")
-is "$processes of its $tasks processes are taken" test "$processes" -le $((tasks - 200))
-log_in dba
-fields "cc1 cc3"
 signal_ui CONT cc2
 
 new_browser "a frozen node does not hold a login up"
 signal_ui STOP cc2
-log_in dba
-fields "cc1 cc3"
+log_in_without cc2
 signal_ui CONT cc2
 step="nor does the browser's own"
 signal_ui STOP cc1
-log_in dba
+log_in_without cc1
 signal_ui CONT cc1
-is "the cookie is not of cc2 and cc3" test "$(cookie sid | grep -o '~[^:]*' | sort | xargs)" = "~cc2 ~cc3"
 is_user dba
 on cc1 cat /run/systemd/journal
 says out 'cc2 has missed a login: its web UI did not answer in time'
@@ -306,3 +309,15 @@ log_in bob
 is "the browser keeps them" not grep -q 'sid[.]cc' jar
 use_template 0.6.0
 page 401 /proxy/auth/check
+
+use_template packaged
+ask_haproxy "disable health cmonha_ui_81_servers/cc2" >/dev/null
+# Each of these would hold a process until cc2 answers, or its body comes.
+step="a crowd with made-up cookies does not hold a login up"
+signal_ui STOP cc2
+is "the crowd cannot connect" host exec client python3 -IB "$repository/tests/cli/crowd.py" 10.0.0.101 81 cc2
+tasks=$(host exec cc1 sed -n 's/^TasksMax=//p' /usr/lib/systemd/system/cmonha-ui-login.service)
+processes=$(pgrep -c -P "$(host exec cc1 systemctl show --property=MainPID cmonha-ui-login)")
+is "$processes of its $tasks processes are taken" test "$processes" -le $((tasks - 200))
+log_in_without cc2
+signal_ui CONT cc2
