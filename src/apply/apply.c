@@ -16,7 +16,6 @@
 #include "host/inspection_report.h"
 #include "host/selinux.h"
 #include "plan/applied.h"
-#include "probe/listing.h"
 #include "programs/ccmgr_server.h"
 #include "programs/nftables.h"
 #include "programs/xinetd.h"
@@ -351,9 +350,6 @@ switch_over(struct run *run)
 	if (run->scope.kind == SCOPE_XINETD_STOPS)
 		file_replace(
 		    BELOW(machine->root, XINETD_STOPPED_FILE), &(struct text){0}, 0644);
-	/* Before the services start, whose own refusals must not be forgotten. */
-	if (advises)
-		listing_forget_refusals(machine->root);
 	result = switch_and_record(run);
 	if (result != APPLY_DONE) {
 		if (machine->services)

@@ -15,7 +15,7 @@
 #include "host/event_log.h"
 #include "plan/applied.h"
 #include "probe/certificate.h"
-#include "probe/listing.h"
+#include "lister/refusals.h"
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
 #include "programs/served_certificate.h"
@@ -406,7 +406,10 @@ apply_remove(const struct machine *machine)
 	result |= machine_remove(machine, LEADER_KEY_FILE);
 	result |= machine_remove(machine, LINEAGE_FILE);
 	result |= machine_remove(machine, DRAIN_FILE);
-	result |= listing_forget_refusals(machine->root);
+	/* Only now: while there is a cluster file, the watcher's end starts it. */
+	if (machine->services)
+		service_stop_unit(UNIT_S9S);
+	result |= refusals_remove(machine->root);
 	result |= machine_remove(machine, ROLLED_BACK_FILE);
 	result |= machine_remove(machine, XINETD_STOPPED_FILE);
 	file_remove_tree(BELOW(machine->root, EVENT_LOG_DIRECTORY));

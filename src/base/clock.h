@@ -11,6 +11,9 @@ typedef int64_t clock_ms_t;
 
 clock_ms_t clock_now(void);
 
+/* Milliseconds since the Epoch, for what must outlast a boot. */
+int64_t clock_wall(void);
+
 /* Milliseconds until the deadline, 0 to INT_MAX, as poll(2) expects. */
 int clock_left(clock_ms_t deadline);
 

@@ -9,6 +9,8 @@
 #include "lister/lister.h"
 
 static atomic_bool needs_list, lacks_list;
+static atomic_size_t endpoint;
+static atomic_int reply_ms;
 
 static void *
 run(void *config)
@@ -17,7 +19,8 @@ run(void *config)
 
 	lister_init(&lister, config);
 	for (;;)
-		lister_turn(&lister, (struct list_demand){needs_list, lacks_list});
+		lister_turn(&lister,
+		    (struct list_demand){needs_list, lacks_list, endpoint, reply_ms});
 	return NULL;
 }
 
@@ -28,6 +31,8 @@ lister_thread_tell(const struct config *config, const struct verdict *verdict)
 	static struct config *copy;
 	pthread_t thread;
 
+	endpoint = verdict->endpoint;
+	reply_ms = verdict->reply_ms;
 	needs_list = verdict->needs_list;
 	lacks_list = verdict->lacks_list;
 	if (copy || !verdict->needs_list)

@@ -21,7 +21,7 @@ once_print(const struct config *config, bool json)
 	    .node = &node};
 
 	/* A person can wait for a slow controller, its peers and s9s. */
-	probe_round(probe, begin + 2 * REPLY_MS + S9S_MS, &verdict);
+	probe_round(probe, begin + (2 + S9S_REQUESTS) * REPLY_MS, &verdict);
 	probe_free(probe);
 	if (json) {
 		node_state_init(&node, "");

@@ -133,6 +133,7 @@ time_out(struct verdict *verdict, const struct verdict *latest)
 	verdict_init(verdict, REASON_TIME_OUT, latest->at);
 	verdict->source = latest->source;
 	verdict->needs_list = latest->needs_list;
+	verdict->endpoint = latest->endpoint;
 	verdict->rounds = latest->rounds;
 	verdict->pings = latest->pings;
 	verdict->pings_ms = latest->pings_ms;

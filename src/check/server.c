@@ -14,6 +14,7 @@
 #include "base/loaded.h"
 #include "check/access.h"
 #include "check/responder.h"
+#include "probe/timing.h"
 
 #define READ_BYTES  16384 /* per client and turn: none blocks the others */
 #define ACCEPTS_MAX 64    /* per turn, so that accepted clients are served too */

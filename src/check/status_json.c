@@ -1,6 +1,7 @@
 #include "check/status_json.h"
 
 #include <jansson.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/member.h"
@@ -81,16 +82,22 @@ controller_to_json(const struct verdict *verdict)
 	    verdict->reply_ms < 0 ? NULL : json_integer(verdict->reply_ms));
 }
 
-/* The last two are read now, not with the verdict: see lister/lister.h. */
+/* What the listers tell each other is read now, not with the verdict. */
 static json_t *
 s9s_to_json(const struct config *config, const struct verdict *verdict, clock_ms_t now)
 {
 	struct listing listing;
+	json_t *refusal = NULL;
 
 	listing_read(config, &listing);
-	return json_pack("{s:b, s:b, s:b, s:i}", "needed", verdict->needs_list,
-	    "lacking", verdict->lacks_list, "running", now < listing.running_until,
-	    "refusals", listing.refusals);
+	if (listing.refused_at)
+		refusal = json_pack("{s:I, s:I}", "at_ms",
+		    (json_int_t)listing.refused_at, "ago_ms",
+		    (json_int_t)MAX(0, clock_wall() - listing.refused_at));
+	return json_pack("{s:b, s:b, s:i, s:b, s:i, s:o?}", "needed",
+	    verdict->needs_list, "lacking", verdict->lacks_list, "endpoint",
+	    (int)verdict->endpoint, "running", now < listing.running_until, "refusals",
+	    refusal != NULL, "refusal", refusal);
 }
 
 static json_t *
@@ -202,6 +209,11 @@ problems_to_json(const struct config *config, const struct verdict *verdict,
 		finding_add(problems, "loopback", NULL,
 		    "the controller listens only on 127.0.0.1, so rpc_address does not lead to it");
 	add_web_ui_problems(config, verdict, problems);
+	if (*verdict->doubt)
+		finding_add(problems, "mode-assumed", NULL,
+		    "the controllers are only assumed to be a pool, since s9s tells no role (%s); "
+		    "if they use CMON HA, nobody can log in",
+		    verdict->doubt);
 	if (verdict->reason == REASON_NOT_CONFIGURED ||
 	    verdict->reason == REASON_NOT_A_NODE)
 		finding_add(problems, "configuration", NULL, "%s", explanation);

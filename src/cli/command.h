@@ -39,6 +39,7 @@ int command_status(const struct arguments *arguments);
 int command_history(const struct arguments *arguments);
 int command_report(const struct arguments *arguments);
 int command_verify(const struct arguments *arguments);
+int command_retry_s9s(const struct arguments *arguments);
 int command_drain(const struct arguments *arguments);
 int command_undrain(const struct arguments *arguments);
 int command_certificate(const struct arguments *arguments);

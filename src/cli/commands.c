@@ -114,6 +114,8 @@ const struct command commands[] = {
 	report_options},
     {"verify", "", 0, "test the UI as a browser does, and test the nodes' network",
 	command_verify, verify_options},
+    {"retry-s9s", "", 0, "try the login of s9s again, after CMON has refused it",
+	command_retry_s9s, no_options},
     {"drain", "", 0, "hand the virtual IP over to another node before maintenance",
 	command_drain, drain_options},
     {"undrain", "", 0, "let this node have the virtual IP again", command_undrain,

@@ -59,6 +59,8 @@ static const struct row {
     {"own-certificates", SEVERITY_OK,
 	"set certificate in [ui], so that all nodes present the same one", "", false},
     {"certificate-name", SEVERITY_OK, NULL, "", false},
+    {"s9s-account", SEVERITY_OK, "see \"An account for s9s\" in cmonha-ui(7)", "",
+	false},
     {"firewall", SEVERITY_OK, NULL, "", false},
     {"untried", SEVERITY_OK, NULL, "", false},
     /* Of a node. The first is an error of problems.h: it keeps apply from it. */
@@ -91,6 +93,8 @@ static const struct row {
     {"loopback", SEVERITY_WARNING,
 	"add the node's address to RPC_BIND_ADDRESSES in /etc/default/cmon", "", true},
     {"controller", SEVERITY_WARNING, NULL, "never-applied", true},
+    {"mode-assumed", SEVERITY_WARNING,
+	"make s9s work, or for a pool set source = rpc in section [check]", "", true},
     {"not-following", SEVERITY_WARNING, APPLY, "never-applied", true},
     {"cut-off", SEVERITY_WARNING,
 	"open rpc_port between the controllers, and see \"journalctl -u cmonha-ui-leader\"",

@@ -1,38 +1,39 @@
 #include "hooks/s9s_hook.h"
 
-#include "apply/readiness.h"
+#include <sysexits.h>
+
 #include "base/loaded.h"
-#include "base/member.h"
+#include "deploy/service.h"
 #include "lister/lister.h"
-#include "overview/query.h"
 
 /* A check that restarts, or a controller that does, will need the list again. */
 #define LINGER_MS 10000
+
+#define PROGRAM "/usr/sbin/cmonha-ui"
 
 int
 hook_s9s(const struct machine *machine)
 {
 	AUTO_FREE struct config *config =
 	    config_create(&(struct config_options){.root = machine->root});
-	clock_ms_t needed = clock_now();
-	struct lister lister;
+	clock_ms_t stays_until = clock_now() + LINGER_MS;
+	AUTO(lister) lister = {0};
 
 	if (!config->root_lists || config->unusable != REASONS)
 		return 0;
 	lister_init(&lister, config);
-	/* After a change the watcher starts the unit again. */
-	while (clock_now() - needed < LINGER_MS && !config_is_outdated(config) &&
-	       !loaded_is_replaced()) {
-		const char *reason;
-		json_auto_t *status =
-		    readiness_query_check(&config->address, config->cluster.check_port,
-			query_time_limit(&config->cluster), &reason);
-		struct list_demand demand = {member_is_true(status, "s9s.needed"),
-		    member_is_true(status, "s9s.lacking")};
+	while (!config_is_outdated(config) && !loaded_is_replaced()) {
+		struct list_demand demand = lister_find_demand(config);
+		bool is_idle = !demand.needs_list && clock_left(stays_until) == 0;
 
+		/* Only the watcher would start the unit again. */
+		if (is_idle && service_is_active(SERVICE_WATCH))
+			return 0;
 		lister_turn(&lister, demand);
-		if (demand.needs_list)
-			needed = clock_now();
+		if (demand.needs_list || is_idle)
+			stays_until = clock_now() + LINGER_MS;
 	}
-	return 0;
+	execl(PROGRAM, PROGRAM, "hook", "s9s", (char *)NULL);
+	log_warn("cannot execute " PROGRAM);
+	return EX_OSERR;
 }

@@ -6,7 +6,6 @@
 #include <sys/wait.h>
 
 #include "base/file.h"
-#include "probe/timing.h"
 
 #define SYSTEM_FILE    "/etc/s9s.conf"
 #define USER_DIRECTORY "%s/.s9s"
@@ -20,51 +19,137 @@ find_roots_home(void)
 	return copy_string(root ? root->pw_dir : "/root");
 }
 
-/* A file of another account decides what s9s does, so it must not run as root then. */
-static bool
-run_unprivileged(const struct config *config, struct s9s_run *run)
+/* Allocated; "" if the file does not set it, or cannot be read. */
+static char *
+read_setting(const char *path, const char *name)
+{
+	AUTO(text) content = {0};
+
+	file_read(path, FILE_LIMIT, &content);
+	FOR_EACH_WORD (line, text_string(&content), "\r\n") {
+		char *value = line + strspn(line, " \t");
+
+		if (!starts_with(value, name) || !strchr(" \t=", value[strlen(name)]))
+			continue;
+		value += strlen(name);
+		value += strspn(value, " \t=");
+		if (*value == '"' || *value == '\'')
+			return copy_string(
+			    strsep(&(char *){value + 1}, (char[]){*value, 0}));
+		return format_string("%.*s", (int)strcspn(value, " \t"), value);
+	}
+	return copy_string("");
+}
+
+/* As the client finds it: a password counts only beside the user, and before a key. */
+static void
+read_login(const char *home, struct login *login)
+{
+	const char *own = PATH(USER_DIRECTORY "/s9s.conf", home);
+	AUTO_FREE char *own_user = read_setting(own, "cmon_user");
+	AUTO_FREE char *own_key = read_setting(own, "auth_key");
+	AUTO_FREE char *user = read_setting(*own_user ? own : SYSTEM_FILE, "cmon_user");
+	AUTO_FREE char *password =
+	    read_setting(*own_user ? own : SYSTEM_FILE, "cmon_password");
+	AUTO_FREE char *key = read_setting(*own_key ? own : SYSTEM_FILE, "auth_key");
+	AUTO(text) secret = {0};
+
+	text_addf(&secret, "%s\n%s\n", user, password);
+	if (!*password && !*key)
+		file_read(
+		    PATH(USER_DIRECTORY "/%s.key", home, user), FILE_LIMIT, &secret);
+	else if (!*password)
+		file_read(
+		    *key == '~' ? BELOW(home, key + 1) : key, FILE_LIMIT, &secret);
+	login->has_password = *user && *password;
+	login->has_key = *user && !*password && strstr(secret.data, "PRIVATE KEY");
+	login->sum = text_sum(&secret, TEXT_SUM_START);
+}
+
+/* Finds the login in `call.home`, or with `runs` runs s9s there. */
+struct task {
+	bool runs;
+	struct s9s_call call;
+	struct login login;
+	struct s9s_run run;
+};
+
+static void
+do_task(const struct config *config, struct task *task)
+{
+	if (task->runs)
+		s9s_query(config, &task->call, &task->run);
+	else
+		read_login(task->call.home, &task->login);
+}
+
+/*
+ * Files of another account decide what is read and run, so root must not do that. After
+ * a failure the task is as it was.
+ */
+static void
+do_task_unprivileged(const struct config *config, struct task *task)
 {
 	const struct passwd *user = getpwnam(CHECK_USER);
 	AUTO_CLOSE int from_child = -1;
-	ssize_t length;
+	struct task done;
 	int ends[2];
 	pid_t child;
 
-	_Static_assert(sizeof(*run) <= PIPE_BUF, "one read must get all of it");
+	_Static_assert(sizeof(*task) <= PIPE_BUF, "one read must get all of it");
 	if (!user || pipe2(ends, O_CLOEXEC) < 0)
-		return false;
+		return;
 	from_child = ends[0];
 	child = fork();
 	if (child == 0) {
 		if (setgroups(0, NULL) < 0 || setgid(user->pw_gid) < 0 ||
 		    setuid(user->pw_uid) < 0)
 			_exit(1);
-		s9s_query(config, config->cluster.s9s_home, S9S_MS, run);
-		_exit(write(ends[1], run, sizeof(*run)) < 0);
+		do_task(config, task);
+		_exit(write(ends[1], task, sizeof(*task)) < 0);
 	}
 	close(ends[1]);
 	if (child < 0)
-		return false;
-	length = read(from_child, run, sizeof(*run));
+		return;
+	if (read(from_child, &done, sizeof(done)) == sizeof(done))
+		*task = done;
 	waitpid(child, NULL, 0);
-	return length == sizeof(*run);
 }
 
 void
-client_run(const struct config *config, struct s9s_run *run)
+client_find_login(const struct config *config, struct login *login)
 {
-	const char *home = config->cluster.s9s_home;
+	struct task task = {.call.home = config->cluster.s9s_home};
 	AUTO_FREE char *roots_home = NULL;
 
-	if (!config->root_lists) {
-		s9s_query(config, home, S9S_MS, run);
-		return;
-	}
-	if (file_exists(PATH(USER_DIRECTORY, home)) && run_unprivileged(config, run) &&
-	    run->login != S9S_NO_LOGIN)
+	if (!config->root_lists)
+		do_task(config, &task);
+	else if (file_exists(PATH(USER_DIRECTORY, task.call.home)))
+		do_task_unprivileged(config, &task);
+	*login = task.login;
+	login->is_own = !config->root_lists || login->has_key || login->has_password;
+	if (login->is_own)
 		return;
 	roots_home = find_roots_home();
-	s9s_query(config, roots_home, S9S_MS, run);
+	read_login(roots_home, login);
+}
+
+void
+client_run(const struct config *config, const struct login *login, struct s9s_call call,
+    struct s9s_run *run)
+{
+	AUTO_FREE char *roots_home = login->is_own ? NULL : find_roots_home();
+	struct task task = {.runs = true,
+	    .call = call,
+	    .run = {listing_none("s9s could not be started"), .end = S9S_FAILED}};
+
+	task.call.home = login->is_own ? config->cluster.s9s_home : roots_home;
+	task.call.has_key = login->has_key;
+	if (login->is_own && config->root_lists)
+		do_task_unprivileged(config, &task);
+	else
+		do_task(config, &task);
+	*run = task.run;
 }
 
 /*
@@ -97,10 +182,10 @@ sum_home(const char *home)
 }
 
 uint64_t
-client_sum_credentials(const struct config *config)
+client_sum_files(const struct config *config)
 {
 	AUTO_FREE char *roots_home = find_roots_home();
 
 	return sum_file(SYSTEM_FILE) + sum_home(config->cluster.s9s_home) +
-	       (config->root_lists ? sum_home(roots_home) : 0);
+	       sum_home(roots_home);
 }

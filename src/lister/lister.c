@@ -1,238 +1,314 @@
 #include "lister/lister.h"
 
-#include <inttypes.h>
 #include <poll.h>
-#include <sys/random.h>
+#include <sys/param.h>
 
 #include "base/file.h"
-#include "lister/client.h"
+#include "base/member.h"
 #include "overview/query.h"
 #include "overview/view.h"
 #include "probe/timing.h"
+#include "probe/transfer.h"
 
 #define LOCK_FILE RUNTIME_DIRECTORY "/s9s.lock"
 
-/* Between two turns, and a random part more, so that nodes do not stay in step. */
-#define TURN_MS 500
+#define FAILED_LOGINS_MAX 2
+
+#define TURN_MS  500 /* between two looks at what is due */
+#define AGAIN_MS 50  /* between two looks at who else logs in */
+
+/* No process holds the lock for longer: a login by key may take two runs. */
+#define ASK_MAX_MS (LIST_TURN_MS + 2 * S9S_REQUESTS * S9S_STEP_MAX * 1000)
 
 void
 lister_init(struct lister *lister, const struct config *config)
 {
 	*lister = (struct lister){.config = config, .ended = NEVER};
+	refusals_init(&lister->refusals, config);
+}
+
+void
+lister_free(struct lister *lister)
+{
+	refusals_free(&lister->refusals);
+}
+
+struct list_demand
+lister_find_demand(const struct config *config)
+{
+	struct endpoint check = {
+	    .address = config->address, .port = config->cluster.check_port};
+	struct http_body body = {.limit = QUERY_LIMIT};
+	json_auto_t *status = NULL;
+
+	if (http_get(&check, "/status", query_time_limit(&config->cluster), &body) == 0)
+		status = json_loads(text_string(&body.text), 0, NULL);
+	text_free(&body.text);
+	return (struct list_demand){member_is_true(status, "s9s.needed"),
+	    member_is_true(status, "s9s.lacking"),
+	    (size_t)member_integer(status, "s9s.endpoint"),
+	    (int)member_integer(status, "controller.reply_ms")};
 }
 
 static void
-record_refusal(struct lister *lister, struct listing *listing, uint64_t credentials)
+ask_nodes(struct lister *lister, int milliseconds, struct answer *answers)
 {
-	AUTO(text) sum = {0};
+	const struct cluster *cluster = &lister->config->cluster;
 
-	listing->refusals++;
-	lister->credentials = credentials;
-	text_addf(&sum, "%016" PRIx64 "\n", credentials);
-	if (lister->config->root_lists)
-		file_replace(PATH("%s" REFUSAL_FILE_FORMAT, lister->config->root,
-				 listing->refusals),
-		    &sum, 0600);
-}
-
-static void
-forget_refusals(const struct lister *lister, struct listing *listing)
-{
-	listing->refusals = 0;
-	if (lister->config->root_lists)
-		listing_forget_refusals(lister->config->root);
-}
-
-static bool
-were_refused(const struct lister *lister, uint64_t credentials)
-{
-	AUTO_FREE char *sum = NULL;
-
-	if (!lister->config->root_lists)
-		return lister->credentials == credentials;
-	sum = file_read_line(lister->config->root, PATH(REFUSAL_FILE_FORMAT, 1), 32);
-	return !sum || strtoull(sum, NULL, 16) == credentials;
+	query_nodes(cluster, MIN(milliseconds, PEER_CHECK_MS), -1, answers);
+	lister->is_served = false;
+	lister->slowest_ms = 0;
+	FOR_EACH (answer, answers, cluster->node_count) {
+		lister->is_served |= view_has_data(answer->status);
+		lister->slowest_ms = MAX(lister->slowest_ms,
+		    (int)member_integer(answer->status, "controller.reply_ms"));
+	}
 }
 
 /* What the other controllers' nodes have put at risk. */
 struct risk {
-	int refusals, others;
-	struct text refused; /* the names of the nodes */
+	int refusals, logins;
+	int earlier_logins; /* of the nodes that precede this one in the cluster file */
 };
 
-static void
-risk_free(struct risk *risk)
-{
-	text_free(&risk->refused);
-}
-
-/*
- * Where no check listens nothing runs s9s. Nodes that are silent may, unseen; they
- * count as one login together, or losing two of five would end the list for the other
- * three.
- */
-static void
-ask_others(struct lister *lister, struct risk *risk)
+static struct risk
+find_risk(struct lister *lister, int milliseconds, struct text *refused)
 {
 	const struct cluster *cluster = &lister->config->cluster;
 	AUTO_ANSWERS(answers);
-	bool has_unseen = false;
+	struct risk risk = {0};
 
-	query_nodes(cluster, query_time_limit(cluster), -1, answers);
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		const struct node *node = &cluster->nodes[i];
-		const json_t *status = answers[i].status;
+	ask_nodes(lister, milliseconds, answers);
+	text_clear(refused);
+	FOR_EACH_NODE (node, cluster) {
+		const json_t *status = answers[node - cluster->nodes].status;
 
-		if (!(node->roles & NODE_CONTROLLER) ||
-		    streq(node->name, lister->config->name))
+		if (streq(node->name, lister->config->name)) {
+			risk.earlier_logins = risk.logins;
 			continue;
-		if (status)
-			lister->refusals[i] =
-			    (int)member_integer(status, "s9s.refusals");
-		has_unseen |= !status && !answers[i].is_closed && !lister->refusals[i];
-		risk->others += member_is_true(status, "s9s.running");
-		risk->refusals += lister->refusals[i];
-		if (lister->refusals[i])
-			text_add_item(&risk->refused, node->name);
+		}
+		risk.logins += member_is_true(status, "s9s.running");
+		if (refusals_note_node(&lister->refusals, node->name, status)) {
+			risk.refusals++;
+			text_add_item(refused, node->name);
+		}
 	}
-	risk->others += has_unseen;
+	return risk;
 }
 
 static void
-explain_refusal(const char *nodes, struct listing *listing)
+announce(const struct lister *lister, struct listing *published, bool logs_in)
+{
+	published->running_until = logs_in ? clock_now() + ASK_MAX_MS : NEVER;
+	listing_write(lister->config, published);
+}
+
+/*
+ * False if the refusals of the nodes in `refused` forbid a login. Of nodes that wait
+ * for each other, the later ones in the cluster file withdraw.
+ */
+static bool
+await_turn(struct lister *lister, struct listing *published, bool heeds_refusals,
+    struct text *refused)
+{
+	clock_ms_t deadline = clock_now() + LIST_TURN_MS;
+
+	for (bool is_announced = true; clock_left(deadline) > 0;) {
+		struct risk risk;
+		int spare;
+
+		announce(lister, published, is_announced);
+		risk = find_risk(lister, clock_left(deadline), refused);
+		spare = FAILED_LOGINS_MAX - (heeds_refusals ? risk.refusals : 0);
+		if (spare <= 0 || (is_announced && risk.logins < spare))
+			return spare > 0;
+		is_announced = risk.earlier_logins < spare;
+		poll(NULL, 0, MIN(AGAIN_MS, clock_left(deadline)));
+	}
+	announce(lister, published, true);
+	return true;
+}
+
+static int
+seconds_for(int reply_ms)
+{
+	return 1 + 2 * MIN(MAX(reply_ms, 0), REPLY_MS) / 1000;
+}
+
+/*
+ * A new leader denies the response to its predecessor's challenge. So a key is refused
+ * only if the same controller denies it a second time.
+ */
+static void
+run_client(struct lister *lister, const struct login *login, struct list_demand demand,
+    struct s9s_run *run)
+{
+	struct s9s_call call = {.endpoint = demand.endpoint,
+	    .seconds = MAX(lister->seconds, seconds_for(demand.reply_ms))};
+	struct s9s_run first;
+
+	call.milliseconds =
+	    S9S_REQUESTS * 1000 * MAX(call.seconds, seconds_for(lister->slowest_ms));
+	client_run(lister->config, login, call, run);
+	if (run->end == S9S_DENIED && login->has_key) {
+		first = *run;
+		client_run(lister->config, login, call, run);
+		if (run->end == S9S_DENIED &&
+		    !streq(run->controller_id, first.controller_id))
+			run->end = S9S_INTERRUPTED;
+	}
+	if (run->end == S9S_TIMED_OUT)
+		lister->seconds = MIN(2 * call.seconds, S9S_STEP_MAX);
+	/* A run has two connections at least. */
+	if (run->end == S9S_ACCEPTED)
+		lister->seconds =
+		    seconds_for((int)(clock_now() - run->listing.asked) / 4);
+	lister->error_pause =
+	    run->end == S9S_FAILED
+		? MIN(MAX(2 * lister->error_pause, LIST_EAGER_MS), LIST_PAUSE_MAX_MS)
+		: 0;
+	if (!run->listing.has_list)
+		run->listing.expires += lister->error_pause;
+}
+
+static struct listing
+explain_refusal(const struct config *config, const char *nodes)
 {
 	AUTO_FREE char *detail = format_string(
-	    "CMON refused its login on %.40s; correct the credentials there, or run "
-	    "\"cmonha-ui apply --cluster\" to try again",
-	    nodes);
+	    "CMON refused its login on %.60s: the credentials are wrong, or the account "
+	    "is suspended; correct them there, or end the suspension and %s on %.30s",
+	    nodes,
+	    config->root_lists ? "run \"cmonha-ui retry-s9s\"" : "restart cmonhachk",
+	    config->name);
 
-	*listing = (struct listing){.reply = rpc_reply_none(REASON_S9S_FAILED),
-	    .asked = clock_now(),
-	    .expires = clock_now() + LIST_LIFE_MS};
-	rpc_reply_set_detail(&listing->reply, "", detail);
+	return listing_none(detail);
 }
 
-/* `published` goes out before the others are asked, and keeps the count of refusals. */
-static enum lister_result
-run_if_safe(struct lister *lister, struct listing *published, struct listing *result)
+static bool
+run_if_allowed(struct lister *lister, struct list_demand demand, bool retry,
+    struct listing *published, struct listing *result)
 {
 	const struct config *config = lister->config;
-	uint64_t credentials = client_sum_credentials(config);
-	AUTO(risk) risk = {0};
+	struct refusals *refusals = &lister->refusals;
+	AUTO(text) refused = {0};
+	struct login login;
 	struct s9s_run run;
 
-	if (published->refusals && !were_refused(lister, credentials))
-		forget_refusals(lister, published);
-	if (published->refusals && !lister->may_try_again) {
-		explain_refusal(config->name, result);
-		return LISTER_REFUSED;
+	client_find_login(config, &login);
+	lister->sum = login.sum;
+	refusals_load(refusals, &login);
+	/*
+	 * Credentials that replace refused ones are somebody's correction, and get
+	 * their try. The refusal stands until they are accepted, and keeps the others
+	 * waiting.
+	 */
+	if (!retry && refusals->at && refusals->sum == login.sum)
+		text_add_item(&refused, config->name);
+	if (refused.length ||
+	    !await_turn(lister, published, !retry && !refusals->at, &refused)) {
+		*result = explain_refusal(config, refused.data);
+		return false;
 	}
-	published->running_until =
-	    clock_now() + query_time_limit(&config->cluster) + 2 * S9S_MS;
-	listing_write(config, published);
-	ask_others(lister, &risk);
-	if (published->refusals)
-		text_add_item(&risk.refused, config->name);
-	risk.refusals += published->refusals;
-	if (risk.refusals >= FAILED_LOGINS_MAX) {
-		explain_refusal(text_string(&risk.refused), result);
-		return LISTER_REFUSED;
-	}
-	if (risk.refusals + risk.others >= FAILED_LOGINS_MAX)
-		return LISTER_NOT_NOW;
-	client_run(config, &run);
+	run_client(lister, &login, demand, &run);
 	*result = run.listing;
-	if (run.login == S9S_ACCEPTED)
-		forget_refusals(lister, published);
-	if (run.login == S9S_REFUSED || run.login == S9S_NO_SESSION) {
-		log_warnx("CMON has refused the login of s9s");
-		record_refusal(lister, published, credentials);
-		explain_refusal(config->name, result);
+	if (run.end == S9S_ACCEPTED)
+		refusals_note_success(refusals);
+	if (run.end == S9S_DENIED) {
+		refusals_note_refusal(refusals, &login);
+		*result = explain_refusal(config, config->name);
+		log_warnx("s9s is no longer run: %s", result->reply.detail);
 	}
-	if (run.login != S9S_UNTOLD) {
-		lister->may_try_again =
-		    run.login == S9S_NO_SESSION && lister->was_accepted;
-		lister->was_accepted = run.login == S9S_ACCEPTED;
-	}
-	return LISTER_RAN;
+	return run.end == S9S_ACCEPTED;
 }
 
-enum lister_result
-lister_ask(struct lister *lister, struct listing *listing)
+/* The unit and the commands are one node's logins. -1 if there is no lock to be had. */
+static int
+lock_node(const struct config *config)
 {
-	const struct config *config = lister->config;
-	AUTO_CLOSE int lock = -1;
-	struct listing published;
-	enum lister_result result;
-	int refusals;
+	clock_ms_t deadline = clock_now() + ASK_MAX_MS;
+	int lock = -1;
 
-	/* The unit and "cmonha-ui verify" are one node's logins. */
-	if (config->root_lists) {
-		lock = file_lock(BELOW(config->root, LOCK_FILE));
-		if (lock < 0)
-			return LISTER_NOT_NOW;
-	}
-	listing_read(config, &published);
-	result = run_if_safe(lister, &published, listing);
-	refusals = published.refusals;
+	while (config->root_lists &&
+	       (lock = file_lock(BELOW(config->root, LOCK_FILE))) < 0 &&
+	       errno == EWOULDBLOCK && clock_left(deadline) > 0)
+		poll(NULL, 0, AGAIN_MS);
+	return lock;
+}
+
+bool
+lister_ask(struct lister *lister, struct list_demand demand, bool retry,
+    struct listing *listing)
+{
+	AUTO_CLOSE int lock = lock_node(lister->config);
+	struct listing published;
+	bool is_accepted;
+
+	listing_read(lister->config, &published);
+	is_accepted = run_if_allowed(lister, demand, retry, &published, listing);
 	/* One failure of s9s does not end a list before its time. */
-	if (result != LISTER_NOT_NOW && (listing->has_list || !published.has_list ||
-					    clock_now() >= published.expires))
+	if (listing->has_list || !published.has_list || demand.lacks_list ||
+	    clock_now() >= published.expires)
 		published = *listing;
-	published.refusals = refusals;
-	published.running_until = NEVER;
-	listing_write(config, &published);
-	return result;
+	published.refused_at = lister->refusals.at;
+	announce(lister, &published, false);
+	lister->ended = clock_now();
+	return is_accepted;
+}
+
+bool
+lister_ask_once(const struct config *config, bool retry, struct listing *listing)
+{
+	AUTO(lister) lister = {0};
+
+	lister_init(&lister, config);
+	lister.seconds = REPLY_MS / 1000;
+	return lister_ask(&lister, lister_find_demand(config), retry, listing);
 }
 
 int
-lister_pause(const struct listing *last, struct list_demand demand, bool is_served)
+lister_pause(
+    const struct lister *lister, const struct listing *last, struct list_demand demand)
 {
+	int pause = LIST_IDLE_MS;
+
 	if (demand.lacks_list)
 		return LIST_EAGER_MS;
-	if (last->reply.role == ROLE_LEADER || (!last->has_list && !is_served))
-		return LIST_LEADER_MS;
-	return last->reply.shows_ha && !is_served ? LIST_EAGER_MS : LIST_IDLE_MS;
+	if (last->reply.role == ROLE_LEADER)
+		pause = LIST_LEADER_MS;
+	else if (!lister->is_served && (last->reply.shows_ha || !last->has_list))
+		pause = LIST_EAGER_MS;
+	return MAX(pause, lister->error_pause);
 }
 
 static bool
-is_served(const struct config *config)
+is_due(struct lister *lister, struct list_demand demand)
 {
 	AUTO_ANSWERS(answers);
-
-	query_nodes(&config->cluster, query_time_limit(&config->cluster), -1, answers);
-	FOR_EACH (answer, answers, config->cluster.node_count)
-		if (view_has_data(answer->status))
-			return true;
-	return false;
-}
-
-/* The other nodes are asked only if their answer can matter. */
-static bool
-is_due(const struct lister *lister, struct list_demand demand)
-{
 	struct listing last;
-	clock_ms_t rested;
+	struct login login;
 
 	if (lister->ended == NEVER)
 		return true;
-	rested = clock_now() - lister->ended;
+	if (lister->error_pause) {
+		client_find_login(lister->config, &login);
+		if (login.sum != lister->sum)
+			lister->error_pause = 0;
+	}
 	listing_read(lister->config, &last);
-	return rested >= lister_pause(&last, demand, true) ||
-	       (rested >= lister_pause(&last, demand, false) &&
-		   !is_served(lister->config));
+	if (clock_now() - lister->ended < LIST_EAGER_MS)
+		return false;
+	/* The nodes are asked only if their answer can shorten the pause. */
+	if (lister->is_served && last.reply.role != ROLE_LEADER)
+		ask_nodes(lister, PEER_CHECK_MS, answers);
+	return clock_now() - lister->ended >= lister_pause(lister, &last, demand);
 }
 
 void
 lister_turn(struct lister *lister, struct list_demand demand)
 {
 	struct listing listing;
-	uint16_t chance = 0;
 
-	if (demand.needs_list && is_due(lister, demand) &&
-	    lister_ask(lister, &listing) != LISTER_NOT_NOW)
-		lister->ended = clock_now();
-	if (getrandom(&chance, sizeof(chance), GRND_NONBLOCK) < 0)
-		chance = (uint16_t)clock_now();
-	poll(NULL, 0, TURN_MS + chance % (TURN_MS / 2));
+	if (demand.needs_list && is_due(lister, demand))
+		lister_ask(lister, demand, false, &listing);
+	poll(NULL, 0, TURN_MS);
 }

@@ -2,46 +2,57 @@
  * Runs "s9s controller --list" for the check, which must neither wait for it nor know a
  * password, and publishes the result (probe/listing.h).
  *
- * Each run is a login, and all nodes together may cause FAILED_LOGINS_MAX failed ones.
- * A node first publishes that it is about to log in, and then adds up the refusals and
- * the logins under way that the other nodes report. Of any three nodes that go ahead
- * the last would have seen the other two. A refusal counts until the credentials
- * change, or somebody applies.
+ * Each run is a login, and the third one that fails suspends the account. So a node
+ * stops after a refusal of its own, or after two of other nodes (refusals.h). And nodes
+ * take turns: one first publishes that it is about to log in, and then adds up the
+ * refusals and logins that the others report. Of any three that go ahead the last would
+ * have seen the other two. But service ranks higher: after LIST_TURN_MS it goes anyway.
  */
 #ifndef CMONHA_LISTER_LISTER_H
 #define CMONHA_LISTER_LISTER_H
 
-#include "probe/listing.h"
+#include "lister/refusals.h"
 
-/* What the check wants: the members of that name of its verdict. */
+/* What the check wants and knows: the members of these names of its verdict. */
 struct list_demand {
 	bool needs_list, lacks_list;
+	size_t endpoint;
+	int reply_ms;
 };
 
 struct lister {
 	const struct config *config;
-	clock_ms_t ended;     /* the last run; or NEVER */
-	bool was_accepted;    /* its login */
-	bool may_try_again;   /* the one refusal may have been a change of the leader */
-	uint64_t credentials; /* that were refused, where no file keeps them */
-	int refusals[NODES_MAX]; /* that each node has last reported */
+	struct refusals refusals;
+	clock_ms_t ended; /* the last run; or NEVER */
+	uint64_t sum;     /* of its login */
+	int seconds;      /* that a connection needs, by the last runs */
+	int error_pause;  /* the least pause, after errors in a row; otherwise 0 */
+	/* By the nodes' last answers. */
+	bool is_served; /* one has the data */
+	int slowest_ms; /* the reply time of the slowest controller */
 };
 
 void lister_init(struct lister *lister, const struct config *config);
+void lister_free(struct lister *lister);
 
-enum lister_result {
-	LISTER_RAN,
-	LISTER_NOT_NOW, /* other logins are under way */
-	LISTER_REFUSED, /* and so s9s was not run */
-};
+/* Asks this node's check; without an answer it needs nothing. */
+struct list_demand lister_find_demand(const struct config *config);
 
-/* One run if it is safe; `listing` is its result, or says why there is none. */
-enum lister_result lister_ask(struct lister *lister, struct listing *listing);
+/*
+ * One run, unless refusals forbid it and it is no `retry`. `listing` is its result, or
+ * says why there is none. Returns whether the login was accepted.
+ */
+bool lister_ask(struct lister *lister, struct list_demand demand, bool retry,
+    struct listing *listing);
+
+/* The same for a person, who has only one run and can wait for it. */
+bool lister_ask_once(const struct config *config, bool retry, struct listing *listing);
 
 /* Runs s9s if that is due, and returns after a pause. To be called again and again. */
 void lister_turn(struct lister *lister, struct list_demand demand);
 
-/* How long after a run the next is due. `is_served`: some node has the data. Pure. */
-int lister_pause(const struct listing *last, struct list_demand demand, bool is_served);
+/* How long after a run the next is due, by what is published. Pure. */
+int lister_pause(
+    const struct lister *lister, const struct listing *last, struct list_demand demand);
 
 #endif

@@ -6,9 +6,8 @@
 
 #include "base/clock.h"
 #include "base/network.h"
+#include "probe/timing.h"
 #include "probe/transfer.h"
-
-#define NETWORK_MS 700
 
 static void
 read_answer(const struct transfer *query, const struct address *address, int port,
@@ -98,7 +97,7 @@ query_path(const struct cluster *cluster, const char *path, int milliseconds, in
 int
 query_time_limit(const struct cluster *cluster)
 {
-	return cluster->deadline + NETWORK_MS;
+	return cluster->deadline + QUERY_EXTRA_MS;
 }
 
 void

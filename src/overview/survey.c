@@ -7,6 +7,7 @@
 
 #include "overview/judgement.h"
 #include "overview/reach.h"
+#include "probe/timing.h"
 
 #define FRESH_MS 1000
 /* When nodes are slower than a client waits, it gets what was known last. */

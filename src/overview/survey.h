@@ -12,9 +12,6 @@
 #include "base/clock.h"
 #include "cluster/cluster.h"
 
-/* How much longer than the deadline of a node's own answer all nodes are waited for. */
-#define SURVEY_EXTRA_MS 400
-
 struct survey;
 
 /* What is surveyed: the object of judgement.h, or that of reach.h. */

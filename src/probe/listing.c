@@ -2,9 +2,11 @@
 
 #include <pthread.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "base/file.h"
 #include "base/member.h"
+#include "probe/timing.h"
 
 #define LISTING_FILE RUNTIME_DIRECTORY "/s9s.json"
 
@@ -15,6 +17,17 @@
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static struct listing in_memory = NOTHING_LISTED;
+
+struct listing
+listing_none(const char *detail)
+{
+	struct listing listing = {.reply = rpc_reply_none(REASON_S9S_FAILED),
+	    .asked = clock_now(),
+	    .expires = clock_now() + LIST_LIFE_MS};
+
+	rpc_reply_set_detail(&listing.reply, "", detail);
+	return listing;
+}
 
 static void
 read_reply(const json_t *object, struct reply *reply)
@@ -32,6 +45,17 @@ read_reply(const json_t *object, struct reply *reply)
 	rpc_reply_copy_word(reply->word, member_text(object, "word"));
 }
 
+int64_t
+listing_find_refusal(const char *root)
+{
+	struct stat file;
+
+	if (stat(BELOW(root, RUNTIME_DIRECTORY REFUSAL_NAME), &file) < 0 &&
+	    stat(BELOW(root, STATE_DIRECTORY REFUSAL_NAME), &file) < 0)
+		return 0;
+	return MAX(1, file.st_mtim.tv_sec * 1000LL + file.st_mtim.tv_nsec / 1000000);
+}
+
 static void
 read_file(const char *root, struct listing *listing)
 {
@@ -39,9 +63,7 @@ read_file(const char *root, struct listing *listing)
 
 	*listing = (struct listing)NOTHING_LISTED;
 	/* Second, so that a login is seen either as under way or as refused. */
-	for (int i = 1; i <= FAILED_LOGINS_MAX; i++)
-		listing->refusals +=
-		    file_exists(PATH("%s" REFUSAL_FILE_FORMAT, root, i));
+	listing->refused_at = listing_find_refusal(root);
 	if (!object)
 		return;
 	read_reply(object, &listing->reply);
@@ -96,15 +118,4 @@ listing_write(const struct config *config, const struct listing *listing)
 	pthread_mutex_lock(&mutex);
 	in_memory = *listing;
 	pthread_mutex_unlock(&mutex);
-}
-
-int
-listing_forget_refusals(const char *root)
-{
-	int result = 0;
-
-	for (int i = 1; i <= FAILED_LOGINS_MAX; i++)
-		if (file_exists(PATH("%s" REFUSAL_FILE_FORMAT, root, i)))
-			result |= file_remove(PATH("%s" REFUSAL_FILE_FORMAT, root, i));
-	return result;
 }

@@ -11,8 +11,12 @@
 #include "probe/config.h"
 #include "probe/rpc_reply.h"
 
-/* The third failed login suspends an account of CMON. */
-#define FAILED_LOGINS_MAX 2
+/*
+ * While CMON refuses root's login this file exists, dated to the refusal. It is kept in
+ * STATE_DIRECTORY, for the next boot, and in RUNTIME_DIRECTORY, in case the disk is
+ * full.
+ */
+#define REFUSAL_NAME "/s9s-refusal-1"
 
 /* Times are those of clock_now(), which all processes of a boot share. */
 struct listing {
@@ -22,16 +26,17 @@ struct listing {
 	char leader_name[WORD_MAX], leader_address[WORD_MAX];
 	clock_ms_t asked, expires; /* NEVER: s9s was not run yet */
 	clock_ms_t running_until;  /* a login is under way, at most until then */
-	int refusals; /* of the present credentials; of root's, the files below count */
+	int64_t
+	    refused_at; /* in milliseconds since the Epoch; 0: there is no refusal */
 };
+
+/* In place of a list, as of now; the detail says why. */
+struct listing listing_none(const char *detail);
 
 void listing_read(const struct config *config, struct listing *listing);
 void listing_write(const struct config *config, const struct listing *listing);
 
-/* A file for each refusal, counted from 1, so that a reboot does not forget them. */
-#define REFUSAL_FILE_FORMAT STATE_DIRECTORY "/s9s-refusal-%d"
-
-/* After that s9s is tried again. 0, or -1 after a message. */
-int listing_forget_refusals(const char *root);
+/* The date of that file, as `refused_at`. */
+int64_t listing_find_refusal(const char *root);
 
 #endif

@@ -356,6 +356,7 @@ describe_role(struct probe *probe, struct verdict *verdict)
 	verdict->claim = own->reply.role;
 	verdict->reason = own->reply.reason;
 	memcpy(verdict->detail, own->reply.detail, REPLY_DETAIL);
+	memcpy(verdict->doubt, own->doubt, REPLY_DETAIL);
 	memcpy(verdict->word, *own->reply.word ? own->reply.word : own->ping.word,
 	    WORD_MAX);
 	verdict->needs_list = own->needs_list;
@@ -369,6 +370,7 @@ describe_role(struct probe *probe, struct verdict *verdict)
 		return;
 	verdict->at = own->contact.ended;
 	verdict->reply_ms = reply_ms;
+	verdict->endpoint = own->contact.replied_at;
 	verdict->on_loopback = own->contact.replied_at > 0 && own->ping.is_from_cmon;
 	mode_tell(&own->evidence, verdict->claim, verdict->evidence);
 }

@@ -187,7 +187,12 @@ fetch_list(const struct own_role *own, clock_ms_t deadline, struct listing *list
 		listing_read(config, listing);
 		return;
 	}
-	s9s_query(config, config->cluster.s9s_home, clock_left(deadline), &run);
+	s9s_query(config,
+	    &(struct s9s_call){.home = config->cluster.s9s_home,
+		.endpoint = own->contact.replied_at,
+		.seconds = S9S_STEP_MAX,
+		.milliseconds = clock_left(deadline)},
+	    &run);
 	*listing = run.listing;
 }
 
@@ -254,8 +259,7 @@ judge_otherwise(struct own_role *own, clock_ms_t deadline)
 		return;
 	if (may_be_pool(own))
 		mode_query(&own->evidence, &own->config->own[own->contact.replied_at]);
-	if (is_pool(own))
-		treat_as_pool(own);
+	own_role_judge_again(own);
 }
 
 void
@@ -272,6 +276,7 @@ own_role_judge(struct own_role *own, clock_ms_t deadline)
 	own->dated = own->contact.asked;
 	own->source = cluster->source == SOURCE_S9S ? SOURCE_S9S : SOURCE_RPC;
 	own->mode = MODE_UNKNOWN;
+	own->doubt[0] = '\0';
 	own->needs_list = own->lacks_list = own->awaits_list = false;
 	if (own->ping.has_response &&
 	    (cluster->source == SOURCE_S9S ||
@@ -297,8 +302,14 @@ own_role_awaits_evidence(const struct own_role *own)
 void
 own_role_judge_again(struct own_role *own)
 {
-	if (own->reply.role == ROLE_UNKNOWN && is_pool(own))
-		treat_as_pool(own);
+	if (own->reply.role != ROLE_UNKNOWN || own->mode == MODE_POOL || !is_pool(own))
+		return;
+	/* Only an empty list rules out CMON HA, whose controllers share an ID too. */
+	if (own->source == SOURCE_S9S && own->reply.reason != REASON_HA_NOT_ENABLED)
+		snprintf(own->doubt, sizeof(own->doubt), "%s",
+		    *own->reply.detail ? own->reply.detail
+				       : reason_name(own->reply.reason));
+	treat_as_pool(own);
 }
 
 bool

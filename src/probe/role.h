@@ -24,7 +24,8 @@ struct own_role {
 	struct reply reply; /* that decides, of either source */
 	enum source source;
 	enum mode mode;
-	clock_ms_t dated; /* when the question for `reply` was asked */
+	char doubt[REPLY_DETAIL]; /* as in the verdict */
+	clock_ms_t dated;         /* when the question for `reply` was asked */
 	bool needs_list, lacks_list;
 	bool awaits_list; /* it is lacking, and may still come */
 };

@@ -12,8 +12,7 @@
 
 #include "probe/verdict.h"
 
-#define REPLY_LIMIT  (64 * 1024) /* bytes; CMON's have some 300 */
-#define REPLY_DETAIL 160         /* with the NUL */
+#define REPLY_LIMIT (64 * 1024) /* bytes; CMON's have some 300 */
 
 struct reply {
 	enum role role;

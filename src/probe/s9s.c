@@ -10,8 +10,7 @@
 
 #define ONLINE "CmonHostOnline"
 
-/* Exit statuses of the client. */
-#define EXIT_DENIED      3
+/* The client's exit status if it has no credentials. */
 #define EXIT_BAD_OPTIONS 6
 
 /* How well a row fits this node; the best fit must be one row alone. */
@@ -199,72 +198,105 @@ s9s_is_installed(void)
 	return false;
 }
 
-/*
- * The client exits with EXIT_DENIED whenever its login ends in anything but "Ok". What
- * is not known to be harmless counts as a refusal then: the account is at stake.
- */
-static enum s9s_login
-judge_login(const struct process_result *result)
+static bool
+has_status(const json_t *reply, const char *status)
 {
-	static const struct {
-		const char *status;
-		enum s9s_login login;
-	} words[] = {{"Ok", S9S_ACCEPTED}, {"Redirect", S9S_UNTOLD},
-	    {"TryAgain", S9S_UNTOLD}, {"ConnectError", S9S_UNTOLD},
-	    {"AuthRequired", S9S_NO_SESSION}, {"AccessDenied", S9S_REFUSED}};
-	json_auto_t *root =
-	    rpc_reply_load(text_string(&result->output), result->output.length);
-	const char *status = member_string(root, "request_status");
+	return strcasecmp(member_string(reply, "request_status"), status) == 0;
+}
 
-	FOR_EACH_OF (word, words)
-		if (strcasecmp(status, word->status) == 0)
-			return word->login;
-	if (result->end == PROCESS_EXITED && result->status == EXIT_DENIED)
-		return S9S_REFUSED;
-	if (result->end == PROCESS_EXITED && result->status == EXIT_BAD_OPTIONS)
-		return S9S_NO_LOGIN;
-	return S9S_UNTOLD;
+/*
+ * The client prints the reply to its last request, and numbers its requests from 1. So
+ * a reply with a higher number than the login's is about the list.
+ */
+static enum s9s_end
+judge_reply(const json_t *reply, const struct s9s_call *call, clock_ms_t took)
+{
+	bool is_past_login =
+	    json_number_value(member(reply, "request_id")) > (call->has_key ? 2 : 1);
+
+	if (has_status(reply, "Ok") ||
+	    (has_status(reply, "AuthRequired") && is_past_login))
+		return S9S_ACCEPTED;
+	if (has_status(reply, "AccessDenied") && !is_past_login)
+		return S9S_DENIED;
+	if (has_status(reply, "Redirect") || has_status(reply, "TryAgain"))
+		return S9S_INTERRUPTED;
+	if (!has_status(reply, "ConnectError"))
+		return S9S_FAILED;
+	/* A kernel accepts connections however slow CMON is: no patience would help. */
+	if (starts_with(member_string(reply, "error_string"), "Connect to "))
+		return S9S_INTERRUPTED;
+	return took >= call->seconds * 1000 ? S9S_TIMED_OUT : S9S_INTERRUPTED;
 }
 
 /* Whatever has gone wrong is the client's failure, not one of the controller's ping. */
 static void
-explain_failure(const struct process_result *result, struct s9s_run *run)
+explain_failure(
+    const struct process_result *result, const json_t *printed, struct reply *reply)
 {
-	struct reply *reply = &run->listing.reply;
+	const char *error = member_text(printed, "error_string");
 	char words[64];
 
 	reply->reason = REASON_S9S_FAILED;
 	reply->is_from_cmon = false;
-	if (run->login == S9S_NO_LOGIN)
+	if (result->end == PROCESS_EXITED && result->status == EXIT_BAD_OPTIONS)
 		rpc_reply_set_detail(
 		    reply, "", "s9s has no user and password, or cannot read its key");
 	else if (!result->output.length || result->end != PROCESS_EXITED)
 		rpc_reply_set_detail(
 		    reply, "s9s ", process_describe_end(result, words));
+	else if (error && *error)
+		rpc_reply_set_detail(reply, "s9s says: ", error);
 }
 
-/* The exit status alone says little: s9s fails too if there is no leader. */
-void
-s9s_query(const struct config *config, const char *home, int milliseconds,
-    struct s9s_run *run)
+/* Allocated. The client speaks no IPv6, and loopback follows the node's address. */
+static char *
+make_controller_option(const struct config *config, size_t endpoint)
 {
-	AUTO_FREE char *variable = format_string("HOME=%s", home);
+	const struct endpoint *own =
+	    &config->own[endpoint < config->own_count ? endpoint : 0];
+
+	own += own->address.family == AF_INET6;
+	return format_string("--controller=%s://%s:%d", own->tls ? "https" : "http",
+	    ADDRESS_TEXT(&own->address), own->port);
+}
+
+/* Options and variables outrank the client's settings, which were made for a person. */
+static struct process_result
+run_client(const struct config *config, const struct s9s_call *call)
+{
+	AUTO_FREE char *controller = make_controller_option(config, call->endpoint);
+	AUTO_FREE char *home = format_string("HOME=%s", call->home);
+	AUTO_FREE char *limit =
+	    format_string("S9S_CONNECTION_TIMEOUT=%d", call->seconds);
 	char path[] =
 	    "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 	char language[] = "LANG=C.UTF-8";
-	char *const environment[] = {variable, path, language, NULL};
-	struct process_options how = {
-	    .environment = environment, .milliseconds = milliseconds};
-	clock_ms_t asked = clock_now();
-	AUTO(process_result) result = process_run(
-	    ARGV("s9s", "controller", "--list", "--long", "--print-json"), how);
-	clock_ms_t now = clock_now();
+	char *const environment[] = {home, limit, path, language, NULL};
 
-	s9s_parse(config, text_string(&result.output),
-	    result.end == PROCESS_EXITED ? result.output.length : 0, &run->listing);
-	run->login = judge_login(&result);
+	return process_run(ARGV("s9s", "controller", "--list", "--long", "--print-json",
+			       "--color=never", controller),
+	    (struct process_options){
+		.environment = environment, .milliseconds = call->milliseconds});
+}
+
+/* The exit status says little: that of a denied login is also that of an election. */
+void
+s9s_query(const struct config *config, const struct s9s_call *call, struct s9s_run *run)
+{
+	clock_ms_t asked = clock_now();
+	AUTO(process_result) result = run_client(config, call);
+	clock_ms_t took = clock_now() - asked;
+	const char *output = text_string(&result.output);
+	size_t length = result.end == PROCESS_EXITED ? result.output.length : 0;
+	json_auto_t *printed = rpc_reply_load(output, length);
+
+	s9s_parse(config, output, length, &run->listing);
+	run->end = result.end == PROCESS_TIMED_OUT ? S9S_TIMED_OUT
+						   : judge_reply(printed, call, took);
+	rpc_reply_copy_word(run->controller_id, member_text(printed, "controller_id"));
 	if (!run->listing.has_list)
-		explain_failure(&result, run);
+		explain_failure(&result, printed, &run->listing.reply);
 	run->listing.asked = asked;
-	run->listing.expires = now + LIST_LIFE_MS + (now - asked);
+	run->listing.expires = asked + 2 * took + LIST_LIFE_MS;
 }

@@ -15,24 +15,34 @@ void s9s_parse(const struct config *config, const char *bytes, size_t length,
 /* Whether a host name in the list can mean that name; either may have a domain. */
 bool s9s_name_fits(const char *listed, const char *name);
 
-/* What has become of the client's login. */
-enum s9s_login {
-	S9S_NO_LOGIN, /* it has no credentials, and has asked no controller */
-	S9S_UNTOLD,   /* a redirect, an election or a failure came between */
-	S9S_ACCEPTED,
-	S9S_NO_SESSION, /* refused, or else lost in a change of the leader */
-	S9S_REFUSED,
+/* How the client is to be run. */
+struct s9s_call {
+	const char *home;
+	bool has_key;     /* its login is by key, and so takes two requests */
+	size_t endpoint;  /* where this node's controller replies: see config.h */
+	int seconds;      /* for a connection, and again for its TLS handshake */
+	int milliseconds; /* for the whole run */
+};
+
+/* How a run has ended. A follower's Redirect has a list too. */
+enum s9s_end {
+	S9S_ACCEPTED,    /* the login; the session may have been lost afterwards */
+	S9S_INTERRUPTED, /* by an election or a broken connection */
+	S9S_TIMED_OUT,
+	S9S_DENIED, /* the login */
+	S9S_FAILED, /* any other error */
 };
 
 struct s9s_run {
 	struct listing listing;
-	enum s9s_login login;
+	enum s9s_end end;
+	char controller_id[WORD_MAX]; /* in the last reply; or "" */
 };
 
 bool s9s_is_installed(void);
 
-/* Runs the client as the present user with that home directory, at most so long. */
-void s9s_query(const struct config *config, const char *home, int milliseconds,
-    struct s9s_run *run);
+/* Runs the client as the present user. */
+void s9s_query(
+    const struct config *config, const struct s9s_call *call, struct s9s_run *run);
 
 #endif

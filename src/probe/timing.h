@@ -36,7 +36,13 @@
  *
  * The list of s9s counts for LIST_LIFE_MS after it was printed, plus the time that s9s
  * took. The leader's node asks again after LIST_LEADER_MS. The others need a new list
- * only when no node has the data, and then ask after LIST_EAGER_MS.
+ * only when no node has the data, and then ask after LIST_EAGER_MS. After an error that
+ * is no election the pause doubles, up to LIST_PAUSE_MAX_MS. A node waits LIST_TURN_MS
+ * at most for the logins of others.
+ *
+ * A run of s9s has a second, and twice the controller's reply time, for each
+ * connection; that is all that a dead leader costs. The whole run has S9S_REQUESTS
+ * times as much. Both double after a time-out, up to S9S_STEP_MAX seconds.
  *
  * Web interface. A leader that gets users is sent one request per UI_INTERVAL_MS and
  * port, beside its rounds. UI_FAILURES in a row, each an error or UI_ANSWER_MS without
@@ -75,19 +81,29 @@
 #define PING_CONNECT_MS  300
 #define UNHEARD_MS       800
 
-#define LIST_LIFE_MS   15000
-#define LIST_EAGER_MS  1000
-#define LIST_LEADER_MS 2500
-#define LIST_IDLE_MS   10000
-/* A login by key, one redirect and the list are four requests. */
-#define S9S_MS (4 * REPLY_MS)
+#define LIST_LIFE_MS      15000
+#define LIST_EAGER_MS     1000
+#define LIST_LEADER_MS    2500
+#define LIST_IDLE_MS      10000
+#define LIST_PAUSE_MAX_MS 60000
+#define LIST_TURN_MS      2000
+#define S9S_REQUESTS      4 /* a login by key, one redirect and the list */
+#define S9S_STEP_MAX      (1 + 2 * REPLY_MS / 1000)
 
 /* How often the ID of the pool is read again, and compared with the other nodes'. */
 #define POOL_INFO_MS  10000
 #define POOL_PEERS_MS 1000
 
-/* For the check of another node. */
+/* For the check of another node, when a check or its lister asks. */
 #define PEER_CHECK_MS 1000
+
+/*
+ * How much longer than `deadline` a check's response is waited for: by a command or a
+ * hook (query_time_limit()), and by another check that makes a page for a waiting
+ * client.
+ */
+#define QUERY_EXTRA_MS  700
+#define SURVEY_EXTRA_MS 400
 
 /*
  * To this machine's own address a connection is made at once, or not at all: for all

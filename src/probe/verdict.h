@@ -15,9 +15,10 @@
 
 #define NEVER INT64_MIN
 
-/* Bytes with the NUL: of a word from a controller, and of what mode.h tells. */
+/* Bytes with the NUL: of a controller's word, of what mode.h tells, of a detail. */
 #define WORD_MAX     72
 #define EVIDENCE_MAX (WORD_MAX + 8)
+#define REPLY_DETAIL 256
 
 /* How the controllers work together, as far as this node has found out. */
 enum mode { MODE_UNKNOWN, MODE_HA, MODE_POOL, MODE_SINGLE };
@@ -112,10 +113,12 @@ struct verdict {
 	bool lacks_list;     /* and soon, since it has not said anything that counts */
 	bool on_loopback; /* its controller refuses connections at the node's address */
 	enum reason reason;
-	enum source source; /* SOURCE_RPC or SOURCE_S9S */
-	char detail[192];   /* in ASCII, or "" */
+	enum source source;        /* SOURCE_RPC or SOURCE_S9S */
+	char detail[REPLY_DETAIL]; /* in ASCII, or "" */
 	enum mode mode;
-	char word[WORD_MAX];         /* for the role, in that source; or "" */
+	char doubt[REPLY_DETAIL]; /* why s9s has not confirmed a pool; or "" */
+	size_t endpoint;     /* at which its controller has replied: see config.h */
+	char word[WORD_MAX]; /* for the role, in that source; or "" */
 	char evidence[EVIDENCE_MAX]; /* for the other nodes: see mode.h */
 	int reply_ms;                /* how long its controller takes; -1: not known */
 	clock_ms_t leader_replied;   /* through the leader port; or NEVER */

@@ -1,12 +1,8 @@
-#include <poll.h>
-
 #include "base/member.h"
+#include "lister/client.h"
 #include "lister/lister.h"
 #include "probe/s9s.h"
-#include "probe/timing.h"
 #include "verify/verification.h"
-
-#define RETRY_MS 300
 
 static const char *
 describe_mode(const json_t *status)
@@ -97,29 +93,37 @@ verify_judge_s9s(struct verification *verification, const struct listing *listin
 		    json_string("s9s agrees that no controller that answers leads"));
 }
 
+static void
+recommend_account(struct verification *verification, const struct config *config)
+{
+	struct login login;
+
+	client_find_login(config, &login);
+	if (!login.is_own || !login.has_key)
+		finding_add(verification->findings, "s9s-account", NULL,
+		    "the role comes from s9s, which has no key in s9s_home; a visitor who "
+		    "mistypes the password of its account three times ends all service");
+}
+
 /* By way of the lister, so that this login counts among the few that may fail. */
 void
 verify_s9s(struct verification *verification)
 {
 	AUTO_FREE struct config *config = NULL;
-	clock_ms_t deadline = clock_now() + S9S_MS;
+	const json_t *status;
 	struct listing listing;
-	struct lister lister;
 
 	if (geteuid() != 0 || !s9s_is_installed())
 		return;
 	config = config_create(&(struct config_options){.root = ""});
 	if (!config->root_lists || config->unusable != REASONS)
 		return;
-	lister_init(&lister, config);
-	while (lister_ask(&lister, &listing) == LISTER_NOT_NOW) {
-		if (clock_left(deadline) == 0) {
-			listing.has_list = false;
-			rpc_reply_set_detail(
-			    &listing.reply, "", "other logins are under way");
-			break;
-		}
-		poll(NULL, 0, RETRY_MS);
-	}
+	lister_ask_once(config, false, &listing);
 	verify_judge_s9s(verification, &listing);
+	status =
+	    verification->answers[verification->self - verification->cluster->nodes]
+		.status;
+	if (member_is_true(status, "s9s.needed") &&
+	    member_is(status, "controller.mode", mode_name(MODE_HA)))
+		recommend_account(verification, config);
 }

@@ -29,6 +29,8 @@ def arguments() -> argparse.Namespace:
                         help="only the leader's node gets users (default: the web UIs follow the leader)")
     parser.add_argument("--certificate", action="store_true",
                         help="with a certificate and shared_login, and a browser that repeats its jobs")
+    parser.add_argument("--s9s", choices=("password", "key"),
+                        help="the ping names no role, and s9s logs in this way; write it as --s9s=key")
     parser.add_argument("--habit", action="append", default=[], metavar="NAME=VALUE",
                         help="a habit of cmon-sim instead of the seed's; may be repeated")
     parser.add_argument("--keep", action="store_true", help="leave the lab up")
@@ -69,7 +71,7 @@ def main() -> int:
     options = arguments()
     assert {*PAGES.kinds, *FOLLOWING.kinds, "no-check"} == actions.ACTIONS.keys()
     seed = options.seed or secrets.token_hex(4)
-    chosen = habits.chosen(seed, options.habit)
+    chosen = habits.chosen(seed, [*(habits.WITH_S9S if options.s9s else ()), *options.habit])
     if options.only_parse:
         print(*(f"--habit={word}" for word in chosen))
         return 0

@@ -1,7 +1,7 @@
 """Which kind of CMON a run meets: a pure function of the seed, for all controllers and the whole run.
 
 These are the habits of cmon-sim under which every rule of the nemesis holds with its usual limits. Replies that take
-seconds, and a role that only s9s knows, have weaker guarantees; the lab's case web-ui-habits has those.
+seconds have weaker guarantees; the lab's case web-ui-habits has those.
 """
 
 from random import Random
@@ -18,6 +18,8 @@ CHOICES = {
     "follower-login": ("serve", "redirect"),
     "refusal-status": ("200", "401"),
 }
+# A follower that serves a login gives s9s a session that the leader does not know.
+WITH_S9S = ("ping=no-role", "follower-login=redirect")
 
 
 def chosen(seed: str, given: list[str]) -> list[str]:

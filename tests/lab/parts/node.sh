@@ -31,10 +31,29 @@ write_node() {
 	write_cmon_unit "$node" "$address" >"$disk/etc/systemd/system/cmon.service"
 	[ ! -e "$LAB_RUN/clock/$node" ] || write_clock_units "$node" "$disk/etc/systemd/system"
 	quiet_generators "$disk/etc/systemd/system-generators"
+	[ -z "${LAB_S9S_LOGIN:-}" ] || write_s9s "$disk"
 	! has_ccmgr || write_ccmgr "$node" "$disk" "$(node_root "$node")"
 	ln -s /etc/systemd/system/cmon.service "$disk/etc/systemd/system/multi-user.target.wants/cmon.service"
 	chmod -R u=rwX,go=rX "$disk/etc"
 	chmod 444 "$disk/etc/machine-id"
+	[ -z "${LAB_S9S_LOGIN:-}" ] || chmod 600 "$disk/etc/s9s.conf"
+}
+
+# write_s9s DISK: the client, and root's login by password or by key, for controllers whose ping names no role.
+write_s9s() {
+	[[ $LAB_S9S_LOGIN =~ ^(password|key)$ ]] || die "LAB_S9S_LOGIN: password, key, or empty for the role from the ping"
+	install -D "${LAB_S9S:-$LAB_DIR/../sim/s9s}" "$1/usr/bin/s9s"
+	cp "$LAB_DIR/../sim/s9s.conf" "$1/etc"
+	[ -e "$LAB_RUN/admin.key" ] || openssl genrsa -out "$LAB_RUN/admin.key" 2048 2>/dev/null
+	openssl rsa -in "$LAB_RUN/admin.key" -pubout -out "$1/etc/admin.pub" 2>/dev/null
+	[ "$LAB_S9S_LOGIN" = key ] || return 0
+	sed -i /cmon_password/d "$1/etc/s9s.conf"
+	install -D -m 0600 "$LAB_RUN/admin.key" "$1/root/.s9s/admin.key"
+}
+
+s9s_sim_options() {
+	[ -n "${LAB_S9S_LOGIN:-}" ] || return 0
+	printf '%s' '--habit ping=no-role --habit follower-login=redirect --habit suspends=yes --user-key admin=/etc/admin.pub'
 }
 
 # systemd runs them all at each reload, a dozen times while packages are installed; in a container these find nothing.
@@ -64,7 +83,7 @@ write_cmon_unit() {
 		EnvironmentFile=-/etc/default/cmon
 		RuntimeDirectory=cmon-sim
 		RuntimeDirectoryPreserve=yes
-		ExecStart=/opt/cmon-sim/cmon-sim --name $1 --address $2 --peers $(peers) --state-dir /run/cmon-sim --user admin=s9s-secret $(ccmgr_sim_options "$1") ${LAB_SIM_OPTIONS:-}
+		ExecStart=/opt/cmon-sim/cmon-sim --name $1 --address $2 --peers $(peers) --state-dir /run/cmon-sim --user admin=s9s-secret $(ccmgr_sim_options "$1") $(s9s_sim_options) ${LAB_SIM_OPTIONS:-}
 		Restart=on-failure
 		RestartSec=1
 		TimeoutStopSec=5

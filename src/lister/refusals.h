@@ -1,0 +1,39 @@
+/*
+ * Whose logins CMON has refused, as far as this node knows, and which of these refusals
+ * count for it: its own while its credentials are the same, and another node's until
+ * this node's next success. Root's record is kept in files, for the next process and
+ * the next boot; the caller holds the lister's lock.
+ */
+#ifndef CMONHA_LISTER_REFUSALS_H
+#define CMONHA_LISTER_REFUSALS_H
+
+#include "lister/client.h"
+
+struct refusals {
+	const struct config *config;
+	int64_t at;   /* of this node's refusal, as `refused_at` of the listing; or 0 */
+	uint64_t sum; /* of the login that was refused */
+	/* By node, what it has last reported: {at_ms, counts}. Silence changes nothing.
+	 */
+	json_t *others;
+	clock_ms_t accepted; /* this node's last success; NEVER: none that is known */
+	uint64_t stamp;      /* of the files, when they were last read or written */
+};
+
+void refusals_init(struct refusals *refusals, const struct config *config);
+void refusals_free(struct refusals *refusals);
+
+/* Reads what other processes have recorded; `login` is the present one. */
+void refusals_load(struct refusals *refusals, const struct login *login);
+
+void refusals_note_refusal(struct refusals *refusals, const struct login *login);
+void refusals_note_success(struct refusals *refusals);
+
+/* Takes another node's /status, or NULL. Returns whether that node's refusal counts. */
+bool
+refusals_note_node(struct refusals *refusals, const char *name, const json_t *status);
+
+/* Deletes the files. 0, or -1 after a message. */
+int refusals_remove(const char *root);
+
+#endif
