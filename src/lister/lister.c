@@ -23,7 +23,8 @@
 void
 lister_init(struct lister *lister, const struct config *config)
 {
-	*lister = (struct lister){.config = config, .ended = NEVER};
+	*lister =
+	    (struct lister){.config = config, .turn_ms = LIST_TURN_MS, .ended = NEVER};
 	refusals_init(&lister->refusals, config);
 }
 
@@ -55,7 +56,7 @@ ask_nodes(struct lister *lister, int milliseconds, struct answer *answers)
 {
 	const struct cluster *cluster = &lister->config->cluster;
 
-	query_nodes(cluster, MIN(milliseconds, PEER_CHECK_MS), -1, answers);
+	query_nodes(cluster, MIN(milliseconds, lister->turn_ms / 2), -1, answers);
 	lister->is_served = false;
 	lister->slowest_ms = 0;
 	FOR_EACH (answer, answers, cluster->node_count) {
@@ -111,7 +112,7 @@ static bool
 await_turn(struct lister *lister, struct listing *published, bool heeds_refusals,
     struct text *refused)
 {
-	clock_ms_t deadline = clock_now() + LIST_TURN_MS;
+	clock_ms_t deadline = clock_now() + lister->turn_ms;
 
 	for (bool is_announced = true; clock_left(deadline) > 0;) {
 		struct risk risk;
@@ -299,7 +300,7 @@ is_due(struct lister *lister, struct list_demand demand)
 		return false;
 	/* The nodes are asked only if their answer can shorten the pause. */
 	if (lister->is_served && last.reply.role != ROLE_LEADER)
-		ask_nodes(lister, PEER_CHECK_MS, answers);
+		ask_nodes(lister, lister->turn_ms, answers);
 	return clock_now() - lister->ended >= lister_pause(lister, &last, demand);
 }
 

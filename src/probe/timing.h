@@ -94,7 +94,7 @@
 #define POOL_INFO_MS  10000
 #define POOL_PEERS_MS 1000
 
-/* For the check of another node, when a check or its lister asks. */
+/* For the check of another node. */
 #define PEER_CHECK_MS 1000
 
 /*

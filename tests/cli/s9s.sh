@@ -1,26 +1,20 @@
 # shellcheck shell=sh
-# Controllers whose ping names no role: the list of s9s, its failed logins, and what happens without it.
+# Controllers whose ping names no role: what happens without s9s, and when CMON refuses its login.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
+# shellcheck source=../hosts/s9s.sh
+. "$repository/tests/hosts/s9s.sh"
 
-all_report() { for node in $NODES; do reports "$node" "$1" || return; done; }
-failed_logins() { for node in $NODES; do sim "$node" status; done | jq -s 'map(.counters.failed_logins) | add'; }
-leads() { reports "$1" '.role == "leader" and .source == "s9s"' && all_report '.shown and .web_ui.reaches_leader'; }
-set_password() { host exec "$1" sed -i "s/^cmon_password.*/cmon_password = \"$2\"/" /etc/s9s.conf; }
-# The stand-in for systemd only queues what the watcher starts.
-was_queued() { events "$1" | grep -qx 'queue cmonha-ui-s9s.service'; }
-run_unit() {
-	eventually "the watcher of $1 does not start the unit" was_queued "$1"
-	exits 0 "$1" systemctl restart cmonha-ui-s9s.service
-}
 own_controller_answers() {
 	host exec "$1" curl -sk -m 2 -d '{"operation":"ping"}' https://127.0.0.1:10001/v2/controller | grep -q request_status
 }
+is_stopped_by() { reports "$1" ".explanation | test(\"CMON refused its login on $2: \")"; }
+is_suspended() { sim cc1 status | jq -e '.suspended == ["admin"]'; }
 
 serve_on_three
 
-habit ping=no-role follower-login=redirect
+habit ping=no-role follower-login=redirect suspends=yes
 exits 0 cc1 cmonha-ui apply
 says err "nobody can be served at the virtual IP, because no controller is known to lead. cc1 says: The controller's reply contains no role."
 label="without s9s"
@@ -30,55 +24,66 @@ for node in $NODES; do
 done
 is "a check takes its own controller for the leader" all_report '.web_ui.reaches_leader == false'
 
-label="with a wrong password on all nodes"
-for node in $NODES; do
-	give_s9s "$node"
-	host exec "$node" sed -i '/^root:/s|:/root:|:/var/lib:|' /etc/passwd # not the home of whoever runs this
-	set_password "$node" mistyped
+# One after the other: the bound for nodes that start together needs a quick machine, and is in s9s-times.sh.
+install_s9s
+for node in $NODES; do set_password "$node" mistyped; done
+for pair in cc1/cc1 cc2/cc2 'cc3/cc1, cc2'; do
+	run_unit "${pair%/*}"
+	label="with a wrong password on all nodes"
+	eventually "${pair%/*} does not name the refusal" is_stopped_by "${pair%/*}" "${pair#*/}"
 done
-for node in $NODES; do run_unit "$node"; done
-eventually "not every node names the refusal" all_report '.explanation | test("CMON refused its login on cc")'
+exits 1 cc1 cmonha-ui status
+says out 'the credentials are wrong, or the account is suspended'
+says out 'run "cmonha-ui retry-s9s" on cc1'
+exits 1 cc1 grep -r mistyped /run/cmonha-ui /var/lib/cmonha-ui
+have_failed 2
+
+for node in $NODES; do
+	host exec "$node" sh -c 'echo "color = auto" >>/etc/s9s.conf'
+	configure "$node" "$NODES" ui.forward=81:443 ui.client_connections=777
+done
+# Side by side, since each waits in vain for a leader.
+for node in $NODES; do host exec "$node" cmonha-ui apply >"$node.out" 2>&1 & done
+wait
+for node in $NODES; do says "$node.out" client_connections; done
 on cc3 cmonha-ui verify
 says out "s9s could not be compared with the checks (CMON refused its login"
-for node in $NODES; do
-	host exec "$node" sh -c 'echo "# no new credentials" >>/etc/s9s.conf'
-	exits 0 "$node" systemctl restart cmonha-ui-s9s.service
-done
-sleep 3 # for logins that must not come
-is "$(failed_logins) logins have failed" test "$(failed_logins)" -eq 2
-exits 1 cc1 grep -r mistyped /run/cmonha-ui/s9s.json /var/lib/cmonha-ui
+# As after a boot.
+for node in $NODES; do exits 0 "$node" systemctl stop cmonha-ui-s9s.service; done
+for node in $NODES; do host exec "$node" sh -c 'rm /run/cmonha-ui/s9s*'; done
+for node in $NODES; do run_unit "$node"; done
+label="after an edit of other settings, an apply, a verify and a new start"
+eventually "not every node names the refusal" all_report '.explanation | test("CMON refused its login on cc")'
+have_failed 2
 
-label="with the right password, which only root can read"
-for node in $NODES; do set_password "$node" s9s-secret; done
+label="with the right password on cc1 and cc3, which only root can read"
+set_password cc3 s9s-secret
+asks_again cc3
+set_password cc1 s9s-secret
 eventually "cc1 does not lead" leads cc1
+eventually "cc3 stays stopped" reports cc3 '.role == "follower"'
+is "cc2 has forgotten its refusal" reports cc2 '.s9s.refusals == 1'
+set_password cc2 s9s-secret
+eventually "cc2 stays stopped" reports cc2 '.role == "follower" and .s9s.refusal == null'
+have_failed 2
 on cc2 cmonha-ui verify
 says out 'controller of cc1: CMON HA, role "leader" by s9s, replies in'
 says out "s9s agrees that cc1 leads"
+says out 'note: the role comes from s9s, which has no key in s9s_home'
 
-label="with a pool_id"
-habit pool-id=shared
-host lead cc2 >/dev/null
-eventually "the leadership does not move to cc2" leads cc2
-eventually "the others are no followers" all_report '.controller.mode == "ha" and .claim == (if .node == "cc2" then "leader" else "follower" end)'
+label="after a visitor has had the account suspended"
+until is_suspended >/dev/null; do
+	host exec cc1 curl -sk -d '{"operation":"authenticateWithPassword","user_name":"admin","password":"wrong"}' \
+		-o /dev/null https://127.0.0.1:9501/v2/auth || break
+done
+eventually "the leader's node goes on" reports cc1 '.s9s.refusals == 1'
+exits 1 cc1 cmonha-ui retry-s9s
+says err "the login of s9s was not accepted: CMON refused its login on cc1"
+sim cc1 password admin s9s-secret >/dev/null
+for node in $NODES; do exits 0 "$node" cmonha-ui retry-s9s; done
+eventually "cc1 does not lead" leads cc1
+eventually "a refusal is left" all_report '.s9s.refusals == 0 and .role != "unknown"'
 
-label="after a change of the password at the controllers"
-for node in $NODES; do sim "$node" password admin new >/dev/null; done
-eventually "the leader's node goes on" reports cc2 '.s9s.refusals == 1'
-eventually "the list never ends" reports cc2 '.reason == "s9s-failed" and .controller.mode == "ha"'
-is "$(failed_logins) logins have failed" test "$(failed_logins)" -le 4
-
-label="an apply tries again"
-for node in $NODES; do sim "$node" password admin s9s-secret >/dev/null; done
-for node in $NODES; do exits 0 "$node" cmonha-ui apply; done
-eventually "cc2 does not lead" leads cc2
-
-# Without root the hosts have no second user.
-if host exec cc2 id cmonha-ui >/dev/null 2>&1; then
-	label="a login in s9s_home comes first"
-	host exec cc2 install -D -m 0600 -o cmonha-ui /etc/s9s.conf /var/lib/cmonha-ui/.s9s/s9s.conf
-	set_password cc2 mistyped
-	on cc2 cmonha-ui verify
-	says out "s9s agrees that cc2 leads"
-else
-	skip "s9s_home: needs root"
-fi
+exits 0 cc3 cmonha-ui remove
+exits 3 cc3 systemctl is-active cmonha-ui-s9s.service
+exits 1 cc3 test -e /var/lib/cmonha-ui/s9s-others.json

@@ -169,7 +169,7 @@ COMMANDS = {
 }
 COMMANDS.update({words: does(words, f"^usage: cmonha-ui {command} ?")
                  for command in {words.split()[0] for words in COMMANDS if words[0] != "-"}
-                 | {"drain", "undrain", "history", "report"}
+                 | {"drain", "undrain", "history", "report", "retry-s9s"}
                  for words in (f"help {command}", f"{command} --help")})
 CHECKS = {
     "": does("cmonhachk", r"unknown \((refused|no-answer)\) by rpc", status=2),

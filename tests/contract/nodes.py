@@ -213,6 +213,7 @@ CLI = {
     "cmonha-ui drain --reason TEXT": drains("--reason='new disk'", lambda drain: drain["reason"] == "new disk"),
     "cmonha-ui drain --force": drains("--force", bool),
     "cmonha-ui undrain": undrains,
+    "cmonha-ui retry-s9s": does("cmonha-ui retry-s9s 2>&1", "the login of s9s was not accepted: s9s ", 1),
     "cmonha-ui history": does("cmonha-ui history", " cc3 was drained .*: contract "),
     "cmonha-ui history --since WHEN": does("cmonha-ui history --since 2200-01-01", "^no events"),
     "cmonha-ui history --json": does("cmonha-ui history --json", '"kind": "drain"'),

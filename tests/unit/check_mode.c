@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include "probe/listing.h"
 #include "probe/timing.h"
 #include "probed.h"
 #include "scratch.h"
@@ -184,6 +185,34 @@ START_TEST(no_pool_before_s9s_has_answered)
 }
 END_TEST
 
+static const struct {
+	enum reason listed;
+	const char *doubt;
+} lists[] = {{REASON_S9S_FAILED, "s9s-failed"}, {REASON_NOT_LISTED, "not-listed"},
+    {REASON_HA_NOT_ENABLED, ""}};
+
+START_TEST(only_an_empty_list_confirms_a_pool)
+{
+	struct listing listing = {.reply = rpc_reply_none(lists[_i].listed),
+	    .asked = clock_now(),
+	    .expires = INT64_MAX};
+
+	stand_in_begin();
+	stand_in_program("s9s", "exit 1");
+	config->is_resident = true;
+	listing_write(config, &listing);
+	config->cluster.source = SOURCE_AUTO;
+	config->cluster.show = SHOW_AUTO;
+	fake_cmon_reply_json(&own, OK(", \"pool_id\": \"p\""));
+	for (clock_ms_t end = clock_now() + PATIENCE; verdict.mode != MODE_POOL;) {
+		ck_assert_int_lt(clock_now(), end);
+		run_next_round();
+	}
+	ck_assert(verdict.shown);
+	ck_assert_str_eq(verdict.doubt, lists[_i].doubt);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -203,6 +232,8 @@ unit_suite(void)
 	    peers, a_pool_is_what_all_nodes_agree_on, 0, COUNT_OF(evidence));
 	tcase_add_test(peers, a_sign_of_ha_is_not_forgotten_for_a_pool_id);
 	tcase_add_test(peers, no_pool_before_s9s_has_answered);
+	tcase_add_loop_test(
+	    peers, only_an_empty_list_confirms_a_pool, 0, COUNT_OF(lists));
 	suite_add_tcase(suite, alone);
 	suite_add_tcase(suite, peers);
 	return suite;

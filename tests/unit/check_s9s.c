@@ -207,6 +207,8 @@ install_client(const char *script)
 	free(path);
 }
 
+static struct s9s_call call = {.home = "/the/home", .seconds = 600};
+static const char *own_address;
 static struct s9s_run run;
 
 static struct reply
@@ -215,52 +217,87 @@ query_client(int milliseconds, bool is_installed)
 	struct config *config = make_config("10.0.0.1", "n1");
 
 	ck_assert_int_eq(s9s_is_installed(), is_installed);
-	s9s_query(config, "/the/home", milliseconds, &run);
+	config->own_count = 2;
+	config->own[0] = (struct endpoint){config->address, 9511, .tls = true};
+	config->own[1] = (struct endpoint){address_loopback, 9511, .tls = true};
+	if (own_address)
+		ck_assert_ptr_null(address_parse(own_address, &config->own[0].address));
+	call.milliseconds = milliseconds;
+	s9s_query(config, &call, &run);
 	free(config);
 	return run.listing.reply;
 }
 
-/* What the real client prints, and its exit status. */
+#define REPLY(status, number)                                                          \
+	"\"request_status\": \"" status "\", \"request_id\": " #number
+#define UNCONNECTED(words)                                                             \
+	"\"request_status\": \"ConnectError\", \"error_string\": \"" words "\""
+
+/* What the real client prints. A limit of 0 seconds has always run out. */
 static const struct {
-	const char *status;
-	int exit_status;
-	enum s9s_login login;
-} logins[] = {
-    {"Ok", 0, S9S_ACCEPTED},
-    {"AccessDenied", 3, S9S_REFUSED},
-    {"AuthRequired", 3, S9S_NO_SESSION},
-    {"SomethingNew", 3, S9S_REFUSED},
-    {"SomethingNew", 2, S9S_UNTOLD},
-    {"Redirect", 3, S9S_UNTOLD},
-    {"TryAgain", 3, S9S_UNTOLD},
-    {"ConnectError", 5, S9S_UNTOLD},
-    {"", 6, S9S_NO_LOGIN},
+	const char *members;
+	bool has_key;
+	int seconds;
+	enum s9s_end end;
+} ends[] = {
+    {REPLY("Ok", 2), false, 600, S9S_ACCEPTED},
+    {REPLY("AuthRequired", 2), false, 600, S9S_ACCEPTED},
+    {REPLY("AccessDenied", 1), false, 600, S9S_DENIED},
+    {REPLY("ACCESSDENIED", 1) ", \"error_string\": \"Z\xfcrich\"", false, 600,
+	S9S_DENIED},
+    {"\"request_status\": \"AccessDenied\"", false, 600, S9S_DENIED},
+    {REPLY("AccessDenied", 2), true, 600, S9S_DENIED},
+    /* The account may not see the list. */
+    {REPLY("AccessDenied", 2), false, 600, S9S_FAILED},
+    {REPLY("AccessDenied", 3), true, 600, S9S_FAILED},
+    {REPLY("AuthRequired", 1), false, 600, S9S_FAILED},
+    {REPLY("UnknownError", 1), false, 600, S9S_FAILED},
+    {"", false, 600, S9S_FAILED},
+    {REPLY("Redirect", 1), false, 0, S9S_INTERRUPTED},
+    {REPLY("TryAgain", 1), false, 600, S9S_INTERRUPTED},
+    {UNCONNECTED("SSL handshake failed."), false, 600, S9S_INTERRUPTED},
+    {UNCONNECTED("SSL handshake failed."), false, 0, S9S_TIMED_OUT},
+    {UNCONNECTED("Connect to cc1:9501 failed: Timeout (1s)."), false, 0,
+	S9S_INTERRUPTED},
 };
 
 START_TEST(refusals_are_told_from_elections)
 {
 	AUTO_FREE char *script =
-	    format_string("#!/bin/sh\necho '{\"request_status\": \"%s\"}'\nexit %d\n",
-		logins[_i].status, logins[_i].exit_status);
+	    format_string("#!/bin/sh\necho '{%s}'\nexit 3\n", ends[_i].members);
 
 	install_client(script);
-	ck_assert_int_eq(query_client(5000, true).reason, REASON_S9S_FAILED);
-	ck_assert_int_eq(run.login, logins[_i].login);
+	call.has_key = ends[_i].has_key;
+	call.seconds = ends[_i].seconds;
+	ck_assert_int_eq(query_client(PATIENCE, true).reason, REASON_S9S_FAILED);
+	ck_assert_int_eq(run.end, ends[_i].end);
 }
 END_TEST
 
+static const struct {
+	const char *own_address;
+	size_t endpoint;
+	const char *asked;
+} endpoints[] = {{"10.0.0.1", 0, "10.0.0.1"}, {"10.0.0.1", 1, "127.0.0.1"},
+    {"10.0.0.1", 99, "10.0.0.1"}, {"fd00::1", 0, "127.0.0.1"}};
+
 START_TEST(client_is_run_with_its_own_environment)
 {
+	AUTO_FREE char *script = format_string(
+	    "#!/bin/sh\n"
+	    "[ \"$*\" = 'controller --list --long --print-json --color=never "
+	    "--controller=https://%s:9511' ] || exit 9\n"
+	    "[ \"$HOME\" = /the/home ] && [ -z \"$SECRET\" ] || exit 8\n"
+	    "[ \"$S9S_CONNECTION_TIMEOUT\" = 600 ] || exit 8\n"
+	    "read line && exit 7\n"
+	    "echo '%s'\nexit 2\n",
+	    endpoints[_i].asked, LIST(ROW("n1", "", "CmonHostOnline", "leader")));
 	struct reply reply;
 
-	install_client(
-	    "#!/bin/sh\n"
-	    "[ \"$*\" = 'controller --list --long --print-json' ] || exit 9\n"
-	    "[ \"$HOME\" = /the/home ] && [ -z \"$SECRET\" ] || exit 8\n"
-	    "read line && exit 7\n"
-	    "echo '" LIST(ROW("n1", "", "CmonHostOnline", "leader")) "'\n"
-								     "exit 2\n");
-	reply = query_client(5000, true);
+	install_client(script);
+	own_address = endpoints[_i].own_address;
+	call.endpoint = endpoints[_i].endpoint;
+	reply = query_client(PATIENCE, true);
 	expect(&reply, ROLE_LEADER, REASON_LEADER);
 }
 END_TEST
@@ -289,6 +326,7 @@ START_TEST(client_that_hangs_is_killed)
 	reply = query_client(200, true);
 	expect(&reply, ROLE_UNKNOWN, REASON_S9S_FAILED);
 	ck_assert_str_eq(reply.detail, "s9s timed out");
+	ck_assert_int_eq(run.end, S9S_TIMED_OUT);
 	ck_assert_int_lt(clock_now() - begin, 30000);
 }
 END_TEST
@@ -318,9 +356,10 @@ unit_suite(void)
 	suite_add_tcase(suite, cases);
 	tcase_add_unchecked_fixture(client, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(client, scratch_empty, NULL);
-	tcase_add_test(client, client_is_run_with_its_own_environment);
 	tcase_add_loop_test(
-	    client, refusals_are_told_from_elections, 0, COUNT_OF(logins));
+	    client, client_is_run_with_its_own_environment, 0, COUNT_OF(endpoints));
+	tcase_add_loop_test(
+	    client, refusals_are_told_from_elections, 0, COUNT_OF(ends));
 	tcase_add_test(client, client_that_fails_is_no_leader);
 	tcase_add_test(client, client_that_hangs_is_killed);
 	tcase_add_test(client, missing_client_is_reported);
