@@ -1,5 +1,6 @@
 #include "lister/client.h"
 
+#include <ctype.h>
 #include <fcntl.h>
 #include <grp.h>
 #include <pwd.h>
@@ -19,7 +20,22 @@ find_roots_home(void)
 	return copy_string(root ? root->pw_dir : "/root");
 }
 
-/* Allocated; "" if the file does not set it, or cannot be read. */
+/* Cuts off its quotes, or else the blanks and the comment after it. */
+static char *
+trim_value(char *value)
+{
+	bool is_quoted = *value == '"' || *value == '\'';
+	char *end = is_quoted ? strchr(value + 1, *value) : strstr(value, " #");
+
+	if (!end)
+		end = value + strlen(value);
+	while (!is_quoted && end > value && isblank((unsigned char)end[-1]))
+		end--;
+	*end = '\0';
+	return value + is_quoted;
+}
+
+/* The first line that sets it counts. Allocated; "" if there is none, or no file. */
 static char *
 read_setting(const char *path, const char *name)
 {
@@ -27,16 +43,14 @@ read_setting(const char *path, const char *name)
 
 	file_read(path, FILE_LIMIT, &content);
 	FOR_EACH_WORD (line, text_string(&content), "\r\n") {
-		char *value = line + strspn(line, " \t");
+		char *at = line + strspn(line, " \t");
 
-		if (!starts_with(value, name) || !strchr(" \t=", value[strlen(name)]))
+		if (!starts_with(at, name))
 			continue;
-		value += strlen(name);
-		value += strspn(value, " \t=");
-		if (*value == '"' || *value == '\'')
-			return copy_string(
-			    strsep(&(char *){value + 1}, (char[]){*value, 0}));
-		return format_string("%.*s", (int)strcspn(value, " \t"), value);
+		at += strlen(name);
+		at += strspn(at, " \t");
+		if (*at == '=')
+			return copy_string(trim_value(at + 1 + strspn(at + 1, " \t")));
 	}
 	return copy_string("");
 }

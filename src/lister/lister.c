@@ -267,8 +267,8 @@ lister_ask_once(const struct config *config, bool retry, struct listing *listing
 }
 
 int
-lister_pause(
-    const struct lister *lister, const struct listing *last, struct list_demand demand)
+lister_pause(const struct lister *lister, const struct listing *last,
+    struct list_demand demand, bool is_served)
 {
 	int pause = LIST_IDLE_MS;
 
@@ -276,17 +276,19 @@ lister_pause(
 		return LIST_EAGER_MS;
 	if (last->reply.role == ROLE_LEADER)
 		pause = LIST_LEADER_MS;
-	else if (!lister->is_served && (last->reply.shows_ha || !last->has_list))
+	else if (!is_served && (last->reply.shows_ha || !last->has_list))
 		pause = LIST_EAGER_MS;
 	return MAX(pause, lister->error_pause);
 }
 
+/* The other nodes are asked only if their answer can shorten the pause. */
 static bool
 is_due(struct lister *lister, struct list_demand demand)
 {
 	AUTO_ANSWERS(answers);
 	struct listing last;
 	struct login login;
+	clock_ms_t rested;
 
 	if (lister->ended == NEVER)
 		return true;
@@ -296,12 +298,13 @@ is_due(struct lister *lister, struct list_demand demand)
 			lister->error_pause = 0;
 	}
 	listing_read(lister->config, &last);
-	if (clock_now() - lister->ended < LIST_EAGER_MS)
+	rested = clock_now() - lister->ended;
+	if (rested >= lister_pause(lister, &last, demand, lister->is_served))
+		return true;
+	if (rested < lister_pause(lister, &last, demand, false))
 		return false;
-	/* The nodes are asked only if their answer can shorten the pause. */
-	if (lister->is_served && last.reply.role != ROLE_LEADER)
-		ask_nodes(lister, lister->turn_ms, answers);
-	return clock_now() - lister->ended >= lister_pause(lister, &last, demand);
+	ask_nodes(lister, lister->turn_ms, answers);
+	return !lister->is_served;
 }
 
 void

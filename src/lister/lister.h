@@ -52,8 +52,8 @@ bool lister_ask_once(const struct config *config, bool retry, struct listing *li
 /* Runs s9s if that is due, and returns after a pause. To be called again and again. */
 void lister_turn(struct lister *lister, struct list_demand demand);
 
-/* How long after a run the next is due, by what is published. Pure. */
-int lister_pause(
-    const struct lister *lister, const struct listing *last, struct list_demand demand);
+/* How long after a run the next is due. `is_served`: some node has the data. Pure. */
+int lister_pause(const struct lister *lister, const struct listing *last,
+    struct list_demand demand, bool is_served);
 
 #endif

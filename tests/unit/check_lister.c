@@ -209,8 +209,9 @@ START_TEST(a_refusal_lasts_until_the_credentials_change)
 	scratch_put(
 	    "home/.s9s/admin.key", "PRIVATE KEY that a password outranks", 0600);
 	ck_assert_uint_eq(ask(), 0);
-	set_login("cmon_user = admin\ncmon_password = \"old one\"\n");
+	set_login("cmon_user = admin\ncmon_password = old one # new\n");
 	ck_assert_uint_eq(ask(), 1);
+	set_login("cmon_user = admin\ncmon_password = old one \n");
 	ck_assert_uint_eq(ask(), 0);
 }
 END_TEST
@@ -267,7 +268,7 @@ START_TEST(an_election_changes_no_pace)
 	client_says(_i ? SAYS("Redirect") : UNCONNECTED);
 	for (int i = 0; i < 4; i++) {
 		ck_assert_uint_eq(ask(), 1);
-		ck_assert_int_eq(lister_pause(&lister, &listing, demand), 1000);
+		ck_assert_int_eq(lister_pause(&lister, &listing, demand, false), 1000);
 	}
 }
 END_TEST
@@ -280,12 +281,12 @@ START_TEST(other_errors_are_retried_ever_more_slowly)
 	FOR_EACH_OF (pause, seconds) {
 		ck_assert_uint_eq(ask(), 1);
 		ck_assert_int_eq(
-		    lister_pause(&lister, &listing, demand), *pause * 1000);
+		    lister_pause(&lister, &listing, demand, false), *pause * 1000);
 		ck_assert_int_gt(listing.expires, listing.asked + *pause * 1000);
 	}
 	client_says(SAYS("TryAgain"));
 	ask();
-	ck_assert_int_eq(lister_pause(&lister, &listing, demand), 1000);
+	ck_assert_int_eq(lister_pause(&lister, &listing, demand, false), 1000);
 }
 END_TEST
 
@@ -310,7 +311,7 @@ START_TEST(a_time_out_doubles_the_limit)
 	lister_ask(&lister, demand, false, &listing);
 	ck_assert_str_eq(listing.reply.detail, "s9s timed out");
 	ck_assert_int_eq(lister.seconds, 2);
-	ck_assert_int_eq(lister_pause(&lister, &listing, demand), 1000);
+	ck_assert_int_eq(lister_pause(&lister, &listing, demand, false), 1000);
 }
 END_TEST
 
@@ -344,11 +345,10 @@ START_TEST(followers_hurry_only_without_a_leader)
 	struct listing last = {
 	    .has_list = true, .reply = {.role = ROLE_FOLLOWER, .shows_ha = true}};
 
-	ck_assert_int_eq(lister_pause(&lister, &last, demand), 1000);
-	lister.is_served = true;
-	ck_assert_int_eq(lister_pause(&lister, &last, demand), 10000);
+	ck_assert_int_eq(lister_pause(&lister, &last, demand, false), 1000);
+	ck_assert_int_eq(lister_pause(&lister, &last, demand, true), 10000);
 	last.reply.role = ROLE_LEADER;
-	ck_assert_int_eq(lister_pause(&lister, &last, demand), 2500);
+	ck_assert_int_eq(lister_pause(&lister, &last, demand, true), 2500);
 }
 END_TEST
 
