@@ -69,26 +69,30 @@ request_is_not_repeated() {
 # Longer than a ping of the checks.
 has_unread_request() { node_exec cc2 ss -Htn 'sport = 9501' | awk '$2 > 4000 { found = 1 } END { exit !found }'; }
 
+# It tells the controllers apart, also where their ping names no role.
+controller_id() { node_exec "$1" curl -sk -m 30 'https://127.0.0.1:9501/v2/controller?operation=ping' | jq -r .controller_id; }
+
 # On one connection, as the web UI keeps it. With its check stopped, the former leader is still up for HAProxy when the next one
 # is found. In the opposite order the request that it has at that moment fails, as in request_is_not_repeated.
 no_request_for_a_former_leader() {
 	local check
-	wait_until 5 prints CmonControllerLeader cc1 curl -sk -m 3 'https://127.0.0.1:10001/v2/controller?operation=ping' ||
+	wait_until 5 prints "$(controller_id cc2)" cc1 curl -sk -m 3 'https://127.0.0.1:10001/v2/controller?operation=ping' ||
 		wrong "the leader port does not lead to cc2"
 	check=$(node_exec cc2 pidof cmonhachk)
 	node_exec cc2 kill -STOP "$check"
 	node_exec cc1 python3 -c '
-import http.client, json, ssl, subprocess, time
+import http.client, json, ssl, subprocess, sys, time
 port = http.client.HTTPSConnection("127.0.0.1", 10001, context=ssl._create_unverified_context())
-def role():
+def who():
     port.request("POST", "/v2/controller", """{"operation": "ping"}""")
-    return json.load(port.getresponse())["controller_status"]
-leader, connection = role(), port.sock
+    return json.load(port.getresponse())["controller_id"]
+who()
+leader, connection = sys.argv[1], port.sock
 subprocess.run(["/opt/cmon-sim/cmon-simctl", "lead"], check=True)
 deadline = time.monotonic() + 10
-while role() != leader:
+while who() != leader:
     assert time.monotonic() < deadline, "the connection stays with the former leader"
-assert {role() for _ in range(50)} == {leader} and port.sock is connection' >/dev/null
+assert {who() for _ in range(50)} == {leader} and port.sock is connection' "$(controller_id cc1)" >/dev/null
 	node_exec cc2 kill -CONT "$check" || true # the watcher may have replaced it
 	make_leader cc2
 }
