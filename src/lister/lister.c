@@ -23,8 +23,7 @@
 void
 lister_init(struct lister *lister, const struct config *config)
 {
-	*lister =
-	    (struct lister){.config = config, .turn_ms = LIST_TURN_MS, .ended = NEVER};
+	*lister = (struct lister){.config = config, .ended = NEVER};
 	refusals_init(&lister->refusals, config);
 }
 
@@ -56,7 +55,7 @@ ask_nodes(struct lister *lister, int milliseconds, struct answer *answers)
 {
 	const struct cluster *cluster = &lister->config->cluster;
 
-	query_nodes(cluster, MIN(milliseconds, lister->turn_ms / 2), -1, answers);
+	query_nodes(cluster, MIN(milliseconds, PEER_CHECK_MS), -1, answers);
 	lister->is_served = false;
 	lister->slowest_ms = 0;
 	FOR_EACH (answer, answers, cluster->node_count) {
@@ -112,7 +111,7 @@ static bool
 await_turn(struct lister *lister, struct listing *published, bool heeds_refusals,
     struct text *refused)
 {
-	clock_ms_t deadline = clock_now() + lister->turn_ms;
+	clock_ms_t deadline = clock_now() + LIST_TURN_MS;
 
 	for (bool is_announced = true; clock_left(deadline) > 0;) {
 		struct risk risk;
@@ -303,7 +302,7 @@ is_due(struct lister *lister, struct list_demand demand)
 		return true;
 	if (rested < lister_pause(lister, &last, demand, false))
 		return false;
-	ask_nodes(lister, lister->turn_ms, answers);
+	ask_nodes(lister, PEER_CHECK_MS, answers);
 	return !lister->is_served;
 }
 

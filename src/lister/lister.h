@@ -22,7 +22,6 @@ struct list_demand {
 
 struct lister {
 	const struct config *config;
-	int turn_ms; /* LIST_TURN_MS; half of it for one answer of the nodes */
 	struct refusals refusals;
 	clock_ms_t ended; /* the last run; or NEVER */
 	uint64_t sum;     /* of its login */

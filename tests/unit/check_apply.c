@@ -786,7 +786,7 @@ START_TEST(removes_services)
 	stand_in_expect_calls(
 	    STOP(KEEPALIVED) STOP(WATCH) STOP(HAPROXY) STOP("cmonha-ui-leader.service")
 		STOP_SOCKET("cmonha-ui-check") STOP_SOCKET(
-		    "cmonha-ui-check-former") "stop cmonha-ui.target\ndaemon-reload\nreload xinetd.service\n");
+		    "cmonha-ui-check-former") "stop cmonha-ui.target\nstop cmonha-ui-s9s.service\ndaemon-reload\nreload xinetd.service\n");
 	applied_expect_as_before(before);
 }
 END_TEST

@@ -18,6 +18,9 @@
 #define REFUSED(at, ago)                                                               \
 	"{\"s9s\": {\"refusal\": {\"at_ms\": " #at ", \"ago_ms\": " #ago "}}}"
 
+/* A pause can end a little late, also by the tests' clock. */
+#define SLACK_MS 50
+
 #define STORED  "var/lib/cmonha-ui/s9s-refusal-1"
 #define RUNTIME "run/cmonha-ui"
 
@@ -25,7 +28,6 @@ static struct config *config;
 static struct fake_cmon check; /* of every node */
 static struct lister lister;
 static struct listing listing;
-/* So slow a controller gives the client time on any machine. */
 static struct list_demand demand = {.needs_list = true, .reply_ms = REPLY_MS};
 
 /* A line for each run, of which the last is repeated. Each run adds a line to "runs".
@@ -103,7 +105,6 @@ start_lister(void)
 {
 	lister_free(&lister);
 	lister_init(&lister, config);
-	lister.turn_ms = 2 * PATIENCE;
 }
 
 static void
@@ -145,9 +146,12 @@ static const struct {
 
 START_TEST(two_refusals_of_other_nodes_stop_it)
 {
+	clock_ms_t begun = clock_now();
+
 	set_nodes(others[_i].nodes);
 	fake_cmon_reply_json(&check, others[_i].status);
 	ck_assert_uint_eq(ask(), others[_i].runs);
+	ck_assert_int_lt(listing.asked - begun, PEER_CHECK_MS);
 }
 END_TEST
 
@@ -155,11 +159,11 @@ START_TEST(logins_of_other_nodes_only_delay_it)
 {
 	clock_ms_t begun = clock_now();
 
-	lister.turn_ms = LIST_TURN_MS;
 	fake_cmon_reply_json(&check, RUNNING);
 	ck_assert_uint_eq(ask(), 1);
 	ck_assert(listing.has_list);
-	ck_assert_int_ge(listing.asked - begun, LIST_TURN_MS / 2);
+	ck_assert_int_ge(listing.asked - begun, 1900);
+	ck_assert_int_le(listing.asked - begun, 2000 + SLACK_MS);
 }
 END_TEST
 
@@ -169,7 +173,6 @@ START_TEST(a_silent_node_does_not_stop_it)
 
 	ck_assert(refusals_note_node(&lister.refusals, "cc3", status));
 	check.hangs = true;
-	lister.turn_ms = 200;
 	ck_assert_uint_eq(ask(), 1);
 }
 END_TEST
