@@ -147,8 +147,12 @@ run_client(struct lister *lister, const struct login *login, struct list_demand 
 	    .seconds = MAX(lister->seconds, seconds_for(demand.reply_ms))};
 	struct s9s_run first;
 
+	/* A ping that is still open tells only that the controller is slow, not how
+	 * slow. */
 	call.milliseconds =
-	    S9S_REQUESTS * 1000 * MAX(call.seconds, seconds_for(lister->slowest_ms));
+	    S9S_REQUESTS * 1000 *
+	    (MAX(demand.reply_ms, lister->slowest_ms) < SLOW_MS ? call.seconds
+								: S9S_STEP_MAX);
 	client_run(lister->config, login, call, run);
 	if (run->end == S9S_DENIED && login->has_key) {
 		first = *run;
@@ -246,8 +250,7 @@ lister_ask(struct lister *lister, struct list_demand demand, bool retry,
 	listing_read(lister->config, &published);
 	is_accepted = run_if_allowed(lister, demand, retry, &published, listing);
 	/* One failure of s9s does not end a list before its time. */
-	if (listing->has_list || !published.has_list || demand.lacks_list ||
-	    clock_now() >= published.expires)
+	if (listing->has_list || !published.has_list || demand.lacks_list)
 		published = *listing;
 	published.refused_at = lister->refusals.at;
 	announce(lister, &published, false);

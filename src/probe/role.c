@@ -1,6 +1,7 @@
 #include "probe/role.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "probe/s9s.h"
 #include "probe/timing.h"
@@ -201,12 +202,16 @@ static bool
 consult_list(struct own_role *own, clock_ms_t deadline)
 {
 	struct listing listing;
-	clock_ms_t now;
+	clock_ms_t now, expires;
 
 	own->needs_list = true;
 	fetch_list(own, deadline, &listing);
 	now = clock_now();
-	own->lacks_list = now >= listing.expires || listing.asked < own->listed_after;
+	/* A controller that has become slow delays the next list. */
+	expires = MAX(listing.expires,
+	    listing.asked + LIST_LIFE_MS +
+		S9S_REQUESTS * (clock_ms_t)contact_reply_ms(&own->contact, now));
+	own->lacks_list = now >= expires || listing.asked < own->listed_after;
 	if (!own->lacks_list) {
 		own->unlisted_since = NEVER;
 		own->source = SOURCE_S9S;

@@ -35,14 +35,15 @@
  * UNHEARD_MS.
  *
  * The list of s9s counts for LIST_LIFE_MS after it was printed, plus the time that s9s
- * took. The leader's node asks again after LIST_LEADER_MS. The others need a new list
- * only when no node has the data, and then ask after LIST_EAGER_MS. After an error that
- * is no election the pause doubles, up to LIST_PAUSE_MAX_MS. A node waits LIST_TURN_MS
- * at most for the logins of others.
+ * took, or would take now. The leader's node asks again after LIST_LEADER_MS. The
+ * others need a new list only when no node has the data, and then ask after
+ * LIST_EAGER_MS. After an error that is no election the pause doubles, up to
+ * LIST_PAUSE_MAX_MS. A node waits LIST_TURN_MS at most for the logins of others.
  *
- * A run of s9s has a second, and twice the controller's reply time, for each
- * connection; that is all that a dead leader costs. The whole run has S9S_REQUESTS
- * times as much. Both double after a time-out, up to S9S_STEP_MAX seconds.
+ * Each connection of s9s gets a second and twice the controller's reply time, which is
+ * all that a dead leader costs. That doubles after a time-out, up to S9S_STEP_MAX
+ * seconds. A run gets S9S_REQUESTS times as much, or the most while a controller is
+ * slow.
  *
  * Web interface. A leader that gets users is sent one request per UI_INTERVAL_MS and
  * port, beside its rounds. UI_FAILURES in a row, each an error or UI_ANSWER_MS without

@@ -312,6 +312,7 @@ START_TEST(a_time_out_doubles_the_limit)
 	demand.reply_ms = 5;
 	client_says("hang");
 	lister_ask(&lister, demand, false, &listing);
+	ck_assert_int_le(clock_now() - listing.asked, 4000 + SLACK_MS);
 	ck_assert_str_eq(listing.reply.detail, "s9s timed out");
 	ck_assert_int_eq(lister.seconds, 2);
 	ck_assert_int_eq(lister_pause(&lister, &listing, demand, false), 1000);
@@ -334,12 +335,14 @@ START_TEST(one_failure_does_not_end_a_list)
 {
 	ask();
 	client_says(UNCONNECTED);
-	listing.expires = INT64_MAX;
-	listing_write(config, &listing);
 	ask();
 	ck_assert(!listing.has_list);
 	listing_read(config, &listing);
 	ck_assert(listing.has_list);
+	demand.lacks_list = true;
+	ask();
+	listing_read(config, &listing);
+	ck_assert(!listing.has_list);
 }
 END_TEST
 

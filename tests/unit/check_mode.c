@@ -213,6 +213,25 @@ START_TEST(only_an_empty_list_confirms_a_pool)
 }
 END_TEST
 
+START_TEST(a_list_lasts_longer_when_the_controller_becomes_slow)
+{
+	struct listing listing = {.reply = {ROLE_FOLLOWER, REASON_FOLLOWER},
+	    .asked = clock_now() - LIST_LIFE_MS - 100,
+	    .expires = clock_now()};
+
+	stand_in_begin();
+	stand_in_program("s9s", "exit 1");
+	config->is_resident = true;
+	config->cluster.source = SOURCE_AUTO;
+	fake_cmon_reply_json(&own, OK(""));
+	own.delay = _i ? 2000 : 0;
+	listing_write(config, &listing);
+	run_round_for(PATIENCE);
+	ck_assert_int_eq(verdict.role, _i ? ROLE_FOLLOWER : ROLE_UNKNOWN);
+	ck_assert(verdict.lacks_list == !_i);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -234,6 +253,8 @@ unit_suite(void)
 	tcase_add_test(peers, no_pool_before_s9s_has_answered);
 	tcase_add_loop_test(
 	    peers, only_an_empty_list_confirms_a_pool, 0, COUNT_OF(lists));
+	tcase_add_loop_test(
+	    peers, a_list_lasts_longer_when_the_controller_becomes_slow, 0, 2);
 	suite_add_tcase(suite, alone);
 	suite_add_tcase(suite, peers);
 	return suite;
