@@ -308,6 +308,7 @@ exit 0
 %ghost %dir %attr(0755,root,root) %{_localstatedir}/lib/cmonha-ui/received
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/s9s-refusal-1
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/s9s-refusal-2
+%ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/s9s-others.json
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/rolled-back
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/setup-pending
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/xinetd-enabled
