@@ -8,7 +8,8 @@ from place import NODES, Broken, cluster_file, must_match
 ALL_KEYS = cluster_file([
     ("cluster", "vip", "10.0.0.200/24, fd00:c::200/64"), ("cluster", "virtual_router_id", "77"),
     ("cluster", "advert_interval", "90ms"), ("cluster", "lost_adverts", "7"), ("cluster", "preempt", "yes"),
-    ("ui", "forward", "81:80, 82:443"), ("ui", "client_connections", "300"), ("ui", "request_timeout", "5s"),
+    ("ui", "forward", "81:80, 82:443"), ("ui", "trusted_proxies", "10.0.9.0/24"),
+    ("ui", "client_connections", "300"), ("ui", "request_timeout", "5s"),
     ("ui", "stats", "9601"), ("ui", "stats_admin", "yes"), ("check", "port", "9301"), ("check", "interval", "500ms"),
     ("check", "deadline", "900ms"), ("check", "rpc_port", "9511"), ("check", "s9s_home", "/var/lib/s9s"),
     ("ui", "leader_port", "10005"), ("node cc1", "priority", "200")])
@@ -25,7 +26,7 @@ FLAGS = {"preempt": "yes", "ipv4": "yes", "ipv6": "yes", "other_vips_any": "yes"
          "forwards": "yesyes", "follow": "no", "any_node": "no", "asks_leader": "no", "keeps_users": "yes",
          "no_leader_own": "no", "quorum": "yes", "services_line": "yes", "pinned": "no", "any_pinned": "no",
          "several_forwards": "yes", "shared_login": "no", "rpc_address": "no", "is_controller": "yes", "stays": "no",
-         "vip_addresses": "yesyes"}
+         "vip_addresses": "yesyes", "trusted_proxies": "yes"}
 PLAIN = {
     "name": "cc1", "address": "10.0.0.101", "url_address": "10.0.0.101", "interface": "lo", "priority": "200",
     "mark": "Made by cmonha-ui", "checksum": "[0-9a-f]{16}", "digest": "[0-9a-f]{16}", "virtual_router_id": "77",
@@ -48,6 +49,7 @@ VARIABLES = {
     **{f"controllers.{name}": (each("controllers", name), expected) for name, expected in CONTROLLERS.items()},
     "vips.vip": (each("vips", "vip"), "10.0.0.200/24"), "other_vips.vip": (each("other_vips", "vip"), "fd00:c::200/64"),
     "vip_addresses.vip": (each("vip_addresses", "vip"), "10.0.0.200 fd00:c::200"),
+    "trusted_proxies.prefix": (each("trusted_proxies", "prefix"), "10.0.9.0/24"),
     "forwards.listen": (each("forwards", "listen"), "81 82"), "forwards.port": (each("forwards", "port"), "80 443"),
     "forwards.http": ("{{#forwards}}" + flag("http") + "{{/forwards}}", "yesno"),
     "forwards.checks": ("{{#forwards}}" + flag("checks") + "{{/forwards}}", "yesno"),
