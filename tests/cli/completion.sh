@@ -17,7 +17,7 @@ completes() {
 }
 
 expect 0 help
-commands=$(sed -n 's/^  \([a-z][a-z]*\)  *[a-z].*/\1/p' out | xargs)
+commands=$(sed -n 's/^  \([a-z][a-z0-9-]*\)  *[a-z].*/\1/p' out | xargs)
 completes 'cmonha-ui ' "$commands"
 for name in $commands; do
 	expect 0 help "$name"

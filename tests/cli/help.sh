@@ -9,7 +9,7 @@ for words in help --help -h; do
 	expect 0 $words
 	same out overview
 done
-commands=$(sed -n 's/^  \([a-z][a-z]*\)  *[a-z].*/\1/p' overview)
+commands=$(sed -n 's/^  \([a-z][a-z0-9-]*\)  *[a-z].*/\1/p' overview)
 for name in init check render diff apply status targets remove help version; do
 	is "does not list $name" grep -qE "^  $name " overview
 done
