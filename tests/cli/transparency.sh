@@ -7,7 +7,6 @@
 
 # compare [OPTION]: the program is the web UI and the controller too.
 compare() {
-	exits 0 cc1 cmonha-ui apply --force
 	eventually "cc1 does not get the virtual IP" holds cc1
 	# shellcheck disable=SC2086 # words
 	is "the comparison has stopped" host exec cc1 python3 -EsB "$repository/tests/cli/comparison" ${COMPARISON:-} "$@" $PEM
@@ -17,9 +16,11 @@ PEM=/etc/cmonha-ui/certificate.pem
 host up cc1
 alone cc1 check.quorum=no ui.rpc_address=yes ui.forward=81:443,82:80
 exits 0 cc1 cmonha-ui certificate
+exits 0 cc1 cmonha-ui apply --force
 # Its stages have the same time limits as those below.
 [ "${COMPARISON:-}" = --long ] || compare
 
 alone cc1 check.quorum=no ui.rpc_address=yes ui.forward=81:443 ui.certificate=$PEM ui.shared_login=yes
+exits 0 cc1 cmonha-ui apply --force
 exits 0 cc1 systemctl start cmonha-ui-login.socket
 compare --certificate
