@@ -247,6 +247,7 @@ lister_ask(struct lister *lister, struct list_demand demand, bool retry,
 	struct listing published;
 	bool is_accepted;
 
+	(void)lock;
 	listing_read(lister->config, &published);
 	is_accepted = run_if_allowed(lister, demand, retry, &published, listing);
 	/* One failure of s9s does not end a list before its time. */
