@@ -29,6 +29,7 @@ sub read_table {
 			my ($stem) = $file =~ m{^tests/\Q$before\E(.*)\Q@{[ $after // '' ]}\E$};
 			my $part = $file ? dirname($name) . "/$stem" : $name;
 			next if $file && any { $_->{name} eq $part } @parts;
+			@parts = grep { $_->{name} ne $part } @parts;    # a file's own row may also come later
 			push @parts, {
 				name => $part,
 				command => $file ? $command =~ s/%/$stem/gr : $command,
