@@ -91,8 +91,10 @@ def ask(address: Address, case: Case, target: str, headers: Headers, progress: P
             if response.values("x-interim"):
                 progress.has_interim.set()
             response = read_response(stream)
-        if response.values("transfer-encoding") == ["chunked"] and response.start != "307":
-            response.body = wire.read_chunk(stream)
-            progress.has_begun.set()
-        wire.read_body(stream, response, True)
+
+        def note_beginning() -> None:
+            if len(response.body) >= len(case.reply) // 2:
+                progress.has_begun.set()
+
+        wire.read_body(stream, response, True, note_beginning)
         return response

@@ -68,7 +68,7 @@ class Progress:
     """What the client has read so far, for the server to wait for."""
 
     has_interim: threading.Event = field(default_factory=threading.Event)
-    has_begun: threading.Event = field(default_factory=threading.Event)  # the first part of a chunked body
+    has_begun: threading.Event = field(default_factory=threading.Event)  # the first half of a chunked body
 
 
 def padded(begin: str, size: int, seed: int) -> bytes:

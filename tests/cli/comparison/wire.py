@@ -2,6 +2,7 @@
 
 import socket
 import time
+from collections.abc import Callable
 from typing import BinaryIO
 
 from messages import Headers, Message
@@ -17,16 +18,14 @@ def read_head(stream: BinaryIO) -> Message:
     return Message(lines[0], [(name, value.strip()) for name, _, value in fields], b"")
 
 
-def read_chunk(stream: BinaryIO) -> bytes:
-    chunk = stream.read(int(stream.readline(), 16))
-    stream.readline()
-    return chunk
-
-
-def read_body(stream: BinaryIO, message: Message, may_last_to_the_end: bool) -> None:
+def read_body(stream: BinaryIO, message: Message, may_last_to_the_end: bool,
+              has_grown: Callable[[], None] = lambda: None) -> None:
     if message.values("transfer-encoding") == ["chunked"]:
-        while chunk := read_chunk(stream):
+        while chunk := stream.read(int(stream.readline(), 16)):
             message.body += chunk
+            has_grown()
+            stream.readline()
+        stream.readline()
     elif lengths := message.values("content-length"):
         message.body = stream.read(int(lengths[0]))
     elif may_last_to_the_end:
