@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The README's installation commands and its table of ports, as they stand. They begin on nodes without the package.
-# If LAB_SIM_OPTIONS gives the controllers a ping without a role, the nodes have s9s.
+# With LAB_S9S_LOGIN the ping names no role, and s9s tells it.
 # Needs: new nodes
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
@@ -31,11 +31,10 @@ firewalls() {
 	firewall client output "$(opened users 4); $(opened administrators 4)"
 }
 
-role_is_from_s9s() { [[ ${LAB_SIM_OPTIONS:-} = *ping=no-role* ]]; }
+role_is_from_s9s() { [ -n "${LAB_S9S_LOGIN:-}" ]; }
 
 first_file() {
 	quietly ssh_between_nodes
-	! role_is_from_s9s || "$LAB" s9s "${NODES[@]}"
 	firewalls
 	quietly readme_install "$PACKAGE"
 	make_leader cc2
