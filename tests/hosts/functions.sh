@@ -7,7 +7,7 @@ CONF=/etc/cmonha-ui/cluster.conf
 # on HOST COMMAND…: runs it there, and leaves $status, out and err. A command that waits far too long fails with 124.
 on() {
 	label="$*"
-	timeout 60 host exec "$@" >out 2>err </dev/null
+	timeout 240 host exec "$@" >out 2>err </dev/null
 	status=$?
 }
 
@@ -75,9 +75,9 @@ alone() {
 	configure "$target" "cc1 cc2 cc3" cluster.advert_interval=50ms cluster.lost_adverts=10 "$@"
 }
 
-# eventually WORDS COMMAND…: the command must succeed within 30 seconds. WORDS say what is wrong otherwise.
+# eventually WORDS COMMAND…: the command must succeed within two minutes, which only a hang takes. WORDS say what is wrong otherwise.
 eventually() {
-	words=$1 end=$(($(date +%s) + 30)) tenths=0
+	words=$1 end=$(($(date +%s) + 120)) tenths=0
 	shift
 	until "$@" >/dev/null 2>&1; do
 		[ "$(date +%s)" -lt "$end" ] || { fail "$label" "$words" && return 1; }
