@@ -59,6 +59,9 @@ add_peer_headers(struct text *response, const struct verdict *verdict)
 	if (verdict->leader_replied != NEVER)
 		text_addf(response, HEADER_REPLY_AGE ": %lld\r\n",
 		    (long long)(clock_now() - verdict->leader_replied));
+	if (verdict->claim == ROLE_LEADER && verdict->listed != NEVER)
+		text_addf(response, HEADER_CLAIM_AGE ": %lld\r\n",
+		    (long long)(clock_now() - verdict->listed));
 	if (verdict->is_slow_leader)
 		text_addf(response, HEADER_SLOW ": yes\r\n");
 	if (*verdict->evidence && verdict->role == ROLE_UNKNOWN)

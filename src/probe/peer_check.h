@@ -10,7 +10,8 @@
 /* What the checks tell each other; check/http_response.c writes them. */
 #define HEADER_REPLY_AGE "X-Cmonha-Leader-Reply-Age" /* follow.h */
 #define HEADER_SLOW      "X-Cmonha-Slow-Leader"
-#define HEADER_MODE      "X-Cmonha-Mode" /* mode.h; only without a role */
+#define HEADER_MODE      "X-Cmonha-Mode"             /* mode.h; only without a role */
+#define HEADER_CLAIM_AGE "X-Cmonha-Listed-Claim-Age" /* peers.h */
 #define HEADER_ROLE      "X-Cmonha-Role"
 
 /* Does nothing while the last question is open. */

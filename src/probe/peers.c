@@ -2,6 +2,8 @@
 
 #include <sys/param.h>
 
+#include "base/value.h"
+#include "probe/peer_check.h"
 #include "probe/quorum.h"
 #include "probe/timing.h"
 
@@ -9,6 +11,7 @@ void
 peer_pings_init(struct peer_pings *peers, const struct config *config, CURLM *multi)
 {
 	peers->config = config;
+	peers->multi = multi;
 	for (size_t i = 0; i < config->peer_count; i++) {
 		contact_init(&peers->contacts[i], multi);
 		peer_state_init(&peers->states[i]);
@@ -20,6 +23,8 @@ peer_pings_clear(struct peer_pings *peers)
 {
 	FOR_EACH (contact, peers->contacts, peers->config->peer_count)
 		contact_clear(contact);
+	FOR_EACH (check, peers->checks, peers->config->peer_count)
+		transfer_clear(check);
 }
 
 static bool
@@ -59,6 +64,35 @@ peer_pings_query(struct peer_pings *peers)
 	}
 }
 
+void
+peer_pings_ask_claims(struct peer_pings *peers)
+{
+	if (!peers->config->is_resident || clock_left(peers->checks_due) > 0)
+		return;
+	peers->checks_due = clock_now() + PEER_FRESH_MS;
+	for (size_t i = 0; i < peers->config->peer_count; i++)
+		peer_check_ask(
+		    &peers->checks[i], peers->multi, peers->config, i, "/health");
+}
+
+static void
+note_claim(struct peer_state *state, const struct transfer *ended)
+{
+	AUTO_FREE char *header = peer_check_header(ended, HEADER_CLAIM_AGE);
+	clock_ms_t now = clock_now();
+	curl_off_t microseconds = 0;
+	int64_t age;
+
+	/* The age is that of some moment of the transfer: the earliest date is taken.
+	 */
+	curl_easy_getinfo(ended->easy, CURLINFO_TOTAL_TIME_T, &microseconds);
+	quorum_note_listing(state,
+	    header && *header && !value_number(header, 0, INT32_MAX, &age)
+		? now - age - microseconds / 1000
+		: NEVER,
+	    now);
+}
+
 static void
 note_outcome(struct peer_pings *peers, size_t i)
 {
@@ -80,7 +114,9 @@ peer_pings_finish(struct peer_pings *peers, const struct transfer *ended)
 
 		if (event == CONTACT_OUTCOME)
 			note_outcome(peers, i);
-		if (event != CONTACT_FOREIGN)
+		if (ended == &peers->checks[i])
+			note_claim(&peers->states[i], ended);
+		if (event != CONTACT_FOREIGN || ended == &peers->checks[i])
 			return true;
 	}
 	return false;

@@ -11,6 +11,9 @@ struct peer_pings {
 	const struct config *config;
 	struct contact contacts[NODES_MAX]; /* both as in the configuration */
 	struct peer_state states[NODES_MAX];
+	CURLM *multi;
+	struct transfer checks[NODES_MAX];
+	clock_ms_t checks_due;
 	/* The own controller does not answer the ping as a CMON either: s9s decides. */
 	bool any_response_counts;
 };
@@ -21,6 +24,12 @@ void peer_pings_clear(struct peer_pings *peers);
 
 /* Begins the pings that are due; see timing.h. */
 void peer_pings_query(struct peer_pings *peers);
+
+/*
+ * Where pings name no role, only a peer's check knows whether its controller claims to
+ * lead. Asks the checks, if that is due. One that is silent counts against nobody.
+ */
+void peer_pings_ask_claims(struct peer_pings *peers);
 
 /* Takes the end of a transfer. False: it is none of these. */
 bool peer_pings_finish(struct peer_pings *peers, const struct transfer *ended);

@@ -354,6 +354,7 @@ describe_role(struct probe *probe, struct verdict *verdict)
 	verdict->source = own->source;
 	verdict->mode = own->mode;
 	verdict->claim = own->reply.role;
+	verdict->listed = own->source == SOURCE_S9S ? own->dated : NEVER;
 	verdict->reason = own->reply.reason;
 	memcpy(verdict->detail, own->reply.detail, REPLY_DETAIL);
 	memcpy(verdict->doubt, own->doubt, REPLY_DETAIL);
@@ -395,6 +396,8 @@ probe_round(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 		if (probe->claim_since == NEVER)
 			probe->claim_since = probe->own.dated;
 		probe->peers.any_response_counts = !probe->own.ping.is_from_cmon;
+		if (verdict->listed != NEVER)
+			peer_pings_ask_claims(&probe->peers);
 		verify_leader(probe, deadline, verdict);
 		verdict->is_unsettled |=
 		    peer_pings_are_slow(&probe->peers, clock_now());

@@ -26,12 +26,35 @@ quorum_note_reply(struct peer_state *peer, const struct reply *reply, clock_ms_t
 		peer->claims_until = now + MAX(PEER_MEMORY_MS, 2 * (now - asked));
 	}
 	peer->last_answer = now;
-	peer->last_role = reply->role;
+	peer->is_listed &= reply->role == ROLE_UNKNOWN && now < peer->claims_until;
+	peer->last_role = peer->is_listed ? ROLE_LEADER : reply->role;
 	peer->last_reason = reply->reason;
 	peer->waiting_since = NEVER;
 	peer->stands_until = now + pace + REPLY_MS;
 	peer->heard_until = now + pace + PEER_SLACK_MS;
 	peer->hangs = false;
+}
+
+void
+quorum_note_listing(struct peer_state *peer, clock_ms_t listed, clock_ms_t now)
+{
+	bool goes_on = peer->is_listed && now < peer->claims_until;
+
+	if (listed == NEVER) {
+		peer->last_role = peer->is_listed ? ROLE_UNKNOWN : peer->last_role;
+		peer->is_listed = false;
+		return;
+	}
+	/* One list is told several times, with dates that differ by a transfer's time.
+	 */
+	if (!goes_on || listed > peer->claimed_at + PEER_CHECK_MS) {
+		peer->claimed_before = goes_on ? peer->claimed_at : NEVER;
+		peer->claim_since = goes_on ? peer->claim_since : listed;
+		peer->claimed_at = listed;
+	}
+	peer->claims_until = now + PEER_MEMORY_MS + PEER_CHECK_MS;
+	peer->last_role = ROLE_LEADER;
+	peer->is_listed = true;
 }
 
 void

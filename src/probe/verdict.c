@@ -140,6 +140,7 @@ verdict_init(struct verdict *verdict, enum reason reason, clock_ms_t now)
 	    .reason = reason,
 	    .source = SOURCE_RPC,
 	    .reply_ms = -1,
+	    .listed = NEVER,
 	    .leader_replied = NEVER,
 	    .at = now,
 	    .expires = now,

@@ -92,13 +92,15 @@ struct peer_state {
 	/* Its claims to lead: the first in a row, the last but one, and the last. */
 	clock_ms_t claim_since, claimed_before, claimed_at;
 	clock_ms_t claims_until; /* one that keeps claiming has done so again by then */
+	bool is_listed;          /* its claim is one that s9s has told its check */
 };
 
 /* All that a response needs. Copied, never shared. */
 struct verdict {
-	enum role role;  /* what this node answers */
-	enum role claim; /* what its controller says of itself */
-	bool shown;      /* users may be sent to this node */
+	enum role role;    /* what this node answers */
+	enum role claim;   /* what its controller says of itself */
+	clock_ms_t listed; /* when s9s was asked, if the claim is by it; or NEVER */
+	bool shown;        /* users may be sent to this node */
 	/* Its controller has the cluster's data: it leads, or there is no leader. */
 	bool speaks;
 	bool reaches_leader; /* its web UI, which follows the leader, gets there */

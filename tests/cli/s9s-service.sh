@@ -39,6 +39,13 @@ eventually "cc1 does not lead" reports cc1 '.role == "leader" and .source == "s9
 eventually "the warning stays" all_report '.controller.mode != "pool" and all(.problems[]; .kind != "mode-assumed")'
 eventually "cc3 is not refused" reports cc3 '.s9s.refusals == 1'
 
+# No ping tells the leader of its rival.
+label="with a second controller that claims to lead"
+sim cc2 fault claim-leader >/dev/null
+for node in cc1 cc2; do eventually "$node is still believed" reports "$node" '.reason == "two-leaders"'; done
+sim cc2 fault none >/dev/null
+eventually "cc1 is not believed again" reports cc1 '.role == "leader"'
+
 host power-off cc2 >/dev/null
 NODES='cc1 cc3'
 label="with one node refused and one silent"
