@@ -413,6 +413,7 @@ apply_remove(const struct machine *machine)
 	result |= machine_remove(machine, ROLLED_BACK_FILE);
 	result |= machine_remove(machine, XINETD_STOPPED_FILE);
 	file_remove_tree(BELOW(machine->root, EVENT_LOG_DIRECTORY));
+	file_remove_tree(BELOW(machine->root, EVENT_RUNTIME_DIRECTORY));
 	update_services_line(machine, "");
 	if (machine->services) {
 		result |= service_reload_units();

@@ -47,8 +47,8 @@ value_duration(const char *text, int64_t low, int64_t high, int64_t *millisecond
 	static const struct {
 		const char *name;
 		int64_t factor;
-	} units[] = {
-	    {"d", 86400000}, {"h", 3600000}, {"m", 60000}, {"s", 1000}, {"ms", 1}};
+	} units[] = {{"w", 604800000}, {"d", 86400000}, {"h", 3600000}, {"m", 60000},
+	    {"s", 1000}, {"ms", 1}};
 	size_t unit = 0;
 	int64_t total = 0;
 

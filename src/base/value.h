@@ -15,8 +15,8 @@
 const char *value_number(const char *text, int64_t low, int64_t high, int64_t *number);
 
 /*
- * Converts "250ms", "2s", "1m", "3h", "1d", or several of them with the largest unit
- * first ("1h30m"), to milliseconds. A bare number is an error.
+ * Converts "250ms", "2s", "1m", "3h", "1d", "2w", or several of them with the largest
+ * unit first ("1h30m"), to milliseconds. A bare number is an error.
  */
 const char *
 value_duration(const char *text, int64_t low, int64_t high, int64_t *milliseconds);

@@ -1,5 +1,6 @@
 #include "check/http_request.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -14,7 +15,7 @@ http_request_init(struct http_request *request)
 	memset(request, 0, offsetof(struct http_request, line));
 	request->method = METHOD_OTHER;
 	request->accepts_openmetrics = request->accepts_text = -1;
-	request->body_left = -1;
+	request->since = request->body_left = -1;
 }
 
 static void
@@ -54,7 +55,7 @@ find_method(const char *line)
 	return method;
 }
 
-/* Of "http://host/path", the form for proxies, the path counts; a query is ignored. */
+/* Of "http://host/path", the form for proxies, the path counts. */
 static void
 parse_path(struct http_request *request, const char *path)
 {
@@ -80,6 +81,24 @@ parse_path(struct http_request *request, const char *path)
 	if (length == 0)
 		request->path[length++] = '/';
 	request->path[length < sizeof(request->path) ? length : 0] = '\0';
+}
+
+/* Other parameters are ignored: monitors add some to defeat caches. */
+static void
+parse_query(struct http_request *request, char *query)
+{
+	for (char *value; (value = strsep(&query, "&"));) {
+		const char *name = strsep(&value, "=");
+
+		if (streq(name, "period"))
+			snprintf(request->period, sizeof(request->period), "%s",
+			    value ? value : "");
+		if (streq(name, "since") && streq(request->path, "/history") &&
+		    (!value || !*value ||
+			value_number(value, 0, INT64_MAX, &request->since)))
+			reject(request,
+			    "since must be a time in milliseconds since 1970.");
+	}
 }
 
 /*
@@ -111,6 +130,8 @@ parse_request_line(struct http_request *request)
 	request->method = method;
 	parse_path(request, path);
 	request->state = is_simple ? REQUEST_COMPLETE : REQUEST_HEADERS;
+	if (strchr(path, '?'))
+		parse_query(request, strchr(path, '?') + 1);
 }
 
 /* RFC 9110, 12.5.1: "TYPE;PARAMETER;q=WEIGHT, …". */

@@ -2,6 +2,7 @@
 
 #include "base/member.h"
 #include "host/drain.h"
+#include "host/event_log.h"
 #include "overview/html.h"
 #include "probe/peer_check.h"
 
@@ -49,6 +50,10 @@ add_watcher_headers(struct text *response, const struct status *status)
 	if (drain)
 		text_addf(response, "X-Cmonha-Drained-Until: %lld\r\n",
 		    member_integer(drain, "until"));
+	/* Watchers ask by HEAD; HAProxy's checks need not pay for it. */
+	if (status->node && status->request->method == METHOD_HEAD)
+		text_addf(response, "X-Cmonha-Recorded: %llx\r\n",
+		    (unsigned long long)event_log_stamp(status->node->root));
 	if (status->verdict->needs_list && status->config->root_lists)
 		text_addf(response, "X-Cmonha-Needs-List: yes\r\n");
 }

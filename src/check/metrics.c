@@ -28,6 +28,7 @@ struct samples {
 
 /* clang-format off */
 #define EACH(list, ...) &(const struct samples){list, {__VA_ARGS__}}
+#define EACH_PERIOD     EACH("periods", {"period", "period"})
 #define EACH_SERVER     EACH("haproxy.servers", {"backend", "backend"}, {"server", "name"})
 
 static const struct family {
@@ -93,6 +94,12 @@ static const struct family {
 	"HAProxy processes that still serve connections from before a reload."},
     {"ping_duration_seconds", SUMMARY, "counters.ping_ms_total", NULL,
 	"Pings of this node's controller."},
+    {"outages", GAUGE, "outages", EACH_PERIOD,
+	"Outages of the cluster that have ended in the last hour, day, week or month."},
+    {"outage_seconds", GAUGE, "outage_ms", EACH_PERIOD,
+	"Time of that period in which nobody was served."},
+    {"recorded_seconds", GAUGE, "recorded_ms", EACH_PERIOD,
+	"Time of that period that the records cover."},
     {"vip_held", GAUGE, "here", EACH("vips", {"vip", "address"}),
 	"1 if this node has the virtual IP."},
     {"peer_reachable", GAUGE, "reachable", EACH("peers", {"peer", "name"}),

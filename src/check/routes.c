@@ -4,7 +4,8 @@
 
 #include "base/member.h"
 #include "check/metrics.h"
-#include "host/event_log.h"
+#include "history/records.h"
+#include "history/summary.h"
 #include "overview/page.h"
 
 /* After how many seconds pages reload; the last one is for what is old or not known. */
@@ -59,11 +60,15 @@ add_ports(struct text *body, const struct status *status)
 	return "application/json";
 }
 
+/* Without a time it has what version 0.7.0 expects: this node's latest events. */
 static const char *
 add_history(struct text *body, const struct status *status)
 {
+	const char *root = status->node->root;
 	json_auto_t *all =
-	    json_pack("{s:o}", "events", event_log_read(status->node->root, SIZE_MAX));
+	    status->request->since < 0
+		? json_pack("{s:o}", "events", event_log_read(root, SIZE_MAX))
+		: records_read_page(root, status->request->since);
 
 	members_print(body, all, JSON_COMPACT);
 	return "application/json";
@@ -77,10 +82,10 @@ add_metrics(struct text *body, const struct status *status)
 	      open = status->request->accepts_openmetrics;
 	bool older = (text > 0 && text > open) || open == 0;
 	json_auto_t *object = status_json_make(status);
-	const char *type =
-	    metrics_add(body, object, older ? METRICS_TEXT : METRICS_OPEN);
 
-	return type;
+	json_object_set_new(
+	    object, "periods", summary_list_periods(status->node->root));
+	return metrics_add(body, object, older ? METRICS_TEXT : METRICS_OPEN);
 }
 
 static const char *
@@ -91,6 +96,8 @@ add_page(struct text *body, const struct status *status, page_maker *make, int r
 	    .node = status->config->name,
 	    .second = judged ? status->survey->second : time(NULL),
 	    .refresh = refresh && !survey_is_fresh(status->survey) ? STALE_S : refresh,
+	    .period = period_find(status->request->period),
+	    .chronicle = status->node ? summary_read(status->node->root) : NULL,
 	};
 
 	make(body, &status->config->cluster, judged, &view);

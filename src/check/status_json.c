@@ -6,7 +6,7 @@
 
 #include "base/member.h"
 #include "cluster/finding.h"
-#include "host/event_log.h"
+#include "history/summary.h"
 #include "probe/listing.h"
 #include "probe/quorum.h"
 #include "probe/timing.h"
@@ -285,5 +285,6 @@ status_json_add(struct text *body, const struct status *from)
 	/* Here, because the metrics need not pay for it. */
 	json_object_set_new(
 	    status, "history", event_log_read(from->node->root, EVENT_LOG_LATEST));
+	json_object_set_new(status, "service", summary_find_service(from->node->root));
 	members_print(body, status, JSON_INDENT(2));
 }

@@ -21,6 +21,8 @@ add_row(struct text *text, const json_t *node)
 	json_auto_t *row = view_make_row(status);
 
 	text_addf(text, "%-16s ", member_string(node, "name"));
+	if (json_equal(member(row, "role"), member(row, "reason")))
+		member_set_string(row, "reason", "-");
 	for (size_t i = 0; i < 4 && json_is_object(status); i++)
 		text_addf(text, "%-*s ", i ? 16 : 8,
 		    json_string_value(json_object_get(row, names[i])));
@@ -37,19 +39,45 @@ cluster_status_add_term(
 	const char *before = member_text(leadership, "before");
 	char stamp[CLOCK_STAMP_MAX];
 
-	if (since)
-		text_addf(text, "%s since %s%s%s\n", heading,
-		    clock_format(since, stamp), before ? "; before: " : "",
-		    before ? before : "");
+	if (!since)
+		return;
+	text_addf(text, "%s since %s", heading, clock_format(since, stamp));
+	if (before && member_is(leadership, "name", before))
+		text_addf(text, "; elected again");
+	else if (before)
+		text_addf(text, "; before: %s", before);
+	text_addf(text, "\n");
 }
 
 static void
-add_notes(struct text *text, const json_t *judged)
+add_headline(struct text *text, const json_t *judged)
 {
+	const json_t *service = member(judged, "service"),
+		     *served = member(service, "served");
 	const char *leader = member_text(judged, "leadership.name");
 	AUTO_FREE char *heading = format_string("leader: %s", leader ? leader : "none");
+	char stamp[CLOCK_STAMP_MAX];
 
+	text_addf(text, "users: %s",
+	    json_is_true(served)    ? "served"
+	    : json_is_false(served) ? "NOT served"
+				    : "unknown");
+	if (member_integer(service, "since_ms"))
+		text_addf(text, " since %s",
+		    clock_format(member_integer(service, "since_ms") / 1000, stamp));
+	if (member_text(service, "text"))
+		text_addf(text, ". %s", member_text(service, "text"));
+	else if (member_text(service, "url"))
+		text_addf(text, ", at %s", member_text(service, "url"));
+	text_addf(text, "\n");
+	if (leader && !member_integer(judged, "leadership.since"))
+		text_addf(text, "%s\n", heading);
 	cluster_status_add_term(text, heading, member(judged, "leadership"));
+}
+
+static void
+add_drains(struct text *text, const json_t *judged)
+{
 	FOR_EACH_ITEM (node, member(judged, "nodes")) {
 		AUTO_FREE char *drain = drain_describe(member(node, "status.drain"));
 
@@ -101,11 +129,12 @@ cluster_status_add_table(struct text *text, const json_t *judged)
 	json_t *item;
 	size_t i;
 
+	add_headline(text, judged);
 	text_addf(text, "%-16s %-8s %-16s %-16s %-16s %s\n", "NODE", "ROLE", "REASON",
 	    "VIRTUAL IP", "USERS ARE ON", "VERSION");
 	json_array_foreach (member(judged, "nodes"), i, item)
 		add_row(text, item);
-	add_notes(text, judged);
+	add_drains(text, judged);
 	FOR_EACH_ITEM (note, member(judged, "notes"))
 		add_note(text, note);
 	json_array_foreach (member(judged, "problems"), i, item)

@@ -69,7 +69,8 @@ static const struct option_row status_options[] = {
 
 static const struct option_row history_options[] = {
     {"since", OPTION(VALUE, since, "WHEN"),
-	"begin 12h, 2d, … ago, or at a date in UTC"},
+	"begin 12h, 2d, 1w, … ago, or at a date in UTC"},
+    {"incidents", FLAG(incidents), "show only the availability and the incidents"},
     {"json", FLAG(json), "print a JSON object"}, CONFIG, {0}};
 
 static const struct option_row report_options[] = {

@@ -6,6 +6,7 @@
 #include "base/member.h"
 #include "base/value.h"
 #include "cli/command.h"
+#include "overview/history_text.h"
 #include "overview/timeline_query.h"
 
 /* In UTC, as the times that are printed. */
@@ -51,17 +52,19 @@ command_history(const struct arguments *arguments)
 
 	if (arguments->since && !parse_since(arguments->since, &since))
 		return usage_error("history",
-		    "--since must be a duration, as in 90m or 2d, or a time in UTC, as in "
+		    "--since must be a duration, as in 90m, 2d or 1w, or a time in UTC, as in "
 		    "2026-03-01 or \"2026-03-01 22:00\"");
 	context = context_observe(&arguments->inputs);
 	status = context_read(context);
 	if (status)
 		return status;
 	found = timeline_query(&context->cluster, since);
+	if (arguments->incidents)
+		json_object_del(found, "events");
 	if (arguments->json)
 		members_print(&output, found, JSON_INDENT(2));
 	else
-		timeline_query_add_text(&output, found);
+		history_text_add(&output, found);
 	fputs(text_string(&output), stdout);
 	return json_array_size(member(found, "missing")) < context->cluster.node_count
 		   ? 0

@@ -8,6 +8,11 @@
 
 #define OLDER    ".1"
 #define TEXT_MAX 200
+/* How the lines that we write begin. */
+#define TIME_FIRST "{\"time_ms\":"
+
+static const char *const all_logs[] = {
+    EVENT_LOG_COMMANDS, EVENT_LOG_WATCHER, EVENT_LOG_SPARE};
 
 int64_t
 event_log_time(void)
@@ -52,7 +57,7 @@ event_log_author(void)
 }
 
 int
-event_log_append(const char *path, const struct text *line)
+event_log_write(const char *path, const struct text *lines)
 {
 	AUTO_CLOSE int fd = -1;
 	AUTO(text) bytes = {0};
@@ -61,21 +66,36 @@ event_log_append(const char *path, const struct text *line)
 
 	if (file_make_parents(path) < 0)
 		return -1;
-	if (stat(path, &status) == 0 &&
-	    (size_t)status.st_size + line->length >= EVENT_LOG_LIMIT &&
-	    file_rename(path, PATH("%s" OLDER, path)) < 0)
-		return -1;
 	fd = open(path, O_RDWR | O_APPEND | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
 	if (fd < 0 || fstat(fd, &status) < 0 ||
 	    (status.st_size > 0 && pread(fd, &last, 1, status.st_size - 1) < 0))
 		return log_warn("%s: cannot record an event", path);
 	/* A line that was torn must not take the next one with it. */
-	text_addf(&bytes, "%s%s", last == '\n' ? "" : "\n", text_string(line));
+	text_addf(&bytes, "%s%s", last == '\n' ? "" : "\n", text_string(lines));
 	errno = ENOSPC; /* A short write sets none. */
 	if (write(fd, bytes.data, bytes.length) != (ssize_t)bytes.length ||
 	    fsync(fd) < 0)
 		return log_warn("%s: cannot record an event", path);
 	return 0;
+}
+
+int
+event_log_append(const char *path, const struct text *lines)
+{
+	struct stat status;
+
+	if (stat(path, &status) == 0 &&
+	    (size_t)status.st_size + lines->length >= EVENT_LOG_LIMIT &&
+	    file_rename(path, PATH("%s" OLDER, path)) < 0)
+		return -1;
+	return event_log_write(path, lines);
+}
+
+void
+event_log_keep(const char *path, const struct text *line)
+{
+	if (event_log_append(path, line) < 0)
+		event_log_append(EVENT_LOG_SPARE, line);
 }
 
 void
@@ -84,11 +104,12 @@ event_log_record(const json_t *event)
 	AUTO(text) line = {0};
 
 	members_print(&line, event, JSON_COMPACT);
-	event_log_append(EVENT_LOG_COMMANDS, &line);
+	event_log_keep(EVENT_LOG_COMMANDS, &line);
 }
 
-void
-event_log_insert(json_t *events, json_t *event)
+/* After all that are not later. */
+static void
+insert(json_t *events, json_t *event)
 {
 	json_int_t time = member_integer(event, "time_ms");
 	size_t low = 0, high = json_array_size(events);
@@ -142,9 +163,61 @@ event_log_read(const char *root, size_t count)
 			read_backwards(
 			    PATH("%s%s" OLDER, root, *log), count - found, own);
 		FOR_EACH_ITEM (event, own)
-			event_log_insert(events, event);
+			insert(events, event);
 	}
 	while (json_array_size(events) > count)
 		json_array_remove(events, 0);
 	return events;
+}
+
+static bool
+is_wanted(const struct event_scan *scan, int64_t time)
+{
+	return time > 0 && time >= scan->since && time < scan->until;
+}
+
+void
+event_log_scan_file(const char *path, const struct event_scan *scan)
+{
+	AUTO(text) content = {0};
+
+	file_read(path, FILE_LIMIT, &content);
+	for (size_t begin = 0, length; begin < content.length; begin += length + 1) {
+		const char *line = content.data + begin;
+		const char *newline = memchr(line, '\n', content.length - begin);
+		json_auto_t *event = NULL;
+
+		length = newline ? (size_t)(newline - line) : content.length - begin;
+		/* Parsing takes most of the time. */
+		if (starts_with(line, TIME_FIRST) &&
+		    !is_wanted(scan, strtoll(line + strlen(TIME_FIRST), NULL, 10)))
+			continue;
+		event = json_loadb(line, length, 0, NULL);
+		if (is_wanted(scan, member_integer(event, "time_ms")))
+			scan->take(event, scan->context);
+	}
+}
+
+void
+event_log_scan_rotated(const char *path, const struct event_scan *scan)
+{
+	event_log_scan_file(PATH("%s" OLDER, path), scan);
+	event_log_scan_file(path, scan);
+}
+
+void
+event_log_scan(const char *root, const struct event_scan *scan)
+{
+	FOR_EACH_OF (log, all_logs)
+		event_log_scan_rotated(BELOW(root, *log), scan);
+}
+
+uint64_t
+event_log_stamp(const char *root)
+{
+	uint64_t stamp = 0;
+
+	FOR_EACH_OF (log, all_logs)
+		stamp ^= file_stamp(BELOW(root, *log));
+	return stamp;
 }

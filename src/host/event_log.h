@@ -1,10 +1,11 @@
 /*
  * What has happened, as this node has seen it: JSON objects, one on each line, in files
- * that outlast reboots and that everybody may read. overview/timeline.h merges those of
+ * that outlast reboots and that everybody may read. history/timeline.h merges those of
  * all nodes, and cmonhachk(8) documents their members.
  *
  * There are two logs, so that each has one writer at a time, and so that a flapping
- * network cannot push out what administrators have done.
+ * network cannot push out what administrators have done. They have only the latest
+ * events; history/records.h keeps those of all nodes for months.
  */
 #ifndef CMONHA_HOST_EVENT_LOG_H
 #define CMONHA_HOST_EVENT_LOG_H
@@ -20,6 +21,10 @@
 #define EVENT_LOG_DIRECTORY STATE_DIRECTORY "/events"
 #define EVENT_LOG_WATCHER   EVENT_LOG_DIRECTORY "/watcher"
 #define EVENT_LOG_COMMANDS  EVENT_LOG_DIRECTORY "/commands"
+/* In memory: the events for which the disk had no room, until others have copied them.
+ */
+#define EVENT_RUNTIME_DIRECTORY RUNTIME_DIRECTORY "/events"
+#define EVENT_LOG_SPARE         EVENT_RUNTIME_DIRECTORY "/spare"
 
 /* A log of this many bytes gets the suffix ".1", and replaces the one before. */
 #define EVENT_LOG_LIMIT (64 * 1024)
@@ -40,10 +45,14 @@ void event_log_set_text(json_t *event, const char *name, const char *text);
 const char *event_log_author(void);
 
 /*
- * Appends a line to the log at `path` and waits until it is on the disk. 0, or -1 after
- * a message.
+ * Both append lines to the file at `path` and wait until they are on the disk; the
+ * second rotates it at EVENT_LOG_LIMIT. 0, or -1 after a message.
  */
-int event_log_append(const char *path, const struct text *line);
+int event_log_write(const char *path, const struct text *lines);
+int event_log_append(const char *path, const struct text *lines);
+
+/* Appends a line to one of the two logs, or else to EVENT_LOG_SPARE. */
+void event_log_keep(const char *path, const struct text *line);
 
 /*
  * Appends an event to EVENT_LOG_COMMANDS; the caller holds the machine's lock. A
@@ -57,7 +66,20 @@ void event_log_record(const json_t *event);
  */
 json_t *event_log_read(const char *root, size_t count);
 
-/* Inserts an event into such an array, after all that are not later. */
-void event_log_insert(json_t *events, json_t *event);
+/* Whom a scan gives the events from `since` until before `until`, in the files' order.
+ */
+struct event_scan {
+	int64_t since, until;
+	void (*take)(json_t *event, void *context);
+	void *context;
+};
+
+/* Of one file; of a log with its older half; and of all logs below `root`. */
+void event_log_scan_file(const char *path, const struct event_scan *scan);
+void event_log_scan_rotated(const char *path, const struct event_scan *scan);
+void event_log_scan(const char *root, const struct event_scan *scan);
+
+/* Changes whenever the machine below `root` records an event. */
+uint64_t event_log_stamp(const char *root);
 
 #endif

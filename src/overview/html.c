@@ -16,10 +16,10 @@ static const char head[] =
     "<title>{{title}}</title>\n<style>"
     ":root{color-scheme:light dark;--text:#1c2430;--calm:#566072;--back:#f3f5f8;"
     "--card:#fff;--line:#dae0e8;--good:#0b6b3a;--good-back:#e1f4e9;--bad:#a11422;"
-    "--bad-back:#fdeaec;--warn:#724600;--warn-back:#fff3d9}"
+    "--bad-back:#fdeaec;--warn:#724600;--warn-back:#fff3d9;--led:#1f5fbf}"
     "@media(prefers-color-scheme:dark){:root{--text:#e6eaf0;--calm:#a3aebe;"
     "--back:#10141a;--card:#191f27;--line:#323b47;--good:#7fe3aa;--good-back:#12331f;"
-    "--bad:#ffa9af;--bad-back:#43191f;--warn:#ffd484;--warn-back:#392b0e}}"
+    "--bad:#ffa9af;--bad-back:#43191f;--warn:#ffd484;--warn-back:#392b0e;--led:#82b4ff}}"
     "*{box-sizing:border-box}"
     "body{margin:0 auto;max-width:70rem;padding:1.75rem 1.25rem 2.5rem;"
     "background:var(--back);color:var(--text);"
@@ -30,7 +30,7 @@ static const char head[] =
     "h2{font-size:1.05rem;margin:2rem 0 .6rem}"
     "p{margin:.4rem 0}"
     "a{color:inherit;text-underline-offset:.2em}"
-    "a:focus-visible{outline:3px solid currentColor;outline-offset:3px}"
+    ":focus-visible{outline:3px solid currentColor;outline-offset:3px}"
     "time,.number{font-variant-numeric:tabular-nums;white-space:nowrap}"
     "code{font-size:.95em}"
     ".calm{color:var(--calm)}.good{color:var(--good)}.warning{color:var(--warn)}"
@@ -59,6 +59,31 @@ static const char head[] =
     ".role.good{background:var(--good-back);border-color:currentColor;font-weight:600}"
     ".role.critical{background:var(--bad-back);border-color:currentColor;"
     "font-weight:600}"
+    "header p{color:var(--calm);margin:.3rem 0 0}header time{white-space:normal}"
+    ".bar{display:flex;flex-wrap:wrap;align-items:baseline;gap:0 1rem;"
+    "justify-content:space-between}"
+    ".bar a{display:inline-block;padding:.2rem .6rem;border-radius:.4rem}"
+    "[aria-current]{background:var(--text);color:var(--card);text-decoration:none}"
+    ".total{margin:0 0 .6rem;color:var(--calm)}"
+    ".total strong{color:var(--text);font-size:1.3rem;margin-right:.5rem}"
+    "figure{margin:0;padding:1rem 1.4rem .75rem 1rem;background:var(--card);"
+    "border:1px solid var(--line);border-radius:.6rem}"
+    ".lanes{display:grid;grid-template-columns:fit-content(25%) minmax(0,1fr);"
+    "gap:.4rem .75rem;align-items:center;overflow-wrap:anywhere}"
+    ".lanes svg{width:100%;height:28px;overflow:visible}"
+    ".lane{background:var(--back)}"
+    ".axis{fill:var(--calm);font-size:.8rem;text-anchor:middle;margin-top:-.4rem}"
+    ".lanes small,figcaption{color:var(--calm);font-size:.8rem}"
+    "figcaption{display:flex;flex-wrap:wrap;gap:.2rem 1rem;margin-top:.4rem}"
+    "figcaption svg{width:20px;height:20px;margin-right:.3rem;vertical-align:middle}"
+    "figcaption .stock{position:absolute;width:0;height:0;fill:var(--calm)}"
+    ".served{fill:var(--good)}.unknown{fill:var(--calm)}"
+    ".outage{fill:var(--bad);stroke:var(--bad);stroke-width:3}"
+    ".planned{fill:var(--card);stroke:var(--warn);stroke-width:3}"
+    ".led{fill:var(--led)}.held{fill:var(--text)}"
+    ".drained{fill:none;stroke:var(--warn);stroke-width:2;stroke-dasharray:3 2}"
+    ".away{fill:url(#hatch);stroke:var(--calm)}"
+    "details{margin-top:1.5rem}summary{cursor:pointer;font-weight:600;margin:0 0 .6rem}"
     "footer{margin-top:2.25rem}"
     "nav ul{display:flex;flex-wrap:wrap;gap:.25rem 1.5rem;font-size:1rem;"
     "color:var(--text)}"
@@ -107,11 +132,31 @@ render(struct text *page, const char *template, json_t *variables)
 }
 
 void
-html_add_page(struct text *page, const char *body, json_t *variables)
+html_begin(struct text *page, const char *body, json_t *variables)
 {
 	members_map(variables, html_escape);
 	render(page, head, variables);
 	render(page, body, variables);
-	text_addf(page, "</body>\n</html>\n");
 	json_decref(variables);
+}
+
+void
+html_add(struct text *page, const char *part, json_t *variables)
+{
+	members_map(variables, html_escape);
+	render(page, part, variables);
+	json_decref(variables);
+}
+
+void
+html_end(struct text *page)
+{
+	text_addf(page, "</body>\n</html>\n");
+}
+
+void
+html_add_page(struct text *page, const char *body, json_t *variables)
+{
+	html_begin(page, body, variables);
+	html_end(page);
 }

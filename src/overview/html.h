@@ -16,7 +16,7 @@
  */
 #define HTML_POLICY                                                                    \
 	"default-src 'none'; "                                                         \
-	"style-src 'sha256-fBw+fiE0m2/X9SQ+n/mX7+VvXnTb1vHDLN36lsTq2Ic='; "            \
+	"style-src 'sha256-OZDisD+Kex20EMT7DoU/hDuzjz6waxR9h8j56lC17gI='; "            \
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 /*
@@ -25,7 +25,8 @@
  * of its column, which they show.
  */
 #define HTML_TABLE(id, heading, columns)                                               \
-	"<h2 id=\"" id "\">" heading "</h2>\n"                                         \
+	"<h2 id=\"" id "\">" heading "</h2>\n" HTML_TABLE_OF(id, columns)
+#define HTML_TABLE_OF(id, columns)                                                     \
 	"<table role=\"table\" aria-labelledby=\"" id "\">\n"                          \
 	"<thead role=\"rowgroup\">\n<tr role=\"row\">" columns "</tr>\n</thead>\n"     \
 	"<tbody role=\"rowgroup\">\n"
@@ -36,6 +37,8 @@
 #define HTML_CELL(column, value)                                                       \
 	"<td role=\"cell\" data-label=\"" column "\">" value "</td>\n"
 #define HTML_TABLE_END "</tbody>\n</table>\n"
+/* Of the variables of event_words_set_time(). */
+#define HTML_TIME "<time datetime=\"{{machine}}\">{{people}}</time>"
 
 /*
  * Appends a page, whose body is a template (see plan/template.h). Of the variables,
@@ -43,6 +46,11 @@
  * page reloads; 0: never. Every string in them is text, and is escaped here.
  */
 void html_add_page(struct text *page, const char *body, json_t *variables);
+
+/* The same in parts: the head and the begin of the body, more of it, and the end. */
+void html_begin(struct text *page, const char *body, json_t *variables);
+void html_add(struct text *page, const char *part, json_t *variables);
+void html_end(struct text *page);
 
 /* The text with <, >, &, " and ' as character references; the caller frees it. */
 char *html_escape(const char *text);

@@ -2,9 +2,14 @@
 
 #include <sysexits.h>
 
+#include "overview/headline.h"
 #include "overview/view.h"
 
 #define PROBLEMS_MAX 64 /* of one node */
+
+#define LEADER_OUTSIDE                                                                 \
+	"if this lasts longer than an election, their leader is outside the cluster "  \
+	"file: find it with \"s9s controller --list --long\", and add its node or stop its cmon"
 
 /*
  * Whether users see a node that has not answered: its check may refuse this machine,
@@ -74,7 +79,9 @@ explain_no_data(const struct cluster *cluster, const struct answer *answers,
 	AUTO_FREE char *remedy = NULL;
 
 	if (majority.running >= majority.needed) {
-		finding_add(findings, "no-data", NULL, "no web UI is shown: %s",
+		finding_add(findings, "no-data",
+		    headline_all_follow(cluster, answers) ? LEADER_OUTSIDE : NULL,
+		    "no web UI is shown: %s",
 		    reasons->length ? reasons->data : "no controller answers");
 		return;
 	}
@@ -407,10 +414,12 @@ json_t *
 judgement_make(
     const struct cluster *cluster, const struct answer answers[static NODES_MAX])
 {
-	json_t *nodes = json_array(), *findings = json_array(), *vips, *judged;
+	json_t *nodes = json_array(), *findings = json_array(), *vips, *service,
+	       *judged;
 	enum severity severity = SEVERITY_OK;
 
 	vips = judgement_find(cluster, answers, findings);
+	service = headline_find(cluster, answers, findings);
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		const struct node *node = &cluster->nodes[i];
 		const struct answer *answer = &answers[i];
@@ -430,6 +439,7 @@ judgement_make(
 	    findings, "severity", severity_name(severity));
 	if (!judged)
 		log_fatal(EX_SOFTWARE, "cannot build the status of the cluster");
+	json_object_set_new(judged, "service", service);
 	json_object_set_new(judged, "notes", list_notes(cluster, answers));
 	members_make_printable(judged);
 	return judged;

@@ -15,6 +15,7 @@
  * A new object, for json_decref(), as documented in cmonha-ui(8):
  *
  *	nodes     [{name, address, fault, status}]; fault or status is null
+ *	service   of headline.h
  *	leadership  as below
  *	vips      [{address, holders, well}]; the names of the nodes that have it
  *	problems  of cluster/finding.h, the critical ones first; the text has the remedy

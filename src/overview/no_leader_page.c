@@ -1,23 +1,7 @@
 #include "base/member.h"
 #include "overview/html.h"
 #include "overview/page.h"
-#include "overview/view.h"
 #include "probe/verdict.h"
-
-/* Why there is no leader, the worst first; the words of one node decide. */
-static const struct {
-	enum reason reason;
-	const char *words;
-} causes[] = {
-    {REASON_TWO_LEADERS,
-	"Two controllers claim to lead. Until only one does, neither is shown."},
-    {REASON_NO_QUORUM,
-	"A controller claims to lead, but no majority of the controllers "
-	"can be reached."},
-    {REASON_UI_DOWN, "The leader's web interface does not respond."},
-    {REASON_FOLLOWER, "The controllers are electing a new leader. This usually takes "
-		      "less than ten seconds."},
-};
 
 static enum reason
 reason_of(const json_t *node)
@@ -37,16 +21,10 @@ find_cause(const struct cluster *cluster, const json_t *judged)
 		return "The cluster file of this node cannot be used.";
 	if (!judged)
 		return "The nodes are being queried.";
-	FOR_EACH_ITEM (node, member(judged, "nodes"))
-		if (view_has_data(member(node, "status")))
-			return "There is a leader again, and its web UI will appear shortly.";
-	if (cluster->show == SHOW_ANY)
-		return "No node has a controller and a web interface that respond.";
-	for (size_t cause = 0; cause < COUNT_OF(causes); cause++)
-		FOR_EACH_ITEM (node, member(judged, "nodes"))
-			if (reason_of(node) == causes[cause].reason)
-				return causes[cause].words;
-	return "No controller says that it is the leader.";
+	if (member_is_true(judged, "service.served") ||
+	    member_is(judged, "service.cause", "no-report"))
+		return "There is a leader again, and its web UI will appear shortly.";
+	return member_string(judged, "service.text");
 }
 
 /* With the cause's words. */

@@ -2,30 +2,32 @@
 
 #include "base/member.h"
 #include "cluster/finding.h"
+#include "history/event_words.h"
 #include "host/drain.h"
+#include "overview/history_section.h"
 #include "overview/html.h"
 #include "overview/page.h"
-#include "overview/timeline.h"
 #include "overview/view.h"
 #include "plan/vip.h"
 
-#define TIME "<time datetime=\"{{machine}}\">{{people}}</time>"
-
-/* The paths are those of HAProxy's frontend, see conf/haproxy/cluster-page.cfg. */
 /* clang-format off */
-static const char body[] =
-    "<header>\n<h1 class=\"{{class}}\">{{state}}</h1>\n</header>\n<main>\n"
+static const char present[] =
+    "<header>\n<h1 class=\"{{class}}\">{{headline}}</h1>\n"
+    "{{#judged}}<p>{{#since}}Since " HTML_TIME ", for {{duration}}. {{/since}}{{cause}}</p>\n{{/judged}}"
+    "</header>\n<main>\n"
     "{{^node_count}}<p>Run <code>cmonha-ui check</code> for the reason.</p>\n{{/node_count}}"
     "{{#judged}}<dl>\n"
-    "{{#nodes}}{{#leads}}<div><dt>{{name}} has {{verb}} for</dt>"
-    "<dd>{{duration}}<small>since " TIME "</small></dd></div>\n{{/leads}}{{/nodes}}"
+    "<div><dt>Leader</dt><dd>{{state}}"
+    "{{#term}}<small>has led for {{duration}}, since " HTML_TIME "</small>{{/term}}</dd></div>\n"
     "{{#vips}}<div><dt>Virtual IP {{address}} is on</dt>"
     "<dd{{^well}} class=\"critical\"{{/well}}>{{holders}}{{^holders}}no node that answers{{/holders}}</dd></div>\n{{/vips}}"
     "{{#nodes}}{{#drain}}<div><dt>{{name}} is</dt><dd>drained<small>{{drain}}</small></dd></div>\n{{/drain}}{{/nodes}}"
     "<div><dt>Nodes that answer</dt>"
-    "<dd{{#silent}} class=\"warning\"{{/silent}}>{{answering}} of {{node_count}}</dd></div>\n"
+    "<dd{{#silent}} class=\"warning\"{{/silent}}>{{answering}} of {{node_count}}"
+    "{{#nodes}}{{#away}}<small>{{name}} has been away for {{duration}}, since " HTML_TIME "</small>{{/away}}{{/nodes}}"
+    "</dd></div>\n"
     "<div><dt>Problems</dt>{{^problem_count}}<dd>none{{/problem_count}}"
-    "{{#problem_count}}<dd class=\"{{class}}\">{{problem_count}}{{/problem_count}}</dd></div>\n"
+    "{{#problem_count}}<dd class=\"{{severity}}\">{{problem_count}}{{/problem_count}}</dd></div>\n"
     "</dl>\n"
     "{{#problem_count}}<h2 id=\"problems\">Problems</h2>\n<ul aria-labelledby=\"problems\">\n"
     "{{#problems}}<li class=\"{{severity}}\"><strong>{{word}}:</strong> {{text}}</li>\n{{/problems}}"
@@ -36,21 +38,17 @@ static const char body[] =
     "{{#nodes}}" HTML_ROW("{{name}}<small>{{address}}</small>",
 	HTML_CELL("Role", "<span class=\"role{{class}}\">{{role}}</span>")
 	HTML_CELL("Reason", "{{explanation}}") HTML_CELL("Virtual IP", "{{vips}}")
-	HTML_CELL("Users are on", "{{users}}{{#is_proxy}} <small>(available: {{servers}})</small>{{/is_proxy}}")
-	 HTML_CELL("Version", "{{version}}"))
-    "{{/nodes}}" HTML_TABLE_END
-    "{{#changed}}" HTML_TABLE("history", "History",
-	HTML_COLUMN("Time") HTML_COLUMN("Ago") HTML_COLUMN("Event") HTML_COLUMN("Seen by"))
-    "{{#events}}" HTML_ROW(TIME, HTML_CELL("Ago", "{{duration}}")
-	HTML_CELL("Event", "{{text}}") HTML_CELL("Seen by", "{{witnesses}}"))
-    "{{/events}}" HTML_TABLE_END
-    "<p>For earlier events run <code>cmonha-ui history</code>.</p>\n{{/changed}}"
-    "{{/judged}}</main>\n<footer>\n<nav aria-label=\"Links\">\n<ul>\n"
+	HTML_CELL("Users are on", "{{users}}") HTML_CELL("Version", "{{version}}"))
+    "{{/nodes}}" HTML_TABLE_END "{{/judged}}";
+
+/* The paths are those of HAProxy's frontend, see conf/haproxy/cluster-page.cfg. */
+static const char footer[] =
+    "</main>\n<footer>\n<nav aria-label=\"Links\">\n<ul>\n"
     "{{#forwards}}<li><a href=\"{{url}}\">ClusterControl, port {{port}}</a></li>\n"
     "{{/forwards}}<li><a href=\"/haproxy\">HAProxy's statistics</a></li>\n"
-    "{{#refresh}}<li><a href=\"/still\">Pause refresh</a></li>\n{{/refresh}}"
-    "{{^refresh}}<li><a href=\"/\">Resume refresh</a></li>\n{{/refresh}}"
-    "</ul>\n</nav>\n<p>As seen by {{viewer}} at " TIME ". In a shell: "
+    "{{#refresh}}<li><a href=\"/still{{query}}\">Pause refresh</a></li>\n{{/refresh}}"
+    "{{^refresh}}<li><a href=\"/{{query}}\">Resume refresh</a></li>\n{{/refresh}}"
+    "</ul>\n</nav>\n<p>As seen by {{viewer}} at " HTML_TIME ". In a shell: "
     "<code>cmonha-ui status --cluster --watch</code></p>\n</footer>\n";
 /* clang-format on */
 
@@ -64,17 +62,13 @@ has_no_leader(const struct cluster *cluster, const json_t *judged)
 	return cluster->show == SHOW_ANY;
 }
 
-/* What the page is about, in a few words. `any`: see has_no_leader(). */
+/* Who leads, in a few words. */
 static json_t *
-make_state(const struct cluster *cluster, const json_t *judged, bool any)
+make_state(const struct cluster *cluster, const json_t *judged)
 {
 	AUTO(text) shown = {0}, claims = {0};
 	int leaders = 0, claimants = 0;
 
-	if (cluster->node_count == 0)
-		return json_string("This node has no usable cluster file");
-	if (!judged)
-		return json_string("Querying the nodes");
 	FOR_EACH_ITEM (node, member(judged, "nodes"))
 		if (view_has_data(member(node, "status"))) {
 			text_add_item(&shown, member_string(node, "name"));
@@ -83,28 +77,51 @@ make_state(const struct cluster *cluster, const json_t *judged, bool any)
 			text_add_item(&claims, member_string(node, "name"));
 			claimants++;
 		}
-	if (any)
+	if (has_no_leader(cluster, judged))
 		return leaders ? json_sprintf("Users may be sent to %s", shown.data)
 			       : json_string("No web UI is shown");
 	if (leaders > 1)
 		return json_sprintf("%d nodes are leaders: %s", leaders, shown.data);
-	if (leaders == 1)
-		return json_sprintf("%s is the leader", shown.data);
+	if (member_text(judged, "leadership.name"))
+		return json_sprintf(
+		    "%s is the leader", member_text(judged, "leadership.name"));
 	if (claimants > 1)
 		return json_sprintf(
 		    "%d controllers claim to lead: %s", claimants, claims.data);
 	return json_string("There is no leader");
 }
 
-/* The class of the style for a severity. */
+/* What the page is about, and the class of its style. */
 static const char *
-class_of(const json_t *judged)
+find_headline(const struct cluster *cluster, const json_t *judged, const char **class)
 {
+	const json_t *served = member(judged, "service.served");
+
+	*class = judged ? "warning" : "calm";
+	if (cluster->node_count == 0)
+		return "This node has no usable cluster file";
 	if (!judged)
-		return "calm";
-	return finding_severity(judged) == SEVERITY_OK
-		   ? "good"
-		   : member_string(judged, "severity");
+		return "Querying the nodes";
+	if (!json_is_boolean(served))
+		return "It is not known whether users are served";
+	if (json_is_true(served) && finding_severity(judged) != SEVERITY_OK)
+		return "Users are served, but the cluster needs attention";
+	*class = json_is_true(served) ? "good" : "critical";
+	return json_is_true(served) ? "Users are served" : "Users are not served";
+}
+
+/* A list for a section of the template: that moment in words, or nothing if it is 0. */
+static json_t *
+make_moment(json_int_t second, const struct page_view *view)
+{
+	json_t *list = json_array();
+
+	if (second > 0 && second < INT64_MAX / 1000) {
+		json_array_append_new(list, json_object());
+		event_words_set_time(
+		    json_array_get(list, 0), second, (view->second - second) * 1000);
+	}
+	return list;
 }
 
 static json_t *
@@ -133,7 +150,10 @@ find_role(const struct node *node, const json_t *status, const char **class)
 	*class = " good";
 	if (member_is(status, "role", "leader"))
 		return "leader";
-	if (member_is_true(status, "shown"))
+	/* A web UI that follows the leader is also shown while its own controller is
+	 * down. */
+	if (member_is_true(status, "shown") &&
+	    !findings_count(member(status, "problems"), "controller"))
 		return "shown";
 	*class = " critical";
 	if (!status)
@@ -141,13 +161,24 @@ find_role(const struct node *node, const json_t *status, const char **class)
 	return view_claims_to_lead(status) ? "claims to lead" : "unknown";
 }
 
-/* A row of the table, and for how long it has been the one that users are sent to. */
+/* The second at which the absence began that lasts; 0: there is none. */
+static json_int_t
+find_away_since(const json_t *chronicle, const char *name)
+{
+	const json_t *spans =
+	    member(json_object_get(member(chronicle, "nodes"), name), "away");
+	size_t count = json_array_size(spans);
+
+	return count % 2 ? json_integer_value(json_array_get(spans, count - 1)) / 1000
+			 : 0;
+}
+
+/* A row of the table. */
 static json_t *
-make_node(const struct node *node, const json_t *report, int64_t second)
+make_node(const struct node *node, const json_t *report, const struct page_view *view)
 {
 	const json_t *status =
 	    json_is_object(member(report, "status")) ? member(report, "status") : NULL;
-	json_int_t since = member_integer(status, "since_ms");
 	AUTO_FREE char *drain = drain_describe(member(status, "drain"));
 	json_t *made = view_make_row(status);
 	const char *class;
@@ -157,11 +188,11 @@ make_node(const struct node *node, const json_t *report, int64_t second)
 	member_set_string(made, "name", node->name);
 	member_set_string(made, "address", ADDRESS_TEXT(&node->address));
 	member_set_string(made, "drain", drain);
-	member_set_bool(made, "is_proxy", json_is_object(member(status, "haproxy")));
-	member_set_bool(made, "leads", view_has_data(status));
+	json_object_set_new(made, "away",
+	    make_moment(
+		status ? 0 : find_away_since(view->chronicle, node->name), view));
 	if (!status)
 		member_set_string(made, "explanation", member_string(report, "fault"));
-	timeline_set_time(made, second - since / 1000, since);
 	return made;
 }
 
@@ -180,14 +211,35 @@ make_forwards(const struct cluster *cluster)
 	return forwards;
 }
 
-void
-page_add_overview(struct text *page, const struct cluster *cluster,
-    const json_t *judged, const struct page_view *view)
+static void
+set_headline(json_t *all, const struct cluster *cluster, const json_t *judged,
+    const struct page_view *view)
 {
 	int problems = (int)json_array_size(member(judged, "problems"));
-	bool any = has_no_leader(cluster, judged);
-	json_t *state = make_state(cluster, judged, any),
-	       *events = timeline_make(judged, view->second);
+	const char *class, *headline = find_headline(cluster, judged, &class);
+	const char *cause = member_text(judged, "service.text");
+	json_int_t elected = member_text(judged, "leadership.name")
+				 ? member_integer(judged, "leadership.since")
+				 : 0;
+
+	json_object_set_new(all, "title",
+	    problems ? json_sprintf("%s (%d problem%s)", headline, problems,
+			   problems > 1 ? "s" : "")
+		     : json_string(headline));
+	member_set_string(all, "headline", headline);
+	member_set_string(all, "class", class);
+	member_set_string(all, "cause", cause ? cause : "");
+	json_object_set_new(all, "since",
+	    make_moment(member_integer(judged, "service.since_ms") / 1000, view));
+	json_object_set_new(all, "state", make_state(cluster, judged));
+	json_object_set_new(all, "term", make_moment(elected, view));
+	member_set_integer(all, "problem_count", problems);
+}
+
+static json_t *
+make_present(
+    const struct cluster *cluster, const json_t *judged, const struct page_view *view)
+{
 	json_t *nodes = json_array(), *all = json_object(), *node;
 	int answering = 0;
 	size_t i;
@@ -196,28 +248,42 @@ page_add_overview(struct text *page, const struct cluster *cluster,
 		answering += json_is_object(member(node, "status"));
 		if (i < cluster->node_count)
 			json_array_append_new(
-			    nodes, make_node(&cluster->nodes[i], node, view->second));
+			    nodes, make_node(&cluster->nodes[i], node, view));
 	}
-	json_object_set_new(all, "title",
-	    problems ? json_sprintf("%s (%d problem%s)", json_string_value(state),
-			   problems, problems > 1 ? "s" : "")
-		     : json_copy(state));
-	json_object_set_new(all, "state", state);
+	set_headline(all, cluster, judged, view);
 	json_object_set_new(all, "nodes", nodes);
 	json_object_set_new(all, "vips", json_deep_copy(member(judged, "vips")));
 	json_object_set_new(all, "problems", make_problems(judged));
-	json_object_set_new(all, "events", events);
-	json_object_set_new(all, "forwards", make_forwards(cluster));
-	member_set_string(all, "class", class_of(judged));
-	member_set_string(all, "viewer", view->node);
-	member_set_string(all, "verb", any ? "been shown" : "led");
+	member_set_string(all, "severity", member_string(judged, "severity"));
 	member_set_integer(all, "refresh", view->refresh);
-	member_set_integer(all, "problem_count", problems);
 	member_set_integer(all, "node_count", (int)cluster->node_count);
 	member_set_integer(all, "answering", answering);
 	member_set_bool(all, "silent", answering != (int)cluster->node_count);
-	member_set_bool(all, "changed", json_array_size(events));
 	member_set_bool(all, "judged", judged && cluster->node_count > 0);
-	timeline_set_time(all, view->second, 0);
-	html_add_page(page, body, all);
+	return all;
+}
+
+static json_t *
+make_footer(const struct cluster *cluster, const struct page_view *view)
+{
+	bool is_usual = !view->period || view->period == period_find("");
+	json_t *all = json_pack("{s:o, s:i, s:o}", "forwards", make_forwards(cluster),
+	    "refresh", view->refresh, "query",
+	    is_usual ? json_string("")
+		     : json_sprintf("?period=%s", view->period->name));
+
+	member_set_string(all, "viewer", view->node);
+	event_words_set_time(all, view->second, 0);
+	return all;
+}
+
+void
+page_add_overview(struct text *page, const struct cluster *cluster,
+    const json_t *judged, const struct page_view *view)
+{
+	html_begin(page, present, make_present(cluster, judged, view));
+	if (judged && cluster->node_count > 0)
+		history_section_add(page, cluster, judged, view);
+	html_add(page, footer, make_footer(cluster, view));
+	html_end(page);
 }

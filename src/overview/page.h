@@ -10,11 +10,14 @@
 
 #include "base/text.h"
 #include "cluster/cluster.h"
+#include "history/availability.h"
 
 struct page_view {
 	const char *node; /* that surveyed the cluster */
 	int64_t second;   /* when, since the Epoch */
 	int refresh;      /* after how many seconds the page reloads; 0: never */
+	const struct period *period; /* of the history; NULL: a day */
+	const json_t *chronicle;     /* of history/summary.h, or NULL */
 };
 
 /* Appends a page. `judged` is as by judgement.h; NULL: not known yet. */

@@ -60,8 +60,8 @@ run(CURLM *multi, int stop, clock_ms_t deadline)
 }
 
 void
-query_path(const struct cluster *cluster, const char *path, int milliseconds, int stop,
-    struct answer answers[static NODES_MAX])
+query_paths(const struct cluster *cluster, const char *const paths[static NODES_MAX],
+    int milliseconds, int stop, struct answer answers[static NODES_MAX])
 {
 	clock_ms_t deadline = clock_now() + milliseconds;
 	AUTO_FREE struct transfer *queries = allocate(NODES_MAX * sizeof(*queries));
@@ -71,7 +71,7 @@ query_path(const struct cluster *cluster, const char *path, int milliseconds, in
 	if (curl_global_init(CURL_GLOBAL_ALL) != 0 || !(multi = curl_multi_init()))
 		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
 	network_local_addresses(local);
-	for (size_t i = cluster->node_count; i < NODES_MAX; i++)
+	for (size_t i = 0; i < NODES_MAX; i++)
 		answers[i] = (struct answer){0};
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		struct endpoint check = {
@@ -79,19 +79,35 @@ query_path(const struct cluster *cluster, const char *path, int milliseconds, in
 		const struct address *source =
 		    cluster_source(cluster, local, &check.address);
 
+		if (!paths[i])
+			continue;
 		if (source)
 			check.source = *source;
-		transfer_prepare(&queries[i], &check, path, milliseconds, QUERY_LIMIT);
+		transfer_prepare(
+		    &queries[i], &check, paths[i], milliseconds, QUERY_LIMIT);
 		transfer_start(&queries[i], multi);
 	}
 	run(multi, stop, deadline);
 	for (size_t i = 0; i < cluster->node_count; i++) {
+		if (!paths[i])
+			continue;
 		read_answer(&queries[i], &cluster->nodes[i].address,
 		    cluster->check_port, &answers[i]);
 		transfer_clear(&queries[i]);
 	}
 	curl_multi_cleanup(multi);
 	curl_global_cleanup();
+}
+
+void
+query_path(const struct cluster *cluster, const char *path, int milliseconds, int stop,
+    struct answer answers[static NODES_MAX])
+{
+	const char *paths[NODES_MAX];
+
+	FOR_EACH_OF (each, paths)
+		*each = path;
+	query_paths(cluster, paths, milliseconds, stop, answers);
 }
 
 int

@@ -34,6 +34,10 @@ void query_nodes(const struct cluster *cluster, int milliseconds, int stop,
 /* The same of another path that answers with a JSON object. */
 void query_path(const struct cluster *cluster, const char *path, int milliseconds,
     int stop, struct answer answers[static NODES_MAX]);
+/* The same with a path for each node. One whose path is NULL is not asked. */
+void
+query_paths(const struct cluster *cluster, const char *const paths[static NODES_MAX],
+    int milliseconds, int stop, struct answer answers[static NODES_MAX]);
 void query_free(struct answer answers[static NODES_MAX]);
 
 /* Declares answers that are freed with their block. */

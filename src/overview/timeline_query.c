@@ -1,12 +1,27 @@
 #include "overview/timeline_query.h"
 
+#include <sys/param.h>
+
 #include "base/member.h"
-#include "host/event_log.h"
-#include "overview/query.h"
-#include "overview/timeline.h"
+#include "history/records.h"
+#include "history/chronicle.h"
+#include "overview/headline.h"
+#include "overview/judgement.h"
 #include "plan/applied.h"
 
 #define QUERY_MS 3000
+
+#define PAGE_PATH "/history?since=%lld"
+
+/* The nodes' events, as they come in pages. */
+struct collection {
+	const struct cluster *cluster;
+	struct timeline *timeline;
+	char *paths[NODES_MAX]; /* of each node's next page; NULL: there is none */
+	int64_t since[NODES_MAX];
+	bool has_answered[NODES_MAX];
+	json_t *missing;
+};
 
 static const char *
 explain(const struct answer *answer)
@@ -16,47 +31,97 @@ explain(const struct answer *answer)
 	return answer->fault;
 }
 
+/* Returns whether the node has more. */
+static bool
+add_page(struct collection *all, size_t node, const struct answer *answer)
+{
+	const json_t *events = member(answer->status, "events");
+	json_int_t next = member_integer(answer->status, "next_ms");
+
+	free(all->paths[node]);
+	all->paths[node] = NULL;
+	all->has_answered[node] = answer->status != NULL;
+	if (!json_is_array(events))
+		json_array_append_new(all->missing,
+		    json_pack("{s:s, s:s}", "node", all->cluster->nodes[node].name,
+			"fault", explain(answer)));
+	FOR_EACH_ITEM (event, events)
+		timeline_add(event, all->timeline);
+	if (next <= all->since[node])
+		return false;
+	all->since[node] = next;
+	all->paths[node] = format_string(PAGE_PATH, next);
+	return true;
+}
+
+static void
+collect(struct collection *all, const struct node *self)
+{
+	const struct cluster *cluster = all->cluster;
+	bool has_more = true;
+
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (&cluster->nodes[i] == self)
+			all->has_answered[i] = true;
+		else
+			all->paths[i] = format_string(PAGE_PATH, 0LL);
+	for (int page = 0; has_more && page < RECORDS_PAGES_MAX; page++) {
+		AUTO_ANSWERS(answers);
+
+		query_paths(
+		    cluster, (const char *const *)all->paths, QUERY_MS, -1, answers);
+		has_more = false;
+		for (size_t i = 0; i < cluster->node_count; i++)
+			has_more |= all->paths[i] && add_page(all, i, &answers[i]);
+	}
+	FOR_EACH_OF (path, all->paths)
+		free(*path);
+}
+
+/* Nodes that have just been silent are not waited for again. */
+static json_t *
+find_headline(const struct collection *all)
+{
+	const char *paths[NODES_MAX] = {0};
+	json_auto_t *findings = json_array();
+	AUTO_ANSWERS(answers);
+
+	for (size_t i = 0; i < all->cluster->node_count; i++)
+		paths[i] = all->has_answered[i] ? "/status" : NULL;
+	query_paths(all->cluster, paths, QUERY_MS, -1, answers);
+	json_decref(judgement_find(all->cluster, answers, findings));
+	return headline_find(all->cluster, answers, findings);
+}
+
 json_t *
 timeline_query(const struct cluster *cluster, int64_t since)
 {
 	AUTO_FREE struct applied *applied = applied_read("");
 	const struct node *self =
 	    applied->self ? cluster_node_at(cluster, &applied->self->address) : NULL;
+	AUTO(timeline) timeline = {.keeps_all = true};
+	struct collection all = {
+	    .cluster = cluster, .timeline = &timeline, .missing = json_array()};
+	struct review review = {.since = MAX(since, 0) * 1000};
+	json_auto_t *chronicle = NULL, *headline = NULL;
+
 	/* With --config it may be another cluster, of which this host knows nothing. */
-	json_auto_t *events =
-	    self || !cluster->node_count ? event_log_read("", SIZE_MAX) : json_array();
-	json_t *missing = json_array(), *timeline;
-	AUTO_ANSWERS(answers);
-
-	query_path(cluster, "/history", QUERY_MS, -1, answers);
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		json_t *told = member(answers[i].status, "events");
-
-		if (&cluster->nodes[i] == self)
-			continue;
-		if (json_is_array(told))
-			json_array_extend(events, told);
-		else
-			json_array_append_new(missing,
-			    json_pack("{s:s, s:s}", "node", cluster->nodes[i].name,
-				"fault", explain(&answers[i])));
-	}
-	timeline = timeline_merge(events);
-	while (json_array_size(timeline) &&
-	       member_integer(json_array_get(timeline, 0), "time_ms") / 1000 < since)
-		json_array_remove(timeline, 0);
-	return json_pack("{s:o, s:o}", "events", timeline, "missing", missing);
-}
-
-void
-timeline_query_add_text(struct text *text, const json_t *found)
-{
-	if (json_array_size(member(found, "events")))
-		timeline_add_table(text, member(found, "events"));
-	else
-		text_addf(text, "no events\n");
-	FOR_EACH_ITEM (node, member(found, "missing"))
-		text_addf(text,
-		    "warning: the events that only %s has seen are missing: %s\n",
-		    member_string(node, "node"), member_string(node, "fault"));
+	if (self || !cluster->node_count)
+		records_scan(
+		    "", &(struct event_scan){0, INT64_MAX, timeline_add, &timeline});
+	collect(&all, self);
+	headline = find_headline(&all);
+	timeline_merge(&timeline);
+	review.until = event_log_time();
+	review.chronicle = chronicle =
+	    chronicle_make(&timeline, cluster, review.since, review.until, SIZE_MAX);
+	headline_complete_review(headline, &review);
+	/* Without a word of any node, nothing is known of the time since the last
+	 * event. */
+	if (member_is(headline, "cause", "no-answer") && timeline.count)
+		review.until = MIN(review.until, timeline.at[timeline.count - 1].time);
+	return json_pack("{s:o, s:o, s:o, s:o}", "events",
+	    timeline_list(&timeline, review.since), "missing", all.missing,
+	    "availability", availability_make(&review), "incidents",
+	    availability_list_incidents(&review, SIZE_MAX));
 }

@@ -1,4 +1,4 @@
-/* Asks all nodes for their events, and merges them by timeline.h. */
+/* Asks all nodes for the events that they know, and finds what these mean. */
 #ifndef CMONHA_OVERVIEW_TIMELINE_QUERY_H
 #define CMONHA_OVERVIEW_TIMELINE_QUERY_H
 
@@ -7,13 +7,11 @@
 #include "cluster/cluster.h"
 
 /*
- * {events, missing: [{node, fault}]} for json_decref(): the events from that second on,
- * and the nodes that have not told theirs. Those of the node that this host is applied
- * as are read from its disk, so that they need no check.
+ * {events, missing: [{node, fault}], availability, incidents} for json_decref(), from
+ * that second on; 0: from the oldest record. `missing` has the nodes that have not told
+ * their events. Those of the node that this host is applied as are read from its disk,
+ * so that they need no check.
  */
 json_t *timeline_query(const struct cluster *cluster, int64_t since);
-
-/* Appends that object as a table, and a line for each missing node. */
-void timeline_query_add_text(struct text *text, const json_t *found);
 
 #endif

@@ -56,25 +56,37 @@ view_has_server(const json_t *status, const char *name)
 	return false;
 }
 
+/* Requests, and not people: one page sends many, and one that is only read sends none.
+ */
+static bool
+has_users(const json_t *status, const char *name)
+{
+	FOR_EACH_ITEM (server, member(status, "haproxy.servers"))
+		if (member_is(server, "name", name) &&
+		    (member_integer(server, "recent") ||
+			member_integer(server, "sessions")))
+			return true;
+	return false;
+}
+
 /* `up`: the names of the servers, as the keys of an object. */
 static json_t *
 describe_users(const json_t *status, json_t *up)
 {
+	const json_t *first = json_array_get(member(status, "haproxy.servers"), 0);
 	AUTO(text) users = {0};
 	const char *name;
 	json_t *unused;
 
-	if (!json_is_object(member(status, "haproxy")))
-		return json_string("-");
-	json_object_foreach (up, name, unused) {
-		unsigned count = view_count_sessions(status, name);
-
-		if (count)
-			text_addf(&users, ",%s(%u)", name, count);
-	}
+	json_object_foreach (up, name, unused)
+		if (has_users(status, name))
+			text_addf(&users, ",%s", name);
 	if (users.length)
 		return json_string(users.data + 1);
-	return json_string(json_object_size(up) ? "nobody" : "no-server");
+	if (json_is_object(member(status, "haproxy")) && !json_object_size(up))
+		return json_string("no-server");
+	/* Version 0.7.0 counts only the requests that are under way. */
+	return json_string(member(first, "recent") ? "idle" : "-");
 }
 
 json_t *

@@ -36,7 +36,7 @@ bool view_has_server(const json_t *status, const char *name);
 /*
  * A row for a table, for json_decref(): `role`, `reason`, `explanation`, `version`, the
  * virtual IPs that it has (`vips`) and the servers that its HAProxy sends users to
- * (`servers`), each once; and those to which it has connections, with their numbers
+ * (`servers`), each once; and those that have had requests lately, or "idle"
  * (`users`). All are strings; "-" where there is none, or nothing is known.
  */
 json_t *view_make_row(const json_t *status);

@@ -7,6 +7,7 @@
 #include "base/member.h"
 #include "base/process.h"
 #include "cluster/services.h"
+#include "overview/history_text.h"
 #include "overview/timeline_query.h"
 #include "plan/applied.h"
 #include "plan/plan.h"
@@ -273,7 +274,7 @@ add_history(struct report *report)
 	json_auto_t *found = timeline_query(&applied->cluster, 0);
 	AUTO(text) text = {0};
 
-	timeline_query_add_text(&text, found);
+	history_text_add(&text, found);
 	add(report, "history.txt", SYNTAX_PROSE, &text);
 	add_json(report, "history.json", found);
 }

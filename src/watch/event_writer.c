@@ -1,11 +1,10 @@
 #include "watch/event_writer.h"
 
 #include <fcntl.h>
-#include <pthread.h>
-#include <signal.h>
 
 #include "base/file.h"
 #include "base/member.h"
+#include "watch/worker.h"
 
 /* A pipe takes such a message whole or not at all, since it is below PIPE_BUF. */
 struct message {
@@ -15,7 +14,7 @@ struct message {
 
 static int queue[2] = {-1, -1};
 
-/* Its failure is not reported each minute: that of the next event is. */
+/* Its failure is not reported each second: that of the next event is. */
 static void
 touch(int64_t time)
 {
@@ -37,7 +36,7 @@ run(void *unused)
 		const struct text line = {message.line, strlen(message.line), 0};
 
 		if (line.length)
-			event_log_append(EVENT_LOG_WATCHER, &line);
+			event_log_keep(EVENT_LOG_WATCHER, &line);
 		else
 			touch(message.served);
 	}
@@ -47,23 +46,8 @@ run(void *unused)
 void
 event_writer_start(void)
 {
-	sigset_t all, before;
-	pthread_t thread;
-
-	if (pipe2(queue, O_CLOEXEC) < 0 || fcntl(queue[1], F_SETFL, O_NONBLOCK) < 0) {
+	if (worker_start(queue, run) < 0)
 		log_warn("cannot keep a history");
-		close_descriptor(&queue[1]);
-		return;
-	}
-	/* SIGHUP must interrupt the wait of the main thread. */
-	sigfillset(&all);
-	pthread_sigmask(SIG_SETMASK, &all, &before);
-	errno = pthread_create(&thread, NULL, run, NULL);
-	if (errno) {
-		log_warn("cannot keep a history");
-		close_descriptor(&queue[1]);
-	}
-	pthread_sigmask(SIG_SETMASK, &before, NULL);
 }
 
 static void

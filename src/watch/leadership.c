@@ -12,7 +12,9 @@
 #define LEADS    "\r\nX-Cmonha-Leads: yes"
 #define DRAINED  "\r\nX-Cmonha-Drained-Until: "
 #define NEEDS    "\r\nX-Cmonha-Needs-List: yes"
+#define RECORDED "\r\nX-Cmonha-Recorded: "
 #define ROLE     "\r\nX-Cmonha-Role: "
+#define UI_DOWN  "\r\nX-Cmonha-Reason: ui-down"
 #define SERVING  "\r\nX-Cmonha-Reason: serving"
 
 #define INTERVAL_MS 1000 /* between two questions */
@@ -114,10 +116,14 @@ read_answer(struct leadership *leadership, size_t node, const char *name)
 	bool is_known = streq(name, leadership->name), leads;
 	size_t drains = json_object_size(leadership->drains);
 	char head[1024] = "";
+	const char *stamp;
 
 	if (recv(leadership->sockets[node], head, sizeof(head) - 1, 0) <= 0)
 		return false;
 	leadership->silences[node] = 0;
+	stamp = strstr(head, RECORDED);
+	leadership->stamps[node] =
+	    stamp ? strtoull(stamp + strlen(RECORDED), NULL, 16) : 0;
 	if (strstr(head, SERVING))
 		note_data(leadership, true);
 	if (node == leadership->own) {
@@ -128,6 +134,8 @@ read_answer(struct leadership *leadership, size_t node, const char *name)
 	}
 	/* With its web UI down the role of a leader is unknown. */
 	leads = strstr(head, LEADS) || strstr(head, ROLE "leader");
+	if (is_known)
+		leadership->lacks_ui = !leads && strstr(head, UI_DOWN);
 	if (leads && (is_known || leadership->is_open))
 		note_data(leadership, false);
 	if (is_known ? strstr(head, ROLE "follower") != NULL

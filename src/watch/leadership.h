@@ -21,9 +21,11 @@ struct leadership {
 	char before[NAME_LENGTH + 1]; /* "": not known */
 	time_t since;
 	int unconfirmed; /* questions since its last yes */
+	bool lacks_ui;   /* why its last answer was no yes */
 	bool is_open;    /* another node may be found to lead */
 	int own_silence; /* questions in a row that this node's check left unanswered */
-	int silences[NODES_MAX]; /* the same by node, with the open question */
+	int silences[NODES_MAX];    /* the same by node, with the open question */
+	uint64_t stamps[NODES_MAX]; /* of their logs, for watch/archivist.h */
 	/* When the next word of the leader is due, or of a controller that needs none.
 	 */
 	clock_ms_t data_until;

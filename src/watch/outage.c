@@ -28,5 +28,5 @@ outage_judge(
 	outage->was_served = true;
 	outage->served_until =
 	    MIN(facts->data_until, facts->is_active ? facts->now : facts->holder_until);
-	return facts->is_active && *length >= OUTAGE_SHORTEST_MS ? causes : 0;
+	return *length >= OUTAGE_SHORTEST_MS ? causes : 0;
 }

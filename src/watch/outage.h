@@ -10,16 +10,10 @@
 #include <stdbool.h>
 
 #include "base/clock.h"
+#include "history/event_words.h"
 
 /* The leader is asked for once a second, so a shorter one may not have been any. */
 #define OUTAGE_SHORTEST_MS 1500
-
-enum outage_cause {
-	OUTAGE_DOWN = 1, /* this node, or its watcher, did not run */
-	OUTAGE_NO_HOLDER = 2,
-	OUTAGE_NO_LEADER = 4,
-	OUTAGE_NO_SERVER = 8,
-};
 
 /* A loss is noticed late, so each `until` says how long the last good sign counts. */
 struct outage_facts {
@@ -40,8 +34,8 @@ struct outage {
 };
 
 /*
- * To be called after every event. If an outage ends now on this node, as the active
- * one, returns its causes and sets `*length`; otherwise returns 0.
+ * To be called after every event. If an outage ends now for this node, returns its
+ * causes and sets `*length`; otherwise returns 0.
  */
 unsigned outage_judge(
     struct outage *outage, const struct outage_facts *facts, clock_ms_t *length);

@@ -2,16 +2,17 @@
 
 #include "base/file.h"
 #include "base/member.h"
+#include "history/summary.h"
 #include "host/watch_report.h"
+#include "watch/archivist.h"
 #include "watch/event_writer.h"
 
-/* For the next watcher. It is gone after a reboot. */
-#define KNOWN_FILE RUNTIME_DIRECTORY "/recorded.json"
-
 /* When all nodes lose their power, the outage may be recorded as so much longer. */
-#define NOTE_INTERVAL_MS 60000
+#define NOTE_INTERVAL_MS 900
 /* Questions in a row, one a second, that a node leaves unanswered before it is lost. */
 #define LOST_AFTER 3
+/* Within this time the other nodes have copied an event. */
+#define COPIED_MS 4000
 
 /* 0 if there is no such file. */
 static int64_t
@@ -35,7 +36,7 @@ recorder_open(struct recorder *recorder)
 {
 	/* "cmonha-ui remove" deletes the log, and then all has to be recorded again. */
 	json_t *known =
-	    file_exists(EVENT_LOG_WATCHER) ? members_read(KNOWN_FILE) : NULL;
+	    file_exists(EVENT_LOG_WATCHER) ? members_read(RECORDER_FILE) : NULL;
 	/* The report of a watcher that saw no outage has the second of its end. */
 	int64_t served = modified(
 	    member_is_true(known, "is_served") ? WATCH_REPORT_FILE : SERVED_FILE);
@@ -45,9 +46,10 @@ recorder_open(struct recorder *recorder)
 		.served_until = clock_now() - (event_log_time() - served),
 		.causes = OUTAGE_DOWN}};
 	event_writer_start();
+	archivist_start();
 }
 
-/* overview/timeline.h corrects the outages of other nodes by the time of service. */
+/* history/timeline.h corrects the outages of other nodes by the time of service. */
 static void
 record(struct recorder *recorder, json_t *event)
 {
@@ -86,6 +88,25 @@ begin(struct recorder *recorder, const char *self, bool is_active)
 	record(recorder, event);
 }
 
+/* At the first unanswered question, so that it precedes its consequences. */
+static void
+date_loss(struct recorder *recorder, json_t *event)
+{
+	int64_t time = event_log_time() - LOST_AFTER * INT64_C(1000);
+	int64_t ended = member_integer(recorder->witnessed, "time_ms");
+
+	member_set_integer(event, "time_ms", time);
+	/* If the active node is the lost one, what it knew of the service is lost too.
+	 */
+	if (recorder->outage.was_served)
+		member_set_integer(event, "served_until_ms",
+		    to_wall_clock(recorder->outage.served_until));
+	if (ended <= time && ended + COPIED_MS > time)
+		event_writer_add(recorder->witnessed);
+	json_decref(recorder->witnessed);
+	recorder->witnessed = NULL;
+}
+
 static void
 follow_nodes(struct recorder *recorder, const struct leadership *leadership,
     const struct applied *applied)
@@ -106,10 +127,7 @@ follow_nodes(struct recorder *recorder, const struct leadership *leadership,
 		if (is_lost) {
 			json_object_del(lost, node->name);
 		} else {
-			/* At the first question, so that it precedes its consequences.
-			 */
-			member_set_integer(event, "time_ms",
-			    event_log_time() - LOST_AFTER * INT64_C(1000));
+			date_loss(recorder, event);
 			member_set_bool(lost, node->name, true);
 		}
 		record(recorder, event);
@@ -122,6 +140,7 @@ follow_leader(
 {
 	const char *before = member_text(recorder->known, "leader");
 	const char *name = *leadership->name ? leadership->name : NULL;
+	json_t *event;
 
 	/* A watcher that has just started has not found out yet. */
 	if (!leadership->since || streq(before ? before : "", leadership->name))
@@ -130,7 +149,11 @@ follow_leader(
 	if (before)
 		recorder->outage.causes |= OUTAGE_NO_LEADER;
 	member_set_string(recorder->known, "leader", name);
-	record(recorder, event_log_make("leader", name, self));
+	event = event_log_make("leader", name, self);
+	if (!name && leadership->lacks_ui)
+		json_object_set_new(
+		    event, "causes", event_words_list_causes(OUTAGE_NO_SERVER));
+	record(recorder, event);
 }
 
 static void
@@ -144,20 +167,46 @@ follow_address(struct recorder *recorder, const char *self, bool is_active)
 			  self, self));
 }
 
+/* The active node knows best. Another one's word counts only if a node is lost. */
 static void
-record_outage(
-    struct recorder *recorder, const char *self, unsigned causes, clock_ms_t length)
+record_outage(struct recorder *recorder, const char *self, bool is_active,
+    unsigned causes, clock_ms_t length)
 {
-	static const char *const names[] = {
-	    "down", "no-holder", "no-leader", "no-server"};
-	json_t *event = event_log_make("outage", NULL, self), *list = json_array();
+	json_t *event = event_log_make("outage", NULL, self);
 
-	for (size_t i = 0; i < COUNT_OF(names); i++)
-		if (causes & 1U << i)
-			json_array_append_new(list, json_string(names[i]));
+	/* A backup also counts an advertisement that was late. */
+	if (!is_active && causes != OUTAGE_NO_HOLDER)
+		causes &= ~(unsigned)OUTAGE_NO_HOLDER;
 	member_set_integer(event, "duration_ms", length);
-	json_object_set_new(event, "causes", list);
-	record(recorder, event);
+	json_object_set_new(event, "causes", event_words_list_causes(causes));
+	json_decref(recorder->witnessed);
+	recorder->witnessed = NULL;
+	if (is_active)
+		record(recorder, event);
+	else if (!(causes & OUTAGE_DOWN) &&
+		 !json_object_size(member(recorder->known, "lost")))
+		recorder->witnessed = event;
+	else
+		json_decref(event);
+}
+
+static void
+note_service(struct recorder *recorder, bool is_served)
+{
+	const struct outage *outage = &recorder->outage;
+	const json_t *before = member(recorder->known, "is_served");
+	bool is_news = !before || json_is_true(before) != is_served;
+	int64_t until = outage->was_served ? to_wall_clock(outage->served_until) : 0;
+
+	if (is_news) {
+		member_set_bool(recorder->known, "is_served", is_served);
+		member_set_integer(recorder->known, "served_until_ms", until);
+		recorder->is_changed = true;
+	}
+	if (until && (is_news || (is_served && !clock_left(recorder->next_note)))) {
+		event_writer_note_served(until);
+		recorder->next_note = clock_now() + NOTE_INTERVAL_MS;
+	}
 }
 
 static void
@@ -178,22 +227,14 @@ follow_service(struct recorder *recorder, const struct watched *now,
 	bool is_served =
 	    !outage->causes ||
 	    (outage->was_served && time < outage->served_until + OUTAGE_SHORTEST_MS);
-	bool was_served = member_is_true(recorder->known, "is_served");
 
 	if (causes)
-		record_outage(recorder, applied->self->name, causes, length);
+		record_outage(recorder, applied->self->name, is_active, causes, length);
 	if (!is_active || outage->causes)
 		recorder->serving_since = 0;
 	else if (!recorder->serving_since)
 		recorder->serving_since = event_log_time();
-	if (is_served != was_served) {
-		member_set_bool(recorder->known, "is_served", is_served);
-		recorder->is_changed = true;
-	}
-	if (is_served != was_served || (is_served && time >= recorder->next_note)) {
-		event_writer_note_served(to_wall_clock(outage->served_until));
-		recorder->next_note = time + NOTE_INTERVAL_MS;
-	}
+	note_service(recorder, is_served);
 }
 
 void
@@ -210,6 +251,7 @@ recorder_run(struct recorder *recorder, const struct watched *now,
 	if (!now->is_controller_only)
 		follow_service(recorder, now, applied, is_active);
 	if (recorder->is_changed)
-		members_write(KNOWN_FILE, recorder->known);
+		members_write(RECORDER_FILE, recorder->known);
 	recorder->is_changed = false;
+	archivist_follow(&now->leadership, applied);
 }

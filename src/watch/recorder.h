@@ -17,6 +17,8 @@ struct recorder {
 	struct outage outage;
 	int64_t
 	    serving_since; /* as the active node, by the wall clock; 0: it does not */
+	/* The last outage that has ended while another node was active; or NULL. */
+	json_t *witnessed;
 	clock_ms_t next_note; /* that users are served */
 };
 

@@ -53,6 +53,11 @@ def heading(browser: Browser) -> str:
     return str(browser.run("return document.querySelector('h1')?.textContent ?? ''"))
 
 
+def leader(browser: Browser) -> str:
+    """What the page of the cluster says of the leader."""
+    return str(browser.run("return document.querySelector('dd')?.firstChild.textContent ?? ''"))
+
+
 def has(browser: Browser, words: str) -> bool:
     """Whether the page shows these words."""
     return words in str(browser.run("return document.body.innerText"))
@@ -91,7 +96,7 @@ def is_accessible(browser: Browser, *tables: str) -> None:
 
 def is_reachable(browser: Browser) -> None:
     """Every link by the Tab key, in order, and one sees where one is."""
-    links = browser.run("return [...document.links].map(e => e.href)")
+    links = browser.run("return [...document.querySelectorAll('a:not(details a), summary')].map(e => e.href ?? null)")
     assert links, "there are no links"
     reached = []
     for _ in links:

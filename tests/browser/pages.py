@@ -3,7 +3,6 @@
 cc1 leads; see `run`."""
 
 import argparse
-import pathlib
 import subprocess
 import sys
 import time
@@ -15,6 +14,9 @@ from webdriver import Browser, wait_until
 
 NODES = ("cc1", "cc2", "cc3")
 NO_LEADER = "No ClusterControl leader right now"
+SERVED = "Users are served"
+ATTENTION = "Users are served, but the cluster needs attention"
+UNSERVED = "Users are not served"
 
 
 class Lab:
@@ -47,9 +49,8 @@ class Lab:
 class Run:
     """The cases, one after the other: each finds the cluster in the state that the one before left."""
 
-    def __init__(self, lab: Lab, screenshots: pathlib.Path | None) -> None:
+    def __init__(self, lab: Lab) -> None:
         self._lab = lab
-        self._screenshots = screenshots
         self._off = ""
         self.failed = False
 
@@ -65,17 +66,10 @@ class Run:
             verdict = "not ok"
         print(f"{verdict} - {name}  ({(time.monotonic() - begin) * 1000:.0f} ms)", flush=True)
 
-    def save(self, browser: Browser) -> None:
-        """The README's picture, if it is wanted."""
-        if self._screenshots:
-            browser.set_view(1080, 600, checks.LIGHT)
-            browser.save(self._screenshots / "leader.png")
-            browser.set_view(1280, 900, checks.LIGHT)
-
-    def see(self, browser: Browser, heading: str, path: str = "/") -> None:
-        """Open the page, and wait until it has that heading: its own reloads bring it there."""
+    def see(self, browser: Browser, heading: str, leader: str, path: str = "/") -> None:
+        """Open the page, and wait until it has that heading, and says that of the leader: its own reloads bring it there."""
         browser.open(self._lab.page(path))
-        wait_until(heading, lambda: checks.heading(browser) == heading)
+        wait_until(f"{heading}: {leader}", lambda: checks.heading(browser) == heading and checks.leader(browser) == leader)
 
     # ------------------------------------------------------------ the page of the cluster
 
@@ -83,26 +77,28 @@ class Run:
         """Title, who leads, colours; all of it without JavaScript."""
         browser.open("data:text/html,<title>a</title><script>document.title='b'</script>")
         assert browser.title() == "a", "JavaScript is not off"
-        self.see(browser, "cc1 is the leader")
-        assert browser.title() == "cc1 is the leader"
+        self.see(browser, SERVED, "cc1 is the leader")
+        assert browser.title() == SERVED
         assert checks.hues(browser, ".role") == {"leader": "green", "follower": "grey"}
-        assert checks.hues(browser, "h1") == {"cc1 is the leader": "green"}
-        assert "red" not in checks.hues(browser, "body *").values(), "something is red"
+        assert checks.hues(browser, "h1") == {SERVED: "green"}
+        present = "header *, dl *, [aria-labelledby=nodes] *"
+        assert "red" not in checks.hues(browser, present).values(), "something is red"
         assert checks.has(browser, "Its controller follows another controller.")
         assert checks.has(browser, f"Virtual IP {self._lab.vip} is on")
 
     def use(self, browser: Browser) -> None:
         """By everybody: eyes, keyboard, screen reader; the page that does not reload, so that it holds still."""
-        self.see(browser, "cc1 is the leader", "/still")
-        checks.is_readable(browser)
-        checks.is_accessible(browser, "Nodes", "History")
-        assert ("navigation", "Links") in browser.accessible()
+        self.see(browser, SERVED, "cc1 is the leader", "/still")
         checks.is_reachable(browser)
+        browser.run("document.querySelector('summary').click()")
+        checks.is_readable(browser)
+        checks.is_accessible(browser, "Nodes", "Incidents", "The latest events")
+        assert ("navigation", "Links") in browser.accessible()
 
     def reload(self, browser: Browser) -> None:
         """By itself, and the link stops that."""
         moment = "return document.querySelector('footer time').dateTime"
-        self.see(browser, "cc1 is the leader")
+        self.see(browser, SERVED, "cc1 is the leader")
         before = browser.run(moment)
         wait_until("it reloads", lambda: browser.run(moment) != before)
         browser.run("document.querySelector('a[href=\"/still\"]').click()")
@@ -113,11 +109,13 @@ class Run:
 
     def failover(self, browser: Browser) -> None:
         """The open page shows the new leader by itself."""
-        self.see(browser, "cc1 is the leader")
+        self.see(browser, SERVED, "cc1 is the leader")
         self._lab.lead("cc2")
-        wait_until("the new leader", lambda: checks.heading(browser) == "cc2 is the leader")
-        history = "return [...document.querySelectorAll('table')].pop().innerText"
-        wait_until("the history has it", lambda: "cc2 is the leader" in browser.run(history))
+        wait_until("the new leader", lambda: checks.leader(browser) == "cc2 is the leader")
+        history = "return [...document.querySelectorAll('table')].pop().textContent"
+        wait_until("the events have it", lambda: "cc2 is the leader" in browser.run(history))
+        browser.run("document.querySelector('a[href=\"?period=hour\"]').click()")
+        wait_until("the incident", lambda: checks.has(browser, "The last hour") and checks.has(browser, "leader cc1 -> cc2"))
 
     def node_down(self, browser: Browser) -> None:
         """A warning, and no more: users are served."""
@@ -125,31 +123,30 @@ class Run:
         node = next(name for name in NODES if name not in ("cc2", holder))
         self._lab.do("power-off", node)
         self._off = node
-        self.see(browser, "cc2 is the leader")
+        self.see(browser, ATTENTION, "cc2 is the leader")
         wait_until("it is missed", lambda: checks.has(browser, "2 of 3"))
         # The other HAProxy may still be on its way to the leader, which is red.
-        wait_until("a warning is left", lambda: checks.hues(browser, "h1") == {"cc2 is the leader": "yellow"})
+        wait_until("a warning is left", lambda: checks.hues(browser, "h1") == {ATTENTION: "yellow"})
         assert checks.hues(browser, ".role")["no answer"] == "red"
         checks.is_readable(browser)
 
     def node_returns(self, page: Browser, user: Browser) -> None:
         """All is well again, and the page counts the user's connection."""
         self._lab.do("boot", self._off)
-        wait_until("all is well", lambda: checks.hues(page, "h1") == {"cc2 is the leader": "green"}, limit=60)
+        wait_until("all is well", lambda: checks.hues(page, "h1") == {SERVED: "green"}, limit=60)
         user.open(f"http://{self._lab.vip}:81/")
         user.run("window.stream = fetch('/stream')")
-        wait_until("the user", lambda: checks.has(page, "cc2("))
-        self.save(page)
+        users = "return [...document.querySelectorAll('[data-label^=Users][data-label$=on]')].map(e => e.textContent)"
+        wait_until("the user", lambda: "cc2" in page.run(users))
 
     # ------------------------------------------------------------ without a leader, and what users see
 
     def two_leaders(self, page: Browser, user: Browser) -> None:
         """Both pages say so."""
         self._lab.do("sim", "cc1", "fault", "claim-leader")
-        heading = "2 controllers claim to lead: cc1, cc2"
-        self.see(page, heading)
+        self.see(page, UNSERVED, "2 controllers claim to lead: cc1, cc2")
         wait_until("the problem", lambda: "claims to lead" in checks.hues(page, ".role"))
-        assert checks.hues(page, "h1") == {heading: "red"}
+        assert checks.hues(page, "h1") == {UNSERVED: "red"}
         assert checks.hues(page, ".role")["claims to lead"] == "red"
         self.see_no_leader(user, "Two controllers claim to lead.")
         self._lab.do("sim", "cc1", "fault", "none")
@@ -159,7 +156,7 @@ class Run:
         """Two of three controllers are stopped."""
         for node in ("cc2", "cc3"):
             self._lab.do("exec", node, "systemctl", "stop", "cmon.service")
-        self.see(page, "There is no leader")
+        self.see(page, UNSERVED, "There is no leader")
         wait_until("the reason", lambda: checks.has(page, "it is not running on this node"))
         checks.is_readable(page)
         self.see_no_leader(user, "The controller refuses connections")
@@ -195,10 +192,9 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--vip", required=True)
     parser.add_argument("--lab", required=True, help="the lab's command")
-    parser.add_argument("--screenshots", type=pathlib.Path, metavar="DIRECTORY")
     options = parser.parse_args()
     lab = Lab(options.lab, options.vip)
-    run = Run(lab, options.screenshots)
+    run = Run(lab)
     with Browser(9515, scripts=False) as page, Browser(9516, scripts=True) as user:
         plain, secure = f"http://{lab.vip}:81/", f"https://{lab.vip}:444/"
         run.case("leader: title, words, colours, no JavaScript", lambda: run.leader(page))

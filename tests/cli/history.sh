@@ -78,7 +78,7 @@ is "the outage has $length ms" test "$length" -gt 2000 -a "$length" -le $((($(da
 # shellcheck disable=SC2086 # a list
 for node in $all; do host exec "$node" systemctl stop $units; done
 for node in $all; do
-	host exec "$node" sh -c 'cd /var/lib/cmonha-ui/events && rm -f /run/cmonha-ui/recorded.json /run/cmonha-ui/watch.json &&
+	host exec "$node" sh -c 'cd /var/lib/cmonha-ui/events && rm -rf days /run/cmonha-ui/recorded.json /run/cmonha-ui/watch.json &&
 		touch -c -r served -d "-1 hour" served &&
 		jq -cR "fromjson? | with_entries(if .key | test(\"(time|since|until)_ms\") then .value -= 3600000 else . end)" watcher >earlier &&
 		printf "{\"time_ms\":17" >>earlier && cat earlier >watcher && rm earlier'

@@ -63,13 +63,13 @@ served /overview --config "$here/nobody.conf" --node cc1
 says headers "HTTP/1.1 200 OK"
 says headers "Content-Type: text/html; charset=utf-8"
 says headers "X-Content-Type-Options: nosniff"
-says out "There is no leader</h1>"
+says out "It is not known whether users are served</h1>"
 says out "As seen by cc1 at <time"
 is "the page is not whole" page_is_whole 2>err
 served /no-leader --config "$here/nobody.conf" --node cc1
 says headers "HTTP/1.1 503 Service Unavailable"
 says headers "Retry-After: 2"
-says out "<p>No controller says that it is the leader.</p>"
+says out "<p>No node answers this machine.</p>"
 lacks out "192.0.2."
 is "the page is not whole" page_is_whole 2>err
 # HAProxy has a file for the time when no check answers: the same page, less what the nodes report.

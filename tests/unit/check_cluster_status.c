@@ -289,16 +289,18 @@ START_TEST(table)
 
 	reported_all_is_well();
 	reported_answer(0, true, true, SERVERS("cc1"));
+	member_set_bool(member(reported_answers[0].status, "haproxy"), "answers", true);
 	reported_answer(1, false, false, "");
 	reported_silence(2, "no answer in time");
 	judged = reported_judgement();
 	cluster_status_add_table(&text, judged);
 	ck_assert_str_eq(text.data,
+	    "users: served\nleader: cc1\n"
 	    "NODE             ROLE     REASON           VIRTUAL IP       USERS ARE ON     "
 	    "VERSION\n"
-	    "cc1              leader   leader           10.0.0.200       nobody           "
+	    "cc1              leader   -                10.0.0.200       -                "
 	    "1\n"
-	    "cc2              follower follower         -                -                "
+	    "cc2              follower -                -                -                "
 	    "1\n"
 	    "cc3              no answer in time\n"
 	    "warning: cc3: no answer in time\n");

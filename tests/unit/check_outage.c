@@ -88,13 +88,13 @@ START_TEST(a_watcher_that_was_stopped_saw_none)
 }
 END_TEST
 
-START_TEST(only_the_active_node_reports)
+START_TEST(every_proxy_notices)
 {
 	facts.is_active = _i;
 	facts.has_server = false;
 	run_until(15000, true, !_i);
 	facts.has_server = true;
-	ck_assert_uint_eq(run_until(20000, true, !_i), _i ? OUTAGE_NO_SERVER : 0);
+	ck_assert_uint_eq(run_until(20000, true, !_i), OUTAGE_NO_SERVER);
 }
 END_TEST
 
@@ -120,7 +120,7 @@ unit_suite(void)
 	tcase_add_test(cases, a_quick_takeover_does_not_hide_the_election);
 	tcase_add_test(cases, a_handover_is_none);
 	tcase_add_test(cases, a_watcher_that_was_stopped_saw_none);
-	tcase_add_loop_test(cases, only_the_active_node_reports, 0, 2);
+	tcase_add_loop_test(cases, every_proxy_notices, 0, 2);
 	tcase_add_test(cases, the_first_start_ends_none);
 	suite_add_tcase(suite, cases);
 	return suite;

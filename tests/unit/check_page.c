@@ -7,19 +7,25 @@
 #include <string.h>
 
 #include "base/file.h"
+#include "base/member.h"
 #include "overview/html.h"
 #include "overview/page.h"
 #include "probe/verdict.h"
 #include "reported.h"
 #include "unit.h"
 
+#define NOW 1796025000
+
 static struct text page;
-static const struct page_view view = {"cc2", 1796025000, 5};
+static struct page_view view = {.node = "cc2", .second = NOW, .refresh = 5};
 
 static void
 end(void)
 {
 	text_free(&page);
+	json_decref((json_t *)view.chronicle);
+	view.chronicle = NULL;
+	view.period = NULL;
 	reported_end();
 }
 
@@ -65,6 +71,35 @@ no_leader_has(const char *words)
 
 #define H1(class, words) "<h1 class=\"" class "\">" words "</h1>"
 
+#define SERVED    H1("good", "Users are served")
+#define ATTENTION H1("warning", "Users are served, but the cluster needs attention")
+#define UNSERVED  H1("critical", "Users are not served")
+
+/* Adds members, with ' in place of the quotation mark. */
+static void
+update(json_t *object, const char *members)
+{
+	AUTO_FREE char *text = format_string("{%s}", members);
+
+	for (char *at = text; (at = strchr(at, '\''));)
+		*at = '"';
+	ck_assert_int_eq(json_object_update_new(object, json_loads(text, 0, NULL)), 0);
+}
+
+static void
+reports(size_t node, const char *members)
+{
+	update(reported_answers[node].status, members);
+}
+
+/* That node's HAProxy sends users to cc1. */
+static void
+serves(size_t node)
+{
+	reports(
+	    node, "'haproxy':{'answers':true,'servers':[{'name':'cc1','state':'up'}]}");
+}
+
 START_TEST(link_to_the_ui)
 {
 	reported_all_is_well();
@@ -79,8 +114,10 @@ END_TEST
 START_TEST(leader)
 {
 	reported_all_is_well();
-	overview_has(H1("good", "cc1 is the leader"));
-	overview_has("<title>cc1 is the leader</title>");
+	serves(1);
+	overview_has(SERVED);
+	overview_has("<title>Users are served</title>");
+	overview_has("<dd>cc1 is the leader</dd>");
 	overview_has("<span class=\"role good\">leader</span>");
 	overview_has("<span class=\"role\">follower</span>");
 	overview_has("<dt>Virtual IP 10.0.0.200 is on</dt><dd>cc2</dd>");
@@ -96,8 +133,12 @@ END_TEST
 START_TEST(since_when)
 {
 	reported_all_is_well();
-	reported_answer(0, true, false, ",\"since_ms\":12345678");
-	overview_has("<dt>cc1 has led for</dt><dd>3 h 25 min<small>since <time "
+	serves(1);
+	/* The check has been restarted, which is no change of the leader. */
+	reports(0, "'since_ms':7,'leader':{'name':'cc1','since':1796012655}");
+	reports(1, "'service':{'served':true,'since_ms':1796024900000}");
+	overview_has("2026-11-30 07:48:20 UTC</time>, for 1 min 40 s.");
+	overview_has("<small>has led for 3 h 25 min, since <time "
 		     "datetime=\"2026-11-30T04:24:15Z\">2026-11-30 04:24:15 "
 		     "UTC</time></small></dd>");
 	overview_has("As seen by cc2 at <time datetime=\"2026-11-30T07:50:00Z\">");
@@ -108,15 +149,15 @@ START_TEST(no_leader)
 {
 	reported_all_is_well();
 	reported_answer(0, false, false, "");
-	overview_has(H1("critical", "There is no leader"));
-	overview_has("<title>There is no leader (1 problem)</title>");
+	overview_has(UNSERVED);
+	overview_has("<title>Users are not served (1 problem)</title>");
 	overview_has("<li class=\"critical\"><strong>Critical:</strong> no web UI is "
 		     "shown: cc1 follower, cc2 follower, cc3 follower: if this lasts "
 		     "longer than an election, run &quot;cmonhachk&quot; on the "
 		     "controllers</li>");
 	page_lacks("class=\"role good\"");
 	reported_unknown(0, "leader", "ui-down");
-	overview_has(H1("critical", "There is no leader"));
+	overview_has("<dd>There is no leader</dd>");
 	overview_has("<span class=\"role critical\">claims to lead</span>");
 }
 END_TEST
@@ -126,12 +167,13 @@ START_TEST(two_leaders)
 	reported_all_is_well();
 	reported_unknown(0, "leader", "two-leaders");
 	reported_unknown(2, "leader", "two-leaders");
-	overview_has(H1("critical", "2 controllers claim to lead: cc1, cc3"));
+	overview_has(UNSERVED);
+	overview_has("<dd>2 controllers claim to lead: cc1, cc3</dd>");
 	page_lacks("class=\"role good\"");
 	/* They do not know of each other. */
 	reported_answer(0, true, false, "");
 	reported_answer(2, true, false, "");
-	overview_has(H1("critical", "2 nodes are leaders: cc1, cc3"));
+	overview_has("<dd>2 nodes are leaders: cc1, cc3</dd>");
 }
 END_TEST
 
@@ -139,7 +181,8 @@ START_TEST(silent_node)
 {
 	reported_all_is_well();
 	reported_silence(2, "no answer in time");
-	overview_has(H1("warning", "cc1 is the leader"));
+	serves(1);
+	overview_has(ATTENTION);
 	overview_has("<span class=\"role critical\">no answer</span>");
 	overview_has("<td role=\"cell\" data-label=\"Reason\">no answer in time</td>");
 	overview_has("<dd class=\"warning\">2 of 3</dd>");
@@ -151,10 +194,12 @@ START_TEST(vip_on_none_and_on_two)
 	reported_all_is_well();
 	reported_answer(0, true, true, "");
 	overview_has("<dd class=\"critical\">cc1, cc2</dd>");
-	overview_has(H1("critical", "cc1 is the leader"));
+	serves(0);
+	overview_has(ATTENTION);
 	reported_answer(0, true, false, "");
 	reported_answer(1, false, false, "");
 	overview_has("<dd class=\"critical\">no node that answers</dd>");
+	overview_has(UNSERVED);
 }
 END_TEST
 
@@ -163,10 +208,10 @@ START_TEST(several_are_shown)
 	reported_all_is_well();
 	reported_cluster->show = SHOW_ANY;
 	reported_answer(1, true, true, "");
-	overview_has(H1("good", "Users may be sent to cc1, cc2"));
+	overview_has("<dd>Users may be sent to cc1, cc2</dd>");
 	reported_unknown(0, "unknown", "refused");
 	reported_unknown(1, "unknown", "refused");
-	overview_has("No web UI is shown</h1>");
+	overview_has("No web UI is shown</dd>");
 	no_leader_has("No ClusterControl node can be shown right now</h1>");
 	no_leader_has("<p>No node has a controller and a web interface");
 }
@@ -176,8 +221,104 @@ END_TEST
 START_TEST(pool)
 {
 	reported_pool();
-	overview_has(H1("good", "Users may be sent to cc1, cc2, cc3"));
-	overview_has("cc1 has been shown for");
+	serves(0);
+	overview_has(SERVED);
+	overview_has("<dd>Users may be sent to cc1, cc2, cc3</dd>");
+}
+END_TEST
+
+START_TEST(a_dead_controller_is_not_green)
+{
+	reported_all_is_well();
+	reported_unknown(2, "unknown", "refused");
+	reports(2, "'shown':true,'web_ui':{},'problems':[{'kind':'controller'}]");
+	overview_has("<span class=\"role critical\">unknown</span>");
+}
+END_TEST
+
+/* Only what is known is said. */
+START_TEST(the_holder_decides)
+{
+	reported_all_is_well();
+	overview_has(H1("warning", "It is not known whether users are served"));
+	reports(1, "'haproxy':{'answers':true,'servers':[]}");
+	overview_has("The node with the virtual IP reaches no web UI.");
+	serves(1);
+	reports(0, "'problems':[{'kind':'way','way_of_users':true}]");
+	overview_has(ATTENTION);
+	reports(1, "'problems':[{'kind':'way','way_of_users':true}]");
+	overview_has(UNSERVED);
+	reported_silence(1, "refused");
+	overview_has("It is not known whether");
+	reports(2, "'service':{'served':true}");
+	overview_has(ATTENTION);
+	reports(2, "'service':{'served':false}");
+	overview_has(UNSERVED);
+}
+END_TEST
+
+START_TEST(all_follow)
+{
+	for (size_t i = 0; i < 3; i++) {
+		reported_answer(i, false, i == 0, ",\"claim\":\"follower\"");
+		reports(i, "'time':105,'leader':{'name':null,'since':100}");
+	}
+	no_leader_has("electing a new leader");
+	overview_has("their leader is outside the cluster file");
+	for (size_t i = 0; i < 3; i++)
+		reports(i, "'time':160");
+	no_leader_has("their leader may be missing from the cluster file");
+	reported_silence(1, "no answer");
+	no_leader_has("<p>No controller says that it is the leader.</p>");
+	reported_unknown(2, "unknown", "refused");
+	no_leader_has("<p>No majority of the controllers can be reached");
+}
+END_TEST
+
+START_TEST(two_seconds_show_in_a_month)
+{
+	json_t *chronicle = json_object();
+
+	update(chronicle,
+	    "'known_since_ms':1794729001000,'outages':[1795377001000,1795377003000],"
+	    "'nodes':{'cc3':{'away':[1795938601000]}},'incidents':[{'began_ms':"
+	    "1795377001000,'waited_ms':2000,'text':'<cc1> was lost'}]");
+	view.chronicle = chronicle;
+	reported_all_is_well();
+	reported_silence(2, "no answer");
+	overview_has("<strong>100 % available</strong> no outage</p>");
+	page_lacks("was lost");
+	page_has("cc3 has been away for 23 h 59 min");
+	view.period = period_find("month");
+	overview_has(
+	    "<strong>99.999 % available</strong> 1 outage of 2 s; the records begin");
+	page_has("<rect class=\"unknown\" x=\"0.0%\" width=\"50.0%\"");
+	page_has("<rect class=\"outage\" x=\"75.0%\" width=\"0.1%\"");
+	page_has("aria-label=\"away for 24 h 0 min\"");
+	page_has("&lt;cc1&gt; was lost");
+}
+END_TEST
+
+START_TEST(the_latest_events_come_first)
+{
+	const char *first;
+
+	reported_all_is_well();
+	for (size_t node = 0; node < 3; node++) {
+		json_t *events = json_array();
+
+		for (int i = 0; i < 8; i++)
+			json_array_append_new(
+			    events, json_pack("{s:I, s:s, s:s}", "time_ms",
+					(NOW - 3 - i * 3 - (json_int_t)node) * 1000,
+					"kind", "undrain", "observer", "cc1"));
+		json_object_set_new(reported_answers[node].status, "history", events);
+	}
+	overview_has("<details>");
+	first = strstr(page.data, "\"Ago\">");
+	ck_assert(starts_with(first, "\"Ago\">3 s<"));
+	page_has("\"Ago\">14 s<");
+	page_lacks("\"Ago\">15 s<");
 }
 END_TEST
 
@@ -227,6 +368,9 @@ START_TEST(foreign_text_stays_text)
 
 	reported_all_is_well();
 	reported_answer(0, true, false, rest);
+	member_set_integer(
+	    json_array_get(member(reported_answers[0].status, "haproxy.servers"), 0),
+	    "sessions", 1);
 	json_object_set(reported_answers[0].status, "version", json_array_get(evil, 0));
 	json_object_set_new(reported_answers[0].status, "vips",
 	    json_pack("[{s:O, s:b}]", "address", json_array_get(evil, 0), "here", 1));
@@ -273,7 +417,7 @@ START_TEST(page_that_is_too_large_is_cut)
 	    json_stringn(huge.data, FILE_LIMIT));
 	text_free(&huge);
 	make(page_add_overview);
-	ck_assert_ptr_nonnull(strstr(page.data, H1("good", "cc1 is the leader")));
+	ck_assert_ptr_nonnull(strstr(page.data, "<dd>cc1 is the leader</dd>"));
 	ck_assert_str_eq(page.data + page.length - 8, "</html>\n");
 	ck_assert_uint_lt(page.length, 2 * FILE_LIMIT);
 }
@@ -291,8 +435,7 @@ START_TEST(strange_reports)
 
 	for (size_t i = 0; i < 3; i++)
 		reported_answers[i].status = json_loads(texts[i], 0, NULL);
-	overview_has("<h1 class=\"critical\">cc3 is the leader</h1>");
-	page_has("<dt>cc3 has led for</dt><dd>0 s<small>");
+	overview_has(UNSERVED);
 	no_leader_has("<td role=\"cell\" data-label=\"Its controller\">Unknown.</td>");
 }
 END_TEST
@@ -301,7 +444,7 @@ static const struct {
 	const char *claim, *reason, *words;
 } causes[] = {
     {"leader", "two-leaders", "<p>Two controllers claim to lead. "},
-    {"leader", "no-quorum", "but no majority of the controllers can be reached.</p>"},
+    {"leader", "no-quorum", "<p>No majority of the controllers can be reached"},
     {"leader", "ui-down", "<p>The leader's web interface does not respond.</p>"},
     {"unknown", "refused", "<p>The controllers are electing a new leader. "},
 };
@@ -368,6 +511,11 @@ unit_suite(void)
 	tcase_add_test(cases, vip_on_none_and_on_two);
 	tcase_add_test(cases, several_are_shown);
 	tcase_add_test(cases, pool);
+	tcase_add_test(cases, a_dead_controller_is_not_green);
+	tcase_add_test(cases, the_holder_decides);
+	tcase_add_test(cases, all_follow);
+	tcase_add_test(cases, two_seconds_show_in_a_month);
+	tcase_add_test(cases, the_latest_events_come_first);
 	tcase_add_test(cases, nothing_is_known);
 	tcase_add_test(cases, reloads_unless_it_is_not_to);
 	tcase_add_test(cases, foreign_text_stays_text);

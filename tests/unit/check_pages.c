@@ -76,11 +76,11 @@ START_TEST(overview)
 	char *get, *head;
 
 	start(1);
-	get = query_until("GET /overview HTTP/1.0\r\n\r\n", "cc1 is the leader</h1>");
+	get = query_until("GET /overview HTTP/1.0\r\n\r\n", "<dd>cc1 is the leader");
 	ck_assert_ptr_nonnull(strstr(get, "\r\nContent-Security-Policy: " HTML_POLICY));
 	ck_assert_ptr_nonnull(
 	    strstr(get, "<meta http-equiv=\"refresh\" content=\"5\">"));
-	ck_assert_ptr_nonnull(strstr(get, "<h1 class=\"good\">cc1 is the leader</h1>"));
+	ck_assert_ptr_nonnull(strstr(get, "<h1 class=\"good\">Users are served</h1>"));
 	head = strstr(get, "\r\n\r\n") + 4;
 	ck_assert_uint_eq(
 	    strtoul(strstr(get, "Content-Length: ") + 16, NULL, 10), strlen(head));
@@ -169,7 +169,7 @@ START_TEST(silent_node_delays_no_page)
 		char *answer = served_query("GET /overview HTTP/1.0\r\n\r\n");
 
 		ck_assert_int_gt(clock_left(deadline), 0);
-		known = strstr(answer, "cc1 is the leader</h1>") &&
+		known = strstr(answer, "<dd>cc1 is the leader") &&
 			strstr(answer, "no answer in time") &&
 			strstr(answer, ">1 of 2<");
 		free(answer);

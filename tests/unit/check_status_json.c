@@ -106,6 +106,9 @@ START_TEST(of_a_leader)
 	json_object_del(status, "controller");
 	json_object_del(status, "s9s");
 	json_object_del(status, "history");
+	ck_assert(json_is_null(
+	    json_object_get(json_object_get(status, "service"), "served")));
+	json_object_del(status, "service");
 	json_object_del(status, "notes");
 	json_object_del(status, "settings");
 	ck_assert_int_eq(

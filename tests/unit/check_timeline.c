@@ -3,44 +3,16 @@
  * outages that one node has misjudged, and the reports of hostile nodes.
  */
 #include "base/member.h"
-#include "host/event_log.h"
-#include "overview/timeline.h"
+#include "events.h"
+#include "history/timeline.h"
 #include "unit.h"
-
-static json_t *events;
-
-static void
-begin(void)
-{
-	events = json_array();
-}
-
-static void
-end(void)
-{
-	json_decref(events);
-}
-
-/* `more`: further members, with ' in place of the quotation mark. */
-static void
-add(int second, const char *observer, const char *kind, const char *node,
-    const char *more)
-{
-	AUTO_FREE char *text = format_string("{%s}", more);
-	json_t *event = event_log_make(kind, node, observer);
-
-	for (char *at = text; (at = strchr(at, '\''));)
-		*at = '"';
-	member_set_integer(event, "time_ms", second * INT64_C(1000));
-	ck_assert_int_eq(json_object_update_new(event, json_loads(text, 0, NULL)), 0);
-	json_array_append_new(events, event);
-}
 
 /* Lines of the second, the sentence, and how many nodes have seen it. */
 static void
 expect(const char *wanted)
 {
-	json_auto_t *timeline = timeline_merge(events);
+	AUTO(timeline) merged = merge();
+	json_auto_t *timeline = timeline_list(&merged, 0);
 	AUTO(text) lines = {0};
 
 	FOR_EACH_ITEM (entry, timeline)
@@ -109,22 +81,34 @@ START_TEST(an_outage_begins_when_the_last_node_went_down)
 }
 END_TEST
 
-START_TEST(the_page_has_the_latest_first)
+START_TEST(copies_count_once)
 {
-	json_auto_t *judged = json_pack("{s:[]}", "nodes"), *rows = NULL;
-
-	for (int i = 1; i <= 2 * EVENT_LOG_LATEST; i++) {
-		json_array_clear(events);
-		add(10 * i, "cc1", "undrain", "cc1", "'author':'root'");
-		json_array_append_new(member(judged, "nodes"),
-		    json_pack("{s:{s:o}}", "status", "history", json_copy(events)));
+	for (int copy = 0; copy < 3; copy++) {
+		add(10, "cc2", "node-lost", "cc1", "");
+		add(10, "cc3", "node-lost", "cc1", "");
+		add(10, "cc3", "drain", "cc3", "");
+		add(17, "cc2", "outage", NULL, "'duration_ms':7000");
 	}
-	rows = timeline_make(judged, 20 * EVENT_LOG_LATEST + 3);
-	ck_assert_uint_eq(json_array_size(rows), EVENT_LOG_LATEST);
-	ck_assert(member_is(json_array_get(rows, 0), "duration", "3 s"));
-	ck_assert(member_is(json_array_get(rows, 1), "duration", "13 s"));
-	ck_assert(
-	    member_is(json_array_get(rows, 0), "text", "cc1 was undrained, by root"));
+	expect("10 cc1 does not answer [2]\n10 cc3 was drained [1]\n"
+	       "17 nobody was served for 7 s [1]\n");
+}
+END_TEST
+
+START_TEST(outages_that_overlap_are_one_and_others_are_not)
+{
+	add(20, "cc1", "outage", NULL, "'duration_ms':10000");
+	add(21, "cc2", "outage", NULL, "'duration_ms':10000");
+	add(25, "cc3", "outage", NULL, "'duration_ms':2000");
+	expect("21 nobody was served for 11 s [2]\n25 nobody was served for 2 s [1]\n");
+}
+END_TEST
+
+/* The node that served meanwhile is dead, and only a backup knows until when it did. */
+START_TEST(a_backup_corrects_a_node_that_was_cut_off)
+{
+	add(150, "cc3", "node-lost", "cc2", "'served_until_ms':150000");
+	add(165, "cc1", "outage", NULL, "'duration_ms':65000");
+	expect("150 cc2 does not answer [1]\n165 nobody was served for 15 s [1]\n");
 }
 END_TEST
 
@@ -158,7 +142,7 @@ START_TEST(durations_in_words)
 {
 	json_t *object = json_object();
 
-	timeline_set_time(object, 0, durations[_i].milliseconds);
+	event_words_set_time(object, 0, durations[_i].milliseconds);
 	ck_assert_str_eq(json_string_value(json_object_get(object, "duration")),
 	    durations[_i].words);
 	json_decref(object);
@@ -176,7 +160,9 @@ unit_suite(void)
 	tcase_add_test(cases, a_repetition_is_no_duplicate);
 	tcase_add_test(cases, a_node_that_was_cut_off_saw_no_outage_of_the_cluster);
 	tcase_add_test(cases, an_outage_begins_when_the_last_node_went_down);
-	tcase_add_test(cases, the_page_has_the_latest_first);
+	tcase_add_test(cases, copies_count_once);
+	tcase_add_test(cases, outages_that_overlap_are_one_and_others_are_not);
+	tcase_add_test(cases, a_backup_corrects_a_node_that_was_cut_off);
 	tcase_add_test(cases, strange_reports);
 	tcase_add_loop_test(
 	    cases, durations_in_words, 0, sizeof(durations) / sizeof(durations[0]));

@@ -1,0 +1,191 @@
+#include "history/availability.h"
+
+#include <sys/param.h>
+
+#include "base/member.h"
+#include "history/records.h"
+#include "history/event_words.h"
+
+/* An incident that is so close to the begin of an outage is its cause. */
+#define CAUSE_MS 5000
+
+const struct period periods[] = {{"hour", DAY_MS / 24}, {"day", DAY_MS},
+    {"week", 7 * DAY_MS}, {"month", 30 * DAY_MS}, {0}};
+
+const struct period *
+period_find(const char *name)
+{
+	for (const struct period *period = periods; period->name; period++)
+		if (streq(period->name, name))
+			return period;
+	return &periods[1];
+}
+
+int64_t
+review_known_since(const struct review *review)
+{
+	int64_t known = member_integer(review->chronicle, "known_since_ms");
+
+	return known ? MIN(MAX(known, review->since), review->until) : review->until;
+}
+
+/* A node that was cut off may date it before the end of one that is recorded. */
+static int64_t
+find_unserved_since(const struct review *review)
+{
+	if (!review->unserved_since)
+		return 0;
+	return MAX(review->unserved_since,
+	    member_integer(review->chronicle, "served_since_ms"));
+}
+
+struct tally {
+	int64_t since, until;
+	json_int_t count, total, longest;
+};
+
+static void
+count_span(struct tally *tally, int64_t begin, int64_t end)
+{
+	int64_t length = MIN(end, tally->until) - MAX(begin, tally->since);
+
+	if (length <= 0)
+		return;
+	tally->count++;
+	tally->total += length;
+	tally->longest = MAX(tally->longest, length);
+}
+
+static struct tally
+count_spans(const struct review *review, const char *name)
+{
+	const json_t *spans = member(review->chronicle, name);
+	struct tally tally = {
+	    .since = review_known_since(review), .until = review->until};
+
+	for (size_t i = 0; i + 1 < json_array_size(spans); i += 2)
+		count_span(&tally, json_integer_value(json_array_get(spans, i)),
+		    json_integer_value(json_array_get(spans, i + 1)));
+	return tally;
+}
+
+json_t *
+availability_make(const struct review *review)
+{
+	struct tally all = count_spans(review, "outages");
+	int64_t known = all.until - all.since, unserved = find_unserved_since(review);
+	int64_t since = review->since ? MIN(review->since, all.until) : all.since;
+
+	if (unserved)
+		count_span(&all, unserved, all.until);
+	return json_pack("{s:I, s:I, s:I, s:o?, s:I, s:I, s:I, s:I}", "since_ms",
+	    (json_int_t)since, "until_ms", (json_int_t)all.until, "unknown_ms",
+	    (json_int_t)(all.since - since), "percent",
+	    known ? json_real(100.0 * (double)(known - all.total) / (double)known)
+		  : NULL,
+	    "outages", all.count, "outage_ms", all.total, "planned_ms",
+	    count_spans(review, "planned").total, "longest_ms", all.longest);
+}
+
+/* Rounded down, so that only a time without any outage has 100 %. */
+void
+availability_add_percent(struct text *text, const json_t *availability)
+{
+	double percent = json_number_value(member(availability, "percent"));
+	int digits = percent < 99 ? 1 : percent < 99.9 ? 2 : 3;
+	double scale = digits == 1 ? 10 : digits == 2 ? 100 : 1000;
+
+	if (!json_is_number(member(availability, "percent")))
+		text_addf(text, "unknown");
+	else if (!member_integer(availability, "outages"))
+		text_addf(text, "100 %%");
+	else
+		text_addf(
+		    text, "%.*f %%", digits, (double)(long)(percent * scale) / scale);
+}
+
+static void
+add_length(
+    struct text *text, const char *before, const json_t *object, const char *name)
+{
+	text_addf(text, "%s", before);
+	event_words_add_duration(text, member_integer(object, name) + 500);
+}
+
+void
+availability_add_outages(struct text *text, const json_t *availability)
+{
+	json_int_t count = member_integer(availability, "outages");
+
+	if (count == 0) {
+		text_addf(text, "no outage");
+		return;
+	}
+	text_addf(text, "%lld outage%s", count, count > 1 ? "s" : "");
+	add_length(text, count > 1 ? ", " : " of ", availability, "outage_ms");
+	if (count > 1)
+		add_length(text, " in all, the longest ", availability, "longest_ms");
+	if (!member_integer(availability, "planned_ms"))
+		return;
+	add_length(text, "; ", availability, "planned_ms");
+	text_addf(text, " planned");
+}
+
+static void
+add_ongoing(json_t *list, const struct review *review, int64_t since)
+{
+	json_t *found = NULL;
+
+	FOR_EACH_ITEM (incident, list)
+		if (!found && !member_integer(incident, "waited_ms") &&
+		    llabs(member_integer(incident, "began_ms") - since) <= CAUSE_MS)
+			found = incident;
+	if (!found) {
+		found = json_pack("{s:I, s:b, s:s, s:n, s:n, s:s}", "began_ms",
+		    (json_int_t)since, "planned", false, "cause", review->cause,
+		    "leader", "virtual_ip", "text", review->cause);
+		json_array_append_new(list, found);
+	}
+	member_set_integer(found, "waited_ms", MAX(review->until - since, 1));
+	member_set_integer(found, "outage_began_ms", since);
+	json_object_set_new(found, "whole_ms", json_null());
+	member_set_bool(found, "ongoing", true);
+}
+
+json_t *
+availability_list_incidents(const struct review *review, size_t most)
+{
+	const json_t *all = member(review->chronicle, "incidents");
+	int64_t unserved = find_unserved_since(review);
+	json_t *list = json_array();
+
+	for (size_t i = json_array_size(all);
+	     i-- > 0 && json_array_size(list) < most;) {
+		json_t *incident = json_array_get(all, i), *copy;
+
+		if (member_integer(incident, "began_ms") < review->since &&
+		    member_integer(incident, "outage_began_ms") +
+			    member_integer(incident, "waited_ms") <=
+			review->since)
+			continue;
+		copy = json_copy(incident);
+		member_set_bool(copy, "ongoing", false);
+		json_array_insert_new(list, 0, copy);
+	}
+	if (unserved && review->since <= review->until)
+		add_ongoing(list, review, unserved);
+	return list;
+}
+
+void
+availability_add_wait(struct text *text, const json_t *incident)
+{
+	if (member_integer(incident, "waited_ms"))
+		add_length(text, "", incident, "waited_ms");
+	else
+		text_addf(text, "no");
+	if (member_is_true(incident, "ongoing"))
+		text_addf(text, " so far");
+	else if (member_is_true(incident, "planned"))
+		text_addf(text, ", planned");
+}

@@ -1,0 +1,406 @@
+#include "history/chronicle.h"
+
+#include <sys/param.h>
+
+#include "base/member.h"
+#include "history/incident.h"
+#include "history/lanes.h"
+
+/* An outage's causes and effects are recorded up to so long before and after it. */
+#define MARGIN_MS 3000
+/* Without an outage, events that are closer belong together. */
+#define GAP_MS 10000
+
+struct story {
+	struct incident incident;
+	int64_t until;             /* later events belong to the next */
+	bool is_told;              /* an apply without consequences is not */
+	const struct event *drain; /* that it is a part of */
+};
+
+struct replay {
+	const struct timeline *timeline;
+	struct lanes lanes;
+	struct story *at;
+	size_t count;
+	size_t mended; /* the cluster has been whole after so many of them */
+	const struct event *drains[TIMELINE_NAMES_MAX]; /* the latest of each node */
+};
+
+/* What an event finds. */
+struct before {
+	int leader, holder;
+	node_set away;
+};
+
+static int64_t
+outage_begin(const struct event *outage)
+{
+	return outage->time - outage->duration;
+}
+
+/* The story that an event of that time belongs to; NULL if it begins one. */
+static struct story *
+find_open(struct replay *replay, int64_t time)
+{
+	struct story *last = replay->count ? &replay->at[replay->count - 1] : NULL;
+
+	return last && time <= last->until ? last : NULL;
+}
+
+static struct story *
+begin_story(struct replay *replay, int64_t time, node_set away)
+{
+	struct story *story = &replay->at[replay->count++];
+
+	*story = (struct story){.incident = {.began = time,
+				    .leader = {NOBODY, NOBODY},
+				    .holder = {NOBODY, NOBODY},
+				    .away_before = away}};
+	return story;
+}
+
+static void
+follow_outage(struct replay *replay, const struct event *outage)
+{
+	int64_t begin = outage_begin(outage);
+	/* A cause has its effect sooner than the next event of a story may come. */
+	struct story *story = find_open(replay, begin + GAP_MS / 3);
+
+	if (!story || story->incident.outage)
+		story = begin_story(replay, begin, replay->lanes.away);
+	story->incident.outage = outage;
+	story->until = outage->time + MARGIN_MS;
+	story->is_told = true;
+}
+
+/* What may be the cause of which other event; 0: an event that troubles nobody. */
+static int
+rank(const struct event *event)
+{
+	static const int ranks[EVENT_OTHER + 1] = {[EVENT_ADDRESS_TAKEN] = 1,
+	    [EVENT_ADDRESS_RELEASED] = 1,
+	    [EVENT_APPLY] = 2,
+	    [EVENT_ROLLBACK] = 2,
+	    [EVENT_APPLY_FAILED] = 2,
+	    [EVENT_LEADER] = 3,
+	    [EVENT_NODE_LOST] = 4,
+	    [EVENT_DRAIN] = 5};
+
+	return ranks[event->kind];
+}
+
+static bool
+is_apply(const struct event *event)
+{
+	return event && event->kind >= EVENT_APPLY;
+}
+
+/* The node that the event is bad news of, or that has caused it; or NOBODY. */
+static int
+find_subject(const struct event *event, const struct before *before)
+{
+	if (event->kind == EVENT_LEADER)
+		return before->leader;
+	if (event->kind == EVENT_ADDRESS_TAKEN)
+		return before->holder == event->node ? NOBODY : before->holder;
+	return rank(event) ? event->node : NOBODY;
+}
+
+/*
+ * A node that shuts down stops leading before it is lost, so a deeper cause may come
+ * second. What happens deep in an outage, such as its repair, has not caused it.
+ */
+static bool
+is_cause(const struct incident *incident, const struct event *event, int subject)
+{
+	const struct event *cause = incident->cause;
+
+	if (event->time > incident->began + GAP_MS)
+		return false;
+	if (is_apply(event) || event->kind == EVENT_DRAIN)
+		return !cause && event->time <= incident->began + 1000;
+	return !cause || (rank(event) > rank(cause) &&
+			     (subject == incident->subject || is_apply(cause)));
+}
+
+static void
+note_move(struct move *move, int from, int to)
+{
+	move->from = move->to == NOBODY ? from : move->from;
+	move->to = to;
+}
+
+static void
+note_cause(struct replay *replay, struct story *story, const struct event *event,
+    int subject, const struct before *before)
+{
+	struct incident *incident = &story->incident;
+	int leader =
+	    incident->leader.to == NOBODY ? before->leader : incident->leader.from;
+	int holder =
+	    incident->holder.to == NOBODY ? before->holder : incident->holder.from;
+
+	story->drain = replay->lanes.drained & NODE_BIT(subject) && !is_apply(event)
+			   ? replay->drains[subject]
+			   : NULL;
+	/* An apply that turns out not to be the cause is no part of it. */
+	if (is_apply(incident->cause))
+		incident->began =
+		    incident->outage ? outage_begin(incident->outage) : event->time;
+	incident->began = MIN(incident->began, event->time);
+	incident->cause = story->drain ? story->drain : event;
+	incident->subject = subject;
+	incident->was_leader = subject == leader;
+	incident->was_holder = subject == holder;
+	incident->is_planned = story->drain || is_apply(event);
+}
+
+/* Whether the event is a trouble of its own, though the story is open. */
+static bool
+is_another(const struct story *story, const struct event *event, int subject)
+{
+	const struct incident *incident = &story->incident;
+
+	if (incident->outage && event->time <= incident->outage->time)
+		return false;
+	if (event->kind == EVENT_DRAIN)
+		return true;
+	if (is_apply(event))
+		return !story->is_told;
+	/* Maintenance does not excuse what happens to another node. */
+	return event->kind == EVENT_NODE_LOST && subject != incident->subject &&
+	       (incident->outage || story->drain);
+}
+
+static void
+follow_event(
+    struct replay *replay, const struct event *event, const struct before *before)
+{
+	const struct lanes *lanes = &replay->lanes;
+	int subject = find_subject(event, before);
+	struct story *story = find_open(replay, event->time);
+	struct incident *incident;
+
+	if (subject == NOBODY)
+		return;
+	if (event->kind == EVENT_DRAIN)
+		replay->drains[subject] = event;
+	if (!story || is_another(story, event, subject))
+		story = begin_story(replay, event->time, before->away);
+	incident = &story->incident;
+	if (is_cause(incident, event, subject))
+		note_cause(replay, story, event, subject, before);
+	if (event->kind == EVENT_NODE_LOST)
+		incident->lost |= NODE_BIT(subject);
+	if (event->kind == EVENT_LEADER && lanes->has_leader)
+		note_move(&incident->leader, before->leader, lanes->leader);
+	if (lanes->holder != before->holder)
+		note_move(&incident->holder, before->holder, lanes->holder);
+	if ((event->kind == EVENT_NODE_LOST || event->kind == EVENT_LEADER) &&
+	    !(lanes->drained & NODE_BIT(subject)))
+		incident->is_planned = false;
+	story->is_told |= !is_apply(event);
+	if (!incident->outage)
+		story->until = event->time + GAP_MS;
+}
+
+/* The open story may yet lose a node, so its time is corrected until it ends. */
+static void
+note_wholeness(struct replay *replay, int64_t time, bool was_whole)
+{
+	bool is_whole = !replay->lanes.away && !replay->lanes.drained;
+
+	if (!is_whole && find_open(replay, time)) {
+		replay->mended = MIN(replay->mended, replay->count - 1);
+		replay->at[replay->count - 1].incident.whole = 0;
+	}
+	for (; is_whole && replay->mended < replay->count; replay->mended++) {
+		struct incident *incident = &replay->at[replay->mended].incident;
+
+		incident->whole = was_whole ? incident->began : time;
+	}
+}
+
+static void
+expire_drains(struct replay *replay, int64_t time)
+{
+	for (int64_t end; (end = lanes_expire(&replay->lanes, time));)
+		note_wholeness(replay, end, false);
+}
+
+static const struct event *
+find_outage(const struct timeline *timeline, const struct event *from)
+{
+	for (; from < timeline->at + timeline->count; from++)
+		if (from->kind == EVENT_OUTAGE)
+			return from;
+	return NULL;
+}
+
+/* An outage is recorded at its end, and is replayed a little before its begin. */
+static void
+replay_events(struct replay *replay, int64_t now)
+{
+	const struct timeline *timeline = replay->timeline;
+	const struct event *outage = find_outage(timeline, timeline->at);
+	struct lanes *lanes = &replay->lanes;
+	int64_t served = 0; /* the end of the outage before */
+
+	FOR_EACH_IN (event, timeline) {
+		struct before before;
+		bool was_whole;
+
+		expire_drains(replay, event->time);
+		before = (struct before){lanes->leader, lanes->holder, lanes->away};
+		was_whole = !lanes->away && !lanes->drained;
+		while (
+		    outage && event->time >= MAX(outage_begin(outage) - MARGIN_MS,
+						 (served + outage_begin(outage)) / 2)) {
+			follow_outage(replay, outage);
+			served = outage->time;
+			outage = find_outage(timeline, outage + 1);
+		}
+		if (lanes_follow(lanes, event))
+			follow_event(replay, event, &before);
+		note_wholeness(replay, event->time, was_whole);
+	}
+	expire_drains(replay, now);
+}
+
+/* A drain, and the reboot some minutes later, are one incident with one outage. */
+static void
+fold_into(struct story *first, struct story *later)
+{
+	struct incident *into = &first->incident, *from = &later->incident;
+
+	if (!from->is_planned || !into->is_planned || (into->outage && from->outage))
+		return;
+	into->outage = into->outage ? into->outage : from->outage;
+	into->lost |= from->lost;
+	into->whole = from->whole;
+	if (from->leader.to != NOBODY)
+		note_move(&into->leader, from->leader.from, from->leader.to);
+	if (from->holder.to != NOBODY)
+		note_move(&into->holder, from->holder.from, from->holder.to);
+	later->is_told = false;
+}
+
+static void
+fold_drains(struct replay *replay)
+{
+	struct story *latest[TIMELINE_NAMES_MAX] = {0};
+
+	FOR_EACH_IN (story, replay) {
+		struct story **first =
+		    story->drain ? &latest[story->drain->node] : NULL;
+
+		if (first && *first && (*first)->drain == story->drain)
+			fold_into(*first, story);
+		if (first && story->is_told)
+			*first = story;
+	}
+}
+
+/*
+ * The commands' log of version 0.7.0 may reach further back than the watcher's. And
+ * the time between an installation and its first leader was no service.
+ */
+static int64_t
+find_known_since(const struct timeline *timeline)
+{
+	const struct event *first = NULL;
+	int64_t led = 0, held = 0;
+
+	FOR_EACH_IN (event, timeline) {
+		if (event->kind >= EVENT_DRAIN)
+			continue;
+		first = first ? first : event;
+		if (event->kind == EVENT_OUTAGE)
+			return MIN(first->time, outage_begin(event));
+		if (!led && event->kind == EVENT_LEADER && event->node != NOBODY)
+			led = event->time;
+		if (!held && event->kind == EVENT_ADDRESS_TAKEN)
+			held = event->time;
+		if (led && held && first->kind == EVENT_STARTED && !first->served_until)
+			return MAX(led, held);
+	}
+	return first ? first->time : 0;
+}
+
+static void
+add_span(json_t *spans, const struct event *outage)
+{
+	json_array_append_new(spans, json_integer(outage_begin(outage)));
+	json_array_append_new(spans, json_integer(outage->time));
+}
+
+static void
+add_outages(json_t *chronicle, const struct replay *replay, int64_t since)
+{
+	json_t *all = json_array(), *planned = json_array();
+	int64_t served = member_integer(chronicle, "known_since_ms");
+
+	FOR_EACH_IN (story, replay) {
+		const struct event *outage = story->incident.outage;
+
+		served = outage ? outage->time : served;
+		if (outage && outage->time > since)
+			add_span(all, outage);
+		if (outage && outage->time > since && story->incident.is_planned)
+			add_span(planned, outage);
+	}
+	member_set_integer(chronicle, "served_since_ms", served);
+	json_object_set_new(chronicle, "outages", all);
+	json_object_set_new(chronicle, "planned", planned);
+}
+
+static json_t *
+list_incidents(const struct replay *replay, int64_t since, size_t most)
+{
+	json_t *list = json_array();
+
+	for (size_t i = replay->count; i-- > 0 && json_array_size(list) < most;) {
+		struct incident incident = replay->at[i].incident;
+		int64_t end = incident.outage ? incident.outage->time : incident.began;
+
+		incident.whole = incident.whole ? MAX(incident.whole, end) : 0;
+		if (replay->at[i].is_told && end >= since)
+			json_array_insert_new(
+			    list, 0, incident_describe(&incident, replay->timeline));
+	}
+	return list;
+}
+
+static int64_t
+find_due(const struct lanes *lanes)
+{
+	int64_t due = INT64_MAX;
+
+	for (int i = 0; i < lanes->timeline->name_count; i++)
+		if (lanes->drained & NODE_BIT(i))
+			due = MIN(due, lanes->nodes[i].drain_end);
+	return due < INT64_MAX ? due : 0;
+}
+
+json_t *
+chronicle_make(const struct timeline *timeline, const struct cluster *cluster,
+    int64_t since, int64_t now, size_t most)
+{
+	/* Each event begins one story at most. */
+	AUTO_FREE struct story *stories =
+	    allocate((timeline->count + 1) * sizeof(*stories));
+	struct replay replay = {.timeline = timeline, .at = stories};
+	json_t *chronicle = json_object();
+
+	lanes_begin(&replay.lanes, timeline, cluster, since);
+	replay_events(&replay, now);
+	member_set_integer(chronicle, "known_since_ms", find_known_since(timeline));
+	add_outages(chronicle, &replay, since);
+	fold_drains(&replay);
+	json_object_set_new(
+	    chronicle, "incidents", list_incidents(&replay, since, most));
+	member_set_integer(chronicle, "due_ms", find_due(&replay.lanes));
+	json_object_set_new(chronicle, "nodes", lanes_end(&replay.lanes));
+	return chronicle;
+}

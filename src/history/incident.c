@@ -1,0 +1,138 @@
+#include "history/incident.h"
+
+#include "base/clock.h"
+#include "base/member.h"
+
+/* Times that are closer are not told apart in a sentence. */
+#define SOON_MS 10000
+
+static void
+add_command(struct text *text, const struct event *command, const char *node)
+{
+	json_auto_t *source = json_loads(command->source, 0, NULL);
+
+	if (command->kind != EVENT_DRAIN) {
+		event_words_add(text, source);
+		return;
+	}
+	/* The event's own sentence has the limit of the drain, which is not its length.
+	 */
+	text_addf(text, "%s was drained by %s", node, member_string(source, "author"));
+	if (member_text(source, "reason"))
+		text_addf(text, " (%s)", member_text(source, "reason"));
+}
+
+/* Without `follow`, a leader whose web UI is down counts as none. */
+static bool
+is_web_ui(const struct event *cause)
+{
+	return cause && cause->kind == EVENT_LEADER && cause->causes & OUTAGE_NO_SERVER;
+}
+
+static void
+add_cause(
+    struct text *text, const struct incident *incident, const struct timeline *timeline)
+{
+	static const char *const duties[2][2] = {
+	    {"", " (virtual IP)"}, {" (leader)", " (leader, virtual IP)"}};
+	const struct event *cause = incident->cause;
+	const char *node = cause ? timeline->names[incident->subject] : NULL;
+
+	if (!cause && incident->outage->causes)
+		event_words_add_causes(text, incident->outage->causes);
+	else if (!cause)
+		text_addf(text, "nobody was served");
+	else if (cause->kind >= EVENT_DRAIN)
+		add_command(text, cause, node);
+	else if (cause->kind == EVENT_NODE_LOST)
+		text_addf(text, "%s%s was lost", node,
+		    duties[incident->was_leader][incident->was_holder]);
+	else if (is_web_ui(cause))
+		text_addf(text, "the web UI of %s (leader) did not answer", node);
+	else
+		text_addf(text,
+		    cause->kind == EVENT_LEADER ? "%s stopped leading"
+						: "%s gave up the virtual IP",
+		    node);
+}
+
+static void
+add_nodes(struct text *text, const struct timeline *timeline, const char *before,
+    node_set set, const char *after)
+{
+	if (!set)
+		return;
+	text_addf(text, "%s", before);
+	timeline_add_names(text, timeline, set);
+	text_addf(text, " %s %s", set & (set - 1) ? "were" : "was", after);
+}
+
+/* Also returns it as {from, to}, or null. */
+static json_t *
+add_move(struct text *text, const struct timeline *timeline, const char *what,
+    const struct move *move)
+{
+	const char *from, *to;
+
+	if (move->to == NOBODY)
+		return json_null();
+	from = timeline->names[move->from];
+	to = timeline->names[move->to];
+	if (move->from == move->to)
+		text_addf(text, "; %s %s again", what, to);
+	else
+		text_addf(text, "; %s %s -> %s", what, from, to);
+	return json_pack("{s:s, s:s}", "from", from, "to", to);
+}
+
+static void
+add_times(struct text *text, const struct incident *incident)
+{
+	const struct event *outage = incident->outage;
+	int64_t waiting = outage ? outage->time - outage->duration : 0;
+	char stamp[CLOCK_STAMP_MAX];
+
+	if (waiting > incident->began + SOON_MS)
+		text_addf(text, "; users waited from %s",
+		    clock_format(waiting / 1000, stamp));
+	if (!incident->whole) {
+		text_addf(text, "; not whole yet");
+	} else if (incident->whole >
+		   (outage ? outage->time : incident->began) + SOON_MS) {
+		text_addf(text, "; whole again after ");
+		event_words_add_duration(text, incident->whole - incident->began + 500);
+	}
+}
+
+json_t *
+incident_describe(const struct incident *incident, const struct timeline *timeline)
+{
+	const struct event *outage = incident->outage;
+	bool is_loss = incident->cause && incident->cause->kind == EVENT_NODE_LOST;
+	json_t *all = json_pack("{s:I, s:I, s:o?, s:b}", "began_ms",
+	    (json_int_t)incident->began, "waited_ms",
+	    (json_int_t)(outage ? outage->duration : 0), "outage_began_ms",
+	    outage ? json_integer(outage->time - outage->duration) : NULL, "planned",
+	    incident->is_planned);
+	struct move leader = incident->leader;
+	AUTO(text) text = {0};
+
+	if (is_web_ui(incident->cause) && leader.from == leader.to)
+		leader.to = NOBODY;
+	add_cause(&text, incident, timeline);
+	member_set_string(all, "cause", text.data);
+	add_nodes(&text, timeline, ", while ", incident->away_before, "away");
+	add_nodes(&text, timeline, "; then ",
+	    incident->lost & ~(is_loss ? NODE_BIT(incident->subject) : 0),
+	    incident->is_planned ? "away" : "lost");
+	json_object_set_new(
+	    all, "leader", add_move(&text, timeline, "leader", &leader));
+	json_object_set_new(all, "virtual_ip",
+	    add_move(&text, timeline, "virtual IP", &incident->holder));
+	json_object_set_new(all, "whole_ms",
+	    incident->whole ? json_integer(incident->whole) : json_null());
+	add_times(&text, incident);
+	member_set_string(all, "text", text.data);
+	members_make_printable(all);
+	return all;
+}

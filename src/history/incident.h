@@ -1,0 +1,32 @@
+/* Events that belong together, and the words for them. Pure. */
+#ifndef CMONHA_HISTORY_INCIDENT_H
+#define CMONHA_HISTORY_INCIDENT_H
+
+#include "history/timeline.h"
+
+/* Of the leadership, or of the virtual IP; `to` is NOBODY if it has not moved. */
+struct move {
+	int from, to;
+};
+
+/* It has one outage at most. Times are those of the events. */
+struct incident {
+	int64_t began;
+	int64_t whole; /* when no node was away or drained any more; 0: not yet */
+	const struct event *outage;  /* NULL: users did not wait */
+	const struct event *cause;   /* NULL: the outage's own causes are all we know */
+	int subject;                 /* the node that the cause happened to */
+	bool was_leader, was_holder; /* that node, before */
+	bool is_planned;
+	struct move leader, holder;
+	node_set lost, away_before;
+};
+
+/*
+ * For json_decref(), as cmonha-ui(8) documents it: {began_ms, waited_ms,
+ * outage_began_ms, planned, cause, leader, virtual_ip, whole_ms, text}.
+ */
+json_t *
+incident_describe(const struct incident *incident, const struct timeline *timeline);
+
+#endif

@@ -1,0 +1,248 @@
+#include "history/lanes.h"
+
+#include <sys/param.h>
+
+/* Both sides of a split miss each other within so long. */
+#define SPLIT_MS 5000
+
+const char *
+lane_name(enum lane lane)
+{
+	static const char *const names[LANES] = {"led", "held", "drained", "away"};
+
+	return names[lane];
+}
+
+void
+lanes_begin(struct lanes *lanes, const struct timeline *timeline,
+    const struct cluster *cluster, int64_t since)
+{
+	*lanes = (struct lanes){
+	    .timeline = timeline, .since = since, .leader = NOBODY, .holder = NOBODY};
+	for (int i = 0; i < timeline->name_count; i++) {
+		if (!cluster->node_count || cluster_node(cluster, timeline->names[i]))
+			lanes->listed |= NODE_BIT(i);
+		FOR_EACH_OF (spans, lanes->nodes[i].spans)
+			*spans = json_array();
+	}
+	for (size_t i = timeline->count; i-- > 0;)
+		lanes->nodes[timeline->at[i].observer].first = timeline->at[i].time;
+}
+
+static void
+set_span(const struct lanes *lanes, struct lane_node *node, enum lane lane, bool is_on,
+    int64_t time)
+{
+	int64_t *open = &node->open[lane];
+
+	if (is_on && !*open)
+		*open = time;
+	if (is_on || !*open)
+		return;
+	if (time > MAX(*open, lanes->since)) {
+		json_array_append_new(node->spans[lane], json_integer(*open));
+		json_array_append_new(node->spans[lane], json_integer(time));
+	}
+	*open = 0;
+}
+
+/* Opens and closes the spans of a node by the present state. */
+static void
+draw_node(struct lanes *lanes, int at, int64_t time)
+{
+	bool is_away = lanes->away & NODE_BIT(at);
+	const bool states[LANES] = {
+	    [LANE_LED] = !is_away && lanes->has_leader && lanes->leader == at,
+	    [LANE_HELD] = !is_away && lanes->holding & NODE_BIT(at),
+	    [LANE_DRAINED] = lanes->drained & NODE_BIT(at),
+	    [LANE_AWAY] = is_away};
+
+	for (enum lane lane = 0; lane < LANES; lane++)
+		set_span(lanes, &lanes->nodes[at], lane, states[lane], time);
+}
+
+int64_t
+lanes_expire(struct lanes *lanes, int64_t time)
+{
+	int next = NOBODY;
+
+	for (int i = 0; lanes->drained && i < lanes->timeline->name_count; i++)
+		if (lanes->drained & NODE_BIT(i) && lanes->nodes[i].drain_end <= time) {
+			next = i;
+			time = lanes->nodes[i].drain_end;
+		}
+	if (next == NOBODY)
+		return 0;
+	lanes->drained &= ~NODE_BIT(next);
+	draw_node(lanes, next, time);
+	return time;
+}
+
+/* Whether more nodes are about to miss its witnesses than have seen this loss. */
+static bool
+is_outvoted(const struct timeline *timeline, const struct event *loss)
+{
+	const struct event *end = timeline->at + timeline->count;
+	node_set witnesses = loss->seen_by;
+
+	for (const struct event *other = loss + 1;
+	     other < end && other->time <= loss->time + SPLIT_MS; other++)
+		if (other->kind == EVENT_NODE_LOST && other->node != NOBODY &&
+		    __builtin_popcountll(other->seen_by) >
+			__builtin_popcountll(loss->seen_by))
+			witnesses &= ~NODE_BIT(other->node);
+	return !witnesses;
+}
+
+static bool
+follow_loss(struct lanes *lanes, const struct event *event)
+{
+	struct lane_node *node = &lanes->nodes[event->node];
+	node_set bit = NODE_BIT(event->node);
+	bool is_new = !(lanes->away & bit);
+
+	if (!(event->seen_by & ~lanes->away) || is_outvoted(lanes->timeline, event) ||
+	    (!(lanes->met & bit) && node->first > event->time))
+		return false;
+	node->missed_by |= event->seen_by;
+	lanes->away |= bit;
+	return is_new;
+}
+
+static void
+follow_return(struct lanes *lanes, int at)
+{
+	lanes->away &= ~NODE_BIT(at);
+	lanes->nodes[at].missed_by = 0;
+}
+
+static void
+follow_start(struct lanes *lanes, const struct event *event)
+{
+	int at = event->node;
+	int64_t gone = MAX(event->served_until, lanes->nodes[at].last);
+
+	/* When all nodes were down, none was left to miss it. */
+	if (event->served_until && gone < event->time) {
+		lanes->away |= NODE_BIT(at);
+		draw_node(lanes, at, gone);
+	}
+	follow_return(lanes, at);
+	lanes->holding &= ~NODE_BIT(at);
+	/* It will not report the return of those that it had missed. */
+	for (int i = 0; i < lanes->timeline->name_count; i++)
+		if (lanes->nodes[i].missed_by == NODE_BIT(at))
+			follow_return(lanes, i);
+		else
+			lanes->nodes[i].missed_by &= ~NODE_BIT(at);
+}
+
+static bool
+follow_leader(struct lanes *lanes, const struct event *event)
+{
+	bool has_leader = event->node != NOBODY;
+
+	if ((!has_leader && !(event->seen_by & ~lanes->away)) ||
+	    (has_leader == lanes->has_leader &&
+		(!has_leader || event->node == lanes->leader)))
+		return false;
+	lanes->has_leader = has_leader;
+	if (has_leader)
+		lanes->leader = event->node;
+	return true;
+}
+
+/* What a node takes while it is away counts when it is back, if it still has it. */
+static bool
+follow_address(struct lanes *lanes, const struct event *event)
+{
+	node_set bit = NODE_BIT(event->node), present;
+
+	if (event->kind == EVENT_ADDRESS_TAKEN) {
+		lanes->holding |= bit;
+		if (lanes->away & bit)
+			return false;
+		lanes->holder = event->node;
+		return true;
+	}
+	lanes->holding &= ~bit;
+	present = lanes->holding & ~lanes->away;
+	if (event->node != lanes->holder)
+		return false;
+	if (present)
+		lanes->holder = __builtin_ctzll(present);
+	return true;
+}
+
+static bool
+change_state(struct lanes *lanes, const struct event *event)
+{
+	if (event->kind == EVENT_LEADER)
+		return follow_leader(lanes, event);
+	if (event->node == NOBODY)
+		return false;
+	switch (event->kind) {
+	case EVENT_NODE_LOST:
+		return follow_loss(lanes, event);
+	case EVENT_ADDRESS_TAKEN:
+	case EVENT_ADDRESS_RELEASED:
+		return follow_address(lanes, event);
+	case EVENT_STARTED:
+		follow_start(lanes, event);
+		break;
+	case EVENT_NODE_BACK:
+		follow_return(lanes, event->node);
+		break;
+	case EVENT_DRAIN:
+		lanes->drained |= NODE_BIT(event->node);
+		lanes->nodes[event->node].drain_end =
+		    event->duration ? event->time + event->duration : INT64_MAX;
+		break;
+	case EVENT_UNDRAIN:
+		lanes->drained &= ~NODE_BIT(event->node);
+		break;
+	case EVENT_APPLY:
+		/* A node that has left the cluster file is no longer waited for. */
+		lanes->drained &= lanes->listed | ~lanes->away;
+		lanes->holding &= lanes->listed | ~lanes->away;
+		lanes->away &= lanes->listed;
+		break;
+	default:
+		break;
+	}
+	return true;
+}
+
+bool
+lanes_follow(struct lanes *lanes, const struct event *event)
+{
+	bool is_news = change_state(lanes, event);
+
+	lanes->met |= event->seen_by;
+	if (event->node != NOBODY && event->kind != EVENT_NODE_LOST)
+		lanes->met |= NODE_BIT(event->node);
+	lanes->nodes[event->observer].last = event->time;
+	for (int i = 0; i < lanes->timeline->name_count; i++)
+		draw_node(lanes, i, event->time);
+	return is_news;
+}
+
+json_t *
+lanes_end(struct lanes *lanes)
+{
+	json_t *all = json_object();
+
+	for (int i = 0; i < lanes->timeline->name_count; i++) {
+		struct lane_node *node = &lanes->nodes[i];
+		json_t *own = json_object();
+
+		for (enum lane lane = 0; lane < LANES; lane++) {
+			if (node->open[lane])
+				json_array_append_new(
+				    node->spans[lane], json_integer(node->open[lane]));
+			json_object_set_new(own, lane_name(lane), node->spans[lane]);
+		}
+		json_object_set_new(all, lanes->timeline->names[i], own);
+	}
+	return all;
+}

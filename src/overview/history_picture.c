@@ -1,0 +1,237 @@
+#include "overview/history_picture.h"
+
+#include <sys/param.h>
+#include <time.h>
+
+#include "base/member.h"
+#include "history/records.h"
+#include "history/lanes.h"
+#include "overview/html.h"
+
+/* Of the width. Spans that are closer are drawn as one, which bounds the page. */
+#define STEPS 1000
+#define GAP   2
+
+/* In pixels of a lane of 28. The style's strokes keep the shortest span visible. */
+struct shape {
+	const char *class, *words;
+	int top, height;
+};
+
+static const struct shape served = {"served", "served", 11, 6},
+			  outage = {"outage", "outage", 1, 26},
+			  planned = {"planned", "planned outage", 7, 14},
+			  unknown = {"unknown", "not recorded", 13, 2};
+static const struct shape states[LANES] = {
+    [LANE_LED] = {"led", "led", 4, 10},
+    [LANE_HELD] = {"held", "held the virtual IP", 19, 4},
+    [LANE_DRAINED] = {"drained", "drained", 1, 26},
+    [LANE_AWAY] = {"away", "away", 1, 26},
+};
+
+/* Draws the spans of one shape, which come in their order. */
+struct pen {
+	struct text *page;
+	const struct review *review;
+	const struct shape *shape;
+	int from, to; /* of what is not drawn yet; `to` is 0 if nothing is */
+	int64_t total;
+};
+
+static int
+place(const struct review *review, int64_t time)
+{
+	return (int)((time - review->since) * STEPS / (review->until - review->since));
+}
+
+static void
+add_box(struct text *page, const struct shape *shape, int from, int to)
+{
+	text_addf(page,
+	    "<rect class=\"%s\" x=\"%d.%d%%\" width=\"%d.%d%%\" y=\"%d\" height=\"%d\"/>",
+	    shape->class, from / 10, from % 10, (to - from) / 10, (to - from) % 10,
+	    shape->top, shape->height);
+}
+
+static void
+lift(struct pen *pen)
+{
+	if (pen->to)
+		add_box(pen->page, pen->shape, pen->from, pen->to);
+	pen->to = 0;
+}
+
+static void
+draw(struct pen *pen, int64_t begin, int64_t end)
+{
+	int from;
+
+	begin = MAX(begin, pen->review->since);
+	end = MIN(end, pen->review->until);
+	if (begin >= end)
+		return;
+	pen->total += end - begin;
+	from = MIN(place(pen->review, begin), STEPS - 1);
+	if (from > pen->to + GAP)
+		lift(pen);
+	pen->from = pen->to ? pen->from : from;
+	pen->to = MAX(MAX(pen->to, place(pen->review, end)), from + 1);
+}
+
+static int64_t
+time_at(const json_t *spans, size_t at)
+{
+	return at < json_array_size(spans)
+		   ? json_integer_value(json_array_get(spans, at))
+		   : INT64_MAX;
+}
+
+static void
+draw_once(struct pen pen, const struct shape *shape, int64_t begin, int64_t end)
+{
+	pen.shape = shape;
+	draw(&pen, begin, end);
+	lift(&pen);
+}
+
+/* Those of `spans` that are not in `but`, a part of them. Returns their length. */
+static int64_t
+draw_all(
+    struct pen pen, const struct shape *shape, const json_t *spans, const json_t *but)
+{
+	size_t skipped = 0;
+
+	pen.shape = shape;
+	for (size_t i = 0; i < json_array_size(spans); i += 2)
+		if (time_at(spans, i) == time_at(but, skipped))
+			skipped += 2;
+		else
+			draw(&pen, time_at(spans, i), time_at(spans, i + 1));
+	lift(&pen);
+	return pen.total;
+}
+
+/* Those who cannot see the lane get `words`. */
+static void
+add_lane(
+    struct text *page, const char *name, const char *words, const struct text *boxes)
+{
+	AUTO_FREE char *escaped = html_escape(name);
+
+	text_addf(page,
+	    "<b>%s</b><svg class=\"lane\" role=\"img\" aria-label=\"%s\">%s</svg>\n",
+	    escaped, words, text_string(boxes));
+}
+
+static void
+add_users(struct text *page, const struct review *review)
+{
+	const json_t *excused = member(review->chronicle, "planned");
+	json_auto_t *availability = availability_make(review);
+	int64_t known = review_known_since(review);
+	AUTO(text) boxes = {0}, words = {0};
+	const struct pen pen = {.page = &boxes, .review = review};
+
+	draw_once(pen, &unknown, 0, known);
+	draw_once(pen, &served, known, INT64_MAX);
+	draw_all(pen, &planned, excused, NULL);
+	draw_all(pen, &outage, member(review->chronicle, "outages"), excused);
+	if (review->unserved_since)
+		draw_once(pen, &outage, MAX(review->unserved_since, known), INT64_MAX);
+	availability_add_outages(&words, availability);
+	add_lane(page, "Users", words.data, &boxes);
+}
+
+static void
+add_node(struct text *page, const struct review *review, const char *name)
+{
+	const json_t *own = json_object_get(member(review->chronicle, "nodes"), name);
+	AUTO(text) boxes = {0}, words = {0};
+	const struct pen pen = {.page = &boxes, .review = review};
+
+	/* What covers the whole lane lies below. */
+	for (enum lane lane = LANES; lane-- > 0;) {
+		int64_t total =
+		    draw_all(pen, &states[lane], member(own, lane_name(lane)), NULL);
+
+		if (!total)
+			continue;
+		text_add_item(&words, states[lane].words);
+		text_addf(&words, " for ");
+		event_words_add_duration(&words, total);
+	}
+	add_lane(page, name, words.length ? words.data : "nothing to show", &boxes);
+}
+
+static void
+format_tick(char *label, size_t size, int64_t time, int64_t step)
+{
+	time_t second = time / 1000;
+	struct tm utc = {0};
+
+	gmtime_r(&second, &utc);
+	if (step < DAY_MS)
+		strftime(label, size, "%H:%M", &utc);
+	else if (step == DAY_MS)
+		strftime(label, size, "%a", &utc);
+	else
+		strftime(label, size, "%b %d", &utc);
+}
+
+/* At round times in UTC; weeks begin on Monday. */
+static void
+add_axis(struct text *page, const struct review *review)
+{
+	const int64_t monday = 4 * DAY_MS, length = review->until - review->since;
+	const int64_t step = length <= DAY_MS       ? length / 4
+			     : length <= 7 * DAY_MS ? DAY_MS
+						    : 7 * DAY_MS;
+
+	text_addf(page, "<small>UTC</small><svg class=\"axis\" aria-hidden=\"true\">");
+	for (int64_t time = ((review->since - monday) / step + 1) * step + monday;
+	     time < review->until; time += step) {
+		int at = place(review, time);
+		char label[32] = "";
+
+		format_tick(label, sizeof(label), time, step);
+		text_addf(page,
+		    "<rect x=\"%d.%d%%\" width=\"1\" height=\"5\"/>"
+		    "<text x=\"%d.%d%%\" y=\"18\">%s</text>",
+		    at / 10, at % 10, at / 10, at % 10, label);
+	}
+	text_addf(page, "</svg>\n");
+}
+
+static void
+add_legend(struct text *page)
+{
+	const struct shape *const shapes[] = {&served, &outage, &planned, &unknown,
+	    &states[LANE_LED], &states[LANE_HELD], &states[LANE_DRAINED],
+	    &states[LANE_AWAY]};
+
+	text_addf(page, "<figcaption>");
+	FOR_EACH_OF (shape, shapes) {
+		text_addf(
+		    page, "<span><svg viewBox=\"0 0 28 28\" aria-hidden=\"true\">");
+		add_box(page, *shape, STEPS / 10, STEPS * 9 / 10);
+		text_addf(page, "</svg>%s</span>\n", (*shape)->words);
+	}
+	text_addf(page,
+	    "<svg class=\"stock\" aria-hidden=\"true\"><pattern id=\"hatch\" width=\"6\" "
+	    "height=\"6\" patternUnits=\"userSpaceOnUse\" patternTransform=\"rotate(45)\">"
+	    "<rect width=\"2\" height=\"6\"/></pattern></svg></figcaption>\n");
+}
+
+void
+history_picture_add(
+    struct text *page, const struct cluster *cluster, const struct review *review)
+{
+	text_addf(page, "<figure>\n<div class=\"lanes\">\n");
+	add_users(page, review);
+	FOR_EACH_NODE (node, cluster)
+		add_node(page, review, node->name);
+	add_axis(page, review);
+	text_addf(page, "</div>\n");
+	add_legend(page);
+	text_addf(page, "</figure>\n");
+}

@@ -1,0 +1,142 @@
+#include "overview/history_section.h"
+
+#include "base/clock.h"
+#include "base/member.h"
+#include "history/summary.h"
+#include "history/timeline.h"
+#include "overview/headline.h"
+#include "overview/history_picture.h"
+#include "overview/html.h"
+
+/* clang-format off */
+static const char heading[] =
+    "<div class=\"bar\">\n<h2 id=\"period\">The last {{period}}</h2>\n"
+    "<nav aria-labelledby=\"period\">"
+    "{{#periods}}<a href=\"?period={{name}}\"{{#is_shown}} aria-current=\"true\"{{/is_shown}}>{{name}}</a>{{/periods}}"
+    "</nav>\n</div>\n"
+    "{{#is_known}}<p class=\"total\"><strong>{{percent}} available</strong> {{outages}}"
+    "{{#known_since}}; the records begin on {{known_since}}{{/known_since}}</p>\n{{/is_known}}"
+    "{{^is_known}}<p>This node has no records yet.</p>\n{{/is_known}}";
+
+static const char lists[] =
+    "{{#has_incidents}}" HTML_TABLE("incidents", "Incidents",
+	HTML_COLUMN("Began") HTML_COLUMN("Users waited") HTML_COLUMN("What happened"))
+    "{{#incidents}}" HTML_ROW(HTML_TIME,
+	HTML_CELL("Users waited", "<span class=\"number {{class}}\">{{waited}}</span>")
+	HTML_CELL("What happened", "{{text}}"))
+    "{{/incidents}}" HTML_TABLE_END
+    "{{#has_more}}<p>For earlier ones run <code>cmonha-ui history --incidents</code>.</p>\n{{/has_more}}"
+    "{{/has_incidents}}"
+    "{{#has_events}}<details>\n<summary id=\"history\">The latest events</summary>\n"
+    "{{#refresh}}<p><a href=\"/still?period={{period}}\">Pause refresh</a> to keep them open.</p>\n{{/refresh}}"
+    HTML_TABLE_OF("history",
+	HTML_COLUMN("Time") HTML_COLUMN("Ago") HTML_COLUMN("Event") HTML_COLUMN("Seen by"))
+    "{{#events}}" HTML_ROW(HTML_TIME, HTML_CELL("Ago", "{{duration}}")
+	HTML_CELL("Event", "{{text}}") HTML_CELL("Seen by", "{{witnesses}}"))
+    "{{/events}}" HTML_TABLE_END
+    "<p>For earlier events run <code>cmonha-ui history</code>.</p>\n</details>\n{{/has_events}}";
+/* clang-format on */
+
+static json_t *
+make_heading(const struct review *review, const struct period *shown)
+{
+	json_auto_t *availability = availability_make(review);
+	int64_t known = review_known_since(review);
+	AUTO(text) percent = {0}, outages = {0};
+	json_t *list = json_array();
+	char stamp[CLOCK_STAMP_MAX];
+
+	for (const struct period *period = periods; period->name; period++)
+		json_array_append_new(
+		    list, json_pack("{s:s, s:b}", "name", period->name, "is_shown",
+			      period == shown));
+	availability_add_percent(&percent, availability);
+	availability_add_outages(&outages, availability);
+	return json_pack("{s:s, s:o, s:b, s:s, s:s, s:s}", "period", shown->name,
+	    "periods", list, "is_known",
+	    known<review->until, "percent", percent.data, "outages", outages.data,
+		"known_since", known>
+		    review->since
+		? clock_format(known / 1000, stamp)
+		: "");
+}
+
+/* The newest first. */
+static json_t *
+make_incidents(const struct review *review)
+{
+	json_auto_t *incidents = availability_list_incidents(review, SUMMARY_INCIDENTS);
+	json_t *rows = json_array();
+
+	FOR_EACH_ITEM (incident, incidents) {
+		const char *class = !member_integer(incident, "waited_ms") ? "calm"
+				    : member_is_true(incident, "planned")  ? "warning"
+									   : "critical";
+		AUTO(text) waited = {0};
+		json_t *row;
+
+		availability_add_wait(&waited, incident);
+		row = json_pack("{s:s, s:s, s:s}", "text",
+		    member_string(incident, "text"), "waited", waited.data, "class",
+		    class);
+		event_words_set_time(
+		    row, member_integer(incident, "began_ms") / 1000, 0);
+		json_array_insert_new(rows, 0, row);
+	}
+	return rows;
+}
+
+/* Of those that the nodes report, however many that are; the newest first. */
+static json_t *
+make_events(const json_t *judged, int64_t now)
+{
+	AUTO(timeline) timeline = {.keeps_all = true};
+	json_auto_t *merged = NULL;
+	json_t *rows = json_array();
+
+	FOR_EACH_ITEM (node, member(judged, "nodes"))
+		for (size_t i = 0; i < EVENT_LOG_LATEST; i++)
+			timeline_add(json_array_get(member(node, "status.history"), i),
+			    &timeline);
+	timeline_merge(&timeline);
+	merged = timeline_list(
+	    &timeline, timeline.count > EVENT_LOG_LATEST
+			   ? timeline.at[timeline.count - EVENT_LOG_LATEST].time
+			   : 0);
+	FOR_EACH_ITEM (entry, merged) {
+		json_int_t time = member_integer(entry, "time_ms");
+		json_t *row = json_pack("{s:O}", "text", member(entry, "text"));
+		AUTO(text) names = {0};
+
+		FOR_EACH_ITEM (name, member(entry, "seen_by"))
+			text_add_item(&names, json_string_value(name));
+		member_set_string(row, "witnesses", text_string(&names));
+		event_words_set_time(row, time / 1000, now - time);
+		json_array_insert_new(rows, 0, row);
+	}
+	return rows;
+}
+
+void
+history_section_add(struct text *page, const struct cluster *cluster,
+    const json_t *judged, const struct page_view *view)
+{
+	const struct period *period = view->period ? view->period : period_find("");
+	/* The present second is a part of it. */
+	int64_t now = (view->second + 1) * 1000;
+	struct review review = {
+	    .chronicle = view->chronicle, .since = now - period->length, .until = now};
+	json_t *incidents, *events = make_events(judged, now - 1000);
+
+	headline_complete_review(member(judged, "service"), &review);
+	incidents = make_incidents(&review);
+	html_add(page, heading, make_heading(&review, period));
+	if (review_known_since(&review) < now)
+		history_picture_add(page, cluster, &review);
+	html_add(page, lists,
+	    json_pack("{s:b, s:b, s:b, s:i, s:s, s:o, s:o}", "has_incidents",
+		json_array_size(incidents) > 0, "has_more",
+		json_array_size(incidents) >= SUMMARY_INCIDENTS, "has_events",
+		json_array_size(events) > 0, "refresh", view->refresh, "period",
+		period->name, "incidents", incidents, "events", events));
+}

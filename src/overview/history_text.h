@@ -1,0 +1,15 @@
+/* The object of timeline_query.h as text for a terminal. Pure. */
+#ifndef CMONHA_OVERVIEW_HISTORY_TEXT_H
+#define CMONHA_OVERVIEW_HISTORY_TEXT_H
+
+#include <jansson.h>
+
+#include "base/text.h"
+
+/*
+ * Appends the events, if it has that member; a line for each missing node; the
+ * availability; and the incidents.
+ */
+void history_text_add(struct text *text, const json_t *found);
+
+#endif

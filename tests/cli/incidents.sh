@@ -1,0 +1,85 @@
+# shellcheck shell=sh
+# Every node knows every outage, once: with 90 days of records, a full disk, a lost node and a replaced one.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+NODES="cc1 cc2 cc3"
+EVENTS=/var/lib/cmonha-ui/events
+
+# finds HOST FILTER [OPTION…]: its history satisfies this condition of jq.
+finds() { target=$1 filter=$2 && shift 2 && host exec "$target" cmonha-ui history --incidents --json "$@" | jq -e -n "input | $filter"; }
+gets() { host exec "$1" curl -s -m 20 "http://127.0.0.1:9201$2"; }
+shows() { gets "$1" "$2" | grep -qF -e "$3"; }
+# By its own records alone.
+counts() { gets "$1" /metrics | grep -qx "cmonha_outages{period=\"hour\"} $2"; }
+begins_with() { host exec "$1" cmonha-ui status --cluster | head -n 1 | grep -qE "$2"; }
+is_served() { begins_with "$1" "^users: served since .* UTC, at http://$VIP:81/$"; }
+web_uis() { for node in $NODES; do sim "$node" ui "$1" >/dev/null; done; }
+has_waited() { reports "$1" '.service.served == false and now * 1000 > .service.since_ms + 2500'; }
+
+# shellcheck disable=SC2086 # a list
+HOSTS_ELECTIONS=no host up $NODES
+for node in $NODES; do
+	exits 0 "$node" systemctl start cmon
+	configure "$node" "$NODES" ui.follow=no cluster.advert_interval=250ms
+done
+eventually "cc1 does not become the leader" host lead cc1
+exits 0 cc1 cmonha-ui apply
+eventually "cc1 does not take the virtual IP" holds cc1
+for node in cc2 cc3; do exits 0 "$node" cmonha-ui apply; done
+eventually "users are not served" is_served cc2
+exits 0 cc2 cmonha-ui history --incidents --since 1w
+says out "available 100 %, no outage"
+says out "until then is unknown"
+lacks out "SEEN BY"
+
+# The active node's disk is full. The outage counts while it lasts.
+exits 0 cc1 sh -c "cp -R $EVENTS /run/kept && mount -t tmpfs -o size=64k full $EVENTS && cp -R /run/kept/. $EVENTS &&
+	for file in $EVENTS/watcher $EVENTS/days/*; do yes '' | head -c \$((4096 - \$(stat -c %s \$file) % 4096)) >>\$file; done
+	! cat /dev/zero >$EVENTS/filler"
+web_uis down
+eventually "the outage is not reported" begins_with cc2 "^users: NOT served since .* UTC. The leader's web interface does not respond.$"
+eventually "the outage is not noticed" has_waited cc1
+is "the outage that lasts is missing" finds cc2 '.availability.outages == 1 and .availability.percent < 100 and
+	any(.incidents[]; .ongoing and .waited_ms > 2000)' >/dev/null
+is "the page does not say so" shows cc3 /overview '<h1 class="critical">Users are not served</h1>'
+web_uis up
+for node in $NODES; do eventually "$node lacks the outage" counts "$node" 1; done
+exits 1 cc1 grep -rq '"outage"' "$EVENTS"
+
+# That node is lost, and replaced by one that knows nothing.
+ip link set cc1 down
+eventually "the loss is not noticed" has_waited cc2
+eventually "cc2 does not become the leader" host lead cc2
+for node in cc2 cc3; do eventually "$node lacks the second outage" counts "$node" 2; done
+eventually "cc1 is not lost" finds cc3 'any(.incidents[]; .whole_ms == null)'
+exits 0 cc3 cmonha-ui history --json
+is "an outage is lost with its node: $(jq -c '.incidents' out)" jq -e '.availability.outages == 2 and .missing[0].node == "cc1" and
+	(.incidents | map(select(.waited_ms > 0)) | .[0].cause == "the web UI of cc1 (leader) did not answer" and
+	.[1].cause == "cc1 (leader, virtual IP) was lost" and .[1].leader.to == "cc2" and .[1].whole_ms == null)' out >/dev/null
+eventually "the page does not say since when" shows cc3 /overview "cc1 has been away for "
+exits 0 cc1 umount -l "$EVENTS"
+exits 0 cc1 cmonha-ui remove
+exits 1 cc1 test -e /run/cmonha-ui/events
+ip link set cc1 up
+exits 0 cc1 cmonha-ui apply
+eventually "the new node does not catch up" counts cc1 2
+eventually "the cluster is not whole again" finds cc1 '.availability.outages == 2 and all(.incidents[]; .whole_ms != null)'
+
+# One node has 90 days at a hundred events a day. They take several pages.
+"$repository/tests/sim/history-records" records 90 >/dev/null
+rm "records/$(date -u +%F)"
+made_up=$(cat records/* | grep -c '"kind":"outage"')
+tar -cC records . | host exec cc2 tar -xC "$EVENTS/days"
+exits 0 cc3 systemctl restart cmonha-ui-watch
+is "the 90 days are not read from another node" finds cc1 ".availability.outages == $made_up + 2" >/dev/null
+has_all() { [ "$(host exec cc3 sh -c "cat $EVENTS/days/*" | grep -c '"kind":"outage"')" -ge $((made_up + 2)) ]; }
+eventually "the 90 days are not copied" has_all
+eventually "the month is not drawn" shows cc3 '/overview?period=month' '<rect class="outage" x="0.'
+is "the plain route has other nodes' events" test "$(gets cc3 /history | jq -c '[.events[].observer] | unique')" = '["cc3"]'
+is "a wrong time is accepted" shows cc3 '/history?since=yesterday' "since must be"
+# shellcheck disable=SC2016 # for the inner shell
+exits 0 cc3 sh -c 'curl -s -m 20 -u "stats:$(sed -n "s/^stats *//p" /etc/cmonha-ui/stats.passwords)" "http://10.0.0.103:9600/still?period=week"'
+says out "The last week</h2>"
+says out '<a href="/?period=week">Resume refresh'

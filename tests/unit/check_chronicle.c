@@ -1,0 +1,318 @@
+/* Which events make one incident, what each node did, and the availability. */
+#include "events.h"
+#include "history/availability.h"
+#include "history/chronicle.h"
+
+#define NOW 10000000
+
+static struct cluster cluster;
+
+/* From second 100 on cc1 leads and has the virtual IP. */
+static void
+install(void)
+{
+	static const char *const names[] = {"cc1", "cc2", "cc3"};
+
+	begin();
+	cluster.node_count = 0;
+	FOR_EACH_OF (name, names) {
+		snprintf(
+		    cluster.nodes[cluster.node_count++].name, NAME_LENGTH, "%s", *name);
+		add(90, *name, "started", *name, "");
+		add(95, *name, "leader", "cc1", "");
+	}
+	add(100, "cc1", "address-taken", "cc1", "");
+}
+
+static json_t *
+make(void)
+{
+	AUTO(timeline) timeline = merge();
+
+	return chronicle_make(&timeline, &cluster, 0, NOW, SIZE_MAX);
+}
+
+/* Lines of the second, the wait and the sentence. */
+static void
+expect_during(int64_t unserved_since, const char *wanted)
+{
+	json_auto_t *chronicle = make();
+	const struct review review = {chronicle, 0, NOW, unserved_since, "No leader."};
+	json_auto_t *incidents = availability_list_incidents(&review, SIZE_MAX);
+	AUTO(text) lines = {0};
+
+	FOR_EACH_ITEM (incident, incidents) {
+		text_addf(
+		    &lines, "%lld [", member_integer(incident, "began_ms") / 1000);
+		availability_add_wait(&lines, incident);
+		text_addf(&lines, "] %s\n", member_string(incident, "text"));
+	}
+	ck_assert_str_eq(text_string(&lines), wanted);
+}
+
+static void
+expect(const char *wanted)
+{
+	expect_during(0, wanted);
+}
+
+/* In seconds. */
+static void
+expect_lane(const char *path, const char *wanted)
+{
+	json_auto_t *chronicle = make();
+	AUTO(text) times = {0};
+
+	FOR_EACH_ITEM (time, member(member(chronicle, "nodes"), path))
+		text_addf(&times, "%s%lld", times.length ? " " : "",
+		    json_integer_value(time) / 1000);
+	ck_assert_str_eq(text_string(&times), wanted);
+}
+
+static void
+expect_total(int64_t since, int64_t unserved_since, const char *wanted)
+{
+	json_auto_t *chronicle = make();
+	json_auto_t *total = availability_make(
+	    &(struct review){chronicle, since, NOW, unserved_since, ""});
+	AUTO(text) words = {0};
+
+	availability_add_percent(&words, total);
+	text_addf(&words, ", ");
+	availability_add_outages(&words, total);
+	text_addf(
+	    &words, "; %lld s unknown", member_integer(total, "unknown_ms") / 1000);
+	ck_assert_str_eq(words.data, wanted);
+}
+
+/* As cc2 and cc3 see it. */
+static void
+both_see(int second, const char *kind, const char *node)
+{
+	add(second, "cc2", kind, node, "");
+	add(second, "cc3", kind, node, "");
+}
+
+static void
+lose_cc1(int second)
+{
+	both_see(second, "node-lost", "cc1");
+	add(second + 2, "cc2", "address-taken", "cc2", "");
+	both_see(second + 3, "leader", NULL);
+	both_see(second + 6, "leader", "cc2");
+	add(second + 6, "cc2", "outage", NULL,
+	    "'duration_ms':6000,'causes':['no-leader']");
+}
+
+static void
+boot(int second, const char *node, const char *witness)
+{
+	add(second, node, "started", node, "");
+	add(second, witness, "node-back", node, "");
+}
+
+START_TEST(an_installation_is_none)
+{
+	add(91, "cc1", "node-lost", "cc4", "");
+	add(98, "cc4", "apply", "cc4", "'generation':1");
+	add(500, "cc2", "apply", "cc2", "'generation':2");
+	expect("");
+	expect_total(0, 0, "100 %, no outage; 0 s unknown");
+	expect_total(40000, 0, "100 %, no outage; 60 s unknown");
+}
+END_TEST
+
+START_TEST(a_night)
+{
+	lose_cc1(1000);
+	both_see(1100, "leader", NULL);
+	both_see(1144, "leader", "cc3");
+	add(1144, "cc2", "outage", NULL, "'duration_ms':44000,'causes':['no-leader']");
+	boot(1283, "cc1", "cc2");
+	add(2013, "cc2", "outage", NULL, "'duration_ms':13000,'causes':['no-server']");
+	expect(
+	    "1000 [6 s] cc1 (leader, virtual IP) was lost; leader cc1 -> cc2; "
+	    "virtual IP cc1 -> cc2; whole again after 4 min 43 s\n"
+	    "1100 [44 s] cc2 stopped leading, while cc1 was away; leader cc2 -> cc3; "
+	    "whole again after 3 min 3 s\n"
+	    "2000 [13 s] no web UI answered\n");
+	expect_lane("cc1.led", "95 1000");
+	expect_lane("cc1.held", "100 1000");
+	expect_lane("cc1.away", "1000 1283");
+	expect_lane("cc2.held", "1002");
+	expect_lane("cc3.led", "1144");
+	expect_total(0, 0,
+	    "99.36 %, 3 outages, 1 min 3 s in all, the longest 44 s; 0 s unknown");
+	expect_total(1140000, 0,
+	    "99.80 %, 2 outages, 17 s in all, the longest 13 s; 0 s unknown");
+}
+END_TEST
+
+START_TEST(a_drain_and_its_reboot_are_one)
+{
+	add(1000, "cc1", "drain", "cc1",
+	    "'duration_ms':1800000,'author':'root','reason':'kernel'");
+	add(1001, "cc1", "address-released", "cc1", "");
+	add(1001, "cc2", "address-taken", "cc2", "");
+	both_see(1120, "leader", NULL);
+	both_see(1121, "node-lost", "cc1");
+	both_see(1125, "leader", "cc3");
+	add(1125, "cc2", "outage", NULL, "'duration_ms':5000");
+	boot(1200, "cc1", "cc2");
+	add(1300, "cc1", "undrain", "cc1", "");
+	expect(
+	    "1000 [5 s, planned] cc1 was drained by root (kernel); then cc1 was away; "
+	    "leader cc1 -> cc3; virtual IP cc1 -> cc2; users waited from "
+	    "1970-01-01 00:18:40 UTC; whole again after 5 min\n");
+	expect_lane("cc1.drained", "1000 1300");
+	expect_total(0, 0, "99.949 %, 1 outage of 5 s; 5 s planned; 0 s unknown");
+}
+END_TEST
+
+START_TEST(a_drain_does_not_excuse_another_node)
+{
+	add(1000, "cc3", "drain", "cc3", "'duration_ms':600000,'author':'root'");
+	lose_cc1(1000 + (_i ? 5 : 100));
+	{
+		json_auto_t *chronicle = make();
+
+		ck_assert_uint_eq(json_array_size(member(chronicle, "outages")), 2);
+		ck_assert_uint_eq(json_array_size(member(chronicle, "planned")), 0);
+	}
+	expect_lane("cc3.drained", "1000 1600");
+}
+END_TEST
+
+START_TEST(a_node_that_is_cut_off_is_not_believed)
+{
+	add(1000, "cc3", "node-lost", "cc1", "");
+	add(1000, "cc3", "node-lost", "cc2", "");
+	add(1001, "cc1", "node-lost", "cc3",
+	    "'served_since_ms':100000,'served_until_ms':1004000");
+	add(1001, "cc2", "node-lost", "cc3", "");
+	add(1003, "cc3", "leader", NULL, "");
+	add(1003, "cc3", "address-taken", "cc3", "");
+	add(1060, "cc1", "node-back", "cc3",
+	    "'served_since_ms':100000,'served_until_ms':1060000");
+	add(1060, "cc3", "leader", "cc1", "");
+	add(1060, "cc3", "outage", NULL, "'duration_ms':60000");
+	add(1061, "cc3", "address-released", "cc3", "");
+	expect("1001 [no] cc3 was lost; whole again after 59 s\n");
+	expect_lane("cc1.away", "");
+	expect_lane("cc1.led", "95");
+	expect_lane("cc1.held", "100");
+}
+END_TEST
+
+START_TEST(all_nodes_were_down)
+{
+	add(4000, "cc2", "started", "cc2", "'served_until_ms':1000000");
+	add(4001, "cc1", "started", "cc1", "'served_until_ms':1000000");
+	add(4002, "cc2", "node-lost", "cc3", "");
+	add(4004, "cc2", "address-taken", "cc2", "");
+	add(4008, "cc2", "leader", "cc2", "");
+	add(4008, "cc2", "outage", NULL, "'duration_ms':3008000,'causes':['down']");
+	boot(4100, "cc3", "cc2");
+	expect("1000 [50 min] nodes were down; then cc3 was lost; leader cc1 -> cc2; "
+	       "virtual IP cc1 -> cc2; whole again after 51 min\n");
+	expect_lane("cc1.away", "1000 4001");
+	expect_lane("cc1.held", "100 1000");
+	expect_total(0, 0, "69.6 %, 1 outage of 50 min; 0 s unknown");
+}
+END_TEST
+
+START_TEST(outages_in_quick_succession_stay_apart)
+{
+	for (int second = 1000; second <= 1007; second += 7) {
+		both_see(second, "leader", NULL);
+		both_see(second + 5, "leader", "cc1");
+		add(second + 5, "cc1", "outage", NULL, "'duration_ms':5000");
+	}
+	expect("1000 [5 s] cc1 stopped leading; leader cc1 again\n"
+	       "1007 [5 s] cc1 stopped leading; leader cc1 again\n");
+}
+END_TEST
+
+START_TEST(a_node_that_was_removed_is_not_waited_for)
+{
+	add(1000, "cc1", "node-lost", "cc3", "");
+	expect("1000 [no] cc3 was lost; not whole yet\n");
+	add(1600, "cc1", "apply", "cc1", "");
+	expect("1000 [no] cc3 was lost; not whole yet\n");
+	cluster.node_count = 2;
+	expect("1000 [no] cc3 was lost; whole again after 10 min\n");
+}
+END_TEST
+
+START_TEST(the_outage_that_lasts_counts)
+{
+	expect_during(NOW - 99000, "9901 [1 min 39 s so far] No leader.\n");
+	expect_total(0, NOW - 99000, "99.00 %, 1 outage of 1 min 39 s; 0 s unknown");
+	both_see(9902, "node-lost", "cc1");
+	expect_during(NOW - 99000,
+	    "9902 [1 min 39 s so far] cc1 (leader, virtual IP) was lost; not whole yet\n");
+}
+END_TEST
+
+START_TEST(without_records_nothing_is_known)
+{
+	json_array_clear(events);
+	add(50, "cc1", "apply", "cc1", "");
+	expect_total(1000, 0, "unknown, no outage; 9999 s unknown");
+}
+END_TEST
+
+/* Whatever the nodes report, the incidents have every outage once. */
+START_TEST(any_events)
+{
+	static const char *const kinds[] = {"started", "leader", "node-lost",
+	    "node-back", "address-taken", "address-released", "outage", "drain",
+	    "undrain", "apply", "new"};
+	static const char *const names[] = {"cc1", "cc2", "cc3", "cc4", NULL};
+	unsigned seed = (unsigned)_i;
+	json_auto_t *chronicle = NULL;
+	json_int_t waited = 0, recorded = 0;
+
+	for (int i = 0; i < 300; i++) {
+		AUTO_FREE char *more =
+		    format_string("'duration_ms':%d,'served_until_ms':%d",
+			rand_r(&seed) % 20000, rand_r(&seed) % 2000000);
+
+		add(1 + rand_r(&seed) % 2000, names[rand_r(&seed) % 4],
+		    kinds[rand_r(&seed) % COUNT_OF(kinds)], names[rand_r(&seed) % 5],
+		    more);
+	}
+	chronicle = make();
+	FOR_EACH_ITEM (incident, member(chronicle, "incidents"))
+		waited += member_integer(incident, "waited_ms");
+	{
+		AUTO(timeline) timeline = merge();
+
+		FOR_EACH_IN (event, &timeline)
+			recorded += event->kind == EVENT_OUTAGE ? event->duration : 0;
+	}
+	ck_assert_int_eq(waited, recorded);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("chronicle");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_checked_fixture(cases, install, end);
+	tcase_add_test(cases, an_installation_is_none);
+	tcase_add_test(cases, a_night);
+	tcase_add_test(cases, a_drain_and_its_reboot_are_one);
+	tcase_add_loop_test(cases, a_drain_does_not_excuse_another_node, 0, 2);
+	tcase_add_test(cases, a_node_that_is_cut_off_is_not_believed);
+	tcase_add_test(cases, all_nodes_were_down);
+	tcase_add_test(cases, outages_in_quick_succession_stay_apart);
+	tcase_add_test(cases, a_node_that_was_removed_is_not_waited_for);
+	tcase_add_test(cases, the_outage_that_lasts_counts);
+	tcase_add_test(cases, without_records_nothing_is_known);
+	tcase_add_loop_test(cases, any_events, 0, 20);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
