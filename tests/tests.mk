@@ -109,7 +109,7 @@ check-cluster: ## apply --cluster over real ssh, in the lab: a connection lost a
 check-browser: ## The pages in Chromium, and a UI that is open while the leader moves. Installs Chromium by apt
 	@tests/setup browser
 	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/browser/run $(DEB) $(SCREENSHOTS)'
+	@$(PROVE) 'tests/browser/run $(DEB)'
 
 ROUNDS ?= 1
 check-person: ## A person in Chromium who works while things happen to the cluster: do they notice? ROUNDS=N; EVENTS="leader power …"
@@ -117,8 +117,9 @@ check-person: ## A person in Chromium who works while things happen to the clust
 	@$(MAKE) --no-print-directory deb
 	@$(PROVE) 'tests/browser/person $(DEB) --rounds $(ROUNDS) $(EVENTS:%=--only %)'
 
-screenshots: SCREENSHOTS = $(CURDIR)/tests/browser
-screenshots: check-browser ## The same, and the picture of the README is taken again
+screenshots: $(INSTALLED) ## Draw the picture of the README again
+	@tests/setup browser
+	@tests/hosts/run $(BUILD)/installed tests/browser/picture tests/browser/leader.png
 
 demo: ## See it live: somebody works in the web UI while nodes fail. KEEP=1 leaves the nodes up, to look around
 	@KEEP=$(KEEP) tests/lab/demo
@@ -140,10 +141,10 @@ soak: ## Query the checks 200 times a second for an hour, or MINUTES=…: no lea
 	@$(MAKE) --no-print-directory deb
 	@tests/lab/soak $(DEB) $(if $(filter file,$(origin MINUTES)),,--minutes $(MINUTES))
 
-check-history: ## Pull plugs in the lab, and compare the recorded outages with what a client has measured
+check-history: ## Break the lab, and compare the incidents with what a client has measured; NIGHT_MINUTES=20 for longer
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/lab/end-to-end $(DEB) history'
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) history web-ui-night'
 
 slow-network: ## Lose and delay frames for 30 minutes, or MINUTES=…: no failover
 	@tests/setup lab
