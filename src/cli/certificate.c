@@ -1,79 +1,77 @@
-#include <ctype.h>
 #include <stdio.h>
 #include <sysexits.h>
 
 #include "apply/context.h"
 #include "base/pem_bundle.h"
-#include "base/self_signed.h"
 #include "cli/command.h"
+#include "cli/server_names.h"
+#include "host/certificate_received.h"
 
-#define DEFAULT_FILE CONFIG_DIRECTORY "/certificate.pem"
-/* Apple's systems refuse a server's certificate that lasts longer, even a trusted one.
- */
-#define VALID_DAYS 825
-/* RFC 1035, 2.3.4. */
-#define DNS_NAME_MAX  253
-#define DNS_LABEL_MAX 63
+#define DEFAULT_FILE CONFIG_DIRECTORY "/" SELF_SIGNED_NAME
 
-/* A host name, whose first label may be "*". */
+/* Also of a file whose key is elsewhere, or lost. False if it has no certificate. */
 static bool
-is_dns_name(const char *name)
+read_names(const char *path, struct server_names *names)
 {
-	const char *label = starts_with(name, "*.") ? name + 2 : name;
+	AUTO(pem_bundle) bundle = {0};
+	AUTO_SECRET content = {0};
+	AUTO(text) why = {0};
+	const X509 *leaf;
 
-	for (;;) {
-		size_t length = 0;
-
-		while (isalnum((unsigned char)label[length]) || label[length] == '-')
-			length++;
-		if (length == 0 || length > DNS_LABEL_MAX || label[0] == '-' ||
-		    label[length - 1] == '-')
-			return false;
-		/* A last label of digits is a mistyped address. */
-		if (label[length] != '.')
-			return !label[length] && strspn(label, "0123456789") < length &&
-			       strlen(name) <= DNS_NAME_MAX;
-		label += length + 1;
-	}
+	if (file_read_trusted(path, &content, &why) == 0)
+		pem_bundle_add(&bundle, path, &content, &why);
+	leaf = pem_bundle_leaf(&bundle);
+	if (!leaf && bundle.certificate_count)
+		leaf = bundle.certificates[0];
+	if (leaf)
+		server_names_add_certified(names, leaf);
+	return leaf != NULL;
 }
 
-struct names {
-	const char *at[VALUES_MAX + COUNT_OF((struct prefix_list){0}.at)];
-	size_t count;
-};
-
-static void
-names_add(struct names *names, const char *name)
+/* Of the cluster's certificate: as an apply would take it, or else as it is served. */
+static bool
+read_names_in_use(const struct context *context, struct server_names *names)
 {
-	for (size_t i = 0; i < names->count; i++)
-		if (strcasecmp(names->at[i], name) == 0)
-			return;
-	names->at[names->count++] = name;
+	const struct cluster *cluster = &context->cluster;
+	const char *root = context->machine.root;
+	AUTO(certificate_source) source = {0};
+
+	if (!*cluster->certificate)
+		return false;
+	if (certificate_received_choose(root, cluster, &source) < 0)
+		return read_names(BELOW(root, cluster->certificate), names) ||
+		       read_names(BELOW(root, SERVED_CERTIFICATE), names);
+	server_names_add_certified(names, source.leaf);
+	return true;
 }
 
 static int
 write_certificate(
-    const struct context *context, const struct values *words, const char *path)
+    const struct context *context, const struct arguments *arguments, const char *path)
 {
-	const struct prefix_list *vips = &context->cluster.vips;
-	char addresses[COUNT_OF(vips->at)][ADDRESS_TEXT_MAX];
-	struct names names = {0};
-	AUTO(text) list = {0};
-	AUTO_SECRET pem = {0};
+	const struct values *words = &arguments->words;
+	AUTO(server_names) before = {0}, names = {0};
+	AUTO(text) dropped = {0};
+	int status;
 
+	/* The file of --output may be for another purpose than the cluster's. */
+	if (!(arguments->output && read_names(path, &before)) &&
+	    !read_names_in_use(context, &before))
+		read_names(path, &before);
 	for (size_t i = 0; i < words->count; i++)
-		names_add(&names, words->at[i]);
-	for (size_t i = 0; i < vips->count; i++)
-		names_add(&names, address_format(&vips->at[i].address, addresses[i]));
-	if (self_signed_make(names.at, names.count, VALID_DAYS, &pem) < 0)
-		return EX_SOFTWARE;
-	if (file_replace(path, &pem, 0600) < 0)
-		return EX_CANTCREAT;
-	for (size_t i = 0; i < names.count; i++)
-		text_add_item(&list, names.at[i]);
-	printf("Wrote %s: a private key and a self-signed certificate\n"
-	       "for %s, valid for %d days.\n",
-	    path, text_string(&list), VALID_DAYS);
+		server_names_add(&names, words->at[i]);
+	for (size_t i = 0; !words->count && i < before.count; i++)
+		if (server_name_is_valid(before.at[i]))
+			server_names_add(&names, before.at[i]);
+	server_names_add_vips(&names, &context->cluster);
+	status = server_names_certify(&names, path);
+	if (status)
+		return status;
+	server_names_print_certified(&names, path);
+	server_names_list(&before, &names, &dropped);
+	if (dropped.length)
+		printf("It lacks these names of the previous certificate: %s.\n",
+		    dropped.data);
 	return 0;
 }
 
@@ -127,16 +125,13 @@ command_certificate(const struct arguments *arguments)
 	const struct cluster *cluster = &context->cluster;
 	const char *output = arguments->output, *target, *path;
 	AUTO_FREE char *absolute = NULL;
-	struct address address;
 	int status;
 
 	for (size_t i = 0; i < arguments->words.count; i++) {
 		char *name = arguments->words.at[i];
 
-		if (!is_dns_name(name) && address_parse(name, &address))
-			return usage_error("certificate",
-			    "\"%s\" is neither a DNS name, such as cc.example.com, nor an "
-			    "IP address",
+		if (!server_name_is_valid(name))
+			return usage_error("certificate", SERVER_NAME_INVALID,
 			    text_make_printable(name));
 	}
 	if (output && !*output)
@@ -154,7 +149,7 @@ command_certificate(const struct arguments *arguments)
 		    path);
 		return EX_CANTCREAT;
 	}
-	status = write_certificate(context, &arguments->words, path);
+	status = write_certificate(context, arguments, path);
 	if (status)
 		return status;
 	absolute = output ? realpath(output, NULL) : NULL;

@@ -31,6 +31,31 @@ is "the file was replaced" cmp -s $made first.pem
 expect 0 certificate --root "$here/image" --force
 is "the serial number is the same" test "$(openssl x509 -noout -serial -in $made)" != "$(openssl x509 -noout -serial -in first.pem)"
 
+# It keeps the names of the one that it replaces, also if that has lost its key, and names those that it drops.
+names='for cc.example.com, *.example.net, 2001:db8::1, 192.0.2.200,'
+says out "$names"
+lacks out 'It lacks'
+openssl x509 -in first.pem >$made
+expect 0 certificate --root "$here/image" --force
+is "the name is lost" trusted_as -verify_hostname cc.example.com
+is "the address is lost" trusted_as -verify_ip 2001:db8::1
+expect 0 certificate --root "$here/image" --force new.example.com 2001:DB8:0::1
+says out 'It lacks these names of the previous certificate: cc.example.com, *.example.net.'
+is_not "it has a name that was not given" trusted_as -verify_hostname cc.example.com
+# foreign OPTION…: a certificate that openssl has made is replaced.
+foreign() {
+	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout foreign.key -out $made "$@" 2>err
+	expect 0 certificate --root "$here/image" --force
+}
+foreign -subj /CN=old.example.com
+says out 'for old.example.com, 192.0.2.200,'
+foreign -subj /CN=unused -addext 'subjectAltName=DNS:a_b.example.com,DNS:ok.example.com,email:dba@example.com'
+says out 'for ok.example.com, 192.0.2.200,'
+says out 'It lacks these names of the previous certificate: a_b.example.com.'
+echo damaged >$made
+expect 0 certificate --root "$here/image" --force
+says out 'for 192.0.2.200,'
+
 for name in https://cc.example.com 'a,DNS:b' cc..example.com cc-.example.com 10.0.0.256 10.0.0.200/24 ''; do
 	expect 64 certificate --root "$here/image" --force "$name"
 	says err 'is neither a DNS name'
@@ -54,3 +79,10 @@ for option in '' --force; do
 done
 expect 0 apply --root "$here/image" --node cc1 --templates "$repository/build/templates"
 is "the copy is not the certificate" test "$(openssl x509 -in image/etc/ui.pem)" = "$(openssl x509 -in image/etc/cmonha-ui/haproxy.pem)"
+
+# The served copy still has the names of a file that was deleted.
+expect 0 certificate --root "$here/image" --force served.example.com
+expect 0 apply --root "$here/image" --node cc1 --templates "$repository/build/templates"
+rm image/etc/ui.pem
+expect 0 certificate --root "$here/image"
+says out 'for served.example.com, 192.0.2.200,'
