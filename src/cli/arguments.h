@@ -27,6 +27,7 @@ struct arguments {
 	const char *duration, *reason; /* of drain */
 	const char *since;             /* of history */
 	bool incidents;                /* of history */
+	const char *certificate;       /* of init */
 	struct values skipped;         /* nodes, of apply --cluster */
 	bool all, cluster, defer, dry_run, force, help, json, list, live, monitoring,
 	    no_start, overwrite, quiet, upgrade, wait, watch;

@@ -3,7 +3,9 @@
 #include <sysexits.h>
 
 #include "base/file.h"
+#include "base/paths.h"
 #include "cli/command.h"
+#include "cli/first_certificate.h"
 #include "cluster/cluster.h"
 #include "cluster/correction.h"
 #include "cluster/skeleton.h"
@@ -38,20 +40,27 @@ join(const struct values *values, struct text *list)
 		text_addf(list, "%s%s", i ? ", " : "", values->at[i]);
 }
 
-/* Writes the file only if `check` would accept it. */
+/* Writes the file only if `check` would accept it, and its certificate can be used. */
 static int
-write_valid(const struct text *file, const char *path, struct cluster *cluster)
+write_valid(const struct text *file, const char *path, struct cluster *cluster,
+    struct first_certificate *certificate)
 {
 	struct problems problems = {.file = path};
-	int result = cluster_parse(file, cluster, &problems);
+	int status = cluster_parse(file, cluster, &problems) < 0 ? EX_CONFIG : 0;
 
 	problems_print(&problems);
-	if (result < 0) {
-		log_warnx("%s was not written", path);
-		return EX_CONFIG;
+	if (status == 0) {
+		file_make_parents(path);
+		status = first_certificate_provide(certificate, cluster);
 	}
-	file_make_parents(path);
-	return file_replace(path, file, 0644) < 0 ? EX_CANTCREAT : 0;
+	if (status) {
+		log_warnx("%s was not written", path);
+		return status;
+	}
+	if (file_replace(path, file, 0644) == 0)
+		return 0;
+	first_certificate_withdraw(certificate);
+	return EX_CANTCREAT;
 }
 
 static int
@@ -70,49 +79,116 @@ refuse(const struct skeleton *skeleton, const char *reason)
 	return usage_error("init", "%s", reason);
 }
 
-int
-command_init(const struct arguments *arguments)
+/* NULL, or why --set cannot go with the certificate. */
+static const char *
+find_contradiction(const char *setting, const struct first_certificate *certificate)
 {
-	const char *path =
-	    arguments->inputs.config ? arguments->inputs.config : CLUSTER_FILE;
-	struct skeleton skeleton = {0};
-	AUTO(text) vips = {0}, nodes = {0}, file = {0};
-	AUTO_FREE struct cluster *cluster = allocate(sizeof(*cluster));
-	const char *reason = NULL;
-	int status;
+	if (certificate->setting && starts_with(setting, "ui.certificate="))
+		return "--certificate excludes --set ui.certificate";
+	if (certificate->is_self_signed && starts_with(setting, "ui.key="))
+		return "a self-signed certificate has its own key: leave out --set ui.key";
+	return NULL;
+}
 
-	join(&arguments->vips, &vips);
-	join(&arguments->nodes, &nodes);
-	skeleton.nodes = text_string(&nodes);
-	/* The default of old files is another one; --set comes later, and wins. */
-	add_setting(&skeleton, "ui", "follow", "yes");
+/* All but the virtual IPs. --set comes last, and wins. NULL, or a reason. */
+static const char *
+add_settings(struct skeleton *skeleton, const struct arguments *arguments,
+    const struct first_certificate *certificate)
+{
+	const char *reason = NULL;
+
+	/* The default of old files is another one. */
+	add_setting(skeleton, "ui", "follow", "yes");
+	if (certificate->setting) {
+		add_setting(skeleton, "ui", "certificate", certificate->setting);
+		add_setting(skeleton, "ui", "shared_login", "yes");
+	}
 	for (size_t i = 0; !reason && i < arguments->forwards.count; i++)
 		reason =
-		    add_setting(&skeleton, "ui", "forward", arguments->forwards.at[i]);
-	for (size_t i = 0; !reason && i < arguments->settings.count; i++)
-		reason = split_setting(&skeleton, arguments->settings.at[i]);
-	if (!reason)
-		reason = add_setting(&skeleton, "cluster", "vip", text_string(&vips));
-	if (reason) {
-		status = usage_error("init", "%s", reason);
-	} else if (file_exists(path) && !arguments->force) {
-		log_warnx("%s already exists (use --force to overwrite)", path);
-		status = EX_CANTCREAT;
-	} else {
-		reason = skeleton_write(&skeleton, &file);
-		status = reason ? refuse(&skeleton, reason)
-				: write_valid(&file, path, cluster);
+		    add_setting(skeleton, "ui", "forward", arguments->forwards.at[i]);
+	for (size_t i = 0; !reason && i < arguments->settings.count; i++) {
+		reason = find_contradiction(arguments->settings.at[i], certificate);
+		if (!reason)
+			reason = split_setting(skeleton, arguments->settings.at[i]);
 	}
-	if (status == 0 && !arguments->quiet && cluster->follow)
+	return reason;
+}
+
+static void
+print_copying(const char *path, const struct cluster *cluster,
+    const struct first_certificate *certificate)
+{
+	bool is_in_place = streq(path, CLUSTER_FILE);
+
+	if (is_in_place)
+		puts(
+		    "Without ssh, copy these files to the same paths on every node, and run\n"
+		    "\"cmonha-ui apply\" on each:");
+	else
+		printf("The nodes need these files, %s in " CONFIG_DIRECTORY ":\n",
+		    certificate->is_self_signed ? "both" : "the first");
+	printf("    %s\n", path);
+	first_certificate_print_files(certificate);
+	if (is_in_place && cluster->stats)
+		puts("    " PASSWORDS_FILE " (the first apply creates it)");
+	puts("Keep the modes of the files, since they protect the secrets.");
+}
+
+static void
+print_outcome(const char *path, const struct cluster *cluster,
+    const struct first_certificate *certificate)
+{
+	if (cluster->follow)
 		puts(
 		    "With ClusterControl 2.4 or later, follow = yes keeps users logged in when "
 		    "the leader\nchanges, but the SSH console then works only in the leader's "
 		    "own web UI;\n--set ui.follow=no keeps the console instead. Earlier "
 		    "versions ask for a new login.");
+	if (certificate->setting) {
+		fputs(cluster->follow ? "\n" : "", stdout);
+		first_certificate_print(certificate);
+		putchar('\n');
+	}
+	printf("wrote %s; %s\n", path,
+	    streq(path, CLUSTER_FILE)
+		? "run \"cmonha-ui apply --cluster\" to apply it to all nodes"
+		: "copy it to every node and run \"cmonha-ui apply\" there");
+	if (certificate->setting)
+		print_copying(path, cluster, certificate);
+}
+
+int
+command_init(const struct arguments *arguments)
+{
+	const char *path =
+	    arguments->inputs.config ? arguments->inputs.config : CLUSTER_FILE;
+	struct skeleton skeleton = {.advises_cluster = arguments->certificate != NULL};
+	AUTO(first_certificate) certificate = {0};
+	AUTO(text) vips = {0}, nodes = {0}, file = {0};
+	AUTO_FREE struct cluster *cluster = allocate(sizeof(*cluster));
+	const char *reason;
+	int status = arguments->certificate ? first_certificate_parse(&certificate,
+						  arguments->certificate, path)
+					    : 0;
+
+	if (status)
+		return status;
+	join(&arguments->vips, &vips);
+	join(&arguments->nodes, &nodes);
+	skeleton.nodes = text_string(&nodes);
+	reason = add_settings(&skeleton, arguments, &certificate);
+	if (!reason)
+		reason = add_setting(&skeleton, "cluster", "vip", text_string(&vips));
+	if (reason)
+		return usage_error("init", "%s", reason);
+	if (file_exists(path) && !arguments->force) {
+		log_warnx("%s already exists (use --force to overwrite)", path);
+		return EX_CANTCREAT;
+	}
+	reason = skeleton_write(&skeleton, &file);
+	status = reason ? refuse(&skeleton, reason)
+			: write_valid(&file, path, cluster, &certificate);
 	if (status == 0 && !arguments->quiet)
-		printf("wrote %s; %s\n", path,
-		    streq(path, CLUSTER_FILE)
-			? "run \"cmonha-ui apply --cluster\" to apply it to all nodes"
-			: "copy it to every node and run \"cmonha-ui apply\" there");
+		print_outcome(path, cluster, &certificate);
 	return status;
 }

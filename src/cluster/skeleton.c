@@ -80,10 +80,12 @@ skeleton_write(const struct skeleton *skeleton, struct text *file)
 		else if (strchr(skeleton->settings[i].value, '\n'))
 			reason = "the value of a setting contains a line break";
 	}
-	text_addf(file, "# The cluster file of cmonha-ui: the same on all nodes. "
-			"After a change:\n"
-			"#	cmonha-ui check && cmonha-ui apply\n"
-			"# See \"cmonha-ui help config\" and cmonha-ui.conf(5).\n");
+	text_addf(file,
+	    "# The cluster file of cmonha-ui: the same on all nodes. "
+	    "After a change:\n"
+	    "#	cmonha-ui check && cmonha-ui apply%s\n"
+	    "# See \"cmonha-ui help config\" and cmonha-ui.conf(5).\n",
+	    skeleton->advises_cluster ? " --cluster" : "");
 	add_sections(skeleton, file);
 	text_addf(file,
 	    "\n# A section for each node. Optional keys: priority, interface, roles, pin.\n");

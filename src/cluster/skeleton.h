@@ -19,6 +19,11 @@ struct skeleton {
 	struct setting settings[SETTINGS_MAX];
 	size_t count;
 	const char *nodes; /* "NAME=ADDRESS, NAME=ADDRESS" */
+	/*
+	 * The header names `apply --cluster`. Otherwise it stays as it has always been,
+	 * for scripts that run init on each node and compare the files.
+	 */
+	bool advises_cluster;
 };
 
 /*

@@ -48,3 +48,73 @@ preempt = yes"
 absent other.conf
 expect 73 init "$@" --config good.conf/below
 expect 73 init "$@" --config ''
+
+# --certificate: a self-signed one is made beside the cluster file.
+absent new/made/certificate.pem
+has_line() { is "$1 lacks the line $2" grep -qxF -- "$2" "$1"; }
+is_valid_for() { openssl verify -CAfile safe/certificate.pem -purpose sslserver "$@" safe/certificate.pem >/dev/null 2>&1; }
+expect 0 init "$@" --vip 10.0.0.201 --config safe/cluster.conf --certificate self-signed:cc.example.com,cc
+silent err
+says out HSTS
+has_line out '    safe/cluster.conf'
+has_line out '    safe/certificate.pem'
+has_line safe/cluster.conf 'certificate = /etc/cmonha-ui/certificate.pem'
+has_line safe/cluster.conf 'shared_login = yes'
+says safe/cluster.conf 'cmonha-ui apply --cluster'
+mode safe/certificate.pem 600
+for address in 10.0.0.200 10.0.0.201; do is "it is not valid for $address" is_valid_for -verify_ip $address; done
+for name in cc.example.com cc; do is "it is not valid for $name" is_valid_for -verify_hostname $name; done
+
+# One that exists is never replaced, whether or not it fits.
+cp safe/certificate.pem made.pem
+expect 73 init "$@" --config safe/cluster.conf --certificate self-signed
+expect 0 init "$@" --config safe/cluster.conf --certificate self-signed --force --set ui.shared_login=no
+says out 'Kept the existing safe/certificate.pem'
+lacks out 'does not cover'
+has_line safe/cluster.conf 'shared_login = no'
+expect 0 init "$@" --vip 10.0.0.202 --config safe/cluster.conf --certificate self-signed:cc,new.example.com --force
+says out 'It does not cover new.example.com, 10.0.0.202;'
+same safe/certificate.pem made.pem
+rm safe/cluster.conf
+echo damaged >safe/certificate.pem
+expect 78 init "$@" --config safe/cluster.conf --certificate self-signed --force
+says err 'init replaces no certificate'
+has_line safe/certificate.pem damaged
+absent safe/cluster.conf
+ln -sf nowhere safe/certificate.pem
+expect 78 init "$@" --config safe/cluster.conf --certificate self-signed
+is "the link was replaced" test -L safe/certificate.pem
+rm safe/certificate.pem
+
+# Nothing is left after a refusal or a failure.
+expect 78 init "$@" --config safe/cluster.conf --certificate self-signed --forward 81
+for value in '' cc.example.com selfsigned self-signed:10.0.0.256 'self-signed:a,DNS:b'; do
+	expect 64 init "$@" --config safe/cluster.conf --certificate "$value"
+	says err 'init: --certificate: '
+done
+for setting in ui.certificate=/etc/ui.pem ui.key=/etc/ui.key; do
+	expect 64 init "$@" --config safe/cluster.conf --certificate self-signed --set $setting
+done
+mkdir safe/cluster.conf
+expect 73 init "$@" --config safe/cluster.conf --certificate self-signed --force
+rmdir safe/cluster.conf
+is "files are left: $(ls -A safe)" test -z "$(ls -A safe)"
+
+# The administrator's own is validated, and named by an absolute path that still leads through certbot's link.
+mkdir archive live
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=cc.example.com -addext subjectAltName=DNS:cc.example.com \
+	-keyout archive/key1.pem -out archive/chain1.pem 2>err
+ln -s ../archive/chain1.pem live/fullchain.pem
+expect 78 init "$@" --config safe/cluster.conf --certificate live/fullchain.pem
+says err 'has no private key'
+absent safe/cluster.conf
+expect 0 init "$@" --config safe/cluster.conf --certificate live/fullchain.pem --set "ui.key=$PWD/archive/key1.pem"
+has_line out "    $PWD/archive/key1.pem"
+ln -s ../archive/key1.pem live/privkey.pem
+expect 0 init "$@" --config safe/cluster.conf --certificate live/fullchain.pem --force
+has_line safe/cluster.conf "certificate = $(pwd -P)/live/fullchain.pem"
+has_line safe/cluster.conf 'shared_login = yes'
+has_line out "    $(pwd -P)/live/privkey.pem"
+says out 'It does not cover 10.0.0.200'
+lacks out HSTS
+absent safe/certificate.pem
