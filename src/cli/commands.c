@@ -25,6 +25,8 @@ static const struct option_row init_options[] = {
     {"node", OPTION(REQUIRED, nodes, "NAME=ADDRESS"), "name and address of a node"},
     {"forward", OPTION(REPEATED, forwards, "LIST"),
 	"ports to forward, as LISTEN:PORT, …"},
+    {"certificate", OPTION(VALUE, certificate, "FILE"),
+	"FILE, or self-signed[:NAME,…]; also shares logins"},
     {"set", OPTION(REPEATED, settings, "SECTION.KEY=VALUE"), "set any other key"},
     {"config", OPTION(VALUE, inputs.config, "FILE"),
 	"file to write (default: " CLUSTER_FILE ")"},

@@ -127,8 +127,8 @@ START_TEST(synopsis)
 	arguments_synopsis(command_find("init"), &text);
 	ck_assert_str_eq(text_string(&text),
 	    "usage: cmonha-ui init --vip ADDRESS… --node NAME=ADDRESS…\n"
-	    "                      [--forward LIST]… [--set SECTION.KEY=VALUE]…\n"
-	    "                      [--config FILE] [--force]\n");
+	    "                      [--forward LIST]… [--certificate FILE]\n"
+	    "                      [--set SECTION.KEY=VALUE]… [--config FILE] [--force]\n");
 	text_clear(&text);
 	arguments_synopsis(command_find("version"), &text);
 	ck_assert_str_eq(text_string(&text), "usage: cmonha-ui version\n");
