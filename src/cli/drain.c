@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "base/value.h"
 #include "cli/command.h"
+#include "cli/drain_notice.h"
 #include "haproxy/requests.h"
 #include "host/drain.h"
 #include "host/event_log.h"
@@ -175,56 +176,30 @@ find_obstacle(const struct context *context, const struct answer *answers, bool 
 	return NULL;
 }
 
-/*
- * Each HAProxy alone knows who uses which web UI, and the next one begins with the
- * first that serves: where people are, unless that one was away when they came.
- */
-static void
-print_displaced(
-    const struct cluster *cluster, const struct node *self, const json_t *status)
-{
-	const char *first = NULL;
-
-	for (size_t i = 0; i < cluster->node_count && cluster_keeps_users(cluster);
-	     i++) {
-		const char *name = cluster->nodes[i].name;
-
-		if (first && &cluster->nodes[i] != self &&
-		    view_count_sessions(status, name))
-			printf(
-			    "users of the web UI of %s are now sent to %s, and may have to log in again\n",
-			    name, first);
-		if (!first && view_has_server(status, name))
-			first = name;
-	}
-}
-
 /* `answers` are from before the move, which has ended the connections. */
 static void
 print_consequences(
     const struct context *context, const struct answer *answers, const char *holder)
 {
+	const struct cluster *cluster = &context->cluster;
 	const struct node *self = context->self;
-	const json_t *own = answers[self - context->cluster.nodes].status;
 	json_auto_t *note = drain_read("");
 	AUTO_FREE char *words = drain_describe(note);
-	unsigned sessions = 0;
+	AUTO(text) lines = {0};
+	AUTO_ANSWERS(now);
 
 	printf("%s is drained %s\n", self->name,
 	    words ? words : "no longer: the drain has expired");
 	printf("the virtual IP is on %s\n", holder ? holder : "no other node");
-	for (size_t i = 0; i < context->cluster.node_count; i++)
-		sessions += view_count_sessions(answers[i].status, self->name);
-	if (sessions)
-		printf(
-		    "its web UI has %u connection%s: these users will have to log in "
-		    "again when it stops\n",
-		    sessions, sessions == 1 ? "" : "s");
-	print_displaced(&context->cluster, self, own);
-	if (member_is(own, "claim", "leader"))
-		puts("its controller leads, and CMON cannot hand that over: an "
-		     "election of 5 to 7.5 s will follow when it stops");
-	puts("afterwards run: cmonha-ui undrain");
+	drain_notice_users(cluster, self, answers, &lines);
+	if (member_is(answers[self - cluster->nodes].status, "claim", "leader"))
+		text_addf(&lines,
+		    "its controller leads, and CMON cannot hand that over: an "
+		    "election of 5 to 7.5 s will follow when it stops\n");
+	/* Asked again, so that two who drain at the same time learn of each other. */
+	query_nodes(cluster, QUERY_MS, -1, now);
+	drain_notice_others(cluster, self, now, &lines);
+	printf("%safterwards run: cmonha-ui undrain\n", text_string(&lines));
 }
 
 /* The move of the virtual IP breaks every connection. */

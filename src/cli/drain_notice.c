@@ -1,0 +1,173 @@
+#include "cli/drain_notice.h"
+
+#include "host/drain.h"
+#include "overview/judgement.h"
+#include "overview/view.h"
+
+/* Neither is a number of people, and a user who is idle shows in neither. */
+struct activity {
+	json_int_t requests; /* of about the last minute; older nodes count none */
+	json_int_t connections;
+};
+
+static void
+add_activity(struct activity *activity, const json_t *status, const char *name)
+{
+	FOR_EACH_ITEM (server, member(status, "haproxy.servers"))
+		if (member_is(server, "name", name))
+			activity->requests +=
+			    (unsigned)member_integer(server, "recent");
+	activity->connections += view_count_sessions(status, name);
+}
+
+static bool
+is_offered(const struct cluster *cluster, const struct answer *answers,
+    const struct node *node)
+{
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (view_has_server(answers[i].status, node->name))
+			return true;
+	return false;
+}
+
+/* The key alone does not tell: a login is made only at the web UIs that serve. */
+static bool
+shares_logins(const struct cluster *cluster, const struct node *self,
+    const struct answer *answers)
+{
+	FOR_EACH_NODE (node, cluster)
+		if (cluster->shared_login && cluster_shows_followers(cluster) &&
+		    node != self && is_offered(cluster, answers, node))
+			return true;
+	return false;
+}
+
+static void
+add_own_users(const struct cluster *cluster, const struct node *self,
+    const struct answer *answers, struct text *lines)
+{
+	struct activity activity = {0};
+	bool is_in_use;
+
+	for (size_t i = 0; i < cluster->node_count; i++)
+		add_activity(&activity, answers[i].status, self->name);
+	is_in_use = activity.requests || activity.connections;
+	if (!is_in_use && !is_offered(cluster, answers, self))
+		return;
+	if (activity.requests)
+		text_addf(lines,
+		    "its web UI has had %lld request%s in the last minute: ",
+		    (long long)activity.requests, activity.requests == 1 ? "" : "s");
+	else if (activity.connections)
+		text_addf(lines, "its web UI has %lld connection%s: ",
+		    (long long)activity.connections,
+		    activity.connections == 1 ? "" : "s");
+	if (shares_logins(cluster, self, answers))
+		text_addf(lines,
+		    "with shared_login, users stay logged in when this node stops, unless "
+		    "every other web UI has been down or restarted since their login\n");
+	else if (is_in_use)
+		text_addf(
+		    lines, "these users will have to log in again when it stops\n");
+	else
+		text_addf(lines,
+		    "its web UI seems idle, but anyone who is logged in there "
+		    "must log in again when it stops\n");
+}
+
+/*
+ * Each HAProxy alone knows who uses which web UI, and the next one begins with the
+ * first that serves: where people are, unless that one was away when they came.
+ */
+static void
+add_displaced(const struct cluster *cluster, const struct node *self,
+    const json_t *status, struct text *lines)
+{
+	const char *first = NULL;
+
+	FOR_EACH_NODE (node, cluster) {
+		struct activity activity = {0};
+
+		add_activity(&activity, status, node->name);
+		if (first && node != self &&
+		    (activity.requests || activity.connections))
+			text_addf(lines,
+			    "users of the web UI of %s are now sent to %s, and may have to log in again\n",
+			    node->name, first);
+		if (!first && view_has_server(status, node->name))
+			first = node->name;
+	}
+}
+
+void
+drain_notice_users(const struct cluster *cluster, const struct node *self,
+    const struct answer answers[static NODES_MAX], struct text *lines)
+{
+	const json_t *own = answers[self - cluster->nodes].status;
+
+	add_own_users(cluster, self, answers, lines);
+	/* A shared login leads each user to a node that has the session. */
+	if (cluster_keeps_users(cluster) && !cluster->shared_login &&
+	    view_has_vip(own, &cluster->vips.at[0].address))
+		add_displaced(cluster, self, own, lines);
+}
+
+/* A node that is rebooting cannot tell, but its peers remember. */
+static bool
+is_drained(const struct cluster *cluster, const struct answer *answers,
+    const struct node *node)
+{
+	const json_t *status = answers[node - cluster->nodes].status;
+
+	for (size_t i = 0; !status && i < cluster->node_count; i++)
+		if (view_knows_drain(answers[i].status, node->name))
+			return true;
+	return json_is_object(member(status, "drain"));
+}
+
+static void
+add_other(const struct node *node, const json_t *status, struct text *lines)
+{
+	AUTO_FREE char *words = drain_describe(member(status, "drain"));
+
+	if (words)
+		text_addf(lines, "%s is also drained, %s\n", node->name,
+		    text_make_printable(words));
+	else
+		text_addf(
+		    lines, "%s is also drained, and does not answer\n", node->name);
+}
+
+void
+drain_notice_others(const struct cluster *cluster, const struct node *self,
+    const struct answer answers[static NODES_MAX], struct text *lines)
+{
+	struct majority majority = judgement_count_majority(cluster, answers);
+	AUTO(text) drained = {0}; /* of the controllers that run */
+	size_t undrained = majority.running;
+
+	FOR_EACH_NODE (node, cluster) {
+		const struct answer *answer = &answers[node - cluster->nodes];
+
+		if (node != self && !is_drained(cluster, answers, node))
+			continue;
+		if (node != self)
+			add_other(node, answer->status, lines);
+		if (judgement_controller_runs(answer)) {
+			text_add_item(&drained, node->name);
+			undrained--;
+		}
+	}
+	if (undrained >= majority.needed || !drained.length)
+		return;
+	text_addf(lines, "warning: no majority of the controllers is left undrained: ");
+	if (majority.running > majority.needed)
+		text_addf(lines,
+		    "only one of %s may be stopped at a time, and the next only when that "
+		    "one is back\n",
+		    drained.data);
+	else
+		text_addf(lines,
+		    "only %zu run and a leader needs %zu, so none of them can be spared\n",
+		    majority.running, majority.needed);
+}
