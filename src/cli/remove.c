@@ -6,57 +6,140 @@
 #include "base/member.h"
 #include "cli/command.h"
 #include "fleet/kept_keys.h"
-#include "overview/query.h"
+#include "overview/judgement.h"
 #include "plan/applied.h"
+#include "programs/ccmgr_server.h"
 
 #define QUERY_MS 1000
 
+/* Whether the others look for a leader, and this node's controller may be that. */
+static bool
+takes_part_in_elections(const struct applied *applied, const struct answer *answers)
+{
+	const json_t *own = answers[applied->self - applied->cluster.nodes].status;
+
+	return applied->self->roles & NODE_CONTROLLER &&
+	       !member_is(own, "controller.mode", "single") &&
+	       !member_is(own, "controller.mode", "pool") &&
+	       (member_is(own, "claim", "leader") ||
+		   judgement_count_majority(&applied->cluster, answers).needed ||
+		   (member_is(own, "controller.mode", "ha") &&
+		       applied->cluster.show != SHOW_ANY));
+}
+
 /*
  * The other nodes find the leader by its check. A package must be removable all the
- * same.
+ * same, so this only appends a warning.
  */
 static void
-warn_if_leader(const struct machine *machine)
+judge_controller(const struct applied *applied, struct text *warning)
 {
-	AUTO_FREE struct applied *applied = applied_read(machine->root);
 	const struct cluster *cluster = &applied->cluster;
+	const struct answer *own;
 	AUTO(text) others = {0};
 	AUTO_ANSWERS(answers);
 
-	if (!applied->self)
-		return;
 	query_nodes(cluster, QUERY_MS, -1, answers);
+	own = &answers[applied->self - cluster->nodes];
 	for (size_t i = 0; i < cluster->node_count; i++)
-		if (answers[i].status && &cluster->nodes[i] != applied->self)
+		if ((answers[i].status || answers[i].refused) && &answers[i] != own)
 			text_add_item(&others, cluster->nodes[i].name);
-	if (others.length && member_is(answers[applied->self - cluster->nodes].status,
-				 "claim", "leader"))
-		log_warnx(
-		    "this node is the leader, and the others (%s) cannot find it without "
-		    "cmonha-ui. Their users and the virtual IP get no data until another "
-		    "controller leads (\"systemctl restart cmon\" here), or cmonha-ui is "
-		    "removed there too. This node's own web UI keeps working",
+	if (!others.length || !takes_part_in_elections(applied, answers))
+		return;
+	if (member_is(own->status, "claim", "leader"))
+		text_addf(warning,
+		    "warning: this node is the leader, and the others (%s) cannot find it "
+		    "without cmonha-ui. Their users and the virtual IP get no data until "
+		    "you stop cmon here or take it out of CMON HA, or cmonha-ui is removed "
+		    "there too. This node's own web UI keeps working",
 		    others.data);
+	else if (judgement_controller_runs(own) || !own->status)
+		text_addf(warning,
+		    "warning: this node's controller %s, and could be elected. The others "
+		    "(%s) would then find no leader, and serve nobody: stop cmon here or "
+		    "take it out of CMON HA, unless you remove cmonha-ui there too",
+		    own->status ? "still runs" : "may still run", others.data);
+	else
+		text_addf(warning,
+		    "this node's controller does not answer; keep cmon stopped here for as "
+		    "long as it is a member of CMON HA");
+}
+
+static bool
+has_vip(const struct cluster *cluster)
+{
+	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+
+	network_local_addresses(addresses);
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (network_find_held(addresses, &vip->address))
+			return true;
+	return false;
+}
+
+/* Says what it has done; after a failure the messages say what is left. */
+static enum apply_result
+remove_and_report(const struct machine *machine, const struct applied *applied)
+{
+	const char *web_ui = BELOW(machine->root, CCMGR_FILE);
+	bool was_applied = machine_has(machine, CLUSTER_FILE_APPLIED);
+	bool was_active = machine->services && has_vip(&applied->cluster);
+	uint64_t stamp = file_stamp(web_ui);
+	enum apply_result result = apply_remove(machine);
+
+	if (result != APPLY_DONE) {
+		log_warnx("the removal is incomplete; see the messages above");
+		return result;
+	}
+	if (!was_applied) {
+		log_info("no cluster file was applied on this host");
+		return result;
+	}
+	log_info(
+	    "%s the services, deleted the generated files and this node's history, "
+	    "and restored the files that apply had replaced",
+	    machine->services ? "stopped and disabled" : "disabled");
+	if (was_active && !has_vip(&applied->cluster))
+		log_info("this node has given up the virtual IP");
+	if (stamp != file_stamp(web_ui))
+		log_info("%s names its earlier controller again", web_ui);
+	if (machine_has(machine, CLUSTER_FILE))
+		log_info("%s%s is kept, and applying it sets this node up again",
+		    machine->root, CLUSTER_FILE);
+	if (machine->services && applied->self && applied->cluster.node_count > 1)
+		log_info(
+		    "if the other nodes stay, delete the section [node %s] on one of "
+		    "them, and run \"cmonha-ui apply --cluster\" there",
+		    applied->self->name);
+	return result;
 }
 
 int
 command_remove(const struct arguments *arguments)
 {
 	AUTO_CONTEXT *context = context_create(&arguments->inputs);
-	bool image = *context->machine.root;
+	const struct machine *machine = &context->machine;
+	AUTO_FREE struct applied *applied = NULL;
+	AUTO(text) warning = {0};
+	bool image = *machine->root;
 	int status = context_require_root(context, "remove");
 
 	if (status == 0)
 		status = context_lock(context);
-	if (status == 0 &&
-	    recovery_run(&context->machine, WHOLE_SCOPE) == RECOVERY_FAILED && image)
+	if (status == 0 && recovery_run(machine, WHOLE_SCOPE) == RECOVERY_FAILED &&
+	    image)
 		status = EX_UNAVAILABLE;
-	if (status == 0 && context->machine.services)
-		warn_if_leader(&context->machine);
+	if (status)
+		return status;
+	applied = applied_read(machine->root);
+	if (machine->services && applied->self)
+		judge_controller(applied, &warning);
 	/* On this machine services were stopped: a package must be removable now. */
-	if (status == 0 && apply_remove(&context->machine) != APPLY_DONE)
-		status = image ? EX_SOFTWARE : 0;
-	if (status == 0)
-		kept_keys_settle(&context->machine);
-	return status;
+	if (remove_and_report(machine, applied) != APPLY_DONE && image)
+		return EX_SOFTWARE;
+	kept_keys_settle(machine);
+	/* Last, where it is seen. */
+	if (warning.length)
+		log_warnx("%s", warning.data);
+	return 0;
 }

@@ -171,6 +171,8 @@ describe >again
 same after again
 expect 0 remove --root "$here/image"
 silent out
+says err 'disabled the services, deleted the generated files'
+says err 'image/etc/cmonha-ui/cluster.conf is kept'
 describe >again
 same before again
 expect 0 remove --root "$here/image"
