@@ -100,28 +100,44 @@ describe_change(
 		text_addf(line, "same settings and files; own templates recorded");
 }
 
-/* "[check] allow" is "allow", and "[node cc3] address" is "address of cc3". */
+/*
+ * "[check] allow" is "allow", and "[node cc3] address" is "address of cc3". Every node
+ * has an address, so that key speaks for a node which only one of the files has.
+ */
 static void
-add_key(struct text *words, const char *name)
+add_key(struct text *words, const char *name, const json_t *before, const json_t *after)
 {
-	const char *end = strrchr(name, ']');
-	const char *node = name + strlen("[node ");
+	const char *end = strrchr(name, ']'), *key = end + strlen("] ");
+	AUTO_FREE char *node = NULL, *address = NULL;
+	bool was_there, is_there;
 
-	text_add_item(words, end + strlen("] "));
-	if (starts_with(name, "[node "))
-		text_addf(words, " of %.*s", (int)(end - node), node);
+	if (!starts_with(name, "[node ")) {
+		text_add_item(words, key);
+		return;
+	}
+	node = format_string(
+	    "%.*s", (int)(end - (name + strlen("[node "))), name + strlen("[node "));
+	address = format_string("[node %s] address", node);
+	was_there = json_object_get(before, address);
+	is_there = json_object_get(after, address);
+	if (was_there == is_there)
+		text_add_item(words, PATH("%s of %s", key, node));
+	else if (streq(name, address))
+		text_add_item(
+		    words, PATH("node %s %s", node, is_there ? "added" : "removed"));
 }
 
 static void
 add_changed_keys(
     const struct plan *earlier, const struct plan *later, struct text *words)
 {
+	json_auto_t *before = list_settings(earlier), *after = list_settings(later);
 	json_auto_t *changed = list_changed_settings(earlier, later);
 	json_t *value;
 	const char *name;
 
 	json_object_foreach (changed, name, value)
-		add_key(words, name);
+		add_key(words, name, before, after);
 }
 
 /* A change of the cluster file's bytes changes the checksum in most of the others. */
