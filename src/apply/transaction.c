@@ -8,6 +8,7 @@
 #include "apply/changelog.h"
 #include "apply/readiness.h"
 #include "apply/recovery.h"
+#include "base/network.h"
 #include "base/process.h"
 #include "deploy/lineage.h"
 #include "host/certificate_received.h"
@@ -287,11 +288,42 @@ complete(const struct machine *machine, const struct scope *scope,
 		enable_services(machine, scope, installed, plan);
 }
 
+/*
+ * The cluster, with only those virtual IPs that can answer after the switch. A new one
+ * comes when the active node gets the file, which is usually the last. The caller frees
+ * it.
+ */
+static struct cluster *
+find_awaited(const struct machine *machine, const struct cluster *cluster)
+{
+	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	const struct prefix_list *before = &applied->cluster.vips;
+	struct cluster *awaited = allocate(sizeof(*awaited));
+	bool is_passive = before->count > 0;
+
+	*awaited = *cluster;
+	network_local_addresses(addresses);
+	FOR_EACH_IN (vip, before)
+		is_passive &= !network_find_held(addresses, &vip->address);
+	if (!is_passive)
+		return awaited;
+	awaited->vips.count = 0;
+	FOR_EACH_IN (vip, &cluster->vips)
+		FOR_EACH_IN (known, before)
+			if (address_equal(&known->address, &vip->address)) {
+				awaited->vips.at[awaited->vips.count++] = *vip;
+				break;
+			}
+	return awaited;
+}
+
 enum apply_result
 apply_plan(const struct machine *machine, struct scope *scope, const struct plan *plan)
 {
 	AUTO(plan) installed = {0};
 	AUTO(certificate_update) certificate = {0};
+	AUTO_FREE struct cluster *awaited = NULL;
 	struct plan next = *plan;
 	int from = generation_number(machine, CURRENT_LINK, 0), to = from;
 	enum apply_result result = APPLY_DONE;
@@ -308,6 +340,8 @@ apply_plan(const struct machine *machine, struct scope *scope, const struct plan
 	}
 	if (!generation_has_templates(machine, from, plan))
 		to = from + 1;
+	if (machine->services && plan->services[SERVICE_KEEPALIVED])
+		awaited = find_awaited(machine, plan->cluster);
 	recovery_hold_signals(&signals);
 	if (prepare_certificate(machine, scope, plan, &certificate) < 0 ||
 	    (to != from && prepare(machine, to, &installed, &next) < 0) ||
@@ -323,9 +357,9 @@ apply_plan(const struct machine *machine, struct scope *scope, const struct plan
 		complete(machine, scope, &installed, plan);
 	}
 	recovery_release_signals(&signals);
-	if (result == APPLY_DONE && machine->services &&
-	    plan->services[SERVICE_KEEPALIVED])
-		readiness_vips(plan, READINESS_MS);
+	next.cluster = awaited;
+	if (result == APPLY_DONE && awaited)
+		readiness_vips(&next, READINESS_MS);
 	return result;
 }
 
