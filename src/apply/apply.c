@@ -421,6 +421,11 @@ conclude(const struct run *run)
 		    run->generation);
 	if (source != APPLY_EDITED)
 		context_report_edit(context);
+	/* Each node numbers its own generations, so it is the file that travels. */
+	if (source == APPLY_GENERATION && context->machine.services &&
+	    context->cluster.node_count > 1)
+		puts("to roll back all nodes, run: cp " CLUSTER_FILE_APPLIED
+		     " " CLUSTER_FILE " && cmonha-ui apply --cluster");
 	if (run->request->address == ADDRESS_AWAITED)
 		log_info("applied for node %s", context->self->name);
 	if (source == APPLY_EDITED && context->machine.services)

@@ -192,7 +192,8 @@ peers_report_behind(const struct cluster *cluster, const struct rollout *rollout
 			 !member_is(answers[i].status, "checksum", cluster->checksum) &&
 			 !member_is(answers[i].status, "settings", cluster->settings))
 			log_info(
-			    "%s has another cluster file: apply the same file there",
+			    "%s has another cluster file: apply the same file there, or run "
+			    "\"cmonha-ui apply --cluster\"",
 			    name);
 	}
 }
