@@ -228,6 +228,13 @@ connect_all(struct fleet *fleet)
 		target->session =
 		    session_open(&fleet->sessions, node->name, is_local ? NULL : node);
 		fleet->local = is_local ? target->session : fleet->local;
+		/* No error: the nodes may be given new names on purpose. */
+		if (target->session->pid && target->session->is_misled)
+			fprintf(stderr,
+			    "%s: warning: \"ssh %s\" reaches another host than %s, which is "
+			    "used instead; are names and addresses mixed up in the cluster "
+			    "file?\n",
+			    node->name, node->name, ADDRESS_TEXT(&node->address));
 		status = lock(fleet, target->session);
 		if (is_interrupted || (status && (is_local || target->session->pid)))
 			return is_interrupted ? check_interruption() : status;

@@ -179,6 +179,8 @@ log_in(struct sessions *sessions, struct session *session, const struct node *no
 	if (!greeting)
 		return explain_silence(session, route, errno);
 	fault = judge_greeting(greeting, node, route);
+	session->is_misled |=
+	    route && member(greeting, "addresses") && !has_address(greeting, node);
 	if (fault)
 		disconnect(session, CLOSE_MS);
 	return fault;

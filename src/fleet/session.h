@@ -13,6 +13,7 @@
 struct session {
 	const char *name; /* of the node, for messages; not owned */
 	bool is_remote;   /* by ssh */
+	bool is_misled;   /* ssh by that name has reached a host without its address */
 	pid_t pid;        /* 0: not connected */
 	struct channel channel;
 	int errors;       /* the child's standard error */
