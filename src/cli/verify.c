@@ -1,14 +1,21 @@
 #include "cli/verify.h"
 
+#include <poll.h>
 #include <stdio.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "base/member.h"
 #include "cli/command.h"
 #include "overview/judgement.h"
 #include "plan/default_ports.h"
 #include "preflight/preflight.h"
+#include "probe/timing.h"
 #include "verify/verification.h"
+
+/* For a new check to hear from a slow controller, and then to reach the leader. */
+#define STARTING_MS (REPLY_MS + 2 * FOLLOW_PATIENCE_MS)
+#define RETRY_MS    500
 
 static void
 begin(struct verification *verification, const struct context *context)
@@ -53,12 +60,51 @@ verify_print_host_security(const struct context *context)
 	end(&verification);
 }
 
+/* Whether something is amiss while a check is so new that it may not know better. */
+static bool
+is_starting(const struct cluster *cluster, const struct answer *answers)
+{
+	json_auto_t *judged = judgement_make(cluster, answers);
+	bool is_amiss = finding_severity(judged) != SEVERITY_OK, is_new = false;
+
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		const json_t *status = answers[i].status,
+			     *age = member(status, "uptime_ms");
+
+		is_new |= json_is_integer(age) && json_integer_value(age) < STARTING_MS;
+		is_amiss |= member_is_true(status, "web_ui.follows") &&
+			    !member_is_true(status, "web_ui.reaches_leader");
+	}
+	return is_amiss && is_new;
+}
+
+/* This command follows an apply, which restarts the checks. Returns when it has asked.
+ */
+static time_t
+ask_nodes(struct verification *verification)
+{
+	clock_ms_t deadline = clock_now() + STARTING_MS;
+
+	for (bool is_first = true;; is_first = false) {
+		time_t asked = time(NULL);
+
+		query_nodes(
+		    verification->cluster, VERIFY_MS, -1, verification->answers);
+		if (clock_left(deadline) == 0 ||
+		    !is_starting(verification->cluster, verification->answers))
+			return asked;
+		if (is_first && isatty(STDERR_FILENO))
+			log_info("waiting for checks that have only just started");
+		query_free(verification->answers);
+		poll(NULL, 0, RETRY_MS);
+	}
+}
+
 static void
 run(struct verification *verification)
 {
-	time_t asked = time(NULL);
+	time_t asked = ask_nodes(verification);
 
-	query_nodes(verification->cluster, VERIFY_MS, -1, verification->answers);
 	verify_clocks(verification, asked, time(NULL));
 	json_decref(judgement_find(
 	    verification->cluster, verification->answers, verification->findings));
