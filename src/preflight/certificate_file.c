@@ -5,6 +5,7 @@
 #include "base/pem_judge.h"
 #include "host/certificate_received.h"
 #include "host/certificate_record.h"
+#include "plan/applied.h"
 #include "probe/certificate.h"
 #include "programs/served_certificate.h"
 
@@ -43,16 +44,29 @@ check_dates(
 		    now > end ? "expired" : "expires", clock_format(end, date));
 }
 
+static bool
+has_vip(const struct cluster *cluster, const struct address *address)
+{
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (address_equal(&vip->address, address))
+			return true;
+	return false;
+}
+
+/* The virtual IPs of `known`, which may be NULL, were checked by an earlier apply. */
 static void
-check_names(const struct cluster *cluster, X509 *leaf, struct place place,
-    struct problems *problems)
+check_names(const struct cluster *cluster, const struct cluster *known, X509 *leaf,
+    struct place place, struct problems *problems)
 {
 	FOR_EACH_IN (vip, &cluster->vips) {
 		AUTO_FREE char *mismatch =
 		    certificate_explain_mismatch(leaf, &vip->address);
 
-		if (mismatch)
-			problem_warning(problems, place, "%s", mismatch);
+		if (mismatch && !(known && has_vip(known, &vip->address)))
+			problem_warning(problems, place, "%s%s", mismatch,
+			    known && X509_self_signed(leaf, 0) == 1
+				? "; \"cmonha-ui certificate --force\" adds the address"
+				: "");
 	}
 }
 
@@ -100,8 +114,14 @@ certificate_file_check(const struct machine *machine, const struct cluster *clus
 		    BELOW(machine->root, key));
 	/* Whoever may not read the copy cannot tell whether the source is new. */
 	if (installed ? X509_cmp(installed, source.leaf) == 0
-		      : machine_has(machine, SERVED_CERTIFICATE))
+		      : machine_has(machine, SERVED_CERTIFICATE)) {
+		AUTO_FREE struct applied *applied = applied_read(machine->root);
+
+		if (applied->cluster.vips.count)
+			check_names(
+			    cluster, &applied->cluster, source.leaf, place, problems);
 		return;
+	}
 	check_dates(path, source.leaf, place, problems);
-	check_names(cluster, source.leaf, place, problems);
+	check_names(cluster, NULL, source.leaf, place, problems);
 }
