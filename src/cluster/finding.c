@@ -7,9 +7,10 @@
 #include "base/member.h"
 #include "cluster/services.h"
 
-#define APPLY "run \"cmonha-ui apply\""
-#define RENEW "renew the file that \"certificate\" in section [ui] names"
-#define START "run \"systemctl start " UNIT_TARGET "\""
+#define APPLY     "run \"cmonha-ui apply\""
+#define APPLY_ALL "run \"cmonha-ui apply --cluster\""
+#define RENEW     "renew the file that \"certificate\" in section [ui] names"
+#define START     "run \"systemctl start " UNIT_TARGET "\""
 
 /* Shown in this order; of those that follow from another one only the cause is shown.
  */
@@ -29,7 +30,8 @@ static const struct row {
     {"vip", SEVERITY_CRITICAL, "see \"journalctl -u cmonha-ui-keepalived\"", "", false},
     {"wrong-server", SEVERITY_CRITICAL, "if this persists, reload cmonha-ui-haproxy",
 	"two-leaders", false},
-    {"files-differ", SEVERITY_WARNING, "apply the same file on all nodes", "", false},
+    {"files-differ", SEVERITY_WARNING, APPLY_ALL " on the node with the right file", "",
+	false},
     {"versions-differ", SEVERITY_WARNING, "upgrade the older nodes", "", false},
     /* What a node reports, or that it does not answer. */
     {"node", SEVERITY_WARNING, NULL, "", false},
@@ -65,14 +67,16 @@ static const struct row {
     {"untried", SEVERITY_OK, NULL, "", false},
     /* Of a node. The first is an error of problems.h: it keeps apply from it. */
     {"setting", SEVERITY_WARNING, NULL, "", true},
-    {"never-applied", SEVERITY_WARNING, APPLY, "", true},
+    {"never-applied", SEVERITY_WARNING, "if it is to serve, " APPLY, "", true},
     {"other-node", SEVERITY_WARNING, APPLY, "", true},
     {"interrupted", SEVERITY_WARNING, NULL, "", false},
     {"files", SEVERITY_WARNING, APPLY " (\"cmonha-ui diff\" shows what differs)",
 	"never-applied not-applied interrupted other-node", false},
     {"check", SEVERITY_WARNING, "see \"journalctl -t cmonhachk -t xinetd\"",
 	"never-applied unit", false},
-    {"not-applied", SEVERITY_WARNING, APPLY, "never-applied", true},
+    {"not-applied", SEVERITY_WARNING,
+	APPLY_ALL ", or without ssh \"cmonha-ui apply\" on each node", "never-applied",
+	true},
     {"configuration", SEVERITY_WARNING, NULL, "never-applied not-applied files", true},
     {"unit", SEVERITY_WARNING, START, "never-applied", true},
     {"full", SEVERITY_WARNING, "delete files there, or enlarge the file system", "",

@@ -63,8 +63,8 @@ find_edited(const char *root, json_t *problems)
 	if (file_read_below(root, CLUSTER_FILE_APPLIED, &applied) < 0) {
 		if (errno == ENOENT)
 			finding_add(problems, "never-applied", NULL,
-			    "the cluster file was never applied on this node, which "
-			    "therefore shows no web UI");
+			    "this node is new or was removed: no cluster file is applied, "
+			    "so it shows no web UI");
 		return NULL;
 	}
 	if (text_equal(&edited, &applied))

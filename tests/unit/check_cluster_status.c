@@ -227,7 +227,7 @@ START_TEST(files_and_versions_differ)
 	json_object_set_new(reported_answers[2].status, "version", json_string("2"));
 	expect(SEVERITY_WARNING,
 	    "warning: the applied cluster files differ: cc1 a, cc2 b, cc3 a: "
-	    "apply the same file on all nodes\n"
+	    "run \"cmonha-ui apply --cluster\" on the node with the right file\n"
 	    "warning: the versions differ: cc1 1, cc2 1, cc3 2: upgrade the older nodes\n");
 }
 END_TEST
@@ -451,7 +451,7 @@ START_TEST(records_of_nodes)
 	expect(SEVERITY_CRITICAL,
 	    "critical: cc3: it burns: run\n"
 	    "warning: the applied cluster files differ: cc1 a, cc2 a, cc3 b: "
-	    "apply the same file on all nodes\n");
+	    "run \"cmonha-ui apply --cluster\" on the node with the right file\n");
 }
 END_TEST
 

@@ -61,7 +61,7 @@ START_TEST(causes_alone_and_first)
 	finding_add(findings, "setting", NULL, "f:1: wrong");
 	findings_settle(findings);
 	expect("f:1: wrong\n"
-	       "never: run \"cmonha-ui apply\"\n"
+	       "never: if it is to serve, run \"cmonha-ui apply\"\n"
 	       "drained\n");
 }
 END_TEST

@@ -222,8 +222,9 @@ START_TEST(never_applied)
 	listening_stop();
 	collect();
 	expect("applied", "null");
-	expect("problems", "[\"the cluster file was never applied on this node, which "
-			   "therefore shows no web UI: run \\\"cmonha-ui apply\\\"\"]");
+	expect("problems",
+	    "[\"this node is new or was removed: no cluster file is "
+	    "applied, so it shows no web UI: if it is to serve, run \\\"cmonha-ui apply\\\"\"]");
 }
 END_TEST
 
@@ -392,14 +393,14 @@ START_TEST(roles)
 	/* That it has no controller is no problem. */
 	expect("problems",
 	    "[\"the cluster file was edited, and the edit is not applied yet: run "
-	    "\\\"cmonha-ui apply\\\"\"]");
+	    "\\\"cmonha-ui apply --cluster\\\", or without ssh \\\"cmonha-ui apply\\\" on each node\"]");
 	/* Nor that another program has the port of the check. */
 	serving_check_answers("something else");
 	collect();
 	expect("check", "absent");
 	expect("problems",
 	    "[\"the cluster file was edited, and the edit is not applied yet: run "
-	    "\\\"cmonha-ui apply\\\"\"]");
+	    "\\\"cmonha-ui apply --cluster\\\", or without ssh \\\"cmonha-ui apply\\\" on each node\"]");
 }
 END_TEST
 
