@@ -7,17 +7,6 @@
 
 TLS=/etc/theirs
 
-mkdir own
-cat >own/ssh <<END
-#!/bin/sh
-[ "\$1" != -G ] || exec echo "hostname management-\$3"
-while [ "\$1" != -- ]; do shift; done
-pid=\$(cat "$here/pid.\$2" 2>/dev/null) || { echo "ssh: connect to host \$2 port 22: Connection refused" >&2; exit 255; }
-shift 2
-exec nsenter -t "\$pid" --net --mount --uts "\$@"
-END
-chmod +x own/ssh
-
 # from HOST STATUS [OPTION…]
 from() {
 	sender=$1 expected_status=$2
@@ -54,7 +43,7 @@ issue latest 120
 issue foreign 900 localhost
 
 host up cc1 cc2 cc3
-for node in cc1 cc2 cc3; do cp "$HOSTS/$node/pid" pid.$node; done
+give_ssh cc1 cc2 cc3
 alone cc1 ui.follow=no ui.certificate=$TLS/ui.crt
 own cc1 first
 own cc2 foreign

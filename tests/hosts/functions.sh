@@ -56,6 +56,22 @@ give_s9s() {
 	host exec "$1" sh -c 'cd /usr/lib/hosts && install s9s /usr/bin && install -m 0600 s9s.conf /etc'
 }
 
+# give_ssh HOST…: writes own/ssh, which stands for ssh in an operator's PATH. "ssh NAME" enters the host of the file pid.NAME.
+# shellcheck disable=SC2154 # here is a variable of tests/cli/one
+give_ssh() {
+	mkdir own
+	cat >own/ssh <<-END
+		#!/bin/sh
+		[ "\$1" != -G ] || exec echo "hostname management-\$3"
+		while [ "\$1" != -- ]; do shift; done
+		pid=\$(cat "$here/pid.\$2" 2>/dev/null) || { echo "ssh: connect to host \$2 port 22: Connection refused" >&2; exit 255; }
+		shift 2
+		exec nsenter -t "\$pid" --net --mount --uts "\$@"
+	END
+	chmod +x own/ssh
+	for each; do cp "$HOSTS/$each/pid" "pid.$each"; done
+}
+
 # configure HOST "NODE…" [SECTION.KEY=VALUE…]: writes its cluster file.
 configure() {
 	target=$1 nodes=

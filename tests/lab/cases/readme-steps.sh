@@ -5,18 +5,24 @@
 
 README=$LAB_DIR/../../README.md
 
-# readme_run NAME NODE: the block after the comment "readme: NAME", in root's home directory.
+# readme_commands: the block after the comment "readme: install". Its first line is for every node, and the others for one.
+readme_commands() { sed -n '/^<!-- readme: install -->$/,/^$/{ /^\(<!--\|```\|$\)/!p }' "$README"; }
+
+# readme_run LINES NODE: those lines of the block, as sed numbers them, in root's home directory.
 readme_run() {
 	local commands
-	commands=$(sed -n "/^<!-- readme: $1 -->\$/,/^\$/{ /^\(<!--\|\`\`\`\)/!p }" "$README")
-	[ -n "$commands" ] || wrong "README.md has no block \"$1\""
+	commands=$(readme_commands | sed -n "$1p")
+	[ -n "$commands" ] || wrong "README.md has no line $1 in its block \"install\""
 	node_exec "$2" env DEBIAN_FRONTEND=noninteractive bash -exc "cd; $commands" </dev/null
 }
+
+# readme_set_up NODE: all that follows the installation of the package.
+readme_set_up() { readme_run '2,$' "$1"; }
 
 # readme_install DEB: on all nodes at once. The administrator answers apt with yes.
 readme_install() { on_all readme_install_on "$1"; }
 readme_install_on() {
 	"$LAB" copy "$2" "$1:/root/${2##*/}" &&
 		node_exec "$1" sh -c 'echo "APT::Get::Assume-Yes true;" >/etc/apt/apt.conf.d/yes' &&
-		readme_run 'every node' "$1"
+		readme_run 1 "$1"
 }

@@ -33,12 +33,19 @@ firewalls() {
 
 role_is_from_s9s() { [ -n "${LAB_S9S_LOGIN:-}" ]; }
 
-first_file() {
+is_verified() {
+	said '^verify: OK'
+	! role_is_from_s9s || said 'controller of cc2: CMON HA, .* by s9s'
+	! ui_is_old || said '^note: follow has no effect on cc1, cc2, cc3 .*older than 2.4'
+}
+
+installation() {
 	quietly ssh_between_nodes
 	firewalls
 	quietly readme_install "$PACKAGE"
 	make_leader cc2
-	quietly readme_run 'first file' cc1
+	quietly readme_set_up cc1
+	is_verified
 	shows cc2
 	shows cc2 "$SITE:81"
 	all_well
@@ -46,10 +53,6 @@ first_file() {
 
 certificate() {
 	local password
-	quietly readme_run certificate cc1
-	said '^verify: OK'
-	! role_is_from_s9s || said 'controller of cc2: CMON HA, .* by s9s'
-	! ui_is_old || said '^note: follow has no effect on cc1, cc2, cc3 .*older than 2.4'
 	for node in cc2 cc3; do exits 0 "$node" cmonha-ui verify; done
 	node_exec cc3 openssl x509 -in /etc/cmonha-ui/certificate.pem >"$LAB_RUN/authority.pem"
 	password=$(node_exec cc1 sed -n 's/^stats //p' /etc/cmonha-ui/stats.passwords)
@@ -57,6 +60,24 @@ certificate() {
 	node_exec client curl -sfL -m 60 -o /dev/null --cacert "$LAB_RUN/authority.pem" "http://$LAB_VIP/" || wrong "the address without a port fails"
 	node_exec client curl -sf -m 60 -o /dev/null --cacert "$LAB_RUN/authority.pem" -u "stats:$password" "$SITE:9600/" || wrong "the cluster page fails"
 	shows cc2
+}
+
+# Scripts have these steps: init without a certificate, and the command "certificate" later.
+certificate_afterwards() {
+	local node
+	quietly node_exec cc1 cmonha-ui init --force --vip "$LAB_VIP/24" \
+		--node "cc1=$(node_address cc1),cc2=$(node_address cc2),cc3=$(node_address cc3)"
+	quietly node_exec cc1 cmonha-ui apply --cluster
+	shows cc2
+	shows cc2 "$SITE:81"
+	all_well
+	for node in "${NODES[@]}"; do node_exec "$node" rm /etc/cmonha-ui/certificate.pem; done
+	quietly node_exec cc1 cmonha-ui certificate
+	node_exec cc1 sed -i '/^\[ui\]/a certificate = /etc/cmonha-ui/certificate.pem\nshared_login = yes' /etc/cmonha-ui/cluster.conf
+	quietly node_exec cc1 cmonha-ui apply --cluster
+	quietly node_exec cc1 cmonha-ui verify
+	is_verified
+	certificate
 	for node in "${NODES[@]}" client; do node_exec "$node" nft delete table inet readme; done
 }
 
@@ -75,7 +96,8 @@ first_login_after_a_move() {
 	all_well
 }
 
-t_run "the README's first commands, behind its firewalls: a user gets the leader's data" first_file
-t_run "its commands for a certificate: the UI and the cluster page have it, also on the next node" certificate
+t_run "the README's commands, behind its firewalls: a user gets the leader's data" installation
+t_run "the UI and the cluster page have its certificate, also on the next node" certificate
+t_run "the same in two steps: init without a certificate, and the command certificate" certificate_afterwards
 ! ui_is_old || t_run "with release 2.3.4 a change of leader costs one login" first_login_after_a_move
-t_run "the first file again, which the other cases begin with" with_keys
+t_run "the file without a certificate, which the other cases begin with" with_keys
