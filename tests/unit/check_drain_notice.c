@@ -96,6 +96,10 @@ START_TEST(others)
 	else
 		reported_silence(1, "no answer in time");
 	reported_answer(2, false, true, others_rows[_i].third);
+	for (size_t i = 0; i < reported_cluster->node_count; i++)
+		if (reported_answers[i].status)
+			member_set_string(reported_answers[i].status, "claim",
+			    i ? "follower" : "leader");
 	drain_notice_others(
 	    reported_cluster, reported_cluster->nodes, reported_answers, &lines);
 	ck_assert_str_eq(text_string(&lines), others_rows[_i].lines);
