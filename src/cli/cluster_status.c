@@ -87,12 +87,14 @@ add_drains(struct text *text, const json_t *judged)
 	}
 }
 
-/* "NODE: SENTENCE: REMEDY", allocated. */
+/* "NODE: SENTENCE: REMEDY", allocated; one about the cluster has no node. */
 static char *
 format_note(const json_t *note)
 {
 	AUTO_FREE char *sentence = finding_format(note);
 
+	if (!member_text(note, "node"))
+		return copy_string(sentence);
 	return format_string("%s: %s", member_string(note, "node"), sentence);
 }
 

@@ -1,5 +1,5 @@
 /*
- * What the units call, as documented in cmonha-ui(8): mostly the state that HAProxy and
+ * What the units call, as listed in src/README.md: mostly the state that HAProxy and
  * keepalived exchange over a start, a reload and a stop. Each returns an exit status;
  * unless that is 0, after a message.
  */

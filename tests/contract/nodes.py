@@ -216,6 +216,7 @@ CLI = {
     "cmonha-ui retry-s9s": does("cmonha-ui retry-s9s 2>&1", "the login of s9s was not accepted: s9s ", 1),
     "cmonha-ui history": does("cmonha-ui history", " cc3 was drained .*: contract "),
     "cmonha-ui history --since WHEN": does("cmonha-ui history --since 2200-01-01", "^no events"),
+    "cmonha-ui history --incidents": does("cmonha-ui history --incidents", r"\ASince .* UTC: available "),
     "cmonha-ui history --json": does("cmonha-ui history --json", '"kind": "drain"'),
     "cmonha-ui history --config FILE": does(f"cmonha-ui history --config {FILE}", " cc3 was undrained"),
     "cmonha-ui report": does(IN_NEW_DIRECTORY.format("cmonha-ui report && tar -tf *.tar"), "/pings/cc2-"),
