@@ -6,18 +6,22 @@
  * controller  a node where cmon and a web UI run
  * leader      the controller whose data users must see; the others are followers
  * follow      a web UI uses the leader's controller instead of its own
+ * leader port a port on a node's loopback that leads to the leader's controller
  * shown       users may be sent to the node
  * proxy       a node that runs HAProxy and keepalived
  * VIP         the virtual IP; the proxy that holds it is the active node
+ * forward     a port on which the proxies listen, and the nodes' port that it leads to
  * quorum      the majority of controllers that a leader must reach
  * peer        another controller, as one controller sees it
  * probe       one round of queries to the local controller and to the peers
+ * lister      runs s9s for the list of controllers, where the ping names no role
  * verdict     the result of a probe: a role, and the reason for it
  * finding     a problem or a note, as a record: kind, severity, sentence, remedy
  * facts       what must be known of the host besides the cluster file
  * plan        the files and units that this node must have; a file's path is its target
  * template    the source of a planned file
  * generation  the files of one apply; a link says which is in force
+ * lineage     the versions of the administrator's files that a node has had
  * rollout     the time in which nodes have different cluster files
  */
 #ifndef CMONHA_CLUSTER_CLUSTER_H

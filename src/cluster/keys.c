@@ -9,9 +9,12 @@
 /* Bytes of an invalid value that its message repeats; KEY_REASON_MAX holds the rest. */
 #define VALUE_SHOWN 200
 
-#define IN_CLUSTER(field)                                                              \
-	offsetof(struct cluster, field), sizeof(((struct cluster *)0)->field)
-#define IN_NODE(field) offsetof(struct node, field), sizeof(((struct node *)0)->field)
+#define FIELD(type, field) offsetof(type, field), sizeof(((type *)0)->field)
+
+/* The members offset, size and is_added of a row. */
+#define IN_CLUSTER(field)       FIELD(struct cluster, field), false
+#define IN_NODE(field)          FIELD(struct node, field), false
+#define ADDED_IN_CLUSTER(field) FIELD(struct cluster, field), true
 
 /* clang-format off */
 const struct key keys[] = {
@@ -116,8 +119,8 @@ const struct key keys[] = {
 	"address.\n"
 	"A browser opens up to 6 connections, and HAProxy accepts 8192 in total. "
 	"\"cmonha-ui status\" names the clients that were refused in the last hour."},
-{SECTION_UI, "trusted_proxies", key_parse_clients, IN_CLUSTER(trusted_proxies), "", "none", 0,
-	ALLOWED_MAX, "ADDRESS[/LENGTH], comma list",
+{SECTION_UI, "trusted_proxies", key_parse_clients, ADDED_IN_CLUSTER(trusted_proxies), "", "none",
+	0, ALLOWED_MAX, "ADDRESS[/LENGTH], comma list",
 	"Proxies or load balancers in front of the cluster whose X-Forwarded-For reaches "
 	"the web UI, so that it logs and limits logins by the user's address.\n"
 	"With a certificate, that header, X-Real-IP and Forwarded are removed from the "
@@ -326,29 +329,48 @@ key_value(const struct key *key, const void *owner)
 
 /* Field by field, since padding and the bytes after a string may differ. */
 static void
-add_value(struct text *text, const struct key *key, const void *owner)
+add_field(struct text *text, const struct key *key, const void *field)
 {
-	const void *field = (const char *)owner + key->offset;
-
-	/* Nodes of version 0.7.0 lack this key, and must have the same sum without it.
-	 */
-	if (streq(key->name, "trusted_proxies") &&
-	    !((const struct prefix_list *)field)->count)
-		return;
 	text_addf(text, "\n%s=", key->name);
 	if (key->size <= sizeof(int))
 		text_add_bytes(text, field, key->size);
-	else if (streq(key->name, "address"))
+	else if (key->parse == key_parse_address)
 		text_addf(text, "%s", ADDRESS_TEXT(field));
-	else if (streq(key->name, "vip") || key->parse == key_parse_clients)
+	else if (key->parse == key_parse_prefixes || key->parse == key_parse_clients)
 		FOR_EACH_IN (prefix, (const struct prefix_list *)field)
 			text_addf(text, "%s,", PREFIX_TEXT(prefix));
-	else if (streq(key->name, "forward"))
+	else if (key->parse == key_parse_forwards)
 		FOR_EACH_IN (forward, (const struct forward_list *)field)
 			text_addf(text, "%d:%d/%d%d%d,", forward->listen, forward->port,
 			    forward->http, forward->bytes, forward->found);
 	else
 		text_addf(text, "%.*s", (int)key->size, (const char *)field);
+}
+
+static bool
+is_default(const struct key *key, const void *field)
+{
+	AUTO_FREE void *unset = allocate(key->size);
+	AUTO(text) expected = {0}, found = {0};
+
+	/* As in the reader: a default that is described in words leaves zero bytes. */
+	if (key->default_value && !key->default_text) {
+		AUTO_FREE char *value = copy_string(key->default_value);
+
+		key->parse(key, value, unset);
+	}
+	add_field(&expected, key, unset);
+	add_field(&found, key, field);
+	return text_equal(&expected, &found);
+}
+
+static void
+add_value(struct text *text, const struct key *key, const void *owner)
+{
+	const void *field = (const char *)owner + key->offset;
+
+	if (!key->is_added || !is_default(key, field))
+		add_field(text, key, field);
 }
 
 uint64_t

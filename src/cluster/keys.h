@@ -26,6 +26,12 @@ struct key {
 	key_parser *parse;
 	size_t offset; /* in struct cluster; SECTION_NODE: in struct node */
 	size_t size;
+	/*
+	 * Nodes of an earlier version lack the key, and compare keys_sum() with ours.
+	 * So it counts only where it differs from its default. Every new key needs
+	 * this.
+	 */
+	bool is_added;
 	const char *default_value; /* NULL: the key is required */
 	const char *default_text;  /* for people, where the default is computed later */
 	int low, high;    /* range of the number (durations: ms), or of items */
