@@ -96,8 +96,6 @@ replace_lookalikes(struct ini *ini)
 static bool
 copy_line(struct ini *ini, const char *from, size_t length)
 {
-	while (length && from[length - 1] == '\r')
-		length--;
 	if (length >= sizeof(ini->line)) {
 		problem_error(ini->problems, place_of(ini, NULL),
 		    "line is longer than %d bytes", INI_LINE_MAX - 1);
@@ -190,18 +188,44 @@ ini_begin(struct ini *ini, const struct text *content, struct problems *problems
 	}
 }
 
+/*
+ * Proceeds to the next line, and returns the length of the present one without its end.
+ * CR alone is an error, because other nodes and line-based tools see no lines there.
+ * It ends the line all the same, so that no key is missed too.
+ */
+static size_t
+pass_line(struct ini *ini)
+{
+	const char *from = ini->at, *end = from, *next;
+
+	while (end < ini->end && *end != '\n' && *end != '\r')
+		end++;
+	next = end;
+	/* A file that was converted twice has CR CR LF. */
+	while (next < ini->end && *next == '\r' && (next == end || !ini->has_lone_cr))
+		next++;
+	ini->number++;
+	if (next == ini->end || *next == '\n') {
+		ini->at = next + (next < ini->end);
+		return (size_t)(end - from);
+	}
+	if (!ini->has_lone_cr)
+		problem_error(ini->problems, (struct place){.line = ini->number},
+		    "the line ends with a carriage return (CR) alone: save the file with LF "
+		    "at the end of each line");
+	ini->has_lone_cr = true;
+	ini->at = end + 1;
+	return (size_t)(end - from);
+}
+
 bool
 ini_next(struct ini *ini)
 {
 	while (ini->at < ini->end) {
 		const char *from = ini->at;
-		const char *newline = memchr(from, '\n', (size_t)(ini->end - from));
-		const char *end = newline ? newline : ini->end;
 		char *line;
 
-		ini->at = newline ? newline + 1 : end;
-		ini->number++;
-		if (!copy_line(ini, from, (size_t)(end - from))) {
+		if (!copy_line(ini, from, pass_line(ini))) {
 			/* The keys below it belong to no other section. */
 			if (*from == '[') {
 				ini->skipping = true;

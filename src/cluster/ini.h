@@ -29,7 +29,8 @@ struct ini {
 	struct problems *problems;
 	const char *at, *end;
 	bool in_section;
-	bool skipping; /* below a heading that could not be parsed */
+	bool skipping;    /* below a heading that could not be parsed */
+	bool has_lone_cr; /* a line has ended with CR alone, which was reported */
 	char line[INI_LINE_MAX];
 };
 

@@ -4,6 +4,8 @@
 #include "cluster/ini.h"
 #include "unit.h"
 
+#define LONE_CR                                                                        \
+	"the line ends with a carriage return (CR) alone: save the file with LF at the end of each line\n"
 #define OUTSIDE  "key outside of any section"
 #define HEADING  "a section heading must be [SECTION] or [node NAME]"
 #define NOT_LINE " is neither a section heading nor \"key = value\""
@@ -78,7 +80,11 @@ static const struct {
 	"f:2: [a] byte 7 is U+00A0, a special blank: type a blank\n"},
     {"[\xd1\x81]\nb = 1\n[a]\nb = 2\n", "3[a||a];4 b=2;",
 	"f:1: byte 2 is U+0441, which is not ASCII\n"},
-    {"[a]\nb = 1\r2\n", "1[a||a];", "f:2: [a] byte 6 is a control character (0x0d)\n"},
+    {"[a]\nb = 1\f2\n", "1[a||a];", "f:2: [a] byte 6 is a control character (0x0c)\n"},
+    {"[a]\r\r\nb = c\r", "1[a||a];2 b=c;", ""},
+    {"# words\r\r[a]\r\rb = c\r", "3[a||a];5 b=c;", "f:1: " LONE_CR},
+    {"[a]\nb = c\rd = e\r\nf = g\rh = i\n", "1[a||a];2 b=c;3 d=e;4 f=g;5 h=i;",
+	"f:2: " LONE_CR},
     {"\xff\xfe[\n", "", "f: the file is UTF-16: save it as UTF-8\n"},
     {"[a]\n[a]\n", "1[a||a];2[a||a];", ""},
     {"b = c\n", "", "f:1: b: " OUTSIDE "\n"},
