@@ -168,18 +168,6 @@ write_at(const struct file_place *place, const char *path, const struct text *co
 }
 
 int
-file_write(
-    const char *path, const struct text *content, mode_t mode, uid_t owner, gid_t group)
-{
-	AUTO(file_place) place = FILE_PLACE_NONE;
-
-	if (find_place(&place, path, "create") < 0)
-		return -1;
-	return write_at(&place, path, content,
-	    &(struct stat){.st_mode = mode, .st_uid = owner, .st_gid = group});
-}
-
-int
 file_rename(const char *from, const char *to)
 {
 	AUTO(file_place) old = FILE_PLACE_NONE, new = FILE_PLACE_NONE;

@@ -59,14 +59,6 @@ char *file_staged_name(const char *target);
 /* Removes what a run that was killed has staged for the target. As file_remove(). */
 int file_discard_staged(const char *target);
 
-/*
- * Writes `content` to `path` and flushes it to disk. An existing file, or a link, is
- * replaced, not followed. The owner is set only by root. Directories are not created.
- * 0, or -1 after a message, and then there is no file at `path`.
- */
-int file_write(const char *path, const struct text *content, mode_t mode, uid_t owner,
-    gid_t group);
-
 /* Writes all of it, however long a pipe's reader takes. 0, or -1 with errno. */
 int file_write_descriptor(int fd, const struct text *content);
 

@@ -122,19 +122,16 @@ START_TEST(writes)
 {
 	struct text content = words("secret\n");
 
-	ck_assert_int_eq(
-	    file_write(scratch_path("f"), &content, 0640, geteuid(), getegid()), 0);
+	ck_assert_int_eq(file_replace(scratch_path("f"), &content, 0640), 0);
 	scratch_expect("f", "secret\n");
 	ck_assert_int_eq(scratch_mode("f"), 0640);
 	/* Shorter than before, another mode: nothing of the old one stays. */
 	content.length = 3;
-	ck_assert_int_eq(
-	    file_write(scratch_path("f"), &content, 0400, geteuid(), getegid()), 0);
+	ck_assert_int_eq(file_replace(scratch_path("f"), &content, 0400), 0);
 	scratch_expect("f", "sec");
 	ck_assert_int_eq(scratch_mode("f"), 0400);
 	text_free(&content);
-	ck_assert_int_eq(
-	    file_write(scratch_path("f"), &content, 0644, geteuid(), getegid()), 0);
+	ck_assert_int_eq(file_replace(scratch_path("f"), &content, 0644), 0);
 	scratch_expect("f", "");
 }
 END_TEST
@@ -144,8 +141,7 @@ START_TEST(mode_defies_umask)
 	struct text content = words("x");
 
 	umask(0777);
-	ck_assert_int_eq(
-	    file_write(scratch_path("f"), &content, 0644, geteuid(), getegid()), 0);
+	ck_assert_int_eq(file_replace(scratch_path("f"), &content, 0644), 0);
 	umask(022);
 	ck_assert_int_eq(scratch_mode("f"), 0644);
 	text_free(&content);
@@ -160,8 +156,8 @@ START_TEST(write_follows_no_link)
 
 	scratch_put("precious", "old", 0600);
 	ck_assert_int_eq(symlink("precious", scratch_path("f")), 0);
-	ck_assert_int_eq(
-	    file_write(scratch_path("f"), &content, 0644, geteuid(), getegid()), 0);
+	ck_assert_int_eq(symlink("precious", scratch_path(".f.cmonha-new")), 0);
+	ck_assert_int_eq(file_replace(scratch_path("f"), &content, 0644), 0);
 	scratch_expect("precious", "old");
 	ck_assert_int_eq(lstat(scratch_path("f"), &status), 0);
 	ck_assert(S_ISREG(status.st_mode));
@@ -179,7 +175,8 @@ START_TEST(write_gives_owner)
 		text_free(&content);
 		return;
 	}
-	ck_assert_int_eq(file_write(scratch_path("f"), &content, 04711, 12, 34), 0);
+	ck_assert_int_eq(
+	    file_replace_as(scratch_path("f"), &content, 04711, 12, 34), 0);
 	ck_assert_int_eq(stat(scratch_path("f"), &status), 0);
 	ck_assert_uint_eq(status.st_uid, 12);
 	ck_assert_uint_eq(status.st_gid, 34);
@@ -276,10 +273,11 @@ START_TEST(write_fails)
 	scratch_put("file", "", 0600);
 	ck_assert_int_eq(mkdir(scratch_path("directory"), 0755), 0);
 	ck_assert_int_eq(
-	    file_write(scratch_path("missing/f"), &content, 0644, 0, 0), -1);
-	ck_assert_int_eq(file_write(scratch_path("file/f"), &content, 0644, 0, 0), -1);
+	    file_replace_as(scratch_path("missing/f"), &content, 0644, 0, 0), -1);
 	ck_assert_int_eq(
-	    file_write(scratch_path("directory"), &content, 0644, 0, 0), -1);
+	    file_replace_as(scratch_path("file/f"), &content, 0644, 0, 0), -1);
+	ck_assert_int_eq(
+	    file_replace_as(scratch_path("directory"), &content, 0644, 0, 0), -1);
 	ck_assert(!scratch_has("missing"));
 	ck_assert(scratch_has("directory"));
 	text_free(&content);
@@ -368,15 +366,12 @@ START_TEST(flushes)
 {
 	struct text content = words("new");
 
-	ck_assert_int_eq(
-	    file_write(scratch_path("f"), &content, 0644, geteuid(), getegid()), 0);
-	ck_assert_int_eq(scratch_flushes, 1);
-	ck_assert_int_eq(file_rename(scratch_path("f"), scratch_path("g")), 0);
+	ck_assert_int_eq(file_replace(scratch_path("f"), &content, 0644), 0);
 	ck_assert_int_eq(scratch_flushes, 2);
-	ck_assert_int_eq(file_remove(scratch_path("g")), 0);
+	ck_assert_int_eq(file_rename(scratch_path("f"), scratch_path("g")), 0);
 	ck_assert_int_eq(scratch_flushes, 3);
-	ck_assert_int_eq(file_replace(scratch_path("g"), &content, 0644), 0);
-	ck_assert_int_eq(scratch_flushes, 5);
+	ck_assert_int_eq(file_remove(scratch_path("g")), 0);
+	ck_assert_int_eq(scratch_flushes, 4);
 	text_free(&content);
 }
 END_TEST
@@ -388,8 +383,7 @@ START_TEST(disk_fails)
 
 	scratch_put("g", "old", 0644);
 	scratch_disk_fails = true;
-	ck_assert_int_eq(
-	    file_write(scratch_path("f"), &content, 0644, geteuid(), getegid()), -1);
+	ck_assert_int_eq(file_replace(scratch_path("f"), &content, 0644), -1);
 	ck_assert(!scratch_has("f"));
 	ck_assert_int_eq(file_replace(scratch_path("g"), &content, 0644), -1);
 	scratch_expect("g", "old");
