@@ -49,7 +49,7 @@ Requires:       coreutils
 Requires:       diffutils
 Requires:       haproxy >= 2.4
 Requires:       iproute
-Requires:       keepalived >= 2.1.5
+Requires:       keepalived >= 2.2.4
 Requires:       sed
 Requires:       systemd
 Requires(pre):  /usr/bin/getent

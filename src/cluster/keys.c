@@ -40,10 +40,7 @@ const struct key keys[] = {
 {SECTION_CLUSTER, "lost_adverts", key_parse_number, IN_CLUSTER(lost_adverts), "6",
 	"6; 5 if advert_interval is set", 2, 20, "NUMBER",
 	"How many consecutive advertisements may be lost without a failover.\n"
-	"Many short intervals tolerate loss better than a few long ones. "
-	"keepalived before 2.2.3 always waits for three, so its interval is "
-	"stretched to match. If the nodes mix older and newer versions of "
-	"keepalived, set lost_adverts = 2."},
+	"Many short intervals tolerate loss better than a few long ones."},
 {SECTION_CLUSTER, "preempt", key_parse_bool, IN_CLUSTER(preempt), "no", NULL, 0, 0, "yes | no",
 	"Whether a returning node with a higher priority takes the virtual IP back. "
 	"Each move closes the users' connections."},

@@ -156,12 +156,11 @@ check_interface(
 
 /*
  * A backup counts in the interval that the active node advertises (RFC 5798, 6.1), so
- * the longer one that a keepalived without down_timer_adverts gets helps only among its
+ * the longer one that a template without down_timer_adverts gets helps only among its
  * like. Which kind the other nodes have is not known here.
  */
 static void
-check_patience(const struct plan *plan, const struct host_facts *facts,
-    struct place place, struct problems *problems)
+check_patience(const struct plan *plan, struct place place, struct problems *problems)
 {
 	const struct cluster *cluster = plan->cluster;
 	const struct plan_file *file = plan_find(plan, "keepalived.conf");
@@ -174,11 +173,9 @@ check_patience(const struct plan *plan, const struct host_facts *facts,
 	    cluster_count(cluster, NODE_PROXY) < 2)
 		return;
 	problem_warning(problems, place,
-	    "%s has no down_timer_adverts, so this node takes over from one that "
-	    "has it after a pause of %dms, not %dms: if the nodes differ in this, "
-	    "set lost_adverts = 2 and advert_interval = %dms",
-	    facts->counts_adverts ? "your template keepalived.conf"
-				  : "keepalived before 2.2.3",
+	    "your template keepalived.conf has no down_timer_adverts, so this node takes "
+	    "over from one that has it after a pause of %dms, not %dms: if the nodes "
+	    "differ in this, set lost_adverts = 2 and advert_interval = %dms",
 	    2 * interval, lost * interval, stretched < most ? stretched : most);
 }
 
@@ -357,7 +354,7 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 	trusted_users_find(&users, cluster);
 	if (self->roles & NODE_PROXY) {
 		check_network(machine, cluster, applied, facts, problems);
-		check_patience(plan, facts,
+		check_patience(plan,
 		    key_place(cluster, SECTION_CLUSTER, "lost_adverts"), problems);
 		host_keepalived_check(machine, cluster->virtual_router_id, problems);
 		if (*cluster->certificate)

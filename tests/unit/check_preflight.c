@@ -631,14 +631,15 @@ START_TEST(key_of_the_controller)
 END_TEST
 
 static const struct {
-	const char *keys, *template; /* NULL: the packaged one, and an old keepalived */
+	const char *keys, *template; /* NULL: the packaged one */
 	const char *warning;
 } patiences[] = {
-    {"", NULL,
+    {"", NULL, NULL},
+    {"", "advert_int 1\n",
 	"700ms, not 2100ms: if the nodes differ in this, set lost_adverts = 2 "
 	"and advert_interval = 1050ms\n"},
-    {"lost_adverts = 2\nadvert_interval = 1050ms\n", NULL, NULL},
-    {"advert_interval = 70ms\n", NULL, "advert_interval = 180ms\n"},
+    {"lost_adverts = 2\nadvert_interval = 1050ms\n", "advert_int 1\n", NULL},
+    {"advert_interval = 70ms\n", "advert_int 1\n", "advert_interval = 180ms\n"},
     {"", "# down_timer_adverts 7\n", "your template keepalived.conf has no down_timer"},
     {"", "down_timer_adverts 7\n", NULL},
 };
@@ -654,7 +655,6 @@ START_TEST(patience_beside_other_versions)
 		scratch_put("root/etc/cmonha-ui/templates/keepalived.conf",
 		    patiences[_i].template, 0644);
 	made = planned_site(content, "cc3", true);
-	made->site.counts_adverts = patiences[_i].template != NULL;
 	ck_assert_int_eq(plan_make(&made->cluster, &made->source, &made->site,
 			     &made->plan, &made->problems),
 	    0);
