@@ -56,41 +56,6 @@ verifies_hashes(void)
 	return !strstr(version, "-LIBCRYPT") && !strstr(version, "via crypt(3): no");
 }
 
-/*
- * keepalived before 2.2.3 refuses the word down_timer_adverts. True also if it is not
- * installed or not to be asked.
- */
-static bool
-counts_adverts(const struct machine *machine)
-{
-	AUTO(process_result) result = {0};
-	int major, minor, patch;
-
-	if (machine->validate)
-		result = process_capture(ARGV("keepalived", "--version"), VERSION_MS);
-	return sscanf(text_string(&result.output), "Keepalived v%d.%d.%d", &major,
-		   &minor, &patch) != 3 ||
-	       major * 10000 + minor * 100 + patch >= 20203;
-}
-
-/* An own template may never have the setting, whichever version is installed. */
-bool
-facts_keepalived_differs(const struct machine *machine)
-{
-	static const char setting[] = "down_timer_adverts";
-	AUTO(text) content = {0}, own = {0};
-
-	if (file_read_below(machine->root,
-		has_record(machine) ? TEMPLATES_APPLIED "/keepalived.conf"
-				    : TEMPLATES_OWN "/keepalived.conf",
-		&own) == 0 &&
-	    !strstr(own.data, setting))
-		return false;
-	return file_read_below(machine->root, KEEPALIVED_CONF, &content) == 0 &&
-	       (text_find_directive(&content, setting) != NULL) !=
-		   counts_adverts(machine);
-}
-
 /* 1: the file was read, 0: it does not exist, -1: after an error in `problems`. */
 static int
 read_passwords(
@@ -263,7 +228,6 @@ facts_gather(const struct machine *machine, const struct cluster *cluster,
 	facts->default_ports =
 	    (*machine->root && !machine->services) ||
 	    (ports_is_free(REDIRECT_TLS_PORT) && ports_is_free(REDIRECT_HTTP_PORT));
-	facts->counts_adverts = !(self->roles & NODE_PROXY) || counts_adverts(machine);
 	find_templates(machine, purpose, facts);
 	if (find_interface(cluster, self, facts, problems) < 0)
 		result = FACTS_FAILED;

@@ -42,9 +42,6 @@ facts_gather(const struct machine *machine, const struct cluster *cluster,
     enum facts_purpose purpose, struct host_facts *facts, struct problems *problems);
 void facts_free(struct host_facts *facts);
 
-/* Whether keepalived.conf may be for another version than is installed now. */
-bool facts_keepalived_differs(const struct machine *machine);
-
 /* Where users open the UI: strings. Without a port, where nft(8) makes that work. */
 json_t *facts_list_urls(const struct machine *machine, const struct cluster *cluster,
     const struct host_facts *facts);

@@ -67,8 +67,6 @@ static const struct trigger {
     {EVENT_SETUP, NULL, "the first apply was deferred", NULL,
 	{.address = ADDRESS_AWAITED}},
     {EVENT_PROGRAMS_CHANGED, has_lost_xinetd, "xinetd was removed", "restart", {AGAIN}},
-    {EVENT_PROGRAMS_CHANGED, facts_keepalived_differs,
-	"the installed keepalived needs other settings", "restart", {AGAIN}},
     {EVENT_REFRESH, has_files_of_other_node, "the files were made for another node",
 	NULL, {AGAIN}},
     {EVENT_REFRESH, peers_have_caught_up,

@@ -216,9 +216,9 @@ check_port_of(
 /*
  * Replaces the content, which is the template, by what that renders to.
  *
- * keepalived waits for three advertisements if its file does not say for how many: with
- * a template copied from version 0.1.0, and always before 2.2.3. Longer intervals then
- * make it wait as long.
+ * keepalived waits for three advertisements if its file does not say for how many, as
+ * with a template copied from version 0.1.0. Longer intervals then make it wait as
+ * long.
  */
 static void
 render(const struct cluster *cluster, json_t *variables, struct plan_file *file,

@@ -239,7 +239,7 @@ add_vrrp(json_t *all, const struct cluster *cluster, const struct host_facts *fa
 
 	set_interval(all, cluster->advert_interval);
 	member_set_string(all, "interface", facts->interface);
-	member_set_bool(all, "counts_adverts", facts->counts_adverts);
+	member_set_bool(all, "counts_adverts", true); /* own templates test it */
 	member_set_integer(all, "down_timer_adverts", cluster->lost_adverts + 1);
 	json_object_set_new(all, "vips", list_vips(cluster, facts, true));
 	json_object_set_new(all, "other_vips", other_vips);

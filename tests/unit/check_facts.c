@@ -275,42 +275,6 @@ START_TEST(xinetd_comes_later)
 }
 END_TEST
 
-static const struct {
-	const char *version;
-	bool counts;
-} versions[] = {{"Keepalived v2.1.5 (07/13,2020)", false},
-    {"Keepalived v2.2.2 (03/05,2021)", false}, {"Keepalived v2.2.3 (08/12,2021)", true},
-    {"Keepalived v2.2.7 (01/16,2022)", true}, {"Keepalived v3.0.0 (01/01,2030)", true},
-    {"something else", true}};
-
-/* It refuses a word that it does not know. */
-START_TEST(keepalived_version)
-{
-	char *body = format_string("echo '%s' >&2\n", versions[_i].version);
-
-	stand_in_begin();
-	stand_in_program("keepalived", body);
-	rooted_machine.validate = true;
-	parse(PLANNED_CLUSTER PLANNED_NODES);
-	ck_assert_int_eq(gather("cc1", FOR_APPLY), 0);
-	ck_assert_int_eq(facts.counts_adverts, versions[_i].counts);
-	rooted_machine.validate = false;
-	free(body);
-}
-END_TEST
-
-/* Each true makes a trigger of the package apply once more. */
-START_TEST(file_for_another_keepalived)
-{
-	scratch_put("root" KEEPALIVED_CONF, "\tdown_timer_adverts 7\n", 0644);
-	ck_assert(!facts_keepalived_differs(&rooted_machine));
-	scratch_put("root" KEEPALIVED_CONF, "# down_timer_adverts 7\n", 0644);
-	ck_assert(facts_keepalived_differs(&rooted_machine));
-	scratch_put("root" TEMPLATES_OWN "/keepalived.conf", "advert_int 1\n", 0644);
-	ck_assert(!facts_keepalived_differs(&rooted_machine));
-}
-END_TEST
-
 Suite *
 unit_suite(void)
 {
@@ -321,7 +285,6 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
 	tcase_add_checked_fixture(cases, begin, end);
 	tcase_add_test(cases, xinetd_where_it_is_not_used);
-	tcase_add_test(cases, file_for_another_keepalived);
 	tcase_add_test(cases, passwords_are_made);
 	tcase_add_test(cases, passwords_are_kept);
 	tcase_add_test(cases, hashes_are_kept);
@@ -333,8 +296,6 @@ unit_suite(void)
 	tcase_add_test(cases, unknown_interface);
 	tcase_add_test(cases, files_of_the_administrator);
 	tcase_add_test(cases, xinetd_comes_later);
-	tcase_add_loop_test(
-	    cases, keepalived_version, 0, sizeof(versions) / sizeof(versions[0]));
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -295,17 +295,14 @@ START_TEST(backends_are_named_alike)
 }
 END_TEST
 
-/* How long a silence keepalived tolerates, by the own template and by its version. */
+/* How long a silence keepalived tolerates, by the template. */
 static const struct {
 	const char *own; /* NULL: the packaged one */
-	bool counts_adverts;
 	const char *interval, *down_timer;
 } silences[] = {
-    {NULL, true, "\tadvert_int 0.35\n", "\tdown_timer_adverts 7\n"},
-    {NULL, false, "\tadvert_int 1.05\n", NULL},
-    {"conf/released/0.1.0/keepalived.conf", true, "\tadvert_int 1.05\n", NULL},
-    {"conf/released/0.1.0/keepalived.conf", false, "\tadvert_int 1.05\n", NULL},
-    {"conf/released/0.2.0/keepalived.conf", true, "\tadvert_int 0.35\n",
+    {NULL, "\tadvert_int 0.35\n", "\tdown_timer_adverts 7\n"},
+    {"conf/released/0.1.0/keepalived.conf", "\tadvert_int 1.05\n", NULL},
+    {"conf/released/0.2.0/keepalived.conf", "\tadvert_int 0.35\n",
 	"\tdown_timer_adverts 7\n"},
 };
 
@@ -320,7 +317,6 @@ START_TEST(same_silence_is_tolerated)
 		    "root/etc/cmonha-ui/templates/keepalived.conf", own.data, 0644);
 	}
 	planned = planned_site(PLANNED_CLUSTER PLANNED_NODES, "cc1", true);
-	planned->site.counts_adverts = silences[_i].counts_adverts;
 	ck_assert_int_eq(plan_make(&planned->cluster, &planned->source, &planned->site,
 			     &planned->plan, &planned->problems),
 	    0);

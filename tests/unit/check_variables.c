@@ -5,7 +5,7 @@
 
 static struct local_addresses addresses; /* none */
 static json_t *variables;
-static bool counts_adverts = true, default_ports;
+static bool default_ports;
 
 static void
 end(void)
@@ -22,7 +22,6 @@ make(const char *content, const char *node)
 	struct host_facts facts = {.addresses = &addresses,
 	    .interface = "eth1",
 	    .default_ports = default_ports,
-	    .counts_adverts = counts_adverts,
 	    .passwords = {"secret", "it's known"},
 	    .admin_credentials = "password $6$a$b",
 	    .stats_credentials = "password $6$c$d",
@@ -262,10 +261,7 @@ END_TEST
 /* A keepalived that waits for three advertisements, always: the time is the same. */
 START_TEST(adverts_are_not_counted)
 {
-	counts_adverts = false;
 	make(VIP NODES, "cc2");
-	counts_adverts = true;
-	expect("counts_adverts", "false");
 	expect("advert_interval", "\"0.35\"");
 	variables_count_three_adverts(variables, parsed_cluster);
 	expect("advert_interval", "\"1.05\"");

@@ -78,18 +78,6 @@ last_proxy_keeps_it() {
 	grep -q '^problem: .*systemctl restart cmonha-ui-keepalived.service' "$LAB_RUN/status" || wrong "$(cat "$LAB_RUN/status")"
 }
 
-# As after an upgrade from Debian 11, whose keepalived does not know that word.
-other_version() {
-	local node
-	node=$(other "$(holder)")
-	node_exec "$node" sh -ec 'printf "#!/bin/sh\necho Keepalived v2.1.5\n" | install /dev/stdin /usr/local/sbin/keepalived
-		cmonha-ui apply >/dev/null 2>&1; rm /usr/local/sbin/keepalived'
-	! node_exec "$node" grep -q down_timer_adverts /etc/cmonha-ui/keepalived.conf || wrong "the file is not for the older version"
-	got "$node" install --reinstall keepalived
-	node_exec "$node" grep -q down_timer_adverts /run/keepalived-cmonha-ui/loaded.conf || wrong "the file is still for the older version"
-	serves "$node"
-}
-
 one_failover() {
 	local active
 	active=$(holder)
@@ -140,6 +128,5 @@ t_run "haproxy upgraded on each node: reloaded at once, every try of a client me
 t_run "keepalived upgraded on each node: the active one hands the VIP over" keepalived_everywhere
 t_run "keepalived upgraded on the last healthy proxy: it keeps the VIP and reports it" last_proxy_keeps_it
 t_run "the operator restarts keepalived of the active node: one failover" one_failover
-t_run "another version of keepalived gets the file that fits it" other_version
 t_run "a library of the check and the watcher upgraded on each node: they start again, every try meets the leader" library_everywhere
 t_run "a stopped node stays stopped when they are upgraded" stopped_stays_stopped
