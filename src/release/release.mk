@@ -3,12 +3,12 @@
 # Packages are built from a copy of what is under version control, as it is now (without git: of what
 # was not built), dated as the changelog is: the same sources make the same package anywhere.
 PACKED = { git -c safe.directory='*' ls-files -z 2>/dev/null | grep -z . || \
-         find . \( -path ./build -o -path ./.git -o -name __pycache__ \) -prune -o -type f -print0; } | \
+         find . \( -path ./build -o -path ./.git -o -name __pycache__ \) -prune -o \( -type f -o -type l \) -print0; } | \
          xargs -0 sh -c 'for f; do [ ! -e "$$f" ] || printf "%s\0" "$$f"; done' sh
 NOT_PACKED = git -c safe.directory='*' ls-files -o --exclude-standard 2>/dev/null | sed 's/^/not packed, unknown to git: /' >&2
 PACK_DATE = @$(shell date -d "$$(sed -n 's/^ -- .*>  //p' debian/changelog 2>/dev/null | head -n 1)" +%s)
 PACK = $(PACKED) | LC_ALL=C tar -c --null --files-from=- --sort=name --mtime=$(PACK_DATE) \
-       --owner=0 --group=0 --numeric-owner --mode=go=u-w --format=gnu --transform 's,^\(\./\)\?,cmonha-ui-$(VERSION)/,'
+       --owner=0 --group=0 --numeric-owner --mode=go=u-w --format=gnu --transform 's,^\(\./\)\?,cmonha-ui-$(VERSION)/,S'
 
 # A package that was built on a newer system is of use there, so the build only warns. "repo" and "bundle" refuse it.
 warn_of_targets = src/release/satisfiable $(1) || \

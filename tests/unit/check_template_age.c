@@ -5,6 +5,7 @@
 #include "plan/template_age.h"
 
 #include <dirent.h>
+#include <glob.h>
 
 #include "planned.h"
 #include "scratch.h"
@@ -154,6 +155,31 @@ START_TEST(every_release_is_known)
 }
 END_TEST
 
+/* Each version's folder is complete, and no two files repeat each other. */
+START_TEST(repeated_templates_are_links)
+{
+	json_t *seen = json_object();
+	glob_t found;
+
+	ck_assert_int_eq(glob("conf/released/*/*", 0, NULL, &found), 0);
+	FOR_EACH (path, found.gl_pathv, found.gl_pathc) {
+		AUTO(text) content = {0};
+		struct stat status;
+
+		ck_assert_msg(file_read(*path, FILE_LIMIT, &content) == 0,
+		    "%s: cannot be read", *path);
+		ck_assert_int_eq(lstat(*path, &status), 0);
+		if (S_ISLNK(status.st_mode))
+			continue;
+		ck_assert_msg(!json_object_get(seen, content.data),
+		    "%s: make it a link to the earlier file with this content", *path);
+		json_object_set_new(seen, content.data, json_true());
+	}
+	globfree(&found);
+	json_decref(seen);
+}
+END_TEST
+
 /* In the administrator's terms: what the program that reads the file is not told. */
 START_TEST(what_is_missing)
 {
@@ -193,6 +219,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, NULL, planned_end);
 	tcase_add_loop_test(cases, copies, 0, sizeof(edits) / sizeof(edits[0]));
 	tcase_add_test(cases, every_release_is_known);
+	tcase_add_test(cases, repeated_templates_are_links);
 	tcase_add_test(cases, what_is_missing);
 	tcase_add_test(cases, own_work);
 	suite_add_tcase(suite, cases);
