@@ -3,7 +3,6 @@
 #include "parsed.h"
 #include "planned.h"
 #include "scratch.h"
-#include "stand_in.h"
 #include "unit.h"
 
 static struct local_addresses *addresses;
