@@ -9,16 +9,6 @@
 #define VERSIONS_KEPT 1000
 #define PASSWORDS     "stats.passwords"
 
-json_t *
-lineage_read(const struct machine *machine)
-{
-	json_auto_t *stored = members_read(BELOW(machine->root, LINEAGE_FILE));
-	json_t *lineage = json_object();
-
-	lineage_merge(lineage, stored);
-	return lineage;
-}
-
 bool
 lineage_read_applied(
     const struct machine *machine, const char *name, struct text *content)
@@ -119,15 +109,71 @@ lineage_has(const json_t *lineage, const char *name, const struct text *content)
 	return find(versions, DIGEST(content)) < json_array_size(versions);
 }
 
+static bool
+is_lineage(json_t *stored)
+{
+	const char *name;
+	json_t *versions;
+
+	json_object_foreach (stored, name, versions) {
+		if (!json_array_size(versions))
+			return false;
+		FOR_EACH_ITEM (digest, versions)
+			if (json_string_length(digest) != DIGEST_LENGTH)
+				return false;
+	}
+	return json_is_object(stored);
+}
+
+/*
+ * Adds what is stored; false after a message if that is damaged. The node is then known
+ * to have had at least what is in force, and a sender that lacks this is still stopped.
+ */
+static bool
+load(const struct machine *machine, json_t *lineage)
+{
+	const char *path = BELOW(machine->root, LINEAGE_FILE);
+	json_auto_t *stored = members_read(path), *in_force = NULL;
+
+	lineage_merge(lineage, stored);
+	if (is_lineage(stored) || (!file_has_entry(path) && errno == ENOENT))
+		return true;
+	log_warnx(
+	    "warning: %s is damaged or cannot be read, so \"apply --cluster\" knows "
+	    "only this node's present files and may take it to be behind; a "
+	    "successful apply writes the file again",
+	    path);
+	in_force = lineage_observe(machine);
+	lineage_merge(lineage, in_force);
+	return false;
+}
+
+json_t *
+lineage_read(const struct machine *machine)
+{
+	json_t *lineage = json_object();
+
+	load(machine, lineage);
+	return lineage;
+}
+
 void
 lineage_store(const struct machine *machine, const json_t *other)
 {
-	json_auto_t *lineage = lineage_read(machine);
+	const char *path = BELOW(machine->root, LINEAGE_FILE);
+	json_auto_t *lineage = json_object();
 	AUTO(plan_file) file = {.wanted = true, .mode = 0600};
+	bool is_whole = load(machine, lineage);
 
 	lineage_merge(lineage, other);
 	members_print(&file.content, lineage, JSON_COMPACT | JSON_SORT_KEYS);
-	managed_file_write(machine, LINEAGE_FILE, &file);
+	/* managed_file_write() would refuse to replace a file that it cannot read. */
+	if (!is_whole)
+		file_replace(path, &file.content, file.mode);
+	else if (json_object_size(other))
+		managed_file_write(machine, LINEAGE_FILE, &file);
+	else
+		file_discard_staged(path);
 }
 
 void
@@ -153,9 +199,6 @@ lineage_note(const struct machine *machine, const json_t *before)
 		if (!now)
 			add_all(changed, BELOW(LINEAGE_REMOVED, name), then);
 	}
-	/* After a run that was killed here, the next one finds nothing changed. */
-	if (json_object_size(changed))
-		lineage_store(machine, changed);
-	else
-		file_discard_staged(BELOW(machine->root, LINEAGE_FILE));
+	/* Also without a change: the file may be damaged, or a run was killed here. */
+	lineage_store(machine, changed);
 }

@@ -19,7 +19,10 @@
 #define LINEAGE_CERTIFICATE "certificate"
 #define LINEAGE_REMOVED     "removed "
 
-/* What is stored, and what is in force now. Never NULL; the caller frees them. */
+/*
+ * What is stored, and what is in force now. Never NULL; the caller frees them. A stored
+ * lineage that is damaged is reported, and completed by what is in force.
+ */
 json_t *lineage_read(const struct machine *machine);
 json_t *lineage_observe(const struct machine *machine);
 

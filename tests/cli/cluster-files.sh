@@ -113,6 +113,28 @@ says err 'watch.conf was removed there'
 from cc1 0 --overwrite
 exits 0 cc2 test -e /etc/cmonha-ui/templates/watch.conf
 
+# A damaged lineage is reported, still protects what is in force, and is written again.
+lineage=/var/lib/cmonha-ui/lineage.json
+edit cc2 310
+exits 0 cc2 sh -c "cmonha-ui apply && truncate -s 40 $lineage"
+from cc1 78
+says err "cc2: warning: $lineage is damaged"
+says err '-client_connections = 310'
+for damage in 'truncate -s 0' 'truncate -s 2M' 'echo [] >' 'echo {\"cluster.conf\":[1]} >'; do
+	exits 0 cc2 sh -c "$damage $lineage && cmonha-ui apply"
+	says err "$lineage is damaged"
+done
+from cc1 78
+lacks err damaged
+says err '-client_connections = 310'
+# So it is on the sender, whose files reach the others.
+exits 0 cc2 truncate -s 40 $lineage
+from cc2 78
+says err "cc2: warning: $lineage is damaged"
+from cc2 0 --overwrite
+from cc2 0
+lacks err damaged
+
 # Going back on purpose is no conflict, and neither is what an earlier version has applied.
 edit cc2 306
 exits 0 cc2 sh -c 'cmonha-ui apply && rm /var/lib/cmonha-ui/lineage.json'
