@@ -143,9 +143,11 @@ file_write_descriptor(int fd, const struct text *content)
 	return 0;
 }
 
+/* `lock` gets a descriptor, which keeps file_discard_abandoned() away until it is
+ * closed. */
 static int
 write_at(const struct file_place *place, const char *path, const struct text *content,
-    const struct stat *as)
+    const struct stat *as, int *lock)
 {
 	int fd, result = 0;
 
@@ -156,6 +158,8 @@ write_at(const struct file_place *place, const char *path, const struct text *co
 	    O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return log_warn("%s: cannot create", path);
+	*lock = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+	flock(*lock, LOCK_EX | LOCK_NB);
 	if ((geteuid() == 0 && fchown(fd, as->st_uid, as->st_gid) < 0) ||
 	    fchmod(fd, as->st_mode) < 0 || file_write_descriptor(fd, content) < 0 ||
 	    fsync(fd) < 0)
@@ -228,6 +232,21 @@ file_discard_staged(const char *target)
 	return file_has_entry(staged) ? file_remove(staged) : 0;
 }
 
+/* An empty one holds nothing, and its writer may be about to lock it. */
+int
+file_discard_abandoned(const char *staged)
+{
+	AUTO_CLOSE int fd =
+	    open(staged, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+	struct stat status;
+
+	if (fd < 0 || fstat(fd, &status) < 0 || !S_ISREG(status.st_mode) ||
+	    status.st_size == 0 ||
+	    (flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK))
+		return 0;
+	return file_remove(staged);
+}
+
 /* Renames what is staged to `path`, which is in the same directory. */
 static int
 install_staged(const struct file_place *staged, const char *path)
@@ -248,10 +267,12 @@ file_replace_as(
 {
 	AUTO_FREE char *staged = file_staged_name(path);
 	AUTO(file_place) place = FILE_PLACE_NONE;
+	AUTO_CLOSE int lock = -1;
 
 	if (find_place(&place, staged, "create") < 0 ||
 	    write_at(&place, staged, content,
-		&(struct stat){.st_mode = mode, .st_uid = owner, .st_gid = group}) < 0)
+		&(struct stat){.st_mode = mode, .st_uid = owner, .st_gid = group},
+		&lock) < 0)
 		return -1;
 	return install_staged(&place, path);
 }

@@ -59,6 +59,9 @@ char *file_staged_name(const char *target);
 /* Removes what a run that was killed has staged for the target. As file_remove(). */
 int file_discard_staged(const char *target);
 
+/* The same by the staged file's own name, unless a process is still writing it. */
+int file_discard_abandoned(const char *staged);
+
 /* Writes all of it, however long a pipe's reader takes. 0, or -1 with errno. */
 int file_write_descriptor(int fd, const struct text *content);
 

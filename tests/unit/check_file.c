@@ -376,6 +376,26 @@ START_TEST(flushes)
 }
 END_TEST
 
+static bool
+discard_meanwhile(void)
+{
+	return file_discard_abandoned(scratch_path(".f.cmonha-new")) == 0;
+}
+
+START_TEST(only_abandoned_files_are_discarded)
+{
+	AUTO(text) content = words("new");
+
+	scratch_put(".f.cmonha-new", "secret", 0600);
+	ck_assert(discard_meanwhile());
+	ck_assert(!scratch_has(".f.cmonha-new"));
+	scratch_at_flush = discard_meanwhile;
+	ck_assert_int_eq(file_replace(scratch_path("f"), &content, 0600), 0);
+	scratch_at_flush = NULL;
+	scratch_expect("f", "new");
+}
+END_TEST
+
 START_TEST(disk_fails)
 {
 	struct text content = words("new");
@@ -452,6 +472,7 @@ unit_suite(void)
 	tcase_add_test(cases, replaces);
 	tcase_add_test(cases, replace_fails_cleanly);
 	tcase_add_test(cases, flushes);
+	tcase_add_test(cases, only_abandoned_files_are_discarded);
 	tcase_add_test(cases, disk_fails);
 	tcase_add_test(cases, makes_directories);
 	tcase_add_test(cases, makes_relative_directories);
