@@ -19,6 +19,7 @@
 #include "programs/ccmgr_server.h"
 #include "programs/nftables.h"
 #include "programs/xinetd.h"
+#include "deploy/leftovers.h"
 #include "deploy/lineage.h"
 #include "deploy/managed_file.h"
 #include "deploy/service.h"
@@ -461,8 +462,10 @@ apply_run(const struct apply_request *request)
 	if (status == 0)
 		status = request->source == APPLY_EDITED ? load_edited(&run)
 							 : load_stored(&run);
-	if (status == 0)
+	if (status == 0) {
+		leftovers_discard(&run.context->machine, &run.context->cluster);
 		status = plan(&run);
+	}
 	if (status == 0)
 		status = switch_over(&run);
 	if (status == 0)

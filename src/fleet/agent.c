@@ -16,8 +16,6 @@
 #include "fleet/rehearsal.h"
 #include "host/inspection_report.h"
 
-/* Not the machine's lock, which automatic applies need in the meantime. */
-#define CLUSTER_LOCK    RUNTIME_DIRECTORY "/cluster.lock"
 #define OPERATOR_LENGTH 200
 #define EXECUTE_MS      5000
 

@@ -7,9 +7,8 @@
 #define CMONHA_FLEET_REHEARSAL_H
 
 #include "apply/apply.h"
+#include "deploy/leftovers.h"
 #include "fleet/bundle.h"
-
-#define STAGED RUNTIME_DIRECTORY "/staged"
 
 /*
  * Returns an exit status; unless that is 0, after messages. The caller holds the

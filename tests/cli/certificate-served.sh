@@ -178,5 +178,12 @@ eventually "a certificate is still reported" reports cc1 'has("certificate") | n
 # So does what runs that were killed have staged; an apply with nothing to do also tidies up.
 staged_key=/etc/cmonha-ui/.haproxy.pem.cmonha-new staged_lineage=/var/lib/cmonha-ui/.lineage.json.cmonha-new
 exits 0 cc1 sh -c "touch $staged_lineage && cmonha-ui apply && test ! -e $staged_lineage"
+staged="$staged_key /etc/cmonha-ui/tls/.ui.key.cmonha-new /var/lib/cmonha-ui/received/.0.pem.cmonha-new $LIVE/.fullchain.pem.cmonha-new"
+staged="$staged /run/cmonha-ui/.leader.pem.cmonha-new /run/cmonha-ui/staged/generated/haproxy.pem"
+for path in $staged; do host exec cc2 cat $COPY | put cc2 "$path"; done
+exits 0 cc2 flock /run/cmonha-ui/cluster.lock cmonha-ui apply
+exits 2 cc2 sh -c "ls $staged"
+is "not just what a running apply --cluster needs is left: $(cat out)" test "$(cat out)" = "${staged##* }"
+exits 0 cc2 sh -c "cmonha-ui apply && test ! -e /run/cmonha-ui/staged"
 exits 0 cc2 sh -c "cp $COPY $staged_key && touch $staged_lineage && cmonha-ui remove"
 exits 0 cc2 test ! -e $COPY -a ! -e $staged_key -a ! -e $staged_lineage -a -e $LIVE/privkey.pem
