@@ -1,0 +1,104 @@
+# shellcheck shell=bash
+# Root's helper units do their jobs within their sandboxes, also with an administrator's paths and templates. See web-ui.sh.
+# shellcheck source=common.sh
+. "$LAB_DIR/cases/common.sh"
+
+PEM=/home/admin/ui.pem
+GENERATIONS=/etc/cmonha-ui/generations
+
+logged() { "$LAB" logs "$1" -q -u "$2" | grep -qF -- "$3"; }
+runs() { node_exec "$1" systemctl start "$2" || wrong "$2 fails: $("$LAB" logs "$1" -q -u "$2" | tail -n 10)"; }
+
+# As after a restore of ccmgr.yaml alone.
+follow_edits_the_file() {
+	local before
+	before=$(node_exec cc3 stat -c '%U:%G %a' "$YAML")
+	node_exec cc3 sh -ec "echo $(node_address cc3) controller >>/etc/hosts; rm /var/lib/cmonha-ui/web-ui-controller
+		sed -i s/127.0.0.1:10001/controller:9501/ $YAML"
+	runs cc3 cmonha-ui-follow.service
+	node_exec cc3 grep -q 127.0.0.1:10001 "$YAML" || wrong "the file is not changed"
+	node_exec cc3 grep -q controller:9501 /var/lib/cmonha-ui/web-ui-controller || wrong "the former URL is not noted"
+	[ "$(node_exec cc3 stat -c '%U:%G %a' "$YAML")" = "$before" ] || wrong "its owner or mode has changed"
+	all_well
+}
+
+issue() { node_exec "$1" sh -ec "cmonha-ui certificate --force --output $PEM >/dev/null; chown nobody $PEM"; }
+is_served() {
+	[ "$(node_exec "$1" sh -c 'openssl s_client -connect 127.0.0.1:81 </dev/null 2>/dev/null | openssl x509')" = \
+		"$(node_exec "$1" openssl x509 -in $PEM)" ]
+}
+
+inspect_loads_a_renewal() {
+	node_exec cc3 install -d -m 0700 -o nobody "${PEM%/*}"
+	issue cc3
+	node_exec cc3 sh -ec "sed -i '/^follow/a certificate = $PEM' /etc/cmonha-ui/cluster.conf; cmonha-ui apply" >/dev/null 2>&1
+	issue cc3
+	runs cc3 cmonha-ui-inspect.service
+	wait_until 10 is_served cc3 || wrong "the renewed certificate is not served"
+}
+
+inspect_kills_a_hung_check() {
+	local pid
+	pid=$(node_exec cc3 pgrep -ox cmonhachk)
+	node_exec cc3 kill -STOP "$pid"
+	runs cc3 cmonha-ui-inspect.service
+	wait_until 10 node_exec cc3 test ! -e "/proc/$pid" || wrong "the check still hangs"
+	wait_until 10 check_says cc3 503 || wrong "the check does not answer again"
+}
+
+# keepalived takes the script's user to test it, and only tests a file that changes.
+spoil_files() { node_exec cc3 sh -ec 'cd /etc/cmonha-ui; echo "# old" | tee -a haproxy.cfg >>keepalived.conf'; }
+files_are_new() { ! node_exec cc3 grep -q '^# old' /etc/cmonha-ui/{haproxy.cfg,keepalived.conf} || wrong "the files were not generated again"; }
+
+refresh_follows_links_and_templates() {
+	node_exec cc3 sh -ec 'cd /etc/cmonha-ui; mkdir -p templates
+		sed "/state BACKUP/a notify_master /usr/bin/true nobody" /usr/share/cmonha-ui/templates/keepalived.conf >templates/keepalived.conf
+		cmonha-ui apply; grep -v cmonhachk /etc/services >/root/services; ln -sf /root/services /etc/services' >/dev/null 2>&1
+	spoil_files
+	runs cc3 cmonha-ui-refresh.service
+	files_are_new
+	node_exec cc3 grep -q cmonhachk /root/services || wrong "the file behind the link is not written"
+	node_exec cc3 sh -ec 'rm /etc/services; mv /root/services /etc/services'
+}
+
+xinetd_hands_over() {
+	spoil_files
+	node_exec cc3 systemctl restart xinetd.service
+	socket_serves cc3 || wrong "the socket has not taken over: $("$LAB" logs cc3 -q -u cmonha-ui-xinetd.service | tail -n 10)"
+	files_are_new
+	back_to_xinetd cc3 2>/dev/null
+}
+
+# The link is what an apply leaves that is interrupted after its switch.
+recovery_switches_back() {
+	local number
+	number=$(node_exec cc3 readlink $GENERATIONS/current)
+	node_exec cc3 sh -ec "printf '[check]\nserver = systemd\n' >>/etc/cmonha-ui/cluster.conf; cmonha-ui apply
+		ln -s $number $GENERATIONS/previous" >/dev/null 2>&1
+	runs cc3 cmonha-ui-recovery.service
+	logged cc3 cmonha-ui-recovery.service 'rolled back an interrupted run' || wrong "it does not say that it has rolled back"
+	[ "$(node_exec cc3 readlink $GENERATIONS/current)" = "$number" ] || wrong "the former generation is not in force"
+	node_exec cc3 test -e /etc/xinetd.d/cmonhachk -a ! -e /etc/systemd/system/cmonha-ui-check.socket || wrong "its files are not back"
+}
+
+setup_makes_the_first_apply() {
+	node_exec cc3 sh -ec 'cmonha-ui remove; rm -r /etc/cmonha-ui/templates /home/admin; touch /var/lib/cmonha-ui/setup-pending' >/dev/null 2>&1
+	sed "s|^vip = .*|vip = $(node_address client)/24|" "$LAB_RUN/cluster.conf" | node_exec cc3 sh -c 'cat >/etc/cmonha-ui/cluster.conf'
+	runs cc3 cmonha-ui-setup.service
+	wait_until 10 logged cc3 cmonha-ui-setup.service 'is used by another machine' || wrong "it does not see who has the virtual IP"
+	node_exec cc3 systemctl stop cmonha-ui-setup.service
+	"$LAB" copy "$LAB_RUN/cluster.conf" cc3:/etc/cmonha-ui/cluster.conf
+	runs cc3 cmonha-ui-setup.service
+	wait_until 20 logged cc3 cmonha-ui-setup.service 'applied for node cc3' || wrong "$("$LAB" logs cc3 -q -u cmonha-ui-setup.service | tail -n 10)"
+	node_exec cc3 grep -q 127.0.0.1:10001 "$YAML" || wrong "the web UI does not follow the leader"
+	serves cc3
+	all_well
+}
+
+t_run "follow points another account's file at the leader port, after looking up a name" follow_edits_the_file
+t_run "inspect loads a certificate that was renewed in another account's home" inspect_loads_a_renewal
+t_run "inspect kills a check that hangs" inspect_kills_a_hung_check
+t_run "refresh tests an own template's script, and writes behind a link into /root" refresh_follows_links_and_templates
+t_run "the guard of xinetd does the same apply" xinetd_hands_over
+t_run "recovery undoes an apply, with its files outside /etc/cmonha-ui" recovery_switches_back
+t_run "setup refuses a virtual IP that is taken, and applies the corrected file" setup_makes_the_first_apply
