@@ -83,7 +83,7 @@ recovery_switches_back() {
 
 setup_makes_the_first_apply() {
 	node_exec cc3 sh -ec 'cmonha-ui remove; rm -r /etc/cmonha-ui/templates /home/admin; touch /var/lib/cmonha-ui/setup-pending' >/dev/null 2>&1
-	sed "s|^vip = .*|vip = $(node_address client)/24|" "$LAB_RUN/cluster.conf" | node_exec cc3 sh -c 'cat >/etc/cmonha-ui/cluster.conf'
+	sed "s|^vip = .*|vip = $LAB_NET.10/24|" "$LAB_RUN/cluster.conf" | node_exec cc3 sh -c 'cat >/etc/cmonha-ui/cluster.conf'
 	runs cc3 cmonha-ui-setup.service
 	wait_until 10 logged cc3 cmonha-ui-setup.service 'is used by another machine' || wrong "it does not see who has the virtual IP"
 	node_exec cc3 systemctl stop cmonha-ui-setup.service
