@@ -23,7 +23,7 @@
 void
 lister_init(struct lister *lister, const struct config *config)
 {
-	*lister = (struct lister){.config = config, .ended = NEVER};
+	*lister = (struct lister){.config = config, .ended = NEVER, .began = NEVER};
 	refusals_init(&lister->refusals, config);
 }
 
@@ -111,7 +111,8 @@ static bool
 await_turn(struct lister *lister, struct listing *published, bool heeds_refusals,
     struct text *refused)
 {
-	clock_ms_t deadline = clock_now() + LIST_TURN_MS;
+	clock_ms_t deadline =
+	    (lister->began == NEVER ? clock_now() : lister->began) + LIST_TURN_MS;
 
 	for (bool is_announced = true; clock_left(deadline) > 0;) {
 		struct risk risk;
@@ -315,7 +316,9 @@ lister_turn(struct lister *lister, struct list_demand demand)
 {
 	struct listing listing;
 
+	lister->began = clock_now();
 	if (demand.needs_list && is_due(lister, demand))
 		lister_ask(lister, demand, false, &listing);
+	lister->began = NEVER;
 	poll(NULL, 0, TURN_MS);
 }

@@ -24,9 +24,11 @@ struct lister {
 	const struct config *config;
 	struct refusals refusals;
 	clock_ms_t ended; /* the last run; or NEVER */
-	uint64_t sum;     /* of its login */
-	int seconds;      /* that a connection needs, by the last runs */
-	int error_pause;  /* the least pause, after errors in a row; otherwise 0 */
+	clock_ms_t
+	    began; /* the turn that lasts, which may have waited for others; or NEVER */
+	uint64_t sum;    /* of its login */
+	int seconds;     /* that a connection needs, by the last runs */
+	int error_pause; /* the least pause, after errors in a row; otherwise 0 */
 	/* By the nodes' last answers. */
 	bool is_served; /* one has the data */
 	int slowest_ms; /* the reply time of the slowest controller */
