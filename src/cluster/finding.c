@@ -94,6 +94,8 @@ static const struct row {
 	"apply the same cluster file on all nodes, and allow IP protocol 112", "",
 	true},
     {"watch", SEVERITY_WARNING, NULL, "never-applied unit", true},
+    /* Critical where it keeps the users of the virtual IP from working. */
+    {"way", SEVERITY_WARNING, NULL, "never-applied", true},
     {"loopback", SEVERITY_WARNING,
 	"add the node's address to RPC_BIND_ADDRESSES in /etc/default/cmon", "", true},
     {"controller", SEVERITY_WARNING, NULL, "never-applied", true},
@@ -102,13 +104,13 @@ static const struct row {
     {"not-following", SEVERITY_WARNING, APPLY, "never-applied", true},
     {"cut-off", SEVERITY_WARNING,
 	"open rpc_port between the controllers, and see \"journalctl -u cmonha-ui-leader\"",
-	"no-data two-leaders blocked unit foreign-listener", true},
+	"no-data two-leaders blocked unit way foreign-listener", true},
     {"forward", SEVERITY_WARNING,
 	"start the server of that port (for the web UI: \"systemctl start cmon-proxy\")",
 	"", true},
     {"closed", SEVERITY_WARNING, NULL, "", true},
     {"redirection", SEVERITY_WARNING, "run \"systemctl reload " UNIT_ADDRESS "\"",
-	"unit", true},
+	"unit way", true},
     {"failed-unit", SEVERITY_WARNING, NULL, "never-applied", true},
     {"certificate-expired", SEVERITY_CRITICAL, RENEW, "", true},
     {"certificate-early", SEVERITY_CRITICAL,
@@ -131,6 +133,7 @@ static const struct row {
     {"advice", SEVERITY_OK, NULL, "", false},
     {"slow", SEVERITY_OK, NULL, "", true},
     {"refusals", SEVERITY_OK, NULL, "", true},
+    {"restarted", SEVERITY_OK, "see \"journalctl -u cmonha-ui-login\"", "", true},
     {"disabled", SEVERITY_OK, NULL, "never-applied", true},
 };
 #define ROWS COUNT_OF(rows)
