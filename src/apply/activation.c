@@ -116,6 +116,21 @@ serve(const struct activation *activation, enum service service)
 	return -1;
 }
 
+/*
+ * systemd has started them with their services, unless somebody has stopped one since.
+ * The node serves without them, so a failure rolls nothing back.
+ */
+static void
+start_helpers(const struct activation *activation)
+{
+	FOR_EACH_SERVICE (service)
+		if (service_row(service)->is_helper &&
+		    activation->plan->services[service] &&
+		    scope_may_start(activation->scope, service) &&
+		    !service_is_active(service))
+			service_start(service);
+}
+
 int
 activation_run(const struct activation *activation)
 {
@@ -139,12 +154,15 @@ activation_run(const struct activation *activation)
 		if (!wanted[i] && activation->changed[i])
 			result |= stop(activation, (enum service)i);
 	for (enum service i = 0; i < SERVICES; i++)
-		if (wanted[i] && !(opens_old_port && i == SERVICE_OLD_PORT_SOCKET) &&
+		if (wanted[i] && !service_row(i)->is_helper &&
+		    !(opens_old_port && i == SERVICE_OLD_PORT_SOCKET) &&
 		    (activation->back ? activation->changed[i] : result == 0))
 			result |= serve(activation, i);
 	/* For the next boot; and now, if the check's socket did not share the port. */
 	if (result == 0 && opens_old_port)
 		result = service_start(SERVICE_OLD_PORT_SOCKET);
+	if (result == 0)
+		start_helpers(activation);
 	service_end_batch();
 	return result;
 }

@@ -101,7 +101,8 @@ scope_limit(struct scope *scope, const struct machine *machine, struct plan *pla
 			scope->startable[service] = true;
 			continue;
 		}
-		text_add_item(&names, service_unit(service));
+		if (!service_row(service)->is_helper)
+			text_add_item(&names, service_unit(service));
 		plan->services[service] = false;
 		FOR_EACH_FILE (file, plan)
 			if (file->service == service)

@@ -3,6 +3,18 @@
 #include "base/paths.h"
 
 static const struct service_row rows[SERVICES] = {
+    [SERVICE_S9S] = {.unit = UNIT_S9S, .is_helper = true, .needs = NODE_ASKS_S9S},
+    [SERVICE_ADDRESS] = {.unit = UNIT_ADDRESS,
+	.is_helper = true,
+	.needs = NODE_PROXY | NODE_HAS_NFT},
+    [SERVICE_LOGIN] = {.unit = "cmonha-ui-login.socket",
+	.activates = "cmonha-ui-login.service",
+	.is_helper = true,
+	.needs = NODE_PROXY | NODE_SHARES_LOGINS},
+    [SERVICE_PINNED] = {.unit = "cmonha-ui-pinned.socket",
+	.activates = "cmonha-ui-pinned.service",
+	.is_helper = true,
+	.needs = NODE_NEEDS_LEADER | NODE_HAS_PINS},
     [SERVICE_OLD_PORT_SOCKET] = {.unit = "cmonha-ui-check-former.socket",
 	.activates = "cmonha-ui-check-former.service",
 	.needs = NODE_KEEPS_OLD_PORT},
@@ -58,8 +70,15 @@ service_traits(const struct cluster *cluster, const struct node *node)
 	bool needs_leader =
 	    (node->roles & NODE_CONTROLLER && cluster_follows(cluster)) ||
 	    (node->roles & NODE_PROXY && cluster->rpc_address);
+	unsigned traits = node->roles | (needs_leader ? NODE_NEEDS_LEADER : 0);
 
-	return node->roles | (needs_leader ? NODE_NEEDS_LEADER : 0);
+	if (cluster->shared_login && *cluster->certificate &&
+	    cluster_shows_followers(cluster))
+		traits |= NODE_SHARES_LOGINS;
+	FOR_EACH_NODE (each, cluster)
+		if (*each->pins)
+			traits |= NODE_HAS_PINS;
+	return traits;
 }
 
 bool

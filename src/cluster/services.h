@@ -10,6 +10,10 @@
 
 /* In the order in which they are started. */
 enum service {
+	SERVICE_S9S,
+	SERVICE_ADDRESS,
+	SERVICE_LOGIN,
+	SERVICE_PINNED,
 	SERVICE_OLD_PORT_SOCKET, /* the check's previous port: cluster/rollout.h */
 	SERVICE_XINETD,
 	SERVICE_CHECK_SOCKET,
@@ -28,6 +32,10 @@ enum node_trait {
 	NODE_USES_SOCKET = 8,
 	NODE_NEEDS_LEADER = 16, /* for its web UI, or for rpc_address */
 	NODE_KEEPS_OLD_PORT = 32,
+	NODE_SHARES_LOGINS = 64,
+	NODE_HAS_PINS = 128, /* of any controller */
+	NODE_HAS_NFT = 256,
+	NODE_ASKS_S9S = 512, /* no plan has it: the check finds that out as it runs */
 };
 
 /* How a running service comes to use a newer program or library. */
@@ -41,7 +49,13 @@ struct service_row {
 	const char *unit;
 	/* The service that a socket starts. A socket is restarted, never reloaded. */
 	const char *activates;
-	bool shared;    /* it is the administrator's too, and so is never stopped */
+	bool shared; /* it is the administrator's too, and so is never stopped */
+	/*
+	 * Another service starts it, and stops it too. So it is never enabled, and an
+	 * apply only starts one that is missing. It has no process that could be looked
+	 * for: the way that leads through it is probed, see watch/way_list.h.
+	 */
+	bool is_helper;
 	unsigned needs; /* a node runs it if it has all these roles and traits */
 	unsigned ports; /* bits of enum port_kind */
 	bool on_loopback;
@@ -65,14 +79,16 @@ bool service_is_wanted(enum service service, unsigned traits);
 const struct address *service_address(enum service service);
 struct ports service_ports(enum service service, const struct cluster *cluster);
 
+/* Helpers that are named in constant texts. */
+#define UNIT_ADDRESS "cmonha-ui-address.service"
+#define UNIT_S9S     "cmonha-ui-s9s.service"
+
 /* The other units, which only these services or an event start. */
 #define UNIT_TARGET        "cmonha-ui.target"
 #define UNIT_ACTIVE_TARGET "cmonha-ui-active.target"
 #define UNIT_LEADER_TARGET "cmonha-ui-leader.target"
-#define UNIT_ADDRESS       "cmonha-ui-address.service"
 #define UNIT_WEB_UI_PATH   "cmonha-ui-follow.path"
 #define UNIT_INSPECT       "cmonha-ui-inspect.service"
-#define UNIT_S9S           "cmonha-ui-s9s.service"
 #define UNIT_SETUP         "cmonha-ui-setup.service"
 #define UNIT_REFRESH       "cmonha-ui-refresh.service"
 #define UNIT_ROLLOUT       "cmonha-ui-stragglers.service"

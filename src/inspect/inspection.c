@@ -29,9 +29,11 @@ find_failed_units(json_t *findings)
 		bool is_helper = !streq(unit, UNIT_INSPECT);
 
 		FOR_EACH_SERVICE (service)
-			is_helper &= !streq(unit, service_unit(service)) &&
-				     (!service_row(service)->activates ||
-					 !streq(unit, service_row(service)->activates));
+			if (!service_row(service)->is_helper)
+				is_helper &=
+				    !streq(unit, service_unit(service)) &&
+				    (!service_row(service)->activates ||
+					!streq(unit, service_row(service)->activates));
 		if (is_helper)
 			finding_add(findings, "failed-unit",
 			    PATH(

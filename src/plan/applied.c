@@ -1,5 +1,9 @@
 #include "plan/applied.h"
 
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/file.h>
+
 #include "base/file.h"
 #include "plan/plan.h"
 
@@ -93,4 +97,13 @@ applied_was_rolled_back(const char *root, const struct text *edited)
 
 	return file_read_below(root, ROLLED_BACK_FILE, &then) == 0 &&
 	       text_equal(&then, edited);
+}
+
+bool
+applied_is_changing(const char *root)
+{
+	AUTO_CLOSE int fd = open(BELOW(root, APPLIED_LOCK_FILE),
+	    O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+
+	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
 }

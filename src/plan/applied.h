@@ -25,6 +25,12 @@ char *applied_node(const char *root);
  */
 char *applied_find_other_node(const char *root);
 
+/* Whoever changes the node holds a lock on it. */
+#define APPLIED_LOCK_FILE STATE_DIRECTORY "/lock"
+
+/* Whether somebody does so now. Only root can tell. */
+bool applied_is_changing(const char *root);
+
 /* A copy of the administrator's file as a rollback has left it behind. */
 #define ROLLED_BACK_FILE STATE_DIRECTORY "/rolled-back"
 

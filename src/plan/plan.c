@@ -131,6 +131,7 @@ find_traits(const struct cluster *cluster, const struct host_facts *facts)
 
 	return service_traits(cluster, facts->self) |
 	       (xinetd ? NODE_USES_XINETD : NODE_USES_SOCKET) |
+	       (facts->has_nft ? NODE_HAS_NFT : 0) |
 	       (facts->rollout.port ? NODE_KEEPS_OLD_PORT : 0);
 }
 

@@ -39,7 +39,8 @@ struct host_facts {
 	const struct node *self;
 	const struct local_addresses *addresses; /* of the host; not owned */
 	char interface[IF_NAMESIZE];             /* of the VIPs */
-	bool has_xinetd;    /* can serve the check; if server = auto */
+	bool has_xinetd; /* can serve the check; if server = auto */
+	bool has_nft;
 	bool default_ports; /* HAProxy can have the ports for it */
 	struct rollout rollout;
 	/* Of the statistics page, if this node has it. */
