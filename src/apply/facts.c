@@ -224,6 +224,7 @@ facts_gather(const struct machine *machine, const struct cluster *cluster,
 	if (cluster_uses_port(cluster, facts->rollout.port))
 		facts->rollout.port = 0;
 	facts->has_xinetd = has_xinetd > 0;
+	facts->has_nft = machine_has(machine, NFT_PROGRAM);
 	/* Not of this host's concern in an image. */
 	facts->default_ports =
 	    (*machine->root && !machine->services) ||

@@ -140,10 +140,7 @@ machine_has(const struct machine *machine, const char *target)
 bool
 machine_is_locked(const struct machine *machine)
 {
-	AUTO_CLOSE int fd = open(BELOW(machine->root, LOCK_FILE),
-	    O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-
-	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+	return applied_is_changing(machine->root);
 }
 
 int

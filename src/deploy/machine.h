@@ -12,8 +12,9 @@
 #include "base/file.h"
 #include "base/paths.h"
 #include "cluster/cluster.h"
+#include "plan/applied.h"
 
-#define LOCK_FILE STATE_DIRECTORY "/lock"
+#define LOCK_FILE APPLIED_LOCK_FILE
 
 /* Independent facts, so that a test can have services below a scratch root. */
 struct machine {

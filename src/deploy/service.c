@@ -185,9 +185,12 @@ service_end_batch(void)
 static int
 change_links(const char *verb, enum service service, bool quiet)
 {
-	int result = systemctl(verb, is_in_batch ? "--no-reload" : "--quiet",
-	    service_unit(service), quiet);
+	int result;
 
+	if (service_row(service)->is_helper)
+		return 0;
+	result = systemctl(verb, is_in_batch ? "--no-reload" : "--quiet",
+	    service_unit(service), quiet);
 	owes_reload |= is_in_batch && result == 0;
 	return result;
 }
@@ -223,7 +226,8 @@ systemctl_offline(const struct machine *machine, const char *verb, enum service 
 	AUTO_FREE char *option =
 	    format_string("--root=%s", *machine->root ? machine->root : "/");
 
-	if (service_row(service)->shared || !is_installed(machine, unit))
+	if (service_row(service)->shared || service_row(service)->is_helper ||
+	    !is_installed(machine, unit))
 		return 0;
 	return links_lead_out(machine) ? -1 : systemctl(verb, option, unit, false);
 }

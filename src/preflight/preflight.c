@@ -371,7 +371,7 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 		    RPC_ADDRESS_PORT);
 	check_check(machine, plan, applied, &users, problems);
 	for (enum service i = 0; machine->services && i < SERVICES; i++)
-		if (plan->services[i])
+		if (plan->services[i] && !service_row(i)->is_helper)
 			check_unit(
 			    i, i == SERVICE_XINETD ? at_server : WHOLE_FILE, problems);
 	check_services_file(machine, problems);

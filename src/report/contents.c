@@ -67,10 +67,7 @@ static const struct journal {
 	const char *filters[8];
 } helper_journals[] = {
     {"check", {"--identifier=cmonhachk"}},
-    {"login", {"--unit=cmonha-ui-login.service"}},
-    {"pinned", {"--unit=cmonha-ui-pinned.service"}},
-    {"inspect", {"--unit=" UNIT_INSPECT, "--unit=" UNIT_S9S}},
-    {"address", {"--unit=" UNIT_ADDRESS, "--unit=cmonha-ui-flushed.service"}},
+    {"inspect", {"--unit=" UNIT_INSPECT, "--unit=cmonha-ui-flushed.service"}},
     {"automatic", {"--unit=" UNIT_SETUP, "--unit=" UNIT_REFRESH, "--unit=" UNIT_ROLLOUT,
 		      "--unit=" UNIT_XINETD_GUARD, "--unit=cmonha-ui-recovery.service",
 		      "--unit=cmonha-ui-follow.service"}},
@@ -168,10 +165,11 @@ static void
 add_journals(struct report *report)
 {
 	FOR_EACH_SERVICE (service) {
-		const char *unit = service_unit(service);
+		const struct service_row *row = service_row(service);
+		const char *unit = row->activates ? row->activates : row->unit;
 		char name[32];
 
-		if (service_row(service)->program &&
+		if ((row->program || row->is_helper) &&
 		    sscanf(unit, "cmonha-ui-%31[^.]", name) == 1)
 			add_journal(report, name, ARGV(PATH("--unit=%s", unit)));
 	}
