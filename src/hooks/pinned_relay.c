@@ -2,6 +2,7 @@
 
 #include <openssl/ssl.h>
 #include <poll.h>
+#include <sys/socket.h>
 #include <sysexits.h>
 
 #include "base/pem_bundle.h"
@@ -165,15 +166,33 @@ relay(CURL *easy, SSL *client)
 	SSL_shutdown(client);
 }
 
+/* The watcher's probe comes as plain HTTP, and is not for any controller. */
+static bool
+answer_probe(int fd, clock_ms_t deadline)
+{
+	static const char answer[] = "HTTP/1.0 204 No Content\r\n\r\n";
+	char bytes[4096];
+
+	if (stream_wait(fd, POLLIN, deadline) < 0 ||
+	    recv(fd, bytes, 1, MSG_PEEK) != 1 || bytes[0] != 'G')
+		return false;
+	if (recv(fd, bytes, sizeof(bytes), 0) > 0)
+		send(fd, answer, strlen(answer), MSG_NOSIGNAL);
+	return true;
+}
+
 static void
 serve(int fd, void *context)
 {
 	const struct service_context *service = context;
 	struct connection connection = {.machine = service->machine};
 	clock_ms_t deadline = clock_now() + HELLO_MS;
-	SSL *client = SSL_new(service->tls);
+	SSL *client;
 	int result = 0;
 
+	if (answer_probe(fd, deadline))
+		return;
+	client = SSL_new(service->tls);
 	SSL_CTX_set_tlsext_servername_arg(service->tls, &connection);
 	if (client && SSL_set_fd(client, fd))
 		while ((result = SSL_accept(client)) <= 0 &&
