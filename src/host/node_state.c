@@ -11,13 +11,13 @@
 #include "host/drain.h"
 #include "host/inspection_report.h"
 #include "host/ports.h"
+#include "host/room.h"
 #include "host/units.h"
 #include "host/watch_report.h"
 #include "plan/applied.h"
 
 /* As HAProxy's statistics have the result of such a check: status and code. */
-#define REFUSED    "L7STS/403"
-#define ROOM_BYTES 1000000
+#define REFUSED "L7STS/403"
 
 void
 node_state_init(struct node_state *state, const char *root)
@@ -128,16 +128,13 @@ find_report(const char *root, json_t *problems)
 	return report;
 }
 
-/* Files stay as they were then: what was found last, and an apply that fails. */
 static void
-check_room(const char *root, const char *directory, json_t *problems)
+check_room(const char *root, const char *directory, bool *is_full, json_t *problems)
 {
 	struct statvfs room;
 
-	if (statvfs(BELOW(root, directory), &room) == 0 &&
-	    room.f_bfree * room.f_frsize < ROOM_BYTES)
-		finding_add(problems, "full", NULL,
-		    "there is less than 1 MB of space for %s", directory);
+	if (statvfs(BELOW(root, directory), &room) == 0)
+		room_judge(&room, directory, is_full, problems);
 }
 
 /*
@@ -191,8 +188,8 @@ node_state_get(struct node_state *state, const struct config *config)
 		    facts, "certificate", certificate_record_read(state->root));
 	certificate_record_judge(member(facts, "certificate"), time(NULL), problems);
 	check_owner(state->root, problems);
-	check_room(state->root, RUNTIME_DIRECTORY, problems);
-	check_room(state->root, STATE_DIRECTORY, problems);
+	check_room(state->root, RUNTIME_DIRECTORY, &state->is_runtime_full, problems);
+	check_room(state->root, STATE_DIRECTORY, &state->is_state_full, problems);
 	if (self)
 		ports_find_foreign(&config->cluster, self, &config->users, problems);
 	json_object_set_new(

@@ -20,6 +20,7 @@ struct node_state {
 	/* Of a caller that is not the check: what serves it, "xinetd.service" say. */
 	const char *check_unit;
 	clock_ms_t expires;
+	bool is_runtime_full, is_state_full; /* see room.h */
 	/*
 	 * Members of /status: watch, vrrp, haproxy and leader of watch_report.h, and
 	 *

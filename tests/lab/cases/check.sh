@@ -183,7 +183,7 @@ no_space_is_reported() {
 	# shellcheck disable=SC2016 # of the node's shell
 	node_exec cc3 sh -c 'mount -o remount,size=$(($(df -k --output=used /run | tail -n 1) + 500))k /run'
 	wait_until 3 problem_kinds_are cc3 full || wrong "without space: $(problem_kinds cc3)"
-	node_exec cc3 cmonha-ui status | grep -q 'problem: there is less than 1 MB of space for /run/cmonha-ui: delete files' || wrong "status does not say it"
+	node_exec cc3 cmonha-ui status | grep -q 'problem: there is less than [0-9]* MB of space for /run/cmonha-ui: delete files' || wrong "status does not say it"
 	node_exec cc3 mount -o "remount,$size" /run
 	wait_until 3 problem_kinds_are cc3 '' || wrong "afterwards: $(problem_kinds cc3)"
 }

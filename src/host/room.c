@@ -1,0 +1,32 @@
+#include "host/room.h"
+
+#include <stdint.h>
+#include <sys/param.h>
+
+#include "cluster/finding.h"
+
+#define MEGABYTE        UINT64_C(1000000)
+#define MEGABYTES_MOST  100
+#define INODES_AT_LEAST 50
+
+void
+room_judge(
+    const struct statvfs *room, const char *directory, bool *is_full, json_t *findings)
+{
+	uint64_t percent = (uint64_t)room->f_blocks * room->f_frsize / 100 / MEGABYTE;
+	uint64_t megabytes = MIN(percent + 1, MEGABYTES_MOST);
+	uint64_t factor = *is_full ? 2 : 1;
+	/* Without root's reserve. Some file systems count neither blocks nor inodes. */
+	bool lacks_bytes = room->f_blocks && (uint64_t)room->f_bavail * room->f_frsize <
+						 factor * megabytes * MEGABYTE;
+	bool lacks_inodes = room->f_files && room->f_favail < factor * INODES_AT_LEAST;
+
+	*is_full = lacks_bytes || lacks_inodes;
+	if (lacks_bytes)
+		finding_add(findings, "full", NULL,
+		    "there is less than %d MB of space for %s", (int)(2 * megabytes),
+		    directory);
+	else if (lacks_inodes)
+		finding_add(findings, "full", NULL,
+		    "the file system of %s has almost no inodes left", directory);
+}

@@ -1,0 +1,66 @@
+/*
+ * A disk that is full stays so while a little is freed and used again.
+ */
+#include "host/room.h"
+
+#include "base/member.h"
+#include "unit.h"
+
+static bool is_full;
+
+/* Root's reserve is free throughout. */
+static bool
+is_reported(unsigned size_mb, unsigned free_mb, unsigned free_inodes)
+{
+	const struct statvfs room = {.f_frsize = 1000000,
+	    .f_blocks = size_mb,
+	    .f_bfree = free_mb + size_mb / 20,
+	    .f_bavail = free_mb,
+	    .f_files = size_mb,
+	    .f_favail = free_inodes};
+	json_auto_t *findings = json_array();
+
+	room_judge(&room, "/var", &is_full, findings);
+	return json_array_size(findings) == 1 &&
+	       member_is(json_array_get(findings, 0), "kind", "full");
+}
+
+static void
+begin(void)
+{
+	is_full = false;
+}
+
+START_TEST(does_not_flap)
+{
+	const unsigned free_mb[] = {99, 0, 3, 0, 101, 99, 199};
+
+	ck_assert(!is_reported(50000, 100, 1000));
+	FOR_EACH_OF (left, free_mb)
+		ck_assert(is_reported(50000, *left, 1000));
+	ck_assert(!is_reported(50000, 200, 1000));
+	ck_assert(!is_reported(50000, 150, 1000));
+}
+END_TEST
+
+START_TEST(other_file_systems)
+{
+	ck_assert(!is_reported(50, 20, 1000));
+	ck_assert(!is_reported(0, 0, 0));
+	ck_assert(is_reported(50, 0, 1000));
+	ck_assert(is_reported(50000, 40000, 0));
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("room");
+	TCase *cases = tcase_create("room");
+
+	tcase_add_checked_fixture(cases, begin, NULL);
+	tcase_add_test(cases, does_not_flap);
+	tcase_add_test(cases, other_file_systems);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
