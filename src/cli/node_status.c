@@ -143,7 +143,8 @@ add_what_root_sees(const struct plan *plan, const json_t *check, json_t *finding
 }
 
 static json_t *
-list_services(const struct plan *plan, const json_t *state)
+list_services(
+    const struct machine *machine, const struct plan *plan, const json_t *state)
 {
 	/* A check that answers does not list what started it. */
 	json_t *services = json_pack("{s:s}", check_unit(plan), "active"), *unit;
@@ -152,6 +153,15 @@ list_services(const struct plan *plan, const json_t *state)
 	json_object_foreach (member(state, "units"), name, unit)
 		member_set_string(services, name,
 		    member_is_true(unit, "running") ? "active" : "inactive");
+	FOR_EACH_SERVICE (service) {
+		bool is_needed =
+		    plan->services[service] ||
+		    (service == SERVICE_S9S && member_is_true(state, "s9s.needed"));
+
+		if (service_row(service)->is_helper && is_needed && machine->services)
+			member_set_string(services, service_unit(service),
+			    service_is_active(service) ? "active" : "inactive");
+	}
 	return services;
 }
 
@@ -228,6 +238,20 @@ add_leader(const struct cluster *cluster, json_t *servers, json_t *status)
 	    list_elsewhere(cluster, answers, member_string(status, "node")));
 }
 
+/* Where programs reach the leader's controller. */
+static json_t *
+list_rpc_urls(const struct cluster *cluster, const struct host_facts *facts)
+{
+	json_t *urls = json_array();
+
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (cluster->rpc_address)
+			json_array_append_new(urls,
+			    json_sprintf("https://%s:%d", ADDRESS_URL(&vip->address),
+				facts->has_nft ? cluster->rpc_port : RPC_ADDRESS_PORT));
+	return urls;
+}
+
 /* As strings. Those that are no problem join the warnings. */
 static json_t *
 list_problems(json_t *findings, json_t *warnings)
@@ -288,11 +312,15 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 	json_object_set_new(status, "problems", problems);
 	json_object_set_new(status, "warnings", warnings);
 	json_object_set_new(status, "files_differing", files);
-	json_object_set_new(status, "services", list_services(plan, state));
+	json_object_set_new(status, "services", list_services(machine, plan, state));
 	json_object_set_new(status, "vips", list_vips(state));
 	json_object_set_new(
 	    status, "urls", facts_list_urls(machine, plan->cluster, facts));
+	json_object_set_new(status, "rpc_urls", list_rpc_urls(plan->cluster, facts));
+	member_set_bool(status, "shared_login", plan->cluster->shared_login);
 	/* What is NULL is left out. */
+	json_object_set(
+	    status, "certificate_expires", member(state, "certificate.not_after"));
 	json_object_set_new(status, "check", check);
 	json_object_set_new(status, "haproxy_servers", servers);
 	json_object_set(status, "drain", member(state, "drain"));

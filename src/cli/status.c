@@ -101,6 +101,25 @@ print_drain(const json_t *drain)
 		printf("  drained     %s\n", words);
 }
 
+/* What somebody who takes over a cluster would otherwise look for in its files. */
+static void
+print_offers(const json_t *status)
+{
+	json_int_t expiry = member_integer(status, "certificate_expires");
+	char date[CLOCK_STAMP_MAX];
+	json_t *url;
+	size_t i;
+
+	json_array_foreach (member(status, "rpc_urls"), i, url)
+		printf("  %-11s %s\n", i ? "" : "RPC address", json_string_value(url));
+	if (expiry)
+		printf("  certificate valid until %s\n", clock_format(expiry, date));
+	if (member_is_true(status, "shared_login"))
+		puts("  logins      are made on all nodes (shared_login = yes)");
+	else if (expiry)
+		puts("  logins      are made on one node (shared_login = no)");
+}
+
 /* Of a node without problems. Plugins of version 0.1.0 look for "all is well". */
 static const char *
 summarize(const json_t *status)
@@ -144,6 +163,7 @@ print_text(json_t *status)
 		    "  page        %s\n              Log in as admin or stats; the passwords are in " PASSWORDS_FILE
 		    ".\n",
 		    member_string(status, "page"));
+	print_offers(status);
 	print_pairs("services", member(status, "services"), well ? NULL : "active");
 	print_pairs("haproxy", member(status, "haproxy_servers"), well ? NULL : "UP");
 	print_leader(status);
