@@ -10,6 +10,7 @@ enum column {
 	COLUMN_BACKEND = 0,
 	COLUMN_NAME = 1,
 	COLUMN_SESSIONS = 4,
+	COLUMN_TOTAL = 7,
 	COLUMN_STATUS = 17,
 	COLUMN_SINCE = 23,
 	COLUMN_BACKEND_ID = 27,
@@ -64,6 +65,7 @@ haproxy_next_server(char **rest, struct haproxy_server *server)
 		    .check_code = columns[COLUMN_CHECK_CODE],
 		    .since = atoi(columns[COLUMN_SINCE]),
 		    .sessions = atoi(columns[COLUMN_SESSIONS]),
+		    .total = atoll(columns[COLUMN_TOTAL]),
 		};
 		return true;
 	}

@@ -18,6 +18,7 @@ struct haproxy_server {
 	const char *check_code; /* with which it was answered, or "" */
 	int since;              /* seconds since the last change of UP and DOWN */
 	int sessions;           /* at the moment */
+	long long total;        /* since this worker has started, those included */
 };
 
 /*

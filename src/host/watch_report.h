@@ -22,7 +22,8 @@
  *	watch     "current", "absent" or "stale": too old
  *	vrrp      {state, since, since_ms}
  *	haproxy   {answers, version, old_workers,
- *	          servers: [{backend, name, state, since_ms, sessions, reason}]}
+ *	          servers: [{backend, name, state, since_ms, sessions, recent,
+ *	          reason}]}
  *	leader    {name, since, before}, see watch/leadership.h; may be absent
  *	installed {haproxy, keepalived}: their versions
  *	problems  of cluster/finding.h

@@ -49,8 +49,9 @@ find_task(const char *word)
 {
 	static const char *const words[] = {[TASK_LOGIN] = "login",
 	    [TASK_LOGOUT] = "logout",
-	    [TASK_RENEWAL] = "renewal"};
-	enum login_task task = TASK_RENEWAL;
+	    [TASK_RENEWAL] = "renewal",
+	    [TASK_PROBE] = "probe"};
+	enum login_task task = TASK_PROBE;
 
 	while (task != TASK_NONE && !streq(word, words[task]))
 		task--;

@@ -12,7 +12,7 @@
 /* Bytes of the head and the body together: more than haproxy.cfg passes on. */
 #define LOGIN_REQUEST_LIMIT 131072
 
-enum login_task { TASK_NONE, TASK_LOGIN, TASK_LOGOUT, TASK_RENEWAL };
+enum login_task { TASK_NONE, TASK_LOGIN, TASK_LOGOUT, TASK_RENEWAL, TASK_PROBE };
 
 struct login_node {
 	const char *name;

@@ -3,6 +3,8 @@
 #include <poll.h>
 
 #include "base/member.h"
+#include "base/network.h"
+#include "base/paths.h"
 #include "base/stream.h"
 #include "cluster/session_cookie.h"
 #include "login/answer.h"
@@ -13,6 +15,8 @@
 
 #define REQUEST_MS 5000
 #define RENEWAL_MS 3000
+#define ECHO_MS    3000
+#define ECHO_BYTES 4096
 /* What slow nodes may add to a login or a logout: 2 s, less our own work. */
 #define PATIENCE_MS 1800
 #define HOME_MS     1000 /* the part of it for a sign of life from the client's node */
@@ -238,6 +242,28 @@ log_in(const struct login_request *request, int fd)
 	}
 }
 
+/*
+ * The watcher's probe goes on as a login would, and HAProxy answers it in place of a
+ * web UI. It needs no slot, and libcurl would cost more than all the rest.
+ */
+static void
+pass_probe(const struct login_request *request, int fd)
+{
+	clock_ms_t deadline = clock_now() + ECHO_MS;
+	AUTO_FREE char *path =
+	    format_string(HAPROXY_CHROOT "/%d-nodes.sock", request->forward);
+	AUTO_CLOSE int nodes = network_connect_path(path, deadline);
+	AUTO(text) echo = {0}, reply = {0};
+	AUTO(answer) answer = {.status = 502};
+
+	text_addf(&echo, "GET / HTTP/1.0\r\nX-Cmonha-Task: echo\r\n\r\n");
+	if (nodes >= 0 && stream_write(nodes, &echo, deadline) == 0 &&
+	    stream_read(nodes, ECHO_BYTES, deadline, &reply) == 0 &&
+	    starts_with(text_string(&reply), "HTTP/1.1 204"))
+		answer.status = 204;
+	answer_send(&answer, fd);
+}
+
 static enum login_reading
 receive(int fd, struct login_request *request)
 {
@@ -269,6 +295,8 @@ shared_login_serve(int fd, int slots)
 		log_in(&request, fd);
 	} else if (request.task == TASK_LOGOUT) {
 		log_out(&request, fd, slots);
+	} else if (request.task == TASK_PROBE) {
+		pass_probe(&request, fd);
 	} else {
 		renew(&request, fd, slots);
 	}

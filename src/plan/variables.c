@@ -263,6 +263,7 @@ add_forwards(json_t *all, const struct cluster *cluster, const struct host_facts
 	json_object_set_new(all, "forwards", forwards);
 	json_object_set_new(
 	    all, "natural_addresses", list_natural_addresses(cluster, &defaults));
+	json_object_set_new(all, "probed_ports", list_natural_ports(&defaults, NULL));
 	json_object_set_new(all, "controllers",
 	    list_nodes(cluster, NODE_CONTROLLER, facts->self, NULL));
 	member_set_bool(all, "any_pinned", has_pins(cluster));

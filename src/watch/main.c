@@ -3,7 +3,8 @@
  * it. Started by its unit, without arguments. It asks HAProxy, listens to the kernel
  * and to keepalived, tells keepalived whether this node may hold the virtual IP, and
  * writes watch.json. If it exits, what it has written last stays in force. On every
- * node, also one that is no proxy, it follows who leads, and records the history.
+ * node, also one that is no proxy, it follows who leads, probes the ways that
+ * users take, and records the history.
  */
 #include <errno.h>
 #include <poll.h>
@@ -42,7 +43,7 @@
 #define HAPROXY_PROGRAM    "/usr/sbin/haproxy"
 #define KEEPALIVED_PROGRAM "/usr/sbin/keepalived"
 
-static struct watched now = {.transitions.fd = -1, .monitor = VIP_MONITOR_CLOSED};
+static struct watched now;
 static struct applied *applied;
 static struct fitness_facts facts;
 static struct keepalived_care care;
@@ -53,8 +54,10 @@ static struct unit_command active_target = {.unit = UNIT_ACTIVE_TARGET},
 			   leader_target = {.unit = UNIT_LEADER_TARGET},
 			   refresh_unit = {.unit = UNIT_REFRESH},
 			   inspect_unit = {.unit = UNIT_INSPECT},
-			   s9s_unit = {.unit = UNIT_S9S}, keepalived_unit, haproxy_unit;
+			   s9s_unit = {.unit = UNIT_S9S}, keepalived_unit, haproxy_unit,
+			   login_unit;
 static clock_ms_t next_second;
+static bool must_compare_network = true; /* with the generated files */
 
 static volatile sig_atomic_t must_read_settings;
 
@@ -65,12 +68,17 @@ note_hangup(int number)
 	must_read_settings = 1;
 }
 
-/* A template of the administrator may keep keepalived from reporting its state. */
+/* OpenSSL writes to sockets by write(2). Unlike SIG_IGN, no child inherits this. */
+static void
+ignore_signal(int number)
+{
+	(void)number;
+}
+
 static bool
 is_active(void)
 {
-	return now.network.has_vip && (now.transitions.state == VRRP_MASTER ||
-					  now.transitions.state == VRRP_UNKNOWN);
+	return watched_is_active(&now);
 }
 
 static void
@@ -225,6 +233,19 @@ care_for_haproxy(void)
 	haproxy_unit.verb = "try-reload-or-restart";
 }
 
+/* The socket stays open, and starts the service again for the requests that wait. */
+static void
+care_for_ways(void)
+{
+	struct way_facts known = watched_way_facts(&now);
+
+	if (!ways_tick(&now.ways, applied, &known))
+		return;
+	log_warnx("the login service has left %d probes unanswered: restarting it",
+	    WAY_TRIES);
+	login_unit.verb = "stop";
+}
+
 /* Once, when it has lasted: the cluster file may say so, and then nothing changes. */
 static void
 care_for_files(void)
@@ -232,6 +253,10 @@ care_for_files(void)
 	static struct local_addresses addresses;
 	static int seconds;
 
+	if (!must_compare_network && !seconds)
+		return;
+	/* Without the kernel's reports of changes it is asked every time. */
+	must_compare_network = now.network.fd < 0;
 	if (network_local_addresses(&addresses) < 0 ||
 	    !own_network_has_moved(
 		&addresses, &now.settings, &now.monitor.instance.first)) {
@@ -262,6 +287,7 @@ read_settings(void)
 {
 	must_read_settings = 0;
 	settings_read(SETTINGS_FILE, &now.settings);
+	must_compare_network = true;
 	next_second = 0;
 }
 
@@ -302,7 +328,9 @@ end_second(void)
 		user_care_close_connections(
 		    &applied->cluster, &now.report, *now.leadership.name);
 		watched_count_conflict(&now);
+		recent_use_note(&now.use, &now.report, clock_now());
 	}
+	care_for_ways();
 	leadership_ask(&now.leadership, &applied->cluster, applied->self,
 	    rollout_asked_port(&applied->rollout, &applied->cluster));
 	next_second = clock_now() + SECOND_MS;
@@ -314,6 +342,7 @@ wait_for_events(void)
 {
 	const struct holders *holders = &now.monitor.holders;
 	struct pollfd events[] = {
+	    {.fd = now.ways.events, .events = POLLIN},
 	    {.fd = now.leadership.events, .events = POLLIN},
 	    {.fd = now.network.fd, .events = POLLIN},
 	    {.fd = now.transitions.fd, .events = POLLIN},
@@ -321,14 +350,23 @@ wait_for_events(void)
 	    {.fd = now.monitor.link.fds[0], .events = POLLIN},
 	    {.fd = now.monitor.link.fds[1], .events = POLLIN},
 	};
-	size_t count = now.is_controller_only ? 1 : COUNT_OF(events);
-	int wait = clock_left(next_second);
+	size_t count = now.is_controller_only ? 2 : COUNT_OF(events);
+	int wait = clock_left(next_second), ready;
+	clock_ms_t deadline;
 
 	if (holders->hearing)
 		wait = MIN(wait, holders->hearing);
 	if (holders->is_alert && !now.is_controller_only)
 		wait = MIN(wait, holders->question);
-	if (poll(events, count, wait) < 0 && errno != EINTR)
+	deadline = clock_now() + wait;
+	/* The steps of a probe are no news, and need no whole turn. */
+	while ((ready = poll(events, count, clock_left(deadline))) > 0 &&
+	       events[0].revents) {
+		ways_read(&now.ways);
+		if (ready > 1 || must_read_settings || !clock_left(deadline))
+			return;
+	}
+	if (ready < 0 && errno != EINTR)
 		log_fatal(EX_OSERR, "cannot wait: %s", strerror(errno));
 }
 
@@ -337,7 +375,7 @@ static bool
 handle_events(bool is_second)
 {
 	struct holders *holders = &now.monitor.holders;
-	bool has_news = is_second;
+	bool has_news = is_second, has_changed;
 
 	pass_time();
 	if (transitions_read(&now.transitions)) {
@@ -347,8 +385,10 @@ handle_events(bool is_second)
 	if (now.is_controller_only)
 		return has_news;
 	holders->must_ask |= has_news;
-	has_news |= follow_instance();
-	has_news |= own_network_changed(&now.network);
+	has_changed = follow_instance();
+	has_changed |= own_network_changed(&now.network);
+	must_compare_network |= has_changed;
+	has_news |= has_changed;
 	if (has_news)
 		look_at_network();
 	vip_monitor_run(&now.monitor, &now.settings, is_active());
@@ -394,6 +434,7 @@ run_turn(void)
 	unit_command_run(&active_target);
 	unit_command_run(&keepalived_unit);
 	unit_command_run(&haproxy_unit);
+	unit_command_run(&login_unit);
 	unit_command_run(&refresh_unit);
 	unit_command_run(&inspect_unit);
 	recorder_run(&recorder, &now, applied, is_active());
@@ -419,6 +460,9 @@ main(int argc, char **argv)
 
 	(void)argv;
 	process_prepare();
+	now.transitions.fd = -1;
+	now.monitor = (struct vip_monitor)VIP_MONITOR_CLOSED;
+	login_unit.unit = service_row(SERVICE_LOGIN)->activates;
 	keepalived_unit.unit = service_unit(SERVICE_KEEPALIVED);
 	haproxy_unit.unit = service_unit(SERVICE_HAPROXY);
 	if (argc > 1) {
@@ -428,6 +472,8 @@ main(int argc, char **argv)
 	if (settings_read(SETTINGS_FILE, &now.settings) < 0)
 		return EX_CONFIG;
 	sigaction(SIGHUP, &hangup, NULL);
+	sigaction(SIGPIPE, &(struct sigaction){.sa_handler = ignore_signal}, NULL);
+	ways_open(&now.ways, "");
 	follow_cluster_file();
 	own_network_open(&now.network);
 	resume();

@@ -19,20 +19,21 @@
 #define CONFLICT_SECONDS 3
 
 static json_t *
-list_servers(const struct text *haproxy)
+list_servers(const struct watched *now)
 {
 	json_t *servers = json_array();
-	AUTO_FREE char *copy = copy_string(text_string(haproxy));
+	AUTO_FREE char *copy = copy_string(text_string(&now->report));
 	char *rest = copy;
 	struct haproxy_server server;
 
 	while (haproxy_next_server(&rest, &server))
 		json_array_append_new(servers,
-		    json_pack("{s:s, s:s, s:s, s:I, s:i, s:o}", "backend",
+		    json_pack("{s:s, s:s, s:s, s:I, s:i, s:I, s:o}", "backend",
 			server.backend, "name", server.name, "state",
 			haproxy_state(server.status), "since_ms",
 			server.since > 0 ? (json_int_t)server.since * 1000 : 0,
-			"sessions", server.sessions, "reason",
+			"sessions", server.sessions, "recent",
+			(json_int_t)recent_use_count(&now->use, &server), "reason",
 			json_sprintf("%s%s%s", server.check,
 			    *server.check_code ? "/" : "", server.check_code)));
 	return servers;
@@ -43,6 +44,22 @@ watched_is_deaf(const struct watched *now)
 {
 	return now->started && now->network.number &&
 	       now->started != now->network.number;
+}
+
+/* A template of the administrator may keep keepalived from reporting its state. */
+bool
+watched_is_active(const struct watched *now)
+{
+	return now->network.has_vip && (now->transitions.state == VRRP_MASTER ||
+					   now->transitions.state == VRRP_UNKNOWN);
+}
+
+struct way_facts
+watched_way_facts(const struct watched *now)
+{
+	return (struct way_facts){.is_holder = watched_is_active(now),
+	    .is_proxy_silent = now->liveness == LIVENESS_SILENT,
+	    .report = &now->report};
 }
 
 void
@@ -120,6 +137,7 @@ list_notes(const struct watched *now)
 	    "without a failover or a double click, see that a load balancer keeps each "
 	    "client on one proxy",
 	    notes);
+	ways_add_notes(&now->ways, notes);
 	return notes;
 }
 
@@ -132,7 +150,7 @@ describe_haproxy(const struct watched *now, const char *root)
 	member_set_bool(haproxy, "answers", now->liveness == LIVENESS_ANSWERS);
 	member_set_string(haproxy, "version", version);
 	member_set_integer(haproxy, "old_workers", old_workers_count(root));
-	json_object_set_new(haproxy, "servers", list_servers(&now->report));
+	json_object_set_new(haproxy, "servers", list_servers(now));
 	return haproxy;
 }
 
@@ -142,6 +160,7 @@ report_write(const struct watched *now, const char *root)
 	const char *haproxy = now->haproxy.version,
 		   *keepalived = now->keepalived.version;
 	time_t since = now->transitions.since;
+	struct way_facts facts = watched_way_facts(now);
 	json_auto_t *all = json_object();
 
 	member_set_integer(all, "version", WATCH_REPORT_VERSION);
@@ -159,6 +178,7 @@ report_write(const struct watched *now, const char *root)
 	json_object_set_new(
 	    all, "drained_peers", leadership_list_drained(&now->leadership));
 	json_object_set_new(all, "problems", list_problems(now));
+	ways_add_findings(&now->ways, &facts, member(all, "problems"));
 	json_object_set_new(all, "notes", list_notes(now));
 	return members_write(BELOW(root, WATCH_REPORT_FILE), all);
 }

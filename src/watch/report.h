@@ -9,16 +9,20 @@
 #include "watch/leadership.h"
 #include "watch/own_network.h"
 #include "watch/programs.h"
+#include "watch/recent_use.h"
 #include "watch/transitions.h"
 #include "watch/vip_monitor.h"
+#include "watch/ways.h"
 
 /* What the watcher knows of this node now. */
 struct watched {
 	struct settings settings;
-	bool is_controller_only; /* then nothing but `leadership` is watched */
+	bool is_controller_only; /* then only `leadership` and `ways` are watched */
 	enum liveness liveness;  /* of HAProxy */
 	struct text report;      /* its last one */
 	enum servers servers;    /* by that */
+	struct recent_use use;
+	struct ways ways;
 	struct fitness fitness;
 	struct vip_monitor monitor;
 	int conflict; /* seconds in a row with a holder that is out of place */
@@ -33,6 +37,11 @@ struct watched {
 
 /* Whether keepalived neither hears nor sends: its interface was made again. */
 bool watched_is_deaf(const struct watched *now);
+
+/* Whether it has the virtual IP. */
+bool watched_is_active(const struct watched *now);
+
+struct way_facts watched_way_facts(const struct watched *now);
 
 /* Once a second. Only a conflict that lasts is reported: a handover is none. */
 void watched_count_conflict(struct watched *now);
