@@ -204,6 +204,21 @@ add_proxy(const struct maker *maker, const char *haproxy_cfg)
 				add_to_node(maker, forward, node);
 }
 
+/* HAProxy would report quotes, comments and further blanks in another form. */
+static void
+find_description(struct way_list *list, const struct text *haproxy_cfg)
+{
+	AUTO_FREE char *line =
+	    copy_first_line(text_find_directive(haproxy_cfg, "description"));
+	char name[NAME_LENGTH + 1], digest[17];
+
+	*list->description = '\0';
+	if (line &&
+	    sscanf(line, " cmonha-ui %63[-_.0-9A-Za-z] %16[0-9a-f]", name, digest) == 2)
+		snprintf(list->description, sizeof(list->description),
+		    "cmonha-ui %s %s", name, digest);
+}
+
 void
 way_list_make(struct way_list *list, const char *root, const struct cluster *cluster,
     const struct node *self)
@@ -218,6 +233,7 @@ way_list_make(struct way_list *list, const char *root, const struct cluster *clu
 	file_read_below(root, LEADER_CFG, &leader);
 	if (file_exists(BELOW(root, NFT_PROGRAM)))
 		file_read_below(root, ADDRESS_NFT, &rules);
+	find_description(list, &haproxy);
 	maker.rules = text_string(&rules);
 	maker.traits = service_traits(cluster, self);
 	address_parse(WAY_SOURCE, &maker.source);

@@ -55,6 +55,8 @@ struct way {
 struct way_list {
 	struct way at[WAYS_MAX];
 	size_t count;
+	char description[WAY_NAME_MAX]; /* of haproxy.cfg; "": it has none that is plain
+					 */
 };
 
 /* By the files in force below the directory `root`. `self` may be NULL. */

@@ -9,7 +9,8 @@
 #include "cluster/finding.h"
 #include "haproxy/haproxy_stat.h"
 
-#define EVENTS_MAX 32
+#define EVENTS_MAX  32
+#define DESCRIPTION "\ndescription: " /* in "show info" */
 
 void
 ways_open(struct ways *ways, const char *root)
@@ -45,15 +46,20 @@ ways_close(struct ways *ways)
 	close_descriptor(&ways->events);
 }
 
-/* An apply that has not repaired a way must not make it look whole for a round. */
-static void
+/*
+ * False while an apply is between the files and their services, which would take some
+ * probes for users. One that has not repaired a way does not make it look whole.
+ */
+static bool
 follow_files(struct ways *ways, const struct applied *applied)
 {
 	uint64_t stamp = way_list_stamp(ways->root, &applied->cluster);
 	AUTO_FREE struct ways *before = NULL;
 
 	if (stamp == ways->stamp)
-		return;
+		return true;
+	if (applied_is_changing(ways->root))
+		return false;
 	before = allocate(sizeof(*before));
 	*before = *ways;
 	forget_states(ways);
@@ -63,6 +69,7 @@ follow_files(struct ways *ways, const struct applied *applied)
 		for (size_t old = 0; old < before->list.count; old++)
 			if (streq(ways->list.at[i].name, before->list.at[old].name))
 				ways->states[i].fault = before->states[old].fault;
+	return true;
 }
 
 /* How many servers that are up come before the way's node; -1 if that is not up. */
@@ -85,10 +92,22 @@ find_rank(const struct way *way, const struct text *report)
 	return -1;
 }
 
+/* After "apply --no-start" it has an earlier file, which may not know probes. */
 static bool
-is_taken(const struct way *way, const struct way_facts *facts)
+is_file_loaded(const struct ways *ways, const struct way_facts *facts)
 {
-	return (facts->is_holder || !way->is_holder_only) &&
+	const char *report = text_string(facts->report);
+	const char *loaded = strstr(report, DESCRIPTION);
+
+	return !loaded ||
+	       starts_with(loaded + strlen(DESCRIPTION), ways->list.description);
+}
+
+static bool
+is_taken(const struct ways *ways, const struct way *way, const struct way_facts *facts)
+{
+	return (!way->passes_proxy || is_file_loaded(ways, facts)) &&
+	       (facts->is_holder || !way->is_holder_only) &&
 	       (way->kind != WAY_TO_NODE || find_rank(way, facts->report) >= 0);
 }
 
@@ -135,7 +154,8 @@ excuse(struct ways *ways, size_t i, const struct way_facts *facts)
 	struct way_state *state = &ways->states[i];
 	bool is_idle = way->is_only_part && !is_suspect(ways, i + 1);
 
-	if (is_idle || !is_taken(way, facts) || is_explained(ways->root, way, facts))
+	if (is_idle || !is_taken(ways, way, facts) ||
+	    is_explained(ways->root, way, facts))
 		acquit(state);
 	else if (applied_is_changing(ways->root))
 		settle(state);
@@ -190,7 +210,7 @@ begin_round(struct ways *ways, const struct way_facts *facts)
 		const struct way *way = &ways->list.at[i];
 
 		ways->states[i].is_settled = false;
-		if (!is_taken(way, facts))
+		if (!is_taken(ways, way, facts))
 			acquit(&ways->states[i]);
 		else if (!way->is_only_part)
 			begin_probe(ways, i, 0, facts);
@@ -208,8 +228,8 @@ ways_tick(
 	if (ways->restart_age)
 		ways->restart_age = (ways->restart_age + 1) % WAY_NOTE_SECONDS;
 	if (!second) {
-		follow_files(ways, applied);
-		begin_round(ways, facts);
+		if (follow_files(ways, applied))
+			begin_round(ways, facts);
 	} else if (second == WAY_VERDICT_SECONDS) {
 		review(ways, facts);
 	} else if (second < WAY_VERDICT_SECONDS && second % WAY_TRY_SECONDS == 0) {

@@ -47,7 +47,7 @@ struct ways {
 struct way_facts {
 	bool is_holder;
 	bool is_proxy_silent;
-	const struct text *report; /* HAProxy's "show stat" */
+	const struct text *report; /* HAProxy's "show info" and "show stat" */
 };
 
 /* `ways` is zeroed before. */

@@ -77,7 +77,7 @@ await_rounds cc1 81_nodes
 traces cc1 >after
 is "they count as users or refusals: $(diff before after)" cmp -s before after
 for node in $NODES; do is "$node has a false alarm" reports "$node" "$WAYS == []"; done
-is "they are recent users" reports cc2 '[.haproxy.servers[].recent] | add == 0'
+is "they are recent users: $(reported cc2 .haproxy.servers | jq -c)" reports cc2 '[.haproxy.servers[].recent] | add == 0'
 for _ in 1 2 3; do exits 0 client curl -skf -m 20 https://10.0.0.102:81/node.txt; done
 eventually "three requests are not recent" reports cc2 '[.haproxy.servers[].recent] | add == 3'
 on cc1 cmonha-ui status

@@ -786,7 +786,11 @@ START_TEST(removes_services)
 	stand_in_expect_calls(
 	    STOP(KEEPALIVED) STOP(WATCH) STOP(HAPROXY) STOP("cmonha-ui-leader.service")
 		STOP_SOCKET("cmonha-ui-check") STOP_SOCKET(
-		    "cmonha-ui-check-former") "stop cmonha-ui.target\nstop cmonha-ui-s9s.service\ndaemon-reload\nreload xinetd.service\n");
+		    "cmonha-ui-check-former") "stop cmonha-ui-pinned.socket\nstop cmonha-ui-pinned.service\nreset-failed cmonha-ui-pinned.socket\n"
+					      "stop cmonha-ui-login.socket\nstop cmonha-ui-login.service\nreset-failed cmonha-ui-login.socket\n"
+					      "stop cmonha-ui-address.service\nreset-failed cmonha-ui-address.service\n"
+					      "stop cmonha-ui-s9s.service\nreset-failed cmonha-ui-s9s.service\n"
+					      "stop cmonha-ui.target\nstop cmonha-ui-s9s.service\ndaemon-reload\nreload xinetd.service\n");
 	applied_expect_as_before(before);
 }
 END_TEST

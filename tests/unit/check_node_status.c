@@ -142,7 +142,9 @@ START_TEST(is_well)
 	expect("warnings", "[]");
 	expect("leader", "\"cc1\"");
 	expect("applied", checksum);
-	ck_assert_uint_eq(json_object_size(status), 17);
+	expect("shared_login", "false");
+	expect("rpc_urls", "[]");
+	ck_assert_uint_eq(json_object_size(status), 19);
 	free(checksum);
 }
 END_TEST

@@ -31,7 +31,7 @@ static const struct {
 
 START_TEST(files_and_services)
 {
-	static const char *const names[SERVICES] = {
+	static const char *const names[SERVICES] = {"s9s", "address", "login", "pinned",
 	    "former", "xinetd", "socket", "leader", "haproxy", "watch", "keepalived"};
 	struct text files = {0}, services = {0};
 	char *content = format_string("%s[check]\nquorum = no\n%s[node cc2]\naddress "

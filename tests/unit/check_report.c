@@ -20,7 +20,7 @@
 #define ENTRY(name, state, reason)                                                     \
 	"{\"backend\":\"cmonha_ui_81_servers\",\"name\":\"" name                       \
 	"\",\"state\":\"" state                                                        \
-	"\",\"since_ms\":42000,\"sessions\":3,\"reason\":\"" reason "\"}"
+	"\",\"since_ms\":42000,\"sessions\":3,\"recent\":3,\"reason\":\"" reason "\"}"
 
 #define WATCH     "{\"kind\":\"watch\",\"severity\":\"warning\",\"text\":"
 #define NO_LEADER "\"leader\":{\"name\":null,\"since\":null,\"before\":null},"

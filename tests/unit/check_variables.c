@@ -98,7 +98,8 @@ START_TEST(of_one_node)
 	expect("is_controller", "true");
 	expect("stays", "false");
 	expect("vip_addresses", "[{\"vip\": \"10.0.0.200\"}]");
-	ck_assert_uint_eq(json_object_size(variables), 68);
+	expect("probed_ports", "[]");
+	ck_assert_uint_eq(json_object_size(variables), 69);
 	free(checksum);
 }
 END_TEST

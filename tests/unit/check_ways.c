@@ -152,9 +152,10 @@ START_TEST(an_apply_raises_no_alarm_and_ends_none)
 	ck_assert(finding_has("text", "503"));
 	lock = file_lock(scratch_path("var/lib/cmonha-ui/lock"));
 	scratch_put(CONFIG, "# changed\nacl probe src " WAY_SOURCE "\n", 0600);
-	pass(WAY_ROUND_SECONDS, FAILED);
-	ck_assert(finding_has("text", "503"));
+	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, FAILED), 0);
 	close(lock);
+	ck_assert_int_eq(pass(1, FAILED), 1);
+	ck_assert(finding_has("text", "503"));
 }
 END_TEST
 
@@ -176,6 +177,21 @@ START_TEST(an_older_template_gets_no_probes)
 	scratch_put(CONFIG, "frontend cmonha_ui_81\n", 0600);
 	ck_assert_int_eq(pass(SOME_ROUNDS, FAILED), 0);
 	ck_assert(IS_WHOLE());
+}
+END_TEST
+
+START_TEST(a_file_that_is_not_loaded_gets_no_probes)
+{
+	AUTO(text) info = {0};
+
+	facts.report = &info;
+	scratch_put(CONFIG,
+	    "\tdescription cmonha-ui cc1 00b2\nacl probe src " WAY_SOURCE "\n", 0600);
+	text_addf(&info, "Name: HAProxy\ndescription: cmonha-ui cc1 00a1\n");
+	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, PASSED), 0);
+	text_clear(&info);
+	text_addf(&info, "Name: HAProxy\ndescription: cmonha-ui cc1 00b2\n");
+	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, PASSED), 1);
 }
 END_TEST
 
@@ -212,6 +228,7 @@ unit_suite(void)
 	tcase_add_test(cases, an_apply_raises_no_alarm_and_ends_none);
 	tcase_add_test(cases, a_stopped_or_hung_haproxy_has_its_own_finding);
 	tcase_add_test(cases, an_older_template_gets_no_probes);
+	tcase_add_test(cases, a_file_that_is_not_loaded_gets_no_probes);
 	tcase_add_test(cases, only_silence_blames_the_login_service);
 	suite_add_tcase(suite, cases);
 	return suite;
