@@ -306,7 +306,7 @@ add_finding(const struct ways *ways, size_t first, const struct way_facts *facts
 		is_of_users |= stops_users(ways, i, facts);
 		text_add_item(&names, ways->list.at[i].name);
 	}
-	subject = fault->subject ? fault->subject : names.data;
+	subject = fault->subject ? fault->subject : text_string(&names);
 	finding = finding_add(findings, "way", fault->remedy, "%s %s broken (%s)",
 	    subject, strchr(subject, ',') ? "are" : "is", fault->why);
 	/* Behind the web UI it does not matter which proxy has sent the users there. */

@@ -99,6 +99,7 @@ done
 all_up
 
 new_browser "without the service one node gets the login"
+exits 0 cc1 systemctl stop cmonha-ui-login.socket cmonha-ui-login.service
 log_in dba
 fields ''
 is_user dba

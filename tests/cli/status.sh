@@ -67,7 +67,7 @@ expect 1 status --json --root "$here/image" --node p
 says out '"well": false'
 says out '"page": "http://10.0.0.104:9600/"'
 sed -n 's/^  "\([a-z_]*\)": .*/\1/p' out | sort | tr '\n' ' ' >keys
-is "the keys are $(cat keys)" test "$(cat keys)" = "applied checksum drain files_differing node page problems services urls version vips warnings well "
+is "the keys are $(cat keys)" test "$(cat keys)" = "applied checksum drain files_differing node page problems rpc_urls services shared_login urls version vips warnings well "
 { cat applied.conf && printf '[ui]\ncertificate = /etc/ui.pem\n'; } >secure.conf
 expect 1 status --json --root "$here/image" --node p --config secure.conf
 says out '"page": "https://10.0.0.104:9600/"'

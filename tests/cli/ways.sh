@@ -33,7 +33,7 @@ has_other_login() { [ "$(login_pid "$1")" != "$2" ] && [ "$(login_pid "$1")" != 
 set_up() {
 	for node in $NODES; do
 		configure "$node" "$NODES" ui.client_connections=20 "$@"
-		[ -s pins ] || host exec cc1 cmonha-ui pins >pins 2>err
+		host exec "$node" cmonha-ui pins >pins 2>err
 		for each in $NODES; do host exec "$node" sed -i "/^\[node $each]/a $(grep -A 1 "node $each" pins | tail -n 1)" "$CONF"; done
 		exits 0 "$node" cmonha-ui apply
 	done
