@@ -82,7 +82,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: 'The cluster file of {{ $labels.node }} was edited and not applied: run "cmonha-ui apply" there.'
+          summary: 'The cluster file of {{ $labels.node }} was edited and not applied: run "cmonha-ui apply --cluster" there.'
       - alert: CmonhaReloadNeeded
         expr: cmonha_unit_outdated{job="cmonha-ui"} == 1
         for: 10m

@@ -310,7 +310,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", severity: "warning"}
             exp_annotations:
-              summary: 'The cluster file of cc3 was edited and not applied: run "cmonha-ui apply" there.'
+              summary: 'The cluster file of cc3 was edited and not applied: run "cmonha-ui apply --cluster" there.'
       - eval_time: 18m30s
         alertname: CmonhaNotApplied
         exp_alerts: []
