@@ -29,13 +29,21 @@ is_web_ui(const struct event *cause)
 	return cause && cause->kind == EVENT_LEADER && cause->causes & OUTAGE_NO_SERVER;
 }
 
+/* The last node to go down may still record that it gives up the virtual IP. */
+static bool
+is_moot(const struct incident *incident)
+{
+	return incident->cause && incident->cause->kind == EVENT_ADDRESS_RELEASED &&
+	       incident->outage && incident->outage->causes & OUTAGE_DOWN;
+}
+
 static void
 add_cause(
     struct text *text, const struct incident *incident, const struct timeline *timeline)
 {
 	static const char *const duties[2][2] = {
 	    {"", " (virtual IP)"}, {" (leader)", " (leader, virtual IP)"}};
-	const struct event *cause = incident->cause;
+	const struct event *cause = is_moot(incident) ? NULL : incident->cause;
 	const char *node = cause ? timeline->names[incident->subject] : NULL;
 
 	if (!cause && incident->outage->causes)

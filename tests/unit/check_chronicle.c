@@ -206,6 +206,8 @@ END_TEST
 
 START_TEST(all_nodes_were_down)
 {
+	if (_i)
+		add(1000, "cc1", "address-released", "cc1", "");
 	add(4000, "cc2", "started", "cc2", "'served_until_ms':1000000");
 	add(4001, "cc1", "started", "cc1", "'served_until_ms':1000000");
 	add(4002, "cc2", "node-lost", "cc3", "");
@@ -307,7 +309,7 @@ unit_suite(void)
 	tcase_add_test(cases, a_drain_and_its_reboot_are_one);
 	tcase_add_loop_test(cases, a_drain_does_not_excuse_another_node, 0, 2);
 	tcase_add_test(cases, a_node_that_is_cut_off_is_not_believed);
-	tcase_add_test(cases, all_nodes_were_down);
+	tcase_add_loop_test(cases, all_nodes_were_down, 0, 2);
 	tcase_add_test(cases, outages_in_quick_succession_stay_apart);
 	tcase_add_test(cases, a_node_that_was_removed_is_not_waited_for);
 	tcase_add_test(cases, the_outage_that_lasts_counts);

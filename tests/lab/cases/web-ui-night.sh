@@ -11,14 +11,18 @@ post() {
 		-H 'Sec-Fetch-Mode: cors' -H 'Content-Type: application/json' -d "$2" "$SITE$1" "${@:3}"
 }
 
-# Notes the time of an answer with data. One try at a time logs in again.
+# Notes the time of an answer with data. One try at a time logs in again, and a login that succeeds at once is no wait.
 try_once() {
-	local reply
+	local reply now
 	reply=$(post /single/v2/clusters '{"operation":"getAllClusterInfo"}' -w ' %{http_code}') || return 0
+	now=$((${EPOCHREALTIME/[.,]/} / 1000))
 	if [[ $reply = *answered_by* ]]; then
-		echo $((${EPOCHREALTIME/[.,]/} / 1000)) >>"$NIGHT/answers"
+		echo "$now" >>"$NIGHT/answers"
 	elif [[ $reply = *' 401' ]] && mkdir "$NIGHT/login" 2>/dev/null; then
-		! post /proxy/auth/login '{"username":"dba","password":"secret"}' -f -c "$NIGHT/new" >/dev/null || mv "$NIGHT/new" "$NIGHT/cookies"
+		if post /proxy/auth/login '{"username":"dba","password":"secret"}' -f -c "$NIGHT/new" >/dev/null; then
+			mv "$NIGHT/new" "$NIGHT/cookies"
+			((${EPOCHREALTIME/[.,]/} / 1000 - now > 2000)) || echo "$now" >>"$NIGHT/answers"
+		fi
 		rmdir "$NIGHT/login"
 	fi
 }
