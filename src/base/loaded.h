@@ -16,7 +16,7 @@
  */
 char *loaded_find_replaced(const struct text *maps);
 
-/* Whether that is so of this process; false too if it cannot be found out. */
+/* Whether that is so of this process; false too if it is not known. For one thread. */
 bool loaded_is_replaced(void);
 
 #endif
