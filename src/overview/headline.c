@@ -43,8 +43,7 @@ static const struct {
 	"No node has a controller and a web interface that respond."},
     [NO_HOLDER] = {"no-holder", "No node has the virtual IP."},
     [NO_SERVER] = {"no-server", "The node with the virtual IP reaches no web UI."},
-    [BROKEN_WAY] = {"way", "A service that users need is broken on the node with the "
-			   "virtual IP."},
+    [BROKEN_WAY] = {"way", "A service that users need is broken."},
     [NO_ANSWER] = {"no-answer", "No node answers this machine."},
     [NO_REPORT] = {"no-report", "The node with the virtual IP does not report."},
 };
@@ -113,14 +112,23 @@ explain_no_data(const struct cluster *cluster, const struct answer *answers)
 	return headline_all_follow(cluster, answers) ? LEADER_OUTSIDE : NO_LEADER;
 }
 
+/* `mark`: the member of its finding that says whose way it is. */
+static bool
+has_broken_way(const json_t *status, const char *mark)
+{
+	FOR_EACH_ITEM (problem, member(status, "problems"))
+		if (member_is_true(problem, mark))
+			return true;
+	return false;
+}
+
 static enum cause
 judge_holder(const struct cluster *cluster, const json_t *status)
 {
 	bool has_server = false;
 
-	FOR_EACH_ITEM (problem, member(status, "problems"))
-		if (member_is_true(problem, "way_of_users"))
-			return BROKEN_WAY;
+	if (has_broken_way(status, "way_of_users"))
+		return BROKEN_WAY;
 	if (!json_is_object(member(status, "haproxy")) ||
 	    member_is(status, "watch", "stale"))
 		return NO_REPORT;
@@ -159,6 +167,9 @@ find_cause(
 		return NO_ANSWER;
 	if (findings_count(findings, "no-data"))
 		return explain_no_data(cluster, answers);
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (has_broken_way(answers[i].status, "of_all_proxies"))
+			return BROKEN_WAY;
 	FOR_EACH_IN (vip, &cluster->vips) {
 		size_t at = 0;
 		enum cause cause;

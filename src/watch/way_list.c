@@ -130,7 +130,7 @@ add_to_node(
 		way.source = *source;
 	if (forward->found && !*maker->cluster->certificate)
 		way.other_port = forward->port;
-	snprintf(way.node, sizeof(way.node), "%s", node->name);
+	memcpy(way.node, node->name, sizeof(way.node));
 	add(maker->list, way, "the forward from port %d to port %d of %s",
 	    forward->listen, way.port, node->name);
 }
@@ -150,7 +150,7 @@ add_leader_port(const struct maker *maker)
 		maker->traits & NODE_CONTROLLER && cluster_follows(cluster),
 	    .forward = cluster->forwards.at[0].listen};
 
-	snprintf(way.node, sizeof(way.node), "%s", maker->self->name);
+	memcpy(way.node, maker->self->name, sizeof(way.node));
 	return add(maker->list, way, "the leader port %d", way.port);
 }
 

@@ -141,7 +141,7 @@ shake_hands(struct way_probe *probe)
 }
 
 static bool
-take_connection(struct way_probe *probe)
+use_connection(struct way_probe *probe)
 {
 	if (network_finish_connect(probe->fd) < 0) {
 		probe->error = errno;
@@ -201,7 +201,7 @@ way_probe_continue(struct way_probe *probe)
 	if (probe->kind == WAY_HTTPS)
 		ERR_clear_error();
 	if (probe->stage == STAGE_CONNECTING)
-		goes_on = take_connection(probe);
+		goes_on = use_connection(probe);
 	else if (probe->stage == STAGE_HANDSHAKE)
 		goes_on = shake_hands(probe);
 	else

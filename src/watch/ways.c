@@ -232,11 +232,11 @@ ways_tick(
 			begin_round(ways, facts);
 	} else if (second == WAY_VERDICT_SECONDS) {
 		review(ways, facts);
-	} else if (second < WAY_VERDICT_SECONDS && second % WAY_TRY_SECONDS == 0) {
+	} else if (second == 1 || second == WAY_VERDICT_SECONDS - 1) {
 		review(ways, facts);
 		for (size_t i = 0; i < ways->list.count; i++)
 			if (!ways->states[i].is_settled)
-				begin_probe(ways, i, second / WAY_TRY_SECONDS, facts);
+				begin_probe(ways, i, second == 1 ? 1 : 2, facts);
 	}
 	must_restart = second == WAY_VERDICT_SECONDS && end_round(ways) &&
 		       (!ways->restart_age || ways->restart_age > WAY_RESTART_SECONDS);

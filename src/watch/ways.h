@@ -15,10 +15,9 @@
 #include "watch/way_fault.h"
 
 #define WAY_TRIES           3
-#define WAY_TRY_SECONDS     2 /* from one to the next */
-#define WAY_VERDICT_SECONDS 5 /* after the first */
+#define WAY_VERDICT_SECONDS 4 /* after the first; the others begin after 1 and 3 */
 /* Nearly all the cost at rest is in the first probes, so rounds are rare. */
-#define WAY_ROUND_SECONDS 8
+#define WAY_ROUND_SECONDS 9
 _Static_assert(WAY_ROUND_SECONDS + WAY_VERDICT_SECONDS <= 13,
     "the manual promises that a status names a broken way within 15 s");
 

@@ -11,7 +11,8 @@ def main() -> None:
     with Browser(9515, scripts=False) as browser:
         browser.set_view(1080, 600, checks.LIGHT)
         browser.open(sys.argv[1])
-        wait_until("the page", lambda: checks.heading(browser) == "Users are served" and checks.has(browser, "Incidents"))
+        wait_until("all is well", lambda: checks.heading(browser) == "Users are served")
+        wait_until("the incidents", lambda: checks.has(browser, "Incidents"))
         browser.save(pathlib.Path(sys.argv[2]))
 
 

@@ -68,7 +68,7 @@ eventually "the new node does not catch up" counts cc1 2
 eventually "the cluster is not whole again" finds cc1 '.availability.outages == 2 and all(.incidents[]; .whole_ms != null)'
 
 # One node has 90 days at a hundred events a day. They take several pages.
-"$repository/tests/sim/history-records" records 90 >/dev/null
+"$repository/tests/sim/history-records" records 90
 rm "records/$(date -u +%F)"
 made_up=$(cat records/* | grep -c '"kind":"outage"')
 tar -cC records . | host exec cc2 tar -xC "$EVENTS/days"

@@ -227,7 +227,7 @@ class Leavers(Case):
             connection.close()
         set_leading(True)
         self.assertEqual([receive(connection)[0] for connection in patient], [200, 200])
-        # By HAProxy's own clock this takes 2 s, in which every request that still waits has its next try.
+        # By HAProxy's own clock this takes 5 s, in which every request that still waits has its next try.
         receive(send(LEADER_PORT, "/echo", b'{"request_status":"Redirect"}'))
         self.assertEqual([query for query in counted("echoed") if query], ["patient"] * 2)
 

@@ -33,8 +33,8 @@ has_other_login() { [ "$(login_pid "$1")" != "$2" ] && [ "$(login_pid "$1")" != 
 set_up() {
 	for node in $NODES; do
 		configure "$node" "$NODES" ui.client_connections=20 "$@"
-		host exec "$node" cmonha-ui pins >pins 2>err
-		for each in $NODES; do host exec "$node" sed -i "/^\[node $each]/a $(grep -A 1 "node $each" pins | tail -n 1)" "$CONF"; done
+		host exec "$node" cmonha-ui pins >keys 2>err
+		for each in $NODES; do host exec "$node" sed -i "/^\[node $each]/a $(grep -A 1 "node $each" keys | tail -n 1)" "$CONF"; done
 		exits 0 "$node" cmonha-ui apply
 	done
 	all_up

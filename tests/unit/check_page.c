@@ -246,6 +246,9 @@ START_TEST(the_holder_decides)
 	serves(1);
 	reports(0, "'problems':[{'kind':'way','way_of_users':true}]");
 	overview_has(ATTENTION);
+	reports(0, "'problems':[{'kind':'way','of_all_proxies':true}]");
+	overview_has(UNSERVED);
+	reports(0, "'problems':[]");
 	reports(1, "'problems':[{'kind':'way','way_of_users':true}]");
 	overview_has(UNSERVED);
 	reported_silence(1, "refused");

@@ -123,8 +123,8 @@ END_TEST
 
 START_TEST(two_failures_and_late_answers_are_nothing)
 {
-	ck_assert_int_eq(pass(2 * WAY_TRY_SECONDS, FAILED), 2);
-	pass(WAY_ROUND_SECONDS - 2 * WAY_TRY_SECONDS, PASSED);
+	ck_assert_int_eq(pass(3, FAILED), 2);
+	pass(WAY_ROUND_SECONDS - 3, PASSED);
 	ck_assert(IS_WHOLE());
 	pass(WAY_VERDICT_SECONDS - 1, NULL);
 	ck_assert_int_eq(pass(2, PASSED), WAY_TRIES);
