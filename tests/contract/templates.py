@@ -63,6 +63,9 @@ VARIABLES = {
 # With the default forward, on a machine that has nft: the virtual IP without a port.
 WITHOUT_PORT = {
     "natural_addresses": (flag("natural_addresses"), "yesyes"),
+    "probed_ports": (flag("probed_ports"), "yesyes"),
+    "probed_ports.port": (each("probed_ports", "port"), "443 80"),
+    "probed_ports.haproxy_port": (each("probed_ports", "haproxy_port"), "10002 10003"),
     "forwards.natural_ports": ("{{#forwards}}" + flag("natural_ports") + "{{/forwards}}", "yesyes"),
     **{f"natural_addresses.{name}": (each("natural_addresses", name), expected) for name, expected in {
         "family": "ip ip", "vip": "10.0.0.200 10.0.0.200", "port": "443 80", "haproxy_port": "10002 10003"}.items()},
