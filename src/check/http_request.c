@@ -90,6 +90,7 @@ parse_query(struct http_request *request, char *query)
 	for (char *value; (value = strsep(&query, "&"));) {
 		const char *name = strsep(&value, "=");
 
+		request->wants_stamp |= streq(name, "stamp");
 		if (streq(name, "period"))
 			snprintf(request->period, sizeof(request->period), "%s",
 			    value ? value : "");

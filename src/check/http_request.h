@@ -29,12 +29,13 @@ enum request_state {
 struct http_request {
 	enum request_state state;
 	enum http_method method;
-	char path[32];  /* without a query and spare slashes; "": it is longer */
-	int64_t since;  /* of the query, in milliseconds; -1: it has none */
-	char period[8]; /* of the query, or its beginning */
-	bool is_local;  /* set by the server: its client is on this node */
-	int forward;    /* the port of the one that HAProxy asks for; 0: all */
-	bool is_down;   /* HAProxy, which asks, has this node down */
+	char path[32];    /* without a query and spare slashes; "": it is longer */
+	int64_t since;    /* of the query, in milliseconds; -1: it has none */
+	char period[8];   /* of the query, or its beginning */
+	bool wants_stamp; /* of the logs: a watcher's query has "stamp" */
+	bool is_local;    /* set by the server: its client is on this node */
+	int forward;      /* the port of the one that HAProxy asks for; 0: all */
+	bool is_down;     /* HAProxy, which asks, has this node down */
 	/* How much it wants each format of metrics, by Accept: 0 to 1; -1: not named.
 	 */
 	float accepts_openmetrics, accepts_text;

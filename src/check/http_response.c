@@ -50,8 +50,7 @@ add_watcher_headers(struct text *response, const struct status *status)
 	if (drain)
 		text_addf(response, "X-Cmonha-Drained-Until: %lld\r\n",
 		    member_integer(drain, "until"));
-	/* Watchers ask by HEAD; HAProxy's checks need not pay for it. */
-	if (status->node && status->request->method == METHOD_HEAD)
+	if (status->node && status->request->wants_stamp)
 		text_addf(response, "X-Cmonha-Recorded: %llx\r\n",
 		    (unsigned long long)event_log_stamp(status->node->root));
 	if (status->verdict->needs_list && status->config->root_lists)

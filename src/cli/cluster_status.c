@@ -21,8 +21,6 @@ add_row(struct text *text, const json_t *node)
 	json_auto_t *row = view_make_row(status);
 
 	text_addf(text, "%-16s ", member_string(node, "name"));
-	if (json_equal(member(row, "role"), member(row, "reason")))
-		member_set_string(row, "reason", "-");
 	for (size_t i = 0; i < 4 && json_is_object(status); i++)
 		text_addf(text, "%-*s ", i ? 16 : 8,
 		    json_string_value(json_object_get(row, names[i])));

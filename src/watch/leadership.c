@@ -8,7 +8,7 @@
 #include "base/network.h"
 
 /* Not by libcurl, which with its libraries does not belong in a resident of root. */
-#define QUESTION "HEAD /leader HTTP/1.0\r\n\r\n"
+#define QUESTION "HEAD /leader?stamp HTTP/1.0\r\n\r\n"
 #define LEADS    "\r\nX-Cmonha-Leads: yes"
 #define DRAINED  "\r\nX-Cmonha-Drained-Until: "
 #define NEEDS    "\r\nX-Cmonha-Needs-List: yes"

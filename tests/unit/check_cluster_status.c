@@ -298,9 +298,9 @@ START_TEST(table)
 	    "users: served\nleader: cc1\n"
 	    "NODE             ROLE     REASON           VIRTUAL IP       USERS ARE ON     "
 	    "VERSION\n"
-	    "cc1              leader   -                10.0.0.200       -                "
+	    "cc1              leader   leader           10.0.0.200       -                "
 	    "1\n"
-	    "cc2              follower -                -                -                "
+	    "cc2              follower follower         -                -                "
 	    "1\n"
 	    "cc3              no answer in time\n"
 	    "warning: cc3: no answer in time\n");

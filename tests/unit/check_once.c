@@ -309,7 +309,7 @@ START_TEST(everything_is_printed_as_json)
 	    "peers", "ui", "counters", "version", "pid", "uptime_ms", "schema", "shown",
 	    "roles", "transitions", "vips", "units", "edited", "watch", "vrrp",
 	    "haproxy", "problems", "web_ui", "time", "drain", "asked_port", "settings",
-	    "notes", "history", "controller", "s9s"};
+	    "notes", "history", "controller", "s9s", "service"};
 	struct text output = {0};
 	const char *role, *address;
 	json_t *root;

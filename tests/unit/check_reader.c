@@ -558,8 +558,8 @@ static const struct {
 	"f:3: [cluster] advert_interval: \"200\" must be a number with its unit, as "
 	"in 250ms, 2s or 1m30s (expected: DURATION, a multiple of 10ms, range 50ms to "
 	"10000ms)\n"},
-    {VIP "[check]\ninterval = 1w\n" NODES,
-	"f:4: [check] interval: \"1w\" must be a number with its unit, as in 250ms, "
+    {VIP "[check]\ninterval = 1y\n" NODES,
+	"f:4: [check] interval: \"1y\" must be a number with its unit, as in 250ms, "
 	"2s or 1m30s (expected: DURATION, range 100ms to 60000ms)\n"},
     /* Words. */
     {VIP "preempt = 1\n" NODES, "f:3: [cluster] preempt: \"1\"" EXPECT_BOOL},
