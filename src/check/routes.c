@@ -91,6 +91,12 @@ add_metrics(struct text *body, const struct status *status)
 static const char *
 add_page(struct text *body, const struct status *status, page_maker *make, int refresh)
 {
+	static struct {
+		page_maker *make;
+		clock_ms_t surveyed;
+		struct page_view view;
+		struct text page;
+	} last;
 	const json_t *judged = survey_judgement(status->survey);
 	struct page_view view = {
 	    .node = status->config->name,
@@ -100,7 +106,16 @@ add_page(struct text *body, const struct status *status, page_maker *make, int r
 	    .chronicle = status->node ? summary_read(status->node->root) : NULL,
 	};
 
-	make(body, &status->config->cluster, judged, &view);
+	/* Those who share a survey share its page. */
+	if (!judged || last.make != make || last.surveyed != status->survey->made ||
+	    last.view.refresh != view.refresh || last.view.period != view.period) {
+		text_clear(&last.page);
+		make(&last.page, &status->config->cluster, judged, &view);
+		last.make = judged ? make : NULL;
+		last.surveyed = status->survey->made;
+		last.view = view;
+	}
+	text_add(body, &last.page);
 	return "text/html; charset=utf-8";
 }
 
