@@ -101,7 +101,9 @@ add_page(struct text *body, const struct status *status, page_maker *make, int r
 	struct page_view view = {
 	    .node = status->config->name,
 	    .second = judged ? status->survey->second : time(NULL),
-	    .refresh = refresh && !survey_is_fresh(status->survey) ? STALE_S : refresh,
+	    .refresh = (refresh || !judged) && !survey_is_fresh(status->survey)
+			   ? STALE_S
+			   : refresh,
 	    .period = period_find(status->request->period),
 	    .chronicle = status->node ? summary_read(status->node->root) : NULL,
 	};

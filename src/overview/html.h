@@ -16,7 +16,7 @@
  */
 #define HTML_POLICY                                                                    \
 	"default-src 'none'; "                                                         \
-	"style-src 'sha256-OZDisD+Kex20EMT7DoU/hDuzjz6waxR9h8j56lC17gI='; "            \
+	"style-src 'sha256-p1fZuvt+YK0iDerE5LqpbpyHs3S+ACWeqlyGpu9L1Co='; "            \
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 /*
