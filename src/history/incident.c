@@ -46,7 +46,7 @@ add_cause(
 	const struct event *cause = is_moot(incident) ? NULL : incident->cause;
 	const char *node = cause ? timeline->names[incident->subject] : NULL;
 
-	if (!cause && incident->outage->causes)
+	if (!cause && incident->outage && incident->outage->causes)
 		event_words_add_causes(text, incident->outage->causes);
 	else if (!cause)
 		text_addf(text, "nobody was served");

@@ -38,8 +38,8 @@ struct timeline {
 
 void timeline_free(struct timeline *timeline);
 
-/* Of any node, in any order, any number of times. The signature is that of a scan. */
-void timeline_add(json_t *event, void *timeline);
+/* Of any node, in any order, any number of times. `context` is the timeline. */
+void timeline_add(json_t *event, void *context);
 
 /*
  * Once, after the last of them. It sorts the events, the oldest first. What several

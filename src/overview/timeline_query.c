@@ -113,8 +113,9 @@ timeline_query(const struct cluster *cluster, int64_t since)
 	headline = find_headline(&all);
 	timeline_merge(&timeline);
 	review.until = event_log_time();
-	review.chronicle = chronicle =
+	chronicle =
 	    chronicle_make(&timeline, cluster, review.since, review.until, SIZE_MAX);
+	review.chronicle = chronicle;
 	headline_complete_review(headline, &review);
 	/* Without a word of any node, nothing is known of the time since the last
 	 * event. */
