@@ -210,11 +210,15 @@ static void
 note_wholeness(struct replay *replay, int64_t time, bool was_whole)
 {
 	bool is_whole = !replay->lanes.away && !replay->lanes.drained;
+	struct story *open = find_open(replay, time);
 
-	if (!is_whole && find_open(replay, time)) {
+	if (!is_whole && open) {
 		replay->mended = MIN(replay->mended, replay->count - 1);
-		replay->at[replay->count - 1].incident.whole = 0;
+		open->incident.whole = 0;
 	}
+	/* What follows a repair is another story. */
+	if (is_whole && !was_whole && open && !open->incident.outage)
+		open->until = MIN(open->until, time + MARGIN_MS);
 	for (; is_whole && replay->mended < replay->count; replay->mended++) {
 		struct incident *incident = &replay->at[replay->mended].incident;
 

@@ -26,7 +26,9 @@ lanes_begin(struct lanes *lanes, const struct timeline *timeline,
 			*spans = json_array();
 	}
 	for (size_t i = timeline->count; i-- > 0;)
-		lanes->nodes[timeline->at[i].observer].first = timeline->at[i].time;
+		if (timeline->at[i].kind < EVENT_DRAIN)
+			lanes->nodes[timeline->at[i].observer].first =
+			    timeline->at[i].time;
 }
 
 static void
@@ -218,8 +220,11 @@ lanes_follow(struct lanes *lanes, const struct event *event)
 {
 	bool is_news = change_state(lanes, event);
 
-	lanes->met |= event->seen_by;
-	if (event->node != NOBODY && event->kind != EVENT_NODE_LOST)
+	/* A first apply is dated before the check that it starts. */
+	if (event->kind < EVENT_DRAIN)
+		lanes->met |= event->seen_by;
+	if (event->node != NOBODY && event->kind != EVENT_NODE_LOST &&
+	    event->kind < EVENT_DRAIN)
 		lanes->met |= NODE_BIT(event->node);
 	lanes->nodes[event->observer].last = event->time;
 	for (int i = 0; i < lanes->timeline->name_count; i++)

@@ -25,7 +25,7 @@ struct lanes {
 	int leader, holder; /* the latest, also while there is none; or NOBODY */
 	bool has_leader;
 	struct lane_node {
-		int64_t first, last; /* of its own events; the latest so far */
+		int64_t first, last; /* its watcher's first event; its latest so far */
 		int64_t drain_end;
 		node_set missed_by;
 		int64_t open[LANES]; /* when the span began that lasts; or 0 */

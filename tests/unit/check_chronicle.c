@@ -113,8 +113,9 @@ boot(int second, const char *node, const char *witness)
 
 START_TEST(an_installation_is_none)
 {
+	add(90, "cc4", "apply", "cc4", "'generation':1");
 	add(91, "cc1", "node-lost", "cc4", "");
-	add(98, "cc4", "apply", "cc4", "'generation':1");
+	boot(98, "cc4", "cc1");
 	add(500, "cc2", "apply", "cc2", "'generation':2");
 	expect("");
 	expect_total(0, 0, "100 %, no outage; 0 s unknown");
@@ -235,6 +236,16 @@ START_TEST(outages_in_quick_succession_stay_apart)
 }
 END_TEST
 
+START_TEST(a_node_that_is_back_has_caused_nothing)
+{
+	add(993, "cc2", "node-lost", "cc3", "");
+	add(995, "cc2", "node-back", "cc3", "");
+	lose_cc1(999);
+	expect(
+	    "993 [no] cc3 was lost\n999 [6 s] cc1 (leader, virtual IP) was lost; leader cc1 -> cc2; virtual IP cc1 -> cc2; not whole yet\n");
+}
+END_TEST
+
 START_TEST(a_node_that_was_removed_is_not_waited_for)
 {
 	add(1000, "cc1", "node-lost", "cc3", "");
@@ -311,6 +322,7 @@ unit_suite(void)
 	tcase_add_test(cases, a_node_that_is_cut_off_is_not_believed);
 	tcase_add_loop_test(cases, all_nodes_were_down, 0, 2);
 	tcase_add_test(cases, outages_in_quick_succession_stay_apart);
+	tcase_add_test(cases, a_node_that_is_back_has_caused_nothing);
 	tcase_add_test(cases, a_node_that_was_removed_is_not_waited_for);
 	tcase_add_test(cases, the_outage_that_lasts_counts);
 	tcase_add_test(cases, without_records_nothing_is_known);
