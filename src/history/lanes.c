@@ -222,7 +222,7 @@ lanes_follow(struct lanes *lanes, const struct event *event)
 
 	/* A first apply is dated before the check that it starts. */
 	if (event->kind < EVENT_DRAIN)
-		lanes->met |= event->seen_by;
+		lanes->met |= NODE_BIT(event->observer);
 	if (event->node != NOBODY && event->kind != EVENT_NODE_LOST &&
 	    event->kind < EVENT_DRAIN)
 		lanes->met |= NODE_BIT(event->node);

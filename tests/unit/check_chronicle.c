@@ -114,8 +114,9 @@ boot(int second, const char *node, const char *witness)
 START_TEST(an_installation_is_none)
 {
 	add(90, "cc4", "apply", "cc4", "'generation':1");
-	add(91, "cc1", "node-lost", "cc4", "");
+	add(96, "cc1", "node-lost", "cc4", "");
 	boot(98, "cc4", "cc1");
+	add(99, "cc4", "leader", "cc1", "");
 	add(500, "cc2", "apply", "cc2", "'generation':2");
 	expect("");
 	expect_total(0, 0, "100 %, no outage; 0 s unknown");
