@@ -170,6 +170,9 @@ availability_list_incidents(const struct review *review, size_t most)
 			continue;
 		copy = json_copy(incident);
 		member_set_bool(copy, "ongoing", false);
+		if (review->has_unknown_end && !member_integer(copy, "waited_ms") &&
+		    member_integer(copy, "began_ms") >= review->until - CAUSE_MS)
+			json_object_set_new(copy, "waited_ms", json_null());
 		json_array_insert_new(list, 0, copy);
 	}
 	if (unserved && review->since <= review->until)
@@ -183,7 +186,8 @@ availability_add_wait(struct text *text, const json_t *incident)
 	if (member_integer(incident, "waited_ms"))
 		add_length(text, "", incident, "waited_ms");
 	else
-		text_addf(text, "no");
+		text_addf(text, "%s",
+		    json_is_null(member(incident, "waited_ms")) ? "unknown" : "no");
 	if (member_is_true(incident, "ongoing"))
 		text_addf(text, " so far");
 	else if (member_is_true(incident, "planned"))

@@ -24,6 +24,7 @@ struct review {
 	int64_t since, until;    /* `since` 0: from the oldest record on */
 	int64_t unserved_since;  /* 0: users are served, as far as is known */
 	const char *cause;       /* of that */
+	bool has_unknown_end;    /* an outage may have begun at `until` */
 };
 
 /* When the part of the period begins that has records; its end if there is none. */
@@ -42,7 +43,8 @@ void availability_add_outages(struct text *text, const json_t *availability);
 /* A new array of the incidents of the period, with `ongoing`; the latest `most`. */
 json_t *availability_list_incidents(const struct review *review, size_t most);
 
-/* Appends how long users waited in one of them: "6 s", "5 s, planned" or "no". */
+/* Appends how long users waited in one of them: "6 s", "5 s, planned", "no" or
+ * "unknown". */
 void availability_add_wait(struct text *text, const json_t *incident);
 
 #endif

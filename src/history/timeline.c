@@ -143,7 +143,7 @@ by_begin(const void *a, const void *b)
 
 /*
  * A node that was cut off, or went down first, does not know that the others went on
- * serving.
+ * serving. A new node knows no length at all; without earlier service it has none.
  */
 static void
 correct_outages(struct timeline *timeline)
@@ -161,6 +161,8 @@ correct_outages(struct timeline *timeline)
 				event->served_until, event->observer};
 	qsort(services, count, sizeof(*services), by_begin);
 	FOR_EACH_IN (event, timeline) {
+		int64_t last = 0;
+
 		if (event->kind != EVENT_OUTAGE)
 			continue;
 		for (;
@@ -171,9 +173,9 @@ correct_outages(struct timeline *timeline)
 			*until = MAX(*until, services[next].until);
 		}
 		for (int i = 0; i < timeline->name_count; i++)
-			if (i != event->observer)
-				event->duration =
-				    MIN(event->duration, event->time - served[i]);
+			last = i == event->observer ? last : MAX(last, served[i]);
+		if (last && (!event->duration || event->time - last < event->duration))
+			event->duration = event->time - last;
 		if (event->duration < NO_OUTAGE_MS)
 			event->seen_by = 0;
 	}

@@ -93,6 +93,18 @@ find_headline(const struct collection *all)
 	return headline_find(all->cluster, answers, findings);
 }
 
+/* Whether the silent nodes could be serving by themselves, and this host be cut off. */
+static bool
+may_be_cut_off(const struct collection *all)
+{
+	size_t silent = 0;
+
+	for (size_t i = 0; i < all->cluster->node_count; i++)
+		silent += !all->has_answered[i] &&
+			  all->cluster->nodes[i].roles & NODE_CONTROLLER;
+	return silent > cluster_count(all->cluster, NODE_CONTROLLER) / 2;
+}
+
 json_t *
 timeline_query(const struct cluster *cluster, int64_t since)
 {
@@ -117,6 +129,11 @@ timeline_query(const struct cluster *cluster, int64_t since)
 	    chronicle_make(&timeline, cluster, review.since, review.until, SIZE_MAX);
 	review.chronicle = chronicle;
 	headline_complete_review(headline, &review);
+	if (review.unserved_since && may_be_cut_off(&all)) {
+		review.until = MIN(review.until, review.unserved_since);
+		review.unserved_since = 0;
+		review.has_unknown_end = true;
+	}
 	/* Without a word of any node, nothing is known of the time since the last
 	 * event. */
 	if (member_is(headline, "cause", "no-answer") && timeline.count)

@@ -177,7 +177,8 @@ record_outage(struct recorder *recorder, const char *self, bool is_active,
 	/* A backup also counts an advertisement that was late. */
 	if (!is_active && causes != OUTAGE_NO_HOLDER)
 		causes &= ~(unsigned)OUTAGE_NO_HOLDER;
-	member_set_integer(event, "duration_ms", length);
+	if (length)
+		member_set_integer(event, "duration_ms", length);
 	json_object_set_new(event, "causes", event_words_list_causes(causes));
 	json_decref(recorder->witnessed);
 	recorder->witnessed = NULL;
@@ -222,12 +223,16 @@ follow_service(struct recorder *recorder, const struct watched *now,
 	    .data_until = needs_leader ? now->leadership.data_until : time,
 	    .has_server = now->servers == SERVERS_UP};
 	struct outage *outage = &recorder->outage;
+	bool is_new = !outage->was_served;
 	unsigned causes = outage_judge(outage, &facts, &length);
 	/* An advertisement that is a little late is not worth a write. */
 	bool is_served =
 	    !outage->causes ||
 	    (outage->was_served && time < outage->served_until + OUTAGE_SHORTEST_MS);
 
+	/* A new node may end an outage, whose length only the others' records tell. */
+	if (is_new && outage->was_served && is_active)
+		causes = OUTAGE_DOWN;
 	if (causes)
 		record_outage(recorder, applied->self->name, is_active, causes, length);
 	if (!is_active || outage->causes)

@@ -46,7 +46,7 @@ is "the outage that lasts is missing" finds cc2 '.availability.outages == 1 and 
 is "the page does not say so" shows cc3 /overview '<h1 class="critical">Users are not served</h1>'
 web_uis up
 for node in $NODES; do eventually "$node lacks the outage" counts "$node" 1; done
-exits 1 cc1 grep -rq '"outage"' "$EVENTS"
+exits 1 cc1 grep -rq '"outage".*duration_ms' "$EVENTS"
 
 # That node is lost, and replaced by one that knows nothing.
 ip link set cc1 down
@@ -59,6 +59,8 @@ is "an outage is lost with its node: $(jq -c '.incidents' out)" jq -e '.availabi
 	(.incidents | map(select(.waited_ms > 0)) | .[0].cause == "the web UI of cc1 (leader) did not answer" and
 	.[1].cause == "cc1 (leader, virtual IP) was lost" and .[1].leader.to == "cc2" and .[1].whole_ms == null)' out >/dev/null
 eventually "the page does not say since when" shows cc3 /overview "cc1 has been away for "
+eventually "cc1 does not miss the others" has_waited cc1
+is "a node that is cut off invents an outage" finds cc1 '.availability.outages == 1 and all(.incidents[]; .ongoing | not)' >/dev/null
 exits 0 cc1 umount -l "$EVENTS"
 exits 0 cc1 cmonha-ui remove
 exits 1 cc1 test -e /run/cmonha-ui/events
@@ -74,7 +76,7 @@ made_up=$(cat records/* | grep -c '"kind":"outage"')
 tar -cC records . | host exec cc2 tar -xC "$EVENTS/days"
 exits 0 cc3 systemctl restart cmonha-ui-watch
 is "the 90 days are not read from another node" finds cc1 ".availability.outages == $made_up + 2" >/dev/null
-has_all() { [ "$(host exec cc3 sh -c "cat $EVENTS/days/*" | grep -c '"kind":"outage"')" -ge $((made_up + 2)) ]; }
+has_all() { [ "$(host exec cc3 sh -c "cat $EVENTS/days/*" | grep -c '"outage".*duration_ms')" -ge $((made_up + 2)) ]; }
 eventually "the 90 days are not copied" has_all
 eventually "the month is not drawn" shows cc3 '/overview?period=month' '<rect class="outage" x="0.'
 is "the plain route has other nodes' events" test "$(gets cc3 /history | jq -c '[.events[].observer] | unique')" = '["cc3"]'

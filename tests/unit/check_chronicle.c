@@ -37,7 +37,8 @@ static void
 expect_during(int64_t unserved_since, const char *wanted)
 {
 	json_auto_t *chronicle = make();
-	const struct review review = {chronicle, 0, NOW, unserved_since, "No leader."};
+	const struct review review = {
+	    chronicle, 0, NOW, unserved_since, "No leader.", false};
 	json_auto_t *incidents = availability_list_incidents(&review, SIZE_MAX);
 	AUTO(text) lines = {0};
 
@@ -74,7 +75,7 @@ expect_total(int64_t since, int64_t unserved_since, const char *wanted)
 {
 	json_auto_t *chronicle = make();
 	json_auto_t *total = availability_make(
-	    &(struct review){chronicle, since, NOW, unserved_since, ""});
+	    &(struct review){chronicle, since, NOW, unserved_since, "", false});
 	AUTO(text) words = {0};
 
 	availability_add_percent(&words, total);

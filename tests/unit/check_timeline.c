@@ -112,6 +112,16 @@ START_TEST(a_backup_corrects_a_node_that_was_cut_off)
 }
 END_TEST
 
+START_TEST(a_new_node_ends_an_outage_but_not_an_installation)
+{
+	add(10, "cc1", "outage", NULL, "'causes':['down']");
+	add(900, "cc2", "started", "cc2", "'served_until_ms':700000");
+	add(1000, "cc4", "outage", NULL, "'causes':['down']");
+	expect(
+	    "900 cc2 started [1]\n1000 nobody was served for 5 min: nodes were down [1]\n");
+}
+END_TEST
+
 START_TEST(strange_reports)
 {
 	json_array_append_new(events, json_integer(7));
@@ -163,6 +173,7 @@ unit_suite(void)
 	tcase_add_test(cases, copies_count_once);
 	tcase_add_test(cases, outages_that_overlap_are_one_and_others_are_not);
 	tcase_add_test(cases, a_backup_corrects_a_node_that_was_cut_off);
+	tcase_add_test(cases, a_new_node_ends_an_outage_but_not_an_installation);
 	tcase_add_test(cases, strange_reports);
 	tcase_add_loop_test(
 	    cases, durations_in_words, 0, sizeof(durations) / sizeof(durations[0]));
