@@ -263,9 +263,13 @@ for node in $NODES; do ask_haproxy "enable health cmonha_ui_81_servers/$node" >/
 all_up
 
 new_browser "bad requests"
-head -c 200000 /dev/zero >large
+head -c 60000 /dev/zero >large
 page 400 /proxy/auth/login --data-binary "@$here/large" --http1.1
 says body '48 kB'
+# HAProxy answers before it has read this one, and its reset can overtake the answer.
+head -c 200000 /dev/zero >large
+on client curl -sk -m 60 -o /dev/null -w '%{http_code}' --data-binary "@$here/large" --http1.1 "$SITE/proxy/auth/login"
+is "it ends with status $(cat out), and curl with $status" test "$(cat out)" = 400 -o "$status" -eq 55 -o "$status" -eq 56
 page 200 /proxy/auth/login -d "$(credentials dba)" -H 'X-Cmonha-Task: logout' -H 'X-Cmonha-Nodes: other=1'
 fields "$NODES"
 
