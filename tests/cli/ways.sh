@@ -45,7 +45,8 @@ start_controllers "$NODES"
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=test \
 	-addext "subjectAltName=IP:$VIP" -keyout - >ui.pem 2>err
 has_nft=yes
-nft add table inet trial 2>err || has_nft=
+# In a user namespace the kernel takes tables, but may refuse rules that change a packet.
+nft 'add table inet trial; add chain inet trial c; add rule inet trial c tcp dport set 1' 2>err || has_nft=
 for node in $NODES; do
 	put "$node" /etc/cmonha-ui/ui.pem <ui.pem && host exec "$node" chmod 600 /etc/cmonha-ui/ui.pem
 	[ -z "$has_nft" ] || { put "$node" /usr/sbin/nft <"$(command -v nft)" && host exec "$node" chmod 755 /usr/sbin/nft; }
