@@ -38,9 +38,10 @@ lacks out "SEEN BY"
 exits 0 cc1 sh -c "cp -R $EVENTS /run/kept && mount -t tmpfs -o size=64k full $EVENTS && cp -R /run/kept/. $EVENTS &&
 	for file in $EVENTS/watcher $EVENTS/days/*; do yes '' | head -c \$((4096 - \$(stat -c %s \$file) % 4096)) >>\$file; done
 	! cat /dev/zero >$EVENTS/filler"
+label="with a full disk on cc1"
 web_uis down
 eventually "the outage is not reported" begins_with cc2 "^users: NOT served since .* UTC. The leader's web interface does not respond.$"
-eventually "the outage is not noticed" has_waited cc1
+for node in $NODES; do eventually "$node does not notice the outage" has_waited "$node"; done
 is "the outage that lasts is missing" finds cc2 '.availability.outages == 1 and .availability.percent < 100 and
 	any(.incidents[]; .ongoing and .waited_ms > 2000)' >/dev/null
 is "the page does not say so" shows cc3 /overview '<h1 class="critical">Users are not served</h1>'
