@@ -59,7 +59,8 @@ own_certificate() {
 		secure "http://$address/" | tr -d '\r' | grep -qix "location: https://$address/" || wrong "http://$address/: $(secure "http://$address/")"
 	done
 	node_exec cc1 cmonha-ui status >"$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
-	! grep -q certificate "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
+	said "^  certificate valid until "
+	! grep -v "^  certificate valid until " "$LAB_RUN/said" | grep -q certificate || wrong "$(cat "$LAB_RUN/said")"
 }
 
 # After the web UI's Strict-Transport-Security a browser asks so; programs ask as before.
