@@ -19,6 +19,8 @@ follow_edits_the_file() {
 	node_exec cc3 grep -q 127.0.0.1:10001 "$YAML" || wrong "the file is not changed"
 	node_exec cc3 grep -q controller:9501 /var/lib/cmonha-ui/web-ui-controller || wrong "the former URL is not noted"
 	[ "$(node_exec cc3 stat -c '%U:%G %a' "$YAML")" = "$before" ] || wrong "its owner or mode has changed"
+	# The files that share this lab expect the usual URL after a removal.
+	node_exec cc3 sed -i s/controller:9501/127.0.0.1:9501/ /var/lib/cmonha-ui/web-ui-controller
 	all_well
 }
 
