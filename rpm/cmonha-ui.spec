@@ -301,6 +301,7 @@ exit 0
 %ghost %dir %attr(0755,root,root) %{_localstatedir}/lib/cmonha-ui/events
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/commands
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/commands.1
+%ghost %dir %attr(0755,root,root) %{_localstatedir}/lib/cmonha-ui/events/days
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/served
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/watcher
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/watcher.1

@@ -83,7 +83,7 @@ services_of_each() {
 every_file_is_known() {
 	local node=$1 files
 	node_exec "$node" rpm -V cmonha-ui || wrong "rpm -V reports a difference"
-	mapfile -t files < <(comm -13 <(paths <"$LAB_RUN/before.$node") <(snapshot "$node" | paths) | sed 's,/generations/.*,/generations,')
+	mapfile -t files < <(comm -13 <(paths <"$LAB_RUN/before.$node") <(snapshot "$node" | paths) | sed -E 's,/(generations|events/days)/.*,/\1,')
 	[ "${#files[@]}" -ge 12 ] || wrong "too few files to be all: ${files[*]}"
 	node_exec "$node" rpm -qf "${files[@]}" >"$LAB_RUN/owners" || wrong "$(grep -v '^cmonha-ui\|^haproxy\|^keepalived' "$LAB_RUN/owners")"
 }
