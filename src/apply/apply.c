@@ -11,6 +11,7 @@
 #include "apply/peers.h"
 #include "apply/recovery.h"
 #include "apply/transaction.h"
+#include "base/clock.h"
 #include "base/member.h"
 #include "host/event_log.h"
 #include "host/inspection_report.h"
@@ -310,7 +311,7 @@ switch_and_record(struct run *run)
 	uint64_t web_ui = file_stamp(BELOW(machine->root, CCMGR_FILE));
 	uint64_t certificate = file_stamp(BELOW(machine->root, SERVED_CERTIFICATE));
 	int from = generation_number(machine, CURRENT_LINK, 0);
-	int64_t begun = event_log_time(); /* before the events that it causes */
+	int64_t begun = clock_wall(); /* before the events that it causes */
 	json_auto_t *before = lineage_observe(machine);
 	enum apply_result result;
 

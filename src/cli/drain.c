@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "apply/context.h"
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/value.h"
 #include "cli/command.h"
@@ -245,7 +246,7 @@ drain(const struct context *context, const struct arguments *arguments,
 	vrrp_read_instance("", &instance);
 	if (!arguments->force && handover_is_holder(&instance))
 		let_requests_finish();
-	begun = event_log_time(); /* before the move that it causes */
+	begun = clock_wall(); /* before the move that it causes */
 	holds = handover_is_holder(&instance);
 	handover_begin(&instance, VRRP_LINGER_SECONDS);
 	if (drain_begin("", arguments->reason ? arguments->reason : "",
@@ -301,7 +302,7 @@ undrain(const struct node *self)
 	if (file_remove(DRAIN_FILE) < 0)
 		return EX_CANTCREAT;
 	if (was_drained)
-		record(self, "undrain", event_log_time(), NULL, 0);
+		record(self, "undrain", clock_wall(), NULL, 0);
 	printf("%s is %s drained\n", self->name, was_drained ? "no longer" : "not");
 	if (was_drained && self->roles & NODE_PROXY &&
 	    (!leave_state("fault") || !service_is_active(SERVICE_KEEPALIVED)))

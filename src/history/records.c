@@ -4,6 +4,7 @@
 #include <sys/param.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/member.h"
 #include "history/event_words.h"
@@ -134,7 +135,7 @@ add_to_day(const char *root, const json_t *events)
 	add_new_lines(&lines, events, known, size_of(path));
 	if (!lines.length || event_log_write(path, &lines) == 0)
 		return lines.length > 0;
-	if (begin + 2 * DAY_MS < event_log_time())
+	if (begin + 2 * DAY_MS < clock_wall())
 		return false;
 	scan.context = in_memory;
 	event_log_scan_rotated(BELOW(root, SPARE), &scan);
@@ -163,7 +164,7 @@ bool
 records_add(const char *root, const json_t *events)
 {
 	/* Days of the future would never be the oldest. */
-	int64_t latest = event_log_time() + DAY_MS;
+	int64_t latest = clock_wall() + DAY_MS;
 	json_auto_t *by_day = json_object();
 	bool has_news = false;
 	const char *number;

@@ -1,5 +1,6 @@
 #include "history/summary.h"
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/member.h"
 #include "history/records.h"
@@ -9,7 +10,7 @@ int64_t
 summary_write(const char *root, const struct cluster *cluster)
 {
 	AUTO(timeline) timeline = {0};
-	int64_t now = event_log_time(), length = period_find("month")->length;
+	int64_t now = clock_wall(), length = period_find("month")->length;
 
 	records_scan(root, &(struct event_scan){0, INT64_MAX, timeline_add, &timeline});
 	timeline_merge(&timeline);
@@ -63,8 +64,7 @@ summary_find_service(const char *root)
 json_t *
 summary_list_periods(const char *root)
 {
-	struct review review = {
-	    .chronicle = summary_read(root), .until = event_log_time()};
+	struct review review = {.chronicle = summary_read(root), .until = clock_wall()};
 	json_t *list = json_array();
 
 	for (const struct period *period = periods; period->name; period++) {

@@ -1,8 +1,8 @@
 #include "host/event_log.h"
 
 #include <fcntl.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/member.h"
 
@@ -14,21 +14,11 @@
 static const char *const all_logs[] = {
     EVENT_LOG_COMMANDS, EVENT_LOG_WATCHER, EVENT_LOG_SPARE};
 
-int64_t
-event_log_time(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 json_t *
 event_log_make(const char *kind, const char *node, const char *observer)
 {
-	return json_pack("{s:I, s:s, s:s?, s:s}", "time_ms",
-	    (json_int_t)event_log_time(), "kind", kind, "node", node, "observer",
-	    observer);
+	return json_pack("{s:I, s:s, s:s?, s:s}", "time_ms", (json_int_t)clock_wall(),
+	    "kind", kind, "node", node, "observer", observer);
 }
 
 void

@@ -31,9 +31,6 @@
 /* How many events /status has, and the cluster page shows. */
 #define EVENT_LOG_LATEST 12
 
-/* The wall clock in milliseconds since the Epoch. */
-int64_t event_log_time(void);
-
 /* A new event of this moment, which `observer` has seen. `node` may be NULL. */
 json_t *event_log_make(const char *kind, const char *node, const char *observer);
 

@@ -2,6 +2,7 @@
 
 #include <sys/param.h>
 
+#include "base/clock.h"
 #include "base/member.h"
 #include "history/records.h"
 #include "history/chronicle.h"
@@ -124,7 +125,7 @@ timeline_query(const struct cluster *cluster, int64_t since)
 	collect(&all, self);
 	headline = find_headline(&all);
 	timeline_merge(&timeline);
-	review.until = event_log_time();
+	review.until = clock_wall();
 	chronicle =
 	    chronicle_make(&timeline, cluster, review.since, review.until, SIZE_MAX);
 	review.chronicle = chronicle;

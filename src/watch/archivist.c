@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <sys/param.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/member.h"
 #include "base/network.h"
@@ -60,7 +61,7 @@ copy_from(const struct request *request)
 		int64_t until;
 	} all[NODES_MAX];
 	struct copied *copied = &all[request->node];
-	int64_t now = event_log_time(), since = 0;
+	int64_t now = clock_wall(), since = 0;
 	bool has_news = false;
 
 	if (address_equal(&copied->address, &request->address)) {
@@ -89,7 +90,7 @@ copy_own(void)
 	static uint64_t known;
 	static int64_t since;
 	uint64_t stamp = event_log_stamp("");
-	int64_t now = event_log_time();
+	int64_t now = clock_wall();
 
 	if (since && stamp == known)
 		return false;
@@ -121,7 +122,7 @@ run(void *unused)
 		if (stream_wait(queue[0], POLLIN, clock_now() + LOOK_MS) == 0 &&
 		    read(queue[0], &request, sizeof(request)) == sizeof(request))
 			has_news |= copy_from(&request);
-		has_news |= copy_own() || (due && event_log_time() >= due);
+		has_news |= copy_own() || (due && clock_wall() >= due);
 		begun = clock_now();
 		if (!has_news || begun < rested)
 			continue;

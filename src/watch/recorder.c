@@ -1,5 +1,6 @@
 #include "watch/recorder.h"
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/member.h"
 #include "history/summary.h"
@@ -28,7 +29,7 @@ modified(const char *path)
 static int64_t
 to_wall_clock(clock_ms_t moment)
 {
-	return event_log_time() - (clock_now() - moment);
+	return clock_wall() - (clock_now() - moment);
 }
 
 void
@@ -43,7 +44,7 @@ recorder_open(struct recorder *recorder)
 
 	*recorder = (struct recorder){.known = known,
 	    .outage = {.was_served = served > 0,
-		.served_until = clock_now() - (event_log_time() - served),
+		.served_until = clock_now() - (clock_wall() - served),
 		.causes = OUTAGE_DOWN}};
 	event_writer_start();
 	archivist_start();
@@ -92,7 +93,7 @@ begin(struct recorder *recorder, const char *self, bool is_active)
 static void
 date_loss(struct recorder *recorder, json_t *event)
 {
-	int64_t time = event_log_time() - LOST_AFTER * INT64_C(1000);
+	int64_t time = clock_wall() - LOST_AFTER * INT64_C(1000);
 	int64_t ended = member_integer(recorder->witnessed, "time_ms");
 
 	member_set_integer(event, "time_ms", time);
@@ -238,7 +239,7 @@ follow_service(struct recorder *recorder, const struct watched *now,
 	if (!is_active || outage->causes)
 		recorder->serving_since = 0;
 	else if (!recorder->serving_since)
-		recorder->serving_since = event_log_time();
+		recorder->serving_since = clock_wall();
 	note_service(recorder, is_served);
 }
 

@@ -1,4 +1,5 @@
 /* The events of all nodes on the disk: each once, within bounds, and in pages. */
+#include "base/clock.h"
 #include "events.h"
 #include "history/records.h"
 #include "scratch.h"
@@ -78,7 +79,7 @@ START_TEST(strange_events_are_not_kept)
 {
 	json_array_append_new(events, json_integer(7));
 	add(-5, "cc1", "leader", NULL, "");
-	add(event_log_time() / 1000 + 2 * DAY, "cc1", "leader", NULL, "");
+	add(clock_wall() / 1000 + 2 * DAY, "cc1", "leader", NULL, "");
 	add(5, "cc1", "leader", NULL, "'observer':7");
 	ck_assert(!store());
 }
@@ -116,7 +117,7 @@ END_TEST
 /* A file in place of the directory makes every write fail. */
 START_TEST(without_a_disk_the_latest_are_kept_in_memory)
 {
-	int64_t now = event_log_time() / 1000;
+	int64_t now = clock_wall() / 1000;
 	size_t pages = 0;
 
 	file_make_parents(BELOW(scratch, RECORDS_DIRECTORY));
