@@ -13,10 +13,7 @@ struct activity {
 static void
 add_activity(struct activity *activity, const json_t *status, const char *name)
 {
-	FOR_EACH_ITEM (server, member(status, "haproxy.servers"))
-		if (member_is(server, "name", name))
-			activity->requests +=
-			    (unsigned)member_integer(server, "recent");
+	activity->requests += view_count_recent(status, name);
 	activity->connections += view_count_sessions(status, name);
 }
 

@@ -125,17 +125,15 @@ has_broken_way(const json_t *status, const char *mark)
 static enum cause
 judge_holder(const struct cluster *cluster, const json_t *status)
 {
-	bool has_server = false;
-
 	if (has_broken_way(status, "way_of_users"))
 		return BROKEN_WAY;
 	if (!json_is_object(member(status, "haproxy")) ||
 	    member_is(status, "watch", "stale"))
 		return NO_REPORT;
-	FOR_EACH_NODE (node, cluster)
-		has_server |= view_has_server(status, node->name);
-	return has_server && member_is_true(status, "haproxy.answers") ? SERVED
-								       : NO_SERVER;
+	return view_has_any_server(status, cluster) &&
+		       member_is_true(status, "haproxy.answers")
+		   ? SERVED
+		   : NO_SERVER;
 }
 
 /* The holder's check may be dead, or refuse this machine, while the others hear it. */

@@ -473,25 +473,17 @@ judgement_find_leadership(
 	    first ? json_integer(first) : NULL, "before", before);
 }
 
-static bool
-has_any_server(const struct cluster *cluster, const json_t *status)
-{
-	FOR_EACH_NODE (node, cluster)
-		if (view_has_server(status, node->name))
-			return true;
-	return false;
-}
-
 bool
 judgement_has_successor(const struct cluster *cluster,
     const struct answer answers[static NODES_MAX], const struct node *self)
 {
-	bool serves = has_any_server(cluster, answers[self - cluster->nodes].status);
+	bool serves =
+	    view_has_any_server(answers[self - cluster->nodes].status, cluster);
 
 	for (size_t i = 0; i < cluster->node_count; i++)
 		if (&cluster->nodes[i] != self &&
 		    view_is_healthy_proxy(answers[i].status) &&
-		    (!serves || has_any_server(cluster, answers[i].status)))
+		    (!serves || view_has_any_server(answers[i].status, cluster)))
 			return true;
 	return false;
 }

@@ -36,15 +36,27 @@ view_is_healthy_proxy(const json_t *status)
 		   "running"));
 }
 
-unsigned
-view_count_sessions(const json_t *status, const char *name)
+static unsigned
+add_up(const json_t *status, const char *name, const char *counter)
 {
 	unsigned count = 0;
 
 	FOR_EACH_ITEM (server, member(status, "haproxy.servers"))
 		if (member_is(server, "name", name))
-			count += (unsigned)member_integer(server, "sessions");
+			count += (unsigned)member_integer(server, counter);
 	return count;
+}
+
+unsigned
+view_count_sessions(const json_t *status, const char *name)
+{
+	return add_up(status, name, "sessions");
+}
+
+unsigned
+view_count_recent(const json_t *status, const char *name)
+{
+	return add_up(status, name, "recent");
 }
 
 bool
@@ -56,15 +68,11 @@ view_has_server(const json_t *status, const char *name)
 	return false;
 }
 
-/* Requests, and not people: one page sends many, and one that is only read sends none.
- */
-static bool
-has_users(const json_t *status, const char *name)
+bool
+view_has_any_server(const json_t *status, const struct cluster *cluster)
 {
-	FOR_EACH_ITEM (server, member(status, "haproxy.servers"))
-		if (member_is(server, "name", name) &&
-		    (member_integer(server, "recent") ||
-			member_integer(server, "sessions")))
+	FOR_EACH_NODE (node, cluster)
+		if (view_has_server(status, node->name))
 			return true;
 	return false;
 }
@@ -79,7 +87,8 @@ describe_users(const json_t *status, json_t *up)
 	json_t *unused;
 
 	json_object_foreach (up, name, unused)
-		if (has_users(status, name))
+		if (view_count_recent(status, name) ||
+		    view_count_sessions(status, name))
 			text_addf(&users, ",%s", name);
 	if (users.length)
 		return json_string(users.data + 1);

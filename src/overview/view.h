@@ -8,6 +8,7 @@
 #include "base/address.h"
 #include "base/member.h"
 #include "base/text.h"
+#include "cluster/cluster.h"
 
 /* In all of these `status` may be NULL: the node has not answered. */
 
@@ -29,9 +30,12 @@ bool view_is_healthy_proxy(const json_t *status);
 
 /* How many connections its HAProxy has to the node of that name. */
 unsigned view_count_sessions(const json_t *status, const char *name);
+/* And how many requests in about the last minute: no number of people. */
+unsigned view_count_recent(const json_t *status, const char *name);
 
-/* Whether its HAProxy sends users to the node of that name. */
+/* Whether its HAProxy sends users to the node of that name; and to any node. */
 bool view_has_server(const json_t *status, const char *name);
+bool view_has_any_server(const json_t *status, const struct cluster *cluster);
 
 /*
  * A row for a table, for json_decref(): `role`, `reason`, `explanation`, `version`, the
