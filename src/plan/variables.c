@@ -162,15 +162,6 @@ make_forward(const struct cluster *cluster, const struct forward *forward,
 }
 
 static bool
-has_pins(const struct cluster *cluster)
-{
-	FOR_EACH_NODE (node, cluster)
-		if (*node->pins)
-			return true;
-	return false;
-}
-
-static bool
 has_ipv6(const struct cluster *cluster)
 {
 	FOR_EACH_IN (vip, &cluster->vips)
@@ -266,7 +257,8 @@ add_forwards(json_t *all, const struct cluster *cluster, const struct host_facts
 	json_object_set_new(all, "probed_ports", list_natural_ports(&defaults, NULL));
 	json_object_set_new(all, "controllers",
 	    list_nodes(cluster, NODE_CONTROLLER, facts->self, NULL));
-	member_set_bool(all, "any_pinned", has_pins(cluster));
+	member_set_bool(
+	    all, "any_pinned", service_traits(cluster, facts->self) & NODE_HAS_PINS);
 	member_set_bool(all, "several_forwards", cluster->forwards.count > 1);
 	member_set_bool(all, "http_any", cluster_ports(cluster, PORT_UI).count);
 	member_set_bool(all, "show_any", cluster->show == SHOW_ANY);
