@@ -11,11 +11,13 @@ shown_when_leading() {
 		wait_until 3 check_says "$node" "$([ "$node" = "$1" ] && echo 200 || echo 503)" ||
 			wrong "$node answers $(check_answer "$node")"
 	done
-	node_exec "$(other "$1")" curl -s "http://$(node_address "$1"):9201/" | grep -q '^This node is a leader\.' ||
-		wrong "the recipe's sentence is missing"
-	node_exec "$1" curl -s "http://$(node_address "$(other "$1")"):9201/" | grep -q '^This node is a follower\.' ||
-		wrong "the recipe's sentence is missing"
+	tells_role "$1" leader || wrong "$1 does not say that it is a leader"
+	# The former leader answers 503 as soon as it hears of the new one, and learns its own role from its next run of s9s.
+	wait_until 10 tells_role "$(other "$1")" follower || wrong "$(other "$1") does not say that it is a follower"
 }
+
+# tells_role NODE ROLE: another node gets the sentence that the manual setup's check sends.
+tells_role() { node_exec "$(other "$1")" curl -s "http://$(node_address "$1"):9201/" | grep -q "^This node is a $2\."; }
 
 # The page of nobody else after the new leader's page was first seen, and a session to the former leader is cut.
 leader_moves() {
