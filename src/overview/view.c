@@ -77,15 +77,20 @@ view_has_any_server(const json_t *status, const struct cluster *cluster)
 	return false;
 }
 
-/* `up`: the names of the servers, as the keys of an object. */
 static json_t *
-describe_users(const json_t *status, json_t *up)
+describe_users(const json_t *status)
 {
 	const json_t *first = json_array_get(member(status, "haproxy.servers"), 0);
+	json_auto_t *up = json_object();
 	AUTO(text) users = {0};
 	const char *name;
 	json_t *unused;
 
+	/* A set, because every forward has its own servers. */
+	FOR_EACH_ITEM (server, member(status, "haproxy.servers"))
+		if (member_is(server, "state", "up"))
+			json_object_set_new(
+			    up, member_string(server, "name"), json_true());
 	json_object_foreach (up, name, unused)
 		if (view_count_recent(status, name) ||
 		    view_count_sessions(status, name))
@@ -102,29 +107,15 @@ json_t *
 view_make_row(const json_t *status)
 {
 	static const char *const words[] = {"role", "reason", "explanation", "version"};
-	const char *no_server =
-	    json_is_object(member(status, "haproxy")) ? "none" : "-";
-	json_auto_t *listed = json_object();
-	json_t *row, *item;
-	AUTO(text) vips = {0}, servers = {0};
-	size_t i;
+	AUTO(text) vips = {0};
+	json_t *row;
 
-	json_array_foreach (member(status, "vips"), i, item)
-		if (member_is_true(item, "here"))
-			text_addf(&vips, ",%s", member_string(item, "address"));
-	json_array_foreach (member(status, "haproxy.servers"), i, item) {
-		const char *name = member_string(item, "name");
-
-		/* Each once: every forward has its servers. */
-		if (!member_is(item, "state", "up") || json_object_get(listed, name))
-			continue;
-		json_object_set_new(listed, name, json_true());
-		text_addf(&servers, ",%s", name);
-	}
-	row = json_pack("{s:s, s:s}", "vips", vips.length ? vips.data + 1 : "-",
-	    "servers", servers.length ? servers.data + 1 : no_server);
-	json_object_set_new(row, "users", describe_users(status, listed));
-	for (i = 0; i < COUNT_OF(words); i++)
+	FOR_EACH_ITEM (vip, member(status, "vips"))
+		if (member_is_true(vip, "here"))
+			text_addf(&vips, ",%s", member_string(vip, "address"));
+	row = json_pack("{s:s, s:o}", "vips", vips.length ? vips.data + 1 : "-",
+	    "users", describe_users(status));
+	for (size_t i = 0; i < COUNT_OF(words); i++)
 		member_set_string(
 		    row, words[i], status ? member_string(status, words[i]) : "-");
 	return row;

@@ -39,9 +39,9 @@ bool view_has_any_server(const json_t *status, const struct cluster *cluster);
 
 /*
  * A row for a table, for json_decref(): `role`, `reason`, `explanation`, `version`, the
- * virtual IPs that it has (`vips`) and the servers that its HAProxy sends users to
- * (`servers`), each once; and those that have had requests lately, or "idle"
- * (`users`). All are strings; "-" where there is none, or nothing is known.
+ * virtual IPs that it has (`vips`), and the servers of its HAProxy that have had
+ * requests lately, each once, or "idle" (`users`). All are strings; "-" where there is
+ * none, or nothing is known.
  */
 json_t *view_make_row(const json_t *status);
 

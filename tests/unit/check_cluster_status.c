@@ -208,13 +208,13 @@ END_TEST
 /* Each forward has its own servers. */
 START_TEST(servers_are_listed_once)
 {
-#define UP(name) "{\"name\":\"" name "\",\"state\":\"up\"}"
+#define UP(name) "{\"name\":\"" name "\",\"state\":\"up\",\"recent\":1}"
 	json_t *status = json_loads("{\"haproxy\":{\"servers\":[" UP("cc1") "," UP(
 					"cc2") "," UP("cc1") "," UP("cc2") "]}}",
 	    0, NULL);
 	json_t *row = view_make_row(status);
 
-	ck_assert_str_eq(json_string_value(json_object_get(row, "servers")), "cc1,cc2");
+	ck_assert_str_eq(json_string_value(json_object_get(row, "users")), "cc1,cc2");
 	json_decref(row);
 	json_decref(status);
 }
