@@ -36,6 +36,7 @@ responder_stop(struct responder *responder)
 {
 	survey_clear(&responder->survey);
 	survey_clear(&responder->ports);
+	text_free(&responder->page.text);
 	probe_thread_stop(responder->probe_thread);
 	node_state_clear(&responder->node);
 	close(responder->verdict_ready);
@@ -172,7 +173,8 @@ responder_respond(struct responder *responder, const struct http_request *reques
 	const struct route *route = route_find(request);
 	struct verdict verdict = responder->verdict;
 	struct status status = {responder->config, &verdict, &responder->counters,
-	    &responder->node, &responder->survey, request, &responder->ports};
+	    &responder->node, &responder->survey, request, &responder->ports,
+	    &responder->page};
 
 	responder->counters.answers++;
 	if (route && route->condition == IF_REACHES && !request->is_local)

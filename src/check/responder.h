@@ -22,6 +22,7 @@ struct responder {
 	clock_ms_t refused_quiet_until; /* no refused client is logged before */
 	struct node_state node;
 	struct survey survey, ports;
+	struct kept_page page;
 };
 
 /* Ends the program if there are no more descriptors or threads. */

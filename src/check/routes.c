@@ -91,12 +91,7 @@ add_metrics(struct text *body, const struct status *status)
 static const char *
 add_page(struct text *body, const struct status *status, page_maker *make, int refresh)
 {
-	static struct {
-		page_maker *make;
-		clock_ms_t surveyed;
-		struct page_view view;
-		struct text page;
-	} last;
+	struct kept_page *kept = status->page;
 	const json_t *judged = survey_judgement(status->survey);
 	struct page_view view = {
 	    .node = status->config->name,
@@ -108,16 +103,15 @@ add_page(struct text *body, const struct status *status, page_maker *make, int r
 	    .chronicle = status->node ? summary_read(status->node->root) : NULL,
 	};
 
-	/* Those who share a survey share its page. */
-	if (!judged || last.make != make || last.surveyed != status->survey->made ||
-	    last.view.refresh != view.refresh || last.view.period != view.period) {
-		text_clear(&last.page);
-		make(&last.page, &status->config->cluster, judged, &view);
-		last.make = judged ? make : NULL;
-		last.surveyed = status->survey->made;
-		last.view = view;
+	if (!judged || kept->make != make || kept->surveyed != status->survey->made ||
+	    kept->view.refresh != view.refresh || kept->view.period != view.period) {
+		text_clear(&kept->text);
+		make(&kept->text, &status->config->cluster, judged, &view);
+		kept->make = judged ? make : NULL;
+		kept->surveyed = status->survey->made;
+		kept->view = view;
 	}
-	text_add(body, &last.page);
+	text_add(body, &kept->text);
 	return "text/html; charset=utf-8";
 }
 

@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "check/http_request.h"
 #include "host/node_state.h"
+#include "overview/page.h"
 #include "overview/survey.h"
 #include "probe/config.h"
 #include "probe/verdict.h"
@@ -41,6 +42,14 @@ struct counters {
 	struct transition last[TRANSITIONS_KEPT];
 };
 
+/* The page that was made last, and what from: those who share a survey share it. */
+struct kept_page {
+	page_maker *make; /* NULL: none */
+	clock_ms_t surveyed;
+	struct page_view view;
+	struct text text;
+};
+
 /* All that a response is made from; not owned. */
 struct status {
 	const struct config *config;
@@ -51,6 +60,7 @@ struct status {
 	const struct survey *survey;
 	const struct http_request *request;
 	const struct survey *ports;
+	struct kept_page *page;
 };
 
 /* A new object, for json_decref(). */

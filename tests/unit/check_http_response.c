@@ -48,7 +48,7 @@ static void
 respond(const struct http_request *request)
 {
 	struct status status = {
-	    config, &verdict, &counters, &node, NULL, request, NULL};
+	    config, &verdict, &counters, &node, NULL, request, NULL, NULL};
 
 	http_response_make(&response, &status);
 }

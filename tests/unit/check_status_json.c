@@ -57,7 +57,10 @@ end(void)
 static void
 load(void)
 {
-	struct status from = {config, &verdict, &counters, &node, NULL, NULL, NULL};
+	struct status from = {.config = config,
+	    .verdict = &verdict,
+	    .counters = &counters,
+	    .node = &node};
 	struct text body = {0};
 
 	status_json_add(&body, &from);
