@@ -11,13 +11,22 @@ shown_when_leading() {
 		wait_until 3 check_says "$node" "$([ "$node" = "$1" ] && echo 200 || echo 503)" ||
 			wrong "$node answers $(check_answer "$node")"
 	done
-	tells_role "$1" leader || wrong "$1 does not say that it is a leader"
-	# The former leader answers 503 as soon as it hears of the new one, and learns its own role from its next run of s9s.
-	wait_until 10 tells_role "$(other "$1")" follower || wrong "$(other "$1") does not say that it is a follower"
+	all_know_their_roles "$1"
 }
 
 # tells_role NODE ROLE: another node gets the sentence that the manual setup's check sends.
 tells_role() { node_exec "$(other "$1")" curl -s "http://$(node_address "$1"):9201/" | grep -q "^This node is a $2\."; }
+
+# all_know_their_roles LEADER. A former leader answers 503 as soon as it hears of the new one, but learns that it is a follower
+# only from its own controller, which takes a moment with s9s.
+all_know_their_roles() {
+	local node role
+	for node in "${NODES[@]}"; do
+		role=follower
+		[ "$node" != "$1" ] || role=leader
+		wait_until 10 tells_role "$node" "$role" || wrong "$node does not say that it is a $role"
+	done
+}
 
 # The page of nobody else after the new leader's page was first seen, and a session to the former leader is cut.
 leader_moves() {
@@ -40,6 +49,7 @@ ended() { ! kill -0 "$1" 2>/dev/null; }
 
 command_line_says() {
 	local node status
+	all_know_their_roles "$(leader)"
 	for node in "${NODES[@]}"; do
 		status=0
 		node_exec "$node" cmonhachk >"$LAB_RUN/said" || status=$?
