@@ -122,7 +122,8 @@ says out "applied: certificate"
 is "the renewal is missing" tells cc3 '.text | startswith("cc3 applied a change (certificate), by ")' >/dev/null
 
 # A disk that hangs, for which a FIFO without a reader stands, does not stop the watcher.
-exits 0 cc3 sh -c 'cd /var/lib/cmonha-ui/events && rm served && mkfifo served && systemctl restart cmonha-ui-watch'
+exits 0 cc3 systemctl stop cmonha-ui-watch
+exits 0 cc3 sh -c 'cd /var/lib/cmonha-ui/events && rm served && mkfifo served && systemctl start cmonha-ui-watch'
 watcher=$(host exec cc3 systemctl show --property=MainPID --value cmonha-ui-watch)
 eventually "the disk does not hang" sh -c "grep -qE 'wait_for_partner|fifo_open' /proc/$watcher/task/*/wchan"
 eventually "the watcher hangs too" host exec cc3 jq -e ".updated > $(date +%s) + 1" /run/cmonha-ui/watch.json
