@@ -3,6 +3,8 @@
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
+ELECTABLE="warning: this node's controller still runs, and could be elected"
+
 ports_closed() { ! node_exec "$1" ss -Htln | grep -qE ':(81|9201|9600) '; }
 
 is_gone() {
@@ -20,7 +22,8 @@ erased() {
 	make_leader cc2
 	page cc2
 	node_exec cc3 dnf -y remove cmonha-ui >"$LAB_RUN/erase.log" 2>&1 || wrong "$(tail -n 15 "$LAB_RUN/erase.log")"
-	! grep -qiE 'scriptlet failed|warning|error' "$LAB_RUN/erase.log" || wrong "$(grep -iE 'scriptlet failed|warning|error' "$LAB_RUN/erase.log")"
+	grep -qF "$ELECTABLE" "$LAB_RUN/erase.log" || wrong "dnf does not warn that the controller could be elected"
+	! grep -vF "$ELECTABLE" "$LAB_RUN/erase.log" | grep -iE 'scriptlet failed|warning|error' || wrong "dnf reports more than that"
 	node_exec cc3 sh -c '! rpm -q cmonha-ui haproxy keepalived' >/dev/null || wrong "a package is left"
 	is_gone cc3
 	diff <(grep -E '^[0-9a-f]{32}  etc/services$' "$LAB_RUN/before.cc3") <(snapshot cc3 | grep -E '^[0-9a-f]{32}  etc/services$') ||
