@@ -3,10 +3,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/file.h"
 #include "base/listener.h"
 #include "base/process.h"
 
 #define SOCKETS_MS 5000
+#define STAT_LIMIT 4096 /* bytes of /proc/PID/stat */
 
 struct program_list {
 	struct listener_program *at;
@@ -25,6 +27,8 @@ add_program(struct program_list *list, const struct listener_program *program)
 		    streq(list->at[i].name, program->name)) {
 			if (program->pid < list->at[i].pid)
 				list->at[i].pid = program->pid;
+			if (!program->inherited)
+				list->at[i].inherited = false;
 			return;
 		}
 	if (list->count < list->size)
@@ -40,6 +44,23 @@ list_sockets(int port)
 	return process_read(ARGV("ss", "-Hltnpe", filter), SOCKETS_MS);
 }
 
+/* `line` is that of the socket, up to `end`. A process that is gone holds nothing. */
+static bool
+has_inherited(int pid, const char *line, const char *end)
+{
+	AUTO_FREE char *stat =
+	    file_read_line("", PATH("/proc/%d/stat", pid), STAT_LIMIT);
+	const char *after_name = stat ? strrchr(stat, ')') : NULL, *found;
+	AUTO_FREE char *holder = NULL;
+	char parent[16];
+
+	if (!after_name || sscanf(after_name, ") %*c %15s", parent) != 1)
+		return true;
+	holder = format_string("\",pid=%s,", parent);
+	found = strstr(line, holder);
+	return found && found < end;
+}
+
 /* Those in `users:(("NAME",pid=PID,fd=FD),…) … ino:INODE …`; without them the user. */
 static void
 add_programs(
@@ -48,14 +69,15 @@ add_programs(
 	struct listener_program program = {.user = listener->user};
 	AUTO_FREE char *inode =
 	    format_string(" ino:%lu ", (unsigned long)listener->inode);
-	const char *end = strstr(sockets, inode), *at = end;
+	const char *end = strstr(sockets, inode), *line = end;
 	bool found = false;
 
-	while (at && at > sockets && at[-1] != '\n')
-		at--;
-	for (; at && (at = strstr(at, "(\"")) && at < end; at++)
+	while (line && line > sockets && line[-1] != '\n')
+		line--;
+	for (const char *at = line; at && (at = strstr(at, "(\"")) && at < end; at++)
 		if (sscanf(at, "(\"%63[^\"]\",pid=%d", program.name, &program.pid) ==
 		    2) {
+			program.inherited = has_inherited(program.pid, line, end);
 			add_program(list, &program);
 			found = true;
 		}

@@ -5,6 +5,7 @@
 #ifndef CMONHA_BASE_LISTENER_PROGRAM_H
 #define CMONHA_BASE_LISTENER_PROGRAM_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 
 #include "base/address.h"
@@ -16,6 +17,11 @@ struct listener_program {
 	char name[LISTENER_NAME_MAX]; /* as in /proc/PID/comm, which it can change */
 	int pid;                      /* the oldest, if several share the socket */
 	uid_t user;                   /* who made the socket, as in listener.h */
+	/*
+	 * Its parent has the socket too, and is the one to judge by: until a child of
+	 * systemd runs its program, it has a passing name and all of systemd's sockets.
+	 */
+	bool inherited;
 };
 
 /*

@@ -49,8 +49,9 @@ ports_check(const struct address *address, int port, bool own, struct place plac
 	count = listener_programs(address, port, programs, PROGRAMS_MAX);
 	FOR_EACH (program, programs, count) {
 		/* A name is chosen by its program, but a user is not. */
-		bool ours = trusted_users_have(users, port, program->user) &&
-			    (!program->pid || is_expected(program->name));
+		bool ours =
+		    trusted_users_have(users, port, program->user) &&
+		    (!program->pid || program->inherited || is_expected(program->name));
 
 		if (own ? !ours : program->pid != 0)
 			add_program(&who, program);

@@ -57,7 +57,8 @@ revival_run(const struct machine *machine)
 	}
 	/* Another program has the port, which status reports. */
 	FOR_EACH (program, programs, count)
-		if (!streq(program->name, "xinetd") && !streq(program->name, "systemd"))
+		if (!program->inherited && !streq(program->name, "xinetd") &&
+		    !streq(program->name, "systemd"))
 			return false;
 	if (was_stopped(listener))
 		return false;

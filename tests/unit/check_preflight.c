@@ -266,6 +266,46 @@ START_TEST(ports_of_another_user)
 }
 END_TEST
 
+/* A child of systemd has the socket, and such a name, until it runs its program. */
+static const struct {
+	const char *parent, *child, *problem;
+} sharers[] = {
+    {"systemd", "(monhachk)", NULL},
+    {"systemd", "systemd-executo", NULL},
+    {"nginx", "haproxy", "is in use by nginx (process"},
+};
+
+START_TEST(port_that_a_child_has_inherited)
+{
+	int port, fd = listening_socket(&any4, &port);
+	char *content = format_string(PLANNED_CLUSTER
+	    "[ui]\nforward = 20081:443\n[check]\nport = %d\n"
+	    "listener_users = %u\n" PLANNED_NODES "roles = controller\n",
+	    port, (unsigned)geteuid());
+	pid_t child;
+
+	scratch_put("root/var/lib/cmonha-ui/cluster.conf", content, 0644);
+	set_name(sharers[_i].child);
+	child = fork();
+	if (child == 0) {
+		pause();
+		_exit(0);
+	}
+	set_name(sharers[_i].parent);
+	check(content, "cc3");
+	ck_assert_int_eq(kill(child, SIGKILL), 0);
+	if (sharers[_i].problem)
+		ck_assert_ptr_nonnull(
+		    strstr(text_string(&parsed_problems.lines), sharers[_i].problem));
+	else
+		parsed_expect("");
+	ck_assert_int_eq(
+	    unlink(scratch_path("root/var/lib/cmonha-ui/cluster.conf")), 0);
+	close(fd);
+	free(content);
+}
+END_TEST
+
 /* The port is xinetd's own if it has a service of this name already. */
 START_TEST(port_of_xinetd)
 {
@@ -683,6 +723,8 @@ unit_suite(void)
 	tcase_add_test(cases, leader_port_in_use);
 	tcase_add_loop_test(cases, ports_of_one_address, 0, 2);
 	tcase_add_test(cases, ports_of_another_user);
+	tcase_add_loop_test(
+	    cases, port_that_a_child_has_inherited, 0, COUNT_OF(sharers));
 	tcase_add_test(cases, port_of_xinetd);
 	tcase_add_test(cases, port_that_xinetd_releases);
 	tcase_add_test(cases, default_has_no_line);
