@@ -266,6 +266,17 @@ START_TEST(ports_of_another_user)
 }
 END_TEST
 
+/* The check has this port, and the test's user may listen there; the caller frees it.
+ */
+static char *
+cluster_that_trusts_us(int port)
+{
+	return format_string(PLANNED_CLUSTER
+	    "[ui]\nforward = 20081:443\n[check]\nport = %d\n"
+	    "listener_users = %u\n" PLANNED_NODES "roles = controller\n",
+	    port, (unsigned)geteuid());
+}
+
 /* A child of systemd has the socket, and such a name, until it runs its program. */
 static const struct {
 	const char *parent, *child, *problem;
@@ -278,15 +289,13 @@ static const struct {
 START_TEST(port_that_a_child_has_inherited)
 {
 	int port, fd = listening_socket(&any4, &port);
-	char *content = format_string(PLANNED_CLUSTER
-	    "[ui]\nforward = 20081:443\n[check]\nport = %d\n"
-	    "listener_users = %u\n" PLANNED_NODES "roles = controller\n",
-	    port, (unsigned)geteuid());
+	char *content = cluster_that_trusts_us(port);
 	pid_t child;
 
 	scratch_put("root/var/lib/cmonha-ui/cluster.conf", content, 0644);
 	set_name(sharers[_i].child);
 	child = fork();
+	ck_assert_int_ge(child, 0);
 	if (child == 0) {
 		pause();
 		_exit(0);
@@ -310,10 +319,7 @@ END_TEST
 START_TEST(port_of_xinetd)
 {
 	int port, fd = listening_socket(&any4, &port);
-	char *content = format_string(PLANNED_CLUSTER
-	    "[ui]\nforward = 20081:443\n[check]\nport = %d\n"
-	    "listener_users = %u\n" PLANNED_NODES "roles = controller\n",
-	    port, (unsigned)geteuid());
+	char *content = cluster_that_trusts_us(port);
 
 	scratch_put("root/etc/xinetd.d/cmonhachk", "service cmonhachk\n", 0644);
 	ck_assert_int_eq(check(content, "cc3"), -1);
