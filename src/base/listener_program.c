@@ -3,12 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/file.h"
 #include "base/listener.h"
 #include "base/process.h"
 
 #define SOCKETS_MS 5000
-#define STAT_LIMIT 4096 /* bytes of /proc/PID/stat */
 
 struct program_list {
 	struct listener_program *at;
@@ -48,17 +46,11 @@ list_sockets(int port)
 static bool
 has_inherited(int pid, const char *line, const char *end)
 {
-	AUTO_FREE char *stat =
-	    file_read_line("", PATH("/proc/%d/stat", pid), STAT_LIMIT);
-	const char *after_name = stat ? strrchr(stat, ')') : NULL, *found;
-	AUTO_FREE char *holder = NULL;
-	char parent[16];
+	int parent = (int)process_read_field("", pid, PROCESS_PARENT);
+	AUTO_FREE char *holder = format_string("\",pid=%d,", parent);
+	const char *found = strstr(line, holder);
 
-	if (!after_name || sscanf(after_name, ") %*c %15s", parent) != 1)
-		return true;
-	holder = format_string("\",pid=%s,", parent);
-	found = strstr(line, holder);
-	return found && found < end;
+	return parent < 0 || (found && found < end);
 }
 
 /* Those in `users:(("NAME",pid=PID,fd=FD),…) … ino:INODE …`; without them the user. */

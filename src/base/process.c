@@ -21,6 +21,7 @@
 
 /* How often a child that has closed its output, or writes none, is polled. */
 #define POLL_MS        10
+#define STAT_LIMIT     4096 /* bytes of /proc/PID/stat */
 #define PID_FILE_LIMIT 1024
 /* Between SIGTERM and SIGKILL. */
 #define GRACE_MS 1000
@@ -361,4 +362,20 @@ process_read_pid(const char *root, const char *file)
 		return errno == ENOENT ? 0 : -1;
 	value_number(line, 1, PID_LAST, &pid);
 	return (pid_t)pid;
+}
+
+int64_t
+process_read_field(const char *root, pid_t pid, enum process_field field)
+{
+	AUTO_FREE char *line =
+	    file_read_line(root, PATH("/proc/%d/stat", pid), STAT_LIMIT);
+	/* Field 2 is the name in parentheses, which may hold blanks and parentheses. */
+	const char *after_name = line ? strrchr(line, ')') : NULL;
+	int number = 2;
+	int64_t value = -1;
+
+	FOR_EACH_WORD (word, after_name ? after_name : "", " ")
+		if (number++ == (int)field)
+			value_number(word, 0, INT64_MAX, &value);
+	return value;
 }

@@ -8,6 +8,7 @@
 #define CMONHA_BASE_PROCESS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 #include "base/clock.h"
@@ -60,6 +61,15 @@ void process_restore_path(void);
  * such file, -1 if it cannot be read.
  */
 pid_t process_read_pid(const char *root, const char *file);
+
+/* Fields of /proc/PID/stat, numbered as in proc(5). */
+enum process_field {
+	PROCESS_PARENT = 4,
+	PROCESS_START = 22, /* in clock ticks since the boot */
+};
+
+/* That field of a process, below the directory `root`; -1 if it cannot be read. */
+int64_t process_read_field(const char *root, pid_t pid, enum process_field field);
 
 #define ARGV(...) ((const char *const[]){__VA_ARGS__, NULL})
 

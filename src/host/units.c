@@ -16,7 +16,6 @@
 #include "base/member.h"
 #include "base/paths.h"
 #include "base/process.h"
-#include "base/value.h"
 #include "cluster/finding.h"
 #include "host/watch_report.h"
 
@@ -24,7 +23,6 @@
 #define PROGRAMS       "/usr/sbin"
 #define NS_PER_S       1000000000LL
 #define LINE_MAX_BYTES 1024 /* of a file below /proc/PID */
-#define STARTTIME      22 /* field of /proc/PID/stat, in clock ticks since boot: proc(5) */
 
 /* NULL if it has none. */
 static const char *
@@ -79,20 +77,12 @@ nanoseconds_of(clockid_t clock)
 static int64_t
 find_start(const char *root, pid_t pid)
 {
-	AUTO_FREE char *line =
-	    file_read_line(root, PATH("/proc/%d/stat", pid), LINE_MAX_BYTES);
-	/* The name before it may have blanks and brackets: field 2. */
-	const char *fields = line ? strrchr(line, ')') : NULL;
-	int number = 2;
-	int64_t ticks;
+	int64_t ticks = process_read_field(root, pid, PROCESS_START);
 
-	FOR_EACH_WORD (field, fields ? fields : "", " ")
-		if (number++ == STARTTIME &&
-		    !value_number(field, 0, INT64_MAX / NS_PER_S, &ticks))
-			return nanoseconds_of(CLOCK_REALTIME) -
-			       nanoseconds_of(CLOCK_BOOTTIME) +
-			       ticks * (NS_PER_S / sysconf(_SC_CLK_TCK));
-	return 0;
+	if (ticks < 0 || ticks > INT64_MAX / NS_PER_S)
+		return 0;
+	return nanoseconds_of(CLOCK_REALTIME) - nanoseconds_of(CLOCK_BOOTTIME) +
+	       ticks * (NS_PER_S / sysconf(_SC_CLK_TCK));
 }
 
 /*

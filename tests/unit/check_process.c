@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -320,6 +321,19 @@ START_TEST(leaves_nothing_open)
 }
 END_TEST
 
+START_TEST(fields_after_a_name_with_blanks_and_parentheses)
+{
+	pid_t self = getpid();
+	int64_t start = process_read_field("", self, PROCESS_START);
+
+	ck_assert_int_eq(prctl(PR_SET_NAME, "a) S 1 (b"), 0);
+	ck_assert_int_eq(process_read_field("", self, PROCESS_PARENT), getppid());
+	ck_assert_int_gt(start, 0);
+	ck_assert_int_eq(process_read_field("", self, PROCESS_START), start);
+	ck_assert_int_eq(process_read_field("", PID_LAST, PROCESS_PARENT), -1);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -347,6 +361,7 @@ unit_suite(void)
 	tcase_add_test(cases, sigchld_is_ignored);
 	tcase_add_test(cases, prepare);
 	tcase_add_test(cases, leaves_nothing_open);
+	tcase_add_test(cases, fields_after_a_name_with_blanks_and_parentheses);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
