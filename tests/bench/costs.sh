@@ -22,10 +22,10 @@ load() {
 	printf '%s\n' "$line" >>"$OUT/$PHASE.$1.jsonl"
 }
 
-# The manual setup checks the leader every 20 s, so the time is a multiple of that.
+# The manual setup checks a node every 20 s, or every 30 s while it is down, so its time is a multiple of both.
 case_idle() {
 	local seconds=40
-	[ "$PHASE" = ours ] || seconds=20
+	[ "$PHASE" = ours ] || seconds=60
 	settle_together
 	report "$PHASE: at rest for $seconds s"
 	load "$1" --seconds "$seconds"
