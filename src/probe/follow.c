@@ -44,7 +44,8 @@ follow_clear(struct follow *follow)
 
 /*
  * Only the dates of real replies are compared, so that a leader that has died for all
- * is no reason to leave, however long the news of it takes.
+ * is no reason to leave, however long the news of it takes. The peers are first asked
+ * when a ping is SLOW_MS old; an earlier reply of theirs fell between two of ours.
  */
 static void
 compare_with_peers(struct follow *follow, clock_ms_t now)
@@ -56,7 +57,7 @@ compare_with_peers(struct follow *follow, clock_ms_t now)
 	if (latest <= follow->replied || latest <= now - 2 * FOLLOW_MEMORY_MS)
 		latest = follow->cut_off_since = NEVER;
 	else if (follow->cut_off_since == NEVER)
-		follow->cut_off_since = latest;
+		follow->cut_off_since = MAX(latest, now - SLOW_MS);
 	follow->cut_off_until = latest;
 }
 

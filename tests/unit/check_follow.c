@@ -119,7 +119,24 @@ START_TEST(old_news_is_no_reason_to_leave)
 }
 END_TEST
 
-/* Nor is it that another node has found the new leader first. */
+/*
+ * Pings are seconds apart. What the peer got before this node missed a reply says
+ * nothing about this node, which then misses 1.5 s of the leader.
+ */
+START_TEST(the_pause_between_pings_does_not_count)
+{
+	clock_ms_t missed = now + 3 * FOLLOW_SHARE_MS;
+
+	answered(REASON_LEADER, ROLE_LEADER, true);
+	follow_note_peer(&follow, 1, missed - 1050, missed + SLOW_MS);
+	peer_is_served(missed + 1000, missed + 1500);
+	ck_assert(!follow_is_cut_off(&follow));
+	peer_is_served(missed + 2000, missed + FOLLOW_PATIENCE_MS);
+	ck_assert(follow_is_cut_off(&follow));
+}
+END_TEST
+
+/* It is no reason to leave that another node has found the new leader first. */
 START_TEST(an_election_starts_the_count_again)
 {
 	answered(REASON_LEADER, ROLE_LEADER, true);
@@ -143,6 +160,7 @@ unit_suite(void)
 	tcase_add_test(cases, cut_off);
 	tcase_add_test(cases, knocks_stand_for_pings);
 	tcase_add_test(cases, old_news_is_no_reason_to_leave);
+	tcase_add_test(cases, the_pause_between_pings_does_not_count);
 	tcase_add_test(cases, an_election_starts_the_count_again);
 	suite_add_tcase(suite, cases);
 	return suite;
