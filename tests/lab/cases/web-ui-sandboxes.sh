@@ -71,16 +71,20 @@ xinetd_hands_over() {
 	back_to_xinetd cc3 2>/dev/null
 }
 
-# The link is what an apply leaves that is interrupted after its switch.
+# The link is what an apply leaves that is interrupted after its switch. It takes a boot: on a running node the unit yields to
+# the inspection that follows an apply.
 recovery_switches_back() {
 	local number
 	number=$(node_exec cc3 readlink $GENERATIONS/current)
 	node_exec cc3 sh -ec "printf '[check]\nserver = systemd\n' >>/etc/cmonha-ui/cluster.conf; cmonha-ui apply
 		ln -s $number $GENERATIONS/previous" >/dev/null 2>&1
-	runs cc3 cmonha-ui-recovery.service
-	logged cc3 cmonha-ui-recovery.service 'rolled back an interrupted run' || wrong "it does not say that it has rolled back"
+	"$LAB" shutdown cc3
+	"$LAB" boot cc3
+	wait_until 10 logged cc3 cmonha-ui-recovery.service 'rolled back an interrupted run' || wrong "it does not say that it has rolled back"
 	[ "$(node_exec cc3 readlink $GENERATIONS/current)" = "$number" ] || wrong "the former generation is not in force"
 	node_exec cc3 test -e /etc/xinetd.d/cmonhachk -a ! -e /etc/systemd/system/cmonha-ui-check.socket || wrong "its files are not back"
+	wait_until 20 prints "shows the leader's data" cc3 cmonha-ui status || wrong "its check does not answer, or it does not serve"
+	! socket_serves cc3 || wrong "the socket of the abandoned generation has the check's port"
 }
 
 setup_makes_the_first_apply() {
