@@ -45,7 +45,7 @@ follow_clear(struct follow *follow)
 /*
  * Only the dates of real replies are compared, so that a leader that has died for all
  * is no reason to leave, however long the news of it takes. The peers are first asked
- * when a ping is SLOW_MS old; an earlier reply of theirs fell between two of ours.
+ * when a ping is SLOW_MS old; before that ping this node has missed nothing.
  */
 static void
 compare_with_peers(struct follow *follow, clock_ms_t now)
