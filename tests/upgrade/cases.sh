@@ -211,7 +211,7 @@ after_no_xinetd() {
 	done
 }
 
-ABOUT[copied_certificate]="a certificate that apply --cluster has copied outside of our directories"
+ABOUT[copied_certificate]="a certificate outside of /etc/cmonha-ui that apply --cluster has copied"
 COPIED=/etc/ssl/copied
 
 # A script stands for ssh, since the nodes like Enterprise Linux have none: a socket on each node starts the agent.
@@ -230,6 +230,8 @@ issue_on_cc1() {
 }
 presents() { node_exec client curl -skv -m 3 "https://$(node_address "$1"):81/" 2>&1 | grep -q "subject: CN *= *$2"; }
 all_present() { for node in "${NODES[@]}"; do wait_until 10 presents "$node" "$1" || wrong "$node does not present $1"; done; }
+# Since 0.7.0 the other nodes get their copy in /var/lib, and have no file at that path.
+copy_on_cc2() { node_exec cc2 sh -c "test ! -e $COPIED/ui.pem || md5sum $COPIED/ui.pem"; }
 
 upgraded_copied_certificate() {
 	local node before
@@ -237,7 +239,8 @@ upgraded_copied_certificate() {
 	issue_on_cc1 first 60
 	node_exec cc1 sed -i "/^\[ui\]/a certificate = $COPIED/ui.pem" /etc/cmonha-ui/cluster.conf
 	exits 0 cc1 cmonha-ui apply --cluster
-	before=$(node_exec cc2 md5sum $COPIED/ui.pem)
+	before=$(copy_on_cc2)
+	[[ $1 != 0.6.0 || -n $before ]] || wrong "0.6.0 has not copied the file"
 	for node in "${NODES[@]}"; do get "$node" "$NEW"; done
 	all_present first
 	exits 0 cc2 cmonha-ui apply --cluster
@@ -247,6 +250,6 @@ upgraded_copied_certificate() {
 	exits 0 cc1 cmonha-ui apply --cluster
 	exits 0 cc2 sh -c 'cmonha-ui apply --cluster && systemctl restart cmonha-ui-haproxy'
 	all_present renewed
-	[ "$(node_exec cc2 md5sum $COPIED/ui.pem)" = "$before" ] || wrong "the file of cc2 was written"
-	for node in "${NODES[@]}"; do node_exec "$node" sh -c "systemctl disable --now -q agent.socket; rm -r /usr/local/bin/ssh $COPIED"; done
+	[ "$(copy_on_cc2)" = "$before" ] || wrong "the file of cc2 was written"
+	for node in "${NODES[@]}"; do node_exec "$node" sh -c "systemctl disable --now -q agent.socket; rm -rf /usr/local/bin/ssh $COPIED"; done
 }
