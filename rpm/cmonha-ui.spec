@@ -10,7 +10,7 @@
 
 Name:           cmonha-ui
 # Written in by "make srpm" and "make rpm", from NEWS.md.
-Version:        0.8.0
+Version:        0.9.0
 Release:        1%{?dist}
 Summary:        One virtual IP that always shows the ClusterControl leader's data
 License:        MIT
@@ -317,6 +317,9 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
+* Mon Dec 28 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.9.0-1
+- See NEWS.md.
+
 * Sun Dec 27 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.8.0-1
 - See NEWS.md.
 
