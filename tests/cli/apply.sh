@@ -26,7 +26,7 @@ expect 0 apply --root "$here/image" --node cc1
 says err "/etc/xinetd.d/cmonhachk was not created by cmonha-ui: saved as"
 exists image/etc/cmonha-ui/haproxy.cfg
 mode image/etc/cmonha-ui/stats.passwords 600
-is_not "no password was made" grep -q 'made-at-first-apply' image/etc/cmonha-ui/users.cfg
+is_not "users.cfg has a real password" grep -q 'made-at-first-apply' image/etc/cmonha-ui/users.cfg
 expect 0 diff --root "$here/image" --node cc1
 silent out
 describe >after
@@ -44,8 +44,8 @@ cp image/etc/cmonha-ui/stats.passwords passwords
 cp image/etc/cmonha-ui/users.cfg users.cfg
 mode users.cfg 600
 admin=$(sed -n 's/^admin //p' passwords)
-is_not "HAProxy's files have a password" grep -qF -- "$admin" users.cfg image/etc/cmonha-ui/haproxy.cfg
-is "users.cfg has no hash" grep -qE '^	user admin password \$6\$' users.cfg
+is_not "HAProxy's files have no password" grep -qF -- "$admin" users.cfg image/etc/cmonha-ui/haproxy.cfg
+is "users.cfg has a hash" grep -qE '^	user admin password \$6\$' users.cfg
 lacks image/etc/cmonha-ui/haproxy.cfg '$6$'
 printf '# mine\nstats !"#$%%&'"'"'()*+,-./:;<=>?@[\\]^_`{|}~ b\nadmin secret one\n' >image/etc/cmonha-ui/stats.passwords
 chmod 0600 image/etc/cmonha-ui/stats.passwords
@@ -61,7 +61,7 @@ done
 expect 0 apply --root "$here/image" --node cc1
 silent err
 same edited image/etc/cmonha-ui/stats.passwords
-is_not "haproxy.cfg has a password" grep -qF 'secret one' image/etc/cmonha-ui/*.cfg
+is_not "haproxy.cfg has no password" grep -qF 'secret one' image/etc/cmonha-ui/*.cfg
 describe >changed
 expect 0 apply --root "$here/image" --node cc1
 describe >again
@@ -70,7 +70,7 @@ expect 0 render --root "$here/image" --node cc1
 says out "user admin password ********"
 lacks out '$6$'
 expect 0 render --root "$here/image" --config good.conf --all --output rendered
-is_not "a hash was rendered" grep -r '[$]6[$]' rendered
+is_not "no hash is rendered" grep -r '[$]6[$]' rendered
 # What is wrong in the file is an error, and nothing is replaced.
 printf 'admin secret\nstat two\n' >image/etc/cmonha-ui/stats.passwords
 describe >changed
@@ -146,7 +146,7 @@ for link in var/lib/cmonha-ui etc/cmonha-ui etc/xinetd.d; do
 	done
 	rm image/$link
 	mv kept image/$link
-	is "$link: something was changed" test "$(ls -A outside)" = precious
+	is "$link: nothing is changed" test "$(ls -A outside)" = precious
 	expect 0 apply --root "$here/image" --node cc1
 done
 for file in etc/cmonha-ui/templates/haproxy.cfg etc/cmonha-ui/stats.passwords; do
@@ -204,7 +204,7 @@ same before after
 : >image/var/lib/cmonha-ui/setup-pending
 expect 0 apply --root "$here/image" --node cc2
 absent image/var/lib/cmonha-ui/setup-pending
-is "the node is not noted" grep -qx cc2 image/var/lib/cmonha-ui/node
+is "the node is recorded" grep -qx cc2 image/var/lib/cmonha-ui/node
 describe >before
 expect 0 apply --upgrade --root "$here/image"
 silent err
@@ -218,17 +218,17 @@ expect 0 apply --upgrade --root "$here/image"
 says err "/etc/cmonha-ui/cluster.conf differs from the applied file, which stays in use"
 lines err 1
 same applied.cfg image/etc/cmonha-ui/haproxy.cfg
-is "the edit was applied" grep -q 10.0.0.113 image/var/lib/cmonha-ui/cluster.conf
+is "the edit is not applied" grep -q 10.0.0.113 image/var/lib/cmonha-ui/cluster.conf
 # Without the note, as after version 0.1.0; from another file if one has an own template.
 for place in haproxy.cfg keepalived.conf; do
 	as_first_version
 	expect 0 apply --upgrade --root "$here/image"
-	is "the node was not found" grep -qx cc2 image/var/lib/cmonha-ui/node
+	is "the node is found" grep -qx cc2 image/var/lib/cmonha-ui/node
 	sed -i 1d "image/etc/cmonha-ui/$place"
 done
 as_first_version
 expect 0 apply --upgrade --root "$here/image"
-is "the node was not found" grep -qx cc2 image/var/lib/cmonha-ui/node
+is "the node is found" grep -qx cc2 image/var/lib/cmonha-ui/node
 rm image/etc/cmonha-ui/cluster.conf
 expect 0 apply --upgrade --root "$here/image"
 says err "/etc/cmonha-ui/cluster.conf: cannot read; the applied copy of it stays in use"
@@ -255,7 +255,7 @@ for file in bad.conf nothing; do
 	fi
 	expect 78 apply --root "$here/image" --node cc1
 	says err "rolled back an interrupted run"
-	is "haproxy.cfg is not restored" test -s image/etc/cmonha-ui/haproxy.cfg
+	is "haproxy.cfg is restored" test -s image/etc/cmonha-ui/haproxy.cfg
 	absent image/var/lib/cmonha-ui/journal
 done
 expect 0 remove --root "$here/image"
@@ -271,7 +271,7 @@ for name in cc_2 cc.example.net cc-2; do
 		[ $note = with ] || as_first_version
 		expect 0 apply --upgrade --root "$here/image"
 		same applied.conf image/etc/cmonha-ui/keepalived.conf
-		is "the node $name was not found" grep -qx "$name" image/var/lib/cmonha-ui/node
+		is "the node $name is found" grep -qx "$name" image/var/lib/cmonha-ui/node
 	done
 done
 image
@@ -288,17 +288,17 @@ image
 image
 cp good.conf image/etc/cmonha-ui/cluster.conf
 expect 0 apply --root "$here/image" --node cc2
-is "no limit for new files" grep -q 'sc0_conn_cur gt 250' image/etc/cmonha-ui/haproxy.cfg
+is "new files have a limit" grep -q 'sc0_conn_cur gt 250' image/etc/cmonha-ui/haproxy.cfg
 expect 0 apply --upgrade --root "$here/image"
 silent err
-is "no limit for files of 0.2.0" grep -q 'sc0_conn_cur gt 250' image/etc/cmonha-ui/haproxy.cfg
+is "files of 0.2.0 have a limit" grep -q 'sc0_conn_cur gt 250' image/etc/cmonha-ui/haproxy.cfg
 as_first_version
 for words in "apply --upgrade" "apply --upgrade" "diff --node cc2" "apply --node cc2" "diff --node cc2"; do
 	# shellcheck disable=SC2086 # two or three words
 	expect 0 $words --root "$here/image"
 	says err 'cluster.conf: [ui] client_connections: warning: is not set, and stays "off" on this node as before its upgrade'
 	lines err 1
-	is_not "there is a limit" grep -q 'sc0_conn_cur gt 250' image/etc/cmonha-ui/haproxy.cfg
+	is_not "there is no limit" grep -q 'sc0_conn_cur gt 250' image/etc/cmonha-ui/haproxy.cfg
 	exists image/var/lib/cmonha-ui/defaults.conf
 done
 expect 0 render --root "$here/image" --node cc2
@@ -311,7 +311,7 @@ says out '+	acl too_many sc0_conn_cur gt 250'
 expect 0 apply --root "$here/image" --node cc2
 silent err
 absent image/var/lib/cmonha-ui/defaults.conf
-is "no limit for new files" grep -q 'sc0_conn_cur gt 250' image/etc/cmonha-ui/haproxy.cfg
+is "new files have a limit" grep -q 'sc0_conn_cur gt 250' image/etc/cmonha-ui/haproxy.cfg
 
 # A later version finds wrong what was applied: rules between keys, limits, words, keys, sections. It stays in force, with
 # warnings; only who judges the edited file refuses it.
@@ -352,15 +352,15 @@ expect 0 apply --upgrade --root "$here/image"
 says err "cluster.conf:4: [cluster] colour: warning: a new apply refuses this: unknown key"
 says err "cluster.conf:15: [node cc2] priority: warning: a new apply refuses this: duplicate priority 90 (also node cc1)"
 same refused.conf image/var/lib/cmonha-ui/cluster.conf
-is "lost_adverts is not as written" grep -q 'down_timer_adverts 41' image/etc/cmonha-ui/keepalived.conf
-is "client_connections is not as written" grep -q 'sc0_conn_cur gt 4001' image/etc/cmonha-ui/haproxy.cfg
-is "forward is not as written" grep -q 'cmonha_ui_82_servers' image/etc/cmonha-ui/haproxy.cfg
-is "stats_bind has not its default" grep -q 'bind \*:9600' image/etc/cmonha-ui/haproxy.cfg
+is "lost_adverts is as written" grep -q 'down_timer_adverts 41' image/etc/cmonha-ui/keepalived.conf
+is "client_connections is as written" grep -q 'sc0_conn_cur gt 4001' image/etc/cmonha-ui/haproxy.cfg
+is "forward is as written" grep -q 'cmonha_ui_82_servers' image/etc/cmonha-ui/haproxy.cfg
+is "stats_bind has its default" grep -q 'bind \*:9600' image/etc/cmonha-ui/haproxy.cfg
 expect 0 targets --root "$here/image"
 says err "cluster.conf:15: [node cc2] priority: warning: "
 label="cmonhachk with a file that is in force"
 "${tool%/*}/cmonhachk" --json --config image/var/lib/cmonha-ui/cluster.conf --node p >out 2>err </dev/null
-is "exit status is not 2" test $? -eq 2
+is "the exit status is 2" test $? -eq 2
 says out '"reason": "not-a-controller"'
 silent err
 if asking 1 status --root "$here/image" --node p; then
@@ -380,7 +380,7 @@ image
 if command -v flock >/dev/null; then
 	label="cmonha-ui apply, while another instance runs"
 	flock image/var/lib/cmonha-ui/lock "$tool" apply --root "$here/image" --node cc1 >out 2>err
-	is "exit status is not 75" test $? -eq 75
+	is "the exit status is 75" test $? -eq 75
 	says err "another instance is running (lock file $here/image/var/lib/cmonha-ui/lock)"
 else
 	skip "apply while another instance runs: flock(1) is not installed"

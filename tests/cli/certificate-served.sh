@@ -7,7 +7,7 @@
 COPY=/etc/cmonha-ui/haproxy.pem LIVE=/etc/letsencrypt/live/cc
 
 # issue NAME END [HOST]: NAME.crt and NAME.key, valid until then in the words of date(1).
-issue() { "$repository/tests/lab/issue-certificate" "$@" 2>err || fail "issue $1" "$(cat err)"; }
+issue() { "$repository/tests/lab/issue-certificate" "$@" 2>err || fail "the certificate $1 is issued"; }
 
 # renew HOST CERTIFICATE [KEY]: as certbot does it, with new files and links to them.
 renew() {
@@ -44,8 +44,8 @@ exits 1 cc1 test -e $COPY
 renew cc1 first
 exits 0 cc1 cmonha-ui apply
 says err 'users must open the UI by name (cc.example.com)'
-is "the first certificate is not served" serves cc1 first
-is "the metric is $(expiry)" test "$(expiry)" = "$(end_of first)"
+is "the first certificate is served" serves cc1 first
+is "the metric has the certificate's expiry" test "$(expiry)" = "$(end_of first)"
 exits 0 cc1 stat -c %a $COPY
 says out '600'
 exits 1 cc1 grep -rl 'PRIVATE KEY' /etc/cmonha-ui/generations /var/lib/cmonha-ui
@@ -53,20 +53,20 @@ exits 1 cc1 grep -rl 'PRIVATE KEY' /etc/cmonha-ui/generations /var/lib/cmonha-ui
 # The watcher notices a renewal, and the inspection loads it.
 is_requested() { host exec cc1 test -e /run/cmonha-ui/inspection-due; }
 is_at_rest() { host exec cc1 systemctl start cmonha-ui-inspect.service && ! is_requested; }
-eventually "the inspections do not end" is_at_rest
+eventually "the inspections end" is_at_rest
 renew cc1 second
-eventually "the watcher requests no inspection" is_requested
+eventually "the watcher requests an inspection" is_requested
 inspect
-eventually "the renewal is not loaded" serves cc1 second
-eventually "the renewal is not reported" reports cc1 '.certificate.subject == "CN=second"'
+eventually "the renewal is loaded" serves cc1 second
+eventually "the renewal is reported" reports cc1 '.certificate.subject == "CN=second"'
 
 # A renewal with the wrong key is reported, and survives a reload, a restart and an upgrade.
 renew cc1 soon first
 inspect
-eventually "the wrong key is not reported" reports cc1 'any(.problems[]; .text | test("does not belong.*stays in use"))'
+eventually "the wrong key is reported" reports cc1 'any(.problems[]; .text | test("does not belong.*stays in use"))'
 for command in 'systemctl reload cmonha-ui-haproxy' 'systemctl restart cmonha-ui-haproxy' 'cmonha-ui apply --upgrade'; do
 	exits 0 cc1 sh -c "$command"
-	eventually "the previous certificate is not served" serves cc1 second
+	eventually "the previous certificate is served" serves cc1 second
 done
 says err 'the previous certificate stays in use'
 
@@ -76,34 +76,34 @@ host exec cc1 cat $COPY >before
 echo nonsense | put cc1 /etc/cmonha-ui/templates/haproxy.cfg
 exits 69 cc1 cmonha-ui apply
 exits 0 cc1 cat $COPY
-is "the copy has changed" cmp -s out before
+is "the copy is unchanged" cmp -s out before
 host exec cc1 rm /etc/cmonha-ui/templates/haproxy.cfg
 
 # What is no renewal waits for an administrator.
 for each in first:'is an earlier one' stranger:'is for other names'; do
 	renew cc1 "${each%:*}"
 	inspect
-	eventually "the refusal is not reported" reports cc1 "any(.problems[]; .text | test(\"${each#*:}\"))"
-	is "the certificate was replaced" serves cc1 second
+	eventually "the refusal is reported" reports cc1 "any(.problems[]; .text | test(\"${each#*:}\"))"
+	is "the certificate stays" serves cc1 second
 done
 renew cc1 third
 
 # Neither does a renewal stay that HAProxy's own test rejects.
 host exec cc1 sh -c 'cp /etc/cmonha-ui/haproxy.cfg /run/kept && echo nonsense >>/etc/cmonha-ui/haproxy.cfg'
 inspect
-eventually "the refusal is not reported" reports cc1 'any(.problems[]; .text | test("HAProxy rejects"))'
+eventually "the refusal is reported" reports cc1 'any(.problems[]; .text | test("HAProxy rejects"))'
 exits 0 cc1 cat $COPY
-is "the copy has changed" cmp -s out before
+is "the copy is unchanged" cmp -s out before
 host exec cc1 sh -c 'cat /run/kept >/etc/cmonha-ui/haproxy.cfg'
 
 # A reload loads it at once, and so does an apply that changes nothing else.
 exits 0 cc1 systemctl reload cmonha-ui-haproxy
-eventually "a reload does not load the certificate" serves cc1 third
+eventually "a reload loads the certificate" serves cc1 third
 renew cc1 soon
 exits 0 cc1 cmonha-ui apply
-eventually "an apply does not load the certificate" serves cc1 soon
-eventually "the end is not announced" has_problem certificate-expiring warning
-eventually "the warning causes one inspection after the other" is_at_rest
+eventually "an apply loads the certificate" serves cc1 soon
+eventually "the expiry is announced" has_problem certificate-expiring warning
+eventually "the warning causes no further inspections" is_at_rest
 
 # Without its intermediate certificate clients cannot verify it.
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=authority -keyout authority.key -out authority.crt 2>err
@@ -115,16 +115,16 @@ for command in status verify; do
 	exits 1 cc1 cmonha-ui $command
 	says out 'lacks the certificate of the issuer CN=authority'
 done
-eventually "monitoring does not hear of it" has_problem certificate-chain warning
+eventually "monitoring reports the chain" has_problem certificate-chain warning
 renew cc1 soon
 exits 0 cc1 cmonha-ui apply
 
 # An expired certificate is installed only on request, and what is served is judged, not the file.
 renew cc1 expired
 inspect
-eventually "the refusal is not reported" has_problem certificate-renewal warning
-is "a valid certificate was replaced by an expired one" serves cc1 soon
-is "the metric is $(expiry)" test "$(expiry)" = "$(end_of soon)"
+eventually "the refusal is reported" has_problem certificate-renewal warning
+is "an expired certificate does not replace a valid one" serves cc1 soon
+is "the metric has the certificate's expiry" test "$(expiry)" = "$(end_of soon)"
 exits 0 cc1 cmonha-ui apply
 says err 'fullchain.pem expired on '
 exits 1 cc1 cmonha-ui status
@@ -155,7 +155,7 @@ lacks out 'another certificate'
 echo 'cmonhachk 9201/tcp' | host exec cc1 tee -a /etc/services >out
 DUPLICATE='any(.notes[]; .text | test("duplicate line"))'
 inspect
-eventually "the duplicate is not reported" reports cc1 "$DUPLICATE"
+eventually "the duplicate is reported" reports cc1 "$DUPLICATE"
 put cc1 /run/held/systemctl <<-'END'
 	#!/bin/sh
 	case $* in *list-units*) touch /run/held/reached && cat /run/held/gate ;; esac
@@ -164,16 +164,16 @@ END
 exits 0 cc1 sh -c 'cd /run/held && mkfifo gate && chmod +x systemctl && cp /usr/bin/systemctl real'
 host exec cc1 unshare --mount sh -c 'mount --bind /run/held/systemctl /usr/bin/systemctl && cmonha-ui hook inspect' &
 inspection=$!
-eventually "the inspection is not held up" host exec cc1 test -e /run/held/reached
+eventually "the inspection is held up" host exec cc1 test -e /run/held/reached
 exits 0 cc1 sh -c 'sed -i "$ d" /etc/services && cmonha-ui apply && : >/run/held/gate'
 wait $inspection
-is "the finding outlives the apply" reports cc1 "$DUPLICATE | not"
+is "the finding ends with the apply" reports cc1 "$DUPLICATE | not"
 
 # The copy goes with the key of the cluster file, and with the product.
 alone cc1
 exits 0 cc1 cmonha-ui apply
 exits 1 cc1 test -e $COPY
-eventually "a certificate is still reported" reports cc1 'has("certificate") | not'
+eventually "no certificate is reported any more" reports cc1 'has("certificate") | not'
 
 # So does what runs that were killed have staged; an apply with nothing to do also tidies up.
 staged_key=/etc/cmonha-ui/.haproxy.pem.cmonha-new staged_lineage=/var/lib/cmonha-ui/.lineage.json.cmonha-new
@@ -183,7 +183,7 @@ staged="$staged /run/cmonha-ui/.leader.pem.cmonha-new /run/cmonha-ui/staged/gene
 for path in $staged; do host exec cc2 cat $COPY | put cc2 "$path"; done
 exits 0 cc2 flock /run/cmonha-ui/cluster.lock cmonha-ui apply
 exits 2 cc2 sh -c "ls $staged"
-is "not just what a running apply --cluster needs is left: $(cat out)" test "$(cat out)" = "${staged##* }"
+is "only what a running apply --cluster needs is left" test "$(cat out)" = "${staged##* }"
 exits 0 cc2 sh -c "cmonha-ui apply && test ! -e /run/cmonha-ui/staged"
 exits 0 cc2 sh -c "cp $COPY $staged_key && touch $staged_lineage && cmonha-ui remove"
 exits 0 cc2 test ! -e $COPY -a ! -e $staged_key -a ! -e $staged_lineage -a -e $LIVE/privkey.pem

@@ -12,24 +12,24 @@ says out 'for cc.example.com, *.example.net, 2001:db8::1, 192.0.2.200,'
 says out '    certificate = /etc/cmonha-ui/certificate.pem'
 says out '    shared_login = yes'
 says out '    cmonha-ui apply --cluster'
-is "others may read the key" test "$(stat -c %a $made)" = 600
+is "others cannot read the key" test "$(stat -c %a $made)" = 600
 
 trusted_as() { openssl verify -CAfile $made -purpose sslserver "$@" $made >/dev/null 2>&1; }
-is "it is not valid for the virtual IP" trusted_as -verify_ip 192.0.2.200
-is "it is not valid for the given address" trusted_as -verify_ip 2001:db8::1
-is "it is not valid for the name" trusted_as -verify_hostname cc.example.com
-is "it is not valid for the wildcard" trusted_as -verify_hostname ui.example.net
-is_not "it is valid for another name" trusted_as -verify_hostname other.example.com
+is "it is valid for the virtual IP" trusted_as -verify_ip 192.0.2.200
+is "it is valid for the given address" trusted_as -verify_ip 2001:db8::1
+is "it is valid for the name" trusted_as -verify_hostname cc.example.com
+is "it is valid for the wildcard" trusted_as -verify_hostname ui.example.net
+is_not "it is valid for no other name" trusted_as -verify_hostname other.example.com
 date_of() { date -d "$(openssl x509 -noout "$1" -in $made | cut -d = -f 2)" +%s; }
-is "it does not last 825 days" test $((($(date_of -enddate) - $(date_of -startdate)) / 60)) -eq $((825 * 24 * 60))
+is "it lasts 825 days" test $((($(date_of -enddate) - $(date_of -startdate)) / 60)) -eq $((825 * 24 * 60))
 
 # Nothing is replaced by accident, and a new one has another serial number.
 cp $made first.pem
 expect 73 certificate --root "$here/image"
 says err 'certificate.pem exists; --force replaces it'
-is "the file was replaced" cmp -s $made first.pem
+is "the file is kept" cmp -s $made first.pem
 expect 0 certificate --root "$here/image" --force
-is "the serial number is the same" test "$(openssl x509 -noout -serial -in $made)" != "$(openssl x509 -noout -serial -in first.pem)"
+is "the serial number is new" test "$(openssl x509 -noout -serial -in $made)" != "$(openssl x509 -noout -serial -in first.pem)"
 
 # It keeps the names of the one that it replaces, also if that has lost its key, and names those that it drops.
 names='for cc.example.com, *.example.net, 2001:db8::1, 192.0.2.200,'
@@ -37,11 +37,11 @@ says out "$names"
 lacks out 'It lacks'
 openssl x509 -in first.pem >$made
 expect 0 certificate --root "$here/image" --force
-is "the name is lost" trusted_as -verify_hostname cc.example.com
-is "the address is lost" trusted_as -verify_ip 2001:db8::1
+is "the name is kept" trusted_as -verify_hostname cc.example.com
+is "the address is kept" trusted_as -verify_ip 2001:db8::1
 expect 0 certificate --root "$here/image" --force new.example.com 2001:DB8:0::1
 says out 'It lacks these names of the previous certificate: cc.example.com, *.example.net.'
-is_not "it has a name that was not given" trusted_as -verify_hostname cc.example.com
+is_not "it has only the names that were given" trusted_as -verify_hostname cc.example.com
 # foreign OPTION…: a certificate that openssl has made is replaced.
 foreign() {
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout foreign.key -out $made "$@" 2>err
@@ -78,7 +78,7 @@ for option in '' --force; do
 	says out 'The cluster file names it already'
 done
 expect 0 apply --root "$here/image" --node cc1 --templates "$repository/build/templates"
-is "the copy is not the certificate" test "$(openssl x509 -in image/etc/ui.pem)" = "$(openssl x509 -in image/etc/cmonha-ui/haproxy.pem)"
+is "the copy is the certificate" test "$(openssl x509 -in image/etc/ui.pem)" = "$(openssl x509 -in image/etc/cmonha-ui/haproxy.pem)"
 
 # The served copy still has the names of a file that was deleted.
 expect 0 certificate --root "$here/image" --force served.example.com

@@ -28,14 +28,14 @@ own() {
 }
 serves() { host exec "$1" openssl s_client -connect 127.0.0.1:81 </dev/null 2>/dev/null | grep -q "^subject=CN *= *$2\$"; }
 are_serving() { serves cc1 "$1" && serves cc2 "$1" && serves cc3 "$1"; }
-all_serve() { eventually "not all nodes serve $1" are_serving "$1"; }
+all_serve() { eventually "all nodes serve $1" are_serving "$1"; }
 # stored [DIRECTORY]: the files of all nodes.
 stored() {
 	for node in cc1 cc2 cc3; do
 		host exec $node sh -c "find ${1:-/etc/cmonha-ui /var/lib/cmonha-ui} -name events -prune -o -type f -printf '%p %i %m %T@\n' 2>/dev/null | sort"
 	done
 }
-unchanged() { stored "$@" >now && is "files have changed: $(diff noted now | xargs)" cmp -s noted now; }
+unchanged() { stored "$@" >now && is "no file has changed" diff noted now; }
 
 issue first 60
 issue renewed 90
@@ -52,7 +52,7 @@ own cc2 foreign
 cp pid.cc3 pid.cc2
 from cc1 69
 says err 'cc2: the host that "ssh cc2" reaches does not have this node'
-is_not "a way that the operator has not chosen is blamed" grep -q 'Connection refused' err
+is_not "the message blames no route that the operator has not chosen" grep -q 'Connection refused' err
 cp "$HOSTS/cc2/pid" pid.cc2
 
 # The certificate reaches a node that has another file of that name, and one that has none.
@@ -66,7 +66,7 @@ from cc3 0
 says out 'cc2: nothing to do'
 unchanged
 exits 0 cc2 sh -c 'cmonha-ui apply && systemctl start cmonha-ui-inspect.service && cmonha-ui check --live'
-is "cc2 has gone back to its own file" serves cc2 first
+is "cc2 keeps the certificate that it received" serves cc2 first
 
 # A renewal on one node is not undone from another, whether or not it is loaded yet.
 own cc1 renewed
@@ -104,7 +104,7 @@ exits 0 cc2 cmonha-ui apply
 from cc1 78
 says err 'templates/watch.conf'
 says err 'stats.passwords has other passwords'
-is_not "a password is shown" grep -q top-secret err
+is_not "no password is shown" grep -q top-secret err
 from cc2 0 --skip cc3
 host exec cc2 rm /etc/cmonha-ui/templates/watch.conf
 exits 0 cc2 cmonha-ui apply
@@ -147,7 +147,7 @@ all_serve first
 # A node's own file takes over when it is renewed.
 own cc2 latest
 exits 0 cc2 systemctl reload cmonha-ui-haproxy
-eventually "cc2 does not serve its renewed file" serves cc2 latest
+eventually "cc2 serves its renewed file" serves cc2 latest
 exits 1 cc2 grep -rq 'PRIVATE KEY' /var/lib/cmonha-ui
 
 put cc3 /var/lib/cmonha-ui/replaced/earlier/etc/ui.key <first.key

@@ -42,7 +42,7 @@ says out '"status":76'
 exits 0 cc1 cmonha-ui apply --cluster --skip cc2 --skip cc3
 says out 'cc1: copied stats.passwords; '
 says out "verified: 1 node has the same settings; cc1 has the virtual IP $VIP"
-is "cc1 does not have the virtual IP" holds cc1
+is "cc1 has the virtual IP" holds cc1
 
 printf 'admin only\n' | put cc1 /etc/cmonha-ui/stats.passwords
 exits 78 cc1 cmonha-ui apply --cluster --skip cc2 --skip cc3

@@ -12,7 +12,7 @@ completes() {
 		eval "$(complete -p cmonha-ui | cut -d " " -f 3)"
 		set -- "${COMPREPLY[@]}" $options
 		printf %s "$*"' bash "$repository/conf/completion.bash" "$1" "${3-}" 2>err)
-	is "is \"$got\", not \"$2\"" test "$got" = "$2"
+	is "the completion is \"$2\"" test "$got" = "$2"
 	silent err
 }
 

@@ -5,9 +5,9 @@
 
 label="demo --on-hosts"
 TMPDIR=$here "$repository/tests/lab/demo" --on-hosts >out 2>err
-is "it has failed: $(cat out)" test $? -eq 0
-is "no plug is pulled" grep -Eq "the user's node loses power +[0-9.]+ s" out
-is "the leader does not move" grep -Eq "the leader moves +[0-9.]+ s" out
+is "the demo succeeds" test $? -eq 0
+is "a node loses power" grep -Eq "the user's node loses power +[0-9.]+ s" out
+is "the leader moves" grep -Eq "the leader moves +[0-9.]+ s" out
 says out 'The user had nothing to do.'
 says out 'status: OK'
 lacks out 'note:'

@@ -39,7 +39,7 @@ lacks "$haproxy" /etc/cmonha-ui/templates/no-leader.http
 same users.cfg image/etc/cmonha-ui/users.cfg
 says image/etc/cmonha-ui/stats.passwords 'admin a-draft'
 expect 0 apply --root "$here/image" --node cc1
-is_not "the new passwords were not applied" cmp -s users.cfg image/etc/cmonha-ui/users.cfg
+is_not "the new passwords were applied" cmp -s users.cfg image/etc/cmonha-ui/users.cfg
 upgrade 6
 says "$haproxy" /etc/cmonha-ui/templates/no-leader.http
 lacks "$haproxy" '# first'
@@ -71,4 +71,4 @@ says "$haproxy" '# adopted'
 # With nothing to change, no generation is made.
 current=$(readlink "$generations/current")
 expect 0 apply --upgrade --root "$here/image"
-is "there is a new generation" test "$(readlink "$generations/current")" = "$current"
+is "there is no new generation" test "$(readlink "$generations/current")" = "$current"

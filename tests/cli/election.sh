@@ -20,15 +20,15 @@ data() { browser /single/v2/clusters '{"operation":"getAllClusterInfo"}'; }
 log_in() { browser /proxy/auth/login '{"username":"dba","password":"secret"}' >out; }
 shows() { data | jq -e -n "input.answered_by == \"$1\""; }
 data_comes() { data | jq -e -n 'input.answered_by'; }
-all_is_well() { eventually "the cluster is not well" host exec cc1 cmonha-ui status --cluster; }
+all_is_well() { eventually "the cluster is well" host exec cc1 cmonha-ui status --cluster; }
 # main_pid HOST UNIT: nothing if it does not run, since kill would take 0 for this test itself.
 main_pid() { host exec "$1" systemctl show --property=MainPID --value "$2" | grep -vx 0; }
 # signal NAME PID…: to these checks.
-signal() { is "a check does not run" kill -s "$@"; }
+signal() { is "all checks run" kill -s "$@"; }
 
 all_is_well
 log_in
-eventually "the user sees no data" shows cc1
+eventually "the user sees data" shows cc1
 
 # The checks of both controllers stand still, so HAProxy sends the request to the former leader, which answers Redirect.
 label="the leader moves before a check has noticed"
@@ -37,10 +37,10 @@ signal STOP "$check1" "$check2"
 host lead cc2 >out
 data >answer &
 request=$!
-eventually "the former leader does not get the request" grep -q '"event": "redirect"' "$HOSTS/cc1/run/cmon-sim/events.jsonl"
+eventually "the former leader gets the request" grep -q '"event": "redirect"' "$HOSTS/cc1/run/cmon-sim/events.jsonl"
 signal CONT "$check2" "$check1"
 wait $request
-is "the request is lost: $(cat answer)" test "$(jq -r .answered_by answer)" = cc2
+is "the new leader answers the request" test "$(jq -r .answered_by answer)" = cc2
 
 # A controller that goes on redirecting is asked for a limited time, and its reply passes as it is.
 label="the Redirect lasts"
@@ -49,7 +49,7 @@ check2=$(main_pid cc2 cmonha-ui-check)
 signal STOP "$check2"
 exits 0 cc2 /usr/lib/hosts/cmon-simctl fault redirect
 exits 0 cc3 curl -sk -m 50 -w '%{stderr}%{http_code}' -d '{"operation":"getAllClusterInfo"}' https://127.0.0.1:10001/v2/clusters
-is "the reply is changed: $(cat err out)" test "$(cat err) $(jq -r .request_status out)" = "200 Redirect"
+is "the reply is unchanged" test "$(cat err) $(jq -r .request_status out)" = "200 Redirect"
 exits 0 cc2 /usr/lib/hosts/cmon-simctl fault none
 signal CONT "$check2"
 
@@ -57,7 +57,7 @@ signal CONT "$check2"
 site=https://$VIP:81
 all_is_well
 log_in
-eventually "the user sees no data at the virtual IP" data_comes
+eventually "the user sees data at the virtual IP" data_comes
 home=$(host exec client curl -sk --compressed "$site/node.txt")
 master=$(main_pid "$home" cmonha-ui-leader)
 worker=$(tr -d ' ' <"/proc/$master/task/$master/children")
@@ -71,6 +71,6 @@ kill -CONT "$worker"
 # shellcheck disable=SC2016 # for the inner shell
 on "$home" bash -c 'while curl -s -o /dev/null -w "%{http_code}\n" http://127.0.0.1:9201/ui && [ $SECONDS -le 5 ]; do sleep 0.05; done'
 label="a node loses the leader before the others"
-is "$home turns its users away: $(sort out | uniq -c | xargs)" test "$(sort -u out)" = 200
+is "$home serves all requests of its users" test "$(sort -u out)" = 200
 for node in cc1 cc2 cc3; do host exec $node systemctl start cmon; done
-eventually "the user has lost the session" data_comes
+eventually "the user keeps the session" data_comes

@@ -10,29 +10,29 @@ for node in cc1 cc2; do
 	configure $node "cc1 cc2" ui.follow=no cluster.preempt=yes
 done
 exits 0 cc1 cmonha-ui apply
-eventually "cc1 does not get the virtual IP" holds cc1
+eventually "cc1 gets the virtual IP" holds cc1
 
 exits 69 cc1 cmonha-ui drain
 says err "no other proxy is healthy"
-is "the virtual IP has left the last proxy" holds cc1
+is "the last proxy keeps the virtual IP" holds cc1
 exits 1 cc1 test -e /var/lib/cmonha-ui/drain
 
 exits 0 cc2 cmonha-ui apply
 record_addresses cc1
 # With preempt it always returns to cc1.
 is_back() {
-	eventually "the virtual IP does not return to cc1" holds cc1
-	eventually "cc2 is not ready" reports cc2 '.vrrp.state == "backup" and any(.haproxy.servers[]; .state == "up") and .problems == []'
-	eventually "the virtual IP stays on lo" not holds cc1 lo
+	eventually "the virtual IP returns to cc1" holds cc1
+	eventually "cc2 is ready" reports cc2 '.vrrp.state == "backup" and any(.haproxy.servers[]; .state == "up") and .problems == []'
+	eventually "the virtual IP leaves lo" not holds cc1 lo
 	seen=$(wc -l <addresses)
 }
 has_moved() {
-	eventually "cc2 does not take the virtual IP" holds cc2
-	eventually "cc1 keeps the virtual IP" not holds cc1
+	eventually "cc2 takes the virtual IP" holds cc2
+	eventually "cc1 gives up the virtual IP" not holds cc1
 }
 # lingered SECONDS: cc1 put the address on lo for that long at most, and never as a source address.
 lingered() {
-	eventually "the virtual IP was not put on lo" was_on_lo
+	eventually "the virtual IP was put on lo" was_on_lo
 	says out "valid_lft ${1}sec preferred_lft 0sec"
 }
 was_on_lo() { tail -n +$((seen + 1)) addresses | grep -m 1 "^[0-9]*: lo .* $VIP/32 " >out; }
@@ -41,8 +41,8 @@ was_on_lo() { tail -n +$((seen + 1)) addresses | grep -m 1 "^[0-9]*: lo .* $VIP/
 lasts() {
 	host exec cc1 cmonha-ui status --json | jq -r '.drain | "\(.until - .since) \(.since)"' >drain
 	read -r length since <drain
-	is "the drain lasts $length s, not $1 s" test "$length" = "$1"
-	is "the drain begins at $since, not at $begin" test "$since" -ge "$begin" -a "$since" -le "$(date +%s)"
+	is "the drain lasts $1 s" test "$length" = "$1"
+	is "the drain begins at $begin" test "$since" -ge "$begin" -a "$since" -le "$(date +%s)"
 }
 is_back
 begin=$(date +%s)
@@ -75,7 +75,7 @@ exits 0 cc1 cmonha-ui drain --force
 says out "the virtual IP is on cc2"
 exits 0 cc1 cmonha-ui drain --force --for 2s
 is_back
-eventually "the drain is still reported" reports cc1 '.drain == null'
+eventually "the drain is no longer reported" reports cc1 '.drain == null'
 
 for service in haproxy keepalived; do
 	exits 0 cc1 systemctl stop cmonha-ui-$service
@@ -99,18 +99,18 @@ configure cc1 "cc1 cc2" ui.follow=no cluster.preempt=yes cluster.virtual_router_
 exits 0 cc2 cmonha-ui remove
 exits 0 cc1 cmonha-ui apply
 lingered 8
-eventually "cc1 does not get the virtual IP" holds cc1
+eventually "cc1 gets the virtual IP" holds cc1
 
 # A keepalived that was killed leaves the address behind. On a single proxy the hook removes it at once, and no other.
 configure cc1 cc1 ui.follow=no cluster.virtual_router_id=52
 exits 0 cc1 cmonha-ui apply
-eventually "cc1 does not get the virtual IP" holds cc1
+eventually "cc1 gets the virtual IP" holds cc1
 master=$(host exec cc1 systemctl show --property=MainPID --value cmonha-ui-keepalived)
 exits 0 cc1 systemctl stop cmonha-ui-watch
 kill -KILL "-$master"
 exits 0 cc1 ip address replace $VIP/24 dev eth1
 exits 0 cc1 cmonha-ui hook keepalived-stopped
-is_not "the virtual IP stays" holds cc1
-is_not "the virtual IP lingers" holds cc1 lo
+is_not "the virtual IP leaves cc1" holds cc1
+is_not "the virtual IP does not linger" holds cc1 lo
 exits 0 cc1 ip -o address show dev eth1
 says out " 10.0.0.101/24 "

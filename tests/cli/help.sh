@@ -11,9 +11,9 @@ for words in help --help -h; do
 done
 commands=$(sed -n 's/^  \([a-z][a-z0-9-]*\)  *[a-z].*/\1/p' overview)
 for name in init check render diff apply status targets remove help version; do
-	is "does not list $name" grep -qE "^  $name " overview
+	is "it lists $name" grep -qE "^  $name " overview
 done
-is "the summaries do not begin in one column" test "$(grep -oE '^  [a-z]+ +' overview | awk '{ print length }' | sort -u | wc -l)" = 1
+is "the summaries begin in one column" test "$(grep -oE '^  [a-z]+ +' overview | awk '{ print length }' | sort -u | wc -l)" = 1
 for name in $commands; do
 	expect 0 help "$name"
 	says out "usage: cmonha-ui $name"
@@ -42,7 +42,7 @@ says err 'there is no help for "bogus"'
 expect 64 help init check
 expect 0 version
 lines out 1
-is "says $(cat out)" grep -qxE 'cmonha-ui [0-9]+\.[0-9]+\.[0-9]+' out
+is "it prints the name and the version" grep -qxE 'cmonha-ui [0-9]+\.[0-9]+\.[0-9]+' out
 cp out version
 for words in --version -V; do
 	expect 0 $words
@@ -78,19 +78,19 @@ expect 64 --config good.conf check
 if [ -e "$repository/conf/man/cmonha-ui.8" ]; then
 	label="cmonha-ui.8"
 	for name in $commands; do
-		is "does not document the command $name" \
+		is "it documents the command $name" \
 			grep -qE "^\.(It|Nm|Cm|Ic|Ss|Sh).*\b$name\b" "$repository/conf/man/cmonha-ui.8"
 	done
 fi
 if [ -e "$repository/conf/man/cmonha-ui.conf.5" ]; then
 	label="cmonha-ui.conf.5"
 	"$tool" help config | awk -f "$repository/conf/man/keys.awk" - "$repository/conf/man/cmonha-ui.conf.5" >manual
-	is "differs from the table of keys: run make manual" cmp -s manual "$repository/conf/man/cmonha-ui.conf.5"
+	is "it has the table of keys, as make manual writes it" cmp -s manual "$repository/conf/man/cmonha-ui.conf.5"
 	"$tool" help config | sed -n 's/^    \([a-z_0-9]*\) = .*/\1/p' | sort -u >keys
 	sed -n 's/{{[#^]\{0,1\}\([a-z_0-9]*\)}}/\n<\1>\n/gp' "$repository"/build/templates/* |
 		sed -n 's/^<\(.*\)>$/\1/p' | sort -u >variables
 	while read -r word; do
-		is "does not document $word" grep -qE "\b$word\b" "$repository/conf/man/cmonha-ui.conf.5"
+		is "it documents $word" grep -qE "\b$word\b" "$repository/conf/man/cmonha-ui.conf.5"
 	done <<END
 $(cat keys variables)
 END

@@ -22,19 +22,19 @@ for node in $all; do
 	host exec "$node" systemctl start cmon
 	settings "$node" check.allow=10.0.0.50
 done
-eventually "cc1 does not become the leader" host lead cc1
+eventually "cc1 becomes the leader" host lead cc1
 exits 69 cc1 cmonha-ui history
 says out "only cc2 has seen are missing: no answer on 10.0.0.102:9201: down, firewalled or not installed"
 for node in $all; do exits 0 "$node" env SUDO_USER=alice cmonha-ui apply; done
 says out "applied generation 1: first apply"
-eventually "cc1 does not serve" is_ready cc1 master
-eventually "cc2 is not ready" is_ready cc2 backup
-eventually "cc3 is not ready" is_ready cc3 backup
+eventually "cc1 serves" is_ready cc1 master
+eventually "cc2 is ready" is_ready cc2 backup
+eventually "cc3 is ready" is_ready cc3 backup
 exits 0 cc3 cmonha-ui apply
-is "it prints: $(cat out)" test "$(xargs <out)" = "nothing to do the UI is at http://$VIP:81/"
-eventually "the first leader is missing" tells cc1 '.text == "cc1 is the leader"'
+is "it prints that there is nothing to do, and the URL" test "$(xargs <out)" = "nothing to do the UI is at http://$VIP:81/"
+eventually "the first leader is recorded" tells cc1 '.text == "cc1 is the leader"'
 exits 0 cc1 cmonha-ui history --json
-is "the installation counts as an outage" jq -e -n 'input | all(.events[]; .kind != "outage")' out >/dev/null
+is "the installation is no outage" jq -e -n 'input | all(.events[]; .kind != "outage")' out
 
 settings cc3 check.allow=10.0.0.50,10.0.0.51
 exits 0 cc3 env SUDO_USER=root CMONHA_UI_AUTHOR="bob on cc1" cmonha-ui apply
@@ -44,7 +44,7 @@ exits 0 cc1 env SUDO_USER=carol cmonha-ui drain --for 1h30m --reason "new <disk>
 exits 0 cc1 env SUDO_USER=carol cmonha-ui undrain
 # The watchers record the move in their own time.
 for text in "cc1 gave up the virtual IP" "cc2 took the virtual IP"; do
-	eventually "the move is not recorded" tells cc2 ".text | startswith(\"$text\")"
+	eventually "the move is recorded" tells cc2 ".text | startswith(\"$text\")"
 done
 exits 0 cc2 cmonha-ui history --since 1h
 for words in "cc1 applied generation 1 (first apply), by alice" "cc3 applied generation 2 (allow), by bob on cc1" \
@@ -59,20 +59,20 @@ says out "no events"
 
 # The leader's node is lost. A new watcher neither repeats what is known nor misses what follows.
 exits 0 cc2 systemctl restart cmonha-ui-watch
-eventually "cc2 is not ready again" is_ready cc2 master
+eventually "cc2 is ready again" is_ready cc2 master
 before=$(date +%s)
 ip link set cc1 down
-eventually "no outage is recorded" tells cc2 ".kind == \"outage\" and .time_ms > ${before}000"
-eventually "the loss is not recorded by both" tells cc3 '.kind == "node-lost" and .node == "cc1" and (.seen_by | length) == 2'
+eventually "an outage is recorded" tells cc2 ".kind == \"outage\" and .time_ms > ${before}000"
+eventually "the loss is recorded by both" tells cc3 '.kind == "node-lost" and .node == "cc1" and (.seen_by | length) == 2'
 exits 0 cc3 cmonha-ui history --json
 jq -r --argjson since "${before}000" '.missing[].node, (.events[] | select(.time_ms > $since - 1000 or .kind == "started") |
 	"\(.kind) \(.node) \(.seen_by | sort | join(",")) \(.causes)")' out >told
 says told "node-lost cc1 cc2,cc3 null"
 says told 'outage null cc2 ["no-leader"'
-is "cc2 has started twice: $(cat told)" test "$(grep -c '^started cc2' told)" -eq 1
-is "cc1 is not named as missing" grep -qx cc1 told
+is "cc2 has started once" test "$(grep -c '^started cc2' told)" -eq 1
+is "cc1 is named as missing" grep -qx cc1 told
 length=$(jq '[.events[] | select(.kind == "outage")] | last.duration_ms' out)
-is "the outage has $length ms" test "$length" -gt 2000 -a "$length" -le $((($(date +%s) + 1 - before) * 1000))
+is "the outage has a possible length" test "$length" -gt 2000 -a "$length" -le $((($(date +%s) + 1 - before) * 1000))
 
 # The rest loses its power for an hour. cc1 was cut off before, and so must not lengthen the outage.
 # shellcheck disable=SC2086 # a list
@@ -88,17 +88,17 @@ ip link set cc1 up
 # shellcheck disable=SC2086 # a list
 for node in cc2 cc3 cc1; do host exec "$node" systemctl start $units; done
 # The time that this test has taken since the last outage began is part of it.
-eventually "the hour is not recorded" tells cc3 "(.text | test(\"^nobody was served for 1 h [0-9]+ min: nodes were down$\")) and
+eventually "the hour is recorded" tells cc3 "(.text | test(\"^nobody was served for 1 h [0-9]+ min: nodes were down$\")) and
 	.duration_ms <= (now - $before + 3600) * 1000"
-is "the earlier events are gone" tells cc3 '.text == "cc1 does not answer"' >/dev/null
+is "the earlier events are kept" tells cc3 '.text == "cc1 does not answer"'
 
 # A node whose check is dead still tells its own.
 exits 0 cc3 systemctl stop cmonha-ui-check.socket cmonha-ui-check.service
-is "the events of cc3 are missing there" tells cc3 '.kind == "rollback"' >/dev/null
-eventually "cc3 is not lost" tells cc2 ".text == \"cc3 does not answer\" and .time_ms > $back"
+is "the events of cc3 are there" tells cc3 '.kind == "rollback"'
+eventually "cc3 is lost" tells cc2 ".text == \"cc3 does not answer\" and .time_ms > $back"
 exits 0 cc3 cmonha-ui rollback 3
 says out "no generated file has changed; started cmonha-ui-check.socket"
-eventually "cc3 is not back" tells cc2 ".text == \"cc3 answers again\" and .time_ms > $back"
+eventually "cc3 is back" tells cc2 ".text == \"cc3 answers again\" and .time_ms > $back"
 
 # An apply that fails, and one that nobody has asked for.
 exits 0 cc3 touch /run/systemd/fail.reload.cmonha-ui-haproxy.service
@@ -119,11 +119,11 @@ says out "nothing to do"
 certify
 exits 0 cc3 cmonha-ui apply
 says out "applied: certificate"
-is "the renewal is missing" tells cc3 '.text | startswith("cc3 applied a change (certificate), by ")' >/dev/null
+is "the renewal is recorded" tells cc3 '.text | startswith("cc3 applied a change (certificate), by ")'
 
 # A disk that hangs, for which a FIFO without a reader stands, does not stop the watcher.
 exits 0 cc3 systemctl stop cmonha-ui-watch
 exits 0 cc3 sh -c 'cd /var/lib/cmonha-ui/events && rm served && mkfifo served && systemctl start cmonha-ui-watch'
 watcher=$(host exec cc3 systemctl show --property=MainPID --value cmonha-ui-watch)
-eventually "the disk does not hang" sh -c "grep -qE 'wait_for_partner|fifo_open' /proc/$watcher/task/*/wchan"
-eventually "the watcher hangs too" host exec cc3 jq -e ".updated > $(date +%s) + 1" /run/cmonha-ui/watch.json
+eventually "the disk hangs" sh -c "grep -qE 'wait_for_partner|fifo_open' /proc/$watcher/task/*/wchan"
+eventually "the watcher goes on" host exec cc3 jq -e ".updated > $(date +%s) + 1" /run/cmonha-ui/watch.json

@@ -24,11 +24,11 @@ for node in $NODES; do
 	exits 0 "$node" systemctl start cmon
 	configure "$node" "$NODES" ui.follow=no cluster.advert_interval=250ms
 done
-eventually "cc1 does not become the leader" host lead cc1
+eventually "cc1 becomes the leader" host lead cc1
 exits 0 cc1 cmonha-ui apply
-eventually "cc1 does not take the virtual IP" holds cc1
+eventually "cc1 takes the virtual IP" holds cc1
 for node in cc2 cc3; do exits 0 "$node" cmonha-ui apply; done
-eventually "users are not served" is_served cc2
+eventually "users are served" is_served cc2
 exits 0 cc2 cmonha-ui history --incidents --since 1w
 says out "available 100 %, no outage"
 says out "until then is unknown"
@@ -40,35 +40,35 @@ exits 0 cc1 sh -c "cp -R $EVENTS /run/kept && mount -t tmpfs -o size=64k full $E
 	! cat /dev/zero >$EVENTS/filler"
 label="with a full disk on cc1"
 web_uis down
-eventually "the outage is not reported" begins_with cc2 "^users: NOT served since .* UTC. The leader's web interface does not respond.$"
-for node in $NODES; do eventually "$node does not notice the outage" has_waited "$node"; done
-is "the outage that lasts is missing" finds cc2 '.availability.outages == 1 and .availability.percent < 100 and
+eventually "the outage is reported" begins_with cc2 "^users: NOT served since .* UTC. The leader's web interface does not respond.$"
+for node in $NODES; do eventually "$node notices the outage" has_waited "$node"; done
+is "the ongoing outage is listed" finds cc2 '.availability.outages == 1 and .availability.percent < 100 and
 	any(.incidents[]; .ongoing and .waited_ms > 2000)' >/dev/null
-is "the page does not say so" shows cc3 /overview '<h1 class="critical">Users are not served</h1>'
+is "the page says that users are not served" shows cc3 /overview '<h1 class="critical">Users are not served</h1>'
 web_uis up
-for node in $NODES; do eventually "$node lacks the outage" counts "$node" 1; done
+for node in $NODES; do eventually "$node has the outage" counts "$node" 1; done
 exits 1 cc1 grep -rq '"outage".*duration_ms' "$EVENTS"
 
 # That node is lost, and replaced by one that knows nothing.
 ip link set cc1 down
-eventually "the loss is not noticed" has_waited cc2
-eventually "cc2 does not become the leader" host lead cc2
-for node in cc2 cc3; do eventually "$node lacks the second outage" counts "$node" 2; done
-eventually "cc1 is not lost" finds cc3 'any(.incidents[]; .whole_ms == null)'
+eventually "the loss is noticed" has_waited cc2
+eventually "cc2 becomes the leader" host lead cc2
+for node in cc2 cc3; do eventually "$node has the second outage" counts "$node" 2; done
+eventually "cc1 is lost" finds cc3 'any(.incidents[]; .whole_ms == null)'
 exits 0 cc3 cmonha-ui history --json
-is "an outage is lost with its node: $(jq -c '.incidents' out)" jq -e '.availability.outages == 2 and .missing[0].node == "cc1" and
+is "an outage is still known without its node" jq -e '.availability.outages == 2 and .missing[0].node == "cc1" and
 	(.incidents | map(select(.waited_ms > 0)) | .[0].cause == "the web UI of cc1 (leader) did not answer" and
 	.[1].cause == "cc1 (leader, virtual IP) was lost" and .[1].leader.to == "cc2" and .[1].whole_ms == null)' out >/dev/null
-eventually "the page does not say since when" shows cc3 /overview "cc1 has been away for "
-eventually "cc1 does not miss the others" has_waited cc1
-is "a node that is cut off invents an outage" finds cc1 '.availability.outages == 1 and all(.incidents[]; .ongoing | not)' >/dev/null
+eventually "the page says since when" shows cc3 /overview "cc1 has been away for "
+eventually "cc1 misses the others" has_waited cc1
+is "a node that is cut off invents no outage" finds cc1 '.availability.outages == 1 and all(.incidents[]; .ongoing | not)'
 exits 0 cc1 umount -l "$EVENTS"
 exits 0 cc1 cmonha-ui remove
 exits 1 cc1 test -e /run/cmonha-ui/events
 ip link set cc1 up
 exits 0 cc1 cmonha-ui apply
-eventually "the new node does not catch up" counts cc1 2
-eventually "the cluster is not whole again" finds cc1 '.availability.outages == 2 and all(.incidents[]; .whole_ms != null)'
+eventually "the new node catches up" counts cc1 2
+eventually "the cluster is whole again" finds cc1 '.availability.outages == 2 and all(.incidents[]; .whole_ms != null)'
 
 # One node has 90 days at a hundred events a day. They take several pages.
 "$repository/tests/sim/history-records" records 90
@@ -76,12 +76,12 @@ rm "records/$(date -u +%F)"
 made_up=$(cat records/* | grep -c '"kind":"outage"')
 tar -cC records . | host exec cc2 tar -xC "$EVENTS/days"
 exits 0 cc3 systemctl restart cmonha-ui-watch
-is "the 90 days are not read from another node" finds cc1 ".availability.outages == $made_up + 2" >/dev/null
+is "the 90 days are read from another node" finds cc1 ".availability.outages == $made_up + 2"
 has_all() { [ "$(host exec cc3 sh -c "cat $EVENTS/days/*" | grep -c '"outage".*duration_ms')" -ge $((made_up + 2)) ]; }
-eventually "the 90 days are not copied" has_all
-eventually "the month is not drawn" shows cc3 '/overview?period=month' '<rect class="outage" x="0.'
-is "the plain route has other nodes' events" test "$(gets cc3 /history | jq -c '[.events[].observer] | unique')" = '["cc3"]'
-is "a wrong time is accepted" shows cc3 '/history?since=yesterday' "since must be"
+eventually "the 90 days are copied" has_all
+eventually "the month is drawn" shows cc3 '/overview?period=month' '<rect class="outage" x="0.'
+is "the plain route has no events of other nodes" test "$(gets cc3 /history | jq -c '[.events[].observer] | unique')" = '["cc3"]'
+is "a wrong time is refused" shows cc3 '/history?since=yesterday' "since must be"
 # shellcheck disable=SC2016 # for the inner shell
 exits 0 cc3 sh -c 'curl -s -m 20 -u "stats:$(sed -n "s/^stats *//p" /etc/cmonha-ui/stats.passwords)" "http://10.0.0.103:9600/still?period=week"'
 says out "The last week</h2>"

@@ -17,7 +17,7 @@ says err 'new/made/cluster.conf already exists (use --force to overwrite)'
 same new/made/cluster.conf first.conf
 expect 0 init "$@" --force --config new/made/cluster.conf --forward 81:443 --set check.port=9999 --vip 10.0.0.201
 for line in 'forward = 81:443' 'port = 9999' 'vip = 10.0.0.200/24, 10.0.0.201'; do
-	is "has not written $line" grep -qx "$line" new/made/cluster.conf
+	is "it has written $line" grep -qx "$line" new/made/cluster.conf
 done
 expect 0 check new/made/cluster.conf
 # What check would refuse is not written, and all of it is reported.
@@ -51,7 +51,7 @@ expect 73 init "$@" --config ''
 
 # --certificate: a self-signed one is made beside the cluster file.
 absent new/made/certificate.pem
-has_line() { is "$1 lacks the line $2" grep -qxF -- "$2" "$1"; }
+has_line() { is "$1 has the line $2" grep -qxF -- "$2" "$1"; }
 is_valid_for() { openssl verify -CAfile safe/certificate.pem -purpose sslserver "$@" safe/certificate.pem >/dev/null 2>&1; }
 expect 0 init "$@" --vip 10.0.0.201 --config safe/cluster.conf --certificate self-signed:cc.example.com,cc
 silent err
@@ -62,8 +62,8 @@ has_line safe/cluster.conf 'certificate = /etc/cmonha-ui/certificate.pem'
 has_line safe/cluster.conf 'shared_login = yes'
 says safe/cluster.conf 'cmonha-ui apply --cluster'
 mode safe/certificate.pem 600
-for address in 10.0.0.200 10.0.0.201; do is "it is not valid for $address" is_valid_for -verify_ip $address; done
-for name in cc.example.com cc; do is "it is not valid for $name" is_valid_for -verify_hostname $name; done
+for address in 10.0.0.200 10.0.0.201; do is "it is valid for $address" is_valid_for -verify_ip $address; done
+for name in cc.example.com cc; do is "it is valid for $name" is_valid_for -verify_hostname $name; done
 
 # One that exists is never replaced, whether or not it fits.
 cp safe/certificate.pem made.pem
@@ -83,7 +83,7 @@ has_line safe/certificate.pem damaged
 absent safe/cluster.conf
 ln -sf nowhere safe/certificate.pem
 expect 78 init "$@" --config safe/cluster.conf --certificate self-signed
-is "the link was replaced" test -L safe/certificate.pem
+is "the link is kept" test -L safe/certificate.pem
 rm safe/certificate.pem
 
 # Nothing is left after a refusal or a failure.
@@ -98,7 +98,7 @@ done
 mkdir safe/cluster.conf
 expect 73 init "$@" --config safe/cluster.conf --certificate self-signed --force
 rmdir safe/cluster.conf
-is "files are left: $(ls -A safe)" test -z "$(ls -A safe)"
+is "no file is left" test -z "$(ls -A safe)"
 
 # The administrator's own is validated, and named by an absolute path that still leads through certbot's link.
 mkdir archive live

@@ -7,7 +7,7 @@
 host up cc1
 alone cc1
 exits 0 cc1 cmonha-ui apply --force
-eventually "cc1 does not get the virtual IP" holds cc1
+eventually "cc1 gets the virtual IP" holds cc1
 
 # The key of the port that leads to the leader must not expire while the host runs.
 exits 0 cc1 openssl x509 -noout -checkend $((10 * 365 * 86400)) -in /run/cmonha-ui/leader.pem
@@ -29,7 +29,7 @@ exits 69 cc1 cmonha-ui drain --force
 says err "the watcher does not run"
 exits 0 cc1 systemctl start cmonha-ui-watch
 watcher=$(host exec cc1 systemctl show --property=MainPID --value cmonha-ui-watch)
-eventually "cc1 is not reported as the master" reports cc1 '.vrrp.state == "master"'
+eventually "cc1 is reported as the master" reports cc1 '.vrrp.state == "master"'
 kill -STOP "$watcher"
 hurried 69 cc1 cmonha-ui drain --force
 says err "the virtual IP has not moved"
@@ -39,7 +39,7 @@ kill -CONT "$watcher"
 
 # Another instance has the lock.
 host exec cc1 sh -c 'exec 9</var/lib/cmonha-ui/lock && flock 9 && : >/run/locked && exec sleep infinity' &
-eventually "the lock is not taken" host exec cc1 test -e /run/locked
+eventually "the lock is taken" host exec cc1 test -e /run/locked
 events cc1 >/dev/null
 for words in "apply --force" "apply --upgrade" remove drain undrain "hook plain-files"; do
 	# shellcheck disable=SC2086 # words

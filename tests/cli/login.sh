@@ -14,7 +14,7 @@ script() {
 	shift 2
 	label="$step: $path"
 	got=$(host exec client curl -sk -m 30 --compressed -D "$here/head" -o "$here/body" -w '%{http_code}' "$SITE$path" "$@")
-	is "status $got, not $wanted: $(head -c 200 body)" test "$got" = "$wanted"
+	is "the status is $wanted" test "$got" = "$wanted"
 }
 # page STATUS PATH [OPTION...]: as a browser. curl would read its jar again before it saves it, and so bring deleted cookies back.
 page() {
@@ -23,7 +23,7 @@ page() {
 	END
 }
 # redirects NUMBER: to other nodes. That of a renewal comes whenever a minute has passed.
-redirects() { is "not $1 redirects: $(grep -i ^location head | xargs)" test "$(grep -c 'cmonha-step=[1-9]' head)" -eq "$1"; }
+redirects() { is "there are $1 redirects" test "$(grep -c 'cmonha-step=[1-9]' head)" -eq "$1"; }
 cookie() { awk -v name="$1" '$6 == name { print $7 }' "${2:-jar}"; }
 sid_in_head() { sed -n 's/^set-cookie: \(sid=[^;]*\).*/\1/Ip' head; }
 
@@ -32,18 +32,18 @@ log_in() { page 200 /proxy/auth/login -d "$(credentials "$1")"; }
 new_browser() { step=$1 && rm -f jar; }
 is_user() {
 	page 200 /proxy/auth/check
-	is "the user is not $1: $(cat body)" test "$(jq -r .user.username body)" = "$1"
+	is "the user is $1" test "$(jq -r .user.username body)" = "$1"
 }
 # fields "NODE...": the cookie has the sessions of these nodes, in this order.
-fields() { is "the cookie is not of $1: $(cookie sid | cut -c -900)" test "$(cookie sid | grep -o '~[^:]*' | tr -d '~' | xargs)" = "$1"; }
+fields() { is "the cookie has the sessions of $1" test "$(cookie sid | grep -o '~[^:]*' | tr -d '~' | xargs)" = "$1"; }
 
 # knows NODE [JAR]: asked directly, it accepts its field of the cookie.
 knows() { accepts "$1" "$(cookie sid "${2:-jar}" | tr '~' '\n' | sed -n "s/^$1://p")"; }
 accepts() {
 	[ "$(host exec client curl -sk -m 30 -o /dev/null -w '%{http_code}' -b "sid=$2" "https://10.0.0.10${1#cc}/proxy/auth/check")" = 200 ]
 }
-all_know() { for node in $NODES; do is "$node does not know its session" knows "$node"; done; }
-forgotten_by() { for node; do eventually "$node keeps the session" not knows "$node" jar.former; done; }
+all_know() { for node in $NODES; do is "$node knows its session" knows "$node"; done; }
+forgotten_by() { for node; do eventually "$node has closed the session" not knows "$node" jar.former; done; }
 
 # audited PATTERN: how many lines of each web UI's log match.
 audited() { for node in $NODES; do host exec "$node" grep -cE "$1" /var/log/ccmgr/ccmgr.log; done | xargs; }
@@ -55,13 +55,13 @@ with socket.socket(socket.AF_UNIX) as s:
 are_up() { [ "$(ask_haproxy 'show stat' | awk -F, '$1 == "cmonha_ui_81_servers" && $2 ~ /^cc/ && $18 == "UP" { print $2 }' | xargs)" = "$1" ]; }
 answers() { host exec client curl -sk -m 5 "https://10.0.0.10${1#cc}/proxy/auth/check"; }
 all_up() {
-	for node in $NODES; do eventually "the web UI of $node does not answer" answers "$node"; done
-	eventually "not all nodes are up" are_up "$NODES"
+	for node in $NODES; do eventually "the web UI of $node answers" answers "$node"; done
+	eventually "all nodes are up" are_up "$NODES"
 }
 # Unless HAProxy has noticed the stop, "up" could be its state from before, and the node go down afterwards.
 restart_ui() {
 	host exec "$1" systemctl stop cmon-proxy
-	eventually "HAProxy does not notice that the web UI of $1 has stopped" not are_up "$NODES"
+	eventually "HAProxy notices that the web UI of $1 has stopped" not are_up "$NODES"
 	host exec "$1" systemctl start cmon-proxy
 	all_up
 }
@@ -71,12 +71,12 @@ misses() { host exec cc1 grep -c "$1 has missed a login: its web UI did not answ
 log_in_without() {
 	for node in $NODES; do misses "$node" >"misses.$node"; done
 	log_in dba
-	is "the cookie is not shared" sh -c "echo '$(cookie sid)' | grep -q '^~'"
+	is "the cookie is shared" sh -c "echo '$(cookie sid)' | grep -q '^~'"
 	for node in $NODES; do
 		case $node:$(cookie sid) in
-		"$1":*"~$1:"*) fail "$label" "$1 has a session" ;;
+		"$1":*"~$1:"*) fail "$1 has no session" ;;
 		"$1":* | *"~$node:"*) ;;
-		*) is "$node was not asked" test "$(misses "$node")" -gt "$(cat "misses.$node")" ;;
+		*) is "$node was asked" test "$(misses "$node")" -gt "$(cat "misses.$node")" ;;
 		esac
 	done
 }
@@ -116,17 +116,17 @@ step="one request logs in at all nodes, with the client's address"
 log_in bob
 redirects 0
 fields "$NODES"
-is "the cookie has lost its attributes" grep -qi '^set-cookie: sid=~.*HttpOnly' head
-is "HAProxy's headers reach the client" not grep -qi '^x-cmonha' head
-is "the logins at the nodes are $(logins_of bob)" test "$(logins_of bob)" = "1 1 1"
+is "the cookie keeps its attributes" grep -qi '^set-cookie: sid=~.*HttpOnly' head
+is "HAProxy's headers do not reach the client" not grep -qi '^x-cmonha' head
+is "bob is logged in once at each node" test "$(logins_of bob)" = "1 1 1"
 all_know
 is_user bob
 redirects 0
-eventually "the former plain session stays open" not accepts cc1 "$plain"
+eventually "the former plain session is closed" not accepts cc1 "$plain"
 
 step="a wrong password counts once, and costs no session"
 page 401 /proxy/auth/login -d "$(credentials mallory wrong)"
-is "the logins at the nodes are $(logins_of mallory)" test "$(logins_of mallory)" = "1 0 0"
+is "only one node gets the refused login" test "$(logins_of mallory)" = "1 0 0"
 is_user bob
 
 step="the next login, by the controller's own request, ends the sessions that it replaces"
@@ -150,13 +150,13 @@ says head '?a=b&cmonha-step=0'
 page 200 /single/v2/clusters -d "$DATA"
 lacks head cmonha-step
 all_renewed() { [ "$(audited renewed)" = "$(for count in $before; do echo $((count + 1)); done | xargs)" ]; }
-if [ -n "${LAB_CCMGR:-}" ]; then skip "$step: the real server does not log it"; else eventually "not all are renewed" all_renewed; fi
+if [ -n "${LAB_CCMGR:-}" ]; then skip "$step: the real server does not log it"; else eventually "all sessions are renewed" all_renewed; fi
 
 new_browser "a user of one web UI alone is tried at no other"
 page 200 /proxy/auth/register -d "{\"user\":$(credentials local)}"
 log_in local
 fields cc1
-is "the logins at the nodes are $(logins_of local)" test "$(logins_of local)" = "1 0 0"
+is "only one node gets the login of a local user" test "$(logins_of local)" = "1 0 0"
 
 step="an elevated session changes the field of its node alone"
 log_in dba
@@ -199,7 +199,7 @@ for lost in cc1 cc2; do
 	[ "$lost" != cc1 ] || programs_ask # they have not come back to it
 	script 401 /proxy/auth/check -H 'Sec-Fetch-Mode: cors' -b "$sid"
 	is_user dba
-	is "the browser stays with $lost" test "$(cookie cmonha.node)" != "$lost"
+	is "the browser leaves $lost" test "$(cookie cmonha.node)" != "$lost"
 	is_user dba
 	redirects 0
 done
@@ -216,7 +216,7 @@ cp jar jar.former
 ask_haproxy 'set server cmonha_ui_81_servers/cc2 state maint' >/dev/null
 page 200 /proxy/auth/logout
 redirects 0
-is "the browser keeps its cookie" test -z "$(cookie sid)"
+is "the browser loses its cookie" test -z "$(cookie sid)"
 forgotten_by cc1 cc2 cc3
 ask_haproxy 'set server cmonha_ui_81_servers/cc2 state ready' >/dev/null
 all_up
@@ -242,7 +242,7 @@ cp jar jar.former
 signal_ui STOP cc2
 page 503 /proxy/auth/logout
 says body 'not every node has confirmed it'
-is "the browser keeps its cookie" test -z "$(cookie sid)"
+is "the browser loses its cookie" test -z "$(cookie sid)"
 forgotten_by cc1 cc3
 signal_ui CONT cc2
 
@@ -269,7 +269,7 @@ says body '48 kB'
 # HAProxy answers before it has read this one, and its reset can overtake the answer.
 head -c 200000 /dev/zero >large
 on client curl -sk -m 60 -o /dev/null -w '%{http_code}' --data-binary "@$here/large" --http1.1 "$SITE/proxy/auth/login"
-is "it ends with status $(cat out), and curl with $status" test "$(cat out)" = 400 -o "$status" -eq 55 -o "$status" -eq 56
+is "the request is refused, or its connection is closed" test "$(cat out)" = 400 -o "$status" -eq 55 -o "$status" -eq 56
 page 200 /proxy/auth/login -d "$(credentials dba)" -H 'X-Cmonha-Task: logout' -H 'X-Cmonha-Nodes: other=1'
 fields "$NODES"
 
@@ -277,19 +277,19 @@ step="without the service a logout says that it is not complete"
 exits 0 cc1 systemctl stop cmonha-ui-login.socket cmonha-ui-login.service
 page 503 /proxy/auth/logout
 says body 'not every node has confirmed it'
-is "the browser keeps its cookie" test -z "$(cookie sid)"
+is "the browser loses its cookie" test -z "$(cookie sid)"
 exits 0 cc1 systemctl start cmonha-ui-login.socket
 
 step="the address that a client claims counts only if it is a trusted proxy"
 page 200 /proxy/auth/login -d "$(credentials dba)" -H 'X-Forwarded-For: 192.0.2.7'
-is "it is believed" test "$(audited 'source 192[.]0[.]2[.]7')" = "0 0 0"
+is "the forwarded address is not believed" test "$(audited 'source 192[.]0[.]2[.]7')" = "0 0 0"
 exits 0 cc1 sed -i '/^\[ui\]/a trusted_proxies = 10.0.0.48/30' $CONF
 events cc1 >/dev/null
 exits 0 cc1 cmonha-ui apply
-is_not "the leader port is reloaded" sh -c "echo '$(events cc1)' | grep -q cmonha-ui-leader.service"
+is_not "the leader port is not reloaded" sh -c "echo '$(events cc1)' | grep -q cmonha-ui-leader.service"
 all_up
 page 200 /proxy/auth/login -d "$(credentials dba)" -H 'X-Forwarded-For: 192.0.2.7'
-is_not "it is not believed" test "$(audited 'source 192[.]0[.]2[.]7')" = "0 0 0"
+is_not "the forwarded address is believed" test "$(audited 'source 192[.]0[.]2[.]7')" = "0 0 0"
 
 step="an own copy of the template of 0.6.0 keeps working"
 use_template() {
@@ -311,7 +311,7 @@ restart_ui "$(cookie cmonha.node)"
 is_user dba
 step="and a login leaves none of them for a node that still has it"
 log_in bob
-is "the browser keeps them" not grep -q 'sid[.]cc' jar
+is "the browser loses its cookies for single nodes" not grep -q 'sid[.]cc' jar
 use_template 0.6.0
 page 401 /proxy/auth/check
 
@@ -320,9 +320,9 @@ ask_haproxy "disable health cmonha_ui_81_servers/cc2" >/dev/null
 # Each of these would hold a process until cc2 answers, or its body comes.
 step="a crowd with made-up cookies does not hold a login up"
 signal_ui STOP cc2
-is "the crowd cannot connect" host exec client python3 -IB "$repository/tests/cli/crowd.py" 10.0.0.101 81 cc2
+is "the crowd connects" host exec client python3 -IB "$repository/tests/cli/crowd.py" 10.0.0.101 81 cc2
 tasks=$(host exec cc1 sed -n 's/^TasksMax=//p' /usr/lib/systemd/system/cmonha-ui-login.service)
 processes=$(pgrep -c -P "$(host exec cc1 systemctl show --property=MainPID cmonha-ui-login)")
-is "$processes of its $tasks processes are taken" test "$processes" -le $((tasks - 200))
+is "at least 200 of its $tasks processes stay free" test "$processes" -le $((tasks - 200))
 log_in_without cc2
 signal_ui CONT cc2

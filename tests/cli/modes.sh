@@ -37,11 +37,11 @@ all_are_right() {
 		! -name '*.sock.*.tmp' ! -name '*.sock.*.bak' -printf '%y %m %u:%g %p\n'"
 	label="after $what"
 	while read -r kind bits owner path; do
-		is "$path has the mode $bits, not $(wanted_mode "$kind:$path")" test "$bits" = "$(wanted_mode "$kind:$path")"
-		is "$path belongs to $owner" test "$owner" = root:root -o "$owner $path" = "root:haproxy /run/cmonha-ui/chroot/leader" \
+		is "$path has the mode $(wanted_mode "$kind:$path")" test "$bits" = "$(wanted_mode "$kind:$path")"
+		is "$path has the right owner" test "$owner" = root:root -o "$owner $path" = "root:haproxy /run/cmonha-ui/chroot/leader" \
 			-o "$owner $path" = "haproxy:root /run/cmonha-ui/chroot/peers.sock"
 	done <out
-	for path; do is "there is no $path" grep -q " $path\$" out; done
+	for path; do is "$path exists" grep -q " $path\$" out; done
 	# Whatever a file is called, a secret in it is for root alone.
 	# shellcheck disable=SC2016 # a pattern
 	on "$target" sh -c 'find /etc /var/lib /run -path /run/cmon-sim -prune -o -type f -perm /077 ! -perm 640 -print0 |
@@ -118,10 +118,10 @@ host exec cc3 sh -c 'mkdir /etc/xinetd.d /etc/rc3.d && cd /etc && : >rc3.d/S01xi
 alone cc3
 masked 0 cc3 cmonha-ui apply --no-start --force
 exits 0 cc3 sh -c "stat -c '%a %u:%g' /etc/xinetd.d/cmonhachk /var/lib/cmonha-ui/before/*"
-is "the file and its copy have $(xargs <out)" test "$(xargs <out)" = "644 0:0 640 0:0"
+is "the file has the mode 644, its copy has 640, and both belong to root" test "$(xargs <out)" = "644 0:0 640 0:0"
 
 # What the package installs is for everybody to read, and for root alone to change.
 label="make install"
 find "${tool%/*}/installed/usr" ! -type l -printf '%m %y %P\n' >out
-is_not "wrong modes: $(grep -vE '^(755 d |755 f (sbin|libexec)/|644 f (lib|share)/)' out | xargs)" \
-	grep -qvE '^(755 d |755 f (sbin|libexec)/|644 f (lib|share)/)' out
+is_not "all installed files have the right modes" \
+	grep -vE '^(755 d |755 f (sbin|libexec)/|644 f (lib|share)/)' out

@@ -62,7 +62,7 @@ with open("off.json", encoding="utf-8") as output:
     nodes = json.load(output)["nodes"]
 answered = [node["status"] is not None for node in nodes]
 seconds = max(given_up.values()) - min(asked.values())
-verdict(status == 1, f"exit status 1, not {status}")
+verdict(status == 1, f"the exit status is 1: {status}")
 verdict(answered == [True] * ANSWERING + [False] * 5, f"the nodes that answer: {answered}")
 verdict(all(node["fault"] for node in nodes[ANSWERING:]), f"why the others do not: {[node['fault'] for node in nodes[ANSWERING:]]}")
 verdict(len(asked) == 13 and max(asked.values()) < min(given_up.values()), f"all at once: {asked}, {given_up}")

@@ -33,24 +33,24 @@ fetch() {
 	done
 }
 
-got() { is "$1 got $(cat "$1.status" "$1.reply"), not $2" test "$(cat "$1.status")" = "$2"; }
+got() { is "$1 gets status $2" test "$(cat "$1.status")" = "$2"; }
 says_unknown() {
 	jq -e -n 'input | .request_status == "UnknownError" and (.error_string | contains("outcome of this request is unknown"))' "$1" >/dev/null
 }
 refused() {
 	got "$1" 500
-	is "$1: the reply is $(cat "$1.reply")" says_unknown "$1.reply"
-	is "$1: a page of another origin cannot read the refusal" grep -qi "^access-control-allow-origin: $ORIGIN" "$1.head"
+	is "$1: the reply says that the outcome is unknown" says_unknown "$1.reply"
+	is "$1: a page of another origin can read the refusal" grep -qi "^access-control-allow-origin: $ORIGIN" "$1.head"
 }
 logs_in() { fetch login POST /proxy/auth/login "$LOGIN" && [ "$(cat login.status)" = 200 ]; }
-log_in() { eventually "no login" logs_in || exit; }
+log_in() { eventually "the user logs in" logs_in || exit; }
 job_body() { printf '{"operation": "createJobInstance", "title": "%s", "takes": %s, "text": "%s"}' "$1" "${2:-0}" "${3:-}"; }
 job() { fetch "$1" POST /single/v2/jobs "$(job_body "$@")"; }
 
 # The controller of cc3 leads, and nothing happens to that node.
 control() { exits 0 cc3 /usr/lib/hosts/cmon-simctl "$@"; }
 has_jobs() { [ "$(host exec cc3 grep -c "\"title\": \"$1\"" /run/cmon-sim/events.jsonl)" = "$2" ]; }
-carried_out() { is "the controller has not got $1 exactly $2 times" has_jobs "$1" "$2"; }
+carried_out() { is "the controller has got $1 exactly $2 times" has_jobs "$1" "$2"; }
 
 # begin NAME: the controller has this job, and does not answer yet. lost NAME: it stays the only one, and the page is told.
 begin() {
@@ -58,7 +58,7 @@ begin() {
 	log_in
 	job "$1" $HELD &
 	waiting=$!
-	eventually "the job does not arrive" has_jobs "$1" 1
+	eventually "the job arrives" has_jobs "$1" 1
 }
 lost() {
 	wait "$waiting"
@@ -77,10 +77,10 @@ tell_haproxy() { ask_haproxy "$(host vip)" "$1" >/dev/null; }
 serves() { reports "$1" '[.haproxy.servers[].state == "up"] | length > 0 and all'; }
 has_old_worker() { reports "$1" '.haproxy.old_workers > 0'; }
 is_ready() { reports "$1" '.vrrp.state == "backup" or .vrrp.state == "master"' && serves "$1"; }
-settle() { for node in cc1 cc2; do eventually "$node is not ready" is_ready "$node"; done; }
+settle() { for node in cc1 cc2; do eventually "$node is ready" is_ready "$node"; done; }
 reload() {
 	exits 0 "$(host vip)" systemctl reload cmonha-ui-haproxy
-	eventually "HAProxy was not reloaded" has_old_worker "$(host vip)"
+	eventually "HAProxy was reloaded" has_old_worker "$(host vip)"
 }
 
 # apply_all [SECTION.KEY=VALUE]
@@ -102,7 +102,7 @@ web_ui_dies() {
 	job "$1-meanwhile"
 	if [ "$(cat "$1-meanwhile.status")" = 200 ]; then carried_out "$1-meanwhile" 1; else carried_out "$1-meanwhile" 0; fi
 	# Otherwise settle could take the state from before the stop for that after the start.
-	for node in cc1 cc2; do eventually "$node does not notice that the web UI of $dead is down" not serves "$node"; done
+	for node in cc1 cc2; do eventually "$node notices that the web UI of $dead is down" not serves "$node"; done
 	exits 0 "$dead" systemctl start cmon-proxy
 	settle
 }
@@ -119,11 +119,12 @@ haproxy_dies() {
 
 drain_waits_for() {
 	node=$(host vip)
+	label="$node cmonha-ui drain"
 	host exec "$node" cmonha-ui drain >"$1.drain" 2>&1 &
-	eventually "the drain does not wait for $1" grep -q "requests that are under way" "$1.drain"
+	eventually "the drain waits for $1" grep -q "requests that are under way" "$1.drain"
 	finished "$1"
-	is "the drain fails" wait $!
-	is_not "$node has kept the virtual IP" holds "$node"
+	is "the drain succeeds" wait $!
+	is_not "$node has given up the virtual IP" holds "$node"
 	exits 0 "$node" cmonha-ui undrain
 	settle
 }
@@ -136,13 +137,13 @@ for node in cc1 cc2 cc3; do
 	exits 0 "$node" chmod 600 /etc/cmonha-ui/certificate.pem
 	exits 0 "$node" systemctl start cmon cmon-proxy
 done
-eventually "cc3 does not lead" host lead cc3
+eventually "cc3 leads" host lead cc3
 apply_all
 : >jar
 
 label="the socket for the next worker"
-is "it is open to other accounts" test "$(host exec cc1 stat -c %a /run/cmonha-ui/chroot/peers.sock)" = 600
-is_not "a socket has no permissions" host exec cc1 grep -q @cmonha /proc/net/unix
+is "it is closed to other accounts" test "$(host exec cc1 stat -c %a /run/cmonha-ui/chroot/peers.sock)" = 600
+is_not "no socket is abstract, and so without permissions" host exec cc1 grep -q @cmonha /proc/net/unix
 
 # A double click, or the copy of a request whose broken connection HAProxy has not noticed.
 begin twin
@@ -154,13 +155,13 @@ says copy.reply 'double click'
 for end in 1 2; do
 	cp twin.sent "long$end.sent"
 	send "long$end" "$BROWSER" POST /single/v2/jobs "$(job_body long $HELD "$(printf '%050000d' $end)")" &
-	eventually "long job $end does not arrive" has_jobs long $end
+	eventually "long job $end arrives" has_jobs long $end
 done
 finished twin
 wait
 got long1 200
 got long2 200
-eventually "status has no note of the refusal" reports "$(host vip)" \
+eventually "status has a note of the refusal" reports "$(host vip)" \
 	'any(.notes[]; .kind == "refusals" and (.text | test("refused 1 possibly repeated change, from 10.0.0.50")))'
 
 # The node stays up, as when ccmgr gives up on a slow reply. The user may then try again.
@@ -169,7 +170,7 @@ tell_haproxy "shutdown sessions server cmonha_ui_81_tls/$(users_node)"
 lost cut
 job cut $HELD &
 waiting=$!
-eventually "the user cannot try again" has_jobs cut 2
+eventually "the user can try again" has_jobs cut 2
 control finish-jobs
 wait "$waiting"
 got cut 200
@@ -196,7 +197,7 @@ log_in
 cp jar slow-script.sent
 send slow-script "$SCRIPT" POST /single/v2/jobs "$(job_body slow-script $HELD)" &
 waiting=$!
-eventually "the script's job does not arrive" has_jobs slow-script 1
+eventually "the script's job arrives" has_jobs slow-script 1
 drain_waits_for slow-script
 begin drain
 drain_waits_for drain
@@ -210,7 +211,7 @@ idle() {
 	send idle "$@"
 	case $wanted in
 	refused) refused idle && says idle.reply 'load balancer' ;;
-	passed) is_not "it is refused" says_unknown idle.reply 2>/dev/null ;;
+	passed) is_not "it is not refused" says_unknown idle.reply 2>/dev/null ;;
 	*) got idle "$wanted" ;;
 	esac
 }

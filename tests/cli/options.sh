@@ -12,7 +12,7 @@ for name in init check render diff apply status targets remove; do
 		value=/nowhere
 		sed -n '1,/^$/p' help.$name | tr -d '\n' | grep -qF -- "[$option]" && value=
 		run "$name" "$option" ${value:+"$value"} --help
-		is "$option is not accepted" test "$status" -eq 0
+		is "$option is accepted" test "$status" -eq 0
 	done <listed
 	# And what an older synopsis did not list.
 	case $name in
@@ -22,11 +22,11 @@ for name in init check render diff apply status targets remove; do
 	*) set -- --config ;;
 	esac
 	for option; do
-		is "the synopsis of $name lacks $option" grep -qx -- "$option" listed
+		is "the synopsis of $name has $option" grep -qx -- "$option" listed
 	done
 	expect 64 "$name" --no-such-option
 	lines err "$(($(sed -n '1,/^$/p' help.$name | wc -l)))"
-	is "begins with $(head -n 1 err)" \
+	is "the first line names the unknown option" \
 		test "$(head -n 1 err)" = "cmonha-ui $name: unrecognized option '--no-such-option'"
 	lacks err "not understood"
 	[ "$name" = init ] || expect 64 "$name" one two

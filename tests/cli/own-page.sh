@@ -13,7 +13,7 @@ upgrade() {
 	events cc1 >/dev/null
 	exits 0 cc1 cmonha-ui apply --upgrade
 	did cc1 reload haproxy
-	eventually "HAProxy's previous worker does not end" has_one_worker cc1
+	eventually "HAProxy's previous worker ends" has_one_worker cc1
 }
 
 # No controller runs, so there is no leader.
@@ -21,32 +21,32 @@ host up cc1
 alone cc1 ui.follow=no ui.stats=off
 write_page first
 exits 0 cc1 cmonha-ui apply
-eventually "the page is not shown" shows first
+eventually "the page is shown" shows first
 
 write_page reloaded
 exits 0 cc1 systemctl reload cmonha-ui-haproxy
-eventually "a reload does not load the edit" shows reloaded
+eventually "a reload loads the edit" shows reloaded
 write_page applied
 exits 0 cc1 cmonha-ui apply
-eventually "an apply does not load the edit" shows applied
+eventually "an apply loads the edit" shows applied
 
 # A draft, one that is too large for HAProxy, and a deleted page.
 write_page draft
 upgrade
-is "an automatic apply has loaded the draft" shows applied
+is "an automatic apply does not load the draft" shows applied
 write_page "$(printf %080000d 0)"
 upgrade
-is "the applied page is gone" shows applied
+is "the applied page stays" shows applied
 exits 69 cc1 cmonha-ui apply
 says err "haproxy rejects the new haproxy.cfg"
 host exec cc1 rm $page
 upgrade
 exits 0 cc1 systemctl restart cmonha-ui-haproxy
-eventually "the applied page is gone" shows applied
+eventually "the applied page stays" shows applied
 
 write_page last
 exits 0 cc1 cmonha-ui apply
-eventually "the page is not shown" shows last
+eventually "the page is shown" shows last
 exits 0 cc1 grep -q "errorfile 503 $page" /etc/cmonha-ui/haproxy.cfg
 
 # Nothing but the page has changed, and it is tested all the same.

@@ -24,7 +24,7 @@ new_template() { host exec cc1 sh -c 'echo "# newer" >>/usr/share/cmonha-ui/temp
 
 # rpm needs these names before it has unpacked the sources, so the spec file has its own list.
 label=rpm/cmonha-ui.spec
-is "our_services are not the units that apply enables" test \
+is "our_services are the units that apply enables" test \
 	"$(sed -n 's/^%global our_services //p' "$repository/$label" | xargs -n 1 | sort)" = \
 	"$(cd "$repository/conf/units" && grep -l '^WantedBy=' -- *.service | sort)"
 
@@ -67,8 +67,8 @@ alone cc1
 exits 0 cc1 cmonha-ui hook installed
 did cc1 enable "$all" start "$all"
 exits 1 cc1 test -e $pending
-eventually "cc1 does not get the virtual IP" holds cc1
-eventually "cc1 is not reported as the master" reports cc1 '.vrrp.state == "master"'
+eventually "cc1 gets the virtual IP" holds cc1
+eventually "cc1 is reported as the master" reports cc1 '.vrrp.state == "master"'
 
 # It does concern an upgrade, also if it names one of the services alone.
 replace /usr/sbin/haproxy /usr/sbin/keepalived
@@ -86,7 +86,7 @@ policy cc1 "exit 104"
 exits 0 cc1 cmonha-ui hook triggered
 says err "no other could take it"
 on cc1 grep -E 'haproxy|keepalived' /run/systemd/events
-is "happened has: $(xargs <out)" test "$(cat out)" = "reload cmonha-ui-haproxy.service"
+is "HAProxy is reloaded, and nothing else happens" test "$(cat out)" = "reload cmonha-ui-haproxy.service"
 events cc1 >/dev/null
 host exec cc1 rm /usr/sbin/policy-rc.d
 exits 0 cc1 cmonha-ui drain --force
@@ -129,6 +129,6 @@ for hook in recover haproxy-starting haproxy-started haproxy-users haproxy-reloa
 	$(cat "$repository"/conf/units/* "$repository"/debian/*.p* "$repository"/rpm/*.spec | grep -v '^[[:space:]]*#' |
 		sed -n 's/.*cmonha-ui hook \([a-z0-9-]*\).*/\1/p' | grep -vx answered | sort -u); do
 	on cc5 env LD_PRELOAD=/usr/lib/hosts/hurry.so cmonha-ui hook "$hook"
-	is "exit status $status" test "$status" -ne 64 -a "$status" -lt 124
+	is "the command is known, and ends by itself" test "$status" -ne 64 -a "$status" -lt 124
 done
 exits 64 cc5 cmonha-ui hook nonsense

@@ -65,15 +65,15 @@ says headers "Content-Type: text/html; charset=utf-8"
 says headers "X-Content-Type-Options: nosniff"
 says out "It is not known whether users are served</h1>"
 says out "As seen by cc1 at <time"
-is "the page is not whole" page_is_whole 2>err
+is "the page is whole" page_is_whole 2>err
 served /no-leader --config "$here/nobody.conf" --node cc1
 says headers "HTTP/1.1 503 Service Unavailable"
 says headers "Retry-After: 2"
 says out "<p>No node answers this machine.</p>"
 lacks out "192.0.2."
-is "the page is not whole" page_is_whole 2>err
+is "the page is whole" page_is_whole 2>err
 # HAProxy has a file for the time when no check answers: the same page, less what the nodes report.
 grep -oE -e '--[a-z]+: #[0-9a-f]+' -e '<title>.*' -e '<p>For admin.*' "$repository/conf/templates/no-leader.http" |
 	sed 's/: #/:#/' >shared
 lines shared 10
-while read -r part; do is "the page lacks $part of no-leader.http" grep -qF -e "$part" out; done <shared
+while read -r part; do is "the page has $part of no-leader.http" grep -qF -e "$part" out; done <shared

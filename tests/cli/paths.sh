@@ -17,11 +17,11 @@ pid=$(host exec cc1 systemctl show --property=MainPID --value cmon-proxy)
 host exec cc1 sh -c "stat -c '%i %y' $YAML; kill -STOP $pid" >before
 exits 0 cc1 cmonha-ui apply --force
 says out 'nothing to do'
-is_not "the web UI was asked" grep -q "does not load" err
+is_not "the web UI is not asked" grep -q "does not load" err
 exits 0 cc1 sh -c "stat -c '%i %y' $YAML; kill -CONT $pid"
 same out before
 
 verifies() { host exec cc1 cmonha-ui verify | grep -qF "$1"; }
-eventually "rpc_address is not tried" verifies "ok: programs reach a controller at $VIP:"
+eventually "rpc_address is tried" verifies "ok: programs reach a controller at $VIP:"
 host exec cc1 systemctl stop cmonha-ui-leader
-eventually "a dead rpc_address is not reported" verifies "programs reach no controller at $VIP:"
+eventually "a dead rpc_address is reported" verifies "programs reach no controller at $VIP:"

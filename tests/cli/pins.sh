@@ -34,17 +34,17 @@ elif unshare --map-root-user --net ip link set lo up 2>err; then
 	tool=$PWD/in-network
 	expect 69 pins --config nobody.conf
 	printf '[node cc1]\npin = %s\n[node cc2]\npin = %s\n' "$pin" "$pin" >wanted
-	is "printed is $(cat out)" cmp -s out wanted
+	is "the expected pins are printed" cmp -s out wanted
 	says err 'the controller of cc3, 192.0.2.3 port 9501, shows no certificate: '
 	# What it prints is what the file takes; the proxy has no controller to ask.
 	{ nobody_cluster 'rpc_port = 9501' | sed '/cc3/,$d' && printf '[node p]\naddress = 192.0.2.3\nroles = proxy\n'; } >two.conf
 	sed -i "/^address = 192.0.2.[12]/a pin = $pin" two.conf
 	expect 0 pins --config two.conf
-	is "printed is $(cat out)" cmp -s out wanted
+	is "the expected pins are printed" cmp -s out wanted
 	says err "quorum: warning: "
 	sed -i "0,/^pin = /s|^pin = .*|pin = sha256//$(printf %032d 0 | openssl base64)|" two.conf
 	expect 1 pins --config two.conf
-	is "printed is $(cat out)" cmp -s out wanted
+	is "the expected pins are printed" cmp -s out wanted
 	says err "two.conf: [node cc1] pin: the controller has a different key"
 	tool=$connected
 else

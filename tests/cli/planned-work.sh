@@ -75,17 +75,17 @@ lacks err elected
 types cc1 "cp $CONF /run/three.conf; sed -i '/^\[node cc3\]/,\$d' $CONF; cmonha-ui apply --cluster"
 says out ': node cc3 removed'
 types cc1 "cp /run/three.conf $CONF; echo 'priority = 7' >>$CONF; cmonha-ui apply --cluster"
-is "the new node is not named, or its keys are" grep -q '^cc2: .*: node cc3 added$' out
+is "the new node is named, and its keys are not" grep -q '^cc2: .*: node cc3 added$' out
 
 # A stopped controller is not elected, and the last node has nobody to disappoint.
 exits 0 cc3 systemctl stop cmon
-eventually "cc3 does not notice that its controller is gone" reports cc3 '.claim == "unknown" and .controller.reply_ms == null'
+eventually "cc3 notices that its controller is gone" reports cc3 '.claim == "unknown" and .controller.reply_ms == null'
 exits 0 cc3 cmonha-ui remove
 lacks err warning
 says err 'keep cmon stopped'
 exits 0 cc1 cmonha-ui remove
 says err 'this node is the leader, and the others (cc2) cannot find it'
-eventually "cc2 does not get the virtual IP" holds cc2
+eventually "cc2 gets the virtual IP" holds cc2
 exits 0 cc2 cmonha-ui remove
 says err 'this node has given up the virtual IP'
 lacks err warning

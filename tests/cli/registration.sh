@@ -8,13 +8,13 @@ WARNING="anybody can still register as the administrator of the web UI on cc2"
 
 register() {
 	if [ -n "${LAB_CCMGR:-}" ]; then
-		eventually "$1 accepts no registration" host exec "$1" curl -fsk -m 20 https://127.0.0.1/proxy/auth/register \
+		eventually "$1 accepts a registration" host exec "$1" curl -fsk -m 20 https://127.0.0.1/proxy/auth/register \
 			-d '{"user": {"username": "admin", "password": "secret"}}'
 	else
 		exits 0 "$1" sh -c 'printf "users:\n    - username: admin\n" >>/usr/share/ccmgr/ccmgr.yaml'
 	fi
 	exits 0 "$1" systemctl start cmonha-ui-follow.service
-	eventually "$1 does not report it" reports "$1" '.registration == "closed"'
+	eventually "$1 reports that registration is closed" reports "$1" '.registration == "closed"'
 }
 
 HOSTS_ELECTIONS=no LAB_UI=ccmgr host up cc1 cc2
@@ -24,7 +24,7 @@ for node in cc1 cc2; do
 	configure "$node" "cc1 cc2" ui.follow=no
 	exits 0 "$node" sed -i "/^forward/d" "$CONF"
 	exits 0 "$node" cmonha-ui apply
-	eventually "$node does not report it" reports "$node" '.registration == "open" and .web_ui == null'
+	eventually "$node reports that registration is open" reports "$node" '.registration == "open" and .web_ui == null'
 done
 on cc1 cmonha-ui status --cluster
 lacks out "can still register"

@@ -25,11 +25,11 @@ rm -r image/usr/share
 	expect 0 render $templates --node cc2
 	expect 0 render $templates --config good.conf --node cc2 --output one/node
 	silent out
-	is "wrote $(ls one/node)" \
+	is "it writes the node's six files" \
 		test "$(cd one/node && echo *)" = "address.nft haproxy.cfg haproxy.state keepalived.conf watch.conf xinetd"
 	mode one/node/haproxy.cfg 600
 	expect 0 render $templates --config good.conf --all --output all
-	is "wrote $(ls all)" test "$(cd all && echo *)" = "cc1 cc2 cc3"
+	is "it writes a directory for each node" test "$(cd all && echo *)" = "cc1 cc2 cc3"
 	for name in address.nft haproxy.cfg haproxy.state keepalived.conf watch.conf xinetd; do
 		same "all/cc2/$name" "one/node/$name"
 	done

@@ -7,7 +7,7 @@
 # unpack: leaves the files of the archive in ./report.
 unpack() {
 	rm -rf report && mkdir report
-	is "tar cannot read it" tar -xf "$1" -C report --strip-components=1
+	is "tar can read it" tar -xf "$1" -C report --strip-components=1
 }
 
 HOSTS_ELECTIONS=no host up cc1 cc2
@@ -67,7 +67,7 @@ END
 exits 0 cc1 cmonha-ui drain --force --reason "token=planted-reason"
 exits 0 cc2 /usr/lib/hosts/cmon-simctl habit follower-word='Odd planted-rpc'
 hash=$(host exec cc1 grep -om 1 '[^$]\{80,\}$' /etc/cmonha-ui/users.cfg)
-is "there is no hash to look for" test -n "$hash"
+is "there is a hash to look for" test -n "$hash"
 # Found before the real one, which an ordinary user cannot replace.
 put cc1 /usr/sbin/journalctl <<END
 #!/bin/sh
@@ -88,7 +88,7 @@ host exec cc1 chmod +x /usr/sbin/journalctl
 is_clean() {
 	grep -r -e planted -e "$hash" report >found
 	silent found
-	for file in report/*.json; do is "$file is no JSON" jq -n input "$file" >/dev/null; done
+	for file in report/*.json; do is "$file is JSON" jq -n input "$file" >/dev/null; done
 	says report/journal/watch.txt "an ordinary line"
 	says report/journal/watch.txt "the last line"
 }
@@ -97,7 +97,7 @@ mv out piped.tar
 unpack piped.tar
 is_clean
 for unit in "$repository"/conf/units/*.service; do
-	is "the journal of ${unit##*/} is missing" grep -rqF -e " --unit=${unit##*/}" report/journal
+	is "the journal of ${unit##*/} is included" grep -rqF -e " --unit=${unit##*/}" report/journal
 done
 says report/history.txt "cc1 was drained for 30 min"
 says report/history.txt "only cc3 has seen are missing"

@@ -22,12 +22,12 @@ applies() {
 prepare() {
 	network=$1 length=$2 VIP=${1}200
 	applies cc1 50ms
-	eventually "cc1 does not get the virtual IP" holds cc1
+	eventually "cc1 gets the virtual IP" holds cc1
 	# Without a resignation cc2 would now wait for 42 s, which is longer than `eventually` does.
 	applies cc1 2s
 	applies cc2 2s
-	eventually "cc2 is not ready" reports cc2 '.vrrp.state == "backup"'
-	is "the virtual IP has left cc1 too early" holds cc1
+	eventually "cc2 is ready" reports cc2 '.vrrp.state == "backup"'
+	is "cc1 still has the virtual IP" holds cc1
 }
 
 # The hook ends when cc2 has the address, or when that has lingered for its 3 s.
@@ -37,15 +37,15 @@ hands_over() {
 	prepare "$@"
 	label="the VRRP process is killed"
 	kill -KILL "$(host exec cc1 cat /run/keepalived-cmonha-ui/vrrp.pid)"
-	eventually "keepalived goes on" not host exec cc1 systemctl is-active cmonha-ui-keepalived
+	eventually "keepalived stops" not host exec cc1 systemctl is-active cmonha-ui-keepalived
 	begin=$(date +%s%3N)
 	exits 0 cc1 sh -c 'cmonha-ui hook keepalived-stopped && ip -o address show && cmonha-ui hook resigned'
-	is "the hook has not waited for cc2" has_waited
-	eventually "it does not linger" grep -Eq "^1: lo .* $VIP/.* valid_lft 3sec preferred_lft 0sec" addresses
-	is_not "it stays on its interface" grep -q "eth1 .* $VIP/" out
-	is "the node's own address is gone" grep -q "eth1 .* ${network}101/" out
-	eventually "cc2 does not take it" holds cc2
-	is_not "it stays on lo" holds cc1 lo
+	is "the hook has waited for cc2" has_waited
+	eventually "the virtual IP lingers on lo" grep -Eq "^1: lo .* $VIP/.* valid_lft 3sec preferred_lft 0sec" addresses
+	is_not "the virtual IP leaves its interface" grep -q "eth1 .* $VIP/" out
+	is "the node keeps its own address" grep -q "eth1 .* ${network}101/" out
+	eventually "cc2 takes the virtual IP" holds cc2
+	is_not "the virtual IP leaves lo" holds cc1 lo
 	for node in cc1 cc2; do exits 0 $node cmonha-ui remove; done
 }
 hands_over 10.0.0. 24
@@ -55,7 +55,7 @@ hands_over fd00:: 64
 prepare 10.0.0. 24
 label="the main process alone is killed"
 kill -KILL "$(host exec cc1 cat /run/keepalived-cmonha-ui/keepalived.pid)"
-eventually "the VRRP process does not resign" not holds cc1
+eventually "the VRRP process resigns" not holds cc1
 exits 0 cc1 sh -c 'cmonha-ui hook keepalived-stopped && cmonha-ui hook resigned'
-eventually "cc2 does not take it" holds cc2
-is_not "it stays on lo" holds cc1 lo
+eventually "cc2 takes the virtual IP" holds cc2
+is_not "the virtual IP leaves lo" holds cc1 lo

@@ -19,9 +19,9 @@ answers() { [ "$(host exec "$1" curl -s -m 20 -o /dev/null -w '%{http_code}' htt
 lets_go() {
 	events cc1 >/dev/null
 	timeout 60 host exec cc1 env LD_PRELOAD=/usr/lib/hosts/hurry.so cmonha-ui hook stragglers &
-	eventually "no refresh is queued" host exec cc1 grep -qx "queue cmonha-ui-refresh.service" /run/systemd/events
+	eventually "a refresh is queued" host exec cc1 grep -qx "queue cmonha-ui-refresh.service" /run/systemd/events
 	exits 0 cc1 systemctl start cmonha-ui-refresh
-	is "the hook does not end" wait $!
+	is "the hook ends" wait $!
 	exits 1 cc1 test -e $former
 }
 
@@ -31,10 +31,10 @@ applies cc2 "cc1 cc2 cc3"
 
 # cc2 runs on with the file that has it; cc3 has never applied it.
 applies cc1 "cc1 cc4"
-is "cc2, which runs, is refused" answers cc2 200
-is "cc3, which does not run, is admitted" answers cc3 403
+is "cc2, which runs, is admitted" answers cc2 200
+is "cc3, which does not run, is not admitted" answers cc3 403
 exits 0 cc1 systemctl start cmonha-ui-refresh
-is "cc2, which still runs, is forgotten" host exec cc1 grep -q 10.0.0.102 $former
+is "cc2, which still runs, is remembered" host exec cc1 grep -q 10.0.0.102 $former
 
 # A node that refuses to answer runs too.
 exits 0 cc2 cmonha-ui remove
@@ -42,11 +42,11 @@ applies cc2 "cc2 cc5" cluster.virtual_router_id=52
 exits 0 cc1 curl -s -o /dev/null -w '%{http_code}' http://10.0.0.102:9201/status
 says out 403
 exits 0 cc1 systemctl start cmonha-ui-refresh
-is "cc2, which refuses, is forgotten" host exec cc1 grep -q 10.0.0.102 $former
+is "cc2, which refuses, is remembered" host exec cc1 grep -q 10.0.0.102 $former
 
 exits 0 cc2 cmonha-ui remove
 lets_go
-eventually "cc2, which is removed, is still admitted" answers cc2 403
+eventually "cc2, which is removed, is no longer admitted" answers cc2 403
 
 # The former port of the check stays open until the other node has the new one.
 applies cc1 "cc1 cc2"
@@ -54,7 +54,7 @@ applies cc2 "cc1 cc2"
 applies cc1 "cc1 cc2" check.port=9301
 for port in 9201 9301; do exits 0 cc2 curl -fs -o /dev/null http://10.0.0.101:$port/status; done
 exits 0 cc1 stat -c %a $former /etc/systemd/system/cmonha-ui-check-former.socket /etc/systemd/system/cmonha-ui-check-former.service
-is "their modes are $(xargs <out)" test "$(xargs <out)" = "644 644 644"
+is "their modes are 644" test "$(xargs <out)" = "644 644 644"
 exits 0 cc1 systemctl is-enabled cmonha-ui-check-former.socket
 applies cc2 "cc1 cc2" check.port=9301
 lets_go

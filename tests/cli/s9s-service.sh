@@ -24,7 +24,7 @@ for node in $NODES; do host exec "$node" mv /etc/s9s.conf /etc/s9s.away; done
 habit ping=no-role follower-login=redirect pool-id=shared
 for node in $NODES; do run_unit "$node"; done
 label="with a shared pool_id, and s9s without a login"
-eventually "no pool is assumed" all_report '.controller.mode == "pool" and .shown'
+eventually "a pool is assumed" all_report '.controller.mode == "pool" and .shown'
 exits 1 cc1 cmonha-ui status
 says out "the controllers are only assumed to be a pool, since s9s tells no role (s9s has no user and password"
 says out "for a pool set source = rpc"
@@ -35,23 +35,23 @@ for node in $NODES; do
 	[ "$node" != cc3 ] || host exec cc3 sed -i s/s9s-secret/mistyped/ /etc/s9s.away
 	host exec "$node" mv /etc/s9s.away /etc/s9s.conf
 done
-eventually "cc1 does not lead" reports cc1 '.role == "leader" and .source == "s9s"'
-eventually "the warning stays" all_report '.controller.mode != "pool" and all(.problems[]; .kind != "mode-assumed")'
-eventually "cc3 is not refused" reports cc3 '.s9s.refusals == 1'
+eventually "cc1 leads" reports cc1 '.role == "leader" and .source == "s9s"'
+eventually "the warning ends" all_report '.controller.mode != "pool" and all(.problems[]; .kind != "mode-assumed")'
+eventually "cc3 is refused" reports cc3 '.s9s.refusals == 1'
 
 # No ping tells the leader of its rival.
 label="with a second controller that claims to lead"
 sim cc2 fault claim-leader >/dev/null
-for node in cc1 cc2; do eventually "$node is still believed" reports "$node" '.reason == "two-leaders"'; done
+for node in cc1 cc2; do eventually "$node is no longer believed" reports "$node" '.reason == "two-leaders"'; done
 sim cc2 fault none >/dev/null
-eventually "cc1 is not believed again" reports cc1 '.role == "leader"'
+eventually "cc1 is believed again" reports cc1 '.role == "leader"'
 
 host power-off cc2 >/dev/null
 NODES='cc1 cc3'
 label="with one node refused and one silent"
 asks_again cc1
 asks_again cc1
-eventually "cc1 does not lead" leads cc1
+eventually "cc1 leads" leads cc1
 set_password cc3 s9s-secret
 
 # Without root the hosts have no second user.
@@ -67,7 +67,7 @@ else
 	skip "s9s_home: needs root"
 fi
 
-is "the unit is stopped with the target" not host exec cc3 grep -q '^PartOf' /usr/lib/systemd/system/cmonha-ui-s9s.service
+is "the unit outlives the target" not host exec cc3 grep -q '^PartOf' /usr/lib/systemd/system/cmonha-ui-s9s.service
 exits 0 cc3 systemctl stop cmonha-ui-s9s.service cmonha-ui-keepalived.service
 exits 0 cc3 sh -c 'kill -STOP "$(systemctl show --property=MainPID cmonha-ui-watch.service)" && : >/run/systemd/events'
 exits 0 cc3 systemctl stop cmonha-ui-watch.service
@@ -75,6 +75,6 @@ run_unit cc3
 configure cc3 'cc1 cc2 cc3' ui.forward=81:443 ui.client_connections=777
 exits 0 cc3 cmonha-ui apply --no-start
 label="without a watcher, and after a change of the cluster file"
-eventually "the leadership cannot be moved" host lead cc3
-eventually "cc3 does not lead" leads cc3
+eventually "the leadership moves" host lead cc3
+eventually "cc3 leads" leads cc3
 asks_again cc3

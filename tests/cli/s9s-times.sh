@@ -12,22 +12,22 @@ serve_on_three
 install_s9s
 for node in $NODES; do set_password "$node" mistyped; done
 habit ping=no-role follower-login=redirect suspends=yes delay=200
-eventually "not every check needs s9s" all_report .s9s.needed
+eventually "every check needs s9s" all_report .s9s.needed
 for node in $NODES; do host exec "$node" systemctl start cmonha-ui-s9s.service & done
 wait
 label="three nodes start together with a wrong password"
-eventually "not every node names the refusal" all_report '.explanation | test("CMON refused its login on cc")'
+eventually "every node names the refusal" all_report '.explanation | test("CMON refused its login on cc")'
 have_failed 2
 
 habit delay=0
 for node in cc3 cc2 cc1; do set_password "$node" s9s-secret; done
-eventually "cc1 does not lead" leads cc1
-eventually "not every node has a role" all_report '.role != "unknown"'
+eventually "cc1 leads" leads cc1
+eventually "every node has a role" all_report '.role != "unknown"'
 
 host power-off cc1 >/dev/null
 NODES='cc2 cc3'
 label="the leader's node loses power"
-eventually "no controller is elected" host leader
+eventually "a controller is elected" host leader
 elected=$(now)
-eventually "the new leader is not known" leads "$(host leader)"
-is "users are served $(($(now) - elected)) ms after the election" test $(($(now) - elected)) -le 5000
+eventually "the new leader is known" leads "$(host leader)"
+is "users are served within 5 s of the election" test $(($(now) - elected)) -le 5000

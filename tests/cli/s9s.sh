@@ -18,11 +18,11 @@ habit ping=no-role follower-login=redirect suspends=yes
 exits 0 cc1 cmonha-ui apply
 says err "nobody can be served at the virtual IP, because no controller is known to lead. cc1 says: The controller's reply contains no role."
 label="without s9s"
-eventually "users are sent to a node" all_report '.shown == false'
+eventually "users are sent to no node" all_report '.shown == false'
 for node in $NODES; do
-	eventually "the web UI of $node is left without its controller" own_controller_answers "$node"
+	eventually "the web UI of $node keeps its controller" own_controller_answers "$node"
 done
-is "a check takes its own controller for the leader" all_report '.web_ui.reaches_leader == false'
+is "no check takes its own controller for the leader" all_report '.web_ui.reaches_leader == false'
 
 # One after the other: the bound for nodes that start together needs a quick machine, and is in s9s-times.sh.
 install_s9s
@@ -30,7 +30,7 @@ for node in $NODES; do set_password "$node" mistyped; done
 for pair in cc1/cc1 cc2/cc2 'cc3/cc1, cc2'; do
 	run_unit "${pair%/*}"
 	label="with a wrong password on all nodes"
-	eventually "${pair%/*} does not name the refusal" is_stopped_by "${pair%/*}" "${pair#*/}"
+	eventually "${pair%/*} names the refusal" is_stopped_by "${pair%/*}" "${pair#*/}"
 done
 exits 1 cc1 cmonha-ui status
 says out 'the credentials are wrong, or the account is suspended'
@@ -53,18 +53,18 @@ for node in $NODES; do exits 0 "$node" systemctl stop cmonha-ui-s9s.service; don
 for node in $NODES; do host exec "$node" sh -c 'rm /run/cmonha-ui/s9s*'; done
 for node in $NODES; do run_unit "$node"; done
 label="after an edit of other settings, an apply, a verify and a new start"
-eventually "not every node names the refusal" all_report '.explanation | test("CMON refused its login on cc")'
+eventually "every node names the refusal" all_report '.explanation | test("CMON refused its login on cc")'
 have_failed 2
 
 label="with the right password on cc1 and cc3, which only root can read"
 set_password cc3 s9s-secret
 asks_again cc3
 set_password cc1 s9s-secret
-eventually "cc1 does not lead" leads cc1
-eventually "cc3 stays stopped" reports cc3 '.role == "follower"'
-is "cc2 has forgotten its refusal" reports cc2 '.s9s.refusals == 1'
+eventually "cc1 leads" leads cc1
+eventually "cc3 finds its role again" reports cc3 '.role == "follower"'
+is "cc2 remembers its refusal" reports cc2 '.s9s.refusals == 1'
 set_password cc2 s9s-secret
-eventually "cc2 stays stopped" reports cc2 '.role == "follower" and .s9s.refusal == null'
+eventually "cc2 finds its role again" reports cc2 '.role == "follower" and .s9s.refusal == null'
 have_failed 2
 on cc2 cmonha-ui verify
 says out 'controller of cc1: CMON HA, role "leader" by s9s, replies in'
@@ -76,13 +76,13 @@ until is_suspended >/dev/null; do
 	host exec cc1 curl -sk -d '{"operation":"authenticateWithPassword","user_name":"admin","password":"wrong"}' \
 		-o /dev/null https://127.0.0.1:9501/v2/auth || break
 done
-eventually "the leader's node goes on" reports cc1 '.s9s.refusals == 1'
+eventually "the leader's node reports one refusal" reports cc1 '.s9s.refusals == 1'
 exits 1 cc1 cmonha-ui retry-s9s
 says err "the login of s9s was not accepted: CMON refused its login on cc1"
 sim cc1 password admin s9s-secret >/dev/null
 for node in $NODES; do exits 0 "$node" cmonha-ui retry-s9s; done
-eventually "cc1 does not lead" leads cc1
-eventually "a refusal is left" all_report '.s9s.refusals == 0 and .role != "unknown"'
+eventually "cc1 leads" leads cc1
+eventually "no refusal is left" all_report '.s9s.refusals == 0 and .role != "unknown"'
 
 exits 0 cc3 cmonha-ui remove
 exits 3 cc3 systemctl is-active cmonha-ui-s9s.service

@@ -12,9 +12,9 @@ reports() {
 	label="cmonhachk --json $*"
 	"$check" --json "$@" >out 2>err </dev/null
 	status=$?
-	is "exit status $status, not $wanted" test "$status" -eq "$wanted"
+	has_exited "$wanted"
 	"$repository/tests/validate" "$schema" out 2>err
-	is "the report is not as the schema says" test $? -eq 0
+	is "the report is as the schema says" test $? -eq 0
 }
 
 { cat good.conf && printf '[node p]\naddress = 10.0.0.104\nroles = proxy\n'; } >proxy.conf
@@ -23,7 +23,7 @@ printf '{"schema": 1}\n' >old
 case $? in
 77) skip "reports against the schema: python3-jsonschema 4 is not installed" ;;
 1)
-	ok
+	ok "the schema refuses an incomplete report"
 	reports 2 --config proxy.conf --node p
 	says out '"reason": "not-a-controller"'
 	says out '"units": {'
@@ -34,19 +34,19 @@ case $? in
 	reports 2 --source s9s
 	says out '"roles": null'
 	;;
-*) fail "the schema is no schema" "$(head -n 3 err)" ;;
+*) fail "the schema refuses an incomplete report" ;;
 esac
 
 served /metrics --config "$here/proxy.conf" --node p
 says headers "HTTP/1.1 200 OK"
 says headers "Content-Type: application/openmetrics-text; version=1.0.0; charset=utf-8"
 says out 'cmonha_reason{cmonha_reason="not-a-controller"} 1'
-is "the last line is not # EOF" test "$(tail -n 1 out)" = "# EOF"
+is "the last line is the mark EOF" test "$(tail -n 1 out)" = "# EOF"
 "$repository/tests/openmetrics" out 2>err
 case $? in
 77) skip "/metrics as OpenMetrics: python3-prometheus-client is not installed" ;;
-0) ok ;;
-*) fail "/metrics is not OpenMetrics" "$(tail -n 3 err)" ;;
+0) ok "/metrics is OpenMetrics" ;;
+*) fail "/metrics is OpenMetrics" ;;
 esac
 samples() { sed '/^#/d; s/ [^ ]*$//' out; }
 open=$(samples)
@@ -54,11 +54,11 @@ export ACCEPT='text/plain;version=0.0.4'
 served /metrics --config "$here/proxy.conf" --node p
 unset ACCEPT
 says headers "Content-Type: text/plain; version=0.0.4; charset=utf-8"
-is "the two formats have other samples" test "$(samples)" = "$open"
+is "the two formats have the same samples" test "$(samples)" = "$open"
 if ! command -v promtool >/dev/null; then
 	skip "/metrics by promtool: prometheus is not installed"
 elif promtool check metrics <out >err 2>&1 && ! [ -s err ]; then
-	ok
+	ok "promtool accepts /metrics"
 else
-	fail "promtool check metrics" "$(cat err)"
+	fail "promtool accepts /metrics"
 fi

@@ -23,10 +23,10 @@ exits 0 cc1 cmonha-ui apply
 says out "the UI is at http://$VIP:81/"
 # keepalived comes last, so that the virtual IP never arrives before HAProxy serves.
 on cc1 grep -E '^start cmonha-ui-(haproxy|keepalived)' /run/systemd/events
-is "keepalived was started before HAProxy" test "$(xargs <out)" = "start cmonha-ui-haproxy.service start cmonha-ui-keepalived.service"
+is "HAProxy is started before keepalived" test "$(xargs <out)" = "start cmonha-ui-haproxy.service start cmonha-ui-keepalived.service"
 exits 0 cc1 grep -qx 'queue cmonha-ui-follow.path' /run/systemd/events
 did cc1 start "$all"
-eventually "cc1 does not get the virtual IP" holds cc1
+eventually "cc1 gets the virtual IP" holds cc1
 exits 0 cc1 cmonha-ui apply
 did cc1
 exits 0 cc1 cmonha-ui apply --upgrade
@@ -45,7 +45,7 @@ exits 0 cc1 curl -s -o /dev/null http://10.0.0.101:9602/
 printf 'admin first\nstats second\n' | put cc1 /etc/cmonha-ui/stats.passwords
 exits 0 cc1 cmonha-ui apply
 did cc1 reload haproxy
-eventually "HAProxy's previous worker does not end" has_one_worker cc1
+eventually "HAProxy's previous worker ends" has_one_worker cc1
 exits 0 cc1 curl -fs -o /dev/null -u stats:second "http://10.0.0.101:9602/;csv"
 exits 22 cc1 curl -fs -o /dev/null -u stats:first "http://10.0.0.101:9602/;csv"
 
@@ -80,14 +80,14 @@ did cc1 stop leader disable leader reload "haproxy keepalived"
 host exec cc1 sed -i '/^address = 10.0.0.101/a roles = controller' $CONF
 exits 0 cc1 cmonha-ui apply --force
 did cc1 stop "haproxy keepalived" disable "haproxy keepalived"
-is_not "the virtual IP stays" holds cc1
+is_not "the virtual IP leaves cc1" holds cc1
 
 alone cc1
 exits 0 cc1 cmonha-ui apply
 events cc1 >/dev/null
 exits 0 cc1 cmonha-ui remove
 did cc1 stop "$all" disable "$all"
-is_not "the virtual IP stays" holds cc1
+is_not "the virtual IP leaves cc1" holds cc1
 exits 0 cc1 systemctl is-active cmon
 exits 0 cc1 find /etc/cmonha-ui /etc/systemd/system /var/lib/cmonha-ui ! -type d ! -name cmon.service ! -name lock
-is "it leaves: $(xargs <out)" test "$(cat out)" = $CONF
+is "only the cluster file is left" test "$(cat out)" = $CONF

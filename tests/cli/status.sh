@@ -21,7 +21,7 @@ expect 0 apply --root "$here/image" --node p
 expect 1 status --root "$here/image" --node p
 silent err
 # The cause and what to do come first, and what follows from it is left out.
-is "it begins with a problem" test "$(head -n 1 out | cut -d: -f1)" = problem
+is "it does not begin with a problem" test "$(head -n 1 out | cut -d: -f1)" = problem
 says out 'problem: xinetd.service, '
 says out 'are not running: run "systemctl start xinetd cmonha-ui.target"'
 says out "node p, cluster file "
@@ -67,7 +67,7 @@ expect 1 status --json --root "$here/image" --node p
 says out '"well": false'
 says out '"page": "http://10.0.0.104:9600/"'
 sed -n 's/^  "\([a-z_]*\)": .*/\1/p' out | sort | tr '\n' ' ' >keys
-is "the keys are $(cat keys)" test "$(cat keys)" = "applied checksum drain files_differing node page problems rpc_urls services shared_login urls version vips warnings well "
+is "the JSON has the expected members" test "$(cat keys)" = "applied checksum drain files_differing node page problems rpc_urls services shared_login urls version vips warnings well "
 { cat applied.conf && printf '[ui]\ncertificate = /etc/ui.pem\n'; } >secure.conf
 expect 1 status --json --root "$here/image" --node p --config secure.conf
 says out '"page": "https://10.0.0.104:9600/"'

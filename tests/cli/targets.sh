@@ -14,7 +14,7 @@ roles = proxy
 END
 expect 0 targets --config good.conf
 silent err
-targets_are() { is "they are $(cat out)" test "$(jq -c '[.[] | [.targets[0], .labels.cluster, .labels.node]]' out)" = "$1"; }
+targets_are() { is "the targets have the expected addresses and labels" test "$(jq -c '[.[] | [.targets[0], .labels.cluster, .labels.node]]' out)" = "$1"; }
 if command -v jq >jq 2>&1; then
 	targets_are '[["10.0.0.101:9201","10.0.0.200","cc1"],["10.0.0.102:9201","10.0.0.200","cc2"],["10.0.0.103:9201","10.0.0.200","cc3"]]'
 	expect 0 targets --config six.conf
@@ -39,7 +39,7 @@ cp "$repository/conf/monitoring/rules.yml" prometheus/cmonha-ui
 "$tool" targets --config six.conf >prometheus/cmonha-ui/two.json
 if command -v promtool >jq 2>&1; then
 	promtool check config prometheus/prometheus.yml >out 2>err
-	is "promtool: $(cat out err)" test $? -eq 0
+	is "promtool accepts it" test $? -eq 0
 	says out "SUCCESS"
 else
 	skip "targets by promtool: prometheus is not installed"

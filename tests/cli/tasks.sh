@@ -30,8 +30,8 @@ works_at() {
 }
 is_well() { host exec cc1 cmonha-ui status --cluster >out 2>err; }
 all_work() {
-	eventually "the cluster has a problem" is_well || cat out
-	for each; do eventually "no user can work at $each" works_at "$each"; done
+	eventually "the cluster has no problem" is_well || cat out
+	for each; do eventually "a user can work at $each" works_at "$each"; done
 }
 start_web_ui() {
 	exits 0 "$1" systemctl start cmon-proxy
@@ -55,7 +55,7 @@ for node in cc3 cc2 cc1; do
 	exits 0 "$node" systemctl start cmonha-ui-follow.service
 	exits 0 "$node" systemctl start cmon
 	start_web_ui "$node"
-	eventually "$node does not report its web UI" reports "$node" 'any(.problems[]; .kind == "not-following")'
+	eventually "$node reports its web UI" reports "$node" 'any(.problems[]; .kind == "not-following")'
 	exits 0 "$node" cmonha-ui apply
 	exits 0 "$node" cmonha-ui undrain
 	all_work "$node"
@@ -64,7 +64,7 @@ done
 
 # Replace a dead node. The new host has the package and ClusterControl, and neither a cluster file nor a certificate.
 host power-off cc3 >/dev/null
-eventually "no user can work without cc3" works_at cc1
+eventually "a user can work without cc3" works_at cc1
 exits 0 cc1 cmonha-ui apply --cluster --skip cc3
 rm -rf "${HOSTS:?}/cc3"
 LAB_UI=ccmgr host up cc3
@@ -74,7 +74,7 @@ exits 0 cc3 systemctl start cmon
 all_work cc1 cc2 cc3
 
 # Remove a node, which leads: its controller goes first.
-eventually "cc3 does not become the leader" host lead cc3
+eventually "cc3 becomes the leader" host lead cc3
 exits 0 cc3 systemctl stop cmon
 exits 0 cc3 cmonha-ui remove
 host exec cc1 cat "$CONF" >three.conf
@@ -85,8 +85,8 @@ all_work cc1 cc2
 # Add a node: its controller comes last, and may lead at once.
 put cc1 "$CONF" <three.conf
 exits 0 cc1 cmonha-ui apply --cluster
-eventually "no user can work while the new controller is stopped" works_at cc1
+eventually "a user can work while the new controller is stopped" works_at cc1
 exits 0 cc3 systemctl start cmon
-eventually "cc3 does not become the leader" host lead cc3
+eventually "cc3 becomes the leader" host lead cc3
 all_work cc1 cc2 cc3
 exits 0 cc1 cmonha-ui verify

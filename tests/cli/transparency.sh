@@ -7,9 +7,10 @@
 
 # compare [OPTION]: the program is the web UI and the controller too.
 compare() {
-	eventually "cc1 does not get the virtual IP" holds cc1
+	eventually "cc1 gets the virtual IP" holds cc1
 	# shellcheck disable=SC2086 # words
-	is "the comparison has stopped" host exec cc1 python3 -EsB "$repository/tests/cli/comparison" ${COMPARISON:-} "$@" $PEM
+	host exec cc1 python3 -EsB "$repository/tests/cli/comparison" ${COMPARISON:-} "$@" $PEM
+	is "the comparison runs to its end" test $? -eq 0
 }
 
 PEM=/etc/cmonha-ui/certificate.pem

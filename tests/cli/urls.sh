@@ -10,8 +10,8 @@ for node in cc1 cc2; do host exec $node systemctl start cmon; done
 alone cc1
 exits 0 cc1 sed -i '/^forward/d' "$CONF"
 exits 0 cc1 cmonha-ui apply
-eventually "cc1 does not get the virtual IP" holds cc1
-eventually "cc1 does not serve" reports cc1 '.vrrp.state == "master" and .role == "leader" and any(.haproxy.servers[]; .state == "up")'
+eventually "cc1 gets the virtual IP" holds cc1
+eventually "cc1 serves" reports cc1 '.vrrp.state == "master" and .role == "leader" and any(.haproxy.servers[]; .state == "up")'
 exits 0 cc1 cmonha-ui status
 says out "http://$VIP:81/"
 lacks out https:

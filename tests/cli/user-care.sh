@@ -15,12 +15,12 @@ with ssl._create_unverified_context().wrap_socket(socket.create_connection((sys.
     connection.recv(1)' "$VIP" >connected
 		: >closed
 	} 2>/dev/null &
-	eventually "the connection is not made" test -s connected
-	eventually "the connection is not reported" reports "$(host vip)" '[.haproxy.servers[].sessions] | add > 0'
+	eventually "the connection is made" test -s connected
+	eventually "the connection is reported" reports "$(host vip)" '[.haproxy.servers[].sessions] | add > 0'
 }
 reload() {
 	exits 0 "$(host vip)" systemctl reload cmonha-ui-haproxy
-	eventually "no worker keeps the connection" reports "$(host vip)" '.haproxy.old_workers == 1'
+	eventually "a former worker keeps the connection" reports "$(host vip)" '.haproxy.old_workers == 1'
 }
 serves() { reports "$1" '[.haproxy.servers[].state == "up"] | length > 0 and all'; }
 remembers_users() { ask_haproxy "$1" 'show table web_81_servers' | grep -q key=; }
@@ -33,25 +33,25 @@ for node in cc1 cc2 cc3; do
 	exits 0 "$node" sed -i '/^forward/d' "$CONF"
 done
 for node in cc1 cc2 cc3; do exits 0 "$node" cmonha-ui apply; done
-for node in cc1 cc2 cc3; do eventually "$node does not serve" serves "$node"; done
-eventually "no node has the virtual IP" sh -c 'host vip | grep -q .'
+for node in cc1 cc2 cc3; do eventually "$node serves" serves "$node"; done
+eventually "a node has the virtual IP" sh -c 'host vip | grep -q .'
 
 # The table goes from worker to worker, and is emptied when the virtual IP leaves.
 connect
 reload
 holder=$(host vip)
-eventually "the next worker does not know the user's node" remembers_users "$holder"
+eventually "the next worker knows the user's node" remembers_users "$holder"
 
 # The user is on cc1, which stops serving while its web UI lives on.
 absent closed
 exits 0 cc1 systemctl stop cmonha-ui-leader
-eventually "the former worker keeps the user on a node that is down" test -e closed
+eventually "the former worker lets the user leave a node that is down" test -e closed
 exits 0 cc1 systemctl start cmonha-ui-leader
-for node in cc1 cc2 cc3; do eventually "$node does not serve again" serves "$node"; done
+for node in cc1 cc2 cc3; do eventually "$node serves again" serves "$node"; done
 
-is "the table is empty too early" remembers_users "$holder"
+is "the table still has the user" remembers_users "$holder"
 exits 0 "$holder" cmonha-ui drain
-eventually "$holder remembers the user's node" not remembers_users "$holder"
+eventually "$holder forgets the user's node" not remembers_users "$holder"
 
 # A long time without a leader closes the connections of both workers.
 connect
@@ -59,5 +59,5 @@ reload
 first=$!
 connect
 for node in cc2 cc3; do exits 0 "$node" systemctl stop cmon; done
-eventually "a connection of the former worker stays open" not kill -0 "$first"
-eventually "a connection stays open" not kill -0 $!
+eventually "the connections of the former worker are closed" not kill -0 "$first"
+eventually "the connections are closed" not kill -0 $!

@@ -22,16 +22,16 @@ if ! command -v watch >/dev/null || ! command -v script >/dev/null || ! unshare 
 else
 	chmod +x watch
 	on_terminal xterm status --cluster --watch --config good.conf --node cc1
-	is "exit status $status is not that of watch(1)" test "$status" -eq 3
+	is "the exit status is that of watch(1)" test "$status" -eq 3
 	says out "--interval=1 --differences --exec $(realpath "$tool") status --cluster --config=good.conf"
 	on_terminal xterm status --cluster --watch --config bad.conf
-	is "exit status $status, not 78" test "$status" -eq 78
+	is "the exit status is 78" test "$status" -eq 78
 	on_terminal dumb status --cluster --watch --config good.conf
-	is "exit status $status, not 64" test "$status" -eq 64
+	is "the exit status is 64" test "$status" -eq 64
 	says out "see TERM"
 	chmod -x watch
 	on_terminal xterm status --cluster --watch --config good.conf
-	is "exit status $status, not 69" test "$status" -eq 69
+	is "the exit status is 69" test "$status" -eq 69
 	says out "install the package procps"
 fi
 
@@ -42,11 +42,11 @@ elif ! [ -x /usr/bin/python3 ]; then
 else
 	label="status --cluster, nodes that are off"
 	unshare --map-root-user --net /usr/bin/python3 "$repository/tests/cli/off.py" "$tool" >verdicts 2>err
-	is "the test program failed" test $? -eq 0
+	is "the test program runs to its end" test $? -eq 0
 	while read -r verdict words; do
 		case $verdict in
-		ok) ok ;;
-		FAIL) fail "$label" "$words" ;;
+		ok) ok "$words" ;;
+		FAIL) fail "$words" ;;
 		esac
 	done <verdicts
 	lines verdicts 6

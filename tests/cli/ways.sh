@@ -11,17 +11,17 @@ WAYS='[.problems[] | select(.kind == "way")]'
 # is_broken HOST WORDS OF-USERS: that is its only broken way.
 is_broken() {
 	label="$1: $2"
-	eventually "it is not reported" reports "$1" "$WAYS | length == 1 and (.[0] | (.text | contains(\"$2\")) and .way_of_users == $3)" ||
+	eventually "$1 reports: $2" reports "$1" "$WAYS | length == 1 and (.[0] | (.text | contains(\"$2\")) and .way_of_users == $3)" ||
 		reported "$1" "$WAYS"
 }
 # remedy HOST: runs the command that it names.
 remedy() { exits 0 "$1" sh -c "$(reported "$1" "${WAYS}[0].remedy" | jq -r . | cut -d '"' -f 2)"; }
-all_whole() { for node in $NODES; do eventually "$node stays broken" reports "$node" "$WAYS == []" || reported "$node" "$WAYS"; done; }
-all_up() { for node in $NODES; do eventually "not all are up at $node" reports "$node" '[.haproxy.servers[].state == "up"] | any and all'; done; }
+all_whole() { for node in $NODES; do eventually "$node recovers" reports "$node" "$WAYS == []" || reported "$node" "$WAYS"; done; }
+all_up() { for node in $NODES; do eventually "all servers are up at $node" reports "$node" '[.haproxy.servers[].state == "up"] | any and all'; done; }
 # counted HOST FRONTEND: its connections so far. await_rounds HOST FRONTEND: until two more probes have come there.
 counted() { ask_haproxy "$1" 'show stat' | awk -F, -v name="cmonha_ui_$2" '$1 == name && $2 == "FRONTEND" { print $8 }'; }
 exceeds() { [ "$(counted "$1" "$2")" -gt "$3" ]; }
-await_rounds() { eventually "no probes arrive at $2" exceeds "$1" "$2" $(($(counted "$1" "$2") + 1)); }
+await_rounds() { eventually "probes arrive at $2" exceeds "$1" "$2" $(($(counted "$1" "$2") + 1)); }
 # traces HOST: what a user or a refusal would change.
 traces() {
 	ask_haproxy "$1" 'show stat' | awk -F, '$2 ~ /^cc/ { print $1, $2, $8 } $2 == "FRONTEND" { print $1, $11 }'
@@ -58,14 +58,14 @@ label="probes without a certificate"
 traces cc1 >before
 await_rounds cc1 83
 traces cc1 >after
-is "they count as users or refusals: $(diff before after)" cmp -s before after
-for node in $NODES; do is "$node has a false alarm" reports "$node" "$WAYS == []"; done
+is "probes count neither as users nor as refusals" diff before after
+for node in $NODES; do is "$node has no false alarm" reports "$node" "$WAYS == []"; done
 host exec cc1 rm "$CHROOT/leader/rpc.sock"
 host exec cc2 rm "$CHROOT/leader/rpc.sock"
 ask_haproxy cc3 'disable frontend cmonha_ui_83' >out
 is_broken cc1 "rpc_address is broken" false
 is_broken cc3 "port 83 is broken" false
-is "a node without the virtual IP probes rpc_address" test "$(counted cc2 rpc)" -eq 0
+is "no node without the virtual IP probes rpc_address" test "$(counted cc2 rpc)" -eq 0
 remedy cc1
 remedy cc3
 exits 0 cc2 systemctl restart cmonha-ui-leader.service
@@ -76,11 +76,11 @@ label="probes with a certificate"
 traces cc1 >before
 await_rounds cc1 81_nodes
 traces cc1 >after
-is "they count as users or refusals: $(diff before after)" cmp -s before after
-for node in $NODES; do is "$node has a false alarm" reports "$node" "$WAYS == []"; done
-is "they are recent users: $(reported cc2 .haproxy.servers | jq -c)" reports cc2 '[.haproxy.servers[].recent] | add == 0'
+is "probes count neither as users nor as refusals" cmp -s before after
+for node in $NODES; do is "$node has no false alarm" reports "$node" "$WAYS == []"; done
+is "probes are no recent users" reports cc2 '[.haproxy.servers[].recent] | add == 0'
 for _ in 1 2 3; do exits 0 client curl -skf -m 20 https://10.0.0.102:81/node.txt; done
-eventually "three requests are not recent" reports cc2 '[.haproxy.servers[].recent] | add == 3'
+eventually "three requests are recent" reports cc2 '[.haproxy.servers[].recent] | add == 3'
 on cc1 cmonha-ui status
 says out "RPC address https://$VIP:"
 says out "certificate valid until $(date -u -d "$(openssl x509 -in ui.pem -noout -enddate | cut -d = -f 2)" '+%F %T')"
@@ -98,8 +98,8 @@ says out "cc1: the shared login is broken"
 host exec cc1 curl -s -m 20 http://127.0.0.1:9201/metrics >out
 says out 'cmonha_problems{kind="way"} 1'
 label="a login service that hangs"
-eventually "it is not restarted" has_other_login cc2 "$hung"
-is "its restart is not told" reports cc2 'any(.notes[]; .kind == "restarted")'
+eventually "the login service is restarted" has_other_login cc2 "$hung"
+is "its restart is reported" reports cc2 'any(.notes[]; .kind == "restarted")'
 remedy cc1
 exits 0 cc3 cmonha-ui apply
 says out "started cmonha-ui-login.socket"
@@ -109,7 +109,7 @@ host exec cc1 rm "$CHROOT/leader/attempt.sock"
 host exec cc2 rm "$CHROOT/81-secure.sock"
 host exec cc3 rm "$CHROOT/pinned.sock"
 is_broken cc1 "the leader port 10001 is broken" true
-is "users of other proxies are not said to suffer" reports cc1 "${WAYS}[0].of_all_proxies"
+is "users of other proxies are said to suffer" reports cc1 "${WAYS}[0].of_all_proxies"
 is_broken cc2 "HTTPS at port 81 is broken" true
 is_broken cc3 "the relay to pinned controllers" false
 for node in $NODES; do remedy "$node"; done
@@ -131,4 +131,4 @@ else
 	skip "the ports of the virtual IP: nft does not work in this namespace"
 fi
 label="all of this"
-is "the virtual IP has moved" holds cc1
+is "the virtual IP has not moved" holds cc1

@@ -16,7 +16,7 @@ exits() {
 	wanted=$1
 	shift
 	on "$@"
-	is "exit status $status, not $wanted" test "$status" -eq "$wanted"
+	has_exited "$wanted"
 }
 
 # put HOST PATH: writes the standard input to that file.
@@ -29,12 +29,12 @@ put() {
 # for as long as an election takes.
 start_controllers() {
 	for each in $1; do exits 0 "$each" systemctl start cmon; done
-	eventually "cc1 does not become the leader" host lead cc1
+	eventually "cc1 becomes the leader" host lead cc1
 	for each in $1; do exits 0 "$each" systemctl start cmon-proxy; done
 	for each in $1; do await_web_ui "$each"; done
 }
 # await_web_ui HOST: its unit is active before the server has read its file and listens.
-await_web_ui() { eventually "the web UI of $1 does not start" host exec "$1" curl -sk -m 20 https://127.0.0.1/node.txt; }
+await_web_ui() { eventually "the web UI of $1 starts" host exec "$1" curl -sk -m 20 https://127.0.0.1/node.txt; }
 
 # serve_on_three: creates the hosts $NODES with controllers and web UIs, and applies a cluster file in which these follow the leader.
 serve_on_three() {
@@ -91,18 +91,6 @@ alone() {
 	configure "$target" "cc1 cc2 cc3" cluster.advert_interval=50ms cluster.lost_adverts=10 "$@"
 }
 
-# eventually WORDS COMMAND…: the command must succeed within two minutes, which only a hang takes. WORDS say what is wrong otherwise.
-eventually() {
-	words=$1 end=$(($(date +%s) + 120)) tenths=0
-	shift
-	until "$@" >/dev/null 2>&1; do
-		[ "$(date +%s)" -lt "$end" ] || { fail "$label" "$words" && return 1; }
-		# A try starts several programs, and other tests wait for the processors.
-		[ "$tenths" -eq 5 ] || tenths=$((tenths + 1))
-		sleep "0.$tenths"
-	done
-	ok
-}
 not() { ! "$@"; }
 
 # holds HOST [INTERFACE]: it has the virtual IP on eth1, or on that interface.
@@ -110,11 +98,12 @@ holds() { host exec "$1" ip -o address show dev "${2:-eth1}" | grep -qF " $VIP/"
 # record_addresses HOST: from now on the file `addresses` gets a line for each address that comes or goes there.
 record_addresses() {
 	host exec "$1" ip -o monitor address >addresses &
-	eventually "the addresses of $1 are not recorded" records_addresses "$1"
+	eventually "the addresses of $1 are recorded" records_addresses "$1"
 }
 records_addresses() { host exec "$1" sh -c 'ip address add 127.0.0.9/32 dev lo && ip address del 127.0.0.9/32 dev lo' && test -s addresses; }
 # reported HOST FILTER: prints what this filter of jq makes of its /status, and fails if that is false.
-reported() { host exec "$1" curl -s -m 20 http://127.0.0.1:9201/status | jq -e -n "input | $2"; }
+# The file HOST.reported keeps the response, which a failure then shows.
+reported() { host exec "$1" curl -s -m 20 http://127.0.0.1:9201/status | tee "$1.reported" | jq -e -n "input | $2"; }
 # reports HOST FILTER: its /status satisfies this condition.
 reports() { reported "$@" >/dev/null; }
 # has_one_worker HOST: HAProxy's previous worker, which accepts connections for a moment after a reload, has ended.
@@ -140,8 +129,8 @@ did() {
 		for unit in $2; do echo "$1 $unit"; done
 		shift 2
 	done | sort >expected
-	is "what happened to the units (+) is not what was expected (-): $(diff -U0 expected happened | sed '1,2d; /^@/d' | xargs)" \
-		cmp -s expected happened
+	is "exactly this happens to the units: $(xargs <expected | grep . || echo nothing)" \
+		diff -U0 expected happened
 }
 # events HOST: prints them, and forgets them.
 events() { host exec "$1" sh -c 'cat /run/systemd/events 2>/dev/null; : >/run/systemd/events'; }
@@ -159,6 +148,6 @@ waited() {
 	read -r paused counted <<-END
 		$(host exec "$target" sh -c 'cat /run/hurry && rm /run/hurry' || echo none none)
 	END
-	is "it gave up after $counted ms, not $1 s" test "$counted" -ge $(($1 * 1000 - 10))
-	is "it paused for $paused ms, not $1 s" test "$paused" -le $(($1 * 1000 + 600))
+	is "it waits for $1 s before it gives up" test "$counted" -ge $(($1 * 1000 - 10))
+	is "it pauses for no more than $1 s" test "$paused" -le $(($1 * 1000 + 600))
 }

@@ -3,7 +3,7 @@
 
 all_report() { for node in $NODES; do reports "$node" "$1" || return; done; }
 failed_logins() { for node in $NODES; do sim "$node" status; done | jq -s 'map(.counters.failed_logins) | add'; }
-have_failed() { is "$(failed_logins) logins have failed, not $1" test "$(failed_logins)" -eq "$1"; }
+have_failed() { is "$1 logins have failed" test "$(failed_logins)" -eq "$1"; }
 leads() { reports "$1" '.role == "leader" and .source == "s9s"' && all_report '.shown and .web_ui.reaches_leader'; }
 set_password() { host exec "$1" sed -i "s/^cmon_password.*/cmon_password = \"$2\"/" /etc/s9s.conf; }
 
@@ -18,11 +18,11 @@ install_s9s() {
 # The stand-in for systemd only queues what the watcher starts.
 was_queued() { events "$1" | grep -qx 'queue cmonha-ui-s9s.service'; }
 run_unit() {
-	eventually "the watcher of $1 does not start the unit" was_queued "$1"
+	eventually "the watcher of $1 starts the unit" was_queued "$1"
 	exits 0 "$1" systemctl start cmonha-ui-s9s.service
 }
 
 # asks_again HOST: its lister has once more run s9s, or decided not to.
 asked_at() { host exec "$1" cat /run/cmonha-ui/s9s.json | jq .asked; }
 asked_after() { [ "$(asked_at "$1")" -gt "$2" ]; }
-asks_again() { eventually "the lister of $1 has stopped" asked_after "$1" "$(asked_at "$1")"; }
+asks_again() { eventually "the lister of $1 still runs" asked_after "$1" "$(asked_at "$1")"; }
