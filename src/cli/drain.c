@@ -28,6 +28,7 @@
 #define QUERY_MS         2000
 #define KNOWN_MS         2500
 #define FOLLOW_MS        6000 /* for the watcher and keepalived, at most */
+#define SUCCESSOR_MS     4000
 #define FINISH_SECONDS   60   /* for requests, as hard-stop-after allows at a reload */
 #define FINISH_POLL_MS   20
 #define SILENT_MS        1000
@@ -161,17 +162,40 @@ wait_until_known(const struct context *context)
 	}
 }
 
+/*
+ * A HAProxy that has just started must check its servers first, and its watcher reports
+ * only once a second. A script that goes from node to node is quicker than that.
+ */
+static bool
+wait_for_successor(const struct context *context, struct answer *answers)
+{
+	clock_ms_t deadline = clock_now() + SUCCESSOR_MS;
+	bool has_told = false;
+
+	while (!judgement_has_successor(&context->cluster, answers, context->self)) {
+		if (clock_left(deadline) == 0)
+			return false;
+		if (!has_told)
+			log_info("waiting up to %d s for another proxy to become ready",
+			    SUCCESSOR_MS / 1000);
+		has_told = true;
+		poll(NULL, 0, NODE_STATE_LIFE_MS);
+		query_free(answers);
+		query_nodes(&context->cluster, QUERY_MS, -1, answers);
+	}
+	return true;
+}
+
 /* NULL, or why the node cannot be drained without harm. */
 static const char *
-find_obstacle(const struct context *context, const struct answer *answers, bool force)
+find_obstacle(const struct context *context, struct answer *answers, bool force)
 {
 	if (!service_is_active(SERVICE_KEEPALIVED))
 		return NULL;
 	if (!service_is_active(SERVICE_WATCH))
 		return "the watcher does not run: run \"systemctl start " UNIT_TARGET
 		       "\"";
-	if (!force &&
-	    !judgement_has_successor(&context->cluster, answers, context->self))
+	if (!force && !wait_for_successor(context, answers))
 		return "no other proxy is healthy, so users would lose the UI: see "
 		       "\"cmonha-ui status --cluster\", or use --force";
 	return NULL;
@@ -229,7 +253,7 @@ let_requests_finish(void)
 
 static int
 drain(const struct context *context, const struct arguments *arguments,
-    const struct answer *answers, int64_t seconds)
+    struct answer *answers, int64_t seconds)
 {
 	const char *obstacle = find_obstacle(context, answers, arguments->force);
 	const char *holder = find_holder(context, answers);

@@ -375,12 +375,14 @@ static bool
 handle_events(bool is_second)
 {
 	struct holders *holders = &now.monitor.holders;
-	bool has_news = is_second, has_changed;
+	bool has_news = is_second, has_changed, must_ask = is_second;
 
 	pass_time();
 	if (transitions_read(&now.transitions)) {
 		follow_state();
 		has_news = true;
+		/* The report must not join this state to a dead HAProxy's servers. */
+		must_ask |= now.transitions.state == VRRP_BACKUP;
 	}
 	if (now.is_controller_only)
 		return has_news;
@@ -396,7 +398,7 @@ handle_events(bool is_second)
 	/* What keeps this node back must not wait for HAProxy's answer. */
 	if (has_news || now.fitness.reason)
 		judge(LIVENESS_UNKNOWN);
-	if (is_second ||
+	if (must_ask ||
 	    (has_news && now.fitness.reason && now.liveness != LIVENESS_SILENT)) {
 		now.liveness = liveness_ask("", &now.report);
 		now.servers = liveness_of_servers(&now.report);
