@@ -24,6 +24,7 @@
 #include "programs/xinetd.h"
 #include "deploy/managed_file.h"
 #include "deploy/service.h"
+#include "vrrp/vrrp_directory.h"
 
 #define VALIDATOR_MS        15000
 #define VALIDATOR_ARGUMENTS 8
@@ -76,6 +77,8 @@ apply_validate(const struct machine *machine, const char *directory,
 	/* HAProxy tests leader.cfg together with the key that it names. */
 	int result = plan->services[SERVICE_LEADER] ? leader_key_ensure(machine) : 0;
 
+	if (plan->services[SERVICE_KEEPALIVED])
+		result |= vrrp_make_directories(machine->root);
 	FOR_EACH_FILE (file, plan) {
 		/* HAProxy also reads other files, and those may have changed. */
 		bool is_haproxy = streq(file->target, HAPROXY_CFG);

@@ -39,6 +39,7 @@ ip address add 10.0.0.101/24 dev eth1
 status=0
 (eval "$words /usr/sbin/cmonha-ui apply") </dev/null >&2 || status=$?
 find /etc/cmonha-ui /etc/systemd/system /var/lib/cmonha-ui -xtype f ! -name lock -exec stat -L -c '%n %a %u' {} + -exec cksum {} + | sort
+ls -d /run/keepalived-cmonha-ui || true
 echo "status $status"
 END
 
@@ -49,13 +50,17 @@ applied() {
 	$as_root sh inner "$here/work" "$tool" "$repository" "$1" >"$2" 2>err
 }
 
-if [ "$(id -u)" -ne 0 ] || ! command -v haproxy keepalived unshare setpriv perl >/dev/null; then
+# Given several names, "command -v" means something else in each shell.
+are_installed() { for program; do command -v "$program" >/dev/null || return; done; }
+
+if [ "$(id -u)" -ne 0 ] || ! are_installed haproxy keepalived unshare setpriv perl; then
 	skip "apply in other environments: needs root, HAProxy and keepalived"
 elif ! applied "" plain && ! grep -q '^status' plain; then
 	skip "apply in other environments: no mount namespace or overlay ($(head -n 1 err))"
 else
 	label="cmonha-ui apply on a machine"
 	says plain "status 0"
+	says plain /run/keepalived-cmonha-ui
 	says plain "/etc/cmonha-ui/keepalived.conf 640"
 	while read -r words; do
 		label="$words cmonha-ui apply"
