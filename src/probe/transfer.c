@@ -122,6 +122,17 @@ transfer_next(CURLM *multi)
 	return transfer;
 }
 
+/* From 8.17 on, libcurl reports a Location header whatever the status is. */
+const char *
+transfer_redirect(const struct transfer *transfer)
+{
+	char *url = NULL;
+
+	if (transfer->status / 100 == 3)
+		curl_easy_getinfo(transfer->easy, CURLINFO_REDIRECT_URL, &url);
+	return url;
+}
+
 void
 transfer_cancel(struct transfer *transfer)
 {

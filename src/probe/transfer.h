@@ -41,6 +41,9 @@ CURL *transfer_prepare(struct transfer *transfer, const struct endpoint *endpoin
 void transfer_perform(struct transfer *transfer);
 void transfer_start(struct transfer *transfer, CURLM *multi);
 
+/* Where its response redirects to, or NULL. Valid until the transfer is used again. */
+const char *transfer_redirect(const struct transfer *transfer);
+
 /* The next one that has ended there; NULL: no more. */
 struct transfer *transfer_next(CURLM *multi);
 

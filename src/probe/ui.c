@@ -106,7 +106,7 @@ static enum ui_answer
 read_answer(const struct transfer *request, bool tls, char *location)
 {
 	const char *bytes = text_string(&request->body.text);
-	char *url = NULL;
+	const char *url = transfer_redirect(request);
 
 	/* An alert, or a handshake, of any version from SSL 3 on. */
 	if (!request->status)
@@ -114,7 +114,6 @@ read_answer(const struct transfer *request, bool tls, char *location)
 									   : UI_SILENT;
 	if (tls)
 		return UI_TLS;
-	curl_easy_getinfo(request->easy, CURLINFO_REDIRECT_URL, &url);
 	snprintf(location, UI_LOCATION_MAX, "%s", url ? url : "");
 	return strncasecmp(location, "https://", 8) == 0 ? UI_REDIRECTS : UI_HTTP;
 }

@@ -108,13 +108,13 @@ note_page(struct verification *verification, const char *typed,
 static char *
 get(struct transfer *request, const struct endpoint *at, const char *url)
 {
-	char *location = NULL;
+	const char *location;
 
 	transfer_prepare(request, at, "/", VERIFY_MS, QUERY_LIMIT);
 	if (!at->tls || !*at->server_name)
 		curl_easy_setopt(request->easy, CURLOPT_URL, url);
 	transfer_perform(request);
-	curl_easy_getinfo(request->easy, CURLINFO_REDIRECT_URL, &location);
+	location = transfer_redirect(request);
 	return location ? copy_string(location) : NULL;
 }
 

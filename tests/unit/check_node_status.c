@@ -286,7 +286,7 @@ static const struct {
 
 START_TEST(check_reports)
 {
-	char *sum = strstr(checks[_i].check, "SUM");
+	const char *sum = strstr(checks[_i].check, "SUM");
 	char *json = sum ? format_string("%.*s%s%s", (int)(sum - checks[_i].check),
 			       checks[_i].check, planned->cluster.checksum, sum + 3)
 			 : copy_string(checks[_i].check);
