@@ -70,6 +70,18 @@ WATCH      = $(BUILD)/cmonha-ui-watch
 # The templates as they are installed. They are the same for every BUILD, and the tests read them here.
 TEMPLATES  = $(patsubst conf/%,build/%,$(wildcard conf/templates/*)) build/templates/haproxy.cfg
 
+# The units, the templates, sudoers rules and "apply --cluster" on other nodes name the installed files by their full paths.
+# fixed_at VARIABLE,PATH: refuses another value. Where /usr/sbin is a link, sbindir may be /usr/bin.
+fixed_at = $(if $(filter-out $(2) $(2:%=%/),$($(1))),$(error $(1)=$($(1)) is not supported: the units and the other nodes expect \
+           $(firstword $(2)). To install below another directory, set DESTDIR))
+ifneq ($(filter install,$(MAKECMDGOALS)),)
+$(call fixed_at,prefix,/usr)
+$(if $(filter command,$(origin PREFIX)),$(call fixed_at,PREFIX,/usr))
+$(call fixed_at,sbindir,/usr/sbin /usr/bin)
+$(call fixed_at,libexecdir,/usr/libexec)
+$(call fixed_at,datadir,/usr/share)
+endif
+
 ifneq ($(V),1)
 Q = @
 say = @printf '  %-6s %s\n' '$(1)' '$(2)';
@@ -116,7 +128,7 @@ $(WATCH): $(call object,$(WATCH_C)) $(SANITIZED) $(LIBRARY)
 
 -include $(shell find $(BUILD) -type f -name '*.d' 2>/dev/null)
 
-install: all ## Install below DESTDIR (default: this machine)
+install: all ## Install into /usr, below DESTDIR (default: this machine)
 	install -d $(DESTDIR)$(sbindir) $(DESTDIR)$(libexecdir) $(DESTDIR)$(datadir)/cmonha-ui/templates \
 	        $(DESTDIR)$(unitdir) $(DESTDIR)$(tmpfilesdir) $(DESTDIR)$(sysusersdir) \
 	        $(DESTDIR)$(firewalldir) $(DESTDIR)$(mandir)/man5 $(DESTDIR)$(mandir)/man7 \
