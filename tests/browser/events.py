@@ -4,6 +4,8 @@ An event is a generator: what it does before its `yield` is what the person may 
 happened; after it everything is put in order again, which the person must not notice either.
 """
 
+from __future__ import annotations
+
 import json
 import pathlib
 import random

@@ -1,6 +1,8 @@
 #!/usr/bin/python3
 """Tests of what the nemesis concludes: no lab, no root."""
 
+from __future__ import annotations
+
 import asyncio
 import gzip
 import json

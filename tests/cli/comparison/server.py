@@ -1,5 +1,7 @@
 """Stands for the web UI and for the controller. It records each request of a case, and replies as the case says."""
 
+from __future__ import annotations
+
 import contextlib
 import socket
 import ssl

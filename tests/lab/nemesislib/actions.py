@@ -7,6 +7,8 @@ process of a node, its systemd included.
 Every process that is killed comes back by itself, xinetd too, or that is a violation.
 """
 
+from __future__ import annotations
+
 import asyncio
 import os
 import pathlib

@@ -1,5 +1,7 @@
 """What must hold. `nemesis --rules` prints the table at the end."""
 
+from __future__ import annotations
+
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator

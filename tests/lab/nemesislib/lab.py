@@ -1,5 +1,7 @@
 """The lab as seen from this process: its command, the nodes' processes, files and simulators."""
 
+from __future__ import annotations
+
 import asyncio
 import json
 import os

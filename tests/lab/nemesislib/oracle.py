@@ -5,9 +5,10 @@ and the leader. A finding about a node is a cause only if it concerns what that 
 plays which part is taken from the history, not from the status.
 """
 
+from __future__ import annotations
+
 import re
 from collections.abc import Iterator
-from itertools import pairwise
 
 from . import truth
 from .history import NODES, Finding, History, Report
@@ -45,7 +46,8 @@ class Oracle:
             if window[0] <= one.end <= window[1] and one.outcome == "200"
             if one.node in self._leading(one.start, one.end)
         ]
-        return list(pairwise([window[0], *sorted(served), window[1]]))
+        times = sorted(served)
+        return list(zip([window[0], *times], [*times, window[1]]))
 
     def unexplained(self, outage: Span) -> float:
         """Returns the ms for which no cause was named. They add up, so a cause that flickers is no excuse."""

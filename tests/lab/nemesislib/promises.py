@@ -1,5 +1,7 @@
 """What cmonha-ui(7), FAILURES, promises while one failure lasts. Of several at once it says nothing."""
 
+from __future__ import annotations
+
 from .history import Fault
 
 SERVES, ONE_HOLDER, FORMER_LEADER, MAJORITY = "serves", "one holder", "former leader", "majority"

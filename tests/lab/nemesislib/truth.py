@@ -1,5 +1,7 @@
 """What was really so, derived from the history: spans of time, each with what held in it."""
 
+from __future__ import annotations
+
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 

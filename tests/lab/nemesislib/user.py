@@ -1,5 +1,7 @@
 """A person who is logged in at https://VIP/ and asks for the clusters, as the page of the web UI does."""
 
+from __future__ import annotations
+
 import asyncio
 import contextlib
 import gzip

@@ -1,5 +1,7 @@
 """what the nodes report: who has the VIP, who leads, which processes there are, what they log."""
 
+from __future__ import annotations
+
 import asyncio
 import json
 import os

@@ -1,5 +1,7 @@
 """The ports of the web UI server, and who is logged in."""
 
+from __future__ import annotations
+
 import argparse
 import contextlib
 import json

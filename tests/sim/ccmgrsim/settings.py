@@ -3,6 +3,8 @@
 Of YAML it knows what that server writes: maps and lists in block style, and scalars on one line.
 """
 
+from __future__ import annotations
+
 import json
 import os
 import pathlib

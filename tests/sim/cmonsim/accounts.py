@@ -6,6 +6,8 @@ keeps nobody out who can read this file; it is a lab. With --own-sessions the ke
 start, so that a session is known to one controller alone, and only while it runs.
 """
 
+from __future__ import annotations
+
 import asyncio
 import base64
 import binascii

@@ -1,5 +1,7 @@
 """The unix socket: one command per line, one JSON line back."""
 
+from __future__ import annotations
+
 import asyncio
 import json
 import os

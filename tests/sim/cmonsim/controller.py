@@ -1,5 +1,7 @@
 """What the controller says: RPC operations, from a request object to a reply object."""
 
+from __future__ import annotations
+
 import asyncio
 import contextlib
 import datetime

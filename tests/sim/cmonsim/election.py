@@ -12,6 +12,8 @@ Messages are JSON datagrams: `kind`, `term` (the sender's) and
     vote       trial, granted
 """
 
+from __future__ import annotations
+
 import asyncio
 import json
 import pathlib
@@ -123,9 +125,8 @@ class Elector(asyncio.DatagramProtocol):
         self._elected = asyncio.get_running_loop().create_future()
         self._canvass()
         try:
-            async with asyncio.timeout(self.timers.timeout):
-                await self._elected
-        except TimeoutError:
+            await asyncio.wait_for(self._elected, self.timers.timeout)
+        except asyncio.TimeoutError:
             return False
         finally:
             self._elected = None

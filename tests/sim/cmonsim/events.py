@@ -1,5 +1,7 @@
 """The event log that tests measure with, and the counters."""
 
+from __future__ import annotations
+
 import json
 import os
 import pathlib

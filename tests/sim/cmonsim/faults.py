@@ -7,6 +7,8 @@ Each fault has one stage at which it acts:
     wire      the bytes of the answer, a login's and an error's included
 """
 
+from __future__ import annotations
+
 import asyncio
 import os
 from collections.abc import Awaitable, Callable

@@ -1,5 +1,7 @@
 """Just enough HTTP/1: one request in, within limits, and one answer out."""
 
+from __future__ import annotations
+
 import asyncio
 import re
 from dataclasses import dataclass, field
@@ -73,14 +75,17 @@ async def read_request(
 ) -> Request | None:
     """The next request; None when the peer left or stayed silent for idle seconds."""
     try:
-        async with asyncio.timeout(idle):
-            head = await reader.readuntil(b"\r\n\r\n")
-            method, target, version, headers = _parse_head(head)
-            body = await reader.readexactly(_body_length(headers))
+        return await asyncio.wait_for(_read_request(reader), idle)
     except asyncio.LimitOverrunError:
         raise HttpError(431, "header too long") from None
-    except (asyncio.IncompleteReadError, TimeoutError):
+    except (asyncio.IncompleteReadError, asyncio.TimeoutError):
         return None
+
+
+async def _read_request(reader: asyncio.StreamReader) -> Request:
+    head = await reader.readuntil(b"\r\n\r\n")
+    method, target, version, headers = _parse_head(head)
+    body = await reader.readexactly(_body_length(headers))
     path, _, query = target.partition("?")
     return Request(method, path, version, headers, body, query)
 
@@ -116,9 +121,11 @@ def _body_length(headers: dict[str, str]) -> int:
 
 async def linger(reader: asyncio.StreamReader) -> None:
     """Read what still comes: closing with unread data would reset the answer away."""
+    async def discard() -> None:
+        while await reader.read(65536):
+            pass
+
     try:
-        async with asyncio.timeout(LINGER):
-            while await reader.read(65536):
-                pass
-    except TimeoutError:
+        await asyncio.wait_for(discard(), LINGER)
+    except asyncio.TimeoutError:
         pass

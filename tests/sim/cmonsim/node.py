@@ -224,8 +224,12 @@ def _fault_usages() -> str:
 def main() -> int:
     """Run one node until SIGTERM; 1 and a sentence if it cannot start."""
     settings = parse()
+
+    async def serve() -> None:
+        await Node(settings).run()  # Python 3.9 binds an Event to the loop in which it is made
+
     try:
-        asyncio.run(Node(settings).run())
+        asyncio.run(serve())
     except OSError as error:
         print(f"cmon-sim: {settings.name}: {error}", file=sys.stderr)
         return 1

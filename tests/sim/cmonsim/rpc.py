@@ -1,5 +1,7 @@
 """The controller's ports: TLS and, on loopback, plain."""
 
+from __future__ import annotations
+
 import asyncio
 import json
 import socket

@@ -1,5 +1,7 @@
 """The command line: one frozen record that everything else reads."""
 
+from __future__ import annotations
+
 import argparse
 import ipaddress
 import os

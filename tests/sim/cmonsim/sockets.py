@@ -1,5 +1,7 @@
 """Listening sockets whose connections are counted and can be cut, and their certificate."""
 
+from __future__ import annotations
+
 import asyncio
 import os
 import pathlib
@@ -11,7 +13,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from .http import HEADER_LIMIT
 
 BACKLOG = 1024
-TLS_TIMEOUT = 5.0  # seconds for a handshake, and for the peer's farewell
+TLS_TIMEOUT = 5.0  # seconds for a handshake
 OUT_OF_DESCRIPTORS_PAUSE = 0.1
 HANDSHAKE_FAILURE = bytes.fromhex("15 03 03 00 02 02 28")  # a fatal TLS alert
 
@@ -126,7 +128,7 @@ class Listener:
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         reader = asyncio.StreamReader(limit=HEADER_LIMIT)
         protocol = asyncio.StreamReaderProtocol(reader)
-        limits = {"ssl_handshake_timeout": TLS_TIMEOUT, "ssl_shutdown_timeout": TLS_TIMEOUT}
+        limits = {"ssl_handshake_timeout": TLS_TIMEOUT}
         try:
             transport, _ = await loop.connect_accepted_socket(
                 lambda: protocol, connection, ssl=self._tls, **(limits if self._tls else {})

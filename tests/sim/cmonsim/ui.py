@@ -1,5 +1,7 @@
 """The web UI's ports: a page that shows which node and which role the user has reached."""
 
+from __future__ import annotations
+
 import asyncio
 import ssl
 from collections.abc import Callable

@@ -1,6 +1,9 @@
 """Time that passes only while there is nothing else to do, so that no load of the machine shows in a test."""
 
+from __future__ import annotations
+
 import asyncio
+import contextlib
 import functools
 import selectors
 from collections.abc import Awaitable, Callable
@@ -38,7 +41,12 @@ def on_own_clock(test: Callable[[Any], Awaitable[None]]) -> Callable[[Any], None
     """For a test that is a coroutine, in a class that is an ordinary TestCase."""
     @functools.wraps(test)
     def run(case: Any) -> None:
-        with asyncio.Runner(loop_factory=Loop) as runner:
-            runner.run(test(case))  # type: ignore[arg-type]
+        with contextlib.closing(Loop()) as loop:
+            try:
+                loop.run_until_complete(test(case))
+            finally:
+                for task in asyncio.all_tasks(loop):
+                    task.cancel()
+                loop.run_until_complete(asyncio.sleep(0))
 
     return run

@@ -1,5 +1,7 @@
 """The whole program: three processes on three loopback addresses."""
 
+from __future__ import annotations
+
 import atexit
 import contextlib
 import functools

@@ -1,5 +1,7 @@
 """Electors on a network in memory, without a process or a port."""
 
+from __future__ import annotations
+
 import asyncio
 import functools
 import json

@@ -101,7 +101,7 @@ class Faults(WithCluster):
         with self.cc1.connect() as connection:
             connection.sendall(post("/v2/controller/", json.dumps(PING)))
             connection.settimeout(0.25)
-            self.assertRaises(TimeoutError, connection.recv, 1)
+            self.assertRaises(socket.timeout, connection.recv, 1)
         self.cc1.do("fault", "drip")
         with self.cc1.connect() as connection:
             began = time.monotonic()
@@ -130,7 +130,7 @@ class Faults(WithCluster):
     def test_ports(self) -> None:
         for fault, error, patience in (
             ("refuse", ConnectionRefusedError, PATIENCE), ("tls-fail", ssl.SSLError, PATIENCE),
-            ("hang-tls", TimeoutError, 0.3),
+            ("hang-tls", socket.timeout, 0.3),
         ):
             with self.subTest(fault), self.cc1.connect() as before:
                 # After an answer the server has finished its side of the handshake too.

@@ -1,5 +1,7 @@
 """Habits, and the s9s client that meets them. With LAB_S9S, that program must pass the tests of the stand-in."""
 
+from __future__ import annotations
+
 import json
 import os
 import pathlib

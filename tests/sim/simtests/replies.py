@@ -1,5 +1,7 @@
 """The recorded replies: what the public client printed of a controller's answers."""
 
+from __future__ import annotations
+
 import json
 import os
 import pathlib
