@@ -29,7 +29,7 @@
 #define KNOWN_MS         2500
 #define FOLLOW_MS        6000 /* for the watcher and keepalived, at most */
 #define SUCCESSOR_MS     4000
-#define FINISH_SECONDS   60   /* for requests, as hard-stop-after allows at a reload */
+#define FINISH_SECONDS   60 /* for requests, as hard-stop-after allows at a reload */
 #define FINISH_POLL_MS   20
 #define SILENT_MS        1000
 

@@ -143,7 +143,8 @@ read_template(const char *path, struct plan_file *file, struct problems *problem
 	if (file_read(path, FILE_LIMIT, &file->content) < 0)
 		problem_error(problems, IN_FILE(file->template),
 		    "cannot read the template: %s%s", strerror(errno),
-		    errno == ENOENT ? "; install the package, or give --templates DIR" : "");
+		    errno == ENOENT ? "; install the package, or give --templates DIR"
+				    : "");
 }
 
 /*

@@ -102,8 +102,8 @@ record_addresses() {
 }
 records_addresses() { host exec "$1" sh -c 'ip address add 127.0.0.9/32 dev lo && ip address del 127.0.0.9/32 dev lo' && test -s addresses; }
 # reported HOST FILTER: prints what this filter of jq makes of its /status, and fails if that is false.
-# The file HOST.reported keeps the response, which a failure then shows.
-reported() { host exec "$1" curl -s -m 20 http://127.0.0.1:9201/status | tee "$1.reported" | jq -e -n "input | $2"; }
+# The file HOST.reported keeps the response in one line, which a failure then shows.
+reported() { host exec "$1" curl -s -m 20 http://127.0.0.1:9201/status | sed "s/^ *//" | tr -d "\n" | tee "$1.reported" | jq -e -n "input | $2"; }
 # reports HOST FILTER: its /status satisfies this condition.
 reports() { reported "$@" >/dev/null; }
 # has_one_worker HOST: HAProxy's previous worker, which accepts connections for a moment after a reload, has ended.

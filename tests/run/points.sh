@@ -22,7 +22,7 @@ name_point() {
 show_text() {
 	[ -f "$2" ] && grep -qsI . "$2" || return 0
 	echo "      $1:"
-	awk '{ line[NR] = substr($0, 1, 4000) }
+	awk '{ line[NR] = substr($0, 1, 8000) }
 		END { for (i = 1; i <= NR; i++) if (i <= 15 || i > NR - 15) print "        " line[i]; else if (i == 16) print "        [...]" }' <"$2"
 }
 
@@ -31,7 +31,7 @@ show_text() {
 show_files() {
 	{
 		printf '%s\n' "$@" out err
-		find . -maxdepth 1 -type f -size +0 -printf '%T@ %f\n' | sort -rn | head -n 5 | cut -d ' ' -f 2-
+		find . -maxdepth 1 -type f -size +0 -mmin -60 -printf '%T@ %f\n' | sort -rn | head -n 5 | cut -d ' ' -f 2-
 	} | awk '!seen[$0]++' | while read -r shown; do show_text "$shown" "$shown"; done
 }
 

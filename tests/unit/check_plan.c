@@ -415,19 +415,19 @@ START_TEST(wrong_templates)
 }
 END_TEST
 
+#define NO_TEMPLATE                                                                       \
+	": cannot read the template: No such file or directory; install the package, or " \
+	"give --templates DIR\n"
+
 START_TEST(no_templates)
 {
 	planned = planned_site(
 	    PLANNED_CLUSTER PLANNED_NODES "roles = controller\n", "cc3", true);
 	free(planned->site.templates_packaged);
 	planned->site.templates_packaged = copy_string("/nonexistent");
-	expect_problems(
-	    "/nonexistent/watch.conf: cannot read the template: No such file or "
-	    "directory\n"
-	    "/nonexistent/cmonha-ui-check.socket: cannot read the template: No "
-	    "such file or directory\n"
-	    "/nonexistent/cmonha-ui-check.service: cannot read the template: "
-	    "No such file or directory\n");
+	expect_problems("/nonexistent/watch.conf" NO_TEMPLATE
+			"/nonexistent/cmonha-ui-check.socket" NO_TEMPLATE
+			"/nonexistent/cmonha-ui-check.service" NO_TEMPLATE);
 }
 END_TEST
 
