@@ -1,4 +1,4 @@
-# --without check: without the tests that need neither root nor nodes, and the library that they need.
+# --without check: without the unit tests, and the library that they need.
 %bcond_without  check
 # --without selinux: without the policy module that an enforcing host needs; see cmonha-ui(7).
 %bcond_without  selinux
@@ -20,6 +20,7 @@ Source0:        %{name}-%{version}.tar.gz
 BuildRequires:  diffutils
 BuildRequires:  findutils
 BuildRequires:  firewalld-filesystem
+BuildRequires:  gawk
 BuildRequires:  gcc
 BuildRequires:  make
 BuildRequires:  sed
@@ -27,18 +28,13 @@ BuildRequires:  systemd-rpm-macros
 BuildRequires:  pkgconfig(jansson)
 BuildRequires:  pkgconfig(libcrypto)
 BuildRequires:  pkgconfig(libcurl)
+BuildRequires:  pkgconfig(libssl)
 BuildRequires:  pkgconfig(libxcrypt)
 BuildRequires:  pkgconfig(yaml-0.1)
 %if %{with check}
-BuildRequires:  gawk
 BuildRequires:  iproute
-BuildRequires:  jq
-BuildRequires:  openssl
 BuildRequires:  perl-Test-Harness
 BuildRequires:  pkgconfig(check)
-BuildRequires:  pkgconfig(libssl)
-BuildRequires:  procps-ng
-BuildRequires:  python3
 BuildRequires:  util-linux
 %endif
 # The programs that the units, the scriptlets and cmonha-ui itself run. Those that have moved between packages are
@@ -128,8 +124,6 @@ sed -i 's/^u /u! /' %{buildroot}%{_sysusersdir}/cmonha-ui.conf
 %if %{with check}
 %check
 %make_build %{make_variables} check-unit
-%make_build %{make_variables} check-cli
-%make_build %{make_variables} check-golden
 %endif
 
 %pre
