@@ -6,10 +6,11 @@
 
 READY='.vrrp.state == "backup" and any(.haproxy.servers[]; .state == "up")'
 
-HOSTS_ELECTIONS=no host up cc1 cc2
-for node in cc1 cc2; do
-	exits 0 $node systemctl start cmon
-	configure $node "cc1 cc2" ui.follow=no cluster.preempt=yes check.quorum=no
+HOSTS_ELECTIONS=no host up cc1 cc2 cc3
+for node in cc1 cc2 cc3; do exits 0 $node systemctl start cmon; done
+for node in cc1 cc2 cc3; do
+	configure $node "cc1 cc2 cc3" ui.follow=no cluster.preempt=yes
+	exits 0 $node sed -i '/^\[node cc3\]/a roles = controller' "$CONF"
 	exits 0 $node cmonha-ui apply
 done
 
