@@ -143,12 +143,22 @@ prefix_unmap(struct prefix *prefix)
 	return NULL;
 }
 
+/* Nobody writes an address of 127.92.2.0/24 by mistake, as happens with 127.0.1.1. */
+static bool
+is_for_trials(const struct address *address)
+{
+	static const unsigned char network[] = {127, 92, 2};
+
+	return address->family == AF_INET &&
+	       memcmp(address_bytes(address), network, sizeof(network)) == 0;
+}
+
 const char *
 address_unusable(const struct address *address)
 {
 	const unsigned char *bytes = address_bytes(address);
 
-	if (address_is_loopback(address))
+	if (address_is_loopback(address) && !is_for_trials(address))
 		return "is a loopback address, which other nodes cannot reach";
 	if (address->family == AF_INET) {
 		if (bytes[0] == 0)

@@ -61,7 +61,10 @@ bool prefix_contains(const struct prefix *prefix, const struct address *address)
  * leaves others as they are. NULL, or why that is impossible.
  */
 const char *prefix_unmap(struct prefix *prefix);
-/* NULL, or why it cannot be the address of a host that other hosts reach. */
+/*
+ * NULL, or why it cannot be the address of a host that other hosts reach. One loopback
+ * network is accepted, so that a whole cluster can be tried on one machine.
+ */
 const char *address_unusable(const struct address *address);
 /* NULL, or why the address cannot be a host's in the network of its length. */
 const char *prefix_unusable(const struct prefix *prefix);

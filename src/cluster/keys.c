@@ -215,7 +215,9 @@ const struct key keys[] = {
 	"finds its section by it.\n"
 	"Addresses must be distinct, and all proxy nodes must use the same "
 	"address family. If any address in the file is IPv6, HAProxy and "
-	"cmonhachk listen on both families."},
+	"cmonhachk listen on both families.\n"
+	"Loopback addresses are refused, except those of 127.92.2.0/24, with which "
+	"the checks of all nodes can be tried on one machine."},
 {SECTION_NODE, "priority", key_parse_number, IN_NODE(priority), "",
 	"180, 140, 100 and so on; closer for six proxies or more", 1, 254, "NUMBER",
 	"VRRP priority: among the available proxy nodes, the highest wins an election.\n"

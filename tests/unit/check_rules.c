@@ -22,6 +22,9 @@ static const struct {
 	"f:5: [ui] stats: warning: browsers refuse to open port 6697: use another, "
 	"such as 8081\n"},
     /* Addresses. */
+    {"[cluster]\nvip = 127.92.2.200, 127.92.1.1\n" NODES,
+	"f:2: [cluster] vip: 127.92.1.1 is a loopback address, which other nodes "
+	"cannot reach\n"},
     {"[cluster]\nvip = 127.0.0.1\n" NODES,
 	"f:2: [cluster] vip: 127.0.0.1 is a loopback address, which other nodes "
 	"cannot reach\n"},
