@@ -24,7 +24,7 @@ add_repository() {
 
 setup_on_el() {
 	local setup=/srv/source/src/release/setup in_crb='^(jansson|libyaml)-devel ' id
-	tar -c -C "$LAB_DIR/../.." src/release rpm | node_exec cc3 sh -c 'mkdir /srv/source && tar -x -C /srv/source'
+	tar -c -C "$LAB_DIR/../.." src/release rpm tests/setup tests/lab/lib.sh tests/run/tap.sh | node_exec cc3 sh -c 'mkdir /srv/source && tar -x -C /srv/source'
 	target_packages el9 build | grep -vE "$in_crb" | stand_in_repository appstream
 	target_packages el9 build | grep -E "$in_crb" | stand_in_repository crb
 	add_repository appstream appstream 1
@@ -36,12 +36,25 @@ setup_on_el() {
 	for id in crb ol9_codeready_builder codeready-builder-for-rhel-9-x86_64-rpms; do
 		add_repository "$id" crb 0
 		exits 0 cc3 "$setup"
-		exits 0 cc3 rpm -q --whatprovides 'pkgconfig(jansson)' gcc make python3
+		exits 0 cc3 rpm -q --whatprovides 'pkgconfig(jansson)' gcc make perl-Test-Harness
 		! prints "$id" cc3 dnf -q repolist || wrong "$id stays enabled"
 		exits 0 cc3 setpriv --reuid 65534 "$setup" rpm repo bundle
+		exits 0 cc3 rpm -e crb
+	done
+}
+
+setup_of_tests_on_el() {
+	local purpose
+	for purpose in demo-loopback demo-hosts check; do
+		exits 0 cc3 rpm -e appstream
+		exits 0 cc3 /srv/source/tests/setup "$purpose"
+		said '^installing: .*gcc'
+		exits 0 cc3 rpm -q --whatprovides 'pkgconfig(jansson)' gcc haproxy python3
+		exits 0 cc3 setpriv --reuid 65534 /srv/source/tests/setup "$purpose"
 		exits 0 cc3 rpm -e crb
 	done
 	node_exec cc3 sh -c 'rpm -e appstream && rm /etc/yum.repos.d/appstream.repo /etc/yum.repos.d/crb.repo'
 }
 
 t_run "src/release/setup installs the BuildRequires by dnf, also from CRB under each of its names" setup_on_el
+t_run "make demo and make check install what they need by dnf" setup_of_tests_on_el
