@@ -56,12 +56,12 @@ BUILT_PARTS = BUILT=1 BUILD=$(BUILD) tests/run/parts
 PROVE = tests/run/prove
 
 check-fast: ## Run the quick tests, which need neither the lab nor root. REPEAT=N: so many times, and count what has failed
-check: ## Run check-fast and, where the machine can boot the lab, the package's life on three nodes. Installs its dependencies by apt
-check-all: ## Run check, the other lab files, upgrades, faults, browser, nemesis and linters. ONLY="PART…" of tests/parts. SAN=1: with sanitizers
-# Each includes the one before it, so of several that are named only the largest runs. SUITE: package and lab of that suite alone.
+check: ## Run the tests that do not depend on timing, and one scenario from installation through a failover to removal
+check-all: ## Run both, the lab, upgrades, faults, browser, nemesis and linters. ONLY="PART…" of tests/parts. SAN=1: with sanitizers
+# check-all includes the other two, which therefore do nothing beside it. SUITE: package and lab of that suite alone.
 check-fast check check-all:
-	@$(if $(filter $@,$(lastword $(filter $(MAKECMDGOALS),check-fast check check-all))), \
-		tests/run/prepare $@ && $(PARTS) $(or $(ONLY),$(if $(SUITE),lab versions),$@),:)
+	@$(if $(filter-out $@,$(filter check-all,$(MAKECMDGOALS))),:, \
+		tests/run/prepare $@ && $(PARTS) $(or $(ONLY),$(if $(SUITE),lab versions),$@))
 
 CHOSEN_UNIT = $(if $(ONLY),$(ONLY:%=$(BUILD)/unit/check_%),$(UNIT))
 check-unit: $(CHOSEN_UNIT) $(if $(ONLY),,$(call object,$(FUZZ_C))) ## Run the unit tests, or ONLY="NAME…" of tests/unit/check_NAME.c
@@ -121,8 +121,8 @@ screenshots: $(INSTALLED) ## Draw the picture of the README again
 	@tests/setup browser
 	@tests/hosts/run $(BUILD)/installed tests/browser/picture tests/browser/leader.png
 
-demo: ## See it live: somebody works in the web UI while nodes fail. KEEP=1 leaves the nodes up, to look around
-	@KEEP=$(KEEP) tests/lab/demo
+demo: ## See it live: somebody works in the web UI while nodes fail. KEEP=1 leaves the nodes up. FORM=hosts or loopback: a lighter form
+	@KEEP=$(KEEP) tests/demo/run
 
 EVERY ?= 1
 faults: ## Make each kind of system call of apply and remove fail once, and be the last one once; EVERY=N: one in N
@@ -158,7 +158,7 @@ bench: ## Measure against the manual setup, in one run
 
 lab-down: ## Remove the lab, whatever its state
 	@tests/lab/lab down
-	@LAB_NAME=$${LAB_NAME:-lab}2 tests/lab/lab down # the second one of `make check`
+	@LAB_NAME=$${LAB_NAME:-lab}2 tests/lab/lab down # the second one of `make check-all`
 
 # clang-tidy over one C file, with the flags that build it: `make src/cli/check.c.lint`. tests/style asks for those it lints.
 %.lint: %
