@@ -82,4 +82,8 @@ check-versions: $(INSTALLED) ## Golden files against HAProxy and keepalived of D
 	@tests/setup lab
 	@FRESH=$(FRESH) $(PROVE) 'tests/versions/run $(TOOL) $(SUITE)'
 
-.PHONY: check-bundle check-packages check-debian check-provisioning deb-old rpm-old check-upgrade check-monitoring check-install check-el check-mixed check-versions
+check-platforms: ## The package build, make demo and make check on Debian 13, on testing, and as on EL9; or ONLY="trixie forky el9"
+	@tests/setup demo-lab
+	@$(PROVE) 'tests/platforms/run $(ONLY)'
+
+.PHONY: check-platforms check-bundle check-packages check-debian check-provisioning deb-old rpm-old check-upgrade check-monitoring check-install check-el check-mixed check-versions

@@ -45,6 +45,12 @@ need_debian() {
 		"machine with Debian. Building the package and \"make check-fast\" do not need one."
 }
 
+# build_depends CONTROL: without versions and build profiles, and so with every test that the package's build runs.
+build_depends() {
+	sed -n '/^Build-Depends:/,/^[^ B]/{ s/^Build-Depends://; /^[^ ]/d; p; }' "$1" | tr ',' '\n' |
+		sed 's/[(<].*//; s/[[:space:]]//g; /^$/d'
+}
+
 case $LAB_NAME in *[!a-z0-9]*) die "LAB_NAME: small letters and digits only" ;; esac
 
 # ---------------------------------------------------------------- time
