@@ -13,7 +13,7 @@ use Tally;
 my $RUN = dirname(__FILE__);
 my $TABLE = 'tests/parts';
 my %ROOM = (cpu => 1, idle => 2, heavy => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 6);    # most of the others wait more than they compute
-my %KEYWORD = map { $_ => 1 } qw(- cpu idle heavy user root containers lab);
+my %KEYWORD = map { $_ => 1 } qw(- alone cpu idle heavy user root containers lab);
 my $ROUNDS = delete($ENV{REPEAT}) // '';    # the parts must not inherit it
 my (@sections, @parts, %named);
 my $is_full;    # nothing can start before a part ends; prove asks again after each line of output
@@ -22,7 +22,7 @@ sub read_table {
 	open(my $table, '<', $TABLE) or die "$TABLE: $!\n";
 	while (<$table>) {
 		next if /^\s*(#|$)/;
-		push(@sections, $1), next if /^\[(.*)\]$/;
+		push(@sections, [split " ", $1]), next if /^\[(.*)\]$/;
 		my ($name, $needs, $command) = /^(\S+)\s+(\S+)\s+(.+)/ or die "$TABLE:$.: write a name, its needs and a command\n";
 		my ($before, $after) = split /\*/, $name, 2;
 		for my $file (defined $after ? glob "tests/$name" : '') {
@@ -34,7 +34,7 @@ sub read_table {
 				name => $part,
 				command => $file ? $command =~ s/%/$stem/gr : $command,
 				needs => { map { $_ => 1 } split /,/, $needs },
-				section => $#sections,
+				targets => { map { $_ => 1 } @{ $sections[-1] } },
 				row => $.,
 			};
 		}
@@ -54,15 +54,15 @@ sub choose {
 	choose($_) for $ENV{BUILT} ? () : prerequisites($part);
 }
 
-# The name of a section, of a part, or of a group.
+# The name of a target, of a part, or of a group.
 sub matching {
 	my ($name) = @_;
-	my $section = first { $sections[$_] eq $name } 0 .. $#sections;
-	my @found = grep { defined $section ? $_->{section} <= $section : $_->{name} =~ m{^\Q$name\E(/|$)} } @parts;
+	my @found = grep { $_->{targets}{$name} || $_->{name} =~ m{^\Q$name\E(/|$)} } @parts;
 	return @found ? @found : die "there is no part \"$name\" in $TABLE\n";
 }
 
 sub why_no_lab {
+	return "FORM=$ENV{FORM}" if ($ENV{FORM} || 'lab') ne 'lab';
 	our $why //= qx(tests/lab/lab usable 2>&1) =~ s/^lab: |\n//gr || ($? ? 'the lab cannot be booted here' : '');
 	return $why;
 }
@@ -89,14 +89,15 @@ sub in_state { my ($state) = @_; return grep { ($_->{state} // '') eq $state } @
 
 sub unfinished { return grep { $_->{state} && $_->{state} ne 'ended' } @_ }
 
-# The tests that the labs wait for.
-sub quick { return grep { $_->{section} == 0 && !$_->{needs}{idle} } @_ }
+# The tests that the labs wait for: those of the first target that the table names.
+sub quick { return grep { $_->{targets}{ $sections[0][0] } && !$_->{needs}{idle} } @_ }
 
 sub may_start {
 	my ($part, $running) = @_;
 	return 0 if any { ($running->{$_} // 0) >= $ROOM{$_} } rooms_of($part);
 	return 0 if unfinished(prerequisites($part));
-	return 0 if $part->{needs}{lab} && $part->{section} > 0 && quick(unfinished(@parts));
+	return 0 if $part->{needs}{lab} && !quick($part) && quick(unfinished(@parts));
+	return 0 if $part->{needs}{alone} && (%$running || any { !$_->{needs}{alone} } unfinished(@parts));
 	my @above = grep { $_->{row} < $part->{row} } in_state('waiting');
 	return 0 if $part->{needs}{idle} && quick(@above);
 	return !($part->{needs}{cpu} && any { $_->{needs}{cpu} } @above);
