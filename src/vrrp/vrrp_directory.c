@@ -73,14 +73,6 @@ vrrp_is_fit(const char *root)
 }
 
 int
-vrrp_make_directories(const char *root)
-{
-	int result = file_make_parents(BELOW(root, FITNESS));
-
-	return file_make_parents(BELOW(root, FITNESS_OLD)) < 0 ? -1 : result;
-}
-
-int
 vrrp_make_fitness(const char *root)
 {
 	bool fit = vrrp_is_fit(root);

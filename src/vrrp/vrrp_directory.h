@@ -25,9 +25,6 @@ bool vrrp_is_fit(const char *root);
 /* Makes it if it is missing, and never overwrites what those two have written. */
 int vrrp_make_fitness(const char *root);
 
-/* From 2.2.8 on, keepalived rejects a file that it tracks in a missing directory. */
-int vrrp_make_directories(const char *root);
-
 /*
  * Makes the FIFO, mode 0600, if it does not exist; otherwise keepalived would make and
  * remove it at every start and stop. 0, or -1 after a message.
