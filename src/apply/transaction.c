@@ -76,9 +76,17 @@ apply_validate(const struct machine *machine, const char *directory,
 {
 	/* HAProxy tests leader.cfg together with the key that it names. */
 	int result = plan->services[SERVICE_LEADER] ? leader_key_ensure(machine) : 0;
+	/*
+	 * From 2.2.8 on, keepalived rejects a file that it is to track in a missing
+	 * directory. The first is that of a template of version 0.1.0.
+	 */
+	const char *const tracked[] = {BELOW(machine->root, RUNTIME_DIRECTORY),
+	    BELOW(machine->root, VRRP_DIRECTORY)};
+	bool is_temporary[COUNT_OF(tracked)];
 
-	if (plan->services[SERVICE_KEEPALIVED])
-		result |= vrrp_make_directories(machine->root);
+	for (size_t i = 0; i < COUNT_OF(tracked); i++)
+		is_temporary[i] =
+		    !file_exists(tracked[i]) && mkdir(tracked[i], 0755) == 0;
 	FOR_EACH_FILE (file, plan) {
 		/* HAProxy also reads other files, and those may have changed. */
 		bool is_haproxy = streq(file->target, HAPROXY_CFG);
@@ -90,6 +98,9 @@ apply_validate(const struct machine *machine, const char *directory,
 			result |= validate(file, PATH("%s/%s", directory, file->name),
 			    has_users ? BELOW(directory, "/users.cfg") : NULL);
 	}
+	for (size_t i = 0; i < COUNT_OF(tracked); i++)
+		if (is_temporary[i])
+			rmdir(tracked[i]);
 	return result;
 }
 

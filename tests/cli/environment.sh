@@ -39,7 +39,6 @@ ip address add 10.0.0.101/24 dev eth1
 status=0
 (eval "$words /usr/sbin/cmonha-ui apply") </dev/null >&2 || status=$?
 find /etc/cmonha-ui /etc/systemd/system /var/lib/cmonha-ui -xtype f ! -name lock -exec stat -L -c '%n %a %u' {} + -exec cksum {} + | sort
-ls -d /run/keepalived-cmonha-ui || true
 echo "status $status"
 END
 
@@ -60,7 +59,6 @@ elif ! applied "" plain && ! grep -q '^status' plain; then
 else
 	label="cmonha-ui apply on a machine"
 	says plain "status 0"
-	says plain /run/keepalived-cmonha-ui
 	says plain "/etc/cmonha-ui/keepalived.conf 640"
 	while read -r words; do
 		label="$words cmonha-ui apply"
