@@ -4,6 +4,7 @@
 #include "host/drain.h"
 #include "host/event_log.h"
 #include "overview/html.h"
+#include "probe/listing.h"
 #include "probe/peer_check.h"
 
 /* Appends the body; returns the status. */
@@ -72,6 +73,26 @@ add_peer_headers(struct text *response, const struct verdict *verdict)
 		text_addf(response, HEADER_MODE ": %s\r\n", verdict->evidence);
 }
 
+/* From the listing and not the verdict, which may rest on the lists of other nodes. */
+static void
+add_list_headers(struct text *response, const struct config *config)
+{
+	clock_ms_t now;
+	struct listing listing;
+
+	listing_read(config, &listing);
+	now = clock_now();
+	if (listing.has_list && now < listing.expires &&
+	    (*listing.leader_name || *listing.leader_address))
+		text_addf(response,
+		    HEADER_LIST_NAME ": %s\r\n" HEADER_LIST_ADDRESS
+				     ": %s\r\n" HEADER_LIST_AGE
+				     ": %lld\r\n" HEADER_LIST_LIFE ": %lld\r\n",
+		    listing.leader_name, listing.leader_address,
+		    (long long)(now - listing.asked),
+		    (long long)(listing.expires - now));
+}
+
 static void
 add_headers(
     struct text *response, const struct route *route, const struct status *status)
@@ -103,6 +124,8 @@ add_headers(
 		    status->config->name, server_name);
 	add_watcher_headers(response, status);
 	add_peer_headers(response, status->verdict);
+	if (route->condition == IF_HEALTHY && status->config->is_resident)
+		add_list_headers(response, status->config);
 	text_addf(response,
 	    "X-Cmonha-Role: %s\r\nX-Cmonha-Reason: %s\r\nX-Cmonha-Node: ",
 	    role_name(status->verdict->role), reason_name(status->verdict->reason));

@@ -209,6 +209,10 @@ problems_to_json(const struct config *config, const struct verdict *verdict,
 		finding_add(problems, "loopback", NULL,
 		    "the controller listens only on 127.0.0.1, so rpc_address does not lead to it");
 	add_web_ui_problems(config, verdict, problems);
+	if (*verdict->s9s_fault)
+		finding_add(problems, "controller", NULL,
+		    "only the other nodes tell this one that it leads, because its own s9s fails: %s",
+		    verdict->s9s_fault);
 	if (*verdict->doubt)
 		finding_add(problems, "mode-assumed", NULL,
 		    "the controllers are only assumed to be a pool, since s9s tells no role (%s); "

@@ -20,6 +20,7 @@ own_role_clear(struct own_role *own)
 {
 	contact_clear(&own->contact);
 	mode_clear(&own->evidence);
+	peer_lists_clear(&own->peer_lists, own->config);
 }
 
 static int
@@ -78,7 +79,8 @@ own_role_finish(struct own_role *own, const struct transfer *ended)
 
 	if (event == CONTACT_OUTCOME)
 		note_outcome(own);
-	return event != CONTACT_FOREIGN || mode_finish(&own->evidence, ended);
+	return event != CONTACT_FOREIGN || mode_finish(&own->evidence, ended) ||
+	       peer_lists_finish(&own->peer_lists, own->config, ended);
 }
 
 static clock_ms_t
@@ -217,6 +219,7 @@ consult_list(struct own_role *own, clock_ms_t deadline)
 		own->source = SOURCE_S9S;
 		own->reply = listing.reply;
 		own->dated = listing.asked;
+		own->has_list = listing.has_list;
 		mode_note(&own->evidence, &listing.reply);
 		return false;
 	}
@@ -244,6 +247,37 @@ is_pool(struct own_role *own)
 {
 	return may_be_pool(own) && mode_judge(&own->evidence, own->awaits_list) &&
 	       (names_no_role(&own->ping) || own->evidence.info.pool_size);
+}
+
+/* They are asked before a leader's own list expires, so that users meet no gap. */
+static void
+consult_peers(struct own_role *own)
+{
+	const struct config *config = own->config;
+	clock_ms_t now = clock_now(), date;
+
+	if (!config->is_resident || config->cluster.source == SOURCE_RPC ||
+	    own->mode != MODE_UNKNOWN)
+		return;
+	if (!own->has_list ||
+	    (own->reply.role == ROLE_LEADER && now - own->dated > LIST_LIFE_MS / 2))
+		peer_lists_query(&own->peer_lists, config, own->evidence.multi);
+	date = peer_lists_date(&own->peer_lists, config, now);
+	/* A controller that redirects, or calls itself a follower, knows better. */
+	if (own->has_list || date == NEVER || date < own->listed_after ||
+	    own->ping.shows_ha || own->ping.role == ROLE_FOLLOWER)
+		return;
+	if (!s9s_is_installed())
+		snprintf(own->s9s_fault, REPLY_DETAIL, "it is not installed");
+	else if (!own->awaits_list)
+		snprintf(own->s9s_fault, REPLY_DETAIL, "%s",
+		    *own->reply.detail ? own->reply.detail
+				       : reason_name(own->reply.reason));
+	own->reply = rpc_reply_none(REASON_LEADER);
+	own->reply.role = ROLE_LEADER;
+	own->reply.is_from_cmon = own->reply.shows_ha = true;
+	own->source = SOURCE_S9S;
+	own->dated = date;
 }
 
 /* The ping names no role, or is not to be believed. */
@@ -281,13 +315,15 @@ own_role_judge(struct own_role *own, clock_ms_t deadline)
 	own->dated = own->contact.asked;
 	own->source = cluster->source == SOURCE_S9S ? SOURCE_S9S : SOURCE_RPC;
 	own->mode = MODE_UNKNOWN;
-	own->doubt[0] = '\0';
-	own->needs_list = own->lacks_list = own->awaits_list = false;
+	own->doubt[0] = own->s9s_fault[0] = '\0';
+	own->has_list = own->needs_list = own->lacks_list = own->awaits_list = false;
 	if (own->ping.has_response &&
 	    (cluster->source == SOURCE_S9S ||
 		(cluster->show != SHOW_ANY && !follow_declaration(own) &&
-		    own->ping.role == ROLE_UNKNOWN)))
+		    own->ping.role == ROLE_UNKNOWN))) {
 		judge_otherwise(own, deadline);
+		consult_peers(own);
+	}
 	if (!own->needs_list)
 		own->unlisted_since = NEVER;
 	if (own->mode == MODE_UNKNOWN &&

@@ -1,6 +1,7 @@
 /*
  * The role of this node's controller, and the mode in which it works. The ping decides
- * if it names a role; otherwise the list of s9s does, or the evidence of a pool. Owns
+ * if it names a role; otherwise the list of s9s does, or the evidence of a pool, or
+ * the lists of the other nodes. Owns
  * the pings of that controller. Never asks whether a leader is to be believed (see
  * quorum.h), and never waits: the caller runs the CURLM handle.
  */
@@ -10,12 +11,14 @@
 #include "base/listener.h"
 #include "probe/contact.h"
 #include "probe/mode.h"
+#include "probe/peer_lists.h"
 
 struct own_role {
 	const struct config *config;
 	struct contact contact;
 	struct reply foreign; /* in place of a refusal, if an endpoint was left out */
 	struct mode_evidence evidence;
+	struct peer_lists peer_lists;
 	clock_ms_t listed_after;   /* an older list is about another state; or NEVER */
 	clock_ms_t unlisted_since; /* s9s has been awaited since then; or NEVER */
 
@@ -24,8 +27,10 @@ struct own_role {
 	struct reply reply; /* that decides, of either source */
 	enum source source;
 	enum mode mode;
-	char doubt[REPLY_DETAIL]; /* as in the verdict */
-	clock_ms_t dated;         /* when the question for `reply` was asked */
+	char doubt[REPLY_DETAIL];     /* as in the verdict */
+	clock_ms_t dated;             /* when the question for `reply` was asked */
+	char s9s_fault[REPLY_DETAIL]; /* as in the verdict */
+	bool has_list;                /* of its own s9s, and it counts */
 	bool needs_list, lacks_list;
 	bool awaits_list; /* it is lacking, and may still come */
 };

@@ -61,15 +61,30 @@ s9s_name_fits(const char *listed, const char *name)
 }
 
 static enum fit
-row_fit(const struct config *config, json_t *row)
+row_fit(const struct config *config, const char *name, const char *address)
 {
-	const char *name = field(row, "hostname");
 	enum fit of_host = name_fit(name, config->host_name);
 	enum fit of_node = name_fit(name, config->name);
 
-	if (is_own_address(config, field(row, "ip")) || is_own_address(config, name))
+	if (is_own_address(config, address) || is_own_address(config, name))
 		return FIT_ADDRESS;
 	return of_host > of_node ? of_host : of_node;
+}
+
+/* Without the other rows, a name counts only if the row can mean no peer. */
+bool
+s9s_means_this_node(const struct config *config, const char *name, const char *address)
+{
+	enum fit fit = row_fit(config, name, address);
+	struct address parsed;
+
+	if (!address_parse(address, &parsed) &&
+	    cluster_node_at(&config->cluster, &parsed))
+		return address_equal(&parsed, &config->address);
+	FOR_EACH (peer, config->peers, config->peer_count)
+		if (name_fit(name, peer->name) >= fit)
+			return false;
+	return fit != FIT_NONE;
 }
 
 static enum role
@@ -91,7 +106,8 @@ struct search {
 static void
 match_row(struct search *search, json_t *row)
 {
-	enum fit fit = row_fit(search->config, row);
+	enum fit fit =
+	    row_fit(search->config, field(row, "hostname"), field(row, "ip"));
 
 	if (online_role(row) == ROLE_LEADER) {
 		search->leaders++;

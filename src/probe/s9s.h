@@ -15,6 +15,10 @@ void s9s_parse(const struct config *config, const char *bytes, size_t length,
 /* Whether a host name in the list can mean that name; either may have a domain. */
 bool s9s_name_fits(const char *listed, const char *name);
 
+/* Whether a row with this host name and address is that of this node's controller. */
+bool
+s9s_means_this_node(const struct config *config, const char *name, const char *address);
+
 /* How the client is to be run. */
 struct s9s_call {
 	const char *home;

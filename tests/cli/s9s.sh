@@ -71,6 +71,19 @@ says out 'controller of cc1: CMON HA, role "leader" by s9s, replies in'
 says out "s9s agrees that cc1 leads"
 says out 'note: the role comes from s9s, which has no key in s9s_home'
 
+label="with a wrong password on the leader's node alone"
+changes=$(reported cc1 .counters.transitions)
+set_password cc1 mistyped
+eventually "cc1 warns that it relies on the others" reports cc1 'any(.problems[]; .text | test("only the other nodes tell.*refused its login"))'
+is "cc1 has led without a gap" reports cc1 ".role == \"leader\" and .counters.transitions == $changes"
+is_not "cc1 passes on no list of the others" host exec cc1 sh -c 'curl -sI http://127.0.0.1:9201/health | grep Listed-Leader'
+exits 0 cc3 systemctl stop cmonha-ui-s9s.service
+eventually "one list is no majority" reports cc1 '.role == "unknown"'
+have_failed 3
+exits 0 cc3 systemctl start cmonha-ui-s9s.service
+set_password cc1 s9s-secret
+eventually "cc1 has its own list again" reports cc1 '.s9s.refusals == 0 and .problems == []'
+
 label="after a visitor has had the account suspended"
 until is_suspended >/dev/null; do
 	host exec cc1 curl -sk -d '{"operation":"authenticateWithPassword","user_name":"admin","password":"wrong"}' \
