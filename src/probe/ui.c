@@ -71,6 +71,11 @@ ui_query(struct ui *ui)
 static bool
 may_be_other_protocol(const struct ui_port *port, CURLcode code)
 {
+	/* A server that hangs is given up first, and looked for elsewhere afterwards.
+	 */
+	if (code == CURLE_OPERATION_TIMEDOUT && port->has_answered &&
+	    port->failures < UI_FAILURES)
+		return false;
 	if (port->other_port)
 		return true;
 	switch ((int)code) {
@@ -95,6 +100,7 @@ change_protocol(struct ui_port *port)
 
 	port->tls = !port->tls;
 	port->switched = true;
+	port->has_answered = false;
 	if (other) {
 		port->other_port = port->port;
 		port->port = other;
@@ -167,6 +173,7 @@ ui_finish(struct ui *ui, const struct transfer *ended)
 	}
 	/* Neither protocol: the next request begins with this one again. */
 	port->switched = false;
+	port->has_answered |= status != 0;
 	judge(port, code, status);
 	return true;
 }

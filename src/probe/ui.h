@@ -20,7 +20,8 @@ struct ui_port {
 	bool tls;       /* what the next request speaks: found by trying */
 	bool
 	    switched; /* the last request failed in a way that TLS, or none, explains */
-	int failures; /* requests in a row */
+	bool has_answered;        /* at this port and in this protocol */
+	int failures;             /* requests in a row */
 	char fault[UI_FAULT_MAX]; /* of the last failure, for people */
 };
 
