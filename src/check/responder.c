@@ -10,6 +10,7 @@
 
 #include "check/lister_thread.h"
 #include "probe/probe_thread.h"
+#include "probe/timing.h"
 
 #define REFUSED_QUIET_MS 60000
 
@@ -156,6 +157,27 @@ note_refused(struct responder *responder, const struct address *client)
 	    ADDRESS_TEXT(client));
 }
 
+/*
+ * A node that cannot ask its peers does not find out that they have a leader. But
+ * HAProxy does, and then keeps this node down although it answers with status 200.
+ */
+static bool
+is_alone_without_leader(struct responder *responder, const struct http_request *request)
+{
+	const struct route *route = route_find(request);
+	int period = responder->config->cluster.interval + FOLLOW_SPREAD_MS;
+	clock_ms_t now = clock_now();
+
+	if (!responder->verdict.is_leaderless)
+		return false;
+	if (now >= responder->avoided_until)
+		responder->avoided_since = now;
+	if (route && route->condition == IF_SHOWN && request->is_down &&
+	    responder_is_good(responder, route, request))
+		responder->avoided_until = now + period;
+	return now - responder->avoided_since > 2 * (clock_ms_t)period;
+}
+
 bool
 responder_is_good(const struct responder *responder, const struct route *route,
     const struct http_request *request)
@@ -183,6 +205,7 @@ responder_respond(struct responder *responder, const struct http_request *reques
 		note_refused(responder, client);
 	if (late)
 		time_out(&verdict, &responder->verdict);
+	verdict.is_cut_off |= is_alone_without_leader(responder, request);
 	/* A web UI that follows the leader does not need this node's controller. */
 	if (responder->config->ui_follows)
 		verdict.shown = responder->verdict.shown;

@@ -20,6 +20,9 @@ struct responder {
 	struct verdict verdict; /* the latest */
 	struct counters counters;
 	clock_ms_t refused_quiet_until; /* no refused client is logged before */
+	/* Since when it has known no leader, and until when proxies avoid it for that.
+	 */
+	clock_ms_t avoided_since, avoided_until;
 	struct node_state node;
 	struct survey survey, ports;
 	struct kept_page page;

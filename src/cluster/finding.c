@@ -103,7 +103,7 @@ static const struct row {
 	"make s9s work, or for a pool set source = rpc in section [check]", "", true},
     {"not-following", SEVERITY_WARNING, APPLY, "never-applied", true},
     {"cut-off", SEVERITY_WARNING,
-	"open rpc_port between the controllers, and see \"journalctl -u cmonha-ui-leader\"",
+	"open rpc_port and the check's port between the controllers, and see \"journalctl -u cmonha-ui-leader\"",
 	"no-data two-leaders blocked unit way foreign-listener", true},
     {"forward", SEVERITY_WARNING,
 	"start the server of that port (for the web UI: \"systemctl start cmon-proxy\")",
