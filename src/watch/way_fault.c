@@ -78,6 +78,13 @@ way_fault_find(const struct way *way, const struct way_probe *probes, size_t cou
 	const char *why = blame_helper(way, probe->status, &fault);
 
 	advise(&fault, why ? way->helper : way->owner);
+	/* On this node's own addresses, only a firewall leaves a connection unanswered.
+	 */
+	if (probe->stage == STAGE_CONNECTING && probe->is_open &&
+	    way->owner != SERVICES)
+		snprintf(fault.remedy, sizeof(fault.remedy),
+		    "open that port in this node's firewall, also over loopback for the "
+		    "probes from " WAY_SOURCE);
 	/* The frontend has passed it on, and would have done so with other requests. */
 	if (way->helper == SERVICE_LOGIN && probe->status)
 		fault.subject = SHARED_LOGIN;
