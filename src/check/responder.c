@@ -135,6 +135,8 @@ time_out(struct verdict *verdict, const struct verdict *latest)
 	verdict_init(verdict, REASON_TIME_OUT, latest->at);
 	verdict->source = latest->source;
 	verdict->needs_list = latest->needs_list;
+	verdict->awaits_leader = latest->awaits_leader;
+	verdict->is_leaderless = latest->is_leaderless;
 	verdict->endpoint = latest->endpoint;
 	verdict->rounds = latest->rounds;
 	verdict->pings = latest->pings;
