@@ -8,6 +8,7 @@
 #include "host/firewall.h"
 #include "host/inspection_report.h"
 #include "host/units.h"
+#include "inspect/haproxy_restart.h"
 #include "inspect/renewal.h"
 #include "inspect/revival.h"
 #include "plan/applied.h"
@@ -135,8 +136,10 @@ inspect_applied(const struct machine *machine)
 int
 inspection_hook(const struct machine *machine)
 {
-	if (!wait_for_apply(machine) || !machine_has(machine, CLUSTER_FILE_APPLIED) ||
-	    revival_run(machine))
+	if (!wait_for_apply(machine) || !machine_has(machine, CLUSTER_FILE_APPLIED))
+		return 0;
+	haproxy_restart_run(machine);
+	if (revival_run(machine))
 		return 0;
 	machine_remove(machine, INSPECTION_DUE_FILE);
 	nftables_repair(machine);

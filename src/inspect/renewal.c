@@ -7,6 +7,7 @@
 #include "host/inspection_report.h"
 #include "host/certificate_received.h"
 #include "plan/applied.h"
+#include "plan/default_ports.h"
 #include "probe/certificate.h"
 #include "programs/served_certificate.h"
 #include "deploy/service.h"
@@ -22,10 +23,9 @@
 static int
 find_port(const struct cluster *cluster)
 {
-	FOR_EACH_IN (forward, &cluster->forwards)
-		if (!forward->bytes)
-			return forward->listen;
-	return cluster->stats;
+	const struct forward *forward = default_ports_first_web_ui(cluster);
+
+	return forward ? forward->listen : cluster->stats;
 }
 
 /* NULL if the node does not answer. The caller frees it. */

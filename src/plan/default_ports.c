@@ -1,5 +1,14 @@
 #include "plan/default_ports.h"
 
+const struct forward *
+default_ports_first_web_ui(const struct cluster *cluster)
+{
+	FOR_EACH_IN (forward, &cluster->forwards)
+		if (!forward->bytes)
+			return forward;
+	return NULL;
+}
+
 struct default_ports
 default_ports_find(const struct cluster *cluster)
 {

@@ -23,4 +23,7 @@ struct default_ports {
 
 struct default_ports default_ports_find(const struct cluster *cluster);
 
+/* The first forward that browsers use; NULL if all have /tcp. */
+const struct forward *default_ports_first_web_ui(const struct cluster *cluster);
+
 #endif

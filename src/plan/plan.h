@@ -18,6 +18,7 @@
 /* The first words of every rendered file, by which `apply` recognises its own. */
 #define PLAN_MARK "Made by cmonha-ui"
 
+#define LEADER_CFG      CONFIG_DIRECTORY "/leader.cfg"
 #define HAPROXY_CFG     CONFIG_DIRECTORY "/haproxy.cfg"
 #define KEEPALIVED_CONF CONFIG_DIRECTORY "/keepalived.conf"
 

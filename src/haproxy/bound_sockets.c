@@ -1,0 +1,66 @@
+#include "haproxy/bound_sockets.h"
+
+#include <stdio.h>
+
+#include "base/file.h"
+
+#define LISTENS " 00010000 " /* the flags of such a row of /proc/net/unix */
+
+static void
+list_paths(const char *file, struct text *paths)
+{
+	AUTO(text) content = {0};
+
+	text_clear(paths);
+	file_read(file, FILE_LIMIT, &content);
+	FOR_EACH_LINE (line, text_string(&content)) {
+		char path[108];
+
+		if (sscanf(line, " bind /%107s", path) == 1 ||
+		    sscanf(line, " stats socket /%107s", path) == 1)
+			text_addf(paths, "/%s\n", path);
+	}
+}
+
+/*
+ * The file may be newer than the process, so the kernel is asked. It knows a socket by
+ * the name PATH.PID.tmp, under which HAProxy has bound it.
+ */
+static bool
+has_listener(const char *root, const char *path)
+{
+	const char *name = PATH(" %s.", path);
+	AUTO(text) table = {0};
+
+	file_read(BELOW(root, "/proc/net/unix"), (size_t)4 * FILE_LIMIT, &table);
+	FOR_EACH_LINE (row, text_string(&table))
+		if (strstr(row, LISTENS) && strstr(row, name))
+			return true;
+	return false;
+}
+
+/* A directory that cannot be searched proves nothing. */
+static bool
+is_gone(const char *path)
+{
+	struct stat status;
+
+	if (stat(path, &status) < 0)
+		return errno == ENOENT || errno == ENOTDIR;
+	return !S_ISSOCK(status.st_mode);
+}
+
+char *
+bound_sockets_find_lost(
+    struct bound_sockets *sockets, const char *root, const char *file)
+{
+	uint64_t stamp = file_stamp(BELOW(root, file));
+
+	if (stamp != sockets->stamp)
+		list_paths(BELOW(root, file), &sockets->paths);
+	sockets->stamp = stamp;
+	FOR_EACH_WORD (path, text_string(&sockets->paths), "\n")
+		if (is_gone(BELOW(root, path)) && has_listener(root, path))
+			return copy_string(path);
+	return NULL;
+}

@@ -1,0 +1,13 @@
+/*
+ * Restarts the HAProxys for which the watcher has asked (watch/haproxy_care.h), unless
+ * they could not start again, or somebody has stopped or restarted them meanwhile. The
+ * proxy's unit hands the virtual IP over before it stops.
+ */
+#ifndef CMONHA_INSPECT_HAPROXY_RESTART_H
+#define CMONHA_INSPECT_HAPROXY_RESTART_H
+
+#include "deploy/machine.h"
+
+void haproxy_restart_run(const struct machine *machine);
+
+#endif
