@@ -4,6 +4,9 @@
 
 #include "base/network.h"
 
+static const char giving_way[] =
+    "another node has it, and VRRP does not pass between the two";
+
 void
 fitness_pass(struct fitness *fitness, int milliseconds)
 {
@@ -39,8 +42,10 @@ find_reason(const struct fitness *fitness, const struct fitness_facts *facts)
 		return "its link came up, and no other node can be reached yet";
 	if (!facts->has_address && !fitness->address_grace)
 		return "this node does not have its own address";
+	if (facts->impairment)
+		return facts->impairment;
 	if (facts->gives_way)
-		return "another node has it, and VRRP does not pass between the two";
+		return giving_way;
 	if (facts->is_moving)
 		return "the virtual IP changes, and another node may have the new one";
 	if (facts->is_refused)
@@ -65,4 +70,10 @@ fitness_judge(struct fitness *fitness, const struct fitness_facts *facts)
 	fitness->reason = reason;
 	fitness->is_judged = true;
 	return !reason;
+}
+
+bool
+fitness_only_gives_way(const struct fitness *fitness)
+{
+	return fitness->reason == giving_way;
 }

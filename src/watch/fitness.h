@@ -20,15 +20,16 @@
 
 /* What is so at this moment. */
 struct fitness_facts {
-	enum liveness haproxy; /* unknown unless it was asked just now */
-	bool is_refused;       /* it has no server, and a check refuses this node */
-	bool has_address;      /* the node's own */
-	bool has_link;         /* and has had it since the last judgement */
-	bool reaches_peer;     /* or has none; needed only after the link was down */
-	bool is_drained;       /* by an administrator: host/drain.h */
-	bool gives_way;        /* see holders.h */
-	bool is_moving;        /* it is active, and is to get other virtual IPs */
-	bool is_declared_fit;  /* by the file */
+	enum liveness haproxy;  /* unknown unless it was asked just now */
+	bool is_refused;        /* it has no server, and a check refuses this node */
+	bool has_address;       /* the node's own */
+	bool has_link;          /* and has had it since the last judgement */
+	bool reaches_peer;      /* or has none; needed only after the link was down */
+	bool is_drained;        /* by an administrator: host/drain.h */
+	bool gives_way;         /* see holders.h */
+	const char *impairment; /* why a better node is to have it: impairment.h */
+	bool is_moving;         /* it is active, and is to get other virtual IPs */
+	bool is_declared_fit;   /* by the file */
 };
 
 /* Zeroed at first. */
@@ -45,5 +46,8 @@ void fitness_pass(struct fitness *fitness, int milliseconds);
 
 /* To be called at every event and every second. Whether the file must say "fit". */
 bool fitness_judge(struct fitness *fitness, const struct fitness_facts *facts);
+
+/* Whether it would stand for election if the other holder resigned. */
+bool fitness_only_gives_way(const struct fitness *fitness);
 
 #endif

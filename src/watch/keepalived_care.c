@@ -11,6 +11,8 @@ find_ailment(const struct keepalived_facts *facts)
 		return facts->is_active ? "the virtual IP is not given up" : NULL;
 	if (facts->is_deaf)
 		return "its interface was recreated";
+	if (facts->misses_election)
+		return "the virtual IP was given up, and is not taken";
 	return facts->is_in_fault ? stuck : NULL;
 }
 

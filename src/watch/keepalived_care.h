@@ -2,7 +2,8 @@
  * When a running keepalived must be reloaded or restarted. Seen with keepalived 2.1 to
  * 2.3: an instance whose address was missing stays in the state FAULT when the address
  * comes, until a reload; and one whose interface was deleted and made again says
- * BACKUP, but neither hears nor sends, until a restart. Pure, as fitness.h is.
+ * BACKUP, but neither hears nor sends, until a restart. A backup that hangs shows only
+ * when it misses an election. Pure, as fitness.h is.
  */
 #ifndef CMONHA_WATCH_KEEPALIVED_CARE_H
 #define CMONHA_WATCH_KEEPALIVED_CARE_H
@@ -13,7 +14,9 @@ struct keepalived_facts {
 	bool is_declared_fit; /* by the file that it tracks */
 	bool is_in_fault;
 	bool is_active;
-	bool is_deaf; /* its interface was made again */
+	bool is_deaf;         /* its interface was made again */
+	bool misses_election; /* it stays a backup, though nobody has followed a
+				 resignation */
 };
 
 /* Zeroed at first. */

@@ -17,21 +17,30 @@ static const struct scenario {
 	int faults;
 	struct file before, after;
 	bool has_stranger;
+	int defects; /* how often a node may become impaired, or believe so, besides */
 } scenarios[] = {
-    {"equal files", 2, {ALL, 51, 1, false}, {ALL, 51, 1, false}, false},
-    {"preempt = yes", 2, {ALL, 51, 1, true}, {ALL, 51, 1, true}, false},
+    {"equal files", 2, {ALL, 51, 1, false}, {ALL, 51, 1, false}, false, 0},
+    {"three defects", 0, {ALL, 51, 1, false}, {ALL, 51, 1, false}, false, 3},
+    {"preempt = yes", 2, {ALL, 51, 1, true}, {ALL, 51, 1, true}, false, 0},
     {"a foreign machine has the address", 1, {ALL, 51, 1, false}, {ALL, 51, 1, false},
-	true},
-    {"cc3 is added", 1, {{180, 140, 0}, 51, 1, false}, {ALL, 51, 1, false}, false},
-    {"cc1 is removed", 1, {ALL, 51, 1, false}, {{0, 180, 140}, 51, 1, false}, false},
+	true, 0},
+    {"cc3 is added", 1, {{180, 140, 0}, 51, 1, false}, {ALL, 51, 1, false}, false, 0},
+    {"cc1 is removed", 1, {ALL, 51, 1, false}, {{0, 180, 140}, 51, 1, false}, false, 0},
     {"cc3 replaces cc1", 1, {{180, 140, 0}, 51, 1, false},
-	{{0, 140, 180}, 51, 1, false}, false},
-    {"another router ID", 1, {ALL, 51, 1, false}, {ALL, 52, 1, false}, false},
-    {"a second virtual IP", 1, {ALL, 51, 1, false}, {ALL, 51, 3, false}, false},
-    {"one virtual IP less", 1, {ALL, 51, 3, false}, {ALL, 51, 1, false}, false},
-    {"another virtual IP", 1, {ALL, 51, 1, false}, {ALL, 51, 2, false}, false},
+	{{0, 140, 180}, 51, 1, false}, false, 0},
+    {"another router ID", 1, {ALL, 51, 1, false}, {ALL, 52, 1, false}, false, 0},
+    {"a second virtual IP", 1, {ALL, 51, 1, false}, {ALL, 51, 3, false}, false, 0},
+    {"one virtual IP less", 1, {ALL, 51, 3, false}, {ALL, 51, 1, false}, false, 0},
+    {"another virtual IP", 1, {ALL, 51, 1, false}, {ALL, 51, 2, false}, false, 0},
     {"other priorities, and preempt", 1, {ALL, 51, 1, false},
-	{{100, 140, 180}, 51, 1, true}, false},
+	{{100, 140, 180}, 51, 1, true}, false, 0},
+    {"a defect and a fault", 1, {ALL, 51, 1, false}, {ALL, 51, 1, false}, false, 1},
+    {"a defect and a fault, with preempt", 1, {ALL, 51, 1, true}, {ALL, 51, 1, true},
+	false, 1},
+    {"three defects, with preempt", 0, {ALL, 51, 1, true}, {ALL, 51, 1, true}, false,
+	3},
+    {"two nodes, two defects and a fault", 1, {{180, 140, 0}, 51, 1, false},
+	{{180, 140, 0}, 51, 1, false}, false, 2},
 };
 
 /* How each begins and ends: see search_name_command(). NULL: it ends by itself. */
@@ -49,6 +58,10 @@ static const char *const commands[FAULTS][2] = {
     [NO_ADDRESS] = {"exec @ ip -4 address flush eth1",
 	"exec @ ip address add 10.0.0.10#/24 dev eth1"},
     [INTERFACE_GONE] = {"exec @ ip link delete eth1", "replug @"},
+    [IMPAIRED] = {"exec @ systemctl stop cmonha-ui-address",
+	"exec @ systemctl start cmonha-ui-address"},
+    [PROBE_WRONG] = {"exec @ ip route add blackhole 127.92.1.1 table local",
+	"exec @ ip route delete 127.92.1.1 table local"},
     [HAPROXY_STOPPED] = {"exec @ systemctl stop cmonha-ui-haproxy",
 	"exec @ systemctl start cmonha-ui-haproxy"},
     [HAPROXY_HANGS] = {"kill @ cmonha-ui-haproxy STOP",
@@ -81,6 +94,9 @@ enum {
 	UNSERVED,
 	UNREADY,
 	WRONGLY_FIT,
+	UNRELIEVED,
+	MOVED_IN_VAIN,
+	VACANT,
 	SITUATIONS
 };
 
@@ -102,13 +118,19 @@ static const struct situation situations[SITUATIONS] = {
     [UNSERVED] = {"no holder that serves, though a node is sound", 9000},
     [UNREADY] = {"a sound node could not take over", 2000},
     [WRONGLY_FIT] = {"a node without HAProxy is declared fit", FORBIDDEN},
+    [UNRELIEVED] = {"an impaired holder, though a node is sound",
+	(DEFECT_PATIENCE + 4) * 1000},
+    [MOVED_IN_VAIN] = {"a move between equally impaired nodes", FORBIDDEN},
+    [VACANT] = {"no holder, though nothing but probes have failed", FORBIDDEN},
 };
 
 struct run {
 	struct world world;
 	const struct scenario *scenario;
-	int faults;      /* since it was whole and calm */
-	int two_holders; /* why, or WELL */
+	int faults;             /* since it was whole and calm */
+	int defects;            /* likewise */
+	bool has_moved_in_vain; /* by the last step */
+	int two_holders;        /* why, or WELL */
 };
 
 static bool
@@ -152,7 +174,7 @@ explain_pair(const struct run *run, int a, int b, int event)
 		return KILLED;
 	if (either_has(world, a, b, WATCHER_STOPPED) && (!hear || hangs))
 		return UNWATCHED;
-	if (either_has(world, a, b, FORWARDS_LATE) && run->faults == 1)
+	if (either_has(world, a, b, FORWARDS_LATE) && run->faults + run->defects == 1)
 		return UNEXPLAINED;
 	if (!world_passes(world, a, b) || !world_passes(world, b, a))
 		return CUT;
@@ -210,7 +232,7 @@ is_served(const struct world *world, unsigned vips)
 static bool
 is_ready(const struct host *host)
 {
-	return host->watcher.holders.gives_way ||
+	return host->watcher.holders.gives_way || host->watcher.impairment.withdraws ||
 	       (host->keepalived.state != FAULT && !host->keepalived.is_deaf);
 }
 
@@ -220,13 +242,48 @@ lingers_needlessly(const struct run *run)
 {
 	const struct scenario *scenario = run->scenario;
 
-	if (run->faults > 1 ||
+	if (run->faults + run->defects > 1 ||
 	    memcmp(&scenario->before, &scenario->after, sizeof(struct file)) != 0)
 		return false;
 	for (int node = 0; node < NODES; node++)
 		if (run->world.hosts[node].lingering)
 			return true;
 	return false;
+}
+
+static bool
+is_unrelieved(const struct world *world)
+{
+	for (int holder = 0; holder < NODES; holder++)
+		for (int other = 0; other < NODES; other++)
+			if (world->hosts[holder].vips &&
+			    world->hosts[holder].faults == 1U << IMPAIRED &&
+			    !world->hosts[other].faults &&
+			    world_passes(world, other, holder))
+				return true;
+	return false;
+}
+
+/*
+ * A holder has yielded to a node of whose defect it could have heard, or an impaired
+ * node has taken the address back.
+ */
+static bool
+has_moved_in_vain(const struct run *run, const struct world *earlier)
+{
+	bool has_yielded = false, is_defective = false, is_impaired = false;
+
+	for (int node = 0; node < NODES; node++) {
+		const struct impairment *now =
+		    &run->world.hosts[node].watcher.impairment;
+
+		has_yielded |= is_master(earlier, node) && now->withdraws;
+		if (is_master(&run->world, node) && !is_master(earlier, node)) {
+			is_defective |= now->bad > 1;
+			is_impaired |= now->is_impaired;
+		}
+	}
+	return !run->faults && (is_impaired || (has_yielded && is_defective));
 }
 
 static int
@@ -243,15 +300,20 @@ judge(const void *state)
 		    has(host, WATCHER_STOPPED))
 			found = UNWATCHED;
 	}
+	if (run->has_moved_in_vain)
+		return MOVED_IN_VAIN;
+	if (run->defects && !run->faults && !is_served(&run->world, ~0U))
+		return VACANT;
 	if (!found && lingers_needlessly(run))
 		found = NOT_HANDED_OVER;
 	for (const struct host *host = hosts; !found && host < hosts + NODES; host++)
-		if (!host->faults && !is_served(&run->world, host->file.vips))
+		if (!(host->faults & ~DEFECTS) &&
+		    !is_served(&run->world, host->file.vips))
 			found = UNSERVED;
 	for (const struct host *host = hosts; !found && host < hosts + NODES; host++)
 		if (!host->faults && !is_ready(host))
 			found = UNREADY;
-	return found;
+	return !found && is_unrelieved(&run->world) ? UNRELIEVED : found;
 }
 
 static bool
@@ -281,6 +343,9 @@ is_possible(const void *state, int step)
 		return false;
 	if (has(&hosts[node], fault))
 		return commands[fault][1] && (fault < NO_ADDRESS || runs(&hosts[node]));
+	if (1U << fault & DEFECTS)
+		may_fail = run->defects < run->scenario->defects &&
+			   !(hosts[node].faults & DEFECTS);
 	return may_fail && runs(&hosts[node]);
 }
 
@@ -298,16 +363,20 @@ step(void *state, int number)
 		event = number == CLOSE_ELECTION ? LATE : WELL;
 		if (is_whole(world) &&
 		    memcmp((char *)&earlier, (char *)world, sizeof(earlier)) == 0)
-			run->faults = 0;
+			run->faults = run->defects = 0;
 	} else if (number < TOGGLE) {
 		world_apply(world, node, &run->scenario->after);
 	} else if (has(&world->hosts[node], fault)) {
 		world_repair(world, node, fault);
 		event = fault == FROZEN ? WOKEN : WELL;
 	} else {
-		run->faults++;
+		if (1U << fault & DEFECTS)
+			run->defects++;
+		else
+			run->faults++;
 		world_break(world, node, fault);
 	}
+	run->has_moved_in_vain = has_moved_in_vain(run, &earlier);
 	run->two_holders = explain(run, &earlier, event);
 }
 
@@ -319,6 +388,7 @@ begin(void *state, int scenario)
 	if (scenario == sizeof(scenarios) / sizeof(scenarios[0]))
 		return NULL;
 	run->scenario = &scenarios[scenario];
+	run->world.compares = run->scenario->defects > 0;
 	run->world.has_stranger = run->scenario->has_stranger;
 	for (int node = 0; node < NODES; node++)
 		run->world.hosts[node].faults = 1U << POWER_OFF;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "vrrp/vrrp_instance.h"
+#include "watch/heartbeat.h"
 
 /* The defaults of advert_interval, and of lost_adverts + 1. */
 #define INTERVAL_MS    350
@@ -85,7 +86,7 @@ enter(struct host *host, enum state state)
 {
 	host->keepalived.state = state;
 	host->keepalived.silence = 0;
-	host->keepalived.must_elect = false;
+	host->keepalived.must_elect = host->watcher.awaits_election = false;
 	host->vips = state == MASTER ? host->file.vips : 0;
 	host->watcher.holders.must_ask = watches(host);
 }
@@ -112,6 +113,10 @@ advertise(struct world *world, int from, bool resigns)
 		if (watches(host))
 			holders_note_advert(
 			    &host->watcher.holders, priority, INTERVAL_MS, PATIENCE);
+		host->watcher.awaits_election =
+		    resigns && watches(host) && keepalived->state == BACKUP;
+		if (watches(host) && world->compares && host->file.preempts)
+			host->watcher.holder_priority = (uint8_t)priority;
 		if (!works(host))
 			continue;
 		if (keepalived->state == MASTER && is_higher) {
@@ -252,7 +257,8 @@ run_watcher(struct world *world, int node)
 	asks = holders_question_is_due(&watcher->holders, is_active);
 	if (asks)
 		ask(world, node);
-	holders_judge(&watcher->holders, is_active, true);
+	holders_judge(&watcher->holders, is_active, !watcher->impairment.defect);
+	facts.impairment = impairment_reason(&watcher->impairment);
 	facts.gives_way = watcher->holders.gives_way;
 	if (has(host, HAPROXY_STOPPED))
 		facts.haproxy = LIVENESS_UNKNOWN;
@@ -272,6 +278,7 @@ care_for_keepalived(struct world *world, int node)
 	const struct keepalived_facts facts = {.is_declared_fit = host->is_declared_fit,
 	    .is_in_fault = host->keepalived.state == FAULT,
 	    .is_active = host->keepalived.state == MASTER && host->vips,
+	    .misses_election = host->watcher.awaits_election && !works(host),
 	    .is_deaf = host->keepalived.is_deaf && host->keepalived.state != STOPPED};
 	const char *verb = keepalived_care(&host->watcher.care, &facts);
 
@@ -279,6 +286,43 @@ care_for_keepalived(struct world *world, int node)
 		stop_keepalived(world, node);
 	else if (verb && works(host))
 		host->keepalived.is_stuck = has(host, NO_ADDRESS);
+}
+
+/* As watch/comparison.c. A heartbeat arrives wherever frames do. */
+static void
+compare(struct world *world, int node)
+{
+	static const struct impairment_times times = {
+	    .patience = DEFECT_PATIENCE, .doublings = 1, .memory = 2 * DEFECT_PATIENCE};
+	struct host *host = &world->hosts[node];
+	struct watcher *watcher = &host->watcher;
+	const struct impairment_facts facts = {
+	    .defect = host->faults & DEFECTS ? DEFECT_BROKEN_PATH : DEFECT_NONE,
+	    .is_excused = has(host, HAPROXY_STOPPED) || has(host, HAPROXY_HANGS),
+	    .may_yield = true,
+	    .is_active = host->vips && host->keepalived.state == MASTER,
+	    .is_held = watcher->holders.hearing || watcher->holders.gives_way,
+	    .would_preempt = host->file.preempts &&
+			     host->file.priorities[node] > watcher->holder_priority,
+	    .peers = watcher->standings,
+	    .peer_count = NODES};
+	bool is_ready = host->keepalived.state == FAULT
+			    ? fitness_only_gives_way(&watcher->fitness)
+			    : host->keepalived.state == BACKUP;
+
+	for (int peer = 0; peer < NODES; peer++)
+		if (watcher->lives[peer] && --watcher->lives[peer] == 0)
+			watcher->standings[peer] = 0;
+	impairment_tick(&watcher->impairment, &facts, &times);
+	for (int peer = 0; peer < NODES; peer++) {
+		struct watcher *other = &world->hosts[peer].watcher;
+
+		if (!world_passes(world, node, peer) || !watches(&world->hosts[peer]))
+			continue;
+		other->standings[node] = impairment_standing(
+		    &watcher->impairment, facts.is_active, is_ready);
+		other->lives[node] = HEARTBEAT_LIFE;
+	}
 }
 
 /* All of them together. */
@@ -375,6 +419,11 @@ world_tick(struct world *world, bool is_close)
 		host->watcher.holders.must_ask = watches(host);
 	}
 	react(world);
+	for (int node = 0; world->compares && node < NODES; node++)
+		if (watches(&world->hosts[node])) {
+			compare(world, node);
+			react(world);
+		}
 	for (int node = 0; node < NODES; node++)
 		if (watches(&world->hosts[node]))
 			care_for_keepalived(world, node);

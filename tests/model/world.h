@@ -1,7 +1,7 @@
 /*
  * Three nodes around the watcher's decisions: keepalived, HAProxy's unit, the kernel
- * and the link are models; holders.c, fitness.c and keepalived_care.c are the
- * product's.
+ * and the link are models; holders.c, fitness.c, impairment.c and keepalived_care.c are
+ * the product's.
  *
  * A tick is a second, with one advertisement and one announcement of each active node.
  * That keeps the order of the default time-outs: an announcement is missed after 1.25
@@ -13,6 +13,7 @@
 #include "search.h"
 #include "watch/fitness.h"
 #include "watch/holders.h"
+#include "watch/impairment.h"
 #include "watch/keepalived_care.h"
 
 /* What VRRP gets from a cluster file. */
@@ -37,6 +38,8 @@ enum fault {
 	DELAYS,
 	NO_ADDRESS,
 	INTERFACE_GONE,
+	IMPAIRED,    /* it runs, and its users are not served */
+	PROBE_WRONG, /* its watcher only believes so */
 	HAPROXY_STOPPED,
 	HAPROXY_HANGS,
 	KEEPALIVED_STOPPED,
@@ -45,6 +48,11 @@ enum fault {
 	WATCHER_STOPPED,
 	FAULTS
 };
+
+#define DEFECTS (1U << IMPAIRED | 1U << PROBE_WRONG)
+
+/* Ticks; in place of the ten seconds of impairment.h. */
+#define DEFECT_PATIENCE 3
 
 enum state { STOPPED, BACKUP, MASTER, FAULT };
 
@@ -61,6 +69,10 @@ struct watcher {
 	struct holders holders;
 	struct fitness fitness;
 	struct keepalived_care care;
+	struct impairment impairment;
+	uint8_t standings[NODES], lives[NODES]; /* of the last heartbeats */
+	uint8_t holder_priority;
+	bool awaits_election;
 	bool is_moving;
 };
 
@@ -78,6 +90,8 @@ struct host {
 
 struct world {
 	struct host hosts[NODES];
+	bool compares; /* without a defect the heartbeats would only multiply the states
+			*/
 	bool has_stranger; /* a foreign machine has the virtual IP, and announces it */
 };
 

@@ -1,0 +1,97 @@
+#include "watch/heartbeat.h"
+
+#include <linux/if_ether.h>
+#include <netpacket/packet.h>
+
+#define HEARTBEAT_TYPE 0x3d /* vrrp/vrrp_socket.c uses the next two */
+
+_Static_assert(sizeof(struct heartbeat) == 150, "nodes of other versions read it");
+
+void
+heartbeats_tick(struct heartbeats *heartbeats, const struct cluster *cluster,
+    const struct node *self)
+{
+	if (memcmp(heartbeats->settings, cluster->settings,
+		sizeof(heartbeats->settings)) != 0) {
+		memset(heartbeats, 0, sizeof(*heartbeats));
+		memcpy(heartbeats->settings, cluster->settings,
+		    sizeof(heartbeats->settings));
+	}
+	heartbeats->self = (uint8_t)(self - cluster->nodes);
+	heartbeats->count = cluster->node_count;
+	for (size_t i = 0; i < heartbeats->count; i++)
+		if (heartbeats->life[i] && --heartbeats->life[i] == 0)
+			heartbeats->at[i] = (struct heartbeat){0};
+}
+
+bool
+heartbeats_note(struct heartbeats *heartbeats, const void *bytes, size_t length)
+{
+	struct heartbeat heard;
+
+	if (length < sizeof(heard))
+		return false;
+	memcpy(&heard, bytes, sizeof(heard));
+	if (heard.type != HEARTBEAT_TYPE || heard.router_id ||
+	    heard.sender >= heartbeats->count || heard.sender == heartbeats->self ||
+	    memcmp(heard.settings, heartbeats->settings, sizeof(heard.settings)) != 0)
+		return false;
+	heartbeats->at[heard.sender] = heard;
+	heartbeats->life[heard.sender] = HEARTBEAT_LIFE;
+	return true;
+}
+
+struct heartbeat
+heartbeats_make_own(const struct heartbeats *heartbeats)
+{
+	struct heartbeat own = {.type = HEARTBEAT_TYPE, .sender = heartbeats->self};
+
+	memcpy(own.settings, heartbeats->settings, sizeof(own.settings));
+	FOR_EACH_IN (peer, heartbeats)
+		own.reached |= peer->passed[heartbeats->self];
+	return own;
+}
+
+bool
+heartbeats_show_unreachable(const struct heartbeats *heartbeats)
+{
+	unsigned passed = 0, failed = 0, reached_elsewhere = 0;
+
+	FOR_EACH_IN (peer, heartbeats) {
+		passed |= peer->passed[heartbeats->self];
+		failed |= peer->failed[heartbeats->self];
+		reached_elsewhere |= peer->reached;
+	}
+	return failed & ~passed & reached_elsewhere;
+}
+
+/* IEEE 802 reserves this EtherType for protocols that stay within one organization. */
+static struct sockaddr_ll
+link_address(unsigned interface)
+{
+	return (struct sockaddr_ll){.sll_family = AF_PACKET,
+	    .sll_protocol = htons(ETH_P_802_EX1),
+	    .sll_ifindex = (int)interface,
+	    .sll_halen = ETH_ALEN,
+	    .sll_addr = {0xff, 0xff, 0xff, 0xff, 0xff, 0xff}};
+}
+
+int
+heartbeat_open_link(unsigned interface)
+{
+	struct sockaddr_ll name = link_address(interface);
+	int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+
+	if (fd >= 0 && bind(fd, (struct sockaddr *)&name, sizeof(name)) < 0)
+		close_descriptor(&fd);
+	return fd;
+}
+
+void
+heartbeat_broadcast(int fd, unsigned interface, const struct heartbeat *heartbeat)
+{
+	struct sockaddr_ll to = link_address(interface);
+
+	sendto(
+	    fd, heartbeat, sizeof(*heartbeat), 0, (struct sockaddr *)&to, sizeof(to));
+}

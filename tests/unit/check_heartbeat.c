@@ -1,0 +1,94 @@
+/* Which heartbeats count, and when the peers' probes accuse this node. */
+#include "watch/heartbeat.h"
+
+#include "parsed.h"
+#include "unit.h"
+
+static struct heartbeats heard;
+
+static void
+tick(void)
+{
+	heartbeats_tick(&heard, parsed_cluster, parsed_cluster->nodes);
+}
+
+static void
+begin(void)
+{
+	parsed_begin();
+	ck_assert_int_eq(parsed_from(VIP NODES), 0);
+	memset(&heard, 0, sizeof(heard));
+	tick();
+}
+
+/* What that peer has found at the ports of this node, and whether its own are reached.
+ */
+static bool
+hear(uint8_t sender, uint8_t passed, uint8_t failed, uint8_t reached)
+{
+	struct heartbeat beat = heartbeats_make_own(&heard);
+
+	beat.sender = sender;
+	beat.passed[0] = passed;
+	beat.failed[0] = failed;
+	beat.reached = reached;
+	return heartbeats_note(&heard, &beat, sizeof(beat));
+}
+
+START_TEST(only_peers_with_the_same_settings_count)
+{
+	struct heartbeat beat = heartbeats_make_own(&heard);
+
+	ck_assert(!hear(0, 0, 0, 0));
+	ck_assert(!hear(3, 0, 0, 0));
+	ck_assert(!hear(UINT8_MAX, 0, 0, 0));
+	beat.sender = 1;
+	ck_assert(!heartbeats_note(&heard, &beat, sizeof(beat) - 1));
+	ck_assert(heartbeats_note(&heard, &beat, sizeof(beat)));
+	parsed_cluster->settings[0]++;
+	tick();
+	ck_assert_int_eq(heard.life[1], 0);
+	ck_assert(!heartbeats_note(&heard, &beat, sizeof(beat)));
+}
+END_TEST
+
+START_TEST(an_accusation_expires)
+{
+	hear(1, ENTRY_FORWARD, ENTRY_REDIRECTED, ENTRY_REDIRECTED);
+	for (int second = 0; second < HEARTBEAT_LIFE; second++, tick())
+		ck_assert(heartbeats_show_unreachable(&heard));
+	ck_assert(!heartbeats_show_unreachable(&heard));
+}
+END_TEST
+
+START_TEST(one_peer_that_gets_through_is_enough)
+{
+	hear(1, 0, ENTRY_FORWARD, ENTRY_FORWARD);
+	hear(2, ENTRY_FORWARD, 0, ENTRY_FORWARD);
+	ck_assert(!heartbeats_show_unreachable(&heard));
+	ck_assert_int_eq(heartbeats_make_own(&heard).reached, ENTRY_FORWARD);
+}
+END_TEST
+
+START_TEST(a_port_that_is_closed_everywhere_accuses_nobody)
+{
+	hear(1, ENTRY_FORWARD, ENTRY_REDIRECTED, ENTRY_FORWARD);
+	hear(2, ENTRY_FORWARD, ENTRY_REDIRECTED, ENTRY_FORWARD);
+	ck_assert(!heartbeats_show_unreachable(&heard));
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("heartbeat");
+	TCase *cases = tcase_create("heartbeat");
+
+	tcase_add_checked_fixture(cases, begin, parsed_end);
+	tcase_add_test(cases, only_peers_with_the_same_settings_count);
+	tcase_add_test(cases, an_accusation_expires);
+	tcase_add_test(cases, one_peer_that_gets_through_is_enough);
+	tcase_add_test(cases, a_port_that_is_closed_everywhere_accuses_nobody);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
