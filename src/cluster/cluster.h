@@ -125,6 +125,7 @@ struct cluster {
 	int advert_interval; /* milliseconds, as all durations here */
 	int lost_adverts;    /* in a row, which move nothing */
 	bool preempt;
+	bool yield_when_impaired;
 	/* [ui] */
 	struct forward_list forwards;
 	int client_connections; /* of one client to one forward; 0: no limit */

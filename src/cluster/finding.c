@@ -96,6 +96,7 @@ static const struct row {
     {"watch", SEVERITY_WARNING, NULL, "never-applied unit", true},
     /* Critical where it keeps the users of the virtual IP from working. */
     {"way", SEVERITY_WARNING, NULL, "never-applied", true},
+    {"impaired", SEVERITY_WARNING, NULL, "never-applied unit", true},
     {"loopback", SEVERITY_WARNING,
 	"add the node's address to RPC_BIND_ADDRESSES in /etc/default/cmon", "", true},
     {"controller", SEVERITY_WARNING, NULL, "never-applied", true},

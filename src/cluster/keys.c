@@ -44,6 +44,12 @@ const struct key keys[] = {
 {SECTION_CLUSTER, "preempt", key_parse_bool, IN_CLUSTER(preempt), "no", NULL, 0, 0, "yes | no",
 	"Whether a returning node with a higher priority takes the virtual IP back. "
 	"Each move closes the users' connections."},
+{SECTION_CLUSTER, "yield_when_impaired", key_parse_bool, ADDED_IN_CLUSTER(yield_when_impaired),
+	"yes", NULL, 0, 0, "yes | no",
+	"Whether a node that runs but cannot serve users, as with a blocked port or a "
+	"lost route, hands the virtual IP to a node that can.\n"
+	"With no, the node is only reported. Versions before 0.9.0 refuse this key, so "
+	"remove it before a downgrade."},
 {SECTION_UI, "forward", key_parse_forwards, IN_CLUSTER(forwards), "81:80",
 	"port 81; TLS goes to port 443, plain HTTP to port 80", 0, 0,
 	"LISTEN:PORT[/http|/tcp], comma list",

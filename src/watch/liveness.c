@@ -6,7 +6,7 @@
 #include "haproxy/haproxy_stat.h"
 #include "haproxy/refusals.h"
 
-#define REPORT "show info;show stat -1 4 -1;" REFUSALS_QUERY
+#define REPORT "show info;show stat -1 4 -1;get var proc.leaderless;" REFUSALS_QUERY
 /* A wait that ends so much later than it should was not HAProxy's fault. */
 #define LATE_MS 200
 
@@ -42,4 +42,10 @@ liveness_of_servers(const struct text *report)
 		else if (streq(server.check_code, "403"))
 			servers = SERVERS_REFUSE;
 	return servers;
+}
+
+bool
+liveness_is_leaderless(const struct text *report)
+{
+	return strstr(text_string(report), "proc.leaderless: type=sint value=<1>");
 }

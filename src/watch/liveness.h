@@ -24,4 +24,7 @@ enum liveness liveness_ask(const char *root, struct text *report);
 enum servers { SERVERS_DOWN, SERVERS_REFUSE, SERVERS_UP };
 enum servers liveness_of_servers(const struct text *report);
 
+/* By such a report: it refuses users, because its nodes have long known no leader. */
+bool liveness_is_leaderless(const struct text *report);
+
 #endif

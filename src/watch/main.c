@@ -26,7 +26,9 @@
 #include "host/inspection_report.h"
 #include "host/watch_report.h"
 #include "plan/applied.h"
+#include "plan/plan.h"
 #include "vrrp/vrrp_directory.h"
+#include "watch/comparison.h"
 #include "watch/haproxy_clock.h"
 #include "watch/inspection_timer.h"
 #include "watch/keepalived_care.h"
@@ -148,6 +150,7 @@ judge(enum liveness haproxy)
 	facts.haproxy = haproxy;
 	facts.is_refused = now.settings.peers.count && now.servers == SERVERS_REFUSE;
 	facts.is_drained = drain_is_on("");
+	facts.impairment = impairment_reason(&now.impairment);
 	facts.gives_way = now.monitor.holders.gives_way;
 	facts.is_moving = facts.is_moving && now.transitions.state == VRRP_MASTER;
 	facts.is_declared_fit = vrrp_is_fit("");
@@ -173,6 +176,9 @@ care_for_keepalived(void)
 	const struct keepalived_facts keepalived = {.is_declared_fit = vrrp_is_fit(""),
 	    .is_in_fault = now.transitions.state == VRRP_FAULT,
 	    .is_active = now.transitions.state == VRRP_MASTER && now.network.has_vip,
+	    .misses_election = now.transitions.state == VRRP_BACKUP &&
+			       now.monitor.election_due &&
+			       !clock_left(now.monitor.election_due),
 	    .is_deaf = watched_is_deaf(&now)};
 	const char *verb = keepalived_care(&care, &keepalived);
 
@@ -191,6 +197,7 @@ follow_state(void)
 
 	if (was_master && now.transitions.state != VRRP_MASTER)
 		user_care_forget_nodes(&applied->cluster, &now.report);
+	now.monitor.election_due = 0;
 	was_master = now.transitions.state == VRRP_MASTER;
 	if (now.transitions.state != VRRP_UNKNOWN)
 		active_target.verb =
@@ -231,6 +238,24 @@ care_for_haproxy(void)
 	log_info("the clock was set, and HAProxy's health checks may have stopped: "
 		 "reloading it");
 	haproxy_unit.verb = "try-reload-or-restart";
+}
+
+/* Its ports may serve while its command socket is crowded, which is no hang. */
+static void
+care_for_hangs(void)
+{
+	static clock_ms_t last;
+	clock_ms_t time = clock_now();
+	int passed = last ? (int)MIN(time - last, INT_MAX) : 0;
+	bool is_silent = !now.is_controller_only && now.liveness == LIVENESS_SILENT &&
+			 now.ways.proxy_answered < last;
+	bool is_requested = haproxy_care_tick(&now.proxy_care, is_silent, passed);
+
+	is_requested |= haproxy_care_tick(
+	    &now.leader_care, ways_is_leader_port_stalled(&now.ways), passed);
+	if (is_requested)
+		inspect_unit.verb = "start";
+	last = time;
 }
 
 /* The socket stays open, and starts the service again for the requests that wait. */
@@ -330,7 +355,10 @@ end_second(void)
 		watched_count_conflict(&now);
 		recent_use_note(&now.use, &now.report, clock_now());
 	}
+	care_for_hangs();
 	care_for_ways();
+	if (!now.is_controller_only && now.liveness == LIVENESS_ANSWERS)
+		user_care_exclude_nodes(&now.ways, &now.report);
 	leadership_ask(&now.leadership, &applied->cluster, applied->self,
 	    rollout_asked_port(&applied->rollout, &applied->cluster));
 	next_second = clock_now() + SECOND_MS;
@@ -394,7 +422,8 @@ handle_events(bool is_second)
 	if (has_news)
 		look_at_network();
 	vip_monitor_run(&now.monitor, &now.settings, is_active());
-	has_news |= holders_judge(holders, is_active(), now.servers == SERVERS_UP);
+	has_news |= holders_judge(
+	    holders, is_active(), now.servers == SERVERS_UP && !now.impairment.defect);
 	/* What keeps this node back must not wait for HAProxy's answer. */
 	if (has_news || now.fitness.reason)
 		judge(LIVENESS_UNKNOWN);
@@ -402,6 +431,8 @@ handle_events(bool is_second)
 	    (has_news && now.fitness.reason && now.liveness != LIVENESS_SILENT)) {
 		now.liveness = liveness_ask("", &now.report);
 		now.servers = liveness_of_servers(&now.report);
+		if (is_second)
+			comparison_tick(&now, applied);
 		judge(now.liveness);
 	}
 	return has_news;
@@ -464,6 +495,10 @@ main(int argc, char **argv)
 	process_prepare();
 	now.transitions.fd = -1;
 	now.monitor = (struct vip_monitor)VIP_MONITOR_CLOSED;
+	now.proxy_care = (struct haproxy_care){
+	    .root = "", .file = HAPROXY_CFG, .service = SERVICE_HAPROXY};
+	now.leader_care = (struct haproxy_care){
+	    .root = "", .file = LEADER_CFG, .service = SERVICE_LEADER};
 	login_unit.unit = service_row(SERVICE_LOGIN)->activates;
 	keepalived_unit.unit = service_unit(SERVICE_KEEPALIVED);
 	haproxy_unit.unit = service_unit(SERVICE_HAPROXY);

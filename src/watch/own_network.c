@@ -3,7 +3,9 @@
 #include <errno.h>
 #include <ifaddrs.h>
 #include <linux/rtnetlink.h>
+#include <stdio.h>
 
+#include "base/file.h"
 #include "base/log.h"
 
 /* In one turn; the rest wakes the watcher again. */
@@ -92,6 +94,42 @@ own_network_look(struct own_network *network, const struct settings *settings,
 	}
 	freeifaddrs(all);
 	network->number = if_nametoindex(settings->interface);
+}
+
+/* Routes that reject or discard have the interface "*" in IPv4, and lo in IPv6. */
+static bool
+is_default_route(const char *row, bool is_ipv6)
+{
+	char interface[IF_NAMESIZE], mask[9];
+	int fields =
+	    is_ipv6 ? sscanf(row, "%*s %8s %*s %*s %*s %*s %*s %*s %*s %15s", mask,
+			  interface)
+		    : sscanf(row, "%15s %*s %*s %*s %*s %*s %*s %8s", interface, mask);
+
+	return fields == 2 && !mask[strspn(mask, "0")] && !streq(interface, "*") &&
+	       !streq(interface, "lo");
+}
+
+void
+own_network_look_at_routes(
+    struct own_network *network, const struct vrrp_addresses *vips)
+{
+	static const char *const tables[] = {"/proc/net/route", "/proc/net/ipv6_route"};
+
+	network->has_lost_route = false;
+	for (size_t is_ipv6 = 0; is_ipv6 < COUNT_OF(tables); is_ipv6++) {
+		bool is_used = false, has_route = false;
+		AUTO(text) table = {0};
+
+		FOR_EACH_IN (vip, vips)
+			is_used |= (vip->family == AF_INET6) == is_ipv6;
+		if (!is_used || file_read(tables[is_ipv6], FILE_LIMIT, &table) < 0)
+			continue;
+		FOR_EACH_LINE (row, text_string(&table))
+			has_route = has_route || is_default_route(row, is_ipv6);
+		network->had_route[is_ipv6] |= has_route;
+		network->has_lost_route |= network->had_route[is_ipv6] && !has_route;
+	}
 }
 
 bool

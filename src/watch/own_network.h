@@ -13,12 +13,14 @@
 #include "watch/settings.h"
 
 struct own_network {
-	int fd;           /* -1: the kernel reports no changes; see own_network_open */
-	bool has_address; /* the node's own address is on one of its interfaces */
-	bool has_vip;     /* and one of the virtual IPs */
-	unsigned number;  /* of the interface, 0: it does not exist */
-	bool is_running;  /* the interface is up and has a carrier */
-	bool was_down;    /* it had none for a moment since the caller reset this */
+	int fd;            /* -1: the kernel reports no changes; see own_network_open */
+	bool has_address;  /* the node's own address is on one of its interfaces */
+	bool has_vip;      /* and one of the virtual IPs */
+	unsigned number;   /* of the interface, 0: it does not exist */
+	bool is_running;   /* the interface is up and has a carrier */
+	bool was_down;     /* it had none for a moment since the caller reset this */
+	bool had_route[2]; /* a default route of IPv4, and of IPv6 */
+	bool has_lost_route;
 };
 
 /*
@@ -33,6 +35,13 @@ bool own_network_changed(struct own_network *network);
 /* If that fails there is a message, and what is known is unchanged. */
 void own_network_look(struct own_network *network, const struct settings *settings,
     const struct vrrp_addresses *vips);
+
+/*
+ * Notices the loss of a default route, in a family of the virtual IPs. A node that has
+ * never had one needs none.
+ */
+void own_network_look_at_routes(
+    struct own_network *network, const struct vrrp_addresses *vips);
 
 /*
  * Whether what apply found is no longer so: the node has its address, but the interface

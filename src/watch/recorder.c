@@ -158,14 +158,18 @@ follow_leader(
 }
 
 static void
-follow_address(struct recorder *recorder, const char *self, bool is_active)
+follow_address(
+    struct recorder *recorder, const char *self, bool is_active, const char *reason)
 {
+	json_t *event;
+
 	if (is_active == member_is_true(recorder->known, "is_active"))
 		return;
 	member_set_bool(recorder->known, "is_active", is_active);
-	record(
-	    recorder, event_log_make(is_active ? "address-taken" : "address-released",
-			  self, self));
+	event = event_log_make(
+	    is_active ? "address-taken" : "address-released", self, self);
+	event_log_set_text(event, "reason", is_active ? NULL : reason);
+	record(recorder, event);
 }
 
 /* The active node knows best. Another one's word counts only if a node is lost. */
@@ -253,7 +257,8 @@ recorder_run(struct recorder *recorder, const struct watched *now,
 		begin(recorder, applied->self->name, is_active);
 	follow_nodes(recorder, &now->leadership, applied);
 	follow_leader(recorder, &now->leadership, applied->self->name);
-	follow_address(recorder, applied->self->name, is_active);
+	follow_address(recorder, applied->self->name, is_active,
+	    impairment_reason(&now->impairment));
 	if (!now->is_controller_only)
 		follow_service(recorder, now, applied, is_active);
 	if (recorder->is_changed)

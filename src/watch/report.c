@@ -57,7 +57,13 @@ watched_is_active(const struct watched *now)
 struct way_facts
 watched_way_facts(const struct watched *now)
 {
+	bool is_urgent = now->impairment.bad || now->liveness == LIVENESS_SILENT;
+
+	FOR_EACH_IN (peer, &now->monitor.heartbeats)
+		is_urgent = is_urgent || peer->standing & STANDING_DEFECTIVE;
 	return (struct way_facts){.is_holder = watched_is_active(now),
+	    .is_urgent = is_urgent,
+	    .peers = &now->monitor.heartbeats,
 	    .is_proxy_silent = now->liveness == LIVENESS_SILENT,
 	    .report = &now->report};
 }
@@ -72,6 +78,31 @@ watched_count_conflict(struct watched *now)
 	now->conflict = json_array_size(findings) && !clock_left(now->monitor.handover)
 			    ? now->conflict + 1
 			    : 0;
+}
+
+/* While no node is better, the first two defects are told by the findings of their
+ * causes. */
+static void
+add_impairment(const struct watched *now, json_t *found)
+{
+	const struct impairment *impairment = &now->impairment;
+	enum defect defect = impairment->defect;
+	bool refuses_users = defect == DEFECT_NO_DATA && impairment->bad;
+	json_t *finding;
+
+	if (!impairment->is_impaired && defect != DEFECT_NO_ROUTE &&
+	    defect != DEFECT_UNREACHABLE)
+		return;
+	finding = finding_add(found, "impaired", defect_remedy(defect),
+	    "this node is impaired%s: %s",
+	    impairment->moves && !watched_is_active(now)
+		? ", and has handed the virtual IP over"
+		: "",
+	    defect_sentence(defect));
+	member_set_bool(finding, "way_of_users", refuses_users);
+	if (refuses_users && watched_is_active(now))
+		member_set_string(
+		    finding, "severity", severity_name(SEVERITY_CRITICAL));
 }
 
 static json_t *
@@ -101,6 +132,7 @@ list_problems(const struct watched *now)
 	if (now->conflict >= CONFLICT_SECONDS)
 		holder_findings_add(
 		    found, &now->monitor, &now->settings, now->network.has_vip);
+	add_impairment(now, found);
 	if (now->transitions.state != VRRP_FAULT || json_array_size(found) ||
 	    clock_left(now->drained_until) > 0)
 		return found;
@@ -138,6 +170,8 @@ list_notes(const struct watched *now)
 	    "client on one proxy",
 	    notes);
 	ways_add_notes(&now->ways, notes);
+	haproxy_care_add_note(&now->proxy_care, notes);
+	haproxy_care_add_note(&now->leader_care, notes);
 	return notes;
 }
 

@@ -6,6 +6,8 @@
 #define CMONHA_WATCH_REPORT_H
 
 #include "watch/fitness.h"
+#include "watch/haproxy_care.h"
+#include "watch/impairment.h"
 #include "watch/leadership.h"
 #include "watch/own_network.h"
 #include "watch/programs.h"
@@ -24,6 +26,8 @@ struct watched {
 	struct recent_use use;
 	struct ways ways;
 	struct fitness fitness;
+	struct impairment impairment;
+	struct haproxy_care proxy_care, leader_care;
 	struct vip_monitor monitor;
 	int conflict; /* seconds in a row with a holder that is out of place */
 	clock_ms_t drained_until; /* keepalived's FAULT is no problem before */

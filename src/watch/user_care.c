@@ -2,6 +2,8 @@
 
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/haproxy_stat.h"
+#include "watch/exclusion.h"
+#include "watch/liveness.h"
 #include "watch/old_workers.h"
 
 /* Short, since the watcher has a virtual IP to look after meanwhile. */
@@ -102,16 +104,6 @@ user_care_forget_nodes(const struct cluster *cluster, const struct text *report)
 		order(words.data);
 }
 
-static bool
-is_leaderless(void)
-{
-	AUTO(text) output = {0};
-
-	haproxy_query("", HAPROXY_SOCKET, "get var proc.leaderless",
-	    clock_now() + COMMAND_MS, &output);
-	return strstr(text_string(&output), "value=<1>");
-}
-
 /* Whether it carries connections that HAProxy cannot read, which end in an outage. */
 static bool
 is_gated(const struct cluster *cluster, const struct forward *forward,
@@ -176,8 +168,18 @@ user_care_close_connections(
 	if (!cluster->cut_sessions)
 		return;
 	now.is_leaderless =
-	    !knows_leader && cluster_follows(cluster) && is_leaderless();
+	    !knows_leader && cluster_follows(cluster) && liveness_is_leaderless(report);
 	if (now.is_leaderless)
 		close_gated(&now);
 	old_workers_close(report, must_close, &now, clock_now() + COMMAND_MS);
+}
+
+void
+user_care_exclude_nodes(struct ways *ways, const struct text *report)
+{
+	AUTO(text) commands = {0};
+
+	exclusion_tick(ways, report, &commands);
+	if (commands.length)
+		order(commands.data + 1);
 }

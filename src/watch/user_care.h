@@ -7,6 +7,7 @@
 #define CMONHA_WATCH_USER_CARE_H
 
 #include "cluster/cluster.h"
+#include "watch/ways.h"
 
 /*
  * When the virtual IP has left this node. The next one sends users to the first node
@@ -22,5 +23,8 @@ void user_care_forget_nodes(const struct cluster *cluster, const struct text *re
  */
 void user_care_close_connections(
     const struct cluster *cluster, const struct text *report, bool knows_leader);
+
+/* Once a second: carries out what exclusion.h decides. */
+void user_care_exclude_nodes(struct ways *ways, const struct text *report);
 
 #endif

@@ -5,8 +5,9 @@
 #include "vrrp/vrrp_socket.h"
 
 /* In one turn, so that a flood cannot keep the watcher from its other work. */
-#define PACKETS_MAX 256
-#define NAMES_MS    5000
+#define PACKETS_MAX       256
+#define ELECTION_SLACK_MS 1500
+#define NAMES_MS          5000
 /* An answer is remembered for two seconds. */
 #define HANDOVER_MS ((VRRP_LINGER_SECONDS + 2) * INT64_C(1000))
 
@@ -28,6 +29,7 @@ vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings)
 {
 	neighbour_close(&monitor->link);
 	close_descriptor(&monitor->adverts);
+	close_descriptor(&monitor->heartbeat_link);
 	monitor->interface = if_nametoindex(settings->interface);
 	if (!monitor->instance.vips.count)
 		return 0;
@@ -37,12 +39,13 @@ vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings)
 	    neighbour_open(&monitor->link, settings->interface) < 0)
 		return -1;
 	memcpy(monitor->holders.own_mac, monitor->link.mac, MAC_LENGTH);
+	monitor->heartbeat_link = heartbeat_open_link(monitor->interface);
 	return 0;
 }
 
 /* False if there is no packet. */
 static bool
-read_advert(struct vip_monitor *monitor)
+read_advert(struct vip_monitor *monitor, const struct settings *settings)
 {
 	const struct vrrp_instance *instance = &monitor->instance;
 	struct vrrp_packet packet;
@@ -50,6 +53,9 @@ read_advert(struct vip_monitor *monitor)
 
 	if (!vrrp_socket_receive(monitor->adverts, &packet))
 		return false;
+	if (vrrp_addresses_find(&settings->peers, &packet.sender) >= 0 &&
+	    heartbeats_note(&monitor->heartbeats, packet.bytes, packet.length))
+		return true;
 	if (vrrp_packet_is_echo(&packet, VRRP_ECHO_REQUEST) &&
 	    (!instance->peers.count ||
 		vrrp_addresses_find(&instance->peers, &packet.sender) >= 0))
@@ -60,10 +66,24 @@ read_advert(struct vip_monitor *monitor)
 		return true;
 	holders_note_advert(
 	    &monitor->holders, advert.priority, advert.interval, instance->patience);
+	monitor->holder_priority = advert.priority;
+	monitor->election_due =
+	    advert.priority ? 0 : clock_now() + advert.interval + ELECTION_SLACK_MS;
 	monitor->advert_due = clock_now() + (advert.priority ? advert.interval : 0);
 	if (advert.priority == 0)
 		monitor->handover = clock_now() + HANDOVER_MS;
 	return true;
+}
+
+static bool
+read_heartbeat(struct vip_monitor *monitor)
+{
+	struct heartbeat heartbeat;
+	ssize_t got = recv(monitor->heartbeat_link, &heartbeat, sizeof(heartbeat), 0);
+
+	if (got > 0)
+		heartbeats_note(&monitor->heartbeats, &heartbeat, (size_t)got);
+	return got >= 0;
 }
 
 static bool
@@ -115,10 +135,21 @@ vip_monitor_run(
 
 	for (int i = 0; i < PACKETS_MAX && read_neighbour(monitor, settings); i++)
 		;
-	for (int i = 0; i < PACKETS_MAX && read_advert(monitor); i++)
+	for (int i = 0; i < PACKETS_MAX && read_heartbeat(monitor); i++)
+		;
+	for (int i = 0; i < PACKETS_MAX && read_advert(monitor, settings); i++)
 		;
 	ask_for_names(monitor, settings);
 	if (holders_question_is_due(&monitor->holders, is_active))
 		FOR_EACH_IN (vip, vips)
 			neighbour_ask(&monitor->link, vip, NULL);
+}
+
+void
+vip_monitor_send_heartbeat(const struct vip_monitor *monitor,
+    const struct settings *settings, const struct heartbeat *heartbeat)
+{
+	heartbeat_broadcast(monitor->heartbeat_link, monitor->interface, heartbeat);
+	FOR_EACH_IN (peer, &settings->peers)
+		vrrp_socket_send(monitor->adverts, peer, heartbeat, sizeof(*heartbeat));
 }

@@ -74,6 +74,9 @@ way_fault_find(const struct way *way, const struct way_probe *probes, size_t cou
 {
 	const struct way_probe *probe = find_furthest(probes, count);
 	struct way_fault fault = {.stops_browsers = way->is_for_browsers,
+	    .is_stalled = probe->is_open &&
+			  probe->stage ==
+			      (way->kind == WAY_HTTPS ? STAGE_HANDSHAKE : STAGE_ASKED),
 	    .is_login_silent = is_login_silent(way, probes, count)};
 	const char *why = blame_helper(way, probe->status, &fault);
 
@@ -85,6 +88,9 @@ way_fault_find(const struct way *way, const struct way_probe *probes, size_t cou
 		snprintf(fault.remedy, sizeof(fault.remedy),
 		    "open that port in this node's firewall, also over loopback for the "
 		    "probes from " WAY_SOURCE);
+	if (way->kind == WAY_TO_PROXY)
+		snprintf(fault.remedy, sizeof(fault.remedy),
+		    "check the MTU between the two nodes");
 	/* The frontend has passed it on, and would have done so with other requests. */
 	if (way->helper == SERVICE_LOGIN && probe->status)
 		fault.subject = SHARED_LOGIN;

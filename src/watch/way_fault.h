@@ -11,6 +11,7 @@ struct way_fault {
 	char remedy[192];
 	bool stops_browsers; /* if they take this way */
 	bool is_login_silent;
+	bool is_stalled; /* connections are accepted, and not one byte comes back */
 };
 
 /* None of the probes has passed. Those that still wait are open. */

@@ -7,8 +7,8 @@
 #include "base/paths.h"
 #include "plan/default_ports.h"
 #include "plan/plan.h"
+#include "watch/heartbeat.h"
 
-#define LEADER_CFG  CONFIG_DIRECTORY "/leader.cfg"
 #define ADDRESS_NFT CONFIG_DIRECTORY "/address.nft"
 
 struct maker {
@@ -63,10 +63,16 @@ add_redirected(const struct maker *maker, struct way way, size_t part, int port)
 	way.owner = SERVICE_ADDRESS;
 	way.parts[1] = way.parts[0];
 	way.parts[0] = part;
+	way.parts[0] = add(maker->list, way, "port %d of the virtual IP", port);
+	/* The holder also tries the address itself, which no other node can compare. */
+	way.is_holder_only = true;
 	FOR_EACH_IN (vip, &maker->cluster->vips)
-		if (vip->address.family == AF_INET && way.vip.family == AF_UNSPEC)
-			way.vip = vip->address;
-	add(maker->list, way, "port %d of the virtual IP", port);
+		if (vip->address.family == AF_INET) {
+			way.address = vip->address;
+			add(maker->list, way, "port %d of the virtual IP %s", port,
+			    ADDRESS_TEXT(&vip->address));
+			return;
+		}
 }
 
 static void
@@ -81,13 +87,19 @@ add_secure(const struct maker *maker, const struct forward *forward)
 }
 
 /* As plan/variables.c decides where HAProxy reads HTTP. */
+static bool
+reads_http(const struct cluster *cluster, const struct forward *forward)
+{
+	return forward->http ||
+	       (!forward->bytes && (*cluster->certificate || forward->port != 8443));
+}
+
 static void
 add_forward(const struct maker *maker, const struct forward *forward)
 {
 	struct default_ports defaults = default_ports_find(maker->cluster);
 	bool ends_tls = *maker->cluster->certificate && !forward->bytes;
-	bool sees_http =
-	    forward->http || ends_tls || (!forward->bytes && forward->port != 8443);
+	bool sees_http = reads_http(maker->cluster, forward);
 	struct way way =
 	    at_proxy(maker, sees_http ? WAY_HTTP : WAY_BYTES, forward->listen);
 	size_t plain;
@@ -133,6 +145,45 @@ add_to_node(
 	memcpy(way.node, node->name, sizeof(way.node));
 	add(maker->list, way, "the forward from port %d to port %d of %s",
 	    forward->listen, way.port, node->name);
+}
+
+/* A node's own probes use loopback, and so miss its firewall and its link. */
+static void
+add_to_proxies(const struct maker *maker, uint8_t entry, int port, bool is_offered)
+{
+	FOR_EACH_NODE (node, maker->cluster) {
+		struct way way = {.kind = WAY_TO_PROXY,
+		    .source = maker->self->address,
+		    .address = node->address,
+		    .port = port,
+		    .owner = SERVICES,
+		    .helper = SERVICES,
+		    .peer = (size_t)(node - maker->cluster->nodes),
+		    .entry = entry};
+
+		memcpy(way.node, node->name, sizeof(way.node));
+		if (node->roles & NODE_PROXY && node != maker->self)
+			add(maker->list, way, "port %d of %s", port, node->name);
+	}
+	if (is_offered)
+		maker->list->offered |= entry;
+}
+
+static void
+add_entry_ports(const struct maker *maker, const char *haproxy_cfg)
+{
+	const struct cluster *cluster = maker->cluster;
+	const struct forward *first = default_ports_first_web_ui(cluster);
+	struct default_ports defaults = default_ports_find(cluster);
+	const struct forward *redirected = defaults.tls ? defaults.tls : defaults.http;
+	int port = defaults.tls ? REDIRECT_TLS_PORT : REDIRECT_HTTP_PORT;
+	bool answers = strstr(haproxy_cfg, WAY_PADDING);
+
+	if (first && reads_http(cluster, first))
+		add_to_proxies(maker, ENTRY_FORWARD, first->listen, answers);
+	if (redirected && reads_http(cluster, redirected))
+		add_to_proxies(maker, ENTRY_REDIRECTED, port,
+		    answers && strstr(maker->rules, PATH(" dport set %d", port)));
 }
 
 static size_t
@@ -202,6 +253,8 @@ add_proxy(const struct maker *maker, const char *haproxy_cfg)
 		FOR_EACH_NODE (node, cluster)
 			if (node->roles & NODE_CONTROLLER && node != maker->self)
 				add_to_node(maker, forward, node);
+	add_entry_ports(maker, haproxy_cfg);
+	maker->list->can_exclude = strstr(haproxy_cfg, WAY_EXCLUSIONS);
 }
 
 /* HAProxy would report quotes, comments and further blanks in another form. */
@@ -226,7 +279,8 @@ way_list_make(struct way_list *list, const char *root, const struct cluster *clu
 	struct maker maker = {.list = list, .cluster = cluster, .self = self};
 	AUTO(text) haproxy = {0}, leader = {0}, rules = {0};
 
-	list->count = 0;
+	list->count = list->offered = 0;
+	list->can_exclude = false;
 	if (!self)
 		return;
 	file_read_below(root, HAPROXY_CFG, &haproxy);

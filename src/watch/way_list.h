@@ -14,6 +14,9 @@
 /* As the templates have them. No packet from the network can have this source. */
 #define WAY_SOURCE "127.92.1.1"
 #define WAY_PATH   "/cmonha-ui/probe"
+/* A probe of another proxy carries this header, and gets its value back. */
+#define WAY_PADDING    "X-Cmonha-Padding"
+#define WAY_EXCLUSIONS "cmonha_ui_excluded" /* the table of exclusion.h */
 
 #define WAY_STATUS_PASSED   204
 #define WAY_STATUS_BYPASSED 424 /* the helper service has not taken it */
@@ -25,8 +28,10 @@
 enum way_kind {
 	WAY_HTTP,
 	WAY_HTTPS,
-	WAY_BYTES,   /* HAProxy reads no request there, and closes the connection */
-	WAY_TO_NODE, /* the rest of a forward: a connection is begun, and no more */
+	WAY_BYTES,    /* HAProxy reads no request there, and closes the connection */
+	WAY_TO_NODE,  /* the rest of a forward: a connection is begun, and no more */
+	WAY_TO_PROXY, /* another proxy is asked as users would, in frames of full size
+		       */
 };
 
 struct way {
@@ -34,7 +39,6 @@ struct way {
 	enum way_kind kind;
 	struct address source; /* AF_UNSPEC: any */
 	struct address address;
-	struct address vip; /* that the holder uses instead; AF_UNSPEC: none */
 	int port;
 	int other_port; /* that would do as well; 0: none */
 
@@ -50,11 +54,18 @@ struct way {
 	/* The node, and the forward's port, if only that node's users take the way. */
 	char node[NAME_LENGTH + 1];
 	int forward;
+
+	/* Of a way to another proxy: its number, and the port as a bit of heartbeat.h.
+	 */
+	size_t peer;
+	uint8_t entry;
 };
 
 struct way_list {
 	struct way at[WAYS_MAX];
 	size_t count;
+	uint8_t offered;  /* the ports at which haproxy.cfg answers other proxies */
+	bool can_exclude; /* it has the table WAY_EXCLUSIONS */
 	char description[WAY_NAME_MAX]; /* of haproxy.cfg; "": it has none that is plain
 					 */
 };

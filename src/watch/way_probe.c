@@ -7,9 +7,10 @@
 
 #include "base/network.h"
 
-#define REQUEST                                                                        \
-	"GET " WAY_PATH " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
-#define STATUS_AT 9 /* in "HTTP/1.1 204" */
+#define REQUEST "GET " WAY_PATH " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+/* More than one Ethernet frame holds. */
+#define PADDING_BYTES 2000
+#define STATUS_AT     9 /* in "HTTP/1.1 204" */
 
 static void
 await(const struct way_probe *probe, int operation, uint32_t events)
@@ -115,13 +116,17 @@ begin_tls(struct way_probe *probe)
 static bool
 ask(struct way_probe *probe)
 {
-	const int length = (int)strlen(REQUEST);
+	AUTO(text) request = {0};
 
+	text_addf(&request, REQUEST);
+	if (probe->kind == WAY_TO_PROXY)
+		text_addf(&request, WAY_PADDING ": %0*d\r\n", PADDING_BYTES, 0);
+	text_addf(&request, "\r\n");
 	probe->stage = STAGE_ASKED;
 	if (probe->tls)
-		return SSL_write(probe->tls, REQUEST, length) == length;
+		return SSL_write(probe->tls, request.data, (int)request.length) > 0;
 	/* If the connection is closed already, the next event tells. */
-	send(probe->fd, REQUEST, (size_t)length, MSG_NOSIGNAL);
+	send(probe->fd, request.data, request.length, MSG_NOSIGNAL);
 	return true;
 }
 
@@ -169,7 +174,7 @@ keep_session(struct way_probe *probe)
 static bool
 read_answer(struct way_probe *probe)
 {
-	char head[1024] = "";
+	char head[1024 + PADDING_BYTES] = "";
 	int length = probe->tls ? SSL_read(probe->tls, head, sizeof(head) - 1)
 				: (int)recv(probe->fd, head, sizeof(head) - 1, 0);
 

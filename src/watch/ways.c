@@ -9,8 +9,9 @@
 #include "cluster/finding.h"
 #include "haproxy/haproxy_stat.h"
 
-#define EVENTS_MAX  32
-#define DESCRIPTION "\ndescription: " /* in "show info" */
+#define OTHER_PORT_TRY 1
+#define EVENTS_MAX     32
+#define DESCRIPTION    "\ndescription: " /* in "show info" */
 
 void
 ways_open(struct ways *ways, const char *root)
@@ -46,6 +47,15 @@ ways_close(struct ways *ways)
 	close_descriptor(&ways->events);
 }
 
+static void
+inherit(struct way_state *state, const struct way_state *former)
+{
+	state->fault = former->fault;
+	state->failed_rounds = former->failed_rounds;
+	state->is_excluded = former->is_excluded;
+	state->is_port_known = former->is_port_known;
+}
+
 /*
  * False while an apply is between the files and their services, which would take some
  * probes for users. One that has not repaired a way does not make it look whole.
@@ -68,7 +78,7 @@ follow_files(struct ways *ways, const struct applied *applied)
 	for (size_t i = 0; i < ways->list.count; i++)
 		for (size_t old = 0; old < before->list.count; old++)
 			if (streq(ways->list.at[i].name, before->list.at[old].name))
-				ways->states[i].fault = before->states[old].fault;
+				inherit(&ways->states[i], &before->states[old]);
 	return true;
 }
 
@@ -106,9 +116,14 @@ is_file_loaded(const struct ways *ways, const struct way_facts *facts)
 static bool
 is_taken(const struct ways *ways, const struct way *way, const struct way_facts *facts)
 {
+	bool is_excluded = ways->states[way - ways->list.at].is_excluded;
+
+	if (way->kind == WAY_TO_PROXY)
+		return facts->peers && facts->peers->at[way->peer].offered & way->entry;
 	return (!way->passes_proxy || is_file_loaded(ways, facts)) &&
 	       (facts->is_holder || !way->is_holder_only) &&
-	       (way->kind != WAY_TO_NODE || find_rank(way, facts->report) >= 0);
+	       (way->kind != WAY_TO_NODE || is_excluded ||
+		   find_rank(way, facts->report) >= 0);
 }
 
 static bool
@@ -133,6 +148,8 @@ acquit(struct way_state *state)
 {
 	settle(state);
 	state->fault = (struct way_fault){0};
+	state->failed_rounds = 0;
+	state->has_passed = false;
 }
 
 /* Whether a way that has this one as a part has not passed in this round. */
@@ -172,14 +189,14 @@ review(struct ways *ways, const struct way_facts *facts)
 }
 
 static void
-begin_probe(struct ways *ways, size_t i, int try, const struct way_facts *facts)
+begin_probe(struct ways *ways, size_t i, int try)
 {
 	struct way way = ways->list.at[i];
 	struct way_state *state = &ways->states[i];
 
-	if (facts->is_holder && way.vip.family != AF_UNSPEC)
-		way.address = way.vip;
-	if (way.other_port && try % 2)
+	/* A port that has worked is not replaced, unless nothing listens there now. */
+	if (way.other_port && try == OTHER_PORT_TRY &&
+	    (!state->is_port_known || state->probes[0].error == ECONNREFUSED))
 		way.port = way.other_port;
 	way_probe_begin(&state->probes[try], &way, ways->events, &state->session);
 }
@@ -197,6 +214,8 @@ end_round(struct ways *ways)
 			continue;
 		state->fault =
 		    way_fault_find(&ways->list.at[i], state->probes, WAY_TRIES);
+		state->has_passed = false;
+		state->failed_rounds++;
 		is_login_silent |= state->fault.is_login_silent;
 		settle(state);
 	}
@@ -213,8 +232,19 @@ begin_round(struct ways *ways, const struct way_facts *facts)
 		if (!is_taken(ways, way, facts))
 			acquit(&ways->states[i]);
 		else if (!way->is_only_part)
-			begin_probe(ways, i, 0, facts);
+			begin_probe(ways, i, 0);
 	}
+}
+
+/* An exclusion needs two failed rounds, and should end soon after its cause. */
+static bool
+is_urgent(const struct ways *ways, const struct way_facts *facts)
+{
+	for (size_t i = 0; i < ways->list.count; i++)
+		if (ways->states[i].is_excluded ||
+		    (*ways->list.at[i].node && ways->states[i].failed_rounds == 1))
+			return true;
+	return facts->is_urgent;
 }
 
 bool
@@ -224,6 +254,8 @@ ways_tick(
 	int second = ways->second;
 	bool must_restart;
 
+	if (second > WAY_VERDICT_SECONDS && is_urgent(ways, facts))
+		second = 0;
 	ways->second = (second + 1) % WAY_ROUND_SECONDS;
 	if (ways->restart_age)
 		ways->restart_age = (ways->restart_age + 1) % WAY_NOTE_SECONDS;
@@ -236,7 +268,7 @@ ways_tick(
 		review(ways, facts);
 		for (size_t i = 0; i < ways->list.count; i++)
 			if (!ways->states[i].is_settled)
-				begin_probe(ways, i, second == 1 ? 1 : 2, facts);
+				begin_probe(ways, i, second == 1 ? 1 : 2);
 	}
 	must_restart = second == WAY_VERDICT_SECONDS && end_round(ways) &&
 		       (!ways->restart_age || ways->restart_age > WAY_RESTART_SECONDS);
@@ -247,6 +279,19 @@ ways_tick(
 	return must_restart;
 }
 
+static void
+note_success(struct ways *ways, size_t i, int try)
+{
+	const struct way *way = &ways->list.at[i];
+	struct way_state *state = &ways->states[i];
+
+	acquit(state);
+	state->has_passed = true;
+	state->is_port_known = try != OTHER_PORT_TRY;
+	if (way->passes_proxy && way->kind != WAY_TO_NODE)
+		ways->proxy_answered = clock_now();
+}
+
 void
 ways_read(struct ways *ways)
 {
@@ -255,10 +300,10 @@ ways_read(struct ways *ways)
 
 	for (int i = 0; i < count; i++)
 		way_probe_continue(events[i].data.ptr);
-	FOR_EACH (state, ways->states, ways->list.count)
-		FOR_EACH_OF (probe, state->probes)
-			if (probe->stage == STAGE_PASSED)
-				acquit(state);
+	for (size_t i = 0; i < ways->list.count; i++)
+		for (int try = 0; try < WAY_TRIES; try++)
+			if (ways->states[i].probes[try].stage == STAGE_PASSED)
+				note_success(ways, i, try);
 }
 
 /* Whether the way is broken, and none of its parts. */
@@ -268,6 +313,10 @@ is_cause(const struct ways *ways, size_t i)
 	FOR_EACH_OF (part, ways->list.at[i].parts)
 		if (*part && *ways->states[*part - 1].fault.why)
 			return false;
+	/* The other proxy reports a closed port, if all its peers find it so. */
+	if (ways->list.at[i].kind == WAY_TO_PROXY)
+		return ways->states[i].fault.is_stalled &&
+		       ways->states[i].failed_rounds > 1;
 	return *ways->states[i].fault.why;
 }
 
@@ -279,6 +328,40 @@ stops_users(const struct ways *ways, size_t i, const struct way_facts *facts)
 
 	return ways->states[i].fault.stops_browsers &&
 	       (!*way->node || find_rank(way, facts->report) == 0);
+}
+
+bool
+ways_impair_proxy(const struct ways *ways, const struct way_facts *facts)
+{
+	for (size_t i = 0; i < ways->list.count; i++)
+		if (ways->list.at[i].passes_proxy && !ways->list.at[i].is_holder_only &&
+		    stops_users(ways, i, facts))
+			return true;
+	return false;
+}
+
+bool
+ways_is_leader_port_stalled(const struct ways *ways)
+{
+	for (size_t i = 0; i < ways->list.count; i++)
+		if (ways->list.at[i].passes_leader && !ways->list.at[i].passes_proxy)
+			return ways->states[i].fault.is_stalled;
+	return false;
+}
+
+void
+ways_fill_heartbeat(
+    const struct ways *ways, const struct way_facts *facts, struct heartbeat *heartbeat)
+{
+	heartbeat->offered = is_file_loaded(ways, facts) ? ways->list.offered : 0;
+	for (size_t i = 0; i < ways->list.count; i++) {
+		const struct way *way = &ways->list.at[i];
+
+		if (ways->states[i].has_passed)
+			heartbeat->passed[way->peer] |= way->entry;
+		if (ways->states[i].failed_rounds)
+			heartbeat->failed[way->peer] |= way->entry;
+	}
 }
 
 static bool

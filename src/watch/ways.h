@@ -2,8 +2,7 @@
  * Whether the ways of way_list.h work. Each is probed at the start of a round, and
  * again while no probe has passed. A way is broken if none has after some seconds,
  * so an answer may be slow, and a reload or a restart raises no alarm. Time is counted
- * in the watcher's seconds: none passes while its machine is frozen. Never waits, and
- * has no say in who holds the virtual IP.
+ * in the watcher's seconds: none passes while its machine is frozen. Never waits.
  */
 #ifndef CMONHA_WATCH_WAYS_H
 #define CMONHA_WATCH_WAYS_H
@@ -11,7 +10,9 @@
 #include <jansson.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "plan/applied.h"
+#include "watch/heartbeat.h"
 #include "watch/way_fault.h"
 
 #define WAY_TRIES           3
@@ -28,7 +29,11 @@ _Static_assert(WAY_ROUND_SECONDS + WAY_VERDICT_SECONDS <= 13,
 struct way_state {
 	struct way_probe probes[WAY_TRIES];
 	SSL_SESSION *session;
-	bool is_settled; /* in this round: it has passed, or cannot be judged */
+	bool is_settled;    /* in this round: it has passed, or cannot be judged */
+	bool has_passed;    /* when it was last judged */
+	bool is_port_known; /* it has passed at `port`, and not only at `other_port` */
+	bool is_excluded;   /* see exclusion.h */
+	int failed_rounds;  /* in a row */
 	struct way_fault fault;
 };
 
@@ -38,15 +43,19 @@ struct ways {
 	uint64_t stamp;
 	struct way_list list;
 	struct way_state states[WAYS_MAX];
-	int second;       /* of the round */
-	time_t restarted; /* the login service */
-	int restart_age;  /* seconds since then, from 1; 0: it is forgotten */
+	int second;                /* of the round */
+	clock_ms_t proxy_answered; /* when HAProxy last answered any probe */
+	time_t restarted;          /* the login service */
+	int restart_age;           /* seconds since then, from 1; 0: it is forgotten */
 };
 
 struct way_facts {
 	bool is_holder;
 	bool is_proxy_silent;
-	const struct text *report; /* HAProxy's "show info" and "show stat" */
+	/* A proxy has a defect, so all must find out soon whether they share it. */
+	bool is_urgent;
+	const struct heartbeats *peers; /* NULL: none is heard */
+	const struct text *report;      /* HAProxy's "show info" and "show stat" */
 };
 
 /* `ways` is zeroed before. */
@@ -59,6 +68,17 @@ bool ways_tick(
 
 /* Lets the probes go on. */
 void ways_read(struct ways *ways);
+
+/* Whether a way that every proxy probes alike would keep this one's users from working.
+ */
+bool ways_impair_proxy(const struct ways *ways, const struct way_facts *facts);
+
+/* Whether the leader port accepts connections, and answers none. */
+bool ways_is_leader_port_stalled(const struct ways *ways);
+
+/* Sets `offered`, `passed` and `failed`. */
+void ways_fill_heartbeat(const struct ways *ways, const struct way_facts *facts,
+    struct heartbeat *heartbeat);
 
 /* One of the kind "way" for each cause, with `way_of_users` and `of_all_proxies`. */
 void ways_add_findings(

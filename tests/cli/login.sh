@@ -124,6 +124,27 @@ is_user bob
 redirects 0
 eventually "the former plain session is closed" not accepts cc1 "$plain"
 
+# Without its leader port the web UI answers 502, and without health checks HAProxy does not learn why.
+step="the leader does not answer"
+BROWSER='Sec-Fetch-Site: same-origin'
+retries() { is "it is retried $1 times" test "$(grep -c 'cmonha-step=-1' head)" -eq "$1"; }
+health() { for node in $NODES; do ask_haproxy "$1 health cmonha_ui_81_servers/$node" >/dev/null; done; }
+health disable
+exits 0 cc1 systemctl stop cmonha-ui-leader
+a_minute_passes
+page 502 /single/v2/clusters -H "$BROWSER" -d "$DATA"
+retries 1
+page 502 /single/v2/clusters -d "$DATA"
+retries 0
+for request in '{"operation":"createJobInstance"}' '{"operation":"verifyCredentials"}' '{"operation":"checkHosts","sudo_password":"x"}'; do
+	page 502 /single/v2/clusters -H "$BROWSER" -d "$request"
+	retries 0
+done
+exits 0 cc1 systemctl start cmonha-ui-leader
+eventually "cc1 reaches the leader again" reports cc1 '.shown and .web_ui.reaches_leader'
+health enable
+all_up
+
 step="a wrong password counts once, and costs no session"
 page 401 /proxy/auth/login -d "$(credentials mallory wrong)"
 is "only one node gets the refused login" test "$(logins_of mallory)" = "1 0 0"

@@ -32,7 +32,7 @@ has_other_login() { [ "$(login_pid "$1")" != "$2" ] && [ "$(login_pid "$1")" != 
 # set_up SETTING…: applies a cluster file with pins on all nodes.
 set_up() {
 	for node in $NODES; do
-		configure "$node" "$NODES" ui.client_connections=20 "$@"
+		configure "$node" "$NODES" ui.client_connections=20 cluster.yield_when_impaired=no "$@"
 		host exec "$node" cmonha-ui pins >keys 2>err
 		for each in $NODES; do host exec "$node" sed -i "/^\[node $each]/a $(grep -A 1 "node $each" keys | tail -n 1)" "$CONF"; done
 		exits 0 "$node" cmonha-ui apply
@@ -76,7 +76,7 @@ label="probes with a certificate"
 traces cc1 >before
 await_rounds cc1 81_nodes
 traces cc1 >after
-is "probes count neither as users nor as refusals" cmp -s before after
+is "probes count neither as users nor as refusals" diff before after
 for node in $NODES; do is "$node has no false alarm" reports "$node" "$WAYS == []"; done
 is "probes are no recent users" reports cc2 '[.haproxy.servers[].recent] | add == 0'
 for _ in 1 2 3; do exits 0 client curl -skf -m 20 https://10.0.0.102:81/node.txt; done
@@ -131,4 +131,4 @@ else
 	skip "the ports of the virtual IP: nft does not work in this namespace"
 fi
 label="all of this"
-is "the virtual IP has not moved" holds cc1
+is "with yield_when_impaired = no the virtual IP has not moved" holds cc1

@@ -49,6 +49,7 @@ MEANINGS = {
     "cluster.virtual_router_id": ("{{virtual_router_id}}", str),
     "cluster.advert_interval": ("{{advert_interval}}", advert),
     "cluster.lost_adverts": ("{{down_timer_adverts}}", lambda value: str(int(value) + 1)),
+    "cluster.yield_when_impaired": (flag("yield_when_impaired"), boolean),
     "cluster.preempt": (flag("preempt"), boolean),
     "ui.forward": ("{{#forwards}}{{listen}}:{{port}}:" + flag("http") + " {{/forwards}}", forwards),
     "ui.show": (flag("show_any"), lambda value: "yes" if value == "any" else "no"),

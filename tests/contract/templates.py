@@ -21,7 +21,7 @@ CONTROLLERS = {"name": "cc1 cc2 cc3", "address": "10.0.0.101 10.0.0.102 10.0.0.1
                "source": "10.0.0.101 10.0.0.101 10.0.0.101"}
 FLAGS = {"preempt": "yes", "ipv4": "yes", "ipv6": "yes", "other_vips_any": "yes", "stats_any": "yes",
          "stats_node": "no", "stats_localhost": "no", "stats_admin": "yes", "http_any": "yes", "show_any": "no",
-         "cut_sessions": "yes",
+         "cut_sessions": "yes", "yield_when_impaired": "yes",
          "counts_adverts": "yes|no", "vips": "yes", "other_vips": "yes", "peers": "yesyes", "controllers": "yesyesyes",
          "forwards": "yesyes", "follow": "no", "any_node": "no", "asks_leader": "no", "keeps_users": "yes",
          "no_leader_own": "no", "quorum": "yes", "services_line": "yes", "pinned": "no", "any_pinned": "no",

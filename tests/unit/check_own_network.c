@@ -151,6 +151,27 @@ START_TEST(comes_from_the_node)
 }
 END_TEST
 
+START_TEST(default_route_goes)
+{
+	struct vrrp_addresses vips = {
+	    .count = 1, .at[0].family = _i ? AF_INET6 : AF_INET};
+	const char *const steps[][4] = {
+	    {"route add 10.7.0.0/16 dev t0", "route add default dev t0",
+		"route replace unreachable default", "route replace default dev t0"},
+	    {"route add fd07::/16 dev t0", "route add ::/0 dev t0",
+		"route replace unreachable ::/0", "route replace ::/0 dev t0"}};
+
+	if (!own_network_enter())
+		return;
+	own_network_ip("link add t0 up type bridge");
+	for (int step = 0; step < 4; step++) {
+		own_network_ip("%s", steps[_i][step]);
+		own_network_look_at_routes(&network, &vips);
+		ck_assert_int_eq(network.has_lost_route, step == 2);
+	}
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -162,6 +183,7 @@ unit_suite(void)
 	tcase_add_test(cases, peer_accepts);
 	tcase_add_test(cases, peer_is_silent);
 	tcase_add_test(cases, comes_from_the_node);
+	tcase_add_loop_test(cases, default_route_goes, 0, 2);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

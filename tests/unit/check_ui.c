@@ -202,6 +202,24 @@ START_TEST(nothing_is_sent_to_any_service)
 }
 END_TEST
 
+/* A server that has answered in TLS is not asked in plain HTTP after each. */
+START_TEST(a_hang_takes_two_time_outs)
+{
+	int port = 0;
+	AUTO_CLOSE int fd = listening_socket(&address_loopback, &port);
+	clock_ms_t since = clock_now();
+
+	ck_assert_int_ge(fd, 0);
+	forward_to(port, false);
+	begin_requests();
+	ui.ports[0].request.status = 200;
+	ck_assert(ui_finish(&ui, &ui.ports[0].request));
+	while (!ui_fault(&ui, 0))
+		request();
+	ck_assert_int_lt(clock_now() - since, 5 * ui.answer_ms / 2);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -217,6 +235,7 @@ unit_suite(void)
 	tcase_add_test(cases, large_pages_are_answers);
 	tcase_add_test(cases, one_request_an_interval);
 	tcase_add_test(cases, nothing_is_sent_to_any_service);
+	tcase_add_test(cases, a_hang_takes_two_time_outs);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

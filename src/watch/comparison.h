@@ -1,0 +1,13 @@
+/*
+ * Compares this proxy with the others: finds its defect in what the watcher knows, lets
+ * impairment.h decide, and tells the peers the result.
+ */
+#ifndef CMONHA_WATCH_COMPARISON_H
+#define CMONHA_WATCH_COMPARISON_H
+
+#include "watch/report.h"
+
+/* Once a second, after HAProxy was asked. */
+void comparison_tick(struct watched *now, const struct applied *applied);
+
+#endif
