@@ -106,6 +106,11 @@ check-cluster: ## apply --cluster over real ssh, in the lab: a connection lost a
 	@$(PROVE) 'tests/lab/end-to-end $(DEB) cluster-failures' \
 		'env LAB_SIM_OPTIONS=--habit=delay=2000 tests/lab/end-to-end $(DEB) web-ui-readme'
 
+check-partial: ## A node that runs but does not serve, in the lab: blocked ports, a lost route, lost frames, a hung HAProxy
+	@tests/setup lab
+	@$(MAKE) --no-print-directory deb
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) web-ui-partial web-ui-restarts' 'tests/lab/nemesis $(DEB) --partial --certificate --minutes 6'
+
 check-browser: ## The pages in Chromium, and a UI that is open while the leader moves. Installs Chromium by apt
 	@tests/setup browser
 	@$(MAKE) --no-print-directory deb
@@ -164,4 +169,4 @@ lab-down: ## Remove the lab, whatever its state
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 
-.PHONY: check-history unit-programs test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check check-all fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down
+.PHONY: check-partial check-history unit-programs test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check check-all fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down

@@ -11,7 +11,7 @@ from . import actions, habits
 from .invariants import RULES
 from .promises import MODEL
 from .run import Run, main_loop
-from .schedule import FOLLOWING, PAGES, Table, read_round, round_steps
+from .schedule import FOLLOWING, PAGES, PARTIAL, Table, read_round, round_steps
 
 LISTED = 40  # rounds
 
@@ -29,6 +29,8 @@ def arguments() -> argparse.Namespace:
                         help="only the leader's node gets users (default: the web UIs follow the leader)")
     parser.add_argument("--certificate", action="store_true",
                         help="with a certificate and shared_login, and a browser that repeats its jobs")
+    parser.add_argument("--partial", action="store_true",
+                        help="mostly long faults that take only some traffic of one node")
     parser.add_argument("--s9s", choices=("password", "key"),
                         help="the ping names no role, and s9s logs in this way; write it as --s9s=key")
     parser.add_argument("--habit", action="append", default=[], metavar="NAME=VALUE",
@@ -38,9 +40,9 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--rules", action="store_true", help="print what is checked, and during which faults")
     parser.add_argument("--try", action="store_true", dest="only_parse", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    if options.certificate and not options.follow:
-        parser.error("--certificate needs the web UIs, which --no-follow leaves out")
-    options.table = FOLLOWING if options.follow else PAGES
+    if (options.certificate or options.partial) and not options.follow:
+        parser.error("--certificate and --partial need the web UIs, which --no-follow leaves out")
+    options.table = PARTIAL if options.partial else FOLLOWING if options.follow else PAGES
     try:
         options.given = [read_round(text, options.table) for text in options.given]
     except ValueError as error:
@@ -69,7 +71,7 @@ def print_rounds(seed: str, first: int, table: Table) -> None:
 def main() -> int:
     """0: all invariants hold; 1: one does not."""
     options = arguments()
-    assert {*PAGES.kinds, *FOLLOWING.kinds, "no-check"} == actions.ACTIONS.keys()
+    assert {*PAGES.kinds, *FOLLOWING.kinds, *PARTIAL.kinds, "no-check"} == actions.ACTIONS.keys()
     seed = options.seed or secrets.token_hex(4)
     chosen = habits.chosen(seed, [*(habits.WITH_S9S if options.s9s else ()), *options.habit])
     if options.only_parse:

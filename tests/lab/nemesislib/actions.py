@@ -17,7 +17,7 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import IO
 
-from . import administrator, following, lab
+from . import administrator, following, lab, partial
 from .hands import Hands, NoEffect, NotHealed, do_in_lab
 from .history import ADDRESSES, CLIENT, HOSTS, NODES, Fault, Pairs, address_of
 
@@ -390,6 +390,7 @@ ACTIONS = {
     "isolate": Actions(isolate, undo),
     "no-check": Actions(following.stop_check, following.start_check, 4),
     "no-rpc": Actions(following.block_rpc, following.open_rpc),
+    "drops": Actions(partial.drop, partial.let_pass),
     "squat": Actions(following.squat, following.evict, 4),
     "nftables": Actions(following.change_table),
     "point-back": Actions(following.point_back, following.apply, 5),

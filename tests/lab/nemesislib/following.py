@@ -53,26 +53,35 @@ async def _at_switch(rules: str) -> lab.Outcome:
     return await lab.run("nsenter", f"--net={lab.namespace('switch')}", "--", "nft", rules)
 
 
+async def drop_at_switch(table: str, matches: list[str]) -> None:
+    """The switch drops the frames that match."""
+    rules = "".join(f"{match} drop; " for match in matches)
+    chain = f"chain forward {{ type filter hook forward priority 0; {rules}}}"
+    outcome = await _at_switch(f"table bridge {table} {{ {chain}; }}")
+    if outcome.status:
+        raise NoEffect(outcome.output.strip())
+
+
+async def pass_at_switch(table: str) -> None:
+    """Undoes that."""
+    outcome = await _at_switch(f"delete table bridge {table}")
+    if outcome.status:
+        raise NotHealed(outcome.output.strip())
+
+
 async def block_rpc(hands: Hands, fault: Fault) -> None:
     """Drops what the node sends to port 9501 of the leader. The rule is in the switch, where no flush reaches it."""
     leader = hands.leader()
     if leader in ("", fault.node):
         raise NoEffect("no other node leads")
     fault.note = f"towards {leader}"
-    table = f"bridge rpc_{fault.node}"
-    outcome = await _at_switch(
-        f"add table {table}; add chain {table} forward {{ type filter hook forward priority 0; }}; "
-        f"add rule {table} forward ip saddr {address_of(fault.node)} ip daddr {address_of(leader)} tcp dport 9501 drop"
-    )
-    if outcome.status:
-        raise NoEffect(outcome.output.strip())
+    match = f"ip saddr {address_of(fault.node)} ip daddr {address_of(leader)} tcp dport 9501"
+    await drop_at_switch(f"rpc_{fault.node}", [match])
 
 
 async def open_rpc(_: Hands, fault: Fault) -> None:
     """Deletes that rule."""
-    outcome = await _at_switch(f"delete table bridge rpc_{fault.node}")
-    if outcome.status:
-        raise NotHealed(outcome.output.strip())
+    await pass_at_switch(f"rpc_{fault.node}")
 
 
 async def squat(_: Hands, fault: Fault) -> None:

@@ -11,7 +11,7 @@ from itertools import combinations
 from . import jobs, promises, truth
 from .history import NODES, Fault, History, Line, Reply, now
 from .oracle import OK_WITHIN, UNEXPLAINED, Oracle
-from .promises import FOLLOWING, FORMER_LEADER, GUARANTEED, LIMITS, MAJORITY, ONE_HOLDER, REVIVAL, SERVES
+from .promises import FOLLOWING, FORMER_LEADER, GUARANTEED, LIMITS, MAJORITY, ONE_HOLDER, RELIEF, REVIVAL, SERVES
 from .truth import Span
 from .watch import Census, KernelLog, Life
 
@@ -130,6 +130,8 @@ class Judge:
             wrong = [one for one in replies if known.start <= one.start <= known.end and shown(one) != known.node]
             yield SERVES, f"the VIP does not show {known.node}", _times(one for one in wrong if one.client == "vip")
             yield FORMER_LEADER, f"another node than {known.node} is shown", _times(one for one in wrong if shown(one))
+        if fault and fault.kind == "drops":
+            yield RELIEF, "the VIP does not show the leader", Oracle(self.history).outages((fault.done, fault.healing))
         running = [node for node in NODES if not (fault and (fault.kind, fault.node) == ("freeze", node))]
         for pair in combinations(running, 2):
             both = truth.common(*(truth.holding(self.history, node) for node in pair))
@@ -270,6 +272,7 @@ RULES = {
     ONE_HOLDER: f"{_within(ONE_HOLDER)} the VIP is on one running node at most",
     MAJORITY: f"{_within(MAJORITY)} the check of a node that is cut off from the others no longer says leader",
     REVIVAL: f"{_within(REVIVAL)} a check that hangs, or whose xinetd is killed, answers again by itself",
+    RELIEF: f"{_within(RELIEF)} users are served again although a node still loses some of its traffic",
     "once": "whatever is broken, no controller gets a job twice; with --certificate the browser repeats it meanwhile",
     "own user": "whatever is broken, no job is started or answered as that of the person who was logged in before",
     "crashes": "no dump, no sanitizer's or kernel's word of one; no process ends on a node that was left alone",

@@ -23,7 +23,7 @@ OF_ALL = {"no-data", "two-leaders", "vip", "wrong-server", "foreign-holder", "un
 # By the part that the node plays: the kinds, each with a pattern for the text where the kind is too wide.
 LINK = "interface|its address"
 OF_HOLDER = {"silent": "", "unit": "haproxy|keepalived", "watch": f"HAProxy|{LINK}", "redirection": "", "closed": "",
-             "port": "", "drained": "", "unchecked": "", "refused": "", "cut-off": "", "way": ""}
+             "port": "", "drained": "", "unchecked": "", "refused": "", "cut-off": "", "way": "", "impaired": ""}
 OF_WEB_UI = {"silent": "", "unit": "cmonha-ui-leader", "watch": LINK, "not-following": "", "cut-off": "",
              "way": "leader port", "forward": "", "foreign-listener": ""}
 OF_LEADER = {"silent": "", "controller": "", "watch": LINK, "loopback": "", "foreign-listener": ""}

@@ -5,11 +5,12 @@ from __future__ import annotations
 from .history import Fault
 
 SERVES, ONE_HOLDER, FORMER_LEADER, MAJORITY = "serves", "one holder", "former leader", "majority"
-REVIVAL = "revival"
+REVIVAL, RELIEF = "revival", "relief"
 
 # For how many ms on end a promise must be broken to count: twice the manual's worst case, so that a busy machine
 # passes. `make bench` measures the times themselves.
 LIMITS = {SERVES: 6000.0, ONE_HOLDER: 3000.0, FORMER_LEADER: 6000.0, MAJORITY: 3000.0, REVIVAL: 12000.0}
+LIMITS[RELIEF] = 30000.0  # the manual's own figure
 # After several faults, and while the files differ, the manual has only the longer times of GUARANTEES: 9 s for
 # the address and 4.5 s for the leader; 6 s with two holders.
 GUARANTEED = {**LIMITS, SERVES: 14000.0, ONE_HOLDER: 8000.0}
@@ -39,6 +40,8 @@ MODEL: tuple[tuple[tuple[str, ...], set[str], set[str]], ...] = (
     (("block",), {MAJORITY}, {MAJORITY}),
     # Users move to a node whose web UI has the leader's data.
     (("web-ui", "no-rpc", "point-back"), ALL, ALL),
+    # The virtual IP or the users move to a node that works.
+    (("drops",), {RELIEF, ONE_HOLDER, FORMER_LEADER}, {RELIEF, ONE_HOLDER, FORMER_LEADER}),
     # Another program on the leader port is only promised to be noticed.
     (("squat",), {ONE_HOLDER}, {ONE_HOLDER}),
 )

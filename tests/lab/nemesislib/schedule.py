@@ -183,6 +183,15 @@ FOLLOWING = Table(
     (*TARGETS, "ui", "ui", "ui"),
     (19000, 24000),
 )
+# A node that half works, for longer than the 30 s after which users must be served again; and what may come on top.
+PARTIAL = Table(
+    {
+        "drops": Kind(120, _choice("users", "outgoing", "check", "web-ui")),
+        **{name: KINDS[name] for name in ("kill", "power-off", "apply", "lead")},
+    },
+    ("holder", "holder", "leader", "ui", "other"),
+    (36000, 42000),
+)
 SPLITS = {"partition", "block", "isolate"}  # one of them in a round
 
 

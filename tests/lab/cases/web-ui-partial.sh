@@ -1,0 +1,87 @@
+# shellcheck shell=bash
+# One node keeps running but does not serve. Users must work again while the fault lasts, and with their login.
+# shellcheck source=partial.sh
+. "$LAB_DIR/cases/partial.sh"
+
+at_switch() { nsenter --net="/run/netns/${LAB_NS}switch" nft "$1"; }
+loses_large_frames() {
+	at_switch "add table bridge partial; add chain bridge partial f { type filter hook forward priority 1; };
+		add rule bridge partial f oifname $1 meta length > 1400 drop"
+}
+# The watcher looks at the routes once a second.
+loses_route() { node_exec "$1" sh -c "ip route add default via $LAB_NET.10; sleep 3; ip route delete default"; }
+
+# holder_yields REASON FAULT [ARGUMENT...]: the fault gets the holder as its first argument.
+holder_yields() {
+	local active
+	active=$(holder)
+	make_leader "$(other "$active")"
+	new_login
+	"$2" "$active" "${@:3}"
+	relieved holder_is_not "$active"
+	wait_until 2 prints "impaired, and has handed the virtual IP over: .*($1)" "$active" cmonha-ui status || wrong "status does not say why"
+	prints "$active gave up the virtual IP: .*($1)" "$active" cmonha-ui history --since 30s || wrong "the history does not say why"
+	at_switch 'add table bridge partial; delete table bridge partial'
+	# So it forgets the route, and the pause after this move.
+	node_exec "$active" systemctl restart cmonha-ui-watch
+	repair
+}
+
+server_is() { status_has "$(holder)" "[.haproxy.servers[] | select(.name == \"$1\").state] | unique == [\"$2\"]"; }
+
+# users_leave FAULT [ARGUMENT...]: of their node, which neither leads nor has the virtual IP.
+users_leave() {
+	local home active
+	new_login
+	home=$(users_node)
+	holder_is_not "$home" || move_address
+	active=$(holder)
+	make_leader "$active"
+	"$1" "$home" "${@:2}"
+	relieved server_is "$home" down
+	[ "$(vip_holders)" = "$active" ] || wrong "the virtual IP has moved"
+	echo "$home" >"$LAB_RUN/home"
+}
+
+alone_without_leader() {
+	users_leave rule output 'oifname eth1 tcp dport 9201 drop'
+	wait_until 5 status_has "$(<"$LAB_RUN/home")" 'any(.problems[]; .kind == "cut-off")' || wrong "the node does not warn"
+	repair
+}
+
+exclusion_lapses() {
+	users_leave rule input 'iifname eth1 tcp dport 443 drop'
+	node_exec "$(holder)" systemctl stop cmonha-ui-watch
+	wait_until 5 prints "/$(<"$LAB_RUN/home") is UP" "$(holder)" journalctl -u cmonha-ui-haproxy --since "@$EPOCHSECONDS" || wrong "the node stays excluded"
+	node_exec "$(holder)" systemctl start cmonha-ui-watch
+	repair
+}
+
+web_ui_behind_black_hole() {
+	users_leave loses_large_frames
+	at_switch 'delete table bridge partial'
+	repair
+}
+
+shared_fault() {
+	local active
+	active=$(holder)
+	new_login
+	on_all rule input 'ip saddr 127.92.1.1 drop'
+	! within 40 holder_is_not "$active" || wrong "the virtual IP has moved"
+	reported 'firewall, also over loopback for the probes from 127.92.1.1'
+	works || wrong "the user is not served"
+	repair
+	! within 12 holder_is_not "$active" || wrong "the virtual IP has moved after the repair"
+}
+
+t_run "the README's cluster serves" with_shared_login
+t_run "a holder whose firewall drops the users yields" holder_yields "users' ports" rule input 'iifname eth1 tcp dport 10002 drop'
+t_run "a holder whose firewall drops all that comes in yields" holder_yields 'no web UI' rule input 'iifname eth1 drop'
+t_run "a holder whose firewall drops all that goes out yields" holder_yields 'no web UI' rule output 'oifname eth1 drop'
+t_run "a holder that has lost its default route yields" holder_yields 'default route' loses_route
+t_run "a holder that loses large frames yields" holder_yields "users' ports|no web UI" loses_large_frames
+t_run "a node that alone knows no leader loses its users, and warns" alone_without_leader
+t_run "a web UI whose port is blocked is left out, but not after the watcher has stopped" exclusion_lapses
+t_run "a web UI whose node loses large frames is left out" web_ui_behind_black_hole
+t_run "probes that fail on all nodes move nothing, and name the firewall" shared_fault
