@@ -19,6 +19,7 @@
 #define FITNESS_OLD RUNTIME_DIRECTORY "/haproxy.gone"
 #define INTERFACE   VRRP_DIRECTORY "/interface"
 #define LOADED      VRRP_DIRECTORY "/loaded.conf"
+#define MUTED       VRRP_DIRECTORY "/muted.conf" /* keepalived.conf includes it */
 #define CONFIGURED  CONFIG_DIRECTORY "/keepalived.conf"
 #define LINE_LIMIT  64
 
@@ -79,6 +80,18 @@ vrrp_make_fitness(const char *root)
 	int result = write_line(root, FITNESS, !fit, O_EXCL);
 
 	return write_line(root, FITNESS_OLD, !fit, O_EXCL) < 0 ? -1 : result;
+}
+
+bool
+vrrp_set_muted(const char *root, bool is_muted)
+{
+	const char *path = BELOW(root, MUTED);
+	AUTO(text) content = {0};
+
+	if (is_muted == file_exists(path))
+		return false;
+	text_addf(&content, "garp_master_refresh 0\n");
+	return (is_muted ? file_replace(path, &content, 0644) : file_remove(path)) == 0;
 }
 
 int

@@ -26,6 +26,12 @@ bool vrrp_is_fit(const char *root);
 int vrrp_make_fitness(const char *root);
 
 /*
+ * Whether keepalived is to stop repeating its announcements. Returns whether that has
+ * changed, in which case it must be reloaded.
+ */
+bool vrrp_set_muted(const char *root, bool is_muted);
+
+/*
  * Makes the FIFO, mode 0600, if it does not exist; otherwise keepalived would make and
  * remove it at every start and stop. 0, or -1 after a message.
  */

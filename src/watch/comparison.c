@@ -38,6 +38,19 @@ find_defect(const struct watched *now, const struct cluster *cluster)
 		   : DEFECT_NONE;
 }
 
+/* A node of an earlier version sends no heartbeat, but its check answers. */
+static bool
+is_isolated(const struct watched *now)
+{
+	const struct heartbeats *heard = &now->monitor.heartbeats;
+
+	for (size_t i = 0; i < heard->count; i++)
+		if (i != heard->self &&
+		    (heard->life[i] || now->leadership.silences[i] < HEARTBEAT_LIFE))
+			return false;
+	return true;
+}
+
 static void
 judge(struct watched *now, const struct applied *applied)
 {
@@ -46,6 +59,7 @@ judge(struct watched *now, const struct applied *applied)
 	struct impairment_facts facts = {.defect = find_defect(now, &applied->cluster),
 	    .may_yield = applied->cluster.yield_when_impaired,
 	    .is_active = watched_is_active(now),
+	    .is_isolated = is_isolated(now),
 	    .is_held = monitor->holders.hearing || monitor->holders.gives_way,
 	    .would_preempt = applied->cluster.preempt &&
 			     applied->self->priority > monitor->holder_priority,

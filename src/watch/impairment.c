@@ -163,6 +163,9 @@ impairment_tick(struct impairment *impairment, const struct impairment_facts *fa
 		judge_as_holder(impairment, facts, times);
 	else
 		judge_as_backup(impairment, facts);
+	impairment->is_muted =
+	    facts->may_yield && facts->is_active && facts->is_isolated &&
+	    impairment->defect == DEFECT_NO_DATA && impairment->bad == times->patience;
 	if (!impairment->withdraws)
 		impairment->vacancy = 0;
 }

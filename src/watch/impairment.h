@@ -48,6 +48,7 @@ struct impairment_facts {
 	bool is_excused; /* an apply is under way, or HAProxy has not answered */
 	bool may_yield;  /* by the cluster file */
 	bool is_active;
+	bool is_isolated;     /* nothing is heard of any other node */
 	bool is_held;         /* another node is known to have the address */
 	bool would_preempt;   /* this node would take it from that one */
 	const uint8_t *peers; /* the standing of each; 0 if it is silent */
@@ -63,6 +64,9 @@ struct impairment {
 	uint8_t vacancy;    /* seconds without a holder since it withdrew */
 	bool is_impaired, is_sound;
 	bool wants_relief;
+	/* It stays active, but must not draw users from a holder that it cannot hear.
+	 */
+	bool is_muted;
 	bool withdraws; /* the result: it may not hold the address */
 };
 

@@ -171,6 +171,19 @@ judge(enum liveness haproxy)
 }
 
 static void
+care_for_announcements(void)
+{
+	if (!vrrp_set_muted("", now.impairment.is_muted))
+		return;
+	if (now.impairment.is_muted)
+		log_warnx(
+		    "this node reaches no other and cannot serve: it keeps the virtual IP, but no longer announces it");
+	else
+		log_info("this node may announce the virtual IP again");
+	keepalived_unit.verb = "try-reload-or-restart";
+}
+
+static void
 care_for_keepalived(void)
 {
 	const struct keepalived_facts keepalived = {.is_declared_fit = vrrp_is_fit(""),
@@ -348,6 +361,7 @@ end_second(void)
 		inspect_unit.verb = "start";
 	if (!now.is_controller_only) {
 		care_for_haproxy();
+		care_for_announcements();
 		care_for_keepalived();
 		care_for_files();
 		user_care_close_connections(

@@ -140,7 +140,8 @@ send_as_master(struct world *world, int node)
 	if (has(host, DELAYS))
 		return;
 	advertise(world, node, false);
-	broadcast(world, node, NEIGHBOUR_ANNOUNCES, host->vips);
+	if (!host->watcher.impairment.is_muted)
+		broadcast(world, node, NEIGHBOUR_ANNOUNCES, host->vips);
 }
 
 static void
@@ -297,10 +298,12 @@ compare(struct world *world, int node)
 	struct host *host = &world->hosts[node];
 	struct watcher *watcher = &host->watcher;
 	const struct impairment_facts facts = {
-	    .defect = host->faults & DEFECTS ? DEFECT_BROKEN_PATH : DEFECT_NONE,
+	    .defect = host->faults & DEFECTS ? DEFECT_NO_DATA : DEFECT_NONE,
 	    .is_excused = has(host, HAPROXY_STOPPED) || has(host, HAPROXY_HANGS),
 	    .may_yield = true,
 	    .is_active = host->vips && host->keepalived.state == MASTER,
+	    .is_isolated = !watcher->lives[(node + 1) % NODES] &&
+			   !watcher->lives[(node + 2) % NODES],
 	    .is_held = watcher->holders.hearing || watcher->holders.gives_way,
 	    .would_preempt = host->file.preempts &&
 			     host->file.priorities[node] > watcher->holder_priority,

@@ -131,6 +131,19 @@ START_TEST(the_last_backup_keeps_standing)
 }
 END_TEST
 
+START_TEST(an_isolated_holder_stays_and_is_muted)
+{
+	peers[0] = 0;
+	facts.is_isolated = true;
+	ck_assert_int_eq(seconds_until(&self.is_muted, true), LONG);
+	facts.defect = DEFECT_NO_DATA;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	ck_assert(self.is_muted);
+	facts.is_isolated = false;
+	ck_assert_int_eq(seconds_until(&self.is_muted, false), 1);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -146,6 +159,7 @@ unit_suite(void)
 	tcase_add_test(cases, stands_again_and_retries_ever_later);
 	tcase_add_test(cases, preempts_ever_later);
 	tcase_add_test(cases, the_last_backup_keeps_standing);
+	tcase_add_test(cases, an_isolated_holder_stays_and_is_muted);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

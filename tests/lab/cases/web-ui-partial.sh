@@ -27,6 +27,23 @@ holder_yields() {
 	repair
 }
 
+works_steadily() { for _ in $(seq 40); do works && sleep 0.1 || return 1; done; }
+announces() { node_exec client ip neighbour replace "$LAB_VIP" lladdr 02:00:00:00:00:01 nud reachable dev eth1 && sleep 2.5 && works; }
+
+isolated_holder() {
+	local active
+	active=$(holder)
+	make_leader "$(other "$active")"
+	new_login
+	"$LAB" partition "$active|$(node_names | grep -vx "$active" | xargs)" >/dev/null
+	relieved node_exec "$active" test -e /run/keepalived-cmonha-ui/muted.conf
+	within 8 works_steadily || wrong "the isolated node still takes users"
+	exits 0 "$active" systemctl is-active cmonha-ui-active.target
+	"$LAB" heal >/dev/null
+	all_well
+	announces || wrong "the holder does not announce the virtual IP again"
+}
+
 server_is() { status_has "$(holder)" "[.haproxy.servers[] | select(.name == \"$1\").state] | unique == [\"$2\"]"; }
 
 # users_leave FAULT [ARGUMENT...]: of their node, which neither leads nor has the virtual IP.
@@ -76,6 +93,7 @@ shared_fault() {
 }
 
 t_run "the README's cluster serves" with_shared_login
+t_run "a holder that reaches only the users stays active, and leaves them to the other holder" isolated_holder
 t_run "a holder whose firewall drops the users yields" holder_yields "users' ports" rule input 'iifname eth1 tcp dport 10002 drop'
 t_run "a holder whose firewall drops all that comes in yields" holder_yields 'no web UI' rule input 'iifname eth1 drop'
 t_run "a holder whose firewall drops all that goes out yields" holder_yields 'no web UI' rule output 'oifname eth1 drop'
