@@ -1,7 +1,9 @@
 #include "watch/comparison.h"
 
+#include "base/file.h"
 #include "haproxy/haproxy_stat.h"
 #include "plan/default_ports.h"
+#include "watch/event_writer.h"
 
 /* Another forward, such as one for SSH, does not make up for that of the web UI. */
 static bool
@@ -38,7 +40,10 @@ find_defect(const struct watched *now, const struct cluster *cluster)
 		   : DEFECT_NONE;
 }
 
-/* A node of an earlier version sends no heartbeat, but its check answers. */
+/*
+ * A node of an earlier version sends no heartbeat, but its check answers. The first
+ * node of a new cluster is alone too, and has no users to take from anybody.
+ */
 static bool
 is_isolated(const struct watched *now)
 {
@@ -48,7 +53,7 @@ is_isolated(const struct watched *now)
 		if (i != heard->self &&
 		    (heard->life[i] || now->leadership.silences[i] < HEARTBEAT_LIFE))
 			return false;
-	return true;
+	return file_exists(SERVED_FILE);
 }
 
 static void
