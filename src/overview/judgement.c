@@ -473,16 +473,23 @@ judgement_find_leadership(
 	    first ? json_integer(first) : NULL, "before", before);
 }
 
+static bool
+is_impaired(const json_t *status)
+{
+	return findings_count(member(status, "problems"), "impaired") > 0;
+}
+
 bool
 judgement_has_successor(const struct cluster *cluster,
     const struct answer answers[static NODES_MAX], const struct node *self)
 {
-	bool serves =
-	    view_has_any_server(answers[self - cluster->nodes].status, cluster);
+	const json_t *own = answers[self - cluster->nodes].status;
+	bool serves = view_has_any_server(own, cluster);
 
 	for (size_t i = 0; i < cluster->node_count; i++)
 		if (&cluster->nodes[i] != self &&
 		    view_is_healthy_proxy(answers[i].status) &&
+		    (is_impaired(own) || !is_impaired(answers[i].status)) &&
 		    (!serves || view_has_any_server(answers[i].status, cluster)))
 			return true;
 	return false;

@@ -39,6 +39,7 @@ END_TEST
 #define PROXY(vrrp, server)                                                            \
 	",\"vrrp\":{\"state\":\"" vrrp "\"},\"haproxy\":{\"answers\":true,"            \
 	"\"servers\":[{\"name\":\"cc1\",\"state\":\"" server "\"}]}"
+#define IMPAIRED ",\"problems\":[{\"kind\":\"impaired\"}]"
 
 static const struct {
 	const char *own, *other;
@@ -49,6 +50,8 @@ static const struct {
     {PROXY("master", "up"), PROXY("fault", "up"), false},
     {PROXY("master", "up"), PROXY("stopped", "up"), false},
     {PROXY("master", "up"), PROXY("backup", "up") ",\"drain\":{}", false},
+    {PROXY("master", "up"), PROXY("backup", "up") IMPAIRED, false},
+    {PROXY("master", "up") IMPAIRED, PROXY("backup", "up") IMPAIRED, true},
     /* It reaches no web UI; during an election nobody does. */
     {PROXY("master", "up"), PROXY("backup", "down"), false},
     {PROXY("master", "down"), PROXY("backup", "down"), true},
