@@ -7,7 +7,7 @@
 
 #include "base/text.h"
 
-#define SETTINGS_MAX 32
+#define SETTINGS_MAX 48
 
 struct setting {
 	const char *section;

@@ -65,8 +65,9 @@ describe(const struct cluster *all, struct text *text)
 	char name[ADDRESS_TEXT_MAX];
 
 	describe_prefixes(&all->vips, text);
-	text_addf(text, "%s %d %d %d %d\n", all->interface, all->virtual_router_id,
-	    all->advert_interval, all->lost_adverts, all->preempt);
+	text_addf(text, "%s %d %d %d %d %d\n", all->interface, all->virtual_router_id,
+	    all->advert_interval, all->lost_adverts, all->preempt,
+	    all->yield_when_impaired);
 	for (size_t i = 0; i < all->forwards.count; i++)
 		text_addf(text, "%d:%d/%d ", all->forwards.at[i].listen,
 		    all->forwards.at[i].port, all->forwards.at[i].http);
@@ -120,6 +121,7 @@ START_TEST(everything)
 	set("cluster", "advert_interval", "1s");
 	set("cluster", "lost_adverts", "9");
 	set("cluster", "preempt", "yes");
+	set("cluster", "yield_when_impaired", "no");
 	set("ui", "forward", "81:443, 82:80");
 	set("ui", "stats", "off");
 	set("ui", "cut_sessions", "no");
@@ -149,6 +151,7 @@ START_TEST(everything)
 	assert_same_model(
 	    "[cluster]\nvip=10.0.0.200/24, 10.0.0.201\ninterface=eth1\n"
 	    "virtual_router_id=7\nadvert_interval=1s\nlost_adverts=9\npreempt=yes\n"
+	    "yield_when_impaired=no\n"
 	    "[ui]\nforward=81:443, 82:80\nstats=off\ncut_sessions=no\nshow=any\n"
 	    "follow=yes\nleader_port=10009\ncertificate=/etc/ui.pem\n"
 	    "client_connections=off\nrequest_timeout=5s\nstats_bind=node\n"
@@ -168,7 +171,7 @@ START_TEST(everything_is_everything)
 
 	for (size_t i = 0; i < key_count; i++)
 		count += keys[i].section != SECTION_NODE;
-	ck_assert_uint_eq(count, 32);
+	ck_assert_uint_eq(count, 33);
 	ck_assert_uint_le(count, SETTINGS_MAX);
 }
 END_TEST
