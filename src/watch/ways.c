@@ -353,14 +353,18 @@ void
 ways_fill_heartbeat(
     const struct ways *ways, const struct way_facts *facts, struct heartbeat *heartbeat)
 {
+	/* The peer needs time to report a failure, so it is told before the verdict. */
+	bool is_late = ways->second >= WAY_VERDICT_SECONDS - 1;
+
 	heartbeat->offered = is_file_loaded(ways, facts) ? ways->list.offered : 0;
 	for (size_t i = 0; i < ways->list.count; i++) {
 		const struct way *way = &ways->list.at[i];
+		const struct way_state *state = &ways->states[i];
 
-		if (ways->states[i].has_passed)
-			heartbeat->passed[way->peer] |= way->entry;
-		if (ways->states[i].failed_rounds)
+		if (state->failed_rounds || (is_late && !state->is_settled))
 			heartbeat->failed[way->peer] |= way->entry;
+		else if (state->has_passed)
+			heartbeat->passed[way->peer] |= way->entry;
 	}
 }
 
