@@ -19,7 +19,7 @@ from nemesislib.history import Event, Fault, Finding, History, Holding, Job, Lin
 from nemesislib.invariants import Judge  # noqa: E402
 from nemesislib.lab import Outcome, Process  # noqa: E402
 from nemesislib.promises import MODEL  # noqa: E402
-from nemesislib.schedule import FOLLOWING, PAGES, read_round, round_steps  # noqa: E402
+from nemesislib.schedule import FOLLOWING, PAGES, PARTIAL, read_round, round_steps  # noqa: E402
 from nemesislib.status import read as read_report  # noqa: E402
 from nemesislib.watch import Census  # noqa: E402
 
@@ -179,7 +179,7 @@ class Round(Minute):
             self.broken("revival")
 
     def test_each_fault_of_the_model_is_made(self) -> None:
-        tables = PAGES, FOLLOWING
+        tables = PAGES, FOLLOWING, PARTIAL
         steps = [step for table in tables for number in range(2000) for step in round_steps("1", number, table)]
         made = {" ".join([step.kind, *step.argument.split()[:words]]) for step in steps for words in (0, 1)}
         self.assertEqual({name for names, *_ in MODEL for name in names} - made, set())

@@ -131,7 +131,9 @@ class Judge:
             yield SERVES, f"the VIP does not show {known.node}", _times(one for one in wrong if one.client == "vip")
             yield FORMER_LEADER, f"another node than {known.node} is shown", _times(one for one in wrong if shown(one))
         if fault and fault.kind == "drops":
-            yield RELIEF, "the VIP does not show the leader", Oracle(self.history).outages((fault.done, fault.healing))
+            gaps = Oracle(self.history).outages((fault.done, fault.healing))
+            # The gaps between two good replies adjoin, and would be taken for one long outage.
+            yield RELIEF, "the VIP does not show the leader", [gap for gap in gaps if gap[1] - gap[0] > 1000]
         running = [node for node in NODES if not (fault and (fault.kind, fault.node) == ("freeze", node))]
         for pair in combinations(running, 2):
             both = truth.common(*(truth.holding(self.history, node) for node in pair))
