@@ -79,17 +79,17 @@ def set_leading(leads: bool) -> None:
     wait_until(f"status {wanted}", lambda: receive(send(LEADER_PORT, "/echo", b"{}", "cmonhachk/0"))[0] == wanted)
 
 
-def workers() -> set[str]:
-    master = pathlib.Path("/run/cmonha-ui/leader.pid").read_text().strip()
+def workers(master: str) -> set[str]:
     return set(pathlib.Path(f"/proc/{master}/task/{master}/children").read_text().split())
 
 
 def reload() -> None:
     """Returns when the former worker has handed over and ended, which a connection to the controller would delay."""
     set_leading(False)
-    before = workers()
+    master = pathlib.Path("/run/cmonha-ui/leader.pid").read_text().strip()  # a reload removes the file for a moment
+    before = workers(master)
     subprocess.run(RELOAD, check=True)
-    wait_until("only a new worker", lambda: bool(workers()) and not workers() & before)
+    wait_until("only a new worker", lambda: bool(workers(master)) and not workers(master) & before)
     set_leading(True)
 
 
