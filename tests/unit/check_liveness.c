@@ -15,9 +15,10 @@
 #include "test_clock.h"
 #include "unit.h"
 
-#define SOCKET   "run/cmonha-ui/haproxy.sock"
-#define QUESTION "show info;show stat -1 4 -1;" REFUSALS_QUERY "\n"
-#define REPORT   "Name: HAProxy\nUptime_sec: 5\n"
+#define SOCKET "run/cmonha-ui/haproxy.sock"
+#define QUESTION                                                                       \
+	"show info;show stat -1 4 -1;get var proc.leaderless;" REFUSALS_QUERY "\n"
+#define REPORT "Name: HAProxy\nUptime_sec: 5\n"
 
 static struct text report;
 

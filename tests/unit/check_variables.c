@@ -66,6 +66,7 @@ START_TEST(of_one_node)
 	expect("counts_adverts", "true");
 	expect("down_timer_adverts", "6");
 	expect("preempt", "true");
+	expect("yield_when_impaired", "true");
 	expect("ipv6", "false");
 	expect("ipv4", "true");
 	expect("stats", "9600");
@@ -99,7 +100,7 @@ START_TEST(of_one_node)
 	expect("stays", "false");
 	expect("vip_addresses", "[{\"vip\": \"10.0.0.200\"}]");
 	expect("probed_ports", "[]");
-	ck_assert_uint_eq(json_object_size(variables), 69);
+	ck_assert_uint_eq(json_object_size(variables), 70);
 	free(checksum);
 }
 END_TEST

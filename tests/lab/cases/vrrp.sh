@@ -69,6 +69,7 @@ both_counted() {
 
 # lose COUNT: so many advertisements of the active node in a row do not reach the others. True if a node starts an election.
 # Nor does its ARP for the virtual IP, by which their watchers would know that it is still there.
+# The first byte, 0x31, tells an advertisement from a heartbeat of the watcher.
 lose() {
 	local from before node moved
 	wait_until 5 one_holder
@@ -78,7 +79,7 @@ lose() {
 		printf 'table bridge lost {\nchain forward {\ntype filter hook forward priority -1;\n'
 		printf 'iifname "%s" arp saddr ip %s drop\n' "$from" "$LAB_VIP"
 		for node in "${NODES[@]}"; do
-			[ "$node" = "$from" ] || printf 'iifname "%s" oifname "%s" ip protocol 112 numgen inc mod 1000000000 < %s drop\n' \
+			[ "$node" = "$from" ] || printf 'iifname "%s" oifname "%s" ip protocol 112 @nh,160,8 0x31 numgen inc mod 1000000000 < %s drop\n' \
 				"$from" "$node" "$1"
 		done
 		printf '}\n}\n'
