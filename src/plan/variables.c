@@ -94,6 +94,17 @@ list_vip_addresses(const struct cluster *cluster)
 }
 
 static json_t *
+list_node_addresses(const struct cluster *cluster)
+{
+	json_t *list = json_array();
+
+	FOR_EACH_NODE (node, cluster)
+		json_array_append_new(
+		    list, json_pack("{s:s}", "address", ADDRESS_TEXT(&node->address)));
+	return list;
+}
+
+static json_t *
 list_trusted_proxies(const struct cluster *cluster)
 {
 	json_t *list = json_array();
@@ -151,6 +162,9 @@ make_forward(const struct cluster *cluster, const struct forward *forward,
 	member_set_bool(item, "sees_http", forward->http || sends_on);
 	member_set_bool(
 	    item, "names_node", ends_tls && cluster_shows_followers(cluster));
+	member_set_bool(item, "is_measured",
+	    forward == default_ports_first_web_ui(cluster) &&
+		(forward->http || sends_on));
 	member_set_bool(item, "gated", cluster_closes_without_leader(cluster, forward));
 	member_set_bool(item, "names_forward",
 	    cluster->forwards.count > 1 || cluster_sends_to_leader(cluster, forward));
@@ -265,6 +279,7 @@ add_forwards(json_t *all, const struct cluster *cluster, const struct host_facts
 	member_set_bool(all, "follow", follows);
 	member_set_bool(all, "stays", follows || cluster->shared_login);
 	member_set_integer(all, "rpc_listen", RPC_ADDRESS_PORT);
+	json_object_set_new(all, "node_addresses", list_node_addresses(cluster));
 	json_object_set_new(all, "vip_addresses", list_vip_addresses(cluster));
 	json_object_set_new(all, "trusted_proxies", list_trusted_proxies(cluster));
 	member_set_bool(all, "any_node", cluster->show == SHOW_ANY || follows);

@@ -26,7 +26,7 @@ FLAGS = {"preempt": "yes", "ipv4": "yes", "ipv6": "yes", "other_vips_any": "yes"
          "forwards": "yesyes", "follow": "no", "any_node": "no", "asks_leader": "no", "keeps_users": "yes",
          "no_leader_own": "no", "quorum": "yes", "services_line": "yes", "pinned": "no", "any_pinned": "no",
          "several_forwards": "yes", "shared_login": "no", "rpc_address": "no", "is_controller": "yes", "stays": "no",
-         "vip_addresses": "yesyes", "trusted_proxies": "yes"}
+         "vip_addresses": "yesyes", "node_addresses": "yesyesyes", "trusted_proxies": "yes"}
 PLAIN = {
     "name": "cc1", "address": "10.0.0.101", "url_address": "10.0.0.101", "interface": "lo", "priority": "200",
     "mark": "Made by cmonha-ui", "checksum": "[0-9a-f]{16}", "digest": "[0-9a-f]{16}", "virtual_router_id": "77",
@@ -40,6 +40,7 @@ PLAIN = {
 # Of the forwards 81:80 and 82:443.
 FORWARD_FLAGS = {"tls": "noyes", "found": "nono", "tls_hello": "noyes", "ends_tls": "nono", "http_servers": "yesno",
                  "splits": "noyes", "sends_on": "noyes", "sees_http": "yesyes", "gated": "nono", "names_node": "nono",
+                 "is_measured": "yesno",
                  "names_forward": "yesyes"}
 # The template, and the pattern of what it becomes.
 VARIABLES = {
@@ -48,6 +49,7 @@ VARIABLES = {
     **{f"peers.{name}": (each("peers", name), expected) for name, expected in OTHERS.items()},
     **{f"controllers.{name}": (each("controllers", name), expected) for name, expected in CONTROLLERS.items()},
     "vips.vip": (each("vips", "vip"), "10.0.0.200/24"), "other_vips.vip": (each("other_vips", "vip"), "fd00:c::200/64"),
+    "node_addresses.address": (each("node_addresses", "address"), "10.0.0.101 10.0.0.102 10.0.0.103"),
     "vip_addresses.vip": (each("vip_addresses", "vip"), "10.0.0.200 fd00:c::200"),
     "trusted_proxies.prefix": (each("trusted_proxies", "prefix"), "10.0.9.0/24"),
     "forwards.listen": (each("forwards", "listen"), "81 82"), "forwards.port": (each("forwards", "port"), "80 443"),
