@@ -177,6 +177,13 @@ elif [ ! -e %{_libexecdir}/cmonha-ui-watch ]; then
     systemctl disable cmonha-ui-watch.service >/dev/null 2>&1 || :
     [ ! -d /run/systemd/system ] || systemctl stop cmonha-ui-watch.service >/dev/null 2>&1 || :
 fi
+# A downgrade to a version whose watcher keeps the archive, and may write only to what root owns.
+if [ "$1" -ne 0 ] && [ ! -e %{_unitdir}/cmonha-ui-history.service ]; then
+    [ ! -d /run/systemd/system ] || systemctl stop cmonha-ui-history.service >/dev/null 2>&1 || :
+    rm -rf %{_rundir}/cmonha-ui/history %{_localstatedir}/lib/cmonha-ui/events/days/running || :
+    chown -hR root:root %{_localstatedir}/lib/cmonha-ui/events/days 2>/dev/null || :
+    touch -c %{_localstatedir}/lib/cmonha-ui/events/served || :
+fi
 # A downgrade to a version without the login service.
 if [ "$1" -ne 0 ] && [ ! -e %{_unitdir}/cmonha-ui-login.socket ] && [ -d /run/systemd/system ]; then
     systemctl stop cmonha-ui-login.socket cmonha-ui-login.service >/dev/null 2>&1 || :
@@ -295,7 +302,7 @@ exit 0
 %ghost %dir %attr(0755,root,root) %{_localstatedir}/lib/cmonha-ui/events
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/commands
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/commands.1
-%ghost %dir %attr(0755,root,root) %{_localstatedir}/lib/cmonha-ui/events/days
+%ghost %dir %attr(0755,root,root) %verify(not user group) %{_localstatedir}/lib/cmonha-ui/events/days
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/served
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/watcher
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/watcher.1

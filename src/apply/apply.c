@@ -254,6 +254,7 @@ start_helpers(const struct run *run)
 	if (scope_excludes(&run->scope, SERVICE_WATCH))
 		return;
 	service_queue_unit(UNIT_WEB_UI_PATH);
+	service_queue_unit(service_unit(SERVICE_HISTORY));
 	if (run->scope.kind == SCOPE_ALL) {
 		/* What they failed to do is done now. */
 		service_forget_failure(UNIT_SETUP);

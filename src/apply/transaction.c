@@ -454,14 +454,17 @@ apply_remove(const struct machine *machine)
 	result |= machine_remove(machine, LEADER_KEY_FILE);
 	result |= machine_remove(machine, LINEAGE_FILE);
 	result |= machine_remove(machine, DRAIN_FILE);
-	/* Only now: while there is a cluster file, the watcher's end starts it. */
-	if (machine->services)
+	/* Only now: while there is a cluster file, the watcher may start them. */
+	if (machine->services) {
 		service_stop_unit(UNIT_S9S);
+		service_stop_unit(service_unit(SERVICE_HISTORY));
+	}
 	result |= refusals_remove(machine->root);
 	result |= machine_remove(machine, ROLLED_BACK_FILE);
 	result |= machine_remove(machine, XINETD_STOPPED_FILE);
 	file_remove_tree(BELOW(machine->root, EVENT_LOG_DIRECTORY));
 	file_remove_tree(BELOW(machine->root, EVENT_RUNTIME_DIRECTORY));
+	file_remove_tree(BELOW(machine->root, HISTORY_RUNTIME_DIRECTORY));
 	update_services_line(machine, "");
 	if (machine->services) {
 		result |= service_reload_units();

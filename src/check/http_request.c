@@ -67,11 +67,13 @@ parse_path(struct http_request *request, const char *path)
 			path = "/";
 	}
 	/*
-	 * HAProxy's question during an upgrade: earlier versions drop the query, and
-	 * answer whether they lead.
+	 * The questions of HAProxy and of the history service during an upgrade:
+	 * earlier versions drop the query, and answer whether they lead.
 	 */
 	if (streq(path, "/leader?ui"))
 		path = "/ui";
+	if (streq(path, "/leader?stamp&witness"))
+		path = "/witness";
 	if (streq(path, "*")) /* of OPTIONS */
 		path = "/";
 	/* Load balancers that join paths send "/leader/" and "//leader". */
@@ -94,7 +96,9 @@ parse_query(struct http_request *request, char *query)
 		if (streq(name, "period"))
 			snprintf(request->period, sizeof(request->period), "%s",
 			    value ? value : "");
-		if (streq(name, "since") && streq(request->path, "/history") &&
+		if (streq(name, "since") &&
+		    (streq(request->path, "/history") ||
+			streq(request->path, "/measurements")) &&
 		    (!value || !*value ||
 			value_number(value, 0, INT64_MAX, &request->since)))
 			reject(request,

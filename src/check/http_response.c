@@ -99,7 +99,7 @@ add_headers(
 {
 	const char *server_name = status->config->web_ui.server_name;
 
-	if (route->need != NEED_VERDICT) {
+	if (route->need == NEED_SURVEY || route->need == NEED_PORTS) {
 		/* RFC 9110, 10.2.3: when a program should try again, in seconds. */
 		text_addf(response,
 		    "%sContent-Security-Policy: " HTML_POLICY "\r\n"

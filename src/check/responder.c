@@ -96,6 +96,12 @@ responder_has(struct responder *responder, enum route_need need)
 	struct survey *survey =
 	    need == NEED_PORTS ? &responder->ports : &responder->survey;
 
+	if (need == NEED_NOTHING) {
+		read_verdict(responder);
+		if (clock_now() >= responder->verdict.expires + PEER_CHECK_MS)
+			probe_thread_request(responder->probe_thread);
+		return true;
+	}
 	if (need != NEED_VERDICT) {
 		if (survey_is_fresh(survey))
 			return true;

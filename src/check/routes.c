@@ -1,9 +1,12 @@
 #include "check/routes.h"
 
+#include <sys/param.h>
 #include <time.h>
 
 #include "base/member.h"
 #include "check/metrics.h"
+#include "check/witness_json.h"
+#include "history/live.h"
 #include "history/records.h"
 #include "history/summary.h"
 #include "overview/page.h"
@@ -68,9 +71,31 @@ add_history(struct text *body, const struct status *status)
 	json_auto_t *all =
 	    status->request->since < 0
 		? json_pack("{s:o}", "events", event_log_read(root, SIZE_MAX))
-		: records_read_page(root, status->request->since);
+		: records_read_page(root, RECORD_EVENT, status->request->since);
 
 	members_print(body, all, JSON_COMPACT);
+	return "application/json";
+}
+
+static const char *
+add_measurements(struct text *body, const struct status *status)
+{
+	json_auto_t *live = live_read(status->node->root);
+	json_auto_t *page = records_read_page(
+	    status->node->root, RECORD_SPAN, MAX(status->request->since, 0));
+
+	if (!member(page, "next_ms"))
+		json_object_set(page, "current", member(live, "current"));
+	members_print(body, page, JSON_COMPACT);
+	return "application/json";
+}
+
+static const char *
+add_witness(struct text *body, const struct status *status)
+{
+	json_auto_t *report = witness_json_make(status);
+
+	members_print(body, report, JSON_COMPACT);
 	return "application/json";
 }
 
@@ -85,6 +110,8 @@ add_metrics(struct text *body, const struct status *status)
 
 	json_object_set_new(
 	    object, "periods", summary_list_periods(status->node->root));
+	json_object_set_new(
+	    object, "service", summary_find_service(status->node->root));
 	return metrics_add(body, object, older ? METRICS_TEXT : METRICS_OPEN);
 }
 
@@ -100,7 +127,8 @@ add_page(struct text *body, const struct status *status, page_maker *make, int r
 			   ? STALE_S
 			   : refresh,
 	    .period = period_find(status->request->period),
-	    .chronicle = status->node ? summary_read(status->node->root) : NULL,
+	    .review =
+		status->node ? summary_review(status->node->root) : (struct review){0},
 	};
 
 	if (!judged || kept->make != make || kept->surveyed != status->survey->made ||
@@ -146,6 +174,8 @@ const struct route routes[] = {
     {"/status", NEED_VERDICT, WAIT_NOT, ALWAYS, add_status},
     {"/metrics", NEED_VERDICT, WAIT_NOT, ALWAYS, add_metrics},
     {"/history", NEED_VERDICT, WAIT_NOT, ALWAYS, add_history},
+    {"/measurements", NEED_NOTHING, WAIT_NOT, ALWAYS, add_measurements},
+    {"/witness", NEED_NOTHING, WAIT_NOT, ALWAYS, add_witness},
     {"/ports", NEED_PORTS, WAIT_NOT, ALWAYS, add_ports},
     {"/overview", NEED_SURVEY, WAIT_NOT, ALWAYS, add_overview},
     {"/overview/still", NEED_SURVEY, WAIT_NOT, ALWAYS, add_still},

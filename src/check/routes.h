@@ -14,6 +14,7 @@ enum route_need {
 	NEED_VERDICT, /* on this node */
 	NEED_SURVEY,  /* of the cluster */
 	NEED_PORTS,   /* a survey of what this node reaches */
+	NEED_NOTHING, /* the last verdict will do, which spares the controller a ping */
 };
 
 /* Whether the response is wanted when it is 200, and not before. */

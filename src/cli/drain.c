@@ -92,13 +92,12 @@ leave_state(const char *state)
 static const char *
 find_holder(const struct context *context, const struct answer *answers)
 {
-	const struct cluster *cluster = &context->cluster;
+	const struct cluster_state state =
+	    cluster_state_find(&context->cluster, answers);
+	node_mask others =
+	    state.holders[0] & ~cluster_state_mask(&state, context->self);
 
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (&cluster->nodes[i] != context->self &&
-		    view_has_vip(answers[i].status, &cluster->vips.at[0].address))
-			return cluster->nodes[i].name;
-	return NULL;
+	return others ? context->cluster.nodes[__builtin_ctzll(others)].name : NULL;
 }
 
 static const char *
@@ -121,20 +120,21 @@ wait_for_holder(const struct context *context, int milliseconds)
 static bool
 risks_majority(const struct context *context, const struct answer *answers)
 {
-	const struct cluster *cluster = &context->cluster;
-	struct majority majority = judgement_count_majority(cluster, answers);
-	AUTO(text) stopped = {0};
+	const struct cluster_state state =
+	    cluster_state_find(&context->cluster, answers);
+	const char *remedy = state.silent ? "see that cmon and the health check run on "
+					  : "start cmon on ";
+	AUTO(text) others = {0};
 
-	if (majority.running != majority.needed ||
-	    !judgement_controller_runs(&answers[context->self - cluster->nodes]))
+	if (node_mask_count(state.running) != state.needed ||
+	    !(state.running & cluster_state_mask(&state, context->self)))
 		return false;
-	judgement_add_stopped(cluster, answers, &stopped);
-	log_warnx(
-	    "not drained: stopping %s would lose the majority of the controllers, "
-	    "and with it the leader: %s%s%s--force",
-	    context->self->name,
-	    stopped.length ? "start cmon on " : "a third controller avoids that; ",
-	    text_string(&stopped), stopped.length ? " first, or use " : "use ");
+	cluster_state_add_names(&state, state.stopped | state.silent, &others);
+	log_warnx("not drained: stopping %s %s lose the majority of the controllers, "
+		  "and with it the leader: %s%s%s--force",
+	    context->self->name, state.silent ? "might" : "would",
+	    others.length ? remedy : "a third controller avoids that; ",
+	    text_string(&others), others.length ? " first, or use " : "use ");
 	return true;
 }
 
@@ -217,7 +217,7 @@ print_consequences(
 	    words ? words : "no longer: the drain has expired");
 	printf("the virtual IP is on %s\n", holder ? holder : "no other node");
 	drain_notice_users(cluster, self, answers, &lines);
-	if (member_is(answers[self - cluster->nodes].status, "claim", "leader"))
+	if (cluster_state_find(cluster, answers).leader == self)
 		text_addf(&lines,
 		    "its controller leads, and CMON cannot hand that over: an "
 		    "election of 5 to 7.5 s will follow when it stops\n");

@@ -1,7 +1,7 @@
 #include "cli/drain_notice.h"
 
 #include "host/drain.h"
-#include "overview/judgement.h"
+#include "overview/cluster_state.h"
 #include "overview/view.h"
 
 /* Neither is a number of people, and a user who is idle shows in neither. */
@@ -139,9 +139,10 @@ void
 drain_notice_others(const struct cluster *cluster, const struct node *self,
     const struct answer answers[static NODES_MAX], struct text *lines)
 {
-	struct majority majority = judgement_count_majority(cluster, answers);
+	const struct cluster_state state = cluster_state_find(cluster, answers);
+	const size_t running = node_mask_count(state.running);
 	AUTO(text) drained = {0}; /* of the controllers that run */
-	size_t undrained = majority.running;
+	size_t undrained = running;
 
 	FOR_EACH_NODE (node, cluster) {
 		const struct answer *answer = &answers[node - cluster->nodes];
@@ -150,15 +151,15 @@ drain_notice_others(const struct cluster *cluster, const struct node *self,
 			continue;
 		if (node != self)
 			add_other(node, answer->status, lines);
-		if (judgement_controller_runs(answer)) {
+		if (state.running & cluster_state_mask(&state, node)) {
 			text_add_item(&drained, node->name);
 			undrained--;
 		}
 	}
-	if (undrained >= majority.needed || !drained.length)
+	if (undrained >= state.needed || !drained.length)
 		return;
 	text_addf(lines, "warning: no majority of the controllers is left undrained: ");
-	if (majority.running > majority.needed)
+	if (running > state.needed)
 		text_addf(lines,
 		    "only one of %s may be stopped at a time, and the next only when that "
 		    "one is back\n",
@@ -166,5 +167,5 @@ drain_notice_others(const struct cluster *cluster, const struct node *self,
 	else
 		text_addf(lines,
 		    "only %zu run and a leader needs %zu, so none of them can be spared\n",
-		    majority.running, majority.needed);
+		    running, state.needed);
 }

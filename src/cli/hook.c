@@ -13,6 +13,7 @@
 #include "hooks/unit_hooks.h"
 #include "inspect/inspection.h"
 #include "programs/nftables.h"
+#include "witness/witness.h"
 
 /* dpkg runs the same script for a reconfiguration. */
 static int
@@ -21,6 +22,13 @@ configured(const struct machine *machine)
 	if (!debconf_is_reconfiguring())
 		return hook_installed(machine);
 	return debconf_replace_file() ? hook_reconfigured(machine) : 0;
+}
+
+static int
+run_history(const struct machine *machine)
+{
+	(void)machine;
+	witness_run();
 }
 
 /* All hooks. One without a function reports its event. */
@@ -50,6 +58,7 @@ static const struct hook {
     {"ui-changed", .run = hook_ui_changed},
     {"address-loaded", .run = nftables_note_loaded},
     {"firewall-changed", .run = hook_firewall_changed},
+    {"history", .run = run_history},
     {"inspect", .run = inspection_hook},
     {"login", .run = login_service_run},
     {"pinned-relay", .run = pinned_relay_run},

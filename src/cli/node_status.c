@@ -16,6 +16,7 @@
 #include "inspect/inspection.h"
 #include "inspect/renewal.h"
 #include "overview/judgement.h"
+#include "overview/settled_query.h"
 #include "plan/applied.h"
 #include "programs/services_line.h"
 #include "deploy/service.h"
@@ -194,48 +195,26 @@ list_servers(const json_t *state)
 	return servers;
 }
 
-static json_t *
-find_server_up(json_t *servers)
-{
-	const char *name;
-	json_t *word;
-
-	json_object_foreach (servers, name, word)
-		if (streq(json_string_value(word), "UP"))
-			return json_string(name);
-	return json_null();
-}
-
-/* The cluster's problems but this node's own, as strings. */
-static json_t *
-list_elsewhere(
-    const struct cluster *cluster, const struct answer *answers, const char *self)
-{
-	json_auto_t *judged = judgement_make(cluster, answers);
-	json_t *lines = json_array();
-
-	FOR_EACH_ITEM (problem, member(judged, "problems"))
-		if (!member_is(problem, "node", self))
-			json_array_append(lines, member(problem, "text"));
-	return lines;
-}
-
-/* Where every web UI shows the leader's data, HAProxy does not know who leads. */
+/* Adds what `status --cluster` would say, and the problems that are not this node's
+ * own. */
 static void
-add_leader(const struct cluster *cluster, json_t *servers, json_t *status)
+add_cluster(const struct cluster *cluster, json_t *status)
 {
+	static const char *const shared[] = {
+	    "leadership", "mode", "needs_leader", "service"};
+	json_auto_t *judged = NULL;
+	json_t *elsewhere = json_array();
 	AUTO_ANSWERS(answers);
-	json_t *leadership;
 
-	query_nodes(cluster, QUERY_MS, -1, answers);
-	leadership = judgement_find_leadership(cluster, answers);
-	json_object_set_new(status, "leader",
-	    servers && !cluster_follows(cluster)
-		? find_server_up(servers)
-		: json_copy(member(leadership, "name")));
-	json_object_set_new(status, "leadership", leadership);
-	json_object_set_new(status, "elsewhere",
-	    list_elsewhere(cluster, answers, member_string(status, "node")));
+	settled_query(cluster, QUERY_MS, answers);
+	judged = judgement_make(cluster, answers);
+	json_object_set(status, "leader", member(judged, "leadership.name"));
+	FOR_EACH_OF (name, shared)
+		json_object_set(status, *name, member(judged, *name));
+	FOR_EACH_ITEM (problem, member(judged, "problems"))
+		if (!member_is(problem, "node", member_string(status, "node")))
+			json_array_append(elsewhere, member(problem, "text"));
+	json_object_set_new(status, "elsewhere", elsewhere);
 }
 
 /* Where programs reach the leader's controller. */
@@ -325,7 +304,7 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 	json_object_set_new(status, "haproxy_servers", servers);
 	json_object_set(status, "drain", member(state, "drain"));
 	if (servers || member(state, "leader"))
-		add_leader(plan->cluster, servers, status);
+		add_cluster(plan->cluster, status);
 	/* Whoever answers on the ports chooses some of the words. */
 	members_make_printable(status);
 	return status;

@@ -25,9 +25,10 @@
  *	urls             array of strings: where users open the UI
  *	check            what cmonhachk reports at /status; absent if it does not answer
  *	haproxy_servers  object: node name -> state; absent if unknown
- *	leader           node name of the server that is up, null if none is; absent if
+ *	leader           the leader's name, null if there is none; absent if
  *	                 unknown. That there is no leader is no problem of this node
- *	leadership       of overview/judgement.h; absent with `leader`
+ *	leadership, mode, needs_leader, service
+ *	                 of overview/cluster_state.h; absent with `leader`
  *	elsewhere        array of strings: problems of the cluster and of other nodes;
  *	                 absent with `leader`
  *	drain            of host/drain.h, or null

@@ -6,7 +6,8 @@
 #include "base/member.h"
 #include "cli/command.h"
 #include "fleet/kept_keys.h"
-#include "overview/judgement.h"
+#include "overview/cluster_state.h"
+#include "overview/view.h"
 #include "plan/applied.h"
 #include "programs/ccmgr_server.h"
 
@@ -22,7 +23,7 @@ takes_part_in_elections(const struct applied *applied, const struct answer *answ
 	       !member_is(own, "controller.mode", "single") &&
 	       !member_is(own, "controller.mode", "pool") &&
 	       (member_is(own, "claim", "leader") ||
-		   judgement_count_majority(&applied->cluster, answers).needed ||
+		   cluster_state_find(&applied->cluster, answers).needed ||
 		   (member_is(own, "controller.mode", "ha") &&
 		       applied->cluster.show != SHOW_ANY));
 }
@@ -53,7 +54,7 @@ judge_controller(const struct applied *applied, struct text *warning)
 		    "you stop cmon here or take it out of CMON HA, or cmonha-ui is removed "
 		    "there too. This node's own web UI keeps working",
 		    others.data);
-	else if (judgement_controller_runs(own) || !own->status)
+	else if (view_controller_runs(own->status) || !own->status)
 		text_addf(warning,
 		    "warning: this node's controller %s, and could be elected. The others "
 		    "(%s) would then find no leader, and serve nobody: stop cmon here or "

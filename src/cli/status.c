@@ -10,6 +10,7 @@
 #include "cli/command.h"
 #include "cli/node_status.h"
 #include "host/drain.h"
+#include "overview/settled_query.h"
 
 #define QUERY_MS 2000
 
@@ -73,7 +74,7 @@ static bool
 lacks_leader(const json_t *status)
 {
 	return json_is_null(member(status, "leader")) &&
-	       !member_is(status, "check.reason", "serving");
+	       member_is_true(status, "needs_leader");
 }
 
 static void
@@ -260,7 +261,7 @@ print_cluster(const struct arguments *arguments)
 
 	if (status)
 		return status;
-	query_nodes(&context->cluster, QUERY_MS, -1, answers);
+	settled_query(&context->cluster, QUERY_MS, answers);
 	judged = judgement_make(&context->cluster, answers);
 	if (arguments->monitoring) {
 		cluster_status_add_plugin(&output, judged);

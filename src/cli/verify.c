@@ -8,6 +8,7 @@
 #include "base/member.h"
 #include "cli/command.h"
 #include "overview/judgement.h"
+#include "overview/settled_query.h"
 #include "plan/default_ports.h"
 #include "preflight/preflight.h"
 #include "probe/timing.h"
@@ -88,8 +89,7 @@ ask_nodes(struct verification *verification)
 	for (bool is_first = true;; is_first = false) {
 		time_t asked = time(NULL);
 
-		query_nodes(
-		    verification->cluster, VERIFY_MS, -1, verification->answers);
+		settled_query(verification->cluster, VERIFY_MS, verification->answers);
 		if (clock_left(deadline) == 0 ||
 		    !is_starting(verification->cluster, verification->answers))
 			return asked;
@@ -104,10 +104,11 @@ static void
 run(struct verification *verification)
 {
 	time_t asked = ask_nodes(verification);
+	const struct cluster_state state =
+	    cluster_state_find(verification->cluster, verification->answers);
 
 	verify_clocks(verification, asked, time(NULL));
-	json_decref(judgement_find(
-	    verification->cluster, verification->answers, verification->findings));
+	json_decref(judgement_find(&state, verification->findings));
 	verify_controllers(verification);
 	verify_s9s(verification);
 	verify_web_uis(verification);

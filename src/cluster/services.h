@@ -21,6 +21,7 @@ enum service {
 	SERVICE_HAPROXY,
 	SERVICE_WATCH,
 	SERVICE_KEEPALIVED,
+	SERVICE_HISTORY,
 	SERVICES,
 };
 
@@ -51,7 +52,7 @@ struct service_row {
 	const char *activates;
 	bool shared; /* it is the administrator's too, and so is never stopped */
 	/*
-	 * Another service starts it, and stops it too. So it is never enabled, and an
+	 * Another service starts it. So it is never enabled, and an
 	 * apply only starts one that is missing. It has no process that could be looked
 	 * for: the way that leads through it is probed, see watch/way_list.h.
 	 */

@@ -2,6 +2,7 @@
 
 #include <sys/param.h>
 
+#include "base/clock.h"
 #include "base/member.h"
 #include "history/records.h"
 #include "history/event_words.h"
@@ -29,14 +30,19 @@ review_known_since(const struct review *review)
 	return known ? MIN(MAX(known, review->since), review->until) : review->until;
 }
 
-/* A node that was cut off may date it before the end of one that is recorded. */
+int64_t
+review_known_until(const struct review *review)
+{
+	if (!review->unknown_since)
+		return review->until;
+	return MAX(
+	    MIN(review->unknown_since, review->until), review_known_since(review));
+}
+
 static int64_t
 find_unserved_since(const struct review *review)
 {
-	if (!review->unserved_since)
-		return 0;
-	return MAX(review->unserved_since,
-	    member_integer(review->chronicle, "served_since_ms"));
+	return member_integer(review->chronicle, "unserved_since_ms");
 }
 
 struct tally {
@@ -61,7 +67,7 @@ count_spans(const struct review *review, const char *name)
 {
 	const json_t *spans = member(review->chronicle, name);
 	struct tally tally = {
-	    .since = review_known_since(review), .until = review->until};
+	    .since = review_known_since(review), .until = review_known_until(review)};
 
 	for (size_t i = 0; i + 1 < json_array_size(spans); i += 2)
 		count_span(&tally, json_integer_value(json_array_get(spans, i)),
@@ -69,22 +75,39 @@ count_spans(const struct review *review, const char *name)
 	return tally;
 }
 
+static json_t *
+list_overflowed_days(const struct review *review)
+{
+	json_t *days = json_array();
+	char stamp[CLOCK_STAMP_MAX];
+
+	FOR_EACH_ITEM (day, member(review->chronicle, "overflows"))
+		if (json_integer_value(day) + DAY_MS > review->since)
+			json_array_append_new(days,
+			    json_sprintf("%.10s",
+				clock_format(json_integer_value(day) / 1000, stamp)));
+	return days;
+}
+
 json_t *
 availability_make(const struct review *review)
 {
 	struct tally all = count_spans(review, "outages");
-	int64_t known = all.until - all.since, unserved = find_unserved_since(review);
-	int64_t since = review->since ? MIN(review->since, all.until) : all.since;
+	int64_t known = all.until - all.since - count_spans(review, "unknown").total;
+	int64_t since = review->since ? MIN(review->since, review->until) : all.since;
+	int64_t unserved = find_unserved_since(review);
 
 	if (unserved)
 		count_span(&all, unserved, all.until);
-	return json_pack("{s:I, s:I, s:I, s:o?, s:I, s:I, s:I, s:I}", "since_ms",
-	    (json_int_t)since, "until_ms", (json_int_t)all.until, "unknown_ms",
-	    (json_int_t)(all.since - since), "percent",
+	return json_pack("{s:I, s:I, s:I, s:o?, s:I, s:I, s:I, s:I, s:I, s:o}",
+	    "since_ms", (json_int_t)since, "until_ms", (json_int_t)review->until,
+	    "unknown_ms", (json_int_t)(review->until - since - known), "percent",
 	    known ? json_real(100.0 * (double)(known - all.total) / (double)known)
 		  : NULL,
 	    "outages", all.count, "outage_ms", all.total, "planned_ms",
-	    count_spans(review, "planned").total, "longest_ms", all.longest);
+	    count_spans(review, "planned").total, "longest_ms", all.longest,
+	    "known_since_ms", (json_int_t)all.since, "overflowed_days",
+	    list_overflowed_days(review));
 }
 
 /* Rounded down, so that only a time without any outage has 100 %. */
@@ -131,9 +154,41 @@ availability_add_outages(struct text *text, const json_t *availability)
 	text_addf(text, " planned");
 }
 
+void
+availability_add_gaps(struct text *text, const json_t *availability)
+{
+	json_int_t gaps = member_integer(availability, "unknown_ms") -
+			  (member_integer(availability, "known_since_ms") -
+			      member_integer(availability, "since_ms"));
+
+	if (gaps > 0) {
+		text_addf(text, "No node could tell whether users were served for ");
+		event_words_add_duration(text, MAX(gaps + 500, 1000));
+		text_addf(text, " of this period.\n");
+	}
+	FOR_EACH_ITEM (day, member(availability, "overflowed_days"))
+		text_addf(text,
+		    "The records of %s (UTC) are incomplete: that day had more than the archive keeps.\n",
+		    json_string_value(day));
+}
+
+/* Returns whether an outage that an event of that time has caused could have gone
+ * unseen. */
+static bool
+is_unmeasured(const struct review *review, int64_t time)
+{
+	struct review after = *review;
+
+	after.since = time;
+	after.until = MIN(time + CAUSE_MS, review->until);
+	return 2 * count_spans(&after, "unknown").total > after.until - after.since &&
+	       after.since < after.until;
+}
+
 static void
 add_ongoing(json_t *list, const struct review *review, int64_t since)
 {
+	const char *cause = review->cause ? review->cause : "nobody is served";
 	json_t *found = NULL;
 
 	FOR_EACH_ITEM (incident, list)
@@ -142,11 +197,12 @@ add_ongoing(json_t *list, const struct review *review, int64_t since)
 			found = incident;
 	if (!found) {
 		found = json_pack("{s:I, s:b, s:s, s:n, s:n, s:s}", "began_ms",
-		    (json_int_t)since, "planned", false, "cause", review->cause,
-		    "leader", "virtual_ip", "text", review->cause);
+		    (json_int_t)since, "planned", false, "cause", cause, "leader",
+		    "virtual_ip", "text", cause);
 		json_array_append_new(list, found);
 	}
-	member_set_integer(found, "waited_ms", MAX(review->until - since, 1));
+	member_set_integer(
+	    found, "waited_ms", MAX(review_known_until(review) - since, 1));
 	member_set_integer(found, "outage_began_ms", since);
 	json_object_set_new(found, "whole_ms", json_null());
 	member_set_bool(found, "ongoing", true);
@@ -170,8 +226,8 @@ availability_list_incidents(const struct review *review, size_t most)
 			continue;
 		copy = json_copy(incident);
 		member_set_bool(copy, "ongoing", false);
-		if (review->has_unknown_end && !member_integer(copy, "waited_ms") &&
-		    member_integer(copy, "began_ms") >= review->until - CAUSE_MS)
+		if (!member_integer(copy, "waited_ms") &&
+		    is_unmeasured(review, member_integer(copy, "began_ms")))
 			json_object_set_new(copy, "waited_ms", json_null());
 		json_array_insert_new(list, 0, copy);
 	}

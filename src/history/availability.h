@@ -1,6 +1,5 @@
 /*
- * What users went through in a period, by a chronicle (chronicle.h) and by the outage
- * that lasts, which no node has recorded yet. Pure.
+ * What users went through in a period, by a chronicle (chronicle.h). Pure.
  */
 #ifndef CMONHA_HISTORY_AVAILABILITY_H
 #define CMONHA_HISTORY_AVAILABILITY_H
@@ -22,23 +21,31 @@ const struct period *period_find(const char *name);
 struct review {
 	const json_t *chronicle; /* NULL: nothing is recorded */
 	int64_t since, until;    /* `since` 0: from the oldest record on */
-	int64_t unserved_since;  /* 0: users are served, as far as is known */
-	const char *cause;       /* of that */
-	bool has_unknown_end;    /* an outage may have begun at `until` */
+	int64_t
+	    unknown_since; /* the chronicle is outdated from then on; 0: it is not */
+	const char *cause; /* explains an outage that lasts; may be NULL */
 };
 
 /* When the part of the period begins that has records; its end if there is none. */
 int64_t review_known_since(const struct review *review);
 
+/* Returns when that part ends. */
+int64_t review_known_until(const struct review *review);
+
 /*
  * For json_decref(), as cmonha-ui(8) documents it: {since_ms, until_ms, unknown_ms,
- * percent, outages, outage_ms, planned_ms, longest_ms}.
+ * percent, outages, outage_ms, planned_ms, longest_ms, known_since_ms,
+ * overflowed_days}.
  */
 json_t *availability_make(const struct review *review);
 
 /* Appends "99.97 %" or "unknown"; and "2 outages, 26 s in all, the longest 20 s". */
 void availability_add_percent(struct text *text, const json_t *availability);
 void availability_add_outages(struct text *text, const json_t *availability);
+
+/* Appends a sentence, with a newline, on gaps in the measurement and on each day that
+ * has overflowed. */
+void availability_add_gaps(struct text *text, const json_t *availability);
 
 /* A new array of the incidents of the period, with `ongoing`; the latest `most`. */
 json_t *availability_list_incidents(const struct review *review, size_t most);

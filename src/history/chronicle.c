@@ -5,6 +5,7 @@
 #include "base/member.h"
 #include "history/incident.h"
 #include "history/lanes.h"
+#include "history/records.h"
 
 /* An outage's causes and effects are recorded up to so long before and after it. */
 #define MARGIN_MS 3000
@@ -173,6 +174,30 @@ is_another(const struct story *story, const struct event *event, int subject)
 	       (incident->outage || story->drain);
 }
 
+/*
+ * A node is often stopped before it leaves the cluster file. If users have waited for
+ * that, or if the node was missing for days, it has failed all the same.
+ */
+static void
+follow_removal(struct replay *replay, const struct event *removal)
+{
+	for (size_t i = replay->count;
+	     i-- > 0 && replay->at[i].incident.began > removal->time - DAY_MS;) {
+		struct incident *incident = &replay->at[i].incident;
+
+		if (!(incident->lost & NODE_BIT(removal->node)))
+			continue;
+		if (!incident->outage && !incident->is_planned &&
+		    incident->lost == NODE_BIT(removal->node)) {
+			incident->cause = removal;
+			incident->subject = removal->node;
+			incident->lost = 0;
+			incident->is_planned = true;
+		}
+		return;
+	}
+}
+
 static void
 follow_event(
     struct replay *replay, const struct event *event, const struct before *before)
@@ -182,6 +207,10 @@ follow_event(
 	struct story *story = find_open(replay, event->time);
 	struct incident *incident;
 
+	if (event->kind == EVENT_REMOVED && before->away & NODE_BIT(event->node))
+		follow_removal(replay, event);
+	if (event->kind == EVENT_RENAMED && replay->drains[event->former])
+		replay->drains[event->node] = replay->drains[event->former];
 	if (subject == NOBODY)
 		return;
 	if (event->kind == EVENT_DRAIN)
@@ -306,30 +335,43 @@ fold_drains(struct replay *replay)
 	}
 }
 
-/*
- * The commands' log of version 0.7.0 may reach further back than the watcher's. And
- * the time between an installation and its first leader was no service.
- */
-static int64_t
-find_known_since(const struct timeline *timeline)
+static void
+add_phases(json_t *chronicle, const struct phases *phases, int64_t since)
 {
-	const struct event *first = NULL;
-	int64_t led = 0, held = 0;
+	json_t *unknown = json_array();
+	int64_t served = 0, unserved = 0;
+
+	FOR_EACH_IN (phase, phases) {
+		served = phase->level == USERS_SERVED ? phase->begin : served;
+		unserved = phase->level == USERS_NOT_SERVED ? phase->begin : 0;
+		if (phase->level == USERS_UNKNOWN && phase->end > since) {
+			json_array_append_new(unknown, json_integer(phase->begin));
+			json_array_append_new(unknown, json_integer(phase->end));
+		}
+	}
+	member_set_integer(
+	    chronicle, "known_since_ms", phases->count ? phases->at[0].begin : 0);
+	member_set_integer(chronicle, "served_since_ms", served);
+	member_set_integer(chronicle, "unserved_since_ms", unserved);
+	json_object_set_new(chronicle, "unknown", unknown);
+}
+
+static json_t *
+list_overflows(const struct timeline *timeline, int64_t since)
+{
+	json_t *days = json_array();
+	int64_t last = -1;
 
 	FOR_EACH_IN (event, timeline) {
-		if (event->kind >= EVENT_DRAIN)
+		int64_t day = event->time / DAY_MS * DAY_MS;
+
+		if (event->kind != EVENT_OVERFLOW || day == last ||
+		    day + DAY_MS <= since)
 			continue;
-		first = first ? first : event;
-		if (event->kind == EVENT_OUTAGE)
-			return MIN(first->time, outage_begin(event));
-		if (!led && event->kind == EVENT_LEADER && event->node != NOBODY)
-			led = event->time;
-		if (!held && event->kind == EVENT_ADDRESS_TAKEN)
-			held = event->time;
-		if (led && held && first->kind == EVENT_STARTED && !first->served_until)
-			return MAX(led, held);
+		json_array_append_new(days, json_integer(day));
+		last = day;
 	}
-	return first ? first->time : 0;
+	return days;
 }
 
 static void
@@ -343,12 +385,12 @@ static void
 add_outages(json_t *chronicle, const struct replay *replay, int64_t since)
 {
 	json_t *all = json_array(), *planned = json_array();
-	int64_t served = member_integer(chronicle, "known_since_ms");
+	int64_t served = member_integer(chronicle, "served_since_ms");
 
 	FOR_EACH_IN (story, replay) {
 		const struct event *outage = story->incident.outage;
 
-		served = outage ? outage->time : served;
+		served = outage ? MAX(outage->time, served) : served;
 		if (outage && outage->time > since)
 			add_span(all, outage);
 		if (outage && outage->time > since && story->incident.is_planned)
@@ -399,8 +441,9 @@ chronicle_make(const struct timeline *timeline, const struct cluster *cluster,
 
 	lanes_begin(&replay.lanes, timeline, cluster, since);
 	replay_events(&replay, now);
-	member_set_integer(chronicle, "known_since_ms", find_known_since(timeline));
+	add_phases(chronicle, &timeline->phases, since);
 	add_outages(chronicle, &replay, since);
+	json_object_set_new(chronicle, "overflows", list_overflows(timeline, since));
 	fold_drains(&replay);
 	json_object_set_new(
 	    chronicle, "incidents", list_incidents(&replay, since, most));

@@ -13,12 +13,16 @@ static const struct wording {
     [EVENT_NODE_BACK] = {"node-back", "answers again"},
     [EVENT_ADDRESS_TAKEN] = {"address-taken", "took the virtual IP"},
     [EVENT_ADDRESS_RELEASED] = {"address-released", "gave up the virtual IP"},
+    [EVENT_RENAMED] = {"renamed", "is the new name of"},
+    [EVENT_REMOVED] = {"removed", "was removed from the cluster file"},
     [EVENT_OUTAGE] = {"outage", "nobody was served"},
     [EVENT_DRAIN] = {"drain", "was drained"},
     [EVENT_UNDRAIN] = {"undrain", "was undrained"},
     [EVENT_APPLY] = {"apply", "applied"},
     [EVENT_ROLLBACK] = {"rollback", "was rolled back"},
     [EVENT_APPLY_FAILED] = {"apply-failed", "failed to apply the cluster file"},
+    [EVENT_OVERFLOW] = {"overflow",
+	"this day has too many records, and some of the later ones are not kept"},
 };
 
 /* In the order of their bits. */
@@ -27,6 +31,7 @@ static const struct wording causes[] = {
     {"no-holder", "no node had the virtual IP"},
     {"no-leader", "there was no leader"},
     {"no-server", "no web UI answered"},
+    {"unreachable", "the virtual IP accepted no connections"},
 };
 
 /* `count` if there is no such row. */
@@ -133,6 +138,8 @@ event_words_add(struct text *text, const json_t *event)
 	}
 	text_addf(text, "%s%s%s", node ? node : "", node ? " " : "",
 	    kind == EVENT_OTHER ? member_string(event, "kind") : kinds[kind].words);
+	if (kind == EVENT_RENAMED)
+		text_addf(text, " %s", member_string(event, "former"));
 	if (member_integer(event, "generation"))
 		text_addf(text, "%s generation %lld",
 		    kind == EVENT_ROLLBACK ? " to" : "",

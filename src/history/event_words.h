@@ -14,6 +14,8 @@ enum event_kind {
 	EVENT_NODE_BACK,
 	EVENT_ADDRESS_TAKEN,
 	EVENT_ADDRESS_RELEASED,
+	EVENT_RENAMED,
+	EVENT_REMOVED,
 	EVENT_OUTAGE,
 	/* These are recorded by commands. */
 	EVENT_DRAIN,
@@ -21,14 +23,16 @@ enum event_kind {
 	EVENT_APPLY,
 	EVENT_ROLLBACK,
 	EVENT_APPLY_FAILED,
-	EVENT_OTHER, /* of a later version */
+	EVENT_OVERFLOW, /* records.h adds it */
+	EVENT_OTHER,    /* of a later version */
 };
 
 enum outage_cause {
-	OUTAGE_DOWN = 1, /* the observer, or its watcher, did not run */
+	OUTAGE_DOWN = 1, /* the nodes did not run */
 	OUTAGE_NO_HOLDER = 2,
 	OUTAGE_NO_LEADER = 4,
 	OUTAGE_NO_SERVER = 8,
+	OUTAGE_UNREACHABLE = 16,
 };
 
 enum event_kind event_words_find_kind(const json_t *event);

@@ -55,6 +55,8 @@ add_cause(
 	else if (cause->kind == EVENT_NODE_LOST)
 		text_addf(text, "%s%s was lost", node,
 		    duties[incident->was_leader][incident->was_holder]);
+	else if (cause->kind == EVENT_REMOVED)
+		text_addf(text, "%s was removed from the cluster", node);
 	else if (is_web_ui(cause))
 		text_addf(text, "the web UI of %s (leader) did not answer", node);
 	else

@@ -176,6 +176,33 @@ follow_address(struct lanes *lanes, const struct event *event)
 	return true;
 }
 
+/* The state of the former name passes to the new one. A removed node has none. */
+static void
+pass_on(struct lanes *lanes, int former, node_set heir)
+{
+	node_set *sets[] = {&lanes->holding, &lanes->drained, &lanes->away};
+
+	FOR_EACH_OF (set, sets)
+		if (**set & NODE_BIT(former))
+			**set = (**set & ~NODE_BIT(former)) | heir;
+}
+
+static bool
+follow_rename(struct lanes *lanes, const struct event *event)
+{
+	if (event->former == NOBODY)
+		return false;
+	if (lanes->drained & NODE_BIT(event->former))
+		lanes->nodes[event->node].drain_end =
+		    lanes->nodes[event->former].drain_end;
+	pass_on(lanes, event->former, NODE_BIT(event->node));
+	if (lanes->leader == event->former)
+		lanes->leader = event->node;
+	if (lanes->holder == event->former)
+		lanes->holder = event->node;
+	return true;
+}
+
 static bool
 change_state(struct lanes *lanes, const struct event *event)
 {
@@ -189,6 +216,11 @@ change_state(struct lanes *lanes, const struct event *event)
 	case EVENT_ADDRESS_TAKEN:
 	case EVENT_ADDRESS_RELEASED:
 		return follow_address(lanes, event);
+	case EVENT_RENAMED:
+		return follow_rename(lanes, event);
+	case EVENT_REMOVED:
+		pass_on(lanes, event->node, 0);
+		break;
 	case EVENT_STARTED:
 		follow_start(lanes, event);
 		break;

@@ -8,13 +8,23 @@
 #include "base/file.h"
 #include "base/member.h"
 #include "history/event_words.h"
-
-#define SPARE EVENT_RUNTIME_DIRECTORY "/copies"
+#include "history/live.h"
 
 #define NAME_FORMAT "%Y-%m-%d"
 #define LINE_LIMIT  2048
 /* The check parses a page while its other clients wait. */
 #define PAGE_BYTES (256 << 10)
+
+static const struct {
+	const char *route, *member, *directory;
+	const char *spare; /* in memory, for a full disk */
+	size_t limit;
+} layouts[RECORD_TYPES] = {
+    [RECORD_EVENT] = {"/history", "events", RECORDS_DIRECTORY,
+	HISTORY_RUNTIME_DIRECTORY "/events", RECORDS_LIMIT},
+    [RECORD_SPAN] = {"/measurements", "spans", RECORDS_DIRECTORY "/spans",
+	HISTORY_RUNTIME_DIRECTORY "/spans", RECORDS_LIMIT / 2},
+};
 
 struct day {
 	int64_t begin;
@@ -35,7 +45,7 @@ days_free(struct days *days)
 
 /* Allocated. */
 static char *
-day_path(const char *root, int64_t begin)
+day_path(const char *root, enum record_type type, int64_t begin)
 {
 	time_t second = begin / 1000;
 	char name[32] = "";
@@ -43,7 +53,7 @@ day_path(const char *root, int64_t begin)
 
 	if (gmtime_r(&second, &utc))
 		strftime(name, sizeof(name), NAME_FORMAT, &utc);
-	return format_string("%s" RECORDS_DIRECTORY "/%s", root, name);
+	return format_string("%s%s/%s", root, layouts[type].directory, name);
 }
 
 static size_t
@@ -55,10 +65,11 @@ size_of(const char *path)
 }
 
 static struct days
-list_days(const char *root)
+list_days(const char *root, enum record_type type)
 {
 	struct dirent **entries = NULL;
-	int count = scandir(BELOW(root, RECORDS_DIRECTORY), &entries, NULL, alphasort);
+	int count =
+	    scandir(BELOW(root, layouts[type].directory), &entries, NULL, alphasort);
 	struct days days = {.at = allocate((size_t)MAX(count, 1) * sizeof(*days.at))};
 
 	for (int i = 0; i < count; i++) {
@@ -69,20 +80,25 @@ list_days(const char *root)
 		if (rest && !*rest)
 			days.at[days.count++] = (struct day){
 			    timegm(&utc) * INT64_C(1000),
-			    size_of(PATH("%s" RECORDS_DIRECTORY "/%s", root, name))};
+			    size_of(
+				PATH("%s%s/%s", root, layouts[type].directory, name))};
 		free(entries[i]);
 	}
 	free(entries);
 	return days;
 }
 
-/* Adds the event to a set, an object. Returns whether it is new there. */
+/* Adds the record to a set, and returns whether it is new. A day needs only one
+ * overflow. */
 static bool
 remember(json_t *known, const json_t *event)
 {
-	AUTO_FREE char *key = format_string("%lld %s %s %s",
-	    member_integer(event, "time_ms"), member_string(event, "observer"),
-	    member_string(event, "kind"), member_string(event, "node"));
+	json_int_t time = member_integer(event, "time_ms");
+	AUTO_FREE char *key =
+	    member_is(event, "kind", "overflow")
+		? format_string("%lld", time / DAY_MS)
+		: format_string("%lld %s %s %s", time, member_string(event, "observer"),
+		      member_string(event, "kind"), member_string(event, "node"));
 
 	return !json_object_get(known, key) &&
 	       json_object_set_new(known, key, json_true()) == 0;
@@ -100,68 +116,113 @@ add_to_array(json_t *event, void *events)
 	json_array_append(events, event);
 }
 
-/* Appends those that are not known as lines, while `used` bytes and they fit a day. */
-static void
-add_new_lines(struct text *lines, const json_t *events, json_t *known, size_t used)
+/* Returns up to which size a day takes this record. What flaps most is dropped first.
+ */
+static size_t
+find_room(enum record_type type, const json_t *record)
 {
-	FOR_EACH_ITEM (event, events) {
-		enum event_kind kind = event_words_find_kind(event);
-		size_t room = kind >= EVENT_OUTAGE && kind != EVENT_OTHER
-				  ? RECORDS_DAY_LIMIT
-				  : RECORDS_DAY_LIMIT / 4 * 3;
+	enum event_kind kind = event_words_find_kind(record);
+
+	if (kind == EVENT_OVERFLOW)
+		return FILE_LIMIT;
+	if (type == RECORD_SPAN || (kind >= EVENT_RENAMED && kind != EVENT_OTHER))
+		return RECORDS_DAY_LIMIT;
+	if (kind == EVENT_NODE_LOST || kind == EVENT_NODE_BACK || kind == EVENT_OTHER)
+		return (size_t)RECORDS_DAY_LIMIT / 4 * 3;
+	return (size_t)RECORDS_DAY_LIMIT / 8 * 7;
+}
+
+/* These records are to be added to one day. */
+struct batch {
+	enum record_type type;
+	const json_t *records;
+	const json_t *dropped; /* the first one for which there was no room */
+};
+
+/* Appends the records that are not known as lines, while they fit behind `used` bytes.
+ */
+static void
+add_new_lines(struct text *lines, struct batch *batch, json_t *known, size_t used)
+{
+	FOR_EACH_ITEM (record, batch->records) {
 		AUTO(text) line = {0};
 
-		if (!remember(known, event))
+		if (!remember(known, record))
 			continue;
-		members_print(&line, event, JSON_COMPACT);
-		if (line.length <= LINE_LIMIT &&
-		    used + lines->length + line.length <= room)
+		members_print(&line, record, JSON_COMPACT);
+		if (line.length > LINE_LIMIT)
+			continue;
+		if (used + lines->length + line.length <=
+		    find_room(batch->type, record))
 			text_add(lines, &line);
+		else if (!batch->dropped)
+			batch->dropped = record;
 	}
 }
 
 static bool
-add_to_day(const char *root, const json_t *events)
+add_to_day(const char *root, struct batch *batch)
 {
-	int64_t begin =
-	    member_integer(json_array_get(events, 0), "time_ms") / DAY_MS * DAY_MS;
-	AUTO_FREE char *path = day_path(root, begin);
+	int64_t begin = member_integer(json_array_get(batch->records, 0), "time_ms") /
+			DAY_MS * DAY_MS;
+	AUTO_FREE char *path = day_path(root, batch->type, begin);
+	const char *spare = BELOW(root, layouts[batch->type].spare);
 	json_auto_t *known = json_object(), *in_memory = NULL;
 	struct event_scan scan = {0, INT64_MAX, add_to_set, known};
 	AUTO(text) lines = {0};
 
 	event_log_scan_file(path, &scan);
 	in_memory = json_copy(known);
-	add_new_lines(&lines, events, known, size_of(path));
+	add_new_lines(&lines, batch, known, size_of(path));
 	if (!lines.length || event_log_write(path, &lines) == 0)
 		return lines.length > 0;
 	if (begin + 2 * DAY_MS < clock_wall())
 		return false;
 	scan.context = in_memory;
-	event_log_scan_rotated(BELOW(root, SPARE), &scan);
+	event_log_scan_rotated(spare, &scan);
 	text_clear(&lines);
-	add_new_lines(&lines, events, in_memory, 0);
-	return lines.length && event_log_append(BELOW(root, SPARE), &lines) == 0;
+	add_new_lines(&lines, batch, in_memory, 0);
+	return lines.length && event_log_append(spare, &lines) == 0;
+}
+
+/* An event tells people of it, and a span keeps the remaining spans from being misread.
+ */
+static bool
+note_overflow(const char *root, const struct batch *batch)
+{
+	const char *observer = member_string(batch->dropped, "observer");
+	int64_t time = member_integer(batch->dropped, "time_ms");
+	const struct span span = {.result = SPAN_OVERFLOW,
+	    .begin = time - SPAN_LONGEST_MS,
+	    .end = (time / DAY_MS + 1) * DAY_MS - 1};
+	json_auto_t *events =
+	    json_pack("[o]", event_log_make("overflow", NULL, observer));
+	json_auto_t *spans = json_pack("[o]", span_to_json(&span, observer));
+	bool is_new = batch->type == RECORD_SPAN &&
+		      add_to_day(root, &(struct batch){RECORD_SPAN, spans, NULL});
+
+	member_set_integer(json_array_get(events, 0), "time_ms", time);
+	return add_to_day(root, &(struct batch){RECORD_EVENT, events, NULL}) || is_new;
 }
 
 static void
-prune(const char *root)
+prune(const char *root, enum record_type type)
 {
-	AUTO(days) days = list_days(root);
+	AUTO(days) days = list_days(root, type);
 	size_t total = 0;
 
 	for (size_t i = days.count; i-- > 0;) {
-		AUTO_FREE char *path = day_path(root, days.at[i].begin);
+		AUTO_FREE char *path = day_path(root, type, days.at[i].begin);
 
 		/* A small file takes a whole block. */
 		total += MAX(days.at[i].bytes, 4096);
-		if (total > RECORDS_LIMIT)
+		if (total > layouts[type].limit)
 			file_remove(path);
 	}
 }
 
 bool
-records_add(const char *root, const json_t *events)
+records_add(const char *root, enum record_type type, const json_t *events)
 {
 	/* Days of the future would never be the oldest. */
 	int64_t latest = clock_wall() + DAY_MS;
@@ -181,46 +242,69 @@ records_add(const char *root, const json_t *events)
 			json_object_set_new(by_day, key, json_array());
 		json_array_append(json_object_get(by_day, key), event);
 	}
-	json_object_foreach (by_day, number, of_day)
-		has_news |= add_to_day(root, of_day);
+	json_object_foreach (by_day, number, of_day) {
+		struct batch batch = {type, of_day, NULL};
+
+		has_news |= add_to_day(root, &batch);
+		if (batch.dropped)
+			has_news |= note_overflow(root, &batch);
+	}
 	if (has_news)
-		prune(root);
+		prune(root, type);
 	return has_news;
 }
 
 bool
 records_add_own(const char *root, int64_t since)
 {
-	json_auto_t *events = json_array();
-	struct event_scan scan = {since, INT64_MAX, add_to_array, events};
+	bool has_news = false;
 
-	event_log_scan(root, &scan);
-	scan.since = 0;
-	event_log_scan_rotated(BELOW(root, SPARE), &scan);
-	return records_add(root, events);
+	for (enum record_type type = 0; type < RECORD_TYPES; type++) {
+		json_auto_t *records = json_array();
+		struct event_scan scan = {since, INT64_MAX, add_to_array, records};
+
+		if (type == RECORD_EVENT)
+			event_log_scan(root, &scan);
+		scan.since = 0;
+		event_log_scan_rotated(BELOW(root, layouts[type].spare), &scan);
+		has_news |= records_add(root, type, records);
+	}
+	return has_news;
 }
 
 void
-records_scan(const char *root, const struct event_scan *scan)
+records_scan(const char *root, enum record_type type, const struct event_scan *scan)
 {
-	AUTO(days) days = list_days(root);
+	AUTO(days) days = list_days(root, type);
 
 	FOR_EACH_IN (day, &days) {
-		AUTO_FREE char *path = day_path(root, day->begin);
+		AUTO_FREE char *path = day_path(root, type, day->begin);
 
 		if (day->begin + DAY_MS > scan->since && day->begin < scan->until)
 			event_log_scan_file(path, scan);
 	}
-	event_log_scan_rotated(BELOW(root, SPARE), scan);
-	event_log_scan(root, scan);
+	event_log_scan_rotated(BELOW(root, layouts[type].spare), scan);
+	if (type == RECORD_EVENT)
+		event_log_scan(root, scan);
+	else
+		live_scan_spans(root, scan);
+}
+
+void
+records_read_all(const char *root, struct timeline *timeline)
+{
+	records_scan(root, RECORD_EVENT,
+	    &(struct event_scan){0, INT64_MAX, timeline_add, timeline});
+	records_scan(root, RECORD_SPAN,
+	    &(struct event_scan){0, INT64_MAX, timeline_add_span, timeline});
 }
 
 /* Where the first day begins that the page has no room for; INT64_MAX: there is none.
  */
 static int64_t
-find_page_end(const char *root, int64_t since)
+find_page_end(const char *root, enum record_type type, int64_t since)
 {
-	AUTO(days) days = list_days(root);
+	AUTO(days) days = list_days(root, type);
 	size_t total = 0;
 
 	FOR_EACH_IN (day, &days) {
@@ -234,18 +318,33 @@ find_page_end(const char *root, int64_t since)
 }
 
 json_t *
-records_read_page(const char *root, int64_t since)
+records_read_page(const char *root, enum record_type type, int64_t since)
 {
 	json_auto_t *all = json_array(), *known = json_object();
 	const struct event_scan scan = {
-	    since, find_page_end(root, since), add_to_array, all};
-	json_t *events = json_array(), *page = json_pack("{s:o}", "events", events);
+	    since, find_page_end(root, type, since), add_to_array, all};
+	json_t *events = json_array(),
+	       *page = json_pack("{s:o}", layouts[type].member, events);
 
-	records_scan(root, &scan);
+	records_scan(root, type, &scan);
 	FOR_EACH_ITEM (event, all)
 		if (remember(known, event))
 			json_array_append(events, event);
 	if (scan.until < INT64_MAX)
 		member_set_integer(page, "next_ms", scan.until);
 	return page;
+}
+
+char *
+records_page_path(enum record_type type, int64_t since)
+{
+	return format_string("%s?since=%lld", layouts[type].route, (long long)since);
+}
+
+json_t *
+records_of_page(const json_t *page, enum record_type type)
+{
+	json_t *records = member(page, layouts[type].member);
+
+	return json_is_array(records) ? records : NULL;
 }

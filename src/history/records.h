@@ -1,7 +1,8 @@
 /*
- * The events of all nodes, as this one keeps them: a file for each day in UTC, in the
- * format of host/event_log.h. Each watcher copies what the others have (see
- * watch/archivist.h), so no event is lost with its node.
+ * The archive: the events and the measured spans of all nodes, as this node keeps them.
+ * Each type has a file for each day in UTC, in the format of host/event_log.h. Every
+ * node copies what the others have (witness/replication.h), so no record is lost with
+ * its node.
  *
  * A day has a limit of its own, so that a night of flapping cannot push out the months
  * before it. The oldest days go when all are too large, and never by the clock, which
@@ -10,35 +11,48 @@
 #ifndef CMONHA_HISTORY_RECORDS_H
 #define CMONHA_HISTORY_RECORDS_H
 
+#include "history/timeline.h"
 #include "host/event_log.h"
-
-#define RECORDS_DIRECTORY EVENT_LOG_DIRECTORY "/days"
 
 #define DAY_MS INT64_C(86400000)
 
-/* Bytes. Ten nodes that each record 100 events a day need 15 MB for 90 days. */
-#define RECORDS_LIMIT (16 << 20)
-/* The last quarter of a day's room is for outages and commands. */
+/* Ten nodes that each record 100 events a day need 15 MB for 90 days. Spans get half as
+ * much. */
+#define RECORDS_LIMIT     (16 << 20)
 #define RECORDS_DAY_LIMIT (512 << 10)
 /* How many pages a reader asks for at most: twice as many as a full archive has. */
 #define RECORDS_PAGES_MAX 256
 
+/* They are kept apart because version 0.8.0 would list the spans as events. */
+enum record_type { RECORD_EVENT, RECORD_SPAN, RECORD_TYPES };
+
 /*
- * Keeps those events of the array that the machine below `root` lacks. Returns whether
+ * Keeps those records of the array that the machine below `root` lacks. Returns whether
  * there were any. While the disk is full, those of the last day are kept in memory.
  */
-bool records_add(const char *root, const json_t *events);
+bool records_add(const char *root, enum record_type type, const json_t *events);
 
-/* The same of the machine's own logs from that time on, and of what is in memory. */
+/* Does the same with the machine's own logs from that time on, and with what is in
+ * memory. */
 bool records_add_own(const char *root, int64_t since);
 
-/* Of the archive and the machine's own logs. An event may come more than once. */
-void records_scan(const char *root, const struct event_scan *scan);
+/* Both read the archive and what has yet to reach it. A record may come more than once.
+ */
+void
+records_scan(const char *root, enum record_type type, const struct event_scan *scan);
+void records_read_all(const char *root, struct timeline *timeline);
 
 /*
- * {events, next_ms} for json_decref(): each event from that time on once, for as many
- * whole days as stay below 1 MiB. `next_ms` is where the rest begins, if there is one.
+ * Returns {events or spans, next_ms} for json_decref(): each record from that time on
+ * once, for as many whole days as stay below 1 MiB. `next_ms` is where the rest begins,
+ * if there is one.
  */
-json_t *records_read_page(const char *root, int64_t since);
+json_t *records_read_page(const char *root, enum record_type type, int64_t since);
+
+/* Returns the path at which a check serves that page. The caller frees it. */
+char *records_page_path(enum record_type type, int64_t since);
+
+/* Returns the array of a page, or NULL if it has none. */
+json_t *records_of_page(const json_t *page, enum record_type type);
 
 #endif

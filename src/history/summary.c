@@ -1,23 +1,20 @@
 #include "history/summary.h"
 
-#include "base/clock.h"
 #include "base/file.h"
 #include "base/member.h"
-#include "history/records.h"
+#include "history/live.h"
 #include "history/chronicle.h"
 
 int64_t
-summary_write(const char *root, const struct cluster *cluster)
+summary_write(
+    const char *root, const struct cluster *cluster, const struct timeline *timeline)
 {
-	AUTO(timeline) timeline = {0};
-	int64_t now = clock_wall(), length = period_find("month")->length;
+	int64_t now = timeline->now, length = period_find("month")->length;
 
-	records_scan(root, &(struct event_scan){0, INT64_MAX, timeline_add, &timeline});
-	timeline_merge(&timeline);
 	/* After weeks of flapping it covers less, and the rest counts as unknown. */
 	for (bool is_cut = false; length; length /= 2, is_cut = true) {
 		json_auto_t *chronicle = chronicle_make(
-		    &timeline, cluster, now - length, now, SUMMARY_INCIDENTS);
+		    timeline, cluster, now - length, now, SUMMARY_INCIDENTS);
 
 		if (is_cut &&
 		    member_integer(chronicle, "known_since_ms") < now - length)
@@ -49,22 +46,38 @@ summary_read(const char *root)
 json_t *
 summary_find_service(const char *root)
 {
-	json_auto_t *recorded = members_read(BELOW(root, RECORDER_FILE));
-	json_t *served = member(recorded, "is_served");
-	json_int_t since = json_is_false(served)
-			       ? member_integer(recorded, "served_until_ms")
-			       : member_integer(summary_read(root), "served_since_ms");
+	json_auto_t *live = live_read(root);
+	const json_t *chronicle = summary_read(root);
+	enum service_level level = service_level_from_json(member(live, "served"));
+	json_int_t unserved = member_integer(chronicle, "unserved_since_ms");
+	json_int_t since = member_integer(chronicle, "served_since_ms");
 
-	return json_pack("{s:O?, s:o?}", "served",
-	    json_is_boolean(served) ? served : NULL, "since_ms",
-	    since > 0 ? json_integer(since) : NULL);
+	/* The summary remembers more than the running service, but follows a moment
+	 * later. */
+	if (level == USERS_NOT_SERVED)
+		since = unserved;
+	if (!since || (level == USERS_SERVED && unserved))
+		since = member_integer(live, "since_ms");
+	return json_pack("{s:o, s:o?, s:b}", "served", service_level_to_json(level),
+	    "since_ms",
+	    level != USERS_UNKNOWN && since > 0 ? json_integer(since) : NULL,
+	    "measuring", member_is_true(live, "measures"));
 }
 
-/* A node that is cut off finds nobody served, so an outage counts when it has ended. */
+struct review
+summary_review(const char *root)
+{
+	json_auto_t *live = live_read(root);
+
+	return (struct review){.chronicle = summary_read(root),
+	    .until = live_now(live),
+	    .unknown_since = live_find_unknown_since(root)};
+}
+
 json_t *
 summary_list_periods(const char *root)
 {
-	struct review review = {.chronicle = summary_read(root), .until = clock_wall()};
+	struct review review = summary_review(root);
 	json_t *list = json_array();
 
 	for (const struct period *period = periods; period->name; period++) {
@@ -74,7 +87,7 @@ summary_list_periods(const char *root)
 		availability = availability_make(&review);
 		member_set_string(availability, "period", period->name);
 		member_set_integer(availability, "recorded_ms",
-		    review.until - review_known_since(&review));
+		    period->length - member_integer(availability, "unknown_ms"));
 		json_array_append_new(list, availability);
 	}
 	return list;

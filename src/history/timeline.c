@@ -3,14 +3,10 @@
 #include <sys/param.h>
 
 #include "base/member.h"
+#include "host/event_log.h"
 
-/* Watchers ask once a second, each at its own moment, and their clocks differ a little.
- */
-#define SAME_MS 5000
-/* What remains of an outage that another node has served through. */
-#define NO_OUTAGE_MS 1500
-/* Far beyond any real time, and so small that no sum of two overflows. */
-#define LAST_MS (INT64_C(1) << 48)
+/* A node's span may end a little after the present by another node's clock. */
+#define FUTURE_MS 10000
 
 void
 timeline_free(struct timeline *timeline)
@@ -18,6 +14,8 @@ timeline_free(struct timeline *timeline)
 	FOR_EACH_IN (event, timeline)
 		free(event->source);
 	free(timeline->at);
+	free(timeline->spans.at);
+	free(timeline->phases.at);
 	for (int i = 0; i < timeline->name_count; i++)
 		free(timeline->names[i]);
 }
@@ -28,7 +26,7 @@ milliseconds(const json_t *event, const char *name)
 {
 	json_int_t value = member_integer(event, name);
 
-	return value > 0 && value < LAST_MS ? value : 0;
+	return value > 0 && value < FOREVER ? value : 0;
 }
 
 /* NOBODY for NULL, and if there is no room for another name. */
@@ -60,6 +58,14 @@ make_room(struct timeline *timeline)
 }
 
 void
+timeline_append(struct timeline *timeline, const struct event *event)
+{
+	make_room(timeline);
+	timeline->at[timeline->count] = *event;
+	timeline->at[timeline->count++].number = timeline->added++;
+}
+
+void
 timeline_add(json_t *event, void *context)
 {
 	struct timeline *timeline = context;
@@ -70,7 +76,7 @@ timeline_add(json_t *event, void *context)
 	    .served_until = milliseconds(event, "served_until_ms"),
 	    .kind = event_words_find_kind(event),
 	    .causes = event_words_find_causes(event),
-	    .number = timeline->count};
+	    .is_inferred = !member_is_true(event, EVENT_MEASURED)};
 
 	if (!made.time || !member_text(event, "kind"))
 		return;
@@ -81,8 +87,37 @@ timeline_add(json_t *event, void *context)
 	made.seen_by = NODE_BIT(made.observer);
 	if (timeline->keeps_all || made.kind >= EVENT_DRAIN)
 		made.source = json_dumps(event, JSON_COMPACT);
-	make_room(timeline);
-	timeline->at[timeline->count++] = made;
+	made.former = find_name(timeline, member_text(event, "former"));
+	timeline_append(timeline, &made);
+}
+
+static void
+add_span(struct timeline *timeline, const json_t *record, bool lasts)
+{
+	struct span span = span_from_json(record);
+	int64_t future = timeline->now ? timeline->now + FUTURE_MS : FOREVER;
+
+	if (!span.result || span.begin > future)
+		return;
+	if (lasts || (span.result == SPAN_OVERFLOW && span.end > future))
+		span.end = FOREVER;
+	else if (span.end > future)
+		span.end = timeline->now;
+	span.observer = find_name(timeline, member_text(record, "observer"));
+	if (span.observer != NOBODY)
+		spans_add(&timeline->spans, &span);
+}
+
+void
+timeline_add_span(json_t *record, void *context)
+{
+	add_span(context, record, false);
+}
+
+void
+timeline_add_current(struct timeline *timeline, const json_t *record)
+{
+	add_span(timeline, record, true);
 }
 
 static int
@@ -100,9 +135,15 @@ by_time(const void *left, const void *right)
 				  : compare((int64_t)a->number, (int64_t)b->number);
 }
 
-/* An event that nobody has seen is no longer one. */
-static void
-sweep(struct timeline *timeline)
+void
+timeline_sort(struct timeline *timeline)
+{
+	if (timeline->count)
+		qsort(timeline->at, timeline->count, sizeof(*timeline->at), by_time);
+}
+
+void
+timeline_sweep(struct timeline *timeline)
 {
 	size_t kept = 0;
 
@@ -112,144 +153,6 @@ sweep(struct timeline *timeline)
 		else
 			free(event->source);
 	timeline->count = kept;
-}
-
-/* The same record, as several nodes or files have it. */
-static void
-drop_copies(struct timeline *timeline)
-{
-	FOR_EACH_IN (event, timeline)
-		for (const struct event *other = event; event->seen_by &&
-							other-- > timeline->at &&
-							other->time == event->time;)
-			if (other->observer == event->observer &&
-			    other->kind == event->kind && other->node == event->node)
-				event->seen_by = 0;
-	sweep(timeline);
-}
-
-/* A time in which, or a moment at which, a node knew users to be served. */
-struct service {
-	int64_t since, until;
-	int observer;
-};
-
-static int
-by_begin(const void *a, const void *b)
-{
-	return compare(
-	    ((const struct service *)a)->since, ((const struct service *)b)->since);
-}
-
-/*
- * A node that was cut off, or went down first, does not know that the others went on
- * serving. A new node knows no length at all; without earlier service it has none.
- */
-static void
-correct_outages(struct timeline *timeline)
-{
-	AUTO_FREE struct service *services =
-	    allocate(timeline->count * sizeof(*services));
-	int64_t served[TIMELINE_NAMES_MAX] = {0};
-	size_t count = 0, next = 0;
-
-	FOR_EACH_IN (event, timeline)
-		if (event->served_until)
-			services[count++] =
-			    (struct service){event->served_since ? event->served_since
-								 : event->served_until,
-				event->served_until, event->observer};
-	qsort(services, count, sizeof(*services), by_begin);
-	FOR_EACH_IN (event, timeline) {
-		int64_t last = 0;
-
-		if (event->kind != EVENT_OUTAGE)
-			continue;
-		for (;
-		     next < count && services[next].since < event->time - NO_OUTAGE_MS;
-		     next++) {
-			int64_t *until = &served[services[next].observer];
-
-			*until = MAX(*until, services[next].until);
-		}
-		for (int i = 0; i < timeline->name_count; i++)
-			last = i == event->observer ? last : MAX(last, served[i]);
-		if (last && (!event->duration || event->time - last < event->duration))
-			event->duration = event->time - last;
-		if (event->duration < NO_OUTAGE_MS)
-			event->seen_by = 0;
-	}
-	sweep(timeline);
-}
-
-static void
-unite_outages(struct timeline *timeline)
-{
-	struct event *later = NULL;
-
-	for (size_t i = timeline->count; i-- > 0;) {
-		struct event *event = &timeline->at[i];
-
-		if (event->kind != EVENT_OUTAGE)
-			continue;
-		if (!later || event->time <= later->time - later->duration) {
-			later = event;
-			continue;
-		}
-		later->duration =
-		    MAX(later->duration, later->time - event->time + event->duration);
-		later->causes |= event->causes;
-		later->seen_by |= event->seen_by;
-		event->seen_by = 0;
-	}
-	sweep(timeline);
-}
-
-/* The first event in which another node has seen the same; NULL if there is none. */
-static struct event *
-find_same(const struct timeline *timeline, struct event *event)
-{
-	struct event *found = NULL;
-
-	for (struct event *other = event; event->kind < EVENT_OUTAGE &&
-					  other-- > timeline->at &&
-					  other->time >= event->time - SAME_MS;)
-		if (other->kind == event->kind && other->node == event->node &&
-		    other->seen_by && !(other->seen_by & event->seen_by))
-			found = other;
-	return found;
-}
-
-static void
-unite_witnesses(struct timeline *timeline)
-{
-	const struct event *leader = NULL;
-
-	FOR_EACH_IN (event, timeline) {
-		struct event *same = find_same(timeline, event);
-		bool is_leader = event->kind == EVENT_LEADER;
-
-		if (same)
-			same->seen_by |= event->seen_by;
-		/* A node that starts, or comes back, learns who has led all along. */
-		if (same || (is_leader && leader && leader->node == event->node))
-			event->seen_by = 0;
-		else if (is_leader)
-			leader = event;
-	}
-	sweep(timeline);
-}
-
-void
-timeline_merge(struct timeline *timeline)
-{
-	if (!timeline->count)
-		return;
-	qsort(timeline->at, timeline->count, sizeof(*timeline->at), by_time);
-	drop_copies(timeline);
-	correct_outages(timeline);
-	unite_outages(timeline);
-	unite_witnesses(timeline);
 }
 
 static int
@@ -287,14 +190,28 @@ timeline_add_names(struct text *text, const struct timeline *timeline, node_set 
 	}
 }
 
+json_t *
+timeline_make_outage(const struct event *outage, const char *observer)
+{
+	json_t *event = event_log_make("outage", NULL, observer);
+
+	member_set_integer(event, "time_ms", outage->time);
+	member_set_integer(event, "duration_ms", outage->duration);
+	json_object_set_new(event, "causes", event_words_list_causes(outage->causes));
+	member_set_bool(event, EVENT_MEASURED, true);
+	return event;
+}
+
 static json_t *
 make_entry(const struct timeline *timeline, const struct event *event)
 {
 	static const char *const internal[] = {
-	    "observer", "served_since_ms", "served_until_ms"};
-	json_t *entry = json_loads(event->source, 0, NULL);
+	    "observer", "served_since_ms", "served_until_ms", EVENT_MEASURED};
+	json_t *entry = event->source ? json_loads(event->source, 0, NULL)
+				      : timeline_make_outage(event, "");
 	AUTO(text) words = {0};
 
+	member_set_integer(entry, "time_ms", event->time);
 	if (event->kind == EVENT_OUTAGE)
 		member_set_integer(entry, "duration_ms", event->duration);
 	json_object_set_new(entry, "seen_by", list_names(timeline, event->seen_by));

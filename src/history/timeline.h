@@ -1,14 +1,15 @@
 /*
- * The history of the cluster: the events of all nodes (host/event_log.h) as one list.
- * Pure. Months of events fit the watcher's memory, since they are not kept as JSON.
+ * The history of the cluster: the events of all nodes (host/event_log.h) as one list,
+ * and their measurements. Pure. To save memory, most records are not kept as JSON.
  */
 #ifndef CMONHA_HISTORY_TIMELINE_H
 #define CMONHA_HISTORY_TIMELINE_H
 
 #include "history/event_words.h"
+#include "history/phases.h"
 
 /* Events that name further nodes are ignored. */
-#define TIMELINE_NAMES_MAX 64
+#define TIMELINE_NAMES_MAX OBSERVERS_MAX
 #define NOBODY             (-1)
 
 /* A bit for each name of a timeline. */
@@ -22,16 +23,21 @@ struct event {
 	enum event_kind kind;
 	unsigned causes;    /* of an outage */
 	int node, observer; /* places in `names`; the first may be NOBODY */
+	int former;         /* the earlier name of a renamed node */
+	bool is_inferred;   /* it lacks EVENT_MEASURED */
 	node_set seen_by;
 	size_t number; /* in the order of arrival */
 	char *source;  /* its JSON, if that is kept */
 };
 
-/* Zeroed at first, but for `keeps_all`. */
+/* Zeroed at first, except for the first two members. */
 struct timeline {
 	bool keeps_all; /* every source, and not only those of commands */
+	int64_t now;    /* later spans are ignored; 0: none is */
 	struct event *at;
-	size_t count, capacity;
+	size_t count, capacity, added;
+	struct spans spans;
+	struct phases phases; /* merge.h finds them */
 	char *names[TIMELINE_NAMES_MAX];
 	int name_count;
 };
@@ -40,13 +46,22 @@ void timeline_free(struct timeline *timeline);
 
 /* Of any node, in any order, any number of times. `context` is the timeline. */
 void timeline_add(json_t *event, void *context);
+void timeline_add_span(json_t *record, void *context);
 
-/*
- * Once, after the last of them. It sorts the events, the oldest first. What several
- * nodes have seen becomes one event. An outage is cut to the time in which no other
- * node is known to have served, and outages that overlap become one.
- */
-void timeline_merge(struct timeline *timeline);
+/* Adds the span that a node is still measuring, whose result counts until further
+ * notice. */
+void timeline_add_current(struct timeline *timeline, const json_t *record);
+
+void timeline_append(struct timeline *timeline, const struct event *event);
+
+/* Puts the oldest event first. */
+void timeline_sort(struct timeline *timeline);
+
+/* Deletes the events whose `seen_by` has been cleared. */
+void timeline_sweep(struct timeline *timeline);
+
+/* Returns a measured outage as a new record, which version 0.8.0 can read too. */
+json_t *timeline_make_outage(const struct event *outage, const char *observer);
 
 /*
  * A new array of the merged events from that time on, which needs `keeps_all`. Each

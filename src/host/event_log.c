@@ -12,7 +12,7 @@
 #define TIME_FIRST "{\"time_ms\":"
 
 static const char *const all_logs[] = {
-    EVENT_LOG_COMMANDS, EVENT_LOG_WATCHER, EVENT_LOG_SPARE};
+    EVENT_LOG_COMMANDS, EVENT_LOG_WATCHER, EVENT_LOG_OUTAGES, EVENT_LOG_SPARE};
 
 json_t *
 event_log_make(const char *kind, const char *node, const char *observer)
@@ -142,7 +142,8 @@ read_backwards(const char *path, size_t count, json_t *events)
 json_t *
 event_log_read(const char *root, size_t count)
 {
-	static const char *const logs[] = {EVENT_LOG_COMMANDS, EVENT_LOG_WATCHER};
+	static const char *const logs[] = {
+	    EVENT_LOG_COMMANDS, EVENT_LOG_WATCHER, EVENT_LOG_OUTAGES};
 	json_t *events = json_array();
 
 	FOR_EACH_OF (log, logs) {

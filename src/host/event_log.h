@@ -3,7 +3,7 @@
  * that outlast reboots and that everybody may read. history/timeline.h merges those of
  * all nodes, and cmonhachk(8) documents their members.
  *
- * There are two logs, so that each has one writer at a time, and so that a flapping
+ * There are three logs, so that each has one writer at a time, and so that a flapping
  * network cannot push out what administrators have done. They have only the latest
  * events; history/records.h keeps those of all nodes for months.
  */
@@ -21,6 +21,10 @@
 #define EVENT_LOG_DIRECTORY STATE_DIRECTORY "/events"
 #define EVENT_LOG_WATCHER   EVENT_LOG_DIRECTORY "/watcher"
 #define EVENT_LOG_COMMANDS  EVENT_LOG_DIRECTORY "/commands"
+/* The history service owns these two directories. */
+#define RECORDS_DIRECTORY         EVENT_LOG_DIRECTORY "/days"
+#define HISTORY_RUNTIME_DIRECTORY RUNTIME_DIRECTORY "/history"
+#define EVENT_LOG_OUTAGES         RECORDS_DIRECTORY "/outages"
 /* In memory: the events for which the disk had no room, until others have copied them.
  */
 #define EVENT_RUNTIME_DIRECTORY RUNTIME_DIRECTORY "/events"
@@ -30,6 +34,10 @@
 #define EVENT_LOG_LIMIT (64 * 1024)
 /* How many events /status has, and the cluster page shows. */
 #define EVENT_LOG_LATEST 12
+
+/* An event with this member comes from a version that measures, and does not imply that
+ * users were served. */
+#define EVENT_MEASURED "measured"
 
 /* A new event of this moment, which `observer` has seen. `node` may be NULL. */
 json_t *event_log_make(const char *kind, const char *node, const char *observer);
@@ -48,7 +56,7 @@ const char *event_log_author(void);
 int event_log_write(const char *path, const struct text *lines);
 int event_log_append(const char *path, const struct text *lines);
 
-/* Appends a line to one of the two logs, or else to EVENT_LOG_SPARE. */
+/* Appends a line to one of root's logs, or else to EVENT_LOG_SPARE. */
 void event_log_keep(const char *path, const struct text *line);
 
 /*

@@ -111,6 +111,26 @@ draw_all(
 	return pen.total;
 }
 
+/* Draws the line that lies below the outages: thick where it is measured, and thin
+ * elsewhere. */
+static void
+draw_coverage(struct pen pen)
+{
+	const json_t *gaps = member(pen.review->chronicle, "unknown");
+	int64_t from = review_known_since(pen.review),
+		until = review_known_until(pen.review);
+
+	draw_once(pen, &unknown, 0, from);
+	draw_all(pen, &unknown, gaps, NULL);
+	draw_once(pen, &unknown, until, INT64_MAX);
+	pen.shape = &served;
+	for (size_t i = 0; i <= json_array_size(gaps); i += 2) {
+		draw(&pen, from, MIN(time_at(gaps, i), until));
+		from = time_at(gaps, i + 1);
+	}
+	lift(&pen);
+}
+
 /* Those who cannot see the lane get `words`. */
 static void
 add_lane(
@@ -128,16 +148,15 @@ add_users(struct text *page, const struct review *review)
 {
 	const json_t *excused = member(review->chronicle, "planned");
 	json_auto_t *availability = availability_make(review);
-	int64_t known = review_known_since(review);
+	int64_t unserved = member_integer(review->chronicle, "unserved_since_ms");
 	AUTO(text) boxes = {0}, words = {0};
 	const struct pen pen = {.page = &boxes, .review = review};
 
-	draw_once(pen, &unknown, 0, known);
-	draw_once(pen, &served, known, INT64_MAX);
+	draw_coverage(pen);
 	draw_all(pen, &planned, excused, NULL);
 	draw_all(pen, &outage, member(review->chronicle, "outages"), excused);
-	if (review->unserved_since)
-		draw_once(pen, &outage, MAX(review->unserved_since, known), INT64_MAX);
+	if (unserved)
+		draw_once(pen, &outage, unserved, review_known_until(review));
 	availability_add_outages(&words, availability);
 	add_lane(page, "Users", words.data, &boxes);
 }

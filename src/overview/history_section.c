@@ -2,9 +2,8 @@
 
 #include "base/clock.h"
 #include "base/member.h"
+#include "history/merge.h"
 #include "history/summary.h"
-#include "history/timeline.h"
-#include "overview/headline.h"
 #include "overview/history_picture.h"
 #include "overview/html.h"
 
@@ -15,7 +14,8 @@ static const char heading[] =
     "{{#periods}}<a href=\"?period={{name}}\"{{#is_shown}} aria-current=\"true\"{{/is_shown}}>{{name}}</a>{{/periods}}"
     "</nav>\n</div>\n"
     "{{#is_known}}<p class=\"total\"><strong>{{percent}} available</strong> {{outages}}"
-    "{{#known_since}}; the records begin on {{known_since}}{{/known_since}}</p>\n{{/is_known}}"
+    "{{#known_since}}; the records begin on {{known_since}}{{/known_since}}</p>\n"
+    "{{#gaps}}<p>{{gaps}}</p>\n{{/gaps}}{{/is_known}}"
     "{{^is_known}}<p>This node has no records yet.</p>\n{{/is_known}}";
 
 static const char lists[] =
@@ -42,7 +42,8 @@ make_heading(const struct review *review, const struct period *shown)
 {
 	json_auto_t *availability = availability_make(review);
 	int64_t known = review_known_since(review);
-	AUTO(text) percent = {0}, outages = {0};
+	AUTO(text) percent = {0}, outages = {0}, gaps = {0};
+	bool is_known = known<review->until, begins_later = known> review->since;
 	json_t *list = json_array();
 	char stamp[CLOCK_STAMP_MAX];
 
@@ -52,13 +53,11 @@ make_heading(const struct review *review, const struct period *shown)
 			      period == shown));
 	availability_add_percent(&percent, availability);
 	availability_add_outages(&outages, availability);
-	return json_pack("{s:s, s:o, s:b, s:s, s:s, s:s}", "period", shown->name,
-	    "periods", list, "is_known",
-	    known<review->until, "percent", percent.data, "outages", outages.data,
-		"known_since", known>
-		    review->since
-		? clock_format(known / 1000, stamp)
-		: "");
+	availability_add_gaps(&gaps, availability);
+	return json_pack("{s:s, s:o, s:b, s:s, s:s, s:s, s:s}", "period", shown->name,
+	    "periods", list, "is_known", is_known, "percent", percent.data, "outages",
+	    outages.data, "gaps", text_string(&gaps), "known_since",
+	    begins_later ? clock_format(known / 1000, stamp) : "");
 }
 
 /* The newest first. */
@@ -98,7 +97,7 @@ make_events(const json_t *judged, int64_t now)
 		for (size_t i = 0; i < EVENT_LOG_LATEST; i++)
 			timeline_add(json_array_get(member(node, "status.history"), i),
 			    &timeline);
-	timeline_merge(&timeline);
+	merge_timeline(&timeline);
 	merged = timeline_list(
 	    &timeline, timeline.count > EVENT_LOG_LATEST
 			   ? timeline.at[timeline.count - EVENT_LOG_LATEST].time
@@ -123,12 +122,14 @@ history_section_add(struct text *page, const struct cluster *cluster,
 {
 	const struct period *period = view->period ? view->period : period_find("");
 	/* The present second is a part of it. */
-	int64_t now = (view->second + 1) * 1000;
-	struct review review = {
-	    .chronicle = view->chronicle, .since = now - period->length, .until = now};
+	int64_t now =
+	    view->review.until ? view->review.until : (view->second + 1) * 1000;
+	struct review review = view->review;
 	json_t *incidents, *events = make_events(judged, now - 1000);
 
-	headline_complete_review(member(judged, "service"), &review);
+	review.since = now - period->length;
+	review.until = now;
+	review.cause = member_text(judged, "service.text");
 	incidents = make_incidents(&review);
 	html_add(page, heading, make_heading(&review, period));
 	if (review_known_since(&review) < now)

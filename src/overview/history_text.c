@@ -48,7 +48,7 @@ add_events(struct text *text, const json_t *events)
 static void
 add_availability(struct text *text, const json_t *availability)
 {
-	json_int_t unknown = member_integer(availability, "unknown_ms");
+	json_int_t known = member_integer(availability, "known_since_ms");
 	char stamp[CLOCK_STAMP_MAX];
 
 	if (!json_is_number(member(availability, "percent"))) {
@@ -56,17 +56,16 @@ add_availability(struct text *text, const json_t *availability)
 		    text, "The availability is unknown: this period has no records.\n");
 		return;
 	}
-	text_addf(text, "Since %s: available ",
-	    clock_format(
-		(member_integer(availability, "since_ms") + unknown) / 1000, stamp));
+	text_addf(text, "Since %s: available ", clock_format(known / 1000, stamp));
 	availability_add_percent(text, availability);
 	text_addf(text, ", ");
 	availability_add_outages(text, availability);
 	text_addf(text, "\n");
-	if (unknown)
+	if (known > member_integer(availability, "since_ms"))
 		text_addf(text,
 		    "The time from %s until then is unknown: it has no records.\n",
 		    format_time(availability, "since_ms", stamp));
+	availability_add_gaps(text, availability);
 }
 
 static void

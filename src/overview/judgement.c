@@ -2,7 +2,6 @@
 
 #include <sysexits.h>
 
-#include "overview/headline.h"
 #include "overview/view.h"
 
 #define PROBLEMS_MAX 64 /* of one node */
@@ -11,149 +10,79 @@
 	"if this lasts longer than an election, their leader is outside the cluster "  \
 	"file: find it with \"s9s controller --list --long\", and add its node or stop its cmon"
 
-/*
- * Whether users see a node that has not answered: its check may refuse this machine,
- * and not the nodes, whose HAProxy knows better then.
- */
-static bool
-is_shown_silently(
-    const struct cluster *cluster, const struct answer *answers, size_t at)
-{
-	for (size_t i = 0; i < cluster->node_count && !answers[at].status; i++)
-		if (view_has_server(answers[i].status, cluster->nodes[at].name))
-			return true;
-	return false;
-}
-
-static bool
-has_role(const json_t *status)
-{
-	return member_is(status, "claim", "leader") ||
-	       member_is(status, "claim", "follower");
-}
-
-struct majority
-judgement_count_majority(
-    const struct cluster *cluster, const struct answer answers[static NODES_MAX])
-{
-	struct majority majority = {.all = cluster_count(cluster, NODE_CONTROLLER)};
-	bool elects = false;
-
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		majority.running += judgement_controller_runs(&answers[i]);
-		elects |= has_role(answers[i].status);
-	}
-	if (elects && majority.all > 1 && cluster->show != SHOW_ANY)
-		majority.needed = majority.all / 2 + 1;
-	return majority;
-}
-
-/* During an election a controller may name neither role. */
-bool
-judgement_controller_runs(const struct answer *answer)
-{
-	return has_role(answer->status) ||
-	       member_is(answer->status, "reason", "superseded") ||
-	       (member_is(answer->status, "controller.mode", "ha") &&
-		   json_is_integer(member(answer->status, "controller.reply_ms"))) ||
-	       member_is(answer->status, "reason", "unknown-status") ||
-	       member_is(answer->status, "reason", "try-again");
-}
-
-void
-judgement_add_stopped(const struct cluster *cluster,
-    const struct answer answers[static NODES_MAX], struct text *names)
-{
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (cluster->nodes[i].roles & NODE_CONTROLLER &&
-		    !judgement_controller_runs(&answers[i]))
-			text_add_item(names, cluster->nodes[i].name);
-}
-
 static void
-explain_no_data(const struct cluster *cluster, const struct answer *answers,
-    const struct text *reasons, json_t *findings)
+add_no_data(const struct cluster_state *state, const char *reasons, json_t *findings)
 {
-	struct majority majority = judgement_count_majority(cluster, answers);
-	AUTO(text) stopped = {0};
-	AUTO_FREE char *remedy = NULL;
+	size_t running = node_mask_count(state->running);
+	AUTO(text) names = {0}, remedy = {0};
 
-	if (majority.running >= majority.needed) {
+	if (state->cause == CAUSE_SILENT_CHECKS) {
+		cluster_state_add_names(state, state->silent, &names);
+		text_addf(&remedy,
+		    "see that those nodes run, and that port %d is open between all nodes",
+		    state->cluster->check_port);
+		finding_add(findings, "no-data", remedy.data,
+		    "no web UI is shown: %s; nothing is known of the controllers whose health check does not answer (%s)",
+		    reasons, names.data);
+	} else if (state->cause == CAUSE_NO_MAJORITY && running < state->needed) {
+		cluster_state_add_names(state, state->stopped | state->silent, &names);
+		text_addf(&remedy,
+		    "start cmon on %zu of %s, or repair the network to them",
+		    state->needed - running, text_string(&names));
+		finding_add(findings, "no-data", remedy.data,
+		    "no web UI is shown: the majority is lost, since %zu of %zu controllers answer%s and a leader needs %zu",
+		    running, cluster_count(state->cluster, NODE_CONTROLLER),
+		    running == 1 ? "s" : "", state->needed);
+	} else {
 		finding_add(findings, "no-data",
-		    headline_all_follow(cluster, answers) ? LEADER_OUTSIDE : NULL,
-		    "no web UI is shown: %s",
-		    reasons->length ? reasons->data : "no controller answers");
-		return;
+		    !state->needs_leader
+			? "start cmon and the web UI on at least one node"
+		    : state->all_follow ? LEADER_OUTSIDE
+					: NULL,
+		    "no web UI is shown: %s", reasons);
 	}
-	judgement_add_stopped(cluster, answers, &stopped);
-	remedy = format_string("start cmon on %zu of %s, or repair the network to them",
-	    majority.needed - majority.running, text_string(&stopped));
-	finding_add(findings, "no-data", remedy,
-	    "no web UI is shown: the majority is lost, since %zu of %zu controllers "
-	    "answer%s and a leader needs %zu",
-	    majority.running, majority.all, majority.running == 1 ? "s" : "",
-	    majority.needed);
-}
-
-/* With its web UI down it is still the leader, if the others show its data. */
-static bool
-leads(const json_t *status)
-{
-	return member_is(status, "role", "leader") ||
-	       (member_is(status, "claim", "leader") &&
-		   member_is_true(status, "web_ui.has_data"));
 }
 
 static void
-judge_leader(
-    const struct cluster *cluster, const struct answer *answers, json_t *findings)
+judge_leader(const struct cluster_state *state, json_t *findings)
 {
+	const struct cluster *cluster = state->cluster;
 	AUTO(text) reasons = {0}, rivals = {0};
-	size_t leaders = 0, shown = 0, silent = 0, open = 0;
 
 	for (size_t i = 0; i < cluster->node_count; i++) {
-		leaders += member_is(answers[i].status, "role", "leader");
-		shown += view_has_data(answers[i].status);
-		open += member_is_true(answers[i].status, "shown");
-		silent += is_shown_silently(cluster, answers, i);
-		if (member_is(answers[i].status, "reason", "two-leaders"))
+		const json_t *status = state->answers[i].status;
+
+		if (member_is(status, "reason", "two-leaders"))
 			text_add_item(&rivals, cluster->nodes[i].name);
-		if (!answers[i].status || !(cluster->nodes[i].roles & NODE_CONTROLLER))
+		if (!status || !(cluster->nodes[i].roles & NODE_CONTROLLER))
 			continue;
 		text_add_item(&reasons, cluster->nodes[i].name);
-		text_addf(&reasons, " %s", member_string(answers[i].status, "reason"));
+		text_addf(&reasons, " %s", member_string(status, "reason"));
 	}
 	if (rivals.length)
 		finding_add(findings, "two-leaders", NULL,
 		    "two controllers say that they lead, so no web UI is shown (%s)",
 		    rivals.data);
-	/* It takes both a controller with the data and a web UI. */
-	if (!silent && (!shown || !open))
-		explain_no_data(cluster, answers, &reasons, findings);
-	/* Where web UIs follow the leader, users are sent to all of them. */
-	if (!cluster_follows(cluster))
-		leaders += silent;
-	if (leaders > 1 && cluster->show != SHOW_ANY)
-		finding_add(
-		    findings, "two-leaders", NULL, "%zu nodes are leaders", leaders);
+	if (!state->has_data)
+		add_no_data(state,
+		    reasons.length ? reasons.data : "no controller answers", findings);
+	if (state->leader_count > 1 && state->needs_leader)
+		finding_add(findings, "two-leaders", NULL, "%zu nodes are leaders",
+		    state->leader_count);
 }
 
 /* Returns who has each. */
 static json_t *
-judge_vips(
-    const struct cluster *cluster, const struct answer *answers, json_t *findings)
+judge_vips(const struct cluster_state *state, json_t *findings)
 {
 	json_t *vips = json_array();
 
-	FOR_EACH_IN (prefix, &cluster->vips) {
-		const char *vip = ADDRESS_TEXT(&prefix->address);
+	for (size_t i = 0; i < state->cluster->vips.count; i++) {
+		const char *vip = ADDRESS_TEXT(&state->cluster->vips.at[i].address);
+		size_t count = node_mask_count(state->holders[i]);
 		AUTO(text) holders = {0};
-		size_t count = 0;
 
-		for (size_t j = 0; j < cluster->node_count; j++)
-			if (view_has_vip(answers[j].status, &prefix->address))
-				text_addf(&holders, "%s%s", count++ ? ", " : "",
-				    cluster->nodes[j].name);
+		cluster_state_add_names(state, state->holders[i], &holders);
 		if (count == 0)
 			finding_add(findings, "vip", NULL,
 			    "no node that answers has the virtual IP %s", vip);
@@ -388,13 +317,18 @@ add_remedies_to_texts(json_t *findings)
 }
 
 json_t *
-judgement_find(const struct cluster *cluster,
-    const struct answer answers[static NODES_MAX], json_t *findings)
+judgement_find(const struct cluster_state *state, json_t *findings)
 {
+	const struct cluster *cluster = state->cluster;
+	const struct answer *answers = state->answers;
 	json_t *vips;
 
-	judge_leader(cluster, answers, findings);
-	vips = judge_vips(cluster, answers, findings);
+	judge_leader(state, findings);
+	vips = judge_vips(state, findings);
+	if (state->cause == CAUSE_REQUESTS_FAIL ||
+	    (state->cause == CAUSE_NO_SERVER && state->since))
+		finding_add(findings, "not-served", NULL,
+		    "the nodes' requests through the virtual IP fail");
 	if (!have_same_settings(cluster, answers))
 		judge_same(cluster, answers, "checksum", "the applied cluster files",
 		    "files-differ", findings);
@@ -414,12 +348,11 @@ json_t *
 judgement_make(
     const struct cluster *cluster, const struct answer answers[static NODES_MAX])
 {
-	json_t *nodes = json_array(), *findings = json_array(), *vips, *service,
-	       *judged;
+	const struct cluster_state state = cluster_state_find(cluster, answers);
+	json_t *nodes = json_array(), *findings = json_array(), *vips, *judged;
 	enum severity severity = SEVERITY_OK;
 
-	vips = judgement_find(cluster, answers, findings);
-	service = headline_find(cluster, answers, findings);
+	vips = judgement_find(&state, findings);
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		const struct node *node = &cluster->nodes[i];
 		const struct answer *answer = &answers[i];
@@ -435,42 +368,16 @@ judgement_make(
 		severity = finding_severity(json_array_get(findings, 0));
 	add_remedies_to_texts(findings);
 	judged = json_pack("{s:o, s:o, s:o, s:o, s:s}", "nodes", nodes, "leadership",
-	    judgement_find_leadership(cluster, answers), "vips", vips, "problems",
-	    findings, "severity", severity_name(severity));
+	    cluster_state_leadership(&state), "vips", vips, "problems", findings,
+	    "severity", severity_name(severity));
 	if (!judged)
 		log_fatal(EX_SOFTWARE, "cannot build the status of the cluster");
-	json_object_set_new(judged, "service", service);
+	json_object_set_new(judged, "service", cluster_state_service(&state));
+	member_set_string(judged, "mode", mode_name(state.mode));
+	member_set_bool(judged, "needs_leader", state.needs_leader);
 	json_object_set_new(judged, "notes", list_notes(cluster, answers));
 	members_make_printable(judged);
 	return judged;
-}
-
-/* The watcher that has seen this leader longest knows best: others may have booted. */
-json_t *
-judgement_find_leadership(
-    const struct cluster *cluster, const struct answer answers[static NODES_MAX])
-{
-	const char *name = NULL, *before = NULL;
-	json_int_t first = 0;
-
-	for (size_t i = 0; i < cluster->node_count && !name; i++)
-		if (leads(answers[i].status))
-			name = cluster->nodes[i].name;
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		const json_t *seen = member(answers[i].status, "leader");
-		json_int_t since = member_integer(seen, "since");
-		bool agrees = name ? member_is(seen, "name", name)
-				   : json_is_null(member(seen, "name"));
-		bool is_first = since && (!first || since < first);
-
-		if (agrees && is_first)
-			first = since;
-		if (agrees && json_is_string(member(seen, "before")) &&
-		    (is_first || !before))
-			before = member_string(seen, "before");
-	}
-	return json_pack("{s:s?, s:o?, s:s?}", "name", name, "since",
-	    first ? json_integer(first) : NULL, "before", before);
 }
 
 static bool

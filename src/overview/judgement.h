@@ -9,14 +9,13 @@
 
 #include "cluster/cluster.h"
 #include "cluster/finding.h"
-#include "overview/query.h"
+#include "overview/cluster_state.h"
 
 /*
  * A new object, for json_decref(), as documented in cmonha-ui(8):
  *
  *	nodes     [{name, address, fault, status}]; fault or status is null
- *	service   of headline.h
- *	leadership  as below
+ *	service, leadership, mode, needs_leader  of cluster_state.h
  *	vips      [{address, holders, well}]; the names of the nodes that have it
  *	problems  of cluster/finding.h, the critical ones first; the text has the remedy
  *	notes     the same for what is no problem; the text has neither remedy nor node
@@ -29,12 +28,7 @@ json_t *judgement_make(
     const struct cluster *cluster, const struct answer answers[static NODES_MAX]);
 
 /* Only appends the findings, as they come. Returns `vips`, for json_decref(). */
-json_t *judgement_find(const struct cluster *cluster,
-    const struct answer answers[static NODES_MAX], json_t *findings);
-
-/* {name, since, before}: who leads, since which second, who did; null if unknown. */
-json_t *judgement_find_leadership(
-    const struct cluster *cluster, const struct answer answers[static NODES_MAX]);
+json_t *judgement_find(const struct cluster_state *state, json_t *findings);
 
 /*
  * Whether another node could have the virtual IP in place of this one: a healthy proxy
@@ -42,18 +36,6 @@ json_t *judgement_find_leadership(
  */
 bool judgement_has_successor(const struct cluster *cluster,
     const struct answer answers[static NODES_MAX], const struct node *self);
-
-/* Of the controllers. `needed` is 0 where they elect no leader. */
-struct majority {
-	size_t all, running, needed;
-};
-struct majority judgement_count_majority(
-    const struct cluster *cluster, const struct answer answers[static NODES_MAX]);
-bool judgement_controller_runs(const struct answer *answer);
-
-/* Appends the names of the nodes whose controller does not. */
-void judgement_add_stopped(const struct cluster *cluster,
-    const struct answer answers[static NODES_MAX], struct text *names);
 
 /* Appends one note for the web UIs that cannot follow the leader, whatever is applied.
  */

@@ -22,7 +22,8 @@ find_cause(const struct cluster *cluster, const json_t *judged)
 	if (!judged)
 		return "The nodes are being queried.";
 	if (member_is_true(judged, "service.served") ||
-	    member_is(judged, "service.cause", "no-report"))
+	    member_is(judged, "service.cause", "no-report") ||
+	    member_is(judged, "service.cause", "not-measured"))
 		return "There is a leader again, and its web UI will appear shortly.";
 	return member_string(judged, "service.text");
 }
@@ -66,7 +67,8 @@ page_add_no_leader(struct text *page, const struct cluster *cluster,
 				"words", describe(node)));
 	html_add_page(page, whole,
 	    json_pack("{s:s, s:i, s:b, s:o}", "title",
-		cluster->show == SHOW_ANY
+		cluster->show == SHOW_ANY ||
+			json_is_false(member(judged, "needs_leader"))
 		    ? "No ClusterControl node can be shown right now"
 		    : "No ClusterControl leader right now",
 		"refresh", view->refresh, "judged", judged && cluster->node_count > 0,

@@ -52,19 +52,9 @@ static const char footer[] =
     "<code>cmonha-ui status --cluster --watch</code></p>\n</footer>\n";
 /* clang-format on */
 
-/* Whether users are sent to every node that works: also to those of a pool. */
-static bool
-has_no_leader(const struct cluster *cluster, const json_t *judged)
-{
-	FOR_EACH_ITEM (node, member(judged, "nodes"))
-		if (member_is(node, "status.reason", "serving"))
-			return true;
-	return cluster->show == SHOW_ANY;
-}
-
 /* Who leads, in a few words. */
 static json_t *
-make_state(const struct cluster *cluster, const json_t *judged)
+make_state(const json_t *judged)
 {
 	AUTO(text) shown = {0}, claims = {0};
 	int leaders = 0, claimants = 0;
@@ -77,7 +67,7 @@ make_state(const struct cluster *cluster, const json_t *judged)
 			text_add_item(&claims, member_string(node, "name"));
 			claimants++;
 		}
-	if (has_no_leader(cluster, judged))
+	if (!member_is_true(judged, "needs_leader"))
 		return leaders ? json_sprintf("Users may be sent to %s", shown.data)
 			       : json_string("No web UI is shown");
 	if (leaders > 1)
@@ -190,7 +180,8 @@ make_node(const struct node *node, const json_t *report, const struct page_view 
 	member_set_string(made, "drain", drain);
 	json_object_set_new(made, "away",
 	    make_moment(
-		status ? 0 : find_away_since(view->chronicle, node->name), view));
+		status ? 0 : find_away_since(view->review.chronicle, node->name),
+		view));
 	if (!status)
 		member_set_string(made, "explanation", member_string(report, "fault"));
 	return made;
@@ -231,7 +222,7 @@ set_headline(json_t *all, const struct cluster *cluster, const json_t *judged,
 	member_set_string(all, "cause", cause ? cause : "");
 	json_object_set_new(all, "since",
 	    make_moment(member_integer(judged, "service.since_ms") / 1000, view));
-	json_object_set_new(all, "state", make_state(cluster, judged));
+	json_object_set_new(all, "state", make_state(judged));
 	json_object_set_new(all, "term", make_moment(elected, view));
 	member_set_integer(all, "problem_count", problems);
 }

@@ -4,20 +4,21 @@
 
 #include "base/clock.h"
 #include "base/member.h"
+#include "history/availability.h"
 #include "history/records.h"
 #include "history/chronicle.h"
-#include "overview/headline.h"
-#include "overview/judgement.h"
+#include "history/live.h"
+#include "history/merge.h"
+#include "overview/cluster_state.h"
 #include "plan/applied.h"
 
 #define QUERY_MS 3000
-
-#define PAGE_PATH "/history?since=%lld"
 
 /* The nodes' events, as they come in pages. */
 struct collection {
 	const struct cluster *cluster;
 	struct timeline *timeline;
+	enum record_type type;
 	char *paths[NODES_MAX]; /* of each node's next page; NULL: there is none */
 	int64_t since[NODES_MAX];
 	bool has_answered[NODES_MAX];
@@ -36,36 +37,45 @@ explain(const struct answer *answer)
 static bool
 add_page(struct collection *all, size_t node, const struct answer *answer)
 {
-	const json_t *events = member(answer->status, "events");
+	const json_t *events = records_of_page(answer->status, all->type);
 	json_int_t next = member_integer(answer->status, "next_ms");
 
 	free(all->paths[node]);
 	all->paths[node] = NULL;
-	all->has_answered[node] = answer->status != NULL;
-	if (!json_is_array(events))
+	all->has_answered[node] |= answer->status != NULL;
+	if (!events && all->type == RECORD_EVENT)
 		json_array_append_new(all->missing,
 		    json_pack("{s:s, s:s}", "node", all->cluster->nodes[node].name,
 			"fault", explain(answer)));
 	FOR_EACH_ITEM (event, events)
-		timeline_add(event, all->timeline);
+		(all->type == RECORD_EVENT ? timeline_add : timeline_add_span)(
+		    event, all->timeline);
+	timeline_add_current(all->timeline, member(answer->status, "current"));
 	if (next <= all->since[node])
 		return false;
 	all->since[node] = next;
-	all->paths[node] = format_string(PAGE_PATH, next);
+	all->paths[node] = records_page_path(all->type, next);
 	return true;
 }
 
+/* Nodes that have just been silent are not waited for again. */
 static void
-collect(struct collection *all, const struct node *self)
+collect(struct collection *all, enum record_type type, const struct node *self)
 {
 	const struct cluster *cluster = all->cluster;
 	bool has_more = true;
 
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (&cluster->nodes[i] == self)
-			all->has_answered[i] = true;
-		else
-			all->paths[i] = format_string(PAGE_PATH, 0LL);
+	all->type = type;
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		bool is_self = &cluster->nodes[i] == self;
+
+		all->since[i] = 0;
+		all->paths[i] =
+		    !is_self && (type == RECORD_EVENT || all->has_answered[i])
+			? records_page_path(type, 0)
+			: NULL;
+		all->has_answered[i] |= is_self;
+	}
 	for (int page = 0; has_more && page < RECORDS_PAGES_MAX; page++) {
 		AUTO_ANSWERS(answers);
 
@@ -79,31 +89,16 @@ collect(struct collection *all, const struct node *self)
 		free(*path);
 }
 
-/* Nodes that have just been silent are not waited for again. */
-static json_t *
-find_headline(const struct collection *all)
+static enum cause
+find_cause(const struct collection *all)
 {
 	const char *paths[NODES_MAX] = {0};
-	json_auto_t *findings = json_array();
 	AUTO_ANSWERS(answers);
 
 	for (size_t i = 0; i < all->cluster->node_count; i++)
 		paths[i] = all->has_answered[i] ? "/status" : NULL;
 	query_paths(all->cluster, paths, QUERY_MS, -1, answers);
-	json_decref(judgement_find(all->cluster, answers, findings));
-	return headline_find(all->cluster, answers, findings);
-}
-
-/* Whether the silent nodes could be serving by themselves, and this host be cut off. */
-static bool
-may_be_cut_off(const struct collection *all)
-{
-	size_t silent = 0;
-
-	for (size_t i = 0; i < all->cluster->node_count; i++)
-		silent += !all->has_answered[i] &&
-			  all->cluster->nodes[i].roles & NODE_CONTROLLER;
-	return silent > cluster_count(all->cluster, NODE_CONTROLLER) / 2;
+	return cluster_state_find(all->cluster, answers).cause;
 }
 
 json_t *
@@ -116,29 +111,30 @@ timeline_query(const struct cluster *cluster, int64_t since)
 	struct collection all = {
 	    .cluster = cluster, .timeline = &timeline, .missing = json_array()};
 	struct review review = {.since = MAX(since, 0) * 1000};
-	json_auto_t *chronicle = NULL, *headline = NULL;
+	json_auto_t *chronicle = NULL, *live = self ? live_read("") : NULL;
+	enum cause cause;
 
+	collect(&all, RECORD_EVENT, self);
+	cause = find_cause(&all);
+	timeline.now = live ? live_now(live) : 0;
+	/* The spans come last, so that those which last are as recent as possible. */
+	collect(&all, RECORD_SPAN, self);
+	json_decref(live);
+	live = self ? live_read("") : NULL;
+	timeline_add_current(&timeline, member(live, "current"));
 	/* With --config it may be another cluster, of which this host knows nothing. */
 	if (self || !cluster->node_count)
-		records_scan(
-		    "", &(struct event_scan){0, INT64_MAX, timeline_add, &timeline});
-	collect(&all, self);
-	headline = find_headline(&all);
-	timeline_merge(&timeline);
-	review.until = clock_wall();
+		records_read_all("", &timeline);
+	review.until = live_now(live);
+	review.cause = cause_sentence(cause);
+	merge_timeline(&timeline);
 	chronicle =
 	    chronicle_make(&timeline, cluster, review.since, review.until, SIZE_MAX);
 	review.chronicle = chronicle;
-	headline_complete_review(headline, &review);
-	if (review.unserved_since && may_be_cut_off(&all)) {
-		review.until = MIN(review.until, review.unserved_since);
-		review.unserved_since = 0;
-		review.has_unknown_end = true;
-	}
-	/* Without a word of any node, nothing is known of the time since the last
-	 * event. */
-	if (member_is(headline, "cause", "no-answer") && timeline.count)
-		review.until = MIN(review.until, timeline.at[timeline.count - 1].time);
+	/* The records of an earlier version have no end, so only a running node vouches
+	 * for the present. */
+	if (cause == CAUSE_NO_ANSWER && !live && timeline.count)
+		review.unknown_since = timeline.at[timeline.count - 1].time;
 	return json_pack("{s:o, s:o, s:o, s:o}", "events",
 	    timeline_list(&timeline, review.since), "missing", all.missing,
 	    "availability", availability_make(&review), "incidents",

@@ -22,6 +22,10 @@ bool view_has_data(const json_t *status);
  * it. */
 bool view_claims_to_lead(const json_t *status);
 
+/* Whether its controller names a role; and whether it is known to run. */
+bool view_has_role(const json_t *status);
+bool view_controller_runs(const json_t *status);
+
 /* Whether it has this virtual IP. */
 bool view_has_vip(const json_t *status, const struct address *vip);
 

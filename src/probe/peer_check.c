@@ -1,5 +1,6 @@
 #include "probe/peer_check.h"
 
+#include "base/http_head.h"
 #include "probe/timing.h"
 
 #define HEAD_LIMIT 8192
@@ -27,11 +28,7 @@ peer_check_ask(struct transfer *request, CURLM *multi, const struct config *conf
 char *
 peer_check_header(const struct transfer *ended, const char *name)
 {
-	AUTO_FREE char *begin = format_string("\r\n%s: ", name);
-	const char *at = strstr(text_string(&ended->body.text), begin);
-
-	if (ended->code != CURLE_OK || !at)
-		return NULL;
-	at += strlen(begin);
-	return format_string("%.*s", (int)strcspn(at, "\r\n"), at);
+	return ended->code == CURLE_OK
+		   ? http_head_find(text_string(&ended->body.text), name)
+		   : NULL;
 }

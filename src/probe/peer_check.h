@@ -17,6 +17,9 @@
 #define HEADER_LIST_AGE     "X-Cmonha-List-Age"
 #define HEADER_LIST_LIFE    "X-Cmonha-List-Life"
 #define HEADER_ROLE         "X-Cmonha-Role"
+#define HEADER_REASON       "X-Cmonha-Reason"
+#define HEADER_LEADS        "X-Cmonha-Leads"
+#define HEADER_RECORDED     "X-Cmonha-Recorded"
 
 /* Does nothing while the last question is open. */
 void peer_check_ask(struct transfer *request, CURLM *multi, const struct config *config,

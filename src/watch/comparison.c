@@ -53,7 +53,7 @@ is_isolated(const struct watched *now)
 		if (i != heard->self &&
 		    (heard->life[i] || now->leadership.silences[i] < HEARTBEAT_LIFE))
 			return false;
-	return file_exists(SERVED_FILE);
+	return file_exists(JOINED_FILE);
 }
 
 static void

@@ -2,29 +2,15 @@
 
 #include <fcntl.h>
 
-#include "base/file.h"
 #include "base/member.h"
 #include "watch/worker.h"
 
 /* A pipe takes such a message whole or not at all, since it is below PIPE_BUF. */
 struct message {
-	int64_t served; /* for SERVED_FILE if there is no line */
-	char line[504];
+	char line[504]; /* an empty one asks for JOINED_FILE */
 };
 
 static int queue[2] = {-1, -1};
-
-/* Its failure is not reported each second: that of the next event is. */
-static void
-touch(int64_t time)
-{
-	const struct timespec moment = {time / 1000, time % 1000 * 1000000};
-	AUTO_CLOSE int fd =
-	    open(SERVED_FILE, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
-
-	if (fd >= 0)
-		futimens(fd, (const struct timespec[]){moment, moment});
-}
 
 static void *
 run(void *unused)
@@ -38,7 +24,8 @@ run(void *unused)
 		if (line.length)
 			event_log_keep(EVENT_LOG_WATCHER, &line);
 		else
-			touch(message.served);
+			close_descriptor(&(int){open(JOINED_FILE,
+			    O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644)});
 	}
 	return unused;
 }
@@ -53,8 +40,7 @@ event_writer_start(void)
 static void
 send_message(const struct message *message)
 {
-	if (queue[1] >= 0 && write(queue[1], message, sizeof(*message)) < 0 &&
-	    *message->line)
+	if (queue[1] >= 0 && write(queue[1], message, sizeof(*message)) < 0)
 		log_warnx(EVENT_LOG_WATCHER ": the disk hangs, and an event is lost");
 }
 
@@ -65,7 +51,7 @@ event_writer_add(const json_t *event)
 	size_t room = sizeof(message.line) - sizeof("\n");
 	size_t length = json_dumpb(event, message.line, room, JSON_COMPACT);
 
-	/* Two names and a few numbers always fit. */
+	/* Three names and a few numbers always fit. */
 	if (length == 0 || length > room)
 		return;
 	message.line[length] = '\n';
@@ -73,7 +59,7 @@ event_writer_add(const json_t *event)
 }
 
 void
-event_writer_note_served(int64_t time)
+event_writer_note_joined(void)
 {
-	send_message(&(struct message){.served = time});
+	send_message(&(struct message){0});
 }

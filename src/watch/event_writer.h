@@ -10,15 +10,15 @@
 
 #include "host/event_log.h"
 
-/* Its time of modification is the last moment at which users were known to be served.
- */
-#define SERVED_FILE EVENT_LOG_DIRECTORY "/served"
+/* It exists once this node has been part of a running cluster. Version 0.8.0 gave it
+ * this name. */
+#define JOINED_FILE EVENT_LOG_DIRECTORY "/served"
 
 /* Starts the thread. After a failure there is a message, and nothing is written. */
 void event_writer_start(void);
 
-/* Neither waits. The second sets the time of SERVED_FILE, in milliseconds. */
+/* Neither waits. The second creates JOINED_FILE. */
 void event_writer_add(const json_t *event);
-void event_writer_note_served(int64_t time);
+void event_writer_note_joined(void);
 
 #endif

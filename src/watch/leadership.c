@@ -8,16 +8,12 @@
 #include "base/network.h"
 
 /* Not by libcurl, which with its libraries does not belong in a resident of root. */
-#define QUESTION "HEAD /leader?stamp HTTP/1.0\r\n\r\n"
+#define QUESTION "HEAD /leader HTTP/1.0\r\n\r\n"
 #define LEADS    "\r\nX-Cmonha-Leads: yes"
 #define DRAINED  "\r\nX-Cmonha-Drained-Until: "
 #define NEEDS    "\r\nX-Cmonha-Needs-List: yes"
-#define RECORDED "\r\nX-Cmonha-Recorded: "
 #define ROLE     "\r\nX-Cmonha-Role: "
 #define UI_DOWN  "\r\nX-Cmonha-Reason: ui-down"
-#define SERVING  "\r\nX-Cmonha-Reason: serving"
-
-#define INTERVAL_MS 1000 /* between two questions */
 
 static void
 set_name(char name[static NAME_LENGTH + 1], const char *value)
@@ -102,13 +98,6 @@ note_drain(struct leadership *leadership, const char *name, const char *head)
 		json_object_del(leadership->drains, name);
 }
 
-static void
-note_data(struct leadership *leadership, bool is_pool)
-{
-	leadership->data_until = clock_now() + INTERVAL_MS;
-	leadership->has_pool = is_pool;
-}
-
 /* The head of a response is one segment. Returns whether it is news. */
 static bool
 read_answer(struct leadership *leadership, size_t node, const char *name)
@@ -116,16 +105,10 @@ read_answer(struct leadership *leadership, size_t node, const char *name)
 	bool is_known = streq(name, leadership->name), leads;
 	size_t drains = json_object_size(leadership->drains);
 	char head[1024] = "";
-	const char *stamp;
 
 	if (recv(leadership->sockets[node], head, sizeof(head) - 1, 0) <= 0)
 		return false;
 	leadership->silences[node] = 0;
-	stamp = strstr(head, RECORDED);
-	leadership->stamps[node] =
-	    stamp ? strtoull(stamp + strlen(RECORDED), NULL, 16) : 0;
-	if (strstr(head, SERVING))
-		note_data(leadership, true);
 	if (node == leadership->own) {
 		leadership->own_silence = 0;
 		leadership->needs_s9s = strstr(head, NEEDS) != NULL;
@@ -136,8 +119,6 @@ read_answer(struct leadership *leadership, size_t node, const char *name)
 	leads = strstr(head, LEADS) || strstr(head, ROLE "leader");
 	if (is_known)
 		leadership->lacks_ui = !leads && strstr(head, UI_DOWN);
-	if (leads && (is_known || leadership->is_open))
-		note_data(leadership, false);
 	if (is_known ? strstr(head, ROLE "follower") != NULL
 		     : leads && leadership->is_open) {
 		change(leadership, is_known ? NULL : name);
@@ -170,13 +151,15 @@ leadership_read(struct leadership *leadership, const struct cluster *cluster)
 	return has_changed;
 }
 
-bool
-leadership_has_data(const struct leadership *leadership)
+void
+leadership_follow_rename(struct leadership *leadership, const struct cluster *before,
+    const struct cluster *after)
 {
-	return *leadership->name ||
-	       (leadership->has_pool &&
-		   clock_now() <
-		       leadership->data_until + LEADERSHIP_PATIENCE * INTERVAL_MS);
+	const struct node *was = cluster_node(before, leadership->name);
+	const struct node *is = was ? cluster_node_at(after, &was->address) : NULL;
+
+	if (is)
+		set_name(leadership->name, is->name);
 }
 
 json_t *

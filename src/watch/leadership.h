@@ -24,17 +24,12 @@ struct leadership {
 	bool lacks_ui;   /* why its last answer was no yes */
 	bool is_open;    /* another node may be found to lead */
 	int own_silence; /* questions in a row that this node's check left unanswered */
-	int silences[NODES_MAX];    /* the same by node, with the open question */
-	uint64_t stamps[NODES_MAX]; /* of their logs, for watch/archivist.h */
-	/* When the next word of the leader is due, or of a controller that needs none.
-	 */
-	clock_ms_t data_until;
-	bool has_pool;          /* the last word was of the second kind */
-	size_t own;             /* the number of this node */
-	bool needs_s9s;         /* by the last answer of its check */
-	json_t *drains;         /* the end of each drain that is known, by node */
-	int events;             /* epoll(7): leadership_read() is due */
-	int sockets[NODES_MAX]; /* by node; -1: no question is open */
+	int silences[NODES_MAX]; /* the same by node, with the open question */
+	size_t own;              /* the number of this node */
+	bool needs_s9s;          /* by the last answer of its check */
+	json_t *drains;          /* the end of each drain that is known, by node */
+	int events;              /* epoll(7): leadership_read() is due */
+	int sockets[NODES_MAX];  /* by node; -1: no question is open */
 };
 
 /* Goes on from the report of an earlier watcher, or NULL. */
@@ -47,8 +42,9 @@ void leadership_ask(struct leadership *leadership, const struct cluster *cluster
 /* Takes the answers that have come. Returns whether another node leads, or none. */
 bool leadership_read(struct leadership *leadership, const struct cluster *cluster);
 
-/* Whether a controller has the cluster's data: the leader, or one of a pool. */
-bool leadership_has_data(const struct leadership *leadership);
+/* Keeps the leader if a new cluster file gives its address another name. */
+void leadership_follow_rename(struct leadership *leadership,
+    const struct cluster *before, const struct cluster *after);
 
 /* {name, since, before}, each null if there is none; for json_decref(). */
 json_t *leadership_report(const struct leadership *leadership);

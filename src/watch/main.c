@@ -4,7 +4,7 @@
  * and to keepalived, tells keepalived whether this node may hold the virtual IP, and
  * writes watch.json. If it exits, what it has written last stays in force. On every
  * node, also one that is no proxy, it follows who leads, probes the ways that
- * users take, and records the history.
+ * users take, and logs what changes.
  */
 #include <errno.h>
 #include <poll.h>
@@ -312,12 +312,16 @@ follow_cluster_file(void)
 {
 	static uint64_t known;
 	uint64_t stamp = file_stamp(STATE_DIRECTORY);
+	struct applied *before = applied;
 
 	if (applied && stamp == known)
 		return;
 	known = stamp;
-	free(applied);
 	applied = applied_read("");
+	if (before)
+		leadership_follow_rename(
+		    &now.leadership, &before->cluster, &applied->cluster);
+	free(before);
 }
 
 static void

@@ -69,7 +69,6 @@ read_advert(struct vip_monitor *monitor, const struct settings *settings)
 	monitor->holder_priority = advert.priority;
 	monitor->election_due =
 	    advert.priority ? 0 : clock_now() + advert.interval + ELECTION_SLACK_MS;
-	monitor->advert_due = clock_now() + (advert.priority ? advert.interval : 0);
 	if (advert.priority == 0)
 		monitor->handover = clock_now() + HANDOVER_MS;
 	return true;

@@ -24,7 +24,6 @@ struct vip_monitor {
 	clock_ms_t handover; /* until when a node that resigned may still answer */
 	clock_ms_t
 	    election_due; /* by when a resignation must have a successor; 0: none */
-	clock_ms_t advert_due; /* until when another node is known to be active */
 	clock_ms_t next_names; /* when the peers are asked again because of them */
 };
 

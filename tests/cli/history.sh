@@ -5,7 +5,7 @@
 . "$repository/tests/hosts/functions.sh"
 
 all="cc1 cc2 cc3"
-units="cmonha-ui-watch cmonha-ui-keepalived"
+units="cmonha-ui-history cmonha-ui-watch cmonha-ui-keepalived"
 settings() { configure "$1" "$all" ui.follow=no cluster.advert_interval=250ms "$2"; }
 # tells HOST FILTER: an event of its history satisfies this condition of jq.
 tells() { host exec "$1" cmonha-ui history --json | jq -e -n "input | any(.events[]; $2)"; }
@@ -68,7 +68,7 @@ exits 0 cc3 cmonha-ui history --json
 jq -r --argjson since "${before}000" '.missing[].node, (.events[] | select(.time_ms > $since - 1000 or .kind == "started") |
 	"\(.kind) \(.node) \(.seen_by | sort | join(",")) \(.causes)")' out >told
 says told "node-lost cc1 cc2,cc3 null"
-says told 'outage null cc2 ["no-leader"'
+says told 'outage null cc2,cc3 ["no-leader"'
 is "cc2 has started once" test "$(grep -c '^started cc2' told)" -eq 1
 is "cc1 is named as missing" grep -qx cc1 told
 length=$(jq '[.events[] | select(.kind == "outage")] | last.duration_ms' out)
@@ -78,10 +78,11 @@ is "the outage has a possible length" test "$length" -gt 2000 -a "$length" -le $
 # shellcheck disable=SC2086 # a list
 for node in $all; do host exec "$node" systemctl stop $units; done
 for node in $all; do
-	host exec "$node" sh -c 'cd /var/lib/cmonha-ui/events && rm -rf days /run/cmonha-ui/recorded.json /run/cmonha-ui/watch.json &&
-		touch -c -r served -d "-1 hour" served &&
-		jq -cR "fromjson? | with_entries(if .key | test(\"(time|since|until)_ms\") then .value -= 3600000 else . end)" watcher >earlier &&
-		printf "{\"time_ms\":17" >>earlier && cat earlier >watcher && rm earlier'
+	# shellcheck disable=SC2016 # for the inner shell
+	host exec "$node" sh -c 'cd /var/lib/cmonha-ui/events && rm -rf days/2* days/outages /run/cmonha-ui/history /run/cmonha-ui/recorded.json /run/cmonha-ui/watch.json &&
+		touch -r days/current -d "-1 hour" days/running && for file in watcher days/current days/spans/*; do
+			jq -cR "fromjson? | .time_ms -= 3600000" $file >earlier && cat earlier >$file && rm earlier
+		done && touch -r days/running days/current && printf "{\"time_ms\":17" >>watcher'
 done
 back=$(date +%s%3N)
 ip link set cc1 up

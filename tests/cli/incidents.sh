@@ -35,9 +35,10 @@ says out "until then is unknown"
 lacks out "SEEN BY"
 
 # The active node's disk is full. The outage counts while it lasts.
-exits 0 cc1 sh -c "cp -R $EVENTS /run/kept && mount -t tmpfs -o size=64k full $EVENTS && cp -R /run/kept/. $EVENTS &&
-	for file in $EVENTS/watcher $EVENTS/days/*; do yes '' | head -c \$((4096 - \$(stat -c %s \$file) % 4096)) >>\$file; done
-	! cat /dev/zero >$EVENTS/filler"
+# A second link keeps the space of a file that is replaced.
+exits 0 cc1 sh -c "cp -a $EVENTS /run/kept && mkdir /run/full && mount -t tmpfs -o size=64k full /run/full && cp -a /run/kept/. /run/full &&
+	cd /run/full && for file in \$(find . -type f ! -name current); do yes '' | head -c \$((4096 - \$(stat -c %s \$file) % 4096)) >>\$file; done &&
+	ln days/running kept && ! cat /dev/zero >filler && mount --bind . $EVENTS"
 label="with a full disk on cc1"
 web_uis down
 eventually "the outage is reported" begins_with cc2 "^users: NOT served since .* UTC. The leader's web interface does not respond.$"
@@ -47,7 +48,7 @@ is "the ongoing outage is listed" finds cc2 '.availability.outages == 1 and .ava
 is "the page says that users are not served" shows cc3 /overview '<h1 class="critical">Users are not served</h1>'
 web_uis up
 for node in $NODES; do eventually "$node has the outage" counts "$node" 1; done
-exits 1 cc1 grep -rq '"outage".*duration_ms' "$EVENTS"
+exits 1 cc1 grep -rq '"kind":"leader","node":null' "$EVENTS"
 
 # That node is lost, and replaced by one that knows nothing.
 ip link set cc1 down
@@ -60,11 +61,11 @@ is "an outage is still known without its node" jq -e '.availability.outages == 2
 	(.incidents | map(select(.waited_ms > 0)) | .[0].cause == "the web UI of cc1 (leader) did not answer" and
 	.[1].cause == "cc1 (leader, virtual IP) was lost" and .[1].leader.to == "cc2" and .[1].whole_ms == null)' out >/dev/null
 eventually "the page says since when" shows cc3 /overview "cc1 has been away for "
-eventually "cc1 misses the others" has_waited cc1
+eventually "cc1 does not know whether users are served" reports cc1 '.service.served == null'
 is "a node that is cut off invents no outage" finds cc1 '.availability.outages == 1 and all(.incidents[]; .ongoing | not)'
 exits 0 cc1 umount -l "$EVENTS"
 exits 0 cc1 cmonha-ui remove
-exits 1 cc1 test -e /run/cmonha-ui/events
+exits 1 cc1 test -e /run/cmonha-ui/events -o -e /run/cmonha-ui/history
 ip link set cc1 up
 exits 0 cc1 cmonha-ui apply
 eventually "the new node catches up" counts cc1 2
@@ -74,10 +75,10 @@ eventually "the cluster is whole again" finds cc1 '.availability.outages == 2 an
 "$repository/tests/sim/history-records" records 90
 rm "records/$(date -u +%F)"
 made_up=$(cat records/* | grep -c '"kind":"outage"')
-tar -cC records . | host exec cc2 tar -xC "$EVENTS/days"
-exits 0 cc3 systemctl restart cmonha-ui-watch
+(cd records && tar -c -- *) | host exec cc2 tar -xC "$EVENTS/days"
+exits 0 cc3 systemctl restart cmonha-ui-history
 is "the 90 days are read from another node" finds cc1 ".availability.outages == $made_up + 2"
-has_all() { [ "$(host exec cc3 sh -c "cat $EVENTS/days/*" | grep -c '"outage".*duration_ms')" -ge $((made_up + 2)) ]; }
+has_all() { [ "$(host exec cc3 sh -c "cat $EVENTS/days/2*" | grep -c '"outage".*duration_ms')" -ge $((made_up + 2)) ]; }
 eventually "the 90 days are copied" has_all
 eventually "the month is drawn" shows cc3 '/overview?period=month' '<rect class="outage" x="0.'
 is "the plain route has no events of other nodes" test "$(gets cc3 /history | jq -c '[.events[].observer] | unique')" = '["cc3"]'

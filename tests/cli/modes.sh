@@ -22,7 +22,7 @@ wanted_mode() {
 		f:*/about | f:*/former.conf | f:*/defaults.conf | f:*/cmonha-ui-check*.socket | f:*/cmonha-ui-check*.service | \
 		f:*/setup-pending | f:*/drain | f:*/web-ui | f:*/web-ui-controller | f:*/watch.json | f:*/*.pid | f:*/haproxy.gone | \
 		f:*/fault | f:*/interface | f:*/inspection* | f:*/rolled-back | f:*/address.loaded | f:/etc/services) echo 644 ;;
-	f:*/events/* | f:*/recorded.json) echo 644 ;;
+	f:*/events/* | f:*/history/* | f:*/recorded.json) echo 644 ;;
 	*) echo "unknown to tests/cli/modes.sh" ;;
 	esac
 }
@@ -33,11 +33,12 @@ all_are_right() {
 	shift
 	# Files with a dot at the beginning or a suffix that is added are about to be renamed.
 	on "$target" sh -c "find /etc/cmonha-ui /etc/services /etc/systemd/system /var/lib/cmonha-ui /run/*cmonha-ui \
-		! -name cmon.service ! -name 'watch.json?*' ! -name '.watch.json*' ! -name '.recorded.json*' \
+		! -name cmon.service ! -name 'watch.json?*' ! -name '.*.json*' ! -path '*/days/.*' \
 		! -name '*.sock.*.tmp' ! -name '*.sock.*.bak' -printf '%y %m %u:%g %p\n'"
 	label="after $what"
 	while read -r kind bits owner path; do
 		is "$path has the mode $(wanted_mode "$kind:$path")" test "$bits" = "$(wanted_mode "$kind:$path")"
+		case $owner:$path in cmonha-ui:cmonha-ui:*/events/days* | cmonha-ui:cmonha-ui:/run/cmonha-ui/history*) continue ;; esac
 		is "$path has the right owner" test "$owner" = root:root -o "$owner $path" = "root:haproxy /run/cmonha-ui/chroot/leader" \
 			-o "$owner $path" = "haproxy:root /run/cmonha-ui/chroot/peers.sock"
 	done <out

@@ -123,7 +123,7 @@ with socket.socket(socket.AF_UNIX) as connection:
 # without "cmonha-ui-" and ".service". The targets, cmonhachk and the helpers that watch a node come and go in their own time,
 # and do not count.
 did() {
-	events "$1" | sed -E '/(\.target|-(check|inspect)\.service|-follow\.path|-(login|pinned)\.socket)$/d; s/cmonha-ui-//; s/\.service$//' | sort >happened
+	events "$1" | sed -E '/(\.target|-(check|history|inspect)\.service|-follow\.path|-(login|pinned)\.socket)$/d; s/cmonha-ui-//; s/\.service$//' | sort >happened
 	shift
 	while [ $# -gt 0 ]; do
 		for unit in $2; do echo "$1 $unit"; done

@@ -433,14 +433,16 @@ START_TEST(removal_killed)
 }
 END_TEST
 
-#define SOCKET      "cmonha-ui-check.socket"
-#define CHECK       "cmonha-ui-check.service"
-#define HAPROXY     "cmonha-ui-haproxy.service"
-#define KEEPALIVED  "cmonha-ui-keepalived.service"
-#define WATCH       "cmonha-ui-watch.service"
-#define START(unit) "reset-failed " unit "\nenable " unit "\nstart " unit "\n"
-#define STOP(unit)  "stop " unit "\nreset-failed " unit "\ndisable " unit "\n"
-#define RELOAD      "daemon-reload\n"
+#define SOCKET        "cmonha-ui-check.socket"
+#define CHECK         "cmonha-ui-check.service"
+#define HAPROXY       "cmonha-ui-haproxy.service"
+#define HISTORY       "cmonha-ui-history.service"
+#define START_HISTORY "reset-failed " HISTORY "\nstart " HISTORY "\n"
+#define KEEPALIVED    "cmonha-ui-keepalived.service"
+#define WATCH         "cmonha-ui-watch.service"
+#define START(unit)   "reset-failed " unit "\nenable " unit "\nstart " unit "\n"
+#define STOP(unit)    "stop " unit "\nreset-failed " unit "\ndisable " unit "\n"
+#define RELOAD        "daemon-reload\n"
 
 static void
 serve_plan(const char *check_keys, const char *node_keys)
@@ -455,7 +457,7 @@ START_TEST(starts_services)
 	serve_plan("", "");
 	stand_in_expect_calls(
 	    "reset-failed xinetd.service\nstart xinetd.service\n" START(HAPROXY)
-		START(WATCH) START(KEEPALIVED) RELOAD);
+		START(WATCH) START(KEEPALIVED) START_HISTORY RELOAD);
 	/* Nothing changed: nothing is written or reloaded. */
 	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	stand_in_expect_calls("");
@@ -486,7 +488,7 @@ START_TEST(enables_xinetd)
 	serve_plan("server = xinetd\n", "");
 	stand_in_expect_calls("enable xinetd.service\nreset-failed xinetd.service\n"
 			      "start xinetd.service\n" START(HAPROXY) START(WATCH)
-				  START(KEEPALIVED) RELOAD);
+				  START(KEEPALIVED) START_HISTORY RELOAD);
 	ck_assert(scratch_has("root/etc/rc3.d/S01xinetd"));
 	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	stand_in_expect_calls("");
@@ -522,7 +524,7 @@ START_TEST(reloads_what_changed)
 	serve_plan("", "");
 	stand_in_expect_calls(
 	    "reset-failed xinetd.service\nstart xinetd.service\n" START(HAPROXY)
-		START(WATCH) START(KEEPALIVED) RELOAD);
+		START(WATCH) START(KEEPALIVED) START_HISTORY RELOAD);
 	/* keepalived.conf alone. */
 	scratch_put("root/etc/cmonha-ui/keepalived.conf", "changed", 0640);
 	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
@@ -783,14 +785,15 @@ START_TEST(removes_services)
 	/* keepalived before HAProxy; xinetd, which serves others, when its file is
 	 * gone.
 	 */
-	stand_in_expect_calls(
-	    STOP(KEEPALIVED) STOP(WATCH) STOP(HAPROXY) STOP("cmonha-ui-leader.service")
+	stand_in_expect_calls("stop " HISTORY "\nreset-failed " HISTORY "\n" STOP(
+	    KEEPALIVED) STOP(WATCH) STOP(HAPROXY) STOP("cmonha-ui-leader.service")
 		STOP_SOCKET("cmonha-ui-check") STOP_SOCKET(
 		    "cmonha-ui-check-former") "stop cmonha-ui-pinned.socket\nstop cmonha-ui-pinned.service\nreset-failed cmonha-ui-pinned.socket\n"
 					      "stop cmonha-ui-login.socket\nstop cmonha-ui-login.service\nreset-failed cmonha-ui-login.socket\n"
 					      "stop cmonha-ui-address.service\nreset-failed cmonha-ui-address.service\n"
 					      "stop cmonha-ui-s9s.service\nreset-failed cmonha-ui-s9s.service\n"
-					      "stop cmonha-ui.target\nstop cmonha-ui-s9s.service\ndaemon-reload\nreload xinetd.service\n");
+					      "stop cmonha-ui.target\nstop cmonha-ui-s9s.service\nstop " HISTORY
+					      "\ndaemon-reload\nreload xinetd.service\n");
 	applied_expect_as_before(before);
 }
 END_TEST

@@ -38,10 +38,12 @@ expect_during(int64_t unserved_since, const char *wanted)
 {
 	json_auto_t *chronicle = make();
 	const struct review review = {
-	    chronicle, 0, NOW, unserved_since, "No leader.", false};
-	json_auto_t *incidents = availability_list_incidents(&review, SIZE_MAX);
+	    .chronicle = chronicle, .until = NOW, .cause = "No leader."};
+	json_auto_t *incidents = NULL;
 	AUTO(text) lines = {0};
 
+	member_set_integer(chronicle, "unserved_since_ms", unserved_since);
+	incidents = availability_list_incidents(&review, SIZE_MAX);
 	FOR_EACH_ITEM (incident, incidents) {
 		text_addf(
 		    &lines, "%lld [", member_integer(incident, "began_ms") / 1000);
@@ -74,10 +76,12 @@ static void
 expect_total(int64_t since, int64_t unserved_since, const char *wanted)
 {
 	json_auto_t *chronicle = make();
-	json_auto_t *total = availability_make(
-	    &(struct review){chronicle, since, NOW, unserved_since, "", false});
+	json_auto_t *total = NULL;
 	AUTO(text) words = {0};
 
+	member_set_integer(chronicle, "unserved_since_ms", unserved_since);
+	total = availability_make(
+	    &(struct review){.chronicle = chronicle, .since = since, .until = NOW});
 	availability_add_percent(&words, total);
 	text_addf(&words, ", ");
 	availability_add_outages(&words, total);

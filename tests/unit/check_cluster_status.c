@@ -290,7 +290,8 @@ START_TEST(table)
 	reported_all_is_well();
 	reported_answer(0, true, true, SERVERS("cc1"));
 	member_set_bool(member(reported_answers[0].status, "haproxy"), "answers", true);
-	reported_answer(1, false, false, "");
+	reported_answer(
+	    1, false, false, ",\"service\":{\"served\":true,\"measuring\":true}");
 	reported_silence(2, "no answer in time");
 	judged = reported_judgement();
 	cluster_status_add_table(&text, judged);

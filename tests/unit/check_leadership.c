@@ -55,25 +55,23 @@ START_TEST(one_watcher)
 }
 END_TEST
 
-START_TEST(a_pool_has_data_without_a_leader)
+START_TEST(a_renamed_leader_stays)
 {
-	reported_cluster->node_count = 1;
-	address_parse("127.0.0.1", &reported_cluster->nodes[0].address);
-	listener = fake_cmon_listen("127.0.0.1", &port);
-	leadership_open(&leadership, NULL);
-	ask("follower");
-	ck_assert(!leadership_has_data(&leadership));
-	ask("unknown\r\nX-Cmonha-Reason: serving");
-	ck_assert(leadership_has_data(&leadership));
-	ck_assert_str_eq(leadership.name, "");
-	leadership.data_until -= 10000;
-	ck_assert(!leadership_has_data(&leadership));
+	static struct cluster after;
+
+	after = *reported_cluster;
+	snprintf(after.nodes[0].name, sizeof(after.nodes[0].name), "alpha");
+	leadership = (struct leadership){.name = "cc1", .since = 7};
+	leadership_follow_rename(&leadership, reported_cluster, &after);
+	ck_assert_str_eq(leadership.name, "alpha");
+	ck_assert_int_eq(leadership.since, 7);
 }
 END_TEST
 
 /* cc1 has booted since, and cc3 has not noticed yet. */
 START_TEST(all_watchers)
 {
+	struct cluster_state state;
 	json_t *found;
 
 	reported_answer(0, false, true, ",\"leader\":{\"name\":\"cc2\",\"since\":900}");
@@ -81,7 +79,8 @@ START_TEST(all_watchers)
 	    ",\"leader\":{\"name\":\"cc2\",\"since\":500,\"before\":\"cc1\"}");
 	reported_answer(2, false, false,
 	    ",\"leader\":{\"name\":\"cc1\",\"since\":100,\"before\":\"cc3\"}");
-	found = judgement_find_leadership(reported_cluster, reported_answers);
+	state = cluster_state_find(reported_cluster, reported_answers);
+	found = cluster_state_leadership(&state);
 	ck_assert_str_eq(member_string(found, "name"), "cc2");
 	ck_assert_str_eq(member_string(found, "before"), "cc1");
 	ck_assert_int_eq(json_integer_value(member(found, "since")), 500);
@@ -97,7 +96,7 @@ unit_suite(void)
 
 	tcase_add_checked_fixture(cases, reported_begin, reported_end);
 	tcase_add_test(cases, one_watcher);
-	tcase_add_test(cases, a_pool_has_data_without_a_leader);
+	tcase_add_test(cases, a_renamed_leader_stays);
 	tcase_add_test(cases, all_watchers);
 	suite_add_tcase(suite, cases);
 	return suite;

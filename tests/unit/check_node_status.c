@@ -126,7 +126,7 @@ START_TEST(is_well)
 	expect("checksum", checksum);
 	expect("files_differing", "[]");
 	expect("services",
-	    "{\"cmonha-ui-haproxy.service\":\"active\",\"cmonha-ui-"
+	    "{\"cmonha-ui-haproxy.service\":\"active\",\"cmonha-ui-history.service\":\"inactive\",\"cmonha-ui-"
 	    "keepalived.service\":\"active\",\"cmonha-ui-watch.service\":\"active\",\"xinetd.service\":"
 	    "\"active\"}");
 	expect(
@@ -140,7 +140,7 @@ START_TEST(is_well)
 	    "leader");
 	/* These are all members, so that the manual can list them. */
 	expect("warnings", "[]");
-	expect("leader", "\"cc1\"");
+	expect("leader", "\"cc2\"");
 	expect("applied", checksum);
 	expect("shared_login", "false");
 	expect("rpc_urls", "[]");
@@ -238,7 +238,7 @@ START_TEST(service_is_down)
 	expect("problems", "[\"cmonha-ui-keepalived.service is not running: run "
 			   "\\\"systemctl start cmonha-ui.target\\\"\"]");
 	expect("services",
-	    "{\"cmonha-ui-haproxy.service\":\"active\",\"cmonha-ui-"
+	    "{\"cmonha-ui-haproxy.service\":\"active\",\"cmonha-ui-history.service\":\"inactive\",\"cmonha-ui-"
 	    "keepalived.service\":\"inactive\",\"cmonha-ui-watch.service\":\"active\",\"xinetd.service\":"
 	    "\"active\"}");
 }
@@ -318,7 +318,8 @@ START_TEST(no_leader)
 	put_report(SERVER("cmonha_ui_81_servers", "cc1", "down"));
 	collect();
 	expect("haproxy_servers", "{\"cc1\":\"DOWN\"}");
-	expect("leader", "null");
+	/* The checks say who leads, whatever HAProxy has found so far. */
+	expect("leader", "\"cc2\"");
 	/* An election, or a cluster that is down: this node can do nothing about it. */
 	expect("problems", "[]");
 	expect("well", "true");
@@ -386,7 +387,8 @@ START_TEST(roles)
 	ck_assert_int_eq(unlink(scratch_path("root/run/cmonha-ui/watch.json")), 0);
 	collect();
 	expect("haproxy_servers", "absent");
-	expect("services", "{\"xinetd.service\":\"active\"}");
+	expect("services",
+	    "{\"cmonha-ui-history.service\":\"inactive\",\"xinetd.service\":\"active\"}");
 	put_report("");
 	make_plan("quorum = no\n", "roles = proxy\n");
 	serving_check_answers("{\"role\":\"unknown\",\"reason\":\"not-a-controller\"}");

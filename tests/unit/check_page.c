@@ -23,8 +23,8 @@ static void
 end(void)
 {
 	text_free(&page);
-	json_decref((json_t *)view.chronicle);
-	view.chronicle = NULL;
+	json_decref((json_t *)view.review.chronicle);
+	view.review.chronicle = NULL;
 	view.period = NULL;
 	reported_end();
 }
@@ -98,6 +98,7 @@ serves(size_t node)
 {
 	reports(
 	    node, "'haproxy':{'answers':true,'servers':[{'name':'cc1','state':'up'}]}");
+	reports(node, "'service':{'served':true,'measuring':true}");
 }
 
 START_TEST(link_to_the_ui)
@@ -136,7 +137,8 @@ START_TEST(since_when)
 	serves(1);
 	/* The check has been restarted, which is no change of the leader. */
 	reports(0, "'since_ms':7,'leader':{'name':'cc1','since':1796012655}");
-	reports(1, "'service':{'served':true,'since_ms':1796024900000}");
+	reports(
+	    1, "'service':{'served':true,'measuring':true,'since_ms':1796024900000}");
 	overview_has("2026-11-30 07:48:20 UTC</time>, for 1 min 40 s.");
 	overview_has("<small>has led for 3 h 25 min, since <time "
 		     "datetime=\"2026-11-30T04:24:15Z\">2026-11-30 04:24:15 "
@@ -253,9 +255,9 @@ START_TEST(the_holder_decides)
 	overview_has(UNSERVED);
 	reported_silence(1, "refused");
 	overview_has("It is not known whether");
-	reports(2, "'service':{'served':true}");
+	reports(2, "'service':{'served':true,'measuring':true}");
 	overview_has(ATTENTION);
-	reports(2, "'service':{'served':false}");
+	reports(2, "'service':{'served':false,'measuring':true}");
 	overview_has(UNSERVED);
 }
 END_TEST
@@ -274,6 +276,8 @@ START_TEST(all_follow)
 	reported_silence(1, "no answer");
 	no_leader_has("<p>No controller says that it is the leader.</p>");
 	reported_unknown(2, "unknown", "refused");
+	no_leader_has("nothing is known of the others");
+	reported_unknown(1, "unknown", "refused");
 	no_leader_has("<p>No majority of the controllers can be reached");
 }
 END_TEST
@@ -286,7 +290,7 @@ START_TEST(two_seconds_show_in_a_month)
 	    "'known_since_ms':1794729001000,'outages':[1795377001000,1795377003000],"
 	    "'nodes':{'cc3':{'away':[1795938601000]}},'incidents':[{'began_ms':"
 	    "1795377001000,'waited_ms':2000,'text':'<cc1> was lost'}]");
-	view.chronicle = chronicle;
+	view.review.chronicle = chronicle;
 	reported_all_is_well();
 	reported_silence(2, "no answer");
 	overview_has("<strong>100 % available</strong> no outage</p>");

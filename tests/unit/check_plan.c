@@ -9,30 +9,32 @@ static const struct {
 	const char *files, *services;
 } rows[] = {
     {"", "", true, "haproxy.cfg haproxy.state keepalived.conf watch.conf xinetd ",
-	"xinetd haproxy watch keepalived "},
+	"xinetd haproxy watch keepalived history "},
     {"", "", false,
 	"haproxy.cfg haproxy.state keepalived.conf watch.conf cmonha-ui-check.socket "
 	"cmonha-ui-check.service ",
-	"socket haproxy watch keepalived "},
+	"socket haproxy watch keepalived history "},
     {"server = xinetd\n", "", false,
 	"haproxy.cfg haproxy.state keepalived.conf watch.conf xinetd ",
-	"xinetd haproxy watch keepalived "},
+	"xinetd haproxy watch keepalived history "},
     {"server = systemd\n", "", true,
 	"haproxy.cfg haproxy.state keepalived.conf watch.conf cmonha-ui-check.socket "
 	"cmonha-ui-check.service ",
-	"socket haproxy watch keepalived "},
-    {"", "roles = controller\n", true, "watch.conf xinetd ", "xinetd watch "},
+	"socket haproxy watch keepalived history "},
+    {"", "roles = controller\n", true, "watch.conf xinetd ", "xinetd watch history "},
     {"server = systemd\n", "roles = controller\n", true,
-	"watch.conf cmonha-ui-check.socket cmonha-ui-check.service ", "socket watch "},
+	"watch.conf cmonha-ui-check.socket cmonha-ui-check.service ",
+	"socket watch history "},
     {"", "roles = proxy\n", true,
 	"haproxy.cfg haproxy.state keepalived.conf watch.conf xinetd ",
-	"xinetd haproxy watch keepalived "},
+	"xinetd haproxy watch keepalived history "},
 };
 
 START_TEST(files_and_services)
 {
 	static const char *const names[SERVICES] = {"s9s", "address", "login", "pinned",
-	    "former", "xinetd", "socket", "leader", "haproxy", "watch", "keepalived"};
+	    "former", "xinetd", "socket", "leader", "haproxy", "watch", "keepalived",
+	    "history"};
 	struct text files = {0}, services = {0};
 	char *content = format_string("%s[check]\nquorum = no\n%s[node cc2]\naddress "
 				      "= 10.0.0.102\n[node cc3]\naddress = 10.0.0.103\n"

@@ -23,7 +23,7 @@ tear_down(void)
 static bool
 store(void)
 {
-	bool has_news = records_add(scratch, events);
+	bool has_news = records_add(scratch, RECORD_EVENT, events);
 
 	json_array_clear(events);
 	return has_news;
@@ -36,7 +36,7 @@ count_from(int64_t second, const char *kind, size_t *pages)
 	size_t count = 0;
 
 	for (int64_t since = second * 1000; since > 0; ++*pages) {
-		json_auto_t *page = records_read_page(scratch, since);
+		json_auto_t *page = records_read_page(scratch, RECORD_EVENT, since);
 
 		ck_assert_uint_lt(json_dumpb(page, NULL, 0, JSON_COMPACT), FILE_LIMIT);
 		FOR_EACH_ITEM (event, member(page, "events"))
@@ -96,6 +96,7 @@ START_TEST(a_flood_spares_outages_and_other_days)
 	ck_assert(store());
 	ck_assert_uint_eq(count_from(1, "outage", &pages), 3);
 	ck_assert_uint_eq(pages, 3);
+	ck_assert_uint_eq(count_from(1, "overflow", &pages), 1);
 	ck_assert_uint_lt(count_from(1, "leader", &pages), RECORDS_DAY_LIMIT / 1900);
 }
 END_TEST
@@ -129,7 +130,7 @@ START_TEST(without_a_disk_the_latest_are_kept_in_memory)
 	ck_assert_uint_eq(count_from(1, "outage", &pages), 1);
 	file_remove(BELOW(scratch, RECORDS_DIRECTORY));
 	ck_assert(records_add_own(scratch, now * 1000 + 1));
-	file_remove_tree(BELOW(scratch, EVENT_RUNTIME_DIRECTORY));
+	file_remove_tree(BELOW(scratch, HISTORY_RUNTIME_DIRECTORY));
 	ck_assert_uint_eq(count_from(1, "outage", &pages), 1);
 }
 END_TEST

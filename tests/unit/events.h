@@ -3,7 +3,7 @@
 #define CMONHA_TESTS_EVENTS_H
 
 #include "base/member.h"
-#include "history/timeline.h"
+#include "history/merge.h"
 #include "host/event_log.h"
 #include "unit.h"
 
@@ -43,7 +43,7 @@ merge(void)
 
 	FOR_EACH_ITEM (event, events)
 		timeline_add(event, &timeline);
-	timeline_merge(&timeline);
+	merge_timeline(&timeline);
 	return timeline;
 }
 

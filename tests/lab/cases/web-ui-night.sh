@@ -4,7 +4,7 @@
 
 NIGHT=$LAB_RUN/night
 FAILURES=(election both_lose_power disk_is_full web_uis_stop follower_loses_power majority_is_lost node_is_replaced holder_is_cut_off
-	holder_freezes leader_is_patched haproxy_is_killed all_lose_power)
+	holder_freezes leader_is_patched haproxy_is_killed all_lose_power web_uis_hang leader_hangs holder_drops_users holder_loses_socket)
 
 post() {
 	node_exec client curl -skL -m 25 --connect-timeout 0.9 --compressed -b "$NIGHT/cookies" -H 'Sec-Fetch-Site: same-origin' \
@@ -53,6 +53,19 @@ web_uis_stop() { on_all unit stop cmon-proxy && sleep 10 && on_all unit start cm
 holder_is_cut_off() { "$LAB" cut "$(lead_and_hold)" silent && sleep 25 && "$LAB" heal; }
 holder_freezes() { "$LAB" freeze "$(holder)" 12; }
 haproxy_is_killed() { "$LAB" kill "$(holder)" cmonha-ui-haproxy.service && sleep 5; }
+signal() { "$LAB" kill "$@"; }
+web_uis_hang() { on_all signal cmon-proxy.service STOP && sleep 12 && on_all signal cmon-proxy.service CONT; }
+leader_hangs() { signal "$(settled_leader)" cmon.service STOP && sleep 20 && on_all signal cmon.service CONT; }
+holder_loses_socket() { node_exec "$(holder)" rm /run/cmonha-ui/chroot/81-secure.sock && sleep 20; }
+
+holder_drops_users() {
+	local node
+	node=$(holder)
+	node_exec "$node" nft 'add table inet night; add chain inet night in { type filter hook input priority 0; }
+		add rule inet night in iifname eth1 tcp dport { 81, 10002, 10003 } drop'
+	sleep 10
+	node_exec "$node" nft delete table inet night
+}
 
 majority_is_lost() {
 	local leader
@@ -65,7 +78,7 @@ disk_is_full() {
 	local node
 	node=$(holder)
 	# shellcheck disable=SC2016 # for the inner shell
-	node_exec "$node" sh -c 'cd /var/lib/cmonha-ui/events && for file in watcher days/*; do
+	node_exec "$node" sh -c 'cd /var/lib/cmonha-ui/events && for file in watcher days/2* days/spans/*; do
 		yes "" | head -c $((4096 - $(stat -c %s "$file") % 4096)) >>"$file"; done
 		systemd-run -q --unit filler sh -c "while :; do cat /dev/zero >>/var/filler 2>/dev/null; sleep 0.2; done"'
 	wait_until 5 plugin_has 'space' || wrong "the disk of $node does not fill up"

@@ -104,7 +104,7 @@ make_clocks() {
 
 write_clock_units() {
 	local unit
-	for unit in cmonha-ui-haproxy cmonha-ui-keepalived cmonha-ui-check xinetd; do
+	for unit in cmonha-ui-haproxy cmonha-ui-keepalived cmonha-ui-check cmonha-ui-history xinetd; do
 		mkdir -p "$2/$unit.service.d"
 		printf '[Service]\nEnvironment=LD_PRELOAD=/opt/lab-clock/jumping-clock.so LAB_CLOCK=/opt/lab-clock/%s\n' \
 			"$1" >"$2/$unit.service.d/lab-clock.conf"

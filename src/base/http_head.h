@@ -1,0 +1,16 @@
+/*
+ * Finds fields in the head of an HTTP message. Pure.
+ */
+#ifndef CMONHA_BASE_HTTP_HEAD_H
+#define CMONHA_BASE_HTTP_HEAD_H
+
+#include <stdbool.h>
+
+/* Returns the value of the first field of that name, in any case; or NULL. The caller
+ * frees it. */
+char *http_head_find(const char *message, const char *name);
+
+/* Returns whether that field has exactly this value. */
+bool http_head_has(const char *message, const char *name, const char *value);
+
+#endif

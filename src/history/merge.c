@@ -1,0 +1,159 @@
+#include "history/merge.h"
+
+#include "history/inferred.h"
+
+/* Watchers ask once a second, each at its own moment, and their clocks differ a little.
+ */
+#define SAME_MS 5000
+/* A node notices that its clock was set, or begins to measure after a boot, within this
+ * time. */
+#define NOTICED_MS 5000
+
+static int
+by_begin(const void *left, const void *right)
+{
+	const struct span *a = left, *b = right;
+
+	return (a->begin > b->begin) - (a->begin < b->begin);
+}
+
+/* Returns the place of the first event that is not earlier. */
+static size_t
+find_time(const struct timeline *timeline, int64_t time)
+{
+	size_t low = 0, high = timeline->count;
+
+	while (low < high) {
+		size_t middle = (low + high) / 2;
+
+		if (timeline->at[middle].time < time)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+/* The same record, as several nodes or files have it. */
+static void
+drop_copies(struct timeline *timeline)
+{
+	FOR_EACH_IN (event, timeline)
+		for (const struct event *other = event; event->seen_by &&
+							other-- > timeline->at &&
+							other->time == event->time;)
+			if (other->observer == event->observer &&
+			    other->kind == event->kind && other->node == event->node)
+				event->seen_by = 0;
+	timeline_sweep(timeline);
+}
+
+/* Events are dated by their observer's own clock, and its spans say how wrong that was.
+ */
+static void
+correct_clocks(struct timeline *timeline)
+{
+	AUTO_FREE int64_t *offsets = allocate((timeline->count + 1) * sizeof(*offsets));
+
+	FOR_EACH_IN (span, &timeline->spans) {
+		size_t end = span->offset ? find_time(timeline,
+						span->end + span->offset + NOTICED_MS)
+					  : 0;
+
+		for (size_t i =
+			 find_time(timeline, span->begin + span->offset - NOTICED_MS);
+		     i < end; i++)
+			if (timeline->at[i].observer == span->observer &&
+			    timeline->at[i].kind != EVENT_OUTAGE)
+				offsets[i] = span->offset;
+	}
+	for (size_t i = 0; i < timeline->count; i++)
+		timeline->at[i].time -= offsets[i];
+	timeline_sort(timeline);
+}
+
+/* Tells each start since when its node was down, for the case that no other node saw
+ * that. */
+static void
+date_boots(struct timeline *timeline)
+{
+	FOR_EACH_IN (span, &timeline->spans) {
+		size_t end = span->result == SPAN_DOWN
+				 ? find_time(timeline, span->end + SAME_MS)
+				 : 0;
+
+		for (size_t i = find_time(timeline, span->end - NOTICED_MS); i < end;
+		     i++)
+			if (timeline->at[i].observer == span->observer &&
+			    timeline->at[i].kind == EVENT_STARTED)
+				timeline->at[i].served_until = span->begin;
+	}
+}
+
+static void
+add_outages(struct timeline *timeline)
+{
+	FOR_EACH_IN (phase, &timeline->phases)
+		if (phase->level == USERS_NOT_SERVED && phase->end < FOREVER)
+			timeline_append(
+			    timeline, &(struct event){.kind = EVENT_OUTAGE,
+					  .time = phase->end,
+					  .duration = phase->end - phase->begin,
+					  .causes = phase->causes,
+					  .node = NOBODY,
+					  .observer = __builtin_ctzll(phase->seen_by),
+					  .seen_by = phase->seen_by});
+	timeline_sort(timeline);
+}
+
+/* The first event in which another node has seen the same; NULL if there is none. */
+static struct event *
+find_same(const struct timeline *timeline, struct event *event)
+{
+	struct event *found = NULL;
+
+	for (struct event *other = event; event->kind < EVENT_OUTAGE &&
+					  other-- > timeline->at &&
+					  other->time >= event->time - SAME_MS;)
+		if (other->kind == event->kind && other->node == event->node &&
+		    other->seen_by && !(other->seen_by & event->seen_by))
+			found = other;
+	return found;
+}
+
+static void
+unite_witnesses(struct timeline *timeline)
+{
+	const struct event *leader = NULL;
+
+	FOR_EACH_IN (event, timeline) {
+		struct event *same = find_same(timeline, event);
+		bool is_leader = event->kind == EVENT_LEADER;
+
+		if (same)
+			same->seen_by |= event->seen_by;
+		/* A node that starts, or comes back, learns who has led all along. */
+		if (same || (is_leader && leader && leader->node == event->node))
+			event->seen_by = 0;
+		else if (is_leader)
+			leader = event;
+	}
+	timeline_sweep(timeline);
+}
+
+void
+merge_timeline(struct timeline *timeline)
+{
+	struct spans *spans = &timeline->spans;
+
+	if (spans->count)
+		qsort(spans->at, spans->count, sizeof(*spans->at), by_begin);
+	timeline_sort(timeline);
+	drop_copies(timeline);
+	correct_clocks(timeline);
+	inferred_add_spans(timeline);
+	date_boots(timeline);
+	timeline->phases = phases_find(spans);
+	add_outages(timeline);
+	unite_witnesses(timeline);
+}

@@ -1,0 +1,156 @@
+#include "history/phases.h"
+
+#include "history/event_words.h"
+
+/* The nodes date the same change a little differently, which must not split an outage.
+ */
+#define SERVICE_SHORTEST_MS 500
+
+/* At an edge a span begins (+1) or ends (-1). */
+struct edge {
+	int64_t time;
+	const struct span *span;
+	int step;
+};
+
+/* This counts the spans that cover the present moment of the sweep. */
+struct cover {
+	int spans[OBSERVERS_MAX][SPAN_RESULTS];
+	unsigned causes[OBSERVERS_MAX][SPAN_RESULTS];
+	int observers[SPAN_RESULTS]; /* several copies of a span count once */
+	int nodes;
+	bool was_served;
+};
+
+static int
+by_time(const void *left, const void *right)
+{
+	const struct edge *a = left, *b = right;
+
+	return (a->time > b->time) - (a->time < b->time);
+}
+
+static void
+cross(struct cover *cover, const struct edge *edge)
+{
+	const struct span *span = edge->span;
+	int *count = &cover->spans[span->observer][span->result];
+
+	cover->observers[span->result] += (*count + edge->step > 0) - (*count > 0);
+	*count += edge->step;
+	if (edge->step < 0)
+		return;
+	cover->causes[span->observer][span->result] = span->causes;
+	if (span->nodes)
+		cover->nodes = span->nodes;
+}
+
+static void
+add_evidence(const struct cover *cover, enum span_result result, struct phase *phase)
+{
+	for (int i = 0; cover->observers[result] && i < OBSERVERS_MAX; i++)
+		if (cover->spans[i][result]) {
+			phase->seen_by |= UINT64_C(1) << i;
+			phase->causes |= cover->causes[i][result];
+		}
+}
+
+static void
+explain_outage(const struct cover *cover, struct phase *phase)
+{
+	for (enum span_result result = SPAN_FAILED; result <= SPAN_UNREACHABLE;
+	     result++)
+		add_evidence(cover, result, phase);
+	if (phase->seen_by)
+		return;
+	add_evidence(cover, SPAN_ISOLATED, phase);
+	add_evidence(cover, SPAN_DOWN, phase);
+}
+
+static bool
+is_measured(const struct cover *cover)
+{
+	for (enum span_result result = SPAN_PASSED; result < SPAN_DOWN; result++)
+		if (cover->observers[result])
+			return true;
+	return false;
+}
+
+/* Events count only where the measurements leave the question open. */
+static void
+judge(struct cover *cover, struct phase *phase)
+{
+	phase->level = span_judge(cover->observers, cover->nodes);
+	cover->was_served |= phase->level == USERS_SERVED;
+	if (!cover->was_served)
+		phase->level = USERS_UNKNOWN;
+	if (phase->level == USERS_NOT_SERVED)
+		explain_outage(cover, phase);
+	if (phase->level != USERS_UNKNOWN)
+		return;
+	add_evidence(cover, SPAN_RECORDED_OUTAGE, phase);
+	if (phase->seen_by)
+		phase->level = USERS_NOT_SERVED;
+	else if (cover->observers[SPAN_INFERRED_SERVICE] && !is_measured(cover))
+		phase->level = USERS_SERVED;
+}
+
+/* Appends a phase, or lengthens the last one if that has the same level. */
+static void
+append(struct phases *phases, struct phase phase)
+{
+	struct phase *last = phases->count ? &phases->at[phases->count - 1] : NULL;
+
+	if (last && last->level == phase.level) {
+		last->end = phase.end;
+		last->causes |= phase.causes;
+		last->seen_by |= phase.seen_by;
+	} else if (last || phase.level != USERS_UNKNOWN) {
+		phases->at[phases->count++] = phase;
+	}
+}
+
+/* Gives each phase of that level that is too short to its predecessor. */
+static void
+drop_short(struct phases *phases, enum service_level level, int64_t shortest)
+{
+	struct phases kept = {.at = phases->at};
+
+	FOR_EACH_IN (phase, phases) {
+		if (kept.count && phase->level == level &&
+		    phase->end - phase->begin < shortest)
+			phase->level = kept.at[kept.count - 1].level;
+		append(&kept, *phase);
+	}
+	*phases = kept;
+}
+
+struct phases
+phases_find(const struct spans *spans)
+{
+	size_t room = 2 * spans->count + 1, count = 0;
+	AUTO_FREE struct edge *edges = allocate(room * sizeof(*edges));
+	struct phases phases = {.at = allocate(room * sizeof(*phases.at))};
+	struct cover cover = {.nodes = OBSERVERS_MAX};
+
+	FOR_EACH_IN (span, spans)
+		if (span->begin < span->end) {
+			edges[count++] = (struct edge){span->begin, span, 1};
+			edges[count++] = (struct edge){span->end, span, -1};
+		}
+	qsort(edges, count, sizeof(*edges), by_time);
+	edges[count].time = FOREVER;
+	FOR_EACH (edge, edges, count) {
+		struct phase phase = {.begin = edge->time, .end = edge[1].time};
+
+		cross(&cover, edge);
+		if (phase.begin >= phase.end)
+			continue;
+		judge(&cover, &phase);
+		append(&phases, phase);
+	}
+	drop_short(&phases, USERS_UNKNOWN, OUTAGE_SHORTEST_MS);
+	drop_short(&phases, USERS_SERVED, SERVICE_SHORTEST_MS);
+	drop_short(&phases, USERS_NOT_SERVED, OUTAGE_SHORTEST_MS);
+	return phases;
+}

@@ -1,0 +1,56 @@
+#include "witness/checkpoint.h"
+
+#include <fcntl.h>
+
+#include "base/file.h"
+#include "base/member.h"
+#include "history/live.h"
+
+/* Its time of modification is the end of the span, which costs no write of data. */
+#define SPAN_FILE RECORDS_DIRECTORY "/current"
+/* The unit deletes it whenever the process ends, except at a shutdown. */
+#define RUNNING_FILE RECORDS_DIRECTORY "/running"
+
+json_t *
+checkpoint_recover(const char *root, bool *was_down)
+{
+	json_auto_t *live = members_read(BELOW(root, LIVE_FILE));
+	json_auto_t *saved = members_read(BELOW(root, SPAN_FILE));
+	struct span span = span_from_json(saved);
+	struct stat status;
+	int64_t end;
+
+	*was_down = !live && file_exists(BELOW(root, RUNNING_FILE));
+	if (live)
+		return json_incref(member(live, "current"));
+	if (!span.result || stat(BELOW(root, SPAN_FILE), &status) < 0)
+		return NULL;
+	end = (int64_t)status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1000000;
+	/* A copy of the file may have any time. */
+	if (end > span.end && end <= span.begin + 2 * SPAN_LONGEST_MS)
+		span.end = end;
+	return span_to_json(&span, member_string(saved, "observer"));
+}
+
+void
+checkpoint_save(const char *root, const json_t *record)
+{
+	static struct span tried;
+	static bool is_saved;
+	struct span span = span_from_json(record);
+	const struct timespec end = {span.end / 1000, span.end % 1000 * 1000000};
+
+	if (span.begin != tried.begin || span.result != tried.result) {
+		tried = span;
+		is_saved = members_write(BELOW(root, SPAN_FILE), record) == 0;
+		/* An outdated span would make the next downtime begin too early. */
+		if (!is_saved)
+			file_remove(BELOW(root, RUNNING_FILE));
+		else if (!file_exists(BELOW(root, RUNNING_FILE)))
+			file_replace(
+			    BELOW(root, RUNNING_FILE), &(struct text){0}, 0644);
+	}
+	if (is_saved)
+		utimensat(AT_FDCWD, BELOW(root, SPAN_FILE),
+		    (const struct timespec[]){end, end}, 0);
+}

@@ -1,0 +1,82 @@
+#include "witness/request_form.h"
+
+#include "base/http_head.h"
+
+/* After so many requests the other protocol, or HAProxy's backend, gets another try. */
+#define FAILURES_TO_RETRY 5
+#define PASSES_TO_RETRY   10
+
+struct request_form
+request_form_make(const struct cluster *cluster, const struct forward *forward)
+{
+	bool ends_tls = *cluster->certificate && !forward->bytes;
+	bool is_opaque =
+	    forward->bytes || (!ends_tls && !forward->http && forward->port == 8443);
+
+	return (struct request_form){.ends_tls = ends_tls,
+	    .is_opaque = is_opaque,
+	    .is_ordinary = is_opaque,
+	    .may_be_either = is_opaque || (forward->found && !ends_tls),
+	    .web_ui_tls = forward->found || (!forward->http && forward->port != 80)};
+}
+
+/* Without a certificate HAProxy can read only plain HTTP, and adds the TLS itself. */
+bool
+request_form_uses_tls(const struct request_form *form)
+{
+	return form->ends_tls || (form->is_ordinary && form->web_ui_tls);
+}
+
+/* ccmgr takes the lock of its sessions for the second path, but creates and logs
+ * nothing. */
+const char *
+request_form_path(const struct request_form *form)
+{
+	return form->asks_page ? "/" : "/proxy/auth/check";
+}
+
+static enum outcome
+learn_from_failure(struct request_form *form, const struct request_form *sent)
+{
+	int step = ++form->failures % FAILURES_TO_RETRY;
+	bool is_first = form->failures == 1;
+
+	form->asks_page = false;
+	if (!form->may_be_either)
+		return OUTCOME_FAILED;
+	if (!form->has_passed)
+		form->web_ui_tls = !sent->web_ui_tls;
+	else if (step == 0 || (step == 1 && !is_first))
+		form->web_ui_tls = !form->web_ui_tls;
+	return is_first && !form->has_passed ? OUTCOME_VOID : OUTCOME_FAILED;
+}
+
+enum outcome
+request_form_learn(struct request_form *form, const struct request_form *sent,
+    long status, const char *response)
+{
+	AUTO_FREE char *node = http_head_find(response, WITNESS_HEADER);
+	AUTO_FREE char *location = http_head_find(response, "Location");
+	bool wants_tls = status == 400 || (status / 100 == 3 && location &&
+					      starts_with(location, "https:"));
+	bool was_plain = node ? !sent->web_ui_tls : !request_form_uses_tls(sent);
+
+	if (status < 200 || status >= 500)
+		return learn_from_failure(form, sent);
+	form->is_ordinary = !node;
+	if (was_plain && wants_tls && (form->may_be_either || form->web_ui_tls)) {
+		form->web_ui_tls = true;
+		form->failures = form->failures > 0;
+		return OUTCOME_VOID;
+	}
+	if (form->may_be_either)
+		form->web_ui_tls = !was_plain;
+	if (!sent->asks_page)
+		form->asks_page = status != 401;
+	form->passes = (form->passes + 1) % PASSES_TO_RETRY;
+	if (!form->passes)
+		form->is_ordinary = form->is_opaque;
+	form->has_passed = true;
+	form->failures = 0;
+	return OUTCOME_ANSWERED;
+}

@@ -1,0 +1,224 @@
+#include "witness/requests.h"
+
+#include <sys/param.h>
+#include <sysexits.h>
+
+#include "base/file.h"
+#include "base/http_head.h"
+#include "base/value.h"
+#include "cluster/browsers.h"
+#include "plan/default_ports.h"
+
+/* The kernel would repeat a lost first packet after a second, and so hide a short
+ * outage. */
+#define CONNECT_MS     900
+#define ANSWER_MS      3000
+#define RESPONSE_LIMIT 32768
+
+#define IDLE_HEADER "X-Cmonha-User-Idle"
+
+static const struct forward *
+find_forward(const struct cluster *cluster)
+{
+	const struct forward *found = default_ports_first_web_ui(cluster);
+
+	FOR_EACH_IN (forward, &cluster->forwards)
+		if (!found && browsers_use_forward(forward))
+			found = forward;
+	return found;
+}
+
+/* Users type the address without a port where nftables redirects that to HAProxy. */
+static int
+find_port(const struct cluster *cluster, const struct forward *forward)
+{
+	struct default_ports defaults = default_ports_find(cluster);
+	int port = defaults.tls == forward ? UI_TLS_PORT : 80;
+	AUTO_FREE char *rule = format_string("tcp dport %d ", port);
+	AUTO(text) table = {0};
+
+	file_read(CONFIG_DIRECTORY "/address.nft", FILE_LIMIT, &table);
+	return (defaults.tls == forward || defaults.http == forward) &&
+		       file_exists(NFT_PROGRAM) && strstr(text_string(&table), rule)
+		   ? port
+		   : forward->listen;
+}
+
+static struct endpoint
+make_endpoint(const struct applied *applied, const struct address *address, int port)
+{
+	const struct address *source = address_source(&applied->self->address, address);
+
+	return (struct endpoint){.address = *address,
+	    .port = port,
+	    .source = source ? *source : (struct address){0}};
+}
+
+void
+requests_open(struct requests *requests, const struct applied *applied)
+{
+	const struct cluster *cluster = &applied->cluster;
+	const struct forward *forward = find_forward(cluster);
+	const struct address *vip = &cluster->vips.at[0].address;
+
+	/* HAProxy knows the nodes only by the addresses in the cluster file. */
+	FOR_EACH_IN (other, &cluster->vips)
+		if (vip->family != applied->self->address.family)
+			vip = &other->address;
+	*requests = (struct requests){.applied = applied,
+	    .multi = curl_multi_init(),
+	    .sessions = curl_share_init(),
+	    .vip =
+		make_endpoint(applied, vip, forward ? find_port(cluster, forward) : 0)};
+	if (!requests->multi || !requests->sessions)
+		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
+	curl_share_setopt(
+	    requests->sessions, CURLSHOPT_SHARE, CURL_LOCK_DATA_SSL_SESSION);
+	if (forward)
+		requests->form = request_form_make(cluster, forward);
+}
+
+void
+requests_close(struct requests *requests)
+{
+	FOR_EACH_OF (request, requests->at)
+		transfer_clear(&request->transfer);
+	FOR_EACH_OF (query, requests->queries)
+		transfer_clear(query);
+	curl_multi_cleanup(requests->multi);
+	curl_share_cleanup(requests->sessions);
+}
+
+/* libcurl's own limit for connecting would include the TLS handshake. */
+static int
+note_socket(void *request, curl_socket_t fd, curlsocktype purpose)
+{
+	(void)purpose;
+	((struct request *)request)->socket = fd;
+	return CURL_SOCKOPT_OK;
+}
+
+static void
+start_request(struct requests *requests, struct request *request, struct sample *sample)
+{
+	static char plain[] = WITNESS_HEADER ": plain", tls[] = WITNESS_HEADER ": tls";
+	static struct curl_slist headers[] = {{.data = plain}, {.data = tls}};
+	CURL *easy;
+
+	request->form = requests->form;
+	request->sample = sample;
+	request->socket = -1;
+	sample->outcome = OUTCOME_OPEN;
+	requests->vip.tls = request_form_uses_tls(&request->form);
+	easy = transfer_prepare(&request->transfer, &requests->vip,
+	    request_form_path(&request->form), ANSWER_MS, RESPONSE_LIMIT);
+	curl_easy_setopt(easy, CURLOPT_HEADER, 1L);
+	curl_easy_setopt(easy, CURLOPT_HTTPHEADER, &headers[request->form.web_ui_tls]);
+	curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+	curl_easy_setopt(easy, CURLOPT_SHARE, requests->sessions);
+	curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, note_socket);
+	curl_easy_setopt(easy, CURLOPT_SOCKOPTDATA, request);
+	transfer_start(&request->transfer, requests->multi);
+}
+
+void
+requests_start(struct requests *requests, struct sample *sample)
+{
+	const struct applied *applied = requests->applied;
+	int port = rollout_asked_port(&applied->rollout, &applied->cluster);
+
+	sample->outcome = OUTCOME_VOID;
+	FOR_EACH_OF (request, requests->at)
+		if (requests->vip.port && !request->transfer.running) {
+			start_request(requests, request, sample);
+			break;
+		}
+	for (size_t i = 0; i < applied->cluster.node_count; i++) {
+		struct endpoint check =
+		    make_endpoint(applied, &applied->cluster.nodes[i].address, port);
+		CURL *easy = transfer_prepare(&requests->queries[i], &check,
+		    NODE_REPORT_PATH, CONNECT_MS, RESPONSE_LIMIT);
+
+		curl_easy_setopt(easy, CURLOPT_HEADER, 1L);
+		requests->reports[i] = (struct node_report){0};
+		transfer_start(&requests->queries[i], requests->multi);
+	}
+}
+
+static void
+finish_request(struct requests *requests, const struct request *request)
+{
+	const struct cluster *cluster = &requests->applied->cluster;
+	const struct transfer *ended = &request->transfer;
+	const char *response = text_string(&ended->body.text);
+	AUTO_FREE char *name = http_head_find(response, WITNESS_HEADER);
+	AUTO_FREE char *idle = http_head_find(response, IDLE_HEADER);
+	const struct node *node = name ? cluster_node(cluster, name) : NULL;
+	struct sample *sample = request->sample;
+	int64_t seconds;
+
+	sample->ended = clock_now();
+	sample->web_ui = node ? (int)(node - cluster->nodes) : -1;
+	if (sample->holds && idle && *idle && !value_number(idle, 0, INT_MAX, &seconds))
+		requests->user_seen = sample->ended - seconds * 1000;
+	if (ended->code == CURLE_COULDNT_CONNECT ||
+	    ended->code == CURLE_INTERFACE_FAILED)
+		sample->outcome = OUTCOME_NOT_CONNECTED;
+	else
+		sample->outcome = request_form_learn(
+		    &requests->form, &request->form, ended->status, response);
+}
+
+/* Ends a request that has not connected in time, and returns when to look again. */
+static clock_ms_t
+watch_connection(struct request *request)
+{
+	clock_ms_t due = request->transfer.started + CONNECT_MS;
+	struct sockaddr_storage peer;
+
+	if (!request->transfer.running || request->socket < 0)
+		return INT64_MAX;
+	if (clock_left(due) > 0)
+		return due;
+	if (getpeername(request->socket, (struct sockaddr *)&peer,
+		&(socklen_t){sizeof(peer)}) < 0) {
+		transfer_cancel(&request->transfer);
+		request->sample->outcome = OUTCOME_NOT_CONNECTED;
+	}
+	request->socket = -1;
+	return due;
+}
+
+void
+requests_run(struct requests *requests, clock_ms_t deadline)
+{
+	const struct transfer *ended;
+	int running;
+
+	FOR_EACH_OF (request, requests->at) {
+		clock_ms_t due = watch_connection(request);
+
+		deadline = MIN(deadline, due);
+	}
+	curl_multi_poll(requests->multi, NULL, 0, clock_left(deadline), NULL);
+	curl_multi_perform(requests->multi, &running);
+	while ((ended = transfer_next(requests->multi))) {
+		FOR_EACH_OF (request, requests->at)
+			if (ended == &request->transfer)
+				finish_request(requests, request);
+		for (size_t i = 0; i < requests->applied->cluster.node_count; i++)
+			if (ended == &requests->queries[i] && ended->code == CURLE_OK &&
+			    ended->status != 403)
+				requests->reports[i] = node_report_parse(
+				    text_string(&ended->body.text), clock_now());
+	}
+}
+
+bool
+requests_have_reports(const struct requests *requests)
+{
+	FOR_EACH_OF (query, requests->queries)
+		if (query->running)
+			return false;
+	return true;
+}

@@ -1,0 +1,48 @@
+/*
+ * The connections of a sample: a request through the virtual IP, and a query of each
+ * node's check. Every request has a new connection, because an open one passes a broken
+ * socket and a closed firewall.
+ */
+#ifndef CMONHA_WITNESS_REQUESTS_H
+#define CMONHA_WITNESS_REQUESTS_H
+
+#include "plan/applied.h"
+#include "probe/transfer.h"
+#include "witness/request_form.h"
+
+/* A request takes 3 s at most, and one begins every second. */
+#define REQUESTS_MAX 4
+
+struct request {
+	struct transfer transfer;
+	struct request_form form;
+	struct sample *sample;
+	int socket; /* until it is known to be connected; then -1 */
+};
+
+struct requests {
+	const struct applied *applied;
+	CURLM *multi;
+	CURLSH *sessions;    /* resuming TLS spares HAProxy a signature */
+	struct endpoint vip; /* its port is 0 if no forward leads to a web UI */
+	struct request_form form;
+	struct request at[REQUESTS_MAX];
+	struct transfer queries[NODES_MAX];
+	struct node_report reports[NODES_MAX];
+	clock_ms_t user_seen; /* when a user last connected to this node's HAProxy */
+};
+
+/* `applied` must have a `self`, and outlive the requests. */
+void requests_open(struct requests *requests, const struct applied *applied);
+void requests_close(struct requests *requests);
+
+/* Begins those of a sample, whose outcome is set later. No query may still be open. */
+void requests_start(struct requests *requests, struct sample *sample);
+
+/* Waits until something happens, but no longer than the deadline. */
+void requests_run(struct requests *requests, clock_ms_t deadline);
+
+/* Returns whether each node has reported, or has run out of time. */
+bool requests_have_reports(const struct requests *requests);
+
+#endif

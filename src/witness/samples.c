@@ -1,0 +1,230 @@
+#include "witness/samples.h"
+
+#include <sys/param.h>
+
+#include "history/event_words.h"
+
+/* A check pings its controller more often than this. */
+#define REPLY_FRESH_MS 1000
+/* A result stands for this long, which is nearly until the next node's turn. */
+#define STANDS_MS 800
+/* After a longer pause this process, or its machine, has not been running. */
+#define PAUSE_MS 5000
+/* A user's connection counts if it is this far from both ends of a failure. */
+#define USER_MARGIN_MS 3000
+
+static struct sample *
+sample_at(struct samples *samples, size_t number)
+{
+	return &samples->ring[number % SAMPLES_MAX];
+}
+
+struct sample *
+samples_take(struct samples *samples, clock_ms_t now, bool holds)
+{
+	struct sample *sample = sample_at(samples, samples->taken);
+
+	if (samples->taken - samples->judged == SAMPLES_MAX)
+		return NULL;
+	samples->taken++;
+	*sample = (struct sample){.sent = now, .holds = holds, .web_ui = -1};
+	return sample;
+}
+
+/* Returns whose data the sample's user would get; `count` if no controller has any. */
+static size_t
+find_source(
+    const struct sample *sample, const struct node_report *reports, size_t count)
+{
+	size_t found = count;
+
+	for (size_t i = 0; i < count; i++) {
+		if (reports[i].data != DATA_YES)
+			continue;
+		/* In a pool each web UI has its own controller. */
+		if ((int)i == sample->web_ui && !reports[i].leads)
+			return i;
+		if (found == count || reports[i].replied > reports[found].replied)
+			found = i;
+	}
+	return found;
+}
+
+/* A controller's silence is excused if that same controller ends it in time. */
+static void
+await_reply(struct sample *sample, const struct node_report *source, bool is_over,
+    clock_ms_t now)
+{
+	if (source->data == DATA_YES &&
+	    source->replied >= sample->sent - REPLY_FRESH_MS) {
+		sample->data = DATA_YES;
+		sample->replied = source->replied;
+	} else if (is_over || source->data == DATA_NO ||
+		   now - sample->replied > SILENCE_MS) {
+		sample->data = DATA_NO;
+	}
+}
+
+static void
+note_surroundings(struct samples *samples, struct sample *sample,
+    const struct node_report *reports, size_t count, size_t self)
+{
+	size_t silent = 0;
+
+	for (size_t i = 0; i < count; i++) {
+		silent += i != self && !reports[i].has_answered;
+		sample->finds_holder |= reports[i].holds;
+		sample->has_old_peer |= reports[i].is_old;
+		if (reports[i].holds && !samples->user_seen &&
+		    reports[i].user_seen > samples->failing_since + USER_MARGIN_MS)
+			samples->user_seen = reports[i].user_seen;
+	}
+	sample->is_isolated = silent > count / 2 || (silent && silent == count - 1);
+	sample->has_reports = true;
+}
+
+void
+samples_note_reports(struct samples *samples, const struct node_report *reports,
+    size_t count, size_t self)
+{
+	struct sample *newest = sample_at(samples, samples->taken - 1);
+	size_t source = find_source(newest, reports, count);
+
+	note_surroundings(samples, newest, reports, count, self);
+	if (source < count) {
+		samples->source = source;
+		samples->replied = reports[source].replied;
+	}
+	newest->source = samples->source;
+	newest->replied = samples->replied;
+	if (reports[self].lacks_leader || !samples->replied)
+		newest->data = DATA_NO;
+	for (size_t i = samples->judged; i < samples->taken; i++) {
+		struct sample *sample = sample_at(samples, i);
+		bool is_replaced =
+		    source < count && source != sample->source && reports[source].leads;
+
+		if (sample->data == DATA_UNKNOWN)
+			await_reply(sample, &reports[sample->source],
+			    is_replaced || reports[self].lacks_leader, newest->sent);
+	}
+}
+
+static enum span_result
+classify(const struct samples *samples, const struct sample *sample)
+{
+	bool objects =
+	    !sample->holds && sample->finds_holder && samples->has_got_through;
+
+	if (sample->outcome == OUTCOME_ANSWERED && sample->data == DATA_YES)
+		return sample->holds ? SPAN_PASSED_LOCALLY : SPAN_PASSED;
+	if (sample->is_isolated)
+		return SPAN_ISOLATED;
+	if (sample->outcome == OUTCOME_ANSWERED || sample->holds)
+		return SPAN_FAILED;
+	if (sample->outcome == OUTCOME_FAILED)
+		return objects ? SPAN_REJECTED : SPAN_FAILED;
+	if (objects)
+		return SPAN_UNREACHABLE;
+	/* An earlier version does not tell whether it has the virtual IP. */
+	return sample->finds_holder ||
+		       (sample->has_old_peer && !samples->has_got_through)
+		   ? SPAN_BARRED
+		   : SPAN_FAILED;
+}
+
+static unsigned
+find_causes(const struct sample *sample)
+{
+	unsigned causes = sample->data == DATA_NO ? OUTAGE_NO_LEADER : 0;
+
+	if (sample->outcome == OUTCOME_NOT_CONNECTED)
+		return causes |
+		       (sample->finds_holder || sample->holds ? OUTAGE_UNREACHABLE
+							      : OUTAGE_NO_HOLDER);
+	return sample->outcome == OUTCOME_FAILED && sample->data == DATA_YES
+		   ? OUTAGE_NO_SERVER
+		   : causes;
+}
+
+void
+samples_cut(struct samples *samples)
+{
+	struct span *current = &samples->current;
+
+	if (current->result && current->end > current->begin)
+		spans_add(&samples->ended, current);
+	current->begin = current->end;
+}
+
+/*
+ * A failure counts from the end of the last pass, since the nodes whose turns lay
+ * between can refute that. It ends with the first answer, for which a user would have
+ * waited too.
+ */
+static void
+begin_span(
+    struct samples *samples, const struct sample *sample, enum span_result result)
+{
+	struct span *current = &samples->current;
+	bool follows = current->result && sample->sent - current->end < PAUSE_MS;
+	clock_ms_t begin = sample->sent;
+
+	if (follows && span_has_passed(current->result) != span_has_passed(result))
+		begin =
+		    span_has_passed(result) ? sample->ended : MIN(current->end, begin);
+	if (follows)
+		current->end = begin = MAX(begin, current->begin);
+	samples_cut(samples);
+	*current = (struct span){.begin = begin, .end = begin, .result = result};
+	samples->failing_since = sample->sent;
+	samples->user_seen = 0;
+}
+
+static void
+judge(struct samples *samples, const struct sample *sample)
+{
+	struct span *current = &samples->current;
+	enum span_result result = classify(samples, sample);
+	clock_ms_t until = sample->sent + STANDS_MS;
+
+	/* If users get in meanwhile, a firewall bars only the nodes. */
+	if (result == SPAN_UNREACHABLE && current->result == result &&
+	    samples->user_seen && sample->sent > samples->user_seen + USER_MARGIN_MS) {
+		current->result = result = SPAN_BARRED;
+		samples->has_got_through = false;
+	}
+	if (result != current->result || sample->sent - current->end >= PAUSE_MS)
+		begin_span(samples, sample, result);
+	else if (current->end - current->begin >= SPAN_LONGEST_MS - PAUSE_MS)
+		samples_cut(samples);
+	if (span_has_passed(result))
+		until = MIN(until, sample->replied + REPLY_FRESH_MS);
+	current->end = MAX(current->end, until);
+	current->causes |= find_causes(sample);
+	samples->has_got_through |=
+	    !sample->holds && sample->outcome == OUTCOME_ANSWERED;
+}
+
+static bool
+is_ready(const struct sample *sample)
+{
+	return sample->has_reports && sample->outcome != OUTCOME_OPEN &&
+	       (sample->outcome != OUTCOME_ANSWERED || sample->data != DATA_UNKNOWN);
+}
+
+bool
+samples_judge(struct samples *samples)
+{
+	size_t before = samples->judged;
+
+	for (; samples->judged < samples->taken; samples->judged++) {
+		const struct sample *sample = sample_at(samples, samples->judged);
+
+		if (!is_ready(sample))
+			break;
+		if (sample->outcome != OUTCOME_VOID)
+			judge(samples, sample);
+	}
+	return samples->judged > before;
+}

@@ -1,0 +1,65 @@
+/*
+ * Turns one node's samples into spans. A sample is a request through the virtual IP,
+ * together with what all nodes reported at that moment. It passes if a web UI answers
+ * and a leader replies. Samples overlap and are judged in their order, each as soon as
+ * its fate is known. Pure; times are those of clock_now().
+ */
+#ifndef CMONHA_WITNESS_SAMPLES_H
+#define CMONHA_WITNESS_SAMPLES_H
+
+#include "cluster/cluster.h"
+#include "witness/node_report.h"
+
+/* A controller that replies within this time was only slow. */
+#define SILENCE_MS 11000
+/* At most two samples are taken a second, and none waits for longer than that time. */
+#define SAMPLES_MAX 32
+
+enum outcome {
+	OUTCOME_OPEN,
+	OUTCOME_ANSWERED,
+	OUTCOME_NOT_CONNECTED,
+	OUTCOME_FAILED,
+	OUTCOME_VOID, /* the request has only shown that it needs another form */
+};
+
+struct sample {
+	clock_ms_t sent, ended;
+	enum outcome outcome;
+	int web_ui; /* the node that has answered; -1: not known */
+	bool holds;
+	/* samples_note_reports() sets the rest. */
+	bool has_reports, is_isolated, finds_holder, has_old_peer;
+	enum has_data data; /* DATA_UNKNOWN: the controller of `source` is silent */
+	size_t source;
+	clock_ms_t replied; /* the last known reply of that controller */
+};
+
+/* Zeroed at first. */
+struct samples {
+	struct sample ring[SAMPLES_MAX];
+	size_t taken, judged; /* they count up for ever */
+	size_t source; /* the last controller with the data, and its last reply */
+	clock_ms_t replied;
+	bool has_got_through;     /* while another node had the virtual IP */
+	clock_ms_t failing_since; /* the first sample of the current span */
+	clock_ms_t user_seen;     /* a user got in during that span */
+	struct span current;
+	struct spans ended; /* for the caller to take */
+};
+
+/* Returns the place for a new sample, or NULL if too many are undecided. */
+struct sample *samples_take(struct samples *samples, clock_ms_t now, bool holds);
+
+/* Gives the newest sample the reports of all `count` nodes, which may also decide
+ * earlier ones. */
+void samples_note_reports(struct samples *samples, const struct node_report *reports,
+    size_t count, size_t self);
+
+/* Judges the samples that are ready, and returns whether there were any. */
+bool samples_judge(struct samples *samples);
+
+/* Ends the current span, and continues it with another of the same result. */
+void samples_cut(struct samples *samples);
+
+#endif

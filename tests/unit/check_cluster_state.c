@@ -1,0 +1,73 @@
+/* Whether users are served and why not, by what the nodes report. */
+#include "base/member.h"
+#include "reported.h"
+#include "unit.h"
+
+/* cc1 leads, has the virtual IP and finds nothing wrong with its parts. */
+static void
+measure(const char *served, const char *problem)
+{
+	AUTO_FREE char *rest = format_string(
+	    ",\"haproxy\":{\"answers\":true,\"servers\":[{\"name\":\"cc1\",\"state\":\"up\"}]},\"service\":{%s},\"problems\":[%s]",
+	    served, problem);
+
+	reported_answer(0, true, true, rest);
+	reported_answer(1, false, false, "");
+	reported_answer(2, false, false, "");
+}
+
+static void
+expect(enum service_level service, enum cause cause, const char *severity)
+{
+	struct cluster_state state =
+	    cluster_state_find(reported_cluster, reported_answers);
+	json_auto_t *judged = reported_judgement();
+
+	ck_assert_int_eq(state.service, service);
+	ck_assert_int_eq(state.cause, cause);
+	ck_assert_str_eq(member_string(judged, "severity"), severity);
+}
+
+START_TEST(only_a_measurement_says_served)
+{
+	measure("\"served\":true", "");
+	expect(USERS_UNKNOWN, CAUSE_NOT_MEASURED, "ok");
+	measure("\"served\":true,\"measuring\":true", "");
+	expect(USERS_SERVED, CAUSE_NONE, "ok");
+	measure("\"served\":false,\"measuring\":true", "");
+	expect(USERS_NOT_SERVED, CAUSE_REQUESTS_FAIL, "critical");
+}
+END_TEST
+
+START_TEST(an_expired_certificate_is_the_cause)
+{
+	measure("\"served\":true,\"measuring\":true",
+	    "{\"kind\":\"certificate-expired\",\"severity\":\"critical\"}");
+	expect(USERS_NOT_SERVED, CAUSE_CERTIFICATE_EXPIRED, "critical");
+}
+END_TEST
+
+START_TEST(a_silent_check_is_no_stopped_controller)
+{
+	reported_answer(0, false, true, ",\"claim\":\"follower\"");
+	reported_unknown(1, "unknown", "refused");
+	reported_silence(2, "no answer");
+	expect(USERS_UNKNOWN, CAUSE_SILENT_CHECKS, "critical");
+	reported_unknown(2, "unknown", "refused");
+	expect(USERS_NOT_SERVED, CAUSE_NO_MAJORITY, "critical");
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("cluster_state");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_checked_fixture(cases, reported_begin, reported_end);
+	tcase_add_test(cases, only_a_measurement_says_served);
+	tcase_add_test(cases, an_expired_certificate_is_the_cause);
+	tcase_add_test(cases, a_silent_check_is_no_stopped_controller);
+	suite_add_tcase(suite, cases);
+	return suite;
+}

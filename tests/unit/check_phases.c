@@ -1,0 +1,214 @@
+/* What the measured spans of three nodes mean together. Times are seconds. */
+#include "events.h"
+#include "history/availability.h"
+#include "history/chronicle.h"
+
+#define NOW 1000
+#define NEW "'measured':true"
+
+static struct timeline timeline;
+
+static void
+tear_down(void)
+{
+	timeline_free(&timeline);
+	timeline = (struct timeline){0};
+	end();
+}
+
+/* A span that reaches the present is one that lasts. */
+static void
+measure(const char *node, enum span_result result, int64_t from, int64_t to)
+{
+	const struct span span = {.begin = from * 1000,
+	    .end = to * 1000,
+	    .result = result,
+	    .nodes = 3,
+	    .causes = result == SPAN_DOWN ? OUTAGE_DOWN : 0};
+	json_auto_t *record = span_to_json(&span, node);
+
+	if (to == NOW)
+		timeline_add_current(&timeline, record);
+	else
+		timeline_add_span(record, &timeline);
+}
+
+/* All pass from second 100 on, except for these results from 200 to 220. */
+static void
+interrupt(enum span_result holder, enum span_result second, enum span_result third)
+{
+	const enum span_result results[] = {holder, second, third};
+	const char *const names[] = {"cc1", "cc2", "cc3"};
+
+	for (int i = 0; i < 3; i++) {
+		measure(names[i], i ? SPAN_PASSED : SPAN_PASSED_LOCALLY, 100, 200);
+		if (results[i])
+			measure(names[i], results[i], 200, 220);
+		measure(names[i], i ? SPAN_PASSED : SPAN_PASSED_LOCALLY, 220, NOW);
+	}
+}
+
+static void
+expect(int outage, int unknown, const char *incidents)
+{
+	static const struct cluster cluster;
+	struct review review = {.until = NOW * INT64_C(1000)};
+	json_auto_t *chronicle = NULL, *total = NULL, *list = NULL;
+	AUTO(text) told = {0};
+
+	FOR_EACH_ITEM (event, events)
+		timeline_add(event, &timeline);
+	merge_timeline(&timeline);
+	review.chronicle = chronicle =
+	    chronicle_make(&timeline, &cluster, 0, review.until, SIZE_MAX);
+	total = availability_make(&review);
+	list = availability_list_incidents(&review, SIZE_MAX);
+	ck_assert_int_eq(member_integer(total, "outage_ms") / 1000, outage);
+	ck_assert_int_eq(member_integer(total, "unknown_ms") / 1000, unknown);
+	FOR_EACH_ITEM (incident, list)
+		text_add_item(&told, member_string(incident, "cause"));
+	ck_assert_str_eq(text_string(&told), incidents);
+	tear_down();
+	begin();
+}
+
+START_TEST(one_pass_from_outside_refutes_all_failures)
+{
+	interrupt(SPAN_FAILED, SPAN_ISOLATED, SPAN_PASSED);
+	expect(0, 0, "");
+}
+END_TEST
+
+START_TEST(barred_nodes_do_not_outvote_the_holder)
+{
+	interrupt(SPAN_PASSED_LOCALLY, SPAN_BARRED, SPAN_BARRED);
+	expect(0, 0, "");
+}
+END_TEST
+
+START_TEST(it_takes_two_nodes_to_contradict_the_holder)
+{
+	interrupt(SPAN_PASSED_LOCALLY, SPAN_UNREACHABLE, SPAN_UNREACHABLE);
+	expect(20, 0, "nobody was served");
+	interrupt(SPAN_PASSED_LOCALLY, SPAN_UNREACHABLE, SPAN_DOWN);
+	measure("cc2", SPAN_UNREACHABLE, 200, 215);
+	expect(0, 20, "");
+}
+END_TEST
+
+START_TEST(time_without_a_witness_is_unknown)
+{
+	interrupt(SPAN_NONE, SPAN_NONE, SPAN_NONE);
+	add(201, "cc1", "started", "cc1", NEW);
+	expect(0, 20, "");
+	interrupt(SPAN_ISOLATED, SPAN_NONE, SPAN_NONE);
+	expect(0, 20, "");
+	measure("cc1", SPAN_PASSED, 100, 400);
+	expect(0, 600, "");
+}
+END_TEST
+
+START_TEST(nodes_that_were_down_are_an_outage)
+{
+	interrupt(SPAN_DOWN, SPAN_DOWN, SPAN_DOWN);
+	expect(20, 0, "nodes were down");
+	interrupt(SPAN_ISOLATED, SPAN_DOWN, SPAN_NONE);
+	expect(20, 0, "nodes were down");
+}
+END_TEST
+
+START_TEST(an_outage_counts_while_it_lasts_but_an_installation_does_not)
+{
+	measure("cc1", SPAN_FAILED, 50, 100);
+	measure("cc1", SPAN_PASSED, 100, 900);
+	measure("cc1", SPAN_FAILED, 900, NOW);
+	expect(100, 0, "nobody is served");
+}
+END_TEST
+
+START_TEST(a_full_day_invents_no_outage)
+{
+	interrupt(SPAN_FAILED, SPAN_OVERFLOW, SPAN_NONE);
+	expect(0, 20, "");
+}
+END_TEST
+
+START_TEST(old_records_count_where_nothing_is_measured)
+{
+	add(10, "cc1", "leader", "cc1", "");
+	add(50, "cc1", "outage", NULL, "'duration_ms':7000,'causes':['no-leader']");
+	add(500, "cc3", "outage", NULL, "'duration_ms':50000");
+	interrupt(SPAN_PASSED, SPAN_PASSED, SPAN_PASSED);
+	expect(7, 0, "there was no leader");
+}
+END_TEST
+
+START_TEST(an_outage_outlives_its_spans)
+{
+	add(50, "cc1", "outage", NULL, "'duration_ms':7000," NEW);
+	measure("cc1", SPAN_PASSED, 100, NOW);
+	expect(7, 50, "nobody was served");
+}
+END_TEST
+
+START_TEST(the_events_of_a_wrong_clock_are_corrected)
+{
+	interrupt(SPAN_FAILED, SPAN_FAILED, SPAN_FAILED);
+	FOR_EACH_IN (span, &timeline.spans)
+		span->offset = span->observer == 2 ? 30000 : 0;
+	add(110, "cc1", "leader", "cc1", NEW);
+	add(201, "cc1", "leader", NULL, NEW);
+	add(219, "cc1", "leader", "cc2", NEW);
+	add(231, "cc3", "leader", NULL, NEW);
+	add(249, "cc3", "leader", "cc2", NEW);
+	expect(20, 0, "cc1 stopped leading");
+}
+END_TEST
+
+START_TEST(a_change_of_members_is_no_failure)
+{
+	measure("cc2", SPAN_PASSED, 100, NOW);
+	add(110, "cc3", "leader", "cc1", NEW);
+	add(200, "cc2", "renamed", "alpha", "'former':'cc1'," NEW);
+	add(300, "cc2", "leader", "alpha", NEW);
+	add(400, "cc2", "node-lost", "cc3", NEW);
+	add(500, "cc2", "removed", "cc3", NEW);
+	expect(0, 0, "cc3 was removed from the cluster");
+}
+END_TEST
+
+START_TEST(damaged_spans_are_ignored)
+{
+	add(300, "cc1", "failed", NULL, "'duration_ms':-1");
+	add(300, "cc1", "failed", NULL, "'duration_ms':9223372036854775807");
+	add(300, "cc1", "failed", NULL, "'offset_ms':-9223372036854775807");
+	add(300, "cc1", "down", NULL, "'nodes':-3");
+	add(300, "cc1", "later", NULL, "");
+	FOR_EACH_ITEM (record, events)
+		ck_assert_int_eq(span_from_json(record).result, SPAN_NONE);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("phases");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_checked_fixture(cases, begin, tear_down);
+	tcase_add_test(cases, one_pass_from_outside_refutes_all_failures);
+	tcase_add_test(cases, barred_nodes_do_not_outvote_the_holder);
+	tcase_add_test(cases, it_takes_two_nodes_to_contradict_the_holder);
+	tcase_add_test(cases, time_without_a_witness_is_unknown);
+	tcase_add_test(cases, nodes_that_were_down_are_an_outage);
+	tcase_add_test(
+	    cases, an_outage_counts_while_it_lasts_but_an_installation_does_not);
+	tcase_add_test(cases, a_full_day_invents_no_outage);
+	tcase_add_test(cases, old_records_count_where_nothing_is_measured);
+	tcase_add_test(cases, an_outage_outlives_its_spans);
+	tcase_add_test(cases, the_events_of_a_wrong_clock_are_corrected);
+	tcase_add_test(cases, a_change_of_members_is_no_failure);
+	tcase_add_test(cases, damaged_spans_are_ignored);
+	suite_add_tcase(suite, cases);
+	return suite;
+}

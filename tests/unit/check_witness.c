@@ -1,0 +1,130 @@
+/* The clock, the turns and the requests of the history service, and its reading of the
+ * nodes' reports. */
+#include "unit.h"
+#include "witness/cluster_clock.h"
+#include "witness/request_form.h"
+#include "witness/turns.h"
+
+#define RIGHT      INT64_C(1800000000000)
+#define BY_BACKEND "HTTP/1.1 200\r\nx-cmonha-witness: cc1\r\n\r\n"
+
+static enum outcome
+respond(struct request_form *form, long status, const char *response)
+{
+	const struct request_form sent = *form;
+
+	return request_form_learn(form, &sent, status, response);
+}
+
+static struct request_form
+make_default_form(void)
+{
+	static const struct cluster cluster;
+
+	return request_form_make(&cluster,
+	    &(struct forward){.listen = 81, .port = 80, .http = true, .found = true});
+}
+
+START_TEST(the_majority_of_the_clocks_counts)
+{
+	struct node_report reports[3] = {{.own_base = RIGHT + 7200000},
+	    {.own_base = RIGHT}, {.own_base = RIGHT + 20}};
+	struct cluster_clock clock = {0};
+
+	cluster_clock_adjust(&clock, reports, 3, 0, 5000);
+	ck_assert_int_eq(clock.base, RIGHT);
+	ck_assert_int_eq(clock.offset, 7200000);
+	reports[1].own_base = RIGHT + 7200000;
+	cluster_clock_adjust(&clock, reports, 3, 0, 6000);
+	ck_assert_int_eq(clock.base, RIGHT + 7200000);
+	ck_assert_int_eq(clock.offset, 0);
+}
+END_TEST
+
+START_TEST(without_a_majority_the_older_time_stays)
+{
+	struct node_report reports[2] = {{.own_base = RIGHT - 99000},
+	    {.own_base = RIGHT, .cluster_base = RIGHT, .base_age = 60000}};
+	struct cluster_clock clock = {0};
+
+	cluster_clock_adjust(&clock, reports, 2, 0, 5000);
+	ck_assert_int_eq(clock.base, RIGHT);
+	reports[1] = (struct node_report){0};
+	cluster_clock_adjust(&clock, reports, 2, 0, 6000);
+	ck_assert_int_eq(clock.base, RIGHT);
+	ck_assert_int_eq(clock.offset, -99000);
+}
+END_TEST
+
+START_TEST(the_nodes_take_turns_until_one_fails)
+{
+	struct node_report reports[3];
+
+	FOR_EACH_OF (report, reports)
+		*report = (struct node_report){.span.result = SPAN_PASSED};
+	ck_assert_int_eq(turns_find_pause(reports, 3, 0, RIGHT, false), 3000);
+	ck_assert_int_eq(turns_find_pause(reports, 3, 1, RIGHT, false), 1000);
+	ck_assert_int_eq(turns_find_pause(reports, 3, 2, RIGHT, false), 2000);
+	ck_assert_int_eq(turns_find_pause(reports, 3, 0, RIGHT, true), 1000);
+	reports[2].span.result = SPAN_NONE;
+	ck_assert_int_eq(turns_find_pause(reports, 3, 0, RIGHT, false), 2000);
+	reports[2].span.result = SPAN_FAILED;
+	ck_assert_int_eq(turns_find_pause(reports, 3, 0, RIGHT, false), 1000);
+}
+END_TEST
+
+START_TEST(a_web_ui_without_tls_is_found)
+{
+	struct request_form form = make_default_form();
+
+	ck_assert_int_eq(respond(&form, 503, ""), OUTCOME_VOID);
+	ck_assert_int_eq(respond(&form, 404, BY_BACKEND), OUTCOME_ANSWERED);
+	ck_assert(!form.web_ui_tls);
+	ck_assert_str_eq(request_form_path(&form), "/");
+	ck_assert_int_eq(respond(&form, 503, ""), OUTCOME_FAILED);
+	ck_assert(!form.web_ui_tls);
+}
+END_TEST
+
+START_TEST(a_redirect_of_an_earlier_template_is_no_answer)
+{
+	struct request_form form = make_default_form();
+
+	ck_assert(!request_form_uses_tls(&form));
+	ck_assert_int_eq(
+	    respond(&form, 302, "HTTP/1.1 302\r\nlocation: https://x/\r\n\r\n"),
+	    OUTCOME_VOID);
+	ck_assert(request_form_uses_tls(&form));
+	ck_assert_int_eq(respond(&form, 401, ""), OUTCOME_ANSWERED);
+}
+END_TEST
+
+START_TEST(an_earlier_version_reports_its_role)
+{
+	struct node_report report = node_report_parse(
+	    "HTTP/1.1 200\r\nX-Cmonha-Recorded: ff\r\nX-Cmonha-Role: leader\r\n\r\nThis node",
+	    9);
+
+	ck_assert(report.is_old && report.data == DATA_YES);
+	ck_assert_uint_eq(report.stamp, 255);
+	report =
+	    node_report_parse("HTTP/1.1 200\r\n\r\n\r\nX-Cmonha-Role: leader\r\n", 9);
+	ck_assert_int_eq(report.data, DATA_NO);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("witness");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_test(cases, the_majority_of_the_clocks_counts);
+	tcase_add_test(cases, without_a_majority_the_older_time_stays);
+	tcase_add_test(cases, the_nodes_take_turns_until_one_fails);
+	tcase_add_test(cases, a_web_ui_without_tls_is_found);
+	tcase_add_test(cases, a_redirect_of_an_earlier_template_is_no_answer);
+	tcase_add_test(cases, an_earlier_version_reports_its_role);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
