@@ -4,6 +4,20 @@ groups:
   - name: cmonha-ui
     interval: 5s
     rules:
+      - alert: CmonhaUsersNotServed
+        expr: max by (job, cluster) (cmonha_users_served{job="cmonha-ui"}) == 0
+        for: 15s
+        labels: {severity: critical} # kind not-served
+        annotations:
+          summary: 'Requests through the virtual IP of {{ $labels.cluster }} fail: see "cmonha-ui status --cluster".'
+      - alert: CmonhaDowntime
+        # This catches outages that come again and again, and are each too short for the alert above.
+        expr: >
+          (max by (job, cluster) (cmonha_outage_seconds{job="cmonha-ui", period="hour"}) > 60) and
+          max by (job, cluster) (delta(cmonha_outage_seconds{job="cmonha-ui", period="day"}[5m])) > 1
+        labels: {severity: warning}
+        annotations:
+          summary: 'Users of {{ $labels.cluster }} were not served for {{ $value | humanizeDuration }} of the last hour: see "cmonha-ui history".'
       - alert: CmonhaNoLeader
         # A web UI that follows the leader is shown also while there is none. `up` of a node that does not respond is 0.
         expr: >
@@ -13,8 +27,8 @@ groups:
         for: 15s
         labels: {severity: critical} # kind no-data
         annotations:
-          summary: No node of {{ $labels.cluster }} is the leader, so no web UI is shown.
-          description: '"curl http://NODE:9201/" on a node says why it is not; an election takes some seconds.'
+          summary: No node of {{ $labels.cluster }} can serve users, because there is no leader or no web UI responds.
+          description: '"curl http://NODE:9201/" on a node says why; an election takes some seconds.'
       - alert: CmonhaTwoLeaders
         expr: max by (job, cluster) (cmonha_reason{job="cmonha-ui", cmonha_reason="two-leaders"}) == 1
         labels: {severity: critical} # kind two-leaders

@@ -3,6 +3,46 @@
 rule_files: [../../conf/monitoring/rules.yml]
 evaluation_interval: 5s
 tests:
+  - name: requests fail, at first only by the word of one node
+    interval: 5s
+    input_series:
+      - series: 'cmonha_users_served{job="cmonha-ui", cluster="10.0.0.200", node="cc1", instance="10.0.0.101:9201"}'
+        values: '1x11 0x23 1x11'
+      - series: 'cmonha_users_served{job="cmonha-ui", cluster="10.0.0.200", node="cc2", instance="10.0.0.102:9201"}'
+        values: '0x47'
+    alert_rule_test:
+      - eval_time: 55s
+        alertname: CmonhaUsersNotServed
+        exp_alerts: []
+      - eval_time: 90s
+        alertname: CmonhaUsersNotServed
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "critical"}
+            exp_annotations:
+              summary: 'Requests through the virtual IP of 10.0.0.200 fail: see "cmonha-ui status --cluster".'
+      - eval_time: 3m10s
+        alertname: CmonhaUsersNotServed
+        exp_alerts: []
+  - name: short outages add up
+    interval: 5s
+    input_series:
+      - series: 'cmonha_outage_seconds{job="cmonha-ui", cluster="10.0.0.200", node="cc1", instance="10.0.0.101:9201", period="hour"}'
+        values: '0+10x9 90x90'
+      - series: 'cmonha_outage_seconds{job="cmonha-ui", cluster="10.0.0.200", node="cc1", instance="10.0.0.101:9201", period="day"}'
+        values: '0+10x9 90x90'
+    alert_rule_test:
+      - eval_time: 25s
+        alertname: CmonhaDowntime
+        exp_alerts: []
+      - eval_time: 60s
+        alertname: CmonhaDowntime
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "warning"}
+            exp_annotations:
+              summary: 'Users of 10.0.0.200 were not served for 1m 30s of the last hour: see "cmonha-ui history".'
+      - eval_time: 7m
+        alertname: CmonhaDowntime
+        exp_alerts: []
   - name: no leader
     interval: 5s
     input_series:
@@ -24,8 +64,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "critical"}
             exp_annotations:
-              summary: 'No node of 10.0.0.200 is the leader, so no web UI is shown.'
-              description: '"curl http://NODE:9201/" on a node says why it is not; an election takes some seconds.'
+              summary: 'No node of 10.0.0.200 can serve users, because there is no leader or no web UI responds.'
+              description: '"curl http://NODE:9201/" on a node says why; an election takes some seconds.'
       - eval_time: 3m10s
         alertname: CmonhaNoLeader
         exp_alerts: []
@@ -45,8 +85,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "critical"}
             exp_annotations:
-              summary: 'No node of 10.0.0.200 is the leader, so no web UI is shown.'
-              description: '"curl http://NODE:9201/" on a node says why it is not; an election takes some seconds.'
+              summary: 'No node of 10.0.0.200 can serve users, because there is no leader or no web UI responds.'
+              description: '"curl http://NODE:9201/" on a node says why; an election takes some seconds.'
       - eval_time: 2m10s
         alertname: CmonhaNoLeader
         exp_alerts: []
@@ -363,8 +403,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "c", severity: "critical"}
             exp_annotations:
-              summary: 'No node of c is the leader, so no web UI is shown.'
-              description: '"curl http://NODE:9201/" on a node says why it is not; an election takes some seconds.'
+              summary: 'No node of c can serve users, because there is no leader or no web UI responds.'
+              description: '"curl http://NODE:9201/" on a node says why; an election takes some seconds.'
       - eval_time: 2m
         alertname: CmonhaNoLeader
         exp_alerts: []

@@ -24,7 +24,7 @@ allow_the_client() {
 }
 
 shortened() {
-	sed -e 's/^    interval: 5s/    interval: 1s/' -e 's/\[5m\]/[15s]/' \
+	sed -e 's/^    interval: 5s/    interval: 1s/' -e 's/) > 60)/) > 3)/' -e 's/\[5m\]/[15s]/' \
 		-e 's/for: 10s/for: 2s/; s/for: 15s/for: 3s/; s/for: 1m/for: 4s/; s/for: 10m/for: 5s/; s/for: 30m/for: 5s/; s/for: 1h/for: 6s/' \
 		"$SHIPPED/rules.yml"
 }
@@ -188,6 +188,8 @@ is_gone() { ! kill -0 "$1"; }
 : >"$LAB_RUN/alerts.table"
 t_run "the nodes allow the client to ask" allow_the_client
 t_run "Prometheus scrapes the three nodes of the cluster file, and no alert fires" start_prometheus
+t_run "CmonhaUsersNotServed: keepalived is stopped on every node" alert CmonhaUsersNotServed no_keepalived
+t_run "CmonhaDowntime: the outage counts while it lasts" alert CmonhaDowntime no_keepalived
 t_run "CmonhaNoLeader: the leader's controller hangs" alert CmonhaNoLeader no_leader
 t_run "CmonhaTwoLeaders: a second controller says that it is the leader" alert CmonhaTwoLeaders two_leaders
 t_run "CmonhaVipMissing: keepalived is stopped on every node" alert CmonhaVipMissing no_keepalived
