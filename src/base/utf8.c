@@ -89,7 +89,7 @@ utf8_describe(uint32_t code, struct text *text)
 	else if (plain == 0)
 		text_addf(text, ", which is invisible: delete it");
 	else if (plain == ' ')
-		text_addf(text, ", a special blank: type a blank");
+		text_addf(text, ", a special space: type an ordinary one");
 	else
 		text_addf(text, ": type %c", plain);
 }

@@ -131,7 +131,7 @@ cluster_status_add_table(struct text *text, const json_t *judged)
 
 	add_headline(text, judged);
 	text_addf(text, "%-16s %-8s %-16s %-16s %-16s %s\n", "NODE", "ROLE", "REASON",
-	    "VIRTUAL IP", "USERS ARE ON", "VERSION");
+	    "VIRTUAL IP", "BACKENDS IN USE", "VERSION");
 	json_array_foreach (member(judged, "nodes"), i, item)
 		add_row(text, item);
 	add_drains(text, judged);

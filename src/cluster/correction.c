@@ -19,13 +19,13 @@ static const struct habit {
 	const char *key; /* the only one whose meaning it leaves alone; NULL: all */
 } habits[] = {
     {"quotes", "[\"'`]", "", NULL},
-    {"a comment without a blank before it", "#.*", "", NULL},
+    {"a comment without a space before it", "#.*", "", NULL},
     {"a URL", "[A-Za-z]+://([^/, ]+)[^, ]*", "", NULL},
     {"a port", "(\\.[0-9]+|]):[0-9]+/?", "", NULL},
     {"brackets", "[[({<] *| *[])}>]", "", NULL},
     {"a netmask", "[/ ]+255\\.[0-9.]+", "", "vip"},
     {"a prefix length", "/[0-9.]+$", "", "address"},
-    {"an extra blank", " +([/:]|m?s$|m$)|([0-9][/:]) +", "", NULL},
+    {"an extra space", " +([/:]|m?s$|m$)|([0-9][/:]) +", "", NULL},
     {"a missing comma", "([^,; \t])[; \t]+([^,; \t])", ", ", NULL},
     {"an extra separator", "^[, ]+|[,; ]+$|(,) *,", "", NULL},
     {"leading zeros", "(^|[., ])0+([0-9])", "", NULL},

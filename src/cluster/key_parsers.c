@@ -240,7 +240,7 @@ key_parse_file(const struct key *key, char *value, void *field)
 		return "must be an absolute path";
 	for (const char *at = value; *at; at++)
 		if (*at <= ' ' || *at > '~' || strchr("\"'#\\$", *at))
-			return "contains a blank, a quote or another character that is not allowed "
+			return "contains a space, a quote or another character that is not allowed "
 			       "in this path";
 	memcpy(field, value, length + 1);
 	return NULL;

@@ -243,9 +243,9 @@ availability_add_wait(struct text *text, const json_t *incident)
 		add_length(text, "", incident, "waited_ms");
 	else
 		text_addf(text, "%s",
-		    json_is_null(member(incident, "waited_ms")) ? "unknown" : "no");
+		    json_is_null(member(incident, "waited_ms")) ? "unknown" : "none");
 	if (member_is_true(incident, "ongoing"))
 		text_addf(text, " so far");
 	else if (member_is_true(incident, "planned"))
-		text_addf(text, ", planned");
+		text_addf(text, " (planned)");
 }

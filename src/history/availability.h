@@ -50,8 +50,7 @@ void availability_add_gaps(struct text *text, const json_t *availability);
 /* A new array of the incidents of the period, with `ongoing`; the latest `most`. */
 json_t *availability_list_incidents(const struct review *review, size_t most);
 
-/* Appends how long users waited in one of them: "6 s", "5 s, planned", "no" or
- * "unknown". */
+/* Appends the downtime of an incident: "6 s", "5 s (planned)", "none" or "unknown". */
 void availability_add_wait(struct text *text, const json_t *incident);
 
 #endif

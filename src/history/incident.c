@@ -103,13 +103,13 @@ add_times(struct text *text, const struct incident *incident)
 	char stamp[CLOCK_STAMP_MAX];
 
 	if (waiting > incident->began + SOON_MS)
-		text_addf(text, "; users waited from %s",
-		    clock_format(waiting / 1000, stamp));
+		text_addf(
+		    text, "; downtime from %s", clock_format(waiting / 1000, stamp));
 	if (!incident->whole) {
-		text_addf(text, "; not whole yet");
+		text_addf(text, "; still degraded");
 	} else if (incident->whole >
 		   (outage ? outage->time : incident->began) + SOON_MS) {
-		text_addf(text, "; whole again after ");
+		text_addf(text, "; fully recovered after ");
 		event_words_add_duration(text, incident->whole - incident->began + 500);
 	}
 }
@@ -131,10 +131,10 @@ incident_describe(const struct incident *incident, const struct timeline *timeli
 		leader.to = NOBODY;
 	add_cause(&text, incident, timeline);
 	member_set_string(all, "cause", text.data);
-	add_nodes(&text, timeline, ", while ", incident->away_before, "away");
+	add_nodes(&text, timeline, ", while ", incident->away_before, "down");
 	add_nodes(&text, timeline, "; then ",
 	    incident->lost & ~(is_loss ? NODE_BIT(incident->subject) : 0),
-	    incident->is_planned ? "away" : "lost");
+	    incident->is_planned ? "down" : "lost");
 	json_object_set_new(
 	    all, "leader", add_move(&text, timeline, "leader", &leader));
 	json_object_set_new(all, "virtual_ip",

@@ -4,7 +4,7 @@ static const struct {
 	const char *name, *sentence;
 } causes[] = {
     [CAUSE_TWO_LEADERS] = {"two-leaders",
-	"Two controllers claim to lead. Until only one does, neither is shown."},
+	"Two controllers claim to lead. Until only one does, neither gets users."},
     [CAUSE_NO_MAJORITY] = {"no-majority",
 	"No majority of the controllers can be reached, and without one none can lead."},
     [CAUSE_NO_WEB_UI] = {"no-web-ui", "The leader's web interface does not respond."},

@@ -21,12 +21,12 @@ struct shape {
 static const struct shape served = {"served", "served", 11, 6},
 			  outage = {"outage", "outage", 1, 26},
 			  planned = {"planned", "planned outage", 7, 14},
-			  unknown = {"unknown", "not recorded", 13, 2};
+			  unknown = {"unknown", "unknown", 13, 2};
 static const struct shape states[LANES] = {
-    [LANE_LED] = {"led", "led", 4, 10},
+    [LANE_LED] = {"led", "leader", 4, 10},
     [LANE_HELD] = {"held", "held the virtual IP", 19, 4},
     [LANE_DRAINED] = {"drained", "drained", 1, 26},
-    [LANE_AWAY] = {"away", "away", 1, 26},
+    [LANE_AWAY] = {"away", "down", 1, 26},
 };
 
 /* Draws the spans of one shape, which come in their order. */

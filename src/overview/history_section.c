@@ -20,9 +20,9 @@ static const char heading[] =
 
 static const char lists[] =
     "{{#has_incidents}}" HTML_TABLE("incidents", "Incidents",
-	HTML_COLUMN("Began") HTML_COLUMN("Users waited") HTML_COLUMN("What happened"))
+	HTML_COLUMN("Began") HTML_COLUMN("Downtime") HTML_COLUMN("What happened"))
     "{{#incidents}}" HTML_ROW(HTML_TIME,
-	HTML_CELL("Users waited", "<span class=\"number {{class}}\">{{waited}}</span>")
+	HTML_CELL("Downtime", "<span class=\"number {{class}}\">{{waited}}</span>")
 	HTML_CELL("What happened", "{{text}}"))
     "{{/incidents}}" HTML_TABLE_END
     "{{#has_more}}<p>For earlier ones run <code>cmonha-ui history --incidents</code>.</p>\n{{/has_more}}"

@@ -73,8 +73,7 @@ add_incidents(struct text *text, const json_t *incidents)
 {
 	if (!json_array_size(incidents))
 		return;
-	text_addf(
-	    text, "\n" INCIDENT_COLUMNS, "BEGAN", "USERS WAITED", "WHAT HAPPENED");
+	text_addf(text, "\n" INCIDENT_COLUMNS, "BEGAN", "DOWNTIME", "WHAT HAPPENED");
 	FOR_EACH_ITEM (incident, incidents) {
 		char stamp[CLOCK_STAMP_MAX];
 		AUTO(text) waited = {0};

@@ -22,7 +22,7 @@ add_no_data(const struct cluster_state *state, const char *reasons, json_t *find
 		    "see that those nodes run, and that port %d is open between all nodes",
 		    state->cluster->check_port);
 		finding_add(findings, "no-data", remedy.data,
-		    "no web UI is shown: %s; nothing is known of the controllers whose health check does not answer (%s)",
+		    "no backend is available: %s; nothing is known of the controllers whose health check does not answer (%s)",
 		    reasons, names.data);
 	} else if (state->cause == CAUSE_NO_MAJORITY && running < state->needed) {
 		cluster_state_add_names(state, state->stopped | state->silent, &names);
@@ -30,7 +30,7 @@ add_no_data(const struct cluster_state *state, const char *reasons, json_t *find
 		    "start cmon on %zu of %s, or repair the network to them",
 		    state->needed - running, text_string(&names));
 		finding_add(findings, "no-data", remedy.data,
-		    "no web UI is shown: the majority is lost, since %zu of %zu controllers answer%s and a leader needs %zu",
+		    "no backend is available: the majority is lost, since %zu of %zu controllers answer%s and a leader needs %zu",
 		    running, cluster_count(state->cluster, NODE_CONTROLLER),
 		    running == 1 ? "s" : "", state->needed);
 	} else {
@@ -39,7 +39,7 @@ add_no_data(const struct cluster_state *state, const char *reasons, json_t *find
 			? "start cmon and the web UI on at least one node"
 		    : state->all_follow ? LEADER_OUTSIDE
 					: NULL,
-		    "no web UI is shown: %s", reasons);
+		    "no backend is available: %s", reasons);
 	}
 }
 
@@ -61,7 +61,7 @@ judge_leader(const struct cluster_state *state, json_t *findings)
 	}
 	if (rivals.length)
 		finding_add(findings, "two-leaders", NULL,
-		    "two controllers say that they lead, so no web UI is shown (%s)",
+		    "two controllers say that they lead, so no backend is available (%s)",
 		    rivals.data);
 	if (!state->has_data)
 		add_no_data(state,

@@ -69,7 +69,7 @@ page_add_no_leader(struct text *page, const struct cluster *cluster,
 	    json_pack("{s:s, s:i, s:b, s:o}", "title",
 		cluster->show == SHOW_ANY ||
 			json_is_false(member(judged, "needs_leader"))
-		    ? "No ClusterControl node can be shown right now"
+		    ? "No ClusterControl node is available right now"
 		    : "No ClusterControl leader right now",
 		"refresh", view->refresh, "judged", judged && cluster->node_count > 0,
 		"controllers", controllers));

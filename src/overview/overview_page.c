@@ -18,13 +18,13 @@ static const char present[] =
     "{{^node_count}}<p>Run <code>cmonha-ui check</code> for the reason.</p>\n{{/node_count}}"
     "{{#judged}}<dl>\n"
     "<div><dt>Leader</dt><dd>{{state}}"
-    "{{#term}}<small>has led for {{duration}}, since " HTML_TIME "</small>{{/term}}</dd></div>\n"
+    "{{#term}}<small>leader for {{duration}}, since " HTML_TIME "</small>{{/term}}</dd></div>\n"
     "{{#vips}}<div><dt>Virtual IP {{address}} is on</dt>"
     "<dd{{^well}} class=\"critical\"{{/well}}>{{holders}}{{^holders}}no node that answers{{/holders}}</dd></div>\n{{/vips}}"
     "{{#nodes}}{{#drain}}<div><dt>{{name}} is</dt><dd>drained<small>{{drain}}</small></dd></div>\n{{/drain}}{{/nodes}}"
     "<div><dt>Nodes that answer</dt>"
     "<dd{{#silent}} class=\"warning\"{{/silent}}>{{answering}} of {{node_count}}"
-    "{{#nodes}}{{#away}}<small>{{name}} has been away for {{duration}}, since " HTML_TIME "</small>{{/away}}{{/nodes}}"
+    "{{#nodes}}{{#away}}<small>{{name}} has been down for {{duration}}, since " HTML_TIME "</small>{{/away}}{{/nodes}}"
     "</dd></div>\n"
     "<div><dt>Problems</dt>{{^problem_count}}<dd>none{{/problem_count}}"
     "{{#problem_count}}<dd class=\"{{severity}}\">{{problem_count}}{{/problem_count}}</dd></div>\n"
@@ -34,11 +34,11 @@ static const char present[] =
     "</ul>\n{{/problem_count}}"
     HTML_TABLE("nodes", "Nodes",
 	HTML_COLUMN("Node") HTML_COLUMN("Role") HTML_COLUMN("Reason") HTML_COLUMN("Virtual IP")
-	HTML_COLUMN("Users are on") HTML_COLUMN("Version"))
+	HTML_COLUMN("Backends in use") HTML_COLUMN("Version"))
     "{{#nodes}}" HTML_ROW("{{name}}<small>{{address}}</small>",
 	HTML_CELL("Role", "<span class=\"role{{class}}\">{{role}}</span>")
 	HTML_CELL("Reason", "{{explanation}}") HTML_CELL("Virtual IP", "{{vips}}")
-	HTML_CELL("Users are on", "{{users}}") HTML_CELL("Version", "{{version}}"))
+	HTML_CELL("Backends in use", "{{users}}") HTML_CELL("Version", "{{version}}"))
     "{{/nodes}}" HTML_TABLE_END "{{/judged}}";
 
 /* The paths are those of HAProxy's frontend, see conf/haproxy/cluster-page.cfg. */
@@ -69,7 +69,7 @@ make_state(const json_t *judged)
 		}
 	if (!member_is_true(judged, "needs_leader"))
 		return leaders ? json_sprintf("Users may be sent to %s", shown.data)
-			       : json_string("No web UI is shown");
+			       : json_string("No backend is available");
 	if (leaders > 1)
 		return json_sprintf("%d nodes are leaders: %s", leaders, shown.data);
 	if (member_text(judged, "leadership.name"))
@@ -144,7 +144,7 @@ find_role(const struct node *node, const json_t *status, const char **class)
 	 * down. */
 	if (member_is_true(status, "shown") &&
 	    !findings_count(member(status, "problems"), "controller"))
-		return "shown";
+		return "serving";
 	*class = " critical";
 	if (!status)
 		return "no answer";

@@ -367,7 +367,7 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 	if (self->roles & NODE_PROXY && cluster->rpc_address &&
 	    !machine_has(machine, NFT_PROGRAM))
 		problem_warning(problems, key_place(cluster, SECTION_UI, "rpc_address"),
-		    "nft is not installed, so programs must use port %d of the virtual IP: install nftables",
+		    "nft is not installed, so API clients must use port %d of the virtual IP: install nftables",
 		    RPC_ADDRESS_PORT);
 	check_check(machine, plan, applied, &users, problems);
 	for (enum service i = 0; machine->services && i < SERVICES; i++)

@@ -32,12 +32,12 @@ try_rpc_address(struct verification *verification, const struct address *vip)
 	transfer_perform(&request);
 	if (rpc_result(&request).is_from_cmon)
 		json_array_append_new(verification->seen,
-		    json_sprintf("programs reach a controller at %s:%d",
+		    json_sprintf("API clients reach a controller at %s:%d",
 			ADDRESS_URL(vip), at.port));
 	else
 		finding_add(verification->findings, "no-service",
 		    find_loopback_remedy(verification),
-		    "programs reach no controller at %s:%d, the rpc_address (%s)",
+		    "API clients reach no controller at %s:%d, the rpc_address (%s)",
 		    ADDRESS_URL(vip), at.port,
 		    request.status ? PATH("HTTP status %ld", request.status)
 				   : curl_easy_strerror(request.code));

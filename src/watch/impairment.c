@@ -15,7 +15,7 @@ const struct impairment_times impairment_usual_times = {
 static const struct {
 	const char *sentence, *remedy;
 } defects[] = {
-    [DEFECT_NONE] = {"it has not been sound for long enough", NULL},
+    [DEFECT_NONE] = {"it has not been healthy for long enough", NULL},
     [DEFECT_NO_DATA] = {"its HAProxy reaches no web UI that has the leader's data",
 	"run \"cmonha-ui verify\" on it, which names the blocked ports"},
     [DEFECT_BROKEN_PATH] = {"a request path of its users is broken",

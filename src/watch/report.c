@@ -165,7 +165,7 @@ list_notes(const struct watched *now)
 	note_refusals(now, REFUSED_CONNECTIONS, "connection",
 	    "if many users share that address, raise client_connections in section [ui]",
 	    notes);
-	note_refusals(now, REFUSED_CHANGES, "possibly repeated change",
+	note_refusals(now, REFUSED_CHANGES, "possibly retried write request",
 	    "without a failover or a double click, see that a load balancer keeps each "
 	    "client on one proxy",
 	    notes);

@@ -162,7 +162,7 @@ wait
 got long1 200
 got long2 200
 eventually "status has a note of the refusal" reports "$(host vip)" \
-	'any(.notes[]; .kind == "refusals" and (.text | test("refused 1 possibly repeated change, from 10.0.0.50")))'
+	'any(.notes[]; .kind == "refusals" and (.text | test("refused 1 possibly retried write request, from 10.0.0.50")))'
 
 # The node stays up, as when ccmgr gives up on a slow reply. The user may then try again.
 begin cut

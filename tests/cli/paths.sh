@@ -22,6 +22,6 @@ exits 0 cc1 sh -c "stat -c '%i %y' $YAML; kill -CONT $pid"
 same out before
 
 verifies() { host exec cc1 cmonha-ui verify | grep -qF "$1"; }
-eventually "rpc_address is tried" verifies "ok: programs reach a controller at $VIP:"
+eventually "rpc_address is tried" verifies "ok: API clients reach a controller at $VIP:"
 host exec cc1 systemctl stop cmonha-ui-leader
-eventually "a dead rpc_address is reported" verifies "programs reach no controller at $VIP:"
+eventually "a dead rpc_address is reported" verifies "API clients reach no controller at $VIP:"

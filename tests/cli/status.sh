@@ -81,14 +81,14 @@ if unshare --map-root-user --net true 2>err; then
 	tool=$PWD/without-network
 	expect 1 status --cluster --config nobody.conf
 	says out "NODE             ROLE "
-	says out "critical: no web UI is shown: no controller answers"
+	says out "critical: no backend is available: no controller answers"
 	says out "critical: no node that answers has the virtual IP 192.0.2.200"
 	says out "warning: cc3: "
 	expect 1 status --cluster --json --config nobody.conf
 	says out '"severity": "critical"'
 	expect 2 status --cluster --monitoring --config nobody.conf
 	lines out 1
-	says out "CMONHA CRITICAL: no web UI is shown: no controller answers: if this lasts longer than an election, "
+	says out "CMONHA CRITICAL: no backend is available: no controller answers: if this lasts longer than an election, "
 	says out " | nodes_answering=0;;;0;3 problems=5;;;0"
 	tool=$connected
 else

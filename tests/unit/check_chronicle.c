@@ -139,9 +139,9 @@ START_TEST(a_night)
 	add(2013, "cc2", "outage", NULL, "'duration_ms':13000,'causes':['no-server']");
 	expect(
 	    "1000 [6 s] cc1 (leader, virtual IP) was lost; leader cc1 -> cc2; "
-	    "virtual IP cc1 -> cc2; whole again after 4 min 43 s\n"
-	    "1100 [44 s] cc2 stopped leading, while cc1 was away; leader cc2 -> cc3; "
-	    "whole again after 3 min 3 s\n"
+	    "virtual IP cc1 -> cc2; fully recovered after 4 min 43 s\n"
+	    "1100 [44 s] cc2 stopped leading, while cc1 was down; leader cc2 -> cc3; "
+	    "fully recovered after 3 min 3 s\n"
 	    "2000 [13 s] no web UI answered\n");
 	expect_lane("cc1.led", "95 1000");
 	expect_lane("cc1.held", "100 1000");
@@ -168,9 +168,9 @@ START_TEST(a_drain_and_its_reboot_are_one)
 	boot(1200, "cc1", "cc2");
 	add(1300, "cc1", "undrain", "cc1", "");
 	expect(
-	    "1000 [5 s, planned] cc1 was drained by root (kernel); then cc1 was away; "
-	    "leader cc1 -> cc3; virtual IP cc1 -> cc2; users waited from "
-	    "1970-01-01 00:18:40 UTC; whole again after 5 min\n");
+	    "1000 [5 s (planned)] cc1 was drained by root (kernel); then cc1 was down; "
+	    "leader cc1 -> cc3; virtual IP cc1 -> cc2; downtime from "
+	    "1970-01-01 00:18:40 UTC; fully recovered after 5 min\n");
 	expect_lane("cc1.drained", "1000 1300");
 	expect_total(0, 0, "99.949 %, 1 outage of 5 s; 5 s planned; 0 s unknown");
 }
@@ -204,7 +204,7 @@ START_TEST(a_node_that_is_cut_off_is_not_believed)
 	add(1060, "cc3", "leader", "cc1", "");
 	add(1060, "cc3", "outage", NULL, "'duration_ms':60000");
 	add(1061, "cc3", "address-released", "cc3", "");
-	expect("1001 [no] cc3 was lost; whole again after 59 s\n");
+	expect("1001 [none] cc3 was lost; fully recovered after 59 s\n");
 	expect_lane("cc1.away", "");
 	expect_lane("cc1.led", "95");
 	expect_lane("cc1.held", "100");
@@ -223,7 +223,7 @@ START_TEST(all_nodes_were_down)
 	add(4008, "cc2", "outage", NULL, "'duration_ms':3008000,'causes':['down']");
 	boot(4100, "cc3", "cc2");
 	expect("1000 [50 min] nodes were down; then cc3 was lost; leader cc1 -> cc2; "
-	       "virtual IP cc1 -> cc2; whole again after 51 min\n");
+	       "virtual IP cc1 -> cc2; fully recovered after 51 min\n");
 	expect_lane("cc1.away", "1000 4001");
 	expect_lane("cc1.held", "100 1000");
 	expect_total(0, 0, "69.6 %, 1 outage of 50 min; 0 s unknown");
@@ -248,18 +248,18 @@ START_TEST(a_node_that_is_back_has_caused_nothing)
 	add(995, "cc2", "node-back", "cc3", "");
 	lose_cc1(999);
 	expect(
-	    "993 [no] cc3 was lost\n999 [6 s] cc1 (leader, virtual IP) was lost; leader cc1 -> cc2; virtual IP cc1 -> cc2; not whole yet\n");
+	    "993 [none] cc3 was lost\n999 [6 s] cc1 (leader, virtual IP) was lost; leader cc1 -> cc2; virtual IP cc1 -> cc2; still degraded\n");
 }
 END_TEST
 
 START_TEST(a_node_that_was_removed_is_not_waited_for)
 {
 	add(1000, "cc1", "node-lost", "cc3", "");
-	expect("1000 [no] cc3 was lost; not whole yet\n");
+	expect("1000 [none] cc3 was lost; still degraded\n");
 	add(1600, "cc1", "apply", "cc1", "");
-	expect("1000 [no] cc3 was lost; not whole yet\n");
+	expect("1000 [none] cc3 was lost; still degraded\n");
 	cluster.node_count = 2;
-	expect("1000 [no] cc3 was lost; whole again after 10 min\n");
+	expect("1000 [none] cc3 was lost; fully recovered after 10 min\n");
 }
 END_TEST
 
@@ -269,7 +269,7 @@ START_TEST(the_outage_that_lasts_counts)
 	expect_total(0, NOW - 99000, "99.00 %, 1 outage of 1 min 39 s; 0 s unknown");
 	both_see(9902, "node-lost", "cc1");
 	expect_during(NOW - 99000,
-	    "9902 [1 min 39 s so far] cc1 (leader, virtual IP) was lost; not whole yet\n");
+	    "9902 [1 min 39 s so far] cc1 (leader, virtual IP) was lost; still degraded\n");
 }
 END_TEST
 

@@ -68,8 +68,9 @@ START_TEST(no_leader)
 {
 	reported_all_is_well();
 	reported_answer(0, false, false, "");
-	expect(SEVERITY_CRITICAL, "critical: no web UI is shown: cc1 follower, cc2 "
-				  "follower, cc3 follower" NO_DATA);
+	expect(SEVERITY_CRITICAL,
+	    "critical: no backend is available: cc1 follower, cc2 "
+	    "follower, cc3 follower" NO_DATA);
 }
 END_TEST
 
@@ -81,13 +82,14 @@ START_TEST(lost_majority)
 	reported_unknown(1, "unknown", "refused");
 	reported_unknown(2, "unknown", "refused");
 	expect(SEVERITY_CRITICAL,
-	    "critical: no web UI is shown: the majority is lost, since 1 of 3 controllers "
+	    "critical: no backend is available: the majority is lost, since 1 of 3 controllers "
 	    "answers and a leader needs 2: start cmon on 1 of cc2, cc3, or repair the "
 	    "network to them\n");
 	/* A controller in the middle of an election is running. */
 	reported_unknown(1, "unknown", "try-again");
-	expect(SEVERITY_CRITICAL, "critical: no web UI is shown: cc1 follower, cc2 "
-				  "try-again, cc3 refused" NO_DATA);
+	expect(SEVERITY_CRITICAL,
+	    "critical: no backend is available: cc1 follower, cc2 "
+	    "try-again, cc3 refused" NO_DATA);
 }
 END_TEST
 
@@ -150,7 +152,7 @@ START_TEST(rivals)
 	}
 	reported_answer(2, false, true, "");
 	expect(SEVERITY_CRITICAL,
-	    "critical: two controllers say that they lead, so no web UI is shown "
+	    "critical: two controllers say that they lead, so no backend is available "
 	    "(cc1, cc2): if this persists, restart cmon on one of them\n");
 }
 END_TEST
@@ -198,8 +200,9 @@ START_TEST(silent_leader_is_shown)
 {
 	reported_all_is_well();
 	reported_silence(0, "refused");
-	expect(SEVERITY_CRITICAL, "critical: no web UI is shown: cc2 follower, cc3 "
-				  "follower" NO_DATA "warning: cc1: refused\n");
+	expect(SEVERITY_CRITICAL,
+	    "critical: no backend is available: cc2 follower, cc3 "
+	    "follower" NO_DATA "warning: cc1: refused\n");
 	reported_answer(2, false, false, SERVERS("cc1"));
 	expect(SEVERITY_WARNING, "warning: cc1: refused\n");
 }
@@ -278,7 +281,7 @@ START_TEST(strange_answers)
 	judged = reported_judgement();
 	ck_assert_int_eq(finding_severity(judged), SEVERITY_CRITICAL);
 	cluster_status_add_table(&table, judged);
-	ck_assert_ptr_nonnull(strstr(table.data, "critical: no web UI is shown"));
+	ck_assert_ptr_nonnull(strstr(table.data, "critical: no backend is available"));
 	text_free(&table);
 }
 END_TEST
@@ -297,7 +300,7 @@ START_TEST(table)
 	cluster_status_add_table(&text, judged);
 	ck_assert_str_eq(text.data,
 	    "users: served\nleader: cc1\n"
-	    "NODE             ROLE     REASON           VIRTUAL IP       USERS ARE ON     "
+	    "NODE             ROLE     REASON           VIRTUAL IP       BACKENDS IN USE  "
 	    "VERSION\n"
 	    "cc1              leader   leader           10.0.0.200       -                "
 	    "1\n"
@@ -467,7 +470,7 @@ START_TEST(pool_without_a_web_ui)
 		json_decref(down);
 	}
 	expect(SEVERITY_CRITICAL,
-	    "critical: no web UI is shown: cc1 ui-down, cc2 ui-down, cc3 ui-down" NO_DATA);
+	    "critical: no backend is available: cc1 ui-down, cc2 ui-down, cc3 ui-down" NO_DATA);
 }
 END_TEST
 

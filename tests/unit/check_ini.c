@@ -47,11 +47,11 @@ static const struct {
     {"[a]\nb = \xc3\xa4\n", "1[a||a];",
 	"f:2: [a] byte 5 is U+00E4, which is not ASCII\n"},
     {"[a]\nb = 1\xc2\xa0\n", "1[a||a];2 b=1;",
-	"f:2: [a] byte 6 is U+00A0, a special blank: type a blank\n"},
+	"f:2: [a] byte 6 is U+00A0, a special space: type an ordinary one\n"},
     {"[node\xc2\xa0"
      "c]\nb = 1\n",
 	"1[node|c|node c];2 b=1;",
-	"f:1: byte 6 is U+00A0, a special blank: type a blank\n"},
+	"f:1: byte 6 is U+00A0, a special space: type an ordinary one\n"},
     {"[a]\nb = \xe2\x80\x9c"
      "1\xe2\x80\x9d\n",
 	"1[a||a];2 b=\"1\";",
@@ -77,7 +77,7 @@ static const struct {
     {"[a]\nb = /c\xc2\xa0"
      "d\n",
 	"1[a||a];2 b=/c d;",
-	"f:2: [a] byte 7 is U+00A0, a special blank: type a blank\n"},
+	"f:2: [a] byte 7 is U+00A0, a special space: type an ordinary one\n"},
     {"[\xd1\x81]\nb = 1\n[a]\nb = 2\n", "3[a||a];4 b=2;",
 	"f:1: byte 2 is U+0441, which is not ASCII\n"},
     {"[a]\nb = 1\f2\n", "1[a||a];", "f:2: [a] byte 6 is a control character (0x0c)\n"},

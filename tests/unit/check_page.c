@@ -140,7 +140,7 @@ START_TEST(since_when)
 	reports(
 	    1, "'service':{'served':true,'measuring':true,'since_ms':1796024900000}");
 	overview_has("2026-11-30 07:48:20 UTC</time>, for 1 min 40 s.");
-	overview_has("<small>has led for 3 h 25 min, since <time "
+	overview_has("<small>leader for 3 h 25 min, since <time "
 		     "datetime=\"2026-11-30T04:24:15Z\">2026-11-30 04:24:15 "
 		     "UTC</time></small></dd>");
 	overview_has("As seen by cc2 at <time datetime=\"2026-11-30T07:50:00Z\">");
@@ -213,8 +213,8 @@ START_TEST(several_are_shown)
 	overview_has("<dd>Users may be sent to cc1, cc2</dd>");
 	reported_unknown(0, "unknown", "refused");
 	reported_unknown(1, "unknown", "refused");
-	overview_has("No web UI is shown</dd>");
-	no_leader_has("No ClusterControl node can be shown right now</h1>");
+	overview_has("No backend is available</dd>");
+	no_leader_has("No ClusterControl node is available right now</h1>");
 	no_leader_has("<p>No node has a controller and a web interface");
 }
 END_TEST
@@ -295,13 +295,13 @@ START_TEST(two_seconds_show_in_a_month)
 	reported_silence(2, "no answer");
 	overview_has("<strong>100 % available</strong> no outage</p>");
 	page_lacks("was lost");
-	page_has("cc3 has been away for 23 h 59 min");
+	page_has("cc3 has been down for 23 h 59 min");
 	view.period = period_find("month");
 	overview_has(
 	    "<strong>99.999 % available</strong> 1 outage of 2 s; the records begin");
 	page_has("<rect class=\"unknown\" x=\"0.0%\" width=\"50.0%\"");
 	page_has("<rect class=\"outage\" x=\"75.0%\" width=\"0.1%\"");
-	page_has("aria-label=\"away for 24 h 0 min\"");
+	page_has("aria-label=\"down for 24 h 0 min\"");
 	page_has("&lt;cc1&gt; was lost");
 }
 END_TEST

@@ -71,7 +71,7 @@ static const struct {
     {"admin a\n  stats b\x7f\n", "f:2: byte 10 is the control character 0x7f; a "
 				 "password may have any printable character\n"},
     {"admin a\xc2\xa0\nstats b\n",
-	"f:1: byte 8 is U+00A0, a special blank: type a blank; a password may have "
+	"f:1: byte 8 is U+00A0, a special space: type an ordinary one; a password may have "
 	"any printable character\n"},
     {"admin a\nstats \xe2\x80\x8b\x62\n",
 	"f:2: byte 7 is U+200B, which is invisible: delete it; a password may have any "

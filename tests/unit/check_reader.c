@@ -543,7 +543,7 @@ static const struct {
     {VIP "[ui]\nforward = 81:65536\n" NODES,
 	"f:4: [ui] forward: \"81:65536\" has an invalid port" EXPECT_FORWARD},
     {VIP "[ui]\nforward = 81 : 80\n" NODES,
-	"f:4: [ui] forward: the value has an extra blank: write forward = 81:80\n"},
+	"f:4: [ui] forward: the value has an extra space: write forward = 81:80\n"},
     {VIP "[ui]\nforward = 10.0.0.1:81:80\n" NODES,
 	"f:4: [ui] forward: \"10.0.0.1:81:80\" has an invalid port" EXPECT_FORWARD},
     {VIP "[ui]\nforward = 81:80/https\n" NODES,
@@ -589,7 +589,7 @@ static const struct {
 	"f:4: [ui] certificate: \"ui.pem\" must be an absolute path (expected: "
 	"FILE)\n"},
     {VIP "[ui]\ncertificate = /etc/my ui.pem\n" NODES,
-	"f:4: [ui] certificate: \"/etc/my ui.pem\" contains a blank, a quote "
+	"f:4: [ui] certificate: \"/etc/my ui.pem\" contains a space, a quote "
 	"or another character that is not allowed in this path (expected: "
 	"FILE)\n"},
     {VIP "interface = eth0123456789ab\n" NODES, ""},

@@ -45,7 +45,7 @@ static const struct {
 	int plain;
 	const char *words;
 } described[] = {
-    {0xa0, ' ', "U+00A0, a special blank: type a blank"},
+    {0xa0, ' ', "U+00A0, a special space: type an ordinary one"},
     {0x2019, '\'', "U+2019: type '"},
     {0x201c, '"', "U+201C: type \""},
     {0x2013, '-', "U+2013: type -"},
@@ -54,7 +54,7 @@ static const struct {
     {0xff10, '0', "U+FF10: type 0"},
     {0xff1d, '=', "U+FF1D: type ="},
     {0xff3b, '[', "U+FF3B: type ["},
-    {0x3000, ' ', "U+3000, a special blank: type a blank"},
+    {0x3000, ' ', "U+3000, a special space: type an ordinary one"},
     {0x430, -1, "U+0430, which is not ASCII"},
     {0x1f600, -1, "U+1F600, which is not ASCII"},
 };

@@ -75,7 +75,7 @@ class Report(NamedTuple):
 
     @property
     def announces_outage(self) -> bool:
-        """It says that no web UI is shown."""
+        """It says that no backend is available."""
         return any(finding.kind in ("no-data", "two-leaders") for finding in self.findings)
 
     def __str__(self) -> str:
