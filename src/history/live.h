@@ -4,6 +4,7 @@
  *
  *	updated      when it was written, by clock_now()
  *	measures     false if no forward leads to a web UI
+ *	url          where users open the web UI
  *	base_ms      what must be added to clock_now() to get the cluster's time
  *	base_since   since when that has held, by clock_now()
  *	user_seen    when a user last connected to this node, by clock_now()

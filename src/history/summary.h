@@ -30,8 +30,8 @@ int64_t summary_write(
 const json_t *summary_read(const char *root);
 
 /*
- * Returns {served, since_ms, measuring} for json_decref(). The first two are null if
- * this node does not know them.
+ * Returns {served, since_ms, measuring, url} for json_decref(). The first two are null
+ * if this node does not know them.
  */
 json_t *summary_find_service(const char *root);
 

@@ -346,13 +346,18 @@ cluster_state_leadership(const struct cluster_state *state)
 	    first ? json_integer(first) : NULL, "before", before);
 }
 
-/* A port whose protocol HAProxy finds out takes plain HTTP, and redirects if need be.
- */
+/* Only a node knows whether port 443 leads to HAProxy, and which protocol the web UI
+ * speaks. */
 static const char *
-find_url(const struct cluster *cluster, char buffer[static VIP_URL_MAX])
+find_url(const struct cluster_state *state, char buffer[static VIP_URL_MAX])
 {
+	const struct cluster *cluster = state->cluster;
 	struct forward forward = cluster->forwards.at[0];
 
+	FOR_EACH (answer, state->answers, cluster->node_count)
+		if (member_text(answer->status, "service.url"))
+			return member_text(answer->status, "service.url");
+	/* The default forward takes plain HTTP, and redirects if need be. */
 	forward.http |= forward.found;
 	return cluster->vips.count && cluster->forwards.count
 		   ? vip_url(&cluster->vips.at[0].address, &forward,
@@ -369,5 +374,5 @@ cluster_state_service(const struct cluster_state *state)
 	    service_level_to_json(state->service), "since_ms",
 	    state->since ? json_integer(state->since) : NULL, "cause",
 	    cause_name(state->cause), "text", cause_sentence(state->cause), "url",
-	    find_url(state->cluster, url));
+	    find_url(state, url));
 }

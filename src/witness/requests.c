@@ -74,8 +74,25 @@ requests_open(struct requests *requests, const struct applied *applied)
 		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
 	curl_share_setopt(
 	    requests->sessions, CURLSHOPT_SHARE, CURL_LOCK_DATA_SSL_SESSION);
-	if (forward)
-		requests->form = request_form_make(cluster, forward);
+	if (!forward)
+		return;
+	requests->form = request_form_make(cluster, forward);
+	requests->has_default_port = requests->vip.port != forward->listen;
+}
+
+json_t *
+requests_make_url(const struct requests *requests)
+{
+	const struct request_form *form = &requests->form;
+	const char *scheme = form->ends_tls || form->web_ui_tls ? "https" : "http";
+	const char *host = ADDRESS_URL(&requests->applied->cluster.vips.at[0].address);
+
+	if (!requests->vip.port ||
+	    (form->may_be_either && (!form->has_passed || form->failures)))
+		return NULL;
+	if (requests->has_default_port)
+		return json_sprintf("%s://%s/", scheme, host);
+	return json_sprintf("%s://%s:%d/", scheme, host, requests->vip.port);
 }
 
 void

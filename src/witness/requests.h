@@ -23,8 +23,9 @@ struct request {
 struct requests {
 	const struct applied *applied;
 	CURLM *multi;
-	CURLSH *sessions;    /* resuming TLS spares HAProxy a signature */
-	struct endpoint vip; /* its port is 0 if no forward leads to a web UI */
+	CURLSH *sessions;      /* resuming TLS spares HAProxy a signature */
+	struct endpoint vip;   /* its port is 0 if no forward leads to a web UI */
+	bool has_default_port; /* users type none */
 	struct request_form form;
 	struct request at[REQUESTS_MAX];
 	struct transfer queries[NODES_MAX];
@@ -35,6 +36,10 @@ struct requests {
 /* `applied` must have a `self`, and outlive the requests. */
 void requests_open(struct requests *requests, const struct applied *applied);
 void requests_close(struct requests *requests);
+
+/* Returns the URL that users open, as a new JSON string; NULL if its scheme is not
+ * known. */
+json_t *requests_make_url(const struct requests *requests);
 
 /* Begins those of a sample, whose outcome is set later. No query may still be open. */
 void requests_start(struct requests *requests, struct sample *sample);

@@ -160,6 +160,7 @@ publish(void)
 	overdue = archive_thread_update(witness.applied, witness.reports, base);
 	member_set_integer(live, "updated", clock_now());
 	member_set_bool(live, "measures", witness.requests.vip.port);
+	json_object_set_new(live, "url", requests_make_url(&witness.requests));
 	member_set_integer(live, "base_ms", base);
 	member_set_integer(live, "base_since", witness.clock.since);
 	member_set_integer(live, "user_seen", witness.requests.user_seen);
