@@ -53,14 +53,24 @@ clock_stamp(char *buffer)
 	return buffer;
 }
 
+/* The compiler checks the format where this function is called. */
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wformat-nonliteral"
 const char *
-clock_format(int64_t second, char *buffer)
+clock_format_as(int64_t second, const char *format, char *buffer)
 {
 	time_t moment = (time_t)second;
 	struct tm utc;
 
 	if (!gmtime_r(&moment, &utc) ||
-	    !strftime(buffer, CLOCK_STAMP_MAX, "%F %T UTC", &utc))
+	    !strftime(buffer, CLOCK_STAMP_MAX, format, &utc))
 		*buffer = '\0';
 	return buffer;
+}
+#pragma GCC diagnostic pop
+
+const char *
+clock_format(int64_t second, char *buffer)
+{
+	return clock_format_as(second, "%F %T UTC", buffer);
 }

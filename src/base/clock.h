@@ -27,4 +27,9 @@ const char *clock_stamp(char *buffer);
 /* A second since the Epoch as "2026-11-22 20:21:12 UTC", into such a buffer. */
 const char *clock_format(int64_t second, char *buffer);
 
+/* Formats such a second in UTC as strftime(3) does; the buffer is empty after an error.
+ */
+const char *clock_format_as(int64_t second, const char *format, char *buffer)
+    __attribute__((format(strftime, 2, 0)));
+
 #endif

@@ -47,15 +47,15 @@ add_watcher_headers(struct text *response, const struct status *status)
 
 	if (status->verdict->claim == ROLE_LEADER && status->verdict->speaks &&
 	    status->verdict->role != ROLE_LEADER)
-		text_addf(response, "X-Cmonha-Leads: yes\r\n");
+		text_addf(response, HEADER_LEADS ": yes\r\n");
 	if (drain)
-		text_addf(response, "X-Cmonha-Drained-Until: %lld\r\n",
+		text_addf(response, HEADER_DRAINED ": %lld\r\n",
 		    member_integer(drain, "until"));
 	if (status->node && status->request->wants_stamp)
-		text_addf(response, "X-Cmonha-Recorded: %llx\r\n",
+		text_addf(response, HEADER_RECORDED ": %llx\r\n",
 		    (unsigned long long)event_log_stamp(status->node->root));
 	if (status->verdict->needs_list && status->config->root_lists)
-		text_addf(response, "X-Cmonha-Needs-List: yes\r\n");
+		text_addf(response, HEADER_NEEDS_LIST ": yes\r\n");
 }
 
 static void

@@ -3,6 +3,7 @@
 #include <sysexits.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "cli/command.h"
 #include "plan/applied.h"
@@ -13,12 +14,9 @@ static char *
 make_name(void)
 {
 	AUTO_FREE char *node = applied_node("");
-	time_t now = time(NULL);
-	char stamp[32] = "";
-	struct tm utc;
+	char stamp[CLOCK_STAMP_MAX];
 
-	if (gmtime_r(&now, &utc))
-		strftime(stamp, sizeof(stamp), "%Y%m%d-%H%M%S", &utc);
+	clock_format_as(time(NULL), "%Y%m%d-%H%M%S", stamp);
 	return format_string(
 	    "cmonha-ui-report-%s%s%s", node ? node : "", node ? "-" : "", stamp);
 }

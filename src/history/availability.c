@@ -83,9 +83,9 @@ list_overflowed_days(const struct review *review)
 
 	FOR_EACH_ITEM (day, member(review->chronicle, "overflows"))
 		if (json_integer_value(day) + DAY_MS > review->since)
-			json_array_append_new(days,
-			    json_sprintf("%.10s",
-				clock_format(json_integer_value(day) / 1000, stamp)));
+			json_array_append_new(
+			    days, json_string(clock_format_as(
+				      json_integer_value(day) / 1000, "%F", stamp)));
 	return days;
 }
 

@@ -112,15 +112,12 @@ event_words_add_duration(struct text *text, json_int_t milliseconds)
 void
 event_words_set_time(json_t *object, time_t second, json_int_t ago)
 {
-	char machine[32] = "", people[CLOCK_STAMP_MAX];
+	char stamp[CLOCK_STAMP_MAX];
 	AUTO(text) duration = {0};
-	struct tm utc;
 
-	if (gmtime_r(&second, &utc))
-		strftime(machine, sizeof(machine), "%Y-%m-%dT%H:%M:%SZ", &utc);
 	event_words_add_duration(&duration, ago);
-	member_set_string(object, "machine", machine);
-	member_set_string(object, "people", clock_format(second, people));
+	member_set_string(object, "machine", clock_format_as(second, "%FT%TZ", stamp));
+	member_set_string(object, "people", clock_format(second, stamp));
 	member_set_string(object, "duration", duration.data);
 }
 

@@ -47,12 +47,9 @@ days_free(struct days *days)
 static char *
 day_path(const char *root, enum record_type type, int64_t begin)
 {
-	time_t second = begin / 1000;
-	char name[32] = "";
-	struct tm utc;
+	char name[CLOCK_STAMP_MAX];
 
-	if (gmtime_r(&second, &utc))
-		strftime(name, sizeof(name), NAME_FORMAT, &utc);
+	clock_format_as(begin / 1000, NAME_FORMAT, name);
 	return format_string("%s%s/%s", root, layouts[type].directory, name);
 }
 

@@ -1,8 +1,8 @@
 #include "overview/history_picture.h"
 
 #include <sys/param.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/member.h"
 #include "history/records.h"
 #include "history/lanes.h"
@@ -182,19 +182,14 @@ add_node(struct text *page, const struct review *review, const char *name)
 	add_lane(page, name, words.length ? words.data : "nothing to show", &boxes);
 }
 
-static void
-format_tick(char *label, size_t size, int64_t time, int64_t step)
+static const char *
+format_tick(int64_t time, int64_t step, char *label)
 {
-	time_t second = time / 1000;
-	struct tm utc = {0};
-
-	gmtime_r(&second, &utc);
-	if (step < DAY_MS)
-		strftime(label, size, "%H:%M", &utc);
-	else if (step == DAY_MS)
-		strftime(label, size, "%a", &utc);
-	else
-		strftime(label, size, "%b %d", &utc);
+	return clock_format_as(time / 1000,
+	    step < DAY_MS    ? "%H:%M"
+	    : step == DAY_MS ? "%a"
+			     : "%b %d",
+	    label);
 }
 
 /* At round times in UTC; weeks begin on Monday. */
@@ -210,13 +205,12 @@ add_axis(struct text *page, const struct review *review)
 	for (int64_t time = ((review->since - monday) / step + 1) * step + monday;
 	     time < review->until; time += step) {
 		int at = place(review, time);
-		char label[32] = "";
+		char label[CLOCK_STAMP_MAX];
 
-		format_tick(label, sizeof(label), time, step);
 		text_addf(page,
 		    "<rect x=\"%d.%d%%\" width=\"1\" height=\"5\"/>"
 		    "<text x=\"%d.%d%%\" y=\"18\">%s</text>",
-		    at / 10, at % 10, at / 10, at % 10, label);
+		    at / 10, at % 10, at / 10, at % 10, format_tick(time, step, label));
 	}
 	text_addf(page, "</svg>\n");
 }

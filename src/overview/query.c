@@ -42,23 +42,6 @@ read_answer(const struct transfer *query, const struct address *address, int por
 		snprintf(answer->fault, QUERY_FAULT_MAX, "%s", fault);
 }
 
-/* Until all have ended, or the deadline, or `stop` can be read. */
-static void
-run(CURLM *multi, int stop, clock_ms_t deadline)
-{
-	struct curl_waitfd wait = {.fd = stop, .events = CURL_WAIT_POLLIN};
-	int running = 1;
-
-	while (running && clock_left(deadline) > 0 && !wait.revents) {
-		curl_multi_perform(multi, &running);
-		if (running)
-			curl_multi_wait(
-			    multi, &wait, stop >= 0, clock_left(deadline), NULL);
-	}
-	while (transfer_next(multi))
-		continue;
-}
-
 void
 query_paths(const struct cluster *cluster, const char *const paths[static NODES_MAX],
     int milliseconds, int stop, struct answer answers[static NODES_MAX])
@@ -87,7 +70,7 @@ query_paths(const struct cluster *cluster, const char *const paths[static NODES_
 		    &queries[i], &check, paths[i], milliseconds, QUERY_LIMIT);
 		transfer_start(&queries[i], multi);
 	}
-	run(multi, stop, deadline);
+	transfer_wait(multi, stop, deadline);
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		if (!paths[i])
 			continue;

@@ -122,6 +122,22 @@ transfer_next(CURLM *multi)
 	return transfer;
 }
 
+void
+transfer_wait(CURLM *multi, int stop, clock_ms_t deadline)
+{
+	struct curl_waitfd wait = {.fd = stop, .events = CURL_WAIT_POLLIN};
+	int running = 1;
+
+	while (running && clock_left(deadline) > 0 && !wait.revents) {
+		curl_multi_perform(multi, &running);
+		if (running)
+			curl_multi_wait(
+			    multi, &wait, stop >= 0, clock_left(deadline), NULL);
+	}
+	while (transfer_next(multi))
+		continue;
+}
+
 /* From 8.17 on, libcurl reports a Location header whatever the status is. */
 const char *
 transfer_redirect(const struct transfer *transfer)

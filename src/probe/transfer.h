@@ -1,8 +1,8 @@
 /*
- * The one HTTP client: for controllers, the web interface of this node, and the checks
- * of all nodes. No proxy, no redirect, no signal. Certificates are not verified, since
- * CMON's are self-signed; whoever wants to be sure of a server gives the pin of its
- * key.
+ * The HTTP client by libcurl, for controllers, the web interface of this node, and the
+ * checks of all nodes. No proxy, no redirect, no signal. Certificates are not verified,
+ * since CMON's are self-signed; whoever wants to be sure of a server gives the pin of
+ * its key.
  */
 #ifndef CMONHA_PROBE_TRANSFER_H
 #define CMONHA_PROBE_TRANSFER_H
@@ -46,6 +46,10 @@ const char *transfer_redirect(const struct transfer *transfer);
 
 /* The next one that has ended there; NULL: no more. */
 struct transfer *transfer_next(CURLM *multi);
+
+/* Runs all until they have ended, until the deadline, or until `stop` can be read (-1:
+ * none). */
+void transfer_wait(CURLM *multi, int stop, clock_ms_t deadline);
 
 /* Both abort one that runs; the second frees it too. */
 void transfer_cancel(struct transfer *transfer);

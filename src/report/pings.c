@@ -82,7 +82,6 @@ pings_collect(ping_report *report, void *context)
 	AUTO_FREE struct config *config =
 	    config_create(&(struct config_options){.root = ""});
 	AUTO_FREE struct exchanges *all = allocate(sizeof(*all));
-	int running = 1;
 
 	if (curl_global_init(CURL_GLOBAL_ALL) != 0 || !(all->multi = curl_multi_init()))
 		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
@@ -97,10 +96,7 @@ pings_collect(ping_report *report, void *context)
 	FOR_EACH (peer, config->peers, config->peer_count)
 		start(all, peer->name, &peer->endpoint);
 	/* Each transfer ends by its own time limit. */
-	while (curl_multi_perform(all->multi, &running) == CURLM_OK && running)
-		curl_multi_wait(all->multi, NULL, 0, PING_MS, NULL);
-	while (transfer_next(all->multi))
-		continue;
+	transfer_wait(all->multi, -1, INT64_MAX);
 	FOR_EACH_IN (one, all)
 		finish(one, report, context);
 	curl_multi_cleanup(all->multi);

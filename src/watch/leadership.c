@@ -4,16 +4,13 @@
 #include <string.h>
 #include <sys/epoll.h>
 
+#include "base/http_head.h"
 #include "base/member.h"
 #include "base/network.h"
+#include "probe/headers.h"
 
 /* Not by libcurl, which with its libraries does not belong in a resident of root. */
 #define QUESTION "HEAD /leader HTTP/1.0\r\n\r\n"
-#define LEADS    "\r\nX-Cmonha-Leads: yes"
-#define DRAINED  "\r\nX-Cmonha-Drained-Until: "
-#define NEEDS    "\r\nX-Cmonha-Needs-List: yes"
-#define ROLE     "\r\nX-Cmonha-Role: "
-#define UI_DOWN  "\r\nX-Cmonha-Reason: ui-down"
 
 static void
 set_name(char name[static NAME_LENGTH + 1], const char *value)
@@ -89,11 +86,10 @@ leadership_ask(struct leadership *leadership, const struct cluster *cluster,
 static void
 note_drain(struct leadership *leadership, const char *name, const char *head)
 {
-	const char *until = strstr(head, DRAINED);
+	AUTO_FREE char *until = http_head_find(head, HEADER_DRAINED);
 
 	if (until)
-		member_set_integer(leadership->drains, name,
-		    strtoll(until + strlen(DRAINED), NULL, 10));
+		member_set_integer(leadership->drains, name, strtoll(until, NULL, 10));
 	else
 		json_object_del(leadership->drains, name);
 }
@@ -111,15 +107,17 @@ read_answer(struct leadership *leadership, size_t node, const char *name)
 	leadership->silences[node] = 0;
 	if (node == leadership->own) {
 		leadership->own_silence = 0;
-		leadership->needs_s9s = strstr(head, NEEDS) != NULL;
+		leadership->needs_s9s = http_head_has(head, HEADER_NEEDS_LIST, "yes");
 	} else {
 		note_drain(leadership, name, head);
 	}
 	/* With its web UI down the role of a leader is unknown. */
-	leads = strstr(head, LEADS) || strstr(head, ROLE "leader");
+	leads = http_head_has(head, HEADER_LEADS, "yes") ||
+		http_head_has(head, HEADER_ROLE, "leader");
 	if (is_known)
-		leadership->lacks_ui = !leads && strstr(head, UI_DOWN);
-	if (is_known ? strstr(head, ROLE "follower") != NULL
+		leadership->lacks_ui =
+		    !leads && http_head_has(head, HEADER_REASON, "ui-down");
+	if (is_known ? http_head_has(head, HEADER_ROLE, "follower")
 		     : leads && leadership->is_open) {
 		change(leadership, is_known ? NULL : name);
 		return true;

@@ -2,7 +2,7 @@
 
 #include "base/http_head.h"
 #include "base/member.h"
-#include "probe/peer_check.h"
+#include "probe/headers.h"
 
 /* Returns -1 unless the member is a time or a length with which no sum overflows. */
 static int64_t

@@ -66,7 +66,7 @@ await_reply(struct sample *sample, const struct node_report *source, bool is_ove
 }
 
 static void
-note_surroundings(struct samples *samples, struct sample *sample,
+note_peers(struct samples *samples, struct sample *sample,
     const struct node_report *reports, size_t count, size_t self)
 {
 	size_t silent = 0;
@@ -90,7 +90,7 @@ samples_note_reports(struct samples *samples, const struct node_report *reports,
 	struct sample *newest = sample_at(samples, samples->taken - 1);
 	size_t source = find_source(newest, reports, count);
 
-	note_surroundings(samples, newest, reports, count, self);
+	note_peers(samples, newest, reports, count, self);
 	if (source < count) {
 		samples->source = source;
 		samples->replied = reports[source].replied;
