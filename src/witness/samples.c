@@ -136,7 +136,7 @@ classify(const struct samples *samples, const struct sample *sample)
 static unsigned
 find_causes(const struct sample *sample)
 {
-	unsigned causes = sample->data == DATA_NO ? OUTAGE_NO_LEADER : 0;
+	unsigned causes = sample->data == DATA_YES ? 0 : OUTAGE_NO_LEADER;
 
 	if (sample->outcome == OUTCOME_NOT_CONNECTED)
 		return causes |
