@@ -16,6 +16,7 @@ DESTDIR      ?=
 
 # These come first, so that a packager's CFLAGS, CPPFLAGS and LDFLAGS win.
 CC          ?= cc
+PKG_CONFIG  ?= pkg-config
 CFLAGS      ?= -O2 -g
 WARNINGS     = -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes \
                -Wconversion -Wno-sign-conversion -Wpointer-arith -Wvla -Wwrite-strings \
@@ -51,10 +52,15 @@ ifneq ($(filter check% %-programs fuzz %.lint,$(MAKECMDGOALS)),)
 export WERROR ?= -Werror
 endif
 
-OUR_CPPFLAGS = $(UNFORTIFY) -D_GNU_SOURCE -Isrc -Itests/unit/support -DCMONHA_VERSION='"$(VERSION)"' -DCMONHA_DATADIR='"$(datadir)/cmonha-ui"'
+# pkg-config is asked once, and only by a target that compiles: others install it first.
+LIBRARIES    = libcurl jansson libxcrypt libssl libcrypto yaml-0.1
+LIBRARY_CFLAGS = $(eval LIBRARY_CFLAGS := $$(if $$(LIBS),$$(shell $(PKG_CONFIG) --cflags $(LIBRARIES))))$(LIBRARY_CFLAGS)
+LIBS         = $(eval LIBS := $$(or $$(shell $(PKG_CONFIG) --libs $(LIBRARIES)), \
+               $$(error $(PKG_CONFIG) or a library is missing: run "sudo src/release/setup")))$(LIBS)
+
+OUR_CPPFLAGS = $(UNFORTIFY) $(LIBRARY_CFLAGS) -D_GNU_SOURCE -Isrc -Itests/unit/support -DCMONHA_VERSION='"$(VERSION)"' -DCMONHA_DATADIR='"$(datadir)/cmonha-ui"'
 OUR_CFLAGS   = -std=c11 $(WARNINGS) $(WERROR) $(HARDENING) $(SANITIZE) -pthread
 OUR_LDFLAGS  = $(HARDEN_LINK) $(SANITIZE) $(SANITIZE_LINK) -Wl,--as-needed -pthread
-LIBS         = -lcurl -ljansson -lcrypt -lssl -lcrypto -lyaml
 
 LIBRARY_C  = $(filter-out $(TOOL_C) $(CHECK_C) $(WATCH_C),$(wildcard src/*/*.c))
 TOOL_C     = src/cli/main.c
