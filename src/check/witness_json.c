@@ -1,6 +1,8 @@
 #include "check/witness_json.h"
 
+#include "base/file.h"
 #include "base/member.h"
+#include "haproxy/restriction.h"
 #include "history/live.h"
 #include "probe/timing.h"
 
@@ -17,6 +19,8 @@ witness_json_make(const struct status *status)
 
 	member_set_bool(
 	    all, "holds", vips->count && network_holds(&vips->at[0].address));
+	member_set_bool(all, "is_restricted",
+	    file_exists(BELOW(status->node->root, RESTRICTION_FILE)));
 	member_set_integer(all, "time_ms", clock_wall());
 	/* A check that has just started knows nothing of its controller. */
 	if (verdict->rounds) {

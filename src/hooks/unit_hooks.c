@@ -10,6 +10,7 @@
 #include "base/network.h"
 #include "cluster/cluster.h"
 #include "haproxy/haproxy_socket.h"
+#include "haproxy/restriction.h"
 #include "haproxy/server_state.h"
 #include "host/drain.h"
 #include "host/inspection_report.h"
@@ -154,6 +155,7 @@ prepare_haproxy(const struct machine *machine)
 
 	if (file_make_parents(link) < 0 || file_replace_link(link, PEERS_TARGET) < 0)
 		return EX_OSERR;
+	restriction_publish(machine->root, HAPROXY_CFG);
 	renew_certificate(machine);
 	return users_file_publish(machine);
 }

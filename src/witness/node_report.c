@@ -34,6 +34,7 @@ read_body(struct node_report *report, const json_t *body, clock_ms_t now)
 	int64_t cluster_time = milliseconds(body, "cluster_time_ms");
 
 	report->holds = member_is_true(body, "holds");
+	report->is_restricted = member_is_true(body, "is_restricted");
 	report->leads = member_is_true(body, "leads");
 	if (json_is_boolean(member(body, "has_data")))
 		report->data = member_is_true(body, "has_data") ? DATA_YES : DATA_NO;

@@ -74,6 +74,7 @@ note_peers(struct samples *samples, struct sample *sample,
 	for (size_t i = 0; i < count; i++) {
 		silent += i != self && !reports[i].has_answered;
 		sample->finds_holder |= reports[i].holds;
+		sample->is_restricted |= reports[i].holds && reports[i].is_restricted;
 		sample->has_old_peer |= reports[i].is_old;
 		if (reports[i].holds && !samples->user_seen &&
 		    reports[i].user_seen > samples->failing_since + USER_MARGIN_MS)
@@ -219,8 +220,11 @@ samples_judge(struct samples *samples)
 	size_t before = samples->judged;
 
 	for (; samples->judged < samples->taken; samples->judged++) {
-		const struct sample *sample = sample_at(samples, samples->judged);
+		struct sample *sample = sample_at(samples, samples->judged);
 
+		/* Such a holder allows no more than a connection. */
+		if (sample->is_restricted && sample->outcome == OUTCOME_FAILED)
+			sample->outcome = OUTCOME_ANSWERED;
 		if (!is_ready(sample))
 			break;
 		if (sample->outcome != OUTCOME_VOID)

@@ -29,7 +29,7 @@ struct sample {
 	int web_ui; /* the node that has answered; -1: not known */
 	bool holds;
 	/* samples_note_reports() sets the rest. */
-	bool has_reports, is_isolated, finds_holder, has_old_peer;
+	bool has_reports, is_isolated, finds_holder, has_old_peer, is_restricted;
 	enum has_data data; /* DATA_UNKNOWN: the controller of `source` is silent */
 	size_t source;
 	clock_ms_t replied; /* the last known reply of that controller */

@@ -53,13 +53,14 @@ for follow in no yes; do
 	done
 done
 hang_is_counted
-set_up ui.show=any ui.follow=no
+set_up check.source=rpc ui.show=any ui.follow=no
 all_agree ha '"cc2"' "Users may be sent to cc1, cc2, cc3"
 
 habit ping=no-role pool-id=shared
-for settings in "ui.show=any ui.follow=no" ui.follow=yes ui.follow=no; do
-	# shellcheck disable=SC2086 # a list
-	set_up check.source=rpc $settings
+# With show = any the mode does not matter, and the checks do not find it out.
+all_agree unknown null "Users may be sent to cc1, cc2, cc3"
+for follow in yes no; do
+	set_up check.source=rpc ui.follow=$follow
 	all_agree pool null "Users may be sent to cc1, cc2, cc3"
 done
 hang_is_counted '.service.cause == "no-node"'
@@ -69,10 +70,14 @@ set_up check.source=rpc ui.follow=no
 label="with the template of 0.8.0"
 hang_is_counted
 
+for node in $NODES; do exits 0 "$node" sed -i '/^.bind .*:{{listen}}/s/$/ accept-proxy/; s/127.92.1.1/127.0.0.9/' /etc/cmonha-ui/templates/haproxy.cfg; done
+set_up check.source=rpc ui.follow=no
+eventually "a template that demands the PROXY protocol is no outage" cluster_is .service.served
+
 label="without the history service"
 for node in $NODES; do exits 0 "$node" systemctl stop cmonha-ui-history; done
 eventually "it is unknown whether users are served" cluster_is '.service.served == null and .service.cause == "not-measured"'
 is "the metric is absent" test -z "$(metric cmonha_users_served)"
-exits 0 cc3 curl -fsk -m 20 "https://$VIP:81/ccmgr.js"
+exits 0 cc3 curl --haproxy-protocol -fsk -m 20 "https://$VIP:81/ccmgr.js"
 exits 0 cc3 cmonha-ui history --incidents
 says out "No node could tell whether users were served for"
