@@ -8,6 +8,8 @@
 #define REPLY_FRESH_MS 1000
 /* A result stands for this long, which is nearly until the next node's turn. */
 #define STANDS_MS 800
+/* The checks tell of a new leader about this much later than users reach it. */
+#define LEADER_LAG_MS 400
 /* After a longer pause this process, or its machine, has not been running. */
 #define PAUSE_MS 5000
 /* A user's connection counts if it is this far from both ends of a failure. */
@@ -174,6 +176,8 @@ begin_span(
 	if (follows && span_has_passed(current->result) != span_has_passed(result))
 		begin =
 		    span_has_passed(result) ? sample->ended : MIN(current->end, begin);
+	if (follows && span_has_passed(result) && current->causes & OUTAGE_NO_LEADER)
+		begin -= LEADER_LAG_MS;
 	if (follows)
 		current->end = begin = MAX(begin, current->begin);
 	samples_cut(samples);
