@@ -91,3 +91,25 @@ case_holder_silent() {
 	now_us
 	keep "$1" "\"two_holders\": $(((NOW_US - healed) / 1000))"
 }
+
+# ---------------------------------------------------------------- an active node that half works
+
+# blocked CASE HOOK MATCH: the firewall of the active node, which is a follower, drops these packets.
+blocked() {
+	local node
+	# A watcher takes longer to trust a node that has failed before, and forgets that when it restarts.
+	if [ "$PHASE" = ours ]; then
+		for node in "${NODES[@]}"; do node_exec "$node" systemctl restart cmonha-ui-watch; done
+		sleep 12
+	fi
+	settle_for 0
+	LIMIT=45
+	sample "$1" --hold 4 role=leader -- "$LAB" exec "$HOLDER" \
+		nft "add table inet bench; add chain inet bench rules { type filter hook $2 priority 0; }; add rule inet bench rules $3 drop"
+	keep "$1"
+	node_exec "$HOLDER" nft delete table inet bench
+}
+
+case_users_blocked() { blocked "$1" input 'iifname eth1 tcp dport { 81, 10002, 10003 }'; }
+case_web_ui_blocked() { blocked "$1" output 'oifname eth1 tcp dport { 80, 443 }'; }
+case_nodes_blocked() { blocked "$1" output 'oifname eth1 tcp dport { 80, 443, 9201, 9501 }'; }

@@ -177,7 +177,7 @@ repair() {
 	local node
 	"$LAB" heal
 	for node in "${NODES[@]}"; do
-		node_exec "$node" sh -c "rm -f /run/systemd/system/*.d/bench.conf && systemctl daemon-reload &&
+		node_exec "$node" sh -c "nft delete table inet bench 2>/dev/null; rm -f /run/systemd/system/*.d/bench.conf && systemctl daemon-reload &&
 			systemctl restart $(unit haproxy) $(unit keepalived)"
 	done
 }
