@@ -48,20 +48,21 @@ copy_page(struct cursor *cursor, const struct applied *applied, size_t node,
 {
 	uint64_t stamp =
 	    type == RECORD_EVENT ? report->stamp : (uint64_t)report->span.begin + 1;
+	bool has_stamp = stamp || !report->is_old;
 	json_auto_t *page = NULL;
 	int64_t next;
 
 	if (!address_equal(&cursor->address, &applied->cluster.nodes[node].address))
 		*cursor =
 		    (struct cursor){.address = applied->cluster.nodes[node].address};
-	if ((cursor->is_complete && stamp && stamp == cursor->stamp) ||
+	if ((cursor->is_complete && has_stamp && stamp == cursor->stamp) ||
 	    clock_left(cursor->retry) > 0)
 		return false;
 	if (!cursor->pages)
 		cursor->since = MIN(cursor->since, find_restart(report));
 	page = fetch(applied, node, type, cursor->since);
 	if (!records_of_page(page, type)) {
-		cursor->retry = clock_now() + (stamp ? RETRY_MS : UNSTAMPED_MS);
+		cursor->retry = clock_now() + (has_stamp ? RETRY_MS : UNSTAMPED_MS);
 		cursor->pages = 0;
 		return false;
 	}
@@ -73,7 +74,7 @@ copy_page(struct cursor *cursor, const struct applied *applied, size_t node,
 		cursor->since = find_restart(report);
 		cursor->stamp = stamp;
 		cursor->pages = 0;
-		cursor->retry = stamp ? 0 : clock_now() + UNSTAMPED_MS;
+		cursor->retry = has_stamp ? 0 : clock_now() + UNSTAMPED_MS;
 	}
 	return records_add("", type, records_of_page(page, type));
 }
