@@ -211,6 +211,9 @@ add_cluster(const struct cluster *cluster, json_t *status)
 	json_object_set(status, "leader", member(judged, "leadership.name"));
 	FOR_EACH_OF (name, shared)
 		json_object_set(status, *name, member(judged, *name));
+	/* This host knows the URL even while no node measures it. */
+	json_object_set(member(status, "service"), "url",
+	    json_array_get(member(status, "urls"), 0));
 	FOR_EACH_ITEM (problem, member(judged, "problems"))
 		if (!member_is(problem, "node", member_string(status, "node")))
 			json_array_append(elsewhere, member(problem, "text"));

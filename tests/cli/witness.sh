@@ -24,7 +24,7 @@ set_up() {
 all_say() {
 	cluster_is ".mode == \"$1\" and .leadership.name == $2 and .service.served" &&
 		host exec cc3 cmonha-ui status --json | jq -e -n --slurpfile cluster cluster.json \
-			"def facts: {mode, needs_leader, leadership, served: .service.served}; input | facts == (\$cluster[0] | facts) and .leader == $2 and .urls[0] == .service.url" &&
+			"def facts: {mode, needs_leader, leadership, served: .service.served}; input | facts == (\$cluster[0] | facts) and .leader == $2 and .urls[0] == \$cluster[0].service.url" &&
 		host exec cc3 cmonha-ui status --cluster --monitoring &&
 		host exec cc3 curl -s -m 20 http://127.0.0.1:9201/overview >page && grep -q ">Users are served" page && grep -qF "$3" page &&
 		[ "$(metric cmonha_users_served)" = 1 ]
