@@ -148,7 +148,7 @@ soak: ## Query the checks 200 times a second for an hour, or MINUTES=…: no lea
 
 check-history: ## Break the lab, and compare the incidents with what a client has measured; NIGHT_MINUTES=20 for longer
 	@tests/setup lab
-	@$(MAKE) --no-print-directory deb
+	@$(MAKE) --no-print-directory deb deb-old OLD_VERSIONS=0.8.0
 	@$(PROVE) 'tests/lab/end-to-end $(DEB) history web-ui-night'
 
 slow-network: ## Lose and delay frames for 30 minutes, or MINUTES=…: no failover
