@@ -24,4 +24,5 @@ import socket, subprocess
 with socket.create_server(("", 443)):
     subprocess.run(["cmonha-ui", "status", "--json"])'
 says out "\"https://$VIP:81/\""
-lacks out "http://$VIP"
+# The check's own document has the URL that was last measured, before that listener existed.
+is "status names no other URL" jq -e -n --arg url "https://$VIP:81/" 'input | .urls == [$url] and .service.url == $url' out
