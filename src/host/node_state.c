@@ -11,7 +11,7 @@
 #include "host/drain.h"
 #include "host/inspection_report.h"
 #include "host/ports.h"
-#include "host/room.h"
+#include "host/disk_space.h"
 #include "host/units.h"
 #include "host/watch_report.h"
 #include "plan/applied.h"
@@ -129,12 +129,13 @@ find_report(const char *root, json_t *problems)
 }
 
 static void
-check_room(const char *root, const char *directory, bool *is_full, json_t *problems)
+check_disk_space(
+    const char *root, const char *directory, bool *is_full, json_t *problems)
 {
-	struct statvfs room;
+	struct statvfs space;
 
-	if (statvfs(BELOW(root, directory), &room) == 0)
-		room_judge(&room, directory, is_full, problems);
+	if (statvfs(BELOW(root, directory), &space) == 0)
+		disk_space_judge(&space, directory, is_full, problems);
 }
 
 /*
@@ -188,8 +189,9 @@ node_state_get(struct node_state *state, const struct config *config)
 		    facts, "certificate", certificate_record_read(state->root));
 	certificate_record_judge(member(facts, "certificate"), time(NULL), problems);
 	check_owner(state->root, problems);
-	check_room(state->root, RUNTIME_DIRECTORY, &state->is_runtime_full, problems);
-	check_room(state->root, STATE_DIRECTORY, &state->is_state_full, problems);
+	check_disk_space(
+	    state->root, RUNTIME_DIRECTORY, &state->is_runtime_full, problems);
+	check_disk_space(state->root, STATE_DIRECTORY, &state->is_state_full, problems);
 	if (self)
 		ports_find_foreign(&config->cluster, self, &config->users, problems);
 	json_object_set_new(

@@ -1,7 +1,7 @@
 /*
  * A disk that is full stays so while a little is freed and used again.
  */
-#include "host/room.h"
+#include "host/disk_space.h"
 
 #include "base/member.h"
 #include "unit.h"
@@ -12,7 +12,7 @@ static bool is_full;
 static bool
 is_reported(unsigned size_mb, unsigned free_mb, unsigned free_inodes)
 {
-	const struct statvfs room = {.f_frsize = 1000000,
+	const struct statvfs space = {.f_frsize = 1000000,
 	    .f_blocks = size_mb,
 	    .f_bfree = free_mb + size_mb / 20,
 	    .f_bavail = free_mb,
@@ -20,7 +20,7 @@ is_reported(unsigned size_mb, unsigned free_mb, unsigned free_inodes)
 	    .f_favail = free_inodes};
 	json_auto_t *findings = json_array();
 
-	room_judge(&room, "/var", &is_full, findings);
+	disk_space_judge(&space, "/var", &is_full, findings);
 	return json_array_size(findings) == 1 &&
 	       member_is(json_array_get(findings, 0), "kind", "full");
 }
@@ -55,8 +55,8 @@ END_TEST
 Suite *
 unit_suite(void)
 {
-	Suite *suite = suite_create("room");
-	TCase *cases = tcase_create("room");
+	Suite *suite = suite_create("disk_space");
+	TCase *cases = tcase_create("disk_space");
 
 	tcase_add_checked_fixture(cases, begin, NULL);
 	tcase_add_test(cases, does_not_flap);

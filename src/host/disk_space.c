@@ -1,4 +1,4 @@
-#include "host/room.h"
+#include "host/disk_space.h"
 
 #include <stdint.h>
 #include <sys/param.h>
@@ -10,16 +10,18 @@
 #define INODES_AT_LEAST 50
 
 void
-room_judge(
-    const struct statvfs *room, const char *directory, bool *is_full, json_t *findings)
+disk_space_judge(
+    const struct statvfs *space, const char *directory, bool *is_full, json_t *findings)
 {
-	uint64_t percent = (uint64_t)room->f_blocks * room->f_frsize / 100 / MEGABYTE;
+	uint64_t percent = (uint64_t)space->f_blocks * space->f_frsize / 100 / MEGABYTE;
 	uint64_t megabytes = MIN(percent + 1, MEGABYTES_MOST);
 	uint64_t factor = *is_full ? 2 : 1;
 	/* Without root's reserve. Some file systems count neither blocks nor inodes. */
-	bool lacks_bytes = room->f_blocks && (uint64_t)room->f_bavail * room->f_frsize <
-						 factor * megabytes * MEGABYTE;
-	bool lacks_inodes = room->f_files && room->f_favail < factor * INODES_AT_LEAST;
+	bool lacks_bytes =
+	    space->f_blocks &&
+	    (uint64_t)space->f_bavail * space->f_frsize < factor * megabytes * MEGABYTE;
+	bool lacks_inodes =
+	    space->f_files && space->f_favail < factor * INODES_AT_LEAST;
 
 	*is_full = lacks_bytes || lacks_inodes;
 	if (lacks_bytes)
