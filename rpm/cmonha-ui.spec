@@ -204,11 +204,17 @@ exit 0
 
 # A downgrade, before its files come; rpm calls this at an upgrade from these versions too, when their program is there.
 # It runs one trigger of a package at most, so the versions must not overlap.
+%triggerprein -- cmonha-ui = 0.5.0, cmonha-ui = 0.5.1, cmonha-ui = 0.6.0, cmonha-ui = 0.7.0, cmonha-ui = 0.8.0
+[ ! -d %{_datadir}/cmonha-ui/released/0.8.0 ] || cmonha-ui hook plain-syntax || :
+exit 0
+
 %triggerprein -- cmonha-ui = 0.3.0, cmonha-ui = 0.4.0
+[ ! -d %{_datadir}/cmonha-ui/released/0.8.0 ] || cmonha-ui hook plain-syntax || :
 [ ! -d %{_sysconfdir}/cmonha-ui/generations ] || cmonha-ui hook plain-files || :
 exit 0
 
 %triggerprein -- cmonha-ui < 0.3.0
+[ ! -d %{_datadir}/cmonha-ui/released/0.8.0 ] || cmonha-ui hook plain-syntax || :
 [ ! -d %{_sysconfdir}/cmonha-ui/generations ] || cmonha-ui hook plain-files || :
 [ ! -e %{_unitdir}/cmonha-ui-leader.service ] || cmonha-ui hook downgrading || :
 exit 0

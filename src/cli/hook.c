@@ -70,6 +70,7 @@ static const struct hook {
     {"programs-replaced", .run = outdated_replace},
     {"downgrading", .run = downgrade_before_follow},
     {"plain-files", .run = downgrade_before_generations},
+    {"plain-syntax", .run = downgrade_before_quotes},
     {"answers", .run = debconf_print},
     {"answered", .run_with_words = debconf_write},
     /* Of "apply --cluster". */

@@ -4,6 +4,9 @@
  *	[section] or [section label]
  *	key = value          # a comment, from the line's start or after a blank
  *
+ * Keys and the first word of a heading are returned in lower case, and a value without
+ * the matching quotes around it.
+ *
  * Outside of comments and paths all is ASCII. What a web page or a word processor has
  * put in place of plain characters is named in the error, and what to type.
  */
@@ -19,7 +22,7 @@
 struct ini {
 	/* The current heading or key; valid until the next call. */
 	int number;                 /* of the line */
-	char section[INI_LINE_MAX]; /* as written, with one blank: "node cc1" */
+	char section[INI_LINE_MAX]; /* with one blank: "node cc1" */
 	char kind[INI_LINE_MAX];    /* its first word: "node" */
 	char label[INI_LINE_MAX];   /* the rest, or "" */
 	const char *key;            /* NULL: it is a heading */
@@ -32,6 +35,11 @@ struct ini {
 	bool skipping;    /* below a heading that could not be parsed */
 	bool has_lone_cr; /* a line has ended with CR alone, which was reported */
 	char line[INI_LINE_MAX];
+	const char *from;    /* where `line` was copied from */
+	bool has_lookalikes; /* they were replaced, so `line` has other offsets */
+	const char *word;    /* in `line`: the key, or the heading's first word */
+	const char *written; /* in `line`: the value with its quotes */
+	size_t written_length;
 };
 
 /*
@@ -51,5 +59,11 @@ bool ini_next_key(struct ini *ini);
 
 /* Of the current heading or key. */
 struct place ini_place(const struct ini *ini);
+
+/*
+ * Appends the file as versions before 0.9.0 require it: without capitals in keys and
+ * section words, and without quotes around values. All other bytes stay.
+ */
+void ini_make_plain(const struct text *content, struct text *plain);
 
 #endif

@@ -5,6 +5,7 @@
 #include "apply/generation.h"
 #include "apply/recovery.h"
 #include "base/process.h"
+#include "cluster/ini.h"
 #include "host/drain.h"
 #include "host/watch_report.h"
 #include "plan/applied.h"
@@ -19,6 +20,46 @@
 #define EDIT_MS 5000
 #define DELETE_KEYS                                                                    \
 	"/^[[:space:]]*(follow|leader_port|certificate|key|shared_login|rpc_address)[[:space:]]*=/d"
+
+static int
+make_plain(const struct machine *machine, const char *path)
+{
+	AUTO(plan_file) file = {0};
+	AUTO(text) typed = {0};
+
+	if (managed_file_read(machine, path, &file) < 0)
+		return -1;
+	text_add(&typed, &file.content);
+	text_clear(&file.content);
+	ini_make_plain(&typed, &file.content);
+	if (text_equal(&typed, &file.content))
+		return 0;
+	if (streq(path, CLUSTER_FILE))
+		log_info(
+		    "rewriting " CLUSTER_FILE " without capitals and quotes, which "
+		    "the earlier version refuses; the settings stay the same");
+	return managed_file_write(machine, path, &file);
+}
+
+int
+downgrade_before_quotes(const struct machine *machine)
+{
+	AUTO_CLOSE int lock = -1;
+	int status = machine_require_lock(machine, LOCK_WAIT_MS, &lock), result;
+	AUTO_FREE char *generations = file_list(BELOW(machine->root, GENERATIONS));
+
+	if (status)
+		return status;
+	result = make_plain(machine, CLUSTER_FILE_APPLIED);
+	result |= make_plain(machine, CLUSTER_FILE);
+	result |= make_plain(machine, ROLLED_BACK_FILE);
+	/* The earlier version reads these for a rollback. */
+	FOR_EACH_WORD (name, generations, "/")
+		if (strchr("0123456789", *name))
+			result |= make_plain(
+			    machine, PATH(GENERATIONS "/%s/cluster.conf", name));
+	return result < 0 ? EX_CANTCREAT : 0;
+}
 
 int
 downgrade_before_follow(const struct machine *machine)

@@ -9,7 +9,7 @@
 static const struct {
 	const char *before, *written, *reason, *meant;
 } lines[] = {
-    {IN_CLUSTER, "vip = \"10.0.0.200/24\"", "quotes", "vip = 10.0.0.200/24"},
+    {IN_CLUSTER, "vip = \"10.0.0.200/24'", "quotes", "vip = 10.0.0.200/24"},
     {IN_CLUSTER, "vip = 10.0.0.200/24 10.0.0.201/24", "a missing comma",
 	"vip = 10.0.0.200/24, 10.0.0.201/24"},
     {IN_CLUSTER, "vip = 10.0.0.200/24,", "an extra separator", "vip = 10.0.0.200/24"},
@@ -22,12 +22,12 @@ static const struct {
     {IN_CLUSTER, "vip = 10.0.0.200/255.255.255.0", "a netmask", "vip = 10.0.0.200"},
     {IN_CLUSTER, "vip = 10.0.0.200 / 24", "an extra space", "vip = 10.0.0.200/24"},
     {IN_CLUSTER, "vip: 10.0.0.200", "a colon", "vip = 10.0.0.200"},
-    {VIP, "interface = \"eth1\"", "quotes", "interface = eth1"},
+    {VIP, "interface = \"eth1", "quotes", "interface = eth1"},
     {IN_UI, "forward = 81:80;82:443", "a missing comma", "forward = 81:80, 82:443"},
     {IN_UI, "follow = yes;", "an extra separator", "follow = yes"},
     {IN_UI, "stats = 9700# ours", "a comment", "stats = 9700"},
-    {IN_UI, "certificate = \"\"", "quotes", "certificate ="},
     {IN_CHECK, "interval = 250 ms", "an extra space", "interval = 250ms"},
+    {IN_UI, "certificate = ``", "quotes", "certificate ="},
     {IN_CHECK, "listener_users = a b c", "a missing comma", "listener_users = a, b, c"},
     {IN_NODE, "address = 10.0.0.104/24", "a prefix length", "address = 10.0.0.104"},
     {IN_NODE, "address = 10.0.0.104:9501", "a port", "address = 10.0.0.104"},

@@ -432,8 +432,7 @@ static const struct {
     {VIP NODES, ""},
     /* Sections. */
     {VIP "[other]\nx = y\n" NODES, "f:3: [other] " NO_SECTION},
-    {VIP "[Cluster]\n" NODES,
-	"f:3: [Cluster] unknown section (did you mean [cluster]?)\n"},
+    {VIP "[Cluster]\n" NODES, "f:3: [cluster] duplicate section (first in line 1)\n"},
     {VIP "[nodes cc4]\naddress = x\n" NODES,
 	"f:3: [nodes cc4] unknown section (did you mean [node NAME]?)\n"},
     {VIP NODES "[cluster]\npreempt = yes\n",
@@ -443,7 +442,8 @@ static const struct {
     {VIP "[ui x]\n" NODES, "f:3: [ui x] must be [ui], without a name\n"},
     /* Keys. */
     {VIP "vips = 10.0.0.201\n" NODES, "f:3: [cluster] vips: " MEANT("\"vip\"")},
-    {VIP "VIP = 10.0.0.201\n" NODES, "f:3: [cluster] VIP: " MEANT("\"vip\"")},
+    {VIP "VIP = 10.0.0.201\n" NODES,
+	"f:3: [cluster] vip: duplicate key (first in line 2)\n"},
     {VIP "port = 9201\n" NODES,
 	"f:3: [cluster] port: " MEANT("\"port\" in the section [check]")},
     {VIP "[check]\nalow = ::1\n" NODES, "f:4: [check] alow: " MEANT("\"allow\"")},
