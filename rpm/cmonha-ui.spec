@@ -230,11 +230,11 @@ exit 0
 # Their own packages restart only the distribution's units, and a library's package none.
 # rpm compares the prefixes of this kind of trigger with directories only, and passes it the files that it has installed there.
 # %%filetriggerin would run too early, while the replaced library still exists.
-%transfiletriggerin -- %{_sbindir} %{_libdir}
+%transfiletriggerin -- %{_sbindir} %{_libdir} /%{_lib}
 replaced=
 while read -r file; do
     case $file in
-    */haproxy | */keepalived | */libssl.so.* | */libcrypto.so.*) replaced=yes ;;
+    */haproxy | */keepalived | *.so | *.so.*) replaced=yes ;;
     esac
 done
 [ -z "$replaced" ] || cmonha-ui hook triggered || :

@@ -3,11 +3,15 @@
 #include <poll.h>
 #include <sysexits.h>
 
+#include "apply/restart_turn.h"
+#include "base/member.h"
 #include "base/network.h"
+#include "host/pending_restart.h"
 #include "host/units.h"
-#include "overview/judgement.h"
+#include "host/watch_report.h"
 #include "plan/applied.h"
 #include "deploy/service.h"
+#include "vrrp/vrrp_directory.h"
 
 /* An apply that runs meanwhile reloads too. */
 #define LOCK_MS 30000
@@ -15,6 +19,10 @@
 #define REPLACED_MS 5000
 #define QUERY_MS    2000
 #define POLL_MS     50
+/* In this time a standby that has just found its turn stops its keepalived. */
+#define ANNOUNCE_MS 1000
+/* After this the package manager goes on, and an inspection completes the restart. */
+#define TURN_MS 10000
 
 static char *
 describe(const struct machine *machine, enum service service)
@@ -34,24 +42,6 @@ is_outdated(const struct machine *machine, enum service service)
 		       !service_is_stopped(service);
 	sentence = service_is_active(service) ? describe(machine, service) : NULL;
 	return sentence != NULL;
-}
-
-/* Whether this node has a virtual IP that no other would take. */
-static bool
-is_indispensable(const struct machine *machine)
-{
-	AUTO_FREE struct applied *applied = applied_read(machine->root);
-	AUTO_ANSWERS(answers);
-	bool is_needed = false;
-
-	FOR_EACH_IN (vip, &applied->cluster.vips)
-		is_needed |= network_holds(&vip->address);
-	if (is_needed && applied->self) {
-		query_nodes(&applied->cluster, QUERY_MS, -1, answers);
-		is_needed =
-		    !judgement_has_successor(&applied->cluster, answers, applied->self);
-	}
-	return is_needed;
 }
 
 static int
@@ -77,18 +67,74 @@ replace(const struct machine *machine, enum service service)
 	return 0;
 }
 
+static bool
+holds_vip(const struct cluster *cluster)
+{
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (network_holds(&vip->address))
+			return true;
+	return false;
+}
+
+/* A node that may not take the virtual IP, such as a drained one, is missed by nobody.
+ */
+static bool
+wait_for_turn(const struct machine *machine, int milliseconds)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	clock_ms_t deadline = clock_now() + milliseconds;
+
+	while (!holds_vip(&applied->cluster)) {
+		AUTO_ANSWERS(answers);
+
+		if (!applied->self || !vrrp_is_fit(machine->root))
+			return true;
+		poll(NULL, 0, ANNOUNCE_MS);
+		query_nodes(&applied->cluster, QUERY_MS, -1, answers);
+		if (restart_turn_has_come(&applied->cluster, answers, applied->self))
+			return !holds_vip(&applied->cluster);
+		if (clock_left(deadline) == 0)
+			break;
+	}
+	return false;
+}
+
+static bool
+is_vrrp_stopped(const struct machine *machine)
+{
+	json_auto_t *report = watch_report_read(machine->root);
+
+	return member_is(report, "vrrp.state", "stopped");
+}
+
+/* After a failure the replaced code is reported as a problem, and nothing is retried.
+ */
+static int
+restart_keepalived(const struct machine *machine)
+{
+	int result = replace(machine, SERVICE_KEEPALIVED);
+	clock_ms_t deadline = clock_now() + REPLACED_MS;
+
+	while (result == 0 && is_vrrp_stopped(machine) && clock_left(deadline) > 0)
+		poll(NULL, 0, POLL_MS);
+	machine_remove(machine, PENDING_RESTART_FILE);
+	return result;
+}
+
 static int
 replace_keepalived(const struct machine *machine)
 {
-	AUTO_FREE char *sentence = NULL;
+	pid_t pid = service_main_pid(SERVICE_KEEPALIVED);
+	/* An earlier update has left it to the inspection already. */
+	int patience = pending_restart_read(machine->root) == pid ? 0 : TURN_MS;
 
-	if (!is_indispensable(machine))
-		return replace(machine, SERVICE_KEEPALIVED);
-	sentence = describe(machine, SERVICE_KEEPALIVED);
-	if (sentence)
-		log_warnx(
-		    "this node has the virtual IP, and no other could take it: %s",
-		    sentence);
+	if (pending_restart_write(machine->root, pid) < 0)
+		return -1;
+	if (wait_for_turn(machine, patience))
+		return restart_keepalived(machine);
+	log_info(
+	    "%s will be restarted automatically, once another node holds the virtual IP",
+	    service_unit(SERVICE_KEEPALIVED));
 	return 0;
 }
 
@@ -108,4 +154,23 @@ outdated_replace(const struct machine *machine)
 						   : replace(machine, service)) < 0)
 			status = EX_UNAVAILABLE;
 	return status;
+}
+
+void
+outdated_resume(const struct machine *machine)
+{
+	AUTO_CLOSE int lock = -1;
+
+	if (!machine_has(machine, PENDING_RESTART_FILE) ||
+	    (is_outdated(machine, SERVICE_KEEPALIVED) && !wait_for_turn(machine, 0)))
+		return;
+	lock = machine_lock(machine, 0);
+	if (lock < 0)
+		return;
+	service_set_jobs(JOBS_YIELDING);
+	if (is_outdated(machine, SERVICE_KEEPALIVED))
+		restart_keepalived(machine);
+	else
+		machine_remove(machine, PENDING_RESTART_FILE);
+	service_set_jobs(JOBS_AWAITED);
 }

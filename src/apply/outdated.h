@@ -10,10 +10,13 @@
 
 /*
  * Makes them run what is installed: each HAProxy is reloaded, the watcher restarted,
- * and keepalived too unless this node has a virtual IP that no other would take. What
- * does not run is not started. Returns an exit status: 0 too if keepalived was left
- * alone, after a message; else after a message.
+ * and keepalived too if this node is a standby whose turn comes (restart_turn.h).
+ * Otherwise that restart stays pending. What does not run is not started. Returns an
+ * exit status, which is 0 with a pending restart too.
  */
 int outdated_replace(const struct machine *machine);
+
+/* Carries out a pending restart of keepalived if this node's turn has come. */
+void outdated_resume(const struct machine *machine);
 
 #endif

@@ -138,6 +138,7 @@ static const struct row {
     {"slow", SEVERITY_OK, NULL, "", true},
     {"refusals", SEVERITY_OK, NULL, "", true},
     {"restarted", SEVERITY_OK, "see \"journalctl -u cmonha-ui-login\"", "", true},
+    {"restart-pending", SEVERITY_OK, NULL, "", true},
     {"disabled", SEVERITY_OK, NULL, "never-applied", true},
 };
 #define ROWS COUNT_OF(rows)

@@ -2,6 +2,7 @@
 
 #include "apply/outdated.h"
 #include "apply/trigger.h"
+#include "host/inspection_report.h"
 #include "plan/plan.h"
 #include "programs/xinetd.h"
 #include "deploy/service.h"
@@ -61,5 +62,6 @@ hook_triggered(const struct machine *machine)
 		log_warnx("xinetd is not installed, so the check is not served; see: "
 			  "cmonha-ui status");
 	run_installed_programs(machine);
+	inspection_request(machine->root);
 	return 0;
 }

@@ -10,6 +10,7 @@
 #include "host/certificate_record.h"
 #include "host/drain.h"
 #include "host/inspection_report.h"
+#include "host/pending_restart.h"
 #include "host/ports.h"
 #include "host/disk_space.h"
 #include "host/units.h"
@@ -197,6 +198,9 @@ node_state_get(struct node_state *state, const struct config *config)
 	json_object_set_new(
 	    facts, "notes", add_inspection(state->root, &config->cluster, problems));
 	json_array_extend(member(facts, "notes"), member(report, "notes"));
+	units_note_pending_restart(state->root, member(facts, "notes"));
+	if (pending_restart_read(state->root) > 0)
+		member_set_bool(facts, "restart_pending", true);
 	json_object_del(report, "notes");
 	json_object_del(report, "pid");
 	json_object_del(report, "installed");

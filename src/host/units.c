@@ -17,6 +17,7 @@
 #include "base/paths.h"
 #include "base/process.h"
 #include "cluster/finding.h"
+#include "host/pending_restart.h"
 #include "host/watch_report.h"
 
 #define WANTS          "/etc/systemd/system/multi-user.target.wants"
@@ -176,15 +177,38 @@ units_watcher_is_outdated(const char *root)
 	return pid && (replaced || !maps.length || lacks_raw_sockets(root, pid));
 }
 
+/* A process that will be restarted automatically needs no administrator. */
+static void
+add_outdated(const char *root, const struct service_row *unit, pid_t pid,
+    const char *sentence, json_t *findings)
+{
+	if (sentence && !(unit == service_row(SERVICE_KEEPALIVED) &&
+			    pid == pending_restart_read(root)))
+		finding_add(findings, "outdated", NULL, "%s", sentence);
+}
+
 void
 units_find_outdated(const char *root, json_t *findings)
 {
 	FOR_EACH_SERVICE (service) {
-		AUTO_FREE char *sentence = unit_describe_outdated(root, service, 0);
+		const struct service_row *unit = service_row(service);
+		pid_t pid = find_process(root, unit, NULL);
+		AUTO_FREE char *sentence = describe_outdated(root, unit, pid);
 
-		if (sentence)
-			finding_add(findings, "outdated", NULL, "%s", sentence);
+		add_outdated(root, unit, pid, sentence, findings);
 	}
+}
+
+void
+units_note_pending_restart(const char *root, json_t *notes)
+{
+	const struct service_row *unit = service_row(SERVICE_KEEPALIVED);
+	pid_t pid = pending_restart_read(root);
+
+	if (pid > 0 && pid == find_process(root, unit, NULL))
+		finding_add(notes, "restart-pending", NULL,
+		    "keepalived runs code from before an update, and is restarted "
+		    "automatically once another node holds the virtual IP");
 }
 
 /* Whether it starts at boot. An administrator may want it so, while it runs. */
@@ -209,8 +233,7 @@ find_unit(const char *root, const struct service_row *unit, const json_t *report
 	json_t *installed = json_object_get(member(report, "installed"), unit->program);
 	json_t *version = member(json_object_get(report, unit->program), "version");
 
-	if (outdated)
-		finding_add(findings, "outdated", NULL, "%s", outdated);
+	add_outdated(root, unit, pid, outdated, findings);
 	/* keepalived does not tell; what is not outdated is what is installed. */
 	if (!version && pid > 0 && !outdated)
 		version = installed;

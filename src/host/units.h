@@ -44,6 +44,9 @@ char *unit_describe_outdated(const char *root, enum service service, pid_t main_
 /* The same of all, as findings: for root, who alone sees which libraries they use. */
 void units_find_outdated(const char *root, json_t *findings);
 
+/* Appends a note while keepalived waits for its restart: see pending_restart.h. */
+void units_note_pending_restart(const char *root, json_t *notes);
+
 /* For root: whether the last watcher to report has exited, or must be restarted. */
 bool units_watcher_is_outdated(const char *root);
 

@@ -2,6 +2,7 @@
 
 #include <poll.h>
 
+#include "apply/outdated.h"
 #include "base/clock.h"
 #include "base/member.h"
 #include "cluster/finding.h"
@@ -144,6 +145,7 @@ inspection_hook(const struct machine *machine)
 	machine_remove(machine, INSPECTION_DUE_FILE);
 	nftables_repair(machine);
 	renewal_load(machine);
+	outdated_resume(machine);
 	inspect_applied(machine);
 	return 0;
 }

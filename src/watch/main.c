@@ -24,6 +24,7 @@
 #include "host/certificate_paths.h"
 #include "host/drain.h"
 #include "host/inspection_report.h"
+#include "host/pending_restart.h"
 #include "host/watch_report.h"
 #include "plan/applied.h"
 #include "plan/plan.h"
@@ -359,6 +360,8 @@ end_second(void)
 
 	if (!now.is_controller_only && *applied->cluster.certificate &&
 	    renewal_is_due(&renewal, certificate_stamp("", &applied->cluster)))
+		inspection_request("");
+	if (now.transitions.state != VRRP_MASTER && file_exists(PENDING_RESTART_FILE))
 		inspection_request("");
 	if (inspection_is_due(&uninspected, now.leadership.own_silence,
 		file_exists(INSPECTION_DUE_FILE)))

@@ -84,7 +84,7 @@ done
 # Other exit statuses allow it. The only holder of the virtual IP keeps its outdated keepalived.
 policy cc1 "exit 104"
 exits 0 cc1 cmonha-ui hook triggered
-says err "no other could take it"
+says err "will be restarted automatically"
 on cc1 grep -E 'haproxy|keepalived' /run/systemd/events
 is "HAProxy is reloaded, and nothing else happens" test "$(cat out)" = "reload cmonha-ui-haproxy.service"
 events cc1 >/dev/null

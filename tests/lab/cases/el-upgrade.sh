@@ -107,6 +107,8 @@ mapped() { node_exec cc3 sh -c "grep -o '/.*$2.*' /proc/\$(systemctl show --valu
 
 updates_take_effect() {
 	local program version
+	# The holder of the virtual IP would keep its keepalived.
+	node_exec cc3 sh -c 'cmonha-ui drain --force && cmonha-ui undrain' >/dev/null
 	for program in haproxy keepalived; do
 		dnf cc3 reinstall "$program"
 		dnf_says cc3 "cmonha-ui-$program.service now runs the installed version"

@@ -31,6 +31,7 @@ publish_newer() {
 	newer haproxy usr/sbin/haproxy
 	newer keepalived usr/sbin/keepalived
 	newer libjansson4 'usr/lib/*/libjansson.so.4.*'
+	newer libnl-genl-3-200 '*lib/*/libnl-genl-3.so.200.*'
 	"$LAB" publish "$LAB_RUN"/newer-debs/*.deb
 	for node in "${NODES[@]}"; do node_exec "$node" apt-get update -q >/dev/null; done
 }
@@ -52,30 +53,39 @@ upgrade_haproxy() {
 }
 haproxy_everywhere() { page_of_leader && every_try upgrade_haproxy; }
 
-upgrade_keepalived() {
-	local node active
-	active=$(holder)
-	for node in $(printf '%s\n' "${NODES[@]}" | grep -vx "$active") "$active"; do
-		upgraded "$node" keepalived
-		runs_installed "$node" keepalived || wrong "$node runs the old keepalived"
-		serves "$node"
+all_at_once() {
+	local node job jobs=()
+	for node in "${NODES[@]}"; do
+		upgraded "$node" "$1" &
+		jobs+=($!)
 	done
-	wait_until 5 holder_is_not "$active" || wrong "the VIP has not moved"
+	for job in "${jobs[@]}"; do wait "$job" || wrong "$1 was not upgraded everywhere"; done
 }
-keepalived_everywhere() { without_lost_packet upgrade_keepalived; }
+has_new_code() { node_exec "$1" sh -c "grep -q /usr/ /proc/$(main_pid "$1" "$2")/maps && ! grep -q '/usr/.*(deleted)' /proc/$(main_pid "$1" "$2")/maps"; }
 
-# The operator chooses the moment then.
-last_proxy_keeps_it() {
+# only_holder_waits PACKAGE
+only_holder_waits() {
 	local node active
 	active=$(holder)
-	for node in "${NODES[@]}"; do [ "$node" = "$active" ] || node_exec "$node" cmonha-ui drain >/dev/null; done
-	got "$active" install --reinstall keepalived
-	for node in "${NODES[@]}"; do node_exec "$node" cmonha-ui undrain >/dev/null; done
-	! runs_installed "$active" keepalived || wrong "keepalived of the last proxy was restarted"
-	grep -q 'no other could take it: cmonha-ui-keepalived.service runs an older /usr/sbin/keepalived' "$LAB_RUN/$active.apt" ||
-		wrong "apt does not report it: $(tail -n 5 "$LAB_RUN/$active.apt")"
-	! node_exec "$active" cmonha-ui status >"$LAB_RUN/status" || wrong "status does not report it"
-	grep -q '^problem: .*systemctl restart cmonha-ui-keepalived.service' "$LAB_RUN/status" || wrong "$(cat "$LAB_RUN/status")"
+	page_of_leader
+	every_try all_at_once "$1"
+	for node in "${NODES[@]}"; do
+		has_new_code "$node" haproxy || wrong "HAProxy of $node runs old code"
+		[ "$node" = "$active" ] || wait_until 30 has_new_code "$node" keepalived || wrong "keepalived of $node runs old code"
+	done
+	[ "$(holder)" = "$active" ] || wrong "the VIP has moved"
+	! has_new_code "$active" keepalived || wrong "keepalived of the holder was restarted"
+	is_well "$active"
+	node_exec "$active" cmonha-ui status | grep 'keepalived runs code from before an update' >/dev/null || wrong "status has no note"
+}
+
+former_holder_restarts() {
+	local active
+	active=$(holder)
+	node_exec "$active" cmonha-ui drain >/dev/null
+	node_exec "$active" cmonha-ui undrain >/dev/null
+	wait_until 30 has_new_code "$active" keepalived || wrong "keepalived of $active runs old code"
+	serves "$active"
 }
 
 one_failover() {
@@ -123,10 +133,11 @@ stopped_stays_stopped() {
 	serves "$node"
 }
 
-t_run "the distribution publishes a newer HAProxy, keepalived and libjansson4" publish_newer
+t_run "the distribution publishes a newer HAProxy, keepalived and two libraries" publish_newer
 t_run "haproxy upgraded on each node: reloaded at once, every try of a client meets the leader" haproxy_everywhere
-t_run "keepalived upgraded on each node: the active one hands the VIP over" keepalived_everywhere
-t_run "keepalived upgraded on the last healthy proxy: it keeps the VIP and reports it" last_proxy_keeps_it
+t_run "a library of keepalived upgraded on all nodes at once: no try fails, and only the holder's keepalived waits" only_holder_waits libnl-genl-3-200
+t_run "that keepalived is restarted when the VIP has left its node" former_holder_restarts
+t_run "keepalived upgraded on all nodes at once: no try fails, and only the holder's waits" only_holder_waits keepalived
 t_run "the operator restarts keepalived of the active node: one failover" one_failover
 t_run "a library of the check and the watcher upgraded on each node: they start again, every try meets the leader" library_everywhere
 t_run "a stopped node stays stopped when they are upgraded" stopped_stays_stopped

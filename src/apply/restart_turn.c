@@ -1,0 +1,39 @@
+#include "apply/restart_turn.h"
+
+#include "cluster/finding.h"
+#include "overview/view.h"
+
+/* Without its watcher a node would never take its turn. */
+static bool
+has_announced(const json_t *status)
+{
+	return member_is_true(status, "restart_pending") &&
+	       member_is(status, "watch", "current");
+}
+
+/* The note ends with the old process, and the announcement when the new one is ready.
+ */
+static bool
+has_begun(const json_t *status)
+{
+	return findings_count(member(status, "notes"), "restart-pending") == 0;
+}
+
+bool
+restart_turn_has_come(const struct cluster *cluster,
+    const struct answer answers[static NODES_MAX], const struct node *self)
+{
+	bool has_holder = false;
+
+	FOR_EACH_NODE (node, cluster) {
+		const json_t *status = answers[node - cluster->nodes].status;
+
+		if (node == self)
+			continue;
+		if (view_has_vip(status, &cluster->vips.at[0].address))
+			has_holder = true;
+		else if (has_announced(status) && (node < self || has_begun(status)))
+			return false;
+	}
+	return has_holder;
+}
