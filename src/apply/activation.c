@@ -27,6 +27,25 @@ activation_compare(struct activation *activation, const struct plan *used)
 	}
 }
 
+void
+activation_compare_running(struct activation *activation)
+{
+	/* xinetd waits for this run, which therefore does no more than it must. */
+	if (!activation->machine->services ||
+	    activation->scope->kind == SCOPE_XINETD_STOPS)
+		return;
+	FOR_EACH_SERVICE (service) {
+		if (activation->changed[service] ||
+		    activation->scope->stopped[service] ||
+		    !readiness_runs_other_files(
+			activation->machine, activation->plan, service))
+			continue;
+		activation->changed[service] = activation->scope->stale[service] = true;
+		if (service_row(service)->activates)
+			activation->units = activation->unit_changed[service] = true;
+	}
+}
+
 static int
 stop(const struct activation *activation, enum service service)
 {

@@ -19,6 +19,9 @@ struct activation {
 /* Adds what differs from the files that the services may be using. */
 void activation_compare(struct activation *activation, const struct plan *used);
 
+/* Adds the services that run something else although their files are as planned. */
+void activation_compare_running(struct activation *activation);
+
 /* Stops, starts, reloads and verifies. 0, or -1 after a message. */
 int activation_run(const struct activation *activation);
 

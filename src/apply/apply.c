@@ -385,10 +385,17 @@ note_rollback(const struct run *run)
 static void
 print_outcome(const struct run *run)
 {
+	AUTO(text) stale = {0};
+
+	FOR_EACH_SERVICE (service)
+		if (run->scope.stale[service])
+			text_add_item(&stale, service_unit(service));
 	if (run->made)
 		printf("applied generation %d: %s\n", run->made, run->change.data);
 	else if (run->change.length)
 		printf("applied: %s\n", run->change.data);
+	else if (stale.length)
+		printf("applied the installed files to %s\n", stale.data);
 	else if (run->started.length)
 		printf(
 		    "no generated file has changed; started %s\n", run->started.data);

@@ -10,6 +10,7 @@
 #include "base/network.h"
 #include "haproxy/haproxy_socket.h"
 #include "overview/query.h"
+#include "plan/loaded_files.h"
 #include "probe/transfer.h"
 #include "deploy/service.h"
 
@@ -128,6 +129,34 @@ keepalived_fault(void)
 	    service_main_pid(SERVICE_KEEPALIVED) != pid)
 		return "it keeps exiting and restarting";
 	return NULL;
+}
+
+/* After a reload that could not bind a port, HAProxy goes on with its earlier file. */
+static bool
+reports_other_file(const struct machine *machine, const struct plan *plan)
+{
+	AUTO_FREE char *proof = find_proof(plan);
+	AUTO(text) info = {0};
+
+	return proof &&
+	       haproxy_query(machine->root, HAPROXY_SOCKET, "show info",
+		   clock_now() + HAPROXY_MS, &info) == 0 &&
+	       info.length && !strstr(info.data, proof);
+}
+
+bool
+readiness_runs_other_files(
+    const struct machine *machine, const struct plan *plan, enum service service)
+{
+	bool differs = loaded_files_differ(machine->root, service);
+
+	if (plan->services[service] && service == SERVICE_HAPROXY)
+		differs = differs || reports_other_file(machine, plan);
+	/* The check notices a changed cluster file by itself, but cannot change its
+	 * port. */
+	if (plan->services[service] && service_row(service)->ports & PORT_CHECK)
+		differs = !listener_is_there(&address_any, plan->cluster->check_port);
+	return differs && service_is_active(service);
 }
 
 pid_t

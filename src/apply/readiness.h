@@ -14,6 +14,13 @@
 #define READINESS_MS 5000
 
 /*
+ * Whether the service needs a reload even if the plan changes none of its files, as
+ * after the restore of a backup. To be asked before the files are switched.
+ */
+bool readiness_runs_other_files(
+    const struct machine *machine, const struct plan *plan, enum service service);
+
+/*
  * The process that answers for the service, by which a later one can be told from it: a
  * HAProxy that cannot bind a port goes on with its old worker. 0 if there is none, it
  * is not known, or the service's process stays when it reads a change (keepalived).

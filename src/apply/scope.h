@@ -21,6 +21,8 @@ struct scope {
 	bool stopped[SERVICES];   /* when the run began */
 	bool startable[SERVICES]; /* it is new, replaces another, or the run stopped it
 				   */
+	/* Their files were as planned already, but they had loaded others. */
+	bool stale[SERVICES];
 };
 
 #define WHOLE_SCOPE (&(struct scope){.kind = SCOPE_ALL})

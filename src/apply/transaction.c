@@ -215,6 +215,7 @@ switch_and_serve(const struct machine *machine, struct scope *scope, int from, i
 	activation.changed[SERVICE_HAPROXY] |=
 	    plan->services[SERVICE_HAPROXY] &&
 	    (has_new_certificate || has_new_page(machine, from, plan));
+	activation_compare_running(&activation);
 	for (enum service i = 0; i < SERVICES; i++)
 		if (!machine->services && !plan->services[i])
 			service_disable(machine, i); /* while its unit file exists */
@@ -226,7 +227,8 @@ switch_and_serve(const struct machine *machine, struct scope *scope, int from, i
 	if (scope->kind == SCOPE_XINETD_STOPS)
 		activation.before[SERVICE_CHECK_SOCKET] = 0;
 	/* Before the port that it uses is closed. */
-	if (!plan->follows && installed->services[SERVICE_LEADER] &&
+	if (!plan->follows &&
+	    (installed->services[SERVICE_LEADER] || scope->stale[SERVICE_LEADER]) &&
 	    ccmgr_restore(machine) < 0)
 		return -1;
 	if (to != from && (generation_begin(machine, from, installed) < 0 ||

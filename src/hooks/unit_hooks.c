@@ -15,6 +15,7 @@
 #include "host/drain.h"
 #include "host/inspection_report.h"
 #include "plan/applied.h"
+#include "plan/loaded_files.h"
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
 #include "programs/nftables.h"
@@ -163,11 +164,15 @@ prepare_haproxy(const struct machine *machine)
 int
 hook_haproxy_starting(const struct machine *machine)
 {
+	int status;
+
 	hook_recover(machine);
 	if (!has_own_files(machine))
 		return EX_TEMPFAIL;
-	return write_state(machine, &(struct text){0}) < 0 ? EX_OSERR
-							   : prepare_haproxy(machine);
+	status = write_state(machine, &(struct text){0}) < 0 ? EX_OSERR
+							     : prepare_haproxy(machine);
+	loaded_files_record(machine->root, SERVICE_HAPROXY);
+	return status;
 }
 
 /* The first step of a reload. */
@@ -201,7 +206,10 @@ hook_haproxy_reloading(const struct machine *machine)
 		log_warn("%s: no response, so the new HAProxy starts with all servers "
 			 "down",
 		    HAPROXY_SOCKET);
-	return write_state(machine, &live) < 0 ? EX_OSERR : 0;
+	if (write_state(machine, &live) < 0)
+		return EX_OSERR;
+	loaded_files_record(machine->root, SERVICE_HAPROXY);
+	return 0;
 }
 
 /*
@@ -297,6 +305,7 @@ hook_keepalived_starting(const struct machine *machine)
 		status = EX_TEMPFAIL;
 	if (status == 0)
 		vrrp_keep_instance(machine->root);
+	loaded_files_record(machine->root, SERVICE_KEEPALIVED);
 	return status;
 }
 
@@ -313,6 +322,7 @@ hook_keepalived_reloading(const struct machine *machine)
 
 	if (!has_own_files(machine))
 		return EX_TEMPFAIL;
+	loaded_files_record(machine->root, SERVICE_KEEPALIVED);
 	vrrp_read_instance(machine->root, &before);
 	vrrp_keep_instance(machine->root);
 	vrrp_read_instance(machine->root, &next);
@@ -381,6 +391,7 @@ hook_leader_starting(const struct machine *machine)
 
 	if (!has_own_files(machine))
 		return EX_TEMPFAIL;
+	loaded_files_record(machine->root, SERVICE_LEADER);
 	return file_make_parents(link) < 0 ||
 		       file_replace_link(link, LEADER_TARGET) < 0 ||
 		       leader_key_ensure(machine) < 0

@@ -27,6 +27,7 @@
 #include "host/pending_restart.h"
 #include "host/watch_report.h"
 #include "plan/applied.h"
+#include "plan/loaded_files.h"
 #include "plan/plan.h"
 #include "vrrp/vrrp_directory.h"
 #include "watch/comparison.h"
@@ -329,6 +330,7 @@ static void
 read_settings(void)
 {
 	must_read_settings = 0;
+	loaded_files_record("", SERVICE_WATCH);
 	settings_read(SETTINGS_FILE, &now.settings);
 	must_compare_network = true;
 	next_second = 0;
@@ -529,6 +531,7 @@ main(int argc, char **argv)
 	}
 	if (settings_read(SETTINGS_FILE, &now.settings) < 0)
 		return EX_CONFIG;
+	loaded_files_record("", SERVICE_WATCH);
 	sigaction(SIGHUP, &hangup, NULL);
 	sigaction(SIGPIPE, &(struct sigaction){.sa_handler = ignore_signal}, NULL);
 	ways_open(&now.ways, "");
