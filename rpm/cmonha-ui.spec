@@ -240,8 +240,8 @@ done
 [ -z "$replaced" ] || cmonha-ui hook triggered || :
 exit 0
 
-# Without xinetd systemd's socket serves the check.
-%transfiletriggerpostun -- %{_sbindir}/xinetd
+# Without xinetd systemd's socket serves the check, and without nft the node warns.
+%transfiletriggerpostun -- %{_sbindir}/xinetd %{_sbindir}/nft
 cmonha-ui hook triggered || :
 exit 0
 
@@ -313,6 +313,7 @@ exit 0
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/watcher
 %ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/events/watcher.1
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lineage.json
+%ghost %attr(0644,root,root) %{_localstatedir}/lib/cmonha-ui/redirection
 %ghost %dir %attr(0755,root,root) %{_localstatedir}/lib/cmonha-ui/received
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/s9s-refusal-1
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/s9s-refusal-2

@@ -19,6 +19,7 @@
 #include "plan/applied.h"
 #include "programs/ccmgr_server.h"
 #include "programs/nftables.h"
+#include "programs/redirection.h"
 #include "programs/xinetd.h"
 #include "deploy/leftovers.h"
 #include "deploy/lineage.h"
@@ -250,6 +251,7 @@ start_helpers(const struct run *run)
 {
 	const struct context *context = run->context;
 
+	redirection_remember(&context->machine, &context->plan, &context->facts);
 	inspection_report_discard(context->machine.root);
 	if (scope_excludes(&run->scope, SERVICE_WATCH))
 		return;

@@ -19,6 +19,7 @@
 #include "lister/refusals.h"
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
+#include "programs/redirection.h"
 #include "programs/served_certificate.h"
 #include "programs/services_line.h"
 #include "programs/xinetd.h"
@@ -455,6 +456,7 @@ apply_remove(const struct machine *machine)
 	file_remove_tree(BELOW(machine->root, RECEIVED_DIRECTORY));
 	result |= machine_remove(machine, LEADER_KEY_FILE);
 	result |= machine_remove(machine, LINEAGE_FILE);
+	result |= machine_remove(machine, REDIRECTION_FILE);
 	result |= machine_remove(machine, DRAIN_FILE);
 	/* Only now: while there is a cluster file, the watcher may start them. */
 	if (machine->services) {

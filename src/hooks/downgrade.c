@@ -11,6 +11,7 @@
 #include "plan/applied.h"
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
+#include "programs/redirection.h"
 #include "programs/served_certificate.h"
 #include "programs/xinetd.h"
 #include "deploy/managed_file.h"
@@ -50,6 +51,8 @@ downgrade_before_quotes(const struct machine *machine)
 
 	if (status)
 		return status;
+	/* The earlier version would never remove it. */
+	machine_remove(machine, REDIRECTION_FILE);
 	result = make_plain(machine, CLUSTER_FILE_APPLIED);
 	result |= make_plain(machine, CLUSTER_FILE);
 	result |= make_plain(machine, ROLLED_BACK_FILE);

@@ -17,6 +17,7 @@
 #include "preflight/preflight.h"
 #include "programs/nftables.h"
 #include "deploy/service.h"
+#include "programs/redirection.h"
 
 #define APPLY_MS 45000 /* half of the time that the unit has */
 #define PAUSE_MS 200
@@ -55,6 +56,7 @@ add_what_root_sees(const struct machine *machine, const struct plan *plan,
 		return;
 	firewall_check(plan->cluster, facts->interface,
 	    facts->default_ports && machine_has(machine, NFT_PROGRAM), findings);
+	redirection_inspect(machine, facts, findings);
 	if (nftables_differs(machine))
 		finding_add(findings, "redirection", NULL,
 		    "the nftables table inet cmonha_ui is missing or was changed, so the "
