@@ -12,6 +12,7 @@
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/restriction.h"
 #include "haproxy/server_state.h"
+#include "hooks/start_backoff.h"
 #include "host/drain.h"
 #include "host/inspection_report.h"
 #include "plan/applied.h"
@@ -166,6 +167,7 @@ hook_haproxy_starting(const struct machine *machine)
 {
 	int status;
 
+	start_backoff_wait(machine, SERVICE_HAPROXY);
 	hook_recover(machine);
 	if (!has_own_files(machine))
 		return EX_TEMPFAIL;
@@ -298,9 +300,10 @@ prepare_vrrp_directory(const struct machine *machine)
 int
 hook_keepalived_starting(const struct machine *machine)
 {
-	int status =
-	    has_own_files(machine) ? prepare_vrrp_directory(machine) : EX_TEMPFAIL;
+	int status;
 
+	start_backoff_wait(machine, SERVICE_KEEPALIVED);
+	status = has_own_files(machine) ? prepare_vrrp_directory(machine) : EX_TEMPFAIL;
 	if (status == 0 && wait_for_own_network(machine) < 0)
 		status = EX_TEMPFAIL;
 	if (status == 0)
@@ -389,6 +392,9 @@ hook_leader_starting(const struct machine *machine)
 {
 	const char *link = BELOW(machine->root, LEADER_LINK);
 
+	/* A reload runs this hook too. */
+	if (!getenv("MAINPID"))
+		start_backoff_wait(machine, SERVICE_LEADER);
 	if (!has_own_files(machine))
 		return EX_TEMPFAIL;
 	loaded_files_record(machine->root, SERVICE_LEADER);

@@ -23,7 +23,7 @@ held_during() {
 
 elections() {
 	local node
-	for node in "${NODES[@]}"; do node_exec "$node" journalctl --no-pager -q -u cmonha-ui-keepalived -g "Entering MASTER" -o cat; done | wc -l
+	for node in "${NODES[@]}"; do node_exec "$node" journalctl --no-pager -q -u cmonha-ui-watch -g "VRRP: master" -o cat; done | wc -l
 }
 
 # An election would move the VIP to the node of the highest priority, cc1: it starts elsewhere.
