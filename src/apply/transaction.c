@@ -139,7 +139,8 @@ prepare_certificate(const struct machine *machine, const struct scope *scope,
 	if (!*why)
 		return 0;
 	if (machine_has(machine, SERVED_CERTIFICATE))
-		log_warnx("warning: the previous certificate stays in use: %s", why);
+		log_warnx("warning: %s: %s",
+		    served_certificate_describe_fallback(machine), why);
 	else if (machine->validate)
 		return log_warnx("%s", why);
 	else

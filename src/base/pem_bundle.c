@@ -429,11 +429,31 @@ print(
 	return done;
 }
 
+struct key_sizes {
+	int rsa, ec, sha;
+};
+
+/* See SSL_CTX_set_security_level(3). Nothing weaker than level 2 is recommended. */
+static struct key_sizes
+find_required_sizes(void)
+{
+	SSL_CTX *context = SSL_CTX_new(TLS_server_method());
+	int level = context ? SSL_CTX_get_security_level(context) : 0;
+
+	SSL_CTX_free(context);
+	if (level >= 5)
+		return (struct key_sizes){15360, 521, 512};
+	if (level == 4)
+		return (struct key_sizes){7680, 384, 384};
+	return (struct key_sizes){level == 3 ? 3072 : 2048, 256, 256};
+}
+
 int
 pem_bundle_write(const struct pem_bundle *bundle, const char *name, struct text *pem,
     struct text *why)
 {
 	struct chain chain = {0};
+	struct key_sizes sizes;
 	const char *reason;
 	EVP_PKEY *key;
 
@@ -443,8 +463,9 @@ pem_bundle_write(const struct pem_bundle *bundle, const char *name, struct text 
 	    print(&chain, key, bundle->dh_parameters, pem))
 		return 0;
 	reason = ERR_reason_error_string(ERR_peek_last_error());
+	sizes = find_required_sizes();
 	return refuse(why,
-	    "%s: OpenSSL on this host refuses to serve it (%s); use keys and DH parameters "
-	    "of at least 2048 bits, or EC keys, and signatures with SHA-256",
-	    name, reason ? reason : "no reason given");
+	    "%s: OpenSSL on this host refuses to serve it (%s); use RSA keys and DH parameters "
+	    "of at least %d bits, or EC keys of at least %d bits, and signatures with SHA-%d",
+	    name, reason ? reason : "no reason given", sizes.rsa, sizes.ec, sizes.sha);
 }

@@ -104,7 +104,8 @@ report_refusal(const struct machine *machine, const struct cluster *cluster,
 	if (why && certificate_received_choose(machine->root, cluster, &source) == 0 &&
 	    differ(source.leaf, copy))
 		finding_add(findings, "certificate-renewal", NULL,
-		    "the previous certificate stays in use, because %s", why);
+		    "%s; the new one is not loaded, because %s",
+		    served_certificate_describe_fallback(machine), why);
 }
 
 void

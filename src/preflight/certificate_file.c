@@ -102,8 +102,10 @@ certificate_file_check(const struct machine *machine, const struct cluster *clus
 				? ""
 				: "; if another node has it, run \"cmonha-ui "
 				  "apply --cluster\" there",
-			    installed ? " (the previous certificate stays in use)"
-				      : "");
+			    installed
+				? PATH(" (%s)",
+				      served_certificate_describe_fallback(machine))
+				: "");
 		return;
 	}
 	check_chain(path, &source.pem, place, problems);

@@ -37,6 +37,21 @@ served_certificate_read(const struct machine *machine)
 	return pem_read_leaf(&content);
 }
 
+const char *
+served_certificate_describe_fallback(const struct machine *machine)
+{
+	AUTO_SECRET content = {0}, pem = {0};
+	AUTO(pem_bundle) bundle = {0};
+	AUTO(text) why = {0};
+
+	if (file_read_below(machine->root, SERVED_CERTIFICATE, &content) == 0 &&
+	    (pem_bundle_add(&bundle, SERVED_CERTIFICATE, &content, &why) < 0 ||
+		!pem_bundle_leaf(&bundle) ||
+		pem_bundle_write(&bundle, SERVED_CERTIFICATE, &pem, &why) < 0))
+		return "HAProxy cannot reload or start again with the certificate that it has now";
+	return "the previous certificate stays in use";
+}
+
 /* NULL if the certificate may take the place of the copy unasked. */
 static const char *
 find_objection(const struct machine *machine, const X509 *next)

@@ -29,6 +29,12 @@ served_certificate_is_wanted(const struct cluster *cluster, const struct node *s
 X509 *served_certificate_read(const struct machine *machine);
 
 /*
+ * Says in a clause what happens if the copy is not replaced. The copy is tested for
+ * that, because the host's crypto policy may have become stricter since it was made.
+ */
+const char *served_certificate_describe_fallback(const struct machine *machine);
+
+/*
  * Makes the copy from the source, or from what was received for it, unless that is
  * invalid. What is no renewal of the copy (base/pem_judge.h) replaces it only
  * `on_request`, that of an administrator.
