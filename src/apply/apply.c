@@ -13,6 +13,7 @@
 #include "apply/transaction.h"
 #include "base/clock.h"
 #include "base/member.h"
+#include "deploy/provenance.h"
 #include "host/event_log.h"
 #include "host/inspection_report.h"
 #include "host/selinux.h"
@@ -334,6 +335,8 @@ switch_and_record(struct run *run)
 	if (result == APPLY_DONE && !*machine->root &&
 	    (run->request->source != APPLY_APPLIED || !run->made))
 		lineage_note(machine, before);
+	if (result == APPLY_DONE && machine->services)
+		provenance_note_apply(machine);
 	run->has_edited_web_ui = web_ui != file_stamp(BELOW(machine->root, CCMGR_FILE));
 	/* After a failed first apply the host is as if it had never been tried. */
 	if (run->change.length || (result != APPLY_DONE && from > 0))

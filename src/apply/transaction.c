@@ -14,6 +14,7 @@
 #include "host/certificate_received.h"
 #include "host/drain.h"
 #include "host/event_log.h"
+#include "host/inspection_report.h"
 #include "plan/applied.h"
 #include "probe/certificate.h"
 #include "lister/refusals.h"
@@ -457,6 +458,7 @@ apply_remove(const struct machine *machine)
 	file_remove_tree(BELOW(machine->root, RECEIVED_DIRECTORY));
 	result |= machine_remove(machine, LEADER_KEY_FILE);
 	result |= machine_remove(machine, LINEAGE_FILE);
+	result |= machine_remove(machine, SHARED_FILES_RECORD);
 	result |= machine_remove(machine, REDIRECTION_FILE);
 	result |= machine_remove(machine, DRAIN_FILE);
 	/* Only now: while there is a cluster file, the watcher may start them. */

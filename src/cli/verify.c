@@ -7,6 +7,7 @@
 
 #include "base/member.h"
 #include "cli/command.h"
+#include "overview/drift.h"
 #include "overview/judgement.h"
 #include "overview/settled_query.h"
 #include "plan/default_ports.h"
@@ -109,6 +110,8 @@ run(struct verification *verification)
 
 	verify_clocks(verification, asked, time(NULL));
 	json_decref(judgement_find(&state, verification->findings));
+	drift_add_notes(
+	    verification->cluster, verification->answers, verification->findings);
 	verify_controllers(verification);
 	verify_s9s(verification);
 	verify_web_uis(verification);

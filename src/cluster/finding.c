@@ -36,6 +36,8 @@ static const struct row {
     {"files-differ", SEVERITY_WARNING, APPLY_ALL " on the node with the right file", "",
 	false},
     {"versions-differ", SEVERITY_WARNING, "upgrade the older nodes", "", false},
+    {"node-differs", SEVERITY_OK, APPLY_ALL " on the node with the right files", "",
+	false},
     /* What a node reports, or that it does not answer. */
     {"node", SEVERITY_WARNING, NULL, "", false},
     /* Of all web UIs together, which have no metrics. */

@@ -17,6 +17,9 @@
 /* While it exists, the watcher has the node inspected again soon. */
 #define INSPECTION_DUE_FILE RUNTIME_DIRECTORY "/inspection-due"
 
+/* Where the passwords and templates came from: see deploy/provenance.h. */
+#define SHARED_FILES_RECORD RUNTIME_DIRECTORY "/shared-files.json"
+
 #define INSPECTION_SOON_SECONDS 10
 #define INSPECTION_SECONDS      300
 

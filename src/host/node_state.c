@@ -189,6 +189,8 @@ node_state_get(struct node_state *state, const struct config *config)
 		json_object_set_new(
 		    facts, "certificate", certificate_record_read(state->root));
 	certificate_record_judge(member(facts, "certificate"), time(NULL), problems);
+	json_object_set_new(facts, "shared_files",
+	    members_read(BELOW(state->root, SHARED_FILES_RECORD)));
 	check_owner(state->root, problems);
 	check_disk_space(
 	    state->root, RUNTIME_DIRECTORY, &state->is_runtime_full, problems);

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/member.h"
 #include "cluster/finding.h"
+#include "deploy/provenance.h"
 #include "host/firewall.h"
 #include "host/inspection_report.h"
 #include "host/units.h"
@@ -78,6 +79,7 @@ publish(const struct machine *machine, const struct cluster *cluster, uint64_t e
 	    machine_is_locked(machine) || era != inspection_era(machine->root) ||
 	    !machine_has(machine, RUNTIME_DIRECTORY))
 		return;
+	provenance_publish(machine);
 	inspection_report_write(machine->root, cluster, era, findings);
 	FOR_EACH_ITEM (finding, findings)
 		if (finding_severity(finding) != SEVERITY_OK ||

@@ -2,6 +2,7 @@
 
 #include <sysexits.h>
 
+#include "overview/drift.h"
 #include "overview/view.h"
 
 #define PROBLEMS_MAX 64 /* of one node */
@@ -272,6 +273,7 @@ list_notes(const struct cluster *cluster, const struct answer *answers)
 				    notes, of_node(json_copy(note), node));
 	}
 	compare_certificates(cluster, answers, notes);
+	drift_add_notes(cluster, answers, notes);
 	judgement_note_web_uis(cluster, answers, notes);
 	return notes;
 }

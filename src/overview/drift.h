@@ -1,0 +1,14 @@
+/*
+ * Finds the nodes whose page passwords, templates or certificate chain differ from
+ * those of the others. It compares the records of deploy/provenance.h, and does no I/O.
+ */
+#ifndef CMONHA_OVERVIEW_DRIFT_H
+#define CMONHA_OVERVIEW_DRIFT_H
+
+#include "overview/query.h"
+
+/* Appends a note for each such node and file. Nodes before 0.9.0 are not compared. */
+void drift_add_notes(const struct cluster *cluster,
+    const struct answer answers[static NODES_MAX], json_t *notes);
+
+#endif
