@@ -102,6 +102,7 @@ def key(product, line):
     section, word = where.split(".")
     with product.place(cluster_file([*NEEDS.get(where, []), (section, word, value)])) as place:
         must_match("no errors", place.run("check {here}/good.conf"))
+        where, value = where.lower(), value.strip("\"'")
         if where in MEANINGS:
             template_text, expected = MEANINGS[where]
             shown = place.rendered(template_text)

@@ -147,7 +147,7 @@ FILES = {
                               "remove --root {root}", "url: 127.0.0.1:9577$"),
     **{name: removed(name) for name in ("rolled-back", "setup-pending", "xinetd-enabled", "xinetd-stopped",
                                         "lineage.json", "received", "s9s-refusal-1", "s9s-refusal-2",
-                                        "s9s-others.json")},
+                                        "s9s-others.json", "redirection")},
 }
 STORED = {**FILES, "generations": generations, "generations/previous": interrupted_switch,
           ".s9s": kept_aside(".s9s/s9s.conf"),

@@ -40,7 +40,13 @@ static const struct {
     {"[a]\nb =\n", "1[a||a];2 b=;", ""},
     {"[a]\nb = c = d\n", "1[a||a];2 b=c = d;", ""},
     {"[a]\n= c\n", "1[a||a];2 =c;", ""},
-    {"[a]\nb = \"c\"\n", "1[a||a];2 b=\"c\";", ""},
+    {"[a]\nb = \"c\"\n", "1[a||a];2 b=c;", ""},
+    {"[Node CC1]\nB_b = ' C, d ' # it's\n", "1[node|CC1|node CC1];2 b_b=C, d;", ""},
+    {"[a]\nb = \"\"\n", "1[a||a];2 b=;", ""},
+    {"[a]\nb = '/\xc3\xa4'\n", "1[a||a];2 b=/\xc3\xa4;", ""},
+    {"[a]\nb = '\n", "1[a||a];2 b=';", ""},
+    {"[a]\nb = 'c\"\n", "1[a||a];2 b='c\";", ""},
+    {"[a]\nb = 'c', 'd'\n", "1[a||a];2 b='c', 'd';", ""},
     {"[a]\nb = [c]\n", "1[a||a];2 b=[c];", ""},
     /* Only comments and paths have other characters than ASCII. */
     {"[a]\nb = /\xc3\xa4 # \xe2\x80\x93\n", "1[a||a];2 b=/\xc3\xa4;", ""},
@@ -54,7 +60,7 @@ static const struct {
 	"f:1: byte 6 is U+00A0, a special space: type an ordinary one\n"},
     {"[a]\nb = \xe2\x80\x9c"
      "1\xe2\x80\x9d\n",
-	"1[a||a];2 b=\"1\";",
+	"1[a||a];2 b=1;",
 	"f:2: [a] byte 5 is U+201C: type \" (and 1 more in "
 	"this line)\n"},
     {"[a]\nb\xef\xbc\x9d"
@@ -233,6 +239,26 @@ START_TEST(many_lines)
 }
 END_TEST
 
+static const struct {
+	const char *typed, *plain;
+} spellings[] = {
+    {"", ""},
+    {"\xef\xbb\xbf [ NODE  Cc1 ] # A\r\n\tKey='A b' ; \"C\"\r\nD = \"\"",
+	"\xef\xbb\xbf [ node  Cc1 ] # A\r\n\tkey=A b ; \"C\"\r\nd = "},
+    {"[A]\nNo Key\nB = 'c', 'd'\nC =  \nD\xc2\xa0= 'e'\n",
+	"[a]\nNo Key\nb = 'c', 'd'\nc =  \nD\xc2\xa0= 'e'\n"},
+};
+
+START_TEST(made_plain)
+{
+	AUTO(text) typed = {0}, plain = {0};
+
+	text_addf(&typed, "%s", spellings[_i].typed);
+	ini_make_plain(&typed, &plain);
+	ck_assert_str_eq(text_string(&plain), spellings[_i].plain);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -242,6 +268,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, begin, end);
 	tcase_add_loop_test(cases, reads, 0, sizeof(rows) / sizeof(rows[0]));
 	tcase_add_test(cases, nothing_at_all);
+	tcase_add_loop_test(cases, made_plain, 0, COUNT_OF(spellings));
 	tcase_add_test(cases, nul_byte);
 	tcase_add_test(cases, long_line);
 	tcase_add_test(cases, long_names);

@@ -24,6 +24,15 @@ unnoticed_flush() {
 	all_well
 }
 
+nft_removed() {
+	node_exec cc1 mv /usr/sbin/nft /usr/sbin/nft.away
+	exits 1 cc1 cmonha-ui status
+	reported '^CMONHA WARNING.*cc1: .*because nftables was removed'
+	node_exec cc1 mv /usr/sbin/nft.away /usr/sbin/nft
+	exits 0 cc1 cmonha-ui apply
+	all_well
+}
+
 flood_of_rules() {
 	for _ in 1 2 3 4; do
 		# shellcheck disable=SC2016 # for the node's shell
@@ -97,6 +106,7 @@ another_subnet() {
 }
 
 t_run "a saved nftables table with another address is replaced" saved_table
+t_run "a node that has lost nft warns" nft_removed
 t_run "a flush that no event announces is reported, and repaired" unnoticed_flush
 t_run "the table returns after a flush with 10,000 further rules" flood_of_rules
 t_run "a failed helper unit reaches the plugin and the metrics" failed_helper
