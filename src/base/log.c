@@ -7,10 +7,15 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "base/clock.h"
 #include "base/macros.h"
+#include "base/text.h"
+
+#define REPEAT_MS  60000
+#define RECENT_MAX 8
 
 static const char *program_name;
-static bool use_syslog;
+static bool use_syslog, limits_repeats;
 
 void
 log_to_stderr(const char *program)
@@ -26,6 +31,32 @@ log_to_syslog(const char *program)
 	use_syslog = true;
 }
 
+void
+log_limit_repeats(void)
+{
+	limits_repeats = true;
+}
+
+/* Each thread has its own list, and so needs no lock. */
+static bool
+is_repeated(const struct text *message, int error)
+{
+	static _Thread_local struct {
+		uint64_t sum;
+		clock_ms_t until;
+	} recent[RECENT_MAX];
+	static _Thread_local size_t next;
+	uint64_t sum = text_sum(message, TEXT_SUM_START + (uint64_t)error);
+
+	FOR_EACH_OF (entry, recent)
+		if (entry->sum == sum && clock_left(entry->until) > 0)
+			return true;
+	recent[next].sum = sum;
+	recent[next].until = clock_now() + REPEAT_MS;
+	next = (next + 1) % RECENT_MAX;
+	return false;
+}
+
 /*
  * Not struct text, which reports a lack of memory by log_fatal(). Without memory the
  * format is the message: that of such a report has no arguments.
@@ -39,6 +70,12 @@ write_message(int priority, const char *reason, const char *format, va_list argu
 
 	if (vasprintf(&message, format, arguments) < 0)
 		message = NULL;
+	if (limits_repeats && reason && message &&
+	    is_repeated(&(struct text){.data = message, .length = strlen(message)},
+		kept_errno)) {
+		errno = kept_errno;
+		return;
+	}
 	if (use_syslog)
 		syslog(priority, "%s%s%s", message ? message : format,
 		    reason ? ": " : "", reason ? reason : "");

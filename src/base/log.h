@@ -17,6 +17,12 @@ void log_to_stderr(const char *program);
 void log_to_syslog(const char *program);
 
 /*
+ * After this, log_warn() prints the same error at most once a minute. It is for a
+ * daemon that keeps retrying, as on a full disk.
+ */
+void log_limit_repeats(void);
+
+/*
  * As in err(3): log_warn() reports an error with strerror(errno) after it, log_warnx()
  * without. log_info() reports what is no error. syslog: LOG_ERR, LOG_ERR, LOG_NOTICE.
  * The first two return -1, for a caller that fails with the message.

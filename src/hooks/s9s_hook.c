@@ -22,6 +22,7 @@ hook_s9s(const struct machine *machine)
 	if (!config->root_lists || config->unusable != REASONS)
 		return 0;
 	lister_init(&lister, config);
+	log_limit_repeats();
 	while (!config_is_outdated(config) && !loaded_is_replaced()) {
 		struct list_demand demand = lister_find_demand(config);
 		bool is_idle = !demand.needs_list && clock_left(stays_until) == 0;

@@ -532,6 +532,7 @@ main(int argc, char **argv)
 	if (settings_read(SETTINGS_FILE, &now.settings) < 0)
 		return EX_CONFIG;
 	loaded_files_record("", SERVICE_WATCH);
+	log_limit_repeats();
 	sigaction(SIGHUP, &hangup, NULL);
 	sigaction(SIGPIPE, &(struct sigaction){.sa_handler = ignore_signal}, NULL);
 	ways_open(&now.ways, "");

@@ -1,4 +1,5 @@
 #include <errno.h>
+#include <poll.h>
 #include <sys/wait.h>
 #include <sysexits.h>
 
@@ -49,6 +50,21 @@ START_TEST(with_errno)
 }
 END_TEST
 
+START_TEST(repeated_error)
+{
+	log_limit_repeats();
+	for (int i = 0; i < 3; i++) {
+		errno = EIO;
+		log_warn("a");
+		log_warn("b");
+		log_warnx("event");
+		poll(NULL, 0, 31000);
+	}
+	expect("a: Input/output error\nb: Input/output error\nevent\nevent\n"
+	       "a: Input/output error\nb: Input/output error\nevent\n");
+}
+END_TEST
+
 /* The output of a program that rejects a file can be long: nothing is cut off. */
 START_TEST(long_message)
 {
@@ -95,6 +111,7 @@ unit_suite(void)
 	tcase_add_test(cases, without_a_name);
 	tcase_add_test(cases, with_a_name);
 	tcase_add_test(cases, with_errno);
+	tcase_add_test(cases, repeated_error);
 	tcase_add_test(cases, long_message);
 	tcase_add_exit_test(cases, fatal, EX_CONFIG);
 	tcase_add_test(cases, fatal_message);
