@@ -7,8 +7,8 @@
 /* A process that has lived for this long has started successfully. */
 #define SUCCESS_MS   3000
 #define FREE_STARTS  30
-#define STEP_MS      500
-#define PAUSE_MAX_MS 15000
+#define STEP_MS      1000
+#define PAUSE_MAX_MS 30000
 #define POLL_MS      200
 
 void

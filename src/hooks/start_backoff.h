@@ -9,7 +9,7 @@
 #include "cluster/services.h"
 #include "deploy/machine.h"
 
-/* Counts a start, and pauses for up to 15 s if it follows a long run of failed ones. */
+/* Counts a start, and pauses for up to 30 s if it follows a long run of failed ones. */
 void start_backoff_wait(const struct machine *machine, enum service service);
 
 #endif

@@ -24,11 +24,11 @@ START_TEST(slows_only_a_lasting_failure)
 	int lock;
 
 	ck_assert_int_eq(start(SERVICE_HAPROXY, 30), 0);
-	ck_assert_int_eq(start(SERVICE_HAPROXY, 3), 1);
+	ck_assert_int_eq(start(SERVICE_HAPROXY, 3), 2);
 	lock = machine_lock(&rooted_machine, 0);
 	ck_assert_int_eq(start(SERVICE_HAPROXY, 50), 0);
 	close_descriptor(&lock);
-	ck_assert_int_eq(start(SERVICE_HAPROXY, 1), 15);
+	ck_assert_int_eq(start(SERVICE_HAPROXY, 1), 30);
 	ck_assert_int_eq(start(SERVICE_KEEPALIVED, 1), 0);
 	poll(NULL, 0, 3500);
 	ck_assert_int_eq(start(SERVICE_HAPROXY, 1), 0);
