@@ -10,9 +10,9 @@
 #include "host/firewall.h"
 #include "host/inspection_report.h"
 #include "host/units.h"
+#include "inspect/check_restart.h"
 #include "inspect/haproxy_restart.h"
 #include "inspect/renewal.h"
-#include "inspect/revival.h"
 #include "plan/applied.h"
 #include "plan/default_ports.h"
 #include "preflight/preflight.h"
@@ -144,7 +144,7 @@ inspection_hook(const struct machine *machine)
 	if (!wait_for_apply(machine) || !machine_has(machine, CLUSTER_FILE_APPLIED))
 		return 0;
 	haproxy_restart_run(machine);
-	if (revival_run(machine))
+	if (check_restart_run(machine))
 		return 0;
 	machine_remove(machine, INSPECTION_DUE_FILE);
 	nftables_repair(machine);

@@ -1,4 +1,4 @@
-#include "inspect/revival.h"
+#include "inspect/check_restart.h"
 
 #include <signal.h>
 
@@ -35,7 +35,7 @@ was_stopped(enum service listener)
 }
 
 bool
-revival_run(const struct machine *machine)
+check_restart_run(const struct machine *machine)
 {
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
 	enum service listener =

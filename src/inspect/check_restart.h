@@ -2,12 +2,12 @@
  * Brings back a health check that hangs, or whose xinetd was killed. Every web UI that
  * follows the leader depends on the leader's check.
  */
-#ifndef CMONHA_INSPECT_REVIVAL_H
-#define CMONHA_INSPECT_REVIVAL_H
+#ifndef CMONHA_INSPECT_CHECK_RESTART_H
+#define CMONHA_INSPECT_CHECK_RESTART_H
 
 #include "deploy/machine.h"
 
 /* Whether it had to act. What an administrator has stopped stays stopped. */
-bool revival_run(const struct machine *machine);
+bool check_restart_run(const struct machine *machine);
 
 #endif
