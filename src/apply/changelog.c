@@ -4,7 +4,6 @@
 #include <jansson.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 
 #include "apply/generation.h"
 #include "cluster/ini.h"
@@ -233,16 +232,14 @@ changelog_report_edits(const struct machine *machine, int number,
 bool
 changelog_describe(const struct machine *machine, int number, struct text *line)
 {
-	char when[32] = "", *version = NULL, *change = NULL, *rest = NULL;
+	char when[CLOCK_STAMP_MAX], *version = NULL, *change = NULL, *rest = NULL;
 	AUTO(text) note = {0};
 	struct stat status;
-	struct tm local;
 
 	if (stat(BELOW(machine->root, GENERATION_FILE(number, "cluster.conf")),
 		&status) < 0)
 		return false;
-	if (localtime_r(&status.st_mtime, &local))
-		strftime(when, sizeof(when), "%F %T", &local);
+	clock_format(status.st_mtime, when);
 	if (read_file(machine, number, NOTE, &note)) {
 		version = strtok_r(note.data, "\n", &rest);
 		change = strtok_r(NULL, "\n", &rest);

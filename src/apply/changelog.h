@@ -34,7 +34,7 @@ void changelog_report_edits(const struct machine *machine, int number,
 int changelog_choose(const struct machine *machine, int wanted);
 
 /* Appends time, version and change as columns. False if there is no such generation. */
-#define CHANGELOG_COLUMNS "%-19s  %-7s  %s"
+#define CHANGELOG_COLUMNS "%-23s  %-7s  %s"
 bool changelog_describe(const struct machine *machine, int number, struct text *line);
 
 #endif

@@ -31,7 +31,7 @@ says $generations/2/keepalived.conf '# by a rename'
 says $generations/2/xinetd '# by a rename'
 expect 0 rollback --list --root "$root"
 lines out 4
-is "the generation in force is marked and described" grep -qE '^\* +3  [-0-9]{10} [:0-9]{8}  [.0-9]+ +same settings; new haproxy.cfg, keepalived.conf, xinetd$' out
+is "the generation in force is marked and described" grep -qE '^\* +3  [-0-9]{10} [:0-9]{8} UTC  [.0-9]+ +same settings; new haproxy.cfg, keepalived.conf, xinetd$' out
 says out "[check] port = 9301"
 says out "first apply"
 
