@@ -123,19 +123,23 @@ add_covered_time(struct timeline *timeline)
 	size_t next = 0;
 
 	FOR_EACH_IN (event, timeline) {
-		struct span *last =
-		    spans->count > measured ? &spans->at[spans->count - 1] : NULL;
+		bool has_last = spans->count > measured;
 
-		if (last && !event->is_inferred)
-			last->end = MIN(last->end, event->time);
-		if (!is_of_old_watcher(event) || event->time < known_since ||
-		    (last && event->time < last->end))
+		if (has_last) {
+			struct span *last = &spans->at[spans->count - 1];
+
+			if (!event->is_inferred)
+				last->end = MIN(last->end, event->time);
+			if (event->time < last->end)
+				continue;
+		}
+		if (!is_of_old_watcher(event) || event->time < known_since)
 			continue;
 		while (next < measured && spans->at[next].begin <= event->time)
 			next++;
 		spans_add(spans,
 		    &(struct span){.result = SPAN_INFERRED_SERVICE,
-			.begin = last ? event->time : known_since,
+			.begin = has_last ? event->time : known_since,
 			.end = next < measured ? spans->at[next].begin : FOREVER});
 	}
 }

@@ -59,8 +59,8 @@ expect(int outage, int unknown, const char *incidents)
 	FOR_EACH_ITEM (event, events)
 		timeline_add(event, &timeline);
 	merge_timeline(&timeline);
-	review.chronicle = chronicle =
-	    chronicle_make(&timeline, &cluster, 0, review.until, SIZE_MAX);
+	chronicle = chronicle_make(&timeline, &cluster, 0, review.until, SIZE_MAX);
+	review.chronicle = chronicle;
 	total = availability_make(&review);
 	list = availability_list_incidents(&review, SIZE_MAX);
 	ck_assert_int_eq(member_integer(total, "outage_ms") / 1000, outage);
