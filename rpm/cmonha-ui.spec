@@ -180,6 +180,7 @@ fi
 # A downgrade to a version whose watcher keeps the archive, and may write only to what root owns.
 if [ "$1" -ne 0 ] && [ ! -e %{_unitdir}/cmonha-ui-history.service ]; then
     [ ! -d /run/systemd/system ] || systemctl stop cmonha-ui-history.service >/dev/null 2>&1 || :
+    [ ! -d /run/systemd/system ] || systemctl daemon-reload >/dev/null 2>&1 || :
     rm -rf %{_rundir}/cmonha-ui/history %{_localstatedir}/lib/cmonha-ui/events/days/running || :
     chown -hR root:root %{_localstatedir}/lib/cmonha-ui/events/days 2>/dev/null || :
     touch -c %{_localstatedir}/lib/cmonha-ui/events/served || :
