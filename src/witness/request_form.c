@@ -27,6 +27,12 @@ request_form_uses_tls(const struct request_form *form)
 	return form->ends_tls || (form->is_ordinary && form->web_ui_tls);
 }
 
+bool
+request_form_prefers_tls12(const struct request_form *form)
+{
+	return form->ends_tls && !form->needs_tls13;
+}
+
 /* ccmgr takes the lock of its sessions for the second path, but creates and logs
  * nothing. */
 const char *
@@ -52,6 +58,16 @@ learn_from_failure(struct request_form *form, const struct request_form *sent)
 }
 
 enum outcome
+request_form_learn_from_handshake(
+    struct request_form *form, const struct request_form *sent)
+{
+	if (!request_form_prefers_tls12(sent))
+		return learn_from_failure(form, sent);
+	form->needs_tls13 = true;
+	return OUTCOME_VOID;
+}
+
+enum outcome
 request_form_learn(struct request_form *form, const struct request_form *sent,
     long status, const char *response)
 {
@@ -74,8 +90,10 @@ request_form_learn(struct request_form *form, const struct request_form *sent,
 	if (!sent->asks_page)
 		form->asks_page = status != 401;
 	form->passes = (form->passes + 1) % PASSES_TO_RETRY;
-	if (!form->passes)
+	if (!form->passes) {
 		form->is_ordinary = form->is_opaque;
+		form->needs_tls13 = false;
+	}
 	form->has_passed = true;
 	form->failures = 0;
 	return OUTCOME_ANSWERED;

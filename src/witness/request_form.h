@@ -22,6 +22,7 @@ struct request_form {
 	bool web_ui_tls;
 	bool is_ordinary; /* the holder's HAProxy does not know the header */
 	bool asks_page;   /* the web UI is not ccmgr */
+	bool needs_tls13; /* a handshake with TLS 1.2 has failed lately */
 	bool has_passed;
 	int failures, passes;
 };
@@ -31,6 +32,13 @@ request_form_make(const struct cluster *cluster, const struct forward *forward);
 
 bool request_form_uses_tls(const struct request_form *form);
 const char *request_form_path(const struct request_form *form);
+
+/* Resuming a session of TLS 1.2 needs no key exchange, which halves HAProxy's work. */
+bool request_form_prefers_tls12(const struct request_form *form);
+
+/* Judges a request with the form `sent` whose TLS handshake has failed. */
+enum outcome request_form_learn_from_handshake(
+    struct request_form *form, const struct request_form *sent);
 
 /*
  * Judges the response to a request that was connected, and had the form `sent`.

@@ -132,6 +132,9 @@ start_request(struct requests *requests, struct request *request, struct sample 
 	curl_easy_setopt(easy, CURLOPT_HEADER, 1L);
 	curl_easy_setopt(easy, CURLOPT_HTTPHEADER, &headers[request->form.web_ui_tls]);
 	curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+	if (request_form_prefers_tls12(&request->form))
+		curl_easy_setopt(
+		    easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_MAX_TLSv1_2);
 	curl_easy_setopt(easy, CURLOPT_SHARE, requests->sessions);
 	curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, note_socket);
 	curl_easy_setopt(easy, CURLOPT_SOCKOPTDATA, request);
@@ -181,6 +184,9 @@ finish_request(struct requests *requests, const struct request *request)
 	if (ended->code == CURLE_COULDNT_CONNECT ||
 	    ended->code == CURLE_INTERFACE_FAILED)
 		sample->outcome = OUTCOME_NOT_CONNECTED;
+	else if (ended->code == CURLE_SSL_CONNECT_ERROR)
+		sample->outcome =
+		    request_form_learn_from_handshake(&requests->form, &request->form);
 	else
 		sample->outcome = request_form_learn(
 		    &requests->form, &request->form, ended->status, response);

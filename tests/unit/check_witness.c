@@ -113,6 +113,22 @@ START_TEST(an_earlier_version_reports_its_role)
 }
 END_TEST
 
+START_TEST(a_refusal_of_tls_1_2_is_no_outage)
+{
+	struct request_form form = {.ends_tls = true}, sent = form;
+
+	ck_assert(request_form_prefers_tls12(&form));
+	ck_assert_int_eq(request_form_learn_from_handshake(&form, &sent), OUTCOME_VOID);
+	ck_assert(!request_form_prefers_tls12(&form));
+	sent = form;
+	ck_assert_int_eq(
+	    request_form_learn_from_handshake(&form, &sent), OUTCOME_FAILED);
+	for (int i = 0; i < 10; i++)
+		ck_assert_int_eq(respond(&form, 401, BY_BACKEND), OUTCOME_ANSWERED);
+	ck_assert(request_form_prefers_tls12(&form));
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -125,6 +141,7 @@ unit_suite(void)
 	tcase_add_test(cases, a_web_ui_without_tls_is_found);
 	tcase_add_test(cases, a_redirect_of_an_earlier_template_is_no_answer);
 	tcase_add_test(cases, an_earlier_version_reports_its_role);
+	tcase_add_test(cases, a_refusal_of_tls_1_2_is_no_outage);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
