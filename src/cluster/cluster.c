@@ -128,7 +128,7 @@ cluster_closes_without_leader(
 	       (forward->found || !forward->http);
 }
 
-static bool
+bool
 ports_have(const struct ports *ports, int port)
 {
 	FOR_EACH_IN (other, ports)

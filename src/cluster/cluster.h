@@ -241,6 +241,7 @@ struct ports {
 };
 
 struct ports cluster_ports(const struct cluster *cluster, unsigned kinds);
+bool ports_have(const struct ports *ports, int port);
 void ports_add(struct ports *ports, int port);
 bool cluster_has_port(const struct cluster *cluster, unsigned kinds, int port);
 

@@ -1,6 +1,7 @@
 /*
- * Whether the host's firewall lets users in. A connection from a node proves nothing,
- * since firewalls trust the nodes, so ufw and firewalld are asked. Never changes them.
+ * What the host's firewall blocks of the traffic that this node needs. A connection
+ * from a node proves nothing about users, and before the first apply nothing listens,
+ * so ufw and firewalld are asked. That needs root. Their rules are never changed.
  */
 #ifndef CMONHA_HOST_FIREWALL_H
 #define CMONHA_HOST_FIREWALL_H
@@ -10,16 +11,18 @@
 #include "cluster/cluster.h"
 
 /*
- * For a proxy, as root. Adds a problem if all ports of users are closed, and a note if
- * some are, each with the command that opens them.
+ * Adds a problem if all ports of users are closed, and a note for any other traffic of
+ * users or nodes that is blocked, each with the commands that allow it.
  */
-void firewall_check(const struct cluster *cluster, const char *interface,
-    bool has_default_ports, json_t *findings);
+void firewall_check(const struct cluster *cluster, const struct node *self,
+    const char *interface, bool has_default_ports, json_t *findings);
 
 /*
- * Whether the list has the TCP port: "80, 10001-10010", "80/tcp 53/udp" or
- * "80,90:99/tcp".
+ * Returns {FIREWALL: COMMANDS} for each firewall that lacks rules, with one command on
+ * a line; the caller frees it. The cluster page may be closed on purpose, so its port
+ * counts only `with_page`.
  */
-bool firewall_list_has(const char *list, int port);
+json_t *firewall_list_commands(const struct cluster *cluster, const struct node *self,
+    const char *interface, bool has_default_ports, bool with_page);
 
 #endif

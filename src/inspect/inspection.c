@@ -53,10 +53,10 @@ add_what_root_sees(const struct machine *machine, const struct plan *plan,
 {
 	units_find_outdated(machine->root, findings);
 	find_failed_units(findings);
+	firewall_check(plan->cluster, plan->self, facts->interface,
+	    facts->default_ports && machine_has(machine, NFT_PROGRAM), findings);
 	if (!plan->services[SERVICE_HAPROXY])
 		return;
-	firewall_check(plan->cluster, facts->interface,
-	    facts->default_ports && machine_has(machine, NFT_PROGRAM), findings);
 	redirection_inspect(machine, facts, findings);
 	if (nftables_differs(machine))
 		finding_add(findings, "redirection", NULL,

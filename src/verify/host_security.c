@@ -6,6 +6,7 @@
 #include "base/process.h"
 #include "cluster/services.h"
 #include "host/firewall.h"
+#include "host/flows.h"
 #include "host/selinux.h"
 #include "plan/default_ports.h"
 #include "verify/verification.h"
@@ -32,7 +33,7 @@ lists(const struct text *output, const char *type, int port)
 	for (const char *at = output->data; (at = strstr(at, type));) {
 		AUTO_FREE char *line = copy_first_line(at += strlen(type));
 
-		if (strstr(line, "tcp ") && firewall_list_has(line, port))
+		if (strstr(line, "tcp ") && flow_list_has(line, port))
 			return true;
 	}
 	return false;
@@ -128,7 +129,7 @@ verify_host_security(struct verification *verification, const char *root)
 {
 	if (selinux_is_enforcing(root))
 		try_selinux(verification, root);
-	if (verification->self->roles & NODE_PROXY)
-		firewall_check(verification->cluster, verification->interface,
-		    verification->has_default_ports, verification->findings);
+	firewall_check(verification->cluster, verification->self,
+	    verification->interface, verification->has_default_ports,
+	    verification->findings);
 }

@@ -112,50 +112,13 @@ START_TEST(selinux)
 }
 END_TEST
 
-START_TEST(firewalld)
+/* check_firewall.c has the rules. */
+START_TEST(firewall_is_asked)
 {
-	stand_in_program("firewall-cmd",
-	    "case $2 in eth1) echo work ;; eth2) echo trusted ;;\n"
-	    "--zone=trusted) echo '  target: ACCEPT' ;;\n"
-	    "--zone=work) echo '  services: ssh cmonha-ui'\n"
-	    "  echo '  ports: 81/udp 10000-10002/tcp'\n"
-	    "  echo '  source-ports: 10003/tcp' ;;\n"
-	    "cmonha-ui) echo '  ports: 9201/tcp' ;; esac");
+	reported_cluster->node_count = 1;
+	stand_in_program("ufw", "echo Status: active");
 	verify_host_security(&verification, scratch);
-	expect("firewalld's zone of eth1 does not open the ports 81 10003\n");
-	verification.interface = "eth2";
-	verify_host_security(&verification, scratch);
-	expect("");
-}
-END_TEST
-
-#define UFW_CLOSES "ufw does not let users in on the ports "
-
-/* Rules as "ufw status verbose" prints them. */
-static const struct {
-	const char *policy, *rules, *finding;
-} ufw_rules[] = {
-    {"allow", "", ""},
-    {"deny", "80,443/tcp  ALLOW IN  Anywhere", UFW_CLOSES "81,10002,10003\n"},
-    {"deny", "81,10002,10003/tcp (cmonha-ui-users) ALLOW IN  Anywhere", ""},
-    {"deny", "81/udp  ALLOW IN  Anywhere\n10000:10002/tcp  LIMIT IN  Anywhere",
-	UFW_CLOSES "81,10003\n"},
-    {"deny", "Anywhere on eth1  ALLOW IN  192.168.0.0/16", ""},
-    {"deny", "Anywhere  ALLOW IN  10.0.0.96/28", UFW_CLOSES "81,10002,10003\n"},
-    {"allow", "81  DENY IN  Anywhere\n81  ALLOW IN  Anywhere", UFW_CLOSES "81\n"},
-    {"allow", "Anywhere  REJECT IN  192.0.2.7", ""},
-};
-
-START_TEST(ufw)
-{
-	AUTO_FREE char *script = format_string(
-	    "echo 'Status: active\nDefault: %s (incoming), allow (outgoing)\n\n%s'",
-	    ufw_rules[_i].policy, ufw_rules[_i].rules);
-
-	address_parse("10.0.0.101", &reported_cluster->nodes[0].address);
-	stand_in_program("ufw", script);
-	verify_host_security(&verification, scratch);
-	expect(ufw_rules[_i].finding);
+	expect("ufw does not let users in on the ports 81,10002,10003\n");
 }
 END_TEST
 
@@ -236,8 +199,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, begin, end);
 	tcase_add_loop_test(cases, selinux_module, 0, COUNT_OF(modules));
 	tcase_add_test(cases, selinux);
-	tcase_add_test(cases, firewalld);
-	tcase_add_loop_test(cases, ufw, 0, COUNT_OF(ufw_rules));
+	tcase_add_test(cases, firewall_is_asked);
 	tcase_add_test(cases, clocks);
 	tcase_add_test(cases, web_uis);
 	tcase_add_test(cases, s9s_is_compared_with_the_checks);
