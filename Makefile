@@ -140,6 +140,9 @@ install: all ## Install into /usr, below DESTDIR (default: this machine)
 	        $(DESTDIR)$(firewalldir) $(DESTDIR)$(mandir)/man5 $(DESTDIR)$(mandir)/man7 \
 	        $(DESTDIR)$(mandir)/man8
 	install -m 0755 $(TOOL) $(CHECK) $(DESTDIR)$(sbindir)
+	install -d $(DESTDIR)$(prefix)/bin
+	[ $(DESTDIR)$(prefix)/bin -ef $(DESTDIR)$(sbindir) ] || \
+	        ln -sf ../sbin/cmonha-ui ../sbin/cmonhachk $(DESTDIR)$(prefix)/bin/
 	install -m 0755 $(WATCH) $(DESTDIR)$(libexecdir)
 	install -m 0644 $(TEMPLATES) $(DESTDIR)$(datadir)/cmonha-ui/templates
 	cp -R conf/released $(DESTDIR)$(datadir)/cmonha-ui

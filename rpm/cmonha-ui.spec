@@ -251,6 +251,10 @@ exit 0
 %doc README.md NEWS.md
 %{_sbindir}/cmonha-ui
 %{_sbindir}/cmonhachk
+%if "%{_sbindir}" != "%{_bindir}"
+%{_bindir}/cmonha-ui
+%{_bindir}/cmonhachk
+%endif
 %{_libexecdir}/cmonha-ui-watch
 %{_datadir}/cmonha-ui
 %{_unitdir}/cmonha-ui*
