@@ -27,6 +27,7 @@ struct machine {
 	 * owned.
 	 */
 	const char *staged;
+	bool is_preview; /* the staged files are only tried, and no apply follows */
 };
 
 /* This machine if `root` is NULL, "" or "/". */

@@ -5,9 +5,7 @@
 
 #include "deploy/host_conf.h"
 
-#define CONF     "/etc/keepalived/keepalived.conf"
-#define ENABLED  "/etc/systemd/system/multi-user.target.wants/keepalived.service"
-#define PID_FILE "/run/keepalived.pid"
+#define ENABLED "/etc/systemd/system/multi-user.target.wants/keepalived.service"
 
 /*
  * "process" is of vrrp_track_process. The name must stand alone: who gives the path of
@@ -87,10 +85,10 @@ host_keepalived_check(
 
 	/* Enterprise Linux installs an example, and a manual setup leaves its file. */
 	if (!file_has_entry(BELOW(machine->root, ENABLED)) &&
-	    !file_has_entry(BELOW(machine->root, PID_FILE)))
+	    !file_has_entry(BELOW(machine->root, HOST_KEEPALIVED_PID_FILE)))
 		return;
 	if (regcomp(&search.by_name, BY_NAME, REG_EXTENDED) != 0)
 		return;
-	host_conf_include(&conf, CONF, problems);
+	host_conf_include(&conf, HOST_KEEPALIVED_CONF, problems);
 	regfree(&search.by_name);
 }

@@ -8,6 +8,9 @@
 
 #include "deploy/machine.h"
 
+#define HOST_KEEPALIVED_CONF     "/etc/keepalived/keepalived.conf"
+#define HOST_KEEPALIVED_PID_FILE "/run/keepalived.pid"
+
 /*
  * If keepalived.service is enabled or runs, adds a warning for each such line of its
  * configuration and of the scripts named there.

@@ -16,6 +16,7 @@
 #include "plan/vip.h"
 #include "preflight/certificate_file.h"
 #include "preflight/host_keepalived.h"
+#include "preflight/manual_setup.h"
 #include "preflight/vip_holder.h"
 #include "preflight/web_ui_ports.h"
 #include "probe/certificate.h"
@@ -52,14 +53,14 @@ place_of_port(const struct cluster *cluster, int port)
 
 static void
 check_ports(const struct cluster *cluster, enum service service,
-    const struct applied *applied, const struct trusted_users *users,
-    struct problems *problems)
+    const struct applied *applied, const struct manual_setup *manual,
+    const struct trusted_users *users, struct problems *problems)
 {
 	struct ports ports = service_ports(service, cluster);
 
 	/* The check's port has rules of its own, in check_check(). */
 	FOR_EACH_IN (port, &ports)
-		if (*port != cluster->check_port)
+		if (*port != cluster->check_port && !ports_have(&manual->ports, *port))
 			ports_check(service_address(service), *port,
 			    is_applied_port(applied, *port),
 			    place_of_port(cluster, *port), users, problem_error,
@@ -349,6 +350,7 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 	struct place at_forward = key_place(cluster, SECTION_UI, "forward");
 	struct place at_server = key_place(cluster, SECTION_CHECK, "server");
 	size_t errors = problems->errors;
+	struct manual_setup manual = {0};
 	struct trusted_users users;
 
 	trusted_users_find(&users, cluster);
@@ -356,14 +358,19 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 		check_network(machine, cluster, applied, facts, problems);
 		check_patience(plan,
 		    key_place(cluster, SECTION_CLUSTER, "lost_adverts"), problems);
-		host_keepalived_check(machine, cluster->virtual_router_id, problems);
+		manual = manual_setup_find(machine, cluster, &applied->cluster);
+		manual_setup_report(&manual, machine->is_preview, problems);
+		if (!manual.has_keepalived)
+			host_keepalived_check(
+			    machine, cluster->virtual_router_id, problems);
 		if (*cluster->certificate)
 			certificate_file_check(machine, cluster,
 			    key_place(cluster, SECTION_UI, "certificate"), problems);
 	}
 	FOR_EACH_SERVICE (service)
 		if (plan->services[service])
-			check_ports(cluster, service, applied, &users, problems);
+			check_ports(
+			    cluster, service, applied, &manual, &users, problems);
 	if (self->roles & NODE_PROXY && cluster->rpc_address &&
 	    !machine_has(machine, NFT_PROGRAM))
 		problem_warning(problems, key_place(cluster, SECTION_UI, "rpc_address"),

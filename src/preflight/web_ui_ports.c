@@ -1,6 +1,8 @@
 #include "preflight/web_ui_ports.h"
 
 #include "base/listener.h"
+#include "base/network.h"
+#include "probe/ui.h"
 #include "programs/ccmgr_server.h"
 
 /* Another web server may stand in front of ccmgr. */
@@ -17,6 +19,19 @@ leads_to_a_server(
 	return false;
 }
 
+bool
+web_ui_lacks_tls(const struct cluster *cluster, const struct node *self)
+{
+	const struct forward *first = cluster->forwards.at;
+	char location[UI_LOCATION_MAX];
+
+	return first->found && *cluster->certificate &&
+	       !listener_is_there(&self->address, UI_TLS_PORT) &&
+	       listener_is_there(&self->address, first->port) &&
+	       network_has(&self->address) &&
+	       ui_probe(&self->address, first->port, false, location) == UI_HTTP;
+}
+
 void
 web_ui_check(const struct machine *machine, const struct cluster *cluster,
     const struct node *self, struct place place, struct problems *problems)
@@ -26,8 +41,14 @@ web_ui_check(const struct machine *machine, const struct cluster *cluster,
 	bool has_certificate = *cluster->certificate;
 
 	ccmgr_server_read(machine, &server);
-	if (server.fault || !listener_is_there(&self->address, server.port))
+	if (server.fault || !listener_is_there(&self->address, server.port)) {
+		if (web_ui_lacks_tls(cluster, self))
+			problem_warning(problems, place,
+			    "users are sent to port 443, but this node serves only plain HTTP at port 80: "
+			    "if that is the web UI, write \"forward = " WEB_UI_PLAIN_FORWARD
+			    "\" in section [ui] on all nodes");
 		return;
+	}
 	if (!leads_to_a_server(cluster, self, server.http_port))
 		problem_error(problems, place,
 		    "the web UI of this node listens on port %d, to which no forward "

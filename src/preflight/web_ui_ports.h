@@ -1,5 +1,5 @@
 /*
- * Whether the forwards lead to where ccmgr listens on this node, as its own files say.
+ * Whether the forwards lead to where the web UI listens on this node.
  */
 #ifndef CMONHA_PREFLIGHT_WEB_UI_PORTS_H
 #define CMONHA_PREFLIGHT_WEB_UI_PORTS_H
@@ -12,5 +12,13 @@
  */
 void web_ui_check(const struct machine *machine, const struct cluster *cluster,
     const struct node *self, struct place place, struct problems *problems);
+
+/*
+ * Whether the cluster file sends users to port 443, as the default forward does with a
+ * certificate, although this node's web UI serves plain HTTP at port 80 alone. The
+ * forward WEB_UI_PLAIN_FORWARD then leads there.
+ */
+#define WEB_UI_PLAIN_FORWARD "81:80"
+bool web_ui_lacks_tls(const struct cluster *cluster, const struct node *self);
 
 #endif

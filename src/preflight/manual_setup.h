@@ -1,0 +1,27 @@
+/*
+ * Recognizes the vendor's manual setup while it runs: the host's own HAProxy, which
+ * asks cmonhachk for the leader, and the host's own keepalived with this cluster's
+ * virtual IP. They may have other duties too, so it is the administrator who stops
+ * them.
+ */
+#ifndef CMONHA_PREFLIGHT_MANUAL_SETUP_H
+#define CMONHA_PREFLIGHT_MANUAL_SETUP_H
+
+#include "deploy/machine.h"
+
+struct manual_setup {
+	struct ports ports; /* that its HAProxy has, and this node is going to need */
+	bool has_keepalived;
+};
+
+struct manual_setup manual_setup_find(const struct machine *machine,
+    const struct cluster *cluster, const struct cluster *applied);
+
+/*
+ * Adds one problem, with the commands that stop the setup. Its ports make that an
+ * error, except in a dry run, during which it is meant to go on serving users.
+ */
+void manual_setup_report(
+    const struct manual_setup *setup, bool is_dry_run, struct problems *problems);
+
+#endif
