@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/network.h"
 #include "base/pem_bundle.h"
 #include "cluster/browsers.h"
 #include "overview/view.h"
@@ -200,38 +201,82 @@ compare_certificates(struct verification *verification, const struct forward *fo
 	text_free(&last);
 }
 
+static bool
+has_tls(const struct cluster *cluster, const struct forward *forward)
+{
+	return forward->bytes ? forward->port == UI_TLS_PORT
+			      : !forward->http || *cluster->certificate;
+}
+
+void
+verify_pages(struct verification *verification, const struct address *vip)
+{
+	const struct cluster *cluster = verification->cluster;
+
+	FOR_EACH_IN (forward, &cluster->forwards) {
+		bool tls = has_tls(cluster, forward);
+
+		if (!browsers_use_forward(forward))
+			continue;
+		if (verification->has_default_ports &&
+		    default_ports_find(cluster).http == forward)
+			visit(verification, (struct endpoint){.address = *vip,
+						.port = tls ? UI_TLS_PORT : 80,
+						.tls = tls});
+		visit(verification,
+		    (struct endpoint){
+			.address = *vip, .port = forward->listen, .tls = tls});
+	}
+}
+
+static bool
+is_vip(const struct cluster *cluster, const struct address *address)
+{
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (address_equal(&vip->address, address))
+			return true;
+	return false;
+}
+
+/* The holder reaches any address that it has, even a mistyped one. */
+static void
+check_own_vip(struct verification *verification, const struct address *vip)
+{
+	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+
+	if (network_local_addresses(addresses) < 0 || !network_find(addresses, vip))
+		return;
+	FOR_EACH_IN (local, addresses)
+		if (!is_vip(verification->cluster, &local->prefix.address) &&
+		    prefix_contains(&local->prefix, vip))
+			return;
+	finding_add(verification->findings, "untried",
+	    "run \"cmonha-ui verify\" on another node",
+	    "%s is outside the subnets of this node, which holds it and so cannot tell whether other hosts reach it",
+	    ADDRESS_TEXT(vip));
+}
+
 void
 verify_http(struct verification *verification)
 {
 	const struct cluster *cluster = verification->cluster;
 
+	FOR_EACH_IN (vip, &cluster->vips) {
+		verify_pages(verification, &vip->address);
+		check_own_vip(verification, &vip->address);
+	}
 	FOR_EACH_IN (forward, &cluster->forwards) {
-		bool tls = forward->bytes ? forward->port == UI_TLS_PORT
-					  : !forward->http || *cluster->certificate;
-		bool is_default = verification->has_default_ports &&
-				  default_ports_find(cluster).http == forward;
-
 		if (!browsers_use_forward(forward))
 			continue;
 		if (browsers_refuse(forward->listen))
 			finding_add(verification->findings, "browser-port", NULL,
 			    BROWSERS_REFUSE, forward->listen);
-		for (size_t j = 0; j < cluster->vips.count; j++) {
-			struct address vip = cluster->vips.at[j].address;
-
-			if (is_default)
-				visit(verification, (struct endpoint){.address = vip,
-							.port = tls ? UI_TLS_PORT : 80,
-							.tls = tls});
-			visit(verification,
-			    (struct endpoint){
-				.address = vip, .port = forward->listen, .tls = tls});
+		FOR_EACH_IN (vip, &cluster->vips)
 			if (*cluster->certificate && !forward->bytes)
-				check_name(
-				    verification, &(struct endpoint){.address = vip,
-						      .port = forward->listen});
-		}
-		if (tls || forward->found)
+				check_name(verification,
+				    &(struct endpoint){.address = vip->address,
+					.port = forward->listen});
+		if (has_tls(cluster, forward) || forward->found)
 			compare_certificates(verification, forward);
 	}
 }

@@ -21,8 +21,10 @@ struct verification {
 	json_t *seen; /* sentences: what was tried, and is as it should be */
 };
 
-/* visit.c: each virtual IP, as a browser opens it; and the certificates behind it. */
+/* http.c: each virtual IP, as a browser opens it; and the certificates behind it. */
 void verify_http(struct verification *verification);
+/* This opens only the pages of one virtual IP, and does not need `answers`. */
+void verify_pages(struct verification *verification, const struct address *vip);
 
 /* other_ports.c: rpc_address, the forwards that are not for browsers, the page. */
 void verify_other_ports(struct verification *verification);
