@@ -14,6 +14,8 @@
 #include "fleet/channel.h"
 #include "fleet/conflict.h"
 #include "fleet/rehearsal.h"
+#include "fleet/sudo.h"
+#include "fleet/visit.h"
 #include "host/inspection_report.h"
 
 #define OPERATOR_LENGTH 200
@@ -128,7 +130,8 @@ check_files(struct agent *agent, const json_t *request, json_t *reply)
 	conflict_describe(
 	    agent->machine, &agent->bundle, member(request, "lineage"), &conflicts);
 	json_object_set_new(reply, "conflicts", channel_encode(&conflicts));
-	status = rehearsal_run(&agent->bundle, &apply, reply);
+	status = rehearsal_run(
+	    &agent->bundle, &apply, member_is_true(request, "dry_run"), reply);
 	if (status == 0)
 		agent->checked = json_deep_copy(request);
 	return status;
@@ -165,6 +168,14 @@ commit(struct agent *agent, const json_t *request, json_t *reply)
 	return 0;
 }
 
+static int
+visit(struct agent *agent, const json_t *request, json_t *reply)
+{
+	(void)agent;
+	visit_from_here(member_string(request, "vip"), reply);
+	return 0;
+}
+
 enum phase { GREETED, LOCKED, CHECKED, APPLIED };
 
 static const struct step {
@@ -179,6 +190,7 @@ static const struct step {
     {"apply", CHECKED, apply_files},
     {"undo", APPLIED, undo},
     {"commit", APPLIED, commit},
+    {"visit", CHECKED, visit},
 };
 
 static enum phase
@@ -273,19 +285,26 @@ redirect(struct agent *agent)
 
 /* By the addresses the command knows whom ssh has reached, before it sends a secret. */
 static json_t *
-make_greeting(void)
+make_identity(void)
 {
 	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
-	AUTO(process_result) trial =
-	    process_capture(ARGV(AGENT_PROGRAM, "version"), EXECUTE_MS);
 	json_t *list = json_array();
 
 	network_local_addresses(addresses);
 	FOR_EACH_IN (local, addresses)
 		json_array_append_new(
 		    list, json_string(ADDRESS_TEXT(&local->prefix.address)));
-	return json_pack("{s:i, s:s, s:o, s:b}", "protocol", CHANNEL_PROTOCOL,
-	    "version", CMONHA_VERSION, "addresses", list, "may_not_execute",
+	return json_pack("{s:s, s:o}", "version", CMONHA_VERSION, "addresses", list);
+}
+
+static void
+complete_greeting(json_t *identity)
+{
+	AUTO(process_result) trial =
+	    process_capture(ARGV(AGENT_PROGRAM, "version"), EXECUTE_MS);
+
+	member_set_integer(identity, "protocol", CHANNEL_PROTOCOL);
+	member_set_bool(identity, "may_not_execute",
 	    trial.end == PROCESS_NOT_STARTED && getenv("SUDO_USER"));
 }
 
@@ -299,19 +318,16 @@ agent_run(const struct machine *machine)
 		log_warnx("this hook is for \"cmonha-ui apply --cluster\" only");
 		return EX_PROTOCOL;
 	}
-	if (geteuid() != 0) {
-		execlp("sudo", "sudo", "-n", AGENT_PROGRAM, "hook", AGENT_HOOK,
-		    (char *)NULL);
-		log_warn("sudo cannot be started");
-		return EX_NOPERM;
-	}
 	/* What has begun is finished, whatever happens to the connection. */
 	signal(SIGHUP, SIG_IGN);
 	signal(SIGINT, SIG_IGN);
 	signal(SIGPIPE, SIG_IGN);
+	greeting = make_identity();
+	if (geteuid() != 0)
+		return sudo_run_agent(greeting);
 	if (redirect(&agent) < 0)
 		return EX_OSERR;
-	greeting = make_greeting();
+	complete_greeting(greeting);
 	for (bool goes_on = channel_send(&agent.channel, greeting) == 0; goes_on;)
 		goes_on = serve_request(&agent);
 	return agent.change.is_made ? undo_alone(&agent) : 0;

@@ -8,11 +8,15 @@
  *	export                  replies with this node's `files`, see bundle.h, and with
  *	                        its `lineage` including them, see deploy/lineage.h
  *	sent    {lineage}       of a host that sends the files and does not apply them
- *	check   {node, files, lineage, force}
+ *	check   {node, files, lineage, force, dry_run}
  *	                        changes nothing; replies as in rehearsal.h, and with the
  *	                        `conflicts` of conflict.h
  *	apply                   those files; after a failure, replies if it is `undone`
  *	undo, commit
+ *	visit   {vip}           after the commit; replies as in visit.h
+ *
+ * A request for sudo's password may precede the greeting; see sudo.h. It names no
+ * protocol, so a command before 0.9.0 advises installing the same version everywhere.
  *
  * If the input ends or falls silent between apply and commit, the agent undoes the
  * change, as the command does on the other nodes when it loses one.

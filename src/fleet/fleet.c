@@ -11,6 +11,8 @@
 #include "base/process.h"
 #include "fleet/agreement.h"
 #include "fleet/session.h"
+#include "fleet/ssh_route.h"
+#include "fleet/visit.h"
 #include "plan/applied.h"
 
 #define SHORT_STEP_MS 30000
@@ -49,7 +51,8 @@ struct fleet {
 	size_t count;
 	struct target *order[NODES_MAX]; /* in which they are applied */
 	size_t order_count;
-	struct text urls; /* as the last node has printed them */
+	struct text urls;       /* as the last node has printed them */
+	struct text firewalled; /* the nodes whose firewalls lack rules */
 };
 
 static volatile sig_atomic_t is_interrupted;
@@ -98,6 +101,7 @@ fleet_free(struct fleet *fleet)
 	}
 	json_decref(fleet->lineage);
 	text_free(&fleet->urls);
+	text_free(&fleet->firewalled);
 	problems_free(&fleet->warnings);
 	context_free(fleet->context);
 }
@@ -217,6 +221,10 @@ connect_all(struct fleet *fleet)
 	AUTO(text) options = {0};
 	int status = 0;
 
+	/* This comes before ssh asks for a password that root may not even have. */
+	if (ssh_route_is_under_sudo() && fleet->count > 1 && isatty(STDERR_FILENO))
+		log_info(
+		    "under sudo, ssh logs in as root; to log in as yourself, run this command without sudo");
 	FOR_EACH_IN (target, fleet) {
 		const struct node *node = target->node;
 		bool is_local =
@@ -236,7 +244,9 @@ connect_all(struct fleet *fleet)
 			    "file?\n",
 			    node->name, node->name, ADDRESS_TEXT(&node->address));
 		status = lock(fleet, target->session);
-		if (is_interrupted || (status && (is_local || target->session->pid)))
+		if (is_interrupted ||
+		    (status && (is_local || target->session->pid ||
+				   target->session->has_used_password)))
 			return is_interrupted ? check_interruption() : status;
 		if (status)
 			text_addf(&options, " --skip %s", node->name);
@@ -285,7 +295,8 @@ judge_conflicts(const struct fleet *fleet)
 		if (!conflicts.length)
 			continue;
 		text_add_item(&ahead, target->node->name);
-		fprintf(stderr, "%s: has applied what this host has never had:\n",
+		fprintf(stderr,
+		    "%s: has changes that are missing from the files on this host, and would lose them:\n",
 		    target->node->name);
 		FOR_EACH_WORD (line, conflicts.data, "\n")
 			print_foreign(stderr, line);
@@ -298,6 +309,37 @@ judge_conflicts(const struct fleet *fleet)
 	return EX_CONFIG;
 }
 
+/* The commands have no node's name before them, so that they can be pasted. */
+static void
+print_firewall_rules(struct fleet *fleet, const struct target *target)
+{
+	json_t *missing = member(target->checked, "firewalls"), *commands;
+	const char *firewall;
+
+	json_object_foreach (missing, firewall, commands) {
+		print_foreign(stderr,
+		    PATH(
+			"%s: warning: %s seems to block traffic that the cluster needs; to allow it, run on %s:",
+			target->node->name, firewall, target->node->name));
+		FOR_EACH_WORD (line,
+		    json_is_string(commands) ? json_string_value(commands) : "", "\n")
+			fprintf(stderr, "    %s%s\n",
+			    member_is_true(target->checked, "by_sudo") ? "sudo " : "",
+			    text_make_printable(line));
+	}
+	if (json_object_size(missing))
+		text_add_item(&fleet->firewalled, target->node->name);
+}
+
+static void
+recall_firewalls(const struct fleet *fleet)
+{
+	if (fleet->firewalled.length)
+		log_info(
+		    "the likely cause is the firewall of %s; its missing rules are listed above",
+		    fleet->firewalled.data);
+}
+
 static int
 check_all(struct fleet *fleet)
 {
@@ -308,9 +350,10 @@ check_all(struct fleet *fleet)
 	if (status)
 		return status;
 	FOR_EACH_IN (target, fleet) {
-		json_auto_t *request = json_pack("{s:s, s:s, s:O, s:O?, s:b}", "step",
-		    "check", "node", target->node->name, "files", files, "lineage",
-		    fleet->lineage, "force", fleet->request->skips_preflight);
+		json_auto_t *request = json_pack("{s:s, s:s, s:O, s:O?, s:b, s:b}",
+		    "step", "check", "node", target->node->name, "files", files,
+		    "lineage", fleet->lineage, "force", fleet->request->skips_preflight,
+		    "dry_run", fleet->request->dry_run);
 		int own;
 
 		if (!target->session || is_interrupted)
@@ -319,6 +362,7 @@ check_all(struct fleet *fleet)
 		    &fleet->sessions, target->session, request, LONG_STEP_MS);
 		own =
 		    report_reply(fleet, target->session, target->checked, target->told);
+		print_firewall_rules(fleet, target);
 		if (own)
 			text_add_item(&failed, target->node->name);
 		status = status ? status : own;
@@ -521,11 +565,21 @@ commit_all(struct fleet *fleet)
 	return EX_UNAVAILABLE;
 }
 
+/*
+ * A page that does not come undoes nothing: a stopped controller is not the fault of
+ * the change, and a network may admit users where it does not admit the nodes.
+ */
 static void
-print_success(const struct fleet *fleet, const struct text *holders)
+verify_and_report(struct fleet *fleet, const struct text *holders)
 {
-	printf("verified: %zu node%s the same settings; %s\n", fleet->order_count,
-	    fleet->order_count == 1 ? " has" : "s have", text_string(holders));
+	AUTO(text) faults = {0};
+	enum visit_result result =
+	    visit_all(&fleet->sessions, &fleet->context->cluster, &faults);
+
+	printf("%s: %zu node%s the same settings; %s%s\n",
+	    result == VISIT_SERVED ? "verified" : "applied", fleet->order_count,
+	    fleet->order_count == 1 ? " has" : "s have", text_string(holders),
+	    result == VISIT_SERVED ? "; another node gets the web UI there" : "");
 	FOR_EACH_IN (target, fleet)
 		if (target->standing == SKIPPED)
 			printf(
@@ -533,6 +587,13 @@ print_success(const struct fleet *fleet, const struct text *holders)
 			    target->node->name);
 	FOR_EACH_WORD (line, text_string(&fleet->urls), "\n")
 		print_foreign(stdout, line);
+	FOR_EACH_WORD (line, text_string(&faults), "\n")
+		log_info("%s", line);
+	if (result == VISIT_FAILED) {
+		recall_firewalls(fleet);
+		log_info(
+		    "the nodes keep the new configuration; \"cmonha-ui verify\" on that node looks for the cause");
+	}
 }
 
 /* Or the next run would find on the nodes what this host has never applied. */
@@ -569,19 +630,21 @@ apply_all(struct fleet *fleet)
 	works = await_agreement(fleet, &verdict);
 	if (check_interruption())
 		return undo_all(fleet, EX_TEMPFAIL);
-	if (!works)
+	if (!works) {
 		log_warnx("the verification has failed: %s", text_string(&verdict));
+		recall_firewalls(fleet);
+	}
 	if (!works && worked)
 		return undo_all(fleet, EX_UNAVAILABLE);
 	status = commit_all(fleet);
 	if (status == 0 && !works)
 		audience_report(&fleet->context->cluster);
 	if (status == 0 && works)
-		print_success(fleet, &verdict);
+		verify_and_report(fleet, &verdict);
 	else if (status == 0)
 		log_warnx(
-		    "the nodes keep the new configuration, because the cluster did not "
-		    "work before either; \"cmonha-ui verify\" looks for the cause");
+		    "the nodes keep the new configuration, because there is no working "
+		    "one to return to; \"cmonha-ui verify\" looks for the cause");
 	return works ? status : EX_UNAVAILABLE;
 }
 
@@ -606,6 +669,7 @@ fleet_apply(const struct fleet_request *request)
 	/* For ssh, and for what the operator's configuration has it run. */
 	process_restore_path();
 	status = connect_all(&fleet);
+	sessions_forget_password(&fleet.sessions);
 	if (status == 0)
 		status = check_all(&fleet);
 	if (status) {

@@ -4,6 +4,7 @@
 
 #include "base/value.h"
 #include "fleet/agent.h"
+#include "fleet/sudo.h"
 
 #define QUOTED_LINES  3
 #define QUOTED_LENGTH 300 /* of each */
@@ -17,7 +18,10 @@
 #define NO_ROOT     "cannot become root"
 #define NO_LOGIN    "ssh cannot log in"
 #define UNREACHABLE "cannot be reached"
-#define ALLOW_IT    "log in as root, or let sudo run \"" AGENT "\" without a password"
+#define ALLOW_IT    "log in as root, or let sudo run \"" AGENT "\""
+#define TYPE_IT                                                                        \
+	"type it at a terminal (the node needs cmonha-ui 0.9.0), " ALLOW_IT            \
+	" without a password"
 #define SET_ADDRESS                                                                    \
 	"if its sshd runs at another address or port, set HostName or Port for the "   \
 	"node's name in ~/.ssh/config"
@@ -48,8 +52,10 @@ static const struct cause {
     {SSH_FAILED, "", "ssh has failed", NULL, true},
     {ANY, "you must have a tty", NO_ROOT,
 	"add \"Defaults!" AGENT_PROGRAM " !requiretty\" to sudoers there", false},
-    {ANY, "a password is required", NO_ROOT, ALLOW_IT, false},
-    {ANY, "authentication is required", NO_ROOT, ALLOW_IT, false},
+    {ANY, SUDO_ASKS_AGAIN, NO_ROOT,
+	"all nodes that ask for a password must accept the same one", false},
+    {ANY, "a password is required", NO_ROOT, TYPE_IT, false},
+    {ANY, "authentication is required", NO_ROOT, TYPE_IT, false},
     {ANY, "is not allowed to", NO_ROOT, ALLOW_IT, false},
     {ANY, "is not in the sudoers file", NO_ROOT, ALLOW_IT, false},
     {EX_NOPERM, "sudo cannot be started", NO_ROOT, "log in as root, or install sudo",

@@ -6,7 +6,9 @@
 #include "apply/difference.h"
 #include "base/member.h"
 #include "fleet/channel.h"
+#include "host/firewall.h"
 #include "plan/applied.h"
+#include "plan/default_ports.h"
 
 #define GENERATED  STAGED "/generated"
 #define STAGED_PEM GENERATED "/haproxy.pem"
@@ -130,7 +132,10 @@ describe_file(const struct machine *machine, const struct bundle_file *next,
 	const struct plan_file *before =
 	    bundle_file_read_applied(next, machine, &applied) ? &applied : present;
 
-	if (next->kind >= BUNDLE_PASSWORDS) {
+	/* A whole cluster file for each new node would push the warnings off the
+	 * screen. */
+	if (next->kind >= BUNDLE_PASSWORDS ||
+	    (next->kind == BUNDLE_CLUSTER && !before->wanted && !present->wanted)) {
 		if (!bundle_file_equal(present, &next->file))
 			text_addf(text, "%s %s\n",
 			    next->kind == BUNDLE_RECEIVED ? "the received certificate"
@@ -186,9 +191,21 @@ describe(const struct context *context, const struct bundle *bundle, json_t *rep
 	return 0;
 }
 
+static void
+describe_firewalls(const struct context *context, json_t *report)
+{
+	const struct host_facts *facts = &context->facts;
+	bool is_first = !machine_has(&context->machine, CLUSTER_FILE_APPLIED);
+
+	json_object_set_new(report, "firewalls",
+	    firewall_list_commands(&context->cluster, context->self, facts->interface,
+		facts->default_ports && facts->has_nft, is_first));
+	member_set_bool(report, "by_sudo", getenv("SUDO_USER") != NULL);
+}
+
 static int
-try_staged(
-    const struct bundle *bundle, const struct apply_request *request, json_t *report)
+try_staged(const struct bundle *bundle, const struct apply_request *request,
+    bool is_preview, json_t *report)
 {
 	AUTO_CONTEXT *context = context_create(&(struct inputs){
 	    .config = STAGED CLUSTER_FILE, .node = request->inputs.node});
@@ -197,9 +214,11 @@ try_staged(
 	if (status)
 		return status;
 	context->machine.staged = STAGED;
+	context->machine.is_preview = is_preview;
 	status = context_plan(context, context->self, FOR_APPLY);
 	if (status)
 		return status;
+	describe_firewalls(context, report);
 	if (stage_certificate(bundle, &context->cluster) < 0)
 		return EX_CONFIG;
 	if (context->machine.services && !request->skips_preflight)
@@ -211,11 +230,12 @@ try_staged(
 }
 
 int
-rehearsal_run(
-    const struct bundle *bundle, const struct apply_request *request, json_t *report)
+rehearsal_run(const struct bundle *bundle, const struct apply_request *request,
+    bool is_preview, json_t *report)
 {
-	int status =
-	    stage(bundle) < 0 ? EX_CANTCREAT : try_staged(bundle, request, report);
+	int status = stage(bundle) < 0
+			 ? EX_CANTCREAT
+			 : try_staged(bundle, request, is_preview, report);
 
 	file_remove_tree(STAGED);
 	return status;

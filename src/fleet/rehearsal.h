@@ -17,9 +17,13 @@
  *	is_active    this node has a virtual IP now
  *	copied       the names of the files that would be written
  *	differences  for people, encoded by channel_encode(); empty if there are none
+ *	firewalls    the commands for the rules that they lack, see host/firewall.h
+ *	by_sudo      the operator needs sudo for those commands
+ *
+ * With `is_preview` no apply follows, so the manual setup may still be running.
  */
-int rehearsal_run(
-    const struct bundle *bundle, const struct apply_request *request, json_t *report);
+int rehearsal_run(const struct bundle *bundle, const struct apply_request *request,
+    bool is_preview, json_t *report);
 
 /* Appends the messages with the paths that the files would have, not the staged ones.
  */

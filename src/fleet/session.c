@@ -2,14 +2,18 @@
 
 #include <sys/socket.h>
 
+#include "base/file.h"
 #include "base/member.h"
+#include "base/pem_bundle.h"
 #include "base/process.h"
 #include "fleet/agent.h"
+#include "fleet/prompt.h"
 #include "fleet/refusal.h"
 #include "fleet/ssh_route.h"
 
 /* A person may be asked for a passphrase, or about a host key. */
 #define LOGIN_MS   120000
+#define TYPING_MS  200 /* between two looks for Ctrl-C */
 #define CLOSE_MS   3000
 #define SAID_LIMIT (16 * 1024)
 
@@ -113,7 +117,8 @@ static char *
 judge_greeting(
     const json_t *greeting, const struct node *node, const struct ssh_route *route)
 {
-	if (member_integer(greeting, "protocol") != CHANNEL_PROTOCOL)
+	if (member_integer(greeting, "protocol") != CHANNEL_PROTOCOL &&
+	    !member(greeting, "password_of"))
 		return text_make_printable(format_string(
 		    "its cmonha-ui %.20s cannot work with this one, " CMONHA_VERSION
 		    "; install the same version on all nodes",
@@ -146,10 +151,73 @@ explain_silence(struct session *session, const struct ssh_route *route, int erro
 	return refusal_explain(&(struct refusal){.route = route,
 	    .status = status,
 	    .has_timed_out = error == ETIMEDOUT,
-	    .is_under_sudo = route && getuid() == 0 && getenv("SUDO_USER") &&
-			     !streq(getenv("SUDO_USER"), "root"),
+	    .is_under_sudo = route && ssh_route_is_under_sudo(),
 	    .errors = &session->said,
 	    .output = &channel->other});
+}
+
+/* False if there is no terminal to ask at. The password may stay empty all the same. */
+static bool
+ask_operator(struct sessions *sessions, const char *account, const char *name)
+{
+	clock_ms_t deadline = clock_now() + LOGIN_MS;
+	struct prompt prompt;
+
+	if (!prompt_open(&prompt,
+		text_make_printable(PATH(
+		    "[sudo] password for %.64s on %s and the other nodes: ", account,
+		    name))))
+		return false;
+	while (!*sessions->is_interrupted && clock_left(deadline) > 0 &&
+	       !prompt_read(&prompt, clock_now() + TYPING_MS, &sessions->password))
+		sessions_pulse(sessions);
+	prompt_close(&prompt);
+	return true;
+}
+
+/* Answers sudo's prompt, once in a session. False if there is no password to send. */
+static bool
+send_password(struct sessions *sessions, struct session *session, const char *account)
+{
+	json_auto_t *answer = NULL;
+
+	if (session->has_used_password ||
+	    (!sessions->password.length &&
+		!ask_operator(sessions, account, session->name)))
+		return false;
+	session->has_used_password = true;
+	if (!sessions->password.length || *sessions->is_interrupted)
+		return false;
+	answer = json_pack("{s:o}", "password", channel_encode(&sessions->password));
+	return channel_send(&session->channel, answer) == 0;
+}
+
+/* Returns as judge_greeting(). A host without the node's address gets no password. */
+static char *
+await_greeting(struct sessions *sessions, struct session *session,
+    const struct node *node, const struct ssh_route *route)
+{
+	for (;;) {
+		json_auto_t *greeting = await(sessions, session, LOGIN_MS, true);
+		char *fault;
+
+		if (!greeting)
+			return explain_silence(session, route, errno);
+		fault = judge_greeting(greeting, node, route);
+		session->is_misled |= route && member(greeting, "addresses") &&
+				      !has_address(greeting, node);
+		if (fault)
+			disconnect(session, CLOSE_MS);
+		if (fault || !member(greeting, "password_of"))
+			return fault;
+		if (send_password(
+			sessions, session, member_string(greeting, "password_of")))
+			continue;
+		if (!session->has_used_password || sessions->password.length)
+			return explain_silence(session, route, EPIPE);
+		disconnect(session, CLOSE_MS);
+		return copy_string("cannot become root, because no password was typed");
+	}
 }
 
 /* By that route, or without one on this host. Returns as judge_greeting(). */
@@ -157,9 +225,7 @@ static char *
 log_in(struct sessions *sessions, struct session *session, const struct node *node,
     const struct ssh_route *route)
 {
-	json_auto_t *greeting = NULL;
 	struct process_peer peer;
-	char *fault;
 
 	if ((route ? ssh_route_connect(route, &peer)
 		   : process_connect(
@@ -175,15 +241,7 @@ log_in(struct sessions *sessions, struct session *session, const struct node *no
 	session->pid = peer.pid;
 	session->errors = peer.errors;
 	session->channel = channel_open(peer.socket, peer.socket);
-	greeting = await(sessions, session, LOGIN_MS, true);
-	if (!greeting)
-		return explain_silence(session, route, errno);
-	fault = judge_greeting(greeting, node, route);
-	session->is_misled |=
-	    route && member(greeting, "addresses") && !has_address(greeting, node);
-	if (fault)
-		disconnect(session, CLOSE_MS);
-	return fault;
+	return await_greeting(sessions, session, node, route);
 }
 
 struct session *
@@ -206,13 +264,20 @@ session_open(struct sessions *sessions, const char *name, const struct node *nod
 			return session;
 		if (!faults.length)
 			text_addf(&faults, "%s", fault);
-		else if (!routes.at[0].is_chosen && !streq(faults.data, fault))
+		else if ((!routes.at[0].is_chosen || session->has_used_password) &&
+			 !streq(faults.data, fault))
 			text_addf(&faults, "\n%s: by its address: %s", name, fault);
-		if (*sessions->is_interrupted)
+		if (*sessions->is_interrupted || session->has_used_password)
 			break;
 	}
 	session->fault = copy_string(text_string(&faults));
 	return session;
+}
+
+void
+sessions_forget_password(struct sessions *sessions)
+{
+	pem_free_secret(&sessions->password);
 }
 
 json_t *

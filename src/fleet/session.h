@@ -14,7 +14,8 @@ struct session {
 	const char *name; /* of the node, for messages; not owned */
 	bool is_remote;   /* by ssh */
 	bool is_misled;   /* ssh by that name has reached a host without its address */
-	pid_t pid;        /* 0: not connected */
+	bool has_used_password; /* the operator was asked for it, or sudo has got it */
+	pid_t pid;              /* 0: not connected */
 	struct channel channel;
 	int errors;       /* the child's standard error */
 	struct text said; /* there */
@@ -26,14 +27,20 @@ struct sessions {
 	struct session at[NODES_MAX + 1];
 	size_t count;
 	volatile sig_atomic_t *is_interrupted; /* ends the wait for a login */
+	struct text password; /* for sudo; empty until a node asks for it */
 };
 
 /*
  * Logs in to the node, or starts the agent here if `node` is NULL, and waits for its
- * greeting. Never NULL: after a failure the session has a fault.
+ * greeting. Never NULL: after a failure the session has a fault. If it has used
+ * the password too, the caller opens no other, since each refusal counts towards
+ * locking the account.
  */
 struct session *
 session_open(struct sessions *sessions, const char *name, const struct node *node);
+
+/* To be called when all sessions are open. */
+void sessions_forget_password(struct sessions *sessions);
 
 /* The reply, for json_decref(); or NULL, and the session has a fault. */
 json_t *session_ask(struct sessions *sessions, struct session *session,

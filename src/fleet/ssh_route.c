@@ -76,6 +76,14 @@ ssh_routes_find(const struct node *node, struct ssh_routes *routes)
 	}
 }
 
+bool
+ssh_route_is_under_sudo(void)
+{
+	const char *user = getenv("SUDO_USER");
+
+	return getuid() == 0 && user && !streq(user, "root");
+}
+
 int
 ssh_route_connect(const struct ssh_route *route, struct process_peer *peer)
 {

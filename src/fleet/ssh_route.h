@@ -28,6 +28,9 @@ struct ssh_routes {
  */
 void ssh_routes_find(const struct node *node, struct ssh_routes *routes);
 
+/* Whether ssh would use the keys of root, although the operator is another user. */
+bool ssh_route_is_under_sudo(void);
+
 /* Starts the agent there. Returns as process_connect(). */
 int ssh_route_connect(const struct ssh_route *route, struct process_peer *peer);
 

@@ -41,7 +41,8 @@ says out '"status":76'
 
 exits 0 cc1 cmonha-ui apply --cluster --skip cc2 --skip cc3
 says out 'cc1: copied stats.passwords; '
-says out "verified: 1 node has the same settings; cc1 has the virtual IP $VIP"
+says out "applied: 1 node has the same settings; cc1 has the virtual IP $VIP"
+says err "no other node could ask for a page at $VIP"
 is "cc1 has the virtual IP" holds cc1
 
 printf 'admin only\n' | put cc1 /etc/cmonha-ui/stats.passwords

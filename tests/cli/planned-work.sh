@@ -28,6 +28,7 @@ habit delay=2000
 types cc1 ". /run/readme"
 says out '    /etc/cmonha-ui/certificate.pem'
 says out 'cc3: copied cluster.conf, stats.passwords, certificate.pem; '
+says out 'verified: 3 nodes'
 lacks err 'ssh cc'
 types cc1 "$(tail -n 1 readme)"
 says out 'verify: OK'

@@ -274,7 +274,7 @@ operator_with_sudo() {
 	done
 	node_exec "$SOURCE" sed -i "s/^$ACTIVE,[^ ]*/alias/" /home/alice/.ssh/known_hosts
 	printf 'Host %s\nHostName %s\nHostKeyAlias alias\n' "$ACTIVE" "$(node_address "$ACTIVE")" | node_exec "$SOURCE" sh -c 'cat >/home/alice/.ssh/config'
-	exits 69 "$SOURCE" runuser -u alice -- cmonha-ui apply --cluster
+	exits 69 "$SOURCE" setsid -w runuser -u alice -- cmonha-ui apply --cluster
 	said "^$OTHER: cannot become root .*password is required" "add --skip $OTHER\$"
 	node_exec "$OTHER" sh -c 'cat >/etc/sudoers.d/alice' <<<"$rule"
 	exits 0 "$SOURCE" runuser -u alice -- cmonha-ui apply --cluster
