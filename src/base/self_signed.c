@@ -95,3 +95,20 @@ self_signed_make(const char *const *names, size_t count, int days, struct text *
 	return log_warnx("OpenSSL cannot make a certificate: %s",
 	    reason ? reason : "no reason given");
 }
+
+bool
+self_signed_is_own(X509 *certificate, int days)
+{
+	BIGNUM *serial = ASN1_INTEGER_to_BN(X509_get0_serialNumber(certificate), NULL);
+	bool has_serial = serial && BN_num_bits(serial) == SERIAL_BITS;
+	int valid_days, seconds;
+
+	BN_free(serial);
+	return has_serial && X509_self_signed(certificate, 1) == 1 &&
+	       X509_get_signature_nid(certificate) == NID_ecdsa_with_SHA256 &&
+	       X509_NAME_entry_count(X509_get_subject_name(certificate)) == 1 &&
+	       X509_get_ext_by_NID(certificate, NID_subject_alt_name, -1) == 0 &&
+	       ASN1_TIME_diff(&valid_days, &seconds, X509_get0_notBefore(certificate),
+		   X509_get0_notAfter(certificate)) &&
+	       valid_days == days;
+}

@@ -3,6 +3,8 @@
 #ifndef CMONHA_BASE_SELF_SIGNED_H
 #define CMONHA_BASE_SELF_SIGNED_H
 
+#include <openssl/x509.h>
+
 #include "base/text.h"
 
 /*
@@ -12,5 +14,8 @@
  */
 int
 self_signed_make(const char *const *names, size_t count, int days, struct text *pem);
+
+/* Whether the certificate has all the traits of one that was made here for `days`. */
+bool self_signed_is_own(X509 *certificate, int days);
 
 #endif

@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "base/paths.h"
 #include "cli/command.h"
+#include "deploy/lineage.h"
 #include "probe/certificate.h"
 
 #define SELF_SIGNED "self-signed"
@@ -87,12 +88,51 @@ validate(struct first_certificate *first, const struct cluster *cluster)
 	log_warnx("%s", text_string(&first->found.why));
 	if (first->is_self_signed)
 		log_warnx(
-		    "init replaces no certificate: to get a new one, move %s away",
+		    "init does not replace this file: to get a new certificate, move %s away",
 		    first->path);
 	else
 		log_warnx(
 		    "a private key in another file is named by --set ui.key=FILE");
 	return EX_CONFIG;
+}
+
+static bool
+covers(X509 *certificate, const char *name)
+{
+	return X509_check_ip_asc(certificate, name, 0) == 1 ||
+	       X509_check_host(certificate, name, 0, 0, NULL) == 1;
+}
+
+/* Browsers may trust a certificate that this host has served, or has sent to the nodes.
+ */
+static bool
+may_have_been_applied(const struct text *pem)
+{
+	const struct machine machine = {.root = ""};
+	json_auto_t *past = NULL, *present = NULL;
+
+	/* Only root can read the records. */
+	if (geteuid() != 0)
+		return file_exists(LINEAGE_FILE) || file_exists(CLUSTER_FILE_APPLIED);
+	past = lineage_read(&machine);
+	present = lineage_observe(&machine);
+	return lineage_has(past, LINEAGE_CERTIFICATE, pem) ||
+	       lineage_has(present, LINEAGE_CERTIFICATE, pem);
+}
+
+/* Whether the file is left over from an init with other addresses or names. */
+static bool
+is_leftover(const struct first_certificate *first)
+{
+	bool fits = true;
+	struct stat status;
+
+	for (size_t i = 0; i < first->names.count; i++)
+		fits &= covers(first->found.leaf, first->names.at[i]);
+	return !fits && first->found.file_count == 1 &&
+	       lstat(first->path, &status) == 0 && S_ISREG(status.st_mode) &&
+	       server_names_have_certified(first->found.leaf) &&
+	       !may_have_been_applied(&first->found.pem);
 }
 
 int
@@ -102,23 +142,23 @@ first_certificate_provide(
 	if (!first->path)
 		return 0;
 	server_names_add_vips(&first->names, cluster);
-	if (!first->is_self_signed || file_has_entry(first->path))
-		return validate(first, cluster);
+	if (!first->is_self_signed || file_has_entry(first->path)) {
+		int status = validate(first, cluster);
+
+		if (status || !first->is_self_signed || !is_leftover(first))
+			return status;
+		first->is_replaced = true;
+	}
 	return server_names_certify(&first->names, first->path);
 }
 
 void
 first_certificate_withdraw(const struct first_certificate *first)
 {
-	if (first->is_self_signed && !first->found.leaf)
+	if (first->is_replaced)
+		file_replace(first->path, &first->found.pem, 0600);
+	else if (first->is_self_signed && !first->found.leaf)
 		file_remove(first->path);
-}
-
-static bool
-covers(X509 *certificate, const char *name)
-{
-	return X509_check_ip_asc(certificate, name, 0) == 1 ||
-	       X509_check_host(certificate, name, 0, 0, NULL) == 1;
 }
 
 void
@@ -129,7 +169,10 @@ first_certificate_print(const struct first_certificate *first)
 	AUTO(text) list = {0}, lacking = {0};
 	char end[CLOCK_STAMP_MAX];
 
-	if (!leaf) {
+	if (first->is_replaced)
+		puts(
+		    "The previous certificate was made for other addresses or names, and was never\napplied on this host, so it is replaced.");
+	if (!leaf || first->is_replaced) {
 		server_names_print_certified(&first->names, first->path);
 		return;
 	}

@@ -1,6 +1,7 @@
 /*
  * What `init --certificate` does besides writing the cluster file: it validates the
  * administrator's certificate, or makes a self-signed one unless there is one already.
+ * It replaces only its own, if that lacks a name and was never applied.
  */
 #ifndef CMONHA_CLI_FIRST_CERTIFICATE_H
 #define CMONHA_CLI_FIRST_CERTIFICATE_H
@@ -13,6 +14,7 @@ struct first_certificate {
 	char *setting; /* the value of the key "certificate" */
 	char *path;    /* of the file on this host */
 	bool is_self_signed;
+	bool is_replaced;                /* the file no longer has what was found */
 	struct server_names names;       /* that a self-signed one is to have */
 	struct certificate_source found; /* without a leaf if the file is a new one */
 };
@@ -29,7 +31,7 @@ int first_certificate_parse(
 int first_certificate_provide(
     struct first_certificate *first, const struct cluster *cluster);
 
-/* Deletes the file if that has written it. */
+/* Undoes what that has written. */
 void first_certificate_withdraw(const struct first_certificate *first);
 
 /* Says which certificate the cluster has got, and which names that lacks. */

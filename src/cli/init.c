@@ -1,3 +1,4 @@
+#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
 #include <sysexits.h>
@@ -9,6 +10,9 @@
 #include "cluster/cluster.h"
 #include "cluster/correction.h"
 #include "cluster/skeleton.h"
+#include "fleet/ssh_route.h"
+#include "preflight/web_ui_ports.h"
+#include "programs/ccmgr_server.h"
 
 static const char *
 add_setting(
@@ -40,15 +44,50 @@ join(const struct values *values, struct text *list)
 		text_addf(list, "%s%s", i ? ", " : "", values->at[i]);
 }
 
+/* The file does not exist yet, so its problems are named without a place in it. */
+static void
+print_problems(const struct problems *problems)
+{
+	FOR_EACH_WORD (line, text_string(&problems->lines), "\n")
+		log_warnx("init: %s", line + strspn(line, ":0123456789 "));
+}
+
+/* Only a node can tell. A ccmgr that is installed speaks TLS once it is started. */
+static bool
+needs_plain_forward(const struct text *file, struct cluster *cluster)
+{
+	AUTO(problems) ignored = {.file = ""};
+
+	if (cluster_parse(file, cluster, &ignored) < 0 || file_exists(CCMGR_FILE))
+		return false;
+	FOR_EACH_NODE (node, cluster)
+		if (web_ui_lacks_tls(cluster, node))
+			return true;
+	return false;
+}
+
+static bool
+lacks_permission(const char *path)
+{
+	return geteuid() != 0 && access(dirname(PATH("%s", path)), W_OK) < 0 &&
+	       errno == EACCES;
+}
+
 /* Writes the file only if `check` would accept it, and its certificate can be used. */
 static int
 write_valid(const struct text *file, const char *path, struct cluster *cluster,
     struct first_certificate *certificate)
 {
-	struct problems problems = {.file = path};
+	AUTO(problems) problems = {.file = ""};
 	int status = cluster_parse(file, cluster, &problems) < 0 ? EX_CONFIG : 0;
 
-	problems_print(&problems);
+	print_problems(&problems);
+	if (status == 0 && lacks_permission(path)) {
+		log_warnx(
+		    "%s: you may not write to its directory; run this command with sudo",
+		    path);
+		return EX_CANTCREAT;
+	}
 	if (status == 0) {
 		file_make_parents(path);
 		status = first_certificate_provide(certificate, cluster);
@@ -142,8 +181,8 @@ print_outcome(const char *path, const struct cluster *cluster,
 		puts(
 		    "With ClusterControl 2.4 or later, follow = yes keeps users logged in when "
 		    "the leader\nchanges, but the SSH console then works only in the leader's "
-		    "own web UI;\n--set ui.follow=no keeps the console instead. Earlier "
-		    "versions ask for a new login.");
+		    "own web UI;\nto keep the console instead, write follow = no in the "
+		    "cluster file. Earlier\nversions of ClusterControl ask for a new login.");
 	if (certificate->setting) {
 		fputs(cluster->follow ? "\n" : "", stdout);
 		first_certificate_print(certificate);
@@ -153,6 +192,9 @@ print_outcome(const char *path, const struct cluster *cluster,
 	    streq(path, CLUSTER_FILE)
 		? "run \"cmonha-ui apply --cluster\" to apply it to all nodes"
 		: "copy it to every node and run \"cmonha-ui apply\" there");
+	if (streq(path, CLUSTER_FILE) && ssh_route_is_under_sudo())
+		puts(
+		    "Type that command without sudo: it uses your own ssh, and runs sudo itself.");
 	if (certificate->setting)
 		print_copying(path, cluster, certificate);
 }
@@ -167,6 +209,7 @@ command_init(const struct arguments *arguments)
 	AUTO(text) vips = {0}, nodes = {0}, file = {0};
 	AUTO_FREE struct cluster *cluster = allocate(sizeof(*cluster));
 	const char *reason;
+	bool is_plain;
 	int status = arguments->certificate ? first_certificate_parse(&certificate,
 						  arguments->certificate, path)
 					    : 0;
@@ -186,8 +229,20 @@ command_init(const struct arguments *arguments)
 		return EX_CANTCREAT;
 	}
 	reason = skeleton_write(&skeleton, &file);
+	is_plain = !reason && needs_plain_forward(&file, cluster);
+	if (is_plain) {
+		text_clear(&file);
+		reason = add_setting(&skeleton, "ui", "forward", WEB_UI_PLAIN_FORWARD);
+		reason = reason ? reason : skeleton_write(&skeleton, &file);
+	}
 	status = reason ? refuse(&skeleton, reason)
 			: write_valid(&file, path, cluster, &certificate);
+	if (status == 0 && is_plain && !arguments->quiet)
+		puts(
+		    "The web UI of this node listens on port 80 alone, so the cluster file has\n"
+		    "\"forward = " WEB_UI_PLAIN_FORWARD
+		    "\". Users get HTTPS, but their requests travel between the nodes\n"
+		    "as plain HTTP. Delete that line when the web UIs have TLS at port 443.\n");
 	if (status == 0 && !arguments->quiet)
 		print_outcome(path, cluster, &certificate);
 	return status;

@@ -158,15 +158,26 @@ server_names_certify(const struct server_names *names, const char *path)
 	return file_replace(path, &pem, 0600) < 0 ? EX_CANTCREAT : 0;
 }
 
+bool
+server_names_have_certified(X509 *certificate)
+{
+	return self_signed_is_own(certificate, VALID_DAYS);
+}
+
 void
 server_names_print_certified(const struct server_names *names, const char *path)
 {
 	AUTO(text) list = {0};
+	bool has_dns_name = false;
 
 	server_names_list(names, NULL, &list);
 	printf("Wrote %s: a private key and a self-signed certificate\n"
-	       "for %s, valid for %d days.\n"
-	       "A browser that has met a valid certificate under a DNS name refuses a\n"
-	       "self-signed one under that name (HSTS).\n",
+	       "for %s, valid for %d days.\n",
 	    path, text_string(&list), VALID_DAYS);
+	for (size_t i = 0; i < names->count; i++)
+		has_dns_name |= is_dns_name(names->at[i]);
+	if (has_dns_name)
+		puts(
+		    "If one of these DNS names has had a trusted certificate before, browsers that\n"
+		    "have visited it refuse the self-signed one (HSTS).");
 }

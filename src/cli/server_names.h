@@ -43,4 +43,7 @@ int server_names_certify(const struct server_names *names, const char *path);
 /* Says that this was done. */
 void server_names_print_certified(const struct server_names *names, const char *path);
 
+/* Whether server_names_certify() has made it, on whichever host. */
+bool server_names_have_certified(X509 *certificate);
+
 #endif

@@ -31,6 +31,8 @@ same new/made/cluster.conf kept.conf
 expect 78 init --vip 10.0.0.101 --node cc1=10.0.0.101,cc2=10.0.0.102 --config other.conf
 says err 'is the address of node cc1'
 absent other.conf
+expect 78 init --vip 10.0.0.200 --node cc1=cc1.example.com --config other.conf
+says err 'init: [node cc1] address: "cc1.example.com" is not an IPv4 or IPv6 address'
 expect 64 init --config other.conf
 says err 'init: --vip is required'
 expect 64 init --vip 10.0.0.200 --config other.conf
@@ -65,20 +67,34 @@ mode safe/certificate.pem 600
 for address in 10.0.0.200 10.0.0.201; do is "it is valid for $address" is_valid_for -verify_ip $address; done
 for name in cc.example.com cc; do is "it is valid for $name" is_valid_for -verify_hostname $name; done
 
-# One that exists is never replaced, whether or not it fits.
+# One that fits is kept.
 cp safe/certificate.pem made.pem
 expect 73 init "$@" --config safe/cluster.conf --certificate self-signed
 expect 0 init "$@" --config safe/cluster.conf --certificate self-signed --force --set ui.shared_login=no
 says out 'Kept the existing safe/certificate.pem'
 lacks out 'does not cover'
 has_line safe/cluster.conf 'shared_login = no'
+same safe/certificate.pem made.pem
+
+# One that does not fit is replaced if init has made it, but not by an init that fails.
+mkdir safe/directory
+expect 73 init "$@" --vip 10.0.0.202 --config safe/directory --certificate self-signed --force
+same safe/certificate.pem made.pem
+rmdir safe/directory
+expect 0 init "$@" --vip 10.0.0.202 --config safe/cluster.conf --certificate self-signed --force
+says out 'so it is replaced'
+lacks out HSTS
+is "it is valid for the corrected address" is_valid_for -verify_ip 10.0.0.202
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=cc -days 825 -addext subjectAltName=DNS:cc,IP:10.0.0.200 \
+	-keyout - >made.pem 2>err
+cp made.pem safe/certificate.pem
 expect 0 init "$@" --vip 10.0.0.202 --config safe/cluster.conf --certificate self-signed:cc,new.example.com --force
 says out 'It does not cover new.example.com, 10.0.0.202;'
 same safe/certificate.pem made.pem
 rm safe/cluster.conf
 echo damaged >safe/certificate.pem
 expect 78 init "$@" --config safe/cluster.conf --certificate self-signed --force
-says err 'init replaces no certificate'
+says err 'init does not replace this file'
 has_line safe/certificate.pem damaged
 absent safe/cluster.conf
 ln -sf nowhere safe/certificate.pem
