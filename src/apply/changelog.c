@@ -126,6 +126,24 @@ add_key(struct text *words, const char *name, const json_t *before, const json_t
 		    words, PATH("node %s %s", node, is_there ? "added" : "removed"));
 }
 
+/* Whether the nodes that both files have are in another order, which sets priorities.
+ */
+static bool
+has_reordered_nodes(json_t *before, json_t *after)
+{
+	AUTO(text) first = {0}, second = {0};
+	const char *name;
+	json_t *value;
+
+	json_object_foreach (before, name, value)
+		if (ends_with(name, "] address") && json_object_get(after, name))
+			text_add_item(&first, name);
+	json_object_foreach (after, name, value)
+		if (ends_with(name, "] address") && json_object_get(before, name))
+			text_add_item(&second, name);
+	return !text_equal(&first, &second);
+}
+
 static void
 add_changed_keys(
     const struct plan *earlier, const struct plan *later, struct text *words)
@@ -137,6 +155,8 @@ add_changed_keys(
 
 	json_object_foreach (changed, name, value)
 		add_key(words, name, before, after);
+	if (has_reordered_nodes(before, after))
+		text_add_item(words, "order of the nodes");
 }
 
 /* A change of the cluster file's bytes changes the checksum in most of the others. */
