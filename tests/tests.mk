@@ -103,7 +103,7 @@ check-changes: ## Every kind of change of the cluster file, node by node, in the
 check-cluster: ## apply --cluster over real ssh, in the lab: a connection lost at each step, two operators at once, slow controllers
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/lab/end-to-end $(DEB) cluster-failures' \
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) cluster-failures' 'tests/lab/end-to-end $(DEB) web-ui-first-apply migration' \
 		'env LAB_SIM_OPTIONS=--habit=delay=2000 tests/lab/end-to-end $(DEB) web-ui-readme'
 
 check-partial: ## A node that runs but does not serve, in the lab: blocked ports, a lost route, lost frames, a hung HAProxy
