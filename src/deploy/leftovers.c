@@ -30,7 +30,7 @@ discard_below(const struct machine *machine, const char *directory)
 }
 
 static void
-discard_rehearsal(const struct machine *machine)
+discard_dry_run(const struct machine *machine)
 {
 	const char *path = BELOW(machine->root, STAGED);
 	AUTO_CLOSE int lock = -1;
@@ -56,7 +56,7 @@ leftovers_discard(const struct machine *machine, const struct cluster *cluster)
 {
 	discard_below(machine, CONFIG_DIRECTORY);
 	discard_below(machine, STATE_DIRECTORY);
-	discard_rehearsal(machine);
+	discard_dry_run(machine);
 	discard_below(machine, RUNTIME_DIRECTORY);
 	/* "cmonha-ui certificate" writes the file wherever the cluster file has it. */
 	if (*cluster->certificate)

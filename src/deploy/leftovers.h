@@ -7,7 +7,7 @@
 
 #include "deploy/machine.h"
 
-/* Where `apply --cluster` tries the files that it has brought: fleet/rehearsal.h. */
+/* Where `apply --cluster` tries the files that it has brought: fleet/dry_run.h. */
 #define STAGED RUNTIME_DIRECTORY "/staged"
 /* Held meanwhile. Not the machine's lock, which automatic applies need in that time. */
 #define CLUSTER_LOCK RUNTIME_DIRECTORY "/cluster.lock"

@@ -13,7 +13,7 @@
 #include "fleet/change.h"
 #include "fleet/channel.h"
 #include "fleet/conflict.h"
-#include "fleet/rehearsal.h"
+#include "fleet/dry_run.h"
 #include "fleet/sudo.h"
 #include "fleet/visit.h"
 #include "host/inspection_report.h"
@@ -130,7 +130,7 @@ check_files(struct agent *agent, const json_t *request, json_t *reply)
 	conflict_describe(
 	    agent->machine, &agent->bundle, member(request, "lineage"), &conflicts);
 	json_object_set_new(reply, "conflicts", channel_encode(&conflicts));
-	status = rehearsal_run(
+	status = dry_run_try(
 	    &agent->bundle, &apply, member_is_true(request, "dry_run"), reply);
 	if (status == 0)
 		agent->checked = json_deep_copy(request);
@@ -227,7 +227,7 @@ collect_output(FILE *stream)
 	file_read_descriptor(fd, FILE_LIMIT, &printed);
 	if (ftruncate(fd, 0) == 0)
 		lseek(fd, 0, SEEK_SET);
-	rehearsal_hide_directory(&printed, &shown);
+	dry_run_hide_directory(&printed, &shown);
 	return channel_encode(&shown);
 }
 

@@ -9,7 +9,7 @@
  *	                        its `lineage` including them, see deploy/lineage.h
  *	sent    {lineage}       of a host that sends the files and does not apply them
  *	check   {node, files, lineage, force, dry_run}
- *	                        changes nothing; replies as in rehearsal.h, and with the
+ *	                        changes nothing; replies as in dry_run.h, and with the
  *	                        `conflicts` of conflict.h
  *	apply                   those files; after a failure, replies if it is `undone`
  *	undo, commit

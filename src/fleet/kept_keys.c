@@ -4,7 +4,7 @@
 
 #include "base/pem_bundle.h"
 #include "fleet/change.h"
-#include "fleet/rehearsal.h"
+#include "fleet/dry_run.h"
 
 #define OPEN_DIRECTORIES 4
 

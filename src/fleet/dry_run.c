@@ -1,4 +1,4 @@
-#include "fleet/rehearsal.h"
+#include "fleet/dry_run.h"
 
 #include <stdio.h>
 #include <sysexits.h>
@@ -43,7 +43,7 @@ add_replaced(const struct text *text, const struct renaming *renamings, size_t c
 }
 
 void
-rehearsal_hide_directory(const struct text *messages, struct text *shown)
+dry_run_hide_directory(const struct text *messages, struct text *shown)
 {
 	static const struct renaming paths[] = {{GENERATED "/", ""}, {STAGED "/", "/"}};
 
@@ -230,7 +230,7 @@ try_staged(const struct bundle *bundle, const struct apply_request *request,
 }
 
 int
-rehearsal_run(const struct bundle *bundle, const struct apply_request *request,
+dry_run_try(const struct bundle *bundle, const struct apply_request *request,
     bool is_preview, json_t *report)
 {
 	int status = stage(bundle) < 0

@@ -3,8 +3,8 @@
  * installing them: they are written to a directory below /run that only root can enter,
  * and the plan, the preflight and the validators read them there.
  */
-#ifndef CMONHA_FLEET_REHEARSAL_H
-#define CMONHA_FLEET_REHEARSAL_H
+#ifndef CMONHA_FLEET_DRY_RUN_H
+#define CMONHA_FLEET_DRY_RUN_H
 
 #include "apply/apply.h"
 #include "deploy/leftovers.h"
@@ -22,11 +22,11 @@
  *
  * With `is_preview` no apply follows, so the manual setup may still be running.
  */
-int rehearsal_run(const struct bundle *bundle, const struct apply_request *request,
+int dry_run_try(const struct bundle *bundle, const struct apply_request *request,
     bool is_preview, json_t *report);
 
 /* Appends the messages with the paths that the files would have, not the staged ones.
  */
-void rehearsal_hide_directory(const struct text *messages, struct text *shown);
+void dry_run_hide_directory(const struct text *messages, struct text *shown);
 
 #endif
