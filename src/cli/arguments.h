@@ -28,6 +28,7 @@ struct arguments {
 	const char *since;             /* of history */
 	bool incidents;                /* of history */
 	const char *certificate;       /* of init */
+	bool enable;                   /* of certificate */
 	struct values skipped;         /* nodes, of apply --cluster */
 	bool all, cluster, defer, dry_run, force, help, json, list, live, monitoring,
 	    no_start, overwrite, quiet, upgrade, wait, watch;

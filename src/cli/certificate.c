@@ -2,9 +2,11 @@
 #include <sysexits.h>
 
 #include "apply/context.h"
+#include "base/file_place.h"
 #include "base/pem_bundle.h"
 #include "cli/command.h"
 #include "cli/server_names.h"
+#include "cluster/login_keys.h"
 #include "host/certificate_received.h"
 
 #define DEFAULT_FILE CONFIG_DIRECTORY "/" SELF_SIGNED_NAME
@@ -118,6 +120,68 @@ may_write(const struct context *context)
 			     !file_has_entry(path) || is_of_this_command(path));
 }
 
+/* The file keeps its owner and its mode, and a link to it stays a link. */
+static int
+replace_cluster_file(const struct context *context, const struct text *content)
+{
+	AUTO(file_place) place = FILE_PLACE_NONE;
+	const char *path = place.path;
+	struct stat status;
+
+	if (file_place_find(&place, context->file, FILE_TARGET) < 0 ||
+	    lstat(path, &status) < 0) {
+		AUTO_FREE char *why = file_place_explain(&place);
+
+		return log_warnx("%s: %s", context->file, why);
+	}
+	if (!context->inputs.config && machine_leads_out(&context->machine, path))
+		return -1;
+	return file_replace_as(
+	    path, content, status.st_mode & 0777, status.st_uid, status.st_gid);
+}
+
+/* It replaces no certificate, so it can be repeated after an apply that has failed. */
+static int
+enable(
+    const struct context *context, const struct arguments *arguments, const char *path)
+{
+	const struct cluster *cluster = &context->cluster;
+	AUTO_FREE struct cluster *edited = allocate(sizeof(*edited));
+	AUTO(problems) problems = {.file = context->file};
+	AUTO(server_names) names = {0};
+	AUTO(text) file = {0}, added = {0};
+	int status = 0;
+
+	text_add(&file, &context->source);
+	login_keys_add(cluster, DEFAULT_FILE, &file, &added);
+	if (cluster_parse(&file, edited, &problems) < 0) {
+		problems_print(&problems);
+		log_warnx(
+		    "the new keys would cause these errors, so nothing was changed");
+		return EX_CONFIG;
+	}
+	if (read_names_in_use(context, &names) || file_has_entry(path) ||
+	    (*cluster->certificate && !may_write(context)))
+		printf("Kept the certificate %s.\n"
+		       "\"cmonha-ui certificate --force [NAME]...\" makes a new one.\n",
+		    edited->certificate);
+	else
+		status = write_certificate(context, arguments, path);
+	if (status)
+		return status;
+	if (added.length && replace_cluster_file(context, &file) < 0)
+		return EX_CANTCREAT;
+	if (added.length)
+		printf("Added to section [ui] of %s:\n%s", context->file, added.data);
+	if (edited->follow && !cluster->follow)
+		puts(
+		    "With follow, the SSH console works only in the leader's own web UI.");
+	puts(
+	    "\"cmonha-ui apply --cluster\" copies the cluster file, the certificate and "
+	    "the\npasswords of the cluster page to all nodes.");
+	return 0;
+}
+
 int
 command_certificate(const struct arguments *arguments)
 {
@@ -136,13 +200,22 @@ command_certificate(const struct arguments *arguments)
 	}
 	if (output && !*output)
 		return usage_error("certificate", "--output must name a file");
-	status = context_read(context);
+	if (arguments->enable && (output || arguments->force))
+		return usage_error(
+		    "certificate", "--enable excludes --output and --force");
+	status = arguments->enable
+		     ? context_require_root(context, "certificate --enable")
+		     : 0;
+	if (status == 0)
+		status = context_read(context);
 	if (status)
 		return status;
 	target = may_write(context) ? cluster->certificate : DEFAULT_FILE;
 	path = output ? output : BELOW(context->machine.root, target);
 	if (!output && machine_leads_out(&context->machine, path))
 		return EX_CANTCREAT;
+	if (arguments->enable)
+		return enable(context, arguments, path);
 	if (file_has_entry(path) && !arguments->force) {
 		log_warnx(
 		    "%s exists; --force replaces it, and --output names another file",

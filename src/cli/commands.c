@@ -94,6 +94,7 @@ static const struct option_row drain_options[] = {
 static const struct option_row file_options[] = {CONFIG, ROOT, {0}};
 
 static const struct option_row certificate_options[] = {
+    {"enable", FLAG(enable), "also turn it and shared logins on in the cluster file"},
     {"output", OPTION(VALUE, output, "FILE"),
 	"file to write (default: as configured, or certificate.pem)"},
     {"force", FLAG(force), "overwrite the file if it exists"}, CONFIG, ROOT, {0}};

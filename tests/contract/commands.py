@@ -151,6 +151,7 @@ COMMANDS = {
     "certificate": does("certificate --root {root}", "^== root/etc/cmonha-ui/certificate.pem$", "BEGIN CERTIFICATE"),
     "certificate NAME": does("certificate --root {root} cc.example.com", "cc.example.com, 10.0.0.200"),
     "certificate --output FILE": does("certificate --root {root} --output {here}/ui.pem", "^== ui.pem$"),
+    "certificate --enable": does("certificate --root {root} --enable", "^shared_login = yes$", "BEGIN CERTIFICATE"),
     "certificate --force": does("certificate --root {root} --force", "^Wrote ", before="certificate --root {root}"),
     "certificate --config FILE": does("certificate --config {here}/bad.conf", "bad.conf:2: ", status=78),
     "certificate --root DIR": does("certificate --root {root}", "^== root/etc/cmonha-ui/certificate.pem$"),

@@ -1,0 +1,64 @@
+#include "cluster/login_keys.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "cluster/ini_edit.h"
+#include "cluster/keys.h"
+
+#define FINISH "cmonha-ui certificate --enable && cmonha-ui apply --cluster"
+
+static bool
+lacks(const struct cluster *cluster, const char *key)
+{
+	return key_place(cluster, SECTION_UI, key).line == 0;
+}
+
+/* A certificate has no effect on a forward with /tcp. */
+static bool
+could_use_certificate(const struct cluster *cluster)
+{
+	FOR_EACH_IN (forward, &cluster->forwards)
+		if (!forward->bytes)
+			return true;
+	return false;
+}
+
+const char *
+login_keys_describe_lack(const struct cluster *cluster)
+{
+	if (cluster->node_count < 2 || !could_use_certificate(cluster))
+		return NULL;
+	if (lacks(cluster, "certificate"))
+		return "the nodes share no certificate, so a failover can log users out "
+		       "or run a job twice";
+	if (lacks(cluster, "follow") && cluster->show != SHOW_ANY)
+		return "follow is not set, so a change of leader logs users out";
+	if (lacks(cluster, "shared_login"))
+		return "shared_login is not set, so the loss of a node logs its users out";
+	return NULL;
+}
+
+/* The second command needs the user's own ssh keys, so sudo is only for the first. */
+const char *
+login_keys_command(void)
+{
+	return geteuid() != 0 || getenv("SUDO_USER") ? "sudo " FINISH : FINISH;
+}
+
+void
+login_keys_add(const struct cluster *cluster, const char *certificate,
+    struct text *file, struct text *added)
+{
+	const struct {
+		const char *key, *value;
+	} settings[] = {
+	    {"follow", "yes"}, {"certificate", certificate}, {"shared_login", "yes"}};
+
+	FOR_EACH_OF (setting, settings) {
+		if (!lacks(cluster, setting->key))
+			continue;
+		ini_edit_add(file, "ui", setting->key, setting->value);
+		text_addf(added, "    %s = %s\n", setting->key, setting->value);
+	}
+}

@@ -1,0 +1,26 @@
+/*
+ * The keys that keep users logged in: follow, certificate and shared_login. A node that
+ * is installed by itself cannot set them all, because the nodes must share one private
+ * key. This module says what such a cluster lacks, and which step finishes it.
+ *
+ * A key that the file sets to "no" is the administrator's choice, and is not missing.
+ */
+#ifndef CMONHA_CLUSTER_LOGIN_KEYS_H
+#define CMONHA_CLUSTER_LOGIN_KEYS_H
+
+#include "cluster/cluster.h"
+
+/* Returns what users lose by the missing keys, or NULL if they lose nothing. */
+const char *login_keys_describe_lack(const struct cluster *cluster);
+
+/* Returns the command line that finishes the cluster, for the user who has called. */
+const char *login_keys_command(void);
+
+/*
+ * Adds the missing keys to `file`, the text from which `cluster` was parsed. `added`
+ * gets an indented line for each.
+ */
+void login_keys_add(const struct cluster *cluster, const char *certificate,
+    struct text *file, struct text *added);
+
+#endif
