@@ -8,6 +8,11 @@
 # and the node is configured and running when the installation ends. Where the provider hands
 # out an address with the prefix length 32, the node is left unconfigured, because the virtual
 # IP is in no subnet of the node; run "cmonha-ui apply --force" there.
+#
+# A node cannot share a private key or passwords with the others while it is being installed.
+# So when all nodes run, finish the cluster on one of them, which must reach the others by ssh:
+#
+#   cmonha-ui certificate --enable && cmonha-ui apply --cluster
 
 write_files:
   - path: /etc/apt/keyrings/cmonha-ui.asc

@@ -8,6 +8,11 @@
 # cmonha-ui-setup.service applies the cluster file as soon as the machine has the address of
 # one of the nodes. The same image is good for all nodes; each clone makes its own passwords.
 #
+# A node cannot share a private key or passwords with the others while it is being installed.
+# So when all nodes run, finish the cluster on one of them, which must reach the others by ssh:
+#
+#   cmonha-ui certificate --enable && cmonha-ui apply --cluster
+#
 # The package comes from your signed repository (make repo) at the example URL below; replace
 # the key by the contents of build/repo/cmonha-ui.asc. Without that key apt refuses it.
 set -eu

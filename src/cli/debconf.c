@@ -37,11 +37,24 @@ read_settings(const char *path, void (*use)(const struct ini *setting, void *con
 	return !problems.errors;
 }
 
+/* No question asks for these, but the installation and its finishing step set them. */
+static const char *const kept_keys[] = {
+    "ui.follow", "ui.certificate", "ui.shared_login"};
+
 struct answers {
 	struct text lines, nodes;
-	char follow[32]; /* not asked for, and kept: as for --set */
-	bool others;     /* the file has settings that are not asked for */
+	char *kept[COUNT_OF(kept_keys)]; /* as for --set; NULL: the file lacks it */
+	bool others; /* the file has further settings that are not asked for */
 };
+
+static void
+answers_free(struct answers *answers)
+{
+	text_free(&answers->lines);
+	text_free(&answers->nodes);
+	FOR_EACH_OF (setting, answers->kept)
+		free(*setting);
+}
 
 static void
 add_answer(const struct ini *setting, void *context)
@@ -49,12 +62,14 @@ add_answer(const struct ini *setting, void *context)
 	struct answers *answers = context;
 	AUTO_FREE char *name = format_string("%s.%s", setting->kind, setting->key);
 
+	for (size_t i = 0; i < COUNT_OF(kept_keys); i++)
+		if (streq(name, kept_keys[i]) && !answers->kept[i]) {
+			answers->kept[i] = format_string("%s=%s", name, setting->value);
+			return;
+		}
 	if (streq(name, "node.address"))
 		text_addf(&answers->nodes, "%s%s=%s", answers->nodes.length ? ", " : "",
 		    setting->label, setting->value);
-	else if (streq(name, "ui.follow"))
-		snprintf(answers->follow, sizeof(answers->follow), "ui.follow=%s",
-		    setting->value);
 	else if (streq(name, "cluster.vip") || streq(name, "ui.forward"))
 		text_addf(&answers->lines, "%s %s\n", setting->key, setting->value);
 	else if (streq(name, "check.services_line"))
@@ -64,7 +79,7 @@ add_answer(const struct ini *setting, void *context)
 		answers->others = true;
 }
 
-/* False after a message. Its texts are freed; `out` gets them, unless it is NULL. */
+/* False after a message. `out` gets the answers, unless it is NULL. */
 static bool
 read_answers(struct answers *answers, FILE *out)
 {
@@ -72,20 +87,19 @@ read_answers(struct answers *answers, FILE *out)
 	    read_settings(CLUSTER_FILE, add_answer, answers) && !answers->others;
 
 	if (!whole)
-		log_warnx(CLUSTER_FILE " has settings that are not asked for, and was "
-				       "not changed; edit it and run: cmonha-ui apply");
+		log_warnx(CLUSTER_FILE
+		    " has settings that are not asked for, and was "
+		    "not changed; edit it and run: cmonha-ui apply --cluster");
 	else if (out)
 		fprintf(out, "%snodes %s\n", text_string(&answers->lines),
 		    text_string(&answers->nodes));
-	text_free(&answers->lines);
-	text_free(&answers->nodes);
 	return whole;
 }
 
 int
 debconf_print(const struct machine *machine)
 {
-	struct answers answers = {.others = false};
+	AUTO(answers) answers = {.others = false};
 
 	(void)machine;
 	return read_answers(&answers, stdout) ? 0 : EX_CONFIG;
@@ -96,9 +110,9 @@ debconf_write(const struct arguments *arguments)
 {
 	char *const *words = arguments->words.at;
 	struct arguments init = {
-	    .vips = {{words[VIP]}, 1}, .nodes = {{words[NODES]}, 1}};
-	struct answers before = {.follow = "ui.follow=no"};
-	char no_line[] = "check.services_line=no";
+	    .vips = {{words[VIP]}, 1}, .nodes = {{words[NODES]}, 1}, .quiet = true};
+	AUTO(answers) before = {.others = false};
+	char no_line[] = "check.services_line=no", no_follow[] = "ui.follow=no";
 	bool again = debconf_is_reconfiguring();
 	int status;
 
@@ -108,23 +122,28 @@ debconf_write(const struct arguments *arguments)
 	if (again) {
 		file_remove(NEW_FILE);
 		init.inputs.config = NEW_FILE;
-		init.quiet = true;
-		init.settings.at[init.settings.count++] = before.follow;
+		init.settings.at[init.settings.count++] = no_follow;
 	}
 	if ((again ? !read_answers(&before, NULL) : file_exists(CLUSTER_FILE)) ||
 	    !*words[VIP])
 		return 0;
+	FOR_EACH_OF (setting, before.kept)
+		if (*setting)
+			init.settings.at[init.settings.count++] = *setting;
 	if (*words[FORWARD])
 		init.forwards = (struct values){{words[FORWARD]}, 1};
 	if (!streq(words[SERVICES_LINE], "true"))
 		init.settings.at[init.settings.count++] = no_line;
 	status = command_init(&init);
-	if (status)
-		log_warnx(
-		    "no cluster file was written from these answers; see init in cmonha-ui(8)");
-	else if (!again)
-		file_replace(SETUP_PENDING_FILE, &(struct text){0}, 0644);
-	return status;
+	if (status || again)
+		return status;
+	file_replace(SETUP_PENDING_FILE, &(struct text){0}, 0644);
+	puts(
+	    "Wrote " CLUSTER_FILE " from your answers. With ClusterControl 2.4 or\n"
+	    "later, its line \"follow = yes\" keeps users logged in when the leader changes.\n"
+	    "The SSH console then works only in the leader's own web UI. If you need the\n"
+	    "console more, change that line to \"follow = no\".");
+	return 0;
 }
 
 /* Comments do not count, nor a default that is written. */

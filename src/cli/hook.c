@@ -66,6 +66,7 @@ static const struct hook {
     {"stragglers", .run = peers_await_rollout},
     /* Of the packages. */
     {"installed", .run = configured},
+    {"next-step", .run = hook_next_step},
     {"triggered", .run = hook_triggered},
     {"programs-replaced", .run = outdated_replace},
     {"downgrading", .run = downgrade_before_follow},

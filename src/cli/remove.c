@@ -105,7 +105,8 @@ remove_and_report(const struct machine *machine, const struct applied *applied)
 	if (stamp != file_stamp(web_ui))
 		log_info("%s names its earlier controller again", web_ui);
 	if (machine_has(machine, CLUSTER_FILE))
-		log_info("%s%s is kept, and applying it sets this node up again",
+		log_info(
+		    "%s%s is kept unless you purge the package; applying it sets this node up again",
 		    machine->root, CLUSTER_FILE);
 	if (machine->services && applied->self && applied->cluster.node_count > 1)
 		log_info(

@@ -7,6 +7,7 @@
 
 #include "base/member.h"
 #include "cli/command.h"
+#include "cluster/login_keys.h"
 #include "overview/drift.h"
 #include "overview/judgement.h"
 #include "overview/settled_query.h"
@@ -102,6 +103,19 @@ ask_nodes(struct verification *verification)
 }
 
 static void
+note_unfinished(struct verification *verification)
+{
+	const char *lack = login_keys_describe_lack(verification->cluster);
+
+	if (lack)
+		finding_add(verification->findings, "unfinished",
+		    PATH("run \"%s\" on one node, which also gives all nodes the same "
+			 "passwords for the cluster page",
+			login_keys_command()),
+		    "%s", lack);
+}
+
+static void
 run(struct verification *verification)
 {
 	time_t asked = ask_nodes(verification);
@@ -112,6 +126,7 @@ run(struct verification *verification)
 	json_decref(judgement_find(&state, verification->findings));
 	drift_add_notes(
 	    verification->cluster, verification->answers, verification->findings);
+	note_unfinished(verification);
 	verify_controllers(verification);
 	verify_s9s(verification);
 	verify_web_uis(verification);

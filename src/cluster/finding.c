@@ -63,6 +63,7 @@ static const struct row {
 	"unless the leader has just changed, set source = s9s in section [check]", "",
 	false},
     {"selinux", SEVERITY_WARNING, NULL, "", false},
+    {"unfinished", SEVERITY_OK, NULL, "", false},
     {"own-certificates", SEVERITY_OK,
 	"set certificate in [ui], so that all nodes present the same one", "", false},
     {"certificate-name", SEVERITY_OK, NULL, "", false},

@@ -18,7 +18,8 @@ name_key(const char *path, const struct stat *status, int kind, struct FTW *walk
 	if (kind == FTW_F && file_read(path, FILE_LIMIT, &content) == 0 &&
 	    pem_has_key(&content))
 		log_info(
-		    "%s has a private key, and is kept; delete it if you no longer need it",
+		    "%s has a private key, and is kept unless you purge the package; "
+		    "delete it if you no longer need it",
 		    path);
 	return 0;
 }

@@ -1,7 +1,10 @@
 #include "hooks/package_hooks.h"
 
+#include <stdio.h>
+
 #include "apply/outdated.h"
 #include "apply/trigger.h"
+#include "cluster/login_keys.h"
 #include "host/inspection_report.h"
 #include "plan/plan.h"
 #include "programs/xinetd.h"
@@ -17,26 +20,59 @@ run_installed_programs(const struct machine *machine)
 }
 
 int
+hook_next_step(const struct machine *machine)
+{
+	AUTO_FREE struct cluster *cluster = allocate(sizeof(*cluster));
+	AUTO(problems) reported = {.file = CLUSTER_FILE};
+	AUTO(text) file = {0}, words = {0}, lines = {0};
+	const char *lack;
+
+	if (file_read_below(machine->root, CLUSTER_FILE, &file) < 0 ||
+	    cluster_parse(&file, cluster, &reported) < 0)
+		return 0;
+	lack = login_keys_describe_lack(cluster);
+	if (lack)
+		text_addf(&words, "One step is left: %s. ", lack);
+	if (cluster->stats && cluster->node_count > 1)
+		text_addf(&words,
+		    "Each node makes its own passwords for the cluster page, "
+		    "unless you have given it " PASSWORDS_FILE ". ");
+	if (!words.length)
+		return 0;
+	text_addf(&words,
+	    "When all nodes have the package, run this on one of them. "
+	    "If this node joins a running cluster, choose one of the older nodes.");
+	text_add_wrapped(&lines, "", 76, words.data);
+	printf("\n%s\n    %s\n\n", lines.data,
+	    lack ? login_keys_command() : "cmonha-ui apply --cluster");
+	return 0;
+}
+
+int
 hook_installed(const struct machine *machine)
 {
 	bool has_file = machine_has(machine, CLUSTER_FILE);
 	bool is_first = has_file && machine_has(machine, SETUP_PENDING_FILE);
+	int status;
 
 	if (machine->services)
 		service_reload_units();
-	trigger_fire(machine, EVENT_INSTALLED);
+	status = trigger_fire(machine, EVENT_INSTALLED);
 	if (is_first) {
 		if (machine_has(machine, SETUP_PENDING_FILE) && machine->services &&
 		    !machine_policy_forbids("start"))
 			service_queue_unit(UNIT_SETUP);
+		if (status == 0)
+			hook_next_step(machine);
 	} else if (has_file || machine_has(machine, CLUSTER_FILE_APPLIED)) {
 		/* dpkg calls no trigger for what it upgraded before this package. */
 		run_installed_programs(machine);
 	} else {
 		machine_remove(machine, SETUP_PENDING_FILE);
 		log_info(
-		    "nothing is configured yet. To configure this node, create " CLUSTER_FILE
-		    " (see cmonha-ui init) and run: cmonha-ui apply");
+		    "nothing is configured yet. When all nodes have the package, run "
+		    "\"cmonha-ui init --vip ADDRESS --node NAME=ADDRESS,... --certificate "
+		    "self-signed\" and \"cmonha-ui apply --cluster\" on one of them");
 	}
 	return 0;
 }

@@ -11,6 +11,9 @@
 /* After an installation or an upgrade, with the new files. */
 int hook_installed(const struct machine *machine);
 
+/* Prints what is left to do after nodes were installed one by one. */
+int hook_next_step(const struct machine *machine);
+
 /* After dpkg-reconfigure(8) has replaced the cluster file. */
 int hook_reconfigured(const struct machine *machine);
 

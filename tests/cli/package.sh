@@ -42,9 +42,21 @@ did cc1
 # policy-rc.d forbids the start: the files are written and the units enabled.
 policy cc2 "exit 101"
 exits 0 cc2 cmonha-ui hook answered -- $VIP/24 $nodes 81:80 true
+lacks out --set
 exits 0 cc2 cmonha-ui hook installed
+says out 'One step is left: the nodes share no certificate'
+says out 'cmonha-ui certificate --enable && cmonha-ui apply --cluster'
 did cc2 enable "$all"
 exits 0 cc2 test -s /etc/cmonha-ui/haproxy.cfg
+
+# After that step only the passwords may differ, and a reconfiguration keeps its keys.
+exits 0 cc2 cmonha-ui certificate --enable
+exits 0 cc2 cmonha-ui hook next-step
+lacks out --enable
+says out '    cmonha-ui apply --cluster'
+exits 0 cc2 env DEBCONF_RECONFIGURE=1 cmonha-ui hook answered -- $VIP/24 $nodes 82:80 true
+exits 0 cc2 grep '^[a-z]' "$CONF.dpkg-new"
+for line in 'forward = 82:80' 'follow = yes' 'certificate = /etc/cmonha-ui/certificate.pem' 'shared_login = yes'; do says out "$line"; done
 
 # A host without a node's address leaves it to cmonha-ui-setup.service, unless nothing may be started.
 exits 0 cc4 cmonha-ui hook answered -- $VIP/24 $nodes 81:80 true

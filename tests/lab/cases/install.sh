@@ -25,6 +25,7 @@ bad_answers_are_told() {
 	preseed cc3 'not-an-address' 'cc1=10.0.0.101'
 	"$LAB" install cc3
 	grep -q 'is not an IPv4 or IPv6 address' "$(node_dir cc3)/install.log" || wrong "the message does not name the fault"
+	! grep 'cluster.conf:[0-9]' "$(node_dir cc3)/install.log" || wrong "the message names a file that does not exist"
 	node_exec cc3 test ! -e /etc/cmonha-ui/cluster.conf || wrong "a cluster file was written"
 	node_exec cc3 sh -c 'dpkg --audit | grep -q . && exit 1 || exit 0' || wrong "dpkg is not content"
 	node_exec cc3 apt-get purge -y -q cmonha-ui >/dev/null

@@ -10,7 +10,7 @@ sound() {
 	said "^ok: http://$LAB_VIP:81/ answers 200 through cc1, with the data of cc2" '^ok: 18 TCP connections' '^ok: VRRP to cc1 and back' \
 		'^ok: VRRP to cc2 and back' '^ok: no other host' '^ok: the clocks of 3 nodes agree' '^verify: OK'
 	exits 0 cc1 runuser -u nobody -- /usr/sbin/cmonha-ui verify --json
-	said '"severity": "ok"' '"kind": "untried"' 'answers 200'
+	said '"severity": "ok"' '"kind": "untried"' '"kind": "unfinished"' 'answers 200'
 }
 
 firewall() { ip netns exec "$LAB_NS$1" nft "${@:2}"; }
