@@ -5,5 +5,9 @@ galaxy_info:
   min_ansible_version: '2.12'
   platforms:
     - name: Debian
-      versions: [bookworm, trixie]
+      versions: [all]
+    - name: Ubuntu
+      versions: [all]
+    - name: EL
+      versions: ['9']
 dependencies: []

@@ -1,93 +1,91 @@
-- name: Check the variables
-  ansible.builtin.assert:
-    that: item.right | bool
-    fail_msg: "{{ item.name }}: {{ item.must_be }}; see the role's defaults/main.yml"
-    quiet: true
-  loop:
-    - name: cmonha_ui_repository
-      right: "{{ cmonha_ui_repository | default('') is match('https?://') }}"
-      must_be: the URL of the signed repository is required
-    - name: cmonha_ui_key
-      right: "{{ cmonha_ui_key | default('') != '' }}"
-      must_be: the file with the public key of the repository is required
-    - name: cmonha_ui_vip
-      right: "{{ cmonha_ui_vip | default('') is match('[0-9a-fA-F.:]+(/[0-9]+)?(, *[0-9a-fA-F.:]+(/[0-9]+)?)*$') }}"
-      must_be: the virtual IP, as ADDRESS/LENGTH, is required
-    - name: cmonha_ui_forward
-      right: "{{ cmonha_ui_forward is match('([0-9]+:[0-9]+(/[a-z]+)?(, *[0-9]+:[0-9]+(/[a-z]+)?)*)?$') }}"
-      must_be: must be LISTEN:PORT, a list of them, or empty
-    - name: cmonha_ui_settings
-      right: "{{ cmonha_ui_settings is mapping and cmonha_ui_settings | difference(['cluster', 'ui', 'check']) == [] }}"
-      must_be: may have the sections cluster, ui and check
-    - name: cmonha_ui_passwords
-      right: "{{ cmonha_ui_passwords == {} or cmonha_ui_passwords | sort == ['admin', 'stats'] }}"
-      must_be: must have the users admin and stats, or be empty
-    - name: cmonha_ui_certificate
-      right: "{{ not (cmonha_ui_certificate and 'certificate' in cmonha_ui_settings.ui | default({})) }}"
-      must_be: must be empty if cmonha_ui_settings names a certificate
-    - name: cmonha_ui_certificate_key
-      right: "{{ not cmonha_ui_certificate_key or cmonha_ui_certificate not in ['', 'self-signed'] }}"
-      must_be: needs a file in cmonha_ui_certificate
-    - name: cmonha_ui_certificate_names
-      right: '{{ cmonha_ui_certificate_names is sequence and cmonha_ui_certificate_names is not string }}'
-      must_be: must be a list
-    - name: cmonha_ui_hosts
-      right: '{{ inventory_hostname in cmonha_ui_hosts }}'
-      must_be: 'must have every host of the play, and does not have {{ inventory_hostname }}'
-  loop_control:
-    label: '{{ item.name }}'
-
-# On the control machine, so that every node gets the same file.
-- name: Find the address of each node
-  ansible.builtin.command:
-    argv:
-      - '{{ ansible_playbook_python }}'
-      - '{{ role_path }}/files/address.py'
-      - '{{ hostvars[item].cmonha_ui_address | default(hostvars[item].ansible_host) | default(item) }}'
-      - '{{ cmonha_ui_vip }}'
-  loop: '{{ cmonha_ui_hosts }}'
-  register: cmonha_ui_addresses
-  delegate_to: localhost
-  vars:
-    ansible_become: false
+- name: Read the state of the node
+  ansible.builtin.script:
+    cmd: facts.py
+    executable: python3
+  register: __cmonha_ui_read
   changed_when: false
   check_mode: false
 
-- name: Create the directory of apt's keys
-  ansible.builtin.file:
-    path: /etc/apt/keyrings
-    state: directory
-    mode: '0755'
+- name: Read the nodes that --limit or serial leaves out # noqa run-once[task]
+  ansible.builtin.script:
+    cmd: facts.py
+    executable: python3
+  loop: '{{ cmonha_ui_hosts | difference(ansible_play_batch) }}'
+  delegate_to: '{{ item }}'
+  run_once: true
+  register: __cmonha_ui_others
+  ignore_unreachable: true
+  failed_when: false
+  changed_when: false
+  check_mode: false
 
-- name: Copy the key of the repository
-  ansible.builtin.copy:
-    src: '{{ cmonha_ui_key }}'
-    dest: /etc/apt/keyrings/cmonha-ui.asc
-    mode: '0644'
+- name: Collect what is known of each node
+  ansible.builtin.set_fact:
+    __cmonha_ui_node:
+      name: '{{ item }}'
+      address: '{{ hostvars[item].cmonha_ui_address | default(hostvars[item].ansible_host) | default(item) }}'
+      settings: '{{ hostvars[item].cmonha_ui_node_settings | default({}) }}'
+      state: '{{ cmonha_ui_state if item == inventory_hostname else hostvars[item].cmonha_ui_state | default(__cmonha_ui_usual_state) }}'
+      facts: '{{ __cmonha_ui_result.stdout_lines | last | from_json if __cmonha_ui_result.rc | default(1) == 0 else {} }}'
+  vars:
+    __cmonha_ui_result: >-
+      {{ hostvars[item]['__cmonha_ui_read'] if item in ansible_play_batch
+         else __cmonha_ui_others.results | selectattr('item', '==', item) | first }}
+  loop: '{{ cmonha_ui_hosts }}'
+  register: __cmonha_ui_nodes
 
-- name: Add the repository
-  ansible.builtin.copy:
-    dest: /etc/apt/sources.list.d/cmonha-ui.sources
-    mode: '0644'
-    content: |
-      Types: deb
-      URIs: {{ cmonha_ui_repository }}/apt
-      Suites: stable
-      Components: main
-      Signed-By: /etc/apt/keyrings/cmonha-ui.asc
-  register: cmonha_ui_source
+- name: Plan the changes
+  ansible.builtin.command:
+    argv: ['{{ ansible_playbook_python }}', '{{ role_path }}/files/plan.py']
+    stdin: >-
+      {{ {'self': inventory_hostname,
+          'batch': ansible_play_batch,
+          'play': ansible_play_hosts,
+          'hosts': __cmonha_ui_nodes.results | map(attribute='ansible_facts.__cmonha_ui_node') | list,
+          'repository': cmonha_ui_repository,
+          'key': cmonha_ui_key,
+          'package': cmonha_ui_package,
+          'version': cmonha_ui_version,
+          'vip': cmonha_ui_vip | default(''),
+          'forward': cmonha_ui_forward,
+          'follow': none if cmonha_ui_follow is none else cmonha_ui_follow | bool,
+          'shared_login': none if cmonha_ui_shared_login is none else cmonha_ui_shared_login | bool,
+          'certificate': cmonha_ui_certificate,
+          'certificate_key': cmonha_ui_certificate_key,
+          'certificate_names': cmonha_ui_certificate_names,
+          'settings': cmonha_ui_settings,
+          'password_users': cmonha_ui_passwords | list if cmonha_ui_passwords is mapping else none} | to_json }}
+  delegate_to: localhost
+  vars:
+    ansible_become: false
+  register: __cmonha_ui_planned
+  changed_when: false
+  check_mode: false
 
-- name: Find out whether the package is installed
-  ansible.builtin.stat:
-    path: /usr/sbin/cmonha-ui
-  register: cmonha_ui_program
+- name: Check the variables
+  ansible.builtin.assert:
+    that: __cmonha_ui_plan.refusal is not defined
+    fail_msg: '{{ __cmonha_ui_plan.refusal | default("") }}'
+    quiet: true
 
-- name: Say what a dry run cannot try on a new machine
+- name: Show the notes of the plan
   ansible.builtin.debug:
-    msg: the package would be installed, and the cluster file checked and applied
-  when: ansible_check_mode and not cmonha_ui_program.stat.exists
-  changed_when: true
+    msg: '{{ __cmonha_ui_plan.notes }}'
+  when: __cmonha_ui_plan.notes != []
 
-- name: Install and configure
-  ansible.builtin.import_tasks: install.yml
-  when: not ansible_check_mode or cmonha_ui_program.stat.exists
+# All hosts go through all turns together, so the change rolls also in a play without "serial".
+- name: Change one node at a time
+  ansible.builtin.include_tasks: turn.yml
+  loop: '{{ __cmonha_ui_plan.order }}'
+  loop_control:
+    loop_var: __cmonha_ui_turn
+
+- name: Note that the node has had its turn
+  ansible.builtin.set_fact:
+    __cmonha_ui_is_done: true
+
+- name: Verify the cluster after the last batch
+  ansible.builtin.include_tasks: verify.yml
+  when:
+    - not ansible_check_mode
+    - ansible_play_hosts | map('extract', hostvars) | map(attribute='__cmonha_ui_is_done', default=false) is all

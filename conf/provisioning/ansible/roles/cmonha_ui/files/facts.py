@@ -1,0 +1,99 @@
+"""Prints what plan.py must know about this node, as one line of JSON. It changes nothing and prints no secret."""
+
+from __future__ import annotations
+
+import json
+import pathlib
+import re
+import stat
+import subprocess
+from typing import Any
+
+PROGRAM = pathlib.Path("/usr/sbin/cmonha-ui")
+CONFIG = pathlib.Path("/etc/cmonha-ui")
+STATE = pathlib.Path("/var/lib/cmonha-ui")
+FILE_LIMIT = 1024 * 1024
+STATUS_SECONDS = 30
+TCP_LISTEN = "0A"
+
+
+def read(path: pathlib.Path) -> str:
+    try:
+        with path.open(encoding="utf-8-sig", errors="replace") as file:
+            return file.read(FILE_LIMIT)
+    except FileNotFoundError:
+        return ""
+
+
+def parse(text: str) -> dict[str, dict[str, str]]:
+    """Returns the keys of a cluster file by section, such as "ui" and "node cc1"."""
+    sections: dict[str, dict[str, str]] = {}
+    keys: dict[str, str] = {}
+    for line in text.splitlines():
+        line = re.sub(r"(^|\s)[#;].*", "", line).strip()
+        if heading := re.fullmatch(r"\[\s*(\w+)\s*(.*)\]", line):
+            keys = sections.setdefault(f"{heading[1].lower()} {heading[2]}".strip(), {})
+        elif setting := re.fullmatch(r"""(\w+)\s*=\s*(["']?)(.*)\2""", line):
+            keys[setting[1].lower()] = setting[3]
+    return sections
+
+
+def first_certificate(path: pathlib.Path) -> str:
+    found = re.search(r"-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----", read(path))
+    return found[0] if found else ""
+
+
+def certificate_files(ui: dict[str, str]) -> list[pathlib.Path]:
+    """Returns the files in which cmonha-ui looks for the certificate and its key, if they exist."""
+    if not ui.get("certificate"):
+        return []
+    path = pathlib.Path(ui["certificate"])
+    if "key" in ui:
+        keys = [pathlib.Path(ui["key"])]
+    elif "PRIVATE KEY" in read(path):
+        keys = []
+    else:
+        keys = [path.with_name(path.name + ".key"), path.with_suffix(".key"), path.with_name("privkey.pem")]
+    received = [copy for copy in STATE.glob("received/*.pem") if f" for {path}.\n" in read(copy)]
+    return [file for file in [path, *keys, *received] if file.is_file()]
+
+
+def listening_ports() -> list[int]:
+    rows = [line.split() for name in ("tcp", "tcp6") for line in read(pathlib.Path("/proc/net", name)).splitlines()]
+    return sorted({int(row[1].rpartition(":")[2], 16) for row in rows if row[3:4] == [TCP_LISTEN]})
+
+
+def cluster_status() -> dict[str, Any]:
+    """Returns nothing for a broken node, which the play must still be able to repair."""
+    try:
+        command = [str(PROGRAM), "status", "--cluster", "--json"]
+        return json.loads(subprocess.run(command, capture_output=True, timeout=STATUS_SECONDS, check=False).stdout)
+    except (OSError, ValueError, subprocess.TimeoutExpired):
+        return {}
+
+
+def collect() -> dict[str, Any]:
+    applied = read(STATE / "cluster.conf")
+    sections = parse(applied or read(CONFIG / "cluster.conf"))
+    status = cluster_status() if applied else {}
+    leader = (status.get("leadership") or {}).get("name")
+    holders = [name for vip in status.get("vips", []) for name in re.split(r"[, ]+", vip["holders"] or "")]
+    return {
+        "manager": "apt" if pathlib.Path("/usr/bin/apt-get").exists() else "dnf",
+        "is_installed": PROGRAM.exists(),
+        "is_applied": bool(applied),
+        "is_active": read(STATE / "node").strip() in holders,
+        "leader": leader,
+        "sections": sections,
+        "ports": listening_ports(),
+        "has_passwords": (CONFIG / "stats.passwords").exists(),
+        "templates": {str(path): "644" if path.stat().st_mode & stat.S_IROTH else "600"
+                      for path in sorted(CONFIG.glob("templates/*")) if path.is_file()},
+        "certificate_files": [str(path) for path in certificate_files(sections.get("ui", {}))],
+        "own_certificate": first_certificate(CONFIG / "certificate.pem"),
+        "served_certificate": first_certificate(CONFIG / "haproxy.pem"),
+    }
+
+
+if __name__ == "__main__":
+    print(json.dumps(collect()))

@@ -1,0 +1,351 @@
+"""Decides what the role does on one host, from the variables and from what facts.py has found on all nodes.
+
+It runs on the control machine, reads a request of tasks/main.yml on standard input, and prints JSON. All hosts of a
+batch plan from the same facts, so they agree on the order and on the node that makes each secret.
+
+It is a script because a role's plugins are not loaded inside a collection, nor a collection's outside of one.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import ipaddress
+import json
+import re
+import socket
+import sys
+from typing import Any
+
+from cryptography import x509  # Ansible itself depends on it.
+
+CONFIG = "/etc/cmonha-ui/"
+STATE = "/var/lib/cmonha-ui/"
+SELF_SIGNED = CONFIG + "certificate.pem"
+PASSWORDS = CONFIG + "stats.passwords"
+# These keys of [ui] keep the cluster's values unless a variable sets them.
+KEPT = ("forward", "follow", "certificate", "key", "shared_login")
+
+
+class Refusal(Exception):
+    """The play must change no node; the text says why."""
+
+
+@dataclasses.dataclass
+class Host:
+    name: str
+    address: str
+    settings: dict[str, Any]
+    state: str
+    facts: dict[str, Any]  # empty if the host could not be read
+
+    def fact(self, name: str) -> Any:
+        return self.facts.get(name)
+
+    def section(self, name: str) -> dict[str, str]:
+        return (self.fact("sections") or {}).get(name, {})
+
+    def kept(self) -> dict[str, str]:
+        return {key: value for key, value in self.section("ui").items() if key in KEPT}
+
+
+def spell(value: Any, key: str = "") -> str:
+    """Returns a YAML value as the cluster file has it. YAML reads the word "off" as false."""
+    if isinstance(value, list):
+        return ", ".join(spell(item) for item in value)
+    if isinstance(value, bool):
+        return "yes" if value else "off" if key in ("stats", "client_connections") else "no"
+    return "" if value is None else str(value)
+
+
+def spell_all(keys: dict[str, Any] | None) -> dict[str, str]:
+    return {key: spell(value, key) for key, value in (keys or {}).items() if value is not None}
+
+
+def require(variable: str, holds: Any, rule: str) -> None:
+    if not holds:
+        raise Refusal(f"cmonha_ui_{variable}: {rule}")
+
+
+def check_package_variables(request: dict[str, Any], manager: str) -> None:
+    repository, package, suffix = request["repository"], request["package"], {"apt": ".deb", "dnf": ".rpm"}[manager]
+    require("repository", re.match("https?://", repository or "") or not (repository or request["key"]),
+            "the URL of the signed repository is required")
+    require("key", request["key"] or not repository, "the file with the public key of the repository is required")
+    require("package", not package or package.endswith(suffix), f"must be a {suffix} file for {manager}")
+    require("version", not (package and request["version"]), "must be empty if cmonha_ui_package names a file")
+    require("version", re.fullmatch(r"(latest|\d+\.\d+\.\d[\w.+~-]*)?", spell(request["version"])),
+            "must be a version such as 0.9.0, latest, or empty")
+
+
+def check_cluster_variables(request: dict[str, Any]) -> None:
+    settings, forward = request["settings"], r"\d+:\d+(/[a-z]+)?"
+    require("forward", re.fullmatch(f"({forward}(, *{forward})*)?", spell(request["forward"])),
+            "must be LISTEN:PORT in quotes, a list of them, or empty")
+    require("settings", isinstance(settings, dict) and set(settings) <= {"cluster", "ui", "check"}
+            and all(isinstance(keys or {}, dict) for keys in settings.values()),
+            "may have the sections cluster, ui and check, each with keys and values")
+    require("passwords", request["password_users"] in ([], ["admin", "stats"], ["stats", "admin"]),
+            "must have the users admin and stats, or be empty")
+    require("certificate", isinstance(request["certificate"] or "", str), "must be self-signed, a file, or empty")
+    for key in ("forward", "follow", "certificate", "shared_login"):
+        require(key, not (request[key] and key in (settings.get("ui") or {})),
+                f"must be unset if cmonha_ui_settings has the key {key}")
+    require("certificate_key", not request["certificate_key"] or is_file(request["certificate"]),
+            "needs a file in cmonha_ui_certificate")
+    require("certificate_names", isinstance(request["certificate_names"], list), "must be a list")
+
+
+def is_file(certificate: str | None) -> bool:
+    return bool(certificate) and certificate != "self-signed"
+
+
+def normalize(name: str) -> str:
+    """An IPv6 address has many spellings, and a DNS name has no case."""
+    try:
+        return str(ipaddress.ip_address(name))
+    except ValueError:
+        return name.lower()
+
+
+def parse_vips(request: dict[str, Any]) -> list[str]:
+    try:
+        return [str(ipaddress.ip_interface(vip.strip()).ip) for vip in spell(request["vip"]).split(",")]
+    except ValueError:
+        raise Refusal("cmonha_ui_vip: the virtual IP, as ADDRESS/LENGTH, is required") from None
+
+
+def resolve(host: Host, vip: str) -> str:
+    """Returns the host's one address; if it has several, the one of the virtual IP's family."""
+    remedy = f"set cmonha_ui_address of {host.name} to its address in the cluster"
+    try:
+        found = sorted({entry[4][0] for entry in socket.getaddrinfo(host.address, None)})
+    except (OSError, UnicodeError) as error:
+        raise Refusal(f"{host.address} has no address ({error}): {remedy}") from None
+    fitting = [address for address in found if (":" in address) == (":" in vip)] or found
+    if len(fitting) > 1 or fitting[0].startswith("127.") or fitting[0] == "::1":
+        raise Refusal(f"{host.address} is {' and '.join(fitting)} on the control machine: {remedy}")
+    return fitting[0]
+
+
+class Certificate:
+    """A node's certificate.pem. It raises ValueError if that has no certificate."""
+
+    def __init__(self, host: Host) -> None:
+        self.host, self.pem = host, host.fact("own_certificate") or ""
+        parsed = x509.load_pem_x509_certificate(self.pem.encode())
+        names = [name for extension in parsed.extensions if isinstance(extension.value, x509.SubjectAlternativeName)
+                 for name in extension.value]
+        self.addresses = [str(name.value) for name in names if isinstance(name, x509.IPAddress)]
+        self.names = [name.value.lower() for name in names if isinstance(name, x509.DNSName)] + self.addresses
+        self.is_self_signed = parsed.issuer == parsed.subject
+        self.is_in_use = host.fact("is_applied") and host.section("ui").get("certificate") == SELF_SIGNED
+        self.end = getattr(parsed, "not_valid_after_utc", None) or parsed.not_valid_after
+
+    def fits(self, names: list[str], vips: list[str]) -> bool:
+        """The role replaces only what cmonha-ui can have made, which is self-signed and has an address."""
+        return not (self.is_self_signed and self.addresses) or {*map(normalize, names), *vips} <= set(self.names)
+
+
+def read_certificates(hosts: list[Host]) -> list[Certificate]:
+    """Returns the latest first. A file that no node uses counts only if there are no others."""
+    found = []
+    for host in hosts:
+        try:
+            found.append(Certificate(host))
+        except ValueError:
+            continue
+    return sorted([one for one in found if one.is_in_use] or found, key=lambda one: one.end, reverse=True)
+
+
+class Planner:
+    def __init__(self, request: dict[str, Any]) -> None:
+        self.request = request
+        self.hosts = [Host(**host) for host in request["hosts"]]
+        for name in request["batch"]:
+            require("hosts", any(host.name == name for host in self.hosts),
+                    f"must have every host of the play, and does not have {name}")
+        self.host = next(host for host in self.hosts if host.name == request["self"])
+        self.members = [host for host in self.hosts if host.state == "present"]
+        self.sources = self.rank_sources()
+        self.leader, self.leader_address = self.find_leader()
+        self.order = sorted((host for host in self.hosts if host.name in request["batch"]), key=self.turn)
+        self.notes: list[str] = []
+        self.copies: list[dict[str, str]] = []
+
+    def rank_sources(self) -> list[Host]:
+        """Returns the nodes with a cluster file, beginning with the one that speaks for the cluster.
+
+        A node that was replaced from a preseed has no certificate, and must not take it from the others.
+        """
+        hosts = [host for host in self.hosts if host.fact("sections")]
+        values = [host.kept() for host in hosts]
+        return sorted(hosts, key=lambda host: (
+            not host.fact("is_applied"), "certificate" not in host.kept(), -values.count(host.kept())))
+
+    def find_leader(self) -> tuple[str, str]:
+        for host in self.sources:
+            if name := host.fact("leader"):
+                return name, normalize(host.section(f"node {name}").get("address", ""))
+        return "", ""
+
+    def leads(self, host: Host) -> bool:
+        """The inventory may give a node another name or another address than the cluster file does."""
+        return host.name == self.leader or normalize(host.address) == self.leader_address
+
+    def turn(self, host: Host) -> tuple[int, bool]:
+        """A node leaves before the others forget it, and joins when they know it. The busiest node goes last."""
+        if host.state == "absent":
+            return 0, self.leads(host)
+        return 1 if host.fact("is_applied") else 2, bool(host.fact("is_active"))
+
+    def protect_leader(self) -> None:
+        """The nodes find the leader through its check, so they serve nobody while it is not one of them."""
+        staying = [host for host in self.hosts
+                   if host in self.members or (host.name not in self.request["play"] and host.fact("is_applied"))]
+        if self.leader and staying and not any(map(self.leads, self.members or staying)):
+            raise Refusal(f"{self.leader} is the leader, and without it the other nodes would serve nobody: stop its "
+                          "cmon and take it out of CMON HA before you remove the node")
+
+    def inherit(self) -> dict[str, str]:
+        """Returns the values of the keys in KEPT that hold unless a variable sets them."""
+        if self.sources:
+            return self.sources[0].kept()
+        if unread := [host.name for host in self.members if not host.facts]:
+            self.notes.append(f"{', '.join(unread)} could not be read and may be configured, so follow, certificate "
+                              "and shared_login are off unless their variables are set")
+            return {}
+        return {"follow": "yes", "certificate": SELF_SIGNED, "shared_login": "yes"}
+
+    def make_ui(self) -> dict[str, str]:
+        request, inherited = self.request, self.inherit()
+        settings = spell_all(request["settings"].get("ui"))
+        given = spell_all({key: request[key] for key in ("forward", "follow", "shared_login")})
+        if is_file(request["certificate"]):
+            given.update(certificate=CONFIG + "ui.crt", key=CONFIG + "ui.key" if request["certificate_key"] else "")
+        elif request["certificate"] is not None or "certificate" in settings:
+            given.update(certificate=SELF_SIGNED if request["certificate"] else "", key="")
+        given.update(settings)
+        if not {**inherited, **given}.get("certificate"):
+            inherited.pop("shared_login", None)
+        elif not (self.sources and "certificate" in inherited):
+            # With its first certificate, HAProxy would begin to look for the web UIs at port 443.
+            if {port for host in self.members for port in host.fact("ports") or []} & {80, 443} == {80}:
+                inherited.setdefault("forward", "81:80")
+        ui = {**inherited, **given}
+        return {**{key: ui[key] for key in KEPT if key in ui and key not in settings}, **settings}
+
+    def make_sections(self) -> dict[str, dict[str, str]]:
+        settings = self.request["settings"]
+        sections = {"cluster": {"vip": spell(self.request["vip"]), **spell_all(settings.get("cluster"))},
+                    "ui": self.make_ui()}
+        if settings.get("check"):
+            sections["check"] = spell_all(settings["check"])
+        for host in self.members:
+            require("node_settings", isinstance(host.settings, dict) and "address" not in host.settings,
+                    f"must have keys and values for {host.name}, whose address belongs in cmonha_ui_address")
+            sections[f"node {host.name}"] = {"address": host.address, **spell_all(host.settings)}
+        return {name: {key: value for key, value in keys.items() if value} for name, keys in sections.items()}
+
+    def note_removed_keys(self, sections: dict[str, dict[str, str]]) -> None:
+        for name, keys in self.host.fact("sections").items():
+            for key, value in keys.items():
+                if key not in sections.get(name, {}):
+                    self.notes.append(f"the play removes {key} = {value} from section [{name}]")
+
+    def copy(self, source: Host, paths: list[str], mode: str = "600") -> None:
+        if source is not self.host:
+            self.copies += [{"host": source.name, "path": path, "mode": mode} for path in paths]
+
+    def staying_sources(self) -> list[Host]:
+        """A node that leaves has lost its files when the others have their turn."""
+        return [host for host in self.sources if host in self.members]
+
+    def share_self_signed(self, vips: list[str]) -> dict[str, Any]:
+        names, found = self.request["certificate_names"], read_certificates(self.members)
+        if chosen := next((one for one in found if one.fits(names, vips)), None):
+            if chosen.pem != self.host.fact("own_certificate"):
+                self.copy(chosen.host, chosen.host.fact("certificate_files") if chosen.is_in_use else [SELF_SIGNED])
+            is_stale = chosen.is_self_signed and self.host.fact("served_certificate") not in ("", chosen.pem)
+            return {"must_apply": True} if is_stale else {}
+        maker = next(host for host in self.order if host in self.members)
+        self.copy(maker, [SELF_SIGNED])
+        names = names or (found[0].names if found else [])
+        return {"certify": names, "must_apply": True} if maker is self.host else {}
+
+    def share_kept_certificate(self, path: str) -> None:
+        """Files outside of cmonha-ui's directories are another program's, and are never written."""
+        if self.host.section("ui").get("certificate") == path and self.host.fact("certificate_files"):
+            return
+        for source in self.staying_sources():
+            files = [file for file in source.fact("certificate_files") if file.startswith((CONFIG, STATE))]
+            if files and source.section("ui").get("certificate") == path:
+                self.copy(source, files)
+                return
+
+    def share_certificate(self, ui: dict[str, str], vips: list[str]) -> dict[str, Any]:
+        if is_file(self.request["certificate"]) or "certificate" in (self.request["settings"].get("ui") or {}):
+            return {}
+        # A file of that name which cannot be read as PEM is the administrator's.
+        is_foreign = not read_certificates(self.members) and any(
+            SELF_SIGNED in host.fact("certificate_files") for host in self.sources)
+        if ui.get("certificate") == SELF_SIGNED and "key" not in ui and not is_foreign:
+            return self.share_self_signed(vips)
+        if "certificate" in ui:
+            self.share_kept_certificate(ui["certificate"])
+        return {}
+
+    def share_passwords(self, ui: dict[str, str]) -> None:
+        """A node keeps the passwords that it has. In a new cluster, the first apply on a proxy makes them."""
+        proxies = [host for host in self.order
+                   if host in self.members and "proxy" in spell(host.settings.get("roles") or "proxy")]
+        if self.request["password_users"] or ui.get("stats") == "off" or self.host not in proxies:
+            return
+        if not self.host.fact("has_passwords"):
+            owners = [host for host in self.staying_sources() + self.members if host.fact("has_passwords")]
+            self.copy((owners + proxies)[0], [PASSWORDS])
+
+    def plan_member(self, vips: list[str]) -> dict[str, Any]:
+        check_package_variables(self.request, self.host.fact("manager"))
+        check_cluster_variables(self.request)
+        sections = self.make_sections()
+        self.note_removed_keys(sections)
+        self.share_passwords(sections["ui"])
+        certificate = self.share_certificate(sections["ui"], vips)
+        if not self.host.fact("is_applied") and not self.host.fact("templates"):
+            for source in self.staying_sources()[:1]:
+                for path, mode in source.fact("templates").items():
+                    self.copy(source, [path], mode)
+        text = "".join(f"\n[{name}]\n" + "".join(f"{key} = {value}\n" for key, value in keys.items())
+                       for name, keys in sections.items())
+        return {
+            "file": "# Written by Ansible (role cmonha_ui), the same on every node.\n" + text,
+            # A node cannot be well before the leader's node and a majority have had their turn.
+            "must_be_well": bool(self.leader) and self.host.fact("is_applied"),
+            "must_apply": bool(self.copies),
+            **certificate,
+        }
+
+    def plan(self) -> dict[str, Any]:
+        vips = parse_vips(self.request) if self.members else []
+        for host in self.members:
+            host.address = resolve(host, vips[0])
+        self.protect_leader()
+        return {
+            **(self.plan_member(vips) if self.host in self.members else {}),
+            "manager": self.host.fact("manager"),
+            "is_installed": self.host.fact("is_installed"),
+            "order": [host.name for host in self.order],
+            "copies": self.copies,
+            "notes": self.notes,
+            "verifiers": [host.name for host in self.members if host.name in self.request["play"]],
+            # A cluster that --limit has left half built cannot serve yet.
+            "is_complete": bool(self.leader) or all(
+                host.name in self.request["play"] or host.fact("is_applied") for host in self.members),
+        }
+
+
+if __name__ == "__main__":
+    try:
+        json.dump(Planner(json.load(sys.stdin)).plan(), sys.stdout)
+    except Refusal as refusal:
+        json.dump({"refusal": str(refusal)}, sys.stdout)

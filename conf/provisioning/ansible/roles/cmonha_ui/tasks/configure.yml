@@ -1,0 +1,76 @@
+- name: Write the cluster file, if it has no errors
+  ansible.builtin.copy:
+    content: '{{ __cmonha_ui_plan.file }}'
+    dest: /etc/cmonha-ui/cluster.conf
+    mode: '0644'
+    validate: /usr/sbin/cmonha-ui check %s
+  register: __cmonha_ui_file
+
+# "diff: false" keeps private keys out of the output, and leaves the reason of a failure in it.
+- name: Copy the certificate and its key
+  ansible.builtin.copy:
+    src: '{{ item.from }}'
+    dest: /etc/cmonha-ui/{{ item.to }}
+    mode: '0600'
+  loop:
+    - {from: '{{ cmonha_ui_certificate }}', to: ui.crt}
+    - {from: '{{ cmonha_ui_certificate_key }}', to: ui.key}
+  when: item.from is truthy and item.from != 'self-signed'
+  register: __cmonha_ui_certificate
+  diff: false
+
+- name: Make the self-signed certificate
+  ansible.builtin.command:
+    argv: "{{ ['/usr/sbin/cmonha-ui', 'certificate', '--force', '--'] + __cmonha_ui_plan.certify }}"
+  when: __cmonha_ui_plan.certify is defined
+  changed_when: true
+
+- name: Copy what another node has and this one lacks
+  ansible.builtin.include_tasks: copy_from_node.yml
+  loop: '{{ __cmonha_ui_plan.copies }}'
+  loop_control:
+    loop_var: __cmonha_ui_copy
+
+- name: What must not show its output
+  block:
+    - name: Write the passwords of the cluster page
+      ansible.builtin.copy:
+        dest: /etc/cmonha-ui/stats.passwords
+        mode: '0600'
+        content: |
+          admin {{ cmonha_ui_passwords.admin }}
+          stats {{ cmonha_ui_passwords.stats }}
+      when: cmonha_ui_passwords != {}
+      no_log: true
+
+    - name: Find out whether a node without new files differs from them
+      ansible.builtin.command: /usr/sbin/cmonha-ui diff
+      register: __cmonha_ui_diff
+      changed_when: false
+      failed_when: __cmonha_ui_diff.rc not in [0, 1]
+      when: not (__cmonha_ui_file is changed or __cmonha_ui_certificate is changed or __cmonha_ui_plan.must_apply)
+      check_mode: false
+      no_log: true # An own template may hold a secret.
+  rescue:
+    - name: Show the reason alone
+      ansible.builtin.fail:
+        msg: '{{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) }}'
+
+- name: Apply the file
+  ansible.builtin.command: /usr/sbin/cmonha-ui apply
+  when: __cmonha_ui_diff.rc | default(1) == 1
+  changed_when: true
+
+# A certificate that is about to expire is no reason to leave the other nodes unchanged.
+- name: Wait until the node is well
+  ansible.builtin.command: /usr/sbin/cmonha-ui status --json
+  register: __cmonha_ui_status
+  until: >-
+    __cmonha_ui_status.stdout != '' and
+    (__cmonha_ui_status.stdout | from_json).problems | reject('match', 'the served certificate expires') | list == []
+  failed_when: __cmonha_ui_status.rc not in [0, 1]
+  retries: 20
+  delay: 1
+  changed_when: false
+  check_mode: false
+  when: __cmonha_ui_plan.must_be_well and (not ansible_check_mode or __cmonha_ui_diff.rc | default(1) == 0)
