@@ -1,43 +1,10 @@
 # shellcheck shell=bash
-# The role of conf/provisioning/ansible by Debian's ansible-core over ssh, against three new machines.
+# The role of conf/provisioning/ansible in a playbook with "serial", as earlier versions shipped it, against three new machines
+# whose web UI has no TLS. route-ansible.sh follows a cluster through its life.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
-# shellcheck source=signed.sh
-. "$LAB_DIR/cases/signed.sh"
-
-ANSIBLE=$LAB_RUN/ansible
-
-# What a fleet has anyway: ssh with the control machine's key, and a host key that it knows.
-nodes_have_ssh() {
-	local node
-	"$LAB" fetch openssh-server python3-apt
-	mkdir -p "$ANSIBLE"
-	cp -r "$PROVISIONING/ansible/." "$ANSIBLE"
-	[ -e "$ANSIBLE/key" ] || ssh-keygen -q -t ed25519 -N '' -f "$ANSIBLE/key"
-	for node in "${NODES[@]}"; do
-		LAB_PACKAGE='openssh-server python3-apt' "$LAB" install "$node"
-		"$LAB" copy "$ANSIBLE/key.pub" "$node:/root/.ssh/authorized_keys"
-		node_exec "$node" systemctl start ssh.service
-		printf '%s,%s %s\n' "$node" "$(node_address "$node")" "$(node_exec "$node" cat /etc/ssh/ssh_host_ed25519_key.pub)"
-	done >"$ANSIBLE/known_hosts"
-	sed "s,https://packages.example.net/cmonha-ui,$WEB_URL/good,; s,^cmonha_ui_key=.*,cmonha_ui_key=$WEB/good/cmonha-ui.asc," \
-		"$PROVISIONING/ansible/inventory.ini" >"$ANSIBLE/inventory.ini"
-	printf '%s\n' '10.0.0.101 cc1 both' '10.0.0.102 cc2 both' '10.0.0.103 cc3' 'fd00:c::103 cc3' '127.0.1.1 itself' >"$ANSIBLE/hosts"
-	echo 'hosts: files' >"$ANSIBLE/nsswitch.conf"
-}
-
-# play WORDS...: on the client, which knows the names in $ANSIBLE/hosts alone; the output in $ANSIBLE/log.
-play() {
-	# shellcheck disable=SC2016 # for the inner shell
-	node_exec client env -C "$ANSIBLE" HOME="$ANSIBLE" ANSIBLE_LOCAL_TEMP="$ANSIBLE/tmp" ANSIBLE_NOCOLOR=1 ANSIBLE_NOCOWS=1 \
-		ANSIBLE_SSH_CONTROL_PATH_DIR="$ANSIBLE/cp" ANSIBLE_PIPELINING=1 \
-		ANSIBLE_SSH_ARGS="-o UserKnownHostsFile=$ANSIBLE/known_hosts -o GlobalKnownHostsFile=/dev/null -o ControlMaster=no" \
-		unshare --mount sh -ec 'for file in hosts nsswitch.conf; do mount --bind $file /etc/$file; done; exec "$@"' sh \
-		ansible-playbook -i inventory.ini --user root --private-key "$ANSIBLE/key" site.yml "$@" >"$ANSIBLE/log" 2>&1 </dev/null
-}
-# recap NODE: its line, as words: ok=… changed=… failed=…
-recap() { sed -n "/^PLAY RECAP/,\$s/^$1 *: //p" "$ANSIBLE/log"; }
-played() { play "$@" || wrong "$(grep -E '^(fatal|ERROR|failed)|FAILED' "$ANSIBLE/log" | head -n 5; tail -n 5 "$ANSIBLE/log")"; }
+# shellcheck source=playing.sh
+. "$LAB_DIR/cases/playing.sh"
 
 follow() { probe follow --all --seconds 600 >"$LAB_RUN/history" & history=$!; }
 follow_end() { kill "$history"; wait "$history" || true; [ -s "$LAB_RUN/history" ] || wrong "nothing was asked"; }
@@ -65,11 +32,16 @@ dry_run() {
 
 first_run() {
 	local node since
+	sed -i 's/^  become: true/&\n  serial: 1/' "$ANSIBLE/site.yml"
 	now_us
 	since=$NOW_US
 	played
 	now_us
 	printf '      three nodes, one after the other: %d ms\n' $(((NOW_US - since) / 1000))
+	node_exec client curl -sfkL -m 60 -o /dev/null "http://$LAB_VIP:81/" || wrong "the web UI on port 80 is not served"
+	[ "$(on_all node_exec md5sum /etc/cmonha-ui/{certificate.pem,stats.passwords} | sort -u | wc -l)" = 2 ] || wrong "the nodes have different secrets"
+	# The later plays do not set this variable, and must not bring the certificate back.
+	played --extra-vars cmonha_ui_certificate=
 	page_of_leader
 	for node in "${NODES[@]}"; do
 		recap "$node" | grep -q 'failed=0' || wrong "$node: $(recap "$node")"
@@ -77,14 +49,6 @@ first_run() {
 	done
 	[ "$(for node in "${NODES[@]}"; do node_exec "$node" md5sum /etc/cmonha-ui/cluster.conf; done | sort -u | wc -l)" = 1 ] ||
 		wrong "the nodes have different files"
-}
-
-second_run_changes_nothing() {
-	local node
-	played
-	for node in "${NODES[@]}"; do
-		recap "$node" | grep -q 'changed=0 .*failed=0' || wrong "$node: $(recap "$node"); $(grep ^changed: "$ANSIBLE/log")"
-	done
 }
 
 # Another interval of the checks and a second forward, node by node, while a client asks all the time.
@@ -155,12 +119,6 @@ given_certificate() {
 	done
 }
 
-# not_played WORDS VARS: refused with these words, for the variables given as JSON.
-not_played() {
-	! play ${2:+--extra-vars "$2"} || wrong "it is accepted: ${2:-$1}"
-	grep -q "$1" "$ANSIBLE/log" || wrong "$1 is not named: $(grep -E '^(fatal|failed|ERROR)' "$ANSIBLE/log" | head -n 3)"
-}
-
 # Each by its own name, before any node is changed; what the role does not know is refused by the package's own program.
 wrong_is_named() {
 	local variable before
@@ -187,7 +145,7 @@ names_in_the_inventory() {
 	second_run_changes_nothing
 	for name in unknown both itself; do
 		sed -i "s/^cc3.*/cc3 ansible_host=$name/" "$ANSIBLE/inventory.ini"
-		not_played "item=cc3.*$name .*: set cmonha_ui_address" ''
+		not_played "$name .*: set cmonha_ui_address of cc3" ''
 	done
 	mv "$ANSIBLE/inventory.ini.kept" "$ANSIBLE/inventory.ini"
 }

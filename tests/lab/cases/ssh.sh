@@ -5,9 +5,15 @@
 ssh_between_nodes() {
 	local node key=$LAB_RUN/ssh-key
 	[ ! -e "$LAB_RUN/known_hosts" ] || return 0
-	"$LAB" fetch openssh-server sudo
-	# shellcheck disable=SC2046 # words
-	LAB_PACKAGE='openssh-server sudo' "$LAB" install --parallel $(node_names)
+	if [ "${LAB_SUITE:-}" = el ]; then
+		LAB_SUITE='' "$LAB" prepare
+		LAB_SUITE='' "$LAB" fetch --into "$LAB_RUN/ssh" openssh-server sudo
+		on_all ssh_unpack
+	else
+		"$LAB" fetch openssh-server sudo
+		# shellcheck disable=SC2046 # words
+		LAB_PACKAGE='openssh-server sudo' "$LAB" install --parallel $(node_names)
+	fi
 	for node in $(node_names); do
 		printf '%s,%s %s\n' "$node" "$(node_address "$node")" "$(node_exec "$node" cat /etc/ssh/ssh_host_ed25519_key.pub)"
 	done >"$LAB_RUN/known_hosts"
@@ -16,6 +22,16 @@ ssh_between_nodes() {
 		ssh_give_key "$node" root
 		node_exec "$node" systemctl start ssh.service
 	done
+}
+
+# ssh_unpack NODE: a node like Enterprise Linux has no package of OpenSSH, so it gets the files of Debian's.
+ssh_unpack() {
+	local package
+	for package in "$LAB_RUN"/ssh/*.deb; do
+		dpkg-deb --fsys-tarfile "$package" | node_exec "$1" tar -x --keep-directory-symlink --skip-old-files -C /
+	done
+	node_exec "$1" sh -ec 'useradd --system sshd; cp /usr/share/openssh/sshd_config /etc/ssh/
+		ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key; rm /etc/init.d/ssh; systemctl enable ssh.service'
 }
 
 # ssh_give_key NODE USER: that user has the key, may be logged in to with it, and knows the hosts.

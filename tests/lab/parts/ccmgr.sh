@@ -29,7 +29,7 @@ ccmgr_sim_options() {
 # write_ccmgr NODE DISK ROOT: DISK is what the node has on top of ROOT.
 write_ccmgr() {
 	local node=$1 disk=$2 root=$3 id=900 file
-	for file in passwd group; do cp "$root/etc/$file" "$disk/etc/$file"; done
+	for file in passwd group; do [ -e "$disk/etc/$file" ] || cp "$root/etc/$file" "$disk/etc/$file"; done
 	echo "s9s_cc:x:$id:$id::/nonexistent:/usr/sbin/nologin" >>"$disk/etc/passwd"
 	echo "severalnines:x:$id:" >>"$disk/etc/group"
 	mkdir -p "$disk"/usr/{bin,share/ccmgr} "$disk/var/log/ccmgr" "$disk$CCMGR_PAGE"

@@ -165,7 +165,8 @@ download_debs() {
 
 # fetch PACKAGE...: these, and what they need besides the root, join what the nodes can install; downloaded once.
 cmd_fetch() {
-	local dir
+	local dir into=''
+	[ "${1:-}" != --into ] || { into=$2; shift 2; }
 	dir=$LAB_CACHE/debs-$(suite)/$(printf '%s\n' "$(cache_key)" "$*" | sha256sum | cut -c1-12)
 	if [ ! -e "$dir/complete" ]; then
 		mkdir -p "$dir/partial" "$dir/state"
@@ -176,7 +177,7 @@ cmd_fetch() {
 			die "cannot fetch $*: $(tail -n 3 "$dir/log")"
 		: >"$dir/complete"
 	fi
-	cmd_publish "$dir"/*.deb
+	if [ -n "$into" ]; then install -D -t "$into" "$dir"/*.deb; else cmd_publish "$dir"/*.deb; fi
 }
 
 # Hook of mmdebstrap: makes the root a node's. Timers of apt and the like have nothing to do here and only make noise.

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # conf/provisioning/cloud-init.yaml as user data of the real cloud-init (NoCloud), at the first boot of three machines. The file
 # is as it is, but for the repository's URL and key.
-# shellcheck source=common.sh
-. "$LAB_DIR/cases/common.sh"
+# Needs: new nodes
+# shellcheck source=routes.sh
+. "$LAB_DIR/cases/routes.sh"
 # shellcheck source=signed.sh
 . "$LAB_DIR/cases/signed.sh"
 
@@ -51,7 +52,7 @@ first_boot() {
 		wait_until 120 node_exec "$node" cloud-init status --wait || wrong "$node: $(node_exec "$node" tail -n 20 /var/log/cloud-init-output.log)"
 	done
 	for node in cc1 cc2; do serves "$node"; done
-	page_of_leader 20 || wrong "the VIP does not show the leader's page"
+	shows "$(settled_leader)"
 	now_us
 	printf '      from power on to the leader at the VIP: %d ms\n' $(((NOW_US - since) / 1000))
 	node_exec "$late" test -e /var/lib/cmonha-ui/setup-pending || wrong "$late was configured without its address"
@@ -75,8 +76,15 @@ as_it_should_be() {
 	wait_until 5 one_holder || wrong "the VIP is on: $(vip_holders | xargs)"
 }
 
+finished() {
+	node_exec cc1 cat /var/log/cloud-init-output.log >"$LAB_RUN/cloud.log"
+	finish_as_printed cc1 "$LAB_RUN/cloud.log"
+}
+
 t_run "a signed repository is served" signed_repository
 t_run "an image with Debian's cloud-init" image_with_cloud_init
 t_run "cloud-init, three machines at their first boot, one with a late address" first_boot
 t_run "the package is from the signed repository, the status in cloud-init's log" as_it_should_be
+t_run "the step in cloud-init's log is run" finished
+t_route cloud-init
 signed_end

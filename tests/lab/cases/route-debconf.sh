@@ -1,0 +1,45 @@
+# shellcheck shell=bash
+# apt's questions, answered at a terminal and then by conf/provisioning/preseed.cfg.
+# Needs: nodes with the dependencies
+# shellcheck source=routes.sh
+. "$LAB_DIR/cases/routes.sh"
+
+answer() {
+	node_exec "$1" apt-get update -qq
+	"$LAB_DIR/typed" "$LAB" exec "$1" env DEBIAN_FRONTEND=teletype TERM=dumb apt-get install -y -q cmonha-ui >"$LAB_RUN/typed.$1" <<-END
+		$LAB_VIP/24
+		cc1=10.0.0.101, cc2=10.0.0.102, cc3=10.0.0.103
+	END
+}
+
+answered() {
+	on_all answer || wrong "$(tail "$LAB_RUN"/typed.*)"
+	finish_as_printed cc3 "$LAB_RUN/typed.cc3"
+}
+
+preseed() {
+	node_exec "$1" env DEBIAN_FRONTEND=noninteractive apt-get purge -y -q cmonha-ui >/dev/null 2>&1
+	node_exec "$1" debconf-set-selections <"$LAB_DIR/../../conf/provisioning/preseed.cfg"
+	"$LAB" install "$1"
+}
+
+preseeded() {
+	on_all preseed
+	finish_as_printed cc1 "$(node_dir cc1)/install.log"
+}
+
+# On the new node itself, the step would replace the certificate that the users have accepted.
+replaced() {
+	local step='cmonha-ui certificate --enable && cmonha-ui apply --cluster' before
+	before=$(node_exec cc1 md5sum /etc/cmonha-ui/{certificate.pem,stats.passwords})
+	preseed cc3
+	exits 78 cc3 sh -c "$step"
+	exits 0 cc2 sh -c "$step"
+	[ "$(node_exec cc3 md5sum /etc/cmonha-ui/{certificate.pem,stats.passwords})" = "$before" ] || wrong "the cluster has other secrets"
+}
+
+t_run "the questions are answered on three nodes, and the printed step is run" answered
+t_route debconf
+t_run "three nodes are preseeded, and the printed step is run" preseeded
+t_route preseed
+t_run "a node that is replaced from the preseed gets the secrets of the cluster" replaced
