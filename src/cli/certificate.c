@@ -6,8 +6,11 @@
 #include "base/pem_bundle.h"
 #include "cli/command.h"
 #include "cli/server_names.h"
+#include "cluster/ini_edit.h"
 #include "cluster/login_keys.h"
 #include "host/certificate_received.h"
+#include "preflight/web_ui_ports.h"
+#include "programs/ccmgr_server.h"
 
 #define DEFAULT_FILE CONFIG_DIRECTORY "/" SELF_SIGNED_NAME
 
@@ -140,6 +143,19 @@ replace_cluster_file(const struct context *context, const struct text *content)
 	    path, content, status.st_mode & 0777, status.st_uid, status.st_gid);
 }
 
+/* With a certificate, the default forward no longer finds a web UI without TLS. */
+static bool
+needs_plain_forward(const struct context *context, const struct cluster *edited)
+{
+	if (*context->machine.root || *context->cluster.certificate ||
+	    file_exists(CCMGR_FILE))
+		return false;
+	FOR_EACH_NODE (node, edited)
+		if (web_ui_lacks_tls(edited, node))
+			return true;
+	return false;
+}
+
 /* It replaces no certificate, so it can be repeated after an apply that has failed. */
 static int
 enable(
@@ -159,6 +175,12 @@ enable(
 		log_warnx(
 		    "the new keys would cause these errors, so nothing was changed");
 		return EX_CONFIG;
+	}
+	if (needs_plain_forward(context, edited)) {
+		ini_edit_add(&file, "ui", "forward", WEB_UI_PLAIN_FORWARD);
+		text_addf(&added,
+		    "    forward = " WEB_UI_PLAIN_FORWARD
+		    ", because this node's web UI listens on port 80 alone\n");
 	}
 	if (read_names_in_use(context, &names) || file_has_entry(path) ||
 	    (*cluster->certificate && !may_write(context)))

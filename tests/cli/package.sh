@@ -82,6 +82,10 @@ exits 1 cc1 test -e $pending
 eventually "cc1 gets the virtual IP" holds cc1
 eventually "cc1 is reported as the master" reports cc1 '.vrrp.state == "master"'
 
+# The finishing step does not cut the users off from a web UI without TLS.
+exits 0 cc1 sh -c "sed /^forward/d $CONF >/run/plain.conf && cmonha-ui certificate --enable --config /run/plain.conf &&
+	rm /etc/cmonha-ui/certificate.pem && grep -x 'forward = 81:80' /run/plain.conf"
+
 # It does concern an upgrade, also if it names one of the services alone.
 replace /usr/sbin/haproxy /usr/sbin/keepalived
 for service in haproxy keepalived; do

@@ -54,7 +54,7 @@ class Values(unittest.TestCase):
         self.assertEqual(ui_of([NEW] * 3), README)
 
     def test_a_web_ui_without_tls_gets_its_forward(self) -> None:
-        self.assertEqual(ui_of([{**NEW, "ports": [22, 80]}] * 3), {**README, "forward": "81:80"})
+        self.assertEqual(ui_of([{**NEW, "ports": [80]}] * 3), {**README, "forward": "81:80"})
 
     def test_one_applied_node_keeps_the_new_defaults_away(self) -> None:
         self.assertEqual(ui_of([NEW, NEW, applied({})], play=["cc1"]), {})

@@ -12,6 +12,7 @@ from typing import Any
 PROGRAM = pathlib.Path("/usr/sbin/cmonha-ui")
 CONFIG = pathlib.Path("/etc/cmonha-ui")
 STATE = pathlib.Path("/var/lib/cmonha-ui")
+CCMGR_FILE = pathlib.Path("/usr/share/ccmgr/ccmgr.yaml")
 FILE_LIMIT = 1024 * 1024
 STATUS_SECONDS = 30
 TCP_LISTEN = "0A"
@@ -58,9 +59,12 @@ def certificate_files(ui: dict[str, str]) -> list[pathlib.Path]:
     return [file for file in [path, *keys, *received] if file.is_file()]
 
 
-def listening_ports() -> list[int]:
+def web_ports() -> list[int]:
+    """Returns which of the ports 80 and 443 have a listener. A ccmgr that is stopped will have both."""
+    if CCMGR_FILE.exists():
+        return [80, 443]
     rows = [line.split() for name in ("tcp", "tcp6") for line in read(pathlib.Path("/proc/net", name)).splitlines()]
-    return sorted({int(row[1].rpartition(":")[2], 16) for row in rows if row[3:4] == [TCP_LISTEN]})
+    return sorted({int(row[1].rpartition(":")[2], 16) for row in rows if row[3:4] == [TCP_LISTEN]} & {80, 443})
 
 
 def cluster_status() -> dict[str, Any]:
@@ -85,7 +89,7 @@ def collect() -> dict[str, Any]:
         "is_active": read(STATE / "node").strip() in holders,
         "leader": leader,
         "sections": sections,
-        "ports": listening_ports(),
+        "ports": web_ports(),
         "has_passwords": (CONFIG / "stats.passwords").exists(),
         "templates": {str(path): "644" if path.stat().st_mode & stat.S_IROTH else "600"
                       for path in sorted(CONFIG.glob("templates/*")) if path.is_file()},

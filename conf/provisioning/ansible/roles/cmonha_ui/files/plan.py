@@ -229,7 +229,7 @@ class Planner:
             inherited.pop("shared_login", None)
         elif not (self.sources and "certificate" in inherited):
             # With its first certificate, HAProxy would begin to look for the web UIs at port 443.
-            if {port for host in self.members for port in host.fact("ports") or []} & {80, 443} == {80}:
+            if {port for host in self.members for port in host.fact("ports") or []} == {80}:
                 inherited.setdefault("forward", "81:80")
         ui = {**inherited, **given}
         return {**{key: ui[key] for key in KEPT if key in ui and key not in settings}, **settings}
