@@ -22,7 +22,7 @@ def read(path: pathlib.Path) -> str:
     try:
         with path.open(encoding="utf-8-sig", errors="replace") as file:
             return file.read(FILE_LIMIT)
-    except FileNotFoundError:
+    except (FileNotFoundError, IsADirectoryError, NotADirectoryError):
         return ""
 
 
