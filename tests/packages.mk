@@ -20,7 +20,7 @@ check-provisioning: ## Every way of installing ends in the same cluster; the Ans
 	@tests/setup provisioning && tests/setup repo
 	@$(MAKE) --no-print-directory deb rpm deb-old rpm-old OLD_VERSIONS=0.8.0
 	$(Q)cd conf/provisioning/ansible && HOME=$(CURDIR)/build LC_ALL=C.UTF-8 ansible-lint --offline --profile production --project-dir . </dev/null
-	@$(PROVE) 'tests/lab/end-to-end $(DEB) debconf ansible route-debconf route-image route-cloud-init route-bundle route-ansible' \
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) debconf ansible route-readme route-debconf route-image route-cloud-init route-bundle route-ansible' \
 		'tests/lab/end-to-end $(RPM_DIR)/RPMS/*/*.rpm route-rpm route-ansible'
 
 # The released versions, for tests of the upgrade: from the history, which a shallow clone does not have. Each is built once.

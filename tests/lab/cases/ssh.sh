@@ -6,9 +6,9 @@ ssh_between_nodes() {
 	local node key=$LAB_RUN/ssh-key
 	[ ! -e "$LAB_RUN/known_hosts" ] || return 0
 	if [ "${LAB_SUITE:-}" = el ]; then
-		LAB_SUITE='' "$LAB" prepare
-		LAB_SUITE='' "$LAB" fetch --into "$LAB_RUN/ssh" openssh-server sudo
-		on_all ssh_unpack
+		unpack_on_el openssh-server sudo
+		on_all node_exec sh -ec 'useradd --system sshd; cp /usr/share/openssh/sshd_config /etc/ssh/
+			ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key; rm /etc/init.d/ssh; systemctl enable ssh.service'
 	else
 		"$LAB" fetch openssh-server sudo
 		# shellcheck disable=SC2046 # words
@@ -24,14 +24,16 @@ ssh_between_nodes() {
 	done
 }
 
-# ssh_unpack NODE: a node like Enterprise Linux has no package of OpenSSH, so it gets the files of Debian's.
-ssh_unpack() {
-	local package
-	for package in "$LAB_RUN"/ssh/*.deb; do
-		dpkg-deb --fsys-tarfile "$package" | node_exec "$1" tar -x --keep-directory-symlink --skip-old-files -C /
+# unpack_on_el PACKAGE...: the nodes like Enterprise Linux have no such packages, so they get the files of Debian's.
+unpack_on_el() {
+	local node package
+	LAB_SUITE='' "$LAB" prepare
+	LAB_SUITE='' "$LAB" fetch --into "$LAB_RUN/unpacked-$1" "$@"
+	for package in "$LAB_RUN/unpacked-$1"/*.deb; do
+		for node in $(node_names); do
+			dpkg-deb --fsys-tarfile "$package" | node_exec "$node" tar -x --keep-directory-symlink --skip-old-files -C /
+		done
 	done
-	node_exec "$1" sh -ec 'useradd --system sshd; cp /usr/share/openssh/sshd_config /etc/ssh/
-		ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key; rm /etc/init.d/ssh; systemctl enable ssh.service'
 }
 
 # ssh_give_key NODE USER: that user has the key, may be logged in to with it, and knows the hosts.
