@@ -15,7 +15,7 @@
   run_once: true
   register: __cmonha_ui_others
   ignore_unreachable: true
-  failed_when: false
+  ignore_errors: true # Otherwise run_once and any_errors_fatal end the play at an unreachable node.
   changed_when: false
   check_mode: false
 
