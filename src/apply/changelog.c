@@ -45,7 +45,10 @@ list_settings(const struct plan *plan)
 	return settings;
 }
 
-/* The same for those that differ: the later value, or null if the key was removed. */
+/*
+ * Lists the settings that differ, each with its later value, or with null if the key
+ * was removed.
+ */
 static json_t *
 list_changed_settings(const struct plan *earlier, const struct plan *later)
 {

@@ -40,13 +40,13 @@ struct context {
 /* Never NULL. */
 struct context *context_create(const struct inputs *inputs);
 /*
- * For commands that only look at the nodes: errors of a file that is in force are
- * warnings, see cluster_parse().
+ * Creates a context for commands that only look at the nodes. Errors of a file that is
+ * in force are warnings there; see cluster_parse().
  */
 struct context *context_follow(const struct inputs *inputs);
 /*
- * The same for those that judge a running node: by default they read the file that is
- * in force, and not an edit that has yet to be applied.
+ * Works like context_follow(), for commands that judge a running node. By default they
+ * read the file that is in force, and not an edit that has yet to be applied.
  */
 struct context *context_observe(const struct inputs *inputs);
 /* The cluster file is the applied one. */
@@ -62,12 +62,15 @@ void context_release(struct context **context);
 /* EX_NOPERM unless this is root, or the machine is an image below --root. */
 int context_require_root(const struct context *context, const char *command);
 
-/* As machine_require_lock(), until the context is freed. */
+/* Works like machine_require_lock(), and holds the lock until the context is freed. */
 int context_lock(struct context *context);
 
 /* Parses the cluster file and lists the machine's addresses. */
 int context_read(struct context *context);
-/* After that: whether this host has the address of any node. */
+/*
+ * Returns whether this host has the address of any node. The cluster file must have
+ * been read.
+ */
 bool context_has_node_address(const struct context *context);
 /* context_read(), and finds which node this is. */
 int context_find_self(struct context *context);
@@ -78,8 +81,8 @@ int context_find_self(struct context *context);
 int context_plan(
     struct context *context, const struct node *self, enum facts_purpose purpose);
 /*
- * The same for a report: if only the file of passwords is wrong, that is added to
- * `problems`, and the plan is made with what haproxy.cfg has of them.
+ * Makes the plan for a report. If only the file of passwords is wrong, that is added to
+ * `problems`, and the plan uses the passwords of haproxy.cfg.
  */
 int context_plan_report(
     struct context *context, const struct node *self, struct problems *problems);

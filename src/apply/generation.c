@@ -177,7 +177,10 @@ prune(const char *directory, int current)
 	}
 }
 
-/* Also if only the flush has failed. A read-only /etc without the link is no error. */
+/*
+ * The link counts as removed even if the flush has failed. A read-only /etc without the
+ * link is no error.
+ */
 static bool
 remove_link(const struct machine *machine, const char *link)
 {

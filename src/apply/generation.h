@@ -13,8 +13,8 @@
 #define GENERATIONS_KEPT 10
 
 /*
- * Of a file in a generation, without the machine's root; and of the directory, with
- * it.
+ * The path of a file in a generation lacks the machine's root, and that of the
+ * directory has it.
  */
 #define GENERATION_FILE(number, name) PATH(GENERATIONS "/%d/%s", number, name)
 #define GENERATION_DIRECTORY(machine, number)                                          \

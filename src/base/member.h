@@ -38,18 +38,18 @@ void member_set_bool(json_t *object, const char *name, bool value);
 
 /* Replaces each string in the value, at any depth, by an allocated one made from it. */
 void members_map(json_t *value, char *(*map)(const char *string));
-/* After this none of them moves a cursor: see text_make_printable(). */
+/* Makes all strings in the value safe for a terminal; see text_make_printable(). */
 void members_make_printable(json_t *value);
 
 /* Appends the value and a newline; `flags` are those of json_dumps(). */
 void members_print(struct text *text, const json_t *value, size_t flags);
 
-/* The same to standard output, indented. */
+/* Prints the value to standard output, indented. */
 void members_show(const json_t *value);
 
 /*
- * Of a file that everybody may read: NULL if it has no JSON; and 0, or -1 after a
- * message.
+ * Both are for a file that everybody may read. The first returns NULL if it has no
+ * JSON; the second returns 0, or -1 after a message.
  */
 json_t *members_read(const char *path);
 int members_write(const char *path, const json_t *value);

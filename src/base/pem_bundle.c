@@ -239,7 +239,7 @@ add_binary(struct pem_bundle *bundle, const char *name, const struct text *conte
 	return der > start;
 }
 
-/* Of a file without a usable part. */
+/* Explains why a file has no usable part. */
 static int
 refuse_format(const char *name, const struct text *content, struct text *why)
 {

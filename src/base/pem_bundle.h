@@ -54,7 +54,7 @@ bool pem_is_current(const X509 *certificate);
 #define AUTO_X509 __attribute__((cleanup(pem_release_certificate))) X509
 void pem_release_certificate(X509 **certificate);
 
-/* As text_free(), for a text that may contain a private key. */
+/* Works like text_free(), for a text that may contain a private key. */
 void pem_free_secret(struct text *text);
 #define AUTO_SECRET __attribute__((cleanup(pem_free_secret))) struct text
 

@@ -21,7 +21,7 @@ is_own_issuer(const X509 *certificate)
 		   X509_get_issuer_name(certificate)) == 0;
 }
 
-/* Of several, as after a cross-signing, a valid one. */
+/* If there are several issuers, as after a cross-signing, a valid one is preferred. */
 static X509 *
 find_sent_issuer(const struct pem_bundle *bundle, X509 *certificate)
 {

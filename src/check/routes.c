@@ -11,7 +11,10 @@
 #include "history/summary.h"
 #include "overview/page.h"
 
-/* After how many seconds pages reload; the last one is for what is old or not known. */
+/*
+ * Pages reload after so many seconds. The last value is for a page whose data are old
+ * or missing.
+ */
 #define OVERVIEW_S  5
 #define NO_LEADER_S 2
 #define STALE_S     1

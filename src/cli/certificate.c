@@ -33,7 +33,10 @@ read_names(const char *path, struct server_names *names)
 	return leaf != NULL;
 }
 
-/* Of the cluster's certificate: as an apply would take it, or else as it is served. */
+/*
+ * Reads the names of the cluster's certificate: the one that an apply would use, or
+ * else the one that is served.
+ */
 static bool
 read_names_in_use(const struct context *context, struct server_names *names)
 {
@@ -112,7 +115,7 @@ is_of_this_command(const char *path)
 	       status.st_mode == (S_IFREG | 0600) && status.st_uid == geteuid();
 }
 
-/* Of the file that the cluster file names, which may be that of ccmgr or certbot. */
+/* The file that the cluster file names may belong to ccmgr or certbot. */
 static bool
 may_write(const struct context *context)
 {

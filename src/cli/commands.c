@@ -90,7 +90,7 @@ static const struct option_row drain_options[] = {
 	"show this reason in status, page and metrics"},
     {"force", FLAG(force), "drain even if that risks an outage"}, {0}};
 
-/* Of commands that only read the cluster file. */
+/* These options are for commands that only read the cluster file. */
 static const struct option_row file_options[] = {CONFIG, ROOT, {0}};
 
 static const struct option_row certificate_options[] = {

@@ -33,7 +33,7 @@
 #define FINISH_POLL_MS   20
 #define SILENT_MS        1000
 
-/* By the file in force: a pending edit keeps nobody from maintenance. */
+/* Uses the file in force, so that a pending edit keeps nobody from maintenance. */
 static int
 begin(struct context *context, const char *command)
 {

@@ -9,7 +9,7 @@
 #include "overview/history_text.h"
 #include "overview/timeline_query.h"
 
-/* In UTC, as the times that are printed. */
+/* The date is in UTC, like the times that are printed. */
 static bool
 parse_date(const char *text, int64_t *second)
 {

@@ -68,7 +68,7 @@ collect_files(const struct machine *machine, const struct plan *plan, json_t *fi
 	return differing ? differing : json_array();
 }
 
-/* Of the file in force; null if there is none. */
+/* Returns the checksum of the file in force, or null if there is none. */
 static json_t *
 find_applied(const struct machine *machine)
 {
@@ -166,7 +166,7 @@ list_services(
 	return services;
 }
 
-/* Without the interface of those that are elsewhere. */
+/* A virtual IP that is on another node gets no member `interface`. */
 static json_t *
 list_vips(const json_t *state)
 {
@@ -234,7 +234,7 @@ list_rpc_urls(const struct cluster *cluster, const struct host_facts *facts)
 	return urls;
 }
 
-/* As strings. Those that are no problem join the warnings. */
+/* Returns the problems as strings, and adds the other findings to the warnings. */
 static json_t *
 list_problems(json_t *findings, json_t *warnings)
 {

@@ -6,7 +6,7 @@
 
 #include "cluster/cluster.h"
 
-/* Of the file in CONFIG_DIRECTORY, by default. */
+/* This is the default name of the file in CONFIG_DIRECTORY. */
 #define SELF_SIGNED_NAME "certificate.pem"
 
 /* Each once, in the order in which they were added. A zeroed one is empty. */

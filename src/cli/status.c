@@ -47,7 +47,10 @@ print_web_ui(const json_t *status)
 		    member_string(web_ui, "reason"));
 }
 
-/* Of a node in trouble only what is not as it should be. */
+/*
+ * Leaves out the values that equal `well`, so that a node in trouble shows only its
+ * faults.
+ */
 static void
 print_pairs(const char *heading, json_t *object, const char *well)
 {
@@ -121,7 +124,7 @@ print_offers(const json_t *status)
 		puts("  logins      are made on one node (shared_login = no)");
 }
 
-/* Of a node without problems. Plugins of version 0.1.0 look for "all is well". */
+/* Sums up a node without problems. Plugins of version 0.1.0 look for "all is well". */
 static const char *
 summarize(const json_t *status)
 {
@@ -174,9 +177,9 @@ print_text(json_t *status)
 }
 
 /*
- * By address: under a name the web UI's HSTS may keep browsers from plain HTTP. With a
- * certificate the port accepts both schemes, and the password belongs in the secure
- * one.
+ * The URL has the address, because under a name the web UI's HSTS may keep browsers
+ * from plain HTTP. With a certificate the port accepts both schemes, and the password
+ * belongs in the secure one.
  */
 static json_t *
 make_page_url(const struct cluster *cluster, const struct node *self)

@@ -6,7 +6,10 @@
 
 #include "apply/context.h"
 
-/* To standard error: what SELinux and firewalld keep this host from. Needs a plan. */
+/*
+ * Prints to standard error what SELinux and firewalld block on this host. The context
+ * needs a plan.
+ */
 void verify_print_host_security(const struct context *context);
 
 #endif

@@ -9,8 +9,8 @@
 #define VALUE_MAX 400
 
 /*
- * In the order in which they are undone. Of a match its first two groups stay, with
- * `between` in between; that must not match again.
+ * The mistakes are undone in this order. The first two groups of a match stay, joined
+ * by `between`; the result must not match again.
  */
 static const struct habit {
 	const char *name;

@@ -11,7 +11,7 @@
 
 #include "base/text.h"
 
-/* Also the exit statuses of a monitoring plugin. */
+/* These values are also the exit statuses of a monitoring plugin. */
 enum severity { SEVERITY_OK, SEVERITY_WARNING, SEVERITY_CRITICAL };
 
 /* "ok", "warning", "critical". */
@@ -36,7 +36,7 @@ bool findings_explain(const json_t *findings, const json_t *finding);
 /* Puts causes first, and removes what follows from another finding of the list. */
 void findings_settle(json_t *findings);
 
-/* Those of earlier versions name none, and are warnings. */
+/* Findings of earlier versions name no severity, and count as warnings. */
 enum severity finding_severity(const json_t *finding);
 
 /* "SENTENCE: REMEDY". Allocated; the caller frees it. */

@@ -7,7 +7,7 @@
 
 #include "base/value.h"
 
-/* Of a list, whose other items are kept. */
+/* Only the first error of a list is reported, and its other items are kept. */
 static const char *
 first_reason(const char *first, const char *next)
 {
@@ -24,7 +24,7 @@ keep_number(const struct key *key, int64_t number, void *field)
 	return number < key->low || number > key->high ? "is out of range" : NULL;
 }
 
-/* In VRRP a byte. */
+/* VRRP has one byte for such a number. */
 const char *
 key_parse_number(const struct key *key, char *value, void *field)
 {
@@ -229,7 +229,7 @@ key_parse_directory(const struct key *key, char *value, void *field)
 	return NULL;
 }
 
-/* As one word of HAProxy's language. */
+/* The path must be one word in HAProxy's configuration. */
 const char *
 key_parse_file(const struct key *key, char *value, void *field)
 {

@@ -19,7 +19,10 @@ struct rollout {
 	bool is_asked; /* and the other nodes are asked there */
 };
 
-/* Of the machine below the directory `root`; nothing if there is no such file. */
+/*
+ * Reads the rollout of the machine below `root`, which is empty if there is no such
+ * file.
+ */
 void rollout_read(const char *root, struct rollout *rollout);
 
 /* Appends the text of the file: none if nothing is kept. */

@@ -8,7 +8,7 @@
 
 #include "cluster/cluster.h"
 
-/* In the order in which they are started. */
+/* The services are started in this order. */
 enum service {
 	SERVICE_S9S,
 	SERVICE_ADDRESS,

@@ -5,7 +5,10 @@
 #include "base/pem_bundle.h"
 #include "deploy/managed_file.h"
 
-/* Of each name; with all templates the file stays below FILE_LIMIT. */
+/*
+ * So many versions of each name are kept. With all templates the file stays below
+ * FILE_LIMIT.
+ */
 #define VERSIONS_KEPT 1000
 #define PASSWORDS     "stats.passwords"
 

@@ -50,7 +50,7 @@ bool machine_leads_out(const struct machine *machine, const char *path);
  * into files of the image. To be called before anything is read.
  */
 bool machine_has_links_out(const struct machine *machine);
-/* The same of one directory, with its root. */
+/* Does the same for one directory, whose path includes the root. */
 bool machine_has_links_out_of(const struct machine *machine, const char *directory);
 
 /*
@@ -67,7 +67,10 @@ bool machine_owns(const struct machine *machine, const char *target);
  * errno after a message.
  */
 int machine_lock(const struct machine *machine, int milliseconds);
-/* The same for a command: 0; or after a message EX_TEMPFAIL, or else EX_CANTCREAT. */
+/*
+ * A command waits so long for the lock. The function returns 0, or after a message
+ * EX_TEMPFAIL or EX_CANTCREAT.
+ */
 #define LOCK_WAIT_MS 10000
 int machine_require_lock(const struct machine *machine, int milliseconds, int *lock);
 

@@ -18,7 +18,7 @@ service_set_jobs(enum service_jobs how)
 	jobs = how;
 }
 
-/* Of a verb that queues a job. */
+/* Returns the option for a verb that queues a job. */
 static const char *
 option(void)
 {

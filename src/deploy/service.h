@@ -34,7 +34,10 @@ enum service_state service_state(enum service service);
 int service_main_pid(enum service service);
 int service_unit_pid(const char *unit);
 
-/* As "systemctl show" prints it, allocated; empty if that fails. */
+/*
+ * Returns the value that "systemctl show" prints, or "" if that fails. The caller frees
+ * it.
+ */
 char *service_property(const char *unit, const char *name);
 
 /* Whether systemd is starting, stopping or reloading the unit, or is about to. */
@@ -70,7 +73,7 @@ int service_reload_units(void);
 int service_enable(const struct machine *machine, enum service service);
 int service_disable(const struct machine *machine, enum service service);
 
-/* The same where systemd runs, for any unit. */
+/* Enables or disables the unit on a machine where systemd runs. */
 int service_set_enabled(enum service service, bool enabled);
 
 /* Starts it now, and, except for xinetd, at every boot. */

@@ -60,7 +60,10 @@ bool bundle_make_passwords(struct bundle *bundle);
 
 /* The mode goes with each file, but is 0600 for one that has a password or a key. */
 json_t *bundle_pack(const struct bundle *bundle);
-/* For that machine. 0, or -1 after a message. Free the bundle in both cases. */
+/*
+ * Unpacks the bundle for that machine. Returns 0, or -1 after a message. Free the
+ * bundle in both cases.
+ */
 int bundle_unpack(
     const json_t *packed, const struct machine *machine, struct bundle *bundle);
 
@@ -75,7 +78,10 @@ void bundle_add_received(struct bundle *bundle, const struct machine *machine,
 void bundle_add_to_lineage(const struct bundle *bundle, json_t *lineage);
 
 bool bundle_file_equal(const struct plan_file *a, const struct plan_file *b);
-/* For people and for a lineage: "cluster.conf", "templates/watch.conf". */
+/*
+ * Returns the name for messages and for a lineage, such as "cluster.conf" or
+ * "templates/watch.conf".
+ */
 const char *bundle_file_name(const struct bundle_file *file);
 
 /*

@@ -162,7 +162,10 @@ change_make(struct change *change, const struct bundle *bundle, const json_t *li
 	return status;
 }
 
-/* With the certificate that was served: the node's files may have a refused one. */
+/*
+ * The rollback uses the certificate that was served, since the node's files may have a
+ * refused one.
+ */
 static int
 apply_way_back(const struct change *change, const struct machine *machine)
 {

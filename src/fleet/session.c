@@ -58,7 +58,7 @@ sessions_pulse(struct sessions *sessions)
 	}
 }
 
-/* As channel_receive(), or with errno EINTR. */
+/* Works like channel_receive(), but can also fail with errno EINTR. */
 static json_t *
 await(
     struct sessions *sessions, struct session *session, int milliseconds, bool is_login)

@@ -12,7 +12,10 @@
 #define SETTINGS_MS 8000
 #define LOOKUP_MS   3000
 
-/* Of the output of "ssh -G"; "" if it has none. The caller frees it. */
+/*
+ * Returns a setting from the output of "ssh -G", or "" if it is missing. The caller
+ * frees it.
+ */
 static char *
 find_setting(const char *settings, const char *name)
 {

@@ -23,8 +23,9 @@ struct ssh_routes {
 };
 
 /*
- * In the order in which they are tried: the node's name if ssh can make anything of it,
- * and its address unless the name leads there. There is at least one.
+ * Finds the routes in the order in which they are tried: the node's name if ssh can
+ * make anything of it, and its address unless the name leads there. There is at least
+ * one.
  */
 void ssh_routes_find(const struct node *node, struct ssh_routes *routes);
 

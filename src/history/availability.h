@@ -8,7 +8,7 @@
 
 #include "base/text.h"
 
-/* Those of the page and of the metrics. The last one has no name. */
+/* The page and the metrics have these periods. The last one has no name. */
 extern const struct period {
 	const char *name;
 	int64_t length;
@@ -33,9 +33,9 @@ int64_t review_known_since(const struct review *review);
 int64_t review_known_until(const struct review *review);
 
 /*
- * For json_decref(), as cmonha-ui(8) documents it: {since_ms, until_ms, unknown_ms,
- * percent, outages, outage_ms, planned_ms, longest_ms, known_since_ms,
- * overflowed_days}.
+ * Returns {since_ms, until_ms, unknown_ms, percent, outages, outage_ms, planned_ms,
+ * longest_ms, known_since_ms, overflowed_days} for json_decref(), as cmonha-ui(8)
+ * documents it.
  */
 json_t *availability_make(const struct review *review);
 

@@ -25,7 +25,7 @@ static const struct wording {
 	"this day has too many records, and some of the later ones are not kept"},
 };
 
-/* In the order of their bits. */
+/* The causes stand in the order of their bits. */
 static const struct wording causes[] = {
     {"down", "nodes were down"},
     {"no-holder", "no node had the virtual IP"},

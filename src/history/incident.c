@@ -77,7 +77,7 @@ add_nodes(struct text *text, const struct timeline *timeline, const char *before
 	text_addf(text, " %s %s", set & (set - 1) ? "were" : "was", after);
 }
 
-/* Also returns it as {from, to}, or null. */
+/* Appends the move in words, and returns it as {from, to} or null. */
 static json_t *
 add_move(struct text *text, const struct timeline *timeline, const char *what,
     const struct move *move)

@@ -4,7 +4,10 @@
 
 #include "history/timeline.h"
 
-/* Of the leadership, or of the virtual IP; `to` is NOBODY if it has not moved. */
+/*
+ * The leadership or the virtual IP moves between two nodes. `to` is NOBODY if it has
+ * not moved.
+ */
 struct move {
 	int from, to;
 };
@@ -23,8 +26,8 @@ struct incident {
 };
 
 /*
- * For json_decref(), as cmonha-ui(8) documents it: {began_ms, waited_ms,
- * outage_began_ms, planned, cause, leader, virtual_ip, whole_ms, text}.
+ * Returns {began_ms, waited_ms, outage_began_ms, planned, cause, leader, virtual_ip,
+ * whole_ms, text} for json_decref(), as cmonha-ui(8) documents it.
  */
 json_t *
 incident_describe(const struct incident *incident, const struct timeline *timeline);

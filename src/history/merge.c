@@ -34,7 +34,7 @@ find_time(const struct timeline *timeline, int64_t time)
 	return low;
 }
 
-/* The same record, as several nodes or files have it. */
+/* Several nodes or files may have the same record, of which one is kept. */
 static void
 drop_copies(struct timeline *timeline)
 {

@@ -43,7 +43,7 @@ days_free(struct days *days)
 	free(days->at);
 }
 
-/* Allocated. */
+/* The caller frees the path. */
 static char *
 day_path(const char *root, enum record_type type, int64_t begin)
 {

@@ -44,7 +44,10 @@ struct timeline {
 
 void timeline_free(struct timeline *timeline);
 
-/* Of any node, in any order, any number of times. `context` is the timeline. */
+/*
+ * Both take records of any node, in any order and any number of times. `context` is the
+ * timeline.
+ */
 void timeline_add(json_t *event, void *context);
 void timeline_add_span(json_t *record, void *context);
 

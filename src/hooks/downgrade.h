@@ -7,10 +7,10 @@
 
 #include "deploy/machine.h"
 
-/* Before 0.3.0: each web UI uses its own controller. */
+/* Versions before 0.3.0 need each web UI to use its own controller. */
 int downgrade_before_follow(const struct machine *machine);
 
-/* Before 0.5.0: plain files in place of links. */
+/* Versions before 0.5.0 need plain files in place of links. */
 int downgrade_before_generations(const struct machine *machine);
 
 /* Before 0.9.0: cluster files without capitals in keys, and without quoted values. */

@@ -14,7 +14,7 @@ int hook_installed(const struct machine *machine);
 /* Prints what is left to do after nodes were installed one by one. */
 int hook_next_step(const struct machine *machine);
 
-/* After dpkg-reconfigure(8) has replaced the cluster file. */
+/* This runs after dpkg-reconfigure(8) has replaced the cluster file. */
 int hook_reconfigured(const struct machine *machine);
 
 /* After another package has replaced or removed a program. */

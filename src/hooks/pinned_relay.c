@@ -92,7 +92,7 @@ on_server_name(SSL *client, int *alert, void *context)
 	return SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
-/* After a call of OpenSSL that returned `result`: whether it is to be repeated. */
+/* Returns whether the call of OpenSSL that returned `result` is to be repeated. */
 static bool
 is_ready_again(SSL *client, int result, clock_ms_t deadline)
 {

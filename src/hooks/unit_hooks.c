@@ -30,7 +30,7 @@
 /* HAProxy binds this socket outside its chroot, and connects to it from within. */
 #define PEERS_LINK   HAPROXY_CHROOT HAPROXY_CHROOT "/peers.sock"
 #define PEERS_TARGET "../../../peers.sock"
-/* The same for the directory with the sockets of leader.cfg. */
+/* The directory with the sockets of leader.cfg needs such a link too. */
 #define LEADER_LINK   HAPROXY_CHROOT HAPROXY_CHROOT "/leader"
 #define LEADER_TARGET "../../../leader"
 
@@ -122,7 +122,10 @@ has_own_files(const struct machine *machine)
 	return !reason;
 }
 
-/* For the next HAProxy process: all servers are down, but for what `live` knows. */
+/*
+ * Writes the state for the next HAProxy process: all servers are down, except for what
+ * `live` knows.
+ */
 static int
 write_state(const struct machine *machine, const struct text *live)
 {
@@ -341,8 +344,9 @@ hook_keepalived_reloading(const struct machine *machine)
 }
 
 /*
- * Before a unit makes keepalived resign. systemd sets no MAINPID if the process has
- * ended already, and a single proxy is its own peer: nobody is worth waiting for then.
+ * This runs before a unit makes keepalived resign. systemd sets no MAINPID if the
+ * process has ended already, and a single proxy is its own peer: nobody is worth
+ * waiting for then.
  */
 int
 hook_resigning(const struct machine *machine)

@@ -12,7 +12,10 @@
 
 #define RECEIVED_DIRECTORY STATE_DIRECTORY "/received"
 
-/* Of the copy for that cluster file, without the root. The caller frees it. */
+/*
+ * Returns the path of the copy for that cluster file, without the root. The caller
+ * frees it.
+ */
 char *certificate_received_path(const struct cluster *cluster);
 
 /*
@@ -22,7 +25,10 @@ char *certificate_received_path(const struct cluster *cluster);
 bool certificate_received_format(const char *root, const struct cluster *cluster,
     const struct text *pem, struct text *content);
 
-/* As certificate_source_load(), of the copy or else of the machine's own files. */
+/*
+ * Works like certificate_source_load(), with the copy or else with the machine's own
+ * files.
+ */
 int certificate_received_choose(
     const char *root, const struct cluster *cluster, struct certificate_source *source);
 

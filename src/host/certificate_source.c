@@ -25,7 +25,10 @@ add_file(struct certificate_source *source, struct pem_bundle *bundle, const cha
 	return -1;
 }
 
-/* With the file `key`, or with none. `source` is complete if this returns 0. */
+/*
+ * Loads the certificate with the file `key`, or without one. `source` is complete if
+ * this returns 0.
+ */
 static int
 load_pair(struct certificate_source *source, const char *root, const char *certificate,
     const char *key, bool *lacks_key)

@@ -27,7 +27,7 @@ struct certificate_source {
  */
 int certificate_source_load(
     const char *root, const struct cluster *cluster, struct certificate_source *source);
-/* The same of one file that has everything. */
+/* Does the same with one file that has both the chain and the key. */
 int certificate_source_load_file(
     const char *root, const char *file, struct certificate_source *source);
 void certificate_source_free(struct certificate_source *source);

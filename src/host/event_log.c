@@ -97,7 +97,7 @@ event_log_record(const json_t *event)
 	event_log_keep(EVENT_LOG_COMMANDS, &line);
 }
 
-/* After all that are not later. */
+/* Inserts the event after all that are not later. */
 static void
 insert(json_t *events, json_t *event)
 {

@@ -25,7 +25,9 @@
 #define RECORDS_DIRECTORY         EVENT_LOG_DIRECTORY "/days"
 #define HISTORY_RUNTIME_DIRECTORY RUNTIME_DIRECTORY "/history"
 #define EVENT_LOG_OUTAGES         RECORDS_DIRECTORY "/outages"
-/* In memory: the events for which the disk had no room, until others have copied them.
+/*
+ * The events for which the disk had no room stay in memory until other nodes have
+ * copied them.
  */
 #define EVENT_RUNTIME_DIRECTORY RUNTIME_DIRECTORY "/events"
 #define EVENT_LOG_SPARE         EVENT_RUNTIME_DIRECTORY "/spare"
@@ -79,7 +81,7 @@ struct event_scan {
 	void *context;
 };
 
-/* Of one file; of a log with its older half; and of all logs below `root`. */
+/* These scan one file, a log with its older half, and all logs below `root`. */
 void event_log_scan_file(const char *path, const struct event_scan *scan);
 void event_log_scan_rotated(const char *path, const struct event_scan *scan);
 void event_log_scan(const char *root, const struct event_scan *scan);

@@ -17,7 +17,7 @@
 #include "host/watch_report.h"
 #include "plan/applied.h"
 
-/* As HAProxy's statistics have the result of such a check: status and code. */
+/* HAProxy's statistics show this status and code for a check that was refused. */
 #define REFUSED "L7STS/403"
 
 void

@@ -80,7 +80,7 @@ ports_is_free(int port)
 	return true;
 }
 
-/* Of the controller, those at which a user counts. */
+/* Lists those ports of the controller at which the listener's user matters. */
 static struct ports
 list_controller_ports(const struct cluster *cluster, const struct node *self)
 {
@@ -88,7 +88,7 @@ list_controller_ports(const struct cluster *cluster, const struct node *self)
 	    cluster, self->roles & NODE_CONTROLLER ? PORT_RPC | PORT_UI : 0);
 }
 
-/* Of all programs there it names those whose users are not believed. */
+/* Names the programs on that port whose users are not trusted. */
 static void
 find_foreign(const struct trusted_users *users, const struct listeners *listeners,
     const struct address *address, int port, json_t *findings)
@@ -133,8 +133,8 @@ find_sharing(const struct listeners *listeners, int port, json_t *findings)
 }
 
 /*
- * Of a port that clients reach at every address any listener counts, of a port of the
- * controller one that this node, and the HAProxy of others, would reach.
+ * On a port that clients reach at every address, any listener counts. On a port of the
+ * controller, only one counts that this node and the other proxies would reach.
  */
 void
 ports_find_foreign(const struct cluster *cluster, const struct node *self,

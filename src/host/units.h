@@ -41,13 +41,16 @@ units_find(const char *root, const struct cluster *cluster, const struct node *s
  */
 char *unit_describe_outdated(const char *root, enum service service, pid_t main_pid);
 
-/* The same of all, as findings: for root, who alone sees which libraries they use. */
+/* Adds a finding for each outdated unit. Only root sees which libraries they use. */
 void units_find_outdated(const char *root, json_t *findings);
 
 /* Appends a note while keepalived waits for its restart: see pending_restart.h. */
 void units_note_pending_restart(const char *root, json_t *notes);
 
-/* For root: whether the last watcher to report has exited, or must be restarted. */
+/*
+ * Returns whether the last watcher to report has exited, or must be restarted. This
+ * needs root.
+ */
 bool units_watcher_is_outdated(const char *root);
 
 #endif

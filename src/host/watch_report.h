@@ -11,7 +11,7 @@
 
 #define WATCH_REPORT_FILE    RUNTIME_DIRECTORY "/watch.json"
 #define WATCH_REPORT_VERSION 2
-/* Of keepalived, in the order of enum vrrp_state. */
+/* These are keepalived's states, in the order of enum vrrp_state. */
 #define WATCH_REPORT_STATES "unknown", "master", "backup", "fault", "stopped"
 /* Seconds. The watcher writes it each second even if nothing has changed. */
 #define WATCH_REPORT_LIFE 10

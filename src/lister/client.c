@@ -11,7 +11,7 @@
 #define SYSTEM_FILE    "/etc/s9s.conf"
 #define USER_DIRECTORY "%s/.s9s"
 
-/* Allocated. */
+/* The caller frees the path. */
 static char *
 find_roots_home(void)
 {
@@ -55,7 +55,10 @@ read_setting(const char *path, const char *name)
 	return copy_string("");
 }
 
-/* As the client finds it: a password counts only beside the user, and before a key. */
+/*
+ * Reads the login as s9s does: a password counts only beside the user, and takes
+ * precedence over a key.
+ */
 static void
 read_login(const char *home, struct login *login)
 {
@@ -182,7 +185,7 @@ sum_file(const char *path)
 	return settings.length ? text_sum(&settings, TEXT_SUM_START) : 0;
 }
 
-/* Not s9s.state, which the client itself rewrites. */
+/* The sum leaves out s9s.state, which the client itself rewrites. */
 static uint64_t
 sum_home(const char *home)
 {

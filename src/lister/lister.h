@@ -47,7 +47,7 @@ struct list_demand lister_find_demand(const struct config *config);
 bool lister_ask(struct lister *lister, struct list_demand demand, bool retry,
     struct listing *listing);
 
-/* The same for a person, who has only one run and can wait for it. */
+/* Runs s9s once for a person, who can wait for the result. */
 bool lister_ask_once(const struct config *config, bool retry, struct listing *listing);
 
 /* Runs s9s if that is due, and returns after a pause. To be called again and again. */

@@ -36,8 +36,8 @@ stamp_files(const char *root)
 }
 
 /*
- * Not by file_replace(): a full disk still takes an empty file, which is enough to
- * remember a refusal. Both directories are root's alone.
+ * This avoids file_replace(), because a full disk still takes an empty file, which is
+ * enough to remember a refusal. Both directories are root's alone.
  */
 static void
 store(
@@ -79,7 +79,7 @@ store_others(struct refusals *refusals)
 	store(refusals, OTHERS_NAME, &content, clock_wall());
 }
 
-/* Allocated; "" if neither copy has anything. */
+/* Returns "" if neither copy has anything. The caller frees the result. */
 static char *
 recall(const char *root, const char *name)
 {

@@ -122,7 +122,10 @@ advance(struct calls *calls)
 			continue;
 }
 
-/* Until more can be done. False if that is not worth waiting for. */
+/*
+ * Waits until a call can make progress. Returns false if none is running or the time is
+ * up.
+ */
 static bool
 pause_for(struct calls *calls, clock_ms_t deadline)
 {

@@ -15,7 +15,7 @@
  */
 #define NODE_HEADER "X-Cmonha-Node"
 
-/* As long as ccmgr waits for its controller. Most calls are given up much earlier. */
+/* ccmgr waits this long for its controller. Most calls are given up much earlier. */
 #define CALL_MS 120000
 
 struct call {
@@ -45,7 +45,7 @@ struct call *calls_repeat(struct calls *calls, const char *node);
 /* Lets all run until they have ended, or until the deadline. */
 void calls_wait(struct calls *calls, clock_ms_t deadline);
 
-/* The same, but only until one is answered, which it returns; otherwise NULL. */
+/* Waits only until one call is answered, and returns that one; otherwise NULL. */
 const struct call *calls_wait_first(struct calls *calls, clock_ms_t deadline);
 
 /* Aborts those that still run. */

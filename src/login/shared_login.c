@@ -37,7 +37,10 @@ has_succeeded(const struct call *call)
 	return call_is_answered(call) && call->transfer.status == 200;
 }
 
-/* Allocated; NULL if it has none there. A plain one, of one node, may be of any. */
+/*
+ * Returns the session at that node, or NULL. A plain cookie may belong to any node. The
+ * caller frees the result.
+ */
 static char *
 session_at(const struct login_request *request, const char *node)
 {

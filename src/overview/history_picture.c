@@ -8,11 +8,17 @@
 #include "history/lanes.h"
 #include "overview/html.h"
 
-/* Of the width. Spans that are closer are drawn as one, which bounds the page. */
+/*
+ * The width has so many steps. Spans that are closer than the gap are drawn as one,
+ * which bounds the size of the page.
+ */
 #define STEPS 1000
 #define GAP   2
 
-/* In pixels of a lane of 28. The style's strokes keep the shortest span visible. */
+/*
+ * The sizes are pixels of a lane that is 28 high. The style's strokes keep the shortest
+ * span visible.
+ */
 struct shape {
 	const char *class, *words;
 	int top, height;
@@ -94,7 +100,10 @@ draw_once(struct pen pen, const struct shape *shape, int64_t begin, int64_t end)
 	lift(&pen);
 }
 
-/* Those of `spans` that are not in `but`, a part of them. Returns their length. */
+/*
+ * Draws the spans that are not in `but`, which is a subset of them. Returns their
+ * length.
+ */
 static int64_t
 draw_all(
     struct pen pen, const struct shape *shape, const json_t *spans, const json_t *but)
@@ -192,7 +201,7 @@ format_tick(int64_t time, int64_t step, char *label)
 	    label);
 }
 
-/* At round times in UTC; weeks begin on Monday. */
+/* The ticks stand at round times in UTC, and weeks begin on Monday. */
 static void
 add_axis(struct text *page, const struct review *review)
 {

@@ -85,7 +85,7 @@ make_incidents(const struct review *review)
 	return rows;
 }
 
-/* Of those that the nodes report, however many that are; the newest first. */
+/* Returns the latest of the events that the nodes report, the newest first. */
 static json_t *
 make_events(const json_t *judged, int64_t now)
 {

@@ -13,7 +13,10 @@ struct applied {
 	struct rollout rollout;
 };
 
-/* Of the machine below the directory `root`. Never NULL; the caller frees it. */
+/*
+ * Reads what is applied on the machine below `root`. The result is never NULL, and the
+ * caller frees it.
+ */
 struct applied *applied_read(const char *root);
 
 /* The name of `self` alone, which the caller frees; NULL if it is not known. */

@@ -11,7 +11,10 @@
 
 #define WORD_MAX 255
 
-/* Into `name`, if there is one. Frontends are numbered apart from backends. */
+/*
+ * Copies the name of the backend with that number, if there is one. Frontends are
+ * numbered apart from backends.
+ */
 static bool
 find_name(const struct text *haproxy_cfg, long number, char name[static WORD_MAX + 1])
 {

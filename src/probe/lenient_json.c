@@ -25,7 +25,10 @@ measure_escape(const char *at)
 	return code == 0 || (code >= 0xd800 && code <= 0xdfff) ? 0 : 6;
 }
 
-/* From after its opening quote; returns its closing one, or the end. */
+/*
+ * Repairs a string, beginning after its opening quote. Returns its closing quote, or
+ * the end of the text.
+ */
 static char *
 mend_string(char *at, const char *end)
 {
@@ -67,7 +70,7 @@ contradicts(const json_t *root, const char *key, const char *rest, const char *e
 	return false;
 }
 
-/* Of a text that is valid by now. */
+/* The text must already have been repaired into valid JSON. */
 static bool
 is_ambiguous(
     const json_t *root, char *at, const char *end, const char *const decisive[])

@@ -30,7 +30,10 @@ struct listing {
 	    refused_at; /* in milliseconds since the Epoch; 0: there is no refusal */
 };
 
-/* In place of a list, as of now; the detail says why. */
+/*
+ * Makes a result that stands for a missing list as of now. The detail says why it is
+ * missing.
+ */
 struct listing listing_none(const char *detail);
 
 void listing_read(const struct config *config, struct listing *listing);

@@ -50,7 +50,7 @@ mode_query(struct mode_evidence *mode, const struct endpoint *own)
 		    &mode->peers[i].request, mode->multi, mode->config, i, "/health");
 }
 
-/* Allocated; NULL if the check has told none. */
+/* Returns NULL if the check has told no evidence. The caller frees the result. */
 static char *
 read_evidence(const struct transfer *ended)
 {

@@ -27,7 +27,7 @@ struct web_ui {
 	char server_name[256]; /* that TLS clients must ask for; "": any */
 };
 
-/* Of the machine below the directory `root`; all is empty without the file. */
+/* Reads the file of the machine below `root`. Without it all members are empty. */
 void web_ui_read(const char *root, struct web_ui *web_ui);
 
 /* Appends the text of the file. */

@@ -49,7 +49,9 @@ record_read(
 	snprintf(record->former, CCMGR_URL_MAX, "127.0.0.1:%d", applied->rpc_port);
 }
 
-/* Not if it is so already: the check starts again when a file changes. */
+/*
+ * An unchanged note is not written, because the check starts again when a file changes.
+ */
 static int
 write_note(
     const struct machine *machine, const char *target, const struct text *content)

@@ -22,7 +22,10 @@ names_copy(const struct text *line, bool otherwise)
 		   strlen(USERS_COPY)) != NULL;
 }
 
-/* At its next start, and now. `otherwise` for what cannot be found out. */
+/*
+ * The unit must name the copy both now and at its next start. Returns `otherwise` if
+ * that cannot be found out.
+ */
 static bool
 unit_names_copy(bool otherwise)
 {

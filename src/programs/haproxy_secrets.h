@@ -23,7 +23,7 @@ bool users_file_is_read(const struct machine *machine, bool as_before);
 int users_file_publish(const struct machine *machine);
 int users_file_withdraw(const struct machine *machine);
 
-/* As leader.cfg names it. */
+/* leader.cfg names this path too. */
 #define LEADER_KEY_FILE RUNTIME_DIRECTORY "/leader.pem"
 
 /*

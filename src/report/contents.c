@@ -20,7 +20,7 @@
 #include "report/secrets.h"
 
 #define COMMAND_MS 20000
-/* In place of this program's path. */
+/* This word stands for the path of the running program. */
 #define SELF "cmonha-ui"
 
 struct report {
@@ -59,8 +59,8 @@ static const struct command {
 };
 
 /*
- * Those of the units that are not in the table of services. The check's is found by its
- * name, because xinetd may have started it.
+ * These are the journals of the units that are not in the table of services. The
+ * check's is found by its name, because xinetd may have started it.
  */
 static const struct journal {
 	const char *name;
@@ -92,7 +92,9 @@ add_json(struct report *report, const char *name, const json_t *value)
 	add(report, name, SYNTAX_JSON, &text);
 }
 
-/* Only whole lines: a secret that is cut in two would not be recognized. */
+/*
+ * Only whole lines are kept, since a secret that is cut in two would not be recognized.
+ */
 static void
 add_output(struct text *text, const struct process_result *result)
 {
@@ -118,7 +120,10 @@ add_transcript(struct text *text, const char *const argv[], const char *const sh
 	text_addf(text, "\n");
 }
 
-/* In processes of their own: one that fails or hangs costs only its part. */
+/*
+ * Each command runs in a process of its own, so one that fails or hangs costs only its
+ * part.
+ */
 static void
 add_commands(struct report *report)
 {

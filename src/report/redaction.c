@@ -174,7 +174,7 @@ mark_private_keys(struct scan *scan)
 	}
 }
 
-/* Of crypt(5): "$6$salt$hash". */
+/* Marks the hashes of crypt(5), such as "$6$salt$hash". */
 static void
 mark_hashes(struct scan *scan)
 {

@@ -37,8 +37,8 @@ void redaction_free(struct redaction *redaction);
 void redaction_add_secret(struct redaction *redaction, const char *value);
 
 /*
- * The same for each value that is a secret by its place in this text, and in the
- * syntaxes of configuration files for each word that looks random.
+ * Learns each value that is a secret by its place in this text. In a configuration file
+ * it also learns each word that looks random.
  */
 void redaction_learn(
     struct redaction *redaction, enum syntax syntax, const struct text *text);

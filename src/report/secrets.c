@@ -26,7 +26,7 @@ read_public(struct redaction *redaction, const char *path, const struct text *te
 	text_addf(&redaction->public, "\n%s\n", text_string(text));
 }
 
-/* Not by passwords_parse(): a file with errors has secrets too. */
+/* This avoids passwords_parse(), because a file with errors has secrets too. */
 static void
 read_passwords(struct redaction *redaction, const char *path, const struct text *text)
 {

@@ -8,7 +8,7 @@
 /* Fills a zeroed redaction. Files that do not exist are skipped. */
 void secrets_find(struct redaction *redaction);
 
-/* That of one of cmonha-ui's own files or templates, by its name. */
+/* Returns the syntax of one of cmonha-ui's own files or templates, by its name. */
 enum syntax secrets_syntax(const char *name);
 
 #endif

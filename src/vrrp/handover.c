@@ -11,7 +11,7 @@
 
 #define IP_MS   2000
 #define POLL_MS 20
-/* Of a wait for an address that somebody else has put on lo, for good. */
+/* This limits the wait for an address that somebody else has put on lo for good. */
 #define WAIT_MS 10000
 /* For packets that clients sent before they heard of the next node. */
 #define IN_FLIGHT_MS 30

@@ -16,7 +16,10 @@ bool handover_is_holder(const struct vrrp_instance *instance);
 /* False for a single proxy, which is its own peer and has nobody to wait for. */
 bool handover_has_peers(const struct vrrp_instance *instance);
 
-/* Before keepalived resigns: those that it holds linger for so long. */
+/*
+ * Call this before keepalived resigns. The addresses that it holds then stay on lo for
+ * so long.
+ */
 void handover_begin(const struct vrrp_instance *instance, int seconds);
 
 /*

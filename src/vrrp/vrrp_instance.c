@@ -129,7 +129,7 @@ vrrp_instance_accepts(const struct vrrp_instance *instance,
 	return advert->interval > 0;
 }
 
-/* Of 16-bit words in network byte order; the length is even. */
+/* Adds up 16-bit words in network byte order. The length must be even. */
 static size_t
 sum_words(const unsigned char *bytes, size_t length)
 {

@@ -47,7 +47,7 @@ vrrp_socket_join(int fd, int family, const char *interface)
 		log_warn("%s: cannot listen for multicast advertisements", interface);
 }
 
-/* Those of IPv4 come with their header: raw(7). */
+/* IPv4 packets come with their header; see raw(7). */
 bool
 vrrp_socket_receive(int fd, struct vrrp_packet *packet)
 {

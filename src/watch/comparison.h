@@ -7,7 +7,7 @@
 
 #include "watch/report.h"
 
-/* Once a second, after HAProxy was asked. */
+/* Call this once a second, after HAProxy was asked. */
 void comparison_tick(struct watched *now, const struct applied *applied);
 
 #endif

@@ -9,7 +9,9 @@
 
 #include "watch/ways.h"
 
-/* Once a second. Appends the commands for HAProxy, each after a semicolon. */
+/*
+ * Call this once a second. It appends the commands for HAProxy, each after a semicolon.
+ */
 void
 exclusion_tick(struct ways *ways, const struct text *report, struct text *commands);
 

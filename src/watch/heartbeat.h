@@ -43,7 +43,10 @@ struct heartbeats {
 	int life[NODES_MAX];
 };
 
-/* Once a second: forgets what is old, or of another cluster file. */
+/*
+ * Call this once a second. It forgets heartbeats that are old, or that belong to
+ * another cluster file.
+ */
 void heartbeats_tick(struct heartbeats *heartbeats, const struct cluster *cluster,
     const struct node *self);
 

@@ -70,7 +70,7 @@ struct impairment {
 	bool withdraws; /* the result: it may not hold the address */
 };
 
-/* Once a second. */
+/* Call this once a second. */
 void impairment_tick(struct impairment *impairment,
     const struct impairment_facts *facts, const struct impairment_times *times);
 
@@ -81,7 +81,7 @@ impairment_standing(const struct impairment *impairment, bool is_active, bool is
 /* Why it withdraws, as a constant string; NULL if it does not. */
 const char *impairment_reason(const struct impairment *impairment);
 
-/* For a finding. */
+/* These return the words for a finding. */
 const char *defect_sentence(enum defect defect);
 const char *defect_remedy(enum defect defect);
 

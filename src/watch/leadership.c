@@ -9,7 +9,10 @@
 #include "base/network.h"
 #include "probe/headers.h"
 
-/* Not by libcurl, which with its libraries does not belong in a resident of root. */
+/*
+ * The request is written by hand, because libcurl and its libraries do not belong in a
+ * daemon of root.
+ */
 #define QUESTION "HEAD /leader HTTP/1.0\r\n\r\n"
 
 static void

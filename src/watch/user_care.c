@@ -71,7 +71,7 @@ find_forward(const struct cluster *cluster, const struct server_list *servers,
 	return NULL;
 }
 
-/* Of commands that print nothing when they succeed. */
+/* Sends commands that print nothing when they succeed. */
 static void
 order(const char *words)
 {
@@ -119,7 +119,7 @@ struct situation {
 	bool is_leaderless;
 };
 
-/* As the present worker would have decided. The node may have left the cluster file. */
+/* Decides as the present worker would. The node may have left the cluster file. */
 static bool
 must_close(const char *backend, const char *name, const void *context)
 {

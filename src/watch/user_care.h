@@ -16,15 +16,15 @@
 void user_care_forget_nodes(const struct cluster *cluster, const struct text *report);
 
 /*
- * Once a second. After more than an election without a leader, HAProxy refuses new
- * connections that it cannot read; this closes the open ones, whose logins the web UI
- * would count as wrong. It also closes those that a replaced worker has to a node that
- * is down, which may be a former leader.
+ * Call this once a second. After more than an election without a leader, HAProxy
+ * refuses new connections that it cannot read; this closes the open ones, whose logins
+ * the web UI would count as wrong. It also closes those that a replaced worker has to a
+ * node that is down, which may be a former leader.
  */
 void user_care_close_connections(
     const struct cluster *cluster, const struct text *report, bool knows_leader);
 
-/* Once a second: carries out what exclusion.h decides. */
+/* Call this once a second. It carries out what exclusion.h decides. */
 void user_care_exclude_nodes(struct ways *ways, const struct text *report);
 
 #endif

@@ -33,8 +33,8 @@ struct vip_monitor {
 	}
 
 /*
- * For a new instance or interface. 0, or -1 with errno as neighbour_open(): then no
- * holder is found, and keepalived decides alone.
+ * Opens the sockets for a new instance or interface. Returns 0, or -1 with errno as
+ * neighbour_open() does; then no holder is found, and keepalived decides alone.
  */
 int vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings);
 

@@ -51,7 +51,10 @@ at_proxy(const struct maker *maker, enum way_kind kind, int port)
 	    .helper = SERVICES};
 }
 
-/* The same way from a port of the virtual IP, if the rules lead that to HAProxy. */
+/*
+ * Adds the same request path from a port of the virtual IP, if the rules lead that to
+ * HAProxy.
+ */
 static void
 add_redirected(const struct maker *maker, struct way way, size_t part, int port)
 {
@@ -86,7 +89,7 @@ add_secure(const struct maker *maker, const struct forward *forward)
 	add(maker->list, way, "HTTPS at port %d", forward->listen);
 }
 
-/* As plan/variables.c decides where HAProxy reads HTTP. */
+/* This must agree with plan/variables.c on where HAProxy reads HTTP. */
 static bool
 reads_http(const struct cluster *cluster, const struct forward *forward)
 {

@@ -11,7 +11,9 @@
 
 #include "cluster/services.h"
 
-/* As the templates have them. No packet from the network can have this source. */
+/*
+ * The templates have these values too. No packet from the network can have this source.
+ */
 #define WAY_SOURCE "127.92.1.1"
 #define WAY_PATH   "/cmonha-ui/probe"
 /* A probe of another proxy carries this header, and gets its value back. */

@@ -40,7 +40,7 @@ struct way_probe {
 void way_probe_begin(
     struct way_probe *probe, const struct way *way, int events, SSL_SESSION **session);
 
-/* After an event. The caller ignores SIGPIPE. */
+/* Call this after an event on the probe's socket. The caller ignores SIGPIPE. */
 void way_probe_continue(struct way_probe *probe);
 
 /* Closes it, if it is open, and keeps what it has found. */

@@ -163,7 +163,10 @@ is_suspect(const struct ways *ways, size_t number)
 	return false;
 }
 
-/* Of a way that has not passed yet. An apply changes files before their services. */
+/*
+ * Excuses a request path that has not passed yet, since an apply changes files before
+ * their services.
+ */
 static void
 excuse(struct ways *ways, size_t i, const struct way_facts *facts)
 {

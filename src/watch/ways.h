@@ -62,7 +62,9 @@ struct way_facts {
 void ways_open(struct ways *ways, const char *root);
 void ways_close(struct ways *ways);
 
-/* Once a second. Returns whether the login service is to be restarted now. */
+/*
+ * Call this once a second. It returns whether the login service is to be restarted now.
+ */
 bool ways_tick(
     struct ways *ways, const struct applied *applied, const struct way_facts *facts);
 
