@@ -129,9 +129,9 @@ static const char *
 summarize(const json_t *status)
 {
 	if (lacks_leader(status))
-		return "this node; no controller leads";
+		return "this node works, but no controller leads";
 	if (json_array_size(member(status, "elsewhere")))
-		return "this node; the cluster has problems";
+		return "this node works, but the cluster has problems";
 	return json_array_size(member(status, "warnings")) ? "with warnings"
 							   : "all is well";
 }
