@@ -77,7 +77,7 @@ DIFFERENCES: tuple[tuple[str, str, Undo], ...] = (
     ("Spelling", "http", spelling),
     ("The client's address", "certificate", address),
     ("Cookies", "certificate", cookies),
-    ("Renewal", "certificate", renewal),
+    ("Redirects", "certificate", renewal),
     ("Expect", "certificate", expect_at_web_ui),
     ("Expect", "leader", expect_at_controller),
     ("Compression", "leader", compression),
