@@ -47,6 +47,8 @@ is "the ongoing outage is listed" finds cc2 '.availability.outages == 1 and .ava
 	any(.incidents[]; .ongoing and .waited_ms > 2000)' >/dev/null
 is "the page says that users are not served" shows cc3 /overview '<h1 class="critical">Users are not served</h1>'
 web_uis up
+# The metric already counts it, so only this keeps the next outage from continuing it.
+for node in $NODES; do eventually "the outage has ended for $node" reports "$node" '.service.served and now * 1000 > .service.since_ms + 4000'; done
 for node in $NODES; do eventually "$node has the outage" counts "$node" 1; done
 exits 1 cc1 grep -rq '"kind":"leader","node":null' "$EVENTS"
 
@@ -69,7 +71,7 @@ exits 1 cc1 test -e /run/cmonha-ui/events -o -e /run/cmonha-ui/history
 ip link set cc1 up
 exits 0 cc1 cmonha-ui apply
 eventually "the new node catches up" counts cc1 2
-eventually "the cluster is whole again" finds cc1 '.availability.outages == 2 and all(.incidents[]; .whole_ms != null)'
+eventually "the cluster has fully recovered" finds cc1 '.availability.outages == 2 and all(.incidents[]; .whole_ms != null)'
 
 # One node has 90 days at a hundred events a day. They take several pages.
 "$repository/tests/sim/history-records" records 90
