@@ -144,7 +144,7 @@ START_TEST(is_well)
 	expect("applied", checksum);
 	expect("shared_login", "false");
 	expect("rpc_urls", "[]");
-	ck_assert_uint_eq(json_object_size(status), 19);
+	ck_assert_uint_eq(json_object_size(status), 22);
 	free(checksum);
 }
 END_TEST
