@@ -21,7 +21,7 @@ OWN_HEADERS = tuple(f"X-Cmonha-{name}"
                     for name in ("Awaits-Leader", "Controller", "Drained-Until", "Forward", "Leaderless", "Leads",
                                  "Leader-Reply-Age", "Listed-Claim-Age", "Mode", "Needs-List", "Nodes", "Recorded",
                                  "Server-Name-", "Slow-Leader", "Task", "Undecided", "Padding",
-                                 "Listed-Leader", "Listed-Address", "List-Age", "List-Life"))
+                                 "Listed-Leader", "Listed-Address", "List-Age", "List-Life", "User-Idle", "Witness"))
 
 
 def beginning(line, rest=""):
