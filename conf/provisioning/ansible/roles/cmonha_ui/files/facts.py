@@ -71,7 +71,8 @@ def cluster_status() -> dict[str, Any]:
     """Returns nothing for a broken node, which the play must still be able to repair."""
     try:
         command = [str(PROGRAM), "status", "--cluster", "--json"]
-        return json.loads(subprocess.run(command, capture_output=True, timeout=STATUS_SECONDS, check=False).stdout)
+        status = json.loads(subprocess.run(command, capture_output=True, timeout=STATUS_SECONDS, check=False).stdout)
+        return status if isinstance(status, dict) else {}
     except (OSError, ValueError, subprocess.TimeoutExpired):
         return {}
 
