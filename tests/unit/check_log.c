@@ -1,10 +1,10 @@
 #include <errno.h>
-#include <poll.h>
 #include <sys/wait.h>
 #include <sysexits.h>
 
 #include "base/log.h"
 #include "scratch.h"
+#include "test_clock.h"
 #include "unit.h"
 
 /* Every test is a process of its own, so only its own messages land in the file. */
@@ -58,7 +58,7 @@ START_TEST(repeated_error)
 		log_warn("a");
 		log_warn("b");
 		log_warnx("event");
-		poll(NULL, 0, 31000);
+		test_clock_jump(31000);
 	}
 	expect("a: Input/output error\nb: Input/output error\nevent\nevent\n"
 	       "a: Input/output error\nb: Input/output error\nevent\n");

@@ -1,8 +1,7 @@
 #include "hooks/start_backoff.h"
 
-#include <poll.h>
-
 #include "planned.h"
+#include "test_clock.h"
 #include "unit.h"
 
 /* Returns the seconds for which the last of so many starts has paused. */
@@ -30,7 +29,7 @@ START_TEST(slows_only_a_lasting_failure)
 	close_descriptor(&lock);
 	ck_assert_int_eq(start(SERVICE_HAPROXY, 1), 30);
 	ck_assert_int_eq(start(SERVICE_KEEPALIVED, 1), 0);
-	poll(NULL, 0, 3500);
+	test_clock_jump(3500);
 	ck_assert_int_eq(start(SERVICE_HAPROXY, 1), 0);
 }
 END_TEST
