@@ -11,6 +11,7 @@
 #include "base/listener.h"
 #include "base/process.h"
 #include "host/ports.h"
+#include "host/restriction.h"
 #include "plan/default_ports.h"
 #include "plan/vip.h"
 #include "programs/xinetd.h"
@@ -275,7 +276,7 @@ facts_list_urls(const struct machine *machine, const struct cluster *cluster,
 		const struct address *vip = &cluster->vips.at[i].address;
 		char url[VIP_URL_MAX];
 
-		if (has_nft && defaults.http)
+		if (has_nft && defaults.http && !machine_has(machine, NEEDS_PORT_FILE))
 			json_array_append_new(
 			    urls, json_sprintf("%s://%s/",
 				      defaults.tls && serves_https(machine, cluster,

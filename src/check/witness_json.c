@@ -2,7 +2,7 @@
 
 #include "base/file.h"
 #include "base/member.h"
-#include "haproxy/restriction.h"
+#include "host/restriction.h"
 #include "history/live.h"
 #include "probe/timing.h"
 

@@ -10,7 +10,7 @@
 #include "base/network.h"
 #include "cluster/cluster.h"
 #include "haproxy/haproxy_socket.h"
-#include "haproxy/restriction.h"
+#include "host/restriction.h"
 #include "haproxy/server_state.h"
 #include "hooks/start_backoff.h"
 #include "host/drain.h"

@@ -19,7 +19,7 @@ struct node_report {
 	bool has_answered;
 	bool is_old; /* its version does not measure */
 	bool holds;
-	bool is_restricted; /* see haproxy/restriction.h */
+	bool is_restricted; /* see host/restriction.h */
 	enum has_data data; /* whether users get the data of its controller */
 	bool leads;
 	clock_ms_t replied;   /* the last reply of that controller */

@@ -7,6 +7,7 @@
 #include "base/http_head.h"
 #include "base/value.h"
 #include "cluster/browsers.h"
+#include "host/restriction.h"
 #include "plan/default_ports.h"
 
 /* The kernel would repeat a lost first packet after a second, and so hide a short
@@ -39,7 +40,8 @@ find_port(const struct cluster *cluster, const struct forward *forward)
 
 	file_read(CONFIG_DIRECTORY "/address.nft", FILE_LIMIT, &table);
 	return (defaults.tls == forward || defaults.http == forward) &&
-		       file_exists(NFT_PROGRAM) && strstr(text_string(&table), rule)
+		       file_exists(NFT_PROGRAM) && !file_exists(NEEDS_PORT_FILE) &&
+		       strstr(text_string(&table), rule)
 		   ? port
 		   : forward->listen;
 }

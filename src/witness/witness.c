@@ -10,6 +10,7 @@
 #include "base/member.h"
 #include "history/event_words.h"
 #include "history/live.h"
+#include "host/restriction.h"
 #include "plan/default_ports.h"
 #include "witness/archive_thread.h"
 #include "witness/checkpoint.h"
@@ -195,7 +196,7 @@ static void
 follow_cluster_file(void)
 {
 	static const char *const files[] = {CLUSTER_FILE_APPLIED, ROLLOUT_FILE,
-	    CONFIG_DIRECTORY "/address.nft", NFT_PROGRAM};
+	    CONFIG_DIRECTORY "/address.nft", NFT_PROGRAM, NEEDS_PORT_FILE};
 	static uint64_t known;
 	uint64_t stamp = 0;
 	struct applied *next;

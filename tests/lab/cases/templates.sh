@@ -30,6 +30,7 @@ status_names_them() {
 	local name
 	node_exec cc1 cmonha-ui status >"$LAB_RUN/status" || wrong "exit status $?: $(cat "$LAB_RUN/status")"
 	grep -qx 'status: OK (with warnings)' "$LAB_RUN/status" || wrong "$(cat "$LAB_RUN/status")"
+	! grep -F "://$LAB_VIP/" "$LAB_RUN/status" || wrong "status names a URL at which this template does not listen"
 	for name in haproxy.cfg keepalived.conf xinetd no-leader.http; do
 		grep -q "^/etc/cmonha-ui/templates/$name: warning: .*copied from version 0.1.0" "$LAB_RUN/status" ||
 			wrong "$name: $(cat "$LAB_RUN/status")"
