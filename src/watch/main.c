@@ -191,8 +191,9 @@ care_for_keepalived(void)
 	const struct keepalived_facts keepalived = {.is_declared_fit = vrrp_is_fit(""),
 	    .is_in_fault = now.transitions.state == VRRP_FAULT,
 	    .is_active = now.transitions.state == VRRP_MASTER && now.network.has_vip,
+	    /* The state is stale if an own template has no FIFO for transitions. */
 	    .misses_election = now.transitions.state == VRRP_BACKUP &&
-			       now.monitor.election_due &&
+			       !now.network.has_vip && now.monitor.election_due &&
 			       !clock_left(now.monitor.election_due),
 	    .is_deaf = watched_is_deaf(&now)};
 	const char *verb = keepalived_care(&care, &keepalived);

@@ -37,6 +37,18 @@ status_names_them() {
 	done
 }
 
+# This keepalived.conf reports no transitions, so the watchers still know only the states from before it.
+new_holder_stays() {
+	local from to
+	from=$(holder)
+	node_exec "$from" systemctl restart cmonha-ui-keepalived
+	wait_until 10 holder_is_not "$from" || wrong "the virtual IP has not left $from"
+	to=$(holder)
+	sleep 6
+	! "$LAB" logs "$to" -q -b --since -8s -u cmonha-ui-watch.service | grep 'restart keepalived' || wrong "$to has restarted keepalived"
+	[ "$(holder)" = "$to" ] || wrong "$to has lost the virtual IP"
+}
+
 # no_follower_by NODE COMMAND...: HAProxy of that node is never a way to a follower, or to a web server that does not answer.
 no_follower_by() {
 	polled "--url http://$(node_address "$1"):81/" "${@:2}"
@@ -153,6 +165,7 @@ greets() { [ "$(node_exec client timeout 1 bash -c "read -r line <>/dev/tcp/$LAB
 
 t_run "templates copied from 0.1.0: applied, and the leader is shown" copy_templates
 t_run "status is OK, and warns that they are old" status_names_them
+t_run "a node that takes the virtual IP over keeps it" new_holder_stays
 t_run "no follower is shown after five starts of HAProxy" no_follower_after_a_start
 t_run "nor after three reloads" no_follower_after_a_reload
 t_run "HAProxy understands the watcher" watcher_is_understood
