@@ -65,8 +65,8 @@ def receive(connection: ssl.SSLSocket) -> tuple[int, bytes]:
         return response.status, response.read()
 
 
-def wait_until(what: str, condition: Callable[[], bool]) -> None:
-    until = time.monotonic() + PATIENCE
+def wait_until(what: str, condition: Callable[[], bool], seconds: float = PATIENCE) -> None:
+    until = time.monotonic() + seconds
     while not condition():
         assert time.monotonic() < until, f"never came: {what}"
         time.sleep(0.05)
@@ -89,7 +89,9 @@ def reload() -> None:
     master = pathlib.Path("/run/cmonha-ui/leader.pid").read_text().strip()  # a reload removes the file for a moment
     before = workers(master)
     subprocess.run(RELOAD, check=True)
-    wait_until("only a new worker", lambda: bool(workers(master)) and not workers(master) & before)
+    wait_until("a new worker", lambda: bool(workers(master) - before))
+    # The health check's connection may keep the former worker until hard-stop-after, which is a minute.
+    wait_until("the end of the former worker", lambda: not workers(master) & before, 70)
     set_leading(True)
 
 
