@@ -90,7 +90,7 @@ def reload() -> None:
     before = workers(master)
     subprocess.run(RELOAD, check=True)
     wait_until("a new worker", lambda: bool(workers(master) - before))
-    # The health check's connection may keep the former worker until hard-stop-after, which is a minute.
+    # In HAProxy 3.0 a half-closed connection can keep the former worker until hard-stop-after, which is a minute.
     wait_until("the end of the former worker", lambda: not workers(master) & before, 70)
     set_leading(True)
 
