@@ -150,13 +150,8 @@ replace_cluster_file(const struct context *context, const struct text *content)
 static bool
 needs_plain_forward(const struct context *context, const struct cluster *edited)
 {
-	if (*context->machine.root || *context->cluster.certificate ||
-	    file_exists(CCMGR_FILE))
-		return false;
-	FOR_EACH_NODE (node, edited)
-		if (web_ui_lacks_tls(edited, node))
-			return true;
-	return false;
+	return !*context->machine.root && !*context->cluster.certificate &&
+	       web_ui_needs_plain_forward(edited);
 }
 
 /* It replaces no certificate, so it can be repeated after an apply that has failed. */

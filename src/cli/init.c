@@ -52,18 +52,13 @@ print_problems(const struct problems *problems)
 		log_warnx("init: %s", line + strspn(line, ":0123456789 "));
 }
 
-/* Only a node can tell. A ccmgr that is installed speaks TLS once it is started. */
 static bool
 needs_plain_forward(const struct text *file, struct cluster *cluster)
 {
 	AUTO(problems) ignored = {.file = ""};
 
-	if (cluster_parse(file, cluster, &ignored) < 0 || file_exists(CCMGR_FILE))
-		return false;
-	FOR_EACH_NODE (node, cluster)
-		if (web_ui_lacks_tls(cluster, node))
-			return true;
-	return false;
+	return cluster_parse(file, cluster, &ignored) >= 0 &&
+	       web_ui_needs_plain_forward(cluster);
 }
 
 static bool

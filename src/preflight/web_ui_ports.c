@@ -19,7 +19,7 @@ leads_to_a_server(
 	return false;
 }
 
-bool
+static bool
 web_ui_lacks_tls(const struct cluster *cluster, const struct node *self)
 {
 	const struct forward *first = cluster->forwards.at;
@@ -30,6 +30,18 @@ web_ui_lacks_tls(const struct cluster *cluster, const struct node *self)
 	       listener_is_there(&self->address, first->port) &&
 	       network_has(&self->address) &&
 	       ui_probe(&self->address, first->port, false, location) == UI_HTTP;
+}
+
+/* Only a node can tell. A ccmgr that is installed speaks TLS once it is started. */
+bool
+web_ui_needs_plain_forward(const struct cluster *cluster)
+{
+	if (file_exists(CCMGR_FILE))
+		return false;
+	FOR_EACH_NODE (node, cluster)
+		if (web_ui_lacks_tls(cluster, node))
+			return true;
+	return false;
 }
 
 void

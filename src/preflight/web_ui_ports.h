@@ -19,6 +19,6 @@ void web_ui_check(const struct machine *machine, const struct cluster *cluster,
  * forward WEB_UI_PLAIN_FORWARD then leads there.
  */
 #define WEB_UI_PLAIN_FORWARD "81:80"
-bool web_ui_lacks_tls(const struct cluster *cluster, const struct node *self);
+bool web_ui_needs_plain_forward(const struct cluster *cluster);
 
 #endif
