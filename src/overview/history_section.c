@@ -43,7 +43,8 @@ make_heading(const struct review *review, const struct period *shown)
 	json_auto_t *availability = availability_make(review);
 	int64_t known = review_known_since(review);
 	AUTO(text) percent = {0}, outages = {0}, gaps = {0};
-	bool is_known = known<review->until, begins_later = known> review->since;
+	bool is_known = known < review->until;
+	bool begins_later = known > review->since;
 	json_t *list = json_array();
 	char stamp[CLOCK_STAMP_MAX];
 
