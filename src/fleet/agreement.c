@@ -1,6 +1,7 @@
 #include "fleet/agreement.h"
 
-#include "overview/view.h"
+#include "base/member.h"
+#include "overview/cluster_state.h"
 
 bool
 agreement_has_settings(const struct cluster *cluster, const struct answer *answer)
@@ -21,6 +22,7 @@ agreement_judge(const struct cluster *cluster,
     const struct answer answers[static NODES_MAX],
     const bool expected[static NODES_MAX], struct text *text)
 {
+	const struct cluster_state state = cluster_state_find(cluster, answers);
 	AUTO(text) wrong = {0}, well = {0};
 
 	for (size_t i = 0; i < cluster->node_count; i++) {
@@ -34,20 +36,16 @@ agreement_judge(const struct cluster *cluster,
 			text_addf(
 			    next_clause(&wrong), "%s reports other settings", name);
 	}
-	FOR_EACH_IN (vip, &cluster->vips) {
+	for (size_t i = 0; i < cluster->vips.count; i++) {
+		const struct address *vip = &cluster->vips.at[i].address;
+		size_t count = node_mask_count(state.holders[i]);
 		AUTO(text) holders = {0};
-		size_t count = 0;
 
-		for (size_t i = 0; i < cluster->node_count; i++) {
-			if (!view_has_vip(answers[i].status, &vip->address))
-				continue;
-			text_add_item(&holders, cluster->nodes[i].name);
-			count++;
-		}
+		cluster_state_add_names(&state, state.holders[i], &holders);
 		text_addf(next_clause(count == 1 ? &well : &wrong),
 		    "%s %s the virtual IP %s",
 		    count ? holders.data : "no node that answers",
-		    count > 1 ? "all have" : "has", ADDRESS_TEXT(&vip->address));
+		    count > 1 ? "all have" : "has", ADDRESS_TEXT(vip));
 	}
 	text_add(text, wrong.length ? &wrong : &well);
 	return wrong.length == 0;
