@@ -269,14 +269,15 @@ facts_list_urls(const struct machine *machine, const struct cluster *cluster,
     const struct host_facts *facts)
 {
 	struct default_ports defaults = default_ports_find(cluster);
-	bool has_nft = facts->default_ports && machine_has(machine, NFT_PROGRAM);
+	bool is_redirected =
+	    facts->default_ports && restriction_allows_default_ports(machine->root);
 	json_t *urls = json_array();
 
 	for (size_t i = 0; i < cluster->vips.count; i++) {
 		const struct address *vip = &cluster->vips.at[i].address;
 		char url[VIP_URL_MAX];
 
-		if (has_nft && defaults.http && !machine_has(machine, NEEDS_PORT_FILE))
+		if (is_redirected && defaults.http)
 			json_array_append_new(
 			    urls, json_sprintf("%s://%s/",
 				      defaults.tls && serves_https(machine, cluster,

@@ -6,8 +6,8 @@
 #include "base/member.h"
 #include "base/network.h"
 #include "host/ports.h"
-#include "plan/applied.h"
 #include "host/restriction.h"
+#include "plan/applied.h"
 #include "plan/default_ports.h"
 #include "probe/timing.h"
 #include "verify/verification.h"
@@ -24,9 +24,9 @@ visit_from_here(const char *vip, json_t *reply)
 	json_auto_t *findings = json_array(), *seen = json_array();
 	struct verification verification = {.cluster = &applied->cluster,
 	    .self = applied->self,
-	    .has_default_ports =
-		file_exists(NFT_PROGRAM) && !file_exists(NEEDS_PORT_FILE) &&
-		ports_is_free(REDIRECT_TLS_PORT) && ports_is_free(REDIRECT_HTTP_PORT),
+	    .has_default_ports = restriction_allows_default_ports("") &&
+				 ports_is_free(REDIRECT_TLS_PORT) &&
+				 ports_is_free(REDIRECT_HTTP_PORT),
 	    .findings = findings,
 	    .seen = seen};
 

@@ -37,3 +37,10 @@ restriction_publish(const char *root, const char *name)
 	publish(BELOW(root, RESTRICTION_FILE), is_restricted);
 	publish(BELOW(root, NEEDS_PORT_FILE), !has_default_port);
 }
+
+bool
+restriction_allows_default_ports(const char *root)
+{
+	return file_exists(BELOW(root, NFT_PROGRAM)) &&
+	       !file_exists(BELOW(root, NEEDS_PORT_FILE));
+}

@@ -6,6 +6,8 @@
 #ifndef CMONHA_HOST_RESTRICTION_H
 #define CMONHA_HOST_RESTRICTION_H
 
+#include <stdbool.h>
+
 #include "base/paths.h"
 
 /* HAProxy demands a client certificate or the PROXY protocol. */
@@ -15,5 +17,8 @@
 
 /* Creates or removes these files below `root`, as the configuration `name` requires. */
 void restriction_publish(const char *root, const char *name);
+
+/* Returns whether this host can redirect ports 443 and 80 to its HAProxy. */
+bool restriction_allows_default_ports(const char *root);
 
 #endif

@@ -40,7 +40,7 @@ find_port(const struct cluster *cluster, const struct forward *forward)
 
 	file_read(CONFIG_DIRECTORY "/address.nft", FILE_LIMIT, &table);
 	return (defaults.tls == forward || defaults.http == forward) &&
-		       file_exists(NFT_PROGRAM) && !file_exists(NEEDS_PORT_FILE) &&
+		       restriction_allows_default_ports("") &&
 		       strstr(text_string(&table), rule)
 		   ? port
 		   : forward->listen;
