@@ -191,7 +191,6 @@ care_for_keepalived(void)
 	const struct keepalived_facts keepalived = {.is_declared_fit = vrrp_is_fit(""),
 	    .is_in_fault = now.transitions.state == VRRP_FAULT,
 	    .is_active = now.transitions.state == VRRP_MASTER && now.network.has_vip,
-	    /* The state is stale if an own template has no FIFO for transitions. */
 	    .misses_election = now.transitions.state == VRRP_BACKUP &&
 			       !now.network.has_vip && now.monitor.election_due &&
 			       !clock_left(now.monitor.election_due),
@@ -210,14 +209,14 @@ static void
 follow_state(void)
 {
 	static bool was_master;
+	bool is_master = now.transitions.state == VRRP_MASTER;
 
-	if (was_master && now.transitions.state != VRRP_MASTER)
+	if (was_master && !is_master)
 		user_care_forget_nodes(&applied->cluster, &now.report);
 	now.monitor.election_due = 0;
-	was_master = now.transitions.state == VRRP_MASTER;
-	if (now.transitions.state != VRRP_UNKNOWN)
-		active_target.verb =
-		    now.transitions.state == VRRP_MASTER ? "start" : "stop";
+	if (was_master || now.transitions.state != VRRP_UNKNOWN)
+		active_target.verb = is_master ? "start" : "stop";
+	was_master = is_master;
 }
 
 /* And those on the leader's node. What an earlier watcher has reported may be over. */
@@ -350,6 +349,8 @@ begin_second(void)
 	follow_cluster_file();
 	now.is_controller_only = applied->self && !(applied->self->roles & NODE_PROXY);
 	transitions_open(&now.transitions, "");
+	if (transitions_follow_file(&now.transitions, ""))
+		follow_state();
 	now.started = vrrp_interface("");
 	program_look(&now.haproxy, HAPROXY_PROGRAM);
 	program_look(&now.keepalived, KEEPALIVED_PROGRAM);

@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "base/text.h"
 #include "host/watch_report.h"
+#include "plan/plan.h"
 #include "vrrp/vrrp_directory.h"
 
 static const char *const names[VRRP_STATES] = {WATCH_REPORT_STATES};
@@ -43,6 +44,39 @@ transitions_open(struct transitions *transitions, const char *root)
 		transitions->fd = fd;
 		fd = before;
 	}
+}
+
+/* An included file is not read, and is assumed to name the FIFO. */
+static bool
+lacks_fifo(const char *root)
+{
+	AUTO(text) content = {0};
+
+	if (file_read_below(root, KEEPALIVED_CONF, &content) < 0)
+		return false;
+	FOR_EACH_LINE (line, text_string(&content)) {
+		line[strcspn(line, "#!")] = '\0';
+		if (strstr(line, VRRP_FIFO) || strstr(line, "include"))
+			return false;
+	}
+	return true;
+}
+
+bool
+transitions_follow_file(struct transitions *transitions, const char *root)
+{
+	uint64_t stamp = file_stamp(BELOW(root, KEEPALIVED_CONF));
+
+	if (stamp != transitions->file_stamp)
+		transitions->is_unreported = lacks_fifo(root);
+	transitions->file_stamp = stamp;
+	if (!transitions->is_unreported || transitions->state == VRRP_UNKNOWN)
+		return false;
+	log_info("VRRP: the state is unknown, because %s does not name %s",
+	    KEEPALIVED_CONF, VRRP_FIFO);
+	transitions->state = VRRP_UNKNOWN;
+	transitions->since = 0;
+	return true;
 }
 
 /* INSTANCE "NAME" STATE PRIORITY; other lines and words are no states. */

@@ -6,6 +6,7 @@
 #define CMONHA_WATCH_TRANSITIONS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <time.h>
 
 enum vrrp_state {
@@ -20,7 +21,9 @@ enum vrrp_state {
 struct transitions {
 	int fd; /* -1: there is no FIFO yet */
 	enum vrrp_state state;
-	time_t since; /* real time */
+	time_t since;       /* real time */
+	bool is_unreported; /* keepalived.conf has no FIFO */
+	uint64_t file_stamp;
 };
 
 /* "master" and so on; and back, also from keepalived's words. */
@@ -33,6 +36,12 @@ enum vrrp_state vrrp_state_find(const char *name);
  * meanwhile is read. To be called now and then, since it may be another one.
  */
 void transitions_open(struct transitions *transitions, const char *root);
+
+/*
+ * An administrator's keepalived.conf may have no FIFO. The state is unknown as long as
+ * that is so. Returns whether this call has discarded a state.
+ */
+bool transitions_follow_file(struct transitions *transitions, const char *root);
 
 /* Reads the lines that have come in and logs each change; returns whether there was
  * one. */

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "plan/plan.h"
 #include "scratch.h"
 #include "unit.h"
 #include "vrrp/vrrp_directory.h"
@@ -102,6 +103,36 @@ START_TEST(no_fifo)
 }
 END_TEST
 
+static const struct {
+	const char *content;
+	enum vrrp_state state;
+} files[] = {
+    {"\tvrrp_notify_fifo " VRRP_FIFO "\n", VRRP_MASTER},
+    {"include /etc/keepalived/global.conf\n", VRRP_MASTER},
+    {"\t# vrrp_notify_fifo " VRRP_FIFO "\n", VRRP_UNKNOWN},
+    {"\tvrrp_notify_fifo /run/other\n", VRRP_UNKNOWN},
+    {"global_defs {\n}\n", VRRP_UNKNOWN},
+};
+
+/* The second round stands for what keepalived writes before it loads the new file. */
+START_TEST(state_needs_fifo_in_configuration)
+{
+	transitions.state = VRRP_MASTER;
+	ck_assert(!transitions_follow_file(&transitions, scratch));
+	scratch_put(KEEPALIVED_CONF + 1, files[_i].content, 0640);
+	for (int round = 0; round < 2; round++) {
+		transitions.state = VRRP_MASTER;
+		ck_assert_int_eq(transitions_follow_file(&transitions, scratch),
+		    files[_i].state == VRRP_UNKNOWN);
+		ck_assert_int_eq(transitions.state, files[_i].state);
+		ck_assert(!transitions_follow_file(&transitions, scratch));
+	}
+	scratch_put(KEEPALIVED_CONF + 1, files[0].content, 0640);
+	transitions.state = VRRP_BACKUP;
+	ck_assert(!transitions_follow_file(&transitions, scratch));
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -114,6 +145,8 @@ unit_suite(void)
 	tcase_add_test(cases, fifo);
 	tcase_add_test(cases, another_fifo);
 	tcase_add_test(cases, no_fifo);
+	tcase_add_loop_test(cases, state_needs_fifo_in_configuration, 0,
+	    sizeof(files) / sizeof(files[0]));
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -31,13 +31,14 @@ status_names_them() {
 	node_exec cc1 cmonha-ui status >"$LAB_RUN/status" || wrong "exit status $?: $(cat "$LAB_RUN/status")"
 	grep -qx 'status: OK (with warnings)' "$LAB_RUN/status" || wrong "$(cat "$LAB_RUN/status")"
 	! grep -F "://$LAB_VIP/" "$LAB_RUN/status" || wrong "status names a URL at which this template does not listen"
+	! node_exec cc1 cmonha-ui verify 2>&1 | grep -F "://$LAB_VIP/" || wrong "verify tries a URL at which this template does not listen"
 	for name in haproxy.cfg keepalived.conf xinetd no-leader.http; do
 		grep -q "^/etc/cmonha-ui/templates/$name: warning: .*copied from version 0.1.0" "$LAB_RUN/status" ||
 			wrong "$name: $(cat "$LAB_RUN/status")"
 	done
 }
 
-# This keepalived.conf reports no transitions, so the watchers still know only the states from before it.
+# This keepalived.conf reports no transitions, so the watchers must not act on the states from before it.
 new_holder_stays() {
 	local from to
 	from=$(holder)
@@ -47,6 +48,7 @@ new_holder_stays() {
 	sleep 6
 	! "$LAB" logs "$to" -q -b --since -8s -u cmonha-ui-watch.service | grep 'restart keepalived' || wrong "$to has restarted keepalived"
 	[ "$(holder)" = "$to" ] || wrong "$to has lost the virtual IP"
+	status_has "$from" '.vrrp.state == "unknown"' || wrong "$from reports a VRRP state that it cannot know"
 }
 
 # no_follower_by NODE COMMAND...: HAProxy of that node is never a way to a follower, or to a web server that does not answer.
