@@ -4,13 +4,19 @@
 #include <stdio.h>
 #include <time.h>
 
+int64_t
+clock_milliseconds(struct timespec time)
+{
+	return (int64_t)time.tv_sec * 1000 + time.tv_nsec / 1000000;
+}
+
 clock_ms_t
 clock_now(void)
 {
 	struct timespec now;
 
 	clock_gettime(CLOCK_MONOTONIC, &now);
-	return (clock_ms_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+	return clock_milliseconds(now);
 }
 
 int64_t
@@ -19,7 +25,7 @@ clock_wall(void)
 	struct timespec now;
 
 	clock_gettime(CLOCK_REALTIME, &now);
-	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+	return clock_milliseconds(now);
 }
 
 int

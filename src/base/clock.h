@@ -6,6 +6,7 @@
 #define CMONHA_BASE_CLOCK_H
 
 #include <stdint.h>
+#include <time.h>
 
 typedef int64_t clock_ms_t;
 
@@ -13,6 +14,9 @@ clock_ms_t clock_now(void);
 
 /* Milliseconds since the Epoch, for what must outlast a boot. */
 int64_t clock_wall(void);
+
+/* Converts a time, such as that of a file, to milliseconds. */
+int64_t clock_milliseconds(struct timespec time);
 
 /* Milliseconds until the deadline, 0 to INT_MAX, as poll(2) expects. */
 int clock_left(clock_ms_t deadline);

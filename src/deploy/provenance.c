@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "base/clock.h"
 #include "base/digest.h"
 #include "base/member.h"
 #include "base/pem_bundle.h"
@@ -61,7 +62,7 @@ find_write_time(const struct machine *machine, const char *path)
 
 	if (stat(BELOW(machine->root, path), &status) < 0)
 		return 0;
-	return (int64_t)status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1000000;
+	return clock_milliseconds(status.st_mtim);
 }
 
 /*

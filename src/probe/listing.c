@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <sys/param.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/member.h"
 #include "probe/timing.h"
@@ -53,7 +54,7 @@ listing_find_refusal(const char *root)
 	if (stat(BELOW(root, RUNTIME_DIRECTORY REFUSAL_NAME), &file) < 0 &&
 	    stat(BELOW(root, STATE_DIRECTORY REFUSAL_NAME), &file) < 0)
 		return 0;
-	return MAX(1, file.st_mtim.tv_sec * 1000LL + file.st_mtim.tv_nsec / 1000000);
+	return MAX(1, clock_milliseconds(file.st_mtim));
 }
 
 static void

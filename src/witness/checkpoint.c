@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/member.h"
 #include "history/live.h"
@@ -25,7 +26,7 @@ checkpoint_recover(const char *root, bool *was_down)
 		return json_incref(member(live, "current"));
 	if (!span.result || stat(BELOW(root, SPAN_FILE), &status) < 0)
 		return NULL;
-	end = (int64_t)status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1000000;
+	end = clock_milliseconds(status.st_mtim);
 	/* A copy of the file may have any time. */
 	if (end > span.end && end <= span.begin + 2 * SPAN_LONGEST_MS)
 		span.end = end;
