@@ -107,7 +107,7 @@ notes_to_json(const struct verdict *verdict, const json_t *facts)
 
 	if (verdict->reply_ms >= SLOW_MS)
 		finding_add(notes, "slow", NULL,
-		    "the controller is slow: it takes %.1f s to reply, and is given up after %d s",
+		    "the controller is slow: it takes %.1f s to reply, and times out after %d s",
 		    verdict->reply_ms / 1000.0, REPLY_MS / 1000);
 	return notes;
 }
@@ -211,11 +211,11 @@ problems_to_json(const struct config *config, const struct verdict *verdict,
 	add_web_ui_problems(config, verdict, problems);
 	if (*verdict->s9s_fault)
 		finding_add(problems, "controller", NULL,
-		    "only the other nodes tell this one that it leads, because its own s9s fails: %s",
+		    "this node knows only from the others that it leads, because its own s9s fails: %s",
 		    verdict->s9s_fault);
 	if (*verdict->doubt)
 		finding_add(problems, "mode-assumed", NULL,
-		    "the controllers are only assumed to be a pool, since s9s tells no role (%s); "
+		    "the controllers are only assumed to be a pool, since s9s reports no role (%s); "
 		    "if they use CMON HA, nobody can log in",
 		    verdict->doubt);
 	if (verdict->reason == REASON_NOT_CONFIGURED ||

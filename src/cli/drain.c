@@ -122,8 +122,9 @@ risks_majority(const struct context *context, const struct answer *answers)
 {
 	const struct cluster_state state =
 	    cluster_state_find(&context->cluster, answers);
-	const char *remedy = state.silent ? "see that cmon and the health check run on "
-					  : "start cmon on ";
+	const char *remedy = state.silent
+				 ? "check that cmon and the health check run on "
+				 : "start cmon on ";
 	AUTO(text) others = {0};
 
 	if (node_mask_count(state.running) != state.needed ||

@@ -49,7 +49,7 @@ static const struct row {
 	APPLY_ALL " on the node with the right files", "", false},
     /* What a node reports, or that it does not answer. */
     {"node", SEVERITY_WARNING,
-	"A node does not respond, or reports one of the problems below, whose severity and remedy then apply.",
+	"A node does not respond, or reports another kind of problem from this list, whose severity and remedy then apply.",
 	NULL, "", false},
     /* Of all web UIs together, which have no metrics. */
     {"registration", SEVERITY_WARNING,

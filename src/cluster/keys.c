@@ -112,7 +112,7 @@ const struct key keys[] = {
 {SECTION_UI, "rpc_address", key_parse_bool, IN_CLUSTER(rpc_address), "no", NULL, 0, 0,
 	"yes | no",
 	"Whether rpc_port (9501) of the virtual IPs leads to the leader's controller, for "
-	"programs such as s9s, cmon_exporter and Terraform.\n"
+	"API clients such as s9s, cmon_exporter and Terraform.\n"
 	"A controller that listens on loopback alone is never published. CMON sees the "
 	"address of the active node instead of the client's."},
 {SECTION_UI, "client_connections", key_parse_number_or_off, IN_CLUSTER(client_connections),

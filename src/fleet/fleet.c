@@ -505,8 +505,7 @@ print_lost(struct fleet *fleet, const struct target *target)
 
 	sessions_pulse(&fleet->sessions);
 	query_nodes(cluster, QUERY_MS, -1, answers);
-	printf(
-	    "%s: out of reach; it undoes by itself a change that was not confirmed. ",
+	printf("%s: unreachable; it will undo the unconfirmed change by itself. ",
 	    target->node->name);
 	if (!answer->status)
 		printf("It does not report its status (%s)\n", answer->fault);
@@ -547,7 +546,7 @@ undo_all(struct fleet *fleet, int status)
 	if (!print_standings(fleet))
 		status = EX_SOFTWARE;
 	log_warnx(
-	    "the change was given up; when the cause is removed, run the command again");
+	    "the change was aborted; when the cause is removed, run the command again");
 	return status;
 }
 

@@ -43,7 +43,8 @@ static const struct cause {
 	"name the right key for HOST in ~/.ssh/config, by IdentityFile and "
 	"\"IdentitiesOnly yes\"",
 	true},
-    {SSH_FAILED, "bad permissions", NO_LOGIN, "close that key to other users", true},
+    {SSH_FAILED, "bad permissions", NO_LOGIN,
+	"make that key unreadable for other users", true},
     {SSH_FAILED, "Permission denied (", NO_LOGIN,
 	"authorize your key there, or set the user for HOST in ~/.ssh/config", true},
     {SSH_FAILED, "ssh: connect to host", UNREACHABLE, SET_ADDRESS, true},

@@ -32,7 +32,7 @@ static const struct {
     [CAUSE_UNDECIDED] = {"undecided",
 	"The nodes' requests through the virtual IP give no clear result."},
     [CAUSE_NOT_MEASURED] = {"not-measured",
-	"No node that answers measures it; see cmonha-ui-history.service."},
+	"None of the responding nodes measures availability; see cmonha-ui-history.service."},
 };
 
 const char *

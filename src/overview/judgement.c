@@ -20,7 +20,7 @@ add_no_data(const struct cluster_state *state, const char *reasons, json_t *find
 	if (state->cause == CAUSE_SILENT_CHECKS) {
 		cluster_state_add_names(state, state->silent, &names);
 		text_addf(&remedy,
-		    "see that those nodes run, and that port %d is open between all nodes",
+		    "check that those nodes run, and that port %d is open between all nodes",
 		    state->cluster->check_port);
 		finding_add(findings, "no-data", remedy.data,
 		    "no backend is available: %s; nothing is known of the controllers whose health check does not answer (%s)",

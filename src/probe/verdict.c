@@ -52,7 +52,7 @@ static const struct {
 	"such node."},
 
     [REASON_S9S_FAILED] = {"s9s-failed",
-	"The s9s client, which is to tell the role, gave no list of controllers."},
+	"The role must come from the s9s client, which gave no list of controllers."},
     [REASON_NOT_LISTED] = {"not-listed",
 	"This node is not in the list of controllers that s9s prints."},
     [REASON_OFFLINE] = {"offline",

@@ -8,11 +8,11 @@ static const char *
 find_ailment(const struct keepalived_facts *facts)
 {
 	if (!facts->is_declared_fit)
-		return facts->is_active ? "the virtual IP is not given up" : NULL;
+		return facts->is_active ? "the virtual IP has not been released" : NULL;
 	if (facts->is_deaf)
 		return "its interface was recreated";
 	if (facts->misses_election)
-		return "the virtual IP was given up, and is not taken";
+		return "this node has not taken over the released virtual IP";
 	return facts->is_in_fault ? stuck : NULL;
 }
 

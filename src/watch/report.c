@@ -166,7 +166,7 @@ list_notes(const struct watched *now)
 	    "if many users share that address, raise client_connections in section [ui]",
 	    notes);
 	note_refusals(now, REFUSED_CHANGES, "possibly retried write request",
-	    "without a failover or a double click, see that a load balancer keeps each "
+	    "if there was no failover or double click, check that your load balancer keeps each "
 	    "client on one proxy",
 	    notes);
 	ways_add_notes(&now->ways, notes);

@@ -154,7 +154,7 @@ close_gated(const struct situation *now)
 	if (!words.length)
 		return;
 	log_info(
-	    "no controller has led for longer than an election: closing the users' connections");
+	    "there has been no leader for longer than an election takes: closing the users' connections");
 	order(words.data);
 }
 

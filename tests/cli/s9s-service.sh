@@ -26,7 +26,7 @@ for node in $NODES; do run_unit "$node"; done
 label="with a shared pool_id, and s9s without a login"
 eventually "a pool is assumed" all_report '.controller.mode == "pool" and .shown'
 exits 1 cc1 cmonha-ui status
-says out "the controllers are only assumed to be a pool, since s9s tells no role (s9s has no user and password"
+says out "the controllers are only assumed to be a pool, since s9s reports no role (s9s has no user and password"
 says out "for a pool set source = rpc"
 
 label="with root's settings for a person, and a wrong password on cc3"

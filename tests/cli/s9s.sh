@@ -74,7 +74,7 @@ says out 'note: the role comes from s9s, which has no key in s9s_home'
 label="with a wrong password on the leader's node alone"
 changes=$(reported cc1 .counters.transitions)
 set_password cc1 mistyped
-eventually "cc1 warns that it relies on the others" reports cc1 'any(.problems[]; .text | test("only the other nodes tell.*refused its login"))'
+eventually "cc1 warns that it relies on the others" reports cc1 'any(.problems[]; .text | test("knows only from the others.*refused its login"))'
 is "cc1 has led without a gap" reports cc1 ".role == \"leader\" and .counters.transitions == $changes"
 is_not "cc1 passes on no list of the others" host exec cc1 sh -c 'curl -sI http://127.0.0.1:9201/health | grep Listed-Leader'
 exits 0 cc3 systemctl stop cmonha-ui-s9s.service

@@ -80,7 +80,7 @@ START_TEST(overview)
 	ck_assert_ptr_nonnull(strstr(get, "\r\nContent-Security-Policy: " HTML_POLICY));
 	ck_assert_ptr_nonnull(
 	    strstr(get, "<meta http-equiv=\"refresh\" content=\"5\">"));
-	ck_assert_ptr_nonnull(strstr(get, "No node that answers measures it"));
+	ck_assert_ptr_nonnull(strstr(get, "None of the responding nodes measures"));
 	head = strstr(get, "\r\n\r\n") + 4;
 	ck_assert_uint_eq(
 	    strtoul(strstr(get, "Content-Length: ") + 16, NULL, 10), strlen(head));

@@ -52,7 +52,7 @@ lost_at_commit() {
 	at "$OTHER" commit 'hang_up; exit'
 	at "$ACTIVE" commit hang_up
 	to_all 69
-	said "^$SOURCE: has the new configuration" "^$OTHER: out of reach" 'run the command again'
+	said "^$SOURCE: has the new configuration" "^$OTHER: unreachable; it will undo" 'run the command again'
 	wait_until 15 is_idle "$OTHER"
 	is_as_noted "$OTHER"
 	node_exec "$ACTIVE" cat /var/lib/cmonha-ui/cluster.conf | cmp - <(node_exec "$SOURCE" cat "$CONF")
@@ -63,7 +63,7 @@ lost_at_commit() {
 lost_at_undo() {
 	cast
 	at "$OTHER" undo 'hang_up; exit'
-	lost_at apply 'hang_up; exit' "^$OTHER: out of reach"
+	lost_at apply 'hang_up; exit' "^$OTHER: unreachable; it will undo"
 }
 
 # The command runs in the background, and waits on the active node until /run/held is removed there.
@@ -83,7 +83,7 @@ silent_network() {
 	trap '"$LAB" heal' EXIT
 	node_exec "$ACTIVE" rm /run/held
 	ended 69
-	said "^$ACTIVE: out of reach.*does not report its status"
+	said "^$ACTIVE: unreachable; it will undo.*does not report its status"
 	all_are_as_noted
 }
 
