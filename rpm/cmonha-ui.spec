@@ -330,8 +330,12 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
-* Mon Dec 28 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.9.0-1
-- See NEWS.md.
+* Tue Dec 29 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.9.0-1
+- Move the virtual IP away from a node that runs but cannot serve.
+- Measure availability by requests through the virtual IP.
+- Give every way of installing the same result, and extend the Ansible role.
+- Build and run the tests on Debian 13 and with the tools of EL9.
+- Read "Action needed" in NEWS.md before the upgrade.
 
 * Sun Dec 27 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.8.0-1
 - See NEWS.md.
