@@ -53,7 +53,7 @@ recipe_up() {
 	fetch_psmisc
 	LAB_SIM_OPTIONS="--user-key $S9S_USER=/opt/bench/s9s.pub" nodes_up
 	"$LAB" publish "$OUT"/psmisc_*.deb
-	LAB_PACKAGE='haproxy keepalived xinetd psmisc libjansson4 libssl3' "$LAB" install --parallel "${NODES[@]}"
+	LAB_PACKAGE='haproxy keepalived xinetd psmisc nftables libjansson4 libssl3' "$LAB" install --parallel "${NODES[@]}"
 	for node in "${NODES[@]}"; do
 		for file in "$BENCH"/recipe/* "$OUT"/s9s "$OUT"/s9s.key "$OUT"/s9s.pub; do
 			"$LAB" copy "$file" "$node:/opt/bench/${file##*/}"
