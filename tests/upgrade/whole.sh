@@ -99,6 +99,14 @@ look_whole() {
 			wrong "$node, version $2: the password of ${user%:*} is not accepted"
 	done
 	node_exec client curl -s -m 5 -o /dev/null -D - "http://$(node_address "$node"):81/" | grep -qi "^X-Owner: $MARK" || wrong "$node, version $2: the own haproxy.cfg is not in force"
+	[[ $2 = 0.[1-7].* ]] || wait_until 10 archive_is_writable "$node" "$2" || wrong "$node, version $2: the history's archive belongs to another user"
+}
+
+# In 0.8.0 the watcher keeps the archive, as root without capabilities. Later the history service does, as cmonha-ui.
+archive_is_writable() {
+	local owner=cmonha-ui
+	[ "$2" != 0.8.0 ] || owner=root
+	[ "$(node_exec "$1" find /var/lib/cmonha-ui/events/days -printf '%u\n' | sort -u)" = "$owner" ]
 }
 
 there_and_back() {
