@@ -6,7 +6,8 @@
 #define CMONHA_BASE_CLOCK_H
 
 #include <stdint.h>
-#include <time.h>
+
+struct timespec;
 
 typedef int64_t clock_ms_t;
 
