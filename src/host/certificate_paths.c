@@ -4,7 +4,7 @@
 
 #include "base/file.h"
 
-/* The first `length` bytes of `base`, and `end`. */
+/* Adds the path that consists of the first `length` bytes of `base` and of `end`. */
 static void
 add(struct key_paths *paths, const char *base, size_t length, const char *end)
 {

@@ -1,4 +1,7 @@
-/* Where the certificate of section [ui] and its key may be. It needs no TLS library. */
+/*
+ * Finds the files that may hold the certificate of section [ui] and its key. This
+ * module needs no TLS library.
+ */
 #ifndef CMONHA_HOST_CERTIFICATE_PATHS_H
 #define CMONHA_HOST_CERTIFICATE_PATHS_H
 
@@ -11,10 +14,13 @@ struct key_paths {
 	size_t count;
 };
 
-/* The files that may have the key, in the order in which they are tried. */
+/* Lists the files that may have the key, in the order in which they are tried. */
 void certificate_key_paths(const struct cluster *cluster, struct key_paths *paths);
 
-/* Changes when one of the files does; 0 if the certificate's own cannot be seen. */
+/*
+ * Returns a stamp that changes when one of the files does, or 0 if the certificate's
+ * file is not accessible.
+ */
 uint64_t certificate_stamp(const char *root, const struct cluster *cluster);
 
 #endif

@@ -19,8 +19,9 @@ certificate_received_path(const struct cluster *cluster)
 }
 
 /*
- * By the content, so that a file which is merely written again has not changed. `own`
- * has been loaded, or has failed to. The caller frees the digest.
+ * Returns a digest of the machine's own certificate. It covers the content, so a file
+ * that is merely rewritten counts as unchanged. The caller must have tried to load
+ * `own`, and frees the digest.
  */
 static char *
 identify(const char *root, const struct cluster *cluster,

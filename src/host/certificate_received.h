@@ -19,8 +19,8 @@
 char *certificate_received_path(const struct cluster *cluster);
 
 /*
- * Appends the content of the copy that makes the machine below `root` use `pem`. False,
- * and nothing is appended, if its own files have just that.
+ * Appends the content of the copy that makes the machine below `root` use `pem`.
+ * Returns false and appends nothing if its own files already contain exactly `pem`.
  */
 bool certificate_received_format(const char *root, const struct cluster *cluster,
     const struct text *pem, struct text *content);
@@ -32,7 +32,7 @@ bool certificate_received_format(const char *root, const struct cluster *cluster
 int certificate_received_choose(
     const char *root, const struct cluster *cluster, struct certificate_source *source);
 
-/* Deletes the copy if the own files have taken its place. */
+/* Deletes the copy if the machine's own files have taken its place. */
 void certificate_received_retire(const char *root, const struct cluster *cluster);
 
 #endif

@@ -16,7 +16,10 @@ disk_space_judge(
 	uint64_t percent = (uint64_t)space->f_blocks * space->f_frsize / 100 / MEGABYTE;
 	uint64_t megabytes = MIN(percent + 1, MEGABYTES_MOST);
 	uint64_t factor = *is_full ? 2 : 1;
-	/* Without root's reserve. Some file systems count neither blocks nor inodes. */
+	/*
+	 * Root's reserve is excluded. Some file systems count neither blocks nor
+	 * inodes.
+	 */
 	bool lacks_bytes =
 	    space->f_blocks &&
 	    (uint64_t)space->f_bavail * space->f_frsize < factor * megabytes * MEGABYTE;

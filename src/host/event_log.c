@@ -8,7 +8,7 @@
 
 #define OLDER    ".1"
 #define TEXT_MAX 200
-/* How the lines that we write begin. */
+/* Every line that we write begins with this text. */
 #define TIME_FIRST "{\"time_ms\":"
 
 static const char *const all_logs[] = {
@@ -60,9 +60,9 @@ event_log_write(const char *path, const struct text *lines)
 	if (fd < 0 || fstat(fd, &status) < 0 ||
 	    (status.st_size > 0 && pread(fd, &last, 1, status.st_size - 1) < 0))
 		return log_warn("%s: cannot record an event", path);
-	/* A line that was torn must not take the next one with it. */
+	/* A truncated last line must not corrupt the next one. */
 	text_addf(&bytes, "%s%s", last == '\n' ? "" : "\n", text_string(lines));
-	errno = ENOSPC; /* A short write sets none. */
+	errno = ENOSPC; /* A short write does not set errno. */
 	if (write(fd, bytes.data, bytes.length) != (ssize_t)bytes.length ||
 	    fsync(fd) < 0)
 		return log_warn("%s: cannot record an event", path);
@@ -115,7 +115,10 @@ insert(json_t *events, json_t *event)
 	json_array_insert(events, low, event);
 }
 
-/* From its end, since /status wants only a few. Returns how many it has prepended. */
+/*
+ * Reads the file from its end, since /status needs only a few events. Returns how many
+ * events were prepended.
+ */
 static size_t
 read_backwards(const char *path, size_t count, json_t *events)
 {

@@ -1,7 +1,7 @@
 /*
- * What has happened, as this node has seen it: JSON objects, one on each line, in files
- * that outlast reboots and that everybody may read. history/timeline.h merges those of
- * all nodes, and cmonhachk(8) documents their members.
+ * The events that this node has seen are stored as JSON objects, one on each line, in
+ * files that outlast reboots and that everybody may read. history/timeline.h merges
+ * those of all nodes, and cmonhachk(8) documents their members.
  *
  * There are three logs, so that each has one writer at a time, and so that a flapping
  * network cannot push out what administrators have done. They have only the latest
@@ -16,7 +16,9 @@
 #include "base/paths.h"
 #include "base/text.h"
 
-/* A directory of its own: the watcher takes a change in STATE_DIRECTORY for an apply.
+/*
+ * The logs have their own directory, because the watcher treats a change in
+ * STATE_DIRECTORY as an apply.
  */
 #define EVENT_LOG_DIRECTORY STATE_DIRECTORY "/events"
 #define EVENT_LOG_WATCHER   EVENT_LOG_DIRECTORY "/watcher"
@@ -37,23 +39,26 @@
 /* How many events /status has, and the cluster page shows. */
 #define EVENT_LOG_LATEST 12
 
-/* An event with this member comes from a version that measures, and does not imply that
- * users were served. */
+/*
+ * An event with this member comes from a version that measures, and does not imply that
+ * users were served.
+ */
 #define EVENT_MEASURED "measured"
 
-/* A new event of this moment, which `observer` has seen. `node` may be NULL. */
+/* Returns a new event with the current time, seen by `observer`. `node` may be NULL. */
 json_t *event_log_make(const char *kind, const char *node, const char *observer);
 
-/* Sets a member to foreign text, which is cut and made printable. Ignores NULL and "".
+/*
+ * Sets a member to foreign text, which is cut and made printable. Ignores NULL and "".
  */
 void event_log_set_text(json_t *event, const char *name, const char *text);
 
-/* Who has started this command. */
+/* Returns the name of the user who started this command. */
 const char *event_log_author(void);
 
 /*
  * Both append lines to the file at `path` and wait until they are on the disk; the
- * second rotates it at EVENT_LOG_LIMIT. 0, or -1 after a message.
+ * second rotates it at EVENT_LOG_LIMIT. They return 0, or -1 after logging an error.
  */
 int event_log_write(const char *path, const struct text *lines);
 int event_log_append(const char *path, const struct text *lines);
@@ -68,12 +73,15 @@ void event_log_keep(const char *path, const struct text *line);
 void event_log_record(const json_t *event);
 
 /*
- * A new array with at most the `count` latest events of the machine below the directory
- * `root`, the oldest first. Lines that a loss of power has damaged are skipped.
+ * Returns a new array with at most the `count` latest events of the machine below the
+ * directory `root`, the oldest first. Lines that a loss of power has damaged are
+ * skipped.
  */
 json_t *event_log_read(const char *root, size_t count);
 
-/* Whom a scan gives the events from `since` until before `until`, in the files' order.
+/*
+ * A scan calls `take` for each event from `since` until before `until`, in the order of
+ * the files.
  */
 struct event_scan {
 	int64_t since, until;
@@ -86,7 +94,7 @@ void event_log_scan_file(const char *path, const struct event_scan *scan);
 void event_log_scan_rotated(const char *path, const struct event_scan *scan);
 void event_log_scan(const char *root, const struct event_scan *scan);
 
-/* Changes whenever the machine below `root` records an event. */
+/* Returns a stamp that changes whenever the machine below `root` records an event. */
 uint64_t event_log_stamp(const char *root);
 
 #endif

@@ -12,7 +12,7 @@
 static const struct firewall {
 	const char *name;
 	void (*find_gaps)(const struct flows *flows, struct flow_gaps *gaps);
-	const char *reload; /* NULL: its commands take effect at once */
+	const char *reload; /* NULL if the commands take effect at once */
 } firewalls[] = {
     {"firewalld", firewalld_find_gaps, FIREWALLD_RELOAD},
     {"ufw", ufw_find_gaps, NULL},

@@ -1,7 +1,8 @@
 /*
- * What the host's firewall blocks of the traffic that this node needs. A connection
- * from a node proves nothing about users, and before the first apply nothing listens,
- * so ufw and firewalld are asked. That needs root. Their rules are never changed.
+ * Finds what the host's firewall blocks of the traffic that this node needs. A
+ * connection from a node proves nothing about users, and before the first apply nothing
+ * listens, so ufw and firewalld are asked. That needs root. Their rules are never
+ * changed.
  */
 #ifndef CMONHA_HOST_FIREWALL_H
 #define CMONHA_HOST_FIREWALL_H

@@ -17,7 +17,7 @@
 struct firewalld {
 	const struct flows *flows;
 	json_t *answers; /* lists of blocks, by the option that has printed them */
-	const struct flow *flow; /* which is being judged, at this port */
+	const struct flow *flow; /* the flow that is being evaluated, at `port` */
 	int port;
 };
 
@@ -107,7 +107,10 @@ block_opens(const struct firewalld *firewalld, const json_t *block, int depth)
 	return false;
 }
 
-/* Whether one of these networks, or sets as "ipset:NAME", has that end of the flow. */
+/*
+ * Returns whether one of the networks, or of the sets given as "ipset:NAME", contains
+ * the flow's source (with `is_source`) or else its destination.
+ */
 static bool
 covers(const struct firewalld *firewalld, const char *networks, bool is_source,
     bool allows)
@@ -131,7 +134,7 @@ covers(const struct firewalld *firewalld, const char *networks, bool is_source,
 	return false;
 }
 
-/* Whether one KEY="VALUE" of a rich rule's element holds for the flow. */
+/* Returns whether one KEY="VALUE" of a rich rule's element holds for the flow. */
 static bool
 attribute_fits(const struct firewalld *firewalld, const char *element, const char *key,
     const char *value, bool allows)
@@ -174,7 +177,10 @@ judge_rich_rule(const struct firewalld *firewalld, const char *rule, long *prior
 			value = strsep(&rest, "\"");
 			if (streq(word, "priority"))
 				*priority = strtol(value, NULL, 10);
-			/* To deny all but a network leaves that network a way in. */
+			/*
+			 * A rule that denies all but one network may still admit that
+			 * network.
+			 */
 			if (attribute_fits(firewalld, element, word, value,
 				allows != is_negated) == is_negated)
 				return FLOW_UNMATCHED;

@@ -5,7 +5,10 @@
 #include "base/network.h"
 #include "plan/default_ports.h"
 
-/* A network that is no larger, and has a node in it, is taken for that of the nodes. */
+/*
+ * A network that contains a node and has at most this many host bits is assumed to be
+ * for the nodes only.
+ */
 #define NODES_HOST_BITS 4
 
 /* A proxy's firewall sees ports 443 and 80 of the virtual IP under other numbers. */
@@ -81,7 +84,8 @@ flows_list(const struct cluster *cluster, const struct node *self,
 				.source = self->address,
 				.destination = vip->address,
 				.ports = list_vip_ports(cluster, &defaults)});
-	/* The nodes may talk to each other on another interface than users come from.
+	/*
+	 * The nodes may talk to each other on another interface than users come from.
 	 */
 	network_local_addresses(addresses);
 	own = network_find(addresses, &self->address);

@@ -30,31 +30,34 @@ struct flows {
 /* What a firewall blocks of the flows of one kind. */
 struct flow_gap {
 	struct ports ports;
-	struct text commands; /* that open them, one on a line */
+	struct text commands; /* the commands that open the ports, one per line */
 };
 
 struct flow_gaps {
 	struct flow_gap of[FLOW_KINDS];
-	/* One of their ports is open, or there are rules that may let them in. */
+	/* One of the users' ports is open, or there are rules that may admit users. */
 	bool may_admit_users;
 };
 
 /* A denied flow meets a rule against it, which a new rule has to precede. */
 enum flow_verdict { FLOW_UNMATCHED, FLOW_ALLOWED, FLOW_DENIED };
 
-/* `interface` is that of the virtual IPs. Never NULL; the caller frees the list. */
+/*
+ * `interface` is the interface of the virtual IPs. The result is never NULL, and the
+ * caller frees it.
+ */
 struct flows *flows_list(const struct cluster *cluster, const struct node *self,
     const char *interface, bool has_default_ports);
 
 /*
- * Whether a rule that `allows` or denies this network decides on the flow. People may
- * be anywhere, so a rule for some of them can only let them in.
+ * Returns whether a rule that `allows` or denies this network decides on the flow.
+ * People may be anywhere, so a rule for some of them can only let them in.
  */
 bool flow_comes_from(const struct flows *flows, const struct flow *flow,
     const struct prefix *network, bool allows);
 
 /*
- * Whether the list has the TCP port: "80, 10001-10010", "80/tcp 53/udp" or
+ * Returns whether the list has the TCP port: "80, 10001-10010", "80/tcp 53/udp" or
  * "80,90:99/tcp".
  */
 bool flow_list_has(const char *list, int port);

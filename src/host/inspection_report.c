@@ -31,7 +31,7 @@ inspection_publish(const char *root, const char *file, const json_t *value)
 {
 	AUTO_CLOSE int lock = file_lock(BELOW(root, PUBLISH_LOCK));
 
-	/* Otherwise nothing runs, or another inspection is writing the same. */
+	/* If locking fails, nothing runs or another inspection writes the same data. */
 	return lock < 0 ? 0 : members_write(BELOW(root, file), value);
 }
 

@@ -53,7 +53,7 @@ find_vips(const struct config *config)
 	return vips;
 }
 
-/* NULL if one of the files cannot be read. */
+/* Returns NULL if one of the files cannot be read. */
 static json_t *
 find_edited(const char *root, json_t *problems)
 {
@@ -92,7 +92,7 @@ check_owner(const char *root, json_t *problems)
 		    other);
 }
 
-/* Returns the advice among its findings, which is no problem. */
+/* Adds the inspection's problems, and returns its findings that are only advice. */
 static json_t *
 add_inspection(const char *root, const struct cluster *cluster, json_t *problems)
 {
@@ -108,7 +108,10 @@ add_inspection(const char *root, const struct cluster *cluster, json_t *problems
 	return notes;
 }
 
-/* The watcher's problems, and that there is no report though there was one. */
+/*
+ * Returns the watcher's report and moves its problems to `problems`. A stale report is
+ * a problem too.
+ */
 static json_t *
 find_report(const char *root, json_t *problems)
 {
@@ -140,8 +143,8 @@ check_disk_space(
 }
 
 /*
- * That a server is down is no problem of this node, but that its check refuses this
- * node is. HAProxy forgets a drain at a reload: server_state.h restores a server's
+ * A server that is down is not a problem of this node, but a server whose check refuses
+ * this node is. HAProxy forgets a drain at a reload: server_state.h restores a server's
  * health alone.
  */
 static void

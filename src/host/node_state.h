@@ -1,10 +1,10 @@
 /*
- * What is true on this node besides the role of its controller: the virtual IPs that it
- * has, its units, its ports, its cluster files, and the watcher's report. This is the
- * one place that finds it: for cmonhachk, which shows it at /status, and for "cmonha-ui
- * status" where no check answers. Needs no privileges, though root sees the names of
- * programs and replaced libraries too. Owns a copy that serves for a moment, so that a
- * crowd of clients costs no work each.
+ * Collects the state of this node apart from its controller's role: its virtual IPs,
+ * units, ports and cluster files, and the watcher's report. This is the only source of
+ * that state, both for cmonhachk, which shows it at /status, and for "cmonha-ui status"
+ * where no check answers. It needs no privileges, though root also sees the names of
+ * programs and replaced libraries. The result is cached briefly, so that many clients
+ * do not multiply the work.
  */
 #ifndef CMONHA_HOST_NODE_STATE_H
 #define CMONHA_HOST_NODE_STATE_H
@@ -16,11 +16,14 @@
 #define NODE_STATE_LIFE_MS 50
 
 struct node_state {
-	const char *root; /* before all paths; "" for this machine */
-	/* Of a caller that is not the check: what serves it, "xinetd.service" say. */
+	const char *root; /* the prefix of all paths; "" for this machine */
+	/*
+	 * A caller other than the check sets this to the unit that serves the check,
+	 * such as "xinetd.service".
+	 */
 	const char *check_unit;
 	clock_ms_t expires;
-	bool is_runtime_full, is_state_full; /* see room.h */
+	bool is_runtime_full, is_state_full; /* see disk_space.h */
 	/*
 	 * Members of /status: watch, vrrp, haproxy and leader of watch_report.h, and
 	 *
@@ -37,11 +40,11 @@ struct node_state {
 	json_t *facts;
 };
 
-/* Begins without facts; node_state_clear() frees them. */
+/* Initializes a state without facts. node_state_clear() frees the facts. */
 void node_state_init(struct node_state *state, const char *root);
 void node_state_clear(struct node_state *state);
 
-/* The facts, at most NODE_STATE_LIFE_MS old; owned by `state`. */
+/* Returns the facts, which are at most NODE_STATE_LIFE_MS old. `state` owns them. */
 const json_t *node_state_get(struct node_state *state, const struct config *config);
 
 #endif

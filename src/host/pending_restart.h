@@ -13,7 +13,7 @@
 
 #define PENDING_RESTART_FILE RUNTIME_DIRECTORY "/keepalived-outdated"
 
-/* Records keepalived's main process. Returns 0, or -1 after a message. */
+/* Records keepalived's main process. Returns 0, or -1 after logging an error. */
 int pending_restart_write(const char *root, pid_t pid);
 
 /* Returns the recorded process, or a number below 1 if no restart is pending. */

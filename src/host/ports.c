@@ -9,7 +9,7 @@
 
 #define PROGRAMS_MAX 4
 
-/* Whose sockets may have the ports of the applied configuration. */
+/* Returns whether the program may listen on the ports of the applied configuration. */
 static bool
 is_expected(const char *program)
 {
@@ -22,7 +22,7 @@ is_expected(const char *program)
 	return false;
 }
 
-/* "nginx (process 4711, user www-data)" */
+/* Appends a text such as "nginx (process 4711, user www-data)". */
 static void
 add_program(struct text *text, const struct listener_program *program)
 {
@@ -48,7 +48,7 @@ ports_check(const struct address *address, int port, bool own, struct place plac
 		return;
 	count = listener_programs(address, port, programs, PROGRAMS_MAX);
 	FOR_EACH (program, programs, count) {
-		/* A name is chosen by its program, but a user is not. */
+		/* A program can choose its name, but not its user. */
 		bool ours =
 		    trusted_users_have(users, port, program->user) &&
 		    (!program->pid || program->inherited || is_expected(program->name));
@@ -73,7 +73,7 @@ ports_is_free(int port)
 	struct listener_program programs[PROGRAMS_MAX];
 	size_t count = listener_programs(&address_any, port, programs, PROGRAMS_MAX);
 
-	/* Root alone sees the programs of others, and `apply` is root's. */
+	/* Only root sees the programs of other users, and `apply` runs as root. */
 	FOR_EACH (program, programs, count)
 		if (program->pid && !streq(program->name, "haproxy"))
 			return false;
@@ -165,7 +165,7 @@ add_user(struct text *list, uid_t user)
 {
 	AUTO_FREE char *name = user_describe(user);
 
-	/* A name that the cluster file cannot have is a number there. */
+	/* If the cluster file does not allow the name, the numeric ID is used. */
 	if (*name && !name[cluster_name_span(name)])
 		text_addf(list, ",%s", name);
 	else

@@ -10,12 +10,12 @@
 
 #include "cluster/services.h"
 
-/* It applies to that master process alone. */
+/* The request applies only to the given master process. */
 void restart_request_make(const char *root, enum service service, pid_t master);
 
 bool restart_request_exists(const char *root, enum service service);
 
-/* Removes it, and returns its process; 0 if there is none. */
+/* Removes the request and returns its process ID, or 0 if there is no request. */
 pid_t restart_request_remove(const char *root, enum service service);
 
 #endif

@@ -12,7 +12,9 @@
 
 /* HAProxy demands a client certificate or the PROXY protocol. */
 #define RESTRICTION_FILE RUNTIME_DIRECTORY "/haproxy.restricted"
-/* It does not listen where ports 443 and 80 are redirected, so URLs need a port. */
+/*
+ * HAProxy does not listen where ports 443 and 80 are redirected, so URLs need a port.
+ */
 #define NEEDS_PORT_FILE RUNTIME_DIRECTORY "/haproxy.needs-port"
 
 /* Creates or removes these files below `root`, as the configuration `name` requires. */

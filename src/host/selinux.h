@@ -1,4 +1,6 @@
-/* Whether SELinux may be the reason for a failure on the host below `root`. */
+/*
+ * Finds out whether SELinux may be the reason for a failure on the host below `root`.
+ */
 #ifndef CMONHA_HOST_SELINUX_H
 #define CMONHA_HOST_SELINUX_H
 

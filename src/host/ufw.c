@@ -11,7 +11,7 @@
 struct ufw {
 	const struct flows *flows;
 	struct text status;
-	struct text version; /* is read when it is first needed */
+	struct text version; /* read on first use */
 };
 
 /* The column To or From of a rule. A string that the rule does not have is NULL. */
@@ -127,7 +127,7 @@ has_early_vrrp_rule(const struct flow *flow)
 	return false;
 }
 
-/* The first rule that matches decides, and otherwise the default policy. */
+/* The first rule that matches decides, and otherwise the default policy does. */
 static enum flow_verdict
 judge(const struct ufw *ufw, const struct flow *flow, int port)
 {

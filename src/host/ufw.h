@@ -1,4 +1,4 @@
-/* Reads the rules of ufw, and words the commands that add the missing ones. */
+/* Reads the rules of ufw, and builds the commands that add the missing ones. */
 #ifndef CMONHA_HOST_UFW_H
 #define CMONHA_HOST_UFW_H
 

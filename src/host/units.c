@@ -23,9 +23,9 @@
 #define WANTS          "/etc/systemd/system/multi-user.target.wants"
 #define PROGRAMS       "/usr/sbin"
 #define NS_PER_S       1000000000LL
-#define LINE_MAX_BYTES 1024 /* of a file below /proc/PID */
+#define LINE_MAX_BYTES 1024 /* the limit for a file below /proc/PID */
 
-/* NULL if it has none. */
+/* Returns NULL if the unit has no PID file. */
 static const char *
 find_pid_file(const char *root, const struct service_row *unit)
 {
@@ -35,8 +35,8 @@ find_pid_file(const char *root, const struct service_row *unit)
 }
 
 /*
- * Whether the process exists: kill(2), EPERM is of one that does. A file that was left
- * may name a PID that is used again, which /proc shows unless it hides others'
+ * Returns whether the process exists; EPERM from kill(2) means that it does. A stale
+ * file may name a PID that was reused, which /proc shows unless it hides others'
  * processes (hidepid in proc(5), ProtectProc in systemd.exec(5)).
  */
 static bool
@@ -48,7 +48,7 @@ is_running(const char *root, pid_t pid, const char *program)
 	return (kill(pid, 0) == 0 || errno != ESRCH) && (!name || streq(name, program));
 }
 
-/* 0 if it does not run, -1 if that cannot be found out. */
+/* Returns the unit's PID, 0 if it does not run, or -1 if that is unknown. */
 static pid_t
 find_process(const char *root, const struct service_row *unit, const json_t *report)
 {
@@ -74,7 +74,7 @@ nanoseconds_of(clockid_t clock)
 	return nanoseconds(now);
 }
 
-/* When the process started, by the clock as it is now; 0 if that is not to be seen. */
+/* Returns the start time of the process by the current clock, or 0 if unknown. */
 static int64_t
 find_start(const char *root, pid_t pid)
 {
@@ -87,9 +87,10 @@ find_start(const char *root, pid_t pid)
 }
 
 /*
- * Since when it runs its program: HAProxy's master executes it once more at a reload
- * and writes its PID file, and keeps its start. The time of the file is wrong if the
- * clock was late when the machine started; then the start is the later one.
+ * Returns whether the program was replaced after the process loaded it. At a reload,
+ * HAProxy's master executes the program again and writes its PID file, but keeps its
+ * start time. The time of the file is wrong if the clock was late when the machine
+ * started; then the start is the later one.
  *
  * Package managers keep the time of the file in the package, but not that of its last
  * change of status, which is when it got its name here: stat(2), rename(2).
@@ -110,8 +111,9 @@ is_outdated(const char *root, const struct service_row *unit, pid_t pid)
 }
 
 /*
- * What the process runs though it was replaced, or NULL. Root sees that, and libraries
- * too; for others the time of the program must do. The watcher starts itself again.
+ * Returns the replaced file that the process still runs, or NULL. Root sees this
+ * directly, also for libraries; other users must rely on the program's timestamp. The
+ * watcher restarts itself.
  */
 static char *
 find_replaced(const char *root, const struct service_row *unit, pid_t pid)
@@ -211,7 +213,10 @@ units_note_pending_restart(const char *root, json_t *notes)
 		    "automatically once another node holds the virtual IP");
 }
 
-/* Whether it starts at boot. An administrator may want it so, while it runs. */
+/*
+ * Returns whether the unit starts at boot. An administrator may have disabled a running
+ * unit on purpose.
+ */
 static json_t *
 find_enabled(const char *root, const char *name, bool running, json_t *findings)
 {
@@ -234,7 +239,7 @@ find_unit(const char *root, const struct service_row *unit, const json_t *report
 	json_t *version = member(json_object_get(report, unit->program), "version");
 
 	add_outdated(root, unit, pid, outdated, findings);
-	/* keepalived does not tell; what is not outdated is what is installed. */
+	/* keepalived reports no version. Unless outdated, it runs the installed one. */
 	if (!version && pid > 0 && !outdated)
 		version = installed;
 	return json_pack("{s:o?, s:o, s:o, s:O?, s:O?}", "running",
@@ -244,7 +249,10 @@ find_unit(const char *root, const struct service_row *unit, const json_t *report
 	    "installed", installed);
 }
 
-/* Whether root listens on its port; nobody else can be one of these services. */
+/*
+ * Returns whether root listens on the service's port. No other user can run one of
+ * these services.
+ */
 static bool
 has_its_port(enum service service, const struct cluster *cluster)
 {
@@ -279,7 +287,7 @@ add_stopped(json_t *found, json_t *findings)
 	json_object_foreach (found, name, unit)
 		if (json_is_false(member(unit, "running")))
 			text_add_item(&stopped, name);
-	/* Which is not part of the target, being shared with others. */
+	/* xinetd is not part of the target, because other services share it. */
 	unit = json_object_get(found, service_unit(SERVICE_XINETD));
 	if (stopped.length)
 		finding_add(findings, "unit",

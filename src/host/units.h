@@ -1,7 +1,8 @@
 /*
- * Whether the units of this package run on this node, and start at its boot. Found
- * without privileges, child processes, systemd's bus, or an assumption about the slice
- * or the version of the control groups that they are in: a node may be a container.
+ * Finds out whether the units of this package run on this node, and start at its boot.
+ * This works without privileges, child processes, systemd's bus, or an assumption about
+ * the slice or the version of the control groups that they are in: a node may be a
+ * container.
  */
 #ifndef CMONHA_HOST_UNITS_H
 #define CMONHA_HOST_UNITS_H
@@ -11,7 +12,7 @@
 #include "cluster/services.h"
 
 /*
- * A new object of the units that this node should run, for json_decref():
+ * Returns a new object of the units that this node should run, for json_decref():
  *
  *	{unit name: {running, enabled, outdated, version, installed}}
  *
@@ -24,10 +25,10 @@
  * version    of the running program
  * installed  version of the installed program
  *
- * The last two are null if not known, and of the watcher, which starts itself again
- * when its program is replaced. `report` is that of watch_report.h. `root` is the
- * directory that all paths are below. `check_unit` serves the check; NULL: the caller
- * is the check. Appends to `findings` what does not run, is not enabled, or is
+ * The last two are null if not known, and for the watcher, which starts itself again
+ * when its program is replaced. `report` comes from watch_report.h. `root` is the
+ * directory that all paths are below. `check_unit` serves the check, and is NULL if the
+ * caller is the check. Appends to `findings` what does not run, is not enabled, or is
  * outdated.
  */
 json_t *
@@ -35,9 +36,10 @@ units_find(const char *root, const struct cluster *cluster, const struct node *s
     const char *check_unit, const json_t *report, json_t *findings);
 
 /*
- * A sentence that names what was replaced since the unit was started, and what to run;
- * NULL if it runs what is installed, or does not run. The caller frees it. `main_pid`
- * is for a process without a PID file; 0 if it is not known.
+ * Returns a sentence that names what was replaced since the unit started, and which
+ * command to run. Returns NULL if the unit runs the installed code or is stopped. The
+ * caller frees the sentence. `main_pid` identifies a process without a PID file, and is
+ * 0 if unknown.
  */
 char *unit_describe_outdated(const char *root, enum service service, pid_t main_pid);
 

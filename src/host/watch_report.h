@@ -1,6 +1,6 @@
 /*
- * What the watcher of this node last wrote about keepalived and HAProxy, whose sockets
- * only root may use: see watch/report.h. Never queries a service.
+ * Reads what the watcher of this node last wrote about keepalived and HAProxy, whose
+ * sockets only root may use: see watch/report.h. It never queries a service.
  */
 #ifndef CMONHA_HOST_WATCH_REPORT_H
 #define CMONHA_HOST_WATCH_REPORT_H
@@ -13,11 +13,15 @@
 #define WATCH_REPORT_VERSION 2
 /* These are keepalived's states, in the order of enum vrrp_state. */
 #define WATCH_REPORT_STATES "unknown", "master", "backup", "fault", "stopped"
-/* Seconds. The watcher writes it each second even if nothing has changed. */
+/*
+ * The report expires after this many seconds. The watcher writes it each second, even
+ * if nothing has changed.
+ */
 #define WATCH_REPORT_LIFE 10
 
 /*
- * Members of /status from the file below the directory `root`, for json_decref():
+ * Returns members of /status from the file below the directory `root`, for
+ * json_decref():
  *
  *	watch     "current", "absent" or "stale": too old
  *	vrrp      {state, since, since_ms}
@@ -30,7 +34,7 @@
  *	notes     the same; may be absent
  *	pid       of the watcher; 0: there is no report
  *
- * Unless it is current, the state is "unknown", the rest null or empty.
+ * Unless the report is current, the state is "unknown", and the rest is null or empty.
  */
 json_t *watch_report_read(const char *root);
 
