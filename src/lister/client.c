@@ -20,7 +20,7 @@ find_roots_home(void)
 	return copy_string(root ? root->pw_dir : "/root");
 }
 
-/* Cuts off its quotes, or else the blanks and the comment after it. */
+/* Strips the value's quotes, or else the spaces and the comment after it. */
 static char *
 trim_value(char *value)
 {
@@ -35,7 +35,10 @@ trim_value(char *value)
 	return value + is_quoted;
 }
 
-/* The first line that sets it counts. Allocated; "" if there is none, or no file. */
+/*
+ * Returns the first value of the setting, or "" if the setting or the file is missing.
+ * The caller frees the result.
+ */
 static char *
 read_setting(const char *path, const char *name)
 {
@@ -83,7 +86,7 @@ read_login(const char *home, struct login *login)
 	login->sum = text_sum(&secret, TEXT_SUM_START);
 }
 
-/* Finds the login in `call.home`, or with `runs` runs s9s there. */
+/* A task finds the login in `call.home`, or runs s9s there if `runs` is set. */
 struct task {
 	bool runs;
 	struct s9s_call call;

@@ -14,8 +14,8 @@
 
 #define FAILED_LOGINS_MAX 2
 
-#define TURN_MS  500 /* between two looks at what is due */
-#define AGAIN_MS 50  /* between two looks at who else logs in */
+#define TURN_MS  500 /* the interval for checking whether a run is due */
+#define AGAIN_MS 50  /* the interval for checking who else is logging in */
 
 /* No process holds the lock for longer: a login by key may take two runs. */
 #define ASK_MAX_MS (LIST_TURN_MS + 2 * S9S_REQUESTS * S9S_STEP_MAX * 1000)
@@ -65,10 +65,11 @@ ask_nodes(struct lister *lister, int milliseconds, struct answer *answers)
 	}
 }
 
-/* What the other controllers' nodes have put at risk. */
+/* The refused and the running logins of the other controller nodes. */
 struct risk {
 	int refusals, logins;
-	int earlier_logins; /* of the nodes that precede this one in the cluster file */
+	/* The logins of the nodes that precede this one in the cluster file. */
+	int earlier_logins;
 };
 
 static struct risk
@@ -104,8 +105,8 @@ announce(const struct lister *lister, struct listing *published, bool logs_in)
 }
 
 /*
- * False if the refusals of the nodes in `refused` forbid a login. Of nodes that wait
- * for each other, the later ones in the cluster file withdraw.
+ * Returns false if the refusals of the nodes in `refused` forbid a login. Of nodes that
+ * wait for each other, the later ones in the cluster file withdraw.
  */
 static bool
 await_turn(struct lister *lister, struct listing *published, bool heeds_refusals,
@@ -148,8 +149,10 @@ run_client(struct lister *lister, const struct login *login, struct list_demand 
 	    .seconds = MAX(lister->seconds, seconds_for(demand.reply_ms))};
 	struct s9s_run first;
 
-	/* A ping that is still open tells only that the controller is slow, not how
-	 * slow. */
+	/*
+	 * A ping that is still open shows only that the controller is slow, not how
+	 * slow.
+	 */
 	call.milliseconds =
 	    S9S_REQUESTS * 1000 *
 	    (MAX(demand.reply_ms, lister->slowest_ms) < SLOW_MS ? call.seconds
@@ -226,7 +229,10 @@ run_if_allowed(struct lister *lister, struct list_demand demand, bool retry,
 	return run.end == S9S_ACCEPTED;
 }
 
-/* The unit and the commands are one node's logins. -1 if there is no lock to be had. */
+/*
+ * Takes the lock that serializes the logins of this node's unit and commands. Returns
+ * -1 if the lock is not available.
+ */
 static int
 lock_node(const struct config *config)
 {
@@ -251,7 +257,7 @@ lister_ask(struct lister *lister, struct list_demand demand, bool retry,
 	(void)lock;
 	listing_read(lister->config, &published);
 	is_accepted = run_if_allowed(lister, demand, retry, &published, listing);
-	/* One failure of s9s does not end a list before its time. */
+	/* A single failure of s9s does not discard a list before it expires. */
 	if (listing->has_list || !published.has_list || demand.lacks_list)
 		published = *listing;
 	published.refused_at = lister->refusals.at;

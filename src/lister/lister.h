@@ -13,7 +13,7 @@
 
 #include "lister/refusals.h"
 
-/* What the check wants and knows: the members of these names of its verdict. */
+/* These are copies of the members with the same names in the check's verdict. */
 struct list_demand {
 	bool needs_list, lacks_list;
 	size_t endpoint;
@@ -23,26 +23,27 @@ struct list_demand {
 struct lister {
 	const struct config *config;
 	struct refusals refusals;
-	clock_ms_t ended; /* the last run; or NEVER */
-	clock_ms_t
-	    began; /* the turn that lasts, which may have waited for others; or NEVER */
-	uint64_t sum;    /* of its login */
-	int seconds;     /* that a connection needs, by the last runs */
-	int error_pause; /* the least pause, after errors in a row; otherwise 0 */
-	/* By the nodes' last answers. */
-	bool is_served; /* one has the data */
+	clock_ms_t ended; /* when the last run ended, or NEVER */
+	/* When the current turn began, including any wait for other nodes, or NEVER. */
+	clock_ms_t began;
+	uint64_t sum; /* the checksum of the last run's login */
+	int seconds;  /* the time that a connection needs, judging by the last runs */
+	int error_pause; /* the minimum pause after consecutive errors; otherwise 0 */
+	/* These two come from the nodes' last answers. */
+	bool is_served; /* some node has the data */
 	int slowest_ms; /* the reply time of the slowest controller */
 };
 
 void lister_init(struct lister *lister, const struct config *config);
 void lister_free(struct lister *lister);
 
-/* Asks this node's check; without an answer it needs nothing. */
+/* Asks this node's check for its demand, which is empty if there is no answer. */
 struct list_demand lister_find_demand(const struct config *config);
 
 /*
- * One run, unless refusals forbid it and it is no `retry`. `listing` is its result, or
- * says why there is none. Returns whether the login was accepted.
+ * Runs s9s once, unless refused logins forbid it and `retry` is false. `listing`
+ * receives the result, or the reason why there is none. Returns whether the login was
+ * accepted.
  */
 bool lister_ask(struct lister *lister, struct list_demand demand, bool retry,
     struct listing *listing);
@@ -50,10 +51,13 @@ bool lister_ask(struct lister *lister, struct list_demand demand, bool retry,
 /* Runs s9s once for a person, who can wait for the result. */
 bool lister_ask_once(const struct config *config, bool retry, struct listing *listing);
 
-/* Runs s9s if that is due, and returns after a pause. To be called again and again. */
+/* Runs s9s if that is due, and returns after a pause. Call this in a loop. */
 void lister_turn(struct lister *lister, struct list_demand demand);
 
-/* How long after a run the next is due. `is_served`: some node has the data. Pure. */
+/*
+ * Returns how long after a run the next one is due. `is_served` means that some node
+ * has the data. This function is pure.
+ */
 int lister_pause(const struct lister *lister, const struct listing *last,
     struct list_demand demand, bool is_served);
 

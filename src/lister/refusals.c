@@ -92,7 +92,7 @@ recall(const char *root, const char *name)
 	return copy_string(text_string(&content));
 }
 
-/* Files that are as they were may lack what could not be written. */
+/* Unchanged files are not read again, as they may lack what could not be written. */
 void
 refusals_load(struct refusals *refusals, const struct login *login)
 {
@@ -156,8 +156,8 @@ refusals_note_success(struct refusals *refusals)
 }
 
 /*
- * A refusal's date only tells it from the next one, and its age is judged once. So the
- * nodes' clocks need not agree. Version 0.7.0 reports neither, but a number.
+ * A refusal's date only distinguishes it from the next one, and its age is judged once.
+ * So the nodes' clocks need not agree. Version 0.7.0 reports neither, but a number.
  */
 bool
 refusals_note_node(struct refusals *refusals, const char *name, const json_t *status)

@@ -1,8 +1,8 @@
 /*
- * Whose logins CMON has refused, as far as this node knows, and which of these refusals
- * count for it: its own while its credentials are the same, and another node's until
- * this node's next success. Root's record is kept in files, for the next process and
- * the next boot; the caller holds the lister's lock.
+ * Tracks whose logins CMON has refused, as far as this node knows, and which of these
+ * refusals count for it: its own while its credentials are the same, and another node's
+ * until this node's next success. Root's record is kept in files, for the next process
+ * and the next boot; the caller holds the lister's lock.
  */
 #ifndef CMONHA_LISTER_REFUSALS_H
 #define CMONHA_LISTER_REFUSALS_H
@@ -11,13 +11,16 @@
 
 struct refusals {
 	const struct config *config;
-	int64_t at;   /* of this node's refusal, as `refused_at` of the listing; or 0 */
-	uint64_t sum; /* of the login that was refused */
-	/* By node, what it has last reported: {at_ms, counts}. Silence changes nothing.
+	/* The time of this node's refusal, like the listing's `refused_at`, or 0. */
+	int64_t at;
+	uint64_t sum; /* the checksum of the login that was refused */
+	/*
+	 * This maps each node to its last report, {at_ms, counts}. A node that is not
+	 * responding keeps its entry.
 	 */
 	json_t *others;
-	clock_ms_t accepted; /* this node's last success; NEVER: none that is known */
-	uint64_t stamp;      /* of the files, when they were last read or written */
+	clock_ms_t accepted; /* this node's last success, or NEVER if none is known */
+	uint64_t stamp;      /* the files' stamp when they were last read or written */
 };
 
 void refusals_init(struct refusals *refusals, const struct config *config);
@@ -33,7 +36,7 @@ void refusals_note_success(struct refusals *refusals);
 bool
 refusals_note_node(struct refusals *refusals, const char *name, const json_t *status);
 
-/* Deletes the files. 0, or -1 after a message. */
+/* Deletes the files. Returns 0, or -1 after logging an error. */
 int refusals_remove(const char *root);
 
 #endif
