@@ -30,7 +30,7 @@ answer_relay(struct answer *answer, const struct call *call, const char *session
 
 	answer->status = call->transfer.status;
 	text_add(&answer->body, &call->transfer.body.text);
-	/* With the node's attributes it replaces the cookie of a login at one node. */
+	/* With the node's attributes, this cookie replaces that of a one-node login. */
 	if (sessions && own)
 		text_addf(&answer->headers, "Set-Cookie: sid=%s%s%s\r\n", sessions,
 		    strchrnul(own, ';'), *sessions ? "" : EXPIRED);

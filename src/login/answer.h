@@ -8,15 +8,19 @@
 
 struct answer {
 	long status;
-	struct text headers; /* with their CRLF */
+	struct text headers; /* the header lines, each with its CRLF */
 	struct text body;
 };
 
-/* One of the service's own, in the form of ccmgr's errors. None is a success. */
+/*
+ * Makes a response of the service itself, in the format of ccmgr's errors. Such a
+ * response never reports success.
+ */
 void answer_make(struct answer *answer, long status, const char *error);
 
 /*
- * A node's own. With `sessions`, that is the value of its cookie "sid"; "" deletes it.
+ * Relays a node's response. Unless `sessions` is NULL, it becomes the value of the
+ * cookie "sid"; "" deletes the cookie.
  */
 void answer_relay(struct answer *answer, const struct call *call, const char *sessions);
 
@@ -30,7 +34,7 @@ void answer_drop_sessions(struct answer *answer);
 void
 answer_drop_old_cookies(struct answer *answer, const struct login_request *request);
 
-/* False if the client has left. */
+/* Returns false if the client has disconnected. */
 bool answer_send(const struct answer *answer, int fd);
 void answer_free(struct answer *answer);
 

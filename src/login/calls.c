@@ -46,12 +46,13 @@ prepare(struct calls *calls, const char *node, const char *target)
 	curl_easy_setopt(easy, CURLOPT_USERAGENT, NULL);
 	/* On a connection that was used before, libcurl may send a password twice. */
 	curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
-	/* Without it ccmgr 2.4.0 drops the body of its controller's reply. */
+	/* Without this option, ccmgr 2.4.0 drops the body of its controller's reply. */
 	curl_easy_setopt(easy, CURLOPT_ACCEPT_ENCODING, "gzip");
 	curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, receive_header);
 	curl_easy_setopt(easy, CURLOPT_HEADERDATA, &call->headers);
 	/*
-	 * The web UI logs and limits logins by the client's address, which is in them.
+	 * The web UI logs and limits logins by the client's address, which is in these
+	 * headers.
 	 */
 	FOR_EACH_WORD (line, text_string(&calls->request->headers), "\n")
 		send_header(call, line, "");
@@ -89,7 +90,8 @@ calls_repeat(struct calls *calls, const char *node)
 	struct call *call = prepare(calls, node, calls->request->target);
 	AUTO(text) cookies = {0};
 
-	/* ccmgr 2.3 makes its own session from the controller's, which is in a cookie.
+	/*
+	 * ccmgr 2.3 makes its own session from the controller's, which is in a cookie.
 	 */
 	FOR_EACH_WORD (cookie, text_string(&calls->request->cookies), "; ")
 		if (!starts_with(cookie, "sid=") && !starts_with(cookie, "sid."))
@@ -111,7 +113,7 @@ is_any_running(const struct calls *calls)
 	return false;
 }
 
-/* Does what can be done at once. */
+/* Advances the calls as far as possible without blocking. */
 static void
 advance(struct calls *calls)
 {

@@ -10,27 +10,26 @@
 #include "login/login_request.h"
 #include "probe/transfer.h"
 
-/*
- * In a request, the node that is to get it; in a response, the one that has answered.
- */
+/* This header names the node that is to get a request, or that sent a response. */
 #define NODE_HEADER "X-Cmonha-Node"
 
-/* ccmgr waits this long for its controller. Most calls are given up much earlier. */
+/* ccmgr waits this long for its controller. Most calls are aborted much earlier. */
 #define CALL_MS 120000
 
 struct call {
-	const char *node; /* that is asked; "": whichever HAProxy chooses */
+	const char *node; /* the target node; "" lets HAProxy choose */
 	struct transfer transfer;
 	struct curl_slist *sent;
-	struct text headers; /* of the response, a line each, without the status line */
+	/* The response's headers, one per line, without the status line. */
+	struct text headers;
 };
 
-/* Zeroed but for `request` at first. */
+/* All members except `request` must be zero at first. */
 struct calls {
 	const struct login_request *request;
 	CURLM *multi;
-	struct call
-	    at[NODES_MAX + 1]; /* one for each node, and one of HAProxy's choice */
+	/* There is one call for each node, and one to a node of HAProxy's choice. */
+	struct call at[NODES_MAX + 1];
 	size_t count;
 };
 
@@ -38,28 +37,32 @@ struct calls {
 struct call *
 calls_get(struct calls *calls, const char *node, const char *path, const char *session);
 
-/* Starts a POST of the client's own request, without the sessions of its cookie "sid".
+/*
+ * Starts a POST of the client's own request, without the sessions of its cookie "sid".
  */
 struct call *calls_repeat(struct calls *calls, const char *node);
 
-/* Lets all run until they have ended, or until the deadline. */
+/* Runs all calls until they have ended, or until the deadline. */
 void calls_wait(struct calls *calls, clock_ms_t deadline);
 
-/* Waits only until one call is answered, and returns that one; otherwise NULL. */
+/* Waits until one call is answered and returns it. Returns NULL if none is. */
 const struct call *calls_wait_first(struct calls *calls, clock_ms_t deadline);
 
-/* Aborts those that still run. */
+/* Aborts the calls that are still running. */
 void calls_free(struct calls *calls);
 
-/* Whether the node that was asked has answered in full, rather than HAProxy for it. */
+/*
+ * Returns whether the node that was asked has answered in full, rather than HAProxy for
+ * it.
+ */
 bool call_is_answered(const struct call *call);
 
-/* Why a call did not bring what it should, for the log. Allocated. */
+/* Returns why a call failed, as text for the log. The caller frees the text. */
 char *call_explain(const struct call *call);
 
 /*
- * The rest of the last response header of that name whose value begins so, allocated;
- * NULL if there is none.
+ * Finds the last response header `name` whose value starts with `begin`. Returns the
+ * rest of the value, which the caller frees, or NULL if there is no such header.
  */
 char *call_header(const struct call *call, const char *name, const char *begin);
 

@@ -8,7 +8,7 @@
 #define OWN_PREFIX "X-Cmonha-"
 #define HEX_DIGITS "0123456789abcdefABCDEF"
 
-/* How the head says that the body ends. */
+/* The headers that determine where the body ends. */
 struct framing {
 	int64_t length; /* -1: not given */
 	bool is_chunked;
@@ -58,7 +58,7 @@ find_task(const char *word)
 	return task;
 }
 
-/* "NAME=1 NAME=0 ...", where 1 means that the node is up. */
+/* Parses "NAME=1 NAME=0 ...", where 1 means that the node is up. */
 static const char *
 parse_nodes(struct login_request *request, char *list)
 {
@@ -79,7 +79,7 @@ parse_nodes(struct login_request *request, char *list)
 	return NULL;
 }
 
-/* These return NULL, or the fault. */
+/* These parsers return NULL, or the fault. */
 static const char *
 parse_header(struct login_request *request, struct framing *framing, char *line)
 {
@@ -128,7 +128,7 @@ parse_request_line(struct login_request *request, char *line)
 	return NULL;
 }
 
-/* Each of its lines ends in CRLF. */
+/* Each line of the head ends in CRLF. */
 static const char *
 parse_head(struct login_request *request, struct framing *framing)
 {
@@ -153,7 +153,10 @@ parse_head(struct login_request *request, struct framing *framing)
 	return NULL;
 }
 
-/* RFC 9112, 7.1, as HAProxy writes it: without extensions. Trailers are ignored. */
+/*
+ * Parses chunks (RFC 9112, 7.1) as HAProxy writes them, without extensions. Trailers
+ * are ignored.
+ */
 static enum login_reading
 parse_chunks(struct login_request *request, const char *at, const char *end)
 {
@@ -194,7 +197,9 @@ parse(struct login_request *request, const char *bytes, size_t length)
 	fault = parse_head(request, &framing);
 	if (fault)
 		return reject(request, fault);
-	/* No other body is used, and one that never comes must not hold a process. */
+	/*
+	 * Only a login uses its body. A body that never comes must not hold a process.
+	 */
 	if (request->task != TASK_LOGIN)
 		return READING_COMPLETE;
 	if (framing.is_chunked)

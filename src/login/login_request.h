@@ -1,7 +1,7 @@
 /*
  * Reads what HAProxy sends to the login service: a client's request, and HAProxy's own
- * headers, which begin with X-Cmonha- and say what is to be done and where. Never reads
- * a socket.
+ * headers, which begin with X-Cmonha- and say what is to be done and where. It never
+ * reads a socket.
  */
 #ifndef CMONHA_LOGIN_LOGIN_REQUEST_H
 #define CMONHA_LOGIN_LOGIN_REQUEST_H
@@ -9,7 +9,7 @@
 #include "base/text.h"
 #include "cluster/cluster.h"
 
-/* Bytes of the head and the body together: more than haproxy.cfg passes on. */
+/* This limit on the bytes of head and body is more than haproxy.cfg passes on. */
 #define LOGIN_REQUEST_LIMIT 131072
 
 enum login_task { TASK_NONE, TASK_LOGIN, TASK_LOGOUT, TASK_RENEWAL, TASK_PROBE };
@@ -22,14 +22,14 @@ struct login_node {
 /* The strings point into `head`, and are never NULL in a complete request. */
 struct login_request {
 	enum login_task task;
-	int forward;          /* the port at which it arrived */
-	const char *home;     /* the client's node; "": HAProxy is to choose one */
-	const char *sessions; /* that the client has, see session_cookie.h */
+	int forward;          /* the port at which the request arrived */
+	const char *home;     /* the client's node; "" lets HAProxy choose */
+	const char *sessions; /* the client's sessions; see session_cookie.h */
 	struct login_node nodes[NODES_MAX];
 	size_t node_count;
 
 	const char *target;
-	struct text headers; /* those that the web UIs get, a line each */
+	struct text headers; /* the headers that the web UIs get, one per line */
 	struct text cookies; /* the values of all Cookie headers */
 	struct text body;
 
@@ -48,12 +48,13 @@ login_request_parse(struct login_request *request, const struct text *bytes);
 void login_request_free(struct login_request *request);
 
 /*
- * Whether a header line concerns only one connection, the encoding of the body on it,
- * or HAProxy and this service. Such a line is not passed on, in either direction.
+ * Returns whether a header line concerns only one connection, the encoding of the body
+ * on it, or HAProxy and this service. Such a line is not passed on, in either
+ * direction.
  */
 bool header_is_local(const char *line);
 
-/* The value of a header line of that name, without leading blanks; otherwise NULL. */
+/* Returns the header's value without leading spaces, or NULL if its name differs. */
 const char *header_value(const char *line, const char *name);
 
 #endif

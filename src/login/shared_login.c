@@ -17,10 +17,14 @@
 #define RENEWAL_MS 3000
 #define ECHO_MS    3000
 #define ECHO_BYTES 4096
-/* What slow nodes may add to a login or a logout: 2 s, less our own work. */
+/* Slow nodes may delay a login or a logout by 2 s, less our own work. */
 #define PATIENCE_MS 1800
-#define HOME_MS     1000 /* the part of it for a sign of life from the client's node */
-/* For calls that no client waits for, and for a sign of life if all nodes are slow. */
+/* The part of PATIENCE_MS in which the client's node must respond. */
+#define HOME_MS 1000
+/*
+ * This limit applies to calls that no client waits for, and to the first response if
+ * all nodes are slow.
+ */
 #define LATE_MS 15000
 
 static void
@@ -63,7 +67,9 @@ visit_sessions(struct calls *calls, const char *path, bool also_down)
 	}
 }
 
-/* HAProxy makes a redirect of the answer. Its body is for clients that do not follow.
+/*
+ * HAProxy turns the answer into a redirect. The body is for clients that do not follow
+ * redirects.
  */
 static void
 renew(const struct login_request *request, int fd, int slots)
@@ -76,7 +82,7 @@ renew(const struct login_request *request, int fd, int slots)
 	answer_send(&answer, fd);
 	if (!slots_claim(slots, SLOT_RENEWAL))
 		return;
-	/* The only request that renews a session in every version of ccmgr. */
+	/* This is the only request that renews a session in every version of ccmgr. */
 	visit_sessions(&checks, CHECK_PATH, false);
 	calls_wait(&checks, clock_now() + RENEWAL_MS);
 }
@@ -117,10 +123,10 @@ log_out(const struct login_request *request, int fd, int slots)
 }
 
 /*
- * The node that gets the password first, allocated; NULL if none answers. While its
- * verdict is open the password cannot go to another, or a wrong one would count twice.
- * So a request without the password finds a web UI that works, the client's own if
- * possible.
+ * Returns the node that gets the password first, or NULL if none answers. The caller
+ * frees the name. Until that node has decided, the password cannot go to another, or a
+ * wrong one would count twice. So a request without the password finds a web UI that
+ * works, the client's own if possible.
  */
 static char *
 find_first(const struct login_request *request)
@@ -139,7 +145,7 @@ find_first(const struct login_request *request)
 	return call ? call_header(call, NODE_HEADER, "") : NULL;
 }
 
-/* The session that a login has brought, allocated; NULL if it has failed. */
+/* Returns a login's session, which the caller frees, or NULL if the login failed. */
 static char *
 session_of(const struct call *call)
 {
@@ -152,8 +158,9 @@ session_of(const struct call *call)
 }
 
 /*
- * A user in the file of that one ccmgr. The others would offer the password to the
- * controller, which counts it against its own account of that name.
+ * Returns whether the user is defined in the file of that one ccmgr. The other nodes
+ * would offer the password to the controller, which counts it against its own account
+ * of that name.
  */
 static bool
 is_local_user(const struct call *call)
@@ -189,7 +196,10 @@ share(const struct login_request *request, const char *first, size_t session_len
 	}
 }
 
-/* The first node decides, and its response is the client's. True if it has accepted. */
+/*
+ * The first node decides, and the client gets its response. Returns true if that node
+ * accepted the login.
+ */
 static bool
 ask_nodes(const struct login_request *request, const char *node, clock_ms_t patience,
     struct answer *answer)
@@ -237,7 +247,8 @@ log_in(const struct login_request *request, int fd)
 	if (is_accepted)
 		answer_drop_old_cookies(&answer, request);
 	/*
-	 * A late response may set the previous user's cookie again. It opens nothing.
+	 * A late response may set the previous user's cookie again, so its sessions are
+	 * logged out.
 	 */
 	if (answer_send(&answer, fd) && is_accepted) {
 		visit_sessions(&logouts, LOGOUT_PATH, true);

@@ -1,5 +1,5 @@
 /*
- * The login service: makes a login, a logout or the renewal of a session at the web UIs
+ * The login service makes a login, a logout or the renewal of a session at the web UIs
  * of all nodes, for one request of HAProxy. It keeps nothing from one request to the
  * next; the client's cookie holds all sessions. See "How a login travels" in
  * src/README.md.

@@ -11,15 +11,15 @@
 enum slot_kind {
 	SLOT_RENEWAL,
 	SLOT_LOGOUT,
-	SLOT_LATE_LOGOUT, /* whose client has its answer */
+	SLOT_LATE_LOGOUT, /* a logout whose client already has its answer */
 };
 
-/* The descriptor that all processes inherit, or -1 after a message. */
+/* Returns the descriptor that all processes inherit, or -1 after logging an error. */
 int slots_open(void);
 
 /*
- * Gives this process a slot in place of the one that it had, until it exits. False if
- * none of that kind is free.
+ * Gives this process a slot in place of the one that it had, until it exits. Returns
+ * false if none of that kind is free.
  */
 bool slots_claim(int slots, enum slot_kind kind);
 
