@@ -1,5 +1,6 @@
 /*
- * Why users are not served, or why that is not known: the names and the sentences.
+ * The names and sentences that explain why users are not served, or why that is not
+ * known.
  */
 #ifndef CMONHA_OVERVIEW_CAUSE_H
 #define CMONHA_OVERVIEW_CAUSE_H
@@ -19,7 +20,7 @@ enum cause {
 	CAUSE_CERTIFICATE_EXPIRED,
 	CAUSE_CERTIFICATE_EARLY,
 	CAUSE_REQUESTS_FAIL,
-	/* These do not tell whether users are served. */
+	/* These causes leave open whether users are served. */
 	CAUSE_SILENT_CHECKS,
 	CAUSE_NO_ANSWER,
 	CAUSE_NO_REPORT,
@@ -27,8 +28,10 @@ enum cause {
 	CAUSE_NOT_MEASURED,
 };
 
-/* Both return NULL for CAUSE_NONE. Everybody may read the sentence, also without a
- * login. */
+/*
+ * Both return NULL for CAUSE_NONE. Everybody may read the sentence, also without a
+ * login.
+ */
 const char *cause_name(enum cause cause);
 const char *cause_sentence(enum cause cause);
 

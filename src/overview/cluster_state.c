@@ -6,7 +6,7 @@
 #include "overview/view.h"
 #include "plan/vip.h"
 
-/* For longer, the lack of a leader is no longer called an election. */
+/* After this many seconds, the lack of a leader stops counting as an election. */
 #define ELECTION_S 20
 
 size_t
@@ -64,8 +64,8 @@ find_mode(struct cluster_state *state)
 }
 
 /*
- * Whether users see a node that has not answered: its check may refuse this machine,
- * and not the nodes, whose HAProxy knows better then.
+ * Returns whether users see a node that has not answered: its check may refuse this
+ * machine, and not the nodes, whose HAProxy knows better then.
  */
 static bool
 is_shown_silently(
@@ -77,7 +77,7 @@ is_shown_silently(
 	return false;
 }
 
-/* With its web UI down it is still the leader, if the others show its data. */
+/* A node whose web UI is down is still the leader if the others show its data. */
 static bool
 leads(const json_t *status)
 {
@@ -153,7 +153,9 @@ is_long_leaderless(const struct cluster *cluster, const struct answer *answers)
 	return shortest < INT64_MAX && shortest > ELECTION_S;
 }
 
-/* Stopped controllers tell no mode, but the watchers remember whether any has ever led.
+/*
+ * Stopped controllers report no mode, but the watchers remember whether any has ever
+ * led.
  */
 static bool
 has_never_led(const struct cluster_state *state)
@@ -195,7 +197,7 @@ explain_no_data(const struct cluster_state *state)
 	return state->all_follow ? CAUSE_LEADER_OUTSIDE : CAUSE_NO_LEADER;
 }
 
-/* `mark`: the member of its finding that says whose way it is. */
+/* `mark` names the member of a finding that says whose request path is broken. */
 static bool
 has_broken_way(const json_t *status, const char *mark)
 {
@@ -253,8 +255,10 @@ find_fault(const struct cluster_state *state)
 	return cause;
 }
 
-/* Each node has combined the results of all that it hears, so they differ only for a
- * moment. */
+/*
+ * Each node has combined the results of all that it hears, so they differ only for a
+ * moment.
+ */
 static enum service_level
 find_measured(const struct cluster_state *state, bool *is_measuring)
 {
@@ -297,8 +301,10 @@ find_service(struct cluster_state *state)
 		    fault && !state->holders[0] ? CAUSE_NO_HOLDER : CAUSE_REQUESTS_FAIL;
 	else if (!fault)
 		state->cause = is_measuring ? CAUSE_UNDECIDED : CAUSE_NOT_MEASURED;
-	/* The latest time counts, since a node that was cut off has missed what
-	 * followed. */
+	/*
+	 * The latest time counts, since a node that was cut off has missed what
+	 * followed.
+	 */
 	FOR_EACH (answer, state->answers, state->cluster->node_count)
 		if (state->service != USERS_UNKNOWN &&
 		    state->service == service_level_from_json(
@@ -322,7 +328,10 @@ cluster_state_find(
 	return state;
 }
 
-/* The watcher that has seen this leader longest knows best: others may have booted. */
+/*
+ * The watcher that has seen this leader longest is used, since the other nodes may have
+ * rebooted.
+ */
 json_t *
 cluster_state_leadership(const struct cluster_state *state)
 {
@@ -346,8 +355,10 @@ cluster_state_leadership(const struct cluster_state *state)
 	    first ? json_integer(first) : NULL, "before", before);
 }
 
-/* Only a node knows whether port 443 leads to HAProxy, and which protocol the web UI
- * speaks. */
+/*
+ * Only a node knows whether port 443 leads to HAProxy, and which protocol the web UI
+ * speaks.
+ */
 static const char *
 find_url(const struct cluster_state *state, char buffer[static VIP_URL_MAX])
 {

@@ -23,7 +23,10 @@ find_file(const json_t *status, const char *name)
 	return NULL;
 }
 
-/* Returns 0 after the last one. Several nodes may have distributed the same content. */
+/*
+ * Returns the time of a distribution, or 0 after the last one. Several nodes may have
+ * distributed the same content.
+ */
 static json_int_t
 distribution(const json_t *file, size_t index)
 {
@@ -42,7 +45,8 @@ share_distribution(const json_t *a, const json_t *b)
 	return false;
 }
 
-/* A node that knows of the original's distribution would have recognized its content.
+/*
+ * A node that knows of the original's distribution would have recognized its content.
  */
 static bool
 cannot_be_copy(const json_t *copy, const json_t *original)
@@ -59,7 +63,8 @@ cannot_be_copy(const json_t *copy, const json_t *original)
 		   (written > 0 && created > written && created - written > SKEW_MS));
 }
 
-/* Files that another tool has put on both nodes count as equal without other evidence.
+/*
+ * Files that another tool has put on both nodes count as equal without other evidence.
  */
 static enum drift
 compare_files(const json_t *file, const json_t *other)

@@ -9,7 +9,7 @@
 #include "overview/html.h"
 
 /*
- * The width has so many steps. Spans that are closer than the gap are drawn as one,
+ * The width has this many steps. Spans that are closer than the gap are drawn as one,
  * which bounds the size of the page.
  */
 #define STEPS 1000
@@ -40,7 +40,7 @@ struct pen {
 	struct text *page;
 	const struct review *review;
 	const struct shape *shape;
-	int from, to; /* of what is not drawn yet; `to` is 0 if nothing is */
+	int from, to; /* the span that is not drawn yet; `to` is 0 if there is none */
 	int64_t total;
 };
 
@@ -120,8 +120,10 @@ draw_all(
 	return pen.total;
 }
 
-/* Draws the line that lies below the outages: thick where it is measured, and thin
- * elsewhere. */
+/*
+ * Draws the line that lies below the outages: thick where it is measured, and thin
+ * elsewhere.
+ */
 static void
 draw_coverage(struct pen pen)
 {
@@ -140,7 +142,7 @@ draw_coverage(struct pen pen)
 	lift(&pen);
 }
 
-/* Those who cannot see the lane get `words`. */
+/* `words` is the text alternative for users who cannot see the lane. */
 static void
 add_lane(
     struct text *page, const char *name, const char *words, const struct text *boxes)
@@ -177,7 +179,7 @@ add_node(struct text *page, const struct review *review, const char *name)
 	AUTO(text) boxes = {0}, words = {0};
 	const struct pen pen = {.page = &boxes, .review = review};
 
-	/* What covers the whole lane lies below. */
+	/* Shapes that cover the whole lane are drawn first, below the others. */
 	for (enum lane lane = LANES; lane-- > 0;) {
 		int64_t total =
 		    draw_all(pen, &states[lane], member(own, lane_name(lane)), NULL);

@@ -1,6 +1,7 @@
 /*
- * A period as a picture in SVG: a lane for the users, one for each node, the times, and
- * a legend. States differ in shape and place, and not only in colour. Pure.
+ * Draws a period as an SVG picture: a lane for the users, one for each node, the times,
+ * and a legend. States differ in shape and place, and not only in colour. This code is
+ * pure.
  */
 #ifndef CMONHA_OVERVIEW_HISTORY_PICTURE_H
 #define CMONHA_OVERVIEW_HISTORY_PICTURE_H

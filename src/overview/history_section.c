@@ -61,7 +61,7 @@ make_heading(const struct review *review, const struct period *shown)
 	    begins_later ? clock_format(known / 1000, stamp) : "");
 }
 
-/* The newest first. */
+/* Returns the rows of the incidents, the newest first. */
 static json_t *
 make_incidents(const struct review *review)
 {
@@ -122,7 +122,7 @@ history_section_add(struct text *page, const struct cluster *cluster,
     const json_t *judged, const struct page_view *view)
 {
 	const struct period *period = view->period ? view->period : period_find("");
-	/* The present second is a part of it. */
+	/* The period includes the current second. */
 	int64_t now =
 	    view->review.until ? view->review.until : (view->second + 1) * 1000;
 	struct review review = view->review;

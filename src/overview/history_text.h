@@ -1,4 +1,4 @@
-/* The object of timeline_query.h as text for a terminal. Pure. */
+/* Formats the object of timeline_query.h as text for a terminal. This code is pure. */
 #ifndef CMONHA_OVERVIEW_HISTORY_TEXT_H
 #define CMONHA_OVERVIEW_HISTORY_TEXT_H
 
@@ -7,7 +7,7 @@
 #include "base/text.h"
 
 /*
- * Appends the events, if it has that member; a line for each missing node; the
+ * Appends the events, if `found` has that member; a line for each missing node; the
  * availability; and the incidents.
  */
 void history_text_add(struct text *text, const json_t *found);

@@ -11,7 +11,7 @@
 struct attempts {
 	const struct node *self;
 	json_t *results;
-	int fds[NODES_MAX * (FORWARDS_MAX + 3)]; /* in the order of these */
+	int fds[NODES_MAX * (FORWARDS_MAX + 3)]; /* in the order of `results` */
 };
 
 static void

@@ -1,6 +1,7 @@
 /*
- * Whether this node reaches the TCP ports that it needs, on every node. Its own are
- * tried too: what refuses there is not running, which no firewall is to blame for.
+ * Tests whether this node reaches the TCP ports that it needs, on every node. Its own
+ * ports are tried too: a refusal there means that the service is not running, so no
+ * firewall is to blame.
  */
 #ifndef CMONHA_OVERVIEW_REACH_H
 #define CMONHA_OVERVIEW_REACH_H
@@ -10,8 +11,9 @@
 #include "cluster/cluster.h"
 
 /*
- * {ports: [{node, port, error}]} for json_decref(); `error` is null if it connects.
- * Tries all at once, for half of the check's deadline at most.
+ * Returns {ports: [{node, port, error}]} for json_decref(); `error` is null if the
+ * connection succeeds. All ports are tried at once, for at most half of the check's
+ * deadline.
  */
 json_t *reach_find(const struct cluster *cluster, const struct node *self);
 

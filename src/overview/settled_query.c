@@ -4,7 +4,8 @@
 
 #include "overview/cluster_state.h"
 
-/* A request may wait for 3 s before the next one can show that users are served again.
+/*
+ * A request may wait for 3 s before the next one can show that users are served again.
  */
 #define CATCH_UP_MS 4000
 #define RETRY_MS    250

@@ -6,8 +6,10 @@
 
 #include "overview/query.h"
 
-/* Works like query_nodes(), but asks again for some seconds while only the measurement
- * finds a fault. */
+/*
+ * Works like query_nodes(), but asks again for some seconds while only the measurement
+ * finds a fault.
+ */
 void settled_query(const struct cluster *cluster, int milliseconds,
     struct answer answers[static NODES_MAX]);
 

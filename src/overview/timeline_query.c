@@ -19,7 +19,7 @@ struct collection {
 	const struct cluster *cluster;
 	struct timeline *timeline;
 	enum record_type type;
-	char *paths[NODES_MAX]; /* of each node's next page; NULL: there is none */
+	char *paths[NODES_MAX]; /* the path of each node's next page, or NULL */
 	int64_t since[NODES_MAX];
 	bool has_answered[NODES_MAX];
 	json_t *missing;
@@ -33,7 +33,7 @@ explain(const struct answer *answer)
 	return answer->fault;
 }
 
-/* Returns whether the node has more. */
+/* Returns whether the node has more pages. */
 static bool
 add_page(struct collection *all, size_t node, const struct answer *answer)
 {
@@ -117,12 +117,15 @@ timeline_query(const struct cluster *cluster, int64_t since)
 	collect(&all, RECORD_EVENT, self);
 	cause = find_cause(&all);
 	timeline.now = live ? live_now(live) : 0;
-	/* The spans come last, so that those which last are as recent as possible. */
+	/* The spans come last, so that ongoing ones are as recent as possible. */
 	collect(&all, RECORD_SPAN, self);
 	json_decref(live);
 	live = self ? live_read("") : NULL;
 	timeline_add_current(&timeline, member(live, "current"));
-	/* With --config it may be another cluster, of which this host knows nothing. */
+	/*
+	 * With --config the query may concern another cluster, of which this host knows
+	 * nothing.
+	 */
 	if (self || !cluster->node_count)
 		records_read_all("", &timeline);
 	review.until = live_now(live);
@@ -131,8 +134,10 @@ timeline_query(const struct cluster *cluster, int64_t since)
 	chronicle =
 	    chronicle_make(&timeline, cluster, review.since, review.until, SIZE_MAX);
 	review.chronicle = chronicle;
-	/* The records of an earlier version have no end, so only a running node vouches
-	 * for the present. */
+	/*
+	 * The records of an earlier version have no end, so only a running node vouches
+	 * for the present.
+	 */
 	if (cause == CAUSE_NO_ANSWER && !live && timeline.count)
 		review.unknown_since = timeline.at[timeline.count - 1].time;
 	return json_pack("{s:o, s:o, s:o, s:o}", "events",

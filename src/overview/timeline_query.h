@@ -7,10 +7,10 @@
 #include "cluster/cluster.h"
 
 /*
- * {events, missing: [{node, fault}], availability, incidents} for json_decref(), from
- * that second on; 0: from the oldest record. `missing` has the nodes that have not told
- * their events. Those of the node that this host is applied as are read from its disk,
- * so that they need no check.
+ * Returns {events, missing: [{node, fault}], availability, incidents} for
+ * json_decref(). The period starts at the second `since`, or at the oldest record if
+ * that is 0. `missing` lists the nodes that have not reported their events. The events
+ * of this host's own node are read from the disk, so they need no check.
  */
 json_t *timeline_query(const struct cluster *cluster, int64_t since);
 
