@@ -7,7 +7,7 @@
 #include "base/file.h"
 #include "plan/plan.h"
 
-/* The word after `before` in the file, if it can be a node's name; or NULL. */
+/* Returns the word after `before` in the file if it can be a node's name, or NULL. */
 static char *
 find_name(const char *root, const char *target, const char *before)
 {
@@ -54,7 +54,8 @@ applied_read(const char *root)
 }
 
 /*
- * The node in the first line of a generated file, unless its template spells that out.
+ * Returns the node named in the first line of a generated file, or NULL if the template
+ * has a fixed name there.
  */
 static char *
 find_marked_node(const char *root, const char *target)

@@ -1,6 +1,6 @@
 /*
- * What the last apply has put in force on a machine, read back: for all who act on the
- * node as it runs, whatever the administrator's file says by now.
+ * Reads back what the last apply has put in force on a machine. This serves all code
+ * that acts on the running node, whatever the administrator's file says.
  */
 #ifndef CMONHA_PLAN_APPLIED_H
 #define CMONHA_PLAN_APPLIED_H
@@ -8,7 +8,8 @@
 #include "cluster/rollout.h"
 
 struct applied {
-	struct cluster cluster;  /* without nodes and virtual IPs if none can be used */
+	/* The cluster has no nodes and no virtual IPs if no applied file is usable. */
+	struct cluster cluster;
 	const struct node *self; /* NULL: not known */
 	struct rollout rollout;
 };
@@ -19,25 +20,29 @@ struct applied {
  */
 struct applied *applied_read(const char *root);
 
-/* The name of `self` alone, which the caller frees; NULL if it is not known. */
+/* Returns only the name of `self`, or NULL if unknown. The caller frees the name. */
 char *applied_node(const char *root);
 
 /*
- * The node that the generated files were made for, if that is not the applied one:
- * somebody has copied them from a peer. Otherwise NULL. The caller frees it.
+ * Returns the node that the generated files were made for, if that is not the applied
+ * one: somebody has copied them from a peer. Otherwise returns NULL. The caller frees
+ * the name.
  */
 char *applied_find_other_node(const char *root);
 
-/* Whoever changes the node holds a lock on it. */
+/* Whoever changes the node holds a lock on this file. */
 #define APPLIED_LOCK_FILE STATE_DIRECTORY "/lock"
 
-/* Whether somebody does so now. Only root can tell. */
+/* Returns whether a process is changing the node. Only root can find that out. */
 bool applied_is_changing(const char *root);
 
 /* A copy of the administrator's file as a rollback has left it behind. */
 #define ROLLED_BACK_FILE STATE_DIRECTORY "/rolled-back"
 
-/* Whether the text of the administrator's file is what a rollback has taken back. */
+/*
+ * Returns whether the text of the administrator's file is what a rollback has taken
+ * back.
+ */
 bool applied_was_rolled_back(const char *root, const struct text *edited);
 
 #endif

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What the backends' names begin with in the templates; the number follows. */
+/* In the templates, a backend's name begins with this prefix and its number. */
 #define PREFIX "cmonha_ui_"
 
 #define WORD_MAX 255
@@ -23,7 +23,7 @@ find_name(const struct text *haproxy_cfg, long number, char name[static WORD_MAX
 	FOR_EACH_LINE (line, text_string(haproxy_cfg)) {
 		char word[16], value[WORD_MAX + 1];
 
-		/* Blanks before the words do not count, in HAProxy neither. */
+		/* Leading spaces are ignored, as in HAProxy. */
 		if (sscanf(line, "%15s %255s", word, value) != 2)
 			continue;
 		if (streq(word, "backend") || streq(word, "listen"))

@@ -11,7 +11,7 @@
 /*
  * In `content`, a rendered file that names backends as the templates of any version do
  * (cmonha_ui_81, cmonha_ui_81_servers), each gets the name that `haproxy_cfg` gives the
- * backend of that number. What has no number there stays as it is.
+ * backend of that number. A name whose number is not found there stays unchanged.
  */
 void backends_match(const struct text *haproxy_cfg, struct text *content);
 

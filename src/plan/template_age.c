@@ -8,10 +8,7 @@
 
 #define IN_A_NAME "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
 
-/*
- * An object with a member for each line that is not empty: how often the file has
- * it.
- */
+/* Returns an object that maps each non-empty line to how often the file has it. */
 static json_t *
 read_lines(const char *path)
 {
@@ -27,7 +24,7 @@ read_lines(const char *path)
 	return lines;
 }
 
-/* How many lines of `a` are not in `b`; with NULL, how many it has. */
+/* Counts the lines of `a` that are not in `b`, or all of them if `b` is NULL. */
 static size_t
 count_missing(json_t *a, const json_t *b)
 {
@@ -41,7 +38,9 @@ count_missing(json_t *a, const json_t *b)
 	return missing;
 }
 
-/* How much was edited, if it was copied from there; SIZE_MAX: not even half is of it.
+/*
+ * Returns how many lines were edited if `own` was copied from `from`, or SIZE_MAX if
+ * less than half of `from` remains.
  */
 static size_t
 distance(json_t *own, json_t *from)
@@ -63,7 +62,10 @@ add_name(json_t *names, const char *at, bool is_variable)
 		member_set_bool(names, name, true);
 }
 
-/* The first word of each line, a setting of the file's program; or all variables. */
+/*
+ * Lists the first word of each line, which is a setting of the file's program. With
+ * `variables`, lists all template variables instead.
+ */
 static json_t *
 list_names(json_t *lines, bool variables)
 {
@@ -80,7 +82,7 @@ list_names(json_t *lines, bool variables)
 	return names;
 }
 
-/* Appends those that only `packaged` has, for people. */
+/* Appends the names that only `packaged` has, as part of a message. */
 static void
 list_missing(json_t *packaged, json_t *own, bool variables, struct text *missing)
 {
@@ -96,8 +98,8 @@ list_missing(json_t *packaged, json_t *own, bool variables, struct text *missing
 }
 
 /*
- * The version whose template `own` is nearer to than `least`, of equals the newest;
- * or NULL.
+ * Returns the version whose template is nearest to `own`, or NULL if no distance is
+ * below `least`. The newest version wins a tie.
  */
 static char *
 find_release(const char *directory, const char *name, json_t *own, size_t least)
@@ -105,7 +107,7 @@ find_release(const char *directory, const char *name, json_t *own, size_t least)
 	AUTO_FREE struct dirent **versions = NULL;
 	char *nearest = NULL;
 
-	if (least == 0) /* as of every packaged template */
+	if (least == 0) /* This holds for every packaged template. */
 		return NULL;
 	for (int i = scandir(directory, &versions, NULL, versionsort); i-- > 0;) {
 		json_auto_t *lines =
@@ -148,7 +150,7 @@ check(const char *path, const char *name, const struct host_facts *facts,
 		return;
 	released_path = PATH("%s/%s/%s", facts->templates_released, version, name);
 	released = read_lines(released_path);
-	/* The words of a page are no settings. */
+	/* The words of a page are not settings. */
 	if (!streq(name, NO_LEADER_PAGE))
 		list_missing(packaged, own, false, &missing);
 	if (!missing.length)

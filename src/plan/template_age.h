@@ -1,7 +1,7 @@
 /*
- * Administrators' templates that were copied from an earlier version: they serve as
- * they did, but lack what was added since. The package has the templates of all
- * versions, and a copy was made from the one that it resembles most, whatever was
+ * Detects administrators' templates that were copied from an earlier version: they
+ * serve as they did, but lack what was added since. The package has the templates of
+ * all versions, and a copy was made from the one that it resembles most, whatever was
  * edited in it.
  */
 #ifndef CMONHA_PLAN_TEMPLATE_AGE_H
@@ -10,15 +10,17 @@
 #include "plan/plan.h"
 
 /*
- * The earlier version from whose template `name` the file `path` was copied, allocated;
- * NULL if it is a copy of today's, or of none.
+ * Returns the earlier version from whose template `name` the file `path` was copied, or
+ * NULL if the file is a copy of the current template or of none. The caller frees the
+ * result.
  */
 char *template_age_release(
     const char *path, const char *name, const struct host_facts *facts);
 
 /*
- * A warning for each such template that the plan uses: what it lacks, and what to do.
- * One that resembles no template of any version is the administrator's own work.
+ * Adds a warning for each outdated template that the plan uses, saying what it lacks,
+ * and what to do. A template that resembles no template of any version is the
+ * administrator's own work.
  */
 void template_age_check(
     const struct plan *plan, const struct host_facts *facts, struct problems *problems);
