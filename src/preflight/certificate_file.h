@@ -1,4 +1,7 @@
-/* Whether the files that `certificate` and `key` of section [ui] name can be served. */
+/*
+ * Checks whether the files that `certificate` and `key` of section [ui] name can be
+ * served.
+ */
 #ifndef CMONHA_PREFLIGHT_CERTIFICATE_FILE_H
 #define CMONHA_PREFLIGHT_CERTIFICATE_FILE_H
 
@@ -6,10 +9,10 @@
 #include "deploy/machine.h"
 
 /*
- * An error if they cannot, and a warning if every user may read the key or if clients
- * cannot verify the chain. The dates and
- * names of a certificate are warned of only before it is installed; afterwards the
- * health check and "cmonha-ui verify" judge what is served.
+ * Adds an error if the files cannot be served, and a warning if every user may read the
+ * key or if clients cannot verify the chain. The dates and names of a certificate are
+ * warned of only before it is installed; afterwards the health check and "cmonha-ui
+ * verify" judge what is served.
  */
 void certificate_file_check(const struct machine *machine,
     const struct cluster *cluster, struct place place, struct problems *problems);

@@ -8,8 +8,8 @@
 #define ENABLED "/etc/systemd/system/multi-user.target.wants/keepalived.service"
 
 /*
- * "process" is of vrrp_track_process. The name must stand alone: who gives the path of
- * a PID file or of a configuration means one instance.
+ * "process" is a keyword of vrrp_track_process. The name must stand alone, because the
+ * path of a PID file or of a configuration refers to one instance.
  */
 #define BY_NAME                                                                        \
 	"(^process|^[^#]*\\<(killall|pidof|pgrep|pkill|ps))\\>[^#;&]*([ \t\"']|bin/)"  \
@@ -57,11 +57,11 @@ check_line(struct host_conf *conf, const struct host_line *line)
 	char *rest = line->text;
 	const char *keyword;
 
-	if (*rest == '!') /* a comment too */
+	if (*rest == '!') /* "!" also begins a comment. */
 		return;
 	check_command(conf, line);
 	keyword = host_conf_word(&rest);
-	/* Also includer, includem and the like. */
+	/* This also matches includer, includem and the like. */
 	if (starts_with(keyword, "include"))
 		host_conf_include(conf, host_conf_word(&rest), line->problems);
 	else if (streq(keyword, "script"))

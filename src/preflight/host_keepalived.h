@@ -1,7 +1,7 @@
 /*
- * What cmonha-ui would spoil for the administrator's own keepalived on a proxy node: a
- * check that looks for any process named haproxy or keepalived now always finds one,
- * and two instances with one router ID get each other's advertisements.
+ * Finds what cmonha-ui would spoil for the administrator's own keepalived on a proxy
+ * node: a check that looks for any process named haproxy or keepalived always finds
+ * one, and two instances with one router ID get each other's advertisements.
  */
 #ifndef CMONHA_PREFLIGHT_HOST_KEEPALIVED_H
 #define CMONHA_PREFLIGHT_HOST_KEEPALIVED_H

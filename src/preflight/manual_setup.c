@@ -6,7 +6,7 @@
 #include "preflight/host_keepalived.h"
 
 #define HAPROXY_FILES "/etc/haproxy/{haproxy.cfg,conf.d/*.cfg}"
-#define VENDOR_PORT   9201 /* of cmonhachk */
+#define VENDOR_PORT   9201 /* the port of cmonhachk */
 #define PROGRAMS_MAX  4
 
 struct search {
@@ -14,7 +14,7 @@ struct search {
 	bool is_found;
 };
 
-/* As in "default-server port 9201 inter 20s". */
+/* Looks for the check's port in a line like "default-server port 9201 inter 20s". */
 static void
 find_check_port(struct host_conf *conf, const struct host_line *line)
 {
@@ -85,8 +85,10 @@ manual_setup_find(const struct machine *machine, const struct cluster *cluster,
 	    files_have(machine, cluster, HOST_KEEPALIVED_CONF, find_vip);
 	if (!files_have(machine, cluster, HAPROXY_FILES, find_check_port))
 		return setup;
-	/* The files outlive a migration, after which the ports are those of our
-	 * HAProxy. */
+	/*
+	 * The files outlive a migration, after which the ports are those of our
+	 * HAProxy.
+	 */
 	FOR_EACH_IN (port, &needed)
 		if (!(applied->node_count && cluster_uses_port(applied, *port)) &&
 		    only_haproxy_has(*port))

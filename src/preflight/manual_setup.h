@@ -10,7 +10,7 @@
 #include "deploy/machine.h"
 
 struct manual_setup {
-	struct ports ports; /* that its HAProxy has, and this node is going to need */
+	struct ports ports; /* the ports of its HAProxy that this node will need */
 	bool has_keepalived;
 };
 

@@ -41,7 +41,7 @@ is_applied_port(const struct applied *applied, int port)
 	return false;
 }
 
-/* The key that sets the port. */
+/* Returns the place of the key that sets the port. */
 static struct place
 place_of_port(const struct cluster *cluster, int port)
 {
@@ -115,7 +115,7 @@ check_pin(const struct cluster *cluster, const struct node *self, struct place p
 		    pin);
 }
 
-/* The key of this node if it is set there, else that of the cluster. */
+/* Returns the place of the node's key if that is set, or else of the cluster's key. */
 static struct place
 place_of_interface(const struct cluster *cluster, const struct node *self)
 {
@@ -157,8 +157,8 @@ check_interface(
 
 /*
  * A backup counts in the interval that the active node advertises (RFC 5798, 6.1), so
- * the longer one that a template without down_timer_adverts gets helps only among its
- * like. Which kind the other nodes have is not known here.
+ * the longer one that a template without down_timer_adverts gets helps only among nodes
+ * with such a template. Which kind the other nodes have is not known here.
  */
 static void
 check_patience(const struct plan *plan, struct place place, struct problems *problems)
@@ -180,7 +180,7 @@ check_patience(const struct plan *plan, struct place place, struct problems *pro
 	    2 * interval, lost * interval, stretched < most ? stretched : most);
 }
 
-/* Whether ours start at boot is found by host/units.h. */
+/* host/units.h finds out whether our own units start at boot. */
 static void
 check_unit(enum service service, struct place place, struct problems *problems)
 {
@@ -249,7 +249,7 @@ check_services_file(const struct machine *machine, struct problems *problems)
 	}
 }
 
-/* What listens for the check. */
+/* Checks what listens for the check. */
 static void
 check_check(const struct machine *machine, const struct plan *plan,
     const struct applied *applied, const struct trusted_users *users,
@@ -280,7 +280,10 @@ check_check(const struct machine *machine, const struct plan *plan,
 			       : "installed any more");
 }
 
-/* Whether VRRP gets there without a router, which keepalived would not accept. */
+/*
+ * Returns whether VRRP reaches the address without a router. keepalived would not
+ * accept routed packets.
+ */
 static bool
 is_neighbour(const struct local_address *own, const struct address *address)
 {

@@ -32,7 +32,10 @@ web_ui_lacks_tls(const struct cluster *cluster, const struct node *self)
 	       ui_probe(&self->address, first->port, false, location) == UI_HTTP;
 }
 
-/* Only a node can tell. A ccmgr that is installed speaks TLS once it is started. */
+/*
+ * Only a node can find this out. A ccmgr that is installed speaks TLS once it is
+ * started.
+ */
 bool
 web_ui_needs_plain_forward(const struct cluster *cluster)
 {
