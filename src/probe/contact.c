@@ -6,7 +6,7 @@
 
 #include "probe/timing.h"
 
-/* Before that, a request that has nothing unacknowledged may just not be sent yet. */
+/* Before this age, a request with no unacknowledged data may not be sent yet. */
 #define SENT_MS 50
 
 void
@@ -26,7 +26,7 @@ contact_clear(struct contact *contact)
 	transfer_clear(&contact->hedge);
 }
 
-/* 0 if it is no socket. */
+/* Returns 0 if `fd` is not a socket. */
 static uint64_t
 cookie_of(int fd)
 {
@@ -44,7 +44,7 @@ is_open(const struct known_socket *known)
 }
 
 /*
- * libcurl tells neither the socket of a running transfer, nor of every one that it
+ * libcurl reports neither the socket of a running transfer nor every socket that it
  * closes.
  */
 static int

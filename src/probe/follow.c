@@ -6,7 +6,10 @@
 #include "probe/peer_check.h"
 #include "probe/timing.h"
 
-/* leader.cfg answers this one with 204. An own copy of an older one passes it on. */
+/*
+ * leader.cfg answers this path with 204. An administrator's copy of an older template
+ * passes the request on.
+ */
 #define KNOCK_PATH   RPC_PING "?knock"
 #define KNOCK_STATUS 204
 
@@ -87,7 +90,7 @@ is_due(clock_ms_t last, clock_ms_t now)
 static int
 pace(const struct follow *follow, bool spares, clock_ms_t now)
 {
-	/* Of a slow leader the other nodes learn from its check. */
+	/* The other nodes learn that the leader is slow from its check. */
 	bool is_hurried = now < follow->hurried_until && now >= follow->slow_until;
 
 	if (!follow->is_proven || is_hurried || !follow_reaches_leader(follow, now))
@@ -107,7 +110,7 @@ follow_query(struct follow *follow, bool spares)
 		follow->asked_since = now;
 	contact_ping(
 	    &follow->leader, &follow->port, 1, pace(follow, spares && costs, now));
-	/* A slow leader is reached for as long as a ping may take. */
+	/* A slow leader counts as reached for as long as a ping may take. */
 	if (now < follow->slow_until && has_waited(follow, PROMPT_MS, now) &&
 	    (follow->leader.ended == NEVER ||
 		follow->leader.reply.reason != REASON_TIME_OUT))
@@ -164,7 +167,7 @@ follow_note_slow(struct follow *follow, clock_ms_t now)
 	follow->slow_until = now + FOLLOW_MEMORY_MS;
 }
 
-/* Versions before 0.7.0 tell no age; theirs is at most FOLLOW_MEMORY_MS. */
+/* Versions before 0.7.0 report no age; theirs is at most FOLLOW_MEMORY_MS. */
 static void
 read_peer(struct follow *follow, size_t peer, clock_ms_t now)
 {

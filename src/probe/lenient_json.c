@@ -7,7 +7,7 @@
 
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
-/* The length of the escape sequence at the beginning; 0 if jansson may refuse it. */
+/* Returns the length of the escape sequence at `at`, or 0 if jansson may refuse it. */
 static size_t
 measure_escape(const char *at)
 {
@@ -43,7 +43,7 @@ mend_string(char *at, const char *end)
 	return at;
 }
 
-/* The value at the beginning of the text, or NULL. */
+/* Returns the value at the beginning of the text, or NULL. */
 static json_t *
 load_first(const char *at, const char *end)
 {

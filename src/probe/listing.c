@@ -63,7 +63,10 @@ read_file(const char *root, struct listing *listing)
 	json_auto_t *object = members_read(BELOW(root, LISTING_FILE));
 
 	*listing = (struct listing)NOTHING_LISTED;
-	/* Second, so that a login is seen either as under way or as refused. */
+	/*
+	 * The refusal is read after the listing, so that a login is seen either as
+	 * running or as refused.
+	 */
 	listing->refused_at = listing_find_refusal(root);
 	if (!object)
 		return;

@@ -1,8 +1,8 @@
 /*
- * What s9s has last said, on its way from the lister (lister/lister.h) to the check. On
- * a node with an applied cluster file the lister is a unit of root, and the way is a
- * file. Elsewhere it is a thread of the check, and the way is memory. No password is in
- * it.
+ * Passes the last result of s9s from the lister (lister/lister.h) to the check. On a
+ * node with an applied cluster file, the lister is a unit of root and writes a file.
+ * Elsewhere it is a thread of the check, and the result stays in memory. The result
+ * contains no password.
  */
 #ifndef CMONHA_PROBE_LISTING_H
 #define CMONHA_PROBE_LISTING_H
@@ -20,14 +20,14 @@
 
 /* Times are those of clock_now(), which all processes of a boot share. */
 struct listing {
-	struct reply reply; /* about this node */
-	bool has_list;      /* otherwise the reply says why not */
-	/* Of the one controller that is online and leads, or "". */
+	struct reply reply; /* what the list says about this node */
+	bool has_list;      /* if this is false, `reply` says why */
+	/* These identify the one controller that is online and leads, or are "". */
 	char leader_name[WORD_MAX], leader_address[WORD_MAX];
 	clock_ms_t asked, expires; /* NEVER: s9s was not run yet */
 	clock_ms_t running_until;  /* a login is under way, at most until then */
-	int64_t
-	    refused_at; /* in milliseconds since the Epoch; 0: there is no refusal */
+	/* The time of the refusal in milliseconds since the Epoch, or 0 for none. */
+	int64_t refused_at;
 };
 
 /*
@@ -39,7 +39,7 @@ struct listing listing_none(const char *detail);
 void listing_read(const struct config *config, struct listing *listing);
 void listing_write(const struct config *config, const struct listing *listing);
 
-/* The date of that file, as `refused_at`. */
+/* Returns the date of the file REFUSAL_NAME, in the format of `refused_at`. */
 int64_t listing_find_refusal(const char *root);
 
 #endif

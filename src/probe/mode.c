@@ -50,7 +50,7 @@ mode_query(struct mode_evidence *mode, const struct endpoint *own)
 		    &mode->peers[i].request, mode->multi, mode->config, i, "/health");
 }
 
-/* Returns NULL if the check has told no evidence. The caller frees the result. */
+/* Returns NULL if the check has reported no evidence. The caller frees the result. */
 static char *
 read_evidence(const struct transfer *ended)
 {
@@ -81,7 +81,7 @@ mode_finish(struct mode_evidence *mode, const struct transfer *ended)
 			continue;
 		evidence = read_evidence(ended);
 		peer->was_asked = true;
-		/* A stranger stays one while it is down or starts again. */
+		/* A node outside the pool remains so while it is down or restarts. */
 		if (evidence &&
 		    (!*peer->evidence || !streq(evidence, EVIDENCE_PENDING)))
 			snprintf(
@@ -94,8 +94,8 @@ mode_finish(struct mode_evidence *mode, const struct transfer *ended)
 }
 
 /*
- * A sign is kept, since an election or a failure of s9s hides it for a while. A
- * controller that was stopped may come back in another mode.
+ * A sign of CMON HA is kept, since an election or a failure of s9s hides it for a
+ * while. A controller that was stopped may come back in another mode.
  */
 void
 mode_note(struct mode_evidence *mode, const struct reply *reply)

@@ -10,7 +10,7 @@ peer_check_ask(struct transfer *request, CURLM *multi, const struct config *conf
     size_t peer, const char *path)
 {
 	const struct endpoint *controller = &config->peers[peer].endpoint;
-	/* Its check knows this node by the address in the cluster file. */
+	/* The peer's check knows this node by the address in the cluster file. */
 	struct endpoint check = {.address = controller->address,
 	    .port = rollout_asked_port(&config->rollout, &config->cluster),
 	    .source = controller->source};

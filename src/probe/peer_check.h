@@ -1,6 +1,6 @@
 /*
- * A question to the check of another node, which answers it in its headers. Never
- * waits: the caller runs the CURLM handle.
+ * Sends a query to the check of another node, which answers it in its headers. This
+ * module never waits: the caller runs the CURLM handle.
  */
 #ifndef CMONHA_PROBE_PEER_CHECK_H
 #define CMONHA_PROBE_PEER_CHECK_H
@@ -8,11 +8,14 @@
 #include "probe/headers.h"
 #include "probe/transfer.h"
 
-/* Does nothing while the last question is open. */
+/* Does nothing while the previous query is still running. */
 void peer_check_ask(struct transfer *request, CURLM *multi, const struct config *config,
     size_t peer, const char *path);
 
-/* The value in an answer; allocated. NULL if there is no answer or no such header. */
+/*
+ * Returns the value of a header, which the caller frees, or NULL if there is no answer
+ * or no such header.
+ */
 char *peer_check_header(const struct transfer *ended, const char *name);
 
 #endif

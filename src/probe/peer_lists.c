@@ -24,7 +24,7 @@ peer_lists_query(struct peer_lists *lists, const struct config *config, CURLM *m
 		peer_check_ask(&lists->requests[i], multi, config, i, "/health");
 }
 
-/* -1 if the answer has no such header, or no number in it. */
+/* Returns -1 if the answer has no such header, or no number in it. */
 static int64_t
 read_milliseconds(const struct transfer *ended, const char *name)
 {
@@ -36,7 +36,7 @@ read_milliseconds(const struct transfer *ended, const char *name)
 		   : -1;
 }
 
-/* A list stands until it expires, also if its node no longer answers. */
+/* A list is valid until it expires, even if its node stops responding. */
 static void
 note_answer(struct peer_lists *lists, const struct config *config, size_t peer)
 {

@@ -39,7 +39,7 @@ pace_at_rest(const struct peer_pings *peers, size_t i)
 	return is_spared(peers, i) ? CLOSING_PEER_MS : PEER_FRESH_MS;
 }
 
-/* One that has failed, or claims to lead, is asked in every round. */
+/* A peer that has failed, or claims to lead, is asked in every round. */
 static int
 pace(const struct peer_pings *peers, size_t i)
 {
@@ -83,7 +83,8 @@ note_claim(struct peer_state *state, const struct transfer *ended)
 	curl_off_t microseconds = 0;
 	int64_t age;
 
-	/* The age is that of some moment of the transfer: the earliest date is taken.
+	/*
+	 * The age is that of some moment of the transfer: the earliest date is taken.
 	 */
 	curl_easy_getinfo(ended->easy, CURLINFO_TOTAL_TIME_T, &microseconds);
 	quorum_note_listing(state,

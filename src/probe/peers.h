@@ -1,6 +1,7 @@
 /*
- * The pings of the other controllers. Owns their contacts and their pace, and keeps
- * what quorum.h judges up to date. Never waits: the caller runs the CURLM handle.
+ * Pings the other controllers. This module owns their contacts and their pace, and
+ * keeps what quorum.h judges up to date. It never waits: the caller runs the CURLM
+ * handle.
  */
 #ifndef CMONHA_PROBE_PEERS_H
 #define CMONHA_PROBE_PEERS_H
@@ -9,12 +10,16 @@
 
 struct peer_pings {
 	const struct config *config;
-	struct contact contacts[NODES_MAX]; /* both as in the configuration */
+	/* Both arrays are in the order of the configuration. */
+	struct contact contacts[NODES_MAX];
 	struct peer_state states[NODES_MAX];
 	CURLM *multi;
 	struct transfer checks[NODES_MAX];
 	clock_ms_t checks_due;
-	/* The own controller does not answer the ping as a CMON either: s9s decides. */
+	/*
+	 * The local controller's reply is not recognized as CMON's either, so s9s
+	 * decides.
+	 */
 	bool any_response_counts;
 };
 
@@ -27,17 +32,18 @@ void peer_pings_query(struct peer_pings *peers);
 
 /*
  * Where pings name no role, only a peer's check knows whether its controller claims to
- * lead. Asks the checks, if that is due. One that is silent counts against nobody.
+ * lead. Asks the checks, if that is due. A check that is not responding counts against
+ * nobody.
  */
 void peer_pings_ask_claims(struct peer_pings *peers);
 
-/* Takes the end of a transfer. False: it is none of these. */
+/* Handles a finished transfer. Returns false if it belongs to another module. */
 bool peer_pings_finish(struct peer_pings *peers, const struct transfer *ended);
 
-/* To be called after libcurl has worked. */
+/* Call this after libcurl has run. */
 void peer_pings_tend(struct peer_pings *peers);
 
-/* Whether one of them takes longer than a round waits. */
+/* Returns whether any peer takes longer to reply than a round waits. */
 bool peer_pings_are_slow(const struct peer_pings *peers, clock_ms_t now);
 
 #endif

@@ -31,7 +31,7 @@ pace(const struct own_role *own)
 	return own->needs_list ? LISTED_PACE_MS : VERDICT_LIFE_MS;
 }
 
-/* The ping has told what an earlier list cannot know. */
+/* Invalidates earlier lists if the ping has shown something that they cannot know. */
 static void
 note_outcome(struct own_role *own)
 {
@@ -67,7 +67,7 @@ own_role_query(struct own_role *own, const struct listeners *listeners)
 		note_outcome(own);
 		return;
 	}
-	/* A process for one client has nothing to spare. */
+	/* A process that serves only one client need not pace its pings. */
 	contact_ping(
 	    &own->contact, config->own, trusted, config->is_resident ? pace(own) : 0);
 }
@@ -97,8 +97,8 @@ own_role_is_known(const struct own_role *own, clock_ms_t now)
 }
 
 /*
- * A reply that has stopped standing while its successor was awaited means a hang, and
- * HAProxy is to learn that at once. After a pause without pings it means nothing.
+ * A reply that has expired while its successor was awaited means a hang, and HAProxy is
+ * to learn that at once. After a pause without pings it means nothing.
  */
 clock_ms_t
 own_role_awaited_until(const struct own_role *own, clock_ms_t now)
@@ -120,7 +120,7 @@ own_role_next_change(const struct own_role *own)
 	return own->contact.asked + pace(own);
 }
 
-/* Whether the controller works, and does not say that it has any role. */
+/* Returns whether the controller works, and does not say that it has any role. */
 static bool
 names_no_role(const struct reply *reply)
 {
@@ -129,7 +129,10 @@ names_no_role(const struct reply *reply)
 	       reply->reason == REASON_AUTH_REQUIRED || reply->lacks_ping;
 }
 
-/* Whether it works by itself, whatever it calls that. One that redirects does not. */
+/*
+ * Returns whether the controller works by itself, whatever status it reports. A
+ * controller that redirects does not.
+ */
 static bool
 works_alone(const struct reply *reply)
 {
@@ -153,9 +156,10 @@ treat_as_pool(struct own_role *own)
 }
 
 /*
- * Whether --pool, or a cluster file with one controller, settles it. Both outrank a
- * role's word, unless the administrator has asked for the leader and nobody else. A
- * single controller that calls itself the leader remains one for programs that ask.
+ * Returns whether --pool, or a cluster file with one controller, settles the mode. Both
+ * outrank the reported role, unless the administrator has asked for the leader and
+ * nobody else. A single controller that calls itself the leader remains one for
+ * programs that ask.
  */
 static bool
 follow_declaration(struct own_role *own)
@@ -199,7 +203,7 @@ fetch_list(const struct own_role *own, clock_ms_t deadline, struct listing *list
 	*listing = run.listing;
 }
 
-/* Returns whether what s9s says is yet to come. */
+/* Returns whether the result of s9s is still pending. */
 static bool
 consult_list(struct own_role *own, clock_ms_t deadline)
 {
@@ -234,7 +238,10 @@ consult_list(struct own_role *own, clock_ms_t deadline)
 	return false;
 }
 
-/* An unknown word may be that of CMON HA in an election, so an ID does not do then. */
+/*
+ * An unknown status may come from CMON HA during an election, so an ID is not enough
+ * evidence in that case.
+ */
 static bool
 may_be_pool(const struct own_role *own)
 {
@@ -249,7 +256,7 @@ is_pool(struct own_role *own)
 	       (names_no_role(&own->ping) || own->evidence.info.pool_size);
 }
 
-/* They are asked before a leader's own list expires, so that users meet no gap. */
+/* The peers are asked before a leader's own list expires, so that users meet no gap. */
 static void
 consult_peers(struct own_role *own)
 {
@@ -280,7 +287,7 @@ consult_peers(struct own_role *own)
 	own->dated = date;
 }
 
-/* The ping names no role, or is not to be believed. */
+/* Finds the role when the ping names none, or is not to be believed. */
 static void
 judge_otherwise(struct own_role *own, clock_ms_t deadline)
 {

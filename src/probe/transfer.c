@@ -5,11 +5,11 @@
 #include <sysexits.h>
 
 /*
- * libcurl allocates these for each transfer. With its default of 64 KiB for a request,
- * the heap grows and shrinks in every round.
+ * libcurl allocates these buffers for each transfer. With its default of 64 KiB for a
+ * request, the heap grows and shrinks in every round.
  */
 #define BUFFER_BYTES        4096L
-#define UPLOAD_BUFFER_BYTES 16384L /* the least that it allows */
+#define UPLOAD_BUFFER_BYTES 16384L /* libcurl's minimum */
 
 static size_t
 receive(char *bytes, size_t size, size_t count, void *context)
@@ -76,7 +76,9 @@ transfer_prepare(struct transfer *transfer, const struct endpoint *endpoint,
 			log_fatal(EX_OSERR, "out of memory");
 		curl_easy_setopt(easy, CURLOPT_CONNECT_TO, transfer->connect_to);
 	}
-	/* "host!": libcurl must not look for an interface of that name. */
+	/*
+	 * The prefix "host!" keeps libcurl from looking for an interface of that name.
+	 */
 	snprintf(text, sizeof(text), "host!%s", ADDRESS_TEXT(&endpoint->source));
 	if (endpoint->source.family != AF_UNSPEC)
 		curl_easy_setopt(easy, CURLOPT_INTERFACE, text);

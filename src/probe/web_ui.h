@@ -1,6 +1,6 @@
 /*
- * What root has found out about the web UI server of this node, whose own file is not
- * for the check's user to read.
+ * Root records here what it has found out about this node's web UI server, because the
+ * check's user may not read that server's own file.
  */
 #ifndef CMONHA_PROBE_WEB_UI_H
 #define CMONHA_PROBE_WEB_UI_H
@@ -8,23 +8,27 @@
 #include "base/paths.h"
 #include "base/text.h"
 
-/* Earlier versions read only its first line, which is `state`. */
+/* Earlier versions read only the file's first line, which is `state`. */
 #define WEB_UI_FILE STATE_DIRECTORY "/web-ui"
 
 #define WEB_UI_FOLLOWS "follows the leader"
 
 struct web_ui {
 	char state[384]; /* WEB_UI_FOLLOWS, or why it does not; "": not known */
-	/* It could follow, so an administrator has something to do. */
+	/* The web UI could follow the leader, so an administrator needs to act. */
 	bool is_astray;
-	/* It has loaded its file on request; some versions noted the state unasked. */
+	/*
+	 * The web UI has loaded its file on request. Some versions recorded the state
+	 * without asking it.
+	 */
 	bool is_confirmed;
 	int stale_pid; /* this process has not loaded its changed file; 0: none */
 	/*
-	 * Of its first administrator: "open" to anybody, "closed", or "" if not known.
+	 * Registration of the first administrator is "open" to anybody, "closed", or ""
+	 * if not known.
 	 */
 	char registration[8];
-	char server_name[256]; /* that TLS clients must ask for; "": any */
+	char server_name[256]; /* the name that TLS clients must ask for; "" for any */
 };
 
 /* Reads the file of the machine below `root`. Without it all members are empty. */
