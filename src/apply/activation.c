@@ -61,7 +61,9 @@ stop(const struct activation *activation, enum service service)
 	return xinetd_restore(activation->machine) | result;
 }
 
-/* xinetd lets its cmonhachk run on, which exits when its cluster file has a new time.
+/*
+ * A reload of xinetd leaves its cmonhachk running. That process exits when the
+ * timestamp of its cluster file changes.
  */
 static int
 reload_xinetd(const struct machine *machine, bool may_start)
@@ -87,7 +89,8 @@ start_or_reload(const struct activation *activation, enum service service)
 		return !may_start || service_is_active(service)
 			   ? 0
 			   : service_start(service);
-	/* The socket goes on listening if only the service that it starts has changed.
+	/*
+	 * The socket goes on listening if only the service that it starts has changed.
 	 */
 	if (service_row(service)->activates && !activation->unit_changed[service])
 		return service_replace(service, may_start);
@@ -136,8 +139,8 @@ serve(const struct activation *activation, enum service service)
 }
 
 /*
- * systemd has started them with their services, unless somebody has stopped one since.
- * The node serves without them, so a failure rolls nothing back.
+ * systemd has started the helpers with their services, unless somebody has stopped one
+ * since. The node serves without them, so a failure rolls nothing back.
  */
 static void
 start_helpers(const struct activation *activation)
@@ -160,14 +163,17 @@ activation_run(const struct activation *activation)
 	    !service_is_active(SERVICE_OLD_PORT_SOCKET);
 	int result;
 
-	/* A socket lets go of its port when systemd reads that it has another. */
+	/*
+	 * A socket unit releases its port when systemd reads that the port has changed.
+	 */
 	if (opens_old_port)
 		service_start_unit(service_unit(SERVICE_OLD_PORT_SOCKET));
 	result = activation->units ? service_reload_units() : 0;
 	service_begin_batch();
 	/*
-	 * Stops come first: xinetd and systemd's socket want the same port. keepalived
-	 * before HAProxy: the virtual IP fails over while that still serves.
+	 * Services are stopped first, because xinetd and systemd's socket use the same
+	 * port. keepalived stops before HAProxy, so that the virtual IP fails over
+	 * while HAProxy still serves.
 	 */
 	for (int i = SERVICES - 1; i >= 0; i--)
 		if (!wanted[i] && activation->changed[i])
@@ -177,7 +183,10 @@ activation_run(const struct activation *activation)
 		    !(opens_old_port && i == SERVICE_OLD_PORT_SOCKET) &&
 		    (activation->back ? activation->changed[i] : result == 0))
 			result |= serve(activation, i);
-	/* For the next boot; and now, if the check's socket did not share the port. */
+	/*
+	 * This enables the old port's socket for the next boot, and starts it if the
+	 * check's socket did not share the port.
+	 */
 	if (result == 0 && opens_old_port)
 		result = service_start(SERVICE_OLD_PORT_SOCKET);
 	if (result == 0)

@@ -10,19 +10,25 @@ struct activation {
 	const struct machine *machine;
 	struct scope *scope;
 	const struct plan *plan; /* the new files; verified only if it has `self` */
-	bool back;      /* only what has changed, and all of that though some fail */
+	/*
+	 * A rollback handles only the changed services, and continues after a failure.
+	 */
+	bool back;
 	int check_port; /* before the switch; 0: not known */
 	bool changed[SERVICES], unit_changed[SERVICES], units;
 	pid_t before[SERVICES]; /* the processes that must be replaced */
 };
 
-/* Adds what differs from the files that the services may be using. */
+/* Marks the services whose planned files differ from those that they may be using. */
 void activation_compare(struct activation *activation, const struct plan *used);
 
 /* Adds the services that run something else although their files are as planned. */
 void activation_compare_running(struct activation *activation);
 
-/* Stops, starts, reloads and verifies. 0, or -1 after a message. */
+/*
+ * Stops, starts, reloads and verifies the services. Returns 0, or -1 after logging an
+ * error.
+ */
 int activation_run(const struct activation *activation);
 
 #endif

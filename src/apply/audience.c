@@ -9,7 +9,7 @@
 #include "probe/timing.h"
 
 #define RETRY_MS 250
-/* For leader.cfg to learn that the web UI is to use its own controller. */
+/* The time that leader.cfg needs to switch the web UI to its own controller. */
 #define FALLBACK_MS 2000
 
 static bool
@@ -21,7 +21,10 @@ replies_without_role(const json_t *status)
 	       !member_is(status, "controller.mode", "single");
 }
 
-/* The index of a node whose reason explains it; -1 if there is nothing to report. */
+/*
+ * Returns the index of a node whose reason explains why nobody can be served, or -1 if
+ * there is nothing to report.
+ */
 static int
 find_undecided(const struct cluster *cluster, const struct answer *answers)
 {

@@ -1,6 +1,6 @@
 /*
- * Whether anybody can be served after an apply. Services that run as planned are not
- * enough for that: some controller must be known to have the cluster's data.
+ * Checks whether anybody can be served after an apply. Services that run as planned are
+ * not enough for that: some controller must be known to have the cluster's data.
  */
 #ifndef CMONHA_APPLY_AUDIENCE_H
 #define CMONHA_APPLY_AUDIENCE_H

@@ -9,7 +9,7 @@
 #include "cluster/ini.h"
 #include "deploy/managed_file.h"
 
-/* Its lines: the version, the change, and the checksum of each rendered file. */
+/* This file lists the version, the change, and the checksum of each rendered file. */
 #define NOTE "about"
 
 static bool
@@ -29,7 +29,7 @@ read_cluster_file(const struct machine *machine, int number, struct text *conten
 	return read_file(machine, number, "cluster.conf", content);
 }
 
-/* The values in the plan's cluster file, by "[section] key". */
+/* Returns the values in the plan's cluster file, indexed by "[section] key". */
 static json_t *
 list_settings(const struct plan *plan)
 {
@@ -82,7 +82,7 @@ add_changed_settings(
 	}
 }
 
-/* The settings that differ; if none does, the files. */
+/* Appends the settings that differ or, if none does, the files that differ. */
 static void
 describe_change(
     const struct plan *installed, const struct plan *plan, struct text *line)
@@ -103,8 +103,9 @@ describe_change(
 }
 
 /*
- * "[check] allow" is "allow", and "[node cc3] address" is "address of cc3". Every node
- * has an address, so that key speaks for a node which only one of the files has.
+ * Appends a key's short name: "allow" for "[check] allow", and "address of cc3" for
+ * "[node cc3] address". Every node has an address, so that key stands for a node that
+ * was added or removed.
  */
 static void
 add_key(struct text *words, const char *name, const json_t *before, const json_t *after)
@@ -129,7 +130,9 @@ add_key(struct text *words, const char *name, const json_t *before, const json_t
 		    words, PATH("node %s %s", node, is_there ? "added" : "removed"));
 }
 
-/* Whether the nodes that both files have are in another order, which sets priorities.
+/*
+ * Returns whether the nodes that both files have are in a different order. The order
+ * determines their priorities.
  */
 static bool
 has_reordered_nodes(json_t *before, json_t *after)
@@ -162,7 +165,7 @@ add_changed_keys(
 		text_add_item(words, "order of the nodes");
 }
 
-/* A change of the cluster file's bytes changes the checksum in most of the others. */
+/* Any edit of the cluster file changes the checksum in most of the other files. */
 static void
 add_changed_files(
     const struct plan *earlier, const struct plan *later, struct text *words)
@@ -175,7 +178,9 @@ add_changed_files(
 	for (size_t i = 0; i < later->file_count; i++) {
 		const struct plan_file *file = &later->files[i];
 
-		/* Those that only root may read have the passwords and the certificate.
+		/*
+		 * The files that only root may read hold the passwords and the
+		 * certificate.
 		 */
 		if (managed_file_differs(&earlier->files[i], file) &&
 		    (!is_edited ||

@@ -138,7 +138,9 @@ context_has_node_address(const struct context *context)
 	return false;
 }
 
-/* Whether the applied file has this host as a node, and the one that was read has not.
+/*
+ * Returns whether this host is a node in the applied file, but not in the file that was
+ * read.
  */
 static bool
 has_left(const struct context *context)
@@ -172,7 +174,7 @@ context_find_self(struct context *context)
 	return EX_CONFIG;
 }
 
-/* `report`: where the errors of the file of passwords go; NULL: they are fatal. */
+/* Errors in the password file go to `report`. If `report` is NULL, they are fatal. */
 static int
 make_plan(struct context *context, const struct node *self, enum facts_purpose purpose,
     struct problems *report)

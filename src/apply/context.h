@@ -1,6 +1,6 @@
 /*
- * What most commands begin with: the cluster file parsed, this node found, its plan
- * made. Every step returns 0, or the exit status after messages.
+ * The first steps of most commands: parse the cluster file, find this node, and make
+ * its plan. Every step returns 0, or an exit status after logging the errors.
  */
 #ifndef CMONHA_APPLY_CONTEXT_H
 #define CMONHA_APPLY_CONTEXT_H
@@ -10,26 +10,26 @@
 #include "plan/plan.h"
 #include "deploy/machine.h"
 
-/* What a caller chooses; NULL is the default. The strings are not owned. */
+/* The caller's options. NULL selects the default. The strings are not owned. */
 struct inputs {
-	const char *root;      /* this machine */
-	const char *config;    /* CLUSTER_FILE */
-	const char *node;      /* by this host's addresses */
-	const char *templates; /* only the own and the packaged ones */
+	const char *root;      /* default: this machine */
+	const char *config;    /* default: CLUSTER_FILE */
+	const char *node;      /* default: found by this host's addresses */
+	const char *templates; /* default: the administrator's and packaged ones */
 };
 
 struct context {
 	struct inputs inputs;
 	struct machine machine;
-	int lock;                /* of the machine; -1: not held */
+	int lock;                /* the machine's lock; -1 if not held */
 	char *file;              /* the cluster file's path */
-	char *defaults_file;     /* beside it, if it is a generation's; else NULL */
-	struct problems *report; /* gets its warnings; NULL: they are printed */
+	char *defaults_file;     /* a generation's defaults.conf, or NULL */
+	struct problems *report; /* collects the file's warnings; NULL prints them */
 	bool follows;            /* see context_follow() */
-	bool is_behind;          /* context_observe() has passed over an edit */
-	uint64_t era;            /* of host/inspection_report.h, when that began */
-	struct text source;      /* its text */
-	struct text defaults;    /* of keys that it lacks, see CLUSTER_DEFAULTS */
+	bool is_behind;          /* context_observe() has ignored an unapplied edit */
+	uint64_t era;            /* inspection_era() when context_observe() began */
+	struct text source;      /* the cluster file's text */
+	struct text defaults;    /* values for its missing keys; see CLUSTER_DEFAULTS */
 	struct cluster cluster;
 	struct local_addresses addresses;
 	const struct node *self;
@@ -37,7 +37,7 @@ struct context {
 	struct plan plan;
 };
 
-/* Never NULL. */
+/* Never returns NULL. */
 struct context *context_create(const struct inputs *inputs);
 /*
  * Creates a context for commands that only look at the nodes. Errors of a file that is
@@ -49,17 +49,17 @@ struct context *context_follow(const struct inputs *inputs);
  * read the file that is in force, and not an edit that has yet to be applied.
  */
 struct context *context_observe(const struct inputs *inputs);
-/* The cluster file is the applied one. */
+/* Selects the applied cluster file. */
 void context_use_applied(struct context *context);
-/* The cluster file is the one in that directory, and counts as applied. */
+/* Selects the cluster file in `directory`, and treats it as applied. */
 void context_use_generation(struct context *context, const char *directory);
 void context_free(struct context *context);
 
-/* A pointer to one that is freed, and so unlocked, with its block. */
+/* Declares a pointer to a context that is freed and unlocked when its block ends. */
 #define AUTO_CONTEXT __attribute__((cleanup(context_release))) struct context
 void context_release(struct context **context);
 
-/* EX_NOPERM unless this is root, or the machine is an image below --root. */
+/* Returns EX_NOPERM unless the user is root, or --root names an image. */
 int context_require_root(const struct context *context, const char *command);
 
 /* Works like machine_require_lock(), and holds the lock until the context is freed. */
@@ -72,11 +72,11 @@ int context_read(struct context *context);
  * been read.
  */
 bool context_has_node_address(const struct context *context);
-/* context_read(), and finds which node this is. */
+/* Calls context_read(), and finds which node this host is. */
 int context_find_self(struct context *context);
 /*
- * Gathers the facts for `self` and makes its plan; may be called again. Only for one
- * that is applied are passwords made, and other nodes asked.
+ * Gathers the facts for `self` and makes its plan. It may be called again. Passwords
+ * are generated and other nodes are queried only for a plan that will be applied.
  */
 int context_plan(
     struct context *context, const struct node *self, enum facts_purpose purpose);
@@ -86,10 +86,10 @@ int context_plan(
  */
 int context_plan_report(
     struct context *context, const struct node *self, struct problems *problems);
-/* Whether the plan fits this host. */
+/* Checks whether the plan fits this host. */
 int context_preflight(const struct context *context);
 
-/* Says so if the administrator's file is not the one that was read. */
+/* Logs a message if the administrator's file differs from the one that was read. */
 void context_report_edit(const struct context *context);
 
 #endif

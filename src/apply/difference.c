@@ -9,8 +9,9 @@
 #define DIFF_MS 10000
 
 /*
- * A file in memory that a child inherits: passwords are not written to the disk, and
- * not shown. `before` as for passwords_mask().
+ * Returns the descriptor of an in-memory file that holds the masked text and that a
+ * child inherits, so passwords are neither written to the disk nor shown. `before` is
+ * passed to passwords_mask().
  */
 static int
 mask_in_memory(const char *target, const struct text *text, const struct text *before)

@@ -17,7 +17,10 @@ parse_number(const char *name)
 	return (int)number;
 }
 
-/* EINVAL: a copy of the directory that followed the links, and so has plain files. */
+/*
+ * EINVAL means that the directory was copied with its links dereferenced, and so has
+ * plain files.
+ */
 int
 generation_number(const struct machine *machine, const char *link, int otherwise)
 {
@@ -130,7 +133,9 @@ generation_use(const struct machine *machine, int number, const struct plan *pla
 {
 	int result = 0;
 
-	/* Before the switch, after which their links would lead nowhere. */
+	/*
+	 * Unwanted files are removed first: after the switch their links would dangle.
+	 */
 	FOR_EACH_FILE (file, plan)
 		if (!file->wanted)
 			result |= managed_file_install(machine, file, false);
@@ -143,7 +148,7 @@ generation_use(const struct machine *machine, int number, const struct plan *pla
 	return result;
 }
 
-/* Versions before 0.7.0 let everybody read what they made of a private template. */
+/* Versions before 0.7.0 left files made from a private template world-readable. */
 static void
 close_to_others(const char *generation)
 {

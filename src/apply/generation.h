@@ -1,8 +1,9 @@
 /*
  * All files of one apply are a numbered directory, and the link `current` says which is
  * in force: one rename(2) switches. The link `previous` exists from before the switch
- * until the services are verified, and is the way back. Generation 0 is what was there
- * before the first. Who writes holds the machine's lock; -1 follows a message.
+ * until the services are verified, and is the target of a rollback. Generation 0 is
+ * what was there before the first apply. A caller that writes must hold the machine's
+ * lock. A function that returns -1 has logged an error.
  */
 #ifndef CMONHA_APPLY_GENERATION_H
 #define CMONHA_APPLY_GENERATION_H
@@ -20,10 +21,13 @@
 #define GENERATION_DIRECTORY(machine, number)                                          \
 	PATH("%s" GENERATIONS "/%d", (machine)->root, number)
 
-/* The generation that a link names; `otherwise` without the link. */
+/* Returns the generation that a link names, or `otherwise` if the link is missing. */
 int generation_number(const struct machine *machine, const char *link, int otherwise);
 
-/* A generation, or what is at the targets, as a plan. plan_free() it in all cases. */
+/*
+ * Reads a generation, or the installed files, as a plan. The caller must call
+ * plan_free() even after a failure.
+ */
 #define GENERATION_INSTALLED (-2)
 int generation_read(const struct machine *machine, int number, struct plan *plan);
 int
@@ -31,7 +35,7 @@ generation_write(const struct machine *machine, int number, const struct plan *p
 
 /*
  * A generation keeps the administrator's templates that it was made with, for automatic
- * applies. Those of versions before 0.6.0 lack their directory.
+ * applies. Generations made before version 0.6.0 have no directory of templates.
  */
 int generation_write_templates(
     const struct machine *machine, int number, const struct plan *plan);
@@ -40,14 +44,23 @@ bool generation_has_template(
 bool generation_has_templates(
     const struct machine *machine, int number, const struct plan *plan);
 
-/* Makes `number`, brought up to date with what is installed, the way back. */
+/*
+ * Updates generation `number` from the installed files, and makes it the target of a
+ * rollback.
+ */
 int generation_begin(
     const struct machine *machine, int number, const struct plan *installed);
 
-/* Switches to it, whose files are `plan`, and derives the targets. Can be repeated. */
+/*
+ * Switches to generation `number`, whose files are `plan`, and installs the targets.
+ * The call can be repeated.
+ */
 int generation_use(const struct machine *machine, int number, const struct plan *plan);
 
-/* Makes `number` final, and deletes later and too old generations; with 0, all. */
+/*
+ * Makes generation `number` final, and deletes the generations that are later or too
+ * old. If `number` is 0, it deletes all of them.
+ */
 int generation_finish(const struct machine *machine, int number);
 
 #endif

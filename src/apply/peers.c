@@ -26,7 +26,7 @@ add_candidate(
 		asked->nodes[asked->node_count++].address = *address;
 }
 
-/* A node that has another address now answers at both, with the new file. */
+/* A node whose address has changed answers at both addresses, with the new file. */
 static void
 find_nodes(const struct cluster *cluster, const struct node *self,
     const struct cluster *applied, const struct rollout *kept, struct rollout *rollout)
@@ -34,7 +34,7 @@ find_nodes(const struct cluster *cluster, const struct node *self,
 	AUTO_FREE struct cluster *asked = allocate(sizeof(*asked));
 	AUTO_ANSWERS(answers);
 
-	/* By which query_nodes() knows from where to ask. */
+	/* query_nodes() needs this node's entry to choose the source address. */
 	asked->nodes[asked->node_count++] = *self;
 	asked->check_port = kept->port ? kept->port : applied->check_port;
 	FOR_EACH_NODE (node, kept)
@@ -49,7 +49,10 @@ find_nodes(const struct cluster *cluster, const struct node *self,
 			rollout->nodes[rollout->node_count++] = asked->nodes[i].address;
 }
 
-/* A node that is silent may come back as it was: for it, what is kept stays. */
+/*
+ * A node that is not responding may return with its old file, so whatever is kept for
+ * it stays.
+ */
 static void
 find_port(const struct cluster *cluster, const struct node *self, int port,
     const struct rollout *kept, struct rollout *rollout)

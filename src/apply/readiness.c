@@ -19,7 +19,7 @@
 #define HAPROXY_MS    1000
 #define CHECK_GONE_MS 1000
 #define CONNECT_MS    500
-#define SETTLE_MS     400 /* RestartSec of its unit is 100 ms */
+#define SETTLE_MS     400 /* keepalived's unit has a RestartSec of 100 ms */
 
 json_t *
 readiness_query_check(
@@ -38,7 +38,10 @@ readiness_query_check(
 	return status;
 }
 
-/* These try once. NULL if the service serves the plan, else a reason. */
+/*
+ * The *_fault() functions try once. They return NULL if the service serves the plan,
+ * and otherwise a reason.
+ */
 static const char *
 check_fault(const struct plan *plan, pid_t before)
 {
@@ -55,7 +58,10 @@ check_fault(const struct plan *plan, pid_t before)
 	return NULL;
 }
 
-/* The present worker, from the master's "show proc" (management guide, 9.4). */
+/*
+ * Returns the current worker's PID, from the master's "show proc" (management guide,
+ * 9.4).
+ */
 static pid_t
 haproxy_worker(const struct machine *machine)
 {
@@ -73,8 +79,9 @@ haproxy_worker(const struct machine *machine)
 }
 
 /*
- * The description in haproxy.cfg, which HAProxy reports; allocated. NULL if that of an
- * administrator's template does not say from which inputs the file was made.
+ * Returns an allocated copy of the description in haproxy.cfg, which HAProxy reports.
+ * Returns NULL if an administrator's template has no description that identifies the
+ * file's inputs.
  */
 static char *
 find_proof(const struct plan *plan)
@@ -152,8 +159,10 @@ readiness_runs_other_files(
 
 	if (plan->services[service] && service == SERVICE_HAPROXY)
 		differs = differs || reports_other_file(machine, plan);
-	/* The check notices a changed cluster file by itself, but cannot change its
-	 * port. */
+	/*
+	 * The check notices a changed cluster file by itself, but cannot change its
+	 * port.
+	 */
 	if (plan->services[service] && service_row(service)->ports & PORT_CHECK)
 		differs = !listener_is_there(&address_any, plan->cluster->check_port);
 	return differs && service_is_active(service);
@@ -208,7 +217,9 @@ readiness_service(const struct machine *machine, const struct plan *plan,
 	return reason ? -1 : 0;
 }
 
-/* Whether a node, this or another one, accepts connections at each virtual IP. */
+/*
+ * Returns NULL if some node accepts connections at each virtual IP, or else a reason.
+ */
 static const char *
 vips_fault(const struct plan *plan)
 {

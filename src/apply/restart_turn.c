@@ -11,7 +11,9 @@ has_announced(const json_t *status)
 	       member_is(status, "watch", "current");
 }
 
-/* The note ends with the old process, and the announcement when the new one is ready.
+/*
+ * The note disappears when the old process exits, whereas the announcement lasts until
+ * the new process is ready.
  */
 static bool
 has_begun(const json_t *status)

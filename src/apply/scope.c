@@ -34,8 +34,8 @@ has_file_of(
 }
 
 /*
- * Whether this version adds the service to what runs: 0.1.0 had no watcher, and no
- * check where there is no controller; before 0.5.0 only proxies had a watcher. The
+ * Returns whether this version adds the service to what runs: 0.1.0 had no watcher, and
+ * no check where there is no controller; before 0.5.0 only proxies had a watcher. The
  * administrator's xinetd is not started for it.
  */
 static bool
@@ -51,8 +51,8 @@ is_new(const struct machine *machine, const struct plan *plan, enum service serv
 }
 
 /*
- * Whether the check is served by another program now, and runs, or would if xinetd had
- * not been removed.
+ * Returns whether this service takes the check over from one that is running, or that
+ * would be running if xinetd had not been removed.
  */
 static bool
 replaces_running(
@@ -78,7 +78,7 @@ scope_note_stopped(struct scope *scope)
 
 	if (scope->kind == SCOPE_ALL)
 		return;
-	/* Those would wait for xinetd's, which waits for this. */
+	/* The jobs would wait for xinetd's job, which waits for this run. */
 	if (!xinetd_waits)
 		wait_for_jobs();
 	FOR_EACH_SERVICE (service)

@@ -1,7 +1,7 @@
 /*
- * Which services a run may start. An administrator's apply starts all that the plan
- * wants. An automatic one finds a node that may be in maintenance: it writes all files,
- * but what is stopped, before it or meanwhile, stays stopped.
+ * Decides which services a run may start. An administrator's apply starts all that the
+ * plan wants. An automatic one finds a node that may be in maintenance: it writes all
+ * files, but what is stopped, before it or meanwhile, stays stopped.
  */
 #ifndef CMONHA_APPLY_SCOPE_H
 #define CMONHA_APPLY_SCOPE_H
@@ -12,22 +12,24 @@
 enum scope_kind {
 	SCOPE_ALL,
 	SCOPE_RUNNING,
-	/* The same, while systemd waits for this run before it stops xinetd. */
+	/*
+	 * This is SCOPE_RUNNING for a run that systemd awaits before it stops xinetd.
+	 */
 	SCOPE_XINETD_STOPS,
 };
 
 struct scope {
 	enum scope_kind kind;
-	bool stopped[SERVICES];   /* when the run began */
-	bool startable[SERVICES]; /* it is new, replaces another, or the run stopped it
-				   */
-	/* Their files were as planned already, but they had loaded others. */
+	bool stopped[SERVICES]; /* the services that were inactive when the run began */
+	/* These services are new, replace another one, or were stopped by this run. */
+	bool startable[SERVICES];
+	/* These services already had the planned files, but had loaded others. */
 	bool stale[SERVICES];
 };
 
 #define WHOLE_SCOPE (&(struct scope){.kind = SCOPE_ALL})
 
-/* Notes what is not active, after the jobs that systemd has begun for it. */
+/* Waits for systemd's pending jobs, and records which services are not active. */
 void scope_note_stopped(struct scope *scope);
 
 /*
@@ -39,7 +41,7 @@ void scope_limit(struct scope *scope, const struct machine *machine, struct plan
 
 bool scope_may_start(const struct scope *scope, enum service service);
 
-/* Whether the service must be left alone at this moment. */
+/* Returns whether the service must be left alone at this moment. */
 bool scope_excludes(const struct scope *scope, enum service service);
 
 #endif

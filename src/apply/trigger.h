@@ -1,6 +1,6 @@
 /*
- * Every apply that no administrator has typed. A hook reports an event; the first row
- * of trigger.c whose condition holds logs its reason and runs its request.
+ * Starts every apply that no administrator has requested. A hook reports an event; the
+ * first row of trigger.c whose condition holds logs its reason and runs its request.
  */
 #ifndef CMONHA_APPLY_TRIGGER_H
 #define CMONHA_APPLY_TRIGGER_H
@@ -16,7 +16,7 @@ enum event {
 	EVENT_XINETD_STOPPING,  /* UNIT_XINETD_GUARD stops */
 };
 
-/* Returns the exit status of the apply; 0 too if no condition holds. */
+/* Returns the exit status of the apply, or 0 if no condition holds. */
 int trigger_fire(const struct machine *machine, enum event event);
 
 #endif
