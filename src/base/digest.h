@@ -1,4 +1,4 @@
-/* A name for some bytes that can be stored and compared without giving them away. */
+/* Computes digests, which can be stored and compared without revealing the data. */
 #ifndef CMONHA_BASE_DIGEST_H
 #define CMONHA_BASE_DIGEST_H
 
@@ -7,7 +7,8 @@
 #define DIGEST_LENGTH 32
 
 /*
- * The first half of their SHA-256 in hexadecimal; it lasts until the end of the block.
+ * Returns the first half of the text's SHA-256 in hexadecimal. The string is valid
+ * until the end of the block.
  */
 #define DIGEST(text) digest_format(text, (char[DIGEST_LENGTH + 1]){""})
 char *digest_format(const struct text *text, char digits[static DIGEST_LENGTH + 1]);

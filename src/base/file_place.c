@@ -6,7 +6,7 @@
 
 #include "base/text.h"
 
-#define LINKS_MAX 40 /* as the kernel: path_resolution(7) */
+#define LINKS_MAX 40 /* the kernel's limit; see path_resolution(7) */
 
 void
 file_place_free(struct file_place *place)
@@ -21,7 +21,7 @@ fail(int error)
 	return -1;
 }
 
-/* In a user namespace the links of the host's root have the number that "/" has. */
+/* In a user namespace, links owned by the host's root have the same user ID as "/". */
 static bool
 is_trusted(uid_t owner)
 {
@@ -66,7 +66,7 @@ drop_name(struct file_place *place)
 		*slash = '\0';
 }
 
-/* Takes the descriptor over. A path from "/" stays free of dots. */
+/* Takes ownership of the descriptor. An absolute path stays free of "." and "..". */
 static void
 enter(struct file_place *place, int *directory)
 {
@@ -81,7 +81,9 @@ enter(struct file_place *place, int *directory)
 	*directory = -1;
 }
 
-/* The path that remains if the link is followed, or NULL. The caller frees it. */
+/*
+ * Returns the path that remains if the link is followed, or NULL. The caller frees it.
+ */
 static char *
 follow(struct file_place *place, int link, const char *rest)
 {
@@ -151,7 +153,7 @@ file_place_find(struct file_place *place, const char *path, enum file_way way)
 		return 0;
 	if (way != FILE_READABLE || !place->stranger)
 		return -1;
-	/* As those of a certbot that does not run as root. */
+	/* Such links are made, for example, by a certbot that does not run as root. */
 	if (walk(&behind, path, true, place->stranger) < 0)
 		return fail(EPERM);
 	file_place_free(place);

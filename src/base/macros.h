@@ -1,8 +1,8 @@
 /*
  * Variables that are released when their block ends, however it ends, and loops over
  * arrays. The first is an extension of gcc and clang, as in jansson's json_auto_t: such
- * a variable needs an initializer, and no goto may jump past it. What is handed on must
- * not be one.
+ * a variable needs an initializer, and no goto may jump past it. A value whose
+ * ownership is passed on must not be kept in such a variable.
  */
 #ifndef CMONHA_BASE_MACROS_H
 #define CMONHA_BASE_MACROS_H
@@ -17,7 +17,7 @@
 #define AUTO_FREE  __attribute__((cleanup(free_pointer)))
 #define AUTO_CLOSE __attribute__((cleanup(close_descriptor)))
 
-/* Both keep errno, which the function may be about to return with. */
+/* Both cleanup functions preserve errno, which the returning function may have set. */
 static inline void
 free_pointer(void *variable)
 {
@@ -41,8 +41,8 @@ close_descriptor(int *fd)
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
 /*
- * They declare the pointer `item`: to so many, to all, to those of a struct {at,
- * count}.
+ * These loops declare the pointer `item`. They iterate over `count` elements, a whole
+ * array, and a struct {at, count}, respectively.
  */
 #define FOR_EACH(item, array, count)                                                   \
 	for (__typeof__(*(array)) *(item) = (array);                                   \

@@ -11,18 +11,21 @@
 
 #include "base/text.h"
 
-/* NULL if there is none. */
+/* Returns the member, or NULL if there is none. */
 json_t *member(const json_t *object, const char *path);
-/* "unknown" if it is no string. */
+/* Returns "unknown" if the member is not a string. */
 const char *member_string(const json_t *object, const char *path);
 bool member_is(const json_t *object, const char *path, const char *word);
 bool member_is_true(const json_t *object, const char *path);
 
-/* 0, or NULL, if it is of another type. */
+/* These functions return 0 and NULL, respectively, if the member has another type. */
 json_int_t member_integer(const json_t *object, const char *path);
 const char *member_text(const json_t *object, const char *path);
 
-/* Declares `json_t *item`. What is no array has no items; `break` ends both loops. */
+/*
+ * Declares `json_t *item`. A value that is not an array has no items, and `break` ends
+ * both loops.
+ */
 /* clang-format off */
 #define FOR_EACH_ITEM(item, array) \
 	for (size_t item##_at = 0, item##_done = 0; \
@@ -31,7 +34,7 @@ const char *member_text(const json_t *object, const char *path);
 		     item##_done == item##_at; item##_done++)
 /* clang-format on */
 
-/* A string that is NULL, or no UTF-8, becomes null. */
+/* A string that is NULL, or not valid UTF-8, becomes null. */
 void member_set_string(json_t *object, const char *name, const char *value);
 void member_set_integer(json_t *object, const char *name, json_int_t value);
 void member_set_bool(json_t *object, const char *name, bool value);
@@ -48,8 +51,8 @@ void members_print(struct text *text, const json_t *value, size_t flags);
 void members_show(const json_t *value);
 
 /*
- * Both are for a file that everybody may read. The first returns NULL if it has no
- * JSON; the second returns 0, or -1 after a message.
+ * Both functions are for world-readable files. members_read() returns NULL if the file
+ * holds no JSON. members_write() returns 0, or -1 after logging an error.
  */
 json_t *members_read(const char *path);
 int members_write(const char *path, const json_t *value);

@@ -12,7 +12,7 @@
 #define BEGIN     DASHES "BEGIN "
 #define LABEL_MAX 40
 
-/* What lies between a BEGIN and its END. */
+/* The text between a BEGIN line and its END line. */
 struct part {
 	const char *file;
 	int line;
@@ -86,7 +86,7 @@ refuse_damaged(const struct part *part, struct text *why)
 	    part->file, part->label, part->line);
 }
 
-/* Takes the certificate over. Returns 1, or -1. */
+/* Takes ownership of the certificate. Returns 1, or -1 on error. */
 static int
 keep_certificate(
     struct pem_bundle *bundle, const char *file, X509 *certificate, struct text *why)
@@ -102,8 +102,9 @@ keep_certificate(
 }
 
 /*
- * One certificate, or those of PKCS #7, which Windows labels as one too. Returns 1 and
- * advances `der`; 0 if it is neither; or -1.
+ * Adds one certificate, or all those in a PKCS #7 container, which Windows also labels
+ * as a certificate. Returns 1 and advances `der` on success, 0 if the data is neither,
+ * or -1 on error.
  */
 static int
 add_certificates(struct pem_bundle *bundle, const char *file, const unsigned char **der,
@@ -128,7 +129,7 @@ add_certificates(struct pem_bundle *bundle, const char *file, const unsigned cha
 	return result;
 }
 
-/* Takes the key over. Returns 1, or -1. */
+/* Takes ownership of the key. Returns 1, or -1 on error. */
 static int
 keep_key(struct pem_bundle *bundle, const char *file, EVP_PKEY *key, struct text *why)
 {
@@ -193,7 +194,10 @@ find(const char *from, const char *end, const char *words)
 	return memmem(from, (size_t)(end - from), words, strlen(words));
 }
 
-/* Reads the part whose BEGIN is at `from`. Returns what follows it; NULL: no END. */
+/*
+ * Reads the part whose BEGIN is at `from`. Returns what follows the part, or NULL if it
+ * has no END.
+ */
 static const char *
 read_part(const char *from, const char *end, struct part *part)
 {
@@ -214,7 +218,9 @@ read_part(const char *from, const char *end, struct part *part)
 	return found + strlen(closing);
 }
 
-/* Certificates and keys in DER, one after the other. Returns as add_part(). */
+/*
+ * Adds consecutive certificates and keys in DER. Returns the same values as add_part().
+ */
 static int
 add_binary(struct pem_bundle *bundle, const char *name, const struct text *content,
     struct text *why)
@@ -247,7 +253,7 @@ refuse_format(const char *name, const struct text *content, struct text *why)
 		return refuse(why, "%s is empty", name);
 	if (pem_format_explain(name, content, why))
 		return refuse(why, "%s", "");
-	/* A SEQUENCE with a length of several bytes. */
+	/* These bytes begin an ASN.1 SEQUENCE whose length takes several bytes. */
 	if (content->data[0] == '0' && (content->data[1] & 0x80))
 		return refuse(why,
 		    "%s is in the format DER, but is cut off or is no certificate and no "
@@ -356,7 +362,7 @@ pem_bundle_leaf(const struct pem_bundle *bundle)
 	return leaf;
 }
 
-/* The leaf, and after it those that a client needs to verify it. */
+/* The leaf, followed by the certificates that a client needs to verify it. */
 struct chain {
 	X509 *at[BUNDLE_CERTIFICATES_MAX];
 	size_t count;
@@ -387,7 +393,9 @@ order_chain(const struct pem_bundle *bundle, struct chain *chain)
 		}
 }
 
-/* HAProxy does the same, under the same security level of the host. */
+/*
+ * Loads the chain and key as HAProxy does, under the same security level of the host.
+ */
 static bool
 can_serve(const struct chain *chain, EVP_PKEY *key, EVP_PKEY *dh_parameters)
 {

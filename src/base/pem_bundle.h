@@ -1,8 +1,8 @@
 /*
  * A server's certificate, its chain and its key, collected from PEM, DER or PKCS #7 in
  * whatever order and layout people have them, and written in the one form that a TLS
- * server accepts. Pure: a function that fails appends the reason to `why` and returns
- * -1.
+ * server accepts. The functions are pure: one that fails appends the reason to `why`
+ * and returns -1.
  */
 #ifndef CMONHA_BASE_PEM_BUNDLE_H
 #define CMONHA_BASE_PEM_BUNDLE_H
@@ -14,7 +14,7 @@
 #define BUNDLE_CERTIFICATES_MAX 256
 #define BUNDLE_KEYS_MAX         8
 
-/* A zeroed one is empty. */
+/* A zeroed bundle is empty. */
 struct pem_bundle {
 	X509 *certificates[BUNDLE_CERTIFICATES_MAX];
 	EVP_PKEY *keys[BUNDLE_KEYS_MAX];
@@ -24,13 +24,13 @@ struct pem_bundle {
 
 void pem_bundle_free(struct pem_bundle *bundle);
 
-/* Adds the parts in the content of a file, which the reason calls `name`. */
+/* Adds the parts found in a file's content. `name` identifies the file in `why`. */
 int pem_bundle_add(struct pem_bundle *bundle, const char *name,
     const struct text *content, struct text *why);
 
 /*
- * The server's certificate, which is the one that a key belongs to; of several, the
- * valid one that lasts longest. NULL if there is none. The bundle owns it.
+ * Returns the server's certificate, which is the one that matches a key, or NULL. If
+ * several match, the valid one that expires last is chosen. The bundle owns the result.
  */
 X509 *pem_bundle_leaf(const struct pem_bundle *bundle);
 
@@ -41,13 +41,19 @@ X509 *pem_bundle_leaf(const struct pem_bundle *bundle);
 int pem_bundle_write(const struct pem_bundle *bundle, const char *name,
     struct text *pem, struct text *why);
 
-/* Whether the content of a file has a private key, even one that cannot be used. */
+/*
+ * Returns whether the content of a file has a private key, even one that cannot be
+ * used.
+ */
 bool pem_has_key(const struct text *content);
 
-/* pem_bundle_leaf() of one file's content, or NULL. The caller frees it. */
+/*
+ * Returns the leaf certificate in one file's content, as pem_bundle_leaf() chooses it,
+ * or NULL. The caller frees it.
+ */
 X509 *pem_read_leaf(const struct text *content);
 
-/* Whether the certificate has begun and has not expired. */
+/* Returns whether the certificate is already valid and has not expired. */
 bool pem_is_current(const X509 *certificate);
 
 /* Declares a pointer to a certificate that is freed with its block. */

@@ -5,14 +5,14 @@
 
 #define REQUEST_ADVICE "use the certificate that the authority issued for it"
 
-/* A string with its length, since it may have NULs. */
+/* Expands to a string and its length, since the string may contain NULs. */
 #define BYTES(string) string, sizeof(string) - 1
 
-/* The first that fits counts. In `remedy`, "FILE" stands for the file's name. */
+/* The first matching row is used. In `remedy`, "FILE" stands for the file's name. */
 static const struct format {
 	const char *bytes;
 	size_t length;
-	bool is_anywhere; /* else at the beginning */
+	bool is_anywhere; /* if false, the bytes must begin the file */
 	const char *what, *remedy;
 } formats[] = {
     {BYTES("\xff\xfe\0\0"), false, "in the encoding UTF-32",

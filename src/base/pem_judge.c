@@ -37,7 +37,7 @@ find_sent_issuer(const struct pem_bundle *bundle, X509 *certificate)
 	return found;
 }
 
-/* NULL if this host does not know it. The caller frees it. */
+/* Returns the issuer, or NULL if this host does not know it. The caller frees it. */
 static X509 *
 find_installed_issuer(X509_STORE *store, X509 *certificate)
 {
@@ -110,7 +110,7 @@ pem_judge_chain(const struct pem_bundle *bundle)
 	return fault;
 }
 
-/* The end alone does not tell: authorities keep shortening the lifetimes. */
+/* The expiry date alone is not enough: authorities keep shortening the lifetimes. */
 bool
 pem_judge_is_earlier(const X509 *a, const X509 *b)
 {

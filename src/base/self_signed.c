@@ -8,7 +8,8 @@
 
 #define SERIAL_BITS 127
 
-/* Firefox refuses a certificate whose issuer and serial number it knows from another.
+/*
+ * Firefox refuses a certificate whose issuer and serial number it knows from another.
  */
 static bool
 set_serial(X509 *certificate)
@@ -47,7 +48,7 @@ add_extension(X509 *certificate, int nid, const char *value)
 	return done;
 }
 
-/* It is no authority, so whoever trusts it trusts nothing but these names. */
+/* The certificate is not a CA, so whoever trusts it trusts only these names. */
 static bool
 add_extensions(X509 *certificate, const char *const *names, size_t count)
 {

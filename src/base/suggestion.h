@@ -10,7 +10,7 @@
 struct suggestion {
 	const char *typed;
 	const char *best; /* NULL while no known word is similar enough */
-	size_t distance;  /* of `best`, in typing errors */
+	size_t distance;  /* the number of typing errors from `typed` to `best` */
 };
 
 /* Keeps `known` if it is more similar than all words that were offered before. */
