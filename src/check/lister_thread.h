@@ -1,6 +1,6 @@
 /*
- * The lister in a thread of the check, as the check's own user, where no unit of root
- * runs it: without an applied cluster file, or with --source.
+ * Runs the lister in a thread of the check, as the check's own user. This is needed
+ * where no root unit runs it: without an applied cluster file, or with --source.
  */
 #ifndef CMONHA_CHECK_LISTER_THREAD_H
 #define CMONHA_CHECK_LISTER_THREAD_H

@@ -12,7 +12,7 @@
 #include "overview/page.h"
 
 /*
- * Pages reload after so many seconds. The last value is for a page whose data are old
+ * Pages reload after this many seconds. The last value is for a page whose data are old
  * or missing.
  */
 #define OVERVIEW_S  5
@@ -66,7 +66,9 @@ add_ports(struct text *body, const struct status *status)
 	return "application/json";
 }
 
-/* Without a time it has what version 0.7.0 expects: this node's latest events. */
+/*
+ * A request without a time gets what version 0.7.0 expects: this node's latest events.
+ */
 static const char *
 add_history(struct text *body, const struct status *status)
 {
@@ -102,7 +104,7 @@ add_witness(struct text *body, const struct status *status)
 	return "application/json";
 }
 
-/* OpenMetrics, unless the client prefers the older format. */
+/* Appends OpenMetrics, unless the client prefers the older format. */
 static const char *
 add_metrics(struct text *body, const struct status *status)
 {
@@ -182,7 +184,7 @@ const struct route routes[] = {
     {"/ports", NEED_PORTS, WAIT_NOT, ALWAYS, add_ports},
     {"/overview", NEED_SURVEY, WAIT_NOT, ALWAYS, add_overview},
     {"/overview/still", NEED_SURVEY, WAIT_NOT, ALWAYS, add_still},
-    /* What HAProxy shows in place of a web UI. */
+    /* HAProxy shows this page in place of a web UI. */
     {"/no-leader", NEED_SURVEY, WAIT_NOT, AT_NO_TIME, add_no_leader},
     {0},
 };

@@ -1,6 +1,6 @@
 /*
- * The paths of the check, a row each: what its response needs, when that is 200, and
- * what makes its body. cmonhachk(8) documents them.
+ * The table of the check's URL paths. Each row says what the response needs, when its
+ * status is 200, and which function makes its body. cmonhachk(8) documents the paths.
  */
 #ifndef CMONHA_CHECK_ROUTES_H
 #define CMONHA_CHECK_ROUTES_H
@@ -11,20 +11,23 @@
 #define PLAIN_TYPE "text/plain; charset=utf-8"
 
 enum route_need {
-	NEED_VERDICT, /* on this node */
-	NEED_SURVEY,  /* of the cluster */
+	NEED_VERDICT, /* a verdict on this node */
+	NEED_SURVEY,  /* a survey of the cluster */
 	NEED_PORTS,   /* a survey of what this node reaches */
-	NEED_NOTHING, /* the last verdict will do, which spares the controller a ping */
+	/* The last verdict is enough, which spares the controller a ping. */
+	NEED_NOTHING,
 };
 
-/* Whether the response is wanted when it is 200, and not before. */
+/* Says whether the response is held back until its status is 200. */
 enum route_wait {
 	WAIT_NOT,
-	WAIT_CHECK, /* by a HAProxy that has the node down, while its check lasts */
-	WAIT_LONG,  /* by everybody, for some seconds */
+	/* A HAProxy that has marked the node down waits as long as its check lasts. */
+	WAIT_CHECK,
+	/* Every client waits for some seconds. */
+	WAIT_LONG,
 };
 
-/* When the status is 200; else it is 503. */
+/* The condition for status 200. If it does not hold, the status is 503. */
 enum route_condition {
 	ALWAYS,
 	AT_NO_TIME,
@@ -45,10 +48,10 @@ struct route {
 	const char *(*add_body)(struct text *body, const struct status *status);
 };
 
-/* The last one has no path. */
+/* The last row has no path. */
 extern const struct route routes[];
 
-/* NULL: the response to this request is an error. */
+/* Returns the request's route, or NULL if the response must be an error. */
 const struct route *route_find(const struct http_request *request);
 
 bool route_is_good(const struct route *route, const struct http_request *request,

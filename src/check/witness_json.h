@@ -7,7 +7,7 @@
 
 #include "check/status_json.h"
 
-/* Returns a new object, for json_decref(). */
+/* Returns a new object, which the caller releases with json_decref(). */
 json_t *witness_json_make(const struct status *status);
 
 #endif
