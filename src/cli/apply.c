@@ -54,7 +54,7 @@ command_apply(const struct arguments *arguments)
 			.skips_preflight = arguments->force});
 	if (arguments->dry_run) {
 		status = command_diff(arguments);
-		/* That there are differences is no failure. */
+		/* Differences do not count as a failure. */
 		return status == 1 ? 0 : status;
 	}
 	if (arguments->wait || arguments->defer)

@@ -14,7 +14,10 @@
 
 #define DEFAULT_FILE CONFIG_DIRECTORY "/" SELF_SIGNED_NAME
 
-/* Also of a file whose key is elsewhere, or lost. False if it has no certificate. */
+/*
+ * Reads the certificate's names, even if its key is in another file or lost. Returns
+ * false if the file has no certificate.
+ */
 static bool
 read_names(const char *path, struct server_names *names)
 {
@@ -102,7 +105,10 @@ print_next_steps(const struct context *context, const char *target)
 	       "    cmonha-ui apply --cluster\n");
 }
 
-/* One file of this user's alone, with a key and a certificate that signs itself. */
+/*
+ * Returns whether `path` is a regular file that only this user can access, and that
+ * holds a key and a self-signed certificate.
+ */
 static bool
 is_of_this_command(const char *path)
 {
@@ -154,7 +160,7 @@ needs_plain_forward(const struct context *context, const struct cluster *edited)
 	       web_ui_needs_plain_forward(edited);
 }
 
-/* It replaces no certificate, so it can be repeated after an apply that has failed. */
+/* This function replaces no certificate, so it can be repeated after a failed apply. */
 static int
 enable(
     const struct context *context, const struct arguments *arguments, const char *path)

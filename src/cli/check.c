@@ -11,7 +11,7 @@ command_check(const struct arguments *arguments)
 	struct inputs inputs = arguments->inputs;
 	int status;
 
-	/* Also beside --config, which wrappers add to every command. */
+	/* The argument overrides --config, which wrappers add to every command. */
 	if (arguments->words.count)
 		inputs.config = arguments->words.at[0];
 	context = context_create(&inputs);

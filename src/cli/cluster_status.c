@@ -85,7 +85,10 @@ add_drains(struct text *text, const json_t *judged)
 	}
 }
 
-/* "NODE: SENTENCE: REMEDY", allocated; one about the cluster has no node. */
+/*
+ * Returns "NODE: SENTENCE: REMEDY" as an allocated string. A note about the cluster has
+ * no node.
+ */
 static char *
 format_note(const json_t *note)
 {

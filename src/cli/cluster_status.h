@@ -1,5 +1,5 @@
 /*
- * The forms of a judgement (see overview/judgement.h) for people in a shell and for
+ * Formats a judgement (see overview/judgement.h) for people in a shell and for
  * monitoring.
  */
 #ifndef CMONHA_CLI_CLUSTER_STATUS_H
@@ -10,19 +10,19 @@
 /* Appends a table of the nodes, and the problems. */
 void cluster_status_add_table(struct text *text, const json_t *judged);
 
-/* A new object for --json, in which the notes are sentences. */
+/* Returns a new object for --json, in which the notes are sentences. */
 json_t *cluster_status_make_json(const json_t *judged);
 
 /* Appends one line as monitoring plugins print: the result, and performance data. */
 void cluster_status_add_plugin(struct text *text, const json_t *judged);
 
 /*
- * With --monitoring among the words of the command line, every failure from now on ends
- * as the guidelines of the Monitoring Plugins want: one line, and the exit status 3.
+ * If the command line has --monitoring, makes every later failure end as the Monitoring
+ * Plugins guidelines require: with one line and exit status 3.
  */
 void cluster_status_guard_plugin(char *const words[]);
 
-/* The line "HEADING since TIME; before: NODE", if that is known. */
+/* Appends the line "HEADING since TIME; before: NODE", if the time is known. */
 void cluster_status_add_term(
     struct text *text, const char *heading, const json_t *leadership);
 

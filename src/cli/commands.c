@@ -6,7 +6,7 @@
 #include "cli/command.h"
 #include "cluster/cluster.h"
 
-/* A row's fields from `kind` on, for a member of struct arguments. */
+/* These macros fill a row's fields from `kind` on, for a member of struct arguments. */
 #define FLAG(member) OPTION_FLAG, NULL, offsetof(struct arguments, member)
 #define OPTION(kind, member, argument)                                                 \
 	OPTION_##kind, argument, offsetof(struct arguments, member)

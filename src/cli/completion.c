@@ -8,9 +8,9 @@
 
 /* What has been typed up to the cursor. */
 struct line {
-	size_t count;                    /* of the finished words, with the program */
-	const struct command *command;   /* NULL: none so far, or an unknown one */
-	const struct option_row *option; /* the one whose value comes next, or NULL */
+	size_t count;                    /* finished words, including the program */
+	const struct command *command;   /* NULL if missing or unknown */
+	const struct option_row *option; /* the option awaiting its value, or NULL */
 	const char *config;              /* the cluster file */
 	const char *begun;               /* the word at the cursor */
 	bool is_value;                   /* that word follows a "=" */

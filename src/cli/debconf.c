@@ -21,7 +21,9 @@ debconf_is_reconfiguring(void)
 	       !file_exists(SETUP_PENDING_FILE);
 }
 
-/* Calls `use` for each setting of the file. False if it cannot be read. */
+/*
+ * Calls `use` for each setting of the file. Returns false if the file cannot be read.
+ */
 static bool
 read_settings(const char *path, void (*use)(const struct ini *setting, void *context),
     void *context)
@@ -37,13 +39,16 @@ read_settings(const char *path, void (*use)(const struct ini *setting, void *con
 	return !problems.errors;
 }
 
-/* No question asks for these, but the installation and its finishing step set them. */
+/*
+ * No question asks for these keys, but the installation and its finishing step set
+ * them.
+ */
 static const char *const kept_keys[] = {
     "ui.follow", "ui.certificate", "ui.shared_login"};
 
 struct answers {
 	struct text lines, nodes;
-	char *kept[COUNT_OF(kept_keys)]; /* as for --set; NULL: the file lacks it */
+	char *kept[COUNT_OF(kept_keys)]; /* in the form of --set; NULL if not set */
 	bool others; /* the file has further settings that are not asked for */
 };
 
@@ -79,7 +84,10 @@ add_answer(const struct ini *setting, void *context)
 		answers->others = true;
 }
 
-/* False after a message. `out` gets the answers, unless it is NULL. */
+/*
+ * Reads the answers, and prints them to `out` unless that is NULL. Returns false after
+ * logging an error.
+ */
 static bool
 read_answers(struct answers *answers, FILE *out)
 {
@@ -146,7 +154,7 @@ debconf_write(const struct arguments *arguments)
 	return 0;
 }
 
-/* Comments do not count, nor a default that is written. */
+/* Comments are ignored, and so is a default that is written out. */
 static void
 add_setting(const struct ini *setting, void *context)
 {

@@ -1,25 +1,32 @@
 /*
- * The cluster file as the answers to debconf's questions, in both directions. A file
- * with settings that are not asked for is never replaced.
+ * Converts between the cluster file and the answers to debconf's questions. A file with
+ * settings that are not asked for is never replaced.
  */
 #ifndef CMONHA_CLI_DEBCONF_H
 #define CMONHA_CLI_DEBCONF_H
 
 #include "cli/arguments.h"
 
-/* Whether dpkg-reconfigure(8) runs, on a node that has had its first apply. */
+/* Returns whether dpkg-reconfigure(8) runs, on a node that has had its first apply. */
 bool debconf_is_reconfiguring(void);
 
-/* Prints lines "QUESTION ANSWER". EX_CONFIG if they would not be the whole file. */
+/*
+ * Prints lines "QUESTION ANSWER". Returns EX_CONFIG if they would not cover the whole
+ * file.
+ */
 int debconf_print(const struct machine *machine);
 
 /*
- * Makes a missing cluster file from the words VIP NODES FORWARD SERVICES-LINE, or at a
- * reconfiguration its successor. Not 0, after a message, if they are to be asked again.
+ * Writes a missing cluster file from the words VIP NODES FORWARD SERVICES-LINE. During
+ * a reconfiguration it writes the file's successor instead. Logs an error and returns
+ * nonzero if the questions must be asked again.
  */
 int debconf_write(const struct arguments *arguments);
 
-/* Whether a successor has other settings, and has now replaced the cluster file. */
+/*
+ * Replaces the cluster file by its successor if their settings differ. Returns whether
+ * it did.
+ */
 bool debconf_replace_file(void);
 
 #endif

@@ -27,9 +27,9 @@
 #define LONGEST_MS       (INT64_C(720) * 3600 * 1000)
 #define QUERY_MS         2000
 #define KNOWN_MS         2500
-#define FOLLOW_MS        6000 /* for the watcher and keepalived, at most */
+#define FOLLOW_MS        6000 /* the longest wait for the watcher and keepalived */
 #define SUCCESSOR_MS     4000
-#define FINISH_SECONDS   60 /* for requests, as hard-stop-after allows at a reload */
+#define FINISH_SECONDS   60 /* the wait for requests; matches hard-stop-after */
 #define FINISH_POLL_MS   20
 #define SILENT_MS        1000
 
@@ -53,7 +53,7 @@ begin(struct context *context, const char *command)
 	return EX_CONFIG;
 }
 
-/* `seconds`: for how long; 0: it has no end. */
+/* `seconds` is the event's duration, or 0 if it has no end. */
 static void
 record(const struct node *self, const char *kind, int64_t time, const char *reason,
     int64_t seconds)
@@ -68,7 +68,7 @@ record(const struct node *self, const char *kind, int64_t time, const char *reas
 	event_log_record(event);
 }
 
-/* Wakes the watcher, and waits until keepalived has left that state. */
+/* Wakes the watcher, and waits until keepalived has left `state`. */
 static bool
 leave_state(const char *state)
 {
@@ -82,13 +82,16 @@ leave_state(const char *state)
 		json_auto_t *report = watch_report_read("");
 
 		has_left = !member_is(report, "vrrp.state", state);
-		/* Afterwards /status shows it too. */
+		/* After this pause, /status shows the state too. */
 		poll(NULL, 0, NODE_STATE_LIFE_MS);
 	}
 	return has_left;
 }
 
-/* Which other node has the virtual IP; NULL: none that answers. */
+/*
+ * Returns the name of the other node that has the virtual IP, or NULL if no responding
+ * node has it.
+ */
 static const char *
 find_holder(const struct context *context, const struct answer *answers)
 {
@@ -116,7 +119,10 @@ wait_for_holder(const struct context *context, int milliseconds)
 	return name;
 }
 
-/* Work on a node usually ends in a reboot. True after a message. */
+/*
+ * Maintenance usually ends in a reboot. Logs an error and returns true if that would
+ * risk the majority of the controllers.
+ */
 static bool
 risks_majority(const struct context *context, const struct answer *answers)
 {
@@ -140,8 +146,8 @@ risks_majority(const struct context *context, const struct answer *answers)
 }
 
 /*
- * The others then raise no alert while this node reboots. Their watchers ask each
- * second.
+ * Waits until the other nodes know of the drain, so that they raise no alert while this
+ * node reboots. Their watchers poll once a second.
  */
 static void
 wait_until_known(const struct context *context)
@@ -187,7 +193,7 @@ wait_for_successor(const struct context *context, struct answer *answers)
 	return true;
 }
 
-/* NULL, or why the node cannot be drained without harm. */
+/* Returns why the node cannot be drained without harm, or NULL if it can. */
 static const char *
 find_obstacle(const struct context *context, struct answer *answers, bool force)
 {
@@ -202,7 +208,7 @@ find_obstacle(const struct context *context, struct answer *answers, bool force)
 	return NULL;
 }
 
-/* `answers` are from before the move, which has ended the connections. */
+/* `answers` date from before the virtual IP moved, which ended the connections. */
 static void
 print_consequences(
     const struct context *context, const struct answer *answers, const char *holder)
@@ -222,7 +228,10 @@ print_consequences(
 		text_addf(&lines,
 		    "its controller leads, and CMON cannot hand that over: an "
 		    "election of 5 to 7.5 s will follow when it stops\n");
-	/* Asked again, so that two who drain at the same time learn of each other. */
+	/*
+	 * The nodes are queried again, so that two administrators who drain at the same
+	 * time learn of each other.
+	 */
 	query_nodes(cluster, QUERY_MS, -1, now);
 	drain_notice_others(cluster, self, now, &lines);
 	printf("%safterwards run: cmonha-ui undrain\n", text_string(&lines));
@@ -271,7 +280,7 @@ drain(const struct context *context, const struct arguments *arguments,
 	vrrp_read_instance("", &instance);
 	if (!arguments->force && handover_is_holder(&instance))
 		let_requests_finish();
-	begun = clock_wall(); /* before the move that it causes */
+	begun = clock_wall(); /* the drain is dated before the move that it causes */
 	holds = handover_is_holder(&instance);
 	handover_begin(&instance, VRRP_LINGER_SECONDS);
 	if (drain_begin("", arguments->reason ? arguments->reason : "",

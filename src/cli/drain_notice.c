@@ -4,9 +4,9 @@
 #include "overview/cluster_state.h"
 #include "overview/view.h"
 
-/* Neither is a number of people, and a user who is idle shows in neither. */
+/* Neither counter is a number of people, and an idle user appears in neither. */
 struct activity {
-	json_int_t requests; /* of about the last minute; older nodes count none */
+	json_int_t requests; /* in about the last minute; older versions count none */
 	json_int_t connections;
 };
 
@@ -27,7 +27,9 @@ is_offered(const struct cluster *cluster, const struct answer *answers,
 	return false;
 }
 
-/* The key alone does not tell: a login is made only at the web UIs that serve. */
+/*
+ * The key shared_login is not enough: a login is made only at the web UIs that serve.
+ */
 static bool
 shares_logins(const struct cluster *cluster, const struct node *self,
     const struct answer *answers)
@@ -73,8 +75,9 @@ add_own_users(const struct cluster *cluster, const struct node *self,
 }
 
 /*
- * Each HAProxy alone knows who uses which web UI, and the next one begins with the
- * first that serves: where people are, unless that one was away when they came.
+ * Only the active HAProxy knows who uses which web UI. Its successor begins with the
+ * first web UI that serves, which is where the users are unless it was down when they
+ * arrived.
  */
 static void
 add_displaced(const struct cluster *cluster, const struct node *self,
@@ -109,7 +112,7 @@ drain_notice_users(const struct cluster *cluster, const struct node *self,
 		add_displaced(cluster, self, own, lines);
 }
 
-/* A node that is rebooting cannot tell, but its peers remember. */
+/* A node that is rebooting cannot report its drain, but its peers remember it. */
 static bool
 is_drained(const struct cluster *cluster, const struct answer *answers,
     const struct node *node)
@@ -141,7 +144,7 @@ drain_notice_others(const struct cluster *cluster, const struct node *self,
 {
 	const struct cluster_state state = cluster_state_find(cluster, answers);
 	const size_t running = node_mask_count(state.running);
-	AUTO(text) drained = {0}; /* of the controllers that run */
+	AUTO(text) drained = {0}; /* the running controllers that are drained */
 	size_t undrained = running;
 
 	FOR_EACH_NODE (node, cluster) {

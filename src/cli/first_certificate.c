@@ -103,7 +103,8 @@ covers(X509 *certificate, const char *name)
 	       X509_check_host(certificate, name, 0, 0, NULL) == 1;
 }
 
-/* Browsers may trust a certificate that this host has served, or has sent to the nodes.
+/*
+ * Browsers may trust a certificate that this host has served, or has sent to the nodes.
  */
 static bool
 may_have_been_applied(const struct text *pem)
@@ -120,7 +121,7 @@ may_have_been_applied(const struct text *pem)
 	       lineage_has(present, LINEAGE_CERTIFICATE, pem);
 }
 
-/* Whether the file is left over from an init with other addresses or names. */
+/* Returns whether the file is left over from an init with other addresses or names. */
 static bool
 is_leftover(const struct first_certificate *first)
 {

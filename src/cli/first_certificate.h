@@ -1,7 +1,8 @@
 /*
- * What `init --certificate` does besides writing the cluster file: it validates the
- * administrator's certificate, or makes a self-signed one unless there is one already.
- * It replaces only its own, if that lacks a name and was never applied.
+ * Implements what `init --certificate` does besides writing the cluster file: it
+ * validates the administrator's certificate, or makes a self-signed one unless there is
+ * one already. It replaces only a certificate of its own making that lacks a name and
+ * was never applied.
  */
 #ifndef CMONHA_CLI_FIRST_CERTIFICATE_H
 #define CMONHA_CLI_FIRST_CERTIFICATE_H
@@ -9,19 +10,19 @@
 #include "cli/server_names.h"
 #include "host/certificate_source.h"
 
-/* A zeroed one is that of an init without the option. */
+/* The struct stays zeroed if init runs without --certificate. */
 struct first_certificate {
 	char *setting; /* the value of the key "certificate" */
-	char *path;    /* of the file on this host */
+	char *path;    /* the file's path on this host */
 	bool is_self_signed;
-	bool is_replaced;                /* the file no longer has what was found */
-	struct server_names names;       /* that a self-signed one is to have */
-	struct certificate_source found; /* without a leaf if the file is a new one */
+	bool is_replaced;                /* the file that was found is overwritten */
+	struct server_names names;       /* the names for a self-signed certificate */
+	struct certificate_source found; /* has no leaf if the file is new */
 };
 
 void first_certificate_free(struct first_certificate *first);
 
-/* Each returns 0, or an exit status after a message. */
+/* The next two functions return 0, or an exit status after logging an error. */
 
 /* Reads the option's value. A self-signed certificate lies beside the cluster file. */
 int first_certificate_parse(
@@ -31,10 +32,10 @@ int first_certificate_parse(
 int first_certificate_provide(
     struct first_certificate *first, const struct cluster *cluster);
 
-/* Undoes what that has written. */
+/* Undoes what first_certificate_provide() has written. */
 void first_certificate_withdraw(const struct first_certificate *first);
 
-/* Says which certificate the cluster has got, and which names that lacks. */
+/* Prints which certificate the cluster uses, and which names it does not cover. */
 void first_certificate_print(const struct first_certificate *first);
 
 /* Prints the files that the other nodes need, each on a line. */

@@ -31,14 +31,14 @@ run_history(const struct machine *machine)
 	witness_run();
 }
 
-/* All hooks. One without a function reports its event. */
+/* The table of all hooks. A hook without a function reports its event. */
 static const struct hook {
 	const char *name;
 	int (*run)(const struct machine *machine);
 	int (*run_with_words)(const struct arguments *arguments);
 	enum event event;
 } hooks[] = {
-    /* Of the units. */
+    /* The units call these hooks. */
     {"recover", .run = hook_recover},
     {"setup", .event = EVENT_SETUP},
     {"refresh", .event = EVENT_REFRESH},
@@ -64,7 +64,7 @@ static const struct hook {
     {"pinned-relay", .run = pinned_relay_run},
     {"s9s", .run = hook_s9s},
     {"stragglers", .run = peers_await_rollout},
-    /* Of the packages. */
+    /* The package scripts call these hooks. */
     {"installed", .run = configured},
     {"next-step", .run = hook_next_step},
     {"triggered", .run = hook_triggered},
@@ -74,9 +74,9 @@ static const struct hook {
     {"plain-syntax", .run = downgrade_before_quotes},
     {"answers", .run = debconf_print},
     {"answered", .run_with_words = debconf_write},
-    /* Of "apply --cluster". */
+    /* "apply --cluster" calls this hook. */
     {AGENT_HOOK, .run = agent_run},
-    /* Of the shell. */
+    /* The shell calls this hook. */
     {"complete", .run = completion_print},
 };
 

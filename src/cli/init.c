@@ -24,7 +24,10 @@ add_setting(
 	return NULL;
 }
 
-/* Adds "SECTION.KEY=VALUE", which it splits in place. NULL, or a reason. */
+/*
+ * Adds "SECTION.KEY=VALUE", which it splits in place. Returns NULL, or the reason for a
+ * failure.
+ */
 static const char *
 split_setting(struct skeleton *skeleton, char *setting)
 {
@@ -113,7 +116,7 @@ refuse(const struct skeleton *skeleton, const char *reason)
 	return usage_error("init", "%s", reason);
 }
 
-/* NULL, or why --set cannot go with the certificate. */
+/* Returns why this --set conflicts with the certificate, or NULL if it does not. */
 static const char *
 find_contradiction(const char *setting, const struct first_certificate *certificate)
 {
@@ -124,14 +127,17 @@ find_contradiction(const char *setting, const struct first_certificate *certific
 	return NULL;
 }
 
-/* All but the virtual IPs. --set comes last, and wins. NULL, or a reason. */
+/*
+ * Adds all settings except the virtual IPs. --set comes last, and wins. Returns NULL,
+ * or the reason for a failure.
+ */
 static const char *
 add_settings(struct skeleton *skeleton, const struct arguments *arguments,
     const struct first_certificate *certificate)
 {
 	const char *reason = NULL;
 
-	/* The default of old files is another one. */
+	/* The key is written out, because old files rely on a different default. */
 	add_setting(skeleton, "ui", "follow", "yes");
 	if (certificate->setting) {
 		add_setting(skeleton, "ui", "certificate", certificate->setting);

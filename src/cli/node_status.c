@@ -78,7 +78,10 @@ find_applied(const struct machine *machine)
 					   : json_null();
 }
 
-/* Without a controller, where another program has the port: see apply_plan(). */
+/*
+ * A node without a controller runs no check if another program has the port; see
+ * apply_plan().
+ */
 static bool
 is_without_check(const struct plan *plan)
 {
@@ -86,14 +89,18 @@ is_without_check(const struct plan *plan)
 	       listener_is_there(&address_any, plan->cluster->check_port);
 }
 
-/* NULL, and a finding, if cmonhachk does not answer. */
+/*
+ * Returns cmonhachk's status. If it does not answer, adds a finding and returns NULL.
+ */
 static json_t *
 query_check(const struct plan *plan, json_t *findings)
 {
 	const char *reason = NULL;
 	json_t *check;
 
-	/* What it found before this command began is not to be shown. */
+	/*
+	 * The pause lets results expire that the check found before this command began.
+	 */
 	poll(NULL, 0, NODE_STATE_LIFE_MS);
 	check = readiness_query_check(
 	    &plan->self->address, plan->cluster->check_port, QUERY_MS, &reason);
@@ -113,7 +120,7 @@ check_unit(const struct plan *plan)
 	    plan->services[SERVICE_XINETD] ? SERVICE_XINETD : SERVICE_CHECK_SOCKET);
 }
 
-/* What cmonhachk would find, if it ran there. The caller frees it. */
+/* Returns the state that cmonhachk would find on `machine`. The caller frees it. */
 static json_t *
 find_node_state(const struct machine *machine, const struct plan *plan)
 {
@@ -131,7 +138,7 @@ find_node_state(const struct machine *machine, const struct plan *plan)
 	return facts;
 }
 
-/* The names of the programs that cmonhachk complains of. */
+/* Adds the names of the programs that cmonhachk reports as foreign listeners. */
 static void
 add_what_root_sees(const struct plan *plan, const json_t *check, json_t *findings)
 {
@@ -178,7 +185,10 @@ list_vips(const json_t *state)
 	return vips ? vips : json_array();
 }
 
-/* In HAProxy's words, of the first backend that has the server; NULL: not known. */
+/*
+ * Returns each server's status in HAProxy's terms, from the first backend that has the
+ * server. Returns NULL if the statuses are unknown.
+ */
 static json_t *
 list_servers(const json_t *state)
 {
@@ -195,8 +205,10 @@ list_servers(const json_t *state)
 	return servers;
 }
 
-/* Adds what `status --cluster` would say, and the problems that are not this node's
- * own. */
+/*
+ * Adds what `status --cluster` would say, and the problems that are not this node's
+ * own.
+ */
 static void
 add_cluster(const struct cluster *cluster, json_t *status)
 {
@@ -220,7 +232,7 @@ add_cluster(const struct cluster *cluster, json_t *status)
 	json_object_set_new(status, "elsewhere", elsewhere);
 }
 
-/* Where programs reach the leader's controller. */
+/* Returns the URLs at which API clients reach the leader's controller. */
 static json_t *
 list_rpc_urls(const struct cluster *cluster, const struct host_facts *facts)
 {
@@ -251,7 +263,10 @@ list_problems(json_t *findings, json_t *warnings)
 	return problems;
 }
 
-/* What is found of other nodes is not published: their next apply would outdate it. */
+/*
+ * Findings about other nodes are not published, since the next apply there would make
+ * them stale.
+ */
 static json_t *
 inspect(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts, uint64_t era, struct problems *found)
@@ -269,11 +284,14 @@ json_t *
 node_status_collect(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts, uint64_t era, struct problems *found)
 {
-	/* First, so that the check reports no older result. */
+	/* The inspection runs first, so that the check reports no older result. */
 	json_auto_t *findings = inspect(machine, plan, facts, era, found);
 	json_t *warnings = json_array();
 	json_t *check = query_check(plan, findings);
-	/* Below a root is not the machine that answers; 0.1.0 knew the role alone. */
+	/*
+	 * With --root, the check that answers describes another machine. The check of
+	 * version 0.1.0 reports only the role.
+	 */
 	bool is_reported = !*machine->root && member(check, "units");
 	json_auto_t *state =
 	    is_reported ? json_incref(check) : find_node_state(machine, plan);
@@ -300,7 +318,7 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 	    status, "urls", facts_list_urls(machine, plan->cluster, facts));
 	json_object_set_new(status, "rpc_urls", list_rpc_urls(plan->cluster, facts));
 	member_set_bool(status, "shared_login", plan->cluster->shared_login);
-	/* What is NULL is left out. */
+	/* Members whose value is NULL are left out. */
 	json_object_set(
 	    status, "certificate_expires", member(state, "certificate.not_after"));
 	json_object_set_new(status, "check", check);
@@ -308,7 +326,7 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 	json_object_set(status, "drain", member(state, "drain"));
 	if (servers || member(state, "leader"))
 		add_cluster(plan->cluster, status);
-	/* Whoever answers on the ports chooses some of the words. */
+	/* Some of the strings come from whichever program answers on the ports. */
 	members_make_printable(status);
 	return status;
 }

@@ -10,12 +10,12 @@
 #include "apply/facts.h"
 
 /*
- * A new object; the caller frees it with json_decref(). Its members, as documented in
- * cmonha-ui(8):
+ * Returns a new object, which the caller frees with json_decref(). It has these
+ * members, as documented in cmonha-ui(8):
  *
  *	node, version    strings
- *	checksum         string: of the cluster file
- *	applied          the same of the file that is in force; null if there is none
+ *	checksum         string: the cluster file's checksum
+ *	applied          the checksum of the file in force; null if there is none
  *	well             boolean: whether there are no problems
  *	problems         array of strings: see cluster/finding.h; causes come first
  *	warnings         array of strings: what may be intended
@@ -26,21 +26,24 @@
  *	check            what cmonhachk reports at /status; absent if it does not answer
  *	haproxy_servers  object: node name -> state; absent if unknown
  *	leader           the leader's name, null if there is none; absent if
- *	                 unknown. That there is no leader is no problem of this node
+ *	                 unknown. A missing leader is not a problem of this node
  *	leadership, mode, needs_leader, service
- *	                 of overview/cluster_state.h; absent with `leader`
+ *	                 see overview/cluster_state.h; absent with `leader`
  *	elsewhere        array of strings: problems of the cluster and of other nodes;
  *	                 absent with `leader`
- *	drain            of host/drain.h, or null
+ *	drain            as in host/drain.h, or null
  *
- * `found` has the cluster file's name, and what was found wrong
- * before, and is freed. Waits up to 1.5 s for cmonhachk, and as long as
+ * `found` holds the cluster file's name and the problems found so far, and is freed.
+ * The function waits up to 1.5 s for cmonhachk, and as long as
  * inspection_run(), which explains `era`.
  */
 json_t *node_status_collect(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts, uint64_t era, struct problems *found);
 
-/* The paths that an apply of the plan would change; NULL after a message. */
+/*
+ * Returns the paths that an apply of the plan would change, or NULL after logging an
+ * error.
+ */
 json_t *node_status_differing(const struct machine *machine, const struct plan *plan);
 
 #endif

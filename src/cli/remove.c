@@ -13,7 +13,10 @@
 
 #define QUERY_MS 1000
 
-/* Whether the others look for a leader, and this node's controller may be that. */
+/*
+ * Returns whether the other nodes look for a leader, and this node's controller could
+ * be that leader.
+ */
 static bool
 takes_part_in_elections(const struct applied *applied, const struct answer *answers)
 {
@@ -78,7 +81,7 @@ has_vip(const struct cluster *cluster)
 	return false;
 }
 
-/* Says what it has done; after a failure the messages say what is left. */
+/* Logs what the removal has done. After a failure, the messages say what is left. */
 static enum apply_result
 remove_and_report(const struct machine *machine, const struct applied *applied)
 {
@@ -136,11 +139,14 @@ command_remove(const struct arguments *arguments)
 	applied = applied_read(machine->root);
 	if (machine->services && applied->self)
 		judge_controller(applied, &warning);
-	/* On this machine services were stopped: a package must be removable now. */
+	/*
+	 * A failure is fatal only for an image. On this machine the services were
+	 * stopped, and the package must be removable.
+	 */
 	if (remove_and_report(machine, applied) != APPLY_DONE && image)
 		return EX_SOFTWARE;
 	kept_keys_settle(machine);
-	/* Last, where it is seen. */
+	/* The warning comes last, so that it is noticed. */
 	if (warning.length)
 		log_warnx("%s", warning.data);
 	return 0;

@@ -9,7 +9,7 @@
 #include "plan/applied.h"
 #include "report/contents.h"
 
-/* "cmonha-ui-report-cc1-20260301-220000"; allocated. */
+/* Returns an allocated name such as "cmonha-ui-report-cc1-20260301-220000". */
 static char *
 make_name(void)
 {
@@ -32,7 +32,9 @@ write_archive(int fd, const char *name, const char *path)
 	return 0;
 }
 
-/* Nothing is replaced or followed: root may run this in a directory that all can write.
+/*
+ * No file is replaced and no link is followed, because root may run this in a
+ * world-writable directory.
  */
 static int
 write_file(const char *name, const char *path)

@@ -9,10 +9,11 @@
 #include "base/pem_bundle.h"
 #include "base/self_signed.h"
 
-/* Apple's systems refuse a server's certificate that lasts longer, even a trusted one.
+/*
+ * Apple's systems refuse a server's certificate that lasts longer, even a trusted one.
  */
 #define VALID_DAYS 825
-/* RFC 1035, 2.3.4. */
+/* These limits are from RFC 1035, 2.3.4. */
 #define DNS_NAME_MAX  253
 #define DNS_LABEL_MAX 63
 

@@ -9,7 +9,7 @@
 /* This is the default name of the file in CONFIG_DIRECTORY. */
 #define SELF_SIGNED_NAME "certificate.pem"
 
-/* Each once, in the order in which they were added. A zeroed one is empty. */
+/* Holds each name once, in the order of insertion. A zeroed list is empty. */
 struct server_names {
 	char **at;
 	size_t count;
@@ -17,7 +17,9 @@ struct server_names {
 
 void server_names_free(struct server_names *names);
 
-/* Whether it is an IP address, or a host name whose first label may be "*". */
+/*
+ * Returns whether `name` is an IP address, or a host name whose first label may be "*".
+ */
 bool server_name_is_valid(const char *name);
 #define SERVER_NAME_INVALID                                                            \
 	"\"%s\" is neither a DNS name, such as cc.example.com, nor an IP address"
@@ -26,24 +28,27 @@ void server_names_add(struct server_names *names, const char *name);
 void server_names_add_vips(struct server_names *names, const struct cluster *cluster);
 
 /*
- * Adds the alternative names of a certificate, or without any its common name. They are
- * printable, but need not be valid.
+ * Adds the alternative names of a certificate, or its common name if it has none. The
+ * names are printable, but need not be valid.
  */
 void server_names_add_certified(struct server_names *names, const X509 *certificate);
 
-/* Appends those of `names` that `others` lacks, as a list; NULL lacks all. */
+/*
+ * Appends a list of the names that are not in `others`, or of all names if `others` is
+ * NULL.
+ */
 void server_names_list(const struct server_names *names,
     const struct server_names *others, struct text *list);
 
 /*
  * Writes a private key and a self-signed certificate for these valid names, of which
- * there is at least one. 0, or an exit status after a message.
+ * there is at least one. Returns 0, or an exit status after logging an error.
  */
 int server_names_certify(const struct server_names *names, const char *path);
-/* Says that this was done. */
+/* Prints what server_names_certify() has written. */
 void server_names_print_certified(const struct server_names *names, const char *path);
 
-/* Whether server_names_certify() has made it, on whichever host. */
+/* Returns whether server_names_certify() has made the certificate, on any host. */
 bool server_names_have_certified(X509 *certificate);
 
 #endif

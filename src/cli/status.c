@@ -27,7 +27,10 @@ print_role(const json_t *status)
 	printf("\n              %s\n", member_string(check, "explanation"));
 }
 
-/* What it means for the users. If an apply would help, a problem says so. */
+/*
+ * Prints what the web UI's state means for users. If an apply would help, a problem
+ * says so.
+ */
 static void
 print_web_ui(const json_t *status)
 {
@@ -72,7 +75,7 @@ print_lines(const json_t *status, const char *name, const char *heading)
 		printf("%s%s\n", heading, json_string_value(value));
 }
 
-/* A pool, or a controller that stands alone, has none at any time. */
+/* A pool or a standalone controller never has a leader. */
 static bool
 lacks_leader(const json_t *status)
 {
@@ -105,7 +108,7 @@ print_drain(const json_t *drain)
 		printf("  drained     %s\n", words);
 }
 
-/* What somebody who takes over a cluster would otherwise look for in its files. */
+/* Prints what a new administrator would otherwise look up in the cluster's files. */
 static void
 print_offers(const json_t *status)
 {
@@ -136,7 +139,7 @@ summarize(const json_t *status)
 							   : "all is well";
 }
 
-/* What is wrong comes first, and then the less the worse it is. */
+/* Prints the problems first. The worse the node's state, the fewer details follow. */
 static void
 print_text(json_t *status)
 {
@@ -252,7 +255,7 @@ print_node(const struct arguments *arguments)
 	return member_is_true(found, "well") ? 0 : 1;
 }
 
-/* 0 to 3 for monitoring; else 0, or 1 if there are problems. */
+/* Returns 0 to 3 with --monitoring. Otherwise returns 0, or 1 if there are problems. */
 static int
 print_cluster(const struct arguments *arguments)
 {
@@ -279,7 +282,10 @@ print_cluster(const struct arguments *arguments)
 	return arguments->monitoring ? status : status != SEVERITY_OK;
 }
 
-/* NULL, or why standard input and output are no terminal that can be redrawn. */
+/*
+ * Returns NULL if standard input and output are a terminal that can be redrawn, or else
+ * a reason.
+ */
 static const char *
 terminal_unusable(void)
 {
@@ -292,7 +298,10 @@ terminal_unusable(void)
 	return NULL;
 }
 
-/* Becomes watch(1), which runs the same without --watch; the file can be read now. */
+/*
+ * Checks that the cluster file can be read, and then executes watch(1), which runs the
+ * same command without --watch.
+ */
 static int
 watch_cluster(const struct arguments *arguments)
 {

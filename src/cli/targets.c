@@ -5,9 +5,9 @@
 #include "cli/command.h"
 
 /*
- * Prometheus documentation, "file_sd_config": a list of groups, each of addresses and
- * of the labels that their samples get. A group for each node, for the label with its
- * name.
+ * Prints the format "file_sd_config" of the Prometheus documentation: a list of groups,
+ * each with addresses and the labels for their samples. Each node has its own group,
+ * because a label holds its name.
  */
 int
 command_targets(const struct arguments *arguments)

@@ -16,7 +16,10 @@
 #include "probe/timing.h"
 #include "verify/verification.h"
 
-/* For a new check to hear from a slow controller, and then to reach the leader. */
+/*
+ * A new check needs this long to hear from a slow controller, and then to reach the
+ * leader.
+ */
 #define STARTING_MS (REPLY_MS + 2 * FOLLOW_PATIENCE_MS)
 #define RETRY_MS    500
 
@@ -64,7 +67,10 @@ verify_print_host_security(const struct context *context)
 	end(&verification);
 }
 
-/* Whether something is amiss while a check is so new that it may not know better. */
+/*
+ * Returns whether something is wrong while a check has only just started, and so may
+ * not know the true state yet.
+ */
 static bool
 is_starting(const struct cluster *cluster, const struct answer *answers)
 {
@@ -82,7 +88,9 @@ is_starting(const struct cluster *cluster, const struct answer *answers)
 	return is_amiss && is_new;
 }
 
-/* This command follows an apply, which restarts the checks. Returns when it has asked.
+/*
+ * This command follows an apply, which restarts the checks. Returns the time of the
+ * last query.
  */
 static time_t
 ask_nodes(struct verification *verification)
@@ -134,7 +142,7 @@ run(struct verification *verification)
 	verify_http(verification);
 	verify_other_ports(verification);
 	verify_vrrp(verification);
-	/* Last: the nodes keep its result for a second. */
+	/* This test runs last, because the nodes cache its result for a second. */
 	verify_tcp(verification);
 	findings_settle(verification->findings);
 }

@@ -1,6 +1,4 @@
-/*
- * What "check --live" shares with "verify", beyond the checks of an apply.
- */
+/* The tests that "check --live" shares with "verify", beyond those of an apply. */
 #ifndef CMONHA_CLI_VERIFY_H
 #define CMONHA_CLI_VERIFY_H
 
