@@ -10,7 +10,7 @@
 
 bool browsers_refuse(int port);
 
-/* "/tcp" may be any service, unless it leads to a web server's port. */
+/* A "/tcp" forward may carry any service, unless it leads to a web server's port. */
 bool browsers_use_forward(const struct forward *forward);
 bool browsers_refuse_forward(const struct forward *forward);
 

@@ -5,7 +5,7 @@
 
 #include "base/suggestion.h"
 
-/* Bytes: nobody copies a longer line from a message. */
+/* The limit is in bytes. Nobody copies a longer line from a message. */
 #define VALUE_MAX 400
 
 /*
@@ -16,7 +16,7 @@ static const struct habit {
 	const char *name;
 	const char *pattern;
 	const char *between;
-	const char *key; /* the only one whose meaning it leaves alone; NULL: all */
+	const char *key; /* the only key for which this is safe; NULL: all keys */
 } habits[] = {
     {"quotes", "[\"'`]", "", NULL},
     {"a comment without a space before it", "#.*", "", NULL},
@@ -39,7 +39,7 @@ add_group(struct text *text, const char *value, regmatch_t group)
 		    text, value + group.rm_so, (size_t)(group.rm_eo - group.rm_so));
 }
 
-/* Whether the value had it. */
+/* Removes the mistake from the value. Returns whether the value had it. */
 static bool
 undo(const struct habit *habit, struct text *value)
 {

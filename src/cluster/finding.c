@@ -12,17 +12,19 @@
 #define RENEW     "renew the file that \"certificate\" in section [ui] names"
 #define START     "run \"systemctl start " UNIT_TARGET "\""
 
-/* Shown in this order; of those that follow from another one only the cause is shown.
+/*
+ * Findings are shown in this order. If one follows from another, only the cause is
+ * shown.
  */
 static const struct row {
 	const char *kind;
 	enum severity severity;
 	const char *meaning; /* for the list in cmonhachk(8) */
 	const char *remedy;  /* what to do, if the sentence does not say it */
-	const char *follows; /* from findings of these kinds */
-	bool served;         /* by cmonhachk, at /status and /metrics */
+	const char *follows; /* the kinds of finding that cause this one */
+	bool served;         /* cmonhachk reports it at /status and /metrics */
 } rows[] = {
-    /* Of the cluster: overview/judgement.h. */
+    /* These kinds concern the cluster; see overview/judgement.h. */
     {"two-leaders", SEVERITY_CRITICAL,
 	"Two controllers claim to lead, so neither gets users.",
 	"if this persists, restart cmon on one of them", "", false},
@@ -47,18 +49,18 @@ static const struct row {
     {"node-differs", SEVERITY_OK,
 	"A node has other passwords, templates or intermediate certificates than the others.",
 	APPLY_ALL " on the node with the right files", "", false},
-    /* What a node reports, or that it does not answer. */
+    /* This kind covers a node that reports a problem or does not respond. */
     {"node", SEVERITY_WARNING,
 	"A node does not respond, or reports another kind of problem from this list, whose severity and remedy then apply.",
 	NULL, "", false},
-    /* Of all web UIs together, which have no metrics. */
+    /* These kinds concern all web UIs together, and have no metrics. */
     {"registration", SEVERITY_WARNING,
 	"Anybody can still register as the administrator of some of the web UIs.",
 	"run \"ccmgradm adduser\" there", "", false},
     {"cannot-follow", SEVERITY_OK,
 	"The key follow has no effect on some web UIs, as with ClusterControl 2.3.4.",
 	NULL, "", false},
-    /* Of "cmonha-ui verify": verify/verification.h. */
+    /* These kinds come from "cmonha-ui verify"; see verify/verification.h. */
     {"no-page", SEVERITY_CRITICAL,
 	"No page of the web UI arrives through a virtual IP.",
 	"open that port on the proxies, and see \"cmonha-ui status\" there",
@@ -103,7 +105,7 @@ static const struct row {
 	"see \"An account for s9s\" in cmonha-ui(7)", "", false},
     {"firewall", SEVERITY_OK, "The host's firewall may block a port.", NULL, "", false},
     {"untried", SEVERITY_OK, "A test could not be run.", NULL, "", false},
-    /* Of a node. The first is an error of problems.h: it keeps apply from it. */
+    /* These concern a node. The first is an error of problems.h, and blocks apply. */
     {"setting", SEVERITY_WARNING, "The cluster file does not fit this host.", NULL, "",
 	true},
     {"never-applied", SEVERITY_WARNING,
@@ -151,7 +153,7 @@ static const struct row {
     {"watch", SEVERITY_WARNING,
 	"The watcher reports a fault of HAProxy, keepalived or the interface.", NULL,
 	"never-applied unit", true},
-    /* Critical where it keeps the users of the virtual IP from working. */
+    /* This kind is critical if it keeps the users of the virtual IP from working. */
     {"way", SEVERITY_WARNING,
 	"A probe has found a request path broken. This is critical if it keeps users from working.",
 	NULL, "never-applied", true},
@@ -210,7 +212,7 @@ static const struct row {
     {"outdated", SEVERITY_WARNING,
 	"A service runs a program or library that has been replaced.", NULL,
 	"never-applied", true},
-    /* An administrator may want it so. The first is a warning of problems.h. */
+    /* These states may be intended. The first kind is a warning of problems.h. */
     {"advice", SEVERITY_OK, "A setting or a state is unusual, but may be intended.",
 	NULL, "", false},
     {"slow", SEVERITY_OK, "The controller takes 0.75 s or more to reply.", NULL, "",
@@ -237,7 +239,7 @@ severity_name(enum severity severity)
 	return names[severity];
 }
 
-/* ROWS if there is none: a later version's. */
+/* Returns the kind's row, or ROWS for an unknown kind, such as a later version's. */
 static size_t
 find_row(const char *kind)
 {
@@ -262,7 +264,7 @@ finding_add(
 	va_start(arguments, format);
 	text_vaddf(&text, format, arguments);
 	va_end(arguments);
-	/* What a program or a web server on this host is called may be in it. */
+	/* The text may contain the name of a program or a web server on this host. */
 	text_make_printable(text.data);
 	finding = json_pack("{s:s, s:s, s:s, s:s*}", "kind", kind, "severity",
 	    severity_name(rows[row].severity), "text", text.data, "remedy",
@@ -303,7 +305,7 @@ findings_add_missing(json_t *findings, const json_t *others)
 			json_array_append(findings, finding);
 }
 
-/* The worst first, and among these in the order of the rows. */
+/* Ranks the most severe findings first, and equally severe ones in row order. */
 static size_t
 rank(const json_t *finding)
 {

@@ -1,8 +1,8 @@
 /*
- * What is wrong with a file, a node or the cluster, as check, apply, status, pages,
- * metrics and alerts have it: one record for each finding, whose kind is a row of one
- * table. The row says how bad it is, what to do, and from which other kinds it follows,
- * so that one cause is one finding.
+ * Describes what is wrong with a file, a node or the cluster, for check, apply, status,
+ * pages, metrics and alerts. Each finding is a record whose kind is a row of one table.
+ * The row says how bad it is, what to do, and from which other kinds it follows, so
+ * that one cause is one finding.
  */
 #ifndef CMONHA_CLUSTER_FINDING_H
 #define CMONHA_CLUSTER_FINDING_H
@@ -14,23 +14,26 @@
 /* These values are also the exit statuses of a monitoring plugin. */
 enum severity { SEVERITY_OK, SEVERITY_WARNING, SEVERITY_CRITICAL };
 
-/* "ok", "warning", "critical". */
+/* Returns "ok", "warning" or "critical". */
 const char *severity_name(enum severity severity);
 
 /*
- * Appends {kind, severity, text, remedy} and returns it: a sentence without a full
- * stop, and what to do, which is missing if the sentence says it. A remedy that is
- * given replaces the row's.
+ * Appends {kind, severity, text, remedy} and returns it. The text is a sentence without
+ * a full stop. The remedy says what to do, and is missing if the text already says so.
+ * A `remedy` that is not NULL replaces the row's.
  */
 json_t *finding_add(json_t *findings, const char *kind, const char *remedy,
     const char *format, ...) PRINTF_LIKE(4, 5);
 
-/* Appends those of the other list, another program's, whose kinds this one lacks. */
+/*
+ * Appends each finding of `others`, another program's list, whose kind `findings`
+ * lacks.
+ */
 void findings_add_missing(json_t *findings, const json_t *others);
 
 size_t findings_count(const json_t *findings, const char *kind);
 
-/* Whether the finding follows from one of the list. */
+/* Returns whether the finding follows from one of the list. */
 bool findings_explain(const json_t *findings, const json_t *finding);
 
 /* Puts causes first, and removes what follows from another finding of the list. */
@@ -39,10 +42,13 @@ void findings_settle(json_t *findings);
 /* Findings of earlier versions name no severity, and count as warnings. */
 enum severity finding_severity(const json_t *finding);
 
-/* "SENTENCE: REMEDY". Allocated; the caller frees it. */
+/* Returns "SENTENCE: REMEDY". The caller frees the string. */
 char *finding_format(const json_t *finding);
 
-/* The kinds that cmonhachk reports, one after the other; NULL after the last one. */
+/*
+ * Returns the kind at `index` among those that cmonhachk reports, or NULL past the last
+ * one.
+ */
 const char *finding_kind(size_t index);
 
 #endif

@@ -28,7 +28,9 @@ find_section(const struct text *file, const char *section)
 	return extent;
 }
 
-/* Returns its line number, or 0. A comment with another value is the administrator's.
+/*
+ * Returns the placeholder's line number, or 0. A comment with another value is the
+ * administrator's.
  */
 static int
 find_placeholder(const struct text *file, struct extent extent, const struct key *key)

@@ -14,7 +14,10 @@ first_reason(const char *first, const char *next)
 	return first ? first : next;
 }
 
-/* What the programs and protocols behind the numbers can hold, whatever is allowed. */
+/*
+ * The hard limits are what the programs and protocols can hold, whatever range a key
+ * allows.
+ */
 #define HOUR_MS (60 * 60 * 1000)
 
 static const char *
@@ -24,7 +27,9 @@ keep_number(const struct key *key, int64_t number, void *field)
 	return number < key->low || number > key->high ? "is out of range" : NULL;
 }
 
-/* VRRP has one byte for such a number. */
+/*
+ * A number whose range fits a byte is limited to one, because VRRP has one byte for it.
+ */
 const char *
 key_parse_number(const struct key *key, char *value, void *field)
 {
@@ -61,8 +66,10 @@ key_parse_number_or_off(const struct key *key, char *value, void *field)
 	return key_parse_number(key, value, field);
 }
 
-/* One of the words in key->form. key->low is the number of the first, and 0 comes after
- * the last. */
+/*
+ * Parses one of the words in key->form. key->low is the number of the first, and 0
+ * comes after the last.
+ */
 const char *
 key_parse_word(const struct key *key, char *value, void *field)
 {
@@ -112,7 +119,7 @@ key_parse_prefixes(const struct key *key, char *value, void *field)
 	return reason;
 }
 
-/* Clients are compared as what they are: an IPv4 client of an IPv6 socket as IPv4. */
+/* Unmaps the prefixes, because an IPv4 client of an IPv6 socket is compared as IPv4. */
 const char *
 key_parse_clients(const struct key *key, char *value, void *field)
 {
@@ -124,7 +131,7 @@ key_parse_clients(const struct key *key, char *value, void *field)
 	return reason;
 }
 
-/* The port stays 0 if there is none. */
+/* forward->port stays 0 if the item has no valid ports. */
 static const char *
 parse_forward(char *item, struct forward *forward)
 {
@@ -193,7 +200,10 @@ key_parse_interface(const struct key *key, char *value, void *field)
 	return strpbrk(value, "/\"'{}#!") ? "is not an interface name" : NULL;
 }
 
-/* Names of accounts, useradd(8), or their numbers; which of them exist is not asked. */
+/*
+ * Parses account names, as in useradd(8), or user IDs. It does not check that they
+ * exist.
+ */
 const char *
 key_parse_users(const struct key *key, char *value, void *field)
 {
@@ -207,7 +217,7 @@ key_parse_users(const struct key *key, char *value, void *field)
 			if (!isalnum((unsigned char)*at) && !strchr("._-", *at))
 				reason =
 				    first_reason(reason, "has an invalid user name");
-		/* Never a part of a name: that would be another user. */
+		/* A name is never truncated, since that would name another user. */
 		if (list.length + 1 + strlen(item) > USERS_LENGTH)
 			reason = first_reason(reason, "is too long");
 		else

@@ -13,7 +13,7 @@
 /* Returns what users lose by the missing keys, or NULL if they lose nothing. */
 const char *login_keys_describe_lack(const struct cluster *cluster);
 
-/* Returns the command line that finishes the cluster, for the user who has called. */
+/* Returns the command line that finishes the cluster, for the calling user. */
 const char *login_keys_command(void);
 
 /*

@@ -2,7 +2,9 @@
 
 #define PRIORITIES 256 /* a byte, RFC 5798, 5.2.4 */
 
-/* The lowest value that, with those below it, leaves room for `count` defaults. */
+/*
+ * Returns the lowest value that, with those below it, leaves room for `count` defaults.
+ */
 static int
 find_least(const bool written[PRIORITIES], int count)
 {
@@ -14,7 +16,10 @@ find_least(const bool written[PRIORITIES], int count)
 	return value;
 }
 
-/* Halfway to the next default if the file has this one on another node. */
+/*
+ * Returns a free priority near `wanted`. If the file gives `wanted` to another node,
+ * the search starts halfway to the next default.
+ */
 static int
 evade(const bool written[PRIORITIES], int wanted, int apart, int below, int least)
 {

@@ -7,8 +7,8 @@
 #include "cluster/cluster.h"
 
 /*
- * Sets each priority that is 0. Proxies get them in the order of the file, the first
- * the highest, and none that is written in the file, whatever is.
+ * Sets each priority that is 0. Proxies get descending priorities in the order of the
+ * file, and never one that the file already assigns.
  */
 void priorities_complete(struct cluster *cluster);
 

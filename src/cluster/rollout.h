@@ -1,8 +1,8 @@
 /*
- * What this node keeps of an earlier cluster file while other nodes still run that one.
- * Nodes that have left may go on asking the check: one may have the virtual IP. A new
- * check port comes in three steps, each when all nodes have made the one before: listen
- * on both, ask at the new one, close the former. See apply/peers.h.
+ * Records what this node keeps of an earlier cluster file while other nodes still run
+ * that one. Nodes that have left may go on asking the check: one may have the virtual
+ * IP. A new check port comes in three steps, each when all nodes have made the one
+ * before: listen on both, ask at the new one, close the former. See apply/peers.h.
  */
 #ifndef CMONHA_CLUSTER_ROLLOUT_H
 #define CMONHA_CLUSTER_ROLLOUT_H
@@ -15,8 +15,8 @@
 struct rollout {
 	struct address nodes[NODES_MAX];
 	size_t node_count;
-	int port;      /* the check listens there too; 0: none */
-	bool is_asked; /* and the other nodes are asked there */
+	int port;      /* a second port on which the check listens, or 0 */
+	bool is_asked; /* the other nodes are queried at that port */
 };
 
 /*
@@ -25,10 +25,10 @@ struct rollout {
  */
 void rollout_read(const char *root, struct rollout *rollout);
 
-/* Appends the text of the file: none if nothing is kept. */
+/* Appends the text of the file, which is empty if nothing is kept. */
 void rollout_write(const struct rollout *rollout, struct text *content);
 
-/* Where this node asks the checks. */
+/* Returns the port at which this node queries the checks. */
 int rollout_asked_port(const struct rollout *rollout, const struct cluster *cluster);
 
 #endif

@@ -27,16 +27,16 @@ enum service {
 
 #define FOR_EACH_SERVICE(name) for (enum service name = 0; (name) < SERVICES; (name)++)
 
-/* What can be true of a node, as further bits beside those of enum node_role. */
+/* The traits of a node, as further bits beside those of enum node_role. */
 enum node_trait {
 	NODE_USES_XINETD = 4,
 	NODE_USES_SOCKET = 8,
 	NODE_NEEDS_LEADER = 16, /* for its web UI, or for rpc_address */
 	NODE_KEEPS_OLD_PORT = 32,
 	NODE_SHARES_LOGINS = 64,
-	NODE_HAS_PINS = 128, /* of any controller */
+	NODE_HAS_PINS = 128, /* at least one controller has a pin */
 	NODE_HAS_NFT = 256,
-	NODE_ASKS_S9S = 512, /* no plan has it: the check finds that out as it runs */
+	NODE_ASKS_S9S = 512, /* set by no plan: the check finds it at run time */
 };
 
 /* How a running service comes to use a newer program or library. */
@@ -50,33 +50,39 @@ struct service_row {
 	const char *unit;
 	/* The service that a socket starts. A socket is restarted, never reloaded. */
 	const char *activates;
-	bool shared; /* it is the administrator's too, and so is never stopped */
+	bool shared; /* the administrator uses it too, so it is never stopped */
 	/*
-	 * Another service starts it. So it is never enabled, and an
-	 * apply only starts one that is missing. It has no process that could be looked
-	 * for: the way that leads through it is probed, see watch/way_list.h.
+	 * A helper is started by another service, so it is never enabled, and an apply
+	 * only starts one that is missing. It has no process to look for. Instead, the
+	 * request path through it is probed; see watch/way_list.h.
 	 */
 	bool is_helper;
 	unsigned needs; /* a node runs it if it has all these roles and traits */
 	unsigned ports; /* bits of enum port_kind */
 	bool on_loopback;
 	const char *program; /* as in /proc/PID/comm; NULL: only its port is known */
-	/* Written at a start and a reload. NULL: the watcher's report has the PID. */
+	/*
+	 * This file is written at a start and a reload. If it is NULL, the watcher's
+	 * report has the PID.
+	 */
 	const char *pid_file;
-	const char *old_pid_file; /* of a process that version 0.1.0 started */
+	const char *old_pid_file; /* the PID file of a process started by 0.1.0 */
 	enum replacement replacement;
-	/* An earlier version may not have run it, and then an upgrade starts it. */
+	/*
+	 * An earlier version may not have run the service, and then an upgrade starts
+	 * it.
+	 */
 	bool may_be_new;
 };
 
 const struct service_row *service_row(enum service service);
 const char *service_unit(enum service service);
 
-/* The roles and traits that follow from the cluster file alone. */
+/* Returns the roles and traits that follow from the cluster file alone. */
 unsigned service_traits(const struct cluster *cluster, const struct node *node);
 bool service_is_wanted(enum service service, unsigned traits);
 
-/* Where it listens. */
+/* These functions return the address and the ports on which the service listens. */
 const struct address *service_address(enum service service);
 struct ports service_ports(enum service service, const struct cluster *cluster);
 

@@ -9,20 +9,24 @@
 #include "base/text.h"
 #include "cluster/cluster.h"
 
-/* The bytes that a node's field takes. */
+/* Returns the number of bytes that a node's field takes. */
 size_t session_cookie_field(const char *node, size_t session_length);
 
-/* Whether a value of so many bytes is short enough for every browser. */
+/* Returns whether a value of `length` bytes is short enough for every browser. */
 bool session_cookie_fits(size_t length);
 
-/* Appends a field. False if it does not fit, or the session cannot stand in one. */
+/*
+ * Appends a field. Returns false if the field does not fit, or if the session is empty
+ * or has a character that a field cannot hold.
+ */
 bool session_cookie_add(struct text *cookie, const char *node, const char *session);
 
-/* The node's session, allocated; NULL if it has none. */
+/* Returns an allocated copy of the node's session, or NULL if it has none. */
 char *session_cookie_find(const char *cookie, const char *node);
 
 /*
- * How many controllers, in the order of the file, fit with the sessions of ccmgr 2.4.
+ * Returns how many controllers, in the order of the file, fit in the cookie with
+ * sessions of ccmgr 2.4.
  */
 size_t session_cookie_capacity(const struct cluster *cluster);
 
