@@ -6,8 +6,8 @@
 #include "plan/plan.h"
 
 /*
- * Version 0.1.0 believed every listener. On a controller those of now are its own and
- * that of the UI, whose users are noted.
+ * Version 0.1.0 trusted every listener. On a controller, the current listeners are
+ * those of the controller and the web UI, so their users are recorded.
  */
 static void
 add_listener_users(const struct machine *machine, struct text *defaults)

@@ -37,7 +37,7 @@ restore(const struct machine *machine, const char *path, const struct plan_file 
 	return log_warnx(JOURNAL_FILE ": %s is not a file of cmonha-ui", path);
 }
 
-/* Never through a link, which may lead to a secret. */
+/* Reads a regular file, and refuses a link, which may lead to a secret. */
 static bool
 read_plain(const char *path, struct text *content)
 {
@@ -47,7 +47,10 @@ read_plain(const char *path, struct text *content)
 	       file_read(path, FILE_LIMIT, content) == 0;
 }
 
-/* "new PATH", or "had MODE OWNER GROUP PATH" with the content in JOURNAL.old.NUMBER. */
+/*
+ * A line is "new PATH", or "had MODE OWNER GROUP PATH" with the content in
+ * JOURNAL.old.NUMBER.
+ */
 static int
 undo_line(
     const struct machine *machine, const char *journal, int number, const char *line)

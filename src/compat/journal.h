@@ -1,4 +1,6 @@
-/* Versions before 0.5.0 kept the way back in a journal. One may still be there. */
+/*
+ * Versions before 0.5.0 kept their rollback data in a journal, which may still exist.
+ */
 #ifndef CMONHA_COMPAT_JOURNAL_H
 #define CMONHA_COMPAT_JOURNAL_H
 
@@ -6,7 +8,10 @@
 
 #define JOURNAL_FILE STATE_DIRECTORY "/journal"
 
-/* Restores its files and deletes it. 0, also without one; or -1 after a message. */
+/*
+ * Restores the files in the journal, and deletes the journal. Returns 0, even if there
+ * is none, or -1 after logging an error.
+ */
 int journal_undo(const struct machine *machine);
 
 #endif
