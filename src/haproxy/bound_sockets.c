@@ -4,7 +4,7 @@
 
 #include "base/file.h"
 
-#define LISTENS " 00010000 " /* the flags of such a row of /proc/net/unix */
+#define LISTENS " 00010000 " /* the flags of a listening socket in /proc/net/unix */
 
 static void
 list_paths(const char *file, struct text *paths)
@@ -23,8 +23,8 @@ list_paths(const char *file, struct text *paths)
 }
 
 /*
- * The file may be newer than the process, so the kernel is asked. It knows a socket by
- * the name PATH.PID.tmp, under which HAProxy has bound it.
+ * The configuration file may be newer than the process, so the kernel is asked. It
+ * knows a socket by the name PATH.PID.tmp, under which HAProxy has bound it.
  */
 static bool
 has_listener(const char *root, const char *path)

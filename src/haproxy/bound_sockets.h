@@ -1,21 +1,22 @@
 /*
- * Whether the Unix sockets on which a HAProxy listens still have their files. Without
- * its file a socket is unreachable, and only a restart binds it again.
+ * Checks whether the Unix sockets on which a HAProxy listens still have their files.
+ * Without its file a socket is unreachable, and only a restart binds it again.
  */
 #ifndef CMONHA_HAPROXY_BOUND_SOCKETS_H
 #define CMONHA_HAPROXY_BOUND_SOCKETS_H
 
 #include "base/text.h"
 
-/* Zeroed at first. */
+/* The struct must be zeroed before its first use. */
 struct bound_sockets {
-	uint64_t stamp;    /* of the configuration file */
-	struct text paths; /* that it binds, a line each */
+	uint64_t stamp;    /* the configuration file's stamp */
+	struct text paths; /* the paths that the file binds, one per line */
 };
 
 /*
- * The first path that the file below the directory `root` binds, on which the kernel
- * knows a listener, and that is no socket any more. Allocated; NULL if there is none.
+ * Returns the first path that is bound by the configuration `file` below `root` and has
+ * a listener in the kernel, but whose socket file is gone. The result is allocated, or
+ * NULL if there is no such path.
  */
 char *bound_sockets_find_lost(
     struct bound_sockets *sockets, const char *root, const char *file);

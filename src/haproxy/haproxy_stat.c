@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 
-/* Counted from 0. */
+/* The columns are counted from 0. */
 enum column {
 	COLUMN_BACKEND = 0,
 	COLUMN_NAME = 1,
@@ -59,7 +59,7 @@ haproxy_next_server(char **rest, struct haproxy_server *server)
 		    .tracked = columns[COLUMN_TRACKED],
 		    .name = columns[COLUMN_NAME],
 		    .status = columns[COLUMN_STATUS],
-		    /* "* " is before it while the next check runs. */
+		    /* The result has the prefix "* " while the next check runs. */
 		    .check =
 			columns[COLUMN_CHECK] + strspn(columns[COLUMN_CHECK], "* "),
 		    .check_code = columns[COLUMN_CHECK_CODE],

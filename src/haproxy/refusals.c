@@ -31,7 +31,8 @@ refusals_read(const char *output, const char *table)
 		if (!is_inside || !rate || sscanf(line, "%*s key=%47s", key) != 1 ||
 		    address_parse(key, &client.address) || prefix_unmap(&client))
 			continue;
-		/* The rate fades, but an entry lasts only for an hour after a refusal.
+		/*
+		 * The rate fades, but an entry lasts only for an hour after a refusal.
 		 */
 		count = MAX(1, strtoll(rate + strlen(RATE), NULL, 10));
 		found.count += count;

@@ -1,4 +1,7 @@
-/* What the guards of haproxy.cfg have refused in the last hour, by its tables. */
+/*
+ * Reads from HAProxy's tables what the guards of haproxy.cfg have refused in the last
+ * hour.
+ */
 #ifndef CMONHA_HAPROXY_REFUSALS_H
 #define CMONHA_HAPROXY_REFUSALS_H
 
@@ -13,10 +16,13 @@
 struct refusals {
 	long long count;
 	int clients;
-	struct address most; /* the client with the most of them */
+	struct address most; /* the client with the most refusals */
 };
 
-/* Zeroes if the output lacks the table, as it does with an own copy of a template. */
+/*
+ * Returns zeroes if the output lacks the table, as it does with an administrator's copy
+ * of a template.
+ */
 struct refusals refusals_read(const char *output, const char *table);
 
 #endif

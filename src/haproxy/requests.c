@@ -8,7 +8,7 @@
 
 /*
  * Each entry is a line such as "0x55d0: key=1798273294 use=1 exp=0 conn_cur=1". The key
- * of a change begins with a word, and so counts as the second 0.
+ * of a write request begins with a word, and so counts as the second 0.
  */
 #define KEY ": key="
 

@@ -1,6 +1,6 @@
 /*
- * The HTTP requests that HAProxy is working on, from its table cmonha_ui_requests. It
- * has no GET requests, nor those in connections whose TLS it passes on.
+ * The HTTP requests that HAProxy is working on, from its table cmonha_ui_requests. The
+ * table has no GET requests, nor those in connections whose TLS it passes on.
  */
 #ifndef CMONHA_HAPROXY_REQUESTS_H
 #define CMONHA_HAPROXY_REQUESTS_H
@@ -9,8 +9,9 @@
 #include <time.h>
 
 /*
- * Whether a request that began no later than `second` is under way, or a browser's
- * change of any age. False if HAProxy does not answer, or its template lacks the table.
+ * Returns whether a request that began no later than `second` is under way, or a
+ * browser's write request of any age. Returns false if HAProxy does not answer, or its
+ * template lacks the table.
  */
 bool requests_are_under_way(time_t second);
 
