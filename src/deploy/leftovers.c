@@ -10,7 +10,7 @@ visit(const char *path, const struct stat *status, int kind, struct FTW *walk)
 	const char *name = path + walk->base;
 
 	(void)status;
-	/* They are many, have no key, and are pruned by a rule of their own. */
+	/* The generations are many, contain no key, and are pruned separately. */
 	if (kind == FTW_D && walk->level == 1 && streq(name, "generations"))
 		return FTW_SKIP_SUBTREE;
 	if (kind == FTW_F && *name == '.' && ends_with(name, FILE_STAGED_SUFFIX))

@@ -6,7 +6,7 @@
 #include "deploy/managed_file.h"
 
 /*
- * So many versions of each name are kept. With all templates the file stays below
+ * This many versions of each name are kept. With all templates the file stays below
  * FILE_LIMIT.
  */
 #define VERSIONS_KEPT 1000
@@ -23,7 +23,7 @@ lineage_read_applied(
 		return file_read_below(
 			   machine->root, BELOW(CURRENT_LINK "/", name), content) == 0;
 	file_read_below(machine->root, SERVED_CERTIFICATE, &served);
-	/* Without the comment before it, as it travels. */
+	/* The leading comment is skipped, because it is not sent to other nodes. */
 	pem = strstr(text_string(&served), "-----BEGIN");
 	if (pem)
 		text_addf(content, "%s", pem);
@@ -53,7 +53,7 @@ lineage_observe(const struct machine *machine)
 	return lineage;
 }
 
-/* The size of the list if it lacks the digest. */
+/* Returns the index of the digest, or the size of the list if it is missing. */
 static size_t
 find(const json_t *versions, const char *digest)
 {
@@ -129,8 +129,9 @@ is_lineage(json_t *stored)
 }
 
 /*
- * Adds what is stored; false after a message if that is damaged. The node is then known
- * to have had at least what is in force, and a sender that lacks this is still stopped.
+ * Adds the stored lineage. If that is damaged, logs a warning, adds the files in force
+ * and returns false. The node has had at least those files, so a sender that lacks them
+ * is still stopped.
  */
 static bool
 load(const struct machine *machine, json_t *lineage)
@@ -202,6 +203,9 @@ lineage_note(const struct machine *machine, const json_t *before)
 		if (!now)
 			add_all(changed, BELOW(LINEAGE_REMOVED, name), then);
 	}
-	/* Also without a change: the file may be damaged, or a run was killed here. */
+	/*
+	 * The lineage is stored even without a change, because the file may be damaged,
+	 * or a run may have been killed here.
+	 */
 	lineage_store(machine, changed);
 }

@@ -1,8 +1,8 @@
 /*
- * Which versions of the administrator's files a node has had, by their digests. From
- * that `apply --cluster` tells a node that is behind from one that goes back on
- * purpose, and needs no clock. What a version before 0.7.0 has applied is in no lineage
- * until it is replaced or sent.
+ * Records which versions of the administrator's files a node has had, by their digests.
+ * With this record `apply --cluster` distinguishes a node that is behind from one that
+ * goes back on purpose, and needs no clock. What a version before 0.7.0 has applied is
+ * in no lineage until it is replaced or sent.
  *
  * A lineage is {NAME: [DIGEST, …]}, the oldest first. The names are "cluster.conf",
  * "stats.passwords", "templates/NAME" and LINEAGE_CERTIFICATE; under LINEAGE_REMOVED
@@ -20,13 +20,16 @@
 #define LINEAGE_REMOVED     "removed "
 
 /*
- * What is stored, and what is in force now. Never NULL; the caller frees them. A stored
- * lineage that is damaged is reported, and completed by what is in force.
+ * These return the stored lineage and the lineage of the files in force. The result is
+ * never NULL, and the caller frees it. A damaged stored lineage is reported, and
+ * completed with the files in force.
  */
 json_t *lineage_read(const struct machine *machine);
 json_t *lineage_observe(const struct machine *machine);
 
-/* Appends the content that is in force under that name; false if there is none. */
+/*
+ * Appends the content that is in force under that name. Returns false if there is none.
+ */
 bool lineage_read_applied(
     const struct machine *machine, const char *name, struct text *content);
 
@@ -35,8 +38,9 @@ void lineage_merge(json_t *lineage, const json_t *other);
 bool lineage_has(const json_t *lineage, const char *name, const struct text *content);
 
 /*
- * They add to what is stored: all of `other`; and what has changed since `before` was
- * observed. A failure is reported, and is no reason to give an apply up.
+ * Both extend the stored lineage: the first by all of `other`, the second by the
+ * changes since `before` was observed. A failure is reported, but is no reason to abort
+ * an apply.
  */
 void lineage_store(const struct machine *machine, const json_t *other);
 void lineage_note(const struct machine *machine, const json_t *before);

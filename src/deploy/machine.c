@@ -52,7 +52,7 @@ machine_leads_out(const struct machine *machine, const char *path)
 	AUTO_FREE char *place = copy_string(path), *real = NULL;
 	struct stat status;
 
-	/* The path itself, or the nearest directory above it that exists. */
+	/* Resolve the path itself, or else its nearest existing parent. */
 	while (root && !(real = realpath(place, NULL)) && strrchr(place, '/') > place) {
 		if (lstat(place, &status) == 0 && S_ISLNK(status.st_mode))
 			break;
@@ -162,7 +162,9 @@ machine_policy_forbids(const char *action)
 	if (access(POLICY, X_OK) < 0)
 		return false;
 	FOR_EACH_WORD (service, "cmonha-ui-haproxy cmonha-ui-keepalived", " ") {
-		/* By env(1), which also runs the common "exit 101" without a line "#!".
+		/*
+		 * env(1) can also run the common "exit 101" script that has no "#!"
+		 * line.
 		 */
 		AUTO(process_result) result =
 		    process_capture(ARGV("env", POLICY, service, action), POLICY_MS);

@@ -10,7 +10,7 @@
 #include "base/file_place.h"
 
 #define SAVED_DIRECTORY STATE_DIRECTORY "/before/"
-/* Relative, so that it holds in an image too. */
+/* The path is relative, so that it is valid in an image too. */
 #define IN_FORCE "generations/current/"
 
 enum link { NO_LINK, OWN_LINK, FOREIGN_LINK, UNKNOWN_LINK };
@@ -67,7 +67,10 @@ replace(const char *path, const struct plan_file *file)
 	    path, &file->content, file->mode, file->owner, file->group);
 }
 
-/* The file behind a link of the administrator, allocated; NULL after a message. */
+/*
+ * Returns the allocated path of the file behind an administrator's link, or NULL after
+ * logging an error.
+ */
 static char *
 resolve(const char *link)
 {
@@ -121,7 +124,10 @@ managed_file_differs(const struct plan_file *present, const struct plan_file *fi
 	       (file->wanted || !(file->kept || plan_is_foreign(present)));
 }
 
-/* A foreign file is saved before it is replaced; the copy goes when it is back. */
+/*
+ * A foreign file is saved before it is replaced. The copy is deleted when the file is
+ * restored.
+ */
 static int
 install_copy(const struct machine *machine, const struct plan_file *file)
 {
@@ -167,6 +173,6 @@ managed_file_restore(const struct machine *machine, const char *target)
 	if (managed_file_read(machine, path, &saved) < 0 ||
 	    managed_file_read(machine, target, &present) < 0)
 		return -1;
-	/* What somebody has put in the place of our file since is newer. */
+	/* A foreign file that has replaced our file is newer than the saved one. */
 	return install_copy(machine, plan_is_foreign(&present) ? &present : &saved);
 }

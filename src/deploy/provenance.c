@@ -19,10 +19,13 @@
 #define DISTRIBUTED   "distributed "
 #define TIME_DIGITS   12
 #define DIGEST_DIGITS (DIGEST_LENGTH - TIME_DIGITS)
-/* The name of a node follows. */
+/* This prefix is followed by the name of a node. */
 #define GENERATED "generated on "
 
-/* Returns a new array of the times for that content, or with NULL for any. */
+/*
+ * Returns a new array of the times at which the content was distributed. NULL matches
+ * any content.
+ */
 static json_t *
 list_distributions(const json_t *lineage, const char *name, const struct text *content)
 {
@@ -179,7 +182,10 @@ provenance_publish(const struct machine *machine)
 	inspection_publish(machine->root, SHARED_FILES_RECORD, record);
 }
 
-/* The generations that tell of it are deleted after some more applies. */
+/*
+ * Stores which node generated the passwords, because the generations that show this are
+ * deleted after a few more applies.
+ */
 void
 provenance_note_apply(const struct machine *machine)
 {

@@ -6,7 +6,7 @@
 #include "base/process.h"
 #include "base/value.h"
 
-/* Longer than any start or stop takes, see TimeoutStopSec in the units. */
+/* This is longer than any start or stop takes; see TimeoutStopSec in the units. */
 #define SYSTEMCTL_MS 60000
 
 static enum service_jobs jobs;
@@ -54,7 +54,10 @@ systemctl(const char *verb, const char *option, const char *unit, bool quiet)
 
 enum activity { RUNS, STARTS_OR_STOPS, STOPPED, FAILED, UNKNOWN };
 
-/* Exit statuses of systemctl(1): 0, running or reloading; 3, not; 4, no such unit. */
+/*
+ * systemctl(1) exits with 0 if the unit is running or reloading, with 3 if it is not,
+ * and with 4 if there is no such unit.
+ */
 static enum activity
 find_activity(const char *unit)
 {
@@ -110,7 +113,10 @@ service_is_withdrawn(enum service service)
 	return strstr(job, " stop ") || find_activity(service_unit(service)) == STOPPED;
 }
 
-/* Its output counts: it fails too for a unit that is static, or does not exist. */
+/*
+ * Only systemctl's output counts, because the command also fails for a unit that is
+ * static or does not exist.
+ */
 enum service_state
 service_state(enum service service)
 {
@@ -131,7 +137,7 @@ service_property(const char *unit, const char *name)
 	    ARGV("systemctl", "show", property, "--value", unit), SYSTEMCTL_MS);
 }
 
-/* 0 if it has none. */
+/* Returns a numeric property of the unit, or 0 if it has none. */
 static int
 get_number(const char *unit, const char *name)
 {
@@ -181,7 +187,7 @@ service_end_batch(void)
 		service_reload_units();
 }
 
-/* "enable" or "disable". */
+/* `verb` is "enable" or "disable". */
 static int
 change_links(const char *verb, enum service service, bool quiet)
 {
@@ -208,7 +214,7 @@ is_installed(const struct machine *machine, const char *unit)
 	return false;
 }
 
-/* systemctl would follow such links of an image. */
+/* systemctl would follow links that lead out of an image. */
 static bool
 links_lead_out(const struct machine *machine)
 {
@@ -255,12 +261,16 @@ service_start(enum service service)
 {
 	const char *unit = service_unit(service);
 
-	/* A unit that failed too often before would be refused, though its file is new.
+	/*
+	 * A unit that failed too often before would be refused, though its file is new.
 	 */
 	service_forget_failure(unit);
 	if (!service_row(service)->shared && service_set_enabled(service, true) < 0)
 		return -1;
-	/* Left by a socket that failed: systemd would refuse to start it. */
+	/*
+	 * A failed socket may have left its service running, and systemd would then
+	 * refuse to start the socket.
+	 */
 	if (service_row(service)->activates &&
 	    systemctl("is-active", "--quiet", service_row(service)->activates, true) ==
 		0 &&
@@ -351,15 +361,17 @@ service_stop_or_reload(enum service service)
 
 	if (service_row(service)->shared)
 		return inactive ? 0 : systemctl("reload", option(), unit, false);
-	/* Also if it is not active: systemd may be about to start it again after a
-	   failure. That fails for a unit that does not exist. */
+	/*
+	 * An inactive unit is stopped too, because systemd may be about to restart it
+	 * after a failure. The stop fails for a unit that does not exist.
+	 */
 	if (systemctl("stop", option(), unit, inactive) < 0 && !inactive)
 		return -1;
 	/* A service that a socket has started outlives it. */
 	if (service_row(service)->activates)
 		systemctl("stop", option(), service_row(service)->activates, true);
 	service_forget_failure(unit);
-	/* Fails if its file never existed. */
+	/* This fails if the unit file never existed. */
 	change_links("disable", service, true);
 	return 0;
 }

@@ -1,7 +1,7 @@
 /*
- * The units that run the plan, through systemctl(1). xinetd.service is shared with
- * others: it is started if it does not run, reloaded after a change, and never stopped;
- * programs/xinetd.h enables it. The other units are cmonha-ui's.
+ * Controls the units that run the plan, through systemctl(1). xinetd.service is shared
+ * with others: it is started if it does not run, reloaded after a change, and never
+ * stopped; programs/xinetd.h enables it. The other units are cmonha-ui's.
  */
 #ifndef CMONHA_DEPLOY_SERVICE_H
 #define CMONHA_DEPLOY_SERVICE_H
@@ -11,26 +11,35 @@
 #include "cluster/services.h"
 #include "deploy/machine.h"
 
-/* Both are false if that cannot be found out. */
+/* These return false if the unit's state cannot be determined. */
 bool service_is_active(enum service service);
 bool service_unit_is_active(const char *unit);
 bool service_is_inactive(enum service service);
 
-/* Inactive, and not about to start again by itself, as after a crash. */
+/*
+ * Returns whether the service is inactive and not about to restart by itself, as it
+ * would after a crash.
+ */
 bool service_is_stopped(enum service service);
 
-/* Whether somebody has stopped it, or is stopping it. A unit that failed is not. */
+/*
+ * Returns whether somebody has stopped the service or is stopping it. A failed unit
+ * does not count.
+ */
 bool service_is_withdrawn(enum service service);
 
-/* Whether systemd starts the unit at boot. A masked one cannot be started at all. */
+/* Says whether systemd starts a unit at boot. A masked unit cannot be started. */
 enum service_state {
-	SERVICE_ENABLED, /* also if it is static, or systemd does not know it */
+	SERVICE_ENABLED, /* includes static units, and units unknown to systemd */
 	SERVICE_DISABLED,
 	SERVICE_MASKED,
 };
 enum service_state service_state(enum service service);
 
-/* The process ID of its main process; 0 if it does not run, or none is known. */
+/*
+ * These return the unit's main process ID, or 0 if it is not running or the ID is
+ * unknown.
+ */
 int service_main_pid(enum service service);
 int service_unit_pid(const char *unit);
 
@@ -40,7 +49,9 @@ int service_unit_pid(const char *unit);
  */
 char *service_property(const char *unit, const char *name);
 
-/* Whether systemd is starting, stopping or reloading the unit, or is about to. */
+/*
+ * Returns whether systemd is starting, stopping or reloading the unit, or is about to.
+ */
 bool service_has_job(const char *unit);
 
 /*
@@ -60,15 +71,15 @@ void service_set_jobs(enum service_jobs how);
 void service_begin_batch(void);
 void service_end_batch(void);
 
-/* All that follow return 0, or -1 after a message with systemctl's output. */
+/* The functions below return 0, or -1 after logging systemctl's output. */
 
-/* systemctl daemon-reload. */
+/* Runs "systemctl daemon-reload". */
 int service_reload_units(void);
 
 /*
- * Makes the unit start, or not start, when the machine boots, whether or not systemd
- * runs now: for images and chroots. A unit that is not installed there, and xinetd,
- * are left alone.
+ * Makes the unit start, or not start, when the machine boots, whether or not systemd is
+ * running. This is meant for images and chroots. A unit that is not installed there,
+ * and xinetd, are left alone.
  */
 int service_enable(const struct machine *machine, enum service service);
 int service_disable(const struct machine *machine, enum service service);
@@ -76,21 +87,22 @@ int service_disable(const struct machine *machine, enum service service);
 /* Enables or disables the unit on a machine where systemd runs. */
 int service_set_enabled(enum service service, bool enabled);
 
-/* Starts it now, and, except for xinetd, at every boot. */
+/* Starts the service and, unless it is xinetd, enables it at boot. */
 int service_start(enum service service);
 
 /*
- * Makes it read its changed files, as gently as it can; starts it if it is known to be
- * inactive, since the start of an active one would change nothing. A socket is bound
- * again, after the service that it has started was stopped, since systemd starts no
- * socket of an active service. Without `may_start` a unit that was stopped stays so.
+ * Makes the service read its changed files with the least disruption. Starts it if it
+ * is known to be inactive, since the start of an active one would change nothing. A
+ * socket is bound again, after the service that it has started was stopped, since
+ * systemd starts no socket of an active service. Without `may_start` a unit that was
+ * stopped stays so.
  */
 int service_reload(enum service service, bool may_start);
 
-/* Stops and starts it, whatever state systemd believes it to be in. */
+/* Stops and starts the service, whatever state systemd believes it to be in. */
 int service_revive(enum service service);
 
-/* Stops and starts it, unless it is stopped. */
+/* Restarts the service, unless it is stopped. */
 int service_restart(enum service service);
 
 /*
@@ -106,18 +118,20 @@ int service_replace(enum service service, bool may_start);
 int service_stop_or_reload(enum service service);
 
 /*
- * Stops a unit that is no service of the list: cmonha-ui.target, say, by which an
- * administrator starts and stops them. An active unit would outlive its file.
+ * Stops a unit that is not in the table of services, such as cmonha-ui.target, by which
+ * an administrator starts and stops the services. An active unit would outlive its
+ * file.
  */
 void service_stop_unit(const char *unit);
-/* Start a unit if that is possible, without enabling it; the second does not wait. */
+/* Both try to start a unit without enabling it. The second does not wait. */
 void service_start_unit(const char *unit);
 void service_queue_unit(const char *unit);
-/* Reloads it if it is active, and does not wait. */
+/* Reloads the unit if it is active, and does not wait. */
 void service_queue_reload(const char *unit);
 
 /*
- * The names of this package's units that have failed, each before a blank. Allocated.
+ * Returns the names of this package's failed units, each followed by a space. The
+ * caller frees the string.
  */
 char *service_list_failed(void);
 void service_forget_failure(const char *unit);
