@@ -163,7 +163,7 @@ commit(struct agent *agent, const json_t *request, json_t *reply)
 	(void)request;
 	(void)reply;
 	change_free(&agent->change);
-	/* It may have seen other nodes before their turn. */
+	/* The last inspection may have seen other nodes before they were changed. */
 	inspection_report_discard(agent->machine->root);
 	return 0;
 }
@@ -180,7 +180,7 @@ enum phase { GREETED, LOCKED, CHECKED, APPLIED };
 
 static const struct step {
 	const char *name;
-	enum phase phase; /* the only one in which it is possible */
+	enum phase phase; /* the only phase in which the step is allowed */
 	int (*run)(struct agent *agent, const json_t *request, json_t *reply);
 } steps[] = {
     {"lock", GREETED, acquire_lock},
@@ -215,7 +215,7 @@ run_step(struct agent *agent, const json_t *request, json_t *reply)
 	return EX_PROTOCOL;
 }
 
-/* What was written to one of the files in memory since the last call. */
+/* Returns what was written to the stream's in-memory file since the last call. */
 static json_t *
 collect_output(FILE *stream)
 {
@@ -231,7 +231,7 @@ collect_output(FILE *stream)
 	return channel_encode(&shown);
 }
 
-/* False if no more requests will come. */
+/* Returns false if no more requests will come. */
 static bool
 serve_request(struct agent *agent)
 {
@@ -248,7 +248,7 @@ serve_request(struct agent *agent)
 	return channel_send(&agent->channel, reply) == 0;
 }
 
-/* Nobody else is left to tell. */
+/* Undoes the change after the connection is lost, so it can report only to syslog. */
 static int
 undo_alone(struct agent *agent)
 {
@@ -283,7 +283,10 @@ redirect(struct agent *agent)
 	return 0;
 }
 
-/* By the addresses the command knows whom ssh has reached, before it sends a secret. */
+/*
+ * The addresses let the command verify which host ssh has reached before it sends a
+ * secret.
+ */
 static json_t *
 make_identity(void)
 {
@@ -318,7 +321,7 @@ agent_run(const struct machine *machine)
 		log_warnx("this hook is for \"cmonha-ui apply --cluster\" only");
 		return EX_PROTOCOL;
 	}
-	/* What has begun is finished, whatever happens to the connection. */
+	/* A running step is finished, whatever happens to the connection. */
 	signal(SIGHUP, SIG_IGN);
 	signal(SIGINT, SIG_IGN);
 	signal(SIGPIPE, SIG_IGN);

@@ -1,19 +1,20 @@
 /*
- * What `apply --cluster` runs on every node, as root, for the whole of its run. It
- * greets with {protocol, version, addresses, may_not_execute}, and then answers each
- * request on its standard input with {status, output, messages, …}: an exit status, and
- * what the step has printed to standard output and error. A request names its `step`:
+ * `apply --cluster` runs this agent on every node, as root, for the whole of its run.
+ * The agent greets with {protocol, version, addresses, may_not_execute}, and then
+ * answers each request on its standard input with {status, output, messages, …}: an
+ * exit status, and what the step has printed to standard output and error. A request
+ * names its `step`:
  *
  *	lock    {operator}      nobody else may run the command from now on
  *	export                  replies with this node's `files`, see bundle.h, and with
  *	                        its `lineage` including them, see deploy/lineage.h
- *	sent    {lineage}       of a host that sends the files and does not apply them
+ *	sent    {lineage}       stores the lineage on a host that only sends the files
  *	check   {node, files, lineage, force, dry_run}
  *	                        changes nothing; replies as in dry_run.h, and with the
  *	                        `conflicts` of conflict.h
- *	apply                   those files; after a failure, replies if it is `undone`
+ *	apply                   applies those files; after a failure, replies `undone`
  *	undo, commit
- *	visit   {vip}           after the commit; replies as in visit.h
+ *	visit   {vip}           follows the commit; replies as in visit.h
  *
  * A request for sudo's password may precede the greeting; see sudo.h. It names no
  * protocol, so a command before 0.9.0 advises installing the same version everywhere.
@@ -26,11 +27,11 @@
 
 #include "deploy/machine.h"
 
-/* Always the same words, so that sudoers and authorized_keys can name them. */
+/* The command line is fixed, so that sudoers and authorized_keys can name it. */
 #define AGENT_PROGRAM "/usr/sbin/cmonha-ui"
 #define AGENT_HOOK    "cluster-agent"
 
-/* The hook. Returns an exit status. */
+/* Runs the hook, and returns an exit status. */
 int agent_run(const struct machine *machine);
 
 #endif

@@ -8,7 +8,7 @@
 #include "host/certificate_paths.h"
 #include "host/certificate_received.h"
 
-/* The member of a packed bundle that is no path. */
+/* This is the only member of a packed bundle whose name is not a path. */
 #define VALIDATED "certificate"
 
 static void
@@ -21,7 +21,7 @@ add(struct bundle *bundle, enum bundle_kind kind, const char *path)
 	    (struct bundle_file){.path = copy_string(path), .kind = kind};
 }
 
-/* All but the certificate, which may be in one file or in two. */
+/* Adds all files except the certificate, which may be in one file or in two. */
 static void
 add_fixed(struct bundle *bundle, const struct cluster *cluster)
 {
@@ -87,7 +87,7 @@ bundle_collect(
 	return bundle_read(&names, machine, bundle);
 }
 
-/* Those who could read or edit the file still can. */
+/* Returns `next` with rights that let the same users read or edit the file. */
 static struct plan_file
 with_rights_of(const struct plan_file *present, const struct plan_file *next)
 {
@@ -143,7 +143,10 @@ limit_mode(const struct bundle_file *file, mode_t mode)
 {
 	if (file->kind == BUNDLE_PASSWORDS || pem_has_key(&file->file.content))
 		return 0600;
-	/* Its group is not copied, so what was only for that group is only for root. */
+	/*
+	 * The group is not copied, so a file that was restricted to its group is
+	 * restricted to root.
+	 */
 	return mode & S_IROTH ? 0644 : 0600;
 }
 
@@ -195,7 +198,7 @@ add_sent_certificate(
 
 /*
  * The files from `first` on are the certificate's. If one would land elsewhere, by a
- * link for example, all give way to the validated copy.
+ * link for example, all are replaced by the validated copy.
  */
 static int
 place_certificate(struct bundle *bundle, size_t first, const struct machine *machine,
@@ -206,7 +209,7 @@ place_certificate(struct bundle *bundle, size_t first, const struct machine *mac
 	AUTO(text) why = {0};
 	bool has_files = bundle->count > first;
 
-	/* This host may allow less than the sender, by its security level. */
+	/* This host's security level may allow less than the sender's. */
 	if (pem_bundle_add(&parts, cluster->certificate, &bundle->certificate, &why) <
 		0 ||
 	    !pem_bundle_leaf(&parts) ||

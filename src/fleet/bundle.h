@@ -15,7 +15,7 @@
 #include "plan/plan.h"
 #include "deploy/machine.h"
 
-/* From the passwords on, their content is never shown. */
+/* The content of BUNDLE_PASSWORDS and of the later kinds is never shown. */
 enum bundle_kind {
 	BUNDLE_CLUSTER,
 	BUNDLE_TEMPLATE,
@@ -30,51 +30,58 @@ struct bundle_file {
 	struct plan_file file; /* content, mode and owner; `wanted`: it exists */
 };
 
-/* The first is the cluster file. A zeroed one is empty. */
+/* The first file is the cluster file. A zeroed bundle is empty. */
 struct bundle {
 	struct bundle_file at[PLAN_FILES_MAX + 8];
 	size_t count;
-	struct text certificate; /* as HAProxy reads it; empty: there is none */
+	struct text certificate; /* the PEM text for HAProxy; empty if there is none */
 };
 
 /*
- * Reads the files of that cluster from the machine. 0, or -1 after a message, also if
- * the certificate is not valid. Free the bundle in both cases.
+ * Reads the files of that cluster from the machine. Returns 0, or -1 after logging an
+ * error, also if the certificate is not valid. Free the bundle in both cases.
  */
 int bundle_collect(const struct cluster *cluster, const struct machine *machine,
     struct bundle *bundle);
 void bundle_free(struct bundle *bundle);
 
-/* `copy` gets the same files as the machine has them. 0, or -1 after a message. */
+/*
+ * Reads the machine's versions of the bundle's files into `copy`. Returns 0, or -1
+ * after logging an error.
+ */
 int bundle_read(
     const struct bundle *bundle, const struct machine *machine, struct bundle *copy);
 
 /*
- * A file that exists keeps its owner and group, and its mode unless that would show a
- * secret to everybody. Writes all that it can. 0, or -1 after a message.
+ * Writes as many of the files as it can. An existing file keeps its owner and group,
+ * and its mode unless that would show a secret to everybody. Returns 0, or -1 after
+ * logging an error.
  */
 int bundle_write(const struct bundle *bundle, const struct machine *machine);
 
-/* Makes new passwords if the cluster needs some and there are none; true if it did. */
+/*
+ * Makes new passwords if the cluster needs some and there are none. Returns true if it
+ * did.
+ */
 bool bundle_make_passwords(struct bundle *bundle);
 
 /* The mode goes with each file, but is 0600 for one that has a password or a key. */
 json_t *bundle_pack(const struct bundle *bundle);
 /*
- * Unpacks the bundle for that machine. Returns 0, or -1 after a message. Free the
- * bundle in both cases.
+ * Unpacks the bundle for that machine. Returns 0, or -1 after logging an error. Free
+ * the bundle in both cases.
  */
 int bundle_unpack(
     const json_t *packed, const struct machine *machine, struct bundle *bundle);
 
 /*
- * Adds the file that makes the machine use `pem` as the certificate of that cluster; or
- * with NULL, its own files.
+ * Adds the file that makes the machine use `pem` as the certificate of that cluster. If
+ * `pem` is NULL, the machine uses its own files.
  */
 void bundle_add_received(struct bundle *bundle, const struct machine *machine,
     const struct cluster *cluster, const struct text *pem);
 
-/* Adds its files to a lineage of deploy/lineage.h. */
+/* Adds the bundle's files to a lineage of deploy/lineage.h. */
 void bundle_add_to_lineage(const struct bundle *bundle, json_t *lineage);
 
 bool bundle_file_equal(const struct plan_file *a, const struct plan_file *b);
@@ -85,8 +92,8 @@ bool bundle_file_equal(const struct plan_file *a, const struct plan_file *b);
 const char *bundle_file_name(const struct bundle_file *file);
 
 /*
- * Reads the copy that the last apply has made of the file. False if there is no such
- * record, as of secrets, or on a node that was never applied.
+ * Reads the copy that the last apply has made of the file. Returns false if there is no
+ * such record, as for secrets, or on a node that was never applied.
  */
 bool bundle_file_read_applied(const struct bundle_file *file,
     const struct machine *machine, struct plan_file *applied);

@@ -20,7 +20,7 @@ is_visible(const struct dirent *entry)
 	return *entry->d_name != '.';
 }
 
-/* The names begin with the time. */
+/* The directories' names begin with the time, so the oldest sort first. */
 static void
 prune_replaced(void)
 {
@@ -50,7 +50,10 @@ make_directory(struct change *change)
 		   : 0;
 }
 
-/* Whether somebody is likely to miss the file, so that its copy is worth a line. */
+/*
+ * Returns why somebody is likely to miss the replaced file, or NULL if its copy is not
+ * worth a message.
+ */
 static const char *
 describe_loss(const struct machine *machine, const struct bundle_file *present,
     const struct bundle_file *next)
@@ -231,13 +234,19 @@ change_undo(struct change *change)
 	if (!change->is_made)
 		return 0;
 	change->is_made = false;
-	/* First, because HAProxy reads an own error page where it is edited. */
+	/*
+	 * The files are restored first, because HAProxy reads a custom error page from
+	 * where the administrator edits it.
+	 */
 	result = bundle_write(&change->before, &machine);
 	if (result == 0 && change->kept)
 		file_remove_tree(change->kept);
 	if (change->has_switched)
 		result |= switch_back(change, &machine);
-	/* This finds what the peers need by now, and starts the helpers for it. */
+	/*
+	 * This apply finds what the peers currently need, and starts the helpers for
+	 * that.
+	 */
 	if (result == 0 && change->has_switched && change->was_applied &&
 	    apply_run(&(struct apply_request){
 		.source = APPLY_APPLIED, .scope = SCOPE_RUNNING}) != 0)

@@ -1,7 +1,7 @@
 /*
- * What `apply --cluster` and its agents say to each other: JSON objects, one on a line,
- * each after a mark by which it is told from whatever a login script prints. The caller
- * ignores SIGPIPE. Nothing here prints a message.
+ * `apply --cluster` and its agents exchange JSON objects, one per line. Each follows a
+ * mark that distinguishes it from whatever a login script prints. The caller ignores
+ * SIGPIPE. Nothing here prints a message.
  */
 #ifndef CMONHA_FLEET_CHANNEL_H
 #define CMONHA_FLEET_CHANNEL_H
@@ -11,10 +11,15 @@
 #include "base/clock.h"
 #include "base/text.h"
 
-/* Changes when an agent of one version cannot serve the command of another. */
+/*
+ * This number changes when an agent of one version cannot serve the command of another.
+ */
 #define CHANNEL_PROTOCOL 2
 #define CHANNEL_MARK     "cmonha-ui:"
-/* Bytes of a line. It has all files, each of up to FILE_LIMIT, in base64. */
+/*
+ * A line may have this many bytes. It holds all files, each of up to FILE_LIMIT, in
+ * base64.
+ */
 #define CHANNEL_LIMIT (32 * 1024 * 1024)
 
 /*
@@ -35,18 +40,22 @@ struct channel {
 struct channel channel_open(int in, int out);
 void channel_free(struct channel *channel);
 
-/* 0, or -1 with errno. */
+/* Returns 0, or -1 with errno set. */
 int channel_send(struct channel *channel, const json_t *message);
 void channel_pulse(struct channel *channel);
 
 /*
- * The next message, for json_decref(). NULL with errno ETIMEDOUT at the deadline, after
- * which the call may be repeated; EAGAIN after a line that is no message; EPIPE at the
- * end of the input; EMSGSIZE or EBADMSG if the other side is not to be understood.
+ * Returns the next message for json_decref(), or NULL with errno set: ETIMEDOUT at the
+ * deadline, after which the call may be repeated; EAGAIN after a line that is not a
+ * message; EPIPE at the end of the input; EMSGSIZE or EBADMSG if the line is too long
+ * or malformed.
  */
 json_t *channel_receive(struct channel *channel, clock_ms_t deadline);
 
-/* Any bytes as a JSON string, and back. Decoding appends; false if it is not such. */
+/*
+ * These convert any bytes to a JSON string in base64, and back. Decoding appends to
+ * `bytes`, and returns false if the string is invalid.
+ */
 json_t *channel_encode(const struct text *bytes);
 bool channel_decode(const json_t *string, struct text *bytes);
 

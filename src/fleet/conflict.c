@@ -57,8 +57,9 @@ add_certificate(struct text *text, const char *whose, const X509 *leaf)
 }
 
 /*
- * Each node may renew by itself, so one that the sender has never had is later only if
- * its dates say so, or if it has replaced the very one that is sent.
+ * Each node may renew its certificate by itself. So a certificate that the sender has
+ * never had is later only if its dates say so, or if it has replaced the one that is
+ * sent.
  */
 static X509 *
 find_later_served(const struct sides *sides, const struct text *pem, const X509 *sent)
@@ -77,7 +78,10 @@ find_later_served(const struct sides *sides, const struct text *pem, const X509 
 		   : NULL;
 }
 
-/* One that HAProxy has yet to load, or that a node without HAProxy has. */
+/*
+ * Returns a later certificate that HAProxy has yet to load, or that a node without
+ * HAProxy has. Returns NULL if there is none.
+ */
 static X509 *
 find_renewal(const struct sides *sides, const X509 *sent)
 {

@@ -60,7 +60,10 @@ stage(const struct bundle *bundle)
 	return bundle_write(bundle, &(struct machine){.root = STAGED});
 }
 
-/* For the preflight, whatever this node's own files are; and for HAProxy. */
+/*
+ * Stages the certificate for HAProxy, and for the preflight, which uses it regardless
+ * of this node's own files.
+ */
 static int
 stage_certificate(const struct bundle *bundle, const struct cluster *cluster)
 {
@@ -75,7 +78,7 @@ stage_certificate(const struct bundle *bundle, const struct cluster *cluster)
 	return file_replace(STAGED_PEM, &bundle->certificate, 0600);
 }
 
-/* The path if the bundle has such a file, and else one that no text begins with. */
+/* Returns the path if the bundle has that file, or else "", which never matches. */
 static const char *
 if_staged(const struct bundle *bundle, const char *path)
 {
@@ -92,7 +95,7 @@ validate(const struct context *context, const struct bundle *bundle)
 	const struct cluster *cluster = &context->cluster;
 	const struct renaming paths[] = {
 	    {SERVED_CERTIFICATE, STAGED_PEM},
-	    /* An own template may name them. */
+	    /* A custom template may name the certificate and the key. */
 	    {if_staged(bundle, cluster->certificate),
 		BELOW(STAGED, cluster->certificate)},
 	    {if_staged(bundle, cluster->key), BELOW(STAGED, cluster->key)},
@@ -123,7 +126,10 @@ is_active(const struct context *context)
 	return false;
 }
 
-/* Against what is in force, because on the sending node the edited file is the same. */
+/*
+ * Compares the file with the version in force, because on the sending node the edited
+ * file equals the one that is sent.
+ */
 static void
 describe_file(const struct machine *machine, const struct bundle_file *next,
     const struct plan_file *present, struct text *text)
@@ -132,8 +138,10 @@ describe_file(const struct machine *machine, const struct bundle_file *next,
 	const struct plan_file *before =
 	    bundle_file_read_applied(next, machine, &applied) ? &applied : present;
 
-	/* A whole cluster file for each new node would push the warnings off the
-	 * screen. */
+	/*
+	 * A whole cluster file for each new node would push the warnings off the
+	 * screen.
+	 */
 	if (next->kind >= BUNDLE_PASSWORDS ||
 	    (next->kind == BUNDLE_CLUSTER && !before->wanted && !present->wanted)) {
 		if (!bundle_file_equal(present, &next->file))

@@ -1,6 +1,6 @@
 /*
- * Whether an apply of other files would succeed on this node, found out without
- * installing them: they are written to a directory below /run that only root can enter,
+ * Finds out whether an apply of other files would succeed on this node, without
+ * installing them. They are written to a directory below /run that only root can enter,
  * and the plan, the preflight and the validators read them there.
  */
 #ifndef CMONHA_FLEET_DRY_RUN_H
@@ -11,12 +11,12 @@
 #include "fleet/bundle.h"
 
 /*
- * Returns an exit status; unless that is 0, after messages. The caller holds the
+ * Returns an exit status, and logs errors unless it is 0. The caller holds the
  * cluster's lock. `report` gets these members:
  *
  *	is_active    this node has a virtual IP now
  *	copied       the names of the files that would be written
- *	differences  for people, encoded by channel_encode(); empty if there are none
+ *	differences  readable text, encoded by channel_encode(); empty if there are none
  *	firewalls    the commands for the rules that they lack, see host/firewall.h
  *	by_sudo      the operator needs sudo for those commands
  *
@@ -25,7 +25,8 @@
 int dry_run_try(const struct bundle *bundle, const struct apply_request *request,
     bool is_preview, json_t *report);
 
-/* Appends the messages with the paths that the files would have, not the staged ones.
+/*
+ * Appends the messages with the paths that the files would have, not the staged ones.
  */
 void dry_run_hide_directory(const struct text *messages, struct text *shown);
 

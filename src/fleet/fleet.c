@@ -16,7 +16,7 @@
 #include "plan/applied.h"
 
 #define SHORT_STEP_MS 30000
-/* Well above the time limits within an apply and its rollback together. */
+/* This is well above the time limits within an apply and its rollback together. */
 #define LONG_STEP_MS 300000
 #define QUERY_MS     2000
 #define AGREE_MS     20000
@@ -25,33 +25,32 @@
 enum standing {
 	UNCHANGED,
 	SKIPPED,
-	APPLIED,  /* and not yet committed */
-	RESTORED, /* to what it was before */
-	DAMAGED,  /* it could not be */
-	LOST,     /* the connection, while it had the change or was making it */
+	APPLIED,  /* the change is applied but not yet committed */
+	RESTORED, /* the node is back in its previous state */
+	DAMAGED,  /* the node could not be restored */
+	LOST,     /* the connection was lost during or after the node's apply */
 };
 
 struct target {
 	const struct node *node;
-	struct session *session; /* NULL if it is skipped */
+	struct session *session; /* NULL if the node is skipped */
 	enum standing standing;
-	json_t *checked; /* its reply to that step */
+	json_t *checked; /* the node's reply to the step "check" */
 	json_t *told;    /* its messages so far, as the names of an object */
 };
 
 struct fleet {
 	const struct fleet_request *request;
 	struct context *context;
-	struct problems
-	    warnings; /* of the cluster file, which every node would repeat */
+	struct problems warnings; /* the file's warnings, which all nodes repeat */
 	struct sessions sessions;
 	struct session *local;
-	json_t *lineage;             /* of this host, with the files that it sends */
+	json_t *lineage; /* this host's lineage, with the files that it sends */
 	struct target at[NODES_MAX]; /* in the order of the cluster file */
 	size_t count;
-	struct target *order[NODES_MAX]; /* in which they are applied */
+	struct target *order[NODES_MAX]; /* the order of the applies */
 	size_t order_count;
-	struct text urls;       /* as the last node has printed them */
+	struct text urls;       /* the URLs that the last node has printed */
 	struct text firewalled; /* the nodes whose firewalls lack rules */
 };
 
@@ -64,7 +63,10 @@ note_interruption(int signal_number)
 	is_interrupted = 1;
 }
 
-/* The step that has begun is finished, and the nodes are then restored in order. */
+/*
+ * After a signal the running step is finished, and the nodes are then restored in
+ * order.
+ */
 static void
 catch_signals(void)
 {
@@ -75,7 +77,7 @@ catch_signals(void)
 	FOR_EACH_OF (number, ending) {
 		struct sigaction before;
 
-		/* nohup(1) has its way. */
+		/* A signal that is ignored, as under nohup(1), stays ignored. */
 		if (sigaction(*number, NULL, &before) == 0 &&
 		    before.sa_handler != SIG_IGN)
 			sigaction(*number, &action, NULL);
@@ -132,7 +134,7 @@ print_messages(
 	}
 }
 
-/* An exit status, after the node's messages or one about the connection. */
+/* Prints the node's messages or the connection's fault, and returns an exit status. */
 static int
 report_reply(const struct fleet *fleet, const struct session *session,
     const json_t *reply, json_t *told)
@@ -236,7 +238,7 @@ connect_all(struct fleet *fleet)
 		target->session =
 		    session_open(&fleet->sessions, node->name, is_local ? NULL : node);
 		fleet->local = is_local ? target->session : fleet->local;
-		/* No error: the nodes may be given new names on purpose. */
+		/* This is not an error, because the nodes may be renamed on purpose. */
 		if (target->session->pid && target->session->is_misled)
 			fprintf(stderr,
 			    "%s: warning: \"ssh %s\" reaches another host than %s, which is "
@@ -437,7 +439,10 @@ apply_one(struct fleet *fleet, struct target *target)
 	return status ? status : check_interruption();
 }
 
-/* Whether each virtual IP of the file that is in force here is on exactly one node. */
+/*
+ * Returns whether each virtual IP of the file that is in force here is on exactly one
+ * node.
+ */
 static bool
 works_now(void)
 {
@@ -455,7 +460,7 @@ works_now(void)
 	return agreement_judge(&applied->cluster, answers, nobody, &ignored);
 }
 
-/* A new holder waits for the advertisements that it may lose. */
+/* The deadline includes the time that a new holder waits for lost advertisements. */
 static bool
 await_agreement(struct fleet *fleet, struct text *text)
 {
@@ -480,7 +485,7 @@ await_agreement(struct fleet *fleet, struct text *text)
 	}
 }
 
-/* The last step on a node that has the change. True if it has succeeded. */
+/* Commits or undoes the change on a node that has it. Returns true on success. */
 static bool
 conclude_one(struct fleet *fleet, struct target *target, bool commits)
 {
@@ -495,7 +500,7 @@ conclude_one(struct fleet *fleet, struct target *target, bool commits)
 	return status == 0;
 }
 
-/* Its /status may still answer. */
+/* A node whose connection is lost may still respond at /status. */
 static void
 print_lost(struct fleet *fleet, const struct target *target)
 {
@@ -536,7 +541,7 @@ print_standings(struct fleet *fleet)
 	return is_clean;
 }
 
-/* The active node is last here too. */
+/* As in the apply, the active node is changed last. */
 static int
 undo_all(struct fleet *fleet, int status)
 {
@@ -565,8 +570,8 @@ commit_all(struct fleet *fleet)
 }
 
 /*
- * A page that does not come undoes nothing: a stopped controller is not the fault of
- * the change, and a network may admit users where it does not admit the nodes.
+ * A failed page request undoes nothing: a stopped controller is not the fault of the
+ * change, and a network may admit users where it does not admit the nodes.
  */
 static void
 verify_and_report(struct fleet *fleet, const struct text *holders)
@@ -595,7 +600,10 @@ verify_and_report(struct fleet *fleet, const struct text *holders)
 	}
 }
 
-/* Or the next run would find on the nodes what this host has never applied. */
+/*
+ * Stores the lineage on a host that only sends the files. Otherwise the next run would
+ * find files on the nodes that this host has never applied.
+ */
 static void
 note_sent(struct fleet *fleet)
 {
@@ -665,7 +673,10 @@ fleet_apply(const struct fleet_request *request)
 	if (status)
 		return status;
 	catch_signals();
-	/* For ssh, and for what the operator's configuration has it run. */
+	/*
+	 * Restore PATH for ssh, and for the programs that the operator's configuration
+	 * makes it run.
+	 */
 	process_restore_path();
 	status = connect_all(&fleet);
 	sessions_forget_password(&fleet.sessions);

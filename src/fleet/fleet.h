@@ -14,10 +14,14 @@ struct fleet_request {
 	size_t skipped_count;
 	bool dry_run;
 	bool skips_preflight;
-	bool overwrites; /* what other nodes have applied and this host has never had */
+	/*
+	 * Files that other nodes have applied and this host has never had are
+	 * overwritten.
+	 */
+	bool overwrites;
 };
 
-/* Returns an exit status; unless that is 0, after a message. */
+/* Returns an exit status, and logs an error unless it is 0. */
 int fleet_apply(const struct fleet_request *request);
 
 #endif

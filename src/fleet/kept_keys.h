@@ -5,7 +5,7 @@
 #include "deploy/machine.h"
 
 /*
- * Deletes what a killed dry run has left, and names the others: they are the
+ * Deletes the keys that a killed dry run has left, and reports the others: they are the
  * administrator's, and may be the only copy.
  */
 void kept_keys_settle(const struct machine *machine);

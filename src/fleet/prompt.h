@@ -15,12 +15,12 @@ struct prompt {
 	struct termios before;
 };
 
-/* False if this process has no terminal, or runs in its background. */
+/* Returns false if this process has no terminal, or runs in the background. */
 bool prompt_open(struct prompt *prompt, const char *question);
 
 /*
- * Fills the empty `answer` with the line, without its end. False if the deadline comes
- * first, after which the call may be repeated.
+ * Fills the empty `answer` with the line, without its newline. Returns false if the
+ * deadline comes first, after which the call may be repeated.
  */
 bool prompt_read(const struct prompt *prompt, clock_ms_t deadline, struct text *answer);
 

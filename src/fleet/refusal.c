@@ -7,7 +7,7 @@
 #include "fleet/sudo.h"
 
 #define QUOTED_LINES  3
-#define QUOTED_LENGTH 300 /* of each */
+#define QUOTED_LENGTH 300 /* the limit for each line */
 
 /* Exit statuses of ssh(1) and of a shell. */
 #define SSH_FAILED 255
@@ -26,10 +26,17 @@
 	"if its sshd runs at another address or port, set HostName or Port for the "   \
 	"node's name in ~/.ssh/config"
 
-/* The first that fits counts. In `advice`, HOST stands for what ssh was told. */
+/*
+ * The first matching row is used. In `advice`, HOST stands for the host that was passed
+ * to ssh.
+ */
 static const struct cause {
 	int status;
-	const char *words; /* in what is quoted of standard error, so not in a banner */
+	/*
+	 * These words are searched for only in the quoted end of standard error, so a
+	 * banner does not match.
+	 */
+	const char *words;
 	const char *what, *advice;
 	bool is_of_login; /* another user's ssh may fare better */
 } causes[] = {
@@ -134,7 +141,9 @@ refusal_explain(const struct refusal *refusal)
 
 	refusal_quote(refusal->errors, &quote);
 	cause = find_cause(refusal->status, text_string(&quote));
-	/* A forced command or a shell that turns people away prints there. */
+	/*
+	 * A forced command, or a shell that refuses logins, prints to standard output.
+	 */
 	if (!cause->advice)
 		refusal_quote(refusal->output, &quote);
 	text_addf(&line, "%s",

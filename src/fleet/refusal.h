@@ -1,6 +1,6 @@
 /*
- * Why an agent has not greeted, for people: what ssh, sudo or the remote shell has
- * said, and advice only where the cause is recognized. Pure.
+ * Explains why an agent has sent no greeting. It quotes ssh, sudo or the remote shell,
+ * and gives advice only if the cause is recognized. The module is pure.
  */
 #ifndef CMONHA_FLEET_REFUSAL_H
 #define CMONHA_FLEET_REFUSAL_H
@@ -9,13 +9,13 @@
 
 struct refusal {
 	const struct ssh_route *route; /* NULL: the agent of this host */
-	int status;                    /* of the child; -1: not known */
+	int status;                    /* the child's exit status; -1 if unknown */
 	bool has_timed_out;
-	bool is_under_sudo; /* so it was root's ssh, and not the operator's */
+	bool is_under_sudo; /* ssh ran as root, and not as the operator */
 	const struct text *errors, *output; /* what the child has printed */
 };
 
-/* One printable line, which the caller frees. */
+/* Returns one printable line, which the caller frees. */
 char *refusal_explain(const struct refusal *refusal);
 
 /* Appends the last few lines, where the reason is, as one printable line. */

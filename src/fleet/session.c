@@ -13,11 +13,11 @@
 
 /* A person may be asked for a passphrase, or about a host key. */
 #define LOGIN_MS   120000
-#define TYPING_MS  200 /* between two looks for Ctrl-C */
+#define TYPING_MS  200 /* the interval between checks for Ctrl-C */
 #define CLOSE_MS   3000
 #define SAID_LIMIT (16 * 1024)
 
-/* The end of it has the reason; a banner comes first. */
+/* Keeps the end of standard error, which has the reason; a banner comes first. */
 static void
 read_errors(struct session *session)
 {
@@ -112,7 +112,7 @@ has_address(const json_t *greeting, const struct node *node)
 	return false;
 }
 
-/* NULL if the agent can be worked with; or the fault, which the caller frees. */
+/* Returns NULL if the agent is usable, or else the fault, which the caller frees. */
 static char *
 judge_greeting(
     const json_t *greeting, const struct node *node, const struct ssh_route *route)
@@ -146,7 +146,7 @@ explain_silence(struct session *session, const struct ssh_route *route, int erro
 
 	if (error == EINTR)
 		return copy_string("the login was interrupted");
-	/* The last line may lack its end. */
+	/* The last line may lack its newline. */
 	text_add(&channel->other, &channel->received);
 	return refusal_explain(&(struct refusal){.route = route,
 	    .status = status,
@@ -156,7 +156,7 @@ explain_silence(struct session *session, const struct ssh_route *route, int erro
 	    .output = &channel->other});
 }
 
-/* False if there is no terminal to ask at. The password may stay empty all the same. */
+/* Returns false if there is no terminal. Even otherwise the password may stay empty. */
 static bool
 ask_operator(struct sessions *sessions, const char *account, const char *name)
 {
@@ -175,7 +175,10 @@ ask_operator(struct sessions *sessions, const char *account, const char *name)
 	return true;
 }
 
-/* Answers sudo's prompt, once in a session. False if there is no password to send. */
+/*
+ * Answers sudo's prompt, once in a session. Returns false if there is no password to
+ * send.
+ */
 static bool
 send_password(struct sessions *sessions, struct session *session, const char *account)
 {
@@ -220,7 +223,10 @@ await_greeting(struct sessions *sessions, struct session *session,
 	}
 }
 
-/* By that route, or without one on this host. Returns as judge_greeting(). */
+/*
+ * Starts the agent over the route, or on this host if `route` is NULL. Returns as
+ * judge_greeting() does.
+ */
 static char *
 log_in(struct sessions *sessions, struct session *session, const struct node *node,
     const struct ssh_route *route)

@@ -6,8 +6,8 @@
 #include "fleet/agent.h"
 
 /*
- * The configuration may run programs. Two of these and a lookup stay below
- * CHANNEL_SILENCE_MS.
+ * ssh's configuration may run programs. Two reads of the settings and one lookup
+ * together stay below CHANNEL_SILENCE_MS.
  */
 #define SETTINGS_MS 8000
 #define LOOKUP_MS   3000
@@ -69,7 +69,10 @@ ssh_routes_find(const struct node *node, struct ssh_routes *routes)
 	FOR_EACH_WORD (word, found, " \t\n")
 		is_address |= streq(word, address);
 	routes->count = 0;
-	/* Without settings it is a wrapper, or slow, and may know the name. */
+	/*
+	 * An ssh that printed no settings is a wrapper or is slow, and may still know
+	 * the name.
+	 */
 	if (is_address || is_relayed || *found || strcasecmp(host, node->name) != 0)
 		add_route(routes, node->name, settings);
 	if (!is_address) {

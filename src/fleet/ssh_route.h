@@ -1,6 +1,6 @@
 /*
- * How ssh is run for a node. It is the operator's ssh with the operator's
- * configuration, except that an unknown host key is never accepted without a question.
+ * Runs ssh for a node. It is the operator's ssh with the operator's configuration,
+ * except that an unknown host key is never accepted without a question.
  */
 #ifndef CMONHA_FLEET_SSH_ROUTE_H
 #define CMONHA_FLEET_SSH_ROUTE_H
@@ -9,11 +9,11 @@
 #include "cluster/cluster.h"
 
 struct ssh_route {
-	char host[NAME_LENGTH + ADDRESS_TEXT_MAX]; /* as ssh is told */
-	/* What the configuration says for that host. */
-	bool is_chosen; /* it has a HostName, so its failure is the one to report */
-	bool is_strict; /* not even a question is asked */
-	bool has_time_limit; /* for the connection */
+	char host[NAME_LENGTH + ADDRESS_TEXT_MAX]; /* the host argument of ssh */
+	/* These members reflect ssh's configuration for the host. */
+	bool is_chosen;      /* HostName is set, so this route's failure is reported */
+	bool is_strict;      /* an unknown host key is refused without a prompt */
+	bool has_time_limit; /* ConnectTimeout is set */
 	bool forgets_keys;   /* its file of known hosts is /dev/null */
 };
 
@@ -29,10 +29,13 @@ struct ssh_routes {
  */
 void ssh_routes_find(const struct node *node, struct ssh_routes *routes);
 
-/* Whether ssh would use the keys of root, although the operator is another user. */
+/*
+ * Returns whether ssh would use the keys of root, although the operator is another
+ * user.
+ */
 bool ssh_route_is_under_sudo(void);
 
-/* Starts the agent there. Returns as process_connect(). */
+/* Starts the agent over the route. Returns as process_connect() does. */
 int ssh_route_connect(const struct ssh_route *route, struct process_peer *peer);
 
 #endif

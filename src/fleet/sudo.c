@@ -24,14 +24,17 @@
 
 struct sudo {
 	struct process_peer peer;
-	struct text said;    /* on standard error, since its last prompt */
-	struct text printed; /* on standard output, before the relay begins */
-	char *account;       /* that this prompt has named */
+	struct text said;    /* sudo's standard error since its last prompt */
+	struct text printed; /* sudo's standard output before the relay begins */
+	char *account;       /* the account that the last prompt has named */
 };
 
 enum outcome { AGENT_RUNS, PROMPTS, FAILS };
 
-/* After any other signal, PAM would record the open prompt as a failed login. */
+/*
+ * Ends sudo with SIGKILL. After any other signal, PAM would record the open prompt as a
+ * failed login.
+ */
 static void
 sudo_free(struct sudo *sudo)
 {
@@ -87,7 +90,7 @@ await_outcome(struct sudo *sudo)
 	return FAILS;
 }
 
-/* False at the end of the input, or if the output is closed. */
+/* Returns false at the end of the input, or if the output is closed. */
 static bool
 pass_on(int from, int to)
 {
@@ -123,7 +126,9 @@ relay(struct sudo *sudo)
 	return status < 0 ? EX_SOFTWARE : status;
 }
 
-/* False if the command has ended the connection instead of giving a password. */
+/*
+ * Returns false if the command has ended the connection instead of giving a password.
+ */
 static bool
 answer_prompt(const struct sudo *sudo, struct channel *channel, json_t *identity)
 {
@@ -145,7 +150,10 @@ answer_prompt(const struct sudo *sudo, struct channel *channel, json_t *identity
 	return stream_write(sudo->peer.socket, &password, clock_now() + END_MS) == 0;
 }
 
-/* Ends as sudo itself would, since refusal.c knows its words and its exit status. */
+/*
+ * Fails as sudo itself would, because refusal.c recognizes sudo's messages and exit
+ * status.
+ */
 static int
 fail(const char *words)
 {
