@@ -7,7 +7,7 @@
 #include "history/records.h"
 #include "history/event_words.h"
 
-/* An incident that is so close to the begin of an outage is its cause. */
+/* An incident that is this close to the start of an outage is its cause. */
 #define CAUSE_MS 5000
 
 const struct period periods[] = {{"hour", DAY_MS / 24}, {"day", DAY_MS},
@@ -110,7 +110,7 @@ availability_make(const struct review *review)
 	    list_overflowed_days(review));
 }
 
-/* Rounded down, so that only a time without any outage has 100 %. */
+/* Rounds down, so that only a period without any outage has 100 %. */
 void
 availability_add_percent(struct text *text, const json_t *availability)
 {
@@ -172,8 +172,10 @@ availability_add_gaps(struct text *text, const json_t *availability)
 		    json_string_value(day));
 }
 
-/* Returns whether an outage that an event of that time has caused could have gone
- * unseen. */
+/*
+ * Returns whether an outage that an event of that time has caused could have gone
+ * unseen.
+ */
 static bool
 is_unmeasured(const struct review *review, int64_t time)
 {

@@ -1,5 +1,6 @@
 /*
- * What users went through in a period, by a chronicle (chronicle.h). Pure.
+ * Computes from a chronicle (chronicle.h) how users were served in a period. The module
+ * is pure.
  */
 #ifndef CMONHA_HISTORY_AVAILABILITY_H
 #define CMONHA_HISTORY_AVAILABILITY_H
@@ -14,22 +15,24 @@ extern const struct period {
 	int64_t length;
 } periods[];
 
-/* A day, unless it is the name of another. */
+/* Returns the period of that name, or the day if there is none. */
 const struct period *period_find(const char *name);
 
 /* Times are milliseconds since the Epoch. */
 struct review {
 	const json_t *chronicle; /* NULL: nothing is recorded */
 	int64_t since, until;    /* `since` 0: from the oldest record on */
-	int64_t
-	    unknown_since; /* the chronicle is outdated from then on; 0: it is not */
-	const char *cause; /* explains an outage that lasts; may be NULL */
+	int64_t unknown_since;   /* when the chronicle became outdated, or 0 */
+	const char *cause;       /* explains an outage that lasts; may be NULL */
 };
 
-/* When the part of the period begins that has records; its end if there is none. */
+/*
+ * Returns when the recorded part of the period begins, or the period's end if nothing
+ * is recorded.
+ */
 int64_t review_known_since(const struct review *review);
 
-/* Returns when that part ends. */
+/* Returns when the recorded part of the period ends. */
 int64_t review_known_until(const struct review *review);
 
 /*
@@ -39,15 +42,23 @@ int64_t review_known_until(const struct review *review);
  */
 json_t *availability_make(const struct review *review);
 
-/* Appends "99.97 %" or "unknown"; and "2 outages, 26 s in all, the longest 20 s". */
+/*
+ * The first appends "99.97 %" or "unknown". The second appends a text such as "2
+ * outages, 26 s in all, the longest 20 s".
+ */
 void availability_add_percent(struct text *text, const json_t *availability);
 void availability_add_outages(struct text *text, const json_t *availability);
 
-/* Appends a sentence, with a newline, on gaps in the measurement and on each day that
- * has overflowed. */
+/*
+ * Appends a sentence, with a newline, on gaps in the measurement and on each day that
+ * has overflowed.
+ */
 void availability_add_gaps(struct text *text, const json_t *availability);
 
-/* A new array of the incidents of the period, with `ongoing`; the latest `most`. */
+/*
+ * Returns a new array of the period's latest `most` incidents, each with the member
+ * `ongoing`.
+ */
 json_t *availability_list_incidents(const struct review *review, size_t most);
 
 /* Appends the downtime of an incident: "6 s", "5 s (planned)", "none" or "unknown". */

@@ -7,16 +7,17 @@
 #include "history/lanes.h"
 #include "history/records.h"
 
-/* An outage's causes and effects are recorded up to so long before and after it. */
+/* An outage's causes and effects are recorded up to this long before and after it. */
 #define MARGIN_MS 3000
-/* Without an outage, events that are closer belong together. */
+/* Without an outage, events that are closer than this belong together. */
 #define GAP_MS 10000
 
 struct story {
 	struct incident incident;
-	int64_t until;             /* later events belong to the next */
-	bool is_told;              /* an apply without consequences is not */
-	const struct event *drain; /* that it is a part of */
+	int64_t until; /* later events belong to the next story */
+	/* The story is reported. An apply without consequences is not. */
+	bool is_told;
+	const struct event *drain; /* the drain that the story is a part of */
 };
 
 struct replay {
@@ -24,11 +25,12 @@ struct replay {
 	struct lanes lanes;
 	struct story *at;
 	size_t count;
-	size_t mended; /* the cluster has been whole after so many of them */
-	const struct event *drains[TIMELINE_NAMES_MAX]; /* the latest of each node */
+	/* The cluster has fully recovered from this many of the stories. */
+	size_t mended;
+	const struct event *drains[TIMELINE_NAMES_MAX]; /* each node's latest drain */
 };
 
-/* What an event finds. */
+/* The state of the cluster before an event. */
 struct before {
 	int leader, holder;
 	node_set away;
@@ -40,7 +42,10 @@ outage_begin(const struct event *outage)
 	return outage->time - outage->duration;
 }
 
-/* The story that an event of that time belongs to; NULL if it begins one. */
+/*
+ * Returns the story that an event at `time` belongs to, or NULL if the event begins a
+ * new one.
+ */
 static struct story *
 find_open(struct replay *replay, int64_t time)
 {
@@ -65,7 +70,10 @@ static void
 follow_outage(struct replay *replay, const struct event *outage)
 {
 	int64_t begin = outage_begin(outage);
-	/* A cause has its effect sooner than the next event of a story may come. */
+	/*
+	 * An outage must follow its cause more closely than the events of a story
+	 * follow each other.
+	 */
 	struct story *story = find_open(replay, begin + GAP_MS / 3);
 
 	if (!story || story->incident.outage)
@@ -75,7 +83,10 @@ follow_outage(struct replay *replay, const struct event *outage)
 	story->is_told = true;
 }
 
-/* What may be the cause of which other event; 0: an event that troubles nobody. */
+/*
+ * Returns the event's rank as a cause: it may have caused events of a lower rank. A
+ * harmless event has rank 0.
+ */
 static int
 rank(const struct event *event)
 {
@@ -97,7 +108,7 @@ is_apply(const struct event *event)
 	return event && event->kind >= EVENT_APPLY;
 }
 
-/* The node that the event is bad news of, or that has caused it; or NOBODY. */
+/* Returns the node that the event has harmed or that has caused it, or NOBODY. */
 static int
 find_subject(const struct event *event, const struct before *before)
 {
@@ -145,7 +156,7 @@ note_cause(struct replay *replay, struct story *story, const struct event *event
 	story->drain = replay->lanes.drained & NODE_BIT(subject) && !is_apply(event)
 			   ? replay->drains[subject]
 			   : NULL;
-	/* An apply that turns out not to be the cause is no part of it. */
+	/* An apply that turns out not to be the cause is not part of the incident. */
 	if (is_apply(incident->cause))
 		incident->began =
 		    incident->outage ? outage_begin(incident->outage) : event->time;
@@ -157,7 +168,7 @@ note_cause(struct replay *replay, struct story *story, const struct event *event
 	incident->is_planned = story->drain || is_apply(event);
 }
 
-/* Whether the event is a trouble of its own, though the story is open. */
+/* Returns whether the event begins a separate incident, although the story is open. */
 static bool
 is_another(const struct story *story, const struct event *event, int subject)
 {
@@ -234,7 +245,9 @@ follow_event(
 		story->until = event->time + GAP_MS;
 }
 
-/* The open story may yet lose a node, so its time is corrected until it ends. */
+/*
+ * The open story may yet lose a node, so its recovery time is corrected until it ends.
+ */
 static void
 note_wholeness(struct replay *replay, int64_t time, bool was_whole)
 {
@@ -278,7 +291,7 @@ replay_events(struct replay *replay, int64_t now)
 	const struct timeline *timeline = replay->timeline;
 	const struct event *outage = find_outage(timeline, timeline->at);
 	struct lanes *lanes = &replay->lanes;
-	int64_t served = 0; /* the end of the outage before */
+	int64_t served = 0; /* the end of the previous outage */
 
 	FOR_EACH_IN (event, timeline) {
 		struct before before;

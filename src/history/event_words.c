@@ -34,7 +34,7 @@ static const struct wording causes[] = {
     {"unreachable", "the virtual IP accepted no connections"},
 };
 
-/* `count` if there is no such row. */
+/* Returns the index of the named row, or `count` if there is none. */
 static size_t
 find_row(const struct wording *table, size_t count, const char *name)
 {

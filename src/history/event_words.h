@@ -1,4 +1,7 @@
-/* The kinds of, and the sentences for, the events of host/event_log.h. Pure. */
+/*
+ * The kinds of, and the sentences for, the events of host/event_log.h. The module is
+ * pure.
+ */
 #ifndef CMONHA_HISTORY_EVENT_WORDS_H
 #define CMONHA_HISTORY_EVENT_WORDS_H
 
@@ -23,8 +26,8 @@ enum event_kind {
 	EVENT_APPLY,
 	EVENT_ROLLBACK,
 	EVENT_APPLY_FAILED,
-	EVENT_OVERFLOW, /* records.h adds it */
-	EVENT_OTHER,    /* of a later version */
+	EVENT_OVERFLOW, /* added by the archive; see records.h */
+	EVENT_OTHER,    /* a kind from a later version */
 };
 
 enum outage_cause {
@@ -37,7 +40,7 @@ enum outage_cause {
 
 enum event_kind event_words_find_kind(const json_t *event);
 
-/* Between a set of causes and the member `causes`, a new array. */
+/* These convert the member `causes` to a set, and a set to a new array. */
 unsigned event_words_find_causes(const json_t *event);
 json_t *event_words_list_causes(unsigned set);
 
@@ -48,8 +51,9 @@ void event_words_add_causes(struct text *text, unsigned set);
 void event_words_add_duration(struct text *text, json_int_t milliseconds);
 
 /*
- * Adds a moment in words: `machine` (ISO 8601) and `people`, of that second since the
- * Epoch, in UTC; and `duration`, so many milliseconds.
+ * Adds a moment in words. The members `machine` (ISO 8601) and `people` show `second`,
+ * which counts from the Epoch, in UTC. `duration` shows `ago`, which is in
+ * milliseconds.
  */
 void event_words_set_time(json_t *object, time_t second, json_int_t ago);
 

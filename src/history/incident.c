@@ -3,7 +3,7 @@
 #include "base/clock.h"
 #include "base/member.h"
 
-/* Times that are closer are not told apart in a sentence. */
+/* A sentence does not distinguish times that are closer than this. */
 #define SOON_MS 10000
 
 static void
@@ -15,7 +15,8 @@ add_command(struct text *text, const struct event *command, const char *node)
 		event_words_add(text, source);
 		return;
 	}
-	/* The event's own sentence has the limit of the drain, which is not its length.
+	/*
+	 * The event's own sentence has the limit of the drain, which is not its length.
 	 */
 	text_addf(text, "%s was drained by %s", node, member_string(source, "author"));
 	if (member_text(source, "reason"))

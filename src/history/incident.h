@@ -1,4 +1,4 @@
-/* Events that belong together, and the words for them. Pure. */
+/* Events that belong together, and the words for them. The module is pure. */
 #ifndef CMONHA_HISTORY_INCIDENT_H
 #define CMONHA_HISTORY_INCIDENT_H
 
@@ -12,14 +12,14 @@ struct move {
 	int from, to;
 };
 
-/* It has one outage at most. Times are those of the events. */
+/* An incident has one outage at most. Times are those of the events. */
 struct incident {
 	int64_t began;
-	int64_t whole; /* when no node was away or drained any more; 0: not yet */
+	int64_t whole; /* when no node was down or drained any more; 0: not yet */
 	const struct event *outage;  /* NULL: users did not wait */
 	const struct event *cause;   /* NULL: the outage's own causes are all we know */
 	int subject;                 /* the node that the cause happened to */
-	bool was_leader, was_holder; /* that node, before */
+	bool was_leader, was_holder; /* that node's roles before the incident */
 	bool is_planned;
 	struct move leader, holder;
 	node_set lost, away_before;

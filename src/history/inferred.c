@@ -113,7 +113,7 @@ find_known_since(const struct timeline *timeline)
 	return first ? first->time : 0;
 }
 
-/* An old watcher's event vouches for the time until a later version shows itself. */
+/* An old watcher's event covers the time until the next record of a later version. */
 static void
 add_covered_time(struct timeline *timeline)
 {

@@ -1,7 +1,7 @@
 /*
  * Reads the records of versions 0.7.0 and 0.8.0, which did not measure. Their watchers
  * inferred outages from the states of the parts, and all other time counted as
- * available. Pure.
+ * available. The module is pure.
  */
 #ifndef CMONHA_HISTORY_INFERRED_H
 #define CMONHA_HISTORY_INFERRED_H

@@ -2,7 +2,7 @@
 
 #include <sys/param.h>
 
-/* Both sides of a split miss each other within so long. */
+/* Both sides of a network split notice each other's loss within this time. */
 #define SPLIT_MS 5000
 
 const char *
@@ -80,7 +80,10 @@ lanes_expire(struct lanes *lanes, int64_t time)
 	return time;
 }
 
-/* Whether more nodes are about to miss its witnesses than have seen this loss. */
+/*
+ * Returns whether the nodes that saw this loss are about to be reported lost
+ * themselves, by a larger number of nodes.
+ */
 static bool
 is_outvoted(const struct timeline *timeline, const struct event *loss)
 {
@@ -124,14 +127,16 @@ follow_start(struct lanes *lanes, const struct event *event)
 	int at = event->node;
 	int64_t gone = MAX(event->served_until, lanes->nodes[at].last);
 
-	/* When all nodes were down, none was left to miss it. */
+	/* If all nodes were down, none was left to report this node's loss. */
 	if (event->served_until && gone < event->time) {
 		lanes->away |= NODE_BIT(at);
 		draw_node(lanes, at, gone);
 	}
 	follow_return(lanes, at);
 	lanes->holding &= ~NODE_BIT(at);
-	/* It will not report the return of those that it had missed. */
+	/*
+	 * The restarted node will not report the return of the nodes that it had lost.
+	 */
 	for (int i = 0; i < lanes->timeline->name_count; i++)
 		if (lanes->nodes[i].missed_by == NODE_BIT(at))
 			follow_return(lanes, i);
@@ -154,7 +159,10 @@ follow_leader(struct lanes *lanes, const struct event *event)
 	return true;
 }
 
-/* What a node takes while it is away counts when it is back, if it still has it. */
+/*
+ * An address that a node takes while it counts as down is ignored until the node is
+ * back, and counts then if the node still has it.
+ */
 static bool
 follow_address(struct lanes *lanes, const struct event *event)
 {

@@ -1,6 +1,7 @@
 /*
  * The state of the cluster while a merged timeline is replayed, and the spans of time
- * in which each node led, held the virtual IP, was drained or was away. Pure.
+ * in which each node led, held the virtual IP, was drained or was down. The module is
+ * pure.
  *
  * A node that is cut off reports that all others are lost, and that there is no leader.
  * Such events are not believed.
@@ -13,22 +14,29 @@
 
 enum lane { LANE_LED, LANE_HELD, LANE_DRAINED, LANE_AWAY, LANES };
 
-/* "led", "held", "drained" and "away". */
+/* Returns "led", "held", "drained" or "away". */
 const char *lane_name(enum lane lane);
 
 struct lanes {
 	const struct timeline *timeline;
-	int64_t since;   /* spans that end before are not listed */
-	node_set listed; /* in the cluster file */
-	node_set met;    /* so far; a node that is not installed yet is not lost */
+	int64_t since;   /* spans that end before this time are not listed */
+	node_set listed; /* the nodes in the cluster file */
+	node_set met;    /* the nodes seen so far; one not yet installed is not lost */
 	node_set holding, drained, away;
-	int leader, holder; /* the latest, also while there is none; or NOBODY */
+	/*
+	 * These are the latest leader and holder, even while there is none, or NOBODY.
+	 */
+	int leader, holder;
 	bool has_leader;
 	struct lane_node {
-		int64_t first, last; /* its watcher's first event; its latest so far */
+		/*
+		 * The times of the watcher's first event and of the node's latest one
+		 * so far.
+		 */
+		int64_t first, last;
 		int64_t drain_end;
 		node_set missed_by;
-		int64_t open[LANES]; /* when the span began that lasts; or 0 */
+		int64_t open[LANES]; /* when the open span began; or 0 */
 		json_t *spans[LANES];
 	} nodes[TIMELINE_NAMES_MAX];
 };
@@ -36,15 +44,18 @@ struct lanes {
 void lanes_begin(struct lanes *lanes, const struct timeline *timeline,
     const struct cluster *cluster, int64_t since);
 
-/* Ends the next drain that expires by that time, and returns when; 0 if none does. */
+/*
+ * Ends the next drain that expires by `time`, and returns its end, or 0 if there is
+ * none.
+ */
 int64_t lanes_expire(struct lanes *lanes, int64_t time);
 
 /* Follows the next event. Returns whether it is believed, and changes anything. */
 bool lanes_follow(struct lanes *lanes, const struct event *event);
 
 /*
- * {NODE: {led, held, drained, away}} for json_decref(). Each is a flat array of the
- * begin and the end of its spans; the one that lasts has no end.
+ * Returns {NODE: {led, held, drained, away}} for json_decref(). Each is a flat array of
+ * the begin and the end of its spans; an open span has no end.
  */
 json_t *lanes_end(struct lanes *lanes);
 

@@ -1,6 +1,6 @@
 /*
  * The present state of this node's measurement, which the history service leaves in
- *memory for the check and the commands. It is a JSON object:
+ * memory for the check and the commands. It is a JSON object:
  *
  *	updated      when it was written, by clock_now()
  *	measures     false if no forward leads to a web UI
@@ -20,19 +20,21 @@
 #include "host/event_log.h"
 
 #define LIVE_FILE HISTORY_RUNTIME_DIRECTORY "/live.json"
-/* The service writes it at least every 4 s. */
+/* The service writes the file at least every 4 s. */
 #define LIVE_LIFE_MS 7000
 
-/* Returns it for json_decref(); NULL if the service has stopped writing it. */
+/*
+ * Returns the state for json_decref(), or NULL if the service has stopped writing it.
+ */
 json_t *live_read(const char *root);
 
-/* Returns the cluster's time; without that object, the time of this machine. */
+/* Returns the cluster's time, or this machine's time if `live` is NULL. */
 int64_t live_now(const json_t *live);
 
 /* Scans the recent spans, and the current one too if the service has stopped. */
 void live_scan_spans(const char *root, const struct event_scan *scan);
 
-/* Returns from when on the summary says nothing; 0 if it is up to date. */
+/* Returns the time from which the summary is outdated, or 0 if it is up to date. */
 int64_t live_find_unknown_since(const char *root);
 
 #endif

@@ -2,11 +2,14 @@
 
 #include "history/inferred.h"
 
-/* Watchers ask once a second, each at its own moment, and their clocks differ a little.
+/*
+ * Watchers ask once a second, each at its own moment, and their clocks differ a little.
  */
 #define SAME_MS 5000
-/* A node notices that its clock was set, or begins to measure after a boot, within this
- * time. */
+/*
+ * A node notices that its clock was set, or begins to measure after a boot, within this
+ * time.
+ */
 #define NOTICED_MS 5000
 
 static int
@@ -17,7 +20,7 @@ by_begin(const void *left, const void *right)
 	return (a->begin > b->begin) - (a->begin < b->begin);
 }
 
-/* Returns the place of the first event that is not earlier. */
+/* Returns the index of the first event that is not earlier than `time`. */
 static size_t
 find_time(const struct timeline *timeline, int64_t time)
 {
@@ -48,7 +51,8 @@ drop_copies(struct timeline *timeline)
 	timeline_sweep(timeline);
 }
 
-/* Events are dated by their observer's own clock, and its spans say how wrong that was.
+/*
+ * Events are dated by their observer's own clock, and its spans say how wrong that was.
  */
 static void
 correct_clocks(struct timeline *timeline)
@@ -72,8 +76,10 @@ correct_clocks(struct timeline *timeline)
 	timeline_sort(timeline);
 }
 
-/* Tells each start since when its node was down, for the case that no other node saw
- * that. */
+/*
+ * Records in each start event since when its node was down, in case no other node saw
+ * that.
+ */
 static void
 date_boots(struct timeline *timeline)
 {
@@ -106,7 +112,7 @@ add_outages(struct timeline *timeline)
 	timeline_sort(timeline);
 }
 
-/* The first event in which another node has seen the same; NULL if there is none. */
+/* Returns the first record of the same event by another node, or NULL. */
 static struct event *
 find_same(const struct timeline *timeline, struct event *event)
 {

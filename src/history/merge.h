@@ -1,6 +1,4 @@
-/*
- * Makes one history of the records of all nodes. Pure.
- */
+/* Makes one history of the records of all nodes. The module is pure. */
 #ifndef CMONHA_HISTORY_MERGE_H
 #define CMONHA_HISTORY_MERGE_H
 

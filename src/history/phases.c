@@ -2,7 +2,8 @@
 
 #include "history/event_words.h"
 
-/* The nodes date the same change a little differently, which must not split an outage.
+/*
+ * The nodes date the same change a little differently, which must not split an outage.
  */
 #define SERVICE_SHORTEST_MS 500
 

@@ -1,6 +1,6 @@
 /*
  * Combines the spans of all nodes into phases in which users were served, were not
- * served, or in which that is unknown. Pure.
+ * served, or in which that is unknown. The module is pure.
  */
 #ifndef CMONHA_HISTORY_PHASES_H
 #define CMONHA_HISTORY_PHASES_H

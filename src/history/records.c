@@ -17,7 +17,7 @@
 
 static const struct {
 	const char *route, *member, *directory;
-	const char *spare; /* in memory, for a full disk */
+	const char *spare; /* a file in memory, used while the disk is full */
 	size_t limit;
 } layouts[RECORD_TYPES] = {
     [RECORD_EVENT] = {"/history", "events", RECORDS_DIRECTORY,
@@ -31,7 +31,7 @@ struct day {
 	size_t bytes;
 };
 
-/* The oldest first. */
+/* The days are sorted with the oldest first. */
 struct days {
 	struct day *at;
 	size_t count;
@@ -85,8 +85,10 @@ list_days(const char *root, enum record_type type)
 	return days;
 }
 
-/* Adds the record to a set, and returns whether it is new. A day needs only one
- * overflow. */
+/*
+ * Adds the record to a set, and returns whether it is new. A day needs only one
+ * overflow.
+ */
 static bool
 remember(json_t *known, const json_t *event)
 {
@@ -113,7 +115,8 @@ add_to_array(json_t *event, void *events)
 	json_array_append(events, event);
 }
 
-/* Returns up to which size a day takes this record. What flaps most is dropped first.
+/*
+ * Returns up to which size a day takes this record. What flaps most is dropped first.
  */
 static size_t
 find_room(enum record_type type, const json_t *record)
@@ -133,10 +136,11 @@ find_room(enum record_type type, const json_t *record)
 struct batch {
 	enum record_type type;
 	const json_t *records;
-	const json_t *dropped; /* the first one for which there was no room */
+	const json_t *dropped; /* the first record for which there was no room */
 };
 
-/* Appends the records that are not known as lines, while they fit behind `used` bytes.
+/*
+ * Appends the records that are not known as lines, while they fit behind `used` bytes.
  */
 static void
 add_new_lines(struct text *lines, struct batch *batch, json_t *known, size_t used)
@@ -182,7 +186,9 @@ add_to_day(const char *root, struct batch *batch)
 	return lines.length && event_log_append(spare, &lines) == 0;
 }
 
-/* An event tells people of it, and a span keeps the remaining spans from being misread.
+/*
+ * An event reports the overflow, and a span keeps the remaining spans from being
+ * misread.
  */
 static bool
 note_overflow(const char *root, const struct batch *batch)
@@ -221,7 +227,10 @@ prune(const char *root, enum record_type type)
 bool
 records_add(const char *root, enum record_type type, const json_t *events)
 {
-	/* Days of the future would never be the oldest. */
+	/*
+	 * Future days are refused, because they would never be the oldest and so never
+	 * be pruned.
+	 */
 	int64_t latest = clock_wall() + DAY_MS;
 	json_auto_t *by_day = json_object();
 	bool has_news = false;
@@ -296,7 +305,9 @@ records_read_all(const char *root, struct timeline *timeline)
 	    &(struct event_scan){0, INT64_MAX, timeline_add_span, timeline});
 }
 
-/* Where the first day begins that the page has no room for; INT64_MAX: there is none.
+/*
+ * Returns the start of the first day that does not fit in the page, or INT64_MAX if all
+ * days fit.
  */
 static int64_t
 find_page_end(const char *root, enum record_type type, int64_t since)

@@ -16,14 +16,16 @@
 
 #define DAY_MS INT64_C(86400000)
 
-/* Ten nodes that each record 100 events a day need 15 MB for 90 days. Spans get half as
- * much. */
+/*
+ * Ten nodes that each record 100 events a day need 15 MB for 90 days. Spans get half as
+ * much.
+ */
 #define RECORDS_LIMIT     (16 << 20)
 #define RECORDS_DAY_LIMIT (512 << 10)
-/* How many pages a reader asks for at most: twice as many as a full archive has. */
+/* A reader requests at most this many pages, twice as many as a full archive has. */
 #define RECORDS_PAGES_MAX 256
 
-/* They are kept apart because version 0.8.0 would list the spans as events. */
+/* The types are kept apart because version 0.8.0 would list the spans as events. */
 enum record_type { RECORD_EVENT, RECORD_SPAN, RECORD_TYPES };
 
 /*
@@ -32,11 +34,14 @@ enum record_type { RECORD_EVENT, RECORD_SPAN, RECORD_TYPES };
  */
 bool records_add(const char *root, enum record_type type, const json_t *events);
 
-/* Does the same with the machine's own logs from that time on, and with what is in
- * memory. */
+/*
+ * Does the same with the machine's own logs from that time on, and with what is in
+ * memory.
+ */
 bool records_add_own(const char *root, int64_t since);
 
-/* Both read the archive and what has yet to reach it. A record may come more than once.
+/*
+ * Both read the archive and what has yet to reach it. A record may come more than once.
  */
 void
 records_scan(const char *root, enum record_type type, const struct event_scan *scan);

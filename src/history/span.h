@@ -1,7 +1,7 @@
 /*
  * A span is a stretch of time in which all measurements of one node had the same
  * result. This file has its stored form, and the rule that combines the nodes' results.
- * Pure.
+ * The module is pure.
  */
 #ifndef CMONHA_HISTORY_SPAN_H
 #define CMONHA_HISTORY_SPAN_H
@@ -47,7 +47,7 @@ struct span {
 	enum span_result result;
 	unsigned causes; /* a set of enum outage_cause */
 	int nodes;       /* how many nodes the cluster had, where that matters */
-	int observer;    /* its place among the names of a timeline */
+	int observer;    /* the observer's index in the names of a timeline */
 };
 
 struct spans {

@@ -11,7 +11,10 @@ summary_write(
 {
 	int64_t now = timeline->now, length = period_find("month")->length;
 
-	/* After weeks of flapping it covers less, and the rest counts as unknown. */
+	/*
+	 * After weeks of flapping the summary covers less time, and the rest counts as
+	 * unknown.
+	 */
 	for (bool is_cut = false; length; length /= 2, is_cut = true) {
 		json_auto_t *chronicle = chronicle_make(
 		    timeline, cluster, now - length, now, SUMMARY_INCIDENTS);
@@ -52,8 +55,10 @@ summary_find_service(const char *root)
 	json_int_t unserved = member_integer(chronicle, "unserved_since_ms");
 	json_int_t since = member_integer(chronicle, "served_since_ms");
 
-	/* The summary remembers more than the running service, but follows a moment
-	 * later. */
+	/*
+	 * The summary remembers more than the running service, but follows a moment
+	 * later.
+	 */
 	if (level == USERS_NOT_SERVED)
 		since = unserved;
 	if (!since || (level == USERS_SERVED && unserved))

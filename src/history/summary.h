@@ -1,7 +1,7 @@
 /*
- * What the history service leaves in memory for the check, whose pages and metrics then
- * need not read months of events: the chronicle of the last month, and whether users
- * are served now.
+ * The history service leaves this summary in memory for the check, whose pages and
+ * metrics then need not read months of events. It has the chronicle of the last month,
+ * and whether users are served now.
  */
 #ifndef CMONHA_HISTORY_SUMMARY_H
 #define CMONHA_HISTORY_SUMMARY_H
@@ -13,19 +13,20 @@
 
 #define SUMMARY_FILE HISTORY_RUNTIME_DIRECTORY "/summary.json"
 
-/* How many incidents the page lists. */
+/* The page lists this many incidents. */
 #define SUMMARY_INCIDENTS 15
 
 /*
- * Makes it from a merged timeline, on the machine below `root`. Returns when it is due
- * again without an event, by the wall clock; or 0.
+ * Writes the summary of a merged timeline on the machine below `root`. Returns the
+ * wall-clock time at which it must be rewritten even without an event, or 0.
  */
 int64_t summary_write(
     const char *root, const struct cluster *cluster, const struct timeline *timeline);
 
 /*
- * It is parsed only after a change, and lasts until the next call, which must be of the
- * same thread. NULL: there is none.
+ * Returns the summary, or NULL if there is none. The file is parsed only after a
+ * change. The result is valid until the next call, which must come from the same
+ * thread.
  */
 const json_t *summary_read(const char *root);
 
@@ -35,11 +36,13 @@ const json_t *summary_read(const char *root);
  */
 json_t *summary_find_service(const char *root);
 
-/* Returns a review of the summary that ends now. It lasts as long as summary_read()
- * says. */
+/*
+ * Returns a review of the summary that ends now. It is valid for as long as the result
+ * of summary_read().
+ */
 struct review summary_review(const char *root);
 
-/* A new array: the availability of each period, with its name in `period`. */
+/* Returns a new array of the availability of each period, with its name in `period`. */
 json_t *summary_list_periods(const char *root);
 
 #endif

@@ -20,7 +20,7 @@ timeline_free(struct timeline *timeline)
 		free(timeline->names[i]);
 }
 
-/* 0 if the member is no time or length. */
+/* Returns the member's value, or 0 if it is not a valid time or duration. */
 static int64_t
 milliseconds(const json_t *event, const char *name)
 {
@@ -29,7 +29,10 @@ milliseconds(const json_t *event, const char *name)
 	return value > 0 && value < FOREVER ? value : 0;
 }
 
-/* NOBODY for NULL, and if there is no room for another name. */
+/*
+ * Returns the index of the name, which is added if it is new. Returns NOBODY for NULL,
+ * or if there is no room for another name.
+ */
 static int
 find_name(struct timeline *timeline, const char *name)
 {
@@ -161,7 +164,7 @@ by_name(const void *a, const void *b)
 	return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* A new array, in the order of the alphabet. */
+/* Returns a new array of the nodes' names in alphabetical order. */
 static json_t *
 list_names(const struct timeline *timeline, node_set set)
 {

@@ -1,6 +1,7 @@
 /*
  * The history of the cluster: the events of all nodes (host/event_log.h) as one list,
- * and their measurements. Pure. To save memory, most records are not kept as JSON.
+ * and their measurements. The module is pure. To save memory, most records are not kept
+ * as JSON.
  */
 #ifndef CMONHA_HISTORY_TIMELINE_H
 #define CMONHA_HISTORY_TIMELINE_H
@@ -8,7 +9,7 @@
 #include "history/event_words.h"
 #include "history/phases.h"
 
-/* Events that name further nodes are ignored. */
+/* Events that name nodes beyond this limit are ignored. */
 #define TIMELINE_NAMES_MAX OBSERVERS_MAX
 #define NOBODY             (-1)
 
@@ -19,21 +20,22 @@ typedef uint64_t node_set;
 /* Times are milliseconds since the Epoch, and 0 if the event has none. */
 struct event {
 	int64_t time, duration;
-	int64_t served_since, served_until; /* as its observer knew */
+	/* When the event's observer knew that users were served. */
+	int64_t served_since, served_until;
 	enum event_kind kind;
-	unsigned causes;    /* of an outage */
-	int node, observer; /* places in `names`; the first may be NOBODY */
+	unsigned causes;    /* the causes of an outage */
+	int node, observer; /* indexes in `names`; `node` may be NOBODY */
 	int former;         /* the earlier name of a renamed node */
-	bool is_inferred;   /* it lacks EVENT_MEASURED */
+	bool is_inferred;   /* the record lacks EVENT_MEASURED */
 	node_set seen_by;
-	size_t number; /* in the order of arrival */
+	size_t number; /* the position in the order of arrival */
 	char *source;  /* its JSON, if that is kept */
 };
 
-/* Zeroed at first, except for the first two members. */
+/* A new timeline is zeroed, except for the first two members. */
 struct timeline {
-	bool keeps_all; /* every source, and not only those of commands */
-	int64_t now;    /* later spans are ignored; 0: none is */
+	bool keeps_all; /* every event keeps its source, not only those of commands */
+	int64_t now;    /* later spans are ignored, unless this is 0 */
 	struct event *at;
 	size_t count, capacity, added;
 	struct spans spans;
@@ -51,8 +53,10 @@ void timeline_free(struct timeline *timeline);
 void timeline_add(json_t *event, void *context);
 void timeline_add_span(json_t *record, void *context);
 
-/* Adds the span that a node is still measuring, whose result counts until further
- * notice. */
+/*
+ * Adds the span that a node is still measuring, whose result counts until further
+ * notice.
+ */
 void timeline_add_current(struct timeline *timeline, const json_t *record);
 
 void timeline_append(struct timeline *timeline, const struct event *event);
@@ -67,8 +71,9 @@ void timeline_sweep(struct timeline *timeline);
 json_t *timeline_make_outage(const struct event *outage, const char *observer);
 
 /*
- * A new array of the merged events from that time on, which needs `keeps_all`. Each
- * has `seen_by` in place of `observer`, and `text`, a sentence; all is printable.
+ * Returns a new array of the merged events from that time on. It needs `keeps_all`.
+ * Each event has `seen_by` in place of `observer`, and `text`, a sentence. All text is
+ * printable.
  */
 json_t *timeline_list(const struct timeline *timeline, int64_t since);
 
