@@ -51,12 +51,12 @@ downgrade_before_quotes(const struct machine *machine)
 
 	if (status)
 		return status;
-	/* The earlier version would never remove it. */
+	/* The earlier version would never remove this file. */
 	machine_remove(machine, REDIRECTION_FILE);
 	result = make_plain(machine, CLUSTER_FILE_APPLIED);
 	result |= make_plain(machine, CLUSTER_FILE);
 	result |= make_plain(machine, ROLLED_BACK_FILE);
-	/* The earlier version reads these for a rollback. */
+	/* The earlier version reads these copies for a rollback. */
 	FOR_EACH_WORD (name, generations, "/")
 		if (strchr("0123456789", *name))
 			result |= make_plain(
@@ -70,7 +70,10 @@ downgrade_before_follow(const struct machine *machine)
 	const char *applied = BELOW(machine->root, CLUSTER_FILE_APPLIED);
 	int result;
 
-	/* First, or cmonha-ui-follow.service would turn the web UI round again. */
+	/*
+	 * The keys are deleted first, or cmonha-ui-follow.service would redirect the
+	 * web UI again.
+	 */
 	if (file_exists(applied))
 		free(process_read(
 		    ARGV("sed", "-i", "-E", DELETE_KEYS, applied), EDIT_MS));
@@ -109,7 +112,7 @@ leave_generations(const struct machine *machine)
 	if (recovery_run(machine, WHOLE_SCOPE) == RECOVERY_FAILED ||
 	    generation_read(machine, GENERATION_INSTALLED, &installed) < 0)
 		return -1;
-	/* What is kept for other nodes would be left behind. */
+	/* The socket and files that are kept for other nodes would be left behind. */
 	if (machine->services && installed.services[SERVICE_OLD_PORT_SOCKET])
 		service_stop_or_reload(SERVICE_OLD_PORT_SOCKET);
 	FOR_EACH_FILE (file, &installed) {

@@ -1,6 +1,6 @@
 /*
- * An earlier version is about to take the place of this one: what it knows nothing of,
- * and so would never end, is ended here. All return an exit status.
+ * Prepares for a downgrade by ending whatever the earlier version does not know and so
+ * would never end. All functions return an exit status.
  */
 #ifndef CMONHA_HOOKS_DOWNGRADE_H
 #define CMONHA_HOOKS_DOWNGRADE_H
@@ -13,7 +13,7 @@ int downgrade_before_follow(const struct machine *machine);
 /* Versions before 0.5.0 need plain files in place of links. */
 int downgrade_before_generations(const struct machine *machine);
 
-/* Before 0.9.0: cluster files without capitals in keys, and without quoted values. */
+/* Versions before 0.9.0 need cluster files with lower-case keys and unquoted values. */
 int downgrade_before_quotes(const struct machine *machine);
 
 #endif

@@ -1,14 +1,14 @@
 /*
- * What the scripts of both packages call: they only say what has happened. A mistake in
- * the cluster file is reported, and never leaves the package half installed, so these
- * return 0.
+ * The scripts of both packages call these hooks, and only report what has happened. A
+ * mistake in the cluster file is reported, and never leaves the package half installed,
+ * so the hooks return 0.
  */
 #ifndef CMONHA_HOOKS_PACKAGE_HOOKS_H
 #define CMONHA_HOOKS_PACKAGE_HOOKS_H
 
 #include "deploy/machine.h"
 
-/* After an installation or an upgrade, with the new files. */
+/* This runs after an installation or an upgrade, with the new files in place. */
 int hook_installed(const struct machine *machine);
 
 /* Prints what is left to do after nodes were installed one by one. */
@@ -17,7 +17,7 @@ int hook_next_step(const struct machine *machine);
 /* This runs after dpkg-reconfigure(8) has replaced the cluster file. */
 int hook_reconfigured(const struct machine *machine);
 
-/* After another package has replaced or removed a program. */
+/* This runs after another package has replaced or removed a program. */
 int hook_triggered(const struct machine *machine);
 
 #endif

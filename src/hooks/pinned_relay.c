@@ -13,8 +13,8 @@
 #include "probe/transfer.h"
 
 #define HELLO_MS   12000
-#define CONNECT_MS 11000             /* as "timeout connect" of leader.cfg */
-#define IDLE_MS    (3 * 3600 * 1000) /* as "timeout tunnel" of leader.cfg */
+#define CONNECT_MS 11000             /* equals "timeout connect" of leader.cfg */
+#define IDLE_MS    (3 * 3600 * 1000) /* equals "timeout tunnel" of leader.cfg */
 
 struct service_context {
 	const struct machine *machine;
@@ -72,7 +72,8 @@ connect_verified(struct connection *connection, const char *wanted)
 	return code == CURLE_OK ? NULL : curl_easy_strerror(code);
 }
 
-/* HAProxy sends no request before its handshake succeeds, and tries again if it fails.
+/*
+ * HAProxy sends no request before its handshake succeeds, and tries again if it fails.
  */
 static int
 on_server_name(SSL *client, int *alert, void *context)
@@ -120,7 +121,9 @@ send_all(CURL *easy, int fd, const char *bytes, size_t length)
 	return true;
 }
 
-/* Each passes bytes until TLS has no more, which poll(2) cannot tell. False at the end.
+/*
+ * This function and the next relay bytes until TLS has no more, which poll(2) cannot
+ * detect. They return false when the connection has ended.
  */
 static bool
 pass_request(SSL *client, CURL *easy, int fd)

@@ -10,7 +10,10 @@
 
 #include "deploy/machine.h"
 
-/* Serves the listening socket on descriptor 0 for ever; an exit status if it cannot. */
+/*
+ * Serves the listening socket on descriptor 0 for ever. Returns an exit status if it
+ * cannot.
+ */
 int pinned_relay_run(const struct machine *machine);
 
 #endif

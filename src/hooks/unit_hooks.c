@@ -35,14 +35,17 @@
 #define LEADER_TARGET "../../../leader"
 
 #define STATE_MS 2000
-/* Below systemd's default limit of a start, 90 s. */
+/* This is below systemd's default start timeout of 90 s. */
 #define ADDRESS_MS      60000
 #define ADDRESS_POLL_MS 100
 #define PEERS_POLL_MS   50
 /* The units start again after 100 ms, which is too often for this message. */
 #define REFUSAL_MS 1000
 #define RESIGN_MS  3000
-/* With nodes that have another file, and so wait their turn: watch/holders.h. */
+/*
+ * An election may take this long with nodes that have another cluster file and so wait
+ * their turn; see watch/holders.h.
+ */
 #define ELECTION_SECONDS 8
 
 /*
@@ -63,7 +66,10 @@ hook_recover(const struct machine *machine)
 	return recovery == RECOVERY_FAILED ? EX_UNAVAILABLE : 0;
 }
 
-/* The node whose address a cloned disk has woken up with; NULL if it is no clone. */
+/*
+ * Returns the node whose address this host has if it was started from a cloned disk, or
+ * NULL if it is not a clone.
+ */
 static const struct node *
 find_clone(const struct applied *applied)
 {
@@ -75,7 +81,10 @@ find_clone(const struct applied *applied)
 	return NULL;
 }
 
-/* Why the files are those of a peer, allocated; NULL if they are this node's. */
+/*
+ * Returns an allocated explanation if the files were made for a peer, or NULL if they
+ * are this node's.
+ */
 static char *
 find_foreign_files(const struct machine *machine, bool *is_clone)
 {
@@ -116,7 +125,10 @@ has_own_files(const struct machine *machine)
 	poll(NULL, 0, REFUSAL_MS);
 	if (!is_clone)
 		return false;
-	/* The start of an apply that came meanwhile has joined this one. */
+	/*
+	 * Check again: if an apply has started the unit meanwhile, its start has joined
+	 * this one.
+	 */
 	free(reason);
 	reason = find_foreign_files(machine, &is_clone);
 	return !reason;
@@ -138,7 +150,8 @@ write_state(const struct machine *machine, const struct text *live)
 	return file_make_parents(path) < 0 ? -1 : file_replace(path, &state, 0644);
 }
 
-/* HAProxy goes on with the copy that it has if the administrator's files are no good.
+/*
+ * HAProxy goes on with the copy that it has if the administrator's files are no good.
  */
 static void
 renew_certificate(const struct machine *machine)
@@ -152,7 +165,7 @@ renew_certificate(const struct machine *machine)
 	close_descriptor(&lock);
 }
 
-/* What haproxy.cfg and the unit's command line name. */
+/* Prepares the files that haproxy.cfg and the unit's command line name. */
 static int
 prepare_haproxy(const struct machine *machine)
 {
@@ -180,7 +193,7 @@ hook_haproxy_starting(const struct machine *machine)
 	return status;
 }
 
-/* The first step of a reload. */
+/* This is the first step of a reload. */
 int
 hook_haproxy_users(const struct machine *machine)
 {
@@ -219,7 +232,7 @@ hook_haproxy_reloading(const struct machine *machine)
 
 /*
  * Version 0.1.0 had keepalived run this as a script. A keepalived that was not reloaded
- * since does so still, and one with an administrator's template of that time.
+ * since does so still, as does one with an administrator's template of that time.
  */
 int
 hook_haproxy_alive(const struct machine *machine)
@@ -227,7 +240,7 @@ hook_haproxy_alive(const struct machine *machine)
 	return vrrp_is_fit(machine->root) ? 0 : 1;
 }
 
-/* 0, or -1 after a message if the time is over. */
+/* Returns 0, or -1 after logging an error if the wait times out. */
 static int
 wait_for_address(const struct address *address)
 {
@@ -266,7 +279,7 @@ wait_for_peers(const struct cluster *cluster, const struct node *self)
 /*
  * A keepalived that starts before the node's address is there goes to the state FAULT
  * and stays in it when the address comes; one that starts before its interface is there
- * exits. 0, also if the node is not known; or -1 after a message.
+ * exits. Returns 0, even if the node is unknown, or -1 after logging an error.
  */
 static int
 wait_for_own_network(const struct machine *machine)
@@ -289,8 +302,8 @@ wait_for_own_network(const struct machine *machine)
 }
 
 /*
- * Until HAProxy's own unit reports that it serves, it is not. The file of version 0.1.0
- * counts on.
+ * HAProxy counts as not serving until its own unit reports otherwise. The file of
+ * version 0.1.0 remains valid.
  */
 static int
 prepare_vrrp_directory(const struct machine *machine)
@@ -335,7 +348,9 @@ hook_keepalived_reloading(const struct machine *machine)
 	while (vrrp_instance_moves(&before, &next) && clock_left(deadline) > 0 &&
 	       handover_is_holder(&before))
 		poll(NULL, 0, ADDRESS_POLL_MS);
-	/* For keepalived that is another instance, which begins as a backup. */
+	/*
+	 * After such a change keepalived sees a new instance, which begins as a backup.
+	 */
 	if (before.router_id != next.router_id ||
 	    !address_equal(&before.own, &next.own) ||
 	    !streq(before.interface, next.interface))
@@ -409,13 +424,16 @@ hook_leader_starting(const struct machine *machine)
 		   : 0;
 }
 
-/* ccmgr was installed, or its file was changed, by itself or by an administrator. */
+/*
+ * This runs after ccmgr was installed, or after ccmgr or an administrator changed its
+ * file.
+ */
 int
 hook_ui_changed(const struct machine *machine)
 {
 	AUTO_CLOSE int lock = machine_lock(machine, LOCK_WAIT_MS);
 
-	/* A running apply looks at it itself. */
+	/* A running apply checks ccmgr's file itself. */
 	if (lock >= 0)
 		ccmgr_update(machine, false);
 	return 0;

@@ -1,7 +1,7 @@
 /*
- * What the units call, as listed in src/README.md: mostly the state that HAProxy and
- * keepalived exchange over a start, a reload and a stop. Each returns an exit status;
- * unless that is 0, after a message.
+ * The units call these hooks, as listed in src/README.md. Most handle the state that
+ * HAProxy and keepalived exchange over a start, a reload and a stop. Each returns an
+ * exit status, and logs an error unless it is 0.
  */
 #ifndef CMONHA_HOOKS_UNIT_HOOKS_H
 #define CMONHA_HOOKS_UNIT_HOOKS_H
