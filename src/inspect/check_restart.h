@@ -7,7 +7,10 @@
 
 #include "deploy/machine.h"
 
-/* Whether it had to act. What an administrator has stopped stays stopped. */
+/*
+ * Returns whether the check had to be restarted. A unit that an administrator has
+ * stopped stays stopped.
+ */
 bool check_restart_run(const struct machine *machine);
 
 #endif

@@ -131,7 +131,7 @@ inspect_applied(const struct machine *machine)
 	AUTO(problems) problems = {.file = context->file};
 
 	context->report = &problems;
-	/* Otherwise the node lacks its address, which the watcher reports. */
+	/* This fails if the node lacks its address, which the watcher reports. */
 	if (context_find_self(context) == 0 &&
 	    context_plan_report(context, context->self, &problems) == 0)
 		json_decref(inspection_run(

@@ -11,14 +11,14 @@
 #include "apply/context.h"
 
 /*
- * A new array of findings about the planned node. It includes those of `found`, which
- * is freed. They are published if this is root, the plan is of the applied file, and no
- * apply has ended `era`.
+ * Returns a new array of findings about the planned node. It includes those of `found`,
+ * which is freed. They are published if the process runs as root, the plan is of the
+ * applied file, and no apply has ended `era`.
  */
 json_t *inspection_run(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts, uint64_t era, struct problems *found);
 
-/* The hook of UNIT_INSPECT. Returns an exit status. */
+/* Runs the hook of UNIT_INSPECT, and returns an exit status. */
 int inspection_hook(const struct machine *machine);
 
 #endif

@@ -12,14 +12,16 @@
 #include "programs/served_certificate.h"
 #include "deploy/service.h"
 
-/* For "cmonha-ui status", which publishes an inspection too but never tries a renewal.
+/*
+ * This file keeps the reason of a refusal for "cmonha-ui status", which publishes an
+ * inspection too but never tries a renewal.
  */
 #define REFUSAL_FILE RUNTIME_DIRECTORY "/inspection-renewal"
 
 #define CONNECT_MS 1000
 #define RETRY_MS   100
 
-/* A port on which HAProxy ends TLS; 0 if there is none. */
+/* Returns a port on which HAProxy terminates TLS, or 0 if there is none. */
 static int
 find_port(const struct cluster *cluster)
 {
@@ -28,7 +30,10 @@ find_port(const struct cluster *cluster)
 	return forward ? forward->listen : cluster->stats;
 }
 
-/* NULL if the node does not answer. The caller frees it. */
+/*
+ * Returns the certificate that the node serves, or NULL if the node does not respond.
+ * The caller frees it.
+ */
 static X509 *
 fetch(const struct cluster *cluster, const struct node *self, const struct node *node)
 {
@@ -63,7 +68,8 @@ wait_until_served(const struct machine *machine, const struct applied *applied)
 	}
 }
 
-/* The lock is held until the end, so that the reload of an apply cannot join this one.
+/*
+ * The lock is held until the end, so that the reload of an apply cannot join this one.
  */
 void
 renewal_load(const struct machine *machine)
