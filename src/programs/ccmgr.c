@@ -10,10 +10,10 @@
 #include "deploy/service.h"
 
 #define RESOLVE_MS 2000
-/* For a pass over the instances, each of which can cost a lookup or an edit. */
+/* This limits a pass over the instances, each of which can cost a lookup or an edit. */
 #define PASS_MS 4000
 
-/* What CCMGR_FORMER_FILE says, or would. */
+/* The contents of CCMGR_FORMER_FILE, or the defaults if it is missing. */
 struct record {
 	bool exists;
 	char written[CCMGR_URL_MAX], former[CCMGR_URL_MAX];
@@ -73,7 +73,7 @@ record_write(const struct machine *machine, const struct record *record)
 	return write_note(machine, CCMGR_FORMER_FILE, &lines);
 }
 
-/* The last line of its ID counts. */
+/* Finds the instance's former URL. The last line with its ID takes precedence. */
 static void
 record_find(const struct record *record, const struct ccmgr_instance *instance,
     char url[static CCMGR_URL_MAX])
@@ -132,7 +132,10 @@ is_cluster_address(const struct cluster *cluster, const char *text)
 	       (address_is_loopback(&address) || cluster_node_at(cluster, &address));
 }
 
-/* Whether the URL leads to one of the cluster's controllers, and so may be changed. */
+/*
+ * Returns whether the URL leads to one of the cluster's controllers, and so may be
+ * changed.
+ */
 static bool
 is_of_cluster(
     const struct machine *machine, const struct cluster *cluster, const char *url)
@@ -147,7 +150,7 @@ is_of_cluster(
 	if (streq(host, "localhost") || cluster_node(cluster, host) ||
 	    is_cluster_address(cluster, host))
 		return true;
-	/* An image has other names than this host. */
+	/* Host names resolve differently in an image than on this host. */
 	if (*machine->root)
 		return false;
 	addresses = process_read(ARGV("getent", "ahosts", "--", host), RESOLVE_MS);
@@ -166,7 +169,10 @@ shows(const struct ccmgr_conf *conf, const char *url)
 	return false;
 }
 
-/* The instance of this cluster that users see; NULL unless there is just one. */
+/*
+ * Returns the instance of this cluster that users see, or NULL unless there is exactly
+ * one.
+ */
 static const struct ccmgr_instance *
 choose(const struct machine *machine, const struct cluster *cluster,
     const struct ccmgr_conf *conf)
@@ -235,13 +241,13 @@ repoint(const struct machine *machine, const struct cluster *cluster, const char
 		return false;
 	if (chosen)
 		record_add(&record, chosen, !ours);
-	/* Noted first: what was changed can always be taken back. */
+	/* The record is written first, so that the change can always be undone. */
 	snprintf(record.written, CCMGR_URL_MAX, "%s", url);
 	return record_write(machine, &record) == 0 && changed &&
 	       ccmgr_server_write(machine, server) == 0;
 }
 
-/* Why the file does not make it follow. */
+/* Records in `note` why ccmgr's file does not make it follow the leader. */
 static void
 explain(const struct ccmgr_server *server, struct web_ui *note)
 {
@@ -278,8 +284,9 @@ may_repoint(const struct machine *machine)
 }
 
 /*
- * ccmgr reads its file only at a start and on request, and nothing tells which URL it
- * uses. So it follows once it has accepted a request, or has started, since the change.
+ * ccmgr reads its file only at startup and on request, and does not report which URL it
+ * uses. So it counts as following once it has accepted a reload request, or has
+ * started, since the change.
  */
 static void
 follow(const struct machine *machine, const struct cluster *cluster, bool by_request,
@@ -307,7 +314,10 @@ follow(const struct machine *machine, const struct cluster *cluster, bool by_req
 	    !is_changed &&
 	    (streq(before.state, WEB_UI_FOLLOWS) ||
 		(before.stale_pid && before.stale_pid != ccmgr_server_pid(machine)));
-	/* No more often than that, since ccmgr rewrites its file at each request. */
+	/*
+	 * A reload is requested only when needed, since ccmgr rewrites its file each
+	 * time.
+	 */
 	note->is_confirmed = is_loaded && (before.is_confirmed || before.stale_pid);
 	if (!is_loaded || (!note->is_confirmed && machine->services))
 		note->is_confirmed = ccmgr_server_reload(machine, &server);
@@ -354,7 +364,7 @@ ccmgr_update(const struct machine *machine, bool by_request)
 		machine_remove(machine, WEB_UI_FILE);
 }
 
-/* NULL, or what is wrong with the file. */
+/* Restores the former URLs. Returns NULL, or what is wrong with the file. */
 static const char *
 point_back(const struct machine *machine, const struct record *record)
 {
@@ -365,7 +375,9 @@ point_back(const struct machine *machine, const struct record *record)
 	size_t changed = 0;
 
 	ccmgr_server_read(machine, &server);
-	/* A file that is not understood matters if it may have the port. */
+	/*
+	 * A file that cannot be parsed matters only if it may contain the leader port.
+	 */
 	if (server.is_installed && server.fault &&
 	    (!server.conf->fault ||
 		strstr(text_string(&server.content), strrchr(record->written, ':'))))

@@ -10,22 +10,24 @@
 #include "programs/ccmgr_server.h"
 
 /*
- * A line with the URL that was written, one with the URL before it, and a line "ID URL"
- * for each instance that had another one.
+ * This file has a line with the URL that was written, a line with the previous URL, and
+ * a line "ID URL" for each instance whose previous URL was different.
  */
 #define CCMGR_FORMER_FILE STATE_DIRECTORY "/web-ui-controller"
 
 /*
- * If the applied cluster file says `follow`, points it at the leader port; but if an
- * administrator has pointed it elsewhere since, only `by_request`. In any case notes in
- * WEB_UI_FILE what the check must know. Whatever keeps it from following is noted
- * there, and is no error: users are then sent to the leader's own UI.
+ * Points ccmgr at the leader port if the applied cluster file says `follow`. If an
+ * administrator has since pointed it elsewhere, that happens only with `by_request`. In
+ * any case, WEB_UI_FILE receives what the check must know, including any reason why
+ * ccmgr cannot follow. Such a reason is not an error: users are then sent to the
+ * leader's own UI.
  */
 void ccmgr_update(const struct machine *machine, bool by_request);
 
 /*
- * Points every instance that has the leader port back, and removes both notes. 0; or -1
- * after a message that says what to type, and then CCMGR_FORMER_FILE stays.
+ * Restores the URL of every instance that uses the leader port, and removes
+ * CCMGR_FORMER_FILE and WEB_UI_FILE. Returns 0, or -1 after logging an error that says
+ * what to type; CCMGR_FORMER_FILE is then kept.
  */
 int ccmgr_restore(const struct machine *machine);
 

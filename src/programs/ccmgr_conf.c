@@ -28,7 +28,7 @@ scalar(const yaml_node_t *node)
 		   : "";
 }
 
-/* NULL if the node is no mapping, or lacks the key. */
+/* Returns NULL if the node is not a mapping, or lacks the key. */
 static yaml_node_t *
 find(struct source *source, const yaml_node_t *mapping, const char *key)
 {
@@ -42,7 +42,7 @@ find(struct source *source, const yaml_node_t *mapping, const char *key)
 	return NULL;
 }
 
-/* NULL if the node is no sequence, or is shorter. */
+/* Returns NULL if the node is not a sequence, or is too short. */
 static yaml_node_t *
 find_item(struct source *source, const yaml_node_t *sequence, size_t number)
 {
@@ -54,7 +54,7 @@ find_item(struct source *source, const yaml_node_t *sequence, size_t number)
 	    &source->document, sequence->data.sequence.items.start[number]);
 }
 
-/* libyaml counts characters, and no byte order mark. */
+/* libyaml counts characters rather than bytes, and skips the byte order mark. */
 static size_t
 offset_of(const struct text *content, yaml_mark_t mark)
 {
@@ -102,7 +102,7 @@ read_instances(struct source *source, const yaml_node_t *list, struct ccmgr_conf
 		instance = &conf->instances[conf->count++];
 		read_value(source, find(source, item, "xid"), &instance->xid);
 		read_value(source, find(source, item, "url"), &instance->url);
-		/* ccmgr takes the first that matches. */
+		/* ccmgr uses the first instance that matches. */
 		instance->is_shown =
 		    !*single ||
 		    (!has_single &&
@@ -199,8 +199,8 @@ ccmgr_conf_parse(const struct text *content)
 }
 
 /*
- * Replaces the characters of the value, so that its quotes and its anchor stay; or with
- * `quotes` all of it.
+ * Replaces only the characters of the value, so that its quotes and its anchor stay.
+ * With `quotes`, it replaces the whole value with a quoted URL.
  */
 static void
 splice(
@@ -211,7 +211,7 @@ splice(
 	const char *found = memmem(text + start, end - start, value->text, length);
 	struct text changed = {0};
 
-	quotes |= !found; /* it is written with escapes */
+	quotes |= !found; /* the value is written with escapes */
 	if (!quotes) {
 		start = (size_t)(found - text);
 		end = start + length;
@@ -224,7 +224,8 @@ splice(
 }
 
 /*
- * Whether that URL is the only difference. Through an alias another might change too.
+ * Returns whether the new URL is the only difference. An alias could change another URL
+ * too.
  */
 static bool
 reads_back(const struct ccmgr_conf *before, const struct text *content, size_t number,
@@ -253,12 +254,17 @@ ccmgr_conf_set_url(struct text *content, size_t number, const char *url)
 	own = &conf->instances[number].url;
 	names_it = conf->instances[number].is_shown && streq(single->text, own->text) &&
 		   single->start != own->start;
-	/* "[::1]:9501" needs quotes, which ccmgr drops from a URL that does not. */
+	/*
+	 * "[::1]:9501" needs quotes, but ccmgr drops them from a URL that needs none.
+	 */
 	for (int quotes = 0; quotes <= 1; quotes++) {
 		AUTO(text) changed = {0};
 
 		text_add(&changed, content);
-		/* The later one first, so that the other stays where it is. */
+		/*
+		 * The later value is replaced first, so that the other keeps its
+		 * offset.
+		 */
 		if (names_it && single->start > own->start)
 			splice(&changed, single, url, quotes);
 		splice(&changed, own, url, quotes);

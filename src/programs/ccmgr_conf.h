@@ -1,7 +1,7 @@
 /*
- * The text of ccmgr.yaml, the file of ClusterControl's web UI server (2.x): what it
- * says, and how to change the URL of a controller and no other byte. Knows no machine
- * and no plan.
+ * Parses ccmgr.yaml, the file of ClusterControl's web UI server (2.x), and changes the
+ * URL of a controller without touching any other byte. This module depends on no
+ * machine and no plan.
  */
 #ifndef CMONHA_PROGRAMS_CCMGR_CONF_H
 #define CMONHA_PROGRAMS_CCMGR_CONF_H
@@ -13,7 +13,7 @@
 #define CCMGR_URL_MAX       256
 #define CCMGR_INSTANCES_MAX 256
 
-/* A string of the file, and where it stands there, with its quotes. */
+/* A string in the file, and its position including the quotes. */
 struct ccmgr_value {
 	char text[CCMGR_URL_MAX];
 	size_t start, end;
@@ -25,29 +25,31 @@ struct ccmgr_instance {
 	bool is_shown; /* users see its clusters */
 };
 
-/* Too large for the stack of a thread. */
+/* This structure is too large for the stack of a thread. */
 struct ccmgr_conf {
 	const char *fault; /* why the text cannot be understood; static */
 	struct ccmgr_instance instances[CCMGR_INSTANCES_MAX];
 	size_t count;
-	struct ccmgr_value
-	    single;          /* the ID, name or URL of the only one that is shown */
+	/* This is the ID, name or URL of the only instance that is shown. */
+	struct ccmgr_value single;
 	int port, http_port; /* 0: not given */
 	/*
-	 * With Let's Encrypt it refuses a TLS client that does not ask for this name.
+	 * With Let's Encrypt, ccmgr refuses a TLS client that does not ask for this
+	 * name.
 	 */
 	char server_name[CCMGR_URL_MAX];
-	bool has_users; /* of its own; until then anybody may register as the first */
+	/* Until ccmgr has users of its own, anybody may register as the first. */
+	bool has_users;
 	bool is_recent; /* written by ccmgr 2.4 or later */
 };
 
-/* Never NULL; the caller frees it. */
+/* Never returns NULL. The caller frees the result. */
 struct ccmgr_conf *ccmgr_conf_parse(const struct text *content);
 
 /*
- * Gives the instance of that number another URL; `single_controller` follows if it
- * names the instance by its URL. False if that is not possible, and then the text is as
- * it was.
+ * Sets the URL of the instance with index `number`, and also `single_controller` if
+ * that names the instance by its URL. Returns false, and leaves the text unchanged, if
+ * that is not possible.
  */
 bool ccmgr_conf_set_url(struct text *content, size_t number, const char *url);
 

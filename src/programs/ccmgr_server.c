@@ -28,7 +28,7 @@ read_file(const struct machine *machine, struct ccmgr_server *server)
 	return NULL;
 }
 
-/* The environment is stronger than the file. */
+/* The environment overrides the file. */
 static int
 find_port(
     const struct text *environment, const char *variable, int written, int otherwise)
@@ -87,7 +87,10 @@ ccmgr_server_write(const struct machine *machine, struct ccmgr_server *server)
 int
 ccmgr_server_pid(const struct machine *machine)
 {
-	/* Also with --no-start, which only keeps us from acting on it. */
+	/*
+	 * The PID is also looked up with --no-start, which only forbids acting on the
+	 * service.
+	 */
 	return machine->services || machine_at(machine->root).services
 		   ? service_unit_pid(CCMGR_UNIT)
 		   : 0;
@@ -119,7 +122,10 @@ ccmgr_server_reload(const struct machine *machine, const struct ccmgr_server *se
 
 	if (!machine->services)
 		return !ccmgr_server_pid(machine);
-	/* One that is starting may have read the file already, and not listen yet. */
+	/*
+	 * A ccmgr that is starting may have read the file already, but not be listening
+	 * yet.
+	 */
 	while ((code = request_reload(server, &status)) == CURLE_COULDNT_CONNECT) {
 		if (!ccmgr_server_pid(machine))
 			return true;

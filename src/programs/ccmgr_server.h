@@ -17,21 +17,25 @@ struct ccmgr_server {
 	struct text content;
 	struct stat status;
 	struct ccmgr_conf *conf; /* never NULL */
-	int port, http_port;     /* by the file, or by the unit's environment */
+	int port, http_port;     /* from the file or the unit's environment */
 };
 
 void ccmgr_server_read(const struct machine *machine, struct ccmgr_server *server);
 void ccmgr_server_free(struct ccmgr_server *server);
 
-/* Replaces the file by `content`; owner and mode stay. 0, or -1 after a message. */
+/*
+ * Replaces the file with `content`, keeping its owner and mode. Returns 0, or -1 after
+ * logging an error.
+ */
 int ccmgr_server_write(const struct machine *machine, struct ccmgr_server *server);
 
-/* Its main process; 0 if none runs. */
+/* Returns the PID of ccmgr's main process, or 0 if it is not running. */
 int ccmgr_server_pid(const struct machine *machine);
 
 /*
- * Has it load its file, which logs nobody out. True if it has, or if it does not run
- * and so will at its start; false after a message, unless it was not to be asked.
+ * Makes ccmgr reload its file, which logs nobody out. Returns true if it has reloaded,
+ * or is not running and so will read the file at startup. Otherwise it returns false,
+ * and logs an error unless services are to be left alone.
  */
 bool
 ccmgr_server_reload(const struct machine *machine, const struct ccmgr_server *server);

@@ -12,7 +12,7 @@
 #define VALID_DAYS (20 * 365)
 #define USERS_COPY RUNTIME_DIRECTORY "/users.cfg"
 
-/* `otherwise` if it is not a command line of our HAProxy. */
+/* Returns `otherwise` if `line` is not a command line of our HAProxy. */
 static bool
 names_copy(const struct text *line, bool otherwise)
 {
@@ -65,7 +65,10 @@ users_file_publish(const struct machine *machine)
 	return managed_file_write(machine, USERS_COPY, &users) < 0 ? EX_OSERR : 0;
 }
 
-/* They return to haproxy.cfg, which is all that the unit of that version names. */
+/*
+ * Moves the users back into haproxy.cfg, the only file that the earlier version's unit
+ * names.
+ */
 int
 users_file_withdraw(const struct machine *machine)
 {

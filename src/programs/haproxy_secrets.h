@@ -13,13 +13,15 @@
 #include "deploy/machine.h"
 
 /*
- * Whether the users can be kept out of haproxy.cfg. A reload keeps the command line, so
- * not while a HAProxy of an earlier version runs, nor if a drop-in replaces that line.
- * With `as_before` they stay where they are.
+ * Returns whether the users can be kept out of haproxy.cfg. They cannot while a HAProxy
+ * of an earlier version runs, because a reload keeps the command line, nor if a drop-in
+ * replaces that line. With `as_before` they stay where they are.
  */
 bool users_file_is_read(const struct machine *machine, bool as_before);
 
-/* Hooks: the copy is made, or emptied for a downgrade. They return an exit status. */
+/*
+ * These hooks make the copy, or empty it for a downgrade. They return an exit status.
+ */
 int users_file_publish(const struct machine *machine);
 int users_file_withdraw(const struct machine *machine);
 
@@ -27,8 +29,8 @@ int users_file_withdraw(const struct machine *machine);
 #define LEADER_KEY_FILE RUNTIME_DIRECTORY "/leader.pem"
 
 /*
- * Makes a key and a certificate for "localhost" if the file does not exist. 0, or -1
- * after a message.
+ * Makes a key and a certificate for "localhost" if the file does not exist. Returns 0,
+ * or -1 after logging an error.
  */
 int leader_key_ensure(const struct machine *machine);
 

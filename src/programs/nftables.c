@@ -9,7 +9,7 @@
 #define LOADED_FILE RUNTIME_DIRECTORY "/address.loaded"
 #define NFT_MS      10000
 
-/* Without the values of counters, which an own template may have. */
+/* Lists the table without the values of counters, which a custom template may have. */
 static char *
 list_table(void)
 {

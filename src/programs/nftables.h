@@ -8,13 +8,13 @@
 
 #include "deploy/machine.h"
 
-/* Whether the table should be there, and is missing or has other rules. */
+/* Returns whether the table should exist, but is missing or has other rules. */
 bool nftables_differs(const struct machine *machine);
 
-/* Has the file loaded again if it does; does not wait for that. */
+/* Queues a reload of the file if the table differs, and does not wait for it. */
 void nftables_repair(const struct machine *machine);
 
-/* The hook of UNIT_ADDRESS after each load. Returns an exit status. */
+/* UNIT_ADDRESS calls this hook after each load. It returns an exit status. */
 int nftables_note_loaded(const struct machine *machine);
 
 #endif

@@ -11,10 +11,11 @@
 #include "deploy/machine.h"
 #include "plan/plan.h"
 
-/* It exists once an apply has set the redirection up. */
+/* This file exists once an apply has set up the redirection. */
 #define REDIRECTION_FILE STATE_DIRECTORY "/redirection"
 
-/* Creates the file after an apply, or removes it if the plan has nothing to redirect.
+/*
+ * Creates the file after an apply, or removes it if the plan has nothing to redirect.
  */
 void redirection_remember(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts);

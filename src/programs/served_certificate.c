@@ -52,7 +52,10 @@ served_certificate_describe_fallback(const struct machine *machine)
 	return "the previous certificate stays in use";
 }
 
-/* NULL if the certificate may take the place of the copy unasked. */
+/*
+ * Returns why the certificate may not replace the copy automatically, or NULL if it
+ * may.
+ */
 static const char *
 find_objection(const struct machine *machine, const X509 *next)
 {

@@ -10,22 +10,28 @@
 #include "host/certificate_source.h"
 #include "deploy/machine.h"
 
-/* What an update has done, so that it can be undone. A zeroed one has done nothing. */
+/*
+ * Records what an update has done, so that it can be undone. A zeroed structure means
+ * that nothing was done.
+ */
 struct certificate_update {
 	bool changed;
 	bool is_received;   /* the source is what another node has sent */
 	struct text before; /* empty: there was no copy */
-	struct text why;    /* the source was not used; empty if it was */
-	bool is_invalid;    /* because it cannot be loaded at all */
+	struct text why;    /* why the source was not used; empty if it was */
+	bool is_invalid;    /* the source cannot be loaded at all */
 };
 
 void certificate_update_free(struct certificate_update *update);
 
-/* Whether the node, which may be NULL, has a copy under this cluster file. */
+/* Returns whether this cluster file gives the node a copy. `self` may be NULL. */
 bool
 served_certificate_is_wanted(const struct cluster *cluster, const struct node *self);
 
-/* The certificate of the copy, which the caller frees; NULL if it cannot be read. */
+/*
+ * Returns the certificate in the copy, or NULL if it cannot be read. The caller frees
+ * it.
+ */
 X509 *served_certificate_read(const struct machine *machine);
 
 /*
@@ -35,26 +41,30 @@ X509 *served_certificate_read(const struct machine *machine);
 const char *served_certificate_describe_fallback(const struct machine *machine);
 
 /*
- * Makes the copy from the source, or from what was received for it, unless that is
- * invalid. What is no renewal of the copy (base/pem_judge.h) replaces it only
- * `on_request`, that of an administrator.
- * 0 also if the source is not used; -1 after a message if the copy cannot be written.
+ * Makes the copy from the source, or from the certificate received in its place, unless
+ * that is invalid. A certificate that is not a renewal of the copy (base/pem_judge.h)
+ * replaces it only at an administrator's request (`on_request`). Returns 0 even if the
+ * source is not used, or -1 after logging an error if the copy cannot be written.
  */
 int served_certificate_update(const struct machine *machine,
     const struct cluster *cluster, bool on_request, struct certificate_update *update);
 
 /*
- * The same for the applied cluster file, without an administrator: HAProxy tests the
- * new copy too. Returns the machine's lock, which the caller closes; or -1 if there is
- * no certificate, or if the lock is taken: an inspection then tries again.
+ * Updates the copy for the applied cluster file without an administrator, and has
+ * HAProxy test the new copy. Returns the machine's lock, which the caller closes.
+ * Returns -1 if there is no certificate, or if the lock is taken, in which case an
+ * inspection retries.
  */
 int served_certificate_renew(
     const struct machine *machine, struct certificate_update *update);
 
-/* Tells the health check what is served: host/certificate_record.h. */
+/* Reports the served certificate to the health check; see host/certificate_record.h. */
 void served_certificate_record(const struct machine *machine, const X509 *certificate);
 
-/* 0, or -1 after a message. A file that is not our copy is not removed. */
+/*
+ * Both return 0, or -1 after logging an error. A file that is not our copy is not
+ * removed.
+ */
 int served_certificate_remove(const struct machine *machine);
 int served_certificate_undo(
     const struct machine *machine, const struct certificate_update *update);

@@ -29,7 +29,10 @@ xinetd_is_installed(const struct machine *machine)
 	    path, strerror(errno));
 }
 
-/* A link counts, wherever it leads: in an image systemd's are absolute. */
+/*
+ * A link counts wherever it leads, because systemd's links are absolute even in an
+ * image.
+ */
 static bool
 has_entry(const struct machine *machine, const char *directory, const char *pattern)
 {
@@ -67,9 +70,10 @@ xinetd_is_enabled(const struct machine *machine)
 }
 
 /*
- * Adds what in the file at `path` keeps xinetd from serving the check. Returns why it
- * cannot be read, a static string or strerror's, or NULL. Without it xinetd exits at
- * its start, serves nothing (a directory) or hangs (a FIFO).
+ * Adds to `found` whatever in the file at `path` keeps xinetd from serving the check.
+ * Returns NULL, or why the file cannot be read, as a static string or strerror's.
+ * Without a readable file, xinetd exits at startup, serves nothing (a directory) or
+ * hangs (a FIFO).
  */
 static const char *
 check_conf(const struct machine *machine, const char *path, struct problems *found)
@@ -124,7 +128,10 @@ xinetd_is_usable(const struct machine *machine, struct problems *problems)
 	return !reason && found.errors == 0;
 }
 
-/* Remembered first: if it was interrupted then, xinetd is disabled, as it was. */
+/*
+ * The change is recorded first: an interruption after that leaves xinetd disabled, as
+ * it was.
+ */
 int
 xinetd_enable(const struct machine *machine)
 {

@@ -11,9 +11,9 @@
 
 struct findings {
 	bool in_defaults;
-	bool includes;               /* our file */
-	bool enabled;                /* the service is in such a list */
-	struct problems not_enabled; /* to report if it is in none */
+	bool includes;               /* our file is included */
+	bool enabled;                /* an "enabled" list names the service */
+	struct problems not_enabled; /* reported if no such list names it */
 };
 
 static bool
@@ -25,7 +25,7 @@ has_word(const char *words, const char *wanted)
 	return false;
 }
 
-/* A line "attribute = value", "+= value" or "-= value" of the defaults. */
+/* Checks a line "attribute = value", "+= value" or "-= value" of the defaults. */
 static void
 check_attribute(const struct host_line *line, struct findings *findings)
 {
@@ -55,7 +55,7 @@ check_attribute(const struct host_line *line, struct findings *findings)
 	}
 }
 
-/* What xinetd leaves out of a directory; and our own file. */
+/* Matches the files that xinetd skips in a directory, and our own file. */
 static bool
 is_ignored(const char *name)
 {

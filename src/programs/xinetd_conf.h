@@ -1,6 +1,6 @@
 /*
- * What in xinetd's own file, /etc/xinetd.conf, keeps it from serving the check:
- * settings for all services that the file of one service cannot override. See
+ * Finds settings in /etc/xinetd.conf that keep xinetd from serving the check. They
+ * apply to all services, and the file of one service cannot override them. See
  * xinetd.conf(5).
  */
 #ifndef CMONHA_PROGRAMS_XINETD_CONF_H
@@ -9,8 +9,8 @@
 #include "deploy/machine.h"
 
 /*
- * Adds each such line of the file's text to `problems`, as an error; and of the files
- * that it includes, unless `machine` is NULL.
+ * Adds an error to `problems` for each such line in `content`. Included files are
+ * checked too, unless `machine` is NULL.
  */
 void xinetd_conf_check(const struct machine *machine, const struct text *content,
     struct problems *problems);
