@@ -43,7 +43,7 @@ archive_add(struct text *archive, const char *directory, const char *name,
 	set_number(header.group, sizeof(header.group), 0);
 	set_number(header.size, sizeof(header.size), content->length);
 	set_number(header.time, sizeof(header.time), second);
-	/* The checksum counts its own field as blanks. */
+	/* The checksum counts its own field as spaces. */
 	memset(header.checksum, ' ', sizeof(header.checksum));
 	for (size_t i = 0; i < BLOCK; i++)
 		sum += bytes[i];

@@ -1,4 +1,7 @@
-/* An archive of regular files in the format ustar (POSIX, pax(1)), in memory. Pure. */
+/*
+ * Builds an archive of regular files in memory, in the ustar format (POSIX, pax(1)).
+ * The functions are pure.
+ */
 #ifndef CMONHA_REPORT_ARCHIVE_H
 #define CMONHA_REPORT_ARCHIVE_H
 
@@ -7,13 +10,14 @@
 #include "base/text.h"
 
 /*
- * Appends a file of mode 0600 and of that second since the Epoch. The directory is cut
- * after 155 bytes, and the name, which may have slashes too, after 100.
+ * Appends a file with mode 0600 and the modification time `second`, counted from the
+ * Epoch. The directory is truncated to 155 bytes, and the name, which may contain
+ * slashes too, to 100.
  */
 void archive_add(struct text *archive, const char *directory, const char *name,
     const struct text *content, int64_t second);
 
-/* Appends the mark of its end. */
+/* Appends the end-of-archive marker. */
 void archive_end(struct text *archive);
 
 #endif

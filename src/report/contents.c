@@ -29,7 +29,7 @@ struct report {
 	struct redaction redaction;
 };
 
-/* The outputs of those with the same name follow each other in one file. */
+/* Commands with the same name write their output to one file, in this order. */
 static const struct command {
 	const char *name;
 	const char *argv[16];
@@ -151,7 +151,7 @@ add_commands(struct report *report)
 	}
 }
 
-/* Each has its own file, so that a talkative unit cannot push out the others. */
+/* Each journal has its own file, so that a verbose unit cannot push out the others. */
 static void
 add_journal(struct report *report, const char *name, const char *const filters[])
 {
@@ -195,7 +195,7 @@ add_file(struct report *report, const char *path)
 	add(report, PATH("files%s", path), secrets_syntax(path), &content);
 }
 
-/* What is not rendered from a template is left out unless it is named here. */
+/* A file that is not rendered from a template is left out unless it is named here. */
 static void
 add_files(struct report *report)
 {
@@ -221,7 +221,10 @@ describe_fault(void)
 	return json_pack("{s:s}", "fault", strerror(errno));
 }
 
-/* These two files have secrets under any name, so only what cmonha-ui uses is taken. */
+/*
+ * The files of CMON and ccmgr may have secrets under any name, so only the values that
+ * cmonha-ui uses are included.
+ */
 static json_t *
 describe_cmon(void)
 {

@@ -1,6 +1,7 @@
 /*
- * What "cmonha-ui report" collects. Only what is listed here gets in, and all of it
- * passes redaction.h. What cannot be had is no error: the archive says why.
+ * Collects the contents of "cmonha-ui report". Only what this module lists is included,
+ * and all of it passes through redaction.h. An unavailable item is not an error: the
+ * archive says why it is missing.
  */
 #ifndef CMONHA_REPORT_CONTENTS_H
 #define CMONHA_REPORT_CONTENTS_H

@@ -44,8 +44,10 @@ start(struct exchanges *all, const char *node, const struct endpoint *endpoint)
 
 		*one = (struct exchange){
 		    .node = node, .request = request, .endpoint = *endpoint};
-		/* A ping has no secret, and the reply of a wrong key is of interest
-		 * too. */
+		/*
+		 * A ping has no secret, and a reply from a controller with the wrong
+		 * key is of interest too.
+		 */
 		one->endpoint.pins = NULL;
 		rpc_start(
 		    &one->transfer, all->multi, &one->endpoint, request->path, PING_MS);

@@ -1,6 +1,6 @@
 /*
- * What the controllers reply to the check's pings, byte for byte: where a release of
- * CMON differs from what the check expects, this shows how.
+ * Captures the controllers' replies to the check's pings, byte for byte. They show how
+ * a release of CMON differs from what the check expects.
  */
 #ifndef CMONHA_REPORT_PINGS_H
 #define CMONHA_REPORT_PINGS_H
@@ -8,9 +8,10 @@
 #include "base/text.h"
 
 struct ping {
-	const char *name;    /* for a file: "cc2-10.0.0.102-9501-controller" */
-	const char *summary; /* lines: the request, and what the check makes of it */
-	const struct text *head; /* both as they came */
+	const char *name; /* a file name: "cc2-10.0.0.102-9501-controller" */
+	/* These lines give the request, and how the check interprets the reply. */
+	const char *summary;
+	const struct text *head; /* head and body are as received */
 	const struct text *body;
 };
 

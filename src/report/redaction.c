@@ -7,7 +7,7 @@
 #include "base/file.h"
 
 #define SECRET_MIN 4  /* bytes */
-#define RANDOM_MIN 12 /* of a word with letters and digits */
+#define RANDOM_MIN 12 /* letters and digits in a random-looking word */
 
 #define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 #define NAME_BYTES   ALPHANUMERIC "_-"
@@ -46,7 +46,7 @@ is_config(const struct scan *scan)
 	return scan->syntax >= SYNTAX_CONFIG;
 }
 
-/* The length up to the quote that ends a string, or to the end of the line. */
+/* Returns the length up to the quote that ends a string, or to the end of the line. */
 static size_t
 span_string(const char *at)
 {
@@ -57,7 +57,10 @@ span_string(const char *at)
 	return length;
 }
 
-/* The length of a JSON object or array; of one that does not end, all the rest. */
+/*
+ * Returns the length of a JSON object or array, or of the remaining text if it is not
+ * closed.
+ */
 static size_t
 span_brackets(const char *at)
 {
@@ -108,7 +111,7 @@ names_secret(const char *name)
 	return false;
 }
 
-/* "key = /etc/ssl/cc.key" tells support something, and nobody a secret. */
+/* A file name, as in "key = /etc/ssl/cc.key", helps support and reveals no secret. */
 static bool
 is_file_name(const char *at)
 {
@@ -122,7 +125,10 @@ mark_value(struct scan *scan, const char *name, const char *at)
 	const char *after = at + strspn(at, "\\\"'" BLANKS);
 	bool has_sign = *after == '=' || *after == ':';
 	bool has_blank = *at == ' ' || *at == '\t';
-	/* RFC 9110, 11.4; and "--password VALUE". */
+	/*
+	 * The value follows a space in credentials (RFC 9110, 11.4) and in "--password
+	 * VALUE".
+	 */
 	bool needs_no_sign = streq(name, "Basic") || !strcasecmp(name, "Bearer") ||
 			     (is_config(scan) && ends_with(name, "-header")) ||
 			     (names_secret(name) && (is_config(scan) || *name == '-'));
@@ -148,7 +154,7 @@ mark_values(struct scan *scan)
 		size_t length = strspn(at, NAME_BYTES);
 		char name[128];
 
-		/* A name in a value that is gone needs no second look. */
+		/* A name inside a value that is already marked needs no second look. */
 		if (length < sizeof(name) &&
 		    scan->marks[at - scan->text] < MARK_SECRET) {
 			memcpy(name, at, length);
@@ -159,7 +165,10 @@ mark_values(struct scan *scan)
 	}
 }
 
-/* RFC 7468. One without an end takes the rest of the text. */
+/*
+ * Marks PEM private keys (RFC 7468). A key without an END line extends to the end of
+ * the text.
+ */
 static void
 mark_private_keys(struct scan *scan)
 {
@@ -188,7 +197,7 @@ mark_hashes(struct scan *scan)
 	}
 }
 
-/* The user with the password, and the query. RFC 3986, 3. */
+/* Marks the user, the password and the query of each URL (RFC 3986, 3). */
 static void
 mark_urls(struct scan *scan)
 {
@@ -197,7 +206,7 @@ mark_urls(struct scan *scan)
 		const char *user_end = memrchr(at, '@', length);
 		const char *query = memchr(at, '?', length);
 
-		/* That of an escaped quote belongs to the JSON around it. */
+		/* The backslash of an escaped quote belongs to the surrounding JSON. */
 		while (length && at[length - 1] == '\\')
 			length--;
 		if (user_end)
@@ -208,7 +217,7 @@ mark_urls(struct scan *scan)
 	}
 }
 
-/* The sign stays, so that the reader sees what it was. */
+/* The comment character stays, so that the reader sees that a comment was removed. */
 static void
 mark_comments(struct scan *scan)
 {

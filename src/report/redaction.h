@@ -1,8 +1,8 @@
 /*
- * Removes secrets from text that leaves the machine. What a secret is, is decided in
- * two ways: by its place, such as after "password =" or in a PEM block, and by its
- * value, if it was seen in such a place of a file before. In doubt it removes too much.
- * Pure.
+ * Removes secrets from text that leaves the machine. A secret is recognized by its
+ * position, such as after "password =" or in a PEM block, or by its value, if that was
+ * seen earlier in such a position of a file. When in doubt, the module removes too
+ * much. The functions are pure.
  */
 #ifndef CMONHA_REPORT_REDACTION_H
 #define CMONHA_REPORT_REDACTION_H
@@ -15,24 +15,29 @@
 
 enum syntax {
 	SYNTAX_PROSE, /* a value follows "=" or ":", and ends with its line */
-	SYNTAX_JSON,  /* the same, but it ends with its string, and JSON stays valid */
-	/* A blank is enough before a value, and comments are removed too. */
+	/* As in prose, but a value ends with its string, and the JSON stays valid. */
+	SYNTAX_JSON,
+	/* A space is enough before a value, and comments are removed too. */
 	SYNTAX_CONFIG,
-	SYNTAX_KEEPALIVED, /* the same, where "!" begins a comment as well */
+	SYNTAX_KEEPALIVED, /* like SYNTAX_CONFIG, but "!" also begins a comment */
 };
 
-/* Zeroed at first. */
+/* This structure starts zeroed. */
 struct redaction {
-	/* What the package ships, which is no secret. The caller fills it first. */
+	/*
+	 * The text that the package ships is not secret. The caller fills this in
+	 * first.
+	 */
 	struct text public;
-	json_t *secrets; /* as keys */
+	json_t *secrets; /* an object whose keys are the secrets */
 };
 
 void redaction_free(struct redaction *redaction);
 
 /*
- * From now on this value is removed wherever it occurs. One of a few bytes or one that
- * is public, as "admin" is, is removed only by its place: the gaps would give it away.
+ * Registers a value to be removed wherever it occurs. A value that is only a few bytes
+ * long or is public, such as "admin", is removed only by its position, because the gaps
+ * would give it away.
  */
 void redaction_add_secret(struct redaction *redaction, const char *value);
 

@@ -58,7 +58,7 @@ read_settings(struct redaction *redaction, const char *path, const struct text *
 	redaction_learn(redaction, SYNTAX_PROSE, &settings);
 }
 
-/* The journal reaches back to the times of earlier generations. */
+/* Earlier generations are read too, because the journal reaches back to their time. */
 static const struct origin {
 	const char *pattern;
 	reader *read;

@@ -1,4 +1,6 @@
-/* The files of this host that have secrets, which a report must know in order to avoid.
+/*
+ * Reads the files of this host that contain secrets, which a report must know in order
+ * to leave them out.
  */
 #ifndef CMONHA_REPORT_SECRETS_H
 #define CMONHA_REPORT_SECRETS_H
