@@ -24,7 +24,10 @@ verify_controllers(struct verification *verification)
 		const char *word = member_text(status, "controller.word");
 		AUTO(text) line = {0};
 
-		/* Otherwise the node reports why, or is of an earlier version. */
+		/*
+		 * A node without a reply time reports the reason itself, or runs an
+		 * earlier version.
+		 */
 		if (!json_is_integer(member(status, "controller.reply_ms")))
 			continue;
 		text_addf(&line, "controller of %s: %s, ",
@@ -105,7 +108,9 @@ recommend_account(struct verification *verification, const struct config *config
 		    "mistypes the password of its account three times ends all service");
 }
 
-/* By way of the lister, so that this login counts among the few that may fail. */
+/*
+ * Runs s9s through the lister, so that this login counts among the few that may fail.
+ */
 void
 verify_s9s(struct verification *verification)
 {

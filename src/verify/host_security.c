@@ -26,7 +26,10 @@ list_ports(const struct verification *verification, unsigned kinds)
 	return ports;
 }
 
-/* Whether a line of semanage for that type has it: "TYPE tcp 80, 10001-10010". */
+/*
+ * Returns whether semanage lists the port for the type, in a line such as "TYPE tcp 80,
+ * 10001-10010".
+ */
 static bool
 lists(const struct text *output, const char *type, int port)
 {
@@ -69,7 +72,10 @@ try_module(struct verification *verification)
 		    "the SELinux module cmonha_ui of an earlier version hides the packaged one");
 }
 
-/* What the module and the distribution's policy allow without any local port type. */
+/*
+ * Returns whether the module and the distribution's policy allow the port without any
+ * local port type.
+ */
 static bool
 is_default_port(int port)
 {
@@ -81,7 +87,7 @@ is_default_port(int port)
 	return false;
 }
 
-/* HAProxy may bind and connect to ports of the web's types alone. */
+/* HAProxy may bind and connect only to ports of the HTTP port types. */
 static void
 try_port_types(struct verification *verification, unsigned kinds)
 {

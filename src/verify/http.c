@@ -14,7 +14,7 @@
 #define REDIRECTS_MAX 5
 #define SUBJECT_MAX   128
 
-/* Whether HAProxy is behind that port of the virtual IPs. */
+/* Returns whether HAProxy is behind that port of the virtual IPs. */
 static bool
 is_ours(const struct verification *verification, int port)
 {
@@ -26,7 +26,10 @@ is_ours(const struct verification *verification, int port)
 	       ((port == 80 && defaults.http) || (port == UI_TLS_PORT && defaults.tls));
 }
 
-/* Whether the URL stays with HAProxy at this address; then `at` becomes its place. */
+/*
+ * Returns whether the URL still leads to HAProxy at this address. If so, `at` has the
+ * URL's port and scheme afterwards.
+ */
 static bool
 follow_redirect(
     const struct verification *verification, const char *url, struct endpoint *at)
@@ -49,7 +52,9 @@ follow_redirect(
 	return stays && is_ours(verification, at->port);
 }
 
-/* Appends subject and fingerprint of the certificate that is shown there, if any. */
+/*
+ * Appends the subject and fingerprint of the certificate served at the address, if any.
+ */
 static void
 add_certificate(struct text *text, const struct address *source,
     const struct address *address, int port)
@@ -80,7 +85,10 @@ check_name(struct verification *verification, const struct endpoint *at)
 		    verification->findings, "certificate-name", NULL, "%s", mismatch);
 }
 
-/* Whose data it is, the page tells only after a login: so the nodes are believed. */
+/*
+ * The page shows whose data it has only after a login, so this relies on the nodes'
+ * reports.
+ */
 static void
 note_page(struct verification *verification, const char *typed,
     const struct endpoint *at, long status)
@@ -160,7 +168,10 @@ visit(struct verification *verification, struct endpoint at)
 	transfer_clear(&request);
 }
 
-/* With `certificate` the proxies show it; else each web UI shows its own. */
+/*
+ * The proxies present `certificate` if it is set; otherwise each web UI presents its
+ * own.
+ */
 static void
 compare_certificates(struct verification *verification, const struct forward *forward)
 {

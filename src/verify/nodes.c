@@ -2,7 +2,10 @@
 #include "overview/judgement.h"
 #include "verify/verification.h"
 
-/* More than rounding explains. Logs and certificates mind it; failover does not. */
+/*
+ * Rounding cannot explain a larger difference. It affects logs and certificates, but
+ * not failover.
+ */
 #define CLOCK_SECONDS 2
 
 void
@@ -19,7 +22,7 @@ verify_web_uis(struct verification *verification)
 
 		if (!member_is_true(web_ui, "follows") ||
 		    findings_count(problems, "cut-off"))
-			continue; /* the node has said it, or the note below does */
+			continue; /* the node or the note below reports this */
 		if (!member_is_true(web_ui, "reaches_leader"))
 			finding_add(verification->findings, "cut-off", NULL,
 			    "the web UI of %s does not reach the leader", name);
@@ -43,7 +46,7 @@ verify_clocks(struct verification *verification, int64_t asked, int64_t answered
 		    member_integer(verification->answers[i].status, "time");
 		bool is_ahead = time > answered + CLOCK_SECONDS;
 
-		if (time <= 0) /* no answer, or one of an earlier version */
+		if (time <= 0) /* the node is silent, or runs an earlier version */
 			continue;
 		if (is_ahead || time < asked - CLOCK_SECONDS)
 			finding_add(verification->findings, "clock", NULL,

@@ -6,7 +6,8 @@
 #include "verify/verification.h"
 
 /*
- * A controller that keeps to loopback is not offered to the network. NULL: none does.
+ * A controller that listens only on loopback is not offered to the network. Returns the
+ * remedy, or NULL if there is no such controller.
  */
 static const char *
 find_loopback_remedy(const struct verification *verification)
@@ -80,7 +81,10 @@ verify_other_ports(struct verification *verification)
 				try_connection(verification, "a /tcp forward",
 				    &vip->address, forward->listen);
 	}
-	/* Firewalls need not open it between the nodes. */
+	/*
+	 * Only this node's page is tried, since firewalls need not open its port
+	 * between the nodes.
+	 */
 	if (cluster->stats && self->roles & NODE_PROXY &&
 	    cluster->stats_bind != STATS_LOCALHOST)
 		try_connection(verification, "this node's cluster page", &self->address,

@@ -3,10 +3,10 @@
 #include "base/member.h"
 #include "verify/verification.h"
 
-/* Longer than a node keeps its result. */
+/* This is longer than a node caches its result. */
 #define AGAIN_MS 1100
 
-/* NULL if the node that reports has not tried it. */
+/* Returns NULL if the reporting node has not tried the port. */
 static const json_t *
 find_attempt(const struct answer *report, const char *node, json_int_t port)
 {
@@ -17,7 +17,10 @@ find_attempt(const struct answer *report, const char *node, json_int_t port)
 	return NULL;
 }
 
-/* One line for a port that some reach and others do not. Returns how many others do. */
+/*
+ * Adds one finding for a port that some nodes reach and others do not. Returns how many
+ * nodes besides `to` reach it.
+ */
 static size_t
 judge_port(const struct cluster *cluster, const struct answer *reports, size_t to,
     json_int_t port, json_t *findings)
@@ -82,7 +85,9 @@ try_once(const struct verification *verification, json_t *findings)
 	return passed;
 }
 
-/* One lost packet is no firewall. */
+/*
+ * Retries once, because one lost packet does not prove that a firewall blocks the port.
+ */
 void
 verify_tcp(struct verification *verification)
 {

@@ -1,7 +1,7 @@
 /*
- * What "cmonha-ui verify" tries, a file for each part. Where status believes what the
- * nodes report, these make the connections that users and nodes depend on. They change
- * nothing.
+ * The checks of "cmonha-ui verify", with a file for each part. Whereas status relies on
+ * what the nodes report, these checks make the connections that users and nodes depend
+ * on. They change nothing.
  */
 #ifndef CMONHA_VERIFY_VERIFICATION_H
 #define CMONHA_VERIFY_VERIFICATION_H
@@ -9,48 +9,68 @@
 #include "cluster/finding.h"
 #include "overview/query.h"
 
-#define VERIFY_MS 3000 /* for one answer; and for how long VRRP is listened to */
+/* This is how long to wait for one answer, and how long to listen for VRRP. */
+#define VERIFY_MS 3000
 
 struct verification {
 	const struct cluster *cluster;
 	const struct node *self;
-	const char *interface;            /* of the virtual IPs */
-	bool has_default_ports;           /* they work without a port too */
-	struct answer answers[NODES_MAX]; /* at /status */
+	const char *interface;            /* the interface of the virtual IPs */
+	bool has_default_ports;           /* the virtual IPs work without a port too */
+	struct answer answers[NODES_MAX]; /* the responses from /status */
 	json_t *findings;
-	json_t *seen; /* sentences: what was tried, and is as it should be */
+	json_t *seen; /* a sentence for each check that has passed */
 };
 
-/* http.c: each virtual IP, as a browser opens it; and the certificates behind it. */
+/*
+ * Opens each virtual IP as a browser does, and checks the certificates behind it
+ * (http.c).
+ */
 void verify_http(struct verification *verification);
 /* This opens only the pages of one virtual IP, and does not need `answers`. */
 void verify_pages(struct verification *verification, const struct address *vip);
 
-/* other_ports.c: rpc_address, the forwards that are not for browsers, the page. */
+/*
+ * Tries rpc_address, the forwards that are not for browsers, and the cluster page
+ * (other_ports.c).
+ */
 void verify_other_ports(struct verification *verification);
 
-/* nodes.c: by `answers`, which came between these seconds of this host's clock. */
+/*
+ * These evaluate `answers`, which arrived between the seconds `asked` and `answered` of
+ * this host's clock (nodes.c).
+ */
 void verify_web_uis(struct verification *verification);
 void verify_clocks(struct verification *verification, int64_t asked, int64_t answered);
 
 /*
- * controllers.c: what each node has found out about its controller; and, as root,
- * whether s9s sees the same leader. The third judges what s9s has said.
+ * These report what each node has found out about its controller and, as root, whether
+ * s9s sees the same leader. verify_judge_s9s() evaluates the output of s9s
+ * (controllers.c).
  */
 struct listing;
 void verify_controllers(struct verification *verification);
 void verify_s9s(struct verification *verification);
 void verify_judge_s9s(struct verification *verification, const struct listing *listing);
 
-/* tcp.c: from every node to every other. The second judges answers at /ports. */
+/*
+ * Tries connections from every node to every other. verify_judge_tcp() evaluates the
+ * responses from /ports (tcp.c).
+ */
 void verify_tcp(struct verification *verification);
 size_t verify_judge_tcp(
     const struct cluster *cluster, const struct answer *reports, json_t *findings);
 
-/* vrrp.c: to the other proxies and back, and who else has the router ID. */
+/*
+ * Tries VRRP to the other proxies and back, and looks for other hosts with the same
+ * router ID (vrrp.c).
+ */
 void verify_vrrp(struct verification *verification);
 
-/* guards.c: SELinux and firewalld of the host below `root`; needs no network. */
+/*
+ * Checks SELinux and the firewall of the host below `root`, without using the network
+ * (host_security.c).
+ */
 void verify_host_security(struct verification *verification, const char *root);
 
 #endif

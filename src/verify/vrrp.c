@@ -92,7 +92,10 @@ judge(struct verification *verification, const struct hearing *hearing)
 			cluster->virtual_router_id, VERIFY_MS / 1000));
 }
 
-/* A socket that is bound to this node's address gets no multicast, hence two. */
+/*
+ * Two sockets are needed, because one that is bound to this node's address gets no
+ * multicast.
+ */
 void
 verify_vrrp(struct verification *verification)
 {
