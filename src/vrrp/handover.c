@@ -13,10 +13,15 @@
 #define POLL_MS 20
 /* This limits the wait for an address that somebody else has put on lo for good. */
 #define WAIT_MS 10000
-/* For packets that clients sent before they heard of the next node. */
+/*
+ * This delay allows for packets that clients sent before they heard of the next node.
+ */
 #define IN_FLIGHT_MS 30
 
-/* "ip address VERB ADDRESS dev NAME". 0, or -1 after a message; `quiet`: always 0. */
+/*
+ * Runs "ip address VERB ADDRESS dev NAME". Returns 0, or -1 after logging an error.
+ * With `quiet` it always returns 0.
+ */
 static int
 run_ip(const char *const argv[], bool quiet)
 {
@@ -28,7 +33,7 @@ run_ip(const char *const argv[], bool quiet)
 	    argv[5], text_string(&result.output));
 }
 
-/* Where this host has them on lo. The caller frees the list. */
+/* Lists the virtual IPs that linger on lo. The caller frees the list. */
 static struct local_addresses *
 list_lingering(const struct vrrp_instance *instance)
 {
@@ -70,7 +75,10 @@ handover_has_peers(const struct vrrp_instance *instance)
 	return !address_is_loopback(&instance->peers.at[0]);
 }
 
-/* preferred_lft 0: it is not to be the source of this host's own connections. */
+/*
+ * preferred_lft 0 keeps the address from being the source of this host's own
+ * connections.
+ */
 void
 handover_begin(const struct vrrp_instance *instance, int seconds)
 {
@@ -115,7 +123,10 @@ wait_until_taken(const struct vrrp_instance *instance)
 	return is_taken;
 }
 
-/* Sets the interface's promote_secondaries. What it was; 0 if it is unchanged. */
+/*
+ * Sets the interface's promote_secondaries. Returns the previous value, or 0 if nothing
+ * was changed.
+ */
 static char
 set_promotion(const char *root, const char *interface, char value)
 {
@@ -132,8 +143,8 @@ set_promotion(const char *root, const char *interface, char value)
 
 /*
  * If the virtual IP is the first address of its subnet, Linux would remove the others,
- * the node's own among them, together with it (ip-sysctl, promote_secondaries). One
- * that lingers may just have expired.
+ * the node's own among them, together with it (ip-sysctl, promote_secondaries). A
+ * lingering address may just have expired.
  */
 static int
 delete_address(const char *root, const struct local_address *local)

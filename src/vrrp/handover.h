@@ -10,32 +10,35 @@
 #include "base/network.h"
 #include "vrrp/vrrp_instance.h"
 
-/* Whether this node holds one of the instance's virtual IPs. */
+/* Returns whether this node holds one of the instance's virtual IPs. */
 bool handover_is_holder(const struct vrrp_instance *instance);
 
-/* False for a single proxy, which is its own peer and has nobody to wait for. */
+/*
+ * Returns false for a single proxy, which is its own peer and has nobody to wait for.
+ */
 bool handover_has_peers(const struct vrrp_instance *instance);
 
 /*
  * Call this before keepalived resigns. The addresses that it holds then stay on lo for
- * so long.
+ * `seconds`.
  */
 void handover_begin(const struct vrrp_instance *instance, int seconds);
 
 /*
- * Does what a keepalived that was killed has left undone: the virtual IPs leave their
- * interface and linger, and the peers are told to elect at once. If that message is
- * lost, they elect when they miss the advertisements. 0, or -1 after a message.
+ * Does what a killed keepalived has left undone: the virtual IPs leave their interface
+ * and linger, and the peers are asked to elect at once. If that message is lost, they
+ * elect when they miss the advertisements. Returns 0, or -1 after logging an error.
  */
 int handover_resign(const char *root, const struct vrrp_instance *instance);
 
 /*
- * Waits, while they linger, until another node announces one or this node has taken
- * them again, and removes them from lo: a node that stops must attract no clients.
+ * Waits, while the virtual IPs linger, until another node announces one or this node
+ * has taken them again. It then removes them from lo, because a node that stops must
+ * attract no clients.
  */
 void handover_finish(const struct vrrp_instance *instance);
 
-/* Removes the address from every interface. 0, or -1 after a message. */
+/* Removes the address from every interface. Returns 0, or -1 after logging an error. */
 int handover_drop(const char *root, const struct address *vip);
 
 #endif

@@ -12,8 +12,8 @@
 #include "base/value.h"
 
 /*
- * The second one is that of version 0.1.0: a keepalived with its configuration runs on
- * after an upgrade of the package that could not be applied.
+ * FITNESS_OLD is the file of version 0.1.0. A keepalived with that version's
+ * configuration keeps running after a package upgrade that could not be applied.
  */
 #define FITNESS     VRRP_DIRECTORY "/fault"
 #define FITNESS_OLD RUNTIME_DIRECTORY "/haproxy.gone"
@@ -24,9 +24,9 @@
 #define LINE_LIMIT  64
 
 /*
- * HAProxy's unit and the watcher may write the same file at the same moment: nobody
- * waits, the last one counts, and the file is never empty or missing, also if there is
- * no space for another one.
+ * HAProxy's unit and the watcher may write the same file at the same moment. Neither
+ * waits, the last write wins, and the file is never empty or missing, even if there is
+ * no space for another file.
  */
 static int
 write_line(const char *root, const char *target, unsigned number, int flags)
@@ -45,7 +45,7 @@ write_line(const char *root, const char *target, unsigned number, int flags)
 	return 0;
 }
 
-/* The number in the file, or -1. */
+/* Returns the number in the file, or -1. */
 static int64_t
 read_line(const char *root, const char *target)
 {
@@ -135,7 +135,7 @@ vrrp_forget_instance(const char *root)
 	unlink(BELOW(root, LOADED));
 }
 
-/* There is no copy if /run is full, or keepalived runs since an earlier version. */
+/* There is no copy if /run is full, or if an earlier version started keepalived. */
 void
 vrrp_read_instance(const char *root, struct vrrp_instance *instance)
 {

@@ -18,7 +18,7 @@ add_address(struct vrrp_addresses *list, const char *word)
 		list->at[list->count++] = prefix.address;
 }
 
-/* The first word of a line in a block of the instance. */
+/* Adds `word`, the first word of a line in one of the instance's blocks. */
 static void
 add_item(struct vrrp_instance *instance, const char *block, const char *word)
 {
@@ -58,7 +58,7 @@ vrrp_instance_parse(const char *configuration, struct vrrp_instance *instance)
 	char block[WORD_MAX] = "";
 	int depth = 0;
 
-	/* The defaults of keepalived.conf(5). */
+	/* These are the defaults of keepalived.conf(5). */
 	*instance = (struct vrrp_instance){.interval = 1000, .patience = 3};
 	FOR_EACH_LINE (line, configuration) {
 		char key[WORD_MAX] = "", value[WORD_MAX] = "";

@@ -14,7 +14,7 @@
 #define VRRP_PROTOCOL      112
 #define VRRP_ADDRESSES_MAX 64
 #define VRRP_ADVERT_MAX    (8 + 16 * VRRP_ADDRESSES_MAX)
-/* How long a node that resigns in order may still answer: vrrp/handover.h. */
+/* A node that resigns cleanly may still answer for this long; see vrrp/handover.h. */
 #define VRRP_LINGER_SECONDS 3
 
 struct vrrp_addresses {
@@ -25,12 +25,13 @@ struct vrrp_addresses {
 struct vrrp_instance {
 	char interface[IF_NAMESIZE];
 	int router_id;
-	int interval;        /* between advertisements, in milliseconds */
-	int patience;        /* intervals without one until the election */
+	int interval;        /* the advertisement interval in milliseconds */
+	int patience;        /* missed advertisements before an election */
 	struct address own;  /* unicast_src_ip; AF_UNSPEC: none */
-	struct prefix first; /* virtual IP, with the length of its network */
-	struct vrrp_addresses vips, advertised; /* all, and those not excluded */
-	struct vrrp_addresses peers;            /* none: anybody, by multicast */
+	struct prefix first; /* the first virtual IP, with its prefix length */
+	/* `vips` has all virtual IPs, and `advertised` those that are not excluded. */
+	struct vrrp_addresses vips, advertised;
+	struct vrrp_addresses peers; /* empty: any sender, by multicast */
 };
 
 struct vrrp_advert {
@@ -41,23 +42,26 @@ struct vrrp_advert {
 /* An instance that is missing, or is not understood, has no virtual IPs. */
 void vrrp_instance_parse(const char *configuration, struct vrrp_instance *instance);
 
-/* The index of the address, or -1. */
+/* Returns the index of the address, or -1. */
 int
 vrrp_addresses_find(const struct vrrp_addresses *list, const struct address *address);
 
-/* Whether both have virtual IPs, and none in common. */
+/* Returns whether both instances have virtual IPs, and share none. */
 bool
 vrrp_instance_moves(const struct vrrp_instance *from, const struct vrrp_instance *to);
 
-/* Whether the packet, without its IP header, is an advertisement for this instance. */
+/*
+ * Returns whether the packet, without its IP header, is an advertisement for this
+ * instance.
+ */
 bool vrrp_instance_accepts(const struct vrrp_instance *instance,
     const struct address *sender, const unsigned char *packet, size_t length,
     struct vrrp_advert *advert);
 
 /*
  * Makes the advertisement with priority 0 by which this node resigns, in version 3 and
- * without an IP header, for the way from the instance's own address to the peer.
- * Returns its length.
+ * without an IP header, to be sent from the instance's own address to the peer. Returns
+ * its length.
  */
 size_t vrrp_instance_resignation(const struct vrrp_instance *instance,
     const struct address *peer, unsigned char packet[static VRRP_ADVERT_MAX]);

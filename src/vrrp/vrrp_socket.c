@@ -6,7 +6,7 @@
 #include "base/log.h"
 #include "vrrp/vrrp_instance.h"
 
-/* Version 3, a type that is not assigned, router ID 0: RFC 5798, 5.1. */
+/* An echo has version 3, an unassigned type and router ID 0 (RFC 5798, 5.1). */
 static const unsigned char echoes[][8] = {
     [VRRP_ECHO_REQUEST] = {0x3e}, [VRRP_ECHO_REPLY] = {0x3f}};
 
@@ -19,7 +19,7 @@ vrrp_socket_open(int family, const struct address *own)
 
 	if (fd < 0)
 		return -1;
-	/* The address may come later. */
+	/* The address may be assigned to this host only later. */
 	if (family == AF_INET) {
 		setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &on, sizeof(on));
 		setsockopt(fd, IPPROTO_IP, IP_TTL, &hops, sizeof(hops));

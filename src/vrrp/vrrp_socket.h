@@ -1,9 +1,10 @@
 /*
- * Packets of IP protocol 112, beside keepalived: every raw socket gets a copy of what
- * the firewall lets in. Needs CAP_NET_RAW.
+ * Sends and receives packets of IP protocol 112 alongside keepalived: every raw socket
+ * gets a copy of what the firewall lets in. This needs CAP_NET_RAW.
  *
- * Only the active node advertises, so the other directions are tried by an echo, which
- * the watcher returns. It has router ID 0, which no VRRP router has, and all ignore.
+ * Only the active node advertises, so the other directions are tested with an echo,
+ * which the watcher returns. The echo has router ID 0, which no VRRP router has, so all
+ * routers ignore it.
  */
 #ifndef CMONHA_VRRP_VRRP_SOCKET_H
 #define CMONHA_VRRP_VRRP_SOCKET_H
@@ -20,16 +21,19 @@ struct vrrp_packet {
 	size_t length;             /* 0 if a router has forwarded it */
 };
 
-/* Non-blocking; with `own` it sends from there, and gets only what is sent there. */
+/*
+ * Opens a non-blocking socket. With `own`, it sends from that address and receives only
+ * packets sent to it.
+ */
 int vrrp_socket_open(int family, const struct address *own);
 
-/* It gets multicast advertisements of that interface too. */
+/* Makes the socket receive multicast advertisements on the interface too. */
 void vrrp_socket_join(int fd, int family, const char *interface);
 
-/* False if there is no packet. */
+/* Returns false if there is no packet. */
 bool vrrp_socket_receive(int fd, struct vrrp_packet *packet);
 
-/* An error is like a loss. */
+/* An error is treated like a lost packet. */
 void
 vrrp_socket_send(int fd, const struct address *to, const void *bytes, size_t length);
 void vrrp_socket_send_echo(int fd, const struct address *to, enum vrrp_echo kind);
