@@ -7,7 +7,7 @@
 
 /* A pipe takes such a message whole or not at all, since it is below PIPE_BUF. */
 struct message {
-	char line[504]; /* an empty one asks for JOINED_FILE */
+	char line[504]; /* an empty line requests JOINED_FILE */
 };
 
 static int queue[2] = {-1, -1};

@@ -10,14 +10,16 @@
 
 #include "host/event_log.h"
 
-/* It exists once this node has been part of a running cluster. Version 0.8.0 gave it
- * this name. */
+/*
+ * This file exists once this node has been part of a running cluster. Version 0.8.0
+ * gave it this name.
+ */
 #define JOINED_FILE EVENT_LOG_DIRECTORY "/served"
 
-/* Starts the thread. After a failure there is a message, and nothing is written. */
+/* Starts the thread. If that fails, an error is logged and no events are written. */
 void event_writer_start(void);
 
-/* Neither waits. The second creates JOINED_FILE. */
+/* Neither function blocks. The second creates JOINED_FILE. */
 void event_writer_add(const json_t *event);
 void event_writer_note_joined(void);
 

@@ -6,8 +6,8 @@
 #define FAILED_ROUNDS 2
 
 /*
- * For how many rounds this proxy has been unable to use that node. The probe of a web
- * UI only connects, so a link that loses large frames shows at the node's HAProxy
+ * Returns for how many rounds this proxy has been unable to use that node. The probe of
+ * a web UI only connects, so a link that loses large frames shows at the node's HAProxy
  * instead.
  */
 static int

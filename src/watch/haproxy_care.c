@@ -11,7 +11,7 @@
 
 #define LONGEST_PAUSE_MS (32 * HAPROXY_FIRST_PAUSE_MS)
 #define MEMORY_MS        3600000
-/* If more has passed since the last call, the whole machine was frozen. */
+/* If more time has passed since the last call, the whole machine was frozen. */
 #define LONGEST_TICK_MS 4000
 
 static void

@@ -1,7 +1,8 @@
 /*
- * When one of the two HAProxys is to be restarted: it has long answered on no socket,
- * or has lost the file of one. A restart may not help, so the pauses between two grow.
- * This only makes the request of host/restart_request.h, and never waits.
+ * Decides when to restart one of the two HAProxys: when it has not responded on any
+ * socket for a long time, or has lost a socket's file. A restart may not help, so the
+ * pauses between restarts grow. This module only makes the request of
+ * host/restart_request.h, and never blocks.
  */
 #ifndef CMONHA_WATCH_HAPROXY_CARE_H
 #define CMONHA_WATCH_HAPROXY_CARE_H
@@ -23,21 +24,24 @@ struct haproxy_care {
 	enum service service;
 	struct bound_sockets sockets;
 	pid_t master;
-	int silent_ms, lost_ms; /* for how long it has been in that state */
-	int pause_ms;  /* that follows the last request; 0: that is forgotten */
-	int waited_ms; /* since then */
+	int silent_ms, lost_ms; /* how long HAProxy has been in each state */
+	int pause_ms;  /* the pause after the last request; 0: no recent request */
+	int waited_ms; /* the time since the last request */
 	bool is_requested;
 	char why[160];
-	time_t restarted; /* 0: not lately */
+	time_t restarted; /* 0: no recent restart */
 };
 
 /*
- * About once a second, with the time since the last call. Returns whether a request
- * waits for the inspection.
+ * Call this about once a second, with the time since the last call. It returns whether
+ * a restart request is waiting for the inspection.
  */
 bool haproxy_care_tick(struct haproxy_care *care, bool is_silent, int milliseconds);
 
-/* A restart ends its finding, perhaps before anybody has seen that. */
+/*
+ * Adds a note about a recent restart, which may have cleared its finding before anybody
+ * saw it.
+ */
 void haproxy_care_add_note(const struct haproxy_care *care, json_t *notes);
 
 #endif

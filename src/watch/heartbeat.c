@@ -3,7 +3,7 @@
 #include <linux/if_ether.h>
 #include <netpacket/packet.h>
 
-#define HEARTBEAT_TYPE 0x3d /* vrrp/vrrp_socket.c uses the next two */
+#define HEARTBEAT_TYPE 0x3d /* vrrp/vrrp_socket.c uses the next two types */
 
 _Static_assert(sizeof(struct heartbeat) == 150, "nodes of other versions read it");
 

@@ -4,7 +4,9 @@
 
 #include "cluster/finding.h"
 
-/* Whether another node has one of its addresses. One node may answer on two interfaces.
+/*
+ * Returns whether another node has one of the holder's addresses. One node may answer
+ * on two interfaces.
  */
 static bool
 shares_with_node(const struct holders *holders, const struct holder *holder)
@@ -17,7 +19,10 @@ shares_with_node(const struct holders *holders, const struct holder *holder)
 	return false;
 }
 
-/* "10.0.0.101 (02:00:0a:00:00:65) has the virtual IP 10.0.0.200"; allocated. */
+/*
+ * Returns an allocated string such as "10.0.0.101 (02:00:0a:00:00:65) has the virtual
+ * IP 10.0.0.200".
+ */
 static char *
 describe(const struct vip_monitor *monitor, const struct holder *holder)
 {

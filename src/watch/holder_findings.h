@@ -1,5 +1,6 @@
 /*
- * What is wrong with the machines that answer for the virtual IPs, as findings.
+ * Reports, as findings, what is wrong with the machines that answer for the virtual
+ * IPs.
  */
 #ifndef CMONHA_WATCH_HOLDER_FINDINGS_H
 #define CMONHA_WATCH_HOLDER_FINDINGS_H
@@ -8,7 +9,10 @@
 
 #include "watch/vip_monitor.h"
 
-/* Appends one for each machine that is out of place. `is_here`: this node has them. */
+/*
+ * Appends a finding for each unexpected holder. `is_here` means that this node has the
+ * virtual IPs.
+ */
 void holder_findings_add(json_t *findings, const struct vip_monitor *monitor,
     const struct settings *settings, bool is_here);
 

@@ -4,7 +4,10 @@
 
 #include "base/macros.h"
 
-/* garp_master_refresh of keepalived.conf, and what an announcement may be late. */
+/*
+ * These are garp_master_refresh of keepalived.conf, and how late an announcement may
+ * be.
+ */
 #define REFRESH_MS 1000
 #define LATE_MS    200
 
@@ -42,8 +45,9 @@ holders_pass(struct holders *holders, int milliseconds)
 }
 
 /*
- * The last third of keepalived's patience is left for asking. Priority 0 is a node that
- * resigns: the election is at once, and that node is no rival for having announced.
+ * The last third of keepalived's timeout is left for queries. Priority 0 means that a
+ * node resigns: the election follows at once, and that node's earlier announcements do
+ * not make it a rival.
  */
 void
 holders_note_advert(struct holders *holders, int priority, int interval, int count)
@@ -109,8 +113,9 @@ holders_identify(
 }
 
 /*
- * A backup that hears the active node expects that one holder. With two it stays out:
- * if its own resigned for the other, it would elect, and prolong the contest.
+ * A backup that hears the active node expects that one holder. With two holders it
+ * stays out: if the one that it hears resigned for the other, the backup would hold an
+ * election and prolong the contest.
  */
 static size_t
 expected(const struct holders *holders, bool is_active)
@@ -152,7 +157,7 @@ holders_question_is_due(struct holders *holders, bool is_active)
 		announcing += announces(holders, holder);
 	holders->is_alert = announcing > expected(holders, is_active) ||
 			    is_in_doubt(holders, is_active);
-	/* Who answered before the alert may be the one that has just died. */
+	/* A holder that answered before the alert may be the one that has just died. */
 	if (holders->is_alert && !was_alert)
 		begin_question(holders, true);
 	else if (holders->must_ask || (holders->is_alert && !holders->question))
@@ -164,9 +169,10 @@ holders_question_is_due(struct holders *holders, bool is_active)
 
 /*
  * Two active nodes cannot talk, so each waits for its turn, and resigns if the other is
- * still there: first one without a server, then the one with the lower MAC address.
- * They notice each other less than a period apart. One that hears the other comes last:
- * nothing would keep it back afterwards, and with preempt it would return at once.
+ * still there: a node without a server goes first, then the one with the lower MAC
+ * address. They notice each other less than a period apart. A node that hears the other
+ * comes last: nothing would keep it back afterwards, and with preempt it would return
+ * at once.
  */
 static int
 turn(const struct holders *holders, bool serves, bool is_highest)

@@ -3,8 +3,8 @@
 #include "base/macros.h"
 
 /*
- * How long a withdrawn proxy waits for a holder. The one that has yielded stands first,
- * so that a failed handover does not end on a node that is no better.
+ * A withdrawn proxy waits this long for a holder. The proxy that has yielded becomes a
+ * candidate first, so that a failed handover does not end on a node that is no better.
  */
 #define FORMER_HOLDER_WAITS 2
 #define BACKUP_WAITS        4
@@ -38,7 +38,7 @@ defect_remedy(enum defect defect)
 	return defects[defect].remedy;
 }
 
-/* Whether a peer has all the bits of `with`, and none of `without`. */
+/* Returns whether a peer has all the bits of `with`, and none of `without`. */
 static bool
 any_peer(const struct impairment_facts *facts, unsigned with, unsigned without)
 {

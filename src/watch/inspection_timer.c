@@ -3,14 +3,17 @@
 #include "host/inspection_report.h"
 
 /*
- * A check that restarts, or a machine that is frozen for a snapshot, is silent for
- * less.
+ * A check that restarts, or a machine that is frozen for a snapshot, is silent for less
+ * than this.
  */
 #define SILENCE_SECONDS 3
 /* A check that is silent for longer was stopped on purpose, or cannot be started. */
 #define EAGER_SECONDS 20
 #define LATER_SECONDS 60
-/* With the wait for the inspection and its own time, that is less than a minute. */
+/*
+ * Together with the wait for the inspection and its run time, this is less than a
+ * minute.
+ */
 #define UNSEEN_SECONDS 40
 
 bool

@@ -53,7 +53,10 @@ await(const struct leadership *leadership, int operation, size_t node, uint32_t 
 	epoll_ctl(leadership->events, operation, leadership->sockets[node], &event);
 }
 
-/* A child that is being started has the socket too, which would keep it awaited. */
+/*
+ * A child that is being started has the socket too, so closing it would not remove it
+ * from the epoll set.
+ */
 static void
 end_question(struct leadership *leadership, size_t node)
 {
@@ -97,7 +100,10 @@ note_drain(struct leadership *leadership, const char *name, const char *head)
 		json_object_del(leadership->drains, name);
 }
 
-/* The head of a response is one segment. Returns whether it is news. */
+/*
+ * The head of a response arrives in one segment. Returns whether the leader or the set
+ * of drained nodes has changed.
+ */
 static bool
 read_answer(struct leadership *leadership, size_t node, const char *name)
 {

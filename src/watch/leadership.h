@@ -1,8 +1,9 @@
 /*
- * Who leads, since when, and who did before, by the nodes' checks. Every watcher keeps
- * that, since the one node that would know best is often the one that has just failed.
- * For the same reason it remembers which other nodes are drained. Once a second it asks
- * every node, and so also learns whether its own check answers. Never waits.
+ * Tracks which node leads, since when, and which led before, according to the nodes'
+ * checks. Every watcher does so, since the node that would know best is often the one
+ * that has just failed. For the same reason it remembers which other nodes are drained.
+ * It queries every node once a second, and so also learns whether its own check
+ * responds. No function blocks.
  */
 #ifndef CMONHA_WATCH_LEADERSHIP_H
 #define CMONHA_WATCH_LEADERSHIP_H
@@ -13,43 +14,59 @@
 #include "base/clock.h"
 #include "cluster/cluster.h"
 
-/* Questions without a yes until a leader is none: sooner than CMON elects another. */
+/*
+ * A leader is dropped after this many queries without confirmation, which is sooner
+ * than CMON elects another.
+ */
 #define LEADERSHIP_PATIENCE 2
 
 struct leadership {
 	char name[NAME_LENGTH + 1];   /* "": no leader */
 	char before[NAME_LENGTH + 1]; /* "": not known */
 	time_t since;
-	int unconfirmed; /* questions since its last yes */
-	bool lacks_ui;   /* why its last answer was no yes */
+	int unconfirmed; /* queries since the leader last confirmed its role */
+	bool lacks_ui;   /* it did not confirm because its web UI is down */
 	bool is_open;    /* another node may be found to lead */
-	int own_silence; /* questions in a row that this node's check left unanswered */
-	int silences[NODES_MAX]; /* the same by node, with the open question */
+	/*
+	 * This counts the consecutive queries that this node's check has left
+	 * unanswered.
+	 */
+	int own_silence;
+	int silences[NODES_MAX]; /* the same by node, including the open query */
 	size_t own;              /* the number of this node */
-	bool needs_s9s;          /* by the last answer of its check */
+	bool needs_s9s;          /* from the last response of this node's check */
 	json_t *drains;          /* the end of each drain that is known, by node */
-	int events;              /* epoll(7): leadership_read() is due */
-	int sockets[NODES_MAX];  /* by node; -1: no question is open */
+	/* When this epoll(7) descriptor is readable, call leadership_read(). */
+	int events;
+	int sockets[NODES_MAX]; /* by node; -1: no query is open */
 };
 
-/* Goes on from the report of an earlier watcher, or NULL. */
+/* Resumes from the report of an earlier watcher, which may be NULL. */
 void leadership_open(struct leadership *leadership, const json_t *report);
 
-/* Once a second, from the address of `self`, at that port of the checks. */
+/*
+ * Call this once a second. It queries the checks at `port`, from the address of `self`.
+ */
 void leadership_ask(struct leadership *leadership, const struct cluster *cluster,
     const struct node *self, int port);
 
-/* Takes the answers that have come. Returns whether another node leads, or none. */
+/*
+ * Reads the responses that have arrived. Returns whether the leader or the set of
+ * drained nodes has changed.
+ */
 bool leadership_read(struct leadership *leadership, const struct cluster *cluster);
 
 /* Keeps the leader if a new cluster file gives its address another name. */
 void leadership_follow_rename(struct leadership *leadership,
     const struct cluster *before, const struct cluster *after);
 
-/* {name, since, before}, each null if there is none; for json_decref(). */
+/*
+ * Returns a new object {name, since, before}, with null for a missing value. The caller
+ * calls json_decref().
+ */
 json_t *leadership_report(const struct leadership *leadership);
 
-/* A new array with the names of the other nodes whose drain has not ended. */
+/* Returns a new array with the names of the other nodes whose drain has not ended. */
 json_t *leadership_list_drained(const struct leadership *leadership);
 
 #endif

@@ -28,7 +28,8 @@ add(struct recent_use *use, const struct haproxy_server *server)
 	return &at[use->count++];
 }
 
-/* Empties the slices that are used again, and drops servers that HAProxy has no more.
+/*
+ * Empties the slices that are used again, and drops servers that HAProxy has no more.
  */
 static void
 pass_time(struct recent_use *use, clock_ms_t now)
@@ -65,7 +66,8 @@ recent_use_note(struct recent_use *use, const struct text *report, clock_ms_t no
 
 		if (!known)
 			known = add(use, &server);
-		/* A new worker counts from 0. The age of the first totals is not known.
+		/*
+		 * A new worker counts from 0. The age of the first totals is not known.
 		 */
 		if (worker != use->worker)
 			known->ended = use->worker ? 0 : ended;

@@ -1,7 +1,7 @@
 /*
- * How much each of HAProxy's servers was used in about the last minute, from the totals
- * in its statistics: requests where it reads HTTP, and otherwise connections. Health
- * checks and probes are not among them. Pure.
+ * Counts how much each of HAProxy's servers was used in about the last minute, from the
+ * totals in its statistics: requests where it reads HTTP, and otherwise connections.
+ * Health checks and probes are not among them. The functions are pure.
  */
 #ifndef CMONHA_WATCH_RECENT_USE_H
 #define CMONHA_WATCH_RECENT_USE_H
@@ -21,18 +21,21 @@ struct server_use {
 	clock_ms_t seen;
 };
 
-/* Zeroed at first. */
+/* This structure starts zeroed. */
 struct recent_use {
 	struct server_use *at;
 	size_t count;
 	clock_ms_t noted;
-	long worker; /* the PID that has counted; 0: there was no report yet */
+	long worker; /* the PID that the totals come from; 0: no report yet */
 };
 
-/* Takes HAProxy's "show info" and "show stat". */
+/* Records the output of HAProxy's "show info" and "show stat". */
 void recent_use_note(struct recent_use *use, const struct text *report, clock_ms_t now);
 
-/* What has ended in that time, and what is under way however long ago it began. */
+/*
+ * Counts the requests or connections that ended in about the last minute, plus those in
+ * progress, however long ago they began.
+ */
 long long
 recent_use_count(const struct recent_use *use, const struct haproxy_server *server);
 

@@ -8,7 +8,9 @@
 
 #define RECORDER_FILE RUNTIME_DIRECTORY "/recorded.json"
 
-/* Questions in a row, one a second, that a node leaves unanswered before it is lost. */
+/*
+ * A node counts as lost after this many consecutive unanswered queries, one a second.
+ */
 #define LOST_AFTER 3
 
 void
@@ -39,13 +41,17 @@ begin(struct recorder *recorder, const char *self)
 		recorder->known = json_pack("{s:{}}", "lost");
 		record(recorder, event_log_make("started", self, self));
 	}
-	/* After a downgrade, version 0.8.0 would otherwise take the time since the
-	 * upgrade for an outage. */
+	/*
+	 * After a downgrade, version 0.8.0 would otherwise take the time since the
+	 * upgrade for an outage.
+	 */
 	member_set_bool(recorder->known, "is_served", true);
 }
 
-/* Records that the node `former` has a new name, or with NULL that it has left the
- * cluster file. */
+/*
+ * Records that the node `former` has a new name, or with NULL that it has left the
+ * cluster file.
+ */
 static void
 record_member(
     struct recorder *recorder, const char *former, const char *name, const char *self)
@@ -128,7 +134,7 @@ follow_leader(
 	const char *name = *leadership->name ? leadership->name : NULL;
 	json_t *event;
 
-	/* A watcher that has just started has not found out yet. */
+	/* A watcher that has just started does not know the leader yet. */
 	if (!leadership->since || streq(before ? before : "", leadership->name))
 		return;
 	member_set_string(recorder->known, "leader", name);

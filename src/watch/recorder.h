@@ -10,17 +10,19 @@
 #include "watch/report.h"
 
 struct recorder {
-	/* What was recorded last: {leader, is_active, lost: {NAME: true}, names:
-	 * {ADDRESS: NAME}}. */
+	/*
+	 * The last recorded state is {leader, is_active, lost: {NAME: true}, names:
+	 * {ADDRESS: NAME}}.
+	 */
 	json_t *known;
-	bool is_changed; /* since it was saved for the next watcher */
+	bool is_changed; /* `known` has yet to be saved for the next watcher */
 	bool has_begun, has_joined;
 };
 
-/* Continues where the watcher before has stopped, also one before a reboot. */
+/* Continues where the previous watcher stopped, even across a reboot. */
 void recorder_open(struct recorder *recorder);
 
-/* To be called after every event. */
+/* Call this after every event. */
 void recorder_run(struct recorder *recorder, const struct watched *now,
     const struct applied *applied, bool is_active);
 

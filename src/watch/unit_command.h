@@ -1,6 +1,6 @@
 /*
- * What systemd is to do with a unit. systemctl(1) tells it, and nothing waits for that:
- * a busy systemd may take longer than the watcher may be silent.
+ * Sends systemd a command for a unit through systemctl(1), without waiting: a busy
+ * systemd may take longer than the watcher may be silent.
  */
 #ifndef CMONHA_WATCH_UNIT_COMMAND_H
 #define CMONHA_WATCH_UNIT_COMMAND_H
@@ -9,13 +9,13 @@
 
 struct unit_command {
 	const char *unit;
-	const char *verb; /* what is to be done next; NULL: nothing */
+	const char *verb; /* the pending command; NULL: none */
 	pid_t systemctl;  /* 0: none runs */
 };
 
 /*
- * Does what is due, one after the other; the last verb counts. To be called every tick
- * and after a change. What systemctl prints goes to the log.
+ * Starts the pending command once the previous one has ended; the last verb set wins.
+ * Call this on every tick and after a change. The output of systemctl goes to the log.
  */
 void unit_command_run(struct unit_command *command);
 

@@ -6,7 +6,7 @@
 #include "watch/liveness.h"
 #include "watch/old_workers.h"
 
-/* Short, since the watcher has a virtual IP to look after meanwhile. */
+/* The timeout is short, since the watcher has a virtual IP to look after meanwhile. */
 #define COMMAND_MS 100
 
 /* The servers of a report. Their strings are in `copy`. */
@@ -38,7 +38,10 @@ list_servers(const struct text *report)
 	return list;
 }
 
-/* Its id is the forward's port, whatever an administrator's template calls it. */
+/*
+ * The backend's id is the forward's port, whatever an administrator's template calls
+ * it.
+ */
 static const char *
 find_backend(const struct server_list *servers, const struct forward *forward)
 {
@@ -48,7 +51,9 @@ find_backend(const struct server_list *servers, const struct forward *forward)
 	return NULL;
 }
 
-/* The backend for TLS has no id: its servers track those of the forward's own. */
+/*
+ * The backend for TLS has no id: its servers track those of the forward's own backend.
+ */
 static bool
 tracks(const struct haproxy_server *server, const char *backend)
 {
@@ -56,7 +61,7 @@ tracks(const struct haproxy_server *server, const char *backend)
 	       server->tracked[strlen(backend)] == '/';
 }
 
-/* NULL for a backend that an administrator has added. */
+/* Returns NULL for a backend that an administrator has added. */
 static const struct forward *
 find_forward(const struct cluster *cluster, const struct server_list *servers,
     const struct haproxy_server *server)
@@ -104,7 +109,10 @@ user_care_forget_nodes(const struct cluster *cluster, const struct text *report)
 		order(words.data);
 }
 
-/* Whether it carries connections that HAProxy cannot read, which end in an outage. */
+/*
+ * Returns whether the server carries connections that HAProxy cannot read, which are
+ * closed during an outage.
+ */
 static bool
 is_gated(const struct cluster *cluster, const struct forward *forward,
     const struct haproxy_server *server)

@@ -1,6 +1,6 @@
 /*
- * What HAProxy cannot do for the users by its configuration alone, by commands on its
- * socket. A command that fails is not repeated: users then lose a login, nothing more.
+ * Sends commands to HAProxy's socket, to do for the users what its configuration alone
+ * cannot. A failed command is not retried: users then lose a login, nothing more.
  * `report` has HAProxy's "show info" and "show stat".
  */
 #ifndef CMONHA_WATCH_USER_CARE_H
@@ -10,8 +10,9 @@
 #include "watch/ways.h"
 
 /*
- * When the virtual IP has left this node. The next one sends users to the first node
- * that serves, and a memory of their former node would log them out at each later move.
+ * Call this when the virtual IP has left this node. The next holder sends users to the
+ * first node that serves, and remembering their former node would log them out at each
+ * later move.
  */
 void user_care_forget_nodes(const struct cluster *cluster, const struct text *report);
 

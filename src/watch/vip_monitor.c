@@ -4,7 +4,10 @@
 
 #include "vrrp/vrrp_socket.h"
 
-/* In one turn, so that a flood cannot keep the watcher from its other work. */
+/*
+ * This limits the packets read in one turn, so that a flood cannot keep the watcher
+ * from its other work.
+ */
 #define PACKETS_MAX       256
 #define ELECTION_SLACK_MS 1500
 #define NAMES_MS          5000
@@ -12,8 +15,8 @@
 #define HANDOVER_MS ((VRRP_LINGER_SECONDS + 2) * INT64_C(1000))
 
 /*
- * It gets what keepalived's own socket gets: what the firewall lets in, and nothing
- * that is sent to a former address of this node.
+ * This socket gets what keepalived's own socket gets: what the firewall lets in, and
+ * nothing that is sent to a former address of this node.
  */
 static int
 open_adverts(const struct vrrp_instance *instance)
@@ -43,7 +46,7 @@ vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings)
 	return 0;
 }
 
-/* False if there is no packet. */
+/* Returns false if there is no packet. */
 static bool
 read_advert(struct vip_monitor *monitor, const struct settings *settings)
 {
@@ -105,7 +108,7 @@ read_neighbour(struct vip_monitor *monitor, const struct settings *settings)
 	return true;
 }
 
-/* Who a holder is shows in the other addresses that it answers for. */
+/* A holder is identified by the other addresses that it answers for. */
 static void
 ask_for_names(struct vip_monitor *monitor, const struct settings *settings)
 {

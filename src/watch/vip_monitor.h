@@ -1,7 +1,7 @@
 /*
- * The sockets behind holders.h and heartbeat.h: listens to advertisements beside
- * keepalived, and to what is said of the virtual IPs on their link, and asks who has
- * them. Never waits.
+ * Owns the sockets behind holders.h and heartbeat.h. It listens to advertisements
+ * alongside keepalived and to messages about the virtual IPs on their link, and asks
+ * who has those addresses. No function blocks.
  */
 #ifndef CMONHA_WATCH_VIP_MONITOR_H
 #define CMONHA_WATCH_VIP_MONITOR_H
@@ -17,14 +17,18 @@ struct vip_monitor {
 	struct neighbour_link link;
 	struct heartbeats heartbeats;
 	int heartbeat_link;  /* the socket; -1: none */
-	int holder_priority; /* in the last advertisement */
+	int holder_priority; /* the priority in the last advertisement */
 	int adverts;         /* the socket; -1: none */
-	unsigned interface;  /* the number of the one that was opened */
-	size_t nameless;     /* holders that are no known peers */
-	clock_ms_t handover; /* until when a node that resigned may still answer */
-	clock_ms_t
-	    election_due; /* by when a resignation must have a successor; 0: none */
-	clock_ms_t next_names; /* when the peers are asked again because of them */
+	unsigned interface;  /* the index of the opened interface */
+	size_t nameless;     /* the number of holders that are not known peers */
+	clock_ms_t handover; /* a node that resigned may answer until this time */
+	/*
+	 * A node that resigned must have a successor by this time; 0 if none is
+	 * awaited.
+	 */
+	clock_ms_t election_due;
+	/* At this time the peers are queried again about nameless holders. */
+	clock_ms_t next_names;
 };
 
 #define VIP_MONITOR_CLOSED                                                             \
@@ -38,7 +42,10 @@ struct vip_monitor {
  */
 int vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings);
 
-/* Reads what has arrived, and asks if that is due. */
+/*
+ * Reads the packets that have arrived, and asks who has the virtual IPs if a query is
+ * due.
+ */
 void vip_monitor_run(
     struct vip_monitor *monitor, const struct settings *settings, bool is_active);
 

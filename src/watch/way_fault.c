@@ -4,7 +4,10 @@
 
 #define SHARED_LOGIN "the shared login"
 
-/* The one that has come furthest. An unused one, of an idle part, has come nowhere. */
+/*
+ * Returns the probe that got furthest. An unused probe, which belongs to an idle part
+ * of a path, ranks last.
+ */
 static const struct way_probe *
 find_furthest(const struct way_probe *probes, size_t count)
 {
@@ -16,7 +19,10 @@ find_furthest(const struct way_probe *probes, size_t count)
 	return furthest;
 }
 
-/* HAProxy has made the handshake, and answers by itself for all but the service. */
+/*
+ * HAProxy has completed the handshake, and answers by itself for everything but the
+ * login service.
+ */
 static bool
 is_login_silent(const struct way *way, const struct way_probe *probes, size_t count)
 {
@@ -52,7 +58,10 @@ advise(struct way_fault *fault, enum service culprit)
 		    "run \"systemctl restart %s\"", service_unit(culprit));
 }
 
-/* Returns why, if the helper service of the way is where the probes have ended. */
+/*
+ * Returns the reason if the probes have ended at the path's helper service, or else
+ * NULL.
+ */
 static const char *
 blame_helper(const struct way *way, int status, struct way_fault *fault)
 {
@@ -81,7 +90,8 @@ way_fault_find(const struct way *way, const struct way_probe *probes, size_t cou
 	const char *why = blame_helper(way, probe->status, &fault);
 
 	advise(&fault, why ? way->helper : way->owner);
-	/* On this node's own addresses, only a firewall leaves a connection unanswered.
+	/*
+	 * On this node's own addresses, only a firewall leaves a connection unanswered.
 	 */
 	if (probe->stage == STAGE_CONNECTING && probe->is_open &&
 	    way->owner != SERVICES)
@@ -91,7 +101,10 @@ way_fault_find(const struct way *way, const struct way_probe *probes, size_t cou
 	if (way->kind == WAY_TO_PROXY)
 		snprintf(fault.remedy, sizeof(fault.remedy),
 		    "check the MTU between the two nodes");
-	/* The frontend has passed it on, and would have done so with other requests. */
+	/*
+	 * The frontend has passed the probe on, and would have done so with other
+	 * requests.
+	 */
 	if (way->helper == SERVICE_LOGIN && probe->status)
 		fault.subject = SHARED_LOGIN;
 	if (way->owner == SERVICE_ADDRESS)

@@ -1,20 +1,25 @@
-/* What the failed probes of a way mean, in words. Pure. */
+/*
+ * Explains in words what the failed probes of a request path mean. The function is
+ * pure.
+ */
 #ifndef CMONHA_WATCH_WAY_FAULT_H
 #define CMONHA_WATCH_WAY_FAULT_H
 
 #include "watch/way_probe.h"
 
-/* Zeroed while the way works. */
+/* This structure is zeroed while the request path works. */
 struct way_fault {
-	const char *subject; /* what is broken, if it is less than the whole way */
+	const char *subject; /* the broken part, if it is not the whole path */
 	char why[128];
 	char remedy[192];
-	bool stops_browsers; /* if they take this way */
+	bool stops_browsers; /* browsers that use this path are not served */
 	bool is_login_silent;
 	bool is_stalled; /* connections are accepted, and not one byte comes back */
 };
 
-/* None of the probes has passed. Those that still wait are open. */
+/*
+ * Call this when none of the probes has passed. Probes that are still waiting are open.
+ */
 struct way_fault
 way_fault_find(const struct way *way, const struct way_probe *probes, size_t count);
 

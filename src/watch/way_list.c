@@ -17,14 +17,14 @@ struct maker {
 	const struct node *self;
 	unsigned traits;
 	struct address source;
-	const char *rules; /* of nftables; "": none are loaded */
-	size_t leader;     /* the number of that way */
+	const char *rules; /* the nftables rules; "": none are loaded */
+	size_t leader;     /* the number of the leader port's path */
 };
 
 static size_t
 add(struct way_list *list, struct way way, const char *format, ...) PRINTF_LIKE(3, 4);
 
-/* Returns its number; 0 if the list is full. */
+/* Returns the number of the new request path, or 0 if the list is full. */
 static size_t
 add(struct way_list *list, struct way way, const char *format, ...)
 {
@@ -107,7 +107,7 @@ add_forward(const struct maker *maker, const struct forward *forward)
 	    at_proxy(maker, sees_http ? WAY_HTTP : WAY_BYTES, forward->listen);
 	size_t plain;
 
-	/* Otherwise plain HTTP is only sent on to https://. */
+	/* In the other cases, plain HTTP is only redirected to https://. */
 	way.is_for_browsers = sees_http ? forward->http && !ends_tls : !forward->bytes;
 	plain = add(maker->list, way, "%sport %d", sees_http ? "HTTP at " : "",
 	    forward->listen);
@@ -119,7 +119,9 @@ add_forward(const struct maker *maker, const struct forward *forward)
 		add_redirected(maker, way, plain, 80);
 	if (!ends_tls)
 		return;
-	/* HTTPS passes the same port, and a redirected way passes the rest. */
+	/*
+	 * The HTTPS probe covers the same port, and a redirected path covers the rest.
+	 */
 	if (plain && maker->list->count > plain)
 		maker->list->at[plain - 1].is_only_part = true;
 	add_secure(maker, forward);
@@ -260,7 +262,7 @@ add_proxy(const struct maker *maker, const char *haproxy_cfg)
 	maker->list->can_exclude = strstr(haproxy_cfg, WAY_EXCLUSIONS);
 }
 
-/* HAProxy would report quotes, comments and further blanks in another form. */
+/* HAProxy would report quotes, comments and extra spaces in another form. */
 static void
 find_description(struct way_list *list, const struct text *haproxy_cfg)
 {

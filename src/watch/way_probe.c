@@ -8,9 +8,9 @@
 #include "base/network.h"
 
 #define REQUEST "GET " WAY_PATH " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
-/* More than one Ethernet frame holds. */
+/* This is more than one Ethernet frame holds. */
 #define PADDING_BYTES 2000
-#define STATUS_AT     9 /* in "HTTP/1.1 204" */
+#define STATUS_AT     9 /* the offset of the status in "HTTP/1.1 204" */
 
 static void
 await(const struct way_probe *probe, int operation, uint32_t events)
@@ -75,7 +75,10 @@ way_probe_begin(
 	way_probe_end(probe);
 }
 
-/* A child that is being started has the socket too, which would keep it awaited. */
+/*
+ * A child that is being started has the socket too, so closing it would not remove it
+ * from the epoll set.
+ */
 void
 way_probe_end(struct way_probe *probe)
 {
@@ -112,7 +115,7 @@ begin_tls(struct way_probe *probe)
 	return true;
 }
 
-/* The following return whether the probe goes on. */
+/* The following functions return whether the probe continues. */
 static bool
 ask(struct way_probe *probe)
 {
@@ -125,7 +128,7 @@ ask(struct way_probe *probe)
 	probe->stage = STAGE_ASKED;
 	if (probe->tls)
 		return SSL_write(probe->tls, request.data, (int)request.length) > 0;
-	/* If the connection is closed already, the next event tells. */
+	/* If the connection is already closed, the next event reports that. */
 	send(probe->fd, request.data, request.length, MSG_NOSIGNAL);
 	return true;
 }

@@ -1,6 +1,7 @@
 /*
- * One request along a way. Never waits, and has no time limit of its own. It verifies
- * no certificate, since it sends no secret and believes nothing but a status.
+ * Sends one request along a request path. A probe never blocks, and has no time limit
+ * of its own. It verifies no certificate, since it sends no secret and trusts nothing
+ * but a status.
  */
 #ifndef CMONHA_WATCH_WAY_PROBE_H
 #define CMONHA_WATCH_WAY_PROBE_H
@@ -9,7 +10,7 @@
 
 #include "watch/way_list.h"
 
-/* How far it has come, whether it has ended there or still waits. */
+/* The stage that a probe has reached, whether it ended there or is still waiting. */
 enum way_stage {
 	STAGE_UNUSED,
 	STAGE_CONNECTING,
@@ -19,12 +20,12 @@ enum way_stage {
 	STAGE_PASSED,
 };
 
-/* Zeroed at first. It must not be moved while it is open. */
+/* This structure starts zeroed. It must not be moved while the probe is open. */
 struct way_probe {
 	enum way_stage stage;
 	bool is_open;
 	int error;  /* errno of a connection that was not made */
-	int status; /* of the answer; 0: it is no HTTP */
+	int status; /* the response's status; 0: it is not HTTP */
 
 	enum way_kind kind;
 	int fd, events;
@@ -33,9 +34,9 @@ struct way_probe {
 };
 
 /*
- * Begins at the way's address and port. `events` is an epoll(7) descriptor, whose
- * events point to the probe. `*session`, NULL at first, spares later probes of this way
- * most of their handshake; the caller frees it.
+ * Starts a probe at the request path's address and port. `events` is an epoll(7)
+ * descriptor, whose events point to the probe. `*session`, NULL at first, spares later
+ * probes of this path most of their handshake; the caller frees it.
  */
 void way_probe_begin(
     struct way_probe *probe, const struct way *way, int events, SSL_SESSION **session);
@@ -43,7 +44,7 @@ void way_probe_begin(
 /* Call this after an event on the probe's socket. The caller ignores SIGPIPE. */
 void way_probe_continue(struct way_probe *probe);
 
-/* Closes it, if it is open, and keeps what it has found. */
+/* Closes the probe if it is open, and keeps its result. */
 void way_probe_end(struct way_probe *probe);
 
 #endif

@@ -57,8 +57,9 @@ inherit(struct way_state *state, const struct way_state *former)
 }
 
 /*
- * False while an apply is between the files and their services, which would take some
- * probes for users. One that has not repaired a way does not make it look whole.
+ * Returns false while an apply has changed the files but not yet their services, which
+ * would mistake some probes for users. Faults are carried over, so that an apply which
+ * has not repaired a request path does not make it look recovered.
  */
 static bool
 follow_files(struct ways *ways, const struct applied *applied)
@@ -82,7 +83,10 @@ follow_files(struct ways *ways, const struct applied *applied)
 	return true;
 }
 
-/* How many servers that are up come before the way's node; -1 if that is not up. */
+/*
+ * Returns how many servers that are up precede the path's node, or -1 if that node is
+ * not up.
+ */
 static int
 find_rank(const struct way *way, const struct text *report)
 {
@@ -102,7 +106,7 @@ find_rank(const struct way *way, const struct text *report)
 	return -1;
 }
 
-/* After "apply --no-start" it has an earlier file, which may not know probes. */
+/* After "apply --no-start" HAProxy has an earlier file, which may not know probes. */
 static bool
 is_file_loaded(const struct ways *ways, const struct way_facts *facts)
 {
@@ -152,7 +156,10 @@ acquit(struct way_state *state)
 	state->has_passed = false;
 }
 
-/* Whether a way that has this one as a part has not passed in this round. */
+/*
+ * Returns whether a request path that has this one as a part has not passed in this
+ * round.
+ */
 static bool
 is_suspect(const struct ways *ways, size_t number)
 {
@@ -184,7 +191,7 @@ excuse(struct ways *ways, size_t i, const struct way_facts *facts)
 static void
 review(struct ways *ways, const struct way_facts *facts)
 {
-	/* The watcher may have been kept from answers that have come. */
+	/* The watcher may have had no chance to read responses that have arrived. */
 	ways_read(ways);
 	for (size_t i = 0; i < ways->list.count; i++)
 		if (!ways->states[i].is_settled)
@@ -204,7 +211,9 @@ begin_probe(struct ways *ways, size_t i, int try)
 	way_probe_begin(&state->probes[try], &way, ways->events, &state->session);
 }
 
-/* Returns whether the login service has left all probes of a way unanswered. */
+/*
+ * Returns whether the login service has left all probes of a request path unanswered.
+ */
 static bool
 end_round(struct ways *ways)
 {
@@ -309,7 +318,7 @@ ways_read(struct ways *ways)
 				note_success(ways, i, try);
 }
 
-/* Whether the way is broken, and none of its parts. */
+/* Returns whether the request path is broken while none of its parts is. */
 static bool
 is_cause(const struct ways *ways, size_t i)
 {
@@ -356,7 +365,10 @@ void
 ways_fill_heartbeat(
     const struct ways *ways, const struct way_facts *facts, struct heartbeat *heartbeat)
 {
-	/* The peer needs time to report a failure, so it is told before the verdict. */
+	/*
+	 * The peer needs time to report a failure, so it is notified before the
+	 * verdict.
+	 */
 	bool is_late = ways->second >= WAY_VERDICT_SECONDS - 1;
 
 	heartbeat->offered = is_file_loaded(ways, facts) ? ways->list.offered : 0;
@@ -378,7 +390,10 @@ are_alike(const struct way_fault *a, const struct way_fault *b)
 	       !a->subject == !b->subject;
 }
 
-/* For the way of that index, and for the later ones that have the same fault. */
+/*
+ * Adds one finding for the request path at index `first` and all later paths with the
+ * same fault.
+ */
 static void
 add_finding(const struct ways *ways, size_t first, const struct way_facts *facts,
     bool is_told[static WAYS_MAX], json_t *findings)

@@ -2,7 +2,10 @@
 #ifndef CMONHA_WATCH_WORKER_H
 #define CMONHA_WATCH_WORKER_H
 
-/* The thread reads queue[0]. 0; or -1 with errno, and then queue[1] is -1. */
+/*
+ * Starts the thread, which reads queue[0]. Returns 0, or -1 with errno set and queue[1]
+ * set to -1.
+ */
 int worker_start(int queue[static 2], void *(*run)(void *unused));
 
 #endif
