@@ -14,7 +14,7 @@
 #include "witness/checkpoint.h"
 #include "witness/replication.h"
 
-#define LOOK_MS    1000 /* at this node's own logs */
+#define LOOK_MS    1000 /* how often this node's own logs are checked */
 #define OVERDUE_MS 30000
 #define QUEUE_MAX  1000
 /* By this time after an outage every node's spans have arrived. */
@@ -25,7 +25,7 @@ struct snapshot {
 	struct applied applied;
 	struct node_report reports[NODES_MAX];
 	size_t self;
-	int64_t base; /* of the cluster's time; 0: there is no snapshot yet */
+	int64_t base; /* the base of the cluster's time; 0: no snapshot yet */
 };
 
 static struct {
@@ -139,8 +139,8 @@ copy_own_events(void)
 
 /*
  * Writes each new outage as an event too: /status lists those, version 0.8.0 knows no
- * spans, and events are kept when the spans are gone. Returns when the next one has
- * settled; or 0.
+ * spans, and events are kept when the spans are gone. Returns the time at which the
+ * next outage will have settled, or 0.
  */
 static int64_t
 record_outages(
@@ -165,7 +165,7 @@ record_outages(
 	return 0;
 }
 
-/* Returns when the summary is due again without any news; or 0. */
+/* Returns the time at which the summary is due again even without new records, or 0. */
 static int64_t
 summarize(const struct snapshot *snapshot)
 {
@@ -212,7 +212,10 @@ run(void *unused)
 		due = summarize(&snapshot);
 		has_news = false;
 		malloc_trim(0);
-		/* While the network flaps, this takes a fifth of the time at most. */
+		/*
+		 * While the network flaps, summarizing takes a fifth of the time at
+		 * most.
+		 */
 		rested = clock_now() + MIN(4 * (clock_now() - begun), OVERDUE_MS);
 	}
 	return unused;

@@ -10,13 +10,13 @@
 
 void archive_thread_start(void);
 
-/* Gives it a copy of a span that has ended. */
+/* Passes the thread a copy of a span that has ended. */
 void archive_thread_add(const json_t *record);
 
 /*
- * Gives it a copy of the present state: each node's report with the span that it is
- * measuring, this node's included. Returns since when the summary has been overdue, by
- * clock_now(); or 0.
+ * Passes the thread a copy of the present state: each node's report with the span that
+ * it is measuring, this node's included. Returns since when the summary has been
+ * overdue, by clock_now(), or 0 if it is not.
  */
 clock_ms_t archive_thread_update(
     const struct applied *applied, const struct node_report *reports, int64_t base);

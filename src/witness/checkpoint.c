@@ -7,9 +7,12 @@
 #include "base/member.h"
 #include "history/live.h"
 
-/* Its time of modification is the end of the span, which costs no write of data. */
+/*
+ * This file's modification time is the end of the span, so extending the span writes no
+ * data.
+ */
 #define SPAN_FILE RECORDS_DIRECTORY "/current"
-/* The unit deletes it whenever the process ends, except at a shutdown. */
+/* The unit deletes this file whenever the process ends, except at a shutdown. */
 #define RUNNING_FILE RECORDS_DIRECTORY "/running"
 
 json_t *

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-/* Clocks that are closer count as equal, since a reply may be that late. */
+/* Clocks that are closer than this count as equal, since a reply may be that late. */
 #define SAME_MS 500
 
 static bool
@@ -11,7 +11,8 @@ is_same(int64_t a, int64_t b)
 	return llabs(a - b) <= SAME_MS;
 }
 
-/* Returns the base of a clock that most nodes agree with, preferably this node's; or 0.
+/*
+ * Returns the base of a clock that most nodes agree with, preferably this node's; or 0.
  */
 static int64_t
 find_majority(const struct node_report *reports, size_t count, size_t self)
@@ -31,7 +32,8 @@ find_majority(const struct node_report *reports, size_t count, size_t self)
 	return 0;
 }
 
-/* Returns the node that has kept its time longest; among equals the first in the file.
+/*
+ * Returns the node that has kept its time longest; among equals the first in the file.
  */
 static size_t
 find_steadiest(

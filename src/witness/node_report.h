@@ -1,6 +1,7 @@
 /*
- * What a node's check tells the history services of all nodes at /witness. Versions
- * before 0.9.0 answer the same request with their role alone. Pure.
+ * Parses what a node's check reports to the history services of all nodes at /witness.
+ * Versions before 0.9.0 answer the same request with their role alone. The functions
+ * are pure.
  */
 #ifndef CMONHA_WITNESS_NODE_REPORT_H
 #define CMONHA_WITNESS_NODE_REPORT_H
@@ -8,13 +9,15 @@
 #include "base/clock.h"
 #include "history/span.h"
 
-/* Later versions take this for /witness. */
+/* Versions from 0.9.0 on treat this path as /witness. */
 #define NODE_REPORT_PATH "/leader?stamp&witness"
 
 enum has_data { DATA_UNKNOWN, DATA_NO, DATA_YES };
 
-/* Moments are those of this machine's clock_now(). All is zero if the node has not
- * answered. */
+/*
+ * Times are values of this machine's clock_now(). All members are zero if the node has
+ * not responded.
+ */
 struct node_report {
 	bool has_answered;
 	bool is_old; /* its version does not measure */
@@ -26,11 +29,13 @@ struct node_report {
 	bool lacks_leader;    /* its web UI follows the leader, and does not reach it */
 	clock_ms_t user_seen; /* the last connection that came from no node */
 	uint64_t stamp;       /* changes with each event that it records */
-	/* Add these to clock_now() to get its own clock, and its idea of the cluster's.
+	/*
+	 * Add these to clock_now() to get the node's own time, and its view of the
+	 * cluster's time.
 	 */
 	int64_t own_base, cluster_base;
-	int64_t base_age; /* for how long the second has held */
-	struct span span; /* the one that it is measuring */
+	int64_t base_age; /* how long `cluster_base` has been in effect */
+	struct span span; /* the span that the node is measuring */
 };
 
 /* `response` has the header and the body, and has arrived at `now`. */

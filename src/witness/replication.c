@@ -7,13 +7,15 @@
 
 #define FETCH_MS 3000
 #define RETRY_MS 3000
-/* Version 0.7.0 does not tell when it has news. */
+/* Version 0.7.0 does not report when it has new records. */
 #define UNSTAMPED_MS 20000
-/* Commands date their events back. */
+/* Fetches overlap, because commands backdate their events. */
 #define OVERLAP_MS (DAY_MS / 24)
 
-/* Returns the earliest time that a new record of that node can have, whichever clock is
- * wrong. */
+/*
+ * Returns the earliest time that a new record of that node can have, whichever clock is
+ * wrong.
+ */
 static int64_t
 find_restart(const struct node_report *report)
 {

@@ -9,11 +9,11 @@
 #include "plan/applied.h"
 #include "witness/node_report.h"
 
-/* Zeroed at first. */
+/* This structure starts zeroed. */
 struct replication {
 	struct cursor {
 		struct address address;
-		bool is_complete; /* up to the stamp */
+		bool is_complete; /* all records up to the stamp are copied */
 		uint64_t stamp;
 		int64_t since; /* where the next page begins */
 		int pages;

@@ -2,7 +2,7 @@
 
 #include "base/http_head.h"
 
-/* After so many requests the other protocol, or HAProxy's backend, gets another try. */
+/* After this many requests, the other protocol or HAProxy's backend is retried. */
 #define FAILURES_TO_RETRY 5
 #define PASSES_TO_RETRY   10
 
@@ -33,8 +33,10 @@ request_form_prefers_tls12(const struct request_form *form)
 	return form->ends_tls && !form->needs_tls13;
 }
 
-/* ccmgr takes the lock of its sessions for the second path, but creates and logs
- * nothing. */
+/*
+ * ccmgr takes the lock of its sessions for the second path, but creates and logs
+ * nothing.
+ */
 const char *
 request_form_path(const struct request_form *form)
 {

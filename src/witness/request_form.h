@@ -2,23 +2,25 @@
  * Chooses the protocol and the path of the measuring request, and learns from each
  * response. conf/haproxy/witness.cfg sends that request to the users' web UI without
  * counting it as a user. A HAProxy with an earlier template passes it on like any
- * other. Pure.
+ * other. The functions are pure.
  */
 #ifndef CMONHA_WITNESS_REQUEST_FORM_H
 #define CMONHA_WITNESS_REQUEST_FORM_H
 
 #include "witness/samples.h"
 
-/* In a request it names the web UI's protocol, and in a response the node that has
- * answered. */
+/*
+ * In a request this header names the web UI's protocol, and in a response the node that
+ * has answered.
+ */
 #define WITNESS_HEADER "X-Cmonha-Witness"
 
 struct request_form {
-	bool ends_tls;      /* HAProxy has a certificate */
-	bool is_opaque;     /* HAProxy does not read this forward */
-	bool may_be_either; /* the cluster file does not say whether the web UI speaks
-			       TLS */
-	/* The rest is learnt. */
+	bool ends_tls;  /* HAProxy has a certificate */
+	bool is_opaque; /* HAProxy does not read this forward */
+	/* The cluster file does not say whether the web UI speaks TLS. */
+	bool may_be_either;
+	/* The remaining members are learnt from the responses. */
 	bool web_ui_tls;
 	bool is_ordinary; /* the holder's HAProxy does not know the header */
 	bool asks_page;   /* the web UI is not ccmgr */

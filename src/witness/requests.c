@@ -10,8 +10,10 @@
 #include "host/restriction.h"
 #include "plan/default_ports.h"
 
-/* The kernel would repeat a lost first packet after a second, and so hide a short
- * outage. */
+/*
+ * The kernel would repeat a lost first packet after a second, and so hide a short
+ * outage.
+ */
 #define CONNECT_MS     900
 #define ANSWER_MS      3000
 #define RESPONSE_LIMIT 32768

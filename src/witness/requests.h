@@ -17,7 +17,7 @@ struct request {
 	struct transfer transfer;
 	struct request_form form;
 	struct sample *sample;
-	int socket; /* until it is known to be connected; then -1 */
+	int socket; /* set to -1 once it is known to be connected */
 };
 
 struct requests {
@@ -25,7 +25,7 @@ struct requests {
 	CURLM *multi;
 	CURLSH *sessions;      /* resuming TLS spares HAProxy a signature */
 	struct endpoint vip;   /* its port is 0 if no forward leads to a web UI */
-	bool has_default_port; /* users type none */
+	bool has_default_port; /* users type no port */
 	struct request_form form;
 	struct request at[REQUESTS_MAX];
 	struct transfer queries[NODES_MAX];
@@ -37,11 +37,16 @@ struct requests {
 void requests_open(struct requests *requests, const struct applied *applied);
 void requests_close(struct requests *requests);
 
-/* Returns the URL that users open, as a new JSON string; NULL if its scheme is not
- * known. */
+/*
+ * Returns the URL that users open, as a new JSON string; NULL if its scheme is not
+ * known.
+ */
 json_t *requests_make_url(const struct requests *requests);
 
-/* Begins those of a sample, whose outcome is set later. No query may still be open. */
+/*
+ * Starts the connections of a sample, whose outcome is set later. No query may still be
+ * open.
+ */
 void requests_start(struct requests *requests, struct sample *sample);
 
 /* Waits until something happens, but no longer than the deadline. */

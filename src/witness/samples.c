@@ -8,7 +8,7 @@
 #define REPLY_FRESH_MS 1000
 /* A result stands for this long, which is nearly until the next node's turn. */
 #define STANDS_MS 800
-/* The checks tell of a new leader about this much later than users reach it. */
+/* The checks report a new leader about this much later than users reach it. */
 #define LEADER_LAG_MS 400
 /* After a longer pause this process, or its machine, has not been running. */
 #define PAUSE_MS 5000
@@ -129,7 +129,7 @@ classify(const struct samples *samples, const struct sample *sample)
 		return objects ? SPAN_REJECTED : SPAN_FAILED;
 	if (objects)
 		return SPAN_UNREACHABLE;
-	/* An earlier version does not tell whether it has the virtual IP. */
+	/* An earlier version does not report whether it has the virtual IP. */
 	return sample->finds_holder ||
 		       (sample->has_old_peer && !samples->has_got_through)
 		   ? SPAN_BARRED
@@ -226,7 +226,7 @@ samples_judge(struct samples *samples)
 	for (; samples->judged < samples->taken; samples->judged++) {
 		struct sample *sample = sample_at(samples, samples->judged);
 
-		/* Such a holder allows no more than a connection. */
+		/* A restricted holder allows no more than a connection. */
 		if (sample->is_restricted && sample->outcome == OUTCOME_FAILED)
 			sample->outcome = OUTCOME_ANSWERED;
 		if (!is_ready(sample))

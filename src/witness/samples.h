@@ -2,7 +2,7 @@
  * Turns one node's samples into spans. A sample is a request through the virtual IP,
  * together with what all nodes reported at that moment. It passes if a web UI answers
  * and a leader replies. Samples overlap and are judged in their order, each as soon as
- * its fate is known. Pure; times are those of clock_now().
+ * its fate is known. The functions are pure, and times are those of clock_now().
  */
 #ifndef CMONHA_WITNESS_SAMPLES_H
 #define CMONHA_WITNESS_SAMPLES_H
@@ -12,7 +12,7 @@
 
 /* A controller that replies within this time was only slow. */
 #define SILENCE_MS 11000
-/* At most two samples are taken a second, and none waits for longer than that time. */
+/* At most two samples are taken a second, and none waits for longer than SILENCE_MS. */
 #define SAMPLES_MAX 32
 
 enum outcome {
@@ -35,24 +35,27 @@ struct sample {
 	clock_ms_t replied; /* the last known reply of that controller */
 };
 
-/* Zeroed at first. */
+/* This structure starts zeroed. */
 struct samples {
 	struct sample ring[SAMPLES_MAX];
-	size_t taken, judged; /* they count up for ever */
+	size_t taken, judged; /* these counters only increase */
 	size_t source; /* the last controller with the data, and its last reply */
 	clock_ms_t replied;
-	bool has_got_through;     /* while another node had the virtual IP */
+	/* A request has got through while another node had the virtual IP. */
+	bool has_got_through;
 	clock_ms_t failing_since; /* the first sample of the current span */
 	clock_ms_t user_seen;     /* a user got in during that span */
 	struct span current;
-	struct spans ended; /* for the caller to take */
+	struct spans ended; /* the caller collects these spans */
 };
 
 /* Returns the place for a new sample, or NULL if too many are undecided. */
 struct sample *samples_take(struct samples *samples, clock_ms_t now, bool holds);
 
-/* Gives the newest sample the reports of all `count` nodes, which may also decide
- * earlier ones. */
+/*
+ * Gives the newest sample the reports of all `count` nodes, which may also decide
+ * earlier ones.
+ */
 void samples_note_reports(struct samples *samples, const struct node_report *reports,
     size_t count, size_t self);
 

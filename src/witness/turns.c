@@ -3,8 +3,10 @@
 #include <sys/param.h>
 
 #define STEP_MS 1000
-/* A node that passes vouches for the time until its next turn, which must hide no
- * outage that matters. */
+/*
+ * A node that passes vouches for the time until its next turn, which must hide no
+ * outage that matters.
+ */
 #define STEPS_MAX 3
 
 int

@@ -1,6 +1,7 @@
 /*
- * When a node takes its next sample. While all is well the nodes take turns, so that
- * the cluster is measured once a second at a third of the cost. Pure.
+ * Decides when a node takes its next sample. While all is well the nodes take turns, so
+ * that the cluster is measured once a second at a third of the cost. The functions are
+ * pure.
  */
 #ifndef CMONHA_WITNESS_TURNS_H
 #define CMONHA_WITNESS_TURNS_H

@@ -19,7 +19,7 @@
 #include "witness/turns.h"
 
 #define RECENT_SPANS 8
-/* The reports wait so long for the request, which tells whose web UI has answered. */
+/* The reports wait this long for the request, which shows whose web UI has answered. */
 #define GRACE_MS 300
 
 static struct witness {
@@ -33,7 +33,11 @@ static struct witness {
 	struct node_report reports[NODES_MAX];
 	bool was_silent[NODES_MAX];
 	json_t *recent;
-	int64_t down_since; /* by the cluster's clock, until that span is recorded */
+	/*
+	 * This is when the downtime began by the cluster's clock. It is kept until that
+	 * span is recorded.
+	 */
+	int64_t down_since;
 	enum service_level level;
 	int64_t level_since;
 } witness;
@@ -85,8 +89,10 @@ keep_ended_spans(void)
 	samples->ended.count = 0;
 }
 
-/* A span has one base and one offset. While the base is only a guess, the span moves
- * with it. */
+/*
+ * A span has one base and one offset. While the base is only a guess, the span moves
+ * with it.
+ */
 static void
 adjust_clock(void)
 {
@@ -103,8 +109,10 @@ adjust_clock(void)
 	witness.clock = next;
 }
 
-/* A node may miss one query. After that its span is kept here, since it may never come
- * back. */
+/*
+ * A node may miss one query. After that its span is kept here, since it may never come
+ * back.
+ */
 static void
 read_reports(void)
 {
@@ -174,7 +182,10 @@ publish(void)
 	members_write(LIVE_FILE, live);
 }
 
-/* The nodes may get other names and places, so all that depends on these ends here. */
+/*
+ * The nodes' names and positions may change, so all state that depends on them is reset
+ * here.
+ */
 static void
 leave_cluster_file(void)
 {
@@ -232,7 +243,7 @@ find_next_turn(void)
 				     is_undecided);
 }
 
-/* Takes one sample, and returns when the next is due. */
+/* Takes one sample, and runs until the next is due. */
 static void
 run_turn(void)
 {
@@ -259,8 +270,10 @@ run_turn(void)
 	}
 }
 
-/* A process that is only restarted keeps the cluster's time, which its own clock may
- * not have. */
+/*
+ * A process that is only restarted keeps the cluster's time, which its own clock may
+ * not have.
+ */
 static void
 resume(void)
 {
