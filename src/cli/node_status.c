@@ -90,7 +90,8 @@ is_without_check(const struct plan *plan)
 }
 
 /*
- * Returns cmonhachk's status. If it does not answer, adds a finding and returns NULL.
+ * Returns cmonhachk's status. If it does not answer, returns NULL, and adds a finding
+ * unless the node may do without a check.
  */
 static json_t *
 query_check(const struct plan *plan, json_t *findings)

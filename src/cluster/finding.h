@@ -36,7 +36,7 @@ size_t findings_count(const json_t *findings, const char *kind);
 /* Returns whether the finding follows from one of the list. */
 bool findings_explain(const json_t *findings, const json_t *finding);
 
-/* Puts causes first, and removes what follows from another finding of the list. */
+/* Sorts by severity and then causes first, and removes the mere consequences. */
 void findings_settle(json_t *findings);
 
 /* Findings of earlier versions name no severity, and count as warnings. */

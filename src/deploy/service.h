@@ -71,7 +71,7 @@ void service_set_jobs(enum service_jobs how);
 void service_begin_batch(void);
 void service_end_batch(void);
 
-/* The functions below return 0, or -1 after logging systemctl's output. */
+/* Where the result is an int, it is 0, or -1 after logging systemctl's output. */
 
 /* Runs "systemctl daemon-reload". */
 int service_reload_units(void);

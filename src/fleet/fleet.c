@@ -520,7 +520,7 @@ print_lost(struct fleet *fleet, const struct target *target)
 							    : "its earlier");
 }
 
-/* Returns whether every node is known to be as it was. */
+/* Returns false if a node has failed to undo the change. A lost one does so later. */
 static bool
 print_standings(struct fleet *fleet)
 {

@@ -30,7 +30,8 @@ enum record_type { RECORD_EVENT, RECORD_SPAN, RECORD_TYPES };
 
 /*
  * Keeps those records of the array that the machine below `root` lacks. Returns whether
- * there were any. While the disk is full, those of the last day are kept in memory.
+ * there were any. While the disk is full, those of today and yesterday are kept in
+ * memory.
  */
 bool records_add(const char *root, enum record_type type, const json_t *events);
 
@@ -49,8 +50,8 @@ void records_read_all(const char *root, struct timeline *timeline);
 
 /*
  * Returns {events or spans, next_ms} for json_decref(): each record from that time on
- * once, for as many whole days as stay below 1 MiB. `next_ms` is where the rest begins,
- * if there is one.
+ * once, for one or more whole days, and below 1 MiB in all. `next_ms` is where the rest
+ * begins, if there is one.
  */
 json_t *records_read_page(const char *root, enum record_type type, int64_t since);
 

@@ -3,9 +3,9 @@
  * files that outlast reboots and that everybody may read. history/timeline.h merges
  * those of all nodes, and cmonhachk(8) documents their members.
  *
- * There are three logs, so that each has one writer at a time, and so that a flapping
- * network cannot push out what administrators have done. They have only the latest
- * events; history/records.h keeps those of all nodes for months.
+ * There are three logs on the disk, so that each has one writer at a time, and so that
+ * a flapping network cannot push out what administrators have done. They have only the
+ * latest events; history/records.h keeps those of all nodes for months.
  */
 #ifndef CMONHA_HOST_EVENT_LOG_H
 #define CMONHA_HOST_EVENT_LOG_H

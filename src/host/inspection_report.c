@@ -31,7 +31,10 @@ inspection_publish(const char *root, const char *file, const json_t *value)
 {
 	AUTO_CLOSE int lock = file_lock(BELOW(root, PUBLISH_LOCK));
 
-	/* If locking fails, nothing runs or another inspection writes the same data. */
+	/*
+	 * Without the lock, either no service runs or another process is publishing.
+	 * The next inspection then writes the file.
+	 */
 	return lock < 0 ? 0 : members_write(BELOW(root, file), value);
 }
 

@@ -19,7 +19,7 @@ struct recorder {
 	bool has_begun, has_joined;
 };
 
-/* Continues where the previous watcher stopped, even across a reboot. */
+/* Continues where the previous watcher stopped, unless the node has booted since. */
 void recorder_open(struct recorder *recorder);
 
 /* Call this after every event. */
