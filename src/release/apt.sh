@@ -23,7 +23,7 @@ quiet_apt() (
 	DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 -y -qq --no-install-recommends "$@" >/dev/null
 )
 
-# apt_install PACKAGE...: installs those that are missing.
+# apt_install PACKAGE...: installs the packages that are missing.
 apt_install() {
 	local package missing=()
 	for package; do

@@ -9,7 +9,7 @@ crb_id() {
 		grep -ixE -m 1 'crb|ol[0-9]+_codeready_builder|codeready-builder-for-rhel-[0-9]+-[a-z0-9_]+-rpms'
 }
 
-# dnf_install CAPABILITY...: installs those that are missing. CRB is enabled for this transaction only.
+# dnf_install CAPABILITY...: installs the packages that are missing. CRB is enabled for this transaction only.
 dnf_install() {
 	local capability crb missing=()
 	for capability; do

@@ -5,8 +5,8 @@
 # shellcheck disable=SC1091
 machine_suite() { (. /etc/os-release && printf '%s\n' "${VERSION_CODENAME:-}"); }
 
-# debian_sources SUITE: prints them as lines of a sources.list, whatever the format of the machine's own files. Fails if there
-# are none.
+# debian_sources SUITE: prints the sources as lines of a sources.list, whatever the format of the machine's own files. Fails if
+# there are none.
 debian_sources() {
 	local found
 	found=$(known_sources "$1")
@@ -19,7 +19,7 @@ debian_sources() {
 
 known_sources() { list_sources "$1" | grep . || other_sources "$1"; }
 
-# list_sources SUITE: those that this machine has of it.
+# list_sources SUITE: prints the sources that this machine has for SUITE.
 list_sources() {
 	# shellcheck disable=SC2016
 	apt-get indextargets --format '$(ORIGIN) $(CREATED_BY) $(REPO_URI) $(RELEASE) $(COMPONENT)' |
@@ -29,7 +29,8 @@ list_sources() {
 			}'
 }
 
-# other_sources SUITE: the machine's sources with that suite's name, as far as the mirrors have them: unstable has no -security.
+# other_sources SUITE: prints the machine's sources with that suite's name, as far as the mirrors have them: unstable has no
+# -security.
 other_sources() {
 	local own deb signed uri release component wanted
 	own=$(machine_suite)
