@@ -63,7 +63,7 @@ did cc1 stop "leader check.socket" start check.socket disable leader reload "hap
 exits 0 cc1 cmonha-ui apply
 says out 'nothing to do'
 
-# Capitals and quotes change no setting, and a downgrade removes them.
+# Upper case and quotes change no setting, and a downgrade removes them.
 settings=$(reported cc1 .settings)
 host exec cc1 cat $CONF >plain.conf
 sed -E 's/^([a-z_]+) = (.*)/\U\1\E = "\2"/; s/^\[[a-z]+/\U&/' plain.conf | put cc1 $CONF

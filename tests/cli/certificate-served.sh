@@ -1,15 +1,15 @@
 # shellcheck shell=sh
-# What HAProxy serves while the certificate's files are renewed, spoilt and left to expire, and who is told.
+# What HAProxy serves while the certificate's files are renewed, spoilt and left to expire, and where that is reported.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 
 COPY=/etc/cmonha-ui/haproxy.pem LIVE=/etc/letsencrypt/live/cc
 
-# issue NAME END [HOST]: NAME.crt and NAME.key, valid until then in the words of date(1).
+# issue NAME END [HOST]: writes NAME.crt and NAME.key, valid until END, a date in the syntax of date(1).
 issue() { "$repository/tests/lab/issue-certificate" "$@" 2>err || fail "the certificate $1 is issued"; }
 
-# renew HOST CERTIFICATE [KEY]: as certbot does it, with new files and links to them.
+# renew HOST CERTIFICATE [KEY]: renews the certificate as certbot does, with new files and links to them.
 renew() {
 	put "$1" "/etc/letsencrypt/archive/$2.crt" <"$2.crt"
 	put "$1" "/etc/letsencrypt/archive/${3:-$2}.key" <"${3:-$2}.key"
@@ -21,7 +21,8 @@ serves() { host exec "$1" openssl s_client -connect 127.0.0.1:81 </dev/null 2>/d
 has_problem() { reports cc1 "any(.problems[]; .kind == \"$1\" and .severity == \"$2\")"; }
 expiry() { host exec cc1 curl -s -m 50 http://127.0.0.1:9201/metrics | sed -n 's/^cmonha_certificate_expiry_timestamp_seconds //p'; }
 end_of() { date -d "$(openssl x509 -noout -enddate -in "$1.crt" | cut -d = -f 2)" +%s.000; }
-# The watcher starts it within ten seconds of a request, but on these hosts such a start is left to the test.
+# The watcher starts the inspection within ten seconds of a request, but on these hosts such a start is left to the
+# test.
 inspect() { exits 0 cc1 systemctl start cmonha-ui-inspect.service; }
 
 issue first '90 days'
@@ -79,7 +80,7 @@ exits 0 cc1 cat $COPY
 is "the copy is unchanged" cmp -s out before
 host exec cc1 rm /etc/cmonha-ui/templates/haproxy.cfg
 
-# What is no renewal waits for an administrator.
+# A certificate that is not a renewal waits for an administrator.
 for each in first:'is an earlier one' stranger:'is for other names'; do
 	renew cc1 "${each%:*}"
 	inspect
@@ -88,7 +89,7 @@ for each in first:'is an earlier one' stranger:'is for other names'; do
 done
 renew cc1 third
 
-# Neither does a renewal stay that HAProxy's own test rejects.
+# A renewal that HAProxy's own test rejects is not kept either.
 host exec cc1 sh -c 'cp /etc/cmonha-ui/haproxy.cfg /run/kept && echo nonsense >>/etc/cmonha-ui/haproxy.cfg'
 inspect
 eventually "the refusal is reported" reports cc1 'any(.problems[]; .text | test("HAProxy rejects"))'
@@ -96,7 +97,7 @@ exits 0 cc1 cat $COPY
 is "the copy is unchanged" cmp -s out before
 host exec cc1 sh -c 'cat /run/kept >/etc/cmonha-ui/haproxy.cfg'
 
-# A reload loads it at once, and so does an apply that changes nothing else.
+# A reload loads the renewal at once, and so does an apply that changes nothing else.
 exits 0 cc1 systemctl reload cmonha-ui-haproxy
 eventually "a reload loads the certificate" serves cc1 third
 renew cc1 soon
@@ -105,7 +106,7 @@ eventually "an apply loads the certificate" serves cc1 soon
 eventually "the expiry is announced" has_problem certificate-expiring warning
 eventually "the warning causes no further inspections" is_at_rest
 
-# Without its intermediate certificate clients cannot verify it.
+# Clients cannot verify a certificate that lacks its intermediate certificate.
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=authority -keyout authority.key -out authority.crt 2>err
 openssl x509 -req -in first.csr -copy_extensions copy -CA authority.crt -CAkey authority.key -days 90 -out bare.crt 2>err
 renew cc1 bare first
@@ -145,7 +146,7 @@ says out 'node cc2 shows users another certificate than this node'
 on cc1 cmonha-ui status --cluster
 says out 'note: cc2: shows users another certificate than cc1: run'
 
-# The apply that cures it, on the other node, ends that at once.
+# An apply that removes the difference on the other node clears the finding at once.
 renew cc2 expired
 exits 0 cc2 cmonha-ui apply
 on cc1 cmonha-ui status --cluster
@@ -169,13 +170,13 @@ exits 0 cc1 sh -c 'sed -i "$ d" /etc/services && cmonha-ui apply && : >/run/held
 wait $inspection
 is "the finding ends with the apply" reports cc1 "$DUPLICATE | not"
 
-# The copy goes with the key of the cluster file, and with the product.
+# The copy is deleted when the cluster file stops naming a certificate, and when the product is removed.
 alone cc1
 exits 0 cc1 cmonha-ui apply
 exits 1 cc1 test -e $COPY
 eventually "no certificate is reported any more" reports cc1 'has("certificate") | not'
 
-# So does what runs that were killed have staged; an apply with nothing to do also tidies up.
+# Files that killed runs have staged are deleted too, even by an apply with nothing to do.
 staged_key=/etc/cmonha-ui/.haproxy.pem.cmonha-new staged_lineage=/var/lib/cmonha-ui/.lineage.json.cmonha-new
 exits 0 cc1 sh -c "touch $staged_lineage && cmonha-ui apply && test ! -e $staged_lineage"
 staged="$staged_key /etc/cmonha-ui/tls/.ui.key.cmonha-new /var/lib/cmonha-ui/received/.0.pem.cmonha-new $LIVE/.fullchain.pem.cmonha-new"

@@ -31,7 +31,7 @@ is "the file is kept" cmp -s $made first.pem
 expect 0 certificate --root "$here/image" --force
 is "the serial number is new" test "$(openssl x509 -noout -serial -in $made)" != "$(openssl x509 -noout -serial -in first.pem)"
 
-# It keeps the names of the one that it replaces, also if that has lost its key, and names those that it drops.
+# A new certificate keeps the names of the one it replaces, even if that has lost its key. Dropped names are reported.
 names='for cc.example.com, *.example.net, 2001:db8::1, 192.0.2.200,'
 says out "$names"
 lacks out 'It lacks'

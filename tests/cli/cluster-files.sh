@@ -20,7 +20,7 @@ issue() {
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$1" -days "$2" \
 		-addext "subjectAltName=DNS:${3:-cc.example.com},IP:$VIP" -keyout "$1.key" -out "$1.crt" 2>err
 }
-# own HOST NAME: that is the certificate of another program there.
+# own HOST NAME: installs the certificate NAME on HOST, as another program would.
 own() {
 	put "$1" $TLS/ui.crt <"$2.crt"
 	put "$1" $TLS/ui.key <"$2.key"
@@ -29,7 +29,7 @@ own() {
 serves() { host exec "$1" openssl s_client -connect 127.0.0.1:81 </dev/null 2>/dev/null | grep -q "^subject=CN *= *$2\$"; }
 are_serving() { serves cc1 "$1" && serves cc2 "$1" && serves cc3 "$1"; }
 all_serve() { eventually "all nodes serve $1" are_serving "$1"; }
-# stored [DIRECTORY]: the files of all nodes.
+# stored [DIRECTORY]: lists the files of all nodes.
 stored() {
 	for node in cc1 cc2 cc3; do
 		host exec $node sh -c "find ${1:-/etc/cmonha-ui /var/lib/cmonha-ui} -name events -prune -o -type f -printf '%p %i %m %T@\n' 2>/dev/null | sort"
@@ -127,7 +127,7 @@ done
 from cc1 78
 lacks err damaged
 says err '-client_connections = 310'
-# So it is on the sender, whose files reach the others.
+# The same holds on the sender, whose files reach the other nodes.
 exits 0 cc2 truncate -s 40 $lineage
 from cc2 78
 says err "cc2: warning: $lineage is damaged"

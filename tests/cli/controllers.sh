@@ -11,8 +11,8 @@ export HOSTS_ELECTIONS=no
 serve_on_three
 eventually "cc1 leads" leads cc1
 
-# gets_at_most COUNTER RATE: each controller, a second, at rest. A busy machine can only lower the count. Five clients ask a
-# leader, and the first request of each may fall into the beginning of the time.
+# gets_at_most COUNTER RATE: at rest, COUNTER of each controller grows by at most RATE a second. A busy machine can only
+# lower the count. Five clients ask a leader, and the first request of each may fall into the beginning of the time.
 gets_at_most() {
 	label="$1 at rest"
 	begin=$(date +%s%3N)
@@ -24,7 +24,7 @@ gets_at_most() {
 		is "$node gets at most $2 requests a second ($count in $took ms)" test "$count" -gt 0 -a "$count" -le $(($2 * took / 1000 + 3))
 	done
 }
-# await_pings OWN OTHERS: until each controller has had so many further pings from its own node, and from the others.
+# await_pings OWN OTHERS: waits until each controller has had so many further pings from its own node, and from the others.
 await_pings() {
 	for node in $NODES; do sim "$node" reset-counters >/dev/null; done
 	for node in $NODES; do eventually "$node is pinged" is_pinged "$node" "$@"; done
@@ -59,7 +59,7 @@ exits 0 cc2 /usr/lib/hosts/cmon-simctl lead
 eventually "the leadership moves to cc2" leads cc2
 eventually "cc1 is a follower" reports cc1 '.role == "follower"'
 
-# Its pings are open and acknowledged when the link goes, and would wait for 10 s.
+# The leader's pings are open and acknowledged when the link goes, and would wait for 10 s.
 label="a leader whose slow peers fall silent"
 sim cc2 habit delay=0 >/dev/null
 for node in cc1 cc3; do sim "$node" habit delay=9000 >/dev/null; done

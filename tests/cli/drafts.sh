@@ -6,7 +6,7 @@ generations=image/etc/cmonha-ui/generations
 haproxy=image/etc/cmonha-ui/haproxy.cfg
 mkdir "$own"
 edit_template() { { cat "$repository/build/templates/$1" && echo "$2"; } >"$own/$1"; }
-# As a new version of the package does, so that the files are really made again.
+# Imitates a new version of the package, so that the files are really generated again.
 upgrade() {
 	echo "# version $1" >>image/usr/share/cmonha-ui/templates/keepalived.conf
 	expect 0 apply --upgrade --root "$here/image"
@@ -52,7 +52,7 @@ rm image/usr/sbin/xinetd
 upgrade 7
 says image/etc/systemd/system/cmonha-ui-check.socket '# applied'
 
-# What --templates gave was applied too.
+# Templates that were given by --templates count as applied too.
 mkdir given
 { cat "$repository/build/templates/haproxy.cfg" && echo '# given'; } >given/haproxy.cfg
 expect 0 apply --root "$here/image" --node cc1 --templates given

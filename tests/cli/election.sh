@@ -6,14 +6,14 @@
 
 LAB_UI=ccmgr host up cc1 cc2 cc3
 start_controllers "cc1 cc2 cc3"
-# With this deadline HAProxy goes on believing a check that stands still, for as long as the test needs.
+# With this deadline HAProxy goes on believing a check that is not responding, for as long as the test needs.
 for node in cc1 cc2 cc3; do
 	exits 0 $node cmonha-ui init --vip "$VIP/24" --node cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103 \
 		--set cluster.advert_interval=50ms --set cluster.lost_adverts=10 --set check.deadline=10s
 	exits 0 $node cmonha-ui apply
 done
 
-# browser PATH BODY: to the web UI at $site.
+# browser PATH BODY: sends a request to the web UI at $site.
 site=https://10.0.0.103
 browser() { host exec client curl -sk -m 50 --compressed -b "$here/cookies" -c "$here/cookies" -d "$2" "$site$1"; }
 data() { browser /single/v2/clusters '{"operation":"getAllClusterInfo"}'; }
@@ -21,9 +21,9 @@ log_in() { browser /proxy/auth/login '{"username":"dba","password":"secret"}' >o
 shows() { data | jq -e -n "input.answered_by == \"$1\""; }
 data_comes() { data | jq -e -n 'input.answered_by'; }
 all_is_well() { eventually "the cluster is well" host exec cc1 cmonha-ui status --cluster; }
-# main_pid HOST UNIT: nothing if it does not run, since kill would take 0 for this test itself.
+# main_pid HOST UNIT: prints nothing if the unit is not running, since kill would take 0 for this test itself.
 main_pid() { host exec "$1" systemctl show --property=MainPID --value "$2" | grep -vx 0; }
-# signal NAME PID…: to these checks.
+# signal NAME PID…: sends the signal to these checks.
 signal() { is "all checks run" kill -s "$@"; }
 
 all_is_well
@@ -53,7 +53,7 @@ is "the reply is unchanged" test "$(cat err) $(jq -r .request_status out)" = "20
 exits 0 cc2 /usr/lib/hosts/cmon-simctl fault none
 signal CONT "$check2"
 
-# The user's node loses the leader 1.5 s before the others do. Their last successes are old news then, and no reason to leave.
+# The user's node loses the leader 1.5 s before the others do. Their last successes are stale then, and no reason to leave.
 site=https://$VIP:81
 all_is_well
 log_in
@@ -67,7 +67,7 @@ sleep 1.5
 # shellcheck disable=SC2086 # three numbers
 kill -KILL $controllers
 kill -CONT "$worker"
-# For longer than a node bears being cut off.
+# The requests go on for longer than a node tolerates being cut off.
 # shellcheck disable=SC2016 # for the inner shell
 on "$home" bash -c 'while curl -s -o /dev/null -w "%{http_code}\n" http://127.0.0.1:9201/ui && [ $SECONDS -le 5 ]; do sleep 0.05; done'
 label="a node loses the leader before the others"

@@ -53,7 +53,7 @@ says err 'cc2: warning: ufw seems to block'
 says err ' ufw allow out proto tcp to 10.0.0.101 port 9501,80,9201,81'
 says out 'verified: 2 nodes'
 
-# page RESPONSE CURL-OPTION…: the status and the location.
+# page RESPONSE CURL-OPTION…: checks the status and the location.
 page() {
 	response=$1
 	shift

@@ -19,7 +19,7 @@ exits 1 cc1 test -e /var/lib/cmonha-ui/drain
 
 exits 0 cc2 cmonha-ui apply
 record_addresses cc1
-# With preempt it always returns to cc1.
+# With preempt the virtual IP always returns to cc1.
 is_back() {
 	eventually "the virtual IP returns to cc1" holds cc1
 	eventually "cc2 is ready" reports cc2 '.vrrp.state == "backup" and any(.haproxy.servers[]; .state == "up") and .problems == []'

@@ -7,7 +7,7 @@
 all="cc1 cc2 cc3"
 units="cmonha-ui-history cmonha-ui-watch cmonha-ui-keepalived"
 settings() { configure "$1" "$all" ui.follow=no cluster.advert_interval=250ms "$2"; }
-# tells HOST FILTER: an event of its history satisfies this condition of jq.
+# tells HOST FILTER: an event in the history of HOST satisfies this condition of jq.
 tells() { host exec "$1" cmonha-ui history --json | jq -e -n "input | any(.events[]; $2)"; }
 is_ready() { reports "$1" '.leader.name != null and any(.haproxy.servers[]; .state == "up") and .vrrp.state == "'"$2"'"'; }
 
@@ -74,7 +74,7 @@ is "cc1 is named as missing" grep -qx cc1 told
 length=$(jq '[.events[] | select(.kind == "outage")] | last.duration_ms' out)
 is "the outage has a possible length" test "$length" -gt 2000 -a "$length" -le $((($(date +%s) + 1 - before) * 1000))
 
-# The rest loses its power for an hour. cc1 was cut off before, and so must not lengthen the outage.
+# The other nodes lose power for an hour. cc1 was cut off before, and so must not lengthen the outage.
 # shellcheck disable=SC2086 # a list
 for node in $all; do host exec "$node" systemctl stop $units; done
 for node in $all; do
@@ -88,12 +88,12 @@ back=$(date +%s%3N)
 ip link set cc1 up
 # shellcheck disable=SC2086 # a list
 for node in cc2 cc3 cc1; do host exec "$node" systemctl start $units; done
-# The time that this test has taken since the last outage began is part of it.
+# The time that this test has taken since the last outage began is part of that outage.
 eventually "the hour is recorded" tells cc3 "(.text | test(\"^nobody was served for 1 h [0-9]+ min: nodes were down$\")) and
 	.duration_ms <= (now - $before + 3600) * 1000"
 is "the earlier events are kept" tells cc3 '.text == "cc1 does not answer"'
 
-# A node whose check is dead still tells its own.
+# A node whose check is dead still reports its own events.
 exits 0 cc3 systemctl stop cmonha-ui-check.socket cmonha-ui-check.service
 is "the events of cc3 are there" tells cc3 '.kind == "rollback"'
 eventually "cc3 is lost" tells cc2 ".text == \"cc3 does not answer\" and .time_ms > $back"

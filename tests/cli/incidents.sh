@@ -11,7 +11,7 @@ EVENTS=/var/lib/cmonha-ui/events
 finds() { target=$1 filter=$2 && shift 2 && host exec "$target" cmonha-ui history --incidents --json "$@" | jq -e -n "input | $filter"; }
 gets() { host exec "$1" curl -s -m 20 "http://127.0.0.1:9201$2"; }
 shows() { gets "$1" "$2" | grep -qF -e "$3"; }
-# By its own records alone.
+# A node counts these outages from its own records alone.
 counts() { gets "$1" /metrics | grep -qx "cmonha_outages{period=\"hour\"} $2"; }
 begins_with() { host exec "$1" cmonha-ui status --cluster | head -n 1 | grep -qE "$2"; }
 is_served() { begins_with "$1" "^users: served since .* UTC, at http://$VIP:81/$"; }
@@ -47,7 +47,7 @@ is "the ongoing outage is listed" finds cc2 '.availability.outages == 1 and .ava
 	any(.incidents[]; .ongoing and .waited_ms > 2000)' >/dev/null
 is "the page says that users are not served" shows cc3 /overview '<h1 class="critical">Users are not served</h1>'
 web_uis up
-# The metric already counts it, so only this keeps the next outage from continuing it.
+# The metric already counts the outage, so only this wait keeps the next outage from being merged with it.
 for node in $NODES; do eventually "the outage has ended for $node" reports "$node" '.service.served and now * 1000 > .service.since_ms + 4000'; done
 for node in $NODES; do eventually "$node has the outage" counts "$node" 1; done
 exits 1 cc1 grep -rq '"kind":"leader","node":null' "$EVENTS"

@@ -73,7 +73,7 @@ def wait_until(what: str, condition: Callable[[], bool], seconds: float = PATIEN
 
 
 def set_leading(leads: bool) -> None:
-    """Returns when the leader port knows it. The health check's requests are those that it never keeps waiting."""
+    """Returns when the leader port knows the role. That port never delays the health check's requests."""
     sim("fault", "claim-leader" if leads else "none")
     wanted = 200 if leads else 503
     wait_until(f"status {wanted}", lambda: receive(send(LEADER_PORT, "/echo", b"{}", "cmonhachk/0"))[0] == wanted)
@@ -179,7 +179,7 @@ class ChangedPassword(Case):
         self.assertEqual(counted("failed_logins"), 1)
 
     def test_unfinished_logins_hold_nobody_up(self) -> None:
-        """They fill HAProxy's buffer by their body or by their header, and meet each of its queues."""
+        """The logins fill HAProxy's buffer by their body or by their header, and meet each of its queues."""
         sim("password", self.id(), "right")
         for number in range(128):
             header, body = (b"", b" " * 70_000) if number % 2 else (b"x" * 63_000, b" " * 3000)

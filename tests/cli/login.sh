@@ -8,7 +8,7 @@
 NODES="cc1 cc2 cc3" SITE=https://10.0.0.101:81
 DATA='{"operation":"getAllClusterInfo"}'
 
-# script STATUS PATH [OPTION...]: a request without a cookie jar, which follows no redirect. Leaves the files head and body.
+# script STATUS PATH [OPTION...]: sends a request without a cookie jar, which follows no redirect. Leaves the files head and body.
 script() {
 	wanted=$1 path=$2
 	shift 2
@@ -16,13 +16,14 @@ script() {
 	got=$(host exec client curl -sk -m 30 --compressed -D "$here/head" -o "$here/body" -w '%{http_code}' "$SITE$path" "$@")
 	is "the status is $wanted" test "$got" = "$wanted"
 }
-# page STATUS PATH [OPTION...]: as a browser. curl would read its jar again before it saves it, and so bring deleted cookies back.
+# page STATUS PATH [OPTION...]: sends a request as a browser does. curl would read its jar again before it saves it, and so bring
+# deleted cookies back.
 page() {
 	script "$@" -L -H 'Sec-Fetch-Mode: cors' -b /dev/stdin -c "$here/jar" <<-END
 		$(cat jar 2>/dev/null)
 	END
 }
-# redirects NUMBER: to other nodes. That of a renewal comes whenever a minute has passed.
+# redirects NUMBER: there were NUMBER redirects to other nodes. A renewal's redirect comes once a minute, and is not counted.
 redirects() { is "there are $1 redirects" test "$(grep -c 'cmonha-step=[1-9]' head)" -eq "$1"; }
 cookie() { awk -v name="$1" '$6 == name { print $7 }' "${2:-jar}"; }
 sid_in_head() { sed -n 's/^set-cookie: \(sid=[^;]*\).*/\1/Ip' head; }
@@ -37,7 +38,7 @@ is_user() {
 # fields "NODE...": the cookie has the sessions of these nodes, in this order.
 fields() { is "the cookie has the sessions of $1" test "$(cookie sid | grep -o '~[^:]*' | tr -d '~' | xargs)" = "$1"; }
 
-# knows NODE [JAR]: asked directly, it accepts its field of the cookie.
+# knows NODE [JAR]: when asked directly, NODE accepts its field of the cookie.
 knows() { accepts "$1" "$(cookie sid "${2:-jar}" | tr '~' '\n' | sed -n "s/^$1://p")"; }
 accepts() {
 	[ "$(host exec client curl -sk -m 30 -o /dev/null -w '%{http_code}' -b "sid=$2" "https://10.0.0.10${1#cc}/proxy/auth/check")" = 200 ]
@@ -45,7 +46,7 @@ accepts() {
 all_know() { for node in $NODES; do is "$node knows its session" knows "$node"; done; }
 forgotten_by() { for node; do eventually "$node has closed the session" not knows "$node" jar.former; done; }
 
-# audited PATTERN: how many lines of each web UI's log match.
+# audited PATTERN: prints how many lines of each web UI's log match.
 audited() { for node in $NODES; do host exec "$node" grep -cE "$1" /var/log/ccmgr/ccmgr.log; done | xargs; }
 logins_of() { audited "(login of|Login attempt [A-Za-z]+) '?$1'? [(]source 10[.]0[.]0[.]50"; }
 
@@ -67,7 +68,8 @@ restart_ui() {
 }
 signal_ui() { kill "-$1" "$(host exec "$2" systemctl show --property=MainPID cmon-proxy)"; }
 misses() { host exec cc1 grep -c "$1 has missed a login: its web UI did not answer in time" /run/systemd/journal; }
-# log_in_without NODE: on a busy machine another one may be too slow as well, but then it was asked, and is named.
+# log_in_without NODE: the login gets no session on NODE. On a busy machine another node may be too slow as well, but then it must
+# have been asked and be reported.
 log_in_without() {
 	for node in $NODES; do misses "$node" >"misses.$node"; done
 	log_in dba
@@ -217,7 +219,7 @@ all_up
 step="the user stays logged in until the last node has lost its session"
 for lost in cc1 cc2; do
 	restart_ui "$lost"
-	[ "$lost" != cc1 ] || programs_ask # they have not come back to it
+	[ "$lost" != cc1 ] || programs_ask # the API clients have not returned to cc1
 	script 401 /proxy/auth/check -H 'Sec-Fetch-Mode: cors' -b "$sid"
 	is_user dba
 	is "the browser leaves $lost" test "$(cookie cmonha.node)" != "$lost"
@@ -287,7 +289,7 @@ new_browser "bad requests"
 head -c 60000 /dev/zero >large
 page 400 /proxy/auth/login --data-binary "@$here/large" --http1.1
 says body '48 kB'
-# HAProxy answers before it has read this one, and its reset can overtake the answer.
+# HAProxy answers before it has read this request, and its reset can overtake the answer.
 head -c 200000 /dev/zero >large
 on client curl -sk -m 60 -o /dev/null -w '%{http_code}' --data-binary "@$here/large" --http1.1 "$SITE/proxy/auth/login"
 is "the request is refused, or its connection is closed" test "$(cat out)" = 400 -o "$status" -eq 55 -o "$status" -eq 56
@@ -338,7 +340,7 @@ page 401 /proxy/auth/check
 
 use_template packaged
 ask_haproxy "disable health cmonha_ui_81_servers/cc2" >/dev/null
-# Each of these would hold a process until cc2 answers, or its body comes.
+# Each of these requests would hold a process until cc2 answers, or its body comes.
 step="a crowd with made-up cookies does not hold a login up"
 signal_ui STOP cc2
 is "the crowd connects" host exec client python3 -IB "$repository/tests/cli/crowd.py" 10.0.0.101 81 cc2

@@ -27,7 +27,7 @@ wanted_mode() {
 	esac
 }
 
-# all_are_right HOST FILE…: of all its files, among which must be those that are named.
+# all_are_right HOST FILE…: checks the mode and owner of all files on HOST, which must include each FILE.
 all_are_right() {
 	target=$1 what=$label
 	shift
@@ -79,7 +79,7 @@ for node in cc1:0 cc2:077; do
 	on "$node" sh -c "grep -q :10001 $yaml && stat -c '%a %u:%g' $yaml"
 	same out before
 
-	# What is made of an own template may have its secrets, in earlier generations too.
+	# Files generated from an administrator's template may contain its secrets, in earlier generations too.
 	host exec "$node" sh -c 'umask 077; cd /etc/cmonha-ui; mkdir -p templates
 		(cat /usr/share/cmonha-ui/templates/watch.conf; echo "# top-secret") >templates/watch.conf'
 	masked "$mask" "$node" cmonha-ui apply
@@ -112,7 +112,8 @@ alone cc4
 masked 0 cc4 cmonha-ui apply --defer
 all_are_right cc4 /var/lib/cmonha-ui/setup-pending
 
-# With xinetd, whose file replaces that of a manual setup. The copy keeps its mode and owner for the way back.
+# Here xinetd serves the check, and our file replaces that of a manual setup. The backup keeps its mode and owner for
+# the restore.
 host up cc3
 host exec cc3 sh -c 'mkdir /etc/xinetd.d /etc/rc3.d && cd /etc && : >rc3.d/S01xinetd && echo "includedir /etc/xinetd.d" >xinetd.conf
 	install /dev/null /usr/sbin/xinetd && echo mine >xinetd.d/cmonhachk && chmod 0640 xinetd.d/cmonhachk'

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154 # the variables are those of ./one
-# A change is carried out at most once, although the browser repeats it whenever its connection breaks.
+# A write request is carried out at most once, although the browser retries it whenever its connection breaks.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
@@ -11,15 +11,17 @@ LOGIN='{"username": "dba", "password": "secret"}'
 READ='{"operation": "getAllClusterInfo"}'
 HELD=600 # seconds: such a job ends only when the test says so
 
-# send NAME HEADER METHOD PATH BODY: with the cookies NAME.sent. Leaves NAME.status, NAME.reply and the new cookies NAME.got.
+# send NAME HEADER METHOD PATH BODY: sends a request with the cookies NAME.sent. Leaves NAME.status, NAME.reply and the new
+# cookies NAME.got.
 send() {
-	# From a pipe, because curl reads a file again before it saves the cookies, and would then lose their new values.
+	# The cookies come from a pipe, because curl reads a file again before it saves the cookies, and would then lose
+	# their new values.
 	# shellcheck disable=SC2002
 	cat "$1.sent" | host exec client curl -sk --compressed -L -m 240 --keepalive-time 1 -H "$2" -H "$SCRIPT" -H "Origin: $ORIGIN" -D "$here/$1.head" -X "$3" -d "$5" -b /dev/stdin -c "$here/$1.got" \
 		-o "$here/$1.reply" -w '%{http_code}' "https://$VIP:81$4" >"$1.status"
 }
 
-# fetch NAME METHOD PATH BODY: as a browser does it, with the cookies in the file jar.
+# fetch NAME METHOD PATH BODY: sends a request as a browser does, with the cookies in the file jar.
 fetch() {
 	name=$1
 	shift
@@ -52,7 +54,8 @@ control() { exits 0 cc3 /usr/lib/hosts/cmon-simctl "$@"; }
 has_jobs() { [ "$(host exec cc3 grep -c "\"title\": \"$1\"" /run/cmon-sim/events.jsonl)" = "$2" ]; }
 carried_out() { is "the controller has got $1 exactly $2 times" has_jobs "$1" "$2"; }
 
-# begin NAME: the controller has this job, and does not answer yet. lost NAME: it stays the only one, and the page is told.
+# begin NAME: starts a job that the controller does not answer yet. lost NAME: the job is not repeated, and the page gets an
+# error.
 begin() {
 	label=$1
 	log_in
@@ -98,7 +101,7 @@ web_ui_dies() {
 	dead=$(users_node)
 	exits 0 "$dead" systemctl stop cmon-proxy
 	lost "$1"
-	# Until HAProxy has noticed, a change waits for that web UI, and is then cut off like one that was sent.
+	# Until HAProxy has noticed, a write request waits for that web UI, and is then cut off like one that was sent.
 	job "$1-meanwhile"
 	if [ "$(cat "$1-meanwhile.status")" = 200 ]; then carried_out "$1-meanwhile" 1; else carried_out "$1-meanwhile" 0; fi
 	# Otherwise settle could take the state from before the stop for that after the start.
@@ -145,13 +148,13 @@ label="the socket for the next worker"
 is "it is closed to other accounts" test "$(host exec cc1 stat -c %a /run/cmonha-ui/chroot/peers.sock)" = 600
 is_not "no socket is abstract, and so without permissions" host exec cc1 grep -q @cmonha /proc/net/unix
 
-# A double click, or the copy of a request whose broken connection HAProxy has not noticed.
+# This imitates a double click, or the copy of a request whose broken connection HAProxy has not noticed.
 begin twin
 cp twin.sent copy.sent
 send copy "$BROWSER" POST /single/v2/jobs "$(job_body twin $HELD)"
 refused copy
 says copy.reply 'double click'
-# These begin alike, but differ beyond the 48 kB that HAProxy reads.
+# These requests begin alike, but differ beyond the 48 kB that HAProxy reads.
 for end in 1 2; do
 	cp twin.sent "long$end.sent"
 	send "long$end" "$BROWSER" POST /single/v2/jobs "$(job_body long $HELD "$(printf '%050000d' $end)")" &

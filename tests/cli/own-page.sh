@@ -7,7 +7,7 @@
 page=/etc/cmonha-ui/templates/no-leader.http
 write_page() { printf 'HTTP/1.0 503 No leader\r\n\r\n%s\n' "$1" | put cc1 $page; }
 shows() { host exec cc1 curl -s -m 20 http://10.0.0.101:81/ | grep -qx "$1"; }
-# As a new version of the package does, so that HAProxy is reloaded.
+# Imitates a new version of the package, so that HAProxy is reloaded.
 upgrade() {
 	host exec cc1 sh -c 'echo "# newer" >>/usr/share/cmonha-ui/templates/haproxy.cfg'
 	events cc1 >/dev/null

@@ -8,12 +8,12 @@ all="check.socket leader haproxy keepalived watch"
 pending=/var/lib/cmonha-ui/setup-pending
 nodes=cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103
 
-# policy HOST SCRIPT: what /usr/sbin/policy-rc.d does there. Like the common "exit 101" it has no line "#!".
+# policy HOST SCRIPT: installs SCRIPT as /usr/sbin/policy-rc.d. Like the common "exit 101" it has no line "#!".
 policy() {
 	echo "$2" | put "$1" /usr/sbin/policy-rc.d
 	host exec "$1" chmod 0755 /usr/sbin/policy-rc.d
 }
-# replace PROGRAM…: on cc1, as a package manager does it.
+# replace PROGRAM…: replaces the programs on cc1, as a package manager does.
 replace() {
 	for program; do
 		# shellcheck disable=SC2016 # for the inner shell
@@ -49,7 +49,7 @@ says out 'cmonha-ui certificate --enable && cmonha-ui apply --cluster'
 did cc2 enable "$all"
 exits 0 cc2 test -s /etc/cmonha-ui/haproxy.cfg
 
-# After that step only the passwords may differ, and a reconfiguration keeps its keys.
+# After the finishing step only the passwords may differ, and a reconfiguration keeps its keys.
 exits 0 cc2 cmonha-ui certificate --enable
 exits 0 cc2 cmonha-ui hook next-step
 lacks out --enable
@@ -58,7 +58,7 @@ exits 0 cc2 env DEBCONF_RECONFIGURE=1 cmonha-ui hook answered -- $VIP/24 $nodes 
 exits 0 cc2 grep '^[a-z]' "$CONF.dpkg-new"
 for line in 'forward = 82:80' 'follow = yes' 'certificate = /etc/cmonha-ui/certificate.pem' 'shared_login = yes'; do says out "$line"; done
 
-# A host without a node's address leaves it to cmonha-ui-setup.service, unless nothing may be started.
+# A host without a node's address leaves the apply to cmonha-ui-setup.service, unless nothing may be started.
 exits 0 cc4 cmonha-ui hook answered -- $VIP/24 $nodes 81:80 true
 # shellcheck disable=SC2016 # for the script
 policy cc4 '[ "$2" != start ] || exit 101'
@@ -86,7 +86,7 @@ eventually "cc1 is reported as the master" reports cc1 '.vrrp.state == "master"'
 exits 0 cc1 sh -c "sed /^forward/d $CONF >/run/plain.conf && cmonha-ui certificate --enable --config /run/plain.conf &&
 	rm /etc/cmonha-ui/certificate.pem && grep -x 'forward = 81:80' /run/plain.conf"
 
-# It does concern an upgrade, also if it names one of the services alone.
+# The policy does concern an upgrade, even if it names only one of the services.
 replace /usr/sbin/haproxy /usr/sbin/keepalived
 for service in haproxy keepalived; do
 	policy cc1 "[ \"\$*\" != 'cmonha-ui-$service restart' ] || exit 101"
@@ -97,7 +97,7 @@ for service in haproxy keepalived; do
 	exits 0 cc1 cmonha-ui diff
 done
 
-# Other exit statuses allow it. The only holder of the virtual IP keeps its outdated keepalived.
+# Other exit statuses allow the restart. The only holder of the virtual IP keeps its outdated keepalived.
 policy cc1 "exit 104"
 exits 0 cc1 cmonha-ui hook triggered
 says err "will be restarted automatically"

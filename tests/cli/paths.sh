@@ -12,7 +12,8 @@ exits 0 cc1 cmonha-ui init --vip $VIP/24 --node cc1=10.0.0.101 --set cluster.adv
 exits 0 cc1 cmonha-ui apply
 says err 'follows the leader now'
 
-# The real ccmgr writes its file anew when it is asked to load it. One that does not answer shows that it is not asked.
+# The real ccmgr rewrites its file when it is asked to load it. A ccmgr that is not responding shows that it is not
+# asked.
 pid=$(host exec cc1 systemctl show --property=MainPID --value cmon-proxy)
 host exec cc1 sh -c "stat -c '%i %y' $YAML; kill -STOP $pid" >before
 exits 0 cc1 cmonha-ui apply --force

@@ -5,7 +5,7 @@
 . "$repository/tests/hosts/functions.sh"
 
 NODES='cc1 cc2 cc3'
-# types HOST COMMANDS: an operator who has ssh to the others.
+# types HOST COMMANDS: runs the commands as an operator who has ssh to the others.
 types() { exits 0 "$1" env PATH="$here/own:/usr/sbin:/usr/bin:/sbin:/bin" sh -ec "$2"; }
 
 LAB_UI=ccmgr HOSTS_ELECTIONS=no host up cc1 cc2 cc3
@@ -19,7 +19,7 @@ says err 'cc2: warning: "ssh cc2" reaches another host than 10.0.0.103'
 says err 'cc3: warning: "ssh cc3" reaches another host than 10.0.0.102'
 exits 0 cc1 rm $CONF
 
-# Without its first line, which installs the package.
+# The README's commands run without their first line, which installs the package.
 # shellcheck disable=SC2016 # the backquotes are those of Markdown
 sed -n '/^<!-- readme: install -->$/,/^$/{ /^\(<!--\|```\|$\)/!p }' "$repository/README.md" | sed 1d >readme
 sed '$d' readme | put cc1 /run/readme

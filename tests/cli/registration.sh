@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # the variables are those of ./one
-# status warns while only some web UIs have an administrator. With LAB_CCMGR that one registers as a visitor does.
+# status warns while only some web UIs have an administrator. With LAB_CCMGR the administrator registers as a visitor
+# does.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"

@@ -68,7 +68,7 @@ exits 0 cc1 cmonha-ui drain --force --reason "token=planted-reason"
 exits 0 cc2 /usr/lib/hosts/cmon-simctl habit follower-word='Odd planted-rpc'
 hash=$(host exec cc1 grep -om 1 '[^$]\{80,\}$' /etc/cmonha-ui/users.cfg)
 is "there is a hash to look for" test -n "$hash"
-# Found before the real one, which an ordinary user cannot replace.
+# This script is found before the real journalctl, which an ordinary user cannot replace.
 put cc1 /usr/sbin/journalctl <<END
 #!/bin/sh
 cat <<'JOURNAL'

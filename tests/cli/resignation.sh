@@ -11,7 +11,7 @@ for node in cc1 cc2; do
 done
 record_addresses cc1
 
-# applies NODE INTERVAL: the cluster of $VIP, with that time between two advertisements.
+# applies NODE INTERVAL: applies the cluster of $VIP, with that time between two advertisements.
 applies() {
 	exits 0 "$1" cmonha-ui init --force --vip "$VIP/$length" --node "cc1=${network}101,cc2=${network}102" --forward 81:80 \
 		--set ui.follow=no --set "cluster.advert_interval=$2" --set cluster.lost_adverts=20

@@ -35,7 +35,7 @@ is "the generation in force is marked and described" grep -qE '^\* +3  [-0-9]{10
 says out "[check] port = 9301"
 says out "first apply"
 
-# Past the generation with the same file; the edited file stays, and status says why it is not in force.
+# A rollback skips the generation with the same file; the edited file stays, and status says why it is not in force.
 expect 0 rollback --root "$root"
 says out "generation 1 is now applied"
 says err "cluster.conf differs from the applied file"
@@ -47,7 +47,8 @@ asking 1 status --root "$root" --node cc2 && says out "the node was rolled back"
 expect 0 rollback --list --root "$root"
 says out "[check] port removed"
 
-# With today's templates, whatever the edited file is like; what was applied once is not refused, and keeps its defaults.
+# A rollback uses the current templates, whatever the edited file contains. A file that was applied once is not refused,
+# and keeps its defaults.
 rm $edited
 echo '# of today' >>image/usr/share/cmonha-ui/templates/haproxy.cfg
 echo 'retired_key = 1' >>$generations/2/cluster.conf

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# What a node keeps for those that have an earlier cluster file, and when it lets go of it.
+# What a node keeps for nodes that have an earlier cluster file, and when it lets go of it.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
@@ -29,14 +29,14 @@ host up cc1 cc2 cc3
 applies cc1 "cc1 cc2 cc3"
 applies cc2 "cc1 cc2 cc3"
 
-# cc2 runs on with the file that has it; cc3 has never applied it.
+# cc2 keeps running with the file that lists it; cc3 has never applied that file.
 applies cc1 "cc1 cc4"
 is "cc2, which runs, is admitted" answers cc2 200
 is "cc3, which does not run, is not admitted" answers cc3 403
 exits 0 cc1 systemctl start cmonha-ui-refresh
 is "cc2, which still runs, is remembered" host exec cc1 grep -q 10.0.0.102 $former
 
-# A node that refuses to answer runs too.
+# A node that refuses to answer also counts as running.
 exits 0 cc2 cmonha-ui remove
 applies cc2 "cc2 cc5" cluster.virtual_router_id=52
 exits 0 cc1 curl -s -o /dev/null -w '%{http_code}' http://10.0.0.102:9201/status

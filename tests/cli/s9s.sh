@@ -24,7 +24,8 @@ for node in $NODES; do
 done
 is "no check takes its own controller for the leader" all_report '.web_ui.reaches_leader == false'
 
-# One after the other: the bound for nodes that start together needs a quick machine, and is in s9s-times.sh.
+# The nodes start one after the other: the bound for nodes that start together needs a quick machine, and is in
+# s9s-times.sh.
 install_s9s
 for node in $NODES; do set_password "$node" mistyped; done
 for pair in cc1/cc1 cc2/cc2 'cc3/cc1, cc2'; do
@@ -42,13 +43,13 @@ for node in $NODES; do
 	host exec "$node" sh -c 'echo "color = auto" >>/etc/s9s.conf'
 	configure "$node" "$NODES" ui.forward=81:443 ui.client_connections=777
 done
-# Side by side, since each waits in vain for a leader.
+# The nodes run this side by side, since each waits in vain for a leader.
 for node in $NODES; do host exec "$node" cmonha-ui apply >"$node.out" 2>&1 & done
 wait
 for node in $NODES; do says "$node.out" client_connections; done
 on cc3 cmonha-ui verify
 says out "s9s could not be compared with the checks (CMON refused its login"
-# As after a boot.
+# This imitates the state after a boot.
 for node in $NODES; do exits 0 "$node" systemctl stop cmonha-ui-s9s.service; done
 for node in $NODES; do host exec "$node" sh -c 'rm /run/cmonha-ui/s9s*'; done
 for node in $NODES; do run_unit "$node"; done

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# What works directly works along each way that the product offers; see comparison/. COMPARISON has further options for
-# that program: --long for pauses of minutes, or --seed and --count for another sample.
+# What works directly works along each request path that the product offers; see comparison/. COMPARISON has further
+# options for that program: --long for pauses of minutes, or --seed and --count for another sample.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
@@ -18,7 +18,7 @@ host up cc1
 alone cc1 check.quorum=no ui.rpc_address=yes ui.forward=81:443,82:80
 exits 0 cc1 cmonha-ui certificate
 exits 0 cc1 cmonha-ui apply --force
-# Its stages have the same time limits as those below.
+# --long skips this comparison, since its stages have the same time limits as those below.
 [ "${COMPARISON:-}" = --long ] || compare
 
 alone cc1 check.quorum=no ui.rpc_address=yes ui.forward=81:443 ui.certificate=$PEM ui.shared_login=yes

@@ -4,7 +4,7 @@
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 
-# The connection of a browser, which HAProxy passes on unread. It ends only when the other side closes it.
+# Opens the connection of a browser, which HAProxy passes on unread. It ends only when the other side closes it.
 connect() {
 	rm -f connected closed
 	{

@@ -8,21 +8,22 @@
 NODES="cc1 cc2 cc3" CHROOT=/run/cmonha-ui/chroot
 WAYS='[.problems[] | select(.kind == "way")]'
 
-# is_broken HOST WORDS OF-USERS: that is its only broken way.
+# is_broken HOST WORDS OF-USERS: HOST reports exactly one broken request path, with these words.
 is_broken() {
 	label="$1: $2"
 	eventually "$1 reports: $2" reports "$1" "$WAYS | length == 1 and (.[0] | (.text | contains(\"$2\")) and .way_of_users == $3)" ||
 		reported "$1" "$WAYS"
 }
-# remedy HOST: runs the command that it names.
+# remedy HOST: runs the command that the finding of HOST names.
 remedy() { exits 0 "$1" sh -c "$(reported "$1" "${WAYS}[0].remedy" | jq -r . | cut -d '"' -f 2)"; }
 all_whole() { for node in $NODES; do eventually "$node recovers" reports "$node" "$WAYS == []" || reported "$node" "$WAYS"; done; }
 all_up() { for node in $NODES; do eventually "all servers are up at $node" reports "$node" '[.haproxy.servers[].state == "up"] | any and all'; done; }
-# counted HOST FRONTEND: its connections so far. await_rounds HOST FRONTEND: until two more probes have come there.
+# counted HOST FRONTEND: prints the number of its connections. await_rounds HOST FRONTEND: waits for two more probes
+# there.
 counted() { ask_haproxy "$1" 'show stat' | awk -F, -v name="cmonha_ui_$2" '$1 == name && $2 == "FRONTEND" { print $8 }'; }
 exceeds() { [ "$(counted "$1" "$2")" -gt "$3" ]; }
 await_rounds() { eventually "probes arrive at $2" exceeds "$1" "$2" $(($(counted "$1" "$2") + 1)); }
-# traces HOST: what a user or a refusal would change.
+# traces HOST: prints the counters that a user or a refusal would change.
 traces() {
 	ask_haproxy "$1" 'show stat' | awk -F, '$2 ~ /^cc/ { print $1, $2, $8 } $2 == "FRONTEND" { print $1, $11 }'
 	for table in 81_servers refused_connections refused_changes; do ask_haproxy "$1" "show table cmonha_ui_$table" | grep -c key=; done
@@ -52,7 +53,7 @@ for node in $NODES; do
 	[ -z "$has_nft" ] || { put "$node" /usr/sbin/nft <"$(command -v nft)" && host exec "$node" chmod 755 /usr/sbin/nft; }
 done
 
-# Without a certificate: TLS that is passed on, and bytes.
+# Without a certificate, the forwards pass on TLS and plain TCP.
 set_up 'ui.forward=81:443, 83:443/tcp' ui.rpc_address=yes
 label="probes without a certificate"
 traces cc1 >before

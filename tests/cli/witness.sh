@@ -20,7 +20,7 @@ set_up() {
 	for node in $NODES; do eventually "the requests of $node pass" has_passed_since "$node" "$since"; done
 }
 
-# all_say MODE LEADER WORDS: the last are those of the page.
+# all_say MODE LEADER WORDS: all commands agree on MODE and LEADER, and the page shows WORDS.
 all_say() {
 	cluster_is ".mode == \"$1\" and .leadership.name == $2 and .service.served" &&
 		host exec cc3 cmonha-ui status --json | jq -e -n --slurpfile cluster cluster.json \

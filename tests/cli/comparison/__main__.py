@@ -1,6 +1,6 @@
 """comparison [--long] [--seed SEED] [--count N] [--certificate] PEM: the cases of ../transparency.sh, on its host.
 
-It sends the same requests directly and along each way, and compares what the server and the client have got.
+It sends the same requests directly and along each request path, and compares what the server and the client have got.
 """
 
 import argparse
@@ -92,7 +92,7 @@ def exchange(way: Way, case: Case, is_direct: bool) -> Exchange:
 
 
 def compare(way: Way, case: Case) -> str:
-    """What is wrong; empty if nothing is."""
+    """Returns what is wrong, or an empty string."""
     try:
         direct, ours = exchange(way, case, True), exchange(way, case, False)
         assert (direct.request.body, direct.response.body) == (case.body, case.reply), "the direct way fails"

@@ -67,7 +67,7 @@ def ask_by_curl(address: Address, case: Case, target: str, headers: Headers) -> 
 
 
 def ask(address: Address, case: Case, target: str, headers: Headers, progress: Progress) -> Message:
-    """The final response."""
+    """Returns the final response."""
     if case.version == "2":
         return ask_by_curl(address, case, target, headers)
     connection = socket.create_connection((address.host, address.port), PATIENCE + case.pause)

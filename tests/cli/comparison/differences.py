@@ -18,7 +18,7 @@ class Exchange:
 
 
 def spelling(_: Case, direct: Exchange, ours: Exchange) -> None:
-    """Headers in small letters and in order, each cookie by itself, and nothing that concerns only one connection."""
+    """Sorts the headers, puts them in lower case, splits the cookies, and drops hop-by-hop headers."""
     for message in (direct.request, direct.response, ours.request, ours.response):
         cookies = [cookie for value in message.values("cookie") for cookie in value.split("; ")]
         message.remove("connection", "content-length", "transfer-encoding", "cookie")
@@ -72,7 +72,7 @@ def compression(case: Case, direct: Exchange, ours: Exchange) -> None:
 
 Undo = Callable[[Case, Exchange, Exchange], None]
 
-# By the stage that makes them: "http" is any that reads HTTP.
+# Each difference is listed with the stage that causes it; "http" is any stage that reads HTTP.
 DIFFERENCES: tuple[tuple[str, str, Undo], ...] = (
     ("Spelling", "http", spelling),
     ("The client's address", "certificate", address),

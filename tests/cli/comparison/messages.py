@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 
 Headers = list[tuple[str, str]]
 
-# The limits and buffers on the way, with and without the reserve for headers.
+# The limits and buffers along the request path, with and without the reserve for headers.
 EDGES = (1000, 1024, 8000, 15360, 16384, 49152, 60000, 64512, 65536, 73728)
 READ, CHANGE = "getAllClusterInfo", "createJobInstance"
 USER_AGENTS = {"browser": "Mozilla/5.0", "script": "node", "program": "Go-http-client/1.1", "s9s": "s9s-tools/1.0"}
@@ -72,7 +72,7 @@ class Progress:
 
 
 def padded(begin: str, size: int, seed: int) -> bytes:
-    """JSON of that size, if it can be so short, in which no part repeats another."""
+    """Returns JSON of that size, if it can be so short, in which no part repeats another."""
     length = max(0, size - len(begin) - 2)
     return (begin + random.Random(seed).randbytes(length).hex()[:length] + '"}').encode()
 
@@ -101,7 +101,7 @@ def choose(chance: random.Random, clients: tuple[str, ...], versions: tuple[str,
 
 
 def sample(seed: str, count: int, clients: tuple[str, ...], versions: tuple[str, ...]) -> Iterator[Case]:
-    """So many by chance, and then what chance could miss."""
+    """Yields `count` random cases, and then the cases that a random choice could miss."""
     chance = random.Random(seed)
     for _ in range(count):
         yield choose(chance, clients, versions)
@@ -117,7 +117,7 @@ def sample(seed: str, count: int, clients: tuple[str, ...], versions: tuple[str,
 def long_pauses(clients: tuple[str, ...]) -> Iterator[Case]:
     """The web UI server allows 180 s for an exchange, and as long between two."""
     for client in clients:
-        if client != "s9s":  # which makes one request on a connection
+        if client != "s9s":  # s9s makes only one request on a connection
             yield Case(client=client, idle=181)
         for framing in ("length", "stream"):
             yield Case(client=client, operation=CHANGE, size=8000, pause=85, reply_framing=framing)

@@ -26,7 +26,7 @@ expected: dict[str, Expected] = {}  # by the header X-Case
 
 
 def reply(connection: socket.socket, entry: Expected, version: str) -> bool:
-    """True if the connection stays open."""
+    """Returns True if the connection stays open."""
     case = entry.case
     framing = "end" if version == "HTTP/1.0" and case.reply_framing != "length" else case.reply_framing
     content_type = "text/event-stream" if framing == "stream" else "application/json"
