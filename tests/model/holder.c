@@ -1,7 +1,8 @@
 /*
  * Who has the virtual IP: what may happen to the nodes of world.h, and what must hold.
- * A scenario allows so many faults until the cluster is whole and calm again, and then
- * as many again. Each may begin and end in any second, and so may each node's apply.
+ * A scenario allows so many faults until the cluster has recovered and is calm, and
+ * then as many again. Each may begin and end in any second, and so may each node's
+ * apply.
  */
 #include <string.h>
 
@@ -17,7 +18,8 @@ static const struct scenario {
 	int faults;
 	struct file before, after;
 	bool has_stranger;
-	int defects; /* how often a node may become impaired, or believe so, besides */
+	/* How often a node may also become impaired, or believe that it is. */
+	int defects;
 } scenarios[] = {
     {"equal files", 2, {ALL, 51, 1, false}, {ALL, 51, 1, false}, false, 0},
     {"three defects", 0, {ALL, 51, 1, false}, {ALL, 51, 1, false}, false, 3},
@@ -43,7 +45,10 @@ static const struct scenario {
 	{{180, 140, 0}, 51, 1, false}, false, 2},
 };
 
-/* How each begins and ends: see search_name_command(). NULL: it ends by itself. */
+/*
+ * The commands that begin and end each fault: see search_name_command(). With NULL the
+ * fault ends by itself.
+ */
 static const char *const commands[FAULTS][2] = {
     [POWER_OFF] = {"power-off @", "boot @"},
     [FROZEN] = {"freeze @", "thaw @"},
@@ -100,7 +105,7 @@ enum {
 	SITUATIONS
 };
 
-/* cmonha-ui(7) has them under GUARANTEES. */
+/* cmonha-ui(7) lists these bounds under GUARANTEES. */
 static const struct situation situations[SITUATIONS] = {
     [CUT] = {"two holders, cut off from each other", WITH_ITS_CAUSE},
     [UNWATCHED] = {"a stopped watcher, and another fault or other files",
@@ -127,10 +132,10 @@ static const struct situation situations[SITUATIONS] = {
 struct run {
 	struct world world;
 	const struct scenario *scenario;
-	int faults;             /* since it was whole and calm */
+	int faults;             /* since the cluster was last recovered and calm */
 	int defects;            /* likewise */
 	bool has_moved_in_vain; /* by the last step */
-	int two_holders;        /* why, or WELL */
+	int two_holders;        /* the reason for two holders, or WELL */
 };
 
 static bool
@@ -151,7 +156,9 @@ either_has(const struct world *world, int a, int b, enum fault fault)
 	return has(&world->hosts[a], fault) || has(&world->hosts[b], fault);
 }
 
-/* It takes over from a node that it hears, whether or not that hears it. */
+/*
+ * Returns whether `node` preempts `other`, which it must hear but need not be heard by.
+ */
 static bool
 preempts(const struct world *world, int node, int other)
 {
@@ -159,8 +166,9 @@ preempts(const struct world *world, int node, int other)
 }
 
 /*
- * Why these two have the same address. `event` is what the last step would explain, or
- * WELL. Other files, blocked VRRP and a switch that forwards late are no reasons.
+ * Returns why these two nodes have the same address. `event` is what the last step
+ * would explain, or WELL. Other files, blocked VRRP and a switch that forwards late are
+ * no reasons.
  */
 static int
 explain_pair(const struct run *run, int a, int b, int event)
@@ -194,7 +202,9 @@ explain_pair(const struct run *run, int a, int b, int event)
 								       : HEALED;
 }
 
-/* Of three holders the pair counts that comes last in the list. A frozen one is none.
+/*
+ * Among three holders, the pair whose reason comes last in the list counts. A frozen
+ * node is not a holder.
  */
 static int
 explain(const struct run *run, const struct world *earlier, int event)
@@ -228,7 +238,7 @@ is_served(const struct world *world, unsigned vips)
 	return false;
 }
 
-/* It would elect, or waits for a holder that is there. */
+/* Returns whether the node would elect, or waits for a holder that exists. */
 static bool
 is_ready(const struct host *host)
 {
@@ -265,8 +275,8 @@ is_unrelieved(const struct world *world)
 }
 
 /*
- * A holder has yielded to a node of whose defect it could have heard, or an impaired
- * node has taken the address back.
+ * Returns whether a holder has yielded to a node of whose defect it could have heard,
+ * or an impaired node has taken the address back.
  */
 static bool
 has_moved_in_vain(const struct run *run, const struct world *earlier)

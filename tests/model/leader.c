@@ -15,7 +15,7 @@
 #define TICK_MS FOLLOW_INTERVAL_MS
 /* Eight checks without an answer take 2.4 s; eight that say no, less than a tick. */
 #define SILENT_TICKS   5
-#define FAULTS_ALLOWED 2 /* an election is one */
+#define FAULTS_ALLOWED 2 /* an election counts as a fault */
 #define SLOW_TICKS     3
 #define SLOW_REPLY_MS  (SLOW_TICKS * TICK_MS)
 #define PEERS          (NODES - 1)
@@ -41,7 +41,7 @@ enum {
 	SITUATIONS
 };
 
-/* cmonha-ui(7) has them under GUARANTEES. */
+/* cmonha-ui(7) lists these bounds under GUARANTEES. */
 static const struct situation situations[SITUATIONS] = {
     [UNCONTRADICTED] = {"a second leader with a majority that cannot reach the first",
 	WITH_ITS_CAUSE},
@@ -55,11 +55,11 @@ static const struct situation situations[SITUATIONS] = {
 
 /* An open ping. */
 struct ping {
-	uint8_t ticks; /* for which it has been open, plus one; 0: it is not */
+	uint8_t ticks; /* the ping's age plus one, or 0 if none is open */
 	bool says_leader;
 };
 
-/* It is always the time 0, so that states repeat: what has happened moves back. */
+/* The present is always time 0, so that states repeat: past events move back. */
 struct host {
 	struct peer_state peers[PEERS];
 	clock_ms_t claimed_at, claim_since; /* as its check knows them; or NEVER */
@@ -75,7 +75,7 @@ struct host {
 struct run {
 	struct host hosts[NODES];
 	int leader; /* who was elected last */
-	int faults; /* since it was whole and calm */
+	int faults; /* since the cluster was last recovered and calm */
 	bool follows, has_slow;
 };
 
@@ -114,7 +114,7 @@ has_majority(const struct run *run, int node)
 					       replies(run, node, peer_of(node, 1)));
 }
 
-/* The controller whose data the web UI of a node shows, or -1. */
+/* Returns the controller whose data the web UI of a node shows, or -1. */
 static int
 source(const struct run *run, int node)
 {
@@ -124,7 +124,7 @@ source(const struct run *run, int node)
 	return -1;
 }
 
-/* Beyond the limit one age is like another. */
+/* Moves a time one tick back. All ages beyond the limit count as equal. */
 static void
 age(clock_ms_t *time, int limit)
 {
@@ -132,7 +132,7 @@ age(clock_ms_t *time, int limit)
 		*time -= TICK_MS;
 }
 
-/* Beyond the limit it is as if it had never been. */
+/* Moves a time one tick back, and resets it to NEVER at the limit. */
 static void
 forget(clock_ms_t *time, int limit)
 {
@@ -191,7 +191,8 @@ age_peer(struct peer_state *peer)
 	forget(&peer->claims_until, 0);
 	forget(&peer->claimed_at, CLAIM_MEMORY_MS);
 	forget(&peer->claimed_before, CLAIM_MEMORY_MS);
-	peer->claim_since = peer->last_answer = NEVER; /* they only choose the words */
+	/* These times only affect the wording. */
+	peer->claim_since = peer->last_answer = NEVER;
 	if (peer->heard_until == NEVER && peer->claimed_at == NEVER)
 		peer_state_init(peer);
 }
@@ -219,7 +220,7 @@ run_peer_ping(struct run *run, int node, int number)
 		quorum_note_failure(peer, REASON_REFUSED);
 }
 
-/* A round whose deadline has come. */
+/* Runs a round whose deadline has come. */
 static void
 run_quorum(struct run *run, int node)
 {
@@ -317,7 +318,7 @@ judge_proxy(const struct run *run, int proxy, bool is_disputed)
 		has_server = true;
 		has_blank |= shown < 0;
 	}
-	/* Of two that contradict each other neither is believed. */
+	/* If two leaders contradict each other, neither is believed. */
 	return (has_blank || !has_server) && !is_disputed ? NO_DATA : WELL;
 }
 

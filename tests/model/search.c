@@ -10,7 +10,7 @@
 /* Memory is only touched as far as it is used, but for the table of buckets. */
 #define STATES_MAX (1U << 26)
 #define BUCKETS    (1U << 22)
-/* What is still or again there after half as many ticks never ends. */
+/* A situation that is still or again present after half this many ticks never ends. */
 #define HORIZON 120
 
 /*
@@ -100,8 +100,7 @@ search_name_command(struct text *name, const char *command, int node)
 			text_addf(name, "%c", *at == '#' ? '1' + node : *at);
 }
 
-/* Takes the steps to a visit again, and writes a line for each; one for ticks in a row.
- */
+/* Replays the steps to a visit, and writes a line for each step or run of ticks. */
 static void
 replay(uint32_t to, void *state, struct text *way)
 {
@@ -128,7 +127,9 @@ replay(uint32_t to, void *state, struct text *way)
 	text_free(&name);
 }
 
-/* For how many ticks the situation of this visit lasts; HORIZON if it keeps returning.
+/*
+ * Returns for how many ticks the situation of this visit lasts, or HORIZON if it keeps
+ * recurring.
  */
 static int
 duration(uint32_t from)
@@ -156,7 +157,10 @@ is_broken(int situation, int ticks)
 	return bound != WITH_ITS_CAUSE && ticks * model->tick > bound;
 }
 
-/* Visits are in the order of their distance. False at the first that breaks a bound. */
+/*
+ * Visits are in the order of their distance. Returns false at the first that breaks a
+ * bound.
+ */
 static bool
 measure(struct record *records, void *state)
 {
@@ -191,7 +195,7 @@ print_record(int situation, const struct record *record, bool is_well, bool with
 		fputs(text_string(&record->way), stdout);
 }
 
-/* Of a search that was given up only the reason is known. */
+/* If the search was abandoned, only the reason for that is known. */
 static int
 print_records(struct record *records, bool is_whole, bool with_ways)
 {

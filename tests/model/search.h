@@ -1,7 +1,7 @@
 /*
  * Visits every state of a model, breadth first, and finds for each situation the
- * shortest way to it and how long it can last if nothing further happens. Knows nothing
- * of what is modelled.
+ * shortest path to it and how long it can last if nothing further happens. Knows
+ * nothing of what is modelled.
  */
 #ifndef CMONHA_MODEL_SEARCH_H
 #define CMONHA_MODEL_SEARCH_H
@@ -13,11 +13,13 @@
 
 #define NODES 3
 
-/* Bounds that are no times. */
+/* Special bounds that are not durations. */
 #define FORBIDDEN      0
 #define WITH_ITS_CAUSE (-1)
 
-/* In which the cluster is not as it should be. Number 0 is that all is well. */
+/*
+ * A situation in which the cluster is not as it should be. Number 0 means all is well.
+ */
 struct situation {
 	const char *name;
 	int bound; /* in milliseconds */
@@ -29,7 +31,7 @@ struct model {
 	int steps;
 	const struct situation *situations;
 	int situation_count;
-	/* The first state of a scenario, and its name; NULL after the last one. */
+	/* Sets a scenario's first state. Returns its name, or NULL after the last. */
 	const char *(*begin)(void *state, int scenario);
 	bool (*is_possible)(const void *state, int step);
 	void (*step)(void *state, int step);
@@ -38,7 +40,9 @@ struct model {
 	void (*name_state)(const void *state, struct text *name);
 };
 
-/* A command of tests/lab/lab, in which "@" is the node, "#" its number, "+" the next.
+/*
+ * Names a step by a command of tests/lab/lab, in which "@" is the node, "#" its number,
+ * and "+" the next node.
  */
 void search_name_command(struct text *name, const char *command, int node);
 

@@ -17,7 +17,7 @@
 #define NO_FRAMES                                                                      \
 	(NO_CARRIER | BIT(POWER_OFF) | BIT(FROZEN) | BIT(FORWARDS_LATE) | BIT(SILENT))
 
-/* Not in the order of the priorities, nor against it. */
+/* The addresses are neither in the order of the priorities nor in its reverse. */
 static const unsigned char macs[][MAC_LENGTH] = {{2, 2}, {2, 3}, {2, 1}, {2, 4}};
 
 /* The link. */
@@ -49,7 +49,7 @@ watches(const struct host *host)
 	return runs(host) && !has(host, WATCHER_STOPPED);
 }
 
-/* Only now does the unit of a killed keepalived go on, and start it again. */
+/* Only after this does the unit of a killed keepalived go on and restart it. */
 static void
 end_handover(struct host *host)
 {
@@ -91,7 +91,7 @@ enter(struct host *host, enum state state)
 	host->watcher.holders.must_ask = watches(host);
 }
 
-/* Of equal priorities the higher address wins. */
+/* Between equal priorities the higher address wins. */
 static int
 rank(const struct world *world, int node)
 {
@@ -156,7 +156,7 @@ leave(struct world *world, int node, enum state state)
 	enter(host, state);
 }
 
-/* Returns whether its state has changed. */
+/* Returns whether keepalived's state has changed. */
 static bool
 run_keepalived(struct world *world, int node)
 {
@@ -164,7 +164,7 @@ run_keepalived(struct world *world, int node)
 	struct keepalived *keepalived = &host->keepalived;
 	bool has_fault =
 	    !host->is_declared_fit || host->faults & NO_CARRIER || keepalived->is_stuck;
-	/* Its unit waits for the address, and for a peer. */
+	/* keepalived's unit waits for the address, and for a peer. */
 	unsigned delays_start = BIT(KEEPALIVED_STOPPED) | BIT(KEEPALIVED_KILLED) |
 				BIT(NO_ADDRESS) | BIT(INTERFACE_GONE) |
 				BIT(FORWARDS_LATE);
@@ -183,7 +183,7 @@ run_keepalived(struct world *world, int node)
 	return true;
 }
 
-/* If it hangs it is killed, and the unit resigns in its place. */
+/* A keepalived that hangs is killed, and the unit resigns in its place. */
 static void
 stop_keepalived(struct world *world, int node)
 {
@@ -195,7 +195,7 @@ stop_keepalived(struct world *world, int node)
 	host->faults &= ~BIT(KEEPALIVED_HANGS);
 }
 
-/* ExecStopPost, in each tick after keepalived was killed. */
+/* Models ExecStopPost, in each tick after keepalived was killed. */
 static void
 hand_over(struct world *world, int node)
 {
@@ -240,7 +240,7 @@ ask(struct world *world, int node)
 		holders_note(holders, NEIGHBOUR_ANSWERS, macs[STRANGER], 0);
 }
 
-/* Returns whether it has done something that others notice. */
+/* Returns whether the watcher has done something that others notice. */
 static bool
 run_watcher(struct world *world, int node)
 {
@@ -289,7 +289,7 @@ care_for_keepalived(struct world *world, int node)
 		host->keepalived.is_stuck = has(host, NO_ADDRESS);
 }
 
-/* As watch/comparison.c. A heartbeat arrives wherever frames do. */
+/* Models watch/comparison.c. A heartbeat arrives wherever frames do. */
 static void
 compare(struct world *world, int node)
 {
@@ -328,7 +328,7 @@ compare(struct world *world, int node)
 	}
 }
 
-/* All of them together. */
+/* All components together. */
 
 static void
 react(struct world *world)
@@ -342,7 +342,7 @@ react(struct world *world)
 	}
 }
 
-/* The higher the priority, the shorter the skew time. -1: nobody elects. */
+/* The higher the priority, the shorter the skew time. Returns -1 if no node elects. */
 static int
 next_to_elect(const struct world *world)
 {
@@ -445,7 +445,7 @@ world_break(struct world *world, int node, enum fault fault)
 	case POWER_OFF:
 		host->vips = 0;
 		end_handover(host);
-		host->faults &= BIT(HAPROXY_STOPPED) - 1; /* those of processes end */
+		host->faults &= BIT(HAPROXY_STOPPED) - 1; /* process faults end */
 		memset(&host->keepalived, 0, sizeof(host->keepalived));
 		/* fall through */
 	case WATCHER_STOPPED:
@@ -504,7 +504,7 @@ world_apply(struct world *world, int node, const struct file *file)
 	host->watcher.is_moving = host->vips && !(host->file.vips & file->vips);
 	settle(world, false);
 	host->watcher.is_moving = false;
-	/* With another router ID it is another instance. */
+	/* With another router ID it is another VRRP instance. */
 	if (!file->priorities[node] || file->router_id != host->file.router_id)
 		stop_keepalived(world, node);
 	host->file = *file;

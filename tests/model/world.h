@@ -18,9 +18,9 @@
 
 /* What VRRP gets from a cluster file. */
 struct file {
-	uint8_t priorities[NODES]; /* 0: it is not in the file */
+	uint8_t priorities[NODES]; /* 0 if the node is not in the file */
 	uint8_t router_id;
-	uint8_t vips; /* a bit for each of two */
+	uint8_t vips; /* a bit for each of the two virtual IPs */
 	bool preempts;
 };
 
@@ -38,7 +38,7 @@ enum fault {
 	DELAYS,
 	NO_ADDRESS,
 	INTERFACE_GONE,
-	IMPAIRED,    /* it runs, and its users are not served */
+	IMPAIRED,    /* the node runs, but its users are not served */
 	PROBE_WRONG, /* its watcher only believes so */
 	HAPROXY_STOPPED,
 	HAPROXY_HANGS,
@@ -51,7 +51,7 @@ enum fault {
 
 #define DEFECTS (1U << IMPAIRED | 1U << PROBE_WRONG)
 
-/* Ticks; in place of the ten seconds of impairment.h. */
+/* This number of ticks replaces the ten seconds of impairment.h. */
 #define DEFECT_PATIENCE 3
 
 enum state { STOPPED, BACKUP, MASTER, FAULT };
@@ -80,7 +80,7 @@ struct host {
 	struct watcher watcher;
 	struct keepalived keepalived;
 	struct file file;
-	unsigned faults;   /* a bit for each */
+	unsigned faults;   /* a bit for each fault */
 	uint8_t vips;      /* on its interface */
 	uint8_t lingering; /* on lo, after keepalived was killed: vrrp/handover.h */
 	uint8_t lingered;  /* ticks for which they have been there */
@@ -90,8 +90,8 @@ struct host {
 
 struct world {
 	struct host hosts[NODES];
-	bool compares; /* without a defect the heartbeats would only multiply the states
-			*/
+	/* Without a defect the heartbeats would only multiply the states. */
+	bool compares;
 	bool has_stranger; /* a foreign machine has the virtual IP, and announces it */
 };
 
@@ -107,14 +107,14 @@ runs(const struct host *host)
 	return !has(host, POWER_OFF) && !has(host, FROZEN);
 }
 
-/* The virtual IPs for which it answers. */
+/* Returns the virtual IPs for which the host answers. */
 static inline unsigned
 answers_for(const struct host *host)
 {
 	return host->vips | host->lingering;
 }
 
-/* Whether frames get from one node to the other; and advertisements that it accepts. */
+/* These return whether frames, and acceptable advertisements, reach the other node. */
 bool world_passes(const struct world *world, int from, int to);
 bool world_hears(const struct world *world, int from, int to);
 

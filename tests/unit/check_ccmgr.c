@@ -37,7 +37,7 @@ follow(bool by_request)
 	ccmgr_update(&rooted_machine, by_request);
 }
 
-/* There and back again: the file is as it was, with its mode, and no note is left. */
+/* After a restore the file is as it was, with its mode, and no note is left. */
 START_TEST(follows_and_returns)
 {
 	scratch_put(YAML, OWN, 0640);
@@ -54,7 +54,7 @@ START_TEST(follows_and_returns)
 }
 END_TEST
 
-/* Also without follow, of which the note then says nothing. */
+/* The registration is also noted without follow, which the note then omits. */
 START_TEST(notes_the_registration)
 {
 	put_cluster("follow = no");
@@ -78,7 +78,7 @@ START_TEST(keeps_later_changes)
 }
 END_TEST
 
-/* `ccmgradm init` has pointed it elsewhere: it stays, until somebody runs `apply`. */
+/* A URL that `ccmgradm init` has set stays until somebody runs `apply`. */
 START_TEST(respects_another_choice)
 {
 	scratch_put(YAML, OWN, 0644);
@@ -97,7 +97,7 @@ START_TEST(respects_another_choice)
 }
 END_TEST
 
-/* Another port in the cluster file; the URL of the beginning is not forgotten. */
+/* When the cluster file names another port, the original URL is not forgotten. */
 START_TEST(changes_port)
 {
 	scratch_put(YAML, OWN, 0644);
@@ -139,7 +139,7 @@ START_TEST(leaves_alone)
 }
 END_TEST
 
-/* It came from a backup, without the record. */
+/* The file came from a backup, without the record. */
 START_TEST(restores_without_record)
 {
 	scratch_put(YAML, LEADERS, 0644);
@@ -179,8 +179,10 @@ START_TEST(keeps_record_if_it_cannot_restore)
 }
 END_TEST
 
-/* Another user owns the directory, and must not have root copy a file or make one
- * set-user-ID. */
+/*
+ * Another user owns the directory, and must not have root copy a file or make one
+ * set-user-ID.
+ */
 START_TEST(trusts_neither_link_nor_mode)
 {
 	scratch_put("root/secret", OWN, 0600);
@@ -197,8 +199,7 @@ START_TEST(trusts_neither_link_nor_mode)
 }
 END_TEST
 
-/* It runs and was not asked to load the file, as with --no-start; then it is restarted.
- */
+/* ccmgr is not asked to load the file, as with --no-start, and is then restarted. */
 START_TEST(follows_only_when_loaded)
 {
 	struct web_ui note;
@@ -234,8 +235,10 @@ pick(struct model *model, size_t count)
 	return (size_t)(model->seed >> 33) % count;
 }
 
-/* As ccmgr writes it, or as people do: flow style, quotes, comments, line ends of
- * Windows. */
+/*
+ * Writes the file as ccmgr does, or as people do: with flow style, quotes, comments and
+ * Windows line ends.
+ */
 static void
 model_write(struct model *model)
 {

@@ -4,7 +4,7 @@
 
 #include "unit.h"
 
-/* As ccmgr 2.4 writes it. */
+/* The head of the file, as ccmgr 2.4 writes it. */
 #define HEAD                                                                           \
 	"instances:\n"                                                                 \
 	"    - xid: one\n"                                                             \
@@ -98,7 +98,7 @@ END_TEST
 
 #define ONE(url) "instances:\n  - url: " url "\n"
 
-/* NULL: it is refused. */
+/* NULL means that the input is refused. */
 static const struct {
 	const char *before, *url, *after;
 } changes[] = {
@@ -129,7 +129,10 @@ START_TEST(changed)
 }
 END_TEST
 
-/* Each is repeated, with a number for its "#"; libyaml would need minutes for that. */
+/*
+ * Each text is repeated, with a number for its "#"; libyaml would need minutes for
+ * that.
+ */
 static const char *const costly[] = {"[", "{a: ", "- ", "- &a# x\n", "%TAG !a#! b\n"};
 
 START_TEST(work_is_bounded)

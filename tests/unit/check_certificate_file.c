@@ -20,7 +20,7 @@
 /* The pieces that files are made of, each named by a character; see make_pieces(). */
 static struct text pieces[128];
 static BIO *memory;
-static EVP_PKEY *authority; /* it signs all */
+static EVP_PKEY *authority; /* signs all certificates */
 
 static void
 keep(int name)
@@ -40,7 +40,10 @@ set_name(X509_NAME *name, const char *text)
 	    name, "CN", MBSTRING_ASC, (const unsigned char *)text, -1, -1, 0);
 }
 
-/* Valid from the day `begin` to the day `end`, counted from an hour ahead. */
+/*
+ * Returns a certificate that is valid from the day `begin` to the day `end`, counted
+ * from an hour ahead.
+ */
 static X509 *
 issue(const char *subject, EVP_PKEY *key, const char *issuer, int begin, int end)
 {
@@ -187,7 +190,7 @@ make_pieces(void)
 	BIO_free(memory);
 }
 
-/* `newline` replaces each of theirs. */
+/* Joins the named pieces, and replaces each of their line ends with `newline`. */
 static void
 join(const char *names, const char *newline, struct text *text)
 {
@@ -234,7 +237,7 @@ loads_as(const char *names, const char *key_file)
 	ck_assert_pstr_eq(source.files[1], key_file);
 }
 
-/* These words are in what is said; NULL: nothing is said. */
+/* The messages must contain these words. With NULL there must be no message. */
 static void
 expect(const char *words, size_t errors)
 {
@@ -326,7 +329,7 @@ START_TEST(mistake_is_named)
 }
 END_TEST
 
-/* What this host trusts stands for what a client does, but only its roots. */
+/* This host's trust store stands in for a client's, but only its roots count. */
 static const struct {
 	const char *file, *trusted, *words;
 } stores[] = {
@@ -368,7 +371,7 @@ END_TEST
 static const struct {
 	const char *before, *next;
 	bool on_request;
-	const char *why; /* "": it is installed */
+	const char *why; /* empty if the certificate is installed */
 } renewals[] = {{"Sk", "Lk", false, ""}, {"Lk", "LMk", false, ""},
     {"Lk", "So", true, "does not belong"}, {"Lk", "Ek", false, "has expired"},
     {"Lk", "Fk", false, "is not valid yet"}, {"Lk", "Ek", true, ""},
@@ -427,7 +430,7 @@ START_TEST(own_file_with_the_name_of_the_copy_stays)
 }
 END_TEST
 
-/* Of a certificate from the first day to the hundredth. */
+/* The findings for a certificate that is valid from day 1 to day 100. */
 static const struct {
 	long now;
 	const char *kind;

@@ -32,7 +32,7 @@ make(void)
 	return chronicle_make(&timeline, &cluster, 0, NOW, SIZE_MAX);
 }
 
-/* Lines of the second, the wait and the sentence. */
+/* `wanted` has a line for each incident, with its second, its wait and its sentence. */
 static void
 expect_during(int64_t unserved_since, const char *wanted)
 {
@@ -59,7 +59,7 @@ expect(const char *wanted)
 	expect_during(0, wanted);
 }
 
-/* In seconds. */
+/* The times in `wanted` are in seconds. */
 static void
 expect_lane(const char *path, const char *wanted)
 {
@@ -90,7 +90,7 @@ expect_total(int64_t since, int64_t unserved_since, const char *wanted)
 	ck_assert_str_eq(words.data, wanted);
 }
 
-/* As cc2 and cc3 see it. */
+/* Adds the event as both cc2 and cc3 see it. */
 static void
 both_see(int second, const char *kind, const char *node)
 {

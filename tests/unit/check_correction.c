@@ -33,7 +33,7 @@ static const struct {
     {IN_NODE, "address = 10.0.0.104:9501", "a port", "address = 10.0.0.104"},
     {IN_CLUSTER, "vip = \"10.0.0.300\"", "is not an IPv4", NULL},
     {IN_NODE, "address = https://cc4.example.net/", "is not an IPv4", NULL},
-    /* Without its mask it would be one host. */
+    /* Without its mask the address would be one host. */
     {IN_CHECK, "allow = 10.1.0.0/255.255.0.0", "invalid prefix length", NULL},
 };
 

@@ -52,7 +52,7 @@ static const struct {
     {PROXY("master", "up"), PROXY("backup", "up") ",\"drain\":{}", false},
     {PROXY("master", "up"), PROXY("backup", "up") IMPAIRED, false},
     {PROXY("master", "up") IMPAIRED, PROXY("backup", "up") IMPAIRED, true},
-    /* It reaches no web UI; during an election nobody does. */
+    /* The backup reaches no web UI; during an election no node does. */
     {PROXY("master", "up"), PROXY("backup", "down"), false},
     {PROXY("master", "down"), PROXY("backup", "down"), true},
 };

@@ -26,7 +26,7 @@ static const struct {
 	const char *status, *lines;
 } users_rows[] = {
     {false, true, BOTH(BUSY, ""), REQUESTS AGAIN},
-    /* Of a version that counts no requests, or with nothing but an old connection. */
+    /* The node's version counts no requests, or it has only an old connection. */
     {false, true, BOTH(",\"sessions\":1", ""), "its web UI has 1 connection: " AGAIN},
     {false, true, BOTH(",\"sessions\":0,\"recent\":0", ""), IDLE},
     {true, true, BOTH(BUSY, ""), REQUESTS STAY},
@@ -68,7 +68,7 @@ END_TEST
 #define NO_SPARE                                                                       \
 	NO_MAJORITY "only 2 run and a leader needs 2, so none of them can be spared\n"
 
-/* cc1 is drained. NULL: that node does not answer. */
+/* cc1 is drained. NULL stands for a node that is not responding. */
 static const struct {
 	enum show show;
 	const char *second, *third, *lines;

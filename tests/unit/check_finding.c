@@ -17,7 +17,7 @@ end(void)
 	json_decref(findings);
 }
 
-/* All of them, as a list of strings has them, with a line each. */
+/* Expects exactly these findings, one a line, as a list of strings has them. */
 static void
 expect(const char *wanted)
 {
@@ -78,7 +78,7 @@ START_TEST(unknown_kind)
 }
 END_TEST
 
-/* Two who look at the same node find the same, but one of them may see more of it. */
+/* Two observers of one node find the same, but one of them may see more. */
 START_TEST(missing)
 {
 	json_t *others = json_loads(
@@ -94,7 +94,7 @@ START_TEST(missing)
 }
 END_TEST
 
-/* What monitoring counts: a kind once, and none that only "status" can find. */
+/* Monitoring counts each kind once, and none that only "status" can find. */
 START_TEST(kinds)
 {
 	static const char *const promised[] = {"configuration", "controller",

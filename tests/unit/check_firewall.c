@@ -1,4 +1,5 @@
-/* The rules that ufw and firewalld lack, by stand-ins that print as these programs do.
+/*
+ * The rules that ufw and firewalld lack, by stand-ins that print as these programs do.
  */
 #include "base/file.h"
 #include "base/member.h"

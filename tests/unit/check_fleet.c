@@ -151,7 +151,7 @@ START_TEST(writes_secrets_for_root_and_removes_what_was_not_sent)
 }
 END_TEST
 
-/* Each leads to /etc/tls/ui.pem. */
+/* Each path leads to /etc/tls/ui.pem. */
 static const char *const ways_out[] = {"/etc/tls/ui.pem",
     CONFIG_DIRECTORY "/../tls/ui.pem", CONFIG_DIRECTORY "/file.pem",
     CONFIG_DIRECTORY "/directory/ui.pem"};
@@ -178,7 +178,7 @@ END_TEST
 
 #define BANNER "Permission denied (to all who use sudo: see the policy)\n1\n2\n3\n"
 
-/* As OpenSSH 9.2, sudo 1.9 and the shells print it. */
+/* The output, as OpenSSH 9.2, sudo 1.9 and the shells print it. */
 static const struct {
 	int status;
 	bool is_under_sudo;

@@ -20,7 +20,7 @@ end(void)
 	follow_clear(&follow);
 }
 
-/* The ping through the port on loopback ended so. */
+/* Records this result of the ping through the port on loopback. */
 static void
 answered(enum reason reason, enum role role, bool is_from_cmon)
 {
@@ -66,7 +66,7 @@ START_TEST(leaderless)
 }
 END_TEST
 
-/* Between two pings a knock does, but not alone. */
+/* A knock is enough between two pings, but not without any ping. */
 START_TEST(knocks_stand_for_pings)
 {
 	follow_note_knock(&follow, true, now);
@@ -88,7 +88,7 @@ peer_is_served(clock_ms_t from, clock_ms_t until)
 		follow_note_peer(&follow, 1, at, at);
 }
 
-/* Others get there, this node does not: after a while its users leave. */
+/* Only the other nodes reach the leader, so this node's users leave after a while. */
 START_TEST(cut_off)
 {
 	answered(REASON_LEADER, ROLE_LEADER, true);

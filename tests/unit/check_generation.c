@@ -28,7 +28,10 @@ expect_planned(void)
 		applied_expect(planned->plan.files[i].name);
 }
 
-/* Applies XINETD, with `plain` as earlier versions did, and plans CHANGED. The tree. */
+/*
+ * Applies XINETD, with `plain` as earlier versions did, and plans CHANGED. Returns the
+ * tree.
+ */
 static char *
 prepare(bool plain)
 {
@@ -56,7 +59,10 @@ START_TEST(one_rename_switches)
 }
 END_TEST
 
-/* Killed at each step: all is as before, or final; and the next apply completes. */
+/*
+ * An apply that is killed at any step leaves either the old or the final state, and the
+ * next apply completes.
+ */
 START_TEST(all_or_none)
 {
 	int undone = 0;
@@ -146,7 +152,7 @@ START_TEST(passwords_edited_before_the_recovery)
 }
 END_TEST
 
-/* The administrator's file outlives them. */
+/* The administrator's file outlives the generations. */
 START_TEST(ten_are_kept)
 {
 	applied_put_recipe();

@@ -1,4 +1,5 @@
-/* When the watcher asks for a restart of HAProxy. The test takes the inspection's part.
+/*
+ * When the watcher asks for a restart of HAProxy. The test takes the inspection's part.
  */
 #include "watch/haproxy_care.h"
 
@@ -28,7 +29,7 @@ end(void)
 	text_free(&care.sockets.paths);
 }
 
-/* LONG if there is none. */
+/* Returns the seconds until a restart is requested, or LONG if none is. */
 static int
 seconds_until_request(bool is_silent)
 {
@@ -74,7 +75,8 @@ START_TEST(never_during_an_apply)
 }
 END_TEST
 
-/* A stopped HAProxy, or one that has not loaded this file yet, does not listen there.
+/*
+ * A stopped HAProxy, or one that has not loaded this file yet, does not listen there.
  */
 START_TEST(only_a_socket_that_is_bound_can_be_lost)
 {

@@ -21,7 +21,9 @@ begin(void)
 	tick();
 }
 
-/* What that peer has found at the ports of this node, and whether its own are reached.
+/*
+ * Delivers a heartbeat that says what the peer has found at this node's ports, and
+ * whether its own ports are reached.
  */
 static bool
 hear(uint8_t sender, uint8_t passed, uint8_t failed, uint8_t reached)

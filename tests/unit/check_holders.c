@@ -26,7 +26,7 @@ begin(void)
 	holders_begin(holders, 70);
 }
 
-/* The machine answers if it is asked; NULL: nobody does. */
+/* The machine answers if it is asked. With NULL nobody answers. */
 static bool
 gives_way_after(int milliseconds, const unsigned char *mac, bool is_active, bool serves)
 {
@@ -44,7 +44,10 @@ peer_announces(const unsigned char *mac)
 	holders_identify(holders, mac, settings.peers.at);
 }
 
-/* Its announcement and its answer are still new when keepalived is about to elect. */
+/*
+ * The holder's announcement and answer are still fresh when keepalived is about to
+ * elect.
+ */
 START_TEST(only_a_living_holder_delays_a_fast_takeover)
 {
 	holders_note_advert(holders, 180, 70, 6);
@@ -109,7 +112,10 @@ START_TEST(reported)
 	    "10.0.0.101 (02:01:00:00:00:00) has the virtual IP 10.0.0.200");
 	holders_note(holders, NEIGHBOUR_ANSWERS, high, 0);
 	expect(false, "foreign-holder", "a machine (02:03:");
-	/* It is the peer's second interface; no, it answers for everything. */
+	/*
+	 * The holder is first identified as the peer's second interface, and then as a
+	 * machine that answers for every address.
+	 */
 	holders_identify(holders, high, settings.peers.at);
 	expect(false, NULL, NULL);
 	holders_identify(holders, high, NULL);

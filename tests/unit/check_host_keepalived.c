@@ -36,7 +36,7 @@ START_TEST(warns)
 
 	scratch_put("root/etc/keepalived/keepalived.conf", hosts[_i].conf, 0644);
 	scratch_put("root/etc/keepalived/d/other", hosts[_i].other, 0644);
-	/* Not of a file that is not in use. */
+	/* A file that is not in use causes no finding. */
 	host_keepalived_check(&rooted_machine, 51, &parsed_problems);
 	parsed_expect("");
 	scratch_put(

@@ -1,4 +1,5 @@
-/* The rule with its real times. tests/model has it among three nodes, in every order.
+/*
+ * The rule with its real times. tests/model has it among three nodes, in every order.
  */
 #include "watch/impairment.h"
 
@@ -25,7 +26,7 @@ begin(void)
 	peers[1] = 0;
 }
 
-/* LONG if that never happens. */
+/* Returns the seconds until the flag has the value, or LONG if it never does. */
 static int
 seconds_until(const bool *flag, bool value)
 {

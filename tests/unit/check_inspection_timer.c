@@ -4,7 +4,7 @@
 #include "unit.h"
 #include "watch/inspection_timer.h"
 
-/* Seconds from one inspection to the next. */
+/* Returns the seconds from one inspection to the next. */
 static int
 pause_with(int silence, bool is_requested)
 {
@@ -30,7 +30,7 @@ START_TEST(soon_when_the_check_is_silent)
 
 	ck_assert(inspection_is_due(&seconds, 3, false));
 	ck_assert_int_eq(pause_with(19, false), 3);
-	/* Then it was stopped on purpose, or cannot start. */
+	/* By then the check was stopped on purpose, or cannot start. */
 	ck_assert_int_eq(pause_with(20, false), 60);
 }
 END_TEST

@@ -13,7 +13,7 @@
 static struct leadership leadership;
 static int listener, port;
 
-/* A second in which cc1 has this role. */
+/* Lets a second pass in which cc1 has this role. */
 static void
 ask(const char *role)
 {

@@ -30,7 +30,8 @@ static struct lister lister;
 static struct listing listing;
 static struct list_demand demand = {.needs_list = true, .reply_ms = REPLY_MS};
 
-/* A line for each run, of which the last is repeated. Each run adds a line to "runs".
+/*
+ * Takes a line for each run; the last is repeated. Each run adds a line to "runs".
  */
 static void
 client_says(const char *replies)
@@ -190,7 +191,7 @@ END_TEST
 START_TEST(refusals_before_its_success_do_not_count)
 {
 	ck_assert_uint_eq(ask(), 1);
-	/* Whatever date the others' clocks give them. */
+	/* It does not matter how the other nodes' clocks date their refusals. */
 	fake_cmon_reply_json(&check, REFUSED(9000000000000, 86400000));
 	ck_assert_uint_eq(ask(), 1);
 	fake_cmon_reply_json(&check, REFUSED(9000000000000, 0));
@@ -419,7 +420,10 @@ START_TEST(a_refusal_that_cannot_be_stored_counts)
 }
 END_TEST
 
-/* That of 0.7.0, of files that are the same or not; and what a full disk leaves. */
+/*
+ * The cases are a record of 0.7.0, for unchanged and for changed files, and what a full
+ * disk leaves.
+ */
 START_TEST(stored_refusals_are_understood)
 {
 	AUTO_FREE char *sum = format_string(

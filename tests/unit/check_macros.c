@@ -23,7 +23,7 @@ START_TEST(closing_keeps_errno)
 }
 END_TEST
 
-/* Cut anywhere, it would name the root directory. */
+/* If the path were cut anywhere, it would name the root directory. */
 START_TEST(long_path_names_nothing)
 {
 	char slashes[2 * PATH_MAX] = "";

@@ -16,7 +16,7 @@ tear_down(void)
 	end();
 }
 
-/* A span that reaches the present is one that lasts. */
+/* A span that reaches the present is still open. */
 static void
 measure(const char *node, enum span_result result, int64_t from, int64_t to)
 {
@@ -33,7 +33,7 @@ measure(const char *node, enum span_result result, int64_t from, int64_t to)
 		timeline_add_span(record, &timeline);
 }
 
-/* All pass from second 100 on, except for these results from 200 to 220. */
+/* All nodes pass from second 100 on, except for these results from 200 to 220. */
 static void
 interrupt(enum span_result holder, enum span_result second, enum span_result third)
 {

@@ -29,7 +29,7 @@ store(void)
 	return has_news;
 }
 
-/* Of all pages, each of which version 0.7.0 would accept. */
+/* Counts the events of all pages. Version 0.7.0 must be able to accept each page. */
 static size_t
 count_from(int64_t second, const char *kind, size_t *pages)
 {

@@ -2,7 +2,7 @@
 
 #include "unit.h"
 
-/* From HAProxy 2.6.12. */
+/* This output is from HAProxy 2.6.12. */
 static const char output[] =
     "Pid: 7\n\n"
     "# table: cmonha_ui_refused_connections, type: ipv6, size:100, used:3\n"

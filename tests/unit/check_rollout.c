@@ -1,5 +1,5 @@
 /*
- * What a node keeps for those with an earlier cluster file, and what it renders of
+ * What a node keeps for nodes with an earlier cluster file, and what it renders of
  * that.
  */
 #include "apply/peers.h"
@@ -50,7 +50,7 @@ static const struct {
     {LISTENS, ASKS_NEW, NONE},
 };
 
-/* In force: this node, and one on 127.0.0.1. */
+/* Stores an applied cluster file with this node and another on 127.0.0.1. */
 static void
 put_applied(int port, struct cluster *cluster)
 {

@@ -9,8 +9,10 @@
 
 #define RENEWALS 50
 
-/* A process that has claimed the kinds in turn, and stays; 0 if it did not get the
- * last. */
+/*
+ * Starts a process that claims the kinds in turn and keeps running. Returns 0 if it did
+ * not get the last kind.
+ */
 static pid_t
 start_holder(int slots, enum slot_kind first, enum slot_kind last)
 {

@@ -1,4 +1,5 @@
-/* What sudo gets to read. The lab's case web-ui-first-apply has the real sudo and PAM.
+/*
+ * What sudo gets to read. The lab's case web-ui-first-apply has the real sudo and PAM.
  */
 #include <sys/socket.h>
 
@@ -13,7 +14,9 @@
 
 #define LIMIT_MS 60000
 
-/* It records each attempt, the end of its input included. Its agent repeats requests.
+/*
+ * This stand-in for sudo records each attempt, the end of its input included. Its agent
+ * repeats requests.
  */
 #define SUDO                                                                               \
 	"cd '%s'\n"                                                                        \

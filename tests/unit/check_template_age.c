@@ -13,7 +13,7 @@
 
 #define TODAY "build/templates"
 
-/* Typical ones: what is replaced, and by what. */
+/* Typical edits: what is replaced, and by what. */
 static const struct edit {
 	const char *name, *from, *to;
 } edits[] = {
@@ -49,7 +49,7 @@ put_own(const char *directory, const char *name, const struct edit *edit)
 	free(own);
 }
 
-/* What is said, without what is before and after the words of the warning. */
+/* Returns the words of the warning, without the text before and after them. */
 static const char *
 check(void)
 {
@@ -81,7 +81,7 @@ are_alike(const char *directory, const char *other, const char *name)
 	return is;
 }
 
-/* A copy of that version's template, then the same with an edit. */
+/* Checks a copy of that version's template, then the same with an edit. */
 static void
 expect_of(const char *directory, const char *version, const struct edit *edit)
 {
@@ -180,7 +180,10 @@ START_TEST(repeated_templates_are_links)
 }
 END_TEST
 
-/* In the administrator's terms: what the program that reads the file is not told. */
+/*
+ * The warning uses the administrator's terms: it names the settings that the program
+ * reading the file does not get.
+ */
 START_TEST(what_is_missing)
 {
 	const char *said;
@@ -202,7 +205,7 @@ START_TEST(own_work)
 	scratch_put("root/etc/cmonha-ui/templates/keepalived.conf",
 	    "# {{mark}}\nvrrp_instance x {\n\tinterface {{interface}}\n}\n", 0644);
 	ck_assert_str_eq(check(), "");
-	/* An empty one is as near to one version as to another. */
+	/* An empty template is as near to one version as to another. */
 	scratch_put("root/etc/cmonha-ui/templates/keepalived.conf", "\n", 0644);
 	ck_assert_str_eq(check(), "");
 }

@@ -1,5 +1,6 @@
 /*
- * Users of a directory server, which this program plays: it answers when it is let.
+ * Users of a directory server, which this program plays: it answers when the test
+ * allows it.
  */
 #include "cluster/trusted_users.h"
 

@@ -34,7 +34,7 @@ start_slowly(void)
 	ck_assert_int_gt(target.systemctl, 0);
 }
 
-/* However soon the state changes again: one after the other, the last one last. */
+/* However soon the state changes again, the commands run one at a time and in order. */
 START_TEST(changes_in_a_row)
 {
 	stand_in_begin();

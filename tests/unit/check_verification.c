@@ -46,7 +46,7 @@ answer(size_t node, const char *json)
 	ck_assert_ptr_nonnull(verification.answers[node].status);
 }
 
-/* The findings since the last time. */
+/* Expects these findings since the last call. */
 static void
 expect(const char *lines)
 {

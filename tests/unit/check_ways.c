@@ -1,6 +1,6 @@
 /*
- * When a way counts as broken. The test is HAProxy, at the port of one forward, and
- * lets the seconds pass itself. tests/cli/ways.sh has the real one.
+ * When a request path counts as broken. The test is HAProxy, at the port of one
+ * forward, and lets the seconds pass itself. tests/cli/ways.sh has the real one.
  */
 #include "watch/ways.h"
 
@@ -81,8 +81,10 @@ pass(int seconds, const char *answer)
 	return count;
 }
 
-/* Whether a member of the only finding has these words; with NULL, whether there is
- * none. */
+/*
+ * Returns whether a member of the only finding has these words or, with NULL, whether
+ * there is no finding.
+ */
 static bool
 finding_has(const char *name, const char *words)
 {
@@ -104,7 +106,7 @@ START_TEST(one_probe_a_round)
 }
 END_TEST
 
-/* It breaks at the worst moment, just after a probe. */
+/* The request path breaks at the worst moment, just after a probe. */
 START_TEST(is_reported_in_time_and_ends)
 {
 	pass(1, PASSED);
@@ -171,7 +173,7 @@ START_TEST(a_stopped_or_hung_haproxy_has_its_own_finding)
 }
 END_TEST
 
-/* They would be forwarded to a web UI, as users. */
+/* The probes would be forwarded to a web UI like users' requests. */
 START_TEST(an_older_template_gets_no_probes)
 {
 	scratch_put(CONFIG, "frontend cmonha_ui_81\n", 0600);

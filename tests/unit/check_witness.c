@@ -1,5 +1,7 @@
-/* The clock, the turns and the requests of the history service, and its reading of the
- * nodes' reports. */
+/*
+ * The clock, the turns and the requests of the history service, and its reading of the
+ * nodes' reports.
+ */
 #include "unit.h"
 #include "witness/cluster_clock.h"
 #include "witness/request_form.h"

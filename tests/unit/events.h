@@ -21,7 +21,7 @@ end(void)
 	json_decref(events);
 }
 
-/* `more`: further members, with ' in place of the quotation mark. */
+/* `more` has further members, with ' in place of the quotation mark. */
 static inline void
 add(int64_t second, const char *observer, const char *kind, const char *node,
     const char *more)

@@ -20,7 +20,7 @@ extern struct verdict verdict; /* of the last round */
 void begin_alone(void);
 void begin_with_peers(void);
 void end_probe(void);
-/* The controllers and `config` alone, for a test that makes its own probe. */
+/* Sets up only the controllers and `config`, for a test that makes its own probe. */
 void begin_controllers(size_t peers);
 void end_controllers(void);
 
@@ -33,7 +33,7 @@ struct endpoint endpoint_of(const struct fake_cmon *fake);
  */
 int run_round_for(int milliseconds);
 int run_round(void);
-/* As a resident check runs them: when the last verdict has expired. */
+/* Runs a round when the last verdict has expired, as a resident check does. */
 void run_next_round(void);
 
 /* The test fails unless that is the verdict. */

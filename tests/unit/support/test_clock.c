@@ -21,7 +21,7 @@
 #define NS_PER_MS INT64_C(1000000)
 #define NS_PER_S  (1000 * NS_PER_MS)
 #define TICK_NS   (5 * NS_PER_MS)
-/* What a look at the clock costs, so that a loop that does nothing else has an end. */
+/* Reading the clock takes this long, so that a loop that does nothing else ends. */
 #define LOOK_NS 100
 
 static _Atomic int64_t *now; /* shared by all processes; NULL before the start */
@@ -34,7 +34,7 @@ to_timespec(int64_t ns)
 	return (struct timespec){.tv_sec = ns / NS_PER_S, .tv_nsec = ns % NS_PER_S};
 }
 
-/* Empty if the thread is gone. */
+/* The text is empty if the thread is gone. */
 static void
 read_of_thread(long pid, const char *thread, const char *file, char *text, size_t size)
 {
@@ -51,7 +51,10 @@ read_of_thread(long pid, const char *thread, const char *file, char *text, size_
 	text[MAX(length, 0)] = '\0';
 }
 
-/* With all its threads and descendants, except for the ticker; see proc(5). */
+/*
+ * Returns whether the process sleeps with all its threads and descendants, except for
+ * the ticker; see proc(5).
+ */
 static bool
 is_asleep(long pid) /* NOLINT(misc-no-recursion): processes form a tree */
 {
@@ -149,7 +152,7 @@ test_clock_hold_date(void)
 int
 clock_gettime(clockid_t clock, struct timespec *result)
 {
-	/* Newer versions of libcurl read the raw one. */
+	/* Newer versions of libcurl read the raw clock. */
 	if (!now || (clock != CLOCK_MONOTONIC && clock != CLOCK_MONOTONIC_RAW))
 		return (int)syscall(SYS_clock_gettime, clock, result);
 	*result = to_timespec(atomic_fetch_add(now, LOOK_NS));

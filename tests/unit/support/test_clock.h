@@ -13,11 +13,11 @@
 #ifndef CMONHA_UNIT_TEST_CLOCK_H
 #define CMONHA_UNIT_TEST_CLOCK_H
 
-/* For main(), around all tests. */
+/* main() calls these before and after all tests. */
 void test_clock_start(void);
 void test_clock_stop(void);
 
-/* Returns when everybody else has come to rest, a few milliseconds later. */
+/* Returns when all other threads and processes sleep, a few milliseconds later. */
 void test_clock_pause(void);
 
 /* Lets this time pass at once, as for a machine that was suspended. */
