@@ -28,7 +28,7 @@ set_up_nodes() {
 	fi
 }
 
-# Whether the file before has left the nodes so, in which case the next one saves the time of an installation.
+# Succeeds if the previous file has left the nodes set up, which saves the next one an installation.
 nodes_are_set_up() {
 	local node
 	[ -e "$LAB_RUN/cluster.conf" ] && usual_file | diff -qB - "$LAB_RUN/cluster.conf" >/dev/null || return 1

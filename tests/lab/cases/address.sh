@@ -20,7 +20,7 @@ two_settings() {
 	shows_leader "http://$LAB_VIP/"
 }
 
-# As nftables.service does at its start and reload.
+# Flushes the rules, as nftables.service does at its start and reload.
 flushed() {
 	local from
 	from=$(holder)
@@ -42,7 +42,8 @@ stopped() {
 	node_exec "$from" nft delete table inet mine
 }
 
-# Its own certificate at the virtual IP: verified by the client, the same on each node, and a page while nobody leads.
+# With a certificate for the virtual IP, the client verifies it, each node serves the same one, and a page is shown while there
+# is no leader.
 own_certificate() {
 	local node pem=/etc/cmonha-ui/ui.pem
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 90 -subj /CN=clustercontrol \
@@ -63,7 +64,7 @@ own_certificate() {
 	! grep -v "^  certificate valid until " "$LAB_RUN/said" | grep -q certificate || wrong "$(cat "$LAB_RUN/said")"
 }
 
-# After the web UI's Strict-Transport-Security a browser asks so; programs ask as before.
+# After the web UI's Strict-Transport-Security a browser asks by HTTPS; API clients keep using HTTP.
 page_with_certificate() {
 	local password url
 	password=$(node_exec "$(holder)" sed -n 's/^stats[[:space:]]*//p' /etc/cmonha-ui/stats.passwords)

@@ -53,12 +53,12 @@ copied_file() {
 	serves cc3
 }
 
-# As if cc3 had been made from a snapshot of cc1.
+# cc3 looks as if it had been made from a snapshot of cc1.
 cloned_disk() {
 	node_exec cc3 systemctl stop cmonha-ui.target cmonha-ui-{haproxy,keepalived,watch}
 	node_exec cc1 tar -C / -c etc/cmonha-ui var/lib/cmonha-ui | node_exec cc3 tar -C / -x
 	! node_exec cc3 systemctl start cmonha-ui-haproxy.service 2>/dev/null || wrong "HAProxy was started"
-	# Not from the journal, whose rate limit the cases before have used up.
+	# The message comes from the hook and not from the journal, whose rate limit the cases before have used up.
 	exits 75 cc3 cmonha-ui hook haproxy-starting
 	said 'made for node cc1, but this host has the address of node cc3'
 	exits 1 cc3 cmonha-ui status

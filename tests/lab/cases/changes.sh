@@ -3,7 +3,7 @@
 # shellcheck source=changing.sh
 . "$LAB_DIR/cases/changing.sh"
 
-# change NAME BEFORE AFTER [ADDRESS]: two edits, see edit_on.
+# change NAME BEFORE AFTER [ADDRESS]: BEFORE and AFTER are two edits; see edit_on.
 change() {
 	local order
 	[[ $1 =~ ${CHANGES:-.} ]] || return 0
@@ -23,7 +23,7 @@ node_by_node() {
 	all_serve
 }
 
-# The others go on answering it, so it serves on until it is removed.
+# The other nodes keep answering a node that was left out, so it serves until it is removed.
 forgotten_node() {
 	begin_with ''
 	watched left_behind

@@ -18,7 +18,7 @@ adopt_edited() {
 	apply_on "$1" "$LAB_RUN/edited.conf" "$command" >"$LAB_RUN/applied.$1" 2>&1 || wrong "$1: $(cat "$LAB_RUN/applied.$1")"
 }
 
-# edit_on EDIT NODE...: one after the other, they get the usual file with this edit.
+# edit_on EDIT NODE...: one after the other, the nodes get the usual file with this edit.
 edit_on() {
 	local node
 	write_edited "$1"
@@ -31,7 +31,7 @@ begin_with() {
 	make_leader cc2
 	write_edited "$1"
 	on_all adopt_edited
-	nothing_is_kept # which ends with an apply, and that starts what is stopped meanwhile
+	nothing_is_kept # the clean-up ends with an apply, which would start what is stopped meanwhile
 	if ! held_by cc1 "${2:-}"; then
 		for node in cc2 cc3; do node_exec "$node" systemctl stop cmonha-ui-keepalived; done
 		wait_until 5 held_by cc1 "${2:-}" || wrong "cc1 does not become active"
@@ -61,7 +61,7 @@ watched() {
 }
 lost() { grep -cv status=200 "$LAB_RUN/history" || true; }
 
-# reports NODE KIND TEXT: in /status, with this in its sentence.
+# reports NODE KIND TEXT: the /status of NODE has a finding of this kind that contains TEXT.
 reports() { wait_until 5 has_finding "$@" || wrong "$1 does not report $2, $3: $(node_exec "$1" cmonha-ui status)"; }
 has_finding() {
 	node_exec "$1" curl -s -m 3 http://127.0.0.1:9201/status | /usr/bin/python3 -I -c 'import json, sys

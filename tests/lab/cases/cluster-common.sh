@@ -28,7 +28,7 @@ cast() {
 to_all() { exits "$1" "$SOURCE" cmonha-ui apply --cluster "${@:2}"; }
 never_said() { ! grep -qF -- "$1" "$LAB_RUN/said" || wrong "\"$1\" is in: $(cat "$LAB_RUN/said")"; }
 
-# set_key NODE KEY VALUE: in section [ui] of its cluster file.
+# set_key NODE KEY VALUE: sets the key in section [ui] of its cluster file.
 set_key() { node_exec "$1" sed -i "/^$2 = /d; /^\[ui\]/a $2 = $3" "$CONF"; }
 # edit: gives the source's file a setting that it has not had, and that reloads HAProxy.
 edit() {
@@ -39,7 +39,7 @@ edit() {
 # at NODE STEP COMMANDS: see ../forced-command.
 at() { node_exec "$1" sh -c "cat >/run/at-$2" <<<"$3"; }
 
-# state NODE: the administrator's files with their modes, and what is in force.
+# state NODE: prints the administrator's files with their modes, and what is in force.
 state() {
 	node_exec "$1" sh -c 'cd /etc/cmonha-ui && find -L . /var/lib/cmonha-ui/cluster.conf -name generations -prune -o -type f \
 		-printf "%p %m\n" -exec md5sum {} + 2>/dev/null | sort'
@@ -59,7 +59,8 @@ all_are_as_noted() {
 	done
 }
 
-# all_have FILE...: as the source has them; and the source's cluster file is in force everywhere.
+# all_have FILE...: all nodes have these files as the source has them; and the source's cluster file is in force
+# everywhere.
 all_have() {
 	local node file
 	for node in "${NODES[@]}"; do

@@ -33,7 +33,7 @@ whole_cluster_from_one_node() {
 	all_are_as_noted
 }
 
-# lost_at STEP COMMANDS PATTERN: on the active node, which is the last.
+# lost_at STEP COMMANDS PATTERN: the failure happens on the active node, which is the last.
 lost_at() {
 	cast
 	edit
@@ -87,7 +87,7 @@ silent_network() {
 	all_are_as_noted
 }
 
-# operator_gets SIGNAL STATUS: while the last node is applied.
+# operator_gets SIGNAL STATUS: the command gets the signal while the last node is applied.
 operator_gets() {
 	cast
 	edit
@@ -189,7 +189,7 @@ port_in_use_on_one_node() {
 	all_are_as_noted
 }
 
-# The active node does not learn of the second address, and the others do not take it from their place as standbys.
+# The active node does not learn of the second address, and the others do not take it while they are standbys.
 failed_verification_is_undone() {
 	cast
 	node_exec "$SOURCE" sed -i "s|^vip = .*|&, $LAB_NET.201/24|" "$CONF"
@@ -217,7 +217,7 @@ unreachable_node_is_skipped() {
 	all_have
 }
 
-# known_hosts_by SED-SCRIPT: root's file on the source, without the keys that ssh has learned since.
+# known_hosts_by SED-SCRIPT: writes root's known_hosts on the source, without the keys that ssh has learned since.
 known_hosts_by() { sed "$1" "$LAB_RUN/known_hosts" | node_exec "$SOURCE" sh -c 'cat >/root/.ssh/known_hosts'; }
 
 host_keys_are_checked() {
@@ -282,7 +282,7 @@ operator_with_sudo() {
 	prints "alice on $SOURCE" "$ACTIVE" cmonha-ui history || wrong "the history does not name the operator"
 }
 
-# refused_by_sudo SETTING PATTERN: after operator_with_sudo.
+# refused_by_sudo SETTING PATTERN: must run after operator_with_sudo.
 refused_by_sudo() {
 	cast
 	node_exec "$OTHER" sh -c "echo 'Defaults $1' >/etc/sudoers.d/strict"

@@ -34,7 +34,7 @@ is_seen() {
 	"$LAB_DIR/../validate" "$LAB_DIR/../../conf/status.schema.json" "$LAB_RUN/said"
 }
 
-# With preempt and the highest priority it would take the address at once.
+# With preempt and the highest priority the drained node would take the address at once.
 outlasts() {
 	make_leader cc2
 	edit_on "$(with 'preempt = yes')" cc1
@@ -64,7 +64,7 @@ spares_the_last() {
 	exits 0 cc2 sh -ec 'cmonha-ui remove; test ! -e /var/lib/cmonha-ui/drain; cmonha-ui apply'
 }
 
-# moves COMMAND...: on the active node.
+# moves COMMAND...: runs the command on the active node, which must give up the virtual IP without losing a packet.
 moves() {
 	local from
 	all_stand_by
@@ -88,7 +88,8 @@ reboots() {
 	! socket_serves "$from" || wrong "the shutdown has taken the check from xinetd"
 }
 
-# What the cases above would see without the handover. The gap is still shorter than a client's first repetition.
+# This shows what the cases above would see without the handover. The gap is still shorter than a client's first
+# retransmission.
 crash_is_no_move() {
 	all_stand_by
 	knocked leaves "$(holder)" kill_unit "$(holder)" cmonha-ui-keepalived.service TERM

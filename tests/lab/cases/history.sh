@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The history and the report on booted nodes: the watcher's sandbox, real losses of power, and the real journal.
 
-# outages NODE SINCE-MS: the lengths of those that have ended since, in milliseconds.
+# outages NODE SINCE-MS: prints the lengths of the outages that have ended since, in milliseconds.
 outages() {
 	node_exec "$1" cmonha-ui history --json |
 		jq -r --argjson since "$2" '.events[] | select(.kind == "outage" and .time_ms > $since) | .duration_ms'
@@ -9,7 +9,8 @@ outages() {
 has_outage() { [ -n "$(outages "$@")" ]; }
 all_serve() { for node in "${NODES[@]}"; do serves "$node" 40; done; }
 
-# is_recorded NODE BEGIN-MS END-MS EXCESS-MS: one outage, as long as the client found it, or longer by so much at most.
+# is_recorded NODE BEGIN-MS END-MS EXCESS-MS: NODE has recorded one outage, as long as the client measured it or at most
+# EXCESS-MS longer.
 is_recorded() {
 	local recorded measured=$(($3 - $2))
 	wait_until 10 has_outage "$1" "$2" || wrong "no outage: $(node_exec "$1" cmonha-ui history)"
@@ -19,7 +20,8 @@ is_recorded() {
 		wrong "$(node_exec "$1" cmonha-ui history)"
 }
 
-# loses_leader COMMAND…: to the node that leads and has the virtual IP. It sets from, begin and end.
+# loses_leader COMMAND…: applies the lab's command to the node that leads and has the virtual IP. It sets from, begin
+# and end.
 loses_leader() {
 	all_serve
 	from=$(holder)

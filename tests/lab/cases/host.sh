@@ -50,7 +50,7 @@ needrestart_spares() {
 	serves "$node"
 }
 
-# As after an update of an image, which keeps /etc alone.
+# /var is new, as after an update of an image, which keeps /etc alone.
 var_is_new() {
 	node_exec cc3 rm -r /var/lib/cmonha-ui
 	"$LAB" shutdown cc3

@@ -3,7 +3,7 @@
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
-# The manual promises this for a partial fault.
+# The manual promises recovery within this time for a partial fault.
 RELIEF_SECONDS=30
 
 with_shared_login() {
@@ -22,7 +22,7 @@ works() { browser -m 2 -d "{\"operation\":\"getAllClusterInfo\",\"padding\":\"$(
 new_login() { rm -f "$LAB_RUN/cookies" && shows "$(settled_leader)"; }
 users_node() { awk '$6 == "cmonha.node" { print $7 }' "$LAB_RUN/cookies"; }
 
-# relieved CONDITION...: in time it holds, and the user works with the same login.
+# relieved CONDITION...: the condition holds in time, and the user works with the same login.
 relieved() {
 	local since=$SECONDS
 	within "$RELIEF_SECONDS" holds_and_works "$@" || wrong "not within $RELIEF_SECONDS s: $*; the virtual IP is on $(vip_holders | xargs): $(plugin)"

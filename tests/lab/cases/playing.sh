@@ -7,7 +7,7 @@
 
 ANSIBLE=$LAB_RUN/ansible
 
-# What a fleet has anyway: ssh with the control machine's key, and a host key that it knows.
+# Sets up what a fleet has anyway: ssh with the control machine's key, and a host key that it knows.
 nodes_have_ssh() {
 	quietly ssh_between_nodes
 	if [ "${LAB_SUITE:-}" != el ]; then
@@ -23,7 +23,8 @@ nodes_have_ssh() {
 	echo 'hosts: files' >"$ANSIBLE/nsswitch.conf"
 }
 
-# play WORDS...: on the client, which knows the names in $ANSIBLE/hosts alone; the output in $ANSIBLE/log.
+# play WORDS...: runs Ansible on the client, which knows only the names in $ANSIBLE/hosts. The output goes to
+# $ANSIBLE/log.
 play() {
 	# shellcheck disable=SC2016 # for the inner shell
 	node_exec client env -C "$ANSIBLE" HOME="$ANSIBLE" ANSIBLE_LOCAL_TEMP="$ANSIBLE/tmp" ANSIBLE_NOCOLOR=1 ANSIBLE_NOCOWS=1 \
@@ -32,11 +33,11 @@ play() {
 		unshare --mount sh -ec 'for file in hosts nsswitch.conf; do mount --bind $file /etc/$file; done; exec "$@"' sh \
 		ansible-playbook -i inventory.ini --user root --private-key "$ANSIBLE/key" "${PLAYBOOK:-site.yml}" "$@" >"$ANSIBLE/log" 2>&1 </dev/null
 }
-# recap NODE: its line, as words: ok=… changed=… failed=…
+# recap NODE: prints the node's line of the recap, as words: ok=… changed=… failed=…
 recap() { sed -n "/^PLAY RECAP/,\$s/^$1 *: //p" "$ANSIBLE/log"; }
 played() { play "$@" || wrong "$(grep -E '^(fatal|ERROR|failed)|FAILED' "$ANSIBLE/log" | head -n 5; tail -n 5 "$ANSIBLE/log")"; }
 
-# not_played WORDS VARS: refused with these words, for the variables given as JSON.
+# not_played WORDS VARS: the play is refused with these words, for the variables given as JSON.
 not_played() {
 	! play ${2:+--extra-vars "$2"} || wrong "it is accepted: ${2:-$1}"
 	grep -q "$1" "$ANSIBLE/log" || wrong "$1 is not named: $(grep -E '^(fatal|failed|ERROR)' "$ANSIBLE/log" | head -n 3)"

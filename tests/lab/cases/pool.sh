@@ -9,7 +9,7 @@ plugin() { node_exec cc1 cmonha-ui status --cluster --monitoring; }
 plugin_says() { { plugin || true; } | grep -q "$1"; }
 expect_plugin() { wait_until 20 plugin_says "$1" || wrong "$(plugin)"; }
 
-# By the port that a web UI uses, again and again: never at a controller that only its own node reaches.
+# Pings repeatedly by the port that a web UI uses. No ping may go to a controller that only its own node reaches.
 has_controller() {
 	[ "$(node_exec "$1" curl -sk -m 3 -d '{"operation":"ping"}' "https://127.0.0.1:9555/v2/controller/?[1-20]" |
 		grep -o '"request_status": *"Ok"' | wc -l)" = 20 ]
@@ -35,7 +35,7 @@ pool_serves() {
 	done
 }
 
-# member_fails HOW MEND: words for the simulator of the node that the client uses.
+# member_fails HOW MEND: HOW and MEND are words for the simulator of the node that the client uses.
 # shellcheck disable=SC2086 # words
 member_fails() {
 	local node

@@ -5,10 +5,11 @@
 
 README=$LAB_DIR/../../README.md
 
-# readme_commands: the block after the comment "readme: install". Its first line is for every node, and the others for one.
+# readme_commands: prints the block after the comment "readme: install". Its first line is for every node, and the others
+# for one.
 readme_commands() { sed -n '/^<!-- readme: install -->$/,/^$/{ /^\(<!--\|```\|$\)/!p }' "$README"; }
 
-# readme_run LINES NODE: those lines of the block, as sed numbers them, in root's home directory.
+# readme_run LINES NODE: runs those lines of the block, as sed numbers them, in root's home directory.
 readme_run() {
 	local commands
 	commands=$(readme_commands | sed -n "$1p")
@@ -16,10 +17,10 @@ readme_run() {
 	node_exec "$2" env DEBIAN_FRONTEND=noninteractive bash -exc "cd; $commands" </dev/null
 }
 
-# readme_set_up NODE: all that follows the installation of the package.
+# readme_set_up NODE: runs all that follows the installation of the package.
 readme_set_up() { readme_run '2,$' "$1"; }
 
-# readme_install DEB: on all nodes at once. The administrator answers apt with yes.
+# readme_install DEB: installs the package on all nodes at once. The administrator answers apt with yes.
 readme_install() { on_all readme_install_on "$1"; }
 readme_install_on() {
 	"$LAB" copy "$2" "$1:/root/${2##*/}" &&

@@ -75,7 +75,7 @@ node_leaves() {
 	shows cc1
 }
 
-# As the manual says, its controller joins last.
+# As the manual says, the new node's controller joins last.
 node_joins() {
 	sed "s,^cc3 .*,& cmonha_ui_package=$(readlink -f "$PACKAGE")," "$ANSIBLE/inventory.ini.kept" >"$ANSIBLE/inventory.ini"
 	played -v --diff

@@ -50,7 +50,7 @@ follows_the_address() {
 	wait_until 5 prints '\{"text": "cc3 has the virtual IP' cc3 cat /run/posted || wrong "nothing was posted"
 }
 
-# The former leader cannot say that it was.
+# The former leader is cut off, and so cannot report that it was the leader.
 ends_when_cut_off() {
 	trap '"$LAB" heal >/dev/null' EXIT
 	"$LAB" cut cc3 silent >/dev/null

@@ -51,7 +51,8 @@ new_holder_stays() {
 	status_has "$from" '.vrrp.state == "unknown"' || wrong "$from reports a VRRP state that it cannot know"
 }
 
-# no_follower_by NODE COMMAND...: HAProxy of that node is never a way to a follower, or to a web server that does not answer.
+# no_follower_by NODE COMMAND...: HAProxy of that node never sends a request to a follower, or to a web server that does not
+# answer.
 no_follower_by() {
 	polled "--url http://$(node_address "$1"):81/" "${@:2}"
 	[ "$(grep -c 'role=leader' "$LAB_RUN/history")" -gt 0 ] || wrong "the leader was never shown"
@@ -87,8 +88,8 @@ watcher_is_understood() {
 	done
 }
 
-# pause_keepalived NODE: for 0.3 s, or a little more on a busy machine; prints how long, in ms. One of the scripts that it
-# starts may have ended meanwhile.
+# pause_keepalived NODE: stops keepalived for 0.3 s, or a little more on a busy machine; prints how long, in ms. One of the
+# scripts that it starts may have ended meanwhile.
 pause_keepalived() {
 	# shellcheck disable=SC2016 # for the inner shell
 	node_exec "$1" chrt --rr 20 bash -c 'pids=$(cat "/sys/fs/cgroup$1/cgroup.procs")
@@ -111,7 +112,7 @@ without_delay() {
 		"$(node_exec "$1" systemctl show -p ControlGroup --value cmonha-ui-keepalived.service)"
 }
 
-# One that became longer all the same says nothing: ten count.
+# A pause that became longer all the same proves nothing, so the test goes on until ten have counted.
 pause_moves_nothing() {
 	local before count=0 node took tries=0
 	for node in "${NODES[@]}"; do without_delay "$node"; done

@@ -15,7 +15,7 @@ sound() {
 
 firewall() { ip netns exec "$LAB_NS$1" nft "${@:2}"; }
 
-# None of it is needed while cc1 is active and cc2 leads.
+# None of the blocked traffic is needed while cc1 is active and cc2 leads.
 blocked_in_reserve() {
 	trap 'firewall cc3 delete table inet test' EXIT
 	firewall cc3 -f - <<-END

@@ -15,7 +15,7 @@ logging_in() {
 all_have_begun() { [ "$(wc -l <"$LAB_RUN/logins")" -ge 4 ]; }
 has_leader() { [ -n "$(leader)" ]; }
 
-# election COMMAND...: by which the leader is lost.
+# election COMMAND...: COMMAND causes the loss of the leader.
 election() {
 	"$@" >/dev/null
 	wait_until 10 has_leader
@@ -66,14 +66,14 @@ request_is_not_repeated() {
 	make_leader cc2
 	! grep -q answered_by "$LAB_RUN/answered" || wrong "it was sent again: $(cat "$LAB_RUN/answered")"
 }
-# Longer than a ping of the checks.
+# The request is recognized by being longer than a ping of the checks.
 has_unread_request() { node_exec cc2 ss -Htn 'sport = 9501' | awk '$2 > 4000 { found = 1 } END { exit !found }'; }
 
-# It tells the controllers apart, also where their ping names no role.
+# The ID tells the controllers apart, also where their ping names no role.
 controller_id() { node_exec "$1" curl -sk -m 30 'https://127.0.0.1:9501/v2/controller?operation=ping' | jq -r .controller_id; }
 
-# On one connection, as the web UI keeps it. With its check stopped, the former leader is still up for HAProxy when the next one
-# is found. In the opposite order the request that it has at that moment fails, as in request_is_not_repeated.
+# All requests use one connection, as the web UI's do. With its check stopped, the former leader is still up for HAProxy when
+# the next one is found. In the opposite order the request that it has at that moment fails, as in request_is_not_repeated.
 no_request_for_a_former_leader() {
 	local check
 	wait_until 5 prints "$(controller_id cc2)" cc1 curl -sk -m 3 'https://127.0.0.1:10001/v2/controller?operation=ping' ||
@@ -98,7 +98,7 @@ assert {who() for _ in range(50)} == {leader} and port.sock is connection' "$(co
 }
 
 is_turned_away() { [[ $(browser -o /dev/null -w '%{http_code}' "$SITE/node.txt") = "$1" ]]; }
-# outage STATUS: that of a request for a page after the time of an election.
+# outage STATUS: STATUS is what a request for a page gets once the time of an election has passed.
 outage() {
 	local end=$((SECONDS + OUTAGE))
 	node_exec cc3 systemctl stop cmon

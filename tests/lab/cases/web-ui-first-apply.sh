@@ -8,7 +8,8 @@
 PASSWORD='a "long" päss\word'
 INIT="sudo cmonha-ui init --force --certificate self-signed --node cc1=$LAB_NET.101,cc2=$LAB_NET.102,cc3=$LAB_NET.103"
 
-# types STATUS COMMAND [ANSWER...]: in dba's login shell on cc1, at a terminal. One prompt too many gives the status 124.
+# types STATUS COMMAND [ANSWER...]: runs the command in dba's login shell on cc1, at a terminal. One prompt too many
+# gives the status 124.
 types() {
 	local status=0
 	{ [ $# -lt 3 ] || printf '%s\n' "${@:3}"; } |
@@ -40,7 +41,7 @@ prepare() {
 	types 0 'cmonhachk --version'
 }
 
-# failures "N N N": so many failed logins has each node counted since the last call.
+# failures "N N N": each node has counted that many failed logins since the last call.
 failures() {
 	local node counted
 	counted=$(for node in "${NODES[@]}"; do
@@ -82,7 +83,8 @@ other_host() {
 	node_exec cc1 rm /home/dba/.ssh/config
 }
 
-# Both admit only ssh and the simulated elections, in either direction. They also have a rule against the health check.
+# Both firewalls admit only ssh and the simulated elections, in either direction. They also have a rule against the
+# health check.
 close_ufw() {
 	LAB_PACKAGE=ufw "$LAB" install "$1"
 	node_exec "$1" sh -ec 'sed -i -E "s/^(IPT_SYSCTL|IPT_MODULES)=.*/\1=/" /etc/default/ufw; ufw logging off

@@ -10,7 +10,7 @@ saved_table() {
 	wait_until 3 maps_vip cc1 || wrong "the saved table stays"
 }
 
-# As after more announcements than its buffer holds.
+# The flush goes unnoticed, as after more announcements than the socket's buffer holds.
 unnoticed_flush() {
 	local repairers=(cmonha-ui-flushed.socket cmonha-ui-flushed.service cmonha-ui-inspect.service)
 	node_exec cc1 systemctl mask -q --runtime --now "${repairers[@]}"

@@ -7,9 +7,10 @@
 LOGIN='{"username":"dba","password":"secret"}'
 DATA='{"operation":"getAllClusterInfo"}'
 
-# fetch PATH [OPTION...]: as a page does it. Prints the final status and the number of redirects; the body is in $LAB_RUN/body.
+# fetch PATH [OPTION...]: sends a request as a page does. Prints the final status and the number of redirects; the body is in
+# $LAB_RUN/body.
 fetch() { browser -L -H 'Sec-Fetch-Mode: cors' -o "$LAB_RUN/body" -w '%{http_code} %{num_redirects}' -m 60 "$SITE$1" "${@:2}"; }
-# gets "STATUS REDIRECTS" PATH [OPTION...]: the first is a pattern.
+# gets "STATUS REDIRECTS" PATH [OPTION...]: the first argument is a pattern.
 gets() {
 	local got
 	got=$(fetch "${@:2}") || true
@@ -34,7 +35,7 @@ stop_ui() {
 start_ui() { node_exec "$1" systemctl start cmon-proxy && all_up; }
 restart_ui() { stop_ui "$1" && start_ui "$1"; }
 
-# The user comes while the first node is away, and so is not where a HAProxy without a memory would send them.
+# The user comes while the first node is down, and so is not where a HAProxy without a memory would send them.
 logs_in_elsewhere() {
 	stop_ui cc1
 	new_browser

@@ -150,7 +150,7 @@ incidents_are_right() {
 	[ "$(grep -c '^right' "$NIGHT/verdict")" -ge 6 ] || wrong "the user has met too few outages"
 }
 
-# With the others off, it has only its own records.
+# With the other nodes off, the node has only its own records.
 one_node_knows_all() {
 	"$LAB" power-off cc2 >/dev/null && "$LAB" power-off cc3 >/dev/null
 	node_exec cc1 cmonha-ui history --json | jq -e --slurpfile before "$NIGHT/cc1.json" \

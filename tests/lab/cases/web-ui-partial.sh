@@ -22,7 +22,7 @@ holder_yields() {
 	wait_until 2 prints "impaired, and has handed the virtual IP over: .*($1)" "$active" cmonha-ui status || wrong "status does not say why"
 	prints "$active gave up the virtual IP: .*($1)" "$active" cmonha-ui history --since 30s || wrong "the history does not say why"
 	at_switch 'add table bridge partial; delete table bridge partial'
-	# So it forgets the route, and the pause after this move.
+	# The restart makes the watcher forget the route, and the pause after this move.
 	node_exec "$active" systemctl restart cmonha-ui-watch
 	repair
 }
@@ -46,7 +46,7 @@ isolated_holder() {
 
 server_is() { status_has "$(holder)" "[.haproxy.servers[] | select(.name == \"$1\").state] | unique == [\"$2\"]"; }
 
-# users_leave FAULT [ARGUMENT...]: of their node, which neither leads nor has the virtual IP.
+# users_leave FAULT [ARGUMENT...]: the fault hits the users' node, which neither leads nor has the virtual IP.
 users_leave() {
 	local home active
 	new_login

@@ -39,7 +39,7 @@ expired_certificate() {
 	all_well
 }
 
-# Between cc1 and the leader, whose own check has no doubt.
+# The attacker is between cc1 and the leader, whose own check sees nothing wrong.
 man_in_the_middle() {
 	node_exec cc3 sh -ec 'cd /run; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=cc2 -keyout middle.pem -out middle.pem
 		systemd-run -q --unit middle sh -c "sleep 600 | openssl s_server -quiet -accept 9502 -cert /run/middle.pem >/run/overheard"' 2>/dev/null

@@ -1,13 +1,13 @@
 # shellcheck shell=bash
 # The README's installation commands and its table of ports, as they stand. They begin on nodes without the package.
-# With LAB_S9S_LOGIN the ping names no role, and s9s tells it.
+# With LAB_S9S_LOGIN the ping names no role, and s9s reports it.
 # Needs: new nodes
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 # shellcheck source=readme-steps.sh
 . "$LAB_DIR/cases/readme-steps.sh"
 
-# opened ROW COLUMN: nftables rules that accept what this cell of the table names.
+# opened ROW COLUMN: prints nftables rules that accept what this cell of the table names.
 opened() {
 	local cell from=''
 	cell=$(awk -F ' *[|] *' -v row="$1" -v column="$2" '$2 == row { print $column }' "$README")

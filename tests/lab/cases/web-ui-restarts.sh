@@ -25,7 +25,7 @@ lost_socket() {
 	all_well
 }
 
-# Four things at once, since each takes half a minute: only the first two are restarted.
+# Four faults run at once, since each takes half a minute. Only the first two cause a restart.
 hangs() {
 	local active idle invalid
 	active=$(holder) idle=$(other "$(holder)")

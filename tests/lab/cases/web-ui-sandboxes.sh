@@ -9,7 +9,7 @@ GENERATIONS=/etc/cmonha-ui/generations
 logged() { "$LAB" logs "$1" -q -u "$2" | grep -qF -- "$3"; }
 runs() { node_exec "$1" systemctl start "$2" || wrong "$2 fails: $("$LAB" logs "$1" -q -u "$2" | tail -n 10)"; }
 
-# As after a restore of ccmgr.yaml alone.
+# The state is as after a restore of ccmgr.yaml alone.
 follow_edits_the_file() {
 	local before
 	before=$(node_exec cc3 stat -c '%U:%G %a' "$YAML")
@@ -48,7 +48,7 @@ inspect_kills_a_hung_check() {
 	wait_until 10 check_says cc3 503 || wrong "the check does not answer again"
 }
 
-# keepalived takes the script's user to test it, and only tests a file that changes.
+# keepalived switches to a script's user to test the script, and only tests a file that changes.
 spoil_files() { node_exec cc3 sh -ec 'cd /etc/cmonha-ui; echo "# old" | tee -a haproxy.cfg >>keepalived.conf'; }
 files_are_new() { ! node_exec cc3 grep -q '^# old' /etc/cmonha-ui/{haproxy.cfg,keepalived.conf} || wrong "the files were not generated again"; }
 

@@ -6,7 +6,7 @@
 NAME=cc.lab.test
 PEM=/etc/cmonha-ui/ui.pem
 
-# set_yaml NODE KEY VALUE...: in ccmgr.yaml, while it is stopped; it writes back what it has read.
+# set_yaml NODE KEY VALUE...: edits ccmgr.yaml while ccmgr is stopped, since ccmgr writes back what it has read.
 set_yaml() {
 	local node=$1
 	node_exec "$node" systemctl stop cmon-proxy
@@ -67,7 +67,7 @@ other_ports() {
 	with_keys
 }
 
-# The certificate is in its cache, so it asks no authority.
+# The certificate is in ccmgr's cache, so ccmgr asks no authority.
 lets_encrypt() {
 	local node
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj "/CN=$NAME" -addext "subjectAltName=DNS:$NAME" \
@@ -83,7 +83,7 @@ lets_encrypt() {
 	! node_exec client curl -sk -m 2 "$(site_of cc1)" >/dev/null || wrong "the web UI answers without its name"
 	all_well
 	exits 0 cc1 cmonha-ui verify
-	# Its reload needs the name too, and so does the check without follow.
+	# ccmgr's reload needs the name too, and so does the check without follow.
 	sed -i 's/^follow = yes/follow = no/' "$LAB_RUN/cluster.conf"
 	apply_at_once "$LAB_RUN/cluster.conf" >/dev/null 2>&1
 	shows cc2 "https://$NAME" --resolve "$NAME:443:$LAB_VIP"
@@ -114,7 +114,7 @@ several_controllers() {
 	[ "$(check_answer cc3 /ui)" = 200 ] || wrong "cc3 gets no users"
 }
 
-# In the manual's order: the leader last.
+# The nodes are purged in the manual's order, with the leader last.
 purged() {
 	local node
 	for node in cc3 cc1; do

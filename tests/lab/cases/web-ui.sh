@@ -6,7 +6,7 @@
 YAML=/usr/share/ccmgr/ccmgr.yaml
 SITE=https://$LAB_VIP
 
-# with_keys [LINE...]: the README's file with these lines in [ui], on all nodes.
+# with_keys [LINE...]: applies the README's file with these lines in [ui], on all nodes.
 with_keys() {
 	cluster_file | sed "s|^forward = .*|follow = yes$(printf '\\n%s' "$@")|" >"$LAB_RUN/cluster.conf"
 	apply_at_once "$LAB_RUN/cluster.conf" >/dev/null
@@ -23,7 +23,7 @@ log_in() {
 		browser -f -d '{"username":"dba","password":"secret"}' "$1/proxy/auth/login" "${@:2}" >/dev/null
 	fi
 }
-# data_from SITE: whose controller answers there.
+# data_from SITE: prints whose controller answers there.
 data_from() { browser -d '{"operation":"getAllClusterInfo"}' "$1/single/v2/clusters" "${@:2}" | jq -r '.answered_by // empty' 2>/dev/null; }
 # Logs in again if it must, but rarely: failed logins count against a limit.
 has_data() {

@@ -30,7 +30,7 @@ installed_again() {
 	serves "$node"
 }
 
-# Where the cluster file says xinetd, nothing takes its place; what is missing is said, by apt and by status.
+# Where the cluster file says xinetd, nothing takes its place; apt and status report what is missing.
 named_in_the_file() {
 	local node
 	node=$(other "$(leader)")

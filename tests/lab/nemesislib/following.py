@@ -1,4 +1,4 @@
-"""Faults of the way that requests take where web UIs follow the leader: the port, the web UI, and its controller."""
+"""Faults of the path that requests take where web UIs follow the leader: the port, the web UI, and its controller."""
 
 from . import lab
 from .hands import Hands, NoEffect, NotHealed, do_in_lab, insist
@@ -63,7 +63,7 @@ async def drop_at_switch(table: str, matches: list[str]) -> None:
 
 
 async def pass_at_switch(table: str) -> None:
-    """Undoes that."""
+    """Undoes drop_at_switch()."""
     outcome = await _at_switch(f"delete table bridge {table}")
     if outcome.status:
         raise NotHealed(outcome.output.strip())
@@ -80,7 +80,7 @@ async def block_rpc(hands: Hands, fault: Fault) -> None:
 
 
 async def open_rpc(_: Hands, fault: Fault) -> None:
-    """Deletes that rule."""
+    """Deletes the rule of block_rpc()."""
     await pass_at_switch(f"rpc_{fault.node}")
 
 
@@ -114,10 +114,10 @@ async def apply(_: Hands, fault: Fault) -> None:
 
 
 async def stop_web_ui(_: Hands, fault: Fault) -> None:
-    """Its users lose their sessions."""
+    """Stops the web UI, whose users lose their sessions."""
     await _shell(fault, f"systemctl stop {WEB_UI_UNIT}")
 
 
 async def start_web_ui(_: Hands, fault: Fault) -> None:
-    """Starts it again."""
+    """Starts the web UI again."""
     await _repair(fault, f"systemctl start {WEB_UI_UNIT}")

@@ -23,7 +23,7 @@ WITH_S9S = ("ping=no-role", "follower-login=redirect")
 
 
 def chosen(seed: str, given: list[str]) -> list[str]:
-    """Words NAME=VALUE. Those that are given replace the seed's."""
+    """Returns the habits as words NAME=VALUE. The given ones replace the seed's."""
     random = Random(f"cmonha-ui nemesis {seed}/habits")
     words = {name: f"{name}={random.choice(values)}" for name, values in CHOICES.items()}
     return list((words | {word.partition("=")[0]: word for word in given}).values())

@@ -20,7 +20,7 @@ FRESH = 1000.0  # ms
 
 
 class Operators(Browser):
-    """With `repeats` it sends a job again whose connection breaks, as Chromium does."""
+    """With `repeats` the browser retries a job whose connection breaks, as Chromium does."""
 
     def __init__(self, history: History, repeats: bool) -> None:
         super().__init__()

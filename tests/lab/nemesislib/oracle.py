@@ -18,9 +18,9 @@ UNEXPLAINED = 15000.0  # ms of one outage
 OK_WITHIN = 30000.0  # ms after the last heal
 STALE = 3000.0  # ms for which a report holds if no other follows
 
-# These are about the way of every request, whichever node reports them.
+# These kinds concern the path of every request, whichever node reports them.
 OF_ALL = {"no-data", "two-leaders", "vip", "wrong-server", "foreign-holder", "unlisted-holder", "two-holders"}
-# By the part that the node plays: the kinds, each with a pattern for the text where the kind is too wide.
+# The kinds for each part that a node plays, each with a pattern for the text where the kind is too wide.
 LINK = "interface|its address"
 OF_HOLDER = {"silent": "", "unit": "haproxy|keepalived", "watch": f"HAProxy|{LINK}", "redirection": "", "closed": "",
              "port": "", "drained": "", "unchecked": "", "refused": "", "cut-off": "", "way": "", "impaired": ""}

@@ -21,5 +21,5 @@ async def drop(_: Hands, fault: Fault) -> None:
 
 
 async def let_pass(_: Hands, fault: Fault) -> None:
-    """Deletes those rules."""
+    """Deletes the rules of drop()."""
     await pass_at_switch(f"partial_{fault.node}")

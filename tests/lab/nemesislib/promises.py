@@ -20,7 +20,8 @@ FOLLOWING = {**LIMITS, SERVES: GUARANTEED[SERVES]}
 ALL = {SERVES, ONE_HOLDER, FORMER_LEADER}
 SPLIT = {FORMER_LEADER, MAJORITY}
 
-# Faults, by kind or with the first word of the argument; what holds if they hit the leader's node; and another one.
+# Each row has faults (by kind, or with the first word of the argument), what holds if they hit the leader's node, and
+# what holds if they hit another node.
 MODEL: tuple[tuple[tuple[str, ...], set[str], set[str]], ...] = (
     # Users notice nothing, or a failover.
     (("clock", "disk-full", "forge", "apply", "edit", "upgrade", "loss 1", "delay 10", "stop haproxy"), ALL, ALL),
@@ -36,7 +37,7 @@ MODEL: tuple[tuple[tuple[str, ...], set[str], set[str]], ...] = (
     (("cut cable",), SPLIT | {ONE_HOLDER}, ALL),
     (("cut silent", "cut late"), SPLIT, ALL - {ONE_HOLDER}),
     (("cut", "partition"), SPLIT, SPLIT),
-    # Two that do not hear each other may both reach a majority.
+    # Two nodes that do not hear each other may both reach a majority.
     (("block",), {MAJORITY}, {MAJORITY}),
     # Users move to a node whose web UI has the leader's data.
     (("web-ui", "no-rpc", "point-back"), ALL, ALL),
@@ -49,7 +50,7 @@ REVIVED = ("stop check", "kill xinetd")
 
 
 def during(fault: Fault | None, leaders: set[str]) -> set[str]:
-    """What holds while this is the only fault, or there is none."""
+    """Returns what holds while this is the only fault, or there is none."""
     if fault is None:
         return ALL
     exact = " ".join([fault.kind, *fault.argument.split()[:1]])

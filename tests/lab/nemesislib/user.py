@@ -59,7 +59,7 @@ Connection = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 
 
 class Browser:
-    """All of its connections share the cookies."""
+    """A browser, all of whose connections share the cookies."""
 
     def __init__(self) -> None:
         self._jar: dict[str, str] = {}
@@ -147,7 +147,7 @@ class User(Browser):
         return Reply(name, start, now(), response.status, node, word, via)
 
     def may_log_in(self, moment: float) -> bool:
-        """Whether the pause after the last refusal is over."""
+        """Returns whether the pause after the last refusal is over."""
         outage = any(report.announces_outage for report in self._history.reports[-1:])
         return not self._logging_in and moment - self._refused_at >= (PAUSE_IN_OUTAGE if outage else PAUSE)
 

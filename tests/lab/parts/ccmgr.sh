@@ -19,7 +19,7 @@ has_ccmgr() {
 	esac
 }
 
-# ccmgr_sim_options NODE: for its controller.
+# ccmgr_sim_options NODE: prints the options for the node's simulated controller.
 ccmgr_sim_options() {
 	has_ccmgr || return 0
 	printf '%s' '--ui-port off --user dba=secret --own-sessions '
