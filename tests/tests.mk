@@ -163,9 +163,9 @@ bench: ## Measure against the manual setup, in one run
 
 lab-down: ## Remove the lab, whatever its state
 	@tests/lab/lab down
-	@LAB_NAME=$${LAB_NAME:-lab}2 tests/lab/lab down # the second one of `make check-all`
+	@LAB_NAME=$${LAB_NAME:-lab}2 tests/lab/lab down # the second lab of `make check-all`
 
-# clang-tidy over one C file, with the flags that build it: `make src/cli/check.c.lint`. tests/style asks for those it lints.
+# Runs clang-tidy over one C file, with the flags that build it: `make src/cli/check.c.lint`. tests/style asks for those it lints.
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 

@@ -39,14 +39,14 @@ def _node_by_node(lab: Lab, nodes: tuple[str, ...], change: str) -> None:
 
 
 def file_changes(edit: str, lab: Lab) -> Event:
-    """Back in the other order."""
+    """Changes the file on each node, and changes it back in reverse order."""
     _node_by_node(lab, NODES, f"sed -i.before '{edit}' {FILE}; ! cmp -s {FILE} {FILE}.before")
     yield "on cc1, cc2, cc3"
     _node_by_node(lab, NODES[::-1], f"mv {FILE}.before {FILE}")
 
 
 def xinetd_restarts(lab: Lab) -> Event:
-    """As a run of configuration management does it."""
+    """Restarts xinetd, as a run of configuration management does."""
     for node in NODES:
         lab.do("exec", node, "test", "-e", "/etc/xinetd.d/cmonhachk")
         lab.do("exec", node, "sh", "-ec", "systemctl restart xinetd; cmonha-ui apply")

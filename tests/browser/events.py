@@ -18,7 +18,7 @@ from webdriver import wait_until
 
 NODES = ("cc1", "cc2", "cc3")
 FREEZE = 1.5  # seconds, as for a snapshot of a virtual machine
-SETTLED = 90.0  # seconds for a cluster to be whole again, without measure
+SETTLED = 90.0  # seconds for a cluster to recover; this time is not measured
 
 Event = Iterator[str]
 
@@ -36,35 +36,35 @@ class Lab:
         self._upgrades = 0
 
     def do(self, *words: str) -> str:
-        """Run it; what it prints."""
+        """Runs the lab's command and returns its output."""
         done = subprocess.run([self._command, *words], capture_output=True, text=True, check=False)
         assert done.returncode == 0, f"lab {' '.join(words)}: status {done.returncode}: {done.stdout}{done.stderr}"
         return done.stdout.strip()
 
     def ask(self, *words: str) -> str:
-        """The same, where "no" is an answer."""
+        """Does the same, but a failure counts as an answer."""
         return subprocess.run([self._command, *words], capture_output=True, text=True, check=False).stdout.strip()
 
     def leader(self) -> str:
-        """Whose controller leads; empty: none."""
+        """Returns the node whose controller leads, or "" if none does."""
         return self.ask("leader")
 
     def holder(self) -> str:
-        """Who has the virtual IP; empty: nobody, or several nodes at this moment."""
+        """Returns the node that has the virtual IP, or "" if none or several have it."""
         found = self.ask("vip").split()
         return found[0] if len(found) == 1 else ""
 
     def whole(self) -> bool:
-        """One leader, one active node, and no problem on any node: as the product says it."""
+        """Returns whether the product reports one leader, one active node, and no problem on any node."""
         command = [self._command, "exec", NODES[0], "cmonha-ui", "status", "--cluster"]
         return subprocess.run(command, capture_output=True, check=False).returncode == 0
 
     def settle(self) -> None:
-        """Until the cluster is whole."""
+        """Waits until the cluster has recovered."""
         wait_until("the cluster is whole", self.whole, SETTLED)
 
     def lead(self, node: str) -> bool:
-        """Leadership to this node, and whether that was needed. Who has just come back may need several tries."""
+        """Makes this node lead, and returns whether that was needed. A node that was just down may need retries."""
         if self.leader() == node:
             return False
         wait_until(f"{node} leads", lambda: self.ask("lead", node) and self.leader() == node)
@@ -72,11 +72,11 @@ class Lab:
         return True
 
     def main_pid(self, node: str, unit: str) -> int:
-        """Of the unit's main process; 0: it does not run."""
+        """Returns the ID of the unit's main process, or 0 if it is not running."""
         return int(self.ask("exec", node, "systemctl", "show", "-p", "MainPID", "--value", unit) or 0)
 
     def newer_package(self) -> str:
-        """The version of a package that differs from the installed one in this alone; the nodes can install it."""
+        """Offers the nodes a package that differs from the installed one only in its version, and returns that."""
         assert self._package, "no package, no upgrade"
         self._upgrades += 1
         with tempfile.TemporaryDirectory(prefix="cmonha-browser-") as directory:
@@ -92,18 +92,18 @@ class Lab:
         return re.findall(r"(?m)^Version: (.*)$", text)[0]
 
     def version(self, node: str) -> str:
-        """Of the package that is installed there."""
+        """Returns the version of the package that is installed on the node."""
         return self.do("exec", node, "dpkg-query", "-W", "-f", "${Version}", "cmonha-ui")
 
 
 class ManualLab(Lab):
-    """The same, with the manual setup on the nodes, as the bench installs it."""
+    """A lab with the manual setup on the nodes, as the bench installs it."""
 
     haproxy = "haproxy.service"
     services = ("haproxy.service", "keepalived.service")
 
     def whole(self) -> bool:
-        """Its HAProxies need a minute to find out who leads; they are told. Only between two events, see `believe`."""
+        """Gives the HAProxies the leader, which takes them a minute to find. Use only between events; see `believe`."""
         leader = self.leader()
         told = [[self._command, "exec", node, "/opt/bench/believe", leader] for node in NODES]
         return bool(leader and self.holder()) and all(subprocess.run(one, check=False).returncode == 0 for one in told)
@@ -113,42 +113,43 @@ class PoolLab(Lab):
     """Controllers that have no leader: those of a pool, or one that stands alone."""
 
     def leader(self) -> str:
-        """None of them."""
+        """Returns no node, since none leads."""
         return ""
 
     def lead(self, node: str) -> bool:
-        """None can."""
+        """Does nothing, since no node can lead."""
         return False
 
 
 def other(*names: str) -> str:
-    """A node that is none of these; cc2 if it can be, whose controller refuses unknown sessions in its own way."""
+    """Returns another node than these, preferably cc2, whose controller refuses unknown sessions in its own way."""
     return next(node for node in ("cc2", *NODES) if node not in names)
 
 
 # ---------------------------------------------------------------- before an event: who is where
 
-Arrangement = Callable[[Lab, str], bool]  # with the node whose web UI the person uses; whether something was moved
+# An arrangement takes the node whose web UI the person uses, and returns whether it has moved something.
+Arrangement = Callable[[Lab, str], bool]
 
 
 def as_it_is(_1: Lab, _2: str) -> bool:
-    """It does not matter."""
+    """Moves nothing, for an event in which the roles do not matter."""
     return False
 
 
 def leader_apart(lab: Lab, _: str) -> bool:
-    """Who leads is not the active node."""
+    """Arranges that the leader is not the active node."""
     holder = lab.holder()
     return lab.leader() == holder and lab.lead(other(holder))
 
 
 def leader_not_used(lab: Lab, ui: str) -> bool:
-    """Who leads is not the person's node."""
+    """Arranges that the leader is not the person's node."""
     return lab.leader() == ui and lab.lead(other(ui))
 
 
 def leader_together(lab: Lab, _: str) -> bool:
-    """Who leads is the active node."""
+    """Arranges that the leader is the active node."""
     return lab.lead(lab.holder())
 
 
@@ -156,7 +157,7 @@ def leader_together(lab: Lab, _: str) -> bool:
 
 
 def leader_moves(lab: Lab) -> Event:
-    """By a vote, as an administrator would do it."""
+    """The leadership moves by a vote, as an administrator would do it."""
     before = lab.leader()
     after = other(before)
     lab.do("lead", after)
@@ -165,7 +166,7 @@ def leader_moves(lab: Lab) -> Event:
 
 
 def controller_restarts(lab: Lab) -> Event:
-    """The leader's."""
+    """The leader's controller restarts."""
     node = lab.leader()
     before = lab.main_pid(node, "cmon")
     lab.do("exec", node, "systemctl", "restart", "cmon")
@@ -176,23 +177,23 @@ def controller_restarts(lab: Lab) -> Event:
 
 
 def leader_loses_power(lab: Lab) -> Event:
-    """At once; it comes back when the person works on."""
+    """The leader loses power at once, and boots when the person is working again."""
     node = lab.leader()
     yield from _power_off(lab, node)
 
 
 def address_loses_power(lab: Lab) -> Event:
-    """The active node."""
+    """The active node loses power."""
     yield from _power_off(lab, lab.holder())
 
 
 def user_loses_power(lab: Lab) -> Event:
-    """The node whose web UI the person uses."""
+    """The node whose web UI the person uses loses power."""
     yield from _power_off(lab, lab.ui)
 
 
 def other_loses_power(lab: Lab) -> Event:
-    """A node that the person does not use, and that is not active."""
+    """A node that the person does not use, and that is not active, loses power."""
     yield from _power_off(lab, other(lab.ui, lab.holder()))
 
 
@@ -213,7 +214,7 @@ def _elected_at(lab: Lab) -> float:
 
 
 def ui_restarts(lab: Lab) -> Event:
-    """That of the person; it forgets all sessions."""
+    """The person's web UI restarts, and forgets all sessions."""
     before = lab.main_pid(lab.ui, "cmon-proxy")
     lab.do("exec", lab.ui, "systemctl", "restart", "cmon-proxy")
     assert before != lab.main_pid(lab.ui, "cmon-proxy"), f"process {before} still runs"
@@ -221,7 +222,7 @@ def ui_restarts(lab: Lab) -> Event:
 
 
 def node_has_returned(lab: Lab, ui: str) -> bool:
-    """The person's node was away and is back, so a HAProxy without a memory would send them to the wrong one."""
+    """The person's node was down and is back, so a HAProxy without a memory would send them to the wrong one."""
     lab.do("exec", ui, "systemctl", "stop", "cmon-proxy")
     wait_until(f"{ui} is reported", lambda: not lab.whole())
     lab.do("exec", ui, "systemctl", "start", "cmon-proxy")
@@ -230,7 +231,7 @@ def node_has_returned(lab: Lab, ui: str) -> bool:
 
 
 def address_is_drained(lab: Lab) -> Event:
-    """Twice, so that two HAProxys take over."""
+    """The active node is drained twice, so that two HAProxies take over."""
     holders = [lab.holder()]
     for _ in range(2):
         lab.do("exec", holders[-1], "cmonha-ui", "drain")
@@ -241,7 +242,7 @@ def address_is_drained(lab: Lab) -> Event:
 
 
 def address_moves(lab: Lab) -> Event:
-    """Short maintenance, as the manual says."""
+    """The virtual IP moves for a short maintenance, as the manual describes it."""
     before = lab.holder()
     lab.do("exec", before, "systemctl", "stop", *lab.services)
     wait_until("another active node", lambda: lab.holder() not in ("", before))
@@ -251,7 +252,7 @@ def address_moves(lab: Lab) -> Event:
 
 
 def haproxy_dies(lab: Lab) -> Event:
-    """On the active node; systemd starts it again."""
+    """HAProxy dies on the active node, and systemd restarts it."""
     node = lab.holder()
     before = lab.main_pid(node, lab.haproxy)
     lab.do("kill", node, lab.haproxy)
@@ -260,12 +261,12 @@ def haproxy_dies(lab: Lab) -> Event:
 
 
 def leader_freezes(lab: Lab) -> Event:
-    """Its whole node."""
+    """The leader's whole node freezes."""
     yield from _freeze(lab, lab.leader())
 
 
 def address_freezes(lab: Lab) -> Event:
-    """The whole active node."""
+    """The whole active node freezes."""
     yield from _freeze(lab, lab.holder())
 
 
@@ -291,7 +292,7 @@ def node_is_upgraded(lab: Lab) -> Event:
 
 
 EVENTS: dict[str, tuple[str, Arrangement, Callable[[Lab], Event]]] = {
-    # First, while the first node has the virtual IP, the user and the leader, as after an installation.
+    # This comes first, while the first node has the virtual IP, the user and the leader, as after an installation.
     "power-user": ("the user's node loses power", as_it_is, user_loses_power),
     "leader": ("the leader moves", as_it_is, leader_moves),
     "controller": ("the leader's controller restarts", as_it_is, controller_restarts),
@@ -308,11 +309,11 @@ EVENTS: dict[str, tuple[str, Arrangement, Callable[[Lab], Event]]] = {
     "upgrade": ("the active node is upgraded", as_it_is, node_is_upgraded),
 }
 
-# For the benchmark, where each row is to measure one thing.
+# These events are for the benchmark, where each row is to measure one thing.
 MEASURED: dict[str, tuple[str, Arrangement, Callable[[Lab], Event]]] = {
     "power-user-follower": ("the user's node loses power", leader_not_used, user_loses_power),
     "power-active-follower": ("the active node loses power", leader_apart, address_loses_power),
     "freeze-random": ("the node that is both freezes", leader_together, address_freezes_at_random),
 }
 
-WITHOUT_LEADER = ("address", "haproxy", "ui")  # of these, what can happen there
+WITHOUT_LEADER = ("address", "haproxy", "ui")  # the events that can happen without a leader

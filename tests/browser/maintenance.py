@@ -15,14 +15,14 @@ PATIENCE = 12.0  # seconds; an election, and then some
 
 
 def show(lab: Lab, node: str, *command: str) -> str:
-    """Run it there, as in a terminal."""
+    """Runs the command on the node, and shows it as a terminal would."""
     said = lab.do("exec", node, *command)
     print(f"{node}# {' '.join(command)}\n{said}", flush=True)
     return said
 
 
 def maintain(lab: Lab, person: Person, node: str, version: str) -> bool:
-    """Whether the person had to do no more than drain has announced."""
+    """Returns whether the person had to do no more than drain has announced."""
     ui, since = person.ui(), person.now()
     patience = PATIENCE if ui == node else 5 * PATIENCE
     announced = "will have to log in again" in show(lab, node, "cmonha-ui", "drain", "--reason", "upgrade")

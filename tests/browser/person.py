@@ -18,16 +18,16 @@ from changes import CHANGES
 from events import EVENTS, MEASURED, NODES, WITHOUT_LEADER, Lab, ManualLab, PoolLab
 from webdriver import Browser, WebDriverError, wait_until
 
-KNOWN = EVENTS | MEASURED | CHANGES  # the last two only by --only
-REBOOTS = "reboots"  # also only by --only: a round of it is one of the six orders
+KNOWN = EVENTS | MEASURED | CHANGES  # the last two run only with --only
+REBOOTS = "reboots"  # also runs only with --only; each round is one of the six orders
 TITLES = {name: event[0] for name, event in KNOWN.items()} | {REBOOTS: "all nodes reboot in turn"}
 ORDERS = itertools.cycle(itertools.permutations(NODES))
 PATIENCE = 30.0  # seconds until a person does something about a page without data
 BETWEEN = 5.0  # the same before an event, where nothing is measured
 AGAIN = 15_000.0  # ms until they reload a page once more
-RELOADS = 2  # in vain, until they start the browser again
+RELOADS = 2  # failed reloads until the person restarts the browser
 IN_AT_LAST = 300.0  # seconds; the manual setup finds a new leader after a minute
-STEADY = 10  # requests in a row that are answered: it works
+STEADY = 10  # answered requests in a row after which the page counts as working
 ACCEPT = "thisisunsafe"  # what Chromium takes for "proceed" on its warning
 
 Request = tuple[float, float, str]  # when it was sent, when it ended, and what came
@@ -35,7 +35,7 @@ Request = tuple[float, float, str]  # when it was sent, when it ended, and what 
 
 @dataclasses.dataclass
 class Result:
-    """Of one event: what happened, what the person did, and for how long nothing came."""
+    """The result of one event: what happened, what the person did, and for how long nothing came."""
 
     proof: str
     steps: list[str]
@@ -51,56 +51,56 @@ class Result:
 
 
 class Person:
-    """Works in one page."""
+    """A user who works in one page."""
 
     def __init__(self, browser: Browser, url: str) -> None:
         self._browser = browser
         self._url = url
-        self._past: list[Request] = []  # of pages that were left
+        self._past: list[Request] = []  # the requests of pages that were left
 
     def now(self) -> float:
-        """By the browser's clock, ms; it goes on when the page is loaded again."""
+        """Returns the time in ms by the browser's clock, which continues across reloads of the page."""
         return float(self._browser.run("return performance.timeOrigin + performance.now()"))
 
     def _age(self) -> float:
-        """Of the page, ms."""
+        """Returns the age of the page in ms."""
         return float(self._browser.run("return performance.now()"))
 
     def ui(self) -> str:
-        """The node whose web UI the page comes from."""
+        """Returns the node whose web UI the page comes from."""
         return str(self._browser.run("return fetch('/node.txt', {cache: 'no-store'}).then(r => r.text())")).strip()
 
     def works(self, since: float = 0) -> bool:
-        """The last requests were all answered with data; only those count that were sent since then."""
+        """Returns whether the last requests all got data. Only requests sent after `since` count."""
         last = self._last(since)
         return len(last) == STEADY and all(what in NODES for what in last)
 
     def _is_refused(self) -> bool:
-        """The web UI believes that they are logged in, and its controller does not."""
+        """Returns whether the web UI believes that the person is logged in while its controller does not."""
         last = self._last(0)
         return len(last) == STEADY and all(what == "200 AuthRequired" for what in last)
 
     def _last(self, since: float) -> list[str]:
-        """What came of the last requests that were sent since then."""
+        """Returns the results of the last requests that were sent after `since`."""
         if self._browser.title() != "ClusterControl":
             return []
         sent = "return log.filter(r => r[0] >= arguments[0]).slice(-arguments[1]).map(r => r[2])"
         return list(self._browser.run(sent, since, STEADY))
 
     def is_logged_out(self) -> bool:
-        """The page shows the login."""
+        """Returns whether the page shows the login."""
         return self._browser.title() == "ClusterControl" and bool(
             self._browser.run("return !document.querySelector('#login').hidden")
         )
 
     def requests(self) -> list[Request]:
-        """All of this person."""
+        """Returns all requests of this person."""
         if self._browser.title() != "ClusterControl":
             return self._past
         return self._past + [(sent, ended, what) for sent, ended, what in self._browser.run("return log")]
 
     def wait(self, patience: float = PATIENCE) -> bool:
-        """Whether data comes from now on without anything done."""
+        """Waits for data without acting, and returns whether it comes."""
         since, end = self.now(), time.monotonic() + patience
         while time.monotonic() < end and not self.is_logged_out():
             if self.works(since):
@@ -109,13 +109,13 @@ class Person:
         return False
 
     def go_on(self, patience: float = PATIENCE) -> list[str]:
-        """Wait for data, and act only if none comes; what had to be done."""
+        """Waits for data, and acts only if none comes. Returns what the person had to do."""
         return [] if self.wait(patience) else self.enter()
 
     def enter(self) -> list[str]:
-        """Do what has to be done until data comes; what that was."""
+        """Does what is needed until data comes, and returns those actions."""
         steps: list[str] = []
-        in_vain = 0  # pages
+        in_vain = 0  # pages that were loaded without success
 
         def step() -> bool:
             nonlocal in_vain
@@ -148,7 +148,7 @@ class Person:
         return list(dict.fromkeys(steps))
 
     def log_in_afresh(self) -> None:
-        """As on the next morning: a node that has restarted gets a session only by a login."""
+        """Logs in again, as on the next morning: a node that has restarted gets a session only by a login."""
         self._browser.run("show(false); return fetch('/proxy/auth/logout').then(() => 0)")
         self._log_in()
         self.go_on(BETWEEN)
@@ -172,7 +172,10 @@ class Person:
 
 
 def judge(requests: list[Request], since: float, until: float) -> tuple[float, int, int]:
-    """The longest time without data, from the last that came before the event; requests that failed, and all."""
+    """Returns the longest time without data, and the numbers of failed and of all requests.
+
+    All three count from the last data that came before the event.
+    """
     good = sorted(ended for _, ended, what in requests if what in NODES)
     before = max((ended for ended in good if ended <= since), default=since)
     moments = [before, *(ended for ended in good if ended > since), until]
@@ -181,7 +184,7 @@ def judge(requests: list[Request], since: float, until: float) -> tuple[float, i
 
 
 def live_through(lab: Lab, person: Person, name: str) -> Result:
-    """One event, from a cluster that is whole to one that is whole again."""
+    """Runs one event, from a healthy cluster until it has recovered."""
     _, arrange, event = KNOWN[name]
     person.go_on(BETWEEN)
     if arrange(lab, person.ui()):
@@ -192,14 +195,14 @@ def live_through(lab: Lab, person: Person, name: str) -> Result:
     try:
         steps = person.go_on()
     finally:
-        next(course, None)  # in order again, whatever the person met
+        next(course, None)  # restores the cluster, whatever the person met
     lab.settle()
     steps += [step for step in person.go_on() if step not in steps]
     return Result(proof, steps, *judge(person.requests(), since, person.now()))
 
 
 def reboot_all(lab: Lab, person: Person) -> Result:
-    """One node after the other, as the manual says. Each login is a step of its own."""
+    """Reboots one node after the other, as the manual says. Each login is a step of its own."""
     order, since, steps = next(ORDERS), person.now(), []
     for node in order:
         lab.do("exec", node, "cmonha-ui", "drain")
@@ -213,7 +216,7 @@ def reboot_all(lab: Lab, person: Person) -> Result:
 
 
 def table(results: dict[str, list[Result]]) -> None:
-    """One row an event."""
+    """Formats the results with one row for each event."""
     print(f"\n{'event':34}  n  {'the person':46}  no data, median and most")
     for name, found in results.items():
         steps = list(dict.fromkeys(step for result in found for step in result.steps))

@@ -10,7 +10,7 @@ INIT = "init --vip 10.0.0.200/24 --node cc1=10.0.0.101,cc2=10.0.0.102 --config {
 
 
 def forms(words, line):
-    """The words, and if the line has an option with a value also with "=" between the two."""
+    """Yields the words, and also the form OPTION=VALUE if the line has an option with a value."""
     yield words.split()
     option = re.search(r" (--[a-z-]+) [A-Z]", line)
     if option:
@@ -45,7 +45,7 @@ def other_templates(words, status=0):
 
 
 def refuses_template(words):
-    """--templates, where nothing is printed of the folder's files but their errors."""
+    """Tests --templates for a command that prints nothing of the folder's files but their errors."""
     def read(product, line):
         for form in forms(words, line):
             with product.place() as place:
@@ -56,7 +56,7 @@ def refuses_template(words):
 
 
 def rolls_back(words, *patterns):
-    """After three applies, with the router IDs 61, 62 and 63."""
+    """Tests a rollback after three applies, with the router IDs 61, 62 and 63."""
     def read(product, line):
         for form in forms(words, line):
             with product.place() as place:
@@ -71,7 +71,7 @@ def rolls_back(words, *patterns):
 
 
 def watch(product, _):
-    """On a terminal the table of all nodes, until Ctrl-C is pressed."""
+    """On a terminal the command shows the table of all nodes until Ctrl-C is pressed."""
     with product.place() as place:
         master, terminal = pty.openpty()
         words = [product.image / "usr/sbin/cmonha-ui", "status", "--cluster", "--watch", "--root", place.root]

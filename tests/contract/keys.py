@@ -96,7 +96,7 @@ NEEDS = dict.fromkeys(("ui.key", "ui.shared_login"), [("ui", "certificate", "/et
 
 
 def key(product, line):
-    """A file with it is valid, and the value is what the templates get; nodeN is the Nth node."""
+    """A file with the key is valid, and the value is what the templates get; nodeN is the Nth node."""
     where, value = line.split(" = ", 1)
     where = re.sub(r"^node(\d)\.", r"node cc\1.", where)
     section, word = where.split(".")

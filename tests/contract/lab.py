@@ -22,7 +22,7 @@ class Shell:
                                         stdout=subprocess.PIPE)
 
     def run(self, command):
-        """The exit status and the output, of both kinds."""
+        """Returns the exit status and the output, standard error included."""
         self.process.stdin.write(f"{{ {command}\n}} </dev/null 2>&1; printf '\\n\\1%d\\n' $?\n")
         self.process.stdin.flush()
         output = ""
@@ -33,7 +33,7 @@ class Shell:
         raise ConnectionError("the shell in the node has ended")
 
     def get(self, command, status=0):
-        """The output; another exit status is a break."""
+        """Returns the output. Another exit status breaks the contract."""
         found, output = self.run(command)
         if found != status:
             raise Broken(f"{command}: exit status {found}, not {status}: {brief(output)}")
@@ -67,7 +67,7 @@ class Nodes:
 
 
 class Hosts(Nodes):
-    """Those of tests/hosts, of which cc1 leads. cc3's controller is stopped meanwhile: its role is unknown."""
+    """The nodes of tests/hosts, of which cc1 leads. cc3's controller is stopped meanwhile: its role is unknown."""
 
     booted = False
 
@@ -82,7 +82,7 @@ class Hosts(Nodes):
                                      "cmonha-ui status --json || :", "curl -s http://127.0.0.1:9201/metrics")
         self.lost.get("systemctl stop cmon.service")
         self.lost.wait_for("curl -s http://127.0.0.1:9201/status", '"kind": "controller"')
-        # With a node that does not exist, and a check that systemd serves.
+        # This file has a node that does not exist, and a check that systemd serves.
         other = f"--json --config {FILE} 2>/dev/null"
         nobody = cluster_file([("check", "server", "systemd"), ("cluster", "interface", "eth1")])
         self.leader.get(f"cat >{FILE} <<'END'\n{nobody}[node nobody]\naddress = 10.0.0.109\nEND")
@@ -111,7 +111,7 @@ class Hosts(Nodes):
         return self
 
     def with_certificate(self, *paths):
-        """What the check of cc3 answers while that node serves a certificate."""
+        """Returns what the check of cc3 answers while that node serves a certificate."""
         node, pem, applied = self.lost, "/run/contract.pem", "/var/lib/cmonha-ui/cluster.conf"
         node.get(f"cmonha-ui certificate --output {pem}")
         node.get(f"sed '/^.ui.$/a certificate = {pem}' {applied} >{FILE}")
@@ -123,13 +123,13 @@ class Hosts(Nodes):
             node.get(f"rm {pem} {FILE}; cmonha-ui apply 2>&1")
 
     def with_follow(self):
-        """The status of a check whose file has follow = yes, which only then reports on the web UI."""
+        """Returns the status of a check whose file has follow = yes, which only then reports on the web UI."""
         text = cluster_file([("ui", "follow", "yes"), ("cluster", "interface", "eth1")])
         self.leader.get(f"cat >{FILE} <<'END'\n{text}END")
         return json.loads(self.leader.run(f"cmonhachk --json --config {FILE} 2>/dev/null")[1])
 
     def while_drained(self, words, *commands):
-        """The outputs of the commands on a node that is drained with these words: cc3, which the majority can spare."""
+        """Drains cc3, which the majority can spare, with these words, and returns the commands' outputs there."""
         node = self.lost
         node.get(f"cmonha-ui drain {words}")
         try:
@@ -146,7 +146,7 @@ class Hosts(Nodes):
         self.close()
 
     def ask(self, who, path, method="GET", *more):
-        """Status code, type and body of a node's answer; `who` is the node that is asked, or who asks the leader."""
+        """Returns status code, type and body. `who` is the node that is asked, or the client that asks the leader."""
         client, url = self.leader, f"http://{NODES['cc1']}"
         words = ["curl", "-s", "-m", str(LIMIT_S), "-w", r"\n%{http_code} %{content_type}"]
         if who in ("stats", "admin", "nobody"):
@@ -164,7 +164,7 @@ class Hosts(Nodes):
 
 
 def start_hosts():
-    """Inside tests/hosts/run: three hosts with the cluster file of the lab's nodes."""
+    """Starts three hosts inside tests/hosts/run, with the cluster file of the lab's nodes."""
     subprocess.run(["env", "HOSTS_ELECTIONS=no", "host", "up", *NODES], check=True)
     text = cluster_file([("cluster", "interface", "eth1"), ("ui", "forward", "81:80"), ("check", "server", "auto")])
     start = "cat >/etc/cmonha-ui/cluster.conf && systemctl start cmon && cmonha-ui apply >/dev/null"

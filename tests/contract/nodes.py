@@ -34,7 +34,7 @@ def http(lab, line):
 
 
 def header(lab, line):
-    """Of the leader, cc1."""
+    """Checks a header in the response of the leader, cc1."""
     must_match(f"^{re.escape(line)}\r?$", lab.ask("leader", "/", "GET", "-D", "-")[2])
 
 
@@ -51,7 +51,7 @@ def statistics(lab, line):
 # ---------------------------------------------------------------- JSON
 
 def members(value, path):
-    """All that is at the path; nothing below what is null or empty. Names may have dots."""
+    """Finds all values at the path, and none below a null or empty value. Names may have dots."""
     if not path:
         yield value
     elif path.startswith("[]") and isinstance(value, list):
@@ -73,7 +73,10 @@ def of_type(value, wanted):
 
 
 def check_member(documents, path, wanted, everywhere, seen):
-    """`everywhere`: no document lacks it; `seen`: one has it, not null. See interface.txt for "?" and "*"."""
+    """With `everywhere` no document may lack the member; with `seen` one must have it, not null.
+
+    See interface.txt for "?" and "*".
+    """
     found = []
     seen = seen and wanted[-1] not in "?*"
     everywhere = everywhere and not wanted.endswith("*")
@@ -133,7 +136,7 @@ def does(command, pattern="", status=0, node="leader"):
 
 
 def well(pattern):
-    """Of the plugin, before cc3's controller was stopped."""
+    """Checks what the plugin printed before cc3's controller was stopped."""
     def read(lab, _):
         if lab.well[0] != 0:
             raise Broken(f"exit status {lab.well[0]}: {lab.well[1]}")
@@ -165,7 +168,7 @@ def undrains(lab, _):
 
 
 def verified(pattern):
-    """Of verify, before cc3's controller was stopped."""
+    """Checks what verify printed before cc3's controller was stopped."""
     def read(lab, _):
         if lab.verified[0] != 0:
             raise Broken(f"exit status {lab.verified[0]}: {lab.verified[1]}")
@@ -182,7 +185,7 @@ OTHER_PIN = "sha256//" + "A" * 43 + "="
 
 
 def pins(status, pattern, *pin):
-    """Of two controllers, as the third is stopped."""
+    """Checks the pins of two controllers, as the third is stopped."""
     file = cluster_file([("node cc3", "roles", "proxy"), ("cluster", "interface", "eth1"), *pin])
     return does(f"cat >{PINS} <<'END'\n{file}END\ncmonha-ui pins --config {PINS}; status=$?; rm {PINS}; (exit $status)",
                 pattern, status)

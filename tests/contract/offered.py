@@ -25,7 +25,7 @@ OWN_HEADERS = tuple(f"X-Cmonha-{name}"
 
 
 def beginning(line, rest=""):
-    """Any line that begins with these words lists it."""
+    """Any line that begins with these words lists the same thing."""
     return f"{line} {rest}".strip(), re.escape(line) + "( |$)"
 
 
@@ -70,7 +70,7 @@ def exit_statuses(product, _):
 
 
 def keys(product, _):
-    """Each key, and each of the words that it can be."""
+    """Yields each key, and each word that it accepts as its value."""
     section = ""
     for line in tool(product, "help", "config").stdout.splitlines():
         if found := re.match(r"\[(\w+)", line):
@@ -83,7 +83,7 @@ def keys(product, _):
 
 
 def variables(product, lines):
-    """Those at the top, and those of the items of each list that interface.txt has."""
+    """Yields the top-level variables, and those of the items of each list that interface.txt has."""
     lists = sorted({line.split()[1].rpartition(".")[0] for line in lines if re.match(r"variable \w+\.", line)})
     text = cluster_file([("cluster", "vip", "10.0.0.200/24, fd00:c::200/64"), ("ui", "trusted_proxies", "10.0.9.5")])
 
@@ -169,7 +169,7 @@ def installed_files(product, _):
 
 
 def written_files(product, _):
-    """What apply makes, and the files that any program keeps in /var/lib."""
+    """Yields what apply makes, and the files that any program keeps in /var/lib."""
     for server in ("xinetd", "systemd"):
         with product.place(cluster_file([("check", "server", server), ("ui", "follow", "yes")])) as place:
             before = set(place.root.rglob("*"))

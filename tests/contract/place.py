@@ -26,11 +26,11 @@ class Broken(Exception):
 
 
 class Skipped(Exception):
-    """It cannot be tried on this machine; the text says why."""
+    """The line cannot be tried on this machine; the text says why."""
 
 
 def cluster_file(changes=(), names=()):
-    """The text of a cluster file; each change is (SECTION, KEY, VALUE), and `names` are other ones for nodes."""
+    """Returns a cluster file's text. Each change is (SECTION, KEY, VALUE), and `names` renames the nodes."""
     sections = {name: dict(keys) for name, keys in CLUSTER.items()}
     for section, key, value in changes:
         sections[section][key] = value
@@ -84,7 +84,7 @@ class Place:
             raise Broken(f"there is no {name}") from error
 
     def run(self, words, status=0, under=(), stdin=subprocess.DEVNULL):
-        """What cmonha-ui prints, or cmonhachk if that is the first word. Another exit status is a break."""
+        """Returns what cmonha-ui prints, or cmonhachk if that is the first word. It must exit with `status`."""
         words = [word.format(here=self.here, root=self.root)
                  for word in (words.split() if isinstance(words, str) else words)]
         program, *rest = words if words[0] == "cmonhachk" else ["cmonha-ui", *words]
@@ -103,7 +103,7 @@ class Place:
                        if not name.startswith(("root/usr/", "good.", "bad.")))
 
     def rendered(self, template):
-        """What the administrator's own template becomes on cc1."""
+        """Returns what the administrator's own template becomes on cc1."""
         self.write("root/etc/cmonha-ui/templates/haproxy.cfg", template)
         return self.files()["/etc/cmonha-ui/haproxy.cfg"].strip()
 

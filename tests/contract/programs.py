@@ -21,9 +21,10 @@ def made(product, line):
     server = "systemd" if "/cmonha-ui-check." in line else "xinetd"
     with product.place(cluster_file([("check", "server", server), ("ui", "follow", "yes")])) as place:
         own = (product.templates / "watch.conf").read_text(encoding="utf-8")
-        place.write("root/etc/cmonha-ui/templates/watch.conf", own)  # which a generation keeps
+        # A generation keeps this template.
+        place.write("root/etc/cmonha-ui/templates/watch.conf", own)
         place.run("apply --root {root}")
-        if "-former." in line:  # of the port that other nodes still ask at
+        if "-former." in line:  # a file for the port that other nodes still use
             place.write("root/var/lib/cmonha-ui/former.conf", "[former]\nport = 9377\nasked = yes\n")
             place.run("apply --root {root} --upgrade")
         found = place.root / line[1:]
@@ -54,7 +55,7 @@ def word(product, line):
 
 
 def make(_, line):
-    """make's own list of what it can make."""
+    """Looks the target up in make's own list of targets."""
     database = ["make", "-C", REPOSITORY, "-pq", "help"]
     known = subprocess.run(database, capture_output=True, text=True, check=False).stdout
     target = re.search(rf"^{re.escape(line)}:(.*\n)+?\n", known, re.MULTILINE)

@@ -115,7 +115,7 @@ def connection(product, _):
 
 
 def on_loopback(product, line):
-    """Of a node whose controller listens on 127.0.0.1 alone, at a port that no other line uses."""
+    """Checks a node whose controller listens on 127.0.0.1 alone, at a port that no other line uses."""
     text = cluster_file([("check", "rpc_port", "9521"), ("check", "listener_users", os.geteuid()),
                          ("check", "deadline", "10s")])  # each process has one round, also on a busy machine
     with product.place(text) as place:

@@ -1,4 +1,4 @@
-"""What versions before have left on a node is read by this one."""
+"""This version reads what earlier versions have left on a node."""
 import re
 
 from place import Broken, cluster_file, must_match
@@ -16,7 +16,7 @@ def applied_state(product, _):
 
 
 def passwords(product, _):
-    """Kept to the byte, whatever printable characters they have."""
+    """Passwords are kept to the byte, whatever printable characters they have."""
     text = "# mine\nstats !\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~ b\n\nadmin  secret one\n"
     with product.place() as place:
         place.write("root/etc/cmonha-ui/stats.passwords", text, 0o600)
@@ -63,7 +63,7 @@ def before(product, _):
 
 
 def generations(product, _):
-    """Those of 0.5.0, which have no more than these files: one is listed and rolled back to."""
+    """A generation of 0.5.0, which has only these files, can be listed and rolled back to."""
     with product.place(cluster_file([("cluster", "virtual_router_id", "99")])) as place:
         folder = "root/etc/cmonha-ui/generations"
         for number in (6, 7):
@@ -104,7 +104,7 @@ def kept(files, words, pattern, status=0, cluster=()):
 
 
 def removed(name):
-    """A mark whose existence is all that counts: remove knows it."""
+    """The reader of a marker file, of which only the existence counts: remove must know it."""
     def read(product, _):
         with product.place() as place:
             place.run("apply --root {root}")

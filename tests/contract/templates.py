@@ -13,7 +13,7 @@ ALL_KEYS = cluster_file([
     ("ui", "stats", "9601"), ("ui", "stats_admin", "yes"), ("check", "port", "9301"), ("check", "interval", "500ms"),
     ("check", "deadline", "900ms"), ("check", "rpc_port", "9511"), ("check", "s9s_home", "/var/lib/s9s"),
     ("ui", "leader_port", "10005"), ("node cc1", "priority", "200")])
-# What the variables are on cc1 with that file: of the other proxies, of all controllers, yes or no, and plain ones.
+# The variables' values on cc1 with that file: for the other proxies, for all controllers, flags, and plain ones.
 OTHERS = {"name": "cc2 cc3", "address": "10.0.0.102 10.0.0.103", "url_address": "10.0.0.102 10.0.0.103",
           "number": "1 2", "source": "10.0.0.101 10.0.0.101"}
 CONTROLLERS = {"name": "cc1 cc2 cc3", "address": "10.0.0.101 10.0.0.102 10.0.0.103", "number": "1 2 3",
@@ -37,7 +37,7 @@ PLAIN = {
     "request_timeout": "5000", "admin_credentials": r"password \$6\$.+", "stats_credentials": r"password \$6\$.+",
     "admin_password": "first", "stats_password": "second", "lost_adverts": "7", "leader_port": "10005",
     "deadline": "900", "rpc_port": "9511", "s9s_home": "/var/lib/s9s", "rpc_listen": "10004"}
-# Of the forwards 81:80 and 82:443.
+# The flags of the forwards 81:80 and 82:443.
 FORWARD_FLAGS = {"tls": "noyes", "found": "nono", "tls_hello": "noyes", "ends_tls": "nono", "http_servers": "yesno",
                  "splits": "noyes", "sends_on": "noyes", "sees_http": "yesyes", "gated": "nono", "names_node": "nono",
                  "is_measured": "yesno",
@@ -81,7 +81,7 @@ def becomes(template_text, expected, cluster=ALL_KEYS):
         with product.place(cluster) as place:
             place.write("root/usr/sbin/nft", "", 0o755)
             shown = place.rendered(template_text)
-            if "password" in template_text or "credentials" in template_text:  # which only apply puts in
+            if "password" in template_text or "credentials" in template_text:  # only apply fills these in
                 place.write("root/etc/cmonha-ui/stats.passwords", "admin first\nstats second\n", 0o600)
                 place.run("apply --root {root} --node cc1")
                 shown = place.read("root/etc/cmonha-ui/haproxy.cfg").strip()
@@ -115,7 +115,7 @@ def starts_down(files):
             backend = "" if words[0] == "peers" else words[1]
         elif backend and words[0] == "server" and words[1] in NODES:
             servers += 1
-            if "track" in words:  # it has the state of another
+            if "track" in words:  # the server has the state of another one
                 backend_of_state = words[words.index("track") + 1].split("/")[0]
             else:
                 backend_of_state = backend
@@ -141,7 +141,7 @@ def old_copy(product, file):
 
 
 def old_folder(version):
-    """So does a copy of the whole folder, named by --templates."""
+    """A copy of the whole folder, named by --templates, takes precedence and serves too."""
     def read(product, _):
         with product.place() as place:
             starts_down(place.files(f"--templates {RELEASED / version}"))

@@ -4,7 +4,7 @@
 VIP=10.0.0.200
 CONF=/etc/cmonha-ui/cluster.conf
 
-# on HOST COMMAND…: runs it there, and leaves $status, out and err. A command that waits far too long fails with 124.
+# on HOST COMMAND…: runs the command on HOST, and leaves $status, out and err. A command that waits far too long fails with 124.
 on() {
 	label="$*"
 	timeout 240 host exec "$@" >out 2>err </dev/null
@@ -25,8 +25,8 @@ put() {
 	host exec "$1" sh -c 'mkdir -p "${0%/*}" && cat >"$0"' "$2"
 }
 
-# start_controllers "HOST…": with their web UIs, and cc1 as the leader. It begins as that, but steps down if it is left alone
-# for as long as an election takes.
+# start_controllers "HOST…": starts the controllers and their web UIs, with cc1 as the leader. cc1 begins as the leader, but steps
+# down if it is left alone for as long as an election takes.
 start_controllers() {
 	for each in $1; do exits 0 "$each" systemctl start cmon; done
 	eventually "cc1 becomes the leader" host lead cc1
@@ -47,7 +47,7 @@ serve_on_three() {
 	done
 }
 
-# sim HOST WORD…: cmon-simctl there. habit NAME=VALUE…: of the controllers of all $NODES.
+# sim HOST WORD…: runs cmon-simctl on HOST. habit NAME=VALUE…: sets habits of the controllers of all $NODES.
 sim() { target=$1 && shift && host exec "$target" /usr/lib/hosts/cmon-simctl "$@"; }
 habit() { for node in $NODES; do sim "$node" habit "$@" >/dev/null; done; }
 
@@ -93,7 +93,7 @@ alone() {
 
 not() { ! "$@"; }
 
-# holds HOST [INTERFACE]: it has the virtual IP on eth1, or on that interface.
+# holds HOST [INTERFACE]: HOST has the virtual IP on eth1, or on that interface.
 holds() { host exec "$1" ip -o address show dev "${2:-eth1}" | grep -qF " $VIP/"; }
 # record_addresses HOST: from now on the file `addresses` gets a line for each address that comes or goes there.
 record_addresses() {
@@ -132,7 +132,7 @@ did() {
 	is "exactly this happens to the units: $(xargs <expected | grep . || echo nothing)" \
 		diff -U0 expected happened
 }
-# events HOST: prints them, and forgets them.
+# events HOST: prints the events of its units, and forgets them.
 events() { host exec "$1" sh -c 'cat /run/systemd/events 2>/dev/null; : >/run/systemd/events'; }
 
 # hurried STATUS HOST COMMAND…: like `exits`, but the program's pauses take no time; see hurry.c.

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# For tests on hosts whose role comes from s9s, after functions.sh.
+# Functions for tests on hosts whose role comes from s9s. Source this file after functions.sh.
 
 all_report() { for node in $NODES; do reports "$node" "$1" || return; done; }
 failed_logins() { for node in $NODES; do sim "$node" status; done | jq -s 'map(.counters.failed_logins) | add'; }

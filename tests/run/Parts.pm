@@ -54,7 +54,7 @@ sub choose {
 	choose($_) for $ENV{BUILT} ? () : prerequisites($part);
 }
 
-# The name of a target, of a part, or of a group.
+# Returns the parts that match the name of a target, a part or a group.
 sub matching {
 	my ($name) = @_;
 	my @found = grep { $_->{targets}{$name} || $_->{name} =~ m{^\Q$name\E(/|$)} } @parts;
@@ -89,7 +89,7 @@ sub in_state { my ($state) = @_; return grep { ($_->{state} // '') eq $state } @
 
 sub unfinished { return grep { $_->{state} && $_->{state} ne 'ended' } @_ }
 
-# The tests that the labs wait for: those of the first target that the table names.
+# Returns the tests that the labs wait for: those of the first target that the table names.
 sub quick { return grep { $_->{targets}{ $sections[0][0] } && !$_->{needs}{idle} } @_ }
 
 sub may_start {

@@ -5,7 +5,7 @@ use strict;
 use warnings;
 use parent 'TAP::Formatter::Base';
 
-# How many lines are shown between two points, and of one part. Its log has all.
+# At most this many lines are shown between two points, and for one part. The part's log has all lines.
 my ($CONTEXT, $MOST) = (150, 300);
 
 our $logs = 'build/logs';
@@ -20,7 +20,8 @@ sub open_test {
 	return bless { name => $name, parser => $parser, verbose => $self->verbose, since => time, lines => [] }, 'Report::Part';
 }
 
-# Passed, failed and skipped. A part that is skipped as a whole, or whose stream is broken, counts as one.
+# Counts the passed, failed and skipped points. A part that is skipped as a whole, or whose stream is broken, counts as
+# one.
 sub counts {
 	my ($parser) = @_;
 	my ($failed, $skipped) = (scalar $parser->failed, scalar $parser->skipped);

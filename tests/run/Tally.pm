@@ -12,7 +12,7 @@ sub watch {
 	$parser->callback(test => sub { $names{ $job->[0] }{ $_[0]->number } //= $_[0]->description =~ s/^- //r unless $_[0]->is_ok });
 }
 
-# A round has ended. A part whose stream is broken has no failed point, and is counted under the number 0.
+# Records a round that has ended. A part whose stream is broken has no failed point, and is counted under the number 0.
 sub add {
 	my ($all) = @_;
 	$rounds++;

@@ -26,8 +26,8 @@ show_text() {
 		END { for (i = 1; i <= NR; i++) if (i <= 15 || i > NR - 15) print "        " line[i]; else if (i == 16) print "        [...]" }' <"$2"
 }
 
-# show_files WORD…: the files among these words, the output of the last command, and the files that were written last, since a
-# command in the background has its output in one of those.
+# show_files WORD…: prints the files among these words, the output of the last command, and the files that were written last, since
+# a command in the background has its output in one of those.
 show_files() {
 	{
 		printf '%s\n' "$@" out err
@@ -74,7 +74,7 @@ is_not() {
 	esac
 }
 
-# eventually CLAIM COMMAND…: the command is repeated until it succeeds. False if it never does.
+# eventually CLAIM COMMAND…: the command is repeated until it succeeds. Fails if it never does.
 eventually() {
 	eventually_end=$(($(date +%s) + EVENTUALLY_SECONDS)) eventually_tenths=0
 	until run_condition "$@"; do

@@ -10,7 +10,7 @@ tap_fail() {
 	tap_status=1
 }
 
-# The last command of a script.
+# A script calls this as its last command.
 tap_end() { return "$tap_status"; }
 
 # try NAME COMMAND…: one test point, in a script with `set -e`. The command runs in a subshell and not as a condition, in

@@ -15,7 +15,7 @@ declare -A REFUSES=([0.3.0]=' copied_certificate follow ' [0.4.0]=' copied_certi
 
 URL=http://$LAB_VIP:81/
 
-# upgraded_CASE for each of them.
+# Serves as upgraded_CASE for each of the cases.
 upgraded() {
 	local urls=$URL
 	[ "$1" != tcp ] || urls="$URL tcp://$LAB_VIP:$SERVICE"
@@ -102,7 +102,7 @@ after_controller() {
 	[[ $1 != 0.[1-4].* ]] || ! node_exec cc3 systemctl is-active --quiet cmonha-ui-watch.service || wrong "version $1 has no watcher there"
 }
 
-# copy_template NODE FILE SED: an own copy, edited.
+# copy_template NODE FILE SED: installs an edited copy of the template as the administrator's own.
 copy_template() {
 	node_exec "$1" sh -c 'sed "$2" "/usr/share/cmonha-ui/templates/$1" >"/etc/cmonha-ui/templates/$1"
 		! cmp -s "/usr/share/cmonha-ui/templates/$1" "/etc/cmonha-ui/templates/$1"' copy "$2" "$3"
@@ -131,7 +131,7 @@ after_keepalived_conf() {
 		ms=$(pause_keepalived "$node")
 		sleep 1
 		wait_until 10 one_holder || wrong "the virtual IP is on $(vip_holders | xargs)"
-		# A busy machine makes some longer.
+		# A busy machine makes some pauses longer.
 		[ "$ms" -lt 350 ] || continue
 		[ "$(holder)" = "$node" ] || wrong "a pause of $ms ms moves the virtual IP from $node to $(holder)"
 		short=$((short + 1))
@@ -139,7 +139,7 @@ after_keepalived_conf() {
 	done
 	wrong "this machine is too busy: only $short pauses were as short as wanted"
 }
-# The ms that it took in the end. One process does it, so that little comes between.
+# Prints how many ms the pause really took. One process sends both signals, so that little comes between them.
 pause_keepalived() {
 	unit_pids "$1" cmonha-ui-keepalived.service | node_exec "$1" /usr/bin/python3 -c '
 import os, signal, sys, time

@@ -30,9 +30,9 @@ follow_and_back() {
 		uses_its_own "$node" "$1"
 	done
 	FROM=$1
-	# Nothing turns them round again.
+	# Nothing points the web UIs at the leader again.
 	for node in "${NODES[@]}"; do uses_its_own "$node" "$1"; done
-	# The old version does not know the key; with the file as it knows it all is as before.
+	# The old version does not know the key. With a file that it knows, everything works as before.
 	for node in "${NODES[@]}"; do
 		put "$node" /etc/cmonha-ui/cluster.conf <"$LAB_RUN/cluster.conf"
 		back_on "$node"
@@ -47,7 +47,7 @@ ABOUT[following]="web UIs that follow already, and a certificate: a user stays l
 file_following() { cluster_file | sed 's|^forward = .*|follow = yes\ncertificate = /etc/ssl/cc.pem|'; }
 page_following() { page_follow; }
 before_following() { node_exec "$1" sh -c 'umask 077; cat >/etc/ssl/cc.pem' <"$LAB_RUN/cc.pem"; }
-# Not in before_following, which runs for all nodes at once.
+# This is not done in before_following, which runs for all nodes at once.
 make_pem() {
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=cc -days 90 -keyout - >"$LAB_RUN/cc.pem" 2>/dev/null
 }
@@ -106,7 +106,7 @@ shared_and_back() {
 	if ! browser_logs_in || ! browser_has_data; then wrong "version $1 accepts no login after the downgrade"; fi
 }
 
-# The controller of the file, and the one that answers who logs in.
+# Checks both the controller that the file names and the one that answers a user who logs in.
 uses_its_own() {
 	local who=followers
 	[ "$1" != cc1 ] || who=cc1
@@ -115,7 +115,7 @@ uses_its_own() {
 }
 ui_controller() { node_exec "$1" sed -n 's/^ *url: *//p' /usr/share/ccmgr/ccmgr.yaml; }
 
-# shows NODE WHO: whose data its web UI has. A controller that does not lead shows none.
+# shows NODE WHO: the web UI of NODE has the data of WHO. A controller that does not lead shows none.
 shows() {
 	case $2 in
 	followers) data_of "$1" | grep -q '"request_status": "Redirect"' ;;

@@ -20,7 +20,7 @@ put() {
 	node_exec "$1" sh -c 'mkdir -p "$(dirname "$1")" && cat >"$1"' put "$2"
 }
 
-# unit NODE NAME LINE...: an administrator's own unit, started.
+# unit NODE NAME LINE...: installs and starts an administrator's own unit.
 unit() {
 	printf '%s\n' "${@:3}" | put "$1" "/etc/systemd/system/$2"
 	node_exec "$1" systemctl daemon-reload
@@ -36,7 +36,7 @@ prepare_nodes() { : >"$LAB_RUN/table"; on_all prepare_node; }
 
 # ---------------------------------------------------------------- packages
 
-# manager NODE WORDS...: with the output in $LAB_RUN/NODE.out.
+# manager NODE WORDS...: runs the package manager, with the output in $LAB_RUN/NODE.out.
 manager() {
 	case $MANAGER in
 	apt) node_exec "$1" env DEBIAN_FRONTEND=noninteractive apt-get -y -q -o Dpkg::Use-Pty=0 --allow-downgrades "${@:2}" ;;
@@ -44,8 +44,8 @@ manager() {
 	esac >"$LAB_RUN/$1.out" 2>&1 </dev/null || wrong "$1: $MANAGER ${*:2}: $(tail -n 15 "$LAB_RUN/$1.out")"
 }
 
-# get NODE VERSION [PATTERN]: up or down; at an upgrade neither the package manager nor cmonha-ui reports a failure, except in
-# lines that match the pattern.
+# get NODE VERSION [PATTERN]: upgrades or downgrades the node. At an upgrade neither the package manager nor cmonha-ui reports a
+# failure, except in lines that match the pattern.
 get() {
 	local word=install
 	case $MANAGER in
@@ -127,7 +127,7 @@ under_load() {
 	only_failovers
 }
 
-# ask URL: the PID is the client's own.
+# ask URL: executes the client, so that the PID is the client's own.
 ask() {
 	case $1 in
 	https:*) exec nsenter --net="/run/netns/${LAB_NS}client" -- /usr/bin/python3 "$HERE/service" ask "$1" ;;
@@ -135,8 +135,8 @@ ask() {
 	esac
 }
 
-# outages FILE: polls, lost ones, ms of the longest gap, gaps, polls that met another node than the leader. What is lost within
-# the time of one failover is one gap: the virtual IP may move and come back.
+# outages FILE: prints the polls, lost ones, ms of the longest gap, gaps, polls that met another node than the leader. What is
+# lost within the time of one failover is one gap: the virtual IP may move and come back.
 outages() {
 	sort -n "$1" | awk -v leader="$LEADER" -v failover="$ORDINARY_FAILOVER" '
 		function measure(end) { if (lacking && end - since > longest) longest = end - since; lacking = 0 }
@@ -146,10 +146,11 @@ outages() {
 		!good { lost++; if (!lacking && (!gaps || $1 - since > failover)) { since = $1; gaps++ } lacking = 1 }
 		END { measure(last); printf "%d %d %d %d %d\n", polls, lost, longest, gaps, others }'
 }
-# mark NODE VERSION: from now on what is lost is lost at the step of this node to that version. NODE -: at what comes after it.
+# mark NODE VERSION: later losses count for this node's step to that version. With "-" as NODE they count for what follows that
+# step.
 mark() { printf '%s %s %s %s\n' "$(now_ms)" "$1" "$FROM" "$2" >>"$LAB_RUN/steps"; }
 
-# row CASE VERSION: one for each way that the nodes went, with what was lost at each of them.
+# row CASE VERSION: writes a row for each upgrade or downgrade of the nodes, with what was lost at each node.
 row() {
 	local file
 	for file in "$LAB_RUN"/polls.*; do sort -n "$file"; done | awk -v about="${ABOUT[$1]}" -v leader="$LEADER" '
@@ -172,7 +173,7 @@ print_table() {
 	cat "$LAB_RUN/table"
 }
 
-# A node whose turn it was may have lost the virtual IP once; nothing else may show, and nobody a follower.
+# A node whose turn it was may have lost the virtual IP once; nothing else may show, and no client may reach a follower.
 only_failovers() {
 	local file polls lost longest gaps others
 	for file in "$LAB_RUN"/polls.*; do

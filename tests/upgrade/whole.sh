@@ -4,7 +4,7 @@
 ABOUT[whole]="all that can be set or edited; and back"
 MARK=our-team
 
-# Of each key that the old version knows: this value, or else the default.
+# Each key that the old version knows gets this value, or else its default.
 declare -A VALUES=(
 	[cluster.vip]=$LAB_VIP/24 [cluster.interface]=eth1 [cluster.virtual_router_id]=77 [cluster.advert_interval]=250ms
 	[cluster.lost_adverts]=6 [ui.certificate]=- [ui.key]=-
@@ -16,7 +16,7 @@ declare -A VALUES=(
 # The names of the nodes in the cluster file.
 declare -A HOSTS=([cc1]=db-1.example.com [cc2]=db_2 [cc3]=proxy.example.com)
 
-# keys SECTION: those that the installed version knows there, each with its default.
+# keys SECTION: prints the keys that the installed version knows there, each with its default.
 keys() {
 	node_exec cc1 cmonha-ui help config | awk -v wanted="$1" '
 		/^\[/ { section = $1; gsub(/[][]/, "", section) }
@@ -65,7 +65,7 @@ before_whole() {
 		'ExecStart=/bin/sleep infinity' '[Install]' 'WantedBy=cmonha-ui.target'
 }
 
-# A change in each: what a browser, a log or a reader of the file sees.
+# Changes each template in a way that shows in a browser, in a log or in the generated file.
 own_templates() {
 	node_exec "$1" sh -c 'cp /usr/share/cmonha-ui/templates/* /etc/cmonha-ui/templates/ && cd /etc/cmonha-ui/templates &&
 		sed -i "s,</main>,<p>'"$MARK"': telephone 1234</p></main>," no-leader.http &&
@@ -74,7 +74,8 @@ own_templates() {
 		for file in *; do [ "$file" = no-leader.http ] || echo "# '"$MARK"'" >>"$file"; done'
 }
 
-# What may not change: the bytes that were stored, the files made from own templates, and the state of the units.
+# Prints what must not change: the bytes that were stored, the files made from own templates, and the state of the
+# units.
 stored() {
 	node_exec "$1" sh -c 'cd /etc && find cmonha-ui/cluster.conf cmonha-ui/stats.passwords cmonha-ui/templates systemd/system/exporter.service \
 		systemd/system/cmonha-ui-haproxy.service.d -type f -printf "%p %m %u %g\n" -exec md5sum {} + | sort
@@ -124,11 +125,11 @@ upgraded_whole() {
 	done
 	under_load whole "$1" "http://$LAB_VIP:81/ $(extra_url "$1")" there_and_back "$1"
 	units_follow
-	# 0.2.0 did not show it to browsers, and a copy of its haproxy.cfg does not either.
+	# 0.2.0 did not show the administrator's page to browsers, and a copy of its haproxy.cfg does not either.
 	[ "$1" = 0.2.0 ] || own_page
 }
 
-# PartOf and WantedBy of the administrator's unit, and what keepalived is to do on the node that becomes active.
+# Checks PartOf and WantedBy of the administrator's unit, and what keepalived is to do on the node that becomes active.
 units_follow() {
 	local node since
 	node=$(holder)

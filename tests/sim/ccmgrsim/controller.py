@@ -1,4 +1,4 @@
-"""One user's way to a controller: with a session there, and the password to get another one."""
+"""One user's client for a controller, with a session there and the password to get another one."""
 
 import http.client
 import json
@@ -26,7 +26,7 @@ def unverified() -> ssl.SSLContext:
 
 
 def relay(url: str, path: str, body: bytes, cookies: str) -> tuple[int, bytes, str]:
-    """Status, body and cookie of the reply to a request with the browser's own cookies."""
+    """Returns status, body and cookie of the reply to a request with the browser's own cookies."""
     connection = http.client.HTTPSConnection(url, timeout=ANSWER_WITHIN, context=unverified())
     try:
         connection.request("POST", path, body, {"Cookie": cookies})
@@ -51,14 +51,14 @@ class Controller:
         self._tls = unverified()
 
     def log_in(self) -> dict[str, Any]:
-        """The user, as the controller knows them."""
+        """Logs in, and returns the user as the controller knows them."""
         _, reply = self._ask("/v2/auth", json.dumps(self._login).encode())
         if reply.get("request_status") != "Ok":
             raise Unreachable(f"{reply.get('request_status')}: {reply.get('error_string')}")
         return dict(reply.get("user") or {})
 
     def ask(self, path: str, body: bytes) -> Reply:
-        """Status and object of the answer; a session that is not known any more is renewed once."""
+        """Returns the status and the object of the answer. An unknown session is renewed once."""
         if not self._cookie:
             self.log_in()
         status, reply = self._ask(path, body)
@@ -68,7 +68,7 @@ class Controller:
         return status, reply
 
     def close(self) -> None:
-        """Connections that are not in use; the others end by themselves."""
+        """Closes the idle connections; the others end by themselves."""
         with self._lock:
             while self._idle:
                 self._idle.pop().close()
@@ -90,7 +90,7 @@ class Controller:
         return response.status, reply
 
     def _connection(self) -> http.client.HTTPSConnection:
-        """One that is open and not in use, else a new one."""
+        """Returns an open, idle connection, or else a new one."""
         with self._lock:
             while self._idle:
                 connection = self._idle.pop()

@@ -15,7 +15,7 @@ from ctypes import CFUNCTYPE, POINTER, c_char_p, c_int, c_int32, c_size_t, c_ssi
 from typing import Any
 
 DATA, HEADERS = 0, 1  # types of frames
-END_OF_STREAM = 1  # flag of a frame: the request is whole
+END_OF_STREAM = 1  # flag of a frame: the request is complete
 END_OF_DATA = 1  # flag of a piece of an answer
 PIECE = 65536
 OF_HTTP_1 = ("connection", "transfer-encoding")
@@ -28,7 +28,7 @@ class Frame(ctypes.Structure):
 
 
 class Field(ctypes.Structure):
-    """One of an answer's header."""
+    """One header field of a response."""
 
     _fields_ = [
         ("name", c_char_p),
@@ -60,7 +60,7 @@ class Exchange:
         self.answer = b""
 
     def makefile(self, *_: object) -> io.BytesIO:
-        """The request; once there is an answer, that."""
+        """Returns the request as a file, or the answer once there is one."""
         if self.answer:
             return io.BytesIO(self.answer)
         own = dict(self.fields)
@@ -77,10 +77,10 @@ class Exchange:
         return io.BytesIO(b"\r\n".join(lines))
 
     def settimeout(self, _: float) -> None:
-        """Nothing waits here."""
+        """Does nothing, since no operation here blocks."""
 
     def sendall(self, data: bytes) -> None:
-        """A part of the answer."""
+        """Adds a part of the answer."""
         self.answer += bytes(data)
 
 
@@ -106,7 +106,7 @@ class Session:
         self._library.nghttp2_session_callbacks_del(calls)
 
     def serve(self, idle: float) -> None:
-        """Until the other side leaves, or nothing happens for so long."""
+        """Serves until the client leaves, or nothing happens for `idle` seconds."""
         self._library.nghttp2_submit_settings(self._session, 0, None, c_size_t(0))
         with self._answered, self._bell:
             while self._send():

@@ -25,15 +25,17 @@ HANDSHAKE_WITHIN = 10.0  # seconds
 IDLE = 180.0
 COOKIE_LENGTH = 200
 ELEVATED = "-elevated"  # the cookie says so, not the server's memory
-FAILURES, FAILURES_COUNT_FOR = 10, 300.0  # of logins from one address, after which it is locked out; seconds
+# An address is locked out after this many failed logins within this many seconds.
+FAILURES, FAILURES_COUNT_FOR = 10, 300.0
 WRONG_PROTOCOL = b"HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n"
-STATUS = {"Ok": 200, "AuthRequired": 401, "AccessDenied": 401, "TooMany": 429}  # of answers that are this server's own
+# The HTTP statuses of this server's own answers.
+STATUS = {"Ok": 200, "AuthRequired": 401, "AccessDenied": 401, "TooMany": 429}
 
 Json = dict[str, Any]
 
 
 class Ui:
-    """What all connections share: the settings, the users and their ways to the controllers."""
+    """What all connections share: the settings, the users and their clients for the controllers."""
 
     def __init__(self, directory: pathlib.Path) -> None:
         self._file = directory / "ccmgr.yaml"
@@ -45,7 +47,7 @@ class Ui:
         self.failures: dict[str, list[float]] = {}  # by address: when its logins have failed
 
     def log_in(self, user: str, password: str) -> str | None:
-        """The cookie of a new session, if this server or a controller knows the user."""
+        """Returns the cookie of a new session, if this server or a controller knows the user."""
         if user in self.own_users:
             return self.new_session(user) if password == self.own_users[user] else None
         known = False
@@ -79,16 +81,16 @@ class Ui:
         self._sessions.pop(cookie.removesuffix(ELEVATED), None)
 
     def user(self, cookie: str) -> str | None:
-        """Who has this session."""
+        """Returns the user who has this session."""
         return self._sessions.get(cookie.removesuffix(ELEVATED))
 
     def controller(self, user: str) -> Controller | None:
-        """This user's way to the controller that people see."""
+        """Returns this user's client for the controller that people see."""
         single = self.settings.single
         return self._controllers.get((user, single["url"])) if single else None
 
     def reload(self) -> None:
-        """Another URL is another controller; who is logged in here stays so, and is logged in there when they ask."""
+        """Reloads the file. A new URL is a new controller: users stay logged in here, and log in there on demand."""
         found = Settings(self._file)
         if found.broken:
             return
@@ -110,10 +112,10 @@ class Handler(BaseHTTPRequestHandler):
     server: "Port"
 
     def log_message(self, format: str, *arguments: Any) -> None:
-        """The journal is for other things."""
+        """Keeps requests out of the journal."""
 
     def answer(self, status: int, body: bytes, content_type: str, **headers: str) -> None:
-        """Send it all."""
+        """Sends a complete response."""
         self.send_response(status)
         for name, text in headers.items():
             self.send_header(name.replace("_", "-"), text)
@@ -125,10 +127,10 @@ class Handler(BaseHTTPRequestHandler):
 
 
 class ToTls(Handler):
-    """The plain port: everything is elsewhere."""
+    """The plain port, which redirects every request to TLS."""
 
     def do_GET(self) -> None:
-        """The port of the Host header is lost on the way."""
+        """Redirects, and drops the port of the Host header."""
         host = self.headers.get("Host", "").partition(":")[0]
         port = self.server.ui.settings.port("port", "PORT")
         place = f"https://{host}{'' if port == 443 else f':{port}'}{self.path}"
@@ -148,20 +150,20 @@ class Web(Handler):
 
     @property
     def cookie(self) -> str:
-        """Of the session; empty: none."""
+        """Returns the session's cookie, or "" if there is none."""
         jar: SimpleCookie = SimpleCookie()
         with contextlib.suppress(CookieError):
             jar.load(self.headers.get("Cookie", ""))
         return jar["sid"].value if "sid" in jar else ""
 
     def say(self, status: str, text: str = "", cookie: str = "", **members: Any) -> None:
-        """An answer of this server's own."""
+        """Sends an answer of this server's own."""
         reply = {"request_status": status} | ({"error_string": text} if text else {}) | members
         headers = {"Set_Cookie": f"sid={cookie}; Path=/; HttpOnly; Secure; SameSite=None"} if cookie else {}
         self.answer(STATUS[status], json.dumps(reply).encode(), "application/json; charset=utf-8", **headers)
 
     def do_GET(self) -> None:
-        """Files, and what needs no body."""
+        """Serves files, and the requests that need no body."""
         path = self.path.partition("?")[0]
         if path.startswith("/proxy/"):
             self._own(path, b"")
@@ -179,7 +181,7 @@ class Web(Handler):
     do_HEAD = do_GET
 
     def do_POST(self) -> None:
-        """Logins, and what the controller is asked."""
+        """Serves logins, and the requests for the controller."""
         path = self.path.partition("?")[0]
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         if path.startswith("/proxy/"):
@@ -212,13 +214,13 @@ class Web(Handler):
             self.say("Ok" if user and self.cookie.endswith(ELEVATED) else "AuthRequired")
         elif path == "/proxy/auth/check":
             if user:
-                ui.audit(f"session of {user} renewed")  # in release 2.4.0 by no other request
+                ui.audit(f"session of {user} renewed")  # in release 2.4.0 no other request renews it
                 self.say("Ok", user=ui.describe(user))
             else:
                 self.say("AuthRequired", "not authenticated")
         elif path == "/proxy/auth/logout":
             ui.log_out(self.cookie)
-            self.say("Ok", cookie=secrets.token_hex(16))  # it opens nothing
+            self.say("Ok", cookie=secrets.token_hex(16))  # this cookie grants no access
         elif path == "/proxy/admin/reload":
             ui.reload()
             self.say("Ok")
@@ -274,14 +276,14 @@ class Web(Handler):
         self.answer(status, reply, "application/json", **({"Set_Cookie": cookie} if cookie else {}))
 
     def _adopt_session(self) -> None:
-        """A session of this server, for a browser that has one of the controller."""
+        """Creates a session of this server, for a browser that has one of the controller."""
         if b'"answered_by"' in self._ask_as_browser("/v2/clusters", b'{"operation":"getAllClusterInfo"}')[1]:
             self.say("Ok", cookie=self.server.ui.new_session("adopted"))
         else:
             self.say("AccessDenied", "User not found or wrong password")
 
     def _file(self, path: str) -> None:
-        """What is no file is the page: it finds its way by itself."""
+        """Serves a file. Any other path gets the page, which does its own routing."""
         root = pathlib.Path(self.server.ui.settings.values["frontend_path"]).resolve()
         file = (root / path.lstrip("/")).resolve()
         if not file.is_relative_to(root) or not file.is_file():
@@ -306,12 +308,12 @@ class Port(ThreadingHTTPServer):
         super().__init__(("::", port), handler)
 
     def server_bind(self) -> None:
-        """IPv4 too."""
+        """Binds the socket so that it accepts IPv4 too."""
         self.socket.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
         super().server_bind()
 
     def finish_request(self, request: Any, client_address: Any) -> None:
-        """In the connection's own thread, so that nobody waits for another's handshake."""
+        """Runs in the connection's own thread, so that nobody waits for another's handshake."""
         if self._tls:
             request.settimeout(HANDSHAKE_WITHIN)
             with contextlib.suppress(OSError):
@@ -333,7 +335,10 @@ class Port(ThreadingHTTPServer):
 
 
 def certificate(directory: pathlib.Path, settings: Settings) -> ssl.SSLContext:
-    """Made once, self-signed, for no name. With Let's Encrypt a client must ask for one of the domains."""
+    """The certificate is made once, self-signed and for no name.
+
+    With Let's Encrypt a client must ask for one of the domains.
+    """
     files = directory / "server.crt", directory / "server.key"
     if not files[0].exists():
         command = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]

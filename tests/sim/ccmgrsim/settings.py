@@ -14,7 +14,7 @@ from typing import Any
 
 Map = dict[str, Any]
 
-# Some are here only because they are in the real file: who edits it must not take them for the controller's URL.
+# Some keys are here only because the real file has them: an edit must not mistake them for the controller's URL.
 DEFAULTS: Map = {
     "filename": "",
     "instances": [],
@@ -68,12 +68,12 @@ class Settings:
         return next(named, None) if wanted else None
 
     def port(self, key: str, variable: str) -> int:
-        """The unit's environment is stronger than the file."""
+        """The unit's environment overrides the file."""
         return int(os.environ.get(variable) or self.values[key])
 
 
 def parse(text: str) -> Map:
-    """What the text says; ValueError if it is not of the kind above."""
+    """Parses the text. Raises ValueError if it is not in the subset of YAML described above."""
     lines = []
     for line in text.splitlines():
         words = line.strip()
@@ -155,6 +155,6 @@ def _lines(values: Map, indent: str = "") -> list[str]:
 
 
 def _written(value: Any) -> str:
-    """As JSON, of which YAML is a superset; text without quotes where it can be."""
+    """Formats a value as JSON, of which YAML is a superset. Text has no quotes where it needs none."""
     plain = isinstance(value, str) and _PLAIN.fullmatch(value) and value not in _WORDS and not value.isdecimal()
     return str(value) if plain else json.dumps(value, ensure_ascii=False)

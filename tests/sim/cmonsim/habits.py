@@ -62,7 +62,7 @@ HABITS = {
 
 
 def parse(words: Iterable[str]) -> dict[str, str]:
-    """Words of the form NAME=VALUE; ValueError says what is wrong."""
+    """Parses words of the form NAME=VALUE; ValueError says what is wrong."""
     chosen = {}
     for word in words:
         name, sign, value = word.partition("=")
@@ -94,7 +94,7 @@ class Habits:
         return self.values[name]
 
     def change(self, words: list[str]) -> None:
-        """All of them or none. The first word may be reset, which returns to the habits of the start."""
+        """Changes all the habits or none. The first word may be reset, which restores the initial habits."""
         resets = words[:1] == ["reset"]
         self.values = (self._at_start if resets else self.values) | parse(words[resets:])
 

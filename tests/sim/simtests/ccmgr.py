@@ -55,7 +55,7 @@ class Ccmgr(unittest.TestCase):
                 self.assertEqual((settings.instances, settings.single), ([], None))
 
     def controller(self, port: int, status: int) -> "subprocess.Popen[bytes]":
-        """Its process; it knows none of the sessions of the one before."""
+        """Starts a controller and returns its process. It knows no session of the previous one."""
         command = [*DIES_WITH_US, LAB / "cmon-sim", "--name", "cc1", "--address", "127.0.0.1", "--no-ha",
                    "--rpc-port", str(port), "--plain-port", "off", "--ui-port", "off",
                    "--state-dir", self.directory / "sim", "--user", "dba=secret", "--own-sessions", str(status)]

@@ -11,7 +11,7 @@ from typing import Any
 
 
 class Clock(selectors.SelectSelector):
-    """Whoever waits for a moment finds it come at once."""
+    """A clock that jumps at once to the moment that is waited for."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -38,7 +38,7 @@ class Loop(asyncio.SelectorEventLoop):
 
 
 def on_own_clock(test: Callable[[Any], Awaitable[None]]) -> Callable[[Any], None]:
-    """For a test that is a coroutine, in a class that is an ordinary TestCase."""
+    """Decorates a test that is a coroutine, in a class that is an ordinary TestCase."""
     @functools.wraps(test)
     def run(case: Any) -> None:
         with contextlib.closing(Loop()) as loop:
