@@ -301,7 +301,7 @@ t_run "lost while it locks" lost_at lock hang_up 'no node was changed'
 t_run "lost before the check" lost_at check 'hang_up; exit' 'no node was changed'
 t_run "lost during the check" lost_at check hang_up 'no node was changed'
 t_run "lost before the apply" lost_at apply 'hang_up; exit' 'it reports its earlier settings'
-t_run "lost during the apply" lost_at apply hang_up 'undoes by itself'
+t_run "lost during the apply" lost_at apply hang_up 'will undo the unconfirmed change'
 t_run "lost before the undo" lost_at_undo
 t_run "lost before and during the commit: the next run converges" lost_at_commit
 t_run "the network to a node falls silent before the commit" silent_network
