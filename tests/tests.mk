@@ -100,11 +100,12 @@ check-changes: ## Every kind of change of the cluster file, node by node, in the
 	@$(PROVE) 'tests/lab/end-to-end $(DEB) changes' \
 		'tests/browser/person $(DEB) $(addprefix --only=,router-id second-vip node leader-port check-port xinetd check-port)'
 
+# The vendor's ccmgr asks the controller up to three times for a login, and a shared login has two rounds: 12 s with this delay.
 check-cluster: ## apply --cluster over real ssh, in the lab: a connection lost at each step, two operators at once, slow controllers
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
 	@$(PROVE) 'tests/lab/end-to-end $(DEB) cluster-failures' 'tests/lab/end-to-end $(DEB) web-ui-first-apply migration' \
-		'env LAB_SIM_OPTIONS=--habit=delay=2000 tests/lab/end-to-end $(DEB) web-ui-readme'
+		'env LAB_SIM_OPTIONS=--habit=delay=2000 LAB_BROWSER_SECONDS=20 tests/lab/end-to-end $(DEB) web-ui-readme'
 
 check-partial: ## A node that runs but does not serve, in the lab: blocked ports, a lost route, lost frames, a hung HAProxy
 	@tests/setup lab
