@@ -103,7 +103,7 @@ check-changes: ## Every kind of change of the cluster file, node by node, in the
 # The vendor's ccmgr asks the controller up to three times for a login, and a shared login has two rounds: 12 s with this delay.
 check-cluster: ## apply --cluster over real ssh, in the lab: a connection lost at each step, two operators at once, slow controllers
 	@tests/setup lab
-	@$(MAKE) --no-print-directory deb
+	@$(MAKE) --no-print-directory deb deb-old OLD_VERSIONS=0.1.0
 	@$(PROVE) 'tests/lab/end-to-end $(DEB) cluster-failures' 'tests/lab/end-to-end $(DEB) web-ui-first-apply migration' \
 		'env LAB_SIM_OPTIONS=--habit=delay=2000 LAB_BROWSER_SECONDS=20 tests/lab/end-to-end $(DEB) web-ui-readme'
 
