@@ -8,10 +8,10 @@
 #include "base/member.h"
 #include "cli/command.h"
 #include "cluster/login_keys.h"
-#include "host/restriction.h"
 #include "overview/drift.h"
 #include "overview/judgement.h"
 #include "overview/settled_query.h"
+#include "plan/default_ports.h"
 #include "preflight/preflight.h"
 #include "probe/timing.h"
 #include "verify/verification.h"
@@ -29,9 +29,8 @@ begin(struct verification *verification, const struct context *context)
 	*verification = (struct verification){.cluster = &context->cluster,
 	    .self = context->self,
 	    .interface = context->facts.interface,
-	    .has_default_ports =
-		context->facts.default_ports &&
-		restriction_allows_default_ports(context->machine.root),
+	    .has_default_ports = context->facts.default_ports &&
+				 machine_has(&context->machine, NFT_PROGRAM),
 	    .findings = json_array(),
 	    .seen = json_array()};
 	verify_host_security(verification, "");

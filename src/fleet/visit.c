@@ -6,7 +6,6 @@
 #include "base/member.h"
 #include "base/network.h"
 #include "host/ports.h"
-#include "host/restriction.h"
 #include "plan/applied.h"
 #include "plan/default_ports.h"
 #include "probe/timing.h"
@@ -24,7 +23,7 @@ visit_from_here(const char *vip, json_t *reply)
 	json_auto_t *findings = json_array(), *seen = json_array();
 	struct verification verification = {.cluster = &applied->cluster,
 	    .self = applied->self,
-	    .has_default_ports = restriction_allows_default_ports("") &&
+	    .has_default_ports = file_exists(NFT_PROGRAM) &&
 				 ports_is_free(REDIRECT_TLS_PORT) &&
 				 ports_is_free(REDIRECT_HTTP_PORT),
 	    .findings = findings,

@@ -6,6 +6,7 @@
 #include "base/pem_bundle.h"
 #include "cluster/browsers.h"
 #include "overview/view.h"
+#include "host/restriction.h"
 #include "plan/default_ports.h"
 #include "probe/certificate.h"
 #include "probe/transfer.h"
@@ -13,6 +14,13 @@
 
 #define REDIRECTS_MAX 5
 #define SUBJECT_MAX   128
+
+/* HAProxy must also listen where ports 443 and 80 are redirected to. */
+static bool
+works_without_port(const struct verification *verification)
+{
+	return verification->has_default_ports && restriction_allows_default_ports("");
+}
 
 /* Returns whether HAProxy is behind that port of the virtual IPs. */
 static bool
@@ -22,7 +30,7 @@ is_ours(const struct verification *verification, int port)
 
 	if (cluster_has_port(verification->cluster, PORT_LISTEN, port))
 		return true;
-	return verification->has_default_ports &&
+	return works_without_port(verification) &&
 	       ((port == 80 && defaults.http) || (port == UI_TLS_PORT && defaults.tls));
 }
 
@@ -229,7 +237,7 @@ verify_pages(struct verification *verification, const struct address *vip)
 
 		if (!browsers_use_forward(forward))
 			continue;
-		if (verification->has_default_ports &&
+		if (works_without_port(verification) &&
 		    default_ports_find(cluster).http == forward)
 			visit(verification, (struct endpoint){.address = *vip,
 						.port = tls ? UI_TLS_PORT : 80,

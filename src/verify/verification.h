@@ -16,7 +16,7 @@ struct verification {
 	const struct cluster *cluster;
 	const struct node *self;
 	const char *interface;            /* the interface of the virtual IPs */
-	bool has_default_ports;           /* the virtual IPs work without a port too */
+	bool has_default_ports;           /* nftables can redirect ports to HAProxy */
 	struct answer answers[NODES_MAX]; /* the responses from /status */
 	json_t *findings;
 	json_t *seen; /* a sentence for each check that has passed */

@@ -29,6 +29,14 @@ address_leads_to_the_leader() {
 	all_well
 }
 
+# Ports 443 and 80 are not redirected then, but port 9501 still is.
+verified_with_only_tcp_forwards() {
+	with_keys 'rpc_address = yes' 'forward = 81:443/tcp'
+	reaches_leader
+	node_exec "$(other "$(holder)")" cmonha-ui verify >"$LAB_RUN/verify" 2>&1 || true
+	grep -qF "API clients reach a controller at $RPC" "$LAB_RUN/verify" || wrong "$(cat "$LAB_RUN/verify")"
+}
+
 serves_the_certificate() {
 	make_certificate
 	with_keys 'rpc_address = yes' "$CERTIFICATE"
@@ -111,6 +119,7 @@ real_clients() {
 
 t_run "s9s and its event stream pass the leader port; rpc_address is off by default" off_by_default
 t_run "rpc_address leads to the leader, on the virtual IP alone" address_leads_to_the_leader
+t_run "verify tries it at port 9501 even if every forward has /tcp" verified_with_only_tcp_forwards
 t_run "it serves the certificate" serves_the_certificate
 t_run "a controller on loopback is not published" loopback_is_not_published
 t_run "it works without follow, on a proxy without a controller, and without the leader's web UI" without_follow
