@@ -105,6 +105,19 @@ announce(const struct lister *lister, struct listing *published, bool logs_in)
 }
 
 /*
+ * Returns when the wait for the other nodes ends. However long this node has waited for
+ * its own lock, they get the time for one answer, which may forbid the login.
+ */
+static clock_ms_t
+end_of_turn(const struct lister *lister)
+{
+	clock_ms_t now = clock_now();
+	clock_ms_t began = lister->began == NEVER ? now : lister->began;
+
+	return MAX(began + LIST_TURN_MS, now + PEER_CHECK_MS);
+}
+
+/*
  * Returns false if the refusals of the nodes in `refused` forbid a login. Of nodes that
  * wait for each other, the later ones in the cluster file withdraw.
  */
@@ -112,8 +125,7 @@ static bool
 await_turn(struct lister *lister, struct listing *published, bool heeds_refusals,
     struct text *refused)
 {
-	clock_ms_t deadline =
-	    (lister->began == NEVER ? clock_now() : lister->began) + LIST_TURN_MS;
+	clock_ms_t deadline = end_of_turn(lister);
 
 	for (bool is_announced = true; clock_left(deadline) > 0;) {
 		struct risk risk;

@@ -168,6 +168,15 @@ START_TEST(logins_of_other_nodes_only_delay_it)
 }
 END_TEST
 
+/* A command can hold the node's lock for longer than a turn, or the machine stall. */
+START_TEST(a_late_turn_still_heeds_refusals)
+{
+	fake_cmon_reply_json(&check, _i ? "{}" : REFUSED(1, 0));
+	lister.began = clock_now() - 2 * LIST_TURN_MS;
+	ck_assert_uint_eq(ask(), (size_t)_i);
+}
+END_TEST
+
 START_TEST(a_silent_node_does_not_stop_it)
 {
 	json_auto_t *status = json_loads(REFUSED(1, 0), 0, NULL);
@@ -450,6 +459,7 @@ unit_suite(void)
 	tcase_add_loop_test(
 	    cases, two_refusals_of_other_nodes_stop_it, 0, COUNT_OF(others));
 	tcase_add_test(cases, logins_of_other_nodes_only_delay_it);
+	tcase_add_loop_test(cases, a_late_turn_still_heeds_refusals, 0, 2);
 	tcase_add_test(cases, a_silent_node_does_not_stop_it);
 	tcase_add_test(cases, refusals_of_nodes_that_are_down_are_remembered);
 	tcase_add_test(cases, refusals_before_its_success_do_not_count);
