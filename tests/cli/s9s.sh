@@ -11,6 +11,19 @@ own_controller_answers() {
 }
 is_stopped_by() { reports "$1" ".explanation | test(\"CMON refused its login on $2: \")"; }
 is_suspended() { sim cc1 status | jq -e '.suspended == ["admin"]'; }
+suspend_account() {
+	until is_suspended; do
+		host exec cc1 curl -sk -d '{"operation":"authenticateWithPassword","user_name":"admin","password":"wrong"}' \
+			-o /dev/null https://127.0.0.1:9501/v2/auth || return
+	done
+}
+
+# hold_logins HOST takes the lock of that node's logins, as a command does, until release_logins HOST.
+hold_logins() {
+	host exec "$1" flock /run/cmonha-ui/s9s.lock sh -c 'mkfifo /run/held && cat /run/held && rm /run/held' &
+	eventually "the logins of $1 are held back" host exec "$1" test -p /run/held
+}
+release_logins() { host exec "$1" sh -c ': >/run/held'; }
 
 serve_on_three
 
@@ -85,18 +98,28 @@ exits 0 cc3 systemctl start cmonha-ui-s9s.service
 set_password cc1 s9s-secret
 eventually "cc1 has its own list again" reports cc1 '.s9s.refusals == 0 and .problems == []'
 
-label="after a visitor has had the account suspended"
-until is_suspended >/dev/null; do
-	host exec cc1 curl -sk -d '{"operation":"authenticateWithPassword","user_name":"admin","password":"wrong"}' \
-		-o /dev/null https://127.0.0.1:9501/v2/auth || break
+# Each node logs in at its own pace, so any of them can be the last to learn of a suspension.
+for order in 'cc1 cc2 cc3' 'cc2 cc3 cc1'; do
+	label="with a suspended account, and logins in the order $order"
+	refused=${order% *} last=${order##* }
+	for node in $NODES; do hold_logins "$node"; done
+	is "a visitor has the account suspended" suspend_account
+	failures=$(failed_logins)
+	for node in $refused; do
+		release_logins "$node"
+		eventually "$node reports one refusal" reports "$node" '.s9s.refusals == 1'
+	done
+	release_logins "$last"
+	wait
+	eventually "$last names the refusals of the others" is_stopped_by "$last" "${refused% *}, ${refused#* }"
+	have_failed $((failures + 2))
+	exits 1 cc1 cmonha-ui retry-s9s
+	says err "the login of s9s was not accepted: CMON refused its login on cc1"
+	sim cc1 password admin s9s-secret >/dev/null
+	for node in $NODES; do exits 0 "$node" cmonha-ui retry-s9s; done
+	eventually "cc1 leads" leads cc1
+	eventually "no refusal is left" all_report '.s9s.refusals == 0 and .role != "unknown"'
 done
-eventually "the leader's node reports one refusal" reports cc1 '.s9s.refusals == 1'
-exits 1 cc1 cmonha-ui retry-s9s
-says err "the login of s9s was not accepted: CMON refused its login on cc1"
-sim cc1 password admin s9s-secret >/dev/null
-for node in $NODES; do exits 0 "$node" cmonha-ui retry-s9s; done
-eventually "cc1 leads" leads cc1
-eventually "no refusal is left" all_report '.s9s.refusals == 0 and .role != "unknown"'
 
 exits 0 cc3 cmonha-ui remove
 exits 3 cc3 systemctl is-active cmonha-ui-s9s.service
