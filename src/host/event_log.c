@@ -145,11 +145,9 @@ read_backwards(const char *path, size_t count, json_t *events)
 json_t *
 event_log_read(const char *root, size_t count)
 {
-	static const char *const logs[] = {
-	    EVENT_LOG_COMMANDS, EVENT_LOG_WATCHER, EVENT_LOG_OUTAGES};
 	json_t *events = json_array();
 
-	FOR_EACH_OF (log, logs) {
+	FOR_EACH_OF (log, all_logs) {
 		json_auto_t *own = json_array();
 		size_t found = read_backwards(BELOW(root, *log), count, own);
 

@@ -59,6 +59,19 @@ START_TEST(a_torn_line_costs_no_other)
 }
 END_TEST
 
+START_TEST(events_that_the_disk_had_no_room_for_are_read)
+{
+	json_auto_t *latest = NULL;
+
+	append(EVENT_LOG_WATCHER, 1);
+	append(EVENT_LOG_SPARE, 2);
+	append(EVENT_LOG_WATCHER, 3);
+	latest = event_log_read(scratch, 2);
+	ck_assert_int_eq(time_of(latest, 0), 2);
+	ck_assert_int_eq(time_of(latest, 1), 3);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -69,6 +82,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, scratch_empty, NULL);
 	tcase_add_test(cases, a_flood_is_bounded_and_spares_the_commands);
 	tcase_add_test(cases, a_torn_line_costs_no_other);
+	tcase_add_test(cases, events_that_the_disk_had_no_room_for_are_read);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
