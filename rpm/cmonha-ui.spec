@@ -10,7 +10,7 @@
 
 Name:           cmonha-ui
 # Written in by "make srpm" and "make rpm", from NEWS.md.
-Version:        0.9.0
+Version:        0.10.0
 Release:        1%{?dist}
 Summary:        One virtual IP that always shows the ClusterControl leader's data
 License:        MIT
@@ -330,6 +330,9 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
+* Tue Dec 29 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.10.0-1
+- See NEWS.md.
+
 * Tue Dec 29 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.9.0-1
 - Move the virtual IP away from a node that runs but cannot serve.
 - Measure availability by requests through the virtual IP.

@@ -11,7 +11,7 @@ CASES=(priority tcp web_server vip_length names proxy controller haproxy_cfg kee
 
 # What a version itself refuses, or does not show to users. 0.1.0 is removed together with xinetd.
 # Certificates travel since 0.6.0. 0.3.0 and later know web UIs that follow the leader, and leave them so.
-declare -A REFUSES=([0.3.0]=' copied_certificate follow ' [0.4.0]=' copied_certificate follow ' [0.5.0]=' copied_certificate follow ' [0.5.1]=' copied_certificate follow ' [0.6.0]=' follow ' [0.7.0]=' follow ' [0.8.0]=' follow ' [0.1.0]=' copied_certificate no_xinetd following ' [0.2.0]=' copied_certificate following priority tcp vip_length names proxy ')
+declare -A REFUSES=([0.3.0]=' copied_certificate follow ' [0.4.0]=' copied_certificate follow ' [0.5.0]=' copied_certificate follow ' [0.5.1]=' copied_certificate follow ' [0.6.0]=' follow ' [0.7.0]=' follow ' [0.8.0]=' follow ' [0.9.0]=' follow ' [0.1.0]=' copied_certificate no_xinetd following ' [0.2.0]=' copied_certificate following priority tcp vip_length names proxy ')
 
 URL=http://$LAB_VIP:81/
 
