@@ -74,7 +74,8 @@ TOOL       = $(BUILD)/cmonha-ui
 CHECK      = $(BUILD)/cmonhachk
 WATCH      = $(BUILD)/cmonha-ui-watch
 # The templates as they are installed. They are the same for every BUILD, and the tests read them here.
-TEMPLATES  = $(patsubst conf/%,build/%,$(wildcard conf/templates/*)) build/templates/haproxy.cfg
+TEMPLATES  = $(patsubst conf/%,build/%,$(wildcard conf/templates/*)) $(JOINED)
+JOINED     = build/templates/haproxy.cfg build/templates/leader.cfg
 
 # The units, the templates, sudoers rules and "apply --cluster" on other nodes name the installed files by their full paths.
 # fixed_at VARIABLE,PATH: refuses another value. Where /usr/sbin is a link, sbindir may be /usr/bin.
@@ -105,10 +106,10 @@ $(BUILD)/%.o: %.c Makefile $(BUILD)/version
 	$(Q)mkdir -p $(@D)
 	$(Q)$(CC) $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) -MMD -MP -c $< -o $@
 
-build/templates/haproxy.cfg: $(wildcard conf/haproxy/*)
+$(JOINED): $(wildcard conf/haproxy/*)
 	$(call say,JOIN,$@)
 	$(Q)mkdir -p $(@D)
-	$(Q)awk -f conf/haproxy/join.awk conf/haproxy/main.cfg >build/joined.$$$$ && mv build/joined.$$$$ $@
+	$(Q)awk -f conf/haproxy/join.awk conf/haproxy/$(@F:haproxy.cfg=main.cfg) >build/joined.$$$$ && mv build/joined.$$$$ $@
 
 build/templates/%: conf/templates/%
 	$(Q)mkdir -p $(@D)

@@ -1,4 +1,4 @@
-# Joins the parts of the template haproxy.cfg: awk -f join.awk DIRECTORY/main.cfg
+# Joins the parts of a template: awk -f join.awk DIRECTORY/main.cfg for haproxy.cfg, or DIRECTORY/leader.cfg
 # A line "{{> NAME}}" is replaced by the file NAME.cfg of the same directory. This happens at build time, so that an
 # administrator copies one file, and generations and earlier versions need not know about parts.
 

@@ -98,9 +98,17 @@ apply_all() {
 
 web_ui_dies() {
 	begin "$1"
+	cp jar "$1-script.sent"
+	send "$1-script" "$SCRIPT" POST /single/v2/jobs "$(job_body "$1-script" $HELD)" &
+	script=$!
+	eventually "a script's job arrives too" has_jobs "$1-script" 1
 	dead=$(users_node)
 	exits 0 "$dead" systemctl stop cmon-proxy
 	lost "$1"
+	wait "$script"
+	got "$1-script" 501
+	is "the script learns that the outcome is unknown" says_unknown "$1-script.reply"
+	carried_out "$1-script" 1
 	# Until HAProxy has noticed, a write request waits for that web UI, and is then cut off like one that was sent.
 	job "$1-meanwhile"
 	if [ "$(cat "$1-meanwhile.status")" = 200 ]; then carried_out "$1-meanwhile" 1; else carried_out "$1-meanwhile" 0; fi

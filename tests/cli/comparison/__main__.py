@@ -13,6 +13,7 @@ import time
 from dataclasses import dataclass, replace
 
 import client
+import losses
 import messages
 import server
 from client import Address
@@ -40,10 +41,11 @@ class Way:
 RPC_ADDRESS = Way("rpc_address", Address(VIP, 10004), CONTROLLER, ("http", "leader"), PROGRAMS)
 WITHOUT_CERTIFICATE = (
     Way("TLS without a certificate", Address(VIP, 81), WEB_UI, (), PEOPLE),
-    Way("plain HTTP", Address(VIP, 82, False), PLAIN_WEB_UI, ("http",), PEOPLE),
+    Way("plain HTTP", Address(VIP, 82, False), PLAIN_WEB_UI, ("http", "web UI"), PEOPLE),
     RPC_ADDRESS)
 WITH_CERTIFICATE = (
-    Way("shared_login", Address(VIP, 81), WEB_UI, ("http", "certificate"), PEOPLE, ("1.1", "1.0", "2"), "/single"),
+    Way("shared_login", Address(VIP, 81), WEB_UI, ("http", "web UI", "certificate"), PEOPLE, ("1.1", "1.0", "2"),
+        "/single"),
     Way("the leader port", Address("127.0.0.1", 10001), CONTROLLER, ("http", "leader"), PROGRAMS),
     replace(RPC_ADDRESS, name="rpc_address with a certificate"))
 
@@ -124,6 +126,38 @@ def report(name: str, faults: list[str]) -> None:
     print(*(f"      {fault}\n" for fault in faults), "not ok - " if faults else "ok - ", name, sep="", flush=True)
 
 
+def compare_losses(ways: list[Way], pem: str) -> None:
+    clients = [each for each in losses.CLIENTS if each.is_installed]
+    for missing in set(losses.CLIENTS) - set(clients):
+        print(f"ok - {missing.name} repeats no job # SKIP it is not installed")
+    with concurrent.futures.ThreadPoolExecutor(len(clients)) as pool:
+        def judge(way: Way, name: str, fault: losses.Fault, direct: dict[losses.Client, int]) -> None:
+            # HAProxy cannot replace a reply that follows the controller's interim one: see "Expect" in the manual.
+            tried = [each for each in clients
+                     if not (each is losses.EXPECTING and fault is losses.break_off and "leader" in way.stages)]
+            await_way(way)
+            ours = pool.map(lambda each: losses.start_job(each, way.address, way.prefix, fault), tried)
+            report(f"{way.name}: when {name}, no client repeats its job, and each learns that the outcome is unknown",
+                   [f"{each.name}: {jobs} jobs, directly {direct[each]}; {printed!r:.200}"
+                    for each, (jobs, printed) in zip(tried, ours)
+                    if jobs != direct[each] or not losses.says_unknown(printed)])
+
+        for name, fault in losses.ENDS.items():
+            direct = dict(zip(clients, pool.map(lambda each: losses.count_directly(each, pem, fault), clients)))
+            for way in ways:
+                judge(way, name, fault, direct)
+        for way in ways:
+            twice = pool.map(lambda each: losses.start_job(each, way.address, way.prefix, None, 2), clients)
+            report(f"{way.name}: a job that is sent twice on purpose is carried out twice",
+                   [f"{each.name}: {got}" for each, got in zip(clients, twice) if got[0] != 2 or '"Ok"' not in got[1]])
+            careful = [each for each in clients if not each.repeats_always]
+            counts = pool.map(lambda each: losses.lose_proxy(each, way.address, way.prefix), careful)
+            report(f"{way.name}: when HAProxy is lost, libcurl and http.client do not repeat their job",
+                   [f"{each.name}: {jobs} jobs" for each, jobs in zip(careful, counts) if jobs != 1])
+        for way in ways:
+            judge(way, "the node is marked DOWN", losses.mark_down(len(clients)), dict.fromkeys(clients, 1))
+
+
 def main() -> int:
     parser = argparse.ArgumentParser()
     parser.add_argument("--long", action="store_true")
@@ -149,6 +183,8 @@ def main() -> int:
         report(f"{way.name}: {len(futures)} requests pass as they do directly", faults)
         if options.long:
             report(f"{way.name}: a new connection waits for nothing", find_delay(way))
+    if not options.long:
+        compare_losses([way for way in ways if way.stages], options.pem)
     manual = MANUAL.read_text()
     report("the manual lists these differences", [each for each, _, _ in DIFFERENCES if f".It {each}\n" not in manual])
     return 0

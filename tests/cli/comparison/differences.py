@@ -52,9 +52,8 @@ def renewal(case: Case, direct: Exchange, ours: Exchange) -> None:
         assert b'"Ok"' not in redirect.body
 
 
-def expect_at_web_ui(case: Case, direct: Exchange, ours: Exchange) -> None:
-    if case.client in ("browser", "script"):
-        direct.request.remove("expect")
+def expect_at_web_ui(_: Case, direct: Exchange, ours: Exchange) -> None:
+    direct.request.remove("expect")
 
 
 def expect_at_controller(case: Case, direct: Exchange, ours: Exchange) -> None:
@@ -78,7 +77,7 @@ DIFFERENCES: tuple[tuple[str, str, Undo], ...] = (
     ("The client's address", "certificate", address),
     ("Cookies", "certificate", cookies),
     ("Redirects", "certificate", renewal),
-    ("Expect", "certificate", expect_at_web_ui),
+    ("Expect", "web UI", expect_at_web_ui),
     ("Expect", "leader", expect_at_controller),
     ("Compression", "leader", compression),
 )

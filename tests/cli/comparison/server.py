@@ -6,6 +6,7 @@ import contextlib
 import socket
 import ssl
 import threading
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
 import wire
@@ -20,9 +21,11 @@ class Expected:
     case: Case
     requests: list[Message] = field(default_factory=list)
     progress: Progress = field(default_factory=Progress)
+    fault: Callable[[socket.socket], None] | None = None  # takes the place of the first reply
 
 
 expected: dict[str, Expected] = {}  # by the header X-Case
+is_follower = threading.Event()
 
 
 def reply(connection: socket.socket, entry: Expected, version: str) -> bool:
@@ -59,12 +62,16 @@ def converse(connection: socket.socket) -> None:
             # The others are health checks, and renewals, which have the client's headers.
             if entry and "/proxy/auth/" not in request.start:
                 entry.requests.append(request)
+                if entry.fault and len(entry.requests) == 1:
+                    entry.fault(connection)
+                    raise ConnectionError("the server ends without closing TLS")
                 # HAProxy may cut a reply off that it reads along with the interim one: see "Expect" in the manual.
                 if request.values("expect") and not entry.progress.has_interim.wait(PATIENCE):
                     return
                 stays = reply(connection, entry, version)
             else:
-                connection.sendall(wire.format_head("HTTP/1.1 200 OK", [("Content-Length", str(len(LEADER)))]) + LEADER)
+                role = LEADER.replace(b"Leader", b"Follower") if is_follower.is_set() else LEADER
+                connection.sendall(wire.format_head("HTTP/1.1 200 OK", [("Content-Length", str(len(role)))]) + role)
 
 
 def handle(connection: socket.socket, tls: ssl.SSLContext | None) -> None:
@@ -78,7 +85,7 @@ def handle(connection: socket.socket, tls: ssl.SSLContext | None) -> None:
             secure.unwrap()
 
 
-def listen(port: int, certificate: str | None) -> None:
+def listen(port: int, certificate: str | None) -> socket.socket:
     tls = None
     if certificate:
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -86,7 +93,9 @@ def listen(port: int, certificate: str | None) -> None:
     listener = socket.create_server(("", port))
 
     def accept() -> None:
-        while True:
-            threading.Thread(target=handle, args=(listener.accept()[0], tls), daemon=True).start()
+        with contextlib.suppress(OSError):
+            while True:
+                threading.Thread(target=handle, args=(listener.accept()[0], tls), daemon=True).start()
 
     threading.Thread(target=accept, daemon=True).start()
+    return listener
