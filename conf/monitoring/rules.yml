@@ -130,3 +130,24 @@ groups:
         labels: {severity: '{{ if eq $labels.severity "critical" }}critical{{ else }}warning{{ end }}'}
         annotations:
           summary: '{{ $labels.node }} has a problem of kind {{ $labels.kind }}: {{ or $labels.remedy `see "cmonha-ui status"` }} there.'
+
+  # What users get, from the job "cmonha-ui-haproxy". HAProxy can count only the requests that it reads: HTTPS needs a certificate.
+  - name: cmonha-ui-users
+    interval: 15s
+    rules:
+      # Only the frontends see the requests that are refused. They also see the measurements and the login service's probes.
+      - record: cluster:cmonha_user_errors:rate1m
+        expr: >
+          clamp_min(sum by (cluster) (
+          rate(haproxy_frontend_http_responses_total{proxy=~"cmonha_ui_[0-9]+(_secure|_plain)?", code="5xx"}[1m]) or
+          -rate(haproxy_backend_http_responses_total{proxy=~"cmonha_ui_(witness.*|[0-9]+_login)", code="5xx"}[1m])), 0)
+      # No probe and no measurement passes these backends.
+      - record: cluster:cmonha_user_requests:rate1m
+        expr: >
+          cluster:cmonha_user_errors:rate1m + sum by (cluster) (
+          rate(haproxy_backend_http_responses_total{proxy=~"cmonha_ui_[0-9]+_(servers|tls)", code=~"[1-4]xx"}[1m]))
+      # HAProxy keeps the average of the last 1024 requests, also on a node that has lost the virtual IP.
+      - record: cluster:cmonha_user_response_seconds:max
+        expr: >
+          max by (cluster) (haproxy_backend_response_time_average_seconds{proxy=~"cmonha_ui_[0-9]+_(servers|tls)"} and
+          ignoring (code) rate(haproxy_backend_http_responses_total{code="2xx"}[1m]) > 0)

@@ -503,3 +503,37 @@ tests:
       - eval_time: 7m
         alertname: CmonhaCertificateExpired
         exp_alerts: []
+
+  - name: the users' figures leave out probes, measurements, inner stages and a former holder
+    interval: 15s
+    input_series:
+      - series: haproxy_frontend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_81_secure", code="2xx"}
+        values: 0+600x12
+      - series: haproxy_frontend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_81_secure", code="5xx"}
+        values: 0+90x12
+      - series: haproxy_frontend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_81_write", code="5xx"}
+        values: 0+15x12
+      - series: haproxy_backend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_witness_tls", code="5xx"}
+        values: 0+45x12
+      - series: haproxy_backend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_81_login", code="5xx"}
+        values: 0+15x12
+      - series: haproxy_backend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_81_tls", code="2xx"}
+        values: 0+120x12
+      - series: haproxy_backend_http_responses_total{cluster="a", node="cc1", proxy="cmonha_ui_81_tls", code="5xx"}
+        values: 0+15x12
+      - series: haproxy_backend_http_responses_total{cluster="a", node="cc2", proxy="cmonha_ui_81_tls", code="2xx"}
+        values: 7+0x12
+      - series: haproxy_backend_response_time_average_seconds{cluster="a", node="cc1", proxy="cmonha_ui_81_tls"}
+        values: 0.25+0x12
+      - series: haproxy_backend_response_time_average_seconds{cluster="a", node="cc2", proxy="cmonha_ui_81_tls"}
+        values: 9+0x12
+    promql_expr_test:
+      - expr: round(cluster:cmonha_user_errors:rate1m, 0.25)
+        eval_time: 150s
+        exp_samples: [{labels: '{cluster="a"}', value: 2}]
+      - expr: round(cluster:cmonha_user_requests:rate1m, 0.25)
+        eval_time: 150s
+        exp_samples: [{labels: '{cluster="a"}', value: 10}]
+      - expr: round(cluster:cmonha_user_response_seconds:max, 0.25)
+        eval_time: 150s
+        exp_samples: [{labels: '{cluster="a"}', value: 0.25}]

@@ -24,7 +24,7 @@ allow_the_client() {
 }
 
 shortened() {
-	sed -e 's/^    interval: 5s/    interval: 1s/' -e 's/) > 60)/) > 3)/' -e 's/\[5m\]/[15s]/' \
+	sed -e 's/^    interval: 1\?5s/    interval: 1s/' -e 's/) > 60)/) > 3)/' -e 's/\[5m\]/[15s]/' \
 		-e 's/for: 10s/for: 2s/; s/for: 15s/for: 3s/; s/for: 1m/for: 4s/; s/for: 10m/for: 5s/; s/for: 30m/for: 5s/; s/for: 1h/for: 6s/' \
 		"$SHIPPED/rules.yml"
 }
@@ -34,9 +34,10 @@ make_targets() { node_exec cc1 cmonha-ui targets >"$PROMETHEUS/cmonha-ui/lab.jso
 # Of the shell's own background: the lab ends what is in the client's network when it is taken down.
 start_prometheus() {
 	mkdir -p "$PROMETHEUS/cmonha-ui"
-	sed -e 's/scrape_interval: 5s/scrape_interval: 1s/; s/scrape_timeout: 3s/scrape_timeout: 900ms/' \
+	sed -e 's/scrape_interval: 5s/scrape_interval: 1s/; s/scrape_timeout: 3s/scrape_timeout: 900ms/; s/interval: 15s/interval: 2s/' \
 		"$SHIPPED/prometheus.yml" >"$PROMETHEUS/prometheus.yml"
 	shortened >"$PROMETHEUS/cmonha-ui/rules.yml"
+	node_exec "$(holder)" sed -n 's/^stats //p' /etc/cmonha-ui/stats.passwords >"$PROMETHEUS/cmonha-ui/password"
 	make_targets
 	promtool check config "$PROMETHEUS/prometheus.yml" || wrong "promtool refuses its configuration"
 	nsenter --net="/run/netns/${LAB_NS}client" -- setsid prometheus --config.file="$PROMETHEUS/prometheus.yml" --storage.tsdb.path="$PROMETHEUS/data" \
@@ -54,6 +55,14 @@ fires() { alerts | grep -qx "$1"; }
 is_quiet() { api alerts | jq -e --arg name "$1" '[.data.alerts[] | select(.labels.alertname == $name)] == []'; }
 # That the virtual IP has moved is remembered for a while, and is no fault.
 nothing_fires() { api alerts | jq -e '[.data.alerts[] | select(.labels.alertname != "CmonhaVipMoved")] == []'; }
+
+is_true() { api query --data-urlencode "query=$1" | jq -e '.data.result != []'; }
+counts_users() {
+	wait_until 30 is_true 'cluster:cmonha_user_requests:rate1m == 0' || wrong "without users: $(api query -d query=cluster:cmonha_user_requests:rate1m)"
+	node_exec client curl -sf -m 20 "http://$LAB_VIP:81/?[1-50]" >/dev/null
+	wait_until 30 is_true 'cluster:cmonha_user_requests:rate1m > 0.5 and cluster:cmonha_user_errors:rate1m == 0 and cluster:cmonha_user_response_seconds:max < 1' ||
+		wrong "after 50 requests: $(api query --data-urlencode 'query={__name__=~"cluster:.*"}')"
+}
 
 # lasts ALERT RULES: how long its expression must be true.
 lasts() { awk -v name="$1" '$2 == "alert:" { found = $3 == name } found && $1 == "for:" { time = $2 } END { print time ? time : "-" }' "$2"; }
@@ -188,6 +197,7 @@ is_gone() { ! kill -0 "$1"; }
 : >"$LAB_RUN/alerts.table"
 t_run "the nodes allow the client to ask" allow_the_client
 t_run "Prometheus scrapes the three nodes of the cluster file, and no alert fires" start_prometheus
+t_run "it counts the requests of users, and no probes" counts_users
 t_run "CmonhaUsersNotServed: keepalived is stopped on every node" alert CmonhaUsersNotServed no_keepalived
 t_run "CmonhaDowntime: the outage counts while it lasts" alert CmonhaDowntime no_keepalived
 t_run "CmonhaNoLeader: the leader's controller hangs" alert CmonhaNoLeader no_leader
