@@ -147,6 +147,37 @@ eventually "cc1 reaches the leader again" reports cc1 '.shown and .web_ui.reache
 health enable
 all_up
 
+# The real web UI passes the console's requests on to cmon-ssh, for which a file server stands here.
+step="the SSH console"
+consoles=
+for node in ${LAB_CCMGR:+$NODES}; do
+	host exec "$node" python3 -m http.server -b 127.0.0.1 -d /var/www/html/clustercontrol-mcc 9511 >/dev/null 2>&1 &
+	consoles="$consoles $!"
+done
+CONSOLE=/single/cmon-ssh/node.txt
+opens_on() { [ "$(host exec client curl -sk -m 30 -b "$here/jar" -H 'Sec-Fetch-Mode: navigate' $SITE$CONSOLE)" = "$1" ]; }
+# console NODE: that node serves the console, and the user keeps both node and login.
+console() {
+	before="$(cookie cmonha.node) $(cookie sid)"
+	page 200 $CONSOLE -H 'Sec-Fetch-Site: same-site'
+	says body "$1"
+	is "the cookies are unchanged" test "$(cookie cmonha.node) $(cookie sid)" = "$before"
+}
+eventually "cc2 leads" host lead cc2
+eventually "the console opens on the leader's node" opens_on cc2
+console cc2
+step="the SSH console, after the leader's web UI has forgotten the session"
+restart_ui cc2
+console cc1
+step="the SSH console, without a session on the leader's node"
+sed -i 's/~cc2:[^~]*//' jar
+console cc1
+for pid in $consoles; do kill "$pid"; done
+eventually "cc1 leads again" host lead cc1
+for node in $NODES; do eventually "$node reaches the leader" reports "$node" '.shown and .web_ui.reaches_leader'; done
+all_up
+log_in bob
+
 step="a wrong password counts once, and costs no session"
 page 401 /proxy/auth/login -d "$(credentials mallory wrong)"
 is "only one node gets the refused login" test "$(logins_of mallory)" = "1 0 0"

@@ -167,6 +167,11 @@ class Web(Handler):
         path = self.path.partition("?")[0]
         if path.startswith("/proxy/"):
             self._own(path, b"")
+        elif path.startswith("/single/cmon-ssh/"):
+            if self.server.ui.user(self.cookie):
+                self._file(path.removeprefix("/single/cmon-ssh"))
+            else:
+                self.say("AuthRequired", "authentication is required")
         elif path == "/ccmgr.js":
             shown = self.server.ui.at_start
             facts = {
