@@ -13,7 +13,8 @@ ask() {
 	shift
 	is "$1 gets status $wanted" test "$(host exec client curl -sk -m 60 --compressed -o /dev/null -w '%{http_code}' -b "$here/jar" "$@")" = "$wanted"
 }
-journal() { host exec cc1 sh -c 'cat /run/systemd/journal.*' | tee journal; }
+# journald drops the priority 7 by the unit's LogLevelMax.
+journal() { host exec cc1 sh -c 'cat /run/systemd/journal.*' | grep -v '^<7>' | tee journal; }
 failures() { journal | grep -E '(request|connection) failed: ' | tail -n "+$((seen + 1))" | tee failures; }
 has_failure() { failures | grep -q .; }
 # logged PATTERN: exactly one line was added, which matches.
@@ -59,6 +60,9 @@ await_web_ui cc1
 set_up
 label="without a certificate"
 succeed
+exits 0 client python3 -Ic 'import socket, ssl, struct
+with ssl._create_unverified_context().wrap_socket(socket.create_connection(("10.0.0.101", 81))) as resets:
+    resets.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))'
 begin_job 000 1
 ask_haproxy cc1 'set server cmonha_ui_81_servers/cc1 state maint' >/dev/null
 wait
