@@ -21,6 +21,21 @@ allocate(size_t size)
 	return require(calloc(1, size ? size : 1));
 }
 
+void *
+grow_array(void *array, size_t count, size_t size)
+{
+	void *larger;
+
+	/* The capacity doubles whenever the count reaches a power of two. */
+	if (count & (count - 1))
+		return array;
+	larger = allocate(count ? 2 * count * size : size);
+	if (count)
+		memcpy(larger, array, count * size);
+	free(array);
+	return larger;
+}
+
 char *
 copy_string(const char *string)
 {

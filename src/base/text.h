@@ -76,6 +76,12 @@ void *allocate(size_t size);
 char *copy_string(const char *string);
 char *format_string(const char *format, ...) PRINTF_LIKE(1, 2);
 
+/*
+ * Returns the array with a zeroed element after its `count` ones. It must be NULL or
+ * come from this function, and may move.
+ */
+void *grow_array(void *array, size_t count, size_t size);
+
 /* Without its newline; of NULL, NULL. The caller frees it. */
 char *copy_first_line(const char *string);
 

@@ -326,7 +326,9 @@ print_firewall_rules(struct fleet *fleet, const struct target *target)
 		FOR_EACH_WORD (line,
 		    json_is_string(commands) ? json_string_value(commands) : "", "\n")
 			fprintf(stderr, "    %s%s\n",
-			    member_is_true(target->checked, "by_sudo") ? "sudo " : "",
+			    *line != '#' && member_is_true(target->checked, "by_sudo")
+				? "sudo "
+				: "",
 			    text_make_printable(line));
 	}
 	if (json_object_size(missing))

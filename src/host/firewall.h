@@ -13,17 +13,19 @@
 
 /*
  * Adds a problem if all ports of users are closed, and a note for any other traffic of
- * users or nodes that is blocked, each with the commands that allow it.
+ * users or nodes that is blocked, each with the commands that allow it. Another note
+ * says if the users' ports are open to more hosts than the web UI is.
  */
 void firewall_check(const struct cluster *cluster, const struct node *self,
     const char *interface, bool has_default_ports, json_t *findings);
 
 /*
  * Returns {FIREWALL: COMMANDS} for each firewall that lacks rules, with one command on
- * a line; the caller frees it. The cluster page may be closed on purpose, so its port
- * counts only `with_page`.
+ * a line and explanations after "#"; the caller frees it. The cluster page may be
+ * closed on purpose, so its port counts only `with_page`. Ports that are open to more
+ * hosts than the web UI are added to `findings`.
  */
 json_t *firewall_list_commands(const struct cluster *cluster, const struct node *self,
-    const char *interface, bool has_default_ports, bool with_page);
+    const char *interface, bool has_default_ports, bool with_page, json_t *findings);
 
 #endif

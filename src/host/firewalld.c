@@ -8,17 +8,18 @@
 #include "base/value.h"
 
 #define COMMAND_MS   20000 /* firewall-cmd is written in Python */
-#define INCLUDES_MAX 4     /* levels of services that include others */
+#define INCLUDES_MAX 32    /* services that one service includes, directly or not */
+#define IPSET        "ipset:"
 
 /*
  * firewall-cmd prints zones, policies, services and IP sets alike: a name, and indented
  * lines "KEY: VALUE". Such a block is kept as {name, KEY: VALUE, …, rules: [RULE, …]}.
  */
 struct firewalld {
-	const struct flows *flows;
+	firewalld_runner *run;
+	bool is_permanent;
 	json_t *answers; /* lists of blocks, by the option that has printed them */
-	const struct flow *flow; /* the flow that is being evaluated, at `port` */
-	int port;
+	struct ruleset *ruleset;
 };
 
 static json_t *
@@ -31,20 +32,43 @@ parse_blocks(const char *output)
 		char *rest = value_trim(line), *colon = strchr(rest, ':');
 
 		if (is_name) {
-			bool is_active = strstr(rest, "active)") != NULL;
+			bool is_off = strstr(rest, "disabled") != NULL;
 
 			block = json_pack("{s:s, s:b, s:[]}", "name",
-			    strsep(&rest, " "), "active", is_active, "rules");
+			    strsep(&rest, " "), "disabled", is_off, "rules");
 			json_array_append_new(blocks, block);
 		} else if (starts_with(rest, "rule ")) {
 			json_array_append_new(
 			    member(block, "rules"), json_string(rest));
+		} else if (starts_with(rest, "port=")) {
+			/* An entry of forward-ports has the effect of this rich rule.
+			 */
+			json_array_append_new(member(block, "rules"),
+			    json_sprintf("rule forward-port port=\"%s\"",
+				strsep(&rest, ":") + strlen("port=")));
 		} else if (colon) {
 			*colon = '\0';
 			member_set_string(block, rest, value_trim(colon + 1));
 		}
 	}
 	return blocks;
+}
+
+static void
+note_unread(const struct firewalld *firewalld, const char *ports)
+{
+	text_addf(&firewalld->ruleset->unread_ports, " %s", ports);
+}
+
+/* The second option may be NULL. */
+static bool
+query(const struct firewalld *firewalld, const char *option, const char *second,
+    struct text *output)
+{
+	return firewalld->run(firewalld->is_permanent
+				  ? ARGV("firewall-cmd", "--permanent", option, second)
+				  : ARGV("firewall-cmd", option, second),
+	    COMMAND_MS, output);
 }
 
 /* Each question is asked only once, because it takes a noticeable time. */
@@ -54,8 +78,11 @@ ask(const struct firewalld *firewalld, const char *option)
 	AUTO(text) output = {0};
 
 	if (!json_object_get(firewalld->answers, option)) {
-		if (!process_append(ARGV("firewall-cmd", option), COMMAND_MS, &output))
+		if (!query(firewalld, option, NULL, &output)) {
+			/* The missing rules may concern any port. */
+			note_unread(firewalld, ALL_PORTS);
 			text_clear(&output);
+		}
 		json_object_set_new(
 		    firewalld->answers, option, parse_blocks(text_string(&output)));
 	}
@@ -85,265 +112,289 @@ has_word(const char *words, const char *wanted)
 	return false;
 }
 
-static bool
-has_protocol(const char *words, int port)
+static void
+add_protocols(const char *words, struct rule *rule)
 {
-	return port == FLOW_VRRP ? has_word(words, "vrrp") || has_word(words, "112")
-				 : has_word(words, "tcp");
+	rule->has_vrrp |= has_word(words, "vrrp") || has_word(words, "112");
+	rule->has_all_tcp |= has_word(words, "tcp") || has_word(words, "6");
 }
 
-/* A zone or a policy is at depth 0, and its services are below it. */
-static bool
-block_opens(const struct firewalld *firewalld, const json_t *block, int depth)
+static void
+add_ports(const json_t *block, struct rule *rule)
 {
-	if (flow_list_has(words_of(block, "ports"), firewalld->port) ||
-	    has_protocol(words_of(block, "protocols"), firewalld->port))
-		return true;
-	FOR_EACH_WORD (name, words_of(block, depth ? "includes" : "services"), " ")
-		if (depth < INCLUDES_MAX &&
-		    block_opens(
-			firewalld, look_up(firewalld, "service", name), depth + 1))
-			return true;
-	return false;
+	if (*words_of(block, "ports"))
+		text_addf(&rule->ports, " %s", words_of(block, "ports"));
+	add_protocols(words_of(block, "protocols"), rule);
 }
 
-/*
- * Returns whether one of the networks, or of the sets given as "ipset:NAME", contains
- * the flow's source (with `is_source`) or else its destination.
- */
-static bool
-covers(const struct firewalld *firewalld, const char *networks, bool is_source,
-    bool allows)
+/* Services include each other, so the list grows while it is read. */
+static void
+add_service(const struct firewalld *firewalld, const char *name, struct rule *rule)
 {
-	AUTO(text) all = {0};
-	struct prefix network;
+	json_auto_t *names = json_pack("[s]", name);
 
-	FOR_EACH_WORD (word, networks, " ")
-		text_addf(&all, " %s",
-		    starts_with(word, "ipset:")
-			? words_of(look_up(firewalld, "ipset", word + strlen("ipset:")),
-			      "entries")
-			: word);
-	FOR_EACH_WORD (word, text_string(&all), " ")
-		if (!prefix_parse(word, &network) &&
-		    (is_source
-			    ? flow_comes_from(
-				  firewalld->flows, firewalld->flow, &network, allows)
-			    : prefix_contains(&network, &firewalld->flow->destination)))
-			return true;
-	return false;
+	FOR_EACH_ITEM (each, names) {
+		const json_t *service =
+		    look_up(firewalld, "service", json_string_value(each));
+
+		add_ports(service, rule);
+		rule->is_conditional |= *words_of(service, "destination") != '\0';
+		FOR_EACH_WORD (included, words_of(service, "includes"), " ")
+			if (json_array_size(names) < INCLUDES_MAX)
+				json_array_append_new(names, json_string(included));
+	}
 }
 
-/* Returns whether one KEY="VALUE" of a rich rule's element holds for the flow. */
-static bool
-attribute_fits(const struct firewalld *firewalld, const char *element, const char *key,
-    const char *value, bool allows)
+static void
+add_ipset(const struct firewalld *firewalld, const char *name, struct hosts *hosts)
 {
-	if (streq(key, "family"))
-		return streq(value, "ipv6") ==
-		       (firewalld->flow->destination.family == AF_INET6);
-	if (has_word("source destination", element))
-		return covers(firewalld,
-		    streq(key, "ipset") ? PATH("ipset:%s", value) : value,
-		    streq(element, "source"), allows);
-	if (streq(element, "service"))
-		return block_opens(firewalld, look_up(firewalld, "service", value), 1);
-	if (streq(element, "port") && streq(key, "port"))
-		return flow_list_has(value, firewalld->port);
-	if (has_word("port protocol", element))
-		return has_protocol(value, firewalld->port);
-	return has_word("rule log nflog limit reject", element);
+	const json_t *set = look_up(firewalld, "ipset", name);
+
+	if (strstr(words_of(set, "type"), "port"))
+		note_unread(firewalld, ALL_PORTS);
+	else
+		hosts_add(hosts, words_of(set, "entries"));
 }
 
-/* firewalld.richlanguage(5) has the grammar. */
-static enum flow_verdict
-judge_rich_rule(const struct firewalld *firewalld, const char *rule, long *priority)
+/* Reads one KEY="VALUE" of a rich rule's element. */
+static void
+parse_attribute(const struct firewalld *firewalld, const char *element, const char *key,
+    const char *value, struct rule *rule)
 {
-	AUTO_FREE char *copy = copy_string(rule);
-	bool allows = has_word(rule, "accept"), is_negated = false;
+	struct hosts *hosts =
+	    streq(element, "source") ? &rule->source : &rule->destination;
+
+	if (streq(key, "family")) {
+		rule->family = streq(value, "ipv6") ? AF_INET6 : AF_INET;
+	} else if (streq(key, "priority")) {
+		rule->rank = 2 * (int16_t)strtol(value, NULL, 10);
+	} else if (streq(key, "ipset")) {
+		rule->is_conditional |= !hosts_set_name(hosts, PATH(IPSET "%s", value));
+		add_ipset(firewalld, value, hosts);
+	} else if (has_word("source destination", element)) {
+		rule->is_conditional |=
+		    !hosts_set_name(hosts, value) || !hosts->is_network;
+	} else if (streq(element, "service")) {
+		add_service(firewalld, value, rule);
+	} else if (streq(element, "port")) {
+		text_addf(&rule->ports, "%c%s", streq(key, "port") ? ' ' : '/', value);
+	} else if (streq(element, "protocol")) {
+		add_protocols(value, rule);
+	} else if (streq(element, "forward-port")) {
+		note_unread(firewalld, ends_with(key, "port") ? value : "");
+	}
+}
+
+/* firewalld.richlanguage(5) has the grammar. A rule without a verdict is left out. */
+static void
+parse_rich_rule(
+    const struct firewalld *firewalld, const char *text, struct chain *chain)
+{
+	AUTO_FREE char *copy = copy_string(text);
+	struct rule rule = {.has_all_tcp = true, .has_vrrp = true};
 	const char *element = "";
+	bool has_verdict = false;
 
 	for (char *rest = copy; rest;) {
 		bool has_value = starts_with(rest + strcspn(rest, " ="), "=\"");
-		const char *word = strsep(&rest, " ="), *value;
+		const char *word = strsep(&rest, " =");
 
-		if (streq(word, "NOT")) {
-			is_negated = true;
-		} else if (!has_value && *word) {
-			element = word;
-			is_negated = false;
-		} else if (has_value && rest) {
+		if (has_value && rest) {
 			rest++;
-			value = strsep(&rest, "\"");
-			if (streq(word, "priority"))
-				*priority = strtol(value, NULL, 10);
-			/*
-			 * A rule that denies all but one network may still admit that
-			 * network.
-			 */
-			if (attribute_fits(firewalld, element, word, value,
-				allows != is_negated) == is_negated)
-				return FLOW_UNMATCHED;
+			parse_attribute(
+			    firewalld, element, word, strsep(&rest, "\""), &rule);
+		} else if (has_word("NOT not", word)) {
+			rule.source.is_negated |= streq(element, "source");
+			rule.destination.is_negated |= streq(element, "destination");
+		} else if (has_word("accept drop reject", word)) {
+			element = word;
+			has_verdict = true;
+			rule.allows = streq(word, "accept");
+		} else if (*word) {
+			element = word;
+			/* A limit before the verdict is that of the log. */
+			rule.is_limited |= has_verdict;
+			if (!has_word(
+				"rule source destination log nflog audit limit", word))
+				rule.has_all_tcp = rule.has_vrrp = false;
 		}
 	}
-	if (allows)
-		return FLOW_ALLOWED;
-	return has_word(rule, "drop") || has_word(rule, "reject") ? FLOW_DENIED
-								  : FLOW_UNMATCHED;
-}
-
-/* The lowest priority decides. Ports and services have 0, and a denial wins a tie. */
-static enum flow_verdict
-judge_block(const struct firewalld *firewalld, const json_t *block)
-{
-	enum flow_verdict verdict =
-	    block_opens(firewalld, block, 0) ? FLOW_ALLOWED : FLOW_UNMATCHED;
-	long lowest = verdict == FLOW_ALLOWED ? 0 : LONG_MAX;
-
-	FOR_EACH_ITEM (rule, member(block, "rules")) {
-		long priority = 0;
-		enum flow_verdict own =
-		    judge_rich_rule(firewalld, json_string_value(rule), &priority);
-
-		if (own != FLOW_UNMATCHED &&
-		    (priority < lowest || (priority == lowest && own == FLOW_DENIED))) {
-			verdict = own;
-			lowest = priority;
-		}
-	}
-	return verdict == FLOW_UNMATCHED && member_is(block, "target", "ACCEPT")
-		   ? FLOW_ALLOWED
-		   : verdict;
-}
-
-/* People count as admitted if a zone for some of their networks admits them. */
-static const json_t *
-find_source_zone(const struct firewalld *firewalld)
-{
-	const struct flow *flow = firewalld->flow;
-
-	FOR_EACH_ITEM (zone, ask(firewalld, "--list-all-zones"))
-		if (covers(firewalld, words_of(zone, "sources"),
-			flow->kind != FLOW_OUTGOING, true) &&
-		    (flow->source.family != AF_UNSPEC ||
-			judge_block(firewalld, zone) == FLOW_ALLOWED))
-			return zone;
-	return NULL;
-}
-
-/* A packet is in one zone: that of its peer, of its interface, or the default one. */
-static const json_t *
-find_zone(const struct firewalld *firewalld)
-{
-	const json_t *of_source = find_source_zone(firewalld), *fallback;
-
-	if (of_source)
-		return of_source;
-	FOR_EACH_ITEM (zone, ask(firewalld, "--list-all-zones"))
-		if (has_word(words_of(zone, "interfaces"), firewalld->flow->interface))
-			return zone;
-	fallback = json_array_get(ask(firewalld, "--get-default-zone"), 0);
-	FOR_EACH_ITEM (zone, ask(firewalld, "--list-all-zones"))
-		if (member_is(zone, "name", words_of(fallback, "name")))
-			return zone;
-	return NULL;
-}
-
-/* Returns the first policy that decides on an outgoing flow, or NULL. */
-static const json_t *
-find_policy(const struct firewalld *firewalld)
-{
-	const json_t *first = NULL;
-	long lowest = LONG_MAX;
-
-	FOR_EACH_ITEM (policy, ask(firewalld, "--list-all-policies")) {
-		const char *egress = words_of(policy, "egress-zones");
-		long priority = strtol(words_of(policy, "priority"), NULL, 10);
-
-		if (priority >= lowest || !member_is_true(policy, "active") ||
-		    !member_is(policy, "ingress-zones", "HOST") ||
-		    !(streq(egress, "ANY") ||
-			has_word(egress, words_of(find_zone(firewalld), "name"))))
-			continue;
-		if (!member_is(policy, "target", "CONTINUE") ||
-		    judge_block(firewalld, policy) != FLOW_UNMATCHED) {
-			first = policy;
-			lowest = priority;
-		}
-	}
-	return first;
-}
-
-/* A node's port is opened by a rich rule, so that it stays closed to other hosts. */
-static void
-add_command(const struct flow *flow, int port, const char *name, bool goes_first,
-    struct flow_gap *gap)
-{
-	bool is_outgoing = flow->kind == FLOW_OUTGOING;
-	AUTO(text) line = {0};
-
-	text_addf(&line, "firewall-cmd --permanent --%s=%s",
-	    is_outgoing ? "policy" : "zone", name);
-	if (flow->source.family == AF_UNSPEC && !goes_first) {
-		flow_gap_add_command(
-		    gap, PATH("%s --add-port=%d/tcp", line.data, port));
-		return;
-	}
-	text_addf(
-	    &line, " --add-rich-rule='rule%s", goes_first ? " priority=-32768" : "");
-	if (flow->source.family != AF_UNSPEC)
-		text_addf(&line, " family=%s %s address=%s",
-		    flow->source.family == AF_INET6 ? "ipv6" : "ipv4",
-		    is_outgoing ? "destination" : "source",
-		    ADDRESS_TEXT(is_outgoing ? &flow->destination : &flow->source));
-	if (port == FLOW_VRRP)
-		text_addf(&line, " protocol value=vrrp accept'");
+	/* At the same priority, denials come first. */
+	rule.rank += rule.allows;
+	if (has_verdict)
+		chain_add_rule(chain, &rule);
 	else
-		text_addf(&line, " port port=%d protocol=tcp accept'", port);
-	flow_gap_add_command(gap, line.data);
+		rule_free(&rule);
 }
 
 static void
-find_gap(const struct firewalld *firewalld, struct flow_gaps *gaps)
+parse_rules(const struct firewalld *firewalld, const json_t *block, struct chain *chain)
 {
-	const struct flow *flow = firewalld->flow;
-	const json_t *block =
-	    flow->kind == FLOW_OUTGOING ? find_policy(firewalld) : find_zone(firewalld);
-	enum flow_verdict verdict =
-	    block ? judge_block(firewalld, block) : FLOW_ALLOWED;
-	const char *name = words_of(block, "name");
+	struct rule ports = {.rank = RANK_ADDED, .allows = true};
 
-	gaps->may_admit_users |= flow->kind == FLOW_USERS && verdict == FLOW_ALLOWED;
-	if (verdict == FLOW_ALLOWED)
-		return;
-	/* The command for users opens a port to the nodes in their zone as well. */
-	if (verdict == FLOW_UNMATCHED && flow->kind == FLOW_NODES &&
-	    strstr(text_string(&gaps->of[FLOW_USERS].commands),
-		PATH("=%s --add-port=%d/", name, firewalld->port)))
-		return;
-	ports_add(&gaps->of[flow->kind].ports, firewalld->port);
-	add_command(
-	    flow, firewalld->port, name, verdict == FLOW_DENIED, &gaps->of[flow->kind]);
+	add_ports(block, &ports);
+	chain_add_rule(chain, &ports);
+	FOR_EACH_WORD (name, words_of(block, "services"), " ") {
+		struct rule service = {.rank = RANK_ADDED, .allows = true};
+
+		add_service(firewalld, name, &service);
+		chain_add_rule(chain, &service);
+	}
+	FOR_EACH_ITEM (rule, member(block, "rules"))
+		parse_rich_rule(firewalld, json_string_value(rule), chain);
+}
+
+static struct chain *
+add_chain(const struct firewalld *firewalld, const json_t *block, const char *bindings)
+{
+	struct chain *chain = ruleset_add_chain(firewalld->ruleset);
+
+	if (!ruleset_copy_name(
+		chain->name, sizeof(chain->name), words_of(block, "name")))
+		ruleset_copy_name(chain->name, sizeof(chain->name), "YOUR_ZONE");
+	text_addf(&chain->bindings, "%s", words_of(block, bindings));
+	parse_rules(firewalld, block, chain);
+	return chain;
+}
+
+static void
+add_zone(const struct firewalld *firewalld, const json_t *zone, bool is_default)
+{
+	struct chain *chain = add_chain(firewalld, zone, "interfaces");
+
+	chain->is_default = is_default;
+	chain_add_policy(chain, member_is(zone, "target", "ACCEPT"));
+	FOR_EACH_WORD (word, words_of(zone, "sources"), " ") {
+		hosts_set_name(&chain->sources, "sources");
+		if (starts_with(word, IPSET))
+			add_ipset(firewalld, word + strlen(IPSET), &chain->sources);
+		else
+			hosts_add(&chain->sources, word);
+	}
+}
+
+static void
+add_outgoing_policy(const struct firewalld *firewalld, const json_t *policy)
+{
+	struct chain *chain = add_chain(firewalld, policy, "egress-zones");
+
+	chain->is_outgoing = true;
+	chain->is_default = chain_is_bound_to(chain, "ANY");
+	chain->priority = (int16_t)strtol(words_of(policy, "priority"), NULL, 10);
+	if (!member_is(policy, "target", "CONTINUE"))
+		chain_add_policy(chain, member_is(policy, "target", "ACCEPT"));
+}
+
+static void
+note_incoming_policy(const struct firewalld *firewalld, const json_t *policy)
+{
+	AUTO(chain) chain = {0};
+
+	parse_rules(firewalld, policy, &chain);
+	if (!member_is(policy, "target", "CONTINUE"))
+		note_unread(firewalld, ALL_PORTS);
+	FOR_EACH_IN (rule, &chain)
+		note_unread(firewalld,
+		    rule->has_all_tcp ? ALL_PORTS : text_string(&rule->ports));
+}
+
+static void
+add_running_zones(const struct firewalld *firewalld, const json_t *zones)
+{
+	const json_t *fallback =
+	    json_array_get(ask(firewalld, "--get-default-zone"), 0);
+
+	FOR_EACH_ITEM (zone, zones) {
+		bool is_default = member_is(zone, "name", words_of(fallback, "name"));
+
+		if (is_default || *words_of(zone, "interfaces") ||
+		    *words_of(zone, "sources"))
+			add_zone(firewalld, zone, is_default);
+	}
+}
+
+/* NetworkManager binds interfaces at run time, so the permanent zones seem unused. */
+static void
+add_saved_zones(const struct firewalld *firewalld, const json_t *zones,
+    const struct ruleset *running)
+{
+	FOR_EACH_IN (chain, running)
+		FOR_EACH_ITEM (zone, zones)
+			if (member_is(zone, "name", chain->name)) {
+				add_zone(firewalld, zone, false);
+				break;
+			}
 }
 
 void
-firewalld_find_gaps(const struct flows *flows, struct flow_gaps *gaps)
+firewalld_parse(
+    firewalld_runner *run, const struct ruleset *running, struct ruleset *ruleset)
 {
 	json_auto_t *answers = json_object();
-	struct firewalld firewalld = {.flows = flows, .answers = answers};
+	struct firewalld firewalld = {run, running != NULL, answers, ruleset};
 	const json_t *zones = ask(&firewalld, "--list-all-zones");
+	AUTO(text) direct = {0};
 
 	if (!json_array_size(zones))
 		return;
-	FOR_EACH_ITEM (zone, zones)
-		gaps->may_admit_users |= member_is_true(zone, "active") &&
-					 (*words_of(zone, "sources") ||
-					     json_array_size(member(zone, "rules")));
-	FOR_EACH_IN (flow, flows) {
-		firewalld.flow = flow;
-		FOR_EACH_IN (port, &flow->ports) {
-			firewalld.port = *port;
-			find_gap(&firewalld, gaps);
-		}
+	if (running)
+		add_saved_zones(&firewalld, zones, running);
+	else
+		add_running_zones(&firewalld, zones);
+	FOR_EACH_ITEM (policy, ask(&firewalld, "--list-all-policies")) {
+		if (member_is_true(policy, "disabled") ||
+		    !*words_of(policy, "ingress-zones"))
+			continue;
+		if (member_is(policy, "egress-zones", "HOST"))
+			note_incoming_policy(&firewalld, policy);
+		else if (!running && member_is(policy, "ingress-zones", "HOST"))
+			add_outgoing_policy(&firewalld, policy);
 	}
+	query(&firewalld, "--direct", "--get-all-rules", &direct);
+	ruleset_note_iptables(ruleset, text_string(&direct));
+}
+
+void
+firewalld_read(struct ruleset *ruleset)
+{
+	firewalld_parse(process_append, NULL, ruleset);
+}
+
+void
+firewalld_read_saved(const struct ruleset *running, struct ruleset *saved)
+{
+	firewalld_parse(process_append, running, saved);
+}
+
+void
+firewalld_format(const struct ruleset *ruleset, const struct advised_rule *rule,
+    struct text *commands)
+{
+	static const char *const places[] = {[PLACE_USUAL] = "",
+	    [PLACE_FIRST] = " priority=-32768",
+	    [PLACE_CHOSEN] = (" priority=" PLACEHOLDER_PLACE)};
+	bool is_list = rule->ports.count > 1;
+	AUTO(text) options = {0};
+
+	(void)ruleset;
+	text_addf(&options, "--%s=%s --add-rich-rule='rule%s family=ipv%d",
+	    rule->chain->is_outgoing ? "policy" : "zone", rule->chain->name,
+	    places[rule->place], rule->family == AF_INET6 ? 6 : 4);
+	if (starts_with(rule->source, IPSET))
+		text_addf(&options, " source ipset=%s", rule->source + strlen(IPSET));
+	else if (*rule->source)
+		text_addf(&options, " source address=%s", rule->source);
+	if (*rule->destination)
+		text_addf(&options, " destination address=%s", rule->destination);
+	if (ports_have(&rule->ports, FLOW_VRRP)) {
+		text_addf(&options, " protocol value=vrrp");
+	} else {
+		/* A rich rule has one port, so the shell's braces repeat the option. */
+		flow_list_format(
+		    is_list ? " port port='{" : " port port=", &rule->ports, &options);
+		text_addf(&options, "%s protocol=tcp", is_list ? "}'" : "");
+	}
+	text_addf(&options, " %s'", rule->denies ? "reject" : "accept");
+	text_addf(commands, "firewall-cmd %s\nfirewall-cmd --permanent %s\n",
+	    options.data, options.data);
 }

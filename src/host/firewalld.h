@@ -1,16 +1,31 @@
 /*
- * Reads firewalld's zones and its policies for outgoing traffic, and builds the
- * commands that add the missing rules. Direct rules are not read.
+ * Reads firewalld's zones and its policies for outgoing traffic, and writes the
+ * commands that add rules. Of other policies and of direct rules, only the ports are
+ * noted.
  */
 #ifndef CMONHA_HOST_FIREWALLD_H
 #define CMONHA_HOST_FIREWALLD_H
 
-#include "host/flows.h"
+#include "host/rule_advice.h"
 
-/* The commands change the permanent configuration, which this command then loads. */
-#define FIREWALLD_RELOAD "firewall-cmd --reload"
+/* Runs a command as process_append() does. */
+typedef bool
+firewalld_runner(const char *const argv[], int milliseconds, struct text *output);
 
-/* Finds no gap unless firewalld runs and answers the caller. */
-void firewalld_find_gaps(const struct flows *flows, struct flow_gaps *gaps);
+/* Reads the run-time rules, or the permanent ones of the zones that are in `running`.
+ */
+void firewalld_parse(
+    firewalld_runner *run, const struct ruleset *running, struct ruleset *ruleset);
+
+/* Both add nothing unless firewalld runs and answers the caller. */
+void firewalld_read(struct ruleset *ruleset);
+void firewalld_read_saved(const struct ruleset *running, struct ruleset *saved);
+
+/*
+ * Appends one command for the run-time configuration and one for the permanent one,
+ * because a reload would drop the site's run-time rules.
+ */
+void firewalld_format(const struct ruleset *ruleset, const struct advised_rule *rule,
+    struct text *commands);
 
 #endif

@@ -5,12 +5,6 @@
 #include "base/network.h"
 #include "plan/default_ports.h"
 
-/*
- * A network that contains a node and has at most this many host bits is assumed to be
- * for the nodes only.
- */
-#define NODES_HOST_BITS 4
-
 /* A proxy's firewall sees ports 443 and 80 of the virtual IP under other numbers. */
 static struct ports
 list_proxy_ports(const struct cluster *cluster, const struct default_ports *defaults)
@@ -60,7 +54,7 @@ add(struct flows *flows, const char *interface, struct flow flow)
 
 struct flows *
 flows_list(const struct cluster *cluster, const struct node *self,
-    const char *interface, bool has_default_ports)
+    const char *interface, bool has_default_ports, bool with_page)
 {
 	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
 	struct default_ports defaults =
@@ -70,6 +64,7 @@ flows_list(const struct cluster *cluster, const struct node *self,
 	const struct local_address *own;
 
 	flows->cluster = cluster;
+	flows->self = self;
 	FOR_EACH_IN (vip, &cluster->vips)
 		if (self->roles & NODE_PROXY)
 			add(flows, interface,
@@ -90,7 +85,8 @@ flows_list(const struct cluster *cluster, const struct node *self,
 	network_local_addresses(addresses);
 	own = network_find(addresses, &self->address);
 	interface = own ? own->interface : interface;
-	if (self->roles & NODE_PROXY && cluster->stats_bind != STATS_LOCALHOST)
+	if (with_page && self->roles & NODE_PROXY &&
+	    cluster->stats_bind != STATS_LOCALHOST)
 		add(flows, interface,
 		    (struct flow){.kind = FLOW_ADMINS,
 			.destination = self->address,
@@ -107,28 +103,20 @@ flows_list(const struct cluster *cluster, const struct node *self,
 	return flows;
 }
 
-static bool
-is_for_nodes(const struct cluster *cluster, const struct prefix *network)
+struct forward
+flows_find_forward(const struct flows *flows, int port)
 {
-	FOR_EACH_NODE (node, cluster)
-		if (prefix_contains(network, &node->address))
-			return network->length < 0 ||
-			       address_bits(&network->address) - network->length <=
-				   NODES_HOST_BITS;
-	return false;
-}
+	const struct cluster *cluster = flows->cluster;
+	const struct forward *web_ui = port == REDIRECT_TLS_PORT
+					   ? default_ports_find(cluster).tls
+					   : default_ports_first_web_ui(cluster);
 
-bool
-flow_comes_from(const struct flows *flows, const struct flow *flow,
-    const struct prefix *network, bool allows)
-{
-	if (flow->source.family != AF_UNSPEC)
-		return prefix_contains(network, &flow->source);
-	if (network->address.family != flow->destination.family)
-		return false;
-	return network->length == 0 ||
-	       (allows && (flow->kind == FLOW_ADMINS ||
-			      !is_for_nodes(flows->cluster, network)));
+	FOR_EACH_IN (forward, &cluster->forwards)
+		if (forward->listen == port)
+			return *forward;
+	if (port == RPC_ADDRESS_PORT)
+		return (struct forward){.port = cluster->rpc_port};
+	return web_ui ? *web_ui : (struct forward){.port = UI_TLS_PORT};
 }
 
 bool
@@ -150,17 +138,11 @@ flow_list_has(const char *list, int port)
 }
 
 void
-flow_gap_add_command(struct flow_gap *gap, const char *command)
+flow_list_format(const char *before, const struct ports *ports, struct text *text)
 {
-	FOR_EACH_LINE (line, text_string(&gap->commands))
-		if (streq(line, command))
-			return;
-	text_addf(&gap->commands, "%s\n", command);
-}
-
-void
-flow_gaps_free(struct flow_gaps *gaps)
-{
-	FOR_EACH_OF (gap, gaps->of)
-		text_free(&gap->commands);
+	FOR_EACH_IN (port, ports)
+		if (*port != FLOW_VRRP) {
+			text_addf(text, "%s%d", before, *port);
+			before = ",";
+		}
 }

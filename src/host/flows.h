@@ -1,6 +1,6 @@
 /*
- * The traffic that a node's firewall must let through, and a record of what it blocks.
- * ufw.h and firewalld.h compare their rules with these flows.
+ * The traffic that a node's firewall must let through. rule_advice.h compares a
+ * firewall's rules with these flows.
  */
 #ifndef CMONHA_HOST_FLOWS_H
 #define CMONHA_HOST_FLOWS_H
@@ -10,7 +10,7 @@
 /* In a list of TCP ports, this stands for IP protocol 112. */
 #define FLOW_VRRP (-1)
 
-enum flow_kind { FLOW_USERS, FLOW_ADMINS, FLOW_NODES, FLOW_OUTGOING, FLOW_KINDS };
+enum flow_kind { FLOW_USERS, FLOW_ADMINS, FLOW_NODES, FLOW_OUTGOING };
 
 struct flow {
 	enum flow_kind kind;
@@ -23,38 +23,20 @@ struct flow {
 /* The users' flows come first. */
 struct flows {
 	const struct cluster *cluster;
+	const struct node *self;
 	struct flow at[2 * (NODES_MAX + ALLOWED_MAX)];
 	size_t count;
 };
-
-/* What a firewall blocks of the flows of one kind. */
-struct flow_gap {
-	struct ports ports;
-	struct text commands; /* the commands that open the ports, one per line */
-};
-
-struct flow_gaps {
-	struct flow_gap of[FLOW_KINDS];
-	/* One of the users' ports is open, or there are rules that may admit users. */
-	bool may_admit_users;
-};
-
-/* A denied flow meets a rule against it, which a new rule has to precede. */
-enum flow_verdict { FLOW_UNMATCHED, FLOW_ALLOWED, FLOW_DENIED };
 
 /*
  * `interface` is the interface of the virtual IPs. The result is never NULL, and the
  * caller frees it.
  */
 struct flows *flows_list(const struct cluster *cluster, const struct node *self,
-    const char *interface, bool has_default_ports);
+    const char *interface, bool has_default_ports, bool with_page);
 
-/*
- * Returns whether a rule that `allows` or denies this network decides on the flow.
- * People may be anywhere, so a rule for some of them can only let them in.
- */
-bool flow_comes_from(const struct flows *flows, const struct flow *flow,
-    const struct prefix *network, bool allows);
+/* Returns where a proxy's port leads. The cluster page counts as part of the web UI. */
+struct forward flows_find_forward(const struct flows *flows, int port);
 
 /*
  * Returns whether the list has the TCP port: "80, 10001-10010", "80/tcp 53/udp" or
@@ -62,8 +44,7 @@ bool flow_comes_from(const struct flows *flows, const struct flow *flow,
  */
 bool flow_list_has(const char *list, int port);
 
-/* A command that the gap already has is not repeated. */
-void flow_gap_add_command(struct flow_gap *gap, const char *command);
-void flow_gaps_free(struct flow_gaps *gaps);
+/* Appends `before` and the TCP ports with commas between them, if there are any. */
+void flow_list_format(const char *before, const struct ports *ports, struct text *text);
 
 #endif

@@ -5,226 +5,199 @@
 #include "base/file.h"
 #include "base/process.h"
 
-#define COMMAND_MS     20000 /* ufw is written in Python */
-#define RULE_PORTS_MAX 15    /* see ufw(8) */
+#define COMMAND_MS 20000 /* ufw is written in Python */
 
-struct ufw {
-	const struct flows *flows;
-	struct text status;
-	struct text version; /* read on first use */
-};
-
-/* The column To or From of a rule. A string that the rule does not have is NULL. */
-struct side {
-	struct prefix network; /* AF_UNSPEC: anywhere */
-	const char *ports, *protocol, *interface;
-	bool is_ipv6;
-};
-
+/* The names of profiles are in parentheses, and may contain any word. */
 static void
-ufw_free(struct ufw *ufw)
+blank_parentheses(char *line)
 {
-	text_free(&ufw->status);
-	text_free(&ufw->version);
+	for (int depth = 0; *line; line++) {
+		depth += *line == '(';
+		if (depth) {
+			depth -= *line == ')';
+			*line = ' ';
+		}
+	}
 }
 
-/* Splits "[ADDRESS] [PORTS][/PROTOCOL] [(PROFILE)] [(v6)] [on INTERFACE]" in place. */
-static struct side
-parse_side(char *column)
+/*
+ * Reads the column To or From: "[ADDRESS] [PORTS][/PROTOCOL] [on INTERFACE]". ufw
+ * prints the protocol and the interface in either of them. Returns the ports, or NULL.
+ */
+static const char *
+parse_column(char *column, struct hosts *hosts, struct rule *rule)
 {
-	struct side side = {.is_ipv6 = strstr(column, "(v6)") != NULL};
-	char *on = strstr(column, " on "), *rest;
+	const char *ports = NULL;
+	bool is_interface = false;
 
-	if (on) {
-		*on = '\0';
-		side.interface = strtok_r(on + strlen(" on "), " ", &rest);
-	}
-	column[strcspn(column, "(")] = '\0';
-	for (char *word; (word = strsep(&column, " "));) {
+	for (char *word, *rest; (word = strtok_r(column, " ", &rest)); column = NULL) {
 		char *slash = strrchr(word, '/');
 		struct prefix network;
 
 		if (slash && isalpha((unsigned char)slash[1])) {
+			rule->has_all_tcp = streq(slash, "/tcp");
+			rule->has_vrrp = streq(slash, "/vrrp");
 			*slash = '\0';
-			side.protocol = slash + 1;
 		}
-		if (!prefix_parse(word, &network))
-			side.network = network;
-		else if (*word && !streq(word, "Anywhere"))
-			side.ports = word;
+		if (is_interface) {
+			rule->is_conditional |= !ruleset_copy_name(
+			    rule->interface, sizeof(rule->interface), word);
+		} else if (streq(word, "on")) {
+			is_interface = true;
+		} else if (!prefix_parse(word, &network)) {
+			rule->is_conditional |= !hosts_set_name(hosts, word);
+			rule->family = network.address.family;
+		} else if (!word[strspn(word, "0123456789,:")]) {
+			ports = word;
+		} else if (!streq(word, "Anywhere")) {
+			rule->is_conditional = true;
+		}
 	}
-	side.is_ipv6 |= side.network.address.family == AF_INET6;
-	return side;
+	return ports;
 }
 
-/* ufw prints the protocol and the interface of a rule in either column. */
-static bool
-side_fits(const struct side *side, const struct flow *flow, int port)
+static void
+parse_rule(char *line, struct chain *chain)
 {
-	const char *name = side->interface;
-
-	if (side->protocol &&
-	    !streq(side->protocol, port == FLOW_VRRP ? "vrrp" : "tcp"))
-		return false;
-	return !name || streq(name, flow->interface) ||
-	       (ends_with(name, "+") &&
-		   strncmp(name, flow->interface, strlen(name) - 1) == 0);
-}
-
-static bool
-rule_fits(
-    const struct side *to, const struct side *from, const struct flow *flow, int port)
-{
-	return (to->is_ipv6 || from->is_ipv6) ==
-		   (flow->destination.family == AF_INET6) &&
-	       side_fits(to, flow, port) && side_fits(from, flow, port) &&
-	       !from->ports && (!to->ports || flow_list_has(to->ports, port)) &&
-	       (to->network.address.family == AF_UNSPEC ||
-		   prefix_contains(&to->network, &flow->destination));
-}
-
-static enum flow_verdict
-judge_rule(const struct ufw *ufw, char *line, const struct flow *flow, int port)
-{
+	struct rule rule = {.has_all_tcp = true, .has_vrrp = true};
 	char *direction, *action;
-	struct side to, from;
-	bool allows;
+	const char *ports;
 
 	line[strcspn(line, "#")] = '\0';
-	direction = strstr(line, flow->kind == FLOW_OUTGOING ? " OUT " : " IN ");
+	rule.family = strstr(line, "(v6)") ? AF_INET6 : AF_INET;
+	blank_parentheses(line);
+	direction = strstr(line, chain->is_outgoing ? " OUT " : " IN ");
 	action = direction ? memrchr(line, ' ', (size_t)(direction - line)) : NULL;
 	if (!action)
-		return FLOW_UNMATCHED;
-	*action++ = *direction++ = '\0';
-	to = parse_side(line);
-	from = parse_side(direction + strcspn(direction, " "));
-	/* The health checks alone exceed the limit of six connections in 30 seconds. */
-	allows = streq(action, "ALLOW") ||
-		 (streq(action, "LIMIT") && flow->source.family == AF_UNSPEC);
-	if (!rule_fits(&to, &from, flow, port) ||
-	    (from.network.address.family != AF_UNSPEC &&
-		!flow_comes_from(ufw->flows, flow, &from.network, allows)))
-		return FLOW_UNMATCHED;
-	return allows ? FLOW_ALLOWED : FLOW_DENIED;
-}
-
-/* Where ufw cannot name VRRP, people allow it in a file that the status leaves out. */
-static bool
-has_early_vrrp_rule(const struct flow *flow)
-{
-	AUTO(text) rules = {0};
-
-	file_read(flow->destination.family == AF_INET6 ? "/etc/ufw/before6.rules"
-						       : "/etc/ufw/before.rules",
-	    FILE_LIMIT, &rules);
-	FOR_EACH_LINE (line, text_string(&rules))
-		if (*line == '-' && strstr(line, " -j ACCEPT") &&
-		    strcasestr(
-			line, flow->kind == FLOW_OUTGOING ? "output " : "input ") &&
-		    (strstr(line, " -p 112 ") || strstr(line, " -p vrrp ")) &&
-		    !strstr(line, " -d 224.") && !strstr(line, " -d ff02:"))
-			return true;
-	return false;
-}
-
-/* The first rule that matches decides, and otherwise the default policy does. */
-static enum flow_verdict
-judge(const struct ufw *ufw, const struct flow *flow, int port)
-{
-	const char *status = text_string(&ufw->status);
-	const char *open =
-	    flow->kind == FLOW_OUTGOING ? "allow (outgoing)" : "allow (incoming)";
-
-	if (port == FLOW_VRRP && has_early_vrrp_rule(flow))
-		return FLOW_ALLOWED;
-	FOR_EACH_LINE (line, status) {
-		enum flow_verdict verdict = judge_rule(ufw, line, flow, port);
-
-		if (verdict != FLOW_UNMATCHED)
-			return verdict;
-	}
-	return strstr(status, open) ? FLOW_ALLOWED : FLOW_UNMATCHED;
-}
-
-static bool
-can_name_vrrp(struct ufw *ufw)
-{
-	const char *number;
-
-	if (!ufw->version.length)
-		process_append(ARGV("ufw", "version"), COMMAND_MS, &ufw->version);
-	number = text_find_directive(&ufw->version, "ufw");
-	return number && strverscmp(number, "0.36.2") >= 0;
-}
-
-/* Without `ports`, the rule is for VRRP. */
-static void
-add_command(struct ufw *ufw, const struct flow *flow, const char *ports,
-    bool goes_first, struct flow_gap *gap)
-{
-	bool is_outgoing = flow->kind == FLOW_OUTGOING;
-	AUTO(text) line = {0};
-
-	if (ports && flow->source.family == AF_UNSPEC && !goes_first) {
-		flow_gap_add_command(gap, PATH("ufw allow %s/tcp", ports));
 		return;
+	*action++ = *direction++ = '\0';
+	rule.is_limited = streq(action, "LIMIT");
+	rule.allows = rule.is_limited || streq(action, "ALLOW");
+	ports = parse_column(line, &rule.destination, &rule);
+	if (parse_column(direction + strcspn(direction, " "), &rule.source, &rule)) {
+		rule.is_conditional = true;
+		/* A rule for a source port alone is meant for the replies of a server.
+		 */
+		if (!ports)
+			ports = "";
 	}
-	/* ufw would not insert a rule that differs from another only in its action. */
-	if (goes_first)
-		text_addf(&line, "ufw prepend allow %s on %s",
-		    is_outgoing ? "out" : "in", flow->interface);
-	else
-		text_addf(&line, "ufw allow%s", is_outgoing ? " out" : "");
-	if (ports || can_name_vrrp(ufw))
-		text_addf(&line, " proto %s", ports ? "tcp" : "vrrp");
-	if (flow->kind == FLOW_NODES)
-		text_addf(&line, " from %s", ADDRESS_TEXT(&flow->source));
-	text_addf(
-	    &line, " to %s", is_outgoing ? ADDRESS_TEXT(&flow->destination) : "any");
-	if (ports)
-		text_addf(&line, " port %s", ports);
-	flow_gap_add_command(gap, line.data);
+	if (ports) {
+		text_addf(&rule.ports, "%s", rule.has_all_tcp ? ports : "");
+		rule.has_all_tcp = rule.has_vrrp = false;
+	}
+	chain_add_rule(chain, &rule);
 }
 
+/* Where ufw cannot name VRRP, it is allowed in a file that the status leaves out. */
 static void
-find_gap(struct ufw *ufw, const struct flow *flow, struct flow_gaps *gaps)
+parse_early_vrrp(const char *lines, sa_family_t family, struct chain *chain)
 {
-	struct flow_gap *gap = &gaps->of[flow->kind];
-	AUTO(text) lists = {0};
-	bool is_denied = false;
-	size_t count = 0;
+	FOR_EACH_LINE (line, lines) {
+		struct rule rule = {.allows = true, .family = family, .has_vrrp = true};
+		struct hosts *hosts = NULL;
 
-	FOR_EACH_IN (port, &flow->ports) {
-		enum flow_verdict verdict = judge(ufw, flow, *port);
-
-		gaps->may_admit_users |=
-		    flow->kind == FLOW_USERS && verdict == FLOW_ALLOWED;
-		/* The command for users opens a port to the nodes as well. */
-		if (verdict == FLOW_ALLOWED ||
-		    (verdict == FLOW_UNMATCHED && flow->kind == FLOW_NODES &&
-			ports_have(&gaps->of[FLOW_USERS].ports, *port)))
+		if (*line != '-' || !strstr(line, " -j ACCEPT") ||
+		    !strcasestr(line, chain->is_outgoing ? "output " : "input ") ||
+		    !(strstr(line, " -p 112 ") || strstr(line, " -p vrrp ")))
 			continue;
-		ports_add(&gap->ports, *port);
-		is_denied |= verdict == FLOW_DENIED;
-		if (*port == FLOW_VRRP)
-			add_command(ufw, flow, NULL, verdict == FLOW_DENIED, gap);
-		else
-			text_addf(&lists, "%c%d", count++ % RULE_PORTS_MAX ? ',' : ' ',
-			    *port);
+		FOR_EACH_WORD (word, line, " ") {
+			if (hosts)
+				hosts_set_name(hosts, word);
+			hosts = streq(word, "-s") ? &rule.source : NULL;
+			if (streq(word, "-d"))
+				hosts = &rule.destination;
+		}
+		chain_add_rule(chain, &rule);
 	}
-	FOR_EACH_WORD (list, text_string(&lists), " ")
-		add_command(ufw, flow, list, is_denied, gap);
 }
 
 void
-ufw_find_gaps(const struct flows *flows, struct flow_gaps *gaps)
+ufw_parse(const char *status, const char *before, const char *before6,
+    struct ruleset *ruleset)
 {
-	AUTO(ufw) ufw = {.flows = flows};
+	static const char *const policies[] = {"allow (incoming)", "allow (outgoing)"};
+	AUTO_FREE char *defaults = copy_first_line(strstr(status, "Default: "));
 
-	if (!process_append(
-		ARGV("ufw", "status", "verbose"), COMMAND_MS, &ufw.status) ||
-	    !strstr(ufw.status.data, "Status: active"))
+	FOR_EACH_OF (policy, policies) {
+		struct chain *chain = ruleset_add_chain(ruleset);
+
+		chain->is_default = true;
+		chain->is_outgoing = policy != policies;
+		parse_early_vrrp(before, AF_INET, chain);
+		parse_early_vrrp(before6, AF_INET6, chain);
+		FOR_EACH_LINE (line, status)
+			parse_rule(line, chain);
+		chain_add_policy(chain, defaults && strstr(defaults, *policy));
+	}
+	ruleset_note_iptables(ruleset, before);
+	ruleset_note_iptables(ruleset, before6);
+}
+
+void
+ufw_read(struct ruleset *ruleset)
+{
+	AUTO(text) status = {0}, before = {0}, before6 = {0}, version = {0};
+	const char *number;
+
+	if (!process_append(ARGV("ufw", "status", "verbose"), COMMAND_MS, &status) ||
+	    !strstr(status.data, "Status: active"))
 		return;
-	FOR_EACH_IN (flow, flows)
-		find_gap(&ufw, flow, gaps);
+	file_read("/etc/ufw/before.rules", FILE_LIMIT, &before);
+	file_read("/etc/ufw/before6.rules", FILE_LIMIT, &before6);
+	ufw_parse(status.data, text_string(&before), text_string(&before6), ruleset);
+	process_append(ARGV("ufw", "version"), COMMAND_MS, &version);
+	number = text_find_directive(&version, "ufw");
+	ruleset->lacks_vrrp = !number || strverscmp(number, "0.36.2") < 0;
+}
+
+/*
+ * A rule of ufw without a protocol would open every port to the peer. This one is
+ * loaded by itself, because "ufw reload" drops what others have added to ufw's chains.
+ */
+static void
+format_early_vrrp(const struct advised_rule *rule, struct text *commands)
+{
+	bool is_outgoing = rule->chain->is_outgoing;
+	const char *six = rule->family == AF_INET6 ? "6" : "";
+	const char *chain =
+	    PATH("ufw%s-before-%s", six, is_outgoing ? "output" : "input");
+	const char *words = PATH("%s -p 112 %s %s -j ACCEPT", chain,
+	    is_outgoing ? "-d" : "-s", is_outgoing ? rule->destination : rule->source);
+
+	/* sed would accept a placeholder, and ufw would then fail at the next boot. */
+	const char *mark = strstr(words, PLACEHOLDER_HOSTS) ? "# " : "";
+
+	text_addf(commands, "%sip%stables -I %s\n", mark, six, words);
+	text_addf(commands,
+	    "%ssed -i --follow-symlinks '/^:%s /a -A %s' /etc/ufw/before%s.rules\n",
+	    mark, chain, words, six);
+}
+
+void
+ufw_format(const struct ruleset *ruleset, const struct advised_rule *rule,
+    struct text *commands)
+{
+	static const char *const places[] = {[PLACE_USUAL] = "",
+	    [PLACE_FIRST] = "prepend ",
+	    [PLACE_CHOSEN] = ("insert " PLACEHOLDER_PLACE " ")};
+	bool is_vrrp = ports_have(&rule->ports, FLOW_VRRP);
+	bool is_outgoing = rule->chain->is_outgoing;
+	/* "any" would open the ports in the other address family too. */
+	const char *anybody = rule->family == AF_INET6 ? "::/0" : "0.0.0.0/0";
+
+	if (is_vrrp && ruleset->lacks_vrrp) {
+		format_early_vrrp(rule, commands);
+		return;
+	}
+	text_addf(commands, "ufw %s%s%s", places[rule->place],
+	    rule->denies ? "deny" : "allow", is_outgoing ? " out" : "");
+	if (*rule->interface)
+		text_addf(
+		    commands, "%s on %s", is_outgoing ? "" : " in", rule->interface);
+	text_addf(commands, " proto %s", is_vrrp ? "vrrp" : "tcp");
+	if (!is_outgoing)
+		text_addf(commands, " from %s", *rule->source ? rule->source : anybody);
+	text_addf(commands, " to %s", *rule->destination ? rule->destination : "any");
+	flow_list_format(" port ", &rule->ports, commands);
+	text_addf(commands, "\n");
 }

@@ -1,10 +1,18 @@
-/* Reads the rules of ufw, and builds the commands that add the missing ones. */
+/* Reads the rules of ufw, and writes the commands that add others. */
 #ifndef CMONHA_HOST_UFW_H
 #define CMONHA_HOST_UFW_H
 
-#include "host/flows.h"
+#include "host/rule_advice.h"
 
-/* Finds no gap unless ufw is active and the caller is root. */
-void ufw_find_gaps(const struct flows *flows, struct flow_gaps *gaps);
+/* The texts are the output of "ufw status verbose", before.rules and before6.rules. */
+void ufw_parse(const char *status, const char *before, const char *before6,
+    struct ruleset *ruleset);
+
+/* Adds nothing unless ufw is active and the caller is root. */
+void ufw_read(struct ruleset *ruleset);
+
+/* Appends one command on each line. */
+void ufw_format(const struct ruleset *ruleset, const struct advised_rule *rule,
+    struct text *commands);
 
 #endif

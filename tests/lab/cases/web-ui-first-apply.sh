@@ -83,12 +83,13 @@ other_host() {
 	node_exec cc1 rm /home/dba/.ssh/config
 }
 
-# Both firewalls admit only ssh and the simulated elections, in either direction. They also have a rule against the
-# health check.
+# Both firewalls admit only ssh and the simulated elections, in either direction, and the client to the web UI. They
+# also have a rule against the health check.
 close_ufw() {
 	LAB_PACKAGE=ufw "$LAB" install "$1"
 	node_exec "$1" sh -ec 'sed -i -E "s/^(IPT_SYSCTL|IPT_MODULES)=.*/\1=/" /etc/default/ufw; ufw logging off
 		for way in in out; do ufw allow $way 22/tcp; ufw allow $way 9502/udp; done
+		ufw allow proto tcp from 10.0.0.10 to any port 443
 		ufw deny 9201/tcp; ufw default deny outgoing; ufw --force enable'
 }
 close_firewalld() {
@@ -96,6 +97,7 @@ close_firewalld() {
 	node_exec "$1" sh -ec 'sed -i "s/^IPv6_rpfilter=.*/IPv6_rpfilter=no/" /etc/firewalld/firewalld.conf; systemctl restart firewalld
 		firewall-cmd --permanent --add-port=9502/udp
 		firewall-cmd --permanent --add-rich-rule="rule port port=9201 protocol=tcp drop"
+		firewall-cmd --permanent --add-rich-rule="rule family=ipv4 source address=10.0.0.10 service name=https accept"
 		firewall-cmd --permanent --new-policy=out
 		for option in add-ingress-zone=HOST add-egress-zone=ANY add-port=9502/udp set-target=DROP; do
 			firewall-cmd --permanent --policy=out --$option
