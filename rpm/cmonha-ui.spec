@@ -19,7 +19,6 @@ Source0:        %{name}-%{version}.tar.gz
 # On Enterprise Linux 9, jansson-devel and libyaml-devel are in the CRB repository.
 BuildRequires:  diffutils
 BuildRequires:  findutils
-BuildRequires:  firewalld-filesystem
 BuildRequires:  gawk
 BuildRequires:  gcc
 BuildRequires:  make
@@ -150,7 +149,7 @@ exit 0
 %tmpfiles_create %{_tmpfilesdir}/cmonha-ui.conf
 # Where presets enable services these are enabled now, and do nothing until "apply" has written their files.
 %systemd_post %{our_services}
-%firewalld_reload
+# firewalld is not reloaded for the new service files, because that drops the site's run-time rules.
 cmonha-ui hook installed || :
 exit 0
 
