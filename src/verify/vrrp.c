@@ -78,7 +78,7 @@ judge(struct verification *verification, const struct hearing *hearing)
 						    cluster->nodes[i].name));
 		else if (hearing->awaited[i])
 			finding_add(verification->findings, "blocked",
-			    "allow it in the firewalls of both, and in the network",
+			    "allow it between these two in their firewalls, and in the network",
 			    "IP protocol 112 (VRRP) does not pass from %s to %s and back",
 			    verification->self->name, cluster->nodes[i].name);
 	for (size_t i = 0; i < hearing->strangers.count; i++)

@@ -96,7 +96,7 @@ way_fault_find(const struct way *way, const struct way_probe *probes, size_t cou
 	if (probe->stage == STAGE_CONNECTING && probe->is_open &&
 	    way->owner != SERVICES)
 		snprintf(fault.remedy, sizeof(fault.remedy),
-		    "open that port in this node's firewall, also over loopback for the "
+		    "open that port to the nodes and its users in this node's firewall, also over loopback for the "
 		    "probes from " WAY_SOURCE);
 	if (way->kind == WAY_TO_PROXY)
 		snprintf(fault.remedy, sizeof(fault.remedy),

@@ -88,7 +88,7 @@ $(cat "$LAB_RUN/post")
 POST-END
 PATH=/usr/local/bin:\$PATH sh /root/post" >"$LAB_RUN/post.log" 2>&1 || wrong "$(tail -n 15 "$LAB_RUN/post.log")"
 	grep -q 'cmonha-ui-setup.service applies the file as soon as it has one' "$LAB_RUN/post.log" || wrong "$(tail -n 15 "$LAB_RUN/post.log")"
-	for words in 'firewall-offline-cmd --add-service=cmonha-ui-users --add-service=cmonha-ui-nodes' 'rpm --import /etc/pki'; do
+	for words in 'source address=10.0.0.102 service name=cmonha-ui-nodes' 'rpm --import /etc/pki'; do
 		grep -qF -- "$words" "$KICKSTART/upper/root/called" || wrong "not called: $words: $(cat "$KICKSTART/upper/root/called")"
 	done
 	"$LAB" power-off "$node" >/dev/null
