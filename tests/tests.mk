@@ -107,6 +107,11 @@ check-cluster: ## apply --cluster over real ssh, in the lab: a connection lost a
 	@$(PROVE) 'tests/lab/end-to-end $(DEB) cluster-failures' 'tests/lab/end-to-end $(DEB) web-ui-first-apply migration' \
 		'env LAB_SIM_OPTIONS=--habit=delay=2000 LAB_BROWSER_SECONDS=20 tests/lab/end-to-end $(DEB) web-ui-readme'
 
+check-firewalls: $(INSTALLED) ## Who reaches which port before and after the advised commands, with the real ufw and firewalld
+	@tests/setup lab
+	@$(PROVE) 'tests/firewall/run $(INSTALLED) $(ONLY)'
+.PHONY: check-firewalls
+
 check-partial: ## A node that runs but does not serve, in the lab: blocked ports, a lost route, lost frames, a hung HAProxy
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb

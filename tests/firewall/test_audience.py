@@ -1,0 +1,268 @@
+"""Compares who reaches which port before and after the advised commands. `run`, beside this file, sets up the hosts."""
+import functools
+import json
+import pathlib
+import re
+import subprocess
+import unittest
+
+import traffic
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+OFFICE, INTERN, OUTSIDE = "192.168.50.0/24", traffic.SENDERS["intern"], traffic.SENDERS["outside"]
+USERS_PORTS = {81, 10002, 10003}
+NODES_PORTS = USERS_PORTS | {80, 443, 9201, 9501, traffic.VRRP}
+CLUSTER = """[cluster]
+vip = 10.0.0.200/24
+[node cc1]
+address = 10.0.0.101
+[node cc2]
+address = 10.0.0.102
+"""
+Reach = set[tuple[str, str, int]]
+
+
+def shell(script: str, host: str = "cc1", check: bool = True) -> str:
+    result = subprocess.run(["host", "exec", host, "bash", "-ec" if check else "-c", script], text=True, timeout=300,
+                            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+    assert not check or result.returncode == 0, f"{script}\n{result.stdout}"
+    return result.stdout
+
+
+@functools.cache
+def connect_hosts() -> None:
+    shell("""ip link set vpn up; ip address add 172.16.0.1/24 dev vpn; ip address add 10.0.0.200/24 dev eth1
+          for last in 101 200; do ip address add fd00:c::$last/16 dev eth1 nodad; done
+          ip route add 192.168.0.0/16 dev eth1""")
+    shell("ip link set vpn up; ip route add default dev vpn; sysctl -q net.ipv4.conf.{all,vpn}.rp_filter=0", "client")
+    for name, address in traffic.SENDERS.items():
+        shell(f"ip address add dev {'vpn' if name == 'vpn' else 'eth1'} {address}{'/16 nodad' * (':' in address)}",
+              "client")
+
+
+def measure() -> Reach:
+    with subprocess.Popen(["host", "exec", "cc1", "python3", traffic.__file__, "serve"], text=True,
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:
+        assert server.stdout and server.stdout.readline() == "ready\n"
+        reach = set(map(tuple, json.loads(shell(f"python3 {traffic.__file__} probe", "client"))))
+        heard = server.communicate(timeout=60)[0].split()
+    return reach | {(name, "node", traffic.VRRP) for name, address in traffic.SENDERS.items() if address in heard}
+
+
+def audience(reach: Reach, port: int, target: str = "node") -> set[str]:
+    return {sender for sender, *where in reach if where == [target, port]} - {"peer"}
+
+
+def dry_run() -> str:
+    return shell("cmonha-ui apply --cluster --dry-run --skip cc2")
+
+
+def commands_in(output: str) -> str:
+    return "\n".join(re.findall(r"^    (.*)", output, re.MULTILINE))
+
+
+def recipe(program: str) -> str:
+    manual = (ROOT / "conf/man/cmonha-ui.7").read_text(encoding="utf-8").split(".Ss Firewall")[1]
+    block = manual.split("-offset 2n\n")[1].split("\n.Ed")[0].replace("\\e", "\\")
+    return next(part for part in block.split("\n\n") if program in part)
+
+
+class Site(unittest.TestCase):
+    reload = ""
+
+    def setUp(self) -> None:
+        connect_hosts()
+        shell("nft flush ruleset; rm -r /etc/{ufw,firewalld}; cp -R /run/etc/{ufw,firewalld,default} /etc")
+        self.configure(CLUSTER)
+
+    def configure(self, cluster: str) -> None:
+        shell(f"echo '{cluster}' >/etc/cmonha-ui/cluster.conf")
+        self.unserved = set() if "fd00" in cluster else {"office6", "outside6"}
+
+    def compare(self, before: Reach, users: set[str]) -> None:
+        """Nothing is lost, and only these users and the peer have gained, each what they need."""
+        after = measure()
+        self.assertEqual(before - after, set())
+        for sender, target, port in after - before:
+            self.assertIn(sender, users | {"peer"}, (target, port))
+            self.assertIn(port, NODES_PORTS | {9600, 10004} if sender == "peer" else USERS_PORTS | {9600}, sender)
+        self.assertLessEqual({(user, "vip", port) for user in users for port in USERS_PORTS}, after)
+        self.assertLessEqual({("peer", "node", port) for port in NODES_PORTS}, after)
+
+    def is_copied(self, users: str, reloads: bool = True) -> None:
+        before = measure()
+        self.assertEqual(audience(before, 443) - self.unserved, set(users.split()))
+        shell(commands_in(dry_run()))
+        self.compare(before, set(users.split()))
+        self.assertNotRegex(dry_run(), "warning: (ufw|firewalld)")
+        if reloads:
+            shell(self.reload)
+            self.compare(before, set(users.split()))
+
+    def needs_reading(self, commands: str) -> None:
+        before = measure()
+        shell(commands, check=False)
+        self.compare(before, set())
+        filled = re.sub(r"YOUR_\w*NETWORK", traffic.SENDERS["office"], commands)
+        shell(filled.replace("insert YOUR_POSITION", "insert 1").replace("YOUR_POSITION", "-1"))
+        self.compare(before, {"office"})
+
+    def is_unclear(self, reason: str) -> None:
+        output = dry_run()
+        self.assertIn(reason, output)
+        self.needs_reading(commands_in(output))
+        self.assertNotIn("seems to block", dry_run())
+
+    def is_exposed(self) -> None:
+        reach = measure()
+        self.assertIn("outside", audience(reach, 81) - audience(reach, 443))
+        self.assertIn("that it lets in on the ports 81,10002,10003", dry_run())
+
+
+class Ufw(Site):
+    reload = "ufw reload"
+    office = f"allow proto tcp from {OFFICE} to any port 443"
+
+    def start(self, *rules: str) -> None:
+        shell("\n".join(f"ufw {rule}" for rule in ("allow 22,3306,4567,9500/tcp", *rules, "--force enable")))
+
+    def test_office(self) -> None:
+        self.start(self.office, "allow 80/tcp")
+        self.is_copied("office intern")
+
+    def test_profile_and_ban(self) -> None:
+        self.start(f"deny from {OUTSIDE}", "allow 'WWW Secure'", "deny 9201/tcp")
+        self.is_copied("office intern vpn neighbour")
+
+    def test_interface_and_destination(self) -> None:
+        self.start("allow in on vpn to any port 443", f"allow from {INTERN} to 10.0.0.101")
+        self.is_copied("vpn intern")
+
+    def test_ipv6(self) -> None:
+        self.configure(CLUSTER.replace("/24", "/24, fd00:c::200/16"))
+        self.start("allow from 0.0.0.0/0 to any port 443", "allow from fd00:50::/64 to any port 443")
+        self.is_copied("office intern outside vpn neighbour office6")
+
+    def test_version_without_vrrp(self) -> None:
+        shell("sed -i.real 's/^version = .*/version = \"0.36.1\"/' /usr/sbin/ufw")
+        self.addCleanup(shell, "mv /usr/sbin/ufw.real /usr/sbin/ufw")
+        self.start(self.office)
+        self.assertIn("before.rules", dry_run())
+        self.is_copied("office intern")
+
+    def test_exception(self) -> None:
+        self.start(f"deny from {INTERN} to any port 443", self.office)
+        self.is_unclear("some hosts are denied")
+
+    def test_final_denial(self) -> None:
+        self.start(self.office, "deny from any")
+        self.is_unclear("a rule denies the new ports")
+
+    def test_nobody(self) -> None:
+        self.start()
+        self.is_unclear("no rule plainly opens it")
+
+    def test_rate_limit(self) -> None:
+        if shell("iptables -A FORWARD -m recent --set", check=False):
+            self.skipTest("the kernel lacks xt_recent")
+        self.start("limit proto tcp to 10.0.0.101 port 443")
+        self.is_unclear("rate limit")
+
+    def test_default_allow(self) -> None:
+        self.start("default allow", self.office, "deny 443")
+        self.is_exposed()
+
+    def test_manual(self) -> None:
+        self.start(self.office)
+        self.needs_reading(recipe("ufw "))
+
+
+def rich(rule: str) -> str:
+    return f"--add-rich-rule='rule family=ipv4 {rule}'"
+
+
+class Firewalld(Site):
+    reload = "firewall-cmd --reload"
+    office = rich(f"source address={OFFICE} service name=https accept")
+
+    def start(self, *options: str) -> None:
+        shell("\n".join(f"firewall-offline-cmd {each}" for each in ("--add-port={3306,4567,9500}/tcp", *options)))
+        daemon = subprocess.Popen(["host", "exec", "cc1", "firewalld", "--nofork", "--nopid"])
+        self.addCleanup(daemon.wait, 60)
+        self.addCleanup(daemon.terminate)
+        shell("until firewall-cmd --state; do [ $SECONDS -lt 120 ]; sleep 0.2; done")
+
+    def test_office(self) -> None:
+        self.configure(CLUSTER.replace("/24", "/24, fd00:c::200/16"))
+        self.start(self.office, self.office.replace("ipv4", "ipv6").replace(OFFICE, "fd00:50::/64"))
+        self.is_copied("office intern office6")
+
+    def test_run_time_rules(self) -> None:
+        self.start(self.office)
+        shell(f"firewall-cmd --add-port=9100/tcp; firewall-cmd {rich(f'source address={INTERN} drop')}")
+        self.is_copied("office", reloads=False)
+
+    def test_zones(self) -> None:
+        self.start(f"--zone=work --add-source={OFFICE}", "--zone=work --add-service=https",
+                   "--zone=home --add-interface=vpn", "--zone=home --add-port=443/tcp",
+                   "--zone=internal --add-source=10.0.0.96/28", f"--zone=drop --add-source={INTERN}")
+        self.is_copied("office vpn")
+
+    def test_ipset(self) -> None:
+        self.start("--new-ipset=staff --type=hash:net", f"--ipset=staff --add-entry={OFFICE}",
+                   rich("source ipset=staff service name=https accept"))
+        self.is_copied("office intern")
+
+    def test_negation(self) -> None:
+        self.start("--add-service=https", rich(f"source not address={OFFICE} service name=https drop"))
+        self.is_unclear("some hosts are denied")
+
+    def test_priorities(self) -> None:
+        self.start(rich(f"priority=5 source address={OUTSIDE} drop"), rich("priority=9 service name=https accept"))
+        self.is_unclear("a rule denies the new ports")
+
+    def test_temporary_rule(self) -> None:
+        self.start(self.office)
+        shell("firewall-cmd --add-service=https --timeout=1h")
+        self.is_unclear("run-time and permanent rules differ")
+
+    def test_policy(self) -> None:
+        self.start("--add-service=https", "--new-policy=in", "--policy=in --add-ingress-zone=ANY",
+                   "--policy=in --add-egress-zone=HOST",
+                   "--policy=in " + rich(f"source address={OUTSIDE} service name=https drop"))
+        self.is_unclear("a policy")
+
+    def test_direct_rule(self) -> None:
+        self.start("--add-service=https",
+                   f"--direct --add-rule ipv4 filter INPUT 0 -s {OUTSIDE} -p tcp --dport 443 -j DROP")
+        self.is_unclear("an iptables rule")
+
+    def test_service_for_everybody(self) -> None:
+        self.start(self.office, "--add-service=cmonha-ui-users")
+        self.is_exposed()
+
+    def test_manual(self) -> None:
+        self.start(self.office)
+        shell("firewall-cmd --add-port=9100/tcp")
+        self.needs_reading(recipe("firewall-cmd "))
+
+    def test_kickstart(self) -> None:
+        text = (ROOT / "conf/provisioning/kickstart.cfg").read_text(encoding="utf-8")
+        commands = next(part for part in text.split("\n\n") if "firewall-offline-cmd" in part)
+        self.assertRaisesRegex(AssertionError, "INVALID_ADDR", shell, commands)
+        shell(commands.replace("YOUR_USERS_NETWORK", OFFICE).replace("YOUR_ADMINS_NETWORK", INTERN))
+        self.start()
+        reach = measure()
+        self.assertEqual([audience(reach, port) for port in (10002, 9600, 9501, traffic.VRRP)],
+                         [{"office", "intern"}, {"intern"}, set(), set()])
+        self.assertLessEqual({("peer", "node", port) for port in NODES_PORTS}, reach)
+
+
+class VrrpTable(Site):
+    def test_other_routers_pass(self) -> None:
+        manual = ROOT / "conf/man/cmonha-ui.7"
+        table = f"sed -n '/^table inet cmonha_vrrp/,/^}}/p' {manual}"
+        shell(f"{table} | nft -f -")
+        self.assertIn("neighbour", audience(measure(), traffic.VRRP))
+        shell(f"{table} | sed 's/ 51 / {traffic.ROUTER_ID} /' | nft -f -")
+        self.assertNotIn("neighbour", audience(measure(), traffic.VRRP))
