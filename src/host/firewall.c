@@ -4,6 +4,7 @@
 #include "base/member.h"
 #include "cluster/finding.h"
 #include "host/firewalld.h"
+#include "host/other_rules.h"
 #include "host/ufw.h"
 
 /* More commands than this cannot be read in the one line of a finding. */
@@ -42,6 +43,8 @@ review_firewall(const struct firewall *firewall, const struct flows *flows)
 	AUTO(ruleset) saved = {0};
 
 	firewall->read(&review.running);
+	if (review.running.count)
+		other_rules_read(&review.running.unread_ports);
 	review.advice = rule_advice_find(flows, &review.running, NULL);
 	if (review.advice.has_copies && firewall->read_saved) {
 		firewall->read_saved(&review.running, &saved);
@@ -93,7 +96,7 @@ static void
 report_excess(const struct review *review, enum flow_kind flow, json_t *findings)
 {
 	report(review, flow, true, "firewall",
-	    "keeps hosts from ClusterControl that it lets in", findings);
+	    "lets in hosts that may not reach ClusterControl directly,", findings);
 }
 
 void

@@ -6,6 +6,7 @@
 #include "base/member.h"
 #include "base/process.h"
 #include "base/value.h"
+#include "host/other_rules.h"
 
 #define COMMAND_MS   20000 /* firewall-cmd is written in Python */
 #define INCLUDES_MAX 32    /* services that one service includes, directly or not */
@@ -288,8 +289,14 @@ add_outgoing_policy(const struct firewalld *firewalld, const json_t *policy)
 static void
 note_incoming_policy(const struct firewalld *firewalld, const json_t *policy)
 {
+	const char *zones = words_of(policy, "ingress-zones");
+	bool is_used = streq(zones, "ANY");
 	AUTO(chain) chain = {0};
 
+	FOR_EACH_IN (zone, firewalld->ruleset)
+		is_used |= has_word(zones, zone->name);
+	if (!is_used)
+		return;
 	parse_rules(firewalld, policy, &chain);
 	if (!member_is(policy, "target", "CONTINUE"))
 		note_unread(firewalld, ALL_PORTS);
@@ -342,8 +349,7 @@ firewalld_parse(
 	else
 		add_running_zones(&firewalld, zones);
 	FOR_EACH_ITEM (policy, ask(&firewalld, "--list-all-policies")) {
-		if (member_is_true(policy, "disabled") ||
-		    !*words_of(policy, "ingress-zones"))
+		if (member_is_true(policy, "disabled"))
 			continue;
 		if (member_is(policy, "egress-zones", "HOST"))
 			note_incoming_policy(&firewalld, policy);
@@ -351,7 +357,7 @@ firewalld_parse(
 			add_outgoing_policy(&firewalld, policy);
 	}
 	query(&firewalld, "--direct", "--get-all-rules", &direct);
-	ruleset_note_iptables(ruleset, text_string(&direct));
+	other_rules_parse_iptables(text_string(&direct), &ruleset->unread_ports);
 }
 
 void

@@ -244,7 +244,7 @@ find_doubt(const struct question *question, const struct ruleset *ruleset,
 	const struct rule *original = find_decision(chain, rule, &question->model);
 
 	if (is_unread(ruleset, &question->model))
-		return "it also has a policy, a redirection or an iptables rule";
+		return "it also has a policy, a redirection or a rule of another program";
 	if (!original->allows || has_exception(question, chain, rule))
 		return "some hosts are denied that port";
 	if (original->is_limited || rule->is_conditional || rule->source.is_negated)
@@ -349,8 +349,8 @@ find_excess(const struct question *question, const struct chain *chain)
 
 	snprintf(denial.note, sizeof(denial.note),
 	    "unless that is intended, restrict them like port %d, or replace " PLACEHOLDER_HOSTS
-	    " with the hosts to keep out and " PLACEHOLDER_PLACE
-	    " with a place after the rules for users and nodes",
+	    " with the hosts to keep out, which must not include a node, and " PLACEHOLDER_PLACE
+	    " with a place before the rule that admits them",
 	    question->model.port);
 	FOR_EACH_IN (rule, chain)
 		if (is_for_people(question, chain, rule) &&

@@ -25,25 +25,6 @@ ruleset_add_chain(struct ruleset *ruleset)
 	return &ruleset->at[ruleset->count++];
 }
 
-void
-ruleset_note_iptables(struct ruleset *ruleset, const char *lines)
-{
-	FOR_EACH_LINE (line, lines) {
-		bool is_list = false;
-
-		line[strcspn(line, "#")] = '\0';
-		if (strstr(line, " -p udp "))
-			continue;
-		FOR_EACH_WORD (word, line, " \t") {
-			if (is_list)
-				text_addf(&ruleset->unread_ports, " %s%s", word,
-				    strstr(word, "http") ? " 80 443" : "");
-			is_list = starts_with(word, "--dport") ||
-				  starts_with(word, "--destination-port");
-		}
-	}
-}
-
 static int
 length_of(const struct prefix *network)
 {

@@ -65,8 +65,6 @@ bool ruleset_copy_name(char *to, size_t size, const char *name);
 
 /* The pointer is valid until the next chain is added. */
 struct chain *ruleset_add_chain(struct ruleset *ruleset);
-/* Adds the destination ports that these iptables rules name to `unread_ports`. */
-void ruleset_note_iptables(struct ruleset *ruleset, const char *lines);
 /* Returns the incoming chain of the peer, if one is given, or else of the interface. */
 const struct chain *ruleset_find_zone(
     const struct ruleset *ruleset, const struct address *peer, const char *interface);

@@ -4,6 +4,7 @@
 
 #include "base/file.h"
 #include "base/process.h"
+#include "host/other_rules.h"
 
 #define COMMAND_MS 20000 /* ufw is written in Python */
 
@@ -129,8 +130,8 @@ ufw_parse(const char *status, const char *before, const char *before6,
 			parse_rule(line, chain);
 		chain_add_policy(chain, defaults && strstr(defaults, *policy));
 	}
-	ruleset_note_iptables(ruleset, before);
-	ruleset_note_iptables(ruleset, before6);
+	other_rules_parse_iptables(before, &ruleset->unread_ports);
+	other_rules_parse_iptables(before6, &ruleset->unread_ports);
 }
 
 void

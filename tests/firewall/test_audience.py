@@ -116,7 +116,7 @@ class Site(unittest.TestCase):
     def is_exposed(self) -> None:
         reach = measure()
         self.assertIn("outside", audience(reach, 81) - audience(reach, 443))
-        self.assertIn("that it lets in on the ports 81,10002,10003", dry_run())
+        self.assertIn("directly, on the ports 81,10002,10003", dry_run())
 
 
 class Ufw(Site):
@@ -167,6 +167,12 @@ class Ufw(Site):
             self.skipTest("the kernel lacks xt_recent")
         self.start("limit proto tcp to 10.0.0.101 port 443")
         self.is_unclear("rate limit")
+
+    def test_own_table(self) -> None:
+        self.start("allow 443")
+        shell(f"""nft 'add table ip site; add chain ip site in {{ type filter hook input priority 0; }}
+              add rule ip site in ip saddr != {{ {OFFICE}, 10.0.0.102 }} tcp dport {{ 80, 443 }} drop'""")
+        self.is_unclear("another program")
 
     def test_default_allow(self) -> None:
         self.start("default allow", self.office, "deny 443")
@@ -235,7 +241,7 @@ class Firewalld(Site):
     def test_direct_rule(self) -> None:
         self.start("--add-service=https",
                    f"--direct --add-rule ipv4 filter INPUT 0 -s {OUTSIDE} -p tcp --dport 443 -j DROP")
-        self.is_unclear("an iptables rule")
+        self.is_unclear("another program")
 
     def test_service_for_everybody(self) -> None:
         self.start(self.office, "--add-service=cmonha-ui-users")

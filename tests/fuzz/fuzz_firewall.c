@@ -4,6 +4,7 @@
  */
 #include "fuzz.h"
 #include "host/firewalld.h"
+#include "host/other_rules.h"
 #include "host/ufw.h"
 
 static struct flows *flows;
@@ -77,6 +78,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		const char *status = next_listing(), *before = next_listing();
 
 		ufw_parse(status, before, next_listing(), &running);
+		other_rules_parse_nftables(next_listing(), &running.unread_ports);
 		running.lacks_vrrp = size % 2;
 		advise(&running, NULL);
 	} else {

@@ -15,6 +15,9 @@ begin(void)
 	stand_in_begin();
 	stand_in_program("firewall-cmd", "exit 252");
 	stand_in_program("ufw", "echo Status: inactive");
+	stand_in_program("iptables-save", "");
+	stand_in_program("ip6tables-save", "");
+	stand_in_program("nft", "");
 	ck_assert_int_eq(parsed_from(VIP CC1 CC2), 0);
 }
 
@@ -64,7 +67,7 @@ give_ufw(const char *version, const char *status)
 #define EXCEPTION       "some hosts are denied that port"
 #define CONDITION       "its rule has a rate limit or another condition"
 #define DENIAL          "a rule denies the new ports"
-#define UNREAD          "it also has a policy, a redirection or an iptables rule"
+#define UNREAD          "it also has a policy, a redirection or a rule of another program"
 #define ASK(why, ports) DOUBT("443", why) ".\n" ALLOW("YOUR_NETWORK", ports)
 #define INSERT(ports)                                                                   \
 	DOUBT("443", DENIAL)                                                            \
@@ -247,6 +250,37 @@ START_TEST(each_address_family_has_its_own_audience)
 }
 END_TEST
 
+#define TABLE(name, chain, rule)                                                       \
+	"table inet " name " {\n\tchain " chain " {\n\t\t" rule " drop\n}"
+
+static const struct {
+	const char *program, *listing;
+	bool restricts;
+} other_rules[] = {
+    {"iptables-save",
+	"-A INPUT -p tcp -m comment --comment output --dports 80,443 -j f2b", true},
+    {"iptables-save", "-A ufw-user-input -p tcp --dport 443 -j ACCEPT", false},
+    {"iptables-save", "-A IN_public_allow -p tcp --dport 443 -j ACCEPT", false},
+    {"ip6tables-save", "-A ufw6-user-input -p tcp --dport 443 -j ACCEPT", false},
+    {"ip6tables-save", "-A ufw6-after-input -p tcp --dport 443 -j DROP", true},
+    {"nft", TABLE("site", "input", "tcp dport { 80, 440-450 }"), true},
+    {"nft", TABLE("site", "input", "tcp dport 22 counter packets 443"), false},
+    {"nft", TABLE("site", "input", "udp dport 443"), false},
+    {"nft", TABLE("site", "output", "tcp dport 443"), false},
+    {"nft", TABLE("firewalld", "input", "tcp dport 443"), false},
+    {"nft", TABLE("cmonha_ui", "input", "tcp dport 443"), false},
+};
+
+START_TEST(rules_of_other_programs_are_not_interpreted)
+{
+	give_ufw("0.36.2", FOR_NODES UI_FOR(OFFICE));
+	stand_in_program(
+	    other_rules[_i].program, PATH("echo '%s'", other_rules[_i].listing));
+	expect_commands("ufw", false,
+	    other_rules[_i].restricts ? ASK(UNREAD, USERS) : ALLOW(OFFICE, USERS));
+}
+END_TEST
+
 START_TEST(a_proxy_has_no_audience_to_copy)
 {
 	parsed_cluster->nodes[0].roles = NODE_PROXY;
@@ -255,8 +289,8 @@ START_TEST(a_proxy_has_no_audience_to_copy)
 }
 END_TEST
 
-#define EXCESS                                                                              \
-	"firewall: ufw keeps hosts from ClusterControl that it lets in on the ports " USERS \
+#define EXCESS                                                                                        \
+	"firewall: ufw lets in hosts that may not reach ClusterControl directly, on the ports " USERS \
 	"\n"
 #define OURS_FOR(hosts) USERS "/tcp  ALLOW IN  " hosts "\n"
 
@@ -379,7 +413,7 @@ static const struct {
 	"", COPY("work", " source address=" OFFICE)},
     {HTTPS, INCOMING "CONTINUE\n\trule icmp-type name=\"redirect\" accept",
 	COPY("work", "")},
-    {HTTPS, INCOMING "DROP\n  ingress-zones:", COPY("work", "")},
+    {HTTPS, INCOMING "DROP\n  ingress-zones: libvirt", COPY("work", "")},
     /* These are not. */
     {INTERNAL WORK "docker (active)\n  interfaces: docker0\n  target: ACCEPT", "",
 	ASK_WORK(NOBODY)},
@@ -399,7 +433,7 @@ static const struct {
 	"", ASK_WORK(DENIAL)},
     {HTTPS "\trule priority=\"5\" service name=\"users\" drop", "", ASK_WORK(DENIAL)},
     {HTTPS, INCOMING "CONTINUE\n" RULE(FROM_OFFICE, "drop"), ASK_WORK(UNREAD)},
-    {HTTPS, INCOMING "DROP", ASK_WORK(UNREAD)},
+    {HTTPS, INCOMING "DROP\n  ingress-zones: work", ASK_WORK(UNREAD)},
     {HTTPS "  forward-ports:\n\tport=443:proto=tcp:toport=8443:toaddr=", "",
 	ASK_WORK(UNREAD)},
     {HTTPS "\trule service name=\"broken\" drop", "", ASK_WORK(UNREAD)},
@@ -481,6 +515,8 @@ unit_suite(void)
 	tcase_add_test(cases, a_controller_needs_neither_users_nor_vrrp);
 	tcase_add_test(cases, only_users_without_any_port_are_a_problem);
 	tcase_add_loop_test(cases, firewalld_lacks_rules, 0, COUNT_OF(firewalld_cases));
+	tcase_add_loop_test(cases, rules_of_other_programs_are_not_interpreted, 0,
+	    COUNT_OF(other_rules));
 	suite_add_tcase(suite, cases);
 	return suite;
 }
