@@ -314,6 +314,30 @@ START_TEST(a_wider_audience_is_reported)
 }
 END_TEST
 
+static const struct {
+	const char *rules, *remedy;
+} remedies[] = {
+    {FOR_NODES UI_FOR("Anywhere"),
+	"run \"ufw allow proto tcp from 0.0.0.0/0 to any port " USERS "\""},
+    {FOR_NODES UI_FOR(OFFICE) UI_FOR("192.0.2.7"), USERS " && ufw allow"},
+    {FOR_NODES,
+	"with the hosts to admit; run \"ufw allow proto tcp from YOUR_NETWORK "},
+    {FOR_NODES UI_FOR(OFFICE) OURS_FOR("Anywhere"),
+	"run \"ufw insert YOUR_POSITION deny proto tcp from YOUR_NETWORK "},
+    {OPEN "Anywhere  DENY IN  10.0.0.102", "--dry-run\" prints the missing rules"},
+};
+
+START_TEST(a_finding_has_the_same_advice)
+{
+	json_auto_t *findings = json_array();
+
+	give_ufw("0.36.1", remedies[_i].rules);
+	firewall_check(parsed_cluster, parsed_cluster->nodes, "eth1", true, findings);
+	ck_assert_ptr_nonnull(strstr(
+	    member_string(json_array_get(findings, 0), "remedy"), remedies[_i].remedy));
+}
+END_TEST
+
 START_TEST(a_controller_needs_neither_users_nor_vrrp)
 {
 	parsed_cluster->nodes[0].roles = NODE_CONTROLLER;
@@ -517,6 +541,8 @@ unit_suite(void)
 	tcase_add_loop_test(cases, firewalld_lacks_rules, 0, COUNT_OF(firewalld_cases));
 	tcase_add_loop_test(cases, rules_of_other_programs_are_not_interpreted, 0,
 	    COUNT_OF(other_rules));
+	tcase_add_loop_test(
+	    cases, a_finding_has_the_same_advice, 0, COUNT_OF(remedies));
 	suite_add_tcase(suite, cases);
 	return suite;
 }
