@@ -293,7 +293,7 @@ record(const struct run *run, int64_t time, bool has_failed)
 	event_log_set_text(
 	    event, "author", request->trigger ? NULL : event_log_author());
 	event_log_set_text(event, "reason", request->trigger);
-	event_log_record(event);
+	event_log_record(event, &run->context->self->address);
 }
 
 /* Only an administrator's apply starts what was stopped. */

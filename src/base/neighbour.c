@@ -11,6 +11,7 @@
 #include <sys/ioctl.h>
 
 #include "base/macros.h"
+#include "base/network.h"
 
 #define REPEAT_MS 200
 
@@ -64,8 +65,9 @@ void
 neighbour_ask(const struct neighbour_link *link, const struct address *target,
     const struct address *sender)
 {
+	/* Whoever gets a request sends the packets for its sender to this host. */
 	if (target->family == AF_INET)
-		send_arp(link, target, sender);
+		send_arp(link, target, sender && network_has(sender) ? sender : NULL);
 	else
 		send_solicitation(link, target);
 }

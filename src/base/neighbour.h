@@ -33,8 +33,8 @@ void neighbour_close(struct neighbour_link *link);
 
 /*
  * Asks all hosts who has the target. `sender` is this host's address; NULL makes it a
- * probe, as RFC 5227 demands for an address that may be in use. An error is like a
- * loss.
+ * probe, as RFC 5227 demands for an address that may be in use, and so does a sender
+ * that this host lacks. An error is like a loss.
  */
 void neighbour_ask(const struct neighbour_link *link, const struct address *target,
     const struct address *sender);

@@ -65,7 +65,7 @@ record(const struct node *self, const char *kind, int64_t time, const char *reas
 		member_set_integer(event, "duration_ms", seconds * 1000);
 	event_log_set_text(event, "author", event_log_author());
 	event_log_set_text(event, "reason", reason);
-	event_log_record(event);
+	event_log_record(event, &self->address);
 }
 
 /* Wakes the watcher, and waits until keepalived has left `state`. */

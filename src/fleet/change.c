@@ -200,7 +200,7 @@ restore_plan(const struct change *change, const struct machine *machine)
 	event_log_set_text(event, "author", event_log_author());
 	event_log_set_text(event, "reason", "apply --cluster was given up");
 	if (from != change->generation)
-		event_log_record(event);
+		event_log_record(event, &change->way_back->self->address);
 	return 0;
 }
 

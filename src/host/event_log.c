@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/member.h"
+#include "base/network.h"
 
 #define OLDER    ".1"
 #define TEXT_MAX 200
@@ -89,10 +90,12 @@ event_log_keep(const char *path, const struct text *line)
 }
 
 void
-event_log_record(const json_t *event)
+event_log_record(const json_t *event, const struct address *observer)
 {
 	AUTO(text) line = {0};
 
+	if (!network_has(observer))
+		return;
 	members_print(&line, event, JSON_COMPACT);
 	event_log_keep(EVENT_LOG_COMMANDS, &line);
 }

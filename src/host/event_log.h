@@ -13,6 +13,7 @@
 #include <jansson.h>
 #include <stdint.h>
 
+#include "base/address.h"
 #include "base/paths.h"
 #include "base/text.h"
 
@@ -68,9 +69,10 @@ void event_log_keep(const char *path, const struct text *line);
 
 /*
  * Appends an event to EVENT_LOG_COMMANDS; the caller holds the machine's lock. A
- * failure is reported, and is no reason for the command to fail.
+ * failure is reported, and is no reason for the command to fail. A host that lacks the
+ * address of the event's observer records nothing, since it may be a clone.
  */
-void event_log_record(const json_t *event);
+void event_log_record(const json_t *event, const struct address *observer);
 
 /*
  * Returns a new array with at most the `count` latest events of the machine below the

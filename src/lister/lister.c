@@ -5,6 +5,7 @@
 
 #include "base/file.h"
 #include "base/member.h"
+#include "base/network.h"
 #include "overview/query.h"
 #include "overview/view.h"
 #include "probe/timing.h"
@@ -31,6 +32,14 @@ void
 lister_free(struct lister *lister)
 {
 	refusals_free(&lister->refusals);
+}
+
+/* Without a cluster file there may be no address. */
+static bool
+is_node(const struct config *config)
+{
+	return config->address.family == AF_UNSPEC ||
+	       address_is_loopback(&config->address) || network_has(&config->address);
 }
 
 struct list_demand
@@ -214,6 +223,11 @@ run_if_allowed(struct lister *lister, struct list_demand demand, bool retry,
 	struct login login;
 	struct s9s_run run;
 
+	/* The other nodes could not count this host's refused logins. */
+	if (!is_node(config)) {
+		*result = listing_none("this machine does not have the node's address");
+		return false;
+	}
 	client_find_login(config, &login);
 	lister->sum = login.sum;
 	refusals_load(refusals, &login);

@@ -5,6 +5,7 @@
 #include <sys/file.h>
 
 #include "base/file.h"
+#include "base/network.h"
 #include "plan/plan.h"
 
 /* Returns the word after `before` in the file if it can be a node's name, or NULL. */
@@ -51,6 +52,12 @@ applied_read(const char *root)
 		applied->self = cluster_node(&applied->cluster, name);
 	rollout_read(root, &applied->rollout);
 	return applied;
+}
+
+bool
+applied_has_address(const struct applied *applied)
+{
+	return applied->self && network_has(&applied->self->address);
 }
 
 /*

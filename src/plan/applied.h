@@ -20,6 +20,12 @@ struct applied {
  */
 struct applied *applied_read(const char *root);
 
+/*
+ * Returns whether this host has the address of `self`. Only then may it speak or record
+ * as that node: it could be a clone of the node's disk.
+ */
+bool applied_has_address(const struct applied *applied);
+
 /* Returns only the name of `self`, or NULL if unknown. The caller frees the name. */
 char *applied_node(const char *root);
 

@@ -120,6 +120,9 @@ look_at_network(void)
 	if (now.network.number != now.monitor.interface)
 		open_monitor();
 	facts.has_address = now.network.has_address;
+	/* During an apply the settings and the cluster file may name different nodes.
+	 */
+	now.monitor.may_speak = now.is_node && now.network.has_address;
 	facts.has_link = now.network.is_running && !now.network.was_down;
 	now.network.was_down = false;
 	facts.reaches_peer =
@@ -347,6 +350,7 @@ begin_second(void)
 	}
 	service_notify("WATCHDOG=1");
 	follow_cluster_file();
+	now.is_node = applied_has_address(applied);
 	now.is_controller_only = applied->self && !(applied->self->roles & NODE_PROXY);
 	transitions_open(&now.transitions, "");
 	if (transitions_follow_file(&now.transitions, ""))
@@ -384,7 +388,8 @@ end_second(void)
 	care_for_ways();
 	if (!now.is_controller_only && now.liveness == LIVENESS_ANSWERS)
 		user_care_exclude_nodes(&now.ways, &now.report);
-	leadership_ask(&now.leadership, &applied->cluster, applied->self,
+	leadership_ask(&now.leadership, &applied->cluster,
+	    now.is_node ? applied->self : NULL,
 	    rollout_asked_port(&applied->rollout, &applied->cluster));
 	next_second = clock_now() + SECOND_MS;
 }

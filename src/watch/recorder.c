@@ -13,6 +13,8 @@
  */
 #define LOST_AFTER 3
 
+#define FIND_LEADER_MS 3000
+
 void
 recorder_open(struct recorder *recorder)
 {
@@ -137,6 +139,8 @@ follow_leader(
 	/* A watcher that has just started does not know the leader yet. */
 	if (!leadership->since || streq(before ? before : "", leadership->name))
 		return;
+	if (!name && clock_left(recorder->leader_due) > 0)
+		return;
 	member_set_string(recorder->known, "leader", name);
 	event = event_log_make("leader", name, self);
 	if (!name && leadership->lacks_ui)
@@ -166,13 +170,18 @@ recorder_run(struct recorder *recorder, const struct watched *now,
 {
 	if (!applied->self)
 		return;
-	if (!recorder->has_begun)
-		begin(recorder, applied->self->name);
-	follow_members(recorder, applied);
-	follow_nodes(recorder, &now->leadership, applied);
-	follow_leader(recorder, &now->leadership, applied->self->name);
-	follow_address(recorder, applied->self->name, is_active,
-	    impairment_reason(&now->impairment));
+	if (now->is_node) {
+		if (!recorder->has_begun)
+			begin(recorder, applied->self->name);
+		follow_members(recorder, applied);
+		follow_nodes(recorder, &now->leadership, applied);
+		follow_leader(recorder, &now->leadership, applied->self->name);
+	} else {
+		recorder->leader_due = clock_now() + FIND_LEADER_MS;
+	}
+	if (now->is_node || !is_active)
+		follow_address(recorder, applied->self->name, is_active,
+		    impairment_reason(&now->impairment));
 	if (recorder->is_changed)
 		members_write(RECORDER_FILE, recorder->known);
 	recorder->is_changed = false;

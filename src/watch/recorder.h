@@ -17,12 +17,17 @@ struct recorder {
 	json_t *known;
 	bool is_changed; /* `known` has yet to be saved for the next watcher */
 	bool has_begun, has_joined;
+	/* After its address has returned, a node has until then to find the leader. */
+	clock_ms_t leader_due;
 };
 
 /* Continues where the previous watcher stopped, unless the node has booted since. */
 void recorder_open(struct recorder *recorder);
 
-/* Call this after every event. */
+/*
+ * Call this after every event. A host that lacks the node's address records only the
+ * release of a virtual IP that it has taken as that node.
+ */
 void recorder_run(struct recorder *recorder, const struct watched *now,
     const struct applied *applied, bool is_active);
 

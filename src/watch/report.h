@@ -19,6 +19,7 @@
 /* What the watcher knows of this node now. */
 struct watched {
 	struct settings settings;
+	bool is_node;            /* applied_has_address(), as of this second */
 	bool is_controller_only; /* then only `leadership` and `ways` are watched */
 	enum liveness liveness;  /* of HAProxy */
 	struct text report;      /* its last one */

@@ -59,7 +59,7 @@ read_advert(struct vip_monitor *monitor, const struct settings *settings)
 	if (vrrp_addresses_find(&settings->peers, &packet.sender) >= 0 &&
 	    heartbeats_note(&monitor->heartbeats, packet.bytes, packet.length))
 		return true;
-	if (vrrp_packet_is_echo(&packet, VRRP_ECHO_REQUEST) &&
+	if (monitor->may_speak && vrrp_packet_is_echo(&packet, VRRP_ECHO_REQUEST) &&
 	    (!instance->peers.count ||
 		vrrp_addresses_find(&instance->peers, &packet.sender) >= 0))
 		vrrp_socket_send_echo(
@@ -141,7 +141,8 @@ vip_monitor_run(
 		;
 	for (int i = 0; i < PACKETS_MAX && read_advert(monitor, settings); i++)
 		;
-	ask_for_names(monitor, settings);
+	if (monitor->may_speak)
+		ask_for_names(monitor, settings);
 	if (holders_question_is_due(&monitor->holders, is_active))
 		FOR_EACH_IN (vip, vips)
 			neighbour_ask(&monitor->link, vip, NULL);
@@ -151,6 +152,8 @@ void
 vip_monitor_send_heartbeat(const struct vip_monitor *monitor,
     const struct settings *settings, const struct heartbeat *heartbeat)
 {
+	if (!monitor->may_speak)
+		return;
 	heartbeat_broadcast(monitor->heartbeat_link, monitor->interface, heartbeat);
 	FOR_EACH_IN (peer, &settings->peers)
 		vrrp_socket_send(monitor->adverts, peer, heartbeat, sizeof(*heartbeat));

@@ -16,6 +16,11 @@ struct vip_monitor {
 	struct holders holders;
 	struct neighbour_link link;
 	struct heartbeats heartbeats;
+	/*
+	 * The caller sets this while the host has the node's address. Otherwise the
+	 * monitor sends only the anonymous queries for the virtual IPs.
+	 */
+	bool may_speak;
 	int heartbeat_link;  /* the socket; -1: none */
 	int holder_priority; /* the priority in the last advertisement */
 	int adverts;         /* the socket; -1: none */

@@ -22,6 +22,8 @@
 /* The reports wait this long for the request, which shows whose web UI has answered. */
 #define GRACE_MS 300
 
+#define ADDRESS_POLL_MS 500
+
 static struct witness {
 	struct applied *applied;
 	size_t self, count;
@@ -202,7 +204,10 @@ leave_cluster_file(void)
 	free(witness.applied);
 }
 
-/* In the middle of an apply the files may not agree on this node's name. */
+/*
+ * Files are ignored until this host has their node's address. In the middle of an apply
+ * they may also disagree on the node's name.
+ */
 static void
 follow_cluster_file(void)
 {
@@ -217,7 +222,7 @@ follow_cluster_file(void)
 	if (stamp == known)
 		return;
 	next = applied_read("");
-	if (!next->self) {
+	if (!applied_has_address(next)) {
 		free(next);
 		return;
 	}
@@ -279,17 +284,19 @@ resume(void)
 {
 	json_auto_t *live = members_read(LIVE_FILE);
 	bool was_down;
-	json_t *last = checkpoint_recover("", &was_down);
+	json_auto_t *last = checkpoint_recover("", &was_down);
 
+	/* A cloned disk has the checkpoint of its original, which was not down. */
+	if (!live && !member_is(last, "observer", witness.applied->self->name))
+		return;
 	witness.clock.base = member_integer(live, "base_ms");
 	witness.clock.since = member_integer(live, "base_since");
-	witness.recent = json_array();
 	FOR_EACH_ITEM (record, member(live, "recent"))
 		keep_record(json_incref(record));
 	if (was_down)
 		witness.down_since = span_from_json(last).end;
 	if (last)
-		keep_record(last);
+		keep_record(json_incref(last));
 }
 
 _Noreturn void
@@ -299,13 +306,20 @@ witness_run(void)
 	if (curl_global_init(CURL_GLOBAL_ALL) != 0)
 		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
 	archive_thread_start();
-	resume();
+	witness.recent = json_array();
 	while (file_exists(CLUSTER_FILE_APPLIED) && !loaded_is_replaced()) {
+		bool has_begun = witness.applied != NULL;
+
 		follow_cluster_file();
-		if (witness.applied)
+		if (!witness.applied)
+			poll(NULL, 0, ADDRESS_POLL_MS);
+		else if (!has_begun)
+			resume();
+		else if (applied_has_address(witness.applied))
 			run_turn();
 		else
-			poll(NULL, 0, LIVE_LIFE_MS);
+			break; /* This ends the replication too. The next process waits.
+				*/
 	}
 	/* The exit handlers of the libraries must not run beside the other thread. */
 	_exit(EX_OK);

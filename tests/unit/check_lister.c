@@ -447,6 +447,17 @@ START_TEST(stored_refusals_are_understood)
 }
 END_TEST
 
+START_TEST(logs_in_only_with_the_address_of_the_node)
+{
+	ck_assert_ptr_null(address_parse("192.0.2.77", &config->address));
+	ck_assert_uint_eq(ask(), 0);
+	ck_assert_ptr_null(address_parse("127.0.0.2", &config->address));
+	ck_assert_uint_eq(ask(), 1);
+	config->address.family = AF_UNSPEC;
+	ck_assert_uint_eq(ask(), 1);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -460,6 +471,7 @@ unit_suite(void)
 	    cases, two_refusals_of_other_nodes_stop_it, 0, COUNT_OF(others));
 	tcase_add_test(cases, logins_of_other_nodes_only_delay_it);
 	tcase_add_loop_test(cases, a_late_turn_still_heeds_refusals, 0, 2);
+	tcase_add_test(cases, logs_in_only_with_the_address_of_the_node);
 	tcase_add_test(cases, a_silent_node_does_not_stop_it);
 	tcase_add_test(cases, refusals_of_nodes_that_are_down_are_remembered);
 	tcase_add_test(cases, refusals_before_its_success_do_not_count);
