@@ -144,7 +144,7 @@ install: all ## Install into /usr, below DESTDIR (default: this machine)
 	install -d $(DESTDIR)$(prefix)/bin
 	[ $(DESTDIR)$(prefix)/bin -ef $(DESTDIR)$(sbindir) ] || \
 	        ln -sf ../sbin/cmonha-ui ../sbin/cmonhachk $(DESTDIR)$(prefix)/bin/
-	install -m 0755 $(WATCH) $(DESTDIR)$(libexecdir)
+	install -m 0755 $(WATCH) src/hooks/cmonha-ui-backoff $(DESTDIR)$(libexecdir)
 	install -m 0644 $(TEMPLATES) $(DESTDIR)$(datadir)/cmonha-ui/templates
 	cp -R conf/released $(DESTDIR)$(datadir)/cmonha-ui
 	chmod -R u=rwX,go=rX $(DESTDIR)$(datadir)/cmonha-ui/released

@@ -254,6 +254,7 @@ exit 0
 %{_bindir}/cmonha-ui
 %{_bindir}/cmonhachk
 %endif
+%{_libexecdir}/cmonha-ui-backoff
 %{_libexecdir}/cmonha-ui-watch
 %{_datadir}/cmonha-ui
 %{_unitdir}/cmonha-ui*

@@ -10,6 +10,7 @@
 #include "hooks/package_hooks.h"
 #include "hooks/pinned_relay.h"
 #include "hooks/s9s_hook.h"
+#include "hooks/start_failure.h"
 #include "hooks/unit_hooks.h"
 #include "inspect/inspection.h"
 #include "programs/nftables.h"
@@ -48,6 +49,7 @@ static const struct hook {
     {"haproxy-users", .run = hook_haproxy_users},
     {"haproxy-reloading", .run = hook_haproxy_reloading},
     {"haproxy-stopped", .run = hook_haproxy_stopped},
+    {"haproxy-failed", .run = hook_haproxy_failed},
     {"haproxy-alive", .run = hook_haproxy_alive},
     {"keepalived-starting", .run = hook_keepalived_starting},
     {"keepalived-reloading", .run = hook_keepalived_reloading},
@@ -55,6 +57,7 @@ static const struct hook {
     {"resigning", .run = hook_resigning},
     {"resigned", .run = hook_resigned},
     {"leader-starting", .run = hook_leader_starting},
+    {"leader-failed", .run = hook_leader_failed},
     {"ui-changed", .run = hook_ui_changed},
     {"address-loaded", .run = nftables_note_loaded},
     {"firewall-changed", .run = hook_firewall_changed},

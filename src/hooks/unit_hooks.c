@@ -12,12 +12,12 @@
 #include "haproxy/haproxy_socket.h"
 #include "host/restriction.h"
 #include "haproxy/server_state.h"
-#include "hooks/start_backoff.h"
 #include "host/drain.h"
 #include "host/inspection_report.h"
 #include "plan/applied.h"
 #include "plan/loaded_files.h"
 #include "programs/ccmgr.h"
+#include "programs/ccmgr_server.h"
 #include "programs/haproxy_secrets.h"
 #include "programs/nftables.h"
 #include "programs/served_certificate.h"
@@ -183,7 +183,6 @@ hook_haproxy_starting(const struct machine *machine)
 {
 	int status;
 
-	start_backoff_wait(machine, SERVICE_HAPROXY);
 	hook_recover(machine);
 	if (!has_own_files(machine))
 		return EX_TEMPFAIL;
@@ -240,19 +239,28 @@ hook_haproxy_alive(const struct machine *machine)
 	return vrrp_is_fit(machine->root) ? 0 : 1;
 }
 
-/* Returns 0, or -1 after logging an error if the wait times out. */
+/*
+ * Returns 0, or -1 after logging an error if the wait times out. It keeps `*applied`
+ * current, because an apply may make this host another node meanwhile, as it does when
+ * a cloned disk is added to the cluster.
+ */
 static int
-wait_for_address(const struct address *address)
+wait_for_address(const struct machine *machine, struct applied **applied)
 {
+	const struct address address = (*applied)->self->address;
 	clock_ms_t deadline = clock_now() + ADDRESS_MS;
 
-	if (!network_has(address))
+	if (!network_has(&address))
 		log_info("waiting until this node has its address %s",
-		    ADDRESS_TEXT(address));
-	for (; !network_has(address); poll(NULL, 0, ADDRESS_POLL_MS))
+		    ADDRESS_TEXT(&address));
+	while (!applied_has_address(*applied)) {
 		if (clock_left(deadline) == 0)
 			return log_warnx("this node still does not have its address %s",
-			    ADDRESS_TEXT(address));
+			    ADDRESS_TEXT(&address));
+		poll(NULL, 0, ADDRESS_POLL_MS);
+		free(*applied);
+		*applied = applied_read(machine->root);
+	}
 	return 0;
 }
 
@@ -286,12 +294,13 @@ wait_for_own_network(const struct machine *machine)
 {
 	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
-	const struct node *self = applied->self;
+	const struct node *self;
 
-	if (!self)
+	if (!applied->self)
 		return 0;
-	if (wait_for_address(&self->address) < 0)
+	if (wait_for_address(machine, &applied) < 0)
 		return -1;
+	self = applied->self;
 	network_local_addresses(addresses);
 	if (vrrp_set_interface(machine->root,
 		if_nametoindex(cluster_interface(&applied->cluster, self, addresses))) <
@@ -316,10 +325,9 @@ prepare_vrrp_directory(const struct machine *machine)
 int
 hook_keepalived_starting(const struct machine *machine)
 {
-	int status;
+	int status =
+	    has_own_files(machine) ? prepare_vrrp_directory(machine) : EX_TEMPFAIL;
 
-	start_backoff_wait(machine, SERVICE_KEEPALIVED);
-	status = has_own_files(machine) ? prepare_vrrp_directory(machine) : EX_TEMPFAIL;
 	if (status == 0 && wait_for_own_network(machine) < 0)
 		status = EX_TEMPFAIL;
 	if (status == 0)
@@ -411,9 +419,6 @@ hook_leader_starting(const struct machine *machine)
 {
 	const char *link = BELOW(machine->root, LEADER_LINK);
 
-	/* A reload runs this hook too. */
-	if (!getenv("MAINPID"))
-		start_backoff_wait(machine, SERVICE_LEADER);
 	if (!has_own_files(machine))
 		return EX_TEMPFAIL;
 	loaded_files_record(machine->root, SERVICE_LEADER);
@@ -431,8 +436,10 @@ hook_leader_starting(const struct machine *machine)
 int
 hook_ui_changed(const struct machine *machine)
 {
-	AUTO_CLOSE int lock = machine_lock(machine, LOCK_WAIT_MS);
+	AUTO_CLOSE int lock = -1;
 
+	ccmgr_server_await_start(machine);
+	lock = machine_lock(machine, LOCK_WAIT_MS);
 	/* A running apply checks ccmgr's file itself. */
 	if (lock >= 0)
 		ccmgr_update(machine, false);

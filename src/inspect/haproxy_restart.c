@@ -7,15 +7,28 @@
 
 #define TEST_MS 15000
 
+static const char *
+file_of(enum service service)
+{
+	return service == SERVICE_HAPROXY ? HAPROXY_CFG : LEADER_CFG;
+}
+
+struct process_result
+haproxy_restart_test(const struct machine *machine, enum service service)
+{
+	bool has_users = service == SERVICE_HAPROXY && machine_has(machine, USERS_FILE);
+	const char *file = BELOW(machine->root, file_of(service));
+	const char *users = BELOW(machine->root, USERS_FILE);
+
+	return process_capture(
+	    ARGV("haproxy", "-c", "-f", file, has_users ? "-f" : NULL, users), TEST_MS);
+}
+
 static bool
 could_start(const struct machine *machine, enum service service)
 {
-	bool is_proxy = service == SERVICE_HAPROXY;
-	bool has_users = is_proxy && machine_has(machine, USERS_FILE);
-	const char *file = BELOW(machine->root, is_proxy ? HAPROXY_CFG : LEADER_CFG);
-	const char *users = BELOW(machine->root, USERS_FILE);
-	AUTO(process_result) result = process_capture(
-	    ARGV("haproxy", "-c", "-f", file, has_users ? "-f" : NULL, users), TEST_MS);
+	const char *file = BELOW(machine->root, file_of(service));
+	AUTO(process_result) result = haproxy_restart_test(machine, service);
 
 	if (process_succeeded(&result))
 		return true;

@@ -6,7 +6,13 @@
 #ifndef CMONHA_INSPECT_HAPROXY_RESTART_H
 #define CMONHA_INSPECT_HAPROXY_RESTART_H
 
+#include "base/process.h"
+#include "cluster/services.h"
 #include "deploy/machine.h"
+
+/* Runs "haproxy -c" on the files that the service would start with. */
+struct process_result
+haproxy_restart_test(const struct machine *machine, enum service service);
 
 void haproxy_restart_run(const struct machine *machine);
 

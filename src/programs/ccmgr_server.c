@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <poll.h>
 
+#include "base/listener.h"
 #include "base/process.h"
 #include "base/value.h"
 #include "probe/transfer.h"
@@ -10,6 +11,7 @@
 
 #define ENVIRONMENT_FILE "/etc/default/cmon-proxy.env"
 #define RELOAD_MS        5000
+#define START_MS         10000
 #define RETRY_MS         100
 
 /* Content, owner and mode come from one descriptor, and never through a link. */
@@ -94,6 +96,18 @@ ccmgr_server_pid(const struct machine *machine)
 	return machine->services || machine_at(machine->root).services
 		   ? service_unit_pid(CCMGR_UNIT)
 		   : 0;
+}
+
+void
+ccmgr_server_await_start(const struct machine *machine)
+{
+	clock_ms_t deadline = clock_now() + START_MS;
+	AUTO(ccmgr_server) server = {0};
+
+	ccmgr_server_read(machine, &server);
+	while (!listener_is_there(&address_loopback, server.port) &&
+	       ccmgr_server_pid(machine) && clock_left(deadline) > 0)
+		poll(NULL, 0, RETRY_MS);
 }
 
 static CURLcode

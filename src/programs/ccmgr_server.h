@@ -33,6 +33,12 @@ int ccmgr_server_write(const struct machine *machine, struct ccmgr_server *serve
 int ccmgr_server_pid(const struct machine *machine);
 
 /*
+ * Waits for up to 10 s while ccmgr runs but does not listen yet. During its
+ * start it writes back the file that it has read, which would undo an edit.
+ */
+void ccmgr_server_await_start(const struct machine *machine);
+
+/*
  * Makes ccmgr reload its file, which logs nobody out. Returns true if it has reloaded,
  * or is not running and so will read the file at startup. Otherwise it returns false,
  * and logs an error unless services are to be left alone.

@@ -23,6 +23,19 @@ says err "starting without them"
 waited 5
 host exec cc1 ip route del unreachable 10.0.0.102/31
 
+# The file of a web UI that is starting is left alone until it listens.
+hurried 0 cc1 cmonha-ui hook ui-changed
+waited 0
+printf '[Service]\nExecStart=/bin/sleep infinity\n' | put cc1 /etc/systemd/system/cmon-proxy.service
+printf '[Socket]\nListenStream=443\n' | put cc1 /etc/systemd/system/cmon-proxy.socket
+exits 0 cc1 systemctl start cmon-proxy
+hurried 0 cc1 cmonha-ui hook ui-changed
+waited 10
+exits 0 cc1 systemctl start cmon-proxy.socket
+hurried 0 cc1 cmonha-ui hook ui-changed
+waited 0
+exits 0 cc1 systemctl stop cmon-proxy.socket cmon-proxy
+
 # The watcher cannot be woken, or keepalived does not yield: the drain is undone.
 exits 0 cc1 systemctl stop cmonha-ui-watch
 exits 69 cc1 cmonha-ui drain --force
