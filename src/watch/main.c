@@ -120,8 +120,7 @@ look_at_network(void)
 	if (now.network.number != now.monitor.interface)
 		open_monitor();
 	facts.has_address = now.network.has_address;
-	/* During an apply the settings and the cluster file may name different nodes.
-	 */
+	/* During an apply watch.conf and cluster.conf may be of different nodes. */
 	now.monitor.may_speak = now.is_node && now.network.has_address;
 	facts.has_link = now.network.is_running && !now.network.was_down;
 	now.network.was_down = false;

@@ -205,8 +205,8 @@ leave_cluster_file(void)
 }
 
 /*
- * Files are ignored until this host has their node's address. In the middle of an apply
- * they may also disagree on the node's name.
+ * In the middle of an apply the files may not agree on this node's name. The first ones
+ * are ignored until this host has their node's address.
  */
 static void
 follow_cluster_file(void)
@@ -222,7 +222,7 @@ follow_cluster_file(void)
 	if (stamp == known)
 		return;
 	next = applied_read("");
-	if (!applied_has_address(next)) {
+	if (!next->self || !(witness.applied || applied_has_address(next))) {
 		free(next);
 		return;
 	}
@@ -299,6 +299,10 @@ resume(void)
 		keep_record(json_incref(last));
 }
 
+/*
+ * The process exits when the host loses the node's address, which ends the replication
+ * too. The next process waits for the address.
+ */
 _Noreturn void
 witness_run(void)
 {
@@ -318,8 +322,7 @@ witness_run(void)
 		else if (applied_has_address(witness.applied))
 			run_turn();
 		else
-			break; /* This ends the replication too. The next process waits.
-				*/
+			break;
 	}
 	/* The exit handlers of the libraries must not run beside the other thread. */
 	_exit(EX_OK);
