@@ -278,7 +278,7 @@ expire_drains(struct replay *replay, int64_t time)
 static const struct event *
 find_outage(const struct timeline *timeline, const struct event *from)
 {
-	for (; from < timeline->at + timeline->count; from++)
+	for (; from && from < timeline->at + timeline->count; from++)
 		if (from->kind == EVENT_OUTAGE)
 			return from;
 	return NULL;
