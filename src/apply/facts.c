@@ -82,7 +82,7 @@ read_passwords(
 	if (errno == ENOENT || errno == ENOTDIR || (errno == EACCES && !make))
 		return 0;
 	return problem_error(problems, WHOLE_FILE,
-	    "cannot read: %s; the file is not changed", strerror(errno));
+	    "cannot read: %s; the file is not changed", FILE_ERROR(path));
 }
 
 /*

@@ -3,7 +3,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <libgen.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,6 +11,9 @@
 #include <unistd.h>
 
 #include "base/file_place.h"
+
+/* Each level of a tree that is being removed takes a descriptor and some stack. */
+#define TREE_DEPTH_MAX 64
 
 char *
 file_format_path(char *buffer, const char *format, ...)
@@ -24,31 +26,60 @@ file_format_path(char *buffer, const char *format, ...)
 	return buffer;
 }
 
+/* The kernel makes the links in these paths, and some of them lead to no name. */
+static bool
+is_of_kernel(const char *path)
+{
+	return starts_with(path, "/proc/") || starts_with(path, "/dev/fd/") ||
+	       streq(path, "/dev/stdin");
+}
+
+int
+file_open(const char *path, int flags)
+{
+	AUTO(file_place) place = FILE_PLACE_NONE;
+
+	/* O_NONBLOCK: opening a FIFO must not block. */
+	flags |= O_RDONLY | O_CLOEXEC | O_NONBLOCK;
+	if (geteuid() != 0 || is_of_kernel(path))
+		return open(path, flags);
+	if (file_place_find(
+		&place, path, flags & O_NOFOLLOW ? FILE_ENTRY : FILE_READABLE) < 0)
+		return -1;
+	return openat(place.directory, place.name, flags | O_NOFOLLOW);
+}
+
 int
 file_read(const char *path, size_t limit, struct text *content)
 {
-	/* O_NONBLOCK: opening a FIFO must not block. */
-	AUTO_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	AUTO_CLOSE int fd = file_open(path, 0);
 
 	return fd < 0 ? -1 : file_read_descriptor(fd, limit, content);
 }
 
-int
-file_read_trusted(const char *path, struct text *content, struct text *why)
+char *
+file_format_error(char *buffer, const char *path)
 {
 	AUTO(file_place) place = FILE_PLACE_NONE;
-	AUTO_CLOSE int fd = file_place_find(&place, path, FILE_READABLE) < 0
-				? -1
-				: openat(place.directory, place.name,
-				      O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
 	AUTO_FREE char *reason = NULL;
+	int error = errno;
+
+	if (error == EPERM)
+		file_place_find(&place, path, FILE_READABLE);
+	errno = error;
+	reason = file_place_explain(&place);
+	return file_format_path(buffer, "%s", reason);
+}
+
+int
+file_read_or_explain(const char *path, struct text *content, struct text *why)
+{
 	int error;
 
-	if (fd >= 0 && file_read_descriptor(fd, FILE_LIMIT, content) == 0)
+	if (file_read(path, FILE_LIMIT, content) == 0)
 		return 0;
 	error = errno;
-	reason = file_place_explain(&place);
-	text_addf(why, "cannot read %s: %s", path, reason);
+	text_addf(why, "cannot read %s: %s", path, FILE_ERROR(path));
 	errno = error;
 	return -1;
 }
@@ -236,8 +267,7 @@ file_discard_staged(const char *target)
 int
 file_discard_abandoned(const char *staged)
 {
-	AUTO_CLOSE int fd =
-	    open(staged, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+	AUTO_CLOSE int fd = file_open(staged, O_NOFOLLOW);
 	struct stat status;
 
 	if (fd < 0 || fstat(fd, &status) < 0 || !S_ISREG(status.st_mode) ||
@@ -311,21 +341,51 @@ file_lock(const char *path)
 	return fd;
 }
 
-static int
-remove_entry(const char *path, const struct stat *status, int kind, struct FTW *walk)
+/* Works like file_list() on an open directory, or on -1. */
+static char *
+list_descriptor(int directory)
 {
-	(void)status;
-	(void)kind;
-	(void)walk;
-	if (remove(path) < 0)
+	struct dirent **entries = NULL;
+	int count =
+	    directory < 0 ? 0 : scandirat(directory, ".", &entries, NULL, alphasort);
+	struct text names = {0};
+
+	text_reserve(&names, 0);
+	for (int i = 0; i < count; i++) {
+		if (!streq(entries[i]->d_name, ".") && !streq(entries[i]->d_name, ".."))
+			text_addf(&names, "%s/", entries[i]->d_name);
+		free(entries[i]);
+	}
+	free(entries);
+	return names.data;
+}
+
+/*
+ * Each directory is held open while it is emptied, so its owner gains nothing by
+ * exchanging it for a link. `path` serves only for messages.
+ */
+static void
+remove_at(int parent, const char *name, const char *path, int depth)
+{
+	AUTO_CLOSE int directory =
+	    openat(parent, name, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	AUTO_FREE char *names =
+	    list_descriptor(depth < TREE_DEPTH_MAX ? directory : -1);
+
+	FOR_EACH_WORD (entry, names, "/")
+		remove_at(directory, entry, PATH("%s/%s", path, entry), depth + 1);
+	if (unlinkat(parent, name, directory < 0 ? 0 : AT_REMOVEDIR) < 0 &&
+	    errno != ENOENT)
 		log_warn("%s: cannot remove", path);
-	return 0;
 }
 
 void
 file_remove_tree(const char *path)
 {
-	nftw(path, remove_entry, 4, FTW_DEPTH | FTW_PHYS);
+	AUTO(file_place) place = FILE_PLACE_NONE;
+
+	if (file_has_entry(path) && find_place(&place, path, "remove") == 0)
+		remove_at(place.directory, place.name, path, 0);
 }
 
 int
@@ -358,14 +418,7 @@ file_make_parents(const char *path)
 char *
 file_list(const char *directory)
 {
-	DIR *stream = opendir(directory);
-	struct text names = {0};
+	AUTO_CLOSE int fd = file_open(directory, O_DIRECTORY);
 
-	text_reserve(&names, 0);
-	for (const struct dirent *entry; stream && (entry = readdir(stream));)
-		if (!streq(entry->d_name, ".") && !streq(entry->d_name, ".."))
-			text_addf(&names, "%s/", entry->d_name);
-	if (stream)
-		closedir(stream);
-	return names.data;
+	return list_descriptor(fd);
 }

@@ -1,7 +1,7 @@
 /*
  * Whole files, read with a limit and replaced atomically: the new content is staged (a
  * file in the directory of the target, with its final mode and owner, flushed to disk)
- * and then renamed to the target. No function that writes, renames or removes one file
+ * and then renamed to the target. No function that reads, lists, writes or removes
  * lets root follow a link of another account: see file_place.h.
  */
 #ifndef CMONHA_BASE_FILE_H
@@ -27,6 +27,20 @@ char *file_format_path(char *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
 #define BELOW(root, name) PATH("%s%s", root, name)
 
 /*
+ * Opens the path for reading, with these further flags of open(2). Returns a
+ * descriptor, or -1 with errno set, which is EPERM for a link that root does not
+ * follow.
+ */
+int file_open(const char *path, int flags);
+
+/*
+ * Returns why the path has just failed to be read, with the remedy for a refused link.
+ * The string lasts until the end of the block.
+ */
+#define FILE_ERROR(path) file_format_error((char[PATH_MAX + 1]){""}, path)
+char *file_format_error(char *buffer, const char *path);
+
+/*
  * Appends the file to `content`. 0, or -1 with errno and without a message, since a
  * missing file is often no error; `content` is then unchanged. EFBIG: larger than
  * `limit` bytes; EISDIR: not a regular file.
@@ -34,11 +48,8 @@ char *file_format_path(char *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
 int file_read(const char *path, size_t limit, struct text *content);
 int file_read_descriptor(int fd, size_t limit, struct text *content);
 
-/*
- * The same, to FILE_LIMIT, of a file whose content root passes on, and whose directory
- * may be another account's. After a failure a sentence is appended to `why`.
- */
-int file_read_trusted(const char *path, struct text *content, struct text *why);
+/* The same, to FILE_LIMIT. After a failure a sentence is appended to `why`. */
+int file_read_or_explain(const char *path, struct text *content, struct text *why);
 
 /* The same of `name` below the directory `root` ("": this machine), to FILE_LIMIT. */
 int file_read_below(const char *root, const char *name, struct text *content);
@@ -108,7 +119,7 @@ int file_make_directories(const char *path);
 int file_make_parents(const char *path);
 
 /*
- * The names in a directory, but for "." and "..", each before a "/". Never NULL;
+ * The sorted names in a directory, but for "." and "..", each before a "/". Never NULL;
  * allocated.
  */
 char *file_list(const char *directory);

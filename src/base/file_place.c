@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "base/paths.h"
 #include "base/text.h"
 
 #define LINKS_MAX 40 /* the kernel's limit; see path_resolution(7) */
@@ -29,6 +30,18 @@ is_trusted(uid_t owner)
 
 	return owner == 0 || geteuid() != 0 ||
 	       (stat("/", &top) == 0 && owner == top.st_uid);
+}
+
+/*
+ * "chown -R" on the configuration gives away the links to the generated files, which
+ * the services must still read. The new owner decides anyway what they run as root.
+ */
+static bool
+owns_services(uid_t owner)
+{
+	struct stat status;
+
+	return lstat(GENERATIONS, &status) == 0 && status.st_uid == owner;
 }
 
 static int
@@ -97,6 +110,19 @@ follow(struct file_place *place, int link, const char *rest)
 	return format_string("%s%s", to, rest);
 }
 
+/* Without O_DIRECTORY the kernel would not mount a directory of the automounter. */
+static int
+open_entry(const struct file_place *place, bool is_last)
+{
+	const int flags = O_PATH | O_NOFOLLOW | O_CLOEXEC;
+	int entry =
+	    openat(place->directory, place->name, flags | (is_last ? 0 : O_DIRECTORY));
+
+	return entry < 0 && errno == ENOTDIR
+		   ? openat(place->directory, place->name, flags)
+		   : entry;
+}
+
 /* `tolerated` is the one other account whose links are followed, or 0. */
 static int
 walk(struct file_place *place, const char *path, bool follows_last, uid_t tolerated)
@@ -115,13 +141,14 @@ walk(struct file_place *place, const char *path, bool follows_last, uid_t tolera
 
 		if (!*rest && !follows_last)
 			return 0;
-		entry = openat(
-		    place->directory, place->name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+		entry = open_entry(place, !*rest);
 		if (entry < 0 || fstat(entry, &status) < 0)
-			return errno == ENOENT && !*rest ? 0 : -1;
+			return errno == ENOENT && !*rest && !tolerated ? 0 : -1;
 		if (!S_ISLNK(status.st_mode) && !*rest)
-			return !tolerated || status.st_uid == tolerated ? 0
-									: fail(EPERM);
+			return !tolerated || status.st_uid == tolerated ||
+				       owns_services(tolerated)
+				   ? 0
+				   : fail(EPERM);
 		if (S_ISDIR(status.st_mode)) {
 			enter(place, &entry);
 			continue;
@@ -155,7 +182,7 @@ file_place_find(struct file_place *place, const char *path, enum file_way way)
 		return -1;
 	/* Such links are made, for example, by a certbot that does not run as root. */
 	if (walk(&behind, path, true, place->stranger) < 0)
-		return fail(EPERM);
+		return fail(errno == ENOENT ? ENOENT : EPERM);
 	file_place_free(place);
 	*place = behind;
 	behind.directory = -1;

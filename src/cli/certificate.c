@@ -26,7 +26,7 @@ read_names(const char *path, struct server_names *names)
 	AUTO(text) why = {0};
 	const X509 *leaf;
 
-	if (file_read_trusted(path, &content, &why) == 0)
+	if (file_read_or_explain(path, &content, &why) == 0)
 		pem_bundle_add(&bundle, path, &content, &why);
 	leaf = pem_bundle_leaf(&bundle);
 	if (!leaf && bundle.certificate_count)

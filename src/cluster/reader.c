@@ -348,7 +348,7 @@ cluster_load(const char *path, const struct text *defaults, struct text *content
 
 	if (file_read(path, FILE_LIMIT, content) < 0)
 		problem_error(&own, WHOLE_FILE, "cannot read the cluster file: %s%s",
-		    strerror(errno),
+		    FILE_ERROR(path),
 		    errno == ENOENT
 			? " (create it with \"cmonha-ui init --vip ADDRESS --node NAME=ADDRESS …\")"
 			: "");

@@ -39,7 +39,7 @@ managed_file_read(
 	file->wanted = result == 0 && stat(place, &status) == 0 &&
 		       file_read(place, FILE_LIMIT, &file->content) == 0;
 	if (result == 0 && !file->wanted && errno != ENOENT && errno != ENOTDIR) {
-		log_warn("%s: cannot read", place);
+		log_warnx("%s: cannot read: %s", place, FILE_ERROR(place));
 		result = -1;
 	}
 	file->mode = status.st_mode & 07777;

@@ -1,6 +1,5 @@
 #include "history/records.h"
 
-#include <dirent.h>
 #include <sys/param.h>
 #include <time.h>
 
@@ -64,13 +63,12 @@ size_of(const char *path)
 static struct days
 list_days(const char *root, enum record_type type)
 {
-	struct dirent **entries = NULL;
-	int count =
-	    scandir(BELOW(root, layouts[type].directory), &entries, NULL, alphasort);
-	struct days days = {.at = allocate((size_t)MAX(count, 1) * sizeof(*days.at))};
+	AUTO_FREE char *names = file_list(BELOW(root, layouts[type].directory));
+	/* No date that strptime(3) accepts is shorter than this one. */
+	size_t most = strlen(names) / strlen("1-1-1") + 1;
+	struct days days = {.at = allocate(most * sizeof(*days.at))};
 
-	for (int i = 0; i < count; i++) {
-		const char *name = entries[i]->d_name;
+	FOR_EACH_WORD (name, names, "/") {
 		struct tm utc = {0};
 		const char *rest = strptime(name, NAME_FORMAT, &utc);
 
@@ -79,9 +77,7 @@ list_days(const char *root, enum record_type type)
 			    timegm(&utc) * INT64_C(1000),
 			    size_of(
 				PATH("%s%s/%s", root, layouts[type].directory, name))};
-		free(entries[i]);
 	}
-	free(entries);
 	return days;
 }
 

@@ -28,14 +28,12 @@ identify(const char *root, const struct cluster *cluster,
     const struct certificate_source *own)
 {
 	AUTO_SECRET content = {0};
-	AUTO(text) why = {0};
 
 	if (own->leaf)
 		return copy_string(DIGEST(&own->pem));
-	return copy_string(
-	    file_read_trusted(BELOW(root, cluster->certificate), &content, &why) < 0
-		? NO_FILE
-		: DIGEST(&content));
+	return copy_string(file_read_below(root, cluster->certificate, &content) < 0
+			       ? NO_FILE
+			       : DIGEST(&content));
 }
 
 bool

@@ -19,7 +19,7 @@ add_file(struct certificate_source *source, struct pem_bundle *bundle, const cha
 {
 	AUTO_SECRET content = {0};
 
-	if (file_read_trusted(path, &content, &source->why) == 0)
+	if (file_read_or_explain(path, &content, &source->why) == 0)
 		return pem_bundle_add(bundle, path, &content, &source->why);
 	source->is_denied |= errno == EACCES && geteuid() != 0;
 	return -1;

@@ -142,7 +142,7 @@ read_template(const char *path, struct plan_file *file, struct problems *problem
 	file->template = copy_string(path);
 	if (file_read(path, FILE_LIMIT, &file->content) < 0)
 		problem_error(problems, IN_FILE(file->template),
-		    "cannot read the template: %s%s", strerror(errno),
+		    "cannot read the template: %s%s", FILE_ERROR(path),
 		    errno == ENOENT ? "; install the package, or give --templates DIR"
 				    : "");
 }

@@ -247,10 +247,10 @@ static json_t *
 describe_ccmgr(void)
 {
 	AUTO_FREE struct ccmgr_conf *conf = NULL;
-	AUTO(text) content = {0}, why = {0};
+	AUTO(text) content = {0};
 	json_t *instances;
 
-	if (file_read_trusted(CCMGR_FILE, &content, &why) < 0)
+	if (file_read(CCMGR_FILE, FILE_LIMIT, &content) < 0)
 		return describe_fault();
 	conf = ccmgr_conf_parse(&content);
 	instances = json_array();

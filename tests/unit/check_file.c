@@ -242,14 +242,50 @@ START_TEST(link_of_an_account_gives_root_only_files_of_that_account)
 	FOR_EACH_WORD (
 	    name, "theirs/file theirs/directory/precious indirect/precious", " ")
 		ck_assert_int_eq(
-		    file_read_trusted(scratch_path(name), &content, &why), -1);
+		    file_read_or_explain(scratch_path(name), &content, &why), -1);
 	ck_assert_ptr_nonnull(
 	    strstr(why.data, "theirs/file is a link of the account with user ID 12"));
 	ck_assert_int_eq(
-	    file_read_trusted(scratch_path("theirs/harmless"), &content, &why), 0);
+	    file_read_or_explain(scratch_path("theirs/harmless"), &content, &why), 0);
 	ck_assert_int_eq(
-	    file_read_trusted(scratch_path("trusted/precious"), &content, &why), 0);
+	    file_read_or_explain(scratch_path("trusted/precious"), &content, &why), 0);
 	ck_assert_str_eq(content.data, "theirsold");
+}
+END_TEST
+
+START_TEST(root_reads_lists_and_deletes_by_no_link_of_another_account)
+{
+	AUTO_FREE char *refused = NULL, *listed = NULL;
+	AUTO(text) content = {0};
+
+	if (!plant_links())
+		return;
+	ck_assert_int_eq(
+	    file_read(scratch_path("theirs/file"), FILE_LIMIT, &content), -1);
+	ck_assert_int_eq(errno, EPERM);
+	refused = file_list(scratch_path(planted[_i]));
+	ck_assert_str_eq(refused, "");
+	listed = file_list(scratch_path("trusted"));
+	ck_assert_str_eq(listed, "precious/");
+	file_remove_tree(scratch_path(PATH("%s/precious", planted[_i])));
+	scratch_put("theirs/deep/er/file", "", 0600);
+	file_remove_tree(scratch_path("theirs"));
+	ck_assert(!scratch_has("theirs"));
+	scratch_expect("roots/precious", "old");
+}
+END_TEST
+
+/* A shell passes a here-document in this way. */
+START_TEST(deleted_file_is_read_by_its_descriptor)
+{
+	AUTO(text) content = {0};
+	AUTO_CLOSE int fd = -1;
+
+	scratch_put("deleted", "text", 0600);
+	fd = file_open(scratch_path("deleted"), 0);
+	file_remove_tree(scratch_path("deleted"));
+	file_read(PATH("/proc/self/fd/%d", fd), FILE_LIMIT, &content);
+	ck_assert_str_eq(text_string(&content), "text");
 }
 END_TEST
 
@@ -464,6 +500,10 @@ unit_suite(void)
 	tcase_add_loop_test(
 	    cases, root_writes_by_no_link_of_another_account, 0, COUNT_OF(planted));
 	tcase_add_test(cases, link_of_an_account_gives_root_only_files_of_that_account);
+	tcase_add_loop_test(cases,
+	    root_reads_lists_and_deletes_by_no_link_of_another_account, 0,
+	    COUNT_OF(planted));
+	tcase_add_test(cases, deleted_file_is_read_by_its_descriptor);
 	tcase_add_test(cases, lock_is_closed_to_others_and_has_one_holder);
 	tcase_add_test(cases, write_fails);
 	tcase_add_test(cases, moves);
