@@ -64,24 +64,16 @@ add_extensions(X509 *certificate, const char *const *names, size_t count)
 	       add_extension(certificate, NID_subject_key_identifier, "hash");
 }
 
-int
-self_signed_make(const char *const *names, size_t count, int days, struct text *pem)
+/* Signs a certificate that is complete, and appends it with its key. Frees both. */
+static int
+finish(X509 *certificate, EVP_PKEY *key, bool is_complete, struct text *pem)
 {
-	EVP_PKEY *key = EVP_EC_gen("P-256");
-	X509 *certificate = X509_new();
 	BIO *memory = BIO_new(BIO_s_secmem());
 	const char *reason;
 	char *bytes = NULL;
 	long length = 0;
 
-	if (key && certificate && memory &&
-	    X509_set_version(certificate, X509_VERSION_3) && set_serial(certificate) &&
-	    set_subject(certificate, names[0]) &&
-	    X509_time_adj_ex(X509_getm_notBefore(certificate), -1, 0, NULL) &&
-	    X509_time_adj_ex(X509_getm_notAfter(certificate), days - 1, 0, NULL) &&
-	    X509_set_pubkey(certificate, key) &&
-	    add_extensions(certificate, names, count) &&
-	    X509_sign(certificate, key, EVP_sha256()) > 0 &&
+	if (is_complete && memory && X509_sign(certificate, key, EVP_sha256()) > 0 &&
 	    PEM_write_bio_X509(memory, certificate) &&
 	    PEM_write_bio_PrivateKey(memory, key, NULL, NULL, 0, NULL, NULL))
 		length = BIO_get_mem_data(memory, &bytes);
@@ -95,6 +87,34 @@ self_signed_make(const char *const *names, size_t count, int days, struct text *
 	reason = ERR_reason_error_string(ERR_get_error());
 	return log_warnx("OpenSSL cannot make a certificate: %s",
 	    reason ? reason : "no reason given");
+}
+
+int
+self_signed_make(const char *const *names, size_t count, int days, struct text *pem)
+{
+	EVP_PKEY *key = EVP_EC_gen("P-256");
+	X509 *certificate = X509_new();
+	bool is_complete =
+	    key && certificate && X509_set_version(certificate, X509_VERSION_3) &&
+	    set_serial(certificate) && set_subject(certificate, names[0]) &&
+	    X509_time_adj_ex(X509_getm_notBefore(certificate), -1, 0, NULL) &&
+	    X509_time_adj_ex(X509_getm_notAfter(certificate), days - 1, 0, NULL) &&
+	    X509_set_pubkey(certificate, key) &&
+	    add_extensions(certificate, names, count);
+
+	return finish(certificate, key, is_complete, pem);
+}
+
+int
+self_signed_imitate(const X509 *original, struct text *pem)
+{
+	/* Every security level of OpenSSL accepts this curve. */
+	EVP_PKEY *key = EVP_EC_gen("P-521");
+	X509 *copy = X509_dup(original);
+	bool is_complete = key && copy && X509_set_pubkey(copy, key) &&
+			   X509_set_issuer_name(copy, X509_get_subject_name(original));
+
+	return finish(copy, key, is_complete, pem);
 }
 
 bool

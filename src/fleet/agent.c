@@ -14,6 +14,7 @@
 #include "fleet/channel.h"
 #include "fleet/conflict.h"
 #include "fleet/dry_run.h"
+#include "fleet/stand_ins.h"
 #include "fleet/sudo.h"
 #include "fleet/visit.h"
 #include "host/inspection_report.h"
@@ -82,9 +83,9 @@ export_files(struct agent *agent, const json_t *request, json_t *reply)
 	AUTO(problems) known = {0};
 	json_auto_t *lineage = lineage_read(agent->machine);
 	json_auto_t *in_force = lineage_observe(agent->machine);
+	json_auto_t *packed = NULL;
 	int status;
 
-	(void)request;
 	context->report = &known;
 	status = context_read(context);
 	if (status)
@@ -94,7 +95,15 @@ export_files(struct agent *agent, const json_t *request, json_t *reply)
 	if (bundle_make_passwords(&files))
 		log_info("there is no " PASSWORDS_FILE
 			 " yet; all nodes get the same new passwords");
-	json_object_set_new(reply, "files", bundle_pack(&files));
+	packed = bundle_pack(&files);
+	if (member_is_true(request, "dry_run")) {
+		json_t *originals = stand_ins_insert(packed, &files);
+
+		if (!originals)
+			return EX_CONFIG;
+		json_object_set_new(reply, "originals", originals);
+	}
+	json_object_set(reply, "files", packed);
 	lineage_merge(lineage, in_force);
 	bundle_add_to_lineage(&files, lineage);
 	json_object_set(reply, "lineage", lineage);
@@ -121,18 +130,26 @@ static int
 check_files(struct agent *agent, const json_t *request, json_t *reply)
 {
 	struct apply_request apply = make_request(request);
+	json_t *files = member(request, "files"),
+	       *originals = member(request, "originals");
+	const char *original = member_text(originals, BUNDLE_VALIDATED);
 	AUTO(text) conflicts = {0};
 	int status;
 
 	bundle_free(&agent->bundle);
-	if (bundle_unpack(member(request, "files"), agent->machine, &agent->bundle) < 0)
+	stand_ins_resolve(files, originals, agent->machine);
+	member_set_bool(reply, "knows_stand_ins", true);
+	if (bundle_unpack(files, agent->machine, &agent->bundle) < 0)
 		return EX_CONFIG;
+	snprintf(agent->bundle.original, sizeof(agent->bundle.original), "%s",
+	    original ? original : "");
 	conflict_describe(
 	    agent->machine, &agent->bundle, member(request, "lineage"), &conflicts);
 	json_object_set_new(reply, "conflicts", channel_encode(&conflicts));
 	status = dry_run_try(
 	    &agent->bundle, &apply, member_is_true(request, "dry_run"), reply);
-	if (status == 0)
+	/* Stand-ins must never be applied. */
+	if (status == 0 && !originals)
 		agent->checked = json_deep_copy(request);
 	return status;
 }

@@ -6,12 +6,13 @@
  * names its `step`:
  *
  *	lock    {operator}      nobody else may run the command from now on
- *	export                  replies with this node's `files`, see bundle.h, and with
- *	                        its `lineage` including them, see deploy/lineage.h
+ *	export  {dry_run}       replies with this node's `files`, see bundle.h, and with
+ *	                        its `lineage` including them, see deploy/lineage.h; a
+ *	                        dry run gets `originals`, the digests of stand_ins.h
  *	sent    {lineage}       stores the lineage on a host that only sends the files
- *	check   {node, files, lineage, force, dry_run}
+ *	check   {node, files, lineage, force, dry_run, originals}
  *	                        changes nothing; replies as in dry_run.h, and with the
- *	                        `conflicts` of conflict.h
+ *	                        `conflicts` of conflict.h and `knows_stand_ins`
  *	apply                   applies those files; after a failure, replies `undone`
  *	undo, commit
  *	visit   {vip}           follows the commit; replies as in visit.h

@@ -8,9 +8,6 @@
 #include "host/certificate_paths.h"
 #include "host/certificate_received.h"
 
-/* This is the only member of a packed bundle whose name is not a path. */
-#define VALIDATED "certificate"
-
 static void
 add(struct bundle *bundle, enum bundle_kind kind, const char *path)
 {
@@ -163,7 +160,7 @@ bundle_pack(const struct bundle *bundle)
 				channel_encode(&file->file.content)));
 	if (bundle->certificate.length)
 		json_object_set_new(
-		    packed, VALIDATED, channel_encode(&bundle->certificate));
+		    packed, BUNDLE_VALIDATED, channel_encode(&bundle->certificate));
 	return packed;
 }
 
@@ -256,8 +253,8 @@ bundle_unpack(
 		count += file->file.wanted;
 	}
 	if (*cluster->certificate)
-		count +=
-		    channel_decode(member(packed, VALIDATED), &bundle->certificate);
+		count += channel_decode(
+		    member(packed, BUNDLE_VALIDATED), &bundle->certificate);
 	if (count != json_object_size(packed))
 		return log_warnx("a file was sent that cmonha-ui " CMONHA_VERSION
 				 " does not use with this cluster file; install the "

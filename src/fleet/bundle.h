@@ -12,8 +12,12 @@
 
 #include <jansson.h>
 
+#include "base/digest.h"
 #include "plan/plan.h"
 #include "deploy/machine.h"
+
+/* This is the only member of a packed bundle whose name is not a path. */
+#define BUNDLE_VALIDATED "certificate"
 
 /* The content of BUNDLE_PASSWORDS and of the later kinds is never shown. */
 enum bundle_kind {
@@ -35,6 +39,9 @@ struct bundle {
 	struct bundle_file at[PLAN_FILES_MAX + 8];
 	size_t count;
 	struct text certificate; /* the PEM text for HAProxy; empty if there is none */
+	/* In a dry run that text may be a stand-in, and this is the original's digest.
+	 */
+	char original[DIGEST_LENGTH + 1];
 };
 
 /*

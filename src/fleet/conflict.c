@@ -62,7 +62,7 @@ add_certificate(struct text *text, const char *whose, const X509 *leaf)
  * sent.
  */
 static X509 *
-find_later_served(const struct sides *sides, const struct text *pem, const X509 *sent)
+find_later_served(const struct sides *sides, const char *digest, const X509 *sent)
 {
 	AUTO_SECRET served = {0};
 	AUTO_X509 *leaf =
@@ -73,7 +73,7 @@ find_later_served(const struct sides *sides, const struct text *pem, const X509 
 	if (!leaf || lineage_has(sides->theirs, LINEAGE_CERTIFICATE, &served))
 		return NULL;
 	return pem_judge_is_earlier(sent, leaf) ||
-		       lineage_has(sides->ours, LINEAGE_CERTIFICATE, pem)
+		       lineage_has_digest(sides->ours, LINEAGE_CERTIFICATE, digest)
 		   ? X509_dup(leaf)
 		   : NULL;
 }
@@ -101,10 +101,12 @@ find_renewal(const struct sides *sides, const X509 *sent)
 
 static void
 describe_certificate(
-    const struct sides *sides, const struct text *pem, struct text *text)
+    const struct sides *sides, const struct bundle *bundle, struct text *text)
 {
-	AUTO_X509 *sent = pem_read_leaf(pem);
-	AUTO_X509 *later = sent ? find_later_served(sides, pem, sent) : NULL;
+	const char *digest =
+	    *bundle->original ? bundle->original : DIGEST(&bundle->certificate);
+	AUTO_X509 *sent = pem_read_leaf(&bundle->certificate);
+	AUTO_X509 *later = sent ? find_later_served(sides, digest, sent) : NULL;
 
 	if (sent && !later)
 		later = find_renewal(sides, sent);
@@ -128,5 +130,5 @@ conflict_describe(const struct machine *machine, const struct bundle *bundle,
 	FOR_EACH_IN (file, bundle)
 		if (file->kind < BUNDLE_CERTIFICATE)
 			describe_file(&sides, file, text);
-	describe_certificate(&sides, &bundle->certificate, text);
+	describe_certificate(&sides, bundle, text);
 }

@@ -45,7 +45,8 @@ struct fleet {
 	struct problems warnings; /* the file's warnings, which all nodes repeat */
 	struct sessions sessions;
 	struct session *local;
-	json_t *lineage; /* this host's lineage, with the files that it sends */
+	json_t *lineage;   /* this host's lineage, with the files that it sends */
+	json_t *originals; /* the digests of the secrets that a dry run keeps back */
 	struct target at[NODES_MAX]; /* in the order of the cluster file */
 	size_t count;
 	struct target *order[NODES_MAX]; /* the order of the applies */
@@ -102,6 +103,7 @@ fleet_free(struct fleet *fleet)
 		json_decref(target->told);
 	}
 	json_decref(fleet->lineage);
+	json_decref(fleet->originals);
 	text_free(&fleet->urls);
 	text_free(&fleet->firewalled);
 	problems_free(&fleet->warnings);
@@ -267,12 +269,16 @@ connect_all(struct fleet *fleet)
 static int
 export_files(struct fleet *fleet, json_t **files)
 {
-	json_auto_t *reply = ask(fleet, fleet->local, "export", SHORT_STEP_MS);
+	json_auto_t *request = json_pack(
+	    "{s:s, s:b}", "step", "export", "dry_run", fleet->request->dry_run);
+	json_auto_t *reply =
+	    session_ask(&fleet->sessions, fleet->local, request, SHORT_STEP_MS);
 	int status = report_reply(fleet, fleet->local, reply, NULL);
 	AUTO(text) source = {0};
 
 	if (status)
 		return status;
+	fleet->originals = json_incref(member(reply, "originals"));
 	*files = json_incref(member(reply, "files"));
 	fleet->lineage = json_incref(member(reply, "lineage"));
 	channel_decode(
@@ -354,10 +360,11 @@ check_all(struct fleet *fleet)
 	if (status)
 		return status;
 	FOR_EACH_IN (target, fleet) {
-		json_auto_t *request = json_pack("{s:s, s:s, s:O, s:O?, s:b, s:b}",
-		    "step", "check", "node", target->node->name, "files", files,
-		    "lineage", fleet->lineage, "force", fleet->request->skips_preflight,
-		    "dry_run", fleet->request->dry_run);
+		json_auto_t *request = json_pack(
+		    "{s:s, s:s, s:O, s:O?, s:b, s:b, s:O*}", "step", "check", "node",
+		    target->node->name, "files", files, "lineage", fleet->lineage,
+		    "force", fleet->request->skips_preflight, "dry_run",
+		    fleet->request->dry_run, "originals", fleet->originals);
 		int own;
 
 		if (!target->session || is_interrupted)
@@ -390,7 +397,7 @@ choose_order(struct fleet *fleet)
 }
 
 static void
-print_differences(const struct target *target)
+print_differences(const struct fleet *fleet, const struct target *target)
 {
 	AUTO(text) differences = {0};
 
@@ -399,6 +406,11 @@ print_differences(const struct target *target)
 	    differences.length ? "would change" : "nothing to do");
 	FOR_EACH_WORD (line, text_string(&differences), "\n")
 		print_foreign(stdout, line);
+	if (json_object_size(fleet->originals) &&
+	    !member_is_true(target->checked, "knows_stand_ins"))
+		printf(
+		    "%s: its passwords and certificate may be unchanged: a dry run sends no secret, and only cmonha-ui 0.10.0 or later compares them by digests\n",
+		    target->node->name);
 }
 
 /* The first line of an apply says what it did; the others say where the UI is. */
@@ -692,6 +704,6 @@ fleet_apply(const struct fleet_request *request)
 	if (!request->dry_run)
 		return apply_all(&fleet);
 	FOR_EACH (target, fleet.order, fleet.order_count)
-		print_differences(*target);
+		print_differences(&fleet, *target);
 	return 0;
 }

@@ -68,12 +68,53 @@ unchanged
 exits 0 cc2 sh -c 'cmonha-ui apply && systemctl start cmonha-ui-inspect.service && cmonha-ui check --live'
 is "cc2 keeps the certificate that it received" serves cc2 first
 
+# A dry run finds what differs, although no node gets a secret. This ssh records its input as sudo's I/O log would.
+mkdir recording
+# Without cat, the agent would make the socket non-blocking that tee reads from.
+cat >recording/ssh <<END
+#!/bin/sh
+[ "\$1" != -G ] || exec "$here/own/ssh" "\$@"
+tee "$here/sent.\$\$" | "$here/own/ssh" "\$@" | cat
+END
+chmod +x recording/ssh
+# recorded [OPTION…]: leaves all that cc1 has sent in the file "decoded".
+recorded() {
+	exits 0 cc1 env PATH="$here/recording:/usr/bin" /usr/sbin/cmonha-ui apply --cluster "$@"
+	cat sent.* | grep -oE '"[A-Za-z0-9+/]{40,}=*"' | tr -d '"' | base64 -d >decoded
+	rm sent.*
+}
+password=$(host exec cc1 sed -n 's/^admin //p' /etc/cmonha-ui/stats.passwords)
+recorded
+says decoded "$password"
+says decoded "$(sed -n 3p first.key)"
+recorded --dry-run
+lacks decoded "$password"
+lacks decoded "$(sed -n 3p first.key)"
+lacks out 'would change'
+lacks out 'may be unchanged'
+exits 0 cc1 sh -c "cd /etc/cmonha-ui && cp -p cluster.conf stats.passwords /run && sed -i 's,$TLS,/etc/cmonha-ui,' cluster.conf &&
+	sed -i 's/^admin .*/admin top-secret/' stats.passwords"
+put cc1 /etc/cmonha-ui/ui.crt <latest.crt
+put cc1 /etc/cmonha-ui/ui.key <latest.key
+recorded --dry-run
+lacks decoded top-secret
+lacks decoded "$(sed -n 3p latest.key)"
+says out 'stats.passwords differs'
+says out 'ui.key is new'
+is_not "the stand-in causes no warning" grep '^cc[23]: .*certificate' err
+exits 0 cc1 sed -i '/^stats /d' /etc/cmonha-ui/stats.passwords
+from cc1 78 --dry-run --skip cc1
+says err stats.passwords
+exits 0 cc1 sh -c 'cd /etc/cmonha-ui && mv /run/cluster.conf /run/stats.passwords . && rm ui.crt ui.key'
+
 # A renewal on one node is not undone from another, whether or not it is loaded yet.
 own cc1 renewed
 edit cc2 300
 for loaded in no yes; do
 	[ $loaded = no ] || exits 0 cc1 systemctl reload cmonha-ui-haproxy
 	stored >noted
+	from cc2 78 --dry-run
+	says err 'the one that is sent: CN=first'
 	from cc2 78 --force
 	says err 'its certificate: CN=renewed'
 	says err 'this host is behind cc1'
