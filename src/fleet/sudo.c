@@ -166,30 +166,23 @@ sudo_run_agent(json_t *identity)
 {
 	static const char prompt[] = PROMPT_MARK "%p]";
 	AUTO(channel) channel = channel_open(STDIN_FILENO, STDOUT_FILENO);
-	AUTO(sudo) quiet = {.peer = {0, -1, -1}}, asking = {.peer = {0, -1, -1}};
+	AUTO(sudo) sudo = {.peer = {0, -1, -1}};
 	enum outcome outcome;
 
-	if (process_connect(ARGV("sudo", "-n", AGENT_PROGRAM, "hook", AGENT_HOOK),
-		false, &quiet.peer) < 0) {
+	if (process_connect(
+		ARGV("sudo", "-S", "-p", prompt, AGENT_PROGRAM, "hook", AGENT_HOOK),
+		false, &sudo.peer) < 0) {
 		log_warn("sudo cannot be started");
 		return EX_NOPERM;
 	}
-	if (await_outcome(&quiet) == AGENT_RUNS)
-		return relay(&quiet);
-	/* sudo says that "a password" is required, and sudo-rs "authentication". */
-	if (!strstr(text_string(&quiet.said), " is required") ||
-	    process_connect(ARGV("sudo", "-k", "-S", "-p", prompt, AGENT_PROGRAM,
-				"hook", AGENT_HOOK),
-		false, &asking.peer) < 0)
-		return fail(text_string(&quiet.said));
-	outcome = await_outcome(&asking);
+	outcome = await_outcome(&sudo);
 	if (outcome == PROMPTS) {
-		if (!answer_prompt(&asking, &channel, identity))
-			return fail(text_string(&quiet.said));
-		outcome = await_outcome(&asking);
+		if (!answer_prompt(&sudo, &channel, identity))
+			return fail("sudo: a password is required\n");
+		outcome = await_outcome(&sudo);
 	}
 	if (outcome == AGENT_RUNS)
-		return relay(&asking);
+		return relay(&sudo);
 	return fail(
-	    outcome == PROMPTS ? SUDO_ASKS_AGAIN "\n" : text_string(&asking.said));
+	    outcome == PROMPTS ? SUDO_ASKS_AGAIN "\n" : text_string(&sudo.said));
 }

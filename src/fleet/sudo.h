@@ -1,6 +1,6 @@
 /*
- * Lets an agent that ssh has started as an ordinary user become root. It tries "sudo
- * -n" first, and then a sudo that may ask for the password.
+ * Lets an agent that ssh has started as an ordinary user become root. It starts sudo
+ * only once, because some versions count even a trial with -n as a failed login.
  *
  * This process stays between the command and sudo, so that sudo reads the password
  * once, after its prompt, and nothing else: any other line, and even the end of its

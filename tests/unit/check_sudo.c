@@ -15,26 +15,27 @@
 #define LIMIT_MS 60000
 
 /*
- * This stand-in for sudo records each attempt, the end of its input included. Its agent
- * repeats requests.
+ * This stand-in for sudo records each attempt, the end of its input included, and like
+ * version 1.9.9 also a trial with -n. Its agent repeats requests.
  */
 #define SUDO                                                                               \
 	"cd '%s'\n"                                                                        \
 	"agent() { echo 'cmonha-ui:{\"root\":true}'; exec cat; }\n"                        \
-	"[ $1 != -n ] || { %s; exit 1; }\n"                                                \
+	"%s\n"                                                                             \
+	"[ $1 != -n ] || { echo trial >>attempts; exit 1; }\n"                             \
 	"echo 'a message of PAM'\n"                                                        \
 	"for try in 1 2 3; do\n"                                                           \
-	"  printf 'a lecture\\n%%s' \"$4\" >&2; read -r word; echo \"$word\" >>attempts\n" \
+	"  printf 'a lecture\\n%%s' \"$3\" >&2; read -r word; echo \"$word\" >>attempts\n" \
 	"  [ \"$word\" != right ] || agent\n"                                              \
 	"done"
-#define ASKS "echo sudo: a password is required >&2"
+#define ASKS ":"
 
 static const struct {
 	const char *without_prompt, *password, *attempts;
 	int prompts, status;
 } cases[] = {
     {"agent", "right", "", 0, 0},
-    {"echo sudo: you must have a tty >&2", "right", "", 0, 1},
+    {"echo sudo: you must have a tty >&2; exit 1", "right", "", 0, 1},
     {ASKS, "right", "right\n", 1, 0},
     {ASKS, "wrong", "wrong\n", 1, 1},
     {ASKS, "wrong\nright", "", 1, 1},

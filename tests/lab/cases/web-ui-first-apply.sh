@@ -24,6 +24,8 @@ prepare_node() {
 	node_exec "$1" sh -ec 'useradd -m -s /bin/bash -G sudo dba; rm -r /root/.ssh; mkdir -p /run/faillock'
 	set_password "$1" "$PASSWORD"
 	ssh_give_key "$1" dba
+	# With this option sudo enters PAM even under -n, as version 1.9.9 of Ubuntu 22.04 does.
+	node_exec "$1" sh -c 'echo Defaults noninteractive_auth >/etc/sudoers.d/pam'
 	# Unlike the usual stack, this one keeps the failures after a success, so that they can be counted.
 	printf 'auth %s\n' 'sufficient pam_unix.so nodelay' 'requisite pam_faillock.so authfail nodelay' 'required pam_deny.so' |
 		node_exec "$1" sed -i -e '/common-auth/{r /dev/stdin' -e 'd}' /etc/pam.d/sudo
