@@ -8,7 +8,8 @@ from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).parents[2] / "conf/provisioning/ansible/roles/cmonha_ui/files"))
 
-import facts  # noqa: E402  (the path must be set first)
+import check_certificate  # noqa: E402  (the path must be set first)
+import facts  # noqa: E402
 import plan  # noqa: E402
 
 Data = dict[str, Any]
@@ -17,10 +18,14 @@ README = {"follow": "yes", "certificate": plan.SELF_SIGNED, "shared_login": "yes
 NEW = {"manager": "apt", "sections": {}, "ports": [80, 443], "templates": {}, "certificate_files": []}
 
 
-def certificate(names: str = "IP:10.0.0.200", days: int = 9) -> str:
+def key_and_certificate(names: str = "IP:10.0.0.200", days: int = 9) -> str:
     command = "openssl req -x509 -newkey ed25519 -nodes -keyout - -subj /CN=ui".split()
     command += ["-days", str(days), "-addext", f"subjectAltName={names}"]
-    return subprocess.run(command, capture_output=True, text=True, check=True).stdout.split("KEY-----\n")[-1]
+    return subprocess.run(command, capture_output=True, text=True, check=True).stdout
+
+
+def certificate(names: str = "IP:10.0.0.200", days: int = 9) -> str:
+    return key_and_certificate(names, days).split("KEY-----\n")[-1]
 
 
 def applied(ui: Data, pem: str = "", **others: Any) -> Data:
@@ -84,6 +89,42 @@ class Values(unittest.TestCase):
     def test_a_file_is_read_as_people_type_it(self) -> None:
         self.assertEqual(facts.parse('[UI] ; ours\r\nCertificate = "/a#b.pem" # new\n#key = /c\n[ Node  A ]'),
                          {"ui": {"certificate": "/a#b.pem"}, "node A": {}})
+
+
+class Inputs(unittest.TestCase):
+    def test_every_spelling_of_false_turns_a_key_off(self) -> None:
+        nodes = [applied({**README, "forward": "82:80"})] * 3
+        for word in (False, 0, "", "false", "No", "OFF", "n", "f", "0"):
+            given = dict.fromkeys(["forward", "follow", "shared_login", "certificate", "certificate_key"], word)
+            self.assertEqual(ui_of(nodes, **given), {"follow": "no", "shared_login": "no"}, word)
+            self.assertEqual(planned(nodes, **given)["certificate_files"], [])
+
+    def test_every_spelling_of_true_turns_a_key_on(self) -> None:
+        for word in (True, 1, "true", "Yes", "ON", "y", "t", "1"):
+            self.assertEqual(ui_of([NEW] * 3, follow=word, shared_login=word), README, word)
+
+    def test_lists_and_dictionaries_may_be_strings(self) -> None:
+        self.assertLessEqual({"a.test", "b"}, set(planned([NEW] * 3, certificate_names="a.test, b")["certify"]))
+        self.assertEqual(ui_of([applied({})] * 3, settings='{"ui": {"stats": false}}'), {"stats": "off"})
+
+    def test_other_words_are_refused(self) -> None:
+        for name, word in (("follow", "maybe"), ("certificate", "yes"), ("forward", "on"), ("settings", "ui"),
+                           ("certificate_names", "[a.test, b]")):
+            self.assertRaisesRegex(plan.Refusal, f"cmonha_ui_{name}: must", planned, [NEW] * 3, **{name: word})
+
+    def test_a_mistyped_state_drops_no_node(self) -> None:
+        host = {"name": "cc3", "address": "", "settings": {}, "state": "Present", "facts": {}}
+        self.assertRaisesRegex(plan.Refusal, "cmonha_ui_state", plan.read_host, host)
+
+    def test_a_certificate_must_fit_its_key(self) -> None:
+        pair, other = key_and_certificate(), certificate()
+        key = pair.split("-----BEGIN CERTIFICATE")[0]
+        for files, needs_key, fault in (
+                ([other + pair], True, "^$"), ([other], False, "^$"), (["0?DER", key], True, "^$"),
+                ([other], True, "key is missing"), ([other, key], True, "another certificate"),
+                ([key, pair], True, "no certificate"),
+                ([pair.replace("PRIVATE", "ENCRYPTED PRIVATE")], True, "passphrase")):
+            self.assertRegex(check_certificate.judge(files, needs_key), fault)
 
 
 class Secrets(unittest.TestCase):

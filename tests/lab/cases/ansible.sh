@@ -128,6 +128,9 @@ wrong_is_named() {
 	not_played 'cmonha_ui_settings: may have the sections' '{"cmonha_ui_settings": {"clutser": {"virtual_router_id": 7}}}'
 	not_played 'cmonha_ui_passwords: must have the users' '{"cmonha_ui_passwords": {"admin": "x"}}'
 	not_played 'cmonha_ui_certificate_key: needs a file' '{"cmonha_ui_certificate_key": "given.key"}'
+	not_played 'Could not find or access .absent.crt' cmonha_ui_certificate=absent.crt
+	not_played 'cmonha_ui_certificate: the file has no certificate' cmonha_ui_certificate=inventory.ini
+	not_played 'cmonha_ui_hosts: the inventory does not have cc4' cmonha_ui_hosts=cc1,cc2,cc3,cc4
 	not_played 'cmonha_ui_hosts: .* does not have cc1' '{"cmonha_ui_hosts": ["cc2", "cc3"]}'
 	not_played 'virtual_router: unknown key' '{"cmonha_ui_settings": {"cluster": {"virtual_router": 7}}}'
 	for variable in cmonha_ui_key cmonha_ui_repository; do

@@ -92,6 +92,7 @@ def collect() -> dict[str, Any]:
         "sections": sections,
         "ports": web_ports(),
         "has_passwords": (CONFIG / "stats.passwords").exists(),
+        "has_key_file": any((CONFIG / name).exists() for name in ("ui.crt.key", "ui.key", "privkey.pem")),
         "templates": {str(path): "644" if path.stat().st_mode & stat.S_IROTH else "600"
                       for path in sorted(CONFIG.glob("templates/*")) if path.is_file()},
         "certificate_files": [str(path) for path in certificate_files(sections.get("ui", {}))],

@@ -14,8 +14,9 @@ import json
 import re
 import socket
 import sys
-from typing import Any
+from typing import Any, Callable
 
+from ansible.module_utils.common import validation  # type: ignore
 from cryptography import x509  # Ansible itself depends on it.
 
 CONFIG = "/etc/cmonha-ui/"
@@ -66,6 +67,45 @@ def require(variable: str, holds: Any, rule: str) -> None:
         raise Refusal(f"cmonha_ui_{variable}: {rule}")
 
 
+def convert(variable: str, value: Any, check: Callable[[Any], Any], kind: str) -> Any:
+    try:
+        return check(value)
+    except (TypeError, ValueError):
+        raise Refusal(f"cmonha_ui_{variable}: must be {kind}") from None
+
+
+def as_boolean(value: Any) -> Any:
+    """Returns True or False for every spelling that Ansible accepts, and any other value as it is."""
+    try:
+        return value != "" and validation.check_type_bool(value)
+    except TypeError:
+        return value
+
+
+def read_variables(given: dict[str, Any]) -> dict[str, Any]:
+    """An INI inventory and --extra-vars give strings, and Ansible's check of the arguments converts only a copy."""
+    request = dict(given)
+    for name in ("follow", "shared_login", "forward", "certificate", "certificate_key"):
+        request[name] = as_boolean(given[name])
+    for name in ("follow", "shared_login"):
+        require(name, request[name] in (None, True, False), "must be true or false")
+    if request["forward"] is False:
+        request["forward"] = ""
+    names = convert("certificate_names", given["certificate_names"] or [], validation.check_type_list, "a list")
+    request["certificate_names"] = [str(name).strip() for name in names]
+    request["settings"] = convert("settings", given["settings"] or {}, validation.check_type_dict, "a dictionary")
+    return request
+
+
+def read_host(given: dict[str, Any]) -> Host:
+    """Ansible has not checked the variables of a host that --limit leaves out."""
+    host = Host(**given)
+    require("state", host.state in ("present", "absent"), f"must be present or absent for {host.name}")
+    host.settings = convert("node_settings", host.settings or {}, validation.check_type_dict,
+                            f"a dictionary for {host.name}")
+    return host
+
+
 def check_package_variables(request: dict[str, Any], manager: str) -> None:
     repository, package, suffix = request["repository"], request["package"], {"apt": ".deb", "dnf": ".rpm"}[manager]
     require("repository", re.match("https?://", repository or "") or not (repository or request["key"]),
@@ -81,18 +121,19 @@ def check_cluster_variables(request: dict[str, Any]) -> None:
     settings, forward = request["settings"], r"\d+:\d+(/[a-z]+)?"
     require("forward", re.fullmatch(f"({forward}(, *{forward})*)?", spell(request["forward"])),
             "must be LISTEN:PORT in quotes, a list of them, or empty")
-    require("settings", isinstance(settings, dict) and set(settings) <= {"cluster", "ui", "check"}
+    require("settings", set(settings) <= {"cluster", "ui", "check"}
             and all(isinstance(keys or {}, dict) for keys in settings.values()),
             "may have the sections cluster, ui and check, each with keys and values")
     require("passwords", request["password_users"] in ([], ["admin", "stats"], ["stats", "admin"]),
-            "must have the users admin and stats, or be empty")
+            "must have the users admin and stats, each with one line of 1 to 128 characters, or be empty")
     require("certificate", isinstance(request["certificate"] or "", str), "must be self-signed, a file, or empty")
     for key in ("forward", "follow", "certificate", "shared_login"):
         require(key, not (request[key] and key in (settings.get("ui") or {})),
                 f"must be unset if cmonha_ui_settings has the key {key}")
     require("certificate_key", not request["certificate_key"] or is_file(request["certificate"]),
             "needs a file in cmonha_ui_certificate")
-    require("certificate_names", isinstance(request["certificate_names"], list), "must be a list")
+    require("certificate_names", all(re.fullmatch(r"[\w*.:-]+", name) for name in request["certificate_names"]),
+            "must be DNS names or addresses, as a list or with commas between them")
 
 
 def is_file(certificate: str | None) -> bool:
@@ -159,8 +200,8 @@ def read_certificates(hosts: list[Host]) -> list[Certificate]:
 
 class Planner:
     def __init__(self, request: dict[str, Any]) -> None:
-        self.request = request
-        self.hosts = [Host(**host) for host in request["hosts"]]
+        self.request = read_variables(request)
+        self.hosts = [read_host(host) for host in request["hosts"]]
         for name in request["batch"]:
             require("hosts", any(host.name == name for host in self.hosts),
                     f"must have every host of the play, and does not have {name}")
@@ -241,7 +282,7 @@ class Planner:
         if settings.get("check"):
             sections["check"] = spell_all(settings["check"])
         for host in self.members:
-            require("node_settings", isinstance(host.settings, dict) and "address" not in host.settings,
+            require("node_settings", "address" not in host.settings,
                     f"must have keys and values for {host.name}, whose address belongs in cmonha_ui_address")
             sections[f"node {host.name}"] = {"address": host.address, **spell_all(host.settings)}
         return {name: {key: value for key, value in keys.items() if value} for name, keys in sections.items()}
@@ -322,6 +363,11 @@ class Planner:
             # A node cannot be well before the leader's node and a majority have had their turn.
             "must_be_well": bool(self.leader) and self.host.fact("is_applied"),
             "must_apply": bool(self.copies),
+            "certificate_files": [self.request[name] for name in ("certificate", "certificate_key")
+                                  if is_file(self.request[name])],
+            # The key may also be on the node already.
+            "needs_key": bool(self.request["certificate_key"]) or not (
+                "key" in sections["ui"] or self.host.fact("has_key_file")),
             **certificate,
         }
 

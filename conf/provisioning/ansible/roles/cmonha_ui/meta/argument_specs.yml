@@ -39,17 +39,18 @@ argument_specs:
         type: raw
       cmonha_ui_forward:
         description:
-          - The ports as LISTEN:PORT, or a list of them. An empty value stands for the usual ports.
+          - The ports as LISTEN:PORT, or a list of them. False or an empty value stands for the usual ports.
           - By default the cluster keeps its value. A new one gets C(81:80) if its web UIs listen on port 80 alone.
         type: raw
       cmonha_ui_follow:
         description:
           - Whether users stay logged in when the leader changes.
           - By default the cluster keeps its value, and a new one gets true.
-        type: bool
+          - It is a boolean, and an empty string counts as false.
+        type: raw
       cmonha_ui_certificate:
         description:
-          - C(self-signed), a PEM file on the control machine, or an empty string for no certificate.
+          - C(self-signed), a PEM file on the control machine, or false or an empty string for no certificate.
           - The file may be encrypted by ansible-vault. Run the play again after each renewal.
           - By default the cluster keeps what it has, and a new one gets C(self-signed).
         type: raw
@@ -64,7 +65,8 @@ argument_specs:
         description:
           - Whether users stay logged in when a node fails. It needs a certificate.
           - By default the cluster keeps its value, and a new one with a certificate gets true.
-        type: bool
+          - It is a boolean, and an empty string counts as false.
+        type: raw
       cmonha_ui_settings:
         description:
           - Any other keys of cmonha-ui.conf(5), below C(cluster), C(ui) and C(check). A value may be a list.

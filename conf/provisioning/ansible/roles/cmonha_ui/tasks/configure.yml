@@ -9,13 +9,10 @@
 # "diff: false" keeps private keys out of the output, and leaves the reason of a failure in it.
 - name: Copy the certificate and its key
   ansible.builtin.copy:
-    src: '{{ item.from }}'
-    dest: /etc/cmonha-ui/{{ item.to }}
+    src: '{{ item[0] }}'
+    dest: /etc/cmonha-ui/{{ item[1] }}
     mode: '0600'
-  loop:
-    - {from: '{{ cmonha_ui_certificate }}', to: ui.crt}
-    - {from: '{{ cmonha_ui_certificate_key }}', to: ui.key}
-  when: item.from is truthy and item.from != 'self-signed'
+  loop: "{{ __cmonha_ui_plan.certificate_files | zip(['ui.crt', 'ui.key']) | map('list') | list }}"
   register: __cmonha_ui_certificate
   diff: false
 

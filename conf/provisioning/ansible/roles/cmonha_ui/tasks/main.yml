@@ -6,11 +6,17 @@
   changed_when: false
   check_mode: false
 
+- name: Check that the inventory has all nodes
+  ansible.builtin.assert:
+    that: __cmonha_ui_hosts | reject('in', hostvars) | list == []
+    fail_msg: "cmonha_ui_hosts: the inventory does not have {{ __cmonha_ui_hosts | reject('in', hostvars) | join(', ') }}"
+    quiet: true
+
 - name: Read the nodes that --limit or serial leaves out # noqa run-once[task]
   ansible.builtin.script:
     cmd: facts.py
     executable: python3
-  loop: '{{ cmonha_ui_hosts | difference(ansible_play_batch) }}'
+  loop: '{{ __cmonha_ui_hosts | difference(ansible_play_batch) }}'
   delegate_to: '{{ item }}'
   run_once: true
   register: __cmonha_ui_others
@@ -31,7 +37,7 @@
     __cmonha_ui_result: >-
       {{ hostvars[item]['__cmonha_ui_read'] if item in ansible_play_batch
          else __cmonha_ui_others.results | selectattr('item', '==', item) | first }}
-  loop: '{{ cmonha_ui_hosts }}'
+  loop: '{{ __cmonha_ui_hosts }}'
   register: __cmonha_ui_nodes
 
 - name: Plan the changes
@@ -48,13 +54,13 @@
           'version': cmonha_ui_version,
           'vip': cmonha_ui_vip | default(''),
           'forward': cmonha_ui_forward,
-          'follow': none if cmonha_ui_follow is none else cmonha_ui_follow | bool,
-          'shared_login': none if cmonha_ui_shared_login is none else cmonha_ui_shared_login | bool,
+          'follow': cmonha_ui_follow,
+          'shared_login': cmonha_ui_shared_login,
           'certificate': cmonha_ui_certificate,
           'certificate_key': cmonha_ui_certificate_key,
           'certificate_names': cmonha_ui_certificate_names,
           'settings': cmonha_ui_settings,
-          'password_users': cmonha_ui_passwords | list if cmonha_ui_passwords is mapping else none} | to_json }}
+          'password_users': __cmonha_ui_password_users if cmonha_ui_passwords is mapping else none} | to_json }}
   delegate_to: localhost
   vars:
     ansible_become: false
@@ -67,6 +73,10 @@
     that: __cmonha_ui_plan.refusal is not defined
     fail_msg: '{{ __cmonha_ui_plan.refusal | default("") }}'
     quiet: true
+
+- name: Check the files that the variables name
+  ansible.builtin.include_tasks: check_files.yml
+  when: cmonha_ui_state == 'present'
 
 - name: Show the notes of the plan
   ansible.builtin.debug:

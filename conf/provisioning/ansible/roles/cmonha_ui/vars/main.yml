@@ -5,3 +5,11 @@ __cmonha_ui_plan: '{{ __cmonha_ui_planned.stdout | from_json }}'
 __cmonha_ui_usual_state: "{{ 'present' if 'cmonha_ui_state' in hostvars[inventory_hostname] else cmonha_ui_state }}"
 
 __cmonha_ui_is_pinned: "{{ cmonha_ui_version is truthy and cmonha_ui_version != 'latest' }}"
+
+# Ansible accepts a string with commas for a list.
+__cmonha_ui_hosts: "{{ cmonha_ui_hosts.split(',') | map('trim') | list if cmonha_ui_hosts is string else cmonha_ui_hosts }}"
+
+# The planner must not see the passwords. It gets their users, or an invalid one if a node would refuse a password.
+__cmonha_ui_password_users: >-
+  {{ cmonha_ui_passwords | list
+     if cmonha_ui_passwords.values() | map('trim') | reject('match', '.{1,128}$') | list == [] else ['invalid'] }}
