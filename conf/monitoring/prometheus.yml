@@ -1,7 +1,7 @@
 # The part of prometheus.yml for cmonha-ui: the same for every cluster, and for any number of them. Beside prometheus.yml make
 # the directory cmonha-ui, with rules.yml and a file of the nodes of each cluster. A machine that has the cluster file makes it:
 #
-#   cmonha-ui targets >NAME.json
+#   cmonha-ui targets >NAME.new && mv NAME.new NAME.json
 #
 # Prometheus reads it again when it changes. Its own address must be in `allow`, section [check] of the cluster file.
 rule_files:

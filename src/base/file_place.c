@@ -192,10 +192,13 @@ file_place_find(struct file_place *place, const char *path, enum file_way way)
 char *
 file_place_explain(const struct file_place *place)
 {
+	AUTO_FREE char *link = NULL;
+
 	if (!place->stranger)
 		return copy_string(strerror(errno));
+	link = copy_shell_word(place->path);
 	return format_string(
 	    "%s is a link of the account with user ID %u, which root does not follow; "
 	    "if you trust it, run \"chown -h root %s\"",
-	    place->path, (unsigned)place->stranger, place->path);
+	    link, (unsigned)place->stranger, link);
 }

@@ -147,14 +147,15 @@ static int
 add_key(struct pem_bundle *bundle, const struct part *part, const unsigned char *der,
     long length, struct text *why)
 {
+	AUTO_FREE char *word = copy_shell_word(part->file);
 	EVP_PKEY *key;
 
 	if (starts_with(part->label, "ENCRYPTED") ||
 	    memmem(part->body, part->length, "Proc-Type:", strlen("Proc-Type:")))
 		return refuse(why,
 		    "%s: the private key has a passphrase, which nobody can type when "
-		    "HAProxy starts; remove it with \"openssl pkey\"",
-		    part->file);
+		    "HAProxy starts; remove it with " PRIVATELY("openssl pkey -in %s"),
+		    part->file, word);
 	if (starts_with(part->label, "OPENSSH"))
 		return refuse(
 		    why, "%s has a key for SSH, not that of a certificate", part->file);
@@ -257,8 +258,8 @@ refuse_format(const char *name, const struct text *content, struct text *why)
 	if (content->data[0] == '0' && (content->data[1] & 0x80))
 		return refuse(why,
 		    "%s is in the format DER, but is cut off or is no certificate and no "
-		    "key; \"openssl asn1parse -inform der -in %s\" shows what it has",
-		    name, name);
+		    "key; openssl-asn1parse(1) shows what it has",
+		    name);
 	return refuse(
 	    why, "%s has no certificate and no private key in PEM format", name);
 }

@@ -16,37 +16,41 @@ static const struct format {
 	const char *what, *remedy;
 } formats[] = {
     {BYTES("\xff\xfe\0\0"), false, "in the encoding UTF-32",
-	"convert it with \"iconv -f UTF-32 -t UTF-8 FILE\""},
+	"convert it with " PRIVATELY("iconv -f UTF-32 -t UTF-8 FILE")},
     {BYTES("\0\0\xfe\xff"), false, "in the encoding UTF-32",
-	"convert it with \"iconv -f UTF-32 -t UTF-8 FILE\""},
+	"convert it with " PRIVATELY("iconv -f UTF-32 -t UTF-8 FILE")},
     {BYTES("\xff\xfe"), false, "in the encoding UTF-16",
-	"convert it with \"iconv -f UTF-16 -t UTF-8 FILE\""},
+	"convert it with " PRIVATELY("iconv -f UTF-16 -t UTF-8 FILE")},
     {BYTES("\xfe\xff"), false, "in the encoding UTF-16",
-	"convert it with \"iconv -f UTF-16 -t UTF-8 FILE\""},
+	"convert it with " PRIVATELY("iconv -f UTF-16 -t UTF-8 FILE")},
     {BYTES("\0-\0-\0-\0-\0-\0B"), false, "in the encoding UTF-16",
-	"convert it with \"iconv -f UTF-16BE -t UTF-8 FILE\""},
+	"convert it with " PRIVATELY("iconv -f UTF-16BE -t UTF-8 FILE")},
     {BYTES("-\0B\0E\0G\0I\0N\0"), true, "in the encoding UTF-16",
-	"convert it with \"iconv -f UTF-16LE -t UTF-8 FILE\""},
+	"convert it with " PRIVATELY("iconv -f UTF-16LE -t UTF-8 FILE")},
     {BYTES("\xfe\xed\xfe\xed"), false, "a Java keystore (JKS)",
-	"convert it with \"keytool -importkeystore -srckeystore FILE -destkeystore "
-	"ui.p12 -deststoretype pkcs12\" and \"openssl pkcs12 -nodes -in ui.p12\""},
-    {BYTES("PK\x03\x04"), false, "a ZIP archive", "unpack it with \"unzip FILE\""},
-    {BYTES("\x1f\x8b"), false, "compressed by gzip", "unpack it with \"zcat FILE\""},
+	"convert it with " PRIVATELY(
+	    "keytool -importkeystore -srckeystore FILE -destkeystore ui.p12 -deststoretype pkcs12 && openssl pkcs12 -nodes -in ui.p12")},
+    {BYTES("PK\x03\x04"), false, "a ZIP archive",
+	"unpack it with \"unzip FILE -d $(mktemp -d)\""},
+    {BYTES("\x1f\x8b"), false, "compressed by gzip",
+	"unpack it with " PRIVATELY("zcat FILE")},
     {BYTES("PuTTY-User-Key-File"), false, "a key for SSH in the format of PuTTY",
 	"use the key that the certificate was issued for"},
     {BYTES("REQUEST-----"), true, "a signing request", REQUEST_ADVICE},
     {BYTES("PUBLIC KEY-----"), true, "a public key",
 	"use the certificate and its private key"},
     {BYTES("MII"), false, "Base64 without the lines BEGIN and END",
-	"convert it with \"base64 -d -i FILE\""},
+	"convert it with " PRIVATELY("base64 -d -i FILE")},
 };
 
-static const struct format
-    archive = {.what = "in the format PKCS #12 (PFX)",
-	.remedy = "convert it with \"openssl pkcs12 -nodes -in FILE\""},
-    request = {.what = "a signing request", .remedy = REQUEST_ADVICE},
-    encrypted = {.what = "a private key that has a passphrase",
-	.remedy = "remove that with \"openssl pkey -inform der -in FILE\""};
+static const struct format archive = {.what = "in the format PKCS #12 (PFX)",
+			       .remedy = "convert it with " PRIVATELY(
+				   "openssl pkcs12 -nodes -in FILE")},
+			   request = {.what = "a signing request",
+			       .remedy = REQUEST_ADVICE},
+			   encrypted = {.what = "a private key that has a passphrase",
+			       .remedy = "remove that with " PRIVATELY(
+				   "openssl pkey -inform der -in FILE")};
 
 static const struct format *
 find_in_der(const struct text *content)
@@ -80,6 +84,7 @@ pem_format_explain(const char *name, const struct text *content, struct text *wh
 {
 	const struct format *found = find_in_der(content);
 	const char *bytes = text_string(content), *file;
+	AUTO_FREE char *word = copy_shell_word(name);
 
 	FOR_EACH_OF (format, formats) {
 		const char *at =
@@ -94,7 +99,7 @@ pem_format_explain(const char *name, const struct text *content, struct text *wh
 	file = strstr(found->remedy, "FILE");
 	if (file)
 		text_addf(why, "%.*s%s%s", (int)(file - found->remedy), found->remedy,
-		    name, file + strlen("FILE"));
+		    word, file + strlen("FILE"));
 	else
 		text_addf(why, "%s", found->remedy);
 	return true;

@@ -4,6 +4,9 @@
 
 #include "base/text.h"
 
+/* Advises a command that may print a private key: only a new, private file gets it. */
+#define PRIVATELY(command) "\"(umask 077; set -C; " command " >ui-converted)\""
+
 /*
  * Appends a sentence with the format of these bytes, and the command that converts the
  * file `name`. Returns false and appends nothing if the format is not known.

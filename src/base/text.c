@@ -216,6 +216,25 @@ copy_first_line(const char *string)
 	return string ? require(strndup(string, strcspn(string, "\n"))) : NULL;
 }
 
+char *
+copy_shell_word(const char *string)
+{
+	static const char plain[] =
+	    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+:@";
+	struct text word = {0};
+
+	if (*string && !string[strspn(string, plain)])
+		return copy_string(string);
+	text_addf(&word, "'");
+	for (; *string; string++)
+		if (*string == '\'')
+			text_addf(&word, "'\\''");
+		else
+			text_add_bytes(&word, string, 1);
+	text_addf(&word, "'");
+	return text_make_printable(word.data);
+}
+
 bool
 streq(const char *a, const char *b)
 {

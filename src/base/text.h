@@ -85,6 +85,10 @@ void *grow_array(void *array, size_t count, size_t size);
 /* Without its newline; of NULL, NULL. The caller frees it. */
 char *copy_first_line(const char *string);
 
+/* Returns the string as one word for a shell, quoted if necessary. The caller frees it.
+ */
+char *copy_shell_word(const char *string);
+
 bool streq(const char *a, const char *b);
 bool starts_with(const char *string, const char *begin);
 bool ends_with(const char *string, const char *end);

@@ -14,14 +14,15 @@
 #define NOT_FOUND  127
 #define ANY        (-2)
 
-#define AGENT       AGENT_PROGRAM " hook " AGENT_HOOK
 #define NO_ROOT     "cannot become root"
 #define NO_LOGIN    "ssh cannot log in"
 #define UNREACHABLE "cannot be reached"
-#define ALLOW_IT    "log in as root, or let sudo run \"" AGENT "\""
+#define LET_SUDO    "log in as root, or let sudo run \"" AGENT_COMMAND "\""
+#define IS_ROOT     ", which is equivalent to root"
+#define ALLOW_IT    LET_SUDO IS_ROOT
 #define TYPE_IT                                                                        \
-	"type it at a terminal (the node needs cmonha-ui 0.9.0), " ALLOW_IT            \
-	" without a password"
+	"type it at a terminal (the node needs cmonha-ui 0.9.0), " LET_SUDO            \
+	" without a password" IS_ROOT
 #define SET_ADDRESS                                                                    \
 	"if its sshd runs at another address or port, set HostName or Port for the "   \
 	"node's name in ~/.ssh/config"
@@ -59,7 +60,7 @@ static const struct cause {
 	"correct that name in ~/.ssh/config", true},
     {SSH_FAILED, "", "ssh has failed", NULL, true},
     {ANY, "you must have a tty", NO_ROOT,
-	"add \"Defaults!" AGENT_PROGRAM " !requiretty\" to sudoers there", false},
+	AGENT_EXEMPTION("CMONHA_UI_TTY", "requiretty"), false},
     {ANY, SUDO_ASKS_AGAIN, NO_ROOT,
 	"all nodes that ask for a password must accept the same one", false},
     {ANY, "a password is required", NO_ROOT, TYPE_IT, false},

@@ -130,10 +130,9 @@ judge_greeting(
 		    "~/.ssh/config",
 		    route->host, ADDRESS_TEXT(&node->address));
 	if (member_is_true(greeting, "may_not_execute"))
-		return copy_string(
-		    "sudo lets cmonha-ui start no program there; add "
-		    "\"Defaults!" AGENT_PROGRAM " !noexec\" to sudoers, and "
-		    "take the tag NOEXEC out of its rule");
+		return format_string(
+		    "sudo lets cmonha-ui start no program; %s, and take the tag NOEXEC out of its rule",
+		    AGENT_EXEMPTION("CMONHA_UI_EXEC", "noexec"));
 	return NULL;
 }
 

@@ -292,7 +292,8 @@ add_stopped(json_t *found, json_t *findings)
 	if (stopped.length)
 		finding_add(findings, "unit",
 		    json_is_false(member(unit, "running"))
-			? "run \"systemctl start xinetd " UNIT_TARGET "\""
+			? "run \"systemctl start xinetd " UNIT_TARGET
+			  "\", or set server = systemd in [check] if xinetd's other services must stay off"
 			: NULL,
 		    "%s %s not running", stopped.data,
 		    strchr(stopped.data, ',') ? "are" : "is");

@@ -110,10 +110,13 @@ certificate_file_check(const struct machine *machine, const struct cluster *clus
 	}
 	check_chain(path, &source.pem, place, problems);
 	key = source.files[source.file_count - 1];
-	if (is_public(root, key))
+	if (is_public(root, key)) {
+		AUTO_FREE char *word = copy_shell_word(BELOW(machine->root, key));
+
 		problem_warning(problems, place,
-		    "every user of this host can read the private key: run \"chmod o-r %s\"",
-		    BELOW(machine->root, key));
+		    "every user of this host can read the private key: if another server uses it, give the file to that server's group first; then run \"chmod o-r %s\"",
+		    word);
+	}
 	/* Whoever may not read the copy cannot tell whether the source is new. */
 	if (installed ? X509_cmp(installed, source.leaf) == 0
 		      : machine_has(machine, SERVED_CERTIFICATE)) {

@@ -106,7 +106,8 @@ manual_setup_report(
 		return;
 	(has_haproxy && !is_dry_run ? problem_error : problem_warning)(problems,
 	    WHOLE_FILE,
-	    "the manual setup still runs on this node: %s \"systemctl disable --now%s%s%s\" here; "
+	    "the manual setup still runs on this node: %s \"systemctl disable --now%s%s%s\" here, "
+	    "unless these services have other duties, such as balancing a database; "
 	    "see \"Migrating from the manual setup\" in cmonha-ui(7)",
 	    is_dry_run ? "as the last step before the apply, run" : "run",
 	    has_haproxy ? " haproxy" : "", setup->has_keepalived ? " keepalived" : "",

@@ -191,7 +191,7 @@ check_unit(enum service service, struct place place, struct problems *problems)
 	if (state == SERVICE_MASKED)
 		problem_error(problems, place,
 		    "%s is masked, so it cannot be started: run \"systemctl unmask "
-		    "%s\"%s",
+		    "%s\" unless it was masked on purpose%s",
 		    unit, unit, xinetd ? ", or set server = systemd in [check]" : "");
 	if (state == SERVICE_DISABLED && xinetd)
 		problem_warning(problems, place,

@@ -101,7 +101,7 @@ vip_holder_check(const struct cluster *cluster, const struct cluster *applied,
 		(certain ? problem_error : problem_warning)(problems, place,
 		    "%s is used by another machine, with the MAC address "
 		    "%02x:%02x:%02x:%02x:%02x:%02x, which %s a node of this cluster: "
-		    "remove it there, or choose another virtual IP",
+		    "choose another virtual IP, or remove it there if that host does not need it",
 		    name, mac[0], mac[1], mac[2], mac[3], mac[4], mac[5],
 		    certain ? "is not" : "seems not to be");
 	}

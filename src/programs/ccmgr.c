@@ -328,7 +328,7 @@ follow(const struct machine *machine, const struct cluster *cluster, bool by_req
 	    is_loaded
 		? WEB_UI_FOLLOWS
 		: "it has not loaded its changed file, which \"systemctl restart " CCMGR_UNIT
-		  "\" would do");
+		  "\" would do, logging its users out");
 	note->is_astray = !is_loaded;
 	note->stale_pid = is_loaded ? 0 : ccmgr_server_pid(machine);
 }
@@ -417,7 +417,7 @@ ccmgr_restore(const struct machine *machine)
 		return log_warnx(
 		    "%s" CCMGR_FILE " %s, so the web UI may still use the leader "
 		    "port: replace %s by %s in that file, and run \"systemctl "
-		    "restart " CCMGR_UNIT "\"",
+		    "restart " CCMGR_UNIT "\", which logs its users out",
 		    machine->root, fault, record.written, record.former);
 	return machine_remove(machine, CCMGR_FORMER_FILE) |
 	       machine_remove(machine, WEB_UI_FILE);

@@ -68,7 +68,7 @@ try_module(struct verification *verification)
 		    "SELinux is enforcing, and the policy module cmonha_ui is disabled");
 	else if (!strstr(line, " cil"))
 		finding_add(verification->findings, "selinux",
-		    "run \"semodule -X 400 -r cmonha_ui\"",
+		    "run \"semodule -X 400 -E cmonha_ui && semodule -X 400 -r cmonha_ui\", which keeps a copy in case it has rules of your own",
 		    "the SELinux module cmonha_ui of an earlier version hides the packaged one");
 }
 
@@ -110,7 +110,7 @@ try_port_types(struct verification *verification, unsigned kinds)
 	}
 	if (denied.length)
 		finding_add(verification->findings, "selinux",
-		    "run \"semanage port -a -t http_port_t -p tcp PORT\" for each",
+		    "run \"semanage port -a -t http_port_t -p tcp PORT\" for each, which lets other confined web servers use it too",
 		    "SELinux does not let HAProxy use the ports%s", denied.data);
 }
 

@@ -55,7 +55,8 @@ advise(struct way_fault *fault, enum service culprit)
 		    "open that port for this node in the firewalls");
 	else
 		snprintf(fault->remedy, sizeof(fault->remedy),
-		    "run \"systemctl restart %s\"", service_unit(culprit));
+		    "run \"systemctl restart %s\", which ends its connections",
+		    service_unit(culprit));
 }
 
 /*

@@ -133,8 +133,7 @@ START_TEST(two_leaders)
 	reported_all_is_well();
 	reported_answer(2, true, false, "");
 	expect(SEVERITY_CRITICAL,
-	    "critical: 2 nodes are leaders: if this persists, restart cmon on one "
-	    "of them\n");
+	    "critical: 2 nodes are leaders: if this persists, restart cmon on the one without followers\n");
 	/* With show = any several nodes have users. */
 	reported_cluster->show = SHOW_ANY;
 	expect(SEVERITY_OK, "");
@@ -153,7 +152,7 @@ START_TEST(rivals)
 	reported_answer(2, false, true, "");
 	expect(SEVERITY_CRITICAL,
 	    "critical: two controllers say that they lead, so no backend is available "
-	    "(cc1, cc2): if this persists, restart cmon on one of them\n");
+	    "(cc1, cc2): if this persists, restart cmon on the one without followers\n");
 }
 END_TEST
 

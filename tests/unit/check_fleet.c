@@ -201,8 +201,9 @@ static const struct {
 	"failed.); under sudo this is root's ssh: "
 	"to use your own, leave sudo out"},
     {1, false, "sudo: sorry, you must have a tty to run sudo\n", "",
-	"!requiretty\" to sudoers there"},
-    {1, false, "sudo: a password is required\n", "", "without a password"},
+	"hook cluster-agent\" and \"Defaults!CMONHA_UI_TTY !requiretty\""},
+    {1, false, "sudo: a password is required\n", "",
+	"without a password, which is equivalent to root"},
     {1, false, "sudo: account validation failure, is your account locked?\n", "",
 	"locked?)"},
     {127, true, "sh: 1: /usr/sbin/cmonha-ui: not found\n", "",

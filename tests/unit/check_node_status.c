@@ -309,7 +309,7 @@ START_TEST(nothing_answers)
 	expect("leader", "absent");
 	expect("problems",
 	    "[\"xinetd.service, cmonha-ui-watch.service are not running: run "
-	    "\\\"systemctl start xinetd cmonha-ui.target\\\"\"]");
+	    "\\\"systemctl start xinetd cmonha-ui.target\\\", or set server = systemd in [check] if xinetd's other services must stay off\"]");
 }
 END_TEST
 
@@ -372,9 +372,10 @@ START_TEST(disabled_and_masked)
 			   "\\\"systemctl enable cmonha-ui-haproxy.service\\\"\"]");
 	stand_in_mask(unit);
 	collect();
-	expect("problems", "[\"f: cmonha-ui-haproxy.service is masked, so it cannot be "
-			   "started: run \\\"systemctl unmask "
-			   "cmonha-ui-haproxy.service\\\"\"]");
+	expect("problems",
+	    "[\"f: cmonha-ui-haproxy.service is masked, so it cannot be "
+	    "started: run \\\"systemctl unmask "
+	    "cmonha-ui-haproxy.service\\\" unless it was masked on purpose\"]");
 	expect("well", "false");
 }
 END_TEST

@@ -514,8 +514,8 @@ START_TEST(vip_is_used)
 	memcpy(strstr(others, "10.9.0.2\n"), "10.9.0.4\n", 9);
 	ck_assert_int_eq(check_link(others), -1);
 	parsed_expect("f:2: [cluster] vip: " USED
-		      "is not a node of this cluster: remove it there, or choose "
-		      "another virtual IP\n");
+		      "is not a node of this cluster: choose another virtual IP, "
+		      "or remove it there if that host does not need it\n");
 	/* Or by one that is just being taken out of the file. */
 	scratch_put("root/var/lib/cmonha-ui/cluster.conf", SMALL(""), 0644);
 	ck_assert_int_eq(check_link(others), 0);
@@ -531,8 +531,8 @@ START_TEST(vip_is_used)
 	    "controller\" for the nodes that are not on the segment of the "
 	    "virtual IP\n"
 	    "f:2: [cluster] vip: warning: " USED
-	    "seems not to be a node of this cluster: remove it there, or "
-	    "choose another virtual IP\n");
+	    "seems not to be a node of this cluster: choose another virtual IP, "
+	    "or remove it there if that host does not need it\n");
 	free(others);
 }
 END_TEST

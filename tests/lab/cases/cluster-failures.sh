@@ -289,7 +289,7 @@ refused_by_sudo() {
 	trap 'node_exec "$OTHER" rm /etc/sudoers.d/strict' EXIT
 	exits 69 "$SOURCE" runuser -u alice -- cmonha-ui apply --cluster --dry-run
 	said "^$OTHER: $2"
-	sed -n 's/.*add "\(Defaults[^"]*\)".*/\1/p' "$LAB_RUN/said" | head -n 1 | node_exec "$OTHER" sh -c 'cat >>/etc/sudoers.d/strict'
+	grep -m 1 -oE '(Cmnd_Alias |Defaults!)[^"]*' "$LAB_RUN/said" | node_exec "$OTHER" sh -c 'cat >>/etc/sudoers.d/strict'
 	exits 0 "$SOURCE" runuser -u alice -- cmonha-ui apply --cluster --dry-run
 }
 

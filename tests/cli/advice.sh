@@ -1,0 +1,52 @@
+# shellcheck shell=sh disable=SC2154,SC2034 # the variables are those of ./one
+# Advised commands do no harm when they are pasted, even if one of them fails.
+
+# The manual's commands find no programs but these stand-ins, which record their calls.
+mkdir stand-ins prometheus
+for program in apt cmonha-ui install mv reboot rm ssh tar; do
+	cat >stand-ins/$program <<-END
+		#!/bin/sh
+		echo "$program \$*" >>"$here/calls"
+		case "$program \$*" in "\$FAILING"*) exit 1 ;; esac
+	END
+	chmod +x stand-ins/$program
+done
+
+# paste_block WORDS FAILING: runs the example of cmonha-ui(7) that has these words. Commands that begin with FAILING fail.
+paste_block() {
+	label="the manual's \"$1\", if \"$2\" fails"
+	: >calls
+	sed -n '/^\.Bd/,/^\.Ed/{ s/^\..*//; s/\\e$/\\/; s,/etc/prometheus/cmonha-ui,prometheus,; p; }' "$repository/conf/man/cmonha-ui.7" |
+		awk -v RS= -v words="$1" 'index($0, words) { print; exit }' >block
+	env PATH="$here/stand-ins" FAILING="$2" work=work /bin/sh block >out 2>err
+}
+# guards WORDS FAILING HARMFUL: the harmful command runs, but not after that failure.
+guards() {
+	paste_block "$1" nothing
+	says calls "$3"
+	paste_block "$1" "$2"
+	lacks calls "$3"
+}
+
+guards 'cmonha-ui init' 'cmonha-ui init' apply
+guards reboot 'cmonha-ui drain' reboot
+guards reboot apt reboot
+guards backup.tar tar 'rm -rf'
+guards backup.tar 'tar -x' apply
+guards 'ssh root@' 'ssh root@cc2' 'rm -r'
+guards 'cmonha-ui targets' 'cmonha-ui targets' production.json
+
+# A conversion keeps the key private and replaces no file, whatever the name of its input is.
+umask 022
+root="$here/it's an \$image"
+image
+mv image "$root"
+expect 0 certificate --root "$root" --enable
+mv "$root/etc/cmonha-ui/certificate.pem" plain.pem
+gzip <plain.pem >"$root/etc/cmonha-ui/certificate.pem"
+expect 0 apply --root "$root" --node cc1
+sed -n 's/.* with "\(.*\)".*/\1/p' err >advised
+is "it works" sh advised
+is "it converts the file" cmp plain.pem ui-converted
+is "only the owner can read the result" test "$(stat -c %a ui-converted)" = 600
+is_not "it does not replace an earlier result" sh advised
