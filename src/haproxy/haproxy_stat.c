@@ -11,12 +11,15 @@ enum column {
 	COLUMN_NAME = 1,
 	COLUMN_SESSIONS = 4,
 	COLUMN_TOTAL = 7,
+	COLUMN_RETRIES = 15,
+	COLUMN_REDISPATCHES = 16,
 	COLUMN_STATUS = 17,
 	COLUMN_SINCE = 23,
 	COLUMN_BACKEND_ID = 27,
 	COLUMN_TRACKED = 31,
 	COLUMN_CHECK = 36,
 	COLUMN_CHECK_CODE = 37,
+	COLUMN_CONNECTS = 84, /* a row may end before this one */
 	COLUMNS,
 };
 
@@ -51,7 +54,8 @@ haproxy_next_server(char **rest, struct haproxy_server *server)
 			continue;
 		while (line && count < COLUMNS)
 			columns[count++] = strsep(&line, ",");
-		if (count < COLUMNS || !haproxy_is_node(columns[COLUMN_NAME]))
+		if (count <= COLUMN_CHECK_CODE ||
+		    !haproxy_is_node(columns[COLUMN_NAME]))
 			continue;
 		*server = (struct haproxy_server){
 		    .backend = columns[COLUMN_BACKEND],
@@ -66,6 +70,10 @@ haproxy_next_server(char **rest, struct haproxy_server *server)
 		    .since = atoi(columns[COLUMN_SINCE]),
 		    .sessions = atoi(columns[COLUMN_SESSIONS]),
 		    .total = atoll(columns[COLUMN_TOTAL]),
+		    .connects =
+			count > COLUMN_CONNECTS ? atoll(columns[COLUMN_CONNECTS]) : 0,
+		    .retries = atoll(columns[COLUMN_RETRIES]) +
+			       atoll(columns[COLUMN_REDISPATCHES]),
 		};
 		return true;
 	}

@@ -19,6 +19,8 @@ struct haproxy_server {
 	int since;              /* seconds since the last change of UP and DOWN */
 	int sessions;           /* at the moment */
 	long long total;        /* since this worker has started, those included */
+	long long connects;     /* attempts to open a new connection */
+	long long retries; /* failed attempts that were repeated, here or elsewhere */
 };
 
 /*

@@ -5,39 +5,108 @@
 #include "plan/default_ports.h"
 #include "watch/event_writer.h"
 
-/* Another forward, such as one for SSH, does not make up for that of the web UI. */
+enum web_uis { WEB_UI_UP, WEB_UIS_DOWN, WEB_UIS_DISABLED };
+
 static bool
-has_web_ui(const struct watched *now, const struct cluster *cluster)
+reaches_other_check(const struct watched *now)
+{
+	const struct heartbeats *heard = &now->monitor.heartbeats;
+
+	for (size_t i = 0; i < heard->count; i++)
+		if (i != heard->self && now->leadership.silences[i] < HEARTBEAT_LIFE)
+			return true;
+	return false;
+}
+
+/*
+ * Another forward, such as one for SSH, does not make up for that of the web UI. Only
+ * an administrator puts a server into the states MAINT and DRAIN, but one such server
+ * does not excuse a node that is cut off from the others.
+ */
+static enum web_uis
+find_web_uis(const struct watched *now, const struct cluster *cluster)
 {
 	AUTO_FREE char *copy = copy_string(text_string(&now->report));
 	const struct forward *forward = default_ports_first_web_ui(cluster);
 	struct haproxy_server server;
-	bool is_known = false;
+	int known = 0, disabled = 0;
 
-	for (char *rest = copy; forward && haproxy_next_server(&rest, &server);) {
-		if (server.backend_id != forward->listen)
+	for (char *rest = copy; haproxy_next_server(&rest, &server);) {
+		if (forward && server.backend_id != forward->listen)
 			continue;
 		if (starts_with(server.status, "UP"))
-			return true;
-		is_known = true;
+			return WEB_UI_UP;
+		disabled += starts_with(server.status, "MAINT") ||
+			    starts_with(server.status, "DRAIN");
+		known++;
 	}
-	return !is_known && now->servers == SERVERS_UP;
+	if (disabled && (disabled == known || reaches_other_check(now)))
+		return WEB_UIS_DISABLED;
+	return !known && now->servers == SERVERS_UP ? WEB_UI_UP : WEB_UIS_DOWN;
 }
 
-static enum defect
-find_defect(const struct watched *now, const struct cluster *cluster)
+/*
+ * A node that has yielded sees no more users, so it remembers the one without a route.
+ */
+static void
+follow_users(struct watched *now, const struct cluster *cluster)
 {
-	struct way_facts facts = watched_way_facts(now);
+	const struct impairment *impairment = &now->impairment;
 
-	if (!has_web_ui(now, cluster) || liveness_is_leaderless(&now->report))
-		return DEFECT_NO_DATA;
-	if (ways_impair_proxy(&now->ways, &facts))
-		return DEFECT_BROKEN_PATH;
-	if (now->network.has_lost_route)
-		return DEFECT_NO_ROUTE;
-	return heartbeats_show_unreachable(&now->monitor.heartbeats)
-		   ? DEFECT_UNREACHABLE
-		   : DEFECT_NONE;
+	if (watched_is_active(now))
+		arrivals_tick(
+		    &now->arrivals, cluster, impairment->defect == DEFECT_UNREACHABLE);
+	else
+		arrivals_reset(&now->arrivals);
+	if (now->arrivals.unroutable.family != AF_UNSPEC || !impairment->moves ||
+	    !impairment->is_impaired)
+		now->unroutable = now->arrivals.unroutable;
+	if (now->unroutable.family != AF_UNSPEC &&
+	    !own_network_lacks_route(cluster, &now->unroutable))
+		now->unroutable = (struct address){0};
+}
+
+/* A standby tries the holder's user, so that a route which all lack moves nothing. */
+static bool
+lacks_route(const struct watched *now, const struct cluster *cluster)
+{
+	struct address user;
+
+	FOR_EACH_IN (peer, &now->monitor.heartbeats)
+		if (peer->standing & STANDING_ACTIVE &&
+		    heartbeat_get_unroutable(peer, &user) &&
+		    own_network_lacks_route(cluster, &user))
+			return true;
+	return now->unroutable.family != AF_UNSPEC;
+}
+
+/* Certain defects come first, so that no suspicion hides them. */
+static void
+find_defect(const struct watched *now, const struct cluster *cluster,
+    struct impairment_facts *facts)
+{
+	struct way_facts known = watched_way_facts(now);
+	enum way_verdict ways = ways_judge_proxy(&now->ways, &known);
+	enum web_uis web_uis = find_web_uis(now, cluster);
+
+	facts->is_excused = web_uis == WEB_UIS_DISABLED;
+	facts->users_fail = now->arrivals.are_in_vain;
+	if (web_uis != WEB_UI_UP || liveness_is_leaderless(&now->report)) {
+		facts->defect = DEFECT_NO_DATA;
+	} else if (ways == WAYS_BROKEN) {
+		facts->defect = DEFECT_BROKEN_PATH;
+	} else if (heartbeats_show_unreachable(&now->monitor.heartbeats)) {
+		facts->defect = DEFECT_UNREACHABLE;
+		facts->is_suspicion = !ways_lose_large_frames(&now->ways);
+		facts->users_fail |= ways == WAYS_BAR_USERS;
+	} else if (ways != WAYS_BAR_USERS && lacks_route(now, cluster)) {
+		facts->defect = DEFECT_NO_ROUTE;
+		facts->is_suspicion = true;
+	} else if (ways != WAYS_WORK) {
+		facts->defect = DEFECT_BROKEN_PATH;
+		facts->is_suspicion = true;
+		facts->users_fail = ways == WAYS_BAR_USERS;
+	}
 }
 
 /*
@@ -50,10 +119,9 @@ is_isolated(const struct watched *now)
 	const struct heartbeats *heard = &now->monitor.heartbeats;
 
 	for (size_t i = 0; i < heard->count; i++)
-		if (i != heard->self &&
-		    (heard->life[i] || now->leadership.silences[i] < HEARTBEAT_LIFE))
+		if (heard->life[i])
 			return false;
-	return file_exists(JOINED_FILE);
+	return !reaches_other_check(now) && file_exists(JOINED_FILE);
 }
 
 static void
@@ -61,7 +129,8 @@ judge(struct watched *now, const struct applied *applied)
 {
 	const struct vip_monitor *monitor = &now->monitor;
 	uint8_t peers[NODES_MAX];
-	struct impairment_facts facts = {.defect = find_defect(now, &applied->cluster),
+	struct impairment_facts facts = {
+	    .is_unproven = watched_is_active(now) && !now->arrivals.admitted,
 	    .may_yield = applied->cluster.yield_when_impaired,
 	    .is_active = watched_is_active(now),
 	    .is_isolated = is_isolated(now),
@@ -71,8 +140,9 @@ judge(struct watched *now, const struct applied *applied)
 	    .peers = peers,
 	    .peer_count = monitor->heartbeats.count};
 
-	facts.is_excused = now->liveness != LIVENESS_ANSWERS ||
-			   (facts.defect && applied_is_changing(""));
+	find_defect(now, &applied->cluster, &facts);
+	facts.is_excused |= now->liveness != LIVENESS_ANSWERS ||
+			    (facts.defect && applied_is_changing(""));
 	for (size_t i = 0; i < facts.peer_count; i++)
 		peers[i] = monitor->heartbeats.at[i].standing;
 	impairment_tick(&now->impairment, &facts, &impairment_usual_times);
@@ -92,6 +162,8 @@ tell_peers(const struct watched *now)
 	ways_fill_heartbeat(&now->ways, &facts, &own);
 	if (now->liveness != LIVENESS_ANSWERS)
 		own.offered = 0;
+	if (now->impairment.defect == DEFECT_NO_ROUTE)
+		heartbeat_set_unroutable(&own, &now->unroutable);
 	vip_monitor_send_heartbeat(&now->monitor, &now->settings, &own);
 }
 
@@ -100,10 +172,11 @@ comparison_tick(struct watched *now, const struct applied *applied)
 {
 	if (!applied->self || !now->settings.peers.count) {
 		now->impairment = (struct impairment){0};
+		arrivals_reset(&now->arrivals);
 		return;
 	}
 	heartbeats_tick(&now->monitor.heartbeats, &applied->cluster, applied->self);
-	own_network_look_at_routes(&now->network, &now->monitor.instance.vips);
+	follow_users(now, &applied->cluster);
 	judge(now, applied);
 	tell_peers(now);
 }

@@ -3,6 +3,9 @@
  * healthy, for as long as another one is UP and usable. The watcher enters the node
  * into a table of HAProxy, which fails its health checks. The entry expires within
  * seconds unless it is renewed, so nothing stays excluded when the watcher dies.
+ *
+ * An exclusion closes connections. So a web UI that turns only the probes away is kept
+ * while its users work, as they may under a connection limit.
  */
 #ifndef CMONHA_WATCH_EXCLUSION_H
 #define CMONHA_WATCH_EXCLUSION_H

@@ -5,7 +5,10 @@
 
 #define HEARTBEAT_TYPE 0x3d /* vrrp/vrrp_socket.c uses the next two types */
 
-_Static_assert(sizeof(struct heartbeat) == 150, "nodes of other versions read it");
+#define HEARTBEAT_MIN offsetof(struct heartbeat, hears_all)
+
+_Static_assert(HEARTBEAT_MIN == 150 && sizeof(struct heartbeat) == 167,
+    "nodes of other versions read it");
 
 void
 heartbeats_tick(struct heartbeats *heartbeats, const struct cluster *cluster,
@@ -19,37 +22,88 @@ heartbeats_tick(struct heartbeats *heartbeats, const struct cluster *cluster,
 	}
 	heartbeats->self = (uint8_t)(self - cluster->nodes);
 	heartbeats->count = cluster->node_count;
-	for (size_t i = 0; i < heartbeats->count; i++)
+	heartbeats->hears_all = true;
+	for (size_t i = 0; i < heartbeats->count; i++) {
 		if (heartbeats->life[i] && --heartbeats->life[i] == 0)
 			heartbeats->at[i] = (struct heartbeat){0};
+		if (heartbeats->ip_life[i])
+			heartbeats->ip_life[i]--;
+		if (i != heartbeats->self && cluster->nodes[i].roles & NODE_PROXY &&
+		    !heartbeats->ip_life[i])
+			heartbeats->hears_all = false;
+	}
 }
 
 bool
-heartbeats_note(struct heartbeats *heartbeats, const void *bytes, size_t length)
+heartbeats_note(struct heartbeats *heartbeats, const void *bytes, size_t length,
+    enum heartbeat_path path)
 {
-	struct heartbeat heard;
+	struct heartbeat heard = {0};
 
-	if (length < sizeof(heard))
+	if (length < HEARTBEAT_MIN)
 		return false;
-	memcpy(&heard, bytes, sizeof(heard));
+	memcpy(&heard, bytes, length < sizeof(heard) ? HEARTBEAT_MIN : sizeof(heard));
 	if (heard.type != HEARTBEAT_TYPE || heard.router_id ||
 	    heard.sender >= heartbeats->count || heard.sender == heartbeats->self ||
 	    memcmp(heard.settings, heartbeats->settings, sizeof(heard.settings)) != 0)
 		return false;
 	heartbeats->at[heard.sender] = heard;
 	heartbeats->life[heard.sender] = HEARTBEAT_LIFE;
+	if (path == HEARTBEAT_BY_IP)
+		heartbeats->ip_life[heard.sender] = HEARTBEAT_LIFE;
 	return true;
 }
 
 struct heartbeat
 heartbeats_make_own(const struct heartbeats *heartbeats)
 {
-	struct heartbeat own = {.type = HEARTBEAT_TYPE, .sender = heartbeats->self};
+	struct heartbeat own = {.type = HEARTBEAT_TYPE,
+	    .sender = heartbeats->self,
+	    .reached = heartbeats_find_reached(heartbeats),
+	    .hears_all = heartbeats->hears_all};
 
 	memcpy(own.settings, heartbeats->settings, sizeof(own.settings));
-	FOR_EACH_IN (peer, heartbeats)
-		own.reached |= peer->passed[heartbeats->self];
 	return own;
+}
+
+uint8_t
+heartbeats_find_reached(const struct heartbeats *heartbeats)
+{
+	uint8_t reached = 0;
+
+	FOR_EACH_IN (peer, heartbeats)
+		reached |= peer->passed[heartbeats->self];
+	return reached;
+}
+
+void
+heartbeat_set_unroutable(struct heartbeat *heartbeat, const struct address *user)
+{
+	struct in6_addr mapped = {.s6_addr32 = {0, 0, htonl(0xffff), user->v4.s_addr}};
+
+	if (user->family != AF_UNSPEC)
+		memcpy(heartbeat->unroutable,
+		    user->family == AF_INET ? &mapped : &user->v6,
+		    sizeof(heartbeat->unroutable));
+}
+
+bool
+heartbeat_get_unroutable(const struct heartbeat *heartbeat, struct address *user)
+{
+	struct sockaddr_in6 named = {.sin6_family = AF_INET6};
+
+	memcpy(&named.sin6_addr, heartbeat->unroutable, sizeof(named.sin6_addr));
+	return address_from_socket((struct sockaddr *)&named, user) &&
+	       !address_unusable(user);
+}
+
+bool
+heartbeats_need_broadcast(const struct heartbeats *heartbeats)
+{
+	for (size_t i = 0; i < heartbeats->count; i++)
+		if (heartbeats->life[i] && !heartbeats->at[i].hears_all)
+			return true;
+	return !heartbeats->hears_all;
 }
 
 bool

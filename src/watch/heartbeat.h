@@ -4,9 +4,10 @@
  *
  * It is needed when the nodes cannot connect to each other, so it uses no connection.
  * One copy goes to each peer in IP protocol 112, which every network that carries VRRP
- * lets through. Another is broadcast on the link beside ARP, where the rules of a
- * node's IP firewall do not apply. Like VRRP and ARP, neither is authenticated. No
- * function blocks.
+ * lets through. While a peer's copy is missing, another is broadcast on the link beside
+ * ARP, where the rules of a node's IP firewall do not apply, and the peers answer in
+ * the same way. A healthy cluster sends no broadcasts, which other hosts would count as
+ * dropped. Like VRRP and ARP, neither copy is authenticated. No function blocks.
  */
 #ifndef CMONHA_WATCH_HEARTBEAT_H
 #define CMONHA_WATCH_HEARTBEAT_H
@@ -35,11 +36,20 @@ struct heartbeat {
 	 * heartbeat.
 	 */
 	char settings[16];
-	/* The rest has a bit for each entry port. */
+	/* The next four members have a bit for each entry port. */
 	uint8_t offered; /* the sender's HAProxy answers probes on the port */
 	uint8_t reached; /* a peer reaches the sender on the port */
 	uint8_t passed[NODES_MAX], failed[NODES_MAX]; /* the sender's probes, by node */
+
+	/*
+	 * The heartbeat of version 0.9.0 ends here, and the rest is then taken as zero.
+	 */
+	uint8_t hears_all; /* the sender needs no broadcasts */
+	/* The sender has no route to this user. An IPv4 address is mapped to IPv6. */
+	uint8_t unroutable[16];
 };
+
+enum heartbeat_path { HEARTBEAT_BY_IP, HEARTBEAT_BY_LINK };
 
 /* This structure starts zeroed. */
 struct heartbeats {
@@ -48,6 +58,8 @@ struct heartbeats {
 	size_t count;                   /* the number of nodes */
 	struct heartbeat at[NODES_MAX]; /* by node; zeroed for a silent node */
 	int life[NODES_MAX];
+	int ip_life[NODES_MAX]; /* the same for the copies that came by IP */
+	bool hears_all;         /* those of all other proxies arrive */
 };
 
 /*
@@ -58,13 +70,24 @@ void heartbeats_tick(struct heartbeats *heartbeats, const struct cluster *cluste
     const struct node *self);
 
 /* Records a packet. Returns false if it is not a peer's heartbeat. */
-bool heartbeats_note(struct heartbeats *heartbeats, const void *bytes, size_t length);
+bool heartbeats_note(struct heartbeats *heartbeats, const void *bytes, size_t length,
+    enum heartbeat_path path);
 
 /*
- * Returns this node's heartbeat, complete except for `standing`, `offered`, `passed`
- * and `failed`.
+ * Returns this node's heartbeat, complete except for `standing`, `offered`, `passed`,
+ * `failed` and `unroutable`.
  */
 struct heartbeat heartbeats_make_own(const struct heartbeats *heartbeats);
+
+/* Returns the entry ports at which a peer reaches this node. */
+uint8_t heartbeats_find_reached(const struct heartbeats *heartbeats);
+
+/* The second function returns false if the heartbeat names no user. */
+void heartbeat_set_unroutable(struct heartbeat *heartbeat, const struct address *user);
+bool heartbeat_get_unroutable(const struct heartbeat *heartbeat, struct address *user);
+
+/* Returns whether this node or a peer misses heartbeats by IP. */
+bool heartbeats_need_broadcast(const struct heartbeats *heartbeats);
 
 /*
  * Returns whether every peer that tries an entry port of this node fails, although the

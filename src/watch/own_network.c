@@ -3,13 +3,17 @@
 #include <errno.h>
 #include <ifaddrs.h>
 #include <linux/rtnetlink.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 
-#include "base/file.h"
 #include "base/log.h"
 
 /* In one turn; the rest wakes the watcher again. */
 #define MESSAGES_MAX 256
+
+#define CONNECTIONS_MAX 20000
+/* These take at least 1.4 s, and ordinary packet loss hardly ever needs as many. */
+#define RETRANSMISSIONS 3
 
 static int
 subscribe(void)
@@ -96,40 +100,67 @@ own_network_look(struct own_network *network, const struct settings *settings,
 	network->number = if_nametoindex(settings->interface);
 }
 
-/* Routes that reject or discard have the interface "*" in IPv4, and lo in IPv6. */
-static bool
-is_default_route(const char *row, bool is_ipv6)
+/*
+ * Routing rules may depend on the source, and IP_TRANSPARENT lets a standby use the
+ * virtual IP as that. The last three errors come from routes of the types unreachable,
+ * prohibit and blackhole.
+ */
+bool
+own_network_lacks_route(const struct cluster *cluster, const struct address *client)
 {
-	char interface[IF_NAMESIZE], mask[9];
-	int fields =
-	    is_ipv6 ? sscanf(row, "%*s %8s %*s %*s %*s %*s %*s %*s %*s %15s", mask,
-			  interface)
-		    : sscanf(row, "%15s %*s %*s %*s %*s %*s %*s %8s", interface, mask);
+	AUTO_CLOSE int fd = socket(client->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	struct sockaddr_storage from, to;
+	socklen_t length = address_to_socket(client, UI_TLS_PORT, &to);
 
-	return fields == 2 && !mask[strspn(mask, "0")] && !streq(interface, "*") &&
-	       !streq(interface, "lo");
+	if (fd < 0)
+		return false;
+	setsockopt(fd, IPPROTO_IP, IP_TRANSPARENT, &(int){1}, sizeof(int));
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (address_to_socket(&vip->address, 0, &from) == length &&
+		    bind(fd, (struct sockaddr *)&from, length) == 0)
+			break;
+	return connect(fd, (struct sockaddr *)&to, length) < 0 &&
+	       (errno == ENETUNREACH || errno == EHOSTUNREACH || errno == EACCES ||
+		   errno == EINVAL);
 }
 
-void
-own_network_look_at_routes(
-    struct own_network *network, const struct vrrp_addresses *vips)
+/* The fields are the state, the queues, a timer, the retransmissions and the owner. */
+static bool
+is_stuck_row(const char *fields, bool or_pending)
 {
-	static const char *const tables[] = {"/proc/net/route", "/proc/net/ipv6_route"};
+	char state[3], count[9], owner[11];
 
-	network->has_lost_route = false;
-	for (size_t is_ipv6 = 0; is_ipv6 < COUNT_OF(tables); is_ipv6++) {
-		bool is_used = false, has_route = false;
-		AUTO(text) table = {0};
+	if (sscanf(fields, "%2s %*s %*s %8s %10s", state, count, owner) != 3)
+		return false;
+	if (strtol(state, NULL, 16) == TCP_SYN_SENT)
+		return or_pending && strtoul(owner, NULL, 10) != geteuid();
+	return strtol(state, NULL, 16) == TCP_ESTABLISHED &&
+	       strtol(count, NULL, 16) >= RETRANSMISSIONS;
+}
 
-		FOR_EACH_IN (vip, vips)
-			is_used |= (vip->family == AF_INET6) == is_ipv6;
-		if (!is_used || file_read(tables[is_ipv6], FILE_LIMIT, &table) < 0)
-			continue;
-		FOR_EACH_LINE (row, text_string(&table))
-			has_route = has_route || is_default_route(row, is_ipv6);
-		network->had_route[is_ipv6] |= has_route;
-		network->has_lost_route |= network->had_route[is_ipv6] && !has_route;
+bool
+own_network_has_stuck_connection(
+    const struct address *server, int port, bool or_pending)
+{
+	FILE *table = fopen(
+	    server->family == AF_INET6 ? "/proc/net/tcp6" : "/proc/net/tcp", "re");
+	AUTO(text) wanted = {0};
+	char row[256];
+	bool is_stuck = false;
+
+	if (!table)
+		return false;
+	for (int i = 0; i < address_bits(server) / 32; i++)
+		text_addf(&wanted, "%08X", server->v6.s6_addr32[i]);
+	text_addf(&wanted, ":%04X ", (unsigned)port);
+	for (int i = 0;
+	     i < CONNECTIONS_MAX && !is_stuck && fgets(row, sizeof(row), table); i++) {
+		const char *found = strstr(row, text_string(&wanted));
+
+		is_stuck = found && is_stuck_row(found + wanted.length, or_pending);
 	}
+	fclose(table);
+	return is_stuck;
 }
 
 bool

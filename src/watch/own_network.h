@@ -9,18 +9,17 @@
 #include <stdbool.h>
 
 #include "base/network.h"
+#include "cluster/cluster.h"
 #include "vrrp/vrrp_instance.h"
 #include "watch/settings.h"
 
 struct own_network {
-	int fd;            /* -1: the kernel reports no changes; see own_network_open */
-	bool has_address;  /* the node's own address is on one of its interfaces */
-	bool has_vip;      /* and one of the virtual IPs */
-	unsigned number;   /* of the interface, 0: it does not exist */
-	bool is_running;   /* the interface is up and has a carrier */
-	bool was_down;     /* it had none for a moment since the caller reset this */
-	bool had_route[2]; /* a default route of IPv4, and of IPv6 */
-	bool has_lost_route;
+	int fd;           /* -1: the kernel reports no changes; see own_network_open */
+	bool has_address; /* the node's own address is on one of its interfaces */
+	bool has_vip;     /* and one of the virtual IPs */
+	unsigned number;  /* of the interface, 0: it does not exist */
+	bool is_running;  /* the interface is up and has a carrier */
+	bool was_down;    /* it had none for a moment since the caller reset this */
 };
 
 /*
@@ -36,12 +35,16 @@ bool own_network_changed(struct own_network *network);
 void own_network_look(struct own_network *network, const struct settings *settings,
     const struct vrrp_addresses *vips);
 
+/* Returns whether no route leads from the virtual IP to the client. Sends nothing. */
+bool
+own_network_lacks_route(const struct cluster *cluster, const struct address *client);
+
 /*
- * Notices the loss of a default route, in a family of the virtual IPs. A node that has
- * never had one needs none.
+ * Returns whether an established connection to that port keeps retransmitting. With
+ * `or_pending`, one that another user than the caller is still opening counts too.
  */
-void own_network_look_at_routes(
-    struct own_network *network, const struct vrrp_addresses *vips);
+bool own_network_has_stuck_connection(
+    const struct address *server, int port, bool or_pending);
 
 /*
  * Whether what apply found is no longer so: the node has its address, but the interface

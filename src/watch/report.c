@@ -57,7 +57,8 @@ watched_is_active(const struct watched *now)
 struct way_facts
 watched_way_facts(const struct watched *now)
 {
-	bool is_urgent = now->impairment.bad || now->liveness == LIVENESS_SILENT;
+	bool is_urgent =
+	    impairment_is_urgent(&now->impairment) || now->liveness == LIVENESS_SILENT;
 
 	FOR_EACH_IN (peer, &now->monitor.heartbeats)
 		is_urgent = is_urgent || peer->standing & STANDING_DEFECTIVE;
@@ -88,17 +89,25 @@ add_impairment(const struct watched *now, json_t *found)
 	const struct impairment *impairment = &now->impairment;
 	enum defect defect = impairment->defect;
 	bool refuses_users = defect == DEFECT_NO_DATA && impairment->bad;
+	AUTO(text) details = {0};
 	json_t *finding;
 
 	if (!impairment->is_impaired && defect != DEFECT_NO_ROUTE &&
 	    defect != DEFECT_UNREACHABLE)
 		return;
+	if (defect == DEFECT_NO_ROUTE && now->unroutable.family != AF_UNSPEC)
+		text_addf(&details, " at %s", ADDRESS_TEXT(&now->unroutable));
+	if (impairment->is_suspicion && watched_is_active(now))
+		text_addf(&details, "; %s",
+		    impairment_is_dismissed(impairment)
+			? "it has taken the virtual IP back, because no user could connect to its successor"
+			: "it keeps the virtual IP unless users try in vain and another node is healthy");
 	finding = finding_add(found, "impaired", defect_remedy(defect),
-	    "this node is impaired%s: %s",
+	    "this node is impaired%s: %s%s",
 	    impairment->moves && !watched_is_active(now)
 		? ", and has handed the virtual IP over"
 		: "",
-	    defect_sentence(defect));
+	    defect_sentence(defect), text_string(&details));
 	member_set_bool(finding, "way_of_users", refuses_users);
 	if (refuses_users && watched_is_active(now))
 		member_set_string(

@@ -5,6 +5,7 @@
 #ifndef CMONHA_WATCH_REPORT_H
 #define CMONHA_WATCH_REPORT_H
 
+#include "watch/arrivals.h"
 #include "watch/fitness.h"
 #include "watch/haproxy_care.h"
 #include "watch/impairment.h"
@@ -25,6 +26,9 @@ struct watched {
 	struct text report;      /* its last one */
 	enum servers servers;    /* by that */
 	struct recent_use use;
+	struct arrivals arrivals;
+	/* This node has had no route to that user since the user tried in vain here. */
+	struct address unroutable;
 	struct ways ways;
 	struct fitness fitness;
 	struct impairment impairment;

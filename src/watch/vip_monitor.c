@@ -57,7 +57,8 @@ read_advert(struct vip_monitor *monitor, const struct settings *settings)
 	if (!vrrp_socket_receive(monitor->adverts, &packet))
 		return false;
 	if (vrrp_addresses_find(&settings->peers, &packet.sender) >= 0 &&
-	    heartbeats_note(&monitor->heartbeats, packet.bytes, packet.length))
+	    heartbeats_note(
+		&monitor->heartbeats, packet.bytes, packet.length, HEARTBEAT_BY_IP))
 		return true;
 	if (monitor->may_speak && vrrp_packet_is_echo(&packet, VRRP_ECHO_REQUEST) &&
 	    (!instance->peers.count ||
@@ -84,7 +85,8 @@ read_heartbeat(struct vip_monitor *monitor)
 	ssize_t got = recv(monitor->heartbeat_link, &heartbeat, sizeof(heartbeat), 0);
 
 	if (got > 0)
-		heartbeats_note(&monitor->heartbeats, &heartbeat, (size_t)got);
+		heartbeats_note(
+		    &monitor->heartbeats, &heartbeat, (size_t)got, HEARTBEAT_BY_LINK);
 	return got >= 0;
 }
 
@@ -154,7 +156,9 @@ vip_monitor_send_heartbeat(const struct vip_monitor *monitor,
 {
 	if (!monitor->may_speak)
 		return;
-	heartbeat_broadcast(monitor->heartbeat_link, monitor->interface, heartbeat);
+	if (heartbeats_need_broadcast(&monitor->heartbeats))
+		heartbeat_broadcast(
+		    monitor->heartbeat_link, monitor->interface, heartbeat);
 	FOR_EACH_IN (peer, &settings->peers)
 		vrrp_socket_send(monitor->adverts, peer, heartbeat, sizeof(*heartbeat));
 }

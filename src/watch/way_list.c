@@ -154,7 +154,8 @@ add_to_node(
 
 /* A node's own probes use loopback, and so miss its firewall and its link. */
 static void
-add_to_proxies(const struct maker *maker, uint8_t entry, int port, bool is_offered)
+add_to_proxies(
+    const struct maker *maker, uint8_t entry, int port, int vip_port, bool is_offered)
 {
 	FOR_EACH_NODE (node, maker->cluster) {
 		struct way way = {.kind = WAY_TO_PROXY,
@@ -166,6 +167,11 @@ add_to_proxies(const struct maker *maker, uint8_t entry, int port, bool is_offer
 		    .peer = (size_t)(node - maker->cluster->nodes),
 		    .entry = entry};
 
+		FOR_EACH_IN (vip, &maker->cluster->vips)
+			if (!way.vip_port && vip->address.family == way.source.family) {
+				way.vip = vip->address;
+				way.vip_port = vip_port;
+			}
 		memcpy(way.node, node->name, sizeof(way.node));
 		if (node->roles & NODE_PROXY && node != maker->self)
 			add(maker->list, way, "port %d of %s", port, node->name);
@@ -185,9 +191,11 @@ add_entry_ports(const struct maker *maker, const char *haproxy_cfg)
 	bool answers = strstr(haproxy_cfg, WAY_PADDING);
 
 	if (first && reads_http(cluster, first))
-		add_to_proxies(maker, ENTRY_FORWARD, first->listen, answers);
+		add_to_proxies(
+		    maker, ENTRY_FORWARD, first->listen, first->listen, answers);
 	if (redirected && reads_http(cluster, redirected))
 		add_to_proxies(maker, ENTRY_REDIRECTED, port,
+		    defaults.tls ? UI_TLS_PORT : 80,
 		    answers && strstr(maker->rules, PATH(" dport set %d", port)));
 }
 

@@ -70,6 +70,9 @@ struct way {
 	 */
 	size_t peer;
 	uint8_t entry;
+	/* This is where users connect while that proxy is active; port 0: unknown. */
+	struct address vip;
+	int vip_port;
 };
 
 struct way_list {

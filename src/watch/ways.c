@@ -8,6 +8,7 @@
 #include "base/process.h"
 #include "cluster/finding.h"
 #include "haproxy/haproxy_stat.h"
+#include "watch/impairment.h"
 
 #define OTHER_PORT_TRY 1
 #define EVENTS_MAX     32
@@ -53,6 +54,10 @@ inherit(struct way_state *state, const struct way_state *former)
 	state->fault = former->fault;
 	state->failed_rounds = former->failed_rounds;
 	state->is_excluded = former->is_excluded;
+	state->users = former->users;
+	state->total = former->total;
+	state->connects = former->connects;
+	state->retries = former->retries;
 	state->is_port_known = former->is_port_known;
 }
 
@@ -198,16 +203,44 @@ review(struct ways *ways, const struct way_facts *facts)
 			excuse(ways, i, facts);
 }
 
+/*
+ * A firewall may treat the virtual IP differently, so the holder is probed there. But a
+ * standby that nobody reaches needs to compare like with like: the nodes' own addresses
+ * may be closed everywhere.
+ */
+static bool
+must_probe_vip(const struct way *way, const struct way_facts *facts)
+{
+	return way->vip_port && facts->peers && !facts->is_holder &&
+	       facts->peers->at[way->peer].standing & STANDING_ACTIVE &&
+	       heartbeats_find_reached(facts->peers) & way->entry;
+}
+
 static void
 begin_probe(struct ways *ways, size_t i, int try)
 {
 	struct way way = ways->list.at[i];
 	struct way_state *state = &ways->states[i];
+	/* Retries would keep a connection limit of another node exhausted. */
+	bool is_barred = way.owner == SERVICES && state->failed_rounds > 1;
 
 	/* A port that has worked is not replaced, unless nothing listens there now. */
 	if (way.other_port && try == OTHER_PORT_TRY &&
 	    (!state->is_port_known || state->probes[0].error == ECONNREFUSED))
 		way.port = way.other_port;
+	else if (try && is_barred)
+		return;
+	if (state->is_at_vip) {
+		struct way at_vip = way;
+
+		at_vip.address = way.vip;
+		at_vip.port = way.vip_port;
+		way_probe_begin(
+		    &state->probes[try], &at_vip, ways->events, &state->session);
+		/* The nodes need no route to a virtual IP of another network. */
+		if (state->probes[try].error != ENETUNREACH)
+			return;
+	}
 	way_probe_begin(&state->probes[try], &way, ways->events, &state->session);
 }
 
@@ -241,6 +274,7 @@ begin_round(struct ways *ways, const struct way_facts *facts)
 		const struct way *way = &ways->list.at[i];
 
 		ways->states[i].is_settled = false;
+		ways->states[i].is_at_vip = must_probe_vip(way, facts);
 		if (!is_taken(ways, way, facts))
 			acquit(&ways->states[i]);
 		else if (!way->is_only_part)
@@ -248,12 +282,16 @@ begin_round(struct ways *ways, const struct way_facts *facts)
 	}
 }
 
-/* An exclusion needs two failed rounds, and should end soon after its cause. */
+/*
+ * An exclusion needs two failed rounds. A probe of a former holder may have been
+ * answered by its successor.
+ */
 static bool
 is_urgent(const struct ways *ways, const struct way_facts *facts)
 {
 	for (size_t i = 0; i < ways->list.count; i++)
-		if (ways->states[i].is_excluded ||
+		if ((ways->states[i].is_at_vip &&
+			!must_probe_vip(&ways->list.at[i], facts)) ||
 		    (*ways->list.at[i].node && ways->states[i].failed_rounds == 1))
 			return true;
 	return facts->is_urgent;
@@ -339,17 +377,44 @@ stops_users(const struct ways *ways, size_t i, const struct way_facts *facts)
 	const struct way *way = &ways->list.at[i];
 
 	return ways->states[i].fault.stops_browsers &&
+	       ways->states[i].users != WAY_USERS_WORK &&
 	       (!*way->node || find_rank(way, facts->report) == 0);
 }
 
-bool
-ways_impair_proxy(const struct ways *ways, const struct way_facts *facts)
+enum way_verdict
+ways_judge_proxy(const struct ways *ways, const struct way_facts *facts)
 {
-	for (size_t i = 0; i < ways->list.count; i++)
-		if (ways->list.at[i].passes_proxy && !ways->list.at[i].is_holder_only &&
-		    stops_users(ways, i, facts))
-			return true;
-	return false;
+	enum way_verdict verdict = WAYS_WORK;
+
+	for (size_t i = 0; i < ways->list.count; i++) {
+		const struct way *way = &ways->list.at[i];
+
+		if (!way->passes_proxy || way->is_holder_only ||
+		    !stops_users(ways, i, facts))
+			continue;
+		if (way->kind != WAY_TO_NODE)
+			return WAYS_BROKEN;
+		if (verdict != WAYS_BAR_USERS)
+			verdict = ways->states[i].users == WAY_USERS_FAIL
+				      ? WAYS_BAR_USERS
+				      : WAYS_BAR_PROBES;
+	}
+	return verdict;
+}
+
+bool
+ways_lose_large_frames(const struct ways *ways)
+{
+	bool is_stalled = false;
+
+	for (size_t i = 0; i < ways->list.count; i++) {
+		if (ways->list.at[i].kind != WAY_TO_PROXY)
+			continue;
+		if (ways->states[i].has_passed)
+			return false;
+		is_stalled |= ways->states[i].fault.is_stalled;
+	}
+	return is_stalled;
 }
 
 bool

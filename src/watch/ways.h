@@ -33,6 +33,9 @@ _Static_assert(WAY_ROUND_SECONDS + WAY_VERDICT_SECONDS <= 13,
 #define WAY_RESTART_SECONDS 60
 #define WAY_NOTE_SECONDS    3600
 
+/* What users have met at a web UI since its probes began to fail. */
+enum way_users { WAY_USERS_ABSENT, WAY_USERS_WORK, WAY_USERS_FAIL };
+
 struct way_state {
 	struct way_probe probes[WAY_TRIES];
 	SSL_SESSION *session;
@@ -41,7 +44,11 @@ struct way_state {
 	bool is_port_known; /* it has passed at `port`, and not only at `other_port` */
 	bool is_excluded;   /* see exclusion.h */
 	int failed_rounds;  /* consecutive failed rounds */
+	bool is_at_vip;     /* this round probes the other proxy at the virtual IP */
 	struct way_fault fault;
+	/* exclusion.c derives `users` from these counters of HAProxy. */
+	enum way_users users;
+	long long total, connects, retries;
 };
 
 struct ways {
@@ -79,11 +86,20 @@ bool ways_tick(
 /* Continues the probes whose sockets are ready. */
 void ways_read(struct ways *ways);
 
-/*
- * Returns whether a request path that every proxy probes alike would keep this proxy's
- * users from working.
- */
-bool ways_impair_proxy(const struct ways *ways, const struct way_facts *facts);
+/* The values are in the order of their severity. */
+enum way_verdict {
+	WAYS_WORK,
+	WAYS_BAR_PROBES, /* the port of the web UI that new users would get is closed */
+	WAYS_BAR_USERS,  /* and users have tried it in vain */
+	WAYS_BROKEN,     /* a path within this node is broken */
+};
+
+/* Judges this proxy by the request paths of users that every proxy probes alike. */
+enum way_verdict
+ways_judge_proxy(const struct ways *ways, const struct way_facts *facts);
+
+/* Returns whether other proxies accept connections, but no large request passes. */
+bool ways_lose_large_frames(const struct ways *ways);
 
 /* Returns whether the leader port accepts connections, and answers none. */
 bool ways_is_leader_port_stalled(const struct ways *ways);

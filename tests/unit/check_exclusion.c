@@ -1,6 +1,12 @@
 /* Which web UIs a proxy leaves out, by its probes of cc2 and cc3. */
 #include "watch/exclusion.h"
 
+#include <linux/filter.h>
+
+#include "base/network.h"
+#include "listening.h"
+#include "own_network.h"
+#include "skip.h"
 #include "unit.h"
 
 #define SERVER(name, status)                                                           \
@@ -8,8 +14,15 @@
 #define BOTH_UP   SERVER("cc2", "UP") SERVER("cc3", "UP")
 #define CC2_DOWN  SERVER("cc2", "DOWN") SERVER("cc3", "UP")
 #define BOTH_DOWN SERVER("cc2", "DOWN") SERVER("cc3", "DOWN")
-#define EXCLUDES  ";set table cmonha_ui_excluded key cc2:81"
-#define ADMITS    ";clear table cmonha_ui_excluded key cc2:81"
+#define CC2_USED(sessions, total, retries)                                             \
+	"b,cc2,,," #sessions ",,," #total ",,,,,,,," #retries                          \
+	",,UP,,,,,,,,,,81,,,,,,,,,,,\n" SERVER("cc3", "UP")
+#define CC2_CONNECTS(count)                                                            \
+	"b,cc2,,,1,,,,,,,,,,,,,UP,,,,,,,,,,81"                                         \
+	",,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,," #count             \
+	",\n" SERVER("cc3", "UP")
+#define EXCLUDES ";set table cmonha_ui_excluded key cc2:81"
+#define ADMITS   ";clear table cmonha_ui_excluded key cc2:81"
 
 enum { UI_OF_CC2, UI_OF_CC3, PROXY_OF_CC2, WAYS };
 static struct ways ways;
@@ -77,6 +90,93 @@ START_TEST(an_older_template_gets_no_commands)
 }
 END_TEST
 
+START_TEST(working_users_stay_until_haproxy_must_retry)
+{
+	ways.second = 1;
+	ck_assert(orders(CC2_USED(0, 5, 7), ""));
+	ways.states[UI_OF_CC2].failed_rounds = 2;
+	ck_assert(orders(_i ? CC2_USED(1, 5, 7) : CC2_USED(0, 6, 7), ""));
+	ck_assert(orders(CC2_USED(0, 0, 0), ""));
+	ck_assert(orders(CC2_USED(1, 1, 1), EXCLUDES));
+	ck_assert(orders(CC2_USED(1, 2, 1), EXCLUDES));
+}
+END_TEST
+
+START_TEST(earlier_users_keep_nothing)
+{
+	ways.second = 1;
+	ways.states[UI_OF_CC2].users = WAY_USERS_WORK;
+	ck_assert(orders(CC2_USED(0, 5, 0), ""));
+	ways.states[UI_OF_CC2].failed_rounds = 2;
+	ck_assert(orders(CC2_USED(0, 5, 0), EXCLUDES));
+	ck_assert(orders(CC2_USED(1, 6, 0), EXCLUDES));
+}
+END_TEST
+
+START_TEST(lost_frames_count_despite_users)
+{
+	ways.states[UI_OF_CC2].failed_rounds = ways.states[PROXY_OF_CC2].failed_rounds =
+	    2;
+	ways.states[PROXY_OF_CC2].fault.is_stalled = true;
+	ck_assert(orders(CC2_USED(1, 1, 0), EXCLUDES));
+}
+END_TEST
+
+static void
+drop_packets(int fd)
+{
+	struct sock_filter drop = BPF_STMT(BPF_RET, 0);
+	struct sock_fprog program = {1, &drop};
+
+	ck_assert_int_eq(
+	    setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)), 0);
+}
+
+START_TEST(a_connection_that_hangs_does_not_work)
+{
+	struct way *way = &ways.list.at[UI_OF_CC2];
+	AUTO_CLOSE int listener = -1, client = -1, server = -1;
+
+	if (!own_network_enter())
+		return;
+	address_parse(_i ? "::1" : "127.0.0.1", &way->address);
+	listener = listening_socket(&way->address, &way->port);
+	client = network_begin_connect(NULL, &way->address, way->port);
+	server = accept(listener, NULL, NULL);
+	ways.states[UI_OF_CC2].failed_rounds = 2;
+	ck_assert(orders(CC2_USED(1, 1, 0), ""));
+	drop_packets(server);
+	ck_assert_int_eq(send(client, "?", 1, 0), 1);
+	/* The kernel retransmits by the real clock, which only another program has. */
+	for (int i = 0; i < 100 && orders(CC2_USED(1, 1, 0), ""); i++)
+		ck_assert_int_eq(system("sleep 0.2"), 0);
+	ck_assert(ways.states[UI_OF_CC2].is_excluded);
+}
+END_TEST
+
+START_TEST(a_user_who_waits_for_a_connection_does_not_work)
+{
+	struct way *way = &ways.list.at[UI_OF_CC2];
+	AUTO_CLOSE int listener = listening_socket(&address_loopback, &way->other_port);
+	AUTO_CLOSE int client = -1;
+
+	way->address = address_loopback;
+	ways.states[UI_OF_CC2].failed_rounds = 2;
+	drop_packets(listener);
+	client = network_begin_connect(NULL, &way->address, way->other_port);
+	/*
+	 * The connection is first the watcher's, then HAProxy's own, and then a user's.
+	 */
+	ck_assert(orders(CC2_CONNECTS(1), ""));
+	if (fchown(client, geteuid() + 1, (gid_t)-1) < 0) {
+		skip_test("only root can give a socket to another user");
+		return;
+	}
+	ck_assert(orders(CC2_CONNECTS(1), ""));
+	ck_assert(orders(CC2_CONNECTS(2), EXCLUDES));
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -88,6 +188,11 @@ unit_suite(void)
 	tcase_add_test(cases, only_while_another_is_up_and_usable);
 	tcase_add_test(cases, lost_frames_count_and_a_closed_proxy_port_does_not);
 	tcase_add_test(cases, an_older_template_gets_no_commands);
+	tcase_add_loop_test(cases, working_users_stay_until_haproxy_must_retry, 0, 2);
+	tcase_add_test(cases, earlier_users_keep_nothing);
+	tcase_add_test(cases, lost_frames_count_despite_users);
+	tcase_add_loop_test(cases, a_connection_that_hangs_does_not_work, 0, 2);
+	tcase_add_test(cases, a_user_who_waits_for_a_connection_does_not_work);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

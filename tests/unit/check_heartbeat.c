@@ -4,6 +4,8 @@
 #include "parsed.h"
 #include "unit.h"
 
+#define OLD_LENGTH 150 /* that of version 0.9.0 */
+
 static struct heartbeats heard;
 
 static void
@@ -34,7 +36,7 @@ hear(uint8_t sender, uint8_t passed, uint8_t failed, uint8_t reached)
 	beat.passed[0] = passed;
 	beat.failed[0] = failed;
 	beat.reached = reached;
-	return heartbeats_note(&heard, &beat, sizeof(beat));
+	return heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_IP);
 }
 
 START_TEST(only_peers_with_the_same_settings_count)
@@ -45,12 +47,12 @@ START_TEST(only_peers_with_the_same_settings_count)
 	ck_assert(!hear(3, 0, 0, 0));
 	ck_assert(!hear(UINT8_MAX, 0, 0, 0));
 	beat.sender = 1;
-	ck_assert(!heartbeats_note(&heard, &beat, sizeof(beat) - 1));
-	ck_assert(heartbeats_note(&heard, &beat, sizeof(beat)));
+	ck_assert(!heartbeats_note(&heard, &beat, OLD_LENGTH - 1, HEARTBEAT_BY_IP));
+	ck_assert(heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_IP));
 	parsed_cluster->settings[0]++;
 	tick();
 	ck_assert_int_eq(heard.life[1], 0);
-	ck_assert(!heartbeats_note(&heard, &beat, sizeof(beat)));
+	ck_assert(!heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_IP));
 }
 END_TEST
 
@@ -80,6 +82,27 @@ START_TEST(a_port_that_is_closed_everywhere_accuses_nobody)
 }
 END_TEST
 
+START_TEST(broadcasts_are_only_a_fallback)
+{
+	struct heartbeat beat = heartbeats_make_own(&heard);
+
+	parsed_cluster->nodes[2].roles = NODE_CONTROLLER;
+	beat.sender = beat.hears_all = 1;
+	heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_IP);
+	for (int second = 1; second <= HEARTBEAT_LIFE; second++) {
+		heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_LINK);
+		tick();
+		ck_assert_int_eq(
+		    heartbeats_need_broadcast(&heard), second == HEARTBEAT_LIFE);
+	}
+	/* The answer to a peer that needs broadcasts asks for none in turn. */
+	ck_assert(heartbeats_note(&heard, &beat, OLD_LENGTH, HEARTBEAT_BY_IP));
+	tick();
+	ck_assert(heartbeats_need_broadcast(&heard));
+	ck_assert(heartbeats_make_own(&heard).hears_all);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -91,6 +114,7 @@ unit_suite(void)
 	tcase_add_test(cases, an_accusation_expires);
 	tcase_add_test(cases, one_peer_that_gets_through_is_enough);
 	tcase_add_test(cases, a_port_that_is_closed_everywhere_accuses_nobody);
+	tcase_add_test(cases, broadcasts_are_only_a_fallback);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -43,7 +43,7 @@ seconds_until(const bool *flag, bool value)
 START_TEST(yields_after_ten_seconds)
 {
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), 10);
-	ck_assert_str_eq(impairment_reason(&self), "it has lost its default route");
+	ck_assert_str_eq(impairment_reason(&self), "it has no route to a user");
 }
 END_TEST
 
@@ -145,6 +145,153 @@ START_TEST(an_isolated_holder_stays_and_is_muted)
 }
 END_TEST
 
+static void
+pass(int seconds)
+{
+	while (seconds-- > 0)
+		impairment_tick(&self, &facts, &impairment_usual_times);
+}
+
+static void
+lend(void)
+{
+	facts.is_suspicion = true;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	facts.users_fail = true;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 1);
+	facts.is_active = false;
+	facts.is_held = true;
+	peers[0] = SOUND_HOLDER | STANDING_UNPROVEN;
+	peers[1] = SUCCESSOR;
+	ck_assert_int_eq(UNTIL_STANDING(), LONG);
+}
+
+static void
+lend_and_take_back(void)
+{
+	lend();
+	peers[0] |= STANDING_RETURNS;
+	ck_assert_int_eq(UNTIL_STANDING(), 1);
+	facts.is_active = facts.is_unproven = true;
+	facts.is_held = false;
+	peers[0] = SUCCESSOR;
+}
+
+START_TEST(a_suspicion_that_was_taken_back_must_clear_first)
+{
+	lend_and_take_back();
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	ck_assert(!(impairment_standing(&self, true, false) &
+		    (STANDING_LENDER | STANDING_UNPROVEN)));
+	facts.defect = DEFECT_NONE;
+	pass(_i ? 10 : 9);
+	facts.defect = DEFECT_NO_ROUTE;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 10 : LONG);
+}
+END_TEST
+
+START_TEST(another_defect_still_moves_the_address)
+{
+	lend_and_take_back();
+	pass(LONG);
+	if (_i)
+		facts.defect = DEFECT_UNREACHABLE;
+	else
+		facts.is_suspicion = false;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 1 : 10);
+}
+END_TEST
+
+START_TEST(a_loan_ends_with_the_first_user)
+{
+	lend();
+	peers[0] = SOUND_HOLDER;
+	pass(1);
+	peers[0] |= STANDING_UNPROVEN | STANDING_RETURNS;
+	ck_assert_int_eq(UNTIL_STANDING(), LONG);
+}
+END_TEST
+
+START_TEST(a_lender_with_a_certain_defect_stays_withdrawn)
+{
+	lend();
+	facts.is_suspicion = false;
+	peers[0] |= STANDING_RETURNS;
+	ck_assert_int_eq(UNTIL_STANDING(), LONG);
+}
+END_TEST
+
+START_TEST(a_failed_handover_dismisses_nothing)
+{
+	lend();
+	peers[0] = 0;
+	facts.is_held = false;
+	UNTIL_STANDING();
+	facts.is_active = true;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 1);
+}
+END_TEST
+
+START_TEST(a_return_waits_for_users_and_is_tried_once)
+{
+	facts.defect = DEFECT_NONE;
+	facts.users_fail = facts.is_unproven = true;
+	peers[0] = _i ? SUCCESSOR : 0;
+	peers[1] = STANDING_LENDER | STANDING_CANDIDATE;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 9 : 6);
+	ck_assert_ptr_nonnull(strstr(impairment_reason(&self), "taken back"));
+	ck_assert_int_eq(UNTIL_STANDING(), 2);
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+}
+END_TEST
+
+START_TEST(nobody_withdraws_for_a_drained_lender)
+{
+	facts.defect = DEFECT_NONE;
+	facts.is_active = facts.users_fail = facts.is_unproven = _i;
+	facts.is_held = !_i;
+	peers[0] = _i ? 0 : SOUND_HOLDER | STANDING_RETURNS;
+	peers[1] = STANDING_LENDER;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	peers[1] |= STANDING_CANDIDATE;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 1);
+}
+END_TEST
+
+START_TEST(only_a_lasting_suspicion_is_not_urgent)
+{
+	facts.is_suspicion = _i;
+	ck_assert(!impairment_is_urgent(&self));
+	pass(9);
+	ck_assert(impairment_is_urgent(&self));
+	pass(1);
+	ck_assert_int_eq(impairment_is_urgent(&self), !_i);
+}
+END_TEST
+
+START_TEST(a_suspicion_that_is_soon_confirmed_loses_no_time)
+{
+	facts.is_suspicion = true;
+	peers[0] = 0;
+	pass(_i ? 10 : 4);
+	facts.is_suspicion = false;
+	peers[0] = SUCCESSOR;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 10 : 6);
+}
+END_TEST
+
+START_TEST(a_suspicion_that_flickers_shortens_no_wait)
+{
+	facts.is_suspicion = true;
+	pass(10);
+	facts.defect = DEFECT_NONE;
+	pass(1);
+	facts.defect = DEFECT_NO_DATA;
+	facts.is_suspicion = false;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 10);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -161,6 +308,18 @@ unit_suite(void)
 	tcase_add_test(cases, preempts_ever_later);
 	tcase_add_test(cases, the_last_backup_keeps_standing);
 	tcase_add_test(cases, an_isolated_holder_stays_and_is_muted);
+	tcase_add_loop_test(
+	    cases, a_suspicion_that_was_taken_back_must_clear_first, 0, 2);
+	tcase_add_loop_test(cases, another_defect_still_moves_the_address, 0, 2);
+	tcase_add_test(cases, a_loan_ends_with_the_first_user);
+	tcase_add_test(cases, a_lender_with_a_certain_defect_stays_withdrawn);
+	tcase_add_test(cases, a_failed_handover_dismisses_nothing);
+	tcase_add_loop_test(cases, a_return_waits_for_users_and_is_tried_once, 0, 2);
+	tcase_add_loop_test(cases, nobody_withdraws_for_a_drained_lender, 0, 2);
+	tcase_add_loop_test(cases, only_a_lasting_suspicion_is_not_urgent, 0, 2);
+	tcase_add_loop_test(
+	    cases, a_suspicion_that_is_soon_confirmed_loses_no_time, 0, 2);
+	tcase_add_test(cases, a_suspicion_that_flickers_shortens_no_wait);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

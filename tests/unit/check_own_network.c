@@ -151,24 +151,26 @@ START_TEST(comes_from_the_node)
 }
 END_TEST
 
-START_TEST(default_route_goes)
+START_TEST(route_to_a_client)
 {
-	struct vrrp_addresses vips = {
-	    .count = 1, .at[0].family = _i ? AF_INET6 : AF_INET};
-	const char *const steps[][4] = {
-	    {"route add 10.7.0.0/16 dev t0", "route add default dev t0",
-		"route replace unreachable default", "route replace default dev t0"},
-	    {"route add fd07::/16 dev t0", "route add ::/0 dev t0",
-		"route replace unreachable ::/0", "route replace ::/0 dev t0"}};
+	static struct cluster cluster = {.vips.count = 2};
+	const char *const refusals[] = {"unreachable", "prohibit", "blackhole"};
+	const char *const vips[] = {"10.9.0.200", "fd00:9::200"};
+	int family = _i ? 6 : 4;
+	struct address client;
 
-	if (!own_network_enter())
+	if (!own_network_enter_with_peer())
 		return;
-	own_network_ip("link add t0 up type bridge");
-	for (int step = 0; step < 4; step++) {
-		own_network_ip("%s", steps[_i][step]);
-		own_network_look_at_routes(&network, &vips);
-		ck_assert_int_eq(network.has_lost_route, step == 2);
+	for (size_t i = 0; i < COUNT_OF(vips); i++)
+		address_parse(vips[i], &cluster.vips.at[i].address);
+	address_parse(_i ? "fd07::1" : "10.7.0.1", &client);
+	ck_assert(own_network_lacks_route(&cluster, &client));
+	FOR_EACH_OF (refusal, refusals) {
+		own_network_ip("-%d route replace %s default", family, *refusal);
+		ck_assert(own_network_lacks_route(&cluster, &client));
 	}
+	own_network_ip("-%d route replace default dev t0", family);
+	ck_assert(!own_network_lacks_route(&cluster, &client));
 }
 END_TEST
 
@@ -183,7 +185,7 @@ unit_suite(void)
 	tcase_add_test(cases, peer_accepts);
 	tcase_add_test(cases, peer_is_silent);
 	tcase_add_test(cases, comes_from_the_node);
-	tcase_add_loop_test(cases, default_route_goes, 0, 2);
+	tcase_add_loop_test(cases, route_to_a_client, 0, 2);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

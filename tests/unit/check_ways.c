@@ -8,9 +8,11 @@
 
 #include "base/member.h"
 #include "listening.h"
+#include "own_network.h"
 #include "parsed.h"
 #include "scratch.h"
 #include "unit.h"
+#include "watch/impairment.h"
 
 #define PASSED      "HTTP/1.1 204 No Content\r\n\r\n"
 #define FAILED      "HTTP/1.1 503 Service Unavailable\r\n\r\n"
@@ -66,7 +68,7 @@ static int
 pass(int seconds, const char *answer)
 {
 	int count = 0, fd;
-	char request[256];
+	char request[4096];
 
 	for (int i = 0; i < seconds; i++) {
 		ck_assert(!ways_tick(&ways, &applied, &facts));
@@ -215,6 +217,75 @@ START_TEST(only_silence_blames_the_login_service)
 }
 END_TEST
 
+/*
+ * Leaves one path, to cc2. The test listens at its virtual IP, and not at its own
+ * address.
+ */
+static struct heartbeats *
+probe_peer(void)
+{
+	static struct heartbeats peers;
+	struct way *way = ways.list.at;
+
+	pass(WAY_ROUND_SECONDS, PASSED);
+	*way = (struct way){.kind = WAY_TO_PROXY,
+	    .owner = SERVICES,
+	    .peer = 1,
+	    .entry = ENTRY_FORWARD,
+	    .port = way->port,
+	    .vip = address_loopback,
+	    .vip_port = way->port};
+	address_parse("127.0.0.2", &way->address);
+	ways.list.count = 1;
+	peers = (struct heartbeats){.count = 2, .at[1].offered = ENTRY_FORWARD};
+	facts.peers = &peers;
+	return &peers;
+}
+
+START_TEST(the_holder_is_probed_at_the_virtual_ip)
+{
+	struct heartbeats *peers = probe_peer();
+
+	peers->at[1].passed[0] = ENTRY_FORWARD;
+	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, PASSED), 0);
+	peers->at[1].standing = STANDING_ACTIVE;
+	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, PASSED), 1);
+	if (_i)
+		facts.is_holder = true;
+	else
+		peers->at[1].passed[0] = 0;
+	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, PASSED), 0);
+}
+END_TEST
+
+START_TEST(another_node_that_keeps_failing_gets_no_retries)
+{
+	struct heartbeats *peers = probe_peer();
+
+	peers->at[1].passed[0] = ENTRY_FORWARD;
+	peers->at[1].standing = STANDING_ACTIVE;
+	ck_assert_int_eq(pass(2 * WAY_ROUND_SECONDS, FAILED), 6);
+	ck_assert_int_eq(pass(SOME_ROUNDS, FAILED), 3);
+}
+END_TEST
+
+START_TEST(a_virtual_ip_without_a_route_accuses_nobody)
+{
+	struct heartbeats *peers;
+
+	if (!own_network_enter())
+		return;
+	end();
+	begin();
+	peers = probe_peer();
+	peers->at[1].passed[0] = ENTRY_FORWARD;
+	peers->at[1].standing = STANDING_ACTIVE;
+	ways.list.at[0].address = address_loopback;
+	address_parse("10.7.0.200", &ways.list.at[0].vip);
+	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, PASSED), 1);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -232,6 +303,9 @@ unit_suite(void)
 	tcase_add_test(cases, an_older_template_gets_no_probes);
 	tcase_add_test(cases, a_file_that_is_not_loaded_gets_no_probes);
 	tcase_add_test(cases, only_silence_blames_the_login_service);
+	tcase_add_loop_test(cases, the_holder_is_probed_at_the_virtual_ip, 0, 2);
+	tcase_add_test(cases, another_node_that_keeps_failing_gets_no_retries);
+	tcase_add_test(cases, a_virtual_ip_without_a_route_accuses_nobody);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -1,0 +1,233 @@
+/* Which packets the kernel passes, and when they show that users try in vain. */
+#include "watch/arrivals.h"
+
+#include <netinet/tcp.h>
+
+#include "base/file.h"
+#include "handshakes.h"
+#include "parsed.h"
+
+#define USER       "10.9.0.10"
+#define STRANGER   "10.9.0.99"
+#define MONITOR    "10.0.0.10"
+#define UNROUTABLE "10.8.0.10"
+#define NEVER      200
+
+static struct arrivals arrivals;
+static bool bars_peers;
+
+static void
+begin(void)
+{
+	parsed_begin();
+	ck_assert_int_eq(
+	    parsed_from(
+		"[cluster]\nvip = 10.0.0.200/24, fd00::200/64\n[ui]\ncertificate = /c.pem\n" NODES),
+	    0);
+}
+
+static bool
+tick(void)
+{
+	arrivals_tick(&arrivals, parsed_cluster, bars_peers);
+	return arrivals.are_in_vain;
+}
+
+/* Both clients try once a second. `admitted` may be NULL. */
+static int
+seconds_until_in_vain(const char *barred, const char *admitted)
+{
+	int seconds = 0;
+
+	do {
+		handshakes_bar(barred, 443);
+		if (admitted)
+			handshakes_admit(admitted, 443);
+	} while (++seconds < NEVER && !tick());
+	return seconds;
+}
+
+START_TEST(only_headers_of_our_handshakes_pass)
+{
+	const char *client = _i ? "fd00::10" : USER,
+		   *vip = _i ? "fd00::200" : "10.0.0.200";
+	AUTO_CLOSE int fd = -1;
+	char packet[200];
+	struct syn syn;
+
+	if (!handshakes_enter())
+		return;
+	fd = syn_capture_open(parsed_cluster);
+	handshakes_admit(client, 22);
+	handshakes_send(client, vip, 443, TH_ACK);
+	handshakes_send(client, vip, 443, TH_SYN | TH_RST);
+	handshakes_send(client, _i ? "fd00::101" : "10.0.0.101", 443, TH_SYN);
+	ck_assert(!syn_capture_read(fd, &syn));
+	handshakes_bar(client, 80);
+	ck_assert_int_eq(recv(fd, packet, sizeof(packet), 0), 60);
+	handshakes_admit(client, 81);
+	for (int is_answer = 0; is_answer <= 1; is_answer++) {
+		ck_assert(syn_capture_read(fd, &syn));
+		ck_assert(streq(ADDRESS_TEXT(&syn.client), client));
+		ck_assert_int_eq(syn.port, 81);
+		ck_assert_int_eq(syn.is_answer, is_answer);
+	}
+}
+END_TEST
+
+START_TEST(failures_count_until_they_are_old_or_answered)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
+	ck_assert_int_eq(arrivals.unroutable.family, AF_UNSPEC);
+	for (int second = 1; second <= 30; second++)
+		ck_assert_int_eq(tick(), second < 30);
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
+	handshakes_admit(USER, 443);
+	ck_assert(!tick());
+}
+END_TEST
+
+START_TEST(rejected_users_add_up)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	handshakes_bar(USER, 443);
+	ck_assert(!tick());
+	handshakes_bar(MONITOR, 443);
+	ck_assert(tick());
+}
+END_TEST
+
+START_TEST(nodes_are_no_users)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	ck_assert_int_eq(seconds_until_in_vain("10.0.0.102", "10.0.0.103"), NEVER);
+	ck_assert_int_eq(seconds_until_in_vain("fe80::1", NULL), NEVER);
+	ck_assert(!arrivals.admitted);
+}
+END_TEST
+
+START_TEST(a_stranger_counts_only_while_nobody_gets_in)
+{
+	const char *stranger = _i ? UNROUTABLE : STRANGER;
+
+	if (!handshakes_enter())
+		return;
+	tick();
+	ck_assert_int_eq(seconds_until_in_vain(stranger, USER), NEVER);
+	ck_assert_int_eq(seconds_until_in_vain(stranger, NULL), 16);
+}
+END_TEST
+
+START_TEST(a_monitor_does_not_mask_a_known_user)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	handshakes_admit(USER, 443);
+	ck_assert_int_eq(seconds_until_in_vain(USER, MONITOR), 2);
+}
+END_TEST
+
+START_TEST(a_monitor_does_not_mask_a_missing_route)
+{
+	const char *user = _i ? "fd08::10" : UNROUTABLE;
+
+	if (!handshakes_enter())
+		return;
+	bars_peers = true;
+	tick();
+	handshakes_admit(user, 443);
+	ck_assert_int_eq(seconds_until_in_vain(user, MONITOR), 2);
+	ck_assert(streq(ADDRESS_TEXT(&arrivals.unroutable), user));
+}
+END_TEST
+
+START_TEST(a_redirection_is_no_admission)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	handshakes_admit(USER, 80);
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
+	ck_assert(!arrivals.admitted);
+	*parsed_cluster->certificate = '\0';
+	handshakes_admit(USER, 80);
+	ck_assert(!tick());
+}
+END_TEST
+
+START_TEST(a_busy_client_may_have_hit_the_limit_that_bars_the_peers)
+{
+	if (!handshakes_enter())
+		return;
+	bars_peers = true;
+	tick();
+	for (int i = 0; i < (_i ? 20 : 5); i++) {
+		handshakes_admit(USER, 443);
+		handshakes_send(USER, "10.0.0.200", 443, TH_SYN | TH_ACK);
+	}
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), _i ? 122 : 52);
+}
+END_TEST
+
+START_TEST(a_flood_is_no_failure_and_hides_no_later_one)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	for (int i = 0; i < 5000; i++)
+		handshakes_admit(PATH("10.9.%d.%d", i / 250, i % 250 + 1), 443);
+	ck_assert(!tick());
+	for (int i = 0; i < 2 * ARRIVALS_MAX; i++, tick())
+		handshakes_admit(PATH("fd00::1:%d", i), 443);
+	ck_assert_uint_eq(arrivals.count, ARRIVALS_MAX);
+	handshakes_admit(USER, 443);
+	ck_assert_int_eq(seconds_until_in_vain(USER, MONITOR), 2);
+}
+END_TEST
+
+START_TEST(the_filter_follows_the_cluster_file)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	parsed_cluster->forwards.at[0].listen = 82;
+	parsed_cluster->settings[0]++;
+	tick();
+	handshakes_admit(USER, 82);
+	tick();
+	ck_assert(arrivals.admitted);
+	arrivals_reset(&arrivals);
+	ck_assert(!arrivals.admitted);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("arrivals");
+	TCase *cases = tcase_create("arrivals");
+
+	tcase_add_checked_fixture(cases, begin, parsed_end);
+	tcase_add_loop_test(cases, only_headers_of_our_handshakes_pass, 0, 2);
+	tcase_add_test(cases, failures_count_until_they_are_old_or_answered);
+	tcase_add_test(cases, rejected_users_add_up);
+	tcase_add_test(cases, nodes_are_no_users);
+	tcase_add_loop_test(cases, a_stranger_counts_only_while_nobody_gets_in, 0, 2);
+	tcase_add_test(cases, a_monitor_does_not_mask_a_known_user);
+	tcase_add_loop_test(cases, a_monitor_does_not_mask_a_missing_route, 0, 2);
+	tcase_add_test(cases, a_redirection_is_no_admission);
+	tcase_add_loop_test(
+	    cases, a_busy_client_may_have_hit_the_limit_that_bars_the_peers, 0, 2);
+	tcase_add_test(cases, a_flood_is_no_failure_and_hides_no_later_one);
+	tcase_add_test(cases, the_filter_follows_the_cluster_file);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
