@@ -5,7 +5,7 @@ FUZZ_C     = $(wildcard tests/fuzz/fuzz_*.c)
 SUPPORT_C  = $(wildcard tests/unit/support/*.c)
 SUPPORT    = $(BUILD)/libsupport.a
 UNIT       = $(patsubst tests/unit/%.c,$(BUILD)/unit/%,$(UNIT_C))
-MODELS     = $(BUILD)/model/holder $(BUILD)/model/leader
+MODELS     = $(BUILD)/model/holder $(BUILD)/model/leader $(BUILD)/model/handover
 FUZZERS    = $(patsubst tests/fuzz/%.c,build/fuzz/%,$(FUZZ_C))
 
 # Fixtures are a library too: a test program links only those that it uses.
@@ -115,7 +115,7 @@ check-firewalls: $(INSTALLED) ## Who reaches which port before and after the adv
 check-partial: ## A node that runs but does not serve, in the lab: blocked ports, a lost route, lost frames, a hung HAProxy
 	@tests/setup lab
 	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/lab/end-to-end $(DEB) web-ui-partial web-ui-restarts' 'tests/lab/nemesis $(DEB) --partial --certificate --minutes 6'
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) web-ui-partial web-ui-harmless web-ui-restarts' 'tests/lab/nemesis $(DEB) --partial --certificate --minutes 6'
 
 check-browser: ## The pages in Chromium, and a UI that is open while the leader moves. Installs Chromium by apt
 	@tests/setup browser

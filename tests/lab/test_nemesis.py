@@ -83,6 +83,16 @@ class Round(Minute):
         self.sees("cc2:81", "cc3", 5, 6, every=1000)
         self.broken("no follower")
 
+    def test_a_harmless_difference_allows_no_intervention(self) -> None:
+        self.fault("differs cc2 bars-nodes", 1, 40)
+        self.broken()
+        self.history.holdings.append(Holding(20000, "cc2", False))
+        for text in ("port 443 of cc1 does not work: sending users to other nodes", "restarting cmonha-ui-haproxy"):
+            self.history.lines.append(Line(30000, "cc2", "cmonha-ui-watch", text))
+        self.broken("stays", "stays", "stays")
+        self.fault("power-off cc2", 19, 40)
+        self.broken()
+
     def test_a_false_claim_is_believed_only_for_a_moment(self) -> None:
         self.fault("sim cc3 claim-leader", 1, 20)
         self.sees("vip", "cc3", 1, 2)

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the cases web-ui-partial and web-ui-restarts share: the README's cluster, a user, and faults of a node that keeps running.
+# What the cases on half-working nodes share: the README's cluster, a user, and faults of a node that keeps running.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
@@ -28,7 +28,8 @@ relieved() {
 	within "$RELIEF_SECONDS" holds_and_works "$@" || wrong "not within $RELIEF_SECONDS s: $*; the virtual IP is on $(vip_holders | xargs): $(plugin)"
 	echo "      served again after $((SECONDS - since)) s"
 }
-holds_and_works() { "$@" && works; }
+# The user keeps trying, since a closed port moves nothing otherwise.
+holds_and_works() { works && "$@"; }
 
 main_pid() { node_exec "$1" systemctl show -p MainPID --value "$2"; }
 was_restarted() { status_has "$1" "any(.notes[]; .kind == \"restarted\" and (.text | contains(\"$2\")))"; }

@@ -8,8 +8,7 @@ loses_large_frames() {
 	at_switch "add table bridge partial; add chain bridge partial f { type filter hook forward priority 1; };
 		add rule bridge partial f oifname $1 meta length > 1400 drop"
 }
-# The watcher looks at the routes once a second.
-loses_route() { node_exec "$1" sh -c "ip route add default via $LAB_NET.10; sleep 3; ip route delete default"; }
+loses_route() { node_exec "$1" ip route add unreachable "$LAB_NET.10"; }
 
 # holder_yields REASON FAULT [ARGUMENT...]: the fault gets the holder as its first argument.
 holder_yields() {
@@ -22,7 +21,8 @@ holder_yields() {
 	wait_until 2 prints "impaired, and has handed the virtual IP over: .*($1)" "$active" cmonha-ui status || wrong "status does not say why"
 	prints "$active gave up the virtual IP: .*($1)" "$active" cmonha-ui history --since 30s || wrong "the history does not say why"
 	at_switch 'add table bridge partial; delete table bridge partial'
-	# The restart makes the watcher forget the route, and the pause after this move.
+	node_exec "$active" ip route flush type unreachable
+	# The restart makes the watcher forget the pause after this move.
 	node_exec "$active" systemctl restart cmonha-ui-watch
 	repair
 }
@@ -95,9 +95,10 @@ shared_fault() {
 t_run "the README's cluster serves" with_shared_login
 t_run "a holder that reaches only the users stays active, and leaves them to the other holder" isolated_holder
 t_run "a holder whose firewall drops the users yields" holder_yields "users' ports" rule input 'iifname eth1 tcp dport 10002 drop'
+t_run "a holder whose firewall drops only the virtual IP yields" holder_yields "users' ports" rule input "iifname eth1 ip daddr $LAB_VIP drop"
 t_run "a holder whose firewall drops all that comes in yields" holder_yields 'no web UI' rule input 'iifname eth1 drop'
 t_run "a holder whose firewall drops all that goes out yields" holder_yields 'no web UI' rule output 'oifname eth1 drop'
-t_run "a holder that has lost its default route yields" holder_yields 'default route' loses_route
+t_run "a holder that has lost its route to the user yields" holder_yields 'no route to a user' loses_route
 t_run "a holder that loses large frames yields" holder_yields "users' ports|no web UI" loses_large_frames
 t_run "a node that alone knows no leader loses its users, and warns" alone_without_leader
 t_run "a web UI whose port is blocked is left out, but not after the watcher has stopped" exclusion_lapses

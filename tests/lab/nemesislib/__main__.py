@@ -11,7 +11,7 @@ from . import actions, habits
 from .invariants import RULES
 from .promises import MODEL
 from .run import Run, main_loop
-from .schedule import FOLLOWING, PAGES, PARTIAL, Table, read_round, round_steps
+from .schedule import FOLLOWING, HARMLESS, PAGES, PARTIAL, Table, read_round, round_steps
 
 LISTED = 40  # rounds
 
@@ -30,7 +30,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--certificate", action="store_true",
                         help="with a certificate and shared_login, and a browser that repeats its jobs")
     parser.add_argument("--partial", action="store_true",
-                        help="mostly long faults that take only some traffic of one node")
+                        help="mostly long faults that take only some traffic of one node, and harmless differences")
     parser.add_argument("--s9s", choices=("password", "key"),
                         help="the ping names no role, and s9s logs in this way; write it as --s9s=key")
     parser.add_argument("--habit", action="append", default=[], metavar="NAME=VALUE",
@@ -71,7 +71,7 @@ def print_rounds(seed: str, first: int, table: Table) -> None:
 def main() -> int:
     """0: all invariants hold; 1: one does not."""
     options = arguments()
-    assert {*PAGES.kinds, *FOLLOWING.kinds, *PARTIAL.kinds, "no-check"} == actions.ACTIONS.keys()
+    assert {*PAGES.kinds, *FOLLOWING.kinds, *PARTIAL.kinds, *HARMLESS.kinds, "no-check"} == actions.ACTIONS.keys()
     seed = options.seed or secrets.token_hex(4)
     chosen = habits.chosen(seed, [*(habits.WITH_S9S if options.s9s else ()), *options.habit])
     if options.only_parse:

@@ -391,6 +391,7 @@ ACTIONS = {
     "no-check": Actions(following.stop_check, following.start_check, 4),
     "no-rpc": Actions(following.block_rpc, following.open_rpc),
     "drops": Actions(partial.drop, partial.let_pass),
+    "differs": Actions(partial.differ, partial.let_pass),
     "squat": Actions(following.squat, following.evict, 4),
     "nftables": Actions(following.change_table),
     "point-back": Actions(following.point_back, following.apply, 5),

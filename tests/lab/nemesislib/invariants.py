@@ -25,6 +25,7 @@ CRASHED = re.compile(
     r"|Segmentation fault|SIGSEGV|status=139"
 )
 FAILED = re.compile(r"[Mm]ain process exited, (?!code=exited, status=0)")
+INTERVENED = re.compile(r"sending users to other nodes|restarting|(restart|reload) keepalived")
 LINES = 150  # per minute and unit
 KEEPALIVED_LINES = 430  # it logs each advertisement that is forged, or of a second active node
 DESCRIPTORS = {"check": 128, "haproxy": 1024, "keepalived": 64, "xinetd": 32}
@@ -71,6 +72,7 @@ class Judge:
             *self._followers(replies, leaders),
             *self._deposed(replies),
             *self._promises(replies, leaders, window),
+            *self._interventions(lines, window),
             *self._crashes(lines),
             *self._ends(),
             *self._floods(lines),
@@ -147,6 +149,16 @@ class Judge:
             dead = _times(one for one in tries if not one.outcome.isdigit())
             yield REVIVAL, f"the check of {fault.node} does not answer", dead
 
+    def _interventions(self, lines: list[Line], window: Span) -> Iterator[Violation]:
+        faults = [fault for fault in self.history.faults if fault.overlaps(*window)]
+        if {fault.kind for fault in faults} != {"differs"}:
+            return
+        events = [(move.at, f"{move.node} loses the VIP") for move in self.history.holdings if not move.has]
+        events += [(line.at, f"{line.node}: {line.text}") for line in lines if INTERVENED.search(line.text)]
+        for at, text in events:
+            if faults[0].begun <= at <= window[1]:
+                yield Violation("stays", at, at, f"{text} at {self._at(at)}")
+
     def _note_recovery(self, replies: list[Reply], healed: float) -> None:
         """From the last heal with a leader known to the last try that did not get it."""
         for known in truth.known_leaders(self.history)[-1:]:
@@ -166,7 +178,7 @@ class Judge:
 
     def _touched(self, node: str, start: float, end: float) -> bool:
         near = (fault for fault in self.history.faults if fault.overlaps(start - AFTERMATH, end))
-        return any(fault.node == node or fault.rolls for fault in near)
+        return any(fault.node == node or fault.rolls for fault in near if fault.kind != "differs")
 
     def _ends(self) -> Iterator[Violation]:
         """Processes that were there and are not any more."""
@@ -275,6 +287,7 @@ RULES = {
     MAJORITY: f"{_within(MAJORITY)} the check of a node that is cut off from the others no longer says leader",
     REVIVAL: f"{_within(REVIVAL)} a check that hangs, or whose xinetd is killed, answers again by itself",
     RELIEF: f"{_within(RELIEF)} users are served again although a node still loses some of its traffic",
+    "stays": "harmless differences between the nodes cause no move of the VIP, no exclusion and no restart",
     "once": "whatever is broken, no controller gets a job twice; with --certificate the browser repeats it meanwhile",
     "own user": "whatever is broken, no job is started or answered as that of the person who was logged in before",
     "crashes": "no dump, no sanitizer's or kernel's word of one; no process ends on a node that was left alone",

@@ -43,6 +43,8 @@ MODEL: tuple[tuple[tuple[str, ...], set[str], set[str]], ...] = (
     (("web-ui", "no-rpc", "point-back"), ALL, ALL),
     # The virtual IP or the users move to a node that works.
     (("drops",), {RELIEF, ONE_HOLDER, FORMER_LEADER}, {RELIEF, ONE_HOLDER, FORMER_LEADER}),
+    # Nothing may happen at all.
+    (("differs",), ALL, ALL),
     # Another program on the leader port is only promised to be noticed.
     (("squat",), {ONE_HOLDER}, {ONE_HOLDER}),
 )

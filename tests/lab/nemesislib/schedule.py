@@ -192,12 +192,17 @@ PARTIAL = Table(
     ("holder", "holder", "leader", "ui", "other"),
     (36000, 42000),
 )
+# Differences between the nodes that cost users nothing. They have every third round of PARTIAL to themselves, because
+# beside them a real fault may find no healthy node to yield to.
+HARMLESS = replace(PARTIAL, kinds={"differs": Kind(1, _choice("bars-nodes", "vip-only", "limit", "route"))})
 SPLITS = {"partition", "block", "isolate"}  # one of them in a round
 
 
 def round_steps(seed: str, number: int, table: Table) -> list[Step]:
     """The faults of this round, in the order in which they begin."""
     random = Random(f"cmonha-ui nemesis {seed}/{number}")
+    if table is PARTIAL and number % 3 == 0:
+        table = HARMLESS
     steps: list[Step] = []
     count = random.choice((1, 1, 1, 2, 2, 3, 3))
     for index in range(count):
@@ -224,7 +229,7 @@ def _step(random: Random, table: Table, index: int, count: int, taken: set[str])
 
 def read_round(text: str, table: Table) -> list[Step]:
     """Reads a round as --list prints it."""
-    kinds = {**table.kinds, "no-check": Kind(0)}
+    kinds = {**table.kinds, **HARMLESS.kinds, "no-check": Kind(0)}
     steps = []
     for part in text.split(";"):
         found = re.fullmatch(r"(\d+) ms (\S+) ?(.*?)(?: ?for (\d+) ms)?", part.strip())

@@ -1,0 +1,283 @@
+/*
+ * Searches the handovers on suspicion of watch/impairment.c. Each node's firewall may
+ * bar the peers, the users, or both, while users and a stranger whom all nodes bar come
+ * and go. VRRP is reduced to its outcome here; holder.c has its faults.
+ */
+#include "base/macros.h"
+#include "search.h"
+#include "watch/impairment.h"
+
+#define NOBODY         NODES
+#define ELECTION_TICKS 3
+/* Version 0.9.0 knows only these bits, and takes every defect for certain. */
+#define OLD_BITS (STANDING_LENDER - 1)
+
+static const struct impairment_times times = {
+    .patience = 4, .doublings = 1, .memory = 8};
+
+static const struct scenario {
+	const char *name;
+	uint8_t absent, old; /* these have a bit for each node */
+	bool preempts;
+	bool is_at_vip_only; /* the peers are barred only at the virtual IP */
+	bool has_crash;
+	uint8_t first; /* the first holder; a lower number has the higher priority */
+} scenarios[] = {
+    {.name = "three nodes"},
+    {.name = "the holder has the lowest priority", .first = 2},
+    {.name = "two nodes", .absent = 4},
+    {.name = "preempt = yes", .preempts = true},
+    {.name = "only a holder can be suspected", .is_at_vip_only = true},
+    {.name = "the third node runs 0.9.0", .old = 4},
+    {.name = "any node may crash", .has_crash = true},
+};
+static const struct scenario *scenario;
+
+struct state {
+	struct impairment nodes[NODES];
+	uint8_t standings[NODES];
+	uint8_t bars_peers, bars_users, down; /* these have a bit for each node */
+	uint8_t holder, vacancy;
+	bool has_begun, has_user, has_stranger, has_admitted;
+	/* The rest is only for the verdict. */
+	bool has_failed;   /* somebody has tried in vain */
+	bool is_confirmed; /* the successor has admitted a user before any return began
+			    */
+	uint8_t moves;
+};
+
+enum step {
+	TICK,
+	USER,
+	STRANGER,
+	BAR_PEERS,
+	BAR_USERS = BAR_PEERS + NODES,
+	CRASH = BAR_USERS + NODES,
+	STEPS = CRASH + NODES
+};
+
+enum {
+	ALL_WELL,
+	NEEDLESS_MOVE,
+	THIRD_MOVE,
+	NEEDLESS_RETURN,
+	NO_HOLDER,
+	SLOW_TAKEOVER,
+	WORSE,
+	UNRELIEVED,
+	MISLED,
+	SITUATIONS
+};
+
+static const struct situation situations[] = {
+    [NEEDLESS_MOVE] = {"a move although nobody has tried in vain", FORBIDDEN},
+    [THIRD_MOVE] = {"the same suspicion moves the address again", FORBIDDEN},
+    [NEEDLESS_RETURN] = {"a successor that has admitted a user loses the address",
+	FORBIDDEN},
+    [NO_HOLDER] = {"a handover leaves no holder", FORBIDDEN},
+    [SLOW_TAKEOVER] = {"no holder after a crash", 3000},
+    [WORSE] = {"users are barred whom the first holder would serve", 5000},
+    [UNRELIEVED] = {"users are barred by the only faulty node", 4000},
+    [MISLED] = {"the same after a stranger has caused a return", WITH_ITS_CAUSE},
+};
+
+static bool
+has(unsigned nodes, int node)
+{
+	return nodes >> node & 1;
+}
+
+static void
+compare(struct state *state, int node)
+{
+	bool is_active = state->holder == node, is_old = has(scenario->old, node);
+	bool is_suspected =
+	    has(state->bars_peers, node) && (is_active || !scenario->is_at_vip_only);
+	uint8_t peers[NODES], known = is_old ? OLD_BITS : UINT8_MAX;
+	struct impairment_facts facts = {
+	    .defect = is_suspected ? DEFECT_UNREACHABLE : DEFECT_NONE,
+	    .is_suspicion = is_suspected && !is_old,
+	    .may_yield = true,
+	    .is_active = is_active,
+	    .is_held = !is_active && state->holder != NOBODY,
+	    .would_preempt = scenario->preempts && node < state->holder,
+	    .peers = peers,
+	    .peer_count = NODES};
+
+	if (is_active) {
+		bool admits = state->has_user && !has(state->bars_users, node);
+
+		state->has_admitted |= admits;
+		state->is_confirmed |= admits && state->moves == 1 &&
+				       !state->nodes[scenario->first].is_recalled &&
+				       !has(state->bars_peers, node);
+		facts.is_unproven = !state->has_admitted;
+		facts.users_fail = !admits && (state->has_user || state->has_stranger);
+		state->has_failed |= facts.users_fail;
+	}
+	for (int peer = 0; peer < NODES; peer++)
+		peers[peer] = peer == node ? 0 : state->standings[peer] & known;
+	impairment_tick(&state->nodes[node], &facts, &times);
+	state->standings[node] =
+	    impairment_standing(&state->nodes[node], is_active, true) & known;
+}
+
+static void
+elect(struct state *state)
+{
+	uint8_t next = 0;
+
+	while (next < NODES && (has(state->down, next) || state->nodes[next].withdraws))
+		next++;
+	if (next == state->holder)
+		return;
+	state->holder = next;
+	state->vacancy = 0;
+	state->has_admitted = false;
+	if (state->moves < 3)
+		state->moves++;
+}
+
+static void
+tick(struct state *state)
+{
+	for (int node = 0; node < NODES; node++) {
+		if (has(state->down, node))
+			continue;
+		compare(state, node);
+		if (state->holder == node && state->nodes[node].withdraws)
+			elect(state);
+	}
+	/* A crashed node's last heartbeat outlives it. */
+	for (int node = 0; node < NODES; node++)
+		if (has(state->down, node))
+			state->standings[node] = 0;
+	if (state->holder == NOBODY && state->vacancy < ELECTION_TICKS)
+		state->vacancy++;
+	if (scenario->preempts || state->vacancy == ELECTION_TICKS)
+		elect(state);
+}
+
+static const char *
+begin(void *first, int number)
+{
+	struct state *state = memset(first, 0, sizeof(*state));
+
+	if (number == COUNT_OF(scenarios))
+		return NULL;
+	scenario = &scenarios[number];
+	state->holder = scenario->first;
+	state->down = scenario->absent;
+	for (int i = 0; i <= times.patience; i++)
+		tick(state);
+	return scenario->name;
+}
+
+/* The firewalls are chosen before any time passes. */
+static bool
+is_possible(const void *now, int step)
+{
+	const struct state *state = now;
+
+	if (step >= CRASH)
+		return scenario->has_crash && !state->down;
+	return step < BAR_PEERS || !state->has_begun;
+}
+
+static void
+take_step(void *now, int step)
+{
+	struct state *state = now;
+
+	if (step >= CRASH) {
+		state->down |= 1U << (step - CRASH);
+		if (state->holder == step - CRASH)
+			state->holder = NOBODY;
+	} else if (step >= BAR_USERS) {
+		state->bars_users |= 1U << (step - BAR_USERS);
+	} else if (step >= BAR_PEERS) {
+		state->bars_peers |= 1U << (step - BAR_PEERS);
+	} else if (step == STRANGER) {
+		state->has_stranger = !state->has_stranger;
+	} else if (step == USER) {
+		state->has_user = !state->has_user;
+	} else {
+		state->has_begun = true;
+		tick(state);
+	}
+}
+
+static int
+judge(const void *now)
+{
+	const struct state *state = now;
+
+	if (state->down != scenario->absent)
+		return state->holder == NOBODY ? SLOW_TAKEOVER : ALL_WELL;
+	if (state->holder == NOBODY)
+		return NO_HOLDER;
+	if (state->moves && !state->has_failed)
+		return NEEDLESS_MOVE;
+	if (state->moves > 1 && state->is_confirmed)
+		return NEEDLESS_RETURN;
+	/* Further moves are then the successor's own, for its own suspicion. */
+	if (scenario->is_at_vip_only && state->bars_peers != 1U << scenario->first)
+		return ALL_WELL;
+	if (state->moves > 2)
+		return THIRD_MOVE;
+	/* A successor of 0.9.0 returns nothing. */
+	if (!state->has_user || !has(state->bars_users & ~scenario->old, state->holder))
+		return ALL_WELL;
+	if (!has(state->bars_users, scenario->first))
+		return WORSE;
+	if (state->bars_peers == 1U << scenario->first &&
+	    state->bars_users == state->bars_peers)
+		return state->moves ? MISLED : UNRELIEVED;
+	return ALL_WELL;
+}
+
+static void
+name_step(const void *now, int step, struct text *name)
+{
+	static const char *const events[] = {"bars its peers", "bars users", "crashes"};
+	const struct state *state = now;
+
+	if (step == USER)
+		text_addf(name, "# a user %s", state->has_user ? "leaves" : "comes");
+	else if (step == STRANGER)
+		text_addf(
+		    name, "# a stranger %s", state->has_stranger ? "leaves" : "comes");
+	else
+		text_addf(name, "# cc%d %s", (step - BAR_PEERS) % NODES + 1,
+		    events[(step - BAR_PEERS) / NODES]);
+}
+
+static void
+name_state(const void *now, struct text *name)
+{
+	const struct state *state = now;
+
+	for (int node = 0; node < NODES; node++)
+		text_addf(name, " cc%d%s%s%s", node + 1,
+		    state->holder == node ? ":active" : "",
+		    state->nodes[node].withdraws ? ":withdrawn" : "",
+		    state->nodes[node].lent_for ? ":lender" : "");
+}
+
+int
+main(int argc, char **argv)
+{
+	static const struct model model = {.size = sizeof(struct state),
+	    .tick = 1000,
+	    .steps = STEPS,
+	    .situations = situations,
+	    .situation_count = SITUATIONS,
+	    .begin = begin,
+	    .is_possible = is_possible,
+	    .step = take_step,
+	    .judge = judge,
+	    .name_step = name_step,
+	    .name_state = name_state};
+
+	return search_main(&model, argc, argv);
+}
