@@ -5,7 +5,7 @@ FUZZ_C     = $(wildcard tests/fuzz/fuzz_*.c)
 SUPPORT_C  = $(wildcard tests/unit/support/*.c)
 SUPPORT    = $(BUILD)/libsupport.a
 UNIT       = $(patsubst tests/unit/%.c,$(BUILD)/unit/%,$(UNIT_C))
-MODELS     = $(BUILD)/model/holder $(BUILD)/model/leader $(BUILD)/model/handover
+MODELS     = $(BUILD)/model/absence $(BUILD)/model/handover $(BUILD)/model/holder $(BUILD)/model/leader
 FUZZERS    = $(patsubst tests/fuzz/%.c,build/fuzz/%,$(FUZZ_C))
 
 # Fixtures are a library too: a test program links only those that it uses.

@@ -17,6 +17,7 @@
  */
 #define FITNESS     VRRP_DIRECTORY "/fault"
 #define FITNESS_OLD RUNTIME_DIRECTORY "/haproxy.gone"
+#define PRIORITY    VRRP_DIRECTORY "/priority"
 #define INTERFACE   VRRP_DIRECTORY "/interface"
 #define LOADED      VRRP_DIRECTORY "/loaded.conf"
 #define MUTED       VRRP_DIRECTORY "/muted.conf" /* keepalived.conf includes it */
@@ -29,7 +30,7 @@
  * no space for another file.
  */
 static int
-write_line(const char *root, const char *target, unsigned number, int flags)
+write_line(const char *root, const char *target, int number, int flags)
 {
 	const char *path = BELOW(root, target);
 	AUTO_CLOSE int fd = -1;
@@ -39,7 +40,7 @@ write_line(const char *root, const char *target, unsigned number, int flags)
 	fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | flags, 0644);
 	if (fd < 0 && errno == EEXIST)
 		return 0;
-	if (fd < 0 || (length = dprintf(fd, "%u\n", number)) < 0 ||
+	if (fd < 0 || (length = dprintf(fd, "%d\n", number)) < 0 ||
 	    ftruncate(fd, length) < 0)
 		return log_warn("%s: cannot write", path);
 	return 0;
@@ -82,6 +83,12 @@ vrrp_make_fitness(const char *root)
 	return write_line(root, FITNESS_OLD, !fit, O_EXCL) < 0 ? -1 : result;
 }
 
+int
+vrrp_set_priority_offset(const char *root, int offset)
+{
+	return write_line(root, PRIORITY, offset, 0);
+}
+
 bool
 vrrp_set_muted(const char *root, bool is_muted)
 {
@@ -107,7 +114,7 @@ vrrp_make_fifo(const char *root)
 int
 vrrp_set_interface(const char *root, unsigned number)
 {
-	return write_line(root, INTERFACE, number, 0);
+	return write_line(root, INTERFACE, (int)number, 0);
 }
 
 unsigned

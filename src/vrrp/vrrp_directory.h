@@ -26,6 +26,12 @@ bool vrrp_is_fit(const char *root);
 int vrrp_make_fitness(const char *root);
 
 /*
+ * Writes the number that keepalived adds to its priority; a missing file counts as 0.
+ * Returns 0, or -1 after logging an error.
+ */
+int vrrp_set_priority_offset(const char *root, int offset);
+
+/*
  * Whether keepalived is to stop repeating its announcements. Returns whether that has
  * changed, in which case it must be reloaded.
  */

@@ -35,6 +35,12 @@ heartbeats_tick(struct heartbeats *heartbeats, const struct cluster *cluster,
 }
 
 bool
+heartbeat_has_type(const unsigned char *bytes, size_t length)
+{
+	return length > 0 && bytes[0] == HEARTBEAT_TYPE;
+}
+
+bool
 heartbeats_note(struct heartbeats *heartbeats, const void *bytes, size_t length,
     enum heartbeat_path path)
 {

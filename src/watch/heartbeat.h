@@ -69,6 +69,9 @@ struct heartbeats {
 void heartbeats_tick(struct heartbeats *heartbeats, const struct cluster *cluster,
     const struct node *self);
 
+/* Returns whether the packet is a heartbeat, whatever settings its sender has. */
+bool heartbeat_has_type(const unsigned char *bytes, size_t length);
+
 /* Records a packet. Returns false if it is not a peer's heartbeat. */
 bool heartbeats_note(struct heartbeats *heartbeats, const void *bytes, size_t length,
     enum heartbeat_path path);

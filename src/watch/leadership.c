@@ -114,6 +114,7 @@ read_answer(struct leadership *leadership, size_t node, const char *name)
 	if (recv(leadership->sockets[node], head, sizeof(head) - 1, 0) <= 0)
 		return false;
 	leadership->silences[node] = 0;
+	leadership->has_answered[node] = true;
 	if (node == leadership->own) {
 		leadership->own_silence = 0;
 		leadership->needs_s9s = http_head_has(head, HEADER_NEEDS_LIST, "yes");
@@ -143,6 +144,7 @@ leadership_read(struct leadership *leadership, const struct cluster *cluster)
 	int count = epoll_wait(leadership->events, events, NODES_MAX, 0);
 	bool has_changed = false;
 
+	memset(leadership->has_answered, 0, sizeof(leadership->has_answered));
 	for (int i = 0; i < count; i++) {
 		size_t node = (size_t)events[i].data.u64;
 		int fd = leadership->sockets[node];

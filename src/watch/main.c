@@ -136,12 +136,15 @@ pass_time(void)
 {
 	static clock_ms_t last;
 	clock_ms_t time = clock_now();
+	struct priority_care *priority = &now.monitor.priority;
 	/* No timer is longer, and a machine may be suspended for weeks. */
 	int passed = last ? (int)MIN(time - last, 3600 * SECOND_MS) : 0;
 
 	last = time;
 	fitness_pass(&now.fitness, passed);
 	holders_pass(&now.monitor.holders, passed);
+	precedence_pass(
+	    &priority->precedence, priority->peers, priority->count, passed);
 }
 
 /* `haproxy` must be of this moment: it may have exited since an earlier answer. */
@@ -185,6 +188,19 @@ care_for_announcements(void)
 	else
 		log_info("this node may announce the virtual IP again");
 	keepalived_unit.verb = "try-reload-or-restart";
+}
+
+static void
+care_for_priority(void)
+{
+	const struct priority_facts known = {.cluster = &applied->cluster,
+	    .self = applied->self,
+	    .heartbeats = &now.monitor.heartbeats,
+	    .has_answered = now.leadership.has_answered,
+	    .state = now.transitions.state,
+	    .awaits_election = clock_left(now.monitor.election_due) > 0};
+
+	priority_care_run(&now.monitor.priority, &known, "");
 }
 
 static void
@@ -393,11 +409,12 @@ end_second(void)
 	next_second = clock_now() + SECOND_MS;
 }
 
-/* For whatever comes first: an event, a timer of holders.h, or the next second. */
+/* For whatever comes first: an event, a timer, or the next second. */
 static void
 wait_for_events(void)
 {
 	const struct holders *holders = &now.monitor.holders;
+	const struct priority_care *priority = &now.monitor.priority;
 	struct pollfd events[] = {
 	    {.fd = now.ways.events, .events = POLLIN},
 	    {.fd = now.leadership.events, .events = POLLIN},
@@ -415,6 +432,7 @@ wait_for_events(void)
 		wait = MIN(wait, holders->hearing);
 	if (holders->is_alert && !now.is_controller_only)
 		wait = MIN(wait, holders->question);
+	wait = MIN(wait, precedence_next_change(priority->peers, priority->count));
 	deadline = clock_now() + wait;
 	/* The steps of a probe are no news, and need no whole turn. */
 	while ((ready = poll(events, count, clock_left(deadline))) > 0 &&
@@ -451,6 +469,7 @@ handle_events(bool is_second)
 	if (has_news)
 		look_at_network();
 	vip_monitor_run(&now.monitor, &now.settings, is_active());
+	care_for_priority();
 	has_news |= holders_judge(
 	    holders, is_active(), now.servers == SERVERS_UP && !now.impairment.defect);
 	/* What keeps this node back must not wait for HAProxy's answer. */

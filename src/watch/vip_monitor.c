@@ -37,6 +37,7 @@ vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings)
 	if (!monitor->instance.vips.count)
 		return 0;
 	holders_begin(&monitor->holders, monitor->instance.interval);
+	precedence_begin(&monitor->priority.precedence, monitor->instance.interval);
 	monitor->adverts = open_adverts(&monitor->instance);
 	if (monitor->adverts < 0 ||
 	    neighbour_open(&monitor->link, settings->interface) < 0)
@@ -48,7 +49,8 @@ vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings)
 
 /* Returns false if there is no packet. */
 static bool
-read_advert(struct vip_monitor *monitor, const struct settings *settings)
+read_advert(
+    struct vip_monitor *monitor, const struct settings *settings, bool is_active)
 {
 	const struct vrrp_instance *instance = &monitor->instance;
 	struct vrrp_packet packet;
@@ -56,6 +58,8 @@ read_advert(struct vip_monitor *monitor, const struct settings *settings)
 
 	if (!vrrp_socket_receive(monitor->adverts, &packet))
 		return false;
+	if (heartbeat_has_type(packet.bytes, packet.length))
+		priority_care_note_contact(&monitor->priority, &packet.sender);
 	if (vrrp_addresses_find(&settings->peers, &packet.sender) >= 0 &&
 	    heartbeats_note(
 		&monitor->heartbeats, packet.bytes, packet.length, HEARTBEAT_BY_IP))
@@ -70,6 +74,8 @@ read_advert(struct vip_monitor *monitor, const struct settings *settings)
 		return true;
 	holders_note_advert(
 	    &monitor->holders, advert.priority, advert.interval, instance->patience);
+	priority_care_note_advert(
+	    &monitor->priority, &packet.sender, advert.priority, is_active);
 	monitor->holder_priority = advert.priority;
 	monitor->election_due =
 	    advert.priority ? 0 : clock_now() + advert.interval + ELECTION_SLACK_MS;
@@ -141,7 +147,8 @@ vip_monitor_run(
 		;
 	for (int i = 0; i < PACKETS_MAX && read_heartbeat(monitor); i++)
 		;
-	for (int i = 0; i < PACKETS_MAX && read_advert(monitor, settings); i++)
+	for (int i = 0; i < PACKETS_MAX && read_advert(monitor, settings, is_active);
+	     i++)
 		;
 	if (monitor->may_speak)
 		ask_for_names(monitor, settings);

@@ -9,11 +9,13 @@
 #include "vrrp/vrrp_instance.h"
 #include "watch/heartbeat.h"
 #include "watch/holders.h"
+#include "watch/priority_care.h"
 #include "watch/settings.h"
 
 struct vip_monitor {
 	struct vrrp_instance instance; /* as keepalived runs it */
 	struct holders holders;
+	struct priority_care priority;
 	struct neighbour_link link;
 	struct heartbeats heartbeats;
 	/*

@@ -6,11 +6,12 @@
 #include "watch/heartbeat.h"
 
 /* The defaults of advert_interval, and of lost_adverts + 1. */
-#define INTERVAL_MS    350
-#define PATIENCE       7
-#define ELECTION_TICKS 3
-#define BLOCKED_TICKS  4 /* less than NETWORK_FORWARDS_MS */
-#define STRANGER       NODES
+#define INTERVAL_MS       350
+#define PATIENCE          7
+#define ELECTION_TICKS    3
+#define BLOCKED_TICKS     4 /* less than NETWORK_FORWARDS_MS */
+#define LONG_FREEZE_TICKS 6 /* all timers have expired by then */
+#define STRANGER          NODES
 
 #define BIT(fault) (1U << (fault))
 #define NO_CARRIER (BIT(LINK_DOWN) | BIT(INTERFACE_GONE))
@@ -91,17 +92,32 @@ enter(struct host *host, enum state state)
 	host->watcher.holders.must_ask = watches(host);
 }
 
+static int
+priority_of(const struct world *world, int node)
+{
+	const struct host *host = &world->hosts[node];
+
+	return host->file.priorities[node] +
+	       (host->file.preempts ? 0 : host->priority_offset);
+}
+
+static bool
+adjusts_priority(const struct host *host)
+{
+	return watches(host) && !host->is_old && !host->file.preempts;
+}
+
 /* Between equal priorities the higher address wins. */
 static int
 rank(const struct world *world, int node)
 {
-	return world->hosts[node].file.priorities[node] * NODES + node;
+	return priority_of(world, node) * NODES + node;
 }
 
 static void
 advertise(struct world *world, int from, bool resigns)
 {
-	int priority = resigns ? 0 : world->hosts[from].file.priorities[from];
+	int priority = resigns ? 0 : priority_of(world, from);
 
 	for (int to = 0; to < NODES; to++) {
 		struct host *host = &world->hosts[to];
@@ -113,6 +129,10 @@ advertise(struct world *world, int from, bool resigns)
 		if (watches(host))
 			holders_note_advert(
 			    &host->watcher.holders, priority, INTERVAL_MS, PATIENCE);
+		if (adjusts_priority(host))
+			precedence_note_advert(&host->watcher.precedence,
+			    &host->watcher.peers[from], priority,
+			    keepalived->state == MASTER);
 		host->watcher.awaits_election =
 		    resigns && watches(host) && keepalived->state == BACKUP;
 		if (watches(host) && world->compares && host->file.preempts)
@@ -240,6 +260,49 @@ ask(struct world *world, int node)
 		holders_note(holders, NEIGHBOUR_ANSWERS, macs[STRANGER], 0);
 }
 
+/* Models watch/priority_care.c. */
+static void
+care_for_priority(struct host *host, int node)
+{
+	struct precedence *precedence = &host->watcher.precedence;
+
+	precedence_begin(precedence, INTERVAL_MS);
+	for (int peer = 0; peer < NODES; peer++)
+		if (peer != node && host->file.priorities[peer])
+			host->watcher.peers[peer].configured =
+			    host->file.priorities[peer];
+		else
+			memset(&host->watcher.peers[peer], 0,
+			    sizeof(*host->watcher.peers));
+	if (precedence->configured != host->file.priorities[node])
+		precedence->priority = host->file.priorities[node];
+	precedence->configured = host->file.priorities[node];
+	precedence_judge(
+	    precedence, host->watcher.peers, NODES, host->keepalived.state == MASTER);
+	if (!host->watcher.awaits_election)
+		host->priority_offset =
+		    (int16_t)(precedence->priority - precedence->configured);
+}
+
+/* Only the heartbeats in IP protocol 112 are signs of life for precedence.c. */
+static void
+show_presence(struct world *world, int from)
+{
+	const struct host *sender = &world->hosts[from];
+
+	for (int to = 0; to < NODES; to++) {
+		struct host *host = &world->hosts[to];
+
+		if (!adjusts_priority(host) || !world_passes(world, from, to) ||
+		    has(host, VRRP_BLOCKED) ||
+		    (sender->faults | host->faults) & BIT(NO_ADDRESS) ||
+		    !sender->file.priorities[to] || !host->file.priorities[from])
+			continue;
+		precedence_note_contact(&host->watcher.peers[from]);
+		host->watcher.peers[from].says_active = sender->vips;
+	}
+}
+
 /* Returns whether the watcher has done something that others notice. */
 static bool
 run_watcher(struct world *world, int node)
@@ -255,6 +318,8 @@ run_watcher(struct world *world, int node)
 
 	if (!watches(host))
 		return false;
+	if (adjusts_priority(host))
+		care_for_priority(host, node);
 	asks = holders_question_is_due(&watcher->holders, is_active);
 	if (asks)
 		ask(world, node);
@@ -375,17 +440,38 @@ settle(struct world *world, bool is_close)
 }
 
 static void
+pass_on(struct host *host, int milliseconds)
+{
+	struct watcher *watcher = &host->watcher;
+
+	/* The clock of a frozen machine stands still. */
+	if (!watches(host))
+		return;
+	holders_pass(&watcher->holders, milliseconds);
+	fitness_pass(&watcher->fitness, milliseconds);
+	precedence_pass(&watcher->precedence, watcher->peers, NODES, milliseconds);
+}
+
+static void
 pass(struct world *world, int milliseconds)
 {
-	for (int node = 0; node < NODES; node++) {
-		struct watcher *watcher = &world->hosts[node].watcher;
+	FOR_EACH (host, world->hosts, NODES)
+		pass_on(host, milliseconds);
+}
 
-		/* The clock of a frozen machine stands still. */
-		if (!watches(&world->hosts[node]))
-			continue;
-		holders_pass(&watcher->holders, milliseconds);
-		fitness_pass(&watcher->fitness, milliseconds);
-	}
+/* keepalived acts on its expired timer before it reads a packet or the watcher runs. */
+static void
+jump_clock(struct world *world, int node)
+{
+	struct host *host = &world->hosts[node];
+
+	if (host->keepalived.state == BACKUP)
+		host->keepalived.silence += host->frozen_for;
+	if (host->keepalived.silence >= ELECTION_TICKS)
+		enter(host, MASTER);
+	send_as_master(world, node);
+	pass_on(host, host->frozen_for * 1000);
+	host->frozen_for = 0;
 }
 
 void
@@ -399,6 +485,11 @@ world_tick(struct world *world, bool is_close)
 
 		host->keepalived.silence +=
 		    works(host) && host->keepalived.state == BACKUP;
+		if (world->clocks_jump && has(host, FROZEN) &&
+		    host->frozen_for < LONG_FREEZE_TICKS)
+			host->frozen_for++;
+		if (watches(host))
+			show_presence(world, node);
 		if (has(host, FORWARDS_LATE) && ++host->blocked == BLOCKED_TICKS) {
 			host->faults &= ~BIT(FORWARDS_LATE);
 			host->blocked = 0;
@@ -443,6 +534,7 @@ world_break(struct world *world, int node, enum fault fault)
 	host->faults |= BIT(fault);
 	switch (fault) {
 	case POWER_OFF:
+		host->priority_offset = 0;
 		host->vips = 0;
 		end_handover(host);
 		host->faults &= BIT(HAPROXY_STOPPED) - 1; /* process faults end */
@@ -485,6 +577,8 @@ world_repair(struct world *world, int node, enum fault fault)
 	struct host *host = &world->hosts[node];
 
 	host->faults &= ~BIT(fault);
+	if (fault == FROZEN && host->frozen_for)
+		jump_clock(world, node);
 	if (fault == POWER_OFF || fault == HAPROXY_STOPPED)
 		host->is_declared_fit = true;
 	if (fault == POWER_OFF || fault == WATCHER_STOPPED) {

@@ -1,7 +1,7 @@
 /*
  * Three nodes around the watcher's decisions: keepalived, HAProxy's unit, the kernel
- * and the link are models; holders.c, fitness.c, impairment.c and keepalived_care.c are
- * the product's.
+ * and the link are models; holders.c, fitness.c, impairment.c, precedence.c and
+ * keepalived_care.c are the product's.
  *
  * A tick is a second, with one advertisement and one announcement of each active node.
  * That keeps the order of the default time-outs: an announcement is missed after 1.25
@@ -15,6 +15,7 @@
 #include "watch/holders.h"
 #include "watch/impairment.h"
 #include "watch/keepalived_care.h"
+#include "watch/precedence.h"
 
 /* What VRRP gets from a cluster file. */
 struct file {
@@ -69,6 +70,8 @@ struct watcher {
 	struct holders holders;
 	struct fitness fitness;
 	struct keepalived_care care;
+	struct precedence precedence;
+	struct precedence_peer peers[NODES];
 	struct impairment impairment;
 	uint8_t standings[NODES], lives[NODES]; /* of the last heartbeats */
 	uint8_t holder_priority;
@@ -86,12 +89,16 @@ struct host {
 	uint8_t lingered;  /* ticks for which they have been there */
 	uint8_t blocked;   /* ticks for which the switch has not forwarded */
 	bool is_declared_fit;
+	bool is_old; /* it runs version 0.9.0, which never changes its priority */
+	uint8_t frozen_for;      /* ticks, if its clock is going to jump */
+	int16_t priority_offset; /* in the file that keepalived tracks */
 };
 
 struct world {
 	struct host hosts[NODES];
 	/* Without a defect the heartbeats would only multiply the states. */
 	bool compares;
+	bool clocks_jump;  /* a frozen node finds that the time has passed */
 	bool has_stranger; /* a foreign machine has the virtual IP, and announces it */
 };
 
