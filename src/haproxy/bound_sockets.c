@@ -3,8 +3,19 @@
 #include <stdio.h>
 
 #include "base/file.h"
+#include "base/paths.h"
 
 #define LISTENS " 00010000 " /* the flags of a listening socket in /proc/net/unix */
+
+/*
+ * A socket elsewhere is the administrator's, and may only seem to be gone: each unit
+ * has its own /tmp, for example.
+ */
+static bool
+is_ours(const char *path)
+{
+	return starts_with(path, RUNTIME_DIRECTORY "/") && !strstr(path, "/../");
+}
 
 static void
 list_paths(const char *file, struct text *paths)
@@ -16,9 +27,10 @@ list_paths(const char *file, struct text *paths)
 	FOR_EACH_LINE (line, text_string(&content)) {
 		char path[108];
 
-		if (sscanf(line, " bind /%107s", path) == 1 ||
-		    sscanf(line, " stats socket /%107s", path) == 1)
-			text_addf(paths, "/%s\n", path);
+		if ((sscanf(line, " bind %107s", path) == 1 ||
+			sscanf(line, " stats socket %107s", path) == 1) &&
+		    is_ours(path))
+			text_addf(paths, "%s\n", path);
 	}
 }
 

@@ -1,6 +1,7 @@
 /*
  * Checks whether the Unix sockets on which a HAProxy listens still have their files.
- * Without its file a socket is unreachable, and only a restart binds it again.
+ * Without its file a socket is unreachable, and only a restart binds it again. Only
+ * the sockets below /run/cmonha-ui count.
  */
 #ifndef CMONHA_HAPROXY_BOUND_SOCKETS_H
 #define CMONHA_HAPROXY_BOUND_SOCKETS_H

@@ -18,7 +18,8 @@ begin(void)
 {
 	scratch_empty();
 	scratch_put(PID_FILE, "77\n", 0644);
-	scratch_put("haproxy.cfg", "\tbind *:81\n\tbind /run/81.sock mode 600\n", 0600);
+	scratch_put("haproxy.cfg",
+	    "\tbind *:81\n\tbind /run/cmonha-ui/81.sock mode 600\n", 0600);
 	care = (struct haproxy_care){
 	    .root = scratch, .file = "/haproxy.cfg", .service = SERVICE_HAPROXY};
 }
@@ -84,7 +85,8 @@ START_TEST(only_a_socket_that_is_bound_can_be_lost)
 
 	ck_assert_int_eq(seconds_until_request(false), LONG);
 	scratch_put("proc/net/unix",
-	    "0: 00000002 00000000 00010000 0001 01 9 /run/81.sock.77.tmp\n", 0644);
+	    "0: 00000002 00000000 00010000 0001 01 9 /run/cmonha-ui/81.sock.77.tmp\n",
+	    0644);
 	ck_assert_int_eq(seconds_until_request(false), 3);
 	haproxy_care_add_note(&care, notes);
 	ck_assert_uint_eq(json_array_size(notes), 0);
@@ -92,7 +94,25 @@ START_TEST(only_a_socket_that_is_bound_can_be_lost)
 	haproxy_care_tick(&care, false, 1000);
 	haproxy_care_add_note(&care, notes);
 	ck_assert_ptr_nonnull(strstr(member_string(json_array_get(notes, 0), "text"),
-	    "had lost its socket /run/81.sock, and was restarted"));
+	    "had lost its socket /run/cmonha-ui/81.sock, and was restarted"));
+}
+END_TEST
+
+static const struct {
+	const char *path;
+	int seconds;
+} sockets[] = {{"/run/cmonha-ui/own.sock", 3}, {"/tmp/own.sock", LONG},
+    {"/run/cmonha-ui-own/own.sock", LONG}, {"/run/cmonha-ui/../../tmp/own.sock", LONG}};
+
+START_TEST(only_a_socket_in_our_directory_causes_a_restart)
+{
+	AUTO_FREE char *line = format_string("\tstats socket %s\n", sockets[_i].path);
+	AUTO_FREE char *row = format_string(
+	    "0: 00000002 00000000 00010000 0001 01 9 %s.77.tmp\n", sockets[_i].path);
+
+	scratch_put("haproxy.cfg", line, 0600);
+	scratch_put("proc/net/unix", row, 0644);
+	ck_assert_int_eq(seconds_until_request(false), sockets[_i].seconds);
 }
 END_TEST
 
@@ -109,6 +129,8 @@ unit_suite(void)
 	tcase_add_test(cases, a_frozen_machine_is_no_hang);
 	tcase_add_test(cases, never_during_an_apply);
 	tcase_add_test(cases, only_a_socket_that_is_bound_can_be_lost);
+	tcase_add_loop_test(cases, only_a_socket_in_our_directory_causes_a_restart, 0,
+	    COUNT_OF(sockets));
 	suite_add_tcase(suite, cases);
 	return suite;
 }
