@@ -72,25 +72,44 @@ judge_leader(const struct cluster_state *state, json_t *findings)
 		    state->leader_count);
 }
 
-/* Returns who has each. */
+/* Appends the commands by which standbys say that they can drop this virtual IP. */
+static void
+add_removals(const struct cluster_state *state, const char *vip, struct text *remedy)
+{
+	AUTO_FREE char *argument = format_string(" %s/", vip);
+
+	for (size_t i = 0; i < state->cluster->node_count; i++)
+		FOR_EACH_ITEM (problem, member(state->answers[i].status, "problems"))
+			if (member_is(problem, "kind", "stray-address") &&
+			    strstr(member_string(problem, "remedy"), argument)) {
+				text_add_item(remedy, member_string(problem, "remedy"));
+				text_addf(remedy, " on the standby %s",
+				    state->cluster->nodes[i].name);
+			}
+}
+
+/* Returns who has each, and sets `has_strays` if a finding says how to remove one. */
 static json_t *
-judge_vips(const struct cluster_state *state, json_t *findings)
+judge_vips(const struct cluster_state *state, json_t *findings, bool *has_strays)
 {
 	json_t *vips = json_array();
 
 	for (size_t i = 0; i < state->cluster->vips.count; i++) {
 		const char *vip = ADDRESS_TEXT(&state->cluster->vips.at[i].address);
 		size_t count = node_mask_count(state->holders[i]);
-		AUTO(text) holders = {0};
+		AUTO(text) holders = {0}, remedy = {0};
 
 		cluster_state_add_names(state, state->holders[i], &holders);
 		if (count == 0)
 			finding_add(findings, "vip", NULL,
 			    "no node that answers has the virtual IP %s", vip);
-		if (count > 1)
-			finding_add(findings, "vip", NULL,
+		if (count > 1) {
+			add_removals(state, vip, &remedy);
+			*has_strays |= remedy.length > 0;
+			finding_add(findings, "vip", remedy.data,
 			    "%zu nodes have the virtual IP %s: %s", count, vip,
 			    holders.data);
+		}
 		json_array_append_new(
 		    vips, json_pack("{s:s, s:s, s:b}", "address", vip, "holders",
 			      text_string(&holders), "well", count == 1));
@@ -280,7 +299,8 @@ list_notes(const struct cluster *cluster, const struct answer *answers)
 
 /* What the node reports, but for what the whole cluster's findings say better. */
 static void
-judge_node(const struct node *node, const struct answer *answer, json_t *findings)
+judge_node(const struct node *node, const struct answer *answer, bool has_strays,
+    json_t *findings)
 {
 	json_t *problem;
 	size_t i;
@@ -294,6 +314,9 @@ judge_node(const struct node *node, const struct answer *answer, json_t *finding
 
 		if (i == PROBLEMS_MAX)
 			break;
+		if (has_strays && (member_is(problem, "kind", "stray-address") ||
+				      member_is(problem, "kind", "two-holders")))
+			continue;
 		if (findings_explain(findings, problem) ||
 		    (member_is(problem, "kind", "controller") &&
 			member_is(answer->status, "reason", "two-leaders")))
@@ -323,10 +346,11 @@ judgement_find(const struct cluster_state *state, json_t *findings)
 {
 	const struct cluster *cluster = state->cluster;
 	const struct answer *answers = state->answers;
+	bool has_strays = false;
 	json_t *vips;
 
 	judge_leader(state, findings);
-	vips = judge_vips(state, findings);
+	vips = judge_vips(state, findings, &has_strays);
 	if (state->cause == CAUSE_REQUESTS_FAIL ||
 	    (state->cause == CAUSE_NO_SERVER && state->since))
 		finding_add(findings, "not-served", NULL,
@@ -341,7 +365,8 @@ judgement_find(const struct cluster_state *state, json_t *findings)
 		judge_servers(cluster, answers, cluster->nodes[i].name,
 		    answers[i].status, findings);
 		if (!is_away(cluster, answers, i))
-			judge_node(&cluster->nodes[i], &answers[i], findings);
+			judge_node(
+			    &cluster->nodes[i], &answers[i], has_strays, findings);
 	}
 	return vips;
 }

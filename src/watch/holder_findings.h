@@ -7,6 +7,7 @@
 
 #include <jansson.h>
 
+#include "base/network.h"
 #include "watch/vip_monitor.h"
 
 /*
@@ -15,5 +16,12 @@
  */
 void holder_findings_add(json_t *findings, const struct vip_monitor *monitor,
     const struct settings *settings, bool is_here);
+
+/*
+ * For a standby with these addresses, appends a finding for each virtual IP that an
+ * active node has too. Without such a node the address may be all that serves users.
+ */
+void holder_findings_add_strays(json_t *findings, const struct vip_monitor *monitor,
+    const struct local_addresses *addresses);
 
 #endif

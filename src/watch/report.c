@@ -114,6 +114,16 @@ add_impairment(const struct watched *now, json_t *found)
 		    finding, "severity", severity_name(SEVERITY_CRITICAL));
 }
 
+static void
+add_conflict(const struct watched *now, json_t *found)
+{
+	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+
+	holder_findings_add(found, &now->monitor, &now->settings, now->network.has_vip);
+	if (!watched_is_active(now) && network_local_addresses(addresses) == 0)
+		holder_findings_add_strays(found, &now->monitor, addresses);
+}
+
 static json_t *
 list_problems(const struct watched *now)
 {
@@ -139,8 +149,7 @@ list_problems(const struct watched *now)
 		    "interface %s was recreated, and keepalived has to be restarted",
 		    interface);
 	if (now->conflict >= CONFLICT_SECONDS)
-		holder_findings_add(
-		    found, &now->monitor, &now->settings, now->network.has_vip);
+		add_conflict(now, found);
 	add_impairment(now, found);
 	if (now->transitions.state != VRRP_FAULT || json_array_size(found) ||
 	    clock_left(now->drained_until) > 0)

@@ -126,6 +126,49 @@ START_TEST(reported)
 }
 END_TEST
 
+START_TEST(only_the_silent_one_of_two_holders_is_blamed)
+{
+	json_auto_t *findings = json_array();
+
+	address_parse("10.0.0.102", &settings.peers.at[settings.peers.count++]);
+	holders_note(holders, NEIGHBOUR_ANSWERS, low, 0);
+	holders_note(holders, NEIGHBOUR_ANSWERS, high, 0);
+	holders_identify(holders, low, &settings.peers.at[0]);
+	holders_identify(holders, high, &settings.peers.at[1]);
+	holder_findings_add(findings, &monitor, &settings, false);
+	ck_assert_uint_eq(json_array_size(findings), 2);
+	peer_announces(low);
+	expect(false, "two-holders", "10.0.0.102");
+	holders_note(holders, NEIGHBOUR_ANNOUNCES, high, 0);
+	holder_findings_add(findings, &monitor, &settings, false);
+	ck_assert_uint_eq(json_array_size(findings), 4);
+}
+END_TEST
+
+/* In each round but the first, the other machine lacks one trait of an active node. */
+START_TEST(an_address_is_stray_only_beside_an_active_node)
+{
+	static struct local_addresses own = {
+	    .at = {{.interface = "eth1"}, {.interface = "lo"}, {.interface = "eth2"}},
+	    .count = 3};
+	json_auto_t *findings = json_array();
+
+	prefix_parse("10.0.0.102/24", &own.at[0].prefix);
+	prefix_parse("10.0.0.200/32", &own.at[1].prefix);
+	prefix_parse("10.0.0.200/25", &own.at[2].prefix);
+	holders_note(holders, NEIGHBOUR_ANSWERS, low, _i == 1);
+	if (_i != 2)
+		holders_note(holders, NEIGHBOUR_ANNOUNCES, low, 0);
+	if (_i != 3)
+		holders_identify(holders, low, settings.peers.at);
+	holder_findings_add_strays(findings, &monitor, &own);
+	ck_assert_uint_eq(json_array_size(findings), _i == 0);
+	if (_i == 0)
+		ck_assert_str_eq(member_string(json_array_get(findings, 0), "remedy"),
+		    "run \"ip address del 10.0.0.200/25 dev eth2\"");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -138,6 +181,9 @@ unit_suite(void)
 	tcase_add_loop_test(cases, turns, 0, 4);
 	tcase_add_test(cases, too_many);
 	tcase_add_test(cases, reported);
+	tcase_add_test(cases, only_the_silent_one_of_two_holders_is_blamed);
+	tcase_add_loop_test(
+	    cases, an_address_is_stray_only_beside_an_active_node, 0, 4);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
