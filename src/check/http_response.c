@@ -6,6 +6,7 @@
 #include "overview/html.h"
 #include "probe/listing.h"
 #include "probe/peer_check.h"
+#include "probe/peer_pages.h"
 
 /* Appends the body; returns the status. */
 static const char *
@@ -124,6 +125,9 @@ add_headers(
 		    status->config->name, server_name);
 	add_watcher_headers(response, status);
 	add_peer_headers(response, status->verdict);
+	if (route->condition == IF_HEALTHY)
+		peer_pages_add_header(
+		    response, &status->config->cluster.forwards, status->verdict);
 	if (route->condition == IF_HEALTHY && status->config->is_resident)
 		add_list_headers(response, status->config);
 	text_addf(response,

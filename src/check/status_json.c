@@ -109,6 +109,10 @@ notes_to_json(const struct verdict *verdict, const json_t *facts)
 		finding_add(notes, "slow", NULL,
 		    "the controller is slow: it takes %.1f s to reply, and times out after %d s",
 		    verdict->reply_ms / 1000.0, REPLY_MS / 1000);
+	if (*verdict->page_fault && !verdict->expects_page)
+		finding_add(notes, "advice",
+		    "unless that is intended, restore the web UI's files", "%s",
+		    verdict->page_fault);
 	return notes;
 }
 
@@ -171,6 +175,12 @@ add_wrong_pins(
 			    config->peers[i].name);
 }
 
+static bool
+is_left_out_for_page(const struct verdict *verdict)
+{
+	return verdict->expects_page && streq(verdict->ui_fault, verdict->page_fault);
+}
+
 /* What costs users this node, or one of its forwards, though its controller is well. */
 static void
 add_web_ui_problems(
@@ -182,8 +192,12 @@ add_web_ui_problems(
 	if (verdict->is_cut_off)
 		finding_add(problems, "cut-off", NULL,
 		    "the web UI does not reach the leader, though others do, so this node gets no users");
-	if (*verdict->ui_fault && verdict->reason != REASON_UI_DOWN &&
-	    (verdict->speaks || !verdict->shown))
+	if (verdict->expects_page)
+		finding_add(problems, "page-missing", NULL, "%s%s", verdict->page_fault,
+		    is_left_out_for_page(verdict) ? ", so users are sent to other nodes"
+						  : "");
+	if (*verdict->ui_fault && !is_left_out_for_page(verdict) &&
+	    verdict->reason != REASON_UI_DOWN && (verdict->speaks || !verdict->shown))
 		finding_add(problems, "forward", NULL,
 		    "users cannot be forwarded to this node: %s", verdict->ui_fault);
 }
@@ -200,6 +214,7 @@ problems_to_json(const struct config *config, const struct verdict *verdict,
 	bool is_told = verdict->reason == REASON_FOREIGN_LISTENER &&
 		       findings_count(problems, "foreign-listener");
 
+	is_told |= verdict->reason == REASON_UI_DOWN && is_left_out_for_page(verdict);
 	add_wrong_pins(config, verdict, problems);
 	if (verdict->on_loopback && verdict->claim != ROLE_UNKNOWN &&
 	    config->peer_count)

@@ -35,6 +35,13 @@ ui_clear(struct ui *ui)
 {
 	FOR_EACH (port, ui->ports, ui->count)
 		transfer_clear(&port->request);
+	peer_pages_clear(&ui->elsewhere);
+}
+
+static bool
+lacks_page(const struct ui_port *port)
+{
+	return port->pageless == UI_FAILURES;
 }
 
 static void
@@ -62,8 +69,10 @@ ui_query(struct ui *ui)
 			continue;
 		/* What was seen when this node last got users is not known now. */
 		if (started != NEVER && now - started >= UI_MEMORY_MS)
-			port->failures = 0;
+			port->failures = port->pageless = 0;
 		begin_request(ui, port);
+		if (port->pageless)
+			peer_pages_ask(&ui->elsewhere, ui->config, ui->multi);
 	}
 }
 
@@ -149,6 +158,29 @@ judge(struct ui_port *port, CURLcode code, long status)
 	port->failures++;
 }
 
+/*
+ * A redirect or a request for a password counts as a page. Some servers answer 403 for
+ * a directory without its index. Other statuses, such as 429, say nothing of the page.
+ */
+static void
+note_page(struct ui_port *port, long status, bool is_empty)
+{
+	bool is_missing = status / 100 == 2
+			      ? is_empty
+			      : status == 403 || status == 404 || status == 410;
+
+	port->has_page =
+	    status / 100 == 2 ? !is_empty : status / 100 == 3 || status == 401;
+	port->had_page |= port->has_page;
+	if (port->has_page)
+		port->pageless = 0;
+	if (!is_missing)
+		return;
+	port->pageless += !lacks_page(port);
+	snprintf(port->page_fault, sizeof(port->page_fault),
+	    "port %d answers / with HTTP status %ld and no page", port->port, status);
+}
+
 bool
 ui_finish(struct ui *ui, const struct transfer *ended)
 {
@@ -161,10 +193,11 @@ ui_finish(struct ui *ui, const struct transfer *ended)
 		if (ended == &ui->ports[i].request)
 			port = &ui->ports[i];
 	if (!port)
-		return false;
+		return peer_pages_finish(&ui->elsewhere, ui->config, ended);
 	/* ClusterControl 2.x has no more than that on the port for plain HTTP. */
 	if (port->other_port && read_answer(ended, port->tls, location) == UI_REDIRECTS)
 		status = 0;
+	note_page(port, status, code == CURLE_OK && !ended->body.text.length);
 	text_free(&port->request.body.text);
 	if (!status && may_be_other_protocol(port, code) && !port->switched) {
 		change_protocol(port);
@@ -183,7 +216,34 @@ ui_fault(const struct ui *ui, size_t i)
 {
 	const struct ui_port *port = &ui->ports[i];
 
-	return port->failures >= UI_FAILURES ? port->fault : NULL;
+	if (port->failures >= UI_FAILURES)
+		return port->fault;
+	return lacks_page(port) && peer_pages_exist(&ui->elsewhere, i)
+		   ? port->page_fault
+		   : NULL;
+}
+
+/*
+ * The first forward to a web server is that of the web UI. It is nothing unusual if a
+ * further one has a page on no node.
+ */
+static void
+describe_pages(const struct ui *ui, struct verdict *verdict)
+{
+	bool is_first = true;
+
+	for (size_t i = 0; i < ui->count; i++) {
+		const struct ui_port *port = &ui->ports[i];
+		bool is_elsewhere = peer_pages_exist(&ui->elsewhere, i);
+
+		verdict->has_page[i] = port->has_page;
+		if (lacks_page(port) && !port->failures && (is_first || is_elsewhere) &&
+		    !verdict->expects_page) {
+			memcpy(verdict->page_fault, port->page_fault, PAGE_FAULT_MAX);
+			verdict->expects_page = is_elsewhere || port->had_page;
+		}
+		is_first &= port->unknown;
+	}
 }
 
 /*
@@ -209,6 +269,7 @@ ui_judge(struct ui *ui, const struct listeners *listeners, struct verdict *verdi
 
 	ui_query(ui);
 	verdict->ui_known = true;
+	describe_pages(ui, verdict);
 	for (size_t i = 0; i < ui->config->cluster.forwards.count; i++) {
 		const struct forward *forward = &ui->config->cluster.forwards.at[i];
 		const char *fault = ui_fault(ui, i);

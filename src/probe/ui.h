@@ -3,11 +3,14 @@
  * users are forwarded to, except where "/tcp" was written, beside the rounds, so that
  * no response waits for it. Owns the requests and their last results; decides nothing
  * about the role.
+ *
+ * A port that responds without a page may still serve an API, or pages at other paths.
+ * It counts as down only while another node offers a page at the same forward.
  */
 #ifndef CMONHA_PROBE_UI_H
 #define CMONHA_PROBE_UI_H
 
-#include "probe/transfer.h"
+#include "probe/peer_pages.h"
 
 #define UI_FAULT_MAX 160
 
@@ -23,6 +26,9 @@ struct ui_port {
 	bool has_answered;        /* at this port and in this protocol */
 	int failures;             /* requests in a row */
 	char fault[UI_FAULT_MAX]; /* of the last failure, for people */
+	bool has_page, had_page;  /* in the last response, and in any */
+	int pageless; /* responses in a row without a page, up to UI_FAILURES */
+	char page_fault[PAGE_FAULT_MAX];
 };
 
 struct ui {
@@ -30,6 +36,7 @@ struct ui {
 	CURLM *multi;
 	struct ui_port ports[FORWARDS_MAX]; /* as in the list of forwards */
 	size_t count;
+	struct peer_pages elsewhere;
 	int interval_ms, answer_ms; /* UI_INTERVAL_MS and UI_ANSWER_MS but in tests */
 };
 

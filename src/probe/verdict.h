@@ -20,6 +20,8 @@
 #define EVIDENCE_MAX (WORD_MAX + 8)
 #define REPLY_DETAIL 256
 
+#define PAGE_FAULT_MAX 96
+
 /* How the controllers work together, as far as this node has found out. */
 enum mode { MODE_UNKNOWN, MODE_HA, MODE_POOL, MODE_SINGLE };
 
@@ -135,6 +137,10 @@ struct verdict {
 	bool ui_known;
 	bool ui_open[FORWARDS_MAX];
 	char ui_fault[192]; /* of the first port that is not open, or "" */
+	bool has_page[FORWARDS_MAX];
+	char page_fault[PAGE_FAULT_MAX]; /* of a port that responds without a page, or
+					    "" */
+	bool expects_page; /* that port has had one, or has one on another node */
 	/* For the users of a port that is open, whatever the others do. */
 	struct {
 		enum role role;
