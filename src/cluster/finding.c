@@ -158,7 +158,7 @@ static const struct row {
 	"apply the same cluster file on all nodes, and allow IP protocol 112 between them",
 	"", true},
     {"flapping", SEVERITY_WARNING,
-	"Without preempt, the virtual IP was taken from this working node three times in the last 10 minutes.",
+	"Without preempt, returning nodes have taken the virtual IP from this one three times in the last 10 minutes.",
 	"find out why that node stalls or loses packets, and run \"cmonha-ui drain\" there meanwhile",
 	"", true},
     {"watch", SEVERITY_WARNING,

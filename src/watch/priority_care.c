@@ -1,6 +1,7 @@
 #include "watch/priority_care.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "cluster/finding.h"
 #include "vrrp/vrrp_directory.h"
@@ -80,7 +81,9 @@ count_loss(struct priority_care *care, enum vrrp_state state)
 	if (state != VRRP_MASTER)
 		care->is_defending = false;
 	else if (!care->precedence.restraint)
-		care->is_defending = true;
+		care->is_defending =
+		    care->precedence.priority >
+		    MIN(care->precedence.configured, PRECEDENCE_CEILING);
 }
 
 void

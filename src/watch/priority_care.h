@@ -24,9 +24,9 @@ struct priority_care {
 	struct precedence_peer peers[NODES_MAX];
 	struct address addresses[NODES_MAX];
 	size_t count;
-	bool is_defending;                  /* it is active, and has not been away */
-	struct address last_master;         /* the sender of the last advertisement */
-	struct address winner;              /* that sender at the last loss */
+	bool is_defending;          /* it has stayed, and has raised its priority */
+	struct address last_master; /* the sender of the last advertisement */
+	struct address winner;      /* that sender at the last loss */
 	clock_ms_t losses[LOSSES_REPORTED]; /* when they expire; the oldest is first */
 	bool has_written;
 	int offset; /* what keepalived adds to the priority, if that has been written */

@@ -55,6 +55,7 @@ struct run {
 	struct world world;
 	int absent;       /* the node that has left last */
 	enum fault cause; /* and why */
+	bool is_repeated; /* it has left before the others were calm again */
 	bool has_ticked;  /* the last step has let a second pass */
 	bool is_calm;     /* and changed nothing */
 	int loss;         /* the situation if the last step has displaced a holder */
@@ -84,7 +85,8 @@ explain_loss(const struct run *run, int loser)
 	bool is_higher = winning > configured(world, loser);
 	bool is_old = world->hosts[loser].is_old;
 
-	if (is_old && is_higher)
+	/* A node may still have a raised priority when it leaves again. */
+	if (is_old && (is_higher || run->is_repeated))
 		return FROM_OLD;
 	if (world->hosts[run->absent].is_old && winning > PRECEDENCE_CEILING)
 		return BY_HIGHEST_OLD;
@@ -160,10 +162,12 @@ step(void *state, int number)
 	} else {
 		run->absent = (number - 1) % NODES;
 		run->cause = absences[(number - 1) / NODES].fault;
-		if (has(&world->hosts[run->absent], run->cause))
+		if (has(&world->hosts[run->absent], run->cause)) {
 			world_repair(world, run->absent, run->cause);
-		else
+		} else {
+			run->is_repeated = !run->is_calm;
 			world_break(world, run->absent, run->cause);
+		}
 	}
 	run->has_ticked = number == 0;
 	run->is_calm = memcmp((char *)&earlier, (char *)world, sizeof(earlier)) == 0;

@@ -4,6 +4,8 @@
  * then as many again. Each may begin and end in any second, and so may each node's
  * apply.
  */
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "world.h"
@@ -390,14 +392,23 @@ step(void *state, int number)
 	run->two_holders = explain(run, &earlier, event);
 }
 
+/*
+ * The scenarios run with fixed priorities, as with an older keepalived.conf. Raised
+ * ones multiply the states, so only the first is repeated with them, unless FULL is
+ * set.
+ */
 static const char *
 begin(void *state, int scenario)
 {
 	struct run *run = memset(state, 0, sizeof(*run));
+	const int count = COUNT_OF(scenarios);
+	static char name[128];
 
-	if (scenario == sizeof(scenarios) / sizeof(scenarios[0]))
+	if (scenario == count + (getenv("FULL") ? count : 1))
 		return NULL;
-	run->scenario = &scenarios[scenario];
+	run->scenario = &scenarios[scenario % count];
+	FOR_EACH (host, run->world.hosts, NODES)
+		host->is_old = scenario < count;
 	run->world.compares = run->scenario->defects > 0;
 	run->world.has_stranger = run->scenario->has_stranger;
 	for (int node = 0; node < NODES; node++)
@@ -406,7 +417,9 @@ begin(void *state, int scenario)
 		world_apply(&run->world, node, &run->scenario->before);
 	for (int second = 0; second < 10; second++)
 		world_tick(&run->world, false);
-	return run->scenario->name;
+	snprintf(name, sizeof(name), "%s%s", run->scenario->name,
+	    scenario < count ? "" : ", with raised priorities");
+	return name;
 }
 
 static void

@@ -449,7 +449,9 @@ pass_on(struct host *host, int milliseconds)
 		return;
 	holders_pass(&watcher->holders, milliseconds);
 	fitness_pass(&watcher->fitness, milliseconds);
-	precedence_pass(&watcher->precedence, watcher->peers, NODES, milliseconds);
+	if (adjusts_priority(host))
+		precedence_pass(
+		    &watcher->precedence, watcher->peers, NODES, milliseconds);
 }
 
 static void

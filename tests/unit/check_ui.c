@@ -6,11 +6,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "probe/headers.h"
 #include "probe/timing.h"
 #include "probe/ui.h"
 #include "fake_cmon.h"
 #include "listening.h"
 #include "scratch.h"
+#include "test_clock.h"
 #include "unit.h"
 
 static struct config *config;
@@ -53,7 +55,7 @@ begin_requests(void)
 static bool
 is_querying(void)
 {
-	bool running = false;
+	bool running = ui.elsewhere.peers[0].request.running;
 
 	for (size_t i = 0; i < ui.count; i++)
 		running = running || ui.ports[i].request.running;
@@ -220,6 +222,117 @@ START_TEST(a_hang_takes_two_time_outs)
 }
 END_TEST
 
+#define EMPTY(status) "HTTP/1.0 " #status " X\r\n\r\n"
+#define PAGE(status)  EMPTY(status) "<html>"
+#define OFFER(ports)  "HTTP/1.0 200 OK\r\n" HEADER_PAGES ": " ports "\r\n\r\n"
+
+static struct verdict verdict;
+
+/* The last forward listens on port 81, and there is one peer. */
+static void
+begin_with_peer(void)
+{
+	struct forward_list *forwards = &config->cluster.forwards;
+
+	forward_to(listening_tcp("127.0.0.1", "answer"), true);
+	forwards->at[forwards->count - 1].listen = 81;
+	config->peers[config->peer_count++].endpoint.address = config->address;
+	config->cluster.check_port = listening_tcp("127.0.0.1", "peer");
+	begin_requests();
+}
+
+static bool
+is_open_after(int requests, const char *answer, const char *peer)
+{
+	const struct listeners none = {0};
+
+	scratch_put("answer", answer, 0644);
+	scratch_put("peer", peer, 0644);
+	ui.interval_ms = 0;
+	while (requests--)
+		request();
+	ui.interval_ms = INT_MAX;
+	verdict_init(&verdict, REASON_LEADER, clock_now());
+	ui_judge(&ui, &none, &verdict);
+	return verdict.ui_open[ui.count - 1];
+}
+
+static const struct {
+	const char *answer;
+	bool is_open, has_page;
+} pages[] = {{PAGE(200), true, true}, {EMPTY(302), true, true},
+    {EMPTY(401), true, true},
+    {"HTTP/1.1 200 OK\r\nContent-Length: 20\r\n\r\n", true, true},
+    {PAGE(400), true, false}, {PAGE(429), true, false}, {EMPTY(200), false, false},
+    {PAGE(403), false, false}, {PAGE(404), false, false}, {PAGE(410), false, false}};
+
+START_TEST(a_port_without_a_page_is_left_out)
+{
+	begin_with_peer();
+	ck_assert(is_open_after(1, pages[_i].answer, OFFER("80 81")));
+	ck_assert_int_eq(
+	    is_open_after(1, pages[_i].answer, OFFER("80 81")), pages[_i].is_open);
+	ck_assert_int_eq(verdict.has_page[0], pages[_i].has_page);
+	ck_assert_int_eq(verdict.expects_page, !pages[_i].is_open);
+	ck_assert_int_eq(scratch_has("peer.requests"), !pages[_i].is_open);
+	ck_assert(is_open_after(1, PAGE(200), OFFER("81")));
+}
+END_TEST
+
+START_TEST(only_while_a_peer_offers_one)
+{
+	begin_with_peer();
+	ck_assert(is_open_after(3, PAGE(404), OFFER("8 810")));
+	ck_assert(*verdict.page_fault && !verdict.expects_page);
+	ck_assert(!is_open_after(1, PAGE(404), OFFER("81")));
+	ck_assert(is_open_after(1, PAGE(404), EMPTY(200)));
+	ck_assert(!is_open_after(1, PAGE(404), OFFER("81")));
+	ck_assert(!is_open_after(1, PAGE(404), ""));
+	test_clock_jump(UI_ANSWER_MS);
+	ck_assert(is_open_after(1, PAGE(404), ""));
+}
+END_TEST
+
+START_TEST(a_lost_page_is_reported_without_a_peer)
+{
+	begin_with_peer();
+	ck_assert(is_open_after(1, PAGE(200), ""));
+	ck_assert(is_open_after(2, PAGE(404), ""));
+	ck_assert(verdict.expects_page);
+	ck_assert(!is_open_after(2, PAGE(500), ""));
+	ck_assert(!verdict.expects_page);
+}
+END_TEST
+
+START_TEST(a_further_forward_needs_no_page)
+{
+	scratch_put("first", PAGE(200), 0644);
+	forward_to(listening_tcp("127.0.0.1", "first"), true);
+	begin_with_peer();
+	ck_assert(is_open_after(2, PAGE(404), EMPTY(200)));
+	ck_assert_str_eq(verdict.page_fault, "");
+	ck_assert(!is_open_after(1, PAGE(404), OFFER("81")));
+	ck_assert(verdict.expects_page && verdict.ui_open[0]);
+	scratch_put("first", PAGE(403), 0644);
+	ck_assert(!is_open_after(2, PAGE(404), OFFER("81")));
+	ck_assert_ptr_nonnull(strstr(verdict.page_fault, "status 403"));
+}
+END_TEST
+
+START_TEST(only_a_usable_node_offers_its_page)
+{
+	const struct forward_list forwards = {.at = {{.listen = 81}}, .count = 1};
+	AUTO(text) head = {0};
+
+	verdict = (struct verdict){.at_open_port.shown = _i != 1,
+	    .is_leaderless = _i == 2,
+	    .ui_open = {_i != 3},
+	    .has_page = {_i != 4}};
+	peer_pages_add_header(&head, &forwards, &verdict);
+	ck_assert_str_eq(text_string(&head), _i ? "" : HEADER_PAGES ": 81\r\n");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -236,6 +349,12 @@ unit_suite(void)
 	tcase_add_test(cases, one_request_an_interval);
 	tcase_add_test(cases, nothing_is_sent_to_any_service);
 	tcase_add_test(cases, a_hang_takes_two_time_outs);
+	tcase_add_loop_test(
+	    cases, a_port_without_a_page_is_left_out, 0, COUNT_OF(pages));
+	tcase_add_test(cases, only_while_a_peer_offers_one);
+	tcase_add_test(cases, a_lost_page_is_reported_without_a_peer);
+	tcase_add_test(cases, a_further_forward_needs_no_page);
+	tcase_add_loop_test(cases, only_a_usable_node_offers_its_page, 0, 5);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
