@@ -60,7 +60,9 @@ precedence_pass(struct precedence *self, struct precedence_peer *peers, size_t c
 			just_lost++;
 		}
 	}
-	self->is_cut_off = !present && (self->is_cut_off || just_lost > 1);
+	self->is_cut_off =
+	    just_lost > present + 1 || (self->is_cut_off && present <= self->present);
+	self->present = (uint8_t)present;
 }
 
 void

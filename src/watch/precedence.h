@@ -44,7 +44,8 @@ struct precedence {
 	uint8_t companion;  /* the configured priority of the last peer to be present */
 	uint8_t configured; /* this node's; the caller keeps it up to date */
 	uint8_t priority;   /* the result */
-	bool is_cut_off;    /* it has lost several peers at once, and has none left */
+	uint8_t present;    /* the number of peers that are not away */
+	bool is_cut_off;    /* it has lost most nodes at once, and none is back */
 };
 
 /* Call this at the start, and with each new interval between advertisements. */

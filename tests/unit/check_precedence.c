@@ -146,6 +146,19 @@ START_TEST(neither_does_one_that_is_cut_off)
 }
 END_TEST
 
+START_TEST(nor_one_in_a_minority)
+{
+	ck_assert_int_eq(
+	    parsed_from(VIP NODES
+		"[node cc4]\naddress = 10.0.0.104\n[node cc5]\naddress = 10.0.0.105\n"),
+	    0);
+	after(5000, ~0U);
+	ck_assert_int_eq(after(9000, THIRD), facts.self->priority);
+	after(5000, ~0U);
+	ck_assert_int_eq(after(2000, THIRD | THIRD << 1), 181);
+}
+END_TEST
+
 START_TEST(the_last_two_nodes)
 {
 	after(5000, THIRD);
@@ -237,6 +250,7 @@ unit_suite(void)
 	tcase_add_test(cases, a_hung_master_is_outranked_until_it_resigns);
 	tcase_add_test(cases, a_node_that_has_stalled_raises_nothing);
 	tcase_add_test(cases, neither_does_one_that_is_cut_off);
+	tcase_add_test(cases, nor_one_in_a_minority);
 	tcase_add_test(cases, the_last_two_nodes);
 	tcase_add_test(cases, a_controller_shows_who_is_cut_off);
 	tcase_add_test(cases, the_file_does_not_change_during_an_election);
