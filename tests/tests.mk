@@ -67,7 +67,7 @@ CHOSEN_UNIT = $(if $(ONLY),$(ONLY:%=$(BUILD)/unit/check_%),$(UNIT))
 check-unit: $(CHOSEN_UNIT) $(if $(ONLY),,$(call object,$(FUZZ_C))) ## Run the unit tests, or ONLY="NAME…" of tests/unit/check_NAME.c
 	@$(BUILT_PARTS) $(or $(ONLY:%=unit/%),unit)
 
-check-model: $(MODELS) ## Visit every state of the failover protocol. WAYS=1 shows how each situation arises; FULL=1 takes minutes
+check-model: $(MODELS) ## Visit every state of the failover protocol. WAYS=1 shows how each situation arises
 	@COMPILE='$(CC) $(UNFORTIFY) -D_GNU_SOURCE -Isrc $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' $(PROVE) 'tests/model/run $(BUILD) $(if $(WAYS),-w)'
 
 check-cli: $(INSTALLED) ## Run the command line's tests, or ONLY="NAME…" of tests/cli/NAME.sh

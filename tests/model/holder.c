@@ -5,7 +5,6 @@
  * apply.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "world.h"
@@ -393,10 +392,26 @@ step(void *state, int number)
 }
 
 /*
- * The scenarios run with fixed priorities, as with an older keepalived.conf. Raised
- * ones multiply the states, so only the first is repeated with them, unless FULL is
- * set.
+ * All scenarios run with fixed priorities, as with an older keepalived.conf, and then
+ * with raised ones. That repetition omits a change of the file, which would have many
+ * millions of states.
  */
+static const struct scenario *
+find_scenario(int number)
+{
+	for (size_t i = 0; i < 2 * COUNT_OF(scenarios); i++) {
+		const struct scenario *row = &scenarios[i % COUNT_OF(scenarios)];
+		bool changes =
+		    memcmp(&row->before, &row->after, sizeof(struct file)) != 0;
+
+		if (i < COUNT_OF(scenarios) || !changes)
+			number--;
+		if (number < 0)
+			return row;
+	}
+	return NULL;
+}
+
 static const char *
 begin(void *state, int scenario)
 {
@@ -404,9 +419,9 @@ begin(void *state, int scenario)
 	const int count = COUNT_OF(scenarios);
 	static char name[128];
 
-	if (scenario == count + (getenv("FULL") ? count : 1))
+	run->scenario = find_scenario(scenario);
+	if (!run->scenario)
 		return NULL;
-	run->scenario = &scenarios[scenario % count];
 	FOR_EACH (host, run->world.hosts, NODES)
 		host->is_old = scenario < count;
 	run->world.compares = run->scenario->defects > 0;
