@@ -13,7 +13,7 @@ witness_json_make(const struct status *status)
 	const struct prefix_list *vips = &config->cluster.vips;
 	const struct verdict *verdict = status->verdict;
 	json_auto_t *live = live_read(status->node->root);
-	clock_ms_t now = clock_now(), user_seen = member_integer(live, "user_seen");
+	clock_ms_t now = clock_now();
 	clock_ms_t base_since = member_integer(live, "base_since");
 	json_t *all = json_object();
 
@@ -37,8 +37,6 @@ witness_json_make(const struct status *status)
 		member_set_integer(
 		    all, "cluster_time_age_ms", base_since ? now - base_since : 0);
 	}
-	if (user_seen)
-		member_set_integer(all, "user_age_ms", now - user_seen);
 	json_object_set(all, "current", member(live, "current"));
 	return all;
 }

@@ -7,7 +7,6 @@
  *	url          where users open the web UI
  *	base_ms      what must be added to clock_now() to get the cluster's time
  *	base_since   since when that has held, by clock_now()
- *	user_seen    when a user last connected to this node, by clock_now()
  *	served       whether users are served, by all nodes' results; null: unknown
  *	since_ms     since when that is so
  *	behind_ms    from when on the summary is overdue; 0: it is not

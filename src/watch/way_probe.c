@@ -6,11 +6,10 @@
 #include <sys/epoll.h>
 
 #include "base/network.h"
+#include "base/padding.h"
 
-#define REQUEST "GET " WAY_PATH " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
-/* This is more than one Ethernet frame holds. */
-#define PADDING_BYTES 2000
-#define STATUS_AT     9 /* the offset of the status in "HTTP/1.1 204" */
+#define REQUEST   "GET " WAY_PATH " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+#define STATUS_AT 9 /* the offset of the status in "HTTP/1.1 204" */
 
 static void
 await(const struct way_probe *probe, int operation, uint32_t events)
@@ -64,6 +63,7 @@ way_probe_begin(
 	*probe = (struct way_probe){.stage = STAGE_CONNECTING,
 	    .is_open = fd >= 0,
 	    .kind = way->kind,
+	    .padding = way->kind == WAY_TO_PROXY ? padding_find(&way->address) : 0,
 	    .fd = fd,
 	    .events = events,
 	    .session = session};
@@ -122,8 +122,8 @@ ask(struct way_probe *probe)
 	AUTO(text) request = {0};
 
 	text_addf(&request, REQUEST);
-	if (probe->kind == WAY_TO_PROXY)
-		text_addf(&request, WAY_PADDING ": %0*d\r\n", PADDING_BYTES, 0);
+	if (probe->padding)
+		text_addf(&request, WAY_PADDING ": %0*d\r\n", probe->padding, 0);
 	text_addf(&request, "\r\n");
 	probe->stage = STAGE_ASKED;
 	if (probe->tls)
@@ -177,7 +177,7 @@ keep_session(struct way_probe *probe)
 static bool
 read_answer(struct way_probe *probe)
 {
-	char head[1024 + PADDING_BYTES] = "";
+	char head[1024 + PADDING_MAX] = "";
 	int length = probe->tls ? SSL_read(probe->tls, head, sizeof(head) - 1)
 				: (int)recv(probe->fd, head, sizeof(head) - 1, 0);
 

@@ -28,6 +28,7 @@ struct way_probe {
 	int status; /* the response's status; 0: it is not HTTP */
 
 	enum way_kind kind;
+	int padding; /* in bytes */
 	int fd, events;
 	SSL *tls;
 	SSL_SESSION **session;

@@ -15,6 +15,7 @@ request_form_make(const struct cluster *cluster, const struct forward *forward)
 
 	return (struct request_form){.ends_tls = ends_tls,
 	    .is_opaque = is_opaque,
+	    .is_padded = forward->port != cluster->rpc_port,
 	    .is_ordinary = is_opaque,
 	    .may_be_either = is_opaque || (forward->found && !ends_tls),
 	    .web_ui_tls = forward->found || (!forward->http && forward->port != 80)};

@@ -18,6 +18,8 @@
 struct request_form {
 	bool ends_tls;  /* HAProxy has a certificate */
 	bool is_opaque; /* HAProxy does not read this forward */
+	bool
+	    is_padded; /* the forward does not lead to CMON, whose limits are unknown */
 	/* The cluster file does not say whether the web UI speaks TLS. */
 	bool may_be_either;
 	/* The remaining members are learnt from the responses. */

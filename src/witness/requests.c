@@ -5,7 +5,7 @@
 
 #include "base/file.h"
 #include "base/http_head.h"
-#include "base/value.h"
+#include "base/padding.h"
 #include "cluster/browsers.h"
 #include "host/restriction.h"
 #include "plan/default_ports.h"
@@ -18,7 +18,10 @@
 #define ANSWER_MS      3000
 #define RESPONSE_LIMIT 32768
 
-#define IDLE_HEADER "X-Cmonha-User-Idle"
+/* Apache accepts 8190 bytes in a header line, so the padding is sent in two halves. */
+#define FILLER_HEADER "X-Cmonha-Filler"
+_Static_assert(sizeof(FILLER_HEADER ": ") + PADDING_MAX / 2 <= 8190,
+    "Apache would refuse the request");
 
 static const struct forward *
 find_forward(const struct cluster *cluster)
@@ -102,8 +105,10 @@ requests_make_url(const struct requests *requests)
 void
 requests_close(struct requests *requests)
 {
-	FOR_EACH_OF (request, requests->at)
+	FOR_EACH_OF (request, requests->at) {
 		transfer_clear(&request->transfer);
+		curl_slist_free_all(request->headers);
+	}
 	FOR_EACH_OF (query, requests->queries)
 		transfer_clear(query);
 	curl_multi_cleanup(requests->multi);
@@ -119,11 +124,48 @@ note_socket(void *request, curl_socket_t fd, curlsocktype purpose)
 	return CURL_SOCKOPT_OK;
 }
 
+/* The request crosses the link to the virtual IP, and then the one to any web UI. */
+static int
+find_padding(const struct requests *requests, bool holds)
+{
+	int most = holds ? PADDING_MIN : padding_find(&requests->vip.address);
+
+	FOR_EACH_NODE (node, &requests->applied->cluster) {
+		int bytes =
+		    node == requests->applied->self ? 0 : padding_find(&node->address);
+
+		most = MAX(most, bytes);
+	}
+	return most;
+}
+
+static void
+add_header(struct request *request, const char *line)
+{
+	request->headers = curl_slist_append(request->headers, line);
+	if (!request->headers)
+		log_fatal(EX_OSERR, "out of memory");
+}
+
+static void
+make_headers(const struct requests *requests, struct request *request)
+{
+	AUTO_FREE char *half = format_string(FILLER_HEADER ": %0*d",
+	    find_padding(requests, request->sample->holds) / 2, 0);
+
+	curl_slist_free_all(request->headers);
+	request->headers = NULL;
+	add_header(request, request->form.web_ui_tls ? WITNESS_HEADER ": tls"
+						     : WITNESS_HEADER ": plain");
+	if (request->form.is_padded) {
+		add_header(request, half);
+		add_header(request, half);
+	}
+}
+
 static void
 start_request(struct requests *requests, struct request *request, struct sample *sample)
 {
-	static char plain[] = WITNESS_HEADER ": plain", tls[] = WITNESS_HEADER ": tls";
-	static struct curl_slist headers[] = {{.data = plain}, {.data = tls}};
 	CURL *easy;
 
 	request->form = requests->form;
@@ -134,7 +176,8 @@ start_request(struct requests *requests, struct request *request, struct sample 
 	easy = transfer_prepare(&request->transfer, &requests->vip,
 	    request_form_path(&request->form), ANSWER_MS, RESPONSE_LIMIT);
 	curl_easy_setopt(easy, CURLOPT_HEADER, 1L);
-	curl_easy_setopt(easy, CURLOPT_HTTPHEADER, &headers[request->form.web_ui_tls]);
+	make_headers(requests, request);
+	curl_easy_setopt(easy, CURLOPT_HTTPHEADER, request->headers);
 	curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
 	if (request_form_prefers_tls12(&request->form))
 		curl_easy_setopt(
@@ -176,15 +219,11 @@ finish_request(struct requests *requests, const struct request *request)
 	const struct transfer *ended = &request->transfer;
 	const char *response = text_string(&ended->body.text);
 	AUTO_FREE char *name = http_head_find(response, WITNESS_HEADER);
-	AUTO_FREE char *idle = http_head_find(response, IDLE_HEADER);
 	const struct node *node = name ? cluster_node(cluster, name) : NULL;
 	struct sample *sample = request->sample;
-	int64_t seconds;
 
 	sample->ended = clock_now();
 	sample->web_ui = node ? (int)(node - cluster->nodes) : -1;
-	if (sample->holds && idle && *idle && !value_number(idle, 0, INT_MAX, &seconds))
-		requests->user_seen = sample->ended - seconds * 1000;
 	if (ended->code == CURLE_COULDNT_CONNECT ||
 	    ended->code == CURLE_INTERFACE_FAILED)
 		sample->outcome = OUTCOME_NOT_CONNECTED;

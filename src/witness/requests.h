@@ -16,6 +16,7 @@
 struct request {
 	struct transfer transfer;
 	struct request_form form;
+	struct curl_slist *headers;
 	struct sample *sample;
 	int socket; /* set to -1 once it is known to be connected */
 };
@@ -30,7 +31,6 @@ struct requests {
 	struct request at[REQUESTS_MAX];
 	struct transfer queries[NODES_MAX];
 	struct node_report reports[NODES_MAX];
-	clock_ms_t user_seen; /* when a user last connected to this node's HAProxy */
 };
 
 /* `applied` must have a `self`, and outlive the requests. */

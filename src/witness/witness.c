@@ -174,7 +174,6 @@ publish(void)
 	json_object_set_new(live, "url", requests_make_url(&witness.requests));
 	member_set_integer(live, "base_ms", base);
 	member_set_integer(live, "base_since", witness.clock.since);
-	member_set_integer(live, "user_seen", witness.requests.user_seen);
 	json_object_set_new(live, "served", service_level_to_json(witness.level));
 	member_set_integer(live, "since_ms", witness.level_since);
 	member_set_integer(live, "behind_ms", overdue ? overdue + base : 0);
