@@ -16,9 +16,9 @@ struct maker {
 	const struct cluster *cluster;
 	const struct node *self;
 	unsigned traits;
-	struct address source;
-	const char *rules; /* the nftables rules; "": none are loaded */
-	size_t leader;     /* the number of the leader port's path */
+	struct address source, proxy; /* the ends of a probe of this node's HAProxy */
+	const char *rules;            /* the nftables rules; "": none are loaded */
+	size_t leader;                /* the number of the leader port's path */
 };
 
 static size_t
@@ -44,7 +44,7 @@ at_proxy(const struct maker *maker, enum way_kind kind, int port)
 {
 	return (struct way){.kind = kind,
 	    .source = maker->source,
-	    .address = address_loopback,
+	    .address = maker->proxy,
 	    .port = port,
 	    .passes_proxy = true,
 	    .owner = SERVICE_HAPROXY,
@@ -240,6 +240,7 @@ add_page(const struct maker *maker)
 	struct way way = at_proxy(maker, WAY_HTTP, cluster->stats);
 
 	way.source.family = AF_UNSPEC;
+	way.address = address_loopback;
 	if (cluster->stats_bind == STATS_NODE)
 		way.address = maker->self->address;
 	if (cluster->stats_bind == STATS_LOCALHOST &&
@@ -304,6 +305,11 @@ way_list_make(struct way_list *list, const char *root, const struct cluster *clu
 	maker.rules = text_string(&rules);
 	maker.traits = service_traits(cluster, self);
 	address_parse(WAY_SOURCE, &maker.source);
+	/* A copy of an earlier template may listen only at the usual loopback address.
+	 */
+	maker.proxy = strstr(text_string(&haproxy), "dst " WAY_SOURCE)
+			  ? maker.source
+			  : address_loopback;
 	if (service_is_wanted(SERVICE_LEADER, maker.traits) &&
 	    strstr(text_string(&leader), WAY_PATH))
 		maker.leader = add_leader_port(&maker);

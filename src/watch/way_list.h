@@ -1,7 +1,7 @@
 /*
  * Lists the request paths by which users and programs pass through this node, as data:
  * where a probe begins, and what to report if it fails. The templates recognize a probe
- * by its source or its URL path, and answer it where a user would go on to a web UI or
+ * by an address or its URL path, and answer it where a user would go on to a web UI or
  * a controller. An administrator's template that does not know probes gets none.
  */
 #ifndef CMONHA_WATCH_WAY_LIST_H
