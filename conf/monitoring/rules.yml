@@ -10,6 +10,14 @@ groups:
         labels: {severity: critical} # kind not-served
         annotations:
           summary: 'Requests through the virtual IP of {{ $labels.cluster }} fail: see "cmonha-ui status --cluster".'
+      - alert: CmonhaServiceDisputed
+        expr: >
+          max by (job, cluster) (cmonha_service_disputed{job="cmonha-ui"}) == 1
+          unless on (job, cluster) cmonha_users_served == 1
+        for: 30s
+        labels: {severity: warning} # kind disputed
+        annotations:
+          summary: 'It is unknown whether users of {{ $labels.cluster }} are served: see "cmonha-ui status --cluster".'
       - alert: CmonhaDowntime
         # This catches outages that come again and again, and are each too short for the alert above.
         expr: >

@@ -96,6 +96,8 @@ static const struct family {
 	"Pings of this node's controller."},
     {"users_served", GAUGE, "service.served", NULL,
 	"1 if requests through the virtual IP succeed; absent while that is unknown."},
+    {"service_disputed", GAUGE, "service.disputed", NULL,
+	"1 if only some of the nodes' tests of the virtual IP pass."},
     {"outages", GAUGE, "outages", EACH_PERIOD,
 	"Outages of the cluster in the last hour, day, week or month, including one that lasts."},
     {"outage_seconds", GAUGE, "outage_ms", EACH_PERIOD,

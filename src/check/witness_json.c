@@ -3,6 +3,7 @@
 #include "base/file.h"
 #include "base/member.h"
 #include "host/restriction.h"
+#include "host/watch_report.h"
 #include "history/live.h"
 #include "probe/timing.h"
 
@@ -15,10 +16,12 @@ witness_json_make(const struct status *status)
 	json_auto_t *live = live_read(status->node->root);
 	clock_ms_t now = clock_now();
 	clock_ms_t base_since = member_integer(live, "base_since");
+	bool holds = vips->count && network_holds(&vips->at[0].address);
+	json_auto_t *watched = holds ? watch_report_read(status->node->root) : NULL;
 	json_t *all = json_object();
 
-	member_set_bool(
-	    all, "holds", vips->count && network_holds(&vips->at[0].address));
+	member_set_bool(all, "holds", holds);
+	member_set_bool(all, "has_defect", member_is_true(watched, "has_defect"));
 	member_set_bool(all, "is_restricted",
 	    file_exists(BELOW(status->node->root, RESTRICTION_FILE)));
 	member_set_integer(all, "time_ms", clock_wall());

@@ -8,6 +8,7 @@
  *	base_ms      what must be added to clock_now() to get the cluster's time
  *	base_since   since when that has held, by clock_now()
  *	served       whether users are served, by all nodes' results; null: unknown
+ *	disputed     it is unknown because those results contradict each other
  *	since_ms     since when that is so
  *	behind_ms    from when on the summary is overdue; 0: it is not
  *	current      the span that this node is measuring

@@ -82,12 +82,13 @@ static void
 judge(struct cover *cover, struct phase *phase)
 {
 	phase->level = span_judge(cover->observers, cover->nodes);
-	cover->was_served |= phase->level == USERS_SERVED;
+	cover->was_served |=
+	    phase->level == USERS_SERVED || phase->level == USERS_DISPUTED;
 	if (!cover->was_served)
 		phase->level = USERS_UNKNOWN;
 	if (phase->level == USERS_NOT_SERVED)
 		explain_outage(cover, phase);
-	if (phase->level != USERS_UNKNOWN)
+	if (phase->level == USERS_SERVED || phase->level == USERS_NOT_SERVED)
 		return;
 	add_evidence(cover, SPAN_RECORDED_OUTAGE, phase);
 	if (phase->seen_by)
@@ -109,6 +110,25 @@ append(struct phases *phases, struct phase phase)
 	} else if (last || phase.level != USERS_UNKNOWN) {
 		phases->at[phases->count++] = phase;
 	}
+}
+
+/*
+ * The nodes measure in turns, so they contradict each other for a moment at both ends
+ * of an outage. There the pass counts.
+ */
+static void
+settle_disputes(struct phases *phases)
+{
+	struct phases kept = {.at = phases->at};
+
+	FOR_EACH_IN (phase, phases) {
+		if (phase->level == USERS_DISPUTED)
+			phase->level = phase->end - phase->begin < OUTAGE_SHORTEST_MS
+					   ? USERS_SERVED
+					   : USERS_UNKNOWN;
+		append(&kept, *phase);
+	}
+	*phases = kept;
 }
 
 /* Gives each phase of that level that is too short to its predecessor. */
@@ -150,6 +170,7 @@ phases_find(const struct spans *spans)
 		judge(&cover, &phase);
 		append(&phases, phase);
 	}
+	settle_disputes(&phases);
 	drop_short(&phases, USERS_UNKNOWN, OUTAGE_SHORTEST_MS);
 	drop_short(&phases, USERS_SERVED, SERVICE_SHORTEST_MS);
 	drop_short(&phases, USERS_NOT_SERVED, OUTAGE_SHORTEST_MS);

@@ -12,9 +12,9 @@
 /* A phase lasts until the next one begins, and the last one until FOREVER. */
 struct phase {
 	int64_t begin, end;
-	enum service_level level;
-	unsigned causes;  /* why users were not served */
-	uint64_t seen_by; /* a bit for each observer that has found that */
+	enum service_level level; /* never USERS_DISPUTED */
+	unsigned causes;          /* why users were not served */
+	uint64_t seen_by;         /* a bit for each observer that has found that */
 };
 
 struct phases {

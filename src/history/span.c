@@ -9,6 +9,8 @@
 static const char *const names[] = {
     [SPAN_PASSED] = "passed",
     [SPAN_PASSED_LOCALLY] = "passed-locally",
+    [SPAN_ANSWERED] = "answered",
+    [SPAN_DOUBTED] = "doubted",
     [SPAN_FAILED] = "failed",
     [SPAN_REJECTED] = "rejected",
     [SPAN_UNREACHABLE] = "unreachable",
@@ -37,7 +39,8 @@ spans_add(struct spans *spans, const struct span *span)
 bool
 span_has_passed(enum span_result result)
 {
-	return result == SPAN_PASSED || result == SPAN_PASSED_LOCALLY;
+	return result == SPAN_PASSED || result == SPAN_PASSED_LOCALLY ||
+	       result == SPAN_ANSWERED;
 }
 
 json_t *
@@ -83,18 +86,23 @@ span_from_json(const json_t *record)
 enum service_level
 span_judge(const int counts[static SPAN_RESULTS], int nodes)
 {
-	int objections = counts[SPAN_REJECTED] + counts[SPAN_UNREACHABLE];
+	int failures = counts[SPAN_FAILED] + counts[SPAN_REJECTED];
+	int objections = failures + counts[SPAN_UNREACHABLE];
 
-	if (counts[SPAN_PASSED] || (counts[SPAN_PASSED_LOCALLY] && !objections))
+	if (counts[SPAN_DOUBTED])
+		return USERS_DISPUTED;
+	if (counts[SPAN_PASSED])
 		return USERS_SERVED;
+	if (counts[SPAN_PASSED_LOCALLY])
+		return objections ? USERS_DISPUTED : USERS_SERVED;
+	/* The node that is cut off may be the one whose web UI has answered. */
+	if (counts[SPAN_ANSWERED])
+		return objections || counts[SPAN_ISOLATED] ? USERS_DISPUTED
+							   : USERS_SERVED;
 	/* The span that would refute a failure may be among those that were dropped. */
 	if (counts[SPAN_OVERFLOW])
 		return USERS_UNKNOWN;
-	if (objections > 1)
-		return USERS_NOT_SERVED;
-	if (counts[SPAN_PASSED_LOCALLY])
-		return USERS_UNKNOWN;
-	if (counts[SPAN_FAILED] || counts[SPAN_REJECTED] ||
+	if (failures || objections > 1 ||
 	    counts[SPAN_DOWN] + counts[SPAN_ISOLATED] > nodes / 2)
 		return USERS_NOT_SERVED;
 	return USERS_UNKNOWN;
@@ -103,8 +111,9 @@ span_judge(const int counts[static SPAN_RESULTS], int nodes)
 json_t *
 service_level_to_json(enum service_level level)
 {
-	return level == USERS_UNKNOWN ? json_null()
-				      : json_boolean(level == USERS_SERVED);
+	return level == USERS_UNKNOWN || level == USERS_DISPUTED
+		   ? json_null()
+		   : json_boolean(level == USERS_SERVED);
 }
 
 enum service_level

@@ -23,8 +23,12 @@ enum span_result {
 	SPAN_PASSED,
 	/* The holder's own request does not cross the network, so it proves less. */
 	SPAN_PASSED_LOCALLY,
+	/* A web UI has answered, but this node cannot ask whether it had the data. */
+	SPAN_ANSWERED,
+	/* The request has passed while the holder's watcher knew of a defect. */
+	SPAN_DOUBTED,
 	SPAN_FAILED,
-	/* With these two, a node that used to get through can contradict the holder. */
+	/* These two come from a node that hears the holder, and should get through. */
 	SPAN_REJECTED,
 	SPAN_UNREACHABLE,
 	/* The node cannot connect, but nothing suggests that users cannot. */
@@ -65,7 +69,13 @@ json_t *span_to_json(const struct span *span, const char *observer);
 /* The result is SPAN_NONE if the record is not a valid span. */
 struct span span_from_json(const json_t *record);
 
-enum service_level { USERS_UNKNOWN, USERS_SERVED, USERS_NOT_SERVED };
+enum service_level {
+	USERS_UNKNOWN,
+	USERS_SERVED,
+	USERS_NOT_SERVED,
+	/* A pass is contradicted. This is shown as unknown, with a warning. */
+	USERS_DISPUTED,
+};
 
 /* `counts` says how many of the cluster's `nodes` had each result at one moment. */
 enum service_level span_judge(const int counts[static SPAN_RESULTS], int nodes);

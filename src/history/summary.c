@@ -63,11 +63,11 @@ summary_find_service(const char *root)
 		since = unserved;
 	if (!since || (level == USERS_SERVED && unserved))
 		since = member_integer(live, "since_ms");
-	return json_pack("{s:o, s:o?, s:b, s:s?}", "served",
+	return json_pack("{s:o, s:o?, s:b, s:b, s:s?}", "served",
 	    service_level_to_json(level), "since_ms",
 	    level != USERS_UNKNOWN && since > 0 ? json_integer(since) : NULL,
-	    "measuring", member_is_true(live, "measures"), "url",
-	    member_text(live, "url"));
+	    "measuring", member_is_true(live, "measures"), "disputed",
+	    member_is_true(live, "disputed"), "url", member_text(live, "url"));
 }
 
 struct review

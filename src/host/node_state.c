@@ -208,6 +208,7 @@ node_state_get(struct node_state *state, const struct config *config)
 		member_set_bool(facts, "restart_pending", true);
 	json_object_del(report, "notes");
 	json_object_del(report, "pid");
+	json_object_del(report, "has_defect");
 	json_object_del(report, "installed");
 	json_object_update(facts, report);
 	json_object_set_new(facts, "problems", problems);

@@ -256,8 +256,8 @@ find_fault(const struct cluster_state *state)
 }
 
 /*
- * Each node has combined the results of all that it hears, so they differ only for a
- * moment.
+ * Each node has combined the results of all that it hears, so one that knows of a pass
+ * knows most.
  */
 static enum service_level
 find_measured(const struct cluster_state *state, bool *is_measuring)
@@ -270,7 +270,10 @@ find_measured(const struct cluster_state *state, bool *is_measuring)
 		if (!member_is_true(answer->status, "service.measuring"))
 			continue;
 		*is_measuring = true;
-		if (level != USERS_SERVED && json_is_boolean(served))
+		if (level != USERS_SERVED &&
+		    member_is_true(answer->status, "service.disputed"))
+			level = USERS_DISPUTED;
+		else if (level == USERS_UNKNOWN || json_is_true(served))
 			level = service_level_from_json(served);
 	}
 	return level;
@@ -278,20 +281,28 @@ find_measured(const struct cluster_state *state, bool *is_measuring)
 
 /*
  * Only a measurement can say that users are served. A part that is known to have failed
- * says the opposite sooner, and also covers what the measurement does not try: a login,
- * another forward, or the dates of the certificate.
+ * explains a failed measurement, and stands in for a missing one. Against requests that
+ * pass it leaves the question open, since they do not try a login, another forward, or
+ * the dates of the certificate.
  */
 static void
 find_service(struct cluster_state *state)
 {
 	bool is_measuring = false;
-	enum cause fault = find_fault(state);
+	enum service_level measured = find_measured(state, &is_measuring);
+	enum cause fault;
 
-	state->service = find_measured(state, &is_measuring);
-	state->is_lagging = is_measuring && !fault && state->service != USERS_SERVED;
-	state->cause = fault;
+	state->is_disputed = measured == USERS_DISPUTED;
+	state->service = state->is_disputed ? USERS_UNKNOWN : measured;
+	/* A holder that does not report may show a controller that does not either. */
+	state->has_data |=
+	    measured == USERS_SERVED && state->silent && !state->holders[0];
+	state->cause = fault = find_fault(state);
+	state->is_lagging = is_measuring && !fault && measured != USERS_SERVED;
 	if (fault && fault < CAUSE_SILENT_CHECKS)
-		state->service = USERS_NOT_SERVED;
+		state->service = measured == USERS_SERVED || state->is_disputed
+				     ? USERS_UNKNOWN
+				     : USERS_NOT_SERVED;
 	else if (state->service == USERS_SERVED && state->has_data)
 		state->cause = CAUSE_NONE;
 	else if (state->service == USERS_SERVED)

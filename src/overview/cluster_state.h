@@ -36,7 +36,8 @@ struct cluster_state {
 	enum service_level service;
 	int64_t since; /* milliseconds since the Epoch; 0: not known */
 	enum cause cause;
-	bool is_lagging; /* the measurement may not have caught up with a recovery */
+	bool is_disputed; /* `service` is unknown because of a contradiction */
+	bool is_lagging;  /* the measurement may not have caught up with a recovery */
 };
 
 /* The result points to both arguments. */

@@ -100,7 +100,9 @@ judge_vips(const struct cluster_state *state, json_t *findings, bool *has_strays
 		AUTO(text) holders = {0}, remedy = {0};
 
 		cluster_state_add_names(state, state->holders[i], &holders);
-		if (count == 0)
+		/* While users are served, a node that does not answer has the address.
+		 */
+		if (count == 0 && (state->service != USERS_SERVED || state->holders[0]))
 			finding_add(findings, "vip", NULL,
 			    "no node that answers has the virtual IP %s", vip);
 		if (count > 1) {
@@ -355,6 +357,9 @@ judgement_find(const struct cluster_state *state, json_t *findings)
 	    (state->cause == CAUSE_NO_SERVER && state->since))
 		finding_add(findings, "not-served", NULL,
 		    "the nodes' requests through the virtual IP fail");
+	if (state->is_disputed)
+		finding_add(findings, "disputed", NULL,
+		    "it is unknown whether users are served, because only some of the nodes' tests of the virtual IP pass");
 	if (!have_same_settings(cluster, answers))
 		judge_same(cluster, answers, "checksum", "the applied cluster files",
 		    "files-differ", findings);

@@ -12,6 +12,7 @@
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/haproxy_stat.h"
 #include "haproxy/refusals.h"
+#include "host/restriction.h"
 #include "host/watch_report.h"
 #include "watch/holder_findings.h"
 #include "watch/old_workers.h"
@@ -206,6 +207,17 @@ describe_haproxy(const struct watched *now, const char *root)
 	return haproxy;
 }
 
+/*
+ * The measurement finds missing data by itself, and dates that more exactly, unless
+ * HAProxy allows it no more than a connection.
+ */
+static bool
+has_unmeasured_defect(const struct impairment *impairment, const char *root)
+{
+	return impairment->bad && (impairment->defect != DEFECT_NO_DATA ||
+				      file_exists(BELOW(root, RESTRICTION_FILE)));
+}
+
 int
 report_write(const struct watched *now, const char *root)
 {
@@ -218,6 +230,8 @@ report_write(const struct watched *now, const char *root)
 	member_set_integer(all, "version", WATCH_REPORT_VERSION);
 	member_set_integer(all, "updated", time(NULL));
 	member_set_integer(all, "pid", getpid());
+	member_set_bool(
+	    all, "has_defect", has_unmeasured_defect(&now->impairment, root));
 	json_object_set_new(all, "vrrp",
 	    json_pack("{s:s, s:o?}", "state", vrrp_state_name(now->transitions.state),
 		"since", since ? json_integer(since) : NULL));

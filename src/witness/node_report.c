@@ -30,17 +30,16 @@ read_role(struct node_report *report, const char *response)
 static void
 read_body(struct node_report *report, const json_t *body, clock_ms_t now)
 {
-	int64_t user_age = milliseconds(body, "user_age_ms");
 	int64_t cluster_time = milliseconds(body, "cluster_time_ms");
 
 	report->holds = member_is_true(body, "holds");
+	report->has_defect = member_is_true(body, "has_defect");
 	report->is_restricted = member_is_true(body, "is_restricted");
 	report->leads = member_is_true(body, "leads");
 	if (json_is_boolean(member(body, "has_data")))
 		report->data = member_is_true(body, "has_data") ? DATA_YES : DATA_NO;
 	report->replied = now - milliseconds(body, "reply_age_ms");
 	report->lacks_leader = member_is_true(body, "lacks_leader");
-	report->user_seen = user_age < 0 ? 0 : now - user_age;
 	report->own_base = milliseconds(body, "time_ms") - now;
 	report->cluster_base = cluster_time < 0 ? 0 : cluster_time - now;
 	report->base_age = milliseconds(body, "cluster_time_age_ms");

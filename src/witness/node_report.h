@@ -22,13 +22,13 @@ struct node_report {
 	bool has_answered;
 	bool is_old; /* its version does not measure */
 	bool holds;
+	bool has_defect;    /* only a holder says so; see host/watch_report.h */
 	bool is_restricted; /* see host/restriction.h */
 	enum has_data data; /* whether users get the data of its controller */
 	bool leads;
-	clock_ms_t replied;   /* the last reply of that controller */
-	bool lacks_leader;    /* its web UI follows the leader, and does not reach it */
-	clock_ms_t user_seen; /* the last connection that came from no node */
-	uint64_t stamp;       /* changes with each event that it records */
+	clock_ms_t replied; /* the last reply of that controller */
+	bool lacks_leader;  /* its web UI follows the leader, and does not reach it */
+	uint64_t stamp;     /* changes with each event that it records */
 	/*
 	 * Add these to clock_now() to get the node's own time, and its view of the
 	 * cluster's time.

@@ -12,8 +12,8 @@
 #define LEADER_LAG_MS 400
 /* After a longer pause this process, or its machine, has not been running. */
 #define PAUSE_MS 5000
-/* A user's connection counts if it is this far from both ends of a failure. */
-#define USER_MARGIN_MS 3000
+/* A check that misses this many queries in a row is not merely busy. */
+#define UNHEARD_QUERIES 3
 
 static struct sample *
 sample_at(struct samples *samples, size_t number)
@@ -78,12 +78,26 @@ note_peers(struct samples *samples, struct sample *sample,
 		sample->finds_holder |= reports[i].holds;
 		sample->is_restricted |= reports[i].holds && reports[i].is_restricted;
 		sample->has_old_peer |= reports[i].is_old;
-		if (reports[i].holds && !samples->user_seen &&
-		    reports[i].user_seen > samples->failing_since + USER_MARGIN_MS)
-			samples->user_seen = reports[i].user_seen;
+		sample->finds_defect |= reports[i].has_defect;
+		samples->silences[i] =
+		    reports[i].has_answered
+			? 0
+			: MIN(samples->silences[i] + 1, UNHEARD_QUERIES);
 	}
 	sample->is_isolated = silent > count / 2 || (silent && silent == count - 1);
 	sample->has_reports = true;
+}
+
+/*
+ * Returns the node whose web UI the sample is judged by. An open request is taken to go
+ * where the last one went. If HAProxy names no node, this one stands in.
+ */
+static size_t
+find_web_ui(const struct samples *samples, const struct sample *sample, size_t self)
+{
+	if (sample->web_ui >= 0)
+		return (size_t)sample->web_ui;
+	return sample->outcome == OUTCOME_OPEN ? samples->web_ui : self;
 }
 
 void
@@ -100,26 +114,42 @@ samples_note_reports(struct samples *samples, const struct node_report *reports,
 	}
 	newest->source = samples->source;
 	newest->replied = samples->replied;
-	if (reports[self].lacks_leader || !samples->replied)
+	if (reports[find_web_ui(samples, newest, self)].lacks_leader ||
+	    !samples->replied)
 		newest->data = DATA_NO;
 	for (size_t i = samples->judged; i < samples->taken; i++) {
 		struct sample *sample = sample_at(samples, i);
+		size_t web_ui = find_web_ui(samples, sample, self);
 		bool is_replaced =
 		    source < count && source != sample->source && reports[source].leads;
 
 		if (sample->data == DATA_UNKNOWN)
 			await_reply(sample, &reports[sample->source],
-			    is_replaced || reports[self].lacks_leader, newest->sent);
+			    is_replaced || reports[web_ui].lacks_leader, newest->sent);
+		sample->is_unchecked = samples->silences[web_ui] == UNHEARD_QUERIES;
 	}
+}
+
+/* HAProxy has chosen that web UI, so it hears the check that this node cannot ask. */
+static bool
+is_taken_on_trust(const struct sample *sample)
+{
+	return sample->outcome == OUTCOME_ANSWERED && sample->web_ui >= 0 &&
+	       sample->is_unchecked;
 }
 
 static enum span_result
 classify(const struct samples *samples, const struct sample *sample)
 {
-	bool objects =
-	    !sample->holds && sample->finds_holder && samples->has_got_through;
+	bool objects = !sample->holds && sample->finds_holder &&
+		       (samples->has_got_through || samples->is_on_link);
+	bool passes = sample->outcome == OUTCOME_ANSWERED && sample->data == DATA_YES;
 
-	if (sample->outcome == OUTCOME_ANSWERED && sample->data == DATA_YES)
+	if (is_taken_on_trust(sample))
+		return sample->finds_defect ? SPAN_DOUBTED : SPAN_ANSWERED;
+	if (passes && sample->finds_defect)
+		return SPAN_DOUBTED;
+	if (passes)
 		return sample->holds ? SPAN_PASSED_LOCALLY : SPAN_PASSED;
 	if (sample->is_isolated)
 		return SPAN_ISOLATED;
@@ -182,8 +212,6 @@ begin_span(
 		current->end = begin = MAX(begin, current->begin);
 	samples_cut(samples);
 	*current = (struct span){.begin = begin, .end = begin, .result = result};
-	samples->failing_since = sample->sent;
-	samples->user_seen = 0;
 }
 
 static void
@@ -193,20 +221,17 @@ judge(struct samples *samples, const struct sample *sample)
 	enum span_result result = classify(samples, sample);
 	clock_ms_t until = sample->sent + STANDS_MS;
 
-	/* If users get in meanwhile, a firewall bars only the nodes. */
-	if (result == SPAN_UNREACHABLE && current->result == result &&
-	    samples->user_seen && sample->sent > samples->user_seen + USER_MARGIN_MS) {
-		current->result = result = SPAN_BARRED;
-		samples->has_got_through = false;
-	}
 	if (result != current->result || sample->sent - current->end >= PAUSE_MS)
 		begin_span(samples, sample, result);
 	else if (current->end - current->begin >= SPAN_LONGEST_MS - PAUSE_MS)
 		samples_cut(samples);
-	if (span_has_passed(result))
+	if (span_has_passed(result) && result != SPAN_ANSWERED)
 		until = MIN(until, sample->replied + REPLY_FRESH_MS);
 	current->end = MAX(current->end, until);
-	current->causes |= find_causes(sample);
+	if (!is_taken_on_trust(sample))
+		current->causes |= find_causes(sample);
+	if (sample->web_ui >= 0)
+		samples->web_ui = (size_t)sample->web_ui;
 	samples->has_got_through |=
 	    !sample->holds && sample->outcome == OUTCOME_ANSWERED;
 }
@@ -215,7 +240,8 @@ static bool
 is_ready(const struct sample *sample)
 {
 	return sample->has_reports && sample->outcome != OUTCOME_OPEN &&
-	       (sample->outcome != OUTCOME_ANSWERED || sample->data != DATA_UNKNOWN);
+	       (sample->outcome != OUTCOME_ANSWERED || sample->data != DATA_UNKNOWN ||
+		   is_taken_on_trust(sample));
 }
 
 bool

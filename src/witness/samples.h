@@ -1,8 +1,9 @@
 /*
  * Turns one node's samples into spans. A sample is a request through the virtual IP,
  * together with what all nodes reported at that moment. It passes if a web UI answers
- * and a leader replies. Samples overlap and are judged in their order, each as soon as
- * its fate is known. The functions are pure, and times are those of clock_now().
+ * that reaches the leader, and that leader replies. Samples overlap and are judged in
+ * their order, each as soon as its fate is known. The functions are pure, and times are
+ * those of clock_now().
  */
 #ifndef CMONHA_WITNESS_SAMPLES_H
 #define CMONHA_WITNESS_SAMPLES_H
@@ -30,12 +31,15 @@ struct sample {
 	bool holds;
 	/* samples_note_reports() sets the rest. */
 	bool has_reports, is_isolated, finds_holder, has_old_peer, is_restricted;
+	bool finds_defect; /* the holder reports one */
+	bool
+	    is_unchecked; /* the check of the web UI's node does not answer this node */
 	enum has_data data; /* DATA_UNKNOWN: the controller of `source` is silent */
 	size_t source;
 	clock_ms_t replied; /* the last known reply of that controller */
 };
 
-/* This structure starts zeroed. */
+/* This structure starts zeroed. The caller sets `is_on_link`. */
 struct samples {
 	struct sample ring[SAMPLES_MAX];
 	size_t taken, judged; /* these counters only increase */
@@ -43,8 +47,10 @@ struct samples {
 	clock_ms_t replied;
 	/* A request has got through while another node had the virtual IP. */
 	bool has_got_through;
-	clock_ms_t failing_since; /* the first sample of the current span */
-	clock_ms_t user_seen;     /* a user got in during that span */
+	/* The node is in the subnet of the virtual IP, so it should get through. */
+	bool is_on_link;
+	size_t web_ui;           /* the node whose web UI has answered last */
+	int silences[NODES_MAX]; /* how many queries in a row each check has missed */
 	struct span current;
 	struct spans ended; /* the caller collects these spans */
 };

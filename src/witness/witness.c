@@ -151,7 +151,8 @@ judge_service(void)
 		}
 	level = span_judge(counts, (int)witness.count);
 	if (level == witness.level ||
-	    (level == USERS_NOT_SERVED && until - since < OUTAGE_SHORTEST_MS))
+	    ((level == USERS_NOT_SERVED || level == USERS_DISPUTED) &&
+		until - since < OUTAGE_SHORTEST_MS))
 		return;
 	witness.level = level;
 	witness.level_since = since;
@@ -175,6 +176,7 @@ publish(void)
 	member_set_integer(live, "base_ms", base);
 	member_set_integer(live, "base_since", witness.clock.since);
 	json_object_set_new(live, "served", service_level_to_json(witness.level));
+	member_set_bool(live, "disputed", witness.level == USERS_DISPUTED);
 	member_set_integer(live, "since_ms", witness.level_since);
 	member_set_integer(live, "behind_ms", overdue ? overdue + base : 0);
 	if (current->result)
@@ -232,6 +234,12 @@ follow_cluster_file(void)
 	witness.self = (size_t)(next->self - next->cluster.nodes);
 	witness.count = next->cluster.node_count;
 	requests_open(&witness.requests, next);
+	witness.samples.web_ui = witness.self;
+	witness.samples.is_on_link = false;
+	FOR_EACH_IN (vip, &next->cluster.vips)
+		if (address_equal(&vip->address, &witness.requests.vip.address))
+			witness.samples.is_on_link =
+			    prefix_contains(vip, &next->self->address);
 }
 
 static clock_ms_t
