@@ -17,6 +17,7 @@ struct story {
 	int64_t until; /* later events belong to the next story */
 	/* The story is reported. An apply without consequences is not. */
 	bool is_told;
+	node_set removed; /* those of its lost nodes that have left the cluster file */
 	const struct event *drain; /* the drain that the story is a part of */
 };
 
@@ -186,24 +187,30 @@ is_another(const struct story *story, const struct event *event, int subject)
 }
 
 /*
- * A node is often stopped before it leaves the cluster file. If users have waited for
- * that, or if the node was missing for days, it has failed all the same.
+ * A node is often stopped before it leaves the cluster file, which is worth telling
+ * only if the leader or the virtual IP has moved. If users have waited for that, or if
+ * the node was missing for days, it has failed all the same.
  */
 static void
 follow_removal(struct replay *replay, const struct event *removal)
 {
 	for (size_t i = replay->count;
 	     i-- > 0 && replay->at[i].incident.began > removal->time - DAY_MS;) {
-		struct incident *incident = &replay->at[i].incident;
+		struct story *story = &replay->at[i];
+		struct incident *incident = &story->incident;
 
 		if (!(incident->lost & NODE_BIT(removal->node)))
 			continue;
+		story->removed |= NODE_BIT(removal->node);
 		if (!incident->outage && !incident->is_planned &&
-		    incident->lost == NODE_BIT(removal->node)) {
+		    incident->lost == story->removed) {
 			incident->cause = removal;
 			incident->subject = removal->node;
 			incident->lost = 0;
 			incident->is_planned = true;
+			story->is_told = incident->leader.to != NOBODY ||
+					 incident->holder.to != NOBODY;
+			story->until = MIN(story->until, removal->time);
 		}
 		return;
 	}

@@ -25,6 +25,9 @@ lanes_begin(struct lanes *lanes, const struct timeline *timeline,
 		FOR_EACH_OF (spans, lanes->nodes[i].spans)
 			*spans = json_array();
 	}
+	FOR_EACH_IN (event, timeline)
+		if (event->kind == EVENT_REMOVED && event->node != NOBODY)
+			lanes->listed |= NODE_BIT(event->node);
 	for (size_t i = timeline->count; i-- > 0;)
 		if (timeline->at[i].kind < EVENT_DRAIN)
 			lanes->nodes[timeline->at[i].observer].first =
@@ -99,6 +102,36 @@ is_outvoted(const struct timeline *timeline, const struct event *loss)
 	return !witnesses;
 }
 
+/* Returns the nodes that were measuring at `time`, which never decreases. */
+static node_set
+find_running(struct lanes *lanes, int64_t time)
+{
+	const struct spans *spans = &lanes->timeline->spans;
+	node_set running = 0;
+
+	while (lanes->spans_read < spans->count &&
+	       spans->at[lanes->spans_read].begin <= time) {
+		const struct span *span = &spans->at[lanes->spans_read++];
+		struct lane_node *node = &lanes->nodes[span->observer];
+
+		if (span->result < SPAN_ISOLATED)
+			node->measured_until = MAX(node->measured_until, span->end);
+	}
+	for (int i = 0; i < lanes->timeline->name_count; i++)
+		if (lanes->nodes[i].measured_until > time)
+			running |= NODE_BIT(i);
+	return running;
+}
+
+/* Returns whether a third node has had the time to report this loss, and has not. */
+static bool
+is_still_seen(struct lanes *lanes, const struct event *loss)
+{
+	return find_running(lanes, loss->time + SPLIT_MS) &
+	       ~(lanes->away | lanes->nodes[loss->node].unseen_by |
+		   NODE_BIT(loss->node));
+}
+
 static bool
 follow_loss(struct lanes *lanes, const struct event *event)
 {
@@ -106,7 +139,9 @@ follow_loss(struct lanes *lanes, const struct event *event)
 	node_set bit = NODE_BIT(event->node);
 	bool is_new = !(lanes->away & bit);
 
+	node->unseen_by |= event->seen_by;
 	if (!(event->seen_by & ~lanes->away) || is_outvoted(lanes->timeline, event) ||
+	    is_still_seen(lanes, event) ||
 	    (!(lanes->met & bit) && node->first > event->time))
 		return false;
 	node->missed_by |= event->seen_by;
@@ -137,19 +172,24 @@ follow_start(struct lanes *lanes, const struct event *event)
 	/*
 	 * The restarted node will not report the return of the nodes that it had lost.
 	 */
-	for (int i = 0; i < lanes->timeline->name_count; i++)
+	for (int i = 0; i < lanes->timeline->name_count; i++) {
+		lanes->nodes[i].unseen_by &= ~NODE_BIT(at);
 		if (lanes->nodes[i].missed_by == NODE_BIT(at))
 			follow_return(lanes, i);
 		else
 			lanes->nodes[i].missed_by &= ~NODE_BIT(at);
+	}
 }
 
 static bool
 follow_leader(struct lanes *lanes, const struct event *event)
 {
 	bool has_leader = event->node != NOBODY;
+	node_set cut_off = lanes->away;
 
-	if ((!has_leader && !(event->seen_by & ~lanes->away)) ||
+	if (lanes->leader != NOBODY && !(lanes->away & NODE_BIT(lanes->leader)))
+		cut_off |= lanes->nodes[lanes->leader].unseen_by;
+	if ((!has_leader && !(event->seen_by & ~cut_off)) ||
 	    (has_leader == lanes->has_leader &&
 		(!has_leader || event->node == lanes->leader)))
 		return false;
@@ -233,6 +273,7 @@ change_state(struct lanes *lanes, const struct event *event)
 		follow_start(lanes, event);
 		break;
 	case EVENT_NODE_BACK:
+		lanes->nodes[event->node].unseen_by &= ~event->seen_by;
 		follow_return(lanes, event->node);
 		break;
 	case EVENT_DRAIN:
@@ -244,7 +285,8 @@ change_state(struct lanes *lanes, const struct event *event)
 		lanes->drained &= ~NODE_BIT(event->node);
 		break;
 	case EVENT_APPLY:
-		/* A node that has left the cluster file is no longer waited for. */
+		/* Earlier versions did not record that a node has left the cluster
+		 * file. */
 		lanes->drained &= lanes->listed | ~lanes->away;
 		lanes->holding &= lanes->listed | ~lanes->away;
 		lanes->away &= lanes->listed;

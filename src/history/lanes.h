@@ -4,7 +4,7 @@
  * pure.
  *
  * A node that is cut off reports that all others are lost, and that there is no leader.
- * Such events are not believed.
+ * Such events are not believed, nor is a loss that another running node does not share.
  */
 #ifndef CMONHA_HISTORY_LANES_H
 #define CMONHA_HISTORY_LANES_H
@@ -20,7 +20,7 @@ const char *lane_name(enum lane lane);
 struct lanes {
 	const struct timeline *timeline;
 	int64_t since;   /* spans that end before this time are not listed */
-	node_set listed; /* the nodes in the cluster file */
+	node_set listed; /* the nodes in the cluster file, or with a recorded removal */
 	node_set met;    /* the nodes seen so far; one not yet installed is not lost */
 	node_set holding, drained, away;
 	/*
@@ -28,6 +28,7 @@ struct lanes {
 	 */
 	int leader, holder;
 	bool has_leader;
+	size_t spans_read; /* how many of the timeline's spans have been followed */
 	struct lane_node {
 		/*
 		 * The times of the watcher's first event and of the node's latest one
@@ -35,7 +36,9 @@ struct lanes {
 		 */
 		int64_t first, last;
 		int64_t drain_end;
-		node_set missed_by;
+		int64_t measured_until;
+		/* Who reports this node as lost, and who of them is believed. */
+		node_set unseen_by, missed_by;
 		int64_t open[LANES]; /* when the open span began; or 0 */
 		json_t *spans[LANES];
 	} nodes[TIMELINE_NAMES_MAX];
