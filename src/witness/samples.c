@@ -126,7 +126,9 @@ samples_note_reports(struct samples *samples, const struct node_report *reports,
 		if (sample->data == DATA_UNKNOWN)
 			await_reply(sample, &reports[sample->source],
 			    is_replaced || reports[web_ui].lacks_leader, newest->sent);
-		sample->is_unchecked = samples->silences[web_ui] == UNHEARD_QUERIES;
+		if (samples->taken - i <= UNHEARD_QUERIES)
+			sample->is_unchecked |=
+			    samples->silences[web_ui] == UNHEARD_QUERIES;
 	}
 }
 

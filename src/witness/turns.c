@@ -7,17 +7,32 @@
  * A node that passes vouches for the time until its next turn, which must hide no
  * outage that matters.
  */
-#define STEPS_MAX 3
+#define STEPS_MAX  3
+#define LASTING_MS 10000
+
+/*
+ * A closed port or a defect may last for days, and more requests would keep a
+ * connection limit exhausted. So they return to the pace of a pass.
+ */
+static enum span_result
+find_effect(const struct span *span)
+{
+	bool may_last =
+	    span->result == SPAN_UNREACHABLE || span->result == SPAN_DOUBTED;
+
+	return may_last && span->end - span->begin > LASTING_MS ? SPAN_PASSED
+								: span->result;
+}
 
 int
 turns_find_pause(const struct node_report *reports, size_t count, size_t self,
     int64_t time, bool is_undecided)
 {
-	bool is_urgent = is_undecided || !span_has_passed(reports[self].span.result);
+	bool is_urgent = is_undecided;
 	int nodes = 0, place = 0, period, phase;
 
 	for (size_t i = 0; i < count; i++) {
-		enum span_result result = reports[i].span.result;
+		enum span_result result = find_effect(&reports[i].span);
 
 		if (i != self && (result == SPAN_NONE || result == SPAN_BARRED))
 			continue;
