@@ -14,7 +14,7 @@ groups:
         expr: >
           max by (job, cluster) (cmonha_service_disputed{job="cmonha-ui"}) == 1
           unless on (job, cluster) cmonha_users_served == 1
-        for: 30s
+        for: 15s
         labels: {severity: warning} # kind disputed
         annotations:
           summary: 'It is unknown whether users of {{ $labels.cluster }} are served: see "cmonha-ui status --cluster".'

@@ -23,6 +23,26 @@ tests:
       - eval_time: 3m10s
         alertname: CmonhaUsersNotServed
         exp_alerts: []
+  - name: the nodes contradict each other, while at first one knows better
+    interval: 5s
+    input_series:
+      - series: 'cmonha_service_disputed{job="cmonha-ui", cluster="10.0.0.200", node="cc1", instance="10.0.0.101:9201"}'
+        values: '1x35 0x11'
+      - series: 'cmonha_users_served{job="cmonha-ui", cluster="10.0.0.200", node="cc2", instance="10.0.0.102:9201"}'
+        values: '1x11 stale'
+    alert_rule_test:
+      - eval_time: 55s
+        alertname: CmonhaServiceDisputed
+        exp_alerts: []
+      - eval_time: 90s
+        alertname: CmonhaServiceDisputed
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "warning"}
+            exp_annotations:
+              summary: 'It is unknown whether users of 10.0.0.200 are served: see "cmonha-ui status --cluster".'
+      - eval_time: 3m10s
+        alertname: CmonhaServiceDisputed
+        exp_alerts: []
   - name: short outages add up
     interval: 5s
     input_series:

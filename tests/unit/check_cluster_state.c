@@ -41,8 +41,14 @@ END_TEST
 
 START_TEST(an_expired_certificate_is_the_cause)
 {
-	measure("\"served\":true,\"measuring\":true",
-	    "{\"kind\":\"certificate-expired\",\"severity\":\"critical\"}");
+	const char *expired =
+	    "{\"kind\":\"certificate-expired\",\"severity\":\"critical\"}";
+
+	measure("\"served\":true,\"measuring\":true", expired);
+	expect(USERS_UNKNOWN, CAUSE_CERTIFICATE_EXPIRED, "critical");
+	measure("\"disputed\":true,\"measuring\":true", expired);
+	expect(USERS_UNKNOWN, CAUSE_CERTIFICATE_EXPIRED, "critical");
+	measure("", expired);
 	expect(USERS_NOT_SERVED, CAUSE_CERTIFICATE_EXPIRED, "critical");
 }
 END_TEST
@@ -58,6 +64,37 @@ START_TEST(a_silent_check_is_no_stopped_controller)
 }
 END_TEST
 
+#define SERVICE(members) ",\"service\":{\"measuring\":true," members "}"
+
+START_TEST(a_contradiction_is_a_warning_unless_a_node_knows_better)
+{
+	measure("\"disputed\":true,\"measuring\":true", "");
+	reported_answer(1, false, false, SERVICE("\"served\":false"));
+	expect(USERS_UNKNOWN, CAUSE_UNDECIDED, "warning");
+	reported_answer(1, false, false, SERVICE("\"served\":true"));
+	reported_answer(2, false, false, SERVICE("\"disputed\":true"));
+	expect(USERS_SERVED, CAUSE_NONE, "ok");
+}
+END_TEST
+
+START_TEST(a_silent_leader_does_not_overrule_the_measurement)
+{
+	reported_silence(0, "no answer");
+	reported_answer(1, false, false, SERVICE("\"served\":true"));
+	reported_answer(2, false, false, "");
+	expect(USERS_SERVED, CAUSE_NONE, "warning");
+	/* A holder that answers knows better whether it reaches the leader. */
+	reported_answer(2, false, true, "");
+	expect(USERS_UNKNOWN, CAUSE_ELECTION, "critical");
+	reported_answer(2, false, false, "");
+	reported_answer(0, false, false, "");
+	expect(USERS_UNKNOWN, CAUSE_ELECTION, "critical");
+	reported_silence(0, "no answer");
+	reported_answer(1, false, false, SERVICE("\"served\":false"));
+	expect(USERS_NOT_SERVED, CAUSE_ELECTION, "critical");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -68,6 +105,8 @@ unit_suite(void)
 	tcase_add_test(cases, only_a_measurement_says_served);
 	tcase_add_test(cases, an_expired_certificate_is_the_cause);
 	tcase_add_test(cases, a_silent_check_is_no_stopped_controller);
+	tcase_add_test(cases, a_contradiction_is_a_warning_unless_a_node_knows_better);
+	tcase_add_test(cases, a_silent_leader_does_not_overrule_the_measurement);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -51,7 +51,8 @@ interrupt(enum span_result holder, enum span_result second, enum span_result thi
 static void
 expect(int outage, int unknown, const char *incidents)
 {
-	static const struct cluster cluster;
+	static const struct cluster cluster = {
+	    .node_count = 2, .nodes = {{.name = "cc1"}, {.name = "cc2"}}};
 	struct review review = {.until = NOW * INT64_C(1000)};
 	json_auto_t *chronicle = NULL, *total = NULL, *list = NULL;
 	AUTO(text) told = {0};
@@ -83,16 +84,6 @@ START_TEST(barred_nodes_do_not_outvote_the_holder)
 {
 	interrupt(SPAN_PASSED_LOCALLY, SPAN_BARRED, SPAN_BARRED);
 	expect(0, 0, "");
-}
-END_TEST
-
-START_TEST(it_takes_two_nodes_to_contradict_the_holder)
-{
-	interrupt(SPAN_PASSED_LOCALLY, SPAN_UNREACHABLE, SPAN_UNREACHABLE);
-	expect(20, 0, "nobody was served");
-	interrupt(SPAN_PASSED_LOCALLY, SPAN_UNREACHABLE, SPAN_DOWN);
-	measure("cc2", SPAN_UNREACHABLE, 200, 215);
-	expect(0, 20, "");
 }
 END_TEST
 
@@ -172,8 +163,11 @@ START_TEST(a_change_of_members_is_no_failure)
 	add(200, "cc2", "renamed", "alpha", "'former':'cc1'," NEW);
 	add(300, "cc2", "leader", "alpha", NEW);
 	add(400, "cc2", "node-lost", "cc3", NEW);
+	add(401, "cc2", "node-lost", "cc4", NEW);
+	add(499, "cc2", "apply", "cc2", "");
 	add(500, "cc2", "removed", "cc3", NEW);
-	expect(0, 0, "cc3 was removed from the cluster");
+	add(500, "cc2", "removed", "cc4", NEW);
+	expect(0, 0, "");
 }
 END_TEST
 
@@ -189,6 +183,112 @@ START_TEST(damaged_spans_are_ignored)
 }
 END_TEST
 
+START_TEST(a_removal_that_has_moved_something_is_listed)
+{
+	const char *const duties[] = {"leader", "address-taken"};
+
+	FOR_EACH_OF (duty, duties) {
+		measure("cc2", SPAN_PASSED, 100, NOW);
+		add(110, "cc3", *duty, "cc3", NEW);
+		add(400, "cc2", "node-lost", "cc3", NEW);
+		add(401, "cc2", *duty, "cc2", NEW);
+		add(499, "cc2", "apply", "cc2", "");
+		add(500, "cc2", "removed", "cc3", NEW);
+		expect(0, 0, "cc3 was removed from the cluster");
+	}
+}
+END_TEST
+
+START_TEST(a_contradiction_is_unknown)
+{
+	for (enum span_result result = SPAN_FAILED; result <= SPAN_UNREACHABLE;
+	     result++) {
+		interrupt(SPAN_PASSED_LOCALLY, result, result);
+		expect(0, 20, "");
+		interrupt(SPAN_ANSWERED, result, SPAN_DOWN);
+		expect(0, 20, "");
+		interrupt(SPAN_NONE, result, result);
+		expect(20, 0, "nobody was served");
+	}
+	interrupt(SPAN_DOUBTED, SPAN_PASSED, SPAN_PASSED);
+	expect(0, 20, "");
+	interrupt(SPAN_ISOLATED, SPAN_ANSWERED, SPAN_ANSWERED);
+	expect(0, 20, "");
+	interrupt(SPAN_NONE, SPAN_ANSWERED, SPAN_ANSWERED);
+	expect(0, 0, "");
+}
+END_TEST
+
+START_TEST(copies_of_a_span_count_once)
+{
+	interrupt(SPAN_NONE, SPAN_UNREACHABLE, SPAN_DOWN);
+	measure("cc2", SPAN_UNREACHABLE, 200, 215);
+	expect(0, 20, "");
+}
+END_TEST
+
+START_TEST(an_outage_ends_with_the_first_pass)
+{
+	interrupt(SPAN_NONE, SPAN_FAILED, SPAN_FAILED);
+	measure("cc1", SPAN_PASSED_LOCALLY, 219, 220);
+	expect(19, 0, "nobody was served");
+}
+END_TEST
+
+START_TEST(a_cluster_that_always_bars_its_nodes_has_outages_too)
+{
+	measure("cc2", SPAN_UNREACHABLE, 100, NOW);
+	measure("cc1", SPAN_PASSED_LOCALLY, 100, 900);
+	measure("cc1", SPAN_FAILED, 900, NOW);
+	expect(100, 0, "nobody is served");
+}
+END_TEST
+
+START_TEST(an_outage_that_version_0_9_0_has_recorded_stays_one)
+{
+	interrupt(SPAN_PASSED_LOCALLY, SPAN_UNREACHABLE, SPAN_UNREACHABLE);
+	add(220, "cc1", "outage", NULL, "'duration_ms':20000," NEW);
+	expect(20, 0, "nobody was served");
+}
+END_TEST
+
+/* cc1 loses sight of the leader cc2 while cc3 has this result. */
+static void
+lose_leader(enum span_result third)
+{
+	interrupt(SPAN_PASSED, SPAN_NONE, third);
+	add(110, "cc2", "leader", "cc2", NEW);
+	add(201, "cc1", "node-lost", "cc2", NEW);
+	add(203, "cc1", "leader", NULL, NEW);
+}
+
+START_TEST(a_node_that_another_still_sees_is_not_lost)
+{
+	lose_leader(SPAN_PASSED);
+	expect(0, 0, "");
+	lose_leader(SPAN_NONE);
+	expect(0, 0, "cc2 (leader) was lost");
+	lose_leader(SPAN_DOWN);
+	expect(0, 0, "cc2 (leader) was lost");
+}
+END_TEST
+
+START_TEST(a_node_is_lost_once_all_miss_it_together)
+{
+	lose_leader(SPAN_PASSED);
+	add(300, "cc3", "node-lost", "cc2", NEW);
+	expect(0, 0, "cc2 (leader) was lost");
+	lose_leader(SPAN_PASSED);
+	add(250, "cc1", "node-back", "cc2", NEW);
+	add(300, "cc3", "node-lost", "cc2", NEW);
+	expect(0, 0, "");
+	lose_leader(SPAN_PASSED);
+	add(250, "cc1", "started", "cc1", NEW);
+	add(300, "cc3", "node-lost", "cc2", NEW);
+	expect(0, 0, "");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -198,7 +298,6 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, begin, tear_down);
 	tcase_add_test(cases, one_pass_from_outside_refutes_all_failures);
 	tcase_add_test(cases, barred_nodes_do_not_outvote_the_holder);
-	tcase_add_test(cases, it_takes_two_nodes_to_contradict_the_holder);
 	tcase_add_test(cases, time_without_a_witness_is_unknown);
 	tcase_add_test(cases, nodes_that_were_down_are_an_outage);
 	tcase_add_test(
@@ -209,6 +308,14 @@ unit_suite(void)
 	tcase_add_test(cases, the_events_of_a_wrong_clock_are_corrected);
 	tcase_add_test(cases, a_change_of_members_is_no_failure);
 	tcase_add_test(cases, damaged_spans_are_ignored);
+	tcase_add_test(cases, a_removal_that_has_moved_something_is_listed);
+	tcase_add_test(cases, a_contradiction_is_unknown);
+	tcase_add_test(cases, copies_of_a_span_count_once);
+	tcase_add_test(cases, an_outage_ends_with_the_first_pass);
+	tcase_add_test(cases, a_cluster_that_always_bars_its_nodes_has_outages_too);
+	tcase_add_test(cases, an_outage_that_version_0_9_0_has_recorded_stays_one);
+	tcase_add_test(cases, a_node_that_another_still_sees_is_not_lost);
+	tcase_add_test(cases, a_node_is_lost_once_all_miss_it_together);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

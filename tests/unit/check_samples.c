@@ -8,7 +8,8 @@
 static struct samples samples;
 static struct node_report reports[3];
 static clock_ms_t now;
-static bool leader_hangs, users_connect;
+static bool leader_hangs;
+static int web_ui;
 
 /* Takes a sample in each of so many seconds. */
 static void
@@ -20,7 +21,7 @@ run(int seconds, enum outcome outcome)
 		sample->outcome = outcome;
 		sample->ended = reports[1].replied = now;
 		reports[0].replied = leader_hangs ? reports[0].replied : now;
-		reports[0].user_seen = users_connect ? now : 0;
+		sample->web_ui = web_ui;
 		samples_note_reports(&samples, reports, 3, 2);
 		samples_judge(&samples);
 	}
@@ -34,7 +35,8 @@ set_up(void)
 	    .has_answered = true, .holds = true, .leads = true, .data = DATA_YES};
 	reports[1] = reports[2] =
 	    (struct node_report){.has_answered = true, .data = DATA_NO};
-	leader_hangs = users_connect = false;
+	leader_hangs = false;
+	web_ui = -1;
 	now = START;
 	run(3, OUTCOME_ANSWERED);
 }
@@ -97,22 +99,6 @@ START_TEST(a_closed_port_is_an_objection)
 }
 END_TEST
 
-START_TEST(users_who_get_in_refute_it)
-{
-	users_connect = true;
-	run(12, OUTCOME_NOT_CONNECTED);
-	expect("passed 0-3, barred 3-15");
-}
-END_TEST
-
-START_TEST(users_who_connect_do_not_refute_a_failed_request)
-{
-	users_connect = true;
-	run(12, OUTCOME_FAILED);
-	expect("passed 0-3, rejected 3-15");
-}
-END_TEST
-
 START_TEST(a_node_that_hears_nobody_says_so)
 {
 	reports[0] = reports[1] = (struct node_report){0};
@@ -129,6 +115,82 @@ START_TEST(a_pause_is_not_vouched_for)
 }
 END_TEST
 
+START_TEST(a_failed_request_is_an_objection)
+{
+	run(12, OUTCOME_FAILED);
+	expect("passed 0-3, rejected 3-15");
+}
+END_TEST
+
+START_TEST(a_node_on_the_link_objects_after_a_restart_too)
+{
+	samples.has_got_through = false;
+	run(3, OUTCOME_NOT_CONNECTED);
+	samples.is_on_link = true;
+	run(3, OUTCOME_NOT_CONNECTED);
+	expect("passed 0-3, barred 3-6, unreachable 6-9");
+}
+END_TEST
+
+START_TEST(the_web_ui_that_answers_must_reach_the_leader)
+{
+	web_ui = 1;
+	reports[2].lacks_leader = true;
+	run(3, OUTCOME_ANSWERED);
+	reports[2].lacks_leader = false;
+	reports[1].lacks_leader = true;
+	run(3, OUTCOME_ANSWERED);
+	expect("passed 0-6, failed 6-9");
+}
+END_TEST
+
+START_TEST(a_late_answer_is_judged_by_the_last_web_ui)
+{
+	web_ui = 1;
+	run(1, OUTCOME_ANSWERED);
+	reports[1].lacks_leader = true;
+	web_ui = -1;
+	run(1, OUTCOME_OPEN);
+	samples.ring[samples.taken - 1].outcome = OUTCOME_ANSWERED;
+	samples_judge(&samples);
+	expect("passed 0-4, failed 4-5");
+}
+END_TEST
+
+START_TEST(a_web_ui_whose_check_is_blocked_is_taken_on_trust)
+{
+	web_ui = 0;
+	reports[0] = (struct node_report){0};
+	reports[1].holds = reports[2].lacks_leader = true;
+	run(20, OUTCOME_ANSWERED);
+	reports[1].has_defect = true;
+	run(3, OUTCOME_ANSWERED);
+	run(3, OUTCOME_FAILED);
+	expect("passed 0-3, answered 3-23, doubted 23-26, rejected 26-29");
+}
+END_TEST
+
+START_TEST(a_busy_check_or_an_unnamed_web_ui_hides_no_election)
+{
+	reports[0].data = DATA_NO;
+	reports[2].has_answered = false;
+	web_ui = 2;
+	run(2, OUTCOME_ANSWERED);
+	web_ui = -1;
+	run(4, OUTCOME_ANSWERED);
+	expect("passed 0-3, failed 3-9");
+}
+END_TEST
+
+START_TEST(a_defect_of_the_holder_casts_doubt_only_on_a_pass)
+{
+	reports[0].has_defect = true;
+	run(4, OUTCOME_ANSWERED);
+	run(4, OUTCOME_FAILED);
+	expect("passed 0-3, doubted 3-7, rejected 7-11");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -140,10 +202,15 @@ unit_suite(void)
 	tcase_add_test(cases, a_hung_leader_counts_from_its_last_reply);
 	tcase_add_test(cases, silence_is_not_excused_for_ever);
 	tcase_add_test(cases, a_closed_port_is_an_objection);
-	tcase_add_test(cases, users_who_get_in_refute_it);
-	tcase_add_test(cases, users_who_connect_do_not_refute_a_failed_request);
 	tcase_add_test(cases, a_node_that_hears_nobody_says_so);
 	tcase_add_test(cases, a_pause_is_not_vouched_for);
+	tcase_add_test(cases, a_failed_request_is_an_objection);
+	tcase_add_test(cases, a_node_on_the_link_objects_after_a_restart_too);
+	tcase_add_test(cases, the_web_ui_that_answers_must_reach_the_leader);
+	tcase_add_test(cases, a_late_answer_is_judged_by_the_last_web_ui);
+	tcase_add_test(cases, a_web_ui_whose_check_is_blocked_is_taken_on_trust);
+	tcase_add_test(cases, a_busy_check_or_an_unnamed_web_ui_hides_no_election);
+	tcase_add_test(cases, a_defect_of_the_holder_casts_doubt_only_on_a_pass);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

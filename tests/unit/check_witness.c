@@ -2,6 +2,8 @@
  * The clock, the turns and the requests of the history service, and its reading of the
  * nodes' reports.
  */
+#include "base/padding.h"
+#include "own_network.h"
 #include "unit.h"
 #include "witness/cluster_clock.h"
 #include "witness/request_form.h"
@@ -131,6 +133,54 @@ START_TEST(a_refusal_of_tls_1_2_is_no_outage)
 }
 END_TEST
 
+START_TEST(a_lasting_contradiction_is_measured_at_the_usual_pace)
+{
+	struct node_report reports[3] = {
+	    {.span = {.result = SPAN_UNREACHABLE, .end = 5000}},
+	    {.span = {.result = SPAN_DOUBTED, .end = 60000}},
+	    {.span = {.result = SPAN_PASSED, .end = 60000}}};
+
+	ck_assert_int_eq(turns_find_pause(reports, 3, 0, RIGHT, false), 1000);
+	reports[0].span.end = 60000;
+	ck_assert_int_eq(turns_find_pause(reports, 3, 0, RIGHT, false), 3000);
+	reports[2].span.result = SPAN_FAILED;
+	ck_assert_int_eq(turns_find_pause(reports, 3, 0, RIGHT, false), 1000);
+}
+END_TEST
+
+static int
+pad(const char *text)
+{
+	struct address address;
+
+	address_parse(text, &address);
+	return padding_find(&address);
+}
+
+START_TEST(the_padding_follows_the_mtu)
+{
+	if (!own_network_enter_with_peer())
+		return;
+	own_network_ip("link set t0 mtu 9000");
+	ck_assert_int_eq(pad("10.9.0.2"), 9000);
+	ck_assert_int_eq(pad("fd00:9::2"), 9000);
+	ck_assert_int_eq(pad("127.0.0.1"), PADDING_MAX);
+	own_network_ip("link set t0 down");
+	ck_assert_int_eq(pad("10.9.0.2"), PADDING_MIN);
+}
+END_TEST
+
+START_TEST(a_request_to_cmon_is_not_padded)
+{
+	static const struct cluster cluster = {.rpc_port = 9501};
+
+	ck_assert(
+	    request_form_make(&cluster, &(struct forward){.port = 443}).is_padded);
+	ck_assert(
+	    !request_form_make(&cluster, &(struct forward){.port = 9501}).is_padded);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -144,6 +194,9 @@ unit_suite(void)
 	tcase_add_test(cases, a_redirect_of_an_earlier_template_is_no_answer);
 	tcase_add_test(cases, an_earlier_version_reports_its_role);
 	tcase_add_test(cases, a_refusal_of_tls_1_2_is_no_outage);
+	tcase_add_test(cases, a_lasting_contradiction_is_measured_at_the_usual_pace);
+	tcase_add_test(cases, the_padding_follows_the_mtu);
+	tcase_add_test(cases, a_request_to_cmon_is_not_padded);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -94,6 +94,12 @@ no_leader_end() { sim "$(cat "$LAB_RUN/hanging")" fault none; }
 two_leaders_begin() { other "$(leader)" >"$LAB_RUN/second"; sim "$(cat "$LAB_RUN/second")" fault claim-leader; }
 two_leaders_end() { sim "$(cat "$LAB_RUN/second")" fault none; }
 
+nodes_barred_begin() {
+	on_all node_exec nft 'add table inet barred; add chain inet barred in { type filter hook input priority 0; }
+		add rule inet barred in iifname eth1 tcp dport { 81, 10002, 10003 } drop'
+}
+nodes_barred_end() { on_all node_exec nft delete table inet barred; }
+
 no_keepalived_begin() { on_all node_exec systemctl stop cmonha-ui-keepalived.service; }
 no_keepalived_end() { on_all node_exec systemctl start cmonha-ui-keepalived.service; }
 
@@ -199,6 +205,7 @@ t_run "the nodes allow the client to ask" allow_the_client
 t_run "Prometheus scrapes the three nodes of the cluster file, and no alert fires" start_prometheus
 t_run "it counts the requests of users, and no probes" counts_users
 t_run "CmonhaUsersNotServed: keepalived is stopped on every node" alert CmonhaUsersNotServed no_keepalived
+t_run "CmonhaServiceDisputed: firewalls keep the nodes from the users' ports" alert CmonhaServiceDisputed nodes_barred
 t_run "CmonhaDowntime: the outage counts while it lasts" alert CmonhaDowntime no_keepalived
 t_run "CmonhaNoLeader: the leader's controller hangs" alert CmonhaNoLeader no_leader
 t_run "CmonhaTwoLeaders: a second controller says that it is the leader" alert CmonhaTwoLeaders two_leaders
