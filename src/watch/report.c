@@ -230,8 +230,8 @@ report_write(const struct watched *now, const char *root)
 	member_set_integer(all, "version", WATCH_REPORT_VERSION);
 	member_set_integer(all, "updated", time(NULL));
 	member_set_integer(all, "pid", getpid());
-	member_set_bool(
-	    all, "has_defect", has_unmeasured_defect(&now->impairment, root));
+	if (has_unmeasured_defect(&now->impairment, root))
+		member_set_bool(all, "has_defect", true);
 	json_object_set_new(all, "vrrp",
 	    json_pack("{s:s, s:o?}", "state", vrrp_state_name(now->transitions.state),
 		"since", since ? json_integer(since) : NULL));

@@ -261,7 +261,7 @@ add_proxy(const struct maker *maker, const char *haproxy_cfg)
 		add_forward(maker, forward);
 	if (cluster->rpc_address && maker->leader)
 		add_rpc_address(maker);
-	if (cluster->stats && strstr(haproxy_cfg, WAY_PATH))
+	if (cluster->stats && strstr(haproxy_cfg, "path " WAY_PATH))
 		add_page(maker);
 	FOR_EACH_IN (forward, &cluster->forwards)
 		FOR_EACH_NODE (node, cluster)

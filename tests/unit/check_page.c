@@ -250,10 +250,12 @@ START_TEST(the_holder_decides)
 	reports(0, "'problems':[{'kind':'way','way_of_users':true}]");
 	overview_has(ATTENTION);
 	reports(0, "'problems':[{'kind':'way','of_all_proxies':true}]");
-	overview_has(UNSERVED);
+	overview_has("It is not known whether");
+	overview_has("A service that users need is broken.");
 	reports(0, "'problems':[]");
 	reports(1, "'problems':[{'kind':'way','way_of_users':true}]");
-	overview_has(UNSERVED);
+	overview_has("It is not known whether");
+	overview_has("A service that users need is broken.");
 	reported_silence(1, "refused");
 	overview_has("It is not known whether");
 	reports(2, "'service':{'served':true,'measuring':true}");

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/member.h"
+#include "host/restriction.h"
 #include "host/watch_report.h"
 #include "scratch.h"
 #include "unit.h"
@@ -97,6 +98,27 @@ START_TEST(nothing_is_known)
 }
 END_TEST
 
+static bool
+publishes(enum defect defect, int16_t seconds)
+{
+	json_auto_t *written = NULL;
+
+	now.impairment = (struct impairment){.defect = defect, .bad = seconds};
+	ck_assert_int_eq(report_write(&now, scratch), 0);
+	written = watch_report_read(scratch);
+	return member_is_true(written, "has_defect");
+}
+
+START_TEST(a_defect_that_the_measurement_may_miss)
+{
+	ck_assert(publishes(DEFECT_NO_ROUTE, 1));
+	ck_assert(!publishes(DEFECT_NO_ROUTE, 0));
+	ck_assert(!publishes(DEFECT_NO_DATA, 1));
+	scratch_put(RESTRICTION_FILE + 1, "", 0644);
+	ck_assert(publishes(DEFECT_NO_DATA, 1));
+}
+END_TEST
+
 START_TEST(problems)
 {
 	now.liveness = LIVENESS_SILENT;
@@ -167,6 +189,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, begin, NULL);
 	tcase_add_test(cases, all);
 	tcase_add_test(cases, nothing_is_known);
+	tcase_add_test(cases, a_defect_that_the_measurement_may_miss);
 	tcase_add_test(cases, problems);
 	tcase_add_test(cases, refusals_are_noted);
 	tcase_add_test(cases, restored);

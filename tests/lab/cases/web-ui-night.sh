@@ -58,13 +58,17 @@ web_uis_hang() { on_all signal cmon-proxy.service STOP && sleep 12 && on_all sig
 leader_hangs() { signal "$(settled_leader)" cmon.service STOP && sleep 20 && on_all signal cmon.service CONT; }
 holder_loses_socket() { node_exec "$(holder)" rm /run/cmonha-ui/chroot/81-secure.sock && sleep 20; }
 
+unknown_ms() { node_exec cc1 cmonha-ui history --json | jq .availability.unknown_ms; }
+
+# The holder's own requests pass, so this time is unknown. COMPARE finds a moment of it in the file "disputed".
 holder_drops_users() {
-	local node
-	node=$(holder)
+	local node before
+	node=$(holder) before=$(unknown_ms)
 	node_exec "$node" nft 'add table inet night; add chain inet night in { type filter hook input priority 0; }
 		add rule inet night in iifname eth1 tcp dport { 81, 10002, 10003 } drop'
-	sleep 10
+	sleep 5 && date +%s%3N >>"$NIGHT/disputed" && sleep 5
 	node_exec "$node" nft delete table inet night
+	[ "$(unknown_ms)" -ge $((before + 8000)) ] || wrong "the time in which users were dropped is not unknown"
 }
 
 majority_is_lost() {
@@ -111,7 +115,7 @@ all_lose_power() {
 
 night_passes() {
 	local end=$((SECONDS + ${NIGHT_MINUTES:-0} * 60)) count=0
-	mkdir "$NIGHT" && touch "$NIGHT"/{working,cookies} && echo 0 >"$NIGHT/answers"
+	mkdir "$NIGHT" && touch "$NIGHT"/{working,cookies,disputed} && echo 0 >"$NIGHT/answers"
 	make_certificate
 	with_keys "$CERTIFICATE" 'shared_login = yes'
 	trap 'rm -f "$NIGHT/working"' EXIT
@@ -136,7 +140,8 @@ def overlaps($other): .begin < $other.end and $other.begin < .end;
 	.length = .end - .begin | select(.length > 300))) as $waits |
 [.incidents[] | select(.waited_ms > 0 and .outage_began_ms > $begin) |
 	{begin: .outage_began_ms, end: (.outage_began_ms + .waited_ms), length: .waited_ms, text}] as $told |
-($waits[] | select(.length > 4000) | . as $wait | [$told[] | select(overlaps($wait))] |
+($waits[] | select(.length > 4000) | . as $wait | select(any($disputed[]; . > $wait.begin and . < $wait.end) | not) |
+	[$told[] | select(overlaps($wait))] |
 	(if length == 1 and (.[0].length - $wait.length | fabs) <= 2000 then "right" else "WRONG" end) +
 	" at \($wait.begin): waited \($wait.length | seconds) s, told \(map("\(.length | seconds) s (\(.text))"))"),
 ($told[] | . as $incident | ([$waits[] | select(overlaps($incident)).length] | add // 0) as $met | select(.length - $met > 2000) |
@@ -144,7 +149,8 @@ def overlaps($other): .begin < $other.end and $other.begin < .end;
 
 incidents_are_right() {
 	node_exec "$1" cmonha-ui history --json >"$NIGHT/$1.json" || wrong "history fails"
-	jq -r --slurpfile answers "$NIGHT/answers" --argjson begin "$(cat "$NIGHT/begin")" "$COMPARE" "$NIGHT/$1.json" >"$NIGHT/verdict"
+	jq -r --slurpfile answers "$NIGHT/answers" --slurpfile disputed "$NIGHT/disputed" \
+		--argjson begin "$(cat "$NIGHT/begin")" "$COMPARE" "$NIGHT/$1.json" >"$NIGHT/verdict"
 	[ "$1" != cc1 ] || sed 's/^/      /' "$NIGHT/verdict"
 	! grep WRONG "$NIGHT/verdict" || wrong "the failures were: $(xargs <"$NIGHT/failures")"
 	[ "$(grep -c '^right' "$NIGHT/verdict")" -ge 6 ] || wrong "the user has met too few outages"
