@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
@@ -430,6 +431,8 @@ server_run(const struct config *config, int socket, bool listens)
 	server->config = config;
 	server->listener = listens ? socket : -1;
 	server->linger = LINGER_MS;
+	/* The response acknowledges the request, which saves a packet in each check. */
+	setsockopt(socket, IPPROTO_TCP, TCP_QUICKACK, &(int){0}, sizeof(int));
 	/* The queries of controllers and nodes need descriptors too. */
 	getrlimit(RLIMIT_NOFILE, &files);
 	server->limit =
