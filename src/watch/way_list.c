@@ -227,6 +227,9 @@ add_rpc_address(const struct maker *maker)
 	way.passes_leader = way.is_holder_only = true;
 	way.owner = SERVICE_LEADER;
 	way.parts[0] = maker->leader;
+	/* address.nft would give the replies from WAY_SOURCE another port. */
+	if (*maker->rules)
+		way.address = address_loopback;
 	direct = add(maker->list, way, "rpc_address");
 	add_redirected(maker, way, direct, maker->cluster->rpc_port);
 	if (direct && maker->list->count > direct)
