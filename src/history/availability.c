@@ -220,6 +220,7 @@ availability_list_incidents(const struct review *review, size_t most)
 	for (size_t i = json_array_size(all);
 	     i-- > 0 && json_array_size(list) < most;) {
 		json_t *incident = json_array_get(all, i), *copy;
+		int64_t began;
 
 		if (member_integer(incident, "began_ms") < review->since &&
 		    member_integer(incident, "outage_began_ms") +
@@ -227,9 +228,13 @@ availability_list_incidents(const struct review *review, size_t most)
 			review->since)
 			continue;
 		copy = json_copy(incident);
+		began = member_integer(copy, "began_ms");
 		member_set_bool(copy, "ongoing", false);
+		/* A handover comes at the end of the time that its defect leaves
+		 * unknown. */
 		if (!member_integer(copy, "waited_ms") &&
-		    is_unmeasured(review, member_integer(copy, "began_ms")))
+		    (is_unmeasured(review, began) ||
+			is_unmeasured(review, began - CAUSE_MS)))
 			json_object_set_new(copy, "waited_ms", json_null());
 		json_array_insert_new(list, 0, copy);
 	}

@@ -100,8 +100,7 @@ judge_vips(const struct cluster_state *state, json_t *findings, bool *has_strays
 		AUTO(text) holders = {0}, remedy = {0};
 
 		cluster_state_add_names(state, state->holders[i], &holders);
-		/* While users are served, a node that does not answer has the address.
-		 */
+		/* While users are served, a silent node has the address. */
 		if (count == 0 && (state->service != USERS_SERVED || state->holders[0]))
 			finding_add(findings, "vip", NULL,
 			    "no node that answers has the virtual IP %s", vip);

@@ -66,8 +66,11 @@ expect(int outage, int unknown, const char *incidents)
 	list = availability_list_incidents(&review, SIZE_MAX);
 	ck_assert_int_eq(member_integer(total, "outage_ms") / 1000, outage);
 	ck_assert_int_eq(member_integer(total, "unknown_ms") / 1000, unknown);
-	FOR_EACH_ITEM (incident, list)
+	FOR_EACH_ITEM (incident, list) {
 		text_add_item(&told, member_string(incident, "cause"));
+		if (json_is_null(member(incident, "waited_ms")))
+			text_addf(&told, " (unknown)");
+	}
 	ck_assert_str_eq(text_string(&told), incidents);
 	tear_down();
 	begin();
@@ -211,7 +214,9 @@ START_TEST(a_contradiction_is_unknown)
 		expect(20, 0, "nobody was served");
 	}
 	interrupt(SPAN_DOUBTED, SPAN_PASSED, SPAN_PASSED);
-	expect(0, 20, "");
+	add(110, "cc1", "address-taken", "cc1", NEW);
+	add(221, "cc1", "address-released", "cc1", NEW);
+	expect(0, 20, "cc1 gave up the virtual IP (unknown)");
 	interrupt(SPAN_ISOLATED, SPAN_ANSWERED, SPAN_ANSWERED);
 	expect(0, 20, "");
 	interrupt(SPAN_NONE, SPAN_ANSWERED, SPAN_ANSWERED);
