@@ -11,8 +11,10 @@
 #include "base/value.h"
 #include "cli/command.h"
 #include "cli/drain_notice.h"
+#include "cli/drain_turn.h"
 #include "haproxy/requests.h"
 #include "host/drain.h"
+#include "host/drain_intent.h"
 #include "host/event_log.h"
 #include "host/node_state.h"
 #include "host/watch_report.h"
@@ -32,6 +34,7 @@
 #define FINISH_SECONDS   60 /* the wait for requests; matches hard-stop-after */
 #define FINISH_POLL_MS   20
 #define SILENT_MS        1000
+#define TURN_SECONDS     120 /* longer than the slowest drain */
 
 /* Uses the file in force, so that a pending edit keeps nobody from maintenance. */
 static int
@@ -228,10 +231,7 @@ print_consequences(
 		text_addf(&lines,
 		    "its controller leads, and CMON cannot hand that over: an "
 		    "election of 5 to 7.5 s will follow when it stops\n");
-	/*
-	 * The nodes are queried again, so that two administrators who drain at the same
-	 * time learn of each other.
-	 */
+	/* A forced drain, or that of an older version, may have begun meanwhile. */
 	query_nodes(cluster, QUERY_MS, -1, now);
 	drain_notice_others(cluster, self, now, &lines);
 	printf("%safterwards run: cmonha-ui undrain\n", text_string(&lines));
@@ -304,6 +304,42 @@ drain(const struct context *context, const struct arguments *arguments,
 	return 0;
 }
 
+/* On success, `answers` show the outcome of every drain that came before this one. */
+static bool
+wait_for_turn(const struct context *context, int intent, struct answer *answers)
+{
+	clock_ms_t deadline = clock_now() + (clock_ms_t)TURN_SECONDS * 1000;
+	bool claims = true, has_told = false;
+
+	for (;;) {
+		const struct node *ahead;
+
+		/* After this pause, no cached /status of this node lacks the claim. */
+		poll(NULL, 0, 2 * NODE_STATE_LIFE_MS);
+		query_free(answers);
+		query_nodes(&context->cluster, QUERY_MS, -1, answers);
+		ahead =
+		    drain_turn_find_ahead(&context->cluster, answers, context->self);
+		if (!ahead && claims)
+			return true;
+		claims = !ahead;
+		drain_intent_set(intent, claims);
+		if (!ahead)
+			continue;
+		if (clock_left(deadline) == 0) {
+			log_warnx(
+			    "not drained: \"cmonha-ui drain\" is still running on %s: "
+			    "try again when it has ended, or use --force",
+			    ahead->name);
+			return false;
+		}
+		if (!has_told)
+			log_info("waiting up to %d s for the drain of %s", TURN_SECONDS,
+			    ahead->name);
+		has_told = true;
+	}
+}
+
 int
 command_drain(const struct arguments *arguments)
 {
@@ -311,6 +347,7 @@ command_drain(const struct arguments *arguments)
 	    arguments->duration ? arguments->duration : DEFAULT_DURATION;
 	AUTO_ANSWERS(answers);
 	AUTO_CONTEXT *context = NULL;
+	AUTO_CLOSE int intent = -1;
 	int64_t milliseconds;
 	int status;
 
@@ -324,7 +361,12 @@ command_drain(const struct arguments *arguments)
 	status = begin(context, "drain");
 	if (status)
 		return status;
-	query_nodes(&context->cluster, QUERY_MS, -1, answers);
+	/* A forced drain waits for no other, but the others wait for it. */
+	intent = drain_intent_open("");
+	if (arguments->force)
+		query_nodes(&context->cluster, QUERY_MS, -1, answers);
+	else if (!wait_for_turn(context, intent, answers))
+		return EX_UNAVAILABLE;
 	return drain(context, arguments, answers, milliseconds / 1000);
 }
 

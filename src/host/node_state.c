@@ -9,6 +9,7 @@
 #include "cluster/finding.h"
 #include "host/certificate_record.h"
 #include "host/drain.h"
+#include "host/drain_intent.h"
 #include "host/inspection_report.h"
 #include "host/pending_restart.h"
 #include "host/ports.h"
@@ -174,11 +175,15 @@ node_state_get(struct node_state *state, const struct config *config)
 {
 	const struct node *self = cluster_node(&config->cluster, config->name);
 	clock_ms_t now = clock_now();
+	const char *drain_turn;
 	json_t *problems, *facts;
 	json_auto_t *report = NULL;
 
 	if (state->facts && now < state->expires)
 		return state->facts;
+	/* This is read before the drain, so that a command that ends shows in either.
+	 */
+	drain_turn = drain_intent_read(state->root);
 	problems = json_array();
 	report = find_report(state->root, problems);
 	facts = json_pack("{s:I, s:o?, s:o, s:o, s:o?}", "time", (json_int_t)time(NULL),
@@ -206,6 +211,8 @@ node_state_get(struct node_state *state, const struct config *config)
 	units_note_pending_restart(state->root, member(facts, "notes"));
 	if (pending_restart_read(state->root) > 0)
 		member_set_bool(facts, "restart_pending", true);
+	if (drain_turn)
+		member_set_string(facts, "drain_turn", drain_turn);
 	json_object_del(report, "notes");
 	json_object_del(report, "pid");
 	json_object_del(report, "has_defect");

@@ -1,0 +1,83 @@
+#include "cli/drain_turn.h"
+
+#include <fcntl.h>
+
+#include "base/file.h"
+#include "host/drain_intent.h"
+#include "parsed.h"
+#include "scratch.h"
+
+#define INTENT "run/cmonha-ui/drain-intent"
+#define WAITS  "\"drain_turn\":\"waiting\""
+#define CLAIMS "\"drain_turn\":\"claimed\""
+#define HOLDS  ",\"vips\":[{\"address\":\"10.0.0.200\",\"here\":true}]"
+
+/* cc2 asks for its turn. NULL stands for a node that does not answer. */
+static const struct {
+	const char *nodes[3], *ahead;
+} rows[] = {
+    {{"", CLAIMS, NULL}, NULL},
+    {{"", CLAIMS, CLAIMS HOLDS}, "cc3"},
+    {{WAITS, WAITS, CLAIMS}, "cc3"},
+    {{WAITS, CLAIMS, ""}, "cc1"},
+    {{WAITS, NULL, ""}, "cc1"},
+    {{"", WAITS, WAITS}, NULL},
+    {{WAITS HOLDS, WAITS, WAITS}, NULL},
+    {{"", WAITS HOLDS, WAITS}, "cc3"},
+    {{"", WAITS HOLDS, WAITS HOLDS}, NULL},
+};
+
+START_TEST(order)
+{
+	const struct node *ahead;
+	AUTO_ANSWERS(answers);
+
+	ck_assert_int_eq(parsed_from(VIP NODES), 0);
+	for (size_t i = 0; i < COUNT_OF(rows[_i].nodes); i++)
+		if (rows[_i].nodes[i]) {
+			answers[i].status =
+			    json_loads(PATH("{%s}", rows[_i].nodes[i]), 0, NULL);
+			ck_assert_ptr_nonnull(answers[i].status);
+		}
+	ahead =
+	    drain_turn_find_ahead(parsed_cluster, answers, &parsed_cluster->nodes[1]);
+	ck_assert_pstr_eq(ahead ? ahead->name : NULL, rows[_i].ahead);
+}
+END_TEST
+
+/* Any user can take a read lock, which must neither pose as a drain nor hinder one. */
+START_TEST(intent_lasts_until_closed)
+{
+	AUTO_CLOSE int reader = -1;
+	int intent;
+
+	ck_assert_ptr_null(drain_intent_read(scratch));
+	scratch_put(INTENT, "", 0644);
+	reader = open(BELOW(scratch, "/" INTENT), O_RDONLY | O_CLOEXEC);
+	ck_assert_int_eq(
+	    fcntl(reader, F_OFD_SETLK, &(struct flock){.l_type = F_RDLCK}), 0);
+	ck_assert_ptr_null(drain_intent_read(scratch));
+	intent = drain_intent_open(scratch);
+	ck_assert_pstr_eq(drain_intent_read(scratch), "claimed");
+	drain_intent_set(intent, false);
+	ck_assert_pstr_eq(drain_intent_read(scratch), "waiting");
+	drain_intent_set(intent, true);
+	ck_assert_pstr_eq(drain_intent_read(scratch), "claimed");
+	close(intent);
+	ck_assert_ptr_null(drain_intent_read(scratch));
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("drain_turn");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
+	tcase_add_loop_test(cases, order, 0, COUNT_OF(rows));
+	tcase_add_test(cases, intent_lasts_until_closed);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
