@@ -10,6 +10,7 @@
 #include "host/firewall.h"
 #include "host/inspection_report.h"
 #include "host/units.h"
+#include "host/web_ui_restart.h"
 #include "inspect/check_restart.h"
 #include "inspect/haproxy_restart.h"
 #include "inspect/renewal.h"
@@ -150,6 +151,7 @@ inspection_hook(const struct machine *machine)
 	nftables_repair(machine);
 	renewal_load(machine);
 	outdated_resume(machine);
+	web_ui_restart_prune(machine->root);
 	inspect_applied(machine);
 	return 0;
 }

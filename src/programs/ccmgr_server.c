@@ -6,6 +6,7 @@
 #include "base/listener.h"
 #include "base/process.h"
 #include "base/value.h"
+#include "host/web_ui_restart.h"
 #include "probe/transfer.h"
 #include "deploy/service.h"
 
@@ -76,14 +77,35 @@ ccmgr_server_free(struct ccmgr_server *server)
 	free(server->conf);
 }
 
+/*
+ * The Kubernetes pages ask a controller directly only if single_controller names its
+ * ID. Otherwise they go through ccmgr itself, and the result is "".
+ */
+static const char *
+find_kubernetes_url(const struct ccmgr_conf *conf)
+{
+	FOR_EACH (instance, conf->instances, conf->count)
+		if (*conf->single.text && streq(instance->xid.text, conf->single.text))
+			return instance->url.text;
+	return "";
+}
+
 int
 ccmgr_server_write(const struct machine *machine, struct ccmgr_server *server)
 {
-	free(server->conf);
+	AUTO_FREE struct ccmgr_conf *before = server->conf;
+	int pid;
+
 	server->conf = ccmgr_conf_parse(&server->content);
-	return file_replace_as(BELOW(machine->root, CCMGR_FILE), &server->content,
-	    server->status.st_mode & 0666, server->status.st_uid,
-	    server->status.st_gid);
+	if (file_replace_as(BELOW(machine->root, CCMGR_FILE), &server->content,
+		server->status.st_mode & 0666, server->status.st_uid,
+		server->status.st_gid) < 0)
+		return -1;
+	pid = ccmgr_server_pid(machine);
+	if (pid > 0)
+		web_ui_restart_record(machine->root, pid, find_kubernetes_url(before),
+		    find_kubernetes_url(server->conf));
+	return 0;
 }
 
 int

@@ -24,8 +24,8 @@ void ccmgr_server_read(const struct machine *machine, struct ccmgr_server *serve
 void ccmgr_server_free(struct ccmgr_server *server);
 
 /*
- * Replaces the file with `content`, keeping its owner and mode. Returns 0, or -1 after
- * logging an error.
+ * Replaces the file with `content`, keeping its owner and mode, and advises a restart
+ * if a reload will not be enough. Returns 0, or -1 after logging an error.
  */
 int ccmgr_server_write(const struct machine *machine, struct ccmgr_server *server);
 

@@ -1,0 +1,52 @@
+# shellcheck shell=sh
+# ccmgr's Kubernetes pages keep the controller URL of its start. A restart is advised exactly while that URL is outdated.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+ADVICE='Kubernetes pages.*"systemctl restart cmon-proxy", which ends the logins'
+
+has_notes() { eventually "/status has $1 such notes" reports cc1 "[.notes[] | select(.kind == \"web-ui-restart\")] | length == $1"; }
+
+# advises COUNT COMMAND: the command gives the advice in so many lines, and restarts nothing.
+advises() {
+	pid=$(host exec cc1 systemctl show --property=MainPID --value cmon-proxy)
+	exits 0 cc1 cmonha-ui "$2"
+	is "the advice is given $1 times" test "$(cat out err | grep -c "$ADVICE")" = "$1"
+	is "the web UI is not restarted" test "$(host exec cc1 systemctl show --property=MainPID --value cmon-proxy)" = "$pid"
+	[ "$2" = remove ] || has_notes "$1"
+}
+follow() { exits 0 cc1 sed -i "s/^follow = .*/follow = $1/" $CONF; }
+web_ui() { exits 0 cc1 systemctl "$1" cmon-proxy && await_web_ui cc1; }
+
+HOSTS_ELECTIONS=no LAB_UI=ccmgr host up cc1
+exits 0 cc1 systemctl start cmon
+web_ui start
+configure cc1 cc1 cluster.advert_interval=50ms ui.forward=81:443 ui.follow=yes
+advises 1 apply
+exits 0 cc1 cmonha-ui hook inspect
+eventually "monitoring stays at OK" host exec cc1 cmonha-ui status --cluster --monitoring
+on cc1 cmonha-ui status
+is "status has the note" grep -q "$ADVICE" out
+
+# The URL returns to the one with which ccmgr has started.
+advises 0 remove
+advises 1 apply
+
+web_ui restart
+has_notes 0
+advises 1 remove
+advises 0 apply
+follow no
+advises 1 apply
+
+# A ccmgr that is stopped reads the new URL when it starts.
+exits 0 cc1 systemctl stop cmon-proxy
+follow yes
+advises 0 apply
+
+# Without single_controller the pages ask ccmgr itself.
+exits 0 cc1 sed -i /^single_controller/d /usr/share/ccmgr/ccmgr.yaml
+web_ui start
+advises 0 remove
+says err 'names its earlier controller again'
