@@ -16,12 +16,12 @@ check-debian: ## autopkgtest and piuparts in the lab's root, a cross build for a
 	$(Q)rm -rf build/source && mkdir -p build/source && $(PACK) | tar -x -C build/source
 	@$(PROVE) 'tests/repo/debian $(DEB) build/source/cmonha-ui-$(VERSION)'
 
-check-provisioning: ## Every way of installing ends in the same cluster; the Ansible role through a cluster's life, with apt and with dnf
+check-provisioning: ## Every way of installing ends in the same cluster; the Ansible role through a cluster's life and the patch playbook, with apt and with dnf
 	@tests/setup provisioning && tests/setup repo
 	@$(MAKE) --no-print-directory deb rpm deb-old rpm-old OLD_VERSIONS=0.8.0
 	$(Q)cd conf/provisioning/ansible && HOME=$(CURDIR)/build LC_ALL=C.UTF-8 ansible-lint --offline --profile production --project-dir . </dev/null
-	@$(PROVE) 'tests/lab/end-to-end $(DEB) debconf ansible route-readme route-debconf route-image route-cloud-init route-bundle route-ansible' \
-		'tests/lab/end-to-end $(RPM_DIR)/RPMS/*/*.rpm route-rpm route-ansible'
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) debconf ansible route-readme route-debconf route-image route-cloud-init route-bundle route-ansible route-patch' \
+		'tests/lab/end-to-end $(RPM_DIR)/RPMS/*/*.rpm route-rpm route-ansible route-patch'
 
 # The released versions, for tests of the upgrade: from the history, which a shallow clone does not have. Each is built once.
 RELEASED = tests/upgrade/released

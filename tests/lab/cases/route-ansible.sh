@@ -6,15 +6,6 @@
 # shellcheck source=playing.sh
 . "$LAB_DIR/cases/playing.sh"
 
-EARLIER=0.8.0
-if [[ $PACKAGE = *.rpm ]]; then
-	EARLIER_PACKAGE=$(echo "$LAB_DIR"/../../build/old-rpm/cmonha-ui-"$EARLIER"-*.rpm)
-else
-	EARLIER_PACKAGE=$(echo "$LAB_DIR"/../../build/old/cmonha-ui_"$EARLIER"_*.deb)
-fi
-PRESENT=$(awk '/^## / { print $2; exit }' "$LAB_DIR/../../NEWS.md")
-
-all_have() { [ "$(on_all node_exec cmonha-ui version | grep -cF "$1")" = 3 ] || wrong "not all have $1: $(on_all node_exec cmonha-ui version)"; }
 secrets() { node_exec "$1" md5sum /etc/cmonha-ui/{certificate.pem,stats.passwords}; }
 
 prepared() {
