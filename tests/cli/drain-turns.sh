@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154,SC2034 # the variables are those of ./one
 # Drains that are started on several nodes at once take turns.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154,SC2034 # the variables are those of ./one
 # ccmgr's Kubernetes pages keep the controller URL of its start. A restart is advised exactly while that URL is outdated.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
