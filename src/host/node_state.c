@@ -182,8 +182,7 @@ node_state_get(struct node_state *state, const struct config *config)
 
 	if (state->facts && now < state->expires)
 		return state->facts;
-	/* This is read before the drain, so that a command that ends shows in either.
-	 */
+	/* This is read first, so that a turn never ends before its drain shows. */
 	drain_turn = drain_intent_read(state->root);
 	problems = json_array();
 	report = find_report(state->root, problems);
