@@ -20,7 +20,7 @@ receive(struct heartbeats *heard, const uint8_t *data, size_t size)
 	const struct heartbeats before = *heard;
 	size_t sender = NODES_MAX;
 
-	if (heartbeats_note(heard, packet, size)) {
+	if (heartbeats_note(heard, packet, size, HEARTBEAT_BY_IP)) {
 		sender = packet[offsetof(struct heartbeat, sender)];
 		assert(sender > 0 && sender < cluster.node_count);
 		assert(
