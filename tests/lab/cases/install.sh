@@ -68,6 +68,15 @@ all_is_well() {
 	wait_until 5 one_holder || wrong "the VIP is on: $(vip_holders | xargs)"
 }
 
+services_are_named() {
+	local unit
+	for unit in cmonha-ui-{haproxy,keepalived,watch}; do
+		node_exec cc1 journalctl -q -t "$unit" | grep -c . || wrong "no line of the journal is from $unit"
+	done
+	! node_exec cc1 journalctl -q -u 'cmonha-ui-*' -t haproxy -t Keepalived -t Keepalived_vrrp | grep . || wrong "these lines look like the administrator's"
+	wait_until 5 node_exec cc1 systemctl is-active cmonha-ui.target || wrong "the target is not active"
+}
+
 # systemd leaves out some unit of a cycle, not always the same.
 no_cycle() {
 	local said
@@ -81,4 +90,5 @@ t_run "nonsense answers in debconf: told, nothing configured, dpkg content" bad_
 t_run "installed on three nodes: the VIP shows the leader without another command" install_all
 t_run "the same cluster file on every node" same_file_everywhere
 t_run "status is well on every node" all_is_well
+t_run "each service has its name in the journal, and the target is active" services_are_named
 t_run "no unit waits for itself at a boot" no_cycle
