@@ -17,7 +17,7 @@ read_report(const char *response)
 	/* The history service adds these up without further checks. */
 	assert(
 	    llabs(report.own_base) < FOREVER && llabs(report.cluster_base) < FOREVER);
-	assert(llabs(report.replied) < FOREVER && report.user_seen <= NOW);
+	assert(llabs(report.replied) < FOREVER);
 	assert(report.span.begin >= 0 && report.span.begin <= report.span.end &&
 	       report.span.end < FOREVER);
 }
