@@ -28,13 +28,17 @@ eventually "cc2 measures" measures_as cc2 cc2
 eventually "cc2 notes that it runs" host exec cc2 test -e $EVENTS/days/running
 
 # The file `heard` gets the sender's MAC address for each heartbeat, and for each ARP packet with the address of cc2.
-host exec client /usr/bin/python3 -ISuc '
+# A healthy cluster broadcasts nothing, so this listens on a peer.
+host exec cc1 /usr/bin/python3 -ISuc '
 import socket
 with socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(3)) as link:
     while frame := link.recv(64):
-        if frame[12:14].hex() == "88b5" or (frame[12:14].hex() == "0806" and socket.inet_ntoa(frame[28:32]) == "10.0.0.102"):
-            print(frame[6:12].hex(), frame[12:14].hex())' >heard &
-eventually "the heartbeats of cc2 are heard" grep -q '^020000000066 88b5' heard
+        kind = frame[12:14].hex()
+        if kind == "88b5" or (kind == "0800" and frame[23] == 112 and frame[34] == 0x3d):
+            print(frame[6:12].hex(), "heartbeat")
+        elif kind == "0806" and socket.inet_ntoa(frame[28:32]) == "10.0.0.102":
+            print(frame[6:12].hex(), "ARP")' >heard &
+eventually "the heartbeats of cc2 are heard" grep -q '^020000000066 heartbeat' heard
 
 host exec cc2 sh -c 'cd / && tar -c etc/cmonha-ui etc/systemd/system/cmonha-ui* var/lib/cmonha-ui 2>/dev/null' | host exec cc4 tar -xpC /
 records cc4 >copied
@@ -62,7 +66,7 @@ wait "$hook"
 is "the start of keepalived stops waiting for the address of cc2" test $? -eq 0
 eventually "it records its own start" has_recorded cc4 1 started cc4
 is "it has recorded no start of cc2" has_recorded cc4 1 started cc2
-eventually "it sends heartbeats" grep -q '^020000000068 88b5' heard
+eventually "it sends heartbeats" grep -q '^020000000068 heartbeat' heard
 eventually "it measures" measures_as cc4 cc4
 records cc4 >kept
 lacks kept '"down"'
