@@ -159,7 +159,7 @@ def resolve(host: Host, vip: str) -> str:
     """Returns the host's one address; if it has several, the one of the virtual IP's family."""
     remedy = f"set cmonha_ui_address of {host.name} to its address in the cluster"
     try:
-        found = sorted({entry[4][0] for entry in socket.getaddrinfo(host.address, None)})
+        found = sorted({str(entry[4][0]) for entry in socket.getaddrinfo(host.address, None)})
     except (OSError, UnicodeError) as error:
         raise Refusal(f"{host.address} has no address ({error}): {remedy}") from None
     fitting = [address for address in found if (":" in address) == (":" in vip)] or found
