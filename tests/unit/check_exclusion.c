@@ -157,9 +157,12 @@ END_TEST
 START_TEST(a_user_who_waits_for_a_connection_does_not_work)
 {
 	struct way *way = &ways.list.at[UI_OF_CC2];
-	AUTO_CLOSE int listener = listening_socket(&address_loopback, &way->other_port);
-	AUTO_CLOSE int client = -1;
+	AUTO_CLOSE int listener = -1, client = -1;
 
+	/* Newer kernels want CAP_NET_ADMIN for a filter on a TCP socket. */
+	if (!own_network_enter())
+		return;
+	listener = listening_socket(&address_loopback, &way->other_port);
 	way->address = address_loopback;
 	ways.states[UI_OF_CC2].failed_rounds = 2;
 	drop_packets(listener);
