@@ -59,6 +59,9 @@ class Client:
     def run(self, url: str, case: str) -> str:
         values = {"URL": url, "CASE": case, "HEADER": f"X-Case: {case}", "BODY": JOB.body.decode(),
                   "LONG": Case(operation=CHANGE, size=2000).body.decode()}
+        # Without TLS curl would ask for an upgrade, which HAProxy 2.4.0 refuses if the request has a body.
+        if url.startswith("http:"):
+            values["--http2"] = "--http1.1"
         command = [values.get(word, word) for word in self.words]
         return subprocess.run(["timeout", str(PATIENCE), *command], capture_output=True, text=True).stdout
 
