@@ -184,6 +184,10 @@ if [ "$1" -ne 0 ] && [ ! -e %{_unitdir}/cmonha-ui-history.service ]; then
     chown -hR root:root %{_localstatedir}/lib/cmonha-ui/events/days 2>/dev/null || :
     touch -c %{_localstatedir}/lib/cmonha-ui/events/served || :
 fi
+# A downgrade to a version without the target, which would stay active. The services keep running.
+if [ "$1" -ne 0 ] && [ ! -e %{_unitdir}/cmonha-ui.target ] && [ -d /run/systemd/system ]; then
+    systemctl --job-mode=ignore-dependencies stop cmonha-ui.target >/dev/null 2>&1 || :
+fi
 # A downgrade to a version without the login service.
 if [ "$1" -ne 0 ] && [ ! -e %{_unitdir}/cmonha-ui-login.socket ] && [ -d /run/systemd/system ]; then
     systemctl stop cmonha-ui-login.socket cmonha-ui-login.service >/dev/null 2>&1 || :
