@@ -109,11 +109,15 @@ removed_then_purged() {
 }
 
 dependencies_gone_first() {
+	local day
+	day=$(traced_exec getent shadow haproxy | cut -d : -f 3)
 	with_cluster_file
 	got install cmonha-ui
 	traced_exec dpkg --force-depends --purge haproxy keepalived >"$LAB_RUN/traces.log" 2>&1 || wrong "$(cat "$LAB_RUN/traces.log")"
 	traced_exec dpkg --purge cmonha-ui >"$LAB_RUN/traces.log" 2>&1 || wrong "$(cat "$LAB_RUN/traces.log")"
 	got install haproxy keepalived
+	# HAProxy's package has created its account again, and the lab's image may be from an earlier day.
+	traced_exec chage --lastday "$day" haproxy
 	as_before
 }
 
