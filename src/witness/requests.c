@@ -166,8 +166,14 @@ make_headers(const struct requests *requests, struct request *request)
 static void
 start_request(struct requests *requests, struct request *request, struct sample *sample)
 {
+	enum pace_step step = pace_choose(&requests->pace, requests->reports,
+	    requests->applied->cluster.node_count, clock_now());
 	CURL *easy;
 
+	if (step == PACE_SKIP) {
+		sample->outcome = OUTCOME_NOT_CONNECTED;
+		return;
+	}
 	request->form = requests->form;
 	request->sample = sample;
 	request->socket = -1;
@@ -178,7 +184,9 @@ start_request(struct requests *requests, struct request *request, struct sample 
 	curl_easy_setopt(easy, CURLOPT_HEADER, 1L);
 	make_headers(requests, request);
 	curl_easy_setopt(easy, CURLOPT_HTTPHEADER, request->headers);
-	curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+	/* Requests that overlap must not leave several connections behind. */
+	if (step == PACE_CLOSE || request != requests->at)
+		curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
 	if (request_form_prefers_tls12(&request->form))
 		curl_easy_setopt(
 		    easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_MAX_TLSv1_2);
@@ -233,11 +241,13 @@ finish_request(struct requests *requests, const struct request *request)
 	else
 		sample->outcome = request_form_learn(
 		    &requests->form, &request->form, ended->status, response);
+	pace_note(
+	    &requests->pace, sample->outcome != OUTCOME_NOT_CONNECTED, sample->ended);
 }
 
 /* Ends a request that has not connected in time, and returns when to look again. */
 static clock_ms_t
-watch_connection(struct request *request)
+watch_connection(struct requests *requests, struct request *request)
 {
 	clock_ms_t due = request->transfer.started + CONNECT_MS;
 	struct sockaddr_storage peer;
@@ -250,6 +260,7 @@ watch_connection(struct request *request)
 		&(socklen_t){sizeof(peer)}) < 0) {
 		transfer_cancel(&request->transfer);
 		request->sample->outcome = OUTCOME_NOT_CONNECTED;
+		pace_note(&requests->pace, false, clock_now());
 	}
 	request->socket = -1;
 	return due;
@@ -262,7 +273,7 @@ requests_run(struct requests *requests, clock_ms_t deadline)
 	int running;
 
 	FOR_EACH_OF (request, requests->at) {
-		clock_ms_t due = watch_connection(request);
+		clock_ms_t due = watch_connection(requests, request);
 
 		deadline = MIN(deadline, due);
 	}

@@ -1,13 +1,13 @@
 /*
  * The connections of a sample: a request through the virtual IP, and a query of each
- * node's check. Every request has a new connection, because an open one passes a broken
- * socket and a closed firewall.
+ * node's check.
  */
 #ifndef CMONHA_WITNESS_REQUESTS_H
 #define CMONHA_WITNESS_REQUESTS_H
 
 #include "plan/applied.h"
 #include "probe/transfer.h"
+#include "witness/pace.h"
 #include "witness/request_form.h"
 
 /* A request takes 3 s at most, and one begins every second. */
@@ -28,6 +28,7 @@ struct requests {
 	struct endpoint vip;   /* its port is 0 if no forward leads to a web UI */
 	bool has_default_port; /* users type no port */
 	struct request_form form;
+	struct pace pace;
 	struct request at[REQUESTS_MAX];
 	struct transfer queries[NODES_MAX];
 	struct node_report reports[NODES_MAX];

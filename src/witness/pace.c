@@ -1,0 +1,74 @@
+#include "witness/pace.h"
+
+/* "ufw limit" admits five connections in 30 s, and the watcher's probes take four. */
+#define CONNECTION_MS 35000
+
+/* Lost packets and restarts cause fewer refusals, or leave longer gaps between them. */
+#define REFUSALS 10
+#define GAP_MS   30000
+
+#define HOUR_MS INT64_C(3600000)
+
+/* Returns 0 unless exactly one node has the virtual IP. */
+static size_t
+find_holder(const struct node_report *reports, size_t count)
+{
+	size_t holder = 0, holders = 0;
+
+	for (size_t i = 0; i < count; i++)
+		if (reports[i].holds) {
+			holder = i + 1;
+			holders++;
+		}
+	return holders == 1 ? holder : 0;
+}
+
+/* In these two cases span_judge() does not depend on a node that cannot connect. */
+static bool
+is_dispensable(const struct node_report *reports, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		if (reports[i].has_defect || reports[i].span.result == SPAN_PASSED)
+			return true;
+	return false;
+}
+
+enum pace_step
+pace_choose(
+    struct pace *pace, const struct node_report *reports, size_t count, clock_ms_t now)
+{
+	size_t holder = find_holder(reports, count);
+	bool has_defect = holder && reports[holder - 1].has_defect;
+	bool is_due =
+	    now - pace->closed >= CONNECTION_MS || (pace->had_defect && !has_defect);
+
+	if (!holder || holder != pace->holder)
+		pace->refusals = 0;
+	pace->holder = holder;
+	pace->had_defect = has_defect;
+	pace->pauses = pace->refusals == REFUSALS &&
+		       (pace->pauses || is_dispensable(reports, count));
+	if (pace->pauses && !is_due)
+		return PACE_SKIP;
+	if (now < pace->reuses_until && !is_due)
+		return PACE_KEEP;
+	pace->closed = now;
+	/* A port that has only just opened may have room for no second connection. */
+	return pace->pauses ? PACE_KEEP : PACE_CLOSE;
+}
+
+void
+pace_note(struct pace *pace, bool has_connected, clock_ms_t now)
+{
+	if (!has_connected) {
+		pace->refusals += pace->refusals < REFUSALS;
+		pace->refused = now;
+	} else if (pace->refusals == REFUSALS) {
+		if (pace->reopened && now - pace->reopened < HOUR_MS)
+			pace->reuses_until = now + 24 * HOUR_MS;
+		pace->reopened = now;
+		pace->refusals = 0;
+	} else if (now - pace->refused > GAP_MS) {
+		pace->refusals = 0;
+	}
+}
