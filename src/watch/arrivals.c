@@ -15,21 +15,21 @@
 #define ADMITTED_SECONDS 15
 
 /*
- * A per-source connection limit bars the peers first, and only at the holder, because
- * they measure the service there. A client that then makes many connections runs into
- * the same limit, as it would on any node. So each connection that it makes while the
- * peers are barred excuses its failures for some time.
+ * A limit that allows less than one connection in this time bars the probes at all
+ * nodes alike, and so raises no suspicion.
  */
-#define LIMIT_SECONDS     10
-#define LIMIT_SECONDS_MAX 120
+#define BUSY_SECONDS     8
+#define BUSY_SECONDS_MAX 86400
+/* The nodes connect at the same pace, so a limit bars them all within this time. */
+#define NODES_SECONDS 60
 
 static bool
-is_client(const struct cluster *cluster, const struct address *client)
+is_node(const struct cluster *cluster, const struct address *source)
 {
 	FOR_EACH_NODE (node, cluster)
-		if (address_equal(client, &node->address))
-			return false;
-	return !address_unusable(client);
+		if (address_equal(source, &node->address))
+			return true;
+	return false;
 }
 
 static bool
@@ -60,22 +60,45 @@ find(struct arrivals *self, const struct syn *syn)
 }
 
 static void
-note(struct arrivals *self, const struct cluster *cluster, const struct syn *syn)
+note_attempt(struct arrivals *self, struct arrival *arrival)
+{
+	arrival->is_waiting = true;
+	if (arrival->barred_at)
+		return;
+	arrival->barred_at = ++self->packets;
+	arrival->was_busy = arrival->busy_until > self->second + BUSY_SECONDS;
+	arrival->is_excused = false;
+}
+
+static void
+note_admission(struct arrivals *self, struct arrival *arrival, bool bars_peers)
+{
+	/* A bond or a VLAN shows each packet more than once. */
+	if (arrival->barred_at)
+		arrival->busy_until = MIN(self->second + BUSY_SECONDS_MAX,
+		    MAX(arrival->busy_until, self->second) + BUSY_SECONDS);
+	arrival->admitted_at = ++self->packets;
+	arrival->barred_at = 0;
+	arrival->failures = 0;
+	arrival->is_waiting = false;
+	arrival->outlasted_nodes = bars_peers;
+}
+
+static void
+note(struct arrivals *self, const struct cluster *cluster, const struct syn *syn,
+    bool bars_peers)
 {
 	struct arrival *arrival = find(self, syn);
 
-	/* A bond or a VLAN shows each packet more than once. */
-	if (syn->is_answer && arrival->is_waiting)
-		arrival->limited_until = MIN(self->second + LIMIT_SECONDS_MAX,
-		    MAX(arrival->limited_until, self->second) + LIMIT_SECONDS);
+	arrival->is_node = is_node(cluster, &syn->client);
 	arrival->tried = self->second;
-	arrival->is_waiting = !syn->is_answer;
-	if (!syn->is_answer)
+	if (!syn->is_answer) {
+		note_attempt(self, arrival);
 		return;
-	arrival->failures = 0;
-	arrival->was_admitted = true;
+	}
+	note_admission(self, arrival, bars_peers);
 	/* A user who gets no further than the redirection to HTTPS is not served. */
-	if (syn->port == 80 && *cluster->certificate)
+	if (arrival->is_node || (syn->port == 80 && *cluster->certificate))
 		return;
 	self->admitted = self->second;
 	if (is_remote(cluster, &syn->client))
@@ -85,15 +108,59 @@ note(struct arrivals *self, const struct cluster *cluster, const struct syn *syn
 static void
 count_failures(struct arrival *arrival, const struct cluster *cluster, int second)
 {
-	if (second - arrival->tried >= FAILURE_SECONDS)
+	if (second - arrival->tried >= FAILURE_SECONDS) {
 		arrival->failures = 0;
+		/* A limit may bar a busy source for any time. */
+		if (!arrival->was_busy)
+			arrival->barred_at = 0;
+	}
 	if (!arrival->is_waiting)
 		return;
 	arrival->is_waiting = false;
 	if (!arrival->failures)
 		arrival->failing_since = second;
 	arrival->lacks_route = own_network_lacks_route(cluster, &arrival->client);
-	arrival->failures += arrival->lacks_route || second >= arrival->limited_until;
+	arrival->failures++;
+}
+
+/* Only the port at which a node measures shows exactly when it was barred. */
+static bool
+is_barred_node(const struct arrival *arrival)
+{
+	return arrival->is_node && arrival->was_busy && arrival->failures;
+}
+
+static bool
+was_barred_before(const struct arrival *first, const struct arrival *second)
+{
+	return first->barred_at < second->admitted_at;
+}
+
+static bool
+were_nodes_barred_in_turn(const struct arrivals *self)
+{
+	FOR_EACH_IN (first, self) {
+		if (!is_barred_node(first))
+			continue;
+		FOR_EACH_IN (second, self)
+			if (is_barred_node(second) && second->port == first->port &&
+			    was_barred_before(first, second) &&
+			    second->failing_since - first->failing_since <
+				NODES_SECONDS)
+				return true;
+	}
+	return false;
+}
+
+static void
+compare_with_nodes(const struct arrivals *self, struct arrival *client)
+{
+	FOR_EACH_IN (node, self)
+		if (is_barred_node(node)) {
+			client->is_excused |= was_barred_before(client, node);
+			client->outlasted_nodes |= was_barred_before(node, client);
+		}
+	client->is_excused |= client->was_busy && client->outlasted_nodes;
 }
 
 static bool
@@ -109,7 +176,8 @@ may_be_user(const struct arrivals *self, const struct arrival *arrival)
 	if (arrival->lacks_route)
 		return self->admitted_remote <= arrival->failing_since ||
 		       !is_recent(self, self->admitted_remote);
-	return arrival->was_admitted || !is_recent(self, self->admitted);
+	return !arrival->is_excused &&
+	       (arrival->admitted_at || !is_recent(self, self->admitted));
 }
 
 static void
@@ -131,17 +199,22 @@ arrivals_tick(struct arrivals *arrivals, const struct cluster *cluster, bool bar
 {
 	struct syn syn;
 	int failures = 0;
+	bool has_limit;
 
 	follow_settings(arrivals, cluster);
 	arrivals->second++;
 	for (int i = 0; i < PACKETS_MAX && syn_capture_read(arrivals->fd, &syn); i++)
-		if (is_client(cluster, &syn.client))
-			note(arrivals, cluster, &syn);
+		if (!address_unusable(&syn.client))
+			note(arrivals, cluster, &syn, bars_peers);
+	FOR_EACH_IN (arrival, arrivals)
+		count_failures(arrival, cluster, arrivals->second);
+	has_limit = were_nodes_barred_in_turn(arrivals);
 	arrivals->unroutable = (struct address){0};
 	FOR_EACH_IN (arrival, arrivals) {
-		if (!bars_peers)
-			arrival->limited_until = 0;
-		count_failures(arrival, cluster, arrivals->second);
+		if (arrival->is_node || !arrival->failures)
+			continue;
+		arrival->is_excused |= has_limit;
+		compare_with_nodes(arrivals, arrival);
 		if (!may_be_user(arrivals, arrival))
 			continue;
 		failures += arrival->failures;

@@ -3,6 +3,10 @@
  * the handshakes of syn_capture.h. A client that is turned away may also be a stranger
  * whom the firewall bars on purpose. It therefore counts as a user only if it has been
  * admitted before, or if nobody else gets in either.
+ *
+ * A port closes for everybody at the same moment, whereas a per-source connection limit
+ * bars one source after the other. Clients would meet such a limit on any node,
+ * so a failure does not count if the order of the handshakes points to one.
  */
 #ifndef CMONHA_WATCH_ARRIVALS_H
 #define CMONHA_WATCH_ARRIVALS_H
@@ -12,20 +16,28 @@
 /* A further client replaces the one that has been silent for longest. */
 #define ARRIVALS_MAX 128
 
-/* One client at one port. The times are values of `second` below; 0 means never. */
+/* One source at one port. The times are values of `second` below; 0 means never. */
 struct arrival {
 	struct address client;
 	int port;
+	bool is_node;
 	int tried, failing_since;
-	int failures;      /* the number of seconds with an unanswered SYN */
-	int limited_until; /* a connection limit would explain a failure until then */
-	bool is_waiting;   /* a SYN of this second has had no answer */
-	bool was_admitted, lacks_route;
+	int failures;    /* the number of seconds with an unanswered SYN */
+	bool is_waiting; /* a SYN of this second has had no answer */
+	bool lacks_route;
+	/* These are the numbers of its last SYN-ACK, and of its first SYN after that.
+	 */
+	uint64_t admitted_at, barred_at;
+	int busy_until;       /* a limit may count its connections until then */
+	bool was_busy;        /* that was so when it was barred */
+	bool outlasted_nodes; /* it was last admitted while the nodes were barred */
+	bool is_excused;      /* its failures do not show a closed port */
 };
 
 /* This structure starts zeroed, and is reset when the virtual IP leaves. */
 struct arrivals {
 	int second; /* counts from 1 while this node is active */
+	uint64_t packets;
 	int fd;
 	char settings[16]; /* those for which the socket was opened */
 	struct arrival at[ARRIVALS_MAX];

@@ -1,6 +1,7 @@
 /* Which packets the kernel passes, and when they show that users try in vain. */
 #include "watch/arrivals.h"
 
+#include <ctype.h>
 #include <netinet/tcp.h>
 
 #include "base/file.h"
@@ -11,6 +12,8 @@
 #define STRANGER   "10.9.0.99"
 #define MONITOR    "10.0.0.10"
 #define UNROUTABLE "10.8.0.10"
+#define NODE_A     "10.0.0.102"
+#define NODE_B     "10.0.0.103"
 #define NEVER      200
 
 static struct arrivals arrivals;
@@ -163,17 +166,94 @@ START_TEST(a_redirection_is_no_admission)
 }
 END_TEST
 
-START_TEST(a_busy_client_may_have_hit_the_limit_that_bars_the_peers)
+static void
+make_busy(const char *source, int port)
+{
+	for (int i = 0; i < 5; i++)
+		handshakes_admit(source, port);
+}
+
+static void
+pass(int seconds)
+{
+	while (seconds-- > 0)
+		tick();
+}
+
+START_TEST(a_client_that_outlasts_the_nodes_counts_unless_it_was_busy)
 {
 	if (!handshakes_enter())
 		return;
 	bars_peers = true;
 	tick();
-	for (int i = 0; i < (_i ? 20 : 5); i++) {
-		handshakes_admit(USER, 443);
-		handshakes_send(USER, "10.0.0.200", 443, TH_SYN | TH_ACK);
+	make_busy(USER, 443);
+	/* A bond repeats the answer. */
+	handshakes_send(USER, "10.0.0.200", 443, TH_SYN | TH_ACK);
+	pass(_i ? 31 : 32);
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), _i ? NEVER : 2);
+	pass(3600);
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), _i ? NEVER : 2);
+	handshakes_admit(USER, 443);
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
+}
+END_TEST
+
+/*
+ * The letters are handshakes of the nodes a and b, a busy user u, a busy monitor m and
+ * a stranger s. Node a is also busy at port 81 as p, and only probes port 80 as q. A
+ * capital letter is admitted, and a dot is a pause of 25 s.
+ */
+static const struct {
+	const char *order;
+	bool is_closed;
+} orders[] = {
+    {"abu", true},
+    {"uab", true},
+    {"abs", true},
+    {"aUbu", false},
+    {"uBab", false},
+    {"sBab", false},
+    {"aBbu", false},
+    {"aBbs", false},
+    {"aMbu", true},
+    {"mUBabu", true},
+    {"qUBabu", true},
+    {"aPpbu", true},
+    {"aBu", true},
+    {"s..AAABBBabs", true},
+    {"a..UUUUBBBBbu", true},
+    {"a.a.a.BBBBabs", true},
+    {"aAUabu", true},
+};
+
+START_TEST(a_port_closes_for_all_at_once)
+{
+	static const char letters[] = "abumspq";
+	static const char *const sources[] = {
+	    NODE_A, NODE_B, USER, MONITOR, STRANGER, NODE_A, NODE_A};
+	static const int ports[] = {443, 443, 443, 443, 443, 81, 80};
+
+	if (!handshakes_enter())
+		return;
+	tick();
+	for (size_t i = 0; letters[i]; i++)
+		if (!strchr("sq", letters[i]))
+			make_busy(sources[i], ports[i]);
+	for (const char *at = orders[_i].order; *at; at++) {
+		size_t who;
+
+		if (*at == '.') {
+			pass(25);
+			continue;
+		}
+		who = (size_t)(strchr(letters, tolower(*at)) - letters);
+		(isupper(*at) ? handshakes_admit : handshakes_bar)(
+		    sources[who], ports[who]);
 	}
-	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), _i ? 122 : 52);
+	ck_assert_int_eq(
+	    seconds_until_in_vain(
+		strchr(orders[_i].order, 's') ? STRANGER : USER, NULL) < NEVER,
+	    orders[_i].is_closed);
 }
 END_TEST
 
@@ -225,7 +305,8 @@ unit_suite(void)
 	tcase_add_loop_test(cases, a_monitor_does_not_mask_a_missing_route, 0, 2);
 	tcase_add_test(cases, a_redirection_is_no_admission);
 	tcase_add_loop_test(
-	    cases, a_busy_client_may_have_hit_the_limit_that_bars_the_peers, 0, 2);
+	    cases, a_client_that_outlasts_the_nodes_counts_unless_it_was_busy, 0, 2);
+	tcase_add_loop_test(cases, a_port_closes_for_all_at_once, 0, COUNT_OF(orders));
 	tcase_add_test(cases, a_flood_is_no_failure_and_hides_no_later_one);
 	tcase_add_test(cases, the_filter_follows_the_cluster_file);
 	suite_add_tcase(suite, cases);
