@@ -16,6 +16,7 @@ enum column {
 	COLUMN_STATUS = 17,
 	COLUMN_SINCE = 23,
 	COLUMN_BACKEND_ID = 27,
+	COLUMN_ID = 28,
 	COLUMN_TRACKED = 31,
 	COLUMN_CHECK = 36,
 	COLUMN_CHECK_CODE = 37,
@@ -60,6 +61,7 @@ haproxy_next_server(char **rest, struct haproxy_server *server)
 		*server = (struct haproxy_server){
 		    .backend = columns[COLUMN_BACKEND],
 		    .backend_id = atoi(columns[COLUMN_BACKEND_ID]),
+		    .id = atoi(columns[COLUMN_ID]),
 		    .tracked = columns[COLUMN_TRACKED],
 		    .name = columns[COLUMN_NAME],
 		    .status = columns[COLUMN_STATUS],

@@ -10,7 +10,7 @@
 /* All strings are in the output. */
 struct haproxy_server {
 	const char *backend;
-	int backend_id;
+	int backend_id, id;
 	const char *name;
 	const char *tracked;    /* "BACKEND/SERVER" whose state it takes, or "" */
 	const char *status;     /* "UP", "UP 1/3", "DOWN", "MAINT", "no check", … */

@@ -80,13 +80,29 @@ lacks_route(const struct watched *now, const struct cluster *cluster)
 	return now->unroutable.family != AF_UNSPEC;
 }
 
+/*
+ * A web UI with a connection limit bars only the proxy that brings it users. A move
+ * would cut their open connections, and the next proxy would meet the same limit.
+ */
+static enum way_verdict
+judge_ways(const struct watched *now)
+{
+	const struct heartbeats *heard = &now->monitor.heartbeats;
+	struct way_facts known = watched_way_facts(now);
+	enum way_verdict verdict = ways_judge_proxy(&now->ways, &known);
+
+	for (size_t i = 0; verdict == WAYS_BAR_NEWCOMERS && i < heard->count; i++)
+		if (heard->life[i] && !(heard->at[i].standing & STANDING_SOUND))
+			return WAYS_BAR_USERS;
+	return verdict;
+}
+
 /* Certain defects come first, so that no suspicion hides them. */
 static void
 find_defect(const struct watched *now, const struct cluster *cluster,
     struct impairment_facts *facts)
 {
-	struct way_facts known = watched_way_facts(now);
-	enum way_verdict ways = ways_judge_proxy(&now->ways, &known);
+	enum way_verdict ways = judge_ways(now);
 	enum web_uis web_uis = find_web_uis(now, cluster);
 
 	facts->is_excused = web_uis == WEB_UIS_DISABLED;

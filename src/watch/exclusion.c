@@ -6,6 +6,8 @@
 /* A move can cost users their login, so one bad round is not enough. */
 #define FAILED_ROUNDS 2
 
+#define KEY " table " WAY_EXCLUSIONS " key "
+
 /*
  * Returns for how many rounds this proxy has been unable to use that node. The probe of
  * a web UI only connects, so a link that loses large frames shows at the node's HAProxy
@@ -30,8 +32,9 @@ count_failures(const struct ways *ways, int forward, const char *node)
 	return rounds;
 }
 
-static bool
-has_usable_server(const struct ways *ways, int forward, const struct text *report)
+/* Returns the id of the first server that is UP and usable, or -1. */
+static int
+find_substitute(const struct ways *ways, int forward, const struct text *report)
 {
 	AUTO_FREE char *copy = copy_string(text_string(report));
 	struct haproxy_server server;
@@ -39,8 +42,8 @@ has_usable_server(const struct ways *ways, int forward, const struct text *repor
 	for (char *rest = copy; haproxy_next_server(&rest, &server);)
 		if (server.backend_id == forward && starts_with(server.status, "UP") &&
 		    !count_failures(ways, forward, server.name))
-			return true;
-	return false;
+			return server.id;
+	return -1;
 }
 
 /* Adds up the node's servers in the forward's backend and in the one that tracks it. */
@@ -53,6 +56,8 @@ sum_servers(const struct way *way, const struct text *report)
 	for (char *rest = copy; haproxy_next_server(&rest, &server);)
 		if (streq(server.name, way->node) &&
 		    (server.backend_id == way->forward || *server.tracked)) {
+			if (!*server.tracked)
+				sum.id = server.id;
 			sum.sessions += server.sessions;
 			sum.total += server.total;
 			sum.connects += server.connects;
@@ -65,18 +70,29 @@ sum_servers(const struct way *way, const struct text *report)
  * HAProxy counts no error for a connection that hangs, or whose user gives up before
  * the first retry. The kernel knows of both.
  */
-static bool
-do_users_fail(const struct way *way, const struct way_state *state,
+static enum way_users
+judge_users(const struct way *way, const struct way_state *state,
     const struct haproxy_server *sum)
 {
-	const int ports[] = {way->port, way->other_port};
+	bool is_refused =
+	    state->users == WAY_NEWCOMERS_FAIL || sum->retries > state->retries;
+	unsigned connections = 0;
 
-	FOR_EACH_OF (port, ports)
-		if (*port && sum->sessions &&
-		    own_network_has_stuck_connection(
-			&way->address, *port, sum->connects > state->connects))
-			return true;
-	return sum->retries > state->retries;
+	if (sum->sessions || is_refused) {
+		connections = own_network_find_connections(&way->address, way->port);
+		if (way->other_port)
+			connections |= own_network_find_connections(
+			    &way->address, way->other_port);
+	}
+	if (state->users == WAY_USERS_FAIL || connections & CONNECTION_STUCK)
+		return WAY_USERS_FAIL;
+	if (is_refused ||
+	    (connections & CONNECTION_PENDING && sum->connects > state->connects))
+		return connections & CONNECTION_ALIVE ? WAY_NEWCOMERS_FAIL
+						      : WAY_USERS_FAIL;
+	if (state->use != WAY_EXCLUDED && (sum->sessions || sum->total > state->total))
+		return WAY_USERS_WORK;
+	return state->users;
 }
 
 /* The counters are read only from the start of a round until a probe passes. */
@@ -91,13 +107,55 @@ follow_users(const struct way *way, struct way_state *state, const struct text *
 	sum = sum_servers(way, report);
 	if (round_begins && !state->failed_rounds)
 		state->users = WAY_USERS_ABSENT;
-	else if (state->users == WAY_USERS_FAIL || do_users_fail(way, state, &sum))
-		state->users = WAY_USERS_FAIL;
-	else if (!state->is_excluded && (sum.sessions || sum.total > state->total))
-		state->users = WAY_USERS_WORK;
+	else
+		state->users = judge_users(way, state, &sum);
 	state->total = sum.total;
 	state->connects = sum.connects;
 	state->retries = sum.retries;
+}
+
+static void
+log_use(const struct way *way, enum way_use use)
+{
+	if (use == WAY_EXCLUDED)
+		log_warnx("%s does not work: sending users to other nodes", way->name);
+	else if (use == WAY_AVOIDED)
+		log_warnx("%s takes no new connections: sending those to another node",
+		    way->name);
+	else
+		log_info("%s may be used again", way->name);
+}
+
+/* An avoidance ends when its entries expire. */
+static void
+steer_users(
+    struct ways *ways, size_t i, const struct text *report, struct text *commands)
+{
+	const struct way *way = &ways->list.at[i];
+	struct way_state *state = &ways->states[i];
+	enum way_use before = state->use;
+	int substitute = count_failures(ways, way->forward, way->node) >= FAILED_ROUNDS
+			     ? find_substitute(ways, way->forward, report)
+			     : -1;
+
+	if (substitute < 0)
+		state->use = WAY_USED;
+	else if (ways->list.can_avoid && state->users == WAY_NEWCOMERS_FAIL)
+		state->use = WAY_AVOIDED;
+	else
+		state->use = WAY_EXCLUDED;
+	if (state->use == WAY_AVOIDED)
+		text_addf(commands,
+		    ";set" KEY "%d:%d" WAY_AVOIDED_KEY ";set" KEY
+		    "%d:%d" WAY_SUBSTITUTE_KEY,
+		    sum_servers(way, report).id, way->forward, substitute,
+		    way->forward);
+	if (state->use == WAY_EXCLUDED)
+		text_addf(commands, ";set" KEY "%s:%d", way->node, way->forward);
+	else if (before == WAY_EXCLUDED)
+		text_addf(commands, ";clear" KEY "%s:%d", way->node, way->forward);
+	if (state->use != before)
+		log_use(way, state->use);
 }
 
 void
@@ -107,22 +165,7 @@ exclusion_tick(struct ways *ways, const struct text *report, struct text *comman
 		if (ways->list.at[i].kind == WAY_TO_NODE)
 			follow_users(&ways->list.at[i], &ways->states[i], report,
 			    ways->second == 1);
-	for (size_t i = 0; ways->list.can_exclude && i < ways->list.count; i++) {
-		const struct way *way = &ways->list.at[i];
-		bool was_excluded = ways->states[i].is_excluded;
-		bool is_excluded =
-		    way->kind == WAY_TO_NODE &&
-		    count_failures(ways, way->forward, way->node) >= FAILED_ROUNDS &&
-		    has_usable_server(ways, way->forward, report);
-
-		if (is_excluded || was_excluded)
-			text_addf(commands, ";%s table " WAY_EXCLUSIONS " key %s:%d",
-			    is_excluded ? "set" : "clear", way->node, way->forward);
-		if (is_excluded && !was_excluded)
-			log_warnx("%s does not work: sending users to other nodes",
-			    way->name);
-		else if (was_excluded && !is_excluded)
-			log_info("%s may be used again", way->name);
-		ways->states[i].is_excluded = is_excluded;
-	}
+	for (size_t i = 0; ways->list.can_exclude && i < ways->list.count; i++)
+		if (ways->list.at[i].kind == WAY_TO_NODE)
+			steer_users(ways, i, report, commands);
 }

@@ -4,8 +4,9 @@
  * into a table of HAProxy, which fails its health checks. The entry expires within
  * seconds unless it is renewed, so nothing stays excluded when the watcher dies.
  *
- * An exclusion closes connections. So a web UI that turns only the probes away is kept
- * while its users work, as they may under a connection limit.
+ * An exclusion closes connections, which may work under a connection limit. So a web UI
+ * that turns only the probes away is kept. One that turns only new connections away is
+ * *avoided*: it stays UP, and other entries of the table send these to a substitute.
  */
 #ifndef CMONHA_WATCH_EXCLUSION_H
 #define CMONHA_WATCH_EXCLUSION_H

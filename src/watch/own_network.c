@@ -124,43 +124,48 @@ own_network_lacks_route(const struct cluster *cluster, const struct address *cli
 		   errno == EINVAL);
 }
 
-/* The fields are the state, the queues, a timer, the retransmissions and the owner. */
-static bool
-is_stuck_row(const char *fields, bool or_pending)
+/* The fields are the state, the queues, a timer, the retransmissions, the owner and the
+ * unanswered probes. */
+static unsigned
+classify_row(const char *fields)
 {
-	char state[3], count[9], owner[11];
+	char state[3], timer[3], repeats[9], owner[11], probes[11];
 
-	if (sscanf(fields, "%2s %*s %*s %8s %10s", state, count, owner) != 3)
-		return false;
+	if (sscanf(fields, "%2s %*s %2s%*s %8s %10s %10s", state, timer, repeats, owner,
+		probes) != 5)
+		return 0;
 	if (strtol(state, NULL, 16) == TCP_SYN_SENT)
-		return or_pending && strtoul(owner, NULL, 10) != geteuid();
-	return strtol(state, NULL, 16) == TCP_ESTABLISHED &&
-	       strtol(count, NULL, 16) >= RETRANSMISSIONS;
+		return strtoul(owner, NULL, 10) != geteuid() ? CONNECTION_PENDING : 0;
+	if (strtol(state, NULL, 16) != TCP_ESTABLISHED)
+		return 0;
+	if (strtol(repeats, NULL, 16) + strtol(probes, NULL, 10) >= RETRANSMISSIONS)
+		return CONNECTION_STUCK;
+	return strtol(timer, NULL, 16) ? CONNECTION_ALIVE : 0;
 }
 
-bool
-own_network_has_stuck_connection(
-    const struct address *server, int port, bool or_pending)
+unsigned
+own_network_find_connections(const struct address *server, int port)
 {
 	FILE *table = fopen(
 	    server->family == AF_INET6 ? "/proc/net/tcp6" : "/proc/net/tcp", "re");
 	AUTO(text) wanted = {0};
 	char row[256];
-	bool is_stuck = false;
+	unsigned states = 0;
 
 	if (!table)
-		return false;
+		return 0;
 	for (int i = 0; i < address_bits(server) / 32; i++)
 		text_addf(&wanted, "%08X", server->v6.s6_addr32[i]);
 	text_addf(&wanted, ":%04X ", (unsigned)port);
-	for (int i = 0;
-	     i < CONNECTIONS_MAX && !is_stuck && fgets(row, sizeof(row), table); i++) {
+	for (int i = 0; i < CONNECTIONS_MAX && fgets(row, sizeof(row), table); i++) {
 		const char *found = strstr(row, text_string(&wanted));
 
-		is_stuck = found && is_stuck_row(found + wanted.length, or_pending);
+		/* The state follows the remote address, and not the local one. */
+		if (found && strcspn(found + wanted.length, " ") == 2)
+			states |= classify_row(found + wanted.length);
 	}
 	fclose(table);
-	return is_stuck;
+	return states;
 }
 
 bool

@@ -39,12 +39,15 @@ void own_network_look(struct own_network *network, const struct settings *settin
 bool
 own_network_lacks_route(const struct cluster *cluster, const struct address *client);
 
-/*
- * Returns whether an established connection to that port keeps retransmitting. With
- * `or_pending`, one that another user than the caller is still opening counts too.
- */
-bool own_network_has_stuck_connection(
-    const struct address *server, int port, bool or_pending);
+enum connection_state {
+	CONNECTION_PENDING = 1 << 0, /* another user than the caller is opening it */
+	CONNECTION_STUCK = 1 << 1,   /* it is established, and keeps retransmitting */
+	/* It is in use or has TCP keep-alive, which that of the measurement lacks. */
+	CONNECTION_ALIVE = 1 << 2,
+};
+
+/* Returns the set of the states that this host's connections to that port have. */
+unsigned own_network_find_connections(const struct address *server, int port);
 
 /*
  * Whether what apply found is no longer so: the node has its address, but the interface

@@ -36,8 +36,8 @@ static const char *
 describe(const struct way_probe *probe)
 {
 	if (probe->stage == STAGE_CONNECTING)
-		return probe->is_open ? "a connection gets no answer"
-				      : strerror(probe->error);
+		return probe->error ? strerror(probe->error)
+				    : "a connection gets no answer";
 	if (probe->stage == STAGE_HANDSHAKE)
 		return "no TLS handshake is made";
 	if (probe->stage == STAGE_ASKED)
@@ -52,7 +52,7 @@ advise(struct way_fault *fault, enum service culprit)
 {
 	if (culprit == SERVICES)
 		snprintf(fault->remedy, sizeof(fault->remedy),
-		    "open that port for this node in the firewalls");
+		    "open that port for this node in the firewalls, without a connection limit");
 	else
 		snprintf(fault->remedy, sizeof(fault->remedy),
 		    "run \"systemctl restart %s\", which ends its connections",

@@ -67,13 +67,16 @@ add_redirected(const struct maker *maker, struct way way, size_t part, int port)
 	way.parts[1] = way.parts[0];
 	way.parts[0] = part;
 	way.parts[0] = add(maker->list, way, "port %d of the virtual IP", port);
-	/* The holder also tries the address itself, which no other node can compare. */
+	/* The holder tries the address itself, which no other node can compare. If it
+	 * always tried both, it alone could run into a connection limit. */
 	way.is_holder_only = true;
 	FOR_EACH_IN (vip, &maker->cluster->vips)
 		if (vip->address.family == AF_INET) {
 			way.address = vip->address;
-			add(maker->list, way, "port %d of the virtual IP %s", port,
-			    ADDRESS_TEXT(&vip->address));
+			if (add(maker->list, way, "port %d of the virtual IP %s", port,
+				ADDRESS_TEXT(&vip->address)))
+				maker->list->at[way.parts[0] - 1].is_holders_part =
+				    true;
 			return;
 		}
 }
@@ -272,6 +275,7 @@ add_proxy(const struct maker *maker, const char *haproxy_cfg)
 				add_to_node(maker, forward, node);
 	add_entry_ports(maker, haproxy_cfg);
 	maker->list->can_exclude = strstr(haproxy_cfg, WAY_EXCLUSIONS);
+	maker->list->can_avoid = strstr(haproxy_cfg, WAY_SUBSTITUTE_KEY);
 }
 
 /* HAProxy would report quotes, comments and extra spaces in another form. */
@@ -297,7 +301,7 @@ way_list_make(struct way_list *list, const char *root, const struct cluster *clu
 	AUTO(text) haproxy = {0}, leader = {0}, rules = {0};
 
 	list->count = list->offered = 0;
-	list->can_exclude = false;
+	list->can_exclude = list->can_avoid = false;
 	if (!self)
 		return;
 	file_read_below(root, HAPROXY_CFG, &haproxy);

@@ -19,6 +19,9 @@
 /* A probe of another proxy carries this header, and gets its value back. */
 #define WAY_PADDING    "X-Cmonha-Padding"
 #define WAY_EXCLUSIONS "cmonha_ui_excluded" /* the table of exclusion.h */
+/* These are the endings of two kinds of its keys. */
+#define WAY_AVOIDED_KEY    ":avoided"
+#define WAY_SUBSTITUTE_KEY ":substitute"
 
 #define WAY_STATUS_PASSED   204
 #define WAY_STATUS_BYPASSED 424 /* the helper service did not take the probe */
@@ -53,7 +56,8 @@ struct way {
 	 * none.
 	 */
 	size_t parts[2];
-	bool is_only_part; /* it is probed only to locate another path's failure */
+	bool is_only_part;    /* it is probed only to locate another path's failure */
+	bool is_holders_part; /* the same, but only on the holder */
 	bool is_holder_only;
 
 	bool is_for_browsers;
@@ -80,6 +84,7 @@ struct way_list {
 	size_t count;
 	uint8_t offered;  /* the ports at which haproxy.cfg answers other proxies */
 	bool can_exclude; /* haproxy.cfg has the table WAY_EXCLUSIONS */
+	bool can_avoid;   /* it also has the rules for WAY_SUBSTITUTE_KEY */
 	/*
 	 * This is the description in haproxy.cfg, or "" if the file has no plain one.
 	 */

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <sys/epoll.h>
+#include <sys/param.h>
 
 #include "base/member.h"
 #include "base/process.h"
@@ -53,7 +54,7 @@ inherit(struct way_state *state, const struct way_state *former)
 {
 	state->fault = former->fault;
 	state->failed_rounds = former->failed_rounds;
-	state->is_excluded = former->is_excluded;
+	state->use = former->use;
 	state->users = former->users;
 	state->total = former->total;
 	state->connects = former->connects;
@@ -125,7 +126,7 @@ is_file_loaded(const struct ways *ways, const struct way_facts *facts)
 static bool
 is_taken(const struct ways *ways, const struct way *way, const struct way_facts *facts)
 {
-	bool is_excluded = ways->states[way - ways->list.at].is_excluded;
+	bool is_excluded = ways->states[way - ways->list.at].use == WAY_EXCLUDED;
 
 	if (way->kind == WAY_TO_PROXY)
 		return facts->peers && facts->peers->at[way->peer].offered & way->entry;
@@ -175,6 +176,12 @@ is_suspect(const struct ways *ways, size_t number)
 	return false;
 }
 
+static bool
+is_only_part(const struct way *way, const struct way_facts *facts)
+{
+	return way->is_only_part || (way->is_holders_part && facts->is_holder);
+}
+
 /*
  * Excuses a request path that has not passed yet, since an apply changes files before
  * their services.
@@ -184,7 +191,7 @@ excuse(struct ways *ways, size_t i, const struct way_facts *facts)
 {
 	const struct way *way = &ways->list.at[i];
 	struct way_state *state = &ways->states[i];
-	bool is_idle = way->is_only_part && !is_suspect(ways, i + 1);
+	bool is_idle = is_only_part(way, facts) && !is_suspect(ways, i + 1);
 
 	if (is_idle || !is_taken(ways, way, facts) ||
 	    is_explained(ways->root, way, facts))
@@ -198,7 +205,8 @@ review(struct ways *ways, const struct way_facts *facts)
 {
 	/* The watcher may have had no chance to read responses that have arrived. */
 	ways_read(ways);
-	for (size_t i = 0; i < ways->list.count; i++)
+	/* A part precedes its request path in the list, and depends on its result. */
+	for (size_t i = ways->list.count; i-- > 0;)
 		if (!ways->states[i].is_settled)
 			excuse(ways, i, facts);
 }
@@ -216,19 +224,25 @@ must_probe_vip(const struct way *way, const struct way_facts *facts)
 	       heartbeats_find_reached(facts->peers) & way->entry;
 }
 
+/* Such a path gets one SYN a round, since more could keep a connection limit exhausted.
+ */
+static bool
+is_barred(const struct way *way, const struct way_state *state)
+{
+	return way->owner == SERVICES && state->failed_rounds > 1;
+}
+
 static void
 begin_probe(struct ways *ways, size_t i, int try)
 {
 	struct way way = ways->list.at[i];
 	struct way_state *state = &ways->states[i];
-	/* Retries would keep a connection limit of another node exhausted. */
-	bool is_barred = way.owner == SERVICES && state->failed_rounds > 1;
 
 	/* A port that has worked is not replaced, unless nothing listens there now. */
 	if (way.other_port && try == OTHER_PORT_TRY &&
 	    (!state->is_port_known || state->probes[0].error == ECONNREFUSED))
 		way.port = way.other_port;
-	else if (try && is_barred)
+	else if (try && is_barred(&way, state))
 		return;
 	if (state->is_at_vip) {
 		struct way at_vip = way;
@@ -242,6 +256,18 @@ begin_probe(struct ways *ways, size_t i, int try)
 			return;
 	}
 	way_probe_begin(&state->probes[try], &way, ways->events, &state->session);
+}
+
+static void
+retry(struct ways *ways, size_t i, int try)
+{
+	struct way_probe *first = ways->states[i].probes;
+
+	/* The kernel is about to repeat its SYN. */
+	if (is_barred(&ways->list.at[i], &ways->states[i]) &&
+	    first->stage == STAGE_CONNECTING)
+		way_probe_end(first);
+	begin_probe(ways, i, try);
 }
 
 /*
@@ -277,7 +303,7 @@ begin_round(struct ways *ways, const struct way_facts *facts)
 		ways->states[i].is_at_vip = must_probe_vip(way, facts);
 		if (!is_taken(ways, way, facts))
 			acquit(&ways->states[i]);
-		else if (!way->is_only_part)
+		else if (!is_only_part(way, facts))
 			begin_probe(ways, i, 0);
 	}
 }
@@ -318,7 +344,7 @@ ways_tick(
 		review(ways, facts);
 		for (size_t i = 0; i < ways->list.count; i++)
 			if (!ways->states[i].is_settled)
-				begin_probe(ways, i, second == 1 ? 1 : 2);
+				retry(ways, i, second == 1 ? 1 : 2);
 	}
 	must_restart = second == WAY_VERDICT_SECONDS && end_round(ways) &&
 		       (!ways->restart_age || ways->restart_age > WAY_RESTART_SECONDS);
@@ -378,12 +404,18 @@ stops_users(const struct ways *ways, size_t i, const struct way_facts *facts)
 
 	return ways->states[i].fault.stops_browsers &&
 	       ways->states[i].users != WAY_USERS_WORK &&
+	       ways->states[i].use != WAY_AVOIDED &&
 	       (!*way->node || find_rank(way, facts->report) == 0);
 }
 
 enum way_verdict
 ways_judge_proxy(const struct ways *ways, const struct way_facts *facts)
 {
+	static const enum way_verdict by_users[] = {
+	    [WAY_USERS_ABSENT] = WAYS_BAR_PROBES,
+	    [WAY_NEWCOMERS_FAIL] = WAYS_BAR_NEWCOMERS,
+	    [WAY_USERS_FAIL] = WAYS_BAR_USERS,
+	};
 	enum way_verdict verdict = WAYS_WORK;
 
 	for (size_t i = 0; i < ways->list.count; i++) {
@@ -394,10 +426,7 @@ ways_judge_proxy(const struct ways *ways, const struct way_facts *facts)
 			continue;
 		if (way->kind != WAY_TO_NODE)
 			return WAYS_BROKEN;
-		if (verdict != WAYS_BAR_USERS)
-			verdict = ways->states[i].users == WAY_USERS_FAIL
-				      ? WAYS_BAR_USERS
-				      : WAYS_BAR_PROBES;
+		verdict = MAX(verdict, by_users[ways->states[i].users]);
 	}
 	return verdict;
 }

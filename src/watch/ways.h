@@ -34,7 +34,15 @@ _Static_assert(WAY_ROUND_SECONDS + WAY_VERDICT_SECONDS <= 13,
 #define WAY_NOTE_SECONDS    3600
 
 /* What users have met at a web UI since its probes began to fail. */
-enum way_users { WAY_USERS_ABSENT, WAY_USERS_WORK, WAY_USERS_FAIL };
+enum way_users {
+	WAY_USERS_ABSENT,
+	WAY_USERS_WORK,
+	WAY_NEWCOMERS_FAIL, /* new connections have failed, but open ones work */
+	WAY_USERS_FAIL,
+};
+
+/* How HAProxy is told to use a web UI; see exclusion.h. */
+enum way_use { WAY_USED, WAY_AVOIDED, WAY_EXCLUDED };
 
 struct way_state {
 	struct way_probe probes[WAY_TRIES];
@@ -42,10 +50,10 @@ struct way_state {
 	bool is_settled;    /* the path has passed this round, or cannot be judged */
 	bool has_passed;    /* it passed when it was last judged */
 	bool is_port_known; /* it has passed at `port`, and not only at `other_port` */
-	bool is_excluded;   /* see exclusion.h */
 	int failed_rounds;  /* consecutive failed rounds */
 	bool is_at_vip;     /* this round probes the other proxy at the virtual IP */
 	struct way_fault fault;
+	enum way_use use;
 	/* exclusion.c derives `users` from these counters of HAProxy. */
 	enum way_users users;
 	long long total, connects, retries;
@@ -90,8 +98,9 @@ void ways_read(struct ways *ways);
 enum way_verdict {
 	WAYS_WORK,
 	WAYS_BAR_PROBES, /* the port of the web UI that new users would get is closed */
-	WAYS_BAR_USERS,  /* and users have tried it in vain */
-	WAYS_BROKEN,     /* a path within this node is broken */
+	WAYS_BAR_NEWCOMERS, /* and users have tried it in vain */
+	WAYS_BAR_USERS,     /* and no open connection works either */
+	WAYS_BROKEN,        /* a path within this node is broken */
 };
 
 /* Judges this proxy by the request paths of users that every proxy probes alike. */

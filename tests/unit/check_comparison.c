@@ -168,6 +168,22 @@ START_TEST(a_closed_web_ui_needs_proof)
 }
 END_TEST
 
+START_TEST(open_connections_stay_unless_the_web_ui_bars_other_proxies_too)
+{
+	struct heartbeat cc3 = peer;
+
+	if (!handshakes_enter())
+		return;
+	now.ways.states[UI_OF_CC2].fault.stops_browsers = true;
+	now.ways.states[UI_OF_CC2].users = _i ? WAY_NEWCOMERS_FAIL : WAY_USERS_ABSENT;
+	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
+	cc3.sender = 2;
+	cc3.standing = 0;
+	heartbeats_note(&now.monitor.heartbeats, &cc3, sizeof(cc3), HEARTBEAT_BY_IP);
+	ck_assert_int_eq(seconds_until_yield(NULL), _i ? 1 : NEVER);
+}
+END_TEST
+
 START_TEST(a_missing_route_is_remembered_until_it_is_back)
 {
 	if (!handshakes_enter())
@@ -262,6 +278,8 @@ unit_suite(void)
 	tcase_add_test(cases, lost_frames_need_no_proof_unless_another_node_loses_them);
 	tcase_add_test(cases, a_closed_port_needs_proof);
 	tcase_add_loop_test(cases, a_closed_web_ui_needs_proof, 0, 2);
+	tcase_add_loop_test(cases,
+	    open_connections_stay_unless_the_web_ui_bars_other_proxies_too, 0, 2);
 	tcase_add_test(cases, a_missing_route_is_remembered_until_it_is_back);
 	tcase_add_loop_test(cases, a_route_that_has_moved_nothing_is_forgotten, 0, 2);
 	tcase_add_loop_test(

@@ -9,20 +9,22 @@
 #include "skip.h"
 #include "unit.h"
 
-#define SERVER(name, status)                                                           \
-	"b," name ",,,,,,,,,,,,,,,," status ",,,,,,,,,,81,,,,,,,,,,,\n"
-#define BOTH_UP   SERVER("cc2", "UP") SERVER("cc3", "UP")
-#define CC2_DOWN  SERVER("cc2", "DOWN") SERVER("cc3", "UP")
-#define BOTH_DOWN SERVER("cc2", "DOWN") SERVER("cc3", "DOWN")
+#define SERVER(number, status)                                                         \
+	"b,cc" #number ",,,,,,,,,,,,,,,," status ",,,,,,,,,,81," #number ",,,,,,,,,,\n"
+#define BOTH_UP   SERVER(2, "UP") SERVER(3, "UP")
+#define CC2_DOWN  SERVER(2, "DOWN") SERVER(3, "UP")
+#define BOTH_DOWN SERVER(2, "DOWN") SERVER(3, "DOWN")
 #define CC2_USED(sessions, total, retries)                                             \
 	"b,cc2,,," #sessions ",,," #total ",,,,,,,," #retries                          \
-	",,UP,,,,,,,,,,81,,,,,,,,,,,\n" SERVER("cc3", "UP")
+	",,UP,,,,,,,,,,81,2,,,,,,,,,,\n" SERVER(3, "UP")
 #define CC2_CONNECTS(count)                                                            \
 	"b,cc2,,,1,,,,,,,,,,,,,UP,,,,,,,,,,81"                                         \
 	",,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,," #count             \
-	",\n" SERVER("cc3", "UP")
+	",\n" SERVER(3, "UP")
 #define EXCLUDES ";set table cmonha_ui_excluded key cc2:81"
-#define ADMITS   ";clear table cmonha_ui_excluded key cc2:81"
+#define AVOIDS                                                                         \
+	";set table cmonha_ui_excluded key 2:81:avoided;set table cmonha_ui_excluded key 3:81:substitute"
+#define ADMITS ";clear table cmonha_ui_excluded key cc2:81"
 
 enum { UI_OF_CC2, UI_OF_CC3, PROXY_OF_CC2, WAYS };
 static struct ways ways;
@@ -37,7 +39,7 @@ begin(void)
 	    (struct way){.kind = WAY_TO_NODE, .node = "cc3", .forward = 81};
 	ways.list.at[PROXY_OF_CC2] = (struct way){.kind = WAY_TO_PROXY, .node = "cc2"};
 	ways.list.count = WAYS;
-	ways.list.can_exclude = true;
+	ways.list.can_exclude = ways.list.can_avoid = true;
 }
 
 static bool
@@ -122,6 +124,45 @@ START_TEST(lost_frames_count_despite_users)
 }
 END_TEST
 
+START_TEST(only_the_users_of_that_server_keep_it)
+{
+	static const char *const reports[] = {
+	    BOTH_UP "tls,cc2,,,1,,,,,,,,,,,,,UP,,,,,,,,,,5,2,,,b/cc2,,,,,,,\n",
+	    BOTH_UP "tls,cc3,,,1,,,,,,,,,,,,,UP,,,,,,,,,,5,3,,,b/cc3,,,,,,,\n",
+	    BOTH_UP "ssh,cc2,,,1,,,,,,,,,,,,,UP,,,,,,,,,,22,2,,,,,,,,,,\n",
+	};
+
+	ways.states[UI_OF_CC2].failed_rounds = 2;
+	ways.states[UI_OF_CC2].is_settled = true;
+	ck_assert(orders(reports[_i], _i ? EXCLUDES : ""));
+}
+END_TEST
+
+START_TEST(open_connections_outlast_a_refusal_of_new_ones)
+{
+	struct way *way = &ways.list.at[UI_OF_CC2];
+	AUTO_CLOSE int listener = listening_socket(&address_loopback, &way->port);
+	AUTO_CLOSE int client =
+	    network_begin_connect(NULL, &address_loopback, way->port);
+	AUTO_CLOSE int server = accept(listener, NULL, NULL);
+
+	ck_assert_int_ge(server, 0);
+	way->address = address_loopback;
+	setsockopt(client, SOL_SOCKET, SO_KEEPALIVE, &(int){1}, sizeof(int));
+	ways.states[UI_OF_CC2].failed_rounds = 1;
+	ck_assert(orders(CC2_USED(1, 2, 1), ""));
+	ways.states[UI_OF_CC2].failed_rounds = 2;
+	ck_assert(orders(CC2_USED(0, 2, 1), AVOIDS));
+	ck_assert(orders(BOTH_DOWN, ""));
+	/* The template is older, or the connection is only that of the measurement. */
+	if (_i)
+		ways.list.can_avoid = false;
+	else
+		setsockopt(client, SOL_SOCKET, SO_KEEPALIVE, &(int){0}, sizeof(int));
+	ck_assert(orders(BOTH_UP, EXCLUDES));
+}
+END_TEST
+
 static void
 drop_packets(int fd)
 {
@@ -150,7 +191,7 @@ START_TEST(a_connection_that_hangs_does_not_work)
 	/* The kernel retransmits by the real clock, which only another program has. */
 	for (int i = 0; i < 100 && orders(CC2_USED(1, 1, 0), ""); i++)
 		ck_assert_int_eq(system("sleep 0.2"), 0);
-	ck_assert(ways.states[UI_OF_CC2].is_excluded);
+	ck_assert_int_eq(ways.states[UI_OF_CC2].use, WAY_EXCLUDED);
 }
 END_TEST
 
@@ -196,6 +237,9 @@ unit_suite(void)
 	tcase_add_test(cases, lost_frames_count_despite_users);
 	tcase_add_loop_test(cases, a_connection_that_hangs_does_not_work, 0, 2);
 	tcase_add_test(cases, a_user_who_waits_for_a_connection_does_not_work);
+	tcase_add_loop_test(cases, only_the_users_of_that_server_keep_it, 0, 3);
+	tcase_add_loop_test(
+	    cases, open_connections_outlast_a_refusal_of_new_ones, 0, 2);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -269,6 +269,24 @@ START_TEST(another_node_that_keeps_failing_gets_no_retries)
 }
 END_TEST
 
+START_TEST(the_holder_probes_no_more_than_a_standby)
+{
+	struct way *at = ways.list.at;
+
+	pass(WAY_ROUND_SECONDS, PASSED);
+	at[2] = at[1] = at[0];
+	at[0].is_only_part = at[1].is_holders_part = at[2].is_holder_only = true;
+	at[1].parts[0] = 1;
+	at[2].parts[0] = 2;
+	ways.list.count = 3;
+	facts.is_holder = _i;
+	ck_assert_int_eq(pass(SOME_ROUNDS, PASSED), 3);
+	pass(WAY_ROUND_SECONDS, FAILED);
+	ck_assert_int_eq(ways.states[0].failed_rounds, 1);
+	ck_assert_int_eq(ways_judge_proxy(&ways, &facts), WAYS_BROKEN);
+}
+END_TEST
+
 START_TEST(a_virtual_ip_without_a_route_accuses_nobody)
 {
 	struct heartbeats *peers;
@@ -306,6 +324,7 @@ unit_suite(void)
 	tcase_add_loop_test(cases, the_holder_is_probed_at_the_virtual_ip, 0, 2);
 	tcase_add_test(cases, another_node_that_keeps_failing_gets_no_retries);
 	tcase_add_test(cases, a_virtual_ip_without_a_route_accuses_nobody);
+	tcase_add_loop_test(cases, the_holder_probes_no_more_than_a_standby, 0, 2);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
