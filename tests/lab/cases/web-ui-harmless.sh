@@ -38,7 +38,30 @@ taken_back() {
 	repair
 }
 
+exceeds_limit() { node_exec client curl -sk -m 1 "$SITE/" >/dev/null; "$@"; }
+is_served() { status_has "$1" .service.served; }
+limit_has_dropped() { node_exec "$1" nft list chain inet partial input | grep -o 'counter packets [0-9]*'; }
+fits_limit() {
+	local before
+	before=$(limit_has_dropped "$1") && sleep 40 && [ "$(limit_has_dropped "$1")" = "$before" ]
+}
+
+shared_limit() {
+	local active
+	on_all node_exec systemctl restart cmonha-ui-watch cmonha-ui-history
+	all_well
+	active=$(holder)
+	on_all rule input 'iifname eth1 tcp dport 10002 tcp flags == syn meter sources { ip saddr limit rate over 12/minute } counter drop'
+	! within 60 exceeds_limit holder_is_not "$active" || wrong "the virtual IP has moved"
+	[ "$(limit_has_dropped "$active")" != 'counter packets 0' ] || wrong "the limit has barred nobody"
+	within 120 fits_limit "$active" || wrong "the nodes keep exceeding the limit"
+	all_well
+	is_served "$active" || wrong "the measurement does not pass"
+	repair
+}
+
 t_run "the README's cluster serves" with_shared_login
 t_run "a healthy cluster sends no frames that its neighbours drop" no_broadcasts
 t_run "a holder that bars only the nodes stays, and warns" unequal_firewalls
 t_run "a handover that a stranger has caused is taken back, and not repeated" taken_back
+t_run "a connection limit on all nodes moves nothing, and the nodes adapt to it" shared_limit
