@@ -62,17 +62,17 @@ OUR_CPPFLAGS = $(UNFORTIFY) $(LIBRARY_CFLAGS) -D_GNU_SOURCE -Isrc -Itests/unit/s
 OUR_CFLAGS   = -std=c11 $(WARNINGS) $(WERROR) $(HARDENING) $(SANITIZE) -pthread
 OUR_LDFLAGS  = $(HARDEN_LINK) $(SANITIZE) $(SANITIZE_LINK) -Wl,--as-needed -pthread
 
-LIBRARY_C  = $(filter-out $(TOOL_C) $(CHECK_C) $(WATCH_C),$(wildcard src/*/*.c))
-TOOL_C     = src/cli/main.c
-CHECK_C    = src/check/main.c
-WATCH_C    = src/watch/main.c
+MAIN_C     = $(wildcard src/*/main.c)
+LIBRARY_C  = $(filter-out $(MAIN_C),$(wildcard src/*/*.c))
 HEADERS    = $(wildcard src/*/*.h tests/unit/*.h tests/unit/support/*.h)
 
 object     = $(patsubst %.c,$(BUILD)/%.o,$(1))
 LIBRARY    = $(BUILD)/libcmonha.a
 TOOL       = $(BUILD)/cmonha-ui
 CHECK      = $(BUILD)/cmonhachk
-WATCH      = $(BUILD)/cmonha-ui-watch
+# These names have at most 15 characters, which is what the kernel keeps for ps, top and pgrep.
+SERVICES   = $(addprefix $(BUILD)/cmonha-ui-,watch hist login relay)
+PROGRAMS   = $(TOOL) $(CHECK) $(SERVICES)
 # The templates as they are installed. They are the same for every BUILD, and the tests read them here.
 TEMPLATES  = $(patsubst conf/%,build/%,$(wildcard conf/templates/*)) $(JOINED)
 JOINED     = build/templates/haproxy.cfg build/templates/leader.cfg
@@ -94,7 +94,7 @@ Q = @
 say = @printf '  %-6s %s\n' '$(1)' '$(2)';
 endif
 
-all: $(TOOL) $(CHECK) $(WATCH) ## Build the programs
+all: $(PROGRAMS) ## Build the programs
 
 # Changes with the version alone, not with each line of NEWS.md.
 $(BUILD)/version: NEWS.md
@@ -121,17 +121,15 @@ $(LIBRARY): $(call object,$(LIBRARY_C)) | $(TEMPLATES)
 	$(Q)rm -f $@
 	$(Q)ar rcs $@ $^
 
-$(TOOL): $(call object,$(TOOL_C)) $(SANITIZED) $(LIBRARY)
+$(TOOL): $(call object,src/cli/main.c)
+$(CHECK): $(call object,src/check/main.c)
+$(BUILD)/cmonha-ui-watch: $(call object,src/watch/main.c)
+$(BUILD)/cmonha-ui-hist: $(call object,src/witness/main.c)
+$(BUILD)/cmonha-ui-login: $(call object,src/login/main.c)
+$(BUILD)/cmonha-ui-relay: $(call object,src/relay/main.c)
+$(PROGRAMS): $(SANITIZED) $(LIBRARY)
 	$(call say,LD,$@)
-	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) $(LDFLAGS) -o $@ $^ $(LIBS)
-
-$(CHECK): $(call object,$(CHECK_C)) $(SANITIZED) $(LIBRARY)
-	$(call say,LD,$@)
-	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) $(LDFLAGS) -o $@ $^ $(LIBS)
-
-$(WATCH): $(call object,$(WATCH_C)) $(SANITIZED) $(LIBRARY)
-	$(call say,LD,$@)
-	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) $(LDFLAGS) -o $@ $^ $(LIBS)
+	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) $(LDFLAGS) -o $@ $(filter %.o,$^) $(LIBRARY) $(LIBS)
 
 -include $(shell find $(BUILD) -type f -name '*.d' 2>/dev/null)
 
@@ -144,7 +142,7 @@ install: all ## Install into /usr, below DESTDIR (default: this machine)
 	install -d $(DESTDIR)$(prefix)/bin
 	[ $(DESTDIR)$(prefix)/bin -ef $(DESTDIR)$(sbindir) ] || \
 	        ln -sf ../sbin/cmonha-ui ../sbin/cmonhachk $(DESTDIR)$(prefix)/bin/
-	install -m 0755 $(WATCH) src/hooks/cmonha-ui-backoff $(DESTDIR)$(libexecdir)
+	install -m 0755 $(SERVICES) src/hooks/cmonha-ui-backoff $(DESTDIR)$(libexecdir)
 	install -m 0644 $(TEMPLATES) $(DESTDIR)$(datadir)/cmonha-ui/templates
 	cp -R conf/released $(DESTDIR)$(datadir)/cmonha-ui
 	chmod -R u=rwX,go=rX $(DESTDIR)$(datadir)/cmonha-ui/released

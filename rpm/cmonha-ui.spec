@@ -259,6 +259,9 @@ exit 0
 %{_bindir}/cmonhachk
 %endif
 %{_libexecdir}/cmonha-ui-backoff
+%{_libexecdir}/cmonha-ui-hist
+%{_libexecdir}/cmonha-ui-login
+%{_libexecdir}/cmonha-ui-relay
 %{_libexecdir}/cmonha-ui-watch
 %{_datadir}/cmonha-ui
 %{_unitdir}/cmonha-ui*

@@ -35,7 +35,7 @@ $(BUILD)/hurry.so: tests/hosts/hurry.c
 
 # The product as a package installs it, for the contract and for the hosts of tests/hosts.
 INSTALLED = $(BUILD)/installed
-$(INSTALLED): $(TOOL) $(CHECK) $(WATCH) $(BUILD)/hurry.so Makefile $(shell find conf)
+$(INSTALLED): $(PROGRAMS) $(BUILD)/hurry.so Makefile $(shell find conf)
 	$(Q)rm -rf $@ $@.new
 	$(Q)$(MAKE) --no-print-directory DESTDIR='$(abspath $@.new)' install >/dev/null
 	$(Q)mv $@.new $@ && touch $@

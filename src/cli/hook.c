@@ -1,3 +1,6 @@
+#include <sysexits.h>
+#include <unistd.h>
+
 #include "apply/outdated.h"
 #include "apply/peers.h"
 #include "apply/trigger.h"
@@ -6,15 +9,12 @@
 #include "cli/debconf.h"
 #include "fleet/agent.h"
 #include "hooks/downgrade.h"
-#include "hooks/login_service.h"
 #include "hooks/package_hooks.h"
-#include "hooks/pinned_relay.h"
 #include "hooks/s9s_hook.h"
 #include "hooks/start_failure.h"
 #include "hooks/unit_hooks.h"
 #include "inspect/inspection.h"
 #include "programs/nftables.h"
-#include "witness/witness.h"
 
 /* dpkg runs the same script for a reconfiguration. */
 static int
@@ -26,17 +26,19 @@ configured(const struct machine *machine)
 }
 
 static int
-run_history(const struct machine *machine)
+execute(const char *program)
 {
-	(void)machine;
-	witness_run();
+	execl(program, program, (char *)NULL);
+	log_warn("reinstall the package: cannot run %s", program);
+	return EX_OSERR;
 }
 
-/* The table of all hooks. A hook without a function reports its event. */
+/* The table of all hooks. A hook without a function or a program reports its event. */
 static const struct hook {
 	const char *name;
 	int (*run)(const struct machine *machine);
 	int (*run_with_words)(const struct arguments *arguments);
+	const char *program;
 	enum event event;
 } hooks[] = {
     /* The units call these hooks. */
@@ -61,12 +63,13 @@ static const struct hook {
     {"ui-changed", .run = hook_ui_changed},
     {"address-loaded", .run = nftables_note_loaded},
     {"firewall-changed", .run = hook_firewall_changed},
-    {"history", .run = run_history},
     {"inspect", .run = inspection_hook},
-    {"login", .run = login_service_run},
-    {"pinned-relay", .run = pinned_relay_run},
     {"s9s", .run = hook_s9s},
     {"stragglers", .run = peers_await_rollout},
+    /* Units of versions before 0.10.0 call these, and so does forking_server_run(). */
+    {"history", .program = "/usr/libexec/cmonha-ui-hist"},
+    {"login", .program = "/usr/libexec/cmonha-ui-login"},
+    {"pinned-relay", .program = "/usr/libexec/cmonha-ui-relay"},
     /* The package scripts call these hooks. */
     {"installed", .run = configured},
     {"next-step", .run = hook_next_step},
@@ -96,6 +99,8 @@ command_hook(const struct arguments *arguments)
 			return hook->run_with_words(arguments);
 		if (arguments->words.count > 1)
 			return usage_error("hook", "too many arguments");
+		if (hook->program)
+			return execute(hook->program);
 		return hook->run ? hook->run(&machine)
 				 : trigger_fire(&machine, hook->event);
 	}

@@ -1,31 +1,27 @@
-#include "hooks/pinned_relay.h"
-
+/*
+ * cmonha-ui-relay: the TLS client between the leader's HAProxy and a controller that
+ * has a `pin`. HAProxy can verify only a certificate, which is reissued and expires,
+ * while a pin is that of its key. So leader.cfg connects here instead, with the
+ * controller's name as the TLS server name. The handshake succeeds only after that
+ * controller has shown its pinned key. Standard input is the listening socket, which
+ * only HAProxy can open.
+ */
 #include <openssl/ssl.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <sysexits.h>
 
+#include "base/forking_server.h"
 #include "base/pem_bundle.h"
+#include "base/process.h"
 #include "base/self_signed.h"
 #include "base/stream.h"
-#include "hooks/forking_server.h"
 #include "plan/applied.h"
 #include "probe/transfer.h"
 
 #define HELLO_MS   12000
 #define CONNECT_MS 11000             /* equals "timeout connect" of leader.cfg */
 #define IDLE_MS    (3 * 3600 * 1000) /* equals "timeout tunnel" of leader.cfg */
-
-struct service_context {
-	const struct machine *machine;
-	SSL_CTX *tls;
-};
-
-/* One connection of HAProxy, which has a process of its own. */
-struct connection {
-	const struct machine *machine;
-	struct transfer controller;
-};
 
 static CURLcode
 connect_to(struct transfer *controller, const struct applied *applied,
@@ -51,9 +47,9 @@ connect_to(struct transfer *controller, const struct applied *applied,
  * Returns NULL, or why nothing may be sent.
  */
 static const char *
-connect_verified(struct connection *connection, const char *wanted)
+connect_verified(struct transfer *controller, const char *wanted)
 {
-	AUTO_FREE struct applied *applied = applied_read(connection->machine->root);
+	AUTO_FREE struct applied *applied = applied_read("");
 	AUTO_FREE char *name =
 	    format_string("%.*s", (int)cluster_name_span(wanted), wanted);
 	const struct node *node = cluster_node(&applied->cluster, name);
@@ -61,12 +57,11 @@ connect_verified(struct connection *connection, const char *wanted)
 
 	if (!node || !applied->self)
 		return "it is not in the applied cluster file";
-	code = connect_to(&connection->controller, applied, node, &node->address);
+	code = connect_to(controller, applied, node, &node->address);
 	/* By default CMON listens on loopback alone. */
 	if (code == CURLE_COULDNT_CONNECT && node == applied->self &&
 	    streq(name, wanted))
-		code = connect_to(
-		    &connection->controller, applied, node, &address_loopback);
+		code = connect_to(controller, applied, node, &address_loopback);
 	if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH)
 		return "its key does not match its pin";
 	return code == CURLE_OK ? NULL : curl_easy_strerror(code);
@@ -76,16 +71,15 @@ connect_verified(struct connection *connection, const char *wanted)
  * HAProxy sends no request before its handshake succeeds, and tries again if it fails.
  */
 static int
-on_server_name(SSL *client, int *alert, void *context)
+on_server_name(SSL *client, int *alert, void *controller)
 {
 	const char *name = SSL_get_servername(client, TLSEXT_NAMETYPE_host_name);
-	struct connection *connection = context;
 	const char *fault;
 
 	*alert = SSL_AD_HANDSHAKE_FAILURE;
 	if (!name)
 		return SSL_TLSEXT_ERR_ALERT_FATAL;
-	fault = connect_verified(connection, name);
+	fault = connect_verified(controller, name);
 	if (!fault)
 		return SSL_TLSEXT_ERR_OK;
 	log_warnx("nothing is sent to the controller of %.*s: %s",
@@ -185,26 +179,25 @@ answer_probe(int fd, clock_ms_t deadline)
 }
 
 static void
-serve(int fd, void *context)
+serve(int fd, void *tls)
 {
-	const struct service_context *service = context;
-	struct connection connection = {.machine = service->machine};
+	struct transfer controller = {0};
 	clock_ms_t deadline = clock_now() + HELLO_MS;
 	SSL *client;
 	int result = 0;
 
 	if (answer_probe(fd, deadline))
 		return;
-	client = SSL_new(service->tls);
-	SSL_CTX_set_tlsext_servername_arg(service->tls, &connection);
+	client = SSL_new(tls);
+	SSL_CTX_set_tlsext_servername_arg(tls, &controller);
 	if (client && SSL_set_fd(client, fd))
 		while ((result = SSL_accept(client)) <= 0 &&
 		       is_ready_again(client, result, deadline))
 			continue;
-	if (result > 0 && connection.controller.easy)
-		relay(connection.controller.easy, client);
+	if (result > 0 && controller.easy)
+		relay(controller.easy, client);
 	SSL_free(client);
-	transfer_clear(&connection.controller);
+	transfer_clear(&controller);
 }
 
 /* HAProxy does not verify this key: only its own account can open the socket. */
@@ -230,11 +223,19 @@ make_context(void)
 }
 
 int
-pinned_relay_run(const struct machine *machine)
+main(int argc, char **argv)
 {
-	struct service_context context = {.machine = machine, .tls = make_context()};
-	int status = forking_server_run("pinned-relay", serve, &context);
+	SSL_CTX *tls;
+	int status;
 
-	SSL_CTX_free(context.tls);
+	(void)argv;
+	process_prepare();
+	if (argc > 1)
+		log_fatal(EX_USAGE, "this service takes no arguments");
+	if (curl_global_init(CURL_GLOBAL_ALL) != 0)
+		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
+	tls = make_context();
+	status = forking_server_run("pinned-relay", serve, tls);
+	SSL_CTX_free(tls);
 	return status;
 }

@@ -1,6 +1,5 @@
-#include "hooks/forking_server.h"
+#include "base/forking_server.h"
 
-#include <curl/curl.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
@@ -17,8 +16,6 @@ int
 forking_server_run(
     const char *hook, void (*serve)(int fd, void *context), void *context)
 {
-	if (curl_global_init(CURL_GLOBAL_ALL) != 0)
-		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
 	fcntl(STDIN_FILENO, F_SETFL, 0);
 	signal(SIGCHLD, SIG_IGN);
 	signal(SIGPIPE, SIG_IGN);

@@ -1,0 +1,18 @@
+/*
+ * cmonha-ui-hist: the history service. The kernel would cut a longer name short.
+ */
+#include <sysexits.h>
+
+#include "base/log.h"
+#include "base/process.h"
+#include "witness/witness.h"
+
+int
+main(int argc, char **argv)
+{
+	(void)argv;
+	process_prepare();
+	if (argc > 1)
+		log_fatal(EX_USAGE, "this service takes no arguments");
+	witness_run();
+}
