@@ -14,62 +14,6 @@
 #include "plan/template_age.h"
 #include "plan/variables.h"
 
-static const char *const haproxy_validator[] = {"haproxy", "-c", "-f", "{}", NULL};
-static const char *const keepalived_validator[] = {
-    "keepalived", "--config-test", "--use-file={}", NULL};
-
-#define IN(directory, name) name, directory "/" name
-
-#define TEMPLATE(service, reloads) true, service, reloads
-#define DATA(service)              false, service, true
-
-/* Every file that a node can have, in the order in which they are installed. */
-static const struct row {
-	const char *name;
-	const char *target;
-	mode_t mode;
-	/*
-	 * A rendered file is wanted with its service, any other if it gets a content.
-	 */
-	bool rendered;
-	enum service service;
-	bool reloads; /* a change of it reloads the service */
-	const char *const *validator;
-} rows[] = {
-    {"haproxy.cfg", HAPROXY_CFG, 0600, TEMPLATE(SERVICE_HAPROXY, true),
-	haproxy_validator},
-    {IN(STATE_DIRECTORY, "haproxy.state"), 0644, TEMPLATE(SERVICE_HAPROXY, false),
-	NULL},
-    {"keepalived.conf", KEEPALIVED_CONF, 0640, TEMPLATE(SERVICE_KEEPALIVED, true),
-	keepalived_validator},
-    {IN(CONFIG_DIRECTORY, "watch.conf"), 0644, TEMPLATE(SERVICE_WATCH, true), NULL},
-    {"xinetd", XINETD_FILE, 0644, TEMPLATE(SERVICE_XINETD, true), NULL},
-    {IN(UNITS_DIRECTORY, "cmonha-ui-check.socket"), 0644,
-	TEMPLATE(SERVICE_CHECK_SOCKET, true), NULL},
-    {IN(UNITS_DIRECTORY, "cmonha-ui-check.service"), 0644,
-	TEMPLATE(SERVICE_CHECK_SOCKET, true), NULL},
-    /* Loaded at each start and reload of HAProxy. */
-    {IN(CONFIG_DIRECTORY, "address.nft"), 0644, TEMPLATE(SERVICE_HAPROXY, false), NULL},
-    {IN(CONFIG_DIRECTORY, "leader.cfg"), 0600, TEMPLATE(SERVICE_LEADER, true),
-	haproxy_validator},
-    {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.socket"), 0644,
-	TEMPLATE(SERVICE_OLD_PORT_SOCKET, true), NULL},
-    {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.service"), 0644,
-	TEMPLATE(SERVICE_OLD_PORT_SOCKET, true), NULL},
-    /* Before the cluster file, so that the check refuses nobody in between. */
-    {"former.conf", ROLLOUT_FILE, 0644, DATA(SERVICES), NULL},
-    {"cluster.conf", CLUSTER_FILE_APPLIED, 0644, DATA(SERVICES), NULL},
-    {"stats.passwords", PASSWORDS_FILE, 0600, DATA(SERVICES), NULL},
-    {"node", NODE_FILE, 0644, DATA(SERVICES), NULL},
-    {"defaults.conf", CLUSTER_DEFAULTS, 0644, DATA(SERVICES), NULL},
-    {"users.cfg", USERS_FILE, 0600, DATA(SERVICE_HAPROXY), NULL},
-    /* Removed by the first apply. */
-    {"setup-pending", SETUP_PENDING_FILE, 0644, DATA(SERVICES), NULL},
-};
-
-#define ROWS COUNT_OF(rows)
-_Static_assert(ROWS <= PLAN_FILES_MAX, "PLAN_FILES_MAX is too small");
-
 /*
  * The templates before version 0.4.0 let the HAProxy workers that a reload replaced
  * live for five minutes, and relied on a program to end them. In any other template
@@ -87,40 +31,10 @@ end_old_workers(struct plan_file *file, const struct host_facts *facts)
 		found[sizeof(minutes) - 3] = 's';
 }
 
-static size_t
-row_of(const char *name)
-{
-	size_t row = 0;
-
-	while (row < ROWS - 1 && !streq(rows[row].name, name))
-		row++;
-	return row;
-}
-
-const struct plan_file *
-plan_find(const struct plan *plan, const char *name)
-{
-	return &plan->files[row_of(name)];
-}
-
-void
-plan_begin(struct plan *plan)
-{
-	*plan = (struct plan){.file_count = ROWS};
-	for (size_t i = 0; i < ROWS; i++)
-		plan->files[i] = (struct plan_file){.name = rows[i].name,
-		    .target = rows[i].target,
-		    .kept = streq(rows[i].target, PASSWORDS_FILE),
-		    .rendered = rows[i].rendered,
-		    .mode = rows[i].mode,
-		    .service = rows[i].reloads ? rows[i].service : SERVICES,
-		    .validator = rows[i].validator};
-}
-
 static struct text *
 content_of(struct plan *plan, const char *name)
 {
-	return &plan->files[row_of(name)].content;
+	return &plan->files[plan_number(name)].content;
 }
 
 static unsigned
@@ -312,9 +226,7 @@ plan_make(const struct cluster *cluster, const struct text *source,
 	plan->self = facts->self;
 	FOR_EACH_SERVICE (service)
 		plan->services[service] = service_is_wanted(service, traits);
-	for (size_t i = 0; i < ROWS; i++)
-		plan->files[i].wanted =
-		    rows[i].rendered && plan->services[rows[i].service];
+	plan_want_rendered(plan);
 	plan->follows =
 	    facts->self->roles & NODE_CONTROLLER && cluster_follows(cluster);
 	if (cluster->services_line)
@@ -327,7 +239,7 @@ plan_make(const struct cluster *cluster, const struct text *source,
 	if (facts->defaults)
 		text_add(content_of(plan, "defaults.conf"), facts->defaults);
 	if (traits & NODE_PROXY && cluster->stats && !facts->keeps_credentials)
-		write_passwords(facts, &plan->files[row_of("stats.passwords")]);
+		write_passwords(facts, &plan->files[plan_number("stats.passwords")]);
 	render_all(plan, facts, problems);
 
 	/*
@@ -335,7 +247,7 @@ plan_make(const struct cluster *cluster, const struct text *source,
 	 * rendered.
 	 */
 	if (cluster->cut_sessions)
-		end_old_workers(&plan->files[row_of("haproxy.cfg")], facts);
+		end_old_workers(&plan->files[plan_number("haproxy.cfg")], facts);
 	if (facts->users_apart)
 		passwords_move_users(haproxy_cfg, content_of(plan, "users.cfg"));
 	backends_match(haproxy_cfg, content_of(plan, "haproxy.state"));
@@ -345,27 +257,6 @@ plan_make(const struct cluster *cluster, const struct text *source,
 		return 0;
 	plan_free(plan);
 	return -1;
-}
-
-bool
-plan_has_templates(const char *directory)
-{
-	FOR_EACH_OF (row, rows)
-		if (row->rendered && file_exists(PATH("%s/%s", directory, row->name)))
-			return true;
-	return false;
-}
-
-size_t
-plan_target_count(void)
-{
-	return ROWS;
-}
-
-const char *
-plan_target(size_t number)
-{
-	return rows[number].target;
 }
 
 bool

@@ -80,7 +80,7 @@ struct plan_file {
 	const char *const *validator;
 };
 
-/* More than the table in plan.c has rows, so that a new file is one more row. */
+/* More than the table in files.c has rows, so that a new file is one more row. */
 #define PLAN_FILES_MAX 24
 
 struct plan {
@@ -118,6 +118,12 @@ const char *plan_target(size_t number);
 
 /* A plan that names every file, and wants none. */
 void plan_begin(struct plan *plan);
+
+/* Marks the rendered files of the plan's services as wanted. */
+void plan_want_rendered(struct plan *plan);
+
+/* Returns the index in plan.files of the file with that short name. */
+size_t plan_number(const char *name);
 
 /* The file of that short name, which every plan has. */
 const struct plan_file *plan_find(const struct plan *plan, const char *name);

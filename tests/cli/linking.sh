@@ -1,0 +1,42 @@
+# shellcheck shell=sh disable=SC2034,SC2154 # tests/cli/one sets and reads these variables
+# Each service links only the code and the libraries that it needs, and cmonha-ui carries none of theirs.
+
+build=${tool%/*}
+for source in "$repository"/src/*/*.c; do
+	module=${source#"$repository/src/"}
+	nm --extern-only --defined-only "$build/src/${module%.c}.o" | awk -v module="${module%.c}" '$2 == "T" && $3 != "main" { print $3, module }'
+done >functions
+
+# examine PROGRAM: lists its modules, such as base/log, in the file modules.
+examine() {
+	label=$1
+	nm --extern-only --defined-only "$build/$1" | awk 'NR == FNR { module[$1] = $2; next } $3 in module { print module[$3] }' functions - |
+		sort -u >modules
+	says modules base/log
+	is "ps shows its whole name" test "${#1}" -le 15
+}
+
+# uses_only PROGRAM MODULES LIBRARIES: the last two are patterns. A folder stands for all its modules.
+uses_only() {
+	examine "$1"
+	is_not "it has no other modules" grep -vE "^(base|$2)(/|\$)" modules
+	# The sanitizers bring libraries of their own.
+	! nm "$build/$1" | grep -q __asan_init || return 0
+	readelf --dynamic "$build/$1" | sed -n 's/.*(NEEDED).*\[lib\(.*\)\.so.*/\1/p' >libraries
+	says libraries jansson
+	is_not "it has no other libraries" grep -vxE "c|jansson|$3" libraries
+}
+
+APPLIED='cluster|plan/(applied|files)'
+uses_only cmonha-ui-login 'login|cluster/(cluster|session_cookie)|probe/transfer' curl
+uses_only cmonha-ui-relay "$APPLIED|probe/transfer" 'curl|ssl|crypto'
+uses_only cmonha-ui-hist "$APPLIED|witness|history|host|overview/query|plan/default_ports|probe/transfer" curl
+
+for program in cmonhachk cmonha-ui-watch; do
+	examine $program
+	is_not "it cannot render configurations" grep -x plan/plan modules
+done
+
+examine cmonha-ui
+says modules plan/plan
+is_not "it has no code of these services" grep -E '^(login/|witness/|base/forking_server)' modules
