@@ -200,6 +200,24 @@ START_TEST(what_is_missing)
 }
 END_TEST
 
+/* As text, 0.10.0 would come before 0.9.0. */
+START_TEST(versions_are_ordered_by_number)
+{
+	AUTO_FREE char *released = copy_string(scratch_path("released"));
+	char today[] = TODAY;
+	const struct host_facts facts = {
+	    .templates_packaged = today, .templates_released = released};
+	AUTO_FREE char *version = NULL;
+
+	scratch_put("released/0.1.0/xinetd", "same\n", 0644);
+	scratch_put("released/0.10.0/xinetd", "same\n", 0644);
+	scratch_put("released/0.9.0/xinetd", "same\n", 0644);
+	version =
+	    template_age_release(PATH("%s/0.1.0/xinetd", released), "xinetd", &facts);
+	ck_assert_pstr_eq(version, "0.10.0");
+}
+END_TEST
+
 START_TEST(own_work)
 {
 	scratch_put("root/etc/cmonha-ui/templates/keepalived.conf",
@@ -224,6 +242,7 @@ unit_suite(void)
 	tcase_add_test(cases, every_release_is_known);
 	tcase_add_test(cases, repeated_templates_are_links);
 	tcase_add_test(cases, what_is_missing);
+	tcase_add_test(cases, versions_are_ordered_by_number);
 	tcase_add_test(cases, own_work);
 	suite_add_tcase(suite, cases);
 	return suite;
