@@ -23,14 +23,30 @@ quiet_apt() (
 	DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 -y -qq --no-install-recommends "$@" >/dev/null
 )
 
-# apt_install PACKAGE...: installs the packages that are missing.
+# disable_services PACKAGE...: Debian enables a new package's services for the next boot, and the machine's own policy-rc.d may
+# have let them start. This also works where systemd is not installed.
+disable_services() {
+	local name
+	for name in $(dpkg-query -L "$@" 2>/dev/null |
+		sed -nE 's,^/etc/init\.d/,,p; s,^(/usr)?/lib/systemd/system/([^/@]+)\.service$,\2,p' | sort -u); do
+		# The administrator has a service of the same name, such as a HAProxy built from source.
+		[ ! -f "/etc/systemd/system/$name.service" ] || continue
+		! compgen -G "/etc/rc?.d/S??$name" >/dev/null || update-rc.d "$name" disable
+		rm -f /etc/systemd/system/*.wants/"$name.service"
+		[ ! -d /run/systemd/system ] || ! systemctl --quiet is-active "$name" || systemctl stop "$name"
+	done
+}
+
+# apt_install PACKAGE...: installs the packages that are missing, with their services disabled.
 apt_install() {
-	local package missing=()
+	local package status=0 missing=()
 	for package; do
 		dpkg-query -W -f '${db:Status-Status}\n' "$package" 2>/dev/null | grep -qx installed || missing+=("$package")
 	done
 	[ "${#missing[@]}" -gt 0 ] || return 0
 	need_root "${missing[*]}"
 	echo "installing: ${missing[*]}"
-	quiet_apt install "${missing[@]}"
+	quiet_apt install "${missing[@]}" || status=$?
+	disable_services "${missing[@]}"
+	return "$status"
 }

@@ -19,6 +19,13 @@ installation() {
 	said '^verify: OK'
 }
 
+checks_run_under_xinetd() {
+	local node
+	for node in "${NODES[@]}"; do
+		node_exec "$node" pgrep -x -P "$(node_exec "$node" pgrep -ox xinetd)" cmonhachk >/dev/null || wrong "$node: xinetd runs no check"
+	done
+}
+
 sees_leader() { has_one_leader && [ "${BASH_REMATCH[0]}" = "$(data_from "$SITE")" ]; }
 has_all_sessions() { log_in "$SITE" -m 60 && [ "$(grep -o '~cc[0-9]:' "$LAB_RUN/cookies" | wc -l)" = 3 ]; }
 
@@ -49,6 +56,7 @@ removal() {
 }
 
 t_run "the README's commands install and verify three nodes" installation
+t_run "xinetd runs the health check of every node" checks_run_under_xinetd
 t_run "a user logs in at the virtual IP, and gets the leader's data" login
 t_run "the node that leads and has the virtual IP loses power, and the user stays logged in" failover
 t_run "a purge leaves every file as it was" removal
