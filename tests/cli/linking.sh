@@ -2,10 +2,9 @@
 # Each service links only the code and the libraries that it needs, and cmonha-ui carries none of theirs.
 
 build=${tool%/*}
-for source in "$repository"/src/*/*.c; do
-	module=${source#"$repository/src/"}
-	nm --extern-only --defined-only "$build/src/${module%.c}.o" | awk -v module="${module%.c}" '$2 == "T" && $3 != "main" { print $3, module }'
-done >functions
+# Lists each function with its module. The build directory may also have objects of sources that are gone.
+(cd "$repository/src" && printf '%s\n' */*.c) | sed 's/c$/o/' | env -C "$build/src" xargs nm --print-file-name --extern-only --defined-only |
+	awk '$2 == "T" && $3 != "main" { sub(/\.o:.*/, "", $1); print $3, $1 }' >functions
 
 # examine PROGRAM: lists its modules, such as base/log, in the file modules.
 examine() {
