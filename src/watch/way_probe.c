@@ -41,6 +41,10 @@ begin_connection(int fd, const struct way *way)
 	const int yes = 1;
 
 	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof(yes));
+	if (way->other_port && way->address.family == AF_INET6)
+		setsockopt(fd, IPPROTO_IPV6, IPV6_RECVERR, &yes, sizeof(yes));
+	else if (way->other_port)
+		setsockopt(fd, IPPROTO_IP, IP_RECVERR, &yes, sizeof(yes));
 	if (way->kind == WAY_TO_NODE)
 		keep_half_open(fd);
 	if (way->source.family != AF_UNSPEC) {
@@ -153,6 +157,8 @@ use_connection(struct way_probe *probe)
 {
 	if (network_finish_connect(probe->fd) < 0) {
 		probe->error = errno;
+		probe->finds_no_listener = probe->error == ECONNREFUSED &&
+					   recv(probe->fd, NULL, 0, MSG_ERRQUEUE) < 0;
 		return false;
 	}
 	if (probe->kind == WAY_TO_NODE) {

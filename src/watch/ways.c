@@ -4,22 +4,37 @@
 #include <signal.h>
 #include <sys/epoll.h>
 #include <sys/param.h>
+#include <sys/timerfd.h>
 
 #include "base/member.h"
 #include "base/process.h"
 #include "cluster/finding.h"
 #include "haproxy/haproxy_stat.h"
 #include "watch/impairment.h"
+#include "watch/own_network.h"
 
 #define OTHER_PORT_TRY 1
 #define EVENTS_MAX     32
 #define DESCRIPTION    "\ndescription: " /* in "show info" */
+
+/*
+ * "ufw limit" counts a refused SYN twice, so even one a round would keep it exhausted.
+ * A barred path that has failed this often therefore rests for a round after each
+ * probe.
+ */
+#define RESTING_ROUNDS 6
+
+/* The kernel would repeat a SYN after a second. */
+static const struct itimerspec syn_time = {.it_value.tv_nsec = 600000000};
 
 void
 ways_open(struct ways *ways, const char *root)
 {
 	ways->root = root;
 	ways->events = epoll_create1(EPOLL_CLOEXEC);
+	ways->syn_timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+	epoll_ctl(ways->events, EPOLL_CTL_ADD, ways->syn_timer,
+	    &(struct epoll_event){.events = EPOLLIN | EPOLLET});
 }
 
 static void
@@ -46,6 +61,7 @@ void
 ways_close(struct ways *ways)
 {
 	forget_states(ways);
+	close_descriptor(&ways->syn_timer);
 	close_descriptor(&ways->events);
 }
 
@@ -232,18 +248,30 @@ is_barred(const struct way *way, const struct way_state *state)
 	return way->owner == SERVICES && state->failed_rounds > 1;
 }
 
+/* A port that has worked or is in use is not replaced, unless nothing listens there
+ * now. */
+static bool
+may_replace_port(const struct way *way, const struct way_state *state)
+{
+	if (state->probes[0].finds_no_listener)
+		return true;
+	return !state->is_port_known &&
+	       !(own_network_find_connections(&way->address, way->port) &
+		   CONNECTION_ALIVE);
+}
+
 static void
 begin_probe(struct ways *ways, size_t i, int try)
 {
 	struct way way = ways->list.at[i];
 	struct way_state *state = &ways->states[i];
 
-	/* A port that has worked is not replaced, unless nothing listens there now. */
-	if (way.other_port && try == OTHER_PORT_TRY &&
-	    (!state->is_port_known || state->probes[0].error == ECONNREFUSED))
+	if (way.other_port && try == OTHER_PORT_TRY && may_replace_port(&way, state))
 		way.port = way.other_port;
 	else if (try && is_barred(&way, state))
 		return;
+	if (is_barred(&way, state))
+		timerfd_settime(ways->syn_timer, 0, &syn_time, NULL);
 	if (state->is_at_vip) {
 		struct way at_vip = way;
 
@@ -256,18 +284,6 @@ begin_probe(struct ways *ways, size_t i, int try)
 			return;
 	}
 	way_probe_begin(&state->probes[try], &way, ways->events, &state->session);
-}
-
-static void
-retry(struct ways *ways, size_t i, int try)
-{
-	struct way_probe *first = ways->states[i].probes;
-
-	/* The kernel is about to repeat its SYN. */
-	if (is_barred(&ways->list.at[i], &ways->states[i]) &&
-	    first->stage == STAGE_CONNECTING)
-		way_probe_end(first);
-	begin_probe(ways, i, try);
 }
 
 /*
@@ -298,12 +314,17 @@ begin_round(struct ways *ways, const struct way_facts *facts)
 {
 	for (size_t i = 0; i < ways->list.count; i++) {
 		const struct way *way = &ways->list.at[i];
+		struct way_state *state = &ways->states[i];
+		bool is_at_vip = must_probe_vip(way, facts);
 
-		ways->states[i].is_settled = false;
-		ways->states[i].is_at_vip = must_probe_vip(way, facts);
+		state->is_settled =
+		    state->rests && state->is_at_vip == is_at_vip && !facts->is_urgent;
+		state->rests = !state->is_settled && is_barred(way, state) &&
+			       state->failed_rounds >= RESTING_ROUNDS;
+		state->is_at_vip = is_at_vip;
 		if (!is_taken(ways, way, facts))
-			acquit(&ways->states[i]);
-		else if (!is_only_part(way, facts))
+			acquit(state);
+		else if (!state->is_settled && !is_only_part(way, facts))
 			begin_probe(ways, i, 0);
 	}
 }
@@ -344,7 +365,7 @@ ways_tick(
 		review(ways, facts);
 		for (size_t i = 0; i < ways->list.count; i++)
 			if (!ways->states[i].is_settled)
-				retry(ways, i, second == 1 ? 1 : 2);
+				begin_probe(ways, i, second == 1 ? 1 : 2);
 	}
 	must_restart = second == WAY_VERDICT_SECONDS && end_round(ways) &&
 		       (!ways->restart_age || ways->restart_age > WAY_RESTART_SECONDS);
@@ -368,6 +389,16 @@ note_success(struct ways *ways, size_t i, int try)
 		ways->proxy_answered = clock_now();
 }
 
+static void
+end_barred_probes(struct ways *ways)
+{
+	for (size_t i = 0; i < ways->list.count; i++)
+		FOR_EACH_OF (probe, ways->states[i].probes)
+			if (probe->stage == STAGE_CONNECTING &&
+			    is_barred(&ways->list.at[i], &ways->states[i]))
+				way_probe_end(probe);
+}
+
 void
 ways_read(struct ways *ways)
 {
@@ -375,7 +406,10 @@ ways_read(struct ways *ways)
 	int count = epoll_wait(ways->events, events, EVENTS_MAX, 0);
 
 	for (int i = 0; i < count; i++)
-		way_probe_continue(events[i].data.ptr);
+		if (events[i].data.ptr)
+			way_probe_continue(events[i].data.ptr);
+		else
+			end_barred_probes(ways);
 	for (size_t i = 0; i < ways->list.count; i++)
 		for (int try = 0; try < WAY_TRIES; try++)
 			if (ways->states[i].probes[try].stage == STAGE_PASSED)

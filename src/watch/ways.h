@@ -52,6 +52,7 @@ struct way_state {
 	bool is_port_known; /* it has passed at `port`, and not only at `other_port` */
 	int failed_rounds;  /* consecutive failed rounds */
 	bool is_at_vip;     /* this round probes the other proxy at the virtual IP */
+	bool rests;         /* the next round may leave it out */
 	struct way_fault fault;
 	enum way_use use;
 	/* exclusion.c derives `users` from these counters of HAProxy. */
@@ -63,6 +64,7 @@ struct ways {
 	const char *root; /* the prefix of all file names; "" for this machine */
 	/* When this epoll(7) descriptor is readable, call ways_read(). */
 	int events;
+	int syn_timer; /* it is in that set, as the event without a probe */
 	uint64_t stamp;
 	struct way_list list;
 	struct way_state states[WAYS_MAX];

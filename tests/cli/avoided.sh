@@ -33,7 +33,8 @@ cc1_is() { reports cc2 "[.haproxy.servers[] | select(.name == \"cc1\").state] | 
 # serve [SECTION.KEY=VALUE...]: cc2 has the virtual IP, and new users get cc1.
 serve() {
 	for node in cc2 cc1 cc3; do
-		configure "$node" "$NODES" ui.forward=81:443 "$@"
+		configure "$node" "$NODES" "$@"
+		exits 0 "$node" sed -i '/^forward/d' "$CONF"
 		exits 0 "$node" cmonha-ui apply
 		eventually "cc2 has the virtual IP" holds cc2
 	done
@@ -59,7 +60,8 @@ host join client ip address add 10.0.0.51/24 dev eth1
 
 serve
 label="without a certificate"
-only_newcomers_move drop
+# A rejection must not pass for a web UI that listens only on port 80.
+only_newcomers_move reject
 eventually "a new user gets another web UI" gets cc2 --interface 10.0.0.51
 bar drop
 eventually "cc1 is left out when its connections hang too" cc1_is down
@@ -72,4 +74,4 @@ for node in $NODES; do
 done
 serve ui.certificate=/etc/cmonha-ui/ui.pem ui.shared_login=no
 label="with a certificate"
-only_newcomers_move reject
+only_newcomers_move drop

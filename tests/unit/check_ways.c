@@ -4,6 +4,7 @@
  */
 #include "watch/ways.h"
 
+#include <linux/filter.h>
 #include <poll.h>
 
 #include "base/member.h"
@@ -265,7 +266,36 @@ START_TEST(another_node_that_keeps_failing_gets_no_retries)
 	peers->at[1].passed[0] = ENTRY_FORWARD;
 	peers->at[1].standing = STANDING_ACTIVE;
 	ck_assert_int_eq(pass(2 * WAY_ROUND_SECONDS, FAILED), 6);
-	ck_assert_int_eq(pass(SOME_ROUNDS, FAILED), 3);
+	ck_assert_int_eq(pass(5 * WAY_ROUND_SECONDS, FAILED), 5);
+	ck_assert_int_eq(pass(4 * WAY_ROUND_SECONDS, FAILED), 2);
+	facts.is_urgent = true;
+	ck_assert_int_eq(pass(WAY_VERDICT_SECONDS + 1, FAILED), 1);
+	facts.is_urgent = false;
+	ck_assert_int_eq(pass(SOME_ROUNDS, PASSED), 1);
+	ck_assert_int_eq(pass(SOME_ROUNDS, PASSED), 3);
+}
+END_TEST
+
+START_TEST(a_barred_probe_ends_before_its_syn_is_repeated)
+{
+	struct sock_fprog drop = {1, &(struct sock_filter)BPF_STMT(BPF_RET, 0)};
+
+	if (!own_network_enter())
+		return;
+	end();
+	begin();
+	probe_peer();
+	ways.list.at[0].address = address_loopback;
+	ways.states[0].failed_rounds = _i;
+	ck_assert_int_eq(
+	    setsockopt(listener, SOL_SOCKET, SO_ATTACH_FILTER, &drop, sizeof(drop)), 0);
+	pass(1, NULL);
+	/* The timer runs by the real clock, which only another program has. */
+	ck_assert_int_eq(system("sleep 0.7"), 0);
+	let_probes_go_on();
+	ck_assert_int_eq(ways.states[0].probes[0].is_open, _i == 1);
+	pass(WAY_VERDICT_SECONDS, NULL);
+	ck_assert_str_eq(ways.states[0].fault.why, "a connection gets no answer");
 }
 END_TEST
 
@@ -325,6 +355,8 @@ unit_suite(void)
 	tcase_add_test(cases, another_node_that_keeps_failing_gets_no_retries);
 	tcase_add_test(cases, a_virtual_ip_without_a_route_accuses_nobody);
 	tcase_add_loop_test(cases, the_holder_probes_no_more_than_a_standby, 0, 2);
+	tcase_add_loop_test(
+	    cases, a_barred_probe_ends_before_its_syn_is_repeated, 1, 3);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
