@@ -7,8 +7,8 @@
 
 #define HEARTBEAT_MIN offsetof(struct heartbeat, hears_all)
 
-_Static_assert(HEARTBEAT_MIN == 150 && sizeof(struct heartbeat) == 167,
-    "nodes of other versions read it");
+_Static_assert(HEARTBEAT_MIN == 150, "version 0.9.0 sends this many bytes");
+_Static_assert(sizeof(struct heartbeat) == 167, "nodes of other versions read it");
 
 void
 heartbeats_tick(struct heartbeats *heartbeats, const struct cluster *cluster,

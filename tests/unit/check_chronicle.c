@@ -4,6 +4,7 @@
 #include "history/chronicle.h"
 
 #define NOW 10000000
+#define DAY INT64_C(86400) /* seconds */
 
 static struct cluster cluster;
 
@@ -314,6 +315,138 @@ START_TEST(any_events)
 }
 END_TEST
 
+START_TEST(the_outage_that_lasts_is_not_blamed_on_an_earlier_incident)
+{
+	add(1000, "cc1", "node-lost", "cc3", "");
+	add(9899, "cc1", "outage", NULL, "'duration_ms':2000");
+	expect_during(NOW - 99000,
+	    "1000 [none] cc3 was lost; still degraded\n"
+	    "9897 [2 s] nobody was served, while cc3 was down; still degraded\n"
+	    "9901 [1 min 39 s so far] No leader.\n");
+}
+END_TEST
+
+START_TEST(an_apply_causes_only_an_outage_that_follows_it)
+{
+	add(1000, "cc1", "apply", "cc1", "'author':'root','generation':2");
+	add(1008, "cc2", "outage", NULL, "'duration_ms':8000");
+	add(2005, "cc1", "apply", "cc1", "'author':'root','generation':3");
+	add(2008, "cc2", "outage", NULL, "'duration_ms':8000");
+	expect("1000 [8 s (planned)] cc1 applied generation 2, by root\n"
+	       "2000 [8 s] nobody was served\n");
+}
+END_TEST
+
+#define CC1_IS_LOST                                                                    \
+	"1000 [6 s] cc1 (leader, virtual IP) was lost; leader cc1 -> cc2; virtual IP cc1 -> cc2; "
+
+START_TEST(an_apply_does_not_excuse_the_loss_of_a_node)
+{
+	add(998, "cc3", "apply", "cc3", "");
+	lose_cc1(1000);
+	expect(CC1_IS_LOST "still degraded\n");
+}
+END_TEST
+
+START_TEST(a_shutdown_is_told_as_the_loss_of_its_node)
+{
+	add(1000, "cc1", "address-released", "cc1", "");
+	add(1001, "cc2", "address-taken", "cc2", "");
+	both_see(1002, "node-lost", "cc1");
+	expect(
+	    "1000 [none] cc1 (leader, virtual IP) was lost; virtual IP cc1 -> cc2; still degraded\n");
+}
+END_TEST
+
+START_TEST(a_drain_that_has_ended_excuses_nothing)
+{
+	add(500, "cc1", "drain", "cc1", "'duration_ms':60000,'author':'root'");
+	lose_cc1(1000);
+	expect(
+	    "500 [none (planned)] cc1 was drained by root; fully recovered after 1 min\n" CC1_IS_LOST
+	    "still degraded\n");
+}
+END_TEST
+
+START_TEST(nodes_that_are_lost_together_are_one_incident)
+{
+	add(1000, "cc1", "node-lost", "cc3", "");
+	add(1002, "cc1", "node-lost", "cc4", "");
+	expect("1000 [none] cc3 was lost; then cc4 was lost; still degraded\n");
+}
+END_TEST
+
+START_TEST(a_loss_right_after_another_nodes_drain_is_its_own_incident)
+{
+	add(1000, "cc3", "drain", "cc3", "'author':'root'");
+	add(1005, "cc1", "node-lost", "cc2", "");
+	expect("1000 [none (planned)] cc3 was drained by root; still degraded\n"
+	       "1005 [none] cc2 was lost; still degraded\n");
+}
+END_TEST
+
+START_TEST(a_removal_does_not_excuse_an_outage)
+{
+	lose_cc1(1000);
+	add(1600, "cc2", "removed", "cc1", "");
+	expect(CC1_IS_LOST "fully recovered after 10 min\n");
+}
+END_TEST
+
+START_TEST(a_removal_excuses_only_a_recent_loss)
+{
+	bool is_recent = _i;
+
+	add(1000, "cc1", "node-lost", "cc3", "");
+	add(1000 + (is_recent ? 600 : 2 * DAY), "cc1", "removed", "cc3", "");
+	expect(is_recent ? ""
+			 : "1000 [none] cc3 was lost; fully recovered after 2 days\n");
+}
+END_TEST
+
+START_TEST(each_outage_of_a_drain_is_listed)
+{
+	add(900, "cc1", "drain", "cc1", "'author':'root'");
+	add(902, "cc2", "outage", NULL, "'duration_ms':2000");
+	lose_cc1(1000);
+	expect("900 [2 s (planned)] cc1 was drained by root; still degraded\n"
+	       "1000 [6 s (planned)] cc1 was drained by root; then cc1 was down; "
+	       "leader cc1 -> cc2; virtual IP cc1 -> cc2; still degraded\n");
+}
+END_TEST
+
+START_TEST(a_failure_during_a_planned_reboot_is_not_planned)
+{
+	add(900, "cc3", "drain", "cc3", "'author':'root'");
+	add(1000, "cc1", "node-lost", "cc3", "");
+	add(1001, "cc1", "node-lost", "cc2", "");
+	add(1031, "cc1", "outage", NULL, "'duration_ms':30000");
+	expect(
+	    "900 [none (planned)] cc3 was drained by root; still degraded\n"
+	    "1000 [30 s] cc3 was drained by root; then cc2, cc3 were lost; still degraded\n");
+}
+END_TEST
+
+START_TEST(each_incomplete_day_of_the_period_is_named_once)
+{
+	struct review review = {.since = DAY * 1000, .until = 4 * DAY * 1000};
+	json_auto_t *chronicle = NULL, *total = NULL,
+		    *days = json_pack("[s]", "1970-01-02");
+	AUTO(timeline) timeline = {0};
+
+	add(1000, "cc1", "overflow", "cc1", "");
+	add(DAY + 1000, "cc1", "overflow", "cc1", "");
+	add(DAY + 2000, "cc2", "overflow", "cc2", "");
+	add(2 * DAY, "cc1", "apply", "cc1", "");
+	timeline = merge();
+	chronicle =
+	    chronicle_make(&timeline, &cluster, review.since, review.until, SIZE_MAX);
+	review.chronicle = chronicle;
+	total = availability_make(&review);
+	ck_assert(json_equal(member(total, "overflowed_days"), days));
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -333,6 +466,20 @@ unit_suite(void)
 	tcase_add_test(cases, the_outage_that_lasts_counts);
 	tcase_add_test(cases, without_records_nothing_is_known);
 	tcase_add_loop_test(cases, any_events, 0, 20);
+	tcase_add_test(
+	    cases, the_outage_that_lasts_is_not_blamed_on_an_earlier_incident);
+	tcase_add_test(cases, an_apply_causes_only_an_outage_that_follows_it);
+	tcase_add_test(cases, an_apply_does_not_excuse_the_loss_of_a_node);
+	tcase_add_test(cases, a_shutdown_is_told_as_the_loss_of_its_node);
+	tcase_add_test(cases, a_drain_that_has_ended_excuses_nothing);
+	tcase_add_test(cases, nodes_that_are_lost_together_are_one_incident);
+	tcase_add_test(
+	    cases, a_loss_right_after_another_nodes_drain_is_its_own_incident);
+	tcase_add_test(cases, a_removal_does_not_excuse_an_outage);
+	tcase_add_loop_test(cases, a_removal_excuses_only_a_recent_loss, 0, 2);
+	tcase_add_test(cases, each_outage_of_a_drain_is_listed);
+	tcase_add_test(cases, a_failure_during_a_planned_reboot_is_not_planned);
+	tcase_add_test(cases, each_incomplete_day_of_the_period_is_named_once);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

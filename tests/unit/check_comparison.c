@@ -4,9 +4,15 @@
  */
 #include "watch/comparison.h"
 
+#include <sched.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+
 #include "handshakes.h"
 #include "own_network.h"
 #include "parsed.h"
+#include "skip.h"
+#include "watch/event_writer.h"
 
 #define USER       "10.9.0.10"
 #define UNROUTABLE "10.8.0.10"
@@ -264,6 +270,56 @@ START_TEST(only_a_successor_that_has_admitted_nobody_returns_the_address)
 }
 END_TEST
 
+/* Gives this test an empty state directory, in a mount namespace of its own. */
+static bool
+enter_new_node(void)
+{
+	if (unshare(CLONE_NEWNS) < 0 ||
+	    mount(NULL, "/", NULL, MS_PRIVATE | MS_REC, NULL) < 0 ||
+	    mount("none", "/var/lib", "tmpfs", 0, NULL) < 0) {
+		skip_test("nothing can be mounted here");
+		return false;
+	}
+	ck_assert_int_eq(mkdir(STATE_DIRECTORY, 0755), 0);
+	ck_assert_int_eq(mkdir(EVENT_LOG_DIRECTORY, 0755), 0);
+	return true;
+}
+
+static bool
+is_muted_without_heartbeats(void)
+{
+	for (int second = 0; second < NEVER; second++)
+		comparison_tick(&now, &applied);
+	return now.impairment.is_muted;
+}
+
+START_TEST(only_a_holder_that_has_lost_its_cluster_stops_announcing)
+{
+	if (!handshakes_enter() || !enter_new_node())
+		return;
+	set_servers("DOWN", "DOWN");
+	now.leadership.silences[1] = now.leadership.silences[2] = HEARTBEAT_LIFE;
+	ck_assert(!is_muted_without_heartbeats());
+	ck_assert_int_eq(mknod(JOINED_FILE, S_IFREG | 0644, 0), 0);
+	ck_assert(is_muted_without_heartbeats());
+	/* A node of an earlier version sends no heartbeat, but its check answers. */
+	now.leadership.silences[2] = 0;
+	ck_assert(!is_muted_without_heartbeats());
+}
+END_TEST
+
+START_TEST(a_proxy_whose_peers_were_removed_stands_again_at_once)
+{
+	if (!handshakes_enter())
+		return;
+	set_servers("DOWN", "DOWN");
+	ck_assert_int_eq(seconds_until_yield(NULL), 10);
+	now.settings.peers.count = 0;
+	comparison_tick(&now, &applied);
+	ck_assert(!now.impairment.withdraws);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -287,6 +343,8 @@ unit_suite(void)
 	tcase_add_loop_test(cases, disabled_servers_move_nothing, 0, 2);
 	tcase_add_loop_test(
 	    cases, only_a_successor_that_has_admitted_nobody_returns_the_address, 0, 2);
+	tcase_add_test(cases, only_a_holder_that_has_lost_its_cluster_stops_announcing);
+	tcase_add_test(cases, a_proxy_whose_peers_were_removed_stands_again_at_once);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -406,6 +406,7 @@ static const struct {
     {WORK "  services: nodes\n\trule priority=\"1\" drop", "", NULL},
     {TRUSTING, "out (disabled)\n" POLICY, NULL},
     {TRUSTING, "out\n" POLICY "  egress-zones:", NULL},
+    {TRUSTING, "forwarded (active)\n" POLICY "  ingress-zones: work", NULL},
     {TRUSTING, "out (active)\n" POLICY, VRRP_OUT},
     {TRUSTING, "out (active)\n" POLICY "  egress-zones: work", VRRP_OUT},
     {TRUSTING,

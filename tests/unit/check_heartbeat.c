@@ -1,6 +1,11 @@
 /* Which heartbeats count, and when the peers' probes accuse this node. */
 #include "watch/heartbeat.h"
 
+#include <net/if.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include "handshakes.h"
 #include "parsed.h"
 #include "unit.h"
 
@@ -103,6 +108,60 @@ START_TEST(broadcasts_are_only_a_fallback)
 }
 END_TEST
 
+/* Heartbeats arrive on the same socket as keepalived's advertisements. */
+START_TEST(an_advertisement_is_no_heartbeat)
+{
+	struct heartbeat beat = heartbeats_make_own(&heard);
+	const unsigned char *bytes = (const unsigned char *)&beat;
+
+	beat.sender = 1;
+	ck_assert(heartbeat_has_type(bytes, sizeof(beat)));
+	ck_assert(!heartbeat_has_type(bytes, 0));
+	beat.router_id = 51;
+	ck_assert(!heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_IP));
+	beat.router_id = 0;
+	beat.type = 0x31;
+	ck_assert(!heartbeat_has_type(bytes, sizeof(beat)));
+	ck_assert(!heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_IP));
+}
+END_TEST
+
+START_TEST(a_user_without_a_route_is_named_only_if_there_is_one)
+{
+	struct heartbeat beat = heartbeats_make_own(&heard);
+	struct address sent, received;
+
+	ck_assert(!heartbeat_get_unroutable(&beat, &received));
+	address_parse(_i ? "fd08::10" : "10.8.0.10", &sent);
+	heartbeat_set_unroutable(&beat, &sent);
+	ck_assert(heartbeat_get_unroutable(&beat, &received));
+	ck_assert(address_equal(&sent, &received));
+}
+END_TEST
+
+START_TEST(a_broadcast_crosses_the_link)
+{
+	struct heartbeat sent = heartbeats_make_own(&heard), received;
+	struct pollfd receiver = {.events = POLLIN};
+	int sender;
+
+	if (!handshakes_enter())
+		return;
+	receiver.fd = heartbeat_open_link(if_nametoindex("t0"));
+	sender = heartbeat_open_link(if_nametoindex("t1"));
+	ck_assert_int_ge(receiver.fd, 0);
+	ck_assert_int_ge(sender, 0);
+	/* A link drops frames for a moment after it has come up. */
+	for (int waited = 0; waited < PATIENCE && poll(&receiver, 1, 10) == 0;
+	     waited += 10)
+		heartbeat_broadcast(sender, if_nametoindex("t1"), &sent);
+	ck_assert_int_eq(read(receiver.fd, &received, sizeof(received)), sizeof(sent));
+	ck_assert_mem_eq(&received, &sent, sizeof(sent));
+	close(sender);
+	close(receiver.fd);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -115,6 +174,10 @@ unit_suite(void)
 	tcase_add_test(cases, one_peer_that_gets_through_is_enough);
 	tcase_add_test(cases, a_port_that_is_closed_everywhere_accuses_nobody);
 	tcase_add_test(cases, broadcasts_are_only_a_fallback);
+	tcase_add_test(cases, an_advertisement_is_no_heartbeat);
+	tcase_add_loop_test(
+	    cases, a_user_without_a_route_is_named_only_if_there_is_one, 0, 2);
+	tcase_add_test(cases, a_broadcast_crosses_the_link);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -64,17 +64,23 @@ START_TEST(an_answer_is_enough_at_first)
 }
 END_TEST
 
-START_TEST(turns)
+/* Returns the milliseconds for which this node stays active beside the rival. */
+static int
+contest(const unsigned char *rival, bool serves)
 {
-	const unsigned char *rival = _i % 2 ? low : high;
 	int waited = 0;
 
 	for (; waited < 10000; waited += 50) {
 		peer_announces(rival);
-		if (gives_way_after(50, rival, true, _i >= 2))
+		if (gives_way_after(50, rival, true, serves))
 			break;
 	}
-	ck_assert_int_eq(waited, (_i + 1) * 1250);
+	return waited;
+}
+
+START_TEST(turns)
+{
+	ck_assert_int_eq(contest(_i % 2 ? low : high, _i >= 2), (_i + 1) * 1250);
 }
 END_TEST
 
@@ -169,6 +175,65 @@ START_TEST(an_address_is_stray_only_beside_an_active_node)
 }
 END_TEST
 
+/* Otherwise two nodes that have long been active would both resign when they meet. */
+START_TEST(the_wait_begins_when_the_rival_appears)
+{
+	for (int second = 0; second < 60; second++)
+		ck_assert(!gives_way_after(1000, NULL, true, true));
+	ck_assert_int_eq(contest(low, true), 5000);
+}
+END_TEST
+
+START_TEST(a_holder_that_resigns_does_not_delay_the_takeover)
+{
+	bool resigns = _i;
+
+	peer_announces(low);
+	holders_note_advert(holders, resigns ? 0 : 180, 70, 6);
+	ck_assert_int_eq(gives_way_after(280, low, false, true), !resigns);
+}
+END_TEST
+
+START_TEST(a_rival_stays_one_when_a_third_node_resigns)
+{
+	peer_announces(low);
+	ck_assert(gives_way_after(280, low, false, true));
+	holders_note_advert(holders, 0, 70, 6);
+	ck_assert(gives_way_after(50, low, false, true));
+}
+END_TEST
+
+/* Only a watcher asks for an address that its own machine has. */
+START_TEST(a_foreign_machine_is_no_rival)
+{
+	holders_pass(holders, 5000);
+	holders_note(holders, NEIGHBOUR_ANNOUNCES, low, 0);
+	ck_assert(!gives_way_after(50, low, false, true));
+	holders_note(holders, NEIGHBOUR_ASKS, low, 0);
+	ck_assert(gives_way_after(50, low, false, true));
+}
+END_TEST
+
+static int
+count_queries_in_a_second(void)
+{
+	int queries = 0;
+
+	for (int passed = 0; passed < 1000; passed += 50) {
+		holders_pass(holders, 50);
+		queries += holders_question_is_due(holders, true);
+	}
+	return queries;
+}
+
+START_TEST(only_a_rival_causes_extra_queries)
+{
+	ck_assert_int_eq(count_queries_in_a_second(), 0);
+	peer_announces(low);
+	ck_assert_int_eq(count_queries_in_a_second(), 1000 / HOLDERS_ASK_MS);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -184,6 +249,12 @@ unit_suite(void)
 	tcase_add_test(cases, only_the_silent_one_of_two_holders_is_blamed);
 	tcase_add_loop_test(
 	    cases, an_address_is_stray_only_beside_an_active_node, 0, 4);
+	tcase_add_test(cases, the_wait_begins_when_the_rival_appears);
+	tcase_add_loop_test(
+	    cases, a_holder_that_resigns_does_not_delay_the_takeover, 0, 2);
+	tcase_add_test(cases, a_rival_stays_one_when_a_third_node_resigns);
+	tcase_add_test(cases, a_foreign_machine_is_no_rival);
+	tcase_add_test(cases, only_a_rival_causes_extra_queries);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -292,6 +292,46 @@ START_TEST(a_suspicion_that_flickers_shortens_no_wait)
 }
 END_TEST
 
+START_TEST(a_loan_lasts_while_the_lender_is_the_only_backup)
+{
+	lend();
+	peers[1] = 0;
+	ck_assert_int_eq(UNTIL_STANDING(), 1);
+	pass(LONG);
+	ck_assert(impairment_standing(&self, false, true) & STANDING_LENDER);
+}
+END_TEST
+
+START_TEST(a_new_defect_prevents_preempting_only_a_sound_holder)
+{
+	facts.is_active = false;
+	facts.is_held = facts.would_preempt = true;
+	peers[0] = _i ? SOUND_HOLDER : STANDING_ACTIVE;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 1 : LONG);
+}
+END_TEST
+
+/* The former holder stands again after two seconds. */
+START_TEST(an_impaired_backup_is_the_last_to_take_a_vacant_address)
+{
+	facts.is_active = false;
+	facts.is_held = true;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 10);
+	facts.is_held = false;
+	ck_assert_int_eq(UNTIL_STANDING(), 4);
+}
+END_TEST
+
+START_TEST(only_a_ready_backup_offers_to_take_over)
+{
+	ck_assert(impairment_standing(&self, false, true) & STANDING_CANDIDATE);
+	ck_assert(!(impairment_standing(&self, false, false) & STANDING_CANDIDATE));
+	ck_assert(!(impairment_standing(&self, true, true) & STANDING_CANDIDATE));
+	UNTIL_WITHDRAWN();
+	ck_assert(!(impairment_standing(&self, false, true) & STANDING_CANDIDATE));
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -320,6 +360,11 @@ unit_suite(void)
 	tcase_add_loop_test(
 	    cases, a_suspicion_that_is_soon_confirmed_loses_no_time, 0, 2);
 	tcase_add_test(cases, a_suspicion_that_flickers_shortens_no_wait);
+	tcase_add_test(cases, a_loan_lasts_while_the_lender_is_the_only_backup);
+	tcase_add_loop_test(
+	    cases, a_new_defect_prevents_preempting_only_a_sound_holder, 0, 2);
+	tcase_add_test(cases, an_impaired_backup_is_the_last_to_take_a_vacant_address);
+	tcase_add_test(cases, only_a_ready_backup_offers_to_take_over);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

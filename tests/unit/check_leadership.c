@@ -6,6 +6,7 @@
 
 #include "base/member.h"
 #include "fake_cmon.h"
+#include "probe/headers.h"
 #include "reported.h"
 #include "unit.h"
 #include "watch/leadership.h"
@@ -13,7 +14,7 @@
 static struct leadership leadership;
 static int listener, port;
 
-/* Lets a second pass in which cc1 has this role. */
+/* Lets a second pass in which cc1 has this role. More headers may follow the role. */
 static void
 ask(const char *role)
 {
@@ -32,12 +33,18 @@ ask(const char *role)
 	leadership_read(&leadership, reported_cluster);
 }
 
-START_TEST(one_watcher)
+static void
+watch_cc1(void)
 {
 	reported_cluster->node_count = 1;
 	address_parse("127.0.0.1", &reported_cluster->nodes[0].address);
 	listener = fake_cmon_listen("127.0.0.1", &port);
 	leadership_open(&leadership, NULL);
+}
+
+START_TEST(one_watcher)
+{
+	watch_cc1();
 	ask("leader");
 	ask("unknown");
 	ask("leader");
@@ -88,6 +95,19 @@ START_TEST(all_watchers)
 }
 END_TEST
 
+START_TEST(the_web_ui_is_blamed_only_if_it_hides_the_leader)
+{
+	watch_cc1();
+	ask("leader");
+	ask("unknown");
+	ck_assert(!leadership.lacks_ui);
+	ask("unknown\r\n" HEADER_REASON ": ui-down\r\n" HEADER_LEADS ": yes");
+	ck_assert(!leadership.lacks_ui);
+	ask("unknown\r\n" HEADER_REASON ": ui-down");
+	ck_assert(leadership.lacks_ui);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -98,6 +118,7 @@ unit_suite(void)
 	tcase_add_test(cases, one_watcher);
 	tcase_add_test(cases, a_renamed_leader_stays);
 	tcase_add_test(cases, all_watchers);
+	tcase_add_test(cases, the_web_ui_is_blamed_only_if_it_hides_the_leader);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -102,6 +102,34 @@ START_TEST(stopped_itself)
 }
 END_TEST
 
+/* A worker that is ending may close the connection without a word. */
+START_TEST(an_empty_answer_proves_nothing)
+{
+	scratch_put("answer", "", 0644);
+	listening_unix(SOCKET, "answer");
+	text_addf(&report, "before");
+	ck_assert_int_eq(liveness_ask(scratch, &report), LIVENESS_UNKNOWN);
+	ck_assert_str_eq(text_string(&report), "before");
+}
+END_TEST
+
+static enum servers
+add_server(const char *status, int check_code)
+{
+	text_addf(&report, "b,cc1,,,,,,,,,,,,,,,,%s,,,,,,,,,,81,,,,,,,,,,%d,\n", status,
+	    check_code);
+	return liveness_of_servers(&report);
+}
+
+START_TEST(a_refused_check_counts_only_while_no_server_is_up)
+{
+	ck_assert_int_eq(add_server("DOWN", 503), SERVERS_DOWN);
+	ck_assert_int_eq(add_server("DOWN", 403), SERVERS_REFUSE);
+	ck_assert_int_eq(add_server("UP", 200), SERVERS_UP);
+	ck_assert_int_eq(add_server("DOWN", 403), SERVERS_UP);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -114,6 +142,8 @@ unit_suite(void)
 	tcase_add_test(cases, hangs);
 	tcase_add_test(cases, nobody_listens);
 	tcase_add_test(cases, stopped_itself);
+	tcase_add_test(cases, an_empty_answer_proves_nothing);
+	tcase_add_test(cases, a_refused_check_counts_only_while_no_server_is_up);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

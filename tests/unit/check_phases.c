@@ -2,6 +2,7 @@
 #include "events.h"
 #include "history/availability.h"
 #include "history/chronicle.h"
+#include "history/span.h"
 
 #define NOW 1000
 #define NEW "'measured':true"
@@ -294,6 +295,43 @@ START_TEST(a_node_is_lost_once_all_miss_it_together)
 }
 END_TEST
 
+START_TEST(a_boot_marks_only_its_own_node_as_down)
+{
+	static const struct cluster cluster;
+	json_auto_t *chronicle = NULL, *down = json_pack("[i, i]", 200000, 219000);
+
+	interrupt(SPAN_DOWN, SPAN_PASSED, SPAN_PASSED);
+	add(219, "cc1", "started", "cc1", NEW);
+	add(219, "cc2", "started", "cc2", NEW);
+	FOR_EACH_ITEM (event, events)
+		timeline_add(event, &timeline);
+	merge_timeline(&timeline);
+	chronicle =
+	    chronicle_make(&timeline, &cluster, 0, NOW * INT64_C(1000), SIZE_MAX);
+	ck_assert(json_equal(member(chronicle, "nodes.cc1.away"), down));
+	ck_assert_uint_eq(json_array_size(member(chronicle, "nodes.cc2.away")), 0);
+}
+END_TEST
+
+START_TEST(any_undisputed_answer_is_a_pass)
+{
+	ck_assert(span_has_passed(SPAN_PASSED));
+	ck_assert(span_has_passed(SPAN_PASSED_LOCALLY));
+	ck_assert(span_has_passed(SPAN_ANSWERED));
+	for (enum span_result result = SPAN_DOUBTED; result <= SPAN_OVERFLOW; result++)
+		ck_assert(!span_has_passed(result));
+}
+END_TEST
+
+START_TEST(doubt_is_not_published_as_an_outage)
+{
+	ck_assert_ptr_eq(service_level_to_json(USERS_UNKNOWN), json_null());
+	ck_assert_ptr_eq(service_level_to_json(USERS_DISPUTED), json_null());
+	ck_assert_ptr_eq(service_level_to_json(USERS_NOT_SERVED), json_false());
+	ck_assert_ptr_eq(service_level_to_json(USERS_SERVED), json_true());
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -321,6 +359,9 @@ unit_suite(void)
 	tcase_add_test(cases, an_outage_that_version_0_9_0_has_recorded_stays_one);
 	tcase_add_test(cases, a_node_that_another_still_sees_is_not_lost);
 	tcase_add_test(cases, a_node_is_lost_once_all_miss_it_together);
+	tcase_add_test(cases, a_boot_marks_only_its_own_node_as_down);
+	tcase_add_test(cases, any_undisputed_answer_is_a_pass);
+	tcase_add_test(cases, doubt_is_not_published_as_an_outage);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -10,7 +10,7 @@
 #define PEERS_MAX  4
 #define EVENTS_MAX 4
 
-enum kind { END, PING, REPLY, ACKNOWLEDGE, FAIL };
+enum kind { END, PING, REPLY, ACKNOWLEDGE, FAIL, LIST };
 
 /* What has happened with a peer, in its order. */
 struct event {
@@ -26,6 +26,7 @@ struct event {
 #define CLAIMS(from, to)    {REPLY, from, to, ROLE_LEADER, REASON_LEADER}
 #define ROLELESS(from, to)  {REPLY, from, to, ROLE_UNKNOWN, REASON_NO_STATUS}
 #define ACKNOWLEDGED(when)  {ACKNOWLEDGE, .at = (when)}
+#define LISTED(when, told)  {LIST, when, told, ROLE_LEADER, REASON_LEADER}
 #define REFUSED             {FAIL, .reason = REASON_REFUSED}
 #define TIMED_OUT           {FAIL, .reason = REASON_TIME_OUT}
 
@@ -95,6 +96,28 @@ static const struct row {
 	AT(1, REASON_SUPERSEDED, 0), .claimed_at = -3000, .claim_since = -9000),
     ROW("for good", 2, {{CLAIMS(-900, -899), REFUSED}, {FOLLOWS(0, 1)}},
 	AT(1, REASON_SUPERSEDED, 0), .claimed_at = -3000, .claim_since = -9000),
+    ROW("a claim is not repeated if the peer has followed in between", 1,
+	{{CLAIMS(-900, -900), FOLLOWS(-600, -600), CLAIMS(-300, -300)}},
+	AT(0, REASON_LEADER, 0), .claim_since = -9000),
+    ROW("nor after a long pause", 1, {{CLAIMS(-20000, -20000), CLAIMS(-300, -300)}},
+	AT(0, REASON_LEADER, 0), .claim_since = -30000),
+
+    /* Another node's s9s lists that node as the leader. */
+    ROW("two lists in a row show a second leader", 1,
+	{{LISTED(-3000, -1500), LISTED(-500, -400), ROLELESS(-1, -1)}},
+	AT(0, REASON_TWO_LEADERS, 0), .claim_since = -9000),
+    ROW("a role in the ping overrules the lists", 1,
+	{{LISTED(-3000, -1500), LISTED(-500, -400), FOLLOWS(-1, -1)}},
+	AT(0, REASON_LEADER, 0), .claim_since = -9000),
+    ROW("the claim ends when the node is no longer listed", 1,
+	{{LISTED(-3000, -1500), LISTED(-500, -400), ROLELESS(-1, -1), LISTED(NEVER, 0)}},
+	AT(0, REASON_LEADER, 0), .claim_since = -9000),
+    ROW("a list that is reported twice counts once", 1,
+	{{LISTED(-2000, -1500), LISTED(-1990, -400), ROLELESS(-1, -1)}},
+	AT(0, REASON_LEADER, 0), .claim_since = -9000),
+    ROW("a list that has expired does not count", 1,
+	{{LISTED(-8000, -8000), LISTED(-500, -400), ROLELESS(-1, -1)}},
+	AT(0, REASON_LEADER, 0), .claim_since = -9000),
 
     /* One lost packet is not a lost quorum. */
     ROW("remembered, in its grace", 1, {{FOLLOWS(-640, -640), PINGED(0)}},
@@ -165,6 +188,8 @@ replay(const struct event *events, struct peer_state *peer)
 			peer->heard_until = event->at + ACKNOWLEDGED_MS;
 		else if (event->kind == FAIL)
 			quorum_note_failure(peer, event->reason);
+		else if (event->kind == LIST)
+			quorum_note_listing(peer, event->asked, event->at);
 	}
 }
 

@@ -4,6 +4,7 @@
  */
 #include "base/member.h"
 #include "events.h"
+#include "history/merge.h"
 #include "history/timeline.h"
 #include "unit.h"
 
