@@ -119,7 +119,7 @@ log_in bob
 redirects 0
 fields "$NODES"
 is "the cookie keeps its attributes" grep -qi '^set-cookie: sid=~.*HttpOnly' head
-is "HAProxy's headers do not reach the client" not grep -qi '^x-cmonha' head
+is "HAProxy's headers do not reach the client" not grep -qi '^X-Cmonha' head
 is "bob is logged in once at each node" test "$(logins_of bob)" = "1 1 1"
 all_know
 is_user bob

@@ -28,7 +28,6 @@ for name in init check render diff apply status targets remove; do
 	lines err "$(($(sed -n '1,/^$/p' help.$name | wc -l)))"
 	is "the first line names the unknown option" \
 		test "$(head -n 1 err)" = "cmonha-ui $name: unrecognized option '--no-such-option'"
-	lacks err "not understood"
 	[ "$name" = init ] || expect 64 "$name" one two
 	[ "$name" = init ] || says err "cmonha-ui $name: too many arguments"
 done

@@ -30,7 +30,7 @@ says out "  services    xinetd.service                 inactive"
 says out "              cmonha-ui-haproxy.service      inactive"
 lacks out " does not answer"
 lacks out "status: OK"
-lacks out "  differs"
+lacks out "files differ"
 rm image/etc/cmonha-ui/haproxy.cfg
 expect 1 status --root "$here/image" --node p
 says out 'problem: files differ from the cluster file: run "cmonha-ui apply"'
@@ -60,7 +60,7 @@ cp "$repository/conf/released/0.1.0/haproxy.cfg" image/etc/cmonha-ui/templates/
 expect 1 status --root "$here/image" --node p
 says out "/etc/cmonha-ui/templates/haproxy.cfg: warning: is the unchanged template of version 0.1.0, and lacks "
 says out " nbthread, "
-lacks out "problem: $here/image/etc/cmonha-ui/templates"
+is_not "the template is no problem" grep "^problem: .*/etc/cmonha-ui/templates" out
 rm -r image/etc/cmonha-ui/templates
 # The keys are those of the manual page.
 expect 1 status --json --root "$here/image" --node p

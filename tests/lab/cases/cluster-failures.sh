@@ -167,7 +167,7 @@ bad_template_changes_nothing() {
 	to_all 69
 	said "^$ACTIVE: haproxy rejects the new haproxy.cfg" 'no node was changed'
 	said 'parsing \[haproxy.cfg:1\]'
-	never_said /staged/
+	never_said /staged
 	all_are_as_noted
 	node_exec "$SOURCE" rm -f "$TEMPLATES"/{no-leader.http,haproxy.cfg}
 	to_all 0

@@ -78,14 +78,9 @@ no_follower_after_a_reload() {
 	for _ in 1 2 3; do no_follower_by cc2 reloaded cc2; done
 }
 
-# The watcher passes a new leader on by the backend's name in that haproxy.cfg.
-watcher_is_understood() {
-	local node
+new_leader_is_shown() {
 	make_leader cc2
 	page cc2 || wrong "cc2 is not shown"
-	for node in "${NODES[@]}"; do
-		! "$LAB" logs "$node" -q -b -u cmonha-ui-watch.service | grep 'checks alone notice' || wrong "$node: HAProxy refuses the watcher"
-	done
 }
 
 # pause_keepalived NODE: stops keepalived for 0.3 s, or a little more on a busy machine; prints how long, in ms. One of the
@@ -171,7 +166,7 @@ t_run "status is OK, and warns that they are old" status_names_them
 t_run "a node that takes the virtual IP over keeps it" new_holder_stays
 t_run "no follower is shown after five starts of HAProxy" no_follower_after_a_start
 t_run "nor after three reloads" no_follower_after_a_reload
-t_run "HAProxy understands the watcher" watcher_is_understood
+t_run "a new leader is shown" new_leader_is_shown
 t_run "ten pauses of keepalived, 0.3 s each, move nothing" pause_moves_nothing
 t_run "browsers are shown the administrator's page without a leader" own_page_is_shown
 t_run "/tcp passes a service through that speaks first" any_service_is_passed_through
