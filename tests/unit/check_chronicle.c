@@ -447,6 +447,33 @@ START_TEST(each_incomplete_day_of_the_period_is_named_once)
 }
 END_TEST
 
+START_TEST(a_period_lists_only_the_incidents_that_reach_into_it)
+{
+	json_auto_t *chronicle = NULL, *list = NULL;
+
+	add(510, "cc2", "outage", NULL, "'duration_ms':10000");
+	lose_cc1(1000);
+	chronicle = make();
+	list = availability_list_incidents(
+	    &(struct review){.chronicle = chronicle, .since = 1003000, .until = NOW},
+	    SIZE_MAX);
+	ck_assert_uint_eq(json_array_size(list), 1);
+	ck_assert_int_eq(member_integer(json_array_get(list, 0), "began_ms"), 1000000);
+}
+END_TEST
+
+START_TEST(a_drain_interrupts_no_service_and_its_end_is_awaited)
+{
+	json_auto_t *chronicle = NULL;
+
+	add(9000, "cc2", "drain", "cc2", "'duration_ms':3600000,'author':'root'");
+	add(9100, "cc3", "drain", "cc3", "'duration_ms':1800000,'author':'root'");
+	chronicle = make();
+	ck_assert_int_eq(member_integer(chronicle, "served_since_ms"), 100000);
+	ck_assert_int_eq(member_integer(chronicle, "due_ms"), 10900000);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -480,6 +507,8 @@ unit_suite(void)
 	tcase_add_test(cases, each_outage_of_a_drain_is_listed);
 	tcase_add_test(cases, a_failure_during_a_planned_reboot_is_not_planned);
 	tcase_add_test(cases, each_incomplete_day_of_the_period_is_named_once);
+	tcase_add_test(cases, a_period_lists_only_the_incidents_that_reach_into_it);
+	tcase_add_test(cases, a_drain_interrupts_no_service_and_its_end_is_awaited);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -298,10 +298,13 @@ START_TEST(only_a_holder_that_has_lost_its_cluster_stops_announcing)
 	if (!handshakes_enter() || !enter_new_node())
 		return;
 	set_servers("DOWN", "DOWN");
+	peer.standing = 0;
 	now.leadership.silences[1] = now.leadership.silences[2] = HEARTBEAT_LIFE;
 	ck_assert(!is_muted_without_heartbeats());
 	ck_assert_int_eq(mknod(JOINED_FILE, S_IFREG | 0644, 0), 0);
 	ck_assert(is_muted_without_heartbeats());
+	seconds_until_yield(NULL);
+	ck_assert(!now.impairment.is_muted);
 	/* A node of an earlier version sends no heartbeat, but its check answers. */
 	now.leadership.silences[2] = 0;
 	ck_assert(!is_muted_without_heartbeats());
@@ -317,6 +320,74 @@ START_TEST(a_proxy_whose_peers_were_removed_stands_again_at_once)
 	now.settings.peers.count = 0;
 	comparison_tick(&now, &applied);
 	ck_assert(!now.impairment.withdraws);
+}
+END_TEST
+
+START_TEST(a_defective_standby_withdraws_only_if_it_would_preempt)
+{
+	if (!handshakes_enter())
+		return;
+	become_standby();
+	set_servers("DOWN", "DOWN");
+	applied.cluster.preempt = true;
+	now.monitor.holder_priority = applied.self->priority + 1;
+	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
+	now.monitor.holder_priority = applied.self->priority - 1;
+	ck_assert_int_eq(seconds_until_yield(NULL), 1);
+}
+END_TEST
+
+/* A socket of this type ignores the address that the heartbeat is sent to. */
+static struct heartbeat
+catch_heartbeat(void)
+{
+	struct heartbeat sent;
+	int pair[2];
+
+	ck_assert_int_eq(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, pair), 0);
+	now.monitor.adverts = pair[0];
+	now.monitor.may_speak = true;
+	comparison_tick(&now, &applied);
+	close_descriptor(&now.monitor.adverts);
+	ck_assert_int_eq(recv(pair[1], &sent, sizeof(sent), 0), sizeof(sent));
+	close_descriptor(&pair[1]);
+	return sent;
+}
+
+START_TEST(the_peers_learn_whether_a_standby_can_take_over)
+{
+	if (!handshakes_enter())
+		return;
+	become_standby();
+	now.transitions.state = VRRP_BACKUP;
+	ck_assert(catch_heartbeat().standing & STANDING_CANDIDATE);
+	now.transitions.state = VRRP_FAULT;
+	ck_assert(!(catch_heartbeat().standing & STANDING_CANDIDATE));
+}
+END_TEST
+
+START_TEST(the_peers_learn_which_user_has_no_route)
+{
+	struct heartbeat sent;
+	struct address user;
+
+	if (!handshakes_enter())
+		return;
+	seconds_until_yield(UNROUTABLE);
+	sent = catch_heartbeat();
+	ck_assert(heartbeat_get_unroutable(&sent, &user));
+	ck_assert_str_eq(ADDRESS_TEXT(&user), UNROUTABLE);
+}
+END_TEST
+
+START_TEST(a_silent_haproxy_offers_no_port_for_probes)
+{
+	if (!handshakes_enter())
+		return;
+	now.ways.list.offered = ENTRY_FORWARD;
+	ck_assert_int_eq(catch_heartbeat().offered, ENTRY_FORWARD);
+	now.liveness = LIVENESS_SILENT;
+	ck_assert_int_eq(catch_heartbeat().offered, 0);
 }
 END_TEST
 
@@ -345,6 +416,10 @@ unit_suite(void)
 	    cases, only_a_successor_that_has_admitted_nobody_returns_the_address, 0, 2);
 	tcase_add_test(cases, only_a_holder_that_has_lost_its_cluster_stops_announcing);
 	tcase_add_test(cases, a_proxy_whose_peers_were_removed_stands_again_at_once);
+	tcase_add_test(cases, a_defective_standby_withdraws_only_if_it_would_preempt);
+	tcase_add_test(cases, the_peers_learn_whether_a_standby_can_take_over);
+	tcase_add_test(cases, the_peers_learn_which_user_has_no_route);
+	tcase_add_test(cases, a_silent_haproxy_offers_no_port_for_probes);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

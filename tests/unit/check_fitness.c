@@ -105,6 +105,18 @@ START_TEST(two_writers)
 }
 END_TEST
 
+START_TEST(a_drained_node_does_more_than_give_way)
+{
+	begin();
+	facts.gives_way = true;
+	expect(LIVENESS_ANSWERS, false);
+	ck_assert(fitness_only_gives_way(&fitness));
+	facts.is_drained = true;
+	expect(LIVENESS_ANSWERS, false);
+	ck_assert(!fitness_only_gives_way(&fitness));
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -116,6 +128,7 @@ unit_suite(void)
 	tcase_add_test(cases, address);
 	tcase_add_test(cases, link_goes_and_comes);
 	tcase_add_test(cases, two_writers);
+	tcase_add_test(cases, a_drained_node_does_more_than_give_way);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

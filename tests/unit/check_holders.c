@@ -30,10 +30,13 @@ begin(void)
 static bool
 gives_way_after(int milliseconds, const unsigned char *mac, bool is_active, bool serves)
 {
+	bool before = holders->gives_way, has_changed;
+
 	holders_pass(holders, milliseconds);
 	if (holders_question_is_due(holders, is_active) && mac)
 		holders_note(holders, NEIGHBOUR_ANSWERS, mac, 0);
-	holders_judge(holders, is_active, serves);
+	has_changed = holders_judge(holders, is_active, serves);
+	ck_assert_int_eq(has_changed, holders->gives_way != before);
 	return holders->gives_way;
 }
 
@@ -234,6 +237,15 @@ START_TEST(only_a_rival_causes_extra_queries)
 }
 END_TEST
 
+START_TEST(a_node_keeps_giving_way_when_its_keepalived_restarts)
+{
+	peer_announces(low);
+	ck_assert(gives_way_after(280, low, false, true));
+	holders_begin(holders, 70);
+	ck_assert(gives_way_after(50, low, false, true));
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -255,6 +267,7 @@ unit_suite(void)
 	tcase_add_test(cases, a_rival_stays_one_when_a_third_node_resigns);
 	tcase_add_test(cases, a_foreign_machine_is_no_rival);
 	tcase_add_test(cases, only_a_rival_causes_extra_queries);
+	tcase_add_test(cases, a_node_keeps_giving_way_when_its_keepalived_restarts);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

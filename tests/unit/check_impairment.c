@@ -332,6 +332,14 @@ START_TEST(only_a_ready_backup_offers_to_take_over)
 }
 END_TEST
 
+START_TEST(recovers_after_ten_healthy_seconds)
+{
+	UNTIL_WITHDRAWN();
+	facts.defect = DEFECT_NONE;
+	ck_assert_int_eq(seconds_until(&self.is_impaired, false), 10);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -365,6 +373,7 @@ unit_suite(void)
 	    cases, a_new_defect_prevents_preempting_only_a_sound_holder, 0, 2);
 	tcase_add_test(cases, an_impaired_backup_is_the_last_to_take_a_vacant_address);
 	tcase_add_test(cases, only_a_ready_backup_offers_to_take_over);
+	tcase_add_test(cases, recovers_after_ten_healthy_seconds);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/member.h"
+#include "descriptors.h"
 #include "fake_cmon.h"
 #include "probe/headers.h"
 #include "reported.h"
@@ -12,17 +13,21 @@
 #include "watch/leadership.h"
 
 static struct leadership leadership;
+static const struct node *self;
 static int listener, port;
 
-/* Lets a second pass in which cc1 has this role. More headers may follow the role. */
-static void
+/*
+ * Lets a second pass in which cc1 has this role, which more headers may follow. Returns
+ * whether that is news.
+ */
+static bool
 ask(const char *role)
 {
 	struct pollfd wait = {.fd = leadership.events, .events = POLLIN};
 	char request[64];
 	int client;
 
-	leadership_ask(&leadership, reported_cluster, reported_cluster->nodes, port);
+	leadership_ask(&leadership, reported_cluster, self, port);
 	client = accept(listener, NULL, NULL);
 	ck_assert_int_eq(poll(&wait, 1, PATIENCE), 1);
 	leadership_read(&leadership, reported_cluster);
@@ -30,12 +35,13 @@ ask(const char *role)
 	dprintf(client, "HTTP/1.1 200 OK\r\nX-Cmonha-Role: %s\r\n\r\n", role);
 	close(client);
 	ck_assert_int_eq(poll(&wait, 1, PATIENCE), 1);
-	leadership_read(&leadership, reported_cluster);
+	return leadership_read(&leadership, reported_cluster);
 }
 
 static void
 watch_cc1(void)
 {
+	self = reported_cluster->nodes;
 	reported_cluster->node_count = 1;
 	address_parse("127.0.0.1", &reported_cluster->nodes[0].address);
 	listener = fake_cmon_listen("127.0.0.1", &port);
@@ -108,6 +114,48 @@ START_TEST(the_web_ui_is_blamed_only_if_it_hides_the_leader)
 }
 END_TEST
 
+START_TEST(a_second_claim_counts_only_once_the_leader_is_silent)
+{
+	watch_cc1();
+	snprintf(leadership.name, sizeof(leadership.name), "cc2");
+	ck_assert(!ask("leader"));
+	ck_assert(ask("leader"));
+	ck_assert_str_eq(leadership.name, "cc1");
+}
+END_TEST
+
+START_TEST(unanswered_queries_are_counted_and_closed)
+{
+	int descriptors;
+
+	watch_cc1();
+	descriptors = descriptors_count();
+	ask("leader");
+	for (int i = 0; i < 3; i++)
+		leadership_ask(&leadership, reported_cluster, self, port);
+	ck_assert_int_eq(leadership.own_silence, 3);
+	ck_assert_int_eq(leadership.silences[0], 3);
+	ck_assert_int_eq(descriptors_count(), descriptors + 1);
+}
+END_TEST
+
+START_TEST(the_drain_of_another_node_is_remembered_until_its_end)
+{
+	bool has_ended = _i;
+	AUTO_FREE char *drained = format_string("follower\r\n" HEADER_DRAINED ": %lld",
+	    (long long)time(NULL) + (has_ended ? -3600 : 3600));
+	json_auto_t *names = NULL;
+
+	watch_cc1();
+	reported_cluster->nodes[1].address = self->address;
+	self = &reported_cluster->nodes[1];
+	ck_assert(ask(drained));
+	ck_assert(!ask(drained));
+	names = leadership_list_drained(&leadership);
+	ck_assert_uint_eq(json_array_size(names), !has_ended);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -119,6 +167,10 @@ unit_suite(void)
 	tcase_add_test(cases, a_renamed_leader_stays);
 	tcase_add_test(cases, all_watchers);
 	tcase_add_test(cases, the_web_ui_is_blamed_only_if_it_hides_the_leader);
+	tcase_add_test(cases, a_second_claim_counts_only_once_the_leader_is_silent);
+	tcase_add_test(cases, unanswered_queries_are_counted_and_closed);
+	tcase_add_loop_test(
+	    cases, the_drain_of_another_node_is_remembered_until_its_end, 0, 2);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

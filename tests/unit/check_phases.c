@@ -56,7 +56,7 @@ expect(int outage, int unknown, const char *incidents)
 	    .node_count = 2, .nodes = {{.name = "cc1"}, {.name = "cc2"}}};
 	struct review review = {.until = NOW * INT64_C(1000)};
 	json_auto_t *chronicle = NULL, *total = NULL, *list = NULL;
-	AUTO(text) told = {0};
+	AUTO(text) told = {0}, gaps = {0};
 
 	FOR_EACH_ITEM (event, events)
 		timeline_add(event, &timeline);
@@ -67,6 +67,8 @@ expect(int outage, int unknown, const char *incidents)
 	list = availability_list_incidents(&review, SIZE_MAX);
 	ck_assert_int_eq(member_integer(total, "outage_ms") / 1000, outage);
 	ck_assert_int_eq(member_integer(total, "unknown_ms") / 1000, unknown);
+	availability_add_gaps(&gaps, total);
+	ck_assert_int_eq(gaps.length > 0, unknown > 0);
 	FOR_EACH_ITEM (incident, list) {
 		text_add_item(&told, member_string(incident, "cause"));
 		if (json_is_null(member(incident, "waited_ms")))
@@ -332,6 +334,19 @@ START_TEST(doubt_is_not_published_as_an_outage)
 }
 END_TEST
 
+/* A later cluster may be larger, so the majority is that of the span's own time. */
+START_TEST(the_span_of_an_absent_node_keeps_the_size_of_the_cluster)
+{
+	const struct span span = {.begin = 1000,
+	    .end = 2000,
+	    .result = _i ? SPAN_DOWN : SPAN_ISOLATED,
+	    .nodes = 5};
+	json_auto_t *record = span_to_json(&span, "cc1");
+
+	ck_assert_int_eq(span_from_json(record).nodes, 5);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -362,6 +377,8 @@ unit_suite(void)
 	tcase_add_test(cases, a_boot_marks_only_its_own_node_as_down);
 	tcase_add_test(cases, any_undisputed_answer_is_a_pass);
 	tcase_add_test(cases, doubt_is_not_published_as_an_outage);
+	tcase_add_loop_test(
+	    cases, the_span_of_an_absent_node_keeps_the_size_of_the_cluster, 0, 2);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
