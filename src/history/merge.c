@@ -37,17 +37,24 @@ find_time(const struct timeline *timeline, int64_t time)
 	return low;
 }
 
+static bool
+is_copy(const struct timeline *timeline, const struct event *event)
+{
+	for (const struct event *other = event;
+	     other-- > timeline->at && other->time == event->time;)
+		if (other->observer == event->observer && other->kind == event->kind &&
+		    other->node == event->node)
+			return true;
+	return false;
+}
+
 /* Several nodes or files may have the same record, of which one is kept. */
 static void
 drop_copies(struct timeline *timeline)
 {
 	FOR_EACH_IN (event, timeline)
-		for (const struct event *other = event; event->seen_by &&
-							other-- > timeline->at &&
-							other->time == event->time;)
-			if (other->observer == event->observer &&
-			    other->kind == event->kind && other->node == event->node)
-				event->seen_by = 0;
+		if (is_copy(timeline, event))
+			event->seen_by = 0;
 	timeline_sweep(timeline);
 }
 
@@ -118,9 +125,10 @@ find_same(const struct timeline *timeline, struct event *event)
 {
 	struct event *found = NULL;
 
-	for (struct event *other = event; event->kind < EVENT_OUTAGE &&
-					  other-- > timeline->at &&
-					  other->time >= event->time - SAME_MS;)
+	if (event->kind >= EVENT_OUTAGE)
+		return NULL;
+	for (struct event *other = event;
+	     other-- > timeline->at && other->time >= event->time - SAME_MS;)
 		if (other->kind == event->kind && other->node == event->node &&
 		    other->seen_by && !(other->seen_by & event->seen_by))
 			found = other;
