@@ -391,6 +391,18 @@ START_TEST(a_silent_haproxy_offers_no_port_for_probes)
 }
 END_TEST
 
+START_TEST(a_busy_client_that_meets_the_peers_connection_limit_moves_nothing)
+{
+	if (!handshakes_enter())
+		return;
+	peer.failed[0] = ENTRY_FORWARD;
+	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
+	for (int i = 0; i < 6; i++)
+		handshakes_admit(USER, 443);
+	ck_assert_int_eq(seconds_until_yield(USER), NEVER);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -420,6 +432,8 @@ unit_suite(void)
 	tcase_add_test(cases, the_peers_learn_whether_a_standby_can_take_over);
 	tcase_add_test(cases, the_peers_learn_which_user_has_no_route);
 	tcase_add_test(cases, a_silent_haproxy_offers_no_port_for_probes);
+	tcase_add_test(
+	    cases, a_busy_client_that_meets_the_peers_connection_limit_moves_nothing);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
