@@ -195,6 +195,13 @@ text_make_printable(char *string)
 	return string;
 }
 
+void
+text_print_foreign(FILE *stream, char *line)
+{
+	for (char *part; (part = strsep(&line, "\t"));)
+		fprintf(stream, "%s%c", text_make_printable(part), line ? '\t' : '\n');
+}
+
 uint64_t
 text_sum(const struct text *text, uint64_t sum)
 {

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/log.h"
@@ -61,6 +62,8 @@ void text_free(struct text *text);
  * is not UTF-8. The length stays. Returns the string.
  */
 char *text_make_printable(char *string);
+/* Prints the line in that form, but with its tabs, and a newline. Modifies `line`. */
+void text_print_foreign(FILE *stream, char *line);
 
 bool text_equal(const struct text *a, const struct text *b);
 

@@ -252,3 +252,39 @@ dry_run_try(const struct bundle *bundle, const struct apply_request *request,
 	file_remove_tree(STAGED);
 	return status;
 }
+
+/* The commands have no node's name before them, so that they can be pasted. */
+bool
+dry_run_print_firewall_rules(const char *node, const json_t *report)
+{
+	const char *sudo = member_is_true(report, "by_sudo") ? "sudo " : "";
+	json_t *missing = member(report, "firewalls"), *commands;
+	const char *firewall;
+
+	json_object_foreach (missing, firewall, commands) {
+		text_print_foreign(stderr,
+		    PATH(
+			"%s: warning: %s seems to block traffic that the cluster needs; to allow it, run on %s:",
+			node, firewall, node));
+		FOR_EACH_WORD (line,
+		    json_is_string(commands) ? json_string_value(commands) : "", "\n")
+			fprintf(stderr, "    %s%s\n", *line == '#' ? "" : sudo,
+			    text_make_printable(line));
+	}
+	return json_object_size(missing) > 0;
+}
+
+void
+dry_run_print_differences(const char *node, const json_t *report, bool has_stand_ins)
+{
+	AUTO(text) differences = {0};
+
+	channel_decode(member(report, "differences"), &differences);
+	printf("%s: %s\n", node, differences.length ? "would change" : "nothing to do");
+	FOR_EACH_WORD (line, text_string(&differences), "\n")
+		text_print_foreign(stdout, line);
+	if (has_stand_ins && !member_is_true(report, "knows_stand_ins"))
+		printf(
+		    "%s: its passwords and certificate may be unchanged: a dry run sends no secret, and only cmonha-ui 0.10.0 or later compares them by digests\n",
+		    node);
+}

@@ -30,4 +30,12 @@ int dry_run_try(const struct bundle *bundle, const struct apply_request *request
  */
 void dry_run_hide_directory(const struct text *messages, struct text *shown);
 
+/*
+ * These print a node's report for the operator. The first returns whether any rule is
+ * missing. `has_stand_ins` says that the node did not get the real secrets.
+ */
+bool dry_run_print_firewall_rules(const char *node, const json_t *report);
+void
+dry_run_print_differences(const char *node, const json_t *report, bool has_stand_ins);
+
 #endif

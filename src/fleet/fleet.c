@@ -10,6 +10,7 @@
 #include "base/member.h"
 #include "base/process.h"
 #include "fleet/agreement.h"
+#include "fleet/dry_run.h"
 #include "fleet/session.h"
 #include "fleet/ssh_route.h"
 #include "fleet/visit.h"
@@ -110,14 +111,6 @@ fleet_free(struct fleet *fleet)
 	context_free(fleet->context);
 }
 
-/* Text from another host must not move the cursor, but its tabs are kept. */
-static void
-print_foreign(FILE *stream, char *line)
-{
-	for (char *part; (part = strsep(&line, "\t"));)
-		fprintf(stream, "%s%c", text_make_printable(part), line ? '\t' : '\n');
-}
-
 /* With `told`, what the node has said in an earlier step is not repeated. */
 static void
 print_messages(
@@ -132,7 +125,7 @@ print_messages(
 			continue;
 		json_object_set_new_nocheck(told, line, json_true());
 		fprintf(stderr, "%s: ", name);
-		print_foreign(stderr, line);
+		text_print_foreign(stderr, line);
 	}
 }
 
@@ -307,7 +300,7 @@ judge_conflicts(const struct fleet *fleet)
 		    "%s: has changes that are missing from the files on this host, and would lose them:\n",
 		    target->node->name);
 		FOR_EACH_WORD (line, conflicts.data, "\n")
-			print_foreign(stderr, line);
+			text_print_foreign(stderr, line);
 	}
 	if (!ahead.length || fleet->request->overwrites)
 		return 0;
@@ -315,30 +308,6 @@ judge_conflicts(const struct fleet *fleet)
 		  "differences into the files here and add --overwrite",
 	    ahead.data);
 	return EX_CONFIG;
-}
-
-/* The commands have no node's name before them, so that they can be pasted. */
-static void
-print_firewall_rules(struct fleet *fleet, const struct target *target)
-{
-	json_t *missing = member(target->checked, "firewalls"), *commands;
-	const char *firewall;
-
-	json_object_foreach (missing, firewall, commands) {
-		print_foreign(stderr,
-		    PATH(
-			"%s: warning: %s seems to block traffic that the cluster needs; to allow it, run on %s:",
-			target->node->name, firewall, target->node->name));
-		FOR_EACH_WORD (line,
-		    json_is_string(commands) ? json_string_value(commands) : "", "\n")
-			fprintf(stderr, "    %s%s\n",
-			    *line != '#' && member_is_true(target->checked, "by_sudo")
-				? "sudo "
-				: "",
-			    text_make_printable(line));
-	}
-	if (json_object_size(missing))
-		text_add_item(&fleet->firewalled, target->node->name);
 }
 
 static void
@@ -373,7 +342,8 @@ check_all(struct fleet *fleet)
 		    &fleet->sessions, target->session, request, LONG_STEP_MS);
 		own =
 		    report_reply(fleet, target->session, target->checked, target->told);
-		print_firewall_rules(fleet, target);
+		if (dry_run_print_firewall_rules(target->node->name, target->checked))
+			text_add_item(&fleet->firewalled, target->node->name);
 		if (own)
 			text_add_item(&failed, target->node->name);
 		status = status ? status : own;
@@ -396,23 +366,6 @@ choose_order(struct fleet *fleet)
 				fleet->order[fleet->order_count++] = target;
 }
 
-static void
-print_differences(const struct fleet *fleet, const struct target *target)
-{
-	AUTO(text) differences = {0};
-
-	channel_decode(member(target->checked, "differences"), &differences);
-	printf("%s: %s\n", target->node->name,
-	    differences.length ? "would change" : "nothing to do");
-	FOR_EACH_WORD (line, text_string(&differences), "\n")
-		print_foreign(stdout, line);
-	if (json_object_size(fleet->originals) &&
-	    !member_is_true(target->checked, "knows_stand_ins"))
-		printf(
-		    "%s: its passwords and certificate may be unchanged: a dry run sends no secret, and only cmonha-ui 0.10.0 or later compares them by digests\n",
-		    target->node->name);
-}
-
 /* The first line of an apply says what it did; the others say where the UI is. */
 static void
 print_progress(struct fleet *fleet, const struct target *target, const json_t *reply)
@@ -427,7 +380,7 @@ print_progress(struct fleet *fleet, const struct target *target, const json_t *r
 	if (copied && *copied)
 		text_addf(&line, "copied %s; ", copied);
 	text_add_bytes(&line, text_string(&output), length);
-	print_foreign(stdout, line.data);
+	text_print_foreign(stdout, line.data);
 	if (length + 1 < output.length) {
 		text_clear(&fleet->urls);
 		text_addf(&fleet->urls, "%s", output.data + length + 1);
@@ -604,7 +557,7 @@ verify_and_report(struct fleet *fleet, const struct text *holders)
 			    "%s: skipped; run the command again without --skip when it is back\n",
 			    target->node->name);
 	FOR_EACH_WORD (line, text_string(&fleet->urls), "\n")
-		print_foreign(stdout, line);
+		text_print_foreign(stdout, line);
 	FOR_EACH_WORD (line, text_string(&faults), "\n")
 		log_info("%s", line);
 	if (result == VISIT_FAILED) {
@@ -704,6 +657,7 @@ fleet_apply(const struct fleet_request *request)
 	if (!request->dry_run)
 		return apply_all(&fleet);
 	FOR_EACH (target, fleet.order, fleet.order_count)
-		print_differences(&fleet, *target);
+		dry_run_print_differences((*target)->node->name, (*target)->checked,
+		    json_object_size(fleet.originals) > 0);
 	return 0;
 }
