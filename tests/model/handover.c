@@ -190,13 +190,13 @@ take_step(void *now, int step)
 	struct state *state = now;
 
 	if (step >= CRASH) {
-		state->down |= 1U << (step - CRASH);
+		state->down |= (uint8_t)(1U << (step - CRASH));
 		if (state->holder == step - CRASH)
 			state->holder = NOBODY;
 	} else if (step >= BAR_USERS) {
-		state->bars_users |= 1U << (step - BAR_USERS);
+		state->bars_users |= (uint8_t)(1U << (step - BAR_USERS));
 	} else if (step >= BAR_PEERS) {
-		state->bars_peers |= 1U << (step - BAR_PEERS);
+		state->bars_peers |= (uint8_t)(1U << (step - BAR_PEERS));
 	} else if (step == STRANGER) {
 		state->has_stranger = !state->has_stranger;
 	} else if (step == USER) {
