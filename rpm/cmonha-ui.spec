@@ -337,8 +337,13 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
-* Tue Dec 29 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.10.0-1
-- See NEWS.md.
+* Wed Dec 30 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.10.0-1
+- Answer a lost write request so that clients do not repeat it.
+- Move the virtual IP only when users gain by it.
+- Advise firewall rules that admit only the nodes and the present users.
+- Log every failed request, and serve HAProxy's metrics.
+- Add a playbook that patches and reboots a cluster.
+- Read "Action needed" in NEWS.md before the upgrade.
 
 * Tue Dec 29 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.9.0-1
 - Move the virtual IP away from a node that runs but cannot serve.
