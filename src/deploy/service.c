@@ -350,7 +350,9 @@ service_replace(enum service service, bool may_start)
 {
 	if (service_is_inactive(service))
 		return start_again(service, may_start);
-	return systemctl("stop", option(), service_row(service)->activates, false);
+	/* The socket may queue a start, which cancels a stop but joins a restart. */
+	return systemctl(
+	    "try-restart", option(), service_row(service)->activates, false);
 }
 
 int

@@ -106,8 +106,8 @@ int service_revive(enum service service);
 int service_restart(enum service service);
 
 /*
- * Stops the service that a socket has started: the next connection, which waits on the
- * socket meanwhile, starts it with its changed unit file. `may_start` is as above.
+ * Restarts the service that a socket has started, with its changed unit file.
+ * Connections wait on the socket meanwhile. `may_start` is as above.
  */
 int service_replace(enum service service, bool may_start);
 

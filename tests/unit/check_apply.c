@@ -552,8 +552,8 @@ START_TEST(check_units_change)
 {
 	static const char *const files[] = {
 	    "root/etc/systemd/system/" SOCKET, "root/etc/systemd/system/" CHECK};
-	static const char *const calls[] = {
-	    "daemon-reload\nrestart " SOCKET "\n", "daemon-reload\nstop " CHECK "\n"};
+	static const char *const calls[] = {"daemon-reload\nrestart " SOCKET "\n",
+	    "daemon-reload\ntry-restart " CHECK "\n"};
 
 	serve_plan("server = systemd\n", "");
 	stand_in_set_active(CHECK);

@@ -127,13 +127,12 @@ START_TEST(replaces)
 	stand_in_set_active(SOCKET);
 	stand_in_set_active(CHECK);
 	ck_assert_int_eq(service_replace(SERVICE_CHECK_SOCKET, true), 0);
-	stand_in_expect_calls("stop " CHECK "\n");
+	stand_in_expect_calls("try-restart " CHECK "\n");
 	ck_assert(stand_in_is_active(SOCKET));
-	stand_in_fail("stop", CHECK);
+	stand_in_fail("try-restart", CHECK);
 	ck_assert_int_eq(service_replace(SERVICE_CHECK_SOCKET, true), -1);
 	unlink(scratch_path("systemd/active/" SOCKET));
 	unlink(scratch_path("systemd/log"));
-	unlink(scratch_path("systemd/fail/stop." CHECK));
 	ck_assert_int_eq(service_replace(SERVICE_CHECK_SOCKET, true), 0);
 	ck_assert(stand_in_is_active(SOCKET));
 }
