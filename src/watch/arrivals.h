@@ -25,7 +25,8 @@ struct arrival {
 	int failures;    /* the number of seconds with an unanswered SYN */
 	bool is_waiting; /* a SYN of this second has had no answer */
 	bool lacks_route;
-	/* These are the numbers of its last SYN-ACK, and of its first SYN after that.
+	/*
+	 * These are the numbers of its last SYN-ACK, and of its first SYN after that.
 	 */
 	uint64_t admitted_at, barred_at;
 	int busy_until;       /* a limit may count its connections until then */

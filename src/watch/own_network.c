@@ -124,8 +124,10 @@ own_network_lacks_route(const struct cluster *cluster, const struct address *cli
 		   errno == EINVAL);
 }
 
-/* The fields are the state, the queues, a timer, the retransmissions, the owner and the
- * unanswered probes. */
+/*
+ * The fields are the state, the queues, a timer, the retransmissions, the owner and the
+ * unanswered probes.
+ */
 static unsigned
 classify_row(const char *fields)
 {

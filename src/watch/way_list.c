@@ -67,8 +67,10 @@ add_redirected(const struct maker *maker, struct way way, size_t part, int port)
 	way.parts[1] = way.parts[0];
 	way.parts[0] = part;
 	way.parts[0] = add(maker->list, way, "port %d of the virtual IP", port);
-	/* The holder tries the address itself, which no other node can compare. If it
-	 * always tried both, it alone could run into a connection limit. */
+	/*
+	 * The holder tries the address itself, which no other node can compare. If it
+	 * always tried both, it alone could run into a connection limit.
+	 */
 	way.is_holder_only = true;
 	FOR_EACH_IN (vip, &maker->cluster->vips)
 		if (vip->address.family == AF_INET) {

@@ -240,7 +240,8 @@ must_probe_vip(const struct way *way, const struct way_facts *facts)
 	       heartbeats_find_reached(facts->peers) & way->entry;
 }
 
-/* Such a path gets one SYN a round, since more could keep a connection limit exhausted.
+/*
+ * Such a path gets one SYN a round, since more could keep a connection limit exhausted.
  */
 static bool
 is_barred(const struct way *way, const struct way_state *state)
@@ -248,8 +249,10 @@ is_barred(const struct way *way, const struct way_state *state)
 	return way->owner == SERVICES && state->failed_rounds > 1;
 }
 
-/* A port that has worked or is in use is not replaced, unless nothing listens there
- * now. */
+/*
+ * A port that has worked or is in use is not replaced, unless nothing listens there
+ * now.
+ */
 static bool
 may_replace_port(const struct way *way, const struct way_state *state)
 {
