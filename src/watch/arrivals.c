@@ -24,15 +24,6 @@
 #define NODES_SECONDS 60
 
 static bool
-is_node(const struct cluster *cluster, const struct address *source)
-{
-	FOR_EACH_NODE (node, cluster)
-		if (address_equal(source, &node->address))
-			return true;
-	return false;
-}
-
-static bool
 is_remote(const struct cluster *cluster, const struct address *client)
 {
 	FOR_EACH_IN (vip, &cluster->vips)
@@ -90,7 +81,7 @@ note(struct arrivals *self, const struct cluster *cluster, const struct syn *syn
 {
 	struct arrival *arrival = find(self, syn);
 
-	arrival->is_node = is_node(cluster, &syn->client);
+	arrival->is_node = cluster_node_at(cluster, &syn->client) != NULL;
 	arrival->tried = self->second;
 	if (!syn->is_answer) {
 		note_attempt(self, arrival);
