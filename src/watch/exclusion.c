@@ -78,13 +78,15 @@ judge_users(const struct way *way, const struct way_state *state,
 	    state->users == WAY_NEWCOMERS_FAIL || sum->retries > state->retries;
 	unsigned connections = 0;
 
+	if (state->users == WAY_USERS_FAIL)
+		return WAY_USERS_FAIL;
 	if (sum->sessions || is_refused) {
 		connections = own_network_find_connections(&way->address, way->port);
 		if (way->other_port)
 			connections |= own_network_find_connections(
 			    &way->address, way->other_port);
 	}
-	if (state->users == WAY_USERS_FAIL || connections & CONNECTION_STUCK)
+	if (connections & CONNECTION_STUCK)
 		return WAY_USERS_FAIL;
 	if (is_refused ||
 	    (connections & CONNECTION_PENDING && sum->connects > state->connects))
