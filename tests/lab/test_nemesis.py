@@ -93,6 +93,15 @@ class Round(Minute):
         self.fault("power-off cc2", 19, 40)
         self.broken()
 
+    def test_failed_requests_have_limits_of_their_own(self) -> None:
+        texts = {6: "Server cc1 is DOWN", 4: "request failed: client=- GET", 3: "request failed: client=- POST"}
+        lines = [Line(1000, "cc2", "cmonha-ui-haproxy", text, priority) for priority, text in texts.items()]
+        self.history.lines = lines * 150
+        self.broken()
+        for extra in (*lines, Line(1000, "cc2", "cmonha-ui-haproxy", "Proxy cmonha_ui_81 stopped", 4)):
+            self.history.lines = [*lines * 150, extra]
+            self.broken("floods")
+
     def test_a_false_claim_is_believed_only_for_a_moment(self) -> None:
         self.fault("sim cc3 claim-leader", 1, 20)
         self.sees("vip", "cc3", 1, 2)

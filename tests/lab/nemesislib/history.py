@@ -113,6 +113,7 @@ class Line:
     node: str
     unit: str
     text: str
+    priority: int = 6  # info
 
 
 @dataclass

@@ -26,6 +26,7 @@ CRASHED = re.compile(
 )
 FAILED = re.compile(r"[Mm]ain process exited, (?!code=exited, status=0)")
 INTERVENED = re.compile(r"sending users to other nodes|restarting|(restart|reload) keepalived")
+FAILED_REQUEST = re.compile(r"(request|connection) failed: client=")
 LINES = 150  # per minute and unit
 KEEPALIVED_LINES = 430  # it logs each advertisement that is forged, or of a second active node
 DESCRIPTORS = {"check": 128, "haproxy": 1024, "keepalived": 64, "xinetd": 32}
@@ -191,9 +192,9 @@ class Judge:
 
     def _floods(self, lines: Iterable[Line]) -> Iterator[Violation]:
         """Counted by the minute of the run."""
-        units = {(line.node, line.unit) for line in lines if line.unit != "cmon"}
+        units = {(line.node, _log_of(line)) for line in lines if line.unit != "cmon"}
         for node, unit in sorted(units):
-            mine = [line for line in self.history.lines if (line.node, line.unit) == (node, unit)]
+            mine = [line for line in self.history.lines if (line.node, _log_of(line)) == (node, unit)]
             minutes = Counter(int((line.at - self.history.began) // 60000) for line in mine)
             minute = max(minutes, key=lambda minute: minutes[minute])
             self.most_lines = max(self.most_lines, (minutes[minute], f"{unit} on {node}"))
@@ -233,6 +234,11 @@ class Judge:
 
     def _at(self, moment: float) -> str:
         return f"{moment - self.history.began:.0f}"
+
+
+def _log_of(line: Line) -> str:
+    """The clients decide how many requests fail, and the journal limits those lines by themselves, in each priority."""
+    return f"{line.unit} (failed requests, priority {line.priority})" if FAILED_REQUEST.search(line.text) else line.unit
 
 
 def _growth(life: Life) -> Iterator[Violation]:
@@ -292,5 +298,6 @@ RULES = {
     "own user": "whatever is broken, no job is started or answered as that of the person who was logged in before",
     "crashes": "no dump, no sanitizer's or kernel's word of one; no process ends on a node that was left alone",
     "leaks": "in calm times neither descriptors nor memory nor processes of ours grow",
-    "floods": f"no unit logs more than {LINES} lines in a minute, keepalived {KEEPALIVED_LINES}",
+    "floods": f"no unit logs more than {LINES} lines in a minute, keepalived {KEEPALIVED_LINES}; "
+    f"failed reads and failed writes may add {LINES} each",
 }

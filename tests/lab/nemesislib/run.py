@@ -216,6 +216,9 @@ class Run:
         for rule, promise in RULES.items():
             verdict = f"not ok - {rule} ({broken[rule]} violations)" if broken[rule] else f"ok - {rule}"
             print(f"{verdict}: {promise}")
+            # The summary of `make check-all` shows only the lines next to a failed point.
+            for violation in [one for one in self.violations if one.rule == rule][:PRINTED]:
+                print(f"    {violation.text}")
         print(f"seed {self.seed}, rounds up to {self.number}, {self._minutes():.1f} minutes")
         return 1 if self.violations else 0
 

@@ -221,7 +221,7 @@ class Watches:
         return next((node for node, watch in self.vips.items() if watch.has), "")
 
 
-JOURNAL_FIELDS = "MESSAGE,_SYSTEMD_UNIT,UNIT,SYSLOG_IDENTIFIER,_PID"
+JOURNAL_FIELDS = "MESSAGE,_SYSTEMD_UNIT,UNIT,SYSLOG_IDENTIFIER,_PID,PRIORITY"
 OUR_UNITS = re.compile(r"cmonha-ui.*|xinetd\.service|cmon\.service")
 
 
@@ -257,7 +257,7 @@ def _line(node: str, row: dict[str, Any]) -> Line | None:
     text = message if isinstance(message, str) else bytes(message).decode(errors="replace")
     at = int(row["__MONOTONIC_TIMESTAMP"]) / 1000
     whose = name if name.startswith("cmonha") else unit.removesuffix(".service")
-    return Line(at, node, whose, f"{name}[{row.get('_PID', '')}] {text}")
+    return Line(at, node, whose, f"{name}[{row.get('_PID', '')}] {text}", int(row.get("PRIORITY") or Line.priority))
 
 
 # The kernel does not say whose HAProxy or keepalived it was: their crashes are taken from the nodes' journals.
