@@ -1,12 +1,12 @@
 #include "check/lister_thread.h"
 
-#include <curl/curl.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <sysexits.h>
 
 #include "base/log.h"
 #include "lister/lister.h"
+#include "probe/transfer.h"
 
 static atomic_bool needs_list, lacks_list;
 static atomic_size_t endpoint;
@@ -39,8 +39,8 @@ lister_thread_tell(const struct config *config, const struct verdict *verdict)
 		return;
 	copy = allocate(sizeof(*copy));
 	*copy = *config;
-	if (curl_global_init(CURL_GLOBAL_ALL) != 0 ||
-	    pthread_create(&thread, NULL, run, copy) != 0)
+	transfer_init();
+	if (pthread_create(&thread, NULL, run, copy) != 0)
 		log_fatal(EX_OSERR, "cannot start a thread");
 	pthread_detach(thread);
 }

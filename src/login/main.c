@@ -2,7 +2,6 @@
  * cmonha-ui-login: serves login/shared_login.h to HAProxy. Standard input is the
  * listening socket.
  */
-#include <curl/curl.h>
 #include <sys/prctl.h>
 #include <sysexits.h>
 
@@ -11,6 +10,7 @@
 #include "base/process.h"
 #include "login/shared_login.h"
 #include "login/slots.h"
+#include "probe/transfer.h"
 
 static void
 serve(int fd, void *context)
@@ -27,8 +27,7 @@ main(int argc, char **argv)
 	process_prepare();
 	if (argc > 1)
 		log_fatal(EX_USAGE, "this service takes no arguments");
-	if (curl_global_init(CURL_GLOBAL_ALL) != 0)
-		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
+	transfer_init();
 	/* Passwords stay out of core dumps, and out of reach of the same account. */
 	prctl(PR_SET_DUMPABLE, 0);
 	slots = slots_open();

@@ -2,7 +2,6 @@
 
 #include <curl/curl.h>
 #include <stdio.h>
-#include <sysexits.h>
 
 #include "base/clock.h"
 #include "base/network.h"
@@ -49,10 +48,8 @@ query_paths(const struct cluster *cluster, const char *const paths[static NODES_
 	clock_ms_t deadline = clock_now() + milliseconds;
 	AUTO_FREE struct transfer *queries = allocate(NODES_MAX * sizeof(*queries));
 	AUTO_FREE struct local_addresses *local = allocate(sizeof(*local));
-	CURLM *multi;
+	CURLM *multi = transfer_create_multi();
 
-	if (curl_global_init(CURL_GLOBAL_ALL) != 0 || !(multi = curl_multi_init()))
-		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
 	network_local_addresses(local);
 	for (size_t i = 0; i < NODES_MAX; i++)
 		answers[i] = (struct answer){0};

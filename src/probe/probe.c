@@ -43,9 +43,7 @@ probe_create(const struct config *config)
 {
 	struct probe *probe = allocate(sizeof(*probe));
 
-	if (curl_global_init(CURL_GLOBAL_ALL) != 0 ||
-	    !(probe->multi = curl_multi_init()))
-		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
+	probe->multi = transfer_create_multi();
 	curl_multi_setopt(probe->multi, CURLMOPT_MAXCONNECTS,
 	    (long)(config->own_count + config->peer_count +
 		   config->cluster.forwards.count + 4));

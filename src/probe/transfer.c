@@ -11,6 +11,25 @@
 #define BUFFER_BYTES        4096L
 #define UPLOAD_BUFFER_BYTES 16384L /* libcurl's minimum */
 
+void
+transfer_init(void)
+{
+	if (curl_global_init(CURL_GLOBAL_ALL) != 0)
+		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
+}
+
+CURLM *
+transfer_create_multi(void)
+{
+	CURLM *multi;
+
+	transfer_init();
+	multi = curl_multi_init();
+	if (!multi)
+		log_fatal(EX_SOFTWARE, "cannot create a handle of libcurl");
+	return multi;
+}
+
 static size_t
 receive(char *bytes, size_t size, size_t count, void *context)
 {

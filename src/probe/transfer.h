@@ -31,6 +31,13 @@ struct transfer {
 };
 
 /*
+ * Both initialize libcurl, or end the program. Before version 7.84 that must happen
+ * while there is only one thread. The caller frees the handle by curl_multi_cleanup().
+ */
+void transfer_init(void);
+CURLM *transfer_create_multi(void);
+
+/*
  * Prepares a GET of `path` that times out after `milliseconds` and keeps `limit` bytes.
  * Returns the handle, so that the caller can set more options.
  */

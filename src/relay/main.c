@@ -232,8 +232,7 @@ main(int argc, char **argv)
 	process_prepare();
 	if (argc > 1)
 		log_fatal(EX_USAGE, "this service takes no arguments");
-	if (curl_global_init(CURL_GLOBAL_ALL) != 0)
-		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
+	transfer_init();
 	tls = make_context();
 	status = forking_server_run("pinned-relay", serve, tls);
 	SSL_CTX_free(tls);

@@ -1,7 +1,5 @@
 #include "report/pings.h"
 
-#include <sysexits.h>
-
 #include "probe/rpc.h"
 
 #define PING_MS      3000
@@ -85,8 +83,7 @@ pings_collect(ping_report *report, void *context)
 	    config_create(&(struct config_options){.root = ""});
 	AUTO_FREE struct exchanges *all = allocate(sizeof(*all));
 
-	if (curl_global_init(CURL_GLOBAL_ALL) != 0 || !(all->multi = curl_multi_init()))
-		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
+	all->multi = transfer_create_multi();
 	FOR_EACH (own, config->own, config->own_count)
 		start(all, "own", own);
 	/* The cluster file has errors, or does not name this host. */

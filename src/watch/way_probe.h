@@ -25,8 +25,7 @@ struct way_probe {
 	enum way_stage stage;
 	bool is_open;
 	int error;              /* errno of a connection that was not made */
-	bool finds_no_listener; /* a reset has refused it, and not a firewall's ICMP
-				   error */
+	bool finds_no_listener; /* it got a reset, and not a firewall's ICMP error */
 	int status;             /* the response's status; 0: it is not HTTP */
 
 	enum way_kind kind;

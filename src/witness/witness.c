@@ -314,8 +314,7 @@ _Noreturn void
 witness_run(void)
 {
 	signal(SIGPIPE, SIG_IGN);
-	if (curl_global_init(CURL_GLOBAL_ALL) != 0)
-		log_fatal(EX_SOFTWARE, "cannot initialize libcurl");
+	transfer_init();
 	archive_thread_start();
 	witness.recent = json_array();
 	while (file_exists(CLUSTER_FILE_APPLIED) && !loaded_is_replaced()) {
