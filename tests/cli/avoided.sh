@@ -29,6 +29,8 @@ has_lines() { [ "$(wc -l <kept)" -ge "$1" ]; }
 # gets NODE [OPTION...]: a new connection leads to that web UI.
 gets() { wanted=$1 && shift && [ "$(host exec client curl -sk -m 2 "$@" "https://$VIP:81/node.txt")" = "$wanted" ]; }
 cc1_is() { reports cc2 "[.haproxy.servers[] | select(.name == \"cc1\").state] | unique == [\"$1\"]"; }
+# A server is up while it is avoided, and the entries that say so outlive a reload.
+has_no_exclusions() { ask_haproxy cc2 'show table cmonha_ui_excluded' | grep -q 'used:0$'; }
 
 # serve [SECTION.KEY=VALUE...]: cc2 has the virtual IP, and new users get cc1.
 serve() {
@@ -66,12 +68,9 @@ eventually "a new user gets another web UI" gets cc2 --interface 10.0.0.51
 bar drop
 eventually "cc1 is left out when its connections hang too" cc1_is down
 host join cc1 nft delete table inet t
+eventually "no entry keeps users from cc1 once it can be reached" has_no_exclusions
 
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=cc -days 90 -keyout ui.pem -out ui.crt 2>err
-for node in $NODES; do
-	cat ui.pem ui.crt | put "$node" /etc/cmonha-ui/ui.pem
-	host exec "$node" chmod 600 /etc/cmonha-ui/ui.pem
-done
-serve ui.certificate=/etc/cmonha-ui/ui.pem ui.shared_login=no
+give_certificate cc1 cc2 cc3
+serve ui.certificate="$CERTIFICATE" ui.shared_login=no
 label="with a certificate"
 only_newcomers_move drop

@@ -3,6 +3,7 @@
 
 VIP=10.0.0.200
 CONF=/etc/cmonha-ui/cluster.conf
+CERTIFICATE=/etc/cmonha-ui/ui.pem
 
 # on HOST COMMAND…: runs the command on HOST, and leaves $status, out and err. A command that waits far too long fails with 124.
 on() {
@@ -54,6 +55,13 @@ habit() { for node in $NODES; do sim "$node" habit "$@" >/dev/null; done; }
 # give_s9s HOST: installs s9s, the stand-in or $LAB_S9S, with a login that only root can read.
 give_s9s() {
 	host exec "$1" sh -c 'cd /usr/lib/hosts && install s9s /usr/bin && install -m 0600 s9s.conf /etc'
+}
+
+# give_certificate HOST…: installs one self-signed certificate for the virtual IP, with its key, as $CERTIFICATE.
+give_certificate() {
+	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=test \
+		-addext "subjectAltName=IP:$VIP" -keyout - >ui.pem 2>err
+	for each; do put "$each" "$CERTIFICATE" <ui.pem && host exec "$each" chmod 600 "$CERTIFICATE"; done
 }
 
 # give_ssh HOST…: writes own/ssh, which stands for ssh in an operator's PATH. "ssh NAME" enters the host of the file pid.NAME.
