@@ -90,12 +90,9 @@ for node in $NODES; do
 	host exec "$node" sed -i 's/--user dba=secret/& --user bob=secret/' /etc/systemd/system/cmon.service
 	host exec "$node" systemctl start cmon cmon-proxy
 done
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=cc -days 90 -keyout ui.pem -out ui.crt 2>err
-cat ui.crt >>ui.pem
+give_certificate cc1 cc2 cc3
 for node in $NODES; do
-	put "$node" /etc/cmonha-ui/ui.pem <ui.pem
-	host exec "$node" chmod 600 /etc/cmonha-ui/ui.pem
-	alone "$node" ui.forward=81:443 ui.follow=yes ui.certificate=/etc/cmonha-ui/ui.pem ui.shared_login=yes
+	alone "$node" ui.forward=81:443 ui.follow=yes ui.certificate="$CERTIFICATE" ui.shared_login=yes
 	exits 0 "$node" cmonha-ui apply
 done
 all_up

@@ -89,7 +89,7 @@ reload() {
 # apply_all [SECTION.KEY=VALUE]
 apply_all() {
 	for node in cc1 cc2 cc3; do
-		configure "$node" "cc1 cc2 cc3" ui.certificate=/etc/cmonha-ui/certificate.pem "$@"
+		configure "$node" "cc1 cc2 cc3" ui.certificate="$CERTIFICATE" "$@"
 		exits 0 "$node" sed -i -e "/^forward/d" -e '/^\[node cc3\]/a roles = controller' "$CONF"
 		exits 0 "$node" cmonha-ui apply
 	done
@@ -141,11 +141,8 @@ drain_waits_for() {
 }
 
 LAB_UI=ccmgr host up cc1 cc2 cc3
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=test -addext "subjectAltName=IP:$VIP" \
-	-keyout - >certificate.pem 2>/dev/null
+give_certificate cc1 cc2 cc3
 for node in cc1 cc2 cc3; do
-	put "$node" /etc/cmonha-ui/certificate.pem <certificate.pem
-	exits 0 "$node" chmod 600 /etc/cmonha-ui/certificate.pem
 	exits 0 "$node" systemctl start cmon cmon-proxy
 done
 eventually "cc3 leads" host lead cc3

@@ -43,13 +43,11 @@ set_up() {
 
 HOSTS_ELECTIONS=no LAB_UI=ccmgr host up cc1 cc2 cc3
 start_controllers "$NODES"
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=test \
-	-addext "subjectAltName=IP:$VIP" -keyout - >ui.pem 2>err
+give_certificate cc1 cc2 cc3
 has_nft=yes
 # In a user namespace the kernel takes tables, but may refuse rules that change a packet.
 nft 'add table inet trial; add chain inet trial c; add rule inet trial c tcp dport set 1' 2>err || has_nft=
 for node in $NODES; do
-	put "$node" /etc/cmonha-ui/ui.pem <ui.pem && host exec "$node" chmod 600 /etc/cmonha-ui/ui.pem
 	[ -z "$has_nft" ] || { put "$node" /usr/sbin/nft <"$(command -v nft)" && host exec "$node" chmod 755 /usr/sbin/nft; }
 done
 
@@ -72,7 +70,7 @@ remedy cc3
 exits 0 cc2 systemctl restart cmonha-ui-leader.service
 all_whole
 
-set_up ui.forward=81:443 ui.certificate=/etc/cmonha-ui/ui.pem ui.shared_login=yes ui.rpc_address=yes
+set_up ui.forward=81:443 ui.certificate="$CERTIFICATE" ui.shared_login=yes ui.rpc_address=yes
 label="probes with a certificate"
 traces cc1 >before
 await_rounds cc1 81_nodes
