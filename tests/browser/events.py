@@ -145,7 +145,8 @@ def leader_apart(lab: Lab, _: str) -> bool:
 
 def leader_not_used(lab: Lab, ui: str) -> bool:
     """Arranges that the leader is not the person's node."""
-    return lab.leader() == ui and lab.lead(other(ui))
+    # A status 401 during the change sends the person to the first other node, so the last one is to lead.
+    return lab.leader() == ui and lab.lead([node for node in NODES if node != ui][-1])
 
 
 def leader_together(lab: Lab, _: str) -> bool:
