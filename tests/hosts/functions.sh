@@ -61,7 +61,10 @@ give_s9s() {
 give_certificate() {
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=test \
 		-addext "subjectAltName=IP:$VIP" -keyout - >ui.pem 2>err
-	for each; do put "$each" "$CERTIFICATE" <ui.pem && host exec "$each" chmod 600 "$CERTIFICATE"; done
+	for each; do
+		put "$each" "$CERTIFICATE" <ui.pem
+		exits 0 "$each" chmod 600 "$CERTIFICATE"
+	done
 }
 
 # give_ssh HOST…: writes own/ssh, which stands for ssh in an operator's PATH. "ssh NAME" enters the host of the file pid.NAME.
