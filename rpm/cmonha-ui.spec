@@ -191,6 +191,8 @@ fi
 # A downgrade to a version without the login service.
 if [ "$1" -ne 0 ] && [ ! -e %{_unitdir}/cmonha-ui-login.socket ] && [ -d /run/systemd/system ]; then
     systemctl stop cmonha-ui-login.socket cmonha-ui-login.service >/dev/null 2>&1 || :
+    # After a reload without the unit's file, systemd no longer knows which socket to remove.
+    rm -f %{_rundir}/cmonha-ui/chroot/login.sock || :
 fi
 %if %{with selinux}
 # Last, when nothing that needs the module is running. A version that does not have the module needs it just as much.
