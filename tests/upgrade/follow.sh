@@ -22,7 +22,7 @@ follow_and_back() {
 		applied "$node" || wrong "$node: $(tail -n 5 "$LAB_RUN/$node.out")"
 	done
 	for node in "${NODES[@]}"; do
-		wait_until 10 shows "$node" cc1 || wrong "$node: the web UI does not follow the leader, but uses $(ui_controller "$node")"
+		wait_until 10 shows "$node" cc1 || wrong "$node: the web UI does not follow the leader, but uses $(ui_controller "$node") and answers: $(data_of "$node")"
 	done
 	for node in "${NODES[@]}"; do
 		mark "$node" "$1"
@@ -118,8 +118,8 @@ ui_controller() { node_exec "$1" sed -n 's/^ *url: *//p' /usr/share/ccmgr/ccmgr.
 # shows NODE WHO: the web UI of NODE has the data of WHO. A controller that does not lead shows none.
 shows() {
 	case $2 in
-	followers) data_of "$1" | grep -q '"request_status": "Redirect"' ;;
-	*)         data_of "$1" | grep -q "\"answered_by\": \"$2\"" ;;
+	followers) data_of "$1" | grep -q '"request_status": *"Redirect"' ;;
+	*)         data_of "$1" | grep -q "\"answered_by\": *\"$2\"" ;;
 	esac
 }
 data_of() {
