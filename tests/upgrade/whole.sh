@@ -65,12 +65,13 @@ before_whole() {
 		'ExecStart=/bin/sleep infinity' '[Install]' 'WantedBy=cmonha-ui.target'
 }
 
-# Changes each template in a way that shows in a browser, in a log or in the generated file.
+# Changes each template in a way that shows in a browser, in a log or in the generated file. The journal limits a unit's
+# warnings separately from its other lines, whose allowance keepalived uses up with a start and three reloads in one minute.
 own_templates() {
 	node_exec "$1" sh -c 'cp /usr/share/cmonha-ui/templates/* /etc/cmonha-ui/templates/ && cd /etc/cmonha-ui/templates &&
 		sed -i "s,</main>,<p>'"$MARK"': telephone 1234</p></main>," no-leader.http &&
 		sed -i "/errorfile 503 /a\	http-response set-header X-Owner '"$MARK"'" haproxy.cfg &&
-		sed -i "/garp_master_refresh/a\	notify_master \"/usr/bin/logger -t '"$MARK"' active\"" keepalived.conf &&
+		sed -i "/garp_master_refresh/a\	notify_master \"/usr/bin/logger -p warning -t '"$MARK"' active\"" keepalived.conf &&
 		for file in *; do [ "$file" = no-leader.http ] || echo "# '"$MARK"'" >>"$file"; done'
 }
 
