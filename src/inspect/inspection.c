@@ -20,6 +20,8 @@
 #include "programs/nftables.h"
 #include "deploy/service.h"
 #include "programs/redirection.h"
+#include "vrrp/handover.h"
+#include "vrrp/vrrp_directory.h"
 
 #define APPLY_MS 45000 /* half of the time that the unit has */
 #define PAUSE_MS 200
@@ -139,6 +141,18 @@ inspect_applied(const struct machine *machine)
 		    machine, &context->plan, &context->facts, context->era, &problems));
 }
 
+/* The watcher lacks CAP_NET_ADMIN, so it requests this when the virtual IP leaves. */
+static void
+forget_closed_connections(const struct machine *machine)
+{
+	struct vrrp_instance instance;
+
+	if (!machine->services)
+		return;
+	vrrp_read_instance(machine->root, &instance);
+	handover_forget_closed_connections(&instance);
+}
+
 int
 inspection_hook(const struct machine *machine)
 {
@@ -148,6 +162,7 @@ inspection_hook(const struct machine *machine)
 	if (check_restart_run(machine))
 		return 0;
 	machine_remove(machine, INSPECTION_DUE_FILE);
+	forget_closed_connections(machine);
 	nftables_repair(machine);
 	renewal_load(machine);
 	outdated_resume(machine);

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "base/file.h"
@@ -210,6 +211,15 @@ handover_finish(const struct vrrp_instance *instance)
 		for (size_t i = 0; i < lingering->count; i++)
 			delete_address("", &lingering->at[i]);
 	}
+}
+
+void
+handover_forget_closed_connections(const struct vrrp_instance *instance)
+{
+	FOR_EACH_IN (vip, &instance->vips)
+		free(process_read(ARGV("ss", "--kill", "--tcp", "--numeric", "state",
+				      "time-wait", "src", ADDRESS_URL(vip)),
+		    IP_MS));
 }
 
 int

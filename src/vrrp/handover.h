@@ -38,6 +38,14 @@ int handover_resign(const char *root, const struct vrrp_instance *instance);
  */
 void handover_finish(const struct vrrp_instance *instance);
 
+/*
+ * Deletes the connections at the virtual IPs that are in TIME-WAIT. A client may use
+ * the port of one again while another node has the address. If that returns, the old
+ * entry would swallow the packets of the new connection, where a reset is due, and each
+ * retransmission would prolong it. Kernels that cannot delete them are left alone.
+ */
+void handover_forget_closed_connections(const struct vrrp_instance *instance);
+
 /* Removes the address from every interface. Returns 0, or -1 after logging an error. */
 int handover_drop(const char *root, const struct address *vip);
 

@@ -229,8 +229,10 @@ follow_state(void)
 	static bool was_master;
 	bool is_master = now.transitions.state == VRRP_MASTER;
 
-	if (was_master && !is_master)
+	if (was_master && !is_master) {
 		user_care_forget_nodes(&applied->cluster, &now.report);
+		inspection_request(""); /* which deletes the closed connections */
+	}
 	now.monitor.election_due = 0;
 	if (was_master || now.transitions.state != VRRP_UNKNOWN)
 		active_target.verb = is_master ? "start" : "stop";

@@ -123,6 +123,57 @@ by_ipv6() {
 	begin_with ''
 }
 
+# can_drop_sockets: the kernel lets ss delete a connection in TIME-WAIT, which one over the client's loopback shows.
+can_drop_sockets() {
+	node_exec client /usr/bin/python3 -IS -c '
+import socket
+listener = socket.create_server(("127.0.0.1", 20000))
+with socket.create_connection(listener.getsockname()):
+    listener.accept()[0].close()'
+	[ -n "$(node_exec client ss -HKt state time-wait sport = :20000)" ]
+}
+
+# client_is WORD: the client of `returns_soon` has ended its next step with this result.
+client_is() {
+	local word
+	read -r word <&"$steps" || wrong "the client has ended"
+	[ "$word" = "$1" ] || wrong "the client's connection is $word, not $1"
+}
+
+# returns_soon ADDRESS PORT: the address goes from cc1 to cc2 and back, and the client connects to both from that port.
+returns_soon() {
+	local steps go
+	coproc node_exec client "$LAB_DIR/reused-port" "$@"
+	exec {steps}<&"${COPROC[0]}" {go}>&"${COPROC[1]}"
+	client_is closed
+	wait_until 3 prints ":$2" cc1 ss -Htn state time-wait || wrong "cc1 does not keep the connection"
+	exits 0 cc1 cmonha-ui drain --force
+	exits 0 cc1 cmonha-ui undrain
+	echo >&"$go"
+	client_is connected
+	has_state cc1 backup
+	exits 0 cc2 cmonha-ui drain --force
+	exits 0 cc2 cmonha-ui undrain
+	held_by cc1
+	echo >&"$go"
+	client_is reset
+	exits 0 cc2 systemctl start cmonha-ui-inspect.service
+	prints ":$2" cc2 ss -Htn state established || wrong "the inspection has deleted a connection that was open"
+	has_state cc2 backup
+}
+
+# With an IPv6 address HAProxy listens on one socket for both families, so the IPv4 connection has a mapped address.
+resets_reused_port() {
+	can_drop_sockets || cannot "this kernel cannot delete a connection in TIME-WAIT"
+	begin_with "s|^vip.*|&, $VIP6/64|"
+	probe until role=leader --url "http://[$VIP6]:81/" --limit 30 >/dev/null
+	exits 0 cc3 cmonha-ui drain --force
+	returns_soon "$LAB_VIP" 20001
+	returns_soon "$VIP6" 20002
+	exits 0 cc3 cmonha-ui undrain
+	begin_with ''
+}
+
 wrong_use() {
 	local duration
 	for duration in 30 0s 721h 1.5h; do exits 64 cc1 cmonha-ui drain --for "$duration"; done
@@ -138,6 +189,7 @@ t_run "drain: reason, author and end are in status, page and metrics" is_seen
 t_run "drain: it outlasts an apply, an upgrade and a reboot, until undrain" outlasts
 t_run "drain: the last healthy proxy needs --force; it ends in time, and with remove" spares_the_last
 t_run "drain: the handover of an IPv6 address loses no new connection either" by_ipv6
+t_run "drain: when the address returns at once, a connection in TIME-WAIT does not stall a later one from its port" resets_reused_port
 t_run "a stop of the target loses no new connection" moves systemctl stop cmonha-ui.target
 t_run "nor does a restart of HAProxy" moves systemctl restart cmonha-ui-haproxy
 t_run "nor a reboot" reboots
