@@ -10,8 +10,8 @@
 #include "base/process.h"
 #include "vrrp/vrrp_socket.h"
 
-#define IP_MS   2000
-#define POLL_MS 20
+#define COMMAND_MS 2000
+#define POLL_MS    20
 /* This limits the wait for an address that somebody else has put on lo for good. */
 #define WAIT_MS 10000
 /*
@@ -26,7 +26,7 @@
 static int
 run_ip(const char *const argv[], bool quiet)
 {
-	AUTO(process_result) result = process_capture(argv, IP_MS);
+	AUTO(process_result) result = process_capture(argv, COMMAND_MS);
 
 	if (process_succeeded(&result) || quiet)
 		return 0;
@@ -219,7 +219,7 @@ handover_forget_closed_connections(const struct vrrp_instance *instance)
 	FOR_EACH_IN (vip, &instance->vips)
 		free(process_read(ARGV("ss", "--kill", "--tcp", "--numeric", "state",
 				      "time-wait", "src", ADDRESS_URL(vip)),
-		    IP_MS));
+		    COMMAND_MS));
 }
 
 int
