@@ -9,9 +9,15 @@
 CASES=(priority tcp web_server vip_length names proxy controller haproxy_cfg keepalived_conf templates many_connections copied_certificate)
 [ "$MANAGER" = dnf ] || CASES+=(xinetd no_xinetd) # Enterprise Linux 9 has none
 
-# What a version itself refuses, or does not show to users. 0.1.0 is removed together with xinetd.
-# Certificates travel since 0.6.0. 0.3.0 and later know web UIs that follow the leader, and leave them so.
-declare -A REFUSES=([0.3.0]=' copied_certificate follow ' [0.4.0]=' copied_certificate follow ' [0.5.0]=' copied_certificate follow ' [0.5.1]=' copied_certificate follow ' [0.6.0]=' follow ' [0.7.0]=' follow ' [0.8.0]=' follow ' [0.9.0]=' follow ' [0.1.0]=' copied_certificate no_xinetd following ' [0.2.0]=' copied_certificate following priority tcp vip_length names proxy ')
+# fits CASE VERSION: fails if that version itself refuses the case, or does not show it to users. 0.1.0 is removed together with xinetd.
+# 0.3.0 and later know web UIs that follow the leader, and leave them so. Certificates travel and logins are shared since 0.6.0.
+fits() {
+	case $1@$2 in
+	no_xinetd@0.1.0 | priority@0.2.0 | tcp@0.2.0 | vip_length@0.2.0 | names@0.2.0 | proxy@0.2.0) false ;;
+	following@0.[12].0 | copied_certificate@0.[1-5].* | following_shared@0.[1-5].*) false ;;
+	follow@*) [[ $2 = 0.[12].0 ]] ;;
+	esac
+}
 
 URL=http://$LAB_VIP:81/
 
