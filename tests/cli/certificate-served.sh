@@ -107,7 +107,8 @@ eventually "the expiry is announced" has_problem certificate-expiring warning
 eventually "the warning causes no further inspections" is_at_rest
 
 # Clients cannot verify a certificate that lacks its intermediate certificate.
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=authority -keyout authority.key -out authority.crt 2>err
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=authority -addext basicConstraints=critical,CA:true \
+	-keyout authority.key -out authority.crt 2>err
 openssl x509 -req -in first.csr -copy_extensions copy -CA authority.crt -CAkey authority.key -days 90 -out bare.crt 2>err
 renew cc1 bare first
 exits 0 cc1 cmonha-ui apply
