@@ -81,22 +81,26 @@ now_us() {
 now_ms() { now_us; printf '%s\n' $((NOW_US / 1000)); }
 
 # Status of the wait: 0 came true, 1 did not in time.
-within() {
-	local end
+within() { poll 50 "$@"; }
+
+# poll LONGEST SECONDS CMD...: the pause between two tries grows from 50 ms to LONGEST ms.
+poll() {
+	local poll_longest=$1 poll_pause=50 end
 	now_us
-	end=$((NOW_US + $1 * 1000000))
-	shift
+	end=$((NOW_US + $2 * 1000000))
+	shift 2
 	until "$@" >/dev/null 2>&1; do
 		now_us
 		((NOW_US < end)) || return 1
-		sleep 0.05
+		sleep "${poll_pause}e-3"
+		((poll_pause >= poll_longest)) || poll_pause=$((poll_pause + 25))
 	done
 }
 
 # What takes SECONDS at most on an idle machine gets so many times as long, for a machine that has other things to do. How
-# long it takes is what `make bench` measures.
+# long it takes is what `make bench` measures. Each try starts several programs, which take the processors from what it waits for.
 LAB_PATIENCE=${LAB_PATIENCE:-8}
-wait_until() { within $(($1 * LAB_PATIENCE)) "${@:2}"; }
+wait_until() { poll 250 $(($1 * LAB_PATIENCE)) "${@:2}"; }
 
 # ---------------------------------------------------------------- nodes
 

@@ -5,15 +5,9 @@
 ssh_between_nodes() {
 	local node key=$LAB_RUN/ssh-key
 	[ ! -e "$LAB_RUN/known_hosts" ] || return 0
-	if [ "${LAB_SUITE:-}" = el ]; then
-		unpack_on_el openssh-server sudo
-		on_all node_exec sh -ec 'useradd --system sshd; cp /usr/share/openssh/sshd_config /etc/ssh/
-			ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key; rm /etc/init.d/ssh; systemctl enable ssh.service'
-	else
-		"$LAB" fetch openssh-server sudo
-		# shellcheck disable=SC2046 # words
-		LAB_PACKAGE='openssh-server sudo' "$LAB" install --parallel $(node_names)
-	fi
+	unpack_on_nodes openssh-server sudo
+	on_all node_exec sh -ec 'useradd --system sshd; cp /usr/share/openssh/sshd_config /etc/ssh/
+		ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key; rm /etc/init.d/ssh; systemctl enable ssh.service'
 	for node in $(node_names); do
 		printf '%s,%s %s\n' "$node" "$(node_address "$node")" "$(node_exec "$node" cat /etc/ssh/ssh_host_ed25519_key.pub)"
 	done >"$LAB_RUN/known_hosts"
@@ -24,17 +18,18 @@ ssh_between_nodes() {
 	done
 }
 
-# unpack_on_el PACKAGE...: the nodes like Enterprise Linux have no such packages, so they get the files of Debian's.
-unpack_on_el() {
-	local node package
-	LAB_SUITE='' "$LAB" prepare
-	LAB_SUITE='' "$LAB" fetch --into "$LAB_RUN/unpacked-$1" "$@"
+# unpack_on_nodes PACKAGE...: the nodes get the files of these Debian packages. That takes a fraction of the time that apt needs, and
+# also works on the nodes like Enterprise Linux, which have no such packages.
+unpack_on_nodes() {
+	local package suite=${LAB_SUITE:-}
+	LAB_SUITE=${suite#el} "$LAB" prepare
+	LAB_SUITE=${suite#el} "$LAB" fetch --into "$LAB_RUN/unpacked-$1" "$@"
 	for package in "$LAB_RUN/unpacked-$1"/*.deb; do
-		for node in $(node_names); do
-			dpkg-deb --fsys-tarfile "$package" | node_exec "$node" tar -x --keep-directory-symlink --skip-old-files -C /
-		done
+		dpkg-deb --fsys-tarfile "$package" >"$LAB_RUN/unpacked.tar"
+		on_all unpack_on
 	done
 }
+unpack_on() { node_exec "$1" tar -x --keep-directory-symlink --skip-old-files -C / <"$LAB_RUN/unpacked.tar"; }
 
 # ssh_give_key NODE USER: that user has the key, may be logged in to with it, and knows the hosts.
 ssh_give_key() {

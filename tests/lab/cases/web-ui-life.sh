@@ -46,12 +46,13 @@ failover() {
 	all_well
 }
 
+purge() {
+	node_exec "$1" apt-get purge -q cmonha-ui >"$LAB_RUN/purge.$1" 2>&1 || wrong "$1: $(tail -n 20 "$LAB_RUN/purge.$1")"
+	diff "$LAB_RUN/before.$1" <(files_of "$1") || wrong "the purge has left or changed these files on $1"
+}
+
 removal() {
-	local node
-	for node in "${NODES[@]}"; do
-		quietly node_exec "$node" apt-get purge -q cmonha-ui
-		diff "$LAB_RUN/before.$node" <(files_of "$node") || wrong "the purge has left or changed these files on $node"
-	done
+	on_all purge
 	[ -z "$(vip_holders)" ] || wrong "the virtual IP is on: $(vip_holders | xargs)"
 }
 
