@@ -24,8 +24,10 @@ check-provisioning: ## Every way of installing ends in the same cluster; the Ans
 		'tests/lab/end-to-end $(RPM_DIR)/RPMS/*/*.rpm route-rpm route-ansible route-patch'
 
 # The released versions, for tests of the upgrade: from the history, which a shallow clone does not have. Each is built once.
+# The Debian packages are compiled with -O1 and without debugging information, which takes half the time.
 RELEASED = tests/upgrade/released
 OLD_VERSIONS = $(shell sed -n 's/^\([0-9][^ ]*\) .*/\1/p' $(RELEASED))
+PREVIOUS = $(lastword $(filter-out $(VERSION),$(OLD_VERSIONS)))
 OLD_DEB = build/old/cmonha-ui_%_$(shell dpkg --print-architecture 2>/dev/null).deb
 OLD_RPM = build/old-rpm/cmonha-ui-%-1.el9.$(shell uname -m).rpm
 # OLD_SOURCES: the sources of version $* in $(@D)/source-$*.
@@ -38,7 +40,7 @@ endef
 deb-old: $(foreach version,$(OLD_VERSIONS),$(subst %,$(version),$(OLD_DEB))) ## Build the packages of all released versions into build/old/, from the history
 $(OLD_DEB):
 	$(OLD_SOURCES)
-	$(Q)cd $(@D)/source-$*/cmonha-ui && MAKEFLAGS= SAN= SUITE= DEB_BUILD_OPTIONS=nocheck dpkg-buildpackage -us -uc -b >../log 2>&1 || { tail -n 20 ../log; exit 1; }
+	$(Q)cd $(@D)/source-$*/cmonha-ui && MAKEFLAGS= SAN= SUITE= DEB_BUILD_OPTIONS="nocheck noautodbgsym" DEB_CFLAGS_APPEND="-O1 -g0" dpkg-buildpackage -us -uc -b >../log 2>&1 || { tail -n 20 ../log; exit 1; }
 	$(Q)mv $(@D)/source-$*/cmonha-ui_*.deb $@ && rm -rf $(@D)/source-$*
 	@echo $@
 

@@ -8,6 +8,9 @@ UNIT       = $(patsubst tests/unit/%.c,$(BUILD)/unit/%,$(UNIT_C))
 MODELS     = $(BUILD)/model/absence $(BUILD)/model/handover $(BUILD)/model/holder $(BUILD)/model/leader
 FUZZERS    = $(patsubst tests/fuzz/%.c,build/fuzz/%,$(FUZZ_C))
 
+# With the usual linker, the test programs take as long to link as to compile.
+QUICK_LINKER = $(eval QUICK_LINKER := $$(shell $(CC) -fuse-ld=gold -Wl,--version >/dev/null 2>&1 && echo -fuse-ld=gold))$(QUICK_LINKER)
+
 # Fixtures are a library too: a test program links only those that it uses.
 $(SUPPORT): $(call object,$(SUPPORT_C))
 	$(call say,AR,$@)
@@ -17,7 +20,7 @@ $(SUPPORT): $(call object,$(SUPPORT_C))
 $(BUILD)/unit/%: $(BUILD)/tests/unit/%.o $(BUILD)/tests/unit/support/unit.o $(SUPPORT) $(LIBRARY)
 	$(call say,LD,$@)
 	$(Q)mkdir -p $(@D)
-	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) $(LDFLAGS) -o $@ $(filter %.o,$^) $(filter %.a,$^) $(LIBS) $$($(PKG_CONFIG) --libs check)
+	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) $(LDFLAGS) $(QUICK_LINKER) -o $@ $(filter %.o,$^) $(filter %.a,$^) $(LIBS) $$($(PKG_CONFIG) --libs check)
 
 $(BUILD)/model/%: $(call object,tests/model/%.c tests/model/world.c tests/model/search.c) $(LIBRARY)
 	$(call say,LD,$@)
@@ -49,7 +52,7 @@ test-programs: $(INSTALLED) unit-programs $(MODELS) $(call object,$(FUZZ_C))
 SANITIZED_RUN = $(filter 1,$(SAN))
 FAST = build/fast$(if $(SANITIZED_RUN),-san)
 SUBMAKE = $(MAKE_COMMAND) --no-print-directory say= SAN=$(SAN)
-PARTS = $(if $(SANITIZED_RUN),ASAN_OPTIONS=detect_leaks=1) DEB_BUILD_OPTIONS="nocheck $$DEB_BUILD_OPTIONS" SUITE='$(SUITE)' BUILD=$(FAST) \
+PARTS = $(if $(SANITIZED_RUN),ASAN_OPTIONS=detect_leaks=1) DEB_BUILD_OPTIONS="nocheck $$DEB_BUILD_OPTIONS" SUITE='$(SUITE)' PREVIOUS=$(PREVIOUS) BUILD=$(FAST) \
         SUBMAKE='$(SUBMAKE)' SUBMAKE_FAST="$(SUBMAKE) -j$$(nproc) BUILD=$(FAST) CFLAGS=-O1" \
         DEB=$(DEB) TRIXIE_DEB=$(BUILD)/deb-trixie/$(notdir $(DEB)) RPM='build/rpm/RPMS/*/*.rpm' SRPM='build/rpm/SRPMS/*.src.rpm' tests/run/parts
 BUILT_PARTS = BUILT=1 BUILD=$(BUILD) tests/run/parts
@@ -58,17 +61,18 @@ PROVE = tests/run/prove
 check-fast: ## Run the quick tests, which need neither the lab nor root. REPEAT=N: so many times, and count what has failed
 check: ## Run the tests that do not depend on timing, and one scenario from installation through a failover to removal
 check-all: ## Run both, the lab, upgrades, faults, browser, nemesis and linters. ONLY="PART…" of tests/parts. SAN=1: with sanitizers
-# check-all includes the other two, which therefore do nothing beside it. SUITE: package and lab of that suite alone.
-check-fast check check-all:
-	@$(if $(filter-out $@,$(filter check-all,$(MAKECMDGOALS))),:, \
+check-long: ## Run the longer proofs of the same table, of which check-all has samples. The release checklist has this
+# check-all includes the first two, which therefore do nothing beside it. SUITE: package and lab of that suite alone.
+check-fast check check-all check-long:
+	@$(if $(and $(filter check-fast check,$@),$(filter check-all,$(MAKECMDGOALS))),:, \
 		tests/run/prepare $@ && $(PARTS) $(or $(ONLY),$(if $(SUITE),lab versions),$@))
 
 CHOSEN_UNIT = $(if $(ONLY),$(ONLY:%=$(BUILD)/unit/check_%),$(UNIT))
 check-unit: $(CHOSEN_UNIT) $(if $(ONLY),,$(call object,$(FUZZ_C))) ## Run the unit tests, or ONLY="NAME…" of tests/unit/check_NAME.c
 	@$(BUILT_PARTS) $(or $(ONLY:%=unit/%),unit)
 
-check-model: $(MODELS) ## Visit every state of the failover protocol. WAYS=1 shows how each situation arises
-	@COMPILE='$(CC) $(UNFORTIFY) -D_GNU_SOURCE -Isrc $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' $(PROVE) 'tests/model/run $(BUILD) $(if $(WAYS),-w)'
+check-model: $(MODELS) ## Visit every state of the failover protocol. WAYS=1 shows how each situation arises. ONLY=search or faults: that half
+	@COMPILE='$(CC) $(UNFORTIFY) -D_GNU_SOURCE -Isrc $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' ONLY='$(ONLY)' $(PROVE) 'tests/model/run $(BUILD) $(if $(WAYS),-w)'
 
 check-cli: $(INSTALLED) ## Run the command line's tests, or ONLY="NAME…" of tests/cli/NAME.sh
 	@$(BUILT_PARTS) $(or $(ONLY:%=cli/%),cli)
@@ -175,4 +179,4 @@ lab-down: ## Remove the lab, whatever its state
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 
-.PHONY: check-partial check-history unit-programs test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check check-all fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down
+.PHONY: check-partial check-history unit-programs test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check check-all check-long fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down

@@ -12,8 +12,8 @@ use Tally;
 
 my $RUN = dirname(__FILE__);
 my $TABLE = 'tests/parts';
-my %ROOM = (cpu => 1, idle => 2, heavy => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 6);    # most of the others wait more than they compute
-my %KEYWORD = map { $_ => 1 } qw(- alone cpu idle heavy user root containers lab);
+my %ROOM = (cpu => 1, idle => 2, heavy => 1, late => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 6);    # most of the others wait more than they compute
+my %KEYWORD = map { $_ => 1 } qw(- alone cpu idle heavy late user root containers lab);
 my $ROUNDS = delete($ENV{REPEAT}) // '';    # the parts must not inherit it
 my (@sections, @parts, %named);
 my $is_full;    # nothing can start before a part ends; prove asks again after each line of output
@@ -81,7 +81,7 @@ sub why_skipped {
 
 sub rooms_of {
 	my $needs = $_[0]{needs};
-	my @rooms = grep { $needs->{$_} } qw(cpu heavy lab);
+	my @rooms = grep { $needs->{$_} } qw(cpu heavy lab late);
 	return @rooms ? @rooms : $needs->{idle} ? 'idle' : 'other';
 }
 
@@ -96,7 +96,7 @@ sub may_start {
 	my ($part, $running) = @_;
 	return 0 if any { ($running->{$_} // 0) >= $ROOM{$_} } rooms_of($part);
 	return 0 if unfinished(prerequisites($part));
-	return 0 if $part->{needs}{lab} && !quick($part) && quick(unfinished(@parts));
+	return 0 if ($part->{needs}{lab} || $part->{needs}{late}) && !quick($part) && quick(unfinished(@parts));
 	return 0 if $part->{needs}{alone} && (%$running || any { !$_->{needs}{alone} } unfinished(@parts));
 	my @above = grep { $_->{row} < $part->{row} } in_state('waiting');
 	return 0 if $part->{needs}{idle} && quick(@above);

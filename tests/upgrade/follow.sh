@@ -91,7 +91,7 @@ upgraded_following_shared() {
 	LEADER='cc[123]' under_load following_shared "$1" "$PAGE" shared_and_back "$1"
 }
 look_following_shared() {
-	[ "$2" != "$NEW" ] || wait_until 5 browser_has_data || wrong "the user is logged out after $1 has got version $2"
+	[[ $2 = 0.[6-9].0 ]] || wait_until 5 browser_has_data || wrong "the user is logged out after $1 has got version $2"
 }
 shared_and_back() {
 	local node
