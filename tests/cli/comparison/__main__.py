@@ -13,6 +13,8 @@ import time
 from dataclasses import dataclass, replace
 
 import client
+import connections
+import fronts
 import losses
 import messages
 import server
@@ -158,6 +160,32 @@ def compare_losses(ways: list[Way], pem: str) -> None:
             judge(way, "the node is marked DOWN", losses.mark_down(len(clients)), dict.fromkeys(clients, 1))
 
 
+def examine_connections(way: Way) -> None:
+    report(f"{way.name}: no interim response comes over HTTP/1, and only libcurl loses its connection",
+           connections.share_connection(way.address, way.prefix))
+    if "web UI" in way.stages:
+        report(f"{way.name}: libcurl can upgrade its connection",
+               connections.upgrade_connection(way.address, way.prefix))
+        report(f"{way.name}: a long write request gets the web UI's refusal",
+               connections.refuse_writes(way.address, way.prefix, set(way.versions) - {"1.0"}))
+    if "certificate" in way.stages:
+        report(f"{way.name}: the web server gets the name that the user has asked for",
+               connections.name_sites(way.address, way.prefix))
+
+
+def compare_fronts(way: Way, pem: str) -> None:
+    for kind in ["nginx", "apache"] + ["apache-h2"] * ("2" in way.versions):
+        name = f"{way.name}, behind {kind}: jobs are answered and run once, also if their server is lost"
+        # The stand-in for the web UI has no HTTP/2.
+        with fronts.run(kind.removesuffix("-h2"), pem, way.server) as direct, \
+                fronts.run(kind, pem, way.address) as ours:
+            if not (direct and ours):
+                print(f"ok - {name} # SKIP it is not installed")
+                continue
+            report(name, [f"directly, {fault}" for fault in fronts.start_jobs(direct, way.prefix)]
+                   + fronts.start_jobs(ours, way.prefix) + fronts.start_jobs(ours, way.prefix, losses.reset))
+
+
 def main() -> int:
     parser = argparse.ArgumentParser()
     parser.add_argument("--long", action="store_true")
@@ -184,7 +212,11 @@ def main() -> int:
         if options.long:
             report(f"{way.name}: a new connection waits for nothing", find_delay(way))
     if not options.long:
-        compare_losses([way for way in ways if way.stages], options.pem)
+        reading = [way for way in ways if way.stages]
+        for way in reading:
+            examine_connections(way)
+            compare_fronts(way, options.pem)
+        compare_losses(reading, options.pem)
     manual = MANUAL.read_text()
     report("the manual lists these differences", [each for each, _, _ in DIFFERENCES if f".It {each}\n" not in manual])
     return 0

@@ -46,6 +46,12 @@ def make_headers(case: Case, name: str, cookies: list[str]) -> Headers:
     return headers + [("Expect", "100-continue")] * bool(case.expect)
 
 
+def connect(address: Address, pause: float = 0) -> socket.socket:
+    connection = socket.create_connection((address.host, address.port), PATIENCE + pause)
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return TLS.wrap_socket(connection) if address.has_tls else connection
+
+
 def read_response(stream: BinaryIO) -> Message:
     response = wire.read_head(stream)
     response.start = response.start.split()[1]
@@ -70,11 +76,7 @@ def ask(address: Address, case: Case, target: str, headers: Headers, progress: P
     """Returns the final response."""
     if case.version == "2":
         return ask_by_curl(address, case, target, headers)
-    connection = socket.create_connection((address.host, address.port), PATIENCE + case.pause)
-    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-    if address.has_tls:
-        connection = TLS.wrap_socket(connection)
-    with connection, connection.makefile("rb") as stream:
+    with connect(address, case.pause) as connection, connection.makefile("rb") as stream:
         if case.idle:
             connection.sendall(b"GET / HTTP/1.1\r\nHost: cluster.example.test\r\n\r\n")
             wire.read_body(stream, read_response(stream), False)

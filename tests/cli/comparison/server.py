@@ -22,6 +22,8 @@ class Expected:
     requests: list[Message] = field(default_factory=list)
     progress: Progress = field(default_factory=Progress)
     fault: Callable[[socket.socket], None] | None = None  # takes the place of the first reply
+    refuses_at_once: bool = False  # before it reads the body, as ccmgr does without a session
+    site: str | None = None  # the name in the TLS handshake
 
 
 expected: dict[str, Expected] = {}  # by the header X-Case
@@ -57,11 +59,19 @@ def converse(connection: socket.socket) -> None:
             request.start, _, version = request.start.rpartition(" ")
             if request.values("expect"):
                 connection.sendall(b"HTTP/1.1 100 Continue\r\nX-Interim: server\r\n\r\n")
-            wire.read_body(stream, request, False)
             entry = expected.get("".join(request.values("x-case")))
+            if entry and entry.refuses_at_once:
+                # Go's server reads the rest only to keep the connection. Otherwise the kernel resets that.
+                if request.values("connection") == ["close"]:
+                    raise ConnectionError("the reset overtakes the refusal")
+                stays = reply(connection, entry, version)
+                wire.read_body(stream, request, False)
+                continue
+            wire.read_body(stream, request, False)
             # The others are health checks, and renewals, which have the client's headers.
             if entry and "/proxy/auth/" not in request.start:
                 entry.requests.append(request)
+                entry.site = getattr(connection, "site", None)
                 if entry.fault and len(entry.requests) == 1:
                     entry.fault(connection)
                     raise ConnectionError("the server ends without closing TLS")
@@ -90,6 +100,7 @@ def listen(port: int, certificate: str | None) -> socket.socket:
     if certificate:
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(certificate)
+        tls.sni_callback = lambda connection, name, _: setattr(connection, "site", name)
     listener = socket.create_server(("", port))
 
     def accept() -> None:
