@@ -58,8 +58,9 @@ ui_to_json(const struct config *config, const struct verdict *verdict)
 	for (size_t i = 0; i < forwards->count; i++)
 		json_array_append_new(list,
 		    json_pack("{s:i, s:o}", "port", forwards->at[i].port, "accepts",
-			verdict->ui_known ? json_boolean(verdict->ui_open[i])
-					  : json_null()));
+			verdict->ui_known || verdict->ui_watched[i]
+			    ? json_boolean(verdict->ui_open[i])
+			    : json_null()));
 	return list;
 }
 
@@ -186,20 +187,26 @@ static void
 add_web_ui_problems(
     const struct config *config, const struct verdict *verdict, json_t *problems)
 {
+	/* The Ansible role knows by these words that it need not wait for a remedy. */
+	const char *effect =
+	    verdict->ui_known ? "" : ", which matters once this node leads";
+
 	if (*config->web_ui.state && config->web_ui.is_astray)
 		finding_add(problems, "not-following", NULL,
 		    "the web UI does not follow the leader (%s)", config->web_ui.state);
 	if (verdict->is_cut_off)
 		finding_add(problems, "cut-off", NULL,
 		    "the web UI does not reach the leader, though others do, so this node gets no users");
+	if (verdict->ui_known && is_left_out_for_page(verdict))
+		effect = ", so users are sent to other nodes";
 	if (verdict->expects_page)
 		finding_add(problems, "page-missing", NULL, "%s%s", verdict->page_fault,
-		    is_left_out_for_page(verdict) ? ", so users are sent to other nodes"
-						  : "");
+		    effect);
 	if (*verdict->ui_fault && !is_left_out_for_page(verdict) &&
 	    verdict->reason != REASON_UI_DOWN && (verdict->speaks || !verdict->shown))
 		finding_add(problems, "forward", NULL,
-		    "users cannot be forwarded to this node: %s", verdict->ui_fault);
+		    "users cannot be forwarded to this node: %s%s", verdict->ui_fault,
+		    effect);
 }
 
 /*

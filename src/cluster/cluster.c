@@ -112,12 +112,18 @@ cluster_is_tls_port(int port)
 	return port == UI_TLS_PORT || port == 8443 || port == 9443 || port == 19051;
 }
 
+bool
+cluster_is_web_ui_port(int port)
+{
+	return port == 80 || cluster_is_tls_port(port);
+}
+
 /* A web UI may be forwarded with /tcp too, and its users must keep their node. */
 bool
 cluster_sends_to_leader(const struct cluster *cluster, const struct forward *forward)
 {
-	return cluster_follows(cluster) && forward->bytes && forward->port != 80 &&
-	       !cluster_is_tls_port(forward->port);
+	return cluster_follows(cluster) && forward->bytes &&
+	       !cluster_is_web_ui_port(forward->port);
 }
 
 bool

@@ -299,6 +299,9 @@ bool cluster_closes_without_leader(
 /* Whether web UIs are known to speak TLS on that port. */
 bool cluster_is_tls_port(int port);
 
+/* Returns whether the port is one of those, or port 80. */
+bool cluster_is_web_ui_port(int port);
+
 /* How many nodes have the role. */
 size_t cluster_count(const struct cluster *cluster, enum node_role role);
 

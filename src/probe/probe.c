@@ -379,10 +379,12 @@ bool
 probe_round(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 {
 	clock_ms_t begin = clock_now();
+	bool is_controller;
 
 	verdict_init(verdict, REASON_NO_ANSWER, begin);
 	verdict->expires = begin + VERDICT_LIFE_MS;
-	if (has_controller(probe, verdict)) {
+	is_controller = has_controller(probe, verdict);
+	if (is_controller) {
 		listeners_read(&probe->listeners);
 		run_queries(probe, begin);
 		find_role(probe, deadline);
@@ -410,6 +412,8 @@ probe_round(struct probe *probe, clock_ms_t deadline, struct verdict *verdict)
 		verify_follower(probe, verdict);
 	else
 		verdict->shown = verdict->role == ROLE_LEADER;
+	if (is_controller && !verdict->ui_known)
+		ui_watch(&probe->ui, &probe->listeners, verdict);
 	ui_settle(&probe->ui, verdict);
 	verdict->rounds = ++probe->rounds;
 	verdict->pings = probe->own.contact.pings;

@@ -45,6 +45,12 @@ lacks_page(const struct ui_port *port)
 }
 
 static void
+forget_results(struct ui_port *port)
+{
+	port->failures = port->pageless = 0;
+}
+
+static void
 begin_request(struct ui *ui, struct ui_port *port)
 {
 	struct endpoint endpoint = {.address = ui->config->address,
@@ -67,9 +73,9 @@ ui_query(struct ui *ui)
 		if (port->unknown || port->request.running ||
 		    (started != NEVER && now - started < ui->interval_ms))
 			continue;
-		/* What was seen when this node last got users is not known now. */
+		/* What was seen before a long pause of the rounds is not known now. */
 		if (started != NEVER && now - started >= UI_MEMORY_MS)
-			port->failures = port->pageless = 0;
+			forget_results(port);
 		begin_request(ui, port);
 		if (port->pageless)
 			peer_pages_ask(&ui->elsewhere, ui->config, ui->multi);
@@ -176,6 +182,8 @@ note_page(struct ui_port *port, long status, bool is_empty)
 		port->pageless = 0;
 	if (!is_missing)
 		return;
+	if (!port->pageless)
+		port->pageless_since = port->request.started;
 	port->pageless += !lacks_page(port);
 	snprintf(port->page_fault, sizeof(port->page_fault),
 	    "port %d answers / with HTTP status %ld and no page", port->port, status);
@@ -218,9 +226,9 @@ ui_fault(const struct ui *ui, size_t i)
 
 	if (port->failures >= UI_FAILURES)
 		return port->fault;
-	return lacks_page(port) && peer_pages_exist(&ui->elsewhere, i)
-		   ? port->page_fault
-		   : NULL;
+	if (!lacks_page(port) || clock_now() - port->pageless_since < UI_PAGELESS_MS)
+		return NULL;
+	return peer_pages_exist(&ui->elsewhere, i) ? port->page_fault : NULL;
 }
 
 /*
@@ -258,6 +266,30 @@ is_open(const struct listeners *listeners, const struct address *address, int po
 	       network_accepts(address, port, clock_left(deadline));
 }
 
+/* Returns whether users could use forward `i`, and notes that in the verdict. */
+static bool
+examine(const struct ui *ui, size_t i, const struct listeners *listeners,
+    clock_ms_t deadline, struct verdict *verdict)
+{
+	const struct forward *forward = &ui->config->cluster.forwards.at[i];
+	const struct address *own = &ui->config->address;
+	const char *fault = ui_fault(ui, i);
+
+	verdict->ui_open[i] =
+	    !fault &&
+	    ((forward->found && is_open(listeners, own, UI_TLS_PORT, deadline)) ||
+		is_open(listeners, own, forward->port, deadline));
+	/* The first is named: the next may only have had no time left. */
+	if (verdict->ui_open[i] || *verdict->ui_fault)
+		return verdict->ui_open[i];
+	if (fault)
+		snprintf(verdict->ui_fault, sizeof(verdict->ui_fault), "%s", fault);
+	else
+		snprintf(verdict->ui_fault, sizeof(verdict->ui_fault),
+		    "port %d does not accept connections", forward->port);
+	return false;
+}
+
 enum reason
 ui_judge(struct ui *ui, const struct listeners *listeners, struct verdict *verdict)
 {
@@ -267,38 +299,50 @@ ui_judge(struct ui *ui, const struct listeners *listeners, struct verdict *verdi
 	    ui->config->cluster.forwards.count ? REASON_UI_DOWN : REASONS;
 	const struct listener *foreign;
 
+	/* It may work only on the leader, and must then not wait for another request.
+	 */
+	for (size_t i = 0; ui->is_idle && i < ui->count; i++)
+		forget_results(&ui->ports[i]);
+	ui->is_idle = false;
 	ui_query(ui);
 	verdict->ui_known = true;
 	describe_pages(ui, verdict);
 	for (size_t i = 0; i < ui->config->cluster.forwards.count; i++) {
 		const struct forward *forward = &ui->config->cluster.forwards.at[i];
-		const char *fault = ui_fault(ui, i);
-		int port = forward->port;
 
 		if (!forward->bytes &&
 		    (foreign = trusted_users_find_foreign(
-			 &ui->config->users, listeners, own, port))) {
+			 &ui->config->users, listeners, own, forward->port))) {
 			verdict_set_detail(
-			    verdict, FOREIGN_DETAIL, port, foreign->user);
+			    verdict, FOREIGN_DETAIL, forward->port, foreign->user);
 			return REASON_FOREIGN_LISTENER;
 		}
-		verdict->ui_open[i] =
-		    !fault && ((forward->found &&
-				   is_open(listeners, own, UI_TLS_PORT, deadline)) ||
-				  is_open(listeners, own, port, deadline));
-		/* The first is named: the next may only have had no time left. */
-		if (verdict->ui_open[i])
+		if (examine(ui, i, listeners, deadline, verdict))
 			reason = REASONS;
-		else if (!*verdict->ui_fault && fault)
-			snprintf(
-			    verdict->ui_fault, sizeof(verdict->ui_fault), "%s", fault);
-		else if (!*verdict->ui_fault)
-			snprintf(verdict->ui_fault, sizeof(verdict->ui_fault),
-			    "port %d does not accept connections", port);
 	}
 	if (reason != REASONS)
 		verdict_set_detail(verdict, "%s", verdict->ui_fault);
 	return reason;
+}
+
+/* The other forwards may lead to services that run on the leader alone. */
+void
+ui_watch(struct ui *ui, const struct listeners *listeners, struct verdict *verdict)
+{
+	bool is_first = true;
+
+	ui->is_idle = true;
+	ui_query(ui);
+	describe_pages(ui, verdict);
+	for (size_t i = 0; i < ui->count; i++) {
+		const struct forward *forward = &ui->config->cluster.forwards.at[i];
+
+		verdict->ui_watched[i] = (is_first && !forward->bytes) ||
+					 cluster_is_web_ui_port(forward->port);
+		if (verdict->ui_watched[i])
+			examine(ui, i, listeners, clock_now(), verdict);
+		is_first &= forward->bytes;
+	}
 }
 
 void

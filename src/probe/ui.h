@@ -5,7 +5,8 @@
  * about the role.
  *
  * A port that responds without a page may still serve an API, or pages at other paths.
- * It counts as down only while another node offers a page at the same forward.
+ * It counts as down only when that has lasted, and while another node offers a page at
+ * the same forward.
  */
 #ifndef CMONHA_PROBE_UI_H
 #define CMONHA_PROBE_UI_H
@@ -28,6 +29,7 @@ struct ui_port {
 	char fault[UI_FAULT_MAX]; /* of the last failure, for people */
 	bool has_page, had_page;  /* in the last response, and in any */
 	int pageless; /* responses in a row without a page, up to UI_FAILURES */
+	clock_ms_t pageless_since; /* the first of them was requested then */
 	char page_fault[PAGE_FAULT_MAX];
 };
 
@@ -37,6 +39,7 @@ struct ui {
 	struct ui_port ports[FORWARDS_MAX]; /* as in the list of forwards */
 	size_t count;
 	struct peer_pages elsewhere;
+	bool is_idle;               /* ui_watch() was called last, and not ui_judge() */
 	int interval_ms, answer_ms; /* UI_INTERVAL_MS and UI_ANSWER_MS but in tests */
 };
 
@@ -61,6 +64,13 @@ const char *ui_fault(const struct ui *ui, size_t i);
  */
 enum reason
 ui_judge(struct ui *ui, const struct listeners *listeners, struct verdict *verdict);
+
+/*
+ * Takes the place of ui_judge() on a node that gets no users anyway. It only notes what
+ * is wrong with the web interface, and waits for nothing.
+ */
+void
+ui_watch(struct ui *ui, const struct listeners *listeners, struct verdict *verdict);
 
 /*
  * At the end of a round. A client that names no forward is told no if a port of the web

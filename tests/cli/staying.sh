@@ -49,6 +49,9 @@ exits 0 cc1 ip address del "$VIP/25" dev eth1
 for node in $NODES; do eventually "$node has no problem left" has_problems "$node" ''; done
 
 for node in cc1 cc2; do exits 0 $node mv $WEB_ROOT/index.html $WEB_ROOT/gone; done
+eventually "cc1 reports the loss of its page" has_problems cc1 '"page-missing"'
+sleep 2 # This is the fault: an update is under way.
+is "it keeps its users for the time being" has_marked "$successor" cc1 up
 for node in cc1 cc2; do
 	eventually "$node is left out without its page" has_marked "$successor" $node down
 	eventually "$node reports that alone" has_problems $node '"page-missing"'

@@ -257,6 +257,15 @@ is_open_after(int requests, const char *answer, const char *peer)
 	return verdict.ui_open[ui.count - 1];
 }
 
+/* Dates the loss of every page back, so that no update explains it any more. */
+static bool
+is_open_later(const char *answer, const char *peer)
+{
+	FOR_EACH (port, ui.ports, ui.count)
+		port->pageless_since -= UI_PAGELESS_MS;
+	return is_open_after(1, answer, peer);
+}
+
 static const struct {
 	const char *answer;
 	bool is_open, has_page;
@@ -271,11 +280,69 @@ START_TEST(a_port_without_a_page_is_left_out)
 	begin_with_peer();
 	ck_assert(is_open_after(1, pages[_i].answer, OFFER("80 81")));
 	ck_assert_int_eq(
-	    is_open_after(1, pages[_i].answer, OFFER("80 81")), pages[_i].is_open);
+	    is_open_later(pages[_i].answer, OFFER("80 81")), pages[_i].is_open);
 	ck_assert_int_eq(verdict.has_page[0], pages[_i].has_page);
 	ck_assert_int_eq(verdict.expects_page, !pages[_i].is_open);
 	ck_assert_int_eq(scratch_has("peer.requests"), !pages[_i].is_open);
 	ck_assert(is_open_after(1, PAGE(200), OFFER("81")));
+}
+END_TEST
+
+START_TEST(a_page_that_is_away_for_an_update_is_only_reported)
+{
+	begin_with_peer();
+	for (int update = 0; update < 2; update++) {
+		ck_assert(is_open_after(1, PAGE(200), OFFER("81")));
+		ck_assert(is_open_after(30, PAGE(404), OFFER("81")));
+		ck_assert(verdict.expects_page);
+		test_clock_jump(UI_MEMORY_MS - 1000);
+		ck_assert(is_open_after(1, PAGE(404), OFFER("81")));
+		test_clock_jump(UI_MEMORY_MS - 1000);
+		ck_assert(is_open_after(1, PAGE(404), OFFER("81")));
+	}
+	test_clock_jump(2000);
+	ck_assert(!is_open_after(1, PAGE(404), OFFER("81")));
+}
+END_TEST
+
+static void
+watch(void)
+{
+	const struct listeners none = {0};
+
+	ui.interval_ms = INT_MAX;
+	verdict_init(&verdict, REASON_FOLLOWER, clock_now());
+	ui_watch(&ui, &none, &verdict);
+	ui_settle(&ui, &verdict);
+	ck_assert_int_eq(verdict.reason, REASON_FOLLOWER);
+}
+
+START_TEST(an_idle_web_ui_is_reported_but_not_held_against_a_new_leader)
+{
+	begin_with_peer();
+	ck_assert(!is_open_after(2, PAGE(500), ""));
+	watch();
+	ck_assert_ptr_nonnull(strstr(verdict.ui_fault, "status 500"));
+	ck_assert(is_open_after(0, PAGE(200), ""));
+	ck_assert(is_open_after(2, PAGE(404), OFFER("81")));
+	watch();
+	ck_assert(verdict.expects_page);
+}
+END_TEST
+
+/* Nothing listens on port 1 or 443. */
+START_TEST(an_idle_node_needs_only_the_web_ui)
+{
+	scratch_put("answer", PAGE(200), 0644);
+	forward_to(listening_tcp("127.0.0.1", "answer"), true);
+	forward_to(_i == 2 ? UI_TLS_PORT : 1, true);
+	config->cluster.forwards.at[1].bytes = _i > 0;
+	begin_requests();
+	request();
+	request();
+	watch();
+	ck_assert_str_eq(
+	    verdict.ui_fault, _i == 2 ? "port 443 does not accept connections" : "");
 }
 END_TEST
 
@@ -284,6 +351,7 @@ START_TEST(only_while_a_peer_offers_one)
 	begin_with_peer();
 	ck_assert(is_open_after(3, PAGE(404), OFFER("8 810")));
 	ck_assert(*verdict.page_fault && !verdict.expects_page);
+	ck_assert(is_open_later(PAGE(404), OFFER("8 810")));
 	ck_assert(!is_open_after(1, PAGE(404), OFFER("81")));
 	ck_assert(is_open_after(1, PAGE(404), EMPTY(200)));
 	ck_assert(!is_open_after(1, PAGE(404), OFFER("81")));
@@ -311,7 +379,7 @@ START_TEST(a_further_forward_needs_no_page)
 	begin_with_peer();
 	ck_assert(is_open_after(2, PAGE(404), EMPTY(200)));
 	ck_assert_str_eq(verdict.page_fault, "");
-	ck_assert(!is_open_after(1, PAGE(404), OFFER("81")));
+	ck_assert(!is_open_later(PAGE(404), OFFER("81")));
 	ck_assert(verdict.expects_page && verdict.ui_open[0]);
 	scratch_put("first", PAGE(403), 0644);
 	ck_assert(!is_open_after(2, PAGE(404), OFFER("81")));
@@ -351,6 +419,10 @@ unit_suite(void)
 	tcase_add_test(cases, a_hang_takes_two_time_outs);
 	tcase_add_loop_test(
 	    cases, a_port_without_a_page_is_left_out, 0, COUNT_OF(pages));
+	tcase_add_test(cases, a_page_that_is_away_for_an_update_is_only_reported);
+	tcase_add_test(
+	    cases, an_idle_web_ui_is_reported_but_not_held_against_a_new_leader);
+	tcase_add_loop_test(cases, an_idle_node_needs_only_the_web_ui, 0, 3);
 	tcase_add_test(cases, only_while_a_peer_offers_one);
 	tcase_add_test(cases, a_lost_page_is_reported_without_a_peer);
 	tcase_add_test(cases, a_further_forward_needs_no_page);
