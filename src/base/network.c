@@ -101,6 +101,17 @@ network_holds(const struct address *vip)
 	return network_local_addresses(all) == 0 && network_find_held(all, vip);
 }
 
+bool
+network_is_in_subnet(const struct local_addresses *addresses, const struct address *vip,
+    const struct address *other)
+{
+	FOR_EACH_IN (local, addresses)
+		if (prefix_contains(&local->prefix, vip) &&
+		    prefix_contains(&local->prefix, other))
+			return true;
+	return false;
+}
+
 #define IP_ROUTES(address)                                                             \
 	"ip", "-o", (address)->family == AF_INET6 ? "-6" : "-4", "route", "show",      \
 	    "table", "all"

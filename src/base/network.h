@@ -43,6 +43,13 @@ network_find_held(const struct local_addresses *addresses, const struct address 
 bool network_lingers(const char *interface, const struct address *vip);
 
 /*
+ * Whether a subnet of this host contains both addresses. Unlike the cluster file, that
+ * tells the prefix length which is in force.
+ */
+bool network_is_in_subnet(const struct local_addresses *addresses,
+    const struct address *vip, const struct address *other);
+
+/*
  * Whether a route of this host, in any table but the local one, reaches the address on
  * that interface without a gateway. False too if the routes cannot be read.
  */

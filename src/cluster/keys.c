@@ -22,8 +22,9 @@ const struct key keys[] = {
 	"ADDRESS[/LENGTH], comma list",
 	"Virtual IP addresses of the UI, IPv4 or IPv6. Each must be unused, and should "
 	"be in a subnet of the interface.\n"
-	"LENGTH is the prefix length of that subnet, not 32, and defaults to the "
-	"longest match on the interface. At least one address must be of the proxy "
+	"Leave LENGTH out: the address gets that of the longest match on the "
+	"interface, also if LENGTH says otherwise, unless that is 32 or 128. Only an "
+	"address in a subnet of its own, in which the nodes have none, needs it. At least one address must be of the proxy "
 	"nodes' family, over which VRRP runs; the others move with it."},
 {SECTION_CLUSTER, "interface", key_parse_interface, IN_CLUSTER(interface), "",
 	"the interface that has the node's address", 0, 0, "NAME",

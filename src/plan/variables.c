@@ -48,7 +48,7 @@ list_vips(
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < cluster->vips.count; i++) {
-		struct prefix vip = vip_complete(&cluster->vips.at[i], facts);
+		struct prefix vip = vip_complete(&cluster->vips.at[i], cluster, facts);
 
 		if ((vip.address.family == facts->self->address.family) ==
 		    of_own_family)

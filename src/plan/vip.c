@@ -4,62 +4,80 @@
 
 #include "base/network.h"
 
+static bool
+is_vip(const struct cluster *cluster, const struct address *address)
+{
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (address_equal(&vip->address, address))
+			return true;
+	return false;
+}
+
 /*
  * The host's own network that has the VIP, on the VIPs' interface or elsewhere, of any
  * length (-1) or of this one: the longest, if several have it. An address of the host
- * that is the VIP itself proves nothing: it may be active.
+ * that is a VIP itself proves nothing: it may be active.
  */
 static const struct local_address *
-find_network(const struct address *vip, const struct host_facts *facts, bool elsewhere,
-    int length)
+find_network(const struct address *vip, const struct cluster *cluster,
+    const struct host_facts *facts, bool elsewhere, int length)
 {
 	const struct local_address *found = NULL;
 
 	FOR_EACH_IN (local, facts->addresses)
 		if ((!streq(local->interface, facts->interface)) == elsewhere &&
 		    (length < 0 || local->prefix.length == length) &&
-		    !address_equal(&local->prefix.address, vip) &&
+		    !is_vip(cluster, &local->prefix.address) &&
 		    prefix_contains(&local->prefix, vip) &&
 		    (!found || local->prefix.length > found->prefix.length))
 			found = local;
 	return found;
 }
 
+/*
+ * A length that matches no network of the interface would add a route, and so make the
+ * VIP the source of this host's own connections. These would break at each move.
+ */
 struct prefix
-vip_complete(const struct prefix *vip, const struct host_facts *facts)
+vip_complete(const struct prefix *vip, const struct cluster *cluster,
+    const struct host_facts *facts)
 {
 	const struct local_address *local =
-	    find_network(&vip->address, facts, false, -1);
+	    find_network(&vip->address, cluster, facts, false, -1);
 	struct prefix complete = *vip;
+	int whole = address_bits(&vip->address);
 
-	if (vip->length < 0 && local)
+	if (vip->length < 0)
+		complete.length = local ? local->prefix.length : whole;
+	else if (vip->length == whole ||
+		 find_network(&vip->address, cluster, facts, false, vip->length))
+		return complete;
+	else if (local)
 		complete.length = local->prefix.length;
-	else if (vip->length < 0)
-		complete.length = address_bits(&vip->address);
+	else if (prefix_contains(vip, &facts->self->address))
+		complete.length = whole;
 	return complete;
 }
 
 static void
-check_subnet(const struct prefix *vip, const struct prefix *subnet,
-    const struct host_facts *facts, struct place place, struct problems *problems)
+check_subnet(const struct prefix *vip, int length, const struct local_address *local,
+    struct place place, struct problems *problems)
 {
-	struct prefix in_subnet = {vip->address, subnet->length};
-	int longest = address_bits(&vip->address);
+	struct prefix in_subnet = {vip->address, local->prefix.length};
 	char name[ADDRESS_TEXT_MAX], network[ADDRESS_TEXT_MAX];
 	const char *reason = prefix_unusable(&in_subnet);
 
 	prefix_format(vip, name);
-	prefix_format(subnet, network);
+	prefix_format(&local->prefix, network);
 	if (reason)
 		problem_error(problems, place,
 		    "%s %s: interface %s of this node has %s", name, reason,
-		    facts->interface, network);
-	else if (vip->length >= 0 && vip->length < longest &&
-		 !find_network(&vip->address, facts, false, vip->length))
+		    local->interface, network);
+	else if (vip->length >= 0 && vip->length != length)
 		problem_warning(problems, place,
 		    "%s has a different prefix length from the network of interface %s of "
-		    "this node, %s: leave out the length, or correct it",
-		    name, facts->interface, network);
+		    "this node, %s, so /%d is used: leave out the length",
+		    name, local->interface, network, length);
 }
 
 void
@@ -68,9 +86,9 @@ vip_check_subnets(const struct cluster *cluster, const struct host_facts *facts,
 {
 	FOR_EACH_IN (vip, &cluster->vips) {
 		const struct local_address *local =
-		    find_network(&vip->address, facts, false, -1);
+		    find_network(&vip->address, cluster, facts, false, -1);
 		const struct local_address *other =
-		    find_network(&vip->address, facts, true, -1);
+		    find_network(&vip->address, cluster, facts, true, -1);
 
 		if (network_is_gateway(facts->interface, &vip->address))
 			problem_error(problems, place,
@@ -78,7 +96,8 @@ vip_check_subnets(const struct cluster *cluster, const struct host_facts *facts,
 			    "would cut the network off: choose an unused address",
 			    ADDRESS_TEXT(&vip->address));
 		else if (local)
-			check_subnet(vip, &local->prefix, facts, place, problems);
+			check_subnet(vip, vip_complete(vip, cluster, facts).length,
+			    local, place, problems);
 		else if (network_is_on_link(facts->interface, &vip->address))
 			continue;
 		else if (other)

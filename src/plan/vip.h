@@ -1,6 +1,6 @@
 /*
- * The virtual IPs on the interface of this host: the prefix length of one that was
- * given without it, and whether they are in a subnet of that interface.
+ * The virtual IPs on the interface of this host: their prefix lengths, and whether they
+ * are in a subnet of that interface.
  */
 #ifndef CMONHA_PLAN_VIP_H
 #define CMONHA_PLAN_VIP_H
@@ -8,10 +8,13 @@
 #include "plan/plan.h"
 
 /*
- * The VIP with a prefix length: its own, or that of the interface's network that has it
- * (the longest, if several have it), or else that of a single address.
+ * The VIP with the prefix length that it gets on this host. Its own counts if it is
+ * that of a single address, of a network of the interface, or of a subnet without the
+ * node's address. Otherwise it gets that of the interface's network that has it (the
+ * longest, if several have it), or else that of a single address.
  */
-struct prefix vip_complete(const struct prefix *vip, const struct host_facts *facts);
+struct prefix vip_complete(const struct prefix *vip, const struct cluster *cluster,
+    const struct host_facts *facts);
 
 /*
  * Adds to `problems`, at `place`, each VIP that no host can have in the interface's own

@@ -14,8 +14,10 @@ add_address(struct vrrp_addresses *list, const char *word)
 {
 	struct prefix prefix;
 
-	if (list->count < VRRP_ADDRESSES_MAX && !prefix_parse(word, &prefix))
-		list->at[list->count++] = prefix.address;
+	if (list->count == VRRP_ADDRESSES_MAX || prefix_parse(word, &prefix))
+		return;
+	list->at[list->count] = prefix.address;
+	list->lengths[list->count++] = prefix.length;
 }
 
 /* Adds `word`, the first word of a line in one of the instance's blocks. */
@@ -24,8 +26,6 @@ add_item(struct vrrp_instance *instance, const char *block, const char *word)
 {
 	bool is_advertised = streq(block, "virtual_ipaddress");
 
-	if (is_advertised && !instance->advertised.count)
-		prefix_parse(word, &instance->first);
 	if (is_advertised)
 		add_address(&instance->advertised, word);
 	if (is_advertised || streq(block, "virtual_ipaddress_excluded"))

@@ -19,16 +19,16 @@
 
 struct vrrp_addresses {
 	struct address at[VRRP_ADDRESSES_MAX];
+	int lengths[VRRP_ADDRESSES_MAX]; /* of their prefixes; -1: none is given */
 	size_t count;
 };
 
 struct vrrp_instance {
 	char interface[IF_NAMESIZE];
 	int router_id;
-	int interval;        /* the advertisement interval in milliseconds */
-	int patience;        /* missed advertisements before an election */
-	struct address own;  /* unicast_src_ip; AF_UNSPEC: none */
-	struct prefix first; /* the first virtual IP, with its prefix length */
+	int interval;       /* the advertisement interval in milliseconds */
+	int patience;       /* missed advertisements before an election */
+	struct address own; /* unicast_src_ip; AF_UNSPEC: none */
 	/* `vips` has all virtual IPs, and `advertised` those that are not excluded. */
 	struct vrrp_addresses vips, advertised;
 	struct vrrp_addresses peers; /* empty: any sender, by multicast */

@@ -3,7 +3,6 @@
 #include <sys/param.h>
 
 #include "base/log.h"
-#include "watch/own_network.h"
 
 /* This many packets are read in a second. The kernel drops the rest of a flood. */
 #define PACKETS_MAX 512
@@ -24,10 +23,11 @@
 #define NODES_SECONDS 60
 
 static bool
-is_remote(const struct cluster *cluster, const struct address *client)
+is_remote(const struct local_addresses *addresses, const struct cluster *cluster,
+    const struct address *client)
 {
 	FOR_EACH_IN (vip, &cluster->vips)
-		if (prefix_contains(vip, client))
+		if (network_is_in_subnet(addresses, &vip->address, client))
 			return false;
 	return true;
 }
@@ -76,8 +76,8 @@ note_admission(struct arrivals *self, struct arrival *arrival, bool bars_peers)
 }
 
 static void
-note(struct arrivals *self, const struct cluster *cluster, const struct syn *syn,
-    bool bars_peers)
+note(struct arrivals *self, const struct cluster *cluster,
+    const struct local_addresses *addresses, const struct syn *syn, bool bars_peers)
 {
 	struct arrival *arrival = find(self, syn);
 
@@ -92,7 +92,7 @@ note(struct arrivals *self, const struct cluster *cluster, const struct syn *syn
 	if (arrival->is_node || (syn->port == 80 && *cluster->certificate))
 		return;
 	self->admitted = self->second;
-	if (is_remote(cluster, &syn->client))
+	if (is_remote(addresses, cluster, &syn->client))
 		self->admitted_remote = self->second;
 }
 
@@ -110,7 +110,7 @@ count_failures(struct arrival *arrival, const struct cluster *cluster, int secon
 	arrival->is_waiting = false;
 	if (!arrival->failures)
 		arrival->failing_since = second;
-	arrival->lacks_route = own_network_lacks_route(cluster, &arrival->client);
+	arrival->route = own_network_find_route(cluster, &arrival->client);
 	arrival->failures++;
 }
 
@@ -160,15 +160,38 @@ is_recent(const struct arrivals *self, int admitted)
 	return admitted && self->second - admitted < ADMITTED_SECONDS;
 }
 
+static bool
+is_routed_elsewhere(const struct arrivals *self, const struct arrival *arrival)
+{
+	return arrival->routed_elsewhere &&
+	       self->second - arrival->routed_elsewhere < FAILURE_SECONDS;
+}
+
 /* Clients on the link, such as a monitor, say nothing about the routes. */
 static bool
 may_be_user(const struct arrivals *self, const struct arrival *arrival)
 {
-	if (arrival->lacks_route)
-		return self->admitted_remote <= arrival->failing_since ||
-		       !is_recent(self, self->admitted_remote);
-	return !arrival->is_excused &&
+	if (arrival->route == ROUTE_MISSING)
+		return is_routed_elsewhere(self, arrival) &&
+		       (self->admitted_remote <= arrival->failing_since ||
+			   !is_recent(self, self->admitted_remote));
+	return arrival->route == ROUTE_EXISTS && !arrival->is_excused &&
 	       (arrival->admitted_at || !is_recent(self, self->admitted));
+}
+
+/* The clients take turns, so that no stranger hides a user. */
+static void
+choose_question(struct arrivals *self)
+{
+	struct arrival *chosen = NULL;
+
+	FOR_EACH_IN (arrival, self)
+		if (arrival->failures && arrival->route == ROUTE_MISSING &&
+		    (!chosen || arrival->asked < chosen->asked))
+			chosen = arrival;
+	self->question = chosen ? chosen->client : (struct address){0};
+	if (chosen)
+		chosen->asked = self->second;
 }
 
 static void
@@ -186,7 +209,8 @@ follow_settings(struct arrivals *self, const struct cluster *cluster)
 }
 
 void
-arrivals_tick(struct arrivals *arrivals, const struct cluster *cluster, bool bars_peers)
+arrivals_tick(struct arrivals *arrivals, const struct cluster *cluster,
+    const struct local_addresses *addresses, bool bars_peers)
 {
 	struct syn syn;
 	int failures = 0;
@@ -196,7 +220,7 @@ arrivals_tick(struct arrivals *arrivals, const struct cluster *cluster, bool bar
 	arrivals->second++;
 	for (int i = 0; i < PACKETS_MAX && syn_capture_read(arrivals->fd, &syn); i++)
 		if (!address_unusable(&syn.client))
-			note(arrivals, cluster, &syn, bars_peers);
+			note(arrivals, cluster, addresses, &syn, bars_peers);
 	FOR_EACH_IN (arrival, arrivals)
 		count_failures(arrival, cluster, arrivals->second);
 	has_limit = were_nodes_barred_in_turn(arrivals);
@@ -209,10 +233,20 @@ arrivals_tick(struct arrivals *arrivals, const struct cluster *cluster, bool bar
 		if (!may_be_user(arrivals, arrival))
 			continue;
 		failures += arrival->failures;
-		if (arrival->lacks_route && arrival->failures >= FAILURES_MIN)
+		if (arrival->route == ROUTE_MISSING &&
+		    arrival->failures >= FAILURES_MIN)
 			arrivals->unroutable = arrival->client;
 	}
 	arrivals->are_in_vain = failures >= FAILURES_MIN;
+	choose_question(arrivals);
+}
+
+void
+arrivals_note_route(struct arrivals *arrivals, const struct address *client)
+{
+	FOR_EACH_IN (arrival, arrivals)
+		if (address_equal(&arrival->client, client))
+			arrival->routed_elsewhere = arrivals->second;
 }
 
 void

@@ -7,10 +7,13 @@
  * A port closes for everybody at the same moment, whereas a per-source connection limit
  * bars one source after the other. Clients would meet such a limit on any node,
  * so a failure does not count if the order of the handshakes points to one.
+ *
+ * Nor is a client a user if a route bars it, or if no node has a route to it.
  */
 #ifndef CMONHA_WATCH_ARRIVALS_H
 #define CMONHA_WATCH_ARRIVALS_H
 
+#include "watch/own_network.h"
 #include "watch/syn_capture.h"
 
 /* A further client replaces the one that has been silent for longest. */
@@ -24,7 +27,10 @@ struct arrival {
 	int tried, failing_since;
 	int failures;    /* the number of seconds with an unanswered SYN */
 	bool is_waiting; /* a SYN of this second has had no answer */
-	bool lacks_route;
+	enum route route;
+	/* When the peers were last asked for a route to it, and when one last had one.
+	 */
+	int asked, routed_elsewhere;
 	/*
 	 * These are the numbers of its last SYN-ACK, and of its first SYN after that.
 	 */
@@ -48,14 +54,18 @@ struct arrivals {
 
 	bool are_in_vain;
 	struct address unroutable; /* a user who tries in vain, and has no route */
+	struct address question;   /* the peers are asked for a route to this client */
 };
 
 /*
  * Call this once a second while the node is active. `bars_peers` says that the other
  * nodes cannot connect to it.
  */
-void arrivals_tick(
-    struct arrivals *arrivals, const struct cluster *cluster, bool bars_peers);
+void arrivals_tick(struct arrivals *arrivals, const struct cluster *cluster,
+    const struct local_addresses *addresses, bool bars_peers);
+
+/* Notes that a peer has a route to the client. */
+void arrivals_note_route(struct arrivals *arrivals, const struct address *client);
 
 /* Closes the socket and forgets all clients. */
 void arrivals_reset(struct arrivals *arrivals);

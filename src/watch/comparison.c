@@ -45,6 +45,27 @@ find_web_uis(const struct watched *now, const struct cluster *cluster)
 	return !known && now->servers == SERVERS_UP ? WEB_UI_UP : WEB_UIS_DOWN;
 }
 
+static bool
+is_unroutable(const struct cluster *cluster, const struct address *client)
+{
+	return own_network_find_route(cluster, client) == ROUTE_MISSING;
+}
+
+static void
+follow_arrivals(struct watched *now, const struct cluster *cluster)
+{
+	static struct local_addresses addresses;
+	struct address client;
+
+	FOR_EACH_IN (peer, &now->monitor.heartbeats)
+		if (!(peer->standing & STANDING_ACTIVE) &&
+		    heartbeat_decode_address(&peer->route_query, &client))
+			arrivals_note_route(&now->arrivals, &client);
+	network_local_addresses(&addresses);
+	arrivals_tick(&now->arrivals, cluster, &addresses,
+	    now->impairment.defect == DEFECT_UNREACHABLE);
+}
+
 /*
  * A node that has yielded sees no more users, so it remembers the one without a route.
  */
@@ -54,19 +75,18 @@ follow_users(struct watched *now, const struct cluster *cluster)
 	const struct impairment *impairment = &now->impairment;
 
 	if (watched_is_active(now))
-		arrivals_tick(
-		    &now->arrivals, cluster, impairment->defect == DEFECT_UNREACHABLE);
+		follow_arrivals(now, cluster);
 	else
 		arrivals_reset(&now->arrivals);
 	if (now->arrivals.unroutable.family != AF_UNSPEC || !impairment->moves ||
 	    !impairment->is_impaired)
 		now->unroutable = now->arrivals.unroutable;
 	if (now->unroutable.family != AF_UNSPEC &&
-	    !own_network_lacks_route(cluster, &now->unroutable))
+	    !is_unroutable(cluster, &now->unroutable))
 		now->unroutable = (struct address){0};
 }
 
-/* A standby tries the holder's user, so that a route which all lack moves nothing. */
+/* A standby tries the holder's user, since it is no successor without that route. */
 static bool
 lacks_route(const struct watched *now, const struct cluster *cluster)
 {
@@ -74,8 +94,8 @@ lacks_route(const struct watched *now, const struct cluster *cluster)
 
 	FOR_EACH_IN (peer, &now->monitor.heartbeats)
 		if (peer->standing & STANDING_ACTIVE &&
-		    heartbeat_get_unroutable(peer, &user) &&
-		    own_network_lacks_route(cluster, &user))
+		    heartbeat_decode_address(&peer->unroutable, &user) &&
+		    is_unroutable(cluster, &user))
 			return true;
 	return now->unroutable.family != AF_UNSPEC;
 }
@@ -164,8 +184,21 @@ judge(struct watched *now, const struct applied *applied)
 	impairment_tick(&now->impairment, &facts, &impairment_usual_times);
 }
 
+static struct heartbeat_address
+answer_route_query(const struct watched *now, const struct cluster *cluster)
+{
+	struct address client;
+
+	FOR_EACH_IN (peer, &now->monitor.heartbeats)
+		if (peer->standing & STANDING_ACTIVE &&
+		    heartbeat_decode_address(&peer->route_query, &client) &&
+		    own_network_find_route(cluster, &client) == ROUTE_EXISTS)
+			return peer->route_query;
+	return (struct heartbeat_address){0};
+}
+
 static void
-tell_peers(const struct watched *now)
+tell_peers(const struct watched *now, const struct cluster *cluster)
 {
 	struct heartbeat own = heartbeats_make_own(&now->monitor.heartbeats);
 	struct way_facts facts = watched_way_facts(now);
@@ -179,7 +212,10 @@ tell_peers(const struct watched *now)
 	if (now->liveness != LIVENESS_ANSWERS)
 		own.offered = 0;
 	if (now->impairment.defect == DEFECT_NO_ROUTE)
-		heartbeat_set_unroutable(&own, &now->unroutable);
+		own.unroutable = heartbeat_encode_address(&now->unroutable);
+	own.route_query = watched_is_active(now)
+			      ? heartbeat_encode_address(&now->arrivals.question)
+			      : answer_route_query(now, cluster);
 	vip_monitor_send_heartbeat(&now->monitor, &now->settings, &own);
 }
 
@@ -194,5 +230,5 @@ comparison_tick(struct watched *now, const struct applied *applied)
 	heartbeats_tick(&now->monitor.heartbeats, &applied->cluster, applied->self);
 	follow_users(now, &applied->cluster);
 	judge(now, applied);
-	tell_peers(now);
+	tell_peers(now, &applied->cluster);
 }

@@ -2,13 +2,16 @@
 
 #include <linux/if_ether.h>
 #include <netpacket/packet.h>
+#include <sys/param.h>
 
 #define HEARTBEAT_TYPE 0x3d /* vrrp/vrrp_socket.c uses the next two types */
 
 #define HEARTBEAT_MIN offsetof(struct heartbeat, hears_all)
 
 _Static_assert(HEARTBEAT_MIN == 150, "version 0.9.0 sends this many bytes");
-_Static_assert(sizeof(struct heartbeat) == 167, "nodes of other versions read it");
+_Static_assert(
+    offsetof(struct heartbeat, route_query) == 167, "0.10.0 sends this many");
+_Static_assert(sizeof(struct heartbeat) == 183, "nodes of other versions read it");
 
 void
 heartbeats_tick(struct heartbeats *heartbeats, const struct cluster *cluster,
@@ -48,7 +51,7 @@ heartbeats_note(struct heartbeats *heartbeats, const void *bytes, size_t length,
 
 	if (length < HEARTBEAT_MIN)
 		return false;
-	memcpy(&heard, bytes, length < sizeof(heard) ? HEARTBEAT_MIN : sizeof(heard));
+	memcpy(&heard, bytes, MIN(length, sizeof(heard)));
 	if (heard.type != HEARTBEAT_TYPE || heard.router_id ||
 	    heard.sender >= heartbeats->count || heard.sender == heartbeats->self ||
 	    memcmp(heard.settings, heartbeats->settings, sizeof(heard.settings)) != 0)
@@ -82,25 +85,29 @@ heartbeats_find_reached(const struct heartbeats *heartbeats)
 	return reached;
 }
 
-void
-heartbeat_set_unroutable(struct heartbeat *heartbeat, const struct address *user)
+struct heartbeat_address
+heartbeat_encode_address(const struct address *address)
 {
-	struct in6_addr mapped = {.s6_addr32 = {0, 0, htonl(0xffff), user->v4.s_addr}};
+	struct in6_addr mapped = {
+	    .s6_addr32 = {0, 0, htonl(0xffff), address->v4.s_addr}};
+	struct heartbeat_address encoded = {0};
 
-	if (user->family != AF_UNSPEC)
-		memcpy(heartbeat->unroutable,
-		    user->family == AF_INET ? &mapped : &user->v6,
-		    sizeof(heartbeat->unroutable));
+	if (address->family != AF_UNSPEC)
+		memcpy(encoded.bytes,
+		    address->family == AF_INET ? &mapped : &address->v6,
+		    sizeof(encoded.bytes));
+	return encoded;
 }
 
 bool
-heartbeat_get_unroutable(const struct heartbeat *heartbeat, struct address *user)
+heartbeat_decode_address(
+    const struct heartbeat_address *encoded, struct address *address)
 {
 	struct sockaddr_in6 named = {.sin6_family = AF_INET6};
 
-	memcpy(&named.sin6_addr, heartbeat->unroutable, sizeof(named.sin6_addr));
-	return address_from_socket((struct sockaddr *)&named, user) &&
-	       !address_unusable(user);
+	memcpy(&named.sin6_addr, encoded->bytes, sizeof(named.sin6_addr));
+	return address_from_socket((struct sockaddr *)&named, address) &&
+	       !address_unusable(address);
 }
 
 bool

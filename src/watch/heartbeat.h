@@ -22,6 +22,11 @@ enum entry_port { ENTRY_FORWARD = 1 << 0, ENTRY_REDIRECTED = 1 << 1 };
 /* A heartbeat is valid for this many seconds, so that one may be lost. */
 #define HEARTBEAT_LIFE 3
 
+/* An IPv4 address is mapped to IPv6. All bytes are zero if there is none. */
+struct heartbeat_address {
+	uint8_t bytes[16];
+};
+
 /* The format on the wire. A later version may append members. */
 struct heartbeat {
 	/*
@@ -44,9 +49,14 @@ struct heartbeat {
 	/*
 	 * The heartbeat of version 0.9.0 ends here, and the rest is then taken as zero.
 	 */
-	uint8_t hears_all; /* the sender needs no broadcasts */
-	/* The sender has no route to this user. An IPv4 address is mapped to IPv6. */
-	uint8_t unroutable[16];
+	uint8_t hears_all;                   /* the sender needs no broadcasts */
+	struct heartbeat_address unroutable; /* the sender has no route to this user */
+
+	/*
+	 * That of version 0.10.0 ends here. The active node names a client to which it
+	 * has no route, and each of the others repeats the address if it has one.
+	 */
+	struct heartbeat_address route_query;
 };
 
 enum heartbeat_path { HEARTBEAT_BY_IP, HEARTBEAT_BY_LINK };
@@ -78,16 +88,17 @@ bool heartbeats_note(struct heartbeats *heartbeats, const void *bytes, size_t le
 
 /*
  * Returns this node's heartbeat, complete except for `standing`, `offered`, `passed`,
- * `failed` and `unroutable`.
+ * `failed` and the two addresses.
  */
 struct heartbeat heartbeats_make_own(const struct heartbeats *heartbeats);
 
 /* Returns the entry ports at which a peer reaches this node. */
 uint8_t heartbeats_find_reached(const struct heartbeats *heartbeats);
 
-/* The second function returns false if the heartbeat names no user. */
-void heartbeat_set_unroutable(struct heartbeat *heartbeat, const struct address *user);
-bool heartbeat_get_unroutable(const struct heartbeat *heartbeat, struct address *user);
+/* The second function returns false if there is no address. */
+struct heartbeat_address heartbeat_encode_address(const struct address *address);
+bool heartbeat_decode_address(
+    const struct heartbeat_address *encoded, struct address *address);
 
 /* Returns whether this node or a peer misses heartbeats by IP. */
 bool heartbeats_need_broadcast(const struct heartbeats *heartbeats);

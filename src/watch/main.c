@@ -318,8 +318,8 @@ care_for_files(void)
 	/* Without the kernel's reports of changes it is asked every time. */
 	must_compare_network = now.network.fd < 0;
 	if (network_local_addresses(&addresses) < 0 ||
-	    !own_network_has_moved(
-		&addresses, &now.settings, &now.monitor.instance.first)) {
+	    !own_network_has_moved(&addresses, &now.settings, &applied->cluster,
+		&now.monitor.instance.vips)) {
 		seconds = 0;
 	} else if (++seconds == MOVED_SECONDS) {
 		log_info(

@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "base/log.h"
+#include "plan/vip.h"
 
 /* In one turn; the rest wakes the watcher again. */
 #define MESSAGES_MAX 256
@@ -102,26 +103,27 @@ own_network_look(struct own_network *network, const struct settings *settings,
 
 /*
  * Routing rules may depend on the source, and IP_TRANSPARENT lets a standby use the
- * virtual IP as that. The last three errors come from routes of the types unreachable,
- * prohibit and blackhole.
+ * virtual IP as that.
  */
-bool
-own_network_lacks_route(const struct cluster *cluster, const struct address *client)
+enum route
+own_network_find_route(const struct cluster *cluster, const struct address *client)
 {
 	AUTO_CLOSE int fd = socket(client->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	struct sockaddr_storage from, to;
 	socklen_t length = address_to_socket(client, UI_TLS_PORT, &to);
 
 	if (fd < 0)
-		return false;
+		return ROUTE_EXISTS;
 	setsockopt(fd, IPPROTO_IP, IP_TRANSPARENT, &(int){1}, sizeof(int));
 	FOR_EACH_IN (vip, &cluster->vips)
 		if (address_to_socket(&vip->address, 0, &from) == length &&
 		    bind(fd, (struct sockaddr *)&from, length) == 0)
 			break;
-	return connect(fd, (struct sockaddr *)&to, length) < 0 &&
-	       (errno == ENETUNREACH || errno == EHOSTUNREACH || errno == EACCES ||
-		   errno == EINVAL);
+	if (connect(fd, (struct sockaddr *)&to, length) == 0)
+		return ROUTE_EXISTS;
+	if (errno == EHOSTUNREACH || errno == EACCES || errno == EINVAL)
+		return ROUTE_BARS;
+	return errno == ENETUNREACH ? ROUTE_MISSING : ROUTE_EXISTS;
 }
 
 /*
@@ -170,23 +172,40 @@ own_network_find_connections(const struct address *server, int port)
 	return states;
 }
 
+/* An administrator's template may name other addresses than the cluster file. */
+static bool
+has_other_lengths(const struct local_addresses *addresses,
+    const struct settings *settings, const struct cluster *cluster,
+    const struct vrrp_addresses *loaded)
+{
+	const struct node self = {.address = settings->address};
+	struct host_facts facts = {.self = &self, .addresses = addresses};
+
+	snprintf(facts.interface, sizeof(facts.interface), "%s", settings->interface);
+	FOR_EACH_IN (vip, &cluster->vips) {
+		int at = vrrp_addresses_find(loaded, &vip->address);
+
+		if (at >= 0 &&
+		    loaded->lengths[at] != vip_complete(vip, cluster, &facts).length)
+			return true;
+	}
+	return false;
+}
+
 bool
 own_network_has_moved(const struct local_addresses *addresses,
-    const struct settings *settings, const struct prefix *vip)
+    const struct settings *settings, const struct cluster *cluster,
+    const struct vrrp_addresses *loaded)
 {
-	const struct local_address *own = network_find(addresses, &settings->address);
-	int whole = address_bits(&vip->address);
-
-	if (own && streq(own->interface, settings->interface))
-		return prefix_contains(&own->prefix, &vip->address) &&
-		       vip->length != own->prefix.length && vip->length != whole;
+	if (!network_find(addresses, &settings->address))
+		return false;
 	FOR_EACH_IN (local, addresses) {
 		const struct address *address = &local->prefix.address;
 
 		if (streq(local->interface, settings->interface) &&
 		    !address_unusable(address) &&
-		    !address_equal(address, &vip->address))
-			return false;
+		    vrrp_addresses_find(loaded, address) < 0)
+			return has_other_lengths(addresses, settings, cluster, loaded);
 	}
-	return own != NULL;
+	return true;
 }

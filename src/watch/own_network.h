@@ -35,9 +35,15 @@ bool own_network_changed(struct own_network *network);
 void own_network_look(struct own_network *network, const struct settings *settings,
     const struct vrrp_addresses *vips);
 
-/* Returns whether no route leads from the virtual IP to the client. Sends nothing. */
-bool
-own_network_lacks_route(const struct cluster *cluster, const struct address *client);
+enum route {
+	ROUTE_EXISTS,
+	ROUTE_MISSING,
+	ROUTE_BARS, /* it is of the type unreachable, prohibit or blackhole */
+};
+
+/* Looks up the route from the virtual IP to the client. Sends nothing. */
+enum route
+own_network_find_route(const struct cluster *cluster, const struct address *client);
 
 enum connection_state {
 	CONNECTION_PENDING = 1 << 0, /* another user than the caller is opening it */
@@ -51,9 +57,11 @@ unsigned own_network_find_connections(const struct address *server, int port);
 
 /*
  * Whether what apply found is no longer so: the node has its address, but the interface
- * of the virtual IP has none, or their common network has another length.
+ * of the virtual IPs has none, or one of them needs another prefix length than
+ * keepalived has `loaded`.
  */
 bool own_network_has_moved(const struct local_addresses *addresses,
-    const struct settings *settings, const struct prefix *vip);
+    const struct settings *settings, const struct cluster *cluster,
+    const struct vrrp_addresses *loaded);
 
 #endif

@@ -235,11 +235,6 @@ follow_cluster_file(void)
 	witness.count = next->cluster.node_count;
 	requests_open(&witness.requests, next);
 	witness.samples.web_ui = witness.self;
-	witness.samples.is_on_link = false;
-	FOR_EACH_IN (vip, &next->cluster.vips)
-		if (address_equal(&vip->address, &witness.requests.vip.address))
-			witness.samples.is_on_link =
-			    prefix_contains(vip, &next->self->address);
 }
 
 static clock_ms_t
@@ -259,11 +254,16 @@ find_next_turn(void)
 static void
 run_turn(void)
 {
+	static struct local_addresses addresses;
 	struct requests *requests = &witness.requests;
+	const struct address *vip = &requests->vip.address;
 
 	witness.sampled = clock_now();
-	witness.asking = samples_take(
-	    &witness.samples, witness.sampled, network_holds(&requests->vip.address));
+	network_local_addresses(&addresses);
+	witness.samples.is_on_link =
+	    network_is_in_subnet(&addresses, vip, &witness.applied->self->address);
+	witness.asking = samples_take(&witness.samples, witness.sampled,
+	    network_find_held(&addresses, vip) != NULL);
 	if (!witness.asking)
 		log_fatal(EX_SOFTWARE, "too many measurements are undecided");
 	requests_start(requests, witness.asking);

@@ -6,6 +6,7 @@
 
 #include "base/file.h"
 #include "handshakes.h"
+#include "own_network.h"
 #include "parsed.h"
 
 #define USER       "10.9.0.10"
@@ -18,6 +19,7 @@
 
 static struct arrivals arrivals;
 static bool bars_peers;
+static const char *routed_by_peer; /* a client to which another node has a route */
 
 static void
 begin(void)
@@ -25,14 +27,20 @@ begin(void)
 	parsed_begin();
 	ck_assert_int_eq(
 	    parsed_from(
-		"[cluster]\nvip = 10.0.0.200/24, fd00::200/64\n[ui]\ncertificate = /c.pem\n" NODES),
+		"[cluster]\nvip = 10.0.0.200, fd00::200\n[ui]\ncertificate = /c.pem\n" NODES),
 	    0);
 }
 
 static bool
 tick(void)
 {
-	arrivals_tick(&arrivals, parsed_cluster, bars_peers);
+	static struct local_addresses addresses;
+
+	if (routed_by_peer && arrivals.question.family != AF_UNSPEC &&
+	    streq(ADDRESS_TEXT(&arrivals.question), routed_by_peer))
+		arrivals_note_route(&arrivals, &arrivals.question);
+	ck_assert_int_eq(network_local_addresses(&addresses), 0);
+	arrivals_tick(&arrivals, parsed_cluster, &addresses, bars_peers);
 	return arrivals.are_in_vain;
 }
 
@@ -122,6 +130,7 @@ START_TEST(a_stranger_counts_only_while_nobody_gets_in)
 
 	if (!handshakes_enter())
 		return;
+	routed_by_peer = stranger;
 	tick();
 	ck_assert_int_eq(seconds_until_in_vain(stranger, USER), NEVER);
 	ck_assert_int_eq(seconds_until_in_vain(stranger, NULL), 16);
@@ -145,10 +154,44 @@ START_TEST(a_monitor_does_not_mask_a_missing_route)
 	if (!handshakes_enter())
 		return;
 	bars_peers = true;
+	routed_by_peer = user;
 	tick();
 	handshakes_admit(user, 443);
 	ck_assert_int_eq(seconds_until_in_vain(user, MONITOR), 2);
 	ck_assert(streq(ADDRESS_TEXT(&arrivals.unroutable), user));
+}
+END_TEST
+
+START_TEST(a_host_that_a_route_bars_is_no_user)
+{
+	static const char *const types[] = {"unreachable", "prohibit", "blackhole"};
+
+	if (!handshakes_enter())
+		return;
+	tick();
+	handshakes_admit(USER, 443);
+	own_network_ip("route add %s " USER, types[_i]);
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), NEVER);
+	ck_assert_int_eq(arrivals.question.family, AF_UNSPEC);
+}
+END_TEST
+
+START_TEST(a_host_that_no_node_reaches_is_no_user_and_hides_none)
+{
+	int seconds = 0;
+
+	if (!handshakes_enter())
+		return;
+	routed_by_peer = UNROUTABLE;
+	tick();
+	ck_assert_int_eq(seconds_until_in_vain("10.7.0.1", NULL), NEVER);
+	do {
+		handshakes_bar("10.7.0.1", 443);
+		handshakes_bar(UNROUTABLE, 443);
+		handshakes_bar("10.7.0.2", 443);
+	} while (++seconds < NEVER && !tick());
+	ck_assert_int_le(seconds, 4);
+	ck_assert_str_eq(ADDRESS_TEXT(&arrivals.unroutable), UNROUTABLE);
 }
 END_TEST
 
@@ -303,6 +346,8 @@ unit_suite(void)
 	tcase_add_loop_test(cases, a_stranger_counts_only_while_nobody_gets_in, 0, 2);
 	tcase_add_test(cases, a_monitor_does_not_mask_a_known_user);
 	tcase_add_loop_test(cases, a_monitor_does_not_mask_a_missing_route, 0, 2);
+	tcase_add_loop_test(cases, a_host_that_a_route_bars_is_no_user, 0, 3);
+	tcase_add_test(cases, a_host_that_no_node_reaches_is_no_user_and_hides_none);
 	tcase_add_test(cases, a_redirection_is_no_admission);
 	tcase_add_loop_test(
 	    cases, a_client_that_outlasts_the_nodes_counts_unless_it_was_busy, 0, 2);

@@ -23,6 +23,7 @@ enum { LOCAL_PATH, UI_OF_CC2, PROXY_OF_CC2, PROXY_OF_CC3, WAYS };
 static struct watched now;
 static struct applied applied;
 static struct heartbeat peer;
+static bool peer_has_routes = true;
 
 /* The server of another forward is always up. */
 static void
@@ -73,6 +74,9 @@ seconds_until_yield(const char *client)
 	do {
 		if (client)
 			handshakes_bar(client, 443);
+		if (peer_has_routes && !(peer.standing & STANDING_ACTIVE))
+			peer.route_query =
+			    heartbeat_encode_address(&now.arrivals.question);
 		heartbeats_note(
 		    &now.monitor.heartbeats, &peer, sizeof(peer), HEARTBEAT_BY_IP);
 		comparison_tick(&now, &applied);
@@ -204,6 +208,17 @@ START_TEST(a_missing_route_is_remembered_until_it_is_back)
 }
 END_TEST
 
+START_TEST(a_route_that_no_node_has_is_no_defect)
+{
+	if (!handshakes_enter())
+		return;
+	peer_has_routes = false;
+	ck_assert_int_eq(seconds_until_yield(UNROUTABLE), NEVER);
+	ck_assert(now.impairment.is_sound);
+	ck_assert_int_eq(now.impairment.defect, DEFECT_NONE);
+}
+END_TEST
+
 START_TEST(a_route_that_has_moved_nothing_is_forgotten)
 {
 	if (!handshakes_enter())
@@ -227,7 +242,7 @@ START_TEST(a_standby_tries_the_route_that_the_holder_lacks)
 		return;
 	become_standby();
 	address_parse(_i ? "fd08::10" : UNROUTABLE, &user);
-	heartbeat_set_unroutable(&peer, &user);
+	peer.unroutable = heartbeat_encode_address(&user);
 	seconds_until_yield(NULL);
 	ck_assert_int_eq(now.impairment.defect, DEFECT_NO_ROUTE);
 	peer.standing = 0;
@@ -375,8 +390,25 @@ START_TEST(the_peers_learn_which_user_has_no_route)
 		return;
 	seconds_until_yield(UNROUTABLE);
 	sent = catch_heartbeat();
-	ck_assert(heartbeat_get_unroutable(&sent, &user));
+	ck_assert(heartbeat_decode_address(&sent.unroutable, &user));
 	ck_assert_str_eq(ADDRESS_TEXT(&user), UNROUTABLE);
+}
+END_TEST
+
+START_TEST(a_standby_answers_only_if_it_has_the_route)
+{
+	struct heartbeat sent;
+	struct address client;
+
+	if (!handshakes_enter())
+		return;
+	become_standby();
+	address_parse(_i ? USER : UNROUTABLE, &client);
+	peer.route_query = heartbeat_encode_address(&client);
+	seconds_until_yield(NULL);
+	ck_assert(now.impairment.is_sound);
+	sent = catch_heartbeat();
+	ck_assert_int_eq(heartbeat_decode_address(&sent.route_query, &client), _i);
 }
 END_TEST
 
@@ -431,6 +463,8 @@ unit_suite(void)
 	tcase_add_test(cases, a_defective_standby_withdraws_only_if_it_would_preempt);
 	tcase_add_test(cases, the_peers_learn_whether_a_standby_can_take_over);
 	tcase_add_test(cases, the_peers_learn_which_user_has_no_route);
+	tcase_add_test(cases, a_route_that_no_node_has_is_no_defect);
+	tcase_add_loop_test(cases, a_standby_answers_only_if_it_has_the_route, 0, 2);
 	tcase_add_test(cases, a_silent_haproxy_offers_no_port_for_probes);
 	tcase_add_test(
 	    cases, a_busy_client_that_meets_the_peers_connection_limit_moves_nothing);

@@ -131,11 +131,26 @@ START_TEST(a_user_without_a_route_is_named_only_if_there_is_one)
 	struct heartbeat beat = heartbeats_make_own(&heard);
 	struct address sent, received;
 
-	ck_assert(!heartbeat_get_unroutable(&beat, &received));
+	ck_assert(!heartbeat_decode_address(&beat.unroutable, &received));
 	address_parse(_i ? "fd08::10" : "10.8.0.10", &sent);
-	heartbeat_set_unroutable(&beat, &sent);
-	ck_assert(heartbeat_get_unroutable(&beat, &received));
+	beat.unroutable = heartbeat_encode_address(&sent);
+	ck_assert(heartbeat_decode_address(&beat.unroutable, &received));
 	ck_assert(address_equal(&sent, &received));
+}
+END_TEST
+
+START_TEST(a_shorter_heartbeat_keeps_the_members_that_it_has)
+{
+	struct heartbeat beat = heartbeats_make_own(&heard);
+	struct address user;
+
+	address_parse("10.8.0.10", &user);
+	beat.sender = 1;
+	beat.unroutable = beat.route_query = heartbeat_encode_address(&user);
+	ck_assert(heartbeats_note(
+	    &heard, &beat, offsetof(struct heartbeat, route_query), HEARTBEAT_BY_IP));
+	ck_assert(heartbeat_decode_address(&heard.at[1].unroutable, &user));
+	ck_assert(!heartbeat_decode_address(&heard.at[1].route_query, &user));
 }
 END_TEST
 
@@ -177,6 +192,7 @@ unit_suite(void)
 	tcase_add_test(cases, an_advertisement_is_no_heartbeat);
 	tcase_add_loop_test(
 	    cases, a_user_without_a_route_is_named_only_if_there_is_one, 0, 2);
+	tcase_add_test(cases, a_shorter_heartbeat_keeps_the_members_that_it_has);
 	tcase_add_test(cases, a_broadcast_crosses_the_link);
 	suite_add_tcase(suite, cases);
 	return suite;

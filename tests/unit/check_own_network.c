@@ -164,13 +164,50 @@ START_TEST(route_to_a_client)
 	for (size_t i = 0; i < COUNT_OF(vips); i++)
 		address_parse(vips[i], &cluster.vips.at[i].address);
 	address_parse(_i ? "fd07::1" : "10.7.0.1", &client);
-	ck_assert(own_network_lacks_route(&cluster, &client));
+	ck_assert_int_eq(own_network_find_route(&cluster, &client), ROUTE_MISSING);
+	own_network_ip("-%d route add default dev t0", family);
+	ck_assert_int_eq(own_network_find_route(&cluster, &client), ROUTE_EXISTS);
 	FOR_EACH_OF (refusal, refusals) {
-		own_network_ip("-%d route replace %s default", family, *refusal);
-		ck_assert(own_network_lacks_route(&cluster, &client));
+		own_network_ip(
+		    "-%d route replace %s %s", family, *refusal, ADDRESS_TEXT(&client));
+		ck_assert_int_eq(own_network_find_route(&cluster, &client), ROUTE_BARS);
 	}
-	own_network_ip("-%d route replace default dev t0", family);
-	ck_assert(!own_network_lacks_route(&cluster, &client));
+}
+END_TEST
+
+static const struct {
+	const char *own, *in_file, *loaded;
+	bool has_moved;
+} networks[] = {
+    {"10.0.0.101/24", "10.0.0.200/24", "10.0.0.200/24", false},
+    {"10.0.0.101/16", "10.0.0.200/24", "10.0.0.200/24", true},
+    {"10.0.0.101/16", "10.0.0.200/24", "10.0.0.200/16", false},
+    {"10.0.0.101/25", "10.0.0.200/24", "10.0.0.200/24", true},
+    {"10.0.0.101/24", "10.0.0.200", "10.0.0.200/32", true},
+    {"10.0.0.101/16", "10.0.0.200/32", "10.0.0.200/32", false},
+    {"10.0.0.101/24", "10.0.1.200/24", "10.0.1.200/24", false},
+    {"10.0.0.101/16", "10.0.1.200/24", "10.0.1.200/24", true},
+};
+
+/* The address in question is the second one, and this node has it. */
+START_TEST(a_length_follows_the_network)
+{
+	static struct cluster cluster = {.vips.count = 2};
+	static struct local_addresses addresses = {
+	    .at = {{.interface = "t0"}, {.interface = "t0"}}, .count = 2};
+	struct vrrp_addresses loaded = {.lengths = {32}, .count = 2};
+
+	prefix_parse(networks[_i].own, &addresses.at[0].prefix);
+	prefix_parse(networks[_i].loaded, &addresses.at[1].prefix);
+	prefix_parse("10.7.0.200/32", &cluster.vips.at[0]);
+	prefix_parse(networks[_i].in_file, &cluster.vips.at[1]);
+	settings.address = addresses.at[0].prefix.address;
+	loaded.at[0] = cluster.vips.at[0].address;
+	loaded.at[1] = cluster.vips.at[1].address;
+	loaded.lengths[1] = addresses.at[1].prefix.length;
+	ck_assert_int_eq(
+	    own_network_has_moved(&addresses, &settings, &cluster, &loaded),
+	    networks[_i].has_moved);
 }
 END_TEST
 
@@ -186,6 +223,7 @@ unit_suite(void)
 	tcase_add_test(cases, peer_is_silent);
 	tcase_add_test(cases, comes_from_the_node);
 	tcase_add_loop_test(cases, route_to_a_client, 0, 2);
+	tcase_add_loop_test(cases, a_length_follows_the_network, 0, COUNT_OF(networks));
 	suite_add_tcase(suite, cases);
 	return suite;
 }

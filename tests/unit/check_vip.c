@@ -1,3 +1,5 @@
+#include <sys/param.h>
+
 #include "base/network.h"
 #include "parsed.h"
 #include "plan/vip.h"
@@ -5,13 +7,16 @@
 
 static struct local_addresses *addresses;
 static struct host_facts facts;
+static struct node self;
 
 static void
 begin(void)
 {
 	parsed_begin();
 	addresses = allocate(sizeof(*addresses));
-	facts = (struct host_facts){.addresses = addresses, .interface = "eth1"};
+	facts = (struct host_facts){
+	    .self = &self, .addresses = addresses, .interface = "eth1"};
+	address_parse("10.0.0.101", &self.address);
 }
 
 static void
@@ -37,7 +42,9 @@ expect_vip(const char *given, const char *wanted)
 	struct prefix vip, complete;
 
 	ck_assert_ptr_null(prefix_parse(given, &vip));
-	complete = vip_complete(&vip, &facts);
+	parsed_cluster->vips.at[0] = vip;
+	parsed_cluster->vips.count = MAX(parsed_cluster->vips.count, 1);
+	complete = vip_complete(&vip, parsed_cluster, &facts);
 	ck_assert_str_eq(prefix_format(&complete, text), wanted);
 }
 
@@ -64,8 +71,36 @@ START_TEST(lengths)
 	/* That it is active here changes nothing. */
 	add_local("eth1", "10.0.0.200/28");
 	expect_vip("10.0.0.200", "10.0.0.200/24");
-	expect_vip("10.0.0.200/28", "10.0.0.200/28");
+	expect_vip("10.0.0.200/28", "10.0.0.200/24");
 	expect_vip("2001:db8::c8/128", "2001:db8::c8/128");
+}
+END_TEST
+
+START_TEST(a_wrong_length_adds_no_route_to_the_nodes)
+{
+	add_local("eth1", "10.0.0.101/20");
+	add_local("eth1", "2001:db8::101/64");
+	expect_vip("10.0.0.200/24", "10.0.0.200/20");
+	expect_vip("10.0.0.200/8", "10.0.0.200/20");
+	expect_vip("2001:db8::c8/112", "2001:db8::c8/64");
+	expect_vip("10.0.0.200/32", "10.0.0.200/32");
+	/* It is outside the node's network, which its own would include. */
+	expect_vip("10.0.16.200/16", "10.0.16.200/32");
+	/* A subnet of its own stays, and so does the length of a wider network. */
+	expect_vip("10.0.16.200/24", "10.0.16.200/24");
+	add_local("eth1", "10.16.0.5/8");
+	expect_vip("10.0.0.200/8", "10.0.0.200/8");
+}
+END_TEST
+
+START_TEST(two_held_addresses_do_not_confirm_each_other)
+{
+	ck_assert_int_eq(
+	    parsed_from("[cluster]\nvip = 10.0.0.200/24, 10.0.0.201/24\n" NODES), 0);
+	add_local("eth1", "10.0.0.101/16");
+	add_local("eth1", "10.0.0.200/24");
+	add_local("eth1", "10.0.0.201/24");
+	expect_vip("10.0.0.200/24", "10.0.0.200/16");
 }
 END_TEST
 
@@ -76,11 +111,10 @@ END_TEST
 #define OTHER(vip)                                                                     \
 	"f: [cluster] vip: " vip " is in the network of interface eth9 of this node, " \
 	"not of eth1: set interface = eth9\n"
-#define LENGTH(vip, interface, network)                                                \
-	"f: [cluster] vip: warning: " vip                                              \
-	" has a different prefix length from the network of "                          \
-	"interface " interface " of this node, " network ": leave out the length, or " \
-	"correct it\n"
+#define LENGTH(vip, interface, address, length)                                                             \
+	"f: [cluster] vip: warning: " vip                                                                   \
+	" has a different prefix length from the network of interface " interface " of this node, " address \
+	    length ", so " length " is used: leave out the length\n"
 
 static const struct {
 	const char *vips, *interface, *problems;
@@ -95,9 +129,10 @@ static const struct {
     /* An active VIP is an address of the interface, but not its subnet. */
     {"10.7.0.200", "eth1", OFF_LINK("10.7.0.200", "eth1")},
     /* What this node's network contradicts. */
-    {"10.0.0.200/8", "eth1", LENGTH("10.0.0.200/8", "eth1", "10.0.0.101/24")},
-    {"10.0.0.200/25", "eth1", LENGTH("10.0.0.200/25", "eth1", "10.0.0.101/24")},
-    {"2001:db8::c8/48", "eth9", LENGTH("2001:db8::c8/48", "eth9", "2001:db8::1/64")},
+    {"10.0.0.200/8", "eth1", LENGTH("10.0.0.200/8", "eth1", "10.0.0.101", "/24")},
+    {"10.0.0.200/25", "eth1", LENGTH("10.0.0.200/25", "eth1", "10.0.0.101", "/24")},
+    {"2001:db8::c8/48", "eth9",
+	LENGTH("2001:db8::c8/48", "eth9", "2001:db8::1", "/64")},
     {"10.0.0.255", "eth1",
 	"f: [cluster] vip: 10.0.0.255 is the broadcast address of its network: "
 	"interface eth1 of this node has 10.0.0.101/24\n"},
@@ -162,6 +197,8 @@ unit_suite(void)
 
 	tcase_add_checked_fixture(cases, begin, end);
 	tcase_add_test(cases, lengths);
+	tcase_add_test(cases, a_wrong_length_adds_no_route_to_the_nodes);
+	tcase_add_test(cases, two_held_addresses_do_not_confirm_each_other);
 	tcase_add_loop_test(cases, subnet, 0, sizeof(subnets) / sizeof(subnets[0]));
 	tcase_add_loop_test(cases, url, 0, sizeof(urls) / sizeof(urls[0]));
 	suite_add_tcase(suite, cases);

@@ -3,12 +3,24 @@
 # shellcheck source=partial.sh
 . "$LAB_DIR/cases/partial.sh"
 
+REMOTE=10.9.0.10
+
 at_switch() { nsenter --net="/run/netns/${LAB_NS}switch" nft "$1"; }
 loses_large_frames() {
 	at_switch "add table bridge partial; add chain bridge partial f { type filter hook forward priority 1; };
 		add rule bridge partial f oifname $1 meta length > 1400 drop"
 }
-loses_route() { node_exec "$1" ip route add unreachable "$LAB_NET.10"; }
+# The user's address is then behind a router, of which the holder knows nothing.
+loses_route() {
+	local node
+	node_exec client ip address add "$REMOTE/32" dev eth1
+	node_exec client ip route add "$LAB_VIP" dev eth1 src "$REMOTE"
+	for node in "${NODES[@]}"; do [ "$node" = "$1" ] || node_exec "$node" ip route add default via "$LAB_NET.10"; done
+}
+forget_routes() {
+	node_exec client ip address flush dev eth1 to "$REMOTE"
+	on_all node_exec ip route flush exact default
+}
 
 # holder_yields REASON FAULT [ARGUMENT...]: the fault gets the holder as its first argument.
 holder_yields() {
@@ -21,7 +33,7 @@ holder_yields() {
 	wait_until 2 prints "impaired, and has handed the virtual IP over: .*($1)" "$active" cmonha-ui status || wrong "status does not say why"
 	prints "$active gave up the virtual IP: .*($1)" "$active" cmonha-ui history --since 30s || wrong "the history does not say why"
 	at_switch 'add table bridge partial; delete table bridge partial'
-	node_exec "$active" ip route flush type unreachable
+	forget_routes
 	# The restart makes the watcher forget the pause after this move.
 	node_exec "$active" systemctl restart cmonha-ui-watch
 	repair
@@ -98,7 +110,7 @@ t_run "a holder whose firewall drops the users yields" holder_yields "users' por
 t_run "a holder whose firewall drops only the virtual IP yields" holder_yields "users' ports" rule input "iifname eth1 ip daddr $LAB_VIP drop"
 t_run "a holder whose firewall drops all that comes in yields" holder_yields 'no web UI' rule input 'iifname eth1 drop'
 t_run "a holder whose firewall drops all that goes out yields" holder_yields 'no web UI' rule output 'oifname eth1 drop'
-t_run "a holder that has lost its route to the user yields" holder_yields 'no route to a user' loses_route
+t_run "a holder that has lost its default route yields" holder_yields 'no route to a user' loses_route
 t_run "a holder that loses large frames yields" holder_yields "users' ports|no web UI" loses_large_frames
 t_run "a node that alone knows no leader loses its users, and warns" alone_without_leader
 t_run "a web UI whose port is blocked is left out, but not after the watcher has stopped" exclusion_lapses
