@@ -194,6 +194,9 @@ end_as_plugin(int status, void *unused)
 		    "wrong arguments; use: cmonha-ui status --cluster --monitoring";
 	if (status == EX_CONFIG)
 		reason = "the cluster file cannot be used";
+	if (status == EX_NOPERM)
+		reason =
+		    "this host forbids the plugin to connect; see \"SELinux\" in cmonha-ui(7)";
 	printf("CMONHA UNKNOWN: %s\n", reason);
 	fflush(stdout);
 	_exit(PLUGIN_UNKNOWN);

@@ -149,8 +149,8 @@ debconf_write(const struct arguments *arguments)
 	puts(
 	    "Wrote " CLUSTER_FILE " from your answers. With ClusterControl 2.4 or\n"
 	    "later, its line \"follow = yes\" keeps users logged in when the leader changes.\n"
-	    "The SSH console then works only in the leader's own web UI. If you need the\n"
-	    "console more, change that line to \"follow = no\".");
+	    "Until shared_login is set too, the SSH console then works only in the leader's\n"
+	    "own web UI. If you need the console more, change that line to \"follow = no\".");
 	return 0;
 }
 

@@ -178,7 +178,11 @@ static void
 print_outcome(const char *path, const struct cluster *cluster,
     const struct first_certificate *certificate)
 {
-	if (cluster->follow)
+	if (cluster->follow && cluster->shared_login)
+		puts(
+		    "With ClusterControl 2.4 or later, users stay logged in when the leader changes\n"
+		    "or a node fails. Earlier versions of ClusterControl ask for a new login.");
+	else if (cluster->follow)
 		puts(
 		    "With ClusterControl 2.4 or later, follow = yes keeps users logged in when "
 		    "the leader\nchanges, but the SSH console then works only in the leader's "

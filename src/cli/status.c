@@ -255,6 +255,15 @@ print_node(const struct arguments *arguments)
 	return member_is_true(found, "well") ? 0 : 1;
 }
 
+static bool
+are_all_forbidden(const struct cluster *cluster, const struct answer *answers)
+{
+	FOR_EACH (answer, answers, cluster->node_count)
+		if (!answer->is_forbidden)
+			return false;
+	return true;
+}
+
 /* Returns 0 to 3 with --monitoring. Otherwise returns 0, or 1 if there are problems. */
 static int
 print_cluster(const struct arguments *arguments)
@@ -268,6 +277,8 @@ print_cluster(const struct arguments *arguments)
 	if (status)
 		return status;
 	settled_query(&context->cluster, QUERY_MS, answers);
+	if (arguments->monitoring && are_all_forbidden(&context->cluster, answers))
+		return EX_NOPERM;
 	judged = judgement_make(&context->cluster, answers);
 	if (arguments->monitoring) {
 		cluster_status_add_plugin(&output, judged);

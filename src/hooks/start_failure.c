@@ -2,6 +2,7 @@
 
 #include "base/process.h"
 #include "host/ports.h"
+#include "host/selinux.h"
 #include "inspect/haproxy_restart.h"
 #include "plan/applied.h"
 
@@ -21,6 +22,8 @@ explain(const struct machine *machine, enum service service)
 		ports_check(service_address(service), *port, false, WHOLE_FILE, &nobody,
 		    problem_error, &problems);
 	problems_print(&problems);
+	/* The test above has run unconfined, and so misses what SELinux denies. */
+	selinux_explain_failure(machine->root);
 	return 0;
 }
 

@@ -30,6 +30,7 @@ selinux_explain_failure(const char *root)
 	if (selinux_is_enforcing(root))
 		log_warnx(
 		    "SELinux is enforcing, and may have denied this: \"ausearch -m "
-		    "avc,selinux_err -ts recent\" lists its denials, and "
-		    "\"cmonha-ui check --live\" what the policy lacks");
+		    "avc,selinux_err -ts recent\" lists its denials, "
+		    "\"restorecon -Rv /etc/cmonha-ui\" repairs the labels of files that were moved there, and "
+		    "\"cmonha-ui check --live\" lists what the policy lacks");
 }

@@ -18,12 +18,15 @@ read_answer(const struct transfer *query, const struct address *address, int por
 	long system_error = 0;
 
 	curl_easy_getinfo(query->easy, CURLINFO_OS_ERRNO, &system_error);
-	*answer = (struct answer){
-	    .is_closed = system_error == ECONNREFUSED, .refused = query->status == 403};
+	*answer = (struct answer){.is_closed = system_error == ECONNREFUSED,
+	    .refused = query->status == 403,
+	    .is_forbidden = system_error == EACCES || system_error == EPERM};
 	if (query->code == CURLE_OPERATION_TIMEDOUT)
 		snprintf(answer->fault, QUERY_FAULT_MAX,
 		    "no answer in time on %s:%d: down, firewalled or overloaded",
 		    ADDRESS_URL(address), port);
+	else if (answer->is_forbidden)
+		fault = "this host forbids the connection, as by SELinux or a route";
 	else if (query->code == CURLE_COULDNT_CONNECT)
 		snprintf(answer->fault, QUERY_FAULT_MAX,
 		    "no answer on %s:%d: down, firewalled or not installed",

@@ -16,8 +16,9 @@
 struct answer {
 	json_t *status;              /* an object; NULL: no usable answer */
 	char fault[QUERY_FAULT_MAX]; /* why there is none; printable */
-	bool is_closed; /* the host is there, and nothing listens on the port */
-	bool refused;   /* because this machine may not ask */
+	bool is_closed;    /* the host is there, and nothing listens on the port */
+	bool refused;      /* because this machine may not ask */
+	bool is_forbidden; /* this process may not connect, as under SELinux */
 };
 
 /* How long to wait for a check's response: its deadline, and time for the network. */

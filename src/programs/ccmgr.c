@@ -262,8 +262,8 @@ explain(const struct ccmgr_server *server, struct web_ui *note)
 	else if (server->fault)
 		text_addf(&state, "its file " CCMGR_FILE " %s", server->fault);
 	else if (!server->conf->is_recent)
-		text_addf(&state,
-		    "ccmgr is older than 2.4, and cannot log its users in at another leader");
+		text_addf(&state, "ccmgr is older than 2.4, or has not read " CCMGR_FILE
+				  " since that was replaced, and then needs a restart");
 	else if (!urls.length)
 		text_addf(&state, "its file " CCMGR_FILE " names no controller");
 	else
@@ -299,6 +299,16 @@ follow(const struct machine *machine, const struct cluster *cluster, bool by_req
 
 	web_ui_read(machine->root, &before);
 	ccmgr_server_read(machine, &server);
+	/*
+	 * Only a file that ccmgr has written tells its version, and a reload makes it
+	 * write. That is asked only of one that has followed, so 2.3.4 is left alone.
+	 */
+	if (by_request && !server.fault && !server.conf->is_recent &&
+	    file_exists(BELOW(machine->root, CCMGR_FORMER_FILE)) &&
+	    ccmgr_server_reload(machine, &server)) {
+		ccmgr_server_free(&server);
+		ccmgr_server_read(machine, &server);
+	}
 	is_usable = !server.fault && server.conf->is_recent;
 	is_changed = is_usable && may_repoint(machine) &&
 		     repoint(machine, cluster, url, by_request, &server);

@@ -79,12 +79,12 @@ try_module(struct verification *verification)
 static bool
 is_default_port(int port)
 {
-	static const int ports[] = {80, 81, 443, 9201, 9501, 9600, 10001, 10002, 10003};
+	static const int ports[] = {80, 81, 443, 9201, 9501, 9600};
 
 	FOR_EACH_OF (known, ports)
 		if (*known == port)
 			return true;
-	return false;
+	return port >= 10001 && port <= 10010; /* http_cache_port_t */
 }
 
 /* HAProxy may bind and connect only to ports of the HTTP port types. */

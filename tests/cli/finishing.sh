@@ -16,7 +16,7 @@ becomes() {
 
 becomes "$head$node" "$head$node\n\n[ui]\nfollow = yes\n$certificate\nshared_login = yes\n"
 says out 'for cc.example.com, 192.0.2.200,'
-says out 'SSH console'
+lacks out 'SSH console'
 cp $made first.pem
 
 # The administrator's values, comments and line ends stay, and so does the certificate.
@@ -25,6 +25,7 @@ becomes "${head}[ui] # ours\nfollow = no\n#certificate = /later.pem\n$node\n" \
 lacks out 'SSH console'
 becomes "[ui]\r\nshared_login = no\r\n$head$node\n" "[ui]\r\nshared_login = no\r\nfollow = yes\r\n$certificate\r\n$head$node\n"
 says out 'Kept the certificate'
+says out 'SSH console'
 same $made first.pem
 
 # The file of init becomes that of init --certificate, also behind a link.

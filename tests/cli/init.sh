@@ -10,6 +10,9 @@ mode new/made/cluster.conf 644
 cp new/made/cluster.conf first.conf
 expect 0 init "$@" --set ui.follow=no --config plain.conf
 lacks out 'SSH console'
+expect 0 init "$@" --certificate self-signed --config shared/cluster.conf
+says out 'users stay logged in'
+lacks out 'SSH console'
 expect 0 check first.conf
 silent err
 expect 73 init "$@" --config new/made/cluster.conf
