@@ -121,6 +121,11 @@ check-partial: ## A node that runs but does not serve, in the lab: blocked ports
 	@$(MAKE) --no-print-directory deb
 	@$(PROVE) 'tests/lab/end-to-end $(DEB) web-ui-partial web-ui-harmless web-ui-restarts' 'tests/lab/nemesis $(DEB) --partial --certificate --minutes 6'
 
+check-site: ## The README's commands in the usual lab, and at a site with a proxy, a firewall and banned hosts. LAB_UI_RELEASE=2.3.4: that release
+	@tests/setup lab
+	@$(MAKE) --no-print-directory deb
+	@$(PROVE) 'tests/lab/end-to-end $(DEB) web-ui-readme web-ui-site'
+
 check-browser: ## The pages in Chromium, and a UI that is open while the leader moves. Installs Chromium by apt
 	@tests/setup browser
 	@$(MAKE) --no-print-directory deb
@@ -179,4 +184,4 @@ lab-down: ## Remove the lab, whatever its state
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 
-.PHONY: check-partial check-history unit-programs test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check check-all check-long fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down
+.PHONY: check-site check-partial check-history unit-programs test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check check-all check-long fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down

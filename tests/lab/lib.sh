@@ -22,6 +22,7 @@ LAB_NAME=${LAB_NAME:-lab} # letters and digits; labs of different names can be u
 LAB_RUN=/run/cmonha-$LAB_NAME
 LAB_NS=cmonha-$LAB_NAME-
 LAB_NET=10.0.0
+LAB_NET_LENGTH=${LAB_NET_LENGTH:-24}
 LAB_NET6=fd00:c: # the host's number is appended: fd00:c::101
 LAB_VIP=${LAB_VIP:-$LAB_NET.200}
 # Of the package, as Debian names them.

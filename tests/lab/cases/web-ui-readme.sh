@@ -81,21 +81,6 @@ certificate_afterwards() {
 	for node in "${NODES[@]}" client; do node_exec "$node" nft delete table inet readme; done
 }
 
-serves_alone() { status_has "$(holder)" "[.haproxy.servers[] | select(.state == \"up\") | .name] | unique == [\"$1\"]"; }
-# Only the leader's own web UI serves. The user's address was last sent to another one.
-first_login_after_a_move() {
-	local node
-	for node in cc3 cc2; do
-		make_leader "$node"
-		wait_until 5 serves_alone "$node" || wrong "the users are not sent to $node: $(plugin)"
-		log_in "$SITE" -m 60 || wrong "the first login at $node fails"
-		[ "$(data_from "$SITE" -m 60)" = "$node" ] || wrong "the first login at $node is lost"
-		browser -f -m 60 -d '{"username":"dba"}' "$SITE/proxy/auth/apply-controller-session" >/dev/null ||
-			wrong "the web UI of $node does not get the controller's cookie"
-	done
-	all_well
-}
-
 t_run "the README's commands, behind its firewalls: a user gets the leader's data" installation
 t_run "the UI and the cluster page have its certificate, also on the next node" certificate
 t_run "the same in two steps: init without a certificate, and the command certificate" certificate_afterwards

@@ -70,3 +70,18 @@ serves_s9s() {
 	[[ $(like_s9s "$@" /v2/controller ping) = *CmonControllerLeader* ]] || wrong "$2 does not pass a request of s9s"
 	[[ $(like_s9s "$@" /v2/subscribe_events subscribe) = $'\x1e'*'"leader"'* ]] || wrong "$2 does not pass the event stream"
 }
+
+serves_alone() { status_has "$(holder)" "[.haproxy.servers[] | select(.state == \"up\") | .name] | unique == [\"$1\"]"; }
+# Only the leader's own web UI serves. The user's address was last sent to another one.
+first_login_after_a_move() {
+	local node
+	for node in cc3 cc2; do
+		make_leader "$node"
+		wait_until 5 serves_alone "$node" || wrong "the users are not sent to $node: $(plugin)"
+		log_in "$SITE" -m 60 || wrong "the first login at $node fails"
+		[ "$(data_from "$SITE" -m 60)" = "$node" ] || wrong "the first login at $node is lost"
+		browser -f -m 60 -d '{"username":"dba"}' "$SITE/proxy/auth/apply-controller-session" >/dev/null ||
+			wrong "the web UI of $node does not get the controller's cookie"
+	done
+	all_well
+}

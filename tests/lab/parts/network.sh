@@ -28,7 +28,7 @@ plug_in() {
 	local name=$1 number=$2 ns=$LAB_NS$1
 	ip -n "$SWITCH" link add "$name" type veth peer name eth1 address "$(printf '02:00:0a:00:00:%02x' "$number")" netns "$ns"
 	ip -n "$SWITCH" link set "$name" master br0
-	ip -n "$ns" address add "$LAB_NET.$number/24" dev eth1
+	ip -n "$ns" address add "$LAB_NET.$number/$LAB_NET_LENGTH" dev eth1
 	ip -n "$ns" address add "$LAB_NET6:$number/64" dev eth1 nodad 2>/dev/null || true # a machine without IPv6
 	ip -n "$ns" link set eth1 up
 	[ -e "$FAULTS/cable/$name" ] || ip -n "$SWITCH" link set "$name" up
