@@ -35,7 +35,7 @@ write_files:
     permissions: '0644'
     content: |
       [cluster]
-      vip = 10.0.0.200/24
+      vip = 10.0.0.200
 
       [ui]
       follow = yes

@@ -33,7 +33,7 @@ END
 
 cat >/etc/cmonha-ui/cluster.conf <<'END'
 [cluster]
-vip = 10.0.0.200/24
+vip = 10.0.0.200
 
 [ui]
 follow = yes

@@ -152,7 +152,7 @@ def parse_vips(request: dict[str, Any]) -> list[str]:
     try:
         return [str(ipaddress.ip_interface(vip.strip()).ip) for vip in spell(request["vip"]).split(",")]
     except ValueError:
-        raise Refusal("cmonha_ui_vip: the virtual IP, as ADDRESS/LENGTH, is required") from None
+        raise Refusal("cmonha_ui_vip: the virtual IP, as ADDRESS or ADDRESS/LENGTH, is required") from None
 
 
 def resolve(host: Host, vip: str) -> str:
