@@ -13,7 +13,7 @@ use Tally;
 my $RUN = dirname(__FILE__);
 my $TABLE = 'tests/parts';
 my %ROOM = (cpu => 1, idle => 2, heavy => 1, late => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 6);    # most of the others wait more than they compute
-my %KEYWORD = map { $_ => 1 } qw(- alone cpu idle heavy late user root containers lab);
+my %KEYWORD = map { $_ => 1 } qw(- alone cpu idle heavy late user privileged root containers lab);
 my $ROUNDS = delete($ENV{REPEAT}) // '';    # the parts must not inherit it
 my (@sections, @parts, %named);
 my $is_full;    # nothing can start before a part ends; prove asks again after each line of output
@@ -103,10 +103,13 @@ sub may_start {
 	return !($part->{needs}{cpu} && any { $_->{needs}{cpu} } @above);
 }
 
+sub has_privileges { return our $has //= system('unshare --mount --net true 2>/dev/null') == 0 }
+
 sub command_of {
 	my ($part) = @_;
 	return ['echo', "1..0 # SKIP $part->{skipped}"] if $part->{skipped} = why_skipped($part);
-	my @before = $part->{needs}{user} && !$ENV{BUILT} ? "$RUN/unprivileged" : ();
+	my $is_for_user = $part->{needs}{user} || $part->{needs}{privileged} && !has_privileges();
+	my @before = $is_for_user && !$ENV{BUILT} ? "$RUN/unprivileged" : ();
 	if ($part->{needs}{lab}) {
 		my %taken = map { $_->{lab} ? ($_->{lab} => 1) : () } in_state('running');
 		$part->{lab} = first { !$taken{$_} } 1 .. $ROOM{lab};
