@@ -10,9 +10,7 @@
 #define APPLY     "run \"cmonha-ui apply\""
 #define APPLY_ALL "run \"cmonha-ui apply --cluster\""
 #define RENEW     "renew the file that \"certificate\" in section [ui] names"
-#define CLOUD                                                                          \
-	"; if the network drops the virtual IP, see \"Cloud networks\" in cmonha-ui(7)"
-#define START "run \"systemctl start " UNIT_TARGET "\""
+#define START     "run \"systemctl start " UNIT_TARGET "\""
 
 /*
  * Findings are shown in this order. If one follows from another, only the cause is
@@ -42,7 +40,7 @@ static const struct row {
 	"no-page vip", false},
     {"disputed", SEVERITY_WARNING,
 	"Some requests through the virtual IP pass, but others fail or its holder has a defect.",
-	"open the users' ports for users and nodes, and run \"cmonha-ui verify\" on a node that does not have the virtual IP" CLOUD,
+	"open the users' ports for users and nodes, and run \"cmonha-ui verify\" on a node that does not have the virtual IP; if the network drops the virtual IP, see \"Cloud networks\" in cmonha-ui(7)",
 	"no-page vip", false},
     {"wrong-server", SEVERITY_CRITICAL,
 	"A HAProxy sends users to a node that says that it cannot serve them.",
@@ -69,7 +67,7 @@ static const struct row {
     /* These kinds come from "cmonha-ui verify"; see verify/verification.h. */
     {"no-page", SEVERITY_CRITICAL,
 	"No page of the web UI arrives through a virtual IP.",
-	"open that port on the proxies for the nodes and its users only, and see \"cmonha-ui status\" there" CLOUD,
+	"open that port on the proxies for the nodes and its users only, and see \"cmonha-ui status\" there; if the network drops the virtual IP, see \"Cloud networks\" in cmonha-ui(7)",
 	"no-data two-leaders vip", false},
     {"redirect", SEVERITY_CRITICAL,
 	"The web UI redirects browsers away from the forward.",

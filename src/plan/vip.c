@@ -54,7 +54,8 @@ vip_complete(const struct prefix *vip, const struct cluster *cluster,
 		return complete;
 	else if (local)
 		complete.length = local->prefix.length;
-	else if (prefix_contains(vip, &facts->self->address))
+	else if (prefix_contains(vip, &facts->self->address) &&
+		 network_find(facts->addresses, &facts->self->address))
 		complete.length = whole;
 	return complete;
 }

@@ -11,7 +11,8 @@
  * The VIP with the prefix length that it gets on this host. Its own counts if it is
  * that of a single address, of a network of the interface, or of a subnet without the
  * node's address. Otherwise it gets that of the interface's network that has it (the
- * longest, if several have it), or else that of a single address.
+ * longest, if several have it), or else that of a single address. Another host than the
+ * node cannot tell that a subnet is too wide.
  */
 struct prefix vip_complete(const struct prefix *vip, const struct cluster *cluster,
     const struct host_facts *facts);

@@ -47,7 +47,7 @@ def share_connection(address: Address, prefix: str) -> list[str]:
 
 def upgrade_connection(address: Address, prefix: str) -> list[str]:
     name, entry = expect(Case(method="GET"))
-    headers = [("Connection", "Upgrade"), ("Upgrade", "websocket")]
+    headers = [("Connection", "Upgrade"), ("Upgrade", "console")]
     entry.fault = lambda connection: connection.sendall(wire.format_head("HTTP/1.1 101 Switching Protocols", headers))
     with client.connect(address) as connection, connection.makefile("rb") as stream:
         connection.sendall(wire.format_head(f"GET {prefix}/v2/console HTTP/1.1", [
