@@ -66,6 +66,7 @@ class Controller:
             "/v2/host": {"getControllers": self._get_controllers},
             "/v2/clusters": {"ping": self._data, "getAllClusterInfo": self._data},
             "/v2/jobs": {"createJobInstance": self._create_job},
+            "/v2/users": {"whoAmI": self._who_am_i},
             "/v2/auth": {
                 "authenticate": self._authenticate,
                 "authenticateResponse": self._authenticate_response,
@@ -190,8 +191,12 @@ class Controller:
         self.counters.logins += 1
         del self._accounts.failures[name]
         call.new_cookie = session
-        user = {"class_name": "CmonUser", "user_name": name, "origin": "CmonDb", "groups": []}
-        return _stamped(call, user=user)
+        return _stamped(call, user=_describe_user(name))
+
+    async def _who_am_i(self, call: Call) -> Json:
+        """With this request ccmgr 2.3.4 adopts the session that a browser has at the controller."""
+        reply = await self._data(call)
+        return _stamped(call, user=_describe_user(reply["asked_by"])) if reply["request_status"] == "Ok" else reply
 
     async def _data(self, call: Call) -> Json:
         """What a web UI shows: who answered stands for it."""
@@ -235,6 +240,10 @@ class Controller:
             "role": "leader" if leads else "follower",
             "version": VERSION,
         }
+
+
+def _describe_user(name: str) -> Json:
+    return {"class_name": "CmonUser", "user_name": name, "origin": "CmonDb", "groups": []}
 
 
 def _stamped(call: Call, **fields: object) -> Json:
