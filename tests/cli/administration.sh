@@ -84,3 +84,7 @@ printf 'openssl_conf = i\n[i]\nssl_conf = s\n[s]\nsystem_default = d\n[d]\nCiphe
 exits 1 cc1 env OPENSSL_CONF=/etc/strict.cnf cmonha-ui status
 says out 'of at least 3072 bits'
 says out 'HAProxy cannot reload or start again'
+
+exits 0 cc1 unshare --mount sh -ec 'mount -n -t tmpfs none /sys/fs; mkdir /sys/fs/selinux; echo 1 >/sys/fs/selinux/enforce
+	exec cmonha-ui hook haproxy-failed'
+says err 'restorecon -Rv /etc/cmonha-ui'

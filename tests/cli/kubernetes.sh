@@ -33,6 +33,11 @@ is "status has the note" grep -q "$ADVICE" out
 advises 0 remove
 advises 1 apply
 
+# A file from the vendor's documentation does not tell the version, until ccmgr has read it.
+exits 0 cc1 sed -i '/^pool_visible/d; s/127.0.0.1:10001/127.0.0.1:9501/' /usr/share/ccmgr/ccmgr.yaml
+advises 1 apply
+exits 0 cc1 grep -q 127.0.0.1:10001 /usr/share/ccmgr/ccmgr.yaml
+
 web_ui restart
 has_notes 0
 advises 1 remove

@@ -90,6 +90,15 @@ if unshare --map-root-user --net true 2>err; then
 	lines out 1
 	says out "CMONHA CRITICAL: no backend is available: no controller answers: if this lasts longer than an election, "
 	says out " | nodes_answering=0;;;0;3 problems=5;;;0"
+	# Such a route gives the same error as SELinux does.
+	printf '#!/bin/sh\nexec unshare --map-root-user --net sh -c %s "$@"\n' \
+		"'ip link set lo up && ip route add prohibit default && exec \"\$0\" \"\$@\"' $connected" >forbidden
+	chmod +x forbidden
+	tool=$PWD/forbidden
+	expect 3 status --cluster --monitoring --config nobody.conf
+	says out "CMONHA UNKNOWN: this host forbids the plugin to connect"
+	expect 1 status --cluster --config nobody.conf
+	says out "cc2: this host forbids the connection"
 	tool=$connected
 else
 	skip "status --cluster: no network namespace ($(head -n 1 err))"

@@ -76,6 +76,7 @@ static const struct {
 /* The default ports need no semanage, which not every host has. */
 START_TEST(selinux_module)
 {
+	((struct cluster *)verification.cluster)->rpc_address = true;
 	stand_in_program("semodule", modules[_i].semodule);
 	stand_in_program("semanage", "exit 127");
 	scratch_put("sys/fs/selinux/enforce", "1", 0644);
