@@ -24,8 +24,9 @@ const struct key keys[] = {
 	"be in a subnet of the interface.\n"
 	"Leave LENGTH out: the address gets that of the longest match on the "
 	"interface, also if LENGTH says otherwise, unless that is 32 or 128. Only an "
-	"address in a subnet of its own, in which the nodes have none, needs it. At least one address must be of the proxy "
-	"nodes' family, over which VRRP runs; the others move with it."},
+	"address in a subnet of its own, in which the nodes have none, needs it. "
+	"At least one address must be of the proxy nodes' family, over which VRRP runs; "
+	"the others move with it."},
 {SECTION_CLUSTER, "interface", key_parse_interface, IN_CLUSTER(interface), "",
 	"the interface that has the node's address", 0, 0, "NAME",
 	"Network interface of the virtual IP. A [node] section can override it.\n"

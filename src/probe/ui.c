@@ -299,8 +299,7 @@ ui_judge(struct ui *ui, const struct listeners *listeners, struct verdict *verdi
 	    ui->config->cluster.forwards.count ? REASON_UI_DOWN : REASONS;
 	const struct listener *foreign;
 
-	/* It may work only on the leader, and must then not wait for another request.
-	 */
+	/* A new leader is not kept waiting by what its idle web interface has done. */
 	for (size_t i = 0; ui->is_idle && i < ui->count; i++)
 		forget_results(&ui->ports[i]);
 	ui->is_idle = false;

@@ -134,7 +134,7 @@ struct verdict {
 	unsigned long pings_ms;   /* how long all pings together took */
 	size_t reachable, needed; /* peers; only known of a leader */
 	struct peer_state peers[NODES_MAX];
-	bool ui_known; /* all forwards were examined, and the verdict depends on them */
+	bool ui_known; /* all forwards were examined, and decide the verdict */
 	bool ui_watched[FORWARDS_MAX]; /* otherwise these were, only to report them */
 	bool ui_open[FORWARDS_MAX];
 	char ui_fault[192]; /* of the first port that is not open, or "" */
