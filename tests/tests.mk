@@ -84,7 +84,7 @@ check-golden: $(TOOL) ## Compare rendered files with the stored ones; test them 
 	@$(BUILT_PARTS) golden
 
 golden-update: $(TOOL) ## Store what is rendered now (then read git diff)
-	@tests/golden/run --accept $(TOOL) >$(BUILD)/golden.log || { grep -v '^ok - ' $(BUILD)/golden.log; exit 1; }
+	@tests/run/alone tests/golden/run --accept $(TOOL) >$(BUILD)/golden.log || { grep -v '^ok - ' $(BUILD)/golden.log; exit 1; }
 
 SECONDS ?= 60
 fuzz: ## Fuzz every input for SECONDS (60) each. Installs clang by apt
