@@ -295,6 +295,14 @@ class Oracle(Minute):
         del self.history.reports[5:]
         self.broken("status OK")
 
+    def test_only_a_connection_limit_allows_more_time(self) -> None:
+        self.outage(10)
+        self.says(Finding("disputed", "", ""), range(10, 72))
+        self.history.faults.append(Fault("differs", "cc1", "vip-only", 0, 1, 39000, 40000))
+        self.broken("status OK")
+        self.history.faults.append(Fault("differs", "cc1", "limit", 0, 1, 39000, 40000))
+        self.broken()
+
 
 class Jobs(unittest.TestCase):
     """What controllers have got, and what people were told."""

@@ -10,7 +10,7 @@ from itertools import combinations
 
 from . import jobs, promises, truth
 from .history import NODES, Fault, History, Line, Reply, now
-from .oracle import OK_WITHIN, UNEXPLAINED, Oracle
+from .oracle import OK_AFTER_LIMIT, OK_WITHIN, UNEXPLAINED, Oracle, ok_deadline
 from .promises import FOLLOWING, FORMER_LEADER, GUARANTEED, LIMITS, MAJORITY, ONE_HOLDER, RELIEF, REVIVAL, SERVES
 from .truth import Span
 from .watch import Census, KernelLog, Life
@@ -91,9 +91,10 @@ class Judge:
                 said = oracle.last_word(start, (start + end) / 2) or "nothing"
                 text = f"users went without the leader's data for {end - start:.0f} ms from {self._at(start)}"
                 yield Violation("explained", start, end, f"{text}, {silent:.0f} ms with no cause named; status: {said}")
-        last = oracle.last_word(healed, healed + OK_WITHIN)
+        deadline = ok_deadline(self.history, healed)
+        last = oracle.last_word(healed, deadline)
         if not last or not last.ok:
-            yield Violation("status OK", healed, healed + OK_WITHIN, f"after the heal it says: {last or 'nothing'}")
+            yield Violation("status OK", healed, deadline, f"after the heal it says: {last or 'nothing'}")
 
     # What users see
 
@@ -279,7 +280,8 @@ def _within(promise: str) -> str:
 RULES = {
     "explained": f"users are never without the current leader's data for {UNEXPLAINED / 1000:.0f} s of one outage "
     "while `cmonha-ui status --cluster`, asked from their network, names no cause that lies on their way",
-    "status OK": f"{OK_WITHIN / 1000:.0f} s after each round at the latest, that status is OK",
+    "status OK": f"{OK_WITHIN / 1000:.0f} s after each round at the latest, that status is OK; "
+                 f"{OK_AFTER_LIMIT / 1000:.0f} s after a connection limit",
     "heals": f"within {HEALS:.0f} s after each round: the leader by every way of asking, one holder, "
     "`cmonha-ui status` well on every node; a repeated apply or reinstall works",
     "no follower": "whatever is broken, not one reply shows a controller that has not called itself leader in this "

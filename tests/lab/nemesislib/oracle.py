@@ -16,6 +16,8 @@ from .truth import Span
 
 UNEXPLAINED = 15000.0  # ms of one outage
 OK_WITHIN = 30000.0  # ms after the last heal
+# ms after a connection limit. A node that it has barred measures again only after 35 s; see src/witness/pace.c.
+OK_AFTER_LIMIT = 40000.0
 STALE = 3000.0  # ms for which a report holds if no other follows
 
 # These kinds concern the path of every request, whichever node reports them.
@@ -76,3 +78,9 @@ class Oracle:
 
     def _leading(self, start: float, end: float) -> set[str]:
         return {known.node for known in self._leaders if known.start <= end and known.end >= start}
+
+
+def ok_deadline(history: History, healed: float) -> float:
+    """Returns the time by which the status must be OK, after a round that was healed then."""
+    limits = [fault.healed for fault in history.faults if fault.argument == "limit" and fault.healed <= healed]
+    return max([healed + OK_WITHIN, *(end + OK_AFTER_LIMIT for end in limits)])

@@ -14,7 +14,7 @@ from .actions import ACTIONS, NotHealed
 from .faults import Breaker
 from .history import NODES, History, Reply, now
 from .invariants import HEALS, RULES, Judge, Violation, shown
-from .oracle import OK_WITHIN
+from .oracle import ok_deadline
 from .schedule import Step
 from .watch import Journal, Watches
 
@@ -95,7 +95,7 @@ class Run:
         healed = now()
         self.history.mark("all is healed")
         calm = await self._calm(healed)
-        await self._status_ok(healed + OK_WITHIN)
+        await self._status_ok(ok_deadline(self.history, healed))
         well = calm and await self._well()
         self.watches.census.weigh()
         await self.journal.read()
