@@ -61,6 +61,7 @@ server_is() { status_has "$(holder)" "[.haproxy.servers[] | select(.name == \"$1
 # users_leave FAULT [ARGUMENT...]: the fault hits the users' node, which neither leads nor has the virtual IP.
 users_leave() {
 	local home active
+	! ui_is_old || cannot "with release 2.3.4 users are on the leader's node alone"
 	new_login
 	home=$(users_node)
 	holder_is_not "$home" || move_address
