@@ -13,7 +13,7 @@ use Tally;
 my $RUN = dirname(__FILE__);
 my $TABLE = 'tests/parts';
 my %ROOM = (cpu => 1, idle => 2, heavy => 1, late => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 6);    # most of the others wait more than they compute
-my %KEYWORD = map { $_ => 1 } qw(- alone cpu idle heavy late user privileged root containers lab);
+my %KEYWORD = map { $_ => 1 } qw(- alone cpu idle heavy late user privileged containers lab);
 my $ROUNDS = delete($ENV{REPEAT}) // '';    # the parts must not inherit it
 my (@sections, @parts, %named);
 my $is_full;    # nothing can start before a part ends; prove asks again after each line of output
@@ -70,7 +70,6 @@ sub why_no_lab {
 sub why_skipped {
 	my ($part) = @_;
 	my $needs = $part->{needs};
-	return 'needs root' if $needs->{root} && $> != 0;
 	return why_no_lab() if ($needs->{lab} || $needs->{containers}) && why_no_lab();
 	for my $program (grep { !$KEYWORD{$_} && !$named{$_} } sort keys %$needs) {
 		return "$program is not installed" unless any { -x "$_/$program" } split /:/, $ENV{PATH};
@@ -97,7 +96,7 @@ sub may_start {
 	return 0 if any { ($running->{$_} // 0) >= $ROOM{$_} } rooms_of($part);
 	return 0 if unfinished(prerequisites($part));
 	return 0 if ($part->{needs}{lab} || $part->{needs}{late}) && !quick($part) && quick(unfinished(@parts));
-	return 0 if $part->{needs}{alone} && (%$running || any { !$_->{needs}{alone} } unfinished(@parts));
+	return 0 if $part->{needs}{alone} && any { $_ != $part && !$_->{needs}{idle} } unfinished(@parts);
 	my @above = grep { $_->{row} < $part->{row} } in_state('waiting');
 	return 0 if $part->{needs}{idle} && quick(@above);
 	return !($part->{needs}{cpu} && any { $_->{needs}{cpu} } @above);
