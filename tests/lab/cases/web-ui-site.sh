@@ -14,8 +14,9 @@ BANNED=10.9.0.99 UNROUTABLE=10.8.0.99
 PLAYBOOK=playbooks/patch.yml
 PATCHING='cmonha_ui_patch_packages=haproxy cmonha_ui_patch_reboot=no cmonha_ui_patch_settle=2'
 
-# in_client COMMAND...: it runs in the background until the lab is taken down.
-in_client() { node_exec client setsid -f "$@" </dev/null >>"$LAB_RUN/client.log" 2>&1; }
+# in_client COMMAND...: it runs in the background until the lab is taken down. A child that outlives it for a moment must not
+# hold the lab's lock, which the next test needs at once.
+in_client() { node_exec client setsid -f "$@" </dev/null >>"$LAB_RUN/client.log" 2>&1 {LAB_LOCK_FD}<&-; }
 
 # renumber HOST OLD NEW: changes the prefix length of its network.
 renumber() {
