@@ -89,6 +89,15 @@ cluster_count(const struct cluster *cluster, enum node_role role)
 }
 
 bool
+cluster_has_vip(const struct cluster *cluster, const struct address *address)
+{
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (address_equal(&vip->address, address))
+			return true;
+	return false;
+}
+
+bool
 cluster_follows(const struct cluster *cluster)
 {
 	return cluster->follow && cluster->show != SHOW_ANY;

@@ -222,6 +222,9 @@ const struct node *cluster_node(const struct cluster *cluster, const char *name)
 const struct node *
 cluster_node_at(const struct cluster *cluster, const struct address *address);
 
+/* Returns whether the address is one of the virtual IPs. */
+bool cluster_has_vip(const struct cluster *cluster, const struct address *address);
+
 /* What a port is for. */
 enum port_kind {
 	PORT_CHECK = 1,

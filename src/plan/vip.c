@@ -4,15 +4,6 @@
 
 #include "base/network.h"
 
-static bool
-is_vip(const struct cluster *cluster, const struct address *address)
-{
-	FOR_EACH_IN (vip, &cluster->vips)
-		if (address_equal(&vip->address, address))
-			return true;
-	return false;
-}
-
 /*
  * The host's own network that has the VIP, on the VIPs' interface or elsewhere, of any
  * length (-1) or of this one: the longest, if several have it. An address of the host
@@ -27,7 +18,7 @@ find_network(const struct address *vip, const struct cluster *cluster,
 	FOR_EACH_IN (local, facts->addresses)
 		if ((!streq(local->interface, facts->interface)) == elsewhere &&
 		    (length < 0 || local->prefix.length == length) &&
-		    !is_vip(cluster, &local->prefix.address) &&
+		    !cluster_has_vip(cluster, &local->prefix.address) &&
 		    prefix_contains(&local->prefix, vip) &&
 		    (!found || local->prefix.length > found->prefix.length))
 			found = local;

@@ -44,15 +44,6 @@ check_dates(
 		    now > end ? "expired" : "expires", clock_format(end, date));
 }
 
-static bool
-has_vip(const struct cluster *cluster, const struct address *address)
-{
-	FOR_EACH_IN (vip, &cluster->vips)
-		if (address_equal(&vip->address, address))
-			return true;
-	return false;
-}
-
 /* The virtual IPs of `known`, which may be NULL, were checked by an earlier apply. */
 static void
 check_names(const struct cluster *cluster, const struct cluster *known, X509 *leaf,
@@ -62,7 +53,7 @@ check_names(const struct cluster *cluster, const struct cluster *known, X509 *le
 		AUTO_FREE char *mismatch =
 		    certificate_explain_mismatch(leaf, &vip->address);
 
-		if (mismatch && !(known && has_vip(known, &vip->address)))
+		if (mismatch && !(known && cluster_has_vip(known, &vip->address)))
 			problem_warning(problems, place, "%s%s", mismatch,
 			    known && X509_self_signed(leaf, 0) == 1
 				? "; \"cmonha-ui certificate --force\" adds the address"

@@ -248,15 +248,6 @@ verify_pages(struct verification *verification, const struct address *vip)
 	}
 }
 
-static bool
-is_vip(const struct cluster *cluster, const struct address *address)
-{
-	FOR_EACH_IN (vip, &cluster->vips)
-		if (address_equal(&vip->address, address))
-			return true;
-	return false;
-}
-
 /* The holder reaches any address that it has, even a mistyped one. */
 static void
 check_own_vip(struct verification *verification, const struct address *vip)
@@ -266,7 +257,7 @@ check_own_vip(struct verification *verification, const struct address *vip)
 	if (network_local_addresses(addresses) < 0 || !network_find(addresses, vip))
 		return;
 	FOR_EACH_IN (local, addresses)
-		if (!is_vip(verification->cluster, &local->prefix.address) &&
+		if (!cluster_has_vip(verification->cluster, &local->prefix.address) &&
 		    prefix_contains(&local->prefix, vip))
 			return;
 	finding_add(verification->findings, "untried",
