@@ -320,7 +320,7 @@ says body '48 kB'
 # HAProxy answers before it has read this request, and its reset can overtake the answer.
 head -c 200000 /dev/zero >large
 on client curl -sk -m 60 -o /dev/null -w '%{http_code}' --data-binary "@$here/large" --http1.1 "$SITE/proxy/auth/login"
-is "the request is refused, or its connection is closed" test "$(cat out)" = 400 -o "$status" -eq 55 -o "$status" -eq 56
+is "the request is refused, or its connection is closed" test "$(cat out)" = 400 -o "$status" -eq 52 -o "$status" -eq 55 -o "$status" -eq 56
 page 200 /proxy/auth/login -d "$(credentials dba)" -H 'X-Cmonha-Task: logout' -H 'X-Cmonha-Nodes: other=1'
 fields "$NODES"
 
