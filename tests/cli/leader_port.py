@@ -198,6 +198,77 @@ class ChangedPassword(Case):
         self.assertEqual(self.log_in("right", "a"), "Ok")
 
 
+class Reads(Case):
+    """Reads share the connections to the controller, which gets each of them twice at most."""
+
+    def log_in(self, address: Address = LEADER_PORT) -> str:
+        sim("password", "reader", "secret")
+        body = b'{"operation":"authenticateWithPassword","user_name":"reader","password":"secret"}'
+        with send(address, "/v2/auth", body) as connection, http.client.HTTPResponse(connection) as response:
+            response.begin()
+            return f"Cookie: {response.headers['Set-Cookie'].partition(';')[0]}\r\n"
+
+    def read(self, cookie: str, address: Address = LEADER_PORT, **members: object) -> int:
+        """Returns the status, or 0 if the response breaks off."""
+        body = json.dumps({"operation": "getAllClusterInfo", "test": self.id()} | members).encode()
+        try:
+            return receive(send(address, "/v2/clusters", body, more=cookie))[0]
+        except (OSError, http.client.HTTPException):
+            return 0
+
+    def test_overlapping_reads_open_no_connections(self) -> None:
+        cookie = self.log_in()
+        with concurrent.futures.ThreadPoolExecutor(6) as page:
+            for _ in range(10):
+                self.assertEqual(set(page.map(lambda _: self.read(cookie, seconds=0.1), range(6))), {200})
+        self.assertLessEqual(counted("tls_handshakes"), 15, "60 reads, of which six overlap")
+
+    def test_a_shared_connection_carries_no_session(self) -> None:
+        cookie = self.log_in()
+        self.assertEqual([self.read(one) for one in (cookie, "", cookie, "")], [200, 401, 200, 401])
+
+    def test_a_fatal_read_is_sent_twice(self) -> None:
+        for address, connections in itertools.product((LEADER_PORT, RPC_ADDRESS), ("keep", "close")):
+            with self.subTest(address=address, connections=connections):
+                sim("habit", f"connections={connections}")
+                cookie = self.log_in(address)
+                with concurrent.futures.ThreadPoolExecutor(6) as page:
+                    list(page.map(lambda _: self.read(cookie, address, seconds=0.1), range(6)))
+                sim("reset-counters")
+                self.assertEqual(self.read(cookie, address, fatal="hang-up"), 502)
+                self.assertEqual(counted("echoed").count("fatal hang-up"), 2)
+
+    def test_equal_reads_have_two_tries_each(self) -> None:
+        cookie = self.log_in()
+        with concurrent.futures.ThreadPoolExecutor(6) as page:
+            self.assertEqual(set(page.map(lambda _: self.read(cookie, fatal="hang-up"), range(6))), {502})
+        self.assertEqual(counted("echoed").count("fatal hang-up"), 12)
+
+    def test_a_read_that_returns_after_a_login_is_the_second_try(self) -> None:
+        self.assertEqual([self.read(self.log_in(), fatal="crash") for _ in range(2)], [401, 502])
+        self.assertEqual(counted("echoed").count("fatal crash"), 2)
+
+    def test_a_reply_that_breaks_off_is_not_asked_for_more_often(self) -> None:
+        self.assertIn(self.read(self.log_in(), fatal="truncate"), (0, 502))
+        self.assertIn(counted("echoed").count("fatal truncate"), (1, 2))
+
+    def test_a_read_with_a_password_is_sent_once(self) -> None:
+        self.assertIn(self.read(self.log_in(), fatal="hang-up", sudo_password="x"), (0, 502))
+        self.assertEqual(counted("echoed").count("fatal hang-up"), 1)
+
+    def test_a_redirect_is_no_try(self) -> None:
+        cookie = self.log_in()
+        sim("fault", "none")
+        sim("habit", "follower-word=CmonControllerLeader")
+        with concurrent.futures.ThreadPoolExecutor(1) as page:
+            status = page.submit(self.read, cookie, fatal="hang-up")
+            events = pathlib.Path("/run/cmon-sim/events.jsonl")
+            before = events.read_text().count('"redirect"')
+            wait_until("three redirects", lambda: events.read_text().count('"redirect"') >= before + 3)
+            sim("fault", "claim-leader")
+            self.assertEqual((status.result(), counted("echoed").count("fatal hang-up")), (502, 2))
+
+
 class Leavers(Case):
     """Clients that do not wait."""
 

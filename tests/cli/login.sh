@@ -144,6 +144,21 @@ eventually "cc1 reaches the leader again" reports cc1 '.shown and .web_ui.reache
 health enable
 all_up
 
+# A controller that has crashed also forgets its sessions, so the web UI logs in and sends the read again.
+for how in hang-up crash truncate; do
+	for client in "$BROWSER" 'Accept: */*'; do
+		step="a read that is fatal ($how, $client)"
+		sim cc1 reset-counters >/dev/null
+		page 502 /single/v2/clusters -H "$client" -d "{\"operation\":\"getAllClusterInfo\",\"fatal\":\"$how\",\"by\":\"$client\"}"
+		is "the controller gets it twice at most" test "$(sim cc1 status | jq '[.counters.echoed[] | select(startswith("fatal"))] | length | . == 1 or . == 2')" = true
+		page 200 /single/v2/clusters -H "$client" -d "$DATA"
+	done
+done
+exits 0 cc1 systemctl restart cmon
+eventually "cc1 leads after its restart" host lead cc1
+for node in $NODES; do eventually "$node reaches the leader" reports "$node" '.shown and .web_ui.reaches_leader'; done
+all_up
+
 # The real web UI passes the console's requests on to cmon-ssh, for which a file server stands here.
 step="the SSH console"
 consoles=

@@ -15,7 +15,11 @@ Reply = tuple[int, dict[str, Any]]
 
 
 class Unreachable(Exception):
-    """The controller did not answer, or does not know the user."""
+    """The controller did not answer, or does not know the user. The real server passes on the headers of an error."""
+
+    def __init__(self, reason: str, headers: "dict[str, str] | None" = None) -> None:
+        super().__init__(reason)
+        self.headers = headers or {}
 
 
 def unverified() -> ssl.SSLContext:
@@ -74,15 +78,16 @@ class Controller:
                 self._idle.pop().close()
 
     def _ask(self, path: str, body: bytes) -> Reply:
-        connection = self._connection()
+        connection, extensions = self._connection(), {}
         try:
             headers = {"Content-Type": "application/json", "Cookie": self._cookie}
             connection.request("POST", path, body, headers)
             response = connection.getresponse()
+            extensions = {name: text for name, text in response.getheaders() if name.lower().startswith("x-")}
             reply = json.loads(response.read())
         except (OSError, http.client.HTTPException, ValueError) as error:
             connection.close()
-            raise Unreachable(str(error) or type(error).__name__) from error
+            raise Unreachable(str(error) or type(error).__name__, extensions) from error
         if cookie := response.headers.get("Set-Cookie", "").partition(";")[0]:
             self._cookie = cookie
         with self._lock:

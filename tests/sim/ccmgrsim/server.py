@@ -269,7 +269,8 @@ class Web(Handler):
         try:
             status, reply = controller.ask(path, body)
         except Unreachable as error:
-            status, reply = 502, {"error": str(error)}
+            self.answer(502, json.dumps({"error": str(error)}).encode(), "application/json", **error.headers)
+            return
         self.answer(status, json.dumps(reply).encode(), "application/json")
 
     def _ask_as_browser(self, path: str, body: bytes) -> tuple[int, bytes, str]:

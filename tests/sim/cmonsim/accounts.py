@@ -72,6 +72,10 @@ class Accounts:
         self._passwords[user] = password
         del self.failures[user]
 
+    def forget_sessions(self) -> None:
+        """As a restart does with --own-sessions."""
+        self._secret = secrets.token_bytes(32)
+
     def challenged(self, cookie: str) -> str:
         """Who got the challenge of this cookie."""
         return self._challenges.get(cookie, ("",))[0]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import datetime
+import functools
 import uuid
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
@@ -21,6 +22,10 @@ SERVER = "cmon/1.9.8"  # the client reads its version from this header
 ONLINE, OFFLINE = "CmonHostOnline", "CmonHostOffLine"
 
 Json = dict[str, Any]
+
+
+class HangUp(Exception):
+    """The controller closes the connection after these bytes."""
 
 
 @dataclass
@@ -64,7 +69,7 @@ class Controller:
             "/v2/controller": {"ping": self._ping},
             "/v2/info": {"ping": self._info},
             "/v2/host": {"getControllers": self._get_controllers},
-            "/v2/clusters": {"ping": self._data, "getAllClusterInfo": self._data},
+            "/v2/clusters": {"ping": self._data, "getAllClusterInfo": self._list_clusters},
             "/v2/jobs": {"createJobInstance": self._create_job},
             "/v2/users": {"whoAmI": self._who_am_i},
             "/v2/auth": {
@@ -208,6 +213,20 @@ class Controller:
         user = self._accounts.user(call.cookie)
         return _stamped(call, answered_by=self._settings.name, asked_by=user, total=0, clusters=[])
 
+    async def _list_clusters(self, call: Call) -> Json:
+        """The request may name the `size` of the reply and the `seconds` that it takes, or say that it is `fatal`."""
+        reply = await self._data(call)
+        if reply["request_status"] != "Ok":
+            return reply
+        if "seconds" in call.request:
+            await asyncio.sleep(float(call.request["seconds"]))
+        if how := call.request.get("fatal"):
+            self.counters.echoed.append(f"fatal {how}")
+            if how == "crash":
+                self._accounts.forget_sessions()
+            raise HangUp(b"HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{" if how == "truncate" else b"")
+        return reply | {"hosts": _hosts(int(call.request["size"]))} if "size" in call.request else reply
+
     async def _create_job(self, call: Call) -> Json:
         """Records the job's `title`, and answers after the seconds that the request says it `takes`."""
         reply = await self._data(call)
@@ -240,6 +259,13 @@ class Controller:
             "role": "leader" if leads else "follower",
             "version": VERSION,
         }
+
+
+@functools.lru_cache(maxsize=4)
+def _hosts(size: int) -> list[Json]:
+    """Rows of about 100 bytes each."""
+    return [{"class_name": "CmonHost", "hostname": f"db{number}.example", "unique_id": str(uuid.uuid4())[:30]}
+            for number in range(size // 100)]
 
 
 def _describe_user(name: str) -> Json:

@@ -10,7 +10,7 @@ import urllib.parse
 from http.cookies import CookieError, SimpleCookie
 
 from .accounts import COOKIE
-from .controller import SERVER, Call, Controller
+from .controller import SERVER, Call, Controller, HangUp
 from .faults import Exchange, Fault
 from .http import Answer, HttpError, Request, linger, read_request
 from .settings import Settings
@@ -107,7 +107,11 @@ class RpcServer:
             if request.path == "/v2/subscribe_events":
                 await self._send_events(writer)
                 return
-            answer = await self._answer(request, own)
+            try:
+                answer = await self._answer(request, own)
+            except HangUp as last_words:
+                writer.write(*last_words.args)
+                return
             lives = await self._deliver(reader, writer, answer, request.version)
 
     async def _send_events(self, writer: asyncio.StreamWriter) -> None:
