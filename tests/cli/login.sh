@@ -23,7 +23,7 @@ page() {
 		$(cat jar 2>/dev/null)
 	END
 }
-# redirects NUMBER: there were NUMBER redirects to other nodes. A renewal's redirect comes once a minute, and is not counted.
+# redirects NUMBER: there were NUMBER redirects to other nodes. A renewal's redirect comes every five minutes, and is not counted.
 redirects() { is "there are $1 redirects" test "$(grep -c 'cmonha-step=[1-9]' head)" -eq "$1"; }
 cookie() { awk -v name="$1" '$6 == name { print $7 }' "${2:-jar}"; }
 sid_in_head() { sed -n 's/^set-cookie: \(sid=[^;]*\).*/\1/Ip' head; }
@@ -82,7 +82,7 @@ log_in_without() {
 		esac
 	done
 }
-a_minute_passes() { ask_haproxy 'clear table cmonha_ui_81_login' >/dev/null; }
+keep_alive_is_due() { ask_haproxy 'clear table cmonha_ui_81_login' >/dev/null; }
 
 # shellcheck disable=SC2086 # a list
 HOSTS_ELECTIONS=no LAB_UI=ccmgr host up $NODES
@@ -130,7 +130,7 @@ retries() { is "it is retried $1 times" test "$(grep -c 'cmonha-step=-1' head)" 
 health() { for node in $NODES; do ask_haproxy "$1 health cmonha_ui_81_servers/$node" >/dev/null; done; }
 health disable
 exits 0 cc1 systemctl stop cmonha-ui-leader
-a_minute_passes
+keep_alive_is_due
 page 502 /single/v2/clusters -H "$BROWSER" -d "$DATA"
 retries 1
 page 502 /single/v2/clusters -d "$DATA"
@@ -203,9 +203,11 @@ fields "$NODES"
 forgotten_by cc1 cc2 cc3
 is_user dba
 
-step="each minute one request renews all sessions"
+step="every five minutes one request renews all sessions"
+left=$(ask_haproxy 'show table cmonha_ui_81_login' | sed -n 's/.* exp=\([0-9]*\).*/\1/p' | sort -n | tail -n 1)
+is "the next keep-alive is due in four to five minutes" test "$left" -gt 240000 -a "$left" -le 300000
 before=$(audited renewed)
-a_minute_passes
+keep_alive_is_due
 page 200 /single/v2/jobs -d '{"operation":"createJobInstance"}'
 lacks head cmonha-step
 page 200 /single/v2/clusters -d "$DATA" -H 'Sec-Fetch-Site: same-site'
@@ -237,7 +239,7 @@ step="a script that returns only sid is never redirected"
 for header in 'Sec-Fetch-Mode: cors' 'Transfer-Encoding: chunked' 'Expect: 100-continue'; do
 	script 200 /proxy/auth/login --http1.1 -H "$header" -d "$(credentials bob)"
 	sid=$(sid_in_head)
-	a_minute_passes
+	keep_alive_is_due
 	script 200 /single/v2/clusters -H 'Sec-Fetch-Mode: cors' -b "$sid" -d "$DATA"
 done
 
