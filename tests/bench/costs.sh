@@ -5,13 +5,16 @@
 
 # settle_together: sets LEADER, which is the active node too.
 settle_together() {
+	local node
 	wait_until 40 vip_is_settled || die "the VIP is on: $(vip_holders | xargs)"
 	lead "$(holder)"
-	if [ "$PHASE" = recipe ]; then
-		settle
-	else
-		LEADER=$("$LAB" leader)
+	LEADER=$("$LAB" leader)
+	if [ "$PHASE" = ours ]; then
 		wait_until 30 node_exec cc1 cmonha-ui status --cluster || die "$(node_exec cc1 cmonha-ui status --cluster)"
+	else
+		for node in "${NODES[@]}"; do
+			wait_until 20 node_exec "$node" /opt/bench/believe "$LEADER" || die "$node: HAProxy's socket does not answer"
+		done
 	fi
 }
 
@@ -22,10 +25,10 @@ load() {
 	printf '%s\n' "$line" >>"$OUT/$PHASE.$1.jsonl"
 }
 
-# The manual setup checks a node every 20 s, or every 30 s while it is down, so its time is a multiple of both.
+# The published setup checks a node every 20 s, or every 30 s while it is down, so its time is a multiple of both.
 case_idle() {
-	local seconds=40
-	[ "$PHASE" = ours ] || seconds=60
+	local seconds=30
+	[ "$PHASE" != recipe ] || seconds=60
 	settle_together
 	report "$PHASE: at rest for $seconds s"
 	load "$1" --seconds "$seconds"
@@ -45,43 +48,22 @@ case_requests() {
 	for node in "${NODES[@]}"; do sim "$node" habit reset >/dev/null; done
 }
 
-# Another node asks the leader's check, with a new connection each time.
-case_check() {
-	local count=10000 group before seen
-	[ "$PHASE" = ours ] || count=50
-	settle_together
-	report "$PHASE: $count checks"
-	group=/proc/$(node_init "$LEADER")/root/sys/fs/cgroup/system.slice/$(unit check)
-	before=$(cpu_us "$group")
-	seen=$(node_exec "$(another "$LEADER")" /opt/bench/ask "$(node_address "$LEADER")" 9201 "$count")
-	printf '{"asked": %s, "cpu_us": %s}\n' "$seen" "$(($(cpu_us "$group") - before))" >>"$OUT/$PHASE.$1.jsonl"
-}
-cpu_us() { sed -n 's/^usage_usec //p' "$1/cpu.stat"; }
-
-# On a follower, one curl pings the leader's controller directly and through the leader port in turns, and keeps both
-# connections. The first pair opens them and is not counted.
-case_leader_port() {
-	local i urls=() seen
-	settle_together
-	report "$PHASE: 2,000 pings through the leader port, and as many direct ones"
-	for ((i = 0; i <= 2000; i++)); do
-		urls+=(-o /dev/null "https://$(node_address "$LEADER"):9501/v2/controller/" -o /dev/null https://127.0.0.1:10001/v2/controller/)
-	done
-	seen=$(node_exec "$(random_other "$LEADER")" curl -sSfk --fail-early --http1.1 -m 10 -H 'Content-Type: application/json' \
-		-d '{"operation":"ping"}' -w '[%{remote_port}, %{time_total}, %{num_connects}]\n' "${urls[@]}")
-	jq -sc '.[2:] | {direct: map(select(.[0] == 9501)[1]), through: map(select(.[0] == 10001)[1]), connects: map(.[2]) | add}' \
-		<<<"$seen" >>"$OUT/$PHASE.$1.jsonl"
-}
-
-# The users have ten addresses, because by default one address may have only 250 connections. Those of the third sample ask
-# seldom, which shows whether connections are kept.
+# The same users work in every setup. They have ten addresses, because by default one address may have only 250 connections.
+# In the phase "direct" nothing is installed yet, and they open the leader's own web UI.
 case_users() {
-	local counts=(50 500 50) pauses=(3 3 15) seconds=(15 15 45) address options=()
-	settle_together
+	local address site=$LAB_VIP:81 options=()
+	if [ "$PHASE" = direct ]; then
+		wait_until 30 "$LAB" leader || die "no leader"
+		LEADER=$("$LAB" leader)
+		site=$(node_address "$LEADER"):443
+		wait_until 30 node_exec client curl -sfk "https://$site/node.txt" || die "the web UI of $LEADER does not answer"
+	else
+		settle_together
+	fi
 	for address in "$LAB_NET".2{0..9}; do
 		node_exec client ip address replace "$address/24" dev eth1
 		options+=(--source "$address")
 	done
-	report "$PHASE: ${counts[$2 - 1]} users for ${seconds[$2 - 1]} s"
-	load "$1" --seconds "${seconds[$2 - 1]}" --users "${counts[$2 - 1]}" --every "${pauses[$2 - 1]}" --site "$LAB_VIP" --home "$LEADER" "${options[@]}"
+	report "$PHASE: $USERS users for 30 s"
+	load "$1" --seconds 30 --users "$USERS" --every 10 --site "$site" --home "$LEADER" "${options[@]}"
 }

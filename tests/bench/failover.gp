@@ -4,7 +4,7 @@ set terminal svg size 1080, height font "Helvetica,15" background "#ffffff"
 set output svg
 set encoding utf8
 
-# In the order of the lanes (recipe, ours) and of what was seen (old leader, nothing, new leader, the third node).
+# In the order of the lanes (tuned, ours) and of what was seen (old leader, nothing, new leader, the third node).
 array LANE = [0xd1590a, 0x0068b5]
 array DARK = [0x7a3000, 0x00345c]
 array SEEN = [0xe8a33d, 0x8c1d2f, 0x3c9d6b, 0x888888]
@@ -20,7 +20,7 @@ set rmargin at screen 0.97
 
 # ---- what a user saw in one move
 set label 1 "{/:Bold=18 What a new connection gets when the leader moves}  (a typical sample)" at screen 0.012, screen 1 - 26.0 / height tc rgb INK
-set label 2 "manual setup" at screen 0.235, first 1 right tc rgb "#d1590a"
+set label 2 "tuned manual setup" at screen 0.235, first 1 right tc rgb "#d1590a"
 set label 3 "{/:Bold cmonha-ui}" at screen 0.235, first 0 right tc rgb "#0068b5"
 set tmargin at screen 1 - 48.0 / height
 set bmargin at screen 1 - 172.0 / height
@@ -37,8 +37,8 @@ unset label
 set label 1 "{/:Bold=18 Outage of the leader's page after a failure}" at screen 0.012, screen 1 - 226.0 / height tc rgb INK
 set label 2 "dots: samples,  {/:Bold thick line and number:} median,  thin lines: shortest and longest" at screen 0.97, screen 1 - 250.0 / height right tc rgb "#777777" font ",12"
 set label 3 footer at screen 0.97, screen 14.0 / height right tc rgb "#777777" font ",12"
-set label 4 "{/:Bold manual setup}" at screen 0.012, screen 1 - 250.0 / height tc rgb "#d1590a" font ",13"
-set label 5 "{/:Bold cmonha-ui}" at screen 0.115, screen 1 - 250.0 / height tc rgb "#0068b5" font ",13"
+set label 4 "{/:Bold tuned manual setup}" at screen 0.012, screen 1 - 250.0 / height tc rgb "#d1590a" font ",13"
+set label 5 "{/:Bold cmonha-ui}" at screen 0.16, screen 1 - 250.0 / height tc rgb "#0068b5" font ",13"
 set tmargin at screen 1 - 262.0 / height
 set bmargin at screen 84.0 / height
 set logscale x

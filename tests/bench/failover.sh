@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # What breaks, and for how long the page at the VIP was not the leader's. Sourced by `run`; the same code measures
-# the recipe and ours.
+# every setup.
 #
 # Each sample is one line of JSON in $OUT/PHASE.CASE.jsonl: what probe saw (tests/lab/probe, `during --json`), and what
 # else belongs to it. A fault comes at a random moment of the checks' pace: RANDOM_PHASE ms at most.
@@ -94,8 +94,8 @@ case_holder_silent() {
 
 # ---------------------------------------------------------------- an active node that half works
 
-# blocked CASE HOOK MATCH: the firewall of the active node, which is a follower, drops these packets.
-blocked() {
+# The firewall of the active node, which is a follower, drops the users' packets.
+case_users_blocked() {
 	local node
 	# A watcher takes longer to trust a node that has failed before, and forgets that when it restarts.
 	if [ "$PHASE" = ours ]; then
@@ -103,13 +103,9 @@ blocked() {
 		sleep 12
 	fi
 	settle_for 0
-	LIMIT=45
-	sample "$1" --hold 4 role=leader -- "$LAB" exec "$HOLDER" \
-		nft "add table inet bench; add chain inet bench rules { type filter hook $2 priority 0; }; add rule inet bench rules $3 drop"
+	sample "$1" --hold 4 role=leader -- "$LAB" exec "$HOLDER" nft 'add table inet bench
+		add chain inet bench rules { type filter hook input priority 0; }
+		add rule inet bench rules iifname eth1 tcp dport { 81, 10002, 10003 } drop'
 	keep "$1"
 	node_exec "$HOLDER" nft delete table inet bench
 }
-
-case_users_blocked() { blocked "$1" input 'iifname eth1 tcp dport { 81, 10002, 10003 }'; }
-case_web_ui_blocked() { blocked "$1" output 'oifname eth1 tcp dport { 80, 443 }'; }
-case_nodes_blocked() { blocked "$1" output 'oifname eth1 tcp dport { 80, 443, 9201, 9501 }'; }

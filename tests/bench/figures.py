@@ -73,6 +73,4 @@ CASES = (
     Case("holder-silent", "The active node is cut off, with its link up", leader_page, "the active node is cut off"),
     Case("holder-silent", "… after the repair, until only one node holds the virtual IP", two_holders),
     Case("users-blocked", "The active node's firewall drops users", leader_page, "its firewall drops users"),
-    Case("web-ui-blocked", "The active node cannot reach the leader's web UI", leader_page, "it cannot reach the UI"),
-    Case("nodes-blocked", "… nor the other nodes' checks and controllers", leader_page, "it reaches no check either"),
 )

@@ -6,7 +6,7 @@ from statistics import median
 
 from figures import CASES, NEVER, Case, Json, leader_page, load
 
-LANES = {"recipe": 0.19, "ours": -0.19}  # above and below the case's own line
+LANES = {"tuned": 0.19, "ours": -0.19}  # above and below the case's own line
 SPREAD = 0.20  # height over which the samples of a lane are spread, so that equal ones can be seen
 WORDS = ("old leader", "nothing", "new leader", "another node")
 LEAST = 10.0  # ms: what was not noticed at all is drawn at the axis' end

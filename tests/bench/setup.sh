@@ -1,29 +1,24 @@
 # shellcheck shell=bash
 # Three nodes with the recipe, or with the package; and when they are at rest. Sourced by `run`.
 #
-# PHASE says which: recipe or ours. Units' names and commands that differ are looked up by it.
+# PHASE says which: ours, recipe (the manual setup as it is published) or tuned. Units' names and commands that differ are looked up by it.
 
 NODES=(cc1 cc2 cc3)
+USERS=200
 S9S_USER=bench # whose key the simulators know; the recipe's install writes it into s9s.conf
 
 unit() {
 	case $PHASE-$1 in
-	*-check)           echo xinetd.service ;;
-	recipe-*)          echo "$1.service" ;;
 	ours-*)            echo "cmonha-ui-$1.service" ;;
+	*)                 echo "$1.service" ;;
 	esac
 }
 
 # ---------------------------------------------------------------- building
 
 build_tools() {
-	local flags='-std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra'
 	mkdir -p "$OUT"
-	# shellcheck disable=SC2086 # a list
-	{
-		${CC:-cc} $flags -o "$OUT/s9s" "$BENCH/s9s.c" -ljansson -lssl -lcrypto
-		${CC:-cc} $flags -o "$OUT/ask" "$BENCH/ask.c"
-	}
+	${CC:-cc} -std=c11 -D_GNU_SOURCE -O2 -Wall -Wextra -o "$OUT/s9s" "$BENCH/s9s.c" -ljansson -lssl -lcrypto
 	[ -e "$OUT/s9s.pub" ] || {
 		openssl genrsa -out "$OUT/s9s.key" 2048 2>/dev/null
 		openssl rsa -in "$OUT/s9s.key" -pubout -out "$OUT/s9s.pub" 2>/dev/null
@@ -36,29 +31,28 @@ fetch_psmisc() {
 	(cd "$OUT" && apt-get download -q -o APT::Sandbox::User=root psmisc >/dev/null)
 }
 
-# ---------------------------------------------------------------- the two phases
+# ---------------------------------------------------------------- the setups
 
 nodes_up() {
-	local node
+	local accounts
+	accounts=$(seq -f '--user user%g=secret' "$USERS" | xargs)
 	"$LAB" down
-	"$LAB" up "$@"
-	for node in "${NODES[@]}"; do
-		node_exec "$node" mkdir -p /opt/bench
-		"$LAB" copy "$OUT/ask" "$node:/opt/bench/ask"
-	done
+	LAB_SIM_OPTIONS="$accounts --user-key $S9S_USER=/opt/bench/s9s.pub" "$LAB" up "$@"
 }
 
 recipe_up() {
-	local node file
+	local node file tuned=no
+	[ "$PHASE" = recipe ] || tuned=yes
 	fetch_psmisc
-	LAB_SIM_OPTIONS="--user-key $S9S_USER=/opt/bench/s9s.pub" nodes_up
+	nodes_up
 	"$LAB" publish "$OUT"/psmisc_*.deb
 	LAB_PACKAGE='haproxy keepalived xinetd psmisc nftables libjansson4 libssl3' "$LAB" install --parallel "${NODES[@]}"
 	for node in "${NODES[@]}"; do
+		node_exec "$node" mkdir -p /opt/bench
 		for file in "$BENCH"/recipe/* "$OUT"/s9s "$OUT"/s9s.key "$OUT"/s9s.pub; do
 			"$LAB" copy "$file" "$node:/opt/bench/${file##*/}"
 		done
-		node_exec "$node" env UI_PORT="${UI_PORT:-80}" /opt/bench/install "$LAB_VIP/24" cc1=10.0.0.101 cc2=10.0.0.102 cc3=10.0.0.103
+		node_exec "$node" env TUNED=$tuned UI_PORT="${UI_PORT:-80}" /opt/bench/install "$LAB_VIP/24" cc1=10.0.0.101 cc2=10.0.0.102 cc3=10.0.0.103
 	done
 }
 
@@ -77,10 +71,9 @@ ours_up() {
 	"$LAB" install --parallel "${NODES[@]}"
 }
 
-# The README's setup: web UIs that follow the leader, one certificate, and shared logins.
-following_up() {
+# The README's setup: web UIs that follow the leader, one certificate, and shared logins. The nodes run already.
+install_following() {
 	local node
-	LAB_UI=ccmgr nodes_up --deb "$DEB"
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365 -subj /CN=bench \
 		-addext "subjectAltName=IP:$LAB_VIP" -keyout - -out - 2>/dev/null >"$OUT/certificate.pem"
 	for node in "${NODES[@]}"; do
@@ -116,7 +109,7 @@ another() {
 
 # The recipe's VIP always goes back to the node of the highest priority; ours stays.
 vip_is_settled() {
-	one_holder && { [ "$PHASE" != recipe ] || [ "$(holder)" = cc1 ]; }
+	one_holder && { [ "$PHASE" = ours ] || [ "$(holder)" = cc1 ]; }
 }
 
 # keepalived's own last word on each node: after a fault a node is no candidate for some seconds.
@@ -153,7 +146,7 @@ settle() {
 	LEADER=$("$LAB" leader)
 	wait_until 40 vip_is_settled || die "the VIP is on: $(vip_holders | xargs)"
 	wait_until 40 vrrp_is_settled || die "keepalived does not settle"
-	if [ "$PHASE" = recipe ]; then
+	if [ "$PHASE" != ours ]; then
 		for node in "${NODES[@]}"; do
 			wait_until 20 node_exec "$node" /opt/bench/believe "$LEADER" || die "$node: HAProxy's socket does not answer"
 		done
