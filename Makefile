@@ -58,13 +58,15 @@ LIBRARY_CFLAGS = $(eval LIBRARY_CFLAGS := $$(if $$(LIBS),$$(shell $(PKG_CONFIG) 
 LIBS         = $(eval LIBS := $$(or $$(shell $(PKG_CONFIG) --libs $(LIBRARIES)), \
                $$(error $(PKG_CONFIG) or a library is missing: run "sudo src/release/setup")))$(LIBS)
 
-OUR_CPPFLAGS = $(UNFORTIFY) $(LIBRARY_CFLAGS) -D_GNU_SOURCE -Isrc -Itests/unit/support -DCMONHA_VERSION='"$(VERSION)"' -DCMONHA_DATADIR='"$(datadir)/cmonha-ui"'
+# A file below src/GROUP sees only that group and the shared code. A test sees all groups.
+GROUPS       = lib cmonha-ui cmonhachk watcher services
+INCLUDES     = $(addprefix -iquote src/,$(if $(filter src/%,$<),$(sort lib $(word 2,$(subst /, ,$<))),$(GROUPS))) \
+               $(if $(filter src/%,$<),,-iquote tests/unit/support)
+OUR_CPPFLAGS = $(UNFORTIFY) $(LIBRARY_CFLAGS) -D_GNU_SOURCE $(INCLUDES) -DCMONHA_VERSION='"$(VERSION)"' -DCMONHA_DATADIR='"$(datadir)/cmonha-ui"'
 OUR_CFLAGS   = -std=c11 $(WARNINGS) $(WERROR) $(HARDENING) $(SANITIZE) -pthread
 OUR_LDFLAGS  = $(HARDEN_LINK) $(SANITIZE) $(SANITIZE_LINK) -Wl,--as-needed -pthread
 
-MAIN_C     = $(wildcard src/*/main.c)
-LIBRARY_C  = $(filter-out $(MAIN_C),$(wildcard src/*/*.c))
-HEADERS    = $(wildcard src/*/*.h tests/unit/*.h tests/unit/support/*.h)
+LIBRARY_C  = $(filter-out %/main.c,$(wildcard src/*/*/*.c))
 
 object     = $(patsubst %.c,$(BUILD)/%.o,$(1))
 LIBRARY    = $(BUILD)/libcmonha.a
@@ -121,12 +123,12 @@ $(LIBRARY): $(call object,$(LIBRARY_C)) | $(TEMPLATES)
 	$(Q)rm -f $@
 	$(Q)ar rcs $@ $^
 
-$(TOOL): $(call object,src/cli/main.c)
-$(CHECK): $(call object,src/check/main.c)
-$(BUILD)/cmonha-ui-watch: $(call object,src/watch/main.c)
-$(BUILD)/cmonha-ui-hist: $(call object,src/witness/main.c)
-$(BUILD)/cmonha-ui-login: $(call object,src/login/main.c)
-$(BUILD)/cmonha-ui-relay: $(call object,src/relay/main.c)
+$(TOOL): $(call object,src/cmonha-ui/cli/main.c)
+$(CHECK): $(call object,src/cmonhachk/server/main.c)
+$(BUILD)/cmonha-ui-watch: $(call object,src/watcher/daemon/main.c)
+$(BUILD)/cmonha-ui-hist: $(call object,src/services/witness/main.c)
+$(BUILD)/cmonha-ui-login: $(call object,src/services/login/main.c)
+$(BUILD)/cmonha-ui-relay: $(call object,src/services/relay/main.c)
 $(PROGRAMS): $(SANITIZED) $(LIBRARY)
 	$(call say,LD,$@)
 	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) $(LDFLAGS) -o $@ $(filter %.o,$^) $(LIBRARY) $(LIBS)
@@ -142,7 +144,7 @@ install: all ## Install into /usr, below DESTDIR (default: this machine)
 	install -d $(DESTDIR)$(prefix)/bin
 	[ $(DESTDIR)$(prefix)/bin -ef $(DESTDIR)$(sbindir) ] || \
 	        ln -sf ../sbin/cmonha-ui ../sbin/cmonhachk $(DESTDIR)$(prefix)/bin/
-	install -m 0755 $(SERVICES) src/hooks/cmonha-ui-backoff $(DESTDIR)$(libexecdir)
+	install -m 0755 $(SERVICES) src/cmonha-ui/hooks/cmonha-ui-backoff $(DESTDIR)$(libexecdir)
 	install -m 0644 $(TEMPLATES) $(DESTDIR)$(datadir)/cmonha-ui/templates
 	cp -R conf/released $(DESTDIR)$(datadir)/cmonha-ui
 	chmod -R u=rwX,go=rX $(DESTDIR)$(datadir)/cmonha-ui/released
@@ -174,7 +176,7 @@ manual: $(TOOL) ## Regenerate the manuals' lists of keys, reasons, problems and 
 	$(Q)conf/man/markdown conf/man/*.[578]
 
 format: ## Format the C sources
-	@clang-format -i $(wildcard src/*/*.[ch] tests/*/*.[ch] tests/*/*/*.[ch])
+	@clang-format -i $(wildcard src/*/*/*.[ch] tests/*/*.[ch] tests/*/*/*.[ch])
 
 clean: ## Remove the build directory
 	rm -rf build

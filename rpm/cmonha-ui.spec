@@ -295,7 +295,7 @@ exit 0
 %ghost %dir %attr(0755,root,root) %{_sysconfdir}/cmonha-ui/generations
 %ghost %dir %attr(0755,root,root) %{_rundir}/cmonha-ui
 %ghost %dir %attr(0755,root,root) %{_rundir}/keepalived-cmonha-ui
-# The administrator's file, and what "apply" makes of it: the list in src/plan/files.c. rpm leaves %%ghost %%config files
+# The administrator's file, and what "apply" makes of it: the list in src/lib/plan/files.c. rpm leaves %%ghost %%config files
 # in place at an erase, and at a downgrade to a version that does not list them; "remove" has deleted the generated ones.
 %ghost %config(noreplace) %attr(0644,root,root) %{_sysconfdir}/cmonha-ui/cluster.conf
 %ghost %config(noreplace) %attr(0600,root,root) %{_sysconfdir}/cmonha-ui/haproxy.cfg

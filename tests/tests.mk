@@ -1,6 +1,6 @@
 # Builds and runs the tests. The top Makefile includes this file; README.md beside it says which test is for what.
 
-UNIT_C     = $(wildcard tests/unit/check_*.c)
+UNIT_C     = $(wildcard tests/unit/*/check_*.c)
 FUZZ_C     = $(wildcard tests/fuzz/fuzz_*.c)
 SUPPORT_C  = $(wildcard tests/unit/support/*.c)
 SUPPORT    = $(BUILD)/libsupport.a
@@ -67,12 +67,14 @@ check-fast check check-all check-long:
 	@$(if $(and $(filter check-fast check,$@),$(filter check-all,$(MAKECMDGOALS))),:, \
 		tests/run/prepare $@ && $(PARTS) $(or $(ONLY),$(if $(SUITE),lab versions),$@))
 
-CHOSEN_UNIT = $(if $(ONLY),$(ONLY:%=$(BUILD)/unit/check_%),$(UNIT))
-check-unit: $(CHOSEN_UNIT) $(if $(ONLY),,$(call object,$(FUZZ_C))) ## Run the unit tests, or ONLY="NAME…" of tests/unit/check_NAME.c
-	@$(BUILT_PARTS) $(or $(ONLY:%=unit/%),unit)
+# A NAME is that of a file or of a group.
+CHOSEN_UNIT = $(if $(ONLY),$(foreach name,$(ONLY),$(or $(filter %/check_$(name) $(BUILD)/unit/$(name)/%,$(UNIT)), \
+              $(error there is neither tests/unit/*/check_$(name).c nor tests/unit/$(name)))),$(UNIT))
+check-unit: $(CHOSEN_UNIT) $(if $(ONLY),,$(call object,$(FUZZ_C))) ## Run the unit tests, or ONLY="NAME…" of tests/unit/*/check_NAME.c or tests/unit/NAME
+	@$(BUILT_PARTS) $(if $(ONLY),$(subst /check_,/,$(CHOSEN_UNIT:$(BUILD)/%=%)),unit)
 
 check-model: $(MODELS) ## Visit every state of the failover protocol. WAYS=1 shows how each situation arises. ONLY=search or faults: that half
-	@COMPILE='$(CC) $(UNFORTIFY) -D_GNU_SOURCE -Isrc $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' ONLY='$(ONLY)' $(PROVE) 'tests/model/run $(BUILD) $(if $(WAYS),-w)'
+	@COMPILE='$(CC) $(UNFORTIFY) -D_GNU_SOURCE $(GROUPS:%=-iquote src/%) $(OUR_CFLAGS) $(CFLAGS) $(OUR_LDFLAGS)' LIBS='$(LIBS)' ONLY='$(ONLY)' $(PROVE) 'tests/model/run $(BUILD) $(if $(WAYS),-w)'
 
 check-cli: $(INSTALLED) ## Run the command line's tests, or ONLY="NAME…" of tests/cli/NAME.sh
 	@$(BUILT_PARTS) $(or $(ONLY:%=cli/%),cli)
@@ -180,7 +182,7 @@ lab-down: ## Remove the lab, whatever its state
 	@tests/lab/lab down
 	@LAB_NAME=$${LAB_NAME:-lab}2 tests/lab/lab down # the second lab of `make check-all`
 
-# Runs clang-tidy over one C file, with the flags that build it: `make src/cli/check.c.lint`. tests/style asks for those it lints.
+# Runs clang-tidy over one C file, with the flags that build it: `make src/cmonha-ui/cli/check.c.lint`. tests/style asks for those it lints.
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 

@@ -40,6 +40,6 @@ NR == FNR {
 !in_keys { print }
 /^\.Sh KEYS$/ {
 	in_keys = 1
-	print ".\\\" Generated from src/cluster/keys.c by \"make manual\"; do not edit this section."
+	print ".\\\" Generated from src/lib/cluster/keys.c by \"make manual\"; do not edit this section."
 	print keys ".El"
 }

@@ -23,7 +23,7 @@ BUILD_PACKAGE = dpkg-buildpackage -us -uc -b $(DEB_OPTIONS)
 DEB_DIR = $(BUILD)/deb$(SUITE:%=-%)
 DEB = $(DEB_DIR)/cmonha-ui_$(VERSION)_$(shell dpkg --print-architecture 2>/dev/null).deb
 deb: $(DEB) ## Build the Debian package into build/deb/. SUITE=trixie: in a root of that suite, into build/deb-trixie/
-$(DEB): $(LIBRARY_C) $(MAIN_C) $(HEADERS) $(wildcard conf/* conf/*/* debian/* debian/*/* src/release/* src/release/*/*) Makefile NEWS.md
+$(DEB): $(wildcard src/*/*/* conf/* conf/*/* debian/* debian/*/* src/release/*) Makefile NEWS.md
 	$(Q)rm -rf $(DEB_DIR) && mkdir -p $(DEB_DIR)
 	$(Q)$(NOT_PACKED)
 	$(Q)$(PACK) | tar -x -p -C $(DEB_DIR)

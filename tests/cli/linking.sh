@@ -3,8 +3,8 @@
 
 build=${tool%/*}
 # Lists each function with its module. The build directory may also have objects of sources that are gone.
-(cd "$repository/src" && printf '%s\n' */*.c) | sed 's/c$/o/' | env -C "$build/src" xargs nm --print-file-name --extern-only --defined-only |
-	awk '$2 == "T" && $3 != "main" { sub(/\.o:.*/, "", $1); print $3, $1 }' >functions
+(cd "$repository/src" && printf '%s\n' */*/*.c) | sed 's/c$/o/' | env -C "$build/src" xargs nm --print-file-name --extern-only --defined-only |
+	awk '$2 == "T" && $3 != "main" { sub(/\.o:.*/, "", $1); sub(/^[^\/]*./, "", $1); print $3, $1 }' >functions
 
 # examine PROGRAM: lists its modules, such as base/log, in the file modules.
 examine() {
@@ -27,9 +27,9 @@ uses_only() {
 }
 
 APPLIED='cluster|plan/(applied|files)'
-uses_only cmonha-ui-login 'login|cluster/(cluster|session_cookie)|probe/transfer' curl
-uses_only cmonha-ui-relay "$APPLIED|probe/transfer" 'curl|ssl|crypto'
-uses_only cmonha-ui-hist "$APPLIED|witness|history|host|overview/query|plan/default_ports|probe/transfer" curl
+uses_only cmonha-ui-login 'login|cluster/(cluster|session_cookie)|http/transfer' curl
+uses_only cmonha-ui-relay "$APPLIED|certificate/(pem_bundle|pem_format|self_signed)|http/transfer" 'curl|ssl|crypto'
+uses_only cmonha-ui-hist "$APPLIED|witness|history|host|overview/query|plan/default_ports|http/transfer" curl
 
 for program in cmonhachk cmonha-ui-watch; do
 	examine $program

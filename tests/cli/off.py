@@ -10,7 +10,7 @@ import time
 
 NODES = [f"192.0.2.{number}" for number in range(1, 14)] + ["198.51.100.2", "198.51.100.3", "203.0.113.1"]
 ANSWERING = 11
-QUERY_S = 2  # the deadline of the query, QUERY_MS in src/cli/status.c; one after the other they would take five times that
+QUERY_S = 2  # the deadline of the query, QUERY_MS in src/cmonha-ui/cli/status.c; one after the other they would take five times that
 STATUS = json.dumps({"role": "follower", "reason": "follower", "shown": False, "version": "0.2.0", "checksum": "a"}).encode()
 ANSWER = b"HTTP/1.0 200 OK\r\nContent-Length: %d\r\n\r\n%b" % (len(STATUS), STATUS)
 

@@ -1,7 +1,7 @@
 /*
  * /etc/default/cmon, a file that is shell to others.
  */
-#include "probe/cmon_env.h"
+#include "clustercontrol/cmon_env.h"
 #include "fuzz.h"
 
 static void

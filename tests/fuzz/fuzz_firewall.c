@@ -3,9 +3,9 @@
  * advised commands that a shell would interpret. Form feeds separate the listings.
  */
 #include "fuzz.h"
-#include "host/firewalld.h"
-#include "host/other_rules.h"
-#include "host/ufw.h"
+#include "firewall/firewalld.h"
+#include "firewall/other_rules.h"
+#include "firewall/ufw.h"
 
 static struct flows *flows;
 static char *listings;

@@ -7,8 +7,8 @@
 #include <sys/param.h>
 
 #include "three_nodes.h"
-#include "watch/heartbeat.h"
-#include "watch/impairment.h"
+#include "failover/heartbeat.h"
+#include "failover/impairment.h"
 
 static struct cluster cluster;
 

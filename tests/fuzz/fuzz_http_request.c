@@ -2,7 +2,7 @@
  * The request parser: the first four bytes say in which pieces the rest arrives, and
  * nothing must depend on that.
  */
-#include "check/http_response.h"
+#include "server/http_response.h"
 #include "fuzz.h"
 
 #define SIZES 4

@@ -1,8 +1,9 @@
 /* The HTTP response of a peer's check, as the history service and the check read it. */
 #include "base/http_head.h"
 #include "fuzz.h"
-#include "probe/headers.h"
-#include "probe/peer_lists.h"
+#include "clustercontrol/config.h"
+#include "http/headers.h"
+#include "role/peer_lists.h"
 #include "witness/node_report.h"
 
 #define NOW 1000000

@@ -2,7 +2,7 @@
  * A controller's reply to a ping: whatever it is, only a whole one that says leader
  * makes a leader.
  */
-#include "probe/rpc_reply.h"
+#include "clustercontrol/rpc_reply.h"
 #include "fuzz.h"
 
 static void

@@ -3,7 +3,7 @@
  */
 #include <stdlib.h>
 
-#include "probe/s9s.h"
+#include "s9s/s9s.h"
 #include "fuzz.h"
 
 static struct config config = {.name = "cc1", .host_name = "cc1.example.net"};

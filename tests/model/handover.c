@@ -1,11 +1,11 @@
 /*
- * Searches the handovers on suspicion of watch/impairment.c. Each node's firewall may
- * bar the peers, the users, or both, while users and a stranger whom all nodes bar come
- * and go. VRRP is reduced to its outcome here; holder.c has its faults.
+ * Searches the handovers on suspicion of failover/impairment.c. Each node's firewall
+ * may bar the peers, the users, or both, while users and a stranger whom all nodes bar
+ * come and go. VRRP is reduced to its outcome here; holder.c has its faults.
  */
 #include "base/macros.h"
 #include "search.h"
-#include "watch/impairment.h"
+#include "failover/impairment.h"
 
 #define NOBODY         NODES
 #define ELECTION_TICKS 3

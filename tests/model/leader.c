@@ -1,15 +1,15 @@
 /*
  * Whose data a person sees. Controllers, links and HAProxy's health checks are models;
- * whether a leader is believed (probe/quorum.c) and whether people must leave a web UI
- * (probe/follow.c) the product decides. The person may be at any node's HAProxy, and on
+ * whether a leader is believed (role/quorum.c) and whether people must leave a web UI
+ * (role/follow.c) the product decides. The person may be at any node's HAProxy, and on
  * any server that is up there. Faults are counted as in holder.c. A slow controller
  * decides on its reply at once and delivers it late, which makes it as stale as can be.
  */
 #include <string.h>
 
-#include "probe/follow.h"
-#include "probe/quorum.h"
-#include "probe/timing.h"
+#include "clustercontrol/timing.h"
+#include "role/follow.h"
+#include "role/quorum.h"
 #include "search.h"
 
 #define TICK_MS FOLLOW_INTERVAL_MS

@@ -2,8 +2,8 @@
 
 #include <string.h>
 
+#include "failover/heartbeat.h"
 #include "vrrp/vrrp_instance.h"
-#include "watch/heartbeat.h"
 
 /* The defaults of advert_interval, and of lost_adverts + 1. */
 #define INTERVAL_MS       350
@@ -260,7 +260,7 @@ ask(struct world *world, int node)
 		holders_note(holders, NEIGHBOUR_ANSWERS, macs[STRANGER], 0);
 }
 
-/* Models watch/priority_care.c. */
+/* Models failover/priority_care.c. */
 static void
 care_for_priority(struct host *host, int node)
 {
@@ -354,7 +354,7 @@ care_for_keepalived(struct world *world, int node)
 		host->keepalived.is_stuck = has(host, NO_ADDRESS);
 }
 
-/* Models watch/comparison.c. A heartbeat arrives wherever frames do. */
+/* Models daemon/comparison.c. A heartbeat arrives wherever frames do. */
 static void
 compare(struct world *world, int node)
 {

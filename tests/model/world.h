@@ -11,11 +11,11 @@
 #define CMONHA_MODEL_WORLD_H
 
 #include "search.h"
-#include "watch/fitness.h"
-#include "watch/holders.h"
-#include "watch/impairment.h"
-#include "watch/keepalived_care.h"
-#include "watch/precedence.h"
+#include "failover/fitness.h"
+#include "failover/holders.h"
+#include "failover/impairment.h"
+#include "failover/keepalived_care.h"
+#include "failover/precedence.h"
 
 /* What VRRP gets from a cluster file. */
 struct file {

@@ -6,7 +6,7 @@
 #ifndef CMONHA_UNIT_PROBED_H
 #define CMONHA_UNIT_PROBED_H
 
-#include "probe/probe.h"
+#include "role/probe.h"
 #include "fake_cmon.h"
 
 #define PEERS_MAX 2

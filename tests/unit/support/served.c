@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "base/stream.h"
-#include "check/server.h"
+#include "server/server.h"
 #include "unit.h"
 
 #define RESPONSE_MAX (64 * 1024)

@@ -10,7 +10,7 @@
 #include <sys/types.h>
 
 #include "fake_cmon.h"
-#include "probe/config.h"
+#include "clustercontrol/config.h"
 
 /* Of cluster.deadline, where a test lets it run out; else nothing is ever late. */
 #define SERVED_SHORT_MS 400

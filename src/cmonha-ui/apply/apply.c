@@ -1,0 +1,493 @@
+#include "apply/apply.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <sysexits.h>
+
+#include "apply/changelog.h"
+#include "apply/generation.h"
+#include "apply/peers.h"
+#include "apply/recovery.h"
+#include "apply/transaction.h"
+#include "apply/users_served.h"
+#include "base/clock.h"
+#include "base/member.h"
+#include "deploy/leftovers.h"
+#include "deploy/lineage.h"
+#include "deploy/managed_file.h"
+#include "deploy/provenance.h"
+#include "deploy/service.h"
+#include "host/event_log.h"
+#include "host/inspection_report.h"
+#include "host/selinux.h"
+#include "plan/applied.h"
+#include "programs/ccmgr_server.h"
+#include "programs/nftables.h"
+#include "programs/redirection.h"
+#include "programs/xinetd.h"
+
+#define POLL_ADDRESSES_MS 1000
+/* What a step returns if there is nothing more to do; no exit status. */
+#define NOTHING_TO_DO (-1)
+
+struct run {
+	const struct apply_request *request;
+	struct context *context;
+	struct scope scope;
+	bool has_systemd; /* it runs there, whether or not it is to be used */
+	bool was_pending; /* when the wait for the address began */
+	int generation;   /* that is applied again */
+	char *node;       /* that the source was applied for */
+	/* What the switch has done. */
+	int made;            /* the new generation; 0: there is none */
+	struct text change;  /* of that and of the certificate, in a few words */
+	struct text started; /* the units that did not run before */
+	bool has_edited_web_ui;
+};
+
+static void
+run_free(struct run *run)
+{
+	context_free(run->context);
+	free(run->node);
+	text_free(&run->change);
+	text_free(&run->started);
+}
+
+/* Whether UNIT_SETUP has something to do at the next boot. */
+static bool
+is_pending(const struct context *context)
+{
+	return machine_has(&context->machine, SETUP_PENDING_FILE);
+}
+
+static bool
+has_node_address(const struct context *context)
+{
+	const char *name = context->inputs.node;
+	const struct node *named = name ? cluster_node(&context->cluster, name) : NULL;
+
+	/* A name that the file lacks is an error, and nothing to wait for. */
+	if (name)
+		return !named || !context->machine.services ||
+		       network_find(&context->addresses, &named->address);
+	return context_has_node_address(context);
+}
+
+/*
+ * Returns when this host has the address of a node. The cluster file may be replaced
+ * meanwhile, and another apply or remove may make the wait superfluous.
+ */
+static int
+wait_for_address(struct run *run)
+{
+	struct context *context = run->context;
+	struct stat before = {0}, now = {0};
+	int status = 0;
+
+	run->was_pending = is_pending(context);
+	for (bool first = true;; first = false) {
+		if (stat(context->file, &now) < 0 ||
+		    memcmp(&now.st_ctim, &before.st_ctim, sizeof(now.st_ctim)) != 0) {
+			status = context_read(context);
+			before = now;
+		} else if (network_local_addresses(&context->addresses) < 0) {
+			status = EX_OSERR;
+		}
+		if (status || has_node_address(context))
+			return status;
+		if (run->was_pending && !is_pending(context))
+			return NOTHING_TO_DO;
+		if (first)
+			log_info(
+			    "%s: waiting until this host has the address of a node",
+			    context->file);
+		poll(NULL, 0, POLL_ADDRESSES_MS);
+	}
+}
+
+static int
+defer(struct context *context)
+{
+	int status = context_read(context);
+
+	if (status || has_node_address(context))
+		return status;
+	if (!is_pending(context) &&
+	    file_replace(SETUP_PENDING_FILE, &(struct text){0}, 0644) < 0)
+		return EX_CANTCREAT;
+	log_info("%s: this host does not have the address of a node yet; " UNIT_SETUP
+		 " applies the file as soon as it has one",
+	    context->file);
+	return NOTHING_TO_DO;
+}
+
+static int
+lock_and_recover(struct run *run)
+{
+	const struct machine *machine = &run->context->machine;
+	int status = context_lock(run->context);
+	enum recovery recovery;
+
+	if (status)
+		return status;
+	if (machine->services)
+		scope_note_stopped(&run->scope);
+	recovery = recovery_run(machine, &run->scope);
+	if (recovery > RECOVERY_NONE)
+		log_info("rolled back an interrupted run");
+	return recovery == RECOVERY_FAILED ? EX_UNAVAILABLE : 0;
+}
+
+/* The file is read and the address awaited without the lock, which others may need. */
+static int
+load_edited(struct run *run)
+{
+	struct context *context = run->context;
+	int status = 0;
+
+	/* Before the cluster file is read: it may have errors, or not exist. */
+	if (recovery_is_due(&context->machine)) {
+		status = lock_and_recover(run);
+		close_descriptor(&context->lock);
+	}
+	if (status == 0 && run->request->address == ADDRESS_AWAITED)
+		status = wait_for_address(run);
+	if (status == 0 && run->request->address == ADDRESS_DEFERRED)
+		status = defer(context);
+	if (status == 0)
+		status = context_find_self(context);
+	if (status == 0)
+		status = lock_and_recover(run);
+	/* Another run may have been first. */
+	return status == 0 && run->was_pending && !is_pending(context) ? NOTHING_TO_DO
+								       : status;
+}
+
+static int
+choose_applied(struct run *run)
+{
+	const struct machine *machine = &run->context->machine;
+
+	if (!machine_has(machine, CLUSTER_FILE_APPLIED)) {
+		log_info(
+		    "nothing is applied on this host, and nothing was changed (to apply " CLUSTER_FILE
+		    ": cmonha-ui apply)");
+		return NOTHING_TO_DO;
+	}
+	context_use_applied(run->context);
+	run->node = applied_node(machine->root);
+	return 0;
+}
+
+static int
+choose_generation(struct run *run)
+{
+	const struct machine *machine = &run->context->machine;
+	int number = changelog_choose(machine, run->request->generation);
+	const char *directory = GENERATION_DIRECTORY(machine, number);
+
+	if (number < 0 || machine_has_links_out_of(machine, directory))
+		return EX_UNAVAILABLE;
+	context_use_generation(run->context, directory);
+	run->generation = number;
+	run->node = file_read_line(directory, "/node", NAME_LENGTH + 1);
+	return 0;
+}
+
+/* A file that was applied before is chosen with the lock held, for its node of then. */
+static int
+load_stored(struct run *run)
+{
+	int status = lock_and_recover(run);
+
+	if (status == 0)
+		status = run->request->source == APPLY_APPLIED ? choose_applied(run)
+							       : choose_generation(run);
+	if (status)
+		return status;
+	run->context->follows = true;
+	run->context->inputs.node = run->node;
+	return context_find_self(run->context);
+}
+
+/* A command that was copied from another node's terminal has that node's name. */
+static int
+require_address(const struct context *context)
+{
+	const struct node *self = context->self;
+
+	if (!context->machine.services ||
+	    network_find(&context->addresses, &self->address))
+		return 0;
+	log_warnx(
+	    "%s: this host does not have the address of node %s, %s; nothing was changed. Run the command on that node%s",
+	    context->file, self->name, ADDRESS_TEXT(&self->address),
+	    context->defaults_file ? "" : ", or leave out --node");
+	return EX_CONFIG;
+}
+
+static int
+plan(struct run *run)
+{
+	struct context *context = run->context;
+	int status;
+
+	if (run->request->source == APPLY_APPLIED)
+		return context_plan(context, context->self,
+		    run->scope.kind == SCOPE_XINETD_STOPS ? FOR_XINETD_STOP
+							  : FOR_REFRESH);
+	status = require_address(context);
+	if (status == 0)
+		status = context_plan(context, context->self, FOR_APPLY);
+	if (status == 0 && run->has_systemd && !run->request->skips_preflight)
+		status = context_preflight(context);
+	return status;
+}
+
+/* The services want them, but systemd tests their conditions only at a start. */
+static void
+start_helpers(const struct run *run)
+{
+	const struct context *context = run->context;
+
+	redirection_remember(&context->machine, &context->plan, &context->facts);
+	inspection_report_discard(context->machine.root);
+	if (scope_excludes(&run->scope, SERVICE_WATCH))
+		return;
+	service_queue_unit(UNIT_WEB_UI_PATH);
+	service_queue_unit(service_unit(SERVICE_HISTORY));
+	if (run->scope.kind == SCOPE_ALL) {
+		/* What they failed to do is done now. */
+		service_forget_failure(UNIT_SETUP);
+		service_forget_failure(UNIT_REFRESH);
+		nftables_repair(&context->machine);
+	}
+	if (context->plan.services[SERVICE_XINETD])
+		service_queue_unit(UNIT_XINETD_GUARD);
+	if (machine_has(&context->machine, ROLLOUT_FILE))
+		service_queue_unit(UNIT_ROLLOUT);
+}
+
+/* An image has no history: it would become that of each machine that is made from it.
+ */
+static void
+record(const struct run *run, int64_t time, bool has_failed)
+{
+	const struct apply_request *request = run->request;
+	const char *self = run->context->self->name;
+	bool is_rollback = request->source == APPLY_GENERATION;
+	json_auto_t *event = event_log_make(has_failed    ? "apply-failed"
+					    : is_rollback ? "rollback"
+							  : "apply",
+	    self, self);
+
+	if (*run->context->machine.root || !run->has_systemd)
+		return;
+	member_set_integer(event, "time_ms", time);
+	if (run->made)
+		member_set_integer(
+		    event, "generation", is_rollback ? run->generation : run->made);
+	event_log_set_text(event, "change", run->change.data);
+	event_log_set_text(
+	    event, "author", request->trigger ? NULL : event_log_author());
+	event_log_set_text(event, "reason", request->trigger);
+	event_log_record(event, &run->context->self->address);
+}
+
+/* Only an administrator's apply starts what was stopped. */
+static void
+list_stopped(struct run *run)
+{
+	const struct context *context = run->context;
+
+	FOR_EACH_SERVICE (service)
+		if (context->machine.services && run->scope.kind == SCOPE_ALL &&
+		    context->plan.services[service] && !service_is_active(service))
+			text_add_item(&run->started, service_unit(service));
+}
+
+static enum apply_result
+switch_and_record(struct run *run)
+{
+	const struct machine *machine = &run->context->machine;
+	uint64_t web_ui = file_stamp(BELOW(machine->root, CCMGR_FILE));
+	uint64_t certificate = file_stamp(BELOW(machine->root, SERVED_CERTIFICATE));
+	int from = generation_number(machine, CURRENT_LINK, 0);
+	int64_t begun = clock_wall(); /* before the events that it causes */
+	json_auto_t *before = lineage_observe(machine);
+	enum apply_result result;
+
+	list_stopped(run);
+	result = apply_plan(machine, &run->scope, &run->context->plan);
+	if (result == APPLY_DONE &&
+	    generation_number(machine, CURRENT_LINK, 0) > from) {
+		run->made = from + 1;
+		changelog_summarize(machine, from, &run->context->plan, &run->change);
+	}
+	/* It is in no generation. */
+	if (result == APPLY_DONE && certificate &&
+	    certificate != file_stamp(BELOW(machine->root, SERVED_CERTIFICATE)) &&
+	    !strstr(text_string(&run->change), "certificate"))
+		text_add_item(&run->change, "certificate");
+	/* An upgrade only adopts files, and an image has no past. */
+	if (result == APPLY_DONE && !*machine->root &&
+	    (run->request->source != APPLY_APPLIED || !run->made))
+		lineage_note(machine, before);
+	if (result == APPLY_DONE && machine->services)
+		provenance_note_apply(machine);
+	run->has_edited_web_ui = web_ui != file_stamp(BELOW(machine->root, CCMGR_FILE));
+	/* After a failed first apply the host is as if it had never been tried. */
+	if (run->change.length || (result != APPLY_DONE && from > 0))
+		record(run, begun, result != APPLY_DONE);
+	return result;
+}
+
+static int
+switch_over(struct run *run)
+{
+	struct context *context = run->context;
+	const struct machine *machine = &context->machine;
+	bool advises = machine->services && run->request->source != APPLY_APPLIED;
+	enum apply_result result;
+
+	scope_limit(&run->scope, machine, &context->plan);
+	if (advises)
+		peers_report_leaving(machine, &context->cluster, context->self);
+	if (run->scope.kind == SCOPE_XINETD_STOPS)
+		file_replace(
+		    BELOW(machine->root, XINETD_STOPPED_FILE), &(struct text){0}, 0644);
+	result = switch_and_record(run);
+	if (result != APPLY_DONE) {
+		if (machine->services)
+			selinux_explain_failure(machine->root);
+		return result == APPLY_FAILED ? EX_UNAVAILABLE : EX_SOFTWARE;
+	}
+	if (machine->services)
+		start_helpers(run);
+	if (advises && !run->request->is_part_of_all)
+		peers_report_behind(&context->cluster, &context->facts.rollout);
+	return 0;
+}
+
+/* So that status does not advise applying the same mistake again. */
+static void
+note_rollback(const struct run *run)
+{
+	const struct machine *machine = &run->context->machine;
+	AUTO(plan_file) edited = {.mode = 0644};
+
+	if (run->request->source == APPLY_APPLIED)
+		return;
+	edited.wanted =
+	    run->request->source == APPLY_GENERATION &&
+	    file_read_below(machine->root, CLUSTER_FILE, &edited.content) == 0 &&
+	    !text_equal(&edited.content, &run->context->source);
+	managed_file_write(machine, ROLLED_BACK_FILE, &edited);
+}
+
+static void
+print_outcome(const struct run *run)
+{
+	AUTO(text) stale = {0};
+
+	FOR_EACH_SERVICE (service)
+		if (run->scope.stale[service])
+			text_add_item(&stale, service_unit(service));
+	if (run->made)
+		printf("applied generation %d: %s\n", run->made, run->change.data);
+	else if (run->change.length)
+		printf("applied: %s\n", run->change.data);
+	else if (stale.length)
+		printf("applied the installed files to %s\n", stale.data);
+	else if (run->started.length)
+		printf(
+		    "no generated file has changed; started %s\n", run->started.data);
+	else if (run->has_edited_web_ui)
+		puts("no generated file has changed; updated " CCMGR_FILE);
+	else
+		puts("nothing to do");
+}
+
+/* The first is the one to tell people; "cmonha-ui status" has all. */
+static void
+print_url(const struct context *context)
+{
+	json_auto_t *urls =
+	    facts_list_urls(&context->machine, &context->cluster, &context->facts);
+
+	if (json_array_size(urls))
+		printf("the UI is at %s\n", json_string_value(json_array_get(urls, 0)));
+}
+
+static int
+conclude(const struct run *run)
+{
+	const struct context *context = run->context;
+	enum apply_source source = run->request->source;
+
+	note_rollback(run);
+	if (run->change.length || !run->request->trigger)
+		print_outcome(run);
+	if (source == APPLY_GENERATION)
+		printf(
+		    "the cluster file of generation %d is now applied on this node\n",
+		    run->generation);
+	if (source != APPLY_EDITED)
+		context_report_edit(context);
+	/* Each node numbers its own generations, so it is the file that travels. */
+	if (source == APPLY_GENERATION && context->machine.services &&
+	    context->cluster.node_count > 1)
+		puts("to roll back all nodes, run: cp " CLUSTER_FILE_APPLIED
+		     " " CLUSTER_FILE " && cmonha-ui apply --cluster");
+	if (run->request->address == ADDRESS_AWAITED)
+		log_info("applied for node %s", context->self->name);
+	if (source == APPLY_EDITED && context->machine.services)
+		print_url(context);
+	if (source != APPLY_APPLIED && context->machine.services &&
+	    !run->request->is_part_of_all)
+		users_served_check(&context->cluster);
+	if (run->has_systemd && run->request->files_only) {
+		if (service_reload_units() < 0)
+			return EX_UNAVAILABLE;
+		log_info("nothing was started or reloaded, because of --no-start");
+	}
+	if (source == APPLY_EDITED && !run->has_systemd && !*context->machine.root)
+		log_info("systemd is not running: the services start at the next boot");
+	return 0;
+}
+
+int
+apply_run(const struct apply_request *request)
+{
+	static const enum service_jobs jobs[] = {[SCOPE_ALL] = JOBS_AWAITED,
+	    [SCOPE_RUNNING] = JOBS_YIELDING,
+	    [SCOPE_XINETD_STOPS] = JOBS_UNORDERED};
+	AUTO(run) run = {.request = request,
+	    .context = context_create(&request->inputs),
+	    .scope = {.kind = request->scope}};
+	int status = context_require_root(
+	    run.context, request->source == APPLY_GENERATION ? "rollback" : "apply");
+
+	run.has_systemd = run.context->machine.services;
+	run.context->machine.services &= !request->files_only;
+	service_set_jobs(jobs[request->scope]);
+	if (status == 0)
+		status = request->source == APPLY_EDITED ? load_edited(&run)
+							 : load_stored(&run);
+	if (status == 0) {
+		leftovers_discard(&run.context->machine, &run.context->cluster);
+		status = plan(&run);
+	}
+	if (status == 0)
+		status = switch_over(&run);
+	if (status == 0)
+		status = conclude(&run);
+	/* What cannot be applied needs an administrator, not another try; a lock does.
+	 */
+	if (request->address == ADDRESS_DEFERRED && status > 0 && status != EX_NOPERM &&
+	    status != EX_TEMPFAIL)
+		file_remove(SETUP_PENDING_FILE);
+	return status == NOTHING_TO_DO ? 0 : status;
+}

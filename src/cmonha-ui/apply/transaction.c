@@ -1,0 +1,487 @@
+#include "apply/transaction.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "apply/activation.h"
+#include "apply/changelog.h"
+#include "apply/generation.h"
+#include "apply/readiness.h"
+#include "apply/recovery.h"
+#include "base/network.h"
+#include "base/process.h"
+#include "certificate/certificate.h"
+#include "certificate/certificate_received.h"
+#include "deploy/lineage.h"
+#include "deploy/managed_file.h"
+#include "deploy/service.h"
+#include "host/drain.h"
+#include "host/event_log.h"
+#include "host/inspection_report.h"
+#include "plan/applied.h"
+#include "programs/ccmgr.h"
+#include "programs/haproxy_secrets.h"
+#include "programs/redirection.h"
+#include "programs/served_certificate.h"
+#include "programs/services_line.h"
+#include "programs/xinetd.h"
+#include "s9s/refusals.h"
+#include "vrrp/vrrp_directory.h"
+
+#define VALIDATOR_MS        15000
+#define VALIDATOR_ARGUMENTS 8
+
+/* Runs the program that will read the file on its new content, and on `second`. */
+static int
+validate(const struct plan_file *file, const char *staged, const char *second)
+{
+	/*
+	 * keepalived 2.2.7 kills its own test by SIGTERM when a script has a user other
+	 * than root: it mistakes its parent for a dead main process. Blocked, that has
+	 * no effect, and needs no privilege, as a process namespace would.
+	 */
+	struct process_options how = {.milliseconds = VALIDATOR_MS,
+	    .capture_stderr = true,
+	    .block_sigterm = true};
+	AUTO(process_result) result = {0};
+	const char *argv[VALIDATOR_ARGUMENTS + 3] = {NULL};
+	size_t i;
+	AUTO_FREE char *name = NULL;
+	char words[64];
+
+	for (i = 0; file->validator[i] && i < VALIDATOR_ARGUMENTS; i++) {
+		const char *place = strstr(file->validator[i], "{}");
+
+		argv[i] = file->validator[i];
+		if (place) {
+			name = format_string(
+			    "%.*s%s", (int)(place - argv[i]), argv[i], staged);
+			argv[i] = name;
+		}
+	}
+	argv[i] = second ? "-f" : NULL;
+	argv[i + 1] = second;
+	result = process_run(argv, how);
+	if (result.end == PROCESS_NOT_STARTED && result.status == ENOENT)
+		return log_warnx(
+		    "%s is not installed, so %s cannot be tested", argv[0], file->name);
+	if (!process_succeeded(&result))
+		return log_warnx("%s rejects the new %s (%s); nothing was changed\n%s",
+		    argv[0], file->name, process_describe_end(&result, words),
+		    text_string(&result.output));
+	return 0;
+}
+
+int
+apply_validate(const struct machine *machine, const char *directory,
+    const struct plan *installed, const struct plan *plan)
+{
+	/* HAProxy tests leader.cfg together with the key that it names. */
+	int result = plan->services[SERVICE_LEADER] ? leader_key_ensure(machine) : 0;
+	/*
+	 * From 2.2.8 on, keepalived rejects a file that it is to track in a missing
+	 * directory. The first is that of a template of version 0.1.0.
+	 */
+	const char *const tracked[] = {BELOW(machine->root, RUNTIME_DIRECTORY),
+	    BELOW(machine->root, VRRP_DIRECTORY)};
+	bool is_temporary[COUNT_OF(tracked)];
+
+	for (size_t i = 0; i < COUNT_OF(tracked); i++)
+		is_temporary[i] =
+		    !file_exists(tracked[i]) && mkdir(tracked[i], 0755) == 0;
+	FOR_EACH_FILE (file, plan) {
+		/* HAProxy also reads other files, and those may have changed. */
+		bool is_haproxy = streq(file->target, HAPROXY_CFG);
+		bool has_users = is_haproxy && plan_find(plan, "users.cfg")->wanted;
+
+		if (file->wanted && file->validator &&
+		    (is_haproxy ||
+			managed_file_differs(plan_find(installed, file->name), file)))
+			result |= validate(file, PATH("%s/%s", directory, file->name),
+			    has_users ? BELOW(directory, "/users.cfg") : NULL);
+	}
+	for (size_t i = 0; i < COUNT_OF(tracked); i++)
+		if (is_temporary[i])
+			rmdir(tracked[i]);
+	return result;
+}
+
+static int
+prepare(const struct machine *machine, int number, const struct plan *installed,
+    const struct plan *plan)
+{
+	if (generation_write(machine, number, plan) < 0 ||
+	    generation_write_templates(machine, number, plan) < 0 ||
+	    changelog_note(machine, number, installed, plan) < 0)
+		return -1;
+	return machine->validate
+		   ? apply_validate(machine, GENERATION_DIRECTORY(machine, number),
+			 installed, plan)
+		   : 0;
+}
+
+/*
+ * The preflight refuses a source that is invalid. A run without one, such as an upgrade
+ * or a rollback, goes on with the copy that it finds. An image may get its source
+ * later.
+ */
+static int
+prepare_certificate(const struct machine *machine, const struct scope *scope,
+    const struct plan *plan, struct certificate_update *update)
+{
+	const char *why;
+
+	if (!served_certificate_is_wanted(plan->cluster, plan->self))
+		return 0;
+	if (served_certificate_update(
+		machine, plan->cluster, scope->kind == SCOPE_ALL, update) < 0)
+		return -1;
+	why = text_string(&update->why);
+	if (!*why)
+		return 0;
+	if (machine_has(machine, SERVED_CERTIFICATE))
+		log_warnx("warning: %s: %s",
+		    served_certificate_describe_fallback(machine), why);
+	else if (machine->validate)
+		return log_warnx("%s", why);
+	else
+		log_warnx(
+		    "warning: HAProxy cannot start without a certificate: %s", why);
+	return 0;
+}
+
+/* /etc/services as it is, and with `entry` as for services_line_put(). */
+static int
+plan_services_line(const struct machine *machine, const char *entry,
+    struct plan_file *before, struct plan_file *after)
+{
+	int result = managed_file_read(machine, SERVICES_FILE, before);
+
+	*after = *before;
+	after->content = (struct text){0};
+	services_line_put(&before->content, entry, &after->content);
+	return result;
+}
+
+/* Nothing depends on the line, so it is no reason to fail. */
+static void
+update_services_line(const struct machine *machine, const char *entry)
+{
+	AUTO(plan_file) before = {0}, after = {0};
+
+	if (plan_services_line(machine, entry, &before, &after) < 0 ||
+	    managed_file_write(machine, SERVICES_FILE, &after) < 0)
+		log_warnx(
+		    "%s%s is not changed: nothing depends on the line \"%s\", and "
+		    "with \"services_line = no\" in section [check] none is added",
+		    machine->root, SERVICES_FILE, *entry ? entry : "cmonhachk");
+}
+
+/* For the next boot. An upgrade enables only a socket that takes over from xinetd. */
+static void
+enable_services(const struct machine *machine, const struct scope *scope,
+    const struct plan *installed, const struct plan *plan)
+{
+	bool failed = plan->services[SERVICE_XINETD] && !xinetd_is_enabled(machine);
+
+	for (enum service i = 0; i < SERVICES; i++)
+		if (plan->services[i] &&
+		    (scope->kind == SCOPE_ALL ||
+			(i == SERVICE_CHECK_SOCKET && !installed->services[i])))
+			failed |= service_enable(machine, i) < 0;
+	if (failed)
+		log_warnx(
+		    "the services are not enabled: they will not start at the next boot");
+}
+
+/* An edit of the administrator's no-leader page changes no generated file. */
+static bool
+has_new_page(const struct machine *machine, int from, const struct plan *plan)
+{
+	FOR_EACH (template, plan->templates, plan->template_count)
+		if (streq(template->name, NO_LEADER_PAGE))
+			return !generation_has_template(machine, from, template);
+	return false;
+}
+
+/* From generation `from` to `to`, which is the same if no file changes. */
+static int
+switch_and_serve(const struct machine *machine, struct scope *scope, int from, int to,
+    const struct plan *installed, const struct plan *plan, bool has_new_certificate)
+{
+	struct activation activation = {.machine = machine,
+	    .scope = scope,
+	    .plan = plan,
+	    .check_port = recovery_check_port(machine)};
+
+	activation_compare(&activation, installed);
+	activation.changed[SERVICE_HAPROXY] |=
+	    plan->services[SERVICE_HAPROXY] &&
+	    (has_new_certificate || has_new_page(machine, from, plan));
+	activation_compare_running(&activation);
+	for (enum service i = 0; i < SERVICES; i++)
+		if (!machine->services && !plan->services[i])
+			service_disable(machine, i); /* while its unit file exists */
+		else if (machine->services && plan->services[i] &&
+			 activation.changed[i])
+			activation.before[i] =
+			    readiness_process(machine, plan, i, activation.check_port);
+	/* Both answer then, until xinetd has stopped. */
+	if (scope->kind == SCOPE_XINETD_STOPS)
+		activation.before[SERVICE_CHECK_SOCKET] = 0;
+	/* Before the port that it uses is closed. */
+	if (!plan->follows &&
+	    (installed->services[SERVICE_LEADER] || scope->stale[SERVICE_LEADER]) &&
+	    ccmgr_restore(machine) < 0)
+		return -1;
+	if (to != from && (generation_begin(machine, from, installed) < 0 ||
+			      generation_use(machine, to, plan) < 0))
+		return -1;
+	if (machine->services && activation_run(&activation) < 0)
+		return -1;
+	return generation_finish(machine, to);
+}
+
+static enum apply_result
+roll_back(const struct machine *machine, struct scope *scope, int number)
+{
+	enum recovery recovery = recovery_run(machine, scope);
+
+	/* The web UI was pointed back before the switch. */
+	if (recovery == RECOVERY_NONE)
+		ccmgr_update(machine, false);
+	if (recovery == RECOVERY_NONE && generation_finish(machine, number) == 0)
+		log_warnx("no file was changed");
+	else if (recovery == RECOVERY_DONE)
+		log_warnx("rolled back to the previous configuration");
+	else
+		return APPLY_INCOMPLETE;
+	return APPLY_FAILED;
+}
+
+/* The health check is not to report the previous certificate until the next inspection.
+ */
+static void
+complete_certificate(const struct machine *machine, const struct plan *plan,
+    const struct certificate_update *update)
+{
+	AUTO_X509 *copy = served_certificate_read(machine);
+	char date[CLOCK_STAMP_MAX];
+
+	if (!served_certificate_is_wanted(plan->cluster, plan->self)) {
+		served_certificate_remove(machine);
+		return;
+	}
+	if (!copy || !machine->services)
+		return;
+	clock_format(certificate_seconds(X509_get0_notAfter(copy)), date);
+	if (update->changed) {
+		served_certificate_record(machine, copy);
+		log_info("installed the certificate %s %s, valid until %s",
+		    update->is_received ? "that was received for" : "in",
+		    plan->cluster->certificate, date);
+	} else if (X509_cmp_current_time(X509_get0_notAfter(copy)) < 0) {
+		log_warnx("warning: the served certificate expired on %s", date);
+	}
+}
+
+/* What follows a change that is final; none of it can fail. */
+static void
+complete(const struct machine *machine, const struct scope *scope,
+    const struct plan *installed, const struct plan *plan)
+{
+	for (size_t i = 0; i < plan->file_count; i++) {
+		const struct plan_file *file = &installed->files[i];
+		AUTO_FREE char *saved = managed_file_saved_path(file->target);
+
+		if (plan_is_foreign(file) &&
+		    managed_file_differs(file, &plan->files[i]))
+			log_info(
+			    "%s was not created by cmonha-ui: saved as %s, \"cmonha-ui "
+			    "remove\" restores it",
+			    file->target, saved);
+	}
+	update_services_line(machine, plan->services_line);
+	ccmgr_update(machine, scope->kind == SCOPE_ALL);
+	if (!machine->services)
+		enable_services(machine, scope, installed, plan);
+}
+
+/*
+ * The cluster, with only those virtual IPs that can answer after the switch. A new one
+ * comes when the active node gets the file, which is usually the last. The caller frees
+ * it.
+ */
+static struct cluster *
+find_awaited(const struct machine *machine, const struct cluster *cluster)
+{
+	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	const struct prefix_list *before = &applied->cluster.vips;
+	struct cluster *awaited = allocate(sizeof(*awaited));
+	bool is_passive = before->count > 0;
+
+	*awaited = *cluster;
+	network_local_addresses(addresses);
+	FOR_EACH_IN (vip, before)
+		is_passive &= !network_find_held(addresses, &vip->address);
+	if (!is_passive)
+		return awaited;
+	awaited->vips.count = 0;
+	FOR_EACH_IN (vip, &cluster->vips)
+		FOR_EACH_IN (known, before)
+			if (address_equal(&known->address, &vip->address)) {
+				awaited->vips.at[awaited->vips.count++] = *vip;
+				break;
+			}
+	return awaited;
+}
+
+enum apply_result
+apply_plan(const struct machine *machine, struct scope *scope, const struct plan *plan)
+{
+	AUTO(plan) installed = {0};
+	AUTO(certificate_update) certificate = {0};
+	AUTO_FREE struct cluster *awaited = NULL;
+	struct plan next = *plan;
+	int from = generation_number(machine, CURRENT_LINK, 0), to = from;
+	enum apply_result result = APPLY_DONE;
+	sigset_t signals;
+
+	if (from < 0 || generation_finish(machine, from) < 0 ||
+	    generation_read(machine, GENERATION_INSTALLED, &installed) < 0)
+		return APPLY_FAILED;
+	for (size_t i = 0; i < next.file_count; i++) {
+		next.files[i].owner = installed.files[i].owner;
+		next.files[i].group = installed.files[i].group;
+		if (managed_file_differs(&installed.files[i], &next.files[i]))
+			to = from + 1;
+	}
+	if (!generation_has_templates(machine, from, plan))
+		to = from + 1;
+	if (machine->services && plan->services[SERVICE_KEEPALIVED])
+		awaited = find_awaited(machine, plan->cluster);
+	recovery_hold_signals(&signals);
+	if (prepare_certificate(machine, scope, plan, &certificate) < 0 ||
+	    (to != from && prepare(machine, to, &installed, &next) < 0) ||
+	    switch_and_serve(
+		machine, scope, from, to, &installed, &next, certificate.changed) < 0) {
+		served_certificate_undo(machine, &certificate);
+		result = roll_back(machine, scope, from);
+	} else {
+		changelog_report_edits(machine, from, &installed, plan);
+		complete_certificate(machine, plan, &certificate);
+		if (scope->kind == SCOPE_ALL || certificate.changed)
+			certificate_received_retire(machine->root, plan->cluster);
+		complete(machine, scope, &installed, plan);
+	}
+	recovery_release_signals(&signals);
+	next.cluster = awaited;
+	if (result == APPLY_DONE && awaited)
+		readiness_vips(&next, READINESS_MS);
+	return result;
+}
+
+/* Returns how many differences that is. */
+static int
+compare(const struct machine *machine, const struct plan_file *before,
+    const struct plan_file *after, difference_report *report, void *context)
+{
+	struct difference difference = {BELOW(machine->root, after->target),
+	    before->wanted ? &before->content : NULL,
+	    after->wanted ? &after->content : NULL};
+
+	if (!managed_file_differs(before, after))
+		return 0;
+	report(context, &difference);
+	return 1;
+}
+
+int
+apply_differences(const struct machine *machine, const struct plan *plan,
+    difference_report *report, void *context)
+{
+	AUTO(plan_file) before = {.target = SERVICES_FILE}, after = {0};
+	AUTO(plan) installed = {0};
+	int count = 0;
+
+	if (generation_read(machine, GENERATION_INSTALLED, &installed) < 0)
+		return -1;
+	FOR_EACH_FILE (file, plan)
+		count += compare(
+		    machine, plan_find(&installed, file->name), file, report, context);
+	/* If it cannot be read, that is reported and no difference. */
+	plan_services_line(machine, plan->services_line, &before, &after);
+	return count + compare(machine, &before, &after, report, context);
+}
+
+/* A package must be removable: also without a way back, which a full disk cannot hold.
+ */
+static int
+remove_files(const struct machine *machine)
+{
+	int number = generation_number(machine, CURRENT_LINK, 0), result = 0;
+	AUTO(plan) installed = {0};
+
+	if (generation_read(machine, GENERATION_INSTALLED, &installed) == 0 &&
+	    number > 0)
+		generation_begin(machine, number, &installed);
+	for (size_t i = 0; i < plan_target_count(); i++)
+		if (managed_file_restore(machine, plan_target(i)) < 0) {
+			log_warnx("%s%s remains", machine->root, plan_target(i));
+			result = -1;
+		}
+	return generation_finish(machine, 0) | result;
+}
+
+enum apply_result
+apply_remove(const struct machine *machine)
+{
+	int port = recovery_check_port(machine), result;
+	sigset_t signals;
+
+	recovery_hold_signals(&signals);
+	result = ccmgr_restore(machine);
+	service_begin_batch();
+	/* keepalived first; xinetd last, when its file is removed. */
+	for (enum service i = SERVICES; i-- > 0;)
+		if (!machine->services)
+			service_disable(machine, i);
+		else if (i != SERVICE_XINETD)
+			result |= service_stop_or_reload(i);
+	if (machine->services)
+		service_stop_unit(UNIT_TARGET);
+	/* Once more after an error: when the package is gone, nobody can try again. */
+	if (remove_files(machine) < 0)
+		result |= remove_files(machine);
+	result |= served_certificate_remove(machine);
+	file_remove_tree(BELOW(machine->root, RECEIVED_DIRECTORY));
+	result |= machine_remove(machine, LEADER_KEY_FILE);
+	result |= machine_remove(machine, LINEAGE_FILE);
+	result |= machine_remove(machine, SHARED_FILES_RECORD);
+	result |= machine_remove(machine, REDIRECTION_FILE);
+	result |= machine_remove(machine, DRAIN_FILE);
+	/* Only now: while there is a cluster file, the watcher may start them. */
+	if (machine->services) {
+		service_stop_unit(UNIT_S9S);
+		service_stop_unit(service_unit(SERVICE_HISTORY));
+	}
+	result |= refusals_remove(machine->root);
+	result |= machine_remove(machine, ROLLED_BACK_FILE);
+	result |= machine_remove(machine, XINETD_STOPPED_FILE);
+	file_remove_tree(BELOW(machine->root, EVENT_LOG_DIRECTORY));
+	file_remove_tree(BELOW(machine->root, EVENT_RUNTIME_DIRECTORY));
+	file_remove_tree(BELOW(machine->root, HISTORY_RUNTIME_DIRECTORY));
+	update_services_line(machine, "");
+	if (machine->services) {
+		result |= service_reload_units();
+		result |= service_stop_or_reload(SERVICE_XINETD);
+		result |= port ? readiness_check_stopped(
+				     &address_loopback, port, READINESS_MS)
+			       : 0;
+	}
+	service_end_batch();
+	result |= xinetd_restore(machine);
+	recovery_release_signals(&signals);
+	return result < 0 ? APPLY_INCOMPLETE : APPLY_DONE;
+}

@@ -1,0 +1,31 @@
+#include <stdio.h>
+#include <sysexits.h>
+
+#include "cli/command.h"
+#include "s9s/lister.h"
+
+int
+command_retry_s9s(const struct arguments *arguments)
+{
+	AUTO_FREE struct config *config = NULL;
+	struct listing listing;
+
+	(void)arguments;
+	if (geteuid() != 0) {
+		log_warnx("retry-s9s must be run as root");
+		return EX_NOPERM;
+	}
+	config = config_create(&(struct config_options){.root = ""});
+	if (!config->root_lists || config->unusable != REASONS) {
+		log_warnx(
+		    "retry-s9s works on a controller's node, after \"cmonha-ui apply\"");
+		return EX_CONFIG;
+	}
+	if (lister_ask_once(config, true, &listing)) {
+		puts("CMON has accepted the login of s9s.");
+		return 0;
+	}
+	log_warnx("the login of s9s was not accepted: %s",
+	    listing.has_list ? "no leader has answered" : listing.reply.detail);
+	return 1;
+}

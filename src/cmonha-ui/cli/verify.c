@@ -1,0 +1,192 @@
+#include "cli/verify.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/member.h"
+#include "cli/command.h"
+#include "cluster/login_keys.h"
+#include "clustercontrol/timing.h"
+#include "overview/drift.h"
+#include "overview/judgement.h"
+#include "overview/settled_query.h"
+#include "plan/default_ports.h"
+#include "preflight/preflight.h"
+#include "verify/verification.h"
+
+/*
+ * A new check needs this long to hear from a slow controller, and then to reach the
+ * leader.
+ */
+#define STARTING_MS (REPLY_MS + 2 * FOLLOW_PATIENCE_MS)
+#define RETRY_MS    500
+
+static void
+begin(struct verification *verification, const struct context *context)
+{
+	*verification = (struct verification){.cluster = &context->cluster,
+	    .self = context->self,
+	    .interface = context->facts.interface,
+	    .has_default_ports = context->facts.default_ports &&
+				 machine_has(&context->machine, NFT_PROGRAM),
+	    .findings = json_array(),
+	    .seen = json_array()};
+	verify_host_security(verification, "");
+}
+
+static void
+end(struct verification *verification)
+{
+	query_free(verification->answers);
+	json_decref(verification->findings);
+	json_decref(verification->seen);
+}
+
+static void
+print_findings(FILE *stream, const json_t *findings)
+{
+	FOR_EACH_ITEM (finding, findings) {
+		enum severity severity = finding_severity(finding);
+		AUTO_FREE char *line = finding_format(finding);
+
+		fprintf(stream, "%s: %s\n",
+		    severity == SEVERITY_OK ? "note" : severity_name(severity), line);
+	}
+}
+
+void
+verify_print_host_security(const struct context *context)
+{
+	struct verification verification;
+
+	begin(&verification, context);
+	print_findings(stderr, verification.findings);
+	end(&verification);
+}
+
+/*
+ * Returns whether something is wrong while a check has only just started, and so may
+ * not know the true state yet.
+ */
+static bool
+is_starting(const struct cluster *cluster, const struct answer *answers)
+{
+	json_auto_t *judged = judgement_make(cluster, answers);
+	bool is_amiss = finding_severity(judged) != SEVERITY_OK, is_new = false;
+
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		const json_t *status = answers[i].status,
+			     *age = member(status, "uptime_ms");
+
+		is_new |= json_is_integer(age) && json_integer_value(age) < STARTING_MS;
+		is_amiss |= member_is_true(status, "web_ui.follows") &&
+			    !member_is_true(status, "web_ui.reaches_leader");
+	}
+	return is_amiss && is_new;
+}
+
+/*
+ * This command follows an apply, which restarts the checks. Returns the time of the
+ * last query.
+ */
+static time_t
+ask_nodes(struct verification *verification)
+{
+	clock_ms_t deadline = clock_now() + STARTING_MS;
+
+	for (bool is_first = true;; is_first = false) {
+		time_t asked = time(NULL);
+
+		settled_query(verification->cluster, VERIFY_MS, verification->answers);
+		if (clock_left(deadline) == 0 ||
+		    !is_starting(verification->cluster, verification->answers))
+			return asked;
+		if (is_first && isatty(STDERR_FILENO))
+			log_info("waiting for checks that have only just started");
+		query_free(verification->answers);
+		poll(NULL, 0, RETRY_MS);
+	}
+}
+
+static void
+note_unfinished(struct verification *verification)
+{
+	const char *lack = login_keys_describe_lack(verification->cluster);
+
+	if (lack)
+		finding_add(verification->findings, "unfinished",
+		    PATH("run \"%s\" on one node, which also gives all nodes the same "
+			 "passwords for the cluster page",
+			login_keys_command()),
+		    "%s", lack);
+}
+
+static void
+run(struct verification *verification)
+{
+	time_t asked = ask_nodes(verification);
+	const struct cluster_state state =
+	    cluster_state_find(verification->cluster, verification->answers);
+
+	verify_clocks(verification, asked, time(NULL));
+	json_decref(judgement_find(&state, verification->findings));
+	drift_add_notes(
+	    verification->cluster, verification->answers, verification->findings);
+	note_unfinished(verification);
+	verify_controllers(verification);
+	verify_s9s(verification);
+	verify_web_uis(verification);
+	verify_http(verification);
+	verify_other_ports(verification);
+	verify_vrrp(verification);
+	/* This test runs last, because the nodes cache its result for a second. */
+	verify_tcp(verification);
+	findings_settle(verification->findings);
+}
+
+/* Returns the exit status. */
+static int
+print(const struct verification *verification, bool as_json)
+{
+	const json_t *worst = json_array_get(verification->findings, 0);
+	enum severity severity = worst ? finding_severity(worst) : SEVERITY_OK;
+	json_auto_t *all =
+	    json_pack("{s:s, s:O, s:O}", "severity", severity_name(severity),
+		"problems", verification->findings, "seen", verification->seen);
+
+	members_make_printable(all);
+	if (as_json) {
+		members_show(all);
+	} else {
+		print_findings(stdout, verification->findings);
+		FOR_EACH_ITEM (line, verification->seen)
+			printf("ok: %s\n", json_string_value(line));
+		if (severity == SEVERITY_OK)
+			puts("verify: OK");
+	}
+	return severity == SEVERITY_OK ? 0 : 1;
+}
+
+int
+command_verify(const struct arguments *arguments)
+{
+	AUTO_CONTEXT *context = context_observe(&arguments->inputs);
+	AUTO(problems) problems = {.file = context->file};
+	int status = context_find_self(context);
+	struct verification verification;
+
+	if (status == 0)
+		status = context_plan_report(context, context->self, &problems);
+	if (status == 0) {
+		preflight_check(
+		    &context->machine, &context->plan, &context->facts, &problems);
+		begin(&verification, context);
+		json_array_extend(verification.findings, problems.findings);
+		run(&verification);
+		status = print(&verification, arguments->json);
+		end(&verification);
+	}
+	return status;
+}

@@ -1,0 +1,150 @@
+#include "firewall/firewall.h"
+
+#include "base/file.h"
+#include "base/member.h"
+#include "cluster/finding.h"
+#include "firewall/firewalld.h"
+#include "firewall/other_rules.h"
+#include "firewall/ufw.h"
+
+/* More commands than this cannot be read in the one line of a finding. */
+#define REMEDY_LENGTH 800
+
+static const struct firewall {
+	const char *name;
+	void (*read)(struct ruleset *running);
+	/* This is NULL if the firewall saves every change. */
+	void (*read_saved)(const struct ruleset *running, struct ruleset *saved);
+	void (*format)(const struct ruleset *ruleset, const struct advised_rule *rule,
+	    struct text *commands);
+} firewalls[] = {
+    {"firewalld", firewalld_read, firewalld_read_saved, firewalld_format},
+    {"ufw", ufw_read, NULL, ufw_format},
+};
+
+struct review {
+	const struct firewall *firewall;
+	struct ruleset running;
+	struct rule_advice advice;
+};
+
+static void
+review_free(struct review *review)
+{
+	rule_advice_free(&review->advice);
+	ruleset_free(&review->running);
+}
+
+/* Reading takes seconds, so the saved rules are read only if they can matter. */
+static struct review
+review_firewall(const struct firewall *firewall, const struct flows *flows)
+{
+	struct review review = {.firewall = firewall};
+	AUTO(ruleset) saved = {0};
+
+	firewall->read(&review.running);
+	if (review.running.count)
+		other_rules_read(&review.running.unread_ports);
+	review.advice = rule_advice_find(flows, &review.running, NULL);
+	if (review.advice.has_copies && firewall->read_saved) {
+		firewall->read_saved(&review.running, &saved);
+		rule_advice_free(&review.advice);
+		review.advice = rule_advice_find(flows, &review.running, &saved);
+	}
+	return review;
+}
+
+static void
+report(const struct review *review, enum flow_kind flow, bool denies, const char *kind,
+    const char *words, json_t *findings)
+{
+	AUTO(text) what = {0}, commands = {0}, remedy = {0};
+	struct ports ports = {0};
+	const char *separator = "run \"";
+
+	FOR_EACH_IN (rule, &review->advice) {
+		if (rule->kind != flow || rule->denies != denies)
+			continue;
+		FOR_EACH_IN (port, &rule->ports)
+			ports_add(&ports, *port);
+		if (!strstr(text_string(&remedy), rule->note))
+			text_addf(&remedy, "%s; ", rule->note);
+		review->firewall->format(&review->running, rule, &commands);
+	}
+	if (!ports.count)
+		return;
+	flow_list_format("on the ports ", &ports, &what);
+	if (ports_have(&ports, FLOW_VRRP))
+		text_addf(&what, "%sby VRRP", what.length ? " and " : "");
+	FOR_EACH_WORD (line, text_string(&commands), "\n") {
+		text_addf(&remedy, "%s%s", separator, line);
+		separator = " && ";
+	}
+	text_addf(&remedy, "\"");
+	if (remedy.length > REMEDY_LENGTH || strchr(text_string(&commands), '#')) {
+		text_clear(&remedy);
+		text_addf(&remedy, "%s",
+		    denies
+			? "see \"Firewall\" in cmonha-ui(7)"
+			: "\"cmonha-ui apply --cluster --dry-run\" prints the missing rules");
+	}
+	finding_add(findings, kind, remedy.data, "%s %s %s", review->firewall->name,
+	    words, text_string(&what));
+}
+
+static void
+report_excess(const struct review *review, enum flow_kind flow, json_t *findings)
+{
+	report(review, flow, true, "firewall",
+	    "lets in hosts that may not reach ClusterControl directly,", findings);
+}
+
+void
+firewall_check(const struct cluster *cluster, const struct node *self,
+    const char *interface, bool has_default_ports, json_t *findings)
+{
+	AUTO_FREE struct flows *flows =
+	    flows_list(cluster, self, interface, has_default_ports, false);
+
+	FOR_EACH_OF (firewall, firewalls) {
+		AUTO(review) review = review_firewall(firewall, flows);
+		bool is_partial = review.advice.may_admit_users;
+
+		report(&review, FLOW_USERS, false, is_partial ? "firewall" : "closed",
+		    "does not let users in", findings);
+		report(&review, FLOW_NODES, false, "firewall",
+		    "does not let other nodes in", findings);
+		report(&review, FLOW_OUTGOING, false, "firewall",
+		    "denies outgoing traffic to other nodes", findings);
+		report_excess(&review, FLOW_USERS, findings);
+	}
+}
+
+json_t *
+firewall_list_commands(const struct cluster *cluster, const struct node *self,
+    const char *interface, bool has_default_ports, bool with_page, json_t *findings)
+{
+	AUTO_FREE struct flows *flows =
+	    flows_list(cluster, self, interface, has_default_ports, with_page);
+	json_t *all = json_object();
+
+	FOR_EACH_OF (firewall, firewalls) {
+		AUTO(review) review = review_firewall(firewall, flows);
+		AUTO(text) commands = {0};
+		const char *note = "";
+
+		FOR_EACH_IN (rule, &review.advice) {
+			if (rule->denies)
+				continue;
+			if (*rule->note && !streq(rule->note, note))
+				text_addf(&commands, "# Note: %s.\n", rule->note);
+			note = rule->note;
+			firewall->format(&review.running, rule, &commands);
+		}
+		if (commands.length)
+			member_set_string(all, firewall->name, commands.data);
+		report_excess(&review, FLOW_USERS, findings);
+		report_excess(&review, FLOW_ADMINS, findings);
+	}
+	return all;
+}

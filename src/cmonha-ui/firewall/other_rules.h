@@ -1,0 +1,17 @@
+/*
+ * Rules beside those of ufw and firewalld, such as fail2ban's, can restrict a port too.
+ * They are not interpreted: only the TCP ports that they name are collected, in the
+ * form that flow_list_has() reads.
+ */
+#ifndef CMONHA_FIREWALL_OTHER_RULES_H
+#define CMONHA_FIREWALL_OTHER_RULES_H
+
+#include "base/text.h"
+
+void other_rules_parse_iptables(const char *lines, struct text *ports);
+void other_rules_parse_nftables(const char *lines, struct text *ports);
+
+/* Asks the kernel, with those programs that are installed. */
+void other_rules_read(struct text *ports);
+
+#endif

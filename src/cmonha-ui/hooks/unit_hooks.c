@@ -1,0 +1,455 @@
+#include "hooks/unit_hooks.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <sysexits.h>
+
+#include "apply/recovery.h"
+#include "base/file.h"
+#include "base/network.h"
+#include "cluster/cluster.h"
+#include "deploy/service.h"
+#include "haproxy/haproxy_socket.h"
+#include "haproxy/server_state.h"
+#include "host/drain.h"
+#include "host/inspection_report.h"
+#include "host/restriction.h"
+#include "plan/applied.h"
+#include "plan/loaded_files.h"
+#include "programs/ccmgr.h"
+#include "programs/ccmgr_server.h"
+#include "programs/haproxy_secrets.h"
+#include "programs/nftables.h"
+#include "programs/served_certificate.h"
+#include "vrrp/handover.h"
+#include "vrrp/vrrp_directory.h"
+
+#define ALL_DOWN STATE_DIRECTORY "/haproxy.state"
+
+/* HAProxy binds this socket outside its chroot, and connects to it from within. */
+#define PEERS_LINK   HAPROXY_CHROOT HAPROXY_CHROOT "/peers.sock"
+#define PEERS_TARGET "../../../peers.sock"
+/* The directory with the sockets of leader.cfg needs such a link too. */
+#define LEADER_LINK   HAPROXY_CHROOT HAPROXY_CHROOT "/leader"
+#define LEADER_TARGET "../../../leader"
+
+#define STATE_MS 2000
+/* This is below systemd's default start timeout of 90 s. */
+#define ADDRESS_MS      60000
+#define ADDRESS_POLL_MS 100
+#define PEERS_POLL_MS   50
+/* The units start again after 100 ms, which is too often for this message. */
+#define REFUSAL_MS 1000
+#define RESIGN_MS  3000
+/*
+ * An election may take this long with nodes that have another cluster file and so wait
+ * their turn; see failover/holders.h.
+ */
+#define ELECTION_SECONDS 8
+
+/*
+ * After a loss of power in the middle of an apply the node starts with the old files,
+ * not with a mix. A running apply holds the lock, and has caused this restart itself.
+ */
+int
+hook_recover(const struct machine *machine)
+{
+	AUTO_CLOSE int lock = machine_lock(machine, 0);
+	enum recovery recovery;
+
+	if (lock < 0)
+		return errno == EWOULDBLOCK ? 0 : EX_CANTCREAT;
+	recovery = recovery_run_at_start(machine);
+	if (recovery > RECOVERY_NONE)
+		log_info("rolled back an interrupted run");
+	return recovery == RECOVERY_FAILED ? EX_UNAVAILABLE : 0;
+}
+
+/*
+ * Returns the node whose address this host has if it was started from a cloned disk, or
+ * NULL if it is not a clone.
+ */
+static const struct node *
+find_clone(const struct applied *applied)
+{
+	if (!applied->self || network_has(&applied->self->address))
+		return NULL;
+	FOR_EACH_NODE (node, &applied->cluster)
+		if (network_has(&node->address))
+			return node;
+	return NULL;
+}
+
+/*
+ * Returns an allocated explanation if the files were made for a peer, or NULL if they
+ * are this node's.
+ */
+static char *
+find_foreign_files(const struct machine *machine, bool *is_clone)
+{
+	AUTO_FREE char *other = applied_find_other_node(machine->root);
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	const struct node *clone = find_clone(applied);
+
+	*is_clone = clone != NULL;
+	if (clone)
+		return format_string(
+		    "the files were made for node %s, but this host has the address "
+		    "of node %s: run \"cmonha-ui apply\"",
+		    applied->self->name, clone->name);
+	return other ? format_string("the files in " CONFIG_DIRECTORY
+				     " were made for node %s; " UNIT_REFRESH
+				     " generates them again for this node",
+			   other)
+		     : NULL;
+}
+
+/*
+ * With the files of a peer a service would act as that peer. A unit that is refused
+ * tries again by itself, and by then UNIT_REFRESH has made this node's own files.
+ */
+static bool
+has_own_files(const struct machine *machine)
+{
+	bool is_clone;
+	AUTO_FREE char *reason = find_foreign_files(machine, &is_clone);
+
+	if (!reason)
+		return true;
+	log_warnx("%s", reason);
+	if (!machine->services)
+		return false;
+	if (!is_clone)
+		service_queue_unit(UNIT_REFRESH);
+	poll(NULL, 0, REFUSAL_MS);
+	if (!is_clone)
+		return false;
+	/*
+	 * Check again: if an apply has started the unit meanwhile, its start has joined
+	 * this one.
+	 */
+	free(reason);
+	reason = find_foreign_files(machine, &is_clone);
+	return !reason;
+}
+
+/*
+ * Writes the state for the next HAProxy process: all servers are down, except for what
+ * `live` knows.
+ */
+static int
+write_state(const struct machine *machine, const struct text *live)
+{
+	const char *path = BELOW(machine->root, SERVER_STATE_FILE);
+	AUTO(text) all_down = {0}, state = {0};
+
+	if (file_read_below(machine->root, ALL_DOWN, &all_down) < 0)
+		return log_warn("%s" ALL_DOWN ": cannot read", machine->root);
+	server_state_merge(&all_down, live, &state);
+	return file_make_parents(path) < 0 ? -1 : file_replace(path, &state, 0644);
+}
+
+/*
+ * HAProxy goes on with the copy that it has if the administrator's files are no good.
+ */
+static void
+renew_certificate(const struct machine *machine)
+{
+	AUTO(certificate_update) update = {0};
+	int lock = served_certificate_renew(machine, &update);
+
+	if (update.why.length)
+		log_warnx(
+		    "the certificate is not renewed: %s", text_string(&update.why));
+	close_descriptor(&lock);
+}
+
+/* Prepares the files that haproxy.cfg and the unit's command line name. */
+static int
+prepare_haproxy(const struct machine *machine)
+{
+	const char *link = BELOW(machine->root, PEERS_LINK);
+
+	if (file_make_parents(link) < 0 || file_replace_link(link, PEERS_TARGET) < 0)
+		return EX_OSERR;
+	restriction_publish(machine->root, HAPROXY_CFG);
+	renew_certificate(machine);
+	return users_file_publish(machine);
+}
+
+int
+hook_haproxy_starting(const struct machine *machine)
+{
+	int status;
+
+	hook_recover(machine);
+	if (!has_own_files(machine))
+		return EX_TEMPFAIL;
+	status = write_state(machine, &(struct text){0}) < 0 ? EX_OSERR
+							     : prepare_haproxy(machine);
+	loaded_files_record(machine->root, SERVICE_HAPROXY);
+	return status;
+}
+
+/* This is the first step of a reload. */
+int
+hook_haproxy_users(const struct machine *machine)
+{
+	return has_own_files(machine) ? prepare_haproxy(machine) : EX_TEMPFAIL;
+}
+
+int
+hook_haproxy_started(const struct machine *machine)
+{
+	return vrrp_set_fit(machine->root, !drain_is_on(machine->root)) < 0 ? EX_OSERR
+									    : 0;
+}
+
+int
+hook_haproxy_stopped(const struct machine *machine)
+{
+	return vrrp_set_fit(machine->root, false) < 0 ? EX_OSERR : 0;
+}
+
+/* The next HAProxy process starts with what this one knows. */
+int
+hook_haproxy_reloading(const struct machine *machine)
+{
+	AUTO(text) live = {0};
+
+	if (haproxy_query(machine->root, HAPROXY_SOCKET, "show servers state",
+		clock_now() + STATE_MS, &live) < 0)
+		log_warn("%s: no response, so the new HAProxy starts with all servers "
+			 "down",
+		    HAPROXY_SOCKET);
+	if (write_state(machine, &live) < 0)
+		return EX_OSERR;
+	loaded_files_record(machine->root, SERVICE_HAPROXY);
+	return 0;
+}
+
+/*
+ * Version 0.1.0 had keepalived run this as a script. A keepalived that was not reloaded
+ * since does so still, as does one with an administrator's template of that time.
+ */
+int
+hook_haproxy_alive(const struct machine *machine)
+{
+	return vrrp_is_fit(machine->root) ? 0 : 1;
+}
+
+/*
+ * Returns 0, or -1 after logging an error if the wait times out. It keeps `*applied`
+ * current, because an apply may make this host another node meanwhile, as it does when
+ * a cloned disk is added to the cluster.
+ */
+static int
+wait_for_address(const struct machine *machine, struct applied **applied)
+{
+	const struct address address = (*applied)->self->address;
+	clock_ms_t deadline = clock_now() + ADDRESS_MS;
+
+	if (!network_has(&address))
+		log_info("waiting until this node has its address %s",
+		    ADDRESS_TEXT(&address));
+	while (!applied_has_address(*applied)) {
+		if (clock_left(deadline) == 0)
+			return log_warnx("this node still does not have its address %s",
+			    ADDRESS_TEXT(&address));
+		poll(NULL, 0, ADDRESS_POLL_MS);
+		free(*applied);
+		*applied = applied_read(machine->root);
+	}
+	return 0;
+}
+
+/* The link may just have come up: failover/fitness.h says why that matters. */
+static void
+wait_for_peers(const struct cluster *cluster, const struct node *self)
+{
+	clock_ms_t deadline = clock_now() + NETWORK_FORWARDS_MS;
+	struct address peers[NODES_MAX];
+	size_t count = 0;
+
+	FOR_EACH_NODE (node, cluster)
+		if (node != self)
+			peers[count++] = node->address;
+	while (clock_left(deadline) > 0) {
+		if (!count || network_reaches_any(
+				  &self->address, peers, count, cluster->check_port))
+			return;
+		poll(NULL, 0, PEERS_POLL_MS);
+	}
+	log_info("no other node can be reached: starting without them");
+}
+
+/*
+ * A keepalived that starts before the node's address is there goes to the state FAULT
+ * and stays in it when the address comes; one that starts before its interface is there
+ * exits. Returns 0, even if the node is unknown, or -1 after logging an error.
+ */
+static int
+wait_for_own_network(const struct machine *machine)
+{
+	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	const struct node *self;
+
+	if (!applied->self)
+		return 0;
+	if (wait_for_address(machine, &applied) < 0)
+		return -1;
+	self = applied->self;
+	network_local_addresses(addresses);
+	if (vrrp_set_interface(machine->root,
+		if_nametoindex(cluster_interface(&applied->cluster, self, addresses))) <
+	    0)
+		return -1;
+	wait_for_peers(&applied->cluster, self);
+	return 0;
+}
+
+/*
+ * HAProxy counts as not serving until its own unit reports otherwise. The file of
+ * version 0.1.0 remains valid.
+ */
+static int
+prepare_vrrp_directory(const struct machine *machine)
+{
+	const char *root = machine->root;
+
+	return vrrp_make_fitness(root) < 0 || vrrp_make_fifo(root) < 0 ? EX_OSERR : 0;
+}
+
+int
+hook_keepalived_starting(const struct machine *machine)
+{
+	int status =
+	    has_own_files(machine) ? prepare_vrrp_directory(machine) : EX_TEMPFAIL;
+
+	if (status == 0 && wait_for_own_network(machine) < 0)
+		status = EX_TEMPFAIL;
+	if (status == 0)
+		vrrp_keep_instance(machine->root);
+	loaded_files_record(machine->root, SERVICE_KEEPALIVED);
+	return status;
+}
+
+/*
+ * An active keepalived stays so through a reload, and would take new virtual IPs that
+ * other nodes have had since their apply. So the watcher makes it resign first.
+ */
+int
+hook_keepalived_reloading(const struct machine *machine)
+{
+	clock_ms_t deadline = clock_now() + RESIGN_MS;
+	int status = prepare_vrrp_directory(machine);
+	struct vrrp_instance before, next;
+
+	if (!has_own_files(machine))
+		return EX_TEMPFAIL;
+	loaded_files_record(machine->root, SERVICE_KEEPALIVED);
+	vrrp_read_instance(machine->root, &before);
+	vrrp_keep_instance(machine->root);
+	vrrp_read_instance(machine->root, &next);
+	while (vrrp_instance_moves(&before, &next) && clock_left(deadline) > 0 &&
+	       handover_is_holder(&before))
+		poll(NULL, 0, ADDRESS_POLL_MS);
+	/*
+	 * After such a change keepalived sees a new instance, which begins as a backup.
+	 */
+	if (before.router_id != next.router_id ||
+	    !address_equal(&before.own, &next.own) ||
+	    !streq(before.interface, next.interface))
+		handover_begin(&next, ELECTION_SECONDS);
+	return status;
+}
+
+/*
+ * This runs before a unit makes keepalived resign. systemd sets no MAINPID if the
+ * process has ended already, and a single proxy is its own peer: nobody is worth
+ * waiting for then.
+ */
+int
+hook_resigning(const struct machine *machine)
+{
+	struct vrrp_instance instance;
+
+	vrrp_read_instance(machine->root, &instance);
+	if (getenv("MAINPID") && handover_has_peers(&instance))
+		handover_begin(&instance, VRRP_LINGER_SECONDS);
+	return 0;
+}
+
+int
+hook_resigned(const struct machine *machine)
+{
+	struct vrrp_instance instance;
+
+	vrrp_read_instance(machine->root, &instance);
+	handover_finish(&instance);
+	return 0;
+}
+
+/*
+ * A keepalived that was killed leaves the virtual IP on the interface. It is handed
+ * over if there is another node, and hook_resigned() completes that; otherwise it is
+ * removed. A VRRP process that outlives its parent resigns by itself, and the address
+ * cannot linger then. --dont-release-vrrp would prevent that, but also keep keepalived
+ * from restoring promote_secondaries and deleting its VMAC interfaces at every stop.
+ */
+int
+hook_keepalived_stopped(const struct machine *machine)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	struct vrrp_instance instance;
+	int result = 0;
+
+	vrrp_read_instance(machine->root, &instance);
+	if (handover_has_peers(&instance) && handover_is_holder(&instance))
+		return handover_resign(machine->root, &instance) < 0 ? EX_OSERR : 0;
+	FOR_EACH_IN (vip, &applied->cluster.vips)
+		result |= handover_drop(machine->root, &vip->address);
+	return result < 0 ? EX_OSERR : 0;
+}
+
+int
+hook_leader_starting(const struct machine *machine)
+{
+	const char *link = BELOW(machine->root, LEADER_LINK);
+
+	if (!has_own_files(machine))
+		return EX_TEMPFAIL;
+	loaded_files_record(machine->root, SERVICE_LEADER);
+	return file_make_parents(link) < 0 ||
+		       file_replace_link(link, LEADER_TARGET) < 0 ||
+		       leader_key_ensure(machine) < 0
+		   ? EX_OSERR
+		   : 0;
+}
+
+/*
+ * This runs after ccmgr was installed, or after ccmgr or an administrator changed its
+ * file.
+ */
+int
+hook_ui_changed(const struct machine *machine)
+{
+	AUTO_CLOSE int lock = -1;
+
+	ccmgr_server_await_start(machine);
+	lock = machine_lock(machine, LOCK_WAIT_MS);
+	/* A running apply checks ccmgr's file itself. */
+	if (lock >= 0)
+		ccmgr_update(machine, false);
+	return 0;
+}
+
+int
+hook_firewall_changed(const struct machine *machine)
+{
+	nftables_repair(machine);
+	inspection_request(machine->root);
+	return 0;
+}

@@ -1,0 +1,173 @@
+#include "inspect/inspection.h"
+
+#include <poll.h>
+
+#include "apply/outdated.h"
+#include "base/clock.h"
+#include "base/member.h"
+#include "cluster/finding.h"
+#include "deploy/provenance.h"
+#include "deploy/service.h"
+#include "firewall/firewall.h"
+#include "host/inspection_report.h"
+#include "host/units.h"
+#include "host/web_ui_restart.h"
+#include "inspect/check_restart.h"
+#include "inspect/haproxy_restart.h"
+#include "inspect/renewal.h"
+#include "plan/applied.h"
+#include "plan/default_ports.h"
+#include "preflight/preflight.h"
+#include "programs/nftables.h"
+#include "programs/redirection.h"
+#include "vrrp/handover.h"
+#include "vrrp/vrrp_directory.h"
+
+#define APPLY_MS 45000 /* half of the time that the unit has */
+#define PAUSE_MS 200
+
+/* The services themselves are judged by host/units.h. */
+static void
+find_failed_units(json_t *findings)
+{
+	AUTO_FREE char *failed = service_list_failed();
+
+	FOR_EACH_WORD (unit, failed, " ") {
+		bool is_helper = !streq(unit, UNIT_INSPECT);
+
+		FOR_EACH_SERVICE (service)
+			if (!service_row(service)->is_helper)
+				is_helper &=
+				    !streq(unit, service_unit(service)) &&
+				    (!service_row(service)->activates ||
+					!streq(unit, service_row(service)->activates));
+		if (is_helper)
+			finding_add(findings, "failed-unit",
+			    PATH(
+				"see \"journalctl -u %s\", then run \"systemctl restart %s\"",
+				unit, unit),
+			    "%s has failed", unit);
+	}
+}
+
+static void
+add_what_root_sees(const struct machine *machine, const struct plan *plan,
+    const struct host_facts *facts, json_t *findings)
+{
+	units_find_outdated(machine->root, findings);
+	find_failed_units(findings);
+	firewall_check(plan->cluster, plan->self, facts->interface,
+	    facts->default_ports && machine_has(machine, NFT_PROGRAM), findings);
+	if (!plan->services[SERVICE_HAPROXY])
+		return;
+	redirection_inspect(machine, facts, findings);
+	if (nftables_differs(machine))
+		finding_add(findings, "redirection", NULL,
+		    "the nftables table inet cmonha_ui is missing or was changed, so the "
+		    "virtual IP without a port may bypass HAProxy");
+}
+
+/*
+ * A problem is looked at again soon, so that it is not reported long after its end. So
+ * is new advice, which may be about a change that was not complete yet.
+ */
+static void
+publish(const struct machine *machine, const struct cluster *cluster,
+    uint64_t last_apply, json_t *findings)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	json_auto_t *before = inspection_report_read(machine->root, cluster);
+
+	if (!streq(applied->cluster.checksum, cluster->checksum) ||
+	    machine_is_locked(machine) ||
+	    last_apply != inspection_last_apply(machine->root) ||
+	    !machine_has(machine, RUNTIME_DIRECTORY))
+		return;
+	provenance_publish(machine);
+	inspection_report_write(machine->root, cluster, last_apply, findings);
+	FOR_EACH_ITEM (finding, findings)
+		if (finding_severity(finding) != SEVERITY_OK ||
+		    !json_equal(before, findings))
+			inspection_request(machine->root);
+}
+
+json_t *
+inspection_run(const struct machine *machine, const struct plan *plan,
+    const struct host_facts *facts, uint64_t last_apply, struct problems *found)
+{
+	json_t *findings = json_array();
+
+	preflight_check(machine, plan, facts, found);
+	if (*plan->cluster->certificate && plan->services[SERVICE_HAPROXY])
+		renewal_inspect(machine, plan->cluster, plan->self, found, findings);
+	json_array_extend(findings, found->findings);
+	problems_free(found);
+	if (machine->services && geteuid() == 0) {
+		add_what_root_sees(machine, plan, facts, findings);
+		if (network_has(&plan->self->address))
+			publish(machine, plan->cluster, last_apply, findings);
+	}
+	return findings;
+}
+
+/*
+ * An apply restarts services on purpose. The lock is not taken, so that an inspection
+ * never makes an administrator's command fail.
+ */
+static bool
+wait_for_apply(const struct machine *machine)
+{
+	clock_ms_t deadline = clock_now() + APPLY_MS;
+
+	while (machine_is_locked(machine)) {
+		if (clock_left(deadline) == 0)
+			return false;
+		poll(NULL, 0, PAUSE_MS);
+	}
+	return true;
+}
+
+static void
+inspect_applied(const struct machine *machine)
+{
+	AUTO_CONTEXT *context =
+	    context_observe(&(struct inputs){.root = machine->root});
+	AUTO(problems) problems = {.file = context->file};
+
+	context->report = &problems;
+	/* This fails if the node lacks its address, which the watcher reports. */
+	if (context_find_self(context) == 0 &&
+	    context_plan_report(context, context->self, &problems) == 0)
+		json_decref(inspection_run(machine, &context->plan, &context->facts,
+		    context->last_apply, &problems));
+}
+
+/* The watcher lacks CAP_NET_ADMIN, so it requests this when the virtual IP leaves. */
+static void
+forget_closed_connections(const struct machine *machine)
+{
+	struct vrrp_instance instance;
+
+	if (!machine->services)
+		return;
+	vrrp_read_instance(machine->root, &instance);
+	handover_forget_closed_connections(&instance);
+}
+
+int
+inspection_hook(const struct machine *machine)
+{
+	if (!wait_for_apply(machine) || !machine_has(machine, CLUSTER_FILE_APPLIED))
+		return 0;
+	haproxy_restart_run(machine);
+	if (check_restart_run(machine))
+		return 0;
+	machine_remove(machine, INSPECTION_DUE_FILE);
+	forget_closed_connections(machine);
+	nftables_repair(machine);
+	renewal_load(machine);
+	outdated_resume(machine);
+	web_ui_restart_prune(machine->root);
+	inspect_applied(machine);
+	return 0;
+}

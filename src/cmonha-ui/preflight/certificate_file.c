@@ -1,0 +1,123 @@
+#include "preflight/certificate_file.h"
+
+#include <time.h>
+
+#include "certificate/certificate.h"
+#include "certificate/certificate_received.h"
+#include "certificate/certificate_record.h"
+#include "certificate/pem_judge.h"
+#include "plan/applied.h"
+#include "programs/served_certificate.h"
+
+/* Older versions of certbot protect the key by its directory alone. */
+static bool
+is_public(const char *root, const char *file)
+{
+	AUTO_FREE char *path = realpath(BELOW(root, file), NULL);
+	struct stat status;
+	char *slash;
+
+	if (!path || stat(path, &status) < 0 || !(status.st_mode & S_IROTH))
+		return false;
+	while ((slash = strrchr(path, '/')) && (size_t)(slash - path) > strlen(root)) {
+		*slash = '\0';
+		if (stat(path, &status) < 0 || !(status.st_mode & S_IXOTH))
+			return false;
+	}
+	return true;
+}
+
+static void
+check_dates(
+    const char *path, const X509 *leaf, struct place place, struct problems *problems)
+{
+	int64_t begin = certificate_seconds(X509_get0_notBefore(leaf));
+	int64_t end = certificate_seconds(X509_get0_notAfter(leaf)), now = time(NULL);
+	char date[CLOCK_STAMP_MAX];
+
+	if (now < begin)
+		problem_warning(problems, place,
+		    "the certificate in %s is not valid before %s", path,
+		    clock_format(begin, date));
+	else if ((end - now) / (24L * 3600) < CERTIFICATE_WARNING_DAYS)
+		problem_warning(problems, place, "the certificate in %s %s on %s", path,
+		    now > end ? "expired" : "expires", clock_format(end, date));
+}
+
+/* The virtual IPs of `known`, which may be NULL, were checked by an earlier apply. */
+static void
+check_names(const struct cluster *cluster, const struct cluster *known, X509 *leaf,
+    struct place place, struct problems *problems)
+{
+	FOR_EACH_IN (vip, &cluster->vips) {
+		AUTO_FREE char *mismatch =
+		    certificate_explain_mismatch(leaf, &vip->address);
+
+		if (mismatch && !(known && cluster_has_vip(known, &vip->address)))
+			problem_warning(problems, place, "%s%s", mismatch,
+			    known && X509_self_signed(leaf, 0) == 1
+				? "; \"cmonha-ui certificate --force\" adds the address"
+				: "");
+	}
+}
+
+static void
+check_chain(const char *path, const struct text *pem, struct place place,
+    struct problems *problems)
+{
+	AUTO(pem_bundle) bundle = {0};
+	AUTO(text) why = {0};
+	AUTO_FREE char *fault = pem_bundle_add(&bundle, path, pem, &why) < 0
+				    ? NULL
+				    : pem_judge_chain(&bundle);
+
+	if (fault)
+		problem_alert(
+		    problems, place, "certificate-chain", "%s: %s", path, fault);
+}
+
+void
+certificate_file_check(const struct machine *machine, const struct cluster *cluster,
+    struct place place, struct problems *problems)
+{
+	AUTO(certificate_source) source = {0};
+	AUTO_X509 *installed = served_certificate_read(machine);
+	const char *root = machine->staged ? machine->staged : machine->root;
+	const char *path = BELOW(machine->root, cluster->certificate), *key;
+
+	if (certificate_received_choose(root, cluster, &source) < 0) {
+		if (!source.is_denied)
+			problem_error(problems, place, "%s%s%s",
+			    text_string(&source.why),
+			    file_has_entry(path)
+				? ""
+				: "; if another node has it, run \"cmonha-ui "
+				  "apply --cluster\" there",
+			    installed
+				? PATH(" (%s)",
+				      served_certificate_describe_fallback(machine))
+				: "");
+		return;
+	}
+	check_chain(path, &source.pem, place, problems);
+	key = source.files[source.file_count - 1];
+	if (is_public(root, key)) {
+		AUTO_FREE char *word = copy_shell_word(BELOW(machine->root, key));
+
+		problem_warning(problems, place,
+		    "every user of this host can read the private key: if another server uses it, give the file to that server's group first; then run \"chmod o-r %s\"",
+		    word);
+	}
+	/* Whoever may not read the copy cannot tell whether the source is new. */
+	if (installed ? X509_cmp(installed, source.leaf) == 0
+		      : machine_has(machine, SERVED_CERTIFICATE)) {
+		AUTO_FREE struct applied *applied = applied_read(machine->root);
+
+		if (applied->cluster.vips.count)
+			check_names(
+			    cluster, &applied->cluster, source.leaf, place, problems);
+		return;
+	}
+	check_dates(path, source.leaf, place, problems);
+	check_names(cluster, NULL, source.leaf, place, problems);
+}

@@ -1,0 +1,396 @@
+#include "preflight/preflight.h"
+
+#include <net/if.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/file.h"
+#include "base/listener_program.h"
+#include "base/process.h"
+#include "certificate/certificate.h"
+#include "cluster/keys.h"
+#include "clustercontrol/ui.h"
+#include "deploy/service.h"
+#include "host/ports.h"
+#include "plan/applied.h"
+#include "plan/default_ports.h"
+#include "plan/template_age.h"
+#include "plan/vip.h"
+#include "preflight/certificate_file.h"
+#include "preflight/host_keepalived.h"
+#include "preflight/manual_setup.h"
+#include "preflight/vip_holder.h"
+#include "preflight/web_ui_ports.h"
+#include "programs/services_line.h"
+#include "programs/xinetd.h"
+
+#define PROGRAMS_MAX   4
+#define PIN_MS         1000
+#define XINETD_MS      2000
+#define XINETD_POLL_MS 20
+
+static bool
+is_applied_port(const struct applied *applied, int port)
+{
+	FOR_EACH_SERVICE (service)
+		if (applied->cluster.node_count &&
+		    cluster_has_port(
+			&applied->cluster, service_row(service)->ports, port))
+			return true;
+	return false;
+}
+
+/* Returns the place of the key that sets the port. */
+static struct place
+place_of_port(const struct cluster *cluster, int port)
+{
+	const char *key = port == cluster->stats ? "stats" : "forward";
+
+	return key_place(cluster, SECTION_UI,
+	    cluster_has_port(cluster, PORT_LEADER, port) ? "leader_port" : key);
+}
+
+static void
+check_ports(const struct cluster *cluster, enum service service,
+    const struct applied *applied, const struct manual_setup *manual,
+    const struct trusted_users *users, struct problems *problems)
+{
+	struct ports ports = service_ports(service, cluster);
+
+	/* The check's port has rules of its own, in check_check(). */
+	FOR_EACH_IN (port, &ports)
+		if (*port != cluster->check_port && !ports_have(&manual->ports, *port))
+			ports_check(service_address(service), *port,
+			    is_applied_port(applied, *port),
+			    place_of_port(cluster, *port), users, problem_error,
+			    problems);
+}
+
+/*
+ * A UI that is down now is the check's business, not a wrong cluster file.
+ * ClusterControl 2.x only redirects port 80 to https://HOST/, without the port: the
+ * browser would leave HAProxy for port 443 of whichever node is active.
+ */
+static void
+check_ui(const struct node *self, const struct forward *forward, struct place place,
+    struct problems *problems)
+{
+	char location[UI_LOCATION_MAX];
+	enum ui_answer ui =
+	    ui_probe(&self->address, forward->port, !forward->http, location);
+
+	if (forward->http && ui == UI_REDIRECTS)
+		problem_error(problems, place,
+		    "port %d of this node only redirects to %s, which leaves "
+		    "port %d of the virtual IP; use %d:443, as ClusterControl "
+		    "2.x needs (or --force)",
+		    forward->port, location, forward->listen, forward->listen);
+	else if (forward->http && ui == UI_TLS)
+		problem_error(problems, place,
+		    "port %d of this node speaks TLS, so HAProxy cannot forward plain "
+		    "HTTP to it; use %d:%d/tcp",
+		    forward->port, forward->listen, forward->port);
+	else if (!forward->http && (ui == UI_HTTP || ui == UI_REDIRECTS))
+		problem_warning(problems, place,
+		    "port %d of this node speaks HTTP without TLS; with %d:%d/http "
+		    "users get a page while there is no leader",
+		    forward->port, forward->listen, forward->port);
+}
+
+/* A controller that does not answer now is the check's business here too. */
+static void
+check_pin(const struct cluster *cluster, const struct node *self, struct place place,
+    struct problems *problems)
+{
+	char pin[PIN_LENGTH + 1];
+
+	if (*self->pins &&
+	    !certificate_pin(NULL, &self->address, cluster->rpc_port, PIN_MS, pin) &&
+	    !pins_have(self->pins, pin))
+		problem_error(problems, place,
+		    "this node's controller has a different key, so the other nodes "
+		    "ignore it: use %s, or both while its certificate is being changed "
+		    "(or --force)",
+		    pin);
+}
+
+/* Returns the place of the node's key if that is set, or else of the cluster's key. */
+static struct place
+place_of_interface(const struct cluster *cluster, const struct node *self)
+{
+	struct place place = key_node_place(self, "interface");
+
+	return place.line ? place : key_place(cluster, SECTION_CLUSTER, "interface");
+}
+
+static void
+check_interface(
+    const struct host_facts *facts, struct place place, struct problems *problems)
+{
+	unsigned index = if_nametoindex(facts->interface);
+	char name[IF_NAMESIZE] = "";
+	struct if_nameindex *all;
+	AUTO(text) names = {0};
+
+	FOR_EACH_IN (local, facts->addresses)
+		if (streq(local->interface, facts->interface))
+			return;
+	if (index && if_indextoname(index, name) && !streq(name, facts->interface)) {
+		problem_error(problems, place,
+		    "%s is another name of the interface %s: use %s", facts->interface,
+		    name, name);
+		return;
+	}
+	if (index)
+		return;
+	all = if_nameindex();
+	for (size_t i = 0; all && all[i].if_index; i++)
+		if (!streq(all[i].if_name, "lo"))
+			text_add_item(&names, all[i].if_name);
+	if (all)
+		if_freenameindex(all);
+	problem_error(problems, place, "there is no interface %s; there %s %s",
+	    facts->interface, strchr(text_string(&names), ',') ? "are" : "is",
+	    names.length ? names.data : "only lo");
+}
+
+/*
+ * A backup counts in the interval that the active node advertises (RFC 5798, 6.1), so
+ * the longer one that a template without down_timer_adverts gets helps only among nodes
+ * with such a template. Which kind the other nodes have is not known here.
+ */
+static void
+check_patience(const struct plan *plan, struct place place, struct problems *problems)
+{
+	const struct cluster *cluster = plan->cluster;
+	const struct plan_file *file = plan_find(plan, "keepalived.conf");
+	int interval = cluster->advert_interval, lost = cluster->lost_adverts;
+	int most = key_find(SECTION_CLUSTER, "advert_interval")->high;
+	int stretched = (interval * lost / 2 + 5) / 10 * 10;
+
+	if (!file->wanted ||
+	    text_find_directive(&file->content, "down_timer_adverts") || lost == 2 ||
+	    cluster_count(cluster, NODE_PROXY) < 2)
+		return;
+	problem_warning(problems, place,
+	    "your template keepalived.conf has no down_timer_adverts, so this node takes "
+	    "over from one that has it after a pause of %dms, not %dms: if the nodes "
+	    "differ in this, set lost_adverts = 2 and advert_interval = %dms",
+	    2 * interval, lost * interval, stretched < most ? stretched : most);
+}
+
+/* host/units.h finds out whether our own units start at boot. */
+static void
+check_unit(enum service service, struct place place, struct problems *problems)
+{
+	const char *unit = service_unit(service);
+	enum service_state state = service_state(service);
+	bool xinetd = service == SERVICE_XINETD;
+
+	if (state == SERVICE_MASKED)
+		problem_error(problems, place,
+		    "%s is masked, so it cannot be started: run \"systemctl unmask "
+		    "%s\" unless it was masked on purpose%s",
+		    unit, unit, xinetd ? ", or set server = systemd in [check]" : "");
+	if (state == SERVICE_DISABLED && xinetd)
+		problem_warning(problems, place,
+		    "%s is not enabled, so it does not start at the next boot; "
+		    "\"cmonha-ui apply\" enables it",
+		    unit);
+}
+
+static bool
+xinetd_has(int port)
+{
+	struct listener_program programs[PROGRAMS_MAX];
+	size_t count = listener_programs(&address_any, port, programs, PROGRAMS_MAX);
+
+	FOR_EACH (program, programs, count)
+		if (streq(program->name, "xinetd"))
+			return true;
+	return false;
+}
+
+/*
+ * An interrupted first apply may have been rolled back a moment ago, by HAProxy's unit,
+ * which waits for nothing: xinetd then still closes the port of the removed file.
+ */
+static void
+wait_for_xinetd(int port)
+{
+	clock_ms_t deadline = clock_now() + XINETD_MS;
+
+	while (xinetd_has(port) && clock_left(deadline) > 0)
+		poll(NULL, 0, XINETD_POLL_MS);
+}
+
+/* Programs that look up the port or the name use the first line. */
+static void
+check_services_file(const struct machine *machine, struct problems *problems)
+{
+	struct place place = {.file = BELOW(machine->root, SERVICES_FILE)};
+	char name[16], protocol[8];
+	AUTO(text) content = {0};
+	int first = 0;
+
+	file_read(place.file, FILE_LIMIT, &content);
+	FOR_EACH_LINE (line, text_string(&content)) {
+		place.line++;
+		if (sscanf(line, "%15s %*[0-9]/%7[a-z]", name, protocol) != 2 ||
+		    !streq(name, "cmonhachk") || !streq(protocol, "tcp"))
+			continue;
+		if (first)
+			problem_warning(problems, place,
+			    "duplicate line for cmonhachk (first in line %d): keep one",
+			    first);
+		else
+			first = place.line;
+	}
+}
+
+/* Checks what listens for the check. */
+static void
+check_check(const struct machine *machine, const struct plan *plan,
+    const struct applied *applied, const struct trusted_users *users,
+    struct problems *problems)
+{
+	int port = plan->cluster->check_port;
+	bool has_file = machine_has(machine, XINETD_FILE);
+	bool has_xinetd = has_file && xinetd_is_installed(machine) > 0;
+	/* If xinetd has a service of this name already, the port is its own. */
+	bool own = is_applied_port(applied, port) || has_xinetd ||
+		   applied->rollout.port == port;
+
+	if (!own)
+		wait_for_xinetd(port);
+	ports_check(&address_any, port, own,
+	    key_place(plan->cluster, SECTION_CHECK, "port"), users,
+	    plan->self->roles & NODE_CONTROLLER ? problem_error : problem_warning,
+	    problems);
+	if (plan->services[SERVICE_XINETD])
+		xinetd_check(machine, problems);
+	else if (applied->cluster.node_count && has_file &&
+		 plan->cluster->server == SERVER_AUTO)
+		problem_warning(problems,
+		    key_place(plan->cluster, SECTION_CHECK, "server"),
+		    "xinetd, which serves the check, is not %s; \"cmonha-ui apply\" "
+		    "changes to systemd's socket",
+		    has_xinetd ? "enabled, or its defaults prevent it from serving"
+			       : "installed any more");
+}
+
+/*
+ * Returns whether VRRP reaches the address without a router. keepalived would not
+ * accept routed packets.
+ */
+static bool
+is_neighbour(const struct local_address *own, const struct address *address)
+{
+	return own->prefix.address.family != address->family ||
+	       prefix_contains(&own->prefix, address) ||
+	       network_is_on_link(own->interface, address);
+}
+
+/*
+ * A proxy outside the segment of the virtual IP would take the virtual IP too, and its
+ * prefix would cut this host off from the other nodes. What is applied already is only
+ * warned of.
+ */
+static void
+check_segment(const struct cluster *cluster, const struct applied *applied,
+    const struct host_facts *facts, struct problems *problems)
+{
+	const struct node *self = facts->self;
+	const struct local_address *own =
+	    network_find(facts->addresses, &self->address);
+	bool is_new = !applied->self || !(applied->self->roles & NODE_PROXY) ||
+		      !address_equal(&applied->self->address, &self->address);
+	bool has_vip_network =
+	    network_is_on_link(facts->interface, &cluster->vips.at[0].address);
+	AUTO(text) distant = {0};
+
+	FOR_EACH_NODE (node, cluster)
+		if (own && node != self && node->roles & NODE_PROXY &&
+		    !is_neighbour(own, &node->address))
+			text_add_item(&distant, node->name);
+	if (distant.length)
+		(is_new && !has_vip_network ? problem_error : problem_warning)(problems,
+		    (struct place){.line = self->line, .section = self->section},
+		    "a router is between this node and %s, but all proxies must share one "
+		    "network segment: write \"roles = controller\" for the nodes that "
+		    "are not on the segment of the virtual IP",
+		    distant.data);
+}
+
+/* Each step needs the one before. */
+static void
+check_network(const struct machine *machine, const struct cluster *cluster,
+    const struct applied *applied, const struct host_facts *facts,
+    struct problems *problems)
+{
+	struct place vip = key_place(cluster, SECTION_CLUSTER, "vip");
+	size_t errors = problems->errors;
+
+	check_interface(facts, place_of_interface(cluster, facts->self), problems);
+	if (problems->errors == errors)
+		vip_check_subnets(cluster, facts, vip, problems);
+	if (problems->errors == errors)
+		check_segment(cluster, applied, facts, problems);
+	/* An image does not have the interfaces of this host. */
+	if (problems->errors == errors && (machine->services || !*machine->root) &&
+	    if_nametoindex(facts->interface))
+		vip_holder_check(cluster, &applied->cluster, facts, vip, problems);
+}
+
+int
+preflight_check(const struct machine *machine, const struct plan *plan,
+    const struct host_facts *facts, struct problems *problems)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	const struct cluster *cluster = plan->cluster;
+	const struct node *self = facts->self;
+	struct place at_forward = key_place(cluster, SECTION_UI, "forward");
+	struct place at_server = key_place(cluster, SECTION_CHECK, "server");
+	size_t errors = problems->errors;
+	struct manual_setup manual = {0};
+	struct trusted_users users;
+
+	trusted_users_find(&users, cluster);
+	if (self->roles & NODE_PROXY) {
+		check_network(machine, cluster, applied, facts, problems);
+		check_patience(plan,
+		    key_place(cluster, SECTION_CLUSTER, "lost_adverts"), problems);
+		manual = manual_setup_find(machine, cluster, &applied->cluster);
+		manual_setup_report(&manual, machine->is_preview, problems);
+		if (!manual.has_keepalived)
+			host_keepalived_check(
+			    machine, cluster->virtual_router_id, problems);
+		if (*cluster->certificate)
+			certificate_file_check(machine, cluster,
+			    key_place(cluster, SECTION_UI, "certificate"), problems);
+	}
+	FOR_EACH_SERVICE (service)
+		if (plan->services[service])
+			check_ports(
+			    cluster, service, applied, &manual, &users, problems);
+	if (self->roles & NODE_PROXY && cluster->rpc_address &&
+	    !machine_has(machine, NFT_PROGRAM))
+		problem_warning(problems, key_place(cluster, SECTION_UI, "rpc_address"),
+		    "nft is not installed, so API clients must use port %d of the virtual IP: install nftables",
+		    RPC_ADDRESS_PORT);
+	check_check(machine, plan, applied, &users, problems);
+	for (enum service i = 0; machine->services && i < SERVICES; i++)
+		if (plan->services[i] && !service_row(i)->is_helper)
+			check_unit(
+			    i, i == SERVICE_XINETD ? at_server : WHOLE_FILE, problems);
+	check_services_file(machine, problems);
+	template_age_check(plan, facts, problems);
+	if (self->roles & NODE_CONTROLLER)
+		web_ui_check(machine, cluster, self, at_forward, problems);
+	check_pin(cluster, self, key_node_place(self, "pin"), problems);
+	FOR_EACH_IN (forward, &cluster->forwards)
+		if (self->roles & NODE_CONTROLLER && !forward->bytes && !forward->found)
+			check_ui(self, forward, at_forward, problems);
+	return problems->errors == errors ? 0 : -1;
+}

@@ -1,0 +1,434 @@
+#include "programs/ccmgr.h"
+
+#include <stdio.h>
+
+#include "base/process.h"
+#include "base/value.h"
+#include "clustercontrol/web_ui.h"
+#include "deploy/managed_file.h"
+#include "deploy/service.h"
+#include "plan/applied.h"
+
+#define RESOLVE_MS 2000
+/* This limits a pass over the instances, each of which can cost a lookup or an edit. */
+#define PASS_MS 4000
+
+/* The contents of CCMGR_FORMER_FILE, or the defaults if it is missing. */
+struct record {
+	bool exists;
+	char written[CCMGR_URL_MAX], former[CCMGR_URL_MAX];
+	struct text instances; /* the lines "ID URL", each after a newline */
+};
+
+static void
+record_free(struct record *record)
+{
+	text_free(&record->instances);
+}
+
+/* ccmgr.yaml may come from a backup that lacks the record: the defaults count then. */
+static void
+record_read(
+    const struct machine *machine, const struct cluster *applied, struct record *record)
+{
+	AUTO(text) lines = {0};
+	int length = 0;
+
+	record->exists =
+	    file_read_below(machine->root, CCMGR_FORMER_FILE, &lines) == 0 &&
+	    sscanf(text_string(&lines), "%255s %255s%n", record->written,
+		record->former, &length) == 2;
+	if (record->exists) {
+		text_addf(&record->instances, "%s", lines.data + length);
+		return;
+	}
+	*record->written = '\0';
+	if (applied->node_count && cluster_follows(applied))
+		snprintf(record->written, CCMGR_URL_MAX, "127.0.0.1:%d",
+		    applied->leader_port);
+	snprintf(record->former, CCMGR_URL_MAX, "127.0.0.1:%d", applied->rpc_port);
+}
+
+/*
+ * An unchanged note is not written, because the check starts again when a file changes.
+ */
+static int
+write_note(
+    const struct machine *machine, const char *target, const struct text *content)
+{
+	const struct plan_file file = {
+	    .wanted = true, .mode = 0644, .content = *content};
+
+	return managed_file_write(machine, target, &file);
+}
+
+static int
+record_write(const struct machine *machine, const struct record *record)
+{
+	AUTO(text) lines = {0};
+
+	text_addf(&lines, "%s\n%s\n", record->written, record->former);
+	FOR_EACH_WORD (line, text_string(&record->instances), "\n")
+		text_addf(&lines, "%s\n", line);
+	return write_note(machine, CCMGR_FORMER_FILE, &lines);
+}
+
+/* Finds the instance's former URL. The last line with its ID takes precedence. */
+static void
+record_find(const struct record *record, const struct ccmgr_instance *instance,
+    char url[static CCMGR_URL_MAX])
+{
+	const char *begin = PATH("\n%s ", instance->xid.text);
+
+	snprintf(url, CCMGR_URL_MAX, "%s", record->former);
+	for (const char *at = text_string(&record->instances); (at = strstr(at, begin));
+	     at++)
+		snprintf(url, CCMGR_URL_MAX, "%.*s",
+		    (int)strcspn(at + strlen(begin), "\n"), at + strlen(begin));
+}
+
+/* Splits "[https://]HOST[:PORT][/]" in `buffer`; the port is 0 if there is none. */
+static const char *
+split_url(const char *url, char buffer[static CCMGR_URL_MAX], int *port)
+{
+	char *end, *colon;
+	int64_t number = 0;
+
+	snprintf(
+	    buffer, CCMGR_URL_MAX, "%s", starts_with(url, "https://") ? url + 8 : url);
+	buffer[strcspn(buffer, "/")] = '\0';
+	end = *buffer == '[' ? strchr(buffer, ']') : NULL;
+	colon = strchr(end ? end : buffer, ':');
+	if (colon) {
+		*colon = '\0';
+		value_number(colon + 1, 1, 65535, &number);
+	}
+	if (end)
+		*end = '\0';
+	*port = (int)number;
+	return end ? buffer + 1 : buffer;
+}
+
+/* People write the same URL in several ways. */
+static bool
+is_same_port(const char *found, const char *ours)
+{
+	char buffer[CCMGR_URL_MAX];
+	const char *host;
+	int port, wanted;
+
+	split_url(ours, buffer, &wanted);
+	host = split_url(found, buffer, &port);
+	return wanted && port == wanted &&
+	       (streq(host, "127.0.0.1") || streq(host, "localhost"));
+}
+
+static bool
+is_cluster_address(const struct cluster *cluster, const char *text)
+{
+	struct address address;
+
+	return !address_parse(text, &address) &&
+	       (address_is_loopback(&address) || cluster_node_at(cluster, &address));
+}
+
+/*
+ * Returns whether the URL leads to one of the cluster's controllers, and so may be
+ * changed.
+ */
+static bool
+is_of_cluster(
+    const struct machine *machine, const struct cluster *cluster, const char *url)
+{
+	char buffer[CCMGR_URL_MAX];
+	int port;
+	const char *host = split_url(url, buffer, &port);
+	AUTO_FREE char *addresses = NULL;
+
+	if (!*host || url[strcspn(url, " \t\r\n\"\\")])
+		return false;
+	if (streq(host, "localhost") || cluster_node(cluster, host) ||
+	    is_cluster_address(cluster, host))
+		return true;
+	/* Host names resolve differently in an image than on this host. */
+	if (*machine->root)
+		return false;
+	addresses = process_read(ARGV("getent", "ahosts", "--", host), RESOLVE_MS);
+	FOR_EACH_WORD (word, addresses, " \t\n")
+		if (is_cluster_address(cluster, word))
+			return true;
+	return false;
+}
+
+static bool
+shows(const struct ccmgr_conf *conf, const char *url)
+{
+	FOR_EACH (instance, conf->instances, conf->count)
+		if (instance->is_shown && is_same_port(instance->url.text, url))
+			return true;
+	return false;
+}
+
+/*
+ * Returns the instance of this cluster that users see, or NULL unless there is exactly
+ * one.
+ */
+static const struct ccmgr_instance *
+choose(const struct machine *machine, const struct cluster *cluster,
+    const struct ccmgr_conf *conf)
+{
+	clock_ms_t deadline = clock_now() + PASS_MS;
+	const struct ccmgr_instance *chosen = NULL;
+
+	FOR_EACH (instance, conf->instances, conf->count) {
+		if (instance->is_shown && clock_left(deadline) == 0)
+			return NULL;
+		if (!instance->is_shown ||
+		    !is_of_cluster(machine, cluster, instance->url.text))
+			continue;
+		if (chosen)
+			return NULL;
+		chosen = instance;
+	}
+	return chosen;
+}
+
+static void
+record_add(struct record *record, const struct ccmgr_instance *instance, bool is_first)
+{
+	const char *xid = instance->xid.text;
+
+	if (is_first) {
+		text_clear(&record->instances);
+		snprintf(record->former, CCMGR_URL_MAX, "%s", instance->url.text);
+	} else if (*xid && !xid[strcspn(xid, " \r\n")]) {
+		text_addf(&record->instances, "\n%s %s", xid, instance->url.text);
+	}
+}
+
+/*
+ * Gives the URL to the instances that had our former one, and to one more if users
+ * would see none of them. Returns whether any has changed.
+ */
+static bool
+repoint(const struct machine *machine, const struct cluster *cluster, const char *url,
+    bool by_request, struct ccmgr_server *server)
+{
+	const struct ccmgr_conf *conf = server->conf;
+	const struct ccmgr_instance *chosen = NULL;
+	AUTO(record) record = {0};
+	size_t ours = 0, changed = 0;
+	clock_ms_t deadline;
+
+	record_read(machine, cluster, &record);
+	if (!shows(conf, record.written) && !shows(conf, url) &&
+	    (by_request || !record.exists))
+		chosen = choose(machine, cluster, conf);
+	deadline = clock_now() + PASS_MS;
+	for (size_t i = 0; i < conf->count; i++) {
+		const char *now = conf->instances[i].url.text;
+		bool is_ours =
+		    is_same_port(now, record.written) || is_same_port(now, url);
+
+		if (clock_left(deadline) == 0)
+			return false;
+		ours += is_ours;
+		if ((is_ours && !is_same_port(now, url)) ||
+		    &conf->instances[i] == chosen)
+			changed += ccmgr_conf_set_url(&server->content, i, url);
+	}
+	if (!ours && !changed)
+		return false;
+	if (chosen)
+		record_add(&record, chosen, !ours);
+	/* The record is written first, so that the change can always be undone. */
+	snprintf(record.written, CCMGR_URL_MAX, "%s", url);
+	return record_write(machine, &record) == 0 && changed &&
+	       ccmgr_server_write(machine, server) == 0;
+}
+
+/* Records in `note` why ccmgr's file does not make it follow the leader. */
+static void
+explain(const struct ccmgr_server *server, struct web_ui *note)
+{
+	AUTO(text) urls = {0}, state = {0};
+
+	FOR_EACH (instance, server->conf->instances, server->conf->count)
+		if (instance->is_shown)
+			text_add_item(&urls, instance->url.text);
+	if (!server->is_installed)
+		text_addf(
+		    &state, "ClusterControl's web UI server (ccmgr) is not installed");
+	else if (server->fault)
+		text_addf(&state, "its file " CCMGR_FILE " %s", server->fault);
+	else if (!server->conf->is_recent)
+		text_addf(&state, "ccmgr is older than 2.4, or has not read " CCMGR_FILE
+				  " since that was replaced, and then needs a restart");
+	else if (!urls.length)
+		text_addf(&state, "its file " CCMGR_FILE " names no controller");
+	else
+		text_addf(
+		    &state, "it uses the controller at %s, by " CCMGR_FILE, urls.data);
+	text_make_printable(state.data);
+	snprintf(note->state, sizeof(note->state), "%s", state.data);
+	note->is_astray =
+	    server->is_installed && (server->fault || server->conf->is_recent);
+}
+
+/* With --no-start the port may not be open, and ccmgr could restart at any time. */
+static bool
+may_repoint(const struct machine *machine)
+{
+	return machine->services || !ccmgr_server_pid(machine) ||
+	       service_is_active(SERVICE_LEADER);
+}
+
+/*
+ * ccmgr reads its file only at startup and on request, and does not report which URL it
+ * uses. So it counts as following once it has accepted a reload request, or has
+ * started, since the change.
+ */
+static void
+follow(const struct machine *machine, const struct cluster *cluster, bool by_request,
+    struct web_ui *note)
+{
+	const char *url = PATH("127.0.0.1:%d", cluster->leader_port);
+	AUTO(ccmgr_server) server = {0};
+	bool is_usable, is_changed, is_loaded;
+	struct web_ui before;
+
+	web_ui_read(machine->root, &before);
+	ccmgr_server_read(machine, &server);
+	/*
+	 * Only a file that ccmgr has written tells its version, and a reload makes it
+	 * write. That is asked only of one that has followed, so 2.3.4 is left alone.
+	 */
+	if (by_request && !server.fault && !server.conf->is_recent &&
+	    file_exists(BELOW(machine->root, CCMGR_FORMER_FILE)) &&
+	    ccmgr_server_reload(machine, &server)) {
+		ccmgr_server_free(&server);
+		ccmgr_server_read(machine, &server);
+	}
+	is_usable = !server.fault && server.conf->is_recent;
+	is_changed = is_usable && may_repoint(machine) &&
+		     repoint(machine, cluster, url, by_request, &server);
+	if (!is_changed) {
+		ccmgr_server_free(&server);
+		ccmgr_server_read(machine, &server);
+	}
+	if (!is_usable || !shows(server.conf, url)) {
+		explain(&server, note);
+		return;
+	}
+	is_loaded =
+	    !is_changed &&
+	    (streq(before.state, WEB_UI_FOLLOWS) ||
+		(before.stale_pid && before.stale_pid != ccmgr_server_pid(machine)));
+	/*
+	 * A reload is requested only when needed, since ccmgr rewrites its file each
+	 * time.
+	 */
+	note->is_confirmed = is_loaded && (before.is_confirmed || before.stale_pid);
+	if (!is_loaded || (!note->is_confirmed && machine->services))
+		note->is_confirmed = ccmgr_server_reload(machine, &server);
+	is_loaded |= note->is_confirmed;
+	if (is_loaded && !streq(before.state, WEB_UI_FOLLOWS))
+		log_info("the web UI of this node follows the leader now");
+	snprintf(note->state, sizeof(note->state), "%s",
+	    is_loaded
+		? WEB_UI_FOLLOWS
+		: "it has not loaded its changed file, which \"systemctl restart " CCMGR_UNIT
+		  "\" would do, logging its users out");
+	note->is_astray = !is_loaded;
+	note->stale_pid = is_loaded ? 0 : ccmgr_server_pid(machine);
+}
+
+void
+ccmgr_update(const struct machine *machine, bool by_request)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	struct web_ui note = {.state = "the cluster file does not say follow = yes"};
+	AUTO(ccmgr_server) server = {0};
+	AUTO(text) content = {0};
+	bool follows;
+
+	if (!applied->self || !(applied->self->roles & NODE_CONTROLLER))
+		return;
+	follows = cluster_follows(&applied->cluster);
+	if (follows)
+		follow(machine, &applied->cluster, by_request, &note);
+	if (by_request && note.is_astray)
+		log_warnx("the web UI of this node does not follow the leader: %s",
+		    note.state);
+	ccmgr_server_read(machine, &server);
+	snprintf(
+	    note.server_name, sizeof(note.server_name), "%s", server.conf->server_name);
+	if (server.is_installed && !server.fault)
+		strcpy(note.registration, server.conf->has_users ? "closed" : "open");
+	if (!follows && !*note.server_name)
+		*note.state = '\0';
+	web_ui_write(&note, &content);
+	if (*note.state || *note.registration)
+		write_note(machine, WEB_UI_FILE, &content);
+	else
+		machine_remove(machine, WEB_UI_FILE);
+}
+
+/* Restores the former URLs. Returns NULL, or what is wrong with the file. */
+static const char *
+point_back(const struct machine *machine, const struct record *record)
+{
+	AUTO(ccmgr_server) server = {0};
+	clock_ms_t deadline = clock_now() + PASS_MS;
+	char former[CCMGR_URL_MAX];
+	const char *fault = NULL;
+	size_t changed = 0;
+
+	ccmgr_server_read(machine, &server);
+	/*
+	 * A file that cannot be parsed matters only if it may contain the leader port.
+	 */
+	if (server.is_installed && server.fault &&
+	    (!server.conf->fault ||
+		strstr(text_string(&server.content), strrchr(record->written, ':'))))
+		return server.fault;
+	if (server.is_installed && !server.fault)
+		file_discard_staged(BELOW(machine->root, CCMGR_FILE));
+	for (size_t i = 0; i < server.conf->count; i++) {
+		if (!is_same_port(server.conf->instances[i].url.text, record->written))
+			continue;
+		if (clock_left(deadline) == 0)
+			return "is too large to be changed in time";
+		record_find(record, &server.conf->instances[i], former);
+		if (ccmgr_conf_set_url(&server.content, i, former))
+			changed++;
+		else
+			fault = "cannot be changed without changing something else";
+	}
+	if (changed && ccmgr_server_write(machine, &server) < 0)
+		return "cannot be written";
+	if (changed)
+		ccmgr_server_reload(machine, &server);
+	return fault;
+}
+
+int
+ccmgr_restore(const struct machine *machine)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	AUTO(record) record = {0};
+	const char *fault = NULL;
+
+	record_read(machine, &applied->cluster, &record);
+	if (strchr(record.written, ':'))
+		fault = point_back(machine, &record);
+	/* Without a record we have changed nothing, whatever is wrong with the file. */
+	if (fault && record.exists)
+		return log_warnx(
+		    "%s" CCMGR_FILE " %s, so the web UI may still use the leader "
+		    "port: replace %s by %s in that file, and run \"systemctl "
+		    "restart " CCMGR_UNIT "\", which logs its users out",
+		    machine->root, fault, record.written, record.former);
+	return machine_remove(machine, CCMGR_FORMER_FILE) |
+	       machine_remove(machine, WEB_UI_FILE);
+}

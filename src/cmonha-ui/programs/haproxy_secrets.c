@@ -1,0 +1,100 @@
+#include "programs/haproxy_secrets.h"
+
+#include <string.h>
+#include <sysexits.h>
+
+#include "base/file.h"
+#include "certificate/pem_bundle.h"
+#include "certificate/self_signed.h"
+#include "deploy/managed_file.h"
+#include "deploy/service.h"
+
+#define VALID_DAYS (20 * 365)
+#define USERS_COPY RUNTIME_DIRECTORY "/users.cfg"
+
+/* Returns `otherwise` if `line` is not a command line of our HAProxy. */
+static bool
+names_copy(const struct text *line, bool otherwise)
+{
+	if (!memmem(text_string(line), line->length, HAPROXY_CFG, strlen(HAPROXY_CFG)))
+		return otherwise;
+	return memmem(text_string(line), line->length, USERS_COPY,
+		   strlen(USERS_COPY)) != NULL;
+}
+
+/*
+ * The unit must name the copy both now and at its next start. Returns `otherwise` if
+ * that cannot be found out.
+ */
+static bool
+unit_names_copy(bool otherwise)
+{
+	AUTO_FREE char *command =
+	    service_property(service_unit(SERVICE_HAPROXY), "ExecStart");
+	bool names = names_copy(
+	    &(struct text){.data = command, .length = strlen(command)}, otherwise);
+	AUTO(text) running = {0};
+
+	if (!names || !*command || service_is_stopped(SERVICE_HAPROXY))
+		return names;
+	file_read(PATH("/proc/%d/cmdline", service_main_pid(SERVICE_HAPROXY)),
+	    FILE_LIMIT, &running);
+	return names_copy(&running, otherwise);
+}
+
+bool
+users_file_is_read(const struct machine *machine, bool as_before)
+{
+	bool so_far =
+	    machine_has(machine, USERS_FILE) || !machine_has(machine, HAPROXY_CFG);
+
+	if (as_before)
+		return so_far;
+	return *machine->root || unit_names_copy(so_far);
+}
+
+int
+users_file_publish(const struct machine *machine)
+{
+	AUTO(plan_file) users = {0};
+
+	if (managed_file_read(machine, USERS_FILE, &users) < 0)
+		return EX_OSERR;
+	users =
+	    (struct plan_file){.wanted = true, .mode = 0600, .content = users.content};
+	return managed_file_write(machine, USERS_COPY, &users) < 0 ? EX_OSERR : 0;
+}
+
+/*
+ * Moves the users back into haproxy.cfg, the only file that the earlier version's unit
+ * names.
+ */
+int
+users_file_withdraw(const struct machine *machine)
+{
+	AUTO(plan_file) whole = {0}, users = {0}, none = {0};
+	bool failed = managed_file_read(machine, HAPROXY_CFG, &whole) < 0 ||
+		      managed_file_read(machine, USERS_FILE, &users) < 0;
+
+	if (!failed && users.wanted) {
+		text_addf(&whole.content, "\n%s", text_string(&users.content));
+		failed = managed_file_write(machine, HAPROXY_CFG, &whole) < 0 ||
+			 managed_file_write(machine, USERS_FILE, &none) < 0 ||
+			 users_file_publish(machine) != 0;
+	}
+	return failed ? EX_CANTCREAT : 0;
+}
+
+int
+leader_key_ensure(const struct machine *machine)
+{
+	const char *path = BELOW(machine->root, LEADER_KEY_FILE), *name = "localhost";
+	AUTO_SECRET pem = {0};
+
+	if (file_exists(path))
+		return 0;
+	if (self_signed_make(&name, 1, VALID_DAYS, &pem) < 0 ||
+	    file_make_parents(path) < 0)
+		return -1;
+	return file_replace(path, &pem, 0600);
+}

@@ -1,0 +1,104 @@
+#include "report/pings.h"
+
+#include "clustercontrol/config.h"
+#include "clustercontrol/rpc.h"
+
+#define PING_MS      3000
+#define HEAD_LIMIT   (16 * 1024)
+#define DEFAULT_PORT 9501
+
+static const struct request {
+	const char *name, *path;
+} requests[] = {{"controller", RPC_PING}, {"info", RPC_INFO}};
+
+struct exchange {
+	const char *node;
+	const struct request *request;
+	struct endpoint endpoint;
+	struct transfer transfer;
+	struct text head;
+};
+
+struct exchanges {
+	struct exchange at[(NODES_MAX + OWN_ENDPOINTS_MAX) * COUNT_OF(requests)];
+	size_t count;
+	CURLM *multi;
+};
+
+static size_t
+receive_head(char *bytes, size_t size, size_t count, void *context)
+{
+	struct text *head = context;
+
+	if (head->length + size * count <= HEAD_LIMIT)
+		text_add_bytes(head, bytes, size * count);
+	return size * count;
+}
+
+static void
+start(struct exchanges *all, const char *node, const struct endpoint *endpoint)
+{
+	FOR_EACH_OF (request, requests) {
+		struct exchange *one = &all->at[all->count++];
+
+		*one = (struct exchange){
+		    .node = node, .request = request, .endpoint = *endpoint};
+		/*
+		 * A ping has no secret, and a reply from a controller with the wrong
+		 * key is of interest too.
+		 */
+		one->endpoint.pins = NULL;
+		rpc_start(
+		    &one->transfer, all->multi, &one->endpoint, request->path, PING_MS);
+		curl_easy_setopt(
+		    one->transfer.easy, CURLOPT_HEADERFUNCTION, receive_head);
+		curl_easy_setopt(one->transfer.easy, CURLOPT_HEADERDATA, &one->head);
+	}
+}
+
+static void
+finish(struct exchange *one, ping_report *report, void *context)
+{
+	const struct endpoint *endpoint = &one->endpoint;
+	struct reply reply = rpc_result(&one->transfer);
+	AUTO_FREE char *name = format_string("%s-%s-%d-%s", one->node,
+	    ADDRESS_TEXT(&endpoint->address), endpoint->port, one->request->name);
+	AUTO_FREE char *summary = format_string(
+	    "request: POST %s://%s:%d%s, operation \"ping\"\ntransfer: %s\n"
+	    "understood as: role %s, reason %s%s%s\n",
+	    endpoint->tls ? "https" : "http", ADDRESS_URL(&endpoint->address),
+	    endpoint->port, one->request->path, curl_easy_strerror(one->transfer.code),
+	    role_name(reply.role), reason_name(reply.reason), *reply.detail ? ", " : "",
+	    reply.detail);
+
+	report(context,
+	    &(struct ping){name, summary, &one->head, &one->transfer.body.text});
+	transfer_clear(&one->transfer);
+	text_free(&one->head);
+}
+
+void
+pings_collect(ping_report *report, void *context)
+{
+	AUTO_FREE struct config *config =
+	    config_create(&(struct config_options){.root = ""});
+	AUTO_FREE struct exchanges *all = allocate(sizeof(*all));
+
+	all->multi = transfer_create_multi();
+	FOR_EACH (own, config->own, config->own_count)
+		start(all, "own", own);
+	/* The cluster file has errors, or does not name this host. */
+	if (!config->own_count)
+		start(all, "own",
+		    &(struct endpoint){.address = address_loopback,
+			.port = DEFAULT_PORT,
+			.tls = true});
+	FOR_EACH (peer, config->peers, config->peer_count)
+		start(all, peer->name, &peer->endpoint);
+	/* Each transfer ends by its own time limit. */
+	transfer_wait(all->multi, -1, INT64_MAX);
+	FOR_EACH_IN (one, all)
+		finish(one, report, context);
+	curl_multi_cleanup(all->multi);
+	curl_global_cleanup();
+}

@@ -1,0 +1,134 @@
+#include "base/member.h"
+#include "s9s/client.h"
+#include "s9s/lister.h"
+#include "s9s/s9s.h"
+#include "verify/verification.h"
+
+static const char *
+describe_mode(const json_t *status)
+{
+	if (member_is(status, "controller.mode", mode_name(MODE_HA)))
+		return "CMON HA";
+	if (member_is(status, "controller.mode", mode_name(MODE_POOL)))
+		return "controller pool";
+	if (member_is(status, "controller.mode", mode_name(MODE_SINGLE)))
+		return "single controller";
+	return "unknown mode";
+}
+
+void
+verify_controllers(struct verification *verification)
+{
+	for (size_t i = 0; i < verification->cluster->node_count; i++) {
+		const json_t *status = verification->answers[i].status;
+		const char *word = member_text(status, "controller.word");
+		AUTO(text) line = {0};
+
+		/*
+		 * A node without a reply time reports the reason itself, or runs an
+		 * earlier version.
+		 */
+		if (!json_is_integer(member(status, "controller.reply_ms")))
+			continue;
+		text_addf(&line, "controller of %s: %s, ",
+		    verification->cluster->nodes[i].name, describe_mode(status));
+		if (word)
+			text_addf(&line, "role \"%s\"", word);
+		else
+			text_addf(&line, "no role");
+		text_addf(&line, " by %s, replies in %lld ms",
+		    member_is(status, "source", "s9s") ? "s9s" : "ping",
+		    member_integer(status, "controller.reply_ms"));
+		json_array_append_new(verification->seen, json_string(line.data));
+	}
+}
+
+static bool
+is_listed_leader(const struct listing *listing, const struct node *node)
+{
+	struct address address;
+
+	return (!address_parse(listing->leader_address, &address) &&
+		   address_equal(&address, &node->address)) ||
+	       streq(listing->leader_name, ADDRESS_TEXT(&node->address)) ||
+	       s9s_name_fits(listing->leader_name, node->name);
+}
+
+void
+verify_judge_s9s(struct verification *verification, const struct listing *listing)
+{
+	const struct cluster *cluster = verification->cluster;
+	const char *leader =
+	    *listing->leader_name ? listing->leader_name : listing->leader_address;
+	AUTO(text) claimants = {0};
+	bool agrees = true;
+
+	if (!listing->has_list) {
+		finding_add(verification->findings, "untried", NULL,
+		    "s9s could not be compared with the checks (%s)",
+		    listing->reply.detail);
+		return;
+	}
+	FOR_EACH_NODE (node, cluster) {
+		const json_t *status =
+		    verification->answers[node - cluster->nodes].status;
+		/* A single controller may call itself the leader, and list nobody. */
+		bool claims =
+		    member_is(status, "claim", "leader") &&
+		    !member_is(status, "controller.mode", mode_name(MODE_SINGLE));
+
+		if (claims)
+			text_add_item(&claimants, node->name);
+		if (status &&
+		    !member_is(status, "controller.mode", mode_name(MODE_SINGLE)))
+			agrees &= claims == is_listed_leader(listing, node);
+	}
+	if (!agrees)
+		finding_add(verification->findings, "s9s-differs", NULL,
+		    "s9s lists %s as the leader, but the checks have found %s",
+		    *leader ? leader : "nobody",
+		    claimants.length ? claimants.data : "none");
+	else if (claimants.length)
+		json_array_append_new(verification->seen,
+		    json_sprintf("s9s agrees that %s leads", claimants.data));
+	else
+		json_array_append_new(verification->seen,
+		    json_string("s9s agrees that no controller that answers leads"));
+}
+
+static void
+recommend_account(struct verification *verification, const struct config *config)
+{
+	struct login login;
+
+	client_find_login(config, &login);
+	if (!login.is_own || !login.has_key)
+		finding_add(verification->findings, "s9s-account", NULL,
+		    "the role comes from s9s, which has no key in s9s_home; a visitor who "
+		    "mistypes the password of its account three times ends all service");
+}
+
+/*
+ * Runs s9s through the lister, so that this login counts among the few that may fail.
+ */
+void
+verify_s9s(struct verification *verification)
+{
+	AUTO_FREE struct config *config = NULL;
+	const json_t *status;
+	struct listing listing;
+
+	if (geteuid() != 0 || !s9s_is_installed())
+		return;
+	config = config_create(&(struct config_options){.root = ""});
+	if (!config->root_lists || config->unusable != REASONS)
+		return;
+	lister_ask_once(config, false, &listing);
+	verify_judge_s9s(verification, &listing);
+	status =
+	    verification->answers[verification->self - verification->cluster->nodes]
+		.status;
+	if (member_is_true(status, "s9s.needed") &&
+	    member_is(status, "controller.mode", mode_name(MODE_HA)))
+		recommend_account(verification, config);
+}

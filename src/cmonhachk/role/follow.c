@@ -1,0 +1,237 @@
+#include "role/follow.h"
+
+#include <sys/param.h>
+
+#include "base/value.h"
+#include "clustercontrol/peer_check.h"
+#include "clustercontrol/timing.h"
+
+/*
+ * leader.cfg answers this path with 204. An administrator's copy of an older template
+ * passes the request on.
+ */
+#define KNOCK_PATH   RPC_PING "?knock"
+#define KNOCK_STATUS 204
+
+void
+follow_init(struct follow *follow, const struct config *config, CURLM *multi)
+{
+	*follow = (struct follow){.config = config,
+	    .multi = multi,
+	    .port = {.address = address_loopback,
+		.port = config->cluster.leader_port,
+		.tls = true},
+	    .knock.started = NEVER,
+	    .replied = NEVER,
+	    .reached = NEVER,
+	    .asked_since = NEVER,
+	    .peers_asked = NEVER,
+	    .slow_until = NEVER,
+	    .hurried_until = NEVER,
+	    .awaited = NEVER,
+	    .cut_off_since = NEVER,
+	    .cut_off_until = NEVER};
+	contact_init(&follow->leader, multi);
+	FOR_EACH (peer, follow->peers, config->peer_count)
+		peer->replied = NEVER;
+}
+
+void
+follow_clear(struct follow *follow)
+{
+	contact_clear(&follow->leader);
+	transfer_clear(&follow->knock);
+	FOR_EACH (peer, follow->peers, follow->config->peer_count)
+		transfer_clear(&peer->request);
+}
+
+/*
+ * Only the dates of real replies are compared, so that a leader that has died for all
+ * is no reason to leave, however long the news of it takes. The peers are first asked
+ * when a ping is SLOW_MS old; before that ping this node has missed nothing.
+ */
+static void
+compare_with_peers(struct follow *follow, clock_ms_t now)
+{
+	clock_ms_t latest = NEVER;
+
+	FOR_EACH (peer, follow->peers, follow->config->peer_count)
+		latest = MAX(latest, peer->replied);
+	if (latest <= follow->replied || latest <= now - 2 * FOLLOW_MEMORY_MS)
+		latest = follow->cut_off_since = NEVER;
+	else if (follow->cut_off_since == NEVER)
+		follow->cut_off_since = MAX(latest, now - SLOW_MS);
+	follow->cut_off_until = latest;
+}
+
+static void
+note_success(struct follow *follow, clock_ms_t now)
+{
+	follow->replied = follow->reached = now;
+	follow->asked_since = NEVER;
+	compare_with_peers(follow, now);
+}
+
+static bool
+has_waited(const struct follow *follow, int milliseconds, clock_ms_t now)
+{
+	clock_ms_t since = contact_open_since(&follow->leader);
+
+	return since != NEVER && now - since >= milliseconds;
+}
+
+static bool
+is_due(clock_ms_t last, clock_ms_t now)
+{
+	return last == NEVER || now - last >= FOLLOW_INTERVAL_MS;
+}
+
+/* All nodes together get one share of the leader's attention, however many they are. */
+static int
+pace(const struct follow *follow, bool spares, clock_ms_t now)
+{
+	/* The other nodes learn that the leader is slow from its check. */
+	bool is_hurried = now < follow->hurried_until && now >= follow->slow_until;
+
+	if (!follow->is_proven || is_hurried || !follow_reaches_leader(follow, now))
+		return spares ? CLOSING_PACE_MS : VERDICT_LIFE_MS / 2;
+	return (int)(follow->config->peer_count + 1) *
+	       (spares ? CLOSING_PEER_MS : FOLLOW_SHARE_MS);
+}
+
+void
+follow_query(struct follow *follow, bool spares)
+{
+	clock_ms_t now = clock_now();
+	/* Without a leader the port refuses pings at once, and they cost nothing. */
+	bool costs = follow->is_proven || follow->leader.reply.is_from_cmon;
+
+	if (follow->asked_since == NEVER)
+		follow->asked_since = now;
+	contact_ping(
+	    &follow->leader, &follow->port, 1, pace(follow, spares && costs, now));
+	/* A slow leader counts as reached for as long as a ping may take. */
+	if (now < follow->slow_until && has_waited(follow, PROMPT_MS, now) &&
+	    (follow->leader.ended == NEVER ||
+		follow->leader.reply.reason != REASON_TIME_OUT))
+		note_success(follow, now);
+	if (follow->is_proven && !follow->knock.running &&
+	    is_due(follow->knock.started, now)) {
+		rpc_start(&follow->knock, follow->multi, &follow->port, KNOCK_PATH,
+		    FOLLOW_ANSWER_MS);
+	}
+	if ((!follow->is_proven || has_waited(follow, SLOW_MS, now)) &&
+	    is_due(follow->peers_asked, now)) {
+		follow->peers_asked = now;
+		for (size_t i = 0; i < follow->config->peer_count; i++)
+			peer_check_ask(&follow->peers[i].request, follow->multi,
+			    follow->config, i, "/reaches-leader");
+	}
+}
+
+/* A controller without a role, in a pool say, has no leader to show. */
+static bool
+shows_the_data(const struct reply *reply)
+{
+	return reply->is_from_cmon && !reply->shows_ha && reply->role != ROLE_FOLLOWER;
+}
+
+void
+follow_note_reply(struct follow *follow, const struct reply *reply, clock_ms_t now)
+{
+	follow->is_proven = shows_the_data(reply);
+	if (follow->is_proven)
+		note_success(follow, now);
+}
+
+void
+follow_note_knock(struct follow *follow, bool has_leader, clock_ms_t now)
+{
+	follow->is_proven &= has_leader;
+	if (follow->is_proven && !has_waited(follow, FOLLOW_ANSWER_MS, now)) {
+		follow->reached = now;
+		follow->asked_since = NEVER;
+	}
+}
+
+void
+follow_note_peer(struct follow *follow, size_t peer, clock_ms_t replied, clock_ms_t now)
+{
+	follow->peers[peer].replied = replied;
+	compare_with_peers(follow, now);
+}
+
+void
+follow_note_slow(struct follow *follow, clock_ms_t now)
+{
+	follow->slow_until = now + FOLLOW_MEMORY_MS;
+}
+
+/* Versions before 0.7.0 report no age; theirs is at most FOLLOW_MEMORY_MS. */
+static void
+read_peer(struct follow *follow, size_t peer, clock_ms_t now)
+{
+	const struct transfer *request = &follow->peers[peer].request;
+	AUTO_FREE char *slow = peer_check_header(request, HEADER_SLOW);
+	AUTO_FREE char *text = peer_check_header(request, HEADER_REPLY_AGE);
+	int64_t age;
+
+	if (slow)
+		follow_note_slow(follow, now);
+	if (!text || value_number(text, 0, INT_MAX, &age))
+		age = FOLLOW_MEMORY_MS;
+	follow_note_peer(follow, peer,
+	    request->code == CURLE_OK && request->status == 200 ? request->started - age
+								: NEVER,
+	    now);
+}
+
+bool
+follow_finish(struct follow *follow, const struct transfer *ended)
+{
+	enum contact_event event = contact_finish(&follow->leader, ended);
+	clock_ms_t now = clock_now();
+
+	if (event == CONTACT_OUTCOME)
+		follow_note_reply(follow, &follow->leader.reply, now);
+	if (event != CONTACT_FOREIGN)
+		return true;
+	if (ended == &follow->knock) {
+		struct reply reply = rpc_result(ended);
+
+		follow_note_knock(follow,
+		    ended->status == KNOCK_STATUS || shows_the_data(&reply), now);
+		return true;
+	}
+	for (size_t i = 0; i < follow->config->peer_count; i++)
+		if (ended == &follow->peers[i].request) {
+			read_peer(follow, i, now);
+			return true;
+		}
+	return false;
+}
+
+bool
+follow_reaches_leader(const struct follow *follow, clock_ms_t now)
+{
+	return follow->reached != NEVER && now - follow->reached < FOLLOW_MEMORY_MS;
+}
+
+bool
+follow_is_cut_off(const struct follow *follow)
+{
+	return follow->cut_off_since != NEVER &&
+	       follow->cut_off_until - follow->cut_off_since >= FOLLOW_PATIENCE_MS;
+}
+
+bool
+follow_awaits_leader(const struct follow *follow, clock_ms_t now)
+{
+	return follow->awaited != NEVER && now - follow->awaited < FOLLOW_SPREAD_MS;
+}
+
+bool
+follow_is_leaderless(const struct follow *follow, clock_ms_t now)
+{
+	return follow->asked_since != NEVER && now - follow->asked_since >= ELECTION_MS;
+}

@@ -1,0 +1,156 @@
+#include "role/mode.h"
+
+#include <stdio.h>
+
+#include "clustercontrol/peer_check.h"
+#include "clustercontrol/timing.h"
+
+/* The evidence of a node is one of these, or "id " and the ID. */
+#define EVIDENCE_HA      "ha"
+#define EVIDENCE_PENDING "pending"
+
+void
+mode_init(struct mode_evidence *mode, const struct config *config, CURLM *multi)
+{
+	*mode = (struct mode_evidence){.config = config,
+	    .multi = multi,
+	    .request.started = NEVER,
+	    .peers_asked = NEVER};
+}
+
+void
+mode_clear(struct mode_evidence *mode)
+{
+	transfer_clear(&mode->request);
+	FOR_EACH (peer, mode->peers, mode->config->peer_count)
+		transfer_clear(&peer->request);
+}
+
+void
+mode_query(struct mode_evidence *mode, const struct endpoint *own)
+{
+	clock_ms_t now = clock_now(), last = mode->request.started;
+
+	if (!mode->request.running &&
+	    (last == NEVER ||
+		now - last >= (mode->has_info ? POOL_INFO_MS : POOL_PEERS_MS))) {
+		CURL *easy = rpc_prepare(&mode->request, own, RPC_INFO, REPLY_MS);
+
+		/* The pings must keep to connections that their contact knows. */
+		curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
+		curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+		transfer_start(&mode->request, mode->multi);
+	}
+	if (mode->peers_asked != NEVER && now - mode->peers_asked < POOL_PEERS_MS &&
+	    !mode_is_pending(mode))
+		return;
+	mode->peers_asked = now;
+	for (size_t i = 0; i < mode->config->peer_count; i++)
+		peer_check_ask(
+		    &mode->peers[i].request, mode->multi, mode->config, i, "/health");
+}
+
+/* Returns NULL if the check has reported no evidence. The caller frees the result. */
+static char *
+read_evidence(const struct transfer *ended)
+{
+	AUTO_FREE char *role = peer_check_header(ended, HEADER_ROLE);
+
+	if (role && !streq(role, role_name(ROLE_UNKNOWN)))
+		return copy_string(EVIDENCE_HA);
+	return peer_check_header(ended, HEADER_MODE);
+}
+
+bool
+mode_finish(struct mode_evidence *mode, const struct transfer *ended)
+{
+	if (ended == &mode->request) {
+		struct reply info = rpc_result(ended);
+
+		if (info.has_response && info.reason != REASON_TRY_AGAIN) {
+			mode->info = info;
+			mode->has_info = true;
+		}
+		mode->saw_ha |= info.shows_ha;
+		return true;
+	}
+	FOR_EACH (peer, mode->peers, mode->config->peer_count) {
+		AUTO_FREE char *evidence = NULL;
+
+		if (ended != &peer->request)
+			continue;
+		evidence = read_evidence(ended);
+		peer->was_asked = true;
+		/* A node outside the pool remains so while it is down or restarts. */
+		if (evidence &&
+		    (!*peer->evidence || !streq(evidence, EVIDENCE_PENDING)))
+			snprintf(
+			    peer->evidence, sizeof(peer->evidence), "%s", evidence);
+		else if (!evidence && streq(peer->evidence, EVIDENCE_PENDING))
+			*peer->evidence = '\0';
+		return true;
+	}
+	return false;
+}
+
+/*
+ * A sign of CMON HA is kept, since an election or a failure of s9s hides it for a
+ * while. A controller that was stopped may come back in another mode.
+ */
+void
+mode_note(struct mode_evidence *mode, const struct reply *reply)
+{
+	if (reply->reason == REASON_REFUSED) {
+		mode->has_info = mode->is_pool = false;
+		mode->request.started = NEVER;
+	}
+	if (reply->reason == REASON_REFUSED || reply->reason == REASON_HA_NOT_ENABLED)
+		mode->saw_ha = false;
+	mode->saw_ha |= reply->shows_ha;
+}
+
+bool
+mode_is_pending(const struct mode_evidence *mode)
+{
+	FOR_EACH (peer, mode->peers, mode->config->peer_count)
+		if (!peer->was_asked || streq(peer->evidence, EVIDENCE_PENDING))
+			return true;
+	return !mode->has_info;
+}
+
+void
+mode_tell(
+    const struct mode_evidence *mode, enum role claim, char text[static EVIDENCE_MAX])
+{
+	if (mode->saw_ha || claim != ROLE_UNKNOWN)
+		snprintf(text, EVIDENCE_MAX, EVIDENCE_HA);
+	else if (mode->has_info)
+		snprintf(text, EVIDENCE_MAX, "id %s", mode->info.pool_id);
+	else
+		snprintf(text, EVIDENCE_MAX, "%s",
+		    mode->request.running ? EVIDENCE_PENDING : "");
+}
+
+static bool
+is_contradicted(const struct mode_evidence *mode)
+{
+	char own[EVIDENCE_MAX];
+
+	mode_tell(mode, ROLE_UNKNOWN, own);
+	FOR_EACH (peer, mode->peers, mode->config->peer_count)
+		if (*peer->evidence && !streq(peer->evidence, EVIDENCE_PENDING) &&
+		    !streq(peer->evidence, own))
+			return true;
+	return mode->saw_ha;
+}
+
+bool
+mode_judge(struct mode_evidence *mode, bool awaits_list)
+{
+	bool is_member =
+	    mode->has_info && (*mode->info.pool_id || mode->info.pool_size);
+
+	mode->is_pool = is_member && !is_contradicted(mode) &&
+			(mode->is_pool || !(awaits_list || mode_is_pending(mode)));
+	return mode->is_pool;
+}

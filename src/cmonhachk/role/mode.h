@@ -1,0 +1,60 @@
+/*
+ * Decides whether controllers that name no role are a pool, although no --pool says so.
+ * That takes one pool_id that all of them share, and no sign of CMON HA on any node.
+ * This module owns the query of the local controller's ID, and what the other nodes'
+ * checks have said: a pool's controllers may listen on loopback alone. It never waits:
+ * the caller runs the CURLM handle.
+ */
+#ifndef CMONHA_ROLE_MODE_H
+#define CMONHA_ROLE_MODE_H
+
+#include "clustercontrol/rpc.h"
+
+struct mode_peer {
+	struct transfer request;
+	bool was_asked;
+	char evidence[EVIDENCE_MAX]; /* the peer's latest report, or "" */
+};
+
+struct mode_evidence {
+	const struct config *config;
+	CURLM *multi;
+	/* The query for the ID; its `started` is NEVER before the first one. */
+	struct transfer request;
+	bool has_info;
+	struct reply info;
+	bool saw_ha; /* there was a Redirect, or a leader in the list of s9s */
+	bool is_pool;
+	struct mode_peer peers[NODES_MAX]; /* in the order of the configuration */
+	clock_ms_t peers_asked;
+};
+
+void mode_init(struct mode_evidence *mode, const struct config *config, CURLM *multi);
+void mode_clear(struct mode_evidence *mode);
+
+/* Begins the requests that are due. `own` is where the controller has replied. */
+void mode_query(struct mode_evidence *mode, const struct endpoint *own);
+
+/* Handles a finished transfer. Returns false if it belongs to another module. */
+bool mode_finish(struct mode_evidence *mode, const struct transfer *ended);
+
+/* Looks for a sign of CMON HA, or of its end, in a ping's outcome or a list. */
+void mode_note(struct mode_evidence *mode, const struct reply *reply);
+
+/* Returns whether the local controller or another node has yet to report. */
+bool mode_is_pending(const struct mode_evidence *mode);
+
+/*
+ * Returns whether the controllers form a pool. While evidence is missing, also that of
+ * s9s (`awaits_list`), the previous judgement holds unless something contradicts it.
+ */
+bool mode_judge(struct mode_evidence *mode, bool awaits_list);
+
+/*
+ * Writes the evidence that this node reports to the others, given the role that it has
+ * found.
+ */
+void mode_tell(
+    const struct mode_evidence *mode, enum role claim, char text[static EVIDENCE_MAX]);
+
+#endif

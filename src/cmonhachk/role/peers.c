@@ -1,0 +1,146 @@
+#include "role/peers.h"
+
+#include <sys/param.h>
+
+#include "base/value.h"
+#include "clustercontrol/peer_check.h"
+#include "clustercontrol/timing.h"
+#include "role/quorum.h"
+
+void
+peer_pings_init(struct peer_pings *peers, const struct config *config, CURLM *multi)
+{
+	peers->config = config;
+	peers->multi = multi;
+	for (size_t i = 0; i < config->peer_count; i++) {
+		contact_init(&peers->contacts[i], multi);
+		peer_state_init(&peers->states[i]);
+	}
+}
+
+void
+peer_pings_clear(struct peer_pings *peers)
+{
+	FOR_EACH (contact, peers->contacts, peers->config->peer_count)
+		contact_clear(contact);
+	FOR_EACH (check, peers->checks, peers->config->peer_count)
+		transfer_clear(check);
+}
+
+static bool
+is_spared(const struct peer_pings *peers, size_t i)
+{
+	return peers->config->is_resident && contact_closes(&peers->contacts[i]);
+}
+
+static int
+pace_at_rest(const struct peer_pings *peers, size_t i)
+{
+	return is_spared(peers, i) ? CLOSING_PEER_MS : PEER_FRESH_MS;
+}
+
+/* A peer that has failed, or claims to lead, is asked in every round. */
+static int
+pace(const struct peer_pings *peers, size_t i)
+{
+	const struct peer_state *state = &peers->states[i];
+
+	if (state->stands_until != NEVER && state->last_role != ROLE_LEADER)
+		return pace_at_rest(peers, i);
+	return is_spared(peers, i) ? CLOSING_PACE_MS : 0;
+}
+
+void
+peer_pings_query(struct peer_pings *peers)
+{
+	for (size_t i = 0; i < peers->config->peer_count; i++) {
+		struct contact *contact = &peers->contacts[i];
+
+		contact_ping(
+		    contact, &peers->config->peers[i].endpoint, 1, pace(peers, i));
+		if (contact_open_since(contact) != NEVER)
+			quorum_note_ping(
+			    &peers->states[i], contact_open_since(contact));
+	}
+}
+
+void
+peer_pings_ask_claims(struct peer_pings *peers)
+{
+	if (!peers->config->is_resident || clock_left(peers->checks_due) > 0)
+		return;
+	peers->checks_due = clock_now() + PEER_FRESH_MS;
+	for (size_t i = 0; i < peers->config->peer_count; i++)
+		peer_check_ask(
+		    &peers->checks[i], peers->multi, peers->config, i, "/health");
+}
+
+static void
+note_claim(struct peer_state *state, const struct transfer *ended)
+{
+	AUTO_FREE char *header = peer_check_header(ended, HEADER_CLAIM_AGE);
+	clock_ms_t now = clock_now();
+	curl_off_t microseconds = 0;
+	int64_t age;
+
+	/*
+	 * The age is that of some moment of the transfer: the earliest date is taken.
+	 */
+	curl_easy_getinfo(ended->easy, CURLINFO_TOTAL_TIME_T, &microseconds);
+	quorum_note_listing(state,
+	    header && *header && !value_number(header, 0, INT32_MAX, &age)
+		? now - age - microseconds / 1000
+		: NEVER,
+	    now);
+}
+
+static void
+note_outcome(struct peer_pings *peers, size_t i)
+{
+	const struct contact *contact = &peers->contacts[i];
+	const struct reply *reply = &contact->reply;
+
+	if (reply->is_from_cmon || (peers->any_response_counts && reply->has_response))
+		quorum_note_reply(&peers->states[i], reply, contact->asked,
+		    contact->ended, pace_at_rest(peers, i));
+	else
+		quorum_note_failure(&peers->states[i], reply->reason);
+}
+
+bool
+peer_pings_finish(struct peer_pings *peers, const struct transfer *ended)
+{
+	for (size_t i = 0; i < peers->config->peer_count; i++) {
+		enum contact_event event = contact_finish(&peers->contacts[i], ended);
+
+		if (event == CONTACT_OUTCOME)
+			note_outcome(peers, i);
+		if (ended == &peers->checks[i])
+			note_claim(&peers->states[i], ended);
+		if (event != CONTACT_FOREIGN || ended == &peers->checks[i])
+			return true;
+	}
+	return false;
+}
+
+void
+peer_pings_tend(struct peer_pings *peers)
+{
+	for (size_t i = 0; i < peers->config->peer_count; i++) {
+		struct peer_state *state = &peers->states[i];
+
+		if (contact_tend(&peers->contacts[i]))
+			state->last_reason = REASON_TIME_OUT;
+		state->heard_until =
+		    MAX(state->heard_until, peers->contacts[i].heard_until);
+	}
+}
+
+bool
+peer_pings_are_slow(const struct peer_pings *peers, clock_ms_t now)
+{
+	FOR_EACH (contact, peers->contacts, peers->config->peer_count)
+		if (contact_reply_ms(contact, now) > PROMPT_MS)
+			return true;
+	return false;
+}

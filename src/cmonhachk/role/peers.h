@@ -1,0 +1,49 @@
+/*
+ * Pings the other controllers. This module owns their contacts and their pace, and
+ * keeps what quorum.h judges up to date. It never waits: the caller runs the CURLM
+ * handle.
+ */
+#ifndef CMONHA_ROLE_PEERS_H
+#define CMONHA_ROLE_PEERS_H
+
+#include "role/contact.h"
+
+struct peer_pings {
+	const struct config *config;
+	/* Both arrays are in the order of the configuration. */
+	struct contact contacts[NODES_MAX];
+	struct peer_state states[NODES_MAX];
+	CURLM *multi;
+	struct transfer checks[NODES_MAX];
+	clock_ms_t checks_due;
+	/*
+	 * The local controller's reply is not recognized as CMON's either, so s9s
+	 * decides.
+	 */
+	bool any_response_counts;
+};
+
+void
+peer_pings_init(struct peer_pings *peers, const struct config *config, CURLM *multi);
+void peer_pings_clear(struct peer_pings *peers);
+
+/* Begins the pings that are due; see timing.h. */
+void peer_pings_query(struct peer_pings *peers);
+
+/*
+ * Where pings name no role, only a peer's check knows whether its controller claims to
+ * lead. Asks the checks, if that is due. A check that is not responding counts against
+ * nobody.
+ */
+void peer_pings_ask_claims(struct peer_pings *peers);
+
+/* Handles a finished transfer. Returns false if it belongs to another module. */
+bool peer_pings_finish(struct peer_pings *peers, const struct transfer *ended);
+
+/* Call this after libcurl has run. */
+void peer_pings_tend(struct peer_pings *peers);
+
+/* Returns whether any peer takes longer to reply than a round waits. */
+bool peer_pings_are_slow(const struct peer_pings *peers, clock_ms_t now);
+
+#endif

@@ -1,0 +1,368 @@
+#include "role/role.h"
+
+#include <stdio.h>
+#include <sys/param.h>
+
+#include "clustercontrol/timing.h"
+#include "s9s/s9s.h"
+
+void
+own_role_init(struct own_role *own, const struct config *config, CURLM *multi)
+{
+	*own = (struct own_role){
+	    .config = config, .listed_after = NEVER, .unlisted_since = NEVER};
+	contact_init(&own->contact, multi);
+	mode_init(&own->evidence, config, multi);
+}
+
+void
+own_role_clear(struct own_role *own)
+{
+	contact_clear(&own->contact);
+	mode_clear(&own->evidence);
+	peer_lists_clear(&own->peer_lists, own->config);
+}
+
+static int
+pace(const struct own_role *own)
+{
+	if (own->config->is_resident && contact_closes(&own->contact))
+		return CLOSING_PACE_MS;
+	return own->needs_list ? LISTED_PACE_MS : VERDICT_LIFE_MS;
+}
+
+/* Invalidates earlier lists if the ping has shown something that they cannot know. */
+static void
+note_outcome(struct own_role *own)
+{
+	const struct reply *reply = &own->contact.reply;
+
+	if (!reply->has_response ||
+	    (reply->role != ROLE_UNKNOWN && own->config->cluster.source != SOURCE_S9S))
+		own->listed_after = own->contact.ended;
+	mode_note(&own->evidence, reply);
+}
+
+void
+own_role_query(struct own_role *own, const struct listeners *listeners)
+{
+	const struct config *config = own->config;
+	size_t trusted = 0;
+
+	own->foreign = rpc_reply_none(REASON_REFUSED);
+	for (; trusted < config->own_count; trusted++) {
+		const struct endpoint *endpoint = &config->own[trusted];
+		const struct listener *foreign = trusted_users_find_foreign(
+		    &config->users, listeners, &endpoint->address, endpoint->port);
+
+		if (!foreign)
+			continue;
+		own->foreign.reason = REASON_FOREIGN_LISTENER;
+		snprintf(own->foreign.detail, REPLY_DETAIL, FOREIGN_DETAIL,
+		    endpoint->port, foreign->user);
+		break;
+	}
+	if (trusted == 0) {
+		contact_fail(&own->contact, &own->foreign);
+		note_outcome(own);
+		return;
+	}
+	/* A process that serves only one client need not pace its pings. */
+	contact_ping(
+	    &own->contact, config->own, trusted, config->is_resident ? pace(own) : 0);
+}
+
+bool
+own_role_finish(struct own_role *own, const struct transfer *ended)
+{
+	enum contact_event event = contact_finish(&own->contact, ended);
+
+	if (event == CONTACT_OUTCOME)
+		note_outcome(own);
+	return event != CONTACT_FOREIGN || mode_finish(&own->evidence, ended) ||
+	       peer_lists_finish(&own->peer_lists, own->config, ended);
+}
+
+static clock_ms_t
+stands_until(const struct own_role *own)
+{
+	return own->contact.ended == NEVER ? NEVER
+					   : own->contact.ended + pace(own) + REPLY_MS;
+}
+
+bool
+own_role_is_known(const struct own_role *own, clock_ms_t now)
+{
+	return now < stands_until(own);
+}
+
+/*
+ * A reply that has expired while its successor was awaited means a hang, and HAProxy is
+ * to learn that at once. After a pause without pings it means nothing.
+ */
+clock_ms_t
+own_role_awaited_until(const struct own_role *own, clock_ms_t now)
+{
+	clock_ms_t since = contact_open_since(&own->contact);
+
+	if (since == NEVER)
+		return NEVER;
+	if (own_role_is_known(own, now) || since + PROMPT_MS < stands_until(own))
+		return since + PROMPT_MS;
+	return INT64_MAX;
+}
+
+clock_ms_t
+own_role_next_change(const struct own_role *own)
+{
+	if (own->contact.asked == NEVER || contact_open_since(&own->contact) != NEVER)
+		return stands_until(own);
+	return own->contact.asked + pace(own);
+}
+
+/* Returns whether the controller works, and does not say that it has any role. */
+static bool
+names_no_role(const struct reply *reply)
+{
+	return reply->reason == REASON_NO_STATUS ||
+	       reply->reason == REASON_HA_NOT_ENABLED ||
+	       reply->reason == REASON_AUTH_REQUIRED || reply->lacks_ping;
+}
+
+/*
+ * Returns whether the controller works by itself, whatever status it reports. A
+ * controller that redirects does not.
+ */
+static bool
+works_alone(const struct reply *reply)
+{
+	return !reply->shows_ha &&
+	       (names_no_role(reply) || reply->role != ROLE_UNKNOWN ||
+		   reply->reason == REASON_UNKNOWN_STATUS);
+}
+
+static void
+treat_as_pool(struct own_role *own)
+{
+	size_t size = own->evidence.info.pool_size;
+
+	own->mode = MODE_POOL;
+	own->reply.role = ROLE_UNKNOWN;
+	own->reply.reason = REASON_POOL;
+	own->reply.detail[0] = '\0';
+	if (size)
+		snprintf(own->reply.detail, REPLY_DETAIL, "%zu controller%s", size,
+		    size == 1 ? "" : "s");
+}
+
+/*
+ * Returns whether --pool, or a cluster file with one controller, settles the mode. Both
+ * outrank the reported role, unless the administrator has asked for the leader and
+ * nobody else. A single controller that calls itself the leader remains one for
+ * programs that ask.
+ */
+static bool
+follow_declaration(struct own_role *own)
+{
+	const struct config *config = own->config;
+	bool outranks = cluster_keeps_users(&config->cluster);
+
+	if (!works_alone(&own->reply) || (own->reply.role != ROLE_UNKNOWN && !outranks))
+		return false;
+	if (config->pool == POOL_ON &&
+	    (config->peer_count || own->reply.role != ROLE_LEADER)) {
+		treat_as_pool(own);
+		return true;
+	}
+	if (config->peer_count || !outranks)
+		return false;
+	own->mode = MODE_SINGLE;
+	if (own->reply.role != ROLE_LEADER) {
+		own->reply.role = ROLE_UNKNOWN;
+		own->reply.reason = REASON_NO_STATUS;
+	}
+	return true;
+}
+
+static void
+fetch_list(const struct own_role *own, clock_ms_t deadline, struct listing *listing)
+{
+	const struct config *config = own->config;
+	struct s9s_run run;
+
+	if (config->is_resident || config->root_lists) {
+		listing_read(config, listing);
+		return;
+	}
+	s9s_query(config,
+	    &(struct s9s_call){.home = config->cluster.s9s_home,
+		.endpoint = own->contact.replied_at,
+		.seconds = S9S_STEP_MAX,
+		.milliseconds = clock_left(deadline)},
+	    &run);
+	*listing = run.listing;
+}
+
+/* Returns whether the result of s9s is still pending. */
+static bool
+consult_list(struct own_role *own, clock_ms_t deadline)
+{
+	struct listing listing;
+	clock_ms_t now, expires;
+
+	own->needs_list = true;
+	fetch_list(own, deadline, &listing);
+	now = clock_now();
+	/* A controller that has become slow delays the next list. */
+	expires = MAX(listing.expires,
+	    listing.asked + LIST_LIFE_MS +
+		S9S_REQUESTS * (clock_ms_t)contact_reply_ms(&own->contact, now));
+	own->lacks_list = now >= expires || listing.asked < own->listed_after;
+	if (!own->lacks_list) {
+		own->unlisted_since = NEVER;
+		own->source = SOURCE_S9S;
+		own->reply = listing.reply;
+		own->dated = listing.asked;
+		own->has_list = listing.has_list;
+		mode_note(&own->evidence, &listing.reply);
+		return false;
+	}
+	if (own->unlisted_since == NEVER)
+		own->unlisted_since = now;
+	if (now < listing.running_until || now - own->unlisted_since < LIST_LIFE_MS)
+		return true;
+	own->source = SOURCE_S9S;
+	own->reply = rpc_reply_none(REASON_S9S_FAILED);
+	rpc_reply_set_detail(&own->reply, "",
+	    "it is not being run; see \"journalctl -u cmonha-ui-s9s -u cmonha-ui-watch\"");
+	return false;
+}
+
+/*
+ * An unknown status may come from CMON HA during an election, so an ID is not enough
+ * evidence in that case.
+ */
+static bool
+may_be_pool(const struct own_role *own)
+{
+	return own->config->pool == POOL_UNSAID &&
+	       (names_no_role(&own->ping) || own->ping.reason == REASON_UNKNOWN_STATUS);
+}
+
+static bool
+is_pool(struct own_role *own)
+{
+	return may_be_pool(own) && mode_judge(&own->evidence, own->awaits_list) &&
+	       (names_no_role(&own->ping) || own->evidence.info.pool_size);
+}
+
+/* The peers are asked before a leader's own list expires, so that users meet no gap. */
+static void
+consult_peers(struct own_role *own)
+{
+	const struct config *config = own->config;
+	clock_ms_t now = clock_now(), date;
+
+	if (!config->is_resident || config->cluster.source == SOURCE_RPC ||
+	    own->mode != MODE_UNKNOWN)
+		return;
+	if (!own->has_list ||
+	    (own->reply.role == ROLE_LEADER && now - own->dated > LIST_LIFE_MS / 2))
+		peer_lists_query(&own->peer_lists, config, own->evidence.multi);
+	date = peer_lists_date(&own->peer_lists, config, now);
+	/* A controller that redirects, or calls itself a follower, knows better. */
+	if (own->has_list || date == NEVER || date < own->listed_after ||
+	    own->ping.shows_ha || own->ping.role == ROLE_FOLLOWER)
+		return;
+	if (!s9s_is_installed())
+		snprintf(own->s9s_fault, REPLY_DETAIL, "it is not installed");
+	else if (!own->awaits_list)
+		snprintf(own->s9s_fault, REPLY_DETAIL, "%s",
+		    *own->reply.detail ? own->reply.detail
+				       : reason_name(own->reply.reason));
+	own->reply = rpc_reply_none(REASON_LEADER);
+	own->reply.role = ROLE_LEADER;
+	own->reply.is_from_cmon = own->reply.shows_ha = true;
+	own->source = SOURCE_S9S;
+	own->dated = date;
+}
+
+/* Finds the role when the ping names none, or is not to be believed. */
+static void
+judge_otherwise(struct own_role *own, clock_ms_t deadline)
+{
+	enum source source = own->config->cluster.source;
+
+	if (source == SOURCE_S9S) {
+		own->reply = rpc_reply_none(REASON_S9S_FAILED);
+		rpc_reply_set_detail(&own->reply, "",
+		    s9s_is_installed() ? "it has not answered yet"
+				       : "it is not installed");
+	}
+	if (source != SOURCE_RPC && s9s_is_installed())
+		own->awaits_list = consult_list(own, deadline);
+	if (follow_declaration(own) || own->reply.role != ROLE_UNKNOWN)
+		return;
+	if (may_be_pool(own))
+		mode_query(&own->evidence, &own->config->own[own->contact.replied_at]);
+	own_role_judge_again(own);
+}
+
+void
+own_role_judge(struct own_role *own, clock_ms_t deadline)
+{
+	const struct cluster *cluster = &own->config->cluster;
+
+	own->ping = own_role_is_known(own, clock_now())
+			? own->contact.reply
+			: rpc_reply_none(REASON_TIME_OUT);
+	if (own->ping.reason == REASON_REFUSED)
+		own->ping = own->foreign;
+	own->reply = own->ping;
+	own->dated = own->contact.asked;
+	own->source = cluster->source == SOURCE_S9S ? SOURCE_S9S : SOURCE_RPC;
+	own->mode = MODE_UNKNOWN;
+	own->doubt[0] = own->s9s_fault[0] = '\0';
+	own->has_list = own->needs_list = own->lacks_list = own->awaits_list = false;
+	if (own->ping.has_response &&
+	    (cluster->source == SOURCE_S9S ||
+		(cluster->show != SHOW_ANY && !follow_declaration(own) &&
+		    own->ping.role == ROLE_UNKNOWN))) {
+		judge_otherwise(own, deadline);
+		consult_peers(own);
+	}
+	if (!own->needs_list)
+		own->unlisted_since = NEVER;
+	if (own->mode == MODE_UNKNOWN &&
+	    (own->reply.role != ROLE_UNKNOWN || own->evidence.saw_ha))
+		own->mode = MODE_HA;
+}
+
+bool
+own_role_awaits_evidence(const struct own_role *own)
+{
+	FOR_EACH (peer, own->evidence.peers, own->config->peer_count)
+		if (peer->request.running && !peer->was_asked)
+			return true;
+	return own->evidence.request.running && !own->evidence.has_info;
+}
+
+void
+own_role_judge_again(struct own_role *own)
+{
+	if (own->reply.role != ROLE_UNKNOWN || own->mode == MODE_POOL || !is_pool(own))
+		return;
+	/* Only an empty list rules out CMON HA, whose controllers share an ID too. */
+	if (own->source == SOURCE_S9S && own->reply.reason != REASON_HA_NOT_ENABLED)
+		snprintf(own->doubt, sizeof(own->doubt), "%s",
+		    *own->reply.detail ? own->reply.detail
+				       : reason_name(own->reply.reason));
+	treat_as_pool(own);
+}
+
+bool
+own_role_needs_no_leader(const struct own_role *own)
+{
+	return own->mode == MODE_POOL ||
+	       (own->mode == MODE_SINGLE && own->reply.role == ROLE_UNKNOWN);
+}

@@ -1,0 +1,46 @@
+#include "server/lister_thread.h"
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include <sysexits.h>
+
+#include "base/log.h"
+#include "http/transfer.h"
+#include "s9s/lister.h"
+
+static atomic_bool needs_list, lacks_list;
+static atomic_size_t endpoint;
+static atomic_int reply_ms;
+
+static void *
+run(void *config)
+{
+	struct lister lister;
+
+	lister_init(&lister, config);
+	for (;;)
+		lister_turn(&lister,
+		    (struct list_demand){needs_list, lacks_list, endpoint, reply_ms});
+	return NULL;
+}
+
+void
+lister_thread_tell(const struct config *config, const struct verdict *verdict)
+{
+	/* The thread outlives the caller's configuration, and the probe's libcurl. */
+	static struct config *copy;
+	pthread_t thread;
+
+	endpoint = verdict->endpoint;
+	reply_ms = verdict->reply_ms;
+	needs_list = verdict->needs_list;
+	lacks_list = verdict->lacks_list;
+	if (copy || !verdict->needs_list)
+		return;
+	copy = allocate(sizeof(*copy));
+	*copy = *config;
+	transfer_init();
+	if (pthread_create(&thread, NULL, run, copy) != 0)
+		log_fatal(EX_OSERR, "cannot start a thread");
+	pthread_detach(thread);
+}

@@ -1,0 +1,129 @@
+#include "certificate/certificate.h"
+
+#include <openssl/evp.h>
+#include <openssl/pem.h>
+#include <openssl/x509v3.h>
+#include <string.h>
+#include <time.h>
+
+#include "http/transfer.h"
+
+#define NAME        "Cert:" /* of the certificate itself, CURLINFO_CERTINFO(3) */
+#define SUM_LENGTH  32
+#define NAMES_SHOWN 3
+
+/* As libcurl gives it, in PEM; NULL if it does not. The caller frees it. */
+static X509 *
+find_certificate(CURL *easy)
+{
+	struct curl_certinfo *chain = NULL;
+	const struct curl_slist *line = NULL;
+	X509 *certificate = NULL;
+	BIO *pem;
+
+	if (curl_easy_getinfo(easy, CURLINFO_CERTINFO, &chain) == CURLE_OK && chain &&
+	    chain->num_of_certs > 0)
+		line = chain->certinfo[0];
+	while (line && !starts_with(line->data, NAME))
+		line = line->next;
+	pem = line ? BIO_new_mem_buf(line->data + strlen(NAME), -1) : NULL;
+	if (pem)
+		certificate = PEM_read_bio_X509(pem, NULL, NULL, NULL);
+	BIO_free(pem);
+	return certificate;
+}
+
+static bool
+format_pin(const X509 *certificate, char pin[static PIN_LENGTH + 1])
+{
+	unsigned char *key = NULL, sum[EVP_MAX_MD_SIZE];
+	int length = i2d_X509_PUBKEY(X509_get_X509_PUBKEY(certificate), &key);
+	bool done = length > 0 &&
+		    EVP_Digest(key, (size_t)length, sum, NULL, EVP_sha256(), NULL);
+
+	memcpy(pin, PIN_PREFIX, strlen(PIN_PREFIX));
+	if (done) /* 44 characters and a NUL */
+		EVP_EncodeBlock(
+		    (unsigned char *)pin + strlen(PIN_PREFIX), sum, SUM_LENGTH);
+	OPENSSL_free(key);
+	return done;
+}
+
+const char *
+certificate_fetch(const struct address *source, const struct address *address, int port,
+    int milliseconds, X509 **certificate)
+{
+	struct endpoint endpoint = {.address = *address, .port = port, .tls = true};
+	struct transfer transfer = {0};
+
+	if (source)
+		endpoint.source = *source;
+	transfer_prepare(&transfer, &endpoint, "/", milliseconds, 0);
+	curl_easy_setopt(transfer.easy, CURLOPT_CONNECT_ONLY, 1L);
+	curl_easy_setopt(transfer.easy, CURLOPT_CERTINFO, 1L);
+	transfer_perform(&transfer);
+	*certificate =
+	    transfer.code == CURLE_OK ? find_certificate(transfer.easy) : NULL;
+	transfer_clear(&transfer);
+	if (transfer.code != CURLE_OK)
+		return curl_easy_strerror(transfer.code);
+	return *certificate ? NULL : "its certificate cannot be read";
+}
+
+const char *
+certificate_pin(const struct address *source, const struct address *address, int port,
+    int milliseconds, char pin[static PIN_LENGTH + 1])
+{
+	X509 *certificate;
+	const char *reason =
+	    certificate_fetch(source, address, port, milliseconds, &certificate);
+
+	if (!reason && !format_pin(certificate, pin))
+		reason = "its certificate cannot be read";
+	X509_free(certificate);
+	return reason;
+}
+
+int64_t
+certificate_seconds(const ASN1_TIME *date)
+{
+	struct tm parts;
+
+	return ASN1_TIME_to_tm(date, &parts) ? timegm(&parts) : 0;
+}
+
+static void
+list_dns_names(const X509 *certificate, struct text *list)
+{
+	GENERAL_NAMES *names =
+	    X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+
+	for (int i = 0, shown = 0;
+	     i < sk_GENERAL_NAME_num(names) && shown < NAMES_SHOWN; i++) {
+		const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, i);
+
+		if (name->type == GEN_DNS)
+			text_addf(list, "%s%.*s", shown++ ? ", " : "",
+			    ASN1_STRING_length(name->d.dNSName),
+			    (const char *)ASN1_STRING_get0_data(name->d.dNSName));
+	}
+	GENERAL_NAMES_free(names);
+}
+
+char *
+certificate_explain_mismatch(X509 *certificate, const struct address *address)
+{
+	AUTO(text) names = {0};
+
+	if (X509_check_ip(certificate, address_bytes(address),
+		(size_t)address_bits(address) / 8, 0) == 1)
+		return NULL;
+	list_dns_names(certificate, &names);
+	if (!names.length)
+		return format_string(
+		    "the certificate covers neither %s nor a DNS name, so browsers warn of it",
+		    ADDRESS_TEXT(address));
+	return format_string(
+	    "the certificate does not cover %s, so users must open the UI by name (%s)",
+	    ADDRESS_TEXT(address), text_make_printable(names.data));
+}

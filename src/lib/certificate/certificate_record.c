@@ -1,0 +1,38 @@
+#include "certificate/certificate_record.h"
+
+#include "base/clock.h"
+#include "base/file.h"
+#include "base/member.h"
+#include "cluster/finding.h"
+
+#define DAY_SECONDS INT64_C(86400)
+
+json_t *
+certificate_record_read(const char *root)
+{
+	json_auto_t *record = members_read(BELOW(root, CERTIFICATE_RECORD_FILE));
+
+	return json_is_integer(member(record, "not_after")) ? json_incref(record)
+							    : NULL;
+}
+
+void
+certificate_record_judge(const json_t *record, int64_t now, json_t *findings)
+{
+	int64_t begin = member_integer(record, "not_before");
+	int64_t end = member_integer(record, "not_after");
+	char date[CLOCK_STAMP_MAX];
+
+	if (!record)
+		return;
+	if (now > end)
+		finding_add(findings, "certificate-expired", NULL,
+		    "the served certificate expired on %s", clock_format(end, date));
+	else if (now < begin)
+		finding_add(findings, "certificate-early", NULL,
+		    "the served certificate is not valid before %s",
+		    clock_format(begin, date));
+	else if (end - now < CERTIFICATE_WARNING_DAYS * DAY_SECONDS)
+		finding_add(findings, "certificate-expiring", NULL,
+		    "the served certificate expires on %s", clock_format(end, date));
+}

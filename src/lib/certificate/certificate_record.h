@@ -1,0 +1,34 @@
+/*
+ * Root records which certificate HAProxy serves, because the check may not read the
+ * certificate's file. The dates are evaluated on each query.
+ */
+#ifndef CMONHA_CERTIFICATE_CERTIFICATE_RECORD_H
+#define CMONHA_CERTIFICATE_CERTIFICATE_RECORD_H
+
+#include <jansson.h>
+#include <stdint.h>
+
+#include "base/paths.h"
+
+/*
+ * The file holds {subject, sha256, not_before, not_after}. The dates are in seconds
+ * since the Epoch.
+ */
+#define CERTIFICATE_RECORD_FILE RUNTIME_DIRECTORY "/certificate.json"
+
+/*
+ * This is less than the 30 days before expiry at which certbot renews. rules.yml has
+ * the same value.
+ */
+#define CERTIFICATE_WARNING_DAYS 21
+
+/* Returns the record below `root`, or NULL if there is none. The caller frees it. */
+json_t *certificate_record_read(const char *root);
+
+/*
+ * Adds a finding if the certificate is invalid at `now` or expires soon. `record` may
+ * be NULL.
+ */
+void certificate_record_judge(const json_t *record, int64_t now, json_t *findings);
+
+#endif

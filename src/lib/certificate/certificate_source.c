@@ -1,0 +1,118 @@
+#include "certificate/certificate_source.h"
+
+#include "base/file.h"
+#include "certificate/certificate_paths.h"
+
+void
+certificate_source_free(struct certificate_source *source)
+{
+	FOR_EACH_OF (file, source->files)
+		free(*file);
+	X509_free(source->leaf);
+	pem_free_secret(&source->pem);
+	text_free(&source->why);
+	*source = (struct certificate_source){0};
+}
+
+static int
+add_file(struct certificate_source *source, struct pem_bundle *bundle, const char *path)
+{
+	AUTO_SECRET content = {0};
+
+	if (file_read_or_explain(path, &content, &source->why) == 0)
+		return pem_bundle_add(bundle, path, &content, &source->why);
+	source->is_denied |= errno == EACCES && geteuid() != 0;
+	return -1;
+}
+
+/*
+ * Loads the certificate with the file `key`, or without one. `source` is complete if
+ * this returns 0.
+ */
+static int
+load_pair(struct certificate_source *source, const char *root, const char *certificate,
+    const char *key, bool *lacks_key)
+{
+	const char *path = BELOW(root, certificate);
+	const char *key_path = BELOW(root, key ? key : certificate);
+	AUTO(pem_bundle) bundle = {0};
+	X509 *leaf;
+
+	if (add_file(source, &bundle, path) < 0)
+		return -1;
+	if (bundle.certificate_count == 0) {
+		text_addf(&source->why,
+		    "%s has no certificate; if it is the private key, set \"key\" to it, "
+		    "and \"certificate\" to the certificate's file",
+		    path);
+		return -1;
+	}
+	if (key && add_file(source, &bundle, key_path) < 0)
+		return -1;
+	*lacks_key = bundle.key_count == 0;
+	leaf = pem_bundle_leaf(&bundle);
+	if (*lacks_key)
+		text_addf(&source->why, "%s has no private key", key_path);
+	else if (!leaf)
+		text_addf(&source->why,
+		    "the private key in %s does not belong to %s certificate in %s; install "
+		    "the key that the certificate was issued for",
+		    key_path, bundle.certificate_count > 1 ? "any" : "the",
+		    key ? path : "that file");
+	if (!leaf || pem_bundle_write(&bundle, path, &source->pem, &source->why) < 0)
+		return -1;
+	source->leaf = X509_dup(leaf);
+	source->files[source->file_count++] = copy_string(certificate);
+	if (key && !streq(key, certificate))
+		source->files[source->file_count++] = copy_string(key);
+	return 0;
+}
+
+/* The first file whose key fits is used. If none does, the last one is reported. */
+static int
+search_key(
+    struct certificate_source *source, const char *root, const struct cluster *cluster)
+{
+	struct key_paths paths;
+	AUTO(text) tried = {0};
+	bool exists = false, lacks_key;
+
+	certificate_key_paths(cluster, &paths);
+	for (size_t i = 0; i < paths.count; i++) {
+		text_add_item(&tried, strrchr(paths.at[i], '/') + 1);
+		if (!file_has_entry(BELOW(root, paths.at[i])))
+			continue;
+		exists = true;
+		text_clear(&source->why);
+		if (load_pair(source, root, cluster->certificate, paths.at[i],
+			&lacks_key) == 0)
+			return 0;
+	}
+	if (!exists)
+		text_addf(&source->why,
+		    ", and none of %s is beside it; set \"key\" in section [ui] to the "
+		    "key's file",
+		    text_string(&tried));
+	return -1;
+}
+
+int
+certificate_source_load(
+    const char *root, const struct cluster *cluster, struct certificate_source *source)
+{
+	const char *key = *cluster->key ? cluster->key : NULL;
+	bool lacks_key = false;
+
+	if (load_pair(source, root, cluster->certificate, key, &lacks_key) == 0)
+		return 0;
+	return lacks_key && !key ? search_key(source, root, cluster) : -1;
+}
+
+int
+certificate_source_load_file(
+    const char *root, const char *file, struct certificate_source *source)
+{
+	bool lacks_key;
+
+	return load_pair(source, root, file, NULL, &lacks_key);
+}

@@ -1,0 +1,263 @@
+#include "clustercontrol/config.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <sysexits.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/member.h"
+#include "base/process.h"
+#include "clustercontrol/timing.h"
+#include "clustercontrol/web_ui.h"
+#include "plan/plan.h"
+
+#define TLS_PORT 9501
+#define S9S_HOME "/var/lib/cmonha-ui"
+
+static void PRINTF_LIKE(3, 4)
+    set_unusable(struct config *config, enum reason reason, const char *format, ...)
+{
+	va_list arguments;
+
+	config->unusable = reason;
+	va_start(arguments, format);
+	vsnprintf(config->explanation, sizeof(config->explanation), format, arguments);
+	va_end(arguments);
+}
+
+const struct watched_file *
+config_watch(struct config *config, const char *path)
+{
+	struct watched_file *file;
+
+	if (config->watched_count == WATCHED_MAX)
+		log_fatal(EX_SOFTWARE, "%s: too many files to watch", path);
+	file = &config->watched[config->watched_count++];
+	snprintf(file->path, sizeof(file->path), "%s", path);
+	file->stamp = file_stamp(path);
+	return file;
+}
+
+bool
+config_is_outdated(const struct config *config)
+{
+	FOR_EACH (file, config->watched, config->watched_count)
+		if (file_stamp(file->path) != file->stamp)
+			return true;
+	return false;
+}
+
+/* Below the root; NULL if it does not exist. */
+static const char *
+watch_default(struct config *config, const char *root, const char *path)
+{
+	const struct watched_file *file = config_watch(config, BELOW(root, path));
+
+	return file->stamp ? file->path : NULL;
+}
+
+/*
+ * The cluster file that counts, or NULL. Those that would count before it are watched
+ * too, since the configuration is outdated when one of them appears.
+ */
+static const char *
+find_cluster_file(struct config *config, const struct config_options *options)
+{
+	const char *path;
+
+	if (options->file)
+		return config_watch(config, options->file)->path;
+	path = watch_default(config, options->root, CLUSTER_FILE_APPLIED);
+	if (!path)
+		return watch_default(config, options->root, CLUSTER_FILE);
+	watch_default(config, options->root, CLUSTER_DEFAULTS);
+	if (watch_default(config, options->root, ROLLOUT_FILE))
+		rollout_read(options->root, &config->rollout);
+	config->before_upgrade = !watch_default(config, options->root, NODE_FILE);
+	return path;
+}
+
+static void
+add_own(struct config *config, const struct address *address, int port, bool tls)
+{
+	if (config->own_count < OWN_ENDPOINTS_MAX)
+		config->own[config->own_count++] =
+		    (struct endpoint){.address = *address, .port = port, .tls = tls};
+}
+
+static bool
+is_local(const struct config *config, const struct address *address)
+{
+	return !address_is_loopback(address) && network_find(&config->local, address);
+}
+
+/* The address or host name as an address that this machine has, loopback excepted. */
+static bool
+find_local(const struct config *config, const char *text, struct address *address)
+{
+	AUTO_FREE char *hosts = NULL;
+
+	if (!address_parse(text, address))
+		return is_local(config, address);
+	/* In a child: libc's resolver has no time limit. */
+	hosts = process_read(ARGV("getent", "ahosts", text), RESOLVE_MS);
+	FOR_EACH_WORD (word, hosts, " \t\n")
+		if (!address_parse(word, address) && is_local(config, address))
+			return true;
+	return false;
+}
+
+/*
+ * Also what holds while the cluster file cannot be used: which other machines may query
+ * this one is not known then, so none may.
+ */
+static void
+set_default_cluster(struct config *config)
+{
+	config->cluster = (struct cluster){
+	    .source = SOURCE_AUTO,
+	    .deadline = DEFAULT_DEADLINE_MS,
+	    .s9s_home = S9S_HOME,
+	};
+}
+
+/* No cluster file: replaces the check script of a manual setup. */
+static void
+use_cmon_env(struct config *config, const struct cmon_env *env)
+{
+	config->allow_all = true;
+	for (size_t i = 0; i < env->count && config->own_count == 0; i++)
+		if (find_local(config, env->addresses[i], &config->address))
+			add_own(config, &config->address, TLS_PORT, true);
+	if (config->own_count == 0)
+		config->address = (struct address){.family = AF_UNSPEC};
+	add_own(config, &address_loopback, TLS_PORT, true);
+	add_own(config, &address_loopback, env->rpc_port, false);
+}
+
+static void
+use_node(struct config *config, const struct node *self, const struct cmon_env *env)
+{
+	const struct cluster *cluster = &config->cluster;
+
+	snprintf(config->name, sizeof(config->name), "%s", self->name);
+	config->address = self->address;
+	config->address_missing = !address_is_loopback(&self->address) &&
+				  !network_find(&config->local, &self->address);
+	add_own(config, &self->address, cluster->rpc_port, true);
+	/* Where alone CMON listens by default. */
+	add_own(config, &address_loopback, cluster->rpc_port, true);
+	/* Logins go only to a controller whose own check believes it. */
+	FOR_EACH (own, config->own, config->own_count)
+		own->pins = self->pins;
+	if (!*self->pins)
+		add_own(config, &address_loopback, env->rpc_port, false);
+	FOR_EACH_NODE (node, cluster) {
+		struct peer *peer = &config->peers[config->peer_count];
+
+		if (node == self || !(node->roles & NODE_CONTROLLER))
+			continue;
+		memcpy(peer->name, node->name, sizeof(peer->name));
+		peer->endpoint = (struct endpoint){.address = node->address,
+		    .port = cluster->rpc_port,
+		    .tls = true,
+		    .pins = node->pins};
+		/* A peer's firewall lets this node in by its address, and no other. */
+		if (node->address.family == self->address.family)
+			peer->endpoint.source = self->address;
+		config->peer_count++;
+	}
+	if (!(self->roles & NODE_CONTROLLER))
+		config->unusable = REASON_NOT_A_CONTROLLER;
+}
+
+/* What `apply` found out about the web UI of this node. */
+static void
+find_web_ui(struct config *config, const char *root, const struct node *self)
+{
+	struct web_ui *web_ui = &config->web_ui;
+
+	if (!(self->roles & NODE_CONTROLLER))
+		return;
+	watch_default(config, root, WEB_UI_FILE);
+	web_ui_read(root, web_ui);
+	if (!cluster_follows(&config->cluster))
+		*web_ui->state = '\0';
+	else if (!*web_ui->state)
+		snprintf(web_ui->state, sizeof(web_ui->state),
+		    "\"cmonha-ui apply\" has not looked for it yet");
+	config->ui_follows = streq(web_ui->state, WEB_UI_FOLLOWS);
+}
+
+static void
+use_cluster_file(struct config *config, const char *path,
+    const struct config_options *options, const struct cmon_env *env)
+{
+	bool applied = cluster_is_applied(options->root, path);
+	AUTO(problems) problems = {.in_force = applied};
+	const struct node *self;
+	const char *reason;
+
+	if (options->node)
+		snprintf(config->name, sizeof(config->name), "%s", options->node);
+	if ((applied && !options->file
+		    ? cluster_read_applied(options->root, &config->cluster, &problems)
+		    : cluster_read(path, &config->cluster, &problems)) < 0) {
+		FOR_EACH_ITEM (finding, problems.findings)
+			log_warnx("%s", member_string(finding, "text"));
+		set_unusable(config, REASON_NOT_CONFIGURED, "%s", path);
+		set_default_cluster(config);
+		return;
+	}
+	/* That unit goes by the resident check, which has no --source. */
+	config->root_lists = applied && !options->source_given;
+	self =
+	    cluster_find_self(&config->cluster, options->node, &config->local, &reason);
+	if (self) {
+		use_node(config, self, env);
+		find_web_ui(config, options->root, self);
+	} else {
+		set_unusable(config, REASON_NOT_A_NODE, "%s", reason);
+		log_warnx("%s: %s", path, reason);
+	}
+}
+
+struct config *
+config_create(const struct config_options *options)
+{
+	struct config *config = allocate(sizeof(*config));
+	AUTO(text) content = {0};
+	struct cmon_env env;
+	const char *cluster_file, *env_file;
+
+	config->unusable = REASONS;
+	config->is_resident = options->is_resident;
+	config->root = options->root;
+	set_default_cluster(config);
+	if (gethostname(config->host_name, sizeof(config->host_name) - 1) < 0)
+		log_warn("cannot get the host name");
+	snprintf(config->name, sizeof(config->name), "%s", config->host_name);
+	cluster_file = find_cluster_file(config, options);
+	env_file = watch_default(config, options->root, CMON_ENV_FILE);
+	if (env_file && file_read(env_file, FILE_LIMIT, &content) < 0)
+		log_warn("%s: cannot read it, using the defaults", env_file);
+	cmon_env_parse(&content, &env);
+	config->pool = env.pool;
+	network_local_addresses(&config->local);
+	if (*options->fault) {
+		set_unusable(
+		    config, REASON_NOT_CONFIGURED, "command line: %s", options->fault);
+		log_warnx("%s", config->explanation);
+	} else if (cluster_file) {
+		use_cluster_file(config, cluster_file, options, &env);
+	} else {
+		use_cmon_env(config, &env);
+	}
+	trusted_users_find(&config->users, &config->cluster);
+	config->users.patience = config->cluster.deadline / 8;
+	config->users.all = config->before_upgrade;
+	if (options->source_given)
+		config->cluster.source = options->source;
+	return config;
+}

@@ -1,0 +1,27 @@
+/*
+ * One controller queried by RPC ping. Owns the form of the query and its limits. Never
+ * interprets a reply (see rpc_reply.h), and never waits.
+ */
+#ifndef CMONHA_CLUSTERCONTROL_RPC_H
+#define CMONHA_CLUSTERCONTROL_RPC_H
+
+#include "clustercontrol/rpc_reply.h"
+#include "http/transfer.h"
+
+#define RPC_PING "/v2/controller/" /* the role of the controller */
+#define RPC_INFO "/v2/info"        /* whether it is in a pool */
+
+/*
+ * Makes it a ping at that path, which ends after so long at most. Returns the handle.
+ */
+CURL *rpc_prepare(struct transfer *rpc, const struct endpoint *endpoint,
+    const char *path, int milliseconds);
+
+/* The same, added to `multi`. */
+void rpc_start(struct transfer *rpc, CURLM *multi, const struct endpoint *endpoint,
+    const char *path, int milliseconds);
+
+/* Of one that has ended; a time-out if it was canceled. */
+struct reply rpc_result(const struct transfer *rpc);
+
+#endif

@@ -1,0 +1,387 @@
+#include "clustercontrol/ui.h"
+
+#include <stdio.h>
+#include <strings.h>
+
+#include "clustercontrol/timing.h"
+
+/* Read, so that the connection can be used again; of a larger page the rest is not. */
+#define UI_BODY_MAX 65536
+
+void
+ui_init(struct ui *ui, const struct config *config, CURLM *multi)
+{
+	const struct forward_list *forwards = &config->cluster.forwards;
+
+	*ui = (struct ui){.config = config,
+	    .multi = multi,
+	    .count = forwards->count,
+	    .interval_ms = UI_INTERVAL_MS,
+	    .answer_ms = UI_ANSWER_MS};
+	for (size_t i = 0; i < ui->count; i++) {
+		const struct forward *forward = &forwards->at[i];
+
+		ui->ports[i] = (struct ui_port){.request.started = NEVER,
+		    .port = forward->found ? UI_TLS_PORT : forward->port,
+		    .other_port = forward->found ? forward->port : 0,
+		    .unknown = forward->bytes,
+		    .plain = forward->http && !forward->found,
+		    .tls = !forward->http || forward->found};
+	}
+}
+
+void
+ui_clear(struct ui *ui)
+{
+	FOR_EACH (port, ui->ports, ui->count)
+		transfer_clear(&port->request);
+	peer_pages_clear(&ui->elsewhere);
+}
+
+static bool
+lacks_page(const struct ui_port *port)
+{
+	return port->pageless == UI_FAILURES;
+}
+
+static void
+forget_results(struct ui_port *port)
+{
+	port->failures = port->pageless = 0;
+}
+
+static void
+begin_request(struct ui *ui, struct ui_port *port)
+{
+	struct endpoint endpoint = {.address = ui->config->address,
+	    .port = port->port,
+	    .tls = port->tls,
+	    .server_name = ui->config->web_ui.server_name};
+
+	transfer_prepare(&port->request, &endpoint, "/", ui->answer_ms, UI_BODY_MAX);
+	transfer_start(&port->request, ui->multi);
+}
+
+void
+ui_query(struct ui *ui)
+{
+	clock_ms_t now = clock_now();
+
+	FOR_EACH (port, ui->ports, ui->count) {
+		clock_ms_t started = port->request.started;
+
+		if (port->unknown || port->request.running ||
+		    (started != NEVER && now - started < ui->interval_ms))
+			continue;
+		/* What was seen before a long pause of the rounds is not known now. */
+		if (started != NEVER && now - started >= UI_MEMORY_MS)
+			forget_results(port);
+		begin_request(ui, port);
+		if (port->pageless)
+			peer_pages_ask(&ui->elsewhere, ui->config, ui->multi);
+	}
+}
+
+/* Whether the other protocol may be the right one: no answer in this one arrived. */
+static bool
+may_be_other_protocol(const struct ui_port *port, CURLcode code)
+{
+	/* A server that hangs is given up first, and looked for elsewhere afterwards.
+	 */
+	if (code == CURLE_OPERATION_TIMEDOUT && port->has_answered &&
+	    port->failures < UI_FAILURES)
+		return false;
+	if (port->other_port)
+		return true;
+	switch ((int)code) {
+	case CURLE_SSL_CONNECT_ERROR:
+	case CURLE_UNSUPPORTED_PROTOCOL: /* of an answer that is not HTTP */
+	case CURLE_WEIRD_SERVER_REPLY:
+	case CURLE_GOT_NOTHING:
+	case CURLE_RECV_ERROR:
+		return true;
+	case CURLE_OPERATION_TIMEDOUT:
+		/* A server of lines may wait for the end of the hello's. */
+		return port->tls;
+	default:
+		return false;
+	}
+}
+
+static void
+change_protocol(struct ui_port *port)
+{
+	int other = port->other_port;
+
+	port->tls = !port->tls;
+	port->switched = true;
+	port->has_answered = false;
+	if (other) {
+		port->other_port = port->port;
+		port->port = other;
+	}
+}
+
+/* A page that is too large, too slow at its end, or reset there is an answer. */
+static enum ui_answer
+read_answer(const struct transfer *request, bool tls, char *location)
+{
+	const char *bytes = text_string(&request->body.text);
+	const char *url = transfer_redirect(request);
+
+	/* An alert, or a handshake, of any version from SSL 3 on. */
+	if (!request->status)
+		return (*bytes == 0x15 || *bytes == 0x16) && bytes[1] == 3 ? UI_TLS
+									   : UI_SILENT;
+	if (tls)
+		return UI_TLS;
+	snprintf(location, UI_LOCATION_MAX, "%s", url ? url : "");
+	return strncasecmp(location, "https://", 8) == 0 ? UI_REDIRECTS : UI_HTTP;
+}
+
+static void
+judge(struct ui_port *port, CURLcode code, long status)
+{
+	if (status >= 100 && status < 500) {
+		if (!port->plain || !port->tls) {
+			port->failures = 0;
+			return;
+		}
+		snprintf(port->fault, sizeof(port->fault),
+		    "port %d speaks TLS, and HAProxy forwards plain HTTP to it: write "
+		    "LISTEN:%d/tcp in forward",
+		    port->port, port->port);
+	} else if (status) {
+		snprintf(port->fault, sizeof(port->fault),
+		    "port %d answers with HTTP status %ld", port->port, status);
+	} else {
+		snprintf(port->fault, sizeof(port->fault),
+		    "port %d does not respond: %s",
+		    port->tls || !port->other_port ? port->port : port->other_port,
+		    code == CURLE_OK ? "port 80 only redirects to it"
+				     : curl_easy_strerror(code));
+	}
+	port->failures++;
+}
+
+/*
+ * A redirect or a request for a password counts as a page. Some servers answer 403 for
+ * a directory without its index. Other statuses, such as 429, say nothing of the page.
+ */
+static void
+note_page(struct ui_port *port, long status, bool is_empty)
+{
+	bool is_missing = status / 100 == 2
+			      ? is_empty
+			      : status == 403 || status == 404 || status == 410;
+
+	port->has_page =
+	    status / 100 == 2 ? !is_empty : status / 100 == 3 || status == 401;
+	port->had_page |= port->has_page;
+	if (port->has_page)
+		port->pageless = 0;
+	if (!is_missing)
+		return;
+	if (!port->pageless)
+		port->pageless_since = port->request.started;
+	port->pageless += !lacks_page(port);
+	snprintf(port->page_fault, sizeof(port->page_fault),
+	    "port %d answers / with HTTP status %ld and no page", port->port, status);
+}
+
+bool
+ui_finish(struct ui *ui, const struct transfer *ended)
+{
+	char location[UI_LOCATION_MAX];
+	struct ui_port *port = NULL;
+	CURLcode code = ended->code;
+	long status = ended->status;
+
+	for (size_t i = 0; i < ui->count; i++)
+		if (ended == &ui->ports[i].request)
+			port = &ui->ports[i];
+	if (!port)
+		return peer_pages_finish(&ui->elsewhere, ui->config, ended);
+	/* ClusterControl 2.x has no more than that on the port for plain HTTP. */
+	if (port->other_port && read_answer(ended, port->tls, location) == UI_REDIRECTS)
+		status = 0;
+	note_page(port, status, code == CURLE_OK && !ended->body.text.length);
+	text_free(&port->request.body.text);
+	if (!status && may_be_other_protocol(port, code) && !port->switched) {
+		change_protocol(port);
+		begin_request(ui, port);
+		return true;
+	}
+	/* Neither protocol: the next request begins with this one again. */
+	port->switched = false;
+	port->has_answered |= status != 0;
+	judge(port, code, status);
+	return true;
+}
+
+const char *
+ui_fault(const struct ui *ui, size_t i)
+{
+	const struct ui_port *port = &ui->ports[i];
+
+	if (port->failures >= UI_FAILURES)
+		return port->fault;
+	if (!lacks_page(port) || clock_now() - port->pageless_since < UI_PAGELESS_MS)
+		return NULL;
+	return peer_pages_exist(&ui->elsewhere, i) ? port->page_fault : NULL;
+}
+
+/*
+ * The first forward to a web server is that of the web UI. It is nothing unusual if a
+ * further one has a page on no node.
+ */
+static void
+describe_pages(const struct ui *ui, struct verdict *verdict)
+{
+	bool is_first = true;
+
+	for (size_t i = 0; i < ui->count; i++) {
+		const struct ui_port *port = &ui->ports[i];
+		bool is_elsewhere = peer_pages_exist(&ui->elsewhere, i);
+
+		verdict->has_page[i] = port->has_page;
+		if (lacks_page(port) && !port->failures && (is_first || is_elsewhere) &&
+		    !verdict->expects_page) {
+			memcpy(verdict->page_fault, port->page_fault, PAGE_FAULT_MAX);
+			verdict->expects_page = is_elsewhere || port->had_page;
+		}
+		is_first &= port->unknown;
+	}
+}
+
+/*
+ * The kernel's table of listeners is used first; a connection is made only if it has
+ * none: one per check would fill the log of a web interface that speaks TLS.
+ */
+static bool
+is_open(const struct listeners *listeners, const struct address *address, int port,
+    clock_ms_t deadline)
+{
+	return listeners_accept(listeners, address, port) ||
+	       network_accepts(address, port, clock_left(deadline));
+}
+
+/* Returns whether users could use forward `i`, and notes that in the verdict. */
+static bool
+examine(const struct ui *ui, size_t i, const struct listeners *listeners,
+    clock_ms_t deadline, struct verdict *verdict)
+{
+	const struct forward *forward = &ui->config->cluster.forwards.at[i];
+	const struct address *own = &ui->config->address;
+	const char *fault = ui_fault(ui, i);
+
+	verdict->ui_open[i] =
+	    !fault &&
+	    ((forward->found && is_open(listeners, own, UI_TLS_PORT, deadline)) ||
+		is_open(listeners, own, forward->port, deadline));
+	/* The first is named: the next may only have had no time left. */
+	if (verdict->ui_open[i] || *verdict->ui_fault)
+		return verdict->ui_open[i];
+	if (fault)
+		snprintf(verdict->ui_fault, sizeof(verdict->ui_fault), "%s", fault);
+	else
+		snprintf(verdict->ui_fault, sizeof(verdict->ui_fault),
+		    "port %d does not accept connections", forward->port);
+	return false;
+}
+
+enum reason
+ui_judge(struct ui *ui, const struct listeners *listeners, struct verdict *verdict)
+{
+	const struct address *own = &ui->config->address;
+	clock_ms_t deadline = clock_now() + UI_CONNECT_MS;
+	enum reason reason =
+	    ui->config->cluster.forwards.count ? REASON_UI_DOWN : REASONS;
+	const struct listener *foreign;
+
+	/* A new leader is not kept waiting by what its idle web interface has done. */
+	for (size_t i = 0; ui->is_idle && i < ui->count; i++)
+		forget_results(&ui->ports[i]);
+	ui->is_idle = false;
+	ui_query(ui);
+	verdict->ui_known = true;
+	describe_pages(ui, verdict);
+	for (size_t i = 0; i < ui->config->cluster.forwards.count; i++) {
+		const struct forward *forward = &ui->config->cluster.forwards.at[i];
+
+		if (!forward->bytes &&
+		    (foreign = trusted_users_find_foreign(
+			 &ui->config->users, listeners, own, forward->port))) {
+			verdict_set_detail(
+			    verdict, FOREIGN_DETAIL, forward->port, foreign->user);
+			return REASON_FOREIGN_LISTENER;
+		}
+		if (examine(ui, i, listeners, deadline, verdict))
+			reason = REASONS;
+	}
+	if (reason != REASONS)
+		verdict_set_detail(verdict, "%s", verdict->ui_fault);
+	return reason;
+}
+
+/* The other forwards may lead to services that run on the leader alone. */
+void
+ui_watch(struct ui *ui, const struct listeners *listeners, struct verdict *verdict)
+{
+	bool is_first = true;
+
+	ui->is_idle = true;
+	ui_query(ui);
+	describe_pages(ui, verdict);
+	for (size_t i = 0; i < ui->count; i++) {
+		const struct forward *forward = &ui->config->cluster.forwards.at[i];
+
+		verdict->ui_watched[i] = (is_first && !forward->bytes) ||
+					 cluster_is_web_ui_port(forward->port);
+		if (verdict->ui_watched[i])
+			examine(ui, i, listeners, clock_now(), verdict);
+		is_first &= forward->bytes;
+	}
+}
+
+void
+ui_settle(const struct ui *ui, struct verdict *verdict)
+{
+	const struct forward_list *forwards = &ui->config->cluster.forwards;
+
+	verdict->at_open_port.role = verdict->role;
+	verdict->at_open_port.reason = verdict->reason;
+	verdict->at_open_port.shown = verdict->shown;
+	for (size_t i = 0; verdict->ui_known && i < forwards->count; i++)
+		if (!verdict->ui_open[i] && !forwards->at[i].bytes)
+			verdict_close_ui(verdict, &ui->config->cluster);
+}
+
+enum ui_answer
+ui_probe(const struct address *address, int port, bool tls_first,
+    char location[static UI_LOCATION_MAX])
+{
+	/* No server's name, as the virtual IP is none: the default one answers. */
+	char host[] = "Host: cmonha-ui.invalid";
+	struct curl_slist headers = {.data = host};
+	struct endpoint endpoint = {
+	    .address = *address, .port = port, .tls = tls_first};
+	enum ui_answer found = UI_SILENT, answer;
+	struct transfer request = {0};
+
+	/* A server that expects TLS may say so by the status 400. */
+	for (int i = 0; i < 2 && (found == UI_SILENT ||
+				     (found == UI_HTTP && request.status == 400));
+	     i++) {
+		transfer_prepare(&request, &endpoint, "/", UI_ANSWER_MS, UI_BODY_MAX);
+		curl_easy_setopt(request.easy, CURLOPT_HTTPHEADER, &headers);
+		/* What is not HTTP is a body without a header. */
+		curl_easy_setopt(request.easy, CURLOPT_HTTP09_ALLOWED, 1L);
+		transfer_perform(&request);
+		answer = read_answer(&request, endpoint.tls, location);
+		found = answer == UI_SILENT ? found : answer;
+		endpoint.tls = !endpoint.tls;
+	}
+	transfer_clear(&request);
+	return found;
+}

@@ -1,0 +1,97 @@
+/*
+ * Whether the web interface of this node responds: an HTTP request to each port that
+ * users are forwarded to, except where "/tcp" was written, beside the rounds, so that
+ * no response waits for it. Owns the requests and their last results; decides nothing
+ * about the role.
+ *
+ * A port that responds without a page may still serve an API, or pages at other paths.
+ * It counts as down only when that has lasted, and while another node offers a page at
+ * the same forward.
+ */
+#ifndef CMONHA_CLUSTERCONTROL_UI_H
+#define CMONHA_CLUSTERCONTROL_UI_H
+
+#include "clustercontrol/peer_pages.h"
+
+#define UI_FAULT_MAX 160
+
+struct ui_port {
+	struct transfer request; /* the last one; started NEVER: none yet */
+	int port;
+	int other_port; /* tried in turn, with the other protocol; 0: there is none */
+	bool unknown;   /* its protocol, so that nothing is sent to it */
+	bool plain;     /* HAProxy forwards plain HTTP to it: TLS would be a fault */
+	bool tls;       /* what the next request speaks: found by trying */
+	bool
+	    switched; /* the last request failed in a way that TLS, or none, explains */
+	bool has_answered;        /* at this port and in this protocol */
+	int failures;             /* requests in a row */
+	char fault[UI_FAULT_MAX]; /* of the last failure, for people */
+	bool has_page, had_page;  /* in the last response, and in any */
+	int pageless; /* responses in a row without a page, up to UI_FAILURES */
+	clock_ms_t pageless_since; /* the first of them was requested then */
+	char page_fault[PAGE_FAULT_MAX];
+};
+
+struct ui {
+	const struct config *config;
+	CURLM *multi;
+	struct ui_port ports[FORWARDS_MAX]; /* as in the list of forwards */
+	size_t count;
+	struct peer_pages elsewhere;
+	bool is_idle;               /* ui_watch() was called last, and not ui_judge() */
+	int interval_ms, answer_ms; /* UI_INTERVAL_MS and UI_ANSWER_MS but in tests */
+};
+
+void ui_init(struct ui *ui, const struct config *config, CURLM *multi);
+void ui_clear(struct ui *ui);
+
+/* Begins the requests that are due; see timing.h. The caller runs the CURLM handle. */
+void ui_query(struct ui *ui);
+
+/* Takes the end of a request. False: it is none of these. */
+bool ui_finish(struct ui *ui, const struct transfer *ended);
+
+/*
+ * Why users cannot use the port of forward `i`; NULL if it responds, or if that is not
+ * known yet: a web interface is not taken for hung before it had its time.
+ */
+const char *ui_fault(const struct ui *ui, size_t i);
+
+/*
+ * Why users cannot use any of the ports; REASONS if they can use one. Notes its ports
+ * and the details in the verdict. The last requests count, and new ones begin.
+ */
+enum reason
+ui_judge(struct ui *ui, const struct listeners *listeners, struct verdict *verdict);
+
+/*
+ * Takes the place of ui_judge() on a node that gets no users anyway. It only notes what
+ * is wrong with the web interface, and waits for nothing.
+ */
+void
+ui_watch(struct ui *ui, const struct listeners *listeners, struct verdict *verdict);
+
+/*
+ * At the end of a round. A client that names no forward is told no if a port of the web
+ * interface is down, but not because of another service ("/tcp").
+ */
+void ui_settle(const struct ui *ui, struct verdict *verdict);
+
+enum ui_answer {
+	UI_SILENT, /* not reachable, no answer, or another protocol */
+	UI_HTTP,
+	UI_REDIRECTS, /* HTTP, and only a redirect to https:// */
+	UI_TLS,
+};
+
+#define UI_LOCATION_MAX 256
+
+/*
+ * The same once, for a port that is not forwarded to yet; this one waits, for a request
+ * in each protocol at most. `location` is where UI_REDIRECTS leads, cut if longer.
+ */
+enum ui_answer ui_probe(const struct address *address, int port, bool tls_first,
+    char location[static UI_LOCATION_MAX]);
+
+#endif

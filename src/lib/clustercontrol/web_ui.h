@@ -1,0 +1,40 @@
+/*
+ * Root records here what it has found out about this node's web UI server, because the
+ * check's user may not read that server's own file.
+ */
+#ifndef CMONHA_CLUSTERCONTROL_WEB_UI_H
+#define CMONHA_CLUSTERCONTROL_WEB_UI_H
+
+#include "base/paths.h"
+#include "base/text.h"
+
+/* Earlier versions read only the file's first line, which is `state`. */
+#define WEB_UI_FILE STATE_DIRECTORY "/web-ui"
+
+#define WEB_UI_FOLLOWS "follows the leader"
+
+struct web_ui {
+	char state[384]; /* WEB_UI_FOLLOWS, or why it does not; "": not known */
+	/* The web UI could follow the leader, so an administrator needs to act. */
+	bool is_astray;
+	/*
+	 * The web UI has loaded its file on request. Some versions recorded the state
+	 * without asking it.
+	 */
+	bool is_confirmed;
+	int stale_pid; /* this process has not loaded its changed file; 0: none */
+	/*
+	 * Registration of the first administrator is "open" to anybody, "closed", or ""
+	 * if not known.
+	 */
+	char registration[8];
+	char server_name[256]; /* the name that TLS clients must ask for; "" for any */
+};
+
+/* Reads the file of the machine below `root`. Without it all members are empty. */
+void web_ui_read(const char *root, struct web_ui *web_ui);
+
+/* Appends the text of the file. */
+void web_ui_write(const struct web_ui *web_ui, struct text *content);
+
+#endif

@@ -1,0 +1,76 @@
+#include "base/member.h"
+#include "clustercontrol/verdict.h"
+#include "overview/html.h"
+#include "overview/page.h"
+
+static enum reason
+reason_of(const json_t *node)
+{
+	const json_t *status = member(node, "status");
+	enum reason reason = 0;
+
+	while (reason < REASONS && !member_is(status, "reason", reason_name(reason)))
+		reason++;
+	return reason;
+}
+
+static const char *
+find_cause(const struct cluster *cluster, const json_t *judged)
+{
+	if (cluster->node_count == 0)
+		return "The cluster file of this node cannot be used.";
+	if (!judged)
+		return "The nodes are being queried.";
+	if (member_is_true(judged, "service.served") ||
+	    member_is(judged, "service.cause", "no-report") ||
+	    member_is(judged, "service.cause", "not-measured"))
+		return "There is a leader again, and its web UI will appear shortly.";
+	return member_string(judged, "service.text");
+}
+
+/* With the cause's words. */
+/* clang-format off */
+static const char body[] =
+    "<header>\n<h1 class=\"critical\">{{title}}</h1>\n</header>\n<main>\n"
+    "<p>%s</p>\n"
+    "<p>This page reloads automatically and shows ClusterControl as soon as that is possible.</p>\n"
+    "{{#judged}}" HTML_TABLE("controllers", "What the nodes report",
+	HTML_COLUMN("Node") HTML_COLUMN("Its controller"))
+    "{{#controllers}}" HTML_ROW("{{name}}", HTML_CELL("Its controller", "{{words}}"))
+    "{{/controllers}}" HTML_TABLE_END "{{/judged}}</main>\n"
+    "<footer>\n<p>For administrators: <code>cmonha-ui status --cluster</code></p>\n</footer>\n";
+/* clang-format on */
+
+static const char *
+describe(const json_t *node)
+{
+	enum reason reason = reason_of(node);
+
+	if (!json_is_object(member(node, "status")))
+		return "The node does not answer.";
+	return reason < REASONS ? reason_sentence(reason) : "Unknown.";
+}
+
+void
+page_add_no_leader(struct text *page, const struct cluster *cluster,
+    const json_t *judged, const struct page_view *view)
+{
+	AUTO_FREE char *whole = format_string(body, find_cause(cluster, judged));
+	json_t *controllers = json_array(), *node;
+	size_t i;
+
+	json_array_foreach (member(judged, "nodes"), i, node)
+		if (i < cluster->node_count &&
+		    cluster->nodes[i].roles & NODE_CONTROLLER)
+			json_array_append_new(controllers,
+			    json_pack("{s:s, s:s}", "name", cluster->nodes[i].name,
+				"words", describe(node)));
+	html_add_page(page, whole,
+	    json_pack("{s:s, s:i, s:b, s:o}", "title",
+		cluster->show == SHOW_ANY ||
+			json_is_false(member(judged, "needs_leader"))
+		    ? "No ClusterControl node is available right now"
+		    : "No ClusterControl leader right now",
+		"refresh", view->refresh, "judged", judged && cluster->node_count > 0,
+		"controllers", controllers));
+}

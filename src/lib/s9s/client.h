@@ -1,0 +1,29 @@
+/*
+ * Chooses the login with which s9s runs: the one in `s9s_home`, as the check's user, or
+ * else root's own. A password or a key is read only to detect that it has changed. A
+ * caller that runs as root must have no other thread.
+ */
+#ifndef CMONHA_S9S_CLIENT_H
+#define CMONHA_S9S_CLIENT_H
+
+#include "s9s/s9s.h"
+
+struct login {
+	bool is_own; /* the login comes from `s9s_home` */
+	bool has_key, has_password;
+	uint64_t sum; /* a secret checksum of the user and the password or key */
+};
+
+void client_find_login(const struct config *config, struct login *login);
+
+/* Fills in `home` and `has_key` of the call. */
+void client_run(const struct config *config, const struct login *login,
+    struct s9s_call call, struct s9s_run *run);
+
+/*
+ * Returns the checksum that version 0.7.0 stored instead of `sum`. It covers all
+ * settings and keys.
+ */
+uint64_t client_sum_files(const struct config *config);
+
+#endif

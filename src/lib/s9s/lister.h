@@ -1,0 +1,64 @@
+/*
+ * Runs "s9s controller --list" for the check, which must neither wait for it nor know a
+ * password, and publishes the result (s9s/listing.h).
+ *
+ * Each run is a login, and the third one that fails suspends the account. So a node
+ * stops after a refusal of its own, or after two of other nodes (refusals.h). And nodes
+ * take turns: one first publishes that it is about to log in, and then adds up the
+ * refusals and logins that the others report. Of any three that go ahead the last would
+ * have seen the other two. But service ranks higher: after LIST_TURN_MS it goes anyway.
+ */
+#ifndef CMONHA_S9S_LISTER_H
+#define CMONHA_S9S_LISTER_H
+
+#include "s9s/refusals.h"
+
+/* These are copies of the members with the same names in the check's verdict. */
+struct list_demand {
+	bool needs_list, lacks_list;
+	size_t endpoint;
+	int reply_ms;
+};
+
+struct lister {
+	const struct config *config;
+	struct refusals refusals;
+	clock_ms_t ended; /* when the last run ended, or NEVER */
+	/* When the current turn began, including any wait for other nodes, or NEVER. */
+	clock_ms_t began;
+	uint64_t sum; /* the checksum of the last run's login */
+	int seconds;  /* the time that a connection needs, judging by the last runs */
+	int error_pause; /* the minimum pause after consecutive errors; otherwise 0 */
+	/* These two come from the nodes' last answers. */
+	bool is_served; /* some node has the data */
+	int slowest_ms; /* the reply time of the slowest controller */
+};
+
+void lister_init(struct lister *lister, const struct config *config);
+void lister_free(struct lister *lister);
+
+/* Asks this node's check for its demand, which is empty if there is no answer. */
+struct list_demand lister_find_demand(const struct config *config);
+
+/*
+ * Runs s9s once, unless refused logins forbid it and `retry` is false. `listing`
+ * receives the result, or the reason why there is none. Returns whether the login was
+ * accepted.
+ */
+bool lister_ask(struct lister *lister, struct list_demand demand, bool retry,
+    struct listing *listing);
+
+/* Runs s9s once for a person, who can wait for the result. */
+bool lister_ask_once(const struct config *config, bool retry, struct listing *listing);
+
+/* Runs s9s if that is due, and returns after a pause. Call this in a loop. */
+void lister_turn(struct lister *lister, struct list_demand demand);
+
+/*
+ * Returns how long after a run the next one is due. `is_served` means that some node
+ * has the data. This function is pure.
+ */
+int lister_pause(const struct lister *lister, const struct listing *last,
+    struct list_demand demand, bool is_served);
+
+#endif

@@ -1,0 +1,125 @@
+#include "s9s/listing.h"
+
+#include <pthread.h>
+#include <stdio.h>
+#include <sys/param.h>
+
+#include "base/clock.h"
+#include "base/file.h"
+#include "base/member.h"
+#include "clustercontrol/timing.h"
+
+#define LISTING_FILE RUNTIME_DIRECTORY "/s9s.json"
+
+#define NOTHING_LISTED                                                                 \
+	{                                                                              \
+		.asked = NEVER, .expires = NEVER, .running_until = NEVER               \
+	}
+
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+static struct listing in_memory = NOTHING_LISTED;
+
+struct listing
+listing_none(const char *detail)
+{
+	struct listing listing = {.reply = rpc_reply_none(REASON_S9S_FAILED),
+	    .asked = clock_now(),
+	    .expires = clock_now() + LIST_LIFE_MS};
+
+	rpc_reply_set_detail(&listing.reply, "", detail);
+	return listing;
+}
+
+static void
+read_reply(const json_t *object, struct reply *reply)
+{
+	*reply = rpc_reply_none(REASON_S9S_FAILED);
+	for (enum reason reason = 0; reason < REASONS; reason++)
+		if (member_is(object, "reason", reason_name(reason)))
+			reply->reason = reason;
+	if (reply->reason == REASON_LEADER || reply->reason == REASON_FOLLOWER)
+		reply->role =
+		    reply->reason == REASON_LEADER ? ROLE_LEADER : ROLE_FOLLOWER;
+	reply->is_from_cmon = member_is_true(object, "is_from_cmon");
+	reply->shows_ha = member_is_true(object, "shows_ha");
+	rpc_reply_set_detail(reply, "", member_string(object, "detail"));
+	rpc_reply_copy_word(reply->word, member_text(object, "word"));
+}
+
+int64_t
+listing_find_refusal(const char *root)
+{
+	struct stat file;
+
+	if (stat(BELOW(root, RUNTIME_DIRECTORY REFUSAL_NAME), &file) < 0 &&
+	    stat(BELOW(root, STATE_DIRECTORY REFUSAL_NAME), &file) < 0)
+		return 0;
+	return MAX(1, clock_milliseconds(file.st_mtim));
+}
+
+static void
+read_file(const char *root, struct listing *listing)
+{
+	json_auto_t *object = members_read(BELOW(root, LISTING_FILE));
+
+	*listing = (struct listing)NOTHING_LISTED;
+	/*
+	 * The refusal is read after the listing, so that a login is seen either as
+	 * running or as refused.
+	 */
+	listing->refused_at = listing_find_refusal(root);
+	if (!object)
+		return;
+	read_reply(object, &listing->reply);
+	listing->has_list = member_is_true(object, "has_list");
+	rpc_reply_copy_word(listing->leader_name, member_text(object, "leader_name"));
+	rpc_reply_copy_word(
+	    listing->leader_address, member_text(object, "leader_address"));
+	listing->asked = member_integer(object, "asked");
+	listing->expires = member_integer(object, "expires");
+	listing->running_until = member_integer(object, "running_until");
+}
+
+void
+listing_read(const struct config *config, struct listing *listing)
+{
+	if (config->root_lists) {
+		read_file(config->root, listing);
+		return;
+	}
+	pthread_mutex_lock(&mutex);
+	*listing = in_memory;
+	pthread_mutex_unlock(&mutex);
+}
+
+static void
+write_file(const char *root, const struct listing *listing)
+{
+	const struct reply *reply = &listing->reply;
+	json_auto_t *object = json_object();
+
+	member_set_string(object, "reason", reason_name(reply->reason));
+	member_set_string(object, "detail", reply->detail);
+	member_set_string(object, "word", reply->word);
+	member_set_bool(object, "is_from_cmon", reply->is_from_cmon);
+	member_set_bool(object, "shows_ha", reply->shows_ha);
+	member_set_bool(object, "has_list", listing->has_list);
+	member_set_string(object, "leader_name", listing->leader_name);
+	member_set_string(object, "leader_address", listing->leader_address);
+	member_set_integer(object, "asked", listing->asked);
+	member_set_integer(object, "expires", listing->expires);
+	member_set_integer(object, "running_until", listing->running_until);
+	members_write(BELOW(root, LISTING_FILE), object);
+}
+
+void
+listing_write(const struct config *config, const struct listing *listing)
+{
+	if (config->root_lists) {
+		write_file(config->root, listing);
+		return;
+	}
+	pthread_mutex_lock(&mutex);
+	in_memory = *listing;
+	pthread_mutex_unlock(&mutex);
+}

@@ -1,0 +1,45 @@
+/*
+ * Passes the last result of s9s from the lister (s9s/lister.h) to the check. On a
+ * node with an applied cluster file, the lister is a unit of root and writes a file.
+ * Elsewhere it is a thread of the check, and the result stays in memory. The result
+ * contains no password.
+ */
+#ifndef CMONHA_S9S_LISTING_H
+#define CMONHA_S9S_LISTING_H
+
+#include "base/paths.h"
+#include "clustercontrol/config.h"
+#include "clustercontrol/rpc_reply.h"
+
+/*
+ * While CMON refuses root's login this file exists, dated to the refusal. It is kept in
+ * STATE_DIRECTORY, for the next boot, and in RUNTIME_DIRECTORY, in case the disk is
+ * full.
+ */
+#define REFUSAL_NAME "/s9s-refusal-1"
+
+/* Times are those of clock_now(), which all processes of a boot share. */
+struct listing {
+	struct reply reply; /* what the list says about this node */
+	bool has_list;      /* if this is false, `reply` says why */
+	/* These identify the one controller that is online and leads, or are "". */
+	char leader_name[WORD_MAX], leader_address[WORD_MAX];
+	clock_ms_t asked, expires; /* NEVER: s9s was not run yet */
+	clock_ms_t running_until;  /* a login is under way, at most until then */
+	/* The time of the refusal in milliseconds since the Epoch, or 0 for none. */
+	int64_t refused_at;
+};
+
+/*
+ * Makes a result that stands for a missing list as of now. The detail says why it is
+ * missing.
+ */
+struct listing listing_none(const char *detail);
+
+void listing_read(const struct config *config, struct listing *listing);
+void listing_write(const struct config *config, const struct listing *listing);
+
+/* Returns the date of the file REFUSAL_NAME, in the format of `refused_at`. */
+int64_t listing_find_refusal(const char *root);
+
+#endif

@@ -1,0 +1,188 @@
+#include "s9s/refusals.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+
+#include "base/file.h"
+#include "base/member.h"
+
+#define OTHERS_NAME "/s9s-others.json"
+#define SECOND_NAME "/s9s-refusal-2" /* written by version 0.7.0 */
+
+static const char *const directories[] = {RUNTIME_DIRECTORY, STATE_DIRECTORY};
+
+void
+refusals_init(struct refusals *refusals, const struct config *config)
+{
+	*refusals = (struct refusals){
+	    .config = config, .others = json_object(), .accepted = NEVER};
+}
+
+void
+refusals_free(struct refusals *refusals)
+{
+	json_decref(refusals->others);
+}
+
+static uint64_t
+stamp_files(const char *root)
+{
+	uint64_t stamp = 0;
+
+	FOR_EACH_OF (directory, directories)
+		stamp += file_stamp(PATH("%s%s" REFUSAL_NAME, root, *directory)) +
+			 file_stamp(PATH("%s%s" OTHERS_NAME, root, *directory));
+	return stamp;
+}
+
+/*
+ * This avoids file_replace(), because a full disk still takes an empty file, which is
+ * enough to remember a refusal. Both directories are root's alone.
+ */
+static void
+store(
+    struct refusals *refusals, const char *name, const struct text *content, int64_t at)
+{
+	const char *root = refusals->config->root;
+	const struct timespec date = {at / 1000, at % 1000 * 1000000};
+
+	if (!refusals->config->root_lists)
+		return;
+	FOR_EACH_OF (directory, directories) {
+		const char *path = PATH("%s%s%s", root, *directory, name);
+		AUTO_CLOSE int fd = open(
+		    path, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
+
+		if (fd < 0 || file_write_descriptor(fd, content) < 0)
+			log_warn("%s: cannot write", path);
+		if (fd >= 0 && futimens(fd, (struct timespec[]){date, date}) == 0)
+			fsync(fd);
+	}
+	refusals->stamp = stamp_files(root);
+}
+
+static void
+store_own(struct refusals *refusals)
+{
+	AUTO(text) content = {0};
+
+	text_addf(&content, "%016" PRIx64 "\n", refusals->sum);
+	store(refusals, REFUSAL_NAME, &content, refusals->at);
+}
+
+static void
+store_others(struct refusals *refusals)
+{
+	AUTO(text) content = {0};
+
+	members_print(&content, refusals->others, JSON_COMPACT);
+	store(refusals, OTHERS_NAME, &content, clock_wall());
+}
+
+/* Returns "" if neither copy has anything. The caller frees the result. */
+static char *
+recall(const char *root, const char *name)
+{
+	AUTO(text) content = {0};
+
+	FOR_EACH_OF (directory, directories)
+		if (!content.length)
+			file_read(PATH("%s%s%s", root, *directory, name), FILE_LIMIT,
+			    &content);
+	return copy_string(text_string(&content));
+}
+
+/* Unchanged files are not read again, as they may lack what could not be written. */
+void
+refusals_load(struct refusals *refusals, const struct login *login)
+{
+	const struct config *config = refusals->config;
+	AUTO_FREE char *sum = NULL, *others = NULL;
+	json_auto_t *read = NULL;
+
+	if (!config->root_lists || refusals->stamp == stamp_files(config->root))
+		return;
+	refusals->stamp = stamp_files(config->root);
+	others = recall(config->root, OTHERS_NAME);
+	read = json_loads(others, 0, NULL);
+	json_object_clear(refusals->others);
+	json_object_update(refusals->others, read);
+	sum = recall(config->root, REFUSAL_NAME);
+	refusals->at = listing_find_refusal(config->root);
+	refusals->sum = strtoull(sum, NULL, 16);
+	if (refusals->at && (!*sum || refusals->sum == client_sum_files(config))) {
+		refusals->sum = login->sum;
+		store_own(refusals);
+	}
+}
+
+static int
+remove_copies(const char *root, const char *name)
+{
+	int result = 0;
+
+	FOR_EACH_OF (directory, directories)
+		result |= file_remove(PATH("%s%s%s", root, *directory, name));
+	return result;
+}
+
+void
+refusals_note_refusal(struct refusals *refusals, const struct login *login)
+{
+	refusals->at = clock_wall();
+	refusals->sum = login->sum;
+	store_own(refusals);
+}
+
+void
+refusals_note_success(struct refusals *refusals)
+{
+	const struct config *config = refusals->config;
+	bool has_changed = false;
+	const char *name;
+	json_t *other;
+
+	if (refusals->at && config->root_lists) {
+		remove_copies(config->root, SECOND_NAME);
+		remove_copies(config->root, REFUSAL_NAME);
+		refusals->stamp = stamp_files(config->root);
+	}
+	refusals->at = 0;
+	refusals->accepted = clock_now();
+	json_object_foreach (refusals->others, name, other)
+		has_changed |= json_object_del(other, "counts") == 0;
+	if (has_changed)
+		store_others(refusals);
+}
+
+/*
+ * A refusal's date only distinguishes it from the next one, and its age is judged once.
+ * So the nodes' clocks need not agree. Version 0.7.0 reports neither, but a number.
+ */
+bool
+refusals_note_node(struct refusals *refusals, const char *name, const json_t *status)
+{
+	const json_t *refusal = member(status, "s9s.refusal");
+	json_int_t at = refusal ? member_integer(refusal, "at_ms")
+				: member_integer(status, "s9s.refusals");
+
+	if (status &&
+	    at != member_integer(json_object_get(refusals->others, name), "at_ms")) {
+		bool counts = at && (refusals->accepted == NEVER ||
+					member_integer(refusal, "ago_ms") <=
+					    clock_now() - refusals->accepted);
+
+		json_object_set_new(refusals->others, name,
+		    json_pack("{s:I, s:o*}", "at_ms", at, "counts",
+			counts ? json_true() : NULL));
+		store_others(refusals);
+	}
+	return member_is_true(json_object_get(refusals->others, name), "counts");
+}
+
+int
+refusals_remove(const char *root)
+{
+	return remove_copies(root, REFUSAL_NAME) | remove_copies(root, SECOND_NAME) |
+	       remove_copies(root, OTHERS_NAME);
+}

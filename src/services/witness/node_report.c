@@ -1,0 +1,64 @@
+#include "witness/node_report.h"
+
+#include "base/http_head.h"
+#include "base/member.h"
+#include "http/headers.h"
+
+/* Returns -1 unless the member is a time or a length with which no sum overflows. */
+static int64_t
+milliseconds(const json_t *object, const char *name)
+{
+	json_int_t value = member_integer(object, name);
+
+	return json_is_integer(member(object, name)) && value >= 0 && value < FOREVER
+		   ? value
+		   : -1;
+}
+
+static void
+read_role(struct node_report *report, const char *response)
+{
+	report->is_old = true;
+	report->leads = http_head_has(response, HEADER_ROLE, "leader") ||
+			http_head_has(response, HEADER_LEADS, "yes");
+	report->data =
+	    report->leads || http_head_has(response, HEADER_REASON, "serving")
+		? DATA_YES
+		: DATA_NO;
+}
+
+static void
+read_body(struct node_report *report, const json_t *body, clock_ms_t now)
+{
+	int64_t cluster_time = milliseconds(body, "cluster_time_ms");
+
+	report->holds = member_is_true(body, "holds");
+	report->has_defect = member_is_true(body, "has_defect");
+	report->is_restricted = member_is_true(body, "is_restricted");
+	report->leads = member_is_true(body, "leads");
+	if (json_is_boolean(member(body, "has_data")))
+		report->data = member_is_true(body, "has_data") ? DATA_YES : DATA_NO;
+	report->replied = now - milliseconds(body, "reply_age_ms");
+	report->lacks_leader = member_is_true(body, "lacks_leader");
+	report->own_base = milliseconds(body, "time_ms") - now;
+	report->cluster_base = cluster_time < 0 ? 0 : cluster_time - now;
+	report->base_age = milliseconds(body, "cluster_time_age_ms");
+	report->span = span_from_json(member(body, "current"));
+}
+
+struct node_report
+node_report_parse(const char *response, clock_ms_t now)
+{
+	AUTO_FREE char *stamp = http_head_find(response, HEADER_RECORDED);
+	const char *end = strstr(response, "\r\n\r\n");
+	json_auto_t *body = end ? json_loads(end, 0, NULL) : NULL;
+	struct node_report report = {.has_answered = true,
+	    .replied = now,
+	    .stamp = stamp ? strtoull(stamp, NULL, 16) : 0};
+
+	if (milliseconds(body, "time_ms") > 0)
+		read_body(&report, body, now);
+	else
+		read_role(&report, response);
+	return report;
+}

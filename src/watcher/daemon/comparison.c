@@ -1,0 +1,234 @@
+#include "daemon/comparison.h"
+
+#include "base/file.h"
+#include "daemon/event_writer.h"
+#include "haproxy/haproxy_stat.h"
+#include "plan/default_ports.h"
+
+enum web_uis { WEB_UI_UP, WEB_UIS_DOWN, WEB_UIS_DISABLED };
+
+static bool
+reaches_other_check(const struct watched *now)
+{
+	const struct heartbeats *heard = &now->monitor.heartbeats;
+
+	for (size_t i = 0; i < heard->count; i++)
+		if (i != heard->self && now->leadership.silences[i] < HEARTBEAT_LIFE)
+			return true;
+	return false;
+}
+
+/*
+ * Another forward, such as one for SSH, does not make up for that of the web UI. Only
+ * an administrator puts a server into the states MAINT and DRAIN, but one such server
+ * does not excuse a node that is cut off from the others.
+ */
+static enum web_uis
+find_web_uis(const struct watched *now, const struct cluster *cluster)
+{
+	AUTO_FREE char *copy = copy_string(text_string(&now->report));
+	const struct forward *forward = default_ports_first_web_ui(cluster);
+	struct haproxy_server server;
+	int known = 0, disabled = 0;
+
+	for (char *rest = copy; haproxy_next_server(&rest, &server);) {
+		if (forward && server.backend_id != forward->listen)
+			continue;
+		if (starts_with(server.status, "UP"))
+			return WEB_UI_UP;
+		disabled += starts_with(server.status, "MAINT") ||
+			    starts_with(server.status, "DRAIN");
+		known++;
+	}
+	if (disabled && (disabled == known || reaches_other_check(now)))
+		return WEB_UIS_DISABLED;
+	return !known && now->servers == SERVERS_UP ? WEB_UI_UP : WEB_UIS_DOWN;
+}
+
+static bool
+is_unroutable(const struct cluster *cluster, const struct address *client)
+{
+	return own_network_find_route(cluster, client) == ROUTE_MISSING;
+}
+
+static void
+follow_arrivals(struct watched *now, const struct cluster *cluster)
+{
+	static struct local_addresses addresses;
+	struct address client;
+
+	FOR_EACH_IN (peer, &now->monitor.heartbeats)
+		if (!(peer->standing & STANDING_ACTIVE) &&
+		    heartbeat_decode_address(&peer->route_query, &client))
+			arrivals_note_route(&now->arrivals, &client);
+	network_local_addresses(&addresses);
+	arrivals_tick(&now->arrivals, cluster, &addresses,
+	    now->impairment.defect == DEFECT_UNREACHABLE);
+}
+
+/*
+ * A node that has yielded sees no more users, so it remembers the one without a route.
+ */
+static void
+follow_users(struct watched *now, const struct cluster *cluster)
+{
+	const struct impairment *impairment = &now->impairment;
+
+	if (watched_is_active(now))
+		follow_arrivals(now, cluster);
+	else
+		arrivals_reset(&now->arrivals);
+	if (now->arrivals.unroutable.family != AF_UNSPEC || !impairment->moves ||
+	    !impairment->is_impaired)
+		now->unroutable = now->arrivals.unroutable;
+	if (now->unroutable.family != AF_UNSPEC &&
+	    !is_unroutable(cluster, &now->unroutable))
+		now->unroutable = (struct address){0};
+}
+
+/* A standby tries the holder's user, since it is no successor without that route. */
+static bool
+lacks_route(const struct watched *now, const struct cluster *cluster)
+{
+	struct address user;
+
+	FOR_EACH_IN (peer, &now->monitor.heartbeats)
+		if (peer->standing & STANDING_ACTIVE &&
+		    heartbeat_decode_address(&peer->unroutable, &user) &&
+		    is_unroutable(cluster, &user))
+			return true;
+	return now->unroutable.family != AF_UNSPEC;
+}
+
+/*
+ * A web UI with a connection limit bars only the proxy that brings it users. A move
+ * would cut their open connections, and the next proxy would meet the same limit.
+ */
+static enum way_verdict
+judge_ways(const struct watched *now)
+{
+	const struct heartbeats *heard = &now->monitor.heartbeats;
+	struct way_facts known = watched_way_facts(now);
+	enum way_verdict verdict = ways_judge_proxy(&now->ways, &known);
+
+	for (size_t i = 0; verdict == WAYS_BAR_NEWCOMERS && i < heard->count; i++)
+		if (heard->life[i] && !(heard->at[i].standing & STANDING_SOUND))
+			return WAYS_BAR_USERS;
+	return verdict;
+}
+
+/* Certain defects come first, so that no suspicion hides them. */
+static void
+find_defect(const struct watched *now, const struct cluster *cluster,
+    struct impairment_facts *facts)
+{
+	enum way_verdict ways = judge_ways(now);
+	enum web_uis web_uis = find_web_uis(now, cluster);
+
+	facts->is_excused = web_uis == WEB_UIS_DISABLED;
+	facts->users_fail = now->arrivals.are_in_vain;
+	if (web_uis != WEB_UI_UP || liveness_is_leaderless(&now->report)) {
+		facts->defect = DEFECT_NO_DATA;
+	} else if (ways == WAYS_BROKEN) {
+		facts->defect = DEFECT_BROKEN_PATH;
+	} else if (heartbeats_show_unreachable(&now->monitor.heartbeats)) {
+		facts->defect = DEFECT_UNREACHABLE;
+		facts->is_suspicion = !ways_lose_large_frames(&now->ways);
+		facts->users_fail |= ways == WAYS_BAR_USERS;
+	} else if (ways != WAYS_BAR_USERS && lacks_route(now, cluster)) {
+		facts->defect = DEFECT_NO_ROUTE;
+		facts->is_suspicion = true;
+	} else if (ways != WAYS_WORK) {
+		facts->defect = DEFECT_BROKEN_PATH;
+		facts->is_suspicion = true;
+		facts->users_fail = ways == WAYS_BAR_USERS;
+	}
+}
+
+/*
+ * A node of an earlier version sends no heartbeat, but its check answers. The first
+ * node of a new cluster is alone too, and has no users to take from anybody.
+ */
+static bool
+is_isolated(const struct watched *now)
+{
+	const struct heartbeats *heard = &now->monitor.heartbeats;
+
+	for (size_t i = 0; i < heard->count; i++)
+		if (heard->life[i])
+			return false;
+	return !reaches_other_check(now) && file_exists(JOINED_FILE);
+}
+
+static void
+judge(struct watched *now, const struct applied *applied)
+{
+	const struct vip_monitor *monitor = &now->monitor;
+	uint8_t peers[NODES_MAX];
+	struct impairment_facts facts = {
+	    .is_unproven = watched_is_active(now) && !now->arrivals.admitted,
+	    .may_yield = applied->cluster.yield_when_impaired,
+	    .is_active = watched_is_active(now),
+	    .is_isolated = is_isolated(now),
+	    .is_held = monitor->holders.hearing || monitor->holders.gives_way,
+	    .would_preempt = applied->cluster.preempt &&
+			     applied->self->priority > monitor->holder_priority,
+	    .peers = peers,
+	    .peer_count = monitor->heartbeats.count};
+
+	find_defect(now, &applied->cluster, &facts);
+	facts.is_excused |= now->liveness != LIVENESS_ANSWERS ||
+			    (facts.defect && applied_is_changing(""));
+	for (size_t i = 0; i < facts.peer_count; i++)
+		peers[i] = monitor->heartbeats.at[i].standing;
+	impairment_tick(&now->impairment, &facts, &impairment_usual_times);
+}
+
+static struct heartbeat_address
+answer_route_query(const struct watched *now, const struct cluster *cluster)
+{
+	struct address client;
+
+	FOR_EACH_IN (peer, &now->monitor.heartbeats)
+		if (peer->standing & STANDING_ACTIVE &&
+		    heartbeat_decode_address(&peer->route_query, &client) &&
+		    own_network_find_route(cluster, &client) == ROUTE_EXISTS)
+			return peer->route_query;
+	return (struct heartbeat_address){0};
+}
+
+static void
+tell_peers(const struct watched *now, const struct cluster *cluster)
+{
+	struct heartbeat own = heartbeats_make_own(&now->monitor.heartbeats);
+	struct way_facts facts = watched_way_facts(now);
+	bool is_ready = now->transitions.state == VRRP_FAULT
+			    ? fitness_only_gives_way(&now->fitness)
+			    : now->transitions.state == VRRP_BACKUP;
+
+	own.standing =
+	    impairment_standing(&now->impairment, watched_is_active(now), is_ready);
+	ways_fill_heartbeat(&now->ways, &facts, &own);
+	if (now->liveness != LIVENESS_ANSWERS)
+		own.offered = 0;
+	if (now->impairment.defect == DEFECT_NO_ROUTE)
+		own.unroutable = heartbeat_encode_address(&now->unroutable);
+	own.route_query = watched_is_active(now)
+			      ? heartbeat_encode_address(&now->arrivals.question)
+			      : answer_route_query(now, cluster);
+	vip_monitor_send_heartbeat(&now->monitor, &now->settings, &own);
+}
+
+void
+comparison_tick(struct watched *now, const struct applied *applied)
+{
+	if (!applied->self || !now->settings.peers.count) {
+		now->impairment = (struct impairment){0};
+		arrivals_reset(&now->arrivals);
+		return;
+	}
+	heartbeats_tick(&now->monitor.heartbeats, &applied->cluster, applied->self);
+	follow_users(now, &applied->cluster);
+	judge(now, applied);
+	tell_peers(now, &applied->cluster);
+}

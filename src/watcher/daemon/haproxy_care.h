@@ -1,0 +1,47 @@
+/*
+ * Decides when to restart one of the two HAProxys: when it has not responded on any
+ * socket for a long time, or has lost a socket's file. A restart may not help, so the
+ * pauses between restarts grow. This module only makes the request of
+ * host/restart_request.h, and never blocks.
+ */
+#ifndef CMONHA_DAEMON_HAPROXY_CARE_H
+#define CMONHA_DAEMON_HAPROXY_CARE_H
+
+#include <jansson.h>
+#include <time.h>
+
+#include "base/clock.h"
+#include "cluster/services.h"
+#include "haproxy/bound_sockets.h"
+
+#define HAPROXY_HUNG_MS        30000
+#define HAPROXY_LOST_MS        3000 /* a reload replaces the files of its sockets */
+#define HAPROXY_FIRST_PAUSE_MS 60000
+
+/* All but the first three members are zeroed at first. */
+struct haproxy_care {
+	const char *root, *file;
+	enum service service;
+	struct bound_sockets sockets;
+	pid_t master;
+	int silent_ms, lost_ms; /* how long HAProxy has been in each state */
+	int pause_ms;  /* the pause after the last request; 0: no recent request */
+	int waited_ms; /* the time since the last request */
+	bool is_requested;
+	char why[160];
+	time_t restarted; /* 0: no recent restart */
+};
+
+/*
+ * Call this about once a second, with the time since the last call. It returns whether
+ * a restart request is waiting for the inspection.
+ */
+bool haproxy_care_tick(struct haproxy_care *care, bool is_silent, int milliseconds);
+
+/*
+ * Adds a note about a recent restart, which may have cleared its finding before anybody
+ * saw it.
+ */
+void haproxy_care_add_note(const struct haproxy_care *care, json_t *notes);
+
+#endif

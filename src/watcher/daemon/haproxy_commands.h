@@ -1,0 +1,32 @@
+/*
+ * Sends commands to HAProxy's socket, to do for the users what its configuration alone
+ * cannot. A failed command is not retried: users then lose a login, nothing more.
+ * `report` has HAProxy's "show info" and "show stat".
+ */
+#ifndef CMONHA_DAEMON_HAPROXY_COMMANDS_H
+#define CMONHA_DAEMON_HAPROXY_COMMANDS_H
+
+#include "cluster/cluster.h"
+#include "probes/ways.h"
+
+/*
+ * Call this when the virtual IP has left this node. The next holder sends users to the
+ * first node that serves, and remembering their former node would log them out at each
+ * later move.
+ */
+void
+haproxy_commands_forget_nodes(const struct cluster *cluster, const struct text *report);
+
+/*
+ * Call this once a second. After more than an election without a leader, HAProxy
+ * refuses new connections that it cannot read; this closes the open ones, whose logins
+ * the web UI would count as wrong. It also closes those that a replaced worker has to a
+ * node that is down, which may be a former leader.
+ */
+void haproxy_commands_close_connections(
+    const struct cluster *cluster, const struct text *report, bool knows_leader);
+
+/* Call this once a second. It carries out what exclusion.h decides. */
+void haproxy_commands_exclude_nodes(struct ways *ways, const struct text *report);
+
+#endif

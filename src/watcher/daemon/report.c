@@ -1,0 +1,220 @@
+#include "daemon/report.h"
+
+#include <jansson.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/member.h"
+#include "base/process.h"
+#include "cluster/finding.h"
+#include "cluster/services.h"
+#include "daemon/old_workers.h"
+#include "failover/holder_findings.h"
+#include "haproxy/haproxy_socket.h"
+#include "haproxy/haproxy_stat.h"
+#include "haproxy/refusals.h"
+#include "host/restriction.h"
+#include "host/watch_report.h"
+
+#define CONFLICT_SECONDS 3
+
+static json_t *
+list_servers(const struct watched *now)
+{
+	json_t *servers = json_array();
+	AUTO_FREE char *copy = copy_string(text_string(&now->report));
+	char *rest = copy;
+	struct haproxy_server server;
+
+	while (haproxy_next_server(&rest, &server))
+		json_array_append_new(servers,
+		    json_pack("{s:s, s:s, s:s, s:I, s:i, s:I, s:o}", "backend",
+			server.backend, "name", server.name, "state",
+			haproxy_state(server.status), "since_ms",
+			server.since > 0 ? (json_int_t)server.since * 1000 : 0,
+			"sessions", server.sessions, "recent",
+			(json_int_t)recent_use_count(&now->use, &server), "reason",
+			json_sprintf("%s%s%s", server.check,
+			    *server.check_code ? "/" : "", server.check_code)));
+	return servers;
+}
+
+/* While no node is better, the first two defects are told by the findings of their
+ * causes. */
+static void
+add_impairment(const struct watched *now, json_t *found)
+{
+	const struct impairment *impairment = &now->impairment;
+	enum defect defect = impairment->defect;
+	bool refuses_users = defect == DEFECT_NO_DATA && impairment->bad;
+	AUTO(text) details = {0};
+	json_t *finding;
+
+	if (!impairment->is_impaired && defect != DEFECT_NO_ROUTE &&
+	    defect != DEFECT_UNREACHABLE)
+		return;
+	if (defect == DEFECT_NO_ROUTE && now->unroutable.family != AF_UNSPEC)
+		text_addf(&details, " at %s", ADDRESS_TEXT(&now->unroutable));
+	if (impairment->is_suspicion && watched_is_active(now))
+		text_addf(&details, "; %s",
+		    impairment_is_dismissed(impairment)
+			? "it has taken the virtual IP back, because no user could connect to its successor"
+			: "it keeps the virtual IP unless users try in vain and another node is healthy");
+	finding = finding_add(found, "impaired", defect_remedy(defect),
+	    "this node is impaired%s: %s%s",
+	    impairment->moves && !watched_is_active(now)
+		? ", and has handed the virtual IP over"
+		: "",
+	    defect_sentence(defect), text_string(&details));
+	member_set_bool(finding, "way_of_users", refuses_users);
+	if (refuses_users && watched_is_active(now))
+		member_set_string(
+		    finding, "severity", severity_name(SEVERITY_CRITICAL));
+}
+
+static void
+add_conflict(const struct watched *now, json_t *found)
+{
+	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+
+	holder_findings_add(found, &now->monitor, &now->settings, now->network.has_vip);
+	if (!watched_is_active(now) && network_local_addresses(addresses) == 0)
+		holder_findings_add_strays(found, &now->monitor, addresses);
+}
+
+static json_t *
+list_problems(const struct watched *now)
+{
+	const char *interface = now->settings.interface;
+	json_t *found = json_array();
+
+	if (now->is_controller_only)
+		return found;
+	if (now->liveness == LIVENESS_SILENT)
+		finding_add(found, "watch", "see \"journalctl -u cmonha-ui-haproxy\"",
+		    "HAProxy does not answer");
+	if (!now->network.has_address)
+		finding_add(found, "watch", NULL,
+		    "this node does not have its address %s",
+		    ADDRESS_TEXT(&now->settings.address));
+	if (!now->network.number)
+		finding_add(
+		    found, "watch", NULL, "there is no interface %s", interface);
+	else if (!now->network.is_running)
+		finding_add(found, "watch", NULL, "interface %s is down", interface);
+	else if (watched_is_deaf(now))
+		finding_add(found, "watch", NULL,
+		    "interface %s was recreated, and keepalived has to be restarted",
+		    interface);
+	if (now->conflict >= CONFLICT_SECONDS)
+		add_conflict(now, found);
+	add_impairment(now, found);
+	if (now->transitions.state != VRRP_FAULT || json_array_size(found) ||
+	    clock_left(now->drained_until) > 0)
+		return found;
+	if (now->fitness.reason)
+		finding_add(found, "watch", NULL, MAY_NOT_HOLD, now->fitness.reason);
+	else
+		finding_add(found, "watch", NULL, "keepalived is in the state FAULT");
+	return found;
+}
+
+static void
+note_refusals(const struct watched *now, const char *table, const char *what,
+    const char *remedy, json_t *notes)
+{
+	struct refusals refused = refusals_read(text_string(&now->report), table);
+
+	if (refused.count)
+		finding_add(notes, "refusals", remedy,
+		    "in the last hour HAProxy has refused %lld %s%s, %sfrom %s",
+		    refused.count, what, refused.count > 1 ? "s" : "",
+		    refused.clients > 1 ? "most often " : "",
+		    ADDRESS_TEXT(&refused.most));
+}
+
+static json_t *
+list_notes(const struct watched *now)
+{
+	json_t *notes = json_array();
+
+	note_refusals(now, REFUSED_CONNECTIONS, "connection",
+	    "if many users share that address, raise client_connections in section [ui]",
+	    notes);
+	note_refusals(now, REFUSED_CHANGES, "possibly retried write request",
+	    "if there was no failover or double click, check that your load balancer keeps each "
+	    "client on one proxy",
+	    notes);
+	ways_add_notes(&now->ways, notes);
+	haproxy_care_add_note(&now->proxy_care, notes);
+	haproxy_care_add_note(&now->leader_care, notes);
+	return notes;
+}
+
+static json_t *
+describe_haproxy(const struct watched *now, const char *root)
+{
+	AUTO_FREE char *version = haproxy_info(text_string(&now->report), "Version");
+	json_t *haproxy = json_object();
+
+	member_set_bool(haproxy, "answers", now->liveness == LIVENESS_ANSWERS);
+	member_set_string(haproxy, "version", version);
+	member_set_integer(haproxy, "old_workers", old_workers_count(root));
+	json_object_set_new(haproxy, "servers", list_servers(now));
+	return haproxy;
+}
+
+/*
+ * The measurement finds missing data by itself, and dates that more exactly, unless
+ * HAProxy allows it no more than a connection.
+ */
+static bool
+has_unmeasured_defect(const struct impairment *impairment, const char *root)
+{
+	return impairment->bad && (impairment->defect != DEFECT_NO_DATA ||
+				      file_exists(BELOW(root, RESTRICTION_FILE)));
+}
+
+int
+report_write(const struct watched *now, const char *root)
+{
+	const char *haproxy = now->haproxy.version,
+		   *keepalived = now->keepalived.version;
+	time_t since = now->transitions.since;
+	struct way_facts facts = watched_way_facts(now);
+	json_auto_t *all = json_object();
+
+	member_set_integer(all, "version", WATCH_REPORT_VERSION);
+	member_set_integer(all, "updated", time(NULL));
+	member_set_integer(all, "pid", getpid());
+	if (has_unmeasured_defect(&now->impairment, root))
+		member_set_bool(all, "has_defect", true);
+	json_object_set_new(all, "vrrp",
+	    json_pack("{s:s, s:o?}", "state", vrrp_state_name(now->transitions.state),
+		"since", since ? json_integer(since) : NULL));
+	json_object_set_new(all, "haproxy",
+	    now->is_controller_only ? json_null() : describe_haproxy(now, root));
+	json_object_set_new(all, "installed",
+	    json_pack("{s:s?, s:s?}", "haproxy", *haproxy ? haproxy : NULL,
+		"keepalived", *keepalived ? keepalived : NULL));
+	json_object_set_new(all, "leader", leadership_report(&now->leadership));
+	json_object_set_new(
+	    all, "drained_peers", leadership_list_drained(&now->leadership));
+	json_object_set_new(all, "problems", list_problems(now));
+	priority_care_add_finding(&now->monitor.priority, member(all, "problems"));
+	ways_add_findings(&now->ways, &facts, member(all, "problems"));
+	json_object_set_new(all, "notes", list_notes(now));
+	return members_write(BELOW(root, WATCH_REPORT_FILE), all);
+}
+
+void
+report_restore(const char *root, struct transitions *transitions)
+{
+	json_auto_t *all = members_read(BELOW(root, WATCH_REPORT_FILE));
+
+	if (member_text(all, "vrrp.state")) {
+		transitions->state = vrrp_state_find(member_text(all, "vrrp.state"));
+		transitions->since = (time_t)member_integer(all, "vrrp.since");
+	}
+}

@@ -1,0 +1,58 @@
+/*
+ * The watcher's state. main.c keeps it current, and the other modules of this folder
+ * read it.
+ */
+#ifndef CMONHA_DAEMON_WATCHED_H
+#define CMONHA_DAEMON_WATCHED_H
+
+#include "daemon/haproxy_care.h"
+#include "daemon/leadership.h"
+#include "daemon/programs.h"
+#include "daemon/recent_use.h"
+#include "failover/fitness.h"
+#include "failover/impairment.h"
+#include "failover/own_network.h"
+#include "failover/transitions.h"
+#include "failover/vip_monitor.h"
+#include "probes/arrivals.h"
+#include "probes/ways.h"
+
+/* What the watcher knows of this node now. */
+struct watched {
+	struct settings settings;
+	bool is_node;            /* applied_has_address(), as of this second */
+	bool is_controller_only; /* then only `leadership` and `ways` are watched */
+	enum liveness liveness;  /* of HAProxy */
+	struct text report;      /* its last one */
+	enum servers servers;    /* by that */
+	struct recent_use use;
+	struct arrivals arrivals;
+	/* This node has had no route to that user since the user tried in vain here. */
+	struct address unroutable;
+	struct ways ways;
+	struct fitness fitness;
+	struct impairment impairment;
+	struct haproxy_care proxy_care, leader_care;
+	struct vip_monitor monitor;
+	int conflict; /* seconds in a row with a holder that is out of place */
+	clock_ms_t drained_until; /* keepalived's FAULT is no problem before */
+	struct leadership leadership;
+	struct own_network network;
+	struct transitions transitions;
+	unsigned
+	    started; /* the interface that keepalived was started with; 0: unknown */
+	struct program haproxy, keepalived;
+};
+
+/* Whether keepalived neither hears nor sends: its interface was made again. */
+bool watched_is_deaf(const struct watched *now);
+
+/* Whether it has the virtual IP. */
+bool watched_is_active(const struct watched *now);
+
+struct way_facts watched_way_facts(const struct watched *now);
+
+/* Once a second. Only a conflict that lasts is reported: a handover is none. */
+void watched_count_conflict(struct watched *now);
+
+#endif

@@ -1,0 +1,56 @@
+/*
+ * Connects precedence.h to this node: gives it the cluster file's priorities and the
+ * peers' signs of life, tells keepalived the result, and reports if the virtual IP
+ * keeps being taken away nevertheless.
+ */
+#ifndef CMONHA_FAILOVER_PRIORITY_CARE_H
+#define CMONHA_FAILOVER_PRIORITY_CARE_H
+
+#include <jansson.h>
+
+#include "base/clock.h"
+#include "failover/heartbeat.h"
+#include "failover/precedence.h"
+#include "failover/transitions.h"
+
+/* This number of losses within this time is a problem. */
+#define LOSSES_REPORTED 3
+#define LOSSES_MINUTES  10
+
+/* This structure starts zeroed. */
+struct priority_care {
+	struct precedence precedence;
+	/* Both have the other nodes, in the order of the cluster file. */
+	struct precedence_peer peers[NODES_MAX];
+	struct address addresses[NODES_MAX];
+	size_t count;
+	bool is_defending;          /* it has stayed, and has raised its priority */
+	struct address last_master; /* the sender of the last advertisement */
+	struct address winner;      /* that sender at the last loss */
+	clock_ms_t losses[LOSSES_REPORTED]; /* when they expire; the oldest is first */
+	bool has_written;
+	int offset; /* what keepalived adds to the priority, if that has been written */
+};
+
+struct priority_facts {
+	const struct cluster *cluster;
+	const struct node *self;
+	const struct heartbeats *heartbeats;
+	const bool *has_answered; /* by node: its check has just answered */
+	enum vrrp_state state;
+	bool awaits_election; /* the active node has just resigned */
+};
+
+/* These ignore an address that is not another node's. */
+void
+priority_care_note_contact(struct priority_care *care, const struct address *sender);
+void priority_care_note_advert(struct priority_care *care, const struct address *sender,
+    int priority, bool is_active);
+
+/* Call this after every event. keepalived's file is below the directory `root`. */
+void priority_care_run(
+    struct priority_care *care, const struct priority_facts *facts, const char *root);
+
+void priority_care_add_finding(const struct priority_care *care, json_t *findings);
+
+#endif

@@ -1,0 +1,171 @@
+#include "failover/vip_monitor.h"
+
+#include <string.h>
+
+#include "vrrp/vrrp_socket.h"
+
+/*
+ * This limits the packets read in one turn, so that a flood cannot keep the watcher
+ * from its other work.
+ */
+#define PACKETS_MAX       256
+#define ELECTION_SLACK_MS 1500
+#define NAMES_MS          5000
+/* An answer is remembered for two seconds. */
+#define HANDOVER_MS ((VRRP_LINGER_SECONDS + 2) * INT64_C(1000))
+
+/*
+ * This socket gets what keepalived's own socket gets: what the firewall lets in, and
+ * nothing that is sent to a former address of this node.
+ */
+static int
+open_adverts(const struct vrrp_instance *instance)
+{
+	bool is_unicast = instance->peers.count && instance->own.family != AF_UNSPEC;
+
+	return vrrp_socket_open(
+	    instance->advertised.at[0].family, is_unicast ? &instance->own : NULL);
+}
+
+int
+vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings)
+{
+	neighbour_close(&monitor->link);
+	close_descriptor(&monitor->adverts);
+	close_descriptor(&monitor->heartbeat_link);
+	monitor->interface = if_nametoindex(settings->interface);
+	if (!monitor->instance.vips.count)
+		return 0;
+	holders_begin(&monitor->holders, monitor->instance.interval);
+	precedence_begin(&monitor->priority.precedence, monitor->instance.interval);
+	monitor->adverts = open_adverts(&monitor->instance);
+	if (monitor->adverts < 0 ||
+	    neighbour_open(&monitor->link, settings->interface) < 0)
+		return -1;
+	memcpy(monitor->holders.own_mac, monitor->link.mac, MAC_LENGTH);
+	monitor->heartbeat_link = heartbeat_open_link(monitor->interface);
+	return 0;
+}
+
+/* Returns false if there is no packet. */
+static bool
+read_advert(
+    struct vip_monitor *monitor, const struct settings *settings, bool is_active)
+{
+	const struct vrrp_instance *instance = &monitor->instance;
+	struct vrrp_packet packet;
+	struct vrrp_advert advert;
+
+	if (!vrrp_socket_receive(monitor->adverts, &packet))
+		return false;
+	if (heartbeat_has_type(packet.bytes, packet.length))
+		priority_care_note_contact(&monitor->priority, &packet.sender);
+	if (vrrp_addresses_find(&settings->peers, &packet.sender) >= 0 &&
+	    heartbeats_note(
+		&monitor->heartbeats, packet.bytes, packet.length, HEARTBEAT_BY_IP))
+		return true;
+	if (monitor->may_speak && vrrp_packet_is_echo(&packet, VRRP_ECHO_REQUEST) &&
+	    (!instance->peers.count ||
+		vrrp_addresses_find(&instance->peers, &packet.sender) >= 0))
+		vrrp_socket_send_echo(
+		    monitor->adverts, &packet.sender, VRRP_ECHO_REPLY);
+	if (!vrrp_instance_accepts(
+		instance, &packet.sender, packet.bytes, packet.length, &advert))
+		return true;
+	holders_note_advert(
+	    &monitor->holders, advert.priority, advert.interval, instance->patience);
+	priority_care_note_advert(
+	    &monitor->priority, &packet.sender, advert.priority, is_active);
+	monitor->holder_priority = advert.priority;
+	monitor->election_due =
+	    advert.priority ? 0 : clock_now() + advert.interval + ELECTION_SLACK_MS;
+	if (advert.priority == 0)
+		monitor->handover = clock_now() + HANDOVER_MS;
+	return true;
+}
+
+static bool
+read_heartbeat(struct vip_monitor *monitor)
+{
+	struct heartbeat heartbeat;
+	ssize_t got = recv(monitor->heartbeat_link, &heartbeat, sizeof(heartbeat), 0);
+
+	if (got > 0)
+		heartbeats_note(
+		    &monitor->heartbeats, &heartbeat, (size_t)got, HEARTBEAT_BY_LINK);
+	return got >= 0;
+}
+
+static bool
+read_neighbour(struct vip_monitor *monitor, const struct settings *settings)
+{
+	struct neighbour_message said;
+	int vip;
+
+	if (!neighbour_receive(&monitor->link, &said))
+		return false;
+	vip = vrrp_addresses_find(&monitor->instance.vips, &said.address);
+	if (vip >= 0 && vip < VIPS_MAX)
+		holders_note(&monitor->holders, said.kind, said.mac, (size_t)vip);
+	if (said.kind != NEIGHBOUR_ANSWERS)
+		return true;
+	if (address_equal(&said.address, &settings->address))
+		holders_identify(&monitor->holders, said.mac, NULL);
+	if (vrrp_addresses_find(&settings->peers, &said.address) >= 0)
+		holders_identify(&monitor->holders, said.mac, &said.address);
+	return true;
+}
+
+/* A holder is identified by the other addresses that it answers for. */
+static void
+ask_for_names(struct vip_monitor *monitor, const struct settings *settings)
+{
+	const struct holders *holders = &monitor->holders;
+	size_t before = monitor->nameless;
+
+	monitor->nameless = 0;
+	FOR_EACH_IN (holder, holders)
+		monitor->nameless +=
+		    holder->address.family == AF_UNSPEC && !holder->is_echo;
+	if (!monitor->nameless ||
+	    (monitor->nameless <= before && clock_left(monitor->next_names) > 0))
+		return;
+	monitor->next_names = clock_now() + NAMES_MS;
+	neighbour_ask(&monitor->link, &settings->address, NULL);
+	FOR_EACH_IN (peer, &settings->peers)
+		neighbour_ask(&monitor->link, peer, &settings->address);
+}
+
+/* Advertisements come last: a resignation outdates that node's announcements. */
+void
+vip_monitor_run(
+    struct vip_monitor *monitor, const struct settings *settings, bool is_active)
+{
+	const struct vrrp_addresses *vips = &monitor->instance.vips;
+
+	for (int i = 0; i < PACKETS_MAX && read_neighbour(monitor, settings); i++)
+		;
+	for (int i = 0; i < PACKETS_MAX && read_heartbeat(monitor); i++)
+		;
+	for (int i = 0; i < PACKETS_MAX && read_advert(monitor, settings, is_active);
+	     i++)
+		;
+	if (monitor->may_speak)
+		ask_for_names(monitor, settings);
+	if (holders_question_is_due(&monitor->holders, is_active))
+		FOR_EACH_IN (vip, vips)
+			neighbour_ask(&monitor->link, vip, NULL);
+}
+
+void
+vip_monitor_send_heartbeat(const struct vip_monitor *monitor,
+    const struct settings *settings, const struct heartbeat *heartbeat)
+{
+	if (!monitor->may_speak)
+		return;
+	if (heartbeats_need_broadcast(&monitor->heartbeats))
+		heartbeat_broadcast(
+		    monitor->heartbeat_link, monitor->interface, heartbeat);
+	FOR_EACH_IN (peer, &settings->peers)
+		vrrp_socket_send(monitor->adverts, peer, heartbeat, sizeof(*heartbeat));
+}

@@ -1,0 +1,342 @@
+#include "probes/way_list.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "base/file.h"
+#include "base/paths.h"
+#include "failover/heartbeat.h"
+#include "plan/default_ports.h"
+#include "plan/plan.h"
+
+#define ADDRESS_NFT CONFIG_DIRECTORY "/address.nft"
+
+struct maker {
+	struct way_list *list;
+	const struct cluster *cluster;
+	const struct node *self;
+	unsigned traits;
+	struct address source, proxy; /* the ends of a probe of this node's HAProxy */
+	const char *rules;            /* the nftables rules; "": none are loaded */
+	size_t leader;                /* the number of the leader port's path */
+};
+
+static size_t
+add(struct way_list *list, struct way way, const char *format, ...) PRINTF_LIKE(3, 4);
+
+/* Returns the number of the new request path, or 0 if the list is full. */
+static size_t
+add(struct way_list *list, struct way way, const char *format, ...)
+{
+	va_list arguments;
+
+	if (list->count == WAYS_MAX)
+		return 0;
+	va_start(arguments, format);
+	vsnprintf(way.name, sizeof(way.name), format, arguments);
+	va_end(arguments);
+	list->at[list->count++] = way;
+	return list->count;
+}
+
+static struct way
+at_proxy(const struct maker *maker, enum way_kind kind, int port)
+{
+	return (struct way){.kind = kind,
+	    .source = maker->source,
+	    .address = maker->proxy,
+	    .port = port,
+	    .passes_proxy = true,
+	    .owner = SERVICE_HAPROXY,
+	    .helper = SERVICES};
+}
+
+/*
+ * Adds the same request path from a port of the virtual IP, if the rules lead that to
+ * HAProxy.
+ */
+static void
+add_redirected(const struct maker *maker, struct way way, size_t part, int port)
+{
+	if (!part ||
+	    !strstr(maker->rules, PATH("daddr " WAY_SOURCE " tcp dport %d ", port)))
+		return;
+	way.address = maker->source;
+	way.port = port;
+	way.owner = SERVICE_ADDRESS;
+	way.parts[1] = way.parts[0];
+	way.parts[0] = part;
+	way.parts[0] = add(maker->list, way, "port %d of the virtual IP", port);
+	/*
+	 * The holder tries the address itself, which no other node can compare. If it
+	 * always tried both, it alone could run into a connection limit.
+	 */
+	way.is_holder_only = true;
+	FOR_EACH_IN (vip, &maker->cluster->vips)
+		if (vip->address.family == AF_INET) {
+			way.address = vip->address;
+			if (add(maker->list, way, "port %d of the virtual IP %s", port,
+				ADDRESS_TEXT(&vip->address)))
+				maker->list->at[way.parts[0] - 1].is_holders_part =
+				    true;
+			return;
+		}
+}
+
+static void
+add_secure(const struct maker *maker, const struct forward *forward)
+{
+	struct way way = at_proxy(maker, WAY_HTTPS, forward->listen);
+
+	way.is_for_browsers = true;
+	if (service_is_wanted(SERVICE_LOGIN, maker->traits))
+		way.helper = SERVICE_LOGIN;
+	add(maker->list, way, "HTTPS at port %d", forward->listen);
+}
+
+/* This must agree with plan/variables.c on where HAProxy reads HTTP. */
+static bool
+reads_http(const struct cluster *cluster, const struct forward *forward)
+{
+	return forward->http ||
+	       (!forward->bytes && (*cluster->certificate || forward->port != 8443));
+}
+
+static void
+add_forward(const struct maker *maker, const struct forward *forward)
+{
+	struct default_ports defaults = default_ports_find(maker->cluster);
+	bool ends_tls = *maker->cluster->certificate && !forward->bytes;
+	bool sees_http = reads_http(maker->cluster, forward);
+	struct way way =
+	    at_proxy(maker, sees_http ? WAY_HTTP : WAY_BYTES, forward->listen);
+	size_t plain;
+
+	/* In the other cases, plain HTTP is only redirected to https://. */
+	way.is_for_browsers = sees_http ? forward->http && !ends_tls : !forward->bytes;
+	plain = add(maker->list, way, "%sport %d", sees_http ? "HTTP at " : "",
+	    forward->listen);
+	way.is_for_browsers = true;
+	if (defaults.tls == forward)
+		add_redirected(maker, way, plain, UI_TLS_PORT);
+	way.is_for_browsers = !defaults.tls;
+	if (defaults.http == forward)
+		add_redirected(maker, way, plain, 80);
+	if (!ends_tls)
+		return;
+	/*
+	 * The HTTPS probe covers the same port, and a redirected path covers the rest.
+	 */
+	if (plain && maker->list->count > plain)
+		maker->list->at[plain - 1].is_only_part = true;
+	add_secure(maker, forward);
+}
+
+/* The health checks go to another port, and so miss a firewall that closes this one. */
+static void
+add_to_node(
+    const struct maker *maker, const struct forward *forward, const struct node *node)
+{
+	const struct address *source =
+	    address_source(&maker->self->address, &node->address);
+	struct way way = {.kind = WAY_TO_NODE,
+	    .address = node->address,
+	    .port = forward->found ? UI_TLS_PORT : forward->port,
+	    .passes_proxy = true,
+	    .owner = SERVICES,
+	    .helper = SERVICES,
+	    .is_for_browsers = !forward->bytes,
+	    .forward = forward->listen};
+
+	if (source)
+		way.source = *source;
+	if (forward->found && !*maker->cluster->certificate)
+		way.other_port = forward->port;
+	memcpy(way.node, node->name, sizeof(way.node));
+	add(maker->list, way, "the forward from port %d to port %d of %s",
+	    forward->listen, way.port, node->name);
+}
+
+/* A node's own probes use loopback, and so miss its firewall and its link. */
+static void
+add_to_proxies(
+    const struct maker *maker, uint8_t entry, int port, int vip_port, bool is_offered)
+{
+	FOR_EACH_NODE (node, maker->cluster) {
+		struct way way = {.kind = WAY_TO_PROXY,
+		    .source = maker->self->address,
+		    .address = node->address,
+		    .port = port,
+		    .owner = SERVICES,
+		    .helper = SERVICES,
+		    .peer = (size_t)(node - maker->cluster->nodes),
+		    .entry = entry};
+
+		FOR_EACH_IN (vip, &maker->cluster->vips)
+			if (!way.vip_port && vip->address.family == way.source.family) {
+				way.vip = vip->address;
+				way.vip_port = vip_port;
+			}
+		memcpy(way.node, node->name, sizeof(way.node));
+		if (node->roles & NODE_PROXY && node != maker->self)
+			add(maker->list, way, "port %d of %s", port, node->name);
+	}
+	if (is_offered)
+		maker->list->offered |= entry;
+}
+
+static void
+add_entry_ports(const struct maker *maker, const char *haproxy_cfg)
+{
+	const struct cluster *cluster = maker->cluster;
+	const struct forward *first = default_ports_first_web_ui(cluster);
+	struct default_ports defaults = default_ports_find(cluster);
+	const struct forward *redirected = defaults.tls ? defaults.tls : defaults.http;
+	int port = defaults.tls ? REDIRECT_TLS_PORT : REDIRECT_HTTP_PORT;
+	bool answers = strstr(haproxy_cfg, WAY_PADDING);
+
+	if (first && reads_http(cluster, first))
+		add_to_proxies(
+		    maker, ENTRY_FORWARD, first->listen, first->listen, answers);
+	if (redirected && reads_http(cluster, redirected))
+		add_to_proxies(maker, ENTRY_REDIRECTED, port,
+		    defaults.tls ? UI_TLS_PORT : 80,
+		    answers && strstr(maker->rules, PATH(" dport set %d", port)));
+}
+
+static size_t
+add_leader_port(const struct maker *maker)
+{
+	const struct cluster *cluster = maker->cluster;
+	struct way way = {.kind = WAY_HTTPS,
+	    .address = address_loopback,
+	    .port = cluster->leader_port,
+	    .passes_leader = true,
+	    .owner = SERVICE_LEADER,
+	    .helper = service_is_wanted(SERVICE_PINNED, maker->traits) ? SERVICE_PINNED
+								       : SERVICES,
+	    .is_for_browsers =
+		maker->traits & NODE_CONTROLLER && cluster_follows(cluster),
+	    .forward = cluster->forwards.at[0].listen};
+
+	memcpy(way.node, maker->self->name, sizeof(way.node));
+	return add(maker->list, way, "the leader port %d", way.port);
+}
+
+static void
+add_rpc_address(const struct maker *maker)
+{
+	struct way way = at_proxy(maker, WAY_HTTPS, RPC_ADDRESS_PORT);
+	size_t direct;
+
+	way.passes_leader = way.is_holder_only = true;
+	way.owner = SERVICE_LEADER;
+	way.parts[0] = maker->leader;
+	/* address.nft would give the replies from WAY_SOURCE another port. */
+	if (*maker->rules)
+		way.address = address_loopback;
+	direct = add(maker->list, way, "rpc_address");
+	add_redirected(maker, way, direct, maker->cluster->rpc_port);
+	if (direct && maker->list->count > direct)
+		maker->list->at[direct - 1].is_only_part = true;
+}
+
+static void
+add_page(const struct maker *maker)
+{
+	const struct cluster *cluster = maker->cluster;
+	struct way way = at_proxy(maker, WAY_HTTP, cluster->stats);
+
+	way.source.family = AF_UNSPEC;
+	way.address = address_loopback;
+	if (cluster->stats_bind == STATS_NODE)
+		way.address = maker->self->address;
+	if (cluster->stats_bind == STATS_LOCALHOST &&
+	    maker->self->address.family == AF_INET6)
+		address_parse("::1", &way.address);
+	add(maker->list, way, "HTTP at the cluster page's port %d", way.port);
+	way.kind = WAY_HTTPS;
+	if (*cluster->certificate)
+		add(maker->list, way, "HTTPS at the cluster page's port %d", way.port);
+}
+
+static void
+add_proxy(const struct maker *maker, const char *haproxy_cfg)
+{
+	const struct cluster *cluster = maker->cluster;
+
+	FOR_EACH_IN (forward, &cluster->forwards)
+		add_forward(maker, forward);
+	if (cluster->rpc_address && maker->leader)
+		add_rpc_address(maker);
+	if (cluster->stats && strstr(haproxy_cfg, "path " WAY_PATH))
+		add_page(maker);
+	FOR_EACH_IN (forward, &cluster->forwards)
+		FOR_EACH_NODE (node, cluster)
+			if (node->roles & NODE_CONTROLLER && node != maker->self)
+				add_to_node(maker, forward, node);
+	add_entry_ports(maker, haproxy_cfg);
+	maker->list->can_exclude = strstr(haproxy_cfg, WAY_EXCLUSIONS);
+	maker->list->can_avoid = strstr(haproxy_cfg, WAY_SUBSTITUTE_KEY);
+}
+
+/* HAProxy would report quotes, comments and extra spaces in another form. */
+static void
+find_description(struct way_list *list, const struct text *haproxy_cfg)
+{
+	AUTO_FREE char *line =
+	    copy_first_line(text_find_directive(haproxy_cfg, "description"));
+	char name[NAME_LENGTH + 1], digest[17];
+
+	*list->description = '\0';
+	if (line &&
+	    sscanf(line, " cmonha-ui %63[-_.0-9A-Za-z] %16[0-9a-f]", name, digest) == 2)
+		snprintf(list->description, sizeof(list->description),
+		    "cmonha-ui %s %s", name, digest);
+}
+
+void
+way_list_make(struct way_list *list, const char *root, const struct cluster *cluster,
+    const struct node *self)
+{
+	struct maker maker = {.list = list, .cluster = cluster, .self = self};
+	AUTO(text) haproxy = {0}, leader = {0}, rules = {0};
+
+	list->count = list->offered = 0;
+	list->can_exclude = list->can_avoid = false;
+	if (!self)
+		return;
+	file_read_below(root, HAPROXY_CFG, &haproxy);
+	file_read_below(root, LEADER_CFG, &leader);
+	if (file_exists(BELOW(root, NFT_PROGRAM)))
+		file_read_below(root, ADDRESS_NFT, &rules);
+	find_description(list, &haproxy);
+	maker.rules = text_string(&rules);
+	maker.traits = service_traits(cluster, self);
+	address_parse(WAY_SOURCE, &maker.source);
+	/* A copy of an earlier template may listen only at the usual loopback address.
+	 */
+	maker.proxy = strstr(text_string(&haproxy), "dst " WAY_SOURCE)
+			  ? maker.source
+			  : address_loopback;
+	if (service_is_wanted(SERVICE_LEADER, maker.traits) &&
+	    strstr(text_string(&leader), WAY_PATH))
+		maker.leader = add_leader_port(&maker);
+	if (service_is_wanted(SERVICE_HAPROXY, maker.traits) &&
+	    strstr(text_string(&haproxy), WAY_SOURCE))
+		add_proxy(&maker, text_string(&haproxy));
+}
+
+uint64_t
+way_list_stamp(const char *root, const struct cluster *cluster)
+{
+	static const char *const files[] = {
+	    HAPROXY_CFG, LEADER_CFG, ADDRESS_NFT, NFT_PROGRAM};
+	AUTO(text) all = {0};
+
+	text_addf(&all, "%s", cluster->settings);
+	FOR_EACH_OF (file, files)
+		text_addf(
+		    &all, " %llx", (unsigned long long)file_stamp(BELOW(root, *file)));
+	return text_sum(&all, TEXT_SUM_START);
+}

@@ -1,0 +1,52 @@
+/*
+ * Sends one request along a request path. A probe never blocks, and has no time limit
+ * of its own. It verifies no certificate, since it sends no secret and trusts nothing
+ * but a status.
+ */
+#ifndef CMONHA_PROBES_WAY_PROBE_H
+#define CMONHA_PROBES_WAY_PROBE_H
+
+#include <openssl/ssl.h>
+
+#include "probes/way_list.h"
+
+/* The stage that a probe has reached, whether it ended there or is still waiting. */
+enum way_stage {
+	STAGE_UNUSED,
+	STAGE_CONNECTING,
+	STAGE_HANDSHAKE,
+	STAGE_ASKED,
+	STAGE_ANSWERED,
+	STAGE_PASSED,
+};
+
+/* This structure starts zeroed. It must not be moved while the probe is open. */
+struct way_probe {
+	enum way_stage stage;
+	bool is_open;
+	int error;              /* errno of a connection that was not made */
+	bool finds_no_listener; /* it got a reset, and not a firewall's ICMP error */
+	int status;             /* the response's status; 0: it is not HTTP */
+
+	enum way_kind kind;
+	int padding; /* in bytes */
+	int fd, events;
+	SSL *tls;
+	SSL_SESSION **session;
+};
+
+/*
+ * Starts a probe at the request path's address and port. `events` is an epoll(7)
+ * descriptor, whose events point to the probe. `*session`, NULL at first, spares later
+ * probes of this path most of their handshake; the caller frees it.
+ */
+void way_probe_begin(
+    struct way_probe *probe, const struct way *way, int events, SSL_SESSION **session);
+
+/* Call this after an event on the probe's socket. The caller ignores SIGPIPE. */
+void way_probe_continue(struct way_probe *probe);
+
+/* Closes the probe if it is open, and keeps its result. */
+void way_probe_end(struct way_probe *probe);
+
+#endif

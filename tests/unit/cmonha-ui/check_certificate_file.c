@@ -1,0 +1,487 @@
+/*
+ * The certificate for the virtual IP, in the files that a certificate authority, a
+ * script or an administrator leaves: what is made of them, and what is said about them.
+ */
+#include <openssl/pem.h>
+#include <openssl/pkcs12.h>
+#include <openssl/x509v3.h>
+
+#include "base/member.h"
+#include "certificate/certificate_paths.h"
+#include "certificate/certificate_record.h"
+#include "cluster/finding.h"
+#include "parsed.h"
+#include "preflight/certificate_file.h"
+#include "programs/served_certificate.h"
+#include "rooted.h"
+
+#define DAY 86400L
+
+/* The pieces that files are made of, each named by a character; see make_pieces(). */
+static struct text pieces[128];
+static BIO *memory;
+static EVP_PKEY *authority; /* signs all certificates */
+
+static void
+keep(int name)
+{
+	char *bytes;
+	long length = BIO_get_mem_data(memory, &bytes);
+
+	ck_assert_int_gt(length, 0);
+	text_add_bytes(&pieces[name], bytes, (size_t)length);
+	BIO_reset(memory);
+}
+
+static void
+set_name(X509_NAME *name, const char *text)
+{
+	X509_NAME_add_entry_by_txt(
+	    name, "CN", MBSTRING_ASC, (const unsigned char *)text, -1, -1, 0);
+}
+
+/*
+ * Returns a certificate that is valid from the day `begin` to the day `end`, counted
+ * from an hour ahead.
+ */
+static X509 *
+issue(const char *subject, EVP_PKEY *key, const char *issuer, int begin, int end)
+{
+	X509 *certificate = X509_new();
+	X509_EXTENSION *names = X509V3_EXT_conf_nid(NULL, NULL, NID_subject_alt_name,
+	    streq(subject, "named") ? "DNS:cc.example.com" : "IP:10.0.0.200");
+
+	X509_set_version(certificate, X509_VERSION_3);
+	set_name(X509_get_subject_name(certificate), subject);
+	set_name(X509_get_issuer_name(certificate), issuer);
+	X509_gmtime_adj(X509_getm_notBefore(certificate), begin * DAY + 3600);
+	X509_gmtime_adj(X509_getm_notAfter(certificate), end * DAY + 3600);
+	X509_set_pubkey(certificate, key);
+	X509_add_ext(certificate, names, -1);
+	X509_EXTENSION_free(names);
+	ck_assert_int_gt(X509_sign(certificate, authority, EVP_sha256()), 0);
+	return certificate;
+}
+
+static void
+keep_certificate(int name, X509 *certificate)
+{
+	PEM_write_bio_X509(memory, certificate);
+	keep(name);
+	X509_free(certificate);
+}
+
+static void
+keep_key(int name, EVP_PKEY *key, const EVP_CIPHER *cipher)
+{
+	char passphrase[] = "secret";
+
+	PEM_write_bio_PrivateKey(memory, key, cipher, NULL, 0, NULL, passphrase);
+	keep(name);
+}
+
+static X509 *
+read_piece(int name)
+{
+	BIO *pem = BIO_new_mem_buf(pieces[name].data, -1);
+	X509 *certificate = PEM_read_bio_X509(pem, NULL, NULL, NULL);
+
+	BIO_free(pem);
+	return certificate;
+}
+
+/* The leaf and its issuer in PKCS #7: in DER, in PEM, and as Windows labels that. */
+static void
+make_containers(X509 *leaf)
+{
+	AUTO_X509 *middle = read_piece('M');
+	PKCS7 *container = PKCS7_new();
+
+	PKCS7_set_type(container, NID_pkcs7_signed);
+	PKCS7_content_new(container, NID_pkcs7_data);
+	PKCS7_add_certificate(container, middle);
+	PKCS7_add_certificate(container, leaf);
+	i2d_PKCS7_bio(memory, container);
+	keep('7');
+	PEM_write_bio_PKCS7(memory, container);
+	keep('8');
+	PEM_write_bio(memory, "CERTIFICATE", "", (unsigned char *)pieces['7'].data,
+	    (long)pieces['7'].length);
+	keep('9');
+	PKCS7_free(container);
+	text_add_bytes(&pieces['6'], "\xff\xfe", 2);
+	for (size_t i = 0; i < pieces['L'].length; i++)
+		text_add_bytes(&pieces['5'], (char[]){pieces['L'].data[i], 0}, 2);
+	text_add_bytes(&pieces['h'], pieces['B'].data, 100);
+}
+
+static void
+make_other_formats(EVP_PKEY *key)
+{
+	AUTO_X509 *leaf = read_piece('L');
+	PKCS12 *archive = PKCS12_create("", "", key, leaf, NULL, 0, 0, 0, 0, 0);
+	EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_id(EVP_PKEY_DH, NULL);
+	EVP_PKEY *parameters = NULL;
+	char passphrase[] = "secret";
+
+	i2d_X509_bio(memory, leaf);
+	keep('B');
+	i2d_PrivateKey_bio(memory, key);
+	keep('y');
+	i2d_PKCS8PrivateKey_bio(
+	    memory, key, EVP_aes_128_cbc(), NULL, 0, NULL, passphrase);
+	keep('z');
+	make_containers(leaf);
+	i2d_PKCS12_bio(memory, archive);
+	keep('P');
+	PEM_write_bio_PrivateKey_traditional(memory, key, NULL, NULL, 0, NULL, NULL);
+	keep('t');
+	PEM_write_bio_PrivateKey_traditional(
+	    memory, key, EVP_aes_128_cbc(), NULL, 0, NULL, passphrase);
+	keep('q');
+	EVP_PKEY_paramgen_init(context);
+	EVP_PKEY_CTX_set_dh_nid(context, NID_ffdhe2048);
+	EVP_PKEY_paramgen(context, &parameters);
+	PEM_write_bio_Parameters(memory, parameters);
+	keep('D');
+	EVP_PKEY_free(parameters);
+	EVP_PKEY_CTX_free(context);
+	PKCS12_free(archive);
+}
+
+static void
+make_pieces(void)
+{
+	EVP_PKEY *key = EVP_EC_gen("P-256"), *other = EVP_EC_gen("P-256");
+	EVP_PKEY *weak = EVP_RSA_gen(512);
+
+	authority = EVP_EC_gen("P-256");
+	memory = BIO_new(BIO_s_mem());
+	keep_certificate('L', issue("server", key, "middle", -1, 90));
+	keep_certificate('M', issue("middle", authority, "root", -1, 900));
+	keep_certificate('R', issue("root", authority, "root", -1, 900));
+	keep_certificate('X', issue("middle", authority, "root", -900, -2));
+	keep_certificate('Y', issue("middle", other, "root", -1, 900));
+	keep_certificate('O', issue("server", key, "middle", -30, 800));
+	keep_certificate('I', issue("server", key, "server", -1, 90));
+	keep_certificate('T', issue("middle", authority, "middle", -1, 900));
+	keep_certificate('U', issue("unrelated", authority, "unrelated", -1, 900));
+	keep_certificate('S', issue("server", key, "middle", -1, 20));
+	keep_certificate('E', issue("server", key, "middle", -90, -2));
+	keep_certificate('F', issue("server", key, "middle", 2, 900));
+	keep_certificate('N', issue("named", key, "middle", -1, 90));
+	keep_certificate('W', issue("server", weak, "middle", -1, 90));
+	keep_key('k', key, NULL);
+	keep_key('p', key, EVP_aes_128_cbc());
+	keep_key('o', other, NULL);
+	keep_key('w', weak, NULL);
+	make_other_formats(key);
+	text_addf(&pieces['b'], "\xef\xbb\xbf");
+	text_addf(&pieces['#'], "Bag Attributes\n    friendlyName: server\n");
+	text_add_bytes(&pieces['c'], pieces['L'].data, 100);
+	text_addf(&pieces['d'],
+	    "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n");
+	text_addf(&pieces['r'], "-----BEGIN CERTIFICATE REQUEST-----\nAAAA\n"
+				"-----END CERTIFICATE REQUEST-----\n");
+	EVP_PKEY_free(key);
+	EVP_PKEY_free(other);
+	EVP_PKEY_free(authority);
+	EVP_PKEY_free(weak);
+	BIO_free(memory);
+}
+
+/* Joins the named pieces, and replaces each of their line ends with `newline`. */
+static void
+join(const char *names, const char *newline, struct text *text)
+{
+	for (; *names; names++) {
+		const struct text *piece = &pieces[(int)*names];
+
+		for (size_t i = 0; i < piece->length; i++)
+			if (piece->data[i] == '\n')
+				text_addf(text, "%s", newline);
+			else
+				text_add_bytes(text, piece->data + i, 1);
+	}
+}
+
+static void
+put(const char *file, const char *names, const char *newline)
+{
+	const char *path = PATH("%s/tls/%s", rooted_machine.root, file);
+	AUTO(text) content = {0};
+
+	join(names, newline, &content);
+	ck_assert_int_eq(file_make_parents(path), 0);
+	ck_assert_int_eq(file_replace(path, &content, 0600), 0);
+}
+
+static void
+begin(void)
+{
+	ck_assert_int_eq(parsed_from(VIP "[ui]\ncertificate = /tls/cc.crt\n" NODES), 0);
+}
+
+static void
+loads_as(const char *names, const char *key_file)
+{
+	AUTO(certificate_source) source = {0};
+	AUTO(text) wanted = {0};
+
+	join(names, "\n", &wanted);
+	ck_assert_msg(
+	    certificate_source_load(rooted_machine.root, parsed_cluster, &source) == 0,
+	    "%s", text_string(&source.why));
+	ck_assert_msg(text_equal(&source.pem, &wanted), "it is not %s", names);
+	ck_assert_str_eq(source.files[0], "/tls/cc.crt");
+	ck_assert_pstr_eq(source.files[1], key_file);
+}
+
+/* The messages must contain these words. With NULL there must be no message. */
+static void
+expect(const char *words, size_t errors)
+{
+	AUTO(problems) problems = {.file = "f"};
+	const char *said;
+
+	certificate_file_check(&rooted_machine, parsed_cluster, WHOLE_FILE, &problems);
+	said = text_string(&problems.lines);
+	ck_assert_msg(words ? strstr(said, words) != NULL : !*said, "said: %s", said);
+	ck_assert_uint_eq(problems.errors, errors);
+}
+
+static const struct {
+	const char *file, *newline, *served;
+} layouts[] = {{"Ik", "\n", "Ik"}, {"kRML", "\n", "LMRk"}, {"MkRL", "", "LMRk"},
+    {"bLMk", "\r\n", "LMk"}, {"#L#M#t", "\n   ", "LMk"}, {"DLMk", "\n", "LMkD"},
+    {"LUMMLk", "\n", "LMk"}, {"ESLFMk", "\n", "LMk"}, {"roLMk", "\n", "LMk"},
+    {"8k", "\n", "LMk"}, {"9k", "\r\n", "LMk"}, {"7y", "\n", "LMk"},
+    {"BMk", "\n", "LMk"}, {"LXMk", "\n", "LXMk"}};
+
+START_TEST(any_layout_is_served_in_order)
+{
+	put("cc.crt", layouts[_i].file, layouts[_i].newline);
+	loads_as(layouts[_i].served, NULL);
+	expect(NULL, 0);
+}
+END_TEST
+
+static const char *const key_files[] = {"cc.crt.key", "cc.key", "privkey.pem"};
+
+START_TEST(key_that_fits_is_found_beside_it)
+{
+	uint64_t stamp;
+
+	put("cc.crt", "LM", "\n");
+	FOR_EACH_OF (file, key_files)
+		put(*file, "o", "\n");
+	expect("does not belong to any certificate in", 1);
+	stamp = certificate_stamp(rooted_machine.root, parsed_cluster);
+	put(key_files[_i], "k", "\n");
+	loads_as("LMk", PATH("/tls/%s", key_files[_i]));
+	ck_assert(certificate_stamp(rooted_machine.root, parsed_cluster) != stamp);
+}
+END_TEST
+
+START_TEST(named_key_is_the_only_one)
+{
+	strcpy(parsed_cluster->key, "/tls/secret");
+	put("cc.crt", "L", "\n");
+	put("cc.key", "k", "\n");
+	expect("/tls/secret: No such file", 1);
+	put("secret", "M", "\n");
+	expect("/tls/secret has no private key", 1);
+	put("secret", "k", "\n");
+	loads_as("Lk", "/tls/secret");
+}
+END_TEST
+
+static const struct {
+	const char *file, *words;
+	size_t errors;
+} mistakes[] = {{"", "cc.crt is empty", 1},
+    {"#", "has no certificate and no private key in PEM", 1},
+    {"L", "has no private key, and none of cc.crt.key, cc.key, privkey.pem", 1},
+    {"k", "has no certificate; if it is the private key", 1},
+    {"Lo", "does not belong to the certificate", 1}, {"Lp", "has a passphrase", 1},
+    {"Lq", "has a passphrase", 1}, {"h", "format DER, but is cut off", 1},
+    {"P", "format PKCS #12", 1},
+    {"z",
+	"has a passphrase; remove that with \"(umask 077; set -C; openssl pkey -inform der -in /",
+	1},
+    {"65", "iconv -f UTF-16 -t UTF-8 /", 1}, {"5", "iconv -f UTF-16LE", 1},
+    {"Lk", "lacks the certificate of the issuer CN=middle", 0},
+    {"LRk", "lacks the certificate of the issuer CN=middle", 0},
+    {"LYk", "lacks the certificate of the issuer CN=middle", 0},
+    {"LXRk", "issuer CN=middle in its chain has expired", 0},
+    {"r", "is a signing request", 1}, {"#ck", "begins in line 3 has no END", 1},
+    {"cLk", "begins in line 1 has no END", 1},
+    {"#dLk", "CERTIFICATE that begins in line 3 is damaged", 1},
+    {"Lkkkkkkkkk", "more than 8 private keys", 1}, {"Ww", "key too small", 1},
+    {"Sk", "cc.crt expires on 2", 0}, {"Ek", "cc.crt expired on 2", 0},
+    {"Fk", "cc.crt is not valid before 2", 0},
+    {"Nk",
+	"does not cover 10.0.0.200, so users must open the UI by name (cc.example.com)",
+	0}};
+
+START_TEST(mistake_is_named)
+{
+	put("cc.crt", mistakes[_i].file, "\n");
+	expect(mistakes[_i].words, mistakes[_i].errors);
+}
+END_TEST
+
+/* This host's trust store stands in for a client's, but only its roots count. */
+static const struct {
+	const char *file, *trusted, *words;
+} stores[] = {
+    {"Lk", "MR", "lacks the certificate"}, {"Lk", "T", NULL}, {"LXk", "T", NULL}};
+
+START_TEST(only_a_root_of_the_host_completes_the_chain)
+{
+	put("cc.crt", stores[_i].file, "\n");
+	put("store", stores[_i].trusted, "\n");
+	setenv("SSL_CERT_FILE", BELOW(rooted_machine.root, "/tls/store"), 1);
+	expect(stores[_i].words, 0);
+	unsetenv("SSL_CERT_FILE");
+}
+END_TEST
+
+START_TEST(public_key_file_is_warned_of)
+{
+	put("cc.crt", "LM", "\n");
+	put("cc.key", "k", "\n");
+	chmod(BELOW(rooted_machine.root, "/tls/cc.crt"), 0644);
+	expect(NULL, 0);
+	chmod(BELOW(rooted_machine.root, "/tls/cc.key"), 0644);
+	expect("every user of this host can read the private key", 0);
+	chmod(BELOW(rooted_machine.root, "/tls"), 0700);
+	expect(NULL, 0);
+}
+END_TEST
+
+/* Root reads the file, and any other user cannot judge it. */
+START_TEST(protected_key_is_no_mistake)
+{
+	put("cc.crt", "LM", "\n");
+	put("cc.key", "k", "\n");
+	chmod(BELOW(rooted_machine.root, "/tls/cc.key"), 0);
+	expect(NULL, 0);
+}
+END_TEST
+
+static const struct {
+	const char *before, *next;
+	bool on_request;
+	const char *why; /* empty if the certificate is installed */
+} renewals[] = {{"Sk", "Lk", false, ""}, {"Lk", "LMk", false, ""},
+    {"Lk", "So", true, "does not belong"}, {"Lk", "Ek", false, "has expired"},
+    {"Lk", "Fk", false, "is not valid yet"}, {"Lk", "Ek", true, ""},
+    {"Ek", "Fk", false, ""}, {"Lk", "Sk", false, "an earlier one"},
+    {"Lk", "Ok", false, "an earlier one"}, {"Ok", "Lk", false, ""},
+    {"Sk", "Nk", false, "other names"}, {"Lk", "Nk", true, ""}};
+
+static void
+copy_is(const char *names)
+{
+	AUTO(text) copy = {0}, wanted = {0};
+
+	join(names, "\n", &wanted);
+	ck_assert_int_eq(
+	    file_read_below(rooted_machine.root, SERVED_CERTIFICATE, &copy), 0);
+	ck_assert_msg(
+	    streq(strstr(copy.data, "-----"), wanted.data), "it is not %s", names);
+}
+
+START_TEST(copy_is_only_replaced_by_a_good_one)
+{
+	AUTO(certificate_update) first = {0}, second = {0};
+	const char *why = renewals[_i].why;
+
+	put("cc.crt", renewals[_i].before, "\n");
+	ck_assert_int_eq(
+	    served_certificate_update(&rooted_machine, parsed_cluster, false, &first),
+	    0);
+	put("cc.crt", renewals[_i].next, "\n");
+	ck_assert_int_eq(served_certificate_update(&rooted_machine, parsed_cluster,
+			     renewals[_i].on_request, &second),
+	    0);
+	ck_assert_int_eq(second.changed, !*why);
+	ck_assert_ptr_nonnull(strstr(text_string(&second.why), why));
+	copy_is(*why ? renewals[_i].before : renewals[_i].next);
+	ck_assert_int_eq(served_certificate_undo(&rooted_machine, &second), 0);
+	copy_is(renewals[_i].before);
+	ck_assert_int_eq(served_certificate_undo(&rooted_machine, &first), 0);
+	ck_assert(!machine_has(&rooted_machine, SERVED_CERTIFICATE));
+}
+END_TEST
+
+START_TEST(own_file_with_the_name_of_the_copy_stays)
+{
+	AUTO(certificate_update) update = {0};
+	AUTO(text) own = {0};
+
+	join("kL", "\n", &own);
+	scratch_put("root" SERVED_CERTIFICATE, own.data, 0600);
+	strcpy(parsed_cluster->certificate, SERVED_CERTIFICATE);
+	ck_assert_int_eq(
+	    served_certificate_update(&rooted_machine, parsed_cluster, true, &update),
+	    0);
+	ck_assert_int_eq(served_certificate_remove(&rooted_machine), 0);
+	copy_is("kL");
+}
+END_TEST
+
+/* The findings for a certificate that is valid from day 1 to day 100. */
+static const struct {
+	long now;
+	const char *kind;
+	enum severity severity;
+} moments[] = {{DAY - 1, "certificate-early", SEVERITY_CRITICAL},
+    {DAY, NULL, SEVERITY_OK}, {79 * DAY, NULL, SEVERITY_OK},
+    {79 * DAY + 1, "certificate-expiring", SEVERITY_WARNING},
+    {100 * DAY, "certificate-expiring", SEVERITY_WARNING},
+    {100 * DAY + 1, "certificate-expired", SEVERITY_CRITICAL}};
+
+START_TEST(dates_are_judged_when_asked)
+{
+	json_auto_t *findings = json_array(),
+		    *record = json_pack("{s:i, s:i}", "not_before", (int)DAY,
+			"not_after", 100 * (int)DAY);
+
+	certificate_record_judge(record, moments[_i].now, findings);
+	ck_assert_pstr_eq(
+	    member_text(json_array_get(findings, 0), "kind"), moments[_i].kind);
+	if (moments[_i].kind)
+		ck_assert_int_eq(finding_severity(json_array_get(findings, 0)),
+		    moments[_i].severity);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("certificate_file");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
+	tcase_add_unchecked_fixture(cases, make_pieces, NULL);
+	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
+	tcase_add_checked_fixture(cases, begin, NULL);
+	tcase_add_loop_test(cases, any_layout_is_served_in_order, 0, COUNT_OF(layouts));
+	tcase_add_loop_test(
+	    cases, key_that_fits_is_found_beside_it, 0, COUNT_OF(key_files));
+	tcase_add_test(cases, named_key_is_the_only_one);
+	tcase_add_loop_test(cases, mistake_is_named, 0, COUNT_OF(mistakes));
+	tcase_add_loop_test(
+	    cases, only_a_root_of_the_host_completes_the_chain, 0, COUNT_OF(stores));
+	tcase_add_test(cases, public_key_file_is_warned_of);
+	tcase_add_test(cases, protected_key_is_no_mistake);
+	tcase_add_loop_test(
+	    cases, copy_is_only_replaced_by_a_good_one, 0, COUNT_OF(renewals));
+	tcase_add_test(cases, own_file_with_the_name_of_the_copy_stays);
+	tcase_add_loop_test(cases, dates_are_judged_when_asked, 0, COUNT_OF(moments));
+	suite_add_tcase(suite, cases);
+	return suite;
+}

@@ -1,0 +1,261 @@
+/*
+ * Rounds against controllers that have no leader: pools, single ones, and those that
+ * only look so.
+ */
+#include <poll.h>
+#include <unistd.h>
+
+#include "clustercontrol/timing.h"
+#include "s9s/listing.h"
+#include "probed.h"
+#include "scratch.h"
+#include "stand_in.h"
+#include "unit.h"
+
+#define POOL                                                                           \
+	"{\"request_status\": \"Ok\", \"pool_id\": \"p\", \"controllers_pool\": "      \
+	"[{\"hostname\": \"cc1\"}, {\"hostname\": \"cc2\"}]}"
+
+START_TEST(pool_is_named)
+{
+	fake_cmon_reply_json(&own, POOL);
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_POOL);
+	ck_assert_str_eq(verdict.detail, "2 controllers");
+	ck_assert(!verdict.shown);
+}
+END_TEST
+
+START_TEST(without_a_pool_the_ping_gives_the_reason)
+{
+	fake_cmon_reply_json(&own, "{\"request_status\": \"Ok\"}");
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_NO_STATUS);
+	fake_cmon_reply_status(&own, "CmonControllerMain");
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_UNKNOWN_STATUS);
+	ck_assert_str_eq(verdict.detail, "controller_status CmonControllerMain");
+}
+END_TEST
+
+static const struct {
+	const char *json;
+	enum role role;
+	enum reason reason;
+	bool shown;
+} any[] = {
+    {POOL, ROLE_UNKNOWN, REASON_SERVING, true},
+    {"{\"request_status\": \"Ok\"}", ROLE_UNKNOWN, REASON_SERVING, true},
+    {"{\"request_status\": \"Ok\", \"controllers\": []}", ROLE_UNKNOWN, REASON_SERVING,
+	true},
+    {"{\"request_status\": \"AuthRequired\"}", ROLE_UNKNOWN, REASON_SERVING, true},
+    {"{\"request_status\": \"Ok\", \"controller_status\": \"leader\"}", ROLE_LEADER,
+	REASON_LEADER, true},
+    {"{\"request_status\": \"Redirect\", \"status\": \"follower\"}", ROLE_FOLLOWER,
+	REASON_FOLLOWER, true},
+    {"{\"request_status\": \"TryAgain\"}", ROLE_UNKNOWN, REASON_TRY_AGAIN, false},
+    {"{\"request_status\": \"UnknownError\"}", ROLE_UNKNOWN, REASON_REJECTED, false},
+    {"{}", ROLE_UNKNOWN, REASON_MALFORMED, false},
+};
+
+START_TEST(any_controller_that_responds_is_shown)
+{
+	struct forward_list *forwards = &config->cluster.forwards;
+	int port = 0;
+	int fd = fake_cmon_listen("127.0.0.1", &port);
+
+	config->cluster.show = SHOW_ANY;
+	forwards->at[forwards->count++].port = port;
+	fake_cmon_reply_json(&own, any[_i].json);
+	run_round();
+	expect(any[_i].role, any[_i].reason);
+	ck_assert_int_eq(verdict.shown, any[_i].shown);
+	ck_assert_int_eq(own.pings, 1);
+	close(fd);
+	run_round();
+	ck_assert(!verdict.shown);
+	if (any[_i].shown)
+		ck_assert_int_eq(verdict.reason, REASON_UI_DOWN);
+}
+END_TEST
+
+#define OK(rest) "{\"request_status\": \"Ok\"" rest "}"
+#define LOG_IN   "{\"request_status\": \"AuthRequired\"}"
+
+static const struct {
+	size_t peers;
+	const char *json;
+	enum pool_mode pool;
+	enum reason reason;
+} leaderless[] = {
+    {2, OK(", \"pool_id\": \"p\""), POOL_UNSAID, REASON_SERVING},
+    {2, OK(", \"pool_id\": 7, \"controllers\": []"), POOL_UNSAID, REASON_SERVING},
+    {2, OK(""), POOL_ON, REASON_SERVING},
+    {2, LOG_IN, POOL_ON, REASON_SERVING},
+    {0, LOG_IN, POOL_UNSAID, REASON_SERVING},
+    {2, LOG_IN, POOL_UNSAID, REASON_AUTH_REQUIRED},
+    {2, OK(", \"pool_id\": \"\""), POOL_UNSAID, REASON_NO_STATUS},
+    {2, OK(", \"pool_id\": \"p\""), POOL_OFF, REASON_NO_STATUS},
+    {2, OK(", \"pool_id\": \"p\", \"controller_status\": \"candidate\""), POOL_UNSAID,
+	REASON_UNKNOWN_STATUS},
+    {2, "{\"request_status\": \"TryAgain\"}", POOL_ON, REASON_TRY_AGAIN},
+    /* What the administrator has declared outranks a word, but not a Redirect. */
+    {2, OK(", \"controller_status\": \"leader\""), POOL_ON, REASON_SERVING},
+    {2, OK(", \"controller_status\": \"follower\""), POOL_ON, REASON_SERVING},
+    {0, OK(", \"controller_status\": \"follower\""), POOL_UNSAID, REASON_SERVING},
+    {0, OK(", \"controller_status\": \"standalone\""), POOL_UNSAID, REASON_SERVING},
+    {0, "{\"request_status\": \"InvalidRequest\"}", POOL_UNSAID, REASON_SERVING},
+    {0, "{\"request_status\": \"Redirect\"}", POOL_UNSAID, REASON_REDIRECTED},
+};
+
+START_TEST(controllers_without_a_leader)
+{
+	config->cluster.show = SHOW_AUTO;
+	config->pool = leaderless[_i].pool;
+	config->peer_count = leaderless[_i].peers;
+	fake_cmon_reply_json(&own, leaderless[_i].json);
+	run_round_for(PATIENCE);
+	config->peer_count = PEERS_MAX;
+	expect(ROLE_UNKNOWN, leaderless[_i].reason);
+	ck_assert_int_eq(verdict.shown, verdict.reason == REASON_SERVING);
+}
+END_TEST
+
+static const struct {
+	const char *header; /* of the other nodes' checks */
+	enum reason reason;
+} evidence[] = {
+    {"X-Cmonha-Mode: id p", REASON_SERVING},
+    {"X-Cmonha-Role: unknown", REASON_SERVING}, /* an earlier version */
+    {"X-Cmonha-Mode: id q", REASON_NO_STATUS},
+    {"X-Cmonha-Mode: id ", REASON_NO_STATUS},
+    {"X-Cmonha-Mode: ha", REASON_NO_STATUS},
+    {"X-Cmonha-Role: leader", REASON_NO_STATUS},
+};
+
+START_TEST(a_pool_is_what_all_nodes_agree_on)
+{
+	struct fake_cmon check;
+	AUTO_FREE char *head =
+	    format_string("HTTP/1.1 503 No\r\n%s\r\n\r\n", evidence[_i].header);
+
+	fake_cmon_open(&check, "");
+	check.is_check = true;
+	fake_cmon_reply(&check, head);
+	fake_cmon_start(&check);
+	config->cluster.check_port = check.port;
+	config->cluster.show = SHOW_AUTO;
+	fake_cmon_reply_json(&own, OK(", \"pool_id\": \"p\""));
+	run_round_for(PATIENCE);
+	expect(ROLE_UNKNOWN, evidence[_i].reason);
+	/* A stranger that goes down leaves no pool behind. */
+	fake_cmon_stop(&check);
+	poll(NULL, 0, POOL_PEERS_MS);
+	run_next_round();
+	run_next_round();
+	expect(ROLE_UNKNOWN, evidence[_i].reason);
+}
+END_TEST
+
+START_TEST(a_sign_of_ha_is_not_forgotten_for_a_pool_id)
+{
+	config->cluster.show = SHOW_AUTO;
+	fake_cmon_reply_json(&own, "{\"request_status\": \"Redirect\"}");
+	run_round();
+	fake_cmon_reply_json(&own, OK(", \"pool_id\": \"p\""));
+	run_round_for(PATIENCE);
+	expect(ROLE_UNKNOWN, REASON_NO_STATUS);
+	ck_assert_int_eq(verdict.mode, MODE_HA);
+}
+END_TEST
+
+/* The list may yet show a leader, also to a check that has only one round. */
+START_TEST(no_pool_before_s9s_has_answered)
+{
+	stand_in_begin();
+	stand_in_program("s9s", "exit 1");
+	config->root = scratch;
+	config->root_lists = true;
+	config->cluster.source = SOURCE_AUTO;
+	config->cluster.show = SHOW_AUTO;
+	fake_cmon_reply_json(&own, OK(", \"pool_id\": \"p\""));
+	run_round_for(PATIENCE);
+	expect(ROLE_UNKNOWN, REASON_NO_STATUS);
+	ck_assert(!verdict.shown);
+}
+END_TEST
+
+static const struct {
+	enum reason listed;
+	const char *doubt;
+} lists[] = {{REASON_S9S_FAILED, "s9s-failed"}, {REASON_NOT_LISTED, "not-listed"},
+    {REASON_HA_NOT_ENABLED, ""}};
+
+START_TEST(only_an_empty_list_confirms_a_pool)
+{
+	struct listing listing = {.reply = rpc_reply_none(lists[_i].listed),
+	    .asked = clock_now(),
+	    .expires = INT64_MAX};
+
+	stand_in_begin();
+	stand_in_program("s9s", "exit 1");
+	config->is_resident = true;
+	listing_write(config, &listing);
+	config->cluster.source = SOURCE_AUTO;
+	config->cluster.show = SHOW_AUTO;
+	fake_cmon_reply_json(&own, OK(", \"pool_id\": \"p\""));
+	for (clock_ms_t end = clock_now() + PATIENCE; verdict.mode != MODE_POOL;) {
+		ck_assert_int_lt(clock_now(), end);
+		run_next_round();
+	}
+	ck_assert(verdict.shown);
+	ck_assert_str_eq(verdict.doubt, lists[_i].doubt);
+}
+END_TEST
+
+START_TEST(a_list_lasts_longer_when_the_controller_becomes_slow)
+{
+	struct listing listing = {.reply = {ROLE_FOLLOWER, REASON_FOLLOWER},
+	    .asked = clock_now() - LIST_LIFE_MS - 100,
+	    .expires = clock_now()};
+
+	stand_in_begin();
+	stand_in_program("s9s", "exit 1");
+	config->is_resident = true;
+	config->cluster.source = SOURCE_AUTO;
+	fake_cmon_reply_json(&own, OK(""));
+	own.delay = _i ? 2000 : 0;
+	listing_write(config, &listing);
+	run_round_for(PATIENCE);
+	ck_assert_int_eq(verdict.role, _i ? ROLE_FOLLOWER : ROLE_UNKNOWN);
+	ck_assert(verdict.lacks_list == !_i);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("mode");
+	TCase *alone = tcase_create("alone"), *peers = tcase_create("peers");
+
+	tcase_add_checked_fixture(alone, begin_alone, end_probe);
+	tcase_add_test(alone, pool_is_named);
+	tcase_add_test(alone, without_a_pool_the_ping_gives_the_reason);
+	tcase_add_loop_test(
+	    alone, any_controller_that_responds_is_shown, 0, COUNT_OF(any));
+	tcase_add_unchecked_fixture(peers, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(peers, begin_with_peers, end_probe);
+	tcase_add_loop_test(
+	    peers, controllers_without_a_leader, 0, COUNT_OF(leaderless));
+	tcase_add_loop_test(
+	    peers, a_pool_is_what_all_nodes_agree_on, 0, COUNT_OF(evidence));
+	tcase_add_test(peers, a_sign_of_ha_is_not_forgotten_for_a_pool_id);
+	tcase_add_test(peers, no_pool_before_s9s_has_answered);
+	tcase_add_loop_test(
+	    peers, only_an_empty_list_confirms_a_pool, 0, COUNT_OF(lists));
+	tcase_add_loop_test(
+	    peers, a_list_lasts_longer_when_the_controller_becomes_slow, 0, 2);
+	suite_add_tcase(suite, alone);
+	suite_add_tcase(suite, peers);
+	return suite;
+}

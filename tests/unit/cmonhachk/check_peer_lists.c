@@ -1,0 +1,83 @@
+/*
+ * When the lists of other nodes make cc1 the leader. tests/cli/s9s.sh has real checks.
+ */
+#include "role/peer_lists.h"
+
+#include "parsed.h"
+#include "clustercontrol/verdict.h"
+#include "unit.h"
+
+#define NOW  100000
+#define LIFE 15000
+
+static struct config config;
+static struct peer_lists lists;
+
+static void
+begin(void)
+{
+	parsed_begin();
+	ck_assert_int_eq(parsed_from(VIP NODES), 0);
+	config = (struct config){.name = "cc1",
+	    .cluster = *parsed_cluster,
+	    .address = parsed_cluster->nodes[0].address,
+	    .peer_count = 2};
+	memset(&lists, 0, sizeof(lists));
+}
+
+static void
+lists_leader(size_t peer, const char *name, const char *address, int age)
+{
+	struct transfer *ended = &lists.requests[peer];
+
+	ended->started = NOW;
+	text_addf(&ended->body.text,
+	    "HTTP/1.1 200 OK\r\nX-Cmonha-Listed-Leader: %s\r\n"
+	    "X-Cmonha-Listed-Address: %s\r\nX-Cmonha-List-Age: %d\r\n"
+	    "X-Cmonha-List-Life: %d\r\n\r\n",
+	    name, address, age, LIFE - age);
+	ck_assert(peer_lists_finish(&lists, &config, ended));
+	text_free(&ended->body.text);
+}
+
+START_TEST(a_majority_counts_until_its_older_list_expires)
+{
+	lists_leader(0, "other-name", "10.0.0.101", 1000);
+	ck_assert(peer_lists_date(&lists, &config, NOW) == NEVER);
+	lists_leader(1, "cc1.example.net", "", 9000);
+	ck_assert_int_eq(peer_lists_date(&lists, &config, NOW + 5999), NOW - 9000);
+	ck_assert(peer_lists_date(&lists, &config, NOW + 6000) == NEVER);
+}
+END_TEST
+
+START_TEST(a_list_with_another_leader_ends_it)
+{
+	lists_leader(0, "cc1", "10.0.0.101", 0);
+	lists_leader(1, "cc1", "10.0.0.101", 0);
+	lists_leader(1, "cc1", "10.0.0.102", 0);
+	ck_assert(peer_lists_date(&lists, &config, NOW) == NEVER);
+}
+END_TEST
+
+START_TEST(half_of_the_controllers_is_too_few)
+{
+	for (config.peer_count = 1; config.peer_count <= 3; config.peer_count += 2) {
+		lists_leader(config.peer_count - 1, "cc1", "10.0.0.101", 0);
+		ck_assert(peer_lists_date(&lists, &config, NOW) == NEVER);
+	}
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("peer_lists");
+	TCase *cases = tcase_create("peer_lists");
+
+	tcase_add_checked_fixture(cases, begin, parsed_end);
+	tcase_add_test(cases, a_majority_counts_until_its_older_list_expires);
+	tcase_add_test(cases, a_list_with_another_leader_ends_it);
+	tcase_add_test(cases, half_of_the_controllers_is_too_few);
+	suite_add_tcase(suite, cases);
+	return suite;
+}

@@ -1,0 +1,622 @@
+/*
+ * Rounds against controllers that answer, over real connections, in every way that a
+ * controller can fail to.
+ */
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "base/listener.h"
+#include "clustercontrol/timing.h"
+#include "role/probe.h"
+#include "fake_cmon.h"
+#include "own_network.h"
+#include "probed.h"
+#include "skip.h"
+#include "unit.h"
+
+#define SHORT_MS 200 /* where it is known to run out */
+
+static bool in_own_network;
+
+/* Then a follower is queried again: what it said last counts no more. */
+static void
+wait_until_answers_are_old(void)
+{
+	poll(NULL, 0, PEER_FRESH_MS);
+}
+
+/* As the bytes come; what the JSON can say is in check_rpc_reply.c. */
+#define GOOD "{\"request_status\": \"Ok\", \"controller_status\": \"leader\"}"
+#define HEAD "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n"
+
+static const struct {
+	const char *answer;
+	int padding;
+	enum reason reason;
+} wires[] = {
+    {HEAD "Content-Length: 55\r\n\r\n" GOOD, 0, REASON_LEADER},
+    {HEAD "\r\n" GOOD, 0, REASON_LEADER},
+    {"HTTP/1.0 200 OK\r\n\r\n" GOOD, 0, REASON_LEADER},
+    {HEAD "Transfer-Encoding: chunked\r\n\r\n20\r\n{\"request_status\": \"Ok\", "
+	  "\"contro\r\n15\r\nller_status\": \"leader\r\n2\r\n\"}\r\n0\r\n\r\n",
+	0, REASON_LEADER},
+    /* Not whole. */
+    {HEAD "Content-Length: 56\r\n\r\n" GOOD, 0, REASON_MALFORMED},
+    {HEAD "Content-Length: 54\r\n\r\n" GOOD, 0, REASON_MALFORMED},
+    {HEAD "Transfer-Encoding: chunked\r\n\r\n37\r\n" GOOD "\r\n", 0, REASON_MALFORMED},
+    {HEAD "Transfer-Encoding: chunked\r\n\r\nzz\r\n" GOOD "\r\n0\r\n\r\n", 0,
+	REASON_MALFORMED},
+    {HEAD, 0, REASON_MALFORMED},
+    {"", 0, REASON_NO_ANSWER},
+    /* Too much. */
+    {HEAD "\r\n" GOOD, 10 * 1024 * 1024, REASON_TOO_LARGE},
+    {HEAD "Content-Length: 10485760\r\n\r\n" GOOD, 10 * 1024 * 1024, REASON_TOO_LARGE},
+    /* Not for us, or not HTTP. */
+    {"HTTP/1.1 500 No\r\nContent-Length: 55\r\n\r\n" GOOD, 0, REASON_HTTP_ERROR},
+    {"HTTP/1.1 404 No\r\n\r\n" GOOD, 0, REASON_HTTP_ERROR},
+    {"HTTP/1.1 302 Go\r\nLocation: /v2/\r\nContent-Length: 0\r\n\r\n", 0,
+	REASON_HTTP_ERROR},
+    {"SSH-2.0-OpenSSH_9.2\r\n", 0, REASON_MALFORMED},
+    {"\x15\x03\x03\x00\x02\x02\x28", 0, REASON_MALFORMED},
+    {GOOD, 0, REASON_MALFORMED},
+};
+
+START_TEST(replies_over_the_wire)
+{
+	fake_cmon_reply(&own, wires[_i].answer);
+	own.padding = wires[_i].padding;
+	run_round();
+	expect(wires[_i].reason == REASON_LEADER ? ROLE_LEADER : ROLE_UNKNOWN,
+	    wires[_i].reason);
+	/* libcurl must not have queried anything else. */
+	ck_assert_int_eq(own.pings, 1);
+}
+END_TEST
+
+START_TEST(silence_ends_at_the_deadline)
+{
+	int took;
+
+	own.hangs = true;
+	took = run_round_for(SHORT_MS);
+	expect(ROLE_UNKNOWN, REASON_TIME_OUT);
+	ck_assert_int_ge(took, SHORT_MS - 1);
+	ck_assert_int_lt(took, 2 * SHORT_MS);
+	/* That ping is stuck for good; a second one overtakes it. */
+	own.hangs = false;
+	ck_assert_int_lt(run_round_for(REPLY_MS), REPLY_MS / 2);
+	expect(ROLE_LEADER, REASON_LEADER);
+}
+END_TEST
+
+START_TEST(a_slow_controller_keeps_its_role)
+{
+	clock_ms_t end = clock_now() + 3000;
+
+	run_round();
+	own.delay = 900;
+	while (clock_left(end) > 0) {
+		run_next_round();
+		expect(ROLE_LEADER, REASON_LEADER);
+	}
+	ck_assert_int_ge(verdict.reply_ms, 900);
+	ck_assert(verdict.is_unsettled);
+}
+END_TEST
+
+/* The rounds after the drop do not wait either: HAProxy needs eight of them. */
+START_TEST(a_hung_controller_is_dropped)
+{
+	clock_ms_t hung;
+
+	run_round();
+	hung = verdict.at;
+	own.hangs = true;
+	while (verdict.role == ROLE_LEADER) {
+		ck_assert_int_le(verdict.expires, hung + 10600);
+		run_next_round();
+	}
+	expect(ROLE_UNKNOWN, REASON_TIME_OUT);
+	ck_assert_int_ge(clock_now() - hung, 10000);
+	ck_assert_int_lt(run_round(), PROMPT_MS);
+}
+END_TEST
+
+/* The fake closes every connection. */
+START_TEST(a_controller_that_closes_is_spared)
+{
+	clock_ms_t begin;
+	int pings;
+
+	config->is_resident = true;
+	while (own.pings < 2)
+		run_next_round();
+	begin = clock_now();
+	pings = own.pings;
+	for (int i = 0; i < 6; i++)
+		run_next_round();
+	ck_assert_int_le(
+	    own.pings - pings, (clock_now() - begin) / CLOSING_PACE_MS + 1);
+	ck_assert_int_gt(own.pings, pings);
+}
+END_TEST
+
+START_TEST(slow_drip_ends_at_the_deadline)
+{
+	own.bytes_at_once = 1;
+	ck_assert_int_lt(run_round_for(SHORT_MS), 2 * SHORT_MS);
+	expect(ROLE_UNKNOWN, REASON_TIME_OUT);
+}
+END_TEST
+
+/* Counted from the ping: no second one comes earlier than that. */
+START_TEST(verdicts_live_until_the_next_ping)
+{
+	clock_ms_t begin = clock_now();
+
+	own.delay = VERDICT_LIFE_MS / 4;
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+	ck_assert_int_ge(verdict.expires, begin + VERDICT_LIFE_MS);
+	ck_assert_int_le(verdict.expires, clock_now() + VERDICT_LIFE_MS);
+}
+END_TEST
+
+/* A stall is not remembered: the next request begins a new round. */
+START_TEST(silence_is_not_used_again)
+{
+	own.hangs = true;
+	run_round_for(SHORT_MS);
+	expect(ROLE_UNKNOWN, REASON_TIME_OUT);
+	ck_assert_int_le(verdict.expires, clock_now());
+}
+END_TEST
+
+/* More often than libcurl repeats a query of one handle. */
+START_TEST(connections_of_before_a_restart_do_no_harm)
+{
+	own.restarts = true;
+	fake_cmon_reply(&own,
+	    "HTTP/1.1 200 OK\r\nContent-Length: 55\r\n\r\n"
+	    "{\"request_status\": \"Ok\", \"controller_status\": \"leader\"}");
+	for (int i = 0; i < 15; i++) {
+		run_round();
+		expect(ROLE_LEADER, REASON_LEADER);
+	}
+}
+END_TEST
+
+START_TEST(refusal_is_reported_at_once)
+{
+	fake_cmon_stop(&own);
+	ck_assert_int_lt(run_round(), 300);
+	expect(ROLE_UNKNOWN, REASON_REFUSED);
+}
+END_TEST
+
+START_TEST(next_endpoint_is_for_refusal_alone)
+{
+	struct fake_cmon plain;
+
+	fake_cmon_open(&plain, "CmonControllerFollower");
+	fake_cmon_start(&plain);
+	config->own[config->own_count++] = endpoint_of(&plain);
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+	fake_cmon_reply(&own, "HTTP/1.1 500 No\r\n\r\n");
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_HTTP_ERROR);
+	ck_assert_int_eq(plain.pings, 0);
+	fake_cmon_stop(&own);
+	run_round();
+	expect(ROLE_FOLLOWER, REASON_FOLLOWER);
+	ck_assert_int_eq(plain.pings, 1);
+	ck_assert_uint_eq(verdict.pings, 4);
+	ck_assert(verdict.on_loopback);
+	fake_cmon_stop(&plain);
+}
+END_TEST
+
+START_TEST(tls_is_not_spoken_to_plain_http)
+{
+	config->own[0].tls = true;
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_TLS_FAILURE);
+}
+END_TEST
+
+START_TEST(web_interface_must_listen)
+{
+	struct forward_list *forwards = &config->cluster.forwards;
+	int port = 0;
+	int fd = fake_cmon_listen("127.0.0.1", &port);
+
+	forwards->at[forwards->count++].port = own.port;
+	forwards->at[forwards->count++].port = port;
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+	close(fd);
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_UI_DOWN);
+	ck_assert_int_eq(verdict.claim, ROLE_LEADER);
+	ck_assert(verdict.ui_open[0] && !verdict.ui_open[1]);
+	ck_assert_int_eq(own.pings, 2);
+	fake_cmon_reply_status(&own, "CmonControllerFollower");
+	run_round();
+	expect(ROLE_FOLLOWER, REASON_FOLLOWER);
+}
+END_TEST
+
+static void
+begin_in_own_network(void)
+{
+	in_own_network = own_network_enter_with_peer();
+	begin_alone();
+}
+
+/* Of an address that nobody has, a connection just takes its time. */
+START_TEST(ports_of_web_interface_share_one_deadline)
+{
+	struct forward_list *forwards = &config->cluster.forwards;
+
+	if (!in_own_network)
+		return;
+	ck_assert_ptr_null(address_parse("10.9.0.77", &config->address));
+	while (forwards->count < FORWARDS_MAX)
+		forwards->at[forwards->count++].port = 80;
+	ck_assert_int_lt(run_round(), 2 * UI_CONNECT_MS);
+	expect(ROLE_UNKNOWN, REASON_UI_DOWN);
+}
+END_TEST
+
+/*
+ * The port's requests aside (check_ui), which this probe does not have: a connection
+ * for each round would fill the log of a web interface that speaks TLS.
+ */
+START_TEST(web_interface_is_not_connected_to)
+{
+	struct forward_list *forwards = &config->cluster.forwards;
+	struct pollfd connection = {.events = POLLIN};
+	int port = 0;
+
+	connection.fd = fake_cmon_listen("127.0.0.1", &port);
+	forwards->at[forwards->count++].port = port;
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+	ck_assert_int_eq(poll(&connection, 1, 0), 0);
+	close(connection.fd);
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_UI_DOWN);
+}
+END_TEST
+
+/* A user with an account on the node, while the controller or the UI is down. */
+START_TEST(foreign_listeners_are_not_believed)
+{
+	struct forward_list *forwards = &config->cluster.forwards;
+	struct fake_cmon ui;
+
+	fake_cmon_open(&ui, "");
+	fake_cmon_start(&ui);
+	forwards->at[forwards->count++].port = ui.port;
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+	config->users.at[0] = geteuid() + 1;
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_FOREIGN_LISTENER);
+	ck_assert_int_eq(verdict.claim, ROLE_UNKNOWN);
+	ck_assert_int_eq(own.pings, 1);
+	config->users.at[config->users.count++] = geteuid();
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+	fake_cmon_stop(&ui);
+}
+END_TEST
+
+static void
+serve_ui_as(uid_t user)
+{
+	int port = config->cluster.forwards.at[0].port;
+	pid_t child = fork();
+
+	ck_assert_int_ge(child, 0);
+	if (child == 0) {
+		prctl(PR_SET_PDEATHSIG, SIGKILL);
+		if (setuid(user) < 0 || fake_cmon_listen("127.0.0.1", &port) < 0)
+			_exit(1);
+		for (;;)
+			pause();
+	}
+	while (!listener_is_there(&config->address, port))
+		poll(NULL, 0, 1);
+}
+
+START_TEST(foreign_web_interface_gets_no_users)
+{
+	struct forward_list *forwards = &config->cluster.forwards;
+	int port = 0;
+
+	if (geteuid() != 0) {
+		skip_test("needs root");
+		return;
+	}
+	close(fake_cmon_listen("127.0.0.1", &port));
+	forwards->at[forwards->count++].port = port;
+	serve_ui_as(65534);
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_FOREIGN_LISTENER);
+	ck_assert_int_eq(verdict.claim, ROLE_LEADER);
+	ck_assert_ptr_nonnull(strstr(verdict.detail, ", user 65534"));
+	config->cluster.show = SHOW_ANY;
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_FOREIGN_LISTENER);
+	ck_assert(!verdict.shown);
+	/* Of a service that is only passed through nobody knows the right user. */
+	forwards->at[0].bytes = true;
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+}
+END_TEST
+
+START_TEST(only_a_leader_is_shown_otherwise)
+{
+	run_round();
+	ck_assert(verdict.shown);
+	fake_cmon_reply_status(&own, "CmonControllerFollower");
+	run_round();
+	ck_assert(!verdict.shown);
+	/* A leader without its majority is shown where every node is. */
+	fake_cmon_reply_status(&own, "CmonControllerLeader");
+	fake_cmon_stop(&others[0]);
+	fake_cmon_stop(&others[1]);
+	wait_until_answers_are_old();
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_NO_QUORUM);
+	ck_assert(!verdict.shown);
+	config->cluster.show = SHOW_ANY;
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_NO_QUORUM);
+	ck_assert(verdict.shown);
+}
+END_TEST
+
+START_TEST(nothing_is_queried_without_a_configuration)
+{
+	config->unusable = REASON_NOT_CONFIGURED;
+	snprintf(config->explanation, sizeof(config->explanation), "%0500d", 0);
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_NOT_CONFIGURED);
+	ck_assert_int_eq(own.pings, 0);
+	ck_assert_int_eq(verdict.expires - verdict.at, VERDICT_LIFE_MS);
+}
+END_TEST
+
+START_TEST(the_role_in_a_ping_does_not_count_with_source_s9s)
+{
+	config->cluster.source = SOURCE_S9S;
+	setenv("PATH", "/nonexistent", 1);
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_S9S_FAILED);
+	ck_assert_str_eq(verdict.detail, "it is not installed");
+}
+END_TEST
+
+START_TEST(follower_queries_no_peer)
+{
+	fake_cmon_reply_status(&own, "CmonControllerFollower");
+	run_round();
+	expect(ROLE_FOLLOWER, REASON_FOLLOWER);
+	ck_assert_int_eq(others[0].pings + others[1].pings, 0);
+}
+END_TEST
+
+START_TEST(leader_has_its_majority)
+{
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+	ck_assert_uint_eq(verdict.reachable, 2);
+	ck_assert_int_ge(others[0].pings, 1);
+	ck_assert_int_ge(others[1].pings, 1);
+	fake_cmon_stop(&others[0]);
+	wait_until_answers_are_old();
+	ck_assert_int_lt(run_round(), PEER_GRACE_MS);
+	expect(ROLE_LEADER, REASON_LEADER);
+	ck_assert_uint_eq(verdict.reachable, 1);
+	fake_cmon_stop(&others[1]);
+	wait_until_answers_are_old();
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_NO_QUORUM);
+	ck_assert_int_eq(verdict.claim, ROLE_LEADER);
+	ck_assert_str_eq(
+	    verdict.detail, "1 of 3 reachable, this node included; 2 required");
+	config->cluster.quorum = false;
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+}
+END_TEST
+
+/* But whoever said leader is, in each round. */
+START_TEST(followers_are_not_queried_in_each_round)
+{
+	run_round();
+	run_round();
+	ck_assert_int_eq(others[0].pings, 1);
+	fake_cmon_reply_status(&others[0], "CmonControllerLeader");
+	wait_until_answers_are_old();
+	for (int i = 0; i < 3; i++) {
+		int pings = others[0].pings;
+
+		run_round();
+		expect(ROLE_UNKNOWN, REASON_TWO_LEADERS);
+		/* If it replies before the own controller, it is asked once more. */
+		ck_assert_int_ge(others[0].pings, pings + 1);
+		ck_assert_int_le(others[0].pings, pings + 2);
+	}
+}
+END_TEST
+
+/* In both orders of their replies. */
+START_TEST(two_leaders_are_none)
+{
+	(_i ? &own : &others[1])->delay = PEER_GRACE_MS / 5;
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+	fake_cmon_reply_status(&others[1], "CmonControllerLeader");
+	wait_until_answers_are_old();
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_TWO_LEADERS);
+	ck_assert_str_eq(verdict.detail, "peer1, 127.0.0.1");
+	fake_cmon_reply_status(&others[1], "CmonControllerFollower");
+	/* The round that asks it need not wait for its reply; the next one knows it. */
+	run_round();
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+}
+END_TEST
+
+/* It answers only after the grace, so its claims count from round to round. */
+START_TEST(slow_second_leader_is_seen)
+{
+	fake_cmon_reply_status(&others[1], "CmonControllerLeader");
+	others[1].delay = 200;
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+	for (int i = 0; i < 10 && verdict.reason == REASON_LEADER; i++)
+		run_next_round();
+	expect(ROLE_UNKNOWN, REASON_TWO_LEADERS);
+	run_next_round();
+	expect(ROLE_UNKNOWN, REASON_TWO_LEADERS);
+}
+END_TEST
+
+START_TEST(any_reply_of_a_cmon_counts)
+{
+	fake_cmon_reply(&others[0], "HTTP/1.1 500 No\r\n\r\n");
+	fake_cmon_reply(&others[1], "HTTP/1.1 200 OK\r\n\r\n{}");
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_NO_QUORUM);
+	fake_cmon_reply_json(&others[0], "{\"request_status\": \"TryAgain\"}");
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+}
+END_TEST
+
+/* For longer than TCP's keepalive takes to show that their hosts are there. */
+START_TEST(slow_peers_keep_the_majority)
+{
+	clock_ms_t end = clock_now() + 3 * PEER_MEMORY_MS;
+
+	run_round();
+	others[0].hangs = others[1].hangs = true;
+	while (clock_left(end) > 0) {
+		run_next_round();
+		expect(ROLE_LEADER, REASON_LEADER);
+	}
+}
+END_TEST
+
+START_TEST(a_newer_claim_ends_that_of_a_slow_controller)
+{
+	run_round();
+	own.hangs = true;
+	fake_cmon_reply_status(&others[0], "CmonControllerLeader");
+	wait_until_answers_are_old();
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_SUPERSEDED);
+	ck_assert_str_eq(verdict.detail, "peer0, 127.0.0.1");
+}
+END_TEST
+
+/* At the start nothing is remembered: they have all of the round to answer. */
+START_TEST(first_round_waits_for_a_majority)
+{
+	int took;
+
+	others[0].delay = 300;
+	others[1].hangs = true;
+	took = run_round_for(PATIENCE);
+	expect(ROLE_LEADER, REASON_LEADER);
+	ck_assert_int_ge(took, 300);
+	/* Then it has its majority, and does not wait for the silent one. */
+	ck_assert_int_lt(took, ROUND_MS);
+}
+END_TEST
+
+/* Before that it waits for its own controller's word: most nodes are followers. */
+START_TEST(leader_queries_all_at_once)
+{
+	own.delay = SHORT_MS / 4;
+	fake_cmon_reply_status(&own, "CmonControllerFollower");
+	run_round();
+	ck_assert_int_eq(others[0].pings, 0);
+	fake_cmon_reply_status(&own, "CmonControllerLeader");
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+	ck_assert_int_eq(others[0].pings, 1);
+	poll(NULL, 0, PEER_FRESH_MS);
+	own.hangs = true;
+	run_round_for(SHORT_MS);
+	ck_assert_int_eq(others[0].pings, 2);
+}
+END_TEST
+
+START_TEST(stopping_aborts_a_round)
+{
+	probe_stop(probe);
+	own.hangs = true;
+	ck_assert(!probe_round(probe, clock_now() + 60000, &verdict));
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("probe");
+	TCase *alone = tcase_create("alone"), *peers = tcase_create("peers");
+	TCase *unreachable = tcase_create("unreachable");
+
+	tcase_add_checked_fixture(alone, begin_alone, end_probe);
+	tcase_add_loop_test(
+	    alone, replies_over_the_wire, 0, sizeof(wires) / sizeof(wires[0]));
+	tcase_add_test(alone, silence_ends_at_the_deadline);
+	tcase_add_test(alone, slow_drip_ends_at_the_deadline);
+	tcase_add_test(alone, verdicts_live_until_the_next_ping);
+	tcase_add_test(alone, a_slow_controller_keeps_its_role);
+	tcase_add_test(alone, a_hung_controller_is_dropped);
+	tcase_add_test(alone, a_controller_that_closes_is_spared);
+	tcase_add_test(alone, silence_is_not_used_again);
+	tcase_add_test(alone, connections_of_before_a_restart_do_no_harm);
+	tcase_add_test(alone, refusal_is_reported_at_once);
+	tcase_add_test(alone, next_endpoint_is_for_refusal_alone);
+	tcase_add_test(alone, tls_is_not_spoken_to_plain_http);
+	tcase_add_test(alone, web_interface_must_listen);
+	tcase_add_test(alone, web_interface_is_not_connected_to);
+	tcase_add_test(alone, foreign_listeners_are_not_believed);
+	tcase_add_test(alone, foreign_web_interface_gets_no_users);
+	tcase_add_test(alone, nothing_is_queried_without_a_configuration);
+	tcase_add_test(alone, the_role_in_a_ping_does_not_count_with_source_s9s);
+	suite_add_tcase(suite, alone);
+	tcase_add_checked_fixture(unreachable, begin_in_own_network, end_probe);
+	tcase_add_test(unreachable, ports_of_web_interface_share_one_deadline);
+	suite_add_tcase(suite, unreachable);
+	tcase_add_checked_fixture(peers, begin_with_peers, end_probe);
+	tcase_add_test(peers, follower_queries_no_peer);
+	tcase_add_test(peers, leader_has_its_majority);
+	tcase_add_test(peers, only_a_leader_is_shown_otherwise);
+	tcase_add_loop_test(peers, two_leaders_are_none, 0, 2);
+	tcase_add_test(peers, followers_are_not_queried_in_each_round);
+	tcase_add_test(peers, slow_second_leader_is_seen);
+	tcase_add_test(peers, any_reply_of_a_cmon_counts);
+	tcase_add_test(peers, slow_peers_keep_the_majority);
+	tcase_add_test(peers, a_newer_claim_ends_that_of_a_slow_controller);
+	tcase_add_test(peers, first_round_waits_for_a_majority);
+	tcase_add_test(peers, leader_queries_all_at_once);
+	tcase_add_test(peers, stopping_aborts_a_round);
+	suite_add_tcase(suite, peers);
+	return suite;
+}

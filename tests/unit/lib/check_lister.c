@@ -1,0 +1,500 @@
+/*
+ * When s9s is run, given what the other nodes report and what became of earlier logins.
+ */
+#include "fake_cmon.h"
+#include "clustercontrol/timing.h"
+#include "s9s/lister.h"
+#include "scratch.h"
+
+#define OK           "{\"request_status\": \"Ok\", \"controllers\": []}"
+#define SAYS(status) "{\"request_status\": \"" status "\"}"
+#define DENIED_BY(id)                                                                  \
+	"{\"request_status\": \"AccessDenied\", \"controller_id\": \"" id "\"}"
+#define DENIED      DENIED_BY("a")
+#define UNCONNECTED "{\"request_status\": \"ConnectError\"}"
+
+/* The status of another node. */
+#define RUNNING "{\"s9s\": {\"running\": true}}"
+#define REFUSED(at, ago)                                                               \
+	"{\"s9s\": {\"refusal\": {\"at_ms\": " #at ", \"ago_ms\": " #ago "}}}"
+
+/* A pause can end a little late, also by the tests' clock. */
+#define SLACK_MS 50
+
+#define STORED  "var/lib/cmonha-ui/s9s-refusal-1"
+#define RUNTIME "run/cmonha-ui"
+
+static struct config *config;
+static struct fake_cmon check; /* of every node */
+static struct lister lister;
+static struct listing listing;
+static struct list_demand demand = {.needs_list = true, .reply_ms = REPLY_MS};
+
+/*
+ * Takes a line for each run; the last is repeated. Each run adds a line to "runs".
+ */
+static void
+client_says(const char *replies)
+{
+	scratch_put("replies", replies, 0644);
+}
+
+static void
+install_client(void)
+{
+	AUTO_FREE char *script =
+	    format_string("#!/bin/sh\ncd %s\necho $S9S_CONNECTION_TIMEOUT >>runs\n"
+			  "reply=$(head -n 1 replies)\nsed -i '1{$!d}' replies\n"
+			  "[ \"$reply\" != hang ] || exec sleep 600\necho \"$reply\"\n",
+		scratch);
+
+	scratch_put("bin/s9s", script, 0755);
+	setenv("PATH", scratch_path("bin"), 1);
+	client_says(OK);
+}
+
+static size_t
+count_runs(void)
+{
+	AUTO(text) runs = {0};
+	size_t count = 0;
+
+	file_read(scratch_path("runs"), FILE_LIMIT, &runs);
+	FOR_EACH_WORD (line, text_string(&runs), "\n")
+		count++;
+	return count;
+}
+
+/* Returns how many runs that took. */
+static size_t
+ask(void)
+{
+	size_t before = count_runs();
+
+	lister_ask(&lister, demand, false, &listing);
+	return count_runs() - before;
+}
+
+static void
+set_nodes(size_t count)
+{
+	config->cluster.node_count = count;
+	for (size_t i = 0; i < count; i++) {
+		struct node *node = &config->cluster.nodes[i];
+
+		snprintf(node->name, sizeof(node->name), "cc%zu", i + 1);
+		node->address = address_loopback;
+		node->roles = NODE_CONTROLLER;
+	}
+}
+
+static void
+set_login(const char *settings)
+{
+	scratch_put("home/.s9s/s9s.conf", settings, 0600);
+}
+
+static void
+use_key(const char *key)
+{
+	set_login("[global]\ncmon_user = \"own\"\n");
+	scratch_put("home/.s9s/own.key", key, 0600);
+}
+
+static void
+start_lister(void)
+{
+	lister_free(&lister);
+	lister_init(&lister, config);
+}
+
+static void
+begin(void)
+{
+	fake_cmon_open(&check, "");
+	check.is_check = true;
+	fake_cmon_reply_json(&check, "{}");
+	fake_cmon_start(&check);
+	config = allocate(sizeof(*config));
+	config->root = scratch;
+	config->cluster.check_port = check.port;
+	config->own[config->own_count++].address = address_loopback;
+	snprintf(config->name, sizeof(config->name), "cc1");
+	snprintf(config->cluster.s9s_home, PATH_MAX, "%s", scratch_path("home"));
+	set_nodes(3);
+	install_client();
+	start_lister();
+}
+
+static void
+end(void)
+{
+	if (!check.stop)
+		fake_cmon_stop(&check);
+	lister_free(&lister);
+	free(config);
+}
+
+static const struct {
+	size_t nodes;
+	const char *status; /* of each of the others */
+	size_t runs;
+} others[] = {
+    {3, "{\"s9s\": {\"refusals\": 0, \"running\": false}}", 1}, {5, "no status", 1},
+    {2, RUNNING, 1}, {2, REFUSED(1, 0), 1}, {3, REFUSED(1, 0), 0},
+    {3, "{\"s9s\": {\"refusals\": 1}}", 0}, /* version 0.7.0 */
+};
+
+START_TEST(two_refusals_of_other_nodes_stop_it)
+{
+	clock_ms_t begun = clock_now();
+
+	set_nodes(others[_i].nodes);
+	fake_cmon_reply_json(&check, others[_i].status);
+	ck_assert_uint_eq(ask(), others[_i].runs);
+	ck_assert_int_lt(listing.asked - begun, PEER_CHECK_MS);
+}
+END_TEST
+
+START_TEST(logins_of_other_nodes_only_delay_it)
+{
+	clock_ms_t begun = clock_now();
+
+	fake_cmon_reply_json(&check, RUNNING);
+	ck_assert_uint_eq(ask(), 1);
+	ck_assert(listing.has_list);
+	ck_assert_int_ge(listing.asked - begun, 1900);
+	ck_assert_int_le(listing.asked - begun, 2000 + SLACK_MS);
+}
+END_TEST
+
+/* A command can hold the node's lock for longer than a turn, or the machine stall. */
+START_TEST(a_late_turn_still_heeds_refusals)
+{
+	fake_cmon_reply_json(&check, _i ? "{}" : REFUSED(1, 0));
+	lister.began = clock_now() - 2 * LIST_TURN_MS;
+	ck_assert_uint_eq(ask(), (size_t)_i);
+}
+END_TEST
+
+START_TEST(a_silent_node_does_not_stop_it)
+{
+	json_auto_t *status = json_loads(REFUSED(1, 0), 0, NULL);
+
+	ck_assert(refusals_note_node(&lister.refusals, "cc3", status));
+	check.hangs = true;
+	ck_assert_uint_eq(ask(), 1);
+}
+END_TEST
+
+START_TEST(refusals_of_nodes_that_are_down_are_remembered)
+{
+	fake_cmon_reply_json(&check, REFUSED(1, 0));
+	ask();
+	fake_cmon_stop(&check);
+	ck_assert_uint_eq(ask(), 0);
+	ck_assert_ptr_nonnull(strstr(listing.reply.detail, "on cc2, cc3: "));
+}
+END_TEST
+
+START_TEST(refusals_before_its_success_do_not_count)
+{
+	ck_assert_uint_eq(ask(), 1);
+	/* It does not matter how the other nodes' clocks date their refusals. */
+	fake_cmon_reply_json(&check, REFUSED(9000000000000, 86400000));
+	ck_assert_uint_eq(ask(), 1);
+	fake_cmon_reply_json(&check, REFUSED(9000000000000, 0));
+	ck_assert_uint_eq(ask(), 1);
+	fake_cmon_reply_json(&check, REFUSED(2, 0));
+	ck_assert_uint_eq(ask(), 0);
+	fake_cmon_reply_json(&check, "{}");
+	ck_assert_uint_eq(ask(), 1);
+}
+END_TEST
+
+START_TEST(a_refusal_lasts_until_the_credentials_change)
+{
+	set_login("cmon_user = admin\ncmon_password = old\n");
+	client_says(DENIED);
+	ck_assert_uint_eq(ask(), 1);
+	set_login("[global]\n# new\ncolor = always\ncmon_user=\"admin\"\n"
+		  "cmon_password_hint = none\n cmon_password = 'old' # the same\n");
+	scratch_put(
+	    "home/.s9s/admin.key", "PRIVATE KEY that a password outranks", 0600);
+	ck_assert_uint_eq(ask(), 0);
+	set_login("cmon_user = admin\ncmon_password = old one # new\n");
+	ck_assert_uint_eq(ask(), 1);
+	set_login("cmon_user = admin\ncmon_password = old one \n");
+	ck_assert_uint_eq(ask(), 0);
+}
+END_TEST
+
+/* Otherwise three nodes that were refused would stop each other for ever. */
+START_TEST(only_a_correction_overrules_other_nodes)
+{
+	set_login("cmon_user = admin\ncmon_password = old\n");
+	client_says(_i ? DENIED "\n" OK : OK);
+	ask();
+	fake_cmon_reply_json(&check, REFUSED(1, 0));
+	set_login("cmon_user = admin\ncmon_password = new\n");
+	ck_assert_uint_eq(ask(), (size_t)_i);
+	ck_assert_uint_eq(ask(), (size_t)_i);
+}
+END_TEST
+
+START_TEST(a_retry_overrules_all_refusals)
+{
+	client_says(DENIED "\n" DENIED "\n" OK);
+	ask();
+	fake_cmon_reply_json(&check, REFUSED(1, 0));
+	ck_assert(!lister_ask(&lister, demand, true, &listing));
+	ck_assert_uint_eq(ask(), 0);
+	ck_assert(lister_ask(&lister, demand, true, &listing));
+	ck_assert_uint_eq(ask(), 1);
+	ck_assert_uint_eq(count_runs(), 4);
+}
+END_TEST
+
+static const struct {
+	const char *replies;
+	bool is_refused;
+} challenges[] = {
+    {DENIED "\n" OK, false},
+    {DENIED "\n" SAYS("Redirect") "\n" OK, false},
+    {DENIED_BY("a") "\n" DENIED_BY("b") "\n" OK, false},
+    {DENIED "\n" DENIED "\n" OK, true},
+};
+
+START_TEST(a_key_is_refused_twice_by_one_leader)
+{
+	use_key("PRIVATE KEY 1");
+	client_says(challenges[_i].replies);
+	ck_assert_uint_eq(ask(), 2);
+	ck_assert_uint_eq(ask(), !challenges[_i].is_refused);
+	use_key("PRIVATE KEY 2");
+	ck_assert_uint_eq(ask(), 1);
+}
+END_TEST
+
+START_TEST(an_election_changes_no_pace)
+{
+	client_says(_i ? SAYS("Redirect") : UNCONNECTED);
+	for (int i = 0; i < 4; i++) {
+		ck_assert_uint_eq(ask(), 1);
+		ck_assert_int_eq(lister_pause(&lister, &listing, demand, false), 1000);
+	}
+}
+END_TEST
+
+START_TEST(other_errors_are_retried_ever_more_slowly)
+{
+	static const int seconds[] = {1, 2, 4, 8, 16, 32, 60, 60};
+
+	client_says(SAYS("UnknownError"));
+	FOR_EACH_OF (pause, seconds) {
+		ck_assert_uint_eq(ask(), 1);
+		ck_assert_int_eq(
+		    lister_pause(&lister, &listing, demand, false), *pause * 1000);
+		ck_assert_int_gt(listing.expires, listing.asked + *pause * 1000);
+	}
+	client_says(SAYS("TryAgain"));
+	ask();
+	ck_assert_int_eq(lister_pause(&lister, &listing, demand, false), 1000);
+}
+END_TEST
+
+START_TEST(new_credentials_end_the_pause)
+{
+	client_says(SAYS("UnknownError"));
+	for (int i = 0; i < 7; i++)
+		ask();
+	lister.ended -= LIST_EAGER_MS;
+	lister_turn(&lister, demand);
+	ck_assert_uint_eq(count_runs(), 7);
+	use_key("PRIVATE KEY");
+	lister_turn(&lister, demand);
+	ck_assert_uint_eq(count_runs(), 8);
+}
+END_TEST
+
+START_TEST(a_time_out_doubles_the_limit)
+{
+	demand.reply_ms = 5;
+	client_says("hang");
+	lister_ask(&lister, demand, false, &listing);
+	ck_assert_int_le(clock_now() - listing.asked, 4000 + SLACK_MS);
+	ck_assert_str_eq(listing.reply.detail, "s9s timed out");
+	ck_assert_int_eq(lister.seconds, 2);
+	ck_assert_int_eq(lister_pause(&lister, &listing, demand, false), 1000);
+}
+END_TEST
+
+START_TEST(the_limit_follows_the_controller)
+{
+	ask();
+	demand.reply_ms = 4000;
+	lister.seconds = 0;
+	ask();
+	lister.seconds = 16;
+	ask();
+	scratch_expect("runs", "21\n9\n16\n");
+}
+END_TEST
+
+START_TEST(one_failure_does_not_end_a_list)
+{
+	ask();
+	client_says(UNCONNECTED);
+	ask();
+	ck_assert(!listing.has_list);
+	listing_read(config, &listing);
+	ck_assert(listing.has_list);
+	demand.lacks_list = true;
+	ask();
+	listing_read(config, &listing);
+	ck_assert(!listing.has_list);
+}
+END_TEST
+
+START_TEST(followers_hurry_only_without_a_leader)
+{
+	struct listing last = {
+	    .has_list = true, .reply = {.role = ROLE_FOLLOWER, .shows_ha = true}};
+
+	ck_assert_int_eq(lister_pause(&lister, &last, demand, false), 1000);
+	ck_assert_int_eq(lister_pause(&lister, &last, demand, true), 10000);
+	last.reply.role = ROLE_LEADER;
+	ck_assert_int_eq(lister_pause(&lister, &last, demand, true), 2500);
+}
+END_TEST
+
+static void
+boot(void)
+{
+	config->root_lists = true;
+	file_remove_tree(scratch_path(RUNTIME));
+	ck_assert_int_eq(file_make_directories(scratch_path(RUNTIME)), 0);
+	start_lister();
+}
+
+static void
+begin_as_root(void)
+{
+	begin();
+	ck_assert_int_eq(file_make_parents(scratch_path(STORED)), 0);
+	boot();
+}
+
+START_TEST(a_refusal_outlasts_a_boot)
+{
+	int64_t at;
+
+	client_says(DENIED "\n" OK);
+	ask();
+	ck_assert_int_eq(scratch_mode(STORED), 0600);
+	at = listing_find_refusal(scratch);
+	ck_assert_int_gt(at, 0);
+	boot();
+	listing_read(config, &listing);
+	ck_assert_int_eq(listing.refused_at, at);
+	ck_assert_uint_eq(ask(), 0);
+	ck_assert(lister_ask(&lister, demand, true, &listing));
+	ck_assert_int_eq(listing_find_refusal(scratch), 0);
+}
+END_TEST
+
+START_TEST(what_others_have_reported_outlasts_a_boot)
+{
+	fake_cmon_reply_json(&check, REFUSED(1, 0));
+	ck_assert_uint_eq(ask(), 0);
+	if (_i)
+		ck_assert(lister_ask(&lister, demand, true, &listing));
+	else
+		fake_cmon_stop(&check);
+	boot();
+	ck_assert_uint_eq(ask(), (size_t)_i);
+}
+END_TEST
+
+START_TEST(a_refusal_that_cannot_be_stored_counts)
+{
+	file_remove_tree(scratch_path("var"));
+	if (_i)
+		file_remove_tree(scratch_path("run"));
+	client_says(DENIED);
+	ck_assert_uint_eq(ask(), 1);
+	if (!_i)
+		start_lister();
+	ck_assert_uint_eq(ask(), 0);
+}
+END_TEST
+
+/*
+ * The cases are a record of 0.7.0, for unchanged and for changed files, and what a full
+ * disk leaves.
+ */
+START_TEST(stored_refusals_are_understood)
+{
+	AUTO_FREE char *sum = format_string(
+	    "%016llx\n", (unsigned long long)client_sum_files(config) + (_i == 1));
+
+	scratch_put(STORED, _i == 2 ? "" : sum, 0600);
+	scratch_put("var/lib/cmonha-ui/s9s-refusal-2", sum, 0600);
+	ck_assert_uint_eq(ask(), _i == 1);
+	boot();
+	ck_assert_uint_eq(ask(), _i == 1);
+	ck_assert(scratch_has("var/lib/cmonha-ui/s9s-refusal-2") == (_i != 1));
+}
+END_TEST
+
+START_TEST(logs_in_only_with_the_address_of_the_node)
+{
+	ck_assert_ptr_null(address_parse("192.0.2.77", &config->address));
+	ck_assert_uint_eq(ask(), 0);
+	ck_assert_ptr_null(address_parse("127.0.0.2", &config->address));
+	ck_assert_uint_eq(ask(), 1);
+	config->address.family = AF_UNSPEC;
+	ck_assert_uint_eq(ask(), 1);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("lister");
+	TCase *cases = tcase_create("memory"), *files = tcase_create("files");
+
+	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(cases, scratch_empty, NULL);
+	tcase_add_checked_fixture(cases, begin, end);
+	tcase_add_loop_test(
+	    cases, two_refusals_of_other_nodes_stop_it, 0, COUNT_OF(others));
+	tcase_add_test(cases, logins_of_other_nodes_only_delay_it);
+	tcase_add_loop_test(cases, a_late_turn_still_heeds_refusals, 0, 2);
+	tcase_add_test(cases, logs_in_only_with_the_address_of_the_node);
+	tcase_add_test(cases, a_silent_node_does_not_stop_it);
+	tcase_add_test(cases, refusals_of_nodes_that_are_down_are_remembered);
+	tcase_add_test(cases, refusals_before_its_success_do_not_count);
+	tcase_add_test(cases, a_refusal_lasts_until_the_credentials_change);
+	tcase_add_loop_test(cases, only_a_correction_overrules_other_nodes, 0, 2);
+	tcase_add_test(cases, a_retry_overrules_all_refusals);
+	tcase_add_loop_test(
+	    cases, a_key_is_refused_twice_by_one_leader, 0, COUNT_OF(challenges));
+	tcase_add_loop_test(cases, an_election_changes_no_pace, 0, 2);
+	tcase_add_test(cases, other_errors_are_retried_ever_more_slowly);
+	tcase_add_test(cases, new_credentials_end_the_pause);
+	tcase_add_test(cases, a_time_out_doubles_the_limit);
+	tcase_add_test(cases, the_limit_follows_the_controller);
+	tcase_add_test(cases, one_failure_does_not_end_a_list);
+	tcase_add_test(cases, followers_hurry_only_without_a_leader);
+	suite_add_tcase(suite, cases);
+	tcase_add_unchecked_fixture(files, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(files, scratch_empty, NULL);
+	tcase_add_checked_fixture(files, begin_as_root, end);
+	tcase_add_test(files, a_refusal_outlasts_a_boot);
+	tcase_add_loop_test(files, what_others_have_reported_outlasts_a_boot, 0, 2);
+	tcase_add_loop_test(files, a_refusal_that_cannot_be_stored_counts, 0, 2);
+	tcase_add_loop_test(files, stored_refusals_are_understood, 0, 3);
+	suite_add_tcase(suite, files);
+	return suite;
+}

@@ -1,0 +1,359 @@
+/* Which packets the kernel passes, and when they show that users try in vain. */
+#include "probes/arrivals.h"
+
+#include <ctype.h>
+#include <netinet/tcp.h>
+
+#include "base/file.h"
+#include "handshakes.h"
+#include "own_network.h"
+#include "parsed.h"
+
+#define USER       "10.9.0.10"
+#define STRANGER   "10.9.0.99"
+#define MONITOR    "10.0.0.10"
+#define UNROUTABLE "10.8.0.10"
+#define NODE_A     "10.0.0.102"
+#define NODE_B     "10.0.0.103"
+#define NEVER      200
+
+static struct arrivals arrivals;
+static bool bars_peers;
+static const char *routed_by_peer; /* a client to which another node has a route */
+
+static void
+begin(void)
+{
+	parsed_begin();
+	ck_assert_int_eq(
+	    parsed_from(
+		"[cluster]\nvip = 10.0.0.200, fd00::200\n[ui]\ncertificate = /c.pem\n" NODES),
+	    0);
+}
+
+static bool
+tick(void)
+{
+	static struct local_addresses addresses;
+
+	if (routed_by_peer && arrivals.question.family != AF_UNSPEC &&
+	    streq(ADDRESS_TEXT(&arrivals.question), routed_by_peer))
+		arrivals_note_route(&arrivals, &arrivals.question);
+	ck_assert_int_eq(network_local_addresses(&addresses), 0);
+	arrivals_tick(&arrivals, parsed_cluster, &addresses, bars_peers);
+	return arrivals.are_in_vain;
+}
+
+/* Both clients try once a second. `admitted` may be NULL. */
+static int
+seconds_until_in_vain(const char *barred, const char *admitted)
+{
+	int seconds = 0;
+
+	do {
+		handshakes_bar(barred, 443);
+		if (admitted)
+			handshakes_admit(admitted, 443);
+	} while (++seconds < NEVER && !tick());
+	return seconds;
+}
+
+START_TEST(only_headers_of_our_handshakes_pass)
+{
+	const char *client = _i ? "fd00::10" : USER,
+		   *vip = _i ? "fd00::200" : "10.0.0.200";
+	AUTO_CLOSE int fd = -1;
+	char packet[200];
+	struct syn syn;
+
+	if (!handshakes_enter())
+		return;
+	fd = syn_capture_open(parsed_cluster);
+	handshakes_admit(client, 22);
+	handshakes_send(client, vip, 443, TH_ACK);
+	handshakes_send(client, vip, 443, TH_SYN | TH_RST);
+	handshakes_send(client, _i ? "fd00::101" : "10.0.0.101", 443, TH_SYN);
+	ck_assert(!syn_capture_read(fd, &syn));
+	handshakes_bar(client, 80);
+	ck_assert_int_eq(recv(fd, packet, sizeof(packet), 0), 60);
+	handshakes_admit(client, 81);
+	for (int is_answer = 0; is_answer <= 1; is_answer++) {
+		ck_assert(syn_capture_read(fd, &syn));
+		ck_assert(streq(ADDRESS_TEXT(&syn.client), client));
+		ck_assert_int_eq(syn.port, 81);
+		ck_assert_int_eq(syn.is_answer, is_answer);
+	}
+}
+END_TEST
+
+START_TEST(failures_count_until_they_are_old_or_answered)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
+	ck_assert_int_eq(arrivals.unroutable.family, AF_UNSPEC);
+	for (int second = 1; second <= 30; second++)
+		ck_assert_int_eq(tick(), second < 30);
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
+	handshakes_admit(USER, 443);
+	ck_assert(!tick());
+}
+END_TEST
+
+START_TEST(rejected_users_add_up)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	handshakes_bar(USER, 443);
+	ck_assert(!tick());
+	handshakes_bar(MONITOR, 443);
+	ck_assert(tick());
+}
+END_TEST
+
+START_TEST(nodes_are_no_users)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	ck_assert_int_eq(seconds_until_in_vain("10.0.0.102", "10.0.0.103"), NEVER);
+	ck_assert_int_eq(seconds_until_in_vain("fe80::1", NULL), NEVER);
+	ck_assert(!arrivals.admitted);
+}
+END_TEST
+
+START_TEST(a_stranger_counts_only_while_nobody_gets_in)
+{
+	const char *stranger = _i ? UNROUTABLE : STRANGER;
+
+	if (!handshakes_enter())
+		return;
+	routed_by_peer = stranger;
+	tick();
+	ck_assert_int_eq(seconds_until_in_vain(stranger, USER), NEVER);
+	ck_assert_int_eq(seconds_until_in_vain(stranger, NULL), 16);
+}
+END_TEST
+
+START_TEST(a_monitor_does_not_mask_a_known_user)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	handshakes_admit(USER, 443);
+	ck_assert_int_eq(seconds_until_in_vain(USER, MONITOR), 2);
+}
+END_TEST
+
+START_TEST(a_monitor_does_not_mask_a_missing_route)
+{
+	const char *user = _i ? "fd08::10" : UNROUTABLE;
+
+	if (!handshakes_enter())
+		return;
+	bars_peers = true;
+	routed_by_peer = user;
+	tick();
+	handshakes_admit(user, 443);
+	ck_assert_int_eq(seconds_until_in_vain(user, MONITOR), 2);
+	ck_assert(streq(ADDRESS_TEXT(&arrivals.unroutable), user));
+}
+END_TEST
+
+START_TEST(a_host_that_a_route_bars_is_no_user)
+{
+	static const char *const types[] = {"unreachable", "prohibit", "blackhole"};
+
+	if (!handshakes_enter())
+		return;
+	tick();
+	handshakes_admit(USER, 443);
+	own_network_ip("route add %s " USER, types[_i]);
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), NEVER);
+	ck_assert_int_eq(arrivals.question.family, AF_UNSPEC);
+}
+END_TEST
+
+START_TEST(a_host_that_no_node_reaches_is_no_user_and_hides_none)
+{
+	int seconds = 0;
+
+	if (!handshakes_enter())
+		return;
+	routed_by_peer = UNROUTABLE;
+	tick();
+	ck_assert_int_eq(seconds_until_in_vain("10.7.0.1", NULL), NEVER);
+	do {
+		handshakes_bar("10.7.0.1", 443);
+		handshakes_bar(UNROUTABLE, 443);
+		handshakes_bar("10.7.0.2", 443);
+	} while (++seconds < NEVER && !tick());
+	ck_assert_int_le(seconds, 4);
+	ck_assert_str_eq(ADDRESS_TEXT(&arrivals.unroutable), UNROUTABLE);
+}
+END_TEST
+
+START_TEST(a_redirection_is_no_admission)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	handshakes_admit(USER, 80);
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
+	ck_assert(!arrivals.admitted);
+	*parsed_cluster->certificate = '\0';
+	handshakes_admit(USER, 80);
+	ck_assert(!tick());
+}
+END_TEST
+
+static void
+make_busy(const char *source, int port)
+{
+	for (int i = 0; i < 5; i++)
+		handshakes_admit(source, port);
+}
+
+static void
+pass(int seconds)
+{
+	while (seconds-- > 0)
+		tick();
+}
+
+START_TEST(a_client_that_outlasts_the_nodes_counts_unless_it_was_busy)
+{
+	if (!handshakes_enter())
+		return;
+	bars_peers = true;
+	tick();
+	make_busy(USER, 443);
+	/* A bond repeats the answer. */
+	handshakes_send(USER, "10.0.0.200", 443, TH_SYN | TH_ACK);
+	pass(_i ? 31 : 32);
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), _i ? NEVER : 2);
+	pass(3600);
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), _i ? NEVER : 2);
+	handshakes_admit(USER, 443);
+	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
+}
+END_TEST
+
+/*
+ * The letters are handshakes of the nodes a and b, a busy user u, a busy monitor m and
+ * a stranger s. Node a is also busy at port 81 as p, and only probes port 80 as q. A
+ * capital letter is admitted, and a dot is a pause of 25 s.
+ */
+static const struct {
+	const char *order;
+	bool is_closed;
+} orders[] = {
+    {"abu", true},
+    {"uab", true},
+    {"abs", true},
+    {"aUbu", false},
+    {"uBab", false},
+    {"sBab", false},
+    {"aBbu", false},
+    {"aBbs", false},
+    {"aMbu", true},
+    {"mUBabu", true},
+    {"qUBabu", true},
+    {"aPpbu", true},
+    {"aBu", true},
+    {"s..AAABBBabs", true},
+    {"a..UUUUBBBBbu", true},
+    {"a.a.a.BBBBabs", true},
+    {"aAUabu", true},
+};
+
+START_TEST(a_port_closes_for_all_at_once)
+{
+	static const char letters[] = "abumspq";
+	static const char *const sources[] = {
+	    NODE_A, NODE_B, USER, MONITOR, STRANGER, NODE_A, NODE_A};
+	static const int ports[] = {443, 443, 443, 443, 443, 81, 80};
+
+	if (!handshakes_enter())
+		return;
+	tick();
+	for (size_t i = 0; letters[i]; i++)
+		if (!strchr("sq", letters[i]))
+			make_busy(sources[i], ports[i]);
+	for (const char *at = orders[_i].order; *at; at++) {
+		size_t who;
+
+		if (*at == '.') {
+			pass(25);
+			continue;
+		}
+		who = (size_t)(strchr(letters, tolower(*at)) - letters);
+		(isupper(*at) ? handshakes_admit : handshakes_bar)(
+		    sources[who], ports[who]);
+	}
+	ck_assert_int_eq(
+	    seconds_until_in_vain(
+		strchr(orders[_i].order, 's') ? STRANGER : USER, NULL) < NEVER,
+	    orders[_i].is_closed);
+}
+END_TEST
+
+START_TEST(a_flood_is_no_failure_and_hides_no_later_one)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	for (int i = 0; i < 5000; i++)
+		handshakes_admit(PATH("10.9.%d.%d", i / 250, i % 250 + 1), 443);
+	ck_assert(!tick());
+	for (int i = 0; i < 2 * ARRIVALS_MAX; i++, tick())
+		handshakes_admit(PATH("fd00::1:%d", i), 443);
+	ck_assert_uint_eq(arrivals.count, ARRIVALS_MAX);
+	handshakes_admit(USER, 443);
+	ck_assert_int_eq(seconds_until_in_vain(USER, MONITOR), 2);
+}
+END_TEST
+
+START_TEST(the_filter_follows_the_cluster_file)
+{
+	if (!handshakes_enter())
+		return;
+	tick();
+	parsed_cluster->forwards.at[0].listen = 82;
+	parsed_cluster->settings[0]++;
+	tick();
+	handshakes_admit(USER, 82);
+	tick();
+	ck_assert(arrivals.admitted);
+	arrivals_reset(&arrivals);
+	ck_assert(!arrivals.admitted);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("arrivals");
+	TCase *cases = tcase_create("arrivals");
+
+	tcase_add_checked_fixture(cases, begin, parsed_end);
+	tcase_add_loop_test(cases, only_headers_of_our_handshakes_pass, 0, 2);
+	tcase_add_test(cases, failures_count_until_they_are_old_or_answered);
+	tcase_add_test(cases, rejected_users_add_up);
+	tcase_add_test(cases, nodes_are_no_users);
+	tcase_add_loop_test(cases, a_stranger_counts_only_while_nobody_gets_in, 0, 2);
+	tcase_add_test(cases, a_monitor_does_not_mask_a_known_user);
+	tcase_add_loop_test(cases, a_monitor_does_not_mask_a_missing_route, 0, 2);
+	tcase_add_loop_test(cases, a_host_that_a_route_bars_is_no_user, 0, 3);
+	tcase_add_test(cases, a_host_that_no_node_reaches_is_no_user_and_hides_none);
+	tcase_add_test(cases, a_redirection_is_no_admission);
+	tcase_add_loop_test(
+	    cases, a_client_that_outlasts_the_nodes_counts_unless_it_was_busy, 0, 2);
+	tcase_add_loop_test(cases, a_port_closes_for_all_at_once, 0, COUNT_OF(orders));
+	tcase_add_test(cases, a_flood_is_no_failure_and_hides_no_later_one);
+	tcase_add_test(cases, the_filter_follows_the_cluster_file);
+	suite_add_tcase(suite, cases);
+	return suite;
+}

@@ -1,0 +1,136 @@
+/*
+ * When the watcher asks for a restart of HAProxy. The test takes the inspection's part.
+ */
+#include "daemon/haproxy_care.h"
+
+#include "base/member.h"
+#include "host/restart_request.h"
+#include "scratch.h"
+#include "unit.h"
+
+#define PID_FILE "run/cmonha-ui/haproxy.pid"
+#define LONG     300
+
+static struct haproxy_care care;
+
+static void
+begin(void)
+{
+	scratch_empty();
+	scratch_put(PID_FILE, "77\n", 0644);
+	scratch_put("haproxy.cfg",
+	    "\tbind *:81\n\tbind /run/cmonha-ui/81.sock mode 600\n", 0600);
+	care = (struct haproxy_care){
+	    .root = scratch, .file = "/haproxy.cfg", .service = SERVICE_HAPROXY};
+}
+
+static void
+end(void)
+{
+	text_free(&care.sockets.paths);
+}
+
+/* Returns the seconds until a restart is requested, or LONG if none is. */
+static int
+seconds_until_request(bool is_silent)
+{
+	int seconds = 1;
+
+	while (!haproxy_care_tick(&care, is_silent, 1000) && seconds < LONG)
+		seconds++;
+	return seconds;
+}
+
+START_TEST(a_hang_with_growing_pauses)
+{
+	for (int pause = 30; pause < LONG; pause *= 2) {
+		ck_assert_int_eq(seconds_until_request(true), pause);
+		ck_assert_int_eq(restart_request_remove(scratch, SERVICE_HAPROXY), 77);
+	}
+}
+END_TEST
+
+START_TEST(an_answer_withdraws_the_request)
+{
+	seconds_until_request(true);
+	ck_assert(!haproxy_care_tick(&care, false, 1000));
+	ck_assert(!restart_request_exists(scratch, SERVICE_HAPROXY));
+}
+END_TEST
+
+START_TEST(a_frozen_machine_is_no_hang)
+{
+	ck_assert(!haproxy_care_tick(&care, true, 10 * HAPROXY_HUNG_MS));
+}
+END_TEST
+
+START_TEST(never_during_an_apply)
+{
+	int lock;
+
+	scratch_put("var/lib/cmonha-ui/lock", "", 0600);
+	lock = file_lock(scratch_path("var/lib/cmonha-ui/lock"));
+	ck_assert_int_eq(seconds_until_request(true), LONG);
+	close(lock);
+	ck_assert_int_eq(seconds_until_request(true), 30);
+}
+END_TEST
+
+/*
+ * A stopped HAProxy, or one that has not loaded this file yet, does not listen there.
+ */
+START_TEST(only_a_socket_that_is_bound_can_be_lost)
+{
+	json_auto_t *notes = json_array();
+
+	ck_assert_int_eq(seconds_until_request(false), LONG);
+	scratch_put("proc/net/unix",
+	    "0: 00000002 00000000 00010000 0001 01 9 /run/cmonha-ui/81.sock.77.tmp\n",
+	    0644);
+	ck_assert_int_eq(seconds_until_request(false), 3);
+	haproxy_care_add_note(&care, notes);
+	ck_assert_uint_eq(json_array_size(notes), 0);
+	scratch_put(PID_FILE, "78\n", 0644);
+	haproxy_care_tick(&care, false, 1000);
+	haproxy_care_add_note(&care, notes);
+	ck_assert_ptr_nonnull(strstr(member_string(json_array_get(notes, 0), "text"),
+	    "had lost its socket /run/cmonha-ui/81.sock, and was restarted"));
+}
+END_TEST
+
+static const struct {
+	const char *path;
+	int seconds;
+} sockets[] = {{"/run/cmonha-ui/own.sock", 3}, {"/tmp/own.sock", LONG},
+    {"/run/cmonha-ui-own/own.sock", LONG}, {"/run/cmonha-ui/../../tmp/own.sock", LONG}};
+
+START_TEST(only_a_socket_in_our_directory_causes_a_restart)
+{
+	AUTO_FREE char *line = format_string("\tstats socket %s\n", sockets[_i].path);
+	AUTO_FREE char *row = format_string(
+	    "0: 00000002 00000000 00010000 0001 01 9 %s.77.tmp\n", sockets[_i].path);
+
+	scratch_put("haproxy.cfg", line, 0600);
+	scratch_put("proc/net/unix", row, 0644);
+	ck_assert_int_eq(seconds_until_request(false), sockets[_i].seconds);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("haproxy_care");
+	TCase *cases = tcase_create("haproxy_care");
+
+	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(cases, begin, end);
+	tcase_add_test(cases, a_hang_with_growing_pauses);
+	tcase_add_test(cases, an_answer_withdraws_the_request);
+	tcase_add_test(cases, a_frozen_machine_is_no_hang);
+	tcase_add_test(cases, never_during_an_apply);
+	tcase_add_test(cases, only_a_socket_that_is_bound_can_be_lost);
+	tcase_add_loop_test(cases, only_a_socket_in_our_directory_causes_a_restart, 0,
+	    COUNT_OF(sockets));
+	suite_add_tcase(suite, cases);
+	return suite;
+}

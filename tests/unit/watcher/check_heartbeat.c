@@ -1,0 +1,199 @@
+/* Which heartbeats count, and when the peers' probes accuse this node. */
+#include "failover/heartbeat.h"
+
+#include <net/if.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include "handshakes.h"
+#include "parsed.h"
+#include "unit.h"
+
+#define OLD_LENGTH 150 /* that of version 0.9.0 */
+
+static struct heartbeats heard;
+
+static void
+tick(void)
+{
+	heartbeats_tick(&heard, parsed_cluster, parsed_cluster->nodes);
+}
+
+static void
+begin(void)
+{
+	parsed_begin();
+	ck_assert_int_eq(parsed_from(VIP NODES), 0);
+	memset(&heard, 0, sizeof(heard));
+	tick();
+}
+
+/*
+ * Delivers a heartbeat that says what the peer has found at this node's ports, and
+ * whether its own ports are reached.
+ */
+static bool
+hear(uint8_t sender, uint8_t passed, uint8_t failed, uint8_t reached)
+{
+	struct heartbeat beat = heartbeats_make_own(&heard);
+
+	beat.sender = sender;
+	beat.passed[0] = passed;
+	beat.failed[0] = failed;
+	beat.reached = reached;
+	return heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_IP);
+}
+
+START_TEST(only_peers_with_the_same_settings_count)
+{
+	struct heartbeat beat = heartbeats_make_own(&heard);
+
+	ck_assert(!hear(0, 0, 0, 0));
+	ck_assert(!hear(3, 0, 0, 0));
+	ck_assert(!hear(UINT8_MAX, 0, 0, 0));
+	beat.sender = 1;
+	ck_assert(!heartbeats_note(&heard, &beat, OLD_LENGTH - 1, HEARTBEAT_BY_IP));
+	ck_assert(heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_IP));
+	parsed_cluster->settings[0]++;
+	tick();
+	ck_assert_int_eq(heard.life[1], 0);
+	ck_assert(!heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_IP));
+}
+END_TEST
+
+START_TEST(an_accusation_expires)
+{
+	hear(1, ENTRY_FORWARD, ENTRY_REDIRECTED, ENTRY_REDIRECTED);
+	for (int second = 0; second < HEARTBEAT_LIFE; second++, tick())
+		ck_assert(heartbeats_show_unreachable(&heard));
+	ck_assert(!heartbeats_show_unreachable(&heard));
+}
+END_TEST
+
+START_TEST(one_peer_that_gets_through_is_enough)
+{
+	hear(1, 0, ENTRY_FORWARD, ENTRY_FORWARD);
+	hear(2, ENTRY_FORWARD, 0, ENTRY_FORWARD);
+	ck_assert(!heartbeats_show_unreachable(&heard));
+	ck_assert_int_eq(heartbeats_make_own(&heard).reached, ENTRY_FORWARD);
+}
+END_TEST
+
+START_TEST(a_port_that_is_closed_everywhere_accuses_nobody)
+{
+	hear(1, ENTRY_FORWARD, ENTRY_REDIRECTED, ENTRY_FORWARD);
+	hear(2, ENTRY_FORWARD, ENTRY_REDIRECTED, ENTRY_FORWARD);
+	ck_assert(!heartbeats_show_unreachable(&heard));
+}
+END_TEST
+
+START_TEST(broadcasts_are_only_a_fallback)
+{
+	struct heartbeat beat = heartbeats_make_own(&heard);
+
+	parsed_cluster->nodes[2].roles = NODE_CONTROLLER;
+	beat.sender = beat.hears_all = 1;
+	heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_IP);
+	for (int second = 1; second <= HEARTBEAT_LIFE; second++) {
+		heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_LINK);
+		tick();
+		ck_assert_int_eq(
+		    heartbeats_need_broadcast(&heard), second == HEARTBEAT_LIFE);
+	}
+	/* The answer to a peer that needs broadcasts asks for none in turn. */
+	ck_assert(heartbeats_note(&heard, &beat, OLD_LENGTH, HEARTBEAT_BY_IP));
+	tick();
+	ck_assert(heartbeats_need_broadcast(&heard));
+	ck_assert(heartbeats_make_own(&heard).hears_all);
+}
+END_TEST
+
+/* Heartbeats arrive on the same socket as keepalived's advertisements. */
+START_TEST(an_advertisement_is_no_heartbeat)
+{
+	struct heartbeat beat = heartbeats_make_own(&heard);
+	const unsigned char *bytes = (const unsigned char *)&beat;
+
+	beat.sender = 1;
+	ck_assert(heartbeat_has_type(bytes, sizeof(beat)));
+	ck_assert(!heartbeat_has_type(bytes, 0));
+	beat.router_id = 51;
+	ck_assert(!heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_IP));
+	beat.router_id = 0;
+	beat.type = 0x31;
+	ck_assert(!heartbeat_has_type(bytes, sizeof(beat)));
+	ck_assert(!heartbeats_note(&heard, &beat, sizeof(beat), HEARTBEAT_BY_IP));
+}
+END_TEST
+
+START_TEST(a_user_without_a_route_is_named_only_if_there_is_one)
+{
+	struct heartbeat beat = heartbeats_make_own(&heard);
+	struct address sent, received;
+
+	ck_assert(!heartbeat_decode_address(&beat.unroutable, &received));
+	address_parse(_i ? "fd08::10" : "10.8.0.10", &sent);
+	beat.unroutable = heartbeat_encode_address(&sent);
+	ck_assert(heartbeat_decode_address(&beat.unroutable, &received));
+	ck_assert(address_equal(&sent, &received));
+}
+END_TEST
+
+START_TEST(a_shorter_heartbeat_keeps_the_members_that_it_has)
+{
+	struct heartbeat beat = heartbeats_make_own(&heard);
+	struct address user;
+
+	address_parse("10.8.0.10", &user);
+	beat.sender = 1;
+	beat.unroutable = beat.route_query = heartbeat_encode_address(&user);
+	ck_assert(heartbeats_note(
+	    &heard, &beat, offsetof(struct heartbeat, route_query), HEARTBEAT_BY_IP));
+	ck_assert(heartbeat_decode_address(&heard.at[1].unroutable, &user));
+	ck_assert(!heartbeat_decode_address(&heard.at[1].route_query, &user));
+}
+END_TEST
+
+START_TEST(a_broadcast_crosses_the_link)
+{
+	struct heartbeat sent = heartbeats_make_own(&heard), received;
+	struct pollfd receiver = {.events = POLLIN};
+	int sender;
+
+	if (!handshakes_enter())
+		return;
+	receiver.fd = heartbeat_open_link(if_nametoindex("t0"));
+	sender = heartbeat_open_link(if_nametoindex("t1"));
+	ck_assert_int_ge(receiver.fd, 0);
+	ck_assert_int_ge(sender, 0);
+	/* A link drops frames for a moment after it has come up. */
+	for (int waited = 0; waited < PATIENCE && poll(&receiver, 1, 10) == 0;
+	     waited += 10)
+		heartbeat_broadcast(sender, if_nametoindex("t1"), &sent);
+	ck_assert_int_eq(read(receiver.fd, &received, sizeof(received)), sizeof(sent));
+	ck_assert_mem_eq(&received, &sent, sizeof(sent));
+	close(sender);
+	close(receiver.fd);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("heartbeat");
+	TCase *cases = tcase_create("heartbeat");
+
+	tcase_add_checked_fixture(cases, begin, parsed_end);
+	tcase_add_test(cases, only_peers_with_the_same_settings_count);
+	tcase_add_test(cases, an_accusation_expires);
+	tcase_add_test(cases, one_peer_that_gets_through_is_enough);
+	tcase_add_test(cases, a_port_that_is_closed_everywhere_accuses_nobody);
+	tcase_add_test(cases, broadcasts_are_only_a_fallback);
+	tcase_add_test(cases, an_advertisement_is_no_heartbeat);
+	tcase_add_loop_test(
+	    cases, a_user_without_a_route_is_named_only_if_there_is_one, 0, 2);
+	tcase_add_test(cases, a_shorter_heartbeat_keeps_the_members_that_it_has);
+	tcase_add_test(cases, a_broadcast_crosses_the_link);
+	suite_add_tcase(suite, cases);
+	return suite;
+}

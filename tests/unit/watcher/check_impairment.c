@@ -1,0 +1,379 @@
+/*
+ * The rule with its real times. tests/model has it among three nodes, in every order.
+ */
+#include "failover/impairment.h"
+
+#include "unit.h"
+
+#define SUCCESSOR    (STANDING_SOUND | STANDING_CANDIDATE)
+#define SOUND_HOLDER (STANDING_SOUND | STANDING_ACTIVE)
+#define LONG         2000
+
+static struct impairment self;
+static struct impairment_facts facts;
+static uint8_t peers[2];
+
+static void
+begin(void)
+{
+	self = (struct impairment){0};
+	facts = (struct impairment_facts){.defect = DEFECT_NO_ROUTE,
+	    .may_yield = true,
+	    .is_active = true,
+	    .peers = peers,
+	    .peer_count = 2};
+	peers[0] = SUCCESSOR;
+	peers[1] = 0;
+}
+
+/* Returns the seconds until the flag has the value, or LONG if it never does. */
+static int
+seconds_until(const bool *flag, bool value)
+{
+	int seconds = 0;
+
+	for (; *flag != value && seconds < LONG; seconds++)
+		impairment_tick(&self, &facts, &impairment_usual_times);
+	return seconds;
+}
+
+#define UNTIL_WITHDRAWN() seconds_until(&self.withdraws, true)
+#define UNTIL_STANDING()  seconds_until(&self.withdraws, false)
+
+START_TEST(yields_after_ten_seconds)
+{
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 10);
+	ck_assert_str_eq(impairment_reason(&self), "it has no route to a user");
+}
+END_TEST
+
+/* A silent peer, one with the same defect, and a drained one. */
+START_TEST(needs_a_sound_candidate)
+{
+	const uint8_t others[] = {0, STANDING_CANDIDATE, STANDING_SOUND};
+
+	for (size_t i = 0; i < sizeof(others); i++) {
+		peers[0] = others[i];
+		ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+		ck_assert(!self.is_impaired);
+	}
+}
+END_TEST
+
+START_TEST(an_apply_impairs_nobody)
+{
+	facts.is_excused = true;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	facts.is_excused = false;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 10);
+}
+END_TEST
+
+START_TEST(the_key_leaves_only_the_report)
+{
+	facts.may_yield = false;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	ck_assert(self.is_impaired);
+}
+END_TEST
+
+START_TEST(waits_for_other_impaired_nodes)
+{
+	peers[1] = STANDING_CANDIDATE;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	ck_assert(impairment_standing(&self, true, false) & STANDING_WANTS_RELIEF);
+	peers[1] = 0;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 1);
+}
+END_TEST
+
+START_TEST(stands_again_and_retries_ever_later)
+{
+	UNTIL_WITHDRAWN();
+	for (int pause = 20; pause <= 1280; pause *= 2) {
+		facts.is_active = false;
+		ck_assert_int_eq(UNTIL_STANDING(), 2);
+		facts.is_active = true;
+		ck_assert_int_eq(UNTIL_WITHDRAWN(), pause - 2);
+	}
+}
+END_TEST
+
+START_TEST(preempts_ever_later)
+{
+	facts.would_preempt = true;
+	for (int pause = 10; pause <= 1280; pause *= 2) {
+		facts.defect = DEFECT_BROKEN_PATH;
+		facts.is_active = true;
+		facts.is_held = false;
+		peers[0] = SUCCESSOR;
+		ck_assert_int_eq(UNTIL_WITHDRAWN(), 10);
+		facts.defect = DEFECT_NONE;
+		facts.is_active = false;
+		facts.is_held = true;
+		peers[0] = SOUND_HOLDER;
+		ck_assert_int_eq(UNTIL_STANDING(), pause > 640 ? 640 : pause);
+	}
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	ck_assert_int_eq(self.moves, 0);
+}
+END_TEST
+
+/* Otherwise a crash of the holder would take longer to survive. */
+START_TEST(the_last_backup_keeps_standing)
+{
+	facts.is_active = false;
+	facts.is_held = true;
+	peers[0] = SOUND_HOLDER;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	ck_assert(self.is_impaired);
+	peers[1] = SUCCESSOR;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 1);
+}
+END_TEST
+
+START_TEST(an_isolated_holder_stays_and_is_muted)
+{
+	peers[0] = 0;
+	facts.is_isolated = true;
+	ck_assert_int_eq(seconds_until(&self.is_muted, true), LONG);
+	facts.defect = DEFECT_NO_DATA;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	ck_assert(self.is_muted);
+	facts.is_isolated = false;
+	ck_assert_int_eq(seconds_until(&self.is_muted, false), 1);
+}
+END_TEST
+
+static void
+pass(int seconds)
+{
+	while (seconds-- > 0)
+		impairment_tick(&self, &facts, &impairment_usual_times);
+}
+
+static void
+lend(void)
+{
+	facts.is_suspicion = true;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	facts.users_fail = true;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 1);
+	facts.is_active = false;
+	facts.is_held = true;
+	peers[0] = SOUND_HOLDER | STANDING_UNPROVEN;
+	peers[1] = SUCCESSOR;
+	ck_assert_int_eq(UNTIL_STANDING(), LONG);
+}
+
+static void
+lend_and_take_back(void)
+{
+	lend();
+	peers[0] |= STANDING_RETURNS;
+	ck_assert_int_eq(UNTIL_STANDING(), 1);
+	facts.is_active = facts.is_unproven = true;
+	facts.is_held = false;
+	peers[0] = SUCCESSOR;
+}
+
+START_TEST(a_suspicion_that_was_taken_back_must_clear_first)
+{
+	lend_and_take_back();
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	ck_assert(!(impairment_standing(&self, true, false) &
+		    (STANDING_LENDER | STANDING_UNPROVEN)));
+	facts.defect = DEFECT_NONE;
+	pass(_i ? 10 : 9);
+	facts.defect = DEFECT_NO_ROUTE;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 10 : LONG);
+}
+END_TEST
+
+START_TEST(another_defect_still_moves_the_address)
+{
+	lend_and_take_back();
+	pass(LONG);
+	if (_i)
+		facts.defect = DEFECT_UNREACHABLE;
+	else
+		facts.is_suspicion = false;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 1 : 10);
+}
+END_TEST
+
+START_TEST(a_loan_ends_with_the_first_user)
+{
+	lend();
+	peers[0] = SOUND_HOLDER;
+	pass(1);
+	peers[0] |= STANDING_UNPROVEN | STANDING_RETURNS;
+	ck_assert_int_eq(UNTIL_STANDING(), LONG);
+}
+END_TEST
+
+START_TEST(a_lender_with_a_certain_defect_stays_withdrawn)
+{
+	lend();
+	facts.is_suspicion = false;
+	peers[0] |= STANDING_RETURNS;
+	ck_assert_int_eq(UNTIL_STANDING(), LONG);
+}
+END_TEST
+
+START_TEST(a_failed_handover_dismisses_nothing)
+{
+	lend();
+	peers[0] = 0;
+	facts.is_held = false;
+	UNTIL_STANDING();
+	facts.is_active = true;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 1);
+}
+END_TEST
+
+START_TEST(a_return_waits_for_users_and_is_tried_once)
+{
+	facts.defect = DEFECT_NONE;
+	facts.users_fail = facts.is_unproven = true;
+	peers[0] = _i ? SUCCESSOR : 0;
+	peers[1] = STANDING_LENDER | STANDING_CANDIDATE;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 9 : 6);
+	ck_assert_ptr_nonnull(strstr(impairment_reason(&self), "taken back"));
+	ck_assert_int_eq(UNTIL_STANDING(), 2);
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+}
+END_TEST
+
+START_TEST(nobody_withdraws_for_a_drained_lender)
+{
+	facts.defect = DEFECT_NONE;
+	facts.is_active = facts.users_fail = facts.is_unproven = _i;
+	facts.is_held = !_i;
+	peers[0] = _i ? 0 : SOUND_HOLDER | STANDING_RETURNS;
+	peers[1] = STANDING_LENDER;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
+	peers[1] |= STANDING_CANDIDATE;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 1);
+}
+END_TEST
+
+START_TEST(only_a_lasting_suspicion_is_not_urgent)
+{
+	facts.is_suspicion = _i;
+	ck_assert(!impairment_is_urgent(&self));
+	pass(9);
+	ck_assert(impairment_is_urgent(&self));
+	pass(1);
+	ck_assert_int_eq(impairment_is_urgent(&self), !_i);
+}
+END_TEST
+
+START_TEST(a_suspicion_that_is_soon_confirmed_loses_no_time)
+{
+	facts.is_suspicion = true;
+	peers[0] = 0;
+	pass(_i ? 10 : 4);
+	facts.is_suspicion = false;
+	peers[0] = SUCCESSOR;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 10 : 6);
+}
+END_TEST
+
+START_TEST(a_suspicion_that_flickers_shortens_no_wait)
+{
+	facts.is_suspicion = true;
+	pass(10);
+	facts.defect = DEFECT_NONE;
+	pass(1);
+	facts.defect = DEFECT_NO_DATA;
+	facts.is_suspicion = false;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 10);
+}
+END_TEST
+
+START_TEST(a_loan_lasts_while_the_lender_is_the_only_backup)
+{
+	lend();
+	peers[1] = 0;
+	ck_assert_int_eq(UNTIL_STANDING(), 1);
+	pass(LONG);
+	ck_assert(impairment_standing(&self, false, true) & STANDING_LENDER);
+}
+END_TEST
+
+START_TEST(a_new_defect_prevents_preempting_only_a_sound_holder)
+{
+	facts.is_active = false;
+	facts.is_held = facts.would_preempt = true;
+	peers[0] = _i ? SOUND_HOLDER : STANDING_ACTIVE;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 1 : LONG);
+}
+END_TEST
+
+/* The former holder stands again after two seconds. */
+START_TEST(an_impaired_backup_is_the_last_to_take_a_vacant_address)
+{
+	facts.is_active = false;
+	facts.is_held = true;
+	ck_assert_int_eq(UNTIL_WITHDRAWN(), 10);
+	facts.is_held = false;
+	ck_assert_int_eq(UNTIL_STANDING(), 4);
+}
+END_TEST
+
+START_TEST(only_a_ready_backup_offers_to_take_over)
+{
+	ck_assert(impairment_standing(&self, false, true) & STANDING_CANDIDATE);
+	ck_assert(!(impairment_standing(&self, false, false) & STANDING_CANDIDATE));
+	ck_assert(!(impairment_standing(&self, true, true) & STANDING_CANDIDATE));
+	UNTIL_WITHDRAWN();
+	ck_assert(!(impairment_standing(&self, false, true) & STANDING_CANDIDATE));
+}
+END_TEST
+
+START_TEST(recovers_after_ten_healthy_seconds)
+{
+	UNTIL_WITHDRAWN();
+	facts.defect = DEFECT_NONE;
+	ck_assert_int_eq(seconds_until(&self.is_impaired, false), 10);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("impairment");
+	TCase *cases = tcase_create("impairment");
+
+	tcase_add_checked_fixture(cases, begin, NULL);
+	tcase_add_test(cases, yields_after_ten_seconds);
+	tcase_add_test(cases, needs_a_sound_candidate);
+	tcase_add_test(cases, an_apply_impairs_nobody);
+	tcase_add_test(cases, the_key_leaves_only_the_report);
+	tcase_add_test(cases, waits_for_other_impaired_nodes);
+	tcase_add_test(cases, stands_again_and_retries_ever_later);
+	tcase_add_test(cases, preempts_ever_later);
+	tcase_add_test(cases, the_last_backup_keeps_standing);
+	tcase_add_test(cases, an_isolated_holder_stays_and_is_muted);
+	tcase_add_loop_test(
+	    cases, a_suspicion_that_was_taken_back_must_clear_first, 0, 2);
+	tcase_add_loop_test(cases, another_defect_still_moves_the_address, 0, 2);
+	tcase_add_test(cases, a_loan_ends_with_the_first_user);
+	tcase_add_test(cases, a_lender_with_a_certain_defect_stays_withdrawn);
+	tcase_add_test(cases, a_failed_handover_dismisses_nothing);
+	tcase_add_loop_test(cases, a_return_waits_for_users_and_is_tried_once, 0, 2);
+	tcase_add_loop_test(cases, nobody_withdraws_for_a_drained_lender, 0, 2);
+	tcase_add_loop_test(cases, only_a_lasting_suspicion_is_not_urgent, 0, 2);
+	tcase_add_loop_test(
+	    cases, a_suspicion_that_is_soon_confirmed_loses_no_time, 0, 2);
+	tcase_add_test(cases, a_suspicion_that_flickers_shortens_no_wait);
+	tcase_add_test(cases, a_loan_lasts_while_the_lender_is_the_only_backup);
+	tcase_add_loop_test(
+	    cases, a_new_defect_prevents_preempting_only_a_sound_holder, 0, 2);
+	tcase_add_test(cases, an_impaired_backup_is_the_last_to_take_a_vacant_address);
+	tcase_add_test(cases, only_a_ready_backup_offers_to_take_over);
+	tcase_add_test(cases, recovers_after_ten_healthy_seconds);
+	suite_add_tcase(suite, cases);
+	return suite;
+}

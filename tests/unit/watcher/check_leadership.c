@@ -1,0 +1,176 @@
+/*
+ * Who leads and who did: as one watcher follows it, and by the reports of all.
+ */
+#include <poll.h>
+#include <unistd.h>
+
+#include "base/member.h"
+#include "descriptors.h"
+#include "fake_cmon.h"
+#include "http/headers.h"
+#include "reported.h"
+#include "unit.h"
+#include "daemon/leadership.h"
+
+static struct leadership leadership;
+static const struct node *self;
+static int listener, port;
+
+/*
+ * Lets a second pass in which cc1 has this role, which more headers may follow. Returns
+ * whether that is news.
+ */
+static bool
+ask(const char *role)
+{
+	struct pollfd wait = {.fd = leadership.events, .events = POLLIN};
+	char request[64];
+	int client;
+
+	leadership_ask(&leadership, reported_cluster, self, port);
+	client = accept(listener, NULL, NULL);
+	ck_assert_int_eq(poll(&wait, 1, PATIENCE), 1);
+	leadership_read(&leadership, reported_cluster);
+	ck_assert_int_gt(read(client, request, sizeof(request)), 0);
+	dprintf(client, "HTTP/1.1 200 OK\r\nX-Cmonha-Role: %s\r\n\r\n", role);
+	close(client);
+	ck_assert_int_eq(poll(&wait, 1, PATIENCE), 1);
+	return leadership_read(&leadership, reported_cluster);
+}
+
+static void
+watch_cc1(void)
+{
+	self = reported_cluster->nodes;
+	reported_cluster->node_count = 1;
+	address_parse("127.0.0.1", &reported_cluster->nodes[0].address);
+	listener = fake_cmon_listen("127.0.0.1", &port);
+	leadership_open(&leadership, NULL);
+}
+
+START_TEST(one_watcher)
+{
+	watch_cc1();
+	ask("leader");
+	ask("unknown");
+	ask("leader");
+	ck_assert_str_eq(leadership.name, "cc1");
+	ck_assert_str_eq(leadership.before, "");
+	ask("follower");
+	ck_assert_str_eq(leadership.name, "");
+	ck_assert_str_eq(leadership.before, "cc1");
+	ask("leader");
+	for (int i = 0; i <= LEADERSHIP_PATIENCE; i++) {
+		ck_assert_str_eq(leadership.name, "cc1");
+		ask("unknown");
+	}
+	ck_assert_str_eq(leadership.name, "");
+}
+END_TEST
+
+START_TEST(a_renamed_leader_stays)
+{
+	static struct cluster after;
+
+	after = *reported_cluster;
+	snprintf(after.nodes[0].name, sizeof(after.nodes[0].name), "alpha");
+	leadership = (struct leadership){.name = "cc1", .since = 7};
+	leadership_follow_rename(&leadership, reported_cluster, &after);
+	ck_assert_str_eq(leadership.name, "alpha");
+	ck_assert_int_eq(leadership.since, 7);
+}
+END_TEST
+
+/* cc1 has booted since, and cc3 has not noticed yet. */
+START_TEST(all_watchers)
+{
+	struct cluster_state state;
+	json_t *found;
+
+	reported_answer(0, false, true, ",\"leader\":{\"name\":\"cc2\",\"since\":900}");
+	reported_answer(1, true, false,
+	    ",\"leader\":{\"name\":\"cc2\",\"since\":500,\"before\":\"cc1\"}");
+	reported_answer(2, false, false,
+	    ",\"leader\":{\"name\":\"cc1\",\"since\":100,\"before\":\"cc3\"}");
+	state = cluster_state_find(reported_cluster, reported_answers);
+	found = cluster_state_leadership(&state);
+	ck_assert_str_eq(member_string(found, "name"), "cc2");
+	ck_assert_str_eq(member_string(found, "before"), "cc1");
+	ck_assert_int_eq(json_integer_value(member(found, "since")), 500);
+	json_decref(found);
+}
+END_TEST
+
+START_TEST(the_web_ui_is_blamed_only_if_it_hides_the_leader)
+{
+	watch_cc1();
+	ask("leader");
+	ask("unknown");
+	ck_assert(!leadership.lacks_ui);
+	ask("unknown\r\n" HEADER_REASON ": ui-down\r\n" HEADER_LEADS ": yes");
+	ck_assert(!leadership.lacks_ui);
+	ask("unknown\r\n" HEADER_REASON ": ui-down");
+	ck_assert(leadership.lacks_ui);
+}
+END_TEST
+
+START_TEST(a_second_claim_counts_only_once_the_leader_is_silent)
+{
+	watch_cc1();
+	snprintf(leadership.name, sizeof(leadership.name), "cc2");
+	ck_assert(!ask("leader"));
+	ck_assert(ask("leader"));
+	ck_assert_str_eq(leadership.name, "cc1");
+}
+END_TEST
+
+START_TEST(unanswered_queries_are_counted_and_closed)
+{
+	int descriptors;
+
+	watch_cc1();
+	descriptors = descriptors_count();
+	ask("leader");
+	for (int i = 0; i < 3; i++)
+		leadership_ask(&leadership, reported_cluster, self, port);
+	ck_assert_int_eq(leadership.own_silence, 3);
+	ck_assert_int_eq(leadership.silences[0], 3);
+	ck_assert_int_eq(descriptors_count(), descriptors + 1);
+}
+END_TEST
+
+START_TEST(the_drain_of_another_node_is_remembered_until_its_end)
+{
+	bool has_ended = _i;
+	AUTO_FREE char *drained = format_string("follower\r\n" HEADER_DRAINED ": %lld",
+	    (long long)time(NULL) + (has_ended ? -3600 : 3600));
+	json_auto_t *names = NULL;
+
+	watch_cc1();
+	reported_cluster->nodes[1].address = self->address;
+	self = &reported_cluster->nodes[1];
+	ck_assert(ask(drained));
+	ck_assert(!ask(drained));
+	names = leadership_list_drained(&leadership);
+	ck_assert_uint_eq(json_array_size(names), !has_ended);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("leadership");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_checked_fixture(cases, reported_begin, reported_end);
+	tcase_add_test(cases, one_watcher);
+	tcase_add_test(cases, a_renamed_leader_stays);
+	tcase_add_test(cases, all_watchers);
+	tcase_add_test(cases, the_web_ui_is_blamed_only_if_it_hides_the_leader);
+	tcase_add_test(cases, a_second_claim_counts_only_once_the_leader_is_silent);
+	tcase_add_test(cases, unanswered_queries_are_counted_and_closed);
+	tcase_add_loop_test(
+	    cases, the_drain_of_another_node_is_remembered_until_its_end, 0, 2);
+	suite_add_tcase(suite, cases);
+	return suite;
+}

@@ -1,0 +1,149 @@
+/*
+ * A HAProxy that answers, hangs or is not there.
+ */
+#include "failover/liveness.h"
+
+#include <signal.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "haproxy/refusals.h"
+#include "listening.h"
+#include "scratch.h"
+#include "test_clock.h"
+#include "unit.h"
+
+#define SOCKET "run/cmonha-ui/haproxy.sock"
+#define QUESTION                                                                       \
+	"show info;show stat -1 4 -1;get var proc.leaderless;" REFUSALS_QUERY "\n"
+#define REPORT "Name: HAProxy\nUptime_sec: 5\n"
+
+static struct text report;
+
+static void
+begin(void)
+{
+	scratch_empty();
+	text_clear(&report);
+}
+
+/* It accepts connections, in the kernel, and never answers. */
+static int
+hang(void)
+{
+	struct sockaddr_un name = {.sun_family = AF_UNIX};
+	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	scratch_put(SOCKET, "", 0600);
+	strcpy(name.sun_path, scratch_path(SOCKET));
+	unlink(name.sun_path);
+	ck_assert_int_eq(bind(fd, (struct sockaddr *)&name, sizeof(name)), 0);
+	ck_assert_int_eq(listen(fd, 0), 0);
+	return fd;
+}
+
+START_TEST(answers)
+{
+	scratch_put("answer", REPORT, 0644);
+	listening_unix(SOCKET, "answer");
+	for (int i = 0; i < 2; i++) {
+		ck_assert_int_eq(liveness_ask(scratch, &report), LIVENESS_ANSWERS);
+		ck_assert_str_eq(text_string(&report), REPORT);
+	}
+	scratch_expect("answer.requests", QUESTION QUESTION);
+}
+END_TEST
+
+/* The last report stays; later ones do not fit into the backlog. */
+START_TEST(hangs)
+{
+	clock_ms_t start = clock_now();
+	int fd = hang();
+
+	text_addf(&report, "before");
+	ck_assert_int_eq(liveness_ask(scratch, &report), LIVENESS_SILENT);
+	ck_assert_int_ge(clock_now() - start, LIVENESS_SILENT_MS);
+	for (int i = 0; i < 2; i++)
+		ck_assert_int_eq(liveness_ask(scratch, &report), LIVENESS_SILENT);
+	ck_assert_str_eq(text_string(&report), "before");
+	close(fd);
+}
+END_TEST
+
+START_TEST(nobody_listens)
+{
+	ck_assert_int_eq(liveness_ask(scratch, &report), LIVENESS_UNKNOWN);
+	close(hang());
+	ck_assert_int_eq(liveness_ask(scratch, &report), LIVENESS_UNKNOWN);
+}
+END_TEST
+
+/* As a virtual machine that is paused, with HAProxy. */
+START_TEST(stopped_itself)
+{
+	int fd = hang(), connection, status;
+	pid_t pid = fork();
+
+	ck_assert_int_ge(pid, 0);
+	if (pid == 0)
+		_exit((int)liveness_ask(scratch, &report));
+	connection = accept(fd, NULL, NULL);
+	ck_assert_int_eq(kill(pid, SIGSTOP), 0);
+	ck_assert_int_eq(waitpid(pid, &status, WUNTRACED), pid);
+	test_clock_jump(LIVENESS_SILENT_MS + 500);
+	ck_assert_int_eq(kill(pid, SIGCONT), 0);
+	ck_assert_int_eq(waitpid(pid, &status, 0), pid);
+	ck_assert(WIFEXITED(status));
+	ck_assert_int_eq(WEXITSTATUS(status), LIVENESS_UNKNOWN);
+	close(connection);
+	close(fd);
+}
+END_TEST
+
+/* A worker that is ending may close the connection without a word. */
+START_TEST(an_empty_answer_proves_nothing)
+{
+	scratch_put("answer", "", 0644);
+	listening_unix(SOCKET, "answer");
+	text_addf(&report, "before");
+	ck_assert_int_eq(liveness_ask(scratch, &report), LIVENESS_UNKNOWN);
+	ck_assert_str_eq(text_string(&report), "before");
+}
+END_TEST
+
+static enum servers
+add_server(const char *status, int check_code)
+{
+	text_addf(&report, "b,cc1,,,,,,,,,,,,,,,,%s,,,,,,,,,,81,,,,,,,,,,%d,\n", status,
+	    check_code);
+	return liveness_of_servers(&report);
+}
+
+START_TEST(a_refused_check_counts_only_while_no_server_is_up)
+{
+	ck_assert_int_eq(add_server("DOWN", 503), SERVERS_DOWN);
+	ck_assert_int_eq(add_server("DOWN", 403), SERVERS_REFUSE);
+	ck_assert_int_eq(add_server("UP", 200), SERVERS_UP);
+	ck_assert_int_eq(add_server("DOWN", 403), SERVERS_UP);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("liveness");
+	TCase *cases = tcase_create("liveness");
+
+	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(cases, begin, listening_stop);
+	tcase_add_test(cases, answers);
+	tcase_add_test(cases, hangs);
+	tcase_add_test(cases, nobody_listens);
+	tcase_add_test(cases, stopped_itself);
+	tcase_add_test(cases, an_empty_answer_proves_nothing);
+	tcase_add_test(cases, a_refused_check_counts_only_while_no_server_is_up);
+	suite_add_tcase(suite, cases);
+	return suite;
+}

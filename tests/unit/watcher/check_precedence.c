@@ -1,0 +1,261 @@
+/*
+ * What tests/model leaves out: every pair of priorities, times below a second, nodes
+ * that are no proxies, keepalived's file, and the report of repeated losses.
+ */
+#include "failover/priority_care.h"
+
+#include "base/member.h"
+#include "parsed.h"
+#include "scratch.h"
+#include "test_clock.h"
+#include "failover/impairment.h"
+
+#define OFFSET_FILE "run/keepalived-cmonha-ui/priority"
+#define STEP_MS     100
+
+/* This node is cc2, with priority 140 between 180 and 100. */
+enum { NOBODY = 0, FIRST = 1 << 0, THIRD = 1 << 2, BOTH = FIRST | THIRD };
+
+static struct priority_care care;
+static struct priority_facts facts;
+static struct heartbeats heartbeats;
+static bool has_answered[NODES_MAX];
+
+/* Returns the priority after this time, in which these peers have sent heartbeats. */
+static int
+after(int milliseconds, unsigned heard)
+{
+	for (; milliseconds > 0; milliseconds -= STEP_MS) {
+		precedence_pass(&care.precedence, care.peers, care.count, STEP_MS);
+		for (size_t i = 0; i < parsed_cluster->node_count; i++)
+			if (heard >> i & 1)
+				priority_care_note_contact(
+				    &care, &parsed_cluster->nodes[i].address);
+		priority_care_run(&care, &facts, scratch);
+	}
+	return care.precedence.priority;
+}
+
+static void
+advertise(int node, int priority)
+{
+	priority_care_note_advert(&care, &parsed_cluster->nodes[node].address, priority,
+	    facts.state == VRRP_MASTER);
+}
+
+static void
+stall(void)
+{
+	precedence_pass(&care.precedence, care.peers, care.count, 5000);
+}
+
+static void
+begin(void)
+{
+	ck_assert_int_eq(parsed_from(VIP NODES), 0);
+	care = (struct priority_care){0};
+	heartbeats = (struct heartbeats){0};
+	memset(has_answered, 0, sizeof(has_answered));
+	facts = (struct priority_facts){.cluster = parsed_cluster,
+	    .self = &parsed_cluster->nodes[1],
+	    .heartbeats = &heartbeats,
+	    .has_answered = has_answered,
+	    .state = VRRP_MASTER};
+	precedence_begin(&care.precedence, 350);
+	ck_assert_int_eq(after(5000, NOBODY), 140);
+	ck_assert_int_eq(after(1000, BOTH), 140);
+	scratch_expect(OFFSET_FILE, "0\n");
+}
+
+static int
+beside_absent_peer(int own, int other, bool is_active)
+{
+	struct precedence self = {
+	    .configured = (uint8_t)own, .companion = (uint8_t)other};
+	const struct precedence_peer peer = {
+	    .configured = (uint8_t)other, .rivalry = 1};
+
+	precedence_judge(&self, &peer, 1, is_active);
+	return self.priority;
+}
+
+START_TEST(every_pair_of_priorities)
+{
+	for (int a = 1; a <= 254; a++)
+		for (int b = 1; b <= 254; b++) {
+			int standby = beside_absent_peer(a, b, false);
+			int active = beside_absent_peer(a, b, true);
+			int other = beside_absent_peer(b, a, false);
+
+			if (active <= other || active > 254 ||
+			    (a > b) != (standby > other) ||
+			    a - standby > (a < PRECEDENCE_CEILING ? 0 : 4))
+				ck_abort_msg("priorities %d and %d", a, b);
+		}
+	advertise(0, 254);
+	ck_assert_int_eq(after(2000, THIRD), 254);
+}
+END_TEST
+
+START_TEST(an_absent_standby_is_outranked_until_it_has_settled)
+{
+	ck_assert_int_eq(after(1400, THIRD), 140);
+	ck_assert_int_eq(precedence_next_change(care.peers, care.count), 100);
+	ck_assert_int_eq(after(100, THIRD), 181);
+	scratch_expect(OFFSET_FILE, "41\n");
+	ck_assert_int_eq(precedence_next_change(care.peers, care.count), 1500);
+	ck_assert_int_eq(after(60000, THIRD), 181);
+	ck_assert_int_eq(after(2500, BOTH), 181);
+	ck_assert_int_eq(after(500, BOTH), 140);
+	ck_assert_int_eq(after(5000, FIRST), 140);
+}
+END_TEST
+
+START_TEST(a_hung_master_is_outranked_until_it_resigns)
+{
+	advertise(2, 200);
+	heartbeats.at[2].standing = STANDING_ACTIVE;
+	ck_assert_int_eq(after(1400, BOTH), 140);
+	ck_assert_int_eq(after(9000, BOTH), 201);
+	advertise(2, 0);
+	ck_assert_int_eq(after(100, BOTH), 140);
+}
+END_TEST
+
+/* The standby becomes master on waking, and hears the holder only later. */
+START_TEST(a_node_that_has_stalled_raises_nothing)
+{
+	facts.state = VRRP_BACKUP;
+	advertise(2, 139);
+	ck_assert_int_gt(care.precedence.restraint, 0);
+	advertise(2, 141);
+	stall();
+	facts.state = VRRP_MASTER;
+	ck_assert_int_eq(after(2600, FIRST), 140);
+	ck_assert_int_eq(after(100, FIRST), 142);
+}
+END_TEST
+
+START_TEST(neither_does_one_that_is_cut_off)
+{
+	after(900, THIRD);
+	ck_assert_int_eq(after(1000, NOBODY), 181);
+	ck_assert_int_eq(after(9000, NOBODY), 140);
+	ck_assert_int_eq(after(2500, THIRD), 140);
+	ck_assert_int_eq(after(500, THIRD), 181);
+}
+END_TEST
+
+START_TEST(nor_one_in_a_minority)
+{
+	ck_assert_int_eq(
+	    parsed_from(VIP NODES
+		"[node cc4]\naddress = 10.0.0.104\n[node cc5]\naddress = 10.0.0.105\n"),
+	    0);
+	after(5000, ~0U);
+	ck_assert_int_eq(after(9000, THIRD), facts.self->priority);
+	after(5000, ~0U);
+	ck_assert_int_eq(after(2000, THIRD | THIRD << 1), 181);
+}
+END_TEST
+
+START_TEST(the_last_two_nodes)
+{
+	after(5000, THIRD);
+	ck_assert_int_eq(after(5000, NOBODY), 183);
+	after(5000, FIRST);
+	ck_assert_int_eq(after(5000, NOBODY), 181);
+	advertise(0, 180);
+	ck_assert_int_eq(after(100, FIRST), 183);
+}
+END_TEST
+
+START_TEST(a_controller_shows_who_is_cut_off)
+{
+	parsed_cluster->nodes[2].roles = NODE_CONTROLLER;
+	has_answered[0] = has_answered[2] = true;
+	ck_assert_int_eq(after(5000, NOBODY), 181);
+	after(5000, FIRST);
+	has_answered[2] = false;
+	ck_assert_int_eq(after(5000, NOBODY), 140);
+}
+END_TEST
+
+START_TEST(the_file_does_not_change_during_an_election)
+{
+	facts.awaits_election = true;
+	after(2000, THIRD);
+	facts.state = VRRP_BACKUP;
+	after(100, THIRD);
+	scratch_expect(OFFSET_FILE, "41\n");
+	facts.awaits_election = false;
+	after(100, THIRD);
+	scratch_expect(OFFSET_FILE, "0\n");
+}
+END_TEST
+
+START_TEST(another_cluster_file_ends_it)
+{
+	after(2000, THIRD);
+	if (_i == 0)
+		parsed_cluster->preempt = true;
+	else if (_i == 1)
+		facts.self = NULL;
+	else
+		address_parse("10.0.0.104", &parsed_cluster->nodes[0].address);
+	after(100, THIRD);
+	scratch_expect(OFFSET_FILE, "0\n");
+}
+END_TEST
+
+enum { TAKEN, RESIGNED, STALLED, NOBODY_WAS_AWAY, SELDOM, ENDINGS };
+
+START_TEST(repeated_losses_are_reported)
+{
+	json_auto_t *findings = json_array();
+
+	for (int i = 0; i < LOSSES_REPORTED; i++) {
+		ck_assert_uint_eq(json_array_size(findings), 0);
+		test_clock_jump(_i == SELDOM ? LOSSES_MINUTES * 31000 : 1000);
+		facts.state = VRRP_MASTER;
+		after(5000, _i == NOBODY_WAS_AWAY ? BOTH : THIRD);
+		if (_i == STALLED)
+			stall();
+		advertise(0, 254);
+		after(100, BOTH);
+		facts.state = _i == RESIGNED ? VRRP_FAULT : VRRP_BACKUP;
+		after(5000, BOTH);
+		priority_care_add_finding(&care, findings);
+	}
+	ck_assert_uint_eq(json_array_size(findings), _i == TAKEN);
+	if (_i == TAKEN)
+		ck_assert_ptr_nonnull(
+		    strstr(member_string(json_array_get(findings, 0), "text"),
+			"by 10.0.0.101"));
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("precedence");
+	TCase *cases = tcase_create("precedence");
+
+	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(cases, scratch_empty, NULL);
+	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
+	tcase_add_checked_fixture(cases, begin, NULL);
+	tcase_add_test(cases, every_pair_of_priorities);
+	tcase_add_test(cases, an_absent_standby_is_outranked_until_it_has_settled);
+	tcase_add_test(cases, a_hung_master_is_outranked_until_it_resigns);
+	tcase_add_test(cases, a_node_that_has_stalled_raises_nothing);
+	tcase_add_test(cases, neither_does_one_that_is_cut_off);
+	tcase_add_test(cases, nor_one_in_a_minority);
+	tcase_add_test(cases, the_last_two_nodes);
+	tcase_add_test(cases, a_controller_shows_who_is_cut_off);
+	tcase_add_test(cases, the_file_does_not_change_during_an_election);
+	tcase_add_loop_test(cases, another_cluster_file_ends_it, 0, 3);
+	tcase_add_loop_test(cases, repeated_losses_are_reported, 0, ENDINGS);
+	suite_add_tcase(suite, cases);
+	return suite;
+}

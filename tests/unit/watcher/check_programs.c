@@ -1,0 +1,91 @@
+/*
+ * Versions of installed programs, with scripts in the programs' place.
+ */
+#include <stdlib.h>
+
+#include "scratch.h"
+#include "unit.h"
+#include "daemon/programs.h"
+
+static struct program program;
+
+static void
+begin(void)
+{
+	scratch_empty();
+	program = (struct program){.version = ""};
+}
+
+/* The first lines of various releases. */
+static const struct {
+	const char *line, *version;
+} lines[] = {
+    {"HAProxy version 2.6.12-1+deb12u4 2026/10/17 - https://haproxy.org/",
+	"2.6.12-1+deb12u4"},
+    {"HA-Proxy version 2.2.9-2+deb11u6 2023/12/16 - x", "2.2.9-2+deb11u6"},
+    {"HAProxy version 3.2~dev7-1 2025", "3.2~dev7-1"},
+    {"Keepalived v2.2.7 (01/16,2022)", "2.2.7"},
+    {"no version\n2.0", ""},
+    {"", ""},
+};
+
+START_TEST(versions)
+{
+	char *script = format_string("#!/bin/sh\ncat <<.\n%s\n.\n", lines[_i].line);
+
+	scratch_put("program", script, 0755);
+	program_look(&program, scratch_path("program"));
+	ck_assert_str_eq(program.version, lines[_i].version);
+	free(script);
+}
+END_TEST
+
+START_TEST(queried_when_replaced)
+{
+	char *path = copy_string(scratch_path("program"));
+
+	program_look(&program, path);
+	ck_assert_str_eq(program.version, "");
+	scratch_put(
+	    "program", "#!/bin/sh\necho \"Keepalived v2.2.7 ($1)\" >&2\n", 0755);
+	program_look(&program, path);
+	ck_assert_str_eq(program.version, "2.2.7");
+	program_look(&program, path);
+	ck_assert_str_eq(program.version, "2.2.7");
+	/* Another file under its name, as package managers do it. */
+	scratch_put("new", "#!/bin/sh\necho version 2.2.8\n", 0755);
+	ck_assert_int_eq(rename(scratch_path("new"), path), 0);
+	program_look(&program, path);
+	ck_assert_str_eq(program.version, "2.2.8");
+	ck_assert_int_eq(unlink(path), 0);
+	program_look(&program, path);
+	ck_assert_str_eq(program.version, "");
+	free(path);
+}
+END_TEST
+
+START_TEST(failing_program_has_no_version)
+{
+	char *path = copy_string(scratch_path("program"));
+
+	scratch_put("program", "#!/bin/sh\necho version 2.2.8\nexit 1\n", 0755);
+	program_look(&program, path);
+	ck_assert_str_eq(program.version, "");
+	free(path);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("programs");
+	TCase *cases = tcase_create("programs");
+
+	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(cases, begin, NULL);
+	tcase_add_loop_test(cases, versions, 0, sizeof(lines) / sizeof(lines[0]));
+	tcase_add_test(cases, queried_when_replaced);
+	tcase_add_test(cases, failing_program_has_no_version);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
