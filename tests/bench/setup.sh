@@ -54,6 +54,18 @@ recipe_up() {
 		done
 		node_exec "$node" env TUNED=$tuned UI_PORT="${UI_PORT:-80}" /opt/bench/install "$LAB_VIP/24" cc1=10.0.0.101 cc2=10.0.0.102 cc3=10.0.0.103
 	done
+	[ $tuned = no ] || [ -z "${LAB_UI:-}" ] || share_certificate
+}
+
+# With a certificate of its own on each node, a browser would stop at a warning whenever the leader changes.
+share_certificate() {
+	local node
+	wait_until 30 node_exec cc1 test -s /usr/share/ccmgr/server.key || die "the web UI of cc1 has made no certificate"
+	for node in cc2 cc3; do
+		node_exec cc1 tar -cC /usr/share/ccmgr server.crt server.key | node_exec "$node" tar -xC /usr/share/ccmgr
+		node_exec "$node" systemctl restart cmon-proxy
+		wait_until 30 node_exec "$node" curl -sk https://127.0.0.1/ || die "the web UI of $node does not answer"
+	done
 }
 
 # cluster_file LINE...: with these lines in [ui], on all nodes.
