@@ -68,8 +68,7 @@ check-fast check check-all check-long:
 		tests/run/prepare $@ && $(PARTS) $(or $(ONLY),$(if $(SUITE),lab versions),$@))
 
 # A NAME is that of a file or of a group.
-CHOSEN_UNIT = $(if $(ONLY),$(foreach name,$(ONLY),$(or $(filter %/check_$(name) $(BUILD)/unit/$(name)/%,$(UNIT)), \
-              $(error there is neither tests/unit/*/check_$(name).c nor tests/unit/$(name)))),$(UNIT))
+CHOSEN_UNIT = $(if $(ONLY),$(foreach name,$(ONLY),$(or $(filter %/check_$(name) $(BUILD)/unit/$(name)/%,$(UNIT)),tests/unit/*/check_$(name).c)),$(UNIT))
 check-unit: $(CHOSEN_UNIT) $(if $(ONLY),,$(call object,$(FUZZ_C))) ## Run the unit tests, or ONLY="NAME…" of tests/unit/*/check_NAME.c or tests/unit/NAME
 	@$(BUILT_PARTS) $(if $(ONLY),$(subst /check_,/,$(CHOSEN_UNIT:$(BUILD)/%=%)),unit)
 
