@@ -5,19 +5,15 @@
 #include <sys/stat.h>
 #include <sysexits.h>
 
-#include "apply/changelog.h"
+#include "apply/users_served.h"
 #include "apply/generation.h"
+#include "apply/changelog.h"
 #include "apply/peers.h"
 #include "apply/recovery.h"
 #include "apply/transaction.h"
-#include "apply/users_served.h"
 #include "base/clock.h"
 #include "base/member.h"
-#include "deploy/leftovers.h"
-#include "deploy/lineage.h"
-#include "deploy/managed_file.h"
 #include "deploy/provenance.h"
-#include "deploy/service.h"
 #include "host/event_log.h"
 #include "host/inspection_report.h"
 #include "host/selinux.h"
@@ -26,6 +22,10 @@
 #include "programs/nftables.h"
 #include "programs/redirection.h"
 #include "programs/xinetd.h"
+#include "deploy/leftovers.h"
+#include "deploy/lineage.h"
+#include "deploy/managed_file.h"
+#include "deploy/service.h"
 
 #define POLL_ADDRESSES_MS 1000
 /* What a step returns if there is nothing more to do; no exit status. */

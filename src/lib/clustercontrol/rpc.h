@@ -5,8 +5,8 @@
 #ifndef CMONHA_CLUSTERCONTROL_RPC_H
 #define CMONHA_CLUSTERCONTROL_RPC_H
 
-#include "clustercontrol/rpc_reply.h"
 #include "http/transfer.h"
+#include "clustercontrol/rpc_reply.h"
 
 #define RPC_PING "/v2/controller/" /* the role of the controller */
 #define RPC_INFO "/v2/info"        /* whether it is in a pool */
