@@ -99,17 +99,45 @@ format_note(const json_t *note)
 	return format_string("%s: %s", member_string(note, "node"), sentence);
 }
 
-/* What "check" calls a warning is a note here, since it leaves the status OK. */
-static void
-add_note(struct text *text, const json_t *note)
+static char *
+format_sentence(const json_t *note)
 {
-	AUTO_FREE char *line =
-	    member(note, "reason")
-		? format_string("%s: %s %s", member_string(note, "node"),
-		      member_string(note, "place"), member_string(note, "reason"))
-		: format_note(note);
+	if (!member(note, "reason"))
+		return finding_format(note);
+	return format_string(
+	    "%s %s", member_string(note, "place"), member_string(note, "reason"));
+}
 
-	text_addf(text, "note: %s\n", line);
+/*
+ * What "check" calls a warning is a note here, since it leaves the status OK. A note
+ * that several nodes share is printed once, with their names.
+ */
+static void
+add_notes(struct text *text, const json_t *judged)
+{
+	json_auto_t *nodes_by_sentence = json_object();
+	const char *sentence;
+	json_t *nodes;
+
+	FOR_EACH_ITEM (note, member(judged, "notes")) {
+		AUTO_FREE char *key = format_sentence(note);
+
+		if (!json_object_get(nodes_by_sentence, key))
+			json_object_set_new_nocheck(
+			    nodes_by_sentence, key, json_array());
+		if (member_text(note, "node"))
+			json_array_append(json_object_get(nodes_by_sentence, key),
+			    json_object_get(note, "node"));
+	}
+	json_object_foreach (nodes_by_sentence, sentence, nodes) {
+		size_t left = json_array_size(nodes);
+
+		text_addf(text, "note: ");
+		FOR_EACH_ITEM (node, nodes)
+			text_addf(text, "%s%s", json_string_value(node),
+			    --left ? ", " : ": ");
+		text_addf(text, "%s\n", sentence);
+	}
 }
 
 json_t *
@@ -138,8 +166,7 @@ cluster_status_add_table(struct text *text, const json_t *judged)
 	json_array_foreach (member(judged, "nodes"), i, item)
 		add_row(text, item);
 	add_drains(text, judged);
-	FOR_EACH_ITEM (note, member(judged, "notes"))
-		add_note(text, note);
+	add_notes(text, judged);
 	json_array_foreach (member(judged, "problems"), i, item)
 		text_addf(text, "%s: %s\n", member_string(item, "severity"),
 		    member_string(item, "text"));

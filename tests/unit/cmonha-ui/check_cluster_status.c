@@ -327,6 +327,23 @@ START_TEST(note_has_one_severity)
 }
 END_TEST
 
+START_TEST(shared_note_is_printed_once)
+{
+	AUTO(text) text = {0};
+
+	reported_all_is_well();
+	reported_answer(0, true, false, ",\"notes\":[{\"text\":\"a\"}]");
+	reported_answer(
+	    1, false, true, ",\"notes\":[{\"text\":\"a\",\"remedy\":\"b\"}]");
+	reported_answer(2, false, false, ",\"notes\":[{\"text\":\"a\"}]");
+	judged = reported_judgement();
+	cluster_status_add_table(&text, judged);
+	ck_assert_str_eq(strstr(text.data, "note: "),
+	    "note: cc1, cc3: a\nnote: cc2: a: b\nstatus: OK\n");
+	expect_notes("[\"cc1: a\", \"cc2: a: b\", \"cc3: a\"]");
+}
+END_TEST
+
 START_TEST(monitoring_plugin)
 {
 	struct text text = {0};
@@ -498,6 +515,7 @@ unit_suite(void)
 	tcase_add_test(cases, strange_answers);
 	tcase_add_test(cases, table);
 	tcase_add_test(cases, note_has_one_severity);
+	tcase_add_test(cases, shared_note_is_printed_once);
 	tcase_add_test(cases, monitoring_plugin);
 	tcase_add_test(cases, silent_nodes_delay_nobody);
 	tcase_add_loop_test(
