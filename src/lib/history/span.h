@@ -2,6 +2,22 @@
  * A span is a stretch of time in which all measurements of one node had the same
  * result. This file has its stored form, and the rule that combines the nodes' results.
  * The module is pure.
+ *
+ * The first of these rules that applies combines the results:
+ *
+ * 1. If requests pass although the holder has a defect, they are disputed.
+ * 2. If a node without the virtual IP passes, users are served.
+ * 3. If only the holder passes, or a node that cannot ask the health check of the web
+ *    UI's node, users are served unless another node fails. Then they are disputed,
+ *    because a firewall may bar only the nodes or the users too. A node outside the
+ *    subnet of the virtual IP need not be able to connect, unless it once could.
+ * 4. If a node fails that has the virtual IP, that has connected to it, or that finds
+ *    no holder, there is an outage. The same holds if two nodes cannot connect. A node
+ *    that does not hear most of the others may be cut off, so its failure does not
+ *    count here.
+ * 5. If most nodes were down or cut off, there was an outage. This becomes known when
+ *    they return.
+ * 6. Otherwise the result is unknown.
  */
 #ifndef CMONHA_HISTORY_SPAN_H
 #define CMONHA_HISTORY_SPAN_H

@@ -7,6 +7,10 @@
  * port that then opens again has been repaired, or has a limit. If that happens twice,
  * the node reuses its connections. The functions are pure, and times are those of
  * clock_now().
+ *
+ * Without a limit, each of three nodes makes 20 connections a minute. With one, there
+ * are warnings for a few minutes a day, and lasting ones only if it bars the watcher's
+ * probes too.
  */
 #ifndef CMONHA_WITNESS_PACE_H
 #define CMONHA_WITNESS_PACE_H

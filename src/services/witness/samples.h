@@ -4,6 +4,10 @@
  * that reaches the leader, and that leader replies. Samples overlap and are judged in
  * their order, each as soon as its fate is known. The functions are pure, and times are
  * those of clock_now().
+ *
+ * Users' own connections and responses are no evidence, since a scanner's look the
+ * same. Requests and responses are padded beyond the MTU, so that they need full-size
+ * frames as those of users do.
  */
 #ifndef CMONHA_WITNESS_SAMPLES_H
 #define CMONHA_WITNESS_SAMPLES_H

@@ -3,6 +3,9 @@
  * socket for a long time, or has lost a socket's file. A restart may not help, so the
  * pauses between restarts grow. This module only makes the request of
  * host/restart_request.h, and never blocks.
+ *
+ * The virtual IP is handed over first. There is no restart during an apply, if "haproxy
+ * -c" rejects the configuration, or if the administrator has stopped the unit.
  */
 #ifndef CMONHA_DAEMON_HAPROXY_CARE_H
 #define CMONHA_DAEMON_HAPROXY_CARE_H

@@ -15,6 +15,10 @@
  *
  * The functions are pure, so that tests/model can search their states. Times are the
  * watcher's seconds, of which none passes while its machine is frozen.
+ *
+ * Each handover doubles the time for which a proxy must be free of defects. Half an
+ * hour without one, or a restart of the watcher, resets it. A peer that is silent, has
+ * other settings or runs a version before 0.9.0 is never sound.
  */
 #ifndef CMONHA_FAILOVER_IMPAIRMENT_H
 #define CMONHA_FAILOVER_IMPAIRMENT_H

@@ -9,6 +9,9 @@
  * so a failure does not count if the order of the handshakes points to one.
  *
  * Nor is a client a user if a route bars it, or if no node has a route to it.
+ *
+ * One handover can still be caused by a client that reaches the limit at the same
+ * moment as the nodes, or by a barred stranger while the nodes are barred.
  */
 #ifndef CMONHA_PROBES_ARRIVALS_H
 #define CMONHA_PROBES_ARRIVALS_H

@@ -3,6 +3,12 @@
  * where a probe begins, and what to report if it fails. The templates recognize a probe
  * by an address or its URL path, and answer it where a user would go on to a web UI or
  * a controller. An administrator's template that does not know probes gets none.
+ *
+ * The paths are the forwards with their connections to the other nodes, ports 80 and
+ * 443 of the virtual IP, the login service, the leader port, the cluster page, and on
+ * the active node rpc_address. Each proxy also sends a request that exceeds the MTU to
+ * the users' ports of the other proxies, which tests their firewalls and links. The
+ * active node is probed at the virtual IP.
  */
 #ifndef CMONHA_PROBES_WAY_LIST_H
 #define CMONHA_PROBES_WAY_LIST_H

@@ -4,6 +4,11 @@
  * passed after some seconds, so an answer may be slow, and a reload or a restart raises
  * no alarm. Time is counted in the watcher's seconds: none passes while its machine is
  * frozen. No function blocks.
+ *
+ * While a proxy has a defect, all proxies probe more often, but for a closed port or a
+ * missing route only during its first 10 s. Another node's port gets 7 probes a minute,
+ * and half as many once it has been closed for about a minute, so that a connection
+ * limit can expire.
  */
 #ifndef CMONHA_PROBES_WAYS_H
 #define CMONHA_PROBES_WAYS_H
