@@ -54,7 +54,24 @@ by_preseed() {
 	as_before
 }
 
-by_cluster_file() { with_cluster_file; got install cmonha-ui; it_serves; got purge cmonha-ui; as_before; }
+# changed_paths: what differs from before, apart from the account's lines, the records of systemd's helper and the files below /usr.
+changed_paths() {
+	diff "$LAB_RUN/traces.before" <(files_of "$TRACED") | sed -nE 's,^[<>] ([0-9a-f]{32}  )?(/[^ ]*).*,\2,p' | sort -u |
+		grep -vE '^/(usr|var/lib/systemd)/|^/etc/(passwd|group|g?shadow)$'
+}
+
+# The manual names each such path, a directory above it, or a file within it.
+manual_has_the_changes() {
+	local path named
+	named=$(sed -n '/^## WHAT IT CHANGES/,/^## EXAMPLES/p' "$LAB_DIR/../../conf/man/cmonha-ui.7.md" | grep -oE '/(etc|var)/[a-z./-]*[a-z]')
+	changed_paths | grep -qx /etc/services || wrong "no change was seen"
+	for path in $(changed_paths); do
+		awk -v path="$path/" 'index(path, $0 "/") == 1 || index($0, path) == 1 { found = 1 } END { exit !found }' <<<"$named" ||
+			wrong "\"What it changes on a host\" in cmonha-ui(7) lacks $path"
+	done
+}
+
+by_cluster_file() { with_cluster_file; got install cmonha-ui; it_serves; manual_has_the_changes; got purge cmonha-ui; as_before; }
 
 foreign_xinetd_file() {
 	traced_exec sh -c 'printf "service cmonhachk\n{\n\tdisable = yes\n}\n" >/etc/xinetd.d/cmonhachk && chmod 0640 /etc/xinetd.d/cmonhachk && chgrp mail /etc/xinetd.d/cmonhachk'
@@ -104,6 +121,8 @@ removed_then_purged() {
 	got install cmonha-ui
 	got remove cmonha-ui
 	traced_exec test -e /etc/cmonha-ui/cluster.conf || wrong "the cluster file went with the removal"
+	! changed_paths | grep -vE '^/etc/(cmonha-ui(/(cluster.conf|stats.passwords|templates))?|ufw.*)$|^/var/lib/cmonha-ui(/lock)?$' ||
+		wrong "the removal has left these too"
 	got purge cmonha-ui
 	as_before
 }

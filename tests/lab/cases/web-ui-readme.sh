@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The README's installation commands and its table of ports, as they stand. They begin on nodes without the package.
+# The README's installation commands and the manual's table of ports, as they stand. They begin on nodes without the package.
 # With LAB_S9S_LOGIN the ping names no role, and s9s reports it.
 # Needs: new nodes
 # shellcheck source=common.sh
@@ -10,8 +10,8 @@
 # opened ROW COLUMN: prints nftables rules that accept what this cell of the table names.
 opened() {
 	local cell from=''
-	cell=$(awk -F ' *[|] *' -v row="$1" -v column="$2" '$2 == row { print $column }' "$README")
-	[ -n "$cell" ] || wrong "README.md has no ports for $1"
+	cell=$(awk -F ' *[|] *' -v row="$1" -v column="$2" '$2 == row { print $column }' "$LAB_DIR/../../conf/man/cmonha-ui.7.md")
+	[ -n "$cell" ] || wrong "cmonha-ui(7) has no ports for $1"
 	[ "$1" != nodes ] || from="ip saddr $(node_address cc1)-$(node_address cc3)"
 	sed -E "s/TCP ([0-9, ]+)/$from tcp dport { \\1 } accept/; s/IP protocol ([0-9]+)/$from meta l4proto \\1 accept/" <<<"$cell"
 }
@@ -81,7 +81,7 @@ certificate_afterwards() {
 	for node in "${NODES[@]}" client; do node_exec "$node" nft delete table inet readme; done
 }
 
-t_run "the README's commands, behind its firewalls: a user gets the leader's data" installation
+t_run "the README's commands, behind the manual's firewalls: a user gets the leader's data" installation
 t_run "the UI and the cluster page have its certificate, also on the next node" certificate
 t_run "the same in two steps: init without a certificate, and the command certificate" certificate_afterwards
 ! ui_is_old || t_run "with release 2.3.4 a change of leader costs one login" first_login_after_a_move

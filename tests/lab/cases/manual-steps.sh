@@ -1,0 +1,19 @@
+# shellcheck shell=bash
+# Takes the examples out of the manuals, as their Markdown has them.
+
+MANUALS=$LAB_DIR/../../conf/man
+
+# manual_block PAGE HEADING NUMBER: prints that example below the heading. Two examples in a row are apart by an empty line.
+manual_block() {
+	awk -v heading="### $2" -v wanted="$3" '/^#/ { inside = $0 == heading }
+		{ number += inside && /^\t/ && !was_example; was_example = /^\t/ }
+		inside && was_example && number == wanted { print substr($0, 2); found = 1 }
+		END { exit !found }' "$MANUALS/cmonha-ui.$1.md" || wrong "cmonha-ui($1) has no example $3 below \"$2\""
+}
+
+# manual_run NODE HEADING NUMBER: runs that example of cmonha-ui(7).
+manual_run() {
+	local commands
+	commands=$(manual_block 7 "$2" "$3")
+	quietly node_exec "$1" bash -exc "$commands" </dev/null
+}

@@ -1,0 +1,85 @@
+# shellcheck shell=bash
+# The output that the README and cmonha-ui(8) show has the form of the real one, and the way in of cmonha-ui(7) works.
+# Needs: nodes with the dependencies
+# shellcheck source=common.sh
+. "$LAB_DIR/cases/common.sh"
+# shellcheck source=readme-steps.sh
+. "$LAB_DIR/cases/readme-steps.sh"
+# shellcheck source=manual-steps.sh
+. "$LAB_DIR/cases/manual-steps.sh"
+
+# form: leaves of each line what is the same in every run, and prints each such line once.
+form() {
+	sed -E '/^# cmonha-ui|^$/d; s/\b[0-9a-f]{16}\b|(\b[0-9A-F]{2}:){3}[0-9A-F]{2}/SUM/; s/[0-9][0-9.]*/0/g; s/ +/ /g; s/…/.../; s/(cc0, )+//' |
+		sed -E 's/^cc0 (leader|follower) (leader|follower) (0|-) (cc0|idle) /NODE /' | sort -u
+}
+
+# prints_like FILE COMMAND...: on cc1.
+prints_like() {
+	node_exec cc1 cmonha-ui "${@:2}" >"$LAB_RUN/said" 2>&1 || true
+	diff <(form <"$1") <(form <"$LAB_RUN/said") >"$LAB_RUN/difference"
+}
+is_shown_in() { wait_until 10 prints_like "$@" || wrong "the form of \"${*:2}\" has changed: $(cat "$LAB_RUN/difference")"; }
+is_shown() {
+	manual_block 8 "$1" 1 >"$LAB_RUN/shown"
+	# shellcheck disable=SC2086 # words
+	is_shown_in "$LAB_RUN/shown" $1
+}
+
+# The restart ends the note about the Kubernetes pages.
+installation() {
+	local node
+	quietly ssh_between_nodes
+	quietly readme_install "$PACKAGE"
+	make_leader cc3
+	quietly readme_set_up cc1
+	exits 0 cc1 cmonha-ui status --cluster
+	said '^note: cc1, cc2, cc3: .*Kubernetes'
+	for node in "${NODES[@]}"; do node_exec "$node" systemctl restart cmon-proxy; done
+	shows cc3
+	all_well
+}
+
+healthy_cluster() {
+	sed -n '/^# cmonha-ui status --cluster$/,/^status: /p' "$README" >"$LAB_RUN/shown"
+	is_shown_in "$LAB_RUN/shown" status --cluster
+	is_shown 'status --cluster'
+	is_shown status
+	is_shown verify
+}
+
+# Which further events are recorded depends on the moment of the election.
+has_lines_of_history() {
+	node_exec cc1 cmonha-ui history --since "$1" >"$LAB_RUN/said"
+	manual_block 8 history 1 | form | comm -23 - <(form <"$LAB_RUN/said") >"$LAB_RUN/difference"
+	[ ! -s "$LAB_RUN/difference" ]
+}
+incident() {
+	local since
+	since=$(date -u '+%F %T')
+	"$LAB" power-off cc3 >/dev/null
+	wait_until 20 has_one_leader || wrong "no leader was elected"
+	"$LAB" boot cc3
+	wait_until 20 has_lines_of_history "$since" || wrong "history lacks: $(cat "$LAB_RUN/difference"); it has: $(cat "$LAB_RUN/said")"
+	all_well
+}
+
+# The leader port accepts requests and answers none, so that the web UI cannot fall back by itself.
+way_in() {
+	local heading='I need ClusterControl now, and suspect this package' leader own
+	leader=$(settled_leader) own=https://$(node_address "$leader")
+	"$LAB" kill "$leader" cmonha-ui-leader.service STOP >/dev/null
+	! log_in "$own" -m 2 || wrong "the web UI works without its leader port"
+	manual_run "$leader" "$heading" 1
+	shows "$leader" "$own"
+	"$LAB" kill "$leader" cmonha-ui-leader.service CONT >/dev/null
+	manual_run "$leader" "$heading" 2
+	said 'follows the leader'
+	all_well
+	shows "$leader"
+}
+
+t_run "the README's cluster serves, and its nodes share one note" installation
+t_run "status and verify print what the README and the manual show" healthy_cluster
+t_run "history prints what the manual shows" incident
+t_run "the manual's way to ClusterControl works while the leader port hangs, and so does the way back" way_in
