@@ -46,7 +46,7 @@ stopped_with_a_request() {
 	local stopped
 	stopped=$(node_exec cc2 systemctl show -p MainPID --value cmon)
 	node_exec cc2 kill -STOP "$stopped"
-	browser -m 30 -d "{\"operation\":\"getAllClusterInfo\",\"long\":\"$(printf '%04000d' 0)\"}" "$SITE/single/v2/clusters" >"$LAB_RUN/answered" &
+	browser -m 30 -d "{\"operation\":\"getAllClusterInfo\",\"long\":\"$(printf '%0700d' 0)\"}" "$SITE/single/v2/clusters" >"$LAB_RUN/answered" &
 	CLIENT=$!
 	within 1 has_unread_request && return
 	node_exec cc2 kill -CONT "$stopped"
@@ -56,24 +56,38 @@ stopped_with_a_request() {
 	return 1
 }
 
-# cc2 has the request when it dies, and may have carried it out.
-request_is_not_repeated() {
-	shows cc2
-	wait_until 10 stopped_with_a_request || wrong "no request has reached cc2"
+leader_dies() {
 	"$LAB" kill cc2 cmon.service >/dev/null
 	wait "$CLIENT" || true
 	node_exec cc2 systemctl restart cmon
 	make_leader cc2
-	! grep -q answered_by "$LAB_RUN/answered" || wrong "it was sent again: $(cat "$LAB_RUN/answered")"
+}
+
+read_is_answered() {
+	shows cc2
+	wait_until 10 stopped_with_a_request || wrong "no request has reached cc2"
+	leader_dies
+	grep -q answered_by "$LAB_RUN/answered" || wrong "it was not sent again: $(cat "$LAB_RUN/answered")"
 }
 # The request is recognized by being longer than a ping of the checks.
-has_unread_request() { node_exec cc2 ss -Htn 'sport = 9501' | awk '$2 > 4000 { found = 1 } END { exit !found }'; }
+has_unread_request() { node_exec cc2 ss -Htn 'sport = 9501' | awk '$2 > 750 { found = 1 } END { exit !found }'; }
+
+# cc2 has begun the job when it dies.
+job_is_not_repeated() {
+	shows cc2
+	browser -m 30 -d '{"operation":"createJobInstance","title":"unfinished","takes":20}' "$SITE/single/v2/jobs" >"$LAB_RUN/answered" &
+	CLIENT=$!
+	wait_until 5 has_job cc2 || wrong "the job has not reached cc2"
+	leader_dies
+	! grep -q answered_by "$LAB_RUN/answered" && ! has_job cc1 && ! has_job cc3 || wrong "it was sent again: $(cat "$LAB_RUN/answered")"
+}
+has_job() { node_exec "$1" grep -q '"unfinished"' /run/cmon-sim/events.jsonl; }
 
 # The ID tells the controllers apart, also where their ping names no role.
 controller_id() { node_exec "$1" curl -sk -m 30 'https://127.0.0.1:9501/v2/controller?operation=ping' | jq -r .controller_id; }
 
 # All requests use one connection, as the web UI's do. With its check stopped, the former leader is still up for HAProxy when
-# the next one is found. In the opposite order the request that it has at that moment fails, as in request_is_not_repeated.
+# the next one is found. In the opposite order the request that it has at that moment loses its connection.
 no_request_for_a_former_leader() {
 	local check
 	wait_until 5 prints "$(controller_id cc2)" cc1 curl -sk -m 3 'https://127.0.0.1:10001/v2/controller?operation=ping' ||
@@ -131,7 +145,8 @@ with_a_certificate() {
 
 t_run "the leader's controller stops: logins wait for the next one" logins_wait
 t_run "the leader loses power: the same" leader_loses_power
-t_run "a request that the leader has received is not sent again" request_is_not_repeated
+t_run "a read that a dying leader has received is answered by the next" read_is_answered
+t_run "a job that it has received is not sent again" job_is_not_repeated
 t_run "a kept connection follows the leader" no_request_for_a_former_leader
 t_run "no leader for $OUTAGE s: connections are closed, and nobody is logged out or locked out" long_outage 000
 t_run "the same with a certificate: users get the page" with_a_certificate
