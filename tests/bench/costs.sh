@@ -5,16 +5,13 @@
 
 # settle_together: sets LEADER, which is the active node too.
 settle_together() {
-	local node
 	wait_until 40 vip_is_settled || die "the VIP is on: $(vip_holders | xargs)"
 	lead "$(holder)"
 	LEADER=$("$LAB" leader)
 	if [ "$PHASE" = ours ]; then
 		wait_until 30 node_exec cc1 cmonha-ui status --cluster || die "$(node_exec cc1 cmonha-ui status --cluster)"
 	else
-		for node in "${NODES[@]}"; do
-			wait_until 20 node_exec "$node" /opt/bench/believe "$LEADER" || die "$node: HAProxy's socket does not answer"
-		done
+		announce_leader
 	fi
 }
 

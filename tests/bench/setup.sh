@@ -7,12 +7,7 @@ NODES=(cc1 cc2 cc3)
 USERS=200
 S9S_USER=bench # whose key the simulators know; the recipe's install writes it into s9s.conf
 
-unit() {
-	case $PHASE-$1 in
-	ours-*)            echo "cmonha-ui-$1.service" ;;
-	*)                 echo "$1.service" ;;
-	esac
-}
+unit() { if [ "$PHASE" = ours ]; then echo "cmonha-ui-$1.service"; else echo "$1.service"; fi; }
 
 # ---------------------------------------------------------------- building
 
@@ -151,18 +146,21 @@ proxies_are_right() {
 	done
 }
 
+# The manual setup's HAProxies need not wait for their checks; see recipe/believe.
+announce_leader() {
+	local node
+	for node in "${NODES[@]}"; do
+		wait_until 20 node_exec "$node" /opt/bench/believe "$LEADER" || die "$node: HAProxy's socket does not answer"
+	done
+}
+
 # settle: everything is as if nothing had ever happened. Sets LEADER and HOLDER.
 settle() {
-	local node
 	wait_until 30 "$LAB" leader || die "no leader"
 	LEADER=$("$LAB" leader)
 	wait_until 40 vip_is_settled || die "the VIP is on: $(vip_holders | xargs)"
 	wait_until 40 vrrp_is_settled || die "keepalived does not settle"
-	if [ "$PHASE" != ours ]; then
-		for node in "${NODES[@]}"; do
-			wait_until 20 node_exec "$node" /opt/bench/believe "$LEADER" || die "$node: HAProxy's socket does not answer"
-		done
-	fi
+	[ "$PHASE" = ours ] || announce_leader
 	wait_until 30 proxies_are_right "$LEADER" || die "not every HAProxy shows $LEADER"
 	HOLDER=$(holder)
 }

@@ -3,7 +3,7 @@
 
 MANUALS=$LAB_DIR/../../conf/man
 
-# manual_block PAGE HEADING NUMBER: prints that example below the heading. Two examples in a row are apart by an empty line.
+# manual_block PAGE HEADING NUMBER: prints that example below the heading.
 manual_block() {
 	awk -v heading="### $2" -v wanted="$3" '/^#/ { inside = $0 == heading }
 		{ number += inside && /^\t/ && !was_example; was_example = /^\t/ }
