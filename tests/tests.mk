@@ -45,7 +45,8 @@ $(INSTALLED): $(PROGRAMS) $(BUILD)/hurry.so Makefile $(shell find conf)
 
 unit-programs: $(UNIT)
 # The fuzzers, which only "make fuzz" runs, must at least compile.
-test-programs: $(INSTALLED) unit-programs $(MODELS) $(call object,$(FUZZ_C))
+test-objects: $(call object,$(UNIT_C) $(SUPPORT_C) $(FUZZ_C) $(wildcard tests/model/*.c))
+test-programs: test-objects $(INSTALLED) unit-programs $(MODELS)
 
 # The parts of the table tests/parts. Their programs are built into a directory of their own with -O1, which compiles much faster
 # than -O2 -g and still lets the model be searched quickly. The programs leave LeakSanitizer off by themselves, see lab/sanitized.c.
@@ -185,4 +186,4 @@ lab-down: ## Remove the lab, whatever its state
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 
-.PHONY: check-site check-partial check-history unit-programs test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check check-all check-long fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down
+.PHONY: check-site check-partial check-history unit-programs test-objects test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check check-all check-long fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down

@@ -15,6 +15,7 @@ warn_of_targets = src/release/satisfiable $(1) || \
                   echo 'warning: this package does not install on every supported system; one built on Debian 12 does' >&2
 
 # SUITE=trixie: the package for that Debian suite, built in a clean root of it; the lab's nodes have that suite too.
+# KEEP_TREE=1 leaves the directory in which it was built.
 SUITE ?=
 ifneq ($(SUITE),)
 export LAB_SUITE = $(SUITE)
@@ -29,7 +30,7 @@ $(DEB): $(wildcard src/*/*/* conf/* conf/*/* debian/* debian/*/* src/release/*) 
 	$(Q)$(PACK) | tar -x -p -C $(DEB_DIR)
 	$(Q)$(if $(SUITE),SAN=$(SAN) tests/versions/build $(SUITE) $(DEB_DIR) cmonha-ui-$(VERSION) $(BUILD_PACKAGE), \
 		cd $(DEB_DIR)/cmonha-ui-$(VERSION) && SAN=$(SAN) $(BUILD_PACKAGE))
-	$(Q)rm -rf $(DEB_DIR)/cmonha-ui-$(VERSION)
+	$(Q)$(if $(KEEP_TREE),,rm -rf $(DEB_DIR)/cmonha-ui-$(VERSION))
 	$(Q)$(call warn_of_targets,$(DEB))
 	@echo $(DEB)
 
