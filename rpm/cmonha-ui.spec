@@ -340,7 +340,12 @@ exit 0
 
 %changelog
 * Thu Dec 31 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.11.0-1
-- See NEWS.md.
+- Answer curl's jobs behind a proxy that keeps its connections.
+- Watch web UIs that get no users, so that the patch playbook stops.
+- Keep the virtual IP in place when a route bans a host.
+- Share the connections to the controller among reads.
+- Add example setups and troubleshooting to the manual.
+- Read "Action needed" in NEWS.md before the upgrade.
 
 * Wed Dec 30 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.10.0-1
 - Answer a lost write request so that clients do not repeat it.
