@@ -26,11 +26,14 @@ prepared() {
 	all_have "$EARLIER"
 }
 
-# Prints the status of each request. The user logs in again when asked to.
+# Prints the status of each request. The user logs in again when asked to. A move of the virtual IP breaks a connection that is
+# open at that moment, which is printed as "moved". One that is refused or times out, with curl's status 7 or 28, has no such excuse.
 work() {
-	local status
+	local status error before
 	while [ -e "$LAB_RUN/playing" ]; do
-		status=$(browser -L -m 60 -o /dev/null -w '%{http_code}' -d '{"operation":"getAllClusterInfo"}' "$SITE/single/v2/clusters") || true
+		error=0 before=$(vip_holders)
+		status=$(browser -L -m 60 -o /dev/null -w '%{http_code}' -d '{"operation":"getAllClusterInfo"}' "$SITE/single/v2/clusters") || error=$?
+		[[ $error =~ ^(0|7|28)$ || $(vip_holders) = "$before" ]] || status=moved
 		echo "$status"
 		[ "$status" != 401 ] || wait_until 5 log_in "$SITE" -m 60 || true
 		sleep 0.3
@@ -70,7 +73,7 @@ attended() {
 	[ "$(xargs <"$LAB_RUN/rebooted")" = "$1" ] || wrong "rebooted: $(xargs <"$LAB_RUN/rebooted"); $(grep ^fatal "$ANSIBLE/log")"
 	for node in "${NODES[@]}"; do exits 1 "$node" test -e /var/lib/cmonha-ui/drain; done
 	[ "$(grep -c 401 "$LAB_RUN/requests")" -le "$2" ] || wrong "the user had to log in too often"
-	[ "$(grep -v 401 "$LAB_RUN/requests" | sort -u)" = 200 ] || wrong "requests have failed"
+	[ "$(grep -vE '401|moved' "$LAB_RUN/requests" | sort -u)" = 200 ] || wrong "requests have failed"
 }
 
 keeps_other_drains() {
