@@ -17,3 +17,9 @@ manual_run() {
 	commands=$(manual_block 7 "$2" "$3")
 	quietly node_exec "$1" bash -exc "$commands" </dev/null
 }
+
+# manual_names HEADING COMMAND: the text below that heading of cmonha-ui(7) has the command.
+manual_names() {
+	sed -n "/^### $1\$/,/^#/p" "$MANUALS/cmonha-ui.7.md" | grep -qF -e "**$2**" -e "\`$2\`" ||
+		wrong "cmonha-ui(7) has no command \"$2\" below \"$1\""
+}
