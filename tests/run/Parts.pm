@@ -12,8 +12,8 @@ use Tally;
 
 my $RUN = dirname(__FILE__);
 my $TABLE = 'tests/parts';
-my %ROOM = (cpu => 1, idle => 2, heavy => 1, late => 1, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 6);    # most of the others wait more than they compute
-my %KEYWORD = map { $_ => 1 } qw(- alone cpu idle heavy late user privileged containers lab);
+my %ROOM = (cpu => 1, idle => 2, heavy => 1, late => 1, sleeps => 8, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 6);    # most of the others wait more than they compute
+my %KEYWORD = map { $_ => 1 } qw(- alone cpu idle heavy late sleeps user privileged containers lab);
 my $ROUNDS = delete($ENV{REPEAT}) // '';    # the parts must not inherit it
 my (@sections, @parts, %named);
 my $is_full;    # nothing can start before a part ends; prove asks again after each line of output
@@ -80,7 +80,7 @@ sub why_skipped {
 
 sub rooms_of {
 	my $needs = $_[0]{needs};
-	my @rooms = grep { $needs->{$_} } qw(cpu heavy lab late);
+	my @rooms = grep { $needs->{$_} } qw(cpu heavy lab late sleeps);
 	return @rooms ? @rooms : $needs->{idle} ? 'idle' : 'other';
 }
 
