@@ -10,7 +10,7 @@
 
 Name:           cmonha-ui
 # Written in by "make srpm" and "make rpm", from NEWS.md.
-Version:        0.11.0
+Version:        0.12.0
 Release:        1%{?dist}
 Summary:        One virtual IP that always shows the ClusterControl leader's data
 License:        MIT
@@ -339,6 +339,9 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
+* Thu Dec 31 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.12.0-1
+- See NEWS.md.
+
 * Thu Dec 31 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.11.0-1
 - Answer curl's jobs behind a proxy that keeps its connections.
 - Watch web UIs that get no users, so that the patch playbook stops.
