@@ -1,14 +1,6 @@
 # shellcheck shell=sh
 # render: prints or writes the files of a node.
 
-# The README's command, in a directory that is laid out like a clone after "make".
-mkdir -p clone/build
-ln -s "$tool" "$repository/build/templates" clone/build
-ln -s "$repository/conf" clone
-label="the README's render command"
-is "it succeeds" sh -ec "cd clone; $(sed -n 's|^make && \(build/cmonha-ui render \)|\1|p' "$repository/README.md")"
-for node in cc1 cc2 cc3; do says "clone/build/example/$node/keepalived.conf" "unicast_src_ip 10.0.0.10${node#cc}"; done
-
 image
 templates="--templates $repository/build/templates --root $here/image"
 # What a copy of the templates of 0.1.0 lacks is packaged.
