@@ -136,7 +136,7 @@ class Run:
         wait_until("all is well", lambda: checks.hues(page, "h1") == {SERVED: "green"}, limit=60)
         user.open(f"http://{self._lab.vip}:81/")
         user.run("window.stream = fetch('/stream')")
-        users = "return [...document.querySelectorAll('[data-label^=Users][data-label$=on]')].map(e => e.textContent)"
+        users = "return [...document.querySelectorAll('[data-label^=Backends]')].map(e => e.textContent)"
         wait_until("the user", lambda: "cc2" in page.run(users))
 
     # ------------------------------------------------------------ without a leader, and what users see
