@@ -16,8 +16,8 @@ done
 paste_block() {
 	label="the manual's \"$1\", if \"$2\" fails"
 	: >calls
-	sed -n '/^\.Bd/,/^\.Ed/{ s/^\..*//; s/\\e$/\\/; s,/etc/prometheus/cmonha-ui,prometheus,; p; }' "$repository/conf/man/cmonha-ui.7" |
-		awk -v RS= -v words="$1" 'index($0, words) { print; exit }' >block
+	example conf/man/cmonha-ui.7.md '' "$1"
+	sed 's,/etc/prometheus/cmonha-ui,prometheus,' example >block
 	env PATH="$here/stand-ins" FAILING="$2" work=work /bin/sh block >out 2>err
 }
 # guards WORDS FAILING HARMFUL: the harmful command runs, but not after that failure.

@@ -20,8 +20,8 @@ says err 'cc3: warning: "ssh cc3" reaches another host than 10.0.0.102'
 exits 0 cc1 rm $CONF
 
 # The README's commands run without their first line, which installs the package.
-# shellcheck disable=SC2016 # the backquotes are those of Markdown
-sed -n '/^<!-- readme: install -->$/,/^$/{ /^\(<!--\|```\|$\)/!p }' "$repository/README.md" | sed 1d >readme
+example README.md cmonha-ui 'cmonha-ui init'
+sed 1d example >readme
 sed '$d' readme | put cc1 /run/readme
 # The checks have not heard from such controllers when the apply ends.
 habit delay=2000

@@ -61,10 +61,13 @@ def commands_in(output: str) -> str:
     return "\n".join(re.findall(r"^    (.*)", output, re.MULTILINE))
 
 
+def example(words: str) -> str:
+    command = [ROOT / "tests/run/example", "conf/man/cmonha-ui.7.md", "Firewall", words]
+    return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout
+
+
 def recipe(program: str) -> str:
-    manual = (ROOT / "conf/man/cmonha-ui.7").read_text(encoding="utf-8").split(".Ss Firewall")[1]
-    block = manual.split("-offset 2n\n")[1].split("\n.Ed")[0].replace("\\e", "\\")
-    return next(part for part in block.split("\n\n") if program in part)
+    return next(part for part in example(program).split("\n\n") if program in part)
 
 
 class Site(unittest.TestCase):
@@ -266,8 +269,7 @@ class Firewalld(Site):
 
 class VrrpTable(Site):
     def test_other_routers_pass(self) -> None:
-        manual = ROOT / "conf/man/cmonha-ui.7"
-        table = f"sed -n '/^table inet cmonha_vrrp/,/^}}/p' {manual}"
+        table = f"echo '{example('cmonha_vrrp')}'"
         shell(f"{table} | nft -f -")
         self.assertIn("neighbour", audience(measure(), traffic.VRRP))
         shell(f"{table} | sed 's/ 51 / {traffic.ROUTER_ID} /' | nft -f -")

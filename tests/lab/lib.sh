@@ -46,6 +46,9 @@ need_debian() {
 		"machine with Debian. Building the package and \"make check-fast\" do not need one."
 }
 
+# example_in DOCUMENT HEADING NUMBER|WORDS
+example_in() { "$LAB_DIR/../run/example" "$@"; }
+
 # build_depends CONTROL: without versions and build profiles, and so with every test that the package's build runs.
 build_depends() {
 	sed -n '/^Build-Depends:/,/^[^ B]/{ s/^Build-Depends://; /^[^ ]/d; p; }' "$1" | tr ',' '\n' |

@@ -13,8 +13,11 @@ ACCOUNTS='  etc/(passwd|group|shadow|gshadow|subuid|subgid)( |$)|^etc/(passwd|gr
 without_accounts() { grep -vE "$ACCOUNTS"; }
 
 # What build/repo/INSTALL tells an administrator to run, to the letter.
-instructions() { sed -n '/^Enterprise Linux/,/^Then,/s/^    //p' "$WEB/good/INSTALL"; }
-installed_by_dnf() { node_exec "$1" sh -euxc "$(instructions)" >"$(node_dir "$1")/install.log" 2>&1 || wrong "$1: $(tail -n 15 "$(node_dir "$1")/install.log")"; }
+installed_by_dnf() {
+	local instructions
+	instructions=$(example_in "$WEB/good/INSTALL" 'Enterprise Linux' 1) || return
+	node_exec "$1" sh -euxc "$instructions" >"$(node_dir "$1")/install.log" 2>&1 || wrong "$1: $(tail -n 15 "$(node_dir "$1")/install.log")"
+}
 
 published() {
 	make --no-print-directory -C "$LAB_DIR/../.." repo PACKAGES="$(readlink -f "$PACKAGE")" REPO_DIR="$WEB/good" REPO_URL="$WEB_URL/good" \

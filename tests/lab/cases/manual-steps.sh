@@ -4,12 +4,7 @@
 MANUALS=$LAB_DIR/../../conf/man
 
 # manual_block PAGE HEADING NUMBER: prints that example below the heading.
-manual_block() {
-	awk -v heading="### $2" -v wanted="$3" '/^#/ { inside = $0 == heading }
-		{ number += inside && /^\t/ && !was_example; was_example = /^\t/ }
-		inside && was_example && number == wanted { print substr($0, 2); found = 1 }
-		END { exit !found }' "$MANUALS/cmonha-ui.$1.md" || wrong "cmonha-ui($1) has no example $3 below \"$2\""
-}
+manual_block() { example_in "$MANUALS/cmonha-ui.$1.md" "$2" "$3"; }
 
 # manual_run NODE HEADING NUMBER: runs that example of cmonha-ui(7).
 manual_run() {

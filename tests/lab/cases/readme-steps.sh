@@ -3,17 +3,14 @@
 # shellcheck source=ssh.sh
 . "$LAB_DIR/cases/ssh.sh"
 
-README=$LAB_DIR/../../README.md
-
-# readme_commands: prints the block after the comment "readme: install". Its first line is for every node, and the others
-# for one.
-readme_commands() { sed -n '/^<!-- readme: install -->$/,/^$/{ /^\(<!--\|```\|$\)/!p }' "$README"; }
+# readme_commands: prints the installation. Its first line is for every node, and the others for one.
+readme_commands() { example_in README.md cmonha-ui 'cmonha-ui init'; }
 
 # readme_run LINES NODE: runs those lines of the block, as sed numbers them, in root's home directory.
 readme_run() {
 	local commands
 	commands=$(readme_commands | sed -n "$1p")
-	[ -n "$commands" ] || wrong "README.md has no line $1 in its block \"install\""
+	[ -n "$commands" ] || wrong "README.md has no line $1 in its installation"
 	node_exec "$2" env DEBIAN_FRONTEND=noninteractive bash -exc "cd; $commands" </dev/null
 }
 

@@ -41,7 +41,7 @@ installation() {
 }
 
 healthy_cluster() {
-	sed -n '/^# cmonha-ui status --cluster$/,/^status: /p' "$README" >"$LAB_RUN/shown"
+	example_in README.md 'How it works' 'status --cluster' >"$LAB_RUN/shown"
 	is_shown_in "$LAB_RUN/shown" status --cluster
 	is_shown 'status --cluster'
 	is_shown status
