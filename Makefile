@@ -184,11 +184,16 @@ clean: ## Remove the build directory
 include src/release/release.mk tests/tests.mk tests/packages.mk
 
 FIRST_TARGETS = all install deb rpm repo bundle demo check
-DESCRIBED = sed -n 's/^\([a-z-]*\):.*\#\# \(.*\)/  \1\t\2/p' $(filter-out %.d,$(MAKEFILE_LIST)) | expand -t 22
+DAILY_TARGETS = check-fast check-unit check-cli check-all golden-update manual format clean
+DESCRIBED = { sed -n 's/^\([a-z-]*\):.*\#\# \(.*\)/  \1\t\2/p' $(filter-out %.d,$(MAKEFILE_LIST)); \
+            sed -n 's/^\[\([a-z-]*\)[a-z -]*\] \(.*\)/  \1\t\2/p' tests/parts; } | expand -t 22
+describe = for target in $(1); do $(DESCRIBED) | grep "^  $$target "; done
 help: ## List the targets
-	@for target in $(FIRST_TARGETS); do $(DESCRIBED) | grep "^  $$target "; done
-	@printf '\nFor developers (see tests/README.md):\n'
-	@$(DESCRIBED) | grep -v $(FIRST_TARGETS:%=-e '^  % ')
+	@$(call describe,$(FIRST_TARGETS))
+	@printf '\nFor daily work on the sources (see tests/README.md):\n'
+	@$(call describe,$(DAILY_TARGETS))
+	@printf '\nFor one topic, or before a release:\n'
+	@$(DESCRIBED) | grep -v $(patsubst %,-e '^  % ',$(FIRST_TARGETS) $(DAILY_TARGETS))
 
 .PHONY: all install install-selinux manual format clean help
 .SECONDARY:

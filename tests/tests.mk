@@ -44,7 +44,8 @@ $(INSTALLED): $(PROGRAMS) $(BUILD)/hurry.so Makefile $(shell find conf)
 	$(Q)mv $@.new $@ && touch $@
 
 unit-programs: $(UNIT)
-# The fuzzers, which only "make fuzz" runs, must at least compile.
+fuzz-programs: $(FUZZERS)
+# The fuzzers, which CI does not run, must at least compile.
 test-objects: $(call object,$(UNIT_C) $(SUPPORT_C) $(FUZZ_C) $(wildcard tests/model/*.c))
 test-programs: test-objects $(INSTALLED) unit-programs $(MODELS)
 
@@ -55,18 +56,23 @@ FAST = build/fast$(if $(SANITIZED_RUN),-san)
 SUBMAKE = $(MAKE_COMMAND) --no-print-directory say= SAN=$(SAN)
 PARTS = $(if $(SANITIZED_RUN),ASAN_OPTIONS=detect_leaks=1) DEB_BUILD_OPTIONS="nocheck $$DEB_BUILD_OPTIONS" SUITE='$(SUITE)' PREVIOUS=$(PREVIOUS) BUILD=$(FAST) \
         SUBMAKE='$(SUBMAKE)' SUBMAKE_FAST="$(SUBMAKE) -j$$(nproc) BUILD=$(FAST) CFLAGS=-O1" \
-        DEB=$(DEB) TRIXIE_DEB=$(BUILD)/deb-trixie/$(notdir $(DEB)) RPM='build/rpm/RPMS/*/*.rpm' SRPM='build/rpm/SRPMS/*.src.rpm' tests/run/parts
+        DEB=$(DEB) TRIXIE_DEB=$(BUILD)/deb-trixie/$(notdir $(DEB)) RPM='build/rpm/RPMS/*/*.rpm' SRPM='build/rpm/SRPMS/*.src.rpm' \
+        SOURCE=$(SOURCE) FUZZERS='$(FUZZERS)' FUZZ_SECONDS=$(or $(SECONDS),60) PERSON_OPTIONS='$(PERSON_OPTIONS)' tests/run/parts
 BUILT_PARTS = BUILT=1 BUILD=$(BUILD) tests/run/parts
 PROVE = tests/run/prove
 
-check-fast: ## Run the quick tests, which need neither the lab nor root. REPEAT=N: so many times, and count what has failed
-check: ## Run the tests that do not depend on timing, and one scenario from installation through a failover to removal
-check-all: ## Run both, the lab, upgrades, faults, browser, nemesis and linters. ONLY="PART…" of tests/parts. SAN=1: with sanitizers
-check-long: ## Run the longer proofs of the same table, of which check-all has samples. The release checklist has this
+TABLE_TARGETS := $(sort $(shell sed -n 's/^\[\([a-z -]*\)\].*/\1/p' tests/parts))
+MAIN_TARGETS = check-fast check check-all check-long
+
 # check-all includes the first two, which therefore do nothing beside it. SUITE: package and lab of that suite alone.
-check-fast check check-all check-long:
+$(MAIN_TARGETS):
 	@$(if $(and $(filter check-fast check,$@),$(filter check-all,$(MAKECMDGOALS))),:, \
-		tests/run/prepare $@ && $(PARTS) $(or $(ONLY),$(if $(SUITE),lab versions),$@))
+		tests/run/prepare $@ && $(PARTS) $(or $(ONLY),$(if $(SUITE),lab versions),'[$@]'))
+
+# Each of the other targets has one topic, and its ONLY is for the test itself. The open-ended runs show their output as it comes.
+check-person: PERSON_OPTIONS = --rounds $(or $(ROUNDS),1) $(EVENTS:%=--only %)
+$(filter-out $(MAIN_TARGETS),$(TABLE_TARGETS)):
+	@tests/run/prepare $@ && CASES='$(ONLY)' $(PARTS) $(if $(filter check-%,$@),,--verbose) '[$@]'
 
 # A NAME is that of a file or of a group.
 CHOSEN_UNIT = $(if $(ONLY),$(foreach name,$(ONLY),$(or $(filter %/check_$(name) $(BUILD)/unit/$(name)/%,$(UNIT)),tests/unit/*/check_$(name).c)),$(UNIT))
@@ -88,90 +94,12 @@ check-golden: $(TOOL) ## Compare rendered files with the stored ones; test them 
 golden-update: $(TOOL) ## Store what is rendered now (then read git diff)
 	@tests/run/alone tests/golden/run --accept $(TOOL) >$(BUILD)/golden.log || { grep -v '^ok - ' $(BUILD)/golden.log; exit 1; }
 
-SECONDS ?= 60
-fuzz: ## Fuzz every input for SECONDS (60) each. Installs clang by apt
-	@tests/setup fuzz
-	@$(MAKE) --no-print-directory FUZZ=1 $(FUZZERS)
-	@$(PROVE) 'tests/run/fuzz $(SECONDS) $(FUZZERS)'
-
-check-neighbours: ## Hostile clients, foreign origins, another HAProxy on the same ports, a busy host: in the lab
-	@tests/setup lab
-	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/lab/end-to-end $(DEB) neighbours busy' \
-		'tests/lab/end-to-end $(DEB) host'
-
-check-changes: ## Every kind of change of the cluster file, node by node, in the lab: one holder, and what a client and a person lose
-	@tests/setup browser
-	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/lab/end-to-end $(DEB) changes' \
-		'tests/browser/person $(DEB) $(addprefix --only=,router-id second-vip node leader-port check-port xinetd check-port)'
-
-# The vendor's ccmgr asks the controller up to three times for a login, and a shared login has two rounds: 12 s with this delay.
-check-cluster: ## apply --cluster over real ssh, in the lab: a connection lost at each step, two operators at once, slow controllers
-	@tests/setup lab
-	@$(MAKE) --no-print-directory deb deb-old OLD_VERSIONS=0.1.0
-	@$(PROVE) 'tests/lab/end-to-end $(DEB) cluster-failures' 'tests/lab/end-to-end $(DEB) web-ui-first-apply migration' \
-		'env LAB_SIM_OPTIONS=--habit=delay=2000 LAB_BROWSER_SECONDS=20 tests/lab/end-to-end $(DEB) web-ui-readme'
-
-check-firewalls: $(INSTALLED) ## Who reaches which port before and after the advised commands, with the real ufw and firewalld
-	@tests/setup lab
-	@$(PROVE) 'tests/firewall/run $(INSTALLED) $(ONLY)'
-.PHONY: check-firewalls
-
-check-partial: ## A node that runs but does not serve, in the lab: blocked ports, a lost route, lost frames, a hung HAProxy
-	@tests/setup lab
-	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/lab/end-to-end $(DEB) web-ui-partial web-ui-harmless web-ui-restarts' 'tests/lab/nemesis $(DEB) --partial --certificate --minutes 6'
-
-check-site: ## The README's commands in the usual lab, and at a site with a proxy, a firewall and banned hosts. LAB_UI_RELEASE=2.3.4: that release
-	@tests/setup lab
-	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/lab/end-to-end $(DEB) web-ui-readme web-ui-site'
-
-check-browser: ## The pages in Chromium, and a UI that is open while the leader moves. Installs Chromium by apt
-	@tests/setup browser
-	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/browser/run $(DEB)'
-
-ROUNDS ?= 1
-check-person: ## A person in Chromium who works while things happen to the cluster: do they notice? ROUNDS=N; EVENTS="leader power …"
-	@tests/setup browser
-	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/browser/person $(DEB) --rounds $(ROUNDS) $(EVENTS:%=--only %)'
-
 screenshots: $(INSTALLED) ## Draw the picture of the README again
 	@tests/setup browser
 	@tests/hosts/run $(BUILD)/installed tests/browser/picture tests/browser/leader.png
 
 demo: ## See it live: somebody works in the web UI while nodes fail. KEEP=1 leaves the nodes up. FORM=hosts or loopback: a lighter form
 	@KEEP=$(KEEP) tests/demo/run
-
-EVERY ?= 1
-faults: ## Make each kind of system call of apply and remove fail once, and be the last one once; EVERY=N: one in N
-	@tests/setup lab
-	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/lab/faults $(DEB) --every $(EVERY)'
-
-MINUTES ?= 30
-nemesis: ## Inject random failures and check the invariants: MINUTES=30 SEED=…
-	@tests/setup lab
-	@$(MAKE) --no-print-directory deb
-	@$(PROVE) 'tests/lab/nemesis $(DEB) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))'
-
-soak: ## Query the checks 200 times a second for an hour, or MINUTES=…: no leak, no wrong response
-	@tests/setup lab
-	@$(MAKE) --no-print-directory deb
-	@tests/lab/soak $(DEB) $(if $(filter file,$(origin MINUTES)),,--minutes $(MINUTES))
-
-check-history: ## Break the lab, and compare the incidents with what a client has measured; NIGHT_MINUTES=20 for longer
-	@tests/setup lab
-	@$(MAKE) --no-print-directory deb deb-old OLD_VERSIONS=0.8.0
-	@$(PROVE) 'tests/lab/end-to-end $(DEB) history web-ui-night'
-
-slow-network: ## Lose and delay frames for 30 minutes, or MINUTES=…: no failover
-	@tests/setup lab
-	@$(MAKE) --no-print-directory deb
-	@tests/lab/slow-network $(DEB) --minutes $(MINUTES)
 
 bench: ## Measure against the manual setup, in one run
 	@tests/setup bench && tests/setup browser
@@ -186,4 +114,4 @@ lab-down: ## Remove the lab, whatever its state
 %.lint: %
 	@report=$$(clang-tidy --quiet $< -- $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) 2>&1) || { echo "$$report"; exit 1; }
 
-.PHONY: check-site check-partial check-history unit-programs test-objects test-programs check-fast check-unit check-model check-cli check-contract check-golden golden-update check check-all check-long fuzz check-neighbours check-changes check-cluster check-browser check-person screenshots demo faults nemesis soak slow-network bench lab-down
+.PHONY: $(TABLE_TARGETS) unit-programs fuzz-programs test-objects test-programs check-unit check-model check-cli check-contract check-golden golden-update screenshots demo bench lab-down

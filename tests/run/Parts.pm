@@ -22,7 +22,7 @@ sub read_table {
 	open(my $table, '<', $TABLE) or die "$TABLE: $!\n";
 	while (<$table>) {
 		next if /^\s*(#|$)/;
-		push(@sections, [split " ", $1]), next if /^\[(.*)\]$/;
+		push(@sections, [split " ", $1]), next if /^\[(.*?)\]/;
 		my ($name, $needs, $command) = /^(\S+)\s+(\S+)\s+(.+)/ or die "$TABLE:$.: write a name, its needs and a command\n";
 		my ($before, $after) = split /\*/, $name, 2;
 		for my $file (defined $after ? glob "tests/$name" : '') {
@@ -54,10 +54,11 @@ sub choose {
 	choose($_) for $ENV{BUILT} ? () : prerequisites($part);
 }
 
-# Returns the parts that match the name of a target, a part or a group.
+# Returns the parts that match the name of a part or a group, or else of a target. In brackets a name is always that of a target.
 sub matching {
 	my ($name) = @_;
-	my @found = grep { $_->{targets}{$name} || $_->{name} =~ m{^\Q$name\E(/|$)} } @parts;
+	my @found = grep { $_->{name} =~ m{^\Q$name\E(/|$)} } @parts;
+	@found = grep { $_->{targets}{ $name =~ tr/[]//dr } } @parts unless @found;
 	return @found ? @found : die "there is no part \"$name\" in $TABLE\n";
 }
 
@@ -96,7 +97,7 @@ sub may_start {
 	return 0 if any { ($running->{$_} // 0) >= $ROOM{$_} } rooms_of($part);
 	return 0 if unfinished(prerequisites($part));
 	return 0 if ($part->{needs}{lab} || $part->{needs}{late}) && !quick($part) && quick(unfinished(@parts));
-	return 0 if $part->{needs}{alone} && any { $_ != $part && !$_->{needs}{idle} } unfinished(@parts);
+	return 0 if $part->{needs}{alone} && any { !$_->{needs}{idle} && (!$_->{needs}{alone} || $_->{row} < $part->{row}) } unfinished(@parts);
 	my @above = grep { $_->{row} < $part->{row} } in_state('waiting');
 	return 0 if $part->{needs}{idle} && quick(@above);
 	return !($part->{needs}{cpu} && any { $_->{needs}{cpu} } @above);
