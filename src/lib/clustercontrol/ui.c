@@ -331,7 +331,12 @@ ui_watch(struct ui *ui, const struct listeners *listeners, struct verdict *verdi
 	bool is_first = true;
 
 	ui->is_idle = true;
-	ui_query(ui);
+	/* A request would make a ccmgr with Let's Encrypt order a certificate. */
+	if (*ui->config->web_ui.server_name)
+		FOR_EACH (port, ui->ports, ui->count)
+			forget_results(port);
+	else
+		ui_query(ui);
 	describe_pages(ui, verdict);
 	for (size_t i = 0; i < ui->count; i++) {
 		const struct forward *forward = &ui->config->cluster.forwards.at[i];

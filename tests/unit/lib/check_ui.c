@@ -401,6 +401,17 @@ START_TEST(only_a_usable_node_offers_its_page)
 }
 END_TEST
 
+START_TEST(an_idle_web_ui_with_lets_encrypt_is_watched_by_its_port)
+{
+	strcpy(config->web_ui.server_name, "cc.example.com");
+	forward_to(1, false);
+	begin_requests();
+	watch();
+	ck_assert(ui.ports[0].request.started == NEVER);
+	ck_assert_str_eq(verdict.ui_fault, "port 1 does not accept connections");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -427,6 +438,7 @@ unit_suite(void)
 	tcase_add_test(cases, a_lost_page_is_reported_without_a_peer);
 	tcase_add_test(cases, a_further_forward_needs_no_page);
 	tcase_add_loop_test(cases, only_a_usable_node_offers_its_page, 0, 5);
+	tcase_add_test(cases, an_idle_web_ui_with_lets_encrypt_is_watched_by_its_port);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
