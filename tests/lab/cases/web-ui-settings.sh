@@ -87,9 +87,21 @@ lets_encrypt() {
 	sed -i 's/^follow = yes/follow = no/' "$LAB_RUN/cluster.conf"
 	apply_at_once "$LAB_RUN/cluster.conf" >/dev/null 2>&1
 	shows cc2 "https://$NAME" --resolve "$NAME:443:$LAB_VIP"
+	challenges_arrive
 	with_keys "certificate = $PEM"
 	shows cc2
 	all_well
+	challenges_arrive
+}
+
+# Each node has ordered a certificate, and keeps the answer to its challenge in a file.
+challenges_arrive() {
+	local node
+	for node in "${NODES[@]}"; do
+		node_exec "$node" sh -c "echo proof-$node >/usr/share/ccmgr/autocert-cache/$node+http-01"
+		wait_until 2 prints "proof-$node" client curl -s -m 10 -H "Host: $NAME" "http://$LAB_VIP/.well-known/acme-challenge/$node" ||
+			wrong "the challenge of $node is not answered"
+	done
 }
 
 # Both need the certificate, with which HAProxy reads the requests.

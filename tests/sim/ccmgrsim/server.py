@@ -130,7 +130,12 @@ class ToTls(Handler):
     """The plain port, which redirects every request to TLS."""
 
     def do_GET(self) -> None:
-        """Redirects, and drops the port of the Host header."""
+        """Redirects, and drops the port of the Host header. A challenge of Let's Encrypt is answered instead."""
+        settings = self.server.ui.settings
+        if settings.values.get("acme_enabled") and self.path.startswith("/.well-known/acme-challenge/"):
+            proof = pathlib.Path("/usr/share/ccmgr/autocert-cache", self.path.rpartition("/")[2] + "+http-01")
+            self.answer(*((200, proof.read_bytes()) if proof.exists() else (404, b"")), "text/plain")
+            return
         host = self.headers.get("Host", "").partition(":")[0]
         port = self.server.ui.settings.port("port", "PORT")
         place = f"https://{host}{'' if port == 443 else f':{port}'}{self.path}"
