@@ -248,6 +248,10 @@ class Reads(Case):
         self.assertEqual([self.read(self.log_in(), fatal="crash") for _ in range(2)], [401, 502])
         self.assertEqual(counted("echoed").count("fatal crash"), 2)
 
+    def test_a_later_equal_read_has_both_tries_again(self) -> None:
+        self.assertEqual([self.read(self.log_in(), fatal="crash") for _ in range(4)], [401, 502, 401, 502])
+        self.assertEqual(counted("echoed").count("fatal crash"), 4)
+
     def test_a_reply_that_breaks_off_is_not_asked_for_more_often(self) -> None:
         self.assertIn(self.read(self.log_in(), fatal="truncate"), (0, 502))
         self.assertIn(counted("echoed").count("fatal truncate"), (1, 2))
