@@ -128,8 +128,9 @@ haproxy_dies() {
 	settle
 }
 
+# drain_waits_for NAME [NODE]
 drain_waits_for() {
-	node=$(host vip)
+	node=${2:-$(host vip)}
 	label="$node cmonha-ui drain"
 	host exec "$node" cmonha-ui drain >"$1.drain" 2>&1 &
 	eventually "the drain waits for $1" grep -q "requests that are under way" "$1.drain"
@@ -146,7 +147,7 @@ for node in cc1 cc2 cc3; do
 	exits 0 "$node" systemctl start cmon cmon-proxy
 done
 eventually "cc3 leads" host lead cc3
-apply_all
+apply_all ui.rpc_address=yes
 : >jar
 
 label="the socket for the next worker"
@@ -207,6 +208,19 @@ send slow-script "$SCRIPT" POST /single/v2/jobs "$(job_body slow-script $HELD)" 
 waiting=$!
 eventually "the script's job arrives" has_jobs slow-script 1
 drain_waits_for slow-script
+
+# script_begins NAME URL: a script logs in at that API, and starts a job that the controller does not answer yet.
+script_begins() {
+	exits 0 client curl -sfk -c "$here/$1.jar" -d '{"operation": "authenticateWithPassword", "user_name": "dba", "password": "secret"}' "$2/v2/auth"
+	host exec client curl -sk -m 240 -b "$here/$1.jar" -d "$(job_body "$1" $HELD)" -o /dev/null -w '%{http_code}' "$2/v2/jobs" >"$1.status" &
+	waiting=$!
+	eventually "the job arrives at $2" has_jobs "$1" 1
+}
+script_begins rpc-address "https://$VIP:10004"
+drain_waits_for rpc-address
+if holds cc1; then standby=2; else standby=1; fi
+script_begins at-standby "https://10.0.0.10$standby:81/single"
+drain_waits_for at-standby cc$standby
 begin drain
 drain_waits_for drain
 

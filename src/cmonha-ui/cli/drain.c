@@ -237,7 +237,8 @@ print_consequences(
 	printf("%safterwards run: cmonha-ui undrain\n", text_string(&lines));
 }
 
-/* The move of the virtual IP breaks every connection. */
+/* The move of the virtual IP breaks connections, and so does the reboot that usually
+ * follows. */
 static void
 let_requests_finish(void)
 {
@@ -278,7 +279,7 @@ drain(const struct context *context, const struct arguments *arguments,
 	if (!arguments->force && risks_majority(context, answers))
 		return EX_UNAVAILABLE;
 	vrrp_read_instance("", &instance);
-	if (!arguments->force && handover_is_holder(&instance))
+	if (!arguments->force)
 		let_requests_finish();
 	begun = clock_wall(); /* the drain is dated before the move that it causes */
 	holds = handover_is_holder(&instance);

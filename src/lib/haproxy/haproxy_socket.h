@@ -11,6 +11,8 @@
 #define HAPROXY_SOCKET RUNTIME_DIRECTORY "/haproxy.sock"
 /* Of the master, which knows the worker processes. It closes only after a "quit". */
 #define HAPROXY_MASTER_SOCKET RUNTIME_DIRECTORY "/master.sock"
+/* The second HAProxy has this one, unless its template is from before 0.12.0. */
+#define LEADER_PORT_SOCKET RUNTIME_DIRECTORY "/chroot/leader/stats.sock"
 
 /*
  * Appends the output of one command, sent to one of the sockets above, below the

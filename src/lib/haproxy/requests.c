@@ -12,16 +12,22 @@
  */
 #define KEY ": key="
 
-bool
-requests_are_under_way(time_t second)
+static bool
+has_requests(const char *path, time_t second)
 {
 	AUTO(text) entries = {0};
 
-	haproxy_query("", HAPROXY_SOCKET,
-	    "show table cmonha_ui_requests data.conn_cur gt 0", clock_now() + QUERY_MS,
-	    &entries);
+	haproxy_query("", path, "show table cmonha_ui_requests data.conn_cur gt 0",
+	    clock_now() + QUERY_MS, &entries);
 	for (const char *at = text_string(&entries); (at = strstr(at, KEY)); at++)
 		if (strtoll(at + strlen(KEY), NULL, 10) <= second)
 			return true;
 	return false;
+}
+
+bool
+requests_are_under_way(time_t second)
+{
+	return has_requests(HAPROXY_SOCKET, second) ||
+	       has_requests(LEADER_PORT_SOCKET, second);
 }

@@ -1,6 +1,7 @@
 /*
- * The HTTP requests that HAProxy is working on, from its table cmonha_ui_requests. The
- * table has no GET requests, nor those in connections whose TLS it passes on.
+ * The HTTP requests that the two HAProxys are working on, from their tables
+ * cmonha_ui_requests. These have no GET requests and event streams, and nothing that is
+ * only passed on as bytes.
  */
 #ifndef CMONHA_HAPROXY_REQUESTS_H
 #define CMONHA_HAPROXY_REQUESTS_H
@@ -10,8 +11,8 @@
 
 /*
  * Returns whether a request that began no later than `second` is under way, or a
- * browser's write request of any age. Returns false if HAProxy does not answer, or its
- * template lacks the table.
+ * browser's write request of any age. A HAProxy that does not answer, or whose template
+ * lacks the table, has none.
  */
 bool requests_are_under_way(time_t second);
 
