@@ -22,6 +22,20 @@ struct solicitation {
 	unsigned char mac[MAC_LENGTH];
 };
 
+bool
+neighbour_find_own_mac(
+    const struct neighbour_link *link, unsigned char mac[static MAC_LENGTH])
+{
+	struct sockaddr_ll name = {0};
+	socklen_t size = sizeof(name);
+
+	if (getsockname(link->fds[0], (struct sockaddr *)&name, &size) < 0 ||
+	    name.sll_halen != MAC_LENGTH)
+		return false;
+	memcpy(mac, name.sll_addr, MAC_LENGTH);
+	return true;
+}
+
 static void
 send_arp(const struct neighbour_link *link, const struct address *target,
     const struct address *sender)
@@ -37,7 +51,8 @@ send_arp(const struct neighbour_link *link, const struct address *target,
 				      .ar_op = htons(ARPOP_REQUEST)}};
 
 	memset(to.sll_addr, 0xff, MAC_LENGTH);
-	memcpy(query.arp_sha, link->mac, MAC_LENGTH);
+	if (!neighbour_find_own_mac(link, query.arp_sha))
+		return;
 	if (sender && sender->family == AF_INET)
 		memcpy(query.arp_spa, &sender->v4, 4);
 	memcpy(query.arp_tpa, &target->v4, 4);
@@ -56,7 +71,8 @@ send_solicitation(const struct neighbour_link *link, const struct address *targe
 	    .body.nd_ns_target = target->v6,
 	    .option = {.nd_opt_type = ND_OPT_SOURCE_LINKADDR, .nd_opt_len = 1}};
 
-	memcpy(query.mac, link->mac, MAC_LENGTH);
+	if (!neighbour_find_own_mac(link, query.mac))
+		return;
 	sendto(
 	    link->fds[1], &query, sizeof(query), 0, (struct sockaddr *)&to, sizeof(to));
 }
@@ -112,10 +128,13 @@ receive_icmp(int fd, struct neighbour_message *message)
 bool
 neighbour_receive(const struct neighbour_link *link, struct neighbour_message *message)
 {
+	unsigned char own[MAC_LENGTH];
+
 	*message = (struct neighbour_message){.kind = NEIGHBOUR_ASKS};
 	if (!receive_arp(link->fds[0], message) && !receive_icmp(link->fds[1], message))
 		return false;
-	if (memcmp(message->mac, link->mac, MAC_LENGTH) == 0)
+	if (neighbour_find_own_mac(link, own) &&
+	    memcmp(message->mac, own, MAC_LENGTH) == 0)
 		message->address.family = AF_UNSPEC;
 	return true;
 }
@@ -143,7 +162,6 @@ open_link(const char *interface, struct neighbour_link *link)
 		errno = ENOTSUP;
 		return -1;
 	}
-	memcpy(link->mac, request.ifr_hwaddr.sa_data, MAC_LENGTH);
 	/* This host may have no IPv6. */
 	link->fds[1] =
 	    socket(AF_INET6, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMPV6);

@@ -15,7 +15,6 @@
 struct neighbour_link {
 	int fds[2]; /* ARP and ICMPv6; -1: none */
 	int index;
-	unsigned char mac[MAC_LENGTH];
 };
 
 /* An announcement is a gratuitous ARP, or an unsolicited neighbour advertisement. */
@@ -30,6 +29,13 @@ struct neighbour_message {
 /* 0, or -1 with errno: EPERM, or ENOTSUP if the interface is not Ethernet. */
 int neighbour_open(struct neighbour_link *link, const char *interface);
 void neighbour_close(struct neighbour_link *link);
+
+/*
+ * Returns false if the interface is gone. The address is not kept in the link, because
+ * that of a bond or a bridge can change at any time.
+ */
+bool neighbour_find_own_mac(
+    const struct neighbour_link *link, unsigned char mac[static MAC_LENGTH]);
 
 /*
  * Asks all hosts who has the target. `sender` is this host's address; NULL makes it a

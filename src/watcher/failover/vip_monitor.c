@@ -42,7 +42,6 @@ vip_monitor_open(struct vip_monitor *monitor, const struct settings *settings)
 	if (monitor->adverts < 0 ||
 	    neighbour_open(&monitor->link, settings->interface) < 0)
 		return -1;
-	memcpy(monitor->holders.own_mac, monitor->link.mac, MAC_LENGTH);
 	monitor->heartbeat_link = heartbeat_open_link(monitor->interface);
 	return 0;
 }
@@ -143,6 +142,7 @@ vip_monitor_run(
 {
 	const struct vrrp_addresses *vips = &monitor->instance.vips;
 
+	neighbour_find_own_mac(&monitor->link, monitor->holders.own_mac);
 	for (int i = 0; i < PACKETS_MAX && read_neighbour(monitor, settings); i++)
 		;
 	for (int i = 0; i < PACKETS_MAX && read_heartbeat(monitor); i++)

@@ -59,6 +59,32 @@ START_TEST(answers)
 }
 END_TEST
 
+START_TEST(a_request_has_the_present_mac_address)
+{
+	const struct address target = neighbour(_i ? "fd00:9::9" : "10.9.0.9").address;
+	clock_ms_t deadline = clock_now() + PATIENCE;
+	struct neighbour_message heard = {0};
+	struct neighbour_link near, far;
+
+	if (!own_network_enter_with_peer())
+		return;
+	own_network_ip("link add near up type veth peer name far");
+	own_network_ip("link set far up");
+	own_network_ip("address add fe80::1/64 dev near nodad");
+	ck_assert_int_eq(
+	    neighbour_open(&near, "near") | neighbour_open(&far, "far"), 0);
+	own_network_ip("link set near address 02:00:00:00:00:0b");
+	while (!address_equal(&heard.address, &target) && clock_left(deadline) > 0) {
+		neighbour_ask(&near, &target, NULL);
+		if (neighbour_wait(&far, 10))
+			neighbour_receive(&far, &heard);
+	}
+	ck_assert_mem_eq(heard.mac, mac, MAC_LENGTH);
+	neighbour_close(&near);
+	neighbour_close(&far);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -66,6 +92,7 @@ unit_suite(void)
 	TCase *cases = tcase_create("neighbour");
 
 	tcase_add_test(cases, answers);
+	tcase_add_loop_test(cases, a_request_has_the_present_mac_address, 0, 2);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
