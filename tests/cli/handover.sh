@@ -108,7 +108,7 @@ eventually "cc1 gets the virtual IP" holds cc1
 master=$(host exec cc1 systemctl show --property=MainPID --value cmonha-ui-keepalived)
 exits 0 cc1 systemctl stop cmonha-ui-watch
 kill -KILL "-$master"
-exits 0 cc1 ip address replace $VIP/24 dev eth1
+exits 0 cc1 ip address replace $VIP/32 dev eth1
 exits 0 cc1 cmonha-ui hook keepalived-stopped
 is_not "the virtual IP leaves cc1" holds cc1
 is_not "the virtual IP does not linger" holds cc1 lo

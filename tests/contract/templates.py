@@ -49,6 +49,8 @@ VARIABLES = {
     **{f"peers.{name}": (each("peers", name), expected) for name, expected in OTHERS.items()},
     **{f"controllers.{name}": (each("controllers", name), expected) for name, expected in CONTROLLERS.items()},
     "vips.vip": (each("vips", "vip"), "10.0.0.200/24"), "other_vips.vip": (each("other_vips", "vip"), "fd00:c::200/64"),
+    "vips.vip_on_interface": (each("vips", "vip_on_interface"), "10.0.0.200/32"),
+    "other_vips.vip_on_interface": (each("other_vips", "vip_on_interface"), "fd00:c::200/64"),
     "node_addresses.address": (each("node_addresses", "address"), "10.0.0.101 10.0.0.102 10.0.0.103"),
     "vip_addresses.vip": (each("vip_addresses", "vip"), "10.0.0.200 fd00:c::200"),
     "trusted_proxies.prefix": (each("trusted_proxies", "prefix"), "10.0.9.0/24"),

@@ -71,7 +71,7 @@ ABOUT[vip_length]="virtual IP with a wrong length"
 file_vip_length() { cluster_file | sed "s,$LAB_VIP/24,$LAB_VIP/29,"; }
 after_vip_length() {
 	wait_until 10 one_holder || wrong "the virtual IP is on $(vip_holders | xargs)"
-	prints " $LAB_VIP/24 " "$(holder)" ip -o address show dev eth1 || wrong "the virtual IP keeps its length"
+	prints " $LAB_VIP/32 " "$(holder)" ip -o address show dev eth1 || wrong "the virtual IP keeps its length"
 	! node_exec "$(holder)" ip route | grep "src $LAB_VIP" || wrong "the virtual IP is the source of a route"
 }
 

@@ -22,9 +22,10 @@ const struct key keys[] = {
 	"ADDRESS[/LENGTH], comma list",
 	"Virtual IP addresses of the UI, IPv4 or IPv6. Each must be unused, and should "
 	"be in a subnet of the interface.\n"
-	"Leave LENGTH out: the address gets that of the longest match on the "
-	"interface, also if LENGTH says otherwise, unless that is 32 or 128. Only an "
-	"address in a subnet of its own, in which the nodes have none, needs it. "
+	"Only an address in a subnet of its own, in which the nodes have none, needs "
+	"LENGTH. In a subnet of the interface an IPv4 address always gets /32, so that it "
+	"never becomes the source of the node's own connections. An IPv6 address gets the "
+	"subnet's length there, unless you write /128. "
 	"At least one address must be of the proxy nodes' family, over which VRRP runs; "
 	"the others move with it."},
 {SECTION_CLUSTER, "interface", key_parse_interface, IN_CLUSTER(interface), "",

@@ -49,11 +49,14 @@ list_vips(
 
 	for (size_t i = 0; i < cluster->vips.count; i++) {
 		struct prefix vip = vip_complete(&cluster->vips.at[i], cluster, facts);
+		struct prefix assigned =
+		    vip_on_interface(&cluster->vips.at[i], cluster, facts);
 
 		if ((vip.address.family == facts->self->address.family) ==
 		    of_own_family)
 			json_array_append_new(
-			    list, json_pack("{s:s, s:b}", "vip", PREFIX_TEXT(&vip),
+			    list, json_pack("{s:s, s:s, s:b}", "vip", PREFIX_TEXT(&vip),
+				      "vip_on_interface", PREFIX_TEXT(&assigned),
 				      "vip_ipv6", vip.address.family == AF_INET6));
 	}
 	return list;

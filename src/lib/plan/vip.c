@@ -51,6 +51,24 @@ vip_complete(const struct prefix *vip, const struct cluster *cluster,
 	return complete;
 }
 
+/*
+ * Linux takes the first address of a subnet as the source of its connections there, and
+ * a network manager may restore the node's own address later than keepalived restores
+ * the VIP. For IPv6 keepalived.conf has "preferred_lft 0" instead.
+ */
+struct prefix
+vip_on_interface(const struct prefix *vip, const struct cluster *cluster,
+    const struct host_facts *facts)
+{
+	struct prefix assigned = vip_complete(vip, cluster, facts);
+
+	if (vip->address.family == AF_INET &&
+	    (find_network(&vip->address, cluster, facts, false, -1) ||
+		prefix_contains(&assigned, &facts->self->address)))
+		assigned.length = address_bits(&vip->address);
+	return assigned;
+}
+
 static void
 check_subnet(const struct prefix *vip, int length, const struct local_address *local,
     struct place place, struct problems *problems)
@@ -68,8 +86,8 @@ check_subnet(const struct prefix *vip, int length, const struct local_address *l
 	else if (vip->length >= 0 && vip->length != length)
 		problem_warning(problems, place,
 		    "%s has a different prefix length from the network of interface %s of "
-		    "this node, %s, so /%d is used: leave out the length",
-		    name, local->interface, network, length);
+		    "this node, %s, so that length is ignored: leave it out",
+		    name, local->interface, network);
 }
 
 void

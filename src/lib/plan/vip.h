@@ -8,13 +8,20 @@
 #include "plan/plan.h"
 
 /*
- * The VIP with the prefix length that it gets on this host. Its own counts if it is
+ * The VIP with the prefix length of its network on this host. Its own counts if it is
  * that of a single address, of a network of the interface, or of a subnet without the
  * node's address. Otherwise it gets that of the interface's network that has it (the
  * longest, if several have it), or else that of a single address. Another host than the
  * node cannot tell that a subnet is too wide.
  */
 struct prefix vip_complete(const struct prefix *vip, const struct cluster *cluster,
+    const struct host_facts *facts);
+
+/*
+ * Returns the VIP as keepalived puts it on the interface. That is the above, except
+ * that an IPv4 address in one of the node's networks gets /32.
+ */
+struct prefix vip_on_interface(const struct prefix *vip, const struct cluster *cluster,
     const struct host_facts *facts);
 
 /*

@@ -172,7 +172,8 @@ own_network_find_connections(const struct address *server, int port)
 	return states;
 }
 
-/* An administrator's template may name other addresses than the cluster file. */
+/* An administrator's template may name other addresses than the cluster file, and one
+ * from before 0.12.0 gives them the length of their network. */
 static bool
 has_other_lengths(const struct local_addresses *addresses,
     const struct settings *settings, const struct cluster *cluster,
@@ -186,7 +187,9 @@ has_other_lengths(const struct local_addresses *addresses,
 		int at = vrrp_addresses_find(loaded, &vip->address);
 
 		if (at >= 0 &&
-		    loaded->lengths[at] != vip_complete(vip, cluster, &facts).length)
+		    loaded->lengths[at] != vip_complete(vip, cluster, &facts).length &&
+		    loaded->lengths[at] !=
+			vip_on_interface(vip, cluster, &facts).length)
 			return true;
 	}
 	return false;

@@ -68,7 +68,7 @@ starts_with() {
 		ip link set $1 down; ip address flush $1; ip link set $1 name $2; ip link set $2 up
 		ip address add $(node_address cc3)/$3 dev $2; ip address add $LAB_NET6:103/64 dev $2 nodad
 		systemctl --no-block start cmonha-ui.target"
-	wait_until 10 node_exec cc3 grep -qzE "interface $2.*$LAB_VIP/$3" /run/keepalived-cmonha-ui/loaded.conf || wrong "keepalived does not get $2, /$3"
+	wait_until 10 node_exec cc3 grep -qzE "interface $2.*$LAB_VIP/32" /run/keepalived-cmonha-ui/loaded.conf || wrong "keepalived does not get $2"
 	serves cc3 10
 	held_by cc1 || wrong "the VIP is on: $(vip_holders | xargs)"
 }

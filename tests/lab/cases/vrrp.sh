@@ -134,15 +134,16 @@ long_pause() {
 	page_of_leader 5 || wrong "the VIP does not show the leader"
 }
 
-# What ifdown and ifup, a DHCP client or netplan do: the VIP is now the first address of its subnet.
+# What ifdown and ifup, a DHCP client or netplan do: the VIP is now the first address of the interface.
 own_address_is_kept() {
 	local from address
 	wait_until 5 one_holder
 	from=$(holder)
 	address=$(node_address "$from")
 	node_exec "$from" ip -4 address flush dev eth1
-	within 3 vip_is_here "$from" || node_exec "$from" ip address add "$LAB_VIP/24" dev eth1
+	within 3 vip_is_here "$from" || node_exec "$from" ip address add "$LAB_VIP/32" dev eth1
 	node_exec "$from" ip address add "$address/24" dev eth1
+	prints "src $address " "$from" ip route get "$LAB_NET.10" || wrong "the node connects from the VIP"
 	node_exec "$from" systemctl stop cmonha-ui.target
 	wait_until 5 holder_is_not "$from" || wrong "the VIP is on: $(vip_holders | xargs)"
 	ip -n "$LAB_NS$from" -o address show dev eth1 | grep -q " $address/24 " || wrong "the node has lost its own address"

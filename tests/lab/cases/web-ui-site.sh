@@ -98,19 +98,19 @@ drain() {
 	job
 }
 
-has_length() { prints " $LAB_VIP/$1 " "$(holder)" ip -o address show dev eth1; }
+has_no_subnet() { prints " $LAB_VIP/32 " "$(holder)" ip -o address show dev eth1; }
 uses_own_address() {
-	wait_until 5 has_length "$1" || wrong "the virtual IP does not get /$1: $(node_exec "$(holder)" ip -o address show dev eth1)"
+	wait_until 5 has_no_subnet || wrong "the virtual IP does not get /32: $(node_exec "$(holder)" ip -o address show dev eth1)"
 	! node_exec "$(holder)" ip route | grep "src $LAB_VIP" || wrong "the virtual IP is the source of the holder's connections"
 }
 
 wrong_length() {
 	node_exec cc1 sed -i 's,^vip = .*,&/24,' /etc/cmonha-ui/cluster.conf
 	exits 0 cc1 cmonha-ui apply --cluster
-	said 'so /16 is used'
-	uses_own_address 16
+	said 'that length is ignored'
+	uses_own_address
 	on_all renumber 16 15
-	uses_own_address 15
+	uses_own_address
 	shows cc2
 }
 

@@ -136,8 +136,9 @@ START_TEST(vips_by_family)
 	make("[cluster]\nvip = 10.0.0.200/24, 2001:db8::c8/64, 10.0.0.201\n" NODES,
 	    "cc1");
 	expect("vips",
-	    "[{\"vip\": \"10.0.0.200/24\", \"vip_ipv6\": false}, {\"vip\": \"10.0.0.201/32\", \"vip_ipv6\": false}]");
-	expect("other_vips", "[{\"vip\": \"2001:db8::c8/64\", \"vip_ipv6\": true}]");
+	    "[{\"vip\": \"10.0.0.200/24\", \"vip_on_interface\": \"10.0.0.200/32\", \"vip_ipv6\": false}, {\"vip\": \"10.0.0.201/32\", \"vip_on_interface\": \"10.0.0.201/32\", \"vip_ipv6\": false}]");
+	expect("other_vips",
+	    "[{\"vip\": \"2001:db8::c8/64\", \"vip_on_interface\": \"2001:db8::c8/64\", \"vip_ipv6\": true}]");
 	expect("other_vips_any", "true");
 	expect("ipv6", "true");
 	make(VIP NODES, "cc1");
@@ -147,8 +148,10 @@ START_TEST(vips_by_family)
 	     "[node a]\naddress = 2001:db8::1\n[node b]\naddress = 2001:db8::2\n"
 	     "[node c]\naddress = 2001:db8::3\n",
 	    "b");
-	expect("vips", "[{\"vip\": \"2001:db8::c8/64\", \"vip_ipv6\": true}]");
-	expect("other_vips", "[{\"vip\": \"10.0.0.200/24\", \"vip_ipv6\": false}]");
+	expect("vips",
+	    "[{\"vip\": \"2001:db8::c8/64\", \"vip_on_interface\": \"2001:db8::c8/64\", \"vip_ipv6\": true}]");
+	expect("other_vips",
+	    "[{\"vip\": \"10.0.0.200/24\", \"vip_on_interface\": \"10.0.0.200/24\", \"vip_ipv6\": false}]");
 	expect("loopback", "\"::1\"");
 	expect("ipv4", "false");
 	expect("url_address", "\"[2001:db8::2]\"");

@@ -114,7 +114,7 @@ END_TEST
 #define LENGTH(vip, interface, address, length)                                                             \
 	"f: [cluster] vip: warning: " vip                                                                   \
 	" has a different prefix length from the network of interface " interface " of this node, " address \
-	    length ", so " length " is used: leave out the length\n"
+	    length ", so that length is ignored: leave it out\n"
 
 static const struct {
 	const char *vips, *interface, *problems;
@@ -189,6 +189,27 @@ START_TEST(url)
 }
 END_TEST
 
+START_TEST(only_a_subnet_of_its_own_gets_a_route)
+{
+	static const char *const pairs[][2] = {{"10.0.0.200", "10.0.0.200/32"},
+	    {"10.0.0.200/24", "10.0.0.200/32"}, {"10.1.0.200/20", "10.1.0.200/32"},
+	    {"10.0.1.200/16", "10.0.1.200/32"}, {"10.2.0.200/24", "10.2.0.200/24"},
+	    {"2001:db8::c8", "2001:db8::c8/64"}};
+	struct prefix vip;
+
+	/* The node's address may be missing just now. */
+	if (_i)
+		add_local("eth1", "10.0.0.101/24");
+	add_local("eth1", "10.1.0.101/20");
+	add_local("eth1", "2001:db8::101/64");
+	for (size_t i = 0; i < COUNT_OF(pairs); i++) {
+		ck_assert_ptr_null(prefix_parse(pairs[i][0], &vip));
+		vip = vip_on_interface(&vip, parsed_cluster, &facts);
+		ck_assert_str_eq(PREFIX_TEXT(&vip), pairs[i][1]);
+	}
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -201,6 +222,7 @@ unit_suite(void)
 	tcase_add_test(cases, two_held_addresses_do_not_confirm_each_other);
 	tcase_add_loop_test(cases, subnet, 0, sizeof(subnets) / sizeof(subnets[0]));
 	tcase_add_loop_test(cases, url, 0, sizeof(urls) / sizeof(urls[0]));
+	tcase_add_loop_test(cases, only_a_subnet_of_its_own_gets_a_route, 0, 2);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
