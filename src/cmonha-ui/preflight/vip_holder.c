@@ -93,9 +93,11 @@ vip_holder_check(const struct cluster *cluster, const struct cluster *applied,
 			continue;
 		address_format(&list[i].address, name);
 		if (may_be_replaced(cluster, applied, facts->self, &list[i].address)) {
-			problem_warning(problems, place,
-			    "%s is on a node that this file does not have: when the other nodes have this file, run \"cmonha-ui remove\" there",
-			    name);
+			/* Otherwise it may just as well be a peer. */
+			if (certain)
+				problem_warning(problems, place,
+				    "%s is on a node that this file does not have: when the other nodes have this file, run \"cmonha-ui remove\" there",
+				    name);
 			continue;
 		}
 		(certain ? problem_error : problem_warning)(problems, place,

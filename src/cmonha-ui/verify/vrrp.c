@@ -2,8 +2,10 @@
 
 #include "base/clock.h"
 #include "base/member.h"
+#include "base/network.h"
+#include "plan/vip.h"
 #include "verify/verification.h"
-#include "vrrp/vrrp_instance.h"
+#include "vrrp/vrrp_directory.h"
 #include "vrrp/vrrp_socket.h"
 
 #define REPEAT_MS 500
@@ -11,6 +13,8 @@
 struct hearing {
 	bool awaited[NODES_MAX], replied[NODES_MAX];
 	struct vrrp_addresses strangers;
+	bool has_two_cards; /* VRRP leaves by another interface than that of its source
+			     */
 };
 
 static void
@@ -66,19 +70,33 @@ choose_peers(struct verification *verification, struct hearing *hearing)
 	}
 }
 
+/* An echo does not prove that keepalived accepts the advertisements. */
+static bool
+misses_adverts(const struct verification *verification, const struct node *node)
+{
+	const json_t *status =
+	    verification->answers[node - verification->cluster->nodes].status;
+
+	return findings_count(member(status, "problems"), "unheard-holder");
+}
+
 static void
 judge(struct verification *verification, const struct hearing *hearing)
 {
 	const struct cluster *cluster = verification->cluster;
 
 	for (size_t i = 0; i < cluster->node_count; i++)
-		if (hearing->replied[i])
+		if (hearing->replied[i] &&
+		    !misses_adverts(verification, verification->self) &&
+		    !misses_adverts(verification, &cluster->nodes[i]))
 			json_array_append_new(
 			    verification->seen, json_sprintf("VRRP to %s and back",
 						    cluster->nodes[i].name));
-		else if (hearing->awaited[i])
+		else if (hearing->awaited[i] && !hearing->replied[i])
 			finding_add(verification->findings, "blocked",
-			    "allow it between these two in their firewalls, and in the network",
+			    hearing->has_two_cards
+				? VIP_NETWORK_REMEDY
+				: "allow it between these two in their firewalls, and in the network",
 			    "IP protocol 112 (VRRP) does not pass from %s to %s and back",
 			    verification->self->name, cluster->nodes[i].name);
 	for (size_t i = 0; i < hearing->strangers.count; i++)
@@ -90,6 +108,19 @@ judge(struct verification *verification, const struct hearing *hearing)
 		json_array_append_new(verification->seen,
 		    json_sprintf("no other host advertised router ID %d in %d s",
 			cluster->virtual_router_id, VERIFY_MS / 1000));
+}
+
+/* The routing table may choose another interface than keepalived does. */
+static void
+send_like_keepalived(int sender, const struct address *own, struct hearing *hearing)
+{
+	struct vrrp_instance instance;
+
+	vrrp_read_instance("", &instance);
+	hearing->has_two_cards =
+	    *instance.interface && network_is_elsewhere(own, instance.interface);
+	setsockopt(sender, SOL_SOCKET, SO_BINDTODEVICE, instance.interface,
+	    (socklen_t)strlen(instance.interface));
 }
 
 /*
@@ -111,6 +142,7 @@ verify_vrrp(struct verification *verification)
 		    "run this as root on a proxy", "VRRP was not tried");
 	} else {
 		vrrp_socket_join(listener, own->family, verification->interface);
+		send_like_keepalived(sender, own, &hearing);
 		choose_peers(verification, &hearing);
 		for (int i = 0; i < VERIFY_MS / REPEAT_MS; i++)
 			ask_and_listen(

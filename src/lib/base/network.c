@@ -94,6 +94,16 @@ network_has(const struct address *address)
 }
 
 bool
+network_is_elsewhere(const struct address *address, const char *interface)
+{
+	AUTO_FREE struct local_addresses *all = allocate(sizeof(*all));
+	const struct local_address *own =
+	    network_local_addresses(all) == 0 ? network_find(all, address) : NULL;
+
+	return own && !streq(own->interface, interface);
+}
+
+bool
 network_holds(const struct address *vip)
 {
 	AUTO_FREE struct local_addresses *all = allocate(sizeof(*all));

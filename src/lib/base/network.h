@@ -30,6 +30,9 @@ int network_local_addresses(struct local_addresses *addresses);
 bool network_has(const struct address *address);
 bool network_holds(const struct address *vip);
 
+/* Returns whether this host has the address, but on another interface than that. */
+bool network_is_elsewhere(const struct address *address, const char *interface);
+
 /* The entry with this address, or NULL. */
 const struct local_address *
 network_find(const struct local_addresses *addresses, const struct address *address);

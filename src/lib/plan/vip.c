@@ -90,6 +90,27 @@ check_subnet(const struct prefix *vip, int length, const struct local_address *l
 		    name, local->interface, network);
 }
 
+static void
+report_other_interface(const struct address *vip, const struct local_address *other,
+    const struct cluster *cluster, const struct host_facts *facts, struct place place,
+    struct problems *problems)
+{
+	const struct local_address *own =
+	    network_find(facts->addresses, &facts->self->address);
+	AUTO(text) remedy = {0};
+
+	if (*cluster->interface || *facts->self->interface)
+		text_addf(&remedy, "set interface = %s", other->interface);
+	if (own && !streq(own->interface, other->interface))
+		text_addf(&remedy,
+		    "%s" VIP_NETWORK_REMEDY "; for this node that is \"address = %s\"",
+		    remedy.length ? "; " : "", ADDRESS_TEXT(&other->prefix.address));
+	problem_error(problems, place,
+	    "%s is in the network of interface %s of this node, not of %s: %s",
+	    ADDRESS_TEXT(vip), other->interface, facts->interface,
+	    text_string(&remedy));
+}
+
 void
 vip_check_subnets(const struct cluster *cluster, const struct host_facts *facts,
     struct place place, struct problems *problems)
@@ -111,11 +132,8 @@ vip_check_subnets(const struct cluster *cluster, const struct host_facts *facts,
 		else if (network_is_on_link(facts->interface, &vip->address))
 			continue;
 		else if (other)
-			problem_error(problems, place,
-			    "%s is in the network of interface %s of this node, not of "
-			    "%s: set interface = %s",
-			    ADDRESS_TEXT(&vip->address), other->interface,
-			    facts->interface, other->interface);
+			report_other_interface(
+			    &vip->address, other, cluster, facts, place, problems);
 		else
 			problem_warning(problems, place,
 			    "%s is not in any subnet of interface %s of this node, and no route "

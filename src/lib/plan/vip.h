@@ -8,6 +8,13 @@
 #include "plan/plan.h"
 
 /*
+ * keepalived sends VRRP through the interface of the virtual IP. A gateway or a strict
+ * rp_filter there keeps it from reaching addresses of another interface.
+ */
+#define VIP_NETWORK_REMEDY                                                             \
+	"in each [node] section, set address to that node's address in the network of the virtual IP, and let CMON listen there too (RPC_BIND_ADDRESSES in /etc/default/cmon)"
+
+/*
  * The VIP with the prefix length of its network on this host. Its own counts if it is
  * that of a single address, of a network of the interface, or of a subnet without the
  * node's address. Otherwise it gets that of the interface's network that has it (the

@@ -3,6 +3,7 @@
 #include <strings.h>
 
 #include "cluster/finding.h"
+#include "plan/vip.h"
 
 /*
  * Returns whether another node has one of the holder's addresses. One node may answer
@@ -53,10 +54,17 @@ holder_findings_add(json_t *findings, const struct vip_monitor *monitor,
 	FOR_EACH_IN (holder, holders) {
 		bool is_second = is_here || shares_with_node(holders, holder);
 		AUTO_FREE char *has = NULL, *removal = NULL;
+		bool has_two_cards, may_be_peer;
 
 		if (!holder_vips(holder) || (!is_second && holders->hearing))
 			continue;
 		has = describe(monitor, holder);
+		/* A peer need not answer ARP for the address of its other interface. */
+		has_two_cards =
+		    network_is_elsewhere(&settings->address, settings->interface);
+		may_be_peer =
+		    vrrp_addresses_find(&settings->peers, &holder->address) >= 0 ||
+		    (has_two_cards && holder->address.family == AF_UNSPEC);
 		/* This form needs neither the interface nor the prefix length. */
 		if (!holder->announced)
 			removal = format_string(
@@ -65,7 +73,7 @@ holder_findings_add(json_t *findings, const struct vip_monitor *monitor,
 		if (!holder->is_node)
 			finding_add(findings, "foreign-holder", NULL,
 			    "%s, but is not a node of this cluster", has);
-		else if (vrrp_addresses_find(&settings->peers, &holder->address) < 0)
+		else if (!may_be_peer)
 			finding_add(findings, "unlisted-holder", NULL,
 			    "%s, but is not a proxy node in this cluster file", has);
 		else if (is_second)
@@ -73,7 +81,8 @@ holder_findings_add(json_t *findings, const struct vip_monitor *monitor,
 			    "%s, and so has %s node", has,
 			    is_here ? "this" : "another");
 		else
-			finding_add(findings, "unheard-holder", NULL,
+			finding_add(findings, "unheard-holder",
+			    has_two_cards ? VIP_NETWORK_REMEDY : NULL,
 			    "%s, but this node receives no VRRP from it, or none that matches its settings",
 			    has);
 	}

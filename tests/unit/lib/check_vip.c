@@ -108,9 +108,10 @@ END_TEST
 	"f: [cluster] vip: warning: " vip                                                                                    \
 	" is not in any subnet of interface " interface " of this node, and no route of this node leads to it there: other " \
 	"hosts reach it only if the network expects it on this interface\n"
-#define OTHER(vip)                                                                     \
+#define OTHER(vip, own)                                                                \
 	"f: [cluster] vip: " vip " is in the network of interface eth9 of this node, " \
-	"not of eth1: set interface = eth9\n"
+	"not of eth1: " VIP_NETWORK_REMEDY "; for this node that is \"address = " own  \
+	"\"\n"
 #define LENGTH(vip, interface, address, length)                                                             \
 	"f: [cluster] vip: warning: " vip                                                                   \
 	" has a different prefix length from the network of interface " interface " of this node, " address \
@@ -124,7 +125,7 @@ static const struct {
     {"10.0.0.200/24", "eth1", ""},
     {"10.0.1.200", "eth1", OFF_LINK("10.0.1.200", "eth1")},
     {"10.9.0.200, 10.0.0.200, 2001:db8::c8", "eth1",
-	OTHER("10.9.0.200") OTHER("2001:db8::c8")},
+	OTHER("10.9.0.200", "10.9.0.1") OTHER("2001:db8::c8", "2001:db8::1")},
     {"10.9.0.200, 2001:db8::c8", "eth9", ""},
     /* An active VIP is an address of the interface, but not its subnet. */
     {"10.7.0.200", "eth1", OFF_LINK("10.7.0.200", "eth1")},
