@@ -41,3 +41,9 @@ done
 eventually "the cluster is healthy once the advice is followed" host exec cc2 cmonha-ui status --cluster
 exits 0 cc2 cmonha-ui verify
 says out 'VRRP to cc1 and back'
+
+exits 0 cc2 sh -c "sed -i /^interface/d $CONF && cmonha-ui apply && ip address del 10.0.1.102/24 dev eth2"
+for option in '' --node=cc2; do
+	exits 78 cc2 cmonha-ui status $option
+	says err 'node cc2, but does not have its address 10.0.1.102'
+done

@@ -153,6 +153,34 @@ has_left(const struct context *context)
 	       !context_has_node_address(context);
 }
 
+/* The address tells which node this is, and which interface a proxy uses. */
+static bool
+needs_address(const struct context *context)
+{
+	const struct node *self = context->self;
+
+	return !self ||
+	       (self->roles & NODE_PROXY &&
+		   !*cluster_interface(&context->cluster, self, &context->addresses));
+}
+
+/* Logs an error and returns true if the node that runs here lacks its address. */
+static bool
+has_lost_address(const struct context *context)
+{
+	AUTO_FREE struct applied *applied = applied_read(context->machine.root);
+	const struct node *node = applied->self;
+	const char *name = context->inputs.node;
+
+	if (*context->machine.root || !node || applied_has_address(applied) ||
+	    context_has_node_address(context) || (name && !streq(name, node->name)))
+		return false;
+	log_warnx(
+	    "this host was set up as node %s, but does not have its address %s: restore that address, or write the host's present one into the cluster file",
+	    node->name, ADDRESS_TEXT(&node->address));
+	return true;
+}
+
 int
 context_find_self(struct context *context)
 {
@@ -163,6 +191,8 @@ context_find_self(struct context *context)
 		return status;
 	context->self = cluster_find_self(
 	    &context->cluster, context->inputs.node, &context->addresses, &reason);
+	if (needs_address(context) && has_lost_address(context))
+		return EX_CONFIG;
 	if (context->self)
 		return 0;
 	if (has_left(context))
