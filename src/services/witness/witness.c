@@ -203,6 +203,8 @@ leave_cluster_file(void)
 		if (i != witness.self)
 			keep(witness.reports[i].span, i);
 	memset(witness.reports, 0, sizeof(witness.reports));
+	memset(witness.was_silent, 0, sizeof(witness.was_silent));
+	memset(witness.samples.silences, 0, sizeof(witness.samples.silences));
 	free(witness.applied);
 }
 

@@ -161,12 +161,23 @@ leadership_read(struct leadership *leadership, const struct cluster *cluster)
 }
 
 void
-leadership_follow_rename(struct leadership *leadership, const struct cluster *before,
+leadership_follow_file(struct leadership *leadership, const struct cluster *before,
     const struct cluster *after)
 {
 	const struct node *was = cluster_node(before, leadership->name);
 	const struct node *is = was ? cluster_node_at(after, &was->address) : NULL;
+	const struct leadership former = *leadership;
 
+	for (size_t i = 0; i < after->node_count; i++) {
+		const struct node *old =
+		    cluster_node_at(before, &after->nodes[i].address);
+
+		/* A new node has not answered yet. */
+		leadership->silences[i] =
+		    old ? former.silences[old - before->nodes] : 1;
+		leadership->has_answered[i] =
+		    old && former.has_answered[old - before->nodes];
+	}
 	if (is)
 		set_name(leadership->name, is->name);
 }

@@ -57,9 +57,12 @@ void leadership_ask(struct leadership *leadership, const struct cluster *cluster
  */
 bool leadership_read(struct leadership *leadership, const struct cluster *cluster);
 
-/* Keeps the leader if a new cluster file gives its address another name. */
-void leadership_follow_rename(struct leadership *leadership,
-    const struct cluster *before, const struct cluster *after);
+/*
+ * Keeps what is known of each address if a new cluster file gives it another name or
+ * place. Call leadership_ask() before the next leadership_read().
+ */
+void leadership_follow_file(struct leadership *leadership, const struct cluster *before,
+    const struct cluster *after);
 
 /*
  * Returns a new object {name, since, before}, with null for a missing value. The caller

@@ -341,7 +341,7 @@ follow_cluster_file(void)
 	known = stamp;
 	applied = applied_read("");
 	if (before)
-		leadership_follow_rename(
+		leadership_follow_file(
 		    &now.leadership, &before->cluster, &applied->cluster);
 	free(before);
 }

@@ -40,15 +40,19 @@ priority_care_note_advert(struct priority_care *care, const struct address *send
 static void
 follow_nodes(struct priority_care *care, const struct priority_facts *facts)
 {
+	/* A new cluster file may have given the peers other places. */
+	struct priority_care before = *care;
+
 	care->count = 0;
 	for (size_t i = 0; i < facts->cluster->node_count; i++) {
 		const struct node *node = &facts->cluster->nodes[i];
 		struct precedence_peer *peer = &care->peers[care->count];
+		const struct precedence_peer *known =
+		    find_peer(&before, &node->address);
 
 		if (node == facts->self)
 			continue;
-		if (!address_equal(&care->addresses[care->count], &node->address))
-			*peer = (struct precedence_peer){0};
+		*peer = known ? *known : (struct precedence_peer){0};
 		care->addresses[care->count++] = node->address;
 		peer->configured =
 		    node->roles & NODE_PROXY ? (uint8_t)node->priority : 0;

@@ -75,7 +75,7 @@ START_TEST(a_renamed_leader_stays)
 	after = *reported_cluster;
 	snprintf(after.nodes[0].name, sizeof(after.nodes[0].name), "alpha");
 	leadership = (struct leadership){.name = "cc1", .since = 7};
-	leadership_follow_rename(&leadership, reported_cluster, &after);
+	leadership_follow_file(&leadership, reported_cluster, &after);
 	ck_assert_str_eq(leadership.name, "alpha");
 	ck_assert_int_eq(leadership.since, 7);
 }
@@ -156,6 +156,20 @@ START_TEST(the_drain_of_another_node_is_remembered_until_its_end)
 }
 END_TEST
 
+START_TEST(a_silence_moves_with_its_node)
+{
+	static struct cluster after;
+
+	after = *reported_cluster;
+	after.nodes[1] = reported_cluster->nodes[2];
+	after.nodes[2] = reported_cluster->nodes[1];
+	leadership = (struct leadership){.silences = {0, 40, 0}};
+	leadership_follow_file(&leadership, reported_cluster, &after);
+	ck_assert_int_eq(leadership.silences[1], 0);
+	ck_assert_int_eq(leadership.silences[2], 40);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -171,6 +185,7 @@ unit_suite(void)
 	tcase_add_test(cases, unanswered_queries_are_counted_and_closed);
 	tcase_add_loop_test(
 	    cases, the_drain_of_another_node_is_remembered_until_its_end, 0, 2);
+	tcase_add_test(cases, a_silence_moves_with_its_node);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

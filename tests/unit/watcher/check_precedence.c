@@ -235,6 +235,17 @@ START_TEST(repeated_losses_are_reported)
 }
 END_TEST
 
+START_TEST(an_absent_peer_stays_a_rival_in_another_place)
+{
+	const struct node first = parsed_cluster->nodes[0];
+
+	ck_assert_int_gt(after(4000, THIRD), 180);
+	parsed_cluster->nodes[0] = parsed_cluster->nodes[2];
+	parsed_cluster->nodes[2] = first;
+	ck_assert_int_gt(after(4000, FIRST), 180);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -256,6 +267,7 @@ unit_suite(void)
 	tcase_add_test(cases, the_file_does_not_change_during_an_election);
 	tcase_add_loop_test(cases, another_cluster_file_ends_it, 0, 3);
 	tcase_add_loop_test(cases, repeated_losses_are_reported, 0, ENDINGS);
+	tcase_add_test(cases, an_absent_peer_stays_a_rival_in_another_place);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
