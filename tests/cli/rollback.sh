@@ -11,6 +11,7 @@ expect 0 rollback --list --root "$root"
 says err "no generations yet"
 expect 69 rollback --root "$root"
 expect 0 apply --root "$root" --node cc2
+lacks out "to roll back all nodes"
 cp image/etc/cmonha-ui/haproxy.cfg first.cfg
 expect 69 rollback --root "$root"
 says err "no earlier generation has another cluster file"
@@ -72,3 +73,49 @@ ln -s "$here/good.conf" $generations/1/defaults.conf
 expect 69 rollback 1 --root "$root"
 says err "outside of"
 same $generations/2/cluster.conf $in_force
+
+# A rollback keeps templates and passwords, so it must not revert the good change before theirs instead.
+own=image/etc/cmonha-ui/templates
+applies() { expect 0 apply --root "$root" --node cc2; }
+# refuses FILE
+refuses() {
+	expect 69 rollback --root "$root"
+	says err "the last change was only to $1,"
+	says err "cmonha-ui rollback 1"
+	same second.conf $in_force
+}
+image
+applies
+cp second.conf $edited
+applies
+mkdir -p $own
+for name in watch.conf no-leader.http; do
+	cp image/usr/share/cmonha-ui/templates/$name $own
+	applies
+	refuses templates/$name
+done
+echo '# upgraded' >>image/usr/share/cmonha-ui/templates/haproxy.cfg
+expect 0 apply --upgrade --root "$root"
+refuses templates/no-leader.http
+rm $own/watch.conf
+applies
+refuses templates/watch.conf
+says err 'cp /etc/cmonha-ui/generations/5/templates/watch.conf /etc/cmonha-ui/templates/ &&'
+sed -i 's/^stats .*/stats another/' image/etc/cmonha-ui/stats.passwords
+applies
+refuses stats.passwords
+
+cp good.conf $edited
+rm $own/no-leader.http
+applies
+expect 0 rollback --root "$root"
+says err "the last change was also to templates/no-leader.http,"
+same second.conf $in_force
+
+# Generations from before 0.6.0 have no record of the templates.
+cp second.conf $edited
+cp image/usr/share/cmonha-ui/templates/watch.conf $own
+applies
+rm -r $generations/[1-9]/templates
+expect 0 rollback --root "$root"
+same good.conf $in_force

@@ -8,6 +8,7 @@
 #include "apply/users_served.h"
 #include "apply/generation.h"
 #include "apply/changelog.h"
+#include "apply/rollback_target.h"
 #include "apply/peers.h"
 #include "apply/recovery.h"
 #include "apply/transaction.h"
@@ -185,7 +186,7 @@ static int
 choose_generation(struct run *run)
 {
 	const struct machine *machine = &run->context->machine;
-	int number = changelog_choose(machine, run->request->generation);
+	int number = rollback_target_choose(machine, run->request->generation);
 	const char *directory = GENERATION_DIRECTORY(machine, number);
 
 	if (number < 0 || machine_has_links_out_of(machine, directory))

@@ -26,7 +26,7 @@ enum apply_address {
 struct apply_request {
 	struct inputs inputs;
 	enum apply_source source;
-	int generation; /* of APPLY_GENERATION, as for changelog_choose() */
+	int generation; /* of APPLY_GENERATION, as for rollback_target_choose() */
 	enum scope_kind scope;
 	enum apply_address address;
 	const char *trigger;  /* why, if no administrator has asked for it */

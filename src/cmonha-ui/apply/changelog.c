@@ -11,6 +11,8 @@
 
 /* This file lists the version, the change, and the checksum of each rendered file. */
 #define NOTE "about"
+/* This empty file marks a generation that "apply --cluster" has taken back. */
+#define ABORTED "aborted"
 
 static bool
 read_file(
@@ -21,12 +23,6 @@ read_file(
 	managed_file_read(machine, GENERATION_FILE(number, name), &file);
 	*content = file.content;
 	return file.wanted;
-}
-
-static bool
-read_cluster_file(const struct machine *machine, int number, struct text *content)
-{
-	return read_file(machine, number, "cluster.conf", content);
 }
 
 /* Returns the values in the plan's cluster file, indexed by "[section] key". */
@@ -257,6 +253,19 @@ changelog_report_edits(const struct machine *machine, int number,
 	}
 }
 
+int
+changelog_mark_aborted(const struct machine *machine, int number)
+{
+	return managed_file_write(machine, GENERATION_FILE(number, ABORTED),
+	    &(struct plan_file){.wanted = true, .mode = 0644});
+}
+
+bool
+changelog_is_aborted(const struct machine *machine, int number)
+{
+	return machine_has(machine, GENERATION_FILE(number, ABORTED));
+}
+
 bool
 changelog_describe(const struct machine *machine, int number, struct text *line)
 {
@@ -274,29 +283,8 @@ changelog_describe(const struct machine *machine, int number, struct text *line)
 	}
 	text_addf(line, CHANGELOG_COLUMNS, when, version ? version : "-",
 	    change ? change : "taken over from an earlier version");
+	if (changelog_is_aborted(machine, number))
+		text_addf(line, " (aborted)");
 	text_make_printable(line->data);
 	return true;
-}
-
-int
-changelog_choose(const struct machine *machine, int wanted)
-{
-	int current = generation_number(machine, CURRENT_LINK, 0), found = -1;
-	AUTO(text) applied = {0}, file = {0};
-
-	read_cluster_file(machine, current, &applied);
-	for (int number = current; found < 0 && number > current - GENERATIONS_KEPT;
-	     number--) {
-		text_clear(&file);
-		if (read_cluster_file(machine, number, &file) &&
-		    (wanted == CHANGELOG_LATEST ? !text_equal(&file, &applied)
-						: number == wanted))
-			found = number;
-	}
-	if (found < 0 && wanted == CHANGELOG_LATEST)
-		log_warnx(
-		    "no earlier generation has another cluster file; " CHANGELOG_SEE_LIST);
-	else if (found < 0)
-		log_warnx("there is no generation %d; " CHANGELOG_SEE_LIST, wanted);
-	return found;
 }

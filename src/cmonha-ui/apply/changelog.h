@@ -27,14 +27,9 @@ void changelog_summarize(const struct machine *machine, int from,
 void changelog_report_edits(const struct machine *machine, int number,
     const struct plan *installed, const struct plan *plan);
 
-/*
- * Returns the generation `wanted`, or -1 after logging an error. CHANGELOG_LATEST
- * selects the latest generation whose cluster file differs from the one in force,
- * because an upgrade makes a generation with the same file.
- */
-#define CHANGELOG_LATEST   (-1)
-#define CHANGELOG_SEE_LIST "see \"cmonha-ui rollback --list\""
-int changelog_choose(const struct machine *machine, int wanted);
+/* Returns 0, or -1 after logging an error. */
+int changelog_mark_aborted(const struct machine *machine, int number);
+bool changelog_is_aborted(const struct machine *machine, int number);
 
 /*
  * Appends time, version and change as columns. Returns false if there is no such

@@ -5,6 +5,7 @@
 #include "apply/apply.h"
 #include "apply/generation.h"
 #include "apply/changelog.h"
+#include "apply/rollback_target.h"
 #include "base/file.h"
 #include "base/value.h"
 #include "cli/command.h"
@@ -38,14 +39,14 @@ command_rollback(const struct arguments *arguments)
 	struct apply_request request = {.inputs = arguments->inputs,
 	    .source = APPLY_GENERATION,
 	    .skips_preflight = arguments->force};
-	int64_t wanted = CHANGELOG_LATEST;
+	int64_t wanted = ROLLBACK_LATEST;
 
 	if (arguments->list && (arguments->words.count || arguments->force))
 		return usage_error("rollback", "--list excludes NUMBER and --force");
 	if (arguments->words.count &&
 	    value_number(arguments->words.at[0], 0, INT_MAX, &wanted))
 		return usage_error("rollback",
-		    "\"%s\" is not the number of a generation; " CHANGELOG_SEE_LIST,
+		    "\"%s\" is not the number of a generation; " ROLLBACK_SEE_LIST,
 		    arguments->words.at[0]);
 	if (arguments->list) {
 		AUTO_CONTEXT *context = context_create(&arguments->inputs);

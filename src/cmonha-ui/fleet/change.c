@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <sysexits.h>
 
+#include "apply/changelog.h"
 #include "apply/generation.h"
 #include "apply/recovery.h"
 #include "apply/transaction.h"
@@ -193,6 +194,8 @@ restore_plan(const struct change *change, const struct machine *machine)
 	json_auto_t *event = event_log_make("rollback", self, self);
 	int from = generation_number(machine, CURRENT_LINK, 0);
 
+	for (int number = change->generation + 1; number <= from; number++)
+		changelog_mark_aborted(machine, number);
 	if (apply_way_back(change, machine) < 0)
 		return -1;
 	managed_file_write(machine, LINEAGE_FILE, &change->lineage);
