@@ -415,6 +415,15 @@ apply_differences(const struct machine *machine, const struct plan *plan,
 	return count + compare(machine, &before, &after, report, context);
 }
 
+static bool
+has_chosen_passwords(const struct machine *machine)
+{
+	AUTO(text) content = {0};
+
+	return file_read_below(machine->root, PASSWORDS_FILE, &content) == 0 &&
+	       !passwords_look_generated(&content);
+}
+
 /* A package must be removable: also without a way back, which a full disk cannot hold.
  */
 static int
@@ -426,11 +435,15 @@ remove_files(const struct machine *machine)
 	if (generation_read(machine, GENERATION_INSTALLED, &installed) == 0 &&
 	    number > 0)
 		generation_begin(machine, number, &installed);
-	for (size_t i = 0; i < plan_target_count(); i++)
+	for (size_t i = 0; i < plan_target_count(); i++) {
+		if (streq(plan_target(i), PASSWORDS_FILE) &&
+		    has_chosen_passwords(machine))
+			continue;
 		if (managed_file_restore(machine, plan_target(i)) < 0) {
 			log_warnx("%s%s remains", machine->root, plan_target(i));
 			result = -1;
 		}
+	}
 	return generation_finish(machine, 0) | result;
 }
 

@@ -100,7 +100,9 @@ managed_file_write(
 		return -1;
 	if (link == FOREIGN_LINK && is_same(&present, file))
 		return 0;
-	real = link == FOREIGN_LINK ? resolve(place) : copy_string(place);
+	/* What an administrator's link leads to is not ours to delete. */
+	real =
+	    link == FOREIGN_LINK && file->wanted ? resolve(place) : copy_string(place);
 	if (!real)
 		return -1;
 	file_discard_staged(real);

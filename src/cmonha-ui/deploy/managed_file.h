@@ -1,8 +1,9 @@
 /*
  * Reads and writes the files of a plan. Each write is atomic, does nothing if the file
  * is as wanted, and so can be repeated. A link of the administrator stays: the file
- * behind it is replaced, unless the link belongs to another account than root. All
- * functions return 0, or -1 with errno after logging an error.
+ * behind it is replaced, unless the link belongs to another account than root. A
+ * removal deletes only the link. All functions return 0, or -1 with errno after logging
+ * an error.
  */
 #ifndef CMONHA_DEPLOY_MANAGED_FILE_H
 #define CMONHA_DEPLOY_MANAGED_FILE_H

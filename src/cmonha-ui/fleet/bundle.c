@@ -40,10 +40,22 @@ bundle_free(struct bundle *bundle)
 {
 	FOR_EACH_IN (file, bundle) {
 		free(file->path);
+		free(file->link);
 		plan_file_free(&file->file);
 	}
 	bundle->count = 0;
 	pem_free_secret(&bundle->certificate);
+}
+
+/* Returns the allocated text of a symbolic link, or NULL if the path is none. */
+static char *
+read_link(const struct machine *machine, const char *path)
+{
+	char text[PATH_MAX] = "";
+
+	return readlink(BELOW(machine->root, path), text, sizeof(text) - 1) > 0
+		   ? copy_string(text)
+		   : NULL;
 }
 
 int
@@ -54,8 +66,10 @@ bundle_read(
 
 	FOR_EACH_IN (file, bundle)
 		add(copy, file->kind, file->path);
-	FOR_EACH_IN (file, copy)
+	FOR_EACH_IN (file, copy) {
 		result |= managed_file_read(machine, file->path, &file->file);
+		file->link = read_link(machine, file->path);
+	}
 	return result;
 }
 
@@ -102,6 +116,7 @@ with_rights_of(const struct plan_file *present, const struct plan_file *next)
 int
 bundle_write(const struct bundle *bundle, const struct machine *machine)
 {
+	AUTO_FREE char *templates = read_link(machine, TEMPLATES_OWN);
 	int result = 0;
 
 	FOR_EACH_IN (file, bundle) {
@@ -113,8 +128,29 @@ bundle_write(const struct bundle *bundle, const struct machine *machine)
 			continue;
 		}
 		next = with_rights_of(&present, &file->file);
-		if (!bundle_file_equal(&present, &next))
+		if (bundle_file_equal(&present, &next))
+			continue;
+		if (templates && file->kind == BUNDLE_TEMPLATE && !next.wanted)
+			result = log_warnx(
+			    "%s is not among the files that were sent, but its directory is your link to %s: delete the file yourself, or copy it to the sending node",
+			    file->path, templates);
+		else
 			result |= managed_file_write(machine, file->path, &next);
+	}
+	return result;
+}
+
+int
+bundle_restore(const struct bundle *bundle, const struct machine *machine)
+{
+	int result = 0;
+
+	FOR_EACH_IN (file, bundle) {
+		const char *path = BELOW(machine->root, file->path);
+
+		if (file->link && !file_has_entry(path))
+			result |= file_replace_link(path, file->link);
+		result |= managed_file_write(machine, file->path, &file->file);
 	}
 	return result;
 }

@@ -32,6 +32,7 @@ struct bundle_file {
 	char *path;
 	enum bundle_kind kind;
 	struct plan_file file; /* content, mode and owner; `wanted`: it exists */
+	char *link; /* if bundle_read() has found a symbolic link, its text */
 };
 
 /* The first file is the cluster file. A zeroed bundle is empty. */
@@ -65,6 +66,12 @@ int bundle_read(
  * logging an error.
  */
 int bundle_write(const struct bundle *bundle, const struct machine *machine);
+
+/*
+ * Puts back what bundle_read() has found, with its links, modes and owners. Returns as
+ * bundle_write() does.
+ */
+int bundle_restore(const struct bundle *bundle, const struct machine *machine);
 
 /*
  * Makes new passwords if the cluster needs some and there are none. Returns true if it

@@ -207,6 +207,19 @@ restore_plan(const struct change *change, const struct machine *machine)
 	return 0;
 }
 
+/* The removal also deletes files that the node may have had before. */
+static int
+undo_first_apply(const struct change *change, const struct machine *machine)
+{
+	int result = apply_remove(machine) == APPLY_DONE ? 0 : -1;
+
+	result |= bundle_restore(&change->before, machine);
+	result |= managed_file_write(machine, LINEAGE_FILE, &change->lineage);
+	if (change->was_pending)
+		result |= file_replace(SETUP_PENDING_FILE, &(struct text){0}, 0644);
+	return result;
+}
+
 static int
 switch_back(const struct change *change, const struct machine *machine)
 {
@@ -221,11 +234,7 @@ switch_back(const struct change *change, const struct machine *machine)
 		return -1;
 	if (change->was_applied)
 		return restore_plan(change, machine);
-	if (apply_remove(machine) != APPLY_DONE)
-		return -1;
-	return change->was_pending
-		   ? file_replace(SETUP_PENDING_FILE, &(struct text){0}, 0644)
-		   : 0;
+	return undo_first_apply(change, machine);
 }
 
 int
@@ -241,11 +250,11 @@ change_undo(struct change *change)
 	 * The files are restored first, because HAProxy reads a custom error page from
 	 * where the administrator edits it.
 	 */
-	result = bundle_write(&change->before, &machine);
-	if (result == 0 && change->kept)
-		file_remove_tree(change->kept);
+	result = bundle_restore(&change->before, &machine);
 	if (change->has_switched)
 		result |= switch_back(change, &machine);
+	if (result == 0 && change->kept)
+		file_remove_tree(change->kept);
 	/*
 	 * This apply finds what the peers currently need, and starts the helpers for
 	 * that.

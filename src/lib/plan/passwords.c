@@ -50,6 +50,20 @@ passwords_format(const struct passwords *passwords, struct text *content)
 	text_addf(content, "admin %s\nstats %s\n", passwords->admin, passwords->stats);
 }
 
+bool
+passwords_look_generated(const struct text *content)
+{
+	AUTO(problems) ignored = {.file = PASSWORDS_FILE};
+	AUTO(text) plain = {0};
+	struct passwords found;
+
+	if (passwords_parse(content, &found, &ignored) < 0)
+		return false;
+	passwords_format(&found, &plain);
+	return strlen(found.admin) == PASSWORD_LENGTH &&
+	       strlen(found.stats) == PASSWORD_LENGTH && text_equal(&plain, content);
+}
+
 /* Adds the first character that cannot be printed, or is another kind of blank. */
 static bool
 check_characters(const char *line, struct place place, struct problems *problems)

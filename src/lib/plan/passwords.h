@@ -50,6 +50,9 @@ passwords_quote(const char *password, char buffer[static PASSWORD_WORDS_MAX]);
 const char *passwords_credentials(const char *user, const char *password, bool hashed,
     const struct text *haproxy_cfg, char buffer[static PASSWORD_WORDS_MAX]);
 
+/* Returns whether the file is exactly of the form that an apply generates. */
+bool passwords_look_generated(const struct text *content);
+
 /*
  * What follows "user NAME" in the text of a haproxy.cfg if that is "password" and a
  * hash; else false.
