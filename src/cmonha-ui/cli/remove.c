@@ -139,15 +139,12 @@ command_remove(const struct arguments *arguments)
 	applied = applied_read(machine->root);
 	if (machine->services && applied->self)
 		judge_controller(applied, &warning);
-	/*
-	 * A failure is fatal only for an image. On this machine the services were
-	 * stopped, and the package must be removable.
-	 */
-	if (remove_and_report(machine, applied) != APPLY_DONE && image)
-		return EX_SOFTWARE;
+	/* The package scripts go on after this status. */
+	if (remove_and_report(machine, applied) != APPLY_DONE)
+		status = EX_SOFTWARE;
 	kept_keys_settle(machine);
 	/* The warning comes last, so that it is noticed. */
 	if (warning.length)
 		log_warnx("%s", warning.data);
-	return 0;
+	return status;
 }

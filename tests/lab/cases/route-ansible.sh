@@ -60,6 +60,10 @@ node_leaves() {
 	not_played 'cc3 is the leader' ''
 	make_leader cc1
 	node_exec cc3 systemctl stop cmon
+	node_exec cc3 sh -c "echo 'unfinished: [' >>$YAML"
+	not_played 'may still use the leader port.*another run will purge' ''
+	exits 0 cc3 test -e /usr/sbin/cmonha-ui
+	node_exec cc3 sh -c "sed -i '/^unfinished/d; s/:10001/:9501/' $YAML && systemctl restart cmon-proxy"
 	played
 	exits 1 cc3 test -e /usr/sbin/cmonha-ui -o -e /etc/cmonha-ui
 	exits 1 cc2 grep cc3 /var/lib/cmonha-ui/cluster.conf

@@ -4,7 +4,15 @@
     cmd: /usr/sbin/cmonha-ui remove
     removes: /var/lib/cmonha-ui/cluster.conf
   register: __cmonha_ui_removal
+  failed_when: __cmonha_ui_removal.rc not in [0, 70]
   when: __cmonha_ui_plan.is_installed
+
+- name: Stop before the purge if the removal is incomplete
+  ansible.builtin.fail:
+    msg: >-
+      {{ __cmonha_ui_removal.stderr }}
+      The package was not purged. Correct what these messages name; another run will purge it.
+  when: __cmonha_ui_removal.rc | default(0) == 70
 
 - name: Show the warnings of the removal
   ansible.builtin.debug:
