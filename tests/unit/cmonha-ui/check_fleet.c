@@ -299,6 +299,15 @@ START_TEST(a_peer_that_does_not_end_is_terminated)
 }
 END_TEST
 
+START_TEST(a_new_node_has_no_applied_cluster_file)
+{
+	const struct bundle_file file = {.kind = BUNDLE_CLUSTER};
+	AUTO(plan_file) applied = {0};
+
+	ck_assert(!bundle_file_read_applied(&file, &rooted_machine, &applied));
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -313,6 +322,7 @@ unit_suite(void)
 	tcase_add_test(lines, a_peer_that_does_not_end_is_terminated);
 	tcase_add_loop_test(
 	    lines, refusal_is_quoted_with_the_advice_that_fits, 0, COUNT_OF(refusals));
+	tcase_add_test(files, a_new_node_has_no_applied_cluster_file);
 	suite_add_tcase(suite, lines);
 	tcase_add_unchecked_fixture(files, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(files, rooted_begin, rooted_end);
