@@ -55,6 +55,8 @@ MEANINGS = {
     "ui.show": (flag("show_any"), lambda value: "yes" if value == "any" else "no"),
     "ui.follow": (flag("follow"), boolean),
     "ui.key": ("{{key}}", re.escape),
+    "ui.tls_ciphers": ("{{tls_ciphers}}", lambda value: "" if value == "system" else re.escape(value)),
+    "ui.tls_min_version": ("{{tls_min_version}}", re.escape),
     "ui.shared_login": (flag("shared_login"), boolean),
     "ui.rpc_address": (flag("rpc_address"), boolean),
     "ui.leader_port": ("{{leader_port}}", str),

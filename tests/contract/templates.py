@@ -12,7 +12,7 @@ ALL_KEYS = cluster_file([
     ("ui", "client_connections", "300"), ("ui", "request_timeout", "5s"),
     ("ui", "stats", "9601"), ("ui", "stats_admin", "yes"), ("check", "port", "9301"), ("check", "interval", "500ms"),
     ("check", "deadline", "900ms"), ("check", "rpc_port", "9511"), ("check", "s9s_home", "/var/lib/s9s"),
-    ("ui", "leader_port", "10005"), ("node cc1", "priority", "200")])
+    ("ui", "leader_port", "10005"), ("ui", "tls_min_version", "1.3"), ("node cc1", "priority", "200")])
 # The variables' values on cc1 with that file: for the other proxies, for all controllers, flags, and plain ones.
 OTHERS = {"name": "cc2 cc3", "address": "10.0.0.102 10.0.0.103", "url_address": "10.0.0.102 10.0.0.103",
           "number": "1 2", "source": "10.0.0.101 10.0.0.101"}
@@ -36,6 +36,7 @@ PLAIN = {
     "failed_checks": r"\d+", "silent_checks": r"\d+", "check_timeout": "1100", "client_connections": "300",
     "request_timeout": "5000", "admin_credentials": r"password \$6\$.+", "stats_credentials": r"password \$6\$.+",
     "admin_password": "first", "stats_password": "second", "lost_adverts": "7", "leader_port": "10005",
+    "tls_ciphers": "ECDHE.+", "tls_min_version": "1.3",
     "deadline": "900", "rpc_port": "9511", "s9s_home": "/var/lib/s9s", "rpc_listen": "10004"}
 # The flags of the forwards 81:80 and 82:443.
 FORWARD_FLAGS = {"tls": "noyes", "found": "nono", "tls_hello": "noyes", "ends_tls": "nono", "http_servers": "yesno",

@@ -16,6 +16,7 @@
 #include "plan/applied.h"
 #include "plan/default_ports.h"
 #include "plan/template_age.h"
+#include "plan/tls_keys.h"
 #include "plan/vip.h"
 #include "preflight/certificate_file.h"
 #include "preflight/host_keepalived.h"
@@ -386,6 +387,7 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 			    i, i == SERVICE_XINETD ? at_server : WHOLE_FILE, problems);
 	check_services_file(machine, problems);
 	template_age_check(plan, facts, problems);
+	tls_keys_check(plan, problems);
 	if (self->roles & NODE_CONTROLLER)
 		web_ui_check(machine, cluster, self, at_forward, problems);
 	check_pin(cluster, self, key_node_place(self, "pin"), problems);

@@ -140,9 +140,11 @@ struct cluster {
 	int leader_port; /* on loopback, leads to the leader's controller */
 	/* With its key, in PEM: HAProxy ends TLS itself; "": the web UI's is used. */
 	char certificate[PATH_MAX];
-	char key[PATH_MAX]; /* of the certificate; "": in its file, or beside it */
-	bool shared_login;  /* a browser's login is made on every node */
-	bool rpc_address;   /* rpc_port of the virtual IPs leads to the leader */
+	char key[PATH_MAX];      /* of the certificate; "": in its file, or beside it */
+	char tls_ciphers[1024];  /* of TLS 1.2; "": those of the system */
+	char tls_min_version[8]; /* "1.2" or "1.3"; "": HAProxy's default */
+	bool shared_login;       /* a browser's login is made on every node */
+	bool rpc_address;        /* rpc_port of the virtual IPs leads to the leader */
 	/* [check] */
 	int check_port;
 	enum check_server server;

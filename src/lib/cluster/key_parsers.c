@@ -256,6 +256,30 @@ key_parse_file(const struct key *key, char *value, void *field)
 	return NULL;
 }
 
+/* The list must be one word in HAProxy's configuration, whose test judges the names. */
+const char *
+key_parse_ciphers(const struct key *key, char *value, void *field)
+{
+	if (!*value)
+		return "must not be empty";
+	if (strlen(value) >= key->size)
+		return "is too long";
+	for (const char *at = value; *at; at++)
+		if (!isalnum((unsigned char)*at) && !strchr(":,+-!@=_.", *at))
+			return "is not a list of ciphers with colons between them";
+	snprintf(field, key->size, "%s", strcasecmp(value, "system") == 0 ? "" : value);
+	return NULL;
+}
+
+const char *
+key_parse_tls_version(const struct key *key, char *value, void *field)
+{
+	if (*value && !streq(value, "1.2") && !streq(value, "1.3"))
+		return "is not an allowed version";
+	snprintf(field, key->size, "%s", value);
+	return NULL;
+}
+
 const char *
 key_parse_address(const struct key *key, char *value, void *field)
 {

@@ -106,6 +106,14 @@ const struct key keys[] = {
 	"Private key of the certificate in PEM or DER, without a passphrase.\n"
 	"For a certificate cc.crt that contains no key, the files cc.crt.key, cc.key and "
 	"privkey.pem in the same directory are tried. The last is certbot's layout."},
+{SECTION_UI, "tls_ciphers", key_parse_ciphers, ADDED_IN_CLUSTER(tls_ciphers),
+	"ECDHE+AESGCM:ECDHE+CHACHA20", NULL, 0, 0, "LIST | system",
+	"Ciphers of TLS 1.2 that HAProxy accepts with a certificate and at rpc_address, as "
+	"\"openssl ciphers\" takes them. All of the default ones have forward secrecy.\n"
+	"The list replaces that of the host's crypto policy; with system, the policy decides."},
+{SECTION_UI, "tls_min_version", key_parse_tls_version, ADDED_IN_CLUSTER(tls_min_version), "",
+	"that of HAProxy, which is 1.2", 0, 0, "1.2 | 1.3",
+	"Oldest version of TLS that HAProxy accepts with a certificate and at rpc_address."},
 {SECTION_UI, "shared_login", key_parse_bool, IN_CLUSTER(shared_login), "no", NULL, 0, 0,
 	"yes | no",
 	"Whether a browser's login is made on every node, so that the user stays logged in "
@@ -330,7 +338,8 @@ key_value(const struct key *key, const void *owner)
 		return json_integer(*(const int *)field);
 	if (key->parse == key_parse_bool)
 		return json_boolean(*(const bool *)field);
-	if (key->parse == key_parse_file || key->parse == key_parse_directory)
+	if (key->parse == key_parse_file || key->parse == key_parse_directory ||
+	    key->parse == key_parse_ciphers || key->parse == key_parse_tls_version)
 		return json_string(field);
 	return NULL;
 }

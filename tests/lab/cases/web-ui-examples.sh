@@ -19,7 +19,7 @@ start_again() {
 	local node
 	for node in "${NODES[@]}"; do
 		quietly node_exec "$node" cmonha-ui remove
-		node_exec "$node" rm -rf /etc/cmonha-ui/{cluster.conf,certificate.pem,stats.passwords,templates/haproxy.cfg}
+		node_exec "$node" rm -rf /etc/cmonha-ui/{cluster.conf,certificate.pem,stats.passwords}
 	done
 }
 
@@ -46,7 +46,8 @@ offers() { [ "$(offered)" = "$1" ]; }
 
 tls_versions() {
 	offers '1_2 1_3' || wrong "the versions of TLS are: $(offered)"
-	manual_run cc1 'Restrict the TLS versions' 1
+	node_exec cc1 sed -i "/^\[ui\]/a $(manual_block 7 'Restrict the TLS versions' 1)" /etc/cmonha-ui/cluster.conf
+	exits 0 cc1 cmonha-ui apply --cluster
 	wait_until 5 offers 1_3 || wrong "the versions of TLS are: $(offered)"
 	shows cc3
 }

@@ -1,0 +1,71 @@
+# shellcheck shell=sh
+# Needs: hosts
+# The versions and ciphers of TLS at each port where a HAProxy ends it.
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+# suites ADDRESS:PORT: prints the suites of TLS 1.2 that the port accepts. Fails unless it accepts TLS 1.3.
+suites() {
+	host exec cc1 /usr/bin/python3 -IS -c '
+import socket, ssl, sys
+def connect(version, ciphers):
+    tls = ssl._create_unverified_context()
+    tls.minimum_version = tls.maximum_version = version
+    tls.set_ciphers(ciphers)
+    with tls.wrap_socket(socket.create_connection(sys.argv[1].split(":"), 20)) as connection:
+        return connection.cipher()[0]
+connect(ssl.TLSVersion.TLSv1_3, "DEFAULT")
+found = []
+try:
+    while True:
+        found.append(connect(ssl.TLSVersion.TLSv1_2, ":!".join(["ALL", *found]) + ":@SECLEVEL=0"))
+except OSError:
+    print(*sorted(found))' "$1"
+}
+has_suites() { suites "$1" >found && grep -xE "$2" found; }
+# accepts PATTERN PORT…
+accepts() {
+	pattern=$1
+	shift
+	for port; do eventually "the suites of TLS 1.2 at port $port are: ${pattern:-none}" has_suites "$VIP:$port" "$pattern"; done
+}
+modern() { echo "ECDHE-$1-AES128-GCM-SHA256 ECDHE-$1-AES256-GCM-SHA384 ECDHE-$1-CHACHA20-POLY1305"; }
+with() {
+	alone cc1 check.quorum=no ui.rpc_address=yes "$@"
+	exits 0 cc1 cmonha-ui apply
+}
+
+HOSTS_ELECTIONS=no host up cc1
+exits 0 cc1 systemctl start cmon
+with
+accepts "$(modern ECDSA)" 10004
+with ui.tls_min_version=1.3
+lacks err tls_min_version
+accepts '' 10004
+is "loopback keeps TLS 1.2 and the system's ciphers" has_suites 127.0.0.1:10001 '.*AES128-SHA .*'
+
+give_certificate cc1
+with ui.certificate=$CERTIFICATE
+accepts "$(modern ECDSA)" 81 9600 10004
+exits 1 cc1 grep ssl-min-ver /etc/cmonha-ui/haproxy.cfg /etc/cmonha-ui/leader.cfg
+openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=test -addext "subjectAltName=IP:$VIP" -keyout - 2>err | put cc1 $CERTIFICATE
+with ui.certificate=$CERTIFICATE
+accepts "$(modern RSA)" 81 9600 10002 10004
+with ui.certificate=$CERTIFICATE ui.tls_ciphers=system
+accepts 'AES128-GCM-SHA256 .*' 81
+with ui.certificate=$CERTIFICATE ui.tls_min_version=1.3 ui.tls_ciphers=ECDHE+AESGCM
+lacks err 'ignores this key'
+accepts '' 81 9600 10002 10004
+
+put cc1 /etc/cmonha-ui/templates/haproxy.cfg <"$repository/conf/released/0.11.0/haproxy.cfg"
+exits 0 cc1 cmonha-ui apply
+for key in tls_ciphers tls_min_version; do says err "$key: warning: your template /etc/cmonha-ui/templates/haproxy.cfg ignores this key"; done
+
+exits 0 cc1 rm /etc/cmonha-ui/templates/haproxy.cfg
+alone cc1 ui.certificate=$CERTIFICATE ui.tls_ciphers=NONSENSE
+exits 69 cc1 cmonha-ui apply
+says err NONSENSE
+for line in 'tls_ciphers = ALL crt /etc/shadow' 'tls_ciphers =' 'tls_min_version = 1.1'; do
+	printf '[ui]\n%s\n' "$line" | cat good.conf - >refused.conf
+	expect 78 check refused.conf
+done
