@@ -61,6 +61,13 @@ put cc1 /etc/cmonha-ui/templates/haproxy.cfg <"$repository/conf/released/0.11.0/
 exits 0 cc1 cmonha-ui apply
 for key in tls_ciphers tls_min_version; do says err "$key: warning: your template /etc/cmonha-ui/templates/haproxy.cfg ignores this key"; done
 
+# Both packages run this hook at an upgrade.
+exits 0 cc1 cmonha-ui hook installed
+says err '/etc/cmonha-ui/templates/haproxy.cfg: warning: is the unchanged template of version 0.11.0'
+exits 1 cc1 sh -c "$(sed -n 's/.*"\(diff [^"]*\)" shows the corrections.*/\1/p' err)"
+says out ssl-default-bind-ciphers
+is "that is no problem for monitoring" reports cc1 'all(.problems[]; .text | contains("template") | not)'
+
 exits 0 cc1 rm /etc/cmonha-ui/templates/haproxy.cfg
 alone cc1 ui.certificate=$CERTIFICATE ui.tls_ciphers=NONSENSE
 exits 69 cc1 cmonha-ui apply

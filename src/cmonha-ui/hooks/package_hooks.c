@@ -2,11 +2,14 @@
 
 #include <stdio.h>
 
+#include "apply/context.h"
 #include "apply/outdated.h"
 #include "apply/trigger.h"
 #include "cluster/login_keys.h"
 #include "host/inspection_report.h"
+#include "plan/applied.h"
 #include "plan/plan.h"
+#include "plan/template_age.h"
 #include "programs/xinetd.h"
 #include "deploy/service.h"
 
@@ -17,6 +20,23 @@ run_installed_programs(const struct machine *machine)
 	    outdated_replace(machine) != 0)
 		log_warnx(
 		    "some services do not run the installed version yet; see: cmonha-ui status");
+}
+
+/* An automatic apply has no preflight, which would say this. */
+static void
+report_old_templates(const struct machine *machine)
+{
+	AUTO_FREE char *node = applied_node(machine->root);
+	AUTO_CONTEXT *context =
+	    context_observe(&(struct inputs){.root = machine->root, .node = node});
+	AUTO(problems) known = {0};
+	struct problems old = {0};
+
+	context->report = &known;
+	if (node && context_find_self(context) == 0 &&
+	    context_plan_report(context, context->self, &known) == 0)
+		template_age_check(&context->plan, &context->facts, &old);
+	problems_print(&old);
 }
 
 int
@@ -67,6 +87,7 @@ hook_installed(const struct machine *machine)
 	} else if (has_file || machine_has(machine, CLUSTER_FILE_APPLIED)) {
 		/* dpkg calls no trigger for what it upgraded before this package. */
 		run_installed_programs(machine);
+		report_old_templates(machine);
 	} else {
 		machine_remove(machine, SETUP_PENDING_FILE);
 		log_info(

@@ -8,6 +8,8 @@
 
 #define IN_A_NAME "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
 
+#define CORRECTIONS "; \"diff %s %s\" shows the corrections that it lacks"
+
 /* Returns an object that maps each non-empty line to how often the file has it. */
 static json_t *
 read_lines(const char *path)
@@ -158,13 +160,15 @@ check(const char *path, const char *name, const struct host_facts *facts,
 	if (json_equal(own, released))
 		problem_warning(problems, IN_FILE(path),
 		    "is the unchanged template of version %s%s: remove it, and "
-		    "\"cmonha-ui apply\" uses %s",
-		    version, text_string(&missing), packaged_path);
+		    "\"cmonha-ui apply\" uses %s" CORRECTIONS,
+		    version, text_string(&missing), packaged_path, released_path,
+		    packaged_path);
 	else
 		problem_warning(problems, IN_FILE(path),
 		    "was copied from version %s%s: copy %s again, and repeat your "
-		    "changes, which \"diff %s %s\" shows",
-		    version, text_string(&missing), packaged_path, released_path, path);
+		    "changes, which \"diff %s %s\" shows" CORRECTIONS,
+		    version, text_string(&missing), packaged_path, released_path, path,
+		    released_path, packaged_path);
 }
 
 void
