@@ -30,7 +30,7 @@ def advert(value):
 
 def forwards(value):
     pairs = [re.match(r"(\d+):(\d+)(?:/(\w+))?", item.strip()).groups() for item in value.split(",")]
-    return " ".join(f"{listen}:{port}:{'no' if kind == 'tcp' or port == '443' else 'yes'}"
+    return " ".join(f"{listen}:{port}:{'no' if kind in ('tcp', 'https') or port == '443' else 'yes'}"
                     for listen, port, kind in pairs)
 
 

@@ -11,6 +11,7 @@
 #include "cli/node_status.h"
 #include "host/drain.h"
 #include "overview/settled_query.h"
+#include "preflight/web_ui_ports.h"
 
 #define QUERY_MS 2000
 
@@ -110,7 +111,7 @@ print_drain(const json_t *drain)
 
 /* Prints what a new administrator would otherwise look up in the cluster's files. */
 static void
-print_offers(const json_t *status)
+print_offers(const json_t *status, bool is_passed_through)
 {
 	json_int_t expiry = member_integer(status, "certificate_expires");
 	char date[CLOCK_STAMP_MAX];
@@ -120,8 +121,11 @@ print_offers(const json_t *status)
 	json_array_foreach (member(status, "rpc_urls"), i, url)
 		printf("  %-11s %s\n", i ? "" : "RPC address", json_string_value(url));
 	if (expiry)
-		printf("  certificate valid until %s\n", clock_format(expiry, date));
-	if (member_is_true(status, "shared_login"))
+		printf("  certificate valid until %s%s\n", clock_format(expiry, date),
+		    is_passed_through ? "; not used for the web UI" : "");
+	if (is_passed_through)
+		puts("  logins      are made on one node (the forward has /tcp)");
+	else if (member_is_true(status, "shared_login"))
 		puts("  logins      are made on all nodes (shared_login = yes)");
 	else if (expiry)
 		puts("  logins      are made on one node (shared_login = no)");
@@ -141,7 +145,7 @@ summarize(const json_t *status)
 
 /* Prints the problems first. The worse the node's state, the fewer details follow. */
 static void
-print_text(json_t *status)
+print_text(json_t *status, bool is_passed_through)
 {
 	bool well = member_is_true(status, "well");
 	json_t *value;
@@ -170,7 +174,7 @@ print_text(json_t *status)
 		    "  page        %s\n              Log in as admin or stats; the passwords are in " PASSWORDS_FILE
 		    ".\n",
 		    member_string(status, "page"));
-	print_offers(status);
+	print_offers(status, is_passed_through);
 	print_pairs("services", member(status, "services"), well ? NULL : "active");
 	print_pairs("haproxy", member(status, "haproxy_servers"), well ? NULL : "UP");
 	print_leader(status);
@@ -251,7 +255,8 @@ print_node(const struct arguments *arguments)
 	if (arguments->json)
 		members_show(found);
 	else
-		print_text(found);
+		print_text(found,
+		    web_ui_is_passed_through(&context->machine, &context->cluster));
 	return member_is_true(found, "well") ? 0 : 1;
 }
 

@@ -7,10 +7,10 @@
 
 #include "base/file.h"
 #include "base/listener_program.h"
+#include "base/network.h"
 #include "base/process.h"
 #include "certificate/certificate.h"
 #include "cluster/keys.h"
-#include "clustercontrol/ui.h"
 #include "deploy/service.h"
 #include "host/ports.h"
 #include "plan/applied.h"
@@ -68,38 +68,8 @@ check_ports(const struct cluster *cluster, enum service service,
 			    problems);
 }
 
-/*
- * A UI that is down now is the check's business, not a wrong cluster file.
- * ClusterControl 2.x only redirects port 80 to https://HOST/, without the port: the
- * browser would leave HAProxy for port 443 of whichever node is active.
- */
-static void
-check_ui(const struct node *self, const struct forward *forward, struct place place,
-    struct problems *problems)
-{
-	char location[UI_LOCATION_MAX];
-	enum ui_answer ui =
-	    ui_probe(&self->address, forward->port, !forward->http, location);
-
-	if (forward->http && ui == UI_REDIRECTS)
-		problem_error(problems, place,
-		    "port %d of this node only redirects to %s, which leaves "
-		    "port %d of the virtual IP; use %d:443, as ClusterControl "
-		    "2.x needs (or --force)",
-		    forward->port, location, forward->listen, forward->listen);
-	else if (forward->http && ui == UI_TLS)
-		problem_error(problems, place,
-		    "port %d of this node speaks TLS, so HAProxy cannot forward plain "
-		    "HTTP to it; use %d:%d/tcp",
-		    forward->port, forward->listen, forward->port);
-	else if (!forward->http && (ui == UI_HTTP || ui == UI_REDIRECTS))
-		problem_warning(problems, place,
-		    "port %d of this node speaks HTTP without TLS; with %d:%d/http "
-		    "users get a page while there is no leader",
-		    forward->port, forward->listen, forward->port);
-}
-
-/* A controller that does not answer now is the check's business here too. */
+/* A controller that does not answer now is the check's business, not a wrong cluster
+ * file. */
 static void
 check_pin(const struct cluster *cluster, const struct node *self, struct place place,
     struct problems *problems)
@@ -391,8 +361,5 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 	if (self->roles & NODE_CONTROLLER)
 		web_ui_check(machine, cluster, self, at_forward, problems);
 	check_pin(cluster, self, key_node_place(self, "pin"), problems);
-	FOR_EACH_IN (forward, &cluster->forwards)
-		if (self->roles & NODE_CONTROLLER && !forward->bytes && !forward->found)
-			check_ui(self, forward, at_forward, problems);
 	return problems->errors == errors ? 0 : -1;
 }

@@ -127,6 +127,16 @@ cluster_is_web_ui_port(int port)
 	return port == 80 || cluster_is_tls_port(port);
 }
 
+const char *
+cluster_forward_suffix(const struct forward *forward)
+{
+	if (forward->bytes)
+		return "/tcp";
+	if (cluster_is_tls_port(forward->port))
+		return forward->http ? "/http" : "";
+	return forward->http ? "" : "/https";
+}
+
 /* A web UI may be forwarded with /tcp too, and its users must keep their node. */
 bool
 cluster_sends_to_leader(const struct cluster *cluster, const struct forward *forward)

@@ -307,6 +307,10 @@ bool cluster_is_tls_port(int port);
 /* Returns whether the port is one of those, or port 80. */
 bool cluster_is_web_ui_port(int port);
 
+/* Returns the suffix that the forward needs in the cluster file, or "" if it needs
+ * none. */
+const char *cluster_forward_suffix(const struct forward *forward);
+
 /* How many nodes have the role. */
 size_t cluster_count(const struct cluster *cluster, enum node_role role);
 

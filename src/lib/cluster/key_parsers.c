@@ -151,10 +151,10 @@ parse_forward(char *item, struct forward *forward)
 	forward->http = !cluster_is_tls_port(forward->port);
 	if (!protocol)
 		return NULL;
-	if (strcasecmp(protocol, "http") != 0 && strcasecmp(protocol, "tcp") != 0)
-		return "has an unknown protocol";
 	forward->bytes = strcasecmp(protocol, "tcp") == 0;
-	forward->http = !forward->bytes;
+	forward->http = strcasecmp(protocol, "http") == 0;
+	if (!forward->bytes && !forward->http && strcasecmp(protocol, "https") != 0)
+		return "has an unknown protocol";
 	return NULL;
 }
 

@@ -55,7 +55,7 @@ const struct key keys[] = {
 	"remove it before a downgrade."},
 {SECTION_UI, "forward", key_parse_forwards, IN_CLUSTER(forwards), "81:80",
 	"port 81; TLS goes to port 443, plain HTTP to port 80", 0, 0,
-	"LISTEN:PORT[/http|/tcp], comma list",
+	"LISTEN:PORT[/http|/https|/tcp], comma list",
 	"Ports to forward, which need to be set only for a UI on unusual "
 	"ports or for other services. HAProxy listens on LISTEN and forwards "
 	"to PORT on the node that serves the user. Each forward is checked "
@@ -66,10 +66,10 @@ const struct key keys[] = {
 	"With /tcp, any protocol passes unchanged, such as SSH. The service "
 	"is up if it accepts connections; listener_users and request_timeout "
 	"do not apply.\n"
-	"Without a suffix, ports 443, 8443, 9443 and 19051 are assumed to "
-	"serve a UI with TLS, and all others are treated as /http. TLS is "
-	"passed through, and plain HTTP is redirected to HTTPS, except for "
-	"8443.\n"
+	"With /https, the UI speaks TLS, which is passed through unless certificate is "
+	"set. Plain HTTP is redirected to HTTPS, except for 8443 without a certificate.\n"
+	"Without a suffix, ports 443, 8443, 9443 and 19051 are treated as /https, and all "
+	"others as /http.\n"
 	"LISTEN ports must differ from each other, from stats and, where a "
 	"node has both roles, from every PORT. Neither may be a port of "
 	"[check]."},

@@ -283,6 +283,12 @@ check_logins(const struct rules *rules)
 	if (*cluster->key && !*cluster->certificate)
 		problem_error(rules->problems, at_key(rules, SECTION_UI, "key"),
 		    "there is no certificate for this key: set certificate in section [ui] too");
+	if (*cluster->certificate && cluster->forwards.count &&
+	    !cluster_ports(cluster, PORT_UI).count)
+		problem_warning(rules->problems,
+		    at_key(rules, SECTION_UI, "certificate"),
+		    "%s no effect on the web UI, because every forward has /tcp",
+		    cluster->shared_login ? "it and shared_login have" : "it has");
 	if (!cluster->shared_login)
 		return;
 	if (!*cluster->certificate)

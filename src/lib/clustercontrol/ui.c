@@ -149,8 +149,9 @@ judge(struct ui_port *port, CURLcode code, long status)
 		}
 		snprintf(port->fault, sizeof(port->fault),
 		    "port %d speaks TLS, and HAProxy forwards plain HTTP to it: write "
-		    "LISTEN:%d/tcp in forward",
-		    port->port, port->port);
+		    "LISTEN:%d%s in forward",
+		    port->port, port->port,
+		    cluster_forward_suffix(&(struct forward){.port = port->port}));
 	} else if (status) {
 		snprintf(port->fault, sizeof(port->fault),
 		    "port %d answers with HTTP status %ld", port->port, status);

@@ -18,7 +18,8 @@ request_form_make(const struct cluster *cluster, const struct forward *forward)
 	    .is_padded = forward->port != cluster->rpc_port,
 	    .is_ordinary = is_opaque,
 	    .may_be_either = is_opaque || (forward->found && !ends_tls),
-	    .web_ui_tls = forward->found || (!forward->http && forward->port != 80)};
+	    .web_ui_tls = forward->found ||
+			  (forward->bytes ? forward->port != 80 : !forward->http)};
 }
 
 /* Without a certificate HAProxy can read only plain HTTP, and adds the TLS itself. */

@@ -416,7 +416,7 @@ START_TEST(junk)
 END_TEST
 
 #define EXPECT_VIP     " (expected: ADDRESS[/LENGTH], comma list)\n"
-#define EXPECT_FORWARD " (expected: LISTEN:PORT[/http|/tcp], comma list)\n"
+#define EXPECT_FORWARD " (expected: LISTEN:PORT[/http|/https|/tcp], comma list)\n"
 #define EXPECT_BOOL    " must be yes or no (expected: yes | no)\n"
 #define UNKNOWN        "unknown key (see \"cmonha-ui help config\")\n"
 #define MEANT(what)    "unknown key (did you mean " what "?)\n"
