@@ -10,6 +10,7 @@
 #include "compat/defaults.h"
 #include "host/inspection_report.h"
 #include "plan/applied.h"
+#include "preflight/majority.h"
 #include "preflight/preflight.h"
 #include "programs/haproxy_secrets.h"
 
@@ -107,7 +108,9 @@ context_read(struct context *context)
 {
 	bool applied = context->defaults_file ||
 		       cluster_is_applied(context->machine.root, context->file);
-	struct problems problems = {.in_force = applied && context->follows};
+	struct problems problems = {
+	    .file = context->file, .in_force = applied && context->follows};
+	bool has_addresses = network_local_addresses(&context->addresses) == 0;
 	int result;
 
 	text_free(&context->source);
@@ -118,6 +121,9 @@ context_read(struct context *context)
 		defaults_find(&context->machine, &context->defaults);
 	result = cluster_load(context->file, &context->defaults, &context->source,
 	    &context->cluster, &problems);
+	if (result == 0)
+		majority_check(&context->machine, &context->cluster,
+		    &context->addresses, &problems);
 	if (result == 0 && context->report)
 		problems_append(context->report, &problems);
 	problems_print(&problems);
@@ -126,7 +132,7 @@ context_read(struct context *context)
 			log_warnx(RECOVERY_INTERRUPTED);
 		return EX_CONFIG;
 	}
-	return network_local_addresses(&context->addresses) < 0 ? EX_OSERR : 0;
+	return has_addresses ? 0 : EX_OSERR;
 }
 
 bool

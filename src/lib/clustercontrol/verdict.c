@@ -31,7 +31,7 @@ static const struct {
 	"The controller's reply is not a valid CMON reply."},
     [REASON_NO_STATUS] = {"no-status",
 	"The controller's reply contains no role. If this ClusterControl does not use "
-	"CMON HA, write show = any in section [ui]."},
+	"CMON HA, and all its controllers share their data, write show = any in section [ui]."},
     [REASON_UNKNOWN_STATUS] = {"unknown-status",
 	"The controller reports a role that is neither leader nor follower."},
     [REASON_REDIRECTED] = {"redirected", "The controller redirects to another "
@@ -42,9 +42,9 @@ static const struct {
     [REASON_REJECTED] = {"rejected", "The controller rejected the request."},
     [REASON_HA_NOT_ENABLED] = {"ha-not-enabled",
 	"The controller knows no other controllers: CMON HA is not enabled. "
-	"For a standalone controller, write show = any in section [ui]."},
+	"Write show = any in section [ui] only if it is the only controller, or if all share their data."},
     [REASON_POOL] = {"pool",
-	"The controller is in a controller pool, which has no leader: write show = any "
+	"The controller is in a controller pool, which has no leader. If all controllers share their data, write show = any "
 	"in section [ui]."},
 
     [REASON_SERVING] = {"serving",

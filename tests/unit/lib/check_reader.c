@@ -452,9 +452,7 @@ static const struct {
     {VIP NODES "interfcae = eth0\n",
 	"f:9: [node cc3] interfcae: " MEANT("\"interface\"")},
     {VIP CC1 "port = 9201\n" CC2,
-	"f:5: [node cc1] port: " MEANT(
-	    "\"port\" in the section [check]") "f: [check] quorum: warning: with two controllers the loss of one leaves no "
-					       "majority, and so no leader: add a third one, or set quorum = no\n"},
+	"f:5: [node cc1] port: " MEANT("\"port\" in the section [check]")},
     {VIP "= x\n" NODES, "f:3: [cluster] : " UNKNOWN},
     {VIP "preempt = no\npreempt = yes\n" NODES,
 	"f:4: [cluster] preempt: duplicate key (first in line 3)\n"},

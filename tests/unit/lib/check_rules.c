@@ -86,15 +86,6 @@ static const struct {
     {VIP CC1 "roles = controller\n" CC2 "roles = controller\n" CC3
 	     "roles = controller\n",
 	"f: no node has the role proxy\n"},
-    {VIP CC1 CC2,
-	"f: [check] quorum: warning: with two controllers the loss of one leaves no "
-	"majority, and so no leader: add a third one, or set quorum = no\n"},
-    {VIP "[check]\nport = 9202\n" CC1 CC2,
-	"f:3: [check] quorum: warning: with two controllers the loss of one leaves no "
-	"majority, and so no leader: add a third one, or set quorum = no\n"},
-    {VIP "[check]\nquorum = yes\n" CC1 CC2,
-	"f:4: [check] quorum: warning: with two controllers the loss of one leaves no "
-	"majority, and so no leader: add a third one, or set quorum = no\n"},
     {VIP "[check]\nquorum = no\n" CC1 CC2, ""},
     {VIP CC1 "roles = controller\n" CC2 CC3 "roles = proxy\n[check]\nquorum = no\n",
 	""},
