@@ -249,7 +249,7 @@ repoint(const struct machine *machine, const struct cluster *cluster, const char
 
 /* Records in `note` why ccmgr's file does not make it follow the leader. */
 static void
-explain(const struct ccmgr_server *server, struct web_ui *note)
+explain(const struct ccmgr_server *server, bool has_followed, struct web_ui *note)
 {
 	AUTO(text) urls = {0}, state = {0};
 
@@ -261,6 +261,8 @@ explain(const struct ccmgr_server *server, struct web_ui *note)
 		    &state, "ClusterControl's web UI server (ccmgr) is not installed");
 	else if (server->fault)
 		text_addf(&state, "its file " CCMGR_FILE " %s", server->fault);
+	else if (!server->conf->is_recent && !has_followed)
+		text_addf(&state, "ccmgr is older than 2.4");
 	else if (!server->conf->is_recent)
 		text_addf(&state, "ccmgr is older than 2.4, or has not read " CCMGR_FILE
 				  " since that was replaced, and then needs a restart");
@@ -294,6 +296,7 @@ follow(const struct machine *machine, const struct cluster *cluster, bool by_req
 {
 	const char *url = PATH("127.0.0.1:%d", cluster->leader_port);
 	AUTO(ccmgr_server) server = {0};
+	bool has_followed = file_exists(BELOW(machine->root, CCMGR_FORMER_FILE));
 	bool is_usable, is_changed, is_loaded;
 	struct web_ui before;
 
@@ -303,8 +306,7 @@ follow(const struct machine *machine, const struct cluster *cluster, bool by_req
 	 * Only a file that ccmgr has written tells its version, and a reload makes it
 	 * write. That is asked only of one that has followed, so 2.3.4 is left alone.
 	 */
-	if (by_request && !server.fault && !server.conf->is_recent &&
-	    file_exists(BELOW(machine->root, CCMGR_FORMER_FILE)) &&
+	if (by_request && !server.fault && !server.conf->is_recent && has_followed &&
 	    ccmgr_server_reload(machine, &server)) {
 		ccmgr_server_free(&server);
 		ccmgr_server_read(machine, &server);
@@ -317,7 +319,7 @@ follow(const struct machine *machine, const struct cluster *cluster, bool by_req
 		ccmgr_server_read(machine, &server);
 	}
 	if (!is_usable || !shows(server.conf, url)) {
-		explain(&server, note);
+		explain(&server, has_followed, note);
 		return;
 	}
 	is_loaded =

@@ -36,7 +36,7 @@ role_is_from_s9s() { [ -n "${LAB_S9S_LOGIN:-}" ]; }
 is_verified() {
 	said '^verify: OK'
 	! role_is_from_s9s || said 'controller of cc2: CMON HA, .* by s9s'
-	! ui_is_old || said '^note: follow has no effect on cc1, cc2, cc3 .*older than 2.4'
+	! ui_is_old || said '^note: follow has no effect on cc1, cc2, cc3 .*older than 2.4\)'
 }
 
 installation() {

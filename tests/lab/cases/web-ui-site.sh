@@ -54,7 +54,7 @@ installation() {
 	make_leader cc2
 	quietly readme_set_up cc1
 	said '^verify: OK'
-	! ui_is_old || said '^note: follow has no effect on cc1, cc2, cc3 .*older than 2.4'
+	! ui_is_old || said '^note: follow has no effect on cc1, cc2, cc3 .*older than 2.4\)'
 	shows cc2
 	all_well
 }
