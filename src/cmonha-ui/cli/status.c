@@ -260,13 +260,18 @@ print_node(const struct arguments *arguments)
 	return member_is_true(found, "well") ? 0 : 1;
 }
 
+/* A route may forbid the connection to one node, but only a sandbox denies a socket. */
 static bool
-are_all_forbidden(const struct cluster *cluster, const struct answer *answers)
+is_confined(const struct cluster *cluster, const struct answer *answers)
 {
-	FOR_EACH (answer, answers, cluster->node_count)
-		if (!answer->is_forbidden)
-			return false;
-	return true;
+	bool are_all_forbidden = true;
+
+	FOR_EACH (answer, answers, cluster->node_count) {
+		if (answer->lacks_socket)
+			return true;
+		are_all_forbidden &= answer->is_forbidden;
+	}
+	return are_all_forbidden;
 }
 
 /* Returns 0 to 3 with --monitoring. Otherwise returns 0, or 1 if there are problems. */
@@ -282,7 +287,7 @@ print_cluster(const struct arguments *arguments)
 	if (status)
 		return status;
 	settled_query(&context->cluster, QUERY_MS, answers);
-	if (arguments->monitoring && are_all_forbidden(&context->cluster, answers))
+	if (arguments->monitoring && is_confined(&context->cluster, answers))
 		return EX_NOPERM;
 	judged = judgement_make(&context->cluster, answers);
 	if (arguments->monitoring) {

@@ -8,6 +8,16 @@
 #include "clustercontrol/timing.h"
 #include "http/transfer.h"
 
+/* libcurl does not tell why socket(2) has failed, as it does under
+ * RestrictAddressFamilies. */
+static bool
+gets_socket(int family)
+{
+	AUTO_CLOSE int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	return fd >= 0;
+}
+
 static void
 read_answer(const struct transfer *query, const struct address *address, int port,
     struct answer *answer)
@@ -20,8 +30,11 @@ read_answer(const struct transfer *query, const struct address *address, int por
 	curl_easy_getinfo(query->easy, CURLINFO_OS_ERRNO, &system_error);
 	*answer = (struct answer){.is_closed = system_error == ECONNREFUSED,
 	    .refused = query->status == 403,
+	    .lacks_socket = query->code != CURLE_OK && !gets_socket(address->family),
 	    .is_forbidden = system_error == EACCES || system_error == EPERM};
-	if (query->code == CURLE_OPERATION_TIMEDOUT)
+	if (answer->lacks_socket)
+		fault = "this process gets no socket, as in a sandbox";
+	else if (query->code == CURLE_OPERATION_TIMEDOUT)
 		snprintf(answer->fault, QUERY_FAULT_MAX,
 		    "no answer in time on %s:%d: down, firewalled or overloaded",
 		    ADDRESS_URL(address), port);

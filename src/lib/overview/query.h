@@ -19,6 +19,7 @@ struct answer {
 	bool is_closed;    /* the host is there, and nothing listens on the port */
 	bool refused;      /* because this machine may not ask */
 	bool is_forbidden; /* this process may not connect, as under SELinux */
+	bool lacks_socket; /* it cannot even try */
 };
 
 /* How long to wait for a check's response: its deadline, and time for the network. */

@@ -51,7 +51,16 @@ useless_port() {
 	edit_on '' cc3
 }
 
+confined_plugin() {
+	local families
+	for families in 'AF_UNIX AF_NETLINK' AF_UNIX; do
+		exits 3 cc1 systemd-run --quiet --pipe --collect -p "RestrictAddressFamilies=$families" cmonha-ui status --cluster --monitoring
+		said '^CMONHA UNKNOWN'
+	done
+}
+
 t_run "verify: a sound cluster, as root and as anybody" sound
+t_run "the plugin says UNKNOWN in a sandbox that denies it a socket" confined_plugin
 t_run "verify: ports and VRRP that are blocked in one direction" blocked_in_reserve
 t_run "verify: a stranger with the router ID, and a redirect that leaves HAProxy" stranger_and_redirect
 t_run "verify: a port that browsers refuse, and that the active node lacks" useless_port
