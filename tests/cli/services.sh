@@ -56,7 +56,9 @@ exits 69 cc1 cmonha-ui apply
 says err "rolled back"
 exits 0 cc1 curl -s -o /dev/null http://10.0.0.101:9602/
 exits 0 cc1 grep -q "^stats = 9602" /var/lib/cmonha-ui/cluster.conf
-exits 0 cc1 cmonha-ui rollback
+exits 69 cc1 cmonha-ui rollback
+says err 'only to stats.passwords'
+exits 0 cc1 sh -c "$(sed -n 's/.* instead, run: //p' err)"
 exits 0 cc1 curl -s -o /dev/null http://10.0.0.101:9601/
 
 # An upgrade leaves alone what the administrator has stopped and disabled; an apply does not.
@@ -90,4 +92,4 @@ did cc1 stop "$all" disable "$all"
 is_not "the virtual IP leaves cc1" holds cc1
 exits 0 cc1 systemctl is-active cmon
 exits 0 cc1 find /etc/cmonha-ui /etc/systemd/system /var/lib/cmonha-ui ! -type d ! -name cmon.service ! -name lock
-is "only the cluster file is left" test "$(cat out)" = $CONF
+is "only the cluster file and the chosen passwords are left" test "$(sort out | xargs)" = "$CONF /etc/cmonha-ui/stats.passwords"

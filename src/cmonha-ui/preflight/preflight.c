@@ -109,8 +109,8 @@ check_interface(
 			return;
 	if (index && if_indextoname(index, name) && !streq(name, facts->interface)) {
 		problem_error(problems, place,
-		    "%s is another name of the interface %s: use %s", facts->interface,
-		    name, name);
+		    "%s is another name of the interface %s: set interface = %s",
+		    facts->interface, name, name);
 		return;
 	}
 	if (index)

@@ -418,7 +418,7 @@ static const struct {
 } protocols[] = {
     {"/http", "\x15\x03\x01\x02\x28",
 	"speaks TLS, so HAProxy cannot forward plain HTTP to "
-	"it; use ",
+	"it: write \"forward = ",
 	-1},
     {"/http", "\x16\x03\x03\x02\x28", "speaks TLS, so HAProxy cannot", -1},
     {"/http", "HTTP/1.1 400 Bad Request\r\n\r\n", NULL, 0},
@@ -473,7 +473,7 @@ START_TEST(interface_exists)
 	ck_assert_int_eq(check(SMALL("interface = ens200\n"), "cc1"), -1);
 	parsed_expect(
 	    "f:3: [cluster] interface: ens200 is another name of the interface "
-	    "t0: use t0\n");
+	    "t0: set interface = t0\n");
 }
 END_TEST
 
@@ -628,7 +628,7 @@ START_TEST(ui_redirects)
 	    listen_port, port);
 	wanted = format_string(
 	    "f:7: [ui] forward: port %d of this node only redirects to https://h/, "
-	    "which leaves port %d of the virtual IP; use %d:443, as ClusterControl 2.x "
+	    "which leaves port %d of HAProxy: write \"forward = %d:443\" in section [ui] on all nodes, as ClusterControl 2.x "
 	    "needs (or --force)\n",
 	    port, listen_port, listen_port);
 	ck_assert_int_eq(check(content, "cc3"), responses[_i].leaves ? -1 : 0);
