@@ -25,6 +25,11 @@ activation_compare(struct activation *activation, const struct plan *used)
 		if (streq(file->name, service_unit(file->service)))
 			activation->unit_changed[file->service] = true;
 	}
+	/* The nftables table goes with the virtual IP, even if HAProxy stays. */
+	activation->changed[SERVICE_ADDRESS] |=
+	    activation->changed[SERVICE_KEEPALIVED] &&
+	    !activation->plan->services[SERVICE_KEEPALIVED] &&
+	    activation->plan->services[SERVICE_HAPROXY];
 }
 
 void

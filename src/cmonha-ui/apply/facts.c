@@ -141,7 +141,7 @@ find_interface(const struct cluster *cluster, const struct node *self,
 	const char *name = cluster_interface(cluster, self, facts->addresses);
 
 	/* watch.conf must name one, also where there is never a virtual IP. */
-	if (!*name && !(self->roles & NODE_PROXY))
+	if (cluster_is_balanced(cluster) || (!*name && !(self->roles & NODE_PROXY)))
 		name = "lo";
 	snprintf(facts->interface, sizeof(facts->interface), "%s", name);
 	if (*name)

@@ -301,6 +301,9 @@ complete(const struct machine *machine, const struct scope *scope,
 			    "remove\" restores it",
 			    file->target, saved);
 	}
+	/* The watcher then closes its sockets for VRRP and ARP. */
+	if (!plan->services[SERVICE_KEEPALIVED])
+		vrrp_forget_instance(machine->root);
 	update_services_line(machine, plan->services_line);
 	ccmgr_update(machine, scope->kind == SCOPE_ALL);
 	if (!machine->services)

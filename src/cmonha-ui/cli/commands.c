@@ -21,7 +21,8 @@
 static const struct option_row no_options[] = {{0}};
 
 static const struct option_row init_options[] = {
-    {"vip", OPTION(REQUIRED, vips, "ADDRESS"), "virtual IP, with or without /LENGTH"},
+    {"vip", OPTION(REQUIRED, vips, "ADDRESS"),
+	"virtual IP[/LENGTH]; none behind a load balancer"},
     {"node", OPTION(REQUIRED, nodes, "NAME=ADDRESS"), "name and address of a node"},
     {"forward", OPTION(REPEATED, forwards, "LIST"),
 	"ports to forward, as LISTEN:PORT, …"},

@@ -87,8 +87,14 @@ server_names_add(struct server_names *names, const char *name)
 void
 server_names_add_vips(struct server_names *names, const struct cluster *cluster)
 {
-	FOR_EACH_IN (vip, &cluster->vips)
-		server_names_add(names, ADDRESS_TEXT(&vip->address));
+	const struct prefix_list entrances = cluster_entrances(cluster);
+
+	/* The proxies' addresses only stand in for a missing name of the load balancer.
+	 */
+	if (cluster_is_balanced(cluster) && names->count)
+		return;
+	FOR_EACH_IN (entrance, &entrances)
+		server_names_add(names, ADDRESS_TEXT(&entrance->address));
 }
 
 static void

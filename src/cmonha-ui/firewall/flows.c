@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/network.h"
+#include "cluster/services.h"
 #include "plan/default_ports.h"
 
 /* A proxy's firewall sees ports 443 and 80 of the virtual IP under other numbers. */
@@ -41,7 +42,9 @@ flow_between(const struct cluster *cluster, enum flow_kind kind,
 
 	FOR_EACH_IN (port, of_proxies)
 		ports_add(&flow.ports, to->roles & NODE_PROXY ? *port : 0);
-	ports_add(&flow.ports, from->roles & to->roles & NODE_PROXY ? FLOW_VRRP : 0);
+	if (service_traits(cluster, from) & service_traits(cluster, to) &
+	    NODE_RUNS_VRRP)
+		ports_add(&flow.ports, FLOW_VRRP);
 	return flow;
 }
 
@@ -85,6 +88,11 @@ flows_list(const struct cluster *cluster, const struct node *self,
 	network_local_addresses(addresses);
 	own = network_find(addresses, &self->address);
 	interface = own ? own->interface : interface;
+	if (cluster_is_balanced(cluster) && self->roles & NODE_PROXY)
+		add(flows, interface,
+		    (struct flow){.kind = FLOW_USERS,
+			.destination = self->address,
+			.ports = of_proxies});
 	if (with_page && self->roles & NODE_PROXY &&
 	    cluster->stats_bind != STATS_LOCALHOST)
 		add(flows, interface,

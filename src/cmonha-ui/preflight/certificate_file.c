@@ -113,7 +113,7 @@ certificate_file_check(const struct machine *machine, const struct cluster *clus
 		      : machine_has(machine, SERVED_CERTIFICATE)) {
 		AUTO_FREE struct applied *applied = applied_read(machine->root);
 
-		if (applied->cluster.vips.count)
+		if (applied->cluster.node_count)
 			check_names(
 			    cluster, &applied->cluster, source.leaf, place, problems);
 		return;

@@ -290,7 +290,8 @@ check_segment(const struct cluster *cluster, const struct applied *applied,
 		    (struct place){.line = self->line, .section = self->section},
 		    "a router is between this node and %s, but all proxies must share one "
 		    "network segment: write \"roles = controller\" for the nodes that "
-		    "are not on the segment of the virtual IP",
+		    "are not on the segment of the virtual IP, or \"vip = none\" if "
+		    "you have a load balancer",
 		    distant.data);
 }
 
@@ -328,13 +329,15 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 	struct trusted_users users;
 
 	trusted_users_find(&users, cluster);
-	if (self->roles & NODE_PROXY) {
+	if (plan->services[SERVICE_KEEPALIVED]) {
 		check_network(machine, cluster, applied, facts, problems);
 		check_patience(plan,
 		    key_place(cluster, SECTION_CLUSTER, "lost_adverts"), problems);
+	}
+	if (self->roles & NODE_PROXY) {
 		manual = manual_setup_find(machine, cluster, &applied->cluster);
 		manual_setup_report(&manual, machine->is_preview, problems);
-		if (!manual.has_keepalived)
+		if (plan->services[SERVICE_KEEPALIVED] && !manual.has_keepalived)
 			host_keepalived_check(
 			    machine, cluster->virtual_router_id, problems);
 		if (*cluster->certificate)

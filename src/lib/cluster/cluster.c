@@ -89,6 +89,25 @@ cluster_count(const struct cluster *cluster, enum node_role role)
 }
 
 bool
+cluster_is_balanced(const struct cluster *cluster)
+{
+	return cluster->vips.is_none;
+}
+
+_Static_assert(NODES_MAX <= ALLOWED_MAX, "a prefix list must hold all proxies");
+
+struct prefix_list
+cluster_entrances(const struct cluster *cluster)
+{
+	struct prefix_list entrances = cluster->vips;
+
+	FOR_EACH_NODE (node, cluster)
+		if (cluster_is_balanced(cluster) && node->roles & NODE_PROXY)
+			entrances.at[entrances.count++].address = node->address;
+	return entrances;
+}
+
+bool
 cluster_has_vip(const struct cluster *cluster, const struct address *address)
 {
 	FOR_EACH_IN (vip, &cluster->vips)

@@ -10,6 +10,7 @@
  * shown       users may be sent to the node
  * proxy       a node that runs HAProxy and keepalived
  * VIP         the virtual IP; the proxy that holds it is the active node
+ * balanced    the cluster has no VIP; a load balancer picks a proxy that takes users
  * forward     a port on which the proxies listen, and the nodes' port that it leads to
  * quorum      the majority of controllers that a leader must reach
  * peer        another controller, as one controller sees it
@@ -58,7 +59,7 @@ struct local_addresses; /* base/network.h */
 #define USERS_LENGTH 255
 #define NAME_LENGTH  63 /* of a node: one label of a host name, RFC 1035 2.3.4 */
 
-#define KEYS_MAX 40 /* rows of keys.c */
+#define KEYS_MAX 48 /* rows of keys.c */
 
 enum node_role { NODE_CONTROLLER = 1, NODE_PROXY = 2 };
 enum check_server { SERVER_AUTO, SERVER_XINETD, SERVER_SYSTEMD };
@@ -77,6 +78,7 @@ enum stats_bind { STATS_ANY, STATS_NODE, STATS_LOCALHOST };
 struct prefix_list {
 	struct prefix at[ALLOWED_MAX];
 	size_t count;
+	bool is_none; /* it is empty on purpose, and not because of an error */
 };
 
 /* HAProxy listens on `listen` and forwards to `port` of the leader. */
@@ -126,6 +128,7 @@ struct cluster {
 	int lost_adverts;    /* in a row, which move nothing */
 	bool preempt;
 	bool yield_when_impaired;
+	int balancer_delay;
 	/* [ui] */
 	struct forward_list forwards;
 	int client_connections; /* of one client to one forward; 0: no limit */
@@ -179,7 +182,7 @@ struct cluster {
  * What an earlier version has accepted and applied must serve on, whatever a later one
  * finds wrong with it: who reads a file as what is in force sets problems->in_force,
  * and only who is to judge an edited one (check, apply, diff, render, init) does not.
- * Then there is an error only if the file has no virtual IP or no node with an address.
+ * Then there is an error only if the file has no valid vip or no node with an address.
  * All else warns, and the cluster has what its types can hold of a refused value or
  * list, and else the default; it lacks what no longer has a name.
  */
@@ -226,6 +229,13 @@ cluster_node_at(const struct cluster *cluster, const struct address *address);
 
 /* Returns whether the address is one of the virtual IPs. */
 bool cluster_has_vip(const struct cluster *cluster, const struct address *address);
+
+/* Returns whether the file says "vip = none". */
+bool cluster_is_balanced(const struct cluster *cluster);
+
+/* Returns the addresses at which users arrive: the virtual IPs, or else the proxies'
+ * own. */
+struct prefix_list cluster_entrances(const struct cluster *cluster);
 
 /* What a port is for. */
 enum port_kind {

@@ -99,8 +99,8 @@ add_prefix(char *item, struct prefix_list *list)
 	return reason;
 }
 
-const char *
-key_parse_prefixes(const struct key *key, char *value, void *field)
+static const char *
+parse_prefixes(const struct key *key, char *value, void *field)
 {
 	struct prefix_list list = {.count = 0};
 	const char *reason = NULL;
@@ -119,12 +119,21 @@ key_parse_prefixes(const struct key *key, char *value, void *field)
 	return reason;
 }
 
+const char *
+key_parse_vips(const struct key *key, char *value, void *field)
+{
+	if (strcasecmp(value, "none") != 0)
+		return parse_prefixes(key, value, field);
+	*(struct prefix_list *)field = (struct prefix_list){.is_none = true};
+	return NULL;
+}
+
 /* Unmaps the prefixes, because an IPv4 client of an IPv6 socket is compared as IPv4. */
 const char *
 key_parse_clients(const struct key *key, char *value, void *field)
 {
 	struct prefix_list *list = field;
-	const char *reason = key_parse_prefixes(key, value, field);
+	const char *reason = parse_prefixes(key, value, field);
 
 	for (size_t i = 0; i < list->count; i++)
 		reason = first_reason(reason, prefix_unmap(&list->at[i]));

@@ -18,16 +18,25 @@
 
 /* clang-format off */
 const struct key keys[] = {
-{SECTION_CLUSTER, "vip", key_parse_prefixes, IN_CLUSTER(vips), NULL, NULL, 1, VIPS_MAX,
-	"ADDRESS[/LENGTH], comma list",
+{SECTION_CLUSTER, "vip", key_parse_vips, IN_CLUSTER(vips), NULL, NULL, 1, VIPS_MAX,
+	"ADDRESS[/LENGTH], comma list | none",
 	"Virtual IP addresses of the UI, IPv4 or IPv6. Each must be unused, and should "
-	"be in a subnet of the interface.\n"
+	"be in a subnet of the interface. Write none behind a load balancer.\n"
 	"Only an address in a subnet of its own, in which the nodes have none, needs "
 	"LENGTH. In a subnet of the interface an IPv4 address always gets /32, so that it "
 	"never becomes the source of the node's own connections. An IPv6 address gets the "
 	"subnet's length there, unless you write /128. "
 	"At least one address must be of the proxy nodes' family, over which VRRP runs; "
-	"the others move with it."},
+	"the others move with it.\n"
+	"With none, every proxy serves at its own address, the nodes may be in any subnets, "
+	"and the keys for VRRP and the interface have no effect; see \"Behind a load "
+	"balancer\" in cmonha-ui(7)."},
+{SECTION_CLUSTER, "balancer_delay", key_parse_duration, ADDED_IN_CLUSTER(balancer_delay),
+	"15s", NULL, 1000, 600000, "DURATION",
+	"With vip = none, how long the load balancer needs to notice a failed check. "
+	"A drain waits that long.\n"
+	"Multiply the interval of its checks by the number of failures that it needs, and "
+	"add one more interval."},
 {SECTION_CLUSTER, "interface", key_parse_interface, IN_CLUSTER(interface), "",
 	"the interface that has the node's address", 0, 0, "NAME",
 	"Network interface of the virtual IP. A [node] section can override it.\n"
@@ -50,7 +59,7 @@ const struct key keys[] = {
 {SECTION_CLUSTER, "yield_when_impaired", key_parse_bool, ADDED_IN_CLUSTER(yield_when_impaired),
 	"yes", NULL, 0, 0, "yes | no",
 	"Whether a node that runs but cannot serve users, as with a blocked port or a "
-	"lost route, hands the virtual IP to a node that can.\n"
+	"lost route, leaves the users to a node that can.\n"
 	"With no, the node is only reported. Versions before 0.9.0 refuse this key, so "
 	"remove it before a downgrade."},
 {SECTION_UI, "forward", key_parse_forwards, IN_CLUSTER(forwards), "81:80",
@@ -127,7 +136,7 @@ const struct key keys[] = {
 	"A controller that listens on loopback alone is never published. CMON sees the "
 	"address of the active node instead of the client's."},
 {SECTION_UI, "client_connections", key_parse_number_or_off, IN_CLUSTER(client_connections),
-	"250", NULL, 10, 4000, "NUMBER | off",
+	"250", "250; off with vip = none", 10, 4000, "NUMBER | off",
 	"Connections per client address (IPv6: per /64) to each forward; "
 	"further connections are closed. Raise it if many users share an "
 	"address.\n"
@@ -353,7 +362,7 @@ add_field(struct text *text, const struct key *key, const void *field)
 		text_add_bytes(text, field, key->size);
 	else if (key->parse == key_parse_address)
 		text_addf(text, "%s", ADDRESS_TEXT(field));
-	else if (key->parse == key_parse_prefixes || key->parse == key_parse_clients)
+	else if (key->parse == key_parse_vips || key->parse == key_parse_clients)
 		FOR_EACH_IN (prefix, (const struct prefix_list *)field)
 			text_addf(text, "%s,", PREFIX_TEXT(prefix));
 	else if (key->parse == key_parse_forwards)

@@ -294,15 +294,27 @@ complete_forwards(struct reader *reader)
 	reader->cluster->forwards.at[0].found = !written;
 }
 
+/* Behind a load balancer all users, and its health check, may have one address. */
+static void
+complete_client_limit(struct cluster *cluster)
+{
+	const struct key *key = key_find(SECTION_UI, "client_connections");
+
+	if (cluster_is_balanced(cluster) && !*key_line(cluster, NULL, key))
+		key_clear(key, cluster);
+}
+
 static int
 parse(const struct text *content, const struct text *defaults, struct cluster *cluster,
     struct problems *problems)
 {
 	AUTO_FREE struct reader *reader = allocate(sizeof(*reader));
 	size_t errors = problems->errors;
+	bool knows_vip;
 
 	*cluster = (struct cluster){.node_count = 0};
 	set_defaults(cluster, 0, SECTION_NODE - 1);
+	complete_key(cluster, key_find(SECTION_UI, "client_connections"));
 	reader->cluster = cluster;
 	reader->problems = problems;
 	reader->section = SECTIONS;
@@ -316,15 +328,17 @@ parse(const struct text *content, const struct text *defaults, struct cluster *c
 		drop_nodes_without_address(cluster);
 	complete_adverts(cluster);
 	complete_forwards(reader);
+	complete_client_limit(cluster);
 	priorities_complete(cluster);
 	snprintf(cluster->checksum, sizeof(cluster->checksum), "%016" PRIx64,
 	    text_sum(content, TEXT_SUM_START));
 	rules_check(cluster, reader->headings, problems);
-	if (problems->in_force && !(cluster->vips.count && cluster->node_count)) {
+	knows_vip = cluster->vips.count || cluster_is_balanced(cluster);
+	if (problems->in_force && !(knows_vip && cluster->node_count)) {
 		problems->in_force = false;
 		problem_error(problems, WHOLE_FILE,
 		    "the file cannot be used: it has no %s",
-		    cluster->vips.count ? "node with an address" : "virtual IP");
+		    knows_vip ? "node with an address" : "virtual IP");
 		problems->in_force = true;
 	}
 	snprintf(cluster->settings, sizeof(cluster->settings), "%016" PRIx64,

@@ -55,6 +55,12 @@ check_vips(const struct rules *rules)
 	struct place place = at_key(rules, SECTION_CLUSTER, "vip");
 	char name[ADDRESS_TEXT_MAX];
 
+	if (cluster_is_balanced(cluster) && cluster->rpc_address)
+		problem_error(rules->problems, at_key(rules, SECTION_UI, "rpc_address"),
+		    "needs a virtual IP: delete this key, add the load balancer to allow in "
+		    "[check], and let it forward port %d to the controller that passes "
+		    "GET /leader at port %d",
+		    cluster->rpc_port, cluster->check_port);
 	for (size_t i = 0; i < cluster->vips.count; i++) {
 		const struct address *vip = &cluster->vips.at[i].address;
 		const char *reason = address_unusable(vip);
@@ -150,7 +156,9 @@ check_counts(const struct rules *rules)
 		problem_error(rules->problems, whole, "no node has the role proxy");
 	else if (proxies == 1)
 		problem_warning(rules->problems, whole,
-		    "only one proxy node: the virtual IP cannot fail over");
+		    "only one proxy node: %s cannot fail over",
+		    cluster_is_balanced(cluster) ? "the load balancer"
+						 : "the virtual IP");
 }
 
 struct port {

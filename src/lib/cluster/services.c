@@ -6,7 +6,7 @@ static const struct service_row rows[SERVICES] = {
     [SERVICE_S9S] = {.unit = UNIT_S9S, .is_helper = true, .needs = NODE_ASKS_S9S},
     [SERVICE_ADDRESS] = {.unit = UNIT_ADDRESS,
 	.is_helper = true,
-	.needs = NODE_PROXY | NODE_HAS_NFT},
+	.needs = NODE_RUNS_VRRP | NODE_HAS_NFT},
     [SERVICE_LOGIN] = {.unit = "cmonha-ui-login.socket",
 	.activates = "cmonha-ui-login.service",
 	.is_helper = true,
@@ -45,7 +45,7 @@ static const struct service_row rows[SERVICES] = {
 	.replacement = REPLACED_BY_RESTART,
 	.may_be_new = true},
     [SERVICE_KEEPALIVED] = {.unit = "cmonha-ui-keepalived.service",
-	.needs = NODE_PROXY,
+	.needs = NODE_RUNS_VRRP,
 	.program = "keepalived",
 	.pid_file = VRRP_DIRECTORY "/keepalived.pid",
 	.old_pid_file = RUNTIME_DIRECTORY "/keepalived.pid",
@@ -73,6 +73,8 @@ service_traits(const struct cluster *cluster, const struct node *node)
 	    (node->roles & NODE_PROXY && cluster->rpc_address);
 	unsigned traits = node->roles | (needs_leader ? NODE_NEEDS_LEADER : 0);
 
+	if (node->roles & NODE_PROXY && !cluster_is_balanced(cluster))
+		traits |= NODE_RUNS_VRRP;
 	if (cluster->shared_login && *cluster->certificate &&
 	    cluster_shows_followers(cluster))
 		traits |= NODE_SHARES_LOGINS;

@@ -36,7 +36,8 @@ enum node_trait {
 	NODE_SHARES_LOGINS = 64,
 	NODE_HAS_PINS = 128, /* at least one controller has a pin */
 	NODE_HAS_NFT = 256,
-	NODE_ASKS_S9S = 512, /* set by no plan: the check finds it at run time */
+	NODE_ASKS_S9S = 512,   /* set by no plan: the check finds it at run time */
+	NODE_RUNS_VRRP = 1024, /* it is a proxy, and the cluster has a virtual IP */
 };
 
 /* How a running service comes to use a newer program or library. */

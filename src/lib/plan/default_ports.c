@@ -15,6 +15,8 @@ default_ports_find(const struct cluster *cluster)
 	struct default_ports defaults = {
 	    .rpc = cluster->rpc_address ? cluster->rpc_port : 0};
 
+	if (cluster_is_balanced(cluster))
+		return defaults;
 	for (size_t i = cluster->forwards.count; i-- > 0;) {
 		const struct forward *forward = &cluster->forwards.at[i];
 

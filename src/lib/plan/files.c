@@ -39,8 +39,10 @@ static const struct row {
 	TEMPLATE(SERVICE_CHECK_SOCKET, true), NULL},
     {IN(UNITS_DIRECTORY, "cmonha-ui-check.service"), 0644,
 	TEMPLATE(SERVICE_CHECK_SOCKET, true), NULL},
-    /* Loaded at each start and reload of HAProxy. */
-    {IN(CONFIG_DIRECTORY, "address.nft"), 0644, TEMPLATE(SERVICE_HAPROXY, false), NULL},
+    /* It belongs to the virtual IP, but is loaded at each start and reload of HAProxy.
+     */
+    {IN(CONFIG_DIRECTORY, "address.nft"), 0644, TEMPLATE(SERVICE_KEEPALIVED, false),
+	NULL},
     {IN(CONFIG_DIRECTORY, "leader.cfg"), 0600, TEMPLATE(SERVICE_LEADER, true),
 	haproxy_validator},
     {IN(UNITS_DIRECTORY, "cmonha-ui-check-former.socket"), 0644,
