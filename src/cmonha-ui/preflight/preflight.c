@@ -12,6 +12,7 @@
 #include "certificate/certificate.h"
 #include "cluster/keys.h"
 #include "deploy/service.h"
+#include "host/balancer.h"
 #include "host/ports.h"
 #include "plan/applied.h"
 #include "plan/default_ports.h"
@@ -315,6 +316,20 @@ check_network(const struct machine *machine, const struct cluster *cluster,
 		vip_holder_check(cluster, &applied->cluster, facts, vip, problems);
 }
 
+/* Without that route a drain would take no user away. */
+static void
+check_ready_route(const struct plan *plan, struct problems *problems)
+{
+	const struct text *content = &plan_find(plan, "haproxy.cfg")->content;
+
+	if (content->length && !strstr(text_string(content), BALANCER_CHECK_PATH))
+		problem_error(problems,
+		    key_place(plan->cluster, SECTION_CLUSTER, "vip"),
+		    "HAProxy would not answer the load balancer's check at " BALANCER_CHECK_PATH
+		    ": if you have your own haproxy.cfg, copy the packaged template again; "
+		    "otherwise set certificate, and give the web UI a forward without /tcp");
+}
+
 int
 preflight_check(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts, struct problems *problems)
@@ -334,6 +349,8 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 		check_patience(plan,
 		    key_place(cluster, SECTION_CLUSTER, "lost_adverts"), problems);
 	}
+	if (balancer_has_node(cluster, self))
+		check_ready_route(plan, problems);
 	if (self->roles & NODE_PROXY) {
 		manual = manual_setup_find(machine, cluster, &applied->cluster);
 		manual_setup_report(&manual, machine->is_preview, problems);

@@ -8,6 +8,8 @@
 #include "certificate/self_signed.h"
 #include "deploy/managed_file.h"
 #include "deploy/service.h"
+#include "host/balancer.h"
+#include "plan/applied.h"
 
 #define VALID_DAYS (20 * 365)
 #define USERS_COPY RUNTIME_DIRECTORY "/users.cfg"
@@ -56,10 +58,14 @@ users_file_is_read(const struct machine *machine, bool as_before)
 int
 users_file_publish(const struct machine *machine)
 {
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
 	AUTO(plan_file) users = {0};
 
 	if (managed_file_read(machine, USERS_FILE, &users) < 0)
 		return EX_OSERR;
+	/* This is the only configuration that is written anew for each process. */
+	if (cluster_is_balanced(&applied->cluster))
+		balancer_add_configuration(machine->root, &users.content);
 	users =
 	    (struct plan_file){.wanted = true, .mode = 0600, .content = users.content};
 	return managed_file_write(machine, USERS_COPY, &users) < 0 ? EX_OSERR : 0;

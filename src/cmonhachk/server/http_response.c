@@ -3,6 +3,7 @@
 #include "base/member.h"
 #include "clustercontrol/peer_check.h"
 #include "clustercontrol/peer_pages.h"
+#include "host/balancer.h"
 #include "host/drain.h"
 #include "host/event_log.h"
 #include "overview/html.h"
@@ -45,7 +46,15 @@ static void
 add_watcher_headers(struct text *response, const struct status *status)
 {
 	json_auto_t *drain = status->node ? drain_read(status->node->root) : NULL;
+	const struct config *config = status->config;
 
+	/* The watchers ask by HEAD. HAProxy asks far more often, and has no use for
+	 * this. */
+	if (status->node && status->request->method == METHOD_HEAD &&
+	    cluster_is_balanced(&config->cluster))
+		text_addf(response, HEADER_PROXY ": %s\r\n",
+		    proxy_state_name(balancer_find_state(
+			status->node->root, &config->cluster, config->name)));
 	if (status->verdict->claim == ROLE_LEADER && status->verdict->speaks &&
 	    status->verdict->role != ROLE_LEADER)
 		text_addf(response, HEADER_LEADS ": yes\r\n");

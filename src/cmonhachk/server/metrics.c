@@ -106,6 +106,8 @@ static const struct family {
 	"Time of that period for which it is known whether users were served."},
     {"vip_held", GAUGE, "here", EACH("vips", {"vip", "address"}),
 	"1 if this node has the virtual IP."},
+    {"takes_users", GAUGE, "takes_users", NULL,
+	"With vip = none, 1 if this proxy passes the load balancer's check."},
     {"peer_reachable", GAUGE, "reachable", EACH("peers", {"peer", "name"}),
 	"1 if the other controller replied recently."},
     {"haproxy_server_up", GAUGE, "up", EACH_SERVER,

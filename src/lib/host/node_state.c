@@ -8,6 +8,7 @@
 #include "base/member.h"
 #include "certificate/certificate_record.h"
 #include "cluster/finding.h"
+#include "host/balancer.h"
 #include "host/disk_space.h"
 #include "host/drain.h"
 #include "host/drain_intent.h"
@@ -214,6 +215,11 @@ node_state_get(struct node_state *state, const struct config *config)
 		member_set_bool(facts, "restart_pending", true);
 	if (drain_turn)
 		member_set_string(facts, "drain_turn", drain_turn);
+	if (balancer_has_node(&config->cluster, self))
+		member_set_bool(facts, "takes_users",
+		    proxy_takes_users(balancer_find_state(
+			state->root, &config->cluster, self->name)));
+	json_object_del(report, "proxy");
 	json_object_del(report, "notes");
 	json_object_del(report, "pid");
 	json_object_del(report, "has_defect");

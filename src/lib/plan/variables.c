@@ -276,6 +276,7 @@ add_forwards(json_t *all, const struct cluster *cluster, const struct host_facts
 	    list_nodes(cluster, NODE_CONTROLLER, facts->self, NULL));
 	member_set_bool(
 	    all, "any_pinned", service_traits(cluster, facts->self) & NODE_HAS_PINS);
+	member_set_bool(all, "balanced", cluster_is_balanced(cluster));
 	member_set_bool(all, "several_forwards", cluster->forwards.count > 1);
 	member_set_bool(all, "http_any", cluster_ports(cluster, PORT_UI).count);
 	member_set_bool(all, "show_any", cluster->show == SHOW_ANY);

@@ -219,11 +219,54 @@ tell_peers(const struct watched *now, const struct cluster *cluster)
 	vip_monitor_send_heartbeat(&now->monitor, &now->settings, &own);
 }
 
+/* A proxy that is out has no users who could fail, so only its probes can clear it. */
+static enum defect
+find_certain_defect(const struct watched *now, const struct cluster *cluster)
+{
+	enum way_verdict ways = judge_ways(now);
+
+	if (now->liveness != LIVENESS_ANSWERS)
+		return DEFECT_BROKEN_PATH;
+	if (find_web_uis(now, cluster) != WEB_UI_UP ||
+	    liveness_is_leaderless(&now->report))
+		return DEFECT_NO_DATA;
+	if (ways == WAYS_BROKEN || ways == WAYS_BAR_USERS ||
+	    (ways != WAYS_WORK && now->withdrawal.yields))
+		return DEFECT_BROKEN_PATH;
+	return DEFECT_NONE;
+}
+
+/* No heartbeat crosses a router, so these proxies learn of each other from the checks.
+ */
+static void
+judge_for_balancer(struct watched *now, const struct applied *applied)
+{
+	const struct withdrawal_facts facts = {.cluster = &applied->cluster,
+	    .self = applied->self,
+	    .defect = find_certain_defect(now, &applied->cluster),
+	    .has_joined = file_exists(JOINED_FILE),
+	    .proxies = now->leadership.proxies,
+	    .silences = now->leadership.silences};
+	bool has_yielded = now->withdrawal.yields;
+
+	withdrawal_tick(&now->withdrawal, &facts);
+	if (now->withdrawal.yields && !has_yielded)
+		log_warnx("this node fails the load balancer's check: %s",
+		    defect_sentence(facts.defect));
+	else if (has_yielded && !now->withdrawal.yields)
+		log_info("this node no longer leaves the users to the other proxies");
+}
+
 void
 comparison_tick(struct watched *now, const struct applied *applied)
 {
-	if (!applied->self || !now->settings.peers.count) {
+	if (now->is_balanced)
+		judge_for_balancer(now, applied);
+	else
+		now->withdrawal = (struct withdrawal){0};
+	if (!applied->self || now->is_balanced || !now->settings.peers.count) {
 		now->impairment = (struct impairment){0};
+		now->monitor.heartbeats = (struct heartbeats){0};
 		arrivals_reset(&now->arrivals);
 		return;
 	}

@@ -1,6 +1,6 @@
 /*
  * Compares this proxy with the others: finds its defect in what the watcher knows, lets
- * impairment.h decide, and reports the result to the peers.
+ * impairment.h or withdrawal.h decide, and reports the result to the peers.
  */
 #ifndef CMONHA_DAEMON_COMPARISON_H
 #define CMONHA_DAEMON_COMPARISON_H

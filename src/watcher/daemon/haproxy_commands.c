@@ -183,6 +183,20 @@ haproxy_commands_close_connections(
 }
 
 void
+haproxy_commands_close_secure(const struct cluster *cluster)
+{
+	AUTO(text) words = {0};
+
+	FOR_EACH_IN (forward, &cluster->forwards)
+		if (cluster->cut_sessions && *cluster->certificate && !forward->bytes)
+			text_addf(&words,
+			    ";shutdown sessions server cmonha_ui_%d_to_secure/page:secure",
+			    forward->listen);
+	if (words.length)
+		order(words.data + 1);
+}
+
+void
 haproxy_commands_exclude_nodes(struct ways *ways, const struct text *report)
 {
 	AUTO(text) commands = {0};

@@ -26,6 +26,9 @@ haproxy_commands_forget_nodes(const struct cluster *cluster, const struct text *
 void haproxy_commands_close_connections(
     const struct cluster *cluster, const struct text *report, bool knows_leader);
 
+/* Closes the connections whose TLS HAProxy ends, unless cut_sessions forbids that. */
+void haproxy_commands_close_secure(const struct cluster *cluster);
+
 /* Call this once a second. It carries out what exclusion.h decides. */
 void haproxy_commands_exclude_nodes(struct ways *ways, const struct text *report);
 

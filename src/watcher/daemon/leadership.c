@@ -110,9 +110,12 @@ read_answer(struct leadership *leadership, size_t node, const char *name)
 	bool is_known = streq(name, leadership->name), leads;
 	size_t drains = json_object_size(leadership->drains);
 	char head[1024] = "";
+	AUTO_FREE char *proxy = NULL;
 
 	if (recv(leadership->sockets[node], head, sizeof(head) - 1, 0) <= 0)
 		return false;
+	proxy = http_head_find(head, HEADER_PROXY);
+	leadership->proxies[node] = proxy_state_find(proxy);
 	leadership->silences[node] = 0;
 	leadership->has_answered[node] = true;
 	if (node == leadership->own) {
@@ -175,6 +178,8 @@ leadership_follow_file(struct leadership *leadership, const struct cluster *befo
 		/* A new node has not answered yet. */
 		leadership->silences[i] =
 		    old ? former.silences[old - before->nodes] : 1;
+		leadership->proxies[i] =
+		    old ? former.proxies[old - before->nodes] : PROXY_UNKNOWN;
 		leadership->has_answered[i] =
 		    old && former.has_answered[old - before->nodes];
 	}

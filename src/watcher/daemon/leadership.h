@@ -13,6 +13,7 @@
 
 #include "base/clock.h"
 #include "cluster/cluster.h"
+#include "host/balancer.h"
 
 /*
  * A leader is dropped after this many queries without confirmation, which is sooner
@@ -34,9 +35,10 @@ struct leadership {
 	int own_silence;
 	int silences[NODES_MAX];      /* the same by node, including the open query */
 	bool has_answered[NODES_MAX]; /* by node, in the last leadership_read() */
-	size_t own;                   /* the number of this node */
-	bool needs_s9s;               /* from the last response of this node's check */
-	json_t *drains;               /* the end of each drain that is known, by node */
+	enum proxy_state proxies[NODES_MAX]; /* by node, from its last response */
+	size_t own;                          /* the number of this node */
+	bool needs_s9s; /* from the last response of this node's check */
+	json_t *drains; /* the end of each drain that is known, by node */
 	/* When this epoll(7) descriptor is readable, call leadership_read(). */
 	int events;
 	int sockets[NODES_MAX]; /* by node; -1: no query is open */

@@ -167,7 +167,7 @@ judge(enum liveness haproxy)
 	/* keepalived needs a moment to follow the end of a drain. */
 	if (facts.is_drained)
 		now.drained_until = clock_now() + 2 * SECOND_MS;
-	if (now.fitness.reason == before)
+	if (now.fitness.reason == before || now.is_balanced)
 		return;
 	if (facts.is_drained)
 		log_info(MAY_NOT_HOLD, now.fitness.reason);
@@ -275,6 +275,20 @@ care_for_haproxy(void)
 	haproxy_unit.verb = "try-reload-or-restart";
 }
 
+/* A browser would keep its connection to a proxy that is out, and so never leave it. */
+static void
+care_for_balancer(void)
+{
+	int seconds_out = now.withdrawal.worse - WITHDRAWAL_SECONDS;
+
+	if (now.liveness != LIVENESS_ANSWERS)
+		return;
+	balancer_tell_haproxy("", now.withdrawal.yields);
+	if (now.withdrawal.yields &&
+	    seconds_out <= applied->cluster.balancer_delay / SECOND_MS)
+		haproxy_commands_close_secure(&applied->cluster);
+}
+
 /* Its ports may serve while its command socket is crowded, which is no hang. */
 static void
 care_for_hangs(void)
@@ -369,6 +383,7 @@ begin_second(void)
 	follow_cluster_file();
 	now.is_node = applied_has_address(applied);
 	now.is_controller_only = applied->self && !(applied->self->roles & NODE_PROXY);
+	now.is_balanced = balancer_has_node(&applied->cluster, applied->self);
 	transitions_open(&now.transitions, "");
 	if (transitions_follow_file(&now.transitions, ""))
 		follow_state();
@@ -391,11 +406,15 @@ end_second(void)
 	if (inspection_is_due(&uninspected, now.leadership.own_silence,
 		file_exists(INSPECTION_DUE_FILE)))
 		inspect_unit.verb = "start";
-	if (!now.is_controller_only) {
-		care_for_haproxy();
+	if (now.is_balanced) {
+		care_for_balancer();
+	} else if (!now.is_controller_only) {
 		care_for_announcements();
 		care_for_keepalived();
 		care_for_files();
+	}
+	if (!now.is_controller_only) {
+		care_for_haproxy();
 		haproxy_commands_close_connections(
 		    &applied->cluster, &now.report, *now.leadership.name);
 		watched_count_conflict(&now);

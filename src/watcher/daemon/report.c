@@ -98,6 +98,13 @@ list_problems(const struct watched *now)
 		finding_add(found, "watch", NULL,
 		    "this node does not have its address %s",
 		    ADDRESS_TEXT(&now->settings.address));
+	if (now->withdrawal.is_impaired)
+		finding_add(found, "impaired", defect_remedy(now->withdrawal.defect),
+		    "this node is impaired%s: %s",
+		    now->withdrawal.yields ? ", and takes no users" : "",
+		    defect_sentence(now->withdrawal.defect));
+	if (now->is_balanced)
+		return found;
 	if (!now->network.number)
 		finding_add(
 		    found, "watch", NULL, "there is no interface %s", interface);
@@ -176,6 +183,15 @@ has_unmeasured_defect(const struct impairment *impairment, const char *root)
 				      file_exists(BELOW(root, RESTRICTION_FILE)));
 }
 
+/* A hung HAProxy fails the check without being told. */
+static enum proxy_state
+judge_proxy(const struct watched *now)
+{
+	if (now->withdrawal.yields || now->liveness == LIVENESS_SILENT)
+		return PROXY_OUT;
+	return now->withdrawal.defect ? PROXY_IN : PROXY_SOUND;
+}
+
 int
 report_write(const struct watched *now, const char *root)
 {
@@ -190,6 +206,8 @@ report_write(const struct watched *now, const char *root)
 	member_set_integer(all, "pid", getpid());
 	if (has_unmeasured_defect(&now->impairment, root))
 		member_set_bool(all, "has_defect", true);
+	if (now->is_balanced)
+		member_set_string(all, "proxy", proxy_state_name(judge_proxy(now)));
 	json_object_set_new(all, "vrrp",
 	    json_pack("{s:s, s:o?}", "state", vrrp_state_name(now->transitions.state),
 		"since", since ? json_integer(since) : NULL));

@@ -22,8 +22,9 @@ watched_is_active(const struct watched *now)
 struct way_facts
 watched_way_facts(const struct watched *now)
 {
-	bool is_urgent =
-	    impairment_is_urgent(&now->impairment) || now->liveness == LIVENESS_SILENT;
+	bool is_urgent = impairment_is_urgent(&now->impairment) ||
+			 (now->withdrawal.worse && !now->withdrawal.is_impaired) ||
+			 now->liveness == LIVENESS_SILENT;
 
 	FOR_EACH_IN (peer, &now->monitor.heartbeats)
 		is_urgent = is_urgent || peer->standing & STANDING_DEFECTIVE;

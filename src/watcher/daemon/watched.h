@@ -14,6 +14,7 @@
 #include "failover/own_network.h"
 #include "failover/transitions.h"
 #include "failover/vip_monitor.h"
+#include "failover/withdrawal.h"
 #include "probes/arrivals.h"
 #include "probes/ways.h"
 
@@ -22,6 +23,7 @@ struct watched {
 	struct settings settings;
 	bool is_node;            /* applied_has_address(), as of this second */
 	bool is_controller_only; /* then only `leadership` and `ways` are watched */
+	bool is_balanced;        /* then `withdrawal` replaces all that concerns VRRP */
 	enum liveness liveness;  /* of HAProxy */
 	struct text report;      /* its last one */
 	enum servers servers;    /* by that */
@@ -32,6 +34,7 @@ struct watched {
 	struct ways ways;
 	struct fitness fitness;
 	struct impairment impairment;
+	struct withdrawal withdrawal;
 	struct haproxy_care proxy_care, leader_care;
 	struct vip_monitor monitor;
 	int conflict; /* seconds in a row with a holder that is out of place */

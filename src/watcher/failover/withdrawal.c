@@ -1,0 +1,57 @@
+#include "failover/withdrawal.h"
+
+#include <sys/param.h>
+
+#define UNHEARD_QUERIES 3
+
+static size_t
+count_unheard(const struct withdrawal_facts *facts, enum node_role role)
+{
+	size_t count = 0;
+
+	FOR_EACH_NODE (node, facts->cluster)
+		count +=
+		    node != facts->self && node->roles & role &&
+		    facts->silences[node - facts->cluster->nodes] >= UNHEARD_QUERIES;
+	return count;
+}
+
+/* The nodes that this one does not hear may have a leader, and a proxy that shows it.
+ */
+static bool
+may_be_cut_off(const struct withdrawal_facts *facts)
+{
+	size_t majority = cluster_count(facts->cluster, NODE_CONTROLLER) / 2 + 1;
+
+	return facts->has_joined && count_unheard(facts, NODE_PROXY) &&
+	       count_unheard(facts, NODE_CONTROLLER) >=
+		   (facts->cluster->quorum ? majority : 1);
+}
+
+static bool
+hears_sound_proxy(const struct withdrawal_facts *facts)
+{
+	for (size_t i = 0; i < facts->cluster->node_count; i++)
+		if (&facts->cluster->nodes[i] != facts->self &&
+		    facts->silences[i] < UNHEARD_QUERIES &&
+		    facts->proxies[i] == PROXY_SOUND)
+			return true;
+	return false;
+}
+
+void
+withdrawal_tick(struct withdrawal *withdrawal, const struct withdrawal_facts *facts)
+{
+	int longer = MIN(withdrawal->worse, INT_MAX - 1) + 1;
+
+	/* A node that is cut off has no reports to wait for. */
+	if (facts->defect && may_be_cut_off(facts))
+		withdrawal->worse = MAX(longer, WITHDRAWAL_SECONDS);
+	else
+		withdrawal->worse =
+		    facts->defect && hears_sound_proxy(facts) ? longer : 0;
+	withdrawal->defect = facts->defect;
+	withdrawal->is_impaired = withdrawal->worse >= WITHDRAWAL_SECONDS;
+	withdrawal->yields =
+	    withdrawal->is_impaired && facts->cluster->yield_when_impaired;
+}
