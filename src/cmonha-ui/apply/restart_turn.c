@@ -32,7 +32,7 @@ restart_turn_has_come(const struct cluster *cluster,
 
 		if (node == self)
 			continue;
-		if (view_has_vip(status, &cluster->vips.at[0].address))
+		if (view_takes_users(status, cluster))
 			has_holder = true;
 		else if (has_announced(status) && (node < self || has_begun(status)))
 			return false;

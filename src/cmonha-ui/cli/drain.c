@@ -13,6 +13,7 @@
 #include "cli/drain_notice.h"
 #include "cli/drain_turn.h"
 #include "haproxy/requests.h"
+#include "host/balancer.h"
 #include "host/drain.h"
 #include "host/drain_intent.h"
 #include "host/event_log.h"
@@ -200,7 +201,9 @@ wait_for_successor(const struct context *context, struct answer *answers)
 static const char *
 find_obstacle(const struct context *context, struct answer *answers, bool force)
 {
-	if (!service_is_active(SERVICE_KEEPALIVED))
+	if (!service_is_active(cluster_is_balanced(&context->cluster)
+				   ? SERVICE_HAPROXY
+				   : SERVICE_KEEPALIVED))
 		return NULL;
 	if (!service_is_active(SERVICE_WATCH))
 		return "the watcher does not run: run \"systemctl start " UNIT_TARGET
@@ -225,7 +228,11 @@ print_consequences(
 
 	printf("%s is drained %s\n", self->name,
 	    words ? words : "no longer: the drain has expired");
-	printf("the virtual IP is on %s\n", holder ? holder : "no other node");
+	if (cluster_is_balanced(cluster))
+		puts(holder ? "the other proxies take the users"
+			    : "no other proxy takes users");
+	else
+		printf("the virtual IP is on %s\n", holder ? holder : "no other node");
 	drain_notice_users(cluster, self, answers, &lines);
 	if (cluster_state_find(cluster, answers).leader == self)
 		text_addf(&lines,
@@ -260,6 +267,24 @@ let_requests_finish(void)
 		}
 		poll(NULL, 0, FINISH_POLL_MS);
 	}
+}
+
+/* Users arrive until the load balancer notices. The reload ends their kept connections.
+ */
+static void
+leave_balancer(const struct cluster *cluster, bool force)
+{
+	if (!service_is_active(SERVICE_HAPROXY))
+		return;
+	balancer_tell_haproxy("", false);
+	log_info("waiting %d s for the load balancer to notice",
+	    cluster->balancer_delay / 1000);
+	poll(NULL, 0, cluster->balancer_delay);
+	if (!force)
+		let_requests_finish();
+	if (service_reload(SERVICE_HAPROXY, false) < 0)
+		log_warnx(
+		    "users with an open connection stay on this node until it stops");
 }
 
 static int
@@ -300,6 +325,8 @@ drain(const struct context *context, const struct arguments *arguments,
 		return EX_UNAVAILABLE;
 	}
 	record(context->self, "drain", begun, arguments->reason, seconds);
+	if (balancer_has_node(&context->cluster, context->self))
+		leave_balancer(&context->cluster, arguments->force);
 	wait_until_known(context);
 	print_consequences(context, answers, holder);
 	return 0;
@@ -309,7 +336,12 @@ drain(const struct context *context, const struct arguments *arguments,
 static bool
 wait_for_turn(const struct context *context, int intent, struct answer *answers)
 {
-	clock_ms_t deadline = clock_now() + (clock_ms_t)TURN_SECONDS * 1000;
+	const struct cluster *cluster = &context->cluster;
+	int seconds =
+	    TURN_SECONDS + (cluster_is_balanced(cluster)
+				   ? cluster->balancer_delay / 1000 + FINISH_SECONDS
+				   : 0);
+	clock_ms_t deadline = clock_now() + (clock_ms_t)seconds * 1000;
 	bool claims = true, has_told = false;
 
 	for (;;) {
@@ -335,7 +367,7 @@ wait_for_turn(const struct context *context, int intent, struct answer *answers)
 			return false;
 		}
 		if (!has_told)
-			log_info("waiting up to %d s for the drain of %s", TURN_SECONDS,
+			log_info("waiting up to %d s for the drain of %s", seconds,
 			    ahead->name);
 		has_told = true;
 	}
@@ -371,8 +403,20 @@ command_drain(const struct arguments *arguments)
 	return drain(context, arguments, answers, milliseconds / 1000);
 }
 
+static bool
+rejoin_balancer(const struct cluster *cluster, const struct node *self)
+{
+	bool takes_users =
+	    proxy_takes_users(balancer_find_state("", cluster, self->name));
+
+	balancer_tell_haproxy("", !takes_users);
+	/* After this pause, /status shows it too. */
+	poll(NULL, 0, NODE_STATE_LIFE_MS);
+	return takes_users;
+}
+
 static int
-undrain(const struct node *self)
+undrain(const struct cluster *cluster, const struct node *self)
 {
 	bool was_drained = drain_is_on("");
 
@@ -381,9 +425,14 @@ undrain(const struct node *self)
 	if (was_drained)
 		record(self, "undrain", clock_wall(), NULL, 0);
 	printf("%s is %s drained\n", self->name, was_drained ? "no longer" : "not");
-	if (was_drained && self->roles & NODE_PROXY &&
-	    (!leave_state("fault") || !service_is_active(SERVICE_KEEPALIVED)))
+	if (!was_drained || !(self->roles & NODE_PROXY))
+		return 0;
+	if (cluster_is_balanced(cluster)) {
+		if (!rejoin_balancer(cluster, self))
+			puts("it cannot take users yet: see \"cmonha-ui status\"");
+	} else if (!leave_state("fault") || !service_is_active(SERVICE_KEEPALIVED)) {
 		puts("it cannot have the virtual IP yet: see \"cmonha-ui status\"");
+	}
 	return 0;
 }
 
@@ -394,6 +443,6 @@ command_undrain(const struct arguments *arguments)
 	int status = begin(context, "undrain");
 
 	if (status == 0)
-		status = undrain(context->self);
+		status = undrain(&context->cluster, context->self);
 	return status;
 }

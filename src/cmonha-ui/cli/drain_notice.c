@@ -108,7 +108,7 @@ drain_notice_users(const struct cluster *cluster, const struct node *self,
 	add_own_users(cluster, self, answers, lines);
 	/* A shared login leads each user to a node that has the session. */
 	if (cluster_keeps_users(cluster) && !cluster->shared_login &&
-	    view_has_vip(own, &cluster->vips.at[0].address))
+	    view_takes_users(own, cluster))
 		add_displaced(cluster, self, own, lines);
 }
 

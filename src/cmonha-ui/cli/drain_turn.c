@@ -11,9 +11,10 @@ static bool
 goes_before(const struct cluster *cluster, const struct answer *answers,
     const struct node *node, const struct node *self)
 {
-	const struct address *vip = &cluster->vips.at[0].address;
-	bool node_holds = view_has_vip(answers[node - cluster->nodes].status, vip);
-	bool self_holds = view_has_vip(answers[self - cluster->nodes].status, vip);
+	bool node_holds =
+	    view_takes_users(answers[node - cluster->nodes].status, cluster);
+	bool self_holds =
+	    view_takes_users(answers[self - cluster->nodes].status, cluster);
 
 	return node_holds == self_holds ? strcmp(node->name, self->name) < 0
 					: self_holds;

@@ -119,7 +119,9 @@ place_node(struct cluster_state *state, const struct node *node, const json_t *s
 {
 	node_mask bit = cluster_state_mask(state, node);
 
-	for (size_t i = 0; i < state->cluster->vips.count; i++)
+	if (view_takes_users(status, state->cluster))
+		state->holders[0] |= bit;
+	for (size_t i = 1; i < state->cluster->vips.count; i++)
 		if (view_has_vip(status, &state->cluster->vips.at[i].address))
 			state->holders[i] |= bit;
 	if (!(node->roles & NODE_CONTROLLER))

@@ -23,6 +23,7 @@ struct cluster_state {
 	bool needs_leader;
 	const struct node *leader; /* NULL: none is known */
 	size_t leader_count;
+	/* The first mask has the proxies that take users, also without a virtual IP. */
 	node_mask holders[VIPS_MAX];
 
 	/* A controller whose check is silent may run or not. */

@@ -25,8 +25,17 @@ view_has_vip(const json_t *status, const struct address *vip)
 }
 
 bool
+view_takes_users(const json_t *status, const struct cluster *cluster)
+{
+	return cluster->vips.count ? view_has_vip(status, &cluster->vips.at[0].address)
+				   : member_is_true(status, "takes_users");
+}
+
+bool
 view_is_healthy_proxy(const json_t *status)
 {
+	if (member_is_true(status, "takes_users"))
+		return member_is_true(status, "haproxy.answers");
 	return (member_is(status, "vrrp.state", "master") ||
 		   member_is(status, "vrrp.state", "backup")) &&
 	       member_is_true(status, "haproxy.answers") &&
