@@ -10,6 +10,7 @@
 #include "base/file.h"
 #include "base/listener.h"
 #include "base/process.h"
+#include "host/balancer.h"
 #include "host/ports.h"
 #include "host/restriction.h"
 #include "plan/default_ports.h"
@@ -271,10 +272,15 @@ facts_list_urls(const struct machine *machine, const struct cluster *cluster,
 	struct default_ports defaults = default_ports_find(cluster);
 	bool is_redirected =
 	    facts->default_ports && restriction_allows_default_ports(machine->root);
+	struct prefix_list entrances = cluster->vips;
 	json_t *urls = json_array();
 
-	for (size_t i = 0; i < cluster->vips.count; i++) {
-		const struct address *vip = &cluster->vips.at[i].address;
+	if (balancer_has_node(cluster, facts->self)) {
+		json_array_append_new(urls, balancer_make_url(machine->root, cluster));
+		entrances.at[entrances.count++].address = facts->self->address;
+	}
+	FOR_EACH_IN (entrance, &entrances) {
+		const struct address *vip = &entrance->address;
 		char url[VIP_URL_MAX];
 
 		if (is_redirected && defaults.http)

@@ -57,9 +57,10 @@ users_served_check(const struct cluster *cluster)
 			continue;
 		reason = copy_string(member_string(answers[at].status, "explanation"));
 		log_warnx(
-		    "nobody can be served at the virtual IP, because no controller is "
+		    "nobody can be served at the %s, because no controller is "
 		    "known to lead. %s says: %s Meanwhile each web UI works with its own "
 		    "controller if it is opened directly.",
+		    cluster_is_balanced(cluster) ? "load balancer" : "virtual IP",
 		    cluster->nodes[at].name, text_make_printable(reason));
 		return;
 	}

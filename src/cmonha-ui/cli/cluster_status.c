@@ -162,7 +162,8 @@ cluster_status_add_table(struct text *text, const json_t *judged)
 
 	add_headline(text, judged);
 	text_addf(text, "%-16s %-8s %-16s %-16s %-16s %s\n", "NODE", "ROLE", "REASON",
-	    "VIRTUAL IP", "BACKENDS IN USE", "VERSION");
+	    member_is_true(judged, "balanced") ? "TAKES USERS" : "VIRTUAL IP",
+	    "BACKENDS IN USE", "VERSION");
 	json_array_foreach (member(judged, "nodes"), i, item)
 		add_row(text, item);
 	add_drains(text, judged);

@@ -324,6 +324,7 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 	    status, "certificate_expires", member(state, "certificate.not_after"));
 	json_object_set_new(status, "check", check);
 	json_object_set_new(status, "haproxy_servers", servers);
+	json_object_set(status, "takes_users", member(state, "takes_users"));
 	json_object_set(status, "drain", member(state, "drain"));
 	if (servers || member(state, "leader"))
 		add_cluster(plan->cluster, status);

@@ -166,6 +166,9 @@ print_text(json_t *status, bool is_passed_through)
 		    member_string(value, "address"),
 		    member_is_true(value, "here") ? "on this node"
 						  : "not on this node");
+	if (member(status, "takes_users"))
+		printf("  %-11s takes %susers\n", "proxy",
+		    member_is_true(status, "takes_users") ? "" : "no ");
 	json_array_foreach (member(status, "urls"), i, value)
 		if (well)
 			printf("  %-11s %s\n", i ? "" : "UI", json_string_value(value));

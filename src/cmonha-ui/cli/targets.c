@@ -16,6 +16,7 @@ command_targets(const struct arguments *arguments)
 	const struct cluster *cluster = &context->cluster;
 	json_auto_t *groups = json_array();
 	int status = context_read(context);
+	const struct prefix_list entrances = cluster_entrances(cluster);
 
 	if (status)
 		return status;
@@ -24,7 +25,7 @@ command_targets(const struct arguments *arguments)
 		    json_pack("{s:[o], s:{s:s, s:s}}", "targets",
 			json_sprintf(
 			    "%s:%d", ADDRESS_URL(&node->address), cluster->check_port),
-			"labels", "cluster", ADDRESS_TEXT(&cluster->vips.at[0].address),
+			"labels", "cluster", ADDRESS_TEXT(&entrances.at[0].address),
 			"node", node->name));
 	members_show(groups);
 	return 0;

@@ -140,7 +140,8 @@ run(struct verification *verification)
 	verify_web_uis(verification);
 	verify_http(verification);
 	verify_other_ports(verification);
-	verify_vrrp(verification);
+	if (!cluster_is_balanced(verification->cluster))
+		verify_vrrp(verification);
 	/* This test runs last, because the nodes cache its result for a second. */
 	verify_tcp(verification);
 	findings_settle(verification->findings);

@@ -47,6 +47,13 @@ agreement_judge(const struct cluster *cluster,
 		    count ? holders.data : "no node that answers",
 		    count > 1 ? "all have" : "has", ADDRESS_TEXT(vip));
 	}
+	if (cluster_is_balanced(cluster) && !state.holders[0]) {
+		text_addf(next_clause(&wrong), "no proxy takes users");
+	} else if (cluster_is_balanced(cluster)) {
+		cluster_state_add_names(&state, state.holders[0], &well);
+		text_addf(&well, " take%s users",
+		    node_mask_count(state.holders[0]) > 1 ? "" : "s");
+	}
 	text_add(text, wrong.length ? &wrong : &well);
 	return wrong.length == 0;
 }

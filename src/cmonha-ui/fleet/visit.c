@@ -7,6 +7,7 @@
 #include "base/network.h"
 #include "clustercontrol/timing.h"
 #include "host/ports.h"
+#include "overview/cluster_state.h"
 #include "plan/applied.h"
 #include "plan/default_ports.h"
 #include "verify/verification.h"
@@ -20,6 +21,7 @@ void
 visit_from_here(const char *vip, json_t *reply)
 {
 	AUTO_FREE struct applied *applied = applied_read("");
+	const struct prefix_list entrances = cluster_entrances(&applied->cluster);
 	json_auto_t *findings = json_array(), *seen = json_array();
 	struct verification verification = {.cluster = &applied->cluster,
 	    .self = applied->self,
@@ -29,7 +31,7 @@ visit_from_here(const char *vip, json_t *reply)
 	    .findings = findings,
 	    .seen = seen};
 
-	FOR_EACH_IN (known, &applied->cluster.vips)
+	FOR_EACH_IN (known, &entrances)
 		if (streq(vip, ADDRESS_TEXT(&known->address)) &&
 		    !network_has(&known->address))
 			verify_pages(&verification, &known->address);
@@ -55,8 +57,8 @@ may_get_leader(const struct cluster *cluster)
 
 /* One node that gets the page is enough. An agent before 0.9.0 refuses the step. */
 static enum visit_result
-ask_nodes(
-    struct sessions *sessions, const char *vip, clock_ms_t deadline, struct text *fault)
+ask_nodes(struct sessions *sessions, const struct cluster *cluster, const char *vip,
+    clock_ms_t deadline, struct text *fault)
 {
 	json_auto_t *request = json_pack("{s:s, s:s}", "step", "visit", "vip", vip);
 	enum visit_result result = VISIT_UNTRIED;
@@ -70,27 +72,44 @@ ask_nodes(
 			continue;
 		result = VISIT_FAILED;
 		text_clear(fault);
-		text_addf(fault, "%s gets no page through the virtual IP: %s",
-		    session->name, member_string(reply, "fault"));
+		text_addf(fault, "%s gets no page through %s: %s", session->name,
+		    cluster_is_balanced(cluster) ? "a proxy" : "the virtual IP",
+		    member_string(reply, "fault"));
 		if (*sessions->is_interrupted || clock_left(deadline) == 0)
 			break;
 	}
 	return result;
 }
 
+static struct prefix_list
+find_entrances(const struct cluster *cluster)
+{
+	struct cluster_state state;
+	AUTO_ANSWERS(answers);
+
+	if (!cluster_is_balanced(cluster))
+		return cluster->vips;
+	query_nodes(cluster, query_time_limit(cluster), -1, answers);
+	state = cluster_state_find(cluster, answers);
+	/* The checks may refuse this host, which need not be a node. */
+	return state.holders[0] ? cluster_state_entrances(&state)
+				: cluster_entrances(cluster);
+}
+
 enum visit_result
 visit_all(struct sessions *sessions, const struct cluster *cluster, struct text *faults)
 {
 	clock_ms_t deadline = clock_now() + STARTING_MS;
+	const struct prefix_list entrances = find_entrances(cluster);
 	enum visit_result worst = VISIT_SERVED;
 
-	FOR_EACH_IN (vip, &cluster->vips) {
+	FOR_EACH_IN (vip, &entrances) {
 		const char *address = ADDRESS_TEXT(&vip->address);
 		AUTO(text) fault = {0};
 		enum visit_result result;
 
-		while ((result = ask_nodes(sessions, address, deadline, &fault)) ==
-			   VISIT_FAILED &&
+		while ((result = ask_nodes(sessions, cluster, address, deadline,
+			    &fault)) == VISIT_FAILED &&
 		       !*sessions->is_interrupted && clock_left(deadline) > 0 &&
 		       may_get_leader(cluster))
 			poll(NULL, 0, PAUSE_MS);

@@ -193,6 +193,7 @@ served_certificate_record(const struct machine *machine, const X509 *certificate
 	unsigned char sum[EVP_MAX_MD_SIZE];
 	char subject[SUBJECT_MAX] = "";
 	json_auto_t *record = NULL;
+	AUTO_FREE char *name = certificate_find_name(certificate);
 	AUTO(text) digits = {0};
 	unsigned length = 0;
 
@@ -205,5 +206,7 @@ served_certificate_record(const struct machine *machine, const X509 *certificate
 	    (json_int_t)certificate_seconds(X509_get0_notBefore(certificate)),
 	    "not_after",
 	    (json_int_t)certificate_seconds(X509_get0_notAfter(certificate)));
+	if (name)
+		member_set_string(record, "name", name);
 	inspection_publish(machine->root, CERTIFICATE_RECORD_FILE, record);
 }

@@ -9,6 +9,7 @@
 #include "clustercontrol/web_ui.h"
 #include "host/restriction.h"
 #include "http/transfer.h"
+#include "overview/cluster_state.h"
 #include "overview/view.h"
 #include "plan/default_ports.h"
 #include "verify/verification.h"
@@ -271,8 +272,11 @@ void
 verify_http(struct verification *verification)
 {
 	const struct cluster *cluster = verification->cluster;
+	const struct cluster_state state =
+	    cluster_state_find(cluster, verification->answers);
+	const struct prefix_list entrances = cluster_state_entrances(&state);
 
-	FOR_EACH_IN (vip, &cluster->vips) {
+	FOR_EACH_IN (vip, &entrances) {
 		verify_pages(verification, &vip->address);
 		check_own_vip(verification, &vip->address);
 	}

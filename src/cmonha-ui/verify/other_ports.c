@@ -3,6 +3,7 @@
 #include "cluster/browsers.h"
 #include "clustercontrol/rpc.h"
 #include "clustercontrol/timing.h"
+#include "overview/cluster_state.h"
 #include "verify/verification.h"
 
 /*
@@ -72,8 +73,11 @@ verify_other_ports(struct verification *verification)
 {
 	const struct cluster *cluster = verification->cluster;
 	const struct node *self = verification->self;
+	const struct cluster_state state =
+	    cluster_state_find(cluster, verification->answers);
+	const struct prefix_list entrances = cluster_state_entrances(&state);
 
-	FOR_EACH_IN (vip, &cluster->vips) {
+	FOR_EACH_IN (vip, &entrances) {
 		if (cluster->rpc_address)
 			try_rpc_address(verification, &vip->address);
 		FOR_EACH_IN (forward, &cluster->forwards)

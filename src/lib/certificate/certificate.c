@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "cluster/cluster.h"
 #include "http/transfer.h"
 
 #define NAME        "Cert:" /* of the certificate itself, CURLINFO_CERTINFO(3) */
@@ -108,6 +109,18 @@ list_dns_names(const X509 *certificate, struct text *list)
 			    (const char *)ASN1_STRING_get0_data(name->d.dNSName));
 	}
 	GENERAL_NAMES_free(names);
+}
+
+char *
+certificate_find_name(const X509 *certificate)
+{
+	AUTO(text) names = {0};
+
+	list_dns_names(certificate, &names);
+	FOR_EACH_WORD (name, text_string(&names), ", ")
+		if (!name[cluster_name_span(name)])
+			return copy_string(name);
+	return NULL;
 }
 
 char *

@@ -26,6 +26,9 @@ const char *certificate_pin(const struct address *source, const struct address *
 /* One of a certificate's dates, in seconds since the Epoch. */
 int64_t certificate_seconds(const ASN1_TIME *date);
 
+/* Returns a copy of its first DNS name that is no wildcard, or NULL. */
+char *certificate_find_name(const X509 *certificate);
+
 /*
  * NULL if a browser accepts the certificate for a URL with this address. Otherwise a
  * sentence with the names that users must type instead, which the caller frees.

@@ -5,6 +5,7 @@
 
 #include "base/listener.h"
 #include "base/member.h"
+#include "certificate/certificate_record.h"
 #include "haproxy/haproxy_socket.h"
 #include "host/drain.h"
 #include "host/watch_report.h"
@@ -64,6 +65,15 @@ balancer_find_state(const char *root, const struct cluster *cluster, const char 
 		return PROXY_OUT;
 	verdict = read_verdict(root);
 	return verdict == PROXY_UNKNOWN ? PROXY_IN : verdict;
+}
+
+json_t *
+balancer_make_url(const char *root, const struct cluster *cluster)
+{
+	json_auto_t *record = certificate_record_read(root);
+	const char *name = member_text(record, "name");
+
+	return name && *cluster->certificate ? json_sprintf("https://%s/", name) : NULL;
 }
 
 /* Returns until when the check must fail, in seconds since the Epoch, or 0. */

@@ -35,6 +35,15 @@ static const struct {
 	"None of the responding nodes measures availability; see cmonha-ui-history.service."},
 };
 
+/* These replace the sentences that speak of a virtual IP. */
+static const char *const behind_balancer[COUNT_OF(causes)] = {
+    [CAUSE_NO_HOLDER] = "No proxy takes users.",
+    [CAUSE_NO_SERVER] = "The proxies reach no web UI.",
+    [CAUSE_NO_REPORT] = "No proxy that takes users reports.",
+    [CAUSE_REQUESTS_FAIL] = "Requests through the proxies fail.",
+    [CAUSE_UNDECIDED] = "The nodes' requests through the proxies give no clear result.",
+};
+
 const char *
 cause_name(enum cause cause)
 {
@@ -42,7 +51,9 @@ cause_name(enum cause cause)
 }
 
 const char *
-cause_sentence(enum cause cause)
+cause_sentence(enum cause cause, const struct cluster *cluster)
 {
+	if (cluster_is_balanced(cluster) && behind_balancer[cause])
+		return behind_balancer[cause];
 	return causes[cause].sentence;
 }

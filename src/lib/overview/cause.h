@@ -5,6 +5,8 @@
 #ifndef CMONHA_OVERVIEW_CAUSE_H
 #define CMONHA_OVERVIEW_CAUSE_H
 
+#include "cluster/cluster.h"
+
 enum cause {
 	CAUSE_NONE,
 	CAUSE_TWO_LEADERS,
@@ -33,6 +35,6 @@ enum cause {
  * login.
  */
 const char *cause_name(enum cause cause);
-const char *cause_sentence(enum cause cause);
+const char *cause_sentence(enum cause cause, const struct cluster *cluster);
 
 #endif

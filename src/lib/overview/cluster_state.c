@@ -30,6 +30,18 @@ cluster_state_add_names(
 			text_add_item(names, node->name);
 }
 
+struct prefix_list
+cluster_state_entrances(const struct cluster_state *state)
+{
+	struct prefix_list entrances = state->cluster->vips;
+
+	FOR_EACH_NODE (node, state->cluster)
+		if (cluster_is_balanced(state->cluster) &&
+		    state->holders[0] & cluster_state_mask(state, node))
+			entrances.at[entrances.count++].address = node->address;
+	return entrances;
+}
+
 /* Returns how many nodes report that string. */
 static size_t
 count_saying(const struct cluster_state *state, const char *path, const char *word)
@@ -227,6 +239,18 @@ judge_holder(const struct cluster *cluster, const json_t *status)
 		   : CAUSE_NO_SERVER;
 }
 
+/* One working proxy is enough, since the others then leave the users to it. */
+static enum cause
+judge_proxies(const struct cluster_state *state, enum cause without_any)
+{
+	enum cause cause = without_any;
+
+	for (size_t i = 0; cause && i < state->cluster->node_count; i++)
+		if (state->holders[0] >> i & 1)
+			cause = judge_holder(state->cluster, state->answers[i].status);
+	return cause;
+}
+
 /* Returns which part is at fault, by the nodes' own words. */
 static enum cause
 find_fault(const struct cluster_state *state)
@@ -248,6 +272,9 @@ find_fault(const struct cluster_state *state)
 		return explain_no_data(state);
 	if (is_broken)
 		return CAUSE_BROKEN_WAY;
+	if (cluster_is_balanced(cluster))
+		return judge_proxies(
+		    state, has_silent_proxy ? CAUSE_NO_REPORT : CAUSE_NO_HOLDER);
 	for (size_t i = 0; !cause && i < cluster->vips.count; i++)
 		if (state->holders[i])
 			cause = judge_holder(cluster,
@@ -397,6 +424,6 @@ cluster_state_service(const struct cluster_state *state)
 	return json_pack("{s:o, s:o?, s:s?, s:s?, s:s?}", "served",
 	    service_level_to_json(state->service), "since_ms",
 	    state->since ? json_integer(state->since) : NULL, "cause",
-	    cause_name(state->cause), "text", cause_sentence(state->cause), "url",
-	    find_url(state, url));
+	    cause_name(state->cause), "text",
+	    cause_sentence(state->cause, state->cluster), "url", find_url(state, url));
 }

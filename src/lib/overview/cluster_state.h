@@ -53,6 +53,9 @@ cluster_state_mask(const struct cluster_state *state, const struct node *node);
 void cluster_state_add_names(
     const struct cluster_state *state, node_mask mask, struct text *names);
 
+/* Returns cluster_entrances() without the proxies that take no users. */
+struct prefix_list cluster_state_entrances(const struct cluster_state *state);
+
 /*
  * Returns {name, since, before} for json_decref(): who leads, since which second, and
  * who did before.

@@ -342,6 +342,26 @@ add_remedies_to_texts(json_t *findings)
 	}
 }
 
+static void
+judge_service(const struct cluster_state *state, json_t *findings)
+{
+	bool is_balanced = cluster_is_balanced(state->cluster);
+	const char *entrance = is_balanced ? "the proxies" : "the virtual IP";
+	const char *remedy = is_balanced ? "run \"cmonha-ui verify\"" : NULL;
+
+	if (is_balanced && !state->holders[0])
+		finding_add(
+		    findings, "no-proxy", NULL, "no proxy that answers takes users");
+	if (state->cause == CAUSE_REQUESTS_FAIL ||
+	    (state->cause == CAUSE_NO_SERVER && state->since))
+		finding_add(findings, "not-served", remedy,
+		    "the nodes' requests through %s fail", entrance);
+	if (state->is_disputed)
+		finding_add(findings, "disputed", remedy,
+		    "it is unknown whether users are served, because only some of the nodes' tests of %s pass",
+		    entrance);
+}
+
 json_t *
 judgement_find(const struct cluster_state *state, json_t *findings)
 {
@@ -352,13 +372,7 @@ judgement_find(const struct cluster_state *state, json_t *findings)
 
 	judge_leader(state, findings);
 	vips = judge_vips(state, findings, &has_strays);
-	if (state->cause == CAUSE_REQUESTS_FAIL ||
-	    (state->cause == CAUSE_NO_SERVER && state->since))
-		finding_add(findings, "not-served", NULL,
-		    "the nodes' requests through the virtual IP fail");
-	if (state->is_disputed)
-		finding_add(findings, "disputed", NULL,
-		    "it is unknown whether users are served, because only some of the nodes' tests of the virtual IP pass");
+	judge_service(state, findings);
 	if (!have_same_settings(cluster, answers))
 		judge_same(cluster, answers, "checksum", "the applied cluster files",
 		    "files-differ", findings);
@@ -405,6 +419,8 @@ judgement_make(
 		log_fatal(EX_SOFTWARE, "cannot build the status of the cluster");
 	json_object_set_new(judged, "service", cluster_state_service(&state));
 	member_set_string(judged, "mode", mode_name(state.mode));
+	if (cluster_is_balanced(cluster))
+		member_set_bool(judged, "balanced", true);
 	member_set_bool(judged, "needs_leader", state.needs_leader);
 	json_object_set_new(judged, "notes", list_notes(cluster, answers));
 	members_make_printable(judged);

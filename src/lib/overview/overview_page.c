@@ -33,11 +33,11 @@ static const char present[] =
     "{{#problems}}<li class=\"{{severity}}\"><strong>{{word}}:</strong> {{text}}</li>\n{{/problems}}"
     "</ul>\n{{/problem_count}}"
     HTML_TABLE("nodes", "Nodes",
-	HTML_COLUMN("Node") HTML_COLUMN("Role") HTML_COLUMN("Reason") HTML_COLUMN("Virtual IP")
+	HTML_COLUMN("Node") HTML_COLUMN("Role") HTML_COLUMN("Reason") HTML_COLUMN("{{entrance}}")
 	HTML_COLUMN("Backends in use") HTML_COLUMN("Version"))
     "{{#nodes}}" HTML_ROW("{{name}}<small>{{address}}</small>",
 	HTML_CELL("Role", "<span class=\"role{{class}}\">{{role}}</span>")
-	HTML_CELL("Reason", "{{explanation}}") HTML_CELL("Virtual IP", "{{vips}}")
+	HTML_CELL("Reason", "{{explanation}}") HTML_CELL("{{entrance}}", "{{vips}}")
 	HTML_CELL("Backends in use", "{{users}}") HTML_CELL("Version", "{{version}}"))
     "{{/nodes}}" HTML_TABLE_END "{{/judged}}";
 
@@ -244,6 +244,8 @@ make_present(
 	set_headline(all, cluster, judged, view);
 	json_object_set_new(all, "nodes", nodes);
 	json_object_set_new(all, "vips", json_deep_copy(member(judged, "vips")));
+	member_set_string(all, "entrance",
+	    cluster_is_balanced(cluster) ? "Takes users" : "Virtual IP");
 	json_object_set_new(all, "problems", make_problems(judged));
 	member_set_string(all, "severity", member_string(judged, "severity"));
 	member_set_integer(all, "refresh", view->refresh);

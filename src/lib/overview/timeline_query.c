@@ -129,7 +129,7 @@ timeline_query(const struct cluster *cluster, int64_t since)
 	if (self || !cluster->node_count)
 		records_read_all("", &timeline);
 	review.until = live_now(live);
-	review.cause = cause_sentence(cause);
+	review.cause = cause_sentence(cause, cluster);
 	merge_timeline(&timeline);
 	chronicle =
 	    chronicle_make(&timeline, cluster, review.since, review.until, SIZE_MAX);

@@ -122,6 +122,9 @@ view_make_row(const json_t *status)
 	FOR_EACH_ITEM (vip, member(status, "vips"))
 		if (member_is_true(vip, "here"))
 			text_addf(&vips, ",%s", member_string(vip, "address"));
+	if (member(status, "takes_users"))
+		text_addf(
+		    &vips, ",%s", member_is_true(status, "takes_users") ? "yes" : "no");
 	row = json_pack("{s:s, s:o}", "vips", vips.length ? vips.data + 1 : "-",
 	    "users", describe_users(status));
 	for (size_t i = 0; i < COUNT_OF(words); i++)
