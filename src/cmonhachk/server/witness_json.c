@@ -4,6 +4,7 @@
 #include "base/member.h"
 #include "clustercontrol/timing.h"
 #include "history/live.h"
+#include "host/balancer.h"
 #include "host/restriction.h"
 #include "host/watch_report.h"
 
@@ -16,7 +17,10 @@ witness_json_make(const struct status *status)
 	json_auto_t *live = live_read(status->node->root);
 	clock_ms_t now = clock_now();
 	clock_ms_t base_since = member_integer(live, "base_since");
-	bool holds = vips->count && network_holds(&vips->at[0].address);
+	bool holds = vips->count
+			 ? network_holds(&vips->at[0].address)
+			 : proxy_takes_users(balancer_find_state(
+			       status->node->root, &config->cluster, config->name));
 	json_auto_t *watched = holds ? watch_report_read(status->node->root) : NULL;
 	json_t *all = json_object();
 

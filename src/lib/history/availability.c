@@ -99,7 +99,7 @@ availability_make(const struct review *review)
 
 	if (unserved)
 		count_span(&all, unserved, all.until);
-	return json_pack("{s:I, s:I, s:I, s:o?, s:I, s:I, s:I, s:I, s:I, s:o}",
+	return json_pack("{s:I, s:I, s:I, s:o?, s:I, s:I, s:I, s:I, s:I, s:o, s:O*}",
 	    "since_ms", (json_int_t)since, "until_ms", (json_int_t)review->until,
 	    "unknown_ms", (json_int_t)(review->until - since - known), "percent",
 	    known ? json_real(100.0 * (double)(known - all.total) / (double)known)
@@ -107,7 +107,8 @@ availability_make(const struct review *review)
 	    "outages", all.count, "outage_ms", all.total, "planned_ms",
 	    count_spans(review, "planned").total, "longest_ms", all.longest,
 	    "known_since_ms", (json_int_t)all.since, "overflowed_days",
-	    list_overflowed_days(review));
+	    list_overflowed_days(review), "balanced",
+	    member(review->chronicle, "balanced"));
 }
 
 /* Rounds down, so that only a period without any outage has 100 %. */
@@ -161,6 +162,9 @@ availability_add_gaps(struct text *text, const json_t *availability)
 			  (member_integer(availability, "known_since_ms") -
 			      member_integer(availability, "since_ms"));
 
+	if (member_is_true(availability, "balanced"))
+		text_addf(text,
+		    "This measures whether some proxy served, and not the load balancer.\n");
 	if (gaps > 0) {
 		text_addf(text, "No node could tell whether users were served for ");
 		event_words_add_duration(text, MAX(gaps + 500, 1000));

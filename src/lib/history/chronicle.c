@@ -35,6 +35,7 @@ struct replay {
 struct before {
 	int leader, holder;
 	node_set away;
+	node_set taking; /* without the drained proxies, whose users leave in order */
 };
 
 static int64_t
@@ -93,6 +94,7 @@ rank(const struct event *event)
 {
 	static const int ranks[EVENT_OTHER + 1] = {[EVENT_ADDRESS_TAKEN] = 1,
 	    [EVENT_ADDRESS_RELEASED] = 1,
+	    [EVENT_PROXY_OUT] = 1,
 	    [EVENT_APPLY] = 2,
 	    [EVENT_ROLLBACK] = 2,
 	    [EVENT_APPLY_FAILED] = 2,
@@ -117,6 +119,8 @@ find_subject(const struct event *event, const struct before *before)
 		return before->leader;
 	if (event->kind == EVENT_ADDRESS_TAKEN)
 		return before->holder == event->node ? NOBODY : before->holder;
+	if (event->kind == EVENT_PROXY_OUT && !(before->taking & NODE_BIT(event->node)))
+		return NOBODY;
 	return rank(event) ? event->node : NOBODY;
 }
 
@@ -182,8 +186,8 @@ is_another(const struct story *story, const struct event *event, int subject)
 	if (is_apply(event))
 		return !story->is_told;
 	/* Maintenance does not excuse what happens to another node. */
-	return event->kind == EVENT_NODE_LOST && subject != incident->subject &&
-	       (incident->outage || story->drain);
+	return (event->kind == EVENT_NODE_LOST || event->kind == EVENT_PROXY_OUT) &&
+	       subject != incident->subject && (incident->outage || story->drain);
 }
 
 /*
@@ -208,7 +212,8 @@ follow_removal(struct replay *replay, const struct event *removal)
 			incident->subject = removal->node;
 			incident->lost = 0;
 			incident->is_planned = true;
-			story->is_told = incident->leader.to != NOBODY ||
+			story->is_told = incident->lost_proxies ||
+					 incident->leader.to != NOBODY ||
 					 incident->holder.to != NOBODY;
 			story->until = MIN(story->until, removal->time);
 		}
@@ -240,6 +245,7 @@ follow_event(
 		note_cause(replay, story, event, subject, before);
 	if (event->kind == EVENT_NODE_LOST)
 		incident->lost |= NODE_BIT(subject);
+	incident->lost_proxies |= before->taking & ~lanes->taking;
 	if (event->kind == EVENT_LEADER && lanes->has_leader)
 		note_move(&incident->leader, before->leader, lanes->leader);
 	if (lanes->holder != before->holder)
@@ -305,7 +311,8 @@ replay_events(struct replay *replay, int64_t now)
 		bool was_whole;
 
 		expire_drains(replay, event->time);
-		before = (struct before){lanes->leader, lanes->holder, lanes->away};
+		before = (struct before){lanes->leader, lanes->holder, lanes->away,
+		    lanes->taking & ~lanes->drained};
 		was_whole = !lanes->away && !lanes->drained;
 		while (
 		    outage && event->time >= MAX(outage_begin(outage) - MARGIN_MS,
@@ -467,6 +474,8 @@ chronicle_make(const struct timeline *timeline, const struct cluster *cluster,
 	fold_drains(&replay);
 	json_object_set_new(
 	    chronicle, "incidents", list_incidents(&replay, since, most));
+	if (cluster_is_balanced(cluster))
+		member_set_bool(chronicle, "balanced", true);
 	member_set_integer(chronicle, "due_ms", find_due(&replay.lanes));
 	json_object_set_new(chronicle, "nodes", lanes_end(&replay.lanes));
 	return chronicle;

@@ -21,6 +21,7 @@
  *	overflows        the beginning of each day that has lost records
  *	nodes            see lanes.h
  *	incidents        see incident.h; the latest `most`, the oldest first
+ *	balanced         true with vip = none, and otherwise absent
  *	due_ms           when a drain expires, which changes this without an event; or 0
  */
 json_t *chronicle_make(const struct timeline *timeline, const struct cluster *cluster,

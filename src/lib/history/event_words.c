@@ -13,6 +13,8 @@ static const struct wording {
     [EVENT_NODE_BACK] = {"node-back", "answers again"},
     [EVENT_ADDRESS_TAKEN] = {"address-taken", "took the virtual IP"},
     [EVENT_ADDRESS_RELEASED] = {"address-released", "gave up the virtual IP"},
+    [EVENT_PROXY_IN] = {"proxy-in", "takes users"},
+    [EVENT_PROXY_OUT] = {"proxy-out", "stopped taking users"},
     [EVENT_RENAMED] = {"renamed", "is the new name of"},
     [EVENT_REMOVED] = {"removed", "was removed from the cluster file"},
     [EVENT_OUTAGE] = {"outage", "nobody was served"},
@@ -32,6 +34,7 @@ static const struct wording causes[] = {
     {"no-leader", "there was no leader"},
     {"no-server", "no web UI answered"},
     {"unreachable", "the virtual IP accepted no connections"},
+    {"no-proxy", "no proxy took users"},
 };
 
 /* Returns the index of the named row, or `count` if there is none. */

@@ -17,6 +17,8 @@ enum event_kind {
 	EVENT_NODE_BACK,
 	EVENT_ADDRESS_TAKEN,
 	EVENT_ADDRESS_RELEASED,
+	EVENT_PROXY_IN,
+	EVENT_PROXY_OUT,
 	EVENT_RENAMED,
 	EVENT_REMOVED,
 	EVENT_OUTAGE,
@@ -36,6 +38,7 @@ enum outage_cause {
 	OUTAGE_NO_LEADER = 4,
 	OUTAGE_NO_SERVER = 8,
 	OUTAGE_UNREACHABLE = 16,
+	OUTAGE_NO_PROXY = 32, /* behind a load balancer */
 };
 
 enum event_kind event_words_find_kind(const json_t *event);

@@ -58,6 +58,8 @@ add_cause(
 		    duties[incident->was_leader][incident->was_holder]);
 	else if (cause->kind == EVENT_REMOVED)
 		text_addf(text, "%s was removed from the cluster", node);
+	else if (cause->kind == EVENT_PROXY_OUT)
+		text_addf(text, "%s stopped taking users", node);
 	else if (is_web_ui(cause))
 		text_addf(text, "the web UI of %s (leader) did not answer", node);
 	else
@@ -142,6 +144,13 @@ incident_describe(const struct incident *incident, const struct timeline *timeli
 	    add_move(&text, timeline, "virtual IP", &incident->holder));
 	json_object_set_new(all, "whole_ms",
 	    incident->whole ? json_integer(incident->whole) : json_null());
+	if (incident->lost_proxies) {
+		text_addf(&text, "; it is unknown how long the users of ");
+		timeline_add_names(&text, timeline, incident->lost_proxies);
+		text_addf(&text, " waited");
+	}
+	if (incident->lost_proxies && !outage)
+		json_object_set_new(all, "waited_ms", json_null());
 	add_times(&text, incident);
 	member_set_string(all, "text", text.data);
 	members_make_printable(all);

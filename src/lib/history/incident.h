@@ -23,6 +23,8 @@ struct incident {
 	bool is_planned;
 	struct move leader, holder;
 	node_set lost, away_before;
+	/* Their users have waited for the load balancer, which no node measures. */
+	node_set lost_proxies;
 };
 
 /*

@@ -1,4 +1,5 @@
 #include "history/lanes.h"
+#include "host/balancer.h"
 
 #include <sys/param.h>
 
@@ -13,6 +14,23 @@ lane_name(enum lane lane)
 	return names[lane];
 }
 
+/* A proxy may have taken users since before the oldest record that is kept. */
+static bool
+begins_out(const struct timeline *timeline, int node)
+{
+	FOR_EACH_IN (event, timeline) {
+		if (event->kind == EVENT_ADDRESS_TAKEN ||
+		    event->kind == EVENT_ADDRESS_RELEASED)
+			return true;
+		if (event->node == node && event->kind == EVENT_STARTED)
+			return true;
+		if (event->node == node &&
+		    (event->kind == EVENT_PROXY_OUT || event->kind == EVENT_NODE_LOST))
+			break;
+	}
+	return false;
+}
+
 void
 lanes_begin(struct lanes *lanes, const struct timeline *timeline,
     const struct cluster *cluster, int64_t since)
@@ -22,6 +40,10 @@ lanes_begin(struct lanes *lanes, const struct timeline *timeline,
 	for (int i = 0; i < timeline->name_count; i++) {
 		if (!cluster->node_count || cluster_node(cluster, timeline->names[i]))
 			lanes->listed |= NODE_BIT(i);
+		if (balancer_has_node(
+			cluster, cluster_node(cluster, timeline->names[i])) &&
+		    !begins_out(timeline, i))
+			lanes->taking |= NODE_BIT(i);
 		FOR_EACH_OF (spans, lanes->nodes[i].spans)
 			*spans = json_array();
 	}
@@ -58,7 +80,7 @@ draw_node(struct lanes *lanes, int at, int64_t time)
 	bool is_away = lanes->away & NODE_BIT(at);
 	const bool states[LANES] = {
 	    [LANE_LED] = !is_away && lanes->has_leader && lanes->leader == at,
-	    [LANE_HELD] = !is_away && lanes->holding & NODE_BIT(at),
+	    [LANE_HELD] = !is_away && (lanes->holding | lanes->taking) & NODE_BIT(at),
 	    [LANE_DRAINED] = lanes->drained & NODE_BIT(at),
 	    [LANE_AWAY] = is_away};
 
@@ -146,6 +168,7 @@ follow_loss(struct lanes *lanes, const struct event *event)
 		return false;
 	node->missed_by |= event->seen_by;
 	lanes->away |= bit;
+	lanes->taking &= ~bit;
 	return is_new;
 }
 
@@ -228,7 +251,8 @@ follow_address(struct lanes *lanes, const struct event *event)
 static void
 pass_on(struct lanes *lanes, int former, node_set heir)
 {
-	node_set *sets[] = {&lanes->holding, &lanes->drained, &lanes->away};
+	node_set *sets[] = {
+	    &lanes->holding, &lanes->taking, &lanes->drained, &lanes->away};
 
 	FOR_EACH_OF (set, sets)
 		if (**set & NODE_BIT(former))
@@ -264,6 +288,12 @@ change_state(struct lanes *lanes, const struct event *event)
 	case EVENT_ADDRESS_TAKEN:
 	case EVENT_ADDRESS_RELEASED:
 		return follow_address(lanes, event);
+	case EVENT_PROXY_IN:
+		lanes->taking |= NODE_BIT(event->node);
+		break;
+	case EVENT_PROXY_OUT:
+		lanes->taking &= ~NODE_BIT(event->node);
+		break;
 	case EVENT_RENAMED:
 		return follow_rename(lanes, event);
 	case EVENT_REMOVED:

@@ -23,6 +23,7 @@ struct lanes {
 	node_set listed; /* the nodes in the cluster file, or with a recorded removal */
 	node_set met;    /* the nodes seen so far; one not yet installed is not lost */
 	node_set holding, drained, away;
+	node_set taking; /* the proxies that take users behind a load balancer */
 	/*
 	 * These are the latest leader and holder, even while there is none, or NOBODY.
 	 */

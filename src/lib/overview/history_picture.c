@@ -35,6 +35,15 @@ static const struct shape states[LANES] = {
     [LANE_AWAY] = {"away", "down", 1, 26},
 };
 
+static const char *
+name_shape(const struct shape *shape, const struct review *review)
+{
+	return shape == &states[LANE_HELD] &&
+		       member_is_true(review->chronicle, "balanced")
+		   ? "took users"
+		   : shape->words;
+}
+
 /* Draws the spans of one shape, which come in their order. */
 struct pen {
 	struct text *page;
@@ -186,7 +195,7 @@ add_node(struct text *page, const struct review *review, const char *name)
 
 		if (!total)
 			continue;
-		text_add_item(&words, states[lane].words);
+		text_add_item(&words, name_shape(&states[lane], review));
 		text_addf(&words, " for ");
 		event_words_add_duration(&words, total);
 	}
@@ -227,7 +236,7 @@ add_axis(struct text *page, const struct review *review)
 }
 
 static void
-add_legend(struct text *page)
+add_legend(struct text *page, const struct review *review)
 {
 	const struct shape *const shapes[] = {&served, &outage, &planned, &unknown,
 	    &states[LANE_LED], &states[LANE_HELD], &states[LANE_DRAINED],
@@ -238,7 +247,7 @@ add_legend(struct text *page)
 		text_addf(
 		    page, "<span><svg viewBox=\"0 0 28 28\" aria-hidden=\"true\">");
 		add_box(page, *shape, STEPS / 10, STEPS * 9 / 10);
-		text_addf(page, "</svg>%s</span>\n", (*shape)->words);
+		text_addf(page, "</svg>%s</span>\n", name_shape(*shape, review));
 	}
 	text_addf(page,
 	    "<svg class=\"stock\" aria-hidden=\"true\"><pattern id=\"hatch\" width=\"6\" "
@@ -256,6 +265,6 @@ history_picture_add(
 		add_node(page, review, node->name);
 	add_axis(page, review);
 	text_addf(page, "</div>\n");
-	add_legend(page);
+	add_legend(page, review);
 	text_addf(page, "</figure>\n");
 }

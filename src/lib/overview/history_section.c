@@ -69,9 +69,11 @@ make_incidents(const struct review *review)
 	json_t *rows = json_array();
 
 	FOR_EACH_ITEM (incident, incidents) {
-		const char *class = !member_integer(incident, "waited_ms") ? "calm"
-				    : member_is_true(incident, "planned")  ? "warning"
-									   : "critical";
+		const char *class = json_is_null(member(incident, "waited_ms"))
+					? "warning"
+				    : !member_integer(incident, "waited_ms") ? "calm"
+				    : member_is_true(incident, "planned")    ? "warning"
+									  : "critical";
 		AUTO(text) waited = {0};
 		json_t *row;
 

@@ -7,6 +7,7 @@
 #include "base/http_head.h"
 #include "base/padding.h"
 #include "cluster/browsers.h"
+#include "host/balancer.h"
 #include "host/restriction.h"
 #include "plan/default_ports.h"
 
@@ -66,7 +67,8 @@ requests_open(struct requests *requests, const struct applied *applied)
 {
 	const struct cluster *cluster = &applied->cluster;
 	const struct forward *forward = find_forward(cluster);
-	const struct address *vip = &cluster->vips.at[0].address;
+	const struct prefix_list entrances = cluster_entrances(cluster);
+	const struct address *vip = &entrances.at[0].address;
 
 	/* HAProxy knows the nodes only by the addresses in the cluster file. */
 	FOR_EACH_IN (other, &cluster->vips)
@@ -92,14 +94,35 @@ requests_make_url(const struct requests *requests)
 {
 	const struct request_form *form = &requests->form;
 	const char *scheme = form->ends_tls || form->web_ui_tls ? "https" : "http";
-	const char *host = ADDRESS_URL(&requests->applied->cluster.vips.at[0].address);
+	const struct cluster *cluster = &requests->applied->cluster;
+	const char *host = ADDRESS_URL(&cluster->vips.at[0].address);
 
+	if (cluster_is_balanced(cluster))
+		return balancer_make_url("", cluster);
 	if (!requests->vip.port ||
 	    (form->may_be_either && (!form->has_passed || form->failures)))
 		return NULL;
 	if (requests->has_default_port)
 		return json_sprintf("%s://%s/", scheme, host);
 	return json_sprintf("%s://%s:%d/", scheme, host, requests->vip.port);
+}
+
+void
+requests_choose_proxy(struct requests *requests)
+{
+	const struct applied *applied = requests->applied;
+	const struct cluster *cluster = &applied->cluster;
+	size_t self = (size_t)(applied->self - cluster->nodes);
+
+	for (size_t step = 1; step <= cluster->node_count; step++) {
+		size_t at = (self + step) % cluster->node_count;
+
+		if (requests->reports[at].holds) {
+			requests->vip = make_endpoint(
+			    applied, &cluster->nodes[at].address, requests->vip.port);
+			return;
+		}
+	}
 }
 
 void

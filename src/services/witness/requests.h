@@ -44,6 +44,9 @@ void requests_close(struct requests *requests);
  */
 json_t *requests_make_url(const struct requests *requests);
 
+/* Lets the next proxy of the file that takes users stand in for the virtual IP. */
+void requests_choose_proxy(struct requests *requests);
+
 /*
  * Starts the connections of a sample, whose outcome is set later. No query may still be
  * open.

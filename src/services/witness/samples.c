@@ -169,10 +169,12 @@ classify(const struct samples *samples, const struct sample *sample)
 }
 
 static unsigned
-find_causes(const struct sample *sample)
+find_causes(const struct samples *samples, const struct sample *sample)
 {
 	unsigned causes = sample->data == DATA_YES ? 0 : OUTAGE_NO_LEADER;
 
+	if (sample->outcome == OUTCOME_NOT_CONNECTED && samples->is_balanced)
+		return causes | OUTAGE_NO_PROXY;
 	if (sample->outcome == OUTCOME_NOT_CONNECTED)
 		return causes |
 		       (sample->finds_holder || sample->holds ? OUTAGE_UNREACHABLE
@@ -231,7 +233,7 @@ judge(struct samples *samples, const struct sample *sample)
 		until = MIN(until, sample->replied + REPLY_FRESH_MS);
 	current->end = MAX(current->end, until);
 	if (!is_taken_on_trust(sample))
-		current->causes |= find_causes(sample);
+		current->causes |= find_causes(samples, sample);
 	if (sample->web_ui >= 0)
 		samples->web_ui = (size_t)sample->web_ui;
 	samples->has_got_through |=
@@ -259,6 +261,10 @@ samples_judge(struct samples *samples)
 			sample->outcome = OUTCOME_ANSWERED;
 		if (!is_ready(sample))
 			break;
+		/* A proxy that is out still answers, but no user is sent there. */
+		if (samples->is_balanced && !sample->finds_holder &&
+		    sample->outcome == OUTCOME_ANSWERED)
+			sample->outcome = OUTCOME_NOT_CONNECTED;
 		if (sample->outcome != OUTCOME_VOID)
 			judge(samples, sample);
 	}

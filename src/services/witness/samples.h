@@ -43,7 +43,7 @@ struct sample {
 	clock_ms_t replied; /* the last known reply of that controller */
 };
 
-/* This structure starts zeroed. The caller sets `is_on_link`. */
+/* This structure starts zeroed. The caller sets `is_on_link` and `is_balanced`. */
 struct samples {
 	struct sample ring[SAMPLES_MAX];
 	size_t taken, judged; /* these counters only increase */
@@ -53,6 +53,9 @@ struct samples {
 	bool has_got_through;
 	/* The node is in the subnet of the virtual IP, so it should get through. */
 	bool is_on_link;
+	/* There is no virtual IP, and each proxy that takes users counts as a holder.
+	 */
+	bool is_balanced;
 	size_t web_ui;           /* the node whose web UI has answered last */
 	int silences[NODES_MAX]; /* how many queries in a row each check has missed */
 	struct span current;

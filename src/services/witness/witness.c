@@ -261,9 +261,13 @@ run_turn(void)
 	struct requests *requests = &witness.requests;
 	const struct address *vip = &requests->vip.address;
 
+	witness.samples.is_balanced = cluster_is_balanced(&witness.applied->cluster);
+	if (witness.samples.is_balanced)
+		requests_choose_proxy(requests);
 	witness.sampled = clock_now();
 	network_local_addresses(&addresses);
 	witness.samples.is_on_link =
+	    !witness.samples.is_balanced &&
 	    network_is_in_subnet(&addresses, vip, &witness.applied->self->address);
 	witness.asking = samples_take(&witness.samples, witness.sampled,
 	    network_find_held(&addresses, vip) != NULL);

@@ -43,6 +43,8 @@ begin(struct recorder *recorder, const char *self)
 		recorder->known = json_pack("{s:{}}", "lost");
 		record(recorder, event_log_make("started", self, self));
 	}
+	if (!json_is_object(member(recorder->known, "taking")))
+		json_object_set_new(recorder->known, "taking", json_object());
 	/*
 	 * After a downgrade, version 0.8.0 would otherwise take the time since the
 	 * upgrade for an outage.
@@ -128,6 +130,29 @@ follow_nodes(struct recorder *recorder, const struct leadership *leadership,
 	}
 }
 
+/* Each watcher records this of all proxies, since that of the proxy may have stopped.
+ */
+static void
+follow_proxies(struct recorder *recorder, const struct leadership *leadership,
+    const struct applied *applied)
+{
+	json_t *taking = member(recorder->known, "taking");
+
+	for (size_t i = 0; i < applied->cluster.node_count; i++) {
+		const char *name = applied->cluster.nodes[i].name;
+		bool takes_users = proxy_takes_users(leadership->proxies[i]);
+
+		if (leadership->silences[i] > LOST_AFTER)
+			json_object_del(taking, name);
+		if (!leadership->has_answered[i] ||
+		    takes_users == json_is_true(json_object_get(taking, name)))
+			continue;
+		member_set_bool(taking, name, takes_users);
+		record(recorder, event_log_make(takes_users ? "proxy-in" : "proxy-out",
+				     name, applied->self->name));
+	}
+}
+
 static void
 follow_leader(
     struct recorder *recorder, const struct leadership *leadership, const char *self)
@@ -175,6 +200,7 @@ recorder_run(struct recorder *recorder, const struct watched *now,
 			begin(recorder, applied->self->name);
 		follow_members(recorder, applied);
 		follow_nodes(recorder, &now->leadership, applied);
+		follow_proxies(recorder, &now->leadership, applied);
 		follow_leader(recorder, &now->leadership, applied->self->name);
 	} else {
 		recorder->leader_due = clock_now() + FIND_LEADER_MS;
