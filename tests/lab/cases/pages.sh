@@ -21,7 +21,8 @@ page_shows_the_cluster() {
 	for node in "${NODES[@]}"; do grep -qF ">$node<small>$(node_address "$node")</small>" "$LAB_RUN/page" || wrong "$node is missing"; done
 	[ "$(grep -c 'class="role">follower<' "$LAB_RUN/page")" = 2 ] || wrong "two followers: $(cat "$LAB_RUN/page")"
 	grep -q 'http-equiv="refresh"' "$LAB_RUN/page" || wrong "the page does not reload"
-	administrator_sees /still '<h1 class="good">Users are served</h1>' || wrong "/still"
+	# The headline comes from the measurement, which needs a moment after the leader has moved.
+	wait_until 5 administrator_sees /still '<h1 class="good">Users are served</h1>' || wrong "/still: $(administrator_gets /still | grep '<h1')"
 	! administrator_sees /still http-equiv || wrong "/still reloads"
 }
 
