@@ -33,6 +33,9 @@ def node_obstacles(status: dict[str, Any], ignored: set[str], may_be_drained: bo
     if status.get("drain"):
         if not may_be_drained:
             yield f"it is drained by {status['drain']['author']}; when that work is done, run cmonha-ui undrain there"
+    elif "takes_users" in status:
+        if not status["takes_users"]:
+            yield "it takes no users"
     elif "proxy" in status["roles"] and (status.get("vrrp") or {}).get("state") not in ("master", "backup"):
         yield "it cannot take the virtual IP"
     if (status.get("web_ui") or {}).get("follows") and not status["shown"]:

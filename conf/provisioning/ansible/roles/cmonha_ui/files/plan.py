@@ -149,14 +149,17 @@ def normalize(name: str) -> str:
 
 
 def parse_vips(request: dict[str, Any]) -> list[str]:
+    if spell(request["vip"]).lower() == "none":
+        return []
     try:
         return [str(ipaddress.ip_interface(vip.strip()).ip) for vip in spell(request["vip"]).split(",")]
     except ValueError:
-        raise Refusal("cmonha_ui_vip: the virtual IP, as ADDRESS or ADDRESS/LENGTH, is required") from None
+        raise Refusal("cmonha_ui_vip: the virtual IP, as ADDRESS or ADDRESS/LENGTH, is required; "
+                      "write none behind a load balancer") from None
 
 
 def resolve(host: Host, vip: str) -> str:
-    """Returns the host's one address; if it has several, the one of the virtual IP's family."""
+    """Returns the host's one address; if it has several, the one of the virtual IP's family, or else IPv4."""
     remedy = f"set cmonha_ui_address of {host.name} to its address in the cluster"
     try:
         found = sorted({str(entry[4][0]) for entry in socket.getaddrinfo(host.address, None)})
@@ -183,8 +186,9 @@ class Certificate:
         self.end = getattr(parsed, "not_valid_after_utc", None) or parsed.not_valid_after
 
     def fits(self, names: list[str], vips: list[str]) -> bool:
-        """The role replaces only what cmonha-ui can have made, which is self-signed and has an address."""
-        return not (self.is_self_signed and self.addresses) or {*map(normalize, names), *vips} <= set(self.names)
+        """The role replaces only what cmonha-ui can have made: it is self-signed, and names any virtual IP."""
+        is_own = self.is_self_signed and (self.addresses or self.host.section("cluster").get("vip") == "none")
+        return not is_own or {*map(normalize, names), *vips} <= set(self.names)
 
 
 def read_certificates(hosts: list[Host]) -> list[Certificate]:
@@ -374,7 +378,7 @@ class Planner:
     def plan(self) -> dict[str, Any]:
         vips = parse_vips(self.request) if self.members else []
         for host in self.members:
-            host.address = resolve(host, vips[0])
+            host.address = resolve(host, vips[0] if vips else "")
         self.protect_leader()
         return {
             **(self.plan_member(vips) if self.host in self.members else {}),

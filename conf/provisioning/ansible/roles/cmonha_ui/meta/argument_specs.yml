@@ -35,7 +35,7 @@ argument_specs:
           - By default an installed version stays, and a new node gets the latest.
         type: str
       cmonha_ui_vip:
-        description: The virtual IP as ADDRESS or ADDRESS/LENGTH, or a list of them. It is required unless all nodes are absent.
+        description: The virtual IP as ADDRESS or ADDRESS/LENGTH, a list of them, or none behind a load balancer. It is required unless all nodes are absent.
         type: raw
       cmonha_ui_forward:
         description:
