@@ -9,7 +9,7 @@ groups:
         for: 15s
         labels: {severity: critical} # kind not-served
         annotations:
-          summary: 'Requests through the virtual IP of {{ $labels.cluster }} fail: see "cmonha-ui status --cluster".'
+          summary: 'Requests to the web UI of {{ $labels.cluster }} fail: see "cmonha-ui status --cluster".'
       - alert: CmonhaServiceDisputed
         expr: >
           max by (job, cluster) (cmonha_service_disputed{job="cmonha-ui"}) == 1
@@ -48,6 +48,12 @@ groups:
         labels: {severity: critical} # kind vip
         annotations:
           summary: No node has the virtual IP {{ $labels.vip }}.
+      - alert: CmonhaNoProxy
+        expr: max by (job, cluster) (cmonha_takes_users{job="cmonha-ui"}) == 0
+        for: 10s
+        labels: {severity: critical} # kind no-proxy
+        annotations:
+          summary: No proxy of {{ $labels.cluster }} passes the check of the load balancer.
       - alert: CmonhaVipTwice
         expr: sum by (job, cluster, vip) (cmonha_vip_held{job="cmonha-ui"}) > 1
         for: 10s

@@ -21,7 +21,7 @@ CONTROLLERS = {"name": "cc1 cc2 cc3", "address": "10.0.0.101 10.0.0.102 10.0.0.1
                "source": "10.0.0.101 10.0.0.101 10.0.0.101"}
 FLAGS = {"preempt": "yes", "ipv4": "yes", "ipv6": "yes", "other_vips_any": "yes", "stats_any": "yes",
          "stats_node": "no", "stats_localhost": "no", "stats_admin": "yes", "http_any": "yes", "show_any": "no",
-         "cut_sessions": "yes", "yield_when_impaired": "yes",
+         "cut_sessions": "yes", "balanced": "no", "yield_when_impaired": "yes",
          "counts_adverts": "yes|no", "vips": "yes", "other_vips": "yes", "peers": "yesyes", "controllers": "yesyesyes",
          "forwards": "yesyes", "follow": "no", "any_node": "no", "asks_leader": "no", "keeps_users": "yes",
          "no_leader_own": "no", "quorum": "yes", "services_line": "yes", "pinned": "no", "any_pinned": "no",
@@ -36,7 +36,7 @@ PLAIN = {
     "failed_checks": r"\d+", "silent_checks": r"\d+", "check_timeout": "1100", "client_connections": "300",
     "request_timeout": "5000", "admin_credentials": r"password \$6\$.+", "stats_credentials": r"password \$6\$.+",
     "admin_password": "first", "stats_password": "second", "lost_adverts": "7", "leader_port": "10005",
-    "tls_ciphers": "ECDHE.+", "tls_min_version": "1.3",
+    "tls_ciphers": "ECDHE.+", "tls_min_version": "1.3", "balancer_delay": "15000",
     "deadline": "900", "rpc_port": "9511", "s9s_home": "/var/lib/s9s", "rpc_listen": "10004"}
 # The flags of the forwards 81:80 and 82:443.
 FORWARD_FLAGS = {"tls": "noyes", "found": "nono", "tls_hello": "noyes", "ends_tls": "nono", "http_servers": "yesno",

@@ -19,7 +19,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "critical"}
             exp_annotations:
-              summary: 'Requests through the virtual IP of 10.0.0.200 fail: see "cmonha-ui status --cluster".'
+              summary: 'Requests to the web UI of 10.0.0.200 fail: see "cmonha-ui status --cluster".'
       - eval_time: 3m10s
         alertname: CmonhaUsersNotServed
         exp_alerts: []
@@ -165,6 +165,26 @@ tests:
               summary: 'No node has the virtual IP 10.0.0.200.'
       - eval_time: 2m10s
         alertname: CmonhaVipMissing
+        exp_alerts: []
+  - name: no proxy takes users
+    interval: 5s
+    input_series:
+      - series: 'cmonha_takes_users{job="cmonha-ui", cluster="10.0.0.101", node="cc1", instance="10.0.0.101:9201"}'
+        values: '1x11 0x11 0x11'
+      - series: 'cmonha_takes_users{job="cmonha-ui", cluster="10.0.0.101", node="cc2", instance="10.0.0.102:9201"}'
+        values: '0x11 0x11 1x11'
+    alert_rule_test:
+      - eval_time: 55s
+        alertname: CmonhaNoProxy
+        exp_alerts: []
+      - eval_time: 80s
+        alertname: CmonhaNoProxy
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.101", severity: "critical"}
+            exp_annotations:
+              summary: 'No proxy of 10.0.0.101 passes the check of the load balancer.'
+      - eval_time: 2m10s
+        alertname: CmonhaNoProxy
         exp_alerts: []
   - name: VIP on two nodes
     interval: 5s
