@@ -35,6 +35,8 @@ def forwards(value):
 
 
 def addresses(value):
+    if value == "none":
+        return ""
     return " ".join(re.escape(item.strip()) + ("" if "/" in item else r"/\d+") for item in value.split(","))
 
 
@@ -45,6 +47,7 @@ def zero_if_off(value):
 # What a template shows of each key, and the pattern of that for a value. Other keys are cmonhachk's alone.
 MEANINGS = {
     "cluster.vip": (each("vips", "vip") + each("other_vips", "vip"), addresses),
+    "cluster.balancer_delay": ("{{balancer_delay}}", lambda value: str(milliseconds(value))),
     "cluster.interface": ("{{interface}}", re.escape),
     "cluster.virtual_router_id": ("{{virtual_router_id}}", str),
     "cluster.advert_interval": ("{{advert_interval}}", advert),

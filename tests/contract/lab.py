@@ -106,15 +106,17 @@ class Hosts(Nodes):
         self.passwords = dict(re.findall(r"^(\w+) (.*)$", self.leader.get("cat /etc/cmonha-ui/stats.passwords"), re.M))
         self.rows = list(csv.DictReader(self.ask("stats", "/;csv")[2].removeprefix("# ").splitlines()))
         status, metrics = self.with_certificate("/status", "/metrics")
-        self.documents["/status"].append(json.loads(status))
-        self.metrics += metrics
+        # Such a node lacks keepalived's unit, which the lines demand of every document, so only its new member counts.
+        balanced = self.with_certificate("/status", "/metrics", edit="s/^vip.*/vip = none/")
+        self.documents["/status"].append({**json.loads(balanced[0]), **json.loads(status)})
+        self.metrics += metrics + balanced[1]
         return self
 
-    def with_certificate(self, *paths):
-        """Returns what the check of cc3 answers while that node serves a certificate."""
+    def with_certificate(self, *paths, edit=""):
+        """Returns what the check of cc3 answers while that node serves a certificate. `edit` is for sed."""
         node, pem, applied = self.lost, "/run/contract.pem", "/var/lib/cmonha-ui/cluster.conf"
-        node.get(f"cmonha-ui certificate --output {pem}")
-        node.get(f"sed '/^.ui.$/a certificate = {pem}' {applied} >{FILE}")
+        node.get(f"cmonha-ui certificate --output {pem} cc.example.com")
+        node.get(f"sed -e '{edit}' -e '/^.ui.$/a certificate = {pem}' {applied} >{FILE}")
         try:
             node.get(f"cmonha-ui apply --config {FILE} 2>&1")
             node.wait_for("curl -s http://127.0.0.1:9201/status", '"not_after"')

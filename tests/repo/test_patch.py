@@ -36,6 +36,7 @@ class Recovery(unittest.TestCase):
             (cluster({**WELL, **problem("controller")}), "cc3: a problem (controller)"),
             (cluster({**WELL, "vrrp": {"state": "fault"}}), "cc3: it cannot take"),
             (cluster({**WELL, "vrrp": None}), "cc3: it cannot take"),
+            (cluster({**WELL, "takes_users": False}), "cc3: it takes no users"),
             (cluster({**WELL, "shown": False}), "cc3: its web UI"),
             (cluster(leader=None), "no controller leads"),
             (cluster(service={"served": False}), "not served"),
@@ -46,6 +47,7 @@ class Recovery(unittest.TestCase):
     def test_what_is_no_obstacle(self) -> None:
         for status in [
             cluster(DRAINED),
+            cluster({**WELL, "takes_users": True, "vrrp": {"state": "unknown"}}),
             cluster(**problem("versions-differ")),
             cluster({**WELL, **problem("outdated")}, **problem("node")),
             cluster({**WELL, **problem("full")}, **problem("node")),

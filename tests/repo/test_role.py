@@ -58,6 +58,13 @@ class Values(unittest.TestCase):
     def test_a_new_cluster_is_that_of_the_readme(self) -> None:
         self.assertEqual(ui_of([NEW] * 3), README)
 
+    def test_a_cluster_behind_a_load_balancer_keeps_its_certificate_until_the_name_changes(self) -> None:
+        self.assertEqual(facts.parse(planned([NEW] * 3, vip="none")["file"])["cluster"], {"vip": "none"})
+        node = applied(README, certificate("DNS:a.example.com"))
+        node["sections"]["cluster"] = {"vip": "none"}
+        self.assertNotIn("certify", planned([node] * 3, vip="none", certificate_names=["a.example.com"]))
+        self.assertIn("certify", planned([node] * 3, vip="none", certificate_names=["b.example.com"]))
+
     def test_a_web_ui_without_tls_gets_its_forward(self) -> None:
         self.assertEqual(ui_of([{**NEW, "ports": [80]}] * 3), {**README, "forward": "81:80"})
 

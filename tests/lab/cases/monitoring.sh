@@ -103,6 +103,12 @@ nodes_barred_end() { on_all node_exec nft delete table inet barred; }
 no_keepalived_begin() { on_all node_exec systemctl stop cmonha-ui-keepalived.service; }
 no_keepalived_end() { on_all node_exec systemctl start cmonha-ui-keepalived.service; }
 
+no_proxy_begin() {
+	sed 's/^vip = .*/vip = none/' "$LAB_RUN/monitored.conf" >"$LAB_RUN/balanced.conf" && apply_at_once "$LAB_RUN/balanced.conf" &&
+		on_all node_exec cmonha-ui drain --force
+}
+no_proxy_end() { on_all node_exec cmonha-ui undrain && apply_at_once "$LAB_RUN/monitored.conf"; }
+
 # The nodes do not hear each other, but the client hears all.
 partition_begin() { "$LAB" partition "$(holder)|$(printf '%s\n' "${NODES[@]}" | grep -vx "$(holder)" | xargs)"; }
 partition_end() { "$LAB" heal; }
@@ -210,6 +216,7 @@ t_run "CmonhaDowntime: the outage counts while it lasts" alert CmonhaDowntime no
 t_run "CmonhaNoLeader: the leader's controller hangs" alert CmonhaNoLeader no_leader
 t_run "CmonhaTwoLeaders: a second controller says that it is the leader" alert CmonhaTwoLeaders two_leaders
 t_run "CmonhaVipMissing: keepalived is stopped on every node" alert CmonhaVipMissing no_keepalived
+t_run "CmonhaNoProxy: without a virtual IP, all proxies are drained" alert CmonhaNoProxy no_proxy
 t_run "CmonhaVipTwice: the active node and the others do not hear each other" alert CmonhaVipTwice partition
 t_run "CmonhaVipMoved: keepalived of the active node is stopped" alert CmonhaVipMoved move
 t_run "CmonhaUsersElsewhere: HAProxy of cc3 checks the leader in place of a follower" alert CmonhaUsersElsewhere elsewhere

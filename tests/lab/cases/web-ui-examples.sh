@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# The three examples of cmonha-ui(7) and its restriction of TLS, as they stand. LAB_UI_RELEASE=2.3.4 runs the first alone.
+# The examples of cmonha-ui(7) with a virtual IP, its restriction of TLS, and the switch to a load balancer.
+# LAB_UI_RELEASE=2.3.4 leaves out the example for 2.4.
 # Needs: nodes with the dependencies
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
@@ -66,31 +67,30 @@ with_certificate_of_site() {
 	shows cc3 https://cc.example.com --resolve "cc.example.com:443:$LAB_VIP" --no-insecure --cacert "$LAB_RUN/authority.pem"
 }
 
-# The network drops all packets for the virtual IP, and a HAProxy on the client is the load balancer.
-in_a_cloud() {
-	local node balancer
-	start_again
-	printf '%s\n' 'listen balancer' 'timeout connect 1s' 'timeout client 1m' 'timeout server 1m' "bind $LAB_NET.10:443" \
-		'balance source' >"$LAB_RUN/balancer.cfg"
-	for node in "${NODES[@]}"; do
-		node_exec "$node" nft "table netdev cloud { chain wall { type filter hook ingress device eth1 priority 0; ip daddr $LAB_VIP drop; }; }"
-		echo "server $node $(node_address "$node"):81 check inter 200ms" >>"$LAB_RUN/balancer.cfg"
-	done
-	example 'A cloud, behind a load balancer'
-	said 'gets no page through the virtual IP'
-	node_exec client haproxy -D -p "$LAB_RUN/balancer.pid" -f "$LAB_RUN/balancer.cfg" >/dev/null 2>&1 {LAB_LOCK_FD}<&-
-	balancer=https://$LAB_NET.10
-	shows cc3 "$balancer"
-	for node in "${NODES[@]}"; do
-		node_exec "$node" systemctl stop cmonha-ui-haproxy
-		wait_until 10 is_logged_in "$balancer" || wrong "the user has lost the login with the HAProxy of $node"
-		node_exec "$node" systemctl start cmonha-ui-haproxy
-	done
-	kill "$(cat "$LAB_RUN/balancer.pid")"
+set_vip() { node_exec cc1 sed -i "s/^vip.*/vip = $1/" /etc/cmonha-ui/cluster.conf && exits 0 cc1 cmonha-ui apply --cluster; }
+traces() {
+	node_exec "$1" sh -c "pgrep -l keepalived; nft list tables; ss -H0wap | grep cmonha; ss -Hltn sport :10002
+		ip -o address | grep -F $LAB_VIP; systemctl --failed --no-legend; ls /etc/cmonha-ui | grep -E 'keepalived|nft'" || true
 }
-is_logged_in() { [ "$(data_from "$1")" = cc3 ]; }
+has_no_traces() { [ -z "$(traces "$1")" ]; }
+
+without_vip_and_back() {
+	local node
+	set_vip none
+	for node in "${NODES[@]}"; do
+		wait_until 10 has_no_traces "$node" || wrong "$node keeps: $(traces "$node")"
+		shows cc3 "$(site_of "$node"):81"
+	done
+	all_well
+	set_vip "$LAB_VIP"
+	shows cc3
+	all_well
+	status_has cc2 'has("takes_users") | not' || wrong "cc2 still reports to a load balancer"
+	move_address
+	shows cc3
+}
 
 t_run "the example for 2.3.4 serves the leader's web UI" with_2_3_4
 t_run "TLS 1.2 and 1.3 are offered, and after the manual's command only 1.3" tls_versions
 ui_is_old || t_run "the example with the site's certificate is trusted, also on the next node" with_certificate_of_site
-ui_is_old || t_run "the example for a cloud serves through the load balancer" in_a_cloud
+t_run "the cluster gives its virtual IP up without a trace, and gets it back" without_vip_and_back

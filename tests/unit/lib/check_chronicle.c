@@ -474,6 +474,20 @@ START_TEST(a_drain_interrupts_no_service_and_its_end_is_awaited)
 }
 END_TEST
 
+START_TEST(a_lost_proxy_has_an_unknown_cost_unless_it_was_drained)
+{
+	both_see(200, "proxy-in", "cc3");
+	both_see(300, "proxy-out", "cc3");
+	both_see(400, "proxy-in", "cc3");
+	add(500, "cc3", "drain", "cc3", "'author':'root'");
+	both_see(501, "proxy-out", "cc3");
+	expect(
+	    "300 [unknown] cc3 stopped taking users; it is unknown how long the users of cc3 waited\n"
+	    "500 [none (planned)] cc3 was drained by root; still degraded\n");
+	expect_lane("cc3.held", "200 300 400 501");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -509,6 +523,7 @@ unit_suite(void)
 	tcase_add_test(cases, each_incomplete_day_of_the_period_is_named_once);
 	tcase_add_test(cases, a_period_lists_only_the_incidents_that_reach_into_it);
 	tcase_add_test(cases, a_drain_interrupts_no_service_and_its_end_is_awaited);
+	tcase_add_test(cases, a_lost_proxy_has_an_unknown_cost_unless_it_was_drained);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -1,0 +1,65 @@
+#include "failover/withdrawal.h"
+
+#include "unit.h"
+
+#define NEVER  100
+#define SILENT 9
+
+/* The first of `nodes` has no data, and yields after so many seconds. */
+static const struct row {
+	size_t nodes;
+	enum proxy_state proxies[3];
+	int silences[3];
+	bool is_new, must_stay;
+	int seconds;
+} rows[] = {
+    {3, {PROXY_IN, PROXY_IN, PROXY_SOUND}, .seconds = WITHDRAWAL_SECONDS},
+    {3, {PROXY_IN, PROXY_IN, PROXY_SOUND}, .must_stay = true, .seconds = NEVER},
+    /* All share the fault, and this node's own report is a second old. */
+    {3, {PROXY_SOUND, PROXY_IN, PROXY_IN}, .seconds = NEVER},
+    {3, {PROXY_IN, PROXY_OUT, PROXY_UNKNOWN}, .seconds = NEVER},
+    /* One node alone elects no leader, whatever it has said last. */
+    {3, {PROXY_IN, PROXY_IN, PROXY_SOUND}, {0, 0, SILENT}, .seconds = NEVER},
+    {2, {PROXY_IN, PROXY_SOUND}, {0, SILENT}, .seconds = NEVER},
+    {3, {PROXY_IN}, {0, SILENT, SILENT}, .seconds = 1},
+    {3, {PROXY_IN}, {0, SILENT, SILENT}, .is_new = true, .seconds = NEVER},
+};
+
+START_TEST(a_proxy_yields_only_if_another_may_serve)
+{
+	static struct cluster cluster = {.quorum = true};
+	const struct row *row = &rows[_i];
+	struct withdrawal_facts facts = {.cluster = &cluster,
+	    .self = cluster.nodes,
+	    .defect = DEFECT_NO_DATA,
+	    .has_joined = !row->is_new,
+	    .proxies = row->proxies,
+	    .silences = row->silences};
+	struct withdrawal withdrawal = {0};
+	int seconds = 0;
+
+	cluster.node_count = row->nodes;
+	cluster.yield_when_impaired = !row->must_stay;
+	FOR_EACH_NODE (node, &cluster)
+		node->roles = NODE_CONTROLLER | NODE_PROXY;
+	for (; seconds < NEVER && !withdrawal.yields; seconds++)
+		withdrawal_tick(&withdrawal, &facts);
+	ck_assert_int_eq(seconds, row->seconds);
+	ck_assert_int_eq(withdrawal.is_impaired, seconds < NEVER || row->must_stay);
+	facts.defect = DEFECT_NONE;
+	withdrawal_tick(&withdrawal, &facts);
+	ck_assert(!withdrawal.yields && !withdrawal.is_impaired);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("withdrawal");
+	TCase *cases = tcase_create("withdrawal");
+
+	tcase_add_loop_test(
+	    cases, a_proxy_yields_only_if_another_may_serve, 0, COUNT_OF(rows));
+	suite_add_tcase(suite, cases);
+	return suite;
+}
