@@ -15,6 +15,7 @@ fits() {
 	case $1@$2 in
 	no_xinetd@0.1.0 | priority@0.2.0 | tcp@0.2.0 | vip_length@0.2.0 | names@0.2.0 | proxy@0.2.0) false ;;
 	following@0.[12].0 | copied_certificate@0.[1-5].* | following_shared@0.[1-5].*) false ;;
+	following_new_keys@*) [ "$2" = 0.11.0 ] ;;
 	follow@*) [[ $2 = 0.[12].0 ]] ;;
 	esac
 }
@@ -232,13 +233,14 @@ ABOUT[copied_certificate]="a certificate outside of /etc/cmonha-ui that apply --
 COPIED=/etc/ssl/copied
 
 # A script stands for ssh, since the nodes like Enterprise Linux have none: a socket on each node starts the agent.
-before_copied_certificate() {
+give_agent() {
 	printf '[Service]\nExecStart=/usr/sbin/cmonha-ui hook cluster-agent\nStandardInput=socket\nStandardError=journal\n' |
 		put "$1" /etc/systemd/system/agent@.service
 	unit "$1" agent.socket '[Socket]' 'ListenStream=2022' 'Accept=yes' '[Install]' 'WantedBy=sockets.target'
 	put "$1" /usr/local/bin/ssh <"$HERE/ssh"
 	node_exec "$1" chmod +x /usr/local/bin/ssh
 }
+before_copied_certificate() { give_agent "$1"; }
 
 # issue_on_cc1 NAME DAYS
 issue_on_cc1() {

@@ -106,6 +106,52 @@ shared_and_back() {
 	if ! browser_logs_in || ! browser_has_data; then wrong "version $1 accepts no login after the downgrade"; fi
 }
 
+ABOUT[following_new_keys]="the manual's upgrade, the keys of 0.12.0, and the manual's downgrade"
+
+file_following_new_keys() { file_following | sed '/^follow = /a forward = 81:443'; }
+page_following_new_keys() { page_follow; }
+before_following_new_keys() { before_following "$1" && give_agent "$1"; }
+
+manual_example() { example_in conf/man/cmonha-ui.7.md 'Upgrade or downgrade this package' "$1"; }
+# by_the_manual VERSION: the standbys get it first. The administrator answers with yes.
+by_the_manual() {
+	local node line
+	line=$(manual_example 1 | sed -n "s/VERSION/$1/; s/^$MANAGER /&-y /p")
+	for node in $(node_names | grep -vx "$(holder)") "$(holder)"; do
+		exits 0 "$node" env DEBIAN_FRONTEND=noninteractive sh -c "$line"
+		version_is "$node" "$1" || wrong "$node does not have version $1"
+		look_following "$node" "$1"
+		[ "$1" != "$NEW" ] || version_is "$(holder)" "$NEW" || old_nodes_refuse_none "$node"
+	done
+}
+old_nodes_refuse_none() {
+	exits 78 "$1" sh -c 'sed -i "s/^vip.*/vip = none/" /etc/cmonha-ui/cluster.conf; cmonha-ui apply --cluster'
+	said '"none"'
+	put "$1" /etc/cmonha-ui/cluster.conf <"$LAB_RUN/cluster.conf"
+	on_all node_exec systemctl -q is-active cmonha-ui-keepalived
+}
+upgraded_following_new_keys() {
+	make_pem
+	old_serves following_new_keys "$1"
+	wait_until 5 user_logs_in || wrong "version $1 accepts no login"
+	by_the_manual "$NEW"
+	on_all node_exec systemd-run -q -u other -p Type=exec -p WorkingDirectory=/etc/ssl openssl s_server -quiet -www -accept 4443 -cert cc.pem
+	node_exec cc1 sed -i -e '/^vip/a balancer_delay = 9s' \
+		-e 's|^forward.*|&/https, 82:4443/https\ntls_ciphers = system\ntls_min_version = 1.3|' /etc/cmonha-ui/cluster.conf
+	exits 0 cc1 cmonha-ui apply --cluster
+	exits 0 cc1 sh -c "$(manual_example 2)"
+	by_the_manual "$1"
+	exits 0 cc1 cmonha-ui apply --cluster
+	wait_until 5 node_exec client curl -fsk -m 5 "https://$LAB_VIP:82/" || wrong "the second forward does not serve"
+	[ "$MANAGER" = apt ] || return 0
+	get cc3 "$NEW"
+	exits 0 cc3 sh -c 'sed -i "s/^vip.*/vip = none/" /etc/cmonha-ui/cluster.conf && cmonha-ui apply'
+	get cc3 "$1"
+	grep -q "warning: version $1 needs a virtual IP" "$LAB_RUN/cc3.out" || wrong "the downgrade does not warn: $(cat "$LAB_RUN/cc3.out")"
+	get cc3 "$NEW"
+	serves cc3
+}
+
 # Checks both the controller that the file names and the one that answers a user who logs in.
 uses_its_own() {
 	local who=followers
