@@ -31,8 +31,8 @@ guards() {
 guards 'cmonha-ui init' 'cmonha-ui init' apply
 guards reboot 'cmonha-ui drain' reboot
 guards reboot apt reboot
-guards backup.tar tar 'rm -rf'
-guards backup.tar 'tar -x' apply
+guards 'tar -tf' tar 'rm -rf'
+guards 'tar -tf' 'tar -x' apply
 guards 'ssh root@' 'ssh root@cc2' 'rm -r'
 guards 'cmonha-ui targets' 'cmonha-ui targets' production.json
 

@@ -27,7 +27,8 @@ static const struct row {
     /* These kinds concern the cluster; see overview/judgement.h. */
     {"two-leaders", SEVERITY_CRITICAL,
 	"Two controllers claim to lead, so neither gets users.",
-	"if this persists, restart cmon on the one without followers", "", false},
+	"if this persists, restart cmon on the earlier leader, which \"cmonha-ui history\" shows",
+	"", false},
     {"no-data", SEVERITY_CRITICAL,
 	"No node can serve users, because there is no leader or no web UI responds.",
 	"if this lasts longer than an election, run \"cmonhachk\" on the controllers",

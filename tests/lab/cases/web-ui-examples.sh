@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The examples of cmonha-ui(7) with a virtual IP, its restriction of TLS, and the switch to a load balancer.
+# The examples of cmonha-ui(7) with a virtual IP, its restriction of TLS, its backup, and the switch to a load balancer.
 # LAB_UI_RELEASE=2.3.4 leaves out the example for 2.4.
 # Needs: nodes with the dependencies
 # shellcheck source=common.sh
@@ -67,6 +67,16 @@ with_certificate_of_site() {
 	shows cc3 https://cc.example.com --resolve "cc.example.com:443:$LAB_VIP" --no-insecure --cacert "$LAB_RUN/authority.pem"
 }
 
+restored() {
+	manual_run cc1 'Back up and restore' 1
+	prints '^600$' cc1 stat -c %a backup.tar || wrong "others can read the backup"
+	node_exec cc1 sed -i /^tls_min_version/d /etc/cmonha-ui/cluster.conf
+	exits 0 cc1 cmonha-ui apply --cluster
+	wait_until 5 offers '1_2 1_3' || wrong "the versions of TLS are: $(offered)"
+	manual_run cc1 'Back up and restore' 2
+	wait_until 5 offers 1_3 || wrong "the versions of TLS are: $(offered)"
+}
+
 set_vip() { node_exec cc1 sed -i "s/^vip.*/vip = $1/" /etc/cmonha-ui/cluster.conf && exits 0 cc1 cmonha-ui apply --cluster; }
 traces() {
 	node_exec "$1" sh -c "pgrep -l keepalived; nft list tables; ss -H0wap | grep cmonha; ss -Hltn sport :10002
@@ -92,5 +102,6 @@ without_vip_and_back() {
 
 t_run "the example for 2.3.4 serves the leader's web UI" with_2_3_4
 t_run "TLS 1.2 and 1.3 are offered, and after the manual's command only 1.3" tls_versions
+t_run "the restore accepts the backup, and brings that setting back" restored
 ui_is_old || t_run "the example with the site's certificate is trusted, also on the next node" with_certificate_of_site
 t_run "the cluster gives its virtual IP up without a trace, and gets it back" without_vip_and_back

@@ -57,8 +57,26 @@ moving_address() {
 	all_well
 }
 
+partition() {
+	local heading='The network is partitioned, or two nodes have the address' alone
+	alone=$(holder)
+	make_leader "$(other "$alone")"
+	"$LAB" partition "$alone|$(node_names | grep -vx "$alone" | xargs)" >/dev/null
+	wait_until 10 has_two_holders || wrong "the holders are: $(vip_holders | xargs)"
+	tells "$alone" 'cmonha-ui status --cluster' "^warning: $(other "$alone"): "
+	tells "$alone" 'cmonha-ui drain --force' "$alone is drained"
+	wait_until 10 holder_is_not "$alone" || wrong "the holders are: $(vip_holders | xargs)"
+	shows "$(leader)"
+	"$LAB" heal >/dev/null
+	tells "$alone" 'cmonha-ui undrain' 'no longer drained'
+	tells "$alone" 'cmonha-ui history' "$(other "$alone") is the leader"
+	all_well
+}
+has_two_holders() { [ "$(vip_holders | wc -l)" = 2 ]; }
+
 t_run "the README's cluster serves" with_shared_login
 t_run "s9s names the leader, and report writes an archive" suspected_package
 t_run "the history lists a move of the virtual IP, and the journal says why" moving_address
 t_run "status and verify tell a fault of the nodes from one on the user's side" silent_address
+t_run "a forced drain takes the address from a node that is cut off" partition
 ui_is_old || t_run "the journal names the node that has missed a login" missed_login
