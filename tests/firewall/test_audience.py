@@ -110,6 +110,11 @@ class Site(unittest.TestCase):
         shell(filled.replace("insert YOUR_POSITION", "insert 1").replace("YOUR_POSITION", "-1"))
         self.compare(before, {"office"})
 
+    def follows_recipe(self, commands: str) -> None:
+        self.needs_reading(commands.replace("YOUR_ADMINS", "192.0.2.1"))
+        shell(commands.replace("YOUR_ADMINS", INTERN).replace("YOUR_NETWORK", traffic.SENDERS["office"]))
+        self.assertEqual(audience(measure(), 9600), {"intern"})
+
     def is_unclear(self, reason: str) -> None:
         output = dry_run()
         self.assertIn(reason, output)
@@ -183,7 +188,7 @@ class Ufw(Site):
 
     def test_manual(self) -> None:
         self.start(self.office)
-        self.needs_reading(recipe("ufw "))
+        self.follows_recipe(recipe("ufw "))
 
 
 def rich(rule: str) -> str:
@@ -253,7 +258,7 @@ class Firewalld(Site):
     def test_manual(self) -> None:
         self.start(self.office)
         shell("firewall-cmd --add-port=9100/tcp")
-        self.needs_reading(recipe("firewall-cmd "))
+        self.follows_recipe(recipe("firewall-cmd "))
 
     def test_kickstart(self) -> None:
         text = (ROOT / "conf/provisioning/kickstart.cfg").read_text(encoding="utf-8")
