@@ -64,3 +64,6 @@ case_users() {
 	report "$PHASE: $USERS users for 30 s"
 	load "$1" --seconds 30 --users "$USERS" --every 10 --site "$site" --home "$LEADER" "${options[@]}"
 }
+
+# The manual setup's checks cost the same for any number of users, whereas our costs grow with it.
+case_few_users() { USERS=$((USERS / 4)) case_users "$1"; }

@@ -4,7 +4,7 @@
 # PHASE says which: ours, recipe (the manual setup as it is published) or tuned. Units' names and commands that differ are looked up by it.
 
 NODES=(cc1 cc2 cc3)
-USERS=200
+USERS=${BENCH_USERS:-200}
 S9S_USER=bench # whose key the simulators know; the recipe's install writes it into s9s.conf
 
 unit() { if [ "$PHASE" = ours ]; then echo "cmonha-ui-$1.service"; else echo "$1.service"; fi; }
