@@ -340,6 +340,10 @@ exit 0
 
 %changelog
 * Thu Dec 31 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.12.0-1
+- Serve behind a load balancer, across subnets, with "vip = none".
+- Keep failovers working with ccmgr's own Let's Encrypt.
+- Let rollback undo the last change, or refuse.
+- Accept only ciphers with forward secrecy.
 - See NEWS.md.
 
 * Thu Dec 31 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.11.0-1
