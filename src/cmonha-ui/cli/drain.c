@@ -1,4 +1,5 @@
 #include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +13,8 @@
 #include "cli/command.h"
 #include "cli/drain_notice.h"
 #include "cli/drain_turn.h"
+#include "haproxy/haproxy_socket.h"
+#include "haproxy/haproxy_stat.h"
 #include "haproxy/requests.h"
 #include "host/balancer.h"
 #include "host/drain.h"
@@ -35,6 +38,8 @@
 #define FINISH_SECONDS   60 /* the wait for requests; matches hard-stop-after */
 #define FINISH_POLL_MS   20
 #define SILENT_MS        1000
+#define LEAVING_MS       2000 /* for busy clients to close their connections */
+#define FLUSH_MS         200
 #define TURN_SECONDS     120 /* longer than the slowest drain */
 
 /* Uses the file in force, so that a pending edit keeps nobody from maintenance. */
@@ -247,14 +252,14 @@ print_consequences(
 /* The move of the virtual IP breaks connections, and so does the reboot that usually
  * follows. */
 static void
-let_requests_finish(void)
+let_requests_finish(int old_worker)
 {
 	clock_ms_t deadline = clock_now() + (clock_ms_t)FINISH_SECONDS * 1000;
 	clock_ms_t silent_until = clock_now() + SILENT_MS;
 	time_t begun = time(NULL);
 	bool has_told = false;
 
-	while (requests_are_under_way(begun)) {
+	while (requests_are_under_way(begun, old_worker)) {
 		if (clock_left(deadline) == 0) {
 			log_warnx(
 			    "requests are still under way, and will be interrupted");
@@ -269,22 +274,58 @@ let_requests_finish(void)
 	}
 }
 
-/* Users arrive until the load balancer notices. The reload ends their kept connections.
+/* Returns the ID of the HAProxy process that accepts connections, or 0. */
+static int
+find_worker(void)
+{
+	AUTO_FREE char *pid = NULL;
+	AUTO(text) info = {0};
+
+	haproxy_query("", HAPROXY_SOCKET, "show info", clock_now() + QUERY_MS, &info);
+	pid = haproxy_info(text_string(&info), "Pid");
+	return pid ? (int)strtol(pid, NULL, 10) : 0;
+}
+
+static bool
+replace_worker(int worker)
+{
+	clock_ms_t deadline = clock_now() + FOLLOW_MS;
+	int next;
+
+	if (worker <= 0 || service_reload(SERVICE_HAPROXY, false) < 0)
+		return false;
+	while (((next = find_worker()) == worker || !next) && clock_left(deadline) > 0)
+		poll(NULL, 0, FINISH_POLL_MS);
+	return next && next != worker;
+}
+
+/*
+ * Users arrive until the load balancer notices, and keep their connections. After a
+ * reload those end with their next response, and the idle ones with the old worker.
  */
 static void
 leave_balancer(const struct cluster *cluster, bool force)
 {
+	int worker;
+
 	if (!service_is_active(SERVICE_HAPROXY))
 		return;
 	balancer_tell_haproxy("", false);
 	log_info("waiting %d s for the load balancer to notice",
 	    cluster->balancer_delay / 1000);
 	poll(NULL, 0, cluster->balancer_delay);
-	if (!force)
-		let_requests_finish();
-	if (service_reload(SERVICE_HAPROXY, false) < 0)
+	worker = find_worker();
+	if (!replace_worker(worker)) {
 		log_warnx(
-		    "users with an open connection stay on this node until it stops");
+		    "HAProxy was not reloaded, so users with an open connection stay on this node: see \"journalctl -u cmonha-ui-haproxy\"");
+		return;
+	}
+	poll(NULL, 0, LEAVING_MS);
+	if (!force)
+		let_requests_finish(worker);
+	/* A finished response may still be on its way through HAProxy's outer stage. */
+	poll(NULL, 0, FLUSH_MS);
+	kill(worker, SIGTERM);
 }
 
 static int
@@ -305,7 +346,7 @@ drain(const struct context *context, const struct arguments *arguments,
 		return EX_UNAVAILABLE;
 	vrrp_read_instance("", &instance);
 	if (!arguments->force)
-		let_requests_finish();
+		let_requests_finish(0);
 	begun = clock_wall(); /* the drain is dated before the move that it causes */
 	holds = handover_is_holder(&instance);
 	handover_begin(&instance, VRRP_LINGER_SECONDS);

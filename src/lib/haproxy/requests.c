@@ -4,6 +4,7 @@
 
 #include "haproxy/haproxy_socket.h"
 
+#define QUERY    "show table cmonha_ui_requests data.conn_cur gt 0"
 #define QUERY_MS 1000
 
 /*
@@ -13,12 +14,11 @@
 #define KEY ": key="
 
 static bool
-has_requests(const char *path, time_t second)
+has_requests(const char *path, const char *query, time_t second)
 {
 	AUTO(text) entries = {0};
 
-	haproxy_query("", path, "show table cmonha_ui_requests data.conn_cur gt 0",
-	    clock_now() + QUERY_MS, &entries);
+	haproxy_query("", path, query, clock_now() + QUERY_MS, &entries);
 	for (const char *at = text_string(&entries); (at = strstr(at, KEY)); at++)
 		if (strtoll(at + strlen(KEY), NULL, 10) <= second)
 			return true;
@@ -26,8 +26,11 @@ has_requests(const char *path, time_t second)
 }
 
 bool
-requests_are_under_way(time_t second)
+requests_are_under_way(time_t second, int old_worker)
 {
-	return has_requests(HAPROXY_SOCKET, second) ||
-	       has_requests(LEADER_PORT_SOCKET, second);
+	AUTO_FREE char *relayed = format_string("@!%d " QUERY ";quit", old_worker);
+
+	return has_requests(HAPROXY_SOCKET, QUERY, second) ||
+	       has_requests(LEADER_PORT_SOCKET, QUERY, second) ||
+	       (old_worker && has_requests(HAPROXY_MASTER_SOCKET, relayed, second));
 }

@@ -12,8 +12,9 @@
 /*
  * Returns whether a request that began no later than `second` is under way, or a
  * browser's write request of any age. A HAProxy that does not answer, or whose template
- * lacks the table, has none.
+ * lacks the table, has none. `old_worker` is the ID of a process that a reload has
+ * replaced and that counts too, or 0.
  */
-bool requests_are_under_way(time_t second);
+bool requests_are_under_way(time_t second, int old_worker);
 
 #endif

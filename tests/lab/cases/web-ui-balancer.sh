@@ -49,7 +49,7 @@ drained() {
 	exits 0 cc1 cmonha-ui drain &
 	drain=$!
 	wait_until 5 checks_are '503 200 200' https || wrong "the checks answer $(checks https)"
-	job cc1 late 18 &
+	job cc1 late 22 &
 	late=$!
 	wait_until 5 balancer_uses cc2 cc3 || wrong "the load balancer still uses cc1"
 	kill -0 "$kept" || wrong "the kept connection has ended before the load balancer could notice"
