@@ -340,11 +340,12 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 	struct place at_forward = key_place(cluster, SECTION_UI, "forward");
 	struct place at_server = key_place(cluster, SECTION_CHECK, "server");
 	size_t errors = problems->errors;
+	bool runs_vrrp = service_traits(cluster, self) & NODE_RUNS_VRRP;
 	struct manual_setup manual = {0};
 	struct trusted_users users;
 
 	trusted_users_find(&users, cluster);
-	if (plan->services[SERVICE_KEEPALIVED]) {
+	if (runs_vrrp) {
 		check_network(machine, cluster, applied, facts, problems);
 		check_patience(plan,
 		    key_place(cluster, SECTION_CLUSTER, "lost_adverts"), problems);
@@ -354,7 +355,7 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 	if (self->roles & NODE_PROXY) {
 		manual = manual_setup_find(machine, cluster, &applied->cluster);
 		manual_setup_report(&manual, machine->is_preview, problems);
-		if (plan->services[SERVICE_KEEPALIVED] && !manual.has_keepalived)
+		if (runs_vrrp && !manual.has_keepalived)
 			host_keepalived_check(
 			    machine, cluster->virtual_router_id, problems);
 		if (*cluster->certificate)
