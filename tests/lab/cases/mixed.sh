@@ -63,7 +63,13 @@ old_version() {
 
 # While a client polls, whichever node has the virtual IP.
 new_version() { "$LAB" install cc1 && serves cc1; }
-new_version_again() { every_try new_version; }
+new_version_again() {
+	every_try new_version
+	# The upgrade leaves the keepalived of 0.1.0 running, whose pid files are not where the following tests look.
+	node_exec cc1 systemctl restart cmonha-ui-keepalived
+	serves cc1
+	page_of_leader || wrong "the VIP does not show the leader's page"
+}
 
 same_word_everywhere() {
 	local node
