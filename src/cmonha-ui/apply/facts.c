@@ -9,8 +9,9 @@
 
 #include "base/file.h"
 #include "base/listener.h"
+#include "base/member.h"
 #include "base/process.h"
-#include "host/balancer.h"
+#include "certificate/certificate_record.h"
 #include "host/ports.h"
 #include "host/restriction.h"
 #include "plan/default_ports.h"
@@ -275,8 +276,12 @@ facts_list_urls(const struct machine *machine, const struct cluster *cluster,
 	struct prefix_list entrances = cluster->vips;
 	json_t *urls = json_array();
 
-	if (balancer_has_node(cluster, facts->self)) {
-		json_array_append_new(urls, balancer_make_url(machine->root, cluster));
+	if (cluster_balances(cluster, facts->self)) {
+		json_auto_t *served = certificate_record_read(machine->root);
+
+		if (*cluster->certificate && member_text(served, "name"))
+			json_array_append_new(urls,
+			    json_sprintf("https://%s/", member_text(served, "name")));
 		entrances.at[entrances.count++].address = facts->self->address;
 	}
 	FOR_EACH_IN (entrance, &entrances) {

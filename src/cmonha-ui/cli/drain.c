@@ -366,7 +366,7 @@ drain(const struct context *context, const struct arguments *arguments,
 		return EX_UNAVAILABLE;
 	}
 	record(context->self, "drain", begun, arguments->reason, seconds);
-	if (balancer_has_node(&context->cluster, context->self))
+	if (cluster_balances(&context->cluster, context->self))
 		leave_balancer(&context->cluster, arguments->force);
 	wait_until_known(context);
 	print_consequences(context, answers, holder);

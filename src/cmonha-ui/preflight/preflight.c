@@ -350,7 +350,7 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 		check_patience(plan,
 		    key_place(cluster, SECTION_CLUSTER, "lost_adverts"), problems);
 	}
-	if (balancer_has_node(cluster, self))
+	if (cluster_balances(cluster, self))
 		check_ready_route(plan, problems);
 	if (self->roles & NODE_PROXY) {
 		manual = manual_setup_find(machine, cluster, &applied->cluster);

@@ -94,6 +94,12 @@ cluster_is_balanced(const struct cluster *cluster)
 	return cluster->vips.is_none;
 }
 
+bool
+cluster_balances(const struct cluster *cluster, const struct node *node)
+{
+	return cluster_is_balanced(cluster) && node && node->roles & NODE_PROXY;
+}
+
 _Static_assert(NODES_MAX <= ALLOWED_MAX, "a prefix list must hold all proxies");
 
 struct prefix_list

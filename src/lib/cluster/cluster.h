@@ -233,6 +233,9 @@ bool cluster_has_vip(const struct cluster *cluster, const struct address *addres
 /* Returns whether the file says "vip = none". */
 bool cluster_is_balanced(const struct cluster *cluster);
 
+/* Returns whether the node, which may be NULL, is a proxy of such a cluster. */
+bool cluster_balances(const struct cluster *cluster, const struct node *node);
+
 /* Returns the addresses at which users arrive: the virtual IPs, or else the proxies'
  * own. */
 struct prefix_list cluster_entrances(const struct cluster *cluster);

@@ -1,5 +1,4 @@
 #include "history/lanes.h"
-#include "host/balancer.h"
 
 #include <sys/param.h>
 
@@ -40,7 +39,7 @@ lanes_begin(struct lanes *lanes, const struct timeline *timeline,
 	for (int i = 0; i < timeline->name_count; i++) {
 		if (!cluster->node_count || cluster_node(cluster, timeline->names[i]))
 			lanes->listed |= NODE_BIT(i);
-		if (balancer_has_node(
+		if (cluster_balances(
 			cluster, cluster_node(cluster, timeline->names[i])) &&
 		    !begins_out(timeline, i))
 			lanes->taking |= NODE_BIT(i);

@@ -5,7 +5,6 @@
 
 #include "base/listener.h"
 #include "base/member.h"
-#include "certificate/certificate_record.h"
 #include "haproxy/haproxy_socket.h"
 #include "host/drain.h"
 #include "host/watch_report.h"
@@ -38,12 +37,6 @@ proxy_takes_users(enum proxy_state state)
 	return state >= PROXY_IN;
 }
 
-bool
-balancer_has_node(const struct cluster *cluster, const struct node *node)
-{
-	return cluster_is_balanced(cluster) && node && node->roles & NODE_PROXY;
-}
-
 static enum proxy_state
 read_verdict(const char *root)
 {
@@ -58,22 +51,13 @@ balancer_find_state(const char *root, const struct cluster *cluster, const char 
 	const struct node *self = cluster_node(cluster, name);
 	enum proxy_state verdict;
 
-	if (!balancer_has_node(cluster, self))
+	if (!cluster_balances(cluster, self))
 		return PROXY_UNKNOWN;
 	if (drain_is_on(root) ||
 	    !listener_is_there(&self->address, cluster->forwards.at[0].listen))
 		return PROXY_OUT;
 	verdict = read_verdict(root);
 	return verdict == PROXY_UNKNOWN ? PROXY_IN : verdict;
-}
-
-json_t *
-balancer_make_url(const char *root, const struct cluster *cluster)
-{
-	json_auto_t *record = certificate_record_read(root);
-	const char *name = member_text(record, "name");
-
-	return name && *cluster->certificate ? json_sprintf("https://%s/", name) : NULL;
 }
 
 /* Returns until when the check must fail, in seconds since the Epoch, or 0. */

@@ -7,8 +7,6 @@
 #ifndef CMONHA_HOST_BALANCER_H
 #define CMONHA_HOST_BALANCER_H
 
-#include <jansson.h>
-
 #include "cluster/cluster.h"
 
 #define BALANCER_CHECK_PATH "/cmonha-ui/ready"
@@ -25,16 +23,9 @@ const char *proxy_state_name(enum proxy_state state);
 enum proxy_state proxy_state_find(const char *name);
 bool proxy_takes_users(enum proxy_state state);
 
-/* Returns whether the node, which may be NULL, is a proxy behind a load balancer. */
-bool balancer_has_node(const struct cluster *cluster, const struct node *node);
-
 /* Returns the state of this host, which is the node of that name. */
 enum proxy_state
 balancer_find_state(const char *root, const struct cluster *cluster, const char *name);
-
-/* Returns the URL of the served certificate's name as a new string, or NULL without
- * one. */
-json_t *balancer_make_url(const char *root, const struct cluster *cluster);
 
 /* Tells the running HAProxy of the drain, and whether the node yields to a better one.
  */

@@ -215,7 +215,7 @@ node_state_get(struct node_state *state, const struct config *config)
 		member_set_bool(facts, "restart_pending", true);
 	if (drain_turn)
 		member_set_string(facts, "drain_turn", drain_turn);
-	if (balancer_has_node(&config->cluster, self))
+	if (cluster_balances(&config->cluster, self))
 		member_set_bool(facts, "takes_users",
 		    proxy_takes_users(balancer_find_state(
 			state->root, &config->cluster, self->name)));

@@ -416,14 +416,27 @@ find_url(const struct cluster_state *state, char buffer[static VIP_URL_MAX])
 		   : NULL;
 }
 
+/* Only the certificate tells the name of a load balancer. */
+static json_t *
+find_public_url(const struct cluster_state *state)
+{
+	FOR_EACH (answer, state->answers, state->cluster->node_count)
+		if (member_text(answer->status, "certificate.name"))
+			return json_sprintf("https://%s/",
+			    member_text(answer->status, "certificate.name"));
+	return NULL;
+}
+
 json_t *
 cluster_state_service(const struct cluster_state *state)
 {
 	char url[VIP_URL_MAX];
 
-	return json_pack("{s:o, s:o?, s:s?, s:s?, s:s?}", "served",
+	return json_pack("{s:o, s:o?, s:s?, s:s?, s:o?}", "served",
 	    service_level_to_json(state->service), "since_ms",
 	    state->since ? json_integer(state->since) : NULL, "cause",
 	    cause_name(state->cause), "text",
-	    cause_sentence(state->cause, state->cluster), "url", find_url(state, url));
+	    cause_sentence(state->cause, state->cluster), "url",
+	    cluster_is_balanced(state->cluster) ? find_public_url(state)
+						: json_string(find_url(state, url)));
 }

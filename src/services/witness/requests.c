@@ -7,7 +7,6 @@
 #include "base/http_head.h"
 #include "base/padding.h"
 #include "cluster/browsers.h"
-#include "host/balancer.h"
 #include "host/restriction.h"
 #include "plan/default_ports.h"
 
@@ -97,9 +96,7 @@ requests_make_url(const struct requests *requests)
 	const struct cluster *cluster = &requests->applied->cluster;
 	const char *host = ADDRESS_URL(&cluster->vips.at[0].address);
 
-	if (cluster_is_balanced(cluster))
-		return balancer_make_url("", cluster);
-	if (!requests->vip.port ||
+	if (cluster_is_balanced(cluster) || !requests->vip.port ||
 	    (form->may_be_either && (!form->has_passed || form->failures)))
 		return NULL;
 	if (requests->has_default_port)

@@ -383,7 +383,7 @@ begin_second(void)
 	follow_cluster_file();
 	now.is_node = applied_has_address(applied);
 	now.is_controller_only = applied->self && !(applied->self->roles & NODE_PROXY);
-	now.is_balanced = balancer_has_node(&applied->cluster, applied->self);
+	now.is_balanced = cluster_balances(&applied->cluster, applied->self);
 	transitions_open(&now.transitions, "");
 	if (transitions_follow_file(&now.transitions, ""))
 		follow_state();
