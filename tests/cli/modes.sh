@@ -8,6 +8,7 @@
 wanted_mode() {
 	case $1 in
 	d:*/chroot/leader) echo 750 ;;
+	s:*/chroot/leader/stats.sock) echo 600 ;;
 	s:*/chroot/leader/*.sock) echo 666 ;;
 	d:*) echo 755 ;;
 	l:*) echo 777 ;;

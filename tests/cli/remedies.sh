@@ -132,3 +132,5 @@ advises 'no majority' check 'quorum = no'
 
 on_cc1 "sed -i s/10.0.0.102/10.0.2.102/ $CONF"
 advises 'a router is between' 'node cc2' 'roles = controller"'
+write 'node cc2' 'roles = controller, proxy'
+advises 'a router is between' cluster 'vip = none"'

@@ -20,13 +20,16 @@ exits 69 cc1 cmonha-ui drain
 says err --force
 
 controller cc1 ''
-controller cc2 --no-ha
+controller cc2 ''
+eventually "the new controller runs without CMON HA" sim cc2 fault no-ha
 eventually "it serves as the leader" reports cc1 '.role == "leader" and .haproxy.servers[0].state == "up"'
 eventually "users get its page" is_served
 until [ -e enough ]; do page && sleep 0.2; done >statuses &
 configure cc1 'cc1 cc2' ui.follow=no
 everywhere
 says err 'no majority'
+sim cc2 fault none >/dev/null
+eventually "the new controller has joined" reports cc2 '.role == "follower"'
 exits 69 cc2 cmonha-ui drain
 says err --force
 

@@ -28,7 +28,8 @@ def spelling(_: Case, direct: Exchange, ours: Exchange) -> None:
 
 def address(_: Case, direct: Exchange, ours: Exchange) -> None:
     told = ours.request.values("x-forwarded-for")
-    assert told == ["10.0.0.101"], f"the address is {told}"
+    # The client runs on the active node, and the kernel gives a connection to a local /32 address that source.
+    assert told == ["10.0.0.200"], f"the address is {told}"
     assert ours.request.values("x-forwarded-proto") == ["https"]
     for request in (direct.request, ours.request):
         request.remove("x-forwarded-for", "x-forwarded-proto")

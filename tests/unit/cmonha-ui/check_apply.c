@@ -158,7 +158,7 @@ START_TEST(passwords_survive_without_the_page)
 	applied_apply(XINETD, "cc1");
 	ck_assert_int_eq(scratch_mode(path), 0640);
 	ck_assert_int_eq(apply_remove(&rooted_machine), APPLY_DONE);
-	scratch_expect(path, NULL);
+	scratch_expect(path, content);
 }
 END_TEST
 

@@ -529,7 +529,7 @@ START_TEST(vip_is_used)
 	    "f:8: [node cc1] warning: a router is between this node and cc2, but "
 	    "all proxies must share one network segment: write \"roles = "
 	    "controller\" for the nodes that are not on the segment of the "
-	    "virtual IP\n"
+	    "virtual IP, or \"vip = none\" if you have a load balancer\n"
 	    "f:2: [cluster] vip: warning: " USED
 	    "seems not to be a node of this cluster: choose another virtual IP, "
 	    "or remove it there if that host does not need it\n");

@@ -415,7 +415,7 @@ START_TEST(junk)
 }
 END_TEST
 
-#define EXPECT_VIP     " (expected: ADDRESS[/LENGTH], comma list)\n"
+#define EXPECT_VIP     " (expected: ADDRESS[/LENGTH], comma list | none)\n"
 #define EXPECT_FORWARD " (expected: LISTEN:PORT[/http|/https|/tcp], comma list)\n"
 #define EXPECT_BOOL    " must be yes or no (expected: yes | no)\n"
 #define UNKNOWN        "unknown key (see \"cmonha-ui help config\")\n"
@@ -463,11 +463,11 @@ static const struct {
 	"f:5: [node cc1] address: duplicate key (first in line 4)\n"},
     /* Required keys. */
     {"", "f: [cluster] vip: required key is missing (expected: ADDRESS[/LENGTH], comma "
-	 "list)\n"
+	 "list | none)\n"
 	 "f: " NO_NODES},
     {"[cluster]\n" NODES,
 	"f:1: [cluster] vip: required key is missing (expected: ADDRESS[/LENGTH], "
-	"comma list)\n"},
+	"comma list | none)\n"},
     {VIP CC1 CC2 "[node cc3]\n",
 	"f:7: [node cc3] address: required key is missing (expected: ADDRESS)\n"},
     {VIP, "f: " NO_NODES},
@@ -544,8 +544,11 @@ static const struct {
 	"f:4: [ui] forward: the value has an extra space: write forward = 81:80\n"},
     {VIP "[ui]\nforward = 10.0.0.1:81:80\n" NODES,
 	"f:4: [ui] forward: \"10.0.0.1:81:80\" has an invalid port" EXPECT_FORWARD},
-    {VIP "[ui]\nforward = 81:80/https\n" NODES,
-	"f:4: [ui] forward: \"81:80/https\" has an unknown protocol" EXPECT_FORWARD},
+    {VIP "[ui]\ntls_ciphers = HIGH LOW\ntls_min_version = 1.1\n" NODES,
+	"f:4: [ui] tls_ciphers: \"HIGH LOW\" is not a list of ciphers with colons between them (expected: LIST | system)\n"
+	"f:5: [ui] tls_min_version: \"1.1\" is not an allowed version (expected: 1.2 | 1.3)\n"},
+    {VIP "[ui]\nforward = 81:80/ftp\n" NODES,
+	"f:4: [ui] forward: \"81:80/ftp\" has an unknown protocol" EXPECT_FORWARD},
     {VIP "[ui]\nforward = 81:80/\n" NODES,
 	"f:4: [ui] forward: \"81:80/\" has an unknown protocol" EXPECT_FORWARD},
     {VIP "[ui]\nstats = on\n" NODES,
@@ -572,7 +575,7 @@ static const struct {
 	"f:4: [check] source: \"rest\" is not an allowed word (expected: rpc | s9s | "
 	"auto)\n"},
     {VIP "[check]\nallow = 10.0.0.0/8, monitor\n" NODES,
-	"f:4: [check] allow: \"10.0.0.0/8, monitor\" is not an IPv4 or IPv6 address" EXPECT_VIP},
+	"f:4: [check] allow: \"10.0.0.0/8, monitor\" is not an IPv4 or IPv6 address (expected: ADDRESS[/LENGTH], comma list)\n"},
     {VIP "[check]\nlistener_users = s9s_cc, a/b\n" NODES,
 	"f:4: [check] listener_users: \"s9s_cc, a/b\" has an invalid user name "
 	"(expected: USER, comma list)\n"},

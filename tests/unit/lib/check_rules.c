@@ -21,6 +21,13 @@ static const struct {
 	"such as 8081\n"
 	"f:5: [ui] stats: warning: browsers refuse to open port 6697: use another, "
 	"such as 8081\n"},
+    {VIP
+	"[ui]\ncertificate = /c.pem\nshared_login = yes\nfollow = yes\nforward = 81:443/tcp\n" NODES,
+	"f:4: [ui] certificate: warning: it and shared_login have no effect on the web UI, because every forward has /tcp\n"},
+    /* Behind a load balancer. */
+    {"[cluster]\nvip = none\n" NODES, ""},
+    {"[cluster]\nvip = none\n[ui]\nrpc_address = yes\n" NODES,
+	"f:4: [ui] rpc_address: needs a virtual IP: delete this key, add the load balancer to allow in [check], and let it forward port 9501 to the controller that passes GET /leader at port 9201\n"},
     /* Addresses. */
     {"[cluster]\nvip = 127.92.2.200, 127.92.1.1\n" NODES,
 	"f:2: [cluster] vip: 127.92.1.1 is a loopback address, which other nodes "

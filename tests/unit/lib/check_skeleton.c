@@ -122,6 +122,9 @@ START_TEST(everything)
 	set("cluster", "lost_adverts", "9");
 	set("cluster", "preempt", "yes");
 	set("cluster", "yield_when_impaired", "no");
+	set("cluster", "balancer_delay", "9s");
+	set("ui", "tls_ciphers", "HIGH");
+	set("ui", "tls_min_version", "1.3");
 	set("ui", "forward", "81:443, 82:80");
 	set("ui", "stats", "off");
 	set("ui", "cut_sessions", "no");
@@ -151,11 +154,12 @@ START_TEST(everything)
 	assert_same_model(
 	    "[cluster]\nvip=10.0.0.200/24, 10.0.0.201\ninterface=eth1\n"
 	    "virtual_router_id=7\nadvert_interval=1s\nlost_adverts=9\npreempt=yes\n"
-	    "yield_when_impaired=no\n"
+	    "yield_when_impaired=no\nbalancer_delay=9s\n"
 	    "[ui]\nforward=81:443, 82:80\nstats=off\ncut_sessions=no\nshow=any\n"
 	    "follow=yes\nleader_port=10009\ncertificate=/etc/ui.pem\n"
 	    "client_connections=off\nrequest_timeout=5s\nstats_bind=node\n"
 	    "stats_admin=yes\nkey=/etc/ui.key\nshared_login=no\nrpc_address=yes\n"
+	    "tls_ciphers=HIGH\ntls_min_version=1.3\n"
 	    "[check]\nport=9999\nserver=systemd\nsource=s9s\ninterval=2s\n"
 	    "deadline=3s\nquorum=no\nrpc_port=9511\nallow=192.0.2.0/24\n"
 	    "listener_users=a, 5\ns9s_home=/srv\nservices_line=no\n"
@@ -171,7 +175,7 @@ START_TEST(everything_is_everything)
 
 	for (size_t i = 0; i < key_count; i++)
 		count += keys[i].section != SECTION_NODE;
-	ck_assert_uint_eq(count, 33);
+	ck_assert_uint_eq(count, 36);
 	ck_assert_uint_le(count, SETTINGS_MAX);
 }
 END_TEST

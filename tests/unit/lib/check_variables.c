@@ -100,7 +100,7 @@ START_TEST(of_one_node)
 	expect("stays", "false");
 	expect("vip_addresses", "[{\"vip\": \"10.0.0.200\"}]");
 	expect("probed_ports", "[]");
-	ck_assert_uint_eq(json_object_size(variables), 71);
+	ck_assert_uint_eq(json_object_size(variables), 75);
 	free(checksum);
 }
 END_TEST
@@ -136,9 +136,9 @@ START_TEST(vips_by_family)
 	make("[cluster]\nvip = 10.0.0.200/24, 2001:db8::c8/64, 10.0.0.201\n" NODES,
 	    "cc1");
 	expect("vips",
-	    "[{\"vip\": \"10.0.0.200/24\", \"vip_on_interface\": \"10.0.0.200/32\", \"vip_ipv6\": false}, {\"vip\": \"10.0.0.201/32\", \"vip_on_interface\": \"10.0.0.201/32\", \"vip_ipv6\": false}]");
+	    "[{\"vip\": \"10.0.0.200/24\", \"vip_ipv6\": false, \"vip_on_interface\": \"10.0.0.200/32\"}, {\"vip\": \"10.0.0.201/32\", \"vip_ipv6\": false, \"vip_on_interface\": \"10.0.0.201/32\"}]");
 	expect("other_vips",
-	    "[{\"vip\": \"2001:db8::c8/64\", \"vip_on_interface\": \"2001:db8::c8/64\", \"vip_ipv6\": true}]");
+	    "[{\"vip\": \"2001:db8::c8/64\", \"vip_ipv6\": true, \"vip_on_interface\": \"2001:db8::c8/64\"}]");
 	expect("other_vips_any", "true");
 	expect("ipv6", "true");
 	make(VIP NODES, "cc1");
@@ -149,9 +149,9 @@ START_TEST(vips_by_family)
 	     "[node c]\naddress = 2001:db8::3\n",
 	    "b");
 	expect("vips",
-	    "[{\"vip\": \"2001:db8::c8/64\", \"vip_on_interface\": \"2001:db8::c8/64\", \"vip_ipv6\": true}]");
+	    "[{\"vip\": \"2001:db8::c8/64\", \"vip_ipv6\": true, \"vip_on_interface\": \"2001:db8::c8/64\"}]");
 	expect("other_vips",
-	    "[{\"vip\": \"10.0.0.200/24\", \"vip_on_interface\": \"10.0.0.200/24\", \"vip_ipv6\": false}]");
+	    "[{\"vip\": \"10.0.0.200/24\", \"vip_ipv6\": false, \"vip_on_interface\": \"10.0.0.200/24\"}]");
 	expect("loopback", "\"::1\"");
 	expect("ipv4", "false");
 	expect("url_address", "\"[2001:db8::2]\"");

@@ -60,7 +60,7 @@ parsed_expect_problems(const char *content, const char *lines)
 static void
 expect_usable(const struct cluster *cluster)
 {
-	ck_assert_uint_ge(cluster->vips.count, 1);
+	ck_assert(cluster->vips.count || cluster_is_balanced(cluster));
 	ck_assert_uint_ge(cluster->forwards.count, 1);
 	ck_assert_int_ge(cluster->check_port, 1);
 	ck_assert_int_ge(cluster->rpc_port, 1);

@@ -160,6 +160,8 @@ START_TEST(a_silence_moves_with_its_node)
 {
 	static struct cluster after;
 
+	address_parse("10.0.0.102", &reported_cluster->nodes[1].address);
+	address_parse("10.0.0.103", &reported_cluster->nodes[2].address);
 	after = *reported_cluster;
 	after.nodes[1] = reported_cluster->nodes[2];
 	after.nodes[2] = reported_cluster->nodes[1];
