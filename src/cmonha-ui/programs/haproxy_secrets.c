@@ -63,7 +63,7 @@ users_file_publish(const struct machine *machine)
 
 	if (managed_file_read(machine, USERS_FILE, &users) < 0)
 		return EX_OSERR;
-	/* This is the only configuration that is written anew for each process. */
+	/* This is the only configuration that is written again for each process. */
 	if (cluster_is_balanced(&applied->cluster))
 		balancer_add_configuration(machine->root, &users.content);
 	users =
