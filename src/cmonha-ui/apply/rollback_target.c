@@ -64,8 +64,10 @@ read_hash(const struct machine *machine, int number, const char *user,
 	return passwords_installed(user, &content, hash);
 }
 
-/* The copies of stats.passwords do not tell, since generation_begin() updates the
- * earlier one. */
+/*
+ * The copies of stats.passwords do not tell, since generation_begin() updates the
+ * earlier one.
+ */
 static bool
 has_new_password(
     const struct machine *machine, int earlier, int later, const char *user)
@@ -122,7 +124,8 @@ find_previous(const struct machine *machine, int number)
 	return -1;
 }
 
-/* Upgrades and repairs make generations in which the administrator has changed nothing.
+/*
+ * Upgrades and repairs make generations in which the administrator has changed nothing.
  */
 static int
 choose_latest(const struct machine *machine, int later)

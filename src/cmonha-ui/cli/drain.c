@@ -249,8 +249,10 @@ print_consequences(
 	printf("%safterwards run: cmonha-ui undrain\n", text_string(&lines));
 }
 
-/* The move of the virtual IP breaks connections, and so does the reboot that usually
- * follows. */
+/*
+ * The move of the virtual IP breaks connections, and so does the reboot that usually
+ * follows.
+ */
 static void
 let_requests_finish(int old_worker)
 {

@@ -89,7 +89,8 @@ server_names_add_vips(struct server_names *names, const struct cluster *cluster)
 {
 	const struct prefix_list entrances = cluster_entrances(cluster);
 
-	/* The proxies' addresses only stand in for a missing name of the load balancer.
+	/*
+	 * The proxies' addresses only stand in for a missing name of the load balancer.
 	 */
 	if (cluster_is_balanced(cluster) && names->count)
 		return;

@@ -69,8 +69,10 @@ check_ports(const struct cluster *cluster, enum service service,
 			    problems);
 }
 
-/* A controller that does not answer now is the check's business, not a wrong cluster
- * file. */
+/*
+ * A controller that does not answer now is the check's business, not a wrong cluster
+ * file.
+ */
 static void
 check_pin(const struct cluster *cluster, const struct node *self, struct place place,
     struct problems *problems)

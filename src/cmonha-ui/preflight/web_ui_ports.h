@@ -19,7 +19,8 @@ void web_ui_check(const struct machine *machine, const struct cluster *cluster,
 #define WEB_UI_PLAIN_FORWARD "81:80"
 bool web_ui_needs_plain_forward(const struct cluster *cluster);
 
-/* Returns whether only /tcp forwards lead to the web UI, so that HAProxy sees no login.
+/*
+ * Returns whether only /tcp forwards lead to the web UI, so that HAProxy sees no login.
  */
 bool
 web_ui_is_passed_through(const struct machine *machine, const struct cluster *cluster);

@@ -48,8 +48,10 @@ add_watcher_headers(struct text *response, const struct status *status)
 	json_auto_t *drain = status->node ? drain_read(status->node->root) : NULL;
 	const struct config *config = status->config;
 
-	/* The watchers ask by HEAD. HAProxy asks far more often, and has no use for
-	 * this. */
+	/*
+	 * The watchers ask by HEAD. HAProxy asks far more often, and has no use for
+	 * this.
+	 */
 	if (status->node && status->request->method == METHOD_HEAD &&
 	    cluster_is_balanced(&config->cluster))
 		text_addf(response, HEADER_PROXY ": %s\r\n",

@@ -236,8 +236,10 @@ bool cluster_is_balanced(const struct cluster *cluster);
 /* Returns whether the node, which may be NULL, is a proxy of such a cluster. */
 bool cluster_balances(const struct cluster *cluster, const struct node *node);
 
-/* Returns the addresses at which users arrive: the virtual IPs, or else the proxies'
- * own. */
+/*
+ * Returns the addresses at which users arrive: the virtual IPs, or else the proxies'
+ * own.
+ */
 struct prefix_list cluster_entrances(const struct cluster *cluster);
 
 /* What a port is for. */
@@ -320,8 +322,10 @@ bool cluster_is_tls_port(int port);
 /* Returns whether the port is one of those, or port 80. */
 bool cluster_is_web_ui_port(int port);
 
-/* Returns the suffix that the forward needs in the cluster file, or "" if it needs
- * none. */
+/*
+ * Returns the suffix that the forward needs in the cluster file, or "" if it needs
+ * none.
+ */
 const char *cluster_forward_suffix(const struct forward *forward);
 
 /* How many nodes have the role. */

@@ -27,7 +27,8 @@ bool proxy_takes_users(enum proxy_state state);
 enum proxy_state
 balancer_find_state(const char *root, const struct cluster *cluster, const char *name);
 
-/* Tells the running HAProxy of the drain, and whether the node yields to a better one.
+/*
+ * Tells the running HAProxy of the drain, and whether the node yields to a better one.
  */
 void balancer_tell_haproxy(const char *root, bool yields);
 

@@ -8,8 +8,10 @@
 #include "clustercontrol/timing.h"
 #include "http/transfer.h"
 
-/* libcurl does not tell why socket(2) has failed, as it does under
- * RestrictAddressFamilies. */
+/*
+ * libcurl does not tell why socket(2) has failed, as it does under
+ * RestrictAddressFamilies.
+ */
 static bool
 gets_socket(int family)
 {

@@ -29,8 +29,10 @@ bool view_controller_runs(const json_t *status);
 /* Whether it has this virtual IP. */
 bool view_has_vip(const json_t *status, const struct address *vip);
 
-/* Returns whether it has the first virtual IP, or else passes the load balancer's
- * check. */
+/*
+ * Returns whether it has the first virtual IP, or else passes the load balancer's
+ * check.
+ */
 bool view_takes_users(const json_t *status, const struct cluster *cluster);
 
 /* Whether it has the virtual IP or would take it, and can serve there. */

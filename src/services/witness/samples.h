@@ -53,7 +53,8 @@ struct samples {
 	bool has_got_through;
 	/* The node is in the subnet of the virtual IP, so it should get through. */
 	bool is_on_link;
-	/* There is no virtual IP, and each proxy that takes users counts as a holder.
+	/*
+	 * There is no virtual IP, and each proxy that takes users counts as a holder.
 	 */
 	bool is_balanced;
 	size_t web_ui;           /* the node whose web UI has answered last */

@@ -236,7 +236,8 @@ find_certain_defect(const struct watched *now, const struct cluster *cluster)
 	return DEFECT_NONE;
 }
 
-/* No heartbeat crosses a router, so these proxies learn of each other from the checks.
+/*
+ * No heartbeat crosses a router, so these proxies learn of each other from the checks.
  */
 static void
 judge_for_balancer(struct watched *now, const struct applied *applied)

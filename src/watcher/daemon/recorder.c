@@ -130,7 +130,8 @@ follow_nodes(struct recorder *recorder, const struct leadership *leadership,
 	}
 }
 
-/* Each watcher records this of all proxies, since that of the proxy may have stopped.
+/*
+ * Each watcher records this of all proxies, since that of the proxy may have stopped.
  */
 static void
 follow_proxies(struct recorder *recorder, const struct leadership *leadership,

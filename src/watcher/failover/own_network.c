@@ -172,8 +172,10 @@ own_network_find_connections(const struct address *server, int port)
 	return states;
 }
 
-/* An administrator's template may name other addresses than the cluster file, and one
- * from before 0.12.0 gives them the length of their network. */
+/*
+ * An administrator's template may name other addresses than the cluster file, and one
+ * from before 0.12.0 gives them the length of their network.
+ */
 static bool
 has_other_lengths(const struct local_addresses *addresses,
     const struct settings *settings, const struct cluster *cluster,

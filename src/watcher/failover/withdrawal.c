@@ -16,7 +16,8 @@ count_unheard(const struct withdrawal_facts *facts, enum node_role role)
 	return count;
 }
 
-/* The nodes that this one does not hear may have a leader, and a proxy that shows it.
+/*
+ * The nodes that this one does not hear may have a leader, and a proxy that shows it.
  */
 static bool
 may_be_cut_off(const struct withdrawal_facts *facts)

@@ -17,7 +17,8 @@ struct withdrawal_facts {
 	const struct node *self;
 	enum defect defect;
 	bool has_joined; /* this node has ever heard another */
-	/* By node: what its check said last, and how many queries it has missed since.
+	/*
+	 * By node: what its check said last, and how many queries it has missed since.
 	 */
 	const enum proxy_state *proxies;
 	const int *silences;
