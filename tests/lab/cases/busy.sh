@@ -7,7 +7,7 @@ CLIENTS=4   # programs that query it, each on 20 new connections at a time
 HOGS=4      # busy loops next to HAProxy, for each core
 LOADED=20   # seconds
 RELOADS=3   # with all those connections open
-REFUSED=400 # what HAProxy itself answers to a header's name with a space in it: no server has to keep up
+ANSWER=204  # what HAProxy itself answers to a probe: no server has to keep up
 
 # Whatever the watcher and keepalived of NODE have logged since TIME, as for journalctl --since.
 logged() { node_exec "$1" journalctl -q -o cat -u cmonha-ui-watch -u cmonha-ui-keepalived --since "$2"; }
@@ -17,8 +17,8 @@ begin_load() {
 	local i
 	CLIENT_PIDS=()
 	for ((i = 0; i < CLIENTS; i++)); do
-		nsenter --net="/run/netns/${LAB_NS}client" -- curl -s -Z --parallel-max 20 -m 5 -H 'Connection: close' -H 'a b: c' \
-			-o /dev/null -w '%{http_code}\n' "http://$LAB_VIP:81/?[1-10000000]" >"$LAB_RUN/busy.$i" 2>/dev/null &
+		nsenter --net="/run/netns/${LAB_NS}client" -- curl -s -Z --parallel-max 20 -m 5 -H 'Connection: close' \
+			-o /dev/null -w '%{http_code}\n' "http://$LAB_VIP:81/cmonha-ui/probe#[1-10000000]" >"$LAB_RUN/busy.$i" 2>/dev/null &
 		CLIENT_PIDS+=($!)
 	done
 	for ((i = 0; i < HOGS * $(nproc); i++)); do
@@ -32,7 +32,7 @@ end_load() {
 	node_exec "$1" systemctl stop 'hog-*'
 }
 
-answered() { cat "$LAB_RUN"/busy.* | grep -cx "$REFUSED"; }
+answered() { cat "$LAB_RUN"/busy.* | grep -cx "$ANSWER"; }
 
 stays_under_load() {
 	local node=$1 since until i
