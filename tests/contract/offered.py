@@ -19,9 +19,10 @@ SYSEXITS = {"OK": 0, "USAGE": 64, "DATAERR": 65, "NOINPUT": 66, "NOUSER": 67, "N
 # Only our own programs exchange these, and no manual describes them. The lab's web-ui cases fail without them.
 OWN_HEADERS = tuple(f"X-Cmonha-{name}"
                     for name in ("Awaits-Leader", "Controller", "Drained-Until", "Forward", "Leaderless", "Leads",
-                                 "Proxy", "Leader-Reply-Age", "Listed-Claim-Age", "Mode", "Needs-List", "Nodes", "Recorded",
+                                 "Leader-Reply-Age", "Listed-Claim-Age", "Mode", "Needs-List", "Nodes", "Recorded",
                                  "Server-Name-", "Slow-Leader", "Task", "Undecided", "Padding", "Pages", "Filler",
-                                 "Listed-Leader", "Listed-Address", "List-Age", "List-Life", "User-Idle", "Witness"))
+                                 "Listed-Leader", "Listed-Address", "List-Age", "List-Life", "User-Idle", "Witness",
+                                 "Proxy"))
 
 
 def beginning(line, rest=""):
