@@ -216,9 +216,10 @@ t_run "CmonhaDowntime: the outage counts while it lasts" alert CmonhaDowntime no
 t_run "CmonhaNoLeader: the leader's controller hangs" alert CmonhaNoLeader no_leader
 t_run "CmonhaTwoLeaders: a second controller says that it is the leader" alert CmonhaTwoLeaders two_leaders
 t_run "CmonhaVipMissing: keepalived is stopped on every node" alert CmonhaVipMissing no_keepalived
-t_run "CmonhaNoProxy: without a virtual IP, all proxies are drained" alert CmonhaNoProxy no_proxy
 t_run "CmonhaVipTwice: the active node and the others do not hear each other" alert CmonhaVipTwice partition
 t_run "CmonhaVipMoved: keepalived of the active node is stopped" alert CmonhaVipMoved move
+# A drain silences CmonhaVipMoved for some minutes, so this must come after it.
+t_run "CmonhaNoProxy: without a virtual IP, all proxies are drained" alert CmonhaNoProxy no_proxy
 t_run "CmonhaUsersElsewhere: HAProxy of cc3 checks the leader in place of a follower" alert CmonhaUsersElsewhere elsewhere
 t_run "CmonhaNodeSilent: frames to and from cc3 are lost" alert CmonhaNodeSilent silent
 t_run "CmonhaNotScraped: the file of targets is gone" alert CmonhaNotScraped no_targets
