@@ -88,7 +88,7 @@ flows_list(const struct cluster *cluster, const struct node *self,
 	network_local_addresses(addresses);
 	own = network_find(addresses, &self->address);
 	interface = own ? own->interface : interface;
-	if (cluster_is_balanced(cluster) && self->roles & NODE_PROXY)
+	if (cluster_balances(cluster, self))
 		add(flows, interface,
 		    (struct flow){.kind = FLOW_USERS,
 			.destination = self->address,

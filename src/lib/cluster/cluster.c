@@ -108,7 +108,7 @@ cluster_entrances(const struct cluster *cluster)
 	struct prefix_list entrances = cluster->vips;
 
 	FOR_EACH_NODE (node, cluster)
-		if (cluster_is_balanced(cluster) && node->roles & NODE_PROXY)
+		if (cluster_balances(cluster, node))
 			entrances.at[entrances.count++].address = node->address;
 	return entrances;
 }
