@@ -339,7 +339,7 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
-* Thu Dec 31 2026 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.12.0-1
+* Fri Jan 01 2027 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.12.0-1
 - Serve behind a load balancer, across subnets, with "vip = none".
 - Keep failovers working with ccmgr's own Let's Encrypt.
 - Let rollback undo the last change, or refuse.
