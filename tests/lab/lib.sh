@@ -106,6 +106,8 @@ poll() {
 LAB_PATIENCE=${LAB_PATIENCE:-8}
 wait_until() { poll 250 $(($1 * LAB_PATIENCE)) "${@:2}"; }
 
+process_is_gone() { ! kill -0 "$1" 2>/dev/null; }
+
 # ---------------------------------------------------------------- nodes
 
 node_dir()     { printf '%s\n' "$LAB_RUN/nodes/$1"; }

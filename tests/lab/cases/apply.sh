@@ -58,7 +58,7 @@ reload_ends_sessions_late() {
 	node_exec "$node" sh -c 'printf "\n[check]\ninterval = 300ms\n" >>/etc/cmonha-ui/cluster.conf && cmonha-ui apply'
 	node_exec "$node" cat /etc/cmonha-ui/haproxy.cfg >"$LAB_RUN/haproxy.cfg"
 	wait "$history"
-	! ended "$stream" || wrong "the reload has ended the session"
+	! process_is_gone "$stream" || wrong "the reload has ended the session"
 	kill "$stream"
 	wait_until 5 no_old_haproxy "$node" || wrong "the old process outlives its last session"
 	"$LAB" copy "$LAB_RUN/cluster.conf" "$node:/etc/cmonha-ui/cluster.conf"
@@ -78,13 +78,12 @@ session_from_before_a_reload() {
 	node_exec "$node" systemctl reload cmonha-ui-haproxy.service
 	wait_until 5 old_haproxy "$node" || wrong "the session did not outlive the reload"
 	make_leader "$(other "$(leader)")"
-	wait_until 3 ended "$stream" || wrong "the session to the former leader is still open"
+	wait_until 3 process_is_gone "$stream" || wrong "the session to the former leader is still open"
 	wait_until 3 no_old_haproxy "$node" || wrong "the old process is still there"
 	page_of_leader 5 || wrong "the VIP does not show the leader"
 }
 old_haproxy() { [ "$(unit_pids "$1" cmonha-ui-haproxy.service | wc -l)" -gt 2 ]; }
 no_old_haproxy() { [ "$(unit_pids "$1" cmonha-ui-haproxy.service | wc -l)" = 2 ]; }
-ended() { ! kill -0 "$1" 2>/dev/null; }
 
 # A browser opens connections before it needs them: one that the old HAProxy process has accepted is answered by it.
 # On its standard input comes the word to ask.

@@ -40,12 +40,11 @@ leader_moves() {
 	wait_until 5 test -s "$LAB_RUN/stream" || wrong "no stream"
 	make_leader "$to"
 	page "$to" || wrong "the VIP does not show $to"
-	wait_until 3 ended "$seen" || wrong "the session to the former leader lives on"
+	wait_until 3 process_is_gone "$seen" || wrong "the session to the former leader lives on"
 	for _ in $(seq 20); do
 		node_exec client curl -s -m 60 -o /dev/null -D - "http://$LAB_VIP:81/" | grep -qi "^X-Sim-Node: $to" || wrong "the VIP has left $to"
 	done
 }
-ended() { ! kill -0 "$1" 2>/dev/null; }
 
 command_line_says() {
 	local node status

@@ -202,9 +202,8 @@ stop_prometheus() {
 	local pid
 	pid=$(cat "$PROMETHEUS/pid")
 	kill "$pid"
-	wait_until 30 is_gone "$pid" || wrong "it does not exit"
+	wait_until 30 process_is_gone "$pid" || wrong "it does not exit"
 }
-is_gone() { ! kill -0 "$1"; }
 
 : >"$LAB_RUN/alerts.table"
 t_run "the nodes allow the client to ask" allow_the_client

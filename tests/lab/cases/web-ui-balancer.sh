@@ -55,7 +55,7 @@ drained() {
 	kill -0 "$kept" || wrong "the kept connection has ended before the load balancer could notice"
 	wait "$drain"
 	said 'requests that are under way' 'the other proxies take the users'
-	wait_until 2 is_gone "$kept" || wrong "a client keeps its connection to the drained proxy"
+	wait_until 2 process_is_gone "$kept" || wrong "a client keeps its connection to the drained proxy"
 	node_exec cc1 sh -ec 'systemctl stop cmonha-ui-watch; systemctl restart cmonha-ui-haproxy'
 	wait "$late" || wrong "the job that began during the drain has failed"
 	checks_are '503 200 200' || wrong "after a restart without the watcher the checks answer $(checks)"
@@ -66,7 +66,6 @@ drained() {
 	checks_are '200 200 200' || wrong "after the drain the checks answer $(checks)"
 	wait_until 5 balancer_uses cc1 cc2 cc3
 }
-is_gone() { ! kill -0 "$1"; }
 
 isolated() {
 	route "ip saddr $(node_address cc3) drop; ip daddr $(node_address cc3) drop;"
