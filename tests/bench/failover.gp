@@ -36,7 +36,7 @@ unset label
 # ---- the distribution of each case
 set label 1 "{/:Bold=18 Outage of the leader's page after a failure}" at screen 0.012, screen 1 - 226.0 / height tc rgb INK
 set label 2 "dots: samples,  {/:Bold thick line and number:} median,  thin lines: shortest and longest" at screen 0.97, screen 1 - 250.0 / height right tc rgb "#777777" font ",12"
-set label 3 footer at screen 0.97, screen 14.0 / height right tc rgb "#777777" font ",12"
+set label 3 footer at screen 0.97, screen 14.0 / height right tc rgb "#777777" font ",12" noenhanced
 set label 4 "{/:Bold tuned manual setup}" at screen 0.012, screen 1 - 250.0 / height tc rgb "#d1590a" font ",13"
 set label 5 "{/:Bold cmonha-ui}" at screen 0.16, screen 1 - 250.0 / height tc rgb "#0068b5" font ",13"
 set tmargin at screen 1 - 262.0 / height
