@@ -156,12 +156,19 @@ incidents_are_right() {
 	[ "$(grep -c '^right' "$NIGHT/verdict")" -ge 6 ] || wrong "the user has met too few outages"
 }
 
-# With the other nodes off, the node has only its own records.
+# outages_are_unchanged TOLERANCE_MS
+outages_are_unchanged() {
+	node_exec cc1 cmonha-ui history --json |
+		jq -c '[.incidents[] | select(.ongoing | not).waited_ms | select(. > 0)]' "$NIGHT/cc1.json" - >"$NIGHT/lengths"
+	jq -se --argjson tolerance "$1" 'length == 2 and all(transpose[]; all and max - min <= $tolerance)' "$NIGHT/lengths" >/dev/null
+}
+
+# With the other nodes off, the node has only its own records. It stores the spans that they were still measuring when they have
+# missed two queries. Until then, its own requests alone date the end of the last outage.
 one_node_knows_all() {
 	"$LAB" power-off cc2 >/dev/null && "$LAB" power-off cc3 >/dev/null
-	node_exec cc1 cmonha-ui history --json | jq -e --slurpfile before "$NIGHT/cc1.json" \
-		'[.incidents[] | select(.ongoing | not).waited_ms | select(. > 0)] == [$before[0].incidents[].waited_ms | select(. > 0)]' >/dev/null ||
-		wrong "$(node_exec cc1 cmonha-ui history --incidents)"
+	outages_are_unchanged 2000 || wrong "the outages in ms, before and just after the loss: $(xargs <"$NIGHT/lengths")"
+	wait_until 10 outages_are_unchanged 0 || wrong "the outages in ms, before and now: $(xargs <"$NIGHT/lengths")"
 }
 
 t_run "the cluster recovers from each failure" night_passes
