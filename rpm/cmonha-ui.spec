@@ -10,7 +10,7 @@
 
 Name:           cmonha-ui
 # Written in by "make srpm" and "make rpm", from NEWS.md.
-Version:        0.12.0
+Version:        0.13.0
 Release:        1%{?dist}
 Summary:        One virtual IP that always shows the ClusterControl leader's data
 License:        MIT
@@ -339,6 +339,13 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
+* Fri Jan 01 2027 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.13.0-1
+- Work with the keepalived of Ubuntu 22.04, by "vrrp_version = 2".
+- Stop an Ansible play at the first node that it has broken.
+- Pass a challenge of Let's Encrypt on only once.
+- Split cmonha-ui(7) into five pages.
+- See NEWS.md.
+
 * Fri Jan 01 2027 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.12.0-1
 - Serve behind a load balancer, across subnets, with "vip = none".
 - Keep failovers working with ccmgr's own Let's Encrypt.
