@@ -1,6 +1,6 @@
 # --without check: without the unit tests, and the library that they need.
 %bcond_without  check
-# --without selinux: without the policy module that an enforcing host needs; see cmonha-ui(7).
+# --without selinux: without the policy module that an enforcing host needs; see cmonha-ui-network(7).
 %bcond_without  selinux
 
 # From 4.19 on rpm itself makes the users of sysusers.d; from 4.20.1 on also locked ones ("u!").
@@ -287,6 +287,7 @@ exit 0
 %endif
 %{_mandir}/man5/cmonha-ui.conf.5*
 %{_mandir}/man7/cmonha-ui.7*
+%{_mandir}/man7/cmonha-ui-*.7*
 %{_mandir}/man8/cmonha-ui.8*
 %{_mandir}/man8/cmonhachk.8*
 %dir %{_sysconfdir}/cmonha-ui

@@ -12,11 +12,12 @@ for program in apt cmonha-ui install mv reboot rm ssh tar; do
 	chmod +x stand-ins/$program
 done
 
-# paste_block WORDS FAILING: runs the example of cmonha-ui(7) that has these words. Commands that begin with FAILING fail.
+# paste_block WORDS FAILING: runs the example of the manuals of section 7 that has these words. Commands that begin with FAILING fail.
 paste_block() {
 	label="the manual's \"$1\", if \"$2\" fails"
 	: >calls
-	example conf/man/cmonha-ui.7.md '' "$1"
+	cat "$repository"/conf/man/cmonha-ui.7.md "$repository"/conf/man/cmonha-ui-*.7.md >manuals.md
+	example "$here/manuals.md" '' "$1"
 	sed 's,/etc/prometheus/cmonha-ui,prometheus,' example >block
 	env PATH="$here/stand-ins" FAILING="$2" work=work /bin/sh block >out 2>err
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154 # the variables are those of ./one
-# The tasks of cmonha-ui(7) that involve ClusterControl itself, in the manual's order: its upgrade, the replacement of a dead
+# The tasks of cmonha-ui-tasks(7) that involve ClusterControl itself, in the manual's order: its upgrade, the replacement of a dead
 # node, and leaving and joining CMON HA. LAB_CCMGR=FILE runs them with the real web UI server.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh

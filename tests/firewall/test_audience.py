@@ -62,7 +62,7 @@ def commands_in(output: str) -> str:
 
 
 def example(words: str) -> str:
-    command = [ROOT / "tests/run/example", "conf/man/cmonha-ui.7.md", "Firewall", words]
+    command = [ROOT / "tests/run/example", "conf/man/cmonha-ui-network.7.md", "Firewall", words]
     return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout
 
 

@@ -40,7 +40,7 @@ enum {
 	SITUATIONS
 };
 
-/* cmonha-ui(7) lists the exceptions under GUARANTEES. */
+/* cmonha-ui-failover(7) lists the exceptions under GUARANTEES. */
 static const struct situation situations[SITUATIONS] = {
     [TAKEN] = {"a node that stayed loses the address", FORBIDDEN},
     [FROM_OLD] = {"a node of 0.9.0 loses it to a higher priority", WITH_ITS_CAUSE},

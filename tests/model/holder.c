@@ -106,7 +106,7 @@ enum {
 	SITUATIONS
 };
 
-/* cmonha-ui(7) lists these bounds under GUARANTEES. */
+/* cmonha-ui-failover(7) lists these bounds under GUARANTEES. */
 static const struct situation situations[SITUATIONS] = {
     [CUT] = {"two holders, cut off from each other", WITH_ITS_CAUSE},
     [UNWATCHED] = {"a stopped watcher, and another fault or other files",

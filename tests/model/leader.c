@@ -41,7 +41,7 @@ enum {
 	SITUATIONS
 };
 
-/* cmonha-ui(7) lists these bounds under GUARANTEES. */
+/* cmonha-ui-failover(7) lists these bounds under GUARANTEES. */
 static const struct situation situations[SITUATIONS] = {
     [UNCONTRADICTED] = {"a second leader with a majority that cannot reach the first",
 	WITH_ITS_CAUSE},

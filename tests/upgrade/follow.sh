@@ -112,7 +112,7 @@ file_following_new_keys() { file_following | sed '/^follow = /a forward = 81:443
 page_following_new_keys() { page_follow; }
 before_following_new_keys() { before_following "$1" && give_agent "$1"; }
 
-manual_example() { example_in conf/man/cmonha-ui.7.md 'Upgrade or downgrade this package' "$1"; }
+manual_example() { example_in conf/man/cmonha-ui-tasks.7.md 'Upgrade or downgrade this package' "$1"; }
 # by_the_manual VERSION: the standbys get it first. The administrator answers with yes.
 by_the_manual() {
 	local node line

@@ -224,7 +224,7 @@ end_as_plugin(int status, void *unused)
 		reason = "the cluster file cannot be used";
 	if (status == EX_NOPERM)
 		reason =
-		    "this host forbids the plugin to connect; see the sandbox of its caller, or \"SELinux\" in cmonha-ui(7)";
+		    "this host forbids the plugin to connect; see the sandbox of its caller, or \"SELinux\" in cmonha-ui-network(7)";
 	printf("CMONHA UNKNOWN: %s\n", reason);
 	fflush(stdout);
 	_exit(PLUGIN_UNKNOWN);

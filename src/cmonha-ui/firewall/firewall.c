@@ -85,7 +85,7 @@ report(const struct review *review, enum flow_kind flow, bool denies, const char
 		text_clear(&remedy);
 		text_addf(&remedy, "%s",
 		    denies
-			? "see \"Firewall\" in cmonha-ui(7)"
+			? "see \"Firewall\" in cmonha-ui-network(7)"
 			: "\"cmonha-ui apply --cluster --dry-run\" prints the missing rules");
 	}
 	finding_add(findings, kind, remedy.data, "%s %s %s", review->firewall->name,

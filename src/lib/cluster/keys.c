@@ -30,7 +30,7 @@ const struct key keys[] = {
 	"the others move with it.\n"
 	"With none, every proxy serves at its own address, the nodes may be in any subnets, "
 	"and the keys for VRRP and the interface have no effect; see \"Behind a load "
-	"balancer\" in cmonha-ui(7)."},
+	"balancer\" in cmonha-ui-network(7)."},
 {SECTION_CLUSTER, "balancer_delay", key_parse_duration, ADDED_IN_CLUSTER(balancer_delay),
 	"15s", NULL, 1000, 600000, "DURATION",
 	"With vip = none, how long the load balancer needs to notice a failed check. "
@@ -48,7 +48,7 @@ const struct key keys[] = {
 {SECTION_CLUSTER, "advert_interval", key_parse_duration, IN_CLUSTER(advert_interval), "350ms",
 	"350ms; 70ms if lost_adverts is set", 50, 10000, "DURATION, a multiple of 10ms",
 	"VRRP advertisement interval. With lost_adverts, it sets how long the active "
-	"node may be silent; see TIMING in cmonha-ui(7)."},
+	"node may be silent; see TIMING in cmonha-ui-failover(7)."},
 {SECTION_CLUSTER, "lost_adverts", key_parse_number, IN_CLUSTER(lost_adverts), "6",
 	"6; 5 if advert_interval is set", 2, 20, "NUMBER",
 	"How many consecutive advertisements may be lost without a failover.\n"
@@ -128,7 +128,7 @@ const struct key keys[] = {
 	"Whether a browser's login is made on every node, so that the user stays logged in "
 	"when a node fails. It needs a certificate.\n"
 	"A service on the active node repeats the login, and one cookie holds all sessions; "
-	"cmonha-ui stores no password. See SECURITY in cmonha-ui(7)."},
+	"cmonha-ui stores no password. See SECURITY in cmonha-ui-network(7)."},
 {SECTION_UI, "rpc_address", key_parse_bool, IN_CLUSTER(rpc_address), "no", NULL, 0, 0,
 	"yes | no",
 	"Whether rpc_port (9501) of the virtual IPs leads to the leader's controller, for "
@@ -194,7 +194,7 @@ const struct key keys[] = {
 {SECTION_CHECK, "interval", key_parse_duration, IN_CLUSTER(interval), "250ms", NULL, 100, 60000,
 	"DURATION",
 	"How often each HAProxy checks each controller node; see TIMING in "
-	"cmonha-ui(7)."},
+	"cmonha-ui-failover(7)."},
 {SECTION_CHECK, "deadline", key_parse_duration, IN_CLUSTER(deadline), "800ms", NULL, 100, 10000,
 	"DURATION",
 	"Maximum response time of cmonhachk. It does not limit the controller, "

@@ -25,7 +25,7 @@ from messages import Case, Message, Progress
 NODE, VIP = "10.0.0.101", "10.0.0.200"
 WEB_UI, PLAIN_WEB_UI, CONTROLLER = Address(NODE, 443), Address(NODE, 80, False), Address(NODE, 9501)
 PEOPLE, PROGRAMS = ("browser", "script", "program"), ("program", "program", "s9s")
-MANUAL = pathlib.Path(__file__).parents[3] / "conf/man/cmonha-ui.7"
+MANUAL = pathlib.Path(__file__).parents[3] / "conf/man/cmonha-ui-failover.7"
 numbers = itertools.count(1)
 
 

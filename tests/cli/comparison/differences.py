@@ -1,7 +1,7 @@
 """The intended differences between a request through cmonha-ui and a direct one.
 
 Each function undoes one of them in both exchanges, and asserts what is promised instead. Whatever still differs
-is a fault. The titles are those of the list "What differs from a direct connection" in cmonha-ui(7).
+is a fault. The titles are those of the list "What differs from a direct connection" in cmonha-ui-failover(7).
 """
 
 from collections.abc import Callable

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The examples of cmonha-ui(7) with a virtual IP, its restriction of TLS, its backup, and the switch to a load balancer.
+# The examples of cmonha-ui(7) with a virtual IP, and the tasks that restrict TLS, make a backup and switch to a load balancer.
 # LAB_UI_RELEASE=2.3.4 leaves out the example for 2.4.
 # Needs: nodes with the dependencies
 # shellcheck source=common.sh

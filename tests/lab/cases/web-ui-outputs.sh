@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The output that the README and cmonha-ui(8) show has the form of the real one, and the way in of cmonha-ui(7) works.
+# The output that the README and cmonha-ui(8) show has the form of the real one, and the way in of cmonha-ui-troubleshooting(7) works.
 # Needs: nodes with the dependencies
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"

@@ -10,8 +10,8 @@
 # opened ROW COLUMN: prints nftables rules that accept what this cell of the table names.
 opened() {
 	local cell from=''
-	cell=$(awk -F ' *[|] *' -v row="$1" -v column="$2" '$2 == row { print $column }' "$LAB_DIR/../../conf/man/cmonha-ui.7.md")
-	[ -n "$cell" ] || wrong "cmonha-ui(7) has no ports for $1"
+	cell=$(awk -F ' *[|] *' -v row="$1" -v column="$2" '$2 == row { print $column }' "$LAB_DIR/../../conf/man/cmonha-ui-network.7.md")
+	[ -n "$cell" ] || wrong "cmonha-ui-network(7) has no ports for $1"
 	[ "$1" != nodes ] || from="ip saddr $(node_address cc1)-$(node_address cc3)"
 	sed -E "s/TCP ([0-9, ]+)/$from tcp dport { \\1 } accept/; s/IP protocol ([0-9]+)/$from meta l4proto \\1 accept/" <<<"$cell"
 }
