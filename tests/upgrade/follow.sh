@@ -112,11 +112,11 @@ file_following_new_keys() { file_following | sed '/^follow = /a forward = 81:443
 page_following_new_keys() { page_follow; }
 before_following_new_keys() { before_following "$1" && give_agent "$1"; }
 
-manual_example() { example_in conf/man/cmonha-ui-tasks.7.md 'Upgrade or downgrade this package' "$1"; }
 # by_the_manual VERSION: the standbys get it first. The administrator answers with yes.
 by_the_manual() {
 	local node line
-	line=$(manual_example 1 | sed -n "s/VERSION/$1/; s/^$MANAGER /&-y /p")
+	line=$(example_in conf/man/cmonha-ui-tasks.7.md 'Upgrade or downgrade this package' 1 |
+		sed -n "s/VERSION/$1/; s/^$MANAGER /&-y /p")
 	for node in $(node_names | grep -vx "$(holder)") "$(holder)"; do
 		exits 0 "$node" env DEBIAN_FRONTEND=noninteractive sh -c "$line"
 		version_is "$node" "$1" || wrong "$node does not have version $1"
@@ -139,7 +139,7 @@ upgraded_following_new_keys() {
 	node_exec cc1 sed -i -e '/^vip/a balancer_delay = 9s' \
 		-e 's|^forward.*|&/https, 82:4443/https\ntls_ciphers = system\ntls_min_version = 1.3|' /etc/cmonha-ui/cluster.conf
 	exits 0 cc1 cmonha-ui apply --cluster
-	exits 0 cc1 sh -c "$(manual_example 2)"
+	exits 0 cc1 sh -c "$(example_in NEWS.md Downgrades balancer_delay)"
 	by_the_manual "$1"
 	exits 0 cc1 cmonha-ui apply --cluster
 	wait_until 5 node_exec client curl -fsk -m 5 "https://$LAB_VIP:82/" || wrong "the second forward does not serve"

@@ -4,6 +4,7 @@
  */
 #include "plan/template_age.h"
 
+#include <ctype.h>
 #include <dirent.h>
 #include <glob.h>
 
@@ -142,7 +143,8 @@ START_TEST(every_release_is_known)
 	int count = 0;
 
 	ck_assert_int_eq(file_read("NEWS.md", FILE_LIMIT, &news), 0);
-	for (at = strstr(news.data, "\n## "); at; at = strstr(at + 1, "\n## ")) {
+	for (at = strstr(news.data, "\n## "); at && isdigit((unsigned char)at[4]);
+	     at = strstr(at + 1, "\n## ")) {
 		char *path = format_string(
 		    "conf/released/%.*s", (int)strcspn(at + 4, " "), at + 4);
 
