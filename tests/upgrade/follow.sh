@@ -106,7 +106,7 @@ shared_and_back() {
 	if ! browser_logs_in || ! browser_has_data; then wrong "version $1 accepts no login after the downgrade"; fi
 }
 
-ABOUT[following_new_keys]="the manual's upgrade, the keys of 0.12.0, and the manual's downgrade"
+ABOUT[following_new_keys]="the manual's upgrade, the keys of 0.12.0 and 0.13.0, and the downgrade of NEWS.md"
 
 file_following_new_keys() { file_following | sed '/^follow = /a forward = 81:443'; }
 page_following_new_keys() { page_follow; }
@@ -136,9 +136,10 @@ upgraded_following_new_keys() {
 	wait_until 5 user_logs_in || wrong "version $1 accepts no login"
 	by_the_manual "$NEW"
 	on_all node_exec systemd-run -q -u other -p Type=exec -p WorkingDirectory=/etc/ssl openssl s_server -quiet -www -accept 4443 -cert cc.pem
-	node_exec cc1 sed -i -e '/^vip/a balancer_delay = 9s' \
+	node_exec cc1 sed -i -e '/^vip/a balancer_delay = 9s\nvrrp_version = 2' \
 		-e 's|^forward.*|&/https, 82:4443/https\ntls_ciphers = system\ntls_min_version = 1.3|' /etc/cmonha-ui/cluster.conf
 	exits 0 cc1 cmonha-ui apply --cluster
+	exits 0 cc1 sh -c "$(example_in NEWS.md Downgrades vrrp_version)"
 	exits 0 cc1 sh -c "$(example_in NEWS.md Downgrades balancer_delay)"
 	by_the_manual "$1"
 	exits 0 cc1 cmonha-ui apply --cluster
