@@ -86,3 +86,16 @@ expect 0 apply --root "$here/image" --node cc1 --templates "$repository/build/te
 rm image/etc/ui.pem
 expect 0 certificate --root "$here/image"
 says out 'for served.example.com, 192.0.2.200,'
+
+# An image may get its certificate later. Until then apply has nothing to install, and diff nothing to report.
+image
+sed -i 's,^\[cluster\],[ui]\ncertificate = /etc/ui.pem\n&,' $conf
+expect 0 apply --root "$here/image" --node cc1
+expect 0 diff --root "$here/image" --node cc1
+silent out
+expect 0 certificate --root "$here/image"
+expect 1 diff --root "$here/image" --node cc1
+says out "$here/image/etc/cmonha-ui/haproxy.pem: the certificate for /etc/ui.pem would be installed"
+lacks out PRIVATE
+expect 0 apply --root "$here/image" --node cc1
+expect 0 diff --root "$here/image" --node cc1

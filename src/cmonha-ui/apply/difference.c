@@ -1,10 +1,14 @@
 #include "apply/difference.h"
 
+#include <errno.h>
 #include <sys/mman.h>
 #include <sysexits.h>
 
 #include "base/file.h"
 #include "base/process.h"
+#include "plan/applied.h"
+#include "programs/ccmgr.h"
+#include "programs/served_certificate.h"
 
 #define DIFF_MS 10000
 
@@ -43,4 +47,42 @@ difference_format(const struct difference *difference, struct text *text)
 		text_add(text, &result.output);
 	else
 		text_addf(text, "%s differs\n", target);
+}
+
+/* Only root may read the applied copy. A page that was deleted changes haproxy.cfg. */
+static bool
+has_edited_page(const struct context *context)
+{
+	AUTO(text) edited = {0}, applied = {0};
+
+	if (file_read_below(context->facts.templates_own, "/" NO_LEADER_PAGE, &edited) <
+	    0)
+		return false;
+	if (file_read_below(context->machine.root, TEMPLATES_APPLIED "/" NO_LEADER_PAGE,
+		&applied) < 0)
+		return errno != EACCES;
+	return !text_equal(&edited, &applied);
+}
+
+void
+difference_add_others(const struct context *context, struct text *text)
+{
+	const struct machine *machine = &context->machine;
+	const struct cluster *cluster = &context->cluster;
+
+	if (served_certificate_is_wanted(cluster, context->self) &&
+	    served_certificate_would_change(machine, cluster))
+		text_addf(text,
+		    "%s" SERVED_CERTIFICATE
+		    ": the certificate for %s would be installed\n",
+		    machine->root, cluster->certificate);
+	if (has_edited_page(context))
+		text_addf(text,
+		    "%s" TEMPLATES_OWN "/" NO_LEADER_PAGE
+		    ": the edited page would be loaded\n",
+		    machine->root);
+	if (ccmgr_would_change(machine, cluster, context->self))
+		text_addf(text,
+		    "%s" CCMGR_FILE ": the controller's URL would be changed\n",
+		    machine->root);
 }

@@ -21,6 +21,7 @@ int
 command_diff(const struct arguments *arguments)
 {
 	AUTO_CONTEXT *context = context_create(&arguments->inputs);
+	AUTO(text) others = {0};
 	int differences = 0;
 	int status = context_find_self(context);
 
@@ -31,11 +32,14 @@ command_diff(const struct arguments *arguments)
 		    &context->machine, &context->plan, print_difference, NULL);
 	if (differences < 0)
 		status = errno == EACCES || errno == EPERM ? EX_NOPERM : EX_UNAVAILABLE;
+	if (status == 0)
+		difference_add_others(context, &others);
+	fputs(text_string(&others), stdout);
 	if (status == 0 && recovery_is_interrupted(&context->machine)) {
 		log_warnx(RECOVERY_INTERRUPTED);
 		status = 1;
 	}
-	if (status == 0 && differences > 0)
+	if (status == 0 && (differences > 0 || others.length))
 		status = 1;
 	return status;
 }

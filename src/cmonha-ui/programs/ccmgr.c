@@ -208,43 +208,69 @@ record_add(struct record *record, const struct ccmgr_instance *instance, bool is
 
 /*
  * Gives the URL to the instances that had our former one, and to one more if users
- * would see none of them. Returns whether any has changed.
+ * would see none of them. Only `server` and `record` are edited, and no file. Returns
+ * how many instances have changed, or -1 if none has the URL now.
  */
-static bool
-repoint(const struct machine *machine, const struct cluster *cluster, const char *url,
-    bool by_request, struct ccmgr_server *server)
+static int
+edit_urls(const struct machine *machine, const struct cluster *cluster, const char *url,
+    bool by_request, struct ccmgr_server *server, struct record *record)
 {
 	const struct ccmgr_conf *conf = server->conf;
 	const struct ccmgr_instance *chosen = NULL;
-	AUTO(record) record = {0};
-	size_t ours = 0, changed = 0;
+	int ours = 0, changed = 0;
 	clock_ms_t deadline;
 
-	record_read(machine, cluster, &record);
-	if (!shows(conf, record.written) && !shows(conf, url) &&
-	    (by_request || !record.exists))
+	if (!shows(conf, record->written) && !shows(conf, url) &&
+	    (by_request || !record->exists))
 		chosen = choose(machine, cluster, conf);
 	deadline = clock_now() + PASS_MS;
 	for (size_t i = 0; i < conf->count; i++) {
 		const char *now = conf->instances[i].url.text;
 		bool is_ours =
-		    is_same_port(now, record.written) || is_same_port(now, url);
+		    is_same_port(now, record->written) || is_same_port(now, url);
 
 		if (clock_left(deadline) == 0)
-			return false;
+			return -1;
 		ours += is_ours;
 		if ((is_ours && !is_same_port(now, url)) ||
 		    &conf->instances[i] == chosen)
 			changed += ccmgr_conf_set_url(&server->content, i, url);
 	}
 	if (!ours && !changed)
-		return false;
+		return -1;
 	if (chosen)
-		record_add(&record, chosen, !ours);
+		record_add(record, chosen, !ours);
+	snprintf(record->written, CCMGR_URL_MAX, "%s", url);
+	return changed;
+}
+
+/* Writes what edit_urls() gives. Returns whether any instance has changed. */
+static bool
+repoint(const struct machine *machine, const struct cluster *cluster, const char *url,
+    bool by_request, struct ccmgr_server *server)
+{
+	AUTO(record) record = {0};
+	int changed;
+
+	record_read(machine, cluster, &record);
+	changed = edit_urls(machine, cluster, url, by_request, server, &record);
 	/* The record is written first, so that the change can always be undone. */
-	snprintf(record.written, CCMGR_URL_MAX, "%s", url);
-	return record_write(machine, &record) == 0 && changed &&
+	return changed >= 0 && record_write(machine, &record) == 0 && changed &&
 	       ccmgr_server_write(machine, server) == 0;
+}
+
+/* Returns whether an instance has the URL that we have written last. */
+static bool
+has_our_url(const struct machine *machine, const struct cluster *applied,
+    const struct ccmgr_conf *conf)
+{
+	AUTO(record) record = {0};
+
+	record_read(machine, applied, &record);
+	FOR_EACH (instance, conf->instances, conf->count)
+		if (is_same_port(instance->url.text, record.written))
+			return true;
+	return false;
 }
 
 /* Records in `note` why ccmgr's file does not make it follow the leader. */
@@ -310,6 +336,14 @@ follow(const struct machine *machine, const struct cluster *cluster, bool by_req
 	    ccmgr_server_reload(machine, &server)) {
 		ccmgr_server_free(&server);
 		ccmgr_server_read(machine, &server);
+		/*
+		 * ccmgr was downgraded, and there is nothing to restore. With the
+		 * record, ccmgr_would_change() would go on expecting a later version.
+		 */
+		if (!server.fault && !server.conf->is_recent &&
+		    ccmgr_server_pid(machine) &&
+		    !has_our_url(machine, cluster, server.conf))
+			has_followed = machine_remove(machine, CCMGR_FORMER_FILE) < 0;
 	}
 	is_usable = !server.fault && server.conf->is_recent;
 	is_changed = is_usable && may_repoint(machine) &&
@@ -374,6 +408,31 @@ ccmgr_update(const struct machine *machine, bool by_request)
 		write_note(machine, WEB_UI_FILE, &content);
 	else
 		machine_remove(machine, WEB_UI_FILE);
+}
+
+bool
+ccmgr_would_change(const struct machine *machine, const struct cluster *cluster,
+    const struct node *self)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	AUTO(ccmgr_server) server = {0};
+	AUTO(record) record = {0};
+
+	ccmgr_server_read(machine, &server);
+	if (server.fault)
+		return false;
+	if (!cluster_follows(cluster) || !(self->roles & NODE_CONTROLLER))
+		return applied->self && applied->self->roles & NODE_CONTROLLER &&
+		       cluster_follows(&applied->cluster) &&
+		       has_our_url(machine, &applied->cluster, server.conf);
+	record_read(machine, cluster, &record);
+	/* follow() would learn the version by a reload, which a preview must not cause.
+	 */
+	if (!server.conf->is_recent && (!record.exists || !ccmgr_server_pid(machine) ||
+					   has_our_url(machine, cluster, server.conf)))
+		return false;
+	return edit_urls(machine, cluster, PATH("127.0.0.1:%d", cluster->leader_port),
+		   true, &server, &record) > 0;
 }
 
 /* Restores the former URLs. Returns NULL, or what is wrong with the file. */

@@ -25,6 +25,13 @@
 void ccmgr_update(const struct machine *machine, bool by_request);
 
 /*
+ * Returns whether an administrator's apply of this cluster file would change a URL in
+ * ccmgr's file. It writes nothing, and sends ccmgr no request.
+ */
+bool ccmgr_would_change(const struct machine *machine, const struct cluster *cluster,
+    const struct node *self);
+
+/*
  * Restores the URL of every instance that uses the leader port, and removes
  * CCMGR_FORMER_FILE and WEB_UI_FILE. Returns 0, or -1 after logging an error that says
  * what to type; CCMGR_FORMER_FILE is then kept.

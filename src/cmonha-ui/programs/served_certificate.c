@@ -1,5 +1,7 @@
 #include "programs/served_certificate.h"
 
+#include <errno.h>
+
 #include "base/member.h"
 #include "base/process.h"
 #include "certificate/certificate.h"
@@ -81,6 +83,39 @@ is_private(const struct machine *machine)
 	       (status.st_mode & (S_IRWXG | S_IRWXO)) == 0;
 }
 
+/* Links of an image may lead to the keys of the machine that builds it. */
+static bool
+leads_out(const struct machine *machine, const struct certificate_source *source)
+{
+	for (size_t i = 0; i < source->file_count; i++)
+		if (machine_leads_out(machine, BELOW(machine->root, source->files[i])))
+			return true;
+	return false;
+}
+
+static void
+make_copy(const struct certificate_source *source, struct text *copy)
+{
+	text_addf(copy, MARK "%s", text_string(&source->pem));
+}
+
+bool
+served_certificate_would_change(
+    const struct machine *machine, const struct cluster *cluster)
+{
+	AUTO(certificate_source) source = {0};
+	AUTO_SECRET present = {0}, copy = {0};
+
+	if (streq(cluster->certificate, SERVED_CERTIFICATE) ||
+	    certificate_received_choose(machine->root, cluster, &source) < 0 ||
+	    leads_out(machine, &source))
+		return false;
+	if (file_read_below(machine->root, SERVED_CERTIFICATE, &present) < 0)
+		return errno != EACCES;
+	make_copy(&source, &copy);
+	return !text_equal(&present, &copy) || !is_private(machine);
+}
+
 int
 served_certificate_update(const struct machine *machine, const struct cluster *cluster,
     bool on_request, struct certificate_update *update)
@@ -94,10 +129,8 @@ served_certificate_update(const struct machine *machine, const struct cluster *c
 		update->is_invalid = true;
 		return 0;
 	}
-	/* Links of an image may lead to the keys of the machine that builds it. */
-	for (size_t i = 0; i < source.file_count; i++)
-		if (machine_leads_out(machine, BELOW(machine->root, source.files[i])))
-			return -1;
+	if (leads_out(machine, &source))
+		return -1;
 	/* An administrator's file that has the name of the copy is served as it is. */
 	if (streq(cluster->certificate, SERVED_CERTIFICATE))
 		return 0;
@@ -108,7 +141,7 @@ served_certificate_update(const struct machine *machine, const struct cluster *c
 		return 0;
 	}
 	file_read_below(machine->root, SERVED_CERTIFICATE, &update->before);
-	text_addf(&copy, MARK "%s", text_string(&source.pem));
+	make_copy(&source, &copy);
 	update->is_received = source.is_received;
 	update->changed = !text_equal(&update->before, &copy);
 	return update->changed || !is_private(machine) ? write_copy(machine, &copy) : 0;

@@ -51,6 +51,13 @@ int served_certificate_update(const struct machine *machine,
     const struct cluster *cluster, bool on_request, struct certificate_update *update);
 
 /*
+ * Returns whether served_certificate_update() would write the copy on request. That is
+ * false for an invalid source, and for a user who may not read the files.
+ */
+bool served_certificate_would_change(
+    const struct machine *machine, const struct cluster *cluster);
+
+/*
  * Updates the copy for the applied cluster file without an administrator, and has
  * HAProxy test the new copy. Returns the machine's lock, which the caller closes.
  * Returns -1 if there is no certificate, or if the lock is taken, in which case an

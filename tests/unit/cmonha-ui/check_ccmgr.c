@@ -1,6 +1,7 @@
 #include "programs/ccmgr.h"
 
 #include "clustercontrol/web_ui.h"
+#include "plan/applied.h"
 #include "plan/plan.h"
 #include "rooted.h"
 #include "stand_in.h"
@@ -31,10 +32,21 @@ begin(void)
 	scratch_put("root" NODE_FILE, "cc1\n", 0644);
 }
 
+/* Each apply also shows that its preview tells whether it changes the file. */
 static void
 follow(bool by_request)
 {
+	AUTO_FREE struct applied *applied = applied_read(rooted_machine.root);
+	AUTO(text) before = {0}, after = {0};
+	bool is_foreseen;
+
+	file_read_below(rooted_machine.root, CCMGR_FILE, &before);
+	is_foreseen =
+	    ccmgr_would_change(&rooted_machine, &applied->cluster, applied->self);
 	ccmgr_update(&rooted_machine, by_request);
+	file_read_below(rooted_machine.root, CCMGR_FILE, &after);
+	if (by_request)
+		ck_assert_int_eq(is_foreseen, !text_equal(&before, &after));
 }
 
 /* After a restore the file is as it was, with its mode, and no note is left. */
