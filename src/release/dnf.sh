@@ -3,10 +3,10 @@
 # Installs packages on an Enterprise Linux build machine. It needs need_root of apt.sh, and a function die.
 
 # Prints the ID of the repository CRB (CodeReady Builder), which has the headers of jansson and libyaml. Rocky, AlmaLinux and
-# CentOS Stream call it crb; Oracle and Red Hat have names of their own.
+# CentOS Stream call it crb; Oracle and Red Hat have names of their own, and the clouds add "rhui" to Red Hat's.
 crb_id() {
 	dnf -q repolist --all | cut -d' ' -f1 |
-		grep -ixE -m 1 'crb|ol[0-9]+_codeready_builder|codeready-builder-for-rhel-[0-9]+-[a-z0-9_]+-rpms'
+		grep -ixE -m 1 'crb|ol[0-9]+_codeready_builder|(rhui-)?codeready-builder-for-rhel-[0-9]+-[a-z0-9_]+(-rhui)?-rpms'
 }
 
 # dnf_install CAPABILITY...: installs the packages that are missing. CRB is enabled for this transaction only.

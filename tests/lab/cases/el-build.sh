@@ -33,7 +33,7 @@ setup_on_el() {
 	said 'missing packages: rpm-build' 'run this as root'
 	exits 1 cc3 "$setup"
 	said 'are in the repository CRB'
-	for id in crb ol9_codeready_builder codeready-builder-for-rhel-9-x86_64-rpms; do
+	for id in crb ol9_codeready_builder codeready-builder-for-rhel-9-x86_64-rpms {,rhui-}codeready-builder-for-rhel-9-x86_64-rhui-rpms; do
 		add_repository "$id" crb 0
 		exits 0 cc3 "$setup"
 		exits 0 cc3 rpm -q --whatprovides 'pkgconfig(jansson)' gcc make perl-Test-Harness
