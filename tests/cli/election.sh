@@ -8,7 +8,7 @@ LAB_UI=ccmgr host up cc1 cc2 cc3
 start_controllers "cc1 cc2 cc3"
 # With this deadline HAProxy goes on believing a check that is not responding, for as long as the test needs.
 for node in cc1 cc2 cc3; do
-	exits 0 $node cmonha-ui init --vip "$VIP/24" --node cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103 \
+	initialize $node --vip "$VIP/24" --node cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103 \
 		--set cluster.advert_interval=50ms --set cluster.lost_adverts=10 --set check.deadline=10s
 	exits 0 $node cmonha-ui apply
 done

@@ -8,7 +8,7 @@
 # to_all STATUS [OPTION]
 to_all() { exits "$1" cc1 env PATH="$here/own:/usr/bin" cmonha-ui apply --cluster ${2:+"$2"}; }
 init() {
-	exits 0 cc1 cmonha-ui init --force --node "${members:-cc1=10.0.0.101,cc2=10.0.0.102}" --certificate self-signed \
+	initialize cc1 --node "${members:-cc1=10.0.0.101,cc2=10.0.0.102}" --certificate self-signed \
 		--set cluster.advert_interval=50ms --set cluster.lost_adverts=20 "$@"
 }
 

@@ -83,6 +83,17 @@ give_ssh() {
 	for each; do cp "$HOSTS/$each/pid" "pid.$each"; done
 }
 
+# initialize HOST WORD…: runs init with these words. Tests set short advertisement intervals to save time, which cannot be had with a
+# keepalived that needs VRRP version 2.
+initialize() {
+	target=$1
+	shift
+	on "$target" cmonha-ui init --force "$@"
+	! grep -q 'this host needs vrrp_version = 2' err ||
+		on "$target" cmonha-ui init --force "$@" --set cluster.advert_interval=1s --set cluster.lost_adverts=2
+	has_exited 0
+}
+
 # configure HOST "NODE…" [SECTION.KEY=VALUE…]: writes its cluster file.
 configure() {
 	target=$1 nodes=
@@ -92,7 +103,7 @@ configure() {
 		set -- "$@" --set "$setting"
 		shift
 	done
-	exits 0 "$target" cmonha-ui init --force --vip "$VIP/24" --node "$nodes" --forward 81:80 "$@"
+	initialize "$target" --vip "$VIP/24" --node "$nodes" --forward 81:80 "$@"
 }
 
 # alone HOST [SECTION.KEY=VALUE…]: the same for a host that starts before the others, and need not wait long for the virtual IP.
@@ -106,12 +117,12 @@ not() { ! "$@"; }
 
 # holds HOST [INTERFACE]: HOST has the virtual IP on eth1, or on that interface.
 holds() { host exec "$1" ip -o address show dev "${2:-eth1}" | grep -qF " $VIP/"; }
-# record_addresses HOST: from now on the file `addresses` gets a line for each address that comes or goes there.
+# record_addresses HOST [FILE]: from now on that file, or `addresses`, gets a line for each address that comes or goes there.
 record_addresses() {
-	host exec "$1" ip -o monitor address >addresses &
-	eventually "the addresses of $1 are recorded" records_addresses "$1"
+	host exec "$1" ip -o monitor address >"${2:-addresses}" &
+	eventually "the addresses of $1 are recorded" records_addresses "$1" "${2:-addresses}"
 }
-records_addresses() { host exec "$1" sh -c 'ip address add 127.0.0.9/32 dev lo && ip address del 127.0.0.9/32 dev lo' && test -s addresses; }
+records_addresses() { host exec "$1" sh -c 'ip address add 127.0.0.9/32 dev lo && ip address del 127.0.0.9/32 dev lo' && test -s "$2"; }
 # reported HOST FILTER: prints what this filter of jq makes of its /status, and fails if that is false.
 # The file HOST.reported keeps the response in one line, which a failure then shows.
 reported() { host exec "$1" curl -s -m 20 http://127.0.0.1:9201/status | sed "s/^ *//" | tr -d "\n" | tee "$1.reported" | jq -e -n "input | $2"; }
