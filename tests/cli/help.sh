@@ -14,6 +14,11 @@ for name in init check render diff apply status targets remove help version; do
 	is "it lists $name" grep -qE "^  $name " overview
 done
 is "the summaries begin in one column" test "$(grep -oE '^  [a-z]+ +' overview | awk '{ print length }' | sort -u | wc -l)" = 1
+is "the commands are in four groups" test "$(grep -E '^[A-Z][a-z ]+:$' overview | xargs)" = 'Set up: Watch: Maintain: Other commands:'
+for name in drain undrain remove retry-s9s; do
+	expect 64 $name cc2
+	says err "$name acts on the node where it runs"
+done
 for name in $commands; do
 	expect 0 help "$name"
 	says out "usage: cmonha-ui $name"

@@ -98,7 +98,9 @@ arguments_parse(
 	}
 	for (; status == 0 && optind < argc; optind++) {
 		if (arguments->words.count == command->words_max)
-			status = usage_error(command->name, "too many arguments");
+			status = usage_error(command->name, "too many arguments%s%s",
+			    command->scope ? ": " : "",
+			    command->scope ? command->scope : "");
 		else
 			arguments->words.at[arguments->words.count++] = argv[optind];
 	}

@@ -7,6 +7,15 @@
 
 #include "cli/arguments.h"
 
+/* The headings under which the overview lists the commands. */
+enum command_group {
+	GROUP_SET_UP,
+	GROUP_WATCH,
+	GROUP_MAINTAIN,
+	GROUP_OTHER,
+	COMMAND_GROUPS
+};
+
 struct command {
 	const char *name;
 	const char *words; /* the synopsis of its words; "": none */
@@ -15,6 +24,10 @@ struct command {
 	/* Returns the exit status. */
 	int (*run)(const struct arguments *arguments);
 	const struct option_row *options; /* ends with a name of NULL */
+	enum command_group group;
+	/* The answer to a surplus word, which may be meant as a node's name; or NULL.
+	 */
+	const char *scope;
 };
 
 extern const struct command commands[];

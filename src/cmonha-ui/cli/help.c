@@ -8,20 +8,34 @@
 static void
 print_overview(void)
 {
+	static const char *const headings[COMMAND_GROUPS] = {[GROUP_SET_UP] = "Set up",
+	    [GROUP_WATCH] = "Watch",
+	    [GROUP_MAINTAIN] = "Maintain",
+	    [GROUP_OTHER] = "Other commands"};
 	int width = 0;
 
 	FOR_EACH (command, commands, command_count)
 		width = MAX(width, (int)strlen(command->name));
 	puts("cmonha-ui: one virtual IP that always shows the ClusterControl leader's "
 	     "UI\n");
-	puts("usage: cmonha-ui COMMAND …\n");
-	FOR_EACH (command, commands, command_count)
-		if (command_is_public(command))
-			printf("  %-*s  %s\n", width, command->name, command->summary);
-	puts("\n\"cmonha-ui help COMMAND\" describes the options of a command, "
-	     "\"cmonha-ui help\n"
-	     "config\" the keys of the cluster file, " CLUSTER_FILE ".\n"
-	     "See also cmonha-ui(8).");
+	puts("usage: cmonha-ui COMMAND …");
+	for (enum command_group group = 0; group < COMMAND_GROUPS; group++) {
+		printf("\n%s:\n", headings[group]);
+		FOR_EACH (command, commands, command_count)
+			if (command->group == group && command_is_public(command))
+				printf("  %-*s  %s\n", width, command->name,
+				    command->summary);
+	}
+	puts(
+	    "\n\"cmonha-ui help COMMAND\" describes the options of a command, "
+	    "\"cmonha-ui help\n"
+	    "config\" the keys of the cluster file, " CLUSTER_FILE ".\n"
+	    "See also cmonha-ui(8).\n\n"
+	    "A first setup, on one node, when all nodes have the package:\n"
+	    "    sudo cmonha-ui init --vip 10.0.0.200 --certificate self-signed \\\n"
+	    "        --node cc1=10.0.0.101 --node cc2=10.0.0.102 --node cc3=10.0.0.103\n"
+	    "    cmonha-ui apply --cluster\n"
+	    "    sudo cmonha-ui verify");
 }
 
 static void
