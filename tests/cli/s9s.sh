@@ -36,6 +36,9 @@ for node in $NODES; do
 	eventually "the web UI of $node keeps its controller" own_controller_answers "$node"
 done
 is "no check takes its own controller for the leader" all_report '.web_ui.reaches_leader == false'
+exits 1 cc2 cmonha-ui verify
+lacks out 'ok: controller of'
+says out 'With CMON HA the role must then come from s9s: make "s9s controller --list" work for root'
 
 # The nodes start one after the other: the bound for nodes that start together needs a quick machine, and is in
 # s9s-times.sh.

@@ -45,15 +45,25 @@ end(struct verification *verification)
 }
 
 static void
+print_finding(FILE *stream, const json_t *finding)
+{
+	enum severity severity = finding_severity(finding);
+	AUTO_FREE char *line = finding_format(finding);
+
+	fprintf(stream, "%s: %s\n",
+	    severity == SEVERITY_OK ? "note" : severity_name(severity), line);
+}
+
+/* Problems come after the notes, where a reader of the terminal looks first. */
+static void
 print_findings(FILE *stream, const json_t *findings)
 {
-	FOR_EACH_ITEM (finding, findings) {
-		enum severity severity = finding_severity(finding);
-		AUTO_FREE char *line = finding_format(finding);
-
-		fprintf(stream, "%s: %s\n",
-		    severity == SEVERITY_OK ? "note" : severity_name(severity), line);
-	}
+	FOR_EACH_ITEM (finding, findings)
+		if (finding_severity(finding) == SEVERITY_OK)
+			print_finding(stream, finding);
+	FOR_EACH_ITEM (finding, findings)
+		if (finding_severity(finding) != SEVERITY_OK)
+			print_finding(stream, finding);
 }
 
 void
@@ -123,10 +133,38 @@ note_unfinished(struct verification *verification)
 		    "%s", lack);
 }
 
-static void
-run(struct verification *verification)
+/* With --node, a host that is no node can verify one whose check answers. */
+static bool
+is_before_apply(const struct verification *verification, const struct machine *machine)
 {
-	time_t asked = ask_nodes(verification);
+	size_t self = (size_t)(verification->self - verification->cluster->nodes);
+
+	return !machine_has(machine, CLUSTER_FILE_APPLIED) &&
+	       !verification->answers[self].status;
+}
+
+/* Every test would fail, and blame a controller or the network for it. */
+static void
+report_only_missing_apply(struct verification *verification)
+{
+	const char *remedy =
+	    "run \"cmonha-ui apply --cluster\", or without ssh \"cmonha-ui apply\" on each node";
+
+	/* A node that joins a cluster must not send its own files to the others. */
+	for (size_t i = 0; i < verification->cluster->node_count; i++)
+		if (verification->answers[i].status)
+			remedy =
+			    "run \"cmonha-ui apply --cluster\" on a node that is already configured, or without ssh \"cmonha-ui apply\" here";
+	json_array_clear(verification->findings);
+	json_array_clear(verification->seen);
+	finding_add(verification->findings, "never-applied", remedy,
+	    "no cluster file is applied on this node");
+}
+
+/* The nodes were asked at the second `asked` of this host's clock. */
+static void
+run(struct verification *verification, time_t asked)
+{
 	const struct cluster_state state =
 	    cluster_state_find(verification->cluster, verification->answers);
 
@@ -161,11 +199,10 @@ print(const struct verification *verification, bool as_json)
 	if (as_json) {
 		members_show(all);
 	} else {
-		print_findings(stdout, verification->findings);
 		FOR_EACH_ITEM (line, verification->seen)
 			printf("ok: %s\n", json_string_value(line));
-		if (severity == SEVERITY_OK)
-			puts("verify: OK");
+		print_findings(stdout, verification->findings);
+		puts(severity == SEVERITY_OK ? "verify: OK" : "verify: FAILED");
 	}
 	return severity == SEVERITY_OK ? 0 : 1;
 }
@@ -177,17 +214,21 @@ command_verify(const struct arguments *arguments)
 	AUTO(problems) problems = {.file = context->file};
 	int status = context_find_self(context);
 	struct verification verification;
+	time_t asked;
 
 	if (status == 0)
 		status = context_plan_report(context, context->self, &problems);
-	if (status == 0) {
-		preflight_check(
-		    &context->machine, &context->plan, &context->facts, &problems);
-		begin(&verification, context);
-		json_array_extend(verification.findings, problems.findings);
-		run(&verification);
-		status = print(&verification, arguments->json);
-		end(&verification);
-	}
+	if (status)
+		return status;
+	preflight_check(&context->machine, &context->plan, &context->facts, &problems);
+	begin(&verification, context);
+	json_array_extend(verification.findings, problems.findings);
+	asked = ask_nodes(&verification);
+	if (is_before_apply(&verification, &context->machine))
+		report_only_missing_apply(&verification);
+	else
+		run(&verification, asked);
+	status = print(&verification, arguments->json);
+	end(&verification);
 	return status;
 }

@@ -16,6 +16,18 @@ describe_mode(const json_t *status)
 	return "unknown mode";
 }
 
+/* In a pool, or alone, a controller needs no role. */
+static bool
+lacks_needed_role(const json_t *status)
+{
+	const json_t *problems = member(status, "problems");
+
+	return (!member_text(status, "controller.word") ||
+		   member_is(status, "claim", role_name(ROLE_UNKNOWN))) &&
+	       (findings_count(problems, "controller") ||
+		   findings_count(problems, "mode-assumed"));
+}
+
 void
 verify_controllers(struct verification *verification)
 {
@@ -25,10 +37,11 @@ verify_controllers(struct verification *verification)
 		AUTO(text) line = {0};
 
 		/*
-		 * A node without a reply time reports the reason itself, or runs an
-		 * earlier version.
+		 * These nodes report their problem themselves. One without a reply time
+		 * may also run an earlier version.
 		 */
-		if (!json_is_integer(member(status, "controller.reply_ms")))
+		if (!json_is_integer(member(status, "controller.reply_ms")) ||
+		    lacks_needed_role(status))
 			continue;
 		text_addf(&line, "controller of %s: %s, ",
 		    verification->cluster->nodes[i].name, describe_mode(status));

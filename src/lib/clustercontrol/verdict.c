@@ -1,5 +1,8 @@
 #include "clustercontrol/verdict.h"
 
+#define NEEDS_S9S                                                                      \
+	"With CMON HA the role must then come from s9s: make \"s9s controller --list\" work for root on every controller."
+
 static const struct {
 	const char *name;
 	const char *sentence;
@@ -30,16 +33,18 @@ static const struct {
     [REASON_MALFORMED] = {"malformed",
 	"The controller's reply is not a valid CMON reply."},
     [REASON_NO_STATUS] = {"no-status",
-	"The controller's reply contains no role. If this ClusterControl does not use "
+	"The controller's reply contains no role. " NEEDS_S9S
+	" If this ClusterControl does not use "
 	"CMON HA, and all its controllers share their data, write show = any in section [ui]."},
     [REASON_UNKNOWN_STATUS] = {"unknown-status",
 	"The controller reports a role that is neither leader nor follower."},
     [REASON_REDIRECTED] = {"redirected", "The controller redirects to another "
 					 "controller instead of reporting its role."},
     [REASON_AUTH_REQUIRED] = {"auth-required",
-	"The controller requires authentication before it reports its role."},
+	"The controller requires authentication before it reports its role. " NEEDS_S9S},
     [REASON_TRY_AGAIN] = {"try-again", "The controller is not ready yet."},
-    [REASON_REJECTED] = {"rejected", "The controller rejected the request."},
+    [REASON_REJECTED] = {"rejected",
+	"The controller rejected the request, and may not know the ping. " NEEDS_S9S},
     [REASON_HA_NOT_ENABLED] = {"ha-not-enabled",
 	"The controller knows no other controllers: CMON HA is not enabled. "
 	"Write show = any in section [ui] only if it is the only controller, or if all share their data."},
