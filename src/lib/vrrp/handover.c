@@ -8,7 +8,7 @@
 #include "base/file.h"
 #include "base/neighbour.h"
 #include "base/process.h"
-#include "vrrp/vrrp_socket.h"
+#include "vrrp/vrrp_advert.h"
 
 #define COMMAND_MS 2000
 #define POLL_MS    20
@@ -177,7 +177,7 @@ send_resignation(const struct vrrp_instance *instance)
 	}
 	FOR_EACH_IN (peer, &instance->peers)
 		vrrp_socket_send(fd, peer, packet,
-		    vrrp_instance_resignation(instance, peer, packet));
+		    vrrp_advert_write_resignation(instance, peer, packet));
 }
 
 int

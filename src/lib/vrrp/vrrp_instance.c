@@ -6,8 +6,7 @@
 
 #include "base/text.h"
 
-#define WORD_MAX      64
-#define HEADER_LENGTH 8 /* RFC 5798, 5.1 */
+#define WORD_MAX 64
 
 static void
 add_address(struct vrrp_addresses *list, const char *word)
@@ -42,6 +41,8 @@ set(struct vrrp_instance *instance, const char *key, const char *value)
 
 	if (streq(key, "virtual_router_id"))
 		instance->router_id = thousandths / 1000;
+	else if (streq(key, "version"))
+		instance->version = streq(value, "2") ? 2 : 3;
 	else if (streq(key, "interface"))
 		sscanf(value, "%15s", instance->interface);
 	else if (streq(key, "unicast_src_ip"))
@@ -59,12 +60,15 @@ vrrp_instance_parse(const char *configuration, struct vrrp_instance *instance)
 	int depth = 0;
 
 	/* These are the defaults of keepalived.conf(5). */
-	*instance = (struct vrrp_instance){.interval = 1000, .patience = 3};
+	*instance =
+	    (struct vrrp_instance){.version = 2, .interval = 1000, .patience = 3};
 	FOR_EACH_LINE (line, configuration) {
 		char key[WORD_MAX] = "", value[WORD_MAX] = "";
 
 		line[strcspn(line, "#!")] = '\0';
 		sscanf(line, "%63s %63s", key, value);
+		if (depth == 0 && streq(key, "vrrp_version")) /* in global_defs */
+			set(instance, "version", value);
 		if (depth == 0 &&
 		    (!streq(key, "vrrp_instance") || !starts_with(value, "CMONHA_UI_")))
 			continue;
@@ -78,6 +82,8 @@ vrrp_instance_parse(const char *configuration, struct vrrp_instance *instance)
 		if (depth <= 0)
 			break;
 	}
+	if (instance->advertised.at[0].family == AF_INET6)
+		instance->version = 3;
 	if (!instance->router_id || !instance->interval || !instance->patience ||
 	    !instance->advertised.count)
 		instance->vips.count = 0;
@@ -99,75 +105,4 @@ vrrp_instance_moves(const struct vrrp_instance *from, const struct vrrp_instance
 		if (vrrp_addresses_find(&from->vips, vip) >= 0)
 			return false;
 	return from->vips.count && to->vips.count;
-}
-
-bool
-vrrp_instance_accepts(const struct vrrp_instance *instance,
-    const struct address *sender, const unsigned char *packet, size_t length,
-    struct vrrp_advert *advert)
-{
-	size_t size = (size_t)address_bits(sender) / 8;
-	size_t count = instance->advertised.count;
-
-	if (length < HEADER_LENGTH + count * size || packet[1] != instance->router_id ||
-	    packet[3] != count ||
-	    (instance->peers.count &&
-		vrrp_addresses_find(&instance->peers, sender) < 0))
-		return false;
-	for (size_t i = 0; i < count; i++) {
-		struct address address = {.family = sender->family};
-
-		memcpy(&address.v6, packet + HEADER_LENGTH + i * size, size);
-		if (vrrp_addresses_find(&instance->advertised, &address) < 0)
-			return false;
-	}
-	advert->priority = packet[2];
-	/* Version 2 has seconds (RFC 3768, 5.3.7), version 3 hundredths. */
-	advert->interval = packet[0] >> 4 == 2
-			       ? packet[5] * 1000
-			       : ((packet[4] & 0xf) << 8 | packet[5]) * 10;
-	return advert->interval > 0;
-}
-
-/* Adds up 16-bit words in network byte order. The length must be even. */
-static size_t
-sum_words(const unsigned char *bytes, size_t length)
-{
-	size_t sum = 0;
-
-	for (size_t i = 0; i < length; i += 2)
-		sum += (size_t)bytes[i] << 8 | bytes[i + 1];
-	return sum;
-}
-
-/*
- * The checksum (RFC 5798, 5.2.8) includes a pseudo-header, which keepalived expects for
- * IPv4 too. In both families its words add up to the addresses, the protocol and the
- * length.
- */
-size_t
-vrrp_instance_resignation(const struct vrrp_instance *instance,
-    const struct address *peer, unsigned char packet[static VRRP_ADVERT_MAX])
-{
-	size_t size = (size_t)address_bits(peer) / 8, length = HEADER_LENGTH, sum;
-	int hundredths = instance->interval / 10;
-
-	memset(packet, 0, HEADER_LENGTH);
-	packet[0] = 0x31; /* version 3, advertisement */
-	packet[1] = (unsigned char)instance->router_id;
-	packet[3] = (unsigned char)instance->advertised.count;
-	packet[4] = (unsigned char)(hundredths >> 8 & 0xf);
-	packet[5] = (unsigned char)hundredths;
-	FOR_EACH_IN (vip, &instance->advertised) {
-		memcpy(packet + length, address_bytes(vip), size);
-		length += size;
-	}
-	sum = sum_words(address_bytes(&instance->own), size) +
-	      sum_words(address_bytes(peer), size) + VRRP_PROTOCOL + length +
-	      sum_words(packet, length);
-	while (sum >> 16)
-		sum = (sum & 0xffff) + (sum >> 16);
-	packet[6] = (unsigned char)~(sum >> 8);
-	packet[7] = (unsigned char)~sum;
-	return length;
 }

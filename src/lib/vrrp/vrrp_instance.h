@@ -1,7 +1,6 @@
 /*
- * This package's VRRP instance, and which advertisements it accepts. It is read from
- * keepalived.conf, not from the cluster file: the administrator's template may say
- * something else.
+ * This package's VRRP instance. It is read from keepalived.conf, not from the cluster
+ * file: the administrator's template may say something else.
  */
 #ifndef CMONHA_VRRP_VRRP_INSTANCE_H
 #define CMONHA_VRRP_VRRP_INSTANCE_H
@@ -11,9 +10,7 @@
 
 #include "base/address.h"
 
-#define VRRP_PROTOCOL      112
 #define VRRP_ADDRESSES_MAX 64
-#define VRRP_ADVERT_MAX    (8 + 16 * VRRP_ADDRESSES_MAX)
 /* A node that resigns cleanly may still answer for this long; see vrrp/handover.h. */
 #define VRRP_LINGER_SECONDS 3
 
@@ -26,17 +23,13 @@ struct vrrp_addresses {
 struct vrrp_instance {
 	char interface[IF_NAMESIZE];
 	int router_id;
+	int version;        /* 2 or 3 */
 	int interval;       /* the advertisement interval in milliseconds */
 	int patience;       /* missed advertisements before an election */
 	struct address own; /* unicast_src_ip; AF_UNSPEC: none */
 	/* `vips` has all virtual IPs, and `advertised` those that are not excluded. */
 	struct vrrp_addresses vips, advertised;
 	struct vrrp_addresses peers; /* empty: any sender, by multicast */
-};
-
-struct vrrp_advert {
-	int priority;
-	int interval; /* in milliseconds */
 };
 
 /* An instance that is missing, or is not understood, has no virtual IPs. */
@@ -49,21 +42,5 @@ vrrp_addresses_find(const struct vrrp_addresses *list, const struct address *add
 /* Returns whether both instances have virtual IPs, and share none. */
 bool
 vrrp_instance_moves(const struct vrrp_instance *from, const struct vrrp_instance *to);
-
-/*
- * Returns whether the packet, without its IP header, is an advertisement for this
- * instance.
- */
-bool vrrp_instance_accepts(const struct vrrp_instance *instance,
-    const struct address *sender, const unsigned char *packet, size_t length,
-    struct vrrp_advert *advert);
-
-/*
- * Makes the advertisement with priority 0 by which this node resigns, in version 3 and
- * without an IP header, to be sent from the instance's own address to the peer. Returns
- * its length.
- */
-size_t vrrp_instance_resignation(const struct vrrp_instance *instance,
-    const struct address *peer, unsigned char packet[static VRRP_ADVERT_MAX]);
 
 #endif

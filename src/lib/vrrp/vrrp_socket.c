@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "base/log.h"
-#include "vrrp/vrrp_instance.h"
 
 /* An echo has version 3, an unassigned type and router ID 0 (RFC 5798, 5.1). */
 static const unsigned char echoes[][8] = {
@@ -40,7 +39,7 @@ vrrp_socket_join(int fd, int family, const char *interface)
 	struct group_req request = {.gr_interface = if_nametoindex(interface)};
 	struct address group;
 
-	address_parse(family == AF_INET ? "224.0.0.18" : "ff02::12", &group);
+	address_parse(family == AF_INET ? VRRP_IPV4_GROUP : "ff02::12", &group);
 	address_to_socket(&group, 0, &request.gr_group);
 	if (setsockopt(fd, family == AF_INET ? IPPROTO_IP : IPPROTO_IPV6,
 		MCAST_JOIN_GROUP, &request, sizeof(request)) < 0)
@@ -62,6 +61,9 @@ vrrp_socket_receive(int fd, struct vrrp_packet *packet)
 	ssize_t header = got > 0 && from.ss_family == AF_INET ? whole.ip.ihl * 4 : 0;
 
 	packet->length = 0;
+	packet->destination = (struct address){.family = header ? AF_INET : AF_UNSPEC};
+	if (header)
+		packet->destination.v4.s_addr = whole.ip.daddr;
 	if (got > header && (!header || whole.ip.ttl == MAXTTL)) {
 		packet->length = (size_t)(got - header);
 		memcpy(packet->bytes, whole.bytes + header, packet->length);

@@ -13,12 +13,16 @@
 
 #include "base/address.h"
 
+#define VRRP_PROTOCOL   112
+#define VRRP_IPV4_GROUP "224.0.0.18"
+
 enum vrrp_echo { VRRP_ECHO_REQUEST, VRRP_ECHO_REPLY };
 
 struct vrrp_packet {
 	struct address sender;
-	unsigned char bytes[1500]; /* without the IP header */
-	size_t length;             /* 0 if a router has forwarded it */
+	struct address destination; /* AF_UNSPEC in IPv6 */
+	unsigned char bytes[1500];  /* without the IP header */
+	size_t length;              /* 0 if a router has forwarded it */
 };
 
 /*

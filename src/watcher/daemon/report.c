@@ -114,6 +114,7 @@ list_problems(const struct watched *now)
 		finding_add(found, "watch", NULL,
 		    "interface %s was recreated, and keepalived has to be restarted",
 		    interface);
+	holder_findings_add_checksums(found, &now->monitor);
 	if (now->conflict >= CONFLICT_SECONDS)
 		add_conflict(now, found);
 	add_impairment(now, found);

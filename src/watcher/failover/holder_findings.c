@@ -45,6 +45,23 @@ describe(const struct vip_monitor *monitor, const struct holder *holder)
 	    address, mac[0], mac[1], mac[2], mac[3], mac[4], mac[5], vip);
 }
 
+/* One damaged advertisement among good ones does no harm. */
+static bool
+hears_only_wrong_checksums(const struct vip_monitor *monitor)
+{
+	return clock_left(monitor->garbled_until) > 0 && !monitor->holders.hearing;
+}
+
+void
+holder_findings_add_checksums(json_t *findings, const struct vip_monitor *monitor)
+{
+	if (hears_only_wrong_checksums(monitor))
+		finding_add(findings, "unheard-holder",
+		    "write \"vrrp_version = 2\" in [cluster], and run \"cmonha-ui apply --cluster\"",
+		    "the VRRP advertisements of %s have wrong checksums, as with the keepalived of Ubuntu 22.04",
+		    ADDRESS_TEXT(&monitor->garbling_peer));
+}
+
 void
 holder_findings_add(json_t *findings, const struct vip_monitor *monitor,
     const struct settings *settings, bool is_here)
@@ -80,7 +97,7 @@ holder_findings_add(json_t *findings, const struct vip_monitor *monitor,
 			finding_add(findings, "two-holders", removal,
 			    "%s, and so has %s node", has,
 			    is_here ? "this" : "another");
-		else
+		else if (!hears_only_wrong_checksums(monitor))
 			finding_add(findings, "unheard-holder",
 			    has_two_cards ? VIP_NETWORK_REMEDY : NULL,
 			    "%s, but this node receives no VRRP from it, or none that matches its settings",

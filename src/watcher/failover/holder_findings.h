@@ -17,6 +17,9 @@
 void holder_findings_add(json_t *findings, const struct vip_monitor *monitor,
     const struct settings *settings, bool is_here);
 
+/* Appends a finding while keepalived drops all advertisements for their checksums. */
+void holder_findings_add_checksums(json_t *findings, const struct vip_monitor *monitor);
+
 /*
  * For a standby with these addresses, appends a finding for each virtual IP that an
  * active node has too. Without such a node the address may be all that serves users.

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "vrrp/vrrp_socket.h"
+#include "vrrp/vrrp_advert.h"
 
 /*
  * This limits the packets read in one turn, so that a flood cannot keep the watcher
@@ -54,6 +54,7 @@ read_advert(
 	const struct vrrp_instance *instance = &monitor->instance;
 	struct vrrp_packet packet;
 	struct vrrp_advert advert;
+	enum vrrp_reception reception;
 
 	if (!vrrp_socket_receive(monitor->adverts, &packet))
 		return false;
@@ -68,8 +69,14 @@ read_advert(
 		vrrp_addresses_find(&instance->peers, &packet.sender) >= 0))
 		vrrp_socket_send_echo(
 		    monitor->adverts, &packet.sender, VRRP_ECHO_REPLY);
-	if (!vrrp_instance_accepts(
-		instance, &packet.sender, packet.bytes, packet.length, &advert))
+	reception = vrrp_advert_read(instance, &packet, &advert);
+	if (reception == VRRP_WRONG_CHECKSUM) {
+		monitor->garbling_peer = packet.sender;
+		monitor->garbled_until =
+		    clock_now() + (clock_ms_t)advert.interval * instance->patience;
+	}
+	/* Counting what keepalived drops would let it elect a second active node. */
+	if (reception != VRRP_ACCEPTED)
 		return true;
 	holders_note_advert(
 	    &monitor->holders, advert.priority, advert.interval, instance->patience);

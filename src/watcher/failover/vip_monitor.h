@@ -36,6 +36,9 @@ struct vip_monitor {
 	clock_ms_t election_due;
 	/* At this time the peers are queried again about nameless holders. */
 	clock_ms_t next_names;
+	/* The last sender of a wrong checksum, and when that advertisement expires. */
+	struct address garbling_peer;
+	clock_ms_t garbled_until;
 };
 
 #define VIP_MONITOR_CLOSED                                                             \

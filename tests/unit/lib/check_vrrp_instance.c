@@ -1,5 +1,6 @@
 #include "vrrp/vrrp_instance.h"
 
+#include "base/macros.h"
 #include "scratch.h"
 #include "unit.h"
 #include "vrrp/vrrp_directory.h"
@@ -43,57 +44,21 @@ START_TEST(not_understood)
 }
 END_TEST
 
-START_TEST(advertisements)
-{
-	unsigned char packet[] = {
-	    0x31, 51, 180, 2, 0, 35, 0, 0, 10, 0, 0, 201, 10, 0, 0, 200};
-	/* Router ID, number of addresses, interval, an address. */
-	static const int decisive[] = {1, 3, 5, 15};
-	struct vrrp_advert advert;
-	struct address peer, stranger;
+#define GLOBAL_3  "global_defs {\nvrrp_version 3\n}\n"
+#define WITH(key) INSTANCE("CMONHA_UI_51", "virtual_router_id 51\n" key, "10.0.0.200")
 
-	address_parse("10.0.0.2", &peer);
-	address_parse("10.0.0.3", &stranger);
-	vrrp_instance_parse(full, &instance);
-	ck_assert(vrrp_instance_accepts(&instance, &peer, packet, 16, &advert));
-	ck_assert(advert.priority == 180 && advert.interval == 350);
-	ck_assert(!vrrp_instance_accepts(&instance, &stranger, packet, 16, &advert));
-	ck_assert(!vrrp_instance_accepts(&instance, &peer, packet, 15, &advert));
-	packet[decisive[_i]] = 0;
-	ck_assert(!vrrp_instance_accepts(&instance, &peer, packet, 16, &advert));
-}
-END_TEST
-
-/* The checksums are those that RFC 1071 gives with each family's pseudo-header. */
 static const struct {
-	const char *configuration, *peer;
-	unsigned char header[8];
-	size_t length;
-} resignations[] = {
-    {INSTANCE("CMONHA_UI_51",
-	 "virtual_router_id 51\nadvert_int 0.35\nunicast_src_ip 10.0.0.1\n",
-	 "10.0.0.200/24\n10.0.0.201"),
-	"10.0.0.2", {0x31, 51, 0, 2, 0, 35, 0xa4, 0x93}, 16},
-    {INSTANCE("CMONHA_UI_7",
-	 "virtual_router_id 7\nadvert_int 3\nunicast_src_ip fd00::1\n", "fd00::200/64"),
-	"fd00::2", {0x31, 7, 0, 1, 1, 44, 0xd4, 0x3d}, 24},
-};
+	const char *configuration;
+	int version;
+} versions[] = {{WITH("version 2\n"), 2}, {WITH("version 3\n"), 3}, {WITH(""), 2},
+    {WITH("# version 3\n"), 2}, {GLOBAL_3 WITH(""), 3},
+    {GLOBAL_3 WITH("version 2\n"), 2},
+    {"vrrp_instance DB {\nversion 3\n}\n" WITH(""), 2}, {PLAIN("fd00::200"), 3}};
 
-START_TEST(resignation)
+START_TEST(version_as_keepalived_chooses_it)
 {
-	unsigned char packet[VRRP_ADVERT_MAX];
-	struct vrrp_advert advert;
-	struct address peer;
-	size_t length;
-
-	vrrp_instance_parse(resignations[_i].configuration, &instance);
-	address_parse(resignations[_i].peer, &peer);
-	length = vrrp_instance_resignation(&instance, &peer, packet);
-	ck_assert_uint_eq(length, resignations[_i].length);
-	ck_assert_mem_eq(packet, resignations[_i].header, 8);
-	ck_assert(
-	    vrrp_instance_accepts(&instance, &instance.own, packet, length, &advert));
-	ck_assert(advert.priority == 0 && advert.interval == instance.interval);
+	vrrp_instance_parse(versions[_i].configuration, &instance);
+	ck_assert_int_eq(instance.version, versions[_i].version);
 }
 END_TEST
 
@@ -127,8 +92,8 @@ unit_suite(void)
 	tcase_add_test(cases, among_others);
 	tcase_add_loop_test(
 	    cases, not_understood, 0, sizeof(unusable) / sizeof(unusable[0]));
-	tcase_add_loop_test(cases, advertisements, 0, 4);
-	tcase_add_loop_test(cases, resignation, 0, 2);
+	tcase_add_loop_test(
+	    cases, version_as_keepalived_chooses_it, 0, COUNT_OF(versions));
 	tcase_add_test(cases, as_loaded);
 	suite_add_tcase(suite, cases);
 	return suite;

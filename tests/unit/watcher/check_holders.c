@@ -8,6 +8,7 @@
 
 #include "base/member.h"
 #include "unit.h"
+#include "cluster/finding.h"
 #include "failover/holder_findings.h"
 
 static struct vip_monitor monitor;
@@ -135,6 +136,25 @@ START_TEST(reported)
 }
 END_TEST
 
+START_TEST(wrong_checksums_are_named_once)
+{
+	json_auto_t *findings = json_array();
+
+	holders_note(holders, NEIGHBOUR_ANSWERS, low, 0);
+	peer_announces(low);
+	monitor.garbling_peer = settings.peers.at[0];
+	monitor.garbled_until = clock_now() + 60000;
+	holder_findings_add_checksums(findings, &monitor);
+	ck_assert_msg(!json_array_size(findings), "good advertisements arrive too");
+	holders_pass(holders, 200);
+	expect(false, NULL, NULL);
+	holder_findings_add_checksums(findings, &monitor);
+	ck_assert_uint_eq(findings_count(findings, "unheard-holder"), 1);
+	monitor.garbled_until = 0;
+	expect(false, "unheard-holder", "receives no VRRP");
+}
+END_TEST
+
 START_TEST(only_the_silent_one_of_two_holders_is_blamed)
 {
 	json_auto_t *findings = json_array();
@@ -258,6 +278,7 @@ unit_suite(void)
 	tcase_add_loop_test(cases, turns, 0, 4);
 	tcase_add_test(cases, too_many);
 	tcase_add_test(cases, reported);
+	tcase_add_test(cases, wrong_checksums_are_named_once);
 	tcase_add_test(cases, only_the_silent_one_of_two_holders_is_blamed);
 	tcase_add_loop_test(
 	    cases, an_address_is_stray_only_beside_an_active_node, 0, 4);
