@@ -11,19 +11,19 @@ for node in cc1 cc2; do
 done
 record_addresses cc1
 
-# applies NODE INTERVAL: applies the cluster of $VIP, with that time between two advertisements.
+# applies NODE INTERVAL [LOST]: applies the cluster of $VIP, with that time between two advertisements.
 applies() {
-	exits 0 "$1" cmonha-ui init --force --vip "$VIP/$length" --node "cc1=${network}101,cc2=${network}102" --forward 81:80 \
-		--set ui.follow=no --set "cluster.advert_interval=$2" --set cluster.lost_adverts=20
+	initialize "$1" --vip "$VIP/$length" --node "cc1=${network}101,cc2=${network}102" --forward 81:80 \
+		--set ui.follow=no --set "cluster.advert_interval=$2" --set "cluster.lost_adverts=${3:-20}" ${version:+--set "cluster.vrrp_version=$version"}
 	exits 0 "$1" cmonha-ui apply
 }
 
-# prepare NETWORK LENGTH
+# prepare NETWORK LENGTH [VRRP-VERSION]
 prepare() {
-	network=$1 length=$2 VIP=${1}200
-	applies cc1 50ms
+	network=$1 length=$2 VIP=${1}200 version=${3:-}
+	if [ "$version" = 2 ]; then applies cc1 1s 2; else applies cc1 50ms; fi
 	eventually "cc1 gets the virtual IP" holds cc1
-	# Without a resignation cc2 would now wait for 42 s, which is longer than `eventually` does.
+	# Without a resignation cc2 would now wait for 42 s.
 	applies cc1 2s
 	applies cc2 2s
 	eventually "cc2 is ready" reports cc2 '.vrrp.state == "backup"'
@@ -35,7 +35,7 @@ has_waited() { [ $(($(date +%s%3N) - begin)) -ge 2900 ] || holds cc2; }
 
 hands_over() {
 	prepare "$@"
-	label="the VRRP process is killed"
+	label="the VRRP process is killed${version:+, in version $version}"
 	kill -KILL "$(host exec cc1 cat /run/keepalived-cmonha-ui/vrrp.pid)"
 	eventually "keepalived stops" not host exec cc1 systemctl is-active cmonha-ui-keepalived
 	begin=$(date +%s%3N)
@@ -45,10 +45,12 @@ hands_over() {
 	is_not "the virtual IP leaves its interface" grep -q "eth1 .* $VIP/" out
 	is "the node keeps its own address" grep -q "eth1 .* ${network}101/" out
 	eventually "cc2 takes the virtual IP" holds cc2
+	is "cc2 has not waited for lost advertisements" test $(($(date +%s%3N) - begin)) -lt 35000
 	is_not "the virtual IP leaves lo" holds cc1 lo
 	for node in cc1 cc2; do exits 0 $node cmonha-ui remove; done
 }
 hands_over 10.0.0. 24
+hands_over 10.0.0. 24 2
 hands_over fd00:: 64
 
 # On these hosts nothing kills the VRRP process after its parent, so it always wins the race against the unit.

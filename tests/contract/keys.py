@@ -50,6 +50,7 @@ MEANINGS = {
     "cluster.balancer_delay": ("{{balancer_delay}}", lambda value: str(milliseconds(value))),
     "cluster.interface": ("{{interface}}", re.escape),
     "cluster.virtual_router_id": ("{{virtual_router_id}}", str),
+    "cluster.vrrp_version": ("{{vrrp_version}}", str),
     "cluster.advert_interval": ("{{advert_interval}}", advert),
     "cluster.lost_adverts": ("{{down_timer_adverts}}", lambda value: str(int(value) + 1)),
     "cluster.yield_when_impaired": (flag("yield_when_impaired"), boolean),

@@ -44,7 +44,7 @@ read_settings(const char *path, void (*use)(const struct ini *setting, void *con
  * them.
  */
 static const char *const kept_keys[] = {
-    "ui.follow", "ui.certificate", "ui.shared_login"};
+    "cluster.vrrp_version", "ui.follow", "ui.certificate", "ui.shared_login"};
 
 struct answers {
 	struct text lines, nodes;
@@ -154,11 +154,15 @@ debconf_write(const struct arguments *arguments)
 	return 0;
 }
 
-/* Comments are ignored, and so is a default that is written out. */
+/*
+ * Comments are ignored, and so is a default that is written out. So is vrrp_version,
+ * which init may add although no answer has changed.
+ */
 static void
 add_setting(const struct ini *setting, void *context)
 {
-	if (!streq(setting->key, "follow") || !streq(setting->value, "no"))
+	if (!streq(setting->key, "vrrp_version") &&
+	    (!streq(setting->key, "follow") || !streq(setting->value, "no")))
 		text_addf(context, "%s.%s=%s\n", setting->section, setting->key,
 		    setting->value);
 }

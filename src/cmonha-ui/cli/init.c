@@ -11,8 +11,15 @@
 #include "cluster/correction.h"
 #include "cluster/skeleton.h"
 #include "fleet/ssh_route.h"
+#include "preflight/vrrp_version.h"
 #include "preflight/web_ui_ports.h"
 #include "programs/ccmgr_server.h"
+
+/* The settings that init adds because of what it finds on this host. */
+struct host_needs {
+	bool vrrp_version_2;
+	bool plain_forward;
+};
 
 static const char *
 add_setting(
@@ -55,13 +62,42 @@ print_problems(const struct problems *problems)
 		log_warnx("init: %s", line + strspn(line, ":0123456789 "));
 }
 
-static bool
-needs_plain_forward(const struct text *file, struct cluster *cluster)
+/*
+ * Adds the settings that this host needs, and writes the file again. An invalid file
+ * gets none. Returns NULL, or the reason for a failure.
+ */
+static const char *
+adapt_to_host(struct skeleton *skeleton, struct text *file, struct host_needs *needs)
 {
+	AUTO_FREE struct cluster *cluster = allocate(sizeof(*cluster));
 	AUTO(problems) ignored = {.file = ""};
+	const char *reason = NULL;
 
-	return cluster_parse(file, cluster, &ignored) >= 0 &&
-	       web_ui_needs_plain_forward(cluster);
+	if (cluster_parse(file, cluster, &ignored) < 0)
+		return NULL;
+	needs->vrrp_version_2 = vrrp_version_must_be_2(cluster);
+	needs->plain_forward = web_ui_needs_plain_forward(cluster);
+	if (needs->vrrp_version_2)
+		reason = add_setting(skeleton, "cluster", "vrrp_version", "2");
+	if (!reason && needs->plain_forward)
+		reason = add_setting(skeleton, "ui", "forward", WEB_UI_PLAIN_FORWARD);
+	text_clear(file);
+	return reason ? reason : skeleton_write(skeleton, file);
+}
+
+static void
+print_needs(const struct host_needs *needs)
+{
+	if (needs->vrrp_version_2)
+		puts(
+		    "The keepalived of this node sends wrong checksums in VRRP version 3, so the\n"
+		    "cluster file has \"vrrp_version = 2\".\n");
+	if (needs->plain_forward)
+		puts(
+		    "The web UI of this node listens on port 80 alone, so the cluster file has\n"
+		    "\"forward = " WEB_UI_PLAIN_FORWARD
+		    "\". Users get HTTPS, but their requests travel between the nodes\n"
+		    "as plain HTTP. Delete that line when the web UIs have TLS at port 443.\n");
 }
 
 static bool
@@ -214,7 +250,7 @@ command_init(const struct arguments *arguments)
 	AUTO(text) vips = {0}, nodes = {0}, file = {0};
 	AUTO_FREE struct cluster *cluster = allocate(sizeof(*cluster));
 	const char *reason;
-	bool is_plain;
+	struct host_needs needs = {0};
 	int status = arguments->certificate ? first_certificate_parse(&certificate,
 						  arguments->certificate, path)
 					    : 0;
@@ -234,21 +270,17 @@ command_init(const struct arguments *arguments)
 		return EX_CANTCREAT;
 	}
 	reason = skeleton_write(&skeleton, &file);
-	is_plain = !reason && needs_plain_forward(&file, cluster);
-	if (is_plain) {
-		text_clear(&file);
-		reason = add_setting(&skeleton, "ui", "forward", WEB_UI_PLAIN_FORWARD);
-		reason = reason ? reason : skeleton_write(&skeleton, &file);
-	}
+	if (!reason)
+		reason = adapt_to_host(&skeleton, &file, &needs);
 	status = reason ? refuse(&skeleton, reason)
 			: write_valid(&file, path, cluster, &certificate);
-	if (status == 0 && is_plain && !arguments->quiet)
-		puts(
-		    "The web UI of this node listens on port 80 alone, so the cluster file has\n"
-		    "\"forward = " WEB_UI_PLAIN_FORWARD
-		    "\". Users get HTTPS, but their requests travel between the nodes\n"
-		    "as plain HTTP. Delete that line when the web UIs have TLS at port 443.\n");
-	if (status == 0 && !arguments->quiet)
+	if (status == EX_CONFIG && needs.vrrp_version_2)
+		log_warnx(
+		    "init: this host needs vrrp_version = 2, because its keepalived "
+		    "sends wrong checksums in version 3");
+	if (status == 0 && !arguments->quiet) {
+		print_needs(&needs);
 		print_outcome(path, cluster, &certificate);
+	}
 	return status;
 }

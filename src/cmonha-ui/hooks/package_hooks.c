@@ -10,6 +10,7 @@
 #include "plan/applied.h"
 #include "plan/plan.h"
 #include "plan/template_age.h"
+#include "preflight/vrrp_version.h"
 #include "programs/xinetd.h"
 #include "deploy/service.h"
 
@@ -22,21 +23,23 @@ run_installed_programs(const struct machine *machine)
 		    "some services do not run the installed version yet; see: cmonha-ui status");
 }
 
-/* An automatic apply has no preflight, which would say this. */
+/* An automatic apply has no preflight, which would give these warnings. */
 static void
-report_old_templates(const struct machine *machine)
+report_needed_edits(const struct machine *machine)
 {
 	AUTO_FREE char *node = applied_node(machine->root);
 	AUTO_CONTEXT *context =
 	    context_observe(&(struct inputs){.root = machine->root, .node = node});
 	AUTO(problems) known = {0};
-	struct problems old = {0};
+	struct problems needed = {.file = CLUSTER_FILE};
 
 	context->report = &known;
 	if (node && context_find_self(context) == 0 &&
-	    context_plan_report(context, context->self, &known) == 0)
-		template_age_check(&context->plan, &context->facts, &old);
-	problems_print(&old);
+	    context_plan_report(context, context->self, &known) == 0) {
+		template_age_check(&context->plan, &context->facts, &needed);
+		vrrp_version_check(machine, &context->plan, &needed);
+	}
+	problems_print(&needed);
 }
 
 int
@@ -87,7 +90,7 @@ hook_installed(const struct machine *machine)
 	} else if (has_file || machine_has(machine, CLUSTER_FILE_APPLIED)) {
 		/* dpkg calls no trigger for what it upgraded before this package. */
 		run_installed_programs(machine);
-		report_old_templates(machine);
+		report_needed_edits(machine);
 	} else {
 		machine_remove(machine, SETUP_PENDING_FILE);
 		log_info(

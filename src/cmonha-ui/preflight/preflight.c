@@ -18,11 +18,13 @@
 #include "plan/default_ports.h"
 #include "plan/template_age.h"
 #include "plan/tls_keys.h"
+#include "plan/variables.h"
 #include "plan/vip.h"
 #include "preflight/certificate_file.h"
 #include "preflight/host_keepalived.h"
 #include "preflight/manual_setup.h"
 #include "preflight/vip_holder.h"
+#include "preflight/vrrp_version.h"
 #include "preflight/web_ui_ports.h"
 #include "programs/services_line.h"
 #include "programs/xinetd.h"
@@ -130,9 +132,10 @@ check_interface(
 }
 
 /*
- * A backup counts in the interval that the active node advertises (RFC 5798, 6.1), so
- * the longer one that a template without down_timer_adverts gets helps only among nodes
- * with such a template. Which kind the other nodes have is not known here.
+ * A template without down_timer_adverts gets a longer interval, which helps only among
+ * nodes with such a template. In version 3 a backup counts in the interval that the
+ * active node advertises (RFC 5798, 6.1), and in version 2 it drops advertisements with
+ * another one (RFC 3768, 7.1). Which kind the other nodes have is not known here.
  */
 static void
 check_patience(const struct plan *plan, struct place place, struct problems *problems)
@@ -141,17 +144,23 @@ check_patience(const struct plan *plan, struct place place, struct problems *pro
 	const struct plan_file *file = plan_find(plan, "keepalived.conf");
 	int interval = cluster->advert_interval, lost = cluster->lost_adverts;
 	int most = key_find(SECTION_CLUSTER, "advert_interval")->high;
-	int stretched = (interval * lost / 2 + 5) / 10 * 10;
+	int stretched = variables_stretched_interval(cluster);
+	AUTO_FREE char *effect = NULL;
 
 	if (!file->wanted ||
 	    text_find_directive(&file->content, "down_timer_adverts") || lost == 2 ||
 	    cluster_count(cluster, NODE_PROXY) < 2)
 		return;
+	effect =
+	    cluster->vrrp_version == 2
+		? copy_string("ignores the advertisements of one that has it")
+		: format_string(
+		      "takes over from one that has it after a pause of %dms, not %dms",
+		      2 * interval, lost * interval);
 	problem_warning(problems, place,
-	    "your template keepalived.conf has no down_timer_adverts, so this node takes "
-	    "over from one that has it after a pause of %dms, not %dms: if the nodes "
-	    "differ in this, set lost_adverts = 2 and advert_interval = %dms",
-	    2 * interval, lost * interval, stretched < most ? stretched : most);
+	    "your template keepalived.conf has no down_timer_adverts, so this node %s: "
+	    "if the nodes differ in this, set lost_adverts = 2 and advert_interval = %dms",
+	    effect, stretched < most ? stretched : most);
 }
 
 /* host/units.h finds out whether our own units start at boot. */
@@ -351,6 +360,7 @@ preflight_check(const struct machine *machine, const struct plan *plan,
 		check_network(machine, cluster, applied, facts, problems);
 		check_patience(plan,
 		    key_place(cluster, SECTION_CLUSTER, "lost_adverts"), problems);
+		vrrp_version_check(machine, plan, problems);
 	}
 	if (cluster_balances(cluster, self))
 		check_ready_route(plan, problems);

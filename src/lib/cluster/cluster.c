@@ -89,6 +89,15 @@ cluster_count(const struct cluster *cluster, enum node_role role)
 }
 
 bool
+cluster_has_ipv6_proxy(const struct cluster *cluster)
+{
+	FOR_EACH_NODE (node, cluster)
+		if (node->roles & NODE_PROXY && node->address.family == AF_INET6)
+			return true;
+	return false;
+}
+
+bool
 cluster_is_balanced(const struct cluster *cluster)
 {
 	return cluster->vips.is_none;

@@ -124,6 +124,7 @@ struct cluster {
 	struct prefix_list vips; /* length -1: not given, see plan/vip.h */
 	char interface[IF_NAMESIZE];
 	int virtual_router_id;
+	int vrrp_version;
 	int advert_interval; /* milliseconds, as all durations here */
 	int lost_adverts;    /* in a row, which move nothing */
 	bool preempt;
@@ -330,5 +331,8 @@ const char *cluster_forward_suffix(const struct forward *forward);
 
 /* How many nodes have the role. */
 size_t cluster_count(const struct cluster *cluster, enum node_role role);
+
+/* Returns whether VRRP runs over IPv6. */
+bool cluster_has_ipv6_proxy(const struct cluster *cluster);
 
 #endif

@@ -45,12 +45,20 @@ const struct key keys[] = {
 	NULL, 1, 255, "NUMBER",
 	"VRRP virtual router ID. Must be unique on the network segment: two clusters "
 	"with the same ID disturb each other."},
+{SECTION_CLUSTER, "vrrp_version", key_parse_number, ADDED_IN_CLUSTER(vrrp_version), "3",
+	NULL, 2, 3, "NUMBER",
+	"VRRP version. The keepalived of Ubuntu 22.04 needs 2, because it sends wrong "
+	"checksums in version 3.\n"
+	"Version 2 counts in whole seconds, so a takeover is a little slower, and the "
+	"proxy nodes need IPv4 addresses. cmonha-ui before 0.13.0 refuses this key, so "
+	"upgrade all nodes before you add it."},
 {SECTION_CLUSTER, "advert_interval", key_parse_duration, IN_CLUSTER(advert_interval), "350ms",
-	"350ms; 70ms if lost_adverts is set", 50, 10000, "DURATION, a multiple of 10ms",
+	"350ms; 70ms if lost_adverts is set; 1s with vrrp_version = 2", 50, 10000,
+	"DURATION, a multiple of 10ms",
 	"VRRP advertisement interval. With lost_adverts, it sets how long the active "
 	"node may be silent; see TIMING in cmonha-ui-failover(7)."},
 {SECTION_CLUSTER, "lost_adverts", key_parse_number, IN_CLUSTER(lost_adverts), "6",
-	"6; 5 if advert_interval is set", 2, 20, "NUMBER",
+	"6; 5 if advert_interval is set; 2 with vrrp_version = 2", 2, 20, "NUMBER",
 	"How many consecutive advertisements may be lost without a failover.\n"
 	"Many short intervals tolerate loss better than a few long ones."},
 {SECTION_CLUSTER, "preempt", key_parse_bool, IN_CLUSTER(preempt), "no", NULL, 0, 0, "yes | no",
@@ -60,8 +68,7 @@ const struct key keys[] = {
 	"yes", NULL, 0, 0, "yes | no",
 	"Whether a node that runs but cannot serve users, as with a blocked port or a "
 	"lost route, leaves the users to a node that can.\n"
-	"With no, the node is only reported. Versions before 0.9.0 refuse this key, so "
-	"remove it before a downgrade."},
+	"With no, the node is only reported."},
 {SECTION_UI, "forward", key_parse_forwards, IN_CLUSTER(forwards), "81:80",
 	"port 81; TLS goes to port 443, plain HTTP to port 80", 0, 0,
 	"LISTEN:PORT[/http|/https|/tcp], comma list",
@@ -414,6 +421,16 @@ keys_sum(const struct cluster *cluster)
 				add_value(&values, key, node);
 	}
 	return text_sum(&values, TEXT_SUM_START);
+}
+
+const char *
+key_default(const struct key *key, int vrrp_version)
+{
+	if (vrrp_version == 2 && streq(key->name, "advert_interval"))
+		return "1s";
+	if (vrrp_version == 2 && streq(key->name, "lost_adverts"))
+		return "2";
+	return key->default_value;
 }
 
 void

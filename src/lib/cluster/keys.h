@@ -69,6 +69,9 @@ json_t *key_value(const struct key *key, const void *owner);
 /* A checksum of the values of all keys, whether they were written or are defaults. */
 uint64_t keys_sum(const struct cluster *cluster);
 
+/* Returns the key's `default_value`, or what replaces it in this version of VRRP. */
+const char *key_default(const struct key *key, int vrrp_version);
+
 /* Sets the field to zero bytes, a value that breaks no rule. */
 void key_clear(const struct key *key, void *owner);
 

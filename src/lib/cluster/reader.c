@@ -261,24 +261,29 @@ complete_key(struct cluster *cluster, const struct key *key)
 {
 	char buffer[KEY_REASON_MAX];
 
-	key_set(key, key->default_value, cluster, buffer);
+	key_set(key, key_default(key, cluster->vrrp_version), cluster, buffer);
 }
 
 /*
- * By default a node that freezes for 2 s, as for a snapshot, keeps the virtual IP. Who
- * sets one of the two counts on what the other was when there was no such patience.
+ * By default a node that freezes for 2 s, as for a snapshot, keeps the virtual IP. A
+ * file for VRRP version 3 that sets only one of the two keys may be older than these
+ * defaults, so the other key keeps its original one.
  */
 static void
 complete_adverts(struct cluster *cluster)
 {
-	if (!cluster->advert_interval && !cluster->lost_adverts) {
+	bool has_interval = cluster->advert_interval, has_count = cluster->lost_adverts;
+
+	if (!has_interval)
 		complete_key(cluster, key_find(SECTION_CLUSTER, "advert_interval"));
+	if (!has_count)
 		complete_key(cluster, key_find(SECTION_CLUSTER, "lost_adverts"));
-	} else if (!cluster->advert_interval) {
+	if (cluster->vrrp_version == 2 || has_interval == has_count)
+		return;
+	if (has_count)
 		cluster->advert_interval = 70;
-	} else if (!cluster->lost_adverts) {
+	else
 		cluster->lost_adverts = 5;
-	}
 }
 
 /* Without a written forward the web UI is found on the ports that it can have. */

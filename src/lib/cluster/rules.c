@@ -309,14 +309,29 @@ check_logins(const struct rules *rules)
 		    "it has no effect while only the leader gets users: set follow = yes");
 }
 
-/* VRRP version 3 has units of 10 ms, RFC 5798 section 5.2.7. */
+/*
+ * VRRP version 3 has units of 10 ms (RFC 5798, 5.2.7). Version 2 has seconds, and runs
+ * only over IPv4 (RFC 3768).
+ */
 static void
-check_advert_interval(const struct rules *rules)
+check_vrrp(const struct rules *rules)
 {
-	if (rules->cluster->advert_interval % 10 != 0)
+	const struct cluster *cluster = rules->cluster;
+	struct place interval = at_key(rules, SECTION_CLUSTER, "advert_interval");
+	bool runs_version_2 = cluster->vrrp_version == 2 && cluster->vips.count;
+
+	if (runs_version_2 && cluster->advert_interval % 1000 != 0)
+		problem_error(rules->problems, interval,
+		    "must be whole seconds with vrrp_version = 2: write %ds, or leave "
+		    "out this key",
+		    (cluster->advert_interval + 999) / 1000);
+	else if (cluster->advert_interval % 10 != 0)
+		problem_error(rules->problems, interval, "must be a multiple of 10ms");
+	if (runs_version_2 && cluster_has_ipv6_proxy(cluster))
 		problem_error(rules->problems,
-		    at_key(rules, SECTION_CLUSTER, "advert_interval"),
-		    "must be a multiple of 10ms");
+		    at_key(rules, SECTION_CLUSTER, "vrrp_version"),
+		    "version 2 cannot run between nodes with IPv6 addresses: leave out "
+		    "this key, since version 3 works there with every keepalived");
 }
 
 void
@@ -333,5 +348,5 @@ rules_check(const struct cluster *cluster, const int headings[SECTION_NODE],
 	check_browsers(&rules);
 	check_pins(&rules);
 	check_logins(&rules);
-	check_advert_interval(&rules);
+	check_vrrp(&rules);
 }

@@ -1,5 +1,6 @@
 #include "cluster/skeleton.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/value.h"
@@ -21,12 +22,16 @@ given_value(const struct skeleton *skeleton, const struct key *key)
 static void
 add_sections(const struct skeleton *skeleton, struct text *file)
 {
+	const char *version =
+	    given_value(skeleton, key_find(SECTION_CLUSTER, "vrrp_version"));
+	int vrrp_version = version ? (int)strtol(version, NULL, 10) : 0;
 	enum section section = SECTIONS;
 
 	for (size_t i = 0; i < key_count && keys[i].section != SECTION_NODE; i++) {
 		const struct key *key = &keys[i];
 		const char *given = given_value(skeleton, key);
-		const char *value = key->default_value ? key->default_value : "";
+		const char *value =
+		    key->default_value ? key_default(key, vrrp_version) : "";
 		AUTO_FREE char *summary = key_summary(key);
 
 		if (key->section != section) {

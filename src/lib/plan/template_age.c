@@ -10,6 +10,16 @@
 
 #define CORRECTIONS "; \"diff %s %s\" shows the corrections that it lacks"
 
+/*
+ * The fixed version of earlier templates is the default of vrrp_version, so it does not
+ * make them outdated. preflight/vrrp_version.h reports one that contradicts the key.
+ */
+static const char *
+normalize(const char *line)
+{
+	return streq(line, "version {{vrrp_version}}") ? "version 3" : line;
+}
+
 /* Returns an object that maps each non-empty line to how often the file has it. */
 static json_t *
 read_lines(const char *path)
@@ -18,11 +28,14 @@ read_lines(const char *path)
 	AUTO(text) content = {0};
 
 	file_read(path, FILE_LIMIT, &content);
-	FOR_EACH_LINE (line, text_string(&content))
-		if (*(line = value_trim(line)))
+	FOR_EACH_LINE (written, text_string(&content)) {
+		const char *line = normalize(value_trim(written));
+
+		if (*line)
 			json_object_set_new_nocheck(lines, line,
 			    json_integer(
 				json_integer_value(json_object_get(lines, line)) + 1));
+	}
 	return lines;
 }
 

@@ -226,14 +226,22 @@ set_interval(json_t *all, int milliseconds)
 	    json_sprintf("%d.%02d", milliseconds / 1000, milliseconds % 1000 / 10));
 }
 
+int
+variables_stretched_interval(const struct cluster *cluster)
+{
+	/* Version 3 has 12 bits of hundredths of seconds (RFC 5798, 5.2.7). */
+	const int unit = cluster->vrrp_version == 2 ? 1000 : 10, most = 40950 / unit;
+	/* Two of the three may be lost. */
+	int units =
+	    (cluster->advert_interval * cluster->lost_adverts / 2 + unit - 1) / unit;
+
+	return (units < most ? units : most) * unit;
+}
+
 void
 variables_count_three_adverts(json_t *variables, const struct cluster *cluster)
 {
-	const int most = 40950; /* RFC 5798, 5.2.7: 12 bits of hundredths of seconds */
-	/* Two may be lost; rounded up, for it is written in hundredths too. */
-	int interval = cluster->advert_interval * cluster->lost_adverts / 2 + 5;
-
-	set_interval(variables, interval < most ? interval : most);
+	set_interval(variables, variables_stretched_interval(cluster));
 }
 
 /*

@@ -688,6 +688,10 @@ static const struct {
     {"advert_interval = 70ms\n", "advert_int 1\n", "advert_interval = 180ms\n"},
     {"", "# down_timer_adverts 7\n", "your template keepalived.conf has no down_timer"},
     {"", "down_timer_adverts 7\n", NULL},
+    {"vrrp_version = 2\n", "advert_int 1\n", NULL},
+    {"vrrp_version = 2\nlost_adverts = 5\n", "advert_int 1\n",
+	"ignores the advertisements of one that has it: if the nodes differ in this, "
+	"set lost_adverts = 2 and advert_interval = 3000ms\n"},
 };
 
 START_TEST(patience_beside_other_versions)

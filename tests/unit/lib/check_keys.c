@@ -13,6 +13,7 @@ static const struct {
 } ranges[] = {
     {SECTION_CLUSTER, "virtual_router_id", "", 1, 255},
     {SECTION_CLUSTER, "advert_interval", "ms", 50, 10000},
+    {SECTION_CLUSTER, "vrrp_version", "", 2, 3},
     {SECTION_CLUSTER, "lost_adverts", "", 2, 20},
     {SECTION_CLUSTER, "balancer_delay", "ms", 1000, 600000},
     {SECTION_UI, "stats", "", 1, 65535},

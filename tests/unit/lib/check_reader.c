@@ -47,6 +47,12 @@ START_TEST(one_advert_key_alone)
 	ck_assert_int_eq(parsed_from(VIP "lost_adverts = 15\n" NODES), 0);
 	ck_assert_int_eq(parsed_cluster->advert_interval, 70);
 	ck_assert_int_eq(parsed_cluster->lost_adverts, 15);
+	ck_assert_int_eq(
+	    parsed_from(VIP "vrrp_version = 2\nadvert_interval = 2s\n" NODES), 0);
+	ck_assert_int_eq(parsed_cluster->lost_adverts, 2);
+	ck_assert_int_eq(
+	    parsed_from(VIP "lost_adverts = 15\nvrrp_version = 2\n" NODES), 0);
+	ck_assert_int_eq(parsed_cluster->advert_interval, 1000);
 }
 END_TEST
 

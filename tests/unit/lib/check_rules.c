@@ -153,6 +153,9 @@ static const struct {
     /* Durations. */
     {VIP "advert_interval = 205ms\n" NODES,
 	"f:3: [cluster] advert_interval: must be a multiple of 10ms\n"},
+    {VIP "advert_interval = 1205ms\nvrrp_version = 2\n" NODES,
+	"f:3: [cluster] advert_interval: must be whole seconds with vrrp_version = 2: "
+	"write 2s, or leave out this key\n"},
 };
 
 START_TEST(reports_every_problem)

@@ -273,6 +273,9 @@ START_TEST(adverts_are_not_counted)
 	make(VIP "advert_interval = 10s\nlost_adverts = 20\n" NODES, "cc2");
 	variables_count_three_adverts(variables, parsed_cluster);
 	expect("advert_interval", "\"40.95\"");
+	make(VIP "vrrp_version = 2\nlost_adverts = 3\n" NODES, "cc2");
+	variables_count_three_adverts(variables, parsed_cluster);
+	expect("advert_interval", "\"2.00\"");
 }
 END_TEST
 
