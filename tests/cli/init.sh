@@ -23,6 +23,10 @@ for line in 'forward = 81:443' 'port = 9999' 'vip = 10.0.0.200/24, 10.0.0.201'; 
 	is "it has written $line" grep -qx "$line" new/made/cluster.conf
 done
 expect 0 check new/made/cluster.conf
+expect 0 init --vip 10.0.0.200/24 --node cc1=10.0.0.101,cc2=10.0.0.102 --config two.conf
+says err 'with two controllers the loss of one leaves no majority'
+expect 0 init --vip 10.0.0.200/24 --node cc1=10.0.0.101,cc2=10.0.0.102 --set check.quorum=no --force --config two.conf
+silent err
 # What check would refuse is not written, and all of it is reported.
 cp new/made/cluster.conf kept.conf
 expect 78 init "$@" --force --config new/made/cluster.conf --forward 81 --set cluster.virtual_router_id=0

@@ -11,6 +11,7 @@
 #include "cluster/correction.h"
 #include "cluster/skeleton.h"
 #include "fleet/ssh_route.h"
+#include "preflight/majority.h"
 #include "preflight/vrrp_version.h"
 #include "preflight/web_ui_ports.h"
 #include "programs/ccmgr_server.h"
@@ -107,6 +108,16 @@ lacks_permission(const char *path)
 	       errno == EACCES;
 }
 
+static void
+check_majority(const struct cluster *cluster, struct problems *problems)
+{
+	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+	const struct machine machine = machine_at(NULL);
+
+	network_local_addresses(addresses);
+	majority_check(&machine, cluster, addresses, problems);
+}
+
 /* Writes the file only if `check` would accept it, and its certificate can be used. */
 static int
 write_valid(const struct text *file, const char *path, struct cluster *cluster,
@@ -115,6 +126,8 @@ write_valid(const struct text *file, const char *path, struct cluster *cluster,
 	AUTO(problems) problems = {.file = ""};
 	int status = cluster_parse(file, cluster, &problems) < 0 ? EX_CONFIG : 0;
 
+	if (status == 0)
+		check_majority(cluster, &problems);
 	print_problems(&problems);
 	if (status == 0 && lacks_permission(path)) {
 		log_warnx(
