@@ -24,7 +24,8 @@ const struct key keys[] = {
 	"be in a subnet of the interface. Write none behind a load balancer.\n"
 	"Only an address in a subnet of its own, in which the nodes have none, needs "
 	"LENGTH. In a subnet of the interface an IPv4 address always gets /32, so that it "
-	"never becomes the source of the node's own connections. An IPv6 address gets the "
+	"does not become the source of the node's connections to other hosts. Those to the "
+	"address itself have it as their source. An IPv6 address gets the "
 	"subnet's length there, unless you write /128. "
 	"At least one address must be of the proxy nodes' family, over which VRRP runs; "
 	"the others move with it.\n"
@@ -126,7 +127,9 @@ const struct key keys[] = {
 	"ECDHE+AESGCM:ECDHE+CHACHA20", NULL, 0, 0, "LIST | system",
 	"Ciphers of TLS 1.2 that HAProxy accepts with a certificate and at rpc_address, as "
 	"\"openssl ciphers\" takes them. All of the default ones have forward secrecy.\n"
-	"The list replaces that of the host's crypto policy; with system, the policy decides."},
+	"The list replaces that of the host's crypto policy; with system, the policy decides. "
+	"It must fit the certificate's key, which in a self-signed one is ECDSA. Otherwise "
+	"clients without TLS 1.3 are locked out."},
 {SECTION_UI, "tls_min_version", key_parse_tls_version, ADDED_IN_CLUSTER(tls_min_version), "",
 	"that of HAProxy, which is 1.2", 0, 0, "1.2 | 1.3",
 	"Oldest version of TLS that HAProxy accepts with a certificate and at rpc_address."},
@@ -154,7 +157,10 @@ const struct key keys[] = {
 	"Proxies or load balancers in front of the cluster whose X-Forwarded-For reaches "
 	"the web UI, so that it logs and limits logins by the user's address.\n"
 	"With a certificate, that header, X-Real-IP and Forwarded are removed from the "
-	"requests of all other clients. client_connections does not limit these proxies."},
+	"requests of all other clients. client_connections does not limit these proxies. "
+	"A proxy on a node counts by the node's address, also at the virtual IP.\n"
+	"A load balancer that ends TLS must speak HTTPS with the nodes; see \"A load "
+	"balancer that ends TLS\" in cmonha-ui-network(7). Do not name one that passes TCP."},
 {SECTION_UI, "request_timeout", key_parse_duration, IN_CLUSTER(request_timeout), "10s", NULL,
 	1000, 60000, "DURATION",
 	"How long a client may take to send its request header or TLS hello. Slower "
