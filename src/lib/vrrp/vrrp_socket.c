@@ -1,5 +1,6 @@
 #include "vrrp/vrrp_socket.h"
 
+#include <net/if.h>
 #include <netinet/ip.h>
 #include <string.h>
 
