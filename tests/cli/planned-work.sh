@@ -19,9 +19,9 @@ says err 'cc2: warning: "ssh cc2" reaches another host than 10.0.0.103'
 says err 'cc3: warning: "ssh cc3" reaches another host than 10.0.0.102'
 exits 0 cc1 rm $CONF
 
-# The README's commands run without their first line, which installs the package.
-example README.md cmonha-ui 'cmonha-ui init'
-sed 1d example >readme
+# The hosts have the programs already, and no sudo.
+example README.md Install 'cmonha-ui init'
+sed 's/^sudo //' example >readme
 sed '$d' readme | put cc1 /run/readme
 # The checks have not heard from such controllers when the apply ends.
 habit delay=2000

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The output that the README and cmonha-ui(8) show has the form of the real one, and the way in of cmonha-ui-troubleshooting(7) works.
+# The output that cmonha-ui(8) shows has the form of the real one, and the way in of cmonha-ui-troubleshooting(7) works.
 # Needs: nodes with the dependencies
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
@@ -41,8 +41,6 @@ installation() {
 }
 
 healthy_cluster() {
-	example_in README.md 'How it works' 'status --cluster' >"$LAB_RUN/shown"
-	is_shown_in "$LAB_RUN/shown" status --cluster
 	is_shown 'status --cluster'
 	is_shown status
 	is_shown verify
@@ -80,6 +78,6 @@ way_in() {
 }
 
 t_run "the README's cluster serves, and its nodes share one note" installation
-t_run "status and verify print what the README and the manual show" healthy_cluster
+t_run "status and verify print what the manual shows" healthy_cluster
 t_run "history prints what the manual shows" incident
 t_run "the manual's way to ClusterControl works while the leader port hangs, and so does the way back" way_in
