@@ -66,10 +66,6 @@ def example(words: str) -> str:
     return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
-def recipe(program: str) -> str:
-    return next(part for part in example(program).split("\n\n") if program in part)
-
-
 class Site(unittest.TestCase):
     reload = ""
 
@@ -188,7 +184,7 @@ class Ufw(Site):
 
     def test_manual(self) -> None:
         self.start(self.office)
-        self.follows_recipe(recipe("ufw "))
+        self.follows_recipe(example("ufw "))
 
 
 def rich(rule: str) -> str:
@@ -258,7 +254,7 @@ class Firewalld(Site):
     def test_manual(self) -> None:
         self.start(self.office)
         shell("firewall-cmd --add-port=9100/tcp")
-        self.follows_recipe(recipe("firewall-cmd "))
+        self.follows_recipe(example("firewall-cmd "))
 
     def test_kickstart(self) -> None:
         text = (ROOT / "conf/provisioning/kickstart.cfg").read_text(encoding="utf-8")
