@@ -7,7 +7,9 @@
 #define PIN       "pin = sha256//XrCAf+WdZU8TwdiMs6EZV4K64F22W+5MppekGzKqEu4=\n"
 #define ONE_PROXY "warning: only one proxy node: the virtual IP cannot fail over\n"
 #define LENGTH    ": leave out the length, or correct it\n"
-#define MIXED     "all proxy nodes must have addresses of one family, IPv4 or IPv6\n"
+#define IPV6_NODES                                                                     \
+	"[node a]\naddress = 2001:db8::1\n[node b]\naddress = 2001:db8::2\n[node c]\naddress = 2001:db8::3\n"
+#define MIXED "all proxy nodes must have addresses of one family, IPv4 or IPv6\n"
 
 /* A cluster file whose keys are valid one by one, and all problems of it. */
 static const struct {
@@ -75,10 +77,17 @@ static const struct {
 	"f:2: [cluster] vip: the nodes have IPv4 addresses: at least one virtual IP "
 	"must be of that family\n"},
     {"[cluster]\nvip = 2001:db8::c8/64, 10.0.0.200\n" NODES, ""},
-    {"[cluster]\nvip = 10.0.0.200\n[node a]\naddress = 2001:db8::1\n[node b]\naddress "
-     "= 2001:db8::2\n[node c]\naddress = 2001:db8::3\n",
+    {"[cluster]\nvip = 10.0.0.200\n" IPV6_NODES,
 	"f:2: [cluster] vip: the nodes have IPv6 addresses: at least one virtual IP "
 	"must be of that family\n"},
+    {"[cluster]\nvip = 2001:db8::c8\nvrrp_version = 2\n" IPV6_NODES,
+	"f:3: [cluster] vrrp_version: version 2 cannot run between nodes with IPv6 "
+	"addresses: leave out this key, since version 3 works there with every keepalived\n"},
+    {"[cluster]\nvip = none\nvrrp_version = 2\nadvert_interval = 50ms\n" IPV6_NODES,
+	""},
+    {VIP "vrrp_version = 2\n" CC1 CC2
+	 "[node cc3]\naddress = 2001:db8::103\nroles = controller\n",
+	""},
     /* Priorities: only those of proxies count. */
     {VIP CC1 "priority = 90\n" CC2 "priority = 90\n" CC3,
 	"f:8: [node cc2] priority: duplicate priority 90 (also node cc1)\n"},

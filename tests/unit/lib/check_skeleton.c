@@ -65,9 +65,9 @@ describe(const struct cluster *all, struct text *text)
 	char name[ADDRESS_TEXT_MAX];
 
 	describe_prefixes(&all->vips, text);
-	text_addf(text, "%s %d %d %d %d %d\n", all->interface, all->virtual_router_id,
-	    all->advert_interval, all->lost_adverts, all->preempt,
-	    all->yield_when_impaired);
+	text_addf(text, "%s %d %d %d %d %d %d\n", all->interface,
+	    all->virtual_router_id, all->vrrp_version, all->advert_interval,
+	    all->lost_adverts, all->preempt, all->yield_when_impaired);
 	for (size_t i = 0; i < all->forwards.count; i++)
 		text_addf(text, "%d:%d/%d ", all->forwards.at[i].listen,
 		    all->forwards.at[i].port, all->forwards.at[i].http);
@@ -118,6 +118,7 @@ START_TEST(everything)
 	set("cluster", "vip", "10.0.0.200/24, 10.0.0.201");
 	set("cluster", "interface", "eth1");
 	set("cluster", "virtual_router_id", "7");
+	set("cluster", "vrrp_version", "2");
 	set("cluster", "advert_interval", "1s");
 	set("cluster", "lost_adverts", "9");
 	set("cluster", "preempt", "yes");
@@ -154,7 +155,7 @@ START_TEST(everything)
 	assert_same_model(
 	    "[cluster]\nvip=10.0.0.200/24, 10.0.0.201\ninterface=eth1\n"
 	    "virtual_router_id=7\nadvert_interval=1s\nlost_adverts=9\npreempt=yes\n"
-	    "yield_when_impaired=no\nbalancer_delay=9s\n"
+	    "yield_when_impaired=no\nbalancer_delay=9s\nvrrp_version=2\n"
 	    "[ui]\nforward=81:443, 82:80\nstats=off\ncut_sessions=no\nshow=any\n"
 	    "follow=yes\nleader_port=10009\ncertificate=/etc/ui.pem\n"
 	    "client_connections=off\nrequest_timeout=5s\nstats_bind=node\n"
@@ -175,7 +176,7 @@ START_TEST(everything_is_everything)
 
 	for (size_t i = 0; i < key_count; i++)
 		count += keys[i].section != SECTION_NODE;
-	ck_assert_uint_eq(count, 36);
+	ck_assert_uint_eq(count, 37);
 	ck_assert_uint_le(count, SETTINGS_MAX);
 }
 END_TEST
@@ -217,7 +218,7 @@ START_TEST(explains_itself)
 	ck_assert_ptr_nonnull(strstr(file.data,
 	    "\n\n# VRRP virtual router ID. Must be unique on the network segment: two "
 	    "clusters\n# with the same ID disturb each other.\n"
-	    "#virtual_router_id = 51\n\n# VRRP advertisement interval."));
+	    "#virtual_router_id = 51\n\n# VRRP version."));
 	for (char *line = strtok(file.data, "\n"); line; line = strtok(NULL, "\n")) {
 		ck_assert_msg(strlen(line) <= 80, "%s", line);
 		if (line[0] != '#')

@@ -86,7 +86,10 @@ are_alike(const char *directory, const char *other, const char *name)
 static void
 expect_of(const char *directory, const char *version, const struct edit *edit)
 {
-	bool is_old = !are_alike(directory, TODAY, edit->name);
+	/* That keepalived.conf lacks only the variable for the default VRRP version. */
+	bool is_old =
+	    !are_alike(directory, TODAY, edit->name) &&
+	    !(streq(edit->name, "keepalived.conf") && streq(version, "0.12.0"));
 	char *unchanged = format_string("/%s: warning: is the unchanged template of "
 					"version %s",
 	    edit->name, version);
