@@ -9,6 +9,20 @@ default_ports_first_web_ui(const struct cluster *cluster)
 	return NULL;
 }
 
+/*
+ * If HAProxy listened on a port to which a forward leads on the same node, it would
+ * pass requests to itself without end.
+ */
+static bool
+is_free(const struct cluster *cluster, int port)
+{
+	FOR_EACH_NODE (node, cluster)
+		if (node->roles == (NODE_CONTROLLER | NODE_PROXY) &&
+		    cluster_has_port(cluster, PORT_UI | PORT_SERVICE, port))
+			return false;
+	return !cluster_uses_port(cluster, port);
+}
+
 struct default_ports
 default_ports_find(const struct cluster *cluster)
 {
@@ -27,10 +41,9 @@ default_ports_find(const struct cluster *cluster)
 			defaults.tls = forward;
 	}
 	if (cluster_uses_port(cluster, UI_TLS_PORT) ||
-	    cluster_uses_port(cluster, REDIRECT_TLS_PORT))
+	    !is_free(cluster, REDIRECT_TLS_PORT))
 		defaults.tls = NULL;
-	if (cluster_uses_port(cluster, 80) ||
-	    cluster_uses_port(cluster, REDIRECT_HTTP_PORT))
+	if (cluster_uses_port(cluster, 80) || !is_free(cluster, REDIRECT_HTTP_PORT))
 		defaults.http = NULL;
 	return defaults;
 }
