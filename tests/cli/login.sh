@@ -274,6 +274,9 @@ done
 restart_ui cc3
 page 401 /proxy/auth/check
 redirects 2
+step="the redirects end although the query has a step of its own"
+page 401 '/proxy/auth/check?cmonha-step=0&a=b'
+redirects 2
 
 step="the browser's node gets the login first"
 log_in dba
