@@ -354,13 +354,18 @@ exits 0 cc1 systemctl start cmonha-ui-login.socket
 step="the address that a client claims counts only if it is a trusted proxy"
 page 200 /proxy/auth/login -d "$(credentials dba)" -H 'X-Forwarded-For: 192.0.2.7'
 is "the forwarded address is not believed" test "$(audited 'source 192[.]0[.]2[.]7')" = "0 0 0"
-exits 0 cc1 sed -i '/^\[ui\]/a trusted_proxies = 10.0.0.48/30' $CONF
+exits 0 cc1 sed -i '/^\[ui\]/a trusted_proxies = 10.0.0.48/30, 10.0.0.101' $CONF
 events cc1 >/dev/null
 exits 0 cc1 cmonha-ui apply
 is_not "the leader port is not reloaded" sh -c "echo '$(events cc1)' | grep -q cmonha-ui-leader.service"
 all_up
 page 200 /proxy/auth/login -d "$(credentials dba)" -H 'X-Forwarded-For: 192.0.2.7'
 is_not "the forwarded address is believed" test "$(audited 'source 192[.]0[.]2[.]7')" = "0 0 0"
+# A program on the active node has the virtual IP as its source.
+for node in cc2 cc3; do exits 0 $node systemctl stop cmonha-ui-keepalived; done
+eventually "cc1 has the virtual IP" holds cc1
+exits 0 cc1 curl -sfk -m 30 -d "$(credentials dba)" -H 'X-Forwarded-For: 192.0.2.8' "https://$VIP:81/proxy/auth/login"
+is_not "a proxy on the active node counts as that node" test "$(audited 'source 192[.]0[.]2[.]8')" = "0 0 0"
 
 step="an own copy of the template of 0.6.0 keeps working"
 use_template() {

@@ -389,6 +389,8 @@ hook_resigned(const struct machine *machine)
 
 	vrrp_read_instance(machine->root, &instance);
 	handover_finish(&instance);
+	/* If the watcher stops too, no inspection follows. */
+	handover_end_own_connections(&instance);
 	return 0;
 }
 

@@ -144,13 +144,15 @@ inspect_applied(const struct machine *machine)
 
 /* The watcher lacks CAP_NET_ADMIN, so it requests this when the virtual IP leaves. */
 static void
-forget_closed_connections(const struct machine *machine)
+end_stale_connections(const struct machine *machine)
 {
 	struct vrrp_instance instance;
 
 	if (!machine->services)
 		return;
 	vrrp_read_instance(machine->root, &instance);
+	handover_await_end(&instance);
+	handover_end_own_connections(&instance);
 	handover_forget_closed_connections(&instance);
 }
 
@@ -163,7 +165,7 @@ inspection_hook(const struct machine *machine)
 	if (check_restart_run(machine))
 		return 0;
 	machine_remove(machine, INSPECTION_DUE_FILE);
-	forget_closed_connections(machine);
+	end_stale_connections(machine);
 	nftables_repair(machine);
 	renewal_load(machine);
 	outdated_resume(machine);

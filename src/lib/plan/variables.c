@@ -107,14 +107,22 @@ list_node_addresses(const struct cluster *cluster)
 	return list;
 }
 
+/* A node's own connections to a virtual IP that it holds come from that address. */
 static json_t *
-list_trusted_proxies(const struct cluster *cluster)
+list_trusted_proxies(const struct cluster *cluster, const struct node *self)
 {
 	json_t *list = json_array();
+	bool trusts_self = false;
 
-	FOR_EACH_IN (prefix, &cluster->trusted_proxies)
+	FOR_EACH_IN (prefix, &cluster->trusted_proxies) {
+		trusts_self |= prefix_contains(prefix, &self->address);
 		json_array_append_new(
 		    list, json_pack("{s:s}", "prefix", PREFIX_TEXT(prefix)));
+	}
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (trusts_self)
+			json_array_append_new(list,
+			    json_pack("{s:s}", "prefix", ADDRESS_TEXT(&vip->address)));
 	return list;
 }
 
@@ -293,7 +301,8 @@ add_forwards(json_t *all, const struct cluster *cluster, const struct host_facts
 	member_set_integer(all, "rpc_listen", RPC_ADDRESS_PORT);
 	json_object_set_new(all, "node_addresses", list_node_addresses(cluster));
 	json_object_set_new(all, "vip_addresses", list_vip_addresses(cluster));
-	json_object_set_new(all, "trusted_proxies", list_trusted_proxies(cluster));
+	json_object_set_new(
+	    all, "trusted_proxies", list_trusted_proxies(cluster, facts->self));
 	member_set_bool(all, "any_node", cluster->show == SHOW_ANY || follows);
 	member_set_bool(all, "keeps_users", cluster_keeps_users(cluster));
 	member_set_bool(all, "asks_leader", cluster->show == SHOW_LEADER && !follows);

@@ -213,6 +213,33 @@ handover_finish(const struct vrrp_instance *instance)
 	}
 }
 
+/*
+ * Linux gives such a connection its destination as the source, or the first virtual IP
+ * of the same subnet.
+ */
+void
+handover_end_own_connections(const struct vrrp_instance *instance)
+{
+	FOR_EACH_IN (source, &instance->vips) {
+		if (network_has(source))
+			continue;
+		FOR_EACH_IN (vip, &instance->vips)
+			free(process_read(
+			    ARGV("ss", "--kill", "--tcp", "--numeric", "src",
+				ADDRESS_URL(source), "dst", ADDRESS_URL(vip)),
+			    COMMAND_MS));
+	}
+}
+
+void
+handover_await_end(const struct vrrp_instance *instance)
+{
+	clock_ms_t deadline = clock_now() + WAIT_MS;
+
+	while (lingers(instance) && clock_left(deadline) > 0)
+		poll(NULL, 0, POLL_MS);
+}
+
 void
 handover_forget_closed_connections(const struct vrrp_instance *instance)
 {

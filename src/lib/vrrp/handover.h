@@ -38,6 +38,16 @@ int handover_resign(const char *root, const struct vrrp_instance *instance);
  */
 void handover_finish(const struct vrrp_instance *instance);
 
+/* Waits until no virtual IP lingers, for 10 s at most. */
+void handover_await_end(const struct vrrp_instance *instance);
+
+/*
+ * Aborts the connections of this host's programs to virtual IPs that it has lost. Their
+ * source address is gone, so they can send nothing, and no reset would ever reach them.
+ * While an address lingers they still work, and are left alone.
+ */
+void handover_end_own_connections(const struct vrrp_instance *instance);
+
 /*
  * Deletes the connections at the virtual IPs that are in TIME-WAIT. A client may use
  * the port of one again while another node has the address. If that returns, the old

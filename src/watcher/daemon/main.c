@@ -231,7 +231,7 @@ follow_state(void)
 
 	if (was_master && !is_master) {
 		haproxy_commands_forget_nodes(&applied->cluster, &now.report);
-		inspection_request(""); /* which deletes the closed connections */
+		inspection_request(""); /* which ends the stale connections */
 	}
 	now.monitor.election_due = 0;
 	if (was_master || now.transitions.state != VRRP_UNKNOWN)

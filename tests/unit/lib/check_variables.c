@@ -249,6 +249,18 @@ START_TEST(natural_addresses)
 }
 END_TEST
 
+START_TEST(a_trusted_node_is_trusted_at_the_virtual_ip)
+{
+	const char *content = VIP "[ui]\ntrusted_proxies = 10.0.0.100/31\n" NODES;
+
+	make(content, "cc1");
+	expect("trusted_proxies",
+	    "[{\"prefix\": \"10.0.0.100/31\"}, {\"prefix\": \"10.0.0.200\"}]");
+	make(content, "cc2");
+	expect("trusted_proxies", "[{\"prefix\": \"10.0.0.100/31\"}]");
+}
+END_TEST
+
 static const struct {
 	const char *interval, *fast, *failed;
 } intervals[] = {{"100ms", "20", "19"}, {"200ms", "20", "10"}, {"249ms", "24", "8"},
@@ -295,6 +307,7 @@ unit_suite(void)
 	tcase_add_test(cases, nodes);
 	tcase_add_test(cases, vips_by_family);
 	tcase_add_test(cases, forwards);
+	tcase_add_test(cases, a_trusted_node_is_trusted_at_the_virtual_ip);
 	tcase_add_loop_test(
 	    cases, natural_addresses, 0, sizeof(natural) / sizeof(natural[0]));
 	tcase_add_loop_test(
