@@ -146,9 +146,14 @@ class ChangedPassword(Case):
     """ccmgr renews a session with the password of the user's login, and sends the refused cookie along."""
 
     def log_in(self, password: str, session: str = "", address: Address = LEADER_PORT) -> str:
-        body = {"operation": "authenticateWithPassword", "user_name": self.id(), "password": password}
+        return self.post(json.dumps(self.login(password)), session, address)
+
+    def login(self, password: str) -> dict[str, str]:
+        return {"operation": "authenticateWithPassword", "user_name": self.id(), "password": password}
+
+    def post(self, body: str, session: str = "", address: Address = LEADER_PORT) -> str:
         cookie = f"Cookie: cmon-sid={session}\r\n" if session else ""
-        _, reply = receive(send(address, "/v2/auth", json.dumps(body).encode(), more=cookie))
+        _, reply = receive(send(address, "/v2/auth", body.encode(), more=cookie))
         return str(json.loads(reply)["request_status"])
 
     def test_an_old_password_is_tried_once(self) -> None:
@@ -171,6 +176,41 @@ class ChangedPassword(Case):
         self.assertEqual(self.log_in("right", "a"), "AccessDenied")
         sim("password", self.id(), "right")
         self.assertEqual([self.log_in("right", session) for session in ("a", "", "a")], ["AccessDenied", "Ok", "Ok"])
+
+    def test_a_login_in_another_spelling_lifts_the_bar(self) -> None:
+        """ccmgr makes a login of its own, and then passes the client's on with the cookie."""
+        for password in ("plain", "a<b/c", "Z\u00fcrich", "5\u20ac", "back\\up"):
+            own = json.dumps(self.login(password), ensure_ascii=False, separators=(",", ":")).replace("<", r"\u003c")
+            clients = json.dumps(self.login(password), sort_keys=True, indent=1).replace("/", r"\/")
+            with self.subTest(password):
+                sim("reset-counters")
+                self.assertEqual({self.post(clients, "a") for _ in range(3)}, {"AccessDenied"})
+                self.assertEqual(counted("failed_logins"), 1)
+                sim("password", self.id(), password)
+                self.assertEqual([self.post(own), self.post(clients, "a")], ["Ok", "Ok"])
+
+    def test_a_login_at_rpc_address_lifts_the_bar(self) -> None:
+        self.assertEqual(self.log_in("right", "a"), "AccessDenied")
+        sim("password", self.id(), "right")
+        self.assertEqual([self.log_in("right", "a", address) for address in (RPC_ADDRESS, LEADER_PORT)], ["Ok", "Ok"])
+
+    def test_a_refusal_at_rpc_address_bars_nothing(self) -> None:
+        self.assertEqual(self.log_in("right", "a", RPC_ADDRESS), "AccessDenied")
+        sim("password", self.id(), "right")
+        self.assertEqual(self.log_in("right", "a"), "Ok")
+
+    def test_the_bar_concerns_one_name_and_password(self) -> None:
+        sim("password", self.id(), "new")
+        sim("password", "namesake", "back\\up")
+        for _ in range(2):
+            self.assertEqual([self.log_in("back\\up", "a"), self.log_in("new", "a")], ["AccessDenied", "Ok"])
+            self.assertEqual(self.post(json.dumps(self.login("back\\up") | {"user_name": "namesake"}), "a"), "Ok")
+        self.assertEqual(counted("failed_logins"), 1)
+
+    def test_a_refused_logout_bars_no_other(self) -> None:
+        for _ in range(2):
+            _, reply = receive(send(LEADER_PORT, "/v2/auth", b'{"operation":"logout"}', more="Cookie: cmon-sid=a\r\n"))
+            self.assertEqual(json.loads(reply)["request_status"], "AuthRequired")
 
     def test_the_bar_outlasts_reloads(self) -> None:
         for _ in range(3):

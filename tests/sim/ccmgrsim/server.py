@@ -89,6 +89,14 @@ class Ui:
         single = self.settings.single
         return self._controllers.get((user, single["url"])) if single else None
 
+    def stored_controller(self, xid: str) -> Controller | None:
+        """Returns the client with the account that the file has for this controller. This server's own users share it."""
+        for instance in self.settings.instances:
+            if instance.get("xid") == xid and instance.get("username"):
+                url, user = instance["url"], instance["username"]
+                return self._controllers.setdefault(("", url), Controller(url, user, instance["password"]))
+        return None
+
     def reload(self) -> None:
         """Reloads the file. A new URL is a new controller: users stay logged in here, and log in there on demand."""
         found = Settings(self._file)
@@ -202,6 +210,8 @@ class Web(Handler):
             self._log_in(body, "user_name")
         elif path.startswith("/single/v2/"):
             self._pass_on(path.removeprefix("/single"), body)
+        elif path.startswith("/v2/") and self.server.ui.user(self.cookie) in self.server.ui.own_users:
+            self._ask(self.server.ui.stored_controller(json.loads(body).get("xid", "")), path, body)
         else:
             self.answer(404, b"404 page not found", "text/plain")
 
@@ -267,7 +277,9 @@ class Web(Handler):
 
     def _pass_on(self, path: str, body: bytes) -> None:
         user = self.server.ui.user(self.cookie)
-        controller = self.server.ui.controller(user) if user else None
+        self._ask(self.server.ui.controller(user) if user else None, path, body)
+
+    def _ask(self, controller: Controller | None, path: str, body: bytes) -> None:
         if controller is None:
             self.say("AuthRequired", "authentication is required")
             return

@@ -76,6 +76,7 @@ class Controller:
                 "authenticate": self._authenticate,
                 "authenticateResponse": self._authenticate_response,
                 "authenticateWithPassword": self._authenticate_with_password,
+                "logout": self._data,  # sessions are not stored, so this only refuses an unknown one
             },
         }
         self._id = str(uuid.uuid5(uuid.NAMESPACE_URL, f"cmon-sim:{settings.address}"))
