@@ -230,10 +230,16 @@ step="an elevated session changes the field of its node alone"
 log_in dba
 page 401 /proxy/auth/elevate-session -d "$(credentials local wrong)"
 redirects 0
+keep_alive_is_due
 page 200 /proxy/auth/elevate-session -d "$(credentials local)"
 page 200 /proxy/auth/check-elevated-session -d '{}'
 fields "$NODES"
 all_know
+
+# A Kubernetes page gets such a cookie every minute.
+step="a new cookie from one node does not postpone the keep-alive"
+page 200 /single/v2/clusters -d "$DATA"
+says head cmonha-step=0
 
 step="a script that returns only sid is never redirected"
 for header in 'Sec-Fetch-Mode: cors' 'Transfer-Encoding: chunked' 'Expect: 100-continue'; do
