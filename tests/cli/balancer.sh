@@ -39,7 +39,10 @@ for node in cc1 cc2; do exits 0 $node systemctl stop cmon-proxy; done
 eventually "it returns when the other has none either" checks_are '200 200'
 is "both stay in" stay_in
 for node in cc1 cc2; do exits 0 $node systemctl start cmon-proxy; done
+eventually "cc1 passes the check" reports cc1 .takes_users
 exits 0 cc2 cmonha-ui drain --force
+says out "cc1 passes the load balancer's check"
+says out 'users leave this node only if the load balancer asks for /cmonha-ui/ready'
 eventually "users are served again" reports cc1 .service.served
 
 exits 0 cc1 cmonha-ui drain --force

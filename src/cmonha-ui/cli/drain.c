@@ -219,6 +219,22 @@ find_obstacle(const struct context *context, struct answer *answers, bool force)
 	return NULL;
 }
 
+/* Only the load balancer knows whether it makes that check, and has acted on it. */
+static void
+print_balancer(const struct context *context, const struct answer *answers)
+{
+	const char *other = find_holder(context, answers);
+
+	if (other)
+		printf("%s passes the load balancer's check\n", other);
+	else
+		puts("no other proxy takes users");
+	if (context->self->roles & NODE_PROXY)
+		puts("users leave this node only if the load balancer asks for "
+		     "/cmonha-ui/ready: before you stop the node, see that the load "
+		     "balancer shows it as down");
+}
+
 /* `answers` date from before the virtual IP moved, which ended the connections. */
 static void
 print_consequences(
@@ -233,9 +249,10 @@ print_consequences(
 
 	printf("%s is drained %s\n", self->name,
 	    words ? words : "no longer: the drain has expired");
+	/* A forced drain, or that of an older version, may have begun meanwhile. */
+	query_nodes(cluster, QUERY_MS, -1, now);
 	if (cluster_is_balanced(cluster))
-		puts(holder ? "the other proxies take the users"
-			    : "no other proxy takes users");
+		print_balancer(context, now);
 	else
 		printf("the virtual IP is on %s\n", holder ? holder : "no other node");
 	drain_notice_users(cluster, self, answers, &lines);
@@ -243,8 +260,6 @@ print_consequences(
 		text_addf(&lines,
 		    "its controller leads, and CMON cannot hand that over: an "
 		    "election of 5 to 7.5 s will follow when it stops\n");
-	/* A forced drain, or that of an older version, may have begun meanwhile. */
-	query_nodes(cluster, QUERY_MS, -1, now);
 	drain_notice_others(cluster, self, now, &lines);
 	printf("%safterwards run: cmonha-ui undrain\n", text_string(&lines));
 }

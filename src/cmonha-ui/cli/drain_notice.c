@@ -77,7 +77,7 @@ add_own_users(const struct cluster *cluster, const struct node *self,
 /*
  * Only the active HAProxy knows who uses which web UI. Its successor begins with the
  * first web UI that serves, which is where the users are unless it was down when they
- * arrived.
+ * arrived. Behind a load balancer, neither the successor nor the time is known.
  */
 static void
 add_displaced(const struct cluster *cluster, const struct node *self,
@@ -87,10 +87,16 @@ add_displaced(const struct cluster *cluster, const struct node *self,
 
 	FOR_EACH_NODE (node, cluster) {
 		struct activity activity = {0};
+		bool is_displaced;
 
 		add_activity(&activity, status, node->name);
-		if (first && node != self &&
-		    (activity.requests || activity.connections))
+		is_displaced = first && node != self &&
+			       (activity.requests || activity.connections);
+		if (is_displaced && cluster_is_balanced(cluster))
+			text_addf(lines,
+			    "users of the web UI of %s may have to log in again at another proxy\n",
+			    node->name);
+		else if (is_displaced)
 			text_addf(lines,
 			    "users of the web UI of %s are now sent to %s, and may have to log in again\n",
 			    node->name, first);

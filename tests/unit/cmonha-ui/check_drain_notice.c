@@ -58,6 +58,23 @@ START_TEST(users)
 }
 END_TEST
 
+START_TEST(users_behind_a_load_balancer)
+{
+	AUTO(text) lines = {0};
+
+	reported_cluster->show = SHOW_AUTO;
+	reported_cluster->vips.count = 0;
+	reported_cluster->vips.is_none = true;
+	reported_answer(0, true, false, ",\"takes_users\":true" BOTH("", BUSY));
+	reported_silence(1, "no answer in time");
+	reported_silence(2, "no answer in time");
+	drain_notice_users(
+	    reported_cluster, reported_cluster->nodes, reported_answers, &lines);
+	ck_assert_str_eq(text_string(&lines), IDLE
+	    "users of the web UI of cc2 may have to log in again at another proxy\n");
+}
+END_TEST
+
 #define DRAIN ",\"drain\":{\"author\":\"al\\u001bice\",\"until\":0,\"reason\":\"disk\"}"
 #define ALSO(name)                                                                     \
 	name " is also drained, by al?ice until 1970-01-01 00:00:00 UTC: disk\n"
@@ -114,6 +131,7 @@ unit_suite(void)
 
 	tcase_add_checked_fixture(cases, reported_begin, reported_end);
 	tcase_add_loop_test(cases, users, 0, COUNT_OF(users_rows));
+	tcase_add_test(cases, users_behind_a_load_balancer);
 	tcase_add_loop_test(cases, others, 0, COUNT_OF(others_rows));
 	suite_add_tcase(suite, cases);
 	return suite;
