@@ -97,7 +97,8 @@ way_probe_end(struct way_probe *probe)
 
 /*
  * Only TLS 1.2 resumes a session without a new key exchange, which would be most of a
- * probe's cost. It is asked for until a server refuses it.
+ * probe's cost. It is asked for until a server refuses it, or has no cipher for it
+ * that fits the certificate's key.
  */
 static bool is_tls_1_2_refused;
 
@@ -148,6 +149,7 @@ shake_hands(struct way_probe *probe)
 		return true;
 	reason = ERR_GET_REASON(ERR_peek_error());
 	is_tls_1_2_refused |= reason == SSL_R_TLSV1_ALERT_PROTOCOL_VERSION ||
+			      reason == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE ||
 			      reason == SSL_R_NO_PROTOCOLS_AVAILABLE;
 	return false;
 }
