@@ -5,28 +5,33 @@
 #define UNHEARD_QUERIES 3
 
 static size_t
-count_unheard(const struct withdrawal_facts *facts, enum node_role role)
+count_unheard(const struct withdrawal_facts *facts, unsigned roles)
 {
 	size_t count = 0;
 
 	FOR_EACH_NODE (node, facts->cluster)
 		count +=
-		    node != facts->self && node->roles & role &&
+		    node != facts->self && node->roles & roles &&
 		    facts->silences[node - facts->cluster->nodes] >= UNHEARD_QUERIES;
 	return count;
 }
 
 /*
  * The nodes that this one does not hear may have a leader, and a proxy that shows it.
+ * Without a quorum a single controller may lead. But a proxy that hears most nodes then
+ * takes the others for dead, or the loss of the leader would take every proxy out.
  */
 static bool
 may_be_cut_off(const struct withdrawal_facts *facts)
 {
-	size_t majority = cluster_count(facts->cluster, NODE_CONTROLLER) / 2 + 1;
+	const struct cluster *cluster = facts->cluster;
+	size_t controllers = count_unheard(facts, NODE_CONTROLLER);
+	size_t nodes = count_unheard(facts, NODE_CONTROLLER | NODE_PROXY);
 
-	return facts->has_joined && count_unheard(facts, NODE_PROXY) &&
-	       count_unheard(facts, NODE_CONTROLLER) >=
-		   (facts->cluster->quorum ? majority : 1);
+	if (!facts->has_joined || !count_unheard(facts, NODE_PROXY))
+		return false;
+	return 2 * controllers > cluster_count(cluster, NODE_CONTROLLER) ||
+	       (!cluster->quorum && controllers && 2 * nodes >= cluster->node_count);
 }
 
 static bool

@@ -10,7 +10,8 @@ static const struct row {
 	size_t nodes;
 	enum proxy_state proxies[3];
 	int silences[3];
-	bool is_new, must_stay;
+	bool is_new, must_stay, lacks_quorum;
+	size_t mere_proxies; /* so many of the first nodes have no controller */
 	int seconds;
 } rows[] = {
     {3, {PROXY_IN, PROXY_IN, PROXY_SOUND}, .seconds = WITHDRAWAL_SECONDS},
@@ -23,11 +24,20 @@ static const struct row {
     {2, {PROXY_IN, PROXY_SOUND}, {0, SILENT}, .seconds = NEVER},
     {3, {PROXY_IN}, {0, SILENT, SILENT}, .seconds = 1},
     {3, {PROXY_IN}, {0, SILENT, SILENT}, .is_new = true, .seconds = NEVER},
+    /* Without a quorum, the loss of one node leaves a doubt only if there are two. */
+    {3, {PROXY_IN}, {0, 0, SILENT}, .lacks_quorum = true, .seconds = NEVER},
+    {3, {PROXY_IN}, {0, 0, SILENT}, .lacks_quorum = true, .mere_proxies = 1,
+	.seconds = NEVER},
+    {2, {PROXY_IN}, {0, SILENT}, .lacks_quorum = true, .seconds = 1},
+    {3, {PROXY_IN}, {0, SILENT, SILENT}, .lacks_quorum = true, .seconds = 1},
+    /* The only controller is silent, and may serve through its own proxy. */
+    {3, {PROXY_IN}, {0, 0, SILENT}, .lacks_quorum = true, .mere_proxies = 2,
+	.seconds = 1},
 };
 
 START_TEST(a_proxy_yields_only_if_another_may_serve)
 {
-	static struct cluster cluster = {.quorum = true};
+	static struct cluster cluster;
 	const struct row *row = &rows[_i];
 	struct withdrawal_facts facts = {.cluster = &cluster,
 	    .self = cluster.nodes,
@@ -40,8 +50,10 @@ START_TEST(a_proxy_yields_only_if_another_may_serve)
 
 	cluster.node_count = row->nodes;
 	cluster.yield_when_impaired = !row->must_stay;
-	FOR_EACH_NODE (node, &cluster)
-		node->roles = NODE_CONTROLLER | NODE_PROXY;
+	cluster.quorum = !row->lacks_quorum;
+	for (size_t i = 0; i < row->nodes; i++)
+		cluster.nodes[i].roles =
+		    NODE_PROXY | (i < row->mere_proxies ? 0 : NODE_CONTROLLER);
 	for (; seconds < NEVER && !withdrawal.yields; seconds++)
 		withdrawal_tick(&withdrawal, &facts);
 	ck_assert_int_eq(seconds, row->seconds);
