@@ -212,7 +212,7 @@ drain_waits_for slow-script
 # script_begins NAME URL: a script logs in at that API, and starts a job that the controller does not answer yet.
 script_begins() {
 	exits 0 client curl -sfk -c "$here/$1.jar" -d '{"operation": "authenticateWithPassword", "user_name": "dba", "password": "secret"}' "$2/v2/auth"
-	host exec client curl -sk -m 240 -b "$here/$1.jar" -d "$(job_body "$1" $HELD)" -o /dev/null -w '%{http_code}' "$2/v2/jobs" >"$1.status" &
+	host exec client curl -sk --compressed -m 240 -b "$here/$1.jar" -d "$(job_body "$1" $HELD)" -o /dev/null -w '%{http_code}' "$2/v2/jobs" >"$1.status" &
 	waiting=$!
 	eventually "the job arrives at $2" has_jobs "$1" 1
 }
