@@ -1,21 +1,32 @@
 """The decisions of the Ansible role, for clusters that would each cost the lab minutes."""
 
+import itertools
+import json
+import os
 import pathlib
 import subprocess
 import sys
+import tempfile
 import unittest
+from collections.abc import Iterator
 from typing import Any
+from unittest import mock
 
-sys.path.insert(0, str(pathlib.Path(__file__).parents[2] / "conf/provisioning/ansible/roles/cmonha_ui/files"))
+import yaml  # Ansible itself depends on it.
+
+COLLECTION = pathlib.Path(__file__).parents[2] / "conf/provisioning/ansible"
+sys.path.insert(0, str(COLLECTION / "roles/cmonha_ui/files"))
 
 import check_certificate  # noqa: E402  (the path must be set first)
 import facts  # noqa: E402
+import judge_change  # noqa: E402
 import plan  # noqa: E402
 
 Data = dict[str, Any]
 NAMES = ["cc1", "cc2", "cc3"]
 README = {"follow": "yes", "certificate": plan.SELF_SIGNED, "shared_login": "yes"}
 NEW = {"manager": "apt", "sections": {}, "ports": [80, 443], "templates": {}, "certificate_files": []}
+WELL = {"version": "0.13.0", "problems": [], "kinds": []}
 
 
 def key_and_certificate(names: str = "IP:10.0.0.200", days: int = 9) -> str:
@@ -29,7 +40,7 @@ def certificate(names: str = "IP:10.0.0.200", days: int = 9) -> str:
 
 
 def applied(ui: Data, pem: str = "", **others: Any) -> Data:
-    return {**NEW, "is_applied": True, "has_passwords": True, "leader": "cc2",
+    return {**NEW, "is_applied": True, "has_passwords": True, "leader": "cc2", "is_serving": True, "health": WELL,
             "sections": {"ui": ui, "node cc2": {"address": "10.0.0.102"}},
             "own_certificate": pem, "served_certificate": pem,
             "certificate_files": [ui["certificate"]] if "certificate" in ui else [], **others}
@@ -89,6 +100,11 @@ class Values(unittest.TestCase):
         self.assertEqual(
             ui_of([applied({})] * 3, forward=["81:80", "82:80"], settings={"ui": {"stats": False, "follow": True}}),
             {"forward": "81:80, 82:80", "stats": "off", "follow": "yes"})
+
+    def test_the_vrrp_version_is_passed_on_and_never_chosen(self) -> None:
+        given = facts.parse(planned([NEW] * 3, settings={"cluster": {"vrrp_version": 2}})["file"])
+        self.assertEqual(given["cluster"]["vrrp_version"], "2")
+        self.assertNotIn("vrrp_version", planned([NEW] * 3)["file"])
 
     def test_a_removed_key_is_named(self) -> None:
         self.assertIn("removes rpc_address = yes", planned([applied({"rpc_address": "yes"})] * 3)["notes"][0])
@@ -168,6 +184,13 @@ class Order(unittest.TestCase):
     def test_the_holder_follows_the_standby_and_a_new_node_is_last(self) -> None:
         self.assertEqual(planned([NEW, applied({}, is_active=True), applied({})])["order"], ["cc3", "cc2", "cc1"])
 
+    def test_a_node_that_neither_leads_nor_is_active_goes_first(self) -> None:
+        self.assertEqual(planned([applied({}, is_active=True), applied({}), applied({})])["order"],
+                         ["cc3", "cc2", "cc1"])
+
+    def test_without_such_a_node_the_leader_goes_last(self) -> None:
+        self.assertEqual(planned([applied({}, is_active=True), applied({})])["order"], ["cc1", "cc2"])
+
     def test_the_leader_is_removed_last(self) -> None:
         self.assertEqual(planned([applied({})] * 3, absent="cc1 cc2 cc3")["order"], ["cc1", "cc3", "cc2"])
 
@@ -177,3 +200,163 @@ class Order(unittest.TestCase):
         self.assertRaisesRegex(plan.Refusal, "cc2 is the leader", planned, nodes[:1])
         self.assertRaisesRegex(plan.Refusal, "cc2 is the leader", planned, nodes, "cc2", "cc1 cc2 cc3", play=["cc2"])
         self.assertEqual(planned(nodes, "cc3", "cc1 cc2 cc3", play=["cc3"])["order"], ["cc3"])
+
+
+def running(**variables: Any) -> list[Data]:
+    """Returns three nodes on which a play with these variables has succeeded."""
+    sections = facts.parse(planned([applied({})] * 3, **variables)["file"])
+    return [applied({}, sections=sections) for _ in NAMES]
+
+
+class Trials(unittest.TestCase):
+    WRONG = {"check": {"rpc_port": 9599}}
+
+    def after_a_failure(self, **others: Any) -> list[Data]:
+        """The wrong port has broken cc3, which has the virtual IP by now."""
+        trial = json.loads(json.dumps(planned(running(), "cc3", settings=self.WRONG)["trial"]))
+        nodes = [{**node, **others} for node in running()]
+        nodes[2].update(trial=trial, health={**WELL, "problems": ["no role"]}, is_active=True)
+        return nodes
+
+    def test_a_broken_node_goes_first_and_keeps_its_record(self) -> None:
+        result = planned(self.after_a_failure(), "cc3", "cc1", settings=self.WRONG)
+        self.assertEqual(result["order"], ["cc3", "cc1", "cc2"])
+        self.assertEqual(result["trial"]["problems"], [])
+
+    def test_a_node_that_was_repaired_meanwhile_has_its_usual_turn(self) -> None:
+        nodes = self.after_a_failure()
+        nodes[2]["health"] = WELL
+        self.assertEqual(planned(nodes)["order"], ["cc1", "cc2", "cc3"])
+
+    def test_a_broken_node_does_not_speak_for_the_cluster(self) -> None:
+        broken = {**self.after_a_failure()[2], "sections": {"ui": {"forward": "81:4443"}}}
+        self.assertEqual(ui_of([broken, applied({})]), {})
+
+    def test_a_cluster_that_is_down_gets_any_file_but_the_one_that_took_it_down(self) -> None:
+        nodes = self.after_a_failure(is_serving=False)
+        self.assertTrue(planned(nodes, "cc3", settings=self.WRONG)["trial"]["must_be_well"])
+        self.assertFalse(planned(nodes, "cc3")["trial"]["must_be_well"])
+
+    def test_controllers_without_a_leader_are_watched_and_new_nodes_are_not(self) -> None:
+        nodes = [applied({}, leader=None), NEW]
+        self.assertTrue(planned(nodes)["trial"]["must_be_well"])
+        self.assertIsNone(planned(nodes, "cc2")["trial"])
+
+    def test_nodes_may_disagree_until_the_last_has_a_shared_setting(self) -> None:
+        def excused(nodes: list[Data], **variables: Any) -> list[str]:
+            return [name for name, node in zip(NAMES, nodes)
+                    if node is not NEW and planned(nodes, name, **variables)["trial"]["may_disagree"]]
+
+        changes: list[Data] = [{"vip": "10.0.0.201"}, {"vip": "none"}, {"settings": {"check": {"port": 9202}}}]
+        changes += [{"settings": {"cluster": {key: 2}}} for key in ("virtual_router_id", "vrrp_version")]
+        for change in changes:
+            self.assertEqual(excused(running(), **change), ["cc1", "cc3"], change)
+        self.assertEqual(excused(running(absent="cc3")[:2] + [NEW]), ["cc1", "cc2"])
+        self.assertEqual(excused(running()[:2]), ["cc1"])
+        self.assertEqual(excused(running(), settings=self.WRONG), [])
+
+    def test_an_election_is_not_taken_for_an_outage(self) -> None:
+        served = {"problems": [], "service": {"served": True}}
+        for down in ({"problems": [{"kind": "no-data"}]}, {"problems": [], "service": {"served": False}}):
+            with mock.patch("facts.read_status", side_effect=[down, served]), mock.patch("time.sleep"):
+                self.assertIs(facts.cluster_status(), served)
+
+
+def status_with(*kinds: str, version: str = "0.13.0") -> Data:
+    return {"version": version, "problems": [f"{kind} is found: its remedy" for kind in kinds],
+            "check": {"problems": [{"kind": kind, "text": f"{kind} is found"} for kind in kinds]}}
+
+
+class Verdict(unittest.TestCase):
+    TRIAL = {**WELL, "may_disagree": False}
+
+    def stops(self, status: Data, **trial: Any) -> bool:
+        return bool(judge_change.new_problems(status, {**self.TRIAL, **trial}))
+
+    def test_only_the_listed_kinds_are_excused(self) -> None:
+        self.assertFalse(self.stops(status_with("certificate-expiring", "outdated")))
+        self.assertTrue(self.stops(status_with("certificate-expiring", "certificate-expired")))
+        self.assertTrue(self.stops({**status_with(), "problems": ["only root sees this"]}))
+        self.assertTrue(self.stops(status_with("unheard-holder")))
+        self.assertFalse(self.stops(status_with("unheard-holder"), may_disagree=True))
+        self.assertTrue(self.stops(status_with("controller"), may_disagree=True))
+
+    def test_the_listed_kinds_exist(self) -> None:
+        schema = (COLLECTION.parents[1] / "status.schema.json").read_text(encoding="utf-8")
+        for kind in judge_change.HARMLESS | judge_change.DISAGREEMENT:
+            self.assertIn(f'"{kind}"', schema)
+
+    def test_an_earlier_problem_may_have_other_words_only_in_another_version(self) -> None:
+        self.assertFalse(self.stops(status_with("way"), problems=status_with("way")["problems"]))
+        self.assertTrue(self.stops(status_with("way"), problems=["another way"], kinds=["way"]))
+        self.assertFalse(self.stops(status_with("way", version="0.14.0"), problems=["another way"], kinds=["way"]))
+
+    def test_a_status_that_fails_is_a_problem(self) -> None:
+        for command in (["sh", "-c", "exit 78"], ["echo", "no JSON"], ["/missing"]):
+            with mock.patch("judge_change.STATUS_COMMAND", command):
+                self.assertTrue(self.stops(judge_change.read_status()), command)
+
+    def watched(self, is_changed: bool, *statuses: Data) -> tuple[bool, int]:
+        """Returns whether the node passes, and how often it was asked. The last status stays."""
+        answers = itertools.chain(statuses, itertools.repeat(statuses[-1]))
+        with mock.patch("judge_change.read_status", side_effect=answers) as read, \
+                mock.patch("judge_change.time") as clock:
+            clock.monotonic.side_effect = itertools.count(step=judge_change.POLL_SECONDS)
+            return not judge_change.watch(self.TRIAL, is_changed, 15, 40), read.call_count
+
+    def test_a_changed_node_is_watched_until_a_late_problem_can_show(self) -> None:
+        well, broken = status_with(), status_with("way")
+        self.assertEqual(self.watched(False, well), (True, 1))
+        self.assertEqual(self.watched(False, status_with(version="0.14.0")), (True, 8))
+        self.assertEqual(self.watched(True, broken, well), (True, 8))
+        self.assertEqual(self.watched(True, *[well] * 7, broken), (False, 20))
+        self.assertFalse(self.watched(True, *[broken, well] * 20)[0])
+
+
+def tasks_below(items: list[Data]) -> Iterator[Data]:
+    for item in items:
+        yield item
+        for key in ("tasks", "block", "rescue", "always"):
+            yield from tasks_below(item.get(key, []))
+
+
+class Checks(unittest.TestCase):
+    """Ansible lets failed_when overrule both the exit status and an exhausted "until", so a check can lose its effect.
+
+    Each task with such a keyword runs here with its own conditions, around a command that gives the bad result.
+    """
+
+    KEYWORDS = {"failed_when", "until", "ignore_errors"}
+    VERIFIED = {"__cmonha_ui_plan": {"is_complete": True}, "cmonha_ui_fail_on": "critical"}
+    # The exit statuses and variables with which each task must fail.
+    BAD: dict[str, list[tuple[int, Data]]] = {
+        "Stop the services, and restore what they have replaced": [(69, {})],
+        "Find out whether a node without new files differs from them": [(78, {})],
+        "Run cmonha-ui verify": [(78, {})],
+        "Show what it has found": [
+            (0, {**VERIFIED, "item": {"rc": 1, "stdout_lines": ["ok: VRRP", "critical: no page"]}}),
+            (0, {**VERIFIED, "item": {"rc": 1, "stdout_lines": ["warning: blocked"]}, "cmonha_ui_fail_on": "warning"})],
+        "Refresh the package lists": [(100, {})],
+        "End the drain of this playbook": [(75, {}), (69, {})],
+        # This is no check: the plan does without a node that it cannot read.
+        "Read the nodes that --limit or serial leaves out": [],
+    }
+
+    def test_each_can_fail(self) -> None:
+        files = [*COLLECTION.glob("**/tasks/*.yml"), *COLLECTION.glob("playbooks/*.yml"), COLLECTION / "site.yml"]
+        found = [task for file in files for task in tasks_below(yaml.safe_load(file.read_text(encoding="utf-8")))
+                 if self.KEYWORDS & set(task)]
+        self.assertCountEqual([task["name"] for task in found], self.BAD)
+        tasks = [{"block": [{"name": task["name"], "raw": f"exit {status}", "vars": variables, "retries": 1, "delay": 0,
+                             **{key: task[key] for key in self.KEYWORDS | {"register"} if key in task}}],
+                  "rescue": [{"debug": {"msg": "has failed: {{ ansible_failed_task.name }}"}}]}
+                 for task in found for status, variables in self.BAD[task["name"]]]
+        with tempfile.TemporaryDirectory() as home:
+            playbook = pathlib.Path(home, "checks.yml")
+            playbook.write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
+            output = subprocess.run(
+                ["ansible-playbook", str(playbook)], stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                env={**os.environ, "HOME": home, "LC_ALL": "C.UTF-8"}, check=True).stdout
+        self.assertNotRegex(output, "(?i)conditional check|undefined")
+        for name, cases in self.BAD.items():
+            self.assertEqual(output.count(f"has failed: {name}"), len(cases), name)

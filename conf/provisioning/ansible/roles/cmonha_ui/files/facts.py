@@ -7,6 +7,7 @@ import pathlib
 import re
 import stat
 import subprocess
+import time
 from typing import Any
 
 PROGRAM = pathlib.Path("/usr/sbin/cmonha-ui")
@@ -15,6 +16,7 @@ STATE = pathlib.Path("/var/lib/cmonha-ui")
 CCMGR_FILE = pathlib.Path("/usr/share/ccmgr/ccmgr.yaml")
 FILE_LIMIT = 1024 * 1024
 STATUS_SECONDS = 30
+ELECTION_SECONDS = 10
 TCP_LISTEN = "0A"
 
 
@@ -67,13 +69,42 @@ def web_ports() -> list[int]:
     return sorted({int(row[1].rpartition(":")[2], 16) for row in rows if row[3:4] == [TCP_LISTEN]} & {80, 443})
 
 
-def cluster_status() -> dict[str, Any]:
+def read_status(*options: str) -> dict[str, Any]:
     """Returns nothing for a broken node, which the play must still be able to repair."""
     try:
-        command = [str(PROGRAM), "status", "--cluster", "--json"]
+        command = [str(PROGRAM), "status", "--json", *options]
         status = json.loads(subprocess.run(command, capture_output=True, timeout=STATUS_SECONDS, check=False).stdout)
         return status if isinstance(status, dict) else {}
     except (OSError, ValueError, subprocess.TimeoutExpired):
+        return {}
+
+
+def is_serving(cluster: dict[str, Any]) -> bool:
+    """Early versions do not measure the service, but they too report that no node has data."""
+    return bool(cluster) and (cluster.get("service") or {}).get("served") is not False and not any(
+        problem["kind"] in ("no-data", "two-leaders") for problem in cluster["problems"])
+
+
+def cluster_status() -> dict[str, Any]:
+    """Waits for an election to end, since the play watches no node of a cluster that it takes for down."""
+    deadline = time.monotonic() + ELECTION_SECONDS
+    while (cluster := read_status("--cluster")) and not is_serving(cluster) and time.monotonic() < deadline:
+        time.sleep(1)
+    return cluster
+
+
+def health() -> dict[str, Any]:
+    """Returns the problems with which judge_change.py compares those after the node's turn."""
+    status = read_status()
+    return {"version": status.get("version"), "problems": status.get("problems", ["no status"]),
+            "kinds": [problem["kind"] for problem in (status.get("check") or {}).get("problems", [])]}
+
+
+def open_trial() -> dict[str, Any]:
+    """Returns the record of an earlier play whose change this node has not passed, if there is one."""
+    try:
+        return dict(json.loads(read(STATE / "ansible-trial.json")))
+    except ValueError:
         return {}
 
 
@@ -89,6 +120,9 @@ def collect() -> dict[str, Any]:
         "is_applied": bool(applied),
         "is_active": read(STATE / "node").strip() in holders,
         "leader": leader,
+        "is_serving": is_serving(status),
+        "health": health() if applied else {},
+        "trial": open_trial(),
         "sections": sections,
         "ports": web_ports(),
         "has_passwords": (CONFIG / "stats.passwords").exists(),

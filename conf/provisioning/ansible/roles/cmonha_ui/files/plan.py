@@ -25,6 +25,9 @@ SELF_SIGNED = CONFIG + "certificate.pem"
 PASSWORDS = CONFIG + "stats.passwords"
 # These keys of [ui] keep the cluster's values unless a variable sets them.
 KEPT = ("forward", "follow", "certificate", "key", "shared_login")
+# Nodes that differ in these keys, or in the nodes that they know, report each other until all have had their turn.
+SHARED = {"cluster": ("vip", "virtual_router_id", "vrrp_version", "advert_interval"), "check": ("port",),
+          "node": ("address", "roles")}
 
 
 class Refusal(Exception):
@@ -47,6 +50,16 @@ class Host:
 
     def kept(self) -> dict[str, str]:
         return {key: value for key, value in self.section("ui").items() if key in KEPT}
+
+    def is_broken(self) -> bool:
+        """Returns whether the node still has a problem that came with the change of an earlier play."""
+        trial, health = self.fact("trial"), self.fact("health")
+        return bool(trial and health and trial["must_be_well"] and set(health["problems"]) - set(trial["problems"]))
+
+
+def shared_settings(sections: dict[str, dict[str, str]]) -> set[tuple[str, str, str]]:
+    return {(name, key, value.replace(" ", "")) for name, keys in sections.items() for key, value in keys.items()
+            if key in SHARED.get(name.split()[0], ())}
 
 
 def spell(value: Any, key: str = "") -> str:
@@ -225,7 +238,8 @@ class Planner:
         hosts = [host for host in self.hosts if host.fact("sections")]
         values = [host.kept() for host in hosts]
         return sorted(hosts, key=lambda host: (
-            not host.fact("is_applied"), "certificate" not in host.kept(), -values.count(host.kept())))
+            not host.fact("is_applied"), host.is_broken(), "certificate" not in host.kept(),
+            -values.count(host.kept())))
 
     def find_leader(self) -> tuple[str, str]:
         for host in self.sources:
@@ -237,11 +251,22 @@ class Planner:
         """The inventory may give a node another name or another address than the cluster file does."""
         return host.name == self.leader or normalize(host.address) == self.leader_address
 
-    def turn(self, host: Host) -> tuple[int, bool]:
-        """A node leaves before the others forget it, and joins when they know it. The busiest node goes last."""
+    def turn(self, host: Host) -> tuple[int, bool, bool]:
+        """A node leaves before the others forget it, and joins when they know it.
+
+        A node that an earlier play has broken is the first of all, so that it is repaired or stops this play too.
+        A change is tried on the nodes that users do not need before it reaches the leader and the active node. If
+        there is no such node, the leader is last, because the virtual IP leaves a broken node and leadership does not.
+        """
+        leads, is_active = self.leads(host), bool(host.fact("is_active"))
         if host.state == "absent":
-            return 0, self.leads(host)
-        return 1 if host.fact("is_applied") else 2, bool(host.fact("is_active"))
+            return 1, leads, False
+        if not host.fact("is_applied"):
+            return 3, False, False
+        stage = 0 if host.is_broken() else 2
+        if any(one.fact("is_applied") and not one.fact("is_active") and not self.leads(one) for one in self.members):
+            return stage, is_active, leads
+        return stage, leads, is_active
 
     def protect_leader(self) -> None:
         """The nodes find the leader through its check, so they serve nobody while it is not one of them."""
@@ -349,6 +374,27 @@ class Planner:
             owners = [host for host in self.staying_sources() + self.members if host.fact("has_passwords")]
             self.copy((owners + proxies)[0], [PASSWORDS])
 
+    def may_disagree(self, sections: dict[str, dict[str, str]]) -> bool:
+        """Returns whether a node that has not had its turn has other shared settings than this one gets."""
+        done = self.order[:self.order.index(self.host) + 1]
+        waiting = [host for host in self.hosts if host.facts and host not in done]
+        return any(shared_settings(host.fact("sections")) != shared_settings(sections) if host.fact("is_applied")
+                   else host in self.members for host in waiting)
+
+    def make_trial(self, sections: dict[str, dict[str, str]]) -> dict[str, Any]:
+        """Returns the record by which judge_change.py tells whether the play has broken this node.
+
+        In a cluster that is down, a repaired node may not be well before the others are. But if this very file has
+        taken the cluster down, it must reach no further node.
+        """
+        earlier, is_broken = self.host.fact("trial"), self.host.is_broken()
+        is_serving = any(host.fact("is_serving") for host in self.hosts)
+        return {**(earlier if is_broken else self.host.fact("health")),
+                "sections": sections,
+                "must_be_well": is_serving or (is_broken and earlier["sections"] == sections),
+                "may_disagree": self.may_disagree(sections),
+                "is_repeated": bool(earlier)}
+
     def plan_member(self, vips: list[str]) -> dict[str, Any]:
         check_package_variables(self.request, self.host.fact("manager"))
         check_cluster_variables(self.request)
@@ -364,8 +410,8 @@ class Planner:
                        for name, keys in sections.items())
         return {
             "file": "# Written by Ansible (role cmonha_ui), the same on every node.\n" + text,
-            # A node cannot be well before the leader's node and a majority have had their turn.
-            "must_be_well": bool(self.leader) and self.host.fact("is_applied"),
+            # A new node cannot be well before its controller has joined the others.
+            "trial": self.make_trial(sections) if self.host.fact("is_applied") else None,
             "must_apply": bool(self.copies),
             "certificate_files": [self.request[name] for name in ("certificate", "certificate_key")
                                   if is_file(self.request[name])],

@@ -43,4 +43,5 @@
   vars:
     __cmonha_ui_leftovers:
       apt: [/etc/apt/sources.list.d/cmonha-ui.sources, /etc/apt/keyrings/cmonha-ui.asc]
-      dnf: [/etc/yum.repos.d/cmonha-ui.repo, /etc/pki/rpm-gpg/RPM-GPG-KEY-cmonha-ui, /etc/cmonha-ui, /var/lib/cmonha-ui/replaced]
+      dnf: [/etc/yum.repos.d/cmonha-ui.repo, /etc/pki/rpm-gpg/RPM-GPG-KEY-cmonha-ui, /etc/cmonha-ui, /var/lib/cmonha-ui/replaced,
+            '{{ __cmonha_ui_trial_file }}']

@@ -56,19 +56,5 @@
 - name: Apply the file
   ansible.builtin.command: /usr/sbin/cmonha-ui apply
   when: __cmonha_ui_diff.rc | default(1) == 1
+  register: __cmonha_ui_applied
   changed_when: true
-
-# A certificate that is about to expire, or a web UI that gets no users now, is no reason to leave the other nodes unchanged.
-- name: Wait until the node is well
-  ansible.builtin.command: /usr/sbin/cmonha-ui status --json
-  register: __cmonha_ui_status
-  until: >-
-    __cmonha_ui_status.stdout != '' and
-    (__cmonha_ui_status.stdout | from_json).problems
-    | reject('search', '^the served certificate expires|which matters once this node leads') | list == []
-  failed_when: __cmonha_ui_status.rc not in [0, 1]
-  retries: 20
-  delay: 1
-  changed_when: false
-  check_mode: false
-  when: __cmonha_ui_plan.must_be_well and (not ansible_check_mode or __cmonha_ui_diff.rc | default(1) == 0)

@@ -84,9 +84,10 @@
   when: __cmonha_ui_plan.notes != []
 
 # All hosts go through all turns together, so the change rolls also in a play without "serial".
+# The last turn is nobody's. It fails the whole batch if its last node has failed, or Ansible would begin the next one.
 - name: Change one node at a time
   ansible.builtin.include_tasks: turn.yml
-  loop: '{{ __cmonha_ui_plan.order }}'
+  loop: "{{ __cmonha_ui_plan.order + [''] }}"
   loop_control:
     loop_var: __cmonha_ui_turn
 

@@ -13,3 +13,10 @@ __cmonha_ui_hosts: "{{ cmonha_ui_hosts.split(',') | map('trim') | list if cmonha
 __cmonha_ui_password_users: >-
   {{ cmonha_ui_passwords | list
      if cmonha_ui_passwords.values() | map('trim') | reject('match', '.{1,128}$') | list == [] else ['invalid'] }}
+
+# files/facts.py and files/judge_change.py read this file on the node.
+__cmonha_ui_trial_file: /var/lib/cmonha-ui/ansible-trial.json
+
+# A node may take 15 seconds to report a broken request path, so a changed node is watched for at least as long.
+__cmonha_ui_shortest_wait: 15
+__cmonha_ui_longest_wait: 40
