@@ -90,7 +90,7 @@ class Ui:
         return self._controllers.get((user, single["url"])) if single else None
 
     def stored_controller(self, xid: str) -> Controller | None:
-        """Returns the client with the account that the file has for this controller. This server's own users share it."""
+        """Returns the client with the account in the file, which this server's own users share."""
         for instance in self.settings.instances:
             if instance.get("xid") == xid and instance.get("username"):
                 url, user = instance["url"], instance["username"]
