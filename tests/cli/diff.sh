@@ -21,6 +21,8 @@ is_reported() {
 	is "diff prints: $1" test "$(cat out)" = "$1"
 	exits 0 cc1 cmonha-ui apply --dry-run
 	is "the dry run prints the same" test "$(cat out)" = "$1"
+	exits 0 cc1 cmonha-ui apply --cluster --dry-run
+	says out "$1"
 	is "no file is written" test "$(stamps)" = "$before"
 	is "no service is reloaded" not sh -c 'host exec cc1 grep reload /run/systemd/events'
 	on cc1 cmonha-ui status --json
@@ -45,6 +47,8 @@ says out "$NEW_URL"
 is "the key is not printed" not grep -F "$(sed -n 2p ui.pem)" out err
 exits 0 cc1 cmonha-ui apply
 is_silent
+exits 0 cc1 cmonha-ui apply --cluster --dry-run
+says out 'cc1: nothing to do'
 
 # The node loads no certificate for another name by itself.
 "$repository/tests/lab/issue-certificate" other '90 days' other.example.com 2>err || fail "the certificate is issued"

@@ -193,6 +193,7 @@ describe(const struct context *context, const struct bundle *bundle, json_t *rep
 	if (generated.length)
 		text_addf(
 		    &differences, "generated files that change: %s\n", generated.data);
+	difference_add_others(context, &differences);
 	member_set_bool(report, "is_active", is_active(context));
 	member_set_string(report, "copied", text_string(&copied));
 	json_object_set_new(report, "differences", channel_encode(&differences));
