@@ -84,7 +84,7 @@ set_password cc2 s9s-secret
 eventually "cc2 finds its role again" reports cc2 '.role == "follower" and .s9s.refusal == null'
 have_failed 2
 on cc2 cmonha-ui verify
-says out 'controller of cc1: CMON HA, role "leader" by s9s, replies in'
+says out 'ok: controller of cc1: CMON HA, role "leader" by s9s, replies in'
 says out "s9s agrees that cc1 leads"
 says out 'note: the role comes from s9s, which has no key in s9s_home'
 
