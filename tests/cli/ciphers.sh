@@ -30,8 +30,9 @@ accepts() {
 	for port; do eventually "the suites of TLS 1.2 at port $port are: ${pattern:-none}" has_suites "$VIP:$port" "$pattern"; done
 }
 modern() { echo "ECDHE-$1-AES128-GCM-SHA256 ECDHE-$1-AES256-GCM-SHA384 ECDHE-$1-CHACHA20-POLY1305"; }
-# Only the watcher sends requests to this frontend that get status 204, and the counter begins anew at a reload.
-probe_passes() { ask_haproxy cc1 'show stat' | awk -F, '$1 == "cmonha_ui_81_secure" { passed = $41 } END { exit !passed }'; }
+# Prints how many handshakes have succeeded at rpc_address. Here only the watcher's probes go there.
+handshakes() { ask_haproxy cc1 'show stat' | awk -F, '$1 == "cmonha_ui_rpc" && $2 == "page:leader" { print $8 }'; }
+has_more_handshakes() { [ "$(handshakes)" -gt "$1" ]; }
 with() {
 	alone cc1 check.quorum=no ui.rpc_address=yes "$@"
 	exits 0 cc1 cmonha-ui apply
@@ -53,7 +54,9 @@ exits 1 cc1 grep ssl-min-ver /etc/cmonha-ui/haproxy.cfg /etc/cmonha-ui/leader.cf
 # The watcher's probes begin with TLS 1.2, which this list makes impossible with an EC key.
 with ui.certificate=$CERTIFICATE ui.tls_ciphers=ECDHE-RSA-AES256-GCM-SHA384
 accepts '' 81 9600 10004
-eventually "the probes go on with TLS 1.3" probe_passes
+# This watcher has not met tls_min_version above.
+exits 0 cc1 systemctl restart cmonha-ui-watch
+eventually "the probes go on with TLS 1.3" has_more_handshakes "$(handshakes)"
 is "no request path is reported" reports cc1 'all(.problems[]; .text | contains("handshake") | not)'
 openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=test -addext "subjectAltName=IP:$VIP" -keyout - 2>err | put cc1 $CERTIFICATE
 with ui.certificate=$CERTIFICATE
