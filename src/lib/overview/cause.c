@@ -19,7 +19,7 @@ static const struct {
     [CAUSE_NO_HOLDER] = {"no-holder", "No node has the virtual IP."},
     [CAUSE_NO_SERVER] = {"no-server",
 	"The node with the virtual IP reaches no web UI."},
-    [CAUSE_BROKEN_WAY] = {"way", "A service that users need is broken."},
+    [CAUSE_BROKEN_PATH] = {"way", "A service that users need is broken."},
     [CAUSE_NO_ANSWER] = {"no-answer", "No node answers this machine."},
     [CAUSE_NO_REPORT] = {"no-report", "The node with the virtual IP does not report."},
     [CAUSE_CERTIFICATE_EXPIRED] = {"certificate-expired",

@@ -213,7 +213,7 @@ explain_no_data(const struct cluster_state *state)
 
 /* `mark` names the member of a finding that says whose request path is broken. */
 static bool
-has_broken_way(const json_t *status, const char *mark)
+has_broken_path(const json_t *status, const char *mark)
 {
 	FOR_EACH_ITEM (problem, member(status, "problems"))
 		if (member_is_true(problem, mark))
@@ -228,8 +228,8 @@ judge_holder(const struct cluster *cluster, const json_t *status)
 		return CAUSE_CERTIFICATE_EXPIRED;
 	if (findings_count(member(status, "problems"), "certificate-early"))
 		return CAUSE_CERTIFICATE_EARLY;
-	if (has_broken_way(status, "way_of_users"))
-		return CAUSE_BROKEN_WAY;
+	if (has_broken_path(status, "way_of_users"))
+		return CAUSE_BROKEN_PATH;
 	if (!json_is_object(member(status, "haproxy")) ||
 	    member_is(status, "watch", "stale"))
 		return CAUSE_NO_REPORT;
@@ -264,14 +264,14 @@ find_fault(const struct cluster_state *state)
 
 		answers_any |= status != NULL;
 		has_silent_proxy |= !status && cluster->nodes[i].roles & NODE_PROXY;
-		is_broken |= has_broken_way(status, "of_all_proxies");
+		is_broken |= has_broken_path(status, "of_all_proxies");
 	}
 	if (!answers_any)
 		return CAUSE_NO_ANSWER;
 	if (!state->has_data)
 		return explain_no_data(state);
 	if (is_broken)
-		return CAUSE_BROKEN_WAY;
+		return CAUSE_BROKEN_PATH;
 	if (cluster_is_balanced(cluster))
 		return judge_proxies(
 		    state, has_silent_proxy ? CAUSE_NO_REPORT : CAUSE_NO_HOLDER);

@@ -104,16 +104,16 @@ lacks_route(const struct watched *now, const struct cluster *cluster)
  * A web UI with a connection limit bars only the proxy that brings it users. A move
  * would cut their open connections, and the next proxy would meet the same limit.
  */
-static enum way_verdict
-judge_ways(const struct watched *now)
+static enum paths_verdict
+judge_paths(const struct watched *now)
 {
 	const struct heartbeats *heard = &now->monitor.heartbeats;
-	struct way_facts known = watched_way_facts(now);
-	enum way_verdict verdict = ways_judge_proxy(&now->ways, &known);
+	struct prober_facts known = watched_prober_facts(now);
+	enum paths_verdict verdict = prober_judge_proxy(&now->prober, &known);
 
-	for (size_t i = 0; verdict == WAYS_BAR_NEWCOMERS && i < heard->count; i++)
+	for (size_t i = 0; verdict == PATHS_BAR_NEWCOMERS && i < heard->count; i++)
 		if (heard->life[i] && !(heard->at[i].standing & STANDING_SOUND))
-			return WAYS_BAR_USERS;
+			return PATHS_BAR_USERS;
 	return verdict;
 }
 
@@ -122,26 +122,26 @@ static void
 find_defect(const struct watched *now, const struct cluster *cluster,
     struct impairment_facts *facts)
 {
-	enum way_verdict ways = judge_ways(now);
+	enum paths_verdict paths = judge_paths(now);
 	enum web_uis web_uis = find_web_uis(now, cluster);
 
 	facts->is_excused = web_uis == WEB_UIS_DISABLED;
 	facts->users_fail = now->arrivals.are_in_vain;
 	if (web_uis != WEB_UI_UP || liveness_is_leaderless(&now->report)) {
 		facts->defect = DEFECT_NO_DATA;
-	} else if (ways == WAYS_BROKEN) {
+	} else if (paths == PATHS_BROKEN) {
 		facts->defect = DEFECT_BROKEN_PATH;
 	} else if (heartbeats_show_unreachable(&now->monitor.heartbeats)) {
 		facts->defect = DEFECT_UNREACHABLE;
-		facts->is_suspicion = !ways_lose_large_frames(&now->ways);
-		facts->users_fail |= ways == WAYS_BAR_USERS;
-	} else if (ways != WAYS_BAR_USERS && lacks_route(now, cluster)) {
+		facts->is_suspicion = !prober_loses_large_frames(&now->prober);
+		facts->users_fail |= paths == PATHS_BAR_USERS;
+	} else if (paths != PATHS_BAR_USERS && lacks_route(now, cluster)) {
 		facts->defect = DEFECT_NO_ROUTE;
 		facts->is_suspicion = true;
-	} else if (ways != WAYS_WORK) {
+	} else if (paths != PATHS_WORK) {
 		facts->defect = DEFECT_BROKEN_PATH;
 		facts->is_suspicion = true;
-		facts->users_fail = ways == WAYS_BAR_USERS;
+		facts->users_fail = paths == PATHS_BAR_USERS;
 	}
 }
 
@@ -201,14 +201,14 @@ static void
 tell_peers(const struct watched *now, const struct cluster *cluster)
 {
 	struct heartbeat own = heartbeats_make_own(&now->monitor.heartbeats);
-	struct way_facts facts = watched_way_facts(now);
+	struct prober_facts facts = watched_prober_facts(now);
 	bool is_ready = now->transitions.state == VRRP_FAULT
 			    ? fitness_only_gives_way(&now->fitness)
 			    : now->transitions.state == VRRP_BACKUP;
 
 	own.standing =
 	    impairment_standing(&now->impairment, watched_is_active(now), is_ready);
-	ways_fill_heartbeat(&now->ways, &facts, &own);
+	prober_fill_heartbeat(&now->prober, &facts, &own);
 	if (now->liveness != LIVENESS_ANSWERS)
 		own.offered = 0;
 	if (now->impairment.defect == DEFECT_NO_ROUTE)
@@ -223,15 +223,15 @@ tell_peers(const struct watched *now, const struct cluster *cluster)
 static enum defect
 find_certain_defect(const struct watched *now, const struct cluster *cluster)
 {
-	enum way_verdict ways = judge_ways(now);
+	enum paths_verdict paths = judge_paths(now);
 
 	if (now->liveness != LIVENESS_ANSWERS)
 		return DEFECT_BROKEN_PATH;
 	if (find_web_uis(now, cluster) != WEB_UI_UP ||
 	    liveness_is_leaderless(&now->report))
 		return DEFECT_NO_DATA;
-	if (ways == WAYS_BROKEN || ways == WAYS_BAR_USERS ||
-	    (ways != WAYS_WORK && now->withdrawal.yields))
+	if (paths == PATHS_BROKEN || paths == PATHS_BAR_USERS ||
+	    (paths != PATHS_WORK && now->withdrawal.yields))
 		return DEFECT_BROKEN_PATH;
 	return DEFECT_NONE;
 }

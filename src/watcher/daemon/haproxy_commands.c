@@ -197,11 +197,11 @@ haproxy_commands_close_secure(const struct cluster *cluster)
 }
 
 void
-haproxy_commands_exclude_nodes(struct ways *ways, const struct text *report)
+haproxy_commands_exclude_nodes(struct prober *prober, const struct text *report)
 {
 	AUTO(text) commands = {0};
 
-	exclusion_tick(ways, report, &commands);
+	exclusion_tick(prober, report, &commands);
 	if (commands.length)
 		order(commands.data + 1);
 }

@@ -7,7 +7,7 @@
 #define CMONHA_DAEMON_HAPROXY_COMMANDS_H
 
 #include "cluster/cluster.h"
-#include "probes/ways.h"
+#include "probes/prober.h"
 
 /*
  * Call this when the virtual IP has left this node. The next holder sends users to the
@@ -30,6 +30,6 @@ void haproxy_commands_close_connections(
 void haproxy_commands_close_secure(const struct cluster *cluster);
 
 /* Call this once a second. It carries out what exclusion.h decides. */
-void haproxy_commands_exclude_nodes(struct ways *ways, const struct text *report);
+void haproxy_commands_exclude_nodes(struct prober *prober, const struct text *report);
 
 #endif

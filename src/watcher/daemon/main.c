@@ -297,11 +297,11 @@ care_for_hangs(void)
 	clock_ms_t time = clock_now();
 	int passed = last ? (int)MIN(time - last, INT_MAX) : 0;
 	bool is_silent = !now.is_controller_only && now.liveness == LIVENESS_SILENT &&
-			 now.ways.proxy_answered < last;
+			 now.prober.proxy_answered < last;
 	bool is_requested = haproxy_care_tick(&now.proxy_care, is_silent, passed);
 
 	is_requested |= haproxy_care_tick(
-	    &now.leader_care, ways_is_leader_port_stalled(&now.ways), passed);
+	    &now.leader_care, prober_is_leader_port_stalled(&now.prober), passed);
 	if (is_requested)
 		inspect_unit.verb = "start";
 	last = time;
@@ -311,12 +311,12 @@ care_for_hangs(void)
 static void
 care_for_ways(void)
 {
-	struct way_facts known = watched_way_facts(&now);
+	struct prober_facts known = watched_prober_facts(&now);
 
-	if (!ways_tick(&now.ways, applied, &known))
+	if (!prober_tick(&now.prober, applied, &known))
 		return;
 	log_warnx("the login service has left %d probes unanswered: restarting it",
-	    WAY_TRIES);
+	    PROBER_TRIES);
 	login_unit.verb = "stop";
 }
 
@@ -423,7 +423,7 @@ end_second(void)
 	care_for_hangs();
 	care_for_ways();
 	if (!now.is_controller_only && now.liveness == LIVENESS_ANSWERS)
-		haproxy_commands_exclude_nodes(&now.ways, &now.report);
+		haproxy_commands_exclude_nodes(&now.prober, &now.report);
 	leadership_ask(&now.leadership, &applied->cluster,
 	    now.is_node ? applied->self : NULL,
 	    rollout_asked_port(&applied->rollout, &applied->cluster));
@@ -437,7 +437,7 @@ wait_for_events(void)
 	const struct holders *holders = &now.monitor.holders;
 	const struct priority_care *priority = &now.monitor.priority;
 	struct pollfd events[] = {
-	    {.fd = now.ways.events, .events = POLLIN},
+	    {.fd = now.prober.events, .events = POLLIN},
 	    {.fd = now.leadership.events, .events = POLLIN},
 	    {.fd = now.network.fd, .events = POLLIN},
 	    {.fd = now.transitions.fd, .events = POLLIN},
@@ -458,7 +458,7 @@ wait_for_events(void)
 	/* The steps of a probe are no news, and need no whole turn. */
 	while ((ready = poll(events, count, clock_left(deadline))) > 0 &&
 	       events[0].revents) {
-		ways_read(&now.ways);
+		prober_read(&now.prober);
 		if (ready > 1 || must_read_settings || !clock_left(deadline))
 			return;
 	}
@@ -581,7 +581,7 @@ main(int argc, char **argv)
 	log_limit_repeats();
 	sigaction(SIGHUP, &hangup, NULL);
 	sigaction(SIGPIPE, &(struct sigaction){.sa_handler = ignore_signal}, NULL);
-	ways_open(&now.ways, "");
+	prober_open(&now.prober, "");
 	follow_cluster_file();
 	own_network_open(&now.network);
 	resume();

@@ -154,7 +154,7 @@ list_notes(const struct watched *now)
 	    "if there was no failover or double click, check that your load balancer keeps each "
 	    "client on one proxy",
 	    notes);
-	ways_add_notes(&now->ways, notes);
+	prober_add_notes(&now->prober, notes);
 	haproxy_care_add_note(&now->proxy_care, notes);
 	haproxy_care_add_note(&now->leader_care, notes);
 	return notes;
@@ -199,7 +199,7 @@ report_write(const struct watched *now, const char *root)
 	const char *haproxy = now->haproxy.version,
 		   *keepalived = now->keepalived.version;
 	time_t since = now->transitions.since;
-	struct way_facts facts = watched_way_facts(now);
+	struct prober_facts facts = watched_prober_facts(now);
 	json_auto_t *all = json_object();
 
 	member_set_integer(all, "version", WATCH_REPORT_VERSION);
@@ -222,7 +222,7 @@ report_write(const struct watched *now, const char *root)
 	    all, "drained_peers", leadership_list_drained(&now->leadership));
 	json_object_set_new(all, "problems", list_problems(now));
 	priority_care_add_finding(&now->monitor.priority, member(all, "problems"));
-	ways_add_findings(&now->ways, &facts, member(all, "problems"));
+	prober_add_findings(&now->prober, &facts, member(all, "problems"));
 	json_object_set_new(all, "notes", list_notes(now));
 	return members_write(BELOW(root, WATCH_REPORT_FILE), all);
 }

@@ -19,8 +19,8 @@ watched_is_active(const struct watched *now)
 					   now->transitions.state == VRRP_UNKNOWN);
 }
 
-struct way_facts
-watched_way_facts(const struct watched *now)
+struct prober_facts
+watched_prober_facts(const struct watched *now)
 {
 	bool is_urgent = impairment_is_urgent(&now->impairment) ||
 			 (now->withdrawal.worse && !now->withdrawal.is_impaired) ||
@@ -28,7 +28,7 @@ watched_way_facts(const struct watched *now)
 
 	FOR_EACH_IN (peer, &now->monitor.heartbeats)
 		is_urgent = is_urgent || peer->standing & STANDING_DEFECTIVE;
-	return (struct way_facts){.is_holder = watched_is_active(now),
+	return (struct prober_facts){.is_holder = watched_is_active(now),
 	    .is_urgent = is_urgent,
 	    .peers = &now->monitor.heartbeats,
 	    .is_proxy_silent = now->liveness == LIVENESS_SILENT,

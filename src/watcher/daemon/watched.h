@@ -16,13 +16,13 @@
 #include "failover/vip_monitor.h"
 #include "failover/withdrawal.h"
 #include "probes/arrivals.h"
-#include "probes/ways.h"
+#include "probes/prober.h"
 
 /* What the watcher knows of this node now. */
 struct watched {
 	struct settings settings;
 	bool is_node;            /* applied_has_address(), as of this second */
-	bool is_controller_only; /* then only `leadership` and `ways` are watched */
+	bool is_controller_only; /* then only `leadership` and `prober` are watched */
 	bool is_balanced;        /* then `withdrawal` replaces all that concerns VRRP */
 	enum liveness liveness;  /* of HAProxy */
 	struct text report;      /* its last one */
@@ -31,7 +31,7 @@ struct watched {
 	struct arrivals arrivals;
 	/* This node has had no route to that user since the user tried in vain here. */
 	struct address unroutable;
-	struct ways ways;
+	struct prober prober;
 	struct fitness fitness;
 	struct impairment impairment;
 	struct withdrawal withdrawal;
@@ -53,7 +53,7 @@ bool watched_is_deaf(const struct watched *now);
 /* Whether it has the virtual IP. */
 bool watched_is_active(const struct watched *now);
 
-struct way_facts watched_way_facts(const struct watched *now);
+struct prober_facts watched_prober_facts(const struct watched *now);
 
 /* Once a second. Only a conflict that lasts is reported: a handover is none. */
 void watched_count_conflict(struct watched *now);

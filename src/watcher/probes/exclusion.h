@@ -11,12 +11,12 @@
 #ifndef CMONHA_PROBES_EXCLUSION_H
 #define CMONHA_PROBES_EXCLUSION_H
 
-#include "probes/ways.h"
+#include "probes/prober.h"
 
 /*
  * Call this once a second. It appends the commands for HAProxy, each after a semicolon.
  */
 void
-exclusion_tick(struct ways *ways, const struct text *report, struct text *commands);
+exclusion_tick(struct prober *prober, const struct text *report, struct text *commands);
 
 #endif

@@ -18,7 +18,7 @@
 #define UNROUTABLE "10.8.0.10"
 #define NEVER      60
 
-enum { LOCAL_PATH, UI_OF_CC2, PROXY_OF_CC2, PROXY_OF_CC3, WAYS };
+enum { LOCAL_PATH, UI_OF_CC2, PROXY_OF_CC2, PROXY_OF_CC3, PATHS };
 
 static struct watched now;
 static struct applied applied;
@@ -40,7 +40,7 @@ set_servers(const char *cc2, const char *cc3)
 static void
 begin(void)
 {
-	struct way *ways = now.ways.list.at;
+	struct request_path *paths = now.prober.list.at;
 
 	parsed_begin();
 	ck_assert_int_eq(parsed_from(VIP NODES), 0);
@@ -53,11 +53,11 @@ begin(void)
 	now.liveness = LIVENESS_ANSWERS;
 	now.servers = SERVERS_UP;
 	set_servers("UP", "DOWN");
-	ways[LOCAL_PATH].passes_proxy = true;
-	ways[UI_OF_CC2] = (struct way){
-	    .kind = WAY_TO_NODE, .passes_proxy = true, .node = "cc2", .forward = 81};
-	ways[PROXY_OF_CC2].kind = ways[PROXY_OF_CC3].kind = WAY_TO_PROXY;
-	now.ways.list.count = WAYS;
+	paths[LOCAL_PATH].passes_proxy = true;
+	paths[UI_OF_CC2] = (struct request_path){
+	    .kind = PATH_TO_NODE, .passes_proxy = true, .node = "cc2", .forward = 81};
+	paths[PROXY_OF_CC2].kind = paths[PROXY_OF_CC3].kind = PATH_TO_PROXY;
+	now.prober.list.count = PATHS;
 	heartbeats_tick(&now.monitor.heartbeats, &applied.cluster, applied.self);
 	peer = heartbeats_make_own(&now.monitor.heartbeats);
 	peer.sender = 1;
@@ -130,7 +130,7 @@ START_TEST(a_broken_local_path_needs_no_proof)
 {
 	if (!handshakes_enter())
 		return;
-	now.ways.states[LOCAL_PATH].fault.stops_browsers = true;
+	now.prober.states[LOCAL_PATH].fault.stops_browsers = true;
 	now.liveness = LIVENESS_UNKNOWN;
 	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
 	now.liveness = LIVENESS_ANSWERS;
@@ -144,11 +144,11 @@ START_TEST(lost_frames_need_no_proof_unless_another_node_loses_them)
 	if (!handshakes_enter())
 		return;
 	peer.failed[0] = ENTRY_FORWARD;
-	now.ways.states[LOCAL_PATH].has_passed = true;
-	now.ways.states[PROXY_OF_CC2].fault.is_stalled = true;
-	now.ways.states[PROXY_OF_CC3].has_passed = true;
+	now.prober.states[LOCAL_PATH].has_passed = true;
+	now.prober.states[PROXY_OF_CC2].fault.is_stalled = true;
+	now.prober.states[PROXY_OF_CC3].has_passed = true;
 	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
-	now.ways.states[PROXY_OF_CC3].has_passed = false;
+	now.prober.states[PROXY_OF_CC3].has_passed = false;
 	ck_assert_int_eq(seconds_until_yield(NULL), 10);
 }
 END_TEST
@@ -160,7 +160,7 @@ START_TEST(a_closed_port_needs_proof)
 	peer.failed[0] = ENTRY_FORWARD;
 	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
 	ck_assert(now.impairment.is_impaired);
-	ck_assert(!watched_way_facts(&now).is_urgent);
+	ck_assert(!watched_prober_facts(&now).is_urgent);
 	ck_assert_int_eq(seconds_until_yield(USER), 2);
 	ck_assert_int_eq(now.impairment.defect, DEFECT_UNREACHABLE);
 }
@@ -171,9 +171,9 @@ START_TEST(a_closed_web_ui_needs_proof)
 	if (!handshakes_enter())
 		return;
 	peer.failed[0] = _i ? ENTRY_FORWARD : 0;
-	now.ways.states[UI_OF_CC2].fault.stops_browsers = true;
+	now.prober.states[UI_OF_CC2].fault.stops_browsers = true;
 	ck_assert_int_eq(seconds_until_yield(_i ? NULL : USER), NEVER);
-	now.ways.states[UI_OF_CC2].users = WAY_USERS_FAIL;
+	now.prober.states[UI_OF_CC2].users = PATH_USERS_FAIL;
 	ck_assert_int_eq(seconds_until_yield(NULL), 1);
 }
 END_TEST
@@ -184,8 +184,9 @@ START_TEST(open_connections_stay_unless_the_web_ui_bars_other_proxies_too)
 
 	if (!handshakes_enter())
 		return;
-	now.ways.states[UI_OF_CC2].fault.stops_browsers = true;
-	now.ways.states[UI_OF_CC2].users = _i ? WAY_NEWCOMERS_FAIL : WAY_USERS_ABSENT;
+	now.prober.states[UI_OF_CC2].fault.stops_browsers = true;
+	now.prober.states[UI_OF_CC2].users =
+	    _i ? PATH_NEWCOMERS_FAIL : PATH_USERS_ABSENT;
 	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
 	cc3.sender = 2;
 	cc3.standing = 0;
@@ -416,7 +417,7 @@ START_TEST(a_silent_haproxy_offers_no_port_for_probes)
 {
 	if (!handshakes_enter())
 		return;
-	now.ways.list.offered = ENTRY_FORWARD;
+	now.prober.list.offered = ENTRY_FORWARD;
 	ck_assert_int_eq(catch_heartbeat().offered, ENTRY_FORWARD);
 	now.liveness = LIVENESS_SILENT;
 	ck_assert_int_eq(catch_heartbeat().offered, 0);

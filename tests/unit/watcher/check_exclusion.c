@@ -26,20 +26,21 @@
 	";set table cmonha_ui_excluded key 2:81:avoided;set table cmonha_ui_excluded key 3:81:substitute"
 #define ADMITS ";clear table cmonha_ui_excluded key cc2:81"
 
-enum { UI_OF_CC2, UI_OF_CC3, PROXY_OF_CC2, WAYS };
-static struct ways ways;
+enum { UI_OF_CC2, UI_OF_CC3, PROXY_OF_CC2, PATHS };
+static struct prober prober;
 
 static void
 begin(void)
 {
-	memset(&ways, 0, sizeof(ways));
-	ways.list.at[UI_OF_CC2] =
-	    (struct way){.kind = WAY_TO_NODE, .node = "cc2", .forward = 81};
-	ways.list.at[UI_OF_CC3] =
-	    (struct way){.kind = WAY_TO_NODE, .node = "cc3", .forward = 81};
-	ways.list.at[PROXY_OF_CC2] = (struct way){.kind = WAY_TO_PROXY, .node = "cc2"};
-	ways.list.count = WAYS;
-	ways.list.can_exclude = ways.list.can_avoid = true;
+	memset(&prober, 0, sizeof(prober));
+	prober.list.at[UI_OF_CC2] =
+	    (struct request_path){.kind = PATH_TO_NODE, .node = "cc2", .forward = 81};
+	prober.list.at[UI_OF_CC3] =
+	    (struct request_path){.kind = PATH_TO_NODE, .node = "cc3", .forward = 81};
+	prober.list.at[PROXY_OF_CC2] =
+	    (struct request_path){.kind = PATH_TO_PROXY, .node = "cc2"};
+	prober.list.count = PATHS;
+	prober.list.can_exclude = prober.list.can_avoid = true;
 }
 
 static bool
@@ -48,18 +49,18 @@ orders(const char *servers, const char *expected)
 	AUTO(text) report = {0}, commands = {0};
 
 	text_addf(&report, "%s", servers);
-	exclusion_tick(&ways, &report, &commands);
+	exclusion_tick(&prober, &report, &commands);
 	return streq(text_string(&commands), expected);
 }
 
 START_TEST(from_the_second_round_until_it_works)
 {
-	ways.states[UI_OF_CC2].failed_rounds = 1;
+	prober.states[UI_OF_CC2].failed_rounds = 1;
 	ck_assert(orders(BOTH_UP, ""));
-	ways.states[UI_OF_CC2].failed_rounds = 2;
+	prober.states[UI_OF_CC2].failed_rounds = 2;
 	ck_assert(orders(BOTH_UP, EXCLUDES));
 	ck_assert(orders(CC2_DOWN, EXCLUDES));
-	ways.states[UI_OF_CC2].failed_rounds = 0;
+	prober.states[UI_OF_CC2].failed_rounds = 0;
 	ck_assert(orders(CC2_DOWN, ADMITS));
 	ck_assert(orders(BOTH_UP, ""));
 }
@@ -67,36 +68,36 @@ END_TEST
 
 START_TEST(only_while_another_is_up_and_usable)
 {
-	ways.states[UI_OF_CC2].failed_rounds = 2;
+	prober.states[UI_OF_CC2].failed_rounds = 2;
 	ck_assert(orders(BOTH_UP, EXCLUDES));
 	ck_assert(orders(BOTH_DOWN, ADMITS));
-	ways.states[UI_OF_CC3].failed_rounds = 1;
+	prober.states[UI_OF_CC3].failed_rounds = 1;
 	ck_assert(orders(BOTH_UP, ""));
 }
 END_TEST
 
 START_TEST(lost_frames_count_and_a_closed_proxy_port_does_not)
 {
-	ways.states[PROXY_OF_CC2].failed_rounds = 2;
+	prober.states[PROXY_OF_CC2].failed_rounds = 2;
 	ck_assert(orders(BOTH_UP, ""));
-	ways.states[PROXY_OF_CC2].fault.is_stalled = true;
+	prober.states[PROXY_OF_CC2].fault.is_stalled = true;
 	ck_assert(orders(BOTH_UP, EXCLUDES));
 }
 END_TEST
 
 START_TEST(an_older_template_gets_no_commands)
 {
-	ways.list.can_exclude = false;
-	ways.states[UI_OF_CC2].failed_rounds = 2;
+	prober.list.can_exclude = false;
+	prober.states[UI_OF_CC2].failed_rounds = 2;
 	ck_assert(orders(BOTH_UP, ""));
 }
 END_TEST
 
 START_TEST(working_users_stay_until_haproxy_must_retry)
 {
-	ways.second = 1;
+	prober.second = 1;
 	ck_assert(orders(CC2_USED(0, 5, 7), ""));
-	ways.states[UI_OF_CC2].failed_rounds = 2;
+	prober.states[UI_OF_CC2].failed_rounds = 2;
 	ck_assert(orders(_i ? CC2_USED(1, 5, 7) : CC2_USED(0, 6, 7), ""));
 	ck_assert(orders(CC2_USED(0, 0, 0), ""));
 	ck_assert(orders(CC2_USED(1, 1, 1), EXCLUDES));
@@ -106,10 +107,10 @@ END_TEST
 
 START_TEST(earlier_users_keep_nothing)
 {
-	ways.second = 1;
-	ways.states[UI_OF_CC2].users = WAY_USERS_WORK;
+	prober.second = 1;
+	prober.states[UI_OF_CC2].users = PATH_USERS_WORK;
 	ck_assert(orders(CC2_USED(0, 5, 0), ""));
-	ways.states[UI_OF_CC2].failed_rounds = 2;
+	prober.states[UI_OF_CC2].failed_rounds = 2;
 	ck_assert(orders(CC2_USED(0, 5, 0), EXCLUDES));
 	ck_assert(orders(CC2_USED(1, 6, 0), EXCLUDES));
 }
@@ -117,9 +118,9 @@ END_TEST
 
 START_TEST(lost_frames_count_despite_users)
 {
-	ways.states[UI_OF_CC2].failed_rounds = ways.states[PROXY_OF_CC2].failed_rounds =
-	    2;
-	ways.states[PROXY_OF_CC2].fault.is_stalled = true;
+	prober.states[UI_OF_CC2].failed_rounds =
+	    prober.states[PROXY_OF_CC2].failed_rounds = 2;
+	prober.states[PROXY_OF_CC2].fault.is_stalled = true;
 	ck_assert(orders(CC2_USED(1, 1, 0), EXCLUDES));
 }
 END_TEST
@@ -132,31 +133,31 @@ START_TEST(only_the_users_of_that_server_keep_it)
 	    BOTH_UP "ssh,cc2,,,1,,,,,,,,,,,,,UP,,,,,,,,,,22,2,,,,,,,,,,\n",
 	};
 
-	ways.states[UI_OF_CC2].failed_rounds = 2;
-	ways.states[UI_OF_CC2].is_settled = true;
+	prober.states[UI_OF_CC2].failed_rounds = 2;
+	prober.states[UI_OF_CC2].is_settled = true;
 	ck_assert(orders(reports[_i], _i ? EXCLUDES : ""));
 }
 END_TEST
 
 START_TEST(open_connections_outlast_a_refusal_of_new_ones)
 {
-	struct way *way = &ways.list.at[UI_OF_CC2];
-	AUTO_CLOSE int listener = listening_socket(&address_loopback, &way->port);
+	struct request_path *path = &prober.list.at[UI_OF_CC2];
+	AUTO_CLOSE int listener = listening_socket(&address_loopback, &path->port);
 	AUTO_CLOSE int client =
-	    network_begin_connect(NULL, &address_loopback, way->port);
+	    network_begin_connect(NULL, &address_loopback, path->port);
 	AUTO_CLOSE int server = accept(listener, NULL, NULL);
 
 	ck_assert_int_ge(server, 0);
-	way->address = address_loopback;
+	path->address = address_loopback;
 	setsockopt(client, SOL_SOCKET, SO_KEEPALIVE, &(int){1}, sizeof(int));
-	ways.states[UI_OF_CC2].failed_rounds = 1;
+	prober.states[UI_OF_CC2].failed_rounds = 1;
 	ck_assert(orders(CC2_USED(1, 2, 1), ""));
-	ways.states[UI_OF_CC2].failed_rounds = 2;
+	prober.states[UI_OF_CC2].failed_rounds = 2;
 	ck_assert(orders(CC2_USED(0, 2, 1), AVOIDS));
 	ck_assert(orders(BOTH_DOWN, ""));
 	/* The template is older, or the connection is only that of the measurement. */
 	if (_i)
-		ways.list.can_avoid = false;
+		prober.list.can_avoid = false;
 	else
 		setsockopt(client, SOL_SOCKET, SO_KEEPALIVE, &(int){0}, sizeof(int));
 	ck_assert(orders(BOTH_UP, EXCLUDES));
@@ -175,39 +176,39 @@ drop_packets(int fd)
 
 START_TEST(a_connection_that_hangs_does_not_work)
 {
-	struct way *way = &ways.list.at[UI_OF_CC2];
+	struct request_path *path = &prober.list.at[UI_OF_CC2];
 	AUTO_CLOSE int listener = -1, client = -1, server = -1;
 
 	if (!own_network_enter())
 		return;
-	address_parse(_i ? "::1" : "127.0.0.1", &way->address);
-	listener = listening_socket(&way->address, &way->port);
-	client = network_begin_connect(NULL, &way->address, way->port);
+	address_parse(_i ? "::1" : "127.0.0.1", &path->address);
+	listener = listening_socket(&path->address, &path->port);
+	client = network_begin_connect(NULL, &path->address, path->port);
 	server = accept(listener, NULL, NULL);
-	ways.states[UI_OF_CC2].failed_rounds = 2;
+	prober.states[UI_OF_CC2].failed_rounds = 2;
 	ck_assert(orders(CC2_USED(1, 1, 0), ""));
 	drop_packets(server);
 	ck_assert_int_eq(send(client, "?", 1, 0), 1);
 	/* The kernel retransmits by the real clock, which only another program has. */
 	for (int i = 0; i < 100 && orders(CC2_USED(1, 1, 0), ""); i++)
 		ck_assert_int_eq(system("sleep 0.2"), 0);
-	ck_assert_int_eq(ways.states[UI_OF_CC2].use, WAY_EXCLUDED);
+	ck_assert_int_eq(prober.states[UI_OF_CC2].use, PATH_EXCLUDED);
 }
 END_TEST
 
 START_TEST(a_user_who_waits_for_a_connection_does_not_work)
 {
-	struct way *way = &ways.list.at[UI_OF_CC2];
+	struct request_path *path = &prober.list.at[UI_OF_CC2];
 	AUTO_CLOSE int listener = -1, client = -1;
 
 	/* Newer kernels want CAP_NET_ADMIN for a filter on a TCP socket. */
 	if (!own_network_enter())
 		return;
-	listener = listening_socket(&address_loopback, &way->other_port);
-	way->address = address_loopback;
-	ways.states[UI_OF_CC2].failed_rounds = 2;
+	listener = listening_socket(&address_loopback, &path->other_port);
+	path->address = address_loopback;
+	prober.states[UI_OF_CC2].failed_rounds = 2;
 	drop_packets(listener);
-	client = network_begin_connect(NULL, &way->address, way->other_port);
+	client = network_begin_connect(NULL, &path->address, path->other_port);
 	/*
 	 * The connection is first the watcher's, then HAProxy's own, and then a user's.
 	 */

@@ -1,4 +1,4 @@
-#include "probes/way_probe.h"
+#include "probes/path_probe.h"
 
 #include <errno.h>
 #include <netinet/tcp.h>
@@ -8,11 +8,12 @@
 #include "base/network.h"
 #include "base/padding.h"
 
-#define REQUEST   "GET " WAY_PATH " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+#define REQUEST                                                                        \
+	"GET " PROBE_URL_PATH " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
 #define STATUS_AT 9 /* the offset of the status in "HTTP/1.1 204" */
 
 static void
-await(const struct way_probe *probe, int operation, uint32_t events)
+await(const struct path_probe *probe, int operation, uint32_t events)
 {
 	struct epoll_event event = {.events = events, .data.ptr = (void *)probe};
 
@@ -34,21 +35,21 @@ keep_half_open(int fd)
 }
 
 static int
-begin_connection(int fd, const struct way *way)
+begin_connection(int fd, const struct request_path *path)
 {
 	struct sockaddr_storage from, to;
-	socklen_t length = address_to_socket(&way->address, way->port, &to);
+	socklen_t length = address_to_socket(&path->address, path->port, &to);
 	const int yes = 1;
 
 	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof(yes));
-	if (way->other_port && way->address.family == AF_INET6)
+	if (path->other_port && path->address.family == AF_INET6)
 		setsockopt(fd, IPPROTO_IPV6, IPV6_RECVERR, &yes, sizeof(yes));
-	else if (way->other_port)
+	else if (path->other_port)
 		setsockopt(fd, IPPROTO_IP, IP_RECVERR, &yes, sizeof(yes));
-	if (way->kind == WAY_TO_NODE)
+	if (path->kind == PATH_TO_NODE)
 		keep_half_open(fd);
-	if (way->source.family != AF_UNSPEC) {
-		address_to_socket(&way->source, 0, &from);
+	if (path->source.family != AF_UNSPEC) {
+		address_to_socket(&path->source, 0, &from);
 		if (bind(fd, (struct sockaddr *)&from, length) < 0)
 			return -1;
 	}
@@ -58,25 +59,25 @@ begin_connection(int fd, const struct way *way)
 }
 
 void
-way_probe_begin(
-    struct way_probe *probe, const struct way *way, int events, SSL_SESSION **session)
+path_probe_begin(struct path_probe *probe, const struct request_path *path, int events,
+    SSL_SESSION **session)
 {
 	int fd =
-	    socket(way->address.family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	    socket(path->address.family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
-	*probe = (struct way_probe){.stage = STAGE_CONNECTING,
+	*probe = (struct path_probe){.stage = STAGE_CONNECTING,
 	    .is_open = fd >= 0,
-	    .kind = way->kind,
-	    .padding = way->kind == WAY_TO_PROXY ? padding_find(&way->address) : 0,
+	    .kind = path->kind,
+	    .padding = path->kind == PATH_TO_PROXY ? padding_find(&path->address) : 0,
 	    .fd = fd,
 	    .events = events,
 	    .session = session};
-	if (fd >= 0 && begin_connection(fd, way) == 0) {
+	if (fd >= 0 && begin_connection(fd, path) == 0) {
 		await(probe, EPOLL_CTL_ADD, EPOLLOUT);
 		return;
 	}
 	probe->error = errno;
-	way_probe_end(probe);
+	path_probe_end(probe);
 }
 
 /*
@@ -84,7 +85,7 @@ way_probe_begin(
  * from the epoll set.
  */
 void
-way_probe_end(struct way_probe *probe)
+path_probe_end(struct path_probe *probe)
 {
 	if (!probe->is_open)
 		return;
@@ -103,7 +104,7 @@ way_probe_end(struct way_probe *probe)
 static bool is_tls_1_2_refused;
 
 static bool
-begin_tls(struct way_probe *probe)
+begin_tls(struct path_probe *probe)
 {
 	static SSL_CTX *context;
 
@@ -122,13 +123,13 @@ begin_tls(struct way_probe *probe)
 
 /* The following functions return whether the probe continues. */
 static bool
-ask(struct way_probe *probe)
+ask(struct path_probe *probe)
 {
 	AUTO(text) request = {0};
 
 	text_addf(&request, REQUEST);
 	if (probe->padding)
-		text_addf(&request, WAY_PADDING ": %0*d\r\n", probe->padding, 0);
+		text_addf(&request, PROBE_PADDING ": %0*d\r\n", probe->padding, 0);
 	text_addf(&request, "\r\n");
 	probe->stage = STAGE_ASKED;
 	if (probe->tls)
@@ -139,7 +140,7 @@ ask(struct way_probe *probe)
 }
 
 static bool
-shake_hands(struct way_probe *probe)
+shake_hands(struct path_probe *probe)
 {
 	int result = SSL_connect(probe->tls), reason;
 
@@ -155,7 +156,7 @@ shake_hands(struct way_probe *probe)
 }
 
 static bool
-use_connection(struct way_probe *probe)
+use_connection(struct path_probe *probe)
 {
 	if (network_finish_connect(probe->fd) < 0) {
 		probe->error = errno;
@@ -163,18 +164,18 @@ use_connection(struct way_probe *probe)
 					   recv(probe->fd, NULL, 0, MSG_ERRQUEUE) < 0;
 		return false;
 	}
-	if (probe->kind == WAY_TO_NODE) {
+	if (probe->kind == PATH_TO_NODE) {
 		probe->stage = STAGE_PASSED;
 		return false;
 	}
 	await(probe, EPOLL_CTL_MOD, EPOLLIN);
-	return probe->kind == WAY_HTTPS ? begin_tls(probe) && shake_hands(probe)
-					: ask(probe);
+	return probe->kind == PATH_HTTPS ? begin_tls(probe) && shake_hands(probe)
+					 : ask(probe);
 }
 
 /* OpenSSL forgets the session of a connection that was not shut down. */
 static void
-keep_session(struct way_probe *probe)
+keep_session(struct path_probe *probe)
 {
 	SSL_set_shutdown(probe->tls, SSL_SENT_SHUTDOWN | SSL_RECEIVED_SHUTDOWN);
 	SSL_SESSION_free(*probe->session);
@@ -183,7 +184,7 @@ keep_session(struct way_probe *probe)
 
 /* The status line is in the first segment. */
 static bool
-read_answer(struct way_probe *probe)
+read_answer(struct path_probe *probe)
 {
 	char head[1024 + PADDING_MAX] = "";
 	int length = probe->tls ? SSL_read(probe->tls, head, sizeof(head) - 1)
@@ -194,27 +195,27 @@ read_answer(struct way_probe *probe)
 			: errno == EAGAIN))
 		return true;
 	if (length <= 0) {
-		if (probe->kind == WAY_BYTES)
+		if (probe->kind == PATH_BYTES)
 			probe->stage = STAGE_PASSED;
 		return false;
 	}
 	if (starts_with(head, "HTTP/1."))
 		probe->status = (int)strtol(head + STATUS_AT, NULL, 10);
 	probe->stage =
-	    probe->status == WAY_STATUS_PASSED ? STAGE_PASSED : STAGE_ANSWERED;
+	    probe->status == PROBE_STATUS_PASSED ? STAGE_PASSED : STAGE_ANSWERED;
 	if (probe->tls)
 		keep_session(probe);
 	return false;
 }
 
 void
-way_probe_continue(struct way_probe *probe)
+path_probe_continue(struct path_probe *probe)
 {
 	bool goes_on;
 
 	if (!probe->is_open)
 		return;
-	if (probe->kind == WAY_HTTPS)
+	if (probe->kind == PATH_HTTPS)
 		ERR_clear_error();
 	if (probe->stage == STAGE_CONNECTING)
 		goes_on = use_connection(probe);
@@ -223,5 +224,5 @@ way_probe_continue(struct way_probe *probe)
 	else
 		goes_on = read_answer(probe);
 	if (!goes_on)
-		way_probe_end(probe);
+		path_probe_end(probe);
 }

@@ -2,13 +2,13 @@
  * Explains in words what the failed probes of a request path mean. The function is
  * pure.
  */
-#ifndef CMONHA_PROBES_WAY_FAULT_H
-#define CMONHA_PROBES_WAY_FAULT_H
+#ifndef CMONHA_PROBES_PATH_FAULT_H
+#define CMONHA_PROBES_PATH_FAULT_H
 
-#include "probes/way_probe.h"
+#include "probes/path_probe.h"
 
 /* This structure is zeroed while the request path works. */
-struct way_fault {
+struct path_fault {
 	const char *subject; /* the broken part, if it is not the whole path */
 	char why[128];
 	char remedy[192];
@@ -20,7 +20,7 @@ struct way_fault {
 /*
  * Call this when none of the probes has passed. Probes that are still waiting are open.
  */
-struct way_fault
-way_fault_find(const struct way *way, const struct way_probe *probes, size_t count);
+struct path_fault path_fault_find(
+    const struct request_path *path, const struct path_probe *probes, size_t count);
 
 #endif

@@ -3,15 +3,15 @@
  * of its own. It verifies no certificate, since it sends no secret and trusts nothing
  * but a status.
  */
-#ifndef CMONHA_PROBES_WAY_PROBE_H
-#define CMONHA_PROBES_WAY_PROBE_H
+#ifndef CMONHA_PROBES_PATH_PROBE_H
+#define CMONHA_PROBES_PATH_PROBE_H
 
 #include <openssl/ssl.h>
 
-#include "probes/way_list.h"
+#include "probes/request_path.h"
 
 /* The stage that a probe has reached, whether it ended there or is still waiting. */
-enum way_stage {
+enum path_stage {
 	STAGE_UNUSED,
 	STAGE_CONNECTING,
 	STAGE_HANDSHAKE,
@@ -21,14 +21,14 @@ enum way_stage {
 };
 
 /* This structure starts zeroed. It must not be moved while the probe is open. */
-struct way_probe {
-	enum way_stage stage;
+struct path_probe {
+	enum path_stage stage;
 	bool is_open;
 	int error;              /* errno of a connection that was not made */
 	bool finds_no_listener; /* it got a reset, and not a firewall's ICMP error */
 	int status;             /* the response's status; 0: it is not HTTP */
 
-	enum way_kind kind;
+	enum path_kind kind;
 	int padding; /* in bytes */
 	int fd, events;
 	SSL *tls;
@@ -40,13 +40,13 @@ struct way_probe {
  * descriptor, whose events point to the probe. `*session`, NULL at first, spares later
  * probes of this path most of their handshake; the caller frees it.
  */
-void way_probe_begin(
-    struct way_probe *probe, const struct way *way, int events, SSL_SESSION **session);
+void path_probe_begin(struct path_probe *probe, const struct request_path *path,
+    int events, SSL_SESSION **session);
 
 /* Call this after an event on the probe's socket. The caller ignores SIGPIPE. */
-void way_probe_continue(struct way_probe *probe);
+void path_probe_continue(struct path_probe *probe);
 
 /* Closes the probe if it is open, and keeps its result. */
-void way_probe_end(struct way_probe *probe);
+void path_probe_end(struct path_probe *probe);
 
 #endif

@@ -10,8 +10,8 @@
  * the users' ports of the other proxies, which tests their firewalls and links. The
  * active node is probed at the virtual IP.
  */
-#ifndef CMONHA_PROBES_WAY_LIST_H
-#define CMONHA_PROBES_WAY_LIST_H
+#ifndef CMONHA_PROBES_REQUEST_PATH_H
+#define CMONHA_PROBES_REQUEST_PATH_H
 
 #include <stdint.h>
 
@@ -20,35 +20,35 @@
 /*
  * The templates have these values too. No packet from the network can have this source.
  */
-#define WAY_SOURCE "127.92.1.1"
-#define WAY_PATH   "/cmonha-ui/probe"
+#define PROBE_SOURCE   "127.92.1.1"
+#define PROBE_URL_PATH "/cmonha-ui/probe"
 /* A probe of another proxy carries this header, and gets its value back. */
-#define WAY_PADDING    "X-Cmonha-Padding"
-#define WAY_EXCLUSIONS "cmonha_ui_excluded" /* the table of exclusion.h */
+#define PROBE_PADDING   "X-Cmonha-Padding"
+#define EXCLUSION_TABLE "cmonha_ui_excluded" /* the table of exclusion.h */
 /* These are the endings of two kinds of its keys. */
-#define WAY_AVOIDED_KEY    ":avoided"
-#define WAY_SUBSTITUTE_KEY ":substitute"
+#define EXCLUSION_AVOIDED_KEY    ":avoided"
+#define EXCLUSION_SUBSTITUTE_KEY ":substitute"
 
-#define WAY_STATUS_PASSED   204
-#define WAY_STATUS_BYPASSED 424 /* the helper service did not take the probe */
+#define PROBE_STATUS_PASSED   204
+#define PROBE_STATUS_BYPASSED 424 /* the helper service did not take the probe */
 
 /* Further request paths are not probed, since each takes descriptors of the watcher. */
-#define WAYS_MAX     160
-#define WAY_NAME_MAX 128
+#define REQUEST_PATHS_MAX 160
+#define PATH_NAME_MAX     128
 
-enum way_kind {
-	WAY_HTTP,
-	WAY_HTTPS,
-	WAY_BYTES, /* HAProxy reads no request there, and closes the connection */
+enum path_kind {
+	PATH_HTTP,
+	PATH_HTTPS,
+	PATH_BYTES, /* HAProxy reads no request there, and closes the connection */
 	/* This covers the rest of a forward. The probe only begins a connection. */
-	WAY_TO_NODE,
+	PATH_TO_NODE,
 	/* The probe queries another proxy as users would, in full-size frames. */
-	WAY_TO_PROXY,
+	PATH_TO_PROXY,
 };
 
-struct way {
-	char name[WAY_NAME_MAX];
-	enum way_kind kind;
+struct request_path {
+	char name[PATH_NAME_MAX];
+	enum path_kind kind;
 	struct address source; /* AF_UNSPEC: any */
 	struct address address;
 	int port;
@@ -85,26 +85,26 @@ struct way {
 	int vip_port;
 };
 
-struct way_list {
-	struct way at[WAYS_MAX];
+struct request_path_list {
+	struct request_path at[REQUEST_PATHS_MAX];
 	size_t count;
 	uint8_t offered;  /* the ports at which haproxy.cfg answers other proxies */
-	bool can_exclude; /* haproxy.cfg has the table WAY_EXCLUSIONS */
-	bool can_avoid;   /* it also has the rules for WAY_SUBSTITUTE_KEY */
+	bool can_exclude; /* haproxy.cfg has the table EXCLUSION_TABLE */
+	bool can_avoid;   /* it also has the rules for EXCLUSION_SUBSTITUTE_KEY */
 	/*
 	 * This is the description in haproxy.cfg, or "" if the file has no plain one.
 	 */
-	char description[WAY_NAME_MAX];
+	char description[PATH_NAME_MAX];
 };
 
 /*
  * Builds the list from the applied files below the directory `root`. `self` may be
  * NULL.
  */
-void way_list_make(struct way_list *list, const char *root,
+void request_path_list_make(struct request_path_list *list, const char *root,
     const struct cluster *cluster, const struct node *self);
 
 /* Returns a stamp that changes whenever the list may have changed. */
-uint64_t way_list_stamp(const char *root, const struct cluster *cluster);
+uint64_t request_path_list_stamp(const char *root, const struct cluster *cluster);
 
 #endif

@@ -1,4 +1,4 @@
-#include "probes/way_fault.h"
+#include "probes/path_fault.h"
 
 #include <stdio.h>
 
@@ -8,10 +8,10 @@
  * Returns the probe that got furthest. An unused probe, which belongs to an idle part
  * of a path, ranks last.
  */
-static const struct way_probe *
-find_furthest(const struct way_probe *probes, size_t count)
+static const struct path_probe *
+find_furthest(const struct path_probe *probes, size_t count)
 {
-	const struct way_probe *furthest = probes;
+	const struct path_probe *furthest = probes;
 
 	FOR_EACH (probe, probes, count)
 		if (probe->stage >= furthest->stage)
@@ -24,16 +24,17 @@ find_furthest(const struct way_probe *probes, size_t count)
  * login service.
  */
 static bool
-is_login_silent(const struct way *way, const struct way_probe *probes, size_t count)
+is_login_silent(
+    const struct request_path *path, const struct path_probe *probes, size_t count)
 {
 	FOR_EACH (probe, probes, count)
 		if (probe->stage != STAGE_ASKED || !probe->is_open)
 			return false;
-	return way->helper == SERVICE_LOGIN;
+	return path->helper == SERVICE_LOGIN;
 }
 
 static const char *
-describe(const struct way_probe *probe)
+describe(const struct path_probe *probe)
 {
 	if (probe->stage == STAGE_CONNECTING)
 		return probe->error ? strerror(probe->error)
@@ -48,7 +49,7 @@ describe(const struct way_probe *probe)
 
 /* A reload would not do: the new process takes over the sockets of the former one. */
 static void
-advise(struct way_fault *fault, enum service culprit)
+advise(struct path_fault *fault, enum service culprit)
 {
 	if (culprit == SERVICES)
 		snprintf(fault->remedy, sizeof(fault->remedy),
@@ -64,13 +65,13 @@ advise(struct way_fault *fault, enum service culprit)
  * NULL.
  */
 static const char *
-blame_helper(const struct way *way, int status, struct way_fault *fault)
+blame_helper(const struct request_path *path, int status, struct path_fault *fault)
 {
-	bool is_bypassed = status == WAY_STATUS_BYPASSED;
+	bool is_bypassed = status == PROBE_STATUS_BYPASSED;
 
-	if (way->helper == SERVICE_PINNED && is_bypassed)
+	if (path->helper == SERVICE_PINNED && is_bypassed)
 		return "the relay to pinned controllers does not answer";
-	if (way->helper != SERVICE_LOGIN || !(is_bypassed || fault->is_login_silent))
+	if (path->helper != SERVICE_LOGIN || !(is_bypassed || fault->is_login_silent))
 		return NULL;
 	fault->subject = SHARED_LOGIN;
 	fault->stops_browsers = !is_bypassed;
@@ -79,36 +80,37 @@ blame_helper(const struct way *way, int status, struct way_fault *fault)
 		   : "its service does not answer, so nobody can log in";
 }
 
-struct way_fault
-way_fault_find(const struct way *way, const struct way_probe *probes, size_t count)
+struct path_fault
+path_fault_find(
+    const struct request_path *path, const struct path_probe *probes, size_t count)
 {
-	const struct way_probe *probe = find_furthest(probes, count);
-	struct way_fault fault = {.stops_browsers = way->is_for_browsers,
+	const struct path_probe *probe = find_furthest(probes, count);
+	struct path_fault fault = {.stops_browsers = path->is_for_browsers,
 	    .is_stalled = probe->is_open &&
-			  probe->stage ==
-			      (way->kind == WAY_HTTPS ? STAGE_HANDSHAKE : STAGE_ASKED),
-	    .is_login_silent = is_login_silent(way, probes, count)};
-	const char *why = blame_helper(way, probe->status, &fault);
+			  probe->stage == (path->kind == PATH_HTTPS ? STAGE_HANDSHAKE
+								    : STAGE_ASKED),
+	    .is_login_silent = is_login_silent(path, probes, count)};
+	const char *why = blame_helper(path, probe->status, &fault);
 
-	advise(&fault, why ? way->helper : way->owner);
+	advise(&fault, why ? path->helper : path->owner);
 	/*
 	 * On this node's own addresses, only a firewall leaves a connection unanswered.
 	 */
 	if (probe->stage == STAGE_CONNECTING && probe->is_open &&
-	    way->owner != SERVICES)
+	    path->owner != SERVICES)
 		snprintf(fault.remedy, sizeof(fault.remedy),
 		    "open that port to the nodes and its users in this node's firewall, also over loopback for the "
-		    "probes from " WAY_SOURCE);
-	if (way->kind == WAY_TO_PROXY)
+		    "probes from " PROBE_SOURCE);
+	if (path->kind == PATH_TO_PROXY)
 		snprintf(fault.remedy, sizeof(fault.remedy),
 		    "check the MTU between the two nodes");
 	/*
 	 * The frontend has passed the probe on, and would have done so with other
 	 * requests.
 	 */
-	if (way->helper == SERVICE_LOGIN && probe->status)
+	if (path->helper == SERVICE_LOGIN && probe->status)
 		fault.subject = SHARED_LOGIN;
-	if (way->owner == SERVICE_ADDRESS)
+	if (path->owner == SERVICE_ADDRESS)
 		why = "HAProxy is not reached";
 	if (why || !probe->status)
 		snprintf(

@@ -1,17 +1,17 @@
 /*
- * Finds out whether the request paths of way_list.h work. Each is probed at the start
- * of a round, and again while no probe has passed. A path is broken if no probe has
- * passed after some seconds, so an answer may be slow, and a reload or a restart raises
- * no alarm. Time is counted in the watcher's seconds: none passes while its machine is
- * frozen. No function blocks.
+ * Finds out whether the request paths of request_path.h work. Each is probed at the
+ * start of a round, and again while no probe has passed. A path is broken if no probe
+ * has passed after some seconds, so an answer may be slow, and a reload or a restart
+ * raises no alarm. Time is counted in the watcher's seconds: none passes while its
+ * machine is frozen. No function blocks.
  *
  * While a proxy has a defect, all proxies probe more often, but for a closed port or a
  * missing route only during its first 10 s. Another node's port gets 7 probes a minute,
  * and half as many once it has been closed for about a minute, so that a connection
  * limit can expire.
  */
-#ifndef CMONHA_PROBES_WAYS_H
-#define CMONHA_PROBES_WAYS_H
+#ifndef CMONHA_PROBES_PROBER_H
+#define CMONHA_PROBES_PROBER_H
 
 #include <jansson.h>
 #include <time.h>
@@ -19,38 +19,38 @@
 #include "base/clock.h"
 #include "failover/heartbeat.h"
 #include "plan/applied.h"
-#include "probes/way_fault.h"
+#include "probes/path_fault.h"
 
-#define WAY_TRIES 3
+#define PROBER_TRIES 3
 /*
  * The verdict comes this long after the first probe. The retries begin after 1 and 3
  * seconds.
  */
-#define WAY_VERDICT_SECONDS 4
+#define PROBER_VERDICT_SECONDS 4
 /* Nearly all the cost at rest is in the first probes, so rounds are rare. */
-#define WAY_ROUND_SECONDS 9
-_Static_assert(WAY_ROUND_SECONDS + WAY_VERDICT_SECONDS <= 13,
-    "the manual promises that a status names a broken way within 15 s");
+#define PROBER_ROUND_SECONDS 9
+_Static_assert(PROBER_ROUND_SECONDS + PROBER_VERDICT_SECONDS <= 13,
+    "the manual promises that a status names a broken path within 15 s");
 
 /*
  * This is the minimum time between restarts of the login service, which may not help.
  */
-#define WAY_RESTART_SECONDS 60
-#define WAY_NOTE_SECONDS    3600
+#define PROBER_RESTART_SECONDS 60
+#define PROBER_NOTE_SECONDS    3600
 
 /* What users have met at a web UI since its probes began to fail. */
-enum way_users {
-	WAY_USERS_ABSENT,
-	WAY_USERS_WORK,
-	WAY_NEWCOMERS_FAIL, /* new connections have failed, but open ones work */
-	WAY_USERS_FAIL,
+enum path_users {
+	PATH_USERS_ABSENT,
+	PATH_USERS_WORK,
+	PATH_NEWCOMERS_FAIL, /* new connections have failed, but open ones work */
+	PATH_USERS_FAIL,
 };
 
 /* How HAProxy is told to use a web UI; see exclusion.h. */
-enum way_use { WAY_USED, WAY_AVOIDED, WAY_EXCLUDED };
+enum path_use { PATH_USED, PATH_AVOIDED, PATH_EXCLUDED };
 
-struct way_state {
-	struct way_probe probes[WAY_TRIES];
+struct path_state {
+	struct path_probe probes[PROBER_TRIES];
 	SSL_SESSION *session;
 	bool is_settled;    /* the path has passed this round, or cannot be judged */
 	bool has_passed;    /* it passed when it was last judged */
@@ -58,28 +58,28 @@ struct way_state {
 	int failed_rounds;  /* consecutive failed rounds */
 	bool is_at_vip;     /* this round probes the other proxy at the virtual IP */
 	bool rests;         /* the next round may leave it out */
-	struct way_fault fault;
-	enum way_use use;
+	struct path_fault fault;
+	enum path_use use;
 	/* exclusion.c derives `users` from these counters of HAProxy. */
-	enum way_users users;
+	enum path_users users;
 	long long total, connects, retries;
 };
 
-struct ways {
+struct prober {
 	const char *root; /* the prefix of all file names; "" for this machine */
-	/* When this epoll(7) descriptor is readable, call ways_read(). */
+	/* When this epoll(7) descriptor is readable, call prober_read(). */
 	int events;
 	int syn_timer; /* it is in that set, as the event without a probe */
 	uint64_t stamp;
-	struct way_list list;
-	struct way_state states[WAYS_MAX];
+	struct request_path_list list;
+	struct path_state states[REQUEST_PATHS_MAX];
 	int second;                /* the current second of the round */
 	clock_ms_t proxy_answered; /* when HAProxy last answered any probe */
 	time_t restarted;          /* when the login service was last restarted */
 	int restart_age; /* seconds since then, from 1; 0: no recent restart */
 };
 
-struct way_facts {
+struct prober_facts {
 	bool is_holder;
 	bool is_proxy_silent;
 	/* A proxy has a defect, so all must find out soon whether they share it. */
@@ -88,53 +88,54 @@ struct way_facts {
 	const struct text *report;      /* HAProxy's "show info" and "show stat" */
 };
 
-/* `ways` must be zeroed beforehand. */
-void ways_open(struct ways *ways, const char *root);
-void ways_close(struct ways *ways);
+/* `prober` must be zeroed beforehand. */
+void prober_open(struct prober *prober, const char *root);
+void prober_close(struct prober *prober);
 
 /*
  * Call this once a second. It returns whether the login service is to be restarted now.
  */
-bool ways_tick(
-    struct ways *ways, const struct applied *applied, const struct way_facts *facts);
+bool prober_tick(struct prober *prober, const struct applied *applied,
+    const struct prober_facts *facts);
 
 /* Continues the probes whose sockets are ready. */
-void ways_read(struct ways *ways);
+void prober_read(struct prober *prober);
 
 /* The values are in the order of their severity. */
-enum way_verdict {
-	WAYS_WORK,
-	WAYS_BAR_PROBES, /* the port of the web UI that new users would get is closed */
-	WAYS_BAR_NEWCOMERS, /* and users have tried it in vain */
-	WAYS_BAR_USERS,     /* and no open connection works either */
-	WAYS_BROKEN,        /* a path within this node is broken */
+enum paths_verdict {
+	PATHS_WORK,
+	PATHS_BAR_PROBES, /* the port of the web UI that new users would get is closed
+			   */
+	PATHS_BAR_NEWCOMERS, /* and users have tried it in vain */
+	PATHS_BAR_USERS,     /* and no open connection works either */
+	PATHS_BROKEN,        /* a path within this node is broken */
 };
 
 /* Judges this proxy by the request paths of users that every proxy probes alike. */
-enum way_verdict
-ways_judge_proxy(const struct ways *ways, const struct way_facts *facts);
+enum paths_verdict
+prober_judge_proxy(const struct prober *prober, const struct prober_facts *facts);
 
 /* Returns whether other proxies accept connections, but no large request passes. */
-bool ways_lose_large_frames(const struct ways *ways);
+bool prober_loses_large_frames(const struct prober *prober);
 
 /* Returns whether the leader port accepts connections, and answers none. */
-bool ways_is_leader_port_stalled(const struct ways *ways);
+bool prober_is_leader_port_stalled(const struct prober *prober);
 
 /* Sets `offered`, `passed` and `failed`. */
-void ways_fill_heartbeat(const struct ways *ways, const struct way_facts *facts,
-    struct heartbeat *heartbeat);
+void prober_fill_heartbeat(const struct prober *prober,
+    const struct prober_facts *facts, struct heartbeat *heartbeat);
 
 /*
  * Adds a finding of the kind "way" for each cause, with `way_of_users` and
  * `of_all_proxies`.
  */
-void ways_add_findings(
-    const struct ways *ways, const struct way_facts *facts, json_t *findings);
+void prober_add_findings(
+    const struct prober *prober, const struct prober_facts *facts, json_t *findings);
 
 /*
  * Adds a note about a restart of the login service, which clears its finding before
  * anybody has seen it.
  */
-void ways_add_notes(const struct ways *ways, json_t *notes);
+void prober_add_notes(const struct prober *prober, json_t *notes);
 
 #endif

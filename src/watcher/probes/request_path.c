@@ -1,4 +1,4 @@
-#include "probes/way_list.h"
+#include "probes/request_path.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -12,7 +12,7 @@
 #define ADDRESS_NFT CONFIG_DIRECTORY "/address.nft"
 
 struct maker {
-	struct way_list *list;
+	struct request_path_list *list;
 	const struct cluster *cluster;
 	const struct node *self;
 	unsigned traits;
@@ -21,28 +21,28 @@ struct maker {
 	size_t leader;                /* the number of the leader port's path */
 };
 
-static size_t
-add(struct way_list *list, struct way way, const char *format, ...) PRINTF_LIKE(3, 4);
+static size_t add(struct request_path_list *list, struct request_path path,
+    const char *format, ...) PRINTF_LIKE(3, 4);
 
 /* Returns the number of the new request path, or 0 if the list is full. */
 static size_t
-add(struct way_list *list, struct way way, const char *format, ...)
+add(struct request_path_list *list, struct request_path path, const char *format, ...)
 {
 	va_list arguments;
 
-	if (list->count == WAYS_MAX)
+	if (list->count == REQUEST_PATHS_MAX)
 		return 0;
 	va_start(arguments, format);
-	vsnprintf(way.name, sizeof(way.name), format, arguments);
+	vsnprintf(path.name, sizeof(path.name), format, arguments);
 	va_end(arguments);
-	list->at[list->count++] = way;
+	list->at[list->count++] = path;
 	return list->count;
 }
 
-static struct way
-at_proxy(const struct maker *maker, enum way_kind kind, int port)
+static struct request_path
+at_proxy(const struct maker *maker, enum path_kind kind, int port)
 {
-	return (struct way){.kind = kind,
+	return (struct request_path){.kind = kind,
 	    .source = maker->source,
 	    .address = maker->proxy,
 	    .port = port,
@@ -56,28 +56,29 @@ at_proxy(const struct maker *maker, enum way_kind kind, int port)
  * HAProxy.
  */
 static void
-add_redirected(const struct maker *maker, struct way way, size_t part, int port)
+add_redirected(
+    const struct maker *maker, struct request_path path, size_t part, int port)
 {
 	if (!part ||
-	    !strstr(maker->rules, PATH("daddr " WAY_SOURCE " tcp dport %d ", port)))
+	    !strstr(maker->rules, PATH("daddr " PROBE_SOURCE " tcp dport %d ", port)))
 		return;
-	way.address = maker->source;
-	way.port = port;
-	way.owner = SERVICE_ADDRESS;
-	way.parts[1] = way.parts[0];
-	way.parts[0] = part;
-	way.parts[0] = add(maker->list, way, "port %d of the virtual IP", port);
+	path.address = maker->source;
+	path.port = port;
+	path.owner = SERVICE_ADDRESS;
+	path.parts[1] = path.parts[0];
+	path.parts[0] = part;
+	path.parts[0] = add(maker->list, path, "port %d of the virtual IP", port);
 	/*
 	 * The holder tries the address itself, which no other node can compare. If it
 	 * always tried both, it alone could run into a connection limit.
 	 */
-	way.is_holder_only = true;
+	path.is_holder_only = true;
 	FOR_EACH_IN (vip, &maker->cluster->vips)
 		if (vip->address.family == AF_INET) {
-			way.address = vip->address;
-			if (add(maker->list, way, "port %d of the virtual IP %s", port,
+			path.address = vip->address;
+			if (add(maker->list, path, "port %d of the virtual IP %s", port,
 				ADDRESS_TEXT(&vip->address)))
-				maker->list->at[way.parts[0] - 1].is_holders_part =
+				maker->list->at[path.parts[0] - 1].is_holders_part =
 				    true;
 			return;
 		}
@@ -86,12 +87,12 @@ add_redirected(const struct maker *maker, struct way way, size_t part, int port)
 static void
 add_secure(const struct maker *maker, const struct forward *forward)
 {
-	struct way way = at_proxy(maker, WAY_HTTPS, forward->listen);
+	struct request_path path = at_proxy(maker, PATH_HTTPS, forward->listen);
 
-	way.is_for_browsers = true;
+	path.is_for_browsers = true;
 	if (service_is_wanted(SERVICE_LOGIN, maker->traits))
-		way.helper = SERVICE_LOGIN;
-	add(maker->list, way, "HTTPS at port %d", forward->listen);
+		path.helper = SERVICE_LOGIN;
+	add(maker->list, path, "HTTPS at port %d", forward->listen);
 }
 
 /* This must agree with plan/variables.c on where HAProxy reads HTTP. */
@@ -108,20 +109,20 @@ add_forward(const struct maker *maker, const struct forward *forward)
 	struct default_ports defaults = default_ports_find(maker->cluster);
 	bool ends_tls = *maker->cluster->certificate && !forward->bytes;
 	bool sees_http = reads_http(maker->cluster, forward);
-	struct way way =
-	    at_proxy(maker, sees_http ? WAY_HTTP : WAY_BYTES, forward->listen);
+	struct request_path path =
+	    at_proxy(maker, sees_http ? PATH_HTTP : PATH_BYTES, forward->listen);
 	size_t plain;
 
 	/* In the other cases, plain HTTP is only redirected to https://. */
-	way.is_for_browsers = sees_http ? forward->http && !ends_tls : !forward->bytes;
-	plain = add(maker->list, way, "%sport %d", sees_http ? "HTTP at " : "",
+	path.is_for_browsers = sees_http ? forward->http && !ends_tls : !forward->bytes;
+	plain = add(maker->list, path, "%sport %d", sees_http ? "HTTP at " : "",
 	    forward->listen);
-	way.is_for_browsers = true;
+	path.is_for_browsers = true;
 	if (defaults.tls == forward)
-		add_redirected(maker, way, plain, UI_TLS_PORT);
-	way.is_for_browsers = !defaults.tls;
+		add_redirected(maker, path, plain, UI_TLS_PORT);
+	path.is_for_browsers = !defaults.tls;
 	if (defaults.http == forward)
-		add_redirected(maker, way, plain, 80);
+		add_redirected(maker, path, plain, 80);
 	if (!ends_tls)
 		return;
 	/*
@@ -139,7 +140,7 @@ add_to_node(
 {
 	const struct address *source =
 	    address_source(&maker->self->address, &node->address);
-	struct way way = {.kind = WAY_TO_NODE,
+	struct request_path path = {.kind = PATH_TO_NODE,
 	    .address = node->address,
 	    .port = forward->found ? UI_TLS_PORT : forward->port,
 	    .passes_proxy = true,
@@ -149,12 +150,12 @@ add_to_node(
 	    .forward = forward->listen};
 
 	if (source)
-		way.source = *source;
+		path.source = *source;
 	if (forward->found && !*maker->cluster->certificate)
-		way.other_port = forward->port;
-	memcpy(way.node, node->name, sizeof(way.node));
-	add(maker->list, way, "the forward from port %d to port %d of %s",
-	    forward->listen, way.port, node->name);
+		path.other_port = forward->port;
+	memcpy(path.node, node->name, sizeof(path.node));
+	add(maker->list, path, "the forward from port %d to port %d of %s",
+	    forward->listen, path.port, node->name);
 }
 
 /* A node's own probes use loopback, and so miss its firewall and its link. */
@@ -163,7 +164,7 @@ add_to_proxies(
     const struct maker *maker, uint8_t entry, int port, int vip_port, bool is_offered)
 {
 	FOR_EACH_NODE (node, maker->cluster) {
-		struct way way = {.kind = WAY_TO_PROXY,
+		struct request_path path = {.kind = PATH_TO_PROXY,
 		    .source = maker->self->address,
 		    .address = node->address,
 		    .port = port,
@@ -173,13 +174,14 @@ add_to_proxies(
 		    .entry = entry};
 
 		FOR_EACH_IN (vip, &maker->cluster->vips)
-			if (!way.vip_port && vip->address.family == way.source.family) {
-				way.vip = vip->address;
-				way.vip_port = vip_port;
+			if (!path.vip_port &&
+			    vip->address.family == path.source.family) {
+				path.vip = vip->address;
+				path.vip_port = vip_port;
 			}
-		memcpy(way.node, node->name, sizeof(way.node));
+		memcpy(path.node, node->name, sizeof(path.node));
 		if (node->roles & NODE_PROXY && node != maker->self)
-			add(maker->list, way, "port %d of %s", port, node->name);
+			add(maker->list, path, "port %d of %s", port, node->name);
 	}
 	if (is_offered)
 		maker->list->offered |= entry;
@@ -193,7 +195,7 @@ add_entry_ports(const struct maker *maker, const char *haproxy_cfg)
 	struct default_ports defaults = default_ports_find(cluster);
 	const struct forward *redirected = defaults.tls ? defaults.tls : defaults.http;
 	int port = defaults.tls ? REDIRECT_TLS_PORT : REDIRECT_HTTP_PORT;
-	bool answers = strstr(haproxy_cfg, WAY_PADDING);
+	bool answers = strstr(haproxy_cfg, PROBE_PADDING);
 
 	if (first && reads_http(cluster, first))
 		add_to_proxies(
@@ -208,7 +210,7 @@ static size_t
 add_leader_port(const struct maker *maker)
 {
 	const struct cluster *cluster = maker->cluster;
-	struct way way = {.kind = WAY_HTTPS,
+	struct request_path path = {.kind = PATH_HTTPS,
 	    .address = address_loopback,
 	    .port = cluster->leader_port,
 	    .passes_leader = true,
@@ -219,24 +221,24 @@ add_leader_port(const struct maker *maker)
 		maker->traits & NODE_CONTROLLER && cluster_follows(cluster),
 	    .forward = cluster->forwards.at[0].listen};
 
-	memcpy(way.node, maker->self->name, sizeof(way.node));
-	return add(maker->list, way, "the leader port %d", way.port);
+	memcpy(path.node, maker->self->name, sizeof(path.node));
+	return add(maker->list, path, "the leader port %d", path.port);
 }
 
 static void
 add_rpc_address(const struct maker *maker)
 {
-	struct way way = at_proxy(maker, WAY_HTTPS, RPC_ADDRESS_PORT);
+	struct request_path path = at_proxy(maker, PATH_HTTPS, RPC_ADDRESS_PORT);
 	size_t direct;
 
-	way.passes_leader = way.is_holder_only = true;
-	way.owner = SERVICE_LEADER;
-	way.parts[0] = maker->leader;
-	/* address.nft would give the replies from WAY_SOURCE another port. */
+	path.passes_leader = path.is_holder_only = true;
+	path.owner = SERVICE_LEADER;
+	path.parts[0] = maker->leader;
+	/* address.nft would give the replies from PROBE_SOURCE another port. */
 	if (*maker->rules)
-		way.address = address_loopback;
-	direct = add(maker->list, way, "rpc_address");
-	add_redirected(maker, way, direct, maker->cluster->rpc_port);
+		path.address = address_loopback;
+	direct = add(maker->list, path, "rpc_address");
+	add_redirected(maker, path, direct, maker->cluster->rpc_port);
 	if (direct && maker->list->count > direct)
 		maker->list->at[direct - 1].is_only_part = true;
 }
@@ -245,19 +247,20 @@ static void
 add_page(const struct maker *maker)
 {
 	const struct cluster *cluster = maker->cluster;
-	struct way way = at_proxy(maker, WAY_HTTP, cluster->stats);
+	struct request_path path = at_proxy(maker, PATH_HTTP, cluster->stats);
 
-	way.source.family = AF_UNSPEC;
-	way.address = address_loopback;
+	path.source.family = AF_UNSPEC;
+	path.address = address_loopback;
 	if (cluster->stats_bind == STATS_NODE)
-		way.address = maker->self->address;
+		path.address = maker->self->address;
 	if (cluster->stats_bind == STATS_LOCALHOST &&
 	    maker->self->address.family == AF_INET6)
-		address_parse("::1", &way.address);
-	add(maker->list, way, "HTTP at the cluster page's port %d", way.port);
-	way.kind = WAY_HTTPS;
+		address_parse("::1", &path.address);
+	add(maker->list, path, "HTTP at the cluster page's port %d", path.port);
+	path.kind = PATH_HTTPS;
 	if (*cluster->certificate)
-		add(maker->list, way, "HTTPS at the cluster page's port %d", way.port);
+		add(maker->list, path, "HTTPS at the cluster page's port %d",
+		    path.port);
 }
 
 static void
@@ -269,20 +272,20 @@ add_proxy(const struct maker *maker, const char *haproxy_cfg)
 		add_forward(maker, forward);
 	if (cluster->rpc_address && maker->leader)
 		add_rpc_address(maker);
-	if (cluster->stats && strstr(haproxy_cfg, "path " WAY_PATH))
+	if (cluster->stats && strstr(haproxy_cfg, "path " PROBE_URL_PATH))
 		add_page(maker);
 	FOR_EACH_IN (forward, &cluster->forwards)
 		FOR_EACH_NODE (node, cluster)
 			if (node->roles & NODE_CONTROLLER && node != maker->self)
 				add_to_node(maker, forward, node);
 	add_entry_ports(maker, haproxy_cfg);
-	maker->list->can_exclude = strstr(haproxy_cfg, WAY_EXCLUSIONS);
-	maker->list->can_avoid = strstr(haproxy_cfg, WAY_SUBSTITUTE_KEY);
+	maker->list->can_exclude = strstr(haproxy_cfg, EXCLUSION_TABLE);
+	maker->list->can_avoid = strstr(haproxy_cfg, EXCLUSION_SUBSTITUTE_KEY);
 }
 
 /* HAProxy would report quotes, comments and extra spaces in another form. */
 static void
-find_description(struct way_list *list, const struct text *haproxy_cfg)
+find_description(struct request_path_list *list, const struct text *haproxy_cfg)
 {
 	AUTO_FREE char *line =
 	    copy_first_line(text_find_directive(haproxy_cfg, "description"));
@@ -296,8 +299,8 @@ find_description(struct way_list *list, const struct text *haproxy_cfg)
 }
 
 void
-way_list_make(struct way_list *list, const char *root, const struct cluster *cluster,
-    const struct node *self)
+request_path_list_make(struct request_path_list *list, const char *root,
+    const struct cluster *cluster, const struct node *self)
 {
 	struct maker maker = {.list = list, .cluster = cluster, .self = self};
 	AUTO(text) haproxy = {0}, leader = {0}, rules = {0};
@@ -313,22 +316,22 @@ way_list_make(struct way_list *list, const char *root, const struct cluster *clu
 	find_description(list, &haproxy);
 	maker.rules = text_string(&rules);
 	maker.traits = service_traits(cluster, self);
-	address_parse(WAY_SOURCE, &maker.source);
+	address_parse(PROBE_SOURCE, &maker.source);
 	/* A copy of an earlier template may listen only at the usual loopback address.
 	 */
-	maker.proxy = strstr(text_string(&haproxy), "dst " WAY_SOURCE)
+	maker.proxy = strstr(text_string(&haproxy), "dst " PROBE_SOURCE)
 			  ? maker.source
 			  : address_loopback;
 	if (service_is_wanted(SERVICE_LEADER, maker.traits) &&
-	    strstr(text_string(&leader), WAY_PATH))
+	    strstr(text_string(&leader), PROBE_URL_PATH))
 		maker.leader = add_leader_port(&maker);
 	if (service_is_wanted(SERVICE_HAPROXY, maker.traits) &&
-	    strstr(text_string(&haproxy), WAY_SOURCE))
+	    strstr(text_string(&haproxy), PROBE_SOURCE))
 		add_proxy(&maker, text_string(&haproxy));
 }
 
 uint64_t
-way_list_stamp(const char *root, const struct cluster *cluster)
+request_path_list_stamp(const char *root, const struct cluster *cluster)
 {
 	static const char *const files[] = {
 	    HAPROXY_CFG, LEADER_CFG, ADDRESS_NFT, NFT_PROGRAM};

@@ -1,8 +1,9 @@
 /*
  * When a request path counts as broken. The test is HAProxy, at the port of one
- * forward, and lets the seconds pass itself. tests/cli/ways.sh has the real one.
+ * forward, and lets the seconds pass itself. tests/cli/request-paths.sh has the real
+ * one.
  */
-#include "probes/ways.h"
+#include "probes/prober.h"
 
 #include <linux/filter.h>
 #include <poll.h>
@@ -19,12 +20,12 @@
 #define FAILED      "HTTP/1.1 503 Service Unavailable\r\n\r\n"
 #define CONFIG      "etc/cmonha-ui/haproxy.cfg"
 #define PID_FILE    "run/cmonha-ui/haproxy.pid"
-#define SOME_ROUNDS (3 * WAY_ROUND_SECONDS)
+#define SOME_ROUNDS (3 * PROBER_ROUND_SECONDS)
 
-static struct ways ways;
+static struct prober prober;
 static struct applied applied;
 static const struct text report;
-static struct way_facts facts;
+static struct prober_facts facts;
 static int listener;
 
 static void
@@ -41,27 +42,27 @@ begin(void)
 	ck_assert_int_eq(cluster_parse(&file, &applied.cluster, &problems), 0);
 	problems_free(&problems);
 	applied.self = applied.cluster.nodes;
-	scratch_put(CONFIG, "acl probe src " WAY_SOURCE "\n", 0600);
+	scratch_put(CONFIG, "acl probe src " PROBE_SOURCE "\n", 0600);
 	scratch_put(PID_FILE, PATH("%d\n", getpid()), 0644);
-	facts = (struct way_facts){.report = &report};
-	memset(&ways, 0, sizeof(ways));
-	ways_open(&ways, scratch);
+	facts = (struct prober_facts){.report = &report};
+	memset(&prober, 0, sizeof(prober));
+	prober_open(&prober, scratch);
 }
 
 static void
 end(void)
 {
-	ways_close(&ways);
+	prober_close(&prober);
 	close(listener);
 }
 
 static void
 let_probes_go_on(void)
 {
-	struct pollfd events = {.fd = ways.events, .events = POLLIN};
+	struct pollfd events = {.fd = prober.events, .events = POLLIN};
 
 	while (poll(&events, 1, 20) > 0)
-		ways_read(&ways);
+		prober_read(&prober);
 }
 
 /* Returns how many probes have got the answer. With NULL they are left to wait. */
@@ -72,7 +73,7 @@ pass(int seconds, const char *answer)
 	char request[4096];
 
 	for (int i = 0; i < seconds; i++) {
-		ck_assert(!ways_tick(&ways, &applied, &facts));
+		ck_assert(!prober_tick(&prober, &applied, &facts));
 		let_probes_go_on();
 		for (; answer && (fd = accept(listener, NULL, NULL)) >= 0; count++) {
 			recv(fd, request, sizeof(request), 0);
@@ -93,7 +94,7 @@ finding_has(const char *name, const char *words)
 {
 	json_auto_t *findings = json_array();
 
-	ways_add_findings(&ways, &facts, findings);
+	prober_add_findings(&prober, &facts, findings);
 	if (!words)
 		return json_array_size(findings) == 0;
 	return json_array_size(findings) == 1 &&
@@ -113,7 +114,7 @@ END_TEST
 START_TEST(is_reported_in_time_and_ends)
 {
 	pass(1, PASSED);
-	ck_assert_int_eq(pass(12, FAILED), WAY_TRIES);
+	ck_assert_int_eq(pass(12, FAILED), PROBER_TRIES);
 	ck_assert(IS_WHOLE());
 	pass(1, FAILED);
 	ck_assert(finding_has("text", "is broken (a request ends with status 503)"));
@@ -121,7 +122,7 @@ START_TEST(is_reported_in_time_and_ends)
 	ck_assert(finding_has("severity", "warning"));
 	facts.is_holder = true;
 	ck_assert(finding_has("severity", "critical"));
-	pass(WAY_ROUND_SECONDS - WAY_VERDICT_SECONDS, PASSED);
+	pass(PROBER_ROUND_SECONDS - PROBER_VERDICT_SECONDS, PASSED);
 	ck_assert(IS_WHOLE());
 }
 END_TEST
@@ -129,17 +130,17 @@ END_TEST
 START_TEST(two_failures_and_late_answers_are_nothing)
 {
 	ck_assert_int_eq(pass(3, FAILED), 2);
-	pass(WAY_ROUND_SECONDS - 3, PASSED);
+	pass(PROBER_ROUND_SECONDS - 3, PASSED);
 	ck_assert(IS_WHOLE());
-	pass(WAY_VERDICT_SECONDS - 1, NULL);
-	ck_assert_int_eq(pass(2, PASSED), WAY_TRIES);
+	pass(PROBER_VERDICT_SECONDS - 1, NULL);
+	ck_assert_int_eq(pass(2, PASSED), PROBER_TRIES);
 	ck_assert(IS_WHOLE());
 }
 END_TEST
 
 START_TEST(silence_is_a_fault)
 {
-	pass(WAY_ROUND_SECONDS, NULL);
+	pass(PROBER_ROUND_SECONDS, NULL);
 	ck_assert(finding_has("text", "(a request gets no answer)"));
 }
 END_TEST
@@ -153,11 +154,11 @@ START_TEST(an_apply_raises_no_alarm_and_ends_none)
 	pass(SOME_ROUNDS, FAILED);
 	ck_assert(IS_WHOLE());
 	close(lock);
-	pass(WAY_ROUND_SECONDS, FAILED);
+	pass(PROBER_ROUND_SECONDS, FAILED);
 	ck_assert(finding_has("text", "503"));
 	lock = file_lock(scratch_path("var/lib/cmonha-ui/lock"));
-	scratch_put(CONFIG, "# changed\nacl probe src " WAY_SOURCE "\n", 0600);
-	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, FAILED), 0);
+	scratch_put(CONFIG, "# changed\nacl probe src " PROBE_SOURCE "\n", 0600);
+	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, FAILED), 0);
 	close(lock);
 	ck_assert_int_eq(pass(1, FAILED), 1);
 	ck_assert(finding_has("text", "503"));
@@ -167,11 +168,11 @@ END_TEST
 START_TEST(a_stopped_or_hung_haproxy_has_its_own_finding)
 {
 	facts.is_proxy_silent = true;
-	pass(WAY_ROUND_SECONDS, FAILED);
+	pass(PROBER_ROUND_SECONDS, FAILED);
 	ck_assert(IS_WHOLE());
 	facts.is_proxy_silent = false;
 	unlink(scratch_path(PID_FILE));
-	pass(WAY_ROUND_SECONDS, FAILED);
+	pass(PROBER_ROUND_SECONDS, FAILED);
 	ck_assert(IS_WHOLE());
 }
 END_TEST
@@ -191,29 +192,31 @@ START_TEST(a_file_that_is_not_loaded_gets_no_probes)
 
 	facts.report = &info;
 	scratch_put(CONFIG,
-	    "\tdescription cmonha-ui cc1 00b2\nacl probe src " WAY_SOURCE "\n", 0600);
+	    "\tdescription cmonha-ui cc1 00b2\nacl probe src " PROBE_SOURCE "\n", 0600);
 	text_addf(&info, "Name: HAProxy\ndescription: cmonha-ui cc1 00a1\n");
-	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, PASSED), 0);
+	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 0);
 	text_clear(&info);
 	text_addf(&info, "Name: HAProxy\ndescription: cmonha-ui cc1 00b2\n");
-	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, PASSED), 1);
+	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 1);
 }
 END_TEST
 
 START_TEST(only_silence_blames_the_login_service)
 {
-	const struct way way = {.owner = SERVICE_HAPROXY, .helper = SERVICE_LOGIN};
-	const struct way_probe waits = {.stage = STAGE_ASKED, .is_open = true};
-	const struct way_probe others[] = {{.stage = STAGE_HANDSHAKE, .is_open = true},
+	const struct request_path path = {
+	    .owner = SERVICE_HAPROXY, .helper = SERVICE_LOGIN};
+	const struct path_probe waits = {.stage = STAGE_ASKED, .is_open = true};
+	const struct path_probe others[] = {{.stage = STAGE_HANDSHAKE, .is_open = true},
 	    {.stage = STAGE_ASKED},
-	    {.stage = STAGE_ANSWERED, .status = WAY_STATUS_BYPASSED},
+	    {.stage = STAGE_ANSWERED, .status = PROBE_STATUS_BYPASSED},
 	    {.stage = STAGE_ANSWERED, .status = 502}};
-	struct way_probe probes[WAY_TRIES] = {waits, waits, waits};
+	struct path_probe probes[PROBER_TRIES] = {waits, waits, waits};
 
-	ck_assert(way_fault_find(&way, probes, WAY_TRIES).is_login_silent);
+	ck_assert(path_fault_find(&path, probes, PROBER_TRIES).is_login_silent);
 	FOR_EACH_OF (other, others) {
 		probes[1] = *other;
-		ck_assert(!way_fault_find(&way, probes, WAY_TRIES).is_login_silent);
+		ck_assert(
+		    !path_fault_find(&path, probes, PROBER_TRIES).is_login_silent);
 	}
 }
 END_TEST
@@ -226,18 +229,18 @@ static struct heartbeats *
 probe_peer(void)
 {
 	static struct heartbeats peers;
-	struct way *way = ways.list.at;
+	struct request_path *path = prober.list.at;
 
-	pass(WAY_ROUND_SECONDS, PASSED);
-	*way = (struct way){.kind = WAY_TO_PROXY,
+	pass(PROBER_ROUND_SECONDS, PASSED);
+	*path = (struct request_path){.kind = PATH_TO_PROXY,
 	    .owner = SERVICES,
 	    .peer = 1,
 	    .entry = ENTRY_FORWARD,
-	    .port = way->port,
+	    .port = path->port,
 	    .vip = address_loopback,
-	    .vip_port = way->port};
-	address_parse("127.0.0.2", &way->address);
-	ways.list.count = 1;
+	    .vip_port = path->port};
+	address_parse("127.0.0.2", &path->address);
+	prober.list.count = 1;
 	peers = (struct heartbeats){.count = 2, .at[1].offered = ENTRY_FORWARD};
 	facts.peers = &peers;
 	return &peers;
@@ -248,14 +251,14 @@ START_TEST(the_holder_is_probed_at_the_virtual_ip)
 	struct heartbeats *peers = probe_peer();
 
 	peers->at[1].passed[0] = ENTRY_FORWARD;
-	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, PASSED), 0);
+	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 0);
 	peers->at[1].standing = STANDING_ACTIVE;
-	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, PASSED), 1);
+	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 1);
 	if (_i)
 		facts.is_holder = true;
 	else
 		peers->at[1].passed[0] = 0;
-	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, PASSED), 0);
+	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 0);
 }
 END_TEST
 
@@ -265,11 +268,11 @@ START_TEST(another_node_that_keeps_failing_gets_no_retries)
 
 	peers->at[1].passed[0] = ENTRY_FORWARD;
 	peers->at[1].standing = STANDING_ACTIVE;
-	ck_assert_int_eq(pass(2 * WAY_ROUND_SECONDS, FAILED), 6);
-	ck_assert_int_eq(pass(5 * WAY_ROUND_SECONDS, FAILED), 5);
-	ck_assert_int_eq(pass(4 * WAY_ROUND_SECONDS, FAILED), 2);
+	ck_assert_int_eq(pass(2 * PROBER_ROUND_SECONDS, FAILED), 6);
+	ck_assert_int_eq(pass(5 * PROBER_ROUND_SECONDS, FAILED), 5);
+	ck_assert_int_eq(pass(4 * PROBER_ROUND_SECONDS, FAILED), 2);
 	facts.is_urgent = true;
-	ck_assert_int_eq(pass(WAY_VERDICT_SECONDS + 1, FAILED), 1);
+	ck_assert_int_eq(pass(PROBER_VERDICT_SECONDS + 1, FAILED), 1);
 	facts.is_urgent = false;
 	ck_assert_int_eq(pass(SOME_ROUNDS, PASSED), 1);
 	ck_assert_int_eq(pass(SOME_ROUNDS, PASSED), 3);
@@ -285,35 +288,35 @@ START_TEST(a_barred_probe_ends_before_its_syn_is_repeated)
 	end();
 	begin();
 	probe_peer();
-	ways.list.at[0].address = address_loopback;
-	ways.states[0].failed_rounds = _i;
+	prober.list.at[0].address = address_loopback;
+	prober.states[0].failed_rounds = _i;
 	ck_assert_int_eq(
 	    setsockopt(listener, SOL_SOCKET, SO_ATTACH_FILTER, &drop, sizeof(drop)), 0);
 	pass(1, NULL);
 	/* The timer runs by the real clock, which only another program has. */
 	ck_assert_int_eq(system("sleep 0.7"), 0);
 	let_probes_go_on();
-	ck_assert_int_eq(ways.states[0].probes[0].is_open, _i == 1);
-	pass(WAY_VERDICT_SECONDS, NULL);
-	ck_assert_str_eq(ways.states[0].fault.why, "a connection gets no answer");
+	ck_assert_int_eq(prober.states[0].probes[0].is_open, _i == 1);
+	pass(PROBER_VERDICT_SECONDS, NULL);
+	ck_assert_str_eq(prober.states[0].fault.why, "a connection gets no answer");
 }
 END_TEST
 
 START_TEST(the_holder_probes_no_more_than_a_standby)
 {
-	struct way *at = ways.list.at;
+	struct request_path *at = prober.list.at;
 
-	pass(WAY_ROUND_SECONDS, PASSED);
+	pass(PROBER_ROUND_SECONDS, PASSED);
 	at[2] = at[1] = at[0];
 	at[0].is_only_part = at[1].is_holders_part = at[2].is_holder_only = true;
 	at[1].parts[0] = 1;
 	at[2].parts[0] = 2;
-	ways.list.count = 3;
+	prober.list.count = 3;
 	facts.is_holder = _i;
 	ck_assert_int_eq(pass(SOME_ROUNDS, PASSED), 3);
-	pass(WAY_ROUND_SECONDS, FAILED);
-	ck_assert_int_eq(ways.states[0].failed_rounds, 1);
-	ck_assert_int_eq(ways_judge_proxy(&ways, &facts), WAYS_BROKEN);
+	pass(PROBER_ROUND_SECONDS, FAILED);
+	ck_assert_int_eq(prober.states[0].failed_rounds, 1);
+	ck_assert_int_eq(prober_judge_proxy(&prober, &facts), PATHS_BROKEN);
 }
 END_TEST
 
@@ -328,17 +331,17 @@ START_TEST(a_virtual_ip_without_a_route_accuses_nobody)
 	peers = probe_peer();
 	peers->at[1].passed[0] = ENTRY_FORWARD;
 	peers->at[1].standing = STANDING_ACTIVE;
-	ways.list.at[0].address = address_loopback;
-	address_parse("10.7.0.200", &ways.list.at[0].vip);
-	ck_assert_int_eq(pass(WAY_ROUND_SECONDS, PASSED), 1);
+	prober.list.at[0].address = address_loopback;
+	address_parse("10.7.0.200", &prober.list.at[0].vip);
+	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 1);
 }
 END_TEST
 
 Suite *
 unit_suite(void)
 {
-	Suite *suite = suite_create("ways");
-	TCase *cases = tcase_create("ways");
+	Suite *suite = suite_create("prober");
+	TCase *cases = tcase_create("prober");
 
 	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(cases, begin, end);

@@ -1,0 +1,583 @@
+#include "probes/prober.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <sys/epoll.h>
+#include <sys/param.h>
+#include <sys/timerfd.h>
+
+#include "base/member.h"
+#include "base/process.h"
+#include "cluster/finding.h"
+#include "failover/impairment.h"
+#include "failover/own_network.h"
+#include "haproxy/haproxy_stat.h"
+
+#define OTHER_PORT_TRY 1
+#define EVENTS_MAX     32
+#define DESCRIPTION    "\ndescription: " /* in "show info" */
+
+/*
+ * "ufw limit" counts a refused SYN twice, so even one a round would keep it exhausted.
+ * A barred path that has failed this often therefore rests for a round after each
+ * probe.
+ */
+#define RESTING_ROUNDS 6
+
+/* The kernel would repeat a SYN after a second. */
+static const struct itimerspec syn_time = {.it_value.tv_nsec = 600000000};
+
+void
+prober_open(struct prober *prober, const char *root)
+{
+	prober->root = root;
+	prober->events = epoll_create1(EPOLL_CLOEXEC);
+	prober->syn_timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+	epoll_ctl(prober->events, EPOLL_CTL_ADD, prober->syn_timer,
+	    &(struct epoll_event){.events = EPOLLIN | EPOLLET});
+}
+
+static void
+settle(struct path_state *state)
+{
+	FOR_EACH_OF (probe, state->probes) {
+		path_probe_end(probe);
+		probe->stage = STAGE_UNUSED;
+	}
+	state->is_settled = true;
+}
+
+static void
+forget_states(struct prober *prober)
+{
+	FOR_EACH (state, prober->states, prober->list.count) {
+		settle(state);
+		SSL_SESSION_free(state->session);
+		*state = (struct path_state){0};
+	}
+}
+
+void
+prober_close(struct prober *prober)
+{
+	forget_states(prober);
+	close_descriptor(&prober->syn_timer);
+	close_descriptor(&prober->events);
+}
+
+static void
+inherit(struct path_state *state, const struct path_state *former)
+{
+	state->fault = former->fault;
+	state->failed_rounds = former->failed_rounds;
+	state->use = former->use;
+	state->users = former->users;
+	state->total = former->total;
+	state->connects = former->connects;
+	state->retries = former->retries;
+	state->is_port_known = former->is_port_known;
+}
+
+/*
+ * Returns false while an apply has changed the files but not yet their services, which
+ * would mistake some probes for users. Faults are carried over, so that an apply which
+ * has not repaired a request path does not make it look recovered.
+ */
+static bool
+follow_files(struct prober *prober, const struct applied *applied)
+{
+	uint64_t stamp = request_path_list_stamp(prober->root, &applied->cluster);
+	AUTO_FREE struct prober *before = NULL;
+
+	if (stamp == prober->stamp)
+		return true;
+	if (applied_is_changing(prober->root))
+		return false;
+	before = allocate(sizeof(*before));
+	*before = *prober;
+	forget_states(prober);
+	prober->stamp = stamp;
+	request_path_list_make(
+	    &prober->list, prober->root, &applied->cluster, applied->self);
+	for (size_t i = 0; i < prober->list.count; i++)
+		for (size_t old = 0; old < before->list.count; old++)
+			if (streq(prober->list.at[i].name, before->list.at[old].name))
+				inherit(&prober->states[i], &before->states[old]);
+	return true;
+}
+
+/*
+ * Returns how many servers that are up precede the path's node, or -1 if that node is
+ * not up.
+ */
+static int
+find_rank(const struct request_path *path, const struct text *report)
+{
+	AUTO_FREE char *copy = copy_string(text_string(report));
+	char *rest = copy;
+	struct haproxy_server server;
+	int rank = 0;
+
+	while (haproxy_next_server(&rest, &server)) {
+		if (server.backend_id != path->forward ||
+		    !starts_with(server.status, "UP"))
+			continue;
+		if (streq(server.name, path->node))
+			return rank;
+		rank++;
+	}
+	return -1;
+}
+
+/* After "apply --no-start" HAProxy has an earlier file, which may not know probes. */
+static bool
+is_file_loaded(const struct prober *prober, const struct prober_facts *facts)
+{
+	const char *report = text_string(facts->report);
+	const char *loaded = strstr(report, DESCRIPTION);
+
+	return !loaded ||
+	       starts_with(loaded + strlen(DESCRIPTION), prober->list.description);
+}
+
+static bool
+is_taken(const struct prober *prober, const struct request_path *path,
+    const struct prober_facts *facts)
+{
+	bool is_excluded = prober->states[path - prober->list.at].use == PATH_EXCLUDED;
+
+	if (path->kind == PATH_TO_PROXY)
+		return facts->peers &&
+		       facts->peers->at[path->peer].offered & path->entry;
+	return (!path->passes_proxy || is_file_loaded(prober, facts)) &&
+	       (facts->is_holder || !path->is_holder_only) &&
+	       (path->kind != PATH_TO_NODE || is_excluded ||
+		   find_rank(path, facts->report) >= 0);
+}
+
+static bool
+runs(const char *root, enum service service)
+{
+	pid_t pid = process_read_pid(root, service_row(service)->pid_file);
+
+	return pid > 0 && (kill(pid, 0) == 0 || errno != ESRCH);
+}
+
+/* A HAProxy that is stopped, or hangs as a whole, has a finding of its own. */
+static bool
+is_explained(
+    const char *root, const struct request_path *path, const struct prober_facts *facts)
+{
+	return (path->passes_proxy &&
+		   (facts->is_proxy_silent || !runs(root, SERVICE_HAPROXY))) ||
+	       (path->passes_leader && !runs(root, SERVICE_LEADER));
+}
+
+static void
+acquit(struct path_state *state)
+{
+	settle(state);
+	state->fault = (struct path_fault){0};
+	state->failed_rounds = 0;
+	state->has_passed = false;
+}
+
+/*
+ * Returns whether a request path that has this one as a part has not passed in this
+ * round.
+ */
+static bool
+is_suspect(const struct prober *prober, size_t number)
+{
+	for (size_t i = 0; i < prober->list.count; i++)
+		if (prober->list.at[i].parts[0] == number &&
+		    (!prober->states[i].is_settled || *prober->states[i].fault.why))
+			return true;
+	return false;
+}
+
+static bool
+is_only_part(const struct request_path *path, const struct prober_facts *facts)
+{
+	return path->is_only_part || (path->is_holders_part && facts->is_holder);
+}
+
+/*
+ * Excuses a request path that has not passed yet, since an apply changes files before
+ * their services.
+ */
+static void
+excuse(struct prober *prober, size_t i, const struct prober_facts *facts)
+{
+	const struct request_path *path = &prober->list.at[i];
+	struct path_state *state = &prober->states[i];
+	bool is_idle = is_only_part(path, facts) && !is_suspect(prober, i + 1);
+
+	if (is_idle || !is_taken(prober, path, facts) ||
+	    is_explained(prober->root, path, facts))
+		acquit(state);
+	else if (applied_is_changing(prober->root))
+		settle(state);
+}
+
+static void
+review(struct prober *prober, const struct prober_facts *facts)
+{
+	/* The watcher may have had no chance to read responses that have arrived. */
+	prober_read(prober);
+	/* A part precedes its request path in the list, and depends on its result. */
+	for (size_t i = prober->list.count; i-- > 0;)
+		if (!prober->states[i].is_settled)
+			excuse(prober, i, facts);
+}
+
+/*
+ * A firewall may treat the virtual IP differently, so the holder is probed there. But a
+ * standby that nobody reaches needs to compare like with like: the nodes' own addresses
+ * may be closed everywhere.
+ */
+static bool
+must_probe_vip(const struct request_path *path, const struct prober_facts *facts)
+{
+	return path->vip_port && facts->peers && !facts->is_holder &&
+	       facts->peers->at[path->peer].standing & STANDING_ACTIVE &&
+	       heartbeats_find_reached(facts->peers) & path->entry;
+}
+
+/*
+ * Such a path gets one SYN a round, since more could keep a connection limit exhausted.
+ */
+static bool
+is_barred(const struct request_path *path, const struct path_state *state)
+{
+	return path->owner == SERVICES && state->failed_rounds > 1;
+}
+
+/*
+ * A port that has worked or is in use is not replaced, unless nothing listens there
+ * now.
+ */
+static bool
+may_replace_port(const struct request_path *path, const struct path_state *state)
+{
+	if (state->probes[0].finds_no_listener)
+		return true;
+	return !state->is_port_known &&
+	       !(own_network_find_connections(&path->address, path->port) &
+		   CONNECTION_ALIVE);
+}
+
+static void
+begin_probe(struct prober *prober, size_t i, int try)
+{
+	struct request_path path = prober->list.at[i];
+	struct path_state *state = &prober->states[i];
+
+	if (path.other_port && try == OTHER_PORT_TRY && may_replace_port(&path, state))
+		path.port = path.other_port;
+	else if (try && is_barred(&path, state))
+		return;
+	if (is_barred(&path, state))
+		timerfd_settime(prober->syn_timer, 0, &syn_time, NULL);
+	if (state->is_at_vip) {
+		struct request_path at_vip = path;
+
+		at_vip.address = path.vip;
+		at_vip.port = path.vip_port;
+		path_probe_begin(
+		    &state->probes[try], &at_vip, prober->events, &state->session);
+		/* The nodes need no route to a virtual IP of another network. */
+		if (state->probes[try].error != ENETUNREACH)
+			return;
+	}
+	path_probe_begin(&state->probes[try], &path, prober->events, &state->session);
+}
+
+/*
+ * Returns whether the login service has left all probes of a request path unanswered.
+ */
+static bool
+end_round(struct prober *prober)
+{
+	bool is_login_silent = false;
+
+	for (size_t i = 0; i < prober->list.count; i++) {
+		struct path_state *state = &prober->states[i];
+
+		if (state->is_settled)
+			continue;
+		state->fault =
+		    path_fault_find(&prober->list.at[i], state->probes, PROBER_TRIES);
+		state->has_passed = false;
+		state->failed_rounds++;
+		is_login_silent |= state->fault.is_login_silent;
+		settle(state);
+	}
+	return is_login_silent;
+}
+
+static void
+begin_round(struct prober *prober, const struct prober_facts *facts)
+{
+	for (size_t i = 0; i < prober->list.count; i++) {
+		const struct request_path *path = &prober->list.at[i];
+		struct path_state *state = &prober->states[i];
+		bool is_at_vip = must_probe_vip(path, facts);
+
+		state->is_settled =
+		    state->rests && state->is_at_vip == is_at_vip && !facts->is_urgent;
+		state->rests = !state->is_settled && is_barred(path, state) &&
+			       state->failed_rounds >= RESTING_ROUNDS;
+		state->is_at_vip = is_at_vip;
+		if (!is_taken(prober, path, facts))
+			acquit(state);
+		else if (!state->is_settled && !is_only_part(path, facts))
+			begin_probe(prober, i, 0);
+	}
+}
+
+/*
+ * An exclusion needs two failed rounds. A probe of a former holder may have been
+ * answered by its successor.
+ */
+static bool
+is_urgent(const struct prober *prober, const struct prober_facts *facts)
+{
+	for (size_t i = 0; i < prober->list.count; i++)
+		if ((prober->states[i].is_at_vip &&
+			!must_probe_vip(&prober->list.at[i], facts)) ||
+		    (*prober->list.at[i].node && prober->states[i].failed_rounds == 1))
+			return true;
+	return facts->is_urgent;
+}
+
+bool
+prober_tick(struct prober *prober, const struct applied *applied,
+    const struct prober_facts *facts)
+{
+	int second = prober->second;
+	bool must_restart;
+
+	if (second > PROBER_VERDICT_SECONDS && is_urgent(prober, facts))
+		second = 0;
+	prober->second = (second + 1) % PROBER_ROUND_SECONDS;
+	if (prober->restart_age)
+		prober->restart_age = (prober->restart_age + 1) % PROBER_NOTE_SECONDS;
+	if (!second) {
+		if (follow_files(prober, applied))
+			begin_round(prober, facts);
+	} else if (second == PROBER_VERDICT_SECONDS) {
+		review(prober, facts);
+	} else if (second == 1 || second == PROBER_VERDICT_SECONDS - 1) {
+		review(prober, facts);
+		for (size_t i = 0; i < prober->list.count; i++)
+			if (!prober->states[i].is_settled)
+				begin_probe(prober, i, second == 1 ? 1 : 2);
+	}
+	must_restart =
+	    second == PROBER_VERDICT_SECONDS && end_round(prober) &&
+	    (!prober->restart_age || prober->restart_age > PROBER_RESTART_SECONDS);
+	if (must_restart) {
+		prober->restarted = time(NULL);
+		prober->restart_age = 1;
+	}
+	return must_restart;
+}
+
+static void
+note_success(struct prober *prober, size_t i, int try)
+{
+	const struct request_path *path = &prober->list.at[i];
+	struct path_state *state = &prober->states[i];
+
+	acquit(state);
+	state->has_passed = true;
+	state->is_port_known = try != OTHER_PORT_TRY;
+	if (path->passes_proxy && path->kind != PATH_TO_NODE)
+		prober->proxy_answered = clock_now();
+}
+
+static void
+end_barred_probes(struct prober *prober)
+{
+	for (size_t i = 0; i < prober->list.count; i++)
+		FOR_EACH_OF (probe, prober->states[i].probes)
+			if (probe->stage == STAGE_CONNECTING &&
+			    is_barred(&prober->list.at[i], &prober->states[i]))
+				path_probe_end(probe);
+}
+
+void
+prober_read(struct prober *prober)
+{
+	struct epoll_event events[EVENTS_MAX];
+	int count = epoll_wait(prober->events, events, EVENTS_MAX, 0);
+
+	for (int i = 0; i < count; i++)
+		if (events[i].data.ptr)
+			path_probe_continue(events[i].data.ptr);
+		else
+			end_barred_probes(prober);
+	for (size_t i = 0; i < prober->list.count; i++)
+		for (int try = 0; try < PROBER_TRIES; try++)
+			if (prober->states[i].probes[try].stage == STAGE_PASSED)
+				note_success(prober, i, try);
+}
+
+/* Returns whether the request path is broken while none of its parts is. */
+static bool
+is_cause(const struct prober *prober, size_t i)
+{
+	FOR_EACH_OF (part, prober->list.at[i].parts)
+		if (*part && *prober->states[*part - 1].fault.why)
+			return false;
+	/* The other proxy reports a closed port, if all its peers find it so. */
+	if (prober->list.at[i].kind == PATH_TO_PROXY)
+		return prober->states[i].fault.is_stalled &&
+		       prober->states[i].failed_rounds > 1;
+	return *prober->states[i].fault.why;
+}
+
+/* HAProxy sends a new user to the first node that is up. */
+static bool
+stops_users(const struct prober *prober, size_t i, const struct prober_facts *facts)
+{
+	const struct request_path *path = &prober->list.at[i];
+
+	return prober->states[i].fault.stops_browsers &&
+	       prober->states[i].users != PATH_USERS_WORK &&
+	       prober->states[i].use != PATH_AVOIDED &&
+	       (!*path->node || find_rank(path, facts->report) == 0);
+}
+
+enum paths_verdict
+prober_judge_proxy(const struct prober *prober, const struct prober_facts *facts)
+{
+	static const enum paths_verdict by_users[] = {
+	    [PATH_USERS_ABSENT] = PATHS_BAR_PROBES,
+	    [PATH_NEWCOMERS_FAIL] = PATHS_BAR_NEWCOMERS,
+	    [PATH_USERS_FAIL] = PATHS_BAR_USERS,
+	};
+	enum paths_verdict verdict = PATHS_WORK;
+
+	for (size_t i = 0; i < prober->list.count; i++) {
+		const struct request_path *path = &prober->list.at[i];
+
+		if (!path->passes_proxy || path->is_holder_only ||
+		    !stops_users(prober, i, facts))
+			continue;
+		if (path->kind != PATH_TO_NODE)
+			return PATHS_BROKEN;
+		verdict = MAX(verdict, by_users[prober->states[i].users]);
+	}
+	return verdict;
+}
+
+bool
+prober_loses_large_frames(const struct prober *prober)
+{
+	bool is_stalled = false;
+
+	for (size_t i = 0; i < prober->list.count; i++) {
+		if (prober->list.at[i].kind != PATH_TO_PROXY)
+			continue;
+		if (prober->states[i].has_passed)
+			return false;
+		is_stalled |= prober->states[i].fault.is_stalled;
+	}
+	return is_stalled;
+}
+
+bool
+prober_is_leader_port_stalled(const struct prober *prober)
+{
+	for (size_t i = 0; i < prober->list.count; i++)
+		if (prober->list.at[i].passes_leader &&
+		    !prober->list.at[i].passes_proxy)
+			return prober->states[i].fault.is_stalled;
+	return false;
+}
+
+void
+prober_fill_heartbeat(const struct prober *prober, const struct prober_facts *facts,
+    struct heartbeat *heartbeat)
+{
+	/*
+	 * The peer needs time to report a failure, so it is notified before the
+	 * verdict.
+	 */
+	bool is_late = prober->second >= PROBER_VERDICT_SECONDS - 1;
+
+	heartbeat->offered = is_file_loaded(prober, facts) ? prober->list.offered : 0;
+	for (size_t i = 0; i < prober->list.count; i++) {
+		const struct request_path *path = &prober->list.at[i];
+		const struct path_state *state = &prober->states[i];
+
+		if (state->failed_rounds || (is_late && !state->is_settled))
+			heartbeat->failed[path->peer] |= path->entry;
+		else if (state->has_passed)
+			heartbeat->passed[path->peer] |= path->entry;
+	}
+}
+
+static bool
+are_alike(const struct path_fault *a, const struct path_fault *b)
+{
+	return streq(a->why, b->why) && streq(a->remedy, b->remedy) &&
+	       !a->subject == !b->subject;
+}
+
+/*
+ * Adds one finding for the request path at index `first` and all later paths with the
+ * same fault.
+ */
+static void
+add_finding(const struct prober *prober, size_t first, const struct prober_facts *facts,
+    bool is_told[static REQUEST_PATHS_MAX], json_t *findings)
+{
+	const struct path_fault *fault = &prober->states[first].fault;
+	bool is_of_users = false, is_of_all;
+	AUTO(text) names = {0};
+	const char *subject;
+	json_t *finding;
+
+	for (size_t i = first; i < prober->list.count; i++) {
+		if (!is_cause(prober, i) || !are_alike(&prober->states[i].fault, fault))
+			continue;
+		is_told[i] = true;
+		is_of_users |= stops_users(prober, i, facts);
+		text_add_item(&names, prober->list.at[i].name);
+	}
+	subject = fault->subject ? fault->subject : text_string(&names);
+	finding = finding_add(findings, "way", fault->remedy, "%s %s broken (%s)",
+	    subject, strchr(subject, ',') ? "are" : "is", fault->why);
+	/* Behind the web UI it does not matter which proxy has sent the users there. */
+	is_of_all = is_of_users && !prober->list.at[first].passes_proxy;
+	member_set_bool(finding, "way_of_users", is_of_users);
+	member_set_bool(finding, "of_all_proxies", is_of_all);
+	if (is_of_all || (is_of_users && facts->is_holder))
+		member_set_string(
+		    finding, "severity", severity_name(SEVERITY_CRITICAL));
+}
+
+void
+prober_add_findings(
+    const struct prober *prober, const struct prober_facts *facts, json_t *findings)
+{
+	bool is_told[REQUEST_PATHS_MAX] = {false};
+
+	for (size_t i = 0; i < prober->list.count; i++)
+		if (!is_told[i] && is_cause(prober, i))
+			add_finding(prober, i, facts, is_told, findings);
+}
+
+void
+prober_add_notes(const struct prober *prober, json_t *notes)
+{
+	char date[CLOCK_STAMP_MAX];
+
+	if (prober->restart_age)
+		finding_add(notes, "restarted", NULL,
+		    "the login service did not answer, and was restarted on %s",
+		    clock_format(prober->restarted, date));
+}
