@@ -29,7 +29,7 @@ uses_only() {
 APPLIED='cluster|plan/(applied|files)'
 uses_only cmonha-ui-login 'login|cluster/(cluster|session_cookie)|http/transfer' curl
 uses_only cmonha-ui-relay "$APPLIED|certificate/(pem_bundle|pem_format|self_signed)|http/transfer" 'curl|ssl|crypto'
-uses_only cmonha-ui-hist "$APPLIED|witness|history|host|overview/query|plan/default_ports|http/transfer" curl
+uses_only cmonha-ui-hist "$APPLIED|measurement|history|host|overview/query|plan/default_ports|http/transfer" curl
 
 for program in cmonhachk cmonha-ui-watch; do
 	examine $program
@@ -38,4 +38,4 @@ done
 
 examine cmonha-ui
 says modules plan/plan
-is_not "it has no code of these services" grep -E '^(login/|witness/|base/forking_server)' modules
+is_not "it has no code of these services" grep -E '^(login/|measurement/|base/forking_server)' modules

@@ -1,10 +1,10 @@
 /* The HTTP response of a peer's check, as the history service and the check read it. */
 #include "base/http_head.h"
-#include "fuzz.h"
 #include "clustercontrol/config.h"
+#include "fuzz.h"
 #include "http/headers.h"
+#include "measurement/node_report.h"
 #include "role/peer_lists.h"
-#include "witness/node_report.h"
 
 #define NOW 1000000
 

@@ -8,8 +8,8 @@
 #include "history/records.h"
 #include "history/summary.h"
 #include "overview/page.h"
+#include "server/measurement_json.h"
 #include "server/metrics.h"
-#include "server/witness_json.h"
 
 /*
  * Pages reload after this many seconds. The last value is for a page whose data are old
@@ -96,9 +96,9 @@ add_measurements(struct text *body, const struct status *status)
 }
 
 static const char *
-add_witness(struct text *body, const struct status *status)
+add_measurement(struct text *body, const struct status *status)
 {
-	json_auto_t *report = witness_json_make(status);
+	json_auto_t *report = measurement_json_make(status);
 
 	members_print(body, report, JSON_COMPACT);
 	return "application/json";
@@ -180,7 +180,7 @@ const struct route routes[] = {
     {"/metrics", NEED_VERDICT, WAIT_NOT, ALWAYS, add_metrics},
     {"/history", NEED_VERDICT, WAIT_NOT, ALWAYS, add_history},
     {"/measurements", NEED_NOTHING, WAIT_NOT, ALWAYS, add_measurements},
-    {"/witness", NEED_NOTHING, WAIT_NOT, ALWAYS, add_witness},
+    {"/witness", NEED_NOTHING, WAIT_NOT, ALWAYS, add_measurement},
     {"/ports", NEED_PORTS, WAIT_NOT, ALWAYS, add_ports},
     {"/overview", NEED_SURVEY, WAIT_NOT, ALWAYS, add_overview},
     {"/overview/still", NEED_SURVEY, WAIT_NOT, ALWAYS, add_still},

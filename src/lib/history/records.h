@@ -1,8 +1,8 @@
 /*
  * The archive: the events and the measured spans of all nodes, as this node keeps them.
  * Each type has a file for each day in UTC, in the format of host/event_log.h. Every
- * node copies what the others have (witness/replication.h), so no record is lost with
- * its node.
+ * node copies what the others have (measurement/replication.h), so no record is lost
+ * with its node.
  *
  * A day has a limit of its own, so that a night of flapping cannot push out the months
  * before it. The oldest days go when all are too large, and never by the clock, which

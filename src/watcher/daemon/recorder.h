@@ -1,7 +1,7 @@
 /*
  * Turns the changes in what the watcher knows into events for host/event_log.h: who
  * leads, which nodes answer, and whether this one has the virtual IP. Events only
- * explain outages; witness/ measures them.
+ * explain outages; measurement/ measures them.
  */
 #ifndef CMONHA_DAEMON_RECORDER_H
 #define CMONHA_DAEMON_RECORDER_H

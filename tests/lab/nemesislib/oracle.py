@@ -16,7 +16,7 @@ from .truth import Span
 
 UNEXPLAINED = 15000.0  # ms of one outage
 OK_WITHIN = 30000.0  # ms after the last heal
-# ms after a connection limit. A node that it has barred measures again only after 35 s; see witness/pace.c.
+# ms after a connection limit. A node that it has barred measures again only after 35 s; see measurement/pace.c.
 OK_AFTER_LIMIT = 40000.0
 STALE = 3000.0  # ms for which a report holds if no other follows
 

@@ -1,5 +1,5 @@
 /* How often cc3 connects to the holder cc1, whose firewall this test plays. */
-#include "witness/pace.h"
+#include "measurement/pace.h"
 
 #include "unit.h"
 

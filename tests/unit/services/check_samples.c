@@ -1,7 +1,7 @@
 /* The spans that cc3 makes of its samples, while cc1 leads and has the virtual IP. */
 #include "base/member.h"
+#include "measurement/samples.h"
 #include "unit.h"
-#include "witness/samples.h"
 
 #define START 100000
 

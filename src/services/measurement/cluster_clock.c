@@ -1,4 +1,4 @@
-#include "witness/cluster_clock.h"
+#include "measurement/cluster_clock.h"
 
 #include <stdlib.h>
 

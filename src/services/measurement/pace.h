@@ -12,12 +12,12 @@
  * are warnings for a few minutes a day, and lasting ones only if it bars the watcher's
  * probes too.
  */
-#ifndef CMONHA_WITNESS_PACE_H
-#define CMONHA_WITNESS_PACE_H
+#ifndef CMONHA_MEASUREMENT_PACE_H
+#define CMONHA_MEASUREMENT_PACE_H
 
 #include <stddef.h>
 
-#include "witness/node_report.h"
+#include "measurement/node_report.h"
 
 /* This structure starts zeroed. */
 struct pace {

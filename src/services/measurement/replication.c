@@ -1,4 +1,4 @@
-#include "witness/replication.h"
+#include "measurement/replication.h"
 
 #include <sys/param.h>
 

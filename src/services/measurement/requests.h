@@ -2,13 +2,13 @@
  * The connections of a sample: a request through the virtual IP, and a query of each
  * node's check.
  */
-#ifndef CMONHA_WITNESS_REQUESTS_H
-#define CMONHA_WITNESS_REQUESTS_H
+#ifndef CMONHA_MEASUREMENT_REQUESTS_H
+#define CMONHA_MEASUREMENT_REQUESTS_H
 
 #include "http/transfer.h"
+#include "measurement/pace.h"
+#include "measurement/request_form.h"
 #include "plan/applied.h"
-#include "witness/pace.h"
-#include "witness/request_form.h"
 
 /* A request takes 3 s at most, and one begins every second. */
 #define REQUESTS_MAX 4

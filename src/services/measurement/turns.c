@@ -1,4 +1,4 @@
-#include "witness/turns.h"
+#include "measurement/turns.h"
 
 #include <sys/param.h>
 

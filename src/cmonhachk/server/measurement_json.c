@@ -1,4 +1,4 @@
-#include "server/witness_json.h"
+#include "server/measurement_json.h"
 
 #include "base/file.h"
 #include "base/member.h"
@@ -9,7 +9,7 @@
 #include "host/watch_report.h"
 
 json_t *
-witness_json_make(const struct status *status)
+measurement_json_make(const struct status *status)
 {
 	const struct config *config = status->config;
 	const struct prefix_list *vips = &config->cluster.vips;

@@ -1,19 +1,19 @@
 /*
  * Chooses the protocol and the path of the measuring request, and learns from each
- * response. conf/haproxy/witness.cfg sends that request to the users' web UI without
- * counting it as a user. A HAProxy with an earlier template passes it on like any
- * other. The functions are pure.
+ * response. conf/haproxy/witness.cfg sends that request to the users' web UI
+ * without counting it as a user. A HAProxy with an earlier template passes it on like
+ * any other. The functions are pure.
  */
-#ifndef CMONHA_WITNESS_REQUEST_FORM_H
-#define CMONHA_WITNESS_REQUEST_FORM_H
+#ifndef CMONHA_MEASUREMENT_REQUEST_FORM_H
+#define CMONHA_MEASUREMENT_REQUEST_FORM_H
 
-#include "witness/samples.h"
+#include "measurement/samples.h"
 
 /*
  * In a request this header names the web UI's protocol, and in a response the node that
  * has answered.
  */
-#define WITNESS_HEADER "X-Cmonha-Witness"
+#define MEASUREMENT_HEADER "X-Cmonha-Witness"
 
 struct request_form {
 	bool ends_tls;  /* HAProxy has a certificate */

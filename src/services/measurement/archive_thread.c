@@ -1,4 +1,4 @@
-#include "witness/archive_thread.h"
+#include "measurement/archive_thread.h"
 
 #include <malloc.h>
 #include <poll.h>
@@ -11,8 +11,8 @@
 #include "base/stream.h"
 #include "history/merge.h"
 #include "history/summary.h"
-#include "witness/checkpoint.h"
-#include "witness/replication.h"
+#include "measurement/checkpoint.h"
+#include "measurement/replication.h"
 
 #define LOOK_MS    1000 /* how often this node's own logs are checked */
 #define OVERDUE_MS 30000

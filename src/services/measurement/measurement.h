@@ -3,10 +3,10 @@
  * runs without privileges, and nothing that serves users or moves the virtual IP reads
  * its results.
  */
-#ifndef CMONHA_WITNESS_WITNESS_H
-#define CMONHA_WITNESS_WITNESS_H
+#ifndef CMONHA_MEASUREMENT_MEASUREMENT_H
+#define CMONHA_MEASUREMENT_MEASUREMENT_H
 
 /* Exits when the program was replaced, or this host is no longer a node. */
-_Noreturn void witness_run(void);
+_Noreturn void measurement_run(void);
 
 #endif

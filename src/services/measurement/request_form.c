@@ -1,4 +1,4 @@
-#include "witness/request_form.h"
+#include "measurement/request_form.h"
 
 #include "base/http_head.h"
 
@@ -75,7 +75,7 @@ enum outcome
 request_form_learn(struct request_form *form, const struct request_form *sent,
     long status, const char *response)
 {
-	AUTO_FREE char *node = http_head_find(response, WITNESS_HEADER);
+	AUTO_FREE char *node = http_head_find(response, MEASUREMENT_HEADER);
 	AUTO_FREE char *location = http_head_find(response, "Location");
 	bool wants_tls = status == 400 || (status / 100 == 3 && location &&
 					      starts_with(location, "https:"));

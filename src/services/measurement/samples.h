@@ -9,11 +9,11 @@
  * same. Requests and responses are padded beyond the MTU, so that they need full-size
  * frames as those of users do.
  */
-#ifndef CMONHA_WITNESS_SAMPLES_H
-#define CMONHA_WITNESS_SAMPLES_H
+#ifndef CMONHA_MEASUREMENT_SAMPLES_H
+#define CMONHA_MEASUREMENT_SAMPLES_H
 
 #include "cluster/cluster.h"
-#include "witness/node_report.h"
+#include "measurement/node_report.h"
 
 /* A controller that replies within this time was only slow. */
 #define SILENCE_MS 11000

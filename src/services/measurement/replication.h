@@ -2,12 +2,12 @@
  * Copies the records that the other nodes have into this node's archive. After a start
  * it fetches all of them, so a node that was down or was replaced catches up.
  */
-#ifndef CMONHA_WITNESS_REPLICATION_H
-#define CMONHA_WITNESS_REPLICATION_H
+#ifndef CMONHA_MEASUREMENT_REPLICATION_H
+#define CMONHA_MEASUREMENT_REPLICATION_H
 
 #include "history/records.h"
+#include "measurement/node_report.h"
 #include "plan/applied.h"
-#include "witness/node_report.h"
 
 /* This structure starts zeroed. */
 struct replication {

@@ -2,11 +2,11 @@
  * The thread that stores the spans, copies the other nodes' records and writes the
  * summary. A slow disk or a slow node therefore delays no measurement.
  */
-#ifndef CMONHA_WITNESS_ARCHIVE_THREAD_H
-#define CMONHA_WITNESS_ARCHIVE_THREAD_H
+#ifndef CMONHA_MEASUREMENT_ARCHIVE_THREAD_H
+#define CMONHA_MEASUREMENT_ARCHIVE_THREAD_H
 
+#include "measurement/node_report.h"
 #include "plan/applied.h"
-#include "witness/node_report.h"
 
 void archive_thread_start(void);
 

@@ -1,4 +1,4 @@
-#include "witness/samples.h"
+#include "measurement/samples.h"
 
 #include <sys/param.h>
 

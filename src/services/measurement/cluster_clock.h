@@ -3,10 +3,10 @@
  * their clocks, and runs with the monotonic clock while they disagree. The functions
  * are pure.
  */
-#ifndef CMONHA_WITNESS_CLUSTER_CLOCK_H
-#define CMONHA_WITNESS_CLUSTER_CLOCK_H
+#ifndef CMONHA_MEASUREMENT_CLUSTER_CLOCK_H
+#define CMONHA_MEASUREMENT_CLUSTER_CLOCK_H
 
-#include "witness/node_report.h"
+#include "measurement/node_report.h"
 
 /* This structure starts zeroed. */
 struct cluster_clock {

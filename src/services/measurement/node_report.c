@@ -1,4 +1,4 @@
-#include "witness/node_report.h"
+#include "measurement/node_report.h"
 
 #include "base/http_head.h"
 #include "base/member.h"

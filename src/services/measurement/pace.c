@@ -1,4 +1,4 @@
-#include "witness/pace.h"
+#include "measurement/pace.h"
 
 /* "ufw limit" admits five connections in 30 s, and the watcher's probes take four. */
 #define CONNECTION_MS 35000

@@ -3,8 +3,8 @@
  * Versions before 0.9.0 answer the same request with their role alone. The functions
  * are pure.
  */
-#ifndef CMONHA_WITNESS_NODE_REPORT_H
-#define CMONHA_WITNESS_NODE_REPORT_H
+#ifndef CMONHA_MEASUREMENT_NODE_REPORT_H
+#define CMONHA_MEASUREMENT_NODE_REPORT_H
 
 #include "base/clock.h"
 #include "history/span.h"

@@ -2,8 +2,8 @@
  * Keeps the span that is being measured on the disk, so that the next process can
  * complete it, and can tell for how long the machine was down.
  */
-#ifndef CMONHA_WITNESS_CHECKPOINT_H
-#define CMONHA_WITNESS_CHECKPOINT_H
+#ifndef CMONHA_MEASUREMENT_CHECKPOINT_H
+#define CMONHA_MEASUREMENT_CHECKPOINT_H
 
 #include "history/span.h"
 

@@ -1,4 +1,4 @@
-#include "witness/checkpoint.h"
+#include "measurement/checkpoint.h"
 
 #include <fcntl.h>
 

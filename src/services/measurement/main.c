@@ -5,7 +5,7 @@
 
 #include "base/log.h"
 #include "base/process.h"
-#include "witness/witness.h"
+#include "measurement/measurement.h"
 
 int
 main(int argc, char **argv)
@@ -14,5 +14,5 @@ main(int argc, char **argv)
 	process_prepare();
 	if (argc > 1)
 		log_fatal(EX_USAGE, "this service takes no arguments");
-	witness_run();
+	measurement_run();
 }

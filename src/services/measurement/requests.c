@@ -1,4 +1,4 @@
-#include "witness/requests.h"
+#include "measurement/requests.h"
 
 #include <sys/param.h>
 #include <sysexits.h>
@@ -175,8 +175,8 @@ make_headers(const struct requests *requests, struct request *request)
 
 	curl_slist_free_all(request->headers);
 	request->headers = NULL;
-	add_header(request, request->form.web_ui_tls ? WITNESS_HEADER ": tls"
-						     : WITNESS_HEADER ": plain");
+	add_header(request, request->form.web_ui_tls ? MEASUREMENT_HEADER ": tls"
+						     : MEASUREMENT_HEADER ": plain");
 	if (request->form.is_padded) {
 		add_header(request, half);
 		add_header(request, half);
@@ -246,7 +246,7 @@ finish_request(struct requests *requests, const struct request *request)
 	const struct cluster *cluster = &requests->applied->cluster;
 	const struct transfer *ended = &request->transfer;
 	const char *response = text_string(&ended->body.text);
-	AUTO_FREE char *name = http_head_find(response, WITNESS_HEADER);
+	AUTO_FREE char *name = http_head_find(response, MEASUREMENT_HEADER);
 	const struct node *node = name ? cluster_node(cluster, name) : NULL;
 	struct sample *sample = request->sample;
 

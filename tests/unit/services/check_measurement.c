@@ -3,11 +3,11 @@
  * nodes' reports.
  */
 #include "base/padding.h"
+#include "measurement/cluster_clock.h"
+#include "measurement/request_form.h"
+#include "measurement/turns.h"
 #include "own_network.h"
 #include "unit.h"
-#include "witness/cluster_clock.h"
-#include "witness/request_form.h"
-#include "witness/turns.h"
 
 #define RIGHT      INT64_C(1800000000000)
 #define BY_BACKEND "HTTP/1.1 200\r\nx-cmonha-witness: cc1\r\n\r\n"
@@ -184,7 +184,7 @@ END_TEST
 Suite *
 unit_suite(void)
 {
-	Suite *suite = suite_create("witness");
+	Suite *suite = suite_create("measurement");
 	TCase *cases = tcase_create("all");
 
 	tcase_add_test(cases, the_majority_of_the_clocks_counts);

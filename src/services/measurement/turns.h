@@ -3,10 +3,10 @@
  * that the cluster is measured once a second at a third of the cost. The functions are
  * pure.
  */
-#ifndef CMONHA_WITNESS_TURNS_H
-#define CMONHA_WITNESS_TURNS_H
+#ifndef CMONHA_MEASUREMENT_TURNS_H
+#define CMONHA_MEASUREMENT_TURNS_H
 
-#include "witness/node_report.h"
+#include "measurement/node_report.h"
 
 /*
  * Returns how long after the sample at `time`, by the cluster's clock, the next one is

@@ -1,13 +1,13 @@
 /*
  * The body of /witness: what the history service of each node needs to know of this
- * one. witness/node_report.h reads it.
+ * one. measurement/node_report.h reads it.
  */
-#ifndef CMONHA_SERVER_WITNESS_JSON_H
-#define CMONHA_SERVER_WITNESS_JSON_H
+#ifndef CMONHA_SERVER_MEASUREMENT_JSON_H
+#define CMONHA_SERVER_MEASUREMENT_JSON_H
 
 #include "server/status_json.h"
 
 /* Returns a new object, which the caller releases with json_decref(). */
-json_t *witness_json_make(const struct status *status);
+json_t *measurement_json_make(const struct status *status);
 
 #endif
