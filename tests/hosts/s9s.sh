@@ -22,7 +22,7 @@ run_unit() {
 	exits 0 "$1" systemctl start cmonha-ui-s9s.service
 }
 
-# asks_again HOST: its lister has once more run s9s, or decided not to.
+# asks_again HOST: its s9s poller has once more run s9s, or decided not to.
 asked_at() { host exec "$1" cat /run/cmonha-ui/s9s.json | jq .asked; }
 asked_after() { [ "$(asked_at "$1")" -gt "$2" ]; }
-asks_again() { eventually "the lister of $1 still runs" asked_after "$1" "$(asked_at "$1")"; }
+asks_again() { eventually "the s9s poller of $1 still runs" asked_after "$1" "$(asked_at "$1")"; }

@@ -2,7 +2,7 @@
 #include <sysexits.h>
 
 #include "cli/command.h"
-#include "s9s/lister.h"
+#include "s9s/s9s_poller.h"
 
 int
 command_retry_s9s(const struct arguments *arguments)
@@ -21,7 +21,7 @@ command_retry_s9s(const struct arguments *arguments)
 		    "retry-s9s works on a controller's node, after \"cmonha-ui apply\"");
 		return EX_CONFIG;
 	}
-	if (lister_ask_once(config, true, &listing)) {
+	if (s9s_poller_ask_once(config, true, &listing)) {
 		puts("CMON has accepted the login of s9s.");
 		return 0;
 	}

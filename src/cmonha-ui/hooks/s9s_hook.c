@@ -4,7 +4,7 @@
 
 #include "base/loaded.h"
 #include "deploy/service.h"
-#include "s9s/lister.h"
+#include "s9s/s9s_poller.h"
 
 /* A check that restarts, or a controller that does, will need the list again. */
 #define LINGER_MS 10000
@@ -17,20 +17,20 @@ hook_s9s(const struct machine *machine)
 	AUTO_FREE struct config *config =
 	    config_create(&(struct config_options){.root = machine->root});
 	clock_ms_t stays_until = clock_now() + LINGER_MS;
-	AUTO(lister) lister = {0};
+	AUTO(s9s_poller) poller = {0};
 
 	if (!config->root_lists || config->unusable != REASONS)
 		return 0;
-	lister_init(&lister, config);
+	s9s_poller_init(&poller, config);
 	log_limit_repeats();
 	while (!config_is_outdated(config) && !loaded_is_replaced()) {
-		struct list_demand demand = lister_find_demand(config);
+		struct list_demand demand = s9s_poller_find_demand(config);
 		bool is_idle = !demand.needs_list && clock_left(stays_until) == 0;
 
 		/* Only the watcher would start the unit again. */
 		if (is_idle && service_is_active(SERVICE_WATCH))
 			return 0;
-		lister_turn(&lister, demand);
+		s9s_poller_turn(&poller, demand);
 		if (demand.needs_list || is_idle)
 			stays_until = clock_now() + LINGER_MS;
 	}

@@ -1,7 +1,7 @@
 #include "base/member.h"
 #include "s9s/client.h"
-#include "s9s/lister.h"
 #include "s9s/s9s.h"
+#include "s9s/s9s_poller.h"
 #include "verify/verification.h"
 
 static const char *
@@ -122,7 +122,8 @@ recommend_account(struct verification *verification, const struct config *config
 }
 
 /*
- * Runs s9s through the lister, so that this login counts among the few that may fail.
+ * Runs s9s through the s9s poller, so that this login counts among the few that may
+ * fail.
  */
 void
 verify_s9s(struct verification *verification)
@@ -136,7 +137,7 @@ verify_s9s(struct verification *verification)
 	config = config_create(&(struct config_options){.root = ""});
 	if (!config->root_lists || config->unusable != REASONS)
 		return;
-	lister_ask_once(config, false, &listing);
+	s9s_poller_ask_once(config, false, &listing);
 	verify_judge_s9s(verification, &listing);
 	status =
 	    verification->answers[verification->self - verification->cluster->nodes]

@@ -10,7 +10,7 @@
 
 #include "clustercontrol/timing.h"
 #include "role/probe_thread.h"
-#include "server/lister_thread.h"
+#include "server/s9s_poller_thread.h"
 
 #define REFUSED_QUIET_MS 60000
 
@@ -87,7 +87,7 @@ read_verdict(struct responder *responder)
 	note_change(responder, &verdict);
 	responder->verdict = verdict;
 	if (responder->resident && !responder->config->root_lists)
-		lister_thread_tell(responder->config, &verdict);
+		s9s_poller_thread_tell(responder->config, &verdict);
 }
 
 bool

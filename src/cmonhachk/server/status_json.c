@@ -83,7 +83,7 @@ controller_to_json(const struct verdict *verdict)
 	    verdict->reply_ms < 0 ? NULL : json_integer(verdict->reply_ms));
 }
 
-/* What the listers tell each other is read now, not with the verdict. */
+/* What the s9s pollers tell each other is read now, not with the verdict. */
 static json_t *
 s9s_to_json(const struct config *config, const struct verdict *verdict, clock_ms_t now)
 {

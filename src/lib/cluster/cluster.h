@@ -15,7 +15,7 @@
  * quorum      the majority of controllers that a leader must reach
  * peer        another controller, as one controller sees it
  * probe       one round of queries to the local controller and to the peers
- * lister      runs s9s for the list of controllers, where the ping names no role
+ * s9s poller  runs s9s for the list of controllers, where the ping names no role
  * verdict     the result of a probe: a role, and the reason for it
  * finding     a problem or a note, as a record: kind, severity, sentence, remedy
  * facts       what must be known of the host besides the cluster file

@@ -1,8 +1,8 @@
 /*
- * Passes the last result of s9s from the lister (s9s/lister.h) to the check. On a
- * node with an applied cluster file, the lister is a unit of root and writes a file.
- * Elsewhere it is a thread of the check, and the result stays in memory. The result
- * contains no password.
+ * Passes the last result of s9s from the s9s poller (s9s/s9s_poller.h) to the check. On
+ * a node with an applied cluster file, the s9s poller is a unit of root and writes a
+ * file. Elsewhere it is a thread of the check, and the result stays in memory. The
+ * result contains no password.
  */
 #ifndef CMONHA_S9S_LISTING_H
 #define CMONHA_S9S_LISTING_H

@@ -2,7 +2,7 @@
  * Tracks whose logins CMON has refused, as far as this node knows, and which of these
  * refusals count for it: its own while its credentials are the same, and another node's
  * until this node's next success. Root's record is kept in files, for the next process
- * and the next boot; the caller holds the lister's lock.
+ * and the next boot; the caller holds the s9s poller's lock.
  */
 #ifndef CMONHA_S9S_REFUSALS_H
 #define CMONHA_S9S_REFUSALS_H

@@ -1,4 +1,4 @@
-#include "s9s/lister.h"
+#include "s9s/s9s_poller.h"
 
 #include <poll.h>
 #include <sys/param.h>
@@ -22,16 +22,16 @@
 #define ASK_MAX_MS (LIST_TURN_MS + 2 * S9S_REQUESTS * S9S_STEP_MAX * 1000)
 
 void
-lister_init(struct lister *lister, const struct config *config)
+s9s_poller_init(struct s9s_poller *poller, const struct config *config)
 {
-	*lister = (struct lister){.config = config, .ended = NEVER, .began = NEVER};
-	refusals_init(&lister->refusals, config);
+	*poller = (struct s9s_poller){.config = config, .ended = NEVER, .began = NEVER};
+	refusals_init(&poller->refusals, config);
 }
 
 void
-lister_free(struct lister *lister)
+s9s_poller_free(struct s9s_poller *poller)
 {
-	refusals_free(&lister->refusals);
+	refusals_free(&poller->refusals);
 }
 
 /* Without a cluster file there may be no address. */
@@ -43,7 +43,7 @@ is_node(const struct config *config)
 }
 
 struct list_demand
-lister_find_demand(const struct config *config)
+s9s_poller_find_demand(const struct config *config)
 {
 	struct endpoint check = {
 	    .address = config->address, .port = config->cluster.check_port};
@@ -60,16 +60,16 @@ lister_find_demand(const struct config *config)
 }
 
 static void
-ask_nodes(struct lister *lister, int milliseconds, struct answer *answers)
+ask_nodes(struct s9s_poller *poller, int milliseconds, struct answer *answers)
 {
-	const struct cluster *cluster = &lister->config->cluster;
+	const struct cluster *cluster = &poller->config->cluster;
 
 	query_nodes(cluster, MIN(milliseconds, PEER_CHECK_MS), -1, answers);
-	lister->is_served = false;
-	lister->slowest_ms = 0;
+	poller->is_served = false;
+	poller->slowest_ms = 0;
 	FOR_EACH (answer, answers, cluster->node_count) {
-		lister->is_served |= view_has_data(answer->status);
-		lister->slowest_ms = MAX(lister->slowest_ms,
+		poller->is_served |= view_has_data(answer->status);
+		poller->slowest_ms = MAX(poller->slowest_ms,
 		    (int)member_integer(answer->status, "controller.reply_ms"));
 	}
 }
@@ -82,23 +82,23 @@ struct risk {
 };
 
 static struct risk
-find_risk(struct lister *lister, int milliseconds, struct text *refused)
+find_risk(struct s9s_poller *poller, int milliseconds, struct text *refused)
 {
-	const struct cluster *cluster = &lister->config->cluster;
+	const struct cluster *cluster = &poller->config->cluster;
 	AUTO_ANSWERS(answers);
 	struct risk risk = {0};
 
-	ask_nodes(lister, milliseconds, answers);
+	ask_nodes(poller, milliseconds, answers);
 	text_clear(refused);
 	FOR_EACH_NODE (node, cluster) {
 		const json_t *status = answers[node - cluster->nodes].status;
 
-		if (streq(node->name, lister->config->name)) {
+		if (streq(node->name, poller->config->name)) {
 			risk.earlier_logins = risk.logins;
 			continue;
 		}
 		risk.logins += member_is_true(status, "s9s.running");
-		if (refusals_note_node(&lister->refusals, node->name, status)) {
+		if (refusals_note_node(&poller->refusals, node->name, status)) {
 			risk.refusals++;
 			text_add_item(refused, node->name);
 		}
@@ -107,10 +107,10 @@ find_risk(struct lister *lister, int milliseconds, struct text *refused)
 }
 
 static void
-announce(const struct lister *lister, struct listing *published, bool logs_in)
+announce(const struct s9s_poller *poller, struct listing *published, bool logs_in)
 {
 	published->running_until = logs_in ? clock_now() + ASK_MAX_MS : NEVER;
-	listing_write(lister->config, published);
+	listing_write(poller->config, published);
 }
 
 /*
@@ -118,10 +118,10 @@ announce(const struct lister *lister, struct listing *published, bool logs_in)
  * its own lock, they get the time for one answer, which may forbid the login.
  */
 static clock_ms_t
-end_of_turn(const struct lister *lister)
+end_of_turn(const struct s9s_poller *poller)
 {
 	clock_ms_t now = clock_now();
-	clock_ms_t began = lister->began == NEVER ? now : lister->began;
+	clock_ms_t began = poller->began == NEVER ? now : poller->began;
 
 	return MAX(began + LIST_TURN_MS, now + PEER_CHECK_MS);
 }
@@ -131,24 +131,24 @@ end_of_turn(const struct lister *lister)
  * wait for each other, the later ones in the cluster file withdraw.
  */
 static bool
-await_turn(struct lister *lister, struct listing *published, bool heeds_refusals,
+await_turn(struct s9s_poller *poller, struct listing *published, bool heeds_refusals,
     struct text *refused)
 {
-	clock_ms_t deadline = end_of_turn(lister);
+	clock_ms_t deadline = end_of_turn(poller);
 
 	for (bool is_announced = true; clock_left(deadline) > 0;) {
 		struct risk risk;
 		int spare;
 
-		announce(lister, published, is_announced);
-		risk = find_risk(lister, clock_left(deadline), refused);
+		announce(poller, published, is_announced);
+		risk = find_risk(poller, clock_left(deadline), refused);
 		spare = FAILED_LOGINS_MAX - (heeds_refusals ? risk.refusals : 0);
 		if (spare <= 0 || (is_announced && risk.logins < spare))
 			return spare > 0;
 		is_announced = risk.earlier_logins < spare;
 		poll(NULL, 0, MIN(AGAIN_MS, clock_left(deadline)));
 	}
-	announce(lister, published, true);
+	announce(poller, published, true);
 	return true;
 }
 
@@ -163,11 +163,11 @@ seconds_for(int reply_ms)
  * only if the same controller denies it a second time.
  */
 static void
-run_client(struct lister *lister, const struct login *login, struct list_demand demand,
-    struct s9s_run *run)
+run_client(struct s9s_poller *poller, const struct login *login,
+    struct list_demand demand, struct s9s_run *run)
 {
 	struct s9s_call call = {.endpoint = demand.endpoint,
-	    .seconds = MAX(lister->seconds, seconds_for(demand.reply_ms))};
+	    .seconds = MAX(poller->seconds, seconds_for(demand.reply_ms))};
 	struct s9s_run first;
 
 	/*
@@ -176,28 +176,28 @@ run_client(struct lister *lister, const struct login *login, struct list_demand 
 	 */
 	call.milliseconds =
 	    S9S_REQUESTS * 1000 *
-	    (MAX(demand.reply_ms, lister->slowest_ms) < SLOW_MS ? call.seconds
+	    (MAX(demand.reply_ms, poller->slowest_ms) < SLOW_MS ? call.seconds
 								: S9S_STEP_MAX);
-	client_run(lister->config, login, call, run);
+	client_run(poller->config, login, call, run);
 	if (run->end == S9S_DENIED && login->has_key) {
 		first = *run;
-		client_run(lister->config, login, call, run);
+		client_run(poller->config, login, call, run);
 		if (run->end == S9S_DENIED &&
 		    !streq(run->controller_id, first.controller_id))
 			run->end = S9S_INTERRUPTED;
 	}
 	if (run->end == S9S_TIMED_OUT)
-		lister->seconds = MIN(2 * call.seconds, S9S_STEP_MAX);
+		poller->seconds = MIN(2 * call.seconds, S9S_STEP_MAX);
 	/* A run has two connections at least. */
 	if (run->end == S9S_ACCEPTED)
-		lister->seconds =
+		poller->seconds =
 		    seconds_for((int)(clock_now() - run->listing.asked) / 4);
-	lister->error_pause =
+	poller->error_pause =
 	    run->end == S9S_FAILED
-		? MIN(MAX(2 * lister->error_pause, LIST_EAGER_MS), LIST_PAUSE_MAX_MS)
+		? MIN(MAX(2 * poller->error_pause, LIST_EAGER_MS), LIST_PAUSE_MAX_MS)
 		: 0;
 	if (!run->listing.has_list)
-		run->listing.expires += lister->error_pause;
+		run->listing.expires += poller->error_pause;
 }
 
 static struct listing
@@ -214,11 +214,11 @@ explain_refusal(const struct config *config, const char *nodes)
 }
 
 static bool
-run_if_allowed(struct lister *lister, struct list_demand demand, bool retry,
+run_if_allowed(struct s9s_poller *poller, struct list_demand demand, bool retry,
     struct listing *published, struct listing *result)
 {
-	const struct config *config = lister->config;
-	struct refusals *refusals = &lister->refusals;
+	const struct config *config = poller->config;
+	struct refusals *refusals = &poller->refusals;
 	AUTO(text) refused = {0};
 	struct login login;
 	struct s9s_run run;
@@ -229,7 +229,7 @@ run_if_allowed(struct lister *lister, struct list_demand demand, bool retry,
 		return false;
 	}
 	client_find_login(config, &login);
-	lister->sum = login.sum;
+	poller->sum = login.sum;
 	refusals_load(refusals, &login);
 	/*
 	 * Credentials that replace refused ones are somebody's correction, and get
@@ -239,11 +239,11 @@ run_if_allowed(struct lister *lister, struct list_demand demand, bool retry,
 	if (!retry && refusals->at && refusals->sum == login.sum)
 		text_add_item(&refused, config->name);
 	if (refused.length ||
-	    !await_turn(lister, published, !retry && !refusals->at, &refused)) {
+	    !await_turn(poller, published, !retry && !refusals->at, &refused)) {
 		*result = explain_refusal(config, refused.data);
 		return false;
 	}
-	run_client(lister, &login, demand, &run);
+	run_client(poller, &login, demand, &run);
 	*result = run.listing;
 	if (run.end == S9S_ACCEPTED)
 		refusals_note_success(refusals);
@@ -273,37 +273,37 @@ lock_node(const struct config *config)
 }
 
 bool
-lister_ask(struct lister *lister, struct list_demand demand, bool retry,
+s9s_poller_ask(struct s9s_poller *poller, struct list_demand demand, bool retry,
     struct listing *listing)
 {
-	AUTO_CLOSE int lock = lock_node(lister->config);
+	AUTO_CLOSE int lock = lock_node(poller->config);
 	struct listing published;
 	bool is_accepted;
 
 	(void)lock;
-	listing_read(lister->config, &published);
-	is_accepted = run_if_allowed(lister, demand, retry, &published, listing);
+	listing_read(poller->config, &published);
+	is_accepted = run_if_allowed(poller, demand, retry, &published, listing);
 	/* A single failure of s9s does not discard a list before it expires. */
 	if (listing->has_list || !published.has_list || demand.lacks_list)
 		published = *listing;
-	published.refused_at = lister->refusals.at;
-	announce(lister, &published, false);
-	lister->ended = clock_now();
+	published.refused_at = poller->refusals.at;
+	announce(poller, &published, false);
+	poller->ended = clock_now();
 	return is_accepted;
 }
 
 bool
-lister_ask_once(const struct config *config, bool retry, struct listing *listing)
+s9s_poller_ask_once(const struct config *config, bool retry, struct listing *listing)
 {
-	AUTO(lister) lister = {0};
+	AUTO(s9s_poller) poller = {0};
 
-	lister_init(&lister, config);
-	lister.seconds = REPLY_MS / 1000;
-	return lister_ask(&lister, lister_find_demand(config), retry, listing);
+	s9s_poller_init(&poller, config);
+	poller.seconds = REPLY_MS / 1000;
+	return s9s_poller_ask(&poller, s9s_poller_find_demand(config), retry, listing);
 }
 
 int
-lister_pause(const struct lister *lister, const struct listing *last,
+s9s_poller_pause(const struct s9s_poller *poller, const struct listing *last,
     struct list_demand demand, bool is_served)
 {
 	int pause = LIST_IDLE_MS;
@@ -314,43 +314,43 @@ lister_pause(const struct lister *lister, const struct listing *last,
 		pause = LIST_LEADER_MS;
 	else if (!is_served && (last->reply.shows_ha || !last->has_list))
 		pause = LIST_EAGER_MS;
-	return MAX(pause, lister->error_pause);
+	return MAX(pause, poller->error_pause);
 }
 
 /* The other nodes are asked only if their answer can shorten the pause. */
 static bool
-is_due(struct lister *lister, struct list_demand demand)
+is_due(struct s9s_poller *poller, struct list_demand demand)
 {
 	AUTO_ANSWERS(answers);
 	struct listing last;
 	struct login login;
 	clock_ms_t rested;
 
-	if (lister->ended == NEVER)
+	if (poller->ended == NEVER)
 		return true;
-	if (lister->error_pause) {
-		client_find_login(lister->config, &login);
-		if (login.sum != lister->sum)
-			lister->error_pause = 0;
+	if (poller->error_pause) {
+		client_find_login(poller->config, &login);
+		if (login.sum != poller->sum)
+			poller->error_pause = 0;
 	}
-	listing_read(lister->config, &last);
-	rested = clock_now() - lister->ended;
-	if (rested >= lister_pause(lister, &last, demand, lister->is_served))
+	listing_read(poller->config, &last);
+	rested = clock_now() - poller->ended;
+	if (rested >= s9s_poller_pause(poller, &last, demand, poller->is_served))
 		return true;
-	if (rested < lister_pause(lister, &last, demand, false))
+	if (rested < s9s_poller_pause(poller, &last, demand, false))
 		return false;
-	ask_nodes(lister, PEER_CHECK_MS, answers);
-	return !lister->is_served;
+	ask_nodes(poller, PEER_CHECK_MS, answers);
+	return !poller->is_served;
 }
 
 void
-lister_turn(struct lister *lister, struct list_demand demand)
+s9s_poller_turn(struct s9s_poller *poller, struct list_demand demand)
 {
 	struct listing listing;
 
-	lister->began = clock_now();
-	if (demand.needs_list && is_due(lister, demand))
-		lister_ask(lister, demand, false, &listing);
-	lister->began = NEVER;
+	poller->began = clock_now();
+	if (demand.needs_list && is_due(poller, demand))
+		s9s_poller_ask(poller, demand, false, &listing);
+	poller->began = NEVER;
 	poll(NULL, 0, TURN_MS);
 }

@@ -1,4 +1,4 @@
-#include "server/lister_thread.h"
+#include "server/s9s_poller_thread.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -6,7 +6,7 @@
 
 #include "base/log.h"
 #include "http/transfer.h"
-#include "s9s/lister.h"
+#include "s9s/s9s_poller.h"
 
 static atomic_bool needs_list, lacks_list;
 static atomic_size_t endpoint;
@@ -15,17 +15,17 @@ static atomic_int reply_ms;
 static void *
 run(void *config)
 {
-	struct lister lister;
+	struct s9s_poller poller;
 
-	lister_init(&lister, config);
+	s9s_poller_init(&poller, config);
 	for (;;)
-		lister_turn(&lister,
+		s9s_poller_turn(&poller,
 		    (struct list_demand){needs_list, lacks_list, endpoint, reply_ms});
 	return NULL;
 }
 
 void
-lister_thread_tell(const struct config *config, const struct verdict *verdict)
+s9s_poller_thread_tell(const struct config *config, const struct verdict *verdict)
 {
 	/* The thread outlives the caller's configuration, and the probe's libcurl. */
 	static struct config *copy;

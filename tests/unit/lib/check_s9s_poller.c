@@ -1,9 +1,9 @@
 /*
  * When s9s is run, given what the other nodes report and what became of earlier logins.
  */
-#include "fake_cmon.h"
 #include "clustercontrol/timing.h"
-#include "s9s/lister.h"
+#include "fake_cmon.h"
+#include "s9s/s9s_poller.h"
 #include "scratch.h"
 
 #define OK           "{\"request_status\": \"Ok\", \"controllers\": []}"
@@ -26,7 +26,7 @@
 
 static struct config *config;
 static struct fake_cmon check; /* of every node */
-static struct lister lister;
+static struct s9s_poller poller;
 static struct listing listing;
 static struct list_demand demand = {.needs_list = true, .reply_ms = REPLY_MS};
 
@@ -71,7 +71,7 @@ ask(void)
 {
 	size_t before = count_runs();
 
-	lister_ask(&lister, demand, false, &listing);
+	s9s_poller_ask(&poller, demand, false, &listing);
 	return count_runs() - before;
 }
 
@@ -102,10 +102,10 @@ use_key(const char *key)
 }
 
 static void
-start_lister(void)
+start_poller(void)
 {
-	lister_free(&lister);
-	lister_init(&lister, config);
+	s9s_poller_free(&poller);
+	s9s_poller_init(&poller, config);
 }
 
 static void
@@ -123,7 +123,7 @@ begin(void)
 	snprintf(config->cluster.s9s_home, PATH_MAX, "%s", scratch_path("home"));
 	set_nodes(3);
 	install_client();
-	start_lister();
+	start_poller();
 }
 
 static void
@@ -131,7 +131,7 @@ end(void)
 {
 	if (!check.stop)
 		fake_cmon_stop(&check);
-	lister_free(&lister);
+	s9s_poller_free(&poller);
 	free(config);
 }
 
@@ -172,7 +172,7 @@ END_TEST
 START_TEST(a_late_turn_still_heeds_refusals)
 {
 	fake_cmon_reply_json(&check, _i ? "{}" : REFUSED(1, 0));
-	lister.began = clock_now() - 2 * LIST_TURN_MS;
+	poller.began = clock_now() - 2 * LIST_TURN_MS;
 	ck_assert_uint_eq(ask(), (size_t)_i);
 }
 END_TEST
@@ -181,7 +181,7 @@ START_TEST(a_silent_node_does_not_stop_it)
 {
 	json_auto_t *status = json_loads(REFUSED(1, 0), 0, NULL);
 
-	ck_assert(refusals_note_node(&lister.refusals, "cc3", status));
+	ck_assert(refusals_note_node(&poller.refusals, "cc3", status));
 	check.hangs = true;
 	ck_assert_uint_eq(ask(), 1);
 }
@@ -247,9 +247,9 @@ START_TEST(a_retry_overrules_all_refusals)
 	client_says(DENIED "\n" DENIED "\n" OK);
 	ask();
 	fake_cmon_reply_json(&check, REFUSED(1, 0));
-	ck_assert(!lister_ask(&lister, demand, true, &listing));
+	ck_assert(!s9s_poller_ask(&poller, demand, true, &listing));
 	ck_assert_uint_eq(ask(), 0);
-	ck_assert(lister_ask(&lister, demand, true, &listing));
+	ck_assert(s9s_poller_ask(&poller, demand, true, &listing));
 	ck_assert_uint_eq(ask(), 1);
 	ck_assert_uint_eq(count_runs(), 4);
 }
@@ -281,7 +281,8 @@ START_TEST(an_election_changes_no_pace)
 	client_says(_i ? SAYS("Redirect") : UNCONNECTED);
 	for (int i = 0; i < 4; i++) {
 		ck_assert_uint_eq(ask(), 1);
-		ck_assert_int_eq(lister_pause(&lister, &listing, demand, false), 1000);
+		ck_assert_int_eq(
+		    s9s_poller_pause(&poller, &listing, demand, false), 1000);
 	}
 }
 END_TEST
@@ -294,12 +295,12 @@ START_TEST(other_errors_are_retried_ever_more_slowly)
 	FOR_EACH_OF (pause, seconds) {
 		ck_assert_uint_eq(ask(), 1);
 		ck_assert_int_eq(
-		    lister_pause(&lister, &listing, demand, false), *pause * 1000);
+		    s9s_poller_pause(&poller, &listing, demand, false), *pause * 1000);
 		ck_assert_int_gt(listing.expires, listing.asked + *pause * 1000);
 	}
 	client_says(SAYS("TryAgain"));
 	ask();
-	ck_assert_int_eq(lister_pause(&lister, &listing, demand, false), 1000);
+	ck_assert_int_eq(s9s_poller_pause(&poller, &listing, demand, false), 1000);
 }
 END_TEST
 
@@ -308,11 +309,11 @@ START_TEST(new_credentials_end_the_pause)
 	client_says(SAYS("UnknownError"));
 	for (int i = 0; i < 7; i++)
 		ask();
-	lister.ended -= LIST_EAGER_MS;
-	lister_turn(&lister, demand);
+	poller.ended -= LIST_EAGER_MS;
+	s9s_poller_turn(&poller, demand);
 	ck_assert_uint_eq(count_runs(), 7);
 	use_key("PRIVATE KEY");
-	lister_turn(&lister, demand);
+	s9s_poller_turn(&poller, demand);
 	ck_assert_uint_eq(count_runs(), 8);
 }
 END_TEST
@@ -321,11 +322,11 @@ START_TEST(a_time_out_doubles_the_limit)
 {
 	demand.reply_ms = 5;
 	client_says("hang");
-	lister_ask(&lister, demand, false, &listing);
+	s9s_poller_ask(&poller, demand, false, &listing);
 	ck_assert_int_le(clock_now() - listing.asked, 4000 + SLACK_MS);
 	ck_assert_str_eq(listing.reply.detail, "s9s timed out");
-	ck_assert_int_eq(lister.seconds, 2);
-	ck_assert_int_eq(lister_pause(&lister, &listing, demand, false), 1000);
+	ck_assert_int_eq(poller.seconds, 2);
+	ck_assert_int_eq(s9s_poller_pause(&poller, &listing, demand, false), 1000);
 }
 END_TEST
 
@@ -333,9 +334,9 @@ START_TEST(the_limit_follows_the_controller)
 {
 	ask();
 	demand.reply_ms = 4000;
-	lister.seconds = 0;
+	poller.seconds = 0;
 	ask();
-	lister.seconds = 16;
+	poller.seconds = 16;
 	ask();
 	scratch_expect("runs", "21\n9\n16\n");
 }
@@ -361,10 +362,10 @@ START_TEST(followers_hurry_only_without_a_leader)
 	struct listing last = {
 	    .has_list = true, .reply = {.role = ROLE_FOLLOWER, .shows_ha = true}};
 
-	ck_assert_int_eq(lister_pause(&lister, &last, demand, false), 1000);
-	ck_assert_int_eq(lister_pause(&lister, &last, demand, true), 10000);
+	ck_assert_int_eq(s9s_poller_pause(&poller, &last, demand, false), 1000);
+	ck_assert_int_eq(s9s_poller_pause(&poller, &last, demand, true), 10000);
 	last.reply.role = ROLE_LEADER;
-	ck_assert_int_eq(lister_pause(&lister, &last, demand, true), 2500);
+	ck_assert_int_eq(s9s_poller_pause(&poller, &last, demand, true), 2500);
 }
 END_TEST
 
@@ -374,7 +375,7 @@ boot(void)
 	config->root_lists = true;
 	file_remove_tree(scratch_path(RUNTIME));
 	ck_assert_int_eq(file_make_directories(scratch_path(RUNTIME)), 0);
-	start_lister();
+	start_poller();
 }
 
 static void
@@ -398,7 +399,7 @@ START_TEST(a_refusal_outlasts_a_boot)
 	listing_read(config, &listing);
 	ck_assert_int_eq(listing.refused_at, at);
 	ck_assert_uint_eq(ask(), 0);
-	ck_assert(lister_ask(&lister, demand, true, &listing));
+	ck_assert(s9s_poller_ask(&poller, demand, true, &listing));
 	ck_assert_int_eq(listing_find_refusal(scratch), 0);
 }
 END_TEST
@@ -408,7 +409,7 @@ START_TEST(what_others_have_reported_outlasts_a_boot)
 	fake_cmon_reply_json(&check, REFUSED(1, 0));
 	ck_assert_uint_eq(ask(), 0);
 	if (_i)
-		ck_assert(lister_ask(&lister, demand, true, &listing));
+		ck_assert(s9s_poller_ask(&poller, demand, true, &listing));
 	else
 		fake_cmon_stop(&check);
 	boot();
@@ -424,7 +425,7 @@ START_TEST(a_refusal_that_cannot_be_stored_counts)
 	client_says(DENIED);
 	ck_assert_uint_eq(ask(), 1);
 	if (!_i)
-		start_lister();
+		start_poller();
 	ck_assert_uint_eq(ask(), 0);
 }
 END_TEST
@@ -461,7 +462,7 @@ END_TEST
 Suite *
 unit_suite(void)
 {
-	Suite *suite = suite_create("lister");
+	Suite *suite = suite_create("s9s_poller");
 	TCase *cases = tcase_create("memory"), *files = tcase_create("files");
 
 	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);

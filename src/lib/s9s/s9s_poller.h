@@ -8,8 +8,8 @@
  * refusals and logins that the others report. Of any three that go ahead the last would
  * have seen the other two. But service ranks higher: after LIST_TURN_MS it goes anyway.
  */
-#ifndef CMONHA_S9S_LISTER_H
-#define CMONHA_S9S_LISTER_H
+#ifndef CMONHA_S9S_S9S_POLLER_H
+#define CMONHA_S9S_S9S_POLLER_H
 
 #include "s9s/refusals.h"
 
@@ -20,7 +20,7 @@ struct list_demand {
 	int reply_ms;
 };
 
-struct lister {
+struct s9s_poller {
 	const struct config *config;
 	struct refusals refusals;
 	clock_ms_t ended; /* when the last run ended, or NEVER */
@@ -34,31 +34,32 @@ struct lister {
 	int slowest_ms; /* the reply time of the slowest controller */
 };
 
-void lister_init(struct lister *lister, const struct config *config);
-void lister_free(struct lister *lister);
+void s9s_poller_init(struct s9s_poller *poller, const struct config *config);
+void s9s_poller_free(struct s9s_poller *poller);
 
 /* Asks this node's check for its demand, which is empty if there is no answer. */
-struct list_demand lister_find_demand(const struct config *config);
+struct list_demand s9s_poller_find_demand(const struct config *config);
 
 /*
  * Runs s9s once, unless refused logins forbid it and `retry` is false. `listing`
  * receives the result, or the reason why there is none. Returns whether the login was
  * accepted.
  */
-bool lister_ask(struct lister *lister, struct list_demand demand, bool retry,
+bool s9s_poller_ask(struct s9s_poller *poller, struct list_demand demand, bool retry,
     struct listing *listing);
 
 /* Runs s9s once for a person, who can wait for the result. */
-bool lister_ask_once(const struct config *config, bool retry, struct listing *listing);
+bool
+s9s_poller_ask_once(const struct config *config, bool retry, struct listing *listing);
 
 /* Runs s9s if that is due, and returns after a pause. Call this in a loop. */
-void lister_turn(struct lister *lister, struct list_demand demand);
+void s9s_poller_turn(struct s9s_poller *poller, struct list_demand demand);
 
 /*
  * Returns how long after a run the next one is due. `is_served` means that some node
  * has the data. This function is pure.
  */
-int lister_pause(const struct lister *lister, const struct listing *last,
+int s9s_poller_pause(const struct s9s_poller *poller, const struct listing *last,
     struct list_demand demand, bool is_served);
 
 #endif
