@@ -2,7 +2,7 @@
  * A page of the history's records, as a peer or the archive supplies it, through the
  * merge and the analysis to the output of "history" and to the cluster page.
  */
-#include "history/chronicle.h"
+#include "history/analysis.h"
 #include "history/merge.h"
 #include "history/records.h"
 #include "json_mutator.h"
@@ -16,11 +16,11 @@
 static void
 show(const struct timeline *timeline)
 {
-	json_auto_t *chronicle =
-	    chronicle_make(timeline, three_nodes(), 0, NOW, SIZE_MAX);
+	json_auto_t *analysis =
+	    analysis_make(timeline, three_nodes(), 0, NOW, SIZE_MAX);
 	const struct page_view view = {.node = "cc1",
 	    .second = NOW / 1000,
-	    .review = {.chronicle = chronicle, .until = NOW}};
+	    .review = {.analysis = analysis, .until = NOW}};
 	json_auto_t *found = json_pack("{s:o, s:o, s:o}", "events",
 	    timeline_list(timeline, 0), "availability", availability_make(&view.review),
 	    "incidents", availability_list_incidents(&view.review, SIZE_MAX));

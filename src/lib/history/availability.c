@@ -25,7 +25,7 @@ period_find(const char *name)
 int64_t
 review_known_since(const struct review *review)
 {
-	int64_t known = member_integer(review->chronicle, "known_since_ms");
+	int64_t known = member_integer(review->analysis, "known_since_ms");
 
 	return known ? MIN(MAX(known, review->since), review->until) : review->until;
 }
@@ -42,7 +42,7 @@ review_known_until(const struct review *review)
 static int64_t
 find_unserved_since(const struct review *review)
 {
-	return member_integer(review->chronicle, "unserved_since_ms");
+	return member_integer(review->analysis, "unserved_since_ms");
 }
 
 struct tally {
@@ -65,7 +65,7 @@ count_span(struct tally *tally, int64_t begin, int64_t end)
 static struct tally
 count_spans(const struct review *review, const char *name)
 {
-	const json_t *spans = member(review->chronicle, name);
+	const json_t *spans = member(review->analysis, name);
 	struct tally tally = {
 	    .since = review_known_since(review), .until = review_known_until(review)};
 
@@ -81,7 +81,7 @@ list_overflowed_days(const struct review *review)
 	json_t *days = json_array();
 	char stamp[CLOCK_STAMP_MAX];
 
-	FOR_EACH_ITEM (day, member(review->chronicle, "overflows"))
+	FOR_EACH_ITEM (day, member(review->analysis, "overflows"))
 		if (json_integer_value(day) + DAY_MS > review->since)
 			json_array_append_new(
 			    days, json_string(clock_format_as(
@@ -108,7 +108,7 @@ availability_make(const struct review *review)
 	    count_spans(review, "planned").total, "longest_ms", all.longest,
 	    "known_since_ms", (json_int_t)all.since, "overflowed_days",
 	    list_overflowed_days(review), "balanced",
-	    member(review->chronicle, "balanced"));
+	    member(review->analysis, "balanced"));
 }
 
 /* Rounds down, so that only a period without any outage has 100 %. */
@@ -217,7 +217,7 @@ add_ongoing(json_t *list, const struct review *review, int64_t since)
 json_t *
 availability_list_incidents(const struct review *review, size_t most)
 {
-	const json_t *all = member(review->chronicle, "incidents");
+	const json_t *all = member(review->analysis, "incidents");
 	int64_t unserved = find_unserved_since(review);
 	json_t *list = json_array();
 

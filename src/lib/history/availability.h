@@ -1,5 +1,5 @@
 /*
- * Computes from a chronicle (chronicle.h) how users were served in a period. The module
+ * Computes from an analysis (analysis.h) how users were served in a period. The module
  * is pure.
  */
 #ifndef CMONHA_HISTORY_AVAILABILITY_H
@@ -20,10 +20,10 @@ const struct period *period_find(const char *name);
 
 /* Times are milliseconds since the Epoch. */
 struct review {
-	const json_t *chronicle; /* NULL: nothing is recorded */
-	int64_t since, until;    /* `since` 0: from the oldest record on */
-	int64_t unknown_since;   /* when the chronicle became outdated, or 0 */
-	const char *cause;       /* explains an outage that lasts; may be NULL */
+	const json_t *analysis; /* NULL: nothing is recorded */
+	int64_t since, until;   /* `since` 0: from the oldest record on */
+	int64_t unknown_since;  /* when the analysis became outdated, or 0 */
+	const char *cause;      /* explains an outage that lasts; may be NULL */
 };
 
 /*

@@ -2,8 +2,8 @@
 
 #include "base/file.h"
 #include "base/member.h"
+#include "history/analysis.h"
 #include "history/live.h"
-#include "history/chronicle.h"
 
 int64_t
 summary_write(
@@ -16,17 +16,16 @@ summary_write(
 	 * unknown.
 	 */
 	for (bool is_cut = false; length; length /= 2, is_cut = true) {
-		json_auto_t *chronicle = chronicle_make(
+		json_auto_t *analysis = analysis_make(
 		    timeline, cluster, now - length, now, SUMMARY_INCIDENTS);
 
-		if (is_cut &&
-		    member_integer(chronicle, "known_since_ms") < now - length)
-			member_set_integer(chronicle, "known_since_ms", now - length);
-		if (json_dumpb(chronicle, NULL, 0, JSON_COMPACT) >= FILE_LIMIT)
+		if (is_cut && member_integer(analysis, "known_since_ms") < now - length)
+			member_set_integer(analysis, "known_since_ms", now - length);
+		if (json_dumpb(analysis, NULL, 0, JSON_COMPACT) >= FILE_LIMIT)
 			continue;
 		if (file_make_parents(BELOW(root, SUMMARY_FILE)) == 0)
-			members_write(BELOW(root, SUMMARY_FILE), chronicle);
-		return member_integer(chronicle, "due_ms");
+			members_write(BELOW(root, SUMMARY_FILE), analysis);
+		return member_integer(analysis, "due_ms");
 	}
 	return 0;
 }
@@ -34,26 +33,26 @@ summary_write(
 const json_t *
 summary_read(const char *root)
 {
-	static json_t *chronicle;
+	static json_t *analysis;
 	static uint64_t known;
 	uint64_t stamp = file_stamp(BELOW(root, SUMMARY_FILE));
 
 	if (stamp != known) {
-		json_decref(chronicle);
-		chronicle = members_read(BELOW(root, SUMMARY_FILE));
+		json_decref(analysis);
+		analysis = members_read(BELOW(root, SUMMARY_FILE));
 		known = stamp;
 	}
-	return chronicle;
+	return analysis;
 }
 
 json_t *
 summary_find_service(const char *root)
 {
 	json_auto_t *live = live_read(root);
-	const json_t *chronicle = summary_read(root);
+	const json_t *analysis = summary_read(root);
 	enum service_level level = service_level_from_json(member(live, "served"));
-	json_int_t unserved = member_integer(chronicle, "unserved_since_ms");
-	json_int_t since = member_integer(chronicle, "served_since_ms");
+	json_int_t unserved = member_integer(analysis, "unserved_since_ms");
+	json_int_t since = member_integer(analysis, "served_since_ms");
 
 	/*
 	 * The summary remembers more than the running service, but follows a moment
@@ -75,7 +74,7 @@ summary_review(const char *root)
 {
 	json_auto_t *live = live_read(root);
 
-	return (struct review){.chronicle = summary_read(root),
+	return (struct review){.analysis = summary_read(root),
 	    .until = live_now(live),
 	    .unknown_since = live_find_unknown_since(root)};
 }

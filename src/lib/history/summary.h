@@ -1,6 +1,6 @@
 /*
  * The history service leaves this summary in memory for the check, whose pages and
- * metrics then need not read months of events. It has the chronicle of the last month,
+ * metrics then need not read months of events. It has the analysis of the last month,
  * and whether users are served now.
  */
 #ifndef CMONHA_HISTORY_SUMMARY_H

@@ -39,7 +39,7 @@ static const char *
 name_shape(const struct shape *shape, const struct review *review)
 {
 	return shape == &states[LANE_HELD] &&
-		       member_is_true(review->chronicle, "balanced")
+		       member_is_true(review->analysis, "balanced")
 		   ? "took users"
 		   : shape->words;
 }
@@ -136,7 +136,7 @@ draw_all(
 static void
 draw_coverage(struct pen pen)
 {
-	const json_t *gaps = member(pen.review->chronicle, "unknown");
+	const json_t *gaps = member(pen.review->analysis, "unknown");
 	int64_t from = review_known_since(pen.review),
 		until = review_known_until(pen.review);
 
@@ -166,15 +166,15 @@ add_lane(
 static void
 add_users(struct text *page, const struct review *review)
 {
-	const json_t *excused = member(review->chronicle, "planned");
+	const json_t *excused = member(review->analysis, "planned");
 	json_auto_t *availability = availability_make(review);
-	int64_t unserved = member_integer(review->chronicle, "unserved_since_ms");
+	int64_t unserved = member_integer(review->analysis, "unserved_since_ms");
 	AUTO(text) boxes = {0}, words = {0};
 	const struct pen pen = {.page = &boxes, .review = review};
 
 	draw_coverage(pen);
 	draw_all(pen, &planned, excused, NULL);
-	draw_all(pen, &outage, member(review->chronicle, "outages"), excused);
+	draw_all(pen, &outage, member(review->analysis, "outages"), excused);
 	if (unserved)
 		draw_once(pen, &outage, unserved, review_known_until(review));
 	availability_add_outages(&words, availability);
@@ -184,7 +184,7 @@ add_users(struct text *page, const struct review *review)
 static void
 add_node(struct text *page, const struct review *review, const char *name)
 {
-	const json_t *own = json_object_get(member(review->chronicle, "nodes"), name);
+	const json_t *own = json_object_get(member(review->analysis, "nodes"), name);
 	AUTO(text) boxes = {0}, words = {0};
 	const struct pen pen = {.page = &boxes, .review = review};
 

@@ -153,10 +153,10 @@ find_role(const struct node *node, const json_t *status, const char **class)
 
 /* The second at which the absence began that lasts; 0: there is none. */
 static json_int_t
-find_away_since(const json_t *chronicle, const char *name)
+find_away_since(const json_t *analysis, const char *name)
 {
 	const json_t *spans =
-	    member(json_object_get(member(chronicle, "nodes"), name), "away");
+	    member(json_object_get(member(analysis, "nodes"), name), "away");
 	size_t count = json_array_size(spans);
 
 	return count % 2 ? json_integer_value(json_array_get(spans, count - 1)) / 1000
@@ -180,8 +180,7 @@ make_node(const struct node *node, const json_t *report, const struct page_view 
 	member_set_string(made, "drain", drain);
 	json_object_set_new(made, "away",
 	    make_moment(
-		status ? 0 : find_away_since(view->review.chronicle, node->name),
-		view));
+		status ? 0 : find_away_since(view->review.analysis, node->name), view));
 	if (!status)
 		member_set_string(made, "explanation", member_string(report, "fault"));
 	return made;

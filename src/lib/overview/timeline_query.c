@@ -4,11 +4,11 @@
 
 #include "base/clock.h"
 #include "base/member.h"
+#include "history/analysis.h"
 #include "history/availability.h"
-#include "history/records.h"
-#include "history/chronicle.h"
 #include "history/live.h"
 #include "history/merge.h"
+#include "history/records.h"
 #include "overview/cluster_state.h"
 #include "plan/applied.h"
 
@@ -111,7 +111,7 @@ timeline_query(const struct cluster *cluster, int64_t since)
 	struct collection all = {
 	    .cluster = cluster, .timeline = &timeline, .missing = json_array()};
 	struct review review = {.since = MAX(since, 0) * 1000};
-	json_auto_t *chronicle = NULL, *live = self ? live_read("") : NULL;
+	json_auto_t *analysis = NULL, *live = self ? live_read("") : NULL;
 	enum cause cause;
 
 	collect(&all, RECORD_EVENT, self);
@@ -131,9 +131,9 @@ timeline_query(const struct cluster *cluster, int64_t since)
 	review.until = live_now(live);
 	review.cause = cause_sentence(cause, cluster);
 	merge_timeline(&timeline);
-	chronicle =
-	    chronicle_make(&timeline, cluster, review.since, review.until, SIZE_MAX);
-	review.chronicle = chronicle;
+	analysis =
+	    analysis_make(&timeline, cluster, review.since, review.until, SIZE_MAX);
+	review.analysis = analysis;
 	/*
 	 * The records of an earlier version have no end, so only a running node vouches
 	 * for the present.

@@ -1,7 +1,7 @@
 /* What the measured spans of three nodes mean together. Times are seconds. */
 #include "events.h"
+#include "history/analysis.h"
 #include "history/availability.h"
-#include "history/chronicle.h"
 #include "history/span.h"
 
 #define NOW 1000
@@ -55,14 +55,14 @@ expect(int outage, int unknown, const char *incidents)
 	static const struct cluster cluster = {
 	    .node_count = 2, .nodes = {{.name = "cc1"}, {.name = "cc2"}}};
 	struct review review = {.until = NOW * INT64_C(1000)};
-	json_auto_t *chronicle = NULL, *total = NULL, *list = NULL;
+	json_auto_t *analysis = NULL, *total = NULL, *list = NULL;
 	AUTO(text) told = {0}, gaps = {0};
 
 	FOR_EACH_ITEM (event, events)
 		timeline_add(event, &timeline);
 	merge_timeline(&timeline);
-	chronicle = chronicle_make(&timeline, &cluster, 0, review.until, SIZE_MAX);
-	review.chronicle = chronicle;
+	analysis = analysis_make(&timeline, &cluster, 0, review.until, SIZE_MAX);
+	review.analysis = analysis;
 	total = availability_make(&review);
 	list = availability_list_incidents(&review, SIZE_MAX);
 	ck_assert_int_eq(member_integer(total, "outage_ms") / 1000, outage);
@@ -300,7 +300,7 @@ END_TEST
 START_TEST(a_boot_marks_only_its_own_node_as_down)
 {
 	static const struct cluster cluster;
-	json_auto_t *chronicle = NULL, *down = json_pack("[i, i]", 200000, 219000);
+	json_auto_t *analysis = NULL, *down = json_pack("[i, i]", 200000, 219000);
 
 	interrupt(SPAN_DOWN, SPAN_PASSED, SPAN_PASSED);
 	add(219, "cc1", "started", "cc1", NEW);
@@ -308,10 +308,9 @@ START_TEST(a_boot_marks_only_its_own_node_as_down)
 	FOR_EACH_ITEM (event, events)
 		timeline_add(event, &timeline);
 	merge_timeline(&timeline);
-	chronicle =
-	    chronicle_make(&timeline, &cluster, 0, NOW * INT64_C(1000), SIZE_MAX);
-	ck_assert(json_equal(member(chronicle, "nodes.cc1.away"), down));
-	ck_assert_uint_eq(json_array_size(member(chronicle, "nodes.cc2.away")), 0);
+	analysis = analysis_make(&timeline, &cluster, 0, NOW * INT64_C(1000), SIZE_MAX);
+	ck_assert(json_equal(member(analysis, "nodes.cc1.away"), down));
+	ck_assert_uint_eq(json_array_size(member(analysis, "nodes.cc2.away")), 0);
 }
 END_TEST
 

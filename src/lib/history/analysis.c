@@ -1,4 +1,4 @@
-#include "history/chronicle.h"
+#include "history/analysis.h"
 
 #include <sys/param.h>
 
@@ -363,7 +363,7 @@ fold_drains(struct replay *replay)
 }
 
 static void
-add_phases(json_t *chronicle, const struct phases *phases, int64_t since)
+add_phases(json_t *analysis, const struct phases *phases, int64_t since)
 {
 	json_t *unknown = json_array();
 	int64_t served = 0, unserved = 0;
@@ -377,10 +377,10 @@ add_phases(json_t *chronicle, const struct phases *phases, int64_t since)
 		}
 	}
 	member_set_integer(
-	    chronicle, "known_since_ms", phases->count ? phases->at[0].begin : 0);
-	member_set_integer(chronicle, "served_since_ms", served);
-	member_set_integer(chronicle, "unserved_since_ms", unserved);
-	json_object_set_new(chronicle, "unknown", unknown);
+	    analysis, "known_since_ms", phases->count ? phases->at[0].begin : 0);
+	member_set_integer(analysis, "served_since_ms", served);
+	member_set_integer(analysis, "unserved_since_ms", unserved);
+	json_object_set_new(analysis, "unknown", unknown);
 }
 
 static json_t *
@@ -409,10 +409,10 @@ add_span(json_t *spans, const struct event *outage)
 }
 
 static void
-add_outages(json_t *chronicle, const struct replay *replay, int64_t since)
+add_outages(json_t *analysis, const struct replay *replay, int64_t since)
 {
 	json_t *all = json_array(), *planned = json_array();
-	int64_t served = member_integer(chronicle, "served_since_ms");
+	int64_t served = member_integer(analysis, "served_since_ms");
 
 	FOR_EACH_IN (story, replay) {
 		const struct event *outage = story->incident.outage;
@@ -423,9 +423,9 @@ add_outages(json_t *chronicle, const struct replay *replay, int64_t since)
 		if (outage && outage->time > since && story->incident.is_planned)
 			add_span(planned, outage);
 	}
-	member_set_integer(chronicle, "served_since_ms", served);
-	json_object_set_new(chronicle, "outages", all);
-	json_object_set_new(chronicle, "planned", planned);
+	member_set_integer(analysis, "served_since_ms", served);
+	json_object_set_new(analysis, "outages", all);
+	json_object_set_new(analysis, "planned", planned);
 }
 
 static json_t *
@@ -457,26 +457,26 @@ find_due(const struct lanes *lanes)
 }
 
 json_t *
-chronicle_make(const struct timeline *timeline, const struct cluster *cluster,
+analysis_make(const struct timeline *timeline, const struct cluster *cluster,
     int64_t since, int64_t now, size_t most)
 {
 	/* Each event begins one story at most. */
 	AUTO_FREE struct story *stories =
 	    allocate((timeline->count + 1) * sizeof(*stories));
 	struct replay replay = {.timeline = timeline, .at = stories};
-	json_t *chronicle = json_object();
+	json_t *analysis = json_object();
 
 	lanes_begin(&replay.lanes, timeline, cluster, since);
 	replay_events(&replay, now);
-	add_phases(chronicle, &timeline->phases, since);
-	add_outages(chronicle, &replay, since);
-	json_object_set_new(chronicle, "overflows", list_overflows(timeline, since));
+	add_phases(analysis, &timeline->phases, since);
+	add_outages(analysis, &replay, since);
+	json_object_set_new(analysis, "overflows", list_overflows(timeline, since));
 	fold_drains(&replay);
 	json_object_set_new(
-	    chronicle, "incidents", list_incidents(&replay, since, most));
+	    analysis, "incidents", list_incidents(&replay, since, most));
 	if (cluster_is_balanced(cluster))
-		member_set_bool(chronicle, "balanced", true);
-	member_set_integer(chronicle, "due_ms", find_due(&replay.lanes));
-	json_object_set_new(chronicle, "nodes", lanes_end(&replay.lanes));
-	return chronicle;
+		member_set_bool(analysis, "balanced", true);
+	member_set_integer(analysis, "due_ms", find_due(&replay.lanes));
+	json_object_set_new(analysis, "nodes", lanes_end(&replay.lanes));
+	return analysis;
 }

@@ -1,7 +1,7 @@
 /* Which events make one incident, what each node did, and the availability. */
 #include "events.h"
+#include "history/analysis.h"
 #include "history/availability.h"
-#include "history/chronicle.h"
 
 #define NOW 10000000
 #define DAY INT64_C(86400) /* seconds */
@@ -30,20 +30,20 @@ make(void)
 {
 	AUTO(timeline) timeline = merge();
 
-	return chronicle_make(&timeline, &cluster, 0, NOW, SIZE_MAX);
+	return analysis_make(&timeline, &cluster, 0, NOW, SIZE_MAX);
 }
 
 /* `wanted` has a line for each incident, with its second, its wait and its sentence. */
 static void
 expect_during(int64_t unserved_since, const char *wanted)
 {
-	json_auto_t *chronicle = make();
+	json_auto_t *analysis = make();
 	const struct review review = {
-	    .chronicle = chronicle, .until = NOW, .cause = "No leader."};
+	    .analysis = analysis, .until = NOW, .cause = "No leader."};
 	json_auto_t *incidents = NULL;
 	AUTO(text) lines = {0};
 
-	member_set_integer(chronicle, "unserved_since_ms", unserved_since);
+	member_set_integer(analysis, "unserved_since_ms", unserved_since);
 	incidents = availability_list_incidents(&review, SIZE_MAX);
 	FOR_EACH_ITEM (incident, incidents) {
 		text_addf(
@@ -64,10 +64,10 @@ expect(const char *wanted)
 static void
 expect_lane(const char *path, const char *wanted)
 {
-	json_auto_t *chronicle = make();
+	json_auto_t *analysis = make();
 	AUTO(text) times = {0};
 
-	FOR_EACH_ITEM (time, member(member(chronicle, "nodes"), path))
+	FOR_EACH_ITEM (time, member(member(analysis, "nodes"), path))
 		text_addf(&times, "%s%lld", times.length ? " " : "",
 		    json_integer_value(time) / 1000);
 	ck_assert_str_eq(text_string(&times), wanted);
@@ -76,13 +76,13 @@ expect_lane(const char *path, const char *wanted)
 static void
 expect_total(int64_t since, int64_t unserved_since, const char *wanted)
 {
-	json_auto_t *chronicle = make();
+	json_auto_t *analysis = make();
 	json_auto_t *total = NULL;
 	AUTO(text) words = {0};
 
-	member_set_integer(chronicle, "unserved_since_ms", unserved_since);
+	member_set_integer(analysis, "unserved_since_ms", unserved_since);
 	total = availability_make(
-	    &(struct review){.chronicle = chronicle, .since = since, .until = NOW});
+	    &(struct review){.analysis = analysis, .since = since, .until = NOW});
 	availability_add_percent(&words, total);
 	text_addf(&words, ", ");
 	availability_add_outages(&words, total);
@@ -182,10 +182,10 @@ START_TEST(a_drain_does_not_excuse_another_node)
 	add(1000, "cc3", "drain", "cc3", "'duration_ms':600000,'author':'root'");
 	lose_cc1(1000 + (_i ? 5 : 100));
 	{
-		json_auto_t *chronicle = make();
+		json_auto_t *analysis = make();
 
-		ck_assert_uint_eq(json_array_size(member(chronicle, "outages")), 2);
-		ck_assert_uint_eq(json_array_size(member(chronicle, "planned")), 0);
+		ck_assert_uint_eq(json_array_size(member(analysis, "outages")), 2);
+		ck_assert_uint_eq(json_array_size(member(analysis, "planned")), 0);
 	}
 	expect_lane("cc3.drained", "1000 1600");
 }
@@ -290,7 +290,7 @@ START_TEST(any_events)
 	    "undrain", "apply", "new"};
 	static const char *const names[] = {"cc1", "cc2", "cc3", "cc4", NULL};
 	unsigned seed = (unsigned)_i;
-	json_auto_t *chronicle = NULL;
+	json_auto_t *analysis = NULL;
 	json_int_t waited = 0, recorded = 0;
 
 	for (int i = 0; i < 300; i++) {
@@ -302,8 +302,8 @@ START_TEST(any_events)
 		    kinds[rand_r(&seed) % COUNT_OF(kinds)], names[rand_r(&seed) % 5],
 		    more);
 	}
-	chronicle = make();
-	FOR_EACH_ITEM (incident, member(chronicle, "incidents"))
+	analysis = make();
+	FOR_EACH_ITEM (incident, member(analysis, "incidents"))
 		waited += member_integer(incident, "waited_ms");
 	{
 		AUTO(timeline) timeline = merge();
@@ -430,7 +430,7 @@ END_TEST
 START_TEST(each_incomplete_day_of_the_period_is_named_once)
 {
 	struct review review = {.since = DAY * 1000, .until = 4 * DAY * 1000};
-	json_auto_t *chronicle = NULL, *total = NULL,
+	json_auto_t *analysis = NULL, *total = NULL,
 		    *days = json_pack("[s]", "1970-01-02");
 	AUTO(timeline) timeline = {0};
 
@@ -439,9 +439,9 @@ START_TEST(each_incomplete_day_of_the_period_is_named_once)
 	add(DAY + 2000, "cc2", "overflow", "cc2", "");
 	add(2 * DAY, "cc1", "apply", "cc1", "");
 	timeline = merge();
-	chronicle =
-	    chronicle_make(&timeline, &cluster, review.since, review.until, SIZE_MAX);
-	review.chronicle = chronicle;
+	analysis =
+	    analysis_make(&timeline, &cluster, review.since, review.until, SIZE_MAX);
+	review.analysis = analysis;
 	total = availability_make(&review);
 	ck_assert(json_equal(member(total, "overflowed_days"), days));
 }
@@ -449,13 +449,13 @@ END_TEST
 
 START_TEST(a_period_lists_only_the_incidents_that_reach_into_it)
 {
-	json_auto_t *chronicle = NULL, *list = NULL;
+	json_auto_t *analysis = NULL, *list = NULL;
 
 	add(510, "cc2", "outage", NULL, "'duration_ms':10000");
 	lose_cc1(1000);
-	chronicle = make();
+	analysis = make();
 	list = availability_list_incidents(
-	    &(struct review){.chronicle = chronicle, .since = 1003000, .until = NOW},
+	    &(struct review){.analysis = analysis, .since = 1003000, .until = NOW},
 	    SIZE_MAX);
 	ck_assert_uint_eq(json_array_size(list), 1);
 	ck_assert_int_eq(member_integer(json_array_get(list, 0), "began_ms"), 1000000);
@@ -464,13 +464,13 @@ END_TEST
 
 START_TEST(a_drain_interrupts_no_service_and_its_end_is_awaited)
 {
-	json_auto_t *chronicle = NULL;
+	json_auto_t *analysis = NULL;
 
 	add(9000, "cc2", "drain", "cc2", "'duration_ms':3600000,'author':'root'");
 	add(9100, "cc3", "drain", "cc3", "'duration_ms':1800000,'author':'root'");
-	chronicle = make();
-	ck_assert_int_eq(member_integer(chronicle, "served_since_ms"), 100000);
-	ck_assert_int_eq(member_integer(chronicle, "due_ms"), 10900000);
+	analysis = make();
+	ck_assert_int_eq(member_integer(analysis, "served_since_ms"), 100000);
+	ck_assert_int_eq(member_integer(analysis, "due_ms"), 10900000);
 }
 END_TEST
 
@@ -491,7 +491,7 @@ END_TEST
 Suite *
 unit_suite(void)
 {
-	Suite *suite = suite_create("chronicle");
+	Suite *suite = suite_create("analysis");
 	TCase *cases = tcase_create("all");
 
 	tcase_add_checked_fixture(cases, install, end);

@@ -3,8 +3,8 @@
  * did. The module is pure. The result is JSON, because another process makes it for the
  * check (summary.h).
  */
-#ifndef CMONHA_HISTORY_CHRONICLE_H
-#define CMONHA_HISTORY_CHRONICLE_H
+#ifndef CMONHA_HISTORY_ANALYSIS_H
+#define CMONHA_HISTORY_ANALYSIS_H
 
 #include "cluster/cluster.h"
 #include "history/timeline.h"
@@ -24,7 +24,7 @@
  *	balanced         true with vip = none, and otherwise absent
  *	due_ms           when a drain expires, which changes this without an event; or 0
  */
-json_t *chronicle_make(const struct timeline *timeline, const struct cluster *cluster,
+json_t *analysis_make(const struct timeline *timeline, const struct cluster *cluster,
     int64_t since, int64_t now, size_t most);
 
 #endif
