@@ -1,7 +1,7 @@
 #include "apply/apply.h"
 
 #include "cli/command.h"
-#include "fleet/fleet.h"
+#include "remote/remote_apply.h"
 
 static int
 reject_combinations(const struct arguments *arguments)
@@ -46,8 +46,8 @@ command_apply(const struct arguments *arguments)
 	if (status)
 		return status;
 	if (arguments->cluster)
-		return fleet_apply(
-		    &(struct fleet_request){.skipped = arguments->skipped.at,
+		return remote_apply(
+		    &(struct remote_request){.skipped = arguments->skipped.at,
 			.skipped_count = arguments->skipped.count,
 			.dry_run = arguments->dry_run,
 			.overwrites = arguments->overwrite,

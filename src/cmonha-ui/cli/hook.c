@@ -7,7 +7,6 @@
 #include "cli/command.h"
 #include "cli/completion.h"
 #include "cli/debconf.h"
-#include "fleet/agent.h"
 #include "hooks/downgrade.h"
 #include "hooks/package_hooks.h"
 #include "hooks/s9s_hook.h"
@@ -15,6 +14,7 @@
 #include "hooks/unit_hooks.h"
 #include "inspect/inspection.h"
 #include "programs/nftables.h"
+#include "remote/agent.h"
 
 /* dpkg runs the same script for a reconfiguration. */
 static int

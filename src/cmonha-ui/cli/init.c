@@ -10,11 +10,11 @@
 #include "cluster/cluster.h"
 #include "cluster/correction.h"
 #include "cluster/skeleton.h"
-#include "fleet/ssh_route.h"
 #include "preflight/majority.h"
 #include "preflight/vrrp_version.h"
 #include "preflight/web_ui_ports.h"
 #include "programs/ccmgr_server.h"
+#include "remote/ssh_route.h"
 
 /* The settings that init adds because of what it finds on this host. */
 struct host_needs {

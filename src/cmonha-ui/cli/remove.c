@@ -5,11 +5,11 @@
 #include "apply/transaction.h"
 #include "base/member.h"
 #include "cli/command.h"
-#include "fleet/kept_keys.h"
 #include "overview/cluster_state.h"
 #include "overview/view.h"
 #include "plan/applied.h"
 #include "programs/ccmgr_server.h"
+#include "remote/kept_keys.h"
 
 #define QUERY_MS 1000
 

@@ -7,7 +7,7 @@
 
 #include "deploy/machine.h"
 
-/* `apply --cluster` tests the files that it has sent here; see fleet/dry_run.h. */
+/* `apply --cluster` tests the files that it has sent here; see remote/dry_run.h. */
 #define STAGED RUNTIME_DIRECTORY "/staged"
 /*
  * `apply --cluster` holds this lock while it runs. It is separate from the machine's

@@ -1,0 +1,278 @@
+#include "remote/change.h"
+
+#include <dirent.h>
+#include <sysexits.h>
+
+#include "apply/changelog.h"
+#include "apply/generation.h"
+#include "apply/recovery.h"
+#include "apply/transaction.h"
+#include "base/member.h"
+#include "certificate/pem_bundle.h"
+#include "deploy/lineage.h"
+#include "deploy/managed_file.h"
+#include "deploy/provenance.h"
+#include "host/event_log.h"
+#include "plan/applied.h"
+
+static int
+is_visible(const struct dirent *entry)
+{
+	return *entry->d_name != '.';
+}
+
+/* The directories' names begin with the time, so the oldest sort first. */
+static void
+prune_replaced(void)
+{
+	struct dirent **entries = NULL;
+	int count = scandir(REPLACED_DIRECTORY, &entries, is_visible, alphasort);
+
+	for (int i = 0; i < count; i++) {
+		if (i <= count - GENERATIONS_KEPT)
+			file_remove_tree(
+			    BELOW(REPLACED_DIRECTORY "/", entries[i]->d_name));
+		free(entries[i]);
+	}
+	free(entries);
+}
+
+static int
+make_directory(struct change *change)
+{
+	char stamp[CLOCK_STAMP_MAX];
+
+	prune_replaced();
+	change->kept = format_string(REPLACED_DIRECTORY "/%s", clock_stamp(stamp));
+	if (file_make_parents(change->kept) < 0)
+		return -1;
+	return mkdir(change->kept, 0700) < 0
+		   ? log_warn("%s: cannot create", change->kept)
+		   : 0;
+}
+
+/*
+ * Returns why somebody is likely to miss the replaced file, or NULL if its copy is not
+ * worth a message.
+ */
+static const char *
+describe_loss(const struct machine *machine, const struct bundle_file *present,
+    const struct bundle_file *next)
+{
+	AUTO(plan_file) applied = {0};
+
+	if (!next->file.wanted)
+		return "is removed, because the node that sent the files has none";
+	if (present->kind != BUNDLE_CLUSTER && present->kind != BUNDLE_TEMPLATE)
+		return NULL;
+	if (bundle_file_read_applied(present, machine, &applied) &&
+	    bundle_file_equal(&applied, &present->file))
+		return NULL;
+	return "had edits that were never applied";
+}
+
+static int
+keep_replaced(
+    struct change *change, const struct machine *machine, const struct bundle *bundle)
+{
+	for (size_t i = 0; i < bundle->count; i++) {
+		const struct bundle_file *present = &change->before.at[i];
+		struct plan_file copy = {
+		    .wanted = true, .mode = 0600, .content = present->file.content};
+		const char *loss;
+
+		if (!present->file.wanted || present->kind == BUNDLE_RECEIVED ||
+		    bundle_file_equal(&present->file, &bundle->at[i].file))
+			continue;
+		if ((!change->kept && make_directory(change) < 0) ||
+		    managed_file_write(
+			machine, BELOW(change->kept, present->path), &copy) < 0)
+			return -1;
+		loss = describe_loss(machine, present, &bundle->at[i]);
+		if (loss)
+			log_info("%s %s; it is kept as %s%s", present->path, loss,
+			    change->kept, present->path);
+	}
+	return 0;
+}
+
+/*
+ * An automatic apply plans what is in force, whatever has been edited since. That plan
+ * is made now, while the records that it needs are still those of the current
+ * generation.
+ */
+static struct context *
+plan_way_back(const struct machine *machine)
+{
+	AUTO_FREE char *node = applied_node(machine->root);
+	struct context *context = context_follow(&(struct inputs){.node = node});
+	AUTO(problems) known = {0};
+	int status;
+
+	context_use_applied(context);
+	context->report = &known;
+	status = context_find_self(context);
+	context->report = NULL;
+	context->inputs.node = NULL;
+	if (status == 0 && context_plan(context, context->self, FOR_REFRESH) == 0)
+		return context;
+	context_free(context);
+	log_warnx("warning: the previous configuration cannot be generated again, so "
+		  "this node cannot return to it if another node fails");
+	return NULL;
+}
+
+static int
+note_present(
+    struct change *change, const struct machine *machine, const struct bundle *bundle)
+{
+	AUTO_CLOSE int lock = -1;
+	int status = machine_require_lock(machine, LOCK_WAIT_MS, &lock);
+
+	if (status)
+		return status;
+	if (recovery_run(machine, WHOLE_SCOPE) == RECOVERY_FAILED ||
+	    bundle_read(bundle, machine, &change->before) < 0 ||
+	    managed_file_read(machine, LINEAGE_FILE, &change->lineage) < 0)
+		return EX_UNAVAILABLE;
+	lineage_read_applied(machine, LINEAGE_CERTIFICATE, &change->served);
+	change->generation = generation_number(machine, CURRENT_LINK, 0);
+	change->was_applied = machine_has(machine, CLUSTER_FILE_APPLIED);
+	change->was_pending = machine_has(machine, SETUP_PENDING_FILE);
+	if (change->was_applied)
+		change->way_back = plan_way_back(machine);
+	return 0;
+}
+
+int
+change_make(struct change *change, const struct bundle *bundle, const json_t *lineage,
+    const struct apply_request *request)
+{
+	struct machine machine = machine_at(NULL);
+	int status = note_present(change, &machine, bundle);
+
+	if (status)
+		return status;
+	change->is_made = true;
+	if (keep_replaced(change, &machine, bundle) < 0 ||
+	    bundle_write(bundle, &machine) < 0)
+		return EX_CANTCREAT;
+	status = apply_run(request);
+	change->has_switched = status == 0 || status == EX_SOFTWARE;
+	if (status == 0) {
+		lineage_store(&machine, lineage);
+		provenance_publish(&machine);
+	}
+	return status;
+}
+
+/*
+ * The rollback uses the certificate that was served, since the node's files may have a
+ * refused one.
+ */
+static int
+apply_way_back(const struct change *change, const struct machine *machine)
+{
+	const struct cluster *cluster = &change->way_back->cluster;
+	AUTO(bundle) served = {0}, present = {0};
+	int result = -1;
+
+	if (*cluster->certificate && change->served.length)
+		bundle_add_received(&served, machine, cluster, &change->served);
+	if (bundle_read(&served, machine, &present) < 0)
+		return -1;
+	if (bundle_write(&served, machine) == 0 &&
+	    apply_plan(machine, WHOLE_SCOPE, &change->way_back->plan) == APPLY_DONE)
+		result = 0;
+	return bundle_write(&present, machine) | result;
+}
+
+static int
+restore_plan(const struct change *change, const struct machine *machine)
+{
+	const char *self = change->way_back->self->name;
+	json_auto_t *event = event_log_make("rollback", self, self);
+	int from = generation_number(machine, CURRENT_LINK, 0);
+
+	for (int number = change->generation + 1; number <= from; number++)
+		changelog_mark_aborted(machine, number);
+	if (apply_way_back(change, machine) < 0)
+		return -1;
+	managed_file_write(machine, LINEAGE_FILE, &change->lineage);
+	member_set_integer(event, "generation", change->generation);
+	event_log_set_text(event, "author", event_log_author());
+	event_log_set_text(event, "reason", "apply --cluster was given up");
+	if (from != change->generation)
+		event_log_record(event, &change->way_back->self->address);
+	return 0;
+}
+
+/* The removal also deletes files that the node may have had before. */
+static int
+undo_first_apply(const struct change *change, const struct machine *machine)
+{
+	int result = apply_remove(machine) == APPLY_DONE ? 0 : -1;
+
+	result |= bundle_restore(&change->before, machine);
+	result |= managed_file_write(machine, LINEAGE_FILE, &change->lineage);
+	if (change->was_pending)
+		result |= file_replace(SETUP_PENDING_FILE, &(struct text){0}, 0644);
+	return result;
+}
+
+static int
+switch_back(const struct change *change, const struct machine *machine)
+{
+	AUTO_CLOSE int lock = -1;
+
+	if (change->was_applied && !change->way_back)
+		return log_warnx(
+		    "the new configuration stays applied; \"cmonha-ui rollback\" restores "
+		    "the previous cluster file");
+	if (machine_require_lock(machine, LOCK_WAIT_MS, &lock) != 0 ||
+	    recovery_run(machine, WHOLE_SCOPE) == RECOVERY_FAILED)
+		return -1;
+	if (change->was_applied)
+		return restore_plan(change, machine);
+	return undo_first_apply(change, machine);
+}
+
+int
+change_undo(struct change *change)
+{
+	struct machine machine = machine_at(NULL);
+	int result;
+
+	if (!change->is_made)
+		return 0;
+	change->is_made = false;
+	/*
+	 * The files are restored first, because HAProxy reads a custom error page from
+	 * where the administrator edits it.
+	 */
+	result = bundle_restore(&change->before, &machine);
+	if (change->has_switched)
+		result |= switch_back(change, &machine);
+	if (result == 0 && change->kept)
+		file_remove_tree(change->kept);
+	/*
+	 * This apply finds what the peers currently need, and starts the helpers for
+	 * that.
+	 */
+	if (result == 0 && change->has_switched && change->was_applied &&
+	    apply_run(&(struct apply_request){
+		.source = APPLY_APPLIED, .scope = SCOPE_RUNNING}) != 0)
+		result = -1;
+	return result;
+}
+
+void
+change_free(struct change *change)
+{
+	bundle_free(&change->before);
+	pem_free_secret(&change->served);
+	plan_file_free(&change->lineage);
+	free(change->kept);
+	context_release(&change->way_back);
+	*change = (struct change){0};
+}

@@ -1,0 +1,62 @@
+/*
+ * `apply --cluster` and its agents exchange JSON objects, one per line. Each follows a
+ * mark that distinguishes it from whatever a login script prints. The caller ignores
+ * SIGPIPE. Nothing here prints a message.
+ */
+#ifndef CMONHA_REMOTE_CHANNEL_H
+#define CMONHA_REMOTE_CHANNEL_H
+
+#include <jansson.h>
+
+#include "base/clock.h"
+#include "base/text.h"
+
+/*
+ * This number changes when an agent of one version cannot serve the command of another.
+ */
+#define CHANNEL_PROTOCOL 2
+#define CHANNEL_MARK     "cmonha-ui:"
+/*
+ * A line may have this many bytes. It holds all files, each of up to FILE_LIMIT, in
+ * base64.
+ */
+#define CHANNEL_LIMIT (32 * 1024 * 1024)
+
+/*
+ * The command sends an empty line to every agent this often. An agent that has heard
+ * nothing for CHANNEL_SILENCE_MS regards the connection as lost, which sshd may not
+ * notice for hours.
+ */
+#define CHANNEL_PULSE_MS   2000
+#define CHANNEL_SILENCE_MS 30000
+
+struct channel {
+	int in, out; /* not owned; they may be the same */
+	struct text received;
+	struct text other; /* the last lines that were no messages */
+};
+
+/* Makes both descriptors non-blocking. */
+struct channel channel_open(int in, int out);
+void channel_free(struct channel *channel);
+
+/* Returns 0, or -1 with errno set. */
+int channel_send(struct channel *channel, const json_t *message);
+void channel_pulse(struct channel *channel);
+
+/*
+ * Returns the next message for json_decref(), or NULL with errno set: ETIMEDOUT at the
+ * deadline, after which the call may be repeated; EAGAIN after a line that is not a
+ * message; EPIPE at the end of the input; EMSGSIZE or EBADMSG if the line is too long
+ * or malformed.
+ */
+json_t *channel_receive(struct channel *channel, clock_ms_t deadline);
+
+/*
+ * These convert any bytes to a JSON string in base64, and back. Decoding appends to
+ * `bytes`, and returns false if the string is invalid.
+ */
+json_t *channel_encode(const struct text *bytes);
+bool channel_decode(const json_t *string, struct text *bytes);
+
+#endif

@@ -1,0 +1,24 @@
+/*
+ * Explains why an agent has sent no greeting. It quotes ssh, sudo or the remote shell,
+ * and gives advice only if the cause is recognized. The module is pure.
+ */
+#ifndef CMONHA_REMOTE_REFUSAL_H
+#define CMONHA_REMOTE_REFUSAL_H
+
+#include "remote/ssh_route.h"
+
+struct refusal {
+	const struct ssh_route *route; /* NULL: the agent of this host */
+	int status;                    /* the child's exit status; -1 if unknown */
+	bool has_timed_out;
+	bool is_under_sudo; /* ssh ran as root, and not as the operator */
+	const struct text *errors, *output; /* what the child has printed */
+};
+
+/* Returns one printable line, which the caller frees. */
+char *refusal_explain(const struct refusal *refusal);
+
+/* Appends the last few lines, where the reason is, as one printable line. */
+void refusal_quote(const struct text *said, struct text *quote);
+
+#endif

@@ -1,0 +1,660 @@
+#include "remote/remote_apply.h"
+
+#include <poll.h>
+#include <pwd.h>
+#include <stdio.h>
+#include <sysexits.h>
+
+#include "apply/context.h"
+#include "apply/users_served.h"
+#include "base/member.h"
+#include "base/process.h"
+#include "plan/applied.h"
+#include "remote/agreement.h"
+#include "remote/dry_run.h"
+#include "remote/session.h"
+#include "remote/ssh_route.h"
+#include "remote/visit.h"
+
+#define SHORT_STEP_MS 30000
+/* This is well above the time limits within an apply and its rollback together. */
+#define LONG_STEP_MS 300000
+#define QUERY_MS     2000
+#define AGREE_MS     20000
+#define PAUSE_MS     200
+
+enum standing {
+	UNCHANGED,
+	SKIPPED,
+	APPLIED,  /* the change is applied but not yet committed */
+	RESTORED, /* the node is back in its previous state */
+	DAMAGED,  /* the node could not be restored */
+	LOST,     /* the connection was lost during or after the node's apply */
+};
+
+struct target {
+	const struct node *node;
+	struct session *session; /* NULL if the node is skipped */
+	enum standing standing;
+	json_t *checked; /* the node's reply to the step "check" */
+	json_t *told;    /* its messages so far, as the names of an object */
+};
+
+struct remote_run {
+	const struct remote_request *request;
+	struct context *context;
+	struct problems warnings; /* the file's warnings, which all nodes repeat */
+	struct sessions sessions;
+	struct session *local;
+	json_t *lineage;   /* this host's lineage, with the files that it sends */
+	json_t *originals; /* the digests of the secrets that a dry run keeps back */
+	struct target at[NODES_MAX]; /* in the order of the cluster file */
+	size_t count;
+	struct target *order[NODES_MAX]; /* the order of the applies */
+	size_t order_count;
+	struct text urls;       /* the URLs that the last node has printed */
+	struct text firewalled; /* the nodes whose firewalls lack rules */
+};
+
+static volatile sig_atomic_t is_interrupted;
+
+static void
+note_interruption(int signal_number)
+{
+	(void)signal_number;
+	is_interrupted = 1;
+}
+
+/*
+ * After a signal the running step is finished, and the nodes are then restored in
+ * order.
+ */
+static void
+catch_signals(void)
+{
+	static const int ending[] = {SIGHUP, SIGINT, SIGTERM};
+	struct sigaction action = {
+	    .sa_handler = note_interruption, .sa_flags = SA_RESTART};
+
+	FOR_EACH_OF (number, ending) {
+		struct sigaction before;
+
+		/* A signal that is ignored, as under nohup(1), stays ignored. */
+		if (sigaction(*number, NULL, &before) == 0 &&
+		    before.sa_handler != SIG_IGN)
+			sigaction(*number, &action, NULL);
+	}
+	signal(SIGPIPE, SIG_IGN);
+}
+
+static int
+check_interruption(void)
+{
+	if (is_interrupted)
+		log_warnx("interrupted");
+	return is_interrupted ? EX_TEMPFAIL : 0;
+}
+
+static void
+remote_run_free(struct remote_run *run)
+{
+	sessions_free(&run->sessions);
+	FOR_EACH_IN (target, run) {
+		json_decref(target->checked);
+		json_decref(target->told);
+	}
+	json_decref(run->lineage);
+	json_decref(run->originals);
+	text_free(&run->urls);
+	text_free(&run->firewalled);
+	problems_free(&run->warnings);
+	context_free(run->context);
+}
+
+/* With `told`, what the node has said in an earlier step is not repeated. */
+static void
+print_messages(
+    const struct remote_run *run, const char *name, const json_t *reply, json_t *told)
+{
+	AUTO(text) messages = {0};
+
+	channel_decode(member(reply, "messages"), &messages);
+	FOR_EACH_WORD (line, text_string(&messages), "\n") {
+		if (told && (json_object_get(told, line) ||
+				strstr(text_string(&run->warnings.lines), line)))
+			continue;
+		json_object_set_new_nocheck(told, line, json_true());
+		fprintf(stderr, "%s: ", name);
+		text_print_foreign(stderr, line);
+	}
+}
+
+/* Prints the node's messages or the connection's fault, and returns an exit status. */
+static int
+report_reply(const struct remote_run *run, const struct session *session,
+    const json_t *reply, json_t *told)
+{
+	const json_t *member_status = member(reply, "status");
+	json_int_t status = json_is_integer(member_status)
+				? json_integer_value(member_status)
+				: EX_PROTOCOL;
+
+	if (!reply) {
+		fprintf(stderr, "%s: %s\n", session->name, session->fault);
+		return EX_UNAVAILABLE;
+	}
+	print_messages(run, session->name, reply, told);
+	return status == 0 || (status >= EX__BASE && status <= EX__MAX) ? (int)status
+									: EX_PROTOCOL;
+}
+
+static json_t *
+ask(struct remote_run *run, struct session *session, const char *step, int milliseconds)
+{
+	json_auto_t *request = json_pack("{s:s}", "step", step);
+
+	return session_ask(&run->sessions, session, request, milliseconds);
+}
+
+static int
+choose_targets(struct remote_run *run)
+{
+	const struct cluster *cluster = &run->context->cluster;
+	size_t left = 0;
+
+	FOR_EACH_NODE (node, cluster)
+		run->at[run->count++] =
+		    (struct target){.node = node, .told = json_object()};
+	FOR_EACH (name, run->request->skipped, run->request->skipped_count) {
+		const struct node *node = cluster_node(cluster, *name);
+
+		if (!node) {
+			log_warnx(
+			    "--skip: %s has no node \"%s\"", run->context->file, *name);
+			return EX_USAGE;
+		}
+		run->at[node - cluster->nodes].standing = SKIPPED;
+	}
+	FOR_EACH_IN (target, run)
+		left += target->standing != SKIPPED;
+	if (left == 0)
+		log_warnx("--skip leaves no node");
+	return left ? 0 : EX_USAGE;
+}
+
+static char *
+name_operator(void)
+{
+	const struct passwd *user = getpwuid(getuid());
+	const char *sudo_user = getuid() == 0 ? getenv("SUDO_USER") : NULL;
+	char host[HOST_NAME_MAX + 1] = "";
+
+	gethostname(host, sizeof(host) - 1);
+	if (sudo_user)
+		return format_string("%s on %s", sudo_user, host);
+	return format_string(
+	    "%s on %s", user ? user->pw_name : "an unknown user", host);
+}
+
+static int
+lock(struct remote_run *run, struct session *session)
+{
+	AUTO_FREE char *name = text_make_printable(name_operator());
+	json_auto_t *request =
+	    json_pack("{s:s, s:s}", "step", "lock", "operator", name);
+	json_auto_t *reply =
+	    session_ask(&run->sessions, session, request, SHORT_STEP_MS);
+
+	return report_reply(run, session, reply, NULL);
+}
+
+/*
+ * All operators lock the nodes in the same order, so of two who begin at the same time
+ * one gets through.
+ */
+static int
+connect_all(struct remote_run *run)
+{
+	AUTO(text) options = {0};
+	int status = 0;
+
+	/* This comes before ssh asks for a password that root may not even have. */
+	if (ssh_route_is_under_sudo() && run->count > 1 && isatty(STDERR_FILENO))
+		log_info(
+		    "under sudo, ssh logs in as root; to log in as yourself, run this command without sudo");
+	FOR_EACH_IN (target, run) {
+		const struct node *node = target->node;
+		bool is_local = !run->local &&
+				network_find(&run->context->addresses, &node->address);
+
+		if (target->standing == SKIPPED)
+			continue;
+		target->session =
+		    session_open(&run->sessions, node->name, is_local ? NULL : node);
+		run->local = is_local ? target->session : run->local;
+		/* This is not an error, because the nodes may be renamed on purpose. */
+		if (target->session->pid && target->session->is_misled)
+			fprintf(stderr,
+			    "%s: warning: \"ssh %s\" reaches another host than %s, which is "
+			    "used instead; are names and addresses mixed up in the cluster "
+			    "file?\n",
+			    node->name, node->name, ADDRESS_TEXT(&node->address));
+		status = lock(run, target->session);
+		if (is_interrupted ||
+		    (status && (is_local || target->session->pid ||
+				   target->session->has_used_password)))
+			return is_interrupted ? check_interruption() : status;
+		if (status)
+			text_addf(&options, " --skip %s", node->name);
+	}
+	if (options.length) {
+		log_warnx("to go on with the other nodes, add%s", options.data);
+		return EX_UNAVAILABLE;
+	}
+	if (run->local)
+		return 0;
+	run->local = session_open(&run->sessions, "this host", NULL);
+	return lock(run, run->local);
+}
+
+/* The files are read only now that no other operator can replace them. */
+static int
+export_files(struct remote_run *run, json_t **files)
+{
+	json_auto_t *request =
+	    json_pack("{s:s, s:b}", "step", "export", "dry_run", run->request->dry_run);
+	json_auto_t *reply =
+	    session_ask(&run->sessions, run->local, request, SHORT_STEP_MS);
+	int status = report_reply(run, run->local, reply, NULL);
+	AUTO(text) source = {0};
+
+	if (status)
+		return status;
+	run->originals = json_incref(member(reply, "originals"));
+	*files = json_incref(member(reply, "files"));
+	run->lineage = json_incref(member(reply, "lineage"));
+	channel_decode(
+	    member(json_object_get(*files, CLUSTER_FILE), "content"), &source);
+	if (text_equal(&source, &run->context->source))
+		return 0;
+	log_warnx(
+	    CLUSTER_FILE " was changed in the meantime; look at it, and try again");
+	return EX_TEMPFAIL;
+}
+
+/* Returns an exit status. */
+static int
+judge_conflicts(const struct remote_run *run)
+{
+	AUTO(text) ahead = {0};
+
+	FOR_EACH_IN (target, run) {
+		AUTO(text) conflicts = {0};
+
+		channel_decode(member(target->checked, "conflicts"), &conflicts);
+		if (!conflicts.length)
+			continue;
+		text_add_item(&ahead, target->node->name);
+		fprintf(stderr,
+		    "%s: has changes that are missing from the files on this host, and would lose them:\n",
+		    target->node->name);
+		FOR_EACH_WORD (line, conflicts.data, "\n")
+			text_print_foreign(stderr, line);
+	}
+	if (!ahead.length || run->request->overwrites)
+		return 0;
+	log_warnx("this host is behind %s; run the command there, or take the "
+		  "differences into the files here and add --overwrite",
+	    ahead.data);
+	return EX_CONFIG;
+}
+
+static void
+recall_firewalls(const struct remote_run *run)
+{
+	if (run->firewalled.length)
+		log_info(
+		    "the likely cause is the firewall of %s; its missing rules are listed above",
+		    run->firewalled.data);
+}
+
+static int
+check_all(struct remote_run *run)
+{
+	json_auto_t *files = NULL;
+	AUTO(text) failed = {0};
+	int status = export_files(run, &files);
+
+	if (status)
+		return status;
+	FOR_EACH_IN (target, run) {
+		json_auto_t *request =
+		    json_pack("{s:s, s:s, s:O, s:O?, s:b, s:b, s:O*}", "step", "check",
+			"node", target->node->name, "files", files, "lineage",
+			run->lineage, "force", run->request->skips_preflight, "dry_run",
+			run->request->dry_run, "originals", run->originals);
+		int own;
+
+		if (!target->session || is_interrupted)
+			continue;
+		target->checked =
+		    session_ask(&run->sessions, target->session, request, LONG_STEP_MS);
+		own = report_reply(run, target->session, target->checked, target->told);
+		if (dry_run_print_firewall_rules(target->node->name, target->checked))
+			text_add_item(&run->firewalled, target->node->name);
+		if (own)
+			text_add_item(&failed, target->node->name);
+		status = status ? status : own;
+	}
+	if (status)
+		log_warnx("the check has failed on %s", failed.data);
+	if (judge_conflicts(run) && status == 0)
+		status = EX_CONFIG;
+	return status ? status : check_interruption();
+}
+
+/* Users notice least if the node that has the virtual IP is changed last. */
+static void
+choose_order(struct remote_run *run)
+{
+	for (int active = 0; active <= 1; active++)
+		FOR_EACH_IN (target, run)
+			if (target->session &&
+			    member_is_true(target->checked, "is_active") == active)
+				run->order[run->order_count++] = target;
+}
+
+/* The first line of an apply says what it did; the others say where the UI is. */
+static void
+print_progress(struct remote_run *run, const struct target *target, const json_t *reply)
+{
+	const char *copied = member_text(target->checked, "copied");
+	AUTO(text) output = {0}, line = {0};
+	size_t length;
+
+	channel_decode(member(reply, "output"), &output);
+	length = strcspn(text_string(&output), "\n");
+	text_addf(&line, "%s: ", target->node->name);
+	if (copied && *copied)
+		text_addf(&line, "copied %s; ", copied);
+	text_add_bytes(&line, text_string(&output), length);
+	text_print_foreign(stdout, line.data);
+	if (length + 1 < output.length) {
+		text_clear(&run->urls);
+		text_addf(&run->urls, "%s", output.data + length + 1);
+	}
+}
+
+static int
+apply_one(struct remote_run *run, struct target *target)
+{
+	json_auto_t *reply = ask(run, target->session, "apply", LONG_STEP_MS);
+	int status = report_reply(run, target->session, reply, target->told);
+
+	if (!reply)
+		target->standing = LOST;
+	else if (status)
+		target->standing = member_is_true(reply, "undone") ? RESTORED : DAMAGED;
+	else
+		target->standing = APPLIED;
+	if (status)
+		log_warnx("the apply has failed on %s", target->node->name);
+	else
+		print_progress(run, target, reply);
+	return status ? status : check_interruption();
+}
+
+/*
+ * Returns whether each virtual IP of the file that is in force here is on exactly one
+ * node.
+ */
+static bool
+works_now(void)
+{
+	AUTO_FREE struct applied *applied = applied_read("");
+	static const bool nobody[NODES_MAX];
+	AUTO(text) ignored = {0};
+	AUTO_ANSWERS(answers);
+
+	if (!applied->cluster.node_count)
+		return false;
+	query_nodes(&applied->cluster, QUERY_MS, -1, answers);
+	for (size_t i = 0; i < applied->cluster.node_count; i++)
+		if (answers[i].refused)
+			return false;
+	return agreement_judge(&applied->cluster, answers, nobody, &ignored);
+}
+
+/* The deadline includes the time that a new holder waits for lost advertisements. */
+static bool
+await_agreement(struct remote_run *run, struct text *text)
+{
+	const struct cluster *cluster = &run->context->cluster;
+	clock_ms_t deadline =
+	    clock_now() + AGREE_MS +
+	    (clock_ms_t)cluster->advert_interval * cluster->lost_adverts;
+	bool expected[NODES_MAX] = {false};
+
+	for (size_t i = 0; i < run->count; i++)
+		expected[i] = run->at[i].standing == APPLIED;
+	for (;; poll(NULL, 0, PAUSE_MS)) {
+		AUTO_ANSWERS(answers);
+
+		sessions_pulse(&run->sessions);
+		query_nodes(cluster, QUERY_MS, -1, answers);
+		text_clear(text);
+		if (agreement_judge(cluster, answers, expected, text))
+			return true;
+		if (is_interrupted || clock_left(deadline) == 0)
+			return false;
+	}
+}
+
+/* Commits or undoes the change on a node that has it. Returns true on success. */
+static bool
+conclude_one(struct remote_run *run, struct target *target, bool commits)
+{
+	json_auto_t *reply =
+	    ask(run, target->session, commits ? "commit" : "undo", LONG_STEP_MS);
+	int status = report_reply(run, target->session, reply, target->told);
+
+	if (status)
+		target->standing = reply ? DAMAGED : LOST;
+	else if (!commits)
+		target->standing = RESTORED;
+	return status == 0;
+}
+
+/* A node whose connection is lost may still respond at /status. */
+static void
+print_lost(struct remote_run *run, const struct target *target)
+{
+	const struct cluster *cluster = &run->context->cluster;
+	AUTO_ANSWERS(answers);
+	const struct answer *answer = &answers[target - run->at];
+
+	sessions_pulse(&run->sessions);
+	query_nodes(cluster, QUERY_MS, -1, answers);
+	printf("%s: unreachable; it will undo the unconfirmed change by itself. ",
+	    target->node->name);
+	if (!answer->status)
+		printf("It does not report its status (%s)\n", answer->fault);
+	else
+		printf("At the moment it reports %s settings\n",
+		    agreement_has_settings(cluster, answer) ? "the new"
+							    : "its earlier");
+}
+
+/* Returns false if a node has failed to undo the change. A lost one does so later. */
+static bool
+print_standings(struct remote_run *run)
+{
+	static const char *const words[] = {[UNCHANGED] = "not changed",
+	    [SKIPPED] = "skipped",
+	    [APPLIED] = "has the new configuration",
+	    [RESTORED] = "restored to what it had before",
+	    [DAMAGED] = "could not be restored; run \"cmonha-ui status\" there"};
+	bool is_clean = true;
+
+	FOR_EACH_IN (target, run) {
+		if (target->standing == LOST)
+			print_lost(run, target);
+		else
+			printf("%s: %s\n", target->node->name, words[target->standing]);
+		is_clean &= target->standing != DAMAGED;
+	}
+	return is_clean;
+}
+
+/* As in the apply, the active node is changed last. */
+static int
+undo_all(struct remote_run *run, int status)
+{
+	FOR_EACH (target, run->order, run->order_count)
+		if ((*target)->standing == APPLIED)
+			conclude_one(run, *target, false);
+	if (!print_standings(run))
+		status = EX_SOFTWARE;
+	log_warnx(
+	    "the change was aborted; when the cause is removed, run the command again");
+	return status;
+}
+
+static int
+commit_all(struct remote_run *run)
+{
+	bool is_complete = true;
+
+	FOR_EACH (target, run->order, run->order_count)
+		is_complete &= conclude_one(run, *target, true);
+	if (is_complete)
+		return 0;
+	print_standings(run);
+	log_warnx("not every node has confirmed the change; run the command again");
+	return EX_UNAVAILABLE;
+}
+
+/*
+ * A failed page request undoes nothing: a stopped controller is not the fault of the
+ * change, and a network may admit users where it does not admit the nodes.
+ */
+static void
+verify_and_report(struct remote_run *run, const struct text *holders)
+{
+	AUTO(text) faults = {0};
+	enum visit_result result =
+	    visit_all(&run->sessions, &run->context->cluster, &faults);
+
+	printf("%s: %zu node%s the same settings; %s%s\n",
+	    result == VISIT_SERVED ? "verified" : "applied", run->order_count,
+	    run->order_count == 1 ? " has" : "s have", text_string(holders),
+	    result == VISIT_SERVED ? "; another node gets the web UI there" : "");
+	FOR_EACH_IN (target, run)
+		if (target->standing == SKIPPED)
+			printf(
+			    "%s: skipped; run the command again without --skip when it is back\n",
+			    target->node->name);
+	FOR_EACH_WORD (line, text_string(&run->urls), "\n")
+		text_print_foreign(stdout, line);
+	FOR_EACH_WORD (line, text_string(&faults), "\n")
+		log_info("%s", line);
+	if (result == VISIT_FAILED) {
+		recall_firewalls(run);
+		log_info(
+		    "the nodes keep the new configuration; \"cmonha-ui verify\" on that node looks for the cause");
+	}
+}
+
+/*
+ * Stores the lineage on a host that only sends the files. Otherwise the next run would
+ * find files on the nodes that this host has never applied.
+ */
+static void
+note_sent(struct remote_run *run)
+{
+	json_auto_t *request =
+	    json_pack("{s:s, s:O?}", "step", "sent", "lineage", run->lineage);
+
+	FOR_EACH_IN (target, run)
+		if (target->session == run->local)
+			return;
+	json_decref(session_ask(&run->sessions, run->local, request, SHORT_STEP_MS));
+}
+
+/*
+ * A cluster that did not work before keeps the change even if it does not work
+ * afterwards, since the change may be one step of its repair.
+ */
+static int
+apply_all(struct remote_run *run)
+{
+	bool worked = works_now(), works;
+	AUTO(text) verdict = {0};
+	int status;
+
+	note_sent(run);
+	FOR_EACH (target, run->order, run->order_count) {
+		status = apply_one(run, *target);
+		if (status)
+			return undo_all(run, status);
+	}
+	works = await_agreement(run, &verdict);
+	if (check_interruption())
+		return undo_all(run, EX_TEMPFAIL);
+	if (!works) {
+		log_warnx("the verification has failed: %s", text_string(&verdict));
+		recall_firewalls(run);
+	}
+	if (!works && worked)
+		return undo_all(run, EX_UNAVAILABLE);
+	status = commit_all(run);
+	if (status == 0 && !works)
+		users_served_check(&run->context->cluster);
+	if (status == 0 && works)
+		verify_and_report(run, &verdict);
+	else if (status == 0)
+		log_warnx(
+		    "the nodes keep the new configuration, because there is no working "
+		    "one to return to; \"cmonha-ui verify\" looks for the cause");
+	return works ? status : EX_UNAVAILABLE;
+}
+
+int
+remote_apply(const struct remote_request *request)
+{
+	AUTO(remote_run) run = {.request = request,
+	    .context = context_create(&(struct inputs){0}),
+	    .sessions.is_interrupted = &is_interrupted};
+	int status;
+
+	/* Progress and messages keep their order in a log. */
+	setvbuf(stdout, NULL, _IOLBF, 0);
+	run.context->report = &run.warnings;
+	status = context_read(run.context);
+	fputs(text_string(&run.warnings.lines), stderr);
+	if (status == 0)
+		status = choose_targets(&run);
+	if (status)
+		return status;
+	catch_signals();
+	/*
+	 * Restore PATH for ssh, and for the programs that the operator's configuration
+	 * makes it run.
+	 */
+	process_restore_path();
+	status = connect_all(&run);
+	sessions_forget_password(&run.sessions);
+	if (status == 0)
+		status = check_all(&run);
+	if (status) {
+		log_warnx("no node was changed");
+		return status;
+	}
+	choose_order(&run);
+	if (!request->dry_run)
+		return apply_all(&run);
+	FOR_EACH (target, run.order, run.order_count)
+		dry_run_print_differences((*target)->node->name, (*target)->checked,
+		    json_object_size(run.originals) > 0);
+	return 0;
+}

@@ -1,0 +1,27 @@
+/*
+ * `cmonha-ui apply --cluster`: this host's files are checked on every node, then
+ * applied on one after the other, and kept only if all have succeeded. It runs as the
+ * operator, with the operator's ssh; all that needs root is done by the agents.
+ */
+#ifndef CMONHA_REMOTE_REMOTE_APPLY_H
+#define CMONHA_REMOTE_REMOTE_APPLY_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct remote_request {
+	char *const *skipped; /* names of nodes that are left alone */
+	size_t skipped_count;
+	bool dry_run;
+	bool skips_preflight;
+	/*
+	 * Files that other nodes have applied and this host has never had are
+	 * overwritten.
+	 */
+	bool overwrites;
+};
+
+/* Returns an exit status, and logs an error unless it is 0. */
+int remote_apply(const struct remote_request *request);
+
+#endif

@@ -1,0 +1,56 @@
+/*
+ * The connection of `apply --cluster` to the agent on one node: a child process that is
+ * ssh (see ssh_route.h), or for this host the agent itself.
+ */
+#ifndef CMONHA_REMOTE_SESSION_H
+#define CMONHA_REMOTE_SESSION_H
+
+#include <signal.h>
+
+#include "cluster/cluster.h"
+#include "remote/channel.h"
+
+struct session {
+	const char *name; /* the node's name, for messages; not owned */
+	bool is_remote;   /* the agent is reached by ssh */
+	bool is_misled; /* ssh to the name reached a host without the node's address */
+	/* The operator was asked for the password, or sudo has received it. */
+	bool has_used_password;
+	pid_t pid; /* 0: not connected */
+	struct channel channel;
+	int errors;       /* the child's standard error */
+	struct text said; /* the text that was read from `errors` */
+	char *fault;      /* why the session is disconnected, with the remedy */
+};
+
+/* All sessions of a run: while one is waited for, the others are kept alive. */
+struct sessions {
+	struct session at[NODES_MAX + 1];
+	size_t count;
+	volatile sig_atomic_t *is_interrupted; /* ends the wait for a login */
+	struct text password; /* sudo's password; empty until a node asks for it */
+};
+
+/*
+ * Logs in to the node, or starts the agent here if `node` is NULL, and waits for its
+ * greeting. Never returns NULL: after a failure the session has a fault. If it has used
+ * the password too, the caller opens no other session, since each refusal counts
+ * towards locking the account.
+ */
+struct session *
+session_open(struct sessions *sessions, const char *name, const struct node *node);
+
+/* Call this when all sessions are open. */
+void sessions_forget_password(struct sessions *sessions);
+
+/* Returns the reply for json_decref(), or NULL if the session has a fault. */
+json_t *session_ask(struct sessions *sessions, struct session *session,
+    const json_t *request, int milliseconds);
+
+/* Call this about every CHANNEL_PULSE_MS during other work. */
+void sessions_pulse(struct sessions *sessions);
+
+/* Ends all sessions, and waits until the agents have released their locks. */
+void sessions_free(struct sessions *sessions);
+
+#endif

@@ -1,0 +1,126 @@
+#include "remote/visit.h"
+
+#include <poll.h>
+
+#include "base/file.h"
+#include "base/member.h"
+#include "base/network.h"
+#include "clustercontrol/timing.h"
+#include "host/ports.h"
+#include "overview/cluster_state.h"
+#include "plan/applied.h"
+#include "plan/default_ports.h"
+#include "verify/verification.h"
+
+/* A new check must hear from a slow controller, and then reach the leader. */
+#define STARTING_MS (REPLY_MS + 2 * FOLLOW_PATIENCE_MS)
+#define STEP_MS     120000
+#define PAUSE_MS    250
+
+void
+visit_from_here(const char *vip, json_t *reply)
+{
+	AUTO_FREE struct applied *applied = applied_read("");
+	const struct prefix_list entrances = cluster_entrances(&applied->cluster);
+	json_auto_t *findings = json_array(), *seen = json_array();
+	struct verification verification = {.cluster = &applied->cluster,
+	    .self = applied->self,
+	    .has_default_ports = file_exists(NFT_PROGRAM) &&
+				 ports_is_free(REDIRECT_TLS_PORT) &&
+				 ports_is_free(REDIRECT_HTTP_PORT),
+	    .findings = findings,
+	    .seen = seen};
+
+	FOR_EACH_IN (known, &entrances)
+		if (streq(vip, ADDRESS_TEXT(&known->address)) &&
+		    !network_has(&known->address))
+			verify_pages(&verification, &known->address);
+	if (json_array_size(findings) || json_array_size(seen))
+		member_set_bool(reply, "served", !json_array_size(findings));
+	member_set_string(
+	    reply, "fault", member_text(json_array_get(findings, 0), "text"));
+}
+
+/* Waiting is of no use while every controller is known to be stopped. */
+static bool
+may_get_leader(const struct cluster *cluster)
+{
+	AUTO_ANSWERS(answers);
+
+	query_nodes(cluster, query_time_limit(cluster), -1, answers);
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (cluster->nodes[i].roles & NODE_CONTROLLER &&
+		    !member_is(answers[i].status, "reason", "refused"))
+			return true;
+	return false;
+}
+
+/* One node that gets the page is enough. An agent before 0.9.0 refuses the step. */
+static enum visit_result
+ask_nodes(struct sessions *sessions, const struct cluster *cluster, const char *vip,
+    clock_ms_t deadline, struct text *fault)
+{
+	json_auto_t *request = json_pack("{s:s, s:s}", "step", "visit", "vip", vip);
+	enum visit_result result = VISIT_UNTRIED;
+
+	FOR_EACH_IN (session, sessions) {
+		json_auto_t *reply = session_ask(sessions, session, request, STEP_MS);
+
+		if (member_is_true(reply, "served"))
+			return VISIT_SERVED;
+		if (!member(reply, "served"))
+			continue;
+		result = VISIT_FAILED;
+		text_clear(fault);
+		text_addf(fault, "%s gets no page through %s: %s", session->name,
+		    cluster_is_balanced(cluster) ? "a proxy" : "the virtual IP",
+		    member_string(reply, "fault"));
+		if (*sessions->is_interrupted || clock_left(deadline) == 0)
+			break;
+	}
+	return result;
+}
+
+static struct prefix_list
+find_entrances(const struct cluster *cluster)
+{
+	struct cluster_state state;
+	AUTO_ANSWERS(answers);
+
+	if (!cluster_is_balanced(cluster))
+		return cluster->vips;
+	query_nodes(cluster, query_time_limit(cluster), -1, answers);
+	state = cluster_state_find(cluster, answers);
+	/* The checks may refuse this host, which need not be a node. */
+	return state.holders[0] ? cluster_state_entrances(&state)
+				: cluster_entrances(cluster);
+}
+
+enum visit_result
+visit_all(struct sessions *sessions, const struct cluster *cluster, struct text *faults)
+{
+	clock_ms_t deadline = clock_now() + STARTING_MS;
+	const struct prefix_list entrances = find_entrances(cluster);
+	enum visit_result worst = VISIT_SERVED;
+
+	FOR_EACH_IN (vip, &entrances) {
+		const char *address = ADDRESS_TEXT(&vip->address);
+		AUTO(text) fault = {0};
+		enum visit_result result;
+
+		while ((result = ask_nodes(sessions, cluster, address, deadline,
+			    &fault)) == VISIT_FAILED &&
+		       !*sessions->is_interrupted && clock_left(deadline) > 0 &&
+		       may_get_leader(cluster))
+			poll(NULL, 0, PAUSE_MS);
+		if (result == VISIT_FAILED)
+			text_addf(
+			    faults, "warning: %s\n", text_make_printable(fault.data));
+		else if (result == VISIT_UNTRIED)
+			text_addf(faults,
+			    "no other node could ask for a page at %s; try that address from a user's machine\n",
+			    address);
+		worst = result > worst ? result : worst;
+	}
+	return worst;
+}

@@ -1,0 +1,28 @@
+/*
+ * Checks whether a page is served through each virtual IP after `apply --cluster`. A
+ * node that does not hold the address requests the page, because the holder's own
+ * request would pass neither the network nor a firewall.
+ */
+#ifndef CMONHA_REMOTE_VISIT_H
+#define CMONHA_REMOTE_VISIT_H
+
+#include "remote/session.h"
+
+/* The results are ordered from best to worst. */
+enum visit_result { VISIT_SERVED, VISIT_UNTRIED, VISIT_FAILED };
+
+/*
+ * Requests the page on the agent's side. `reply` gets `served`, and the `fault` if that
+ * is false. It gets neither from the holder, or if no forward is for browsers.
+ */
+void visit_from_here(const char *vip, json_t *reply);
+
+/*
+ * Asks the agents to request the pages, and gives new health checks time to find the
+ * leader. Returns the worst result, and appends a line for each virtual IP that has not
+ * served a page.
+ */
+enum visit_result visit_all(
+    struct sessions *sessions, const struct cluster *cluster, struct text *faults);
+
+#endif
