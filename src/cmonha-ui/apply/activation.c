@@ -4,9 +4,9 @@
 #include <sys/stat.h>
 
 #include "apply/readiness.h"
-#include "programs/xinetd.h"
 #include "deploy/managed_file.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
+#include "programs/xinetd.h"
 
 void
 activation_compare(struct activation *activation, const struct plan *used)
@@ -59,7 +59,7 @@ stop(const struct activation *activation, enum service service)
 	/* A rollback may start again what this run has stopped. */
 	activation->scope->startable[service] =
 	    !scope_excludes(activation->scope, service);
-	result = service_stop_or_reload(service);
+	result = systemd_stop_or_reload(service);
 	if (service != SERVICE_XINETD)
 		return result;
 	readiness_port_free(activation->check_port, READINESS_MS);
@@ -74,7 +74,7 @@ static int
 reload_xinetd(const struct machine *machine, bool may_start)
 {
 	const char *path = BELOW(machine->root, CLUSTER_FILE_APPLIED);
-	int result = service_reload(SERVICE_XINETD, may_start);
+	int result = systemd_reload(SERVICE_XINETD, may_start);
 
 	if (result == 0 && utimensat(AT_FDCWD, path, NULL, AT_SYMLINK_NOFOLLOW) < 0)
 		log_warn("%s: cannot set its time", path);
@@ -91,16 +91,16 @@ start_or_reload(const struct activation *activation, enum service service)
 	    activation->scope->kind == SCOPE_ALL && xinetd_enable(machine) < 0)
 		return -1;
 	if (!activation->changed[service])
-		return !may_start || service_is_active(service)
+		return !may_start || systemd_is_active(service)
 			   ? 0
-			   : service_start(service);
+			   : systemd_start(service);
 	/*
 	 * The socket goes on listening if only the service that it starts has changed.
 	 */
 	if (service_row(service)->activates && !activation->unit_changed[service])
-		return service_replace(service, may_start);
+		return systemd_replace(service, may_start);
 	return service == SERVICE_XINETD ? reload_xinetd(machine, may_start)
-					 : service_reload(service, may_start);
+					 : systemd_reload(service, may_start);
 }
 
 static bool
@@ -138,7 +138,7 @@ serve(const struct activation *activation, enum service service)
 	}
 	if (activation->back)
 		log_warnx("%s %s", service_unit(service),
-		    service_is_active(service) ? "still uses the new files"
+		    systemd_is_active(service) ? "still uses the new files"
 					       : "is not running");
 	return -1;
 }
@@ -154,8 +154,8 @@ start_helpers(const struct activation *activation)
 		if (service_row(service)->is_helper &&
 		    activation->plan->services[service] &&
 		    scope_may_start(activation->scope, service) &&
-		    !service_is_active(service))
-			service_start(service);
+		    !systemd_is_active(service))
+			systemd_start(service);
 }
 
 int
@@ -165,16 +165,16 @@ activation_run(const struct activation *activation)
 	bool opens_old_port =
 	    wanted[SERVICE_OLD_PORT_SOCKET] &&
 	    scope_may_start(activation->scope, SERVICE_OLD_PORT_SOCKET) &&
-	    !service_is_active(SERVICE_OLD_PORT_SOCKET);
+	    !systemd_is_active(SERVICE_OLD_PORT_SOCKET);
 	int result;
 
 	/*
 	 * A socket unit releases its port when systemd reads that the port has changed.
 	 */
 	if (opens_old_port)
-		service_start_unit(service_unit(SERVICE_OLD_PORT_SOCKET));
-	result = activation->units ? service_reload_units() : 0;
-	service_begin_batch();
+		systemd_start_unit(service_unit(SERVICE_OLD_PORT_SOCKET));
+	result = activation->units ? systemd_reload_units() : 0;
+	systemd_begin_batch();
 	/*
 	 * Services are stopped first, because xinetd and systemd's socket use the same
 	 * port. keepalived stops before HAProxy, so that the virtual IP fails over
@@ -193,9 +193,9 @@ activation_run(const struct activation *activation)
 	 * check's socket did not share the port.
 	 */
 	if (result == 0 && opens_old_port)
-		result = service_start(SERVICE_OLD_PORT_SOCKET);
+		result = systemd_start(SERVICE_OLD_PORT_SOCKET);
 	if (result == 0)
 		start_helpers(activation);
-	service_end_batch();
+	systemd_end_batch();
 	return result;
 }

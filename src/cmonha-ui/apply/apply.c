@@ -5,16 +5,20 @@
 #include <sys/stat.h>
 #include <sysexits.h>
 
-#include "apply/users_served.h"
-#include "apply/generation.h"
 #include "apply/changelog.h"
-#include "apply/rollback_target.h"
+#include "apply/generation.h"
 #include "apply/peers.h"
 #include "apply/recovery.h"
+#include "apply/rollback_target.h"
 #include "apply/transaction.h"
+#include "apply/users_served.h"
 #include "base/clock.h"
 #include "base/member.h"
+#include "deploy/leftovers.h"
+#include "deploy/lineage.h"
+#include "deploy/managed_file.h"
 #include "deploy/provenance.h"
+#include "deploy/systemd.h"
 #include "host/event_log.h"
 #include "host/inspection_report.h"
 #include "host/selinux.h"
@@ -23,10 +27,6 @@
 #include "programs/nftables.h"
 #include "programs/redirection.h"
 #include "programs/xinetd.h"
-#include "deploy/leftovers.h"
-#include "deploy/lineage.h"
-#include "deploy/managed_file.h"
-#include "deploy/service.h"
 
 #define POLL_ADDRESSES_MS 1000
 /* What a step returns if there is nothing more to do; no exit status. */
@@ -257,18 +257,18 @@ start_helpers(const struct run *run)
 	inspection_report_discard(context->machine.root);
 	if (scope_excludes(&run->scope, SERVICE_WATCH))
 		return;
-	service_queue_unit(UNIT_WEB_UI_PATH);
-	service_queue_unit(service_unit(SERVICE_HISTORY));
+	systemd_queue_unit(UNIT_WEB_UI_PATH);
+	systemd_queue_unit(service_unit(SERVICE_HISTORY));
 	if (run->scope.kind == SCOPE_ALL) {
 		/* What they failed to do is done now. */
-		service_forget_failure(UNIT_SETUP);
-		service_forget_failure(UNIT_REFRESH);
+		systemd_forget_failure(UNIT_SETUP);
+		systemd_forget_failure(UNIT_REFRESH);
 		nftables_repair(&context->machine);
 	}
 	if (context->plan.services[SERVICE_XINETD])
-		service_queue_unit(UNIT_XINETD_GUARD);
+		systemd_queue_unit(UNIT_XINETD_GUARD);
 	if (machine_has(&context->machine, ROLLOUT_FILE))
-		service_queue_unit(UNIT_ROLLOUT);
+		systemd_queue_unit(UNIT_ROLLOUT);
 }
 
 /* An image has no history: it would become that of each machine that is made from it.
@@ -305,7 +305,7 @@ list_stopped(struct run *run)
 
 	FOR_EACH_SERVICE (service)
 		if (context->machine.services && run->scope.kind == SCOPE_ALL &&
-		    context->plan.services[service] && !service_is_active(service))
+		    context->plan.services[service] && !systemd_is_active(service))
 			text_add_item(&run->started, service_unit(service));
 }
 
@@ -450,7 +450,7 @@ conclude(const struct run *run)
 	    !run->request->is_part_of_all)
 		users_served_check(&context->cluster);
 	if (run->has_systemd && run->request->files_only) {
-		if (service_reload_units() < 0)
+		if (systemd_reload_units() < 0)
 			return EX_UNAVAILABLE;
 		log_info("nothing was started or reloaded, because of --no-start");
 	}
@@ -462,7 +462,7 @@ conclude(const struct run *run)
 int
 apply_run(const struct apply_request *request)
 {
-	static const enum service_jobs jobs[] = {[SCOPE_ALL] = JOBS_AWAITED,
+	static const enum systemd_jobs jobs[] = {[SCOPE_ALL] = JOBS_AWAITED,
 	    [SCOPE_RUNNING] = JOBS_YIELDING,
 	    [SCOPE_XINETD_STOPS] = JOBS_UNORDERED};
 	AUTO(run) run = {.request = request,
@@ -473,7 +473,7 @@ apply_run(const struct apply_request *request)
 
 	run.has_systemd = run.context->machine.services;
 	run.context->machine.services &= !request->files_only;
-	service_set_jobs(jobs[request->scope]);
+	systemd_set_jobs(jobs[request->scope]);
 	if (status == 0)
 		status = request->source == APPLY_EDITED ? load_edited(&run)
 							 : load_stored(&run);

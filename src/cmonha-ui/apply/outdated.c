@@ -6,11 +6,11 @@
 #include "apply/restart_turn.h"
 #include "base/member.h"
 #include "base/network.h"
+#include "deploy/systemd.h"
 #include "host/pending_restart.h"
 #include "host/units.h"
 #include "host/watch_report.h"
 #include "plan/applied.h"
-#include "deploy/service.h"
 #include "vrrp/vrrp_directory.h"
 
 /* An apply that runs meanwhile reloads too. */
@@ -28,7 +28,7 @@ static char *
 describe(const struct machine *machine, enum service service)
 {
 	return unit_describe_outdated(
-	    machine->root, service, service_main_pid(service));
+	    machine->root, service, systemd_main_pid(service));
 }
 
 static bool
@@ -39,8 +39,8 @@ is_outdated(const struct machine *machine, enum service service)
 	/* It would start again by itself, but be missed by a status meanwhile. */
 	if (service == SERVICE_WATCH)
 		return units_watcher_is_outdated(machine->root) &&
-		       !service_is_stopped(service);
-	sentence = service_is_active(service) ? describe(machine, service) : NULL;
+		       !systemd_is_stopped(service);
+	sentence = systemd_is_active(service) ? describe(machine, service) : NULL;
 	return sentence != NULL;
 }
 
@@ -51,9 +51,9 @@ replace(const struct machine *machine, enum service service)
 	AUTO_FREE char *sentence = NULL;
 
 	if ((service_row(service)->replacement == REPLACED_BY_RELOAD
-		    ? service_reload(service, false)
-		    : service_restart(service)) < 0)
-		return service_is_withdrawn(service) ? 0 : -1;
+		    ? systemd_reload(service, false)
+		    : systemd_restart(service)) < 0)
+		return systemd_is_withdrawn(service) ? 0 : -1;
 	deadline = clock_now() + REPLACED_MS;
 	while (is_outdated(machine, service)) {
 		if (clock_left(deadline) == 0) {
@@ -124,7 +124,7 @@ restart_keepalived(const struct machine *machine)
 static int
 replace_keepalived(const struct machine *machine)
 {
-	pid_t pid = service_main_pid(SERVICE_KEEPALIVED);
+	pid_t pid = systemd_main_pid(SERVICE_KEEPALIVED);
 	/* An earlier update has left it to the inspection already. */
 	int patience = pending_restart_read(machine->root) == pid ? 0 : TURN_MS;
 
@@ -146,7 +146,7 @@ outdated_replace(const struct machine *machine)
 
 	if (status)
 		return status;
-	service_set_jobs(JOBS_YIELDING);
+	systemd_set_jobs(JOBS_YIELDING);
 	FOR_EACH_SERVICE (service)
 		if (service_row(service)->replacement != REPLACED_BY_OTHERS &&
 		    is_outdated(machine, service) &&
@@ -167,10 +167,10 @@ outdated_resume(const struct machine *machine)
 	lock = machine_lock(machine, 0);
 	if (lock < 0)
 		return;
-	service_set_jobs(JOBS_YIELDING);
+	systemd_set_jobs(JOBS_YIELDING);
 	if (is_outdated(machine, SERVICE_KEEPALIVED))
 		restart_keepalived(machine);
 	else
 		machine_remove(machine, PENDING_RESTART_FILE);
-	service_set_jobs(JOBS_AWAITED);
+	systemd_set_jobs(JOBS_AWAITED);
 }

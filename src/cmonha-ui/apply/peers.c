@@ -3,10 +3,10 @@
 #include <poll.h>
 
 #include "base/member.h"
+#include "deploy/systemd.h"
 #include "overview/query.h"
 #include "overview/view.h"
 #include "plan/applied.h"
-#include "deploy/service.h"
 
 #define QUERY_MS 2000
 #define PAUSE_MS 5000
@@ -132,7 +132,7 @@ peers_await_rollout(const struct machine *machine)
 		if (!keeps_anything(applied))
 			return 0;
 		if (peers_have_caught_up(machine))
-			service_queue_unit(UNIT_REFRESH);
+			systemd_queue_unit(UNIT_REFRESH);
 	}
 }
 

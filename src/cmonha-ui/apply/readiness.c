@@ -8,7 +8,7 @@
 #include "base/listener.h"
 #include "base/member.h"
 #include "base/network.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 #include "haproxy/haproxy_socket.h"
 #include "http/transfer.h"
 #include "overview/query.h"
@@ -129,11 +129,11 @@ haproxy_fault(const struct machine *machine, const struct plan *plan, pid_t befo
 static const char *
 keepalived_fault(void)
 {
-	int pid = service_main_pid(SERVICE_KEEPALIVED);
+	int pid = systemd_main_pid(SERVICE_KEEPALIVED);
 
 	poll(NULL, 0, SETTLE_MS);
-	if (!service_is_active(SERVICE_KEEPALIVED) ||
-	    service_main_pid(SERVICE_KEEPALIVED) != pid)
+	if (!systemd_is_active(SERVICE_KEEPALIVED) ||
+	    systemd_main_pid(SERVICE_KEEPALIVED) != pid)
 		return "it keeps exiting and restarting";
 	return NULL;
 }
@@ -165,7 +165,7 @@ readiness_runs_other_files(
 	 */
 	if (plan->services[service] && service_row(service)->ports & PORT_CHECK)
 		differs = !listener_is_there(&address_any, plan->cluster->check_port);
-	return differs && service_is_active(service);
+	return differs && systemd_is_active(service);
 }
 
 pid_t
@@ -192,7 +192,7 @@ service_fault(const struct machine *machine, const struct plan *plan,
 		return check_fault(plan, before);
 	if (service == SERVICE_HAPROXY)
 		return haproxy_fault(machine, plan, before);
-	if (!service_is_active(service))
+	if (!systemd_is_active(service))
 		return "it is not running";
 	if (service == SERVICE_LEADER && !listener_is_of_user(&address_loopback,
 					     plan->cluster->leader_port, geteuid()))

@@ -3,10 +3,10 @@
 #include "apply/activation.h"
 #include "apply/generation.h"
 #include "compat/journal.h"
+#include "deploy/managed_file.h"
+#include "deploy/systemd.h"
 #include "plan/applied.h"
 #include "programs/ccmgr.h"
-#include "deploy/managed_file.h"
-#include "deploy/service.h"
 
 void
 recovery_hold_signals(sigset_t *before)
@@ -96,7 +96,7 @@ restore_services(struct activation *activation, struct plan *plan, bool at_start
 	for (enum service i = 0; i < SERVICES; i++)
 		if (plan->services[i] &&
 		    (activation->scope->stopped[i] ||
-			(at_start && (i == SERVICE_HAPROXY || service_is_inactive(i)))))
+			(at_start && (i == SERVICE_HAPROXY || systemd_is_inactive(i)))))
 			activation->changed[i] = false;
 	return activation_run(activation);
 }
@@ -161,8 +161,8 @@ recovery_run_at_start(const struct machine *machine)
 {
 	enum recovery result;
 
-	service_set_jobs(JOBS_QUEUED);
+	systemd_set_jobs(JOBS_QUEUED);
 	result = recover(machine, WHOLE_SCOPE, true);
-	service_set_jobs(JOBS_AWAITED);
+	systemd_set_jobs(JOBS_AWAITED);
 	return result;
 }

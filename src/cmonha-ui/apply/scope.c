@@ -2,8 +2,8 @@
 
 #include <poll.h>
 
+#include "deploy/systemd.h"
 #include "programs/xinetd.h"
-#include "deploy/service.h"
 
 #define JOBS_MS      30000 /* longer than both services take to stop */
 #define POLL_JOBS_MS 50
@@ -19,7 +19,7 @@ wait_for_jobs(void)
 
 	for (enum service service = 0; service < SERVICES; service++)
 		while (
-		    service_has_job(service_unit(service)) && clock_left(deadline) > 0)
+		    systemd_has_job(service_unit(service)) && clock_left(deadline) > 0)
 			poll(NULL, 0, POLL_JOBS_MS);
 }
 
@@ -46,7 +46,7 @@ is_new(const struct machine *machine, const struct plan *plan, enum service serv
 		has_file_of(machine, plan, SERVICE_XINETD)))
 		return false;
 	return !has_file_of(machine, plan, service) &&
-	       (service_is_active(SERVICE_KEEPALIVED) ||
+	       (systemd_is_active(SERVICE_KEEPALIVED) ||
 		   (service == SERVICE_WATCH && !(plan->self->roles & NODE_PROXY)));
 }
 
@@ -67,7 +67,7 @@ replaces_running(
 	return other != SERVICES && !plan->services[other] &&
 	       has_file_of(machine, plan, other) &&
 	       !has_file_of(machine, plan, service) &&
-	       (service_is_active(other) ||
+	       (systemd_is_active(other) ||
 		   (other == SERVICE_XINETD && xinetd_is_installed(machine) == 0));
 }
 
@@ -83,8 +83,8 @@ scope_note_stopped(struct scope *scope)
 		wait_for_jobs();
 	FOR_EACH_SERVICE (service)
 		scope->stopped[service] =
-		    service_is_stopped(service) ||
-		    (xinetd_waits && service_has_job(service_unit(service)));
+		    systemd_is_stopped(service) ||
+		    (xinetd_waits && systemd_has_job(service_unit(service)));
 }
 
 void
@@ -122,5 +122,5 @@ bool
 scope_excludes(const struct scope *scope, enum service service)
 {
 	return !scope_may_start(scope, service) &&
-	       (scope->stopped[service] || service_is_withdrawn(service));
+	       (scope->stopped[service] || systemd_is_withdrawn(service));
 }

@@ -4,28 +4,28 @@
 #include <string.h>
 
 #include "apply/activation.h"
-#include "apply/generation.h"
 #include "apply/changelog.h"
+#include "apply/generation.h"
 #include "apply/readiness.h"
 #include "apply/recovery.h"
 #include "base/network.h"
 #include "base/process.h"
-#include "deploy/lineage.h"
+#include "certificate/certificate.h"
 #include "certificate/certificate_received.h"
+#include "deploy/lineage.h"
+#include "deploy/managed_file.h"
+#include "deploy/systemd.h"
 #include "host/drain.h"
 #include "host/event_log.h"
 #include "host/inspection_report.h"
 #include "plan/applied.h"
-#include "certificate/certificate.h"
-#include "s9s/refusals.h"
 #include "programs/ccmgr.h"
 #include "programs/haproxy_secrets.h"
 #include "programs/redirection.h"
 #include "programs/served_certificate.h"
 #include "programs/services_line.h"
 #include "programs/xinetd.h"
-#include "deploy/managed_file.h"
-#include "deploy/service.h"
+#include "s9s/refusals.h"
 #include "vrrp/vrrp_directory.h"
 
 #define VALIDATOR_MS        15000
@@ -188,7 +188,7 @@ enable_services(const struct machine *machine, const struct scope *scope,
 		if (plan->services[i] &&
 		    (scope->kind == SCOPE_ALL ||
 			(i == SERVICE_CHECK_SOCKET && !installed->services[i])))
-			failed |= service_enable(machine, i) < 0;
+			failed |= systemd_enable(machine, i) < 0;
 	if (failed)
 		log_warnx(
 		    "the services are not enabled: they will not start at the next boot");
@@ -221,7 +221,7 @@ switch_and_serve(const struct machine *machine, struct scope *scope, int from, i
 	activation_compare_running(&activation);
 	for (enum service i = 0; i < SERVICES; i++)
 		if (!machine->services && !plan->services[i])
-			service_disable(machine, i); /* while its unit file exists */
+			systemd_disable(machine, i); /* while its unit file exists */
 		else if (machine->services && plan->services[i] &&
 			 activation.changed[i])
 			activation.before[i] =
@@ -458,15 +458,15 @@ apply_remove(const struct machine *machine)
 
 	recovery_hold_signals(&signals);
 	result = ccmgr_restore(machine);
-	service_begin_batch();
+	systemd_begin_batch();
 	/* keepalived first; xinetd last, when its file is removed. */
 	for (enum service i = SERVICES; i-- > 0;)
 		if (!machine->services)
-			service_disable(machine, i);
+			systemd_disable(machine, i);
 		else if (i != SERVICE_XINETD)
-			result |= service_stop_or_reload(i);
+			result |= systemd_stop_or_reload(i);
 	if (machine->services)
-		service_stop_unit(UNIT_TARGET);
+		systemd_stop_unit(UNIT_TARGET);
 	/* Once more after an error: when the package is gone, nobody can try again. */
 	if (remove_files(machine) < 0)
 		result |= remove_files(machine);
@@ -479,8 +479,8 @@ apply_remove(const struct machine *machine)
 	result |= machine_remove(machine, DRAIN_FILE);
 	/* Only now: while there is a cluster file, the watcher may start them. */
 	if (machine->services) {
-		service_stop_unit(UNIT_S9S);
-		service_stop_unit(service_unit(SERVICE_HISTORY));
+		systemd_stop_unit(UNIT_S9S);
+		systemd_stop_unit(service_unit(SERVICE_HISTORY));
 	}
 	result |= refusals_remove(machine->root);
 	result |= machine_remove(machine, ROLLED_BACK_FILE);
@@ -490,13 +490,13 @@ apply_remove(const struct machine *machine)
 	file_remove_tree(BELOW(machine->root, HISTORY_RUNTIME_DIRECTORY));
 	update_services_line(machine, "");
 	if (machine->services) {
-		result |= service_reload_units();
-		result |= service_stop_or_reload(SERVICE_XINETD);
+		result |= systemd_reload_units();
+		result |= systemd_stop_or_reload(SERVICE_XINETD);
 		result |= port ? readiness_check_stopped(
 				     &address_loopback, port, READINESS_MS)
 			       : 0;
 	}
-	service_end_batch();
+	systemd_end_batch();
 	result |= xinetd_restore(machine);
 	recovery_release_signals(&signals);
 	return result < 0 ? APPLY_INCOMPLETE : APPLY_DONE;

@@ -4,9 +4,9 @@
 
 #include "apply/apply.h"
 #include "apply/peers.h"
+#include "deploy/systemd.h"
 #include "plan/applied.h"
 #include "programs/xinetd.h"
-#include "deploy/service.h"
 
 static bool
 is_first_installation(const struct machine *machine)
@@ -45,8 +45,8 @@ is_losing_xinetd(const struct machine *machine)
 
 	return applied->cluster.node_count && applied->cluster.server == SERVER_AUTO &&
 	       machine_has(machine, XINETD_FILE) &&
-	       service_has_job(service_unit(SERVICE_XINETD)) &&
-	       !service_has_job("shutdown.target") && !machine_is_locked(machine);
+	       systemd_has_job(service_unit(SERVICE_XINETD)) &&
+	       !systemd_has_job("shutdown.target") && !machine_is_locked(machine);
 }
 
 /* What was stopped, disabled or edited since the last apply stays so. */

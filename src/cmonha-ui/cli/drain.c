@@ -13,6 +13,7 @@
 #include "cli/command.h"
 #include "cli/drain_notice.h"
 #include "cli/drain_turn.h"
+#include "deploy/systemd.h"
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/haproxy_stat.h"
 #include "haproxy/requests.h"
@@ -25,7 +26,6 @@
 #include "overview/judgement.h"
 #include "overview/view.h"
 #include "plan/applied.h"
-#include "deploy/service.h"
 #include "vrrp/handover.h"
 #include "vrrp/vrrp_directory.h"
 
@@ -84,8 +84,8 @@ leave_state(const char *state)
 	clock_ms_t deadline = clock_now() + FOLLOW_MS;
 	bool has_left = false;
 
-	if (!service_is_active(SERVICE_WATCH) ||
-	    service_reload(SERVICE_WATCH, false) < 0)
+	if (!systemd_is_active(SERVICE_WATCH) ||
+	    systemd_reload(SERVICE_WATCH, false) < 0)
 		return false;
 	while (!has_left && clock_left(deadline) > 0) {
 		json_auto_t *report = watch_report_read("");
@@ -206,11 +206,11 @@ wait_for_successor(const struct context *context, struct answer *answers)
 static const char *
 find_obstacle(const struct context *context, struct answer *answers, bool force)
 {
-	if (!service_is_active(cluster_is_balanced(&context->cluster)
+	if (!systemd_is_active(cluster_is_balanced(&context->cluster)
 				   ? SERVICE_HAPROXY
 				   : SERVICE_KEEPALIVED))
 		return NULL;
-	if (!service_is_active(SERVICE_WATCH))
+	if (!systemd_is_active(SERVICE_WATCH))
 		return "the watcher does not run: run \"systemctl start " UNIT_TARGET
 		       "\"";
 	if (!force && !wait_for_successor(context, answers))
@@ -309,7 +309,7 @@ replace_worker(int worker)
 	clock_ms_t deadline = clock_now() + FOLLOW_MS;
 	int next;
 
-	if (worker <= 0 || service_reload(SERVICE_HAPROXY, false) < 0)
+	if (worker <= 0 || systemd_reload(SERVICE_HAPROXY, false) < 0)
 		return false;
 	while (((next = find_worker()) == worker || !next) && clock_left(deadline) > 0)
 		poll(NULL, 0, FINISH_POLL_MS);
@@ -325,7 +325,7 @@ leave_balancer(const struct cluster *cluster, bool force)
 {
 	int worker;
 
-	if (!service_is_active(SERVICE_HAPROXY))
+	if (!systemd_is_active(SERVICE_HAPROXY))
 		return;
 	balancer_tell_haproxy("", false);
 	log_info("waiting %d s for the load balancer to notice",
@@ -488,7 +488,7 @@ undrain(const struct cluster *cluster, const struct node *self)
 	if (cluster_is_balanced(cluster)) {
 		if (!rejoin_balancer(cluster, self))
 			puts("it cannot take users yet: see \"cmonha-ui status\"");
-	} else if (!leave_state("fault") || !service_is_active(SERVICE_KEEPALIVED)) {
+	} else if (!leave_state("fault") || !systemd_is_active(SERVICE_KEEPALIVED)) {
 		puts("it cannot have the virtual IP yet: see \"cmonha-ui status\"");
 	}
 	return 0;

@@ -10,7 +10,7 @@
 #include "base/listener.h"
 #include "base/member.h"
 #include "cluster/finding.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 #include "haproxy/haproxy_stat.h"
 #include "host/node_state.h"
 #include "host/ports.h"
@@ -169,7 +169,7 @@ list_services(
 
 		if (service_row(service)->is_helper && is_needed && machine->services)
 			member_set_string(services, service_unit(service),
-			    service_is_active(service) ? "active" : "inactive");
+			    systemd_is_active(service) ? "active" : "inactive");
 	}
 	return services;
 }

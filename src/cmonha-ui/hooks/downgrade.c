@@ -6,6 +6,8 @@
 #include "apply/recovery.h"
 #include "base/process.h"
 #include "cluster/ini.h"
+#include "deploy/managed_file.h"
+#include "deploy/systemd.h"
 #include "host/drain.h"
 #include "host/watch_report.h"
 #include "plan/applied.h"
@@ -14,8 +16,6 @@
 #include "programs/redirection.h"
 #include "programs/served_certificate.h"
 #include "programs/xinetd.h"
-#include "deploy/managed_file.h"
-#include "deploy/service.h"
 #include "vrrp/vrrp_directory.h"
 
 #define EDIT_MS 5000
@@ -79,11 +79,11 @@ downgrade_before_follow(const struct machine *machine)
 		    ARGV("sed", "-i", "-E", DELETE_KEYS, applied), EDIT_MS));
 	result = ccmgr_restore(machine);
 	if (machine->services) {
-		result |= service_stop_or_reload(SERVICE_LEADER);
-		service_stop_unit(UNIT_ADDRESS);
-		service_stop_unit(UNIT_WEB_UI_PATH);
+		result |= systemd_stop_or_reload(SERVICE_LEADER);
+		systemd_stop_unit(UNIT_ADDRESS);
+		systemd_stop_unit(UNIT_WEB_UI_PATH);
 	} else {
-		service_disable(machine, SERVICE_LEADER);
+		systemd_disable(machine, SERVICE_LEADER);
 	}
 	result |= served_certificate_remove(machine);
 	result |= machine_remove(machine, CONFIG_DIRECTORY "/leader.cfg");
@@ -96,12 +96,12 @@ stop_new_units(const struct machine *machine)
 {
 	/* The last report of a node that is no proxy would be taken for a problem. */
 	if (!machine_has(machine, KEEPALIVED_CONF)) {
-		service_stop_or_reload(SERVICE_WATCH);
+		systemd_stop_or_reload(SERVICE_WATCH);
 		machine_remove(machine, WATCH_REPORT_FILE);
 	}
-	service_stop_unit(UNIT_LEADER_TARGET);
-	service_stop_unit(UNIT_ROLLOUT);
-	service_stop_unit(UNIT_XINETD_GUARD);
+	systemd_stop_unit(UNIT_LEADER_TARGET);
+	systemd_stop_unit(UNIT_ROLLOUT);
+	systemd_stop_unit(UNIT_XINETD_GUARD);
 }
 
 static int
@@ -114,7 +114,7 @@ leave_generations(const struct machine *machine)
 		return -1;
 	/* The socket and files that are kept for other nodes would be left behind. */
 	if (machine->services && installed.services[SERVICE_OLD_PORT_SOCKET])
-		service_stop_or_reload(SERVICE_OLD_PORT_SOCKET);
+		systemd_stop_or_reload(SERVICE_OLD_PORT_SOCKET);
 	FOR_EACH_FILE (file, &installed) {
 		if (file->service == SERVICE_OLD_PORT_SOCKET ||
 		    streq(file->target, ROLLOUT_FILE))

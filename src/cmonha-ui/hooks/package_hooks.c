@@ -6,13 +6,13 @@
 #include "apply/outdated.h"
 #include "apply/trigger.h"
 #include "cluster/login_keys.h"
+#include "deploy/systemd.h"
 #include "host/inspection_report.h"
 #include "plan/applied.h"
 #include "plan/plan.h"
 #include "plan/template_age.h"
 #include "preflight/vrrp_version.h"
 #include "programs/xinetd.h"
-#include "deploy/service.h"
 
 static void
 run_installed_programs(const struct machine *machine)
@@ -79,12 +79,12 @@ hook_installed(const struct machine *machine)
 	int status;
 
 	if (machine->services)
-		service_reload_units();
+		systemd_reload_units();
 	status = trigger_fire(machine, EVENT_INSTALLED);
 	if (is_first) {
 		if (machine_has(machine, SETUP_PENDING_FILE) && machine->services &&
 		    !machine_policy_forbids("start"))
-			service_queue_unit(UNIT_SETUP);
+			systemd_queue_unit(UNIT_SETUP);
 		if (status == 0)
 			hook_next_step(machine);
 	} else if (has_file || machine_has(machine, CLUSTER_FILE_APPLIED)) {

@@ -3,7 +3,7 @@
 #include <sysexits.h>
 
 #include "base/loaded.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 #include "s9s/s9s_poller.h"
 
 /* A check that restarts, or a controller that does, will need the list again. */
@@ -28,7 +28,7 @@ hook_s9s(const struct machine *machine)
 		bool is_idle = !demand.needs_list && clock_left(stays_until) == 0;
 
 		/* Only the watcher would start the unit again. */
-		if (is_idle && service_is_active(SERVICE_WATCH))
+		if (is_idle && systemd_is_active(SERVICE_WATCH))
 			return 0;
 		s9s_poller_turn(&poller, demand);
 		if (demand.needs_list || is_idle)

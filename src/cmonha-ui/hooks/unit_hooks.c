@@ -9,7 +9,7 @@
 #include "base/file.h"
 #include "base/network.h"
 #include "cluster/cluster.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/server_state.h"
 #include "host/drain.h"
@@ -121,7 +121,7 @@ has_own_files(const struct machine *machine)
 	if (!machine->services)
 		return false;
 	if (!is_clone)
-		service_queue_unit(UNIT_REFRESH);
+		systemd_queue_unit(UNIT_REFRESH);
 	poll(NULL, 0, REFUSAL_MS);
 	if (!is_clone)
 		return false;

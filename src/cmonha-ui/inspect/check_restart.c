@@ -3,7 +3,7 @@
 #include <signal.h>
 
 #include "base/listener_program.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 #include "http/transfer.h"
 #include "plan/applied.h"
 #include "plan/plan.h"
@@ -27,11 +27,11 @@ answers(int port)
 static bool
 was_stopped(enum service listener)
 {
-	if (service_has_job(service_unit(listener)))
+	if (systemd_has_job(service_unit(listener)))
 		return true;
-	return service_is_withdrawn(listener) &&
+	return systemd_is_withdrawn(listener) &&
 	       (listener != SERVICE_XINETD ||
-		   !service_unit_is_active(UNIT_XINETD_GUARD));
+		   !systemd_unit_is_active(UNIT_XINETD_GUARD));
 }
 
 bool
@@ -64,5 +64,5 @@ check_restart_run(const struct machine *machine)
 		return false;
 	log_warnx("%s no longer serves the health check: restarting it",
 	    service_unit(listener));
-	return service_revive(listener) == 0;
+	return systemd_revive(listener) == 0;
 }

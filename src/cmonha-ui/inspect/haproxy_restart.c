@@ -1,7 +1,7 @@
 #include "inspect/haproxy_restart.h"
 
 #include "base/process.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 #include "host/restart_request.h"
 #include "plan/plan.h"
 
@@ -44,11 +44,11 @@ restart_if_requested(const struct machine *machine, enum service service)
 	pid_t master = restart_request_remove(machine->root, service);
 
 	if (!master || !could_start(machine, service) ||
-	    service_main_pid(service) != master ||
-	    service_has_job(service_unit(service)) || machine_is_locked(machine))
+	    systemd_main_pid(service) != master ||
+	    systemd_has_job(service_unit(service)) || machine_is_locked(machine))
 		return;
 	log_warnx("restarting %s at the watcher's request", service_unit(service));
-	service_restart(service);
+	systemd_restart(service);
 }
 
 void

@@ -7,7 +7,7 @@
 #include "base/member.h"
 #include "cluster/finding.h"
 #include "deploy/provenance.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 #include "firewall/firewall.h"
 #include "host/inspection_report.h"
 #include "host/units.h"
@@ -30,7 +30,7 @@
 static void
 find_failed_units(json_t *findings)
 {
-	AUTO_FREE char *failed = service_list_failed();
+	AUTO_FREE char *failed = systemd_list_failed();
 
 	FOR_EACH_WORD (unit, failed, " ") {
 		bool is_helper = !streq(unit, UNIT_INSPECT);

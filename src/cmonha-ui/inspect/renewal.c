@@ -6,7 +6,7 @@
 #include "certificate/certificate.h"
 #include "certificate/certificate_received.h"
 #include "cluster/finding.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 #include "host/inspection_report.h"
 #include "plan/applied.h"
 #include "plan/default_ports.h"
@@ -79,10 +79,10 @@ renewal_load(const struct machine *machine)
 	    served_certificate_renew(machine, &update);
 	AUTO_FREE struct applied *applied = NULL;
 
-	if (update.changed && service_is_active(SERVICE_HAPROXY)) {
+	if (update.changed && systemd_is_active(SERVICE_HAPROXY)) {
 		applied = applied_read(machine->root);
-		service_set_jobs(JOBS_YIELDING);
-		if (service_reload(SERVICE_HAPROXY, false) == 0) {
+		systemd_set_jobs(JOBS_YIELDING);
+		if (systemd_reload(SERVICE_HAPROXY, false) == 0) {
 			wait_until_served(machine, applied);
 			log_warnx(
 			    "HAProxy was reloaded with the renewed certificate in %s",
@@ -91,7 +91,7 @@ renewal_load(const struct machine *machine)
 			served_certificate_undo(machine, &update);
 			text_addf(&update.why, "HAProxy cannot be reloaded");
 		}
-		service_set_jobs(JOBS_AWAITED);
+		systemd_set_jobs(JOBS_AWAITED);
 	}
 	if (update.why.length && !update.is_invalid)
 		file_replace(BELOW(machine->root, REFUSAL_FILE), &update.why, 0644);

@@ -11,7 +11,7 @@
 #include "base/process.h"
 #include "certificate/certificate.h"
 #include "cluster/keys.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 #include "host/balancer.h"
 #include "host/ports.h"
 #include "plan/applied.h"
@@ -168,7 +168,7 @@ static void
 check_unit(enum service service, struct place place, struct problems *problems)
 {
 	const char *unit = service_unit(service);
-	enum service_state state = service_state(service);
+	enum systemd_state state = systemd_state(service);
 	bool xinetd = service == SERVICE_XINETD;
 
 	if (state == SERVICE_MASKED)

@@ -6,7 +6,7 @@
 #include "base/value.h"
 #include "clustercontrol/web_ui.h"
 #include "deploy/managed_file.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 #include "plan/applied.h"
 
 #define RESOLVE_MS 2000
@@ -308,7 +308,7 @@ static bool
 may_repoint(const struct machine *machine)
 {
 	return machine->services || !ccmgr_server_pid(machine) ||
-	       service_is_active(SERVICE_LEADER);
+	       systemd_is_active(SERVICE_LEADER);
 }
 
 /*

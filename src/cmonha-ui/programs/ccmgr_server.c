@@ -6,7 +6,7 @@
 #include "base/listener.h"
 #include "base/process.h"
 #include "base/value.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 #include "host/web_ui_restart.h"
 #include "http/transfer.h"
 
@@ -116,7 +116,7 @@ ccmgr_server_pid(const struct machine *machine)
 	 * service.
 	 */
 	return machine->services || machine_at(machine->root).services
-		   ? service_unit_pid(CCMGR_UNIT)
+		   ? systemd_unit_pid(CCMGR_UNIT)
 		   : 0;
 }
 

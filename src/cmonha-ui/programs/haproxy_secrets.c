@@ -7,7 +7,7 @@
 #include "certificate/pem_bundle.h"
 #include "certificate/self_signed.h"
 #include "deploy/managed_file.h"
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 #include "host/balancer.h"
 #include "plan/applied.h"
 
@@ -32,14 +32,14 @@ static bool
 unit_names_copy(bool otherwise)
 {
 	AUTO_FREE char *command =
-	    service_property(service_unit(SERVICE_HAPROXY), "ExecStart");
+	    systemd_property(service_unit(SERVICE_HAPROXY), "ExecStart");
 	bool names = names_copy(
 	    &(struct text){.data = command, .length = strlen(command)}, otherwise);
 	AUTO(text) running = {0};
 
-	if (!names || !*command || service_is_stopped(SERVICE_HAPROXY))
+	if (!names || !*command || systemd_is_stopped(SERVICE_HAPROXY))
 		return names;
-	file_read(PATH("/proc/%d/cmdline", service_main_pid(SERVICE_HAPROXY)),
+	file_read(PATH("/proc/%d/cmdline", systemd_main_pid(SERVICE_HAPROXY)),
 	    FILE_LIMIT, &running);
 	return names_copy(&running, otherwise);
 }

@@ -3,8 +3,8 @@
 #include <sysexits.h>
 
 #include "base/process.h"
+#include "deploy/systemd.h"
 #include "plan/default_ports.h"
-#include "deploy/service.h"
 
 #define LOADED_FILE RUNTIME_DIRECTORY "/address.loaded"
 #define NFT_MS      10000
@@ -37,7 +37,7 @@ nftables_differs(const struct machine *machine)
 
 	/* The table outlives an nft that was uninstalled, but cannot be read then. */
 	if (!machine_has(machine, LOADED_FILE) || !machine_has(machine, NFT_PROGRAM) ||
-	    !service_unit_is_active(UNIT_ADDRESS) || service_has_job(UNIT_ADDRESS))
+	    !systemd_unit_is_active(UNIT_ADDRESS) || systemd_has_job(UNIT_ADDRESS))
 		return false;
 	rules = list_table();
 	return file_read_below(machine->root, LOADED_FILE, &loaded) == 0 &&
@@ -50,5 +50,5 @@ nftables_repair(const struct machine *machine)
 	if (!nftables_differs(machine))
 		return;
 	log_info("the nftables table inet cmonha_ui was changed: loading it again");
-	service_queue_reload(UNIT_ADDRESS);
+	systemd_queue_reload(UNIT_ADDRESS);
 }

@@ -7,9 +7,9 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "deploy/systemd.h"
 #include "plan/plan.h"
 #include "programs/xinetd_conf.h"
-#include "deploy/service.h"
 
 #define XINETD      "/usr/sbin/xinetd"
 #define XINETD_CONF "/etc/xinetd.conf"
@@ -140,7 +140,7 @@ xinetd_enable(const struct machine *machine)
 	if (xinetd_is_enabled(machine))
 		return 0;
 	if (file_replace(path, &(struct text){0}, 0644) < 0 ||
-	    service_set_enabled(SERVICE_XINETD, true) < 0)
+	    systemd_set_enabled(SERVICE_XINETD, true) < 0)
 		return -1;
 	log_info("xinetd.service was not enabled, and has been enabled so that the "
 		 "check is served after a boot; \"cmonha-ui remove\" disables it");
@@ -155,7 +155,7 @@ xinetd_restore(const struct machine *machine)
 	/* In an image systemctl would run the image's programs for an init script. */
 	if ((machine->services || !*machine->root) &&
 	    xinetd_is_installed(machine) != 0 &&
-	    service_set_enabled(SERVICE_XINETD, false) < 0)
+	    systemd_set_enabled(SERVICE_XINETD, false) < 0)
 		return -1;
 	return machine_remove(machine, XINETD_ENABLED_FILE);
 }

@@ -1,4 +1,4 @@
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 
 #include <limits.h>
 
@@ -9,11 +9,11 @@
 /* This is longer than any start or stop takes; see TimeoutStopSec in the units. */
 #define SYSTEMCTL_MS 60000
 
-static enum service_jobs jobs;
+static enum systemd_jobs jobs;
 static bool is_in_batch, owes_reload;
 
 void
-service_set_jobs(enum service_jobs how)
+systemd_set_jobs(enum systemd_jobs how)
 {
 	jobs = how;
 }
@@ -75,19 +75,19 @@ find_activity(const char *unit)
 }
 
 bool
-service_is_active(enum service service)
+systemd_is_active(enum service service)
 {
 	return find_activity(service_unit(service)) == RUNS;
 }
 
 bool
-service_unit_is_active(const char *unit)
+systemd_unit_is_active(const char *unit)
 {
 	return find_activity(unit) == RUNS;
 }
 
 bool
-service_is_inactive(enum service service)
+systemd_is_inactive(enum service service)
 {
 	enum activity activity = find_activity(service_unit(service));
 
@@ -95,7 +95,7 @@ service_is_inactive(enum service service)
 }
 
 bool
-service_is_stopped(enum service service)
+systemd_is_stopped(enum service service)
 {
 	enum activity activity = find_activity(service_unit(service));
 
@@ -104,7 +104,7 @@ service_is_stopped(enum service service)
 
 /* The job is looked for first: when it is gone, the unit has stopped. */
 bool
-service_is_withdrawn(enum service service)
+systemd_is_withdrawn(enum service service)
 {
 	AUTO_FREE char *job = process_read(
 	    ARGV("systemctl", "list-jobs", "--no-legend", service_unit(service)),
@@ -117,8 +117,8 @@ service_is_withdrawn(enum service service)
  * Only systemctl's output counts, because the command also fails for a unit that is
  * static or does not exist.
  */
-enum service_state
-service_state(enum service service)
+enum systemd_state
+systemd_state(enum service service)
 {
 	AUTO_FREE char *state = process_read(
 	    ARGV("systemctl", "is-enabled", service_unit(service)), SYSTEMCTL_MS);
@@ -129,7 +129,7 @@ service_state(enum service service)
 }
 
 char *
-service_property(const char *unit, const char *name)
+systemd_property(const char *unit, const char *name)
 {
 	AUTO_FREE char *property = format_string("--property=%s", name);
 
@@ -141,7 +141,7 @@ service_property(const char *unit, const char *name)
 static int
 get_number(const char *unit, const char *name)
 {
-	AUTO_FREE char *value = service_property(unit, name);
+	AUTO_FREE char *value = systemd_property(unit, name);
 	int64_t number = 0;
 
 	value_number(value_trim(value), 0, INT_MAX, &number);
@@ -149,42 +149,42 @@ get_number(const char *unit, const char *name)
 }
 
 int
-service_unit_pid(const char *unit)
+systemd_unit_pid(const char *unit)
 {
 	return get_number(unit, "MainPID");
 }
 
 int
-service_main_pid(enum service service)
+systemd_main_pid(enum service service)
 {
-	return service_unit_pid(service_unit(service));
+	return systemd_unit_pid(service_unit(service));
 }
 
 bool
-service_has_job(const char *unit)
+systemd_has_job(const char *unit)
 {
 	return get_number(unit, "Job") != 0;
 }
 
 int
-service_reload_units(void)
+systemd_reload_units(void)
 {
 	owes_reload = false;
 	return systemctl("daemon-reload", "--quiet", NULL, false);
 }
 
 void
-service_begin_batch(void)
+systemd_begin_batch(void)
 {
 	is_in_batch = true;
 }
 
 void
-service_end_batch(void)
+systemd_end_batch(void)
 {
 	is_in_batch = false;
 	if (owes_reload)
-		service_reload_units();
+		systemd_reload_units();
 }
 
 /* `verb` is "enable" or "disable". */
@@ -239,33 +239,33 @@ systemctl_offline(const struct machine *machine, const char *verb, enum service 
 }
 
 int
-service_enable(const struct machine *machine, enum service service)
+systemd_enable(const struct machine *machine, enum service service)
 {
 	return systemctl_offline(machine, "enable", service);
 }
 
 int
-service_disable(const struct machine *machine, enum service service)
+systemd_disable(const struct machine *machine, enum service service)
 {
 	return systemctl_offline(machine, "disable", service);
 }
 
 int
-service_set_enabled(enum service service, bool enabled)
+systemd_set_enabled(enum service service, bool enabled)
 {
 	return change_links(enabled ? "enable" : "disable", service, false);
 }
 
 int
-service_start(enum service service)
+systemd_start(enum service service)
 {
 	const char *unit = service_unit(service);
 
 	/*
 	 * A unit that failed too often before would be refused, though its file is new.
 	 */
-	service_forget_failure(unit);
-	if (!service_row(service)->shared && service_set_enabled(service, true) < 0)
+	systemd_forget_failure(unit);
+	if (!service_row(service)->shared && systemd_set_enabled(service, true) < 0)
 		return -1;
 	/*
 	 * A failed socket may have left its service running, and systemd would then
@@ -294,7 +294,7 @@ restart_socket(enum service service, const char *verb)
 	systemctl("stop", option(), unit, true);
 	if (systemctl("stop", option(), service_row(service)->activates, false) < 0)
 		return -1;
-	service_forget_failure(unit);
+	systemd_forget_failure(unit);
 	return systemctl("start", option(), unit, false);
 }
 
@@ -303,8 +303,8 @@ static int
 start_again(enum service service, bool may_start)
 {
 	return may_start || find_activity(service_unit(service)) == FAILED
-		   ? service_start(service)
-		   : service_restart(service);
+		   ? systemd_start(service)
+		   : systemd_restart(service);
 }
 
 /*
@@ -313,13 +313,13 @@ start_again(enum service service, bool may_start)
  * files.
  */
 int
-service_reload(enum service service, bool may_start)
+systemd_reload(enum service service, bool may_start)
 {
 	const char *unit = service_unit(service);
-	int pid = service_main_pid(service);
+	int pid = systemd_main_pid(service);
 	AUTO(process_result) result = {0};
 
-	if (service_is_inactive(service))
+	if (systemd_is_inactive(service))
 		return start_again(service, may_start);
 	if (service_row(service)->activates)
 		return restart_socket(service, may_start ? "restart" : "try-restart");
@@ -327,28 +327,28 @@ service_reload(enum service service, bool may_start)
 	    process_capture(ARGV("systemctl", "reload", option(), unit), SYSTEMCTL_MS);
 	if (process_succeeded(&result))
 		return 0;
-	if (pid && service_main_pid(service) != pid)
+	if (pid && systemd_main_pid(service) != pid)
 		return start_again(service, may_start);
 	return report_failure("reload", unit, &result);
 }
 
 int
-service_revive(enum service service)
+systemd_revive(enum service service)
 {
-	service_forget_failure(service_unit(service));
+	systemd_forget_failure(service_unit(service));
 	return systemctl("restart", option(), service_unit(service), false);
 }
 
 int
-service_restart(enum service service)
+systemd_restart(enum service service)
 {
 	return systemctl("try-restart", option(), service_unit(service), false);
 }
 
 int
-service_replace(enum service service, bool may_start)
+systemd_replace(enum service service, bool may_start)
 {
-	if (service_is_inactive(service))
+	if (systemd_is_inactive(service))
 		return start_again(service, may_start);
 	/* The socket may queue a start, which cancels a stop but joins a restart. */
 	return systemctl(
@@ -356,10 +356,10 @@ service_replace(enum service service, bool may_start)
 }
 
 int
-service_stop_or_reload(enum service service)
+systemd_stop_or_reload(enum service service)
 {
 	const char *unit = service_unit(service);
-	bool inactive = service_is_inactive(service);
+	bool inactive = systemd_is_inactive(service);
 
 	if (service_row(service)->shared)
 		return inactive ? 0 : systemctl("reload", option(), unit, false);
@@ -372,38 +372,38 @@ service_stop_or_reload(enum service service)
 	/* A service that a socket has started outlives it. */
 	if (service_row(service)->activates)
 		systemctl("stop", option(), service_row(service)->activates, true);
-	service_forget_failure(unit);
+	systemd_forget_failure(unit);
 	/* This fails if the unit file never existed. */
 	change_links("disable", service, true);
 	return 0;
 }
 
 void
-service_stop_unit(const char *unit)
+systemd_stop_unit(const char *unit)
 {
 	systemctl("stop", option(), unit, true);
 }
 
 void
-service_start_unit(const char *unit)
+systemd_start_unit(const char *unit)
 {
 	systemctl("start", option(), unit, true);
 }
 
 void
-service_queue_unit(const char *unit)
+systemd_queue_unit(const char *unit)
 {
 	systemctl("start", "--no-block", unit, true);
 }
 
 void
-service_queue_reload(const char *unit)
+systemd_queue_reload(const char *unit)
 {
 	systemctl("try-reload-or-restart", "--no-block", unit, true);
 }
 
 char *
-service_list_failed(void)
+systemd_list_failed(void)
 {
 	AUTO_FREE char *lines =
 	    process_read(ARGV("systemctl", "list-units", "--state=failed", "--plain",
@@ -418,7 +418,7 @@ service_list_failed(void)
 }
 
 void
-service_forget_failure(const char *unit)
+systemd_forget_failure(const char *unit)
 {
 	systemctl("reset-failed", "--quiet", unit, true);
 }

@@ -3,8 +3,8 @@
  * with others: it is started if it does not run, reloaded after a change, and never
  * stopped; programs/xinetd.h enables it. The other units are cmonha-ui's.
  */
-#ifndef CMONHA_DEPLOY_SERVICE_H
-#define CMONHA_DEPLOY_SERVICE_H
+#ifndef CMONHA_DEPLOY_SYSTEMD_H
+#define CMONHA_DEPLOY_SYSTEMD_H
 
 #include <stdbool.h>
 
@@ -12,47 +12,47 @@
 #include "deploy/machine.h"
 
 /* These return false if the unit's state cannot be determined. */
-bool service_is_active(enum service service);
-bool service_unit_is_active(const char *unit);
-bool service_is_inactive(enum service service);
+bool systemd_is_active(enum service service);
+bool systemd_unit_is_active(const char *unit);
+bool systemd_is_inactive(enum service service);
 
 /*
  * Returns whether the service is inactive and not about to restart by itself, as it
  * would after a crash.
  */
-bool service_is_stopped(enum service service);
+bool systemd_is_stopped(enum service service);
 
 /*
  * Returns whether somebody has stopped the service or is stopping it. A failed unit
  * does not count.
  */
-bool service_is_withdrawn(enum service service);
+bool systemd_is_withdrawn(enum service service);
 
 /* Says whether systemd starts a unit at boot. A masked unit cannot be started. */
-enum service_state {
+enum systemd_state {
 	SERVICE_ENABLED, /* includes static units, and units unknown to systemd */
 	SERVICE_DISABLED,
 	SERVICE_MASKED,
 };
-enum service_state service_state(enum service service);
+enum systemd_state systemd_state(enum service service);
 
 /*
  * These return the unit's main process ID, or 0 if it is not running or the ID is
  * unknown.
  */
-int service_main_pid(enum service service);
-int service_unit_pid(const char *unit);
+int systemd_main_pid(enum service service);
+int systemd_unit_pid(const char *unit);
 
 /*
  * Returns the value that "systemctl show" prints, or "" if that fails. The caller frees
  * it.
  */
-char *service_property(const char *unit, const char *name);
+char *systemd_property(const char *unit, const char *name);
 
 /*
  * Returns whether systemd is starting, stopping or reloading the unit, or is about to.
  */
-bool service_has_job(const char *unit);
+bool systemd_has_job(const char *unit);
 
 /*
  * The calls below wait until systemd has done what they request. A program that a unit
@@ -60,35 +60,35 @@ bool service_has_job(const char *unit);
  * does not wait, or has the order ignored. A yielding call fails rather than cancel a
  * stop that somebody else has requested.
  */
-enum service_jobs { JOBS_AWAITED, JOBS_YIELDING, JOBS_QUEUED, JOBS_UNORDERED };
-void service_set_jobs(enum service_jobs how);
+enum systemd_jobs { JOBS_AWAITED, JOBS_YIELDING, JOBS_QUEUED, JOBS_UNORDERED };
+void systemd_set_jobs(enum systemd_jobs how);
 
 /*
  * systemd reloads all units of the host whenever one is enabled or disabled, which can
  * take seconds. Between these two calls it does so once, at the end. The links on the
  * disk decide the next boot, so a failure of that reload is only reported.
  */
-void service_begin_batch(void);
-void service_end_batch(void);
+void systemd_begin_batch(void);
+void systemd_end_batch(void);
 
 /* Where the result is an int, it is 0, or -1 after logging systemctl's output. */
 
 /* Runs "systemctl daemon-reload". */
-int service_reload_units(void);
+int systemd_reload_units(void);
 
 /*
  * Makes the unit start, or not start, when the machine boots, whether or not systemd is
  * running. This is meant for images and chroots. A unit that is not installed there,
  * and xinetd, are left alone.
  */
-int service_enable(const struct machine *machine, enum service service);
-int service_disable(const struct machine *machine, enum service service);
+int systemd_enable(const struct machine *machine, enum service service);
+int systemd_disable(const struct machine *machine, enum service service);
 
 /* Enables or disables the unit on a machine where systemd runs. */
-int service_set_enabled(enum service service, bool enabled);
+int systemd_set_enabled(enum service service, bool enabled);
 
 /* Starts the service and, unless it is xinetd, enables it at boot. */
-int service_start(enum service service);
+int systemd_start(enum service service);
 
 /*
  * Makes the service read its changed files with the least disruption. Starts it if it
@@ -97,43 +97,43 @@ int service_start(enum service service);
  * systemd starts no socket of an active service. Without `may_start` a unit that was
  * stopped stays so.
  */
-int service_reload(enum service service, bool may_start);
+int systemd_reload(enum service service, bool may_start);
 
 /* Stops and starts the service, whatever state systemd believes it to be in. */
-int service_revive(enum service service);
+int systemd_revive(enum service service);
 
 /* Restarts the service, unless it is stopped. */
-int service_restart(enum service service);
+int systemd_restart(enum service service);
 
 /*
  * Restarts the service that a socket has started, with its changed unit file.
  * Connections wait on the socket meanwhile. `may_start` is as above.
  */
-int service_replace(enum service service, bool may_start);
+int systemd_replace(enum service service, bool may_start);
 
 /*
  * Stops and disables a unit of cmonha-ui. xinetd is only reloaded, unless it is known
  * to be inactive, so that it no longer serves a file that was removed.
  */
-int service_stop_or_reload(enum service service);
+int systemd_stop_or_reload(enum service service);
 
 /*
  * Stops a unit that is not in the table of services, such as cmonha-ui.target, by which
  * an administrator starts and stops the services. An active unit would outlive its
  * file.
  */
-void service_stop_unit(const char *unit);
+void systemd_stop_unit(const char *unit);
 /* Both try to start a unit without enabling it. The second does not wait. */
-void service_start_unit(const char *unit);
-void service_queue_unit(const char *unit);
+void systemd_start_unit(const char *unit);
+void systemd_queue_unit(const char *unit);
 /* Reloads the unit if it is active, and does not wait. */
-void service_queue_reload(const char *unit);
+void systemd_queue_reload(const char *unit);
 
 /*
  * Returns the names of this package's failed units, each followed by a space. The
  * caller frees the string.
  */
-char *service_list_failed(void);
-void service_forget_failure(const char *unit);
+char *systemd_list_failed(void);
+void systemd_forget_failure(const char *unit);
 
 #endif

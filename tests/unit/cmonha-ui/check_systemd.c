@@ -1,4 +1,4 @@
-#include "deploy/service.h"
+#include "deploy/systemd.h"
 
 #include "rooted.h"
 #include "scratch.h"
@@ -13,14 +13,14 @@
 
 START_TEST(starts)
 {
-	ck_assert(!service_is_active(SERVICE_HAPROXY));
-	ck_assert_int_eq(service_start(SERVICE_HAPROXY), 0);
+	ck_assert(!systemd_is_active(SERVICE_HAPROXY));
+	ck_assert_int_eq(systemd_start(SERVICE_HAPROXY), 0);
 	stand_in_expect_calls(
 	    "reset-failed " HAPROXY "\nenable " HAPROXY "\nstart " HAPROXY "\n");
-	ck_assert(service_is_active(SERVICE_HAPROXY));
+	ck_assert(systemd_is_active(SERVICE_HAPROXY));
 	ck_assert(stand_in_is_enabled(HAPROXY));
 	/* xinetd is enabled or not as its administrator wants it. */
-	ck_assert_int_eq(service_start(SERVICE_XINETD), 0);
+	ck_assert_int_eq(systemd_start(SERVICE_XINETD), 0);
 	stand_in_expect_calls("reset-failed " XINETD "\nstart " XINETD "\n");
 	ck_assert(stand_in_is_active(XINETD));
 }
@@ -29,13 +29,13 @@ END_TEST
 START_TEST(start_fails)
 {
 	stand_in_fail("start", HAPROXY);
-	ck_assert_int_eq(service_start(SERVICE_HAPROXY), -1);
+	ck_assert_int_eq(systemd_start(SERVICE_HAPROXY), -1);
 	stand_in_fail("enable", SOCKET);
-	ck_assert_int_eq(service_start(SERVICE_CHECK_SOCKET), -1);
+	ck_assert_int_eq(systemd_start(SERVICE_CHECK_SOCKET), -1);
 	ck_assert(!stand_in_is_active(SOCKET));
 	/* Nothing to reset is no reason not to start. */
 	stand_in_fail("reset-failed", XINETD);
-	ck_assert_int_eq(service_start(SERVICE_XINETD), 0);
+	ck_assert_int_eq(systemd_start(SERVICE_XINETD), 0);
 }
 END_TEST
 
@@ -43,16 +43,16 @@ START_TEST(reloads)
 {
 	stand_in_set_active(HAPROXY);
 	stand_in_set_active(SOCKET);
-	ck_assert_int_eq(service_reload(SERVICE_HAPROXY, true), 0);
+	ck_assert_int_eq(systemd_reload(SERVICE_HAPROXY, true), 0);
 	stand_in_expect_calls("reload " HAPROXY "\n");
 	/* A socket cannot be reloaded. */
-	ck_assert_int_eq(service_reload(SERVICE_CHECK_SOCKET, true), 0);
+	ck_assert_int_eq(systemd_reload(SERVICE_CHECK_SOCKET, true), 0);
 	stand_in_expect_calls("restart " SOCKET "\n");
 	/* One that does not run is started instead. */
-	ck_assert_int_eq(service_reload(SERVICE_XINETD, true), 0);
+	ck_assert_int_eq(systemd_reload(SERVICE_XINETD, true), 0);
 	stand_in_expect_calls("reset-failed " XINETD "\nstart " XINETD "\n");
 	stand_in_fail("reload", HAPROXY);
-	ck_assert_int_eq(service_reload(SERVICE_HAPROXY, true), -1);
+	ck_assert_int_eq(systemd_reload(SERVICE_HAPROXY, true), -1);
 }
 END_TEST
 
@@ -64,14 +64,14 @@ START_TEST(exits_before_its_reload)
 	scratch_put(
 	    "systemd/on/show." WATCH, "[ ! -e active/$unit ] || echo 1234\n", 0644);
 	scratch_put("systemd/before/reload." WATCH, "rm active/$unit\n", 0644);
-	ck_assert_int_eq(service_reload(SERVICE_WATCH, may_start), 0);
+	ck_assert_int_eq(systemd_reload(SERVICE_WATCH, may_start), 0);
 	stand_in_expect_calls(may_start ? "reload " WATCH "\nreset-failed " WATCH
 					  "\nenable " WATCH "\nstart " WATCH "\n"
 					: "reload " WATCH "\ntry-restart " WATCH "\n");
 	/* A process that lives on has refused its files. */
 	stand_in_set_active(WATCH);
 	stand_in_fail("reload", WATCH);
-	ck_assert_int_eq(service_reload(SERVICE_WATCH, may_start), -1);
+	ck_assert_int_eq(systemd_reload(SERVICE_WATCH, may_start), -1);
 	stand_in_expect_calls("reload " WATCH "\n");
 }
 END_TEST
@@ -98,7 +98,7 @@ START_TEST(socket_of_an_active_service)
 	stand_in_set_active(CHECK);
 	refuse_while_active("restart");
 	refuse_while_active("start");
-	ck_assert_int_eq(service_reload(SERVICE_CHECK_SOCKET, true), 0);
+	ck_assert_int_eq(systemd_reload(SERVICE_CHECK_SOCKET, true), 0);
 	ck_assert(stand_in_is_active(SOCKET));
 	ck_assert(!stand_in_is_active(CHECK));
 	stand_in_expect_calls("restart " SOCKET "\nstop " SOCKET "\nstop " CHECK
@@ -106,7 +106,7 @@ START_TEST(socket_of_an_active_service)
 	/* The service cannot be stopped: the socket cannot be started. */
 	stand_in_set_active(CHECK);
 	stand_in_fail("stop", CHECK);
-	ck_assert_int_eq(service_reload(SERVICE_CHECK_SOCKET, true), -1);
+	ck_assert_int_eq(systemd_reload(SERVICE_CHECK_SOCKET, true), -1);
 }
 END_TEST
 
@@ -115,7 +115,7 @@ START_TEST(starts_socket_of_an_active_service)
 {
 	stand_in_set_active(CHECK);
 	refuse_while_active("start");
-	ck_assert_int_eq(service_start(SERVICE_CHECK_SOCKET), 0);
+	ck_assert_int_eq(systemd_start(SERVICE_CHECK_SOCKET), 0);
 	ck_assert(stand_in_is_active(SOCKET));
 	ck_assert(!stand_in_is_active(CHECK));
 }
@@ -126,14 +126,14 @@ START_TEST(replaces)
 {
 	stand_in_set_active(SOCKET);
 	stand_in_set_active(CHECK);
-	ck_assert_int_eq(service_replace(SERVICE_CHECK_SOCKET, true), 0);
+	ck_assert_int_eq(systemd_replace(SERVICE_CHECK_SOCKET, true), 0);
 	stand_in_expect_calls("try-restart " CHECK "\n");
 	ck_assert(stand_in_is_active(SOCKET));
 	stand_in_fail("try-restart", CHECK);
-	ck_assert_int_eq(service_replace(SERVICE_CHECK_SOCKET, true), -1);
+	ck_assert_int_eq(systemd_replace(SERVICE_CHECK_SOCKET, true), -1);
 	unlink(scratch_path("systemd/active/" SOCKET));
 	unlink(scratch_path("systemd/log"));
-	ck_assert_int_eq(service_replace(SERVICE_CHECK_SOCKET, true), 0);
+	ck_assert_int_eq(systemd_replace(SERVICE_CHECK_SOCKET, true), 0);
 	ck_assert(stand_in_is_active(SOCKET));
 }
 END_TEST
@@ -142,10 +142,10 @@ END_TEST
 START_TEST(waits_for_nothing)
 {
 	stand_in_program("systemctl", "[ $1 = show ] || echo \"$*\" >>\"$0.calls\"\n");
-	service_set_jobs(JOBS_QUEUED);
-	ck_assert_int_eq(service_reload(SERVICE_KEEPALIVED, true), 0);
-	service_set_jobs(JOBS_AWAITED);
-	ck_assert_int_eq(service_reload(SERVICE_KEEPALIVED, true), 0);
+	systemd_set_jobs(JOBS_QUEUED);
+	ck_assert_int_eq(systemd_reload(SERVICE_KEEPALIVED, true), 0);
+	systemd_set_jobs(JOBS_AWAITED);
+	ck_assert_int_eq(systemd_reload(SERVICE_KEEPALIVED, true), 0);
 	scratch_expect("bin/systemctl.calls",
 	    "is-active --no-pager cmonha-ui-keepalived.service\n"
 	    "reload --no-block cmonha-ui-keepalived.service\n"
@@ -156,23 +156,23 @@ END_TEST
 
 START_TEST(reloads_units)
 {
-	ck_assert_int_eq(service_reload_units(), 0);
+	ck_assert_int_eq(systemd_reload_units(), 0);
 	stand_in_expect_calls("daemon-reload\n");
 	stand_in_fail("daemon-reload", "");
-	ck_assert_int_eq(service_reload_units(), -1);
+	ck_assert_int_eq(systemd_reload_units(), -1);
 }
 END_TEST
 
 START_TEST(reloads_units_once_for_a_batch)
 {
 	stand_in_program("systemctl", "echo \"$*\" >>\"$0.calls\"\n");
-	service_begin_batch();
-	service_end_batch();
-	service_begin_batch();
-	ck_assert_int_eq(service_set_enabled(SERVICE_HAPROXY, true), 0);
-	ck_assert_int_eq(service_set_enabled(SERVICE_WATCH, false), 0);
-	service_end_batch();
-	ck_assert_int_eq(service_set_enabled(SERVICE_WATCH, true), 0);
+	systemd_begin_batch();
+	systemd_end_batch();
+	systemd_begin_batch();
+	ck_assert_int_eq(systemd_set_enabled(SERVICE_HAPROXY, true), 0);
+	ck_assert_int_eq(systemd_set_enabled(SERVICE_WATCH, false), 0);
+	systemd_end_batch();
+	ck_assert_int_eq(systemd_set_enabled(SERVICE_WATCH, true), 0);
 	scratch_expect("bin/systemctl.calls",
 	    "enable --no-reload " HAPROXY "\ndisable --no-reload " WATCH "\n"
 	    "daemon-reload --quiet\nenable --quiet " WATCH "\n");
@@ -184,11 +184,11 @@ START_TEST(stops)
 	stand_in_set_active(HAPROXY);
 	stand_in_set_active(SOCKET);
 	stand_in_set_active(CHECK);
-	ck_assert_int_eq(service_stop_or_reload(SERVICE_HAPROXY), 0);
+	ck_assert_int_eq(systemd_stop_or_reload(SERVICE_HAPROXY), 0);
 	stand_in_expect_calls(
 	    "stop " HAPROXY "\nreset-failed " HAPROXY "\ndisable " HAPROXY "\n");
 	/* The service that the socket has started, too. */
-	ck_assert_int_eq(service_stop_or_reload(SERVICE_CHECK_SOCKET), 0);
+	ck_assert_int_eq(systemd_stop_or_reload(SERVICE_CHECK_SOCKET), 0);
 	ck_assert(!stand_in_is_active(SOCKET));
 	ck_assert(!stand_in_is_active(CHECK));
 	stand_in_expect_calls("stop " SOCKET "\nstop " CHECK "\nreset-failed " SOCKET
@@ -197,7 +197,7 @@ START_TEST(stops)
 	   that never existed is fine. */
 	stand_in_fail("stop", HAPROXY);
 	stand_in_fail("disable", HAPROXY);
-	ck_assert_int_eq(service_stop_or_reload(SERVICE_HAPROXY), 0);
+	ck_assert_int_eq(systemd_stop_or_reload(SERVICE_HAPROXY), 0);
 	stand_in_expect_calls(
 	    "stop " HAPROXY "\nreset-failed " HAPROXY "\ndisable " HAPROXY "\n");
 }
@@ -207,7 +207,7 @@ START_TEST(stop_fails)
 {
 	stand_in_set_active(HAPROXY);
 	stand_in_fail("stop", HAPROXY);
-	ck_assert_int_eq(service_stop_or_reload(SERVICE_HAPROXY), -1);
+	ck_assert_int_eq(systemd_stop_or_reload(SERVICE_HAPROXY), -1);
 	/* It still runs, so it starts at the next boot too. */
 	stand_in_expect_calls("stop " HAPROXY "\n");
 }
@@ -216,14 +216,14 @@ END_TEST
 /* It serves others too. */
 START_TEST(xinetd_is_never_stopped)
 {
-	ck_assert_int_eq(service_stop_or_reload(SERVICE_XINETD), 0);
+	ck_assert_int_eq(systemd_stop_or_reload(SERVICE_XINETD), 0);
 	stand_in_expect_calls("");
 	stand_in_set_active(XINETD);
-	ck_assert_int_eq(service_stop_or_reload(SERVICE_XINETD), 0);
+	ck_assert_int_eq(systemd_stop_or_reload(SERVICE_XINETD), 0);
 	stand_in_expect_calls("reload " XINETD "\n");
 	ck_assert(stand_in_is_active(XINETD));
-	ck_assert_int_eq(service_disable(&rooted_machine, SERVICE_XINETD), 0);
-	ck_assert_int_eq(service_enable(&rooted_machine, SERVICE_XINETD), 0);
+	ck_assert_int_eq(systemd_disable(&rooted_machine, SERVICE_XINETD), 0);
+	ck_assert_int_eq(systemd_enable(&rooted_machine, SERVICE_XINETD), 0);
 	stand_in_expect_calls("");
 }
 END_TEST
@@ -235,14 +235,14 @@ START_TEST(nobody_knows_what_runs)
 	stand_in_set_active(XINETD);
 	stand_in_fail("is-active", HAPROXY);
 	stand_in_fail("is-active", XINETD);
-	ck_assert(!service_is_active(SERVICE_HAPROXY));
-	ck_assert(!service_is_inactive(SERVICE_HAPROXY));
-	ck_assert_int_eq(service_reload(SERVICE_HAPROXY, true), 0);
+	ck_assert(!systemd_is_active(SERVICE_HAPROXY));
+	ck_assert(!systemd_is_inactive(SERVICE_HAPROXY));
+	ck_assert_int_eq(systemd_reload(SERVICE_HAPROXY, true), 0);
 	stand_in_expect_calls("reload " HAPROXY "\n");
-	ck_assert_int_eq(service_stop_or_reload(SERVICE_XINETD), 0);
+	ck_assert_int_eq(systemd_stop_or_reload(SERVICE_XINETD), 0);
 	stand_in_expect_calls("reload " XINETD "\n");
 	stand_in_fail("stop", HAPROXY);
-	ck_assert_int_eq(service_stop_or_reload(SERVICE_HAPROXY), -1);
+	ck_assert_int_eq(systemd_stop_or_reload(SERVICE_HAPROXY), -1);
 	stand_in_expect_calls("stop " HAPROXY "\n");
 }
 END_TEST
@@ -258,16 +258,16 @@ START_TEST(enables_in_an_image)
 				    "\ndisable --root=%s " HAPROXY "\n",
 	    rooted_machine.root, rooted_machine.root);
 
-	ck_assert_int_eq(service_enable(&rooted_machine, SERVICE_HAPROXY), 0);
-	ck_assert_int_eq(service_disable(&rooted_machine, SERVICE_HAPROXY), 0);
+	ck_assert_int_eq(systemd_enable(&rooted_machine, SERVICE_HAPROXY), 0);
+	ck_assert_int_eq(systemd_disable(&rooted_machine, SERVICE_HAPROXY), 0);
 	stand_in_expect_calls("");
 	scratch_put(path, "[Unit]\n", 0644);
-	ck_assert_int_eq(service_enable(&rooted_machine, SERVICE_HAPROXY), 0);
+	ck_assert_int_eq(systemd_enable(&rooted_machine, SERVICE_HAPROXY), 0);
 	ck_assert(stand_in_is_enabled(HAPROXY));
-	ck_assert_int_eq(service_disable(&rooted_machine, SERVICE_HAPROXY), 0);
+	ck_assert_int_eq(systemd_disable(&rooted_machine, SERVICE_HAPROXY), 0);
 	stand_in_expect_calls(calls);
 	stand_in_fail("enable", HAPROXY);
-	ck_assert_int_eq(service_enable(&rooted_machine, SERVICE_HAPROXY), -1);
+	ck_assert_int_eq(systemd_enable(&rooted_machine, SERVICE_HAPROXY), -1);
 	free(path);
 	free(calls);
 }
@@ -276,8 +276,8 @@ END_TEST
 Suite *
 unit_suite(void)
 {
-	Suite *suite = suite_create("service");
-	TCase *cases = tcase_create("service");
+	Suite *suite = suite_create("systemd");
+	TCase *cases = tcase_create("systemd");
 
 	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
