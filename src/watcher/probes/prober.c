@@ -174,7 +174,7 @@ is_explained(
 }
 
 static void
-acquit(struct path_state *state)
+clear_fault(struct path_state *state)
 {
 	settle(state);
 	state->fault = (struct path_fault){0};
@@ -207,7 +207,7 @@ is_only_part(const struct request_path *path, const struct prober_facts *facts)
  * their services.
  */
 static void
-excuse(struct prober *prober, size_t i, const struct prober_facts *facts)
+skip_if_explained(struct prober *prober, size_t i, const struct prober_facts *facts)
 {
 	const struct request_path *path = &prober->list.at[i];
 	struct path_state *state = &prober->states[i];
@@ -215,7 +215,7 @@ excuse(struct prober *prober, size_t i, const struct prober_facts *facts)
 
 	if (is_idle || !is_taken(prober, path, facts) ||
 	    is_explained(prober->root, path, facts))
-		acquit(state);
+		clear_fault(state);
 	else if (applied_is_changing(prober->root))
 		settle(state);
 }
@@ -228,7 +228,7 @@ review(struct prober *prober, const struct prober_facts *facts)
 	/* A part precedes its request path in the list, and depends on its result. */
 	for (size_t i = prober->list.count; i-- > 0;)
 		if (!prober->states[i].is_settled)
-			excuse(prober, i, facts);
+			skip_if_explained(prober, i, facts);
 }
 
 /*
@@ -330,7 +330,7 @@ begin_round(struct prober *prober, const struct prober_facts *facts)
 			       state->failed_rounds >= RESTING_ROUNDS;
 		state->is_at_vip = is_at_vip;
 		if (!is_taken(prober, path, facts))
-			acquit(state);
+			clear_fault(state);
 		else if (!state->is_settled && !is_only_part(path, facts))
 			begin_probe(prober, i, 0);
 	}
@@ -390,7 +390,7 @@ note_success(struct prober *prober, size_t i, int try)
 	const struct request_path *path = &prober->list.at[i];
 	struct path_state *state = &prober->states[i];
 
-	acquit(state);
+	clear_fault(state);
 	state->has_passed = true;
 	state->is_port_known = try != OTHER_PORT_TRY;
 	if (path->passes_proxy && path->kind != PATH_TO_NODE)
