@@ -15,7 +15,7 @@
 #include "remote/channel.h"
 #include "remote/conflict.h"
 #include "remote/dry_run.h"
-#include "remote/stand_ins.h"
+#include "remote/placeholders.h"
 #include "remote/sudo.h"
 #include "remote/visit.h"
 
@@ -97,7 +97,7 @@ export_files(struct agent *agent, const json_t *request, json_t *reply)
 			 " yet; all nodes get the same new passwords");
 	packed = bundle_pack(&files);
 	if (member_is_true(request, "dry_run")) {
-		json_t *originals = stand_ins_insert(packed, &files);
+		json_t *originals = placeholders_insert(packed, &files);
 
 		if (!originals)
 			return EX_CONFIG;
@@ -137,7 +137,7 @@ check_files(struct agent *agent, const json_t *request, json_t *reply)
 	int status;
 
 	bundle_free(&agent->bundle);
-	stand_ins_resolve(files, originals, agent->machine);
+	placeholders_resolve(files, originals, agent->machine);
 	member_set_bool(reply, "knows_stand_ins", true);
 	if (bundle_unpack(files, agent->machine, &agent->bundle) < 0)
 		return EX_CONFIG;
@@ -148,7 +148,7 @@ check_files(struct agent *agent, const json_t *request, json_t *reply)
 	json_object_set_new(reply, "conflicts", channel_encode(&conflicts));
 	status = dry_run_try(
 	    &agent->bundle, &apply, member_is_true(request, "dry_run"), reply);
-	/* Stand-ins must never be applied. */
+	/* Placeholders must never be applied. */
 	if (status == 0 && !originals)
 		agent->checked = json_deep_copy(request);
 	return status;

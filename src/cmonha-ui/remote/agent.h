@@ -8,7 +8,7 @@
  *	lock    {operator}      nobody else may run the command from now on
  *	export  {dry_run}       replies with this node's `files`, see bundle.h, and with
  *	                        its `lineage` including them, see deploy/lineage.h; a
- *	                        dry run gets `originals`, the digests of stand_ins.h
+ *	                        dry run gets `originals`, the digests of placeholders.h
  *	sent    {lineage}       stores the lineage on a host that only sends the files
  *	check   {node, files, lineage, force, dry_run, originals}
  *	                        changes nothing; replies as in dry_run.h, and with the

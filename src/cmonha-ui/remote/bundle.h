@@ -40,7 +40,8 @@ struct bundle {
 	struct bundle_file at[PLAN_FILES_MAX + 8];
 	size_t count;
 	struct text certificate; /* the PEM text for HAProxy; empty if there is none */
-	/* In a dry run that text may be a stand-in, and this is the original's digest.
+	/* In a dry run that text may be a placeholder, and this is the original's
+	 * digest.
 	 */
 	char original[DIGEST_LENGTH + 1];
 };

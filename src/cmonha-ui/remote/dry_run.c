@@ -276,7 +276,7 @@ dry_run_print_firewall_rules(const char *node, const json_t *report)
 }
 
 void
-dry_run_print_differences(const char *node, const json_t *report, bool has_stand_ins)
+dry_run_print_differences(const char *node, const json_t *report, bool has_placeholders)
 {
 	AUTO(text) differences = {0};
 
@@ -284,7 +284,7 @@ dry_run_print_differences(const char *node, const json_t *report, bool has_stand
 	printf("%s: %s\n", node, differences.length ? "would change" : "nothing to do");
 	FOR_EACH_WORD (line, text_string(&differences), "\n")
 		text_print_foreign(stdout, line);
-	if (has_stand_ins && !member_is_true(report, "knows_stand_ins"))
+	if (has_placeholders && !member_is_true(report, "knows_stand_ins"))
 		printf(
 		    "%s: its passwords and certificate may be unchanged: a dry run sends no secret, and only cmonha-ui 0.10.0 or later compares them by digests\n",
 		    node);

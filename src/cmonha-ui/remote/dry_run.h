@@ -32,10 +32,10 @@ void dry_run_hide_directory(const struct text *messages, struct text *shown);
 
 /*
  * These print a node's report for the operator. The first returns whether any rule is
- * missing. `has_stand_ins` says that the node did not get the real secrets.
+ * missing. `has_placeholders` says that the node did not get the real secrets.
  */
 bool dry_run_print_firewall_rules(const char *node, const json_t *report);
-void
-dry_run_print_differences(const char *node, const json_t *report, bool has_stand_ins);
+void dry_run_print_differences(
+    const char *node, const json_t *report, bool has_placeholders);
 
 #endif

@@ -1,4 +1,4 @@
-#include "remote/stand_ins.h"
+#include "remote/placeholders.h"
 
 #include "base/digest.h"
 #include "base/member.h"
@@ -33,7 +33,7 @@ imitate_passwords(const struct text *original, struct text *stand_in)
 }
 
 json_t *
-stand_ins_insert(json_t *packed, const struct bundle *bundle)
+placeholders_insert(json_t *packed, const struct bundle *bundle)
 {
 	json_auto_t *digests = json_object();
 	AUTO(text) pem = {0}, passwords = {0};
@@ -86,7 +86,7 @@ resolve_certificate(json_t *packed, const char *digest, const struct machine *ma
 }
 
 void
-stand_ins_resolve(json_t *packed, json_t *digests, const struct machine *machine)
+placeholders_resolve(json_t *packed, json_t *digests, const struct machine *machine)
 {
 	const char *name;
 	json_t *digest;

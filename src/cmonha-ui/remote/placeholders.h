@@ -2,13 +2,13 @@
  * Keeps the private key and the page's passwords out of a dry run, because sudo's I/O
  * log records all that an agent reads and writes.
  *
- * The sender replaces them by worthless stand-ins, which a node of any version can
+ * The sender replaces them by worthless placeholders, which a node of any version can
  * check, and adds the digests of the originals. A node that already has an original
  * puts it back, and so finds the same differences as in a real run. Both functions
  * change a packed bundle; see bundle.h.
  */
-#ifndef CMONHA_REMOTE_STAND_INS_H
-#define CMONHA_REMOTE_STAND_INS_H
+#ifndef CMONHA_REMOTE_PLACEHOLDERS_H
+#define CMONHA_REMOTE_PLACEHOLDERS_H
 
 #include "remote/bundle.h"
 
@@ -16,8 +16,9 @@
  * Returns a new object with the digest of each member that was replaced, or NULL after
  * logging an error. In that case `packed` must not be sent.
  */
-json_t *stand_ins_insert(json_t *packed, const struct bundle *bundle);
+json_t *placeholders_insert(json_t *packed, const struct bundle *bundle);
 
-void stand_ins_resolve(json_t *packed, json_t *digests, const struct machine *machine);
+void
+placeholders_resolve(json_t *packed, json_t *digests, const struct machine *machine);
 
 #endif
