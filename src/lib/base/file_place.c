@@ -171,14 +171,14 @@ walk(struct file_place *place, const char *path, bool follows_last, uid_t tolera
 }
 
 int
-file_place_find(struct file_place *place, const char *path, enum file_way way)
+file_place_find(struct file_place *place, const char *path, enum link_policy policy)
 {
 	AUTO(file_place) behind = FILE_PLACE_NONE;
 
 	place->stranger = 0;
-	if (walk(place, path, way != FILE_ENTRY, 0) == 0)
+	if (walk(place, path, policy != FILE_ENTRY, 0) == 0)
 		return 0;
-	if (way != FILE_READABLE || !place->stranger)
+	if (policy != FILE_READABLE || !place->stranger)
 		return -1;
 	/* Such links are made, for example, by a certbot that does not run as root. */
 	if (walk(&behind, path, true, place->stranger) < 0)

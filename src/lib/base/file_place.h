@@ -27,7 +27,7 @@ struct file_place {
 		.directory = -1                                                        \
 	}
 
-enum file_way {
+enum link_policy {
 	FILE_ENTRY,  /* the last name itself, also if it is a link */
 	FILE_TARGET, /* what that name leads to */
 	/*
@@ -41,7 +41,8 @@ enum file_way {
  * Resolves `path`, whose last name need not exist. Returns 0, or -1 with errno set, and
  * logs nothing.
  */
-int file_place_find(struct file_place *place, const char *path, enum file_way way);
+int
+file_place_find(struct file_place *place, const char *path, enum link_policy policy);
 
 /* Keeps errno. */
 void file_place_free(struct file_place *place);
