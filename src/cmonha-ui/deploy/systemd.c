@@ -6,7 +6,7 @@
 #include "base/process.h"
 #include "base/value.h"
 
-/* This is longer than any start or stop takes; see TimeoutStopSec in the units. */
+/* The time limit of systemctl: longer than any start or stop (see TimeoutStopSec). */
 #define SYSTEMCTL_MS 60000
 
 static enum systemd_jobs jobs;
@@ -30,7 +30,7 @@ option(void)
 	return options[jobs];
 }
 
-/* systemctl's output is part of the message: it names the unit and the next step. */
+/* Logs a failure with systemctl's output, which names the unit and the next step. */
 static int
 report_failure(const char *verb, const char *unit, const struct process_result *result)
 {
@@ -102,7 +102,7 @@ systemd_is_stopped(enum service service)
 	return activity == STOPPED || activity == FAILED;
 }
 
-/* The job is looked for first: when it is gone, the unit has stopped. */
+/* Looks for a stop job before the state: when the job is gone, the unit has stopped. */
 bool
 systemd_is_withdrawn(enum service service)
 {
@@ -187,7 +187,7 @@ systemd_end_batch(void)
 		systemd_reload_units();
 }
 
-/* `verb` is "enable" or "disable". */
+/* Enables or disables the unit, as `verb` says. Helpers are left alone. */
 static int
 change_links(const char *verb, enum service service, bool quiet)
 {
@@ -214,7 +214,7 @@ is_installed(const struct machine *machine, const char *unit)
 	return false;
 }
 
-/* systemctl would follow links that lead out of an image. */
+/* Returns whether systemctl would follow a link that leads out of the image. */
 static bool
 links_lead_out(const struct machine *machine)
 {
@@ -280,9 +280,10 @@ systemd_start(enum service service)
 }
 
 /*
- * With the packaged units one call stops the service with its socket and starts both
- * again. It fails if an administrator's own unit file of the service does not require
- * the socket; then nothing may start the service between its stop and the start.
+ * Restarts a socket with the service that it starts. With the packaged units one call
+ * of systemctl does that. The call fails if an administrator's own unit file of the
+ * service does not require the socket; then the socket is stopped first, so that
+ * nothing starts the service between its stop and the socket's start.
  */
 static int
 restart_socket(enum service service, const char *verb)
@@ -298,7 +299,10 @@ restart_socket(enum service service, const char *verb)
 	return systemctl("start", option(), unit, false);
 }
 
-/* Only systemd can tell without a race whether a unit was stopped meanwhile. */
+/*
+ * Starts a service that does not run. Without `may_start`, a unit that has not failed
+ * gets "try-restart": only systemd can tell without a race whether it was stopped.
+ */
 static int
 start_again(enum service service, bool may_start)
 {
@@ -308,9 +312,9 @@ start_again(enum service service, bool may_start)
 }
 
 /*
- * The process may exit at any moment, and the watcher does so during every upgrade,
- * when it notices its new program. Its reload then fails, but its next start reads the
- * files.
+ * The service's process may exit at any moment, and the watcher does so during every
+ * upgrade, when it notices its new program. The reload then fails, but the next start
+ * reads the files.
  */
 int
 systemd_reload(enum service service, bool may_start)
@@ -373,7 +377,7 @@ systemd_stop_or_reload(enum service service)
 	if (service_row(service)->activates)
 		systemctl("stop", option(), service_row(service)->activates, true);
 	systemd_forget_failure(unit);
-	/* This fails if the unit file never existed. */
+	/* Disabling fails if the unit file never existed. */
 	change_links("disable", service, true);
 	return 0;
 }

@@ -11,7 +11,7 @@
 #include "cluster/services.h"
 #include "deploy/machine.h"
 
-/* These return false if the unit's state cannot be determined. */
+/* Each returns false if the unit's state cannot be determined. */
 bool systemd_is_active(enum service service);
 bool systemd_unit_is_active(const char *unit);
 bool systemd_is_inactive(enum service service);
@@ -28,7 +28,7 @@ bool systemd_is_stopped(enum service service);
  */
 bool systemd_is_withdrawn(enum service service);
 
-/* Says whether systemd starts a unit at boot. A masked unit cannot be started. */
+/* Whether systemd starts a unit at boot. A masked unit cannot be started at all. */
 enum systemd_state {
 	SERVICE_ENABLED, /* includes static units, and units unknown to systemd */
 	SERVICE_DISABLED,
@@ -37,7 +37,7 @@ enum systemd_state {
 enum systemd_state systemd_state(enum service service);
 
 /*
- * These return the unit's main process ID, or 0 if it is not running or the ID is
+ * Each returns the unit's main process ID, or 0 if it is not running or the ID is
  * unknown.
  */
 int systemd_main_pid(enum service service);
@@ -55,31 +55,35 @@ char *systemd_property(const char *unit, const char *name);
 bool systemd_has_job(const char *unit);
 
 /*
- * The calls below wait until systemd has done what they request. A program that a unit
- * runs at its start or stop would wait for ever for units that are ordered with it: it
- * does not wait, or has the order ignored. A yielding call fails rather than cancel a
- * stop that somebody else has requested.
+ * How the functions of this module treat the jobs that they give systemd. By default
+ * they wait until the job is done. A program that runs at a unit's start or stop would
+ * then wait for ever for units that are ordered with that unit, so it chooses
+ * JOBS_QUEUED (no wait) or JOBS_UNORDERED (the order is ignored). With JOBS_YIELDING a
+ * call fails rather than cancel a stop that somebody else has requested.
  */
 enum systemd_jobs { JOBS_AWAITED, JOBS_YIELDING, JOBS_QUEUED, JOBS_UNORDERED };
 void systemd_set_jobs(enum systemd_jobs how);
 
 /*
  * systemd reloads all units of the host whenever one is enabled or disabled, which can
- * take seconds. Between these two calls it does so once, at the end. The links on the
- * disk decide the next boot, so a failure of that reload is only reported.
+ * take seconds. Between systemd_begin_batch() and systemd_end_batch() it does so once,
+ * at the end. The links on the disk decide the next boot, so a failure of that reload
+ * is only reported.
  */
 void systemd_begin_batch(void);
 void systemd_end_batch(void);
 
-/* Where the result is an int, it is 0, or -1 after logging systemctl's output. */
+/*
+ * Functions below that return an int return 0, or -1 after logging systemctl's output.
+ */
 
 /* Runs "systemctl daemon-reload". */
 int systemd_reload_units(void);
 
 /*
  * Makes the unit start, or not start, when the machine boots, whether or not systemd is
- * running. This is meant for images and chroots. A unit that is not installed there,
- * and xinetd, are left alone.
+ * running. Both functions are meant for images and chroots. A unit that is not
+ * installed there, and xinetd, are left alone.
  */
 int systemd_enable(const struct machine *machine, enum service service);
 int systemd_disable(const struct machine *machine, enum service service);
@@ -107,7 +111,8 @@ int systemd_restart(enum service service);
 
 /*
  * Restarts the service that a socket has started, with its changed unit file.
- * Connections wait on the socket meanwhile. `may_start` is as above.
+ * Connections wait on the socket meanwhile. Without `may_start` a stopped socket stays
+ * so.
  */
 int systemd_replace(enum service service, bool may_start);
 
@@ -123,7 +128,7 @@ int systemd_stop_or_reload(enum service service);
  * file.
  */
 void systemd_stop_unit(const char *unit);
-/* Both try to start a unit without enabling it. The second does not wait. */
+/* Each tries to start a unit without enabling it; only the first waits. */
 void systemd_start_unit(const char *unit);
 void systemd_queue_unit(const char *unit);
 /* Reloads the unit if it is active, and does not wait. */
