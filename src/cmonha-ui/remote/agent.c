@@ -265,7 +265,7 @@ serve_request(struct agent *agent)
 	return channel_send(&agent->channel, reply) == 0;
 }
 
-/* Undoes the change after the connection is lost, so it can report only to syslog. */
+/* Undoes the change after the connection is lost, and so reports only to syslog. */
 static int
 undo_alone(struct agent *agent)
 {
@@ -281,7 +281,10 @@ undo_alone(struct agent *agent)
 	return result < 0 ? EX_SOFTWARE : 0;
 }
 
-/* The steps print as commands do, so the channel gets descriptors of its own. */
+/*
+ * Gives the channel descriptors of its own, and redirects standard output and error to
+ * memory, because the steps print as commands do.
+ */
 static int
 redirect(struct agent *agent)
 {
@@ -301,8 +304,8 @@ redirect(struct agent *agent)
 }
 
 /*
- * The addresses let the command verify which host ssh has reached before it sends a
- * secret.
+ * Returns this host's version and addresses for the greeting. By the addresses the
+ * command verifies which host ssh has reached, before it sends a secret.
  */
 static json_t *
 make_identity(void)

@@ -28,20 +28,20 @@
 
 #include "deploy/machine.h"
 
-/* The command line is fixed, so that sudoers and authorized_keys can name it. */
+/* The agent's command line: fixed, so that sudoers and authorized_keys can name it. */
 #define AGENT_PROGRAM "/usr/sbin/cmonha-ui"
 #define AGENT_HOOK    "cluster-agent"
 #define AGENT_COMMAND AGENT_PROGRAM " hook " AGENT_HOOK
 
 /*
- * Advises turning an option of sudo off for the agent alone. A Defaults line can name
- * arguments only through an alias, and no alias may be defined twice.
+ * The advice to turn an option of sudo off for the agent alone. A Defaults line can
+ * name arguments only through an alias, and no alias may be defined twice.
  */
 #define AGENT_EXEMPTION(alias, option)                                                 \
 	"use visudo there to add the lines \"Cmnd_Alias " alias " = " AGENT_COMMAND    \
 	"\" and \"Defaults!" alias " !" option "\""
 
-/* Runs the hook, and returns an exit status. */
+/* Serves requests until the connection ends, and returns an exit status. */
 int agent_run(const struct machine *machine);
 
 #endif

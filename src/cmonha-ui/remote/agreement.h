@@ -1,6 +1,6 @@
 /*
- * Checks from their /status whether the nodes work as one cluster. This is the last
- * step of `apply --cluster`.
+ * Checks from their /status whether the nodes work as one cluster. That check is the
+ * last step of `apply --cluster`.
  */
 #ifndef CMONHA_REMOTE_AGREEMENT_H
 #define CMONHA_REMOTE_AGREEMENT_H

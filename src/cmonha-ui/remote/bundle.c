@@ -98,7 +98,10 @@ bundle_collect(
 	return bundle_read(&names, machine, bundle);
 }
 
-/* Returns `next` with rights that let the same users read or edit the file. */
+/*
+ * Returns `next` with the owner, group and mode of `present`, so that the same users
+ * can read or edit the file. A secret does not inherit a mode that is open to all.
+ */
 static struct plan_file
 with_rights_of(const struct plan_file *present, const struct plan_file *next)
 {
@@ -213,7 +216,10 @@ bundle_add_received(struct bundle *bundle, const struct machine *machine,
 				       pem, &file->file.content);
 }
 
-/* A key that is not sent is left alone: it may be that of another certificate. */
+/*
+ * Adds the certificate's files that were sent. A key that was not sent is left alone:
+ * it may belong to another certificate.
+ */
 static void
 add_sent_certificate(
     struct bundle *bundle, const struct cluster *cluster, const json_t *packed)
@@ -230,8 +236,9 @@ add_sent_certificate(
 }
 
 /*
- * The files from `first` on are the certificate's. If one would land elsewhere, by a
- * link for example, all are replaced by the validated copy.
+ * Decides where the certificate is written. Its files are those from index `first` on.
+ * If one would land outside cmonha-ui's directories, by a link for example, all are
+ * replaced by the validated copy.
  */
 static int
 place_certificate(struct bundle *bundle, size_t first, const struct machine *machine,

@@ -16,7 +16,7 @@
 #include "deploy/machine.h"
 #include "plan/plan.h"
 
-/* This is the only member of a packed bundle whose name is not a path. */
+/* The name of the validated certificate in a packed bundle; all others are paths. */
 #define BUNDLE_VALIDATED "certificate"
 
 /* The content of BUNDLE_PASSWORDS and of the later kinds is never shown. */
@@ -35,20 +35,19 @@ struct bundle_file {
 	char *link; /* if bundle_read() has found a symbolic link, its text */
 };
 
-/* The first file is the cluster file. A zeroed bundle is empty. */
+/* A set of files, of which the first is the cluster file. A zeroed bundle is empty. */
 struct bundle {
 	struct bundle_file at[PLAN_FILES_MAX + 8];
 	size_t count;
 	struct text certificate; /* the PEM text for HAProxy; empty if there is none */
-	/* In a dry run that text may be a placeholder, and this is the original's
-	 * digest.
-	 */
+	/* The digest of the real certificate, if a dry run has sent a placeholder. */
 	char original[DIGEST_LENGTH + 1];
 };
 
 /*
- * Reads the files of that cluster from the machine. Returns 0, or -1 after logging an
- * error, also if the certificate is not valid. Free the bundle in both cases.
+ * Reads the files that `cluster` implies from the machine. Returns 0, or -1 after
+ * logging an error, also if the certificate is not valid. Free the bundle in both
+ * cases.
  */
 int bundle_collect(const struct cluster *cluster, const struct machine *machine,
     struct bundle *bundle);
@@ -80,17 +79,20 @@ int bundle_restore(const struct bundle *bundle, const struct machine *machine);
  */
 bool bundle_make_passwords(struct bundle *bundle);
 
-/* The mode goes with each file, but is 0600 for one that has a password or a key. */
+/*
+ * Returns the bundle as a JSON object. Each file has its mode, but 0600 if it holds a
+ * password or a key.
+ */
 json_t *bundle_pack(const struct bundle *bundle);
 /*
- * Unpacks the bundle for that machine. Returns 0, or -1 after logging an error. Free
- * the bundle in both cases.
+ * Unpacks the bundle that `machine` has received. Returns 0, or -1 after logging an
+ * error. Free the bundle in both cases.
  */
 int bundle_unpack(
     const json_t *packed, const struct machine *machine, struct bundle *bundle);
 
 /*
- * Adds the file that makes the machine use `pem` as the certificate of that cluster. If
+ * Adds the file that makes the machine use `pem` as the certificate of `cluster`. If
  * `pem` is NULL, the machine uses its own files.
  */
 void bundle_add_received(struct bundle *bundle, const struct machine *machine,

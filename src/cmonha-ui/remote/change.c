@@ -21,7 +21,10 @@ is_visible(const struct dirent *entry)
 	return *entry->d_name != '.';
 }
 
-/* The directories' names begin with the time, so the oldest sort first. */
+/*
+ * Deletes the oldest directories of replaced files, to make room for a new one. Their
+ * names begin with the time, so the oldest sort first.
+ */
 static void
 prune_replaced(void)
 {
@@ -97,9 +100,9 @@ keep_replaced(
 }
 
 /*
- * An automatic apply plans what is in force, whatever has been edited since. That plan
- * is made now, while the records that it needs are still those of the current
- * generation.
+ * Returns the plan that is in force, whatever has been edited since, or NULL after a
+ * warning. The plan for an undo must be made before the change, while the records that
+ * it needs are still those of the current generation.
  */
 static struct context *
 plan_way_back(const struct machine *machine)
@@ -167,8 +170,8 @@ change_make(struct change *change, const struct bundle *bundle, const json_t *li
 }
 
 /*
- * The rollback uses the certificate that was served, since the node's files may have a
- * refused one.
+ * Applies the previous plan with the certificate that was served, since the node's own
+ * files may hold one that was refused.
  */
 static int
 apply_way_back(const struct change *change, const struct machine *machine)
@@ -207,7 +210,10 @@ restore_plan(const struct change *change, const struct machine *machine)
 	return 0;
 }
 
-/* The removal also deletes files that the node may have had before. */
+/*
+ * Removes what the first apply has set up. That also deletes files that the node may
+ * have had before, so they are restored afterwards.
+ */
 static int
 undo_first_apply(const struct change *change, const struct machine *machine)
 {
@@ -256,8 +262,8 @@ change_undo(struct change *change)
 	if (result == 0 && change->kept)
 		file_remove_tree(change->kept);
 	/*
-	 * This apply finds what the peers currently need, and starts the helpers for
-	 * that.
+	 * A further apply finds what the peers currently need, and starts the helpers
+	 * for that.
 	 */
 	if (result == 0 && change->has_switched && change->was_applied &&
 	    apply_run(&(struct apply_request){

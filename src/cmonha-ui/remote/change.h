@@ -8,15 +8,15 @@
 #include "apply/apply.h"
 #include "remote/bundle.h"
 
-/* This has a subdirectory for each recent change, with the files that it replaced. */
+/* The files that recent changes have replaced, in a subdirectory for each change. */
 #define REPLACED_DIRECTORY STATE_DIRECTORY "/replaced"
 
 /* A zeroed structure is a change that has not been made. */
 struct change {
-	bool is_made;             /* there is something to undo */
+	bool is_made;             /* whether there is something to undo */
 	struct bundle before;     /* the administrator's files as they were */
 	char *kept;               /* the directory of the replaced files, or NULL */
-	bool has_switched;        /* the apply has not failed and rolled itself back */
+	bool has_switched;        /* whether the apply has put new files in force */
 	int generation;           /* the generation that was in force */
 	struct text served;       /* the certificate that was served; may be empty */
 	struct plan_file lineage; /* the previous lineage file */
@@ -25,8 +25,9 @@ struct change {
 };
 
 /*
- * Returns an exit status. If it is not 0, an error has been logged and the caller
- * undoes the change. The node inherits the sender's `lineage`.
+ * Installs and applies the bundle. Returns an exit status; unless that is 0, an error
+ * has been logged and the caller undoes the change. The node inherits the sender's
+ * `lineage`.
  */
 int change_make(struct change *change, const struct bundle *bundle,
     const json_t *lineage, const struct apply_request *request);

@@ -43,7 +43,11 @@ channel_pulse(struct channel *channel)
 	stream_write(channel->out, &(struct text){.data = newline, .length = 1}, 0);
 }
 
-/* A login script may have left a line of its own unfinished before the mark. */
+/*
+ * Removes a line from the input, and returns its message, or NULL with errno set. The
+ * mark may be anywhere in the line, since a login script may have left its own line
+ * unfinished.
+ */
 static json_t *
 remove_line(struct channel *channel, size_t length)
 {

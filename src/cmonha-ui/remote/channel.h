@@ -12,31 +12,31 @@
 #include "base/text.h"
 
 /*
- * This number changes when an agent of one version cannot serve the command of another.
+ * The protocol's version, raised when an agent cannot serve another version's command.
  */
 #define CHANNEL_PROTOCOL 2
 #define CHANNEL_MARK     "cmonha-ui:"
 /*
- * A line may have this many bytes. It holds all files, each of up to FILE_LIMIT, in
+ * The longest line in bytes. One line holds all files, each up to FILE_LIMIT, in
  * base64.
  */
 #define CHANNEL_LIMIT (32 * 1024 * 1024)
 
 /*
- * The command sends an empty line to every agent this often. An agent that has heard
- * nothing for CHANNEL_SILENCE_MS regards the connection as lost, which sshd may not
- * notice for hours.
+ * The interval at which the command sends an empty line to every agent. An agent that
+ * has heard nothing for CHANNEL_SILENCE_MS regards the connection as lost, which sshd
+ * may not notice for hours.
  */
 #define CHANNEL_PULSE_MS   2000
 #define CHANNEL_SILENCE_MS 30000
 
 struct channel {
-	int in, out; /* not owned; they may be the same */
+	int in, out; /* descriptors, not owned and possibly equal */
 	struct text received;
 	struct text other; /* the last lines that were no messages */
 };
 
-/* Makes both descriptors non-blocking. */
+/* Returns a channel over the descriptors, and makes both non-blocking. */
 struct channel channel_open(int in, int out);
 void channel_free(struct channel *channel);
 
@@ -53,8 +53,8 @@ void channel_pulse(struct channel *channel);
 json_t *channel_receive(struct channel *channel, clock_ms_t deadline);
 
 /*
- * These convert any bytes to a JSON string in base64, and back. Decoding appends to
- * `bytes`, and returns false if the string is invalid.
+ * channel_encode() converts any bytes to a JSON string in base64. channel_decode()
+ * appends the string's bytes to `bytes`, and returns false if the string is invalid.
  */
 json_t *channel_encode(const struct text *bytes);
 bool channel_decode(const json_t *string, struct text *bytes);

@@ -11,7 +11,7 @@
 
 struct sides {
 	const struct machine *machine;
-	const json_t *ours, *theirs; /* the lineages */
+	const json_t *ours, *theirs; /* the lineages of this node and of the sender */
 };
 
 static bool
@@ -57,9 +57,10 @@ add_certificate(struct text *text, const char *whose, const X509 *leaf)
 }
 
 /*
+ * Returns a copy of the served certificate if it is later than `sent`, or else NULL.
  * Each node may renew its certificate by itself. So a certificate that the sender has
  * never had is later only if its dates say so, or if it has replaced the one that is
- * sent.
+ * sent, whose digest is `digest`.
  */
 static X509 *
 find_later_served(const struct sides *sides, const char *digest, const X509 *sent)

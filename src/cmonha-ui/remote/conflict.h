@@ -1,6 +1,7 @@
 /*
  * Finds what a node would lose to a sender that is behind: files that it has applied
- * and the sender has never had. A sender that goes back on purpose has had them.
+ * and the sender has never had. A deliberate return to earlier files is no conflict,
+ * since the sender has had the later ones.
  */
 #ifndef CMONHA_REMOTE_CONFLICT_H
 #define CMONHA_REMOTE_CONFLICT_H

@@ -88,7 +88,10 @@ if_staged(const struct bundle *bundle, const char *path)
 	return "";
 }
 
-/* HAProxy opens the files that its configuration names, which are not in place yet. */
+/*
+ * Runs the validators on copies of the generated files that name the staged paths.
+ * HAProxy opens the files that its configuration names, which are not in place yet.
+ */
 static int
 validate(const struct context *context, const struct bundle *bundle)
 {
@@ -127,8 +130,8 @@ is_active(const struct context *context)
 }
 
 /*
- * Compares the file with the version in force, because on the sending node the edited
- * file equals the one that is sent.
+ * Describes how the file differs from the version in force, because on the sending node
+ * the edited file equals the one that is sent.
  */
 static void
 describe_file(const struct machine *machine, const struct bundle_file *next,
@@ -254,7 +257,9 @@ dry_run_try(const struct bundle *bundle, const struct apply_request *request,
 	return status;
 }
 
-/* The commands have no node's name before them, so that they can be pasted. */
+/*
+ * Prints the commands without the node's name before them, so that they can be pasted.
+ */
 bool
 dry_run_print_firewall_rules(const char *node, const json_t *report)
 {

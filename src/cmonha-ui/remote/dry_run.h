@@ -11,8 +11,8 @@
 #include "remote/bundle.h"
 
 /*
- * Returns an exit status, and logs errors unless it is 0. The caller holds the
- * cluster's lock. `report` gets these members:
+ * Checks the bundle. Returns an exit status, and logs errors unless it is 0. The caller
+ * holds the cluster's lock. `report` gets these members:
  *
  *	is_active    this node has a virtual IP now
  *	copied       the names of the files that would be written
@@ -25,14 +25,13 @@
 int dry_run_try(const struct bundle *bundle, const struct apply_request *request,
     bool is_preview, json_t *report);
 
-/*
- * Appends the messages with the paths that the files would have, not the staged ones.
- */
+/* Appends `messages` to `shown`, with each staged path replaced by the final one. */
 void dry_run_hide_directory(const struct text *messages, struct text *shown);
 
 /*
- * These print a node's report for the operator. The first returns whether any rule is
- * missing. `has_placeholders` says that the node did not get the real secrets.
+ * Each prints a part of a node's report for the operator.
+ * dry_run_print_firewall_rules() returns whether any rule is missing.
+ * `has_placeholders` says that the node did not get the real secrets.
  */
 bool dry_run_print_firewall_rules(const char *node, const json_t *report);
 void dry_run_print_differences(

@@ -16,7 +16,10 @@ set_content(json_t *packed, const char *name, const struct text *content)
 		    json_object_get(packed, name), "content", channel_encode(content));
 }
 
-/* The original is checked here, since no other node gets to see its errors. */
+/*
+ * Makes a placeholder for the passwords. The original is checked here, since no other
+ * node gets to see its errors.
+ */
 static int
 imitate_passwords(const struct text *original, struct text *stand_in)
 {
@@ -69,8 +72,10 @@ restore_if_original(
 		set_content(packed, name, content);
 }
 
-/* The node may have the certificate in its own files, or as a copy that it has
- * received. */
+/*
+ * Puts the real certificate back if the node has it, in its own files or as a copy that
+ * it has received.
+ */
 static void
 resolve_certificate(json_t *packed, const char *digest, const struct machine *machine)
 {

@@ -13,11 +13,12 @@
 #include "remote/bundle.h"
 
 /*
- * Returns a new object with the digest of each member that was replaced, or NULL after
- * logging an error. In that case `packed` must not be sent.
+ * Replaces the secrets in `packed`. Returns a new object with the digest of each, or
+ * NULL after logging an error. In that case `packed` must not be sent.
  */
 json_t *placeholders_insert(json_t *packed, const struct bundle *bundle);
 
+/* Puts back each secret of which this machine has the original, by its digest. */
 void
 placeholders_resolve(json_t *packed, json_t *digests, const struct machine *machine);
 

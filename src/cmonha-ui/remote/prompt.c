@@ -18,7 +18,7 @@ turn_echo_off(struct prompt *prompt)
 	quiet = prompt->before;
 	quiet.c_lflag = (quiet.c_lflag | ICANON) & ~(tcflag_t)(ECHO | ECHONL);
 	quiet.c_iflag |= ICRNL;
-	/* These keys would return to the shell without restoring the terminal. */
+	/* The suspend and quit keys would leave without restoring the terminal. */
 	quiet.c_cc[VSUSP] = quiet.c_cc[VQUIT] = _POSIX_VDISABLE;
 	/* What was typed ahead, such as the next pasted command, is no password. */
 	return tcsetattr(prompt->terminal, TCSAFLUSH, &quiet) == 0;

@@ -15,7 +15,10 @@ struct prompt {
 	struct termios before;
 };
 
-/* Returns false if this process has no terminal, or runs in the background. */
+/*
+ * Turns the echo off and prints the question. Returns false if this process has no
+ * terminal, or runs in the background.
+ */
 bool prompt_open(struct prompt *prompt, const char *question);
 
 /*

@@ -7,7 +7,7 @@
 #include "remote/sudo.h"
 
 #define QUOTED_LINES  3
-#define QUOTED_LENGTH 300 /* the limit for each line */
+#define QUOTED_LENGTH 300 /* the most bytes that are quoted of a line */
 
 /* Exit statuses of ssh(1) and of a shell. */
 #define SSH_FAILED 255
@@ -28,18 +28,18 @@
 	"node's name in ~/.ssh/config"
 
 /*
- * The first matching row is used. In `advice`, HOST stands for the host that was passed
- * to ssh.
+ * The known causes, of which the first matching row is used. In `advice`, HOST stands
+ * for the host that was passed to ssh.
  */
 static const struct cause {
 	int status;
 	/*
-	 * These words are searched for only in the quoted end of standard error, so a
-	 * banner does not match.
+	 * The words that identify the cause. Only the quoted end of standard error is
+	 * searched, so a banner does not match.
 	 */
 	const char *words;
 	const char *what, *advice;
-	bool is_of_login; /* another user's ssh may fare better */
+	bool is_of_login; /* whether another user's ssh may succeed */
 } causes[] = {
     {SSH_FAILED, "has changed and you have requested strict",
 	"its host key is not the one that ssh knows", "\"ssh HOST\" shows the details",

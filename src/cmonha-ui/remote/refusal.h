@@ -8,17 +8,19 @@
 #include "remote/ssh_route.h"
 
 struct refusal {
-	const struct ssh_route *route; /* NULL: the agent of this host */
+	const struct ssh_route *route; /* the route; NULL for this host's agent */
 	int status;                    /* the child's exit status; -1 if unknown */
 	bool has_timed_out;
-	bool is_under_sudo; /* ssh ran as root, and not as the operator */
+	bool is_under_sudo; /* whether ssh ran as root, and not as the operator */
 	const struct text *errors, *output; /* what the child has printed */
 };
 
 /* Returns one printable line, which the caller frees. */
 char *refusal_explain(const struct refusal *refusal);
 
-/* Appends the last few lines, where the reason is, as one printable line. */
+/*
+ * Appends the last few lines of `said`, which hold the reason, as one printable line.
+ */
 void refusal_quote(const struct text *said, struct text *quote);
 
 #endif

@@ -17,7 +17,10 @@
 #include "remote/visit.h"
 
 #define SHORT_STEP_MS 30000
-/* This is well above the time limits within an apply and its rollback together. */
+/*
+ * The time limit of a long step: well above those of an apply and its rollback
+ * together.
+ */
 #define LONG_STEP_MS 300000
 #define QUERY_MS     2000
 #define AGREE_MS     20000
@@ -34,10 +37,10 @@ enum standing {
 
 struct target {
 	const struct node *node;
-	struct session *session; /* NULL if the node is skipped */
+	struct session *session; /* the connection; NULL if the node is skipped */
 	enum standing standing;
 	json_t *checked; /* the node's reply to the step "check" */
-	json_t *told;    /* its messages so far, as the names of an object */
+	json_t *told;    /* the node's messages so far, as the keys of an object */
 };
 
 struct remote_run {
@@ -48,7 +51,7 @@ struct remote_run {
 	struct session *local;
 	json_t *lineage;   /* this host's lineage, with the files that it sends */
 	json_t *originals; /* the digests of the secrets that a dry run keeps back */
-	struct target at[NODES_MAX]; /* in the order of the cluster file */
+	struct target at[NODES_MAX]; /* the nodes, in the cluster file's order */
 	size_t count;
 	struct target *order[NODES_MAX]; /* the order of the applies */
 	size_t order_count;
@@ -66,8 +69,8 @@ note_interruption(int signal_number)
 }
 
 /*
- * After a signal the running step is finished, and the nodes are then restored in
- * order.
+ * Catches the signals that would end the command, so that the running step is finished,
+ * and the nodes are then restored in order.
  */
 static void
 catch_signals(void)
@@ -111,7 +114,10 @@ remote_run_free(struct remote_run *run)
 	context_free(run->context);
 }
 
-/* With `told`, what the node has said in an earlier step is not repeated. */
+/*
+ * Prints the messages of a node's reply. With `told`, the lines of the node's earlier
+ * steps and the cluster file's warnings are not repeated.
+ */
 static void
 print_messages(
     const struct remote_run *run, const char *name, const json_t *reply, json_t *told)
@@ -209,8 +215,8 @@ lock(struct remote_run *run, struct session *session)
 }
 
 /*
- * All operators lock the nodes in the same order, so of two who begin at the same time
- * one gets through.
+ * Opens a session to each node, and takes its lock. All operators lock the nodes in the
+ * same order, so of two who begin at the same time one gets through.
  */
 static int
 connect_all(struct remote_run *run)
@@ -218,7 +224,7 @@ connect_all(struct remote_run *run)
 	AUTO(text) options = {0};
 	int status = 0;
 
-	/* This comes before ssh asks for a password that root may not even have. */
+	/* The hint comes before ssh asks for a password that root may not even have. */
 	if (ssh_route_is_under_sudo() && run->count > 1 && isatty(STDERR_FILENO))
 		log_info(
 		    "under sudo, ssh logs in as root; to log in as yourself, run this command without sudo");
@@ -232,7 +238,10 @@ connect_all(struct remote_run *run)
 		target->session =
 		    session_open(&run->sessions, node->name, is_local ? NULL : node);
 		run->local = is_local ? target->session : run->local;
-		/* This is not an error, because the nodes may be renamed on purpose. */
+		/*
+		 * A name that leads to another host is no error, because the nodes may
+		 * be renamed on purpose.
+		 */
 		if (target->session->pid && target->session->is_misled)
 			fprintf(stderr,
 			    "%s: warning: \"ssh %s\" reaches another host than %s, which is "
@@ -257,7 +266,10 @@ connect_all(struct remote_run *run)
 	return lock(run, run->local);
 }
 
-/* The files are read only now that no other operator can replace them. */
+/*
+ * Gets this host's files from its agent. Call this only with the locks held, so that no
+ * other operator can replace the files.
+ */
 static int
 export_files(struct remote_run *run, json_t **files)
 {
@@ -282,7 +294,7 @@ export_files(struct remote_run *run, json_t **files)
 	return EX_TEMPFAIL;
 }
 
-/* Returns an exit status. */
+/* Prints the changes that nodes would lose, and returns an exit status. */
 static int
 judge_conflicts(const struct remote_run *run)
 {
@@ -353,7 +365,7 @@ check_all(struct remote_run *run)
 	return status ? status : check_interruption();
 }
 
-/* Users notice least if the node that has the virtual IP is changed last. */
+/* Puts the node that has the virtual IP last, so that users notice least. */
 static void
 choose_order(struct remote_run *run)
 {
@@ -364,7 +376,10 @@ choose_order(struct remote_run *run)
 				run->order[run->order_count++] = target;
 }
 
-/* The first line of an apply says what it did; the others say where the UI is. */
+/*
+ * Prints the first line of an apply's output, which says what it did. The other lines
+ * say where the UI is, and are kept for the final report.
+ */
 static void
 print_progress(struct remote_run *run, const struct target *target, const json_t *reply)
 {
@@ -425,7 +440,10 @@ works_now(void)
 	return agreement_judge(&applied->cluster, answers, nobody, &ignored);
 }
 
-/* The deadline includes the time that a new holder waits for lost advertisements. */
+/*
+ * Waits until the nodes work as one cluster, and returns whether they do. The deadline
+ * includes the time that a new holder of the virtual IP waits for lost advertisements.
+ */
 static bool
 await_agreement(struct remote_run *run, struct text *text)
 {
@@ -465,7 +483,7 @@ conclude_one(struct remote_run *run, struct target *target, bool commits)
 	return status == 0;
 }
 
-/* A node whose connection is lost may still respond at /status. */
+/* Prints the state of a node whose connection is lost; its /status may still answer. */
 static void
 print_lost(struct remote_run *run, const struct target *target)
 {
@@ -485,7 +503,10 @@ print_lost(struct remote_run *run, const struct target *target)
 							    : "its earlier");
 }
 
-/* Returns false if a node has failed to undo the change. A lost one does so later. */
+/*
+ * Prints each node's state. Returns false if a node has failed to undo the change; one
+ * whose connection is lost undoes it later by itself.
+ */
 static bool
 print_standings(struct remote_run *run)
 {
@@ -506,7 +527,7 @@ print_standings(struct remote_run *run)
 	return is_clean;
 }
 
-/* As in the apply, the active node is changed last. */
+/* Undoes the change in the order of the applies, and so on the active node last. */
 static int
 undo_all(struct remote_run *run, int status)
 {
@@ -535,8 +556,9 @@ commit_all(struct remote_run *run)
 }
 
 /*
- * A failed page request undoes nothing: a stopped controller is not the fault of the
- * change, and a network may admit users where it does not admit the nodes.
+ * Has the nodes request a page, and prints the final report. A failed request undoes
+ * nothing: a stopped controller is not the fault of the change, and a network may admit
+ * users where it does not admit the nodes.
  */
 static void
 verify_and_report(struct remote_run *run, const struct text *holders)
@@ -582,8 +604,9 @@ note_sent(struct remote_run *run)
 }
 
 /*
- * A cluster that did not work before keeps the change even if it does not work
- * afterwards, since the change may be one step of its repair.
+ * Applies the change on each node, and then commits or undoes it. A cluster that did
+ * not work before keeps the change even if it does not work afterwards, since the
+ * change may be one step of its repair.
  */
 static int
 apply_all(struct remote_run *run)

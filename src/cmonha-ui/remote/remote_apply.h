@@ -1,7 +1,7 @@
 /*
  * `cmonha-ui apply --cluster`: this host's files are checked on every node, then
- * applied on one after the other, and kept only if all have succeeded. It runs as the
- * operator, with the operator's ssh; all that needs root is done by the agents.
+ * applied on one after the other, and kept only if all have succeeded. The command runs
+ * as the operator, with the operator's ssh; all that needs root is done by the agents.
  */
 #ifndef CMONHA_REMOTE_REMOTE_APPLY_H
 #define CMONHA_REMOTE_REMOTE_APPLY_H
@@ -15,8 +15,8 @@ struct remote_request {
 	bool dry_run;
 	bool skips_preflight;
 	/*
-	 * Files that other nodes have applied and this host has never had are
-	 * overwritten.
+	 * Whether to overwrite files that other nodes have applied and this host has
+	 * never had.
 	 */
 	bool overwrites;
 };

@@ -11,7 +11,9 @@
 #include "remote/refusal.h"
 #include "remote/ssh_route.h"
 
-/* A person may be asked for a passphrase, or about a host key. */
+/*
+ * The time limit of a login, at which ssh may ask for a passphrase or about a host key.
+ */
 #define LOGIN_MS   120000
 #define TYPING_MS  200 /* the interval between checks for Ctrl-C */
 #define CLOSE_MS   3000
@@ -32,7 +34,7 @@ read_errors(struct session *session)
 	}
 }
 
-/* The agent ends at the end of its input. Returns the child's exit status, or -1. */
+/* Closes the agent's input, which ends it. Returns the child's exit status, or -1. */
 static int
 disconnect(struct session *session, int milliseconds)
 {
@@ -58,7 +60,10 @@ sessions_pulse(struct sessions *sessions)
 	}
 }
 
-/* Works like channel_receive(), but can also fail with errno EINTR. */
+/*
+ * Waits for a message as channel_receive() does, and keeps all sessions alive
+ * meanwhile. With `is_login`, an interruption ends the wait with errno EINTR.
+ */
 static json_t *
 await(
     struct sessions *sessions, struct session *session, int milliseconds, bool is_login)
@@ -155,7 +160,10 @@ explain_silence(struct session *session, const struct ssh_route *route, int erro
 	    .output = &channel->other});
 }
 
-/* Returns false if there is no terminal. Even otherwise the password may stay empty. */
+/*
+ * Asks the operator for sudo's password. Returns false if there is no terminal. The
+ * password may stay empty even if the result is true.
+ */
 static bool
 ask_operator(struct sessions *sessions, const char *account, const char *name)
 {
@@ -194,7 +202,10 @@ send_password(struct sessions *sessions, struct session *session, const char *ac
 	return channel_send(&session->channel, answer) == 0;
 }
 
-/* Returns as judge_greeting(). A host without the node's address gets no password. */
+/*
+ * Waits for the agent's greeting, and answers sudo's prompt before it. A host without
+ * the node's address gets no password. Returns NULL, or a fault that the caller frees.
+ */
 static char *
 await_greeting(struct sessions *sessions, struct session *session,
     const struct node *node, const struct ssh_route *route)
@@ -223,8 +234,8 @@ await_greeting(struct sessions *sessions, struct session *session,
 }
 
 /*
- * Starts the agent over the route, or on this host if `route` is NULL. Returns as
- * judge_greeting() does.
+ * Starts the agent over the route, or on this host if `route` is NULL. Returns NULL, or
+ * a fault that the caller frees.
  */
 static char *
 log_in(struct sessions *sessions, struct session *session, const struct node *node,

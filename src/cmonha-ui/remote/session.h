@@ -12,11 +12,12 @@
 
 struct session {
 	const char *name; /* the node's name, for messages; not owned */
-	bool is_remote;   /* the agent is reached by ssh */
-	bool is_misled; /* ssh to the name reached a host without the node's address */
-	/* The operator was asked for the password, or sudo has received it. */
+	bool is_remote;   /* whether the agent is reached by ssh */
+	/* Whether ssh to the node's name has reached a host without its address. */
+	bool is_misled;
+	/* Whether the operator was asked for the password, or sudo has received it. */
 	bool has_used_password;
-	pid_t pid; /* 0: not connected */
+	pid_t pid; /* the child process; 0 if not connected */
 	struct channel channel;
 	int errors;       /* the child's standard error */
 	struct text said; /* the text that was read from `errors` */
@@ -27,27 +28,32 @@ struct session {
 struct sessions {
 	struct session at[NODES_MAX + 1];
 	size_t count;
-	volatile sig_atomic_t *is_interrupted; /* ends the wait for a login */
+	volatile sig_atomic_t *is_interrupted; /* a flag that ends a login's wait */
 	struct text password; /* sudo's password; empty until a node asks for it */
 };
 
 /*
  * Logs in to the node, or starts the agent here if `node` is NULL, and waits for its
- * greeting. Never returns NULL: after a failure the session has a fault. If it has used
- * the password too, the caller opens no other session, since each refusal counts
- * towards locking the account.
+ * greeting. Never returns NULL: after a failure the session has a fault. If that
+ * session has also used the password, the caller opens no other session, since each
+ * refusal counts towards locking the account.
  */
 struct session *
 session_open(struct sessions *sessions, const char *name, const struct node *node);
 
-/* Call this when all sessions are open. */
+/* Wipes sudo's password. Call this when all sessions are open. */
 void sessions_forget_password(struct sessions *sessions);
 
-/* Returns the reply for json_decref(), or NULL if the session has a fault. */
+/*
+ * Sends the request. Returns the reply for json_decref(), or NULL if the session has a
+ * fault.
+ */
 json_t *session_ask(struct sessions *sessions, struct session *session,
     const json_t *request, int milliseconds);
 
-/* Call this about every CHANNEL_PULSE_MS during other work. */
+/*
+ * Keeps the sessions alive. Call this about every CHANNEL_PULSE_MS during other work.
+ */
 void sessions_pulse(struct sessions *sessions);
 
 /* Ends all sessions, and waits until the agents have released their locks. */

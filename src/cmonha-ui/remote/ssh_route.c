@@ -6,8 +6,8 @@
 #include "remote/agent.h"
 
 /*
- * ssh's configuration may run programs. Two reads of the settings and one lookup
- * together stay below CHANNEL_SILENCE_MS.
+ * The time limits of "ssh -G", whose configuration may run programs, and of a name's
+ * lookup. Two runs of ssh and one lookup together stay below CHANNEL_SILENCE_MS.
  */
 #define SETTINGS_MS 8000
 #define LOOKUP_MS   3000
@@ -53,7 +53,7 @@ add_route(struct ssh_routes *routes, const char *host, const char *settings)
 	snprintf(route->host, sizeof(route->host), "%s", host);
 }
 
-/* getent(1), unlike getaddrinfo(3), can be given a time limit. */
+/* Resolves the name by getent(1), which unlike getaddrinfo(3) can have a time limit. */
 void
 ssh_routes_find(const struct node *node, struct ssh_routes *routes)
 {

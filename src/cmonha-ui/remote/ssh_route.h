@@ -1,6 +1,6 @@
 /*
- * Runs ssh for a node. It is the operator's ssh with the operator's configuration,
- * except that an unknown host key is never accepted without a question.
+ * Runs ssh for a node. The operator's own ssh and configuration are used, except that
+ * an unknown host key is never accepted without a question.
  */
 #ifndef CMONHA_REMOTE_SSH_ROUTE_H
 #define CMONHA_REMOTE_SSH_ROUTE_H
@@ -10,11 +10,11 @@
 
 struct ssh_route {
 	char host[NAME_LENGTH + ADDRESS_TEXT_MAX]; /* the host argument of ssh */
-	/* These members reflect ssh's configuration for the host. */
-	bool is_chosen;      /* HostName is set, so this route's failure is reported */
-	bool is_strict;      /* an unknown host key is refused without a prompt */
-	bool has_time_limit; /* ConnectTimeout is set */
-	bool forgets_keys;   /* its file of known hosts is /dev/null */
+	/* What ssh's configuration says about the host: */
+	bool is_chosen;      /* whether HostName is set, so failures are reported */
+	bool is_strict;      /* whether ssh refuses an unknown key without a prompt */
+	bool has_time_limit; /* whether ConnectTimeout is set */
+	bool forgets_keys;   /* whether UserKnownHostsFile is /dev/null */
 };
 
 struct ssh_routes {
@@ -23,9 +23,9 @@ struct ssh_routes {
 };
 
 /*
- * Finds the routes in the order in which they are tried: the node's name if ssh can
- * make anything of it, and its address unless the name leads there. There is at least
- * one.
+ * Finds the routes in the order in which they are tried: the node's name if it resolves
+ * or ssh's configuration knows it, and its address unless the name leads there. There
+ * is at least one.
  */
 void ssh_routes_find(const struct node *node, struct ssh_routes *routes);
 

@@ -15,9 +15,15 @@
 #include "remote/channel.h"
 
 #define PROMPT_MARK "[cmonha-ui: password of "
-/* PAM may wait for a directory server, or for a confirmation on a telephone. */
+/*
+ * The time for sudo to start: PAM may wait for a directory server, or for a
+ * confirmation on a telephone.
+ */
 #define START_MS 100000
-/* The agent neither reads nor writes during a step, and this outlasts the longest. */
+/*
+ * The longest silence of the relay. It outlasts the longest step, during which the
+ * agent neither reads nor writes.
+ */
 #define RELAY_MS   600000
 #define END_MS     2000
 #define SAID_LIMIT 4096
@@ -64,7 +70,10 @@ remove_prompt(struct sudo *sudo)
 	return true;
 }
 
-/* PAM's modules may print too, so the agent is known by the mark of its greeting. */
+/*
+ * Waits until sudo prompts or fails, or the agent runs. PAM's modules may print too, so
+ * the agent is recognized by the mark of its greeting.
+ */
 static enum outcome
 await_outcome(struct sudo *sudo)
 {
@@ -90,7 +99,10 @@ await_outcome(struct sudo *sudo)
 	return FAILS;
 }
 
-/* Returns false at the end of the input, or if the output is closed. */
+/*
+ * Copies what can be read. Returns false at the end of the input, or if the output is
+ * closed.
+ */
 static bool
 pass_on(int from, int to)
 {
@@ -102,7 +114,10 @@ pass_on(int from, int to)
 	return stream_write(to, &bytes, clock_now() + RELAY_MS) == 0;
 }
 
-/* The agent is never killed: at the end of its input it may have a change to undo. */
+/*
+ * Copies data between the command and the agent, and returns the agent's exit status.
+ * The agent is never killed: at the end of its input it may have a change to undo.
+ */
 static int
 relay(struct sudo *sudo)
 {
@@ -127,7 +142,8 @@ relay(struct sudo *sudo)
 }
 
 /*
- * Returns false if the command has ended the connection instead of giving a password.
+ * Gets the password from the command, and passes it to sudo. Returns false if the
+ * command has ended the connection instead of giving a password.
  */
 static bool
 answer_prompt(const struct sudo *sudo, struct channel *channel, json_t *identity)

@@ -1,17 +1,17 @@
 /*
- * Lets an agent that ssh has started as an ordinary user become root. It starts sudo
+ * Lets an agent that ssh has started as an ordinary user become root. sudo is started
  * only once, because some versions count even a trial with -n as a failed login.
  *
- * This process stays between the command and sudo, so that sudo reads the password
- * once, after its prompt, and nothing else: any other line, and even the end of its
- * input, would count as a failed login.
+ * The unprivileged process stays between the command and sudo, so that sudo reads the
+ * password once, after its prompt, and nothing else: any other line, and even the end
+ * of its input, would count as a failed login.
  */
 #ifndef CMONHA_REMOTE_SUDO_H
 #define CMONHA_REMOTE_SUDO_H
 
 #include <jansson.h>
 
-/* Standard error has these words if sudo has prompted a second time. */
+/* The message on standard error if sudo has prompted a second time. */
 #define SUDO_ASKS_AGAIN "sudo has refused the password, or wants a second one"
 
 /*

@@ -12,7 +12,9 @@
 #include "plan/default_ports.h"
 #include "verify/verification.h"
 
-/* A new check must hear from a slow controller, and then reach the leader. */
+/*
+ * The time for a new health check to hear from a slow controller and reach the leader.
+ */
 #define STARTING_MS (REPLY_MS + 2 * FOLLOW_PATIENCE_MS)
 #define STEP_MS     120000
 #define PAUSE_MS    250
@@ -41,7 +43,9 @@ visit_from_here(const char *vip, json_t *reply)
 	    reply, "fault", member_text(json_array_get(findings, 0), "text"));
 }
 
-/* Waiting is of no use while every controller is known to be stopped. */
+/*
+ * Returns false if every controller is known to be stopped, so that waiting is futile.
+ */
 static bool
 may_get_leader(const struct cluster *cluster)
 {
@@ -55,7 +59,10 @@ may_get_leader(const struct cluster *cluster)
 	return false;
 }
 
-/* One node that gets the page is enough. An agent before 0.9.0 refuses the step. */
+/*
+ * Asks one agent after the other to request the page, until one gets it. An agent
+ * before 0.9.0 refuses the step.
+ */
 static enum visit_result
 ask_nodes(struct sessions *sessions, const struct cluster *cluster, const char *vip,
     clock_ms_t deadline, struct text *fault)

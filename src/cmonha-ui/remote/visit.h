@@ -8,12 +8,13 @@
 
 #include "remote/session.h"
 
-/* The results are ordered from best to worst. */
+/* The results, from best to worst. */
 enum visit_result { VISIT_SERVED, VISIT_UNTRIED, VISIT_FAILED };
 
 /*
  * Requests the page on the agent's side. `reply` gets `served`, and the `fault` if that
- * is false. It gets neither from the holder, or if no forward is for browsers.
+ * is false. Both are absent if this node holds the address, or if no forward is for
+ * browsers.
  */
 void visit_from_here(const char *vip, json_t *reply);
 

@@ -101,7 +101,7 @@ add_sent(json_t *packed, const char *path, const char *content, int mode)
 	    json_pack("{s:i, s:o}", "mode", mode, "content", channel_encode(&text)));
 }
 
-/* A cluster file that names this certificate, and the validated copy. */
+/* Returns a packed bundle: a cluster file that names `path`, and a new certificate. */
 static json_t *
 pack_with_certificate(const char *path, struct text *pem)
 {
@@ -151,7 +151,7 @@ START_TEST(writes_secrets_for_root_and_removes_what_was_not_sent)
 }
 END_TEST
 
-/* Each path leads to /etc/tls/ui.pem. */
+/* Paths that all lead to /etc/tls/ui.pem. */
 static const char *const ways_out[] = {"/etc/tls/ui.pem",
     CONFIG_DIRECTORY "/../tls/ui.pem", CONFIG_DIRECTORY "/file.pem",
     CONFIG_DIRECTORY "/directory/ui.pem"};
@@ -178,7 +178,7 @@ END_TEST
 
 #define BANNER "Permission denied (to all who use sudo: see the policy)\n1\n2\n3\n"
 
-/* The output, as OpenSSH 9.2, sudo 1.9 and the shells print it. */
+/* Refusals, as OpenSSH 9.2, sudo 1.9 and the shells print them. */
 static const struct {
 	int status;
 	bool is_under_sudo;
