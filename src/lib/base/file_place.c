@@ -22,7 +22,10 @@ fail(int error)
 	return -1;
 }
 
-/* In a user namespace, links owned by the host's root have the same user ID as "/". */
+/*
+ * Returns whether links of `owner` are followed. In a user namespace, links owned by
+ * the host's root have the same user ID as "/".
+ */
 static bool
 is_trusted(uid_t owner)
 {
@@ -33,8 +36,10 @@ is_trusted(uid_t owner)
 }
 
 /*
- * "chown -R" on the configuration gives away the links to the generated files, which
- * the services must still read. The new owner decides anyway what they run as root.
+ * Returns whether `owner` owns the generated files. "chown -R" on the configuration
+ * gives away the links to those files, which the services must still read. Following
+ * such links risks nothing, since their owner decides anyway what the services run as
+ * root.
  */
 static bool
 owns_services(uid_t owner)
@@ -79,7 +84,10 @@ drop_name(struct file_place *place)
 		*slash = '\0';
 }
 
-/* Takes ownership of the descriptor. An absolute path stays free of "." and "..". */
+/*
+ * Makes `directory` the place's directory, and takes ownership of the descriptor. An
+ * absolute path stays free of "." and "..".
+ */
 static void
 enter(struct file_place *place, int *directory)
 {
@@ -110,7 +118,10 @@ follow(struct file_place *place, int link, const char *rest)
 	return format_string("%s%s", to, rest);
 }
 
-/* Without O_DIRECTORY the kernel would not mount a directory of the automounter. */
+/*
+ * Opens the place's name without following a link. A name that is not the last is tried
+ * with O_DIRECTORY, without which the kernel would not trigger an automount.
+ */
 static int
 open_entry(const struct file_place *place, bool is_last)
 {
@@ -123,7 +134,9 @@ open_entry(const struct file_place *place, bool is_last)
 		   : entry;
 }
 
-/* `tolerated` is the one other account whose links are followed, or 0. */
+/*
+ * Resolves `path`. `tolerated` is the one other account whose links are followed, or 0.
+ */
 static int
 walk(struct file_place *place, const char *path, bool follows_last, uid_t tolerated)
 {
@@ -180,7 +193,7 @@ file_place_find(struct file_place *place, const char *path, enum link_policy pol
 		return 0;
 	if (policy != FILE_READABLE || !place->stranger)
 		return -1;
-	/* Such links are made, for example, by a certbot that does not run as root. */
+	/* A certbot that does not run as root, for example, links to its own files. */
 	if (walk(&behind, path, true, place->stranger) < 0)
 		return fail(errno == ENOENT ? ENOENT : EPERM);
 	file_place_free(place);

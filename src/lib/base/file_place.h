@@ -1,8 +1,8 @@
 /*
  * Resolves a path one name at a time with each directory held open, so that nobody can
- * exchange a part of it afterwards. This is the rule for links: root follows only its
- * own. Otherwise an account that owns a directory in the path, as the web UI's does,
- * would choose which file root replaces, or reads and hands out.
+ * exchange a part of it afterwards. Root follows only the symbolic links that it owns.
+ * Otherwise an account that owns a directory in the path, as the web UI's does, would
+ * choose which file root replaces, or reads and hands out.
  */
 #ifndef CMONHA_BASE_FILE_PLACE_H
 #define CMONHA_BASE_FILE_PLACE_H
@@ -12,11 +12,11 @@
 #include <sys/types.h>
 
 struct file_place {
-	int directory; /* O_PATH, for the calls that end in "at" */
+	int directory; /* an O_PATH descriptor, for openat() and its kin */
 	char name[NAME_MAX + 1];
 	/*
-	 * This is the path of `name` with links resolved. After EPERM, it is the path
-	 * of the link that was refused.
+	 * The path of `name` with links resolved; after EPERM, the path of the link
+	 * that was refused.
 	 */
 	char path[PATH_MAX];
 	uid_t stranger; /* the owner of the refused link, or 0 */
@@ -28,12 +28,9 @@ struct file_place {
 	}
 
 enum link_policy {
-	FILE_ENTRY,  /* the last name itself, also if it is a link */
-	FILE_TARGET, /* what that name leads to */
-	/*
-	 * This works like FILE_TARGET, but also follows an account's links to a file of
-	 * that account.
-	 */
+	FILE_ENTRY,  /* the path's last name itself, also if it is a link */
+	FILE_TARGET, /* the file that the last name leads to */
+	/* As FILE_TARGET, but also through an account's links to its own file. */
 	FILE_READABLE,
 };
 
@@ -44,7 +41,7 @@ enum link_policy {
 int
 file_place_find(struct file_place *place, const char *path, enum link_policy policy);
 
-/* Keeps errno. */
+/* Closes the directory, and keeps errno. */
 void file_place_free(struct file_place *place);
 
 /*
