@@ -7,17 +7,18 @@
 #include "history/lanes.h"
 #include "history/records.h"
 
-/* An outage's causes and effects are recorded up to this long before and after it. */
+/* The longest time between an outage and the record of its cause or effect. */
 #define MARGIN_MS 3000
-/* Without an outage, events that are closer than this belong together. */
+/* The longest gap between the events of one incident without an outage. */
 #define GAP_MS 10000
 
+/* A group of related events, which may be reported as an incident. */
 struct story {
 	struct incident incident;
-	int64_t until; /* later events belong to the next story */
-	/* The story is reported. An apply without consequences is not. */
+	int64_t until; /* the latest time at which an event joins the story */
+	/* Whether the story is reported; an apply without consequences is not. */
 	bool is_told;
-	node_set removed; /* those of its lost nodes that have left the cluster file */
+	node_set removed;          /* the lost nodes that have left the cluster file */
 	const struct event *drain; /* the drain that the story is a part of */
 };
 
@@ -26,7 +27,7 @@ struct replay {
 	struct lanes lanes;
 	struct story *at;
 	size_t count;
-	/* The cluster has fully recovered from this many of the stories. */
+	/* The number of stories from which the cluster has fully recovered. */
 	size_t mended;
 	const struct event *drains[TIMELINE_NAMES_MAX]; /* each node's latest drain */
 };
@@ -35,7 +36,11 @@ struct replay {
 struct before {
 	int leader, holder;
 	node_set away;
-	node_set taking; /* without the drained proxies, whose users leave in order */
+	/*
+	 * The proxies that take users, except drained ones, whose users leave
+	 * gracefully.
+	 */
+	node_set taking;
 };
 
 static int64_t
@@ -125,8 +130,9 @@ find_subject(const struct event *event, const struct before *before)
 }
 
 /*
- * A node that shuts down stops leading before it is lost, so a deeper cause may come
- * second. What happens deep in an outage, such as its repair, has not caused it.
+ * Returns whether the event becomes the incident's cause. A node that shuts down stops
+ * leading before it is lost, so a cause of higher rank may come second. An event long
+ * after the incident's begin, such as its repair, has not caused it.
  */
 static bool
 is_cause(const struct incident *incident, const struct event *event, int subject)
@@ -191,9 +197,10 @@ is_another(const struct story *story, const struct event *event, int subject)
 }
 
 /*
- * A node is often stopped before it leaves the cluster file, which is worth telling
- * only if the leader or the virtual IP has moved. If users have waited for that, or if
- * the node was missing for days, it has failed all the same.
+ * Marks the recent loss of a node as planned when that node leaves the cluster file. A
+ * node is often stopped before its removal, which is worth reporting only if the leader
+ * or the virtual IP has moved. The loss remains a failure if users had to wait, or if
+ * it is more than a day old.
  */
 static void
 follow_removal(struct replay *replay, const struct event *removal)
@@ -259,7 +266,8 @@ follow_event(
 }
 
 /*
- * The open story may yet lose a node, so its recovery time is corrected until it ends.
+ * Records when the cluster has fully recovered from each story. The open story may yet
+ * lose a node, so its recovery time is corrected until it ends.
  */
 static void
 note_wholeness(struct replay *replay, int64_t time, bool was_whole)
@@ -297,7 +305,10 @@ find_outage(const struct timeline *timeline, const struct event *from)
 	return NULL;
 }
 
-/* An outage is recorded at its end, and is replayed a little before its begin. */
+/*
+ * Groups the timeline's events into stories. An outage is recorded at its end, but is
+ * replayed a little before its begin, so that its causes join its story.
+ */
 static void
 replay_events(struct replay *replay, int64_t now)
 {
@@ -328,7 +339,10 @@ replay_events(struct replay *replay, int64_t now)
 	expire_drains(replay, now);
 }
 
-/* A drain, and the reboot some minutes later, are one incident with one outage. */
+/*
+ * Merges a later story of a drain into its first, so that a drain and the reboot some
+ * minutes later are one incident with one outage.
+ */
 static void
 fold_into(struct story *first, struct story *later)
 {

@@ -8,7 +8,7 @@
 
 static struct cluster cluster;
 
-/* From second 100 on cc1 leads and has the virtual IP. */
+/* Sets up three nodes, of which cc1 leads and has the virtual IP from second 100 on. */
 static void
 install(void)
 {
@@ -33,7 +33,7 @@ make(void)
 	return analysis_make(&timeline, &cluster, 0, NOW, SIZE_MAX);
 }
 
-/* `wanted` has a line for each incident, with its second, its wait and its sentence. */
+/* Checks the incidents. `wanted` has a line for each: its second, wait and sentence. */
 static void
 expect_during(int64_t unserved_since, const char *wanted)
 {
@@ -60,7 +60,7 @@ expect(const char *wanted)
 	expect_during(0, wanted);
 }
 
-/* The times in `wanted` are in seconds. */
+/* Checks the times of a node's lane, which `wanted` gives in seconds. */
 static void
 expect_lane(const char *path, const char *wanted)
 {
