@@ -18,7 +18,7 @@
 #define TURN_MS  500 /* the interval for checking whether a run is due */
 #define AGAIN_MS 50  /* the interval for checking who else is logging in */
 
-/* No process holds the lock for longer: a login by key may take two runs. */
+/* The longest time that a process holds the lock; a login by key may take two runs. */
 #define ASK_MAX_MS (LIST_TURN_MS + 2 * S9S_REQUESTS * S9S_STEP_MAX * 1000)
 
 void
@@ -34,7 +34,10 @@ s9s_poller_free(struct s9s_poller *poller)
 	refusals_free(&poller->refusals);
 }
 
-/* Without a cluster file there may be no address. */
+/*
+ * Returns whether this host has the node's address. Without a cluster file there may be
+ * no address, which counts as true.
+ */
 static bool
 is_node(const struct config *config)
 {
@@ -115,7 +118,8 @@ announce(const struct s9s_poller *poller, struct listing *published, bool logs_i
 
 /*
  * Returns when the wait for the other nodes ends. However long this node has waited for
- * its own lock, they get the time for one answer, which may forbid the login.
+ * its own lock, the other nodes get the time for one answer, which may forbid the
+ * login.
  */
 static clock_ms_t
 end_of_turn(const struct s9s_poller *poller)
@@ -127,8 +131,9 @@ end_of_turn(const struct s9s_poller *poller)
 }
 
 /*
- * Returns false if the refusals of the nodes in `refused` forbid a login. Of nodes that
- * wait for each other, the later ones in the cluster file withdraw.
+ * Waits until this node may log in. Returns false if the refusals of the nodes in
+ * `refused` forbid a login. Of nodes that wait for each other, the later ones in the
+ * cluster file withdraw.
  */
 static bool
 await_turn(struct s9s_poller *poller, struct listing *published, bool heeds_refusals,
@@ -159,8 +164,9 @@ seconds_for(int reply_ms)
 }
 
 /*
- * A new leader denies the response to its predecessor's challenge. So a key is refused
- * only if the same controller denies it a second time.
+ * Runs s9s, and adapts the time limit and the pause to the result. A new leader denies
+ * the response to its predecessor's challenge, so a key counts as refused only if the
+ * same controller denies it a second time.
  */
 static void
 run_client(struct s9s_poller *poller, const struct login *login,
@@ -232,9 +238,9 @@ run_if_allowed(struct s9s_poller *poller, struct list_demand demand, bool retry,
 	poller->sum = login.sum;
 	refusals_load(refusals, &login);
 	/*
-	 * Credentials that replace refused ones are somebody's correction, and get
-	 * their try. The refusal stands until they are accepted, and keeps the others
-	 * waiting.
+	 * Credentials that replace refused ones are somebody's correction, and are
+	 * tried. The refusal stays published until they are accepted, and keeps the
+	 * other nodes waiting.
 	 */
 	if (!retry && refusals->at && refusals->sum == login.sum)
 		text_add_item(&refused, config->name);
@@ -317,7 +323,10 @@ s9s_poller_pause(const struct s9s_poller *poller, const struct listing *last,
 	return MAX(pause, poller->error_pause);
 }
 
-/* The other nodes are asked only if their answer can shorten the pause. */
+/*
+ * Returns whether a run is due. The other nodes are asked only if their answer can
+ * shorten the pause.
+ */
 static bool
 is_due(struct s9s_poller *poller, struct list_demand demand)
 {

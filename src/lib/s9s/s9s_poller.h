@@ -6,14 +6,15 @@
  * stops after a refusal of its own, or after two of other nodes (refusals.h). And nodes
  * take turns: one first publishes that it is about to log in, and then adds up the
  * refusals and logins that the others report. Of any three that go ahead the last would
- * have seen the other two. But service ranks higher: after LIST_TURN_MS it goes anyway.
+ * have seen the other two. Serving users matters more, though: after LIST_TURN_MS a
+ * node logs in without its turn.
  */
 #ifndef CMONHA_S9S_S9S_POLLER_H
 #define CMONHA_S9S_S9S_POLLER_H
 
 #include "s9s/refusals.h"
 
-/* These are copies of the members with the same names in the check's verdict. */
+/* Copies of the members with the same names in the check's verdict. */
 struct list_demand {
 	bool needs_list, lacks_list;
 	size_t endpoint;
@@ -26,11 +27,11 @@ struct s9s_poller {
 	clock_ms_t ended; /* when the last run ended, or NEVER */
 	/* When the current turn began, including any wait for other nodes, or NEVER. */
 	clock_ms_t began;
-	uint64_t sum; /* the checksum of the last run's login */
-	int seconds;  /* the time that a connection needs, judging by the last runs */
-	int error_pause; /* the minimum pause after consecutive errors; otherwise 0 */
-	/* These two come from the nodes' last answers. */
-	bool is_served; /* some node has the data */
+	uint64_t sum;    /* the checksum of the last run's login */
+	int seconds;     /* the seconds that a connection needs, by the last runs */
+	int error_pause; /* the least pause in ms after errors in a row, or 0 */
+	/* From the nodes' last answers: */
+	bool is_served; /* whether some node has the cluster's data */
 	int slowest_ms; /* the reply time of the slowest controller */
 };
 
@@ -56,8 +57,8 @@ s9s_poller_ask_once(const struct config *config, bool retry, struct listing *lis
 void s9s_poller_turn(struct s9s_poller *poller, struct list_demand demand);
 
 /*
- * Returns how long after a run the next one is due. `is_served` means that some node
- * has the data. This function is pure.
+ * Returns how many milliseconds after a run the next one is due. `is_served` means that
+ * some node has the data. The function is pure.
  */
 int s9s_poller_pause(const struct s9s_poller *poller, const struct listing *last,
     struct list_demand demand, bool is_served);

@@ -13,25 +13,26 @@
 #define DENIED      DENIED_BY("a")
 #define UNCONNECTED "{\"request_status\": \"ConnectError\"}"
 
-/* The status of another node. */
+/* Bodies of another node's /status. */
 #define RUNNING "{\"s9s\": {\"running\": true}}"
 #define REFUSED(at, ago)                                                               \
 	"{\"s9s\": {\"refusal\": {\"at_ms\": " #at ", \"ago_ms\": " #ago "}}}"
 
-/* A pause can end a little late, also by the tests' clock. */
+/* The time by which a pause can end late, also by the tests' clock. */
 #define SLACK_MS 50
 
 #define STORED  "var/lib/cmonha-ui/s9s-refusal-1"
 #define RUNTIME "run/cmonha-ui"
 
 static struct config *config;
-static struct fake_cmon check; /* of every node */
+static struct fake_cmon check; /* the health check of every node */
 static struct s9s_poller poller;
 static struct listing listing;
 static struct list_demand demand = {.needs_list = true, .reply_ms = REPLY_MS};
 
 /*
- * Takes a line for each run; the last is repeated. Each run adds a line to "runs".
+ * Sets what the fake s9s prints: one line of `replies` for each run, and the last line
+ * for all further runs. Each run adds a line to the file "runs".
  */
 static void
 client_says(const char *replies)
@@ -65,7 +66,7 @@ count_runs(void)
 	return count;
 }
 
-/* Returns how many runs that took. */
+/* Asks the poller for a list, and returns how often it has run s9s. */
 static size_t
 ask(void)
 {
@@ -137,7 +138,7 @@ end(void)
 
 static const struct {
 	size_t nodes;
-	const char *status; /* of each of the others */
+	const char *status; /* the /status of each other node */
 	size_t runs;
 } others[] = {
     {3, "{\"s9s\": {\"refusals\": 0, \"running\": false}}", 1}, {5, "no status", 1},
@@ -229,7 +230,10 @@ START_TEST(a_refusal_lasts_until_the_credentials_change)
 }
 END_TEST
 
-/* Otherwise three nodes that were refused would stop each other for ever. */
+/*
+ * Corrected credentials must be tried, or three nodes that were refused would stop each
+ * other for ever.
+ */
 START_TEST(only_a_correction_overrules_other_nodes)
 {
 	set_login("cmon_user = admin\ncmon_password = old\n");
