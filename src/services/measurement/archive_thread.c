@@ -17,7 +17,7 @@
 #define LOOK_MS    1000 /* how often this node's own logs are checked */
 #define OVERDUE_MS 30000
 #define QUEUE_MAX  1000
-/* By this time after an outage every node's spans have arrived. */
+/* The time after an outage by which every node's spans have arrived. */
 #define SETTLED_MS 4000
 #define OVERLAP_MS (DAY_MS / 24)
 
@@ -95,7 +95,10 @@ make_current(const struct snapshot *snapshot, size_t node)
 		   : NULL;
 }
 
-/* Returns whether any node has begun another span. */
+/*
+ * Stores the ended spans and the checkpoint. Returns whether a span has ended, or any
+ * node has begun another.
+ */
 static bool
 store(const struct snapshot *snapshot, const json_t *spans)
 {
@@ -103,7 +106,7 @@ store(const struct snapshot *snapshot, const json_t *spans)
 	json_auto_t *current = make_current(snapshot, snapshot->self);
 	uint64_t before = known;
 
-	/* systemd creates the directory again, or restores its owner. */
+	/* At the restart systemd creates the directory again, or restores its owner. */
 	if (access(RECORDS_DIRECTORY "/.", W_OK) < 0 &&
 	    (errno == ENOENT || errno == EACCES)) {
 		log_warn(
@@ -120,7 +123,7 @@ store(const struct snapshot *snapshot, const json_t *spans)
 	return known != before || json_array_size(spans);
 }
 
-/* Returns whether this node has recorded any event. */
+/* Copies this node's new events into the archive. Returns whether there may be any. */
 static bool
 copy_own_events(void)
 {
@@ -165,7 +168,10 @@ record_outages(
 	return 0;
 }
 
-/* Returns the time at which the summary is due again even without new records, or 0. */
+/*
+ * Writes the summary. Returns the time at which it is due again even without new
+ * records, or 0.
+ */
 static int64_t
 summarize(const struct snapshot *snapshot)
 {

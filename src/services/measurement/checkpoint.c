@@ -8,11 +8,11 @@
 #include "history/live.h"
 
 /*
- * This file's modification time is the end of the span, so extending the span writes no
- * data.
+ * The current span. The file's modification time is the span's end, so extending the
+ * span writes no data.
  */
 #define SPAN_FILE RECORDS_DIRECTORY "/current"
-/* The unit deletes this file whenever the process ends, except at a shutdown. */
+/* A marker that the unit deletes whenever the process ends, except at a shutdown. */
 #define RUNNING_FILE RECORDS_DIRECTORY "/running"
 
 json_t *

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-/* Clocks that are closer than this count as equal, since a reply may be that late. */
+/* The largest difference of clocks that count as equal; a reply may be that late. */
 #define SAME_MS 500
 
 static bool

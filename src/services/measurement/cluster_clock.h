@@ -1,27 +1,24 @@
 /*
- * The time by which all nodes date their measurements. It is that of the majority of
- * their clocks, and runs with the monotonic clock while they disagree. The functions
- * are pure.
+ * The time by which all nodes date their measurements. The cluster's time is that of
+ * the majority of their clocks, and advances with the monotonic clock while there is no
+ * majority. The functions are pure.
  */
 #ifndef CMONHA_MEASUREMENT_CLUSTER_CLOCK_H
 #define CMONHA_MEASUREMENT_CLUSTER_CLOCK_H
 
 #include "measurement/node_report.h"
 
-/* This structure starts zeroed. */
+/* The cluster's time as one node knows it. The structure starts zeroed. */
 struct cluster_clock {
-	int64_t base;   /* add it to clock_now() to get the cluster's time */
-	int64_t offset; /* how far this node's own clock is ahead of that */
-	/*
-	 * This is when the base was first confirmed, or 0 while it is only this node's
-	 * guess.
-	 */
+	int64_t base;   /* the cluster's time minus clock_now(), in ms */
+	int64_t offset; /* this node's wall clock minus the cluster's time */
+	/* When `base` was first confirmed; 0 while it is only this node's guess. */
 	clock_ms_t since;
 };
 
 /*
- * Takes a report of each of the `count` nodes. The report of `self` needs only its
- * `own_base`.
+ * Adjusts the clock by a report of each of the `count` nodes. The report of `self`
+ * needs only its `own_base`.
  */
 void cluster_clock_adjust(struct cluster_clock *clock,
     const struct node_report *reports, size_t count, size_t self, clock_ms_t now);

@@ -1,5 +1,5 @@
 /*
- * cmonha-ui-hist: the history service. The kernel would cut a longer name short.
+ * cmonha-ui-hist: the history service. The kernel would truncate a longer process name.
  */
 #include <sysexits.h>
 

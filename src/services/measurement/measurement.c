@@ -20,7 +20,10 @@
 #include "plan/default_ports.h"
 
 #define RECENT_SPANS 8
-/* The reports wait this long for the request, which shows whose web UI has answered. */
+/*
+ * The time for which the reports wait for the request, whose response shows which web
+ * UI has answered.
+ */
 #define GRACE_MS 300
 
 #define ADDRESS_POLL_MS 500
@@ -37,8 +40,8 @@ static struct measurement {
 	bool was_silent[NODES_MAX];
 	json_t *recent;
 	/*
-	 * This is when the downtime began by the cluster's clock. It is kept until that
-	 * span is recorded.
+	 * When this machine's downtime began, by the cluster's clock; 0 once its span
+	 * is recorded.
 	 */
 	int64_t down_since;
 	enum service_level level;
@@ -93,8 +96,9 @@ keep_ended_spans(void)
 }
 
 /*
- * A span has one base and one offset. While the base is only a guess, the span moves
- * with it.
+ * Adjusts the cluster's clock, and ends the current span if the clock changes, since a
+ * span has one base and one offset. While the base is only a guess, the span moves with
+ * it instead.
  */
 static void
 adjust_clock(void)
@@ -113,8 +117,8 @@ adjust_clock(void)
 }
 
 /*
- * A node may miss one query. After that its span is kept here, since it may never come
- * back.
+ * Takes over the nodes' reports. A node may miss one query. After the second, its last
+ * span is stored here, since that node may never come back.
  */
 static void
 read_reports(void)
@@ -187,8 +191,8 @@ publish(void)
 }
 
 /*
- * The nodes' names and positions may change, so all state that depends on them is reset
- * here.
+ * Resets all state that depends on the nodes' names and positions, which a new cluster
+ * file may change.
  */
 static void
 leave_cluster_file(void)
@@ -209,8 +213,9 @@ leave_cluster_file(void)
 }
 
 /*
- * In the middle of an apply the files may not agree on this node's name. The first ones
- * are ignored until this host has their node's address.
+ * Reads the applied files again if they have changed. Files that do not agree on this
+ * node's name, as in the middle of an apply, are ignored. So are the first files until
+ * this host has their node's address.
  */
 static void
 follow_cluster_file(void)
@@ -292,8 +297,8 @@ run_turn(void)
 }
 
 /*
- * A process that is only restarted keeps the cluster's time, which its own clock may
- * not have.
+ * Continues from the state of the previous process. After a mere restart that includes
+ * the cluster's time, from which this node's own clock may differ.
  */
 static void
 resume(void)

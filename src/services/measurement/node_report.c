@@ -4,7 +4,7 @@
 #include "base/member.h"
 #include "http/headers.h"
 
-/* Returns -1 unless the member is a time or a length with which no sum overflows. */
+/* Returns the member, or -1 unless it is a time or duration that overflows no sum. */
 static int64_t
 milliseconds(const json_t *object, const char *name)
 {

@@ -9,36 +9,38 @@
 #include "base/clock.h"
 #include "history/span.h"
 
-/* Versions from 0.9.0 on treat this path as /witness. */
+/* The path of the query, which versions from 0.9.0 on treat as /witness. */
 #define NODE_REPORT_PATH "/leader?stamp&witness"
 
 enum has_data { DATA_UNKNOWN, DATA_NO, DATA_YES };
 
 /*
- * Times are values of this machine's clock_now(). All members are zero if the node has
- * not responded.
+ * What one node reports. Times are values of this machine's clock_now(). All members
+ * are zero if the node has not responded.
  */
 struct node_report {
 	bool has_answered;
-	bool is_old; /* its version does not measure */
+	bool is_old; /* whether the node's version does not measure */
+	/* Whether the node has the virtual IP or, without one, takes users. */
 	bool holds;
-	bool has_defect;    /* only a holder says so; see host/watch_report.h */
-	bool is_restricted; /* see host/restriction.h */
-	enum has_data data; /* whether users get the data of its controller */
+	bool has_defect;    /* whether a holder has a defect; see host/watch_report.h */
+	bool is_restricted; /* whether the node is restricted; see host/restriction.h */
+	enum has_data data; /* whether users get the data of the node's controller */
 	bool leads;
-	clock_ms_t replied; /* the last reply of that controller */
-	bool lacks_leader;  /* its web UI follows the leader, and does not reach it */
-	uint64_t stamp;     /* changes with each event that it records */
+	clock_ms_t replied; /* when the node's controller last replied */
+	/* Whether the node's web UI follows the leader, and does not reach it. */
+	bool lacks_leader;
+	uint64_t stamp; /* a value that changes with each event of the node */
 	/*
-	 * Add these to clock_now() to get the node's own time, and its view of the
-	 * cluster's time.
+	 * The node's wall clock and its view of the cluster's time, each minus this
+	 * machine's clock_now().
 	 */
 	int64_t own_base, cluster_base;
 	int64_t base_age; /* how long `cluster_base` has been in effect */
 	struct span span; /* the span that the node is measuring */
 };
 
-/* `response` has the header and the body, and has arrived at `now`. */
+/* Parses `response`, which has the header and the body, and has arrived at `now`. */
 struct node_report node_report_parse(const char *response, clock_ms_t now);
 
 #endif

@@ -1,15 +1,24 @@
 #include "measurement/pace.h"
 
-/* "ufw limit" admits five connections in 30 s, and the watcher's probes take four. */
+/*
+ * The interval between new connections under a limit. "ufw limit" admits five
+ * connections in 30 s, and the watcher's probes take four.
+ */
 #define CONNECTION_MS 35000
 
-/* Lost packets and restarts cause fewer refusals, or leave longer gaps between them. */
+/*
+ * The number of refusals that suggests a limit, and the longest gap between them. Lost
+ * packets and restarts cause fewer refusals, or leave longer gaps.
+ */
 #define REFUSALS 10
 #define GAP_MS   30000
 
 #define HOUR_MS INT64_C(3600000)
 
-/* Returns 0 unless exactly one node has the virtual IP. */
+/*
+ * Returns the holder's position from 1, or 0 unless exactly one node has the virtual
+ * IP.
+ */
 static size_t
 find_holder(const struct node_report *reports, size_t count)
 {
@@ -23,7 +32,10 @@ find_holder(const struct node_report *reports, size_t count)
 	return holders == 1 ? holder : 0;
 }
 
-/* In these two cases span_judge() does not depend on a node that cannot connect. */
+/*
+ * Returns whether span_judge() can do without a node that cannot connect: the holder
+ * reports a defect, or the requests of a node without the virtual IP pass.
+ */
 static bool
 is_dispensable(const struct node_report *reports, size_t count)
 {

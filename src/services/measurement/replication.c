@@ -7,9 +7,12 @@
 
 #define FETCH_MS 3000
 #define RETRY_MS 3000
-/* Version 0.7.0 does not report when it has new records. */
+/*
+ * The polling interval for version 0.7.0, which does not report that it has new
+ * records.
+ */
 #define UNSTAMPED_MS 20000
-/* Fetches overlap, because commands backdate their events. */
+/* The time by which fetches overlap, because commands backdate their events. */
 #define OVERLAP_MS (DAY_MS / 24)
 
 /*
@@ -28,7 +31,10 @@ find_restart(const struct node_report *report)
 	return MAX(earliest - OVERLAP_MS, 0);
 }
 
-/* The nodes are asked one at a time, since a page can take a lot of memory. */
+/*
+ * Returns a page of one node's records, or NULL. The nodes are asked one at a time,
+ * since a page can take a lot of memory.
+ */
 static json_t *
 fetch(const struct applied *applied, size_t node, enum record_type type, int64_t since)
 {

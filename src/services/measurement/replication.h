@@ -1,6 +1,6 @@
 /*
  * Copies the records that the other nodes have into this node's archive. After a start
- * it fetches all of them, so a node that was down or was replaced catches up.
+ * the service fetches all of them, so a node that was down or was replaced catches up.
  */
 #ifndef CMONHA_MEASUREMENT_REPLICATION_H
 #define CMONHA_MEASUREMENT_REPLICATION_H
@@ -9,11 +9,11 @@
 #include "measurement/node_report.h"
 #include "plan/applied.h"
 
-/* This structure starts zeroed. */
+/* How far each node's records have been copied. The structure starts zeroed. */
 struct replication {
 	struct cursor {
 		struct address address;
-		bool is_complete; /* all records up to the stamp are copied */
+		bool is_complete; /* whether all records up to `stamp` are copied */
 		uint64_t stamp;
 		int64_t since; /* where the next page begins */
 		int pages;

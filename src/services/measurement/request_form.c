@@ -2,7 +2,10 @@
 
 #include "base/http_head.h"
 
-/* After this many requests, the other protocol or HAProxy's backend is retried. */
+/*
+ * The numbers of failures after which the other protocol is tried, and of passes after
+ * which TLS 1.2 and HAProxy's backend for measurements are tried again.
+ */
 #define FAILURES_TO_RETRY 5
 #define PASSES_TO_RETRY   10
 
@@ -36,7 +39,7 @@ request_form_prefers_tls12(const struct request_form *form)
 }
 
 /*
- * ccmgr takes the lock of its sessions for the second path, but creates and logs
+ * For /proxy/auth/check, ccmgr takes the lock of its sessions, but creates and logs
  * nothing.
  */
 const char *

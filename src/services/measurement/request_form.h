@@ -10,23 +10,23 @@
 #include "measurement/samples.h"
 
 /*
- * In a request this header names the web UI's protocol, and in a response the node that
- * has answered.
+ * The header that names the web UI's protocol in a request, and in a response the node
+ * that has answered.
  */
 #define MEASUREMENT_HEADER "X-Cmonha-Witness"
 
 struct request_form {
-	bool ends_tls;  /* HAProxy has a certificate */
-	bool is_opaque; /* HAProxy does not read this forward */
-	bool
-	    is_padded; /* the forward does not lead to CMON, whose limits are unknown */
-	/* The cluster file does not say whether the web UI speaks TLS. */
+	bool ends_tls;  /* whether HAProxy ends TLS, with its certificate */
+	bool is_opaque; /* whether HAProxy passes the forward on unread */
+	/* Whether requests are padded; not those to CMON, whose limits are unknown. */
+	bool is_padded;
+	/* Whether the cluster file allows a web UI both with and without TLS. */
 	bool may_be_either;
-	/* The remaining members are learnt from the responses. */
+	/* Learnt from the responses: */
 	bool web_ui_tls;
-	bool is_ordinary; /* the holder's HAProxy does not know the header */
-	bool asks_page;   /* the web UI is not ccmgr */
-	bool needs_tls13; /* a handshake with TLS 1.2 has failed lately */
+	bool is_ordinary; /* whether the holder ignores MEASUREMENT_HEADER */
+	bool asks_page;   /* whether to ask for "/", as the web UI is not ccmgr */
+	bool needs_tls13; /* whether a handshake with TLS 1.2 has failed lately */
 	bool has_passed;
 	int failures, passes;
 };
@@ -37,7 +37,10 @@ request_form_make(const struct cluster *cluster, const struct forward *forward);
 bool request_form_uses_tls(const struct request_form *form);
 const char *request_form_path(const struct request_form *form);
 
-/* Resuming a session of TLS 1.2 needs no key exchange, which halves HAProxy's work. */
+/*
+ * Returns whether to ask for TLS 1.2, whose sessions resume without a key exchange,
+ * which halves HAProxy's work.
+ */
 bool request_form_prefers_tls12(const struct request_form *form);
 
 /* Judges a request with the form `sent` whose TLS handshake has failed. */
@@ -46,7 +49,7 @@ enum outcome request_form_learn_from_handshake(
 
 /*
  * Judges the response to a request that was connected, and had the form `sent`.
- * `status` is 0 if none has arrived.
+ * `status` is 0 if no response has arrived.
  */
 enum outcome request_form_learn(struct request_form *form,
     const struct request_form *sent, long status, const char *response);

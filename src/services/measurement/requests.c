@@ -11,14 +11,16 @@
 #include "plan/default_ports.h"
 
 /*
- * The kernel would repeat a lost first packet after a second, and so hide a short
- * outage.
+ * The time limit for connecting. The kernel would repeat a lost SYN after a second, and
+ * so hide a short outage.
  */
 #define CONNECT_MS     900
 #define ANSWER_MS      3000
 #define RESPONSE_LIMIT 32768
 
-/* Apache accepts 8190 bytes in a header line, so the padding is sent in two halves. */
+/*
+ * The header with the padding, sent in two halves: Apache accepts 8190 bytes in a line.
+ */
 #define FILLER_HEADER "X-Cmonha-Filler"
 _Static_assert(sizeof(FILLER_HEADER ": ") + PADDING_MAX / 2 <= 8190,
     "Apache would refuse the request");
@@ -34,7 +36,10 @@ find_forward(const struct cluster *cluster)
 	return found;
 }
 
-/* Users type the address without a port where nftables redirects that to HAProxy. */
+/*
+ * Returns the port that users connect to: 443 or 80 where nftables redirects that to
+ * HAProxy, and otherwise the forward's own.
+ */
 static int
 find_port(const struct cluster *cluster, const struct forward *forward)
 {
@@ -135,7 +140,10 @@ requests_close(struct requests *requests)
 	curl_share_cleanup(requests->sessions);
 }
 
-/* libcurl's own limit for connecting would include the TLS handshake. */
+/*
+ * Notes the socket for watch_connection(), because libcurl's own time limit for
+ * connecting would include the TLS handshake.
+ */
 static int
 note_socket(void *request, curl_socket_t fd, curlsocktype purpose)
 {
@@ -144,7 +152,10 @@ note_socket(void *request, curl_socket_t fd, curlsocktype purpose)
 	return CURL_SOCKOPT_OK;
 }
 
-/* The request crosses the link to the virtual IP, and then the one to any web UI. */
+/*
+ * Returns the padding in bytes for the largest MTU that the request may meet: it
+ * crosses the link to the virtual IP, and then the link to any web UI.
+ */
 static int
 find_padding(const struct requests *requests, bool holds)
 {

@@ -10,7 +10,7 @@
 #include "measurement/request_form.h"
 #include "plan/applied.h"
 
-/* A request takes 3 s at most, and one begins every second. */
+/* The most open requests: each takes 3 s at most, and one begins every second. */
 #define REQUESTS_MAX 4
 
 struct request {
@@ -18,15 +18,15 @@ struct request {
 	struct request_form form;
 	struct curl_slist *headers;
 	struct sample *sample;
-	int socket; /* set to -1 once it is known to be connected */
+	int socket; /* the socket, until it is known to be connected; then -1 */
 };
 
 struct requests {
 	const struct applied *applied;
 	CURLM *multi;
-	CURLSH *sessions;      /* resuming TLS spares HAProxy a signature */
-	struct endpoint vip;   /* its port is 0 if no forward leads to a web UI */
-	bool has_default_port; /* users type no port */
+	CURLSH *sessions;    /* TLS sessions, whose reuse spares HAProxy a signature */
+	struct endpoint vip; /* the target; port 0 if no forward leads to a web UI */
+	bool has_default_port; /* whether users' URL needs no port */
 	struct request_form form;
 	struct pace pace;
 	struct request at[REQUESTS_MAX];
@@ -34,7 +34,7 @@ struct requests {
 	struct node_report reports[NODES_MAX];
 };
 
-/* `applied` must have a `self`, and outlive the requests. */
+/* Prepares the requests. `applied` must have a `self`, and outlive the requests. */
 void requests_open(struct requests *requests, const struct applied *applied);
 void requests_close(struct requests *requests);
 
@@ -44,7 +44,10 @@ void requests_close(struct requests *requests);
  */
 json_t *requests_make_url(const struct requests *requests);
 
-/* Lets the next proxy of the file that takes users stand in for the virtual IP. */
+/*
+ * Directs the requests to the next proxy in the cluster file that takes users, for a
+ * cluster without a virtual IP.
+ */
 void requests_choose_proxy(struct requests *requests);
 
 /*

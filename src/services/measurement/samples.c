@@ -4,15 +4,17 @@
 
 #include "history/event_words.h"
 
-/* A check pings its controller more often than this. */
+/* The age up to which a controller's reply is fresh; a check pings more often. */
 #define REPLY_FRESH_MS 1000
-/* A result stands for this long, which is nearly until the next node's turn. */
+/* The time for which a result holds, which is nearly until the next node's turn. */
 #define STANDS_MS 800
-/* The checks report a new leader about this much later than users reach it. */
+/* About how much later the checks report a new leader than users reach it. */
 #define LEADER_LAG_MS 400
-/* After a longer pause this process, or its machine, has not been running. */
+/*
+ * The gap between samples that shows that this process or its machine was not running.
+ */
 #define PAUSE_MS 5000
-/* A check that misses this many queries in a row is not merely busy. */
+/* The number of missed queries in a row that shows that a check is not merely busy. */
 #define UNHEARD_QUERIES 3
 
 static struct sample *
@@ -33,7 +35,10 @@ samples_take(struct samples *samples, clock_ms_t now, bool holds)
 	return sample;
 }
 
-/* Returns whose data the sample's user would get; `count` if no controller has any. */
+/*
+ * Returns the node whose controller's data a user would get, or `count` if none has
+ * any.
+ */
 static size_t
 find_source(
     const struct sample *sample, const struct node_report *reports, size_t count)
@@ -52,7 +57,10 @@ find_source(
 	return found;
 }
 
-/* A controller's silence is excused if that same controller ends it in time. */
+/*
+ * Decides whether a sample had data while its controller was silent. The silence is no
+ * failure if that same controller replies within SILENCE_MS.
+ */
 static void
 await_reply(struct sample *sample, const struct node_report *source, bool is_over,
     clock_ms_t now)
@@ -90,7 +98,7 @@ note_peers(struct samples *samples, struct sample *sample,
 
 /*
  * Returns the node whose web UI the sample is judged by. An open request is taken to go
- * where the last one went. If HAProxy names no node, this one stands in.
+ * where the last one went. If HAProxy names no node, the result is `self`.
  */
 static size_t
 find_web_ui(const struct samples *samples, const struct sample *sample, size_t self)
@@ -132,7 +140,10 @@ samples_note_reports(struct samples *samples, const struct node_report *reports,
 	}
 }
 
-/* HAProxy has chosen that web UI, so it hears the check that this node cannot ask. */
+/*
+ * Returns whether an answer counts although the check of the web UI's node does not
+ * answer this node. HAProxy has chosen that web UI, so it does hear the check.
+ */
 static bool
 is_taken_on_trust(const struct sample *sample)
 {
@@ -195,9 +206,9 @@ samples_cut(struct samples *samples)
 }
 
 /*
- * A failure counts from the end of the last pass, since the nodes whose turns lay
- * between can refute that. It ends with the first answer, for which a user would have
- * waited too.
+ * Begins a span with a new result. A failure counts from the end of the last pass,
+ * since the nodes whose turns lay between can refute that. A failure ends with the
+ * first answer, for which a user would have waited too.
  */
 static void
 begin_span(

@@ -1,13 +1,13 @@
 /*
  * Turns one node's samples into spans. A sample is a request through the virtual IP,
- * together with what all nodes reported at that moment. It passes if a web UI answers
- * that reaches the leader, and that leader replies. Samples overlap and are judged in
- * their order, each as soon as its fate is known. The functions are pure, and times are
- * those of clock_now().
+ * together with what all nodes reported at that moment. A sample passes if a web UI
+ * answers that reaches the leader, and that leader replies. Samples overlap and are
+ * judged in their order, each as soon as its result is known. The functions are pure,
+ * and times are those of clock_now().
  *
- * Users' own connections and responses are no evidence, since a scanner's look the
- * same. Requests and responses are padded beyond the MTU, so that they need full-size
- * frames as those of users do.
+ * Users' own connections and responses are no evidence, since those of a port scanner
+ * look the same. Requests and responses are padded beyond the MTU, so that they need
+ * full-size frames as those of users do.
  */
 #ifndef CMONHA_MEASUREMENT_SAMPLES_H
 #define CMONHA_MEASUREMENT_SAMPLES_H
@@ -15,9 +15,12 @@
 #include "cluster/cluster.h"
 #include "measurement/node_report.h"
 
-/* A controller that replies within this time was only slow. */
+/* The longest silence of a controller that still counts as merely slow. */
 #define SILENCE_MS 11000
-/* At most two samples are taken a second, and none waits for longer than SILENCE_MS. */
+/*
+ * The most undecided samples. At most two are taken a second, and none waits for longer
+ * than SILENCE_MS.
+ */
 #define SAMPLES_MAX 32
 
 enum outcome {
@@ -32,35 +35,43 @@ struct sample {
 	clock_ms_t sent, ended;
 	enum outcome outcome;
 	int web_ui; /* the node that has answered; -1: not known */
-	bool holds;
-	/* samples_note_reports() sets the rest. */
+	bool holds; /* whether the measuring node has the virtual IP */
+	/* Set by samples_note_reports(): */
 	bool has_reports, is_isolated, finds_holder, has_old_peer, is_restricted;
-	bool finds_defect; /* the holder reports one */
-	bool
-	    is_unchecked; /* the check of the web UI's node does not answer this node */
-	enum has_data data; /* DATA_UNKNOWN: the controller of `source` is silent */
-	size_t source;
-	clock_ms_t replied; /* the last known reply of that controller */
+	bool finds_defect; /* whether the holder reports a defect */
+	/* Whether the check of the web UI's node does not answer this node. */
+	bool is_unchecked;
+	/*
+	 * Whether users get data; DATA_UNKNOWN while the controller of `source` is
+	 * silent.
+	 */
+	enum has_data data;
+	size_t source;      /* the node whose controller provides the data */
+	clock_ms_t replied; /* the last known reply of the controller of `source` */
 };
 
-/* This structure starts zeroed. The caller sets `is_on_link` and `is_balanced`. */
+/*
+ * One node's recent samples and spans. The structure starts zeroed. The caller sets
+ * `is_on_link` and `is_balanced`.
+ */
 struct samples {
 	struct sample ring[SAMPLES_MAX];
-	size_t taken, judged; /* these counters only increase */
-	size_t source; /* the last controller with the data, and its last reply */
+	size_t taken, judged; /* counts of samples, which only increase */
+	size_t source;        /* the last node whose controller had the data */
 	clock_ms_t replied;
-	/* A request has got through while another node had the virtual IP. */
+	/* Whether a request has got through while another node had the virtual IP. */
 	bool has_got_through;
-	/* The node is in the subnet of the virtual IP, so it should get through. */
+	/* Whether this node is in the virtual IP's subnet, so it should get through. */
 	bool is_on_link;
 	/*
-	 * There is no virtual IP, and each proxy that takes users counts as a holder.
+	 * Whether there is no virtual IP, so that each proxy that takes users counts as
+	 * a holder.
 	 */
 	bool is_balanced;
 	size_t web_ui;           /* the node whose web UI has answered last */
 	int silences[NODES_MAX]; /* how many queries in a row each check has missed */
 	struct span current;
-	struct spans ended; /* the caller collects these spans */
+	struct spans ended; /* the ended spans, which the caller collects */
 };
 
 /* Returns the place for a new sample, or NULL if too many are undecided. */

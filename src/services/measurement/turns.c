@@ -4,15 +4,16 @@
 
 #define STEP_MS 1000
 /*
- * A node that passes vouches for the time until its next turn, which must hide no
- * outage that matters.
+ * The most steps between a node's turns. A pass counts until the node's next turn, and
+ * that time must hide no outage that matters.
  */
 #define STEPS_MAX  3
 #define LASTING_MS 10000
 
 /*
- * A closed port or a defect may last for days, and more requests would keep a
- * connection limit exhausted. So they return to the pace of a pass.
+ * Returns the result by which a span sets the pace. A closed port or a defect may last
+ * for days, and more requests would keep a connection limit exhausted. So after
+ * LASTING_MS both count as a pass.
  */
 static enum span_result
 find_effect(const struct span *span)
