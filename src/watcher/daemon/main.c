@@ -3,7 +3,7 @@
  * it. Started by its unit, without arguments. It asks HAProxy, listens to the kernel
  * and to keepalived, tells keepalived whether this node may hold the virtual IP, and
  * writes watch.json. If it exits, what it has written last stays in force. On every
- * node, also one that is no proxy, it follows who leads, probes the ways that
+ * node, also one that is no proxy, it follows who leads, probes the request paths that
  * users take, and logs what changes.
  */
 #include <errno.h>

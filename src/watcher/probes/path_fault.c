@@ -4,10 +4,7 @@
 
 #define SHARED_LOGIN "the shared login"
 
-/*
- * Returns the probe that got furthest. An unused probe, which belongs to an idle part
- * of a path, ranks last.
- */
+/* Returns the probe that got furthest. A probe that was never started ranks last. */
 static const struct path_probe *
 find_furthest(const struct path_probe *probes, size_t count)
 {
@@ -20,8 +17,8 @@ find_furthest(const struct path_probe *probes, size_t count)
 }
 
 /*
- * HAProxy has completed the handshake, and answers by itself for everything but the
- * login service.
+ * Returns whether all probes wait for the login service. HAProxy has completed their
+ * handshakes, and answers by itself for everything but that service.
  */
 static bool
 is_login_silent(
@@ -47,7 +44,10 @@ describe(const struct path_probe *probe)
 	return "the answer is not HAProxy's";
 }
 
-/* A reload would not do: the new process takes over the sockets of the former one. */
+/*
+ * Sets the remedy: to restart `culprit`, or with SERVICES to open the firewalls. A
+ * reload would not do, since the new process takes over the former one's sockets.
+ */
 static void
 advise(struct path_fault *fault, enum service culprit)
 {

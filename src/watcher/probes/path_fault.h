@@ -7,18 +7,19 @@
 
 #include "probes/path_probe.h"
 
-/* This structure is zeroed while the request path works. */
+/* Why a request path is broken; all zero while it works. */
 struct path_fault {
 	const char *subject; /* the broken part, if it is not the whole path */
 	char why[128];
 	char remedy[192];
-	bool stops_browsers; /* browsers that use this path are not served */
+	bool stops_browsers; /* whether browsers on this path are not served */
 	bool is_login_silent;
-	bool is_stalled; /* connections are accepted, and not one byte comes back */
+	bool is_stalled; /* whether connections are accepted, but no byte returns */
 };
 
 /*
- * Call this when none of the probes has passed. Probes that are still waiting are open.
+ * Returns the fault of a path on which no probe has passed. Call this before ending the
+ * probes, so that those that still wait are open.
  */
 struct path_fault path_fault_find(
     const struct request_path *path, const struct path_probe *probes, size_t count);

@@ -21,8 +21,8 @@ await(const struct path_probe *probe, int operation, uint32_t events)
 }
 
 /*
- * The last packet of TCP's handshake is delayed, and a reset takes its place. So the
- * server accepts no connection, and has none to log.
+ * Makes the socket delay the last packet of TCP's handshake, and send a reset in its
+ * place. So the server accepts no connection, and has none to log.
  */
 static void
 keep_half_open(int fd)
@@ -81,8 +81,8 @@ path_probe_begin(struct path_probe *probe, const struct request_path *path, int 
 }
 
 /*
- * A child that is being started has the socket too, so closing it would not remove it
- * from the epoll set.
+ * Removes the socket from the epoll set explicitly. Closing it would not do so while a
+ * child process that is being started has the socket too.
  */
 void
 path_probe_end(struct path_probe *probe)
@@ -97,9 +97,9 @@ path_probe_end(struct path_probe *probe)
 }
 
 /*
- * Only TLS 1.2 resumes a session without a new key exchange, which would be most of a
- * probe's cost. It is asked for until a server refuses it, or has no cipher for it
- * that fits the certificate's key.
+ * Whether a server has refused TLS 1.2, or has no cipher for it that fits the
+ * certificate's key. Until then probes ask for TLS 1.2, because only that version
+ * resumes a session without a new key exchange, which would be most of a probe's cost.
  */
 static bool is_tls_1_2_refused;
 
@@ -121,7 +121,7 @@ begin_tls(struct path_probe *probe)
 	return true;
 }
 
-/* The following functions return whether the probe continues. */
+/* Sends the request. Returns whether the probe continues. */
 static bool
 ask(struct path_probe *probe)
 {
@@ -173,7 +173,10 @@ use_connection(struct path_probe *probe)
 					 : ask(probe);
 }
 
-/* OpenSSL forgets the session of a connection that was not shut down. */
+/*
+ * Saves the TLS session for the next probe. The connection is marked as shut down,
+ * because OpenSSL would otherwise forget its session.
+ */
 static void
 keep_session(struct path_probe *probe)
 {
@@ -182,7 +185,7 @@ keep_session(struct path_probe *probe)
 	*probe->session = SSL_get1_session(probe->tls);
 }
 
-/* The status line is in the first segment. */
+/* Reads the status line from the first segment. Returns whether the probe continues. */
 static bool
 read_answer(struct path_probe *probe)
 {

@@ -1,7 +1,7 @@
 /*
  * Sends one request along a request path. A probe never blocks, and has no time limit
- * of its own. It verifies no certificate, since it sends no secret and trusts nothing
- * but a status.
+ * of its own. A probe verifies no certificate, since it sends no secret and trusts
+ * nothing but a status.
  */
 #ifndef CMONHA_PROBES_PATH_PROBE_H
 #define CMONHA_PROBES_PATH_PROBE_H
@@ -20,16 +20,17 @@ enum path_stage {
 	STAGE_PASSED,
 };
 
-/* This structure starts zeroed. It must not be moved while the probe is open. */
+/* One probe. The structure starts zeroed, and must not move while the probe is open. */
 struct path_probe {
 	enum path_stage stage;
 	bool is_open;
-	int error;              /* errno of a connection that was not made */
-	bool finds_no_listener; /* it got a reset, and not a firewall's ICMP error */
-	int status;             /* the response's status; 0: it is not HTTP */
+	int error; /* errno of a connection that was not made */
+	/* Whether the connection got a reset, and not a firewall's ICMP error. */
+	bool finds_no_listener;
+	int status; /* the response's status; 0 if that is not HTTP */
 
 	enum path_kind kind;
-	int padding; /* in bytes */
+	int padding; /* the bytes of padding in the request */
 	int fd, events;
 	SSL *tls;
 	SSL_SESSION **session;
@@ -43,7 +44,7 @@ struct path_probe {
 void path_probe_begin(struct path_probe *probe, const struct request_path *path,
     int events, SSL_SESSION **session);
 
-/* Call this after an event on the probe's socket. The caller ignores SIGPIPE. */
+/* Continues the probe after an event on its socket. The caller ignores SIGPIPE. */
 void path_probe_continue(struct path_probe *probe);
 
 /* Closes the probe if it is open, and keeps its result. */

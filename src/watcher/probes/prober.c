@@ -18,13 +18,15 @@
 #define DESCRIPTION    "\ndescription: " /* in "show info" */
 
 /*
- * "ufw limit" counts a refused SYN twice, so even one a round would keep it exhausted.
- * A barred path that has failed this often therefore rests for a round after each
- * probe.
+ * The number of failed rounds after which a barred path (see is_barred()) is probed
+ * only every other round. "ufw limit" counts a refused SYN twice, so even one a round
+ * would keep the limit exhausted.
  */
 #define RESTING_ROUNDS 6
 
-/* The kernel would repeat a SYN after a second. */
+/*
+ * The time after which a barred path's probe ends, before the kernel repeats its SYN.
+ */
 static const struct itimerspec syn_time = {.it_value.tv_nsec = 600000000};
 
 void
@@ -79,9 +81,10 @@ inherit(struct path_state *state, const struct path_state *former)
 }
 
 /*
- * Returns false while an apply has changed the files but not yet their services, which
- * would mistake some probes for users. Faults are carried over, so that an apply which
- * has not repaired a request path does not make it look recovered.
+ * Rebuilds the list of request paths if the applied files have changed. Returns false
+ * while an apply has changed the files but not yet their services, which would mistake
+ * some probes for users. Faults are carried over, so that an apply which has not
+ * repaired a request path does not make it look recovered.
  */
 static bool
 follow_files(struct prober *prober, const struct applied *applied)
@@ -129,7 +132,10 @@ find_rank(const struct request_path *path, const struct text *report)
 	return -1;
 }
 
-/* After "apply --no-start" HAProxy has an earlier file, which may not know probes. */
+/*
+ * Returns whether HAProxy runs with the current haproxy.cfg. After "apply --no-start"
+ * it has an earlier file, which may not know probes.
+ */
 static bool
 is_file_loaded(const struct prober *prober, const struct prober_facts *facts)
 {
@@ -163,7 +169,10 @@ runs(const char *root, enum service service)
 	return pid > 0 && (kill(pid, 0) == 0 || errno != ESRCH);
 }
 
-/* A HAProxy that is stopped, or hangs as a whole, has a finding of its own. */
+/*
+ * Returns whether a HAProxy on the path is stopped or hangs as a whole, which has a
+ * finding of its own.
+ */
 static bool
 is_explained(
     const char *root, const struct request_path *path, const struct prober_facts *facts)
@@ -183,8 +192,8 @@ clear_fault(struct path_state *state)
 }
 
 /*
- * Returns whether a request path that has this one as a part has not passed in this
- * round.
+ * Returns whether a request path that has path `number` as a part has not passed in
+ * this round.
  */
 static bool
 is_suspect(const struct prober *prober, size_t number)
@@ -203,8 +212,9 @@ is_only_part(const struct request_path *path, const struct prober_facts *facts)
 }
 
 /*
- * Excuses a request path that has not passed yet, since an apply changes files before
- * their services.
+ * Takes a request path that has not passed out of this round if it is unused, or if
+ * another finding explains its failure. During an apply, which changes files before
+ * their services, the path keeps its previous result.
  */
 static void
 skip_if_explained(struct prober *prober, size_t i, const struct prober_facts *facts)
@@ -232,9 +242,10 @@ review(struct prober *prober, const struct prober_facts *facts)
 }
 
 /*
- * A firewall may treat the virtual IP differently, so the holder is probed there. But a
- * standby that nobody reaches needs to compare like with like: the nodes' own addresses
- * may be closed everywhere.
+ * Returns whether the path's proxy is probed at the virtual IP. A firewall may treat
+ * that address differently, so the holder is probed there. But a standby that no peer
+ * reaches probes the holder's own address, to learn whether the nodes' own addresses
+ * are closed everywhere.
  */
 static bool
 must_probe_vip(const struct request_path *path, const struct prober_facts *facts)
@@ -245,7 +256,8 @@ must_probe_vip(const struct request_path *path, const struct prober_facts *facts
 }
 
 /*
- * Such a path gets one SYN a round, since more could keep a connection limit exhausted.
+ * Returns whether a path to another node has failed for two rounds or more. Such a path
+ * gets one SYN a round, since more could keep a connection limit exhausted.
  */
 static bool
 is_barred(const struct request_path *path, const struct path_state *state)
@@ -254,8 +266,8 @@ is_barred(const struct request_path *path, const struct path_state *state)
 }
 
 /*
- * A port that has worked or is in use is not replaced, unless nothing listens there
- * now.
+ * Returns whether a probe may try `other_port`. A port that has worked or is in use is
+ * not replaced, unless nothing listens there now.
  */
 static bool
 may_replace_port(const struct request_path *path, const struct path_state *state)
@@ -294,7 +306,8 @@ begin_probe(struct prober *prober, size_t i, int try)
 }
 
 /*
- * Returns whether the login service has left all probes of a request path unanswered.
+ * Finds the fault of each request path that is not settled. Returns whether the login
+ * service has left all probes of a request path unanswered.
  */
 static bool
 end_round(struct prober *prober)
@@ -337,8 +350,9 @@ begin_round(struct prober *prober, const struct prober_facts *facts)
 }
 
 /*
- * An exclusion needs two failed rounds. A probe of a former holder may have been
- * answered by its successor.
+ * Returns whether the next round begins early: if the caller asks for it, after the
+ * first failed round of a path to a node, since an exclusion needs two, and when the
+ * holder has changed, since its successor may have answered the probe.
  */
 static bool
 is_urgent(const struct prober *prober, const struct prober_facts *facts)
@@ -438,7 +452,10 @@ is_cause(const struct prober *prober, size_t i)
 	return *prober->states[i].fault.why;
 }
 
-/* HAProxy sends a new user to the first node that is up. */
+/*
+ * Returns whether the path's fault keeps users from being served. A path to one node
+ * counts only if that is the first node that is up, where HAProxy sends a new user.
+ */
 static bool
 stops_users(const struct prober *prober, size_t i, const struct prober_facts *facts)
 {

@@ -22,18 +22,17 @@
 #include "probes/path_fault.h"
 
 #define PROBER_TRIES 3
-/*
- * The verdict comes this long after the first probe. The retries begin after 1 and 3
- * seconds.
- */
+/* The time from the first probe to the verdict. The retries begin after 1 and 3 s. */
 #define PROBER_VERDICT_SECONDS 4
-/* Nearly all the cost at rest is in the first probes, so rounds are rare. */
+/*
+ * The length of a round: long, since the first probes are nearly all the cost at rest.
+ */
 #define PROBER_ROUND_SECONDS 9
 _Static_assert(PROBER_ROUND_SECONDS + PROBER_VERDICT_SECONDS <= 13,
     "the manual promises that a status names a broken path within 15 s");
 
 /*
- * This is the minimum time between restarts of the login service, which may not help.
+ * The minimum time between restarts of the login service, since a restart may not help.
  */
 #define PROBER_RESTART_SECONDS 60
 #define PROBER_NOTE_SECONDS    3600
@@ -52,48 +51,54 @@ enum path_use { PATH_USED, PATH_AVOIDED, PATH_EXCLUDED };
 struct path_state {
 	struct path_probe probes[PROBER_TRIES];
 	SSL_SESSION *session;
-	bool is_settled;    /* the path has passed this round, or cannot be judged */
-	bool has_passed;    /* it passed when it was last judged */
-	bool is_port_known; /* it has passed at `port`, and not only at `other_port` */
-	int failed_rounds;  /* consecutive failed rounds */
-	bool is_at_vip;     /* this round probes the other proxy at the virtual IP */
-	bool rests;         /* the next round may leave it out */
+	/* Whether the path has passed this round, or cannot be judged. */
+	bool is_settled;
+	bool has_passed; /* whether the path passed when it was last judged */
+	/* Whether the path has passed at `port`, and not only at `other_port`. */
+	bool is_port_known;
+	int failed_rounds; /* the number of failed rounds in a row */
+	bool is_at_vip;    /* whether this round probes at the virtual IP */
+	bool rests;        /* whether the next round may skip the path */
 	struct path_fault fault;
 	enum path_use use;
-	/* exclusion.c derives `users` from these counters of HAProxy. */
+	/*
+	 * What users have met, and the counters of HAProxy from which exclusion.c
+	 * derives that.
+	 */
 	enum path_users users;
 	long long total, connects, retries;
 };
 
 struct prober {
 	const char *root; /* the prefix of all file names; "" for this machine */
-	/* When this epoll(7) descriptor is readable, call prober_read(). */
+	/* An epoll(7) descriptor. When it is readable, call prober_read(). */
 	int events;
-	int syn_timer; /* it is in that set, as the event without a probe */
+	int syn_timer; /* a timerfd in `events` that ends unanswered SYNs */
 	uint64_t stamp;
 	struct request_path_list list;
 	struct path_state states[REQUEST_PATHS_MAX];
 	int second;                /* the current second of the round */
 	clock_ms_t proxy_answered; /* when HAProxy last answered any probe */
 	time_t restarted;          /* when the login service was last restarted */
-	int restart_age; /* seconds since then, from 1; 0: no recent restart */
+	int restart_age; /* seconds since `restarted`, from 1; 0 if none is recent */
 };
 
 struct prober_facts {
 	bool is_holder;
 	bool is_proxy_silent;
-	/* A proxy has a defect, so all must find out soon whether they share it. */
+	/* Whether a proxy has a defect, so that all must soon know if they share it. */
 	bool is_urgent;
-	const struct heartbeats *peers; /* NULL: none is heard */
+	const struct heartbeats *peers; /* the peers' heartbeats, or NULL */
 	const struct text *report;      /* HAProxy's "show info" and "show stat" */
 };
 
-/* `prober` must be zeroed beforehand. */
+/* Opens the descriptors of `prober`, which must be zeroed beforehand. */
 void prober_open(struct prober *prober, const char *root);
 void prober_close(struct prober *prober);
 
 /*
- * Call this once a second. It returns whether the login service is to be restarted now.
+ * Advances the round by one second; call this once a second. Returns whether the login
+ * service is to be restarted now.
  */
 bool prober_tick(struct prober *prober, const struct applied *applied,
     const struct prober_facts *facts);
@@ -101,14 +106,17 @@ bool prober_tick(struct prober *prober, const struct applied *applied,
 /* Continues the probes whose sockets are ready. */
 void prober_read(struct prober *prober);
 
-/* The values are in the order of their severity. */
+/* The state of a proxy's request paths, from best to worst. */
 enum paths_verdict {
 	PATHS_WORK,
-	PATHS_BAR_PROBES, /* the port of the web UI that new users would get is closed
-			   */
-	PATHS_BAR_NEWCOMERS, /* and users have tried it in vain */
-	PATHS_BAR_USERS,     /* and no open connection works either */
-	PATHS_BROKEN,        /* a path within this node is broken */
+	/*
+	 * The port of the web UI that new users would get is closed: to the probes,
+	 * also to users' new connections, or to their open connections as well.
+	 */
+	PATHS_BAR_PROBES,
+	PATHS_BAR_NEWCOMERS,
+	PATHS_BAR_USERS,
+	PATHS_BROKEN, /* a path within this node is broken */
 };
 
 /* Judges this proxy by the request paths of users that every proxy probes alike. */
@@ -121,7 +129,7 @@ bool prober_loses_large_frames(const struct prober *prober);
 /* Returns whether the leader port accepts connections, and answers none. */
 bool prober_is_leader_port_stalled(const struct prober *prober);
 
-/* Sets `offered`, `passed` and `failed`. */
+/* Sets the heartbeat's `offered`, `passed` and `failed` from the probes' results. */
 void prober_fill_heartbeat(const struct prober *prober,
     const struct prober_facts *facts, struct heartbeat *heartbeat);
 
@@ -133,8 +141,8 @@ void prober_add_findings(
     const struct prober *prober, const struct prober_facts *facts, json_t *findings);
 
 /*
- * Adds a note about a restart of the login service, which clears its finding before
- * anybody has seen it.
+ * Adds a note about a restart of the login service, because the restart clears the
+ * finding before anybody has seen it.
  */
 void prober_add_notes(const struct prober *prober, json_t *notes);
 

@@ -52,8 +52,8 @@ at_proxy(const struct maker *maker, enum path_kind kind, int port)
 }
 
 /*
- * Adds the same request path from a port of the virtual IP, if the rules lead that to
- * HAProxy.
+ * Adds a copy of `path` that begins at `port` of the virtual IP, if the nftables rules
+ * redirect that port to HAProxy. `part` is the number of the original.
  */
 static void
 add_redirected(
@@ -69,8 +69,8 @@ add_redirected(
 	path.parts[0] = part;
 	path.parts[0] = add(maker->list, path, "port %d of the virtual IP", port);
 	/*
-	 * The holder tries the address itself, which no other node can compare. If it
-	 * always tried both, it alone could run into a connection limit.
+	 * Only the holder can probe the virtual IP itself. If it always probed
+	 * PROBE_SOURCE as well, it alone could run into a connection limit.
 	 */
 	path.is_holder_only = true;
 	FOR_EACH_IN (vip, &maker->cluster->vips)
@@ -95,7 +95,7 @@ add_secure(const struct maker *maker, const struct forward *forward)
 	add(maker->list, path, "HTTPS at port %d", forward->listen);
 }
 
-/* This must agree with plan/variables.c on where HAProxy reads HTTP. */
+/* Returns whether HAProxy reads HTTP on the forward; plan/variables.c must agree. */
 static bool
 reads_http(const struct cluster *cluster, const struct forward *forward)
 {
@@ -113,7 +113,9 @@ add_forward(const struct maker *maker, const struct forward *forward)
 	    at_proxy(maker, sees_http ? PATH_HTTP : PATH_BYTES, forward->listen);
 	size_t plain;
 
-	/* In the other cases, plain HTTP is only redirected to https://. */
+	/*
+	 * Browsers take this path unless it is raw TCP or only redirects to https://.
+	 */
 	path.is_for_browsers = sees_http ? forward->http && !ends_tls : !forward->bytes;
 	plain = add(maker->list, path, "%sport %d", sees_http ? "HTTP at " : "",
 	    forward->listen);
@@ -133,7 +135,10 @@ add_forward(const struct maker *maker, const struct forward *forward)
 	add_secure(maker, forward);
 }
 
-/* The health checks go to another port, and so miss a firewall that closes this one. */
+/*
+ * Adds the path from a forward to its port on another node. The health checks go to
+ * another port, and so miss a firewall that closes the forward's.
+ */
 static void
 add_to_node(
     const struct maker *maker, const struct forward *forward, const struct node *node)
@@ -158,7 +163,10 @@ add_to_node(
 	    forward->listen, path.port, node->name);
 }
 
-/* A node's own probes use loopback, and so miss its firewall and its link. */
+/*
+ * Adds a path to `port` of each other proxy. A node's probes of itself use loopback,
+ * and so miss its firewall and its link.
+ */
 static void
 add_to_proxies(
     const struct maker *maker, uint8_t entry, int port, int vip_port, bool is_offered)
@@ -283,7 +291,10 @@ add_proxy(const struct maker *maker, const char *haproxy_cfg)
 	maker->list->can_avoid = strstr(haproxy_cfg, EXCLUSION_SUBSTITUTE_KEY);
 }
 
-/* HAProxy would report quotes, comments and extra spaces in another form. */
+/*
+ * Copies the description from haproxy.cfg if it has the plain form. HAProxy would
+ * report one with quotes, comments or extra spaces in another form.
+ */
 static void
 find_description(struct request_path_list *list, const struct text *haproxy_cfg)
 {

@@ -1,7 +1,7 @@
 /*
- * When a request path counts as broken. The test is HAProxy, at the port of one
- * forward, and lets the seconds pass itself. tests/cli/request-paths.sh has the real
- * one.
+ * When a request path counts as broken. The test plays HAProxy at the port of one
+ * forward, and advances the seconds itself. tests/cli/request-paths.sh uses the real
+ * HAProxy.
  */
 #include "probes/prober.h"
 
@@ -65,7 +65,10 @@ let_probes_go_on(void)
 		prober_read(&prober);
 }
 
-/* Returns how many probes have got the answer. With NULL they are left to wait. */
+/*
+ * Lets `seconds` pass, and returns how many probes have got `answer`. With NULL the
+ * probes are left to wait.
+ */
 static int
 pass(int seconds, const char *answer)
 {
@@ -222,8 +225,8 @@ START_TEST(only_silence_blames_the_login_service)
 END_TEST
 
 /*
- * Leaves one path, to cc2. The test listens at its virtual IP, and not at its own
- * address.
+ * Replaces the list by one path, to cc2. The test listens at the virtual IP, and not at
+ * cc2's own address.
  */
 static struct heartbeats *
 probe_peer(void)
