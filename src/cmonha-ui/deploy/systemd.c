@@ -124,8 +124,8 @@ systemd_state(enum service service)
 	    ARGV("systemctl", "is-enabled", service_unit(service)), SYSTEMCTL_MS);
 
 	if (starts_with(state, "masked"))
-		return SERVICE_MASKED;
-	return starts_with(state, "disabled") ? SERVICE_DISABLED : SERVICE_ENABLED;
+		return SYSTEMD_MASKED;
+	return starts_with(state, "disabled") ? SYSTEMD_DISABLED : SYSTEMD_ENABLED;
 }
 
 char *

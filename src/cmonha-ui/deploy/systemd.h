@@ -30,9 +30,9 @@ bool systemd_is_withdrawn(enum service service);
 
 /* Whether systemd starts a unit at boot. A masked unit cannot be started at all. */
 enum systemd_state {
-	SERVICE_ENABLED, /* includes static units, and units unknown to systemd */
-	SERVICE_DISABLED,
-	SERVICE_MASKED,
+	SYSTEMD_ENABLED, /* includes static units, and units unknown to systemd */
+	SYSTEMD_DISABLED,
+	SYSTEMD_MASKED,
 };
 enum systemd_state systemd_state(enum service service);
 

@@ -171,12 +171,12 @@ check_unit(enum service service, struct place place, struct problems *problems)
 	enum systemd_state state = systemd_state(service);
 	bool xinetd = service == SERVICE_XINETD;
 
-	if (state == SERVICE_MASKED)
+	if (state == SYSTEMD_MASKED)
 		problem_error(problems, place,
 		    "%s is masked, so it cannot be started: run \"systemctl unmask "
 		    "%s\" unless it was masked on purpose%s",
 		    unit, unit, xinetd ? ", or set server = systemd in [check]" : "");
-	if (state == SERVICE_DISABLED && xinetd)
+	if (state == SYSTEMD_DISABLED && xinetd)
 		problem_warning(problems, place,
 		    "%s is not enabled, so it does not start at the next boot; "
 		    "\"cmonha-ui apply\" enables it",

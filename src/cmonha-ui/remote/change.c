@@ -105,7 +105,7 @@ keep_replaced(
  * it needs are still those of the current generation.
  */
 static struct context *
-plan_way_back(const struct machine *machine)
+plan_previous(const struct machine *machine)
 {
 	AUTO_FREE char *node = applied_node(machine->root);
 	struct context *context = context_follow(&(struct inputs){.node = node});
@@ -143,7 +143,7 @@ note_present(
 	change->was_applied = machine_has(machine, CLUSTER_FILE_APPLIED);
 	change->was_pending = machine_has(machine, SETUP_PENDING_FILE);
 	if (change->was_applied)
-		change->way_back = plan_way_back(machine);
+		change->previous = plan_previous(machine);
 	return 0;
 }
 
@@ -176,7 +176,7 @@ change_make(struct change *change, const struct bundle *bundle, const json_t *li
 static int
 apply_way_back(const struct change *change, const struct machine *machine)
 {
-	const struct cluster *cluster = &change->way_back->cluster;
+	const struct cluster *cluster = &change->previous->cluster;
 	AUTO(bundle) served = {0}, present = {0};
 	int result = -1;
 
@@ -185,7 +185,7 @@ apply_way_back(const struct change *change, const struct machine *machine)
 	if (bundle_read(&served, machine, &present) < 0)
 		return -1;
 	if (bundle_write(&served, machine) == 0 &&
-	    apply_plan(machine, WHOLE_SCOPE, &change->way_back->plan) == APPLY_DONE)
+	    apply_plan(machine, WHOLE_SCOPE, &change->previous->plan) == APPLY_DONE)
 		result = 0;
 	return bundle_write(&present, machine) | result;
 }
@@ -193,7 +193,7 @@ apply_way_back(const struct change *change, const struct machine *machine)
 static int
 restore_plan(const struct change *change, const struct machine *machine)
 {
-	const char *self = change->way_back->self->name;
+	const char *self = change->previous->self->name;
 	json_auto_t *event = event_log_make("rollback", self, self);
 	int from = generation_number(machine, CURRENT_LINK, 0);
 
@@ -206,7 +206,7 @@ restore_plan(const struct change *change, const struct machine *machine)
 	event_log_set_text(event, "author", event_log_author());
 	event_log_set_text(event, "reason", "apply --cluster was given up");
 	if (from != change->generation)
-		event_log_record(event, &change->way_back->self->address);
+		event_log_record(event, &change->previous->self->address);
 	return 0;
 }
 
@@ -231,7 +231,7 @@ switch_back(const struct change *change, const struct machine *machine)
 {
 	AUTO_CLOSE int lock = -1;
 
-	if (change->was_applied && !change->way_back)
+	if (change->was_applied && !change->previous)
 		return log_warnx(
 		    "the new configuration stays applied; \"cmonha-ui rollback\" restores "
 		    "the previous cluster file");
@@ -279,6 +279,6 @@ change_free(struct change *change)
 	pem_free_secret(&change->served);
 	plan_file_free(&change->lineage);
 	free(change->kept);
-	context_release(&change->way_back);
+	context_release(&change->previous);
 	*change = (struct change){0};
 }

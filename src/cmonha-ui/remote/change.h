@@ -21,7 +21,7 @@ struct change {
 	struct text served;       /* the certificate that was served; may be empty */
 	struct plan_file lineage; /* the previous lineage file */
 	bool was_applied, was_pending;
-	struct context *way_back; /* the plan that was in force; NULL if unknown */
+	struct context *previous; /* the plan that was in force; NULL if unknown */
 };
 
 /*

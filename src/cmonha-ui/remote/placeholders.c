@@ -21,7 +21,7 @@ set_content(json_t *packed, const char *name, const struct text *content)
  * node gets to see its errors.
  */
 static int
-imitate_passwords(const struct text *original, struct text *stand_in)
+imitate_passwords(const struct text *original, struct text *placeholder)
 {
 	AUTO(problems) problems = {.file = PASSWORDS_FILE};
 	struct passwords passwords;
@@ -31,7 +31,7 @@ imitate_passwords(const struct text *original, struct text *stand_in)
 		return -1;
 	}
 	passwords_generate(&passwords);
-	passwords_format(&passwords, stand_in);
+	passwords_format(&passwords, placeholder);
 	return 0;
 }
 
