@@ -169,7 +169,10 @@ def start_hosts():
     """Starts three hosts inside tests/hosts/run, with the cluster file of the lab's nodes."""
     subprocess.run(["env", "HOSTS_ELECTIONS=no", "host", "up", *NODES], check=True)
     text = cluster_file([("cluster", "interface", "eth1"), ("ui", "forward", "81:80"), ("check", "server", "auto")])
-    start = "cat >/etc/cmonha-ui/cluster.conf && systemctl start cmon && cmonha-ui apply >/dev/null"
+    # A keepalived that needs version 2 gets the line that the check asks for.
+    start = """cd /etc/cmonha-ui && cat >cluster.conf && systemctl start cmon || exit
+        ! cmonha-ui check --live 2>&1 | grep -q vrrp_version || sed -i '/^vip/a vrrp_version = 2' cluster.conf
+        cmonha-ui apply >/dev/null"""
 
     def start_node(name):
         subprocess.run(["host", "exec", name, "sh", "-c", start], input=text, text=True, check=True)
