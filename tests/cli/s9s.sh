@@ -90,7 +90,11 @@ says out 'note: the role comes from s9s, which has no key in s9s_home'
 
 label="with a wrong password on the leader's node alone"
 changes=$(reported cc1 .counters.transitions)
+# If the file changed during a login, the node would take the new password for a correction of the refused one, and try it again.
+hold_logins cc1
 set_password cc1 mistyped
+release_logins cc1
+wait
 eventually "cc1 warns that it relies on the others" reports cc1 'any(.problems[]; .text | test("knows only from the others.*refused its login"))'
 is "cc1 has led without a gap" reports cc1 ".role == \"leader\" and .counters.transitions == $changes"
 is_not "cc1 passes on no list of the others" host exec cc1 sh -c 'curl -sI http://127.0.0.1:9201/health | grep Listed-Leader'
