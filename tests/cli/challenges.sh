@@ -28,14 +28,21 @@ listens() { host exec "$1" ss -Hltn sport ":$2" | grep -q .; }
 apply_with() {
 	for node in $NODES; do
 		eventually "the web UI of $node listens" listens "$node" "$1"
-		exits 0 "$node" cmonha-ui init --force --vip "$VIP" --node cc1=10.0.0.101,cc2=10.0.0.102 --forward "$2" \
+		initialize "$node" --vip "$VIP" --node cc1=10.0.0.101,cc2=10.0.0.102 --forward "$2" \
 			--set ui.follow=no --set cluster.advert_interval=50ms --set cluster.lost_adverts=10
 		exits 0 "$node" cmonha-ui apply
 	done
 }
 server_states() { ask_haproxy cc1 'show stat' | awk -F, '$1 ~ /_servers$/ && $2 ~ /^cc/ { print $18, $37 }' | sort -u; }
 all_checks_fail() { [ "$(server_states)" = 'DOWN L7STS' ]; }
-signal_checks() { for node in $NODES; do kill "-$1" "$(host exec "$node" systemctl show --property=MainPID --value cmonha-ui-check)"; done; }
+# A check that does not run has the process ID 0, which would send the signal to this test.
+signal_checks() {
+	for node in $NODES; do
+		pid=$(host exec "$node" systemctl show --property=MainPID --value cmonha-ui-check)
+		is "the check of $node runs" test "$pid" -gt 0
+		[ "$pid" -eq 0 ] || kill "-$1" "$pid"
+	done
+}
 reload() {
 	exits 0 cc1 systemctl reload cmonha-ui-haproxy
 	eventually "the former worker ends" has_one_worker cc1

@@ -10,7 +10,8 @@ YAML=/usr/share/ccmgr/ccmgr.yaml
 on_cc1() { exits 0 cc1 sh -ec "$1"; }
 # write SECTION "KEY = VALUE"
 write() { on_cc1 "sed -i '/^${2%% *} =/d; /^\[$1\]/a $2' $CONF"; }
-begin() { printf '[cluster]\nvip = %s\n[ui]\n[check]\n' $VIP | cat - nodes | put cc1 $CONF; }
+# The version is written out, so that a keepalived which needs another one does not add its own complaint.
+begin() { printf '[cluster]\nvip = %s\nvrrp_version = 3\n[ui]\n[check]\n' $VIP | cat - nodes | put cc1 $CONF; }
 is_accepted() {
 	exits 0 cc1 cmonha-ui check --live
 	is "the next check no longer says: $1" is_without err "$1"
