@@ -174,6 +174,23 @@ resets_reused_port() {
 	begin_with ''
 }
 
+# cli/own-connections has the details, but starts the inspection by hand.
+ends_own_connection() {
+	local from program
+	can_drop_sockets || cannot "this kernel cannot delete a connection"
+	from=$(holder)
+	node_exec "$from" sh -c 'systemd-run -q -u idle -p Type=exec python3 -m http.server 7000'
+	wait_until 5 prints :7000 "$from" ss -Hltn || wrong "the server does not listen"
+	node_exec "$from" timeout 120 bash -c "LC_ALL=C cat </dev/tcp/$LAB_VIP/7000" >"$LAB_RUN/own" 2>&1 &
+	program=$!
+	wait_until 5 prints :7000 "$from" ss -Htn state established || wrong "the program does not connect"
+	exits 0 "$from" cmonha-ui drain
+	within 12 process_is_gone $program || wrong "the program still waits"
+	grep -q 'abort\|reset' "$LAB_RUN/own" || wrong "the program gets no error: $(cat "$LAB_RUN/own")"
+	exits 0 "$from" systemctl stop idle
+	exits 0 "$from" cmonha-ui undrain
+}
+
 wrong_use() {
 	local duration
 	for duration in 30 0s 721h 1.5h; do exits 64 cc1 cmonha-ui drain --for "$duration"; done
@@ -190,6 +207,7 @@ t_run "drain: it outlasts an apply, an upgrade and a reboot, until undrain" outl
 t_run "drain: the last healthy proxy needs --force; it ends in time, and with remove" spares_the_last
 t_run "drain: the handover of an IPv6 address loses no new connection either" by_ipv6
 t_run "drain: when the address returns at once, a connection in TIME-WAIT does not stall a later one from its port" resets_reused_port
+t_run "drain: a program on the node gets an error on its connection to the virtual IP" ends_own_connection
 t_run "a stop of the target loses no new connection" moves systemctl stop cmonha-ui.target
 t_run "nor does a restart of HAProxy" moves systemctl restart cmonha-ui-haproxy
 t_run "nor a reboot" reboots
