@@ -33,7 +33,8 @@ apply_with() {
 		exits 0 "$node" cmonha-ui apply
 	done
 }
-server_states() { ask_haproxy cc1 'show stat' | awk -F, '$1 ~ /_servers$/ && $2 ~ /^cc/ { print $18, $37 }' | sort -u; }
+# HAProxy marks the last result with "* " while the next check runs, and a check of a node that is down waits most of the time.
+server_states() { ask_haproxy cc1 'show stat' | awk -F, '$1 ~ /_servers$/ && $2 ~ /^cc/ { sub(/^\* /, "", $37); print $18, $37 }' | sort -u; }
 all_checks_fail() { [ "$(server_states)" = 'DOWN L7STS' ]; }
 # A check that does not run has the process ID 0, which would send the signal to this test.
 signal_checks() {
