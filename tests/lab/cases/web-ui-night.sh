@@ -156,10 +156,10 @@ incidents_are_right() {
 	[ "$(grep -c '^right' "$NIGHT/verdict")" -ge 6 ] || wrong "the user has met too few outages"
 }
 
-# outages_are_unchanged TOLERANCE_MS
+# outages_are_unchanged TOLERANCE_MS: the loss of two nodes is an incident that goes on, and only that one is new.
 outages_are_unchanged() {
-	node_exec cc1 cmonha-ui history --json |
-		jq -c '[.incidents[] | select(.ongoing | not).waited_ms | select(. > 0)]' "$NIGHT/cc1.json" - >"$NIGHT/lengths"
+	jq -c '[.incidents[].waited_ms | select(. > 0)]' "$NIGHT/cc1.json" >"$NIGHT/lengths"
+	node_exec cc1 cmonha-ui history --json | jq -c '[.incidents[] | select(.ongoing | not).waited_ms | select(. > 0)]' >>"$NIGHT/lengths"
 	jq -se --argjson tolerance "$1" 'length == 2 and all(transpose[]; all and max - min <= $tolerance)' "$NIGHT/lengths" >/dev/null
 }
 
