@@ -8,6 +8,7 @@ MARK=our-team
 declare -A VALUES=(
 	[cluster.vip]=$LAB_VIP/24 [cluster.interface]=eth1 [cluster.virtual_router_id]=77 [cluster.advert_interval]=250ms
 	[cluster.lost_adverts]=6 [ui.certificate]=- [ui.key]=- [ui.trusted_proxies]=$LAB_NET.9/32
+	[ui.tls_min_version]=1.3 [ui.client_connections]=300
 	[ui.stats]=9601 [check.port]=9202 [check.interval]=300ms [check.deadline]=700ms [check.allow]=$LAB_NET.10/32
 	[node.interface]=eth1 [cc1.priority]=130 [cc2.priority]=140 [cc3.priority]=150
 	[cc1.roles]='controller, proxy' [cc2.roles]='controller, proxy' [cc3.roles]=proxy
