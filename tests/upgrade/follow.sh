@@ -106,7 +106,7 @@ shared_and_back() {
 	if ! browser_logs_in || ! browser_has_data; then wrong "version $1 accepts no login after the downgrade"; fi
 }
 
-ABOUT[following_new_keys]="the manual's upgrade, the keys of 0.12.0 and 0.13.0, and the downgrade of NEWS.md"
+ABOUT[following_new_keys]="the manual's upgrade, the keys that are new since, and the downgrade of NEWS.md"
 
 file_following_new_keys() { file_following | sed '/^follow = /a forward = 81:443'; }
 page_following_new_keys() { page_follow; }
@@ -121,12 +121,18 @@ by_the_manual() {
 		exits 0 "$node" env DEBIAN_FRONTEND=noninteractive sh -c "$line"
 		version_is "$node" "$1" || wrong "$node does not have version $1"
 		look_following "$node" "$1"
-		[ "$1" != "$NEW" ] || version_is "$(holder)" "$NEW" || old_nodes_refuse_none "$node"
+		[ "$1" != "$NEW" ] || version_is "$(holder)" "$NEW" || old_nodes_refuse_new_values "$node"
 	done
 }
-old_nodes_refuse_none() {
-	exits 78 "$1" sh -c 'sed -i "s/^vip.*/vip = none/" /etc/cmonha-ui/cluster.conf; cmonha-ui apply --cluster'
-	said '"none"'
+old_nodes_refuse_new_values() {
+	old_nodes_refuse "$1" '/^vip/a vrrp_version = 2' vrrp_version
+	! version_is "$(holder)" 0.11.0 || old_nodes_refuse "$1" 's/^vip.*/vip = none/' '"none"'
+}
+# old_nodes_refuse NODE EDIT MESSAGE
+old_nodes_refuse() {
+	node_exec "$1" sed -i "$2" /etc/cmonha-ui/cluster.conf
+	exits 78 "$1" cmonha-ui apply --cluster
+	said "$3"
 	put "$1" /etc/cmonha-ui/cluster.conf <"$LAB_RUN/cluster.conf"
 	on_all node_exec systemctl -q is-active cmonha-ui-keepalived
 }
@@ -140,11 +146,11 @@ upgraded_following_new_keys() {
 		-e 's|^forward.*|&/https, 82:4443/https\ntls_ciphers = system\ntls_min_version = 1.3|' /etc/cmonha-ui/cluster.conf
 	exits 0 cc1 cmonha-ui apply --cluster
 	exits 0 cc1 sh -c "$(example_in NEWS.md Downgrades vrrp_version)"
-	exits 0 cc1 sh -c "$(example_in NEWS.md Downgrades balancer_delay)"
+	[ "$1" != 0.11.0 ] || exits 0 cc1 sh -c "$(example_in NEWS.md Downgrades balancer_delay)"
 	by_the_manual "$1"
 	exits 0 cc1 cmonha-ui apply --cluster
 	wait_until 5 node_exec client curl -fsk -m 5 "https://$LAB_VIP:82/" || wrong "the second forward does not serve"
-	[ "$MANAGER" = apt ] || return 0
+	[ "$MANAGER@$1" = apt@0.11.0 ] || return 0
 	get cc3 "$NEW"
 	exits 0 cc3 sh -c 'sed -i "s/^vip.*/vip = none/" /etc/cmonha-ui/cluster.conf && cmonha-ui apply'
 	get cc3 "$1"
