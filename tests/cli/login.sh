@@ -176,6 +176,9 @@ console() {
 	is "the cookies are unchanged" test "$(cookie cmonha.node) $(cookie sid)" = "$before"
 }
 eventually "cc2 leads" host lead cc2
+# HAProxy takes the node that has last answered as the leader, which can be cc1 once more until its check has seen the change.
+eventually "cc1 knows that it follows" reports cc1 '.role == "follower" and .web_ui.reaches_leader'
+all_up
 eventually "the console opens on the leader's node" opens_on cc2
 console cc2
 step="the SSH console, after the leader's web UI has forgotten the session"
