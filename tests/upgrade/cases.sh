@@ -11,11 +11,12 @@ CASES=(priority tcp web_server vip_length names proxy controller haproxy_cfg kee
 
 # fits CASE VERSION: fails if that version itself refuses the case, or does not show it to users. 0.1.0 is removed together with xinetd.
 # 0.3.0 and later know web UIs that follow the leader, and leave them so. Certificates travel and logins are shared since 0.6.0.
+# following_new_keys needs a version that refuses vrrp_version, which came with 0.13.0.
 fits() {
 	case $1@$2 in
 	no_xinetd@0.1.0 | priority@0.2.0 | tcp@0.2.0 | vip_length@0.2.0 | names@0.2.0 | proxy@0.2.0) false ;;
 	following@0.[12].0 | copied_certificate@0.[1-5].* | following_shared@0.[1-5].*) false ;;
-	following_new_keys@*) [[ $2 != 0.?.* && $2 != 0.10.* ]] ;;
+	following_new_keys@*) [[ $2 = 0.1[12].0 ]] ;;
 	follow@*) [[ $2 = 0.[12].0 ]] ;;
 	esac
 }
