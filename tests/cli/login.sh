@@ -50,10 +50,7 @@ forgotten_by() { for node; do eventually "$node has closed the session" not know
 audited() { for node in $NODES; do host exec "$node" grep -cE "$1" /var/log/ccmgr/ccmgr.log; done | xargs; }
 logins_of() { audited "(login of|Login attempt [A-Za-z]+) '?$1'? [(]source 10[.]0[.]0[.]50"; }
 
-ask_haproxy() { echo "$1" | host exec cc1 python3 -Ic 'import socket, sys
-with socket.socket(socket.AF_UNIX) as s:
-    s.connect("/run/cmonha-ui/haproxy.sock"); s.sendall(sys.stdin.buffer.read()); print(s.makefile().read())'; }
-are_up() { [ "$(ask_haproxy 'show stat' | awk -F, '$1 == "cmonha_ui_81_servers" && $2 ~ /^cc/ && $18 == "UP" { print $2 }' | xargs)" = "$1" ]; }
+are_up() { [ "$(ask_haproxy cc1 'show stat' | awk -F, '$1 == "cmonha_ui_81_servers" && $2 ~ /^cc/ && $18 == "UP" { print $2 }' | xargs)" = "$1" ]; }
 answers() { host exec client curl -sk -m 5 "https://10.0.0.10${1#cc}/proxy/auth/check"; }
 all_up() {
 	for node in $NODES; do eventually "the web UI of $node answers" answers "$node"; done
@@ -82,7 +79,7 @@ log_in_without() {
 		esac
 	done
 }
-keep_alive_is_due() { ask_haproxy 'clear table cmonha_ui_81_login' >/dev/null; }
+keep_alive_is_due() { ask_haproxy cc1 'clear table cmonha_ui_81_login' >/dev/null; }
 
 # shellcheck disable=SC2086 # a list
 HOSTS_ELECTIONS=no LAB_UI=ccmgr host up $NODES
@@ -127,7 +124,7 @@ eventually "the former plain session is closed" not accepts cc1 "$plain"
 step="the leader does not answer"
 BROWSER='Sec-Fetch-Site: same-origin'
 retries() { is "it is retried $1 times" test "$(grep -c 'cmonha-step=-1' head)" -eq "$1"; }
-health() { for node in $NODES; do ask_haproxy "$1 health cmonha_ui_81_servers/$node" >/dev/null; done; }
+health() { for node in $NODES; do ask_haproxy cc1 "$1 health cmonha_ui_81_servers/$node" >/dev/null; done; }
 health disable
 exits 0 cc1 systemctl stop cmonha-ui-leader
 keep_alive_is_due
@@ -207,7 +204,7 @@ forgotten_by cc1 cc2 cc3
 is_user dba
 
 step="every five minutes one request renews all sessions"
-left=$(ask_haproxy 'show table cmonha_ui_81_login' | sed -n 's/.* exp=\([0-9]*\).*/\1/p' | sort -n | tail -n 1)
+left=$(ask_haproxy cc1 'show table cmonha_ui_81_login' | sed -n 's/.* exp=\([0-9]*\).*/\1/p' | sort -n | tail -n 1)
 is "the next keep-alive is due in four to five minutes" test "$left" -gt 240000 -a "$left" -le 300000
 before=$(audited renewed)
 keep_alive_is_due
@@ -264,10 +261,10 @@ programs_ask() {
 script 200 /proxy/auth/login -d "$(credentials bob)"
 last=$(last_cookie) joined=$(joined_cookies)
 programs_ask
-ask_haproxy 'set server cmonha_ui_81_servers/cc1 state maint' >/dev/null
+ask_haproxy cc1 'set server cmonha_ui_81_servers/cc1 state maint' >/dev/null
 programs_ask
 programs_ask
-ask_haproxy 'set server cmonha_ui_81_servers/cc1 state ready' >/dev/null
+ask_haproxy cc1 'set server cmonha_ui_81_servers/cc1 state ready' >/dev/null
 all_up
 
 step="the user stays logged in until the last node has lost its session"
@@ -293,16 +290,16 @@ fields "cc3 cc1 cc2"
 
 step="a logout ends every session, also on a node that is down"
 cp jar jar.former
-ask_haproxy 'set server cmonha_ui_81_servers/cc2 state maint' >/dev/null
+ask_haproxy cc1 'set server cmonha_ui_81_servers/cc2 state maint' >/dev/null
 page 200 /proxy/auth/logout
 redirects 0
 is "the browser loses its cookie" test -z "$(cookie sid)"
 forgotten_by cc1 cc2 cc3
-ask_haproxy 'set server cmonha_ui_81_servers/cc2 state ready' >/dev/null
+ask_haproxy cc1 'set server cmonha_ui_81_servers/cc2 state ready' >/dev/null
 all_up
 
 # From here on a frozen web UI stays up, as it does until its check has failed.
-for node in $NODES; do ask_haproxy "disable health cmonha_ui_81_servers/$node" >/dev/null; done
+for node in $NODES; do ask_haproxy cc1 "disable health cmonha_ui_81_servers/$node" >/dev/null; done
 
 new_browser "a logout goes on when the browser has left"
 log_in dba
@@ -339,7 +336,7 @@ on cc1 cat /run/systemd/journal
 says out 'cc2 has missed a login: its web UI did not answer in time'
 lacks out secret
 lacks out "$(cookie sid | cut -d : -f 2 | cut -c -40)"
-for node in $NODES; do ask_haproxy "enable health cmonha_ui_81_servers/$node" >/dev/null; done
+for node in $NODES; do ask_haproxy cc1 "enable health cmonha_ui_81_servers/$node" >/dev/null; done
 all_up
 
 new_browser "bad requests"
@@ -401,7 +398,7 @@ use_template 0.6.0
 page 401 /proxy/auth/check
 
 use_template packaged
-ask_haproxy "disable health cmonha_ui_81_servers/cc2" >/dev/null
+ask_haproxy cc1 "disable health cmonha_ui_81_servers/cc2" >/dev/null
 # Each of these requests would hold a process until cc2 answers, or its body comes.
 step="a crowd with made-up cookies does not hold a login up"
 signal_ui STOP cc2
