@@ -299,7 +299,7 @@ ask_haproxy cc1 'set server cmonha_ui_81_servers/cc2 state ready' >/dev/null
 all_up
 
 # From here on a frozen web UI stays up, as it does until its check has failed.
-for node in $NODES; do ask_haproxy cc1 "disable health cmonha_ui_81_servers/$node" >/dev/null; done
+health disable
 
 new_browser "a logout goes on when the browser has left"
 log_in dba
@@ -336,7 +336,7 @@ on cc1 cat /run/systemd/journal
 says out 'cc2 has missed a login: its web UI did not answer in time'
 lacks out secret
 lacks out "$(cookie sid | cut -d : -f 2 | cut -c -40)"
-for node in $NODES; do ask_haproxy cc1 "enable health cmonha_ui_81_servers/$node" >/dev/null; done
+health enable
 all_up
 
 new_browser "bad requests"
