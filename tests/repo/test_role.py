@@ -283,13 +283,8 @@ class Verdict(unittest.TestCase):
 
     def test_the_listed_kinds_exist(self) -> None:
         schema = (COLLECTION.parents[1] / "status.schema.json").read_text(encoding="utf-8")
-        for kind in judge_change.HARMLESS | judge_change.DISAGREEMENT:
+        for kind in judge_change.HARMLESS | judge_change.DISAGREEMENT | judge_change.REVEALED_BY_UPGRADE:
             self.assertIn(f'"{kind}"', schema)
-
-    def test_an_earlier_problem_may_have_other_words_only_in_another_version(self) -> None:
-        self.assertFalse(self.stops(status_with("way"), problems=status_with("way")["problems"]))
-        self.assertTrue(self.stops(status_with("way"), problems=["another way"], kinds=["way"]))
-        self.assertFalse(self.stops(status_with("way", version="0.14.0"), problems=["another way"], kinds=["way"]))
 
     def test_a_status_that_fails_is_a_problem(self) -> None:
         for command in (["sh", "-c", "exit 78"], ["echo", "no JSON"], ["/missing"]):
@@ -311,6 +306,72 @@ class Verdict(unittest.TestCase):
         self.assertEqual(self.watched(True, broken, well), (True, 8))
         self.assertEqual(self.watched(True, *[well] * 7, broken), (False, 20))
         self.assertFalse(self.watched(True, *[broken, well] * 20)[0])
+
+
+def reporting(*problems: tuple[str, str], version: str = "0.13.0") -> Data:
+    """Each problem is a kind and a text. The kind is empty if the health check does not report the problem."""
+    return {"version": version, "problems": [f"{text}: its remedy" for _, text in problems],
+            "check": {"problems": [{"kind": kind, "text": text} for kind, text in problems if kind]}}
+
+
+class EarlierProblems(unittest.TestCase):
+    CHAIN = ("certificate-chain", "/etc/cmonha-ui/cluster.conf:8: [ui] certificate: /a.pem: it lacks its issuer")
+    MOVED = (CHAIN[0], CHAIN[1].replace(":8:", ":9:"))
+    RENAMED = (CHAIN[0], MOVED[1].replace("/a.pem", "/b.pem"))
+    STOPPED = ("", "cmonhachk does not answer (refused)")
+
+    def node(self, status: Data, **others: Any) -> Data:
+        with mock.patch("facts.read_status", return_value=status):
+            return applied({}, health=facts.health(), **others)
+
+    def judged(self, trial: Data, status: Data) -> list[str]:
+        """Returns the texts that stop this play, and asserts that the next play has the same opinion of the node."""
+        problems = judge_change.new_problems(status, trial)
+        order = planned([applied({}), applied({}), self.node(status, trial=trial)])["order"]
+        self.assertEqual(order[0], "cc3" if problems else "cc1")
+        return [problem.removesuffix(": its remedy") for problem in problems]
+
+    def new(self, before: Data, after: Data) -> list[str]:
+        return self.judged(json.loads(json.dumps(planned([self.node(before)] * 3)["trial"])), after)
+
+    def test_they_may_have_other_words(self) -> None:
+        for now in (self.CHAIN, self.MOVED, self.RENAMED):
+            self.assertEqual(self.new(reporting(self.CHAIN), reporting(now)), [])
+        self.assertEqual(self.new(reporting(("way", "a"), ("way", "b")), reporting(("way", "c"))), [])
+
+    def test_a_second_problem_of_the_same_kind_is_new(self) -> None:
+        self.assertEqual(self.new(reporting(self.CHAIN), reporting(self.RENAMED, self.MOVED)), [self.RENAMED[1]])
+        self.assertEqual(self.new(reporting(self.CHAIN), reporting(self.CHAIN, self.MOVED)), [self.MOVED[1]])
+        self.assertEqual(self.new(reporting(("way", "a")), reporting(("way", "b"), ("way", "c"))), ["b", "c"])
+
+    def test_they_excuse_no_other_kind(self) -> None:
+        for version in ("0.13.0", "0.14.0"):
+            for now in (("controller", "no role"), self.STOPPED):
+                self.assertEqual(self.new(reporting(self.CHAIN), reporting(now, version=version)), [now[1]])
+
+    def test_without_a_kind_the_sentence_counts_but_not_its_place(self) -> None:
+        before = reporting(self.STOPPED, ("", "/etc/cmonha-ui/cluster.conf:8: port 81"))
+        for place in ("/etc/cmonha-ui/cluster.conf:10:", "/var/lib/cmonha-ui/cluster.conf:"):
+            self.assertEqual(self.new(before, reporting(self.STOPPED, ("", f"{place} port 81"))), [])
+            self.assertEqual(self.new(before, reporting(self.STOPPED, ("", f"{place} port 82"))), [f"{place} port 82"])
+
+    def test_a_problem_is_not_new_because_the_check_runs_again_and_names_its_kind(self) -> None:
+        self.assertEqual(self.new(reporting(self.STOPPED, ("", self.CHAIN[1])), reporting(self.MOVED)), [])
+
+    def test_another_version_may_report_more_of_the_same_kind(self) -> None:
+        self.assertEqual(self.new(reporting(("way", "a"), version="0.12.0"), reporting(("way", "b"), ("way", "c"))), [])
+
+    def test_only_another_version_may_reveal_faults_of_vrrp(self) -> None:
+        now = reporting(("unheard-holder", "wrong checksums"), ("two-holders", "two nodes"))
+        trial = {**WELL, "must_be_well": True, "may_disagree": False}
+        self.assertEqual(self.judged({**trial, "version": "0.12.0"}, now), [])
+        self.assertEqual(self.judged(trial, now), ["wrong checksums", "two nodes"])
+
+    def test_the_record_of_collection_1_3_0_is_understood(self) -> None:
+        trial = {"version": "0.13.0", "problems": reporting(self.CHAIN)["problems"], "kinds": ["certificate-chain"],
+                 "sections": {}, "must_be_well": True, "may_disagree": False, "is_repeated": False}
+        self.assertEqual(self.judged(trial, reporting(self.RENAMED)), [])
+        self.assertEqual(self.judged(trial, reporting(self.RENAMED, ("way", "a"))), ["a"])
 
 
 def tasks_below(items: list[Data]) -> Iterator[Data]:

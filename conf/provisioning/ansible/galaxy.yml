@@ -1,7 +1,7 @@
 namespace: cmonha
 name: ui
 # The collection has its own version, because it manages several versions of the package.
-version: 1.3.0
+version: 1.3.1
 description: One virtual IP that always shows the web UI of ClusterControl's leader
 readme: README.md
 repository: '' # There is no public one.

@@ -94,10 +94,11 @@ def cluster_status() -> dict[str, Any]:
 
 
 def health() -> dict[str, Any]:
-    """Returns the problems with which judge_change.py compares those after the node's turn."""
+    """Returns the part of the status that judge_change.py compares, and the kinds for the record of a trial."""
     status = read_status()
+    reported = (status.get("check") or {}).get("problems", [])
     return {"version": status.get("version"), "problems": status.get("problems", ["no status"]),
-            "kinds": [problem["kind"] for problem in (status.get("check") or {}).get("problems", [])]}
+            "check": {"problems": reported}, "kinds": [problem["kind"] for problem in reported]}
 
 
 def open_trial() -> dict[str, Any]:

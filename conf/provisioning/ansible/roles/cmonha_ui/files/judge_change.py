@@ -9,8 +9,10 @@ from __future__ import annotations
 import argparse
 import json
 import pathlib
+import re
 import subprocess
 import time
+from collections import Counter
 from typing import Any
 
 STATUS_COMMAND = ["/usr/sbin/cmonha-ui", "status", "--json"]
@@ -23,6 +25,8 @@ RELAPSE_SECONDS = 3
 HARMLESS = {"certificate-expiring", "flapping", "full", "outdated"}
 # A node reports these about its peers while they have other values of the settings that all must share.
 DISAGREEMENT = {"refused", "unheard-holder", "unlisted-holder"}
+# Version 0.13.0 began to report the wrong VRRP checksums of Ubuntu 22.04, and their remedy needs it on all nodes.
+REVEALED_BY_UPGRADE = {"two-holders", "unheard-holder"}
 # A later version may warn of a web UI that has been stopped all along, and that gets no users.
 UNUSED_WEB_UI = "which matters once this node leads"
 
@@ -36,17 +40,43 @@ def read_status() -> dict[str, Any]:
         return {"problems": [f"cmonha-ui status has failed: {error}"]}
 
 
-def new_problems(status: dict[str, Any], trial: dict[str, Any]) -> list[str]:
+def without_place(sentence: str) -> str:
+    """Removes the leading file and line, which change with edits that have nothing to do with the problem."""
+    return re.sub(r"^(\S+:\d+|/\S+): ", "", sentence)
+
+
+def kind_of(sentence: str, status: dict[str, Any]) -> str | None:
+    """The command gives sentences. The health check, if it runs, gives most of the same problems with their kinds."""
+    for problem in (status.get("check") or {}).get("problems", []):
+        if without_place(sentence).startswith(without_place(problem["text"])):
+            return str(problem["kind"])
+    return None
+
+
+def excused_kinds(status: dict[str, Any], trial: dict[str, Any]) -> set[str]:
+    """An earlier problem may have other words now, so its kind is excused unless there are more of that kind."""
     excused = HARMLESS | (DISAGREEMENT if trial["may_disagree"] else set())
-    problems = [problem for problem in status["problems"] if problem not in trial["problems"]]
-    # Another version may have other words for the same problem.
+    before = Counter(trial["kinds"])
+    # Another version may also report one fault as several problems.
     if status.get("version") != trial["version"]:
-        excused |= set(trial["kinds"])
-        problems = [problem for problem in problems if UNUSED_WEB_UI not in problem]
-    # The command gives sentences, and the health check gives the same problems with their kinds.
-    beginnings = tuple(problem["text"] for problem in (status.get("check") or {}).get("problems", [])
-                       if problem["kind"] in excused)
-    return [problem for problem in problems if not problem.startswith(beginnings)]
+        return excused | REVEALED_BY_UPGRADE | set(before)
+    now = Counter(kind_of(sentence, status) for sentence in status["problems"])
+    return excused | {kind for kind in before if now[kind] <= before[kind]}
+
+
+def new_problems(status: dict[str, Any], trial: dict[str, Any]) -> list[str]:
+    """Returns the sentences of the problems that stop the play. plan.py judges by this too."""
+    excused = excused_kinds(status, trial)
+    earlier = [without_place(sentence) for sentence in trial["problems"]]
+    problems = []
+    for sentence in status["problems"]:
+        if without_place(sentence) in earlier:
+            earlier.remove(without_place(sentence))
+        elif kind_of(sentence, status) not in excused:
+            problems.append(sentence)
+    if status.get("version") != trial["version"]:
+        return [sentence for sentence in problems if UNUSED_WEB_UI not in sentence]
+    return problems
 
 
 def watch(trial: dict[str, Any], is_changed: bool, shortest: int, longest: int) -> list[str]:

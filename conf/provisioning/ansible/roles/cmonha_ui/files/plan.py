@@ -19,6 +19,8 @@ from typing import Any, Callable
 from ansible.module_utils.common import validation  # type: ignore
 from cryptography import x509  # Ansible itself depends on it.
 
+from judge_change import new_problems
+
 CONFIG = "/etc/cmonha-ui/"
 STATE = "/var/lib/cmonha-ui/"
 SELF_SIGNED = CONFIG + "certificate.pem"
@@ -54,7 +56,7 @@ class Host:
     def is_broken(self) -> bool:
         """Returns whether the node still has a problem that came with the change of an earlier play."""
         trial, health = self.fact("trial"), self.fact("health")
-        return bool(trial and health and trial["must_be_well"] and set(health["problems"]) - set(trial["problems"]))
+        return bool(trial and health and trial["must_be_well"] and new_problems(health, trial))
 
 
 def shared_settings(sections: dict[str, dict[str, str]]) -> set[tuple[str, str, str]]:

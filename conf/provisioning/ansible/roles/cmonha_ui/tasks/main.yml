@@ -42,7 +42,8 @@
 
 - name: Plan the changes
   ansible.builtin.command:
-    argv: ['{{ ansible_playbook_python }}', '{{ role_path }}/files/plan.py']
+    # -B keeps Python from writing its cache into the role.
+    argv: ['{{ ansible_playbook_python }}', -B, '{{ role_path }}/files/plan.py']
     stdin: >-
       {{ {'self': inventory_hostname,
           'batch': ansible_play_batch,
