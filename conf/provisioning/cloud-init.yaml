@@ -1,6 +1,6 @@
 #cloud-config
 #
-# User data for a node on Debian 12 or 13, identical for all nodes: each finds its section of
+# User data for a node on Debian or Ubuntu, identical for all nodes: each finds its section of
 # the cluster file by its address. The package comes from your signed repository (make repo) at
 # the example URL below; paste the contents of build/repo/cmonha-ui.asc, indented, as the key.
 #
@@ -36,6 +36,8 @@ write_files:
     content: |
       [cluster]
       vip = 10.0.0.200
+      # On Ubuntu 22.04, uncomment the next line, or the first boot refuses this file.
+      #vrrp_version = 2
 
       [ui]
       follow = yes

@@ -34,6 +34,8 @@ END
 cat >/etc/cmonha-ui/cluster.conf <<'END'
 [cluster]
 vip = 10.0.0.200
+# On Ubuntu 22.04, uncomment the next line, or the first boot refuses this file.
+#vrrp_version = 2
 
 [ui]
 follow = yes

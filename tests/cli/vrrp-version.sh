@@ -52,6 +52,15 @@ exits 0 cc1 cmonha-ui render
 says out 'advert_int 1.00'
 says out 'down_timer_adverts 3'
 
+# The files for images and for cloud-init have the line as a comment.
+for file in image.sh cloud-init.yaml; do
+	sed -n 's/^ *//; /^\[cluster\]/,/^address = 10.0.0.103/p' "$repository/conf/provisioning/$file" | put cc1 $CONF
+	exits 78 cc1 cmonha-ui check --live
+	says err 'write "vrrp_version = 2" in [cluster]'
+	edit 's/^#vrrp_version/vrrp_version/'
+	exits 0 cc1 cmonha-ui check --live
+done
+
 # apt's questions get the key too, and can be answered again.
 exits 0 cc1 rm $CONF
 exits 0 cc1 cmonha-ui hook answered -- $VIP $PAIR 81:80 true
