@@ -26,7 +26,8 @@ HARDEN_LINK ?= -pie -Wl,-z,relro -Wl,-z,now
 SANITIZE     =
 BUILD        = build
 ifeq ($(SAN),1)
-SANITIZE     = -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer
+# char is unsigned on ARM64, where no test runs.
+SANITIZE     = -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer -funsigned-char
 # The sanitizer's own crypt_r() calls that of libcrypt, which --as-needed would leave out.
 SANITIZE_LINK = -static-libasan -static-libubsan -lcrypt
 SANITIZED    = $(BUILD)/tests/lab/sanitized.o
@@ -76,7 +77,10 @@ CHECK      = $(BUILD)/cmonhachk
 SERVICES   = $(addprefix $(BUILD)/cmonha-ui-,watch hist login relay)
 PROGRAMS   = $(TOOL) $(CHECK) $(SERVICES)
 # The templates as they are installed. They are the same for every BUILD, and the tests read them here.
-TEMPLATES  = $(patsubst conf/%,build/%,$(wildcard conf/templates/*)) $(JOINED)
+# The programs need each of them, so they are listed by name, and a missing one is an error.
+TEMPLATES  = $(COPIED) $(JOINED)
+COPIED     = $(addprefix build/templates/,address.nft cmonha-ui-check.service cmonha-ui-check.socket haproxy.state \
+             keepalived.conf no-leader.http watch.conf xinetd)
 JOINED     = build/templates/haproxy.cfg build/templates/leader.cfg
 
 # The units, the templates, sudoers rules and "apply --cluster" on other nodes name the installed files by their full paths.
@@ -99,29 +103,30 @@ endif
 all: $(PROGRAMS) ## Build the programs
 
 # Changes with the version alone, not with each line of NEWS.md.
-$(BUILD)/version: NEWS.md
+$(BUILD)/version: $(if $(filter $(VERSION),$(shell cat $(BUILD)/version 2>/dev/null)),,FORCE)
 	$(Q)mkdir -p $(@D)
-	$(Q)echo '$(VERSION)' | cmp -s - $@ || echo '$(VERSION)' >$@
+	$(Q)echo '$(VERSION)' >$@
 
 $(BUILD)/%.o: %.c Makefile $(BUILD)/version
 	$(call say,CC,$<)
 	$(Q)mkdir -p $(@D)
 	$(Q)$(CC) $(OUR_CPPFLAGS) $(CPPFLAGS) $(OUR_CFLAGS) $(CFLAGS) -MMD -MP -c $< -o $@
 
-$(JOINED): $(wildcard conf/haproxy/*)
+# A directory among the prerequisites lets make notice that one of its files was deleted.
+$(JOINED): conf/haproxy $(wildcard conf/haproxy/*)
 	$(call say,JOIN,$@)
 	$(Q)mkdir -p $(@D)
 	$(Q)awk -f conf/haproxy/join.awk conf/haproxy/$(@F:haproxy.cfg=main.cfg) >build/joined.$$$$ && mv build/joined.$$$$ $@
 
-build/templates/%: conf/templates/%
+$(COPIED): build/templates/%: conf/templates/%
 	$(Q)mkdir -p $(@D)
 	$(Q)cp $< $@
 
 # Whatever is linked with the library finds current templates when it runs.
-$(LIBRARY): $(call object,$(LIBRARY_C)) | $(TEMPLATES)
+$(LIBRARY): $(call object,$(LIBRARY_C)) $(sort $(dir $(LIBRARY_C))) | $(TEMPLATES)
 	$(call say,AR,$@)
 	$(Q)rm -f $@
-	$(Q)ar rcs $@ $^
+	$(Q)ar rcs $@ $(filter %.o,$^)
 
 $(TOOL): $(call object,src/cmonha-ui/cli/main.c)
 $(CHECK): $(call object,src/cmonhachk/server/main.c)
@@ -133,7 +138,7 @@ $(PROGRAMS): $(SANITIZED) $(LIBRARY)
 	$(call say,LD,$@)
 	$(Q)$(CC) $(CFLAGS) $(OUR_LDFLAGS) $(LDFLAGS) -o $@ $(filter %.o,$^) $(LIBRARY) $(LIBS)
 
--include $(shell find $(BUILD) -type f -name '*.d' 2>/dev/null)
+-include $(shell find $(BUILD)/src $(BUILD)/tests -type f -name '*.d' 2>/dev/null)
 
 install: all ## Install into /usr, below DESTDIR (default: this machine)
 	install -d $(DESTDIR)$(sbindir) $(DESTDIR)$(libexecdir) $(DESTDIR)$(datadir)/cmonha-ui/templates \
@@ -195,5 +200,4 @@ help: ## List the targets
 	@printf '\nFor one topic, or before a release:\n'
 	@$(DESCRIBED) | grep -v $(patsubst %,-e '^  % ',$(FIRST_TARGETS) $(DAILY_TARGETS))
 
-.PHONY: all install install-selinux manual format clean help
-.SECONDARY:
+.PHONY: FORCE all install install-selinux manual format clean help

@@ -10,6 +10,14 @@ PACK_DATE = @$(shell date -d "$$(sed -n 's/^ -- .*>  //p' debian/changelog 2>/de
 PACK = $(PACKED) | LC_ALL=C tar -c --null --files-from=- --sort=name --mtime=$(PACK_DATE) \
        --owner=0 --group=0 --numeric-owner --mode=go=u-w --format=gnu --transform 's,^\(\./\)\?,cmonha-ui-$(VERSION)/,S'
 
+TARBALL = build/cmonha-ui-$(VERSION).tar
+dist: ## Write the source archive into build/
+	$(Q)mkdir -p build
+	$(Q)$(NOT_PACKED)
+	$(Q)$(PACK) >$(TARBALL)
+	$(Q)gzip -nf $(TARBALL)
+	@echo $(TARBALL).gz
+
 # A package that was built on a newer system is of use there, so the build only warns. "repo" and "bundle" refuse it.
 warn_of_targets = src/release/satisfiable $(1) || \
                   echo 'warning: this package does not install on every supported system; one built on Debian 12 does' >&2
@@ -24,7 +32,7 @@ BUILD_PACKAGE = dpkg-buildpackage -us -uc -b $(DEB_OPTIONS)
 DEB_DIR = $(BUILD)/deb$(SUITE:%=-%)
 DEB = $(DEB_DIR)/cmonha-ui_$(VERSION)_$(shell dpkg --print-architecture 2>/dev/null).deb
 deb: $(DEB) ## Build the Debian package into build/deb/. SUITE=trixie: in a root of that suite, into build/deb-trixie/
-$(DEB): $(wildcard src/*/*/* conf/* conf/*/* debian/* debian/*/* src/release/*) Makefile NEWS.md
+$(DEB): $(wildcard src/*/* src/*/*/* conf/* conf/*/* debian/* debian/*/*) Makefile NEWS.md
 	$(Q)rm -rf $(DEB_DIR) && mkdir -p $(DEB_DIR)
 	$(Q)$(NOT_PACKED)
 	$(Q)$(PACK) | tar -x -p -C $(DEB_DIR)
@@ -47,10 +55,9 @@ RPMBUILD = $(call rpmbuild_in,$(RPM_DIR),rpm/debian.macros)
 $(RPM_STUBS)/done: src/release/make-stubs $(wildcard src/release/stubs/*)
 	$(Q)CC='$(CC)' src/release/make-stubs $(@D) libcurl.so.4 libjansson.so.4 && touch $@
 
-$(RPM_DIR)/SPECS/cmonha-ui.spec:
+$(RPM_DIR)/SPECS/cmonha-ui.spec: dist
 	$(Q)rm -rf $(RPM_DIR)/SOURCES $(RPM_DIR)/SPECS && mkdir -p $(RPM_DIR)/SOURCES $(RPM_DIR)/SPECS
-	$(Q)$(NOT_PACKED)
-	$(Q)$(PACK) | gzip -n >$(RPM_DIR)/SOURCES/cmonha-ui-$(VERSION).tar.gz
+	$(Q)cp $(TARBALL).gz $(RPM_DIR)/SOURCES
 	$(Q)sed 's/^\(Version: *\).*/\1$(VERSION)/' rpm/cmonha-ui.spec >$@
 
 srpm: $(RPM_DIR)/SPECS/cmonha-ui.spec ## Build the source RPM into build/rpm/SRPMS/, for rpmbuild --rebuild or mock
@@ -85,4 +92,4 @@ bundle: ## One file that installs a node without a network, into build/bundle/. 
 	$(Q)SOURCES='$(SOURCES)' src/release/bundle build/bundle $(DISTRIBUTION) \
 		$(or $(PACKAGE),$(if $(FOR_EL),$(RPM_DIR)/RPMS/*/cmonha-ui-$(VERSION)-*.rpm,$(DEB)))
 
-.PHONY: $(RPM_DIR)/SPECS/cmonha-ui.spec deb srpm rpm repo bundle
+.PHONY: $(RPM_DIR)/SPECS/cmonha-ui.spec dist deb srpm rpm repo bundle
