@@ -204,6 +204,7 @@ def main() -> int:
     parser.add_argument("file")
     parser.add_argument("--every", type=int, default=1, help="try one point in N only")
     parser.add_argument("--first", type=int, default=0, help="which of the N samples, from 0")
+    parser.add_argument("--except-every", type=int, help="leave out the points that --every N tries")
     parser.add_argument("--only", default="", help='the points whose "SCENARIO: CALL (FILE): FAULT" matches this pattern')
     parser.add_argument("--share", type=int, default=0, help="of those the ones of this node, from 0")
     parser.add_argument("--shares", type=int, default=1, help="how many nodes share the points")
@@ -214,6 +215,8 @@ def main() -> int:
     with open(options.file, encoding="utf-8") as file:
         points = [Point(**point) for point in json.load(file)]
     chosen = [point for point in sample(points, options.every, options.first) if re.search(options.only, describe(point))]
+    tried = sample(points, options.except_every, 0) if options.except_every else []
+    chosen = [point for point in chosen if point not in tried]
     return try_all(chosen[options.share :: options.shares])
 
 
