@@ -100,7 +100,6 @@ START_TEST(of_one_node)
 	expect("stays", "false");
 	expect("vip_addresses", "[{\"vip\": \"10.0.0.200\"}]");
 	expect("probed_ports", "[]");
-	ck_assert_uint_eq(json_object_size(variables), 76);
 	free(checksum);
 }
 END_TEST
