@@ -134,22 +134,15 @@ repairs_only_what_differs() {
 	all_well
 }
 
-# The nodes' keepalived poses as that of Ubuntu 22.04, which needs VRRP version 2.
 version_is_refused() {
 	played --extra-vars cmonha_ui_state=absent
-	cat >"$LAB_RUN/keepalived" <<-'END'
-		#!/bin/sh
-		[ "$1" = --version ] || exec /usr/sbin/keepalived "$@"
-		printf 'Keepalived v2.2.4\n\nconfigure options: CFLAGS=-flto=auto\n' >&2
-	END
-	on_all pose_as_keepalived
+	on_all pose_as_ubuntu
 	echo "{\"cmonha_ui_vip\": \"$LAB_VIP\"}" >"$VARIABLES"
 	not_played 'write ..vrrp_version = 2.. in .cluster.' ''
 	on_all node_exec test ! -e /var/lib/cmonha-ui/cluster.conf || wrong "a node has applied the file"
 	right_change '.cmonha_ui_settings.cluster.vrrp_version = 2' 'vrrp_version = 2'
 	on_all node_exec rm /usr/local/sbin/keepalived
 }
-pose_as_keepalived() { node_exec "$1" sh -c 'cd /usr/local/sbin && cat >keepalived && chmod +x keepalived' <"$LAB_RUN/keepalived"; }
 
 # The controllers are those of one cluster, so only the files and the addresses of the two are compared.
 two_clusters() {

@@ -69,3 +69,12 @@ boot_from() {
 	for node in "${NODES[@]}"; do "$LAB" boot "$node" --no-wait; done
 	for node in "${NODES[@]}"; do "$LAB" boot-wait "$node"; done
 }
+
+# pose_as_ubuntu NODE: its keepalived describes itself as that of Ubuntu 22.04, which needs VRRP version 2.
+pose_as_ubuntu() {
+	node_exec "$1" sh -c 'cd /usr/local/sbin && cat >keepalived && chmod +x keepalived' <<-'END'
+		#!/bin/sh
+		[ "$1" = --version ] || exec /usr/sbin/keepalived "$@"
+		printf 'Keepalived v2.2.4\n\nconfigure options: CFLAGS=-flto=auto\n' >&2
+	END
+}
