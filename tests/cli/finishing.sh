@@ -28,6 +28,9 @@ says out 'Kept the certificate'
 says out 'SSH console'
 same $made first.pem
 
+# Up to version 0.13.0, init wrote these two comments.
+becomes "${head}[ui]\n#certificate =\nfollow = yes\n#shared_login = no\n$node\n" "${head}[ui]\n$certificate\nfollow = yes\nshared_login = yes\n$node\n"
+
 # The file of init becomes that of init --certificate, also behind a link.
 for name in plain certified; do
 	set -- init --config "image/$name.conf" --vip 192.0.2.200/24 --node cc1=192.0.2.1

@@ -3,7 +3,7 @@
 #include <limits.h>
 
 #include "cluster/ini.h"
-#include "cluster/keys.h"
+#include "cluster/placeholder.h"
 
 /* The line numbers of a section. The heading is 0 if the file has no such section. */
 struct extent {
@@ -35,16 +35,13 @@ find_section(const struct text *file, const char *section)
 static int
 find_placeholder(const struct text *file, struct extent extent, const struct key *key)
 {
-	const char *value = key->default_value ? key->default_value : "";
-	AUTO_FREE char *placeholder =
-	    format_string("#%s =%s%s", key->name, *value ? " " : "", value);
 	int number = 0;
 
 	FOR_EACH_LINE (line, text_string(file)) {
 		number++;
 		line[strcspn(line, "\r")] = '\0';
 		if (number > extent.heading && number < extent.next_heading &&
-		    streq(line, placeholder))
+		    placeholder_matches(key, line))
 			return number;
 	}
 	return 0;

@@ -7,9 +7,9 @@
 #include "base/text.h"
 
 /*
- * The section must not have the key yet. The new line replaces the empty or default
- * "#key = …" that init writes, or else follows the last key of the section. A missing
- * section is appended.
+ * The section must not have the key yet. The new line replaces the placeholder that
+ * init writes, or else follows the last key of the section. A missing section is
+ * appended.
  */
 void ini_edit_add(
     struct text *file, const char *section, const char *key, const char *value);

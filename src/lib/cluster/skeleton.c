@@ -1,9 +1,9 @@
 #include "cluster/skeleton.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/value.h"
+#include "cluster/placeholder.h"
 #include "cluster/keys.h"
 
 static const char *
@@ -22,16 +22,12 @@ given_value(const struct skeleton *skeleton, const struct key *key)
 static void
 add_sections(const struct skeleton *skeleton, struct text *file)
 {
-	const char *version =
-	    given_value(skeleton, key_find(SECTION_CLUSTER, "vrrp_version"));
-	int vrrp_version = version ? (int)strtol(version, NULL, 10) : 0;
 	enum section section = SECTIONS;
 
 	for (size_t i = 0; i < key_count && keys[i].section != SECTION_NODE; i++) {
 		const struct key *key = &keys[i];
 		const char *given = given_value(skeleton, key);
-		const char *value =
-		    key->default_value ? key_default(key, vrrp_version) : "";
+		AUTO_FREE char *placeholder = placeholder_make(key);
 		AUTO_FREE char *summary = key_summary(key);
 
 		if (key->section != section) {
@@ -43,11 +39,12 @@ add_sections(const struct skeleton *skeleton, struct text *file)
 		text_add_wrapped(file, "# ", 76, summary);
 		if (key->default_text)
 			text_addf(file, "# Default: %s.\n", key->default_text);
+		else if (!placeholder_offers_default(key))
+			text_addf(file, "# Default: %s.\n", key->default_value);
 		if (given)
 			text_addf(file, "%s = %s\n", key->name, given);
 		else
-			text_addf(
-			    file, "#%s =%s%s\n", key->name, *value ? " " : "", value);
+			text_addf(file, "%s\n", placeholder);
 	}
 }
 

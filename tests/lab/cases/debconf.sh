@@ -36,7 +36,7 @@ asked_again() {
 # The file, and not what debconf remembers. Without a terminal nothing is asked, and nothing changes.
 file_comes_back() {
 	local before
-	on_node sed -i 's/^#forward = .*/forward = 83:80/' "$CONFIG"
+	on_node sed -i '/^\[ui\]/a forward = 83:80' "$CONFIG"
 	on_node cmonha-ui apply
 	before=$(on_node md5sum "$CONFIG")
 	on_node env DEBIAN_FRONTEND=noninteractive dpkg-reconfigure cmonha-ui >/dev/null 2>&1

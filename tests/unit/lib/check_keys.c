@@ -73,14 +73,15 @@ END_TEST
 
 START_TEST(ranges_are_complete)
 {
-	size_t ranged = 0;
+	FOR_EACH (key, keys, key_count) {
+		bool is_listed = false;
 
-	for (size_t i = 0; i < key_count; i++)
-		if (keys[i].high && strcmp(keys[i].name, "vip") != 0 &&
-		    strcmp(keys[i].name, "allow") != 0 &&
-		    strcmp(keys[i].name, "trusted_proxies") != 0)
-			ranged++;
-	ck_assert_uint_eq(ranged, RANGES);
+		if (!key->high || strstr(key->form, "comma list"))
+			continue;
+		FOR_EACH_OF (row, ranges)
+			is_listed |= key_find(row->section, row->name) == key;
+		ck_assert_msg(is_listed, "add the key %s to ranges[]", key->name);
+	}
 }
 END_TEST
 

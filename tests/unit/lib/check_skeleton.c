@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "cluster/cluster.h"
-#include "cluster/keys.h"
+#include "cluster/placeholder.h"
 #include "cluster/skeleton.h"
 #include "unit.h"
 
@@ -34,6 +34,7 @@ end(void)
 static void
 set(const char *section, const char *key, const char *value)
 {
+	ck_assert_uint_lt(skeleton.count, SETTINGS_MAX);
 	skeleton.settings[skeleton.count++] = (struct setting){section, key, value};
 }
 
@@ -48,58 +49,17 @@ write_and_read(void)
 	ck_assert_str_eq(text_string(&problems.lines), "");
 }
 
-static void
-describe_prefixes(const struct prefix_list *list, struct text *text)
-{
-	char name[ADDRESS_TEXT_MAX];
-
-	for (size_t i = 0; i < list->count; i++)
-		text_addf(text, "%s ", prefix_format(&list->at[i], name));
-	text_addf(text, "\n");
-}
-
-/* Everything in a cluster, but for its lines and checksum. */
-static void
-describe(const struct cluster *all, struct text *text)
-{
-	char name[ADDRESS_TEXT_MAX];
-
-	describe_prefixes(&all->vips, text);
-	text_addf(text, "%s %d %d %d %d %d %d\n", all->interface,
-	    all->virtual_router_id, all->vrrp_version, all->advert_interval,
-	    all->lost_adverts, all->preempt, all->yield_when_impaired);
-	for (size_t i = 0; i < all->forwards.count; i++)
-		text_addf(text, "%d:%d/%d ", all->forwards.at[i].listen,
-		    all->forwards.at[i].port, all->forwards.at[i].http);
-	text_addf(text, "\n%s %d %d %d %d %d %d %d\n", all->certificate, all->stats,
-	    all->stats_bind, all->stats_admin, all->client_connections,
-	    all->request_timeout, all->cut_sessions, all->show);
-	text_addf(text, "%d %d %d %d %d %d %d\n", all->check_port, all->server,
-	    all->source, all->interval, all->deadline, all->quorum, all->rpc_port);
-	describe_prefixes(&all->allow, text);
-	text_addf(text, "%s %d\n", all->s9s_home, all->services_line);
-	for (size_t i = 0; i < all->node_count; i++)
-		text_addf(text, "%s %s %s %d %u\n", all->nodes[i].name,
-		    address_format(&all->nodes[i].address, name),
-		    all->nodes[i].interface, all->nodes[i].priority,
-		    all->nodes[i].roles);
-}
-
 /* The same cluster as that of the other file. */
 static void
 assert_same_model(const char *content)
 {
 	struct cluster *other = allocate(sizeof(*other));
-	struct text text = {0}, wanted = {0}, found = {0};
+	struct text text = {0};
 
 	text_addf(&text, "%s", content);
 	ck_assert_int_eq(cluster_parse(&text, other, &problems), 0);
-	describe(other, &wanted);
-	describe(cluster, &found);
-	ck_assert_str_eq(found.data, wanted.data);
+	ck_assert_str_eq(cluster->settings, other->settings);
 	text_free(&text);
-	text_free(&wanted);
-	text_free(&found);
 	free(other);
 }
 
@@ -136,6 +96,7 @@ START_TEST(everything)
 	set("ui", "client_connections", "off");
 	set("ui", "request_timeout", "5s");
 	set("ui", "stats_bind", "node");
+	set("ui", "trusted_proxies", "192.0.2.9");
 	set("ui", "stats_admin", "yes");
 	set("check", "port", "9999");
 	set("ui", "key", "/etc/ui.key");
@@ -152,6 +113,10 @@ START_TEST(everything)
 	set("check", "s9s_home", "/srv");
 	set("check", "services_line", "no");
 	write_and_read();
+	FOR_EACH (key, keys, key_count)
+		ck_assert_msg(
+		    key->section == SECTION_NODE || *key_line(cluster, NULL, key),
+		    "give the key %s a value in both lists of this test", key->name);
 	assert_same_model(
 	    "[cluster]\nvip=10.0.0.200/24, 10.0.0.201\ninterface=eth1\n"
 	    "virtual_router_id=7\nadvert_interval=1s\nlost_adverts=9\npreempt=yes\n"
@@ -160,24 +125,12 @@ START_TEST(everything)
 	    "follow=yes\nleader_port=10009\ncertificate=/etc/ui.pem\n"
 	    "client_connections=off\nrequest_timeout=5s\nstats_bind=node\n"
 	    "stats_admin=yes\nkey=/etc/ui.key\nshared_login=no\nrpc_address=yes\n"
-	    "tls_ciphers=HIGH\ntls_min_version=1.3\n"
+	    "tls_ciphers=HIGH\ntls_min_version=1.3\ntrusted_proxies=192.0.2.9\n"
 	    "[check]\nport=9999\nserver=systemd\nsource=s9s\ninterval=2s\n"
 	    "deadline=3s\nquorum=no\nrpc_port=9511\nallow=192.0.2.0/24\n"
 	    "listener_users=a, 5\ns9s_home=/srv\nservices_line=no\n"
 	    "[node cc1]\naddress=10.0.0.101\n[node cc2]\naddress=10.0.0.102\n"
 	    "[node cc3]\naddress=10.0.0.103\n");
-}
-END_TEST
-
-/* Nothing is left out of the test above when a key is added. */
-START_TEST(everything_is_everything)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; i < key_count; i++)
-		count += keys[i].section != SECTION_NODE;
-	ck_assert_uint_eq(count, 37);
-	ck_assert_uint_le(count, SETTINGS_MAX);
 }
 END_TEST
 
@@ -205,6 +158,12 @@ START_TEST(explains_itself)
 
 		if (strcmp(keys[i].name, "vip") == 0)
 			snprintf(wanted, sizeof(wanted), "\nvip = 10.0.0.200\n");
+		else if (!placeholder_offers_default(&keys[i]))
+			snprintf(wanted, sizeof(wanted),
+			    "\n# Default: %s.\n# To change that, add the key %s here.\n",
+			    keys[i].default_text ? keys[i].default_text
+						 : keys[i].default_value,
+			    keys[i].name);
 		else if (keys[i].default_text)
 			snprintf(wanted, sizeof(wanted),
 			    "\n# Default: %s.\n#%s =%s%s\n", keys[i].default_text,
@@ -226,7 +185,7 @@ START_TEST(explains_itself)
 		else if (!strchr(" \t", line[1]))
 			text_addf(&without_marks, "%s\n", line + 1);
 	}
-	ck_assert_int_eq(cluster_parse(&without_marks, cluster, &problems), 0);
+	assert_same_model(without_marks.data);
 	text_free(&without_marks);
 }
 END_TEST
@@ -300,7 +259,6 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, begin, end);
 	tcase_add_test(cases, least);
 	tcase_add_test(cases, everything);
-	tcase_add_test(cases, everything_is_everything);
 	tcase_add_test(cases, the_last_word_counts);
 	tcase_add_test(cases, explains_itself);
 	tcase_add_loop_test(cases, refuses, 0, sizeof(wrongs) / sizeof(wrongs[0]));
