@@ -2,6 +2,7 @@
 
 #include "apply/context.h"
 #include "cli/command.h"
+#include "cluster/short_pause.h"
 #include "cli/verify.h"
 
 int
@@ -16,6 +17,8 @@ command_check(const struct arguments *arguments)
 		inputs.config = arguments->words.at[0];
 	context = context_create(&inputs);
 	status = arguments->live ? context_find_self(context) : context_read(context);
+	if (status == 0)
+		short_pause_warn(&context->cluster, context->file);
 	if (status == 0 && arguments->live)
 		status = context_plan(context, context->self, FOR_PREVIEW);
 	if (status == 0 && arguments->live)

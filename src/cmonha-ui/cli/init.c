@@ -14,6 +14,7 @@
 #include "preflight/vrrp_version.h"
 #include "preflight/web_ui_ports.h"
 #include "programs/ccmgr_server.h"
+#include "cluster/short_pause.h"
 #include "remote/ssh_route.h"
 
 /* The settings that init adds because of what it finds on this host. */
@@ -126,8 +127,10 @@ write_valid(const struct text *file, const char *path, struct cluster *cluster,
 	AUTO(problems) problems = {.file = ""};
 	int status = cluster_parse(file, cluster, &problems) < 0 ? EX_CONFIG : 0;
 
-	if (status == 0)
+	if (status == 0) {
 		check_majority(cluster, &problems);
+		short_pause_check(cluster, &problems);
+	}
 	print_problems(&problems);
 	if (status == 0 && lacks_permission(path)) {
 		log_warnx(

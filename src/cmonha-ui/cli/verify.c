@@ -14,6 +14,7 @@
 #include "overview/settled_query.h"
 #include "plan/default_ports.h"
 #include "preflight/preflight.h"
+#include "cluster/short_pause.h"
 #include "verify/verification.h"
 
 /*
@@ -220,6 +221,11 @@ command_verify(const struct arguments *arguments)
 		status = context_plan_report(context, context->self, &problems);
 	if (status)
 		return status;
+	/* The results come at the end, which a node that is down delays by many
+	 * seconds. */
+	if (!arguments->json && isatty(STDERR_FILENO))
+		log_info("testing the cluster; this takes longer if a node is down");
+	short_pause_check(&context->cluster, &problems);
 	preflight_check(&context->machine, &context->plan, &context->facts, &problems);
 	begin(&verification, context);
 	json_array_extend(verification.findings, problems.findings);
