@@ -5,7 +5,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "clustercontrol/timing.h"
-#include "overview/query.h"
+#include "overview/cluster_state.h"
 #include "overview/view.h"
 
 #define RETRY_MS 250
@@ -39,6 +39,32 @@ find_undecided(const struct cluster *cluster, const struct answer *answers)
 	return found;
 }
 
+static void
+add_explanation(const struct node *node, const json_t *status, struct text *reason)
+{
+	AUTO_FREE char *explanation = copy_string(member_string(status, "explanation"));
+
+	text_addf(reason, " %s says: %s", node->name, text_make_printable(explanation));
+}
+
+/* Returns whether controllers without a role are the reason, which it then appends. */
+static bool
+explain_undecided(
+    const struct cluster *cluster, const struct answer *answers, struct text *reason)
+{
+	int at = find_undecided(cluster, answers);
+
+	if (at < 0)
+		return false;
+	text_addf(reason,
+	    "nobody can be served at the %s, because no controller is known to lead.",
+	    cluster_is_balanced(cluster) ? "load balancer" : "virtual IP");
+	add_explanation(&cluster->nodes[at], answers[at].status, reason);
+	text_addf(reason,
+	    " Meanwhile each web UI works with its own controller if it is opened directly.");
+	return true;
+}
+
 void
 users_served_check(const struct cluster *cluster)
 {
@@ -46,22 +72,84 @@ users_served_check(const struct cluster *cluster)
 
 	for (;; poll(NULL, 0, RETRY_MS)) {
 		AUTO_ANSWERS(answers);
-		AUTO_FREE char *reason = NULL;
-		int at;
+		AUTO(text) reason = {0};
 
 		query_nodes(cluster, query_time_limit(cluster), -1, answers);
-		at = find_undecided(cluster, answers);
-		if (at < 0)
+		if (!explain_undecided(cluster, answers, &reason))
 			return;
 		if (clock_left(deadline) > 0)
 			continue;
-		reason = copy_string(member_string(answers[at].status, "explanation"));
-		log_warnx(
-		    "nobody can be served at the %s, because no controller is "
-		    "known to lead. %s says: %s Meanwhile each web UI works with its own "
-		    "controller if it is opened directly.",
-		    cluster_is_balanced(cluster) ? "load balancer" : "virtual IP",
-		    cluster->nodes[at].name, text_make_printable(reason));
+		log_warnx("%s", reason.data);
 		return;
 	}
+}
+
+/* Controllers that give the same reason are quoted once. */
+static void
+quote_controllers(
+    const struct cluster *cluster, const struct answer *answers, struct text *reason)
+{
+	json_auto_t *quoted = json_object();
+
+	FOR_EACH_NODE (node, cluster) {
+		const json_t *status = answers[node - cluster->nodes].status;
+		const char *word = member_text(status, "reason");
+
+		if (!word || !(node->roles & NODE_CONTROLLER) ||
+		    json_object_get(quoted, word))
+			continue;
+		json_object_set_new(quoted, word, json_true());
+		add_explanation(node, status, reason);
+	}
+}
+
+/* The checks give a web UI some seconds before they report that it lacks the leader. */
+static bool
+are_web_uis_waiting(const struct cluster *cluster, const struct answer *answers)
+{
+	bool is_any_shown = false;
+
+	FOR_EACH (answer, answers, cluster->node_count) {
+		if (!member_is_true(answer->status, "shown"))
+			continue;
+		if (!member_is_true(answer->status, "web_ui.follows") ||
+		    member_is_true(answer->status, "web_ui.reaches_leader"))
+			return false;
+		is_any_shown = true;
+	}
+	return is_any_shown;
+}
+
+bool
+users_served_judge(const struct cluster *cluster,
+    const struct answer answers[static NODES_MAX], struct text *reason)
+{
+	const struct cluster_state state = cluster_state_find(cluster, answers);
+	bool has_fault = state.cause != CAUSE_NONE && state.cause < CAUSE_SILENT_CHECKS;
+
+	if (!state.has_data && explain_undecided(cluster, answers, reason))
+		return false;
+	if (has_fault || !state.has_data) {
+		text_addf(reason, "users do not get a controller's data. %s",
+		    cause_sentence(state.cause, cluster));
+		if (!state.has_data)
+			quote_controllers(cluster, answers, reason);
+		return false;
+	}
+	if (are_web_uis_waiting(cluster, answers)) {
+		text_addf(reason, "no web UI reaches the leader's controller.");
+		return false;
+	}
+	return true;
+}
+
+bool
+users_served_is_possible(
+    const struct cluster *cluster, const struct answer answers[static NODES_MAX])
+{
+	for (size_t i = 0; i < cluster->node_count; i++)
+		if (cluster->nodes[i].roles & NODE_CONTROLLER &&
+		    !member_is(answers[i].status, "reason", "refused"))
+			return true;
+	return false;
 }

@@ -14,6 +14,8 @@
 #include "remote/dry_run.h"
 #include "remote/session.h"
 #include "remote/ssh_route.h"
+#include "cluster/short_pause.h"
+#include "clustercontrol/timing.h"
 #include "remote/visit.h"
 
 #define SHORT_STEP_MS 30000
@@ -556,6 +558,30 @@ commit_all(struct remote_run *run)
 }
 
 /*
+ * Waits for a controller's data to reach users. A page does not prove that, since a web
+ * UI that follows the leader shows its own while there is none.
+ */
+static bool
+await_data(struct remote_run *run, clock_ms_t patience, struct text *reason)
+{
+	const struct cluster *cluster = &run->context->cluster;
+	clock_ms_t deadline = clock_now() + patience;
+
+	for (;; poll(NULL, 0, PAUSE_MS)) {
+		AUTO_ANSWERS(answers);
+
+		sessions_pulse(&run->sessions);
+		query_nodes(cluster, query_time_limit(cluster), -1, answers);
+		text_clear(reason);
+		if (users_served_judge(cluster, answers, reason))
+			return true;
+		if (is_interrupted || clock_left(deadline) == 0 ||
+		    !users_served_is_possible(cluster, answers))
+			return false;
+	}
+}
+
+/*
  * Has the nodes request a page, and prints the final report. A failed request undoes
  * nothing: a stopped controller is not the fault of the change, and a network may admit
  * users where it does not admit the nodes.
@@ -563,14 +589,18 @@ commit_all(struct remote_run *run)
 static void
 verify_and_report(struct remote_run *run, const struct text *holders)
 {
-	AUTO(text) faults = {0};
+	AUTO(text) faults = {0}, reason = {0};
 	enum visit_result result =
 	    visit_all(&run->sessions, &run->context->cluster, &faults);
+	/* A visit that has failed has waited already. */
+	clock_ms_t patience = result == VISIT_FAILED ? 0 : ELECTION_MS + REPLY_MS;
+	bool has_data = await_data(run, patience, &reason);
+	bool is_verified = result == VISIT_SERVED && has_data;
 
 	printf("%s: %zu node%s the same settings; %s%s\n",
-	    result == VISIT_SERVED ? "verified" : "applied", run->order_count,
+	    is_verified ? "verified" : "applied", run->order_count,
 	    run->order_count == 1 ? " has" : "s have", text_string(holders),
-	    result == VISIT_SERVED ? "; another node gets the web UI there" : "");
+	    is_verified ? "; another node gets the web UI there" : "");
 	FOR_EACH_IN (target, run)
 		if (target->standing == SKIPPED)
 			printf(
@@ -580,10 +610,13 @@ verify_and_report(struct remote_run *run, const struct text *holders)
 		text_print_foreign(stdout, line);
 	FOR_EACH_WORD (line, text_string(&faults), "\n")
 		log_info("%s", line);
-	if (result == VISIT_FAILED) {
+	if (!has_data)
+		log_info("warning: %s", reason.data);
+	if (result == VISIT_FAILED || !has_data) {
 		recall_firewalls(run);
 		log_info(
-		    "the nodes keep the new configuration; \"cmonha-ui verify\" on that node looks for the cause");
+		    "the nodes keep the new configuration; run \"cmonha-ui verify\"%s, which names each problem with its remedy",
+		    result == VISIT_FAILED ? " on the node that got no page" : "");
 	}
 }
 
@@ -654,6 +687,8 @@ remote_apply(const struct remote_request *request)
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	run.context->report = &run.warnings;
 	status = context_read(run.context);
+	if (status == 0)
+		short_pause_check(&run.context->cluster, &run.warnings);
 	fputs(text_string(&run.warnings.lines), stderr);
 	if (status == 0)
 		status = choose_targets(&run);

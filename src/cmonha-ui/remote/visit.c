@@ -10,6 +10,7 @@
 #include "overview/cluster_state.h"
 #include "plan/applied.h"
 #include "plan/default_ports.h"
+#include "apply/users_served.h"
 #include "verify/verification.h"
 
 /*
@@ -43,20 +44,13 @@ visit_from_here(const char *vip, json_t *reply)
 	    reply, "fault", member_text(json_array_get(findings, 0), "text"));
 }
 
-/*
- * Returns false if every controller is known to be stopped, so that waiting is futile.
- */
 static bool
 may_get_leader(const struct cluster *cluster)
 {
 	AUTO_ANSWERS(answers);
 
 	query_nodes(cluster, query_time_limit(cluster), -1, answers);
-	for (size_t i = 0; i < cluster->node_count; i++)
-		if (cluster->nodes[i].roles & NODE_CONTROLLER &&
-		    !member_is(answers[i].status, "reason", "refused"))
-			return true;
-	return false;
+	return users_served_is_possible(cluster, answers);
 }
 
 /*

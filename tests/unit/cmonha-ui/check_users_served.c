@@ -1,0 +1,85 @@
+#include <string.h>
+
+#include "apply/users_served.h"
+#include "base/member.h"
+#include "reported.h"
+#include "unit.h"
+
+#define WEB_UI(reaches_leader)                                                               \
+	",\"web_ui\":{\"has_data\":true,\"follows\":true,\"reaches_leader\":" reaches_leader \
+	"}"
+
+/* With NULL, users must be served. */
+static void
+expect_reason(const char *words)
+{
+	AUTO(text) reason = {0};
+	bool is_served =
+	    users_served_judge(reported_cluster, reported_answers, &reason);
+
+	ck_assert_msg(is_served == !words, "%s", text_string(&reason));
+	if (words)
+		ck_assert_msg(ends_with(reason.data, words), "%s", reason.data);
+}
+
+static void
+explain(size_t node, const char *claim, const char *reason)
+{
+	reported_unknown(node, claim, reason);
+	member_set_string(reported_answers[node].status, "explanation", reason);
+}
+
+START_TEST(one_node_with_data_is_enough)
+{
+	reported_all_is_well();
+	reported_silence(2, "no answer in time");
+	expect_reason(NULL);
+	reported_pool();
+	expect_reason(NULL);
+}
+END_TEST
+
+START_TEST(each_reason_is_quoted_once)
+{
+	explain(0, "unknown", "refused");
+	explain(1, "leader", "no-quorum");
+	explain(2, "unknown", "refused");
+	expect_reason("none can lead. cc1 says: refused cc2 says: no-quorum");
+	ck_assert(users_served_is_possible(reported_cluster, reported_answers));
+	explain(1, "unknown", "refused");
+	ck_assert(!users_served_is_possible(reported_cluster, reported_answers));
+}
+END_TEST
+
+START_TEST(page_without_leader_is_not_enough)
+{
+	reported_all_is_well();
+	reported_answer(0, true, false, WEB_UI("false"));
+	expect_reason("no web UI reaches the leader's controller.");
+	reported_answer(0, true, false, WEB_UI("true"));
+	expect_reason(NULL);
+}
+END_TEST
+
+START_TEST(leader_behind_broken_holder_is_not_enough)
+{
+	reported_all_is_well();
+	reported_answer(1, false, true, ",\"problems\":[{\"way_of_users\":true}]");
+	expect_reason("A service that users need is broken.");
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("users_served");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_checked_fixture(cases, reported_begin, reported_end);
+	tcase_add_test(cases, one_node_with_data_is_enough);
+	tcase_add_test(cases, each_reason_is_quoted_once);
+	tcase_add_test(cases, page_without_leader_is_not_enough);
+	tcase_add_test(cases, leader_behind_broken_holder_is_not_enough);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
