@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sysexits.h>
 #include <unistd.h>
 
@@ -12,21 +13,55 @@
 #include "overview/view.h"
 
 #define PLUGIN_UNKNOWN 3
+#define COLUMNS        6
 
-static void
-add_row(struct text *text, const json_t *node)
+/* A node that does not answer has only two cells. */
+static json_t *
+make_cells(const json_t *node)
 {
-	static const char *const names[] = {"role", "reason", "vips", "users"};
 	const json_t *status = member(node, "status");
 	json_auto_t *row = view_make_row(status);
+	json_t *cells = json_pack("[s]", member_string(node, "name"));
 
-	text_addf(text, "%-16s ", member_string(node, "name"));
-	for (size_t i = 0; i < 4 && json_is_object(status); i++)
-		text_addf(text, "%-*s ", i ? 16 : 8,
-		    json_string_value(json_object_get(row, names[i])));
-	text_addf(text, "%s\n",
-	    json_is_object(status) ? member_string(row, "version")
-				   : member_string(node, "fault"));
+	if (!json_is_object(status))
+		json_array_append_new(cells, json_string(member_string(node, "fault")));
+	else
+		FOR_EACH_WORD (name, "role reason vips users version", " ")
+			json_array_append_new(
+			    cells, json_string(member_string(row, name)));
+	return cells;
+}
+
+/* The last cell of a row is not padded, and so does not widen its column. */
+static void
+add_aligned(struct text *text, const json_t *rows)
+{
+	size_t widths[COLUMNS] = {0};
+
+	FOR_EACH_ITEM (row, rows)
+		for (size_t i = 0; i + 1 < json_array_size(row); i++)
+			widths[i] =
+			    MAX(widths[i], json_string_length(json_array_get(row, i)));
+	FOR_EACH_ITEM (row, rows) {
+		size_t last = json_array_size(row) - 1;
+
+		for (size_t i = 0; i < last; i++)
+			text_addf(text, "%-*s  ", (int)widths[i],
+			    json_string_value(json_array_get(row, i)));
+		text_addf(text, "%s\n", json_string_value(json_array_get(row, last)));
+	}
+}
+
+static void
+add_nodes(struct text *text, const json_t *judged)
+{
+	json_auto_t *rows = json_pack("[[s, s, s, s, s, s]]", "NODE", "ROLE", "REASON",
+	    member_is_true(judged, "balanced") ? "TAKES USERS" : "VIRTUAL IP",
+	    "BACKENDS IN USE", "VERSION");
+
+	FOR_EACH_ITEM (node, member(judged, "nodes"))
+		json_array_append_new(rows, make_cells(node));
+	add_aligned(text, rows);
 }
 
 void
@@ -161,11 +196,7 @@ cluster_status_add_table(struct text *text, const json_t *judged)
 	size_t i;
 
 	add_headline(text, judged);
-	text_addf(text, "%-16s %-8s %-16s %-16s %-16s %s\n", "NODE", "ROLE", "REASON",
-	    member_is_true(judged, "balanced") ? "TAKES USERS" : "VIRTUAL IP",
-	    "BACKENDS IN USE", "VERSION");
-	json_array_foreach (member(judged, "nodes"), i, item)
-		add_row(text, item);
+	add_nodes(text, judged);
 	add_drains(text, judged);
 	add_notes(text, judged);
 	json_array_foreach (member(judged, "problems"), i, item)

@@ -6,7 +6,6 @@
 #include "base/member.h"
 #include "history/availability.h"
 
-#define EVENT_WIDTH     52
 #define EVENT_WIDTH_MAX 100
 
 #define INCIDENT_COLUMNS "%-23s  %-19s  %s\n"
@@ -20,7 +19,7 @@ format_time(const json_t *object, const char *name, char *stamp)
 static void
 add_events(struct text *text, const json_t *events)
 {
-	int width = EVENT_WIDTH;
+	int width = (int)strlen("EVENT");
 
 	if (!json_array_size(events)) {
 		text_addf(text, "no events\n");
