@@ -109,7 +109,7 @@ eventually "the warning causes no further inspections" is_at_rest
 # Clients cannot verify a certificate that lacks its intermediate certificate.
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=authority -addext basicConstraints=critical,CA:true \
 	-keyout authority.key -out authority.crt 2>err
-openssl x509 -req -in first.csr -copy_extensions copy -CA authority.crt -CAkey authority.key -days 90 -out bare.crt 2>err
+openssl x509 -req -in first.csr -copy_extensions copy -CA authority.crt -CAkey authority.key -days 20 -out bare.crt 2>err
 renew cc1 bare first
 exits 0 cc1 cmonha-ui apply
 says err 'lacks the certificate of the issuer CN=authority'
@@ -118,6 +118,8 @@ for command in status verify; do
 	says out 'lacks the certificate of the issuer CN=authority'
 done
 eventually "monitoring reports the chain" has_problem certificate-chain warning
+eventually "nobody is advised to replace an authority's certificate with a self-signed one" \
+	reports cc1 'any(.problems[]; .kind == "certificate-expiring" and (.remedy | startswith("renew the file")))'
 renew cc1 soon
 exits 0 cc1 cmonha-ui apply
 

@@ -25,6 +25,7 @@ is "the JSON has that problem alone" jq -e '[.problems[].kind] == ["never-applie
 types 0 "$(step 2)"
 types 0 "$(step 3)"
 says out 'verify: OK'
+lacks err 'testing the cluster'
 
 exits 0 cc3 cmonha-ui remove
 exits 1 cc3 cmonha-ui verify
@@ -34,3 +35,24 @@ is "what has passed comes first, and the problems last: $(prefixes)" expr "$(pre
 is "the last line says that it has failed" test "$(tail -n 1 out)" = 'verify: FAILED'
 types 0 "$(step 2)"
 exits 0 cc3 cmonha-ui verify
+
+exits 0 cc1 cmonha-ui status --cluster
+grep -E '^(NODE|cc[123]) ' out >table
+lines table 4
+is "the table fits 80 columns" test "$(wc -L <table)" -le 80
+
+# The self-signed certificate nears its end, and is renewed from another node than the one that has made it.
+"$repository/tests/lab/issue-certificate" soon '+10 days' 2>err
+cat soon.crt soon.key | put cc1 /etc/cmonha-ui/certificate.pem
+types 0 "$(step 2) --overwrite"
+eventually "the expiry is announced" reports cc2 'any(.problems[]; .kind == "certificate-expiring")'
+reported cc2 '.problems[] | select(.kind == "certificate-expiring")' | jq -r .remedy | grep -o 'cmonha-ui [^"]*' >advised
+lines advised 2
+exits 0 cc2 env PATH="$here/own:/usr/bin" sh -e "$here/advised"
+eventually "the advised commands end the warning on all nodes" host exec cc3 cmonha-ui status --cluster
+
+# A node that is down delays the results by more than ten seconds.
+host power-off cc3
+on cc1 /usr/bin/python3 -IS -c 'import pty; pty.spawn(["timeout", "3", "cmonha-ui", "verify"])'
+says out 'testing the cluster'
+lacks out 'verify: FAILED'

@@ -241,5 +241,8 @@ served_certificate_record(const struct machine *machine, const X509 *certificate
 	    (json_int_t)certificate_seconds(X509_get0_notAfter(certificate)));
 	if (name)
 		member_set_string(record, "name", name);
+	member_set_bool(record, "self_signed",
+	    X509_NAME_cmp(X509_get_subject_name(certificate),
+		X509_get_issuer_name(certificate)) == 0);
 	inspection_publish(machine->root, CERTIFICATE_RECORD_FILE, record);
 }

@@ -7,6 +7,10 @@
 
 #define DAY_SECONDS INT64_C(86400)
 
+/* The first command asks for an edit if the present file is another program's. */
+#define RENEW_SELF_SIGNED                                                              \
+	"on one node, run \"cmonha-ui certificate --force\", make any edit that it asks for, and run \"cmonha-ui apply --cluster\""
+
 json_t *
 certificate_record_read(const char *root)
 {
@@ -21,18 +25,20 @@ certificate_record_judge(const json_t *record, int64_t now, json_t *findings)
 {
 	int64_t begin = member_integer(record, "not_before");
 	int64_t end = member_integer(record, "not_after");
+	const char *remedy =
+	    member_is_true(record, "self_signed") ? RENEW_SELF_SIGNED : NULL;
 	char date[CLOCK_STAMP_MAX];
 
 	if (!record)
 		return;
 	if (now > end)
-		finding_add(findings, "certificate-expired", NULL,
+		finding_add(findings, "certificate-expired", remedy,
 		    "the served certificate expired on %s", clock_format(end, date));
 	else if (now < begin)
 		finding_add(findings, "certificate-early", NULL,
 		    "the served certificate is not valid before %s",
 		    clock_format(begin, date));
 	else if (end - now < CERTIFICATE_WARNING_DAYS * DAY_SECONDS)
-		finding_add(findings, "certificate-expiring", NULL,
+		finding_add(findings, "certificate-expiring", remedy,
 		    "the served certificate expires on %s", clock_format(end, date));
 }

@@ -11,8 +11,8 @@
 #include "base/paths.h"
 
 /*
- * The file holds {subject, sha256, not_before, not_after}, and `name` if there is a DNS
- * name. The dates are in seconds since the Epoch.
+ * The file holds {subject, sha256, not_before, not_after, self_signed}, and `name` if
+ * there is a DNS name. The dates are in seconds since the Epoch.
  */
 #define CERTIFICATE_RECORD_FILE RUNTIME_DIRECTORY "/certificate.json"
 

@@ -198,6 +198,8 @@ node_state_get(struct node_state *state, const struct config *config)
 		json_object_set_new(
 		    facts, "certificate", certificate_record_read(state->root));
 	certificate_record_judge(member(facts, "certificate"), time(NULL), problems);
+	/* This member only chooses the remedy, and is not part of /status. */
+	json_object_del(member(facts, "certificate"), "self_signed");
 	json_object_set_new(facts, "shared_files",
 	    members_read(BELOW(state->root, SHARED_FILES_RECORD)));
 	check_owner(state->root, problems);
