@@ -9,8 +9,10 @@
 
 #define APPLY     "run \"cmonha-ui apply\""
 #define APPLY_ALL "run \"cmonha-ui apply --cluster\""
-#define RENEW     "renew the file that \"certificate\" in section [ui] names"
-#define START     "run \"systemctl start " UNIT_TARGET "\""
+#define RENEW                                                                          \
+	"renew the file that \"certificate\" in section [ui] names, and " APPLY_ALL    \
+	" there"
+#define START "run \"systemctl start " UNIT_TARGET "\""
 
 /*
  * Findings are shown in this order. If one follows from another, only the cause is
@@ -70,16 +72,19 @@ static const struct row {
 	"The key follow has no effect on some web UIs, as with ClusterControl 2.3.4.",
 	NULL, "", false},
     /* These kinds come from "cmonha-ui verify"; see verify/verification.h. */
+    {"round-trip", SEVERITY_WARNING,
+	"Two nodes are too far apart for the health checks.", NULL, "", false},
     {"no-page", SEVERITY_CRITICAL,
 	"No page of the web UI arrives through a virtual IP.",
 	"open that port on the proxies for the nodes and its users only, and see \"cmonha-ui status\" there; in a cloud, see \"Cloud networks\" in cmonha-ui-network(7)",
 	"no-data two-leaders vip", false},
     {"redirect", SEVERITY_CRITICAL,
 	"The web UI redirects browsers away from the forward.",
-	"forward to the port that it names, or correct the web server", "", false},
+	"correct the web server, or let forward in section [ui] lead to the port of that URL, and " APPLY_ALL,
+	"", false},
     {"browser-port", SEVERITY_CRITICAL,
 	"Browsers refuse to open the port of a forward.",
-	"use another port in forward, such as 8081", "", false},
+	"use another port in forward, such as 8081, and " APPLY_ALL, "", false},
     {"no-service", SEVERITY_WARNING,
 	"Another port of the virtual IP, such as that of rpc_address, does not work.",
 	"open that port on the proxies for the nodes and its users only, and see \"cmonha-ui status\" there",
@@ -89,7 +94,8 @@ static const struct row {
 	"open it in the firewall for the nodes only", "", false},
     {"router-id", SEVERITY_WARNING,
 	"Another VRRP router on the segment uses the same ID.",
-	"choose another virtual_router_id", "", false},
+	"choose another virtual_router_id in section [cluster], and " APPLY_ALL, "",
+	false},
     {"certificate", SEVERITY_WARNING,
 	"The nodes do not all serve the configured certificate.",
 	"run \"cmonha-ui apply --cluster\" on the node with the right one", "", false},
@@ -97,8 +103,8 @@ static const struct row {
 	"find the unsynchronized one with \"timedatectl\", and turn NTP on when its database can bear a jump of the clock",
 	"", false},
     {"s9s-differs", SEVERITY_WARNING, "s9s and the ping disagree on the roles.",
-	"unless the leader has just changed, set source = s9s in section [check]", "",
-	false},
+	"unless the leader has just changed, set source = s9s in section [check], and " APPLY_ALL,
+	"", false},
     {"selinux", SEVERITY_WARNING,
 	"The SELinux policy does not allow something that a service needs.", NULL, "",
 	false},
@@ -107,7 +113,8 @@ static const struct row {
 	NULL, "", false},
     {"own-certificates", SEVERITY_OK,
 	"Each web UI presents its own certificate, so a failover shows users a new warning.",
-	"set certificate in [ui], so that all nodes present the same one", "", false},
+	"replace any /tcp of that forward with /https, run \"cmonha-ui certificate --enable\", and " APPLY_ALL,
+	"", false},
     {"certificate-name", SEVERITY_OK, "The certificate does not cover the virtual IP.",
 	NULL, "", false},
     {"s9s-account", SEVERITY_OK,
@@ -181,13 +188,14 @@ static const struct row {
 	"The node runs, but has a defect that may keep users out. This is critical if the active node refuses them.",
 	NULL, "never-applied unit", true},
     {"loopback", SEVERITY_WARNING, "The controller listens only on 127.0.0.1.",
-	"add the node's address to RPC_BIND_ADDRESSES in /etc/default/cmon, once a firewall admits only the nodes to CMON's ports",
+	"add the node's address to RPC_BIND_ADDRESSES in /etc/default/cmon and restart cmon, once a firewall admits only the nodes to CMON's ports",
 	"", true},
     {"controller", SEVERITY_WARNING, "The controller has no usable role.", NULL,
 	"never-applied", true},
     {"mode-assumed", SEVERITY_WARNING,
 	"s9s has not confirmed that the controllers are a pool.",
-	"make s9s work, or for a pool set source = rpc in section [check]", "", true},
+	"make s9s work, or for a pool set source = rpc in section [check], and " APPLY_ALL,
+	"", true},
     {"not-following", SEVERITY_WARNING, "The web UI does not use the leader port.",
 	APPLY, "never-applied", true},
     {"cut-off", SEVERITY_WARNING,
@@ -224,7 +232,8 @@ static const struct row {
 	NULL, "", true},
     {"foreign-listener", SEVERITY_WARNING,
 	"A program of an untrusted user listens on one of the ports.",
-	"stop it, or add its user if it is the right program", "", true},
+	"stop it, or if it is the right program, add its user to listener_users in section [check], whose default is s9s_cc, and " APPLY_ALL,
+	"", true},
     {"port", SEVERITY_WARNING, "Another service listens on one of the ports.", NULL, "",
 	true},
     {"refused", SEVERITY_WARNING,

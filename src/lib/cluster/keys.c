@@ -60,7 +60,8 @@ const struct key keys[] = {
 	"node may be silent; see TIMING in cmonha-ui-failover(7)."},
 {SECTION_CLUSTER, "lost_adverts", key_parse_number, IN_CLUSTER(lost_adverts), "6",
 	"6; 5 if advert_interval is set; 2 with vrrp_version = 2", 2, 20, "NUMBER",
-	"How many consecutive advertisements may be lost without a failover.\n"
+	"How many consecutive advertisements may be lost without a failover. "
+	"Always set advert_interval too.\n"
 	"Many short intervals tolerate loss better than a few long ones."},
 {SECTION_CLUSTER, "preempt", key_parse_bool, IN_CLUSTER(preempt), "no", NULL, 0, 0, "yes | no",
 	"Whether a returning node with a higher priority takes the virtual IP back. "
@@ -206,8 +207,8 @@ const struct key keys[] = {
 	"of the leader is noticed some seconds later; see THE ROLE in cmonhachk(8)."},
 {SECTION_CHECK, "interval", key_parse_duration, IN_CLUSTER(interval), "250ms", NULL, 100, 60000,
 	"DURATION",
-	"How often each HAProxy checks each controller node; see TIMING in "
-	"cmonha-ui-failover(7)."},
+	"How often each HAProxy checks each controller node. It must exceed the round "
+	"trip between the nodes; see TIMING in cmonha-ui-failover(7)."},
 {SECTION_CHECK, "deadline", key_parse_duration, IN_CLUSTER(deadline), "800ms", NULL, 100, 10000,
 	"DURATION",
 	"Maximum response time of cmonhachk. It does not limit the controller, "
@@ -246,9 +247,8 @@ const struct key keys[] = {
 	"Whether \"cmonhachk PORT/tcp\" is added to /etc/services. Nothing "
 	"depends on it.\n"
 	"With no, a line that cmonha-ui added is removed, but a line that you "
-	"added is never changed. On Debian, an upgrade of netbase may ask "
-	"about the changed file, so give unattended upgrades the dpkg options "
-	"--force-confdef and --force-confold."},
+	"added is never changed. \"Patch a node\" in cmonha-ui-tasks(7) explains "
+	"dpkg's question about the changed file."},
 {SECTION_NODE, "address", key_parse_address, IN_NODE(address), NULL, NULL, 0, 0, "ADDRESS",
 	"The node's own IPv4 or IPv6 address, not a host name. Each host "
 	"finds its section by it.\n"

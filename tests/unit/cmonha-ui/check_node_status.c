@@ -429,12 +429,13 @@ START_TEST(controller_of_another_user)
 	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), 0);
 	rooted_machine.services = true;
 	collect();
-	wanted =
-	    format_string("[\"port %d is in use by haproxy (process %d, user nobody), "
-			  "whose user is not in listener_users, so this node gets no "
-			  "users: stop it, or add its user if it is the right "
-			  "program\"]",
-		port, (int)getpid());
+	wanted = format_string(
+	    "[\"port %d is in use by haproxy (process %d, user nobody), "
+	    "whose user is not in listener_users, so this node gets no "
+	    "users: stop it, or if it is the right program, add its user "
+	    "to listener_users in section [check], whose default is s9s_cc, "
+	    "and run \\\"cmonha-ui apply --cluster\\\"\"]",
+	    port, (int)getpid());
 	expect("problems", wanted);
 	expect("well", "false");
 	close(fd);
