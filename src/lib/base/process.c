@@ -230,11 +230,9 @@ process_start(const char *const argv[])
 }
 
 bool
-process_is_running(pid_t pid)
+process_has_ended(pid_t pid, struct process_result *result)
 {
-	struct process_result ignored;
-
-	return !reap(pid, WNOHANG, &ignored);
+	return reap(pid, WNOHANG, result);
 }
 
 static int

@@ -92,10 +92,10 @@ bool process_append(const char *const argv[], int milliseconds, struct text *out
 
 /*
  * Starts argv[0] and does not wait; what it prints goes to standard error. Its PID, for
- * process_is_running() until that is false; or 0 after a message.
+ * process_has_ended() until that is true; or 0 after a message.
  */
 pid_t process_start(const char *const argv[]);
-bool process_is_running(pid_t pid);
+bool process_has_ended(pid_t pid, struct process_result *result);
 
 /* A child to talk to. The caller closes both descriptors. */
 struct process_peer {

@@ -239,12 +239,18 @@ follow_state(void)
 	was_master = is_master;
 }
 
+static bool
+is_leader(void)
+{
+	return applied->self && streq(now.leadership.name, applied->self->name);
+}
+
 /* And those on the leader's node. What an earlier watcher has reported may be over. */
 static void
 follow_leader(void)
 {
 	static int led = -1;
-	bool leads = applied->self && streq(now.leadership.name, applied->self->name);
+	bool leads = is_leader();
 
 	if (leads == led || (leads && now.leadership.unconfirmed))
 		return;
@@ -532,8 +538,9 @@ run_turn(void)
 	follow_leader();
 	care_for_s9s();
 	unit_command_run(&s9s_unit);
-	unit_command_run(&leader_target);
-	unit_command_run(&active_target);
+	unit_command_run_until_done(
+	    &leader_target, is_leader() && !now.leadership.unconfirmed);
+	unit_command_run_until_done(&active_target, is_active());
 	unit_command_run(&keepalived_unit);
 	unit_command_run(&haproxy_unit);
 	unit_command_run(&login_unit);

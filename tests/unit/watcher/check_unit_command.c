@@ -53,6 +53,85 @@ START_TEST(changes_in_a_row)
 }
 END_TEST
 
+static void
+expect_after(int milliseconds, bool may_start, const char *calls)
+{
+	test_clock_jump(milliseconds);
+	unit_command_run_until_done(&target, may_start);
+	finish();
+	stand_in_expect_calls(calls);
+}
+
+static void
+fail_to_start(void)
+{
+	stand_in_begin();
+	stand_in_fail("start", TARGET);
+	target.verb = "start";
+	expect_after(0, true, "start " TARGET "\n");
+}
+
+START_TEST(a_failed_command_is_repeated_with_growing_pauses)
+{
+	static const int pauses[] = {1, 2, 4, 8, 16, 32, 60, 60};
+
+	fail_to_start();
+	FOR_EACH_OF (seconds, pauses) {
+		expect_after(*seconds * 1000 - 300, true, "");
+		expect_after(300, true, "start " TARGET "\n");
+	}
+	unlink(scratch_path("systemd/fail/start." TARGET));
+	expect_after(60000, true, "start " TARGET "\n");
+	ck_assert(stand_in_is_active(TARGET));
+	expect_after(60000, true, "");
+}
+END_TEST
+
+START_TEST(only_the_latest_command_is_repeated)
+{
+	fail_to_start();
+	stand_in_fail_once("stop", TARGET);
+	target.verb = "stop";
+	expect_after(0, false, "stop " TARGET "\n");
+	expect_after(1000, false, "stop " TARGET "\n");
+	expect_after(60000, true, "");
+}
+END_TEST
+
+START_TEST(a_start_is_repeated_only_while_it_is_right)
+{
+	fail_to_start();
+	expect_after(60000, false, "");
+	expect_after(0, true, "start " TARGET "\n");
+}
+END_TEST
+
+START_TEST(a_systemctl_that_cannot_be_started_has_failed)
+{
+	AUTO_FREE char *path = NULL;
+
+	stand_in_begin();
+	path = format_string("%s", getenv("PATH"));
+	setenv("PATH", scratch, 1);
+	target.verb = "stop";
+	expect_after(0, false, "");
+	setenv("PATH", path, 1);
+	expect_after(1000, false, "stop " TARGET "\n");
+}
+END_TEST
+
+START_TEST(a_restart_is_not_repeated)
+{
+	stand_in_begin();
+	stand_in_fail("try-restart", TARGET);
+	target.verb = "try-restart";
+	finish();
+	test_clock_jump(60000);
+	finish();
+	stand_in_expect_calls("try-restart " TARGET "\n");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -62,6 +141,11 @@ unit_suite(void)
 	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(cases, scratch_empty, NULL);
 	tcase_add_test(cases, changes_in_a_row);
+	tcase_add_test(cases, a_failed_command_is_repeated_with_growing_pauses);
+	tcase_add_test(cases, only_the_latest_command_is_repeated);
+	tcase_add_test(cases, a_start_is_repeated_only_while_it_is_right);
+	tcase_add_test(cases, a_systemctl_that_cannot_be_started_has_failed);
+	tcase_add_test(cases, a_restart_is_not_repeated);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
