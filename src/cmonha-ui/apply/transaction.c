@@ -451,13 +451,15 @@ remove_files(const struct machine *machine)
 }
 
 enum apply_result
-apply_remove(const struct machine *machine)
+apply_remove_and_tell(const struct machine *machine, bool *is_web_ui_restored)
 {
-	int port = recovery_check_port(machine), result;
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	int port = recovery_check_port(machine), result = 0;
+	enum ccmgr_outcome web_ui;
 	sigset_t signals;
 
 	recovery_hold_signals(&signals);
-	result = ccmgr_restore(machine);
+	web_ui = ccmgr_try_restore(machine, &applied->cluster, false);
 	systemd_begin_batch();
 	/* keepalived first; xinetd last, when its file is removed. */
 	for (enum service i = SERVICES; i-- > 0;)
@@ -488,6 +490,10 @@ apply_remove(const struct machine *machine)
 	file_remove_tree(BELOW(machine->root, EVENT_LOG_DIRECTORY));
 	file_remove_tree(BELOW(machine->root, EVENT_RUNTIME_DIRECTORY));
 	file_remove_tree(BELOW(machine->root, HISTORY_RUNTIME_DIRECTORY));
+	/* A disk that was full has some room now. */
+	if (web_ui == CCMGR_FAILED)
+		web_ui = ccmgr_try_restore(machine, &applied->cluster, true);
+	*is_web_ui_restored = web_ui == CCMGR_RESTORED;
 	update_services_line(machine, "");
 	if (machine->services) {
 		result |= systemd_reload_units();
@@ -499,5 +505,13 @@ apply_remove(const struct machine *machine)
 	systemd_end_batch();
 	result |= xinetd_restore(machine);
 	recovery_release_signals(&signals);
-	return result < 0 ? APPLY_INCOMPLETE : APPLY_DONE;
+	return result < 0 || web_ui == CCMGR_FAILED ? APPLY_INCOMPLETE : APPLY_DONE;
+}
+
+enum apply_result
+apply_remove(const struct machine *machine)
+{
+	bool ignored;
+
+	return apply_remove_and_tell(machine, &ignored);
 }

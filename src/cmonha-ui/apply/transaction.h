@@ -55,4 +55,9 @@ int apply_differences(const struct machine *machine, const struct plan *plan,
  */
 enum apply_result apply_remove(const struct machine *machine);
 
+/* Does the same, and tells whether the web UI is known to do without the leader port.
+ */
+enum apply_result
+apply_remove_and_tell(const struct machine *machine, bool *is_web_ui_restored);
+
 #endif

@@ -33,9 +33,9 @@ takes_part_in_elections(const struct applied *applied, const struct answer *answ
 
 /*
  * The other nodes find the leader by its check. A package must be removable all the
- * same, so this only appends a warning.
+ * same, so this only appends a warning. Returns whether it warns of a leader.
  */
-static void
+static bool
 judge_controller(const struct applied *applied, struct text *warning)
 {
 	const struct cluster *cluster = &applied->cluster;
@@ -49,13 +49,13 @@ judge_controller(const struct applied *applied, struct text *warning)
 		if ((answers[i].status || answers[i].refused) && &answers[i] != own)
 			text_add_item(&others, cluster->nodes[i].name);
 	if (!others.length || !takes_part_in_elections(applied, answers))
-		return;
+		return false;
 	if (member_is(own->status, "claim", "leader"))
 		text_addf(warning,
 		    "warning: this node is the leader, and the others (%s) cannot find it "
 		    "without cmonha-ui. Their users and the virtual IP get no data until "
 		    "you stop cmon here or take it out of CMON HA, or cmonha-ui is removed "
-		    "there too. This node's own web UI keeps working",
+		    "there too",
 		    others.data);
 	else if (view_controller_runs(own->status) || !own->status)
 		text_addf(warning,
@@ -67,6 +67,7 @@ judge_controller(const struct applied *applied, struct text *warning)
 		text_addf(warning,
 		    "this node's controller does not answer; keep cmon stopped here for as "
 		    "long as it is a member of CMON HA");
+	return member_is(own->status, "claim", "leader");
 }
 
 static bool
@@ -83,13 +84,14 @@ has_vip(const struct cluster *cluster)
 
 /* Logs what the removal has done. After a failure, the messages say what is left. */
 static enum apply_result
-remove_and_report(const struct machine *machine, const struct applied *applied)
+remove_and_report(const struct machine *machine, const struct applied *applied,
+    bool *is_web_ui_restored)
 {
 	const char *web_ui = BELOW(machine->root, CCMGR_FILE);
 	bool was_applied = machine_has(machine, CLUSTER_FILE_APPLIED);
 	bool was_active = machine->services && has_vip(&applied->cluster);
 	uint64_t stamp = file_stamp(web_ui);
-	enum apply_result result = apply_remove(machine);
+	enum apply_result result = apply_remove_and_tell(machine, is_web_ui_restored);
 
 	if (result != APPLY_DONE) {
 		log_warnx("the removal is incomplete; see the messages above");
@@ -126,7 +128,7 @@ command_remove(const struct arguments *arguments)
 	const struct machine *machine = &context->machine;
 	AUTO_FREE struct applied *applied = NULL;
 	AUTO(text) warning = {0};
-	bool image = *machine->root;
+	bool image = *machine->root, leads = false, is_web_ui_restored;
 	int status = context_require_root(context, "remove");
 
 	if (status == 0)
@@ -138,11 +140,13 @@ command_remove(const struct arguments *arguments)
 		return status;
 	applied = applied_read(machine->root);
 	if (machine->services && applied->self)
-		judge_controller(applied, &warning);
+		leads = judge_controller(applied, &warning);
 	/* The package scripts go on after this status. */
-	if (remove_and_report(machine, applied) != APPLY_DONE)
+	if (remove_and_report(machine, applied, &is_web_ui_restored) != APPLY_DONE)
 		status = EX_SOFTWARE;
 	kept_keys_settle(machine);
+	if (leads && is_web_ui_restored)
+		text_addf(&warning, ". This node's own web UI keeps working");
 	/* The warning comes last, so that it is noticed. */
 	if (warning.length)
 		log_warnx("%s", warning.data);

@@ -435,9 +435,12 @@ ccmgr_would_change(const struct machine *machine, const struct cluster *cluster,
 		   true, &server, &record) > 0;
 }
 
-/* Restores the former URLs. Returns NULL, or what is wrong with the file. */
+/*
+ * Restores the former URLs. Returns NULL, or what is wrong with the file. `is_loaded`
+ * becomes false if ccmgr does not load a change.
+ */
 static const char *
-point_back(const struct machine *machine, const struct record *record)
+point_back(const struct machine *machine, const struct record *record, bool *is_loaded)
 {
 	AUTO(ccmgr_server) server = {0};
 	clock_ms_t deadline = clock_now() + PASS_MS;
@@ -469,27 +472,44 @@ point_back(const struct machine *machine, const struct record *record)
 	if (changed && ccmgr_server_write(machine, &server) < 0)
 		return "cannot be written";
 	if (changed)
-		ccmgr_server_reload(machine, &server);
+		*is_loaded = ccmgr_server_reload(machine, &server);
 	return fault;
+}
+
+enum ccmgr_outcome
+ccmgr_try_restore(
+    const struct machine *machine, const struct cluster *applied, bool is_last)
+{
+	AUTO(record) record = {0};
+	const char *fault = NULL;
+	bool is_loaded = true;
+	int result;
+
+	record_read(machine, applied, &record);
+	if (strchr(record.written, ':'))
+		fault = point_back(machine, &record, &is_loaded);
+	if (fault && !is_last)
+		return CCMGR_FAILED;
+	/* Without a record we have changed nothing, whatever is wrong with the file. */
+	if (fault && record.exists) {
+		log_warnx("%s" CCMGR_FILE " %s, so the web UI may still use the leader "
+			  "port: replace %s by %s in that file, and run \"systemctl "
+			  "restart " CCMGR_UNIT "\", which logs its users out",
+		    machine->root, fault, record.written, record.former);
+		return CCMGR_FAILED;
+	}
+	result = machine_remove(machine, CCMGR_FORMER_FILE);
+	result |= machine_remove(machine, WEB_UI_FILE);
+	if (result < 0)
+		return CCMGR_FAILED;
+	return fault || !is_loaded ? CCMGR_DOUBTFUL : CCMGR_RESTORED;
 }
 
 int
 ccmgr_restore(const struct machine *machine)
 {
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
-	AUTO(record) record = {0};
-	const char *fault = NULL;
 
-	record_read(machine, &applied->cluster, &record);
-	if (strchr(record.written, ':'))
-		fault = point_back(machine, &record);
-	/* Without a record we have changed nothing, whatever is wrong with the file. */
-	if (fault && record.exists)
-		return log_warnx(
-		    "%s" CCMGR_FILE " %s, so the web UI may still use the leader "
-		    "port: replace %s by %s in that file, and run \"systemctl "
-		    "restart " CCMGR_UNIT "\", which logs its users out",
-		    machine->root, fault, record.written, record.former);
-	return machine_remove(machine, CCMGR_FORMER_FILE) |
-	       machine_remove(machine, WEB_UI_FILE);
+	return ccmgr_try_restore(machine, &applied->cluster, true) == CCMGR_FAILED ? -1
+										   : 0;
 }

@@ -38,4 +38,18 @@ bool ccmgr_would_change(const struct machine *machine, const struct cluster *clu
  */
 int ccmgr_restore(const struct machine *machine);
 
+enum ccmgr_outcome {
+	CCMGR_RESTORED,
+	CCMGR_DOUBTFUL, /* nothing is left to do, but ccmgr may still use the leader
+			   port */
+	CCMGR_FAILED,
+};
+
+/*
+ * Does the same for a removal, which may have deleted the `applied` cluster file. Only
+ * the last attempt tells the administrator what to type.
+ */
+enum ccmgr_outcome ccmgr_try_restore(
+    const struct machine *machine, const struct cluster *applied, bool is_last);
+
 #endif

@@ -1,5 +1,6 @@
 #include "programs/ccmgr.h"
 
+#include "apply/transaction.h"
 #include "clustercontrol/web_ui.h"
 #include "plan/applied.h"
 #include "plan/plan.h"
@@ -360,6 +361,43 @@ START_TEST(undone_to_the_byte)
 }
 END_TEST
 
+static const struct {
+	const char *filler; /* ccmgr.yaml cannot be written while this exists */
+	bool has_record, is_restored;
+	enum apply_result result;
+} removals[] = {
+    {"root" CLUSTER_FILE_APPLIED, true, true, APPLY_DONE},
+    {"root" CLUSTER_FILE_APPLIED, false, true, APPLY_DONE},
+    {"root", true, false, APPLY_INCOMPLETE},
+    {"root", false, false, APPLY_DONE},
+};
+static const char *filler;
+
+static bool
+has_space(void)
+{
+	AUTO_FREE char *staged = file_staged_name(YAML);
+
+	return !scratch_has(staged) || !scratch_has(filler);
+}
+
+START_TEST(a_removal_from_a_full_disk_tries_again)
+{
+	bool is_restored;
+
+	scratch_put(YAML, OWN, 0640);
+	follow(true);
+	if (!removals[_i].has_record)
+		unlink(scratch_path(FORMER));
+	filler = removals[_i].filler;
+	scratch_at_flush = has_space;
+	ck_assert_int_eq(
+	    apply_remove_and_tell(&rooted_machine, &is_restored), removals[_i].result);
+	ck_assert_int_eq(is_restored, removals[_i].is_restored);
+	scratch_expect(YAML, is_restored ? OWN : LEADERS);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -381,6 +419,8 @@ unit_suite(void)
 	tcase_add_test(cases, follows_only_when_loaded);
 	tcase_add_loop_test(cases, always_undone, 0, 40);
 	tcase_add_loop_test(cases, undone_to_the_byte, 0, 20);
+	tcase_add_loop_test(
+	    cases, a_removal_from_a_full_disk_tries_again, 0, COUNT_OF(removals));
 	suite_add_tcase(suite, cases);
 	return suite;
 }
