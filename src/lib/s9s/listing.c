@@ -1,5 +1,6 @@
 #include "s9s/listing.h"
 
+#include <fcntl.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <sys/param.h>
@@ -57,12 +58,17 @@ listing_find_refusal(const char *root)
 	return MAX(1, clock_milliseconds(file.st_mtim));
 }
 
+/*
+ * If the file cannot be read, or is just being overwritten, `listing` keeps the last
+ * result, which expires as usual.
+ */
 static void
 read_file(const char *root, struct listing *listing)
 {
 	json_auto_t *object = members_read(BELOW(root, LISTING_FILE));
 
-	*listing = (struct listing)NOTHING_LISTED;
+	if (!object && !file_exists(BELOW(root, LISTING_FILE)))
+		*listing = (struct listing)NOTHING_LISTED;
 	/*
 	 * The refusal is read after the listing, so that a login is seen either as
 	 * running or as refused.
@@ -83,13 +89,43 @@ read_file(const char *root, struct listing *listing)
 void
 listing_read(const struct config *config, struct listing *listing)
 {
-	if (config->root_lists) {
-		read_file(config->root, listing);
-		return;
-	}
 	pthread_mutex_lock(&mutex);
+	if (config->root_lists)
+		read_file(config->root, &in_memory);
 	*listing = in_memory;
 	pthread_mutex_unlock(&mutex);
+}
+
+void
+listing_reserve(const char *root)
+{
+	const char *path = BELOW(root, LISTING_FILE);
+	AUTO_CLOSE int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+
+	if (fd < 0 && errno == EEXIST)
+		return;
+	if (fd < 0 || write(fd, "\n", 1) < 0)
+		log_warn("%s: cannot create", path);
+}
+
+/*
+ * This needs no free space, because a result fits into the page that the file has.
+ * Spaces cover the rest of a longer result, so that a single write does it all.
+ */
+static void
+overwrite_file(const char *path, const json_t *object)
+{
+	AUTO_CLOSE int fd = open(path, O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
+	AUTO(text) content = {0};
+	struct stat before;
+
+	if (fd < 0 || fstat(fd, &before) < 0)
+		return;
+	members_print(&content, object, JSON_COMPACT);
+	while (content.length < (size_t)before.st_size)
+		text_addf(&content, " ");
+	if (file_write_descriptor(fd, &content) < 0)
+		log_warn("%s: cannot write", path);
 }
 
 static void
@@ -109,7 +145,8 @@ write_file(const char *root, const struct listing *listing)
 	member_set_integer(object, "asked", listing->asked);
 	member_set_integer(object, "expires", listing->expires);
 	member_set_integer(object, "running_until", listing->running_until);
-	members_write(BELOW(root, LISTING_FILE), object);
+	if (members_write(BELOW(root, LISTING_FILE), object) < 0)
+		overwrite_file(BELOW(root, LISTING_FILE), object);
 }
 
 void

@@ -39,6 +39,12 @@ struct listing listing_none(const char *detail);
 void listing_read(const struct config *config, struct listing *listing);
 void listing_write(const struct config *config, const struct listing *listing);
 
+/*
+ * Creates the file without a result unless it exists, since /run may be full by the
+ * time that s9s is first needed.
+ */
+void listing_reserve(const char *root);
+
 /* Returns the date of the file REFUSAL_NAME, in the format of `refused_at`. */
 int64_t listing_find_refusal(const char *root);
 

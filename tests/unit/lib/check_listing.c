@@ -1,0 +1,76 @@
+/*
+ * The result of s9s reaches the check although its file cannot be replaced or read.
+ */
+#include "s9s/listing.h"
+
+#include "clustercontrol/timing.h"
+#include "descriptors.h"
+#include "scratch.h"
+
+static struct config config = {.root = scratch, .root_lists = true};
+
+static void
+begin(void)
+{
+	scratch_empty();
+	file_make_directories(scratch_path(RUNTIME_DIRECTORY));
+}
+
+static void
+publish(const char *detail, clock_ms_t expires)
+{
+	struct listing listing = listing_none(detail);
+
+	listing.expires = expires;
+	listing_write(&config, &listing);
+}
+
+static clock_ms_t
+read_expiry(void)
+{
+	struct listing listing;
+
+	listing_read(&config, &listing);
+	return listing.expires;
+}
+
+START_TEST(results_need_no_new_file)
+{
+	listing_reserve(scratch);
+	ck_assert_int_eq(read_expiry(), NEVER);
+	scratch_disk_fails = true;
+	publish("a result that is longer than the next", 1000);
+	ck_assert_int_eq(read_expiry(), 1000);
+	publish("", 2000);
+	listing_reserve(scratch);
+	ck_assert_int_eq(read_expiry(), 2000);
+}
+END_TEST
+
+START_TEST(a_failed_read_neither_ends_nor_prolongs_a_result)
+{
+	publish("", 1000);
+	ck_assert_int_eq(read_expiry(), 1000);
+	publish("", 2000);
+	descriptors_exhaust();
+	ck_assert_int_eq(read_expiry(), 1000);
+	descriptors_restore();
+	ck_assert_int_eq(read_expiry(), 2000);
+	scratch_empty();
+	ck_assert_int_eq(read_expiry(), NEVER);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("listing");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(cases, begin, NULL);
+	tcase_add_test(cases, results_need_no_new_file);
+	tcase_add_test(cases, a_failed_read_neither_ends_nor_prolongs_a_result);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
