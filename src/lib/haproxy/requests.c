@@ -13,16 +13,28 @@
  */
 #define KEY ": key="
 
+bool
+requests_began_by(const char *entries, time_t second)
+{
+	time_t now = (time_t)(clock_wall() / 1000);
+
+	for (const char *at = entries; (at = strstr(at, KEY)); at++) {
+		long long began = strtoll(at + strlen(KEY), NULL, 10);
+
+		/* A date in the future is from before the clock was set back. */
+		if (began <= second || began > now)
+			return true;
+	}
+	return false;
+}
+
 static bool
 has_requests(const char *path, const char *query, time_t second)
 {
 	AUTO(text) entries = {0};
 
 	haproxy_query("", path, query, clock_now() + QUERY_MS, &entries);
-	for (const char *at = text_string(&entries); (at = strstr(at, KEY)); at++)
-		if (strtoll(at + strlen(KEY), NULL, 10) <= second)
-			return true;
-	return false;
+	return requests_began_by(text_string(&entries), second);
 }
 
 bool

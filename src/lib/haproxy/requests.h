@@ -17,4 +17,7 @@
  */
 bool requests_are_under_way(time_t second, int old_worker);
 
+/* Returns the same for the entries of one table, as HAProxy prints them. */
+bool requests_began_by(const char *entries, time_t second);
+
 #endif
