@@ -306,7 +306,7 @@ is_outdated(struct server *server)
 	if (now >= server->check_program_at) {
 		server->check_program_at = now + PROGRAM_MS;
 		if (loaded_is_replaced())
-			return true;
+			return !config_is_irreplaceable(server->config);
 	}
 	return config_is_outdated(server->config);
 }
@@ -428,6 +428,7 @@ server_run(const struct config *config, int socket, bool listens)
 	socklen_t length = sizeof(from);
 	struct rlimit files = {.rlim_cur = 0};
 
+	log_limit_repeats();
 	server->config = config;
 	server->listener = listens ? socket : -1;
 	server->linger = LINGER_MS;

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/failed_reads.h"
 #include "base/file_place.h"
 
 /* Each level of a tree that is being removed takes a descriptor and some stack. */
@@ -54,7 +55,10 @@ file_read(const char *path, size_t limit, struct text *content)
 {
 	AUTO_CLOSE int fd = file_open(path, 0);
 
-	return fd < 0 ? -1 : file_read_descriptor(fd, limit, content);
+	if (fd >= 0 && file_read_descriptor(fd, limit, content) == 0)
+		return 0;
+	failed_reads_note(path);
+	return -1;
 }
 
 char *

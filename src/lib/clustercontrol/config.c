@@ -5,6 +5,7 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "base/failed_reads.h"
 #include "base/file.h"
 #include "base/member.h"
 #include "base/process.h"
@@ -39,13 +40,38 @@ config_watch(struct config *config, const char *path)
 	return file;
 }
 
+static bool
+is_unreadable(const char *path, bool logs)
+{
+	AUTO(text) content = {0};
+	COLLECT_FAILED_READS(failed);
+
+	file_read(path, FILE_LIMIT, &content);
+	if (logs)
+		failed_reads_report(&failed);
+	return failed.error != 0;
+}
+
+/* A file that was unreadable from the start has been logged, and may stay so for good.
+ */
 bool
 config_is_outdated(const struct config *config)
 {
 	FOR_EACH (file, config->watched, config->watched_count)
-		if (file_stamp(file->path) != file->stamp)
-			return true;
+		if ((file->is_unread || file_stamp(file->path) != file->stamp) &&
+		    !is_unreadable(file->path, !file->is_unread))
+			return !config_is_irreplaceable(config);
 	return false;
+}
+
+bool
+config_is_irreplaceable(const struct config *config)
+{
+	const struct watched_file *file =
+	    &config->watched[0]; /* see find_cluster_file() */
+
+	return config->cluster.node_count && file->stamp &&
+	       is_unreadable(file->path, true);
 }
 
 /* Below the root; NULL if it does not exist. */
@@ -206,7 +232,11 @@ use_cluster_file(struct config *config, const char *path,
 		    : cluster_read(path, &config->cluster, &problems)) < 0) {
 		FOR_EACH_ITEM (finding, problems.findings)
 			log_warnx("%s", member_string(finding, "text"));
-		set_unusable(config, REASON_NOT_CONFIGURED, "%s", path);
+		/* "cmonha-ui check" would not find that out, since root runs it. */
+		set_unusable(config, REASON_NOT_CONFIGURED, "%s%s", path,
+		    is_unreadable(path, false)
+			? " cannot be read; it must be readable for all users"
+			: "");
 		set_default_cluster(config);
 		return;
 	}
@@ -223,6 +253,15 @@ use_cluster_file(struct config *config, const char *path,
 	}
 }
 
+static void
+note_unread_files(struct config *config, const struct failed_reads *failed)
+{
+	FOR_EACH (file, config->watched, config->watched_count)
+		file->is_unread = failed_reads_have(failed, file->path);
+	if (config->is_resident)
+		failed_reads_report(failed);
+}
+
 struct config *
 config_create(const struct config_options *options)
 {
@@ -230,6 +269,7 @@ config_create(const struct config_options *options)
 	AUTO(text) content = {0};
 	struct cmon_env env;
 	const char *cluster_file, *env_file;
+	COLLECT_FAILED_READS(failed);
 
 	config->unusable = REASONS;
 	config->is_resident = options->is_resident;
@@ -254,6 +294,12 @@ config_create(const struct config_options *options)
 	} else {
 		use_cmon_env(config, &env);
 	}
+	/* A named file is only compared with the applied one, which is not watched
+	 * then. */
+	if (options->file &&
+	    failed_reads_have(&failed, BELOW(options->root, CLUSTER_FILE_APPLIED)))
+		watch_default(config, options->root, CLUSTER_FILE_APPLIED);
+	note_unread_files(config, &failed);
 	trusted_users_find(&config->users, &config->cluster);
 	config->users.patience = config->cluster.deadline / 8;
 	config->users.all = config->before_upgrade;

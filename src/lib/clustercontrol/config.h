@@ -41,6 +41,7 @@ struct peer {
 struct watched_file {
 	char path[PATH_MAX];
 	uint64_t stamp; /* see file_stamp() */
+	bool is_unread; /* it exists, but could not be read */
 };
 
 struct config {
@@ -97,8 +98,15 @@ const struct watched_file *config_watch(struct config *config, const char *path)
 
 /*
  * Whether one of these files was changed since then. Compares identity, size and time
- * and not content, so it is cheap.
+ * and not content, so it is cheap. A file that could not be read counts as changed, and
+ * no change counts until the file can be read.
  */
 bool config_is_outdated(const struct config *config);
+
+/*
+ * Returns whether the applied or named cluster file has become unreadable. A new
+ * process would then answer nobody, so this one should stay, whatever else has changed.
+ */
+bool config_is_irreplaceable(const struct config *config);
 
 #endif

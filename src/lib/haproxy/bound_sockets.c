@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "base/failed_reads.h"
 #include "base/file.h"
 #include "base/paths.h"
 
@@ -17,13 +18,17 @@ is_ours(const char *path)
 	return starts_with(path, RUNTIME_DIRECTORY "/") && !strstr(path, "/../");
 }
 
-static void
+/* Returns false, and leaves `paths` alone, if the file cannot be read. */
+static bool
 list_paths(const char *file, struct text *paths)
 {
 	AUTO(text) content = {0};
+	COLLECT_FAILED_READS(failed);
 
-	text_clear(paths);
 	file_read(file, FILE_LIMIT, &content);
+	if (failed_reads_report(&failed))
+		return false;
+	text_clear(paths);
 	FOR_EACH_LINE (line, text_string(&content)) {
 		char path[108];
 
@@ -32,6 +37,7 @@ list_paths(const char *file, struct text *paths)
 		    is_ours(path))
 			text_addf(paths, "%s\n", path);
 	}
+	return true;
 }
 
 /*
@@ -68,9 +74,8 @@ bound_sockets_find_lost(
 {
 	uint64_t stamp = file_stamp(BELOW(root, file));
 
-	if (stamp != sockets->stamp)
-		list_paths(BELOW(root, file), &sockets->paths);
-	sockets->stamp = stamp;
+	if (stamp != sockets->stamp && list_paths(BELOW(root, file), &sockets->paths))
+		sockets->stamp = stamp;
 	FOR_EACH_WORD (path, text_string(&sockets->paths), "\n")
 		if (is_gone(BELOW(root, path)) && has_listener(root, path))
 			return copy_string(path);

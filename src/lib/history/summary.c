@@ -1,5 +1,6 @@
 #include "history/summary.h"
 
+#include "base/failed_reads.h"
 #include "base/file.h"
 #include "base/member.h"
 #include "history/analysis.h"
@@ -38,9 +39,11 @@ summary_read(const char *root)
 	uint64_t stamp = file_stamp(BELOW(root, SUMMARY_FILE));
 
 	if (stamp != known) {
+		COLLECT_FAILED_READS(failed);
+
 		json_decref(analysis);
 		analysis = members_read(BELOW(root, SUMMARY_FILE));
-		known = stamp;
+		known = failed.error ? UINT64_MAX : stamp;
 	}
 	return analysis;
 }

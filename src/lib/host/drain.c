@@ -3,15 +3,22 @@
 #include <time.h>
 
 #include "base/clock.h"
+#include "base/failed_reads.h"
 #include "base/file.h"
 #include "base/member.h"
 
 json_t *
 drain_read(const char *root)
 {
+	static json_t *last;
+	COLLECT_FAILED_READS(failed);
 	json_auto_t *drain = members_read(BELOW(root, DRAIN_FILE));
 
-	return member_integer(drain, "until") > time(NULL) ? json_incref(drain) : NULL;
+	if (!failed.error) {
+		json_decref(last);
+		last = json_incref(drain);
+	}
+	return member_integer(last, "until") > time(NULL) ? json_deep_copy(last) : NULL;
 }
 
 bool

@@ -18,7 +18,8 @@
 /*
  * Returns {reason, author, since, until}, with times in seconds since the Epoch, or
  * NULL if the machine below `root` is not drained or the drain has expired. The caller
- * calls json_decref().
+ * calls json_decref(). While the file cannot be read, its last contents count, so only
+ * one thread of a process may call these functions.
  */
 json_t *drain_read(const char *root);
 bool drain_is_on(const char *root);

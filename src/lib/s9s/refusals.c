@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 
+#include "base/failed_reads.h"
 #include "base/file.h"
 #include "base/member.h"
 
@@ -99,16 +100,24 @@ refusals_load(struct refusals *refusals, const struct login *login)
 	const struct config *config = refusals->config;
 	AUTO_FREE char *sum = NULL, *others = NULL;
 	json_auto_t *read = NULL;
+	COLLECT_FAILED_READS(failed);
 
 	if (!config->root_lists || refusals->stamp == stamp_files(config->root))
 		return;
 	refusals->stamp = stamp_files(config->root);
 	others = recall(config->root, OTHERS_NAME);
+	sum = recall(config->root, REFUSAL_NAME);
+	refusals->at = listing_find_refusal(config->root);
+	/* Until the files can be read, an unknown refusal counts against this login. */
+	if (failed_reads_report(&failed)) {
+		refusals->stamp = UINT64_MAX;
+		if (!refusals->sum)
+			refusals->sum = login->sum;
+		return;
+	}
 	read = json_loads(others, 0, NULL);
 	json_object_clear(refusals->others);
 	json_object_update(refusals->others, read);
-	sum = recall(config->root, REFUSAL_NAME);
-	refusals->at = listing_find_refusal(config->root);
 	refusals->sum = strtoull(sum, NULL, 16);
 	if (refusals->at && (!*sum || refusals->sum == client_sum_files(config))) {
 		refusals->sum = login->sum;

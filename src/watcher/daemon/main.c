@@ -15,6 +15,7 @@
 #include <sys/param.h>
 #include <sysexits.h>
 
+#include "base/failed_reads.h"
 #include "base/file.h"
 #include "base/loaded.h"
 #include "base/member.h"
@@ -37,11 +38,13 @@
 #include "plan/applied.h"
 #include "plan/loaded_files.h"
 #include "plan/plan.h"
+#include "s9s/listing.h"
 #include "vrrp/vrrp_directory.h"
 
 #define SECOND_MS     1000
 #define MOVED_SECONDS 3
 #define S9S_AGAIN_MS  5000
+#define RESUME_TRIES  5 /* a second apart */
 
 /* As the units have them. */
 #define HAPROXY_PROGRAM    "/usr/sbin/haproxy"
@@ -62,6 +65,7 @@ static struct unit_command active_target = {.unit = UNIT_ACTIVE_TARGET},
 			   login_unit;
 static clock_ms_t next_second;
 static bool must_compare_network = true; /* with the generated files */
+static bool is_fitness_unreadable, are_settings_unreadable;
 
 static volatile sig_atomic_t must_read_settings;
 
@@ -100,11 +104,17 @@ follow_instance(void)
 	static uint64_t known = UINT64_MAX;
 	uint64_t stamp = vrrp_instance_stamp("");
 	struct vrrp_instance next;
+	COLLECT_FAILED_READS(failed);
 
 	if (stamp == known)
 		return false;
-	known = stamp;
 	vrrp_read_instance("", &next);
+	/* Until there is an instance, the one from keepalived.conf is better than none.
+	 */
+	if (!failed_reads_report(&failed))
+		known = stamp;
+	else if (now.monitor.instance.vips.count || !next.vips.count)
+		return false;
 	facts.is_moving = vrrp_instance_moves(&now.monitor.instance, &next);
 	now.monitor.instance = next;
 	open_monitor();
@@ -147,6 +157,30 @@ pass_time(void)
 	    &priority->precedence, priority->peers, priority->count, passed);
 }
 
+static void
+read_fitness(void)
+{
+	COLLECT_FAILED_READS(failed);
+	bool is_fit = vrrp_is_fit("");
+
+	is_fitness_unreadable = failed_reads_report(&failed);
+	if (!is_fitness_unreadable)
+		facts.is_declared_fit = is_fit;
+}
+
+/*
+ * After a failure the node is judged anew. Otherwise an "unfit" that has remained in
+ * the file would be taken for the word of HAProxy's unit, and never be corrected.
+ */
+static void
+write_fitness(bool is_fit)
+{
+	if (vrrp_set_fit("", is_fit) == 0)
+		facts.is_declared_fit = is_fit;
+	else
+		now.fitness.is_judged = false;
+}
+
 /* `haproxy` must be of this moment: it may have exited since an earlier answer. */
 static void
 judge(enum liveness haproxy)
@@ -160,10 +194,10 @@ judge(enum liveness haproxy)
 	facts.impairment = impairment_reason(&now.impairment);
 	facts.gives_way = now.monitor.holders.gives_way;
 	facts.is_moving = facts.is_moving && now.transitions.state == VRRP_MASTER;
-	facts.is_declared_fit = vrrp_is_fit("");
+	read_fitness();
 	is_fit = fitness_judge(&now.fitness, &facts);
 	if (is_fit != facts.is_declared_fit)
-		vrrp_set_fit("", is_fit);
+		write_fitness(is_fit);
 	/* keepalived needs a moment to follow the end of a drain. */
 	if (facts.is_drained)
 		now.drained_until = clock_now() + 2 * SECOND_MS;
@@ -206,7 +240,8 @@ care_for_priority(void)
 static void
 care_for_keepalived(void)
 {
-	const struct keepalived_facts keepalived = {.is_declared_fit = vrrp_is_fit(""),
+	const struct keepalived_facts keepalived = {
+	    .is_declared_fit = facts.is_declared_fit,
 	    .is_in_fault = now.transitions.state == VRRP_FAULT,
 	    .is_active = now.transitions.state == VRRP_MASTER && now.network.has_vip,
 	    .misses_election = now.transitions.state == VRRP_BACKUP &&
@@ -354,26 +389,36 @@ follow_cluster_file(void)
 {
 	static uint64_t known;
 	uint64_t stamp = file_stamp(STATE_DIRECTORY);
-	struct applied *before = applied;
+	struct applied *before = applied, *next;
+	COLLECT_FAILED_READS(failed);
 
 	if (applied && stamp == known)
 		return;
-	known = stamp;
-	applied = applied_read("");
+	next = applied_read("");
+	if (!failed_reads_report(&failed)) {
+		known = stamp;
+	} else if (before && before->self) {
+		free(next);
+		return;
+	}
+	applied = next;
 	if (before)
 		leadership_follow_file(
 		    &now.leadership, &before->cluster, &applied->cluster);
 	free(before);
 }
 
-static void
+static int
 read_settings(void)
 {
-	must_read_settings = 0;
+	COLLECT_FAILED_READS(failed);
+	int result;
+
 	loaded_files_record("", SERVICE_WATCH);
-	settings_read(SETTINGS_FILE, &now.settings);
+	result = settings_read(SETTINGS_FILE, &now.settings);
+	are_settings_unreadable = failed.error != 0;
 	must_compare_network = true;
-	next_second = 0;
+	return result;
 }
 
 /* What is to be asked, and what does not report its changes by itself. */
@@ -386,6 +431,8 @@ begin_second(void)
 		exit(EX_OK);
 	}
 	service_notify("WATCHDOG=1");
+	if (are_settings_unreadable)
+		read_settings();
 	follow_cluster_file();
 	now.is_node = applied_has_address(applied);
 	now.is_controller_only = applied->self && !(applied->self->roles & NODE_PROXY);
@@ -416,7 +463,8 @@ end_second(void)
 		care_for_balancer();
 	} else if (!now.is_controller_only) {
 		care_for_announcements();
-		care_for_keepalived();
+		if (!is_fitness_unreadable)
+			care_for_keepalived();
 		care_for_files();
 	}
 	if (!now.is_controller_only) {
@@ -551,13 +599,29 @@ run_turn(void)
 		report_write(&now, "");
 }
 
+/*
+ * keepalived reports only changes, so the earlier report is the only source of its
+ * state. That is worth a short wait, after which the report is replaced.
+ */
+static void
+restore_vrrp_state(void)
+{
+	for (int i = 0; i < RESUME_TRIES; i++) {
+		COLLECT_FAILED_READS(failed);
+
+		report_restore("", &now.transitions);
+		if (!failed_reads_report(&failed))
+			return;
+		poll(NULL, 0, SECOND_MS);
+	}
+}
+
 /* From where an earlier watcher has stopped. */
 static void
 resume(void)
 {
 	json_auto_t *report = watch_report_read("");
 
-	report_restore("", &now.transitions);
 	leadership_open(&now.leadership, member(report, "leader"));
 	recorder_open(&recorder);
 }
@@ -582,23 +646,28 @@ main(int argc, char **argv)
 		fprintf(stderr, "usage: cmonha-ui-watch\n");
 		return EX_USAGE;
 	}
-	if (settings_read(SETTINGS_FILE, &now.settings) < 0)
-		return EX_CONFIG;
-	loaded_files_record("", SERVICE_WATCH);
+	/* systemd starts the watcher again after every status but EX_CONFIG. */
+	if (read_settings() < 0)
+		return are_settings_unreadable ? EX_TEMPFAIL : EX_CONFIG;
 	log_limit_repeats();
 	sigaction(SIGHUP, &hangup, NULL);
 	sigaction(SIGPIPE, &(struct sigaction){.sa_handler = ignore_signal}, NULL);
 	prober_open(&now.prober, "");
 	follow_cluster_file();
 	own_network_open(&now.network);
+	restore_vrrp_state();
 	resume();
 	follow_state();
 	vrrp_make_fifo("");
+	listing_reserve("");
 	inspection_request("");
 	service_notify("READY=1");
 	for (;;) {
-		if (must_read_settings)
+		if (must_read_settings) {
+			must_read_settings = 0;
 			read_settings();
+			next_second = 0;
+		}
 		run_turn();
 		wait_for_events();
 	}

@@ -22,6 +22,6 @@ program_look(struct program *program, const char *path)
 	if (process_succeeded(&result))
 		sscanf(text_string(&result.output), "%*[^0-9\n]%63[-+.:~_0-9A-Za-z]",
 		    program->version);
-	else if (result.end == PROCESS_TIMED_OUT)
+	else if (result.end == PROCESS_TIMED_OUT || result.end == PROCESS_NOT_STARTED)
 		program->stamp = 0; /* a busy host: again */
 }

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/failed_reads.h"
 #include "base/file.h"
 #include "base/text.h"
 #include "host/watch_report.h"
@@ -62,14 +63,26 @@ lacks_fifo(const char *root)
 	return true;
 }
 
+static void
+read_changed_file(struct transitions *transitions, const char *root)
+{
+	uint64_t stamp = file_stamp(BELOW(root, KEEPALIVED_CONF));
+	COLLECT_FAILED_READS(failed);
+	bool is_unreported;
+
+	if (stamp == transitions->file_stamp)
+		return;
+	is_unreported = lacks_fifo(root);
+	if (failed_reads_report(&failed))
+		return;
+	transitions->is_unreported = is_unreported;
+	transitions->file_stamp = stamp;
+}
+
 bool
 transitions_follow_file(struct transitions *transitions, const char *root)
 {
-	uint64_t stamp = file_stamp(BELOW(root, KEEPALIVED_CONF));
-
-	if (stamp != transitions->file_stamp)
-		transitions->is_unreported = lacks_fifo(root);
-	transitions->file_stamp = stamp;
+	read_changed_file(transitions, root);
 	if (!transitions->is_unreported || transitions->state == VRRP_UNKNOWN)
 		return false;
 	log_info("VRRP: the state is unknown, because %s does not name %s",

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 #include <sys/timerfd.h>
 
+#include "base/failed_reads.h"
 #include "base/member.h"
 #include "base/process.h"
 #include "cluster/finding.h"
@@ -91,17 +92,23 @@ follow_files(struct prober *prober, const struct applied *applied)
 {
 	uint64_t stamp = request_path_list_stamp(prober->root, &applied->cluster);
 	AUTO_FREE struct prober *before = NULL;
+	AUTO_FREE struct request_path_list *list = NULL;
+	COLLECT_FAILED_READS(failed);
 
 	if (stamp == prober->stamp)
 		return true;
 	if (applied_is_changing(prober->root))
 		return false;
+	list = allocate(sizeof(*list));
+	request_path_list_make(list, prober->root, &applied->cluster, applied->self);
+	if (failed_reads_report(&failed) && prober->list.count)
+		return true;
 	before = allocate(sizeof(*before));
 	*before = *prober;
 	forget_states(prober);
-	prober->stamp = stamp;
-	request_path_list_make(
-	    &prober->list, prober->root, &applied->cluster, applied->self);
+	prober->list = *list;
+	/* The node is unknown while the file with its name cannot be read. */
+	prober->stamp = failed.error || !applied->self ? 0 : stamp;
 	for (size_t i = 0; i < prober->list.count; i++)
 		for (size_t old = 0; old < before->list.count; old++)
 			if (streq(prober->list.at[i].name, before->list.at[old].name))

@@ -2,9 +2,11 @@
  * Which cluster file counts, which node this is then and which controllers it queries;
  * and the same when something is missing or wrong.
  */
+#include <linux/capability.h>
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/file.h"
@@ -307,6 +309,97 @@ START_TEST(own_host_name_is_resolved)
 }
 END_TEST
 
+static const char *const read_files[] = {
+    CLUSTER_FILE_APPLIED, CLUSTER_DEFAULTS, ROLLOUT_FILE, WEB_UI_FILE, CMON_ENV_FILE};
+
+static void
+put_read_files(void)
+{
+	FOR_EACH_OF (file, read_files)
+		scratch_put(*file, "\n", 0644);
+	scratch_put(CLUSTER_FILE_APPLIED, CLUSTER, 0644);
+}
+
+/* Without its capabilities, root is bound by the modes of its files too. */
+static void
+set_mode(const char *file, mode_t mode)
+{
+	struct __user_cap_header_struct self = {.version = _LINUX_CAPABILITY_VERSION_3};
+	struct __user_cap_data_struct none[2] = {{0}};
+
+	ck_assert_int_eq(syscall(SYS_capset, &self, none), 0);
+	ck_assert_int_eq(chmod(scratch_path(file), mode), 0);
+}
+
+START_TEST(a_file_that_was_unreadable_is_read_once_that_is_possible)
+{
+	put_read_files();
+	set_mode(read_files[_i], 0);
+	make((struct config_options){.node = "cc1"});
+	if (streq(read_files[_i], CLUSTER_FILE_APPLIED))
+		expect_unusable(
+		    REASON_NOT_CONFIGURED, "must be readable for all users");
+	ck_assert(!config_is_outdated(config));
+	set_mode(read_files[_i], 0644);
+	ck_assert(config_is_outdated(config));
+	release();
+}
+END_TEST
+
+START_TEST(a_change_counts_once_it_can_be_read)
+{
+	put_read_files();
+	make((struct config_options){.node = "cc1"});
+	scratch_put(read_files[_i], "# changed\n", 0644);
+	set_mode(read_files[_i], 0);
+	ck_assert(!config_is_outdated(config));
+	set_mode(read_files[_i], 0644);
+	ck_assert(config_is_outdated(config));
+	release();
+}
+END_TEST
+
+/* A site may close /etc/default/cmon for good, for example. */
+START_TEST(only_an_unreadable_cluster_file_holds_up_other_changes)
+{
+	put_read_files();
+	make((struct config_options){.node = "cc1"});
+	set_mode(read_files[_i], 0);
+	scratch_put(NODE_FILE, "cc1\n", 0644);
+	ck_assert_int_eq(
+	    config_is_outdated(config), !streq(read_files[_i], CLUSTER_FILE_APPLIED));
+	release();
+}
+END_TEST
+
+START_TEST(files_in_a_closed_directory_are_not_missing)
+{
+	bool was_outdated;
+
+	put_read_files();
+	make((struct config_options){.node = "cc1"});
+	set_mode(STATE_DIRECTORY, 0);
+	was_outdated = config_is_outdated(config);
+	set_mode(STATE_DIRECTORY, 0755);
+	ck_assert(!was_outdated);
+	ck_assert(!config_is_outdated(config));
+	release();
+}
+END_TEST
+
+START_TEST(a_named_file_is_compared_once_the_applied_one_can_be_read)
+{
+	put_read_files();
+	scratch_put("elsewhere", CLUSTER, 0644);
+	set_mode(CLUSTER_FILE_APPLIED, 0);
+	make((struct config_options){.node = "cc1", .file = scratch_path("elsewhere")});
+	ck_assert(!config_is_outdated(config));
+	set_mode(CLUSTER_FILE_APPLIED, 0644);
+	ck_assert(config_is_outdated(config));
+	release();
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -326,6 +419,17 @@ unit_suite(void)
 	tcase_add_test(cases, wildcard_bind_address_is_no_address);
 	tcase_add_test(cases, own_bind_address_is_found);
 	tcase_add_test(cases, own_host_name_is_resolved);
+	tcase_add_loop_test(cases,
+	    a_file_that_was_unreadable_is_read_once_that_is_possible, 0,
+	    COUNT_OF(read_files));
+	tcase_add_loop_test(
+	    cases, a_change_counts_once_it_can_be_read, 0, COUNT_OF(read_files));
+	tcase_add_loop_test(cases,
+	    only_an_unreadable_cluster_file_holds_up_other_changes, 0,
+	    COUNT_OF(read_files));
+	tcase_add_test(cases, files_in_a_closed_directory_are_not_missing);
+	tcase_add_test(
+	    cases, a_named_file_is_compared_once_the_applied_one_can_be_read);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

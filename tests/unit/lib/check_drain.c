@@ -2,8 +2,10 @@
  * The note of a drain, and which nodes could take over. The move is tested in the lab.
  */
 #include "base/member.h"
+#include "haproxy/requests.h"
 #include "host/drain.h"
 #include "reported.h"
+#include "descriptors.h"
 #include "scratch.h"
 
 #define NOTE "var/lib/cmonha-ui/drain"
@@ -68,6 +70,36 @@ START_TEST(successor)
 }
 END_TEST
 
+START_TEST(outlasts_a_failed_read)
+{
+	scratch_put(NOTE, "{\"until\": 4102444800}", 0644);
+	ck_assert(drain_is_on(scratch));
+	descriptors_exhaust();
+	ck_assert(drain_is_on(scratch));
+	descriptors_restore();
+	unlink(scratch_path(NOTE));
+	ck_assert(!drain_is_on(scratch));
+}
+END_TEST
+
+/* The drain began 10 s ago. The last request began before the clock was set back. */
+static const struct {
+	int age;
+	bool is_awaited;
+} request_rows[] = {{11, true}, {10, true}, {9, false}, {0, false}, {-7200, true}};
+
+START_TEST(awaits_earlier_requests)
+{
+	time_t now = time(NULL);
+	AUTO_FREE char *entry =
+	    format_string("0x55d0: key=%lld use=1 exp=0 conn_cur=1\n",
+		(long long)now - request_rows[_i].age);
+
+	ck_assert_int_eq(
+	    requests_began_by(entry, now - 10), request_rows[_i].is_awaited);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -82,6 +114,8 @@ unit_suite(void)
 	    cases, is_none, 0, sizeof(is_none_rows) / sizeof(is_none_rows[0]));
 	tcase_add_loop_test(
 	    cases, successor, 0, sizeof(successor_rows) / sizeof(successor_rows[0]));
+	tcase_add_test(cases, outlasts_a_failed_read);
+	tcase_add_loop_test(cases, awaits_earlier_requests, 0, COUNT_OF(request_rows));
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -5,6 +5,7 @@
 
 #include "base/member.h"
 #include "host/restart_request.h"
+#include "descriptors.h"
 #include "scratch.h"
 #include "unit.h"
 
@@ -116,6 +117,18 @@ START_TEST(only_a_socket_in_our_directory_causes_a_restart)
 }
 END_TEST
 
+START_TEST(a_failed_read_is_repeated)
+{
+	scratch_put("proc/net/unix",
+	    "0: 00000002 00000000 00010000 0001 01 9 /run/cmonha-ui/81.sock.77.tmp\n",
+	    0644);
+	descriptors_exhaust();
+	ck_assert(!haproxy_care_tick(&care, false, 1000));
+	descriptors_restore();
+	ck_assert_int_eq(seconds_until_request(false), 3);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -131,6 +144,7 @@ unit_suite(void)
 	tcase_add_test(cases, only_a_socket_that_is_bound_can_be_lost);
 	tcase_add_loop_test(cases, only_a_socket_in_our_directory_causes_a_restart, 0,
 	    COUNT_OF(sockets));
+	tcase_add_test(cases, a_failed_read_is_repeated);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -12,6 +12,7 @@
 #include "listening.h"
 #include "own_network.h"
 #include "parsed.h"
+#include "descriptors.h"
 #include "scratch.h"
 #include "unit.h"
 #include "failover/impairment.h"
@@ -340,6 +341,35 @@ START_TEST(a_virtual_ip_without_a_route_accuses_nobody)
 }
 END_TEST
 
+START_TEST(a_failed_read_is_repeated)
+{
+	descriptors_exhaust();
+	prober_tick(&prober, &applied, &facts);
+	descriptors_restore();
+	ck_assert_int_gt(pass(PROBER_ROUND_SECONDS, PASSED), 0);
+}
+END_TEST
+
+START_TEST(paths_are_kept_while_the_file_is_unreadable)
+{
+	pass(PROBER_ROUND_SECONDS, PASSED);
+	unlink(scratch_path(CONFIG));
+	ck_assert_int_eq(mkdir(scratch_path(CONFIG), 0755), 0);
+	ck_assert_int_gt(pass(PROBER_ROUND_SECONDS, PASSED), 0);
+	rmdir(scratch_path(CONFIG));
+	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 0);
+}
+END_TEST
+
+START_TEST(probes_begin_when_the_node_becomes_known)
+{
+	applied.self = NULL;
+	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 0);
+	applied.self = applied.cluster.nodes;
+	ck_assert_int_gt(pass(PROBER_ROUND_SECONDS, PASSED), 0);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -363,6 +393,9 @@ unit_suite(void)
 	tcase_add_loop_test(cases, the_holder_probes_no_more_than_a_standby, 0, 2);
 	tcase_add_loop_test(
 	    cases, a_barred_probe_ends_before_its_syn_is_repeated, 1, 3);
+	tcase_add_test(cases, a_failed_read_is_repeated);
+	tcase_add_test(cases, paths_are_kept_while_the_file_is_unreadable);
+	tcase_add_test(cases, probes_begin_when_the_node_becomes_known);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

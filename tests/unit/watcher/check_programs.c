@@ -75,6 +75,16 @@ START_TEST(failing_program_has_no_version)
 }
 END_TEST
 
+START_TEST(a_failed_start_is_repeated)
+{
+	scratch_put("program", "#!/bin/sh\necho version 2.2.8\n", 0644);
+	program_look(&program, scratch_path("program"));
+	ck_assert_int_eq(chmod(scratch_path("program"), 0755), 0);
+	program_look(&program, scratch_path("program"));
+	ck_assert_str_eq(program.version, "2.2.8");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -86,6 +96,7 @@ unit_suite(void)
 	tcase_add_loop_test(cases, versions, 0, sizeof(lines) / sizeof(lines[0]));
 	tcase_add_test(cases, queried_when_replaced);
 	tcase_add_test(cases, failing_program_has_no_version);
+	tcase_add_test(cases, a_failed_start_is_repeated);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "plan/plan.h"
+#include "descriptors.h"
 #include "scratch.h"
 #include "unit.h"
 #include "vrrp/vrrp_directory.h"
@@ -133,6 +134,17 @@ START_TEST(state_needs_fifo_in_configuration)
 }
 END_TEST
 
+START_TEST(a_failed_read_is_repeated)
+{
+	transitions.state = VRRP_MASTER;
+	scratch_put(KEEPALIVED_CONF + 1, "global_defs {\n}\n", 0640);
+	descriptors_exhaust();
+	ck_assert(!transitions_follow_file(&transitions, scratch));
+	descriptors_restore();
+	ck_assert(transitions_follow_file(&transitions, scratch));
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -147,6 +159,7 @@ unit_suite(void)
 	tcase_add_test(cases, no_fifo);
 	tcase_add_loop_test(cases, state_needs_fifo_in_configuration, 0,
 	    sizeof(files) / sizeof(files[0]));
+	tcase_add_test(cases, a_failed_read_is_repeated);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

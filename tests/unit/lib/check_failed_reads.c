@@ -1,0 +1,82 @@
+/*
+ * Which failures are collected, and what readers of run-time files make of them.
+ */
+#include "base/failed_reads.h"
+
+#include "descriptors.h"
+#include "history/summary.h"
+#include "s9s/refusals.h"
+#include "scratch.h"
+
+START_TEST(a_missing_file_is_no_failure)
+{
+	AUTO(text) content = {0};
+	COLLECT_FAILED_READS(failed);
+
+	scratch_put("file", "", 0644);
+	file_read_below(scratch, "/missing", &content);
+	file_read_below(scratch, "/file/missing", &content);
+	ck_assert(!failed_reads_report(&failed));
+}
+END_TEST
+
+START_TEST(the_innermost_collection_gets_a_failure)
+{
+	AUTO(text) content = {0};
+	COLLECT_FAILED_READS(outer);
+
+	{
+		COLLECT_FAILED_READS(inner);
+
+		file_read("/", FILE_LIMIT, &content);
+		ck_assert_int_eq(errno, EISDIR);
+		ck_assert(failed_reads_have(&inner, "/"));
+	}
+	file_read(scratch, FILE_LIMIT, &content);
+	ck_assert(failed_reads_have(&outer, scratch));
+	ck_assert(!failed_reads_have(&outer, "/"));
+}
+END_TEST
+
+START_TEST(the_summary_is_read_again)
+{
+	scratch_put(SUMMARY_FILE, "{}", 0644);
+	descriptors_exhaust();
+	ck_assert_ptr_null(summary_read(scratch));
+	descriptors_restore();
+	ck_assert_ptr_nonnull(summary_read(scratch));
+}
+END_TEST
+
+START_TEST(a_refusal_bars_any_login_until_it_can_be_read)
+{
+	static struct config config = {.root = scratch, .root_lists = true};
+	const struct login corrected = {.sum = 2};
+	AUTO(refusals) refusals = {0};
+
+	scratch_put(STATE_DIRECTORY REFUSAL_NAME, "1\n", 0600);
+	refusals_init(&refusals, &config);
+	descriptors_exhaust();
+	refusals_load(&refusals, &corrected);
+	descriptors_restore();
+	ck_assert(refusals.at && refusals.sum == corrected.sum);
+	refusals_load(&refusals, &corrected);
+	ck_assert_uint_eq(refusals.sum, 1);
+}
+END_TEST
+
+Suite *
+unit_suite(void)
+{
+	Suite *suite = suite_create("failed_reads");
+	TCase *cases = tcase_create("all");
+
+	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(cases, scratch_empty, NULL);
+	tcase_add_test(cases, a_missing_file_is_no_failure);
+	tcase_add_test(cases, the_innermost_collection_gets_a_failure);
+	tcase_add_test(cases, the_summary_is_read_again);
+	tcase_add_test(cases, a_refusal_bars_any_login_until_it_can_be_read);
+	suite_add_tcase(suite, cases);
+	return suite;
+}
