@@ -262,6 +262,19 @@ idle 200 "$BROWSER" POST /single/v2/auth '{"operation": "authenticateWithPasswor
 idle 200 "$BROWSER" POST /proxy/auth/login "$LOGIN"
 idle 200 "$BROWSER" POST /proxy/auth/logout '{}'
 
+# A start in the future is what a worker sees after the clock was set back. After a restart no earlier worker hands its tables over.
+label="with a clock that was set back"
+exits 0 cc1 systemctl restart cmonha-ui-haproxy
+exits 0 cc2 systemctl restart cmonha-ui-haproxy
+settle
+is_not_delayed() { host exec client curl -fsk -m 20 -o /dev/null -w '%{time_total} %{http_code}' "https://$VIP:81/node.txt" | grep '^0\.[0-4].* 200'; }
+eventually "a new connection does not wait" is_not_delayed
+tell_haproxy "experimental-mode on;set var proc.since int($(($(date +%s) + 7200)))"
+eventually "it does not wait afterwards either" is_not_delayed
+ask_haproxy "$(host vip)" 'experimental-mode on;get var proc.since' >since
+is "the worker will not be new again when the clock has caught up" grep -q 'value=<0>' since
+idle refused "$BROWSER" POST /proxy/auth/setpassword '{}'
+
 # With a shared login the other nodes would accept the copy.
 apply_all ui.shared_login=yes
 for node in cc1 cc2; do exits 0 "$node" systemctl start cmonha-ui-login.socket; done

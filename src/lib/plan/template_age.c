@@ -66,6 +66,22 @@ distance(json_t *own, json_t *from)
 					 : removed + count_missing(own, from);
 }
 
+/* Returns whether `a` has a line that `b` lacks, other than a comment of fixed text. */
+static bool
+has_other_setting(json_t *a, const json_t *b)
+{
+	const char *line;
+	json_t *count;
+
+	json_object_foreach (a, line, count) {
+		bool is_comment = starts_with(line, "# ") && !strstr(line, "{{");
+
+		if (!is_comment && !json_equal(count, json_object_get(b, line)))
+			return true;
+	}
+	return false;
+}
+
 static void
 add_name(json_t *names, const char *at, bool is_variable)
 {
@@ -165,6 +181,9 @@ check(const char *path, const char *name, const struct host_facts *facts,
 		return;
 	released_path = PATH("%s/%s/%s", facts->templates_released, version, name);
 	released = read_lines(released_path);
+	if (!has_other_setting(released, packaged) &&
+	    !has_other_setting(packaged, released))
+		return;
 	/* The words of a page are not settings. */
 	if (!streq(name, NO_LEADER_PAGE))
 		list_missing(packaged, own, false, &missing);
