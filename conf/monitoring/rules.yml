@@ -4,8 +4,19 @@ groups:
   - name: cmonha-ui
     interval: 5s
     rules:
+      # A node that is not scraped may be the one that leads or has the virtual IP. The alerts assume so only while this is 1:
+      # a target is down or a controller has none, and all nodes that know whether users are served say that they are.
+      # Otherwise it is 0 rather than absent, so that a 1 does not outlive a restart of Prometheus.
+      - record: cluster:cmonha_served_while_unscraped:bool
+        expr: >
+          (min by (job, cluster) (cmonha_users_served{job="cmonha-ui"}) and on (job, cluster)
+          (up{job="cmonha-ui"} == 0 or count by (job, cluster) (up{job="cmonha-ui"}) < max by (job, cluster) (cmonha_controllers)))
+          or 0 * max by (job, cluster) (up{job="cmonha-ui"})
       - alert: CmonhaUsersNotServed
-        expr: max by (job, cluster) (cmonha_users_served{job="cmonha-ui"}) == 0
+        # If all nodes are scraped and one of them knows of requests that pass, the next alert applies.
+        expr: >
+          max by (job, cluster) (cmonha_users_served{job="cmonha-ui"}) == 0
+          unless on (job, cluster) (cmonha_service_disputed == 1 unless on (job, cluster) up{job="cmonha-ui"} == 0)
         for: 15s
         labels: {severity: critical} # kind not-served
         annotations:
@@ -32,42 +43,62 @@ groups:
           (max by (job, cluster) (cmonha_has_data{job="cmonha-ui"} or cmonha_shown{job="cmonha-ui"}) == 0 or
           max by (job, cluster) (cmonha_shown{job="cmonha-ui"} or up{job="cmonha-ui"} == 0) == 0)
           unless on (job, cluster) cmonha_reason{cmonha_reason="two-leaders"} == 1
+          unless on (job, cluster) cluster:cmonha_served_while_unscraped:bool == 1
         for: 15s
         labels: {severity: critical} # kind no-data
         annotations:
-          summary: No node of {{ $labels.cluster }} can serve users, because there is no leader or no web UI responds.
+          summary: 'No node of {{ $labels.cluster }} can serve users, because there is no leader or no web UI responds: see "cmonha-ui status --cluster".'
           description: '"curl http://NODE:9201/" on a node says why; an election takes some seconds.'
       - alert: CmonhaTwoLeaders
         expr: max by (job, cluster) (cmonha_reason{job="cmonha-ui", cmonha_reason="two-leaders"}) == 1
         labels: {severity: critical} # kind two-leaders
         annotations:
-          summary: Two controllers of {{ $labels.cluster }} report that they are the leader; neither is shown.
+          summary: >-
+            Two controllers of {{ $labels.cluster }} claim to lead, so neither gets users:
+            if this persists, restart cmon on the earlier leader, which "cmonha-ui history" shows.
       - alert: CmonhaVipMissing
-        expr: max by (job, cluster, vip) (cmonha_vip_held{job="cmonha-ui"}) == 0
+        # The virtual IPs move together, so a node that has one of them should have all.
+        expr: >
+          max by (job, cluster, vip) (cmonha_vip_held{job="cmonha-ui"}) == 0
+          unless on (job, cluster) (cluster:cmonha_served_while_unscraped:bool == 1 unless on (job, cluster) cmonha_vip_held == 1)
         for: 10s
         labels: {severity: critical} # kind vip
         annotations:
-          summary: No node has the virtual IP {{ $labels.vip }}.
+          summary: 'No node of {{ $labels.cluster }} reports the virtual IP {{ $labels.vip }}: see "cmonha-ui status --cluster".'
       - alert: CmonhaNoProxy
-        expr: max by (job, cluster) (cmonha_takes_users{job="cmonha-ui"}) == 0
+        expr: >
+          max by (job, cluster) (cmonha_takes_users{job="cmonha-ui"}) == 0
+          unless on (job, cluster) cluster:cmonha_served_while_unscraped:bool == 1
         for: 10s
         labels: {severity: critical} # kind no-proxy
         annotations:
-          summary: No proxy of {{ $labels.cluster }} passes the check of the load balancer.
+          summary: >-
+            No proxy of {{ $labels.cluster }} passes the check of the load balancer:
+            run "cmonha-ui undrain" on a drained proxy, or "cmonha-ui status" on the others.
       - alert: CmonhaVipTwice
         expr: sum by (job, cluster, vip) (cmonha_vip_held{job="cmonha-ui"}) > 1
         for: 10s
         labels: {severity: critical} # kind vip
         annotations:
-          summary: '{{ $value }} nodes have the virtual IP {{ $labels.vip }}: VRRP advertisements are lost between them.'
+          summary: >-
+            {{ $value }} nodes of {{ $labels.cluster }} have the virtual IP {{ $labels.vip }}:
+            see "cmonha-ui status --cluster", and check that VRRP passes between them.
       - alert: CmonhaUsersElsewhere
+        # A node is not shown while one of its forwards is down. A HAProxy that has noticed this rightly uses its other forwards.
         expr: >
-          cmonha_haproxy_server_up{job="cmonha-ui"} == 1 unless on (job, cluster, server)
-          label_replace(cmonha_shown{job="cmonha-ui"} == 1, "server", "$1", "node", "(.*)")
+          cmonha_haproxy_server_up{job="cmonha-ui"} == 1
+          and on (job, cluster, server) label_replace(
+            cmonha_shown == 0 or (up{job="cmonha-ui"} == 0 unless on (job, cluster) cluster:cmonha_served_while_unscraped:bool == 1),
+            "server", "$1", "node", "(.*)")
+          unless on (job, cluster, node, server) (cmonha_haproxy_server_up == 0 and on (job, cluster, server) label_replace(
+            cmonha_problems{kind=~"forward|page-missing"} > 0 or cmonha_reason{cmonha_reason="ui-down"} == 1,
+            "server", "$1", "node", "(.*)"))
         for: 15s
         labels: {severity: critical} # kind wrong-server
         annotations:
-          summary: HAProxy of {{ $labels.node }} sends users to {{ $labels.server }}, which reports that it cannot serve users.
+          summary: >-
+            HAProxy of {{ $labels.node }} in {{ $labels.cluster }} sends users to {{ $labels.server }},
+            which does not report that it can serve them: see "cmonha-ui status --cluster".
       - alert: CmonhaVipMoved
         # Not for a drain, which is remembered a little longer than its move.
         expr: >
@@ -75,7 +106,7 @@ groups:
           unless on (job, cluster) (changes(cmonha_drained{job="cmonha-ui"}[6m]) > 0)
         labels: {severity: info}
         annotations:
-          summary: The virtual IP {{ $labels.vip }} has moved in the last five minutes.
+          summary: 'The virtual IP {{ $labels.vip }} of {{ $labels.cluster }} has moved in the last five minutes: see "cmonha-ui history".'
       - alert: CmonhaNodeSilent
         expr: >
           up{job="cmonha-ui"} == 0 unless on (job, instance) (last_over_time(cmonha_drained{job="cmonha-ui"}[1d]) == 1 and
@@ -83,13 +114,17 @@ groups:
         for: 15s
         labels: {severity: warning}
         annotations:
-          summary: cmonhachk of {{ $labels.node }} does not respond.
+          summary: >-
+            {{ $labels.node }} of {{ $labels.cluster }} is down, or Prometheus cannot reach its health check:
+            see "cmonha-ui status --cluster" on another node.
       - alert: CmonhaNotScraped
-        expr: absent(up{job="cmonha-ui"})
+        expr: >
+          absent(up{job="cmonha-ui"}) or
+          count by (job, cluster) (up{job="cmonha-ui"}) < max by (job, cluster) (cmonha_controllers)
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'Prometheus has no targets of the job cmonha-ui: see "targets" in cmonha-ui(8).'
+          summary: 'Prometheus lacks targets for {{ or $labels.cluster `every cluster` }}: give it the output of "cmonha-ui targets".'
       - alert: CmonhaClusterFilesDiffer
         expr: >
           count by (job, cluster) (count by (job, cluster, checksum) (cmonha_cluster_file_info{job="cmonha-ui"})) > 1 unless
@@ -98,52 +133,71 @@ groups:
         for: 10m
         labels: {severity: warning} # kind files-differ
         annotations:
-          summary: The nodes of {{ $labels.cluster }} have applied {{ $value }} different cluster files.
+          summary: >-
+            The nodes of {{ $labels.cluster }} have applied {{ $value }} different cluster files:
+            run "cmonha-ui apply --cluster" on the node with the right one.
       - alert: CmonhaVersionsDiffer
         expr: count by (job, cluster) (count by (job, cluster, version) (cmonha_build_info{job="cmonha-ui"})) > 1
         for: 1h
         labels: {severity: warning} # kind versions-differ
         annotations:
-          summary: The nodes of {{ $labels.cluster }} run {{ $value }} different versions of cmonha-ui.
+          summary: >-
+            The nodes of {{ $labels.cluster }} run {{ $value }} different versions of cmonha-ui:
+            upgrade the older nodes, which "cmonha-ui status --cluster" shows.
       - alert: CmonhaNotApplied
         expr: cmonha_cluster_file_edited{job="cmonha-ui"} == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: 'The cluster file of {{ $labels.node }} was edited and not applied: run "cmonha-ui apply --cluster" there.'
+          summary: >-
+            The cluster file of {{ $labels.node }} in {{ $labels.cluster }} was edited and not applied:
+            run "cmonha-ui apply --cluster" there.
       - alert: CmonhaReloadNeeded
         expr: cmonha_unit_outdated{job="cmonha-ui"} == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.unit }} of {{ $labels.node }} runs an older program than is installed: see "cmonha-ui status" there.'
+          summary: >-
+            {{ $labels.unit }} of {{ $labels.node }} in {{ $labels.cluster }} runs an older program than is installed:
+            see "cmonha-ui status" there.
       - alert: CmonhaServerDrained
         expr: max by (job, cluster, node, server) (cmonha_haproxy_server_drained{job="cmonha-ui"}) == 1
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: HAProxy of {{ $labels.node }} sends no users to {{ $labels.server }}, which an administrator disabled or drained.
+          summary: >-
+            HAProxy of {{ $labels.node }} in {{ $labels.cluster }} sends no users to {{ $labels.server }},
+            which an administrator disabled or drained: see "cmonha-ui status" on {{ $labels.node }}.
       - alert: CmonhaCertificateExpiring
         expr: (cmonha_certificate_expiry_timestamp_seconds{job="cmonha-ui"} - time() >= 0) < 21 * 86400
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: The certificate that {{ $labels.node }} serves expires in {{ $value | humanizeDuration }}.
+          summary: >-
+            The certificate that {{ $labels.node }} of {{ $labels.cluster }} serves expires in {{ $value | humanizeDuration }}:
+            renew it as "cmonha-ui status" says there.
       - alert: CmonhaCertificateExpired
         expr: cmonha_certificate_expiry_timestamp_seconds{job="cmonha-ui"} < time()
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The certificate that {{ $labels.node }} serves has expired, and browsers refuse it.
+          summary: >-
+            The certificate that {{ $labels.node }} of {{ $labels.cluster }} serves has expired, and browsers refuse it:
+            renew it as "cmonha-ui status" says there.
       - alert: CmonhaProblem
         # Severity and remedy are the node's own; before version 0.5.0 it names neither.
+        # A node is drained so that its controller and its web UI can be stopped or upgraded.
         expr: >
-          cmonha_problem_info{job="cmonha-ui", kind!~"certificate-expir.*|drained|not-applied|outdated"} or on (job, instance, kind)
-          cmonha_problems{job="cmonha-ui", kind!~"certificate-expir.*|drained|not-applied|outdated"} > 0
+          (cmonha_problem_info{job="cmonha-ui", kind!~"certificate-expir.*|drained|not-applied|outdated"} or on (job, instance, kind)
+          cmonha_problems{job="cmonha-ui", kind!~"certificate-expir.*|drained|not-applied|outdated"} > 0)
+          unless on (job, instance, kind)
+          (cmonha_problems{kind=~"controller|forward|not-following|page-missing"} and on (job, instance) cmonha_drained == 1)
         for: 1m
         labels: {severity: '{{ if eq $labels.severity "critical" }}critical{{ else }}warning{{ end }}'}
         annotations:
-          summary: '{{ $labels.node }} has a problem of kind {{ $labels.kind }}: {{ or $labels.remedy `see "cmonha-ui status"` }} there.'
+          summary: >-
+            {{ $labels.node }} of {{ $labels.cluster }} has a problem of kind {{ $labels.kind }}:
+            see "cmonha-ui status" there.{{ with $labels.remedy }} Remedy: {{ . }}.{{ end }}
 
   # What users get, from the job "cmonha-ui-haproxy". HAProxy can count only the requests that it reads: HTTPS needs a certificate.
   - name: cmonha-ui-users

@@ -84,7 +84,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "critical"}
             exp_annotations:
-              summary: 'No node of 10.0.0.200 can serve users, because there is no leader or no web UI responds.'
+              summary: 'No node of 10.0.0.200 can serve users, because there is no leader or no web UI responds: see "cmonha-ui status --cluster".'
               description: '"curl http://NODE:9201/" on a node says why; an election takes some seconds.'
       - eval_time: 3m10s
         alertname: CmonhaNoLeader
@@ -105,7 +105,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "critical"}
             exp_annotations:
-              summary: 'No node of 10.0.0.200 can serve users, because there is no leader or no web UI responds.'
+              summary: 'No node of 10.0.0.200 can serve users, because there is no leader or no web UI responds: see "cmonha-ui status --cluster".'
               description: '"curl http://NODE:9201/" on a node says why; an election takes some seconds.'
       - eval_time: 2m10s
         alertname: CmonhaNoLeader
@@ -124,7 +124,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", severity: "warning"}
             exp_annotations:
-              summary: 'Prometheus has no targets of the job cmonha-ui: see "targets" in cmonha-ui(8).'
+              summary: 'Prometheus lacks targets for every cluster: give it the output of "cmonha-ui targets".'
       - eval_time: 3m20s
         alertname: CmonhaNotScraped
         exp_alerts: []
@@ -142,7 +142,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "critical"}
             exp_annotations:
-              summary: 'Two controllers of 10.0.0.200 report that they are the leader; neither is shown.'
+              summary: 'Two controllers of 10.0.0.200 claim to lead, so neither gets users: if this persists, restart cmon on the earlier leader, which "cmonha-ui history" shows.'
       - eval_time: 2m10s
         alertname: CmonhaTwoLeaders
         exp_alerts: []
@@ -162,7 +162,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", vip: "10.0.0.200", severity: "critical"}
             exp_annotations:
-              summary: 'No node has the virtual IP 10.0.0.200.'
+              summary: 'No node of 10.0.0.200 reports the virtual IP 10.0.0.200: see "cmonha-ui status --cluster".'
       - eval_time: 2m10s
         alertname: CmonhaVipMissing
         exp_alerts: []
@@ -182,7 +182,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.101", severity: "critical"}
             exp_annotations:
-              summary: 'No proxy of 10.0.0.101 passes the check of the load balancer.'
+              summary: 'No proxy of 10.0.0.101 passes the check of the load balancer: run "cmonha-ui undrain" on a drained proxy, or "cmonha-ui status" on the others.'
       - eval_time: 2m10s
         alertname: CmonhaNoProxy
         exp_alerts: []
@@ -202,7 +202,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", vip: "10.0.0.200", severity: "critical"}
             exp_annotations:
-              summary: '2 nodes have the virtual IP 10.0.0.200: VRRP advertisements are lost between them.'
+              summary: '2 nodes of 10.0.0.200 have the virtual IP 10.0.0.200: see "cmonha-ui status --cluster", and check that VRRP passes between them.'
       - eval_time: 2m10s
         alertname: CmonhaVipTwice
         exp_alerts: []
@@ -222,7 +222,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", vip: "10.0.0.200", severity: "info"}
             exp_annotations:
-              summary: 'The virtual IP 10.0.0.200 has moved in the last five minutes.'
+              summary: 'The virtual IP 10.0.0.200 of 10.0.0.200 has moved in the last five minutes: see "cmonha-ui history".'
       - eval_time: 6m30s
         alertname: CmonhaVipMoved
         exp_alerts: []
@@ -242,7 +242,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", vip: "10.0.0.200", severity: "info"}
             exp_annotations:
-              summary: 'The virtual IP 10.0.0.200 has moved in the last five minutes.'
+              summary: 'The virtual IP 10.0.0.200 of 10.0.0.200 has moved in the last five minutes: see "cmonha-ui history".'
   - name: users are sent elsewhere than to the leader
     interval: 5s
     input_series:
@@ -263,7 +263,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", backend: "cmonha_ui_81_servers", server: "cc2", severity: "critical"}
             exp_annotations:
-              summary: 'HAProxy of cc3 sends users to cc2, which reports that it cannot serve users.'
+              summary: 'HAProxy of cc3 in 10.0.0.200 sends users to cc2, which does not report that it can serve them: see "cmonha-ui status --cluster".'
       - eval_time: 2m10s
         alertname: CmonhaUsersElsewhere
         exp_alerts: []
@@ -281,7 +281,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", severity: "warning"}
             exp_annotations:
-              summary: 'cmonhachk of cc3 does not respond.'
+              summary: 'cc3 of 10.0.0.200 is down, or Prometheus cannot reach its health check: see "cmonha-ui status --cluster" on another node.'
       - eval_time: 2m10s
         alertname: CmonhaNodeSilent
         exp_alerts: []
@@ -304,7 +304,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "warning"}
             exp_annotations:
-              summary: 'The nodes of 10.0.0.200 have applied 2 different cluster files.'
+              summary: 'The nodes of 10.0.0.200 have applied 2 different cluster files: run "cmonha-ui apply --cluster" on the node with the right one.'
       - eval_time: 23m
         alertname: CmonhaClusterFilesDiffer
         exp_alerts: []
@@ -330,7 +330,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "warning"}
             exp_annotations:
-              summary: 'The nodes of 10.0.0.200 have applied 2 different cluster files.'
+              summary: 'The nodes of 10.0.0.200 have applied 2 different cluster files: run "cmonha-ui apply --cluster" on the node with the right one.'
   - name: a drained node is silent until after its drain
     interval: 5s
     input_series:
@@ -349,7 +349,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", severity: "warning"}
             exp_annotations:
-              summary: 'cmonhachk of cc3 does not respond.'
+              summary: 'cc3 of 10.0.0.200 is down, or Prometheus cannot reach its health check: see "cmonha-ui status --cluster" on another node.'
   - name: versions differ
     interval: 5s
     input_series:
@@ -369,7 +369,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "warning"}
             exp_annotations:
-              summary: 'The nodes of 10.0.0.200 run 2 different versions of cmonha-ui.'
+              summary: 'The nodes of 10.0.0.200 run 2 different versions of cmonha-ui: upgrade the older nodes, which "cmonha-ui status --cluster" shows.'
       - eval_time: 70m
         alertname: CmonhaVersionsDiffer
         exp_alerts: []
@@ -390,7 +390,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", severity: "warning"}
             exp_annotations:
-              summary: 'The cluster file of cc3 was edited and not applied: run "cmonha-ui apply --cluster" there.'
+              summary: 'The cluster file of cc3 in 10.0.0.200 was edited and not applied: run "cmonha-ui apply --cluster" there.'
       - eval_time: 18m30s
         alertname: CmonhaNotApplied
         exp_alerts: []
@@ -410,24 +410,24 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", kind: "unit", severity: "warning"}
             exp_annotations:
-              summary: 'cc3 has a problem of kind unit: see "cmonha-ui status" there.'
+              summary: 'cc3 of 10.0.0.200 has a problem of kind unit: see "cmonha-ui status" there.'
       - eval_time: 3m20s
         alertname: CmonhaProblem
         exp_alerts: []
   - name: a problem has the node's severity and remedy, and is one alert
     interval: 5s
     input_series:
-      - series: 'cmonha_problems{job="cmonha-ui", node="cc3", instance="i", kind="new"}'
+      - series: 'cmonha_problems{job="cmonha-ui", cluster="c", node="cc3", instance="i", kind="new"}'
         values: '1x30'
-      - series: 'cmonha_problem_info{job="cmonha-ui", node="cc3", instance="i", kind="new", severity="critical", remedy="mend it"}'
+      - series: 'cmonha_problem_info{job="cmonha-ui", cluster="c", node="cc3", instance="i", kind="new", severity="critical", remedy="mend it"}'
         values: '1x30'
     alert_rule_test:
       - eval_time: 2m
         alertname: CmonhaProblem
         exp_alerts:
-          - exp_labels: {job: "cmonha-ui", node: "cc3", instance: "i", kind: "new", severity: "critical", remedy: "mend it"}
+          - exp_labels: {job: "cmonha-ui", cluster: "c", node: "cc3", instance: "i", kind: "new", severity: "critical", remedy: "mend it"}
             exp_annotations:
-              summary: 'cc3 has a problem of kind new: mend it there.'
+              summary: 'cc3 of c has a problem of kind new: see "cmonha-ui status" there. Remedy: mend it.'
   - name: no leader for web UIs that follow it; then two, which is another alert
     interval: 5s
     input_series:
@@ -443,7 +443,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "c", severity: "critical"}
             exp_annotations:
-              summary: 'No node of c can serve users, because there is no leader or no web UI responds.'
+              summary: 'No node of c can serve users, because there is no leader or no web UI responds: see "cmonha-ui status --cluster".'
               description: '"curl http://NODE:9201/" on a node says why; an election takes some seconds.'
       - eval_time: 2m
         alertname: CmonhaNoLeader
@@ -464,7 +464,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", unit: "cmonha-ui-haproxy.service", severity: "warning"}
             exp_annotations:
-              summary: 'cmonha-ui-haproxy.service of cc3 runs an older program than is installed: see "cmonha-ui status" there.'
+              summary: 'cmonha-ui-haproxy.service of cc3 in 10.0.0.200 runs an older program than is installed: see "cmonha-ui status" there.'
       - eval_time: 12m
         alertname: CmonhaProblem
         exp_alerts: []
@@ -487,7 +487,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", server: "cc1", severity: "warning"}
             exp_annotations:
-              summary: 'HAProxy of cc3 sends no users to cc1, which an administrator disabled or drained.'
+              summary: 'HAProxy of cc3 in 10.0.0.200 sends no users to cc1, which an administrator disabled or drained: see "cmonha-ui status" on cc3.'
       - eval_time: 35m
         alertname: CmonhaServerDrained
         exp_alerts: []
@@ -507,7 +507,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", severity: "warning"}
             exp_annotations:
-              summary: 'The certificate that cc3 serves expires in 20d 23h 57m 0s.'
+              summary: 'The certificate that cc3 of 10.0.0.200 serves expires in 20d 23h 57m 0s: renew it as "cmonha-ui status" says there.'
       - eval_time: 5m
         alertname: CmonhaCertificateExpired
         exp_alerts: []
@@ -533,7 +533,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", severity: "critical"}
             exp_annotations:
-              summary: 'The certificate that cc3 serves has expired, and browsers refuse it.'
+              summary: 'The certificate that cc3 of 10.0.0.200 serves has expired, and browsers refuse it: renew it as "cmonha-ui status" says there.'
       - eval_time: 5m
         alertname: CmonhaCertificateExpiring
         exp_alerts: []
