@@ -42,6 +42,27 @@ const hue = e => {
 return [...document.querySelectorAll(arguments[0])].map(e => [e.textContent, hue(e)]);
 """
 
+# Whether the notice of an old page can be seen without scrolling, and whether anything at all is green.
+AGE = """
+const tab = window[arguments[0]], notice = tab.document.querySelector('[role=status]');
+const isGreen = c => { const [r, g, b] = (c.match(/\\d+/g) ?? []).map(Number); return g > r + 5 && g > b + 5; };
+const colours = e => { const s = tab.getComputedStyle(e); return [s.color, s.backgroundColor, s.fill]; };
+const isSeen = notice.offsetHeight > 0 && notice.getBoundingClientRect().top >= 0;
+return [isSeen ? notice.innerText : "", [...tab.document.querySelectorAll('body *')].flatMap(colours).some(isGreen)];
+"""
+
+
+def is_fresh(browser: Browser, tab: str = "self") -> bool:
+    """Whether the page has something green, and no notice. `tab` is the variable that has its window."""
+    notice, is_green = browser.run(AGE, tab)
+    return is_green and not notice
+
+
+def is_stale(browser: Browser, why: str, tab: str = "self") -> bool:
+    """Whether the page has nothing green, and says that it is out of date for this reason."""
+    notice, is_green = browser.run(AGE, tab)
+    return not is_green and "out of date" in notice and why in notice
+
 
 def hues(browser: Browser, selector: str) -> dict[str, str]:
     """The text of each such element, and whether it is grey, green, yellow or red."""

@@ -13,7 +13,7 @@ import checks
 from webdriver import Browser, wait_until
 
 NODES = ("cc1", "cc2", "cc3")
-NO_LEADER = "No ClusterControl leader right now"
+NO_LEADER = "No ClusterControl node is available right now"
 SERVED = "Users are served"
 ATTENTION = "Users are served, but the cluster needs attention"
 UNSERVED = "Users are not served"
@@ -35,11 +35,12 @@ class Lab:
         """The active node."""
         return self.do("vip").split()[0]
 
-    def page(self, path: str = "/") -> str:
-        """The URL of the page of the cluster, with the password of the active node."""
-        lines = self.do("exec", self.holder(), "cat", "/etc/cmonha-ui/stats.passwords").splitlines()
+    def page(self, path: str = "/", node: str = "") -> str:
+        """The URL of the page of the cluster with its password, at this node or else at the virtual IP."""
+        address = f"10.0.0.{101 + NODES.index(node)}" if node else self.vip
+        lines = self.do("exec", node or self.holder(), "cat", "/etc/cmonha-ui/stats.passwords").splitlines()
         password = next(line.split()[1] for line in lines if line.startswith("stats"))
-        return f"http://stats:{password}@{self.vip}:9600{path}"
+        return f"http://stats:{password}@{address}:9600{path}"
 
     def lead(self, node: str) -> None:
         """Leadership to this node."""
@@ -117,12 +118,26 @@ class Run:
         browser.run("document.querySelector('a[href=\"?period=hour\"]').click()")
         wait_until("the incident", lambda: checks.has(browser, "The last hour") and checks.has(browser, "leader cc1 -> cc2"))
 
+    def grows_old(self, browser: Browser) -> None:
+        """A paused page goes out of date, and one that reloads does so only when its node loses power.
+
+        chromedriver cannot look at a tab whose reload hangs, so the paused page opens that tab and looks at it.
+        """
+        holder = self._lab.holder()
+        self._off = next(name for name in NODES if name not in ("cc2", holder))
+        url = self._lab.page("/still", self._off)
+        wait_until("all is well", lambda: (browser.open(url), checks.heading(browser) == SERVED)[1])
+        assert checks.is_fresh(browser)
+        browser.run("window.tab = open('/', '', 'popup'); scrollTo(0, document.body.scrollHeight)")
+        wait_until("the paused page is old", lambda: checks.is_stale(browser, "paused"))
+        checks.is_readable(browser)
+        wait_until("the other one is not", lambda: checks.is_fresh(browser, "tab"))
+        self._lab.do("power-off", self._off)
+        wait_until("the dead node's page is old", lambda: checks.is_stale(browser, "another node", "tab"), limit=30)
+        browser.run("tab.close()")
+
     def node_down(self, browser: Browser) -> None:
         """A warning, and no more: users are served."""
-        holder = self._lab.holder()
-        node = next(name for name in NODES if name not in ("cc2", holder))
-        self._lab.do("power-off", node)
-        self._off = node
         self.see(browser, ATTENTION, "cc2 is the leader")
         wait_until("it is missed", lambda: checks.has(browser, "2 of 3"))
         # The other HAProxy may still be on its way to the leader, which is red.
@@ -206,6 +221,7 @@ def main() -> int:
         run.case("TLS: an open UI goes from cc1 to cc2", lambda: run.taken_along(user, secure, "cc1", "cc2"))
         run.case("no leader: the reasons, then the UI by itself", lambda: run.no_leader(page, user))
         lab.lead("cc2")
+        run.case("a paused page, and that of a node without power, are out of date", lambda: run.grows_old(page))
         run.case("a node is off: a warning", lambda: run.node_down(page))
         run.case("it returns, and a user is counted", lambda: run.node_returns(page, user))
     return 1 if run.failed else 0

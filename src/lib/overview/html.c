@@ -85,6 +85,17 @@ static const char head[] =
     ".away{fill:url(#hatch);stroke:var(--calm)}"
     "details{margin-top:1.5rem}summary{cursor:pointer;font-weight:600;margin:0 0 .6rem}"
     "footer{margin-top:2.25rem}"
+    /*
+     * A browser keeps showing a page while its reload waits for a dead node. After the
+     * time of four reloads, the page therefore loses its green and shows a notice.
+     */
+    "body,.stale{animation:fade 0s 20s forwards}"
+    "@keyframes fade{to{--good:var(--text);--good-back:var(--card)}}"
+    ".stale{animation-name:reveal;display:block;visibility:hidden;height:0;margin:0;"
+    "position:sticky;top:0;border-radius:.4rem;background:var(--warn);"
+    "color:var(--card)}"
+    "@keyframes reveal{to{visibility:visible;height:auto;margin-bottom:1rem;"
+    "padding:.55rem 1rem}}"
     "nav ul{display:flex;flex-wrap:wrap;gap:.25rem 1.5rem;font-size:1rem;"
     "color:var(--text)}"
     "@media(max-width:54rem){body{padding:1.25rem .9rem 2rem}"

@@ -16,7 +16,7 @@
  */
 #define HTML_POLICY                                                                    \
 	"default-src 'none'; "                                                         \
-	"style-src 'sha256-p1fZuvt+YK0iDerE5LqpbpyHs3S+ACWeqlyGpu9L1Co='; "            \
+	"style-src 'sha256-DteAmIi08KqcBfK8UepcNPibH4z7uhy4KP171no+bw0='; "            \
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 /*

@@ -3,6 +3,9 @@
 #include "overview/html.h"
 #include "overview/page.h"
 
+/* The page also appears while there is a leader, for example if its web UI is down. */
+#define HEADING "No ClusterControl node is available right now"
+
 static enum reason
 reason_of(const json_t *node)
 {
@@ -66,11 +69,7 @@ page_add_no_leader(struct text *page, const struct cluster *cluster,
 			    json_pack("{s:s, s:s}", "name", cluster->nodes[i].name,
 				"words", describe(node)));
 	html_add_page(page, whole,
-	    json_pack("{s:s, s:i, s:b, s:o}", "title",
-		cluster->show == SHOW_ANY ||
-			json_is_false(member(judged, "needs_leader"))
-		    ? "No ClusterControl node is available right now"
-		    : "No ClusterControl leader right now",
-		"refresh", view->refresh, "judged", judged && cluster->node_count > 0,
+	    json_pack("{s:s, s:i, s:b, s:o}", "title", HEADING, "refresh",
+		view->refresh, "judged", judged && cluster->node_count > 0,
 		"controllers", controllers));
 }

@@ -12,6 +12,11 @@
 
 /* clang-format off */
 static const char present[] =
+    /* Only the style reveals this notice, so that a text browser does not show it at once. */
+    "<p class=\"stale\" role=\"status\" hidden><strong>This page is out of date.</strong> "
+    "It shows the cluster at " HTML_TIME ". "
+    "{{#refresh}}It has not been able to reload: try the address of another node.{{/refresh}}"
+    "{{^refresh}}Its refresh is paused.{{/refresh}}</p>\n"
     "<header>\n<h1 class=\"{{class}}\">{{headline}}</h1>\n"
     "{{#judged}}<p>{{#since}}Since " HTML_TIME ", for {{duration}}. {{/since}}{{cause}}</p>\n{{/judged}}"
     "</header>\n<main>\n"
@@ -241,6 +246,7 @@ make_present(
 			    nodes, make_node(&cluster->nodes[i], node, view));
 	}
 	set_headline(all, cluster, judged, view);
+	event_words_set_time(all, view->second, 0);
 	json_object_set_new(all, "nodes", nodes);
 	json_object_set_new(all, "vips", json_deep_copy(member(judged, "vips")));
 	member_set_string(all, "entrance",

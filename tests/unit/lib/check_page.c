@@ -355,11 +355,13 @@ START_TEST(reloads_unless_it_is_not_to)
 
 	overview_has("<meta http-equiv=\"refresh\" content=\"5\">");
 	overview_has("<a href=\"/still\">");
+	page_has("</time>. It has not been able to reload: try the address of");
 	still.refresh = 0;
 	text_clear(&page);
 	page_add_overview(&page, reported_cluster, NULL, &still);
 	page_lacks("http-equiv");
 	page_lacks("/still");
+	page_has("</time>. Its refresh is paused.</p>");
 }
 END_TEST
 
@@ -464,6 +466,7 @@ START_TEST(no_leader_page_names_the_cause)
 	reported_all_is_well();
 	reported_unknown(0, causes[_i].claim, causes[_i].reason);
 	no_leader_has(causes[_i].words);
+	page_has(H1("critical", "No ClusterControl node is available right now"));
 }
 END_TEST
 

@@ -26,8 +26,7 @@ static const struct edit {
     {"cmonha-ui-check.socket", "ListenStream={{check_port}}",
 	"ListenStream=10.0.0.101:9201"},
     {"cmonha-ui-check.service", "--node {{name}}", "--node {{name}} --source rpc"},
-    {"no-leader.http", "<h1>No ClusterControl leader right now</h1>",
-	"<h1>Call 555-0100</h1>"},
+    {"no-leader.http", " right now</h1>", ": call 555-0100</h1>"},
 };
 
 static void
@@ -86,10 +85,10 @@ are_alike(const char *directory, const char *other, const char *name)
 static void
 expect_of(const char *directory, const char *version, const struct edit *edit)
 {
-	/* That keepalived.conf lacks only the variable for the default VRRP version. */
-	bool is_old =
-	    !are_alike(directory, TODAY, edit->name) &&
-	    !(streq(edit->name, "keepalived.conf") && streq(version, "0.12.0"));
+	/* These lack only a comment, or the variable for the default VRRP version. */
+	bool is_old = !are_alike(directory, TODAY, edit->name) &&
+		      !(streq(edit->name, "keepalived.conf") &&
+			  (streq(version, "0.12.0") || streq(version, "0.13.0")));
 	char *unchanged = format_string("/%s: warning: is the unchanged template of "
 					"version %s",
 	    edit->name, version);
