@@ -193,6 +193,39 @@ expired_end() { expiring_end; }
 no_targets_begin() { rm "$PROMETHEUS/cmonha-ui/lab.json"; }
 no_targets_end() { make_targets; }
 
+# is_true_for SECONDS QUERY: it was true at each of the last so many seconds.
+is_true_for() { is_true "count_over_time(($2)[$1s:1s]) >= $1"; }
+
+# only_alerts NAMES QUERY: once the query has been true for longer than any of the rules waits, just these alerts fire.
+only_alerts() { is_true_for 10 "$2" && [ "$(alerts | grep -vx CmonhaVipMoved | xargs)" = "$1" ]; }
+
+unscraped_leader() {
+	local node
+	node=$(holder)
+	make_leader "$node"
+	wait_until "$CLEARS" nothing_fires || wrong "before the fault: $(alerts | xargs)"
+	node_exec "$node" nft 'add table inet hidden; add chain inet hidden in { type filter hook input priority 0; }
+		add rule inet hidden in ip saddr 10.0.0.10 tcp dport 9201 drop'
+	wait_until "$FIRES" only_alerts CmonhaNodeSilent 'up{job="cmonha-ui"} == 0' || wrong "while users are served: $(alerts | xargs)"
+	no_leader_begin
+	wait_until "$FIRES" fires CmonhaNoLeader || wrong "while its controller hangs: $(alerts | xargs)"
+	no_leader_end
+	node_exec "$node" nft delete table inet hidden
+	page_of_leader 30 || wrong "the VIP does not show the leader afterwards"
+}
+
+work_on_drained_node() {
+	local node
+	node=$(other "$(leader)")
+	wait_until "$CLEARS" nothing_fires || wrong "before the drain: $(alerts | xargs)"
+	node_exec "$node" cmonha-ui drain
+	node_exec "$node" systemctl stop cmon.service
+	wait_until "$FIRES" only_alerts '' 'cmonha_problems{kind="controller"} > 0' || wrong "during the drain: $(alerts | xargs)"
+	node_exec "$node" cmonha-ui undrain
+	wait_until "$FIRES" fires CmonhaProblem || wrong "after the drain: $(alerts | xargs)"
+	node_exec "$node" systemctl start cmon.service
+}
+
 every_alert_was_made() {
 	sed -n 's/ *- alert: //p' "$SHIPPED/rules.yml" | sort >"$LAB_RUN/shipped"
 	awk '{ print $1 }' "$LAB_RUN/alerts.table" | sort | diff "$LAB_RUN/shipped" - || wrong "these alerts were not tested"
@@ -221,6 +254,8 @@ t_run "CmonhaVipMoved: keepalived of the active node is stopped" alert CmonhaVip
 t_run "CmonhaNoProxy: without a virtual IP, all proxies are drained" alert CmonhaNoProxy no_proxy
 t_run "CmonhaUsersElsewhere: HAProxy of cc3 checks the leader in place of a follower" alert CmonhaUsersElsewhere elsewhere
 t_run "CmonhaNodeSilent: frames to and from cc3 are lost" alert CmonhaNodeSilent silent
+t_run "a leader and holder that Prometheus cannot reach is only a warning, until users are not served" unscraped_leader
+t_run "a stopped controller raises no alert until its node's drain ends" work_on_drained_node
 t_run "CmonhaNotScraped: the file of targets is gone" alert CmonhaNotScraped no_targets
 t_run "CmonhaClusterFilesDiffer: another cluster file is applied on cc3" alert CmonhaClusterFilesDiffer files_differ
 t_run "CmonhaNotApplied: an edit on cc3" alert CmonhaNotApplied edited
