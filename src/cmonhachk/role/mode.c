@@ -5,7 +5,8 @@
 #include "clustercontrol/peer_check.h"
 #include "clustercontrol/timing.h"
 
-/* The evidence of a node is one of these, or "id " and the ID. */
+/* The evidence of a node is one of these words. The first is followed by the ID. */
+#define EVIDENCE_ID      "id"
 #define EVIDENCE_HA      "ha"
 #define EVIDENCE_PENDING "pending"
 
@@ -125,7 +126,7 @@ mode_tell(
 	if (mode->saw_ha || claim != ROLE_UNKNOWN)
 		snprintf(text, EVIDENCE_MAX, EVIDENCE_HA);
 	else if (mode->has_info)
-		snprintf(text, EVIDENCE_MAX, "id %s", mode->info.pool_id);
+		snprintf(text, EVIDENCE_MAX, EVIDENCE_ID " %s", mode->info.pool_id);
 	else
 		snprintf(text, EVIDENCE_MAX, "%s",
 		    mode->request.running ? EVIDENCE_PENDING : "");
@@ -153,4 +154,58 @@ mode_judge(struct mode_evidence *mode, bool awaits_list)
 	mode->is_pool = is_member && !is_contradicted(mode) &&
 			(mode->is_pool || !(awaits_list || mode_is_pending(mode)));
 	return mode->is_pool;
+}
+
+static bool
+has_id(const char *evidence)
+{
+	return starts_with(evidence, EVIDENCE_ID " ") &&
+	       !streq(evidence, EVIDENCE_ID " ");
+}
+
+/* Returns how many nodes report that evidence, this one included. */
+static size_t
+count_reports(const struct mode_evidence *mode, const char *own, const char *evidence)
+{
+	size_t count = streq(own, evidence);
+
+	FOR_EACH (peer, mode->peers, mode->config->peer_count)
+		count += streq(peer->evidence, evidence);
+	return count;
+}
+
+/* Returns whether another pool ID is at least as common as that of `evidence`. */
+static bool
+is_outside(const struct mode_evidence *mode, const char *own, const char *evidence)
+{
+	size_t peers = mode->config->peer_count;
+	/* Controllers without an ID form no pool, however many they are. */
+	size_t count = has_id(evidence) ? count_reports(mode, own, evidence) : 0;
+
+	if (!starts_with(evidence, EVIDENCE_ID))
+		return false;
+	for (size_t i = 0; i <= peers; i++) {
+		const char *other = i < peers ? mode->peers[i].evidence : own;
+
+		if (has_id(other) && !streq(other, evidence) &&
+		    count_reports(mode, own, other) >= count)
+			return true;
+	}
+	return false;
+}
+
+void
+mode_list_outsiders(const struct mode_evidence *mode, struct text *names)
+{
+	const struct config *config = mode->config;
+	char own[EVIDENCE_MAX];
+
+	mode_tell(mode, ROLE_UNKNOWN, own);
+	if (count_reports(mode, own, EVIDENCE_HA))
+		return;
+	if (is_outside(mode, own, own))
+		text_add_item(names, config->name);
+	for (size_t i = 0; i < config->peer_count; i++)
+		if (is_outside(mode, own, mode->peers[i].evidence))
+			text_add_item(names, config->peers[i].name);
 }

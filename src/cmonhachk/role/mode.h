@@ -57,4 +57,10 @@ bool mode_judge(struct mode_evidence *mode, bool awaits_list);
 void mode_tell(
     const struct mode_evidence *mode, enum role claim, char text[static EVIDENCE_MAX]);
 
+/*
+ * Appends the nodes whose pool ID is not the most common one; in a tie, those of both
+ * sides. With a sign of CMON HA the IDs mean nothing, and no node is named.
+ */
+void mode_list_outsiders(const struct mode_evidence *mode, struct text *names);
+
 #endif

@@ -354,7 +354,7 @@ describe_role(struct probe *probe, struct verdict *verdict)
 	verdict->claim = own->reply.role;
 	verdict->listed = own->source == SOURCE_S9S ? own->dated : NEVER;
 	verdict->reason = own->reply.reason;
-	memcpy(verdict->detail, own->reply.detail, REPLY_DETAIL);
+	own_role_explain(own, verdict);
 	memcpy(verdict->s9s_fault, own->s9s_fault, REPLY_DETAIL);
 	memcpy(verdict->doubt, own->doubt, REPLY_DETAIL);
 	memcpy(verdict->word, *own->reply.word ? own->reply.word : own->ping.word,

@@ -360,6 +360,23 @@ own_role_judge_again(struct own_role *own)
 	treat_as_pool(own);
 }
 
+void
+own_role_explain(const struct own_role *own, struct verdict *verdict)
+{
+	const char *detail = own->reply.detail;
+	AUTO(text) outsiders = {0};
+
+	if (own->mode == MODE_UNKNOWN && may_be_pool(own))
+		mode_list_outsiders(&own->evidence, &outsiders);
+	if (outsiders.length)
+		verdict_set_detail(verdict,
+		    "%s%sthe pool ID differs on %s: a new controller must join the pool, "
+		    "and a secondary needs roles = proxy",
+		    detail, *detail ? "; " : "", outsiders.data);
+	else
+		verdict_set_detail(verdict, "%s", detail);
+}
+
 bool
 own_role_needs_no_leader(const struct own_role *own)
 {

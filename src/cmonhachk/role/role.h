@@ -67,6 +67,9 @@ void own_role_judge(struct own_role *own, clock_ms_t deadline);
 bool own_role_awaits_evidence(const struct own_role *own);
 void own_role_judge_again(struct own_role *own);
 
+/* Writes the detail of the verdict, which also says why no pool was found. */
+void own_role_explain(const struct own_role *own, struct verdict *verdict);
+
 /* A controller of a pool, or one that stands alone, has no leader. */
 bool own_role_needs_no_leader(const struct own_role *own);
 

@@ -2,6 +2,10 @@
 
 #define NEEDS_S9S                                                                      \
 	"With CMON HA the role must then come from s9s: make \"s9s controller --list\" work for root on every controller."
+#define FOR_SECONDARY                                                                  \
+	"For a primary with a secondary, write roles = proxy in the secondary's section."
+#define FOR_ONE_DATABASE                                                               \
+	"Write show = any in section [ui] only if all controllers write to one database."
 
 static const struct {
 	const char *name;
@@ -33,9 +37,7 @@ static const struct {
     [REASON_MALFORMED] = {"malformed",
 	"The controller's reply is not a valid CMON reply."},
     [REASON_NO_STATUS] = {"no-status",
-	"The controller's reply contains no role. " NEEDS_S9S
-	" If this ClusterControl does not use "
-	"CMON HA, and all its controllers share their data, write show = any in section [ui]."},
+	"The controller's reply contains no role. " NEEDS_S9S " " FOR_SECONDARY},
     [REASON_UNKNOWN_STATUS] = {"unknown-status",
 	"The controller reports a role that is neither leader nor follower."},
     [REASON_REDIRECTED] = {"redirected", "The controller redirects to another "
@@ -46,11 +48,10 @@ static const struct {
     [REASON_REJECTED] = {"rejected",
 	"The controller rejected the request, and may not know the ping. " NEEDS_S9S},
     [REASON_HA_NOT_ENABLED] = {"ha-not-enabled",
-	"The controller knows no other controllers: CMON HA is not enabled. "
-	"Write show = any in section [ui] only if it is the only controller, or if all share their data."},
+	"The controller knows no other controllers: CMON HA is not enabled. " FOR_SECONDARY
+	" " FOR_ONE_DATABASE},
     [REASON_POOL] = {"pool",
-	"The controller is in a controller pool, which has no leader. If all controllers share their data, write show = any "
-	"in section [ui]."},
+	"The controller is in a controller pool, which has no leader. " FOR_ONE_DATABASE},
 
     [REASON_SERVING] = {"serving",
 	"Its controller and its web interface respond, and users may be sent to every "

@@ -10,6 +10,8 @@
 #define LEADER_OUTSIDE                                                                 \
 	"if this lasts longer than an election, their leader is outside the cluster "  \
 	"file: find it with \"s9s controller --list --long\", and add its node or stop its cmon"
+#define IF_SECONDARY                                                                   \
+	" If it is a secondary controller, write roles = proxy in its section instead."
 
 static void
 add_no_data(const struct cluster_state *state, const char *reasons, json_t *findings)
@@ -298,11 +300,27 @@ list_notes(const struct cluster *cluster, const struct answer *answers)
 	return notes;
 }
 
+/*
+ * A lone controller with a pool ID looks like the last member of a pool. If the stopped
+ * one is its secondary, then starting it, as its node advises, is the wrong remedy.
+ */
+static bool
+may_be_secondary(
+    const struct cluster_state *state, const json_t *status, const json_t *problem)
+{
+	return state->mode == MODE_POOL &&
+	       cluster_count(state->cluster, NODE_CONTROLLER) == 2 &&
+	       member_is(problem, "kind", "controller") &&
+	       member_is(status, "reason", "refused");
+}
+
 /* What the node reports, but for what the whole cluster's findings say better. */
 static void
-judge_node(const struct node *node, const struct answer *answer, bool has_strays,
-    json_t *findings)
+judge_node(
+    const struct cluster_state *state, size_t at, bool has_strays, json_t *findings)
 {
+	const struct node *node = &state->cluster->nodes[at];
+	const struct answer *answer = &state->answers[at];
 	json_t *problem;
 	size_t i;
 
@@ -323,7 +341,9 @@ judge_node(const struct node *node, const struct answer *answer, bool has_strays
 			member_is(answer->status, "reason", "two-leaders")))
 			continue;
 		finding = finding_add(findings, "node", member_text(problem, "remedy"),
-		    "%s: %s", node->name, member_string(problem, "text"));
+		    "%s: %s%s", node->name, member_string(problem, "text"),
+		    may_be_secondary(state, answer->status, problem) ? IF_SECONDARY
+								     : "");
 		of_node(finding, node);
 		if (finding_severity(problem) > finding_severity(finding))
 			json_object_set(
@@ -383,8 +403,7 @@ judgement_find(const struct cluster_state *state, json_t *findings)
 		judge_servers(cluster, answers, cluster->nodes[i].name,
 		    answers[i].status, findings);
 		if (!is_away(cluster, answers, i))
-			judge_node(
-			    &cluster->nodes[i], &answers[i], has_strays, findings);
+			judge_node(state, i, has_strays, findings);
 	}
 	return vips;
 }

@@ -3,9 +3,11 @@
  * only look so.
  */
 #include <poll.h>
+#include <stdio.h>
 #include <unistd.h>
 
 #include "clustercontrol/timing.h"
+#include "role/mode.h"
 #include "s9s/listing.h"
 #include "probed.h"
 #include "scratch.h"
@@ -157,6 +159,35 @@ START_TEST(a_pool_is_what_all_nodes_agree_on)
 }
 END_TEST
 
+static const struct {
+	const char *own_id, *peers[2], *names;
+} outsiders[] = {
+    {"p", {"id p", "id p"}, ""},
+    {"p", {"id p", "id q"}, "peer1"},
+    {"q", {"id p", "id p"}, "self"},
+    {"p", {"id ", "id "}, "peer0, peer1"},
+    {"", {"id p", ""}, "self"},
+    {"p", {"id q", "pending"}, "self, peer0"},
+    {"", {"id ", "id "}, ""},
+    {"p", {"id q", "ha"}, ""},
+};
+
+START_TEST(the_nodes_with_another_pool_id_are_named)
+{
+	struct mode_evidence mode = {.config = config, .has_info = true};
+	AUTO(text) names = {0};
+
+	snprintf(config->name, sizeof(config->name), "self");
+	snprintf(
+	    mode.info.pool_id, sizeof(mode.info.pool_id), "%s", outsiders[_i].own_id);
+	for (size_t i = 0; i < 2; i++)
+		snprintf(
+		    mode.peers[i].evidence, EVIDENCE_MAX, "%s", outsiders[_i].peers[i]);
+	mode_list_outsiders(&mode, &names);
+	ck_assert_str_eq(text_string(&names), outsiders[_i].names);
+}
+END_TEST
+
 START_TEST(a_sign_of_ha_is_not_forgotten_for_a_pool_id)
 {
 	config->cluster.show = SHOW_AUTO;
@@ -249,6 +280,8 @@ unit_suite(void)
 	    peers, controllers_without_a_leader, 0, COUNT_OF(leaderless));
 	tcase_add_loop_test(
 	    peers, a_pool_is_what_all_nodes_agree_on, 0, COUNT_OF(evidence));
+	tcase_add_loop_test(
+	    peers, the_nodes_with_another_pool_id_are_named, 0, COUNT_OF(outsiders));
 	tcase_add_test(peers, a_sign_of_ha_is_not_forgotten_for_a_pool_id);
 	tcase_add_test(peers, no_pool_before_s9s_has_answered);
 	tcase_add_loop_test(
