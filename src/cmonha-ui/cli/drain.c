@@ -256,7 +256,8 @@ print_consequences(
 	else
 		printf("the virtual IP is on %s\n", holder ? holder : "no other node");
 	drain_notice_users(cluster, self, answers, &lines);
-	if (cluster_state_find(cluster, answers).leader == self)
+	if (cluster_state_find(cluster, answers).leader == self &&
+	    cluster_count(cluster, NODE_CONTROLLER) > 1)
 		text_addf(&lines,
 		    "its controller leads, and CMON cannot hand that over: an "
 		    "election of 5 to 7.5 s will follow when it stops\n");

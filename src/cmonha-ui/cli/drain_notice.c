@@ -112,6 +112,10 @@ drain_notice_users(const struct cluster *cluster, const struct node *self,
 	const json_t *own = answers[self - cluster->nodes].status;
 
 	add_own_users(cluster, self, answers, lines);
+	if (self->roles & NODE_CONTROLLER &&
+	    cluster_count(cluster, NODE_CONTROLLER) == 1)
+		text_addf(lines,
+		    "it has the only controller, so nobody is served while it is stopped\n");
 	/* A shared login leads each user to a node that has the session. */
 	if (cluster_keeps_users(cluster) && !cluster->shared_login &&
 	    view_takes_users(own, cluster))

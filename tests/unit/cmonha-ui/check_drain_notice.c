@@ -58,6 +58,22 @@ START_TEST(users)
 }
 END_TEST
 
+START_TEST(the_only_controller)
+{
+	struct node *nodes = reported_cluster->nodes;
+	AUTO(text) lines = {0};
+
+	nodes[1].roles = NODE_PROXY;
+	nodes[2].roles = NODE_PROXY;
+	reported_all_is_well();
+	drain_notice_users(reported_cluster, &nodes[1], reported_answers, &lines);
+	ck_assert_str_eq(text_string(&lines), "");
+	drain_notice_users(reported_cluster, &nodes[0], reported_answers, &lines);
+	ck_assert_str_eq(text_string(&lines),
+	    "it has the only controller, so nobody is served while it is stopped\n");
+}
+END_TEST
+
 START_TEST(users_behind_a_load_balancer)
 {
 	AUTO(text) lines = {0};
@@ -131,6 +147,7 @@ unit_suite(void)
 
 	tcase_add_checked_fixture(cases, reported_begin, reported_end);
 	tcase_add_loop_test(cases, users, 0, COUNT_OF(users_rows));
+	tcase_add_test(cases, the_only_controller);
 	tcase_add_test(cases, users_behind_a_load_balancer);
 	tcase_add_loop_test(cases, others, 0, COUNT_OF(others_rows));
 	suite_add_tcase(suite, cases);
