@@ -1,9 +1,11 @@
 #include "preflight/preflight.h"
 
 #include <net/if.h>
+#include <net/if_arp.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/ioctl.h>
 
 #include "base/file.h"
 #include "base/listener_program.h"
@@ -264,6 +266,26 @@ check_check(const struct machine *machine, const struct plan *plan,
 }
 
 /*
+ * Returns whether the interface carries bare IP packets, as WireGuard, GRE and tun do.
+ * Its routes need no gateway, but no address can move there by ARP. The flag
+ * IFF_POINTOPOINT would miss the tunnels that have several peers.
+ */
+static bool
+is_ip_tunnel(const char *interface)
+{
+	AUTO_CLOSE int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	struct ifreq request = {0};
+	int type;
+
+	snprintf(request.ifr_name, sizeof(request.ifr_name), "%s", interface);
+	if (fd < 0 || ioctl(fd, SIOCGIFHWADDR, &request) < 0)
+		return false;
+	type = request.ifr_hwaddr.sa_family;
+	return type != ARPHRD_ETHER && type != ARPHRD_INFINIBAND &&
+	       type != ARPHRD_LOOPBACK;
+}
+
+/*
  * Returns whether VRRP reaches the address without a router. keepalived would not
  * accept routed packets.
  */
@@ -289,22 +311,26 @@ check_segment(const struct cluster *cluster, const struct applied *applied,
 	    network_find(facts->addresses, &self->address);
 	bool is_new = !applied->self || !(applied->self->roles & NODE_PROXY) ||
 		      !address_equal(&applied->self->address, &self->address);
-	bool has_vip_network =
-	    network_is_on_link(facts->interface, &cluster->vips.at[0].address);
+	bool is_tunnel = is_ip_tunnel(facts->interface);
+	bool has_vip_network = !is_tunnel && network_is_on_link(facts->interface,
+						 &cluster->vips.at[0].address);
 	AUTO(text) distant = {0};
 
 	FOR_EACH_NODE (node, cluster)
 		if (own && node != self && node->roles & NODE_PROXY &&
-		    !is_neighbour(own, &node->address))
+		    (is_tunnel || !is_neighbour(own, &node->address)))
 			text_add_item(&distant, node->name);
 	if (distant.length)
 		(is_new && !has_vip_network ? problem_error : problem_warning)(problems,
 		    (struct place){.line = self->line, .section = self->section},
-		    "a router is between this node and %s, but all proxies must share one "
+		    "a router is between this node and %s%s, but all proxies must share one "
 		    "network segment: write \"roles = controller\" for the nodes that "
 		    "are not on the segment of the virtual IP, or \"vip = none\" if "
 		    "you have a load balancer",
-		    distant.data);
+		    distant.data,
+		    is_tunnel
+			? PATH(" (%s is a tunnel without Ethernet)", facts->interface)
+			: "");
 }
 
 /* Each step needs the one before. */

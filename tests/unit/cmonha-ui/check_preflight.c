@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 
 #include "apply/facts.h"
+#include "base/member.h"
 #include "listening.h"
 #include "own_network.h"
 #include "parsed.h"
@@ -537,6 +538,46 @@ START_TEST(vip_is_used)
 }
 END_TEST
 
+#define ONE_PROXY "[cluster]\nvip = 10.9.0.200\n[node cc1]\naddress = 10.9.0.1\n"
+
+static const struct {
+	const char *mode, *file;
+	bool is_applied;
+	size_t errors, warnings;
+} tunnels[] = {
+    {"tun", SMALL(""), false, 1, 0},
+    {"tun", SMALL(""), true, 0, 1},
+    {"tun", ONE_PROXY, false, 0, 0},
+    {"tap", SMALL(""), false, 0, 0},
+};
+
+START_TEST(only_a_tunnel_with_ethernet_is_a_segment)
+{
+	size_t mentions = 0;
+
+	if (access("/dev/net/tun", R_OK | W_OK) < 0) {
+		skip_test("/dev/net/tun is missing, or needs root");
+		return;
+	}
+	if (!own_network_enter())
+		return;
+	own_network_ip("tuntap add wan0 mode %s", tunnels[_i].mode);
+	own_network_ip("address add 10.9.0.1/24 dev wan0");
+	own_network_ip("link set wan0 up");
+	if (tunnels[_i].is_applied) {
+		scratch_put("root" CLUSTER_FILE_APPLIED, tunnels[_i].file, 0644);
+		scratch_put("root" NODE_FILE, "cc1\n", 0644);
+	}
+	check_link(tunnels[_i].file);
+	FOR_EACH_ITEM (finding, parsed_problems.findings)
+		if (strstr(member_string(finding, "text"),
+			"wan0 is a tunnel without Ethernet"))
+			mentions++;
+	ck_assert_uint_eq(parsed_problems.errors, tunnels[_i].errors);
+	ck_assert_uint_eq(mentions, tunnels[_i].errors + tunnels[_i].warnings);
+}
+END_TEST
+
 static const char *const routes[] = {"default via 10.9.0.200",
     "10.7.0.0/16 via 10.9.0.200 table 7",
     "default nexthop via 10.9.0.7 nexthop via 10.9.0.200"};
@@ -746,6 +787,8 @@ unit_suite(void)
 	    cases, key_of_the_controller, 0, sizeof(pins) / sizeof(pins[0]));
 	tcase_add_test(cases, interface_exists);
 	tcase_add_test(cases, vip_is_used);
+	tcase_add_loop_test(
+	    cases, only_a_tunnel_with_ethernet_is_a_segment, 0, COUNT_OF(tunnels));
 	tcase_add_loop_test(
 	    cases, vip_is_a_gateway, 0, sizeof(routes) / sizeof(routes[0]));
 	tcase_add_loop_test(
