@@ -6,15 +6,18 @@
 /* This is longer than a node caches its result. */
 #define AGAIN_MS 1100
 
-/* Returns NULL if the reporting node has not tried the port. */
+/* Prefers an attempt that has succeeded. Returns NULL if the node has made none. */
 static const json_t *
 find_attempt(const struct answer *report, const char *node, json_int_t port)
 {
+	const json_t *found = NULL;
+
 	FOR_EACH_ITEM (attempt, member(report->status, "ports"))
 		if (member_is(attempt, "node", node) &&
-		    member_integer(attempt, "port") == port)
-			return attempt;
-	return NULL;
+		    member_integer(attempt, "port") == port &&
+		    !json_is_null(member(found, "error")))
+			found = attempt;
+	return found;
 }
 
 /*
@@ -60,18 +63,23 @@ verify_judge_tcp(
 	for (size_t to = 0; to < cluster->node_count; to++)
 		FOR_EACH_IN (port, &ports)
 			passed += judge_port(cluster, reports, to, *port, findings);
+	verify_judge_round_trips(cluster, reports, findings);
 	return passed;
 }
 
+/* Fills `reports`, and judges them together with the `earlier` ones, if any. */
 static size_t
-try_once(const struct verification *verification, json_t *findings)
+try_once(const struct verification *verification, const struct answer *earlier,
+    struct answer *reports, json_t *findings)
 {
 	const struct cluster *cluster = verification->cluster;
-	AUTO_ANSWERS(reports);
 	size_t passed;
 
 	json_array_clear(findings);
 	query_path(cluster, "/ports", cluster->deadline + VERIFY_MS, -1, reports);
+	for (size_t i = 0; earlier && i < cluster->node_count; i++)
+		json_array_extend(member(reports[i].status, "ports"),
+		    member(earlier[i].status, "ports"));
 	passed = verify_judge_tcp(cluster, reports, findings);
 	for (size_t i = 0; i < cluster->node_count; i++)
 		if (!json_is_array(member(reports[i].status, "ports")))
@@ -86,20 +94,24 @@ try_once(const struct verification *verification, json_t *findings)
 }
 
 /*
- * Retries once, because one lost packet does not prove that a firewall blocks the port.
+ * Retries once, because one lost packet proves neither a blocked port nor a long
+ * round trip.
  */
 void
 verify_tcp(struct verification *verification)
 {
 	json_auto_t *findings = json_array();
-	size_t passed = try_once(verification, findings);
+	AUTO_ANSWERS(first);
+	AUTO_ANSWERS(second);
+	size_t passed = try_once(verification, NULL, first, findings);
 
 	if (json_array_size(findings)) {
 		poll(NULL, 0, AGAIN_MS);
-		passed = try_once(verification, findings);
+		passed = try_once(verification, first, second, findings);
 	}
 	if (passed)
 		json_array_append_new(verification->seen,
 		    json_sprintf("%zu TCP connections between the nodes", passed));
 	json_array_extend(verification->findings, findings);
+	verify_blame_round_trip(verification);
 }

@@ -62,6 +62,15 @@ size_t verify_judge_tcp(
     const struct cluster *cluster, const struct answer *reports, json_t *findings);
 
 /*
+ * The first function finds a round trip in those responses that is too long for the
+ * health checks. If there is such a finding, the second replaces the remedies of its
+ * symptoms (round_trip.c).
+ */
+void verify_judge_round_trips(
+    const struct cluster *cluster, const struct answer *reports, json_t *findings);
+void verify_blame_round_trip(struct verification *verification);
+
+/*
  * Tries VRRP to the other proxies and back, and looks for other hosts with the same
  * router ID (vrrp.c).
  */

@@ -1,6 +1,7 @@
 #include "overview/reach.h"
 
 #include <errno.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <string.h>
 #include <unistd.h>
@@ -42,6 +43,22 @@ begin_node(
 		begin(attempts, node, *port);
 }
 
+/*
+ * The kernel has timed the handshake, so a busy host does not lengthen the result. A
+ * handshake that was repeated would include the wait for the lost packet.
+ */
+static void
+add_round_trip(json_t *result, int fd)
+{
+	struct tcp_info info;
+	socklen_t length = sizeof(info);
+
+	if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &length) < 0)
+		return;
+	if (info.tcpi_total_retrans == 0)
+		member_set_integer(result, "round_trip_ms", info.tcpi_rtt / 1000);
+}
+
 json_t *
 reach_find(const struct cluster *cluster, const struct node *self)
 {
@@ -61,6 +78,8 @@ reach_find(const struct cluster *cluster, const struct node *self)
 			member_set_string(result, "error", "no answer");
 		else if (network_finish_connect(wait.fd) < 0)
 			member_set_string(result, "error", strerror(errno));
+		else
+			add_round_trip(result, wait.fd);
 		close(wait.fd);
 	}
 	return json_pack("{s:o}", "ports", attempts.results);

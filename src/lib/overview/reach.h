@@ -11,9 +11,9 @@
 #include "cluster/cluster.h"
 
 /*
- * Returns {ports: [{node, port, error}]} for json_decref(); `error` is null if the
- * connection succeeds. All ports are tried at once, for at most half of the check's
- * deadline.
+ * Returns {ports: [{node, port, error, round_trip_ms}]} for json_decref(). `error` is
+ * null if the connection succeeds, and the last member is absent if it was not
+ * measured. All ports are tried at once, for at most half of the check's deadline.
  */
 json_t *reach_find(const struct cluster *cluster, const struct node *self);
 

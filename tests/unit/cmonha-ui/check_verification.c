@@ -165,6 +165,73 @@ START_TEST(blocked_or_closed)
 }
 END_TEST
 
+#define ATTEMPT(rest) "{\"node\": \"cc3\", \"port\": 9201, \"error\": " rest "}"
+#define TOOK(ms)      ATTEMPT("null, \"round_trip_ms\": " #ms)
+#define LOST          ATTEMPT("\"no answer\"")
+
+/* These are cc1's attempts in both tries. */
+static const struct {
+	const char *attempts;
+	int interval;
+	unsigned roles; /* of cc3 */
+	const char *advice;
+} trips[] = {
+    {TOOK(249), 250, NODE_CONTROLLER, NULL},
+    {TOOK(250), 250, NODE_CONTROLLER, "set interval = 1s "},
+    {TOOK(120), 100, NODE_CONTROLLER, "set interval = 1s "},
+    {TOOK(300), 1000, NODE_CONTROLLER, NULL},
+    {TOOK(1200), 1000, NODE_CONTROLLER, "set interval = 3s "},
+    /* No HAProxy checks a node without a controller. */
+    {TOOK(300), 250, NODE_PROXY, NULL},
+    /* One packet is late or lost. */
+    {TOOK(1000) "," TOOK(0), 250, NODE_CONTROLLER, NULL},
+    {TOOK(0) "," TOOK(1000), 250, NODE_CONTROLLER, NULL},
+    {LOST "," TOOK(300), 250, NODE_CONTROLLER, "set interval = 1s "},
+    {TOOK(300) "," LOST, 250, NODE_CONTROLLER, "set interval = 1s "},
+    {ATTEMPT("null") "," TOOK(300), 250, NODE_CONTROLLER, "set interval = 1s "},
+    /* An earlier version measures nothing. */
+    {ATTEMPT("null"), 250, NODE_CONTROLLER, NULL},
+};
+
+START_TEST(round_trips)
+{
+	AUTO_FREE char *report = format_string("{\"ports\": [%s]}", trips[_i].attempts);
+
+	reported_cluster->interval = trips[_i].interval;
+	reported_cluster->nodes[2].roles = trips[_i].roles;
+	answer(0, report);
+	answer(2, OF_CC3("null"));
+	verify_judge_tcp(reported_cluster, verification.answers, verification.findings);
+	ck_assert_uint_eq(
+	    json_array_size(verification.findings), trips[_i].advice != NULL);
+	FOR_EACH_ITEM (finding, verification.findings)
+		ck_assert(
+		    starts_with(member_string(finding, "remedy"), trips[_i].advice));
+}
+END_TEST
+
+START_TEST(a_long_round_trip_replaces_the_remedies_of_its_symptoms)
+{
+	json_t *findings = verification.findings;
+	json_t *page = finding_add(findings, "no-page", "open it", "no page");
+	json_t *cut_off = finding_add(findings, "node", "open it", "cc2: cut off");
+	json_t *full = finding_add(findings, "node", "delete", "cc2: full");
+
+	answer(1, "{\"problems\": [{\"kind\": \"cut-off\", \"remedy\": \"open it\"},"
+		  "{\"kind\": \"full\", \"remedy\": \"delete\"}]}");
+	member_set_string(cut_off, "node", "cc2");
+	member_set_string(full, "node", "cc2");
+	verify_blame_round_trip(&verification);
+	ck_assert_str_eq(member_string(page, "remedy"), "open it");
+	finding_add(findings, "round-trip", NULL, "too far");
+	verify_blame_round_trip(&verification);
+	ck_assert(strstr(member_string(page, "remedy"), "raise interval"));
+	ck_assert(strstr(member_string(cut_off, "remedy"), "raise interval"));
+	ck_assert_str_eq(member_string(full, "remedy"), "delete");
+	ck_assert_int_eq(finding_severity(page), SEVERITY_CRITICAL);
+}
+END_TEST
+
 START_TEST(s9s_is_compared_with_the_checks)
 {
 	struct listing listing = {.has_list = true, .leader_name = "cc1.example.net"};
@@ -203,6 +270,8 @@ unit_suite(void)
 	tcase_add_test(cases, firewall_is_asked);
 	tcase_add_test(cases, clocks);
 	tcase_add_test(cases, web_uis);
+	tcase_add_loop_test(cases, round_trips, 0, COUNT_OF(trips));
+	tcase_add_test(cases, a_long_round_trip_replaces_the_remedies_of_its_symptoms);
 	tcase_add_test(cases, s9s_is_compared_with_the_checks);
 	tcase_add_test(cases, blocked_or_closed);
 	suite_add_tcase(suite, cases);
