@@ -1,0 +1,90 @@
+# shellcheck shell=sh disable=SC2154 # the variables are those of ./one
+# A primary and a secondary, by the manuals: the installation, a planned switch, and the loss and return of the primary.
+# LAB_CCMGR=FILE runs it with the real web UI server.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+# shellcheck source=../hosts/setups.sh
+. "$repository/tests/hosts/setups.sh"
+
+SETUPS=conf/man/cmonha-ui.7.md TASKS=conf/man/cmonha-ui-tasks.7.md
+
+# switches OLD NEW WORDS: edits the file on NEW as the task does on cc2, and runs the task's command that has these words.
+switches() {
+	exchange=
+	[ "$1" = cc1 ] || exchange='/cc[12]/y/12/21/; s/\.101$/.102/; t; s/\.102$/.101/'
+	exits 0 "$2" systemctl start cmon
+	example "$TASKS" 'Switch to the secondary' roles
+	types 0 "$2" "sed -i '/^\[node/,\$d' $CONF && sed '$exchange' example >>$CONF"
+	example "$TASKS" 'Switch to the secondary' "$3"
+	types 0 "$2" "$(sed "$exchange" example)"
+}
+# rejoins NEW: runs the task's last step there.
+rejoins() {
+	example "$TASKS" 'Switch to the secondary' verify
+	types 0 "$1" '. ./example'
+}
+boots() {
+	host boot "$1"
+	cp "$HOSTS/$1/pid" "pid.$1"
+}
+advises() { ! is_well cc1 && grep -F "$1" out; }
+
+LAB_UI=ccmgr HOSTS_ELECTIONS=no host up cc1 cc2
+give_ssh cc1 cc2
+for node in cc1 cc2; do
+	exits 0 $node sed -i 's/--peers [^ ]* --leader [^ ]*/--no-ha --rpc-bind 127.0.0.1 --habit pool-id=own/' $CMON_UNIT
+	exits 0 $node systemctl start cmon-proxy
+	await_web_ui $node
+done
+exits 0 cc1 systemctl start cmon
+
+example "$SETUPS" 'A primary and a secondary' 1
+put cc1 $CONF <example
+example "$SETUPS" 'A primary and a secondary' 2
+types 0 cc1 '. ./example'
+is "users get the primary" works_at cc1
+
+# The administrator does not know of the line.
+types 0 cc1 "cp $CONF right.conf && sed -i /^roles/d $CONF && cmonha-ui apply --cluster"
+eventually "the advice for a stopped secondary names the line" advises 'If it is a secondary controller, write roles = proxy'
+exits 0 cc2 systemctl start cmon
+eventually "so does that for a running one" advises 'a secondary needs roles = proxy'
+types 0 cc1 "sed '/^vip/a preempt = yes' right.conf >$CONF && cmonha-ui apply --cluster"
+eventually "a running secondary is no problem" is_well cc1
+
+exits 0 cc1 cmonha-ui drain
+says out 'nobody is served while it is stopped'
+is "the secondary has the virtual IP" holds cc2
+is "its proxy leads to the primary" works_at cc1
+exits 0 cc1 cmonha-ui undrain
+eventually "the virtual IP returns" holds cc1
+
+host power-off cc1 >/dev/null
+eventually "the secondary takes the virtual IP" holds cc2
+is_not "its controller gets no users before the switch" works $VIP
+switches cc1 cc2 --skip
+eventually "users get the promoted secondary" works_at cc2
+
+record_addresses cc2
+boots cc1
+eventually "the former primary's proxy still leads to its own controller" works_at cc1 10.0.0.101
+eventually "it has stayed a backup for longer than a takeover needs" reports cc1 '.vrrp.state == "backup" and .uptime_ms > 15000'
+lacks addresses $VIP
+is "users stay with the new primary in spite of preempt" works_at cc2
+rejoins cc2
+is "the former primary's proxy leads there too" works_at cc2 10.0.0.101
+
+exits 0 cc2 systemctl stop cmon
+switches cc2 cc1 verify
+eventually "users get cc1 after a planned switch back" works_at cc1
+
+# Behind a load balancer, only the administrator can keep users from a returning primary.
+types 0 cc1 "sed -i '/^preempt/d; s/^vip.*/vip = none/' $CONF && cmonha-ui apply --cluster"
+host power-off cc1 >/dev/null
+switches cc1 cc2 --skip
+eventually "the new primary passes the load balancer's check" host exec client curl -f -m 20 http://10.0.0.102:81/cmonha-ui/ready
+boots cc1
+eventually "so does the former primary" host exec client curl -f -m 20 http://10.0.0.101:81/cmonha-ui/ready
+rejoins cc2
+for proxy in 10.0.0.101 10.0.0.102; do is "$proxy leads to the new primary" works_at cc2 $proxy; done
