@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "cluster/finding.h"
 #include "clustercontrol/timing.h"
 #include "overview/cluster_state.h"
 #include "overview/view.h"
@@ -120,12 +121,35 @@ are_web_uis_waiting(const struct cluster *cluster, const struct answer *answers)
 	return is_any_shown;
 }
 
+/*
+ * Controllers that are only assumed to be a pool may be followers, which have no data.
+ * Returns that problem if every node that is thought to have the data reports it.
+ */
+static const json_t *
+find_doubt(const struct cluster *cluster, const struct answer *answers)
+{
+	const json_t *doubt = NULL;
+
+	FOR_EACH (answer, answers, cluster->node_count) {
+		if (!view_has_data(answer->status))
+			continue;
+		doubt = NULL;
+		FOR_EACH_ITEM (problem, member(answer->status, "problems"))
+			if (member_is(problem, "kind", "mode-assumed"))
+				doubt = problem;
+		if (!doubt)
+			break;
+	}
+	return doubt;
+}
+
 bool
 users_served_judge(const struct cluster *cluster,
     const struct answer answers[static NODES_MAX], struct text *reason)
 {
 	const struct cluster_state state = cluster_state_find(cluster, answers);
 	bool has_fault = state.cause != CAUSE_NONE && state.cause < CAUSE_SILENT_CHECKS;
+	const json_t *doubt = find_doubt(cluster, answers);
 
 	if (!state.has_data && explain_undecided(cluster, answers, reason))
 		return false;
@@ -134,6 +158,12 @@ users_served_judge(const struct cluster *cluster,
 		    cause_sentence(state.cause, cluster));
 		if (!state.has_data)
 			quote_controllers(cluster, answers, reason);
+		return false;
+	}
+	if (doubt) {
+		AUTO_FREE char *line = finding_format(doubt);
+
+		text_addf(reason, "%s", text_make_printable(line));
 		return false;
 	}
 	if (are_web_uis_waiting(cluster, answers)) {

@@ -567,6 +567,8 @@ await_data(struct remote_run *run, clock_ms_t patience, struct text *reason)
 	const struct cluster *cluster = &run->context->cluster;
 	clock_ms_t deadline = clock_now() + patience;
 
+	/* For so long a check may still report what it has seen before the change. */
+	poll(NULL, 0, FOLLOW_MEMORY_MS);
 	for (;; poll(NULL, 0, PAUSE_MS)) {
 		AUTO_ANSWERS(answers);
 

@@ -69,6 +69,19 @@ START_TEST(leader_behind_broken_holder_is_not_enough)
 }
 END_TEST
 
+START_TEST(assumed_pool_is_not_enough)
+{
+	reported_pool();
+	for (size_t i = 0; i < 3; i++) {
+		expect_reason(NULL);
+		json_object_set_new(reported_answers[i].status, "problems",
+		    json_pack("[{s:s, s:s, s:s}]", "kind", "mode-assumed", "text",
+			"assumed", "remedy", "make s9s work"));
+	}
+	expect_reason("assumed: make s9s work");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -80,6 +93,7 @@ unit_suite(void)
 	tcase_add_test(cases, each_reason_is_quoted_once);
 	tcase_add_test(cases, page_without_leader_is_not_enough);
 	tcase_add_test(cases, leader_behind_broken_holder_is_not_enough);
+	tcase_add_test(cases, assumed_pool_is_not_enough);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
