@@ -47,7 +47,6 @@ says err 'this host needs vrrp_version = 2'
 chooses 2 --vip $VIP --node $PAIR --set cluster.advert_interval=1s
 chooses 2 --vip "$VIP, fd00::200/64" --node $PAIR
 says out 'sends wrong checksums in VRRP version 3'
-edit 's/^#\(advert_interval\|lost_adverts\) /\1 /'
 exits 0 cc1 cmonha-ui render
 says out 'advert_int 1.00'
 says out 'down_timer_adverts 3'
