@@ -57,7 +57,8 @@ is_locked() { ! node_exec cc3 flock --nonblock /var/lib/cmonha-ui/lock true; }
 erased_everywhere() {
 	local node
 	for node in cc1 cc2; do
-		node_exec "$node" dnf -y remove cmonha-ui >"$LAB_RUN/erase.log" 2>&1 || wrong "$node: $(tail -n 15 "$LAB_RUN/erase.log")"
+		node_exec "$node" sh -c "$(example_in conf/man/cmonha-ui.7.md Uninstall 1 | grep ^dnf) -y" >"$LAB_RUN/erase.log" 2>&1 ||
+			wrong "$node: $(tail -n 15 "$LAB_RUN/erase.log")"
 		is_gone "$node"
 	done
 }

@@ -47,7 +47,9 @@ failover() {
 }
 
 purge() {
-	node_exec "$1" apt-get purge -q cmonha-ui >"$LAB_RUN/purge.$1" 2>&1 || wrong "$1: $(tail -n 20 "$LAB_RUN/purge.$1")"
+	local line
+	line=$(example_in conf/man/cmonha-ui.7.md Uninstall 1 | grep ^apt)
+	node_exec "$1" sh -c "$line" >"$LAB_RUN/purge.$1" 2>&1 || wrong "$1: $(tail -n 20 "$LAB_RUN/purge.$1")"
 	diff "$LAB_RUN/before.$1" <(files_of "$1") || wrong "the purge has left or changed these files on $1"
 }
 
