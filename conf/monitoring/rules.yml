@@ -66,8 +66,10 @@ groups:
         annotations:
           summary: 'No node of {{ $labels.cluster }} reports the virtual IP {{ $labels.vip }}: see "cmonha-ui status --cluster".'
       - alert: CmonhaNoProxy
+        # Only proxies have that metric. The second line covers a cluster without a virtual IP in which only controllers are left.
         expr: >
-          max by (job, cluster) (cmonha_takes_users{job="cmonha-ui"}) == 0
+          max by (job, cluster) (cmonha_takes_users{job="cmonha-ui"} or
+          (up{job="cmonha-ui"} == 0 and on (job, cluster) cmonha_has_data == 1 unless on (job, cluster) cmonha_vip_held)) == 0
           unless on (job, cluster) cluster:cmonha_served_while_unscraped:bool == 1
         for: 10s
         labels: {severity: critical} # kind no-proxy

@@ -54,6 +54,10 @@ def states(entrance: str, no_entrance: str) -> Iterator[tuple[str, State, str]]:
             yield f"{name}, the leader is unscraped, served {served}", hidden | {SERVED: served}, alerts
         yield f"{name}, a follower with the users is unscraped", setup | {"up": "101", entrance: "010"}, "NodeSilent"
         yield f"{name}, two are unscraped", setup | {"up": "001"}, "NodeSilent"
+    # Every node exports cmonha_vip_held, but only a proxy exports cmonha_takes_users.
+    only_controller = {"up": "100", entrance: "010" if entrance == VIP else "-11"} | {server(n): "---" for n in NODES}
+    yield "all proxies are unscraped", only_controller, "NodeSilent"
+    yield "all proxies are down", only_controller | {SERVED: "---"}, f"NodeSilent {no_entrance}"
 
     # Requests that pass excuse nothing while all nodes are scraped.
     yield "no leader", {HAS_DATA: "000"}, "NoLeader"
