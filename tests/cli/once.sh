@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # the variables are those of ./one
+# shellcheck shell=sh disable=SC2034,SC2154 # the variables are those of ./one
 # A write request is carried out at most once, although the browser retries it whenever its connection breaks.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh

@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # the variables are those of ./one
+# shellcheck shell=sh disable=SC2034,SC2154 # the variables are those of ./one
 # A failed read, a failed call of systemctl or a failed write leaves no damage once its cause is gone.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
@@ -71,6 +71,15 @@ run "chmod u-w $FITNESS; rm $STATE/drain"
 eventually "its end cannot be passed on to keepalived" has_logged "fault: cannot write"
 run "chmod u+w $FITNESS"
 eventually "the virtual IP returns" holds cc1
+
+# A keepalived that is killed reports nothing, so the state stays MASTER.
+eventually "the watcher knows that" watcher_reports '.vrrp.state == "master"'
+run "kill -KILL \$(cat /run/keepalived-cmonha-ui/vrrp.pid); cmonha-ui hook keepalived-stopped"
+forget
+run 'touch /run/systemd/fail.start.cmonha-ui-active.target; systemctl restart cmonha-ui-watch'
+eventually "the start of the active target fails" has_logged "Job for cmonha-ui-active.target failed"
+let_watcher_act
+is_not "it is not repeated without the virtual IP" has_logged 'active.target" has failed: trying again'
 
 # A mount point cannot be replaced.
 run "mount -n --bind $YAML $YAML"
