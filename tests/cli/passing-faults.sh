@@ -36,6 +36,8 @@ is "space is reserved for the result of s9s" host exec cc1 test -s /run/cmonha-u
 
 FILES="$FITNESS $STATE/cluster.conf $STATE/node /run/keepalived-cmonha-ui/loaded.conf /etc/cmonha-ui/keepalived.conf"
 forget
+run "chmod u-r $FITNESS"
+let_watcher_act
 run "chmod u-r $FILES; touch $STATE /run/keepalived-cmonha-ui/loaded.conf"
 label="while the watcher cannot read its files"
 let_watcher_act

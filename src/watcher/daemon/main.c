@@ -169,7 +169,7 @@ read_fitness(void)
 }
 
 /*
- * After a failure the node is judged anew. Otherwise an "unfit" that has remained in
+ * After a failure the node is judged again. Otherwise an "unfit" that has remained in
  * the file would be taken for the word of HAProxy's unit, and never be corrected.
  */
 static void
