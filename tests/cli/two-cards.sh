@@ -47,3 +47,14 @@ for option in '' --node=cc2; do
 	exits 78 cc2 cmonha-ui status $option
 	says err 'node cc2, but does not have its address 10.0.1.102'
 done
+says err 'into the cluster file'
+
+# The host is renumbered, and the file already has its new address.
+give_ssh cc1 cc2
+exits 0 cc2 sh -ec "ip address add 10.0.1.112/24 dev eth2; sed -i s/10.0.1.102/10.0.1.112/g $CONF /etc/systemd/system/cmon.service
+	systemctl restart cmon"
+exits 78 cc2 cmonha-ui status
+says err 'or apply a cluster file'
+exits 0 cc2 env PATH="$here/own:$PATH" cmonha-ui apply --cluster
+says err 'does not have its address 10.0.1.102'
+lacks err 'restore that address'

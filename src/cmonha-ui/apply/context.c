@@ -170,6 +170,20 @@ needs_address(const struct context *context)
 		   !*cluster_interface(&context->cluster, self, &context->addresses));
 }
 
+/*
+ * No edit changes a stored file. An apply reads the previous one too, while it puts the
+ * new address in force.
+ */
+static const char *
+advise_on_lost_address(const struct context *context)
+{
+	if (context->is_behind)
+		return ": restore that address, or apply a cluster file that has the host's present one";
+	if (context->defaults_file || streq(context->file, CLUSTER_FILE_APPLIED))
+		return " any more";
+	return ": restore that address, or write the host's present one into the cluster file";
+}
+
 /* Logs an error and returns true if the node that runs here lacks its address. */
 static bool
 has_lost_address(const struct context *context)
@@ -181,9 +195,8 @@ has_lost_address(const struct context *context)
 	if (*context->machine.root || !node || applied_has_address(applied) ||
 	    context_has_node_address(context) || (name && !streq(name, node->name)))
 		return false;
-	log_warnx(
-	    "this host was set up as node %s, but does not have its address %s: restore that address, or write the host's present one into the cluster file",
-	    node->name, ADDRESS_TEXT(&node->address));
+	log_warnx("this host was set up as node %s, but does not have its address %s%s",
+	    node->name, ADDRESS_TEXT(&node->address), advise_on_lost_address(context));
 	return true;
 }
 
