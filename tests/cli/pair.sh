@@ -45,6 +45,18 @@ example "$SETUPS" 'A primary and a secondary' 2
 types 0 cc1 '. ./example'
 is "users get the primary" works_at cc1
 
+inventory_agrees() {
+	HOME=$here LC_ALL=C.UTF-8 ansible-inventory -i example --list </dev/null | jq -r '._meta.hostvars | to_entries[] |
+		"[node \(.key)]", (.value | {address: .ansible_host} + .cmonha_ui_node_settings | to_entries[] | "\(.key) = \(.value)")' >sections
+	host exec cc1 sed -n "/^\[node/,\$p" $CONF | diff - sections
+}
+example conf/provisioning/ansible/README.md 'A primary and a secondary' 1
+if command -v ansible-inventory >/dev/null; then
+	is "the collection's inventory describes the same nodes" inventory_agrees
+else
+	skip "the collection's inventory: ansible-inventory is not installed"
+fi
+
 # The administrator does not know of the line.
 types 0 cc1 "cp $CONF right.conf && sed -i /^roles/d $CONF && cmonha-ui apply --cluster"
 eventually "the advice for a stopped secondary names the line" advises 'If it is a secondary controller, write roles = proxy'
