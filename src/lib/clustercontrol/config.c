@@ -52,8 +52,7 @@ is_unreadable(const char *path, bool logs)
 	return failed.error != 0;
 }
 
-/* A file that was unreadable from the start has been logged, and may stay so for good.
- */
+/* A file that was never readable is not logged again, as it may stay so for good. */
 bool
 config_is_outdated(const struct config *config)
 {
@@ -67,8 +66,8 @@ config_is_outdated(const struct config *config)
 bool
 config_is_irreplaceable(const struct config *config)
 {
-	const struct watched_file *file =
-	    &config->watched[0]; /* see find_cluster_file() */
+	/* find_cluster_file() adds this one first. */
+	const struct watched_file *file = &config->watched[0];
 
 	return config->cluster.node_count && file->stamp &&
 	       is_unreadable(file->path, true);
@@ -294,8 +293,7 @@ config_create(const struct config_options *options)
 	} else {
 		use_cmon_env(config, &env);
 	}
-	/* A named file is only compared with the applied one, which is not watched
-	 * then. */
+	/* The comparison of a named file with the applied one must be repeated too. */
 	if (options->file &&
 	    failed_reads_have(&failed, BELOW(options->root, CLUSTER_FILE_APPLIED)))
 		watch_default(config, options->root, CLUSTER_FILE_APPLIED);
