@@ -31,6 +31,7 @@ class Lab:
 
     def __init__(self, command: str, package: pathlib.Path | None) -> None:
         self.ui = ""  # the node whose web UI the person uses when an event begins
+        self.leader_lost: float | None = None  # when the event ended the leader, in ms of CLOCK_MONOTONIC
         self._command = command
         self._package = package
         self._upgrades = 0
@@ -71,6 +72,27 @@ class Lab:
         self.settle()
         return True
 
+    def gather_roles(self, ui: str) -> None:
+        """Gives the virtual IP and the leadership to the person's node."""
+        drained = []
+        while (holder := wait_until("an active node", self.holder)) != ui:
+            self.do("exec", holder, "cmonha-ui", "drain", "--force")
+            drained.append(holder)
+            wait_until("another active node", lambda: self.holder() not in ("", *drained))
+        for node in drained:
+            self.do("exec", node, "cmonha-ui", "undrain")
+        self.settle()
+        self.lead(ui)
+
+    def election(self) -> float | None:
+        """Returns the ms from the loss of the leader until its successor was elected, or None if none was lost."""
+        if self.leader_lost is None:
+            return None
+        lines = self.do("exec", self.leader(), "cat", "/run/cmon-sim/events.jsonl").splitlines()
+        elected = [event for event in map(json.loads, lines) if event.get("role") == "leader"][-1]["monotonic_ms"]
+        assert elected > self.leader_lost, "there was no election"
+        return float(elected) - self.leader_lost
+
     def main_pid(self, node: str, unit: str) -> int:
         """Returns the ID of the unit's main process, or 0 if it is not running."""
         return int(self.ask("exec", node, "systemctl", "show", "-p", "MainPID", "--value", unit) or 0)
@@ -107,6 +129,11 @@ class ManualLab(Lab):
         leader = self.leader()
         told = [[self._command, "exec", node, "/opt/bench/believe", leader] for node in NODES]
         return bool(leader and self.holder()) and all(subprocess.run(one, check=False).returncode == 0 for one in told)
+
+    def gather_roles(self, ui: str) -> None:
+        """Makes the first node lead, since the virtual IP returns to it and the person uses the leader's web UI."""
+        wait_until("the virtual IP is back", lambda: self.holder() == NODES[0])
+        self.lead(NODES[0])
 
 
 class PoolLab(Lab):
@@ -158,7 +185,7 @@ def leader_together(lab: Lab, _: str) -> bool:
 
 
 def leader_moves(lab: Lab) -> Event:
-    """The leadership moves by a vote, as an administrator would do it."""
+    """The simulated leader hands its role over on command, which CMON cannot do."""
     before = lab.leader()
     after = other(before)
     lab.do("lead", after)
@@ -173,8 +200,10 @@ def controller_restarts(lab: Lab) -> Event:
     lab.do("exec", node, "systemctl", "restart", "cmon")
     after = lab.main_pid(node, "cmon")
     assert before and after and before != after, f"process {before}, then {after}"
-    wait_until("a leader", lab.leader)
-    yield f"on {node}, {lab.leader()} leads"
+    stopped = lab.do("exec", node, "systemctl", "show", "-p", "ActiveExitTimestampMonotonic", "--value", "cmon")
+    lab.leader_lost = int(stopped) / 1000
+    leader = wait_until("a leader", lab.leader)
+    yield f"on {node}, {leader} leads"
 
 
 def leader_loses_power(lab: Lab) -> Event:
@@ -202,16 +231,11 @@ def _power_off(lab: Lab, node: str) -> Event:
     led = lab.leader() == node
     at = float(lab.do("power-off", node).split()[-1])
     assert not lab.ask("exec", node, "true") and re.search(rf"(?m)^{node} .* off", lab.do("status")), f"{node} is on"
-    wait_until("another leader and another active node",
-               lambda: lab.leader() not in ("", node) and lab.holder() not in ("", node), SETTLED)
-    election = f" after {_elected_at(lab) - at:.0f} ms" if led else ""
-    yield f"{node}; {lab.leader()} leads{election}, {lab.holder()} is active"
+    lab.leader_lost = at if led else None
+    holder = wait_until("another active node", lambda: {lab.holder()} - {"", node}, SETTLED).pop()
+    leader = wait_until("another leader", lambda: {lab.leader()} - {"", node}, SETTLED).pop()
+    yield f"{node}; {leader} leads, {holder} is active"
     lab.do("boot", node)
-
-
-def _elected_at(lab: Lab) -> float:
-    lines = lab.do("exec", lab.leader(), "cat", "/run/cmon-sim/events.jsonl").splitlines()
-    return float([event for event in map(json.loads, lines) if event.get("role") == "leader"][-1]["monotonic_ms"])
 
 
 def ui_restarts(lab: Lab) -> Event:
@@ -317,4 +341,5 @@ MEASURED: dict[str, tuple[str, Arrangement, Callable[[Lab], Event]]] = {
     "freeze-random": ("the node that is both freezes", leader_together, address_freezes_at_random),
 }
 
+LEADER_FAILS = ("controller", "power")  # the events whose outage depends on the leader's other roles
 WITHOUT_LEADER = ("address", "haproxy", "ui")  # the events that can happen without a leader

@@ -5,6 +5,7 @@ a second; nothing is reloaded unless the page does not come back by itself.
 """
 
 import argparse
+import concurrent.futures
 import contextlib
 import dataclasses
 import itertools
@@ -13,9 +14,10 @@ import pathlib
 import statistics
 import sys
 import time
+from collections.abc import Callable
 
 from changes import CHANGES
-from events import EVENTS, MEASURED, NODES, WITHOUT_LEADER, Lab, ManualLab, PoolLab
+from events import EVENTS, LEADER_FAILS, MEASURED, NODES, WITHOUT_LEADER, Lab, ManualLab, PoolLab
 from webdriver import Browser, WebDriverError, wait_until
 
 KNOWN = EVENTS | MEASURED | CHANGES  # the last two run only with --only
@@ -42,9 +44,12 @@ class Result:
     gap: float = 0.0  # ms
     failed: int = 0
     asked: int = 0
+    election: float | None = None  # ms
 
     def __str__(self) -> str:
         lost = f"{self.failed} of {self.asked} requests failed"
+        if self.election:
+            lost += f", the election took {self.election:.0f} ms"
         if self.steps:
             return f"no data for {self.gap / 1000:.0f} s, until they {', '.join(self.steps)}; {lost} ({self.proof})"
         return f"nothing to do; no data for {self.gap:.0f} ms, {lost} ({self.proof})"
@@ -111,6 +116,17 @@ class Person:
     def go_on(self, patience: float = PATIENCE) -> list[str]:
         """Waits for data, and acts only if none comes. Returns what the person had to do."""
         return [] if self.wait(patience) else self.enter()
+
+    def work_during(self, task: Callable[[], object]) -> list[str]:
+        """Runs the task, and logs in meanwhile if the page asks for it. Its duration must not count as an outage."""
+        steps: list[str] = []
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            running = pool.submit(task)
+            while concurrent.futures.wait([running], timeout=0.2).not_done:
+                if self.is_logged_out():
+                    steps += self.enter()
+            running.result()
+        return steps
 
     def enter(self) -> list[str]:
         """Does what is needed until data comes, and returns those actions."""
@@ -183,6 +199,17 @@ def judge(requests: list[Request], since: float, until: float) -> tuple[float, i
     return max(b - a for a, b in zip(moments, moments[1:])), sum(what not in NODES for what in during), len(during)
 
 
+def gather_roles(lab: Lab, person: Person) -> None:
+    """Arranges that one node leads, is active and serves the person, who may move when the leader does."""
+    def is_gathered() -> bool:
+        person.go_on(BETWEEN)
+        lab.gather_roles(person.ui())
+        person.go_on(BETWEEN)
+        return lab.leader() == lab.holder() == person.ui()
+
+    wait_until("one node has all roles", is_gathered, IN_AT_LAST)
+
+
 def live_through(lab: Lab, person: Person, name: str) -> Result:
     """Runs one event, from a healthy cluster until it has recovered."""
     _, arrange, event = KNOWN[name]
@@ -190,15 +217,18 @@ def live_through(lab: Lab, person: Person, name: str) -> Result:
     if arrange(lab, person.ui()):
         person.go_on(BETWEEN)
     lab.ui, since = person.ui(), person.now()
+    lab.leader_lost = None
     course = event(lab)
     proof = f"{next(course)}; web UI of {lab.ui}"
     try:
         steps = person.go_on()
+        election = lab.election()  # only now, so that asking for it delays no login
     finally:
-        next(course, None)  # restores the cluster, whatever the person met
-    lab.settle()
-    steps += [step for step in person.go_on() if step not in steps]
-    return Result(proof, steps, *judge(person.requests(), since, person.now()))
+        later = person.work_during(lambda: next(course, None))  # restores the cluster, whatever the person met
+    later += person.work_during(lab.settle)
+    later += person.go_on()
+    steps = list(dict.fromkeys(steps + later))
+    return Result(proof, steps, *judge(person.requests(), since, person.now()), election)
 
 
 def reboot_all(lab: Lab, person: Person) -> Result:
@@ -236,6 +266,8 @@ def main() -> int:
     parser.add_argument("--url", required=True, help="what the person types")
     parser.add_argument("--rounds", type=int, default=1, help="of each event (default 1)")
     parser.add_argument("--only", action="append", choices=TITLES, metavar="EVENT", help=", ".join(TITLES))
+    parser.add_argument("--same-roles", action="store_true",
+                        help="a leader that fails always has the virtual IP and the person too")
     parser.add_argument("--samples", type=pathlib.Path, metavar="FILE", help="one line of JSON for each event")
     options = parser.parse_args()
     kind = PoolLab if options.no_leader else Lab
@@ -257,6 +289,8 @@ def main() -> int:
             try:
                 if before.startswith(("power", "ui", "drain", REBOOTS)) and not options.manual:
                     person.log_in_afresh()
+                if options.same_roles and name in LEADER_FAILS:
+                    gather_roles(lab, person)
                 result = reboot_all(lab, person) if name == REBOOTS else live_through(lab, person, name)
             except (AssertionError, WebDriverError) as error:
                 failed += 1
