@@ -52,6 +52,6 @@ replaced() {
 
 t_run "three new machines are preseeded and serve within 60 s, and the printed step is run" preseeded
 t_route preseed
+t_run "a node that is replaced from the preseed gets the secrets of the cluster" replaced
 t_run "the questions are answered on three nodes, and the printed step is run" answered
 t_route debconf
-t_run "a node that is replaced from the preseed gets the secrets of the cluster" replaced
