@@ -80,7 +80,7 @@ if unshare --map-root-user --net true 2>err; then
 	chmod +x without-network
 	tool=$PWD/without-network
 	expect 1 status --cluster --config nobody.conf
-	says out "NODE             ROLE "
+	says out "NODE  ROLE  REASON "
 	says out "critical: no backend is available: no controller answers"
 	says out "critical: no node that answers has the virtual IP 192.0.2.200"
 	says out "warning: cc3: "
