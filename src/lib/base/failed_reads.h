@@ -26,7 +26,8 @@ struct failed_reads {
  * Declares `name`, which collects this thread's failures until the end of the block.
  * Of nested collections only the innermost gets them.
  */
-#define COLLECT_FAILED_READS(name) AUTO(failed_reads) name = failed_reads_begin(&(name))
+#define COLLECT_FAILED_READS(name)                                                     \
+	AUTO(failed_reads)(name) = failed_reads_begin(&(name))
 struct failed_reads failed_reads_begin(struct failed_reads *place);
 void failed_reads_free(struct failed_reads *failed);
 
