@@ -558,32 +558,6 @@ commit_all(struct remote_run *run)
 }
 
 /*
- * Waits for a controller's data to reach users. A page does not prove that, since a web
- * UI that follows the leader shows its own while there is none.
- */
-static bool
-await_data(struct remote_run *run, clock_ms_t patience, struct text *reason)
-{
-	const struct cluster *cluster = &run->context->cluster;
-	clock_ms_t deadline = clock_now() + patience;
-
-	/* For so long a check may still report what it has seen before the change. */
-	poll(NULL, 0, FOLLOW_MEMORY_MS);
-	for (;; poll(NULL, 0, PAUSE_MS)) {
-		AUTO_ANSWERS(answers);
-
-		sessions_pulse(&run->sessions);
-		query_nodes(cluster, query_time_limit(cluster), -1, answers);
-		text_clear(reason);
-		if (users_served_judge(cluster, answers, reason))
-			return true;
-		if (is_interrupted || clock_left(deadline) == 0 ||
-		    !users_served_is_possible(cluster, answers))
-			return false;
-	}
-}
-
-/*
  * Has the nodes request a page, and prints the final report. A failed request undoes
  * nothing: a stopped controller is not the fault of the change, and a network may admit
  * users where it does not admit the nodes.
@@ -596,7 +570,8 @@ verify_and_report(struct remote_run *run, const struct text *holders)
 	    visit_all(&run->sessions, &run->context->cluster, &faults);
 	/* A visit that has failed has waited already. */
 	clock_ms_t patience = result == VISIT_FAILED ? 0 : ELECTION_MS + REPLY_MS;
-	bool has_data = await_data(run, patience, &reason);
+	bool has_data =
+	    visit_await_data(&run->sessions, &run->context->cluster, patience, &reason);
 	bool is_verified = result == VISIT_SERVED && has_data;
 
 	printf("%s: %zu node%s the same settings; %s%s\n",

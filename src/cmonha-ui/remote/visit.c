@@ -125,3 +125,25 @@ visit_all(struct sessions *sessions, const struct cluster *cluster, struct text 
 	}
 	return worst;
 }
+
+bool
+visit_await_data(struct sessions *sessions, const struct cluster *cluster,
+    clock_ms_t patience, struct text *reason)
+{
+	clock_ms_t deadline = clock_now() + patience;
+
+	/* For so long a check may still report what it has seen before the change. */
+	poll(NULL, 0, FOLLOW_MEMORY_MS);
+	for (;; poll(NULL, 0, PAUSE_MS)) {
+		AUTO_ANSWERS(answers);
+
+		sessions_pulse(sessions);
+		query_nodes(cluster, query_time_limit(cluster), -1, answers);
+		text_clear(reason);
+		if (users_served_judge(cluster, answers, reason))
+			return true;
+		if (*sessions->is_interrupted || clock_left(deadline) == 0 ||
+		    !users_served_is_possible(cluster, answers))
+			return false;
+	}
+}
