@@ -451,7 +451,7 @@ remove_files(const struct machine *machine)
 }
 
 enum apply_result
-apply_remove_and_tell(const struct machine *machine, bool *is_web_ui_restored)
+apply_remove(const struct machine *machine, bool *is_web_ui_restored)
 {
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
 	int port = recovery_check_port(machine), result = 0;
@@ -493,7 +493,8 @@ apply_remove_and_tell(const struct machine *machine, bool *is_web_ui_restored)
 	/* A disk that was full has some room now. */
 	if (web_ui == CCMGR_FAILED)
 		web_ui = ccmgr_try_restore(machine, &applied->cluster, true);
-	*is_web_ui_restored = web_ui == CCMGR_RESTORED;
+	if (is_web_ui_restored)
+		*is_web_ui_restored = web_ui == CCMGR_RESTORED;
 	update_services_line(machine, "");
 	if (machine->services) {
 		result |= systemd_reload_units();
@@ -506,12 +507,4 @@ apply_remove_and_tell(const struct machine *machine, bool *is_web_ui_restored)
 	result |= xinetd_restore(machine);
 	recovery_release_signals(&signals);
 	return result < 0 || web_ui == CCMGR_FAILED ? APPLY_INCOMPLETE : APPLY_DONE;
-}
-
-enum apply_result
-apply_remove(const struct machine *machine)
-{
-	bool ignored;
-
-	return apply_remove_and_tell(machine, &ignored);
 }

@@ -52,12 +52,9 @@ int apply_differences(const struct machine *machine, const struct plan *plan,
  * and the administrator's templates. Files that were saved are restored. What cannot be
  * removed is left after a message, and all else is removed. APPLY_INCOMPLETE if a
  * service or a file is left, which the line in /etc/services is not.
+ * Unless it is NULL, `is_web_ui_restored` tells whether the web UI is known to do
+ * without the leader port.
  */
-enum apply_result apply_remove(const struct machine *machine);
-
-/* Does the same, and tells whether the web UI is known to do without the leader port.
- */
-enum apply_result
-apply_remove_and_tell(const struct machine *machine, bool *is_web_ui_restored);
+enum apply_result apply_remove(const struct machine *machine, bool *is_web_ui_restored);
 
 #endif

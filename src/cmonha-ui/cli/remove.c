@@ -91,7 +91,7 @@ remove_and_report(const struct machine *machine, const struct applied *applied,
 	bool was_applied = machine_has(machine, CLUSTER_FILE_APPLIED);
 	bool was_active = machine->services && has_vip(&applied->cluster);
 	uint64_t stamp = file_stamp(web_ui);
-	enum apply_result result = apply_remove_and_tell(machine, is_web_ui_restored);
+	enum apply_result result = apply_remove(machine, is_web_ui_restored);
 
 	if (result != APPLY_DONE) {
 		log_warnx("the removal is incomplete; see the messages above");

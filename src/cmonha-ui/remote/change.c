@@ -217,7 +217,7 @@ restore_plan(const struct change *change, const struct machine *machine)
 static int
 undo_first_apply(const struct change *change, const struct machine *machine)
 {
-	int result = apply_remove(machine) == APPLY_DONE ? 0 : -1;
+	int result = apply_remove(machine, NULL) == APPLY_DONE ? 0 : -1;
 
 	result |= bundle_restore(&change->before, machine);
 	result |= managed_file_write(machine, LINEAGE_FILE, &change->lineage);

@@ -100,7 +100,7 @@ START_TEST(server_moves)
 	scratch_expect_tree("root/etc/xinetd.d", first);
 	ck_assert(!scratch_has("root/etc/systemd/system/cmonha-ui-check.socket"));
 	ck_assert(!scratch_has("root/etc/systemd/system/cmonha-ui-check.service"));
-	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	applied_expect_as_before(before);
 }
 END_TEST
@@ -157,7 +157,7 @@ START_TEST(passwords_survive_without_the_page)
 	ck_assert_int_eq(chmod(scratch_path(path), 0644), 0);
 	applied_apply(XINETD, "cc1");
 	ck_assert_int_eq(scratch_mode(path), 0640);
-	ck_assert_int_eq(apply_remove(&rooted_machine), APPLY_DONE);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), APPLY_DONE);
 	scratch_expect(path, content);
 }
 END_TEST
@@ -183,7 +183,7 @@ START_TEST(all_or_nothing)
 	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), -1);
 	applied_expect_as_before(before);
 	before = scratch_describe("root");
-	ck_assert_int_eq(apply_remove(&rooted_machine), APPLY_INCOMPLETE);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), APPLY_INCOMPLETE);
 	applied_expect_as_before(before);
 }
 END_TEST
@@ -225,7 +225,7 @@ apply_planned(void)
 static enum apply_result
 remove_all(void)
 {
-	return apply_remove(&rooted_machine);
+	return apply_remove(&rooted_machine, NULL);
 }
 
 /* Nothing depends on its line: apply and remove do all else, and say so. */
@@ -368,7 +368,7 @@ START_TEST(removes_all)
 		applied_put_recipe();
 	before = scratch_describe("root");
 	applied_apply(removals[_i].content, removals[_i].node);
-	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	applied_expect_as_before(before);
 }
 END_TEST
@@ -377,10 +377,10 @@ START_TEST(removes_nothing_twice)
 {
 	char *before = scratch_describe("root");
 
-	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	applied_apply(XINETD, "cc1");
-	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
-	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	applied_expect_as_before(before);
 }
 END_TEST
@@ -403,7 +403,7 @@ killed_leaves_nothing(int steps, bool applied)
 	killed = killed_run(
 	    applied ? (int (*)(void))remove_all : (int (*)(void))apply_planned, steps);
 	ck_assert_int_ge(recovery_run(&rooted_machine, WHOLE_SCOPE), 0);
-	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	applied_expect_as_before(before);
 	return killed;
 }
@@ -497,7 +497,7 @@ START_TEST(enables_xinetd)
 	ck_assert(!scratch_has("root/etc/rc3.d/S01xinetd"));
 	serve_plan("server = xinetd\n", "");
 	ck_assert(scratch_has("root/etc/rc3.d/S01xinetd"));
-	ck_assert_int_eq(apply_remove(&rooted_machine), APPLY_DONE);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), APPLY_DONE);
 	scratch_expect_tree("root/etc", before);
 	ck_assert(!scratch_has("root" XINETD_ENABLED_FILE));
 }
@@ -781,7 +781,7 @@ START_TEST(removes_services)
 	stand_in_set_active("xinetd.service");
 	stand_in_set_active(CHECK);
 	unlink(scratch_path("systemd/log"));
-	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	/* keepalived before HAProxy; xinetd, which serves others, when its file is
 	 * gone.
 	 */

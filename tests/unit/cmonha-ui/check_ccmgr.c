@@ -392,7 +392,7 @@ START_TEST(a_removal_from_a_full_disk_tries_again)
 	filler = removals[_i].filler;
 	scratch_at_flush = has_space;
 	ck_assert_int_eq(
-	    apply_remove_and_tell(&rooted_machine, &is_restored), removals[_i].result);
+	    apply_remove(&rooted_machine, &is_restored), removals[_i].result);
 	ck_assert_int_eq(is_restored, removals[_i].is_restored);
 	scratch_expect(YAML, is_restored ? OWN : LEADERS);
 }

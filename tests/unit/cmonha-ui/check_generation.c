@@ -161,7 +161,7 @@ START_TEST(ten_are_kept)
 	ck_assert_int_eq(generation_number(&rooted_machine, CURRENT_LINK, 0), 13);
 	ck_assert(scratch_has("root" GENERATIONS "/4/cluster.conf"));
 	ck_assert(!scratch_has("root" GENERATIONS "/3"));
-	ck_assert_int_eq(apply_remove(&rooted_machine), APPLY_DONE);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), APPLY_DONE);
 	scratch_expect("root/etc/xinetd.d/cmonhachk", RECIPE);
 }
 END_TEST

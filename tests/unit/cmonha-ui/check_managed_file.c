@@ -20,7 +20,7 @@ START_TEST(no_services_file)
 	ck_assert_int_eq(unlink(scratch_path("root/etc/services")), 0);
 	applied_apply(XINETD, "cc1");
 	ck_assert(!scratch_has("root/etc/services"));
-	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	ck_assert(!scratch_has("root/etc/services"));
 }
 END_TEST
@@ -105,7 +105,7 @@ START_TEST(foreign_file_is_saved)
 	applied_apply(WITH("[check]\nserver = xinetd\nport = 9202\n"), "cc1");
 	applied_expect("xinetd");
 	scratch_expect("root/var/lib/cmonha-ui/before/etc%xinetd.d%cmonhachk", RECIPE);
-	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	scratch_expect("root/etc/xinetd.d/cmonhachk", RECIPE);
 	ck_assert_int_eq(scratch_mode("root/etc/xinetd.d/cmonhachk"), 0640);
 	applied_expect_as_before(before);
@@ -122,7 +122,7 @@ START_TEST(foreign_file_is_restored_last)
 	applied_apply(XINETD, "cc1");
 	applied_apply(SYSTEMD, "cc1");
 	ck_assert(!scratch_has("root/etc/xinetd.d/cmonhachk"));
-	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	applied_expect_as_before(before);
 }
 END_TEST
@@ -142,7 +142,7 @@ START_TEST(replaced_by_hand)
 {
 	applied_apply(XINETD, "cc1");
 	scratch_put("root/etc/xinetd.d/cmonhachk", RECIPE, 0600);
-	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	scratch_expect("root/etc/xinetd.d/cmonhachk", RECIPE);
 	ck_assert_int_eq(scratch_mode("root/etc/xinetd.d/cmonhachk"), 0600);
 }
@@ -158,7 +158,7 @@ START_TEST(template_without_mark)
 	before = scratch_describe("root");
 	applied_apply(XINETD, "cc1");
 	applied_apply(WITH("[check]\nserver = xinetd\nport = 9202\n"), "cc1");
-	ck_assert_int_eq(apply_remove(&rooted_machine), 0);
+	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	applied_expect_as_before(before);
 }
 END_TEST

@@ -110,7 +110,7 @@ START_TEST(hostile_links)
 	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_FAILED);
 	/* Nor does anything else follow them. */
 	applied_plan(XINETD, "cc1");
-	apply_remove(&rooted_machine);
+	apply_remove(&rooted_machine, NULL);
 	apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan);
 	close(machine_lock(&rooted_machine, 0));
 	scratch_expect_tree("outside", before);
