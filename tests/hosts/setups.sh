@@ -46,6 +46,7 @@ raises_interval() {
 	example conf/man/cmonha-ui-network.7.md 'Several sites' interval
 	exits 1 cc1 cmonha-ui verify
 	says out "must connect within 250 ms: set $(tail -n 1 example) in section $(head -n 1 example)"
+	says out ', and run "cmonha-ui apply --cluster"'
 	is_not "no problem blames a port or the web UI" grep -E '^(warning|critical).*([ _]port|log of)' out
 	types 0 cc1 "cat example >>$CONF && cmonha-ui apply --cluster"
 	eventually "the cluster has no problem with that key" is_well cc1

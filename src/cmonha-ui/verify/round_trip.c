@@ -61,7 +61,7 @@ verify_judge_round_trips(
 	seconds = longest / 500 + 1;
 	finding_add(findings, "round-trip",
 	    PATH(
-		"set interval = %llds in section [check]; see \"Several sites\" in cmonha-ui-network(7)",
+		"set interval = %llds in section [check], and run \"cmonha-ui apply --cluster\"; see \"Several sites\" in cmonha-ui-network(7)",
 		seconds),
 	    "a round trip from %s to %s takes %lld ms, but a health check must connect within %d ms",
 	    near->name, far->name, longest, cluster->interval);
