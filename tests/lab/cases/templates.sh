@@ -19,7 +19,7 @@ copy_templates() {
 		# A busy machine needs more than a second for the script of 0.1.0.
 		own_template "$node" keepalived.conf 's/^	timeout 1$/	timeout 10/'
 		own_template "$node" xinetd 's/\(server_args .*\)$/\1 --source auto/'
-		own_template "$node" no-leader.http 's/No ClusterControl node is available right now/Call 555-0100/'
+		own_template "$node" no-leader.http 's/No ClusterControl leader right now/Call 555-0100/'
 	done
 	apply_at_once "$LAB_RUN/cluster.conf"
 	for node in "${NODES[@]}"; do serves "$node"; done
