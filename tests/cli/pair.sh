@@ -39,8 +39,11 @@ for node in cc1 cc2; do
 done
 exits 0 cc1 systemctl start cmon
 
+# The manual adds a line for the keepalived of Ubuntu 22.04, and init knows whether this is that one.
+exits 0 cc1 cmonha-ui init --vip $VIP --node cc1=10.0.0.101,cc2=10.0.0.102 --config /run/trial.conf
+host exec cc1 sed -n '/^vrrp_version = 2/p' /run/trial.conf >added
 example "$SETUPS" 'A primary and a secondary' 1
-put cc1 $CONF <example
+sed '/^\[cluster\]/r added' example | put cc1 $CONF
 example "$SETUPS" 'A primary and a secondary' 2
 types 0 cc1 '. ./example'
 is "users get the primary" works_at cc1
