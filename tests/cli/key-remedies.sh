@@ -159,6 +159,8 @@ follow
 drop source
 for node in $NODES; do exits 0 "$node" rm /etc/s9s.conf; done
 habit reset ping=no-role pool-id=shared
+# A check that still finds a leader in the last list of s9s remembers that this is CMON HA, and assumes no pool.
+eventually "the lists of s9s have expired" all_report '.reason == "s9s-failed"'
 to_all
 lacks out verified
 arises 'only assumed to be a pool'
