@@ -4,6 +4,8 @@ After each event: did they have to do anything, and for how long did nothing com
 a second; nothing is reloaded unless the page does not come back by itself.
 """
 
+from __future__ import annotations
+
 import argparse
 import concurrent.futures
 import contextlib
