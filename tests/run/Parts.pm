@@ -151,7 +151,7 @@ sub runtests {
 	my ($self, @names) = @_;
 	die "REPEAT=$ROUNDS: write the number of rounds, as in REPEAT=10\n" if $ROUNDS !~ /^([1-9][0-9]*)?$/;
 	read_table();
-	choose($_) for map { matching($_) } @names;
+	choose($_) for map { matching(s/^name://r) } @names;
 	local @SIG{qw(INT TERM HUP)} = (\&interrupt) x 3;
 	$self->jobs(sum values %ROOM);
 	$self->exec(sub { command_of($named{ $_[1] }) });
