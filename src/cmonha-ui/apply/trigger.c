@@ -8,6 +8,9 @@
 #include "plan/applied.h"
 #include "programs/xinetd.h"
 
+/* xinetd waits 8 s for its guard, and a takeover on an overloaded host needs 5 s. */
+#define TAKEOVER_LOCK_MS 3000
+
 static bool
 is_first_installation(const struct machine *machine)
 {
@@ -46,7 +49,27 @@ is_losing_xinetd(const struct machine *machine)
 	return applied->cluster.node_count && applied->cluster.server == SERVER_AUTO &&
 	       machine_has(machine, XINETD_FILE) &&
 	       systemd_has_job(service_unit(SERVICE_XINETD)) &&
-	       !systemd_has_job("shutdown.target") && !machine_is_locked(machine);
+	       !systemd_has_job("shutdown.target");
+}
+
+/*
+ * xinetd's stop is reported only once, so it must not be lost to an inspection that has
+ * the lock for a moment. The wait is short, because an apply that has the lock may
+ * itself be waiting for xinetd.
+ */
+static bool
+can_take_over_from_xinetd(const struct machine *machine)
+{
+	if (!is_losing_xinetd(machine))
+		return false;
+	if (!machine_await_unlock(machine, TAKEOVER_LOCK_MS)) {
+		log_warnx("systemd's socket does not take the check over from xinetd, "
+			  "because another instance is running; if xinetd stays "
+			  "stopped, run: cmonha-ui apply");
+		return false;
+	}
+	/* The other instance may have changed what serves the check. */
+	return is_losing_xinetd(machine);
 }
 
 /* What was stopped, disabled or edited since the last apply stays so. */
@@ -74,7 +97,7 @@ static const struct trigger {
 	{AGAIN}},
     {EVENT_REFRESH, NULL, "this node's interface or network may have changed", NULL,
 	{AGAIN}},
-    {EVENT_XINETD_STOPPING, is_losing_xinetd,
+    {EVENT_XINETD_STOPPING, can_take_over_from_xinetd,
 	"xinetd is stopping, so systemd's socket serves the check from now on", NULL,
 	{.source = APPLY_APPLIED, .scope = SCOPE_XINETD_STOPS}},
 };

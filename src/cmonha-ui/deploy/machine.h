@@ -91,4 +91,7 @@ bool machine_policy_forbids(const char *action);
  */
 bool machine_is_locked(const struct machine *machine);
 
+/* Returns whether the lock became free within `milliseconds`. It is not taken. */
+bool machine_await_unlock(const struct machine *machine, int milliseconds);
+
 #endif

@@ -1,9 +1,6 @@
 #include "inspect/inspection.h"
 
-#include <poll.h>
-
 #include "apply/outdated.h"
-#include "base/clock.h"
 #include "base/member.h"
 #include "cluster/finding.h"
 #include "deploy/provenance.h"
@@ -24,7 +21,6 @@
 #include "vrrp/vrrp_directory.h"
 
 #define APPLY_MS 45000 /* half of the time that the unit has */
-#define PAUSE_MS 200
 
 /* The services themselves are judged by host/units.h. */
 static void
@@ -110,23 +106,6 @@ inspection_run(const struct machine *machine, const struct plan *plan,
 	return findings;
 }
 
-/*
- * An apply restarts services on purpose. The lock is not taken, so that an inspection
- * never makes an administrator's command fail.
- */
-static bool
-wait_for_apply(const struct machine *machine)
-{
-	clock_ms_t deadline = clock_now() + APPLY_MS;
-
-	while (machine_is_locked(machine)) {
-		if (clock_left(deadline) == 0)
-			return false;
-		poll(NULL, 0, PAUSE_MS);
-	}
-	return true;
-}
-
 static void
 inspect_applied(const struct machine *machine)
 {
@@ -159,7 +138,12 @@ end_stale_connections(const struct machine *machine)
 int
 inspection_hook(const struct machine *machine)
 {
-	if (!wait_for_apply(machine) || !machine_has(machine, CLUSTER_FILE_APPLIED))
+	/*
+	 * An apply restarts services on purpose. The lock is not taken, so that an
+	 * inspection never makes an administrator's command fail.
+	 */
+	if (!machine_await_unlock(machine, APPLY_MS) ||
+	    !machine_has(machine, CLUSTER_FILE_APPLIED))
 		return 0;
 	haproxy_restart_run(machine);
 	if (check_restart_run(machine))

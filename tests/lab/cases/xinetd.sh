@@ -1,10 +1,39 @@
 # shellcheck shell=bash
-# Somebody removes xinetd, which serves the check, and installs it again, while clients ask; nobody calls cmonha-ui.
+# Somebody stops or removes xinetd, which serves the check, and installs it again, while clients ask; nobody calls cmonha-ui.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
 apt() { node_exec "$1" env DEBIAN_FRONTEND=noninteractive apt-get -y -q -o Dpkg::Use-Pty=0 "${@:2}" >"$LAB_RUN/$1.apt" 2>&1; }
 got() { apt "$@" || wrong "$1: apt ${*:2}: $(tail -n 5 "$LAB_RUN/$1.apt")"; }
+
+locked() { node_exec "$1" flock /var/lib/cmonha-ui/lock "${@:2}"; }
+guard_said() { "$LAB" logs "$1" -q -u cmonha-ui-xinetd.service | grep -qF -- "$2"; }
+is_guarded() { wait_until 5 node_exec "$1" systemctl is-active --quiet cmonha-ui-xinetd.service || wrong "the guard of xinetd does not run"; }
+
+# An inspection has the lock while it compares the certificate. The second stop only waits for the first one.
+stopped_during_an_inspection() {
+	local node
+	node=$(other "$(leader)")
+	is_guarded "$node"
+	locked "$node" sh -ec 'systemctl --no-block stop xinetd.service; sleep 1'
+	node_exec "$node" systemctl stop xinetd.service
+	wait_until 5 socket_serves "$node" || wrong "systemd's socket has not taken over"
+	wait_until 5 check_says "$node" 503 || wrong "the check does not answer"
+	back_to_xinetd "$node"
+	serves "$node"
+}
+
+stopped_during_a_long_run() {
+	local node
+	node=$(other "$(leader)")
+	is_guarded "$node"
+	locked "$node" systemctl stop xinetd.service
+	wait_until 5 guard_said "$node" 'if xinetd stays stopped, run: cmonha-ui apply' || wrong "the guard gives up without a word"
+	! socket_serves "$node" || wrong "the guard has changed the node without the lock"
+	node_exec "$node" cmonha-ui apply || wrong "apply failed"
+	wait_until 5 check_says "$node" 503 || wrong "the remedy does not bring the check back"
+	serves "$node"
+}
 
 removed_on_the_leader() {
 	local node
@@ -47,6 +76,8 @@ named_in_the_file() {
 	serves "$node"
 }
 
+t_run "xinetd is stopped while the lock is held for a moment: systemd's socket takes over" stopped_during_an_inspection
+t_run "the lock stays held: xinetd stops all the same, and the remedy in the journal works" stopped_during_a_long_run
 t_run "xinetd is purged on the leader's node: systemd's socket takes over, every try meets the leader" removed_on_the_leader
 t_run "xinetd is installed again, then the package: every try meets the leader" installed_again
 t_run "server = xinetd, and it is purged: apt and status say what is missing" named_in_the_file

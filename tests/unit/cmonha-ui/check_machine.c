@@ -1,3 +1,4 @@
+#include "base/clock.h"
 #include "rooted.h"
 #include "scratch.h"
 #include "unit.h"
@@ -38,6 +39,19 @@ START_TEST(one_at_a_time)
 	second = machine_lock(&rooted_machine, 0);
 	ck_assert_int_ge(second, 0);
 	close(second);
+}
+END_TEST
+
+START_TEST(waiting_ends_and_takes_no_lock)
+{
+	int lock = machine_lock(&rooted_machine, 0);
+	clock_ms_t deadline = clock_now() + 200;
+
+	ck_assert(!machine_await_unlock(&rooted_machine, 200));
+	ck_assert_int_eq(clock_left(deadline), 0);
+	close(lock);
+	ck_assert(machine_await_unlock(&rooted_machine, 0));
+	ck_assert(!machine_is_locked(&rooted_machine));
 }
 END_TEST
 
@@ -123,6 +137,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
 	tcase_add_test(cases, paths);
 	tcase_add_test(cases, one_at_a_time);
+	tcase_add_test(cases, waiting_ends_and_takes_no_lock);
 	tcase_add_test(cases, lock_follows_no_link);
 	tcase_add_loop_test(cases, lock_stays_inside, 0, 2);
 	tcase_add_loop_test(cases, links_out, 0, sizeof(links) / sizeof(links[0]));
