@@ -3,13 +3,11 @@
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
-logged() { "$LAB" logs "$1" -q -u "$2" | grep -qF -- "$3"; }
-
 draft_and_xinetd_restart() {
 	node_exec cc2 sh -ec 'cd /etc/cmonha-ui; mkdir -p templates; { cat /usr/share/cmonha-ui/templates/haproxy.cfg; echo "{{typo}}"; } >templates/haproxy.cfg'
 	node_exec cc2 systemctl restart xinetd.service
 	socket_serves cc2 || wrong "the draft has kept systemd's socket from taking over"
-	wait_until 5 logged cc2 cmonha-ui-xinetd.service 'generating the files again, because xinetd is stopping' || wrong "the reason is not logged"
+	wait_until 5 unit_logged cc2 cmonha-ui-xinetd.service 'generating the files again, because xinetd is stopping' || wrong "the reason is not logged"
 	node_exec cc2 rm /etc/cmonha-ui/templates/haproxy.cfg
 	back_to_xinetd cc2
 	serves cc2
@@ -43,7 +41,7 @@ copied_directory() {
 	"$LAB" boot cc2
 	serves cc2
 	has_own_files cc2 || wrong "keepalived has the file of cc1"
-	wait_until 5 logged cc2 cmonha-ui-refresh.service 'because the files were made for another node' || wrong "the reason is not logged"
+	wait_until 5 unit_logged cc2 cmonha-ui-refresh.service 'because the files were made for another node' || wrong "the reason is not logged"
 }
 
 copied_file() {

@@ -144,6 +144,9 @@ nothing_is_kept() {
 	done
 }
 
+# unit_logged NODE UNIT TEXT
+unit_logged() { "$LAB" logs "$1" -q -u "$2" | grep -qF -- "$3"; }
+
 socket_serves() { node_exec "$1" systemctl is-active --quiet cmonha-ui-check.socket; }
 back_to_xinetd() { node_exec "$1" sh -c 'rm -f /var/lib/cmonha-ui/xinetd-stopped && cmonha-ui apply' >/dev/null; }
 

@@ -6,7 +6,6 @@
 PEM=/home/admin/ui.pem
 GENERATIONS=/etc/cmonha-ui/generations
 
-logged() { "$LAB" logs "$1" -q -u "$2" | grep -qF -- "$3"; }
 runs() { node_exec "$1" systemctl start "$2" || wrong "$2 fails: $("$LAB" logs "$1" -q -u "$2" | tail -n 10)"; }
 
 # The state is as after a restore of ccmgr.yaml alone.
@@ -80,7 +79,7 @@ recovery_switches_back() {
 		ln -s $number $GENERATIONS/previous" >/dev/null 2>&1
 	"$LAB" shutdown cc3
 	"$LAB" boot cc3
-	wait_until 10 logged cc3 cmonha-ui-recovery.service 'rolled back an interrupted run' || wrong "it does not say that it has rolled back"
+	wait_until 10 unit_logged cc3 cmonha-ui-recovery.service 'rolled back an interrupted run' || wrong "it does not say that it has rolled back"
 	[ "$(node_exec cc3 readlink $GENERATIONS/current)" = "$number" ] || wrong "the former generation is not in force"
 	node_exec cc3 test -e /etc/xinetd.d/cmonhachk -a ! -e /etc/systemd/system/cmonha-ui-check.socket || wrong "its files are not back"
 	wait_until 20 prints "shows the leader's data" cc3 cmonha-ui status || wrong "its check does not answer, or it does not serve"
@@ -91,11 +90,11 @@ setup_makes_the_first_apply() {
 	node_exec cc3 sh -ec 'cmonha-ui remove; rm -r /etc/cmonha-ui/templates /home/admin; touch /var/lib/cmonha-ui/setup-pending' >/dev/null 2>&1
 	sed "s|^vip = .*|vip = $LAB_NET.10/24|" "$LAB_RUN/cluster.conf" | node_exec cc3 sh -c 'cat >/etc/cmonha-ui/cluster.conf'
 	runs cc3 cmonha-ui-setup.service
-	wait_until 10 logged cc3 cmonha-ui-setup.service 'is used by another machine' || wrong "it does not see who has the virtual IP"
+	wait_until 10 unit_logged cc3 cmonha-ui-setup.service 'is used by another machine' || wrong "it does not see who has the virtual IP"
 	node_exec cc3 systemctl stop cmonha-ui-setup.service
 	"$LAB" copy "$LAB_RUN/cluster.conf" cc3:/etc/cmonha-ui/cluster.conf
 	runs cc3 cmonha-ui-setup.service
-	wait_until 20 logged cc3 cmonha-ui-setup.service 'applied for node cc3' || wrong "$("$LAB" logs cc3 -q -u cmonha-ui-setup.service | tail -n 10)"
+	wait_until 20 unit_logged cc3 cmonha-ui-setup.service 'applied for node cc3' || wrong "$("$LAB" logs cc3 -q -u cmonha-ui-setup.service | tail -n 10)"
 	node_exec cc3 grep -q 127.0.0.1:10001 "$YAML" || wrong "the web UI does not follow the leader"
 	serves cc3
 	all_well

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Somebody stops or removes xinetd, which serves the check, and installs it again, while clients ask; nobody calls cmonha-ui.
+# Somebody stops xinetd, which serves the check, or removes it and installs it again while clients ask.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
@@ -7,7 +7,6 @@ apt() { node_exec "$1" env DEBIAN_FRONTEND=noninteractive apt-get -y -q -o Dpkg:
 got() { apt "$@" || wrong "$1: apt ${*:2}: $(tail -n 5 "$LAB_RUN/$1.apt")"; }
 
 locked() { node_exec "$1" flock /var/lib/cmonha-ui/lock "${@:2}"; }
-guard_said() { "$LAB" logs "$1" -q -u cmonha-ui-xinetd.service | grep -qF -- "$2"; }
 is_guarded() { wait_until 5 node_exec "$1" systemctl is-active --quiet cmonha-ui-xinetd.service || wrong "the guard of xinetd does not run"; }
 
 # An inspection has the lock while it compares the certificate. The second stop only waits for the first one.
@@ -28,7 +27,8 @@ stopped_during_a_long_run() {
 	node=$(other "$(leader)")
 	is_guarded "$node"
 	locked "$node" systemctl stop xinetd.service
-	wait_until 5 guard_said "$node" 'if xinetd stays stopped, run: cmonha-ui apply' || wrong "the guard gives up without a word"
+	wait_until 5 unit_logged "$node" cmonha-ui-xinetd.service 'if xinetd stays stopped, run: cmonha-ui apply' ||
+		wrong "the guard gives up without a word"
 	! socket_serves "$node" || wrong "the guard has changed the node without the lock"
 	node_exec "$node" cmonha-ui apply || wrong "apply failed"
 	wait_until 5 check_says "$node" 503 || wrong "the remedy does not bring the check back"
