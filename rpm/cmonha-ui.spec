@@ -10,7 +10,7 @@
 
 Name:           cmonha-ui
 # Written in by "make srpm" and "make rpm", from NEWS.md.
-Version:        0.14.0
+Version:        0.15.0
 Release:        1%{?dist}
 Summary:        One virtual IP that always shows the ClusterControl leader's data
 License:        MIT
@@ -340,6 +340,12 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
+* Sat Jan 02 2027 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.15.0-1
+- Serve users behind tunnels and firewalls as a node's own port does.
+- Raise an alarm for outages that only users see.
+- Lose no event to a busy lock, and no output to a size limit.
+- See NEWS.md.
+
 * Sat Jan 02 2027 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.14.0-1
 - Make alerts, pages and advice true where a node cannot be seen.
 - Support a primary with a secondary, and controllers at several sites.
