@@ -26,6 +26,7 @@ flushed() {
 	from=$(holder)
 	node_exec "$from" nft flush ruleset
 	wait_until 3 has_rules "$from" || wrong "the rules did not come back"
+	has_rules "$from" | grep -q 'fib daddr' || wrong "the rule for forwarded packets is missing"
 	shows_leader "http://$LAB_VIP/"
 }
 
