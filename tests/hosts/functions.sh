@@ -57,6 +57,14 @@ give_s9s() {
 	host exec "$1" sh -c 'cd /usr/lib/hosts && install s9s /usr/bin && install -m 0600 s9s.conf /etc'
 }
 
+# give_nft HOST…: installs nft, so that an apply redirects the virtual IP's ports there.
+give_nft() {
+	for each; do
+		put "$each" /usr/sbin/nft <"$(command -v nft)"
+		exits 0 "$each" chmod 755 /usr/sbin/nft
+	done
+}
+
 # give_certificate HOST…: installs one self-signed certificate for the virtual IP, with its key, as $CERTIFICATE.
 give_certificate() {
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=test \

@@ -17,6 +17,7 @@ fits() {
 	no_xinetd@0.1.0 | priority@0.2.0 | tcp@0.2.0 | vip_length@0.2.0 | names@0.2.0 | proxy@0.2.0) false ;;
 	following@0.[12].0 | copied_certificate@0.[1-5].* | following_shared@0.[1-5].*) false ;;
 	following_new_keys@*) [[ $2 = 0.1[12].0 ]] ;;
+	following_distant@*) [ "$2" = 0.14.0 ] ;;
 	follow@*) [[ $2 = 0.[12].0 ]] ;;
 	esac
 }

@@ -106,6 +106,45 @@ shared_and_back() {
 	if ! browser_logs_in || ! browser_has_data; then wrong "version $1 accepts no login after the downgrade"; fi
 }
 
+ABOUT[following_distant]="a user behind a tunnel, whose pages hang with 0.14.0, opens the README's URL"
+
+file_following_distant() { file_following; }
+page_following_distant() { page_follow; }
+before_following_distant() {
+	before_following "$1"
+	node_exec "$1" sh -ec "ip route replace 172.17.5.0/24 via $LAB_NET.10
+		head -c 300000 /dev/urandom >/var/www/html/clustercontrol-mcc/large.js"
+}
+
+# The client becomes the gateway, and reports by ICMP that it passes no packet above 1420 bytes to the user.
+make_distant_user() {
+	ip netns add "${LAB_NS}user"
+	ip -n "${LAB_NS}client" link add user type veth peer name eth1 netns "${LAB_NS}user"
+	node_exec client sh -ec 'ip address add 172.17.5.1/24 dev user; ip link set user up
+		ip route add 172.17.5.9 dev user mtu lock 1420; echo 1 >/proc/sys/net/ipv4/ip_forward'
+	as_distant_user sh -ec 'ip address add 172.17.5.9/24 dev eth1; ip link set eth1 up; ip route add default via 172.17.5.1'
+}
+as_distant_user() { ip netns exec "${LAB_NS}user" "$@"; }
+# gets_large_file HOST: an earlier connection would have taught the nodes the path's MTU.
+gets_large_file() {
+	on_all node_exec ip route flush cache
+	[ "$(as_distant_user curl -sk -m 5 "https://$1/large.js" | wc -c)" = 300000 ]
+}
+
+look_following_distant() {
+	prints 'fib daddr type != local accept' "$1" nft list table inet cmonha_ui || wrong "$1 still changes forwarded packets"
+}
+upgraded_following_distant() {
+	make_pem
+	old_serves following_distant "$1"
+	make_distant_user
+	gets_large_file "$(node_address cc1)" || wrong "the user does not reach a node's own port"
+	! gets_large_file "$LAB_VIP" || wrong "version $1 serves this user already"
+	LEADER='cc[123]' under_load following_distant "$1" "https://$LAB_VIP/node.txt" step following_distant "$NEW"
+	! grep -v node= "$LAB_RUN/polls.0" || wrong "these requests have failed"
+	gets_large_file "$LAB_VIP" || wrong "the user's page still hangs"
+}
+
 ABOUT[following_new_keys]="the manual's upgrade, the keys that are new since, and the downgrade of NEWS.md"
 
 file_following_new_keys() { file_following | sed '/^follow = /a forward = 81:443'; }

@@ -23,6 +23,7 @@ from .settings import IS_OLD, Settings
 TLS_HANDSHAKE = b"\x16"  # how a TLS client begins
 HANDSHAKE_WITHIN = 10.0  # seconds
 IDLE = 180.0
+KEEP_ALIVE_SECONDS, KEEP_ALIVE_PROBES = 15, 9  # of TCP, as Go's servers have them
 COOKIE_LENGTH = 200
 ELEVATED = "-elevated"  # the cookie says so, not the server's memory
 # An address is locked out after this many failed logins within this many seconds.
@@ -331,7 +332,11 @@ class Port(ThreadingHTTPServer):
         super().__init__(("::", port), handler)
 
     def server_bind(self) -> None:
-        """Binds the socket so that it accepts IPv4 too."""
+        """Binds the socket so that it accepts IPv4 too. Its connections inherit the keep-alive times."""
+        self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, KEEP_ALIVE_SECONDS)
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPINTVL, KEEP_ALIVE_SECONDS)
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPCNT, KEEP_ALIVE_PROBES)
         self.socket.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
         super().server_bind()
 
