@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # the variables are those of ./one
+# shellcheck shell=sh disable=SC2034,SC2154 # the variables are those of ./one
 # What works at a node's own port works at the virtual IP: for a user behind a gateway with a small MTU and a short memory, and for
 # a container on a standby. The nodes have nftables, which redirects the ports that these users type.
 # Needs: hosts
@@ -108,7 +108,7 @@ container_is_served() {
 container_is_served
 each_load cc3 container_is_served
 
-is_back() { host exec user curl -sk -m 1 --interface $TRAVELLER -o /dev/null https://10.0.0.101/node.txt; }
+is_back() { host exec user curl -sk -m 1 --interface "$TRAVELLER" -o /dev/null https://10.0.0.101/node.txt; }
 eventually "the user is back after $ABSENCE s" is_back
 end_pause
 label="after $ABSENCE s, behind a gateway that forgets after $MEMORY s"
