@@ -8,6 +8,9 @@
 . "$repository/tests/hosts/gateway.sh"
 
 command -v nft >/dev/null || { skip "distant users: nft is not installed" && return; }
+# Recent kernels let no rule in a user namespace change a packet.
+nft --check 'add table inet t; add chain inet t c; add rule inet t c tcp dport set 1' 2>/dev/null ||
+	{ skip "distant users: only root may redirect ports here" && return; }
 
 NODES='cc1 cc2 cc3' VIP6=$SEGMENT6:200
 MEMORY=20 ABSENCE=40 # seconds
