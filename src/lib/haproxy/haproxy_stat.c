@@ -5,6 +5,9 @@
 
 #include "base/text.h"
 
+/* No counter of HAProxy gets this far, and sums of smaller ones cannot overflow. */
+#define COUNT_LIMIT (1LL << 40)
+
 /* The columns are counted from 0. */
 enum column {
 	COLUMN_BACKEND = 0,
@@ -42,6 +45,14 @@ haproxy_is_node(const char *server)
 	return !starts_with(server, "page:") && *server != '<';
 }
 
+long long
+haproxy_count(const char *digits)
+{
+	long long count = strtoll(digits, NULL, 10);
+
+	return count >= 0 && count < COUNT_LIMIT ? count : 0;
+}
+
 bool
 haproxy_next_server(char **rest, struct haproxy_server *server)
 {
@@ -71,11 +82,12 @@ haproxy_next_server(char **rest, struct haproxy_server *server)
 		    .check_code = columns[COLUMN_CHECK_CODE],
 		    .since = atoi(columns[COLUMN_SINCE]),
 		    .sessions = atoi(columns[COLUMN_SESSIONS]),
-		    .total = atoll(columns[COLUMN_TOTAL]),
-		    .connects =
-			count > COLUMN_CONNECTS ? atoll(columns[COLUMN_CONNECTS]) : 0,
-		    .retries = atoll(columns[COLUMN_RETRIES]) +
-			       atoll(columns[COLUMN_REDISPATCHES]),
+		    .total = haproxy_count(columns[COLUMN_TOTAL]),
+		    .connects = count > COLUMN_CONNECTS
+				    ? haproxy_count(columns[COLUMN_CONNECTS])
+				    : 0,
+		    .retries = haproxy_count(columns[COLUMN_RETRIES]) +
+			       haproxy_count(columns[COLUMN_REDISPATCHES]),
 		};
 		return true;
 	}

@@ -30,6 +30,9 @@ struct haproxy_server {
  */
 bool haproxy_next_server(char **rest, struct haproxy_server *server);
 
+/* The counter at the start of the text; 0 if it is negative or absurdly large. */
+long long haproxy_count(const char *digits);
+
 /* By the name of a server. */
 bool haproxy_is_node(const char *server);
 

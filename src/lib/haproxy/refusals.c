@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "base/text.h"
+#include "haproxy/haproxy_stat.h"
 
 #define HEADING "# table: "
 #define RATE    "conn_rate(3600000)="
@@ -34,7 +35,7 @@ refusals_read(const char *output, const char *table)
 		/*
 		 * The rate fades, but an entry lasts only for an hour after a refusal.
 		 */
-		count = MAX(1, strtoll(rate + strlen(RATE), NULL, 10));
+		count = MAX(1, haproxy_count(rate + strlen(RATE)));
 		found.count += count;
 		found.clients++;
 		if (count > most)
