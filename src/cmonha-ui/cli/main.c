@@ -17,6 +17,7 @@ main(int argc, char **argv)
 	int status;
 
 	process_prepare();
+	process_limit_output(PROCESS_LARGE_LIMIT);
 	log_to_stderr("cmonha-ui");
 	if (streq(name, "--help") || streq(name, "-h"))
 		name = help;

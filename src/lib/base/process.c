@@ -30,6 +30,7 @@
 
 /* A string of the first environment, which setenv(3) leaves alone. */
 static const char *inherited_path;
+static size_t output_limit = PROCESS_OUTPUT_LIMIT;
 
 void
 process_prepare(void)
@@ -54,6 +55,12 @@ process_prepare(void)
 	if (setenv("PATH", USUAL_PATH, 1) < 0 || setenv("LC_ALL", "C.UTF-8", 1) < 0 ||
 	    unsetenv("LANGUAGE") < 0)
 		log_fatal(EX_OSERR, "out of memory");
+}
+
+void
+process_limit_output(size_t bytes)
+{
+	output_limit = bytes;
 }
 
 void
@@ -108,7 +115,7 @@ collect(int fd, struct text *output)
 	ssize_t got;
 
 	while ((got = text_read(output, fd)) > 0)
-		if (output->length > PROCESS_OUTPUT_LIMIT)
+		if (output->length > output_limit)
 			return -1;
 	return got < 0 && errno == EAGAIN;
 }
@@ -199,12 +206,21 @@ process_capture(const char *const argv[], int milliseconds)
 }
 
 char *
-process_read(const char *const argv[], int milliseconds)
+process_read_whole(const char *const argv[], int milliseconds)
 {
 	AUTO(process_result) result =
 	    process_run(argv, (struct process_options){.milliseconds = milliseconds});
 
-	return copy_string(text_string(&result.output));
+	return process_is_cut_short(&result) ? NULL
+					     : copy_string(text_string(&result.output));
+}
+
+char *
+process_read(const char *const argv[], int milliseconds)
+{
+	char *output = process_read_whole(argv, milliseconds);
+
+	return output ? output : copy_string("");
 }
 
 bool
@@ -323,6 +339,14 @@ bool
 process_succeeded(const struct process_result *result)
 {
 	return result->end == PROCESS_EXITED && result->status == 0;
+}
+
+bool
+process_is_cut_short(const struct process_result *result)
+{
+	return result->end == PROCESS_TIMED_OUT ||
+	       result->end == PROCESS_OUTPUT_EXCEEDED ||
+	       result->end == PROCESS_SIGNALED;
 }
 
 const char *

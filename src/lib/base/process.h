@@ -17,8 +17,12 @@
 /* No PID is higher: proc(5), /proc/sys/kernel/pid_max. */
 #define PID_LAST (1 << 22)
 
-/* Bytes of output; a child that writes more is killed. */
+/*
+ * Bytes of output; a child that writes more is killed. The first limit keeps a daemon
+ * within its unit's memory. The second is for a host's firewall, routes and journals.
+ */
 #define PROCESS_OUTPUT_LIMIT (256 * 1024)
+#define PROCESS_LARGE_LIMIT  (16 * 1024 * 1024)
 
 /* What an error number below 0 means: the library that sudo preloads returns it. */
 #define PROCESS_FORBIDDEN "sudo forbids it, by noexec in sudoers"
@@ -53,6 +57,9 @@ struct process_options {
  */
 void process_prepare(void);
 
+/* Sets the limit of output for this process, before it has threads. */
+void process_limit_output(size_t bytes);
+
 /* From now on programs are looked for in the caller's own PATH first. */
 void process_restore_path(void);
 
@@ -82,9 +89,12 @@ void process_result_free(struct process_result *result);
 struct process_result process_capture(const char *const argv[], int milliseconds);
 
 /*
- * Its standard output alone, whatever its status, which the caller frees; never
- * NULL.
+ * Its standard output alone, whatever its exit status, which the caller frees; NULL if
+ * the output was cut short.
  */
+char *process_read_whole(const char *const argv[], int milliseconds);
+
+/* The same with "" for NULL, for a caller that concludes nothing from no output. */
 char *process_read(const char *const argv[], int milliseconds);
 
 /* Appends a newline and its standard output. False if it fails, or is not installed. */
@@ -120,6 +130,9 @@ int process_finish(pid_t pid, int milliseconds, bool ends_it);
 
 /* Whether it exited with status 0. */
 bool process_succeeded(const struct process_result *result);
+
+/* Whether it was killed, as it is at a limit. What it had yet to print is unknown. */
+bool process_is_cut_short(const struct process_result *result);
 
 /* For a message: "exited with status 3", "timed out", … May use the buffer. */
 const char *

@@ -229,6 +229,37 @@ START_TEST(endless_output)
 }
 END_TEST
 
+START_TEST(the_limit_can_be_raised)
+{
+	process_limit_output(PROCESS_LARGE_LIMIT);
+	run_shell("exec head -c 16777216 /dev/zero", PATIENCE, false);
+	ck_assert(process_succeeded(&result));
+	run_shell("exec head -c 16777217 /dev/zero", PATIENCE, false);
+	ck_assert_int_eq(result.end, PROCESS_OUTPUT_EXCEEDED);
+	process_limit_output(PROCESS_OUTPUT_LIMIT);
+}
+END_TEST
+
+static const struct {
+	const char *script, *whole;
+} readings[] = {
+    {"echo all; exit 1", "all\n"},
+    {"echo part; exec sleep 60", NULL},
+    {"echo part; kill -KILL $$", NULL},
+    {"exec yes", NULL},
+};
+
+START_TEST(a_part_is_not_read_as_the_whole)
+{
+	const char *const *argv = ARGV("sh", "-c", readings[_i].script);
+	AUTO_FREE char *whole = process_read_whole(argv, 200);
+	AUTO_FREE char *output = process_read(argv, 200);
+
+	ck_assert_pstr_eq(whole, readings[_i].whole);
+	ck_assert_str_eq(output, whole ? whole : "");
+}
+END_TEST
+
 /* Standard input is empty, and the process group is its own. */
 START_TEST(input_and_group)
 {
@@ -355,6 +386,9 @@ unit_suite(void)
 	tcase_add_test(cases, most_output);
 	tcase_add_test(cases, too_much_output);
 	tcase_add_test(cases, endless_output);
+	tcase_add_test(cases, the_limit_can_be_raised);
+	tcase_add_loop_test(
+	    cases, a_part_is_not_read_as_the_whole, 0, COUNT_OF(readings));
 	tcase_add_test(cases, input_and_group);
 	tcase_add_test(cases, signals_are_fresh);
 	tcase_add_test(cases, sigterm_is_blocked);
