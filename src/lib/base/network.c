@@ -130,10 +130,12 @@ bool
 network_is_on_link(const char *interface, const struct address *address)
 {
 	AUTO_FREE char *routes =
-	    process_read(ARGV(IP_ROUTES(address), "type", "unicast", "match",
-			     ADDRESS_TEXT(address), "dev", interface),
+	    process_read_whole(ARGV(IP_ROUTES(address), "type", "unicast", "match",
+				   ADDRESS_TEXT(address), "dev", interface),
 		ROUTES_MS);
 
+	if (!routes)
+		return true;
 	FOR_EACH_WORD (route, routes, "\n")
 		if (!strstr(route, " via "))
 			return true;
@@ -141,14 +143,17 @@ network_is_on_link(const char *interface, const struct address *address)
 }
 
 /* The selector "via" of ip-route(8) misses a route with several gateways. */
-bool
-network_is_gateway(const char *interface, const struct address *address)
+int
+network_find_gateway(const char *interface, const struct address *address)
 {
-	AUTO_FREE char *routes = process_read(ARGV(IP_ROUTES(address)), ROUTES_MS);
+	AUTO(process_result) routes =
+	    process_capture(ARGV(IP_ROUTES(address)), ROUTES_MS);
 	AUTO_FREE char *hop =
 	    format_string(" via %s dev %s ", ADDRESS_TEXT(address), interface);
 
-	return strstr(routes, hop) != NULL;
+	if (strstr(text_string(&routes.output), hop))
+		return 1;
+	return process_is_cut_short(&routes) ? -1 : 0;
 }
 
 /* A non-blocking socket. `from` has the same length as `to`, or is NULL. */

@@ -54,12 +54,16 @@ bool network_is_in_subnet(const struct local_addresses *addresses,
 
 /*
  * Whether a route of this host, in any table but the local one, reaches the address on
- * that interface without a gateway. False too if the routes cannot be read.
+ * that interface without a gateway. True too if the list of routes is cut short,
+ * because callers object only to an address that is certainly not reached.
  */
 bool network_is_on_link(const char *interface, const struct address *address);
 
-/* Whether a route of this host, in any table, has it as its gateway there. */
-bool network_is_gateway(const char *interface, const struct address *address);
+/*
+ * Whether a route of this host, in any table, has it as its gateway there: 1, 0, or -1
+ * if that is unknown, because the list of routes is cut short.
+ */
+int network_find_gateway(const char *interface, const struct address *address);
 
 /* A connected TCP socket, close-on-exec and non-blocking; or -1 with errno. */
 int network_connect(const struct address *address, int port, clock_ms_t deadline);

@@ -120,8 +120,13 @@ vip_check_subnets(const struct cluster *cluster, const struct host_facts *facts,
 		    find_network(&vip->address, cluster, facts, false, -1);
 		const struct local_address *other =
 		    find_network(&vip->address, cluster, facts, true, -1);
+		int gateway = network_find_gateway(facts->interface, &vip->address);
 
-		if (network_is_gateway(facts->interface, &vip->address))
+		if (gateway < 0)
+			problem_warning(problems, place,
+			    "the routes of this node are too many or were not listed in time: make sure that %s is none of its gateways",
+			    ADDRESS_TEXT(&vip->address));
+		if (gateway > 0)
 			problem_error(problems, place,
 			    "%s is a gateway of this node (see \"ip route\"), and taking it "
 			    "would cut the network off: choose an unused address",

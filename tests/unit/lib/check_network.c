@@ -7,6 +7,7 @@
 #include "own_network.h"
 #include "scratch.h"
 #include "skip.h"
+#include "stand_in.h"
 #include "unit.h"
 
 static struct address
@@ -113,6 +114,18 @@ START_TEST(routes_on_link)
 }
 END_TEST
 
+START_TEST(routes_that_are_cut_short_are_unknown)
+{
+	struct address listed = address("10.9.0.1"), other = address("10.9.0.2");
+
+	stand_in_begin();
+	stand_in_program("ip", "exec yes 'default via 10.9.0.1 dev t0 '");
+	ck_assert_int_eq(network_find_gateway("t0", &listed), 1);
+	ck_assert_int_eq(network_find_gateway("t0", &other), -1);
+	ck_assert(network_is_on_link("t0", &other));
+}
+END_TEST
+
 /* A listening socket on a port of the kernel's choice. */
 static int
 listen_on(const char *text, int *port)
@@ -213,6 +226,7 @@ unit_suite(void)
 	tcase_add_test(cases, many_addresses);
 	tcase_add_test(cases, labelled_address);
 	tcase_add_test(cases, routes_on_link);
+	tcase_add_test(cases, routes_that_are_cut_short_are_unknown);
 	tcase_add_loop_test(cases, connects, 0, 2);
 	tcase_add_test(cases, connects_to_path);
 	tcase_add_test(cases, failed_connections_are_closed);
