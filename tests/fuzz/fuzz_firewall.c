@@ -17,10 +17,11 @@ next_listing(void)
 }
 
 static bool
-answer(const char *const argv[], int milliseconds, struct text *output)
+answer(const char *const argv[], int milliseconds, struct text *output, bool *is_cut)
 {
 	(void)argv;
 	(void)milliseconds;
+	*is_cut = false;
 	text_addf(output, "\n%s", next_listing());
 	return listings != NULL;
 }

@@ -35,21 +35,40 @@ review_free(struct review *review)
 	ruleset_free(&review->running);
 }
 
-/* Reading takes seconds, so the saved rules are read only if they can matter. */
+static void
+add_untried(const char *name, json_t *findings)
+{
+	finding_add(findings, "untried",
+	    "try again when the host is less busy, or compare them with \"Firewall\" in cmonha-ui-network(7)",
+	    "the rules of %s are not checked, because they are too many or were not listed in time",
+	    name);
+}
+
+/*
+ * Reading takes seconds, so the saved rules are read only if they can matter. A part of
+ * a firewall's rules could mislead, so it gets no advice.
+ */
 static struct review
-review_firewall(const struct firewall *firewall, const struct flows *flows)
+review_firewall(
+    const struct firewall *firewall, const struct flows *flows, json_t *findings)
 {
 	struct review review = {.firewall = firewall};
 	AUTO(ruleset) saved = {0};
 
 	firewall->read(&review.running);
-	if (review.running.count)
-		other_rules_read(&review.running.unread_ports);
-	review.advice = rule_advice_find(flows, &review.running, NULL);
+	if (review.running.count && !review.running.is_cut) {
+		if (!other_rules_read(&review.running.unread_ports))
+			add_untried("iptables or nftables", findings);
+		review.advice = rule_advice_find(flows, &review.running, NULL);
+	}
 	if (review.advice.has_copies && firewall->read_saved) {
 		firewall->read_saved(&review.running, &saved);
 		rule_advice_free(&review.advice);
 		review.advice = rule_advice_find(flows, &review.running, &saved);
+	}
+	if (review.running.is_cut || saved.is_cut || review.advice.is_late) {
+		review.advice.count = 0;
+		add_untried(firewall->name, findings);
 	}
 	return review;
 }
@@ -107,7 +126,7 @@ firewall_check(const struct cluster *cluster, const struct node *self,
 	    flows_list(cluster, self, interface, has_default_ports, false);
 
 	FOR_EACH_OF (firewall, firewalls) {
-		AUTO(review) review = review_firewall(firewall, flows);
+		AUTO(review) review = review_firewall(firewall, flows, findings);
 		bool is_partial = review.advice.may_admit_users;
 
 		report(&review, FLOW_USERS, false, is_partial ? "firewall" : "closed",
@@ -129,7 +148,7 @@ firewall_list_commands(const struct cluster *cluster, const struct node *self,
 	json_t *all = json_object();
 
 	FOR_EACH_OF (firewall, firewalls) {
-		AUTO(review) review = review_firewall(firewall, flows);
+		AUTO(review) review = review_firewall(firewall, flows, findings);
 		AUTO(text) commands = {0};
 		const char *note = "";
 

@@ -2,7 +2,7 @@
  * Finds what the host's firewall blocks of the traffic that this node needs. A
  * connection from a node proves nothing about users, and before the first apply nothing
  * listens, so ufw and firewalld are asked. That needs root. Their rules are never
- * changed.
+ * changed. Rules that cannot be read or judged in full give the note "untried".
  */
 #ifndef CMONHA_FIREWALL_FIREWALL_H
 #define CMONHA_FIREWALL_FIREWALL_H

@@ -69,7 +69,7 @@ query(const struct firewalld *firewalld, const char *option, const char *second,
 	return firewalld->run(firewalld->is_permanent
 				  ? ARGV("firewall-cmd", "--permanent", option, second)
 				  : ARGV("firewall-cmd", option, second),
-	    COMMAND_MS, output);
+	    COMMAND_MS, output, &firewalld->ruleset->is_cut);
 }
 
 /* Each question is asked only once, because it takes a noticeable time. */
@@ -363,13 +363,13 @@ firewalld_parse(
 void
 firewalld_read(struct ruleset *ruleset)
 {
-	firewalld_parse(process_append, NULL, ruleset);
+	firewalld_parse(ruleset_list, NULL, ruleset);
 }
 
 void
 firewalld_read_saved(const struct ruleset *running, struct ruleset *saved)
 {
-	firewalld_parse(process_append, running, saved);
+	firewalld_parse(ruleset_list, running, saved);
 }
 
 void

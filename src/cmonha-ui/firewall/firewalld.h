@@ -8,9 +8,9 @@
 
 #include "firewall/rule_advice.h"
 
-/* Runs a command as process_append() does. */
-typedef bool
-firewalld_runner(const char *const argv[], int milliseconds, struct text *output);
+/* Runs a command as ruleset_list() does. */
+typedef bool firewalld_runner(
+    const char *const argv[], int milliseconds, struct text *output, bool *is_cut);
 
 /* Reads the run-time rules, or the permanent ones of the zones that are in `running`.
  */

@@ -1,6 +1,7 @@
 #include "firewall/other_rules.h"
 
 #include "base/process.h"
+#include "firewall/ruleset.h"
 
 #define COMMAND_MS 5000
 
@@ -55,15 +56,19 @@ other_rules_parse_nftables(const char *lines, struct text *ports)
 	}
 }
 
-void
+bool
 other_rules_read(struct text *ports)
 {
 	AUTO(text) iptables = {0}, nftables = {0};
+	bool is_cut = false;
 
-	process_append(ARGV("iptables-save"), COMMAND_MS, &iptables);
-	process_append(ARGV("ip6tables-save"), COMMAND_MS, &iptables);
-	other_rules_parse_iptables(iptables.data, ports);
-	process_append(
-	    ARGV("nft", "--terse", "list", "ruleset"), COMMAND_MS, &nftables);
-	other_rules_parse_nftables(nftables.data, ports);
+	ruleset_list(ARGV("iptables-save"), COMMAND_MS, &iptables, &is_cut);
+	ruleset_list(ARGV("ip6tables-save"), COMMAND_MS, &iptables, &is_cut);
+	ruleset_list(
+	    ARGV("nft", "--terse", "list", "ruleset"), COMMAND_MS, &nftables, &is_cut);
+	other_rules_parse_iptables(text_string(&iptables), ports);
+	other_rules_parse_nftables(text_string(&nftables), ports);
+	if (is_cut)
+		text_addf(ports, " " ALL_PORTS);
+	return !is_cut;
 }

@@ -11,7 +11,10 @@
 void other_rules_parse_iptables(const char *lines, struct text *ports);
 void other_rules_parse_nftables(const char *lines, struct text *ports);
 
-/* Asks the kernel, with those programs that are installed. */
-void other_rules_read(struct text *ports);
+/*
+ * Asks the kernel, with those programs that are installed. If a listing is cut short,
+ * it adds all ports and returns false.
+ */
+bool other_rules_read(struct text *ports);
 
 #endif

@@ -2,12 +2,16 @@
 
 #include <stdio.h>
 
+#include "base/clock.h"
+
 /*
  * A network that contains a node and has at most this many host bits is assumed to be
  * for the nodes only.
  */
 #define NODES_HOST_BITS 4
 #define RULE_PORTS_MAX  15 /* see ufw(8) */
+/* Each rule that admits somebody is compared with all before it, in quadratic time. */
+#define JUDGE_MS 10000
 
 struct endpoint {
 	sa_family_t family;
@@ -25,6 +29,7 @@ struct question {
 	bool
 	    may_be_http; /* the web UI is at port 80 if it is not at the model's port */
 	struct rule_advice *advice;
+	clock_ms_t deadline; /* after it the costly comparisons are skipped */
 };
 
 static bool
@@ -54,9 +59,11 @@ admits(const struct chain *chain, const struct rule *senders, const struct endpo
 
 /* Returns whether the rule allows the traffic, and no earlier one makes it idle. */
 static bool
-opens(const struct chain *chain, const struct rule *rule, const struct endpoint *to)
+opens(const struct question *question, const struct chain *chain,
+    const struct rule *rule, const struct endpoint *to)
 {
 	return rule->allows && applies(rule, to) &&
+	       clock_left(question->deadline) > 0 &&
 	       find_decision(chain, rule, to) == rule;
 }
 
@@ -135,7 +142,8 @@ chain_admits_people(const struct question *question, const struct chain *chain,
 {
 	FOR_EACH_IN (rule, chain)
 		if ((!by_number || rule->ports.length) &&
-		    is_for_people(question, chain, rule) && opens(chain, rule, to))
+		    is_for_people(question, chain, rule) &&
+		    opens(question, chain, rule, to))
 			return true;
 	return false;
 }
@@ -176,7 +184,8 @@ has_exception(const struct question *question, const struct chain *chain,
 
 	for (const struct rule *rule = chain->at; rule <= last; rule++)
 		if (rules_may_overlap(rule, senders) &&
-		    denies_only_model(question, rule)) {
+		    denies_only_model(question, rule) &&
+		    clock_left(question->deadline) > 0) {
 			const struct rule *twin =
 			    find_decision(chain, rule, &question->ours);
 
@@ -229,9 +238,10 @@ is_kept_from_http(const struct question *question, const struct chain *chain,
 	if (!question->may_be_http || admits(chain, senders, &http))
 		return false;
 	FOR_EACH_IN (rule, chain)
-		if (!applies(rule, &question->model) &&
-		    rules_may_overlap(rule, senders) &&
-		    is_for_people(question, chain, rule) && opens(chain, rule, &http))
+		if (rules_may_overlap(rule, senders) &&
+		    !applies(rule, &question->model) &&
+		    is_for_people(question, chain, rule) &&
+		    opens(question, chain, rule, &http))
 			return true;
 	return false;
 }
@@ -288,7 +298,7 @@ static bool
 needs_copy(
     const struct question *question, const struct chain *chain, const struct rule *rule)
 {
-	return opens(chain, rule, &question->model) &&
+	return opens(question, chain, rule, &question->model) &&
 	       !admits(chain, rule, &question->ours) &&
 	       !are_nodes(question->flows->cluster, &rule->source, 0);
 }
@@ -354,7 +364,7 @@ find_excess(const struct question *question, const struct chain *chain)
 	    question->model.port);
 	FOR_EACH_IN (rule, chain)
 		if (is_for_people(question, chain, rule) &&
-		    opens(chain, rule, &question->ours) &&
+		    opens(question, chain, rule, &question->ours) &&
 		    (has_exception(question, chain, rule) ||
 			(has_audience && !admits(chain, rule, &question->model))))
 			advise(question, &denial);
@@ -456,6 +466,7 @@ struct rule_advice
 rule_advice_find(const struct flows *flows, const struct ruleset *running,
     const struct ruleset *saved)
 {
+	clock_ms_t deadline = clock_now() + JUDGE_MS;
 	struct rule_advice advice = {0};
 
 	FOR_EACH_IN (flow, flows)
@@ -471,7 +482,8 @@ rule_advice_find(const struct flows *flows, const struct ruleset *running,
 			    .model = {family, &flows->self->address,
 				behind.found ? UI_TLS_PORT : behind.port},
 			    .may_be_http = behind.found,
-			    .advice = &advice};
+			    .advice = &advice,
+			    .deadline = deadline};
 
 			if (!question.home)
 				continue;
@@ -480,6 +492,8 @@ rule_advice_find(const struct flows *flows, const struct ruleset *running,
 			else
 				advise_for_node(&question);
 		}
+	if (clock_left(deadline) == 0)
+		return (struct rule_advice){.at = advice.at, .is_late = true};
 	return advice;
 }
 

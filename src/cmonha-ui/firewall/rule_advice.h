@@ -33,6 +33,7 @@ struct rule_advice {
 	size_t count;
 	bool may_admit_users; /* one of the users' ports may be open to some of them */
 	bool has_copies;
+	bool is_late; /* the time ran out, so there is no advice */
 };
 
 /*

@@ -2,7 +2,23 @@
 
 #include <ctype.h>
 
+#include "base/process.h"
 #include "firewall/flows.h"
+
+bool
+ruleset_list(
+    const char *const argv[], int milliseconds, struct text *output, bool *is_cut)
+{
+	AUTO(process_result) result = {0};
+
+	if (*is_cut)
+		return false;
+	result =
+	    process_run(argv, (struct process_options){.milliseconds = milliseconds});
+	*is_cut = process_is_cut_short(&result);
+	text_addf(output, "\n%s", *is_cut ? "" : text_string(&result.output));
+	return process_succeeded(&result);
+}
 
 bool
 ruleset_copy_name(char *to, size_t size, const char *name)
@@ -91,6 +107,16 @@ network_of(const struct rule *rule)
 								   : NULL;
 }
 
+/* This shortcut settles most comparisons among thousands of bans. */
+static bool
+are_for_two_hosts(const struct rule *a, const struct rule *b)
+{
+	const struct prefix *one = network_of(a), *other = network_of(b);
+
+	return one && other && one->length < 0 && other->length < 0 &&
+	       one->address.v4.s_addr != other->address.v4.s_addr;
+}
+
 bool
 rule_has_port(const struct rule *rule, sa_family_t family, int port)
 {
@@ -122,7 +148,8 @@ rule_covers(const struct rule *rule, const struct rule *other)
 
 	if (rule == other)
 		return true;
-	if (rule->is_conditional || !rule_has_interface(rule, other->interface))
+	if (are_for_two_hosts(rule, other) || rule->is_conditional ||
+	    !rule_has_interface(rule, other->interface))
 		return false;
 	if (network)
 		return has_network(&rule->source, network);
@@ -143,6 +170,8 @@ excludes(const struct rule *rule, const struct prefix *network)
 bool
 rules_may_overlap(const struct rule *a, const struct rule *b)
 {
+	if (are_for_two_hosts(a, b))
+		return false;
 	if (!rule_has_interface(a, b->interface) &&
 	    !rule_has_interface(b, a->interface))
 		return false;

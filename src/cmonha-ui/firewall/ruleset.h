@@ -58,7 +58,15 @@ struct ruleset {
 	    unread_ports; /* the ports that rules outside these chains concern */
 	bool lacks_vrrp;  /* the commands of ufw before 0.36.2 cannot name that protocol
 			   */
+	bool is_cut;      /* a listing was cut short, so the chains prove nothing */
 };
+
+/*
+ * Appends a newline and what the command prints, and returns whether it has succeeded.
+ * A listing that is cut short sets `is_cut`, after which no time is spent on others.
+ */
+bool ruleset_list(
+    const char *const argv[], int milliseconds, struct text *output, bool *is_cut);
 
 /* Returns false, and copies nothing, if the name is too long or special to a shell. */
 bool ruleset_copy_name(char *to, size_t size, const char *name);

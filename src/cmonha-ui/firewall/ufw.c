@@ -140,13 +140,14 @@ ufw_read(struct ruleset *ruleset)
 	AUTO(text) status = {0}, before = {0}, before6 = {0}, version = {0};
 	const char *number;
 
-	if (!process_append(ARGV("ufw", "status", "verbose"), COMMAND_MS, &status) ||
+	if (!ruleset_list(ARGV("ufw", "status", "verbose"), COMMAND_MS, &status,
+		&ruleset->is_cut) ||
 	    !strstr(status.data, "Status: active"))
 		return;
 	file_read("/etc/ufw/before.rules", FILE_LIMIT, &before);
 	file_read("/etc/ufw/before6.rules", FILE_LIMIT, &before6);
 	ufw_parse(status.data, text_string(&before), text_string(&before6), ruleset);
-	process_append(ARGV("ufw", "version"), COMMAND_MS, &version);
+	ruleset_list(ARGV("ufw", "version"), COMMAND_MS, &version, &ruleset->is_cut);
 	number = text_find_directive(&version, "ufw");
 	ruleset->lacks_vrrp = !number || strverscmp(number, "0.36.2") < 0;
 }

@@ -517,6 +517,54 @@ START_TEST(firewalld_lacks_rules)
 }
 END_TEST
 
+#define UNTRIED(name)                                                                  \
+	"untried: the rules of " name                                                  \
+	" are not checked, because they are too many or were not listed in time\n"
+
+START_TEST(a_firewall_that_is_off_is_not_mentioned)
+{
+	stand_in_program("nft", "exec yes");
+	expect_findings("");
+}
+END_TEST
+
+START_TEST(a_part_of_ufw_gets_no_advice)
+{
+	stand_in_program(
+	    "ufw", "echo 'Status: active\n" CLOSED UI_FOR("Anywhere") "'; exec yes");
+	expect_commands("ufw", false, NULL);
+	expect_findings(UNTRIED("ufw"));
+}
+END_TEST
+
+static const char *const questions[] = {"--list-all-zones", "--get-default-zone",
+    "--info-service=https", "--list-all-policies", "--direct*", "--permanent*"};
+
+START_TEST(a_part_of_firewalld_gets_no_advice)
+{
+	stand_in_program(
+	    "firewall-cmd", PATH("case $* in %s) exec yes ;;\n"
+				 "*zones) echo '" HTTPS "' ;;\n"
+				 "*=https) echo 'https\n  ports: 443/tcp' ;; esac",
+				questions[_i]));
+	expect_commands("firewalld", false, NULL);
+	expect_findings(UNTRIED("firewalld"));
+}
+END_TEST
+
+static const char *const listers[] = {"iptables-save", "ip6tables-save", "nft"};
+
+START_TEST(a_part_of_other_rules_may_hide_a_restriction)
+{
+	give_ufw("0.36.2", FOR_NODES UI_FOR("Anywhere"));
+	stand_in_program(listers[_i], "exec yes");
+	expect_commands("ufw", false, ASK(UNREAD, USERS));
+	expect_findings(UNTRIED(
+	    "iptables or nftables") "firewall: ufw does not let users in on the ports " USERS
+				    "\n");
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -544,6 +592,12 @@ unit_suite(void)
 	    COUNT_OF(other_rules));
 	tcase_add_loop_test(
 	    cases, a_finding_has_the_same_advice, 0, COUNT_OF(remedies));
+	tcase_add_test(cases, a_firewall_that_is_off_is_not_mentioned);
+	tcase_add_test(cases, a_part_of_ufw_gets_no_advice);
+	tcase_add_loop_test(
+	    cases, a_part_of_firewalld_gets_no_advice, 0, COUNT_OF(questions));
+	tcase_add_loop_test(
+	    cases, a_part_of_other_rules_may_hide_a_restriction, 0, COUNT_OF(listers));
 	suite_add_tcase(suite, cases);
 	return suite;
 }
