@@ -27,6 +27,7 @@ struct report {
 	const char *directory;
 	struct text *archive;
 	struct redaction redaction;
+	bool is_journal_slow; /* journalctl has run out of time */
 };
 
 /* Commands with the same name write their output to one file, in this order. */
@@ -104,8 +105,26 @@ add_output(struct text *text, const struct process_result *result)
 	text_add_bytes(text, output, end ? (size_t)(end + 1 - output) : 0);
 }
 
+/*
+ * Restores the order of "journalctl --reverse", in which a key would not be recognized.
+ * The further lines of an entry are indented. The last entry may be incomplete.
+ */
 static void
-add_transcript(struct text *text, const char *const argv[], const char *const shown[])
+add_reversed(struct text *text, const struct process_result *result)
+{
+	const char *output = text_string(&result->output);
+	size_t end = process_is_cut_short(result) ? 0 : result->output.length;
+
+	for (size_t at = result->output.length; at-- > 0;)
+		if (at == 0 || (output[at - 1] == '\n' && output[at] != ' ')) {
+			text_add_bytes(text, output + at, end ? end - at : 0);
+			end = at;
+		}
+}
+
+static enum process_end
+add_transcript(struct text *text, const char *const argv[], const char *const shown[],
+    void (*add_lines)(struct text *, const struct process_result *))
 {
 	AUTO(process_result) result = process_capture(argv, COMMAND_MS);
 	char words[64];
@@ -114,10 +133,11 @@ add_transcript(struct text *text, const char *const argv[], const char *const sh
 	for (; *shown; shown++)
 		text_addf(text, " %s", *shown);
 	text_addf(text, "\n");
-	add_output(text, &result);
+	add_lines(text, &result);
 	if (!process_succeeded(&result))
 		text_addf(text, "(%s)\n", process_describe_end(&result, words));
 	text_addf(text, "\n");
+	return result.end;
 }
 
 /*
@@ -141,7 +161,7 @@ add_commands(struct report *report)
 
 			text_addf(&text, "%s", *output ? output : "null\n");
 		} else {
-			add_transcript(&text, command.argv, row->argv);
+			add_transcript(&text, command.argv, row->argv, add_output);
 		}
 		if (row + 1 < commands + COUNT_OF(commands) &&
 		    streq(row[1].name, row->name))
@@ -151,18 +171,31 @@ add_commands(struct report *report)
 	}
 }
 
-/* Each journal has its own file, so that a verbose unit cannot push out the others. */
+/*
+ * Each journal has its own file, so that a verbose unit cannot push out the others. One
+ * that is cut short would lack its newest lines, so it is then read from its end. That
+ * is not the rule, because the lines between boots name the wrong one in that order.
+ */
 static void
 add_journal(struct report *report, const char *name, const char *const filters[])
 {
 	const char *argv[16] = {"journalctl", "--no-pager", "--utc",
 	    "--output=short-iso-precise", "--lines=1000"};
+	enum process_end end = PROCESS_TIMED_OUT;
 	size_t count = 5;
 	AUTO(text) text = {0};
 
 	while (*filters)
 		argv[count++] = *filters++;
-	add_transcript(&text, argv, argv);
+	if (!report->is_journal_slow)
+		end = add_transcript(&text, argv, argv, add_output);
+	report->is_journal_slow = end == PROCESS_TIMED_OUT;
+	if (end == PROCESS_TIMED_OUT || end == PROCESS_OUTPUT_EXCEEDED) {
+		argv[count++] = "--quiet";
+		argv[count] = "--reverse";
+		text_clear(&text);
+		add_transcript(&text, argv, argv, add_reversed);
+	}
 	add(report, PATH("journal/%s.txt", name), SYNTAX_PROSE, &text);
 }
 

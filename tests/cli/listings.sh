@@ -1,0 +1,39 @@
+# shellcheck shell=sh disable=SC2154 # the variables of tests/cli/one
+# Programs that print megabytes, or never stop: a firewall with many bans, and a long journal. late-listings.sh has the slow ones.
+# Needs: hosts
+# shellcheck source=../hosts/listings.sh
+. "$repository/tests/hosts/listings.sh"
+
+host up cc1
+configure cc1 "cc1 cc2" ui.forward=81:443
+give_ufw 20000
+dry_run
+says err "$FOR_EVERYBODY"
+lacks err "$UNTRIED"
+
+# The site's own table restricts the web UI, and is listed after the bans.
+give_program /usr/sbin/nft <<'END'
+[ "$*" = "--terse list ruleset" ] || exit 0
+printf 'table ip filter {\n\tchain f2b-sshd {\n'
+yes '		ip saddr 198.18.0.1 counter packets 0 bytes 0 reject' | head -n 20000
+printf '\t}\n}\ntable inet site {\n\tchain in {\n\t\tip saddr != 192.168.50.0/24 tcp dport 443 drop\n\t}\n}\n'
+END
+dry_run
+says err "$FOR_CHOSEN"
+lacks err "$UNTRIED"
+host exec cc1 rm /usr/sbin/nft
+
+echo 'echo Status: active; exec yes' | give_program /usr/sbin/ufw
+dry_run
+says err "the rules of ufw $UNTRIED"
+lacks err "seems to block"
+host exec cc1 rm /usr/sbin/ufw
+
+give_journal 300 'exit'
+report_journal
+is "all 1000 entries are kept, in their order" has_entries 1
+give_journal 20000 'exit'
+report_journal
+says journal "(printed too much output)"
+is "the newest entries are kept, in their order" has_entries 200
+says journal "BEGIN PRIVATE KEY-----********-----END PRIVATE KEY"
