@@ -58,7 +58,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	same(&whole, &pieces);
 	same(&whole, &single);
 	assert((whole.state == REQUEST_BAD) == (whole.fault != NULL));
-	assert(whole.head_bytes <= REQUEST_HEAD_LIMIT + 1);
+	assert(whole.head_bytes <=
+	       (whole.is_page ? PAGE_HEAD_LIMIT : REQUEST_HEAD_LIMIT) + 1);
 	assert(whole.state > REQUEST_LINE || whole.line_length <= REQUEST_LINE_LIMIT);
 	if (!route_find(&whole)) {
 		http_response_make(&answer, &(struct status){.request = &whole});

@@ -134,6 +134,9 @@ parse_request_line(struct http_request *request)
 	*version = '\0';
 	request->method = method;
 	parse_path(request, path);
+	/* The pages need no header, and HAProxy passes on a user's, even odd ones. */
+	request->is_page = streq(request->path, "/no-leader") ||
+			   starts_with(request->path, "/overview");
 	request->state = is_simple ? REQUEST_COMPLETE : REQUEST_HEADERS;
 	if (strchr(path, '?'))
 		parse_query(request, strchr(path, '?') + 1);
@@ -177,6 +180,8 @@ parse_header(struct http_request *request)
 	char *name = request->line, *value = strchr(name, ':');
 	int64_t port;
 
+	if (request->is_page)
+		return;
 	if (!cut_name(name, value)) {
 		reject(request, "A header line must be a name, a colon and a value.");
 		return;
@@ -221,11 +226,14 @@ parse_line(struct http_request *request)
 static void
 parse_byte(struct http_request *request, char byte)
 {
-	if (++request->head_bytes > REQUEST_HEAD_LIMIT) {
-		reject(request, "The request's head is larger than 8 KiB.");
+	if (++request->head_bytes >
+	    (request->is_page ? PAGE_HEAD_LIMIT : REQUEST_HEAD_LIMIT)) {
+		reject(request,
+		    "The request's head is larger than 8 KiB, or 72 KiB for a page.");
 	} else if (byte == '\n') {
 		parse_line(request);
-	} else if (byte != '\r' && byte != '\t' && (unsigned char)byte < ' ') {
+	} else if (byte != '\r' && byte != '\t' && (unsigned char)byte < ' ' &&
+		   !request->is_page) {
 		reject(request, "The request contains control characters.");
 	} else if (request->line_length < REQUEST_LINE_LIMIT) {
 		request->line[request->line_length++] = byte;

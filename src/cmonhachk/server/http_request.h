@@ -12,6 +12,8 @@
 
 #define REQUEST_LINE_LIMIT 512  /* bytes; a longer request line is answered by 414 */
 #define REQUEST_HEAD_LIMIT 8192 /* bytes up to the empty line */
+/* The same for a page: all that fits into tune.bufsize of haproxy.cfg. */
+#define PAGE_HEAD_LIMIT (72 * 1024)
 
 enum http_method { METHOD_GET, METHOD_HEAD, METHOD_OPTIONS, METHOD_OTHER };
 
@@ -33,6 +35,7 @@ struct http_request {
 	int64_t since;    /* of the query, in milliseconds; -1: it has none */
 	char period[8];   /* of the query, or its beginning */
 	bool wants_stamp; /* of the logs: a watcher's query has "stamp" */
+	bool is_page;     /* for people: its headers and its body are skipped */
 	bool is_local;    /* set by the server: its client is on this node */
 	int forward;      /* the port of the one that HAProxy asks for; 0: all */
 	bool is_down;     /* HAProxy, which asks, has this node down */

@@ -333,7 +333,8 @@ static bool
 is_done(const struct server *server, const struct client *client)
 {
 	return client->phase == PHASE_ANSWERED && !client->sends_much &&
-	       client->request.state == REQUEST_COMPLETE && server->listener >= 0;
+	       !client->request.is_page && client->request.state == REQUEST_COMPLETE &&
+	       server->listener >= 0;
 }
 
 /* Does what is due and lists what to wait for; returns when something will be due. */

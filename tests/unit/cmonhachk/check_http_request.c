@@ -30,6 +30,11 @@ static const struct {
     {"GET /overview/still HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET,
 	"/overview/still"},
     {"GET /no-leader HTTP/1.1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/no-leader"},
+    /* The pages skip what would be an error elsewhere. */
+    {"GET /no-leader HTTP/1.1\r\nA[0]: \1\r\n\r\n", REQUEST_COMPLETE, METHOD_GET,
+	"/no-leader"},
+    {"GET /overview/still HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n",
+	REQUEST_COMPLETE, METHOD_GET, "/overview/still"},
     /* Tolerated: bare line feeds, empty lines before, a query, a proxy's form. */
     {"GET /leader HTTP/1.0\n\n", REQUEST_COMPLETE, METHOD_GET, "/leader"},
     {"\r\n\nGET /health HTTP/1.0\r\n\r\n", REQUEST_COMPLETE, METHOD_GET, "/health"},
@@ -225,6 +230,18 @@ START_TEST(head_has_a_limit)
 }
 END_TEST
 
+START_TEST(the_head_for_a_page_has_a_larger_limit)
+{
+	AUTO(text) text = {0};
+
+	text_addf(&text, "GET /no-leader HTTP/1.0\r\nA: %0*d\r\n\r\n",
+	    PAGE_HEAD_LIMIT - 32 + _i, 0);
+	ck_assert_uint_eq(text.length, PAGE_HEAD_LIMIT + _i);
+	ck_assert_int_eq(feed(text.data, text.length, text.length).state,
+	    _i ? REQUEST_BAD : REQUEST_COMPLETE);
+}
+END_TEST
+
 START_TEST(large_body_is_counted)
 {
 	static const char head[] =
@@ -271,6 +288,7 @@ unit_suite(void)
 	tcase_add_test(cases, request_line_has_a_limit);
 	tcase_add_test(cases, long_header_lines_are_accepted);
 	tcase_add_test(cases, head_has_a_limit);
+	tcase_add_loop_test(cases, the_head_for_a_page_has_a_larger_limit, 0, 2);
 	tcase_add_test(cases, large_body_is_counted);
 	tcase_add_test(cases, bytes_after_the_end_are_ignored);
 	suite_add_tcase(suite, cases);
