@@ -1,9 +1,24 @@
 #include <stdio.h>
+#include <sysexits.h>
 
 #include "apply/context.h"
+#include "base/file.h"
+#include "base/paths.h"
 #include "cli/command.h"
 #include "cluster/short_pause.h"
 #include "cli/verify.h"
+
+static int
+check_proxies(const struct context *context)
+{
+	struct problems problems = {.file = context->file};
+	int result = plan_check_proxies(&context->cluster,
+	    BELOW(context->machine.root, TEMPLATES_OWN), context->inputs.templates,
+	    &problems);
+
+	problems_print(&problems);
+	return result < 0 ? EX_CONFIG : 0;
+}
 
 int
 command_check(const struct arguments *arguments)
@@ -19,8 +34,10 @@ command_check(const struct arguments *arguments)
 	status = arguments->live ? context_find_self(context) : context_read(context);
 	if (status == 0)
 		short_pause_warn(&context->cluster, context->file);
-	if (status == 0 && arguments->live)
-		status = context_plan(context, context->self, FOR_PREVIEW);
+	if (status == 0)
+		status = arguments->live
+			     ? context_plan(context, context->self, FOR_PREVIEW)
+			     : check_proxies(context);
 	if (status == 0 && arguments->live)
 		status = context_preflight(context);
 	if (status == 0 && arguments->live && !*context->machine.root)

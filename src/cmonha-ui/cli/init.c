@@ -10,6 +10,7 @@
 #include "cluster/cluster.h"
 #include "cluster/correction.h"
 #include "cluster/skeleton.h"
+#include "plan/plan.h"
 #include "preflight/majority.h"
 #include "preflight/vrrp_version.h"
 #include "preflight/web_ui_ports.h"
@@ -130,6 +131,8 @@ write_valid(const struct text *file, const char *path, struct cluster *cluster,
 	if (status == 0) {
 		check_majority(cluster, &problems);
 		short_pause_check(cluster, &problems);
+		if (plan_check_proxies(cluster, TEMPLATES_OWN, NULL, &problems) < 0)
+			status = EX_CONFIG;
 	}
 	print_problems(&problems);
 	if (status == 0 && lacks_permission(path)) {

@@ -180,6 +180,13 @@ cluster_sends_to_leader(const struct cluster *cluster, const struct forward *for
 }
 
 bool
+cluster_sees_http(const struct cluster *cluster, const struct forward *forward)
+{
+	return !forward->bytes &&
+	       (forward->http || *cluster->certificate || forward->port != 8443);
+}
+
+bool
 cluster_closes_without_leader(
     const struct cluster *cluster, const struct forward *forward)
 {

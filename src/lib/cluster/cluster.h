@@ -310,6 +310,9 @@ bool cluster_shows_followers(const struct cluster *cluster);
 bool
 cluster_sends_to_leader(const struct cluster *cluster, const struct forward *forward);
 
+/* Whether HAProxy reads plain HTTP there. Port 8443 may speak TLS or HTTP. */
+bool cluster_sees_http(const struct cluster *cluster, const struct forward *forward);
+
 /*
  * Whether the connections of a forward are closed while no controller leads, because
  * HAProxy cannot read them and so cannot hold back the logins alone.

@@ -14,6 +14,12 @@
 #include "plan/template_age.h"
 #include "plan/variables.h"
 
+/* This rule of plain-http.cfg names all proxies; HAProxy allows a line 64 words. */
+#define PROXIES_MAX 48
+#define PROXIES_RULE                                                                         \
+	"http-request return status 204 hdr X-Cmonha-Padding %[req.fhdr(X-Cmonha-Padding)] " \
+	"if { req.fhdr(X-Cmonha-Padding) -m found } { src {{loopback}}{{#peers}}"
+
 /*
  * The templates before version 0.4.0 let the HAProxy workers that a reload replaced
  * live for five minutes, and relied on a program to end them. In any other template
@@ -214,6 +220,29 @@ write_passwords(const struct host_facts *facts, struct plan_file *file)
 }
 
 int
+plan_check_proxies(const struct cluster *cluster, const char *own, const char *given,
+    struct problems *problems)
+{
+	size_t proxies = cluster_count(cluster, NODE_PROXY);
+	const char *directory =
+	    given && !file_exists(PATH("%s/haproxy.cfg", own)) ? given : own;
+	const char *path = PATH("%s/haproxy.cfg", directory);
+	AUTO(text) template = {0};
+
+	if (proxies <= PROXIES_MAX)
+		return 0;
+	file_read(path, FILE_LIMIT, &template);
+	if (file_exists(path) && !text_find_directive(&template, PROXIES_RULE))
+		return 0;
+	FOR_EACH_IN (forward, &cluster->forwards)
+		if (cluster_sees_http(cluster, forward))
+			return problem_error(problems, WHOLE_FILE,
+			    "there are %zu proxies, but at most %d are possible: write \"roles = controller\" for the others",
+			    proxies, PROXIES_MAX);
+	return 0;
+}
+
+int
 plan_make(const struct cluster *cluster, const struct text *source,
     const struct host_facts *facts, struct plan *plan, struct problems *problems)
 {
@@ -240,6 +269,9 @@ plan_make(const struct cluster *cluster, const struct text *source,
 		text_add(content_of(plan, "defaults.conf"), facts->defaults);
 	if (traits & NODE_PROXY && cluster->stats && !facts->keeps_credentials)
 		write_passwords(facts, &plan->files[plan_number("stats.passwords")]);
+	if (traits & NODE_PROXY)
+		plan_check_proxies(
+		    cluster, facts->templates_own, facts->templates_given, problems);
 	render_all(plan, facts, problems);
 
 	/*

@@ -170,7 +170,7 @@ make_forward(const struct cluster *cluster, const struct forward *forward,
 	member_set_bool(item, "http_servers", forward->http || ends_tls);
 	member_set_bool(item, "splits", sends_on || forward->found);
 	member_set_bool(item, "sends_on", sends_on);
-	member_set_bool(item, "sees_http", forward->http || sends_on);
+	member_set_bool(item, "sees_http", cluster_sees_http(cluster, forward));
 	member_set_bool(
 	    item, "names_node", ends_tls && cluster_shows_followers(cluster));
 	member_set_bool(item, "is_measured",

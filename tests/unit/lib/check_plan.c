@@ -453,7 +453,8 @@ START_TEST(largest)
 	for (int i = 0; i < FORWARDS_MAX; i++)
 		text_addf(&content, "%s%d:80", i ? "," : "", 20000 + i);
 	for (int i = 1; i <= NODES_MAX; i++)
-		text_addf(&content, "\n[node n%d]\naddress = 10.0.0.%d\n", i, i);
+		text_addf(&content, "\n[node n%d]\naddress = 10.0.0.%d\n%s", i, i,
+		    i <= NODES_MAX - 48 ? "roles = controller\n" : "");
 	planned = planned_make(content.data, "n64");
 	ck_assert_ptr_nonnull(strstr(planned_file(planned, "haproxy.cfg")->content.data,
 	    "server n64 10.0.0.64:80 id 64 source 10.0.0.64\n"));
