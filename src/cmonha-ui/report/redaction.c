@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "base/file.h"
+#include "base/member.h"
 
 #define SECRET_MIN 4  /* bytes */
 #define RANDOM_MIN 12 /* letters and digits in a random-looking word */
@@ -353,11 +354,20 @@ redaction_learn(
 			redaction_add_secret(redaction, word);
 }
 
+static bool
+is_json(const struct text *text)
+{
+	json_auto_t *value = json_loadb(text_string(text), text->length, 0, NULL);
+
+	return value != NULL;
+}
+
 void
 redaction_apply(const struct redaction *redaction, enum syntax syntax,
     const struct text *text, struct text *clean)
 {
 	AUTO(scan) scan = scan_places(redaction, syntax, text);
+	AUTO(text) kept = {0};
 	const char *secret;
 	json_t *unused;
 
@@ -366,9 +376,18 @@ redaction_apply(const struct redaction *redaction, enum syntax syntax,
 			mark(&scan, at, strlen(secret), MARK_SECRET);
 	for (size_t i = 0; i < scan.length; i++)
 		if (!scan.marks[i])
-			text_add_bytes(clean, &scan.text[i], 1);
+			text_add_bytes(&kept, &scan.text[i], 1);
 		else if (i == 0 || !scan.marks[i - 1])
-			text_addf(clean, "%s",
+			text_addf(&kept, "%s",
 			    scan.marks[i] == MARK_JSON_VALUE ? "\"" REDACTED "\""
 							     : REDACTED);
+	/* A secret may take the syntax with it, as a key without an end does. */
+	if (syntax == SYNTAX_JSON && is_json(text) && !is_json(&kept)) {
+		json_auto_t *quoted =
+		    json_pack("{s:o?}", "redacted", json_string(kept.data));
+
+		members_print(clean, quoted, 0);
+	} else {
+		text_add(clean, &kept);
+	}
 }

@@ -31,6 +31,8 @@ static const struct {
     {SYNTAX_JSON, "{\"a\":\"pass=\\\"b\\\" c\",\"d\":1}",
 	"{\"a\":\"pass=" X "\",\"d\":1}"},
     {SYNTAX_JSON, "{\"secret\":{\"a\":\"b\\", "{\"secret\":\"" X "\""},
+    {SYNTAX_JSON, "[\"PRIVATE KEY-----\", \"AA\"]",
+	"{\"redacted\": \"[\\\"PRIVATE KEY-----" X "\"}\n"},
     {SYNTAX_CONFIG, "stats auth a:b\nset-header X y\nport 1 # a\n; b\n#\n",
 	"stats auth " X "\nset-header " X "\nport 1 # " X "\n; " X "\n#\n"},
     {SYNTAX_CONFIG, "# shipped by admin\n# mine\n", "# shipped by admin\n# " X "\n"},
