@@ -19,12 +19,13 @@ address = 10.0.0.101
 [node cc2]
 address = 10.0.0.102
 """
+BANNED = [f"198.18.{number // 250}.{number % 250 + 1}" for number in range(20000)]
 Reach = set[tuple[str, str, int]]
 
 
-def shell(script: str, host: str = "cc1", check: bool = True) -> str:
-    result = subprocess.run(["host", "exec", host, "bash", "-ec" if check else "-c", script], text=True, timeout=300,
-                            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+def shell(script: str, host: str = "cc1", check: bool = True, seconds: int = 300) -> str:
+    result = subprocess.run(["host", "exec", host, "bash", "-ec" if check else "-c", script], text=True, check=False,
+                            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=seconds)
     assert not check or result.returncode == 0, f"{script}\n{result.stdout}"
     return result.stdout
 
@@ -57,8 +58,18 @@ def dry_run() -> str:
     return shell("cmonha-ui apply --cluster --dry-run --skip cc2")
 
 
+def write(path: str, text: str) -> None:
+    subprocess.run(["host", "exec", "cc1", "tee", path], input=text, text=True, stdout=subprocess.DEVNULL, check=True)
+
+
 def commands_in(output: str) -> str:
     return "\n".join(re.findall(r"^    (.*)", output, re.MULTILINE))
+
+
+def sources_in(output: str) -> set[str]:
+    """A rule without a source counts as the empty string."""
+    rules = re.findall(r"^ *(?:ufw|firewall-cmd) .*", output, re.MULTILINE)
+    return {"".join(re.findall(r"(?: from |source address=)(\S+)", rule)) for rule in rules}
 
 
 def example(words: str) -> str:
@@ -116,6 +127,14 @@ class Site(unittest.TestCase):
         self.assertIn(reason, output)
         self.needs_reading(commands_in(output))
         self.assertNotIn("seems to block", dry_run())
+
+    def is_unchanged(self, commands: str) -> None:
+        output = dry_run()
+        self.assertIn(OFFICE, commands)
+        if "were not listed in time" in output:
+            self.assertLessEqual(sources_in(output), sources_in(commands) | {"YOUR_NETWORK"})
+            self.skipTest("this machine is too busy to list the bans in time")
+        self.assertEqual(commands_in(output), commands, output)
 
     def is_exposed(self) -> None:
         reach = measure()
@@ -178,6 +197,25 @@ class Ufw(Site):
               add rule ip site in ip saddr != {{ {OFFICE}, 10.0.0.102 }} tcp dport {{ 80, 443 }} drop'""")
         self.is_unclear("another program")
 
+    def test_own_table_behind_bans(self) -> None:
+        self.start("allow 443")
+        write("/run/bans", "add table ip bans; add chain ip bans sshd\n"
+              + "".join(f"add rule ip bans sshd ip saddr {address} counter drop\n" for address in BANNED))
+        shell("nft -f /run/bans")
+        shell(f"""nft 'add table ip site; add chain ip site in {{ type filter hook input priority 0; }}
+              add rule ip site in ip saddr != {{ {OFFICE}, 10.0.0.102 }} tcp dport {{ 80, 443 }} drop'""")
+        self.is_unclear("another program")
+
+    def test_bans(self) -> None:
+        self.start(self.office)
+        few = commands_in(dry_run())
+        # A command for each ban would take hours.
+        ban = "\n### tuple ### deny any any 0.0.0.0/0 any {0} in\n-A ufw-user-input -s {0} -j DROP\n"
+        write("/run/bans", "".join(map(ban.format, BANNED)))
+        shell("sed -i '/^### RULES ###/r /run/bans' /etc/ufw/user.rules; ufw reload")
+        self.assertIn(BANNED[-1], shell("iptables-save"))
+        self.is_unchanged(few)
+
     def test_default_allow(self) -> None:
         self.start("default allow", self.office, "deny 443")
         self.is_exposed()
@@ -197,10 +235,13 @@ class Firewalld(Site):
 
     def start(self, *options: str) -> None:
         shell("\n".join(f"firewall-offline-cmd {each}" for each in ("--add-port={3306,4567,9500}/tcp", *options)))
+        self.run_daemon()
+
+    def run_daemon(self, seconds: int = 120) -> None:
         daemon = subprocess.Popen(["host", "exec", "cc1", "firewalld", "--nofork", "--nopid"])
         self.addCleanup(daemon.wait, 60)
         self.addCleanup(daemon.terminate)
-        shell("until firewall-cmd --state; do [ $SECONDS -lt 120 ]; sleep 0.2; done")
+        shell(f"until firewall-cmd --state; do [ $SECONDS -lt {seconds} ]; sleep 0.2; done", seconds=seconds + 180)
 
     def test_office(self) -> None:
         self.configure(CLUSTER.replace("/24", "/24, fd00:c::200/16"))
@@ -246,6 +287,17 @@ class Firewalld(Site):
         self.start("--add-service=https",
                    f"--direct --add-rule ipv4 filter INPUT 0 -s {OUTSIDE} -p tcp --dport 443 -j DROP")
         self.is_unclear("another program")
+
+    def test_bans(self) -> None:
+        self.start(self.office)
+        few = commands_in(dry_run())
+        self.doCleanups()
+        ban = '<rule family="ipv4"><source address="{}"/><port port="22" protocol="tcp"/><drop/></rule>\n'
+        write("/run/bans", "".join(map(ban.format, BANNED)))
+        shell("sed -i '/<short>/r /run/bans' /etc/firewalld/zones/public.xml")
+        self.run_daemon(seconds=1200)
+        self.assertIn(BANNED[-1], shell("nft list ruleset"))
+        self.is_unchanged(few)
 
     def test_service_for_everybody(self) -> None:
         self.start(self.office, "--add-service=cmonha-ui-users")
