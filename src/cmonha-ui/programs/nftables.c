@@ -9,11 +9,14 @@
 #define LOADED_FILE RUNTIME_DIRECTORY "/address.loaded"
 #define NFT_MS      10000
 
-/* Lists the table without the values of counters, which a custom template may have. */
+/*
+ * Lists the table without the values of counters, which a custom template may have.
+ * Returns NULL if the listing is cut short.
+ */
 static char *
 list_table(void)
 {
-	return process_read(
+	return process_read_whole(
 	    ARGV(NFT_PROGRAM, "--stateless", "list", "table", "inet", "cmonha_ui"),
 	    NFT_MS);
 }
@@ -22,8 +25,10 @@ int
 nftables_note_loaded(const struct machine *machine)
 {
 	AUTO_FREE char *rules = list_table();
-	const struct text listing = {.data = rules, .length = strlen(rules)};
+	AUTO(text) listing = {0};
 
+	/* No table is listed like this, so it will be loaded and recorded again. */
+	text_addf(&listing, "%s", rules ? rules : "unknown");
 	return file_replace(BELOW(machine->root, LOADED_FILE), &listing, 0644) < 0
 		   ? EX_CANTCREAT
 		   : 0;
@@ -40,7 +45,7 @@ nftables_differs(const struct machine *machine)
 	    !systemd_unit_is_active(UNIT_ADDRESS) || systemd_has_job(UNIT_ADDRESS))
 		return false;
 	rules = list_table();
-	return file_read_below(machine->root, LOADED_FILE, &loaded) == 0 &&
+	return rules && file_read_below(machine->root, LOADED_FILE, &loaded) == 0 &&
 	       !streq(rules, text_string(&loaded));
 }
 
