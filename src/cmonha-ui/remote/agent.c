@@ -8,16 +8,20 @@
 #include <time.h>
 
 #include "base/member.h"
+#include "base/network.h"
 #include "base/process.h"
 #include "deploy/lineage.h"
 #include "host/inspection_report.h"
+#include "host/ports.h"
+#include "plan/applied.h"
+#include "plan/default_ports.h"
 #include "remote/change.h"
 #include "remote/channel.h"
 #include "remote/conflict.h"
 #include "remote/dry_run.h"
 #include "remote/placeholders.h"
 #include "remote/sudo.h"
-#include "remote/visit.h"
+#include "verify/verification.h"
 
 #define OPERATOR_LENGTH 200
 #define EXECUTE_MS      5000
@@ -188,8 +192,27 @@ commit(struct agent *agent, const json_t *request, json_t *reply)
 static int
 visit(struct agent *agent, const json_t *request, json_t *reply)
 {
+	const char *vip = member_string(request, "vip");
+	AUTO_FREE struct applied *applied = applied_read("");
+	const struct prefix_list entrances = cluster_entrances(&applied->cluster);
+	json_auto_t *findings = json_array(), *seen = json_array();
+	struct verification verification = {.cluster = &applied->cluster,
+	    .self = applied->self,
+	    .has_default_ports = file_exists(NFT_PROGRAM) &&
+				 ports_is_free(REDIRECT_TLS_PORT) &&
+				 ports_is_free(REDIRECT_HTTP_PORT),
+	    .findings = findings,
+	    .seen = seen};
+
 	(void)agent;
-	visit_from_here(member_string(request, "vip"), reply);
+	FOR_EACH_IN (known, &entrances)
+		if (streq(vip, ADDRESS_TEXT(&known->address)) &&
+		    !network_has(&known->address))
+			verify_pages(&verification, &known->address);
+	if (json_array_size(findings) || json_array_size(seen))
+		member_set_bool(reply, "served", !json_array_size(findings));
+	member_set_string(
+	    reply, "fault", member_text(json_array_get(findings, 0), "text"));
 	return 0;
 }
 

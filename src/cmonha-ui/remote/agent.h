@@ -15,7 +15,10 @@
  *	                        `conflicts` of conflict.h and `knows_stand_ins`
  *	apply                   applies those files; after a failure, replies `undone`
  *	undo, commit
- *	visit   {vip}           follows the commit; replies as in visit.h
+ *	visit   {vip}           follows the commit, and requests the page there; replies
+ *	                        `served`, and the `fault` if that is false. Both are
+ *	                        absent if this node holds the address, or if no forward
+ *	                        is for browsers
  *
  * A request for sudo's password may precede the greeting; see sudo.h. It names no
  * protocol, so a command before 0.9.0 advises installing the same version everywhere.
@@ -27,19 +30,7 @@
 #define CMONHA_REMOTE_AGENT_H
 
 #include "deploy/machine.h"
-
-/* The agent's command line: fixed, so that sudoers and authorized_keys can name it. */
-#define AGENT_PROGRAM "/usr/sbin/cmonha-ui"
-#define AGENT_HOOK    "cluster-agent"
-#define AGENT_COMMAND AGENT_PROGRAM " hook " AGENT_HOOK
-
-/*
- * The advice to turn an option of sudo off for the agent alone. A Defaults line can
- * name arguments only through an alias, and no alias may be defined twice.
- */
-#define AGENT_EXEMPTION(alias, option)                                                 \
-	"use visudo there to add the lines \"Cmnd_Alias " alias " = " AGENT_COMMAND    \
-	"\" and \"Defaults!" alias " !" option "\""
+#include "remote/agent_command.h"
 
 /* Serves requests until the connection ends, and returns an exit status. */
 int agent_run(const struct machine *machine);

@@ -3,7 +3,7 @@
 #include <sysexits.h>
 
 #include "base/value.h"
-#include "remote/agent.h"
+#include "remote/agent_command.h"
 #include "remote/sudo.h"
 
 #define QUOTED_LINES  3

@@ -6,7 +6,7 @@
 #include "base/member.h"
 #include "base/process.h"
 #include "certificate/pem_bundle.h"
-#include "remote/agent.h"
+#include "remote/agent_command.h"
 #include "remote/prompt.h"
 #include "remote/refusal.h"
 #include "remote/ssh_route.h"

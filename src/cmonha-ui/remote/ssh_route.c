@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <strings.h>
 
-#include "remote/agent.h"
+#include "remote/agent_command.h"
 
 /*
  * The time limits of "ssh -G", whose configuration may run programs, and of a name's

@@ -11,7 +11,7 @@
 #include "base/process.h"
 #include "base/stream.h"
 #include "certificate/pem_bundle.h"
-#include "remote/agent.h"
+#include "remote/agent_command.h"
 #include "remote/channel.h"
 
 #define PROMPT_MARK "[cmonha-ui: password of "

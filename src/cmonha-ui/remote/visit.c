@@ -2,16 +2,10 @@
 
 #include <poll.h>
 
-#include "base/file.h"
 #include "base/member.h"
-#include "base/network.h"
 #include "clustercontrol/timing.h"
-#include "host/ports.h"
 #include "overview/cluster_state.h"
-#include "plan/applied.h"
-#include "plan/default_ports.h"
 #include "apply/users_served.h"
-#include "verify/verification.h"
 
 /*
  * The time for a new health check to hear from a slow controller and reach the leader.
@@ -19,30 +13,6 @@
 #define STARTING_MS (REPLY_MS + 2 * FOLLOW_PATIENCE_MS)
 #define STEP_MS     120000
 #define PAUSE_MS    250
-
-void
-visit_from_here(const char *vip, json_t *reply)
-{
-	AUTO_FREE struct applied *applied = applied_read("");
-	const struct prefix_list entrances = cluster_entrances(&applied->cluster);
-	json_auto_t *findings = json_array(), *seen = json_array();
-	struct verification verification = {.cluster = &applied->cluster,
-	    .self = applied->self,
-	    .has_default_ports = file_exists(NFT_PROGRAM) &&
-				 ports_is_free(REDIRECT_TLS_PORT) &&
-				 ports_is_free(REDIRECT_HTTP_PORT),
-	    .findings = findings,
-	    .seen = seen};
-
-	FOR_EACH_IN (known, &entrances)
-		if (streq(vip, ADDRESS_TEXT(&known->address)) &&
-		    !network_has(&known->address))
-			verify_pages(&verification, &known->address);
-	if (json_array_size(findings) || json_array_size(seen))
-		member_set_bool(reply, "served", !json_array_size(findings));
-	member_set_string(
-	    reply, "fault", member_text(json_array_get(findings, 0), "text"));
-}
 
 static bool
 may_get_leader(const struct cluster *cluster)

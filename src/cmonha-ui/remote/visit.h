@@ -12,13 +12,6 @@
 enum visit_result { VISIT_SERVED, VISIT_UNTRIED, VISIT_FAILED };
 
 /*
- * Requests the page on the agent's side. `reply` gets `served`, and the `fault` if that
- * is false. Both are absent if this node holds the address, or if no forward is for
- * browsers.
- */
-void visit_from_here(const char *vip, json_t *reply);
-
-/*
  * Asks the agents to request the pages, and gives new health checks time to find the
  * leader. Returns the worst result, and appends a line for each virtual IP that has not
  * served a page.
