@@ -152,7 +152,7 @@ print_text(json_t *status, bool is_passed_through)
 	size_t i;
 
 	print_lines(status, "problems", "problem: ");
-	print_lines(status, "warnings", "");
+	print_lines(status, "warnings", "note: ");
 	printf("node %s, cluster file %s, cmonha-ui %s\n",
 	    member_string(status, "node"), member_string(status, "checksum"),
 	    member_string(status, "version"));
