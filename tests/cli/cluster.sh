@@ -19,10 +19,10 @@ says err 'has no node "cc9"'
 exits 64 cc1 cmonha-ui apply --cluster --skip cc1 --skip cc2 --skip cc3
 says err 'leaves no node'
 
-# No sshd runs on the other addresses, or ssh is not installed.
+# No sshd runs on the other addresses, or ssh is not installed. These nodes have no health check yet, and one of them may lead.
 host up cc2 cc3
 exits 69 cc1 cmonha-ui apply --cluster
-says err 'add --skip cc2 --skip cc3'
+lacks err 'add --skip'
 says err 'no node was changed'
 
 exits 0 cc1 cmonha-ui apply --cluster --dry-run --skip cc2 --skip cc3
@@ -44,6 +44,14 @@ says out 'cc1: copied stats.passwords; '
 says out "applied: 1 node has the same settings; cc1 has the virtual IP $VIP"
 says err "no other node could ask for a page at $VIP"
 is "cc1 has the virtual IP" holds cc1
+
+# This node's own apply gives the others no check. A node that is off cannot lead, though.
+exits 69 cc1 cmonha-ui apply --cluster
+lacks err 'add --skip'
+host power-off cc2
+host power-off cc3
+exits 69 cc1 cmonha-ui apply --cluster
+says err 'add --skip cc2 --skip cc3'
 
 printf 'admin only\n' | put cc1 /etc/cmonha-ui/stats.passwords
 exits 78 cc1 cmonha-ui apply --cluster --skip cc2 --skip cc3

@@ -26,6 +26,15 @@ types 0 "$(step 2)"
 types 0 "$(step 3)"
 says out 'verify: OK'
 lacks err 'testing the cluster'
+exits 0 cc1 cmonha-ui status
+is "the first line of status is labelled as a note" expr "$(head -n 1 out)" : 'note: .*Kubernetes'
+
+# While users are served, a node that ssh does not reach can be left out.
+mv pid.cc3 pid.away
+types 69 "$(step 2)"
+says err 'add --skip cc3'
+types 0 "$(step 2) --skip cc3"
+mv pid.away pid.cc3
 
 exits 0 cc3 cmonha-ui remove
 exits 1 cc3 cmonha-ui verify

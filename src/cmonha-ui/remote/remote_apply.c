@@ -217,6 +217,28 @@ lock(struct remote_run *run, struct session *session)
 }
 
 /*
+ * Returns whether the other nodes can do without those that ssh has not reached. They
+ * find the leader only by its health check, which a node lacks until its first apply.
+ */
+static bool
+can_skip_unreached(struct remote_run *run)
+{
+	const struct cluster *cluster = &run->context->cluster;
+	AUTO(text) ignored = {0};
+	AUTO_ANSWERS(answers);
+
+	sessions_pulse(&run->sessions);
+	query_nodes(cluster, QUERY_MS, -1, answers);
+	if (users_served_judge(cluster, answers, &ignored))
+		return true;
+	FOR_EACH_IN (target, run)
+		if (target->session && !target->session->pid &&
+		    answers[target - run->at].is_closed)
+			return false;
+	return machine_has(&run->context->machine, CLUSTER_FILE_APPLIED);
+}
+
+/*
  * Opens a session to each node, and takes its lock. All operators lock the nodes in the
  * same order, so of two who begin at the same time one gets through.
  */
@@ -259,7 +281,8 @@ connect_all(struct remote_run *run)
 			text_addf(&options, " --skip %s", node->name);
 	}
 	if (options.length) {
-		log_warnx("to go on with the other nodes, add%s", options.data);
+		if (can_skip_unreached(run))
+			log_warnx("to go on with the other nodes, add%s", options.data);
 		return EX_UNAVAILABLE;
 	}
 	if (run->local)
