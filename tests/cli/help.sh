@@ -3,6 +3,7 @@
 
 expect 0
 says out "usage: cmonha-ui COMMAND"
+says out "shows the ClusterControl leader's data"
 silent err
 cp out overview
 for words in help --help -h; do

@@ -17,7 +17,7 @@ print_overview(void)
 	FOR_EACH (command, commands, command_count)
 		width = MAX(width, (int)strlen(command->name));
 	puts("cmonha-ui: one virtual IP that always shows the ClusterControl leader's "
-	     "UI\n");
+	     "data\n");
 	puts("usage: cmonha-ui COMMAND …");
 	for (enum command_group group = 0; group < COMMAND_GROUPS; group++) {
 		printf("\n%s:\n", headings[group]);
