@@ -3,11 +3,6 @@
 # --without selinux: without the policy module that an enforcing host needs; see cmonha-ui-network(7).
 %bcond_without  selinux
 
-# From 4.19 on rpm itself makes the users of sysusers.d; from 4.20.1 on also locked ones ("u!").
-%if 0%{?fedora} >= 42 || 0%{?rhel} >= 10
-%global rpm_makes_users 1
-%endif
-
 Name:           cmonha-ui
 # Written in by "make srpm" and "make rpm", from NEWS.md.
 Version:        0.15.0
@@ -16,7 +11,7 @@ Summary:        One virtual IP that always shows the ClusterControl leader's dat
 License:        MIT
 Source0:        %{name}-%{version}.tar.gz
 
-# On Enterprise Linux 9, jansson-devel and libyaml-devel are in the CRB repository.
+# On Enterprise Linux, jansson-devel and libyaml-devel are in the CRB repository.
 BuildRequires:  diffutils
 BuildRequires:  findutils
 BuildRequires:  gawk
@@ -55,10 +50,8 @@ Requires(postun): coreutils
 Requires(post): grep
 Requires(postun): grep
 %endif
-%if ! 0%{?rpm_makes_users}
 Requires(pre):  shadow-utils
-%endif
-# Enterprise Linux 9 has no xinetd: a systemd socket is used instead.
+# Enterprise Linux has no xinetd: a systemd socket is used instead.
 Recommends:     nftables
 Recommends:     procps-ng
 Recommends:     xinetd
@@ -117,6 +110,7 @@ haproxy.service and keepalived.service are not changed.
 %endif
 mkdir -p %{buildroot}%{_sysconfdir}/cmonha-ui/templates %{buildroot}%{_localstatedir}/lib/cmonha-ui
 %if 0%{?fedora} >= 42
+# The rpm of these releases understands locked users.
 sed -i 's/^u /u! /' %{buildroot}%{_sysusersdir}/cmonha-ui.conf
 %endif
 
@@ -126,12 +120,10 @@ sed -i 's/^u /u! /' %{buildroot}%{_sysusersdir}/cmonha-ui.conf
 %endif
 
 %pre
-%if ! 0%{?rpm_makes_users}
-# The same user as in sysusers.d, which this rpm does not process before the files are installed.
+# The same user as in sysusers.d. Enterprise Linux leaves that file to systemd, which reads it too late for the apply in %%post.
 getent group cmonha-ui >/dev/null || groupadd -r cmonha-ui
 getent passwd cmonha-ui >/dev/null || useradd -r -g cmonha-ui -d %{_localstatedir}/lib/cmonha-ui \
     -s /usr/sbin/nologin -c "cmonha-ui health check" cmonha-ui
-%endif
 # Marks an installation, as opposed to an upgrade, for %%post.
 if [ "$1" -eq 1 ]; then
     mkdir -p %{_localstatedir}/lib/cmonha-ui && : >%{_localstatedir}/lib/cmonha-ui/setup-pending
