@@ -69,9 +69,16 @@ rpm: $(RPM_DIR)/SPECS/cmonha-ui.spec $(if $(ON_DEBIAN),$(RPM_STUBS)/done) ## Bui
 	$(Q)$(call warn_of_targets,$(RPM_DIR)/RPMS/*/cmonha-ui-$(VERSION)-*.rpm)
 	@ls $(RPM_DIR)/RPMS/*/*.rpm
 
+# This machine's distribution, such as bookworm or el9.
+HOST_DISTRIBUTION = $(shell . /etc/os-release && echo "$${PLATFORM_ID:-$$VERSION_CODENAME}" | sed 's/^platform://')
+
 # The systems that the repository serves, and therefore the formats that are built. Enterprise Linux cannot build a .deb.
+# It builds for its own release, but must not publish what the nodes of the repository's earlier RPMs cannot install.
 ALL_TARGETS = $(notdir $(wildcard src/release/targets/*))
-TARGETS ?= $(if $(ON_DEBIAN)$(PACKAGES),$(ALL_TARGETS),el9)
+EL_TARGETS = $(filter el%,$(ALL_TARGETS))
+SERVED_EL = $(foreach target,$(EL_TARGETS),$(if $(wildcard $(REPO_DIR)/yum/*.$(target).*.rpm),$(target)))
+OWN_EL = $(sort $(or $(filter $(EL_TARGETS),$(HOST_DISTRIBUTION)),$(EL_TARGETS)) $(SERVED_EL))
+TARGETS ?= $(if $(ON_DEBIAN),$(ALL_TARGETS),$(if $(PACKAGES),$(filter-out el%,$(ALL_TARGETS)) )$(OWN_EL))
 TARGET_FILES = $(foreach target,$(TARGETS),$(if $(findstring /,$(target)),,src/release/targets/)$(target))
 FORMATS = $(if $(PACKAGES)$(WITHDRAW),,$(or $(sort $(shell sed -n 's/^@format //p' $(TARGET_FILES) </dev/null)),$(error TARGETS must name some of: $(ALL_TARGETS))))
 BUILT_deb = $(DEB)
@@ -84,7 +91,7 @@ repo: ## Publish into signed apt and yum repositories. REPO_DIR=build/repo REPO_
 		src/release/publish '$(REPO_DIR)' $(or $(PACKAGES),$(foreach format,$(FORMATS),$(BUILT_$(format))))
 	@echo "published; see $(REPO_DIR)/INSTALL"
 
-DISTRIBUTION = $(or $(SUITE),$(shell . /etc/os-release && echo "$${PLATFORM_ID:-$$VERSION_CODENAME}" | sed 's/^platform://'))
+DISTRIBUTION = $(or $(SUITE),$(HOST_DISTRIBUTION))
 FOR_EL = $(filter el%,$(DISTRIBUTION))
 bundle: ## One file that installs a node without a network, into build/bundle/. SUITE=trixie (else this distribution) PACKAGE=FILE (else built) SOURCES=FILE
 	@src/release/setup bundle $(if $(PACKAGE),,$(if $(FOR_EL),rpm,deb))
