@@ -1,14 +1,17 @@
 """The decisions of the Ansible role, for clusters that would each cost the lab minutes."""
 
+import io
 import itertools
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
 import unittest
 from collections.abc import Iterator
+from contextlib import redirect_stdout
 from typing import Any
 from unittest import mock
 
@@ -374,6 +377,43 @@ class EarlierProblems(unittest.TestCase):
         self.assertEqual(self.judged(trial, reporting(self.RENAMED, ("way", "a"))), ["a"])
 
 
+class Templates(unittest.TestCase):
+    FILES = sorted(COLLECTION.glob("**/*.yml"))
+
+    def test_json_stays_text_in_ansible_2_12(self) -> None:
+        """That version turns JSON back into a dictionary if a line break precedes the filter."""
+        templates = [token.value for file in self.FILES for token in yaml.scan(file.read_text(encoding="utf-8"))
+                     if isinstance(token, yaml.ScalarToken) and re.search(r"to_json *}}", token.value)]
+        self.assertTrue(templates)
+        self.assertEqual([template for template in templates if "\n" in template], [])
+
+    def test_the_answer_is_found_among_what_a_login_prints(self) -> None:
+        role = COLLECTION / "roles/cmonha_ui"
+        with mock.patch("facts.collect", return_value={"leader": "cc2"}), redirect_stdout(io.StringIO()) as printed:
+            facts.main()
+        answer = printed.getvalue().replace("\n", "\r\n")
+        output = f"{{}}\r\n\033]3008;start=1\033\\{answer}[audit] logged out\r\n{{}}\r\n\033]3008;end=1\033\\"
+        tasks = yaml.safe_load((role / "tasks/main.yml").read_text(encoding="utf-8"))
+        collect = next(task for task in tasks if task["name"] == "Collect what is known of each node")
+        played([{"set_fact": {"__cmonha_ui_read": {"rc": 0, "stdout": output, "stdout_lines": output.splitlines()}}},
+                collect, {"assert": {"that": "__cmonha_ui_node.facts.leader == 'cc2'"}}],
+               vars_files=[str(role / "vars/main.yml")],
+               vars={"cmonha_ui_hosts": ["localhost"], "cmonha_ui_state": "present"})
+
+
+def played(tasks: list[Data], **keywords: Any) -> str:
+    """Returns the output of a play on this machine, which must succeed."""
+    with tempfile.TemporaryDirectory() as home:
+        playbook = pathlib.Path(home, "play.yml")
+        playbook.write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks, **keywords}]))
+        result = subprocess.run(
+            ["ansible-playbook", str(playbook)], stdin=subprocess.DEVNULL, capture_output=True, text=True,
+            env={**os.environ, "HOME": home, "LC_ALL": "C.UTF-8"}, check=False)
+    if result.returncode:
+        raise AssertionError(result.stdout + result.stderr)
+    return result.stdout
+
+
 def tasks_below(items: list[Data]) -> Iterator[Data]:
     for item in items:
         yield item
@@ -412,12 +452,7 @@ class Checks(unittest.TestCase):
                              **{key: task[key] for key in self.KEYWORDS | {"register"} if key in task}}],
                   "rescue": [{"debug": {"msg": "has failed: {{ ansible_failed_task.name }}"}}]}
                  for task in found for status, variables in self.BAD[task["name"]]]
-        with tempfile.TemporaryDirectory() as home:
-            playbook = pathlib.Path(home, "checks.yml")
-            playbook.write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
-            output = subprocess.run(
-                ["ansible-playbook", str(playbook)], stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                env={**os.environ, "HOME": home, "LC_ALL": "C.UTF-8"}, check=True).stdout
+        output = played(tasks)
         self.assertNotRegex(output, "(?i)conditional check|undefined")
         for name, cases in self.BAD.items():
             self.assertEqual(output.count(f"has failed: {name}"), len(cases), name)

@@ -1,8 +1,8 @@
 namespace: cmonha
 name: ui
 # The collection has its own version, because it manages several versions of the package.
-version: 1.3.1
-description: One virtual IP that always shows the web UI of ClusterControl's leader
+version: 1.3.2
+description: One virtual IP that always shows the ClusterControl leader's data
 readme: README.md
 repository: '' # There is no public one.
 authors:

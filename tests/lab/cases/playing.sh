@@ -34,15 +34,16 @@ nodes_have_ssh() {
 	echo 'hosts: files' >"$ANSIBLE/nsswitch.conf"
 }
 
-# play WORDS...: runs Ansible on the client, which knows only the names in $ANSIBLE/hosts. The output goes to
-# $ANSIBLE/log.
+# play WORDS...: runs Ansible on the client, which knows only the names in $ANSIBLE/hosts. It logs in as
+# PLAY_USER or root, and its output goes to $ANSIBLE/log.
 play() {
 	# shellcheck disable=SC2016 # for the inner shell
 	node_exec client env -C "$ANSIBLE" HOME="$ANSIBLE" ANSIBLE_LOCAL_TEMP="$ANSIBLE/tmp" ANSIBLE_NOCOLOR=1 ANSIBLE_NOCOWS=1 \
 		ANSIBLE_SSH_CONTROL_PATH_DIR="$ANSIBLE/cp" ANSIBLE_PIPELINING=1 ANSIBLE_PYTHON_INTERPRETER=/usr/bin/python3 LC_ALL=C.UTF-8 \
 		ANSIBLE_SSH_ARGS="-o UserKnownHostsFile=$ANSIBLE/known_hosts -o GlobalKnownHostsFile=/dev/null -o BatchMode=yes -o ControlMaster=auto -o ControlPersist=5" \
 		unshare --mount sh -ec 'for file in hosts nsswitch.conf; do mount --bind $file /etc/$file; done; exec "$@"' sh \
-		ansible-playbook -i inventory.ini --user root --private-key "$ANSIBLE/key" "${PLAYBOOK:-site.yml}" "$@" >"$ANSIBLE/log" 2>&1 </dev/null
+		ansible-playbook -i inventory.ini --user "${PLAY_USER:-root}" --private-key "$ANSIBLE/key" "${PLAYBOOK:-site.yml}" "$@" \
+		>"$ANSIBLE/log" 2>&1 </dev/null
 }
 # recap NODE: prints the node's line of the recap, as words: ok=… changed=… failed=…
 recap() { sed -n "/^PLAY RECAP/,\$s/^$1 *: //p" "$ANSIBLE/log"; }
@@ -59,5 +60,20 @@ second_run_changes_nothing() {
 	played "$@"
 	for node in "${NODES[@]}"; do
 		recap "$node" | grep -q 'changed=0 .*failed=0' || wrong "$node: $(recap "$node"); $(grep ^changed: "$ANSIBLE/log")"
+	done
+}
+
+# A container that reboots only stops, so this boots it, and prints its name. NEW_LEADER is elected during the first reboot.
+boot_stopped_nodes() {
+	local node
+	while [ -e "$LAB_RUN/playing" ]; do
+		for node in "${NODES[@]}"; do
+			! node_on "$node" || continue
+			echo "$node"
+			[ -z "${NEW_LEADER:-}" ] || make_leader "$NEW_LEADER"
+			NEW_LEADER=
+			"$LAB" boot "$node" >&2
+		done
+		sleep 0.5
 	done
 }

@@ -40,21 +40,6 @@ work() {
 	done
 }
 
-# A container that reboots only stops, so this boots it, and prints its name. NEW_LEADER is elected during the first reboot.
-boot_stopped_nodes() {
-	local node
-	while [ -e "$LAB_RUN/playing" ]; do
-		for node in "${NODES[@]}"; do
-			! node_on "$node" || continue
-			echo "$node"
-			[ -z "${NEW_LEADER:-}" ] || make_leader "$NEW_LEADER"
-			NEW_LEADER=
-			"$LAB" boot "$node" >&2
-		done
-		sleep 0.5
-	done
-}
-
 # attended "NODE..." LOGINS COMMAND...: the command reboots these nodes in this order, costs the user at most so many logins
 # and nothing else, and leaves no drain.
 attended() {

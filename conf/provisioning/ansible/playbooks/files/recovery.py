@@ -1,4 +1,4 @@
-"""Waits until the cluster has fully recovered, and prints this node's rank in the order of patching as JSON.
+"""Waits until the cluster has fully recovered, and prints this node's rank in the order of patching, as JSON after a label.
 
 The exit status of "cmonha-ui status --cluster" is not enough. It excuses a drained node that is down, and it
 complains of different versions, which are normal while cmonha-ui itself is being updated.
@@ -106,7 +106,7 @@ def main() -> None:
     ignored = set(options.ignore.replace(",", " ").split())
     cluster = wait(options.timeout, options.settle, ignored, name if options.drained else None)
     manager = "apt" if pathlib.Path("/usr/bin/apt-get").exists() else "dnf"
-    print(json.dumps({"rank": rank(cluster, name), "manager": manager}))
+    print("cmonha-ui answer:", json.dumps({"rank": rank(cluster, name), "manager": manager}))
 
 
 if __name__ == "__main__":

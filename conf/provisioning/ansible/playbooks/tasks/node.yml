@@ -22,9 +22,17 @@
           ansible.builtin.command: /usr/sbin/cmonha-ui drain --for {{ __cmonha_ui_timeout }}s --reason {{ __cmonha_ui_reason | quote }}
           changed_when: true
 
+        - name: Read the ID of the present boot
+          ansible.builtin.command: cat /proc/sys/kernel/random/boot_id
+          register: __cmonha_ui_boot
+          changed_when: false
+          check_mode: false
+
+        # The module compares this ID together with all that the login prints, which can differ before the node has gone down.
         - name: Reboot the node
           ansible.builtin.reboot:
             reboot_timeout: '{{ __cmonha_ui_timeout }}'
+            test_command: grep -vxF {{ __cmonha_ui_boot.stdout | quote }} /proc/sys/kernel/random/boot_id
   always:
     - name: End the drain, also after a failure
       ansible.builtin.import_tasks: undrain.yml

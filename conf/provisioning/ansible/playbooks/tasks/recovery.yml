@@ -15,6 +15,9 @@
       Not finished: {{ __cmonha_ui_remaining | join(',') or 'none' }}
   when: ansible_play_hosts_all is not subset(ansible_play_hosts)
 
+# The script runs at a terminal, to which the node's login may write before and after it.
 - name: Note what the node has reported
   ansible.builtin.set_fact:
-    __cmonha_ui_found: "{{ __cmonha_ui_recovery.stdout_lines | last | from_json | combine({'host': inventory_hostname}) }}"
+    __cmonha_ui_found: >-
+      {{ __cmonha_ui_recovery.stdout | regex_findall('cmonha-ui answer: (.*)') | last | from_json
+         | combine({'host': inventory_hostname}) }}

@@ -1,4 +1,4 @@
-"""Prints what plan.py must know about this node, as one line of JSON. It changes nothing and prints no secret."""
+"""Prints what plan.py must know about this node, as JSON after a label. It changes nothing and prints no secret."""
 
 from __future__ import annotations
 
@@ -136,5 +136,9 @@ def collect() -> dict[str, Any]:
     }
 
 
+def main() -> None:
+    print("cmonha-ui answer:", json.dumps(collect()))
+
+
 if __name__ == "__main__":
-    print(json.dumps(collect()))
+    main()

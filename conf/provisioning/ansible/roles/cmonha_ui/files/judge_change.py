@@ -1,4 +1,4 @@
-"""Watches this node after its turn, and prints the problems that the play has caused, as a JSON list.
+"""Watches this node after its turn, and prints the problems that the play has caused, as a JSON list after a label.
 
 TRIAL_FILE says which problems the node had before. It is deleted when the node passes. Otherwise it stays, so that the
 next play does not take the new problems for old ones.
@@ -106,7 +106,7 @@ def main() -> None:
     problems = watch(trial, is_changed, options.shortest, options.longest) if trial["must_be_well"] else []
     if not problems:
         TRIAL_FILE.unlink()
-    print(json.dumps(problems))
+    print("cmonha-ui answer:", json.dumps(problems))
 
 
 if __name__ == "__main__":

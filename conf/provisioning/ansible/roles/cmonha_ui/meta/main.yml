@@ -1,6 +1,6 @@
 galaxy_info:
   author: cmonha-ui developers
-  description: One virtual IP that always shows the UI of ClusterControl's leader
+  description: One virtual IP that always shows the ClusterControl leader's data
   license: MIT
   min_ansible_version: '2.12'
   platforms:

@@ -40,10 +40,12 @@
       ansible.builtin.fail:
         msg: >-
           {{ inventory_hostname }} has new problems since its change, so no further node is changed:
-          {{ __cmonha_ui_judged.stdout_lines | last | from_json | join('; ') | regex_replace('[.]$', '') }}.
+          {{ __cmonha_ui_problems | join('; ') | regex_replace('[.]$', '') }}.
           To go back, restore the earlier variables and files, and run the play again; it begins with this node.
           "cmonha-ui rollback" on the node undoes a change of the cluster file at once.
           If the change is not the cause, repair the node, or delete {{ __cmonha_ui_trial_file }} there to accept these problems.
+      vars:
+        __cmonha_ui_problems: '{{ __cmonha_ui_judged.stdout | regex_findall(__cmonha_ui_answer) | last | from_json }}'
       when:
         - __cmonha_ui_is_on_trial
-        - __cmonha_ui_judged.stdout_lines | last | from_json != []
+        - __cmonha_ui_problems != []

@@ -1,6 +1,9 @@
 # What files/plan.py has decided for this host.
 __cmonha_ui_plan: '{{ __cmonha_ui_planned.stdout | from_json }}'
 
+# Finds the JSON in the output of a script. It runs at a terminal, to which the node's login may write before and after it.
+__cmonha_ui_answer: 'cmonha-ui answer: (.*)'
+
 # A state that the play sets is not in hostvars, and holds for all hosts.
 __cmonha_ui_usual_state: "{{ 'present' if 'cmonha_ui_state' in hostvars[inventory_hostname] else cmonha_ui_state }}"
 
