@@ -1,4 +1,4 @@
-"""Waits until the cluster has fully recovered, and prints this node's rank in the order of patching, as JSON after a label.
+"""Waits until the cluster has fully recovered, and prints a label and this node's rank in the patching order as JSON.
 
 The exit status of "cmonha-ui status --cluster" is not enough. It excuses a drained node that is down, and it
 complains of different versions, which are normal while cmonha-ui itself is being updated.
