@@ -24,7 +24,7 @@ install_file() {
 	local file
 	node_exec "$1" sh -ec 'dnf remove -y -q cmonha-ui; rm -rf /etc/cmonha-ui /etc/yum.repos.d/cmonha-ui.repo'
 	for file in "${PACKAGE%/*}"/*.rpm; do "$LAB" copy "$file" "$1:/root/${file##*/}"; done
-	node_exec "$1" sh -c "cd && yes | $(manual_block 7 'Install on Rocky, Alma or RHEL 9' 'dnf install')"
+	node_exec "$1" sh -c "cd && yes | $(manual_block 7 'Install on Rocky, Alma or RHEL' 'dnf install')"
 }
 
 installed_by_the_manual() {
