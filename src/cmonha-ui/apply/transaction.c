@@ -16,6 +16,7 @@
 #include "deploy/managed_file.h"
 #include "deploy/systemd.h"
 #include "host/drain.h"
+#include "host/drain_intent.h"
 #include "host/event_log.h"
 #include "host/inspection_report.h"
 #include "plan/applied.h"
@@ -459,6 +460,7 @@ apply_remove(const struct machine *machine, bool *is_web_ui_restored)
 	sigset_t signals;
 
 	recovery_hold_signals(&signals);
+	drain_intent_end_all(machine->root);
 	web_ui = ccmgr_try_restore(machine, &applied->cluster, false);
 	systemd_begin_batch();
 	/* keepalived first; xinetd last, when its file is removed. */

@@ -1,8 +1,15 @@
+/*
+ * The commands drain and undrain. While the node's lock is held, the watcher excuses
+ * every defect and the inspection repairs nothing. So a drain holds it only to open its
+ * intent, to move the virtual IP, and to reload HAProxy; other commands may run in
+ * between.
+ */
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sysexits.h>
 #include <unistd.h>
 
@@ -44,22 +51,71 @@
 
 /* Uses the file in force, so that a pending edit keeps nobody from maintenance. */
 static int
-begin(struct context *context, const char *command)
+lock_and_read(struct context *context, const char *command)
 {
-	AUTO_FREE struct applied *applied = applied_read("");
-	int status = context_require_root(context, command);
+	AUTO_FREE struct applied *applied = NULL;
+	int status = machine_has(&context->machine, CLUSTER_FILE_APPLIED)
+			 ? context_lock(context)
+			 : 0;
 
 	if (status)
 		return status;
-	if (applied->self) {
+	applied = applied_read("");
+	if (applied->self && context->lock >= 0) {
 		context->cluster = applied->cluster;
 		context->self = cluster_node(&context->cluster, applied->self->name);
-		return context_lock(context);
+		return 0;
 	}
 	log_warnx(
 	    "nothing is applied on this host: run \"cmonha-ui %s\" on the node itself",
 	    command);
 	return EX_CONFIG;
+}
+
+static int
+begin(struct context *context, const char *command)
+{
+	int status = context_require_root(context, command);
+
+	return status ? status : lock_and_read(context, command);
+}
+
+/* Whoever has ended the drain has restored the node, so there is nothing to undo. */
+static void
+exit_if_ended(int intent)
+{
+	if (!drain_intent_was_ended(intent))
+		return;
+	log_warnx(
+	    "not drained: \"cmonha-ui undrain\" or \"cmonha-ui remove\" has ended this drain");
+	exit(EX_UNAVAILABLE);
+}
+
+/* Every pause that a drain makes without the lock is made here. */
+static void
+pause_drain(int intent, int milliseconds)
+{
+	clock_ms_t deadline = clock_now() + milliseconds;
+
+	do {
+		poll(NULL, 0, MIN(clock_left(deadline), FINISH_POLL_MS));
+		exit_if_ended(intent);
+	} while (clock_left(deadline) > 0);
+}
+
+/* Takes the lock again, and follows an apply that has changed the cluster file. */
+static int
+resume(struct context *context, int intent, struct answer *answers)
+{
+	AUTO_FREE char *checksum = copy_string(context->cluster.checksum);
+	int status = lock_and_read(context, "drain");
+
+	exit_if_ended(intent);
+	if (status == 0 && !streq(checksum, context->cluster.checksum)) {
+		query_free(answers);
+		query_nodes(&context->cluster, QUERY_MS, -1, answers);
+	}
+	return status;
 }
 
 /* `seconds` is the event's duration, or 0 if it has no end. */
@@ -159,7 +215,7 @@ risks_majority(const struct context *context, const struct answer *answers)
  * node reboots. Their watchers poll once a second.
  */
 static void
-wait_until_known(const struct context *context)
+wait_until_known(const struct context *context, int intent)
 {
 	clock_ms_t deadline = clock_now() + KNOWN_MS;
 	bool is_unknown = true;
@@ -167,7 +223,7 @@ wait_until_known(const struct context *context)
 	while (is_unknown && clock_left(deadline) > 0) {
 		AUTO_ANSWERS(answers);
 
-		poll(NULL, 0, NODE_STATE_LIFE_MS);
+		pause_drain(intent, NODE_STATE_LIFE_MS);
 		query_nodes(&context->cluster, clock_left(deadline), -1, answers);
 		is_unknown = false;
 		for (size_t i = 0; i < context->cluster.node_count; i++)
@@ -183,7 +239,7 @@ wait_until_known(const struct context *context)
  * only once a second. A script that goes from node to node is quicker than that.
  */
 static bool
-wait_for_successor(const struct context *context, struct answer *answers)
+wait_for_successor(const struct context *context, int intent, struct answer *answers)
 {
 	clock_ms_t deadline = clock_now() + SUCCESSOR_MS;
 	bool has_told = false;
@@ -195,7 +251,7 @@ wait_for_successor(const struct context *context, struct answer *answers)
 			log_info("waiting up to %d s for another proxy to become ready",
 			    SUCCESSOR_MS / 1000);
 		has_told = true;
-		poll(NULL, 0, NODE_STATE_LIFE_MS);
+		pause_drain(intent, NODE_STATE_LIFE_MS);
 		query_free(answers);
 		query_nodes(&context->cluster, QUERY_MS, -1, answers);
 	}
@@ -204,7 +260,8 @@ wait_for_successor(const struct context *context, struct answer *answers)
 
 /* Returns why the node cannot be drained without harm, or NULL if it can. */
 static const char *
-find_obstacle(const struct context *context, struct answer *answers, bool force)
+find_obstacle(
+    const struct context *context, int intent, struct answer *answers, bool force)
 {
 	if (!systemd_is_active(cluster_is_balanced(&context->cluster)
 				   ? SERVICE_HAPROXY
@@ -213,7 +270,7 @@ find_obstacle(const struct context *context, struct answer *answers, bool force)
 	if (!systemd_is_active(SERVICE_WATCH))
 		return "the watcher does not run: run \"systemctl start " UNIT_TARGET
 		       "\"";
-	if (!force && !wait_for_successor(context, answers))
+	if (!force && !wait_for_successor(context, intent, answers))
 		return "no other proxy is healthy, so users would lose the UI: see "
 		       "\"cmonha-ui status --cluster\", or use --force";
 	return NULL;
@@ -235,10 +292,13 @@ print_balancer(const struct context *context, const struct answer *answers)
 		     "balancer shows it as down");
 }
 
-/* `answers` date from before the virtual IP moved, which ended the connections. */
+/*
+ * `answers` date from before the virtual IP moved, which ended the connections.
+ * `holder` is the node that has taken it from this one, or NULL.
+ */
 static void
-print_consequences(
-    const struct context *context, const struct answer *answers, const char *holder)
+print_consequences(const struct context *context, int intent,
+    const struct answer *answers, const char *holder)
 {
 	const struct cluster *cluster = &context->cluster;
 	const struct node *self = context->self;
@@ -247,10 +307,13 @@ print_consequences(
 	AUTO(text) lines = {0};
 	AUTO_ANSWERS(now);
 
-	printf("%s is drained %s\n", self->name,
-	    words ? words : "no longer: the drain has expired");
 	/* A forced drain, or that of an older version, may have begun meanwhile. */
 	query_nodes(cluster, QUERY_MS, -1, now);
+	exit_if_ended(intent);
+	printf("%s is drained %s\n", self->name,
+	    words ? words : "no longer: the drain has expired");
+	if (!holder)
+		holder = find_holder(context, now);
 	if (cluster_is_balanced(cluster))
 		print_balancer(context, now);
 	else
@@ -265,19 +328,44 @@ print_consequences(
 	printf("%safterwards run: cmonha-ui undrain\n", text_string(&lines));
 }
 
+/* Returns the ID of the process that accepts connections in that HAProxy, or 0. */
+static int
+find_worker(const char *socket)
+{
+	AUTO_FREE char *pid = NULL;
+	AUTO(text) info = {0};
+
+	haproxy_query("", socket, "show info", clock_now() + QUERY_MS, &info);
+	pid = haproxy_info(text_string(&info), "Pid");
+	return pid ? (int)strtol(pid, NULL, 10) : 0;
+}
+
+/*
+ * An apply can hide requests: HAProxy does not answer during a reload, and an old
+ * worker of the leader port cannot be asked at all.
+ */
+static bool
+may_have_requests(time_t begun, int leader_worker)
+{
+	return requests_are_under_way(begun) || applied_is_changing("") ||
+	       (leader_worker > 0 && find_worker(LEADER_PORT_SOCKET) != leader_worker &&
+		   kill(leader_worker, 0) == 0);
+}
+
 /*
  * The move of the virtual IP breaks connections, and so does the reboot that usually
  * follows.
  */
 static void
-let_requests_finish(int old_worker)
+let_requests_finish(int intent)
 {
 	clock_ms_t deadline = clock_now() + (clock_ms_t)FINISH_SECONDS * 1000;
 	clock_ms_t silent_until = clock_now() + SILENT_MS;
 	time_t begun = time(NULL);
+	int leader_worker = find_worker(LEADER_PORT_SOCKET);
 	bool has_told = false;
 
-	while (requests_are_under_way(begun, old_worker)) {
+	while (may_have_requests(begun, leader_worker)) {
 		if (clock_left(deadline) == 0) {
 			log_warnx(
 			    "requests are still under way, and will be interrupted");
@@ -288,20 +376,8 @@ let_requests_finish(int old_worker)
 			    FINISH_SECONDS);
 			has_told = true;
 		}
-		poll(NULL, 0, FINISH_POLL_MS);
+		pause_drain(intent, FINISH_POLL_MS);
 	}
-}
-
-/* Returns the ID of the HAProxy process that accepts connections, or 0. */
-static int
-find_worker(void)
-{
-	AUTO_FREE char *pid = NULL;
-	AUTO(text) info = {0};
-
-	haproxy_query("", HAPROXY_SOCKET, "show info", clock_now() + QUERY_MS, &info);
-	pid = haproxy_info(text_string(&info), "Pid");
-	return pid ? (int)strtol(pid, NULL, 10) : 0;
 }
 
 static bool
@@ -312,7 +388,8 @@ replace_worker(int worker)
 
 	if (worker <= 0 || systemd_reload(SERVICE_HAPROXY, false) < 0)
 		return false;
-	while (((next = find_worker()) == worker || !next) && clock_left(deadline) > 0)
+	while (((next = find_worker(HAPROXY_SOCKET)) == worker || !next) &&
+	       clock_left(deadline) > 0)
 		poll(NULL, 0, FINISH_POLL_MS);
 	return next && next != worker;
 }
@@ -321,51 +398,59 @@ replace_worker(int worker)
  * Users arrive until the load balancer notices, and keep their connections. After a
  * reload those end with their next response, and the idle ones with the old worker.
  */
-static void
-leave_balancer(const struct cluster *cluster, bool force)
+static int
+leave_balancer(struct context *context, int intent, bool force)
 {
-	int worker;
+	int delay = context->cluster.balancer_delay;
+	int old_workers[OLD_WORKERS_MAX];
+	int worker, status;
+	bool is_replaced;
+	size_t count;
 
 	if (!systemd_is_active(SERVICE_HAPROXY))
-		return;
-	balancer_tell_haproxy("", false);
-	log_info("waiting %d s for the load balancer to notice",
-	    cluster->balancer_delay / 1000);
-	poll(NULL, 0, cluster->balancer_delay);
-	worker = find_worker();
-	if (!replace_worker(worker)) {
+		return 0;
+	log_info("waiting %d s for the load balancer to notice", delay / 1000);
+	pause_drain(intent, delay);
+	status = context_lock(context);
+	exit_if_ended(intent);
+	if (status) {
+		log_warnx(
+		    "%s is drained, but users with an open connection stay on it: run the drain again",
+		    context->self->name);
+		return status;
+	}
+	worker = find_worker(HAPROXY_SOCKET);
+	is_replaced = replace_worker(worker);
+	close_descriptor(&context->lock);
+	if (!is_replaced) {
 		log_warnx(
 		    "HAProxy was not reloaded, so users with an open connection stay on this node: see \"journalctl -u cmonha-ui-haproxy\"");
-		return;
+		return 0;
 	}
-	poll(NULL, 0, LEAVING_MS);
+	pause_drain(intent, LEAVING_MS);
 	if (!force)
-		let_requests_finish(worker);
+		let_requests_finish(intent);
+	/* An apply may have replaced workers too. */
+	count = requests_find_old_workers(old_workers);
 	/* A finished response may still be on its way through HAProxy's outer stage. */
-	poll(NULL, 0, FLUSH_MS);
+	pause_drain(intent, FLUSH_MS);
 	kill(worker, SIGTERM);
+	FOR_EACH (pid, old_workers, count)
+		kill(*pid, SIGTERM);
+	return 0;
 }
 
+/* The caller holds the lock. `holder` is set if another node takes the virtual IP. */
 static int
-drain(const struct context *context, const struct arguments *arguments,
-    struct answer *answers, int64_t seconds)
+step_back(const struct context *context, const struct arguments *arguments,
+    int64_t seconds, const char **holder)
 {
-	const char *obstacle = find_obstacle(context, answers, arguments->force);
-	const char *holder = find_holder(context, answers);
+	int64_t begun =
+	    clock_wall(); /* the drain is dated before the move that it causes */
 	struct vrrp_instance instance;
-	int64_t begun;
 	bool holds;
 
-	if (obstacle) {
-		log_warnx("not drained: %s", obstacle);
-		return EX_UNAVAILABLE;
-	}
-	if (!arguments->force && risks_majority(context, answers))
-		return EX_UNAVAILABLE;
 	vrrp_read_instance("", &instance);
-	if (!arguments->force)
-		let_requests_finish(0);
-	begun = clock_wall(); /* the drain is dated before the move that it causes */
 	holds = handover_is_holder(&instance);
 	handover_begin(&instance, VRRP_LINGER_SECONDS);
 	if (drain_begin("", arguments->reason ? arguments->reason : "",
@@ -373,10 +458,10 @@ drain(const struct context *context, const struct arguments *arguments,
 		return EX_CANTCREAT;
 	leave_state(holds ? "master" : "backup");
 	if (holds)
-		holder =
+		*holder =
 		    wait_for_holder(context, arguments->force ? QUERY_MS : FOLLOW_MS);
 	if (holds &&
-	    (handover_is_holder(&instance) || (!holder && !arguments->force))) {
+	    (handover_is_holder(&instance) || (!*holder && !arguments->force))) {
 		file_remove(DRAIN_FILE);
 		leave_state("fault");
 		log_warnx("not drained: the virtual IP has not moved; see "
@@ -385,9 +470,38 @@ drain(const struct context *context, const struct arguments *arguments,
 	}
 	record(context->self, "drain", begun, arguments->reason, seconds);
 	if (cluster_balances(&context->cluster, context->self))
-		leave_balancer(&context->cluster, arguments->force);
-	wait_until_known(context);
-	print_consequences(context, answers, holder);
+		balancer_tell_haproxy("", false);
+	return 0;
+}
+
+static int
+drain(struct context *context, int intent, const struct arguments *arguments,
+    struct answer *answers, int64_t seconds)
+{
+	const char *obstacle =
+	    find_obstacle(context, intent, answers, arguments->force);
+	const char *holder = NULL;
+	int status;
+
+	exit_if_ended(intent);
+	if (obstacle) {
+		log_warnx("not drained: %s", obstacle);
+		return EX_UNAVAILABLE;
+	}
+	if (!arguments->force && risks_majority(context, answers))
+		return EX_UNAVAILABLE;
+	if (!arguments->force)
+		let_requests_finish(intent);
+	status = resume(context, intent, answers);
+	if (status == 0)
+		status = step_back(context, arguments, seconds, &holder);
+	close_descriptor(&context->lock);
+	if (status == 0 && cluster_balances(&context->cluster, context->self))
+		status = leave_balancer(context, intent, arguments->force);
+	if (status)
+		return status;
+	wait_until_known(context, intent);
+	print_consequences(context, intent, answers, holder);
 	return 0;
 }
 
@@ -404,14 +518,16 @@ wait_for_turn(const struct context *context, int intent, struct answer *answers)
 	bool claims = true, has_told = false;
 
 	for (;;) {
+		bool is_second = drain_intent_is_behind("", intent);
 		const struct node *ahead;
 
 		/* After this pause, no cached /status of this node lacks the claim. */
-		poll(NULL, 0, 2 * NODE_STATE_LIFE_MS);
+		pause_drain(intent, 2 * NODE_STATE_LIFE_MS);
 		query_free(answers);
 		query_nodes(&context->cluster, QUERY_MS, -1, answers);
-		ahead =
-		    drain_turn_find_ahead(&context->cluster, answers, context->self);
+		ahead = is_second ? context->self
+				  : drain_turn_find_ahead(
+					&context->cluster, answers, context->self);
 		if (!ahead && claims)
 			return true;
 		claims = !ahead;
@@ -455,11 +571,12 @@ command_drain(const struct arguments *arguments)
 		return status;
 	/* A forced drain waits for no other, but the others wait for it. */
 	intent = drain_intent_open("");
+	close_descriptor(&context->lock);
 	if (arguments->force)
 		query_nodes(&context->cluster, QUERY_MS, -1, answers);
 	else if (!wait_for_turn(context, intent, answers))
 		return EX_UNAVAILABLE;
-	return drain(context, arguments, answers, milliseconds / 1000);
+	return drain(context, intent, arguments, answers, milliseconds / 1000);
 }
 
 static bool
@@ -481,6 +598,7 @@ undrain(const struct cluster *cluster, const struct node *self)
 
 	if (file_remove(DRAIN_FILE) < 0)
 		return EX_CANTCREAT;
+	drain_intent_end_all("");
 	if (was_drained)
 		record(self, "undrain", clock_wall(), NULL, 0);
 	printf("%s is %s drained\n", self->name, was_drained ? "no longer" : "not");

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/file.h"
 #include "haproxy/haproxy_socket.h"
 
 #define QUERY    "show table cmonha_ui_requests data.conn_cur gt 0"
@@ -37,12 +38,41 @@ has_requests(const char *path, const char *query, time_t second)
 	return requests_began_by(text_string(&entries), second);
 }
 
-bool
-requests_are_under_way(time_t second, int old_worker)
+/* The management guide describes "show proc" in section 9.4. */
+size_t
+requests_find_old_workers(int pids[static OLD_WORKERS_MAX])
 {
-	AUTO_FREE char *relayed = format_string("@!%d " QUERY ";quit", old_worker);
+	AUTO(text) processes = {0};
+	bool is_old = false;
+	size_t count = 0;
 
-	return has_requests(HAPROXY_SOCKET, QUERY, second) ||
-	       has_requests(LEADER_PORT_SOCKET, QUERY, second) ||
-	       (old_worker && has_requests(HAPROXY_MASTER_SOCKET, relayed, second));
+	haproxy_query("", HAPROXY_MASTER_SOCKET, "show proc;quit",
+	    clock_now() + QUERY_MS, &processes);
+	FOR_EACH_LINE (line, text_string(&processes)) {
+		int pid = (int)strtol(line, NULL, 10);
+
+		if (*line == '#')
+			is_old = starts_with(line, "# old workers");
+		if (is_old && pid > 0 && strstr(line, " worker") &&
+		    count < OLD_WORKERS_MAX)
+			pids[count++] = pid;
+	}
+	return count;
+}
+
+bool
+requests_are_under_way(time_t second)
+{
+	int pids[OLD_WORKERS_MAX];
+	size_t count;
+
+	if (has_requests(HAPROXY_SOCKET, QUERY, second) ||
+	    has_requests(LEADER_PORT_SOCKET, QUERY, second))
+		return true;
+	count = requests_find_old_workers(pids);
+	FOR_EACH (pid, pids, count)
+		if (has_requests(HAPROXY_MASTER_SOCKET,
+			PATH("@!%d " QUERY ";quit", *pid), second))
+			return true;
+	return false;
 }

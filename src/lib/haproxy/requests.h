@@ -12,10 +12,16 @@
 /*
  * Returns whether a request that began no later than `second` is under way, or a
  * browser's write request of any age. A HAProxy that does not answer, or whose template
- * lacks the table, has none. `old_worker` is the ID of a process that a reload has
- * replaced and that counts too, or 0.
+ * lacks the table, has none. The old workers of the users' HAProxy count too.
  */
-bool requests_are_under_way(time_t second, int old_worker);
+bool requests_are_under_way(time_t second);
+
+/*
+ * Finds the IDs of the processes that reloads of the users' HAProxy have replaced, and
+ * returns their number.
+ */
+#define OLD_WORKERS_MAX 16
+size_t requests_find_old_workers(int pids[static OLD_WORKERS_MAX]);
 
 /* Returns the same for the entries of one table, as HAProxy prints them. */
 bool requests_began_by(const char *entries, time_t second);

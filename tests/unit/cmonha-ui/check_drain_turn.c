@@ -68,6 +68,51 @@ START_TEST(intent_lasts_until_closed)
 }
 END_TEST
 
+START_TEST(no_intent_hides_another)
+{
+	AUTO_CLOSE int third = -1;
+	int first, second;
+
+	scratch_put(INTENT, "", 0644);
+	first = drain_intent_open(scratch);
+	second = drain_intent_open(scratch);
+	ck_assert(!drain_intent_is_behind(scratch, first));
+	ck_assert(drain_intent_is_behind(scratch, second));
+	drain_intent_set(second, false);
+	ck_assert_pstr_eq(drain_intent_read(scratch), "claimed");
+	drain_intent_set(first, false);
+	drain_intent_set(second, true);
+	ck_assert_pstr_eq(drain_intent_read(scratch), "claimed");
+	close(first);
+	ck_assert_pstr_eq(drain_intent_read(scratch), "claimed");
+
+	/* The place of the first is free, but a later drain does not overtake. */
+	third = drain_intent_open(scratch);
+	ck_assert(!drain_intent_is_behind(scratch, second));
+	ck_assert(drain_intent_is_behind(scratch, third));
+	close(second);
+	ck_assert(!drain_intent_is_behind(scratch, third));
+}
+END_TEST
+
+START_TEST(ended_intents_stay_ended)
+{
+	AUTO_CLOSE int first = -1, second = -1, later = -1;
+
+	scratch_put(INTENT, "", 0644);
+	first = drain_intent_open(scratch);
+	second = drain_intent_open(scratch);
+	ck_assert(!drain_intent_was_ended(first));
+	drain_intent_end_all(scratch);
+	ck_assert_ptr_null(drain_intent_read(scratch));
+	later = drain_intent_open(scratch);
+	ck_assert(drain_intent_was_ended(first));
+	ck_assert(drain_intent_was_ended(second));
+	ck_assert(!drain_intent_was_ended(later));
+	ck_assert(!drain_intent_is_behind(scratch, later));
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -78,6 +123,8 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
 	tcase_add_loop_test(cases, order, 0, COUNT_OF(rows));
 	tcase_add_test(cases, intent_lasts_until_closed);
+	tcase_add_test(cases, no_intent_hides_another);
+	tcase_add_test(cases, ended_intents_stay_ended);
 	suite_add_tcase(suite, cases);
 	return suite;
 }

@@ -1,0 +1,80 @@
+# shellcheck shell=sh disable=SC2154 # the variables are those of ./one
+# Other commands run on a node while its drain waits for the load balancer, and then for a job that has arrived meanwhile.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+# shellcheck source=../hosts/drains.sh
+. "$repository/tests/hosts/drains.sh"
+
+PROXY=https://10.0.0.101:81/single
+
+is_suspended() { grep -q '^State:.T' "/proc/$drain/status"; }
+# begin [OPTION…]: cc1 is drained, and the command is suspended at the beginning of its wait for the load balancer.
+begin() {
+	proxies_serve
+	eventually "cc2 takes users" reports cc2 .takes_users
+	start_drain said "$@"
+	eventually "the drain is suspended" is_suspended
+	events cc1 >/dev/null
+}
+
+serve_with none cluster.balancer_delay=1s
+put cc1 /usr/sbin/systemctl <<'END'
+#!/bin/sh
+case ${DRAIN:+drain}:$* in drain:is-active*haproxy.service)
+	if [ -e /var/lib/cmonha-ui/drain ] && mkdir "/run/suspended.$DRAIN"; then kill -STOP "$DRAIN"; fi 2>/dev/null ;;
+esac
+exec /usr/bin/systemctl "$@"
+END
+exits 0 cc1 chmod +x /usr/sbin/systemctl
+
+# An undrain before the reload. The drain does not take a later one for itself.
+begin
+lock_is_free
+exits 0 cc1 cmonha-ui undrain
+exits 0 cc1 cmonha-ui drain --force
+events cc1 >/dev/null
+kill -CONT "$drain"
+drain_exits 69
+is_not "HAProxy is not reloaded" host exec cc1 grep 'reload.*haproxy' /run/systemd/events
+exits 0 cc1 cmonha-ui undrain
+
+# An undrain after the reload leaves the old worker's connections alone.
+begin
+start_job $PROXY
+kill -CONT "$drain"
+awaits_requests said
+lock_is_free
+exits 0 cc1 cmonha-ui undrain
+drain_exits 69
+says said 'has ended this drain'
+end_job
+
+# An apply has replaced the worker that has the job, before the drain replaces the next one.
+begin
+start_job $PROXY
+exits 0 cc1 sh -c 'echo "# newer" >>/usr/share/cmonha-ui/templates/haproxy.cfg && cmonha-ui apply'
+kill -CONT "$drain"
+awaits_requests said
+end_job
+drain_exits 0
+eventually "no old worker is left" has_one_worker cc1
+exits 0 cc1 cmonha-ui undrain
+
+# The lock is busy when the drain wants to reload HAProxy.
+begin
+host exec cc1 sh -c 'exec 9</var/lib/cmonha-ui/lock && flock 9 && : >/run/locked && exec sleep infinity' &
+holder=$!
+eventually "the lock is taken" host exec cc1 test -e /run/locked
+kill -CONT "$drain"
+drain_exits 75
+says said 'run the drain again'
+kill "$holder"
+exits 0 cc1 cmonha-ui drain
+exits 0 cc1 cmonha-ui undrain
+
+begin --for 1s
+eventually "the drain expires" reports cc1 '.drain == null'
+kill -CONT "$drain"
+drain_exits 0
+says said 'the drain has expired'

@@ -1,0 +1,85 @@
+# shellcheck shell=sh disable=SC2154 # the variables are those of ./one
+# Other commands run on a node while its drain waits for a job.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+# shellcheck source=../hosts/drains.sh
+. "$repository/tests/hosts/drains.sh"
+
+PROXY=https://10.0.0.101:81/single LEADER_PORT=https://127.0.0.1:10001
+
+# begin URL: the active node's drain waits for a job at that API.
+begin() {
+	proxies_serve
+	eventually "cc1 has the virtual IP" holds cc1
+	start_job "$1"
+	start_drain first
+	awaits_requests first
+}
+
+serve_with "$VIP/24" cluster.preempt=yes
+
+# An undrain ends the drain that waits for the job, and the one that waits for that drain.
+begin $PROXY
+lock_is_free
+first=$drain
+start_drain second
+eventually "a second drain waits for the first" grep -q 'for the drain of cc1' second
+exits 0 cc1 cmonha-ui undrain
+drain_exits 69 "$first"
+drain_exits 69
+for name in first second; do says $name 'has ended this drain'; done
+is "cc1 keeps the virtual IP" holds cc1
+exits 1 cc1 test -e /var/lib/cmonha-ui/drain
+end_job
+
+# An apply reloads both HAProxys, and leaves the job to an old worker.
+for api in $PROXY $LEADER_PORT; do
+	begin "$api"
+	exits 0 cc1 sh -c 'cd /usr/share/cmonha-ui/templates && echo "# newer" | tee -a haproxy.cfg leader.cfg'
+	exits 0 cc1 cmonha-ui apply
+	# The drain looks for requests fifty times in this second.
+	sleep 1
+	is "the drain still waits for the job at $api" reports cc1 '.drain == null and .drain_turn == "claimed"'
+	end_job
+	drain_exits 0
+	is "cc2 has the virtual IP" holds cc2
+	exits 0 cc1 cmonha-ui undrain
+done
+
+# An apply adds a node before the others, and so changes their places in the cluster file.
+begin $PROXY
+exits 0 cc1 sed -i 's/^\[node cc1\]/[node cc0]\naddress = 10.0.0.100\nroles = proxy\n&/' "$CONF"
+exits 0 cc1 cmonha-ui apply --force
+end_job
+drain_exits 0
+says first 'the virtual IP is on cc2'
+says first 'its controller leads'
+exits 0 cc1 sed -i '/^\[node cc0\]/,+2d' "$CONF"
+exits 0 cc1 sh -c 'cmonha-ui apply && cmonha-ui undrain'
+
+# The first drain is suspended, as by Ctrl-Z. No later one hides it from the other nodes.
+begin $PROXY
+first=$drain
+kill -STOP "$first"
+end_job
+exits 0 cc1 cmonha-ui drain --force
+start_drain second --for 2h
+eventually "a second drain waits for the first" grep -q 'for the drain of cc1' second
+host exec cc2 cmonha-ui drain >peer 2>&1 &
+peer=$!
+eventually "the drain of cc2 waits too" grep -q 'for the drain of cc1' peer
+is "cc1 still has the turn" reports cc1 '.drain_turn == "claimed"'
+kill -CONT "$first"
+drain_exits 0 "$first"
+drain_exits 0
+drain_exits 69 "$peer"
+says peer 'no other proxy is healthy'
+is "the second drain has run last" reports cc1 '.drain.until - .drain.since == 7200'
+exits 0 cc1 cmonha-ui undrain
+
+begin $PROXY
+exits 0 cc1 cmonha-ui remove
+drain_exits 69
+says first 'has ended this drain'
+exits 1 cc1 test -e /var/lib/cmonha-ui/drain
