@@ -6,6 +6,7 @@
 #include "apply/readiness.h"
 #include "deploy/managed_file.h"
 #include "deploy/systemd.h"
+#include "plan/loaded_files.h"
 #include "programs/xinetd.h"
 
 void
@@ -158,6 +159,31 @@ start_helpers(const struct activation *activation)
 			systemd_start(service);
 }
 
+/*
+ * A service that somebody has started during this run may have read the files from
+ * before the switch. It serves with those, so a failure rolls nothing back.
+ */
+static void
+reload_stale(const struct activation *activation)
+{
+	const char *root = activation->machine->root;
+	clock_ms_t deadline = clock_now() + SCOPE_JOBS_MS;
+
+	FOR_EACH_SERVICE (service) {
+		/* The watcher reads its file only a moment after its reload. */
+		if ((service == SERVICE_WATCH && activation->changed[service]) ||
+		    !loaded_files_differ(root, service))
+			continue;
+		/* systemd would merge a reload into a start that is under way. */
+		scope_await_job(service, deadline);
+		if (!loaded_files_differ(root, service) || !systemd_is_active(service))
+			continue;
+		log_info("%s has loaded other files meanwhile: reloading it",
+		    service_unit(service));
+		systemd_reload_running(service);
+	}
+}
+
 int
 activation_run(const struct activation *activation)
 {
@@ -196,6 +222,13 @@ activation_run(const struct activation *activation)
 		result = systemd_start(SERVICE_OLD_PORT_SOCKET);
 	if (result == 0)
 		start_helpers(activation);
+	/*
+	 * Two runs must not wait for systemd, which waits for them: the recovery at a
+	 * service's start, whose plan lacks `self`, and the run at xinetd's stop.
+	 */
+	if (result == 0 && activation->plan->self &&
+	    activation->scope->kind != SCOPE_XINETD_STOPS)
+		reload_stale(activation);
 	systemd_end_batch();
 	return result;
 }

@@ -26,8 +26,8 @@ void activation_compare(struct activation *activation, const struct plan *used);
 void activation_compare_running(struct activation *activation);
 
 /*
- * Stops, starts, reloads and verifies the services. Returns 0, or -1 after logging an
- * error.
+ * Stops, starts, reloads and verifies the services, and ends by comparing what they
+ * have loaded with the files. Returns 0, or -1 after logging an error.
  */
 int activation_run(const struct activation *activation);
 

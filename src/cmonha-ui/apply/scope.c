@@ -5,8 +5,14 @@
 #include "deploy/systemd.h"
 #include "programs/xinetd.h"
 
-#define JOBS_MS      30000 /* longer than both services take to stop */
 #define POLL_JOBS_MS 50
+
+void
+scope_await_job(enum service service, clock_ms_t deadline)
+{
+	while (systemd_has_job(service_unit(service)) && clock_left(deadline) > 0)
+		poll(NULL, 0, POLL_JOBS_MS);
+}
 
 /*
  * `systemctl stop cmonha-ui.target` returns before the services have stopped, and a
@@ -15,12 +21,10 @@
 static void
 wait_for_jobs(void)
 {
-	clock_ms_t deadline = clock_now() + JOBS_MS;
+	clock_ms_t deadline = clock_now() + SCOPE_JOBS_MS;
 
 	for (enum service service = 0; service < SERVICES; service++)
-		while (
-		    systemd_has_job(service_unit(service)) && clock_left(deadline) > 0)
-			poll(NULL, 0, POLL_JOBS_MS);
+		scope_await_job(service, deadline);
 }
 
 static bool

@@ -29,6 +29,11 @@ struct scope {
 
 #define WHOLE_SCOPE (&(struct scope){.kind = SCOPE_ALL})
 
+#define SCOPE_JOBS_MS 30000 /* longer than both services take to stop */
+
+/* Waits while systemd starts, stops or reloads the service, until the deadline. */
+void scope_await_job(enum service service, clock_ms_t deadline);
+
 /* Waits for systemd's pending jobs, and records which services are not active. */
 void scope_note_stopped(struct scope *scope);
 

@@ -302,8 +302,11 @@ complete(const struct machine *machine, const struct scope *scope,
 			    "remove\" restores it",
 			    file->target, saved);
 	}
-	/* The watcher then closes its sockets for VRRP and ARP. */
-	if (!plan->services[SERVICE_KEEPALIVED])
+	/*
+	 * The watcher then closes its sockets for VRRP and ARP. A keepalived that this
+	 * run has found stopped may be running by now, and needs the copy.
+	 */
+	if (!plan_find(plan, "keepalived.conf")->wanted)
 		vrrp_forget_instance(machine->root);
 	update_services_line(machine, plan->services_line);
 	ccmgr_update(machine, scope->kind == SCOPE_ALL);

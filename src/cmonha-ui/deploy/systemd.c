@@ -337,6 +337,12 @@ systemd_reload(enum service service, bool may_start)
 }
 
 int
+systemd_reload_running(enum service service)
+{
+	return systemctl("reload", option(), service_unit(service), false);
+}
+
+int
 systemd_revive(enum service service)
 {
 	systemd_forget_failure(service_unit(service));

@@ -103,6 +103,9 @@ int systemd_start(enum service service);
  */
 int systemd_reload(enum service service, bool may_start);
 
+/* Reloads the service if it is running, and never starts it. */
+int systemd_reload_running(enum service service);
+
 /* Stops and starts the service, whatever state systemd believes it to be in. */
 int systemd_revive(enum service service);
 
