@@ -255,12 +255,15 @@ static void
 start_helpers(const struct run *run)
 {
 	const struct context *context = run->context;
+	bool has_watcher;
 
 	redirection_remember(&context->machine, &context->plan, &context->facts);
 	inspection_report_discard(context->machine.root);
-	if (scope_excludes(&run->scope, SERVICE_WATCH))
+	has_watcher = !scope_excludes(&run->scope, SERVICE_WATCH);
+	if (has_watcher || systemd_is_active(SERVICE_LEADER))
+		systemd_queue_unit(UNIT_WEB_UI_PATH);
+	if (!has_watcher)
 		return;
-	systemd_queue_unit(UNIT_WEB_UI_PATH);
 	systemd_queue_unit(service_unit(SERVICE_HISTORY));
 	if (run->scope.kind == SCOPE_ALL) {
 		/* What they failed to do is done now. */

@@ -8,6 +8,7 @@
 #include "apply/recovery.h"
 #include "base/file.h"
 #include "base/network.h"
+#include "base/service_notify.h"
 #include "cluster/cluster.h"
 #include "deploy/systemd.h"
 #include "haproxy/haproxy_socket.h"
@@ -47,6 +48,8 @@
  * their turn; see failover/holders.h.
  */
 #define ELECTION_SECONDS 8
+/* This renews the TimeoutStartSec= of UNIT_WEB_UI. */
+#define MORE_TIME "EXTEND_TIMEOUT_USEC=45000000"
 
 /*
  * After a loss of power in the middle of an apply the node starts with the old files,
@@ -433,17 +436,29 @@ hook_leader_starting(const struct machine *machine)
 
 /*
  * This runs after ccmgr was installed, or after ccmgr or an administrator changed its
- * file.
+ * file. The change is reported only once, and no inspection follows while the watcher
+ * is stopped. So the unit waits for the lock however long that takes.
  */
 int
 hook_ui_changed(const struct machine *machine)
 {
 	AUTO_CLOSE int lock = -1;
 
-	ccmgr_server_await_start(machine);
-	lock = machine_lock(machine, LOCK_WAIT_MS);
-	/* A running apply checks ccmgr's file itself. */
-	if (lock >= 0)
+	while (lock < 0) {
+		service_notify(MORE_TIME);
+		ccmgr_server_await_start(machine);
+		lock = machine_lock(machine, LOCK_WAIT_MS);
+		if (lock < 0 && errno != EWOULDBLOCK)
+			return 0;
+		/* Without that socket the unit's time limit cannot be extended. */
+		if (lock < 0 && !getenv("NOTIFY_SOCKET")) {
+			inspection_request(machine->root);
+			return 0;
+		}
+	}
+	ccmgr_update(machine, false);
+	/* systemd does not watch the file while this unit runs. */
+	if (ccmgr_has_changed(machine))
 		ccmgr_update(machine, false);
 	return 0;
 }

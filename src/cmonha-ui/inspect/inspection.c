@@ -15,6 +15,7 @@
 #include "plan/applied.h"
 #include "plan/default_ports.h"
 #include "preflight/preflight.h"
+#include "programs/ccmgr.h"
 #include "programs/nftables.h"
 #include "programs/redirection.h"
 #include "vrrp/handover.h"
@@ -151,6 +152,9 @@ inspection_hook(const struct machine *machine)
 	machine_remove(machine, INSPECTION_DUE_FILE);
 	end_stale_connections(machine);
 	nftables_repair(machine);
+	/* This unit's sandbox does not let it edit ccmgr's file. */
+	if (machine->services && ccmgr_has_changed(machine))
+		systemd_queue_unit(UNIT_WEB_UI);
 	renewal_load(machine);
 	outdated_resume(machine);
 	web_ui_restart_prune(machine->root);

@@ -1,5 +1,6 @@
 #include "programs/ccmgr.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "base/process.h"
@@ -8,6 +9,12 @@
 #include "deploy/managed_file.h"
 #include "deploy/systemd.h"
 #include "plan/applied.h"
+
+/*
+ * This is the checksum of the file that WEB_UI_FILE describes. A timestamp would not
+ * do, since ccmgr writes the same content again at each reload.
+ */
+#define CHECKSUM_FILE RUNTIME_DIRECTORY "/ccmgr.sum"
 
 #define RESOLVE_MS 2000
 /* This limits a pass over the instances, each of which can cost a lookup or an edit. */
@@ -314,46 +321,44 @@ may_repoint(const struct machine *machine)
 /*
  * ccmgr reads its file only at startup and on request, and does not report which URL it
  * uses. So it counts as following once it has accepted a reload request, or has
- * started, since the change.
+ * started, since the change. `server` is left with the content that `note` describes.
  */
 static void
 follow(const struct machine *machine, const struct cluster *cluster, bool by_request,
-    struct web_ui *note)
+    struct ccmgr_server *server, struct web_ui *note)
 {
 	const char *url = PATH("127.0.0.1:%d", cluster->leader_port);
-	AUTO(ccmgr_server) server = {0};
 	bool has_followed = file_exists(BELOW(machine->root, CCMGR_FORMER_FILE));
 	bool is_usable, is_changed, is_loaded;
 	struct web_ui before;
 
 	web_ui_read(machine->root, &before);
-	ccmgr_server_read(machine, &server);
 	/*
 	 * Only a file that ccmgr has written tells its version, and a reload makes it
 	 * write. That is asked only of one that has followed, so 2.3.4 is left alone.
 	 */
-	if (by_request && !server.fault && !server.conf->is_recent && has_followed &&
-	    ccmgr_server_reload(machine, &server)) {
-		ccmgr_server_free(&server);
-		ccmgr_server_read(machine, &server);
+	if (by_request && !server->fault && !server->conf->is_recent && has_followed &&
+	    ccmgr_server_reload(machine, server)) {
+		ccmgr_server_free(server);
+		ccmgr_server_read(machine, server);
 		/*
 		 * ccmgr was downgraded, and there is nothing to restore. With the
 		 * record, ccmgr_would_change() would go on expecting a later version.
 		 */
-		if (!server.fault && !server.conf->is_recent &&
+		if (!server->fault && !server->conf->is_recent &&
 		    ccmgr_server_pid(machine) &&
-		    !has_our_url(machine, cluster, server.conf))
+		    !has_our_url(machine, cluster, server->conf))
 			has_followed = machine_remove(machine, CCMGR_FORMER_FILE) < 0;
 	}
-	is_usable = !server.fault && server.conf->is_recent;
+	is_usable = !server->fault && server->conf->is_recent;
 	is_changed = is_usable && may_repoint(machine) &&
-		     repoint(machine, cluster, url, by_request, &server);
+		     repoint(machine, cluster, url, by_request, server);
 	if (!is_changed) {
-		ccmgr_server_free(&server);
-		ccmgr_server_read(machine, &server);
+		ccmgr_server_free(server);
+		ccmgr_server_read(machine, server);
 	}
-	if (!is_usable || !shows(server.conf, url)) {
-		explain(&server, has_followed, note);
+	if (!is_usable || !shows(server->conf, url)) {
+		explain(server, has_followed, note);
 		return;
 	}
 	is_loaded =
@@ -366,7 +371,7 @@ follow(const struct machine *machine, const struct cluster *cluster, bool by_req
 	 */
 	note->is_confirmed = is_loaded && (before.is_confirmed || before.stale_pid);
 	if (!is_loaded || (!note->is_confirmed && machine->services))
-		note->is_confirmed = ccmgr_server_reload(machine, &server);
+		note->is_confirmed = ccmgr_server_reload(machine, server);
 	is_loaded |= note->is_confirmed;
 	if (is_loaded && !streq(before.state, WEB_UI_FOLLOWS))
 		log_info("the web UI of this node follows the leader now");
@@ -379,24 +384,46 @@ follow(const struct machine *machine, const struct cluster *cluster, bool by_req
 	note->stale_pid = is_loaded ? 0 : ccmgr_server_pid(machine);
 }
 
+static void
+add_checksum(const struct ccmgr_server *server, struct text *line)
+{
+	text_addf(line, "%016" PRIx64 "\n", text_sum(&server->content, TEXT_SUM_START));
+}
+
+bool
+ccmgr_has_changed(const struct machine *machine)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	AUTO(ccmgr_server) server = {0};
+	AUTO(text) noted = {0}, present = {0};
+
+	if (!applied->self || !(applied->self->roles & NODE_CONTROLLER))
+		return false;
+	ccmgr_server_read(machine, &server);
+	add_checksum(&server, &present);
+	file_read_below(machine->root, CHECKSUM_FILE, &noted);
+	return !text_equal(&noted, &present);
+}
+
 void
 ccmgr_update(const struct machine *machine, bool by_request)
 {
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
 	struct web_ui note = {.state = "the cluster file does not say follow = yes"};
 	AUTO(ccmgr_server) server = {0};
-	AUTO(text) content = {0};
+	AUTO(text) content = {0}, checksum = {0};
 	bool follows;
+	int result;
 
 	if (!applied->self || !(applied->self->roles & NODE_CONTROLLER))
 		return;
 	follows = cluster_follows(&applied->cluster);
+	ccmgr_server_read(machine, &server);
 	if (follows)
-		follow(machine, &applied->cluster, by_request, &note);
+		follow(machine, &applied->cluster, by_request, &server, &note);
 	if (by_request && note.is_astray)
 		log_warnx("the web UI of this node does not follow the leader: %s",
 		    note.state);
-	ccmgr_server_read(machine, &server);
 	snprintf(
 	    note.server_name, sizeof(note.server_name), "%s", server.conf->server_name);
 	if (server.is_installed && !server.fault)
@@ -405,9 +432,13 @@ ccmgr_update(const struct machine *machine, bool by_request)
 		*note.state = '\0';
 	web_ui_write(&note, &content);
 	if (*note.state || *note.registration)
-		write_note(machine, WEB_UI_FILE, &content);
+		result = write_note(machine, WEB_UI_FILE, &content);
 	else
-		machine_remove(machine, WEB_UI_FILE);
+		result = machine_remove(machine, WEB_UI_FILE);
+	/* The file has secrets, so only root may read its checksum. */
+	add_checksum(&server, &checksum);
+	if (result == 0 && !*machine->root && machine_has(machine, RUNTIME_DIRECTORY))
+		file_replace(CHECKSUM_FILE, &checksum, 0600);
 }
 
 bool

@@ -25,6 +25,12 @@
 void ccmgr_update(const struct machine *machine, bool by_request);
 
 /*
+ * Returns whether ccmgr's file differs from the one that WEB_UI_FILE describes, or that
+ * is not known. It is false on a node without a controller.
+ */
+bool ccmgr_has_changed(const struct machine *machine);
+
+/*
  * Returns whether an administrator's apply of this cluster file would change a URL in
  * ccmgr's file. It writes nothing, and sends ccmgr no request.
  */

@@ -95,6 +95,7 @@ struct ports service_ports(enum service service, const struct cluster *cluster);
 #define UNIT_TARGET        "cmonha-ui.target"
 #define UNIT_ACTIVE_TARGET "cmonha-ui-active.target"
 #define UNIT_LEADER_TARGET "cmonha-ui-leader.target"
+#define UNIT_WEB_UI        "cmonha-ui-follow.service"
 #define UNIT_WEB_UI_PATH   "cmonha-ui-follow.path"
 #define UNIT_INSPECT       "cmonha-ui-inspect.service"
 #define UNIT_SETUP         "cmonha-ui-setup.service"
