@@ -163,7 +163,11 @@ systemd_main_pid(enum service service)
 bool
 systemd_has_job(const char *unit)
 {
-	return get_number(unit, "Job") != 0;
+	AUTO_FREE char *job = process_read_whole(
+	    ARGV("systemctl", "show", "--property=Job", "--value", unit), SYSTEMCTL_MS);
+
+	/* Without an answer there may be one, so the caller leaves the unit alone. */
+	return !job || strtol(job, NULL, 10) > 0;
 }
 
 int
@@ -416,11 +420,13 @@ char *
 systemd_list_failed(void)
 {
 	AUTO_FREE char *lines =
-	    process_read(ARGV("systemctl", "list-units", "--state=failed", "--plain",
-			     "--no-legend", "cmonha-ui*"),
+	    process_read_whole(ARGV("systemctl", "list-units", "--state=failed",
+				   "--plain", "--no-legend", "cmonha-ui*"),
 		SYSTEMCTL_MS);
 	AUTO(text) names = {0};
 
+	if (!lines)
+		return NULL;
 	FOR_EACH_LINE (line, lines)
 		if (starts_with(line, "cmonha-ui"))
 			text_addf(&names, "%.*s ", (int)strcspn(line, " "), line);

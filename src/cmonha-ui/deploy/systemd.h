@@ -139,7 +139,7 @@ void systemd_queue_reload(const char *unit);
 
 /*
  * Returns the names of this package's failed units, each followed by a space. The
- * caller frees the string.
+ * caller frees the string. NULL means that they are unknown.
  */
 char *systemd_list_failed(void);
 void systemd_forget_failure(const char *unit);

@@ -1,3 +1,4 @@
+#include "base/process.h"
 #include "hooks/s9s_hook.h"
 
 #include <sysexits.h>
@@ -21,6 +22,8 @@ hook_s9s(const struct machine *machine)
 
 	if (!config->root_lists || config->unusable != REASONS)
 		return 0;
+	/* Unlike the other hooks, this one stays resident. */
+	process_limit_output(PROCESS_OUTPUT_LIMIT);
 	s9s_poller_init(&poller, config);
 	log_limit_repeats();
 	while (!config_is_outdated(config) && !loaded_is_replaced()) {

@@ -33,8 +33,10 @@ could_start(const struct machine *machine, enum service service)
 	if (process_succeeded(&result))
 		return true;
 	log_warnx(
-	    "%s is not restarted, because HAProxy rejects %s; run \"cmonha-ui apply\"\n%s",
-	    service_unit(service), file, text_string(&result.output));
+	    "%s is not restarted, because HAProxy %s %s; run \"cmonha-ui apply\"\n%s",
+	    service_unit(service),
+	    process_is_cut_short(&result) ? "has not finished its test of" : "rejects",
+	    file, text_string(&result.output));
 	return false;
 }
 

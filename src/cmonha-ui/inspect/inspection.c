@@ -29,7 +29,10 @@ find_failed_units(json_t *findings)
 {
 	AUTO_FREE char *failed = systemd_list_failed();
 
-	FOR_EACH_WORD (unit, failed, " ") {
+	if (!failed)
+		finding_add(findings, "untried", "try again when the host is less busy",
+		    "systemd has not listed the failed units in time");
+	FOR_EACH_WORD (unit, failed ? failed : "", " ") {
 		bool is_helper = !streq(unit, UNIT_INSPECT);
 
 		FOR_EACH_SERVICE (service)

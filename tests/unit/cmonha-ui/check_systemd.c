@@ -26,6 +26,15 @@ START_TEST(starts)
 }
 END_TEST
 
+START_TEST(an_answer_that_is_cut_short_is_unknown)
+{
+	ck_assert(!systemd_has_job(HAPROXY));
+	stand_in_program("systemctl", "kill -KILL $$");
+	ck_assert(systemd_has_job(HAPROXY));
+	ck_assert_ptr_null(systemd_list_failed());
+}
+END_TEST
+
 START_TEST(start_fails)
 {
 	stand_in_fail("start", HAPROXY);
@@ -283,6 +292,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
 	tcase_add_checked_fixture(cases, stand_in_begin, NULL);
 	tcase_add_test(cases, starts);
+	tcase_add_test(cases, an_answer_that_is_cut_short_is_unknown);
 	tcase_add_test(cases, start_fails);
 	tcase_add_test(cases, reloads);
 	tcase_add_loop_test(cases, exits_before_its_reload, 0, 2);
