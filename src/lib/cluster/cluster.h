@@ -6,10 +6,13 @@
  * controller  a node where cmon and a web UI run
  * leader      the controller whose data users must see; the others are followers
  * follow      a web UI uses the leader's controller instead of its own
+ * pool        controllers without a leader; each manages some database clusters
  * leader port a port on a node's loopback that leads to the leader's controller
  * shown       users may be sent to the node
  * proxy       a node that runs HAProxy and keepalived
  * VIP         the virtual IP; the proxy that holds it is the active node
+ * holder      a host that has the VIP; normally only the active node
+ * standby     a proxy that is not the active node
  * balanced    the cluster has no VIP; a load balancer picks a proxy that takes users
  * forward     a port on which the proxies listen, and the nodes' port that it leads to
  * quorum      the majority of controllers that a leader must reach

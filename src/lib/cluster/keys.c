@@ -51,8 +51,7 @@ const struct key keys[] = {
 	"VRRP version. The keepalived of Ubuntu 22.04 needs 2, because it sends wrong "
 	"checksums in version 3.\n"
 	"Version 2 counts in whole seconds, so a takeover is a little slower, and the "
-	"proxy nodes need IPv4 addresses. cmonha-ui before 0.13.0 refuses this key, so "
-	"upgrade all nodes before you add it."},
+	"proxy nodes need IPv4 addresses."},
 {SECTION_CLUSTER, "advert_interval", key_parse_duration, IN_CLUSTER(advert_interval), "350ms",
 	"350ms; 70ms if lost_adverts is set; 1s with vrrp_version = 2", 50, 10000,
 	"DURATION, a multiple of 10ms",
