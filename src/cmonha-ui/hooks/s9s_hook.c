@@ -1,9 +1,9 @@
-#include "base/process.h"
 #include "hooks/s9s_hook.h"
 
 #include <sysexits.h>
 
 #include "base/loaded.h"
+#include "base/process.h"
 #include "deploy/systemd.h"
 #include "s9s/s9s_poller.h"
 
