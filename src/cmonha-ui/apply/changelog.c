@@ -120,10 +120,10 @@ add_key(struct text *words, const char *name, const json_t *before, const json_t
 	was_there = json_object_get(before, address);
 	is_there = json_object_get(after, address);
 	if (was_there == is_there)
-		text_add_item(words, PATH("%s of %s", key, node));
+		text_add_item(words, FORMAT("%s of %s", key, node));
 	else if (streq(name, address))
 		text_add_item(
-		    words, PATH("node %s %s", node, is_there ? "added" : "removed"));
+		    words, FORMAT("node %s %s", node, is_there ? "added" : "removed"));
 }
 
 /*

@@ -333,7 +333,7 @@ watch_cluster(const struct arguments *arguments)
 	AUTO_FREE char *program = realpath("/proc/self/exe", NULL);
 	const char *const *argv =
 	    ARGV("watch", "--interval=1", "--differences", "--exec", program, "status",
-		"--cluster", PATH("--config=%s", context->file));
+		"--cluster", FORMAT("--config=%s", context->file));
 	int status = context_read(context);
 
 	if (status != 0)

@@ -128,8 +128,9 @@ note_unfinished(struct verification *verification)
 
 	if (lack)
 		finding_add(verification->findings, "unfinished",
-		    PATH("run \"%s\" on one node, which also gives all nodes the same "
-			 "passwords for the cluster page",
+		    FORMAT(
+			"run \"%s\" on one node, which also gives all nodes the same "
+			"passwords for the cluster page",
 			login_keys_command()),
 		    "%s", lack);
 }

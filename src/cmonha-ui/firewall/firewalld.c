@@ -2,9 +2,9 @@
 
 #include <ctype.h>
 
-#include "base/file.h"
 #include "base/member.h"
 #include "base/process.h"
+#include "base/text.h"
 #include "base/value.h"
 #include "firewall/other_rules.h"
 
@@ -93,7 +93,7 @@ ask(const struct firewalld *firewalld, const char *option)
 static const json_t *
 look_up(const struct firewalld *firewalld, const char *type, const char *name)
 {
-	return json_array_get(ask(firewalld, PATH("--info-%s=%s", type, name)), 0);
+	return json_array_get(ask(firewalld, FORMAT("--info-%s=%s", type, name)), 0);
 }
 
 static const char *
@@ -170,7 +170,8 @@ parse_attribute(const struct firewalld *firewalld, const char *element, const ch
 	} else if (streq(key, "priority")) {
 		rule->rank = 2 * (int16_t)strtol(value, NULL, 10);
 	} else if (streq(key, "ipset")) {
-		rule->is_conditional |= !hosts_set_name(hosts, PATH(IPSET "%s", value));
+		rule->is_conditional |=
+		    !hosts_set_name(hosts, FORMAT(IPSET "%s", value));
 		add_ipset(firewalld, value, hosts);
 	} else if (has_word("source destination", element)) {
 		rule->is_conditional |=

@@ -162,8 +162,8 @@ format_early_vrrp(const struct advised_rule *rule, struct text *commands)
 	bool is_outgoing = rule->chain->is_outgoing;
 	const char *six = rule->family == AF_INET6 ? "6" : "";
 	const char *chain =
-	    PATH("ufw%s-before-%s", six, is_outgoing ? "output" : "input");
-	const char *words = PATH("%s -p 112 %s %s -j ACCEPT", chain,
+	    FORMAT("ufw%s-before-%s", six, is_outgoing ? "output" : "input");
+	const char *words = FORMAT("%s -p 112 %s %s -j ACCEPT", chain,
 	    is_outgoing ? "-d" : "-s", is_outgoing ? rule->destination : rule->source);
 
 	/* sed would accept a placeholder, and ufw would then fail at the next boot. */

@@ -43,7 +43,7 @@ find_failed_units(json_t *findings)
 					!streq(unit, service_row(service)->activates));
 		if (is_helper)
 			finding_add(findings, "failed-unit",
-			    PATH(
+			    FORMAT(
 				"see \"journalctl -u %s\", then run \"systemctl restart %s\"",
 				unit, unit),
 			    "%s has failed", unit);

@@ -94,7 +94,7 @@ certificate_file_check(const struct machine *machine, const struct cluster *clus
 				: "; if another node has it, run \"cmonha-ui "
 				  "apply --cluster\" there",
 			    installed
-				? PATH(" (%s)",
+				? FORMAT(" (%s)",
 				      served_certificate_describe_fallback(machine))
 				: "");
 		return;

@@ -329,7 +329,7 @@ check_segment(const struct cluster *cluster, const struct applied *applied,
 		    "you have a load balancer",
 		    distant.data,
 		    is_tunnel
-			? PATH(" (%s is a tunnel without Ethernet)", facts->interface)
+			? FORMAT(" (%s is a tunnel without Ethernet)", facts->interface)
 			: "");
 }
 

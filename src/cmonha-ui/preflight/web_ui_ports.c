@@ -31,7 +31,7 @@ advise(
 	FOR_EACH_IN (forward, &cluster->forwards) {
 		const struct forward *item = forward == changed ? &next : forward;
 
-		text_add_item(&value, PATH("%d:%d%s", item->listen, item->port,
+		text_add_item(&value, FORMAT("%d:%d%s", item->listen, item->port,
 					  cluster_forward_suffix(item)));
 	}
 	return value.data;

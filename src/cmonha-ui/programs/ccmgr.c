@@ -85,7 +85,7 @@ static void
 record_find(const struct record *record, const struct ccmgr_instance *instance,
     char url[static CCMGR_URL_MAX])
 {
-	const char *begin = PATH("\n%s ", instance->xid.text);
+	const char *begin = FORMAT("\n%s ", instance->xid.text);
 
 	snprintf(url, CCMGR_URL_MAX, "%s", record->former);
 	for (const char *at = text_string(&record->instances); (at = strstr(at, begin));
@@ -327,7 +327,7 @@ static void
 follow(const struct machine *machine, const struct cluster *cluster, bool by_request,
     struct ccmgr_server *server, struct web_ui *note)
 {
-	const char *url = PATH("127.0.0.1:%d", cluster->leader_port);
+	const char *url = FORMAT("127.0.0.1:%d", cluster->leader_port);
 	bool has_followed = file_exists(BELOW(machine->root, CCMGR_FORMER_FILE));
 	bool is_usable, is_changed, is_loaded;
 	struct web_ui before;
@@ -462,7 +462,7 @@ ccmgr_would_change(const struct machine *machine, const struct cluster *cluster,
 	if (!server.conf->is_recent && (!record.exists || !ccmgr_server_pid(machine) ||
 					   has_our_url(machine, cluster, server.conf)))
 		return false;
-	return edit_urls(machine, cluster, PATH("127.0.0.1:%d", cluster->leader_port),
+	return edit_urls(machine, cluster, FORMAT("127.0.0.1:%d", cluster->leader_port),
 		   true, &server, &record) > 0;
 }
 

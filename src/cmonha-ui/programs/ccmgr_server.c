@@ -174,6 +174,6 @@ ccmgr_server_reload(const struct machine *machine, const struct ccmgr_server *se
 	log_warnx("the web UI on port %d does not load its changed file (%s): run "
 		  "\"systemctl restart " CCMGR_UNIT "\", which logs its users out",
 	    server->port,
-	    status ? PATH("HTTP status %ld", status) : curl_easy_strerror(code));
+	    status ? FORMAT("HTTP status %ld", status) : curl_easy_strerror(code));
 	return false;
 }

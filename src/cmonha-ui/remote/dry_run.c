@@ -269,7 +269,7 @@ dry_run_print_firewall_rules(const char *node, const json_t *report)
 
 	json_object_foreach (missing, firewall, commands) {
 		text_print_foreign(stderr,
-		    PATH(
+		    FORMAT(
 			"%s: warning: %s seems to block traffic that the cluster needs; to allow it, run on %s:",
 			node, firewall, node));
 		FOR_EACH_WORD (line,

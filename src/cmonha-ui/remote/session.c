@@ -2,9 +2,9 @@
 
 #include <sys/socket.h>
 
-#include "base/file.h"
 #include "base/member.h"
 #include "base/process.h"
+#include "base/text.h"
 #include "certificate/pem_bundle.h"
 #include "remote/agent_command.h"
 #include "remote/prompt.h"
@@ -171,7 +171,7 @@ ask_operator(struct sessions *sessions, const char *account, const char *name)
 	struct prompt prompt;
 
 	if (!prompt_open(&prompt,
-		text_make_printable(PATH(
+		text_make_printable(FORMAT(
 		    "[sudo] password for %.64s on %s and the other nodes: ", account,
 		    name))))
 		return false;

@@ -209,7 +209,7 @@ add_journals(struct report *report)
 
 		if ((row->program || row->is_helper) &&
 		    sscanf(unit, "cmonha-ui-%31[^.]", name) == 1)
-			add_journal(report, name, ARGV(PATH("--unit=%s", unit)));
+			add_journal(report, name, ARGV(FORMAT("--unit=%s", unit)));
 	}
 	FOR_EACH_OF (journal, helper_journals)
 		add_journal(report, journal->name, journal->filters);

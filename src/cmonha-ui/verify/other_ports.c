@@ -1,5 +1,5 @@
-#include "base/file.h"
 #include "base/member.h"
+#include "base/text.h"
 #include "cluster/browsers.h"
 #include "clustercontrol/rpc.h"
 #include "clustercontrol/timing.h"
@@ -41,7 +41,7 @@ try_rpc_address(struct verification *verification, const struct address *vip)
 		    find_loopback_remedy(verification),
 		    "API clients reach no controller at %s:%d, the rpc_address (%s)",
 		    ADDRESS_URL(vip), at.port,
-		    request.status ? PATH("HTTP status %ld", request.status)
+		    request.status ? FORMAT("HTTP status %ld", request.status)
 				   : curl_easy_strerror(request.code));
 	transfer_clear(&request);
 }

@@ -2,8 +2,8 @@
  * HAProxy gives a health check only `interval` to connect. A node that is further away
  * therefore counts as down, although all its ports are open.
  */
-#include "base/file.h"
 #include "base/member.h"
+#include "base/text.h"
 #include "cluster/services.h"
 #include "verify/verification.h"
 
@@ -60,7 +60,7 @@ verify_judge_round_trips(
 	/* More than twice the round trip leaves room for a busy link. */
 	seconds = longest / 500 + 1;
 	finding_add(findings, "round-trip",
-	    PATH(
+	    FORMAT(
 		"set interval = %llds in section [check], and run \"cmonha-ui apply --cluster\"; see \"Several sites\" in cmonha-ui-network(7)",
 		seconds),
 	    "a round trip from %s to %s takes %lld ms, but a health check must connect within %d ms",

@@ -16,17 +16,6 @@
 /* Each level of a tree that is being removed takes a descriptor and some stack. */
 #define TREE_DEPTH_MAX 64
 
-char *
-file_format_path(char *buffer, const char *format, ...)
-{
-	va_list arguments;
-
-	va_start(arguments, format);
-	vsnprintf(buffer, PATH_MAX + 1, format, arguments);
-	va_end(arguments);
-	return buffer;
-}
-
 /* The kernel makes the links in these paths, and some of them lead to no name. */
 static bool
 is_of_kernel(const char *path)
@@ -72,7 +61,7 @@ file_format_error(char *buffer, const char *path)
 		file_place_find(&place, path, FILE_READABLE);
 	errno = error;
 	reason = file_place_explain(&place);
-	return file_format_path(buffer, "%s", reason);
+	return format_into(buffer, "%s", reason);
 }
 
 int

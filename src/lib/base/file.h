@@ -20,8 +20,7 @@
  * A path, formatted as by printf(3), that lasts until the end of the block. One that
  * does not fit is still too long for the kernel, and so never names another file.
  */
-#define PATH(...) file_format_path((char[PATH_MAX + 1]){""}, __VA_ARGS__)
-char *file_format_path(char *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
+#define PATH(...) FORMAT(__VA_ARGS__)
 
 /* That of `name` below the directory `root`; "" is this machine. */
 #define BELOW(root, name) PATH("%s%s", root, name)

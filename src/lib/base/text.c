@@ -55,6 +55,17 @@ format_string(const char *format, ...)
 }
 
 char *
+format_into(char *buffer, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(buffer, PATH_MAX + 1, format, arguments);
+	va_end(arguments);
+	return buffer;
+}
+
+char *
 text_reserve(struct text *text, size_t more)
 {
 	size_t wanted = text->length + more + 1;

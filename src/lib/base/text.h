@@ -6,6 +6,7 @@
 #ifndef CMONHA_BASE_TEXT_H
 #define CMONHA_BASE_TEXT_H
 
+#include <limits.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -78,6 +79,10 @@ uint64_t text_sum(const struct text *text, uint64_t sum);
 void *allocate(size_t size);
 char *copy_string(const char *string);
 char *format_string(const char *format, ...) PRINTF_LIKE(1, 2);
+
+/* A formatted string, cut after PATH_MAX bytes, that lasts until the block ends. */
+#define FORMAT(...) format_into((char[PATH_MAX + 1]){""}, __VA_ARGS__)
+char *format_into(char *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /*
  * Returns the array with a zeroed element after its `count` ones. It must be NULL or

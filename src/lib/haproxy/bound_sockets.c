@@ -47,7 +47,7 @@ list_paths(const char *file, struct text *paths)
 static bool
 has_listener(const char *root, const char *path)
 {
-	const char *name = PATH(" %s.", path);
+	const char *name = FORMAT(" %s.", path);
 	AUTO(text) table = {0};
 
 	file_read(BELOW(root, "/proc/net/unix"), (size_t)4 * FILE_LIMIT, &table);

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "base/file.h"
+#include "base/text.h"
 #include "haproxy/haproxy_socket.h"
 
 #define QUERY    "show table cmonha_ui_requests data.conn_cur gt 0"
@@ -72,7 +72,7 @@ requests_are_under_way(time_t second)
 	count = requests_find_old_workers(pids);
 	FOR_EACH (pid, pids, count)
 		if (has_requests(HAPROXY_MASTER_SOCKET,
-			PATH("@!%d " QUERY ";quit", *pid), second))
+			FORMAT("@!%d " QUERY ";quit", *pid), second))
 			return true;
 	return false;
 }

@@ -1,6 +1,6 @@
 #include "plan/tls_keys.h"
 
-#include "base/file.h"
+#include "base/text.h"
 #include "cluster/keys.h"
 
 /* Returns whether the words stand outside a comment. */
@@ -42,9 +42,9 @@ tls_keys_check(const struct plan *plan, struct problems *problems)
 	const struct cluster *cluster = plan->cluster;
 
 	if (*cluster->tls_ciphers)
-		check_key(plan, "tls_ciphers", PATH("ciphers %s", cluster->tls_ciphers),
-		    problems);
+		check_key(plan, "tls_ciphers",
+		    FORMAT("ciphers %s", cluster->tls_ciphers), problems);
 	if (*cluster->tls_min_version)
 		check_key(plan, "tls_min_version",
-		    PATH("ssl-min-ver TLSv%s", cluster->tls_min_version), problems);
+		    FORMAT("ssl-min-ver TLSv%s", cluster->tls_min_version), problems);
 }

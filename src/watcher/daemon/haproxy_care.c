@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-#include "base/file.h"
 #include "base/process.h"
+#include "base/text.h"
 #include "cluster/finding.h"
 #include "host/restart_request.h"
 #include "plan/applied.h"
@@ -82,7 +82,8 @@ haproxy_care_add_note(const struct haproxy_care *care, json_t *notes)
 	char date[CLOCK_STAMP_MAX];
 
 	if (care->restarted)
-		finding_add(notes, "restarted", PATH("see \"journalctl -u %s\"", unit),
+		finding_add(notes, "restarted",
+		    FORMAT("see \"journalctl -u %s\"", unit),
 		    "%s %s, and was restarted on %s", unit, care->why,
 		    clock_format(care->restarted, date));
 }

@@ -60,7 +60,7 @@ add_redirected(
     const struct maker *maker, struct request_path path, size_t part, int port)
 {
 	if (!part ||
-	    !strstr(maker->rules, PATH("daddr " PROBE_SOURCE " tcp dport %d ", port)))
+	    !strstr(maker->rules, FORMAT("daddr " PROBE_SOURCE " tcp dport %d ", port)))
 		return;
 	path.address = maker->source;
 	path.port = port;
@@ -211,7 +211,7 @@ add_entry_ports(const struct maker *maker, const char *haproxy_cfg)
 	if (redirected && reads_http(cluster, redirected))
 		add_to_proxies(maker, ENTRY_REDIRECTED, port,
 		    defaults.tls ? UI_TLS_PORT : 80,
-		    answers && strstr(maker->rules, PATH(" dport set %d", port)));
+		    answers && strstr(maker->rules, FORMAT(" dport set %d", port)));
 }
 
 static size_t

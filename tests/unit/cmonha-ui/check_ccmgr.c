@@ -19,7 +19,7 @@ static void
 put_cluster(const char *ui_keys)
 {
 	scratch_put("root" CLUSTER_FILE_APPLIED,
-	    PATH(
+	    FORMAT(
 		"[cluster]\nvip = 10.0.0.200\n[ui]\n%s\n[node cc1]\naddress = 10.0.0.101\n",
 		ui_keys),
 	    0644);
@@ -318,7 +318,7 @@ model_step(struct model *model)
 		model->single = (int)pick(model, model->count + 1) - 1;
 	else if (kind == 3)
 		put_cluster(
-		    PATH("follow = yes\nleader_port = %zu", 10004 + pick(model, 3)));
+		    FORMAT("follow = yes\nleader_port = %zu", 10004 + pick(model, 3)));
 	model_write(model);
 	follow(kind >= 3 && kind != 6);
 	model_read(model);

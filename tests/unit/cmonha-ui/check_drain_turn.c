@@ -36,7 +36,7 @@ START_TEST(order)
 	for (size_t i = 0; i < COUNT_OF(rows[_i].nodes); i++)
 		if (rows[_i].nodes[i]) {
 			answers[i].status =
-			    json_loads(PATH("{%s}", rows[_i].nodes[i]), 0, NULL);
+			    json_loads(FORMAT("{%s}", rows[_i].nodes[i]), 0, NULL);
 			ck_assert_ptr_nonnull(answers[i].status);
 		}
 	ahead =

@@ -47,9 +47,9 @@ expect_findings(const char *lines)
 static void
 give_ufw(const char *version, const char *status)
 {
-	stand_in_program(
-	    "ufw", PATH("[ $1 = version ] && echo ufw %s || echo 'Status: active\n%s'",
-		       version, status));
+	stand_in_program("ufw",
+	    FORMAT("[ $1 = version ] && echo ufw %s || echo 'Status: active\n%s'",
+		version, status));
 }
 
 #define OPEN                "Default: allow (incoming), allow (outgoing)\n"
@@ -275,7 +275,7 @@ START_TEST(rules_of_other_programs_are_not_interpreted)
 {
 	give_ufw("0.36.2", FOR_NODES UI_FOR(OFFICE));
 	stand_in_program(
-	    other_rules[_i].program, PATH("echo '%s'", other_rules[_i].listing));
+	    other_rules[_i].program, FORMAT("echo '%s'", other_rules[_i].listing));
 	expect_commands("ufw", false,
 	    other_rules[_i].restricts ? ASK(UNREAD, USERS) : ALLOW(OFFICE, USERS));
 }
@@ -468,7 +468,7 @@ static void
 give_firewalld(const char *zones, const char *permanent, const char *policies)
 {
 	stand_in_program("firewall-cmd",
-	    PATH(
+	    FORMAT(
 		"case $* in --permanent*zones) echo '%s'; exit ;; --permanent*) shift ;; esac\n"
 		"case $1 in\n"
 		"--info-service=broken) exit 1 ;;\n"
@@ -543,9 +543,9 @@ static const char *const questions[] = {"--list-all-zones", "--get-default-zone"
 START_TEST(a_part_of_firewalld_gets_no_advice)
 {
 	stand_in_program(
-	    "firewall-cmd", PATH("case $* in %s) exec yes ;;\n"
-				 "*zones) echo '" HTTPS "' ;;\n"
-				 "*=https) echo 'https\n  ports: 443/tcp' ;; esac",
+	    "firewall-cmd", FORMAT("case $* in %s) exec yes ;;\n"
+				   "*zones) echo '" HTTPS "' ;;\n"
+				   "*=https) echo 'https\n  ports: 443/tcp' ;; esac",
 				questions[_i]));
 	expect_commands("firewalld", false, NULL);
 	expect_findings(UNTRIED("firewalld"));

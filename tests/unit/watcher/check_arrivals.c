@@ -306,10 +306,10 @@ START_TEST(a_flood_is_no_failure_and_hides_no_later_one)
 		return;
 	tick();
 	for (int i = 0; i < 5000; i++)
-		handshakes_admit(PATH("10.9.%d.%d", i / 250, i % 250 + 1), 443);
+		handshakes_admit(FORMAT("10.9.%d.%d", i / 250, i % 250 + 1), 443);
 	ck_assert(!tick());
 	for (int i = 0; i < 2 * ARRIVALS_MAX; i++, tick())
-		handshakes_admit(PATH("fd00::1:%d", i), 443);
+		handshakes_admit(FORMAT("fd00::1:%d", i), 443);
 	ck_assert_uint_eq(arrivals.count, ARRIVALS_MAX);
 	handshakes_admit(USER, 443);
 	ck_assert_int_eq(seconds_until_in_vain(USER, MONITOR), 2);

@@ -44,7 +44,7 @@ begin(void)
 	problems_free(&problems);
 	applied.self = applied.cluster.nodes;
 	scratch_put(CONFIG, "acl probe src " PROBE_SOURCE "\n", 0600);
-	scratch_put(PID_FILE, PATH("%d\n", getpid()), 0644);
+	scratch_put(PID_FILE, FORMAT("%d\n", getpid()), 0644);
 	facts = (struct prober_facts){.report = &report};
 	memset(&prober, 0, sizeof(prober));
 	prober_open(&prober, scratch);
