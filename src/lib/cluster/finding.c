@@ -185,7 +185,7 @@ static const struct row {
 	"A probe has found a request path broken. This is critical if it keeps users from working.",
 	NULL, "never-applied", true},
     {"impaired", SEVERITY_WARNING,
-	"The node runs, but has a defect that may keep users out. This is critical if the active node refuses them.",
+	"The node runs, but has a defect that may keep users out. This is critical if the active node has no data for them.",
 	NULL, "never-applied unit", true},
     {"loopback", SEVERITY_WARNING, "The controller listens only on 127.0.0.1.",
 	"add the node's address to RPC_BIND_ADDRESSES in /etc/default/cmon and restart cmon, once a firewall admits only the nodes to CMON's ports",
