@@ -106,11 +106,35 @@ eventually "an apply loads the certificate" serves cc1 soon
 eventually "the expiry is announced" has_problem certificate-expiring warning
 eventually "the warning causes no further inspections" is_at_rest
 
+# The same nine days are no reason to warn if they are the certificate's whole lifetime.
+openssl x509 -in soon.crt -key soon.key -days 9 -out brief.crt 2>err
+renew cc1 brief soon
+for command in 'check --live' apply; do
+	# shellcheck disable=SC2086 # words
+	exits 0 cc1 cmonha-ui $command
+	lacks err 'expires on'
+done
+eventually "a new certificate with a short lifetime is no problem" reports cc1 'all(.problems[]; .kind != "certificate-expiring")'
+for command in status verify; do
+	on cc1 cmonha-ui $command
+	lacks out 'expires on'
+done
+renew cc1 soon
+for command in 'check --live' apply; do
+	# shellcheck disable=SC2086 # words
+	exits 0 cc1 cmonha-ui $command
+	says err 'fullchain.pem expires on'
+done
+for command in status verify; do
+	exits 1 cc1 cmonha-ui $command
+	says out 'the served certificate expires on'
+done
+
 # Clients cannot verify a certificate that lacks its intermediate certificate.
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=authority -addext basicConstraints=critical,CA:true \
 	-keyout authority.key -out authority.crt 2>err
-openssl x509 -req -in first.csr -copy_extensions copy -CA authority.crt -CAkey authority.key -days 20 -out bare.crt 2>err
-renew cc1 bare first
+openssl x509 -in soon.crt -preserve_dates -CA authority.crt -CAkey authority.key -out bare.crt 2>err
+renew cc1 bare soon
 exits 0 cc1 cmonha-ui apply
 says err 'lacks the certificate of the issuer CN=authority'
 for command in status verify; do

@@ -517,6 +517,19 @@ tests:
       - eval_time: 7m
         alertname: CmonhaCertificateExpiring
         exp_alerts: []
+  - name: a certificate for 160 hours has four days left, and only another node's renewal is overdue
+    interval: 5s
+    input_series:
+      - series: 'cmonha_certificate_expiry_timestamp_seconds{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201"}'
+        values: '345600x36'
+      - series: 'cmonha_problems{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201", kind="certificate-expiring"}'
+        values: '0x36'
+      - series: 'cmonha_problems{job="cmonha-ui", cluster="10.0.0.200", node="cc2", instance="10.0.0.102:9201", kind="certificate-expiring"}'
+        values: '1x36'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: CmonhaCertificateExpiring
+        exp_alerts: []
   - name: the certificate expires at the second minute, and is renewed at the sixth
     interval: 5s
     input_series:

@@ -39,7 +39,7 @@ check_dates(
 		problem_warning(problems, place,
 		    "the certificate in %s is not valid before %s", path,
 		    clock_format(begin, date));
-	else if ((end - now) / (24L * 3600) < CERTIFICATE_WARNING_DAYS)
+	else if (certificate_renewal_is_overdue(begin, end, now))
 		problem_warning(problems, place, "the certificate in %s %s on %s", path,
 		    now > end ? "expired" : "expires", clock_format(end, date));
 }

@@ -11,6 +11,18 @@
 #define RENEW_SELF_SIGNED                                                              \
 	"on one node, run \"cmonha-ui certificate --force\", make any edit that it asks for, and run \"cmonha-ui apply --cluster\""
 
+/*
+ * ACME clients renew when 30 days or a third of the lifetime are left. Both limits lie
+ * below that, so a certificate that is renewed in time never causes a warning.
+ */
+bool
+certificate_renewal_is_overdue(int64_t begin, int64_t end, int64_t now)
+{
+	int64_t left = end - now, lifetime = end - begin;
+
+	return left < 21 * DAY_SECONDS && left < lifetime / 4;
+}
+
 json_t *
 certificate_record_read(const char *root)
 {
@@ -38,7 +50,7 @@ certificate_record_judge(const json_t *record, int64_t now, json_t *findings)
 		finding_add(findings, "certificate-early", NULL,
 		    "the served certificate is not valid before %s",
 		    clock_format(begin, date));
-	else if (end - now < CERTIFICATE_WARNING_DAYS * DAY_SECONDS)
+	else if (certificate_renewal_is_overdue(begin, end, now))
 		finding_add(findings, "certificate-expiring", remedy,
 		    "the served certificate expires on %s", clock_format(end, date));
 }

@@ -6,6 +6,7 @@
 #define CMONHA_CERTIFICATE_CERTIFICATE_RECORD_H
 
 #include <jansson.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/paths.h"
@@ -17,17 +18,17 @@
 #define CERTIFICATE_RECORD_FILE RUNTIME_DIRECTORY "/certificate.json"
 
 /*
- * This is less than the 30 days before expiry at which certbot renews. rules.yml has
- * the same value.
+ * Returns whether a certificate that is valid from `begin` to `end` should have been
+ * renewed by `now`. That includes one that has expired.
  */
-#define CERTIFICATE_WARNING_DAYS 21
+bool certificate_renewal_is_overdue(int64_t begin, int64_t end, int64_t now);
 
 /* Returns the record below `root`, or NULL if there is none. The caller frees it. */
 json_t *certificate_record_read(const char *root);
 
 /*
- * Adds a finding if the certificate is invalid at `now` or expires soon. `record` may
- * be NULL.
+ * Adds a finding if the certificate is invalid at `now` or its renewal is overdue.
+ * `record` may be NULL.
  */
 void certificate_record_judge(const json_t *record, int64_t now, json_t *findings);
 

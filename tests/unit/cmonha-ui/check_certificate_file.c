@@ -166,7 +166,7 @@ make_pieces(void)
 	keep_certificate('I', issue("server", key, "server", -1, 90));
 	keep_certificate('T', issue("middle", authority, "middle", -1, 900));
 	keep_certificate('U', issue("unrelated", authority, "unrelated", -1, 900));
-	keep_certificate('S', issue("server", key, "middle", -1, 20));
+	keep_certificate('S', issue("server", key, "middle", -70, 20));
 	keep_certificate('E', issue("server", key, "middle", -90, -2));
 	keep_certificate('F', issue("server", key, "middle", 2, 900));
 	keep_certificate('N', issue("named", key, "middle", -1, 90));
@@ -458,6 +458,28 @@ START_TEST(dates_are_judged_when_asked)
 }
 END_TEST
 
+/* The hours of a lifetime, and the hours that are left when the warning begins. */
+static const struct {
+	long lifetime, left;
+} overdue[] = {{160, 40}, {45L * 24, 270}, {84L * 24, 21L * 24}, {825L * 24, 21L * 24}};
+
+START_TEST(warning_begins_when_the_renewal_is_overdue)
+{
+	json_int_t end = DAY + overdue[_i].lifetime * 3600;
+	json_int_t last_in_time = end - overdue[_i].left * 3600;
+	json_auto_t *findings = json_array();
+	json_auto_t *record =
+	    json_pack("{s:I, s:I}", "not_before", (json_int_t)DAY, "not_after", end);
+
+	certificate_record_judge(record, last_in_time, findings);
+	ck_assert_uint_eq(json_array_size(findings), 0);
+	certificate_record_judge(record, last_in_time + 1, findings);
+	ck_assert_uint_eq(findings_count(findings, "certificate-expiring"), 1);
+	certificate_record_judge(record, end + 1, findings);
+	ck_assert_uint_eq(findings_count(findings, "certificate-expired"), 1);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -482,6 +504,8 @@ unit_suite(void)
 	    cases, copy_is_only_replaced_by_a_good_one, 0, COUNT_OF(renewals));
 	tcase_add_test(cases, own_file_with_the_name_of_the_copy_stays);
 	tcase_add_loop_test(cases, dates_are_judged_when_asked, 0, COUNT_OF(moments));
+	tcase_add_loop_test(
+	    cases, warning_begins_when_the_renewal_is_overdue, 0, COUNT_OF(overdue));
 	suite_add_tcase(suite, cases);
 	return suite;
 }
