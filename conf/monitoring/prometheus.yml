@@ -30,3 +30,26 @@ scrape_configs:
         regex: '(.*):\d+'
         replacement: '$1:9600'
         target_label: __address__
+
+  # This job is optional, and does nothing without a file cmonha-ui/probe-NAME.yml. That names the URL that users type, and a
+  # blackbox exporter in their network which has the module of blackbox.yml. See "Monitor" in cmonha-ui-tasks(7).
+  - job_name: cmonha-ui-probe
+    scrape_interval: 10s
+    scrape_timeout: 10s
+    metrics_path: /probe
+    params:
+      module: [cmonha-ui]
+    file_sd_configs:
+      - files: [cmonha-ui/probe-*.yml]
+    relabel_configs:
+      - source_labels: [__address__]
+        target_label: __param_target
+      - source_labels: [__address__]
+        target_label: instance
+      # Prometheus would drop a target without an address, and no alert would say so.
+      - source_labels: [exporter]
+        regex: ''
+        replacement: 127.0.0.1:9115
+        target_label: exporter
+      - source_labels: [exporter]
+        target_label: __address__

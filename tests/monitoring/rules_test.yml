@@ -556,6 +556,63 @@ tests:
       - eval_time: 7m
         alertname: CmonhaCertificateExpired
         exp_alerts: []
+  - name: the probe fails for 50 s, and from the second minute to the fourth, while the nodes see no fault and one is drained
+    interval: 10s
+    input_series:
+      - series: 'probe_success{job="cmonha-ui-probe", cluster="10.0.0.200", instance="https://10.0.0.200/", exporter="172.17.5.9:9115"}'
+        values: '1 0x4 1x5 0x11 1x5'
+      - series: 'probe_success{job="another", cluster="10.0.0.200", instance="https://example.com/"}'
+        values: '0x29'
+      - series: 'cmonha_users_served{job="cmonha-ui", cluster="10.0.0.200", node="cc1", instance="10.0.0.101:9201"}'
+        values: '1x29'
+      - series: 'cmonha_drained{job="cmonha-ui", cluster="10.0.0.200", node="cc1", instance="10.0.0.101:9201"}'
+        values: '1x29'
+    alert_rule_test:
+      - eval_time: 55s
+        alertname: CmonhaProbeFailed
+        exp_alerts: []
+      - eval_time: 2m55s
+        alertname: CmonhaProbeFailed
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: CmonhaProbeFailed
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui-probe", cluster: "10.0.0.200", instance: "https://10.0.0.200/", exporter: "172.17.5.9:9115", severity: "critical"}
+            exp_annotations:
+              summary: >-
+                Users of 10.0.0.200 cannot open https://10.0.0.200/, says the probe at 172.17.5.9:9115:
+                run "cmonha-ui status --cluster", and see "The address does not answer" in cmonha-ui-troubleshooting(7).
+      - eval_time: 4m
+        alertname: CmonhaProbeFailed
+        exp_alerts: []
+  - name: the exporter stops after a failed probe, and returns at the third minute
+    interval: 10s
+    input_series:
+      - series: 'probe_success{job="cmonha-ui-probe", cluster="10.0.0.200", instance="https://10.0.0.200/", exporter="172.17.5.9:9115"}'
+        values: '1x4 0 stale _x11 1x5'
+      - series: 'up{job="cmonha-ui-probe", cluster="10.0.0.200", instance="https://10.0.0.200/", exporter="172.17.5.9:9115"}'
+        values: '1x5 0x11 1x5'
+    alert_rule_test:
+      - eval_time: 1m55s
+        alertname: CmonhaProbeMissing
+        exp_alerts: []
+      - eval_time: 2m30s
+        alertname: CmonhaProbeMissing
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui-probe", cluster: "10.0.0.200", instance: "https://10.0.0.200/", exporter: "172.17.5.9:9115", severity: "warning"}
+            exp_annotations:
+              summary: >-
+                The blackbox exporter at 172.17.5.9:9115 gives no result for 10.0.0.200:
+                check that it runs, and has the module cmonha-ui. Until then only "cmonha-ui status --cluster" tells whether users are served.
+      - eval_time: 2m30s
+        alertname: CmonhaProbeFailed
+        exp_alerts: []
+      - eval_time: 2m30s
+        alertname: CmonhaNodeSilent
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: CmonhaProbeMissing
+        exp_alerts: []
 
   - name: the users' figures leave out probes, measurements, inner stages and a former holder
     interval: 15s
