@@ -2,12 +2,16 @@
 # A real Prometheus in the client's network, with what conf/monitoring and `cmonha-ui targets` give it, but quicker: it scrapes
 # and evaluates each second (shipped: 5), and the `for` and the windows of the rules are those of shortened(). Each alert fires
 # when its fault is made, and clears after it. What the table shows of the shipped rules is `for`; a second is the resolution.
+# The probe from the users' side keeps its shipped times. Its real blackbox exporter runs on a host behind the nodes' gateway.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
+# shellcheck source=manual-steps.sh
+. "$LAB_DIR/cases/manual-steps.sh"
 
 SHIPPED=$LAB_DIR/../../conf/monitoring
 PROMETHEUS=$LAB_RUN/prometheus
 PROMETHEUS_URL=http://127.0.0.1:9090
+PROBE_TARGETS=$PROMETHEUS/cmonha-ui/probe-production.yml
 FIRES=60 CLEARS=60 # seconds, at most
 
 # The nodes let the client ask, by `allow`.
@@ -24,7 +28,9 @@ allow_the_client() {
 }
 
 shortened() {
-	sed -e 's/^    interval: 1\?5s/    interval: 1s/' -e 's/) > 60)/) > 3)/' -e 's/\[5m\]/[15s]/' \
+	# shellcheck disable=SC2016 # for sed
+	sed -e '/name: cmonha-ui-probe/,$b' \
+		-e 's/^    interval: 1\?5s/    interval: 1s/' -e 's/) > 60)/) > 3)/' -e 's/\[5m\]/[15s]/' \
 		-e 's/for: 10s/for: 2s/; s/for: 15s/for: 3s/; s/for: 1m/for: 4s/; s/for: 10m/for: 5s/; s/for: 30m/for: 5s/; s/for: 1h/for: 6s/' \
 		"$SHIPPED/rules.yml"
 }
@@ -84,8 +90,10 @@ alert() {
 	cleared=$(now_ms)
 	printf '%-24s %6s %6s %8s %8s\n' "$1" "$(lasts "$1" "$SHIPPED/rules.yml")" "$(lasts "$1" "$PROMETHEUS/cmonha-ui/rules.yml")" \
 		"$(seconds $((fired - begin)))" "$(seconds $((cleared - ended)))" >>"$LAB_RUN/alerts.table"
-	page_of_leader 30 || wrong "the VIP does not show the leader afterwards"
+	is_served || wrong "the VIP does not show the leader afterwards"
 }
+# The lab's client speaks only plain HTTP, which the cluster redirects while it is probed.
+is_served() { if [ -e "$PROBE_TARGETS" ]; then wait_until 30 panel_shows 1; else page_of_leader 30; fi; }
 
 # The leader's controller hangs.
 no_leader_begin() { leader >"$LAB_RUN/hanging"; sim "$(cat "$LAB_RUN/hanging")" fault hang; }
@@ -226,9 +234,125 @@ work_on_drained_node() {
 	node_exec "$node" systemctl start cmon.service
 }
 
+# The users' host has the address that the manuals give it, and the client is the gateway between it and the nodes.
+USERS=${LAB_NS}users USERS_ADDRESS=172.17.5.9 EXPORTER=$LAB_RUN/exporter
+add_users_host() {
+	ip netns add "$USERS"
+	node_exec client ip link add users type veth peer name eth1 netns "$USERS"
+	node_exec client sh -ec 'ip address add 172.17.5.1/24 dev users; ip link set users up
+		echo 1 >/proc/sys/net/ipv4/ip_forward'
+	printf '%s\n' 'link set lo up' "address add $USERS_ADDRESS/24 dev eth1" 'link set eth1 up' \
+		'route add default via 172.17.5.1' | ip -n "$USERS" -batch -
+	on_all node_exec ip route add default via 10.0.0.10
+}
+remove_users_host() {
+	stop_exporter
+	on_all node_exec ip route del default
+	node_exec client sh -ec 'ip link del users; echo 0 >/proc/sys/net/ipv4/ip_forward'
+	ip netns del "$USERS"
+}
+
+# That host has no systemd, so this stands for "systemctl restart UNIT", with the command line of the machine's unit.
+start_unit() {
+	local unit=/lib/systemd/system/$2.service
+	# shellcheck source=/dev/null
+	. "$(sed -n 's/^EnvironmentFile=//p' "$unit")"
+	eval "exec setsid $(sed -n 's/^ExecStart=//p' "$unit")" >log 2>&1 </dev/null &
+	echo $! >pid
+}
+start_exporter() {
+	mkdir -p "$EXPORTER/etc"
+	"$LAB" copy cc1:/usr/share/cmonha-ui/monitoring/blackbox.yml "$EXPORTER/blackbox.yml"
+	ip netns exec "$USERS" env -C "$EXPORTER" bash -ec "mount --bind etc /etc/prometheus
+		$(declare -f start_unit); systemctl() { start_unit \"\$@\"; }
+		$(manual_block 7 Monitor blackbox.yml)"
+}
+stop_exporter() { kill "$(cat "$EXPORTER/pid")" && wait_until 10 has_no_exporter; }
+has_no_exporter() { [ -z "$(ip netns pids "$USERS")" ]; }
+
+# panel_shows VALUE: what the dashboard's panel of the probe gets from Prometheus; null if it gets nothing.
+panel_shows() {
+	local query
+	query=$(jq -r '.panels[].targets[].expr | select(test("probe_success"))' "$SHIPPED/grafana.json")
+	[ "$(api query --data-urlencode "query=${query//\$cluster/$LAB_VIP}" | jq -r '.data.result[0].value[1]')" = "$1" ]
+}
+
+# The manual's commands for the host of Prometheus run on cc1, which has the package.
+probe_by_the_manual() {
+	make_certificate
+	sed "/^forward/a $CERTIFICATE" "$LAB_RUN/monitored.conf" >"$LAB_RUN/probed.conf"
+	apply_everywhere "$LAB_RUN/probed.conf"
+	add_users_host
+	panel_shows null || wrong "the dashboard shows a result without a probe"
+	start_exporter
+	manual_run cc1 Monitor rules.yml
+	manual_run cc1 Monitor probe-production.yml
+	node_exec cc1 cat /etc/prometheus/cmonha-ui/production.json | cmp - "$PROMETHEUS/cmonha-ui/lab.json"
+	"$LAB" copy cc1:/etc/prometheus/cmonha-ui/probe-production.yml "$PROBE_TARGETS"
+	wait_until 30 panel_shows 1 || wrong "no probe succeeds: $(api targets) $(cat "$EXPORTER/log")"
+}
+
+probe_has_not_fired() {
+	local since=$((EPOCHSECONDS - $1 + 1))
+	! is_true "max_over_time(ALERTS{alertname=\"CmonhaProbeFailed\", alertstate=\"firing\"}[${since}s])" ||
+		wrong "CmonhaProbeFailed has fired"
+}
+has_probed_since() { is_true "timestamp(probe_success) > $1 and probe_success == 1"; }
+
+# The lost node stays away for longer than the alert waits.
+failovers_do_not_page() {
+	local begin=$EPOCHSECONDS node
+	node=$(holder)
+	node_exec "$node" cmonha-ui drain
+	node_exec "$node" cmonha-ui undrain
+	node=$(holder)
+	make_leader "$node"
+	"$LAB" cut "$node" silent
+	wait_until "$FIRES" has_probed_since $((EPOCHSECONDS + 70)) || wrong "no probe succeeds without $node"
+	"$LAB" heal
+	probe_has_not_fired "$begin"
+}
+
+# plugin_ends_with STATUS: Nagios asks on the holder.
+plugin_ends_with() {
+	local status=0
+	node_exec "$(holder)" cmonha-ui status --cluster --monitoring >"$LAB_RUN/plugin" || status=$?
+	[ "$status" = "$1" ]
+}
+# only_the_probe_pages FAULT STATUS-OF-THE-PLUGIN: the functions FAULT_begin and FAULT_end are those of `alert`.
+only_the_probe_pages() {
+	FAULT=$1 PLUGIN_STATUS=$2
+	alert CmonhaProbeFailed unseen
+	tail -n 1 "$LAB_RUN/alerts.table" | awk '{ exit $4 < 60 }' || wrong "it has fired within a minute"
+}
+unseen_begin() { "${FAULT}_begin"; }
+unseen_end() {
+	api alerts | jq -c '[.data.alerts[] | select(.state == "firing" and .labels.severity == "critical") | .labels.alertname]' |
+		diff - <(echo '["CmonhaProbeFailed"]') || return
+	panel_shows 0 || return
+	wait_until 5 plugin_ends_with "$PLUGIN_STATUS" || { cat "$LAB_RUN/plugin" && return 1; }
+	"${FAULT}_end"
+}
+
+docker_begin() {
+	holder >"$LAB_RUN/docker"
+	node_exec "$(holder)" sh -ec 'ip link add docker0 up type bridge; ip address add 172.17.0.1/16 dev docker0'
+}
+docker_end() { node_exec "$(cat "$LAB_RUN/docker")" ip link del docker0; }
+
+exporter_begin() { stop_exporter; }
+exporter_end() { is_quiet CmonhaProbeFailed && panel_shows -1 && start_exporter; }
+
+end_probing() {
+	rm "$PROBE_TARGETS"
+	remove_users_host
+	apply_at_once "$LAB_RUN/monitored.conf"
+	page_of_leader 30 || wrong "the VIP does not show the leader afterwards"
+}
+
 every_alert_was_made() {
 	sed -n 's/ *- alert: //p' "$SHIPPED/rules.yml" | sort >"$LAB_RUN/shipped"
-	awk '{ print $1 }' "$LAB_RUN/alerts.table" | sort | diff "$LAB_RUN/shipped" - || wrong "these alerts were not tested"
+	awk '{ print $1 }' "$LAB_RUN/alerts.table" | sort -u | diff "$LAB_RUN/shipped" - || wrong "these alerts were not tested"
 }
 
 stop_prometheus() {
@@ -250,7 +374,13 @@ t_run "CmonhaTwoLeaders: a second controller says that it is the leader" alert C
 t_run "CmonhaVipMissing: keepalived is stopped on every node" alert CmonhaVipMissing no_keepalived
 t_run "CmonhaVipTwice: the active node and the others do not hear each other" alert CmonhaVipTwice partition
 t_run "CmonhaVipMoved: keepalived of the active node is stopped" alert CmonhaVipMoved move
-# A drain silences CmonhaVipMoved for some minutes, so this must come after it.
+# A drain silences CmonhaVipMoved for some minutes, so the tests with one must come after it.
+t_run "the manual's steps set up a probe from a host behind the gateway" probe_by_the_manual
+t_run "CmonhaProbeFailed: Docker's subnet on the holder covers the users, and the plugin says OK" only_the_probe_pages docker 0
+t_run "CmonhaProbeFailed: all nodes close the users' ports, and the plugin only warns" only_the_probe_pages nodes_barred 1
+t_run "it does not fire for a drain, an election and a lost node" failovers_do_not_page
+t_run "CmonhaProbeMissing: the exporter is stopped, which is no failed probe" alert CmonhaProbeMissing exporter
+t_run "the probe and its certificate are removed" end_probing
 t_run "CmonhaNoProxy: without a virtual IP, all proxies are drained" alert CmonhaNoProxy no_proxy
 t_run "CmonhaUsersElsewhere: HAProxy of cc3 checks the leader in place of a follower" alert CmonhaUsersElsewhere elsewhere
 t_run "CmonhaNodeSilent: frames to and from cc3 are lost" alert CmonhaNodeSilent silent

@@ -34,6 +34,22 @@ silent_address() {
 	delete_rules client
 }
 
+# shows_route PATTERN: the manual's command on the holder.
+shows_route() { manual_run "$(holder)" 'The address does not answer' 'ip route get' && said "$1"; }
+
+wrong_routes() {
+	local node
+	node=$(holder)
+	node_exec "$node" ip route add default via 10.0.0.10
+	shows_route ' via 10.0.0.10 '
+	node_exec "$node" sh -ec 'ip link add docker0 up type bridge; ip address add 172.17.0.1/16 dev docker0'
+	shows_route ' dev docker0 '
+	node_exec "$node" sh -ec "ip link del docker0; ip route replace default via 10.0.0.11
+		ip route add default via 10.0.0.10 table 7; ip rule add from $(node_address "$node") to 172.17.5.0/24 lookup 7"
+	shows_route ' via 10.0.0.11 '
+	node_exec "$node" sh -ec 'ip rule del lookup 7; ip route flush table 7; ip route del default'
+}
+
 missed_login() {
 	local heading='Users are logged out'
 	tells cc1 'cmonha-ui verify' 'web UIs that follow the leader: cc1, cc2, cc3'
@@ -78,5 +94,6 @@ t_run "the README's cluster serves" with_shared_login
 t_run "s9s names the leader, and report writes an archive" suspected_package
 t_run "the history lists a move of the virtual IP, and the journal says why" moving_address
 t_run "status and verify tell a fault of the nodes from one on the user's side" silent_address
+t_run "the route to a distant user shows Docker's subnet, and a rule that omits the virtual IP" wrong_routes
 t_run "a forced drain takes the address from a node that is cut off" partition
 ui_is_old || t_run "the journal names the node that has missed a login" missed_login
