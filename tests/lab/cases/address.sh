@@ -82,8 +82,7 @@ is_secure_as_other() {
 }
 
 another_certificate() {
-	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 9 -subj /CN=other \
-		-keyout "$LAB_RUN/ui.key" -out "$LAB_RUN/ui.crt" 2>"$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
+	quietly env -C "$LAB_RUN" "$LAB_DIR/issue-certificate" ui '9 days' other
 	cat "$LAB_RUN/ui.crt" "$LAB_RUN/ui.key" >"$LAB_RUN/ui.pem"
 	"$LAB" copy "$LAB_RUN/ui.pem" cc1:/etc/cmonha-ui/ui.pem
 	node_exec cc1 cmonha-ui apply >"$LAB_RUN/said" 2>&1 || wrong "$(cat "$LAB_RUN/said")"

@@ -112,8 +112,7 @@ self_signed_certificate() {
 given_certificate() {
 	local days
 	for days in 9 90; do
-		openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days "$days" -subj /CN=cc.example.com \
-			-keyout "$ANSIBLE/given.key" -out "$ANSIBLE/given.crt" 2>"$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
+		quietly env -C "$ANSIBLE" "$LAB_DIR/issue-certificate" given "$days days"
 		played --diff --extra-vars 'cmonha_ui_certificate=given.crt cmonha_ui_certificate_key=given.key'
 		all_serve "$ANSIBLE/given.crt"
 	done
