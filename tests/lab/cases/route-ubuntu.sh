@@ -8,7 +8,7 @@
 . "$LAB_DIR/cases/playing.sh"
 
 UNAWARE=0.12.0
-# cmonha-ui-tasks(7) says to go on despite these.
+# NEWS.md says under 0.13.0 to go on despite these.
 EXPECTED='wrong checksums|receives no VRRP|and so has (this|another) node'
 
 prepared() {
