@@ -46,7 +46,7 @@ static const struct row {
 	"run \"cmonha-ui verify\" on a node that does not have the virtual IP",
 	"no-page vip", false},
     {"disputed", SEVERITY_WARNING,
-	"Some requests through the virtual IP pass, but others fail or its holder has a defect.",
+	"Some requests through the virtual IP pass, but others fail or the active node has a defect.",
 	"open the users' ports for users and nodes, and run \"cmonha-ui verify\" on a node that does not have the virtual IP; if the network drops the virtual IP, see \"Cloud networks\" in cmonha-ui-network(7)",
 	"no-page vip", false},
     {"wrong-server", SEVERITY_CRITICAL,
