@@ -47,17 +47,17 @@ gets_redirect() { as_new_user -I "http://$1/$(printf %04000d 0)" | grep -qi '^lo
 mkfifo pause
 begin_pause() {
 	sleep 600 >pause &
-	pauser=$! paused=
+	pauser=$!
 }
-# shellcheck disable=SC2086 # a list
-end_pause() { kill "$pauser" && wait $paused; }
+end_pause() { kill "$pauser"; }
 
 # Each of these connections stays idle while the other tests run.
 begin_pause
+idlers=
 # go_idle NAME SOURCE URL
 go_idle() {
 	host exec user "$repository/tests/hosts/idle" "$2" "$3" >"idle.$1" 2>&1 <pause &
-	paused="$paused $!"
+	idlers="$idlers $!"
 	eventually "a connection to $3 is open" grep -qx open "idle.$1"
 }
 # The simulated controller sends no keep-alive, which shows that the gateway forgets.
@@ -68,10 +68,12 @@ go_idle port-443-ipv6 $DISTANT6 "https://[$VIP6]/node.txt"
 go_idle port-81 $DISTANT "https://$VIP:81/node.txt"
 go_idle port-80 $DISTANT "http://$VIP/cmonha-ui/probe"
 go_idle port-9501 $DISTANT "https://$VIP:9501/echo"
-go_idle port-9600 $DISTANT "https://$VIP:9600/cmonha-ui/probe"
 go_idle absent-directly $TRAVELLER https://10.0.0.101/node.txt
 go_idle absent $TRAVELLER "https://$VIP/node.txt"
+# HAProxy closes this one after a minute, so it begins last, and the pause does not wait for the other tests.
+go_idle port-9600 $DISTANT "https://$VIP:9600/cmonha-ui/probe"
 absent_for $ABSENCE $TRAVELLER
+{ sleep $ABSENCE && end_pause; } &
 
 for place in 10.0.0.101 "[$SEGMENT6:101]" "$VIP" "[$VIP6]"; do
 	label="a path MTU of 1280, at $place"
@@ -111,9 +113,8 @@ container_is_served() {
 container_is_served
 each_load cc3 container_is_served
 
-is_back() { host exec user curl -sk -m 1 --interface "$TRAVELLER" -o /dev/null https://10.0.0.101/node.txt; }
-eventually "the user is back after $ABSENCE s" is_back
-end_pause
+# shellcheck disable=SC2086 # a list
+wait $idlers
 label="after $ABSENCE s, behind a gateway that forgets after $MEMORY s"
 says idle.unkept hangs
 for name in directly port-443 port-443-ipv6 port-81 port-80 port-9501 port-9600 absent-directly absent; do says "idle.$name" answers; done
@@ -148,9 +149,10 @@ settle
 exits 0 cc1 sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward'
 begin_pause
 host exec user "$repository/tests/lab/knock" "$VIP" 443 >knocked <pause &
-paused=$!
+knocker=$!
 eventually "the user opens connections" grep -q knocking knocked
 exits 0 cc1 cmonha-ui drain
 end_pause
+wait $knocker
 is_not "the virtual IP has left cc1" holds cc1
 is "no connection to port 443 has lost a packet" grep -qx '[1-9][0-9]* 0 0 0' knocked
