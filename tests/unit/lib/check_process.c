@@ -234,6 +234,7 @@ START_TEST(the_limit_can_be_raised)
 	process_limit_output(PROCESS_LARGE_LIMIT);
 	run_shell("exec head -c 16777216 /dev/zero", PATIENCE, false);
 	ck_assert(process_succeeded(&result));
+	forget();
 	run_shell("exec head -c 16777217 /dev/zero", PATIENCE, false);
 	ck_assert_int_eq(result.end, PROCESS_OUTPUT_EXCEEDED);
 	process_limit_output(PROCESS_OUTPUT_LIMIT);
