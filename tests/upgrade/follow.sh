@@ -135,6 +135,8 @@ look_following_distant() {
 	prints 'fib daddr type != local accept' "$1" nft list table inet cmonha_ui || wrong "$1 still changes forwarded packets"
 }
 upgraded_following_distant() {
+	# Enterprise Linux comes with nftables. Without it nothing is redirected, and the node's own web server answers the user.
+	[ "$MANAGER" != dnf ] || unpack_on_nodes nftables
 	make_pem
 	old_serves following_distant "$1"
 	make_distant_user
