@@ -332,7 +332,7 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
-* Sat Jan 02 2027 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.15.0-1
+* Sun Jan 03 2027 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.15.0-1
 - Serve users behind tunnels and firewalls as a node's own port does.
 - Raise an alarm for outages that only users see.
 - Lose no event to a busy lock, and no output to a size limit.
