@@ -45,6 +45,33 @@ class Processes(unittest.TestCase):
         self.assertEqual([one.rule for one in judge.leaks()], ["leaks"])
 
 
+class Memory(unittest.TestCase):
+    """How a process grows from one calm moment to the next."""
+
+    STEP = [13328, 23440, 23440, 23440, 23440, 23440, 23824, 23824, 23952]
+
+    def leaks(self, part: str, sizes: list[int], most_descriptors: int) -> list[str]:
+        census = Census()
+        process = Process(100, part, 1, 500, sizes[0], 1 << 20)
+        with unittest.mock.patch("nemesislib.lab.descriptors", side_effect=[50, most_descriptors, 50]):
+            for _ in range(3):
+                census._note(now(), "cc1", part, process)
+        census.all[0].calm = [(index * 1000.0, 50, size) for index, size in enumerate(sizes)]
+        return [one.rule for one in Judge(History(), census).leaks()]
+
+    def test_haproxy_may_keep_the_memory_of_connections_that_have_piled_up(self) -> None:
+        self.assertEqual(self.leaks("haproxy", self.STEP, most_descriptors=470), [])
+
+    def test_the_same_step_without_those_connections_is_a_leak(self) -> None:
+        self.assertEqual(self.leaks("haproxy", self.STEP, most_descriptors=80), ["leaks"])
+
+    def test_the_same_step_in_the_health_check_is_a_leak(self) -> None:
+        self.assertEqual(self.leaks("check", self.STEP, most_descriptors=470), ["leaks"])
+
+    def test_memory_that_grows_with_each_fault_is_a_leak(self) -> None:
+        self.assertEqual(self.leaks("haproxy", [13000 + 10000 * fault for fault in range(9)], most_descriptors=470), ["leaks"])
+
+
 class Minute(unittest.TestCase):
     """A minute at whose begin cc1 leads and cc2 has the virtual IP. Times are in seconds."""
 

@@ -34,6 +34,7 @@ DESCRIPTORS_MORE = {"check": 12, "haproxy": 400, "keepalived": 12, "xinetd": 12}
 ENOUGH = 6  # calm moments in a process's life to distinguish growth from warming up
 KIBS = {"check": 32 << 10, "haproxy": 160 << 10, "keepalived": 48 << 10, "xinetd": 16 << 10}
 KIBS_MORE = 6 << 10
+KIBS_PER_CONNECTION = 48  # HAProxy's heap was measured to keep up to 41
 HOW_MANY = {"check": 1, "haproxy": 2, "keepalived": 2, "xinetd": 1}
 
 
@@ -242,10 +243,19 @@ def _log_of(line: Line) -> str:
     return f"{line.unit} (failed requests, priority {line.priority})" if FAILED_REQUEST.search(line.text) else line.unit
 
 
+def _kept_heap(life: Life) -> int:
+    """KiB that are no leak. Connections pile up in HAProxy while a web UI is silent, and malloc keeps their memory for reuse."""
+    if life.part != "haproxy":
+        return 0
+    piled_up = life.most_descriptors - min(row[1] for row in life.calm)
+    return max(piled_up, 0) * KIBS_PER_CONNECTION
+
+
 def _growth(life: Life) -> Iterator[Violation]:
     """Above the bound; or the least of the later half of its life is more than that of the earlier half."""
     start, end = life.calm[0][0], life.calm[-1][0]
-    bounds = (DESCRIPTORS[life.part], DESCRIPTORS_MORE[life.part], "descriptors"), (KIBS[life.part], KIBS_MORE, "KiB")
+    kibs_more = KIBS_MORE + _kept_heap(life)
+    bounds = (DESCRIPTORS[life.part], DESCRIPTORS_MORE[life.part], "descriptors"), (KIBS[life.part], kibs_more, "KiB")
     for column, (most, more, what) in enumerate(bounds, 1):
         sizes = [int(row[column]) for row in life.calm]
         early, late = min(sizes[: len(sizes) // 2 or 1]), min(sizes[len(sizes) // 2 :])

@@ -116,6 +116,7 @@ class Life:
     first: float
     last: float
     calm: list[tuple[float, int, int]] = field(default_factory=list)  # when, descriptors, KiB
+    most_descriptors: int = 0  # at any census, also during a fault
     samples: int = 1
     superseded: bool = False  # by a younger one next to it: the old HAProxy of a reload, which ends with its sessions
 
@@ -148,6 +149,7 @@ class Census:
         else:
             life = self.lives[key] = Life(node, part, process, at, at)
             self.all.append(life)
+        life.most_descriptors = max(life.most_descriptors, lab.descriptors(process.pid))
         return key
 
     def _miss(self, at: float, node: str, seen: set[tuple[str, int, int]]) -> None:
