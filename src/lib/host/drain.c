@@ -7,6 +7,21 @@
 #include "base/file.h"
 #include "base/member.h"
 
+/*
+ * The file outlasts its drain, and a host that has lost its clock boots years in the
+ * past. A clock that is only corrected moves by less than this.
+ */
+#define EARLY_SECONDS (24 * 3600)
+
+static bool
+is_in_force(const json_t *drain)
+{
+	time_t now = time(NULL);
+
+	return member_integer(drain, "since") <= now + EARLY_SECONDS &&
+	       member_integer(drain, "until") > now;
+}
+
 json_t *
 drain_read(const char *root)
 {
@@ -18,7 +33,7 @@ drain_read(const char *root)
 		json_decref(last);
 		last = json_incref(drain);
 	}
-	return member_integer(last, "until") > time(NULL) ? json_deep_copy(last) : NULL;
+	return is_in_force(last) ? json_deep_copy(last) : NULL;
 }
 
 bool

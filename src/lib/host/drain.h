@@ -1,7 +1,7 @@
 /*
  * A drain records that this node is under maintenance and must not hold the virtual IP.
  * It is a file, so that it outlasts reboots and upgrades, and it expires by the wall
- * clock.
+ * clock. It is suspended while that clock is more than a day before its beginning.
  */
 #ifndef CMONHA_HOST_DRAIN_H
 #define CMONHA_HOST_DRAIN_H
@@ -17,9 +17,9 @@
 
 /*
  * Returns {reason, author, since, until}, with times in seconds since the Epoch, or
- * NULL if the machine below `root` is not drained or the drain has expired. The caller
- * calls json_decref(). While the file cannot be read, its last contents count, so only
- * one thread of a process may call these functions.
+ * NULL if the machine below `root` is not drained or the drain is not in force. The
+ * caller calls json_decref(). While the file cannot be read, its last contents count,
+ * so only one thread of a process may call these functions.
  */
 json_t *drain_read(const char *root);
 bool drain_is_on(const char *root);

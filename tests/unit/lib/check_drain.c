@@ -38,6 +38,26 @@ START_TEST(is_none)
 }
 END_TEST
 
+/* A drain of 30 days begins so many seconds from now, because the clock was set back.
+ */
+static const struct {
+	int ahead;
+	bool is_on;
+} early_rows[] = {
+    {3600, true}, {86400, true}, {86400 + 600, false}, {2 * 365 * 86400, false}};
+
+START_TEST(is_suspended_long_before_its_beginning)
+{
+	long long since = time(NULL) + early_rows[_i].ahead;
+	AUTO_FREE char *note = format_string(
+	    "{\"since\": %lld, \"until\": %lld}", since, since + 30LL * 86400);
+
+	scratch_put(NOTE, note, 0644);
+	ck_assert_int_eq(drain_is_on(scratch), early_rows[_i].is_on);
+	scratch_expect(NOTE, note);
+}
+END_TEST
+
 #define PROXY(vrrp, server)                                                            \
 	",\"vrrp\":{\"state\":\"" vrrp "\"},\"haproxy\":{\"answers\":true,"            \
 	"\"servers\":[{\"name\":\"cc1\",\"state\":\"" server "\"}]}"
@@ -114,6 +134,8 @@ unit_suite(void)
 	    cases, is_none, 0, sizeof(is_none_rows) / sizeof(is_none_rows[0]));
 	tcase_add_loop_test(
 	    cases, successor, 0, sizeof(successor_rows) / sizeof(successor_rows[0]));
+	tcase_add_loop_test(
+	    cases, is_suspended_long_before_its_beginning, 0, COUNT_OF(early_rows));
 	tcase_add_test(cases, outlasts_a_failed_read);
 	tcase_add_loop_test(cases, awaits_earlier_requests, 0, COUNT_OF(request_rows));
 	suite_add_tcase(suite, cases);
