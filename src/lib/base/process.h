@@ -72,7 +72,8 @@ pid_t process_read_pid(const char *root, const char *file);
 /* Fields of /proc/PID/stat, numbered as in proc(5). */
 enum process_field {
 	PROCESS_PARENT = 4,
-	PROCESS_START = 22, /* in clock ticks since the boot */
+	PROCESS_START = 22,  /* in clock ticks since the boot */
+	PROCESS_MEMORY = 23, /* in bytes; 0 once the process is exiting */
 };
 
 /* That field of a process, below the directory `root`; -1 if it cannot be read. */

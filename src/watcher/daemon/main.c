@@ -211,6 +211,22 @@ judge(enum liveness haproxy)
 		log_info("this node may hold the virtual IP again");
 }
 
+/*
+ * HAProxy's unit reports an exit at once, unless its hook cannot run, as on a frozen or
+ * failed disk. A new HAProxy may have started just now, so its answer overrules this.
+ */
+static void
+care_for_exit(void)
+{
+	if (!facts.is_declared_fit || now.liveness == LIVENESS_ANSWERS ||
+	    !liveness_has_exited(""))
+		return;
+	write_fitness(false);
+	now.fitness.is_judged = false;
+	if (!facts.is_declared_fit)
+		log_warnx(MAY_NOT_HOLD, "HAProxy has exited");
+}
+
 static void
 care_for_announcements(void)
 {
@@ -462,6 +478,7 @@ end_second(void)
 	if (now.is_balanced) {
 		care_for_balancer();
 	} else if (!now.is_controller_only) {
+		care_for_exit();
 		care_for_announcements();
 		if (!is_fitness_unreadable)
 			care_for_keepalived();

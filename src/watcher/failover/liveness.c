@@ -1,7 +1,10 @@
 #include "failover/liveness.h"
 
 #include <errno.h>
+#include <signal.h>
 
+#include "base/process.h"
+#include "cluster/services.h"
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/haproxy_stat.h"
 #include "haproxy/refusals.h"
@@ -26,6 +29,19 @@ liveness_ask(const char *root, struct text *report)
 		return LIVENESS_ANSWERS;
 	}
 	return is_silent && in_time ? LIVENESS_SILENT : LIVENESS_UNKNOWN;
+}
+
+bool
+liveness_has_exited(const char *root)
+{
+	pid_t master = process_read_pid(root, service_row(SERVICE_HAPROXY)->pid_file);
+
+	if (master <= 0)
+		return false;
+	if (kill(master, 0) < 0)
+		return errno == ESRCH;
+	/* It remains as a zombie for as long as systemd hangs. */
+	return process_read_field(root, master, PROCESS_MEMORY) == 0;
 }
 
 enum servers

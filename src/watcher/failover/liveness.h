@@ -1,6 +1,5 @@
 /*
- * Whether the local HAProxy answers. That it has exited is not judged here but by its
- * unit, which knows it at once.
+ * Whether the local HAProxy answers, and whether its process still exists.
  */
 #ifndef CMONHA_FAILOVER_LIVENESS_H
 #define CMONHA_FAILOVER_LIVENESS_H
@@ -19,6 +18,12 @@ enum liveness { LIVENESS_UNKNOWN, LIVENESS_ANSWERS, LIVENESS_SILENT };
  * this process itself was stopped is no silence of HAProxy's: then it is unknown.
  */
 enum liveness liveness_ask(const char *root, struct text *report);
+
+/*
+ * Whether its master process is known to have ended. A socket that refuses connections
+ * does not prove that, since an administrator's haproxy.cfg may name another one.
+ */
+bool liveness_has_exited(const char *root);
 
 /* By such a report: one is up; or none, and perhaps a check refuses this node (403). */
 enum servers { SERVERS_DOWN, SERVERS_REFUSE, SERVERS_UP };

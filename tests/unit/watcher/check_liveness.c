@@ -15,7 +15,8 @@
 #include "test_clock.h"
 #include "unit.h"
 
-#define SOCKET "run/cmonha-ui/haproxy.sock"
+#define SOCKET   "run/cmonha-ui/haproxy.sock"
+#define PID_FILE "run/cmonha-ui/haproxy.pid"
 #define QUESTION                                                                       \
 	"show info;show stat -1 4 -1;get var proc.leaderless;" REFUSALS_QUERY "\n"
 #define REPORT "Name: HAProxy\nUptime_sec: 5\n"
@@ -113,6 +114,30 @@ START_TEST(an_empty_answer_proves_nothing)
 }
 END_TEST
 
+/* The socket refuses connections all the time, which proves nothing. */
+START_TEST(has_exited_only_without_its_master)
+{
+	siginfo_t end;
+	pid_t master = fork();
+
+	ck_assert_int_ge(master, 0);
+	if (master == 0)
+		_exit(pause());
+	close(hang());
+	ck_assert_int_eq(symlink("/proc", scratch_path("proc")), 0);
+	ck_assert(!liveness_has_exited(scratch));
+	scratch_put(PID_FILE, "", 0644);
+	ck_assert(!liveness_has_exited(scratch));
+	scratch_put(PID_FILE, FORMAT("%d\n", master), 0644);
+	ck_assert(!liveness_has_exited(scratch));
+	ck_assert_int_eq(kill(master, SIGKILL), 0);
+	ck_assert_int_eq(waitid(P_PID, master, &end, WEXITED | WNOWAIT), 0);
+	ck_assert_msg(liveness_has_exited(scratch), "a zombie counts as running");
+	ck_assert_int_eq(waitpid(master, NULL, 0), master);
+	ck_assert(liveness_has_exited(scratch));
+}
+END_TEST
+
 static enum servers
 add_server(const char *status, int check_code)
 {
@@ -142,6 +167,7 @@ unit_suite(void)
 	tcase_add_test(cases, hangs);
 	tcase_add_test(cases, nobody_listens);
 	tcase_add_test(cases, stopped_itself);
+	tcase_add_test(cases, has_exited_only_without_its_master);
 	tcase_add_test(cases, an_empty_answer_proves_nothing);
 	tcase_add_test(cases, a_refused_check_counts_only_while_no_server_is_up);
 	suite_add_tcase(suite, cases);
