@@ -61,14 +61,24 @@ drain_exits 0
 eventually "no old worker is left" has_one_worker cc1
 exits 0 cc1 cmonha-ui undrain
 
-# The lock is busy when the drain wants to reload HAProxy.
+# lock_for SECONDS: another command takes the lock, and the suspended drain goes on.
+lock_for() {
+	host exec cc1 sh -c "exec 9</var/lib/cmonha-ui/lock && flock 9 && : >/run/locked && exec sleep $1" &
+	holder=$!
+	eventually "the lock is taken" host exec cc1 rm /run/locked
+	kill -CONT "$drain"
+}
+
+# The lock is busy when the drain wants to reload HAProxy: first for longer than other commands wait, and then for good.
 begin
-host exec cc1 sh -c 'exec 9</var/lib/cmonha-ui/lock && flock 9 && : >/run/locked && exec sleep infinity' &
-holder=$!
-eventually "the lock is taken" host exec cc1 test -e /run/locked
-kill -CONT "$drain"
+lock_for 20
+drain_exits 0
+exits 0 cc1 cmonha-ui undrain
+begin
+lock_for infinity
 drain_exits 75
 says said 'run the drain again'
+is "the node stays drained" reports cc1 .drain
 kill "$holder"
 exits 0 cc1 cmonha-ui drain
 exits 0 cc1 cmonha-ui undrain

@@ -19,6 +19,23 @@ begin() {
 
 serve_with "$VIP/24" cluster.preempt=yes
 
+# Another command keeps the lock, which it has taken after the beginning of the drain.
+proxies_serve
+put cc1 /usr/sbin/systemctl <<'END'
+#!/bin/sh
+if [ -n "${HURRY_REPORT:-}" ] && [ ! -e /run/locker ] && command exec 9</var/lib/cmonha-ui/lock && flock --nonblock 9; then
+	LD_PRELOAD= sleep infinity >/dev/null 2>&1 &
+	echo $! >/run/locker
+fi
+LD_PRELOAD= exec /usr/bin/systemctl "$@" 9<&-
+END
+exits 0 cc1 chmod +x /usr/sbin/systemctl
+hurried 75 cc1 cmonha-ui drain
+says err 'waiting up to 60 s for another command'
+lacks err 'will be interrupted'
+exits 1 cc1 test -e /var/lib/cmonha-ui/drain
+exits 0 cc1 sh -c 'rm /usr/sbin/systemctl && xargs kill </run/locker'
+
 # An undrain ends the drain that waits for the job, and the one that waits for that drain.
 begin $PROXY
 lock_is_free

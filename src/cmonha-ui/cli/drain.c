@@ -340,21 +340,18 @@ find_worker(const char *socket)
 	return pid ? (int)strtol(pid, NULL, 10) : 0;
 }
 
-/*
- * An apply can hide requests: HAProxy does not answer during a reload, and an old
- * worker of the leader port cannot be asked at all.
- */
+/* An old worker of the leader port cannot be asked, so it counts until it ends. */
 static bool
-may_have_requests(time_t begun, int leader_worker)
+has_requests(time_t begun, int leader_worker)
 {
-	return requests_are_under_way(begun) || applied_is_changing("") ||
+	return requests_are_under_way(begun) ||
 	       (leader_worker > 0 && find_worker(LEADER_PORT_SOCKET) != leader_worker &&
 		   kill(leader_worker, 0) == 0);
 }
 
 /*
  * The move of the virtual IP breaks connections, and so does the reboot that usually
- * follows.
+ * follows. An apply can hide requests, because HAProxy does not answer during a reload.
  */
 static void
 let_requests_finish(int intent)
@@ -365,19 +362,30 @@ let_requests_finish(int intent)
 	int leader_worker = find_worker(LEADER_PORT_SOCKET);
 	bool has_told = false;
 
-	while (may_have_requests(begun, leader_worker)) {
-		if (clock_left(deadline) == 0) {
-			log_warnx(
-			    "requests are still under way, and will be interrupted");
+	while (clock_left(deadline) > 0) {
+		bool is_busy = has_requests(begun, leader_worker);
+
+		if (!is_busy && !applied_is_changing(""))
 			return;
-		}
 		if (!has_told && clock_left(silent_until) == 0) {
-			log_info("waiting up to %d s for requests that are under way",
-			    FINISH_SECONDS);
+			log_info("waiting up to %d s for %s", FINISH_SECONDS,
+			    is_busy ? "requests that are under way"
+				    : "another command");
 			has_told = true;
 		}
 		pause_drain(intent, FINISH_POLL_MS);
 	}
+	if (has_requests(begun, leader_worker))
+		log_warnx("requests are still under way, and will be interrupted");
+}
+
+static void
+let_other_command_finish(int intent)
+{
+	clock_ms_t deadline = clock_now() + (clock_ms_t)FINISH_SECONDS * 1000;
+
+	while (applied_is_changing("") && clock_left(deadline) > 0)
+		pause_drain(intent, FINISH_POLL_MS);
 }
 
 static bool
@@ -411,6 +419,7 @@ leave_balancer(struct context *context, int intent, bool force)
 		return 0;
 	log_info("waiting %d s for the load balancer to notice", delay / 1000);
 	pause_drain(intent, delay);
+	let_other_command_finish(intent);
 	status = context_lock(context);
 	exit_if_ended(intent);
 	if (status) {
