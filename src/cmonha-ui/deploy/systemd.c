@@ -2,6 +2,7 @@
 
 #include <limits.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/process.h"
 #include "base/value.h"
@@ -158,6 +159,16 @@ int
 systemd_main_pid(enum service service)
 {
 	return systemd_unit_pid(service_unit(service));
+}
+
+bool
+systemd_has_failed_within(const char *unit, int seconds)
+{
+	AUTO_FREE char *since =
+	    systemd_property(unit, "InactiveEnterTimestampMonotonic");
+	clock_ms_t age = clock_now() - strtoll(since, NULL, 10) / 1000;
+
+	return find_activity(unit) == FAILED && age < (clock_ms_t)seconds * 1000;
 }
 
 bool

@@ -14,6 +14,7 @@
 /* Each returns false if the unit's state cannot be determined. */
 bool systemd_is_active(enum service service);
 bool systemd_unit_is_active(const char *unit);
+bool systemd_has_failed_within(const char *unit, int seconds);
 bool systemd_is_inactive(enum service service);
 
 /*

@@ -155,8 +155,12 @@ inspection_hook(const struct machine *machine)
 	machine_remove(machine, INSPECTION_DUE_FILE);
 	end_stale_connections(machine);
 	nftables_repair(machine);
-	/* This unit's sandbox does not let it edit ccmgr's file. */
-	if (machine->services && ccmgr_has_changed(machine))
+	/*
+	 * This unit's sandbox does not let it edit ccmgr's file. A failure of the other
+	 * unit starts an inspection, which must report it and not repeat it at once.
+	 */
+	if (machine->services && ccmgr_has_changed(machine) &&
+	    !systemd_has_failed_within(UNIT_WEB_UI, INSPECTION_SECONDS))
 		systemd_queue_unit(UNIT_WEB_UI);
 	renewal_load(machine);
 	outdated_resume(machine);

@@ -49,6 +49,22 @@ changed_unnoticed() {
 	avoided_until_an_apply
 }
 
+# Each inspection finds the change that the unit has failed to note.
+failing_follow_rests() {
+	local unit=/run/systemd/system/cmonha-ui-follow.service.d
+	wait_until 15 is_idle || wrong "the follow service keeps running"
+	node_exec cc1 sh -ec "mkdir $unit; cat >$unit/test.conf; systemctl daemon-reload; echo '# changed' >>$YAML" <<-'END'
+		[Service]
+		ExecStartPre=/bin/sh -c 'echo >>/run/cmonha-ui/starts; sleep 2; exit 1'
+	END
+	reported '^CMONHA WARNING: cc1: cmonha-ui-follow.service has failed'
+	for _ in 1 2 3; do node_exec cc1 systemctl start cmonha-ui-inspect.service; done
+	plugin_has 'cmonha-ui-follow.service has failed' || wrong "the failure is no longer reported: $(plugin)"
+	prints '^1$' cc1 grep -c '' /run/cmonha-ui/starts || wrong "the unit was started again"
+	node_exec cc1 sh -ec "rm -r $unit /run/cmonha-ui/starts; systemctl daemon-reload; systemctl restart cmonha-ui-follow.service"
+	all_well
+}
+
 # The drain is suspended, so its wait has no end.
 holder_fails_during_drain() {
 	local node drain api=https://127.0.0.1:10001/v2 curl=(curl -sfk -m 120 -o /dev/null -b /run/jar -c /run/jar)
@@ -111,6 +127,7 @@ t_run "the README's cluster serves" begin
 t_run "ccmgr.yaml changes while the target is stopped: users avoid that web UI" changed_while_stopped
 t_run "the same while the lock is busy for a long time" changed_while_locked
 t_run "the inspection finds a change that no event has reported" changed_unnoticed
+t_run "a follow service that fails is reported, and the inspection does not start it again at once" failing_follow_rests
 t_run "a waiting drain does not delay a failover" holder_fails_during_drain
 t_run "a HAProxy that is still starting at the end of an upgrade gets the new file" started_during_upgrade
 t_run "remove stops the path unit that the target leaves running" removed_while_stopped
