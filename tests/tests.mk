@@ -67,9 +67,10 @@ TABLE_TARGETS := $(sort $(shell sed -n 's/^\[\([a-z -]*\)\].*/\1/p' tests/parts)
 MAIN_TARGETS = check-fast check check-all check-long
 
 # check-all includes the first two, which therefore do nothing beside it. SUITE: package and lab of that suite alone.
+# A release rests on check-long, which therefore must not pass by skipping the lab.
 $(MAIN_TARGETS):
 	@$(if $(and $(filter check-fast check,$@),$(filter check-all,$(MAKECMDGOALS))),:, \
-		tests/run/prepare $@ && $(PARTS) $(or $(ONLY),$(if $(SUITE),lab versions),'[$@]'))
+		tests/run/prepare $@ && NEEDS_LAB=$(if $(filter check-long,$@),1) $(PARTS) $(or $(ONLY),$(if $(SUITE),lab versions),'[$@]'))
 
 # Each of the other targets has one topic, and its ONLY is for the test itself. The open-ended runs show their output as it comes.
 check-person: PERSON_OPTIONS = --rounds $(or $(ROUNDS),1) $(EVENTS:%=--only %)

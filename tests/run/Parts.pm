@@ -15,6 +15,7 @@ my $TABLE = 'tests/parts';
 my %ROOM = (cpu => 1, idle => 2, heavy => 1, late => 1, sleeps => 8, lab => $ENV{LABS} || 2, other => $ENV{JOBS} || 6);    # most of the others wait more than they compute
 my %KEYWORD = map { $_ => 1 } qw(- alone cpu idle heavy late sleeps user privileged containers lab);
 my $ROUNDS = delete($ENV{REPEAT}) // '';    # the parts must not inherit it
+my $NEEDS_LAB = delete($ENV{NEEDS_LAB});
 my (@sections, @parts, %named);
 my $is_full;    # nothing can start before a part ends; prove asks again after each line of output
 
@@ -68,10 +69,12 @@ sub why_no_lab {
 	return $why;
 }
 
+sub lacks_lab { return ($_[0]{needs}{lab} || $_[0]{needs}{containers}) && why_no_lab() }
+
 sub why_skipped {
 	my ($part) = @_;
 	my $needs = $part->{needs};
-	return why_no_lab() if ($needs->{lab} || $needs->{containers}) && why_no_lab();
+	return why_no_lab() if lacks_lab($part);
 	for my $program (grep { !$KEYWORD{$_} && !$named{$_} } sort keys %$needs) {
 		return "$program is not installed" unless any { -x "$_/$program" } split /:/, $ENV{PATH};
 	}
@@ -152,6 +155,8 @@ sub runtests {
 	die "REPEAT=$ROUNDS: write the number of rounds, as in REPEAT=10\n" if $ROUNDS !~ /^([1-9][0-9]*)?$/;
 	read_table();
 	choose($_) for map { matching(s/^name://r) } @names;
+	my $unrunnable = $NEEDS_LAB && first { lacks_lab($_) } in_state('waiting');
+	die "$unrunnable->{name} needs the lab: ", why_no_lab(), "\n" if $unrunnable;
 	local @SIG{qw(INT TERM HUP)} = (\&interrupt) x 3;
 	$self->jobs(sum values %ROOM);
 	$self->exec(sub { command_of($named{ $_[1] }) });
