@@ -69,11 +69,20 @@ print_pairs(const char *heading, json_t *object, const char *well)
 	}
 }
 
+/* The heading replaces the label that "check" gives to a warning about a file. */
 static void
 print_lines(const json_t *status, const char *name, const char *heading)
 {
-	FOR_EACH_ITEM (value, json_object_get(status, name))
-		printf("%s%s\n", heading, json_string_value(value));
+	FOR_EACH_ITEM (value, json_object_get(status, name)) {
+		const char *line = json_string_value(value);
+		const char *label = strstr(line, " " PROBLEM_WARNING);
+
+		if (label)
+			printf("%s%.*s%s\n", heading, (int)(label - line), line,
+			    label + strlen(PROBLEM_WARNING));
+		else
+			printf("%s%s\n", heading, line);
+	}
 }
 
 /* A pool or a standalone controller never has a leader. */

@@ -33,7 +33,7 @@ status_names_them() {
 	! grep -F "://$LAB_VIP/" "$LAB_RUN/status" || wrong "status names a URL at which this template does not listen"
 	! node_exec cc1 cmonha-ui verify 2>&1 | grep -F "://$LAB_VIP/" || wrong "verify tries a URL at which this template does not listen"
 	for name in haproxy.cfg keepalived.conf xinetd no-leader.http; do
-		grep -q "^note: /etc/cmonha-ui/templates/$name: warning: .*copied from version 0.1.0" "$LAB_RUN/status" ||
+		grep -q "^note: /etc/cmonha-ui/templates/$name: was copied from version 0.1.0" "$LAB_RUN/status" ||
 			wrong "$name: $(cat "$LAB_RUN/status")"
 	done
 }
