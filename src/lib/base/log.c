@@ -5,17 +5,22 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <syslog.h>
+#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/macros.h"
 #include "base/text.h"
 
-#define REPEAT_MS  60000
-#define RECENT_MAX 8
+#define REPEAT_MS       60000
+#define RECENT_MAX      8
+#define SYSLOG_LINE_MAX 8192 /* the default limit of rsyslog */
 
 static const char *program_name;
 static bool use_syslog, limits_repeats;
+static int syslog_socket = -1;
 
 void
 log_to_stderr(const char *program)
@@ -27,8 +32,27 @@ log_to_stderr(const char *program)
 void
 log_to_syslog(const char *program)
 {
-	openlog(program, LOG_PID | LOG_NDELAY, LOG_DAEMON);
+	program_name = program;
 	use_syslog = true;
+	/* It is opened now, because a lack of descriptors must be logged too. */
+	if (syslog_socket < 0)
+		syslog_socket = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+}
+
+/*
+ * syslog(3) waits for as long as the journal hangs, whereas this loses the line. The
+ * socket is not connected, so it also reaches a journal that has been restarted.
+ */
+static void
+send_to_syslog(int priority, const char *message, const char *reason)
+{
+	static const struct sockaddr_un journal = {AF_UNIX, "/dev/log"};
+	char line[SYSLOG_LINE_MAX];
+
+	snprintf(line, sizeof(line), "<%d>%s[%d]: %s%s%s", LOG_DAEMON | priority,
+	    program_name, getpid(), message, reason ? ": " : "", reason ? reason : "");
+	sendto(syslog_socket, line, strlen(line), MSG_DONTWAIT,
+	    (const struct sockaddr *)&journal, sizeof(journal));
 }
 
 void
@@ -77,8 +101,7 @@ write_message(int priority, const char *reason, const char *format, va_list argu
 		return;
 	}
 	if (use_syslog)
-		syslog(priority, "%s%s%s", message ? message : format,
-		    reason ? ": " : "", reason ? reason : "");
+		send_to_syslog(priority, message ? message : format, reason);
 	else
 		fprintf(stderr, "%s%s%s%s%s\n", program_name ? program_name : "",
 		    program_name ? ": " : "", message ? message : format,

@@ -1,6 +1,7 @@
 /*
- * Messages: to standard error for cmonha-ui, to syslog for cmonhachk. They may have any
- * length. Only log_fatal() exits; errno is unchanged after every other call.
+ * Messages: to standard error for cmonha-ui, to syslog for cmonhachk. On standard error
+ * they may have any length. For syslog they are cut at 8 KiB, and lost if the journal
+ * has no room. Only log_fatal() exits; errno is unchanged after every other call.
  */
 #ifndef CMONHA_BASE_LOG_H
 #define CMONHA_BASE_LOG_H
