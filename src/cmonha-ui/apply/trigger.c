@@ -40,7 +40,10 @@ has_files_of_other_node(const struct machine *machine)
 	return other != NULL;
 }
 
-/* The guard is also stopped with UNIT_TARGET, and when the host shuts down. */
+/*
+ * The guard is also stopped with UNIT_TARGET, and before basic.target when the host
+ * shuts down or enters the rescue mode.
+ */
 static bool
 is_losing_xinetd(const struct machine *machine)
 {
@@ -49,7 +52,7 @@ is_losing_xinetd(const struct machine *machine)
 	return applied->cluster.node_count && applied->cluster.server == SERVER_AUTO &&
 	       machine_has(machine, XINETD_FILE) &&
 	       systemd_has_job(service_unit(SERVICE_XINETD)) &&
-	       !systemd_has_job("shutdown.target");
+	       !systemd_has_job("basic.target");
 }
 
 /*

@@ -1,0 +1,112 @@
+# shellcheck shell=bash
+# What the services need of systemd and its journal, and how they fare when an administrator isolates a target. See web-ui.sh.
+# shellcheck source=partial.sh
+. "$LAB_DIR/cases/partial.sh"
+
+EXAMPLES=(leader-job.timer active-webhook.service)
+
+waits_for_no_other_card() {
+	local unit
+	for unit in haproxy leader keepalived watch; do
+		exits 0 cc1 systemctl list-dependencies --after --all --plain "cmonha-ui-$unit.service"
+		said ' network.target$'
+		! grep -E ' (network-online.target|remote-fs.target|xinetd.service)$' "$LAB_RUN/said" || wrong "cmonha-ui-$unit waits for that unit"
+	done
+}
+
+# The line is the one with which the check of cc3 reports that its controller has become the leader.
+has_logged_election() {
+	node_exec cc3 journalctl -q -o json --since "@$1" -t cmonhachk | jq -es --arg pid "$(node_exec cc3 pgrep -ox cmonhachk)" \
+		'any(.SYSLOG_PID == $pid and .PRIORITY == "5" and .SYSLOG_FACILITY == "3" and (.MESSAGE | test("^role changed .* to leader ")))'
+}
+fill_journal() {
+	node_exec cc3 python3 -Bc '
+import socket
+for _ in range(100000):
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as other:
+        other.sendto(b"<30>other: a line", socket.MSG_DONTWAIT, "/dev/log")' 2>&1 | grep -q BlockingIOError
+}
+journal_hangs() {
+	local since
+	trap 'kill_unit cc3 systemd-journald CONT' EXIT
+	kill_unit cc3 systemd-journald STOP
+	fill_journal || wrong "the journal's socket still has room"
+	make_leader cc3
+	wait_until 5 check_says cc3 200 || wrong "the check of the new leader does not answer"
+	shows cc3
+	make_leader cc2
+	wait_until 5 check_says cc3 503 || wrong "the check of the former leader does not answer"
+	kill_unit cc3 systemd-journald CONT
+	node_exec cc3 journalctl --sync
+	since=$EPOCHREALTIME
+	make_leader cc3
+	wait_until 5 has_logged_election "$since" || wrong "the journal has: $("$LAB" logs cc3 -q -t cmonhachk | tail -n 3)"
+}
+
+# running NODE: prints our units and the examples that run there, with the ID of each run. The inspection comes and goes.
+running() {
+	node_exec "$1" systemctl show -p Id,InvocationID --state=active 'cmonha-ui*' 'leader-job.time[r]' 'active-webhook.servic[e]' |
+		awk -v RS= '{ $1 = $1; print }' | grep -v 'inspect\|follow.service' | sort
+}
+all_run() { node_exec "$1" systemctl is-active "${@:2}" | uniq | xargs | grep -qx active; }
+# Gives the active node all that is started on demand: the leader's units, the login service, and systemd's socket for the check.
+prepare_active_node() {
+	with_shared_login
+	printf '#!/bin/sh\nexit 1\n' | node_exec "$1" install /dev/stdin /usr/local/bin/s9s
+	node_exec "$1" sh -ec "cd /usr/share/cmonha-ui/examples; cp leader-job.* /run/systemd/system
+		sed 's|/usr/bin/curl|/bin/true|' active-webhook.service >/run/systemd/system/active-webhook.service
+		systemctl enable -q --runtime --now ${EXAMPLES[*]}"
+	make_leader "$1"
+	new_login
+	wait_until 10 all_run "$1" cmonha-ui{,-active,-leader}.target cmonha-ui-login.service "${EXAMPLES[@]}" || wrong "$1 runs only: $(running "$1")"
+}
+
+stops_nothing() {
+	local command
+	running "$1" >"$LAB_RUN/before"
+	for command in 'isolate multi-user.target' default; do
+		node_exec "$1" sh -c "systemctl $command"
+		running "$1" | comm -13 - "$LAB_RUN/before" | grep . && wrong "systemctl $command has stopped these units"
+	done
+	works || wrong "the user is not served"
+}
+isolates_multi_user() {
+	prepare_active_node "$(holder)"
+	stops_nothing "$(holder)"
+}
+
+runs_nothing() { ! running "$1" | grep .; }
+enters_rescue_mode() {
+	local node
+	node=$(holder)
+	node_exec "$node" systemctl isolate rescue.target
+	wait_until 10 runs_nothing "$node" || wrong "these still run: $(running "$node")"
+	wait_until 5 holder_is_not "$node" || wrong "the virtual IP is on: $(vip_holders | xargs)"
+	node_exec "$node" systemctl default
+	serves "$node"
+	all_run "$node" cmonha-ui.target xinetd.service || wrong "$node runs only: $(running "$node")"
+	! socket_serves "$node" || wrong "xinetd has lost the check"
+	while [ "$(holder)" != "$node" ]; do node_exec "$(holder)" cmonha-ui drain >/dev/null; done
+	on_all node_exec cmonha-ui undrain >/dev/null
+	make_leader "$node"
+	wait_until 10 all_run "$node" cmonha-ui-{active,leader}.target "${EXAMPLES[@]}" || wrong "$node runs only: $(running "$node")"
+}
+
+# A restart of xinetd hands the check to systemd's socket.
+isolates_with_socket() {
+	local node
+	node=$(holder)
+	node_exec "$node" systemctl restart xinetd.service
+	wait_until 5 all_run "$node" cmonha-ui-check.service || wrong "systemd's socket does not serve the check"
+	new_login
+	stops_nothing "$node"
+	node_exec "$node" sh -ec "systemctl disable -q --runtime --now ${EXAMPLES[*]}
+		rm /run/systemd/system/leader-job.* /run/systemd/system/active-webhook.service /usr/local/bin/s9s"
+	back_to_xinetd "$node"
+}
+
+t_run "neither HAProxy nor keepalived is ordered after network-online.target, network mounts or xinetd" waits_for_no_other_card
+t_run "the check answers while the journal hangs, and logs again afterwards" journal_hangs
+t_run "isolating multi-user.target stops none of our units, and no example" isolates_multi_user
+t_run "the rescue mode stops them all and hands the virtual IP over; the way back restores them" enters_rescue_mode
+t_run "isolating does not stop the check behind systemd's socket either" isolates_with_socket
