@@ -181,13 +181,49 @@ prepare_haproxy(const struct machine *machine)
 	return users_file_publish(machine);
 }
 
+/*
+ * Returns 0, or -1 after logging an error if the wait times out. It keeps `*applied`
+ * current, because an apply may make this host another node meanwhile, as it does when
+ * a cloned disk is added to the cluster.
+ */
+static int
+wait_for_address(const struct machine *machine, struct applied **applied)
+{
+	const struct address address = (*applied)->self->address;
+	clock_ms_t deadline = clock_now() + ADDRESS_MS;
+
+	if (!network_has(&address))
+		log_info("waiting until this node has its address %s",
+		    ADDRESS_TEXT(&address));
+	while (!applied_has_address(*applied)) {
+		if (clock_left(deadline) == 0)
+			return log_warnx("this node still does not have its address %s",
+			    ADDRESS_TEXT(&address));
+		poll(NULL, 0, ADDRESS_POLL_MS);
+		free(*applied);
+		*applied = applied_read(machine->root);
+	}
+	return 0;
+}
+
+/* With stats_bind = node, HAProxy would fail until the address comes, and back off. */
+static int
+wait_for_bound_address(const struct machine *machine)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+
+	if (!applied->self || applied->cluster.stats_bind != STATS_NODE)
+		return 0;
+	return wait_for_address(machine, &applied);
+}
+
 int
 hook_haproxy_starting(const struct machine *machine)
 {
 	int status;
 
 	hook_recover(machine);
-	if (!has_own_files(machine))
+	if (!has_own_files(machine) || wait_for_bound_address(machine) < 0)
 		return EX_TEMPFAIL;
 	status = write_state(machine, &(struct text){0}) < 0 ? EX_OSERR
 							     : prepare_haproxy(machine);
@@ -240,31 +276,6 @@ int
 hook_haproxy_alive(const struct machine *machine)
 {
 	return vrrp_is_fit(machine->root) ? 0 : 1;
-}
-
-/*
- * Returns 0, or -1 after logging an error if the wait times out. It keeps `*applied`
- * current, because an apply may make this host another node meanwhile, as it does when
- * a cloned disk is added to the cluster.
- */
-static int
-wait_for_address(const struct machine *machine, struct applied **applied)
-{
-	const struct address address = (*applied)->self->address;
-	clock_ms_t deadline = clock_now() + ADDRESS_MS;
-
-	if (!network_has(&address))
-		log_info("waiting until this node has its address %s",
-		    ADDRESS_TEXT(&address));
-	while (!applied_has_address(*applied)) {
-		if (clock_left(deadline) == 0)
-			return log_warnx("this node still does not have its address %s",
-			    ADDRESS_TEXT(&address));
-		poll(NULL, 0, ADDRESS_POLL_MS);
-		free(*applied);
-		*applied = applied_read(machine->root);
-	}
-	return 0;
 }
 
 /* The link may just have come up: failover/fitness.h says why that matters. */

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# When our units fail or hang they delay neither other programs nor the boot, and a shutdown keeps its order.
+# When our units fail or hang they delay neither other programs nor the boot, and a shutdown keeps its order. Nor do they wait for
+# more of the network than ClusterControl does.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
@@ -43,8 +44,7 @@ stopped_in_order() {
 }
 order_at_shutdown() {
 	stopped_in_order cmonha-ui-{keepalived,watch,haproxy,address}.service basic.target
-	stopped_in_order cmonha-ui-haproxy.service xinetd.service
-	stopped_in_order cmon-proxy.service cmonha-ui-leader.service xinetd.service
+	stopped_in_order cmon-proxy.service cmonha-ui-leader.service
 }
 
 failing_unit_backs_off() {
@@ -67,7 +67,90 @@ takeover_hangs() {
 	all_well
 }
 
+# at_boot NODE TARGET COMMAND: from the next boot on, that target waits for the command.
+at_boot() {
+	node_exec "$1" sh -c 'cat >/etc/systemd/system/boot-test.service && systemctl enable -q boot-test.service' <<-END
+		[Unit]
+		DefaultDependencies=no
+		Before=$2
+		[Service]
+		Type=oneshot
+		ExecStart=$3
+		[Install]
+		WantedBy=$2
+	END
+}
+boots_as_usual() { node_exec "$1" sh -c 'systemctl disable -q --now boot-test.service && rm /etc/systemd/system/boot-test.service'; }
+shut_down() { "$LAB" shutdown "$1" >/dev/null; }
+start_up() { "$LAB" boot "$1" --no-wait; }
+
+# The check of cc1 and cc2 is systemd's socket, and that of cc3 is xinetd, which on Debian 12 waits for the network.
+network_stays_offline() {
+	local node
+	for node in cc1 cc2; do node_exec "$node" systemctl restart xinetd.service; done
+	on_all at_boot network-online.target '/bin/sleep infinity'
+	on_all shut_down
+	on_all start_up
+	node=$(settled_leader)
+	within 10 has_data "$node" "$(site_of "$node")" || wrong "the web UI of the leader $node has no data 10 s after the election"
+	make_leader cc3
+	shows cc3 "$(site_of cc3)"
+	make_leader cc2
+	shows cc2
+	! is_up network-online.target || wrong "the network is online, so this shows nothing"
+	on_all boots_as_usual
+	wait_until 10 is_up xinetd || wrong "xinetd does not start"
+	for node in cc1 cc2; do back_to_xinetd "$node"; done
+	all_well
+}
+
+# boots_without_address: cc3 reboots, and gets its address only by give_address.
+boots_without_address() {
+	at_boot cc3 sysinit.target '/bin/ip -4 address flush dev eth1'
+	shut_down cc3
+	start_up cc3
+	wait_until 20 journal_has cmonha-ui-'*' 'waiting until this node has its address' || wrong "nothing waits for the address"
+	boots_as_usual cc3
+}
+give_address() { node_exec cc3 ip address add "$(node_address cc3)/24" dev eth1; }
+
+# address_comes_late [LINE]: with that line in [ui].
+address_comes_late() {
+	with_keys "$@"
+	boots_without_address
+	give_address
+	serves cc3
+	prints '^0$' cc3 systemctl show -P NRestarts cmonha-ui-haproxy.service || wrong "HAProxy has failed meanwhile"
+	shows "$(settled_leader)" "$(site_of cc3):81"
+	with_keys
+	all_well
+}
+
+# cc3 looks as if it had been made from a snapshot of the active node.
+clone_gets_address_late() {
+	local active
+	active=$(holder)
+	make_leader cc2
+	node_exec cc3 systemctl stop cmonha-ui.target cmonha-ui-{haproxy,keepalived,watch}
+	node_exec "$active" tar -C / -c etc/cmonha-ui var/lib/cmonha-ui | node_exec cc3 tar -C / -x
+	boots_without_address
+	give_address
+	for _ in $(seq 10); do
+		[ "$(vip_holders)" = "$active" ] || wrong "the virtual IP is on: $(vip_holders | xargs)"
+		has_data cc2 "$SITE" || wrong "the user is not served"
+		sleep 1
+	done
+	! is_up cmonha-ui-keepalived || wrong "keepalived runs as $active"
+	exits 0 cc3 cmonha-ui apply
+	serves cc3
+	all_well
+}
+
 t_run "all our services hang at their start: ClusterControl and xinetd start, and the boot reaches its target" all_hang_at_boot
 t_run "at the shutdown before, each service has outlived those that use it" order_at_shutdown
 t_run "a HAProxy that rejects its file backs off, the journal says why, and an apply repairs it" failing_unit_backs_off
 t_run "the takeover of the check hangs: xinetd restarts all the same" takeover_hangs
+t_run "all nodes boot, and the network never comes online: the leader's web UI and the virtual IP have data" network_stays_offline
+t_run "a node whose address comes late serves" address_comes_late
+t_run "so does one whose cluster page listens at that address" address_comes_late 'stats_bind = node'
+t_run "a clone whose address comes late disturbs nobody" clone_gets_address_late
