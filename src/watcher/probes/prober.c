@@ -14,9 +14,13 @@
 #include "failover/own_network.h"
 #include "haproxy/haproxy_stat.h"
 
-#define OTHER_PORT_TRY 1
-#define EVENTS_MAX     32
-#define DESCRIPTION    "\ndescription: " /* in "show info" */
+#define EVENTS_MAX  32
+#define DESCRIPTION "\ndescription: " /* in "show info" */
+
+/* The tries that follow the first, and the second of the round in which each begins. */
+enum { EARLY_RETRY = 1, LATE_RETRY = 2, OTHER_PORT_TRY = EARLY_RETRY };
+#define EARLY_RETRY_SECONDS 1
+#define LATE_RETRY_SECONDS  (PROBER_VERDICT_SECONDS - 1)
 
 /*
  * The number of failed rounds after which a barred path (see is_barred()) is probed
@@ -262,6 +266,13 @@ must_probe_vip(const struct request_path *path, const struct prober_facts *facts
 	       heartbeats_find_reached(facts->peers) & path->entry;
 }
 
+/* No service of this node can repair such a path. */
+static bool
+leads_to_other_node(const struct request_path *path)
+{
+	return path->owner == SERVICES;
+}
+
 /*
  * Returns whether a path to another node has failed for two rounds or more. Such a path
  * gets one SYN a round, since more could keep a connection limit exhausted.
@@ -269,7 +280,7 @@ must_probe_vip(const struct request_path *path, const struct prober_facts *facts
 static bool
 is_barred(const struct request_path *path, const struct path_state *state)
 {
-	return path->owner == SERVICES && state->failed_rounds > 1;
+	return leads_to_other_node(path) && state->failed_rounds > 1;
 }
 
 /*
@@ -372,6 +383,15 @@ is_urgent(const struct prober *prober, const struct prober_facts *facts)
 	return facts->is_urgent;
 }
 
+static void
+retry_unsettled(struct prober *prober, const struct prober_facts *facts, int try)
+{
+	review(prober, facts);
+	for (size_t i = 0; i < prober->list.count; i++)
+		if (!prober->states[i].is_settled)
+			begin_probe(prober, i, try);
+}
+
 bool
 prober_tick(struct prober *prober, const struct applied *applied,
     const struct prober_facts *facts)
@@ -389,11 +409,10 @@ prober_tick(struct prober *prober, const struct applied *applied,
 			begin_round(prober, facts);
 	} else if (second == PROBER_VERDICT_SECONDS) {
 		review(prober, facts);
-	} else if (second == 1 || second == PROBER_VERDICT_SECONDS - 1) {
-		review(prober, facts);
-		for (size_t i = 0; i < prober->list.count; i++)
-			if (!prober->states[i].is_settled)
-				begin_probe(prober, i, second == 1 ? 1 : 2);
+	} else if (second == EARLY_RETRY_SECONDS) {
+		retry_unsettled(prober, facts, EARLY_RETRY);
+	} else if (second == LATE_RETRY_SECONDS) {
+		retry_unsettled(prober, facts, LATE_RETRY);
 	}
 	must_restart =
 	    second == PROBER_VERDICT_SECONDS && end_round(prober) &&
