@@ -57,9 +57,13 @@ compare_with_peers(struct follow *follow, clock_ms_t now)
 
 	FOR_EACH (peer, follow->peers, follow->config->peer_count)
 		latest = MAX(latest, peer->replied);
-	if (latest <= follow->replied || latest <= now - 2 * FOLLOW_MEMORY_MS)
-		latest = follow->cut_off_since = NEVER;
-	else if (follow->cut_off_since == NEVER)
+	if (latest <= follow->replied || latest <= now - 2 * FOLLOW_MEMORY_MS) {
+		/* No peer has lately had a reply that this node has missed. */
+		follow->cut_off_since = NEVER;
+		follow->cut_off_until = NEVER;
+		return;
+	}
+	if (follow->cut_off_since == NEVER)
 		follow->cut_off_since = MAX(latest, now - SLOW_MS);
 	follow->cut_off_until = latest;
 }
