@@ -44,7 +44,13 @@ exits 0 cc1 cmp $LOADED /etc/cmonha-ui/keepalived.conf
 
 # HAProxy starts with the new files just before the run fails, and must get the previous ones back.
 echo 'ExecReload=/bin/sh /run/fails-once' | host exec cc1 sh -c 'cat >>/usr/lib/systemd/system/cmonha-ui-keepalived.service'
-echo '! mkdir /run/failed || { systemctl start cmonha-ui-haproxy; exit 1; }' | put cc1 /run/fails-once
+put cc1 /run/fails-once <<'END'
+if [ ! -e /run/has-failed ]; then
+	touch /run/has-failed
+	systemctl start cmonha-ui-haproxy
+	exit 1
+fi
+END
 upgrade 69 'haproxy.cfg keepalived.conf' :
 says err 'rolled back'
 did cc1 start haproxy reload 'keepalived haproxy'
