@@ -37,20 +37,23 @@ certificate_record_judge(const json_t *record, int64_t now, json_t *findings)
 {
 	int64_t begin = member_integer(record, "not_before");
 	int64_t end = member_integer(record, "not_after");
-	const char *remedy =
-	    member_is_true(record, "self_signed") ? RENEW_SELF_SIGNED : NULL;
+	bool is_self_signed = member_is_true(record, "self_signed");
 	char date[CLOCK_STAMP_MAX];
 
 	if (!record)
 		return;
 	if (now > end)
-		finding_add(findings, "certificate-expired", remedy,
+		finding_add(findings, "certificate-expired",
+		    is_self_signed
+			? "check the clock; if it is right, " RENEW_SELF_SIGNED
+			: NULL,
 		    "the served certificate expired on %s", clock_format(end, date));
 	else if (now < begin)
 		finding_add(findings, "certificate-early", NULL,
 		    "the served certificate is not valid before %s",
 		    clock_format(begin, date));
 	else if (certificate_renewal_is_overdue(begin, end, now))
-		finding_add(findings, "certificate-expiring", remedy,
+		finding_add(findings, "certificate-expiring",
+		    is_self_signed ? RENEW_SELF_SIGNED : NULL,
 		    "the served certificate expires on %s", clock_format(end, date));
 }

@@ -218,7 +218,7 @@ static const struct row {
     {"failed-unit", SEVERITY_WARNING, "A helper unit has failed.", NULL,
 	"never-applied", true},
     {"certificate-expired", SEVERITY_CRITICAL, "The served certificate has expired.",
-	RENEW, "", true},
+	"check the clock; if it is right, " RENEW, "", true},
     {"certificate-early", SEVERITY_CRITICAL, "The served certificate is not valid yet.",
 	"correct the clock, or install another certificate", "", true},
     {"certificate-expiring", SEVERITY_WARNING,

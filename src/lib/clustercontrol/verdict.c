@@ -16,7 +16,7 @@ static const struct {
 
     [REASON_REFUSED] = {"refused",
 	"The controller refuses connections: it is not running on this node (systemctl "
-	"start cmon)."},
+	"start cmon), or is still starting."},
     [REASON_NO_ANSWER] = {"no-answer", "The controller cannot be reached, or closed "
 				       "the connection without a reply."},
     [REASON_TIME_OUT] = {"time-out", "The controller did not reply in time."},

@@ -12,6 +12,27 @@
 	"file: find it with \"s9s controller --list --long\", and add its node or stop its cmon"
 #define IF_SECONDARY                                                                   \
 	" If it is a secondary controller, write roles = proxy in its section instead."
+#define IF_STARTING "; cmon may still be starting"
+#define IF_GALERA                                                                      \
+	", and after a power cut its Galera database may need a manual bootstrap"
+
+/* Stopped controllers report no mode, so only a known pool can do with one. */
+static void
+add_start(const struct cluster_state *state, struct text *remedy)
+{
+	bool are_several = cluster_count(state->cluster, NODE_CONTROLLER) > 1;
+	bool is_pool = state->mode == MODE_POOL;
+	AUTO(text) names = {0};
+
+	cluster_state_add_names(
+	    state, state->running | state->stopped | state->silent, &names);
+	text_addf(remedy, "start cmon and the web UI on %s%s",
+	    are_several && is_pool ? "one of " : "", text_string(&names));
+	text_addf(remedy, "%s",
+	    are_several && !is_pool
+		? ", since CMON HA needs a majority" IF_STARTING IF_GALERA
+		: IF_STARTING);
+}
 
 static void
 add_no_data(const struct cluster_state *state, const char *reasons, json_t *findings)
@@ -30,18 +51,19 @@ add_no_data(const struct cluster_state *state, const char *reasons, json_t *find
 	} else if (state->cause == CAUSE_NO_MAJORITY && running < state->needed) {
 		cluster_state_add_names(state, state->stopped | state->silent, &names);
 		text_addf(&remedy,
-		    "start cmon on %zu of %s, or repair the network to them",
+		    "start cmon on %zu of %s, or repair the network to them" IF_STARTING
+			IF_GALERA,
 		    state->needed - running, text_string(&names));
 		finding_add(findings, "no-data", remedy.data,
 		    "no backend is available: the majority is lost, since %zu of %zu controllers answer%s and a leader needs %zu",
 		    running, cluster_count(state->cluster, NODE_CONTROLLER),
 		    running == 1 ? "s" : "", state->needed);
 	} else {
-		finding_add(findings, "no-data",
-		    !state->needs_leader
-			? "start cmon and the web UI on at least one node"
-		    : state->all_follow ? LEADER_OUTSIDE
-					: NULL,
+		if (!state->needs_leader)
+			add_start(state, &remedy);
+		else if (state->all_follow)
+			text_addf(&remedy, LEADER_OUTSIDE);
+		finding_add(findings, "no-data", remedy.data,
 		    "no backend is available: %s", reasons);
 	}
 }

@@ -458,6 +458,21 @@ START_TEST(dates_are_judged_when_asked)
 }
 END_TEST
 
+START_TEST(an_expired_certificate_may_mean_a_wrong_clock)
+{
+	json_auto_t *findings = json_array();
+	json_auto_t *record =
+	    json_pack("{s:i, s:b}", "not_after", (int)DAY, "self_signed", _i);
+	const char *remedy;
+
+	certificate_record_judge(record, 2 * DAY, findings);
+	remedy = member_string(json_array_get(findings, 0), "remedy");
+	ck_assert_ptr_eq(strstr(remedy, "check the clock"), remedy);
+	ck_assert_ptr_nonnull(
+	    strstr(remedy, _i ? "certificate --force" : "renew the file"));
+}
+END_TEST
+
 /* The hours of a lifetime, and the hours that are left when the warning begins. */
 static const struct {
 	long lifetime, left;
@@ -504,6 +519,7 @@ unit_suite(void)
 	    cases, copy_is_only_replaced_by_a_good_one, 0, COUNT_OF(renewals));
 	tcase_add_test(cases, own_file_with_the_name_of_the_copy_stays);
 	tcase_add_loop_test(cases, dates_are_judged_when_asked, 0, COUNT_OF(moments));
+	tcase_add_loop_test(cases, an_expired_certificate_may_mean_a_wrong_clock, 0, 2);
 	tcase_add_loop_test(
 	    cases, warning_begins_when_the_renewal_is_overdue, 0, COUNT_OF(overdue));
 	suite_add_tcase(suite, cases);

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/member.h"
 #include "cli/cluster_status.h"
 #include "fake_cmon.h"
 #include "overview/view.h"
@@ -25,8 +26,10 @@
 #define NO_DATA                                                                        \
 	": if this lasts longer than an election, run \"cmonhachk\" on the "           \
 	"controllers\n"
-#define VIP    ": see \"journalctl -u cmonha-ui-keepalived\"\n"
-#define RELOAD ": if this persists, reload cmonha-ui-haproxy\n"
+#define STARTING "; cmon may still be starting"
+#define GALERA   ", and after a power cut its Galera database may need a manual bootstrap"
+#define VIP      ": see \"journalctl -u cmonha-ui-keepalived\"\n"
+#define RELOAD   ": if this persists, reload cmonha-ui-haproxy\n"
 
 static json_t *judged;
 
@@ -84,12 +87,43 @@ START_TEST(lost_majority)
 	expect(SEVERITY_CRITICAL,
 	    "critical: no backend is available: the majority is lost, since 1 of 3 controllers "
 	    "answers and a leader needs 2: start cmon on 1 of cc2, cc3, or repair the "
-	    "network to them\n");
+	    "network to them" STARTING GALERA "\n");
 	/* A controller in the middle of an election is running. */
 	reported_unknown(1, "unknown", "try-again");
 	expect(SEVERITY_CRITICAL,
 	    "critical: no backend is available: cc1 follower, cc2 "
 	    "try-again, cc3 refused" NO_DATA);
+}
+END_TEST
+
+/* The mode that stopped controllers report after a boot, and the end of the remedy. */
+static const struct {
+	size_t controllers;
+	const char *mode, *remedy;
+} stopped[] = {
+    {3, "unknown", "cc1, cc2, cc3, since CMON HA needs a majority" STARTING GALERA},
+    {3, "pool", "one of cc1, cc2, cc3" STARTING},
+    {1, "single", "cc1" STARTING},
+};
+
+START_TEST(one_controller_is_advised_only_where_it_suffices)
+{
+	AUTO_FREE char *remedy =
+	    format_string("start cmon and the web UI on %s", stopped[_i].remedy);
+
+	for (size_t i = 0; i < 3; i++) {
+		reported_unknown(i, "unknown", "refused");
+		json_object_set_new(
+		    reported_answers[i].status, "leader", json_object());
+		json_object_set_new(reported_answers[i].status, "controller",
+		    json_pack("{s:s}", "mode", stopped[_i].mode));
+		if (i >= stopped[_i].controllers)
+			reported_cluster->nodes[i].roles = NODE_PROXY;
+	}
+	judged = reported_judgement();
+	ck_assert_str_eq(
+	    member_string(json_array_get(member(judged, "problems"), 0), "remedy"),
+	    remedy);
 }
 END_TEST
 
@@ -497,6 +531,8 @@ unit_suite(void)
 	tcase_add_test(cases, well);
 	tcase_add_test(cases, no_leader);
 	tcase_add_test(cases, lost_majority);
+	tcase_add_loop_test(cases, one_controller_is_advised_only_where_it_suffices, 0,
+	    COUNT_OF(stopped));
 	tcase_add_test(cases, comments_are_no_difference);
 	tcase_add_test(cases, drained_node_may_be_silent);
 	tcase_add_test(cases, two_leaders);
