@@ -30,6 +30,10 @@ class Habit:
 
 
 HABITS = {
+    "start-delay": Habit(
+        "MS", "0",
+        "The controller listens and joins so long after systemctl start has returned. Give it with --habit; a change "
+        "by cmon-simctl shortens or prolongs the present start."),
     "delay": Habit("MS", "0", "Every reply is sent so long after it was made, so its role can be out of date."),
     "handshake-delay": Habit("MS", "0", "Every TLS handshake begins so late."),
     "connections": Habit(

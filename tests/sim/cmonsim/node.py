@@ -22,6 +22,7 @@ from .ui import MODES, UiServer
 Json = dict[str, Any]
 
 SETTLE = 0.05  # seconds to hear of a later term before anybody can ask who leads
+START_POLL = 0.1  # seconds after which a slow start notices a signal or a changed habit
 
 
 class Node:
@@ -54,8 +55,15 @@ class Node:
         await self._control.open()
         try:
             self._events.write("start", pid=os.getpid())
-            await self._open()
-            notify_systemd("READY=1")
+            self._ui.set_mode("up")
+            is_slow = self._controller.habits.seconds("start-delay") > 0
+            if is_slow:
+                notify_systemd("READY=1")
+                await self._delay_start(end)
+            if not end.is_set():
+                await self._open()
+            if not is_slow:
+                notify_systemd("READY=1")
             await end.wait()
         finally:
             self._close()
@@ -71,11 +79,15 @@ class Node:
             self._events.write,
         )
 
+    async def _delay_start(self, end: asyncio.Event) -> None:
+        begin = monotonic_ms()
+        while not end.is_set() and monotonic_ms() - begin < int(self._controller.habits["start-delay"]):
+            await asyncio.sleep(START_POLL)
+
     async def _open(self) -> None:
         if self._elector:
             await self._join(self._elector)
         self._rpc.open()
-        self._ui.set_mode("up")
 
     async def _join(self, elector: Elector) -> None:
         local = self._settings.address, self._settings.ha_port

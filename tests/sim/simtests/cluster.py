@@ -65,19 +65,19 @@ class Sim:
         self.process: subprocess.Popen[bytes] | None = None
         self.timeout = NEVER_MS
 
-    def start(self, timeout: int = NEVER_MS) -> None:
+    def start(self, timeout: int = NEVER_MS, *options: str) -> None:
         """Start, and wait for the word to systemd."""
-        self.launch(timeout)
+        self.launch(timeout, *options)
         self.wait_ready()
 
-    def launch(self, timeout: int = NEVER_MS) -> None:
+    def launch(self, timeout: int = NEVER_MS, *options: str) -> None:
         """The first half of start()."""
         self.timeout = timeout
         self.ready.unlink(missing_ok=True)
         self.channel = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
         self.channel.bind(str(self.ready))
         self.process = subprocess.Popen(
-            [*DIES_WITH_US, LAB / "cmon-sim", *self.arguments()],
+            [*DIES_WITH_US, LAB / "cmon-sim", *self.arguments(), *options],
             env=os.environ | {"NOTIFY_SOCKET": str(self.ready)},
         )
 

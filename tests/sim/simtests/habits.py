@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import shutil
+import socket
 import ssl
 import subprocess
 import tempfile
@@ -14,7 +15,7 @@ import time
 from cmonsim import habits
 from cmonsim import settings as settings_module
 
-from .cluster import Sim, WithCluster, post
+from .cluster import NEVER_MS, Sim, WithCluster, post, wait_until
 from .common import LAB, PATIENCE, PING, Json
 
 RAW_PING = post("/v2/controller", json.dumps(PING))
@@ -35,6 +36,21 @@ class Habits(WithCluster):
         reply = json.loads(body_of(self.cc1.raw(b"GET /v2/controller?operation=ping HTTP/1.0\r\n\r\n")))
         expected = {"controller_status": "CmonControllerLeader", "package_name": "cmon", "authenticated": False}
         self.assertEqual(reply | expected, reply)
+
+    def test_slow_start(self) -> None:
+        def listens() -> bool:
+            with socket.socket() as probe:
+                return probe.connect_ex((self.cc3.address, self.cluster.rpc_port)) == 0
+
+        self.addCleanup(self.cc3.stop)
+        for _ in range(2):  # The second stop meets a controller that is still starting.
+            self.assertEqual(self.cc3.stop(), 0)
+            self.cc3.start(NEVER_MS, "--habit", "start-delay=3600000")
+        self.assertEqual(self.cc3.ui("GET", "/").status, 200)
+        self.assertFalse(listens())
+        self.cc3.do("habit", "start-delay=300")
+        wait_until("the controller listens", listens)
+        wait_until("it has joined", lambda: self.cc3.do("status")["leader"] == self.cc1.address)
 
     def test_pings(self) -> None:
         for sim, habit, status, word in (
