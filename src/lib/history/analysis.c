@@ -29,6 +29,7 @@ struct replay {
 	size_t count;
 	/* The number of stories from which the cluster has fully recovered. */
 	size_t mended;
+	size_t phase; /* the phases before this one matter to no further event */
 	const struct event *drains[TIMELINE_NAMES_MAX]; /* each node's latest drain */
 };
 
@@ -228,6 +229,26 @@ follow_removal(struct replay *replay, const struct event *removal)
 	}
 }
 
+/*
+ * A handover comes at the end of the time that its defect leaves unknown. And a former
+ * holder answers for some seconds, which hides that its successor does not.
+ */
+static bool
+is_unmeasured(struct replay *replay, int64_t time)
+{
+	const struct phases *phases = &replay->timeline->phases;
+
+	if (!phases->count || time < phases->at[0].begin)
+		return true;
+	for (; replay->phase < phases->count; replay->phase++) {
+		const struct phase *phase = &phases->at[replay->phase];
+
+		if (phase->level == USERS_UNKNOWN && phase->end > time - MARGIN_MS)
+			return phase->begin < time + GAP_MS;
+	}
+	return false;
+}
+
 static void
 follow_event(
     struct replay *replay, const struct event *event, const struct before *before)
@@ -252,6 +273,7 @@ follow_event(
 		note_cause(replay, story, event, subject, before);
 	if (event->kind == EVENT_NODE_LOST)
 		incident->lost |= NODE_BIT(subject);
+	incident->is_unmeasured |= is_unmeasured(replay, event->time);
 	incident->lost_proxies |= before->taking & ~lanes->taking;
 	if (event->kind == EVENT_LEADER && lanes->has_leader)
 		note_move(&incident->leader, before->leader, lanes->leader);
@@ -352,6 +374,7 @@ fold_into(struct story *first, struct story *later)
 		return;
 	into->outage = into->outage ? into->outage : from->outage;
 	into->lost |= from->lost;
+	into->is_unmeasured |= from->is_unmeasured;
 	into->whole = from->whole;
 	if (from->leader.to != NOBODY)
 		note_move(&into->leader, from->leader.from, from->leader.to);

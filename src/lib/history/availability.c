@@ -176,21 +176,6 @@ availability_add_gaps(struct text *text, const json_t *availability)
 		    json_string_value(day));
 }
 
-/*
- * Returns whether an outage that an event of that time has caused could have gone
- * unseen.
- */
-static bool
-is_unmeasured(const struct review *review, int64_t time)
-{
-	struct review after = *review;
-
-	after.since = time;
-	after.until = MIN(time + CAUSE_MS, review->until);
-	return 2 * count_spans(&after, "unknown").total > after.until - after.since &&
-	       after.since < after.until;
-}
-
 static void
 add_ongoing(json_t *list, const struct review *review, int64_t since)
 {
@@ -224,7 +209,6 @@ availability_list_incidents(const struct review *review, size_t most)
 	for (size_t i = json_array_size(all);
 	     i-- > 0 && json_array_size(list) < most;) {
 		json_t *incident = json_array_get(all, i), *copy;
-		int64_t began;
 
 		if (member_integer(incident, "began_ms") < review->since &&
 		    member_integer(incident, "outage_began_ms") +
@@ -232,14 +216,7 @@ availability_list_incidents(const struct review *review, size_t most)
 			review->since)
 			continue;
 		copy = json_copy(incident);
-		began = member_integer(copy, "began_ms");
 		member_set_bool(copy, "ongoing", false);
-		/* A handover comes at the end of the time that its defect leaves
-		 * unknown. */
-		if (!member_integer(copy, "waited_ms") &&
-		    (is_unmeasured(review, began) ||
-			is_unmeasured(review, began - CAUSE_MS)))
-			json_object_set_new(copy, "waited_ms", json_null());
 		json_array_insert_new(list, 0, copy);
 	}
 	if (unserved && review->since <= review->until)

@@ -5,6 +5,8 @@
 
 /* A sentence does not distinguish times that are closer than this. */
 #define SOON_MS 10000
+/* An outage that a node has measured for longer was not caused by a shutdown. */
+#define SHUTDOWN_MS 30000
 
 static void
 add_command(struct text *text, const struct event *command, const char *node)
@@ -30,12 +32,15 @@ is_web_ui(const struct event *cause)
 	return cause && cause->kind == EVENT_LEADER && cause->causes & OUTAGE_NO_SERVER;
 }
 
-/* The last node to go down may still record that it gives up the virtual IP. */
+/* While all nodes shut down, each records what stops before its watcher does. */
 static bool
 is_moot(const struct incident *incident)
 {
-	return incident->cause && incident->cause->kind == EVENT_ADDRESS_RELEASED &&
-	       incident->outage && incident->outage->causes & OUTAGE_DOWN;
+	const struct event *outage = incident->outage;
+
+	return outage && outage->causes & OUTAGE_DOWN && !incident->is_planned &&
+	       outage->ran_until < outage->time &&
+	       outage->ran_until < outage->time - outage->duration + SHUTDOWN_MS;
 }
 
 static void
@@ -149,7 +154,7 @@ incident_describe(const struct incident *incident, const struct timeline *timeli
 		timeline_add_names(&text, timeline, incident->lost_proxies);
 		text_addf(&text, " waited");
 	}
-	if (incident->lost_proxies && !outage)
+	if ((incident->lost_proxies || incident->is_unmeasured) && !outage)
 		json_object_set_new(all, "waited_ms", json_null());
 	add_times(&text, incident);
 	member_set_string(all, "text", text.data);

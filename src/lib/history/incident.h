@@ -21,6 +21,7 @@ struct incident {
 	int subject;                 /* the node that the cause happened to */
 	bool was_leader, was_holder; /* that node's roles before the incident */
 	bool is_planned;
+	bool is_unmeasured; /* an outage could have gone unseen */
 	struct move leader, holder;
 	node_set lost, away_before;
 	/* Their users have waited for the load balancer, which no node measures. */

@@ -112,6 +112,7 @@ add_outages(struct timeline *timeline)
 			    timeline, &(struct event){.kind = EVENT_OUTAGE,
 					  .time = phase->end,
 					  .duration = phase->end - phase->begin,
+					  .ran_until = phase->ran_until,
 					  .causes = phase->causes,
 					  .node = NOBODY,
 					  .observer = __builtin_ctzll(phase->seen_by),

@@ -81,6 +81,7 @@ is_measured(const struct cover *cover)
 static void
 judge(struct cover *cover, struct phase *phase)
 {
+	phase->ran_until = is_measured(cover) ? phase->end : phase->begin;
 	phase->level = span_judge(cover->observers, cover->nodes);
 	cover->was_served |=
 	    phase->level == USERS_SERVED || phase->level == USERS_DISPUTED;
@@ -104,6 +105,8 @@ append(struct phases *phases, struct phase phase)
 	struct phase *last = phases->count ? &phases->at[phases->count - 1] : NULL;
 
 	if (last && last->level == phase.level) {
+		if (last->ran_until == last->end)
+			last->ran_until = phase.ran_until;
 		last->end = phase.end;
 		last->causes |= phase.causes;
 		last->seen_by |= phase.seen_by;

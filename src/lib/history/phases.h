@@ -12,6 +12,7 @@
 /* A phase lasts until the next one begins, and the last one until FOREVER. */
 struct phase {
 	int64_t begin, end;
+	int64_t ran_until; /* when no node measured for the first time, or `end` */
 	enum service_level level; /* never USERS_DISPUTED */
 	unsigned causes;          /* why users were not served */
 	uint64_t seen_by;         /* a bit for each observer that has found that */

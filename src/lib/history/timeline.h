@@ -22,6 +22,7 @@ struct event {
 	int64_t time, duration;
 	/* When the event's observer knew that users were served. */
 	int64_t served_since, served_until;
+	int64_t ran_until; /* of a measured outage; see phases.h */
 	enum event_kind kind;
 	unsigned causes;    /* the causes of an outage */
 	int node, observer; /* indexes in `names`; `node` may be NOBODY */

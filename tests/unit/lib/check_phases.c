@@ -114,6 +114,78 @@ START_TEST(nodes_that_were_down_are_an_outage)
 }
 END_TEST
 
+static void
+install(void)
+{
+	add(110, "cc1", "leader", "cc1", NEW);
+	add(110, "cc1", "address-taken", "cc1", NEW);
+	add(110, "cc1", "proxy-in", "cc1", NEW);
+}
+
+/* Nobody is served from second 200 to 900. The nodes measure until `end`. */
+static void
+shut_down(int64_t end)
+{
+	const char *const names[] = {"cc1", "cc2", "cc3"};
+
+	install();
+	FOR_EACH_OF (name, names) {
+		measure(*name, SPAN_PASSED, 100, 200);
+		measure(*name, SPAN_FAILED, 200, end);
+		measure(*name, SPAN_DOWN, end, 900);
+		measure(*name, SPAN_PASSED, 900, NOW);
+	}
+}
+
+START_TEST(a_shutdown_of_all_nodes_is_not_blamed_on_what_stops_first)
+{
+	static const struct {
+		const char *kind, *node, *more, *cause;
+	} events_on_the_way[] = {
+	    {"leader", NULL, NEW, "cc1 stopped leading"},
+	    {"leader", NULL, "'causes':['no-server']," NEW,
+		"the web UI of cc1 (leader) did not answer"},
+	    {"address-released", "cc1", NEW, "cc1 gave up the virtual IP"},
+	    {"address-taken", "cc2", NEW, "cc1 gave up the virtual IP"},
+	    {"proxy-out", "cc1", NEW, "cc1 stopped taking users"},
+	    {"node-lost", "cc1", NEW, "cc1 (leader, virtual IP) was lost"},
+	};
+
+	FOR_EACH_OF (event, events_on_the_way)
+		for (int is_long_before = 0; is_long_before <= 1; is_long_before++) {
+			shut_down(is_long_before ? 260 : 210);
+			add(201, "cc2", event->kind, event->node, event->more);
+			add(201, "cc3", event->kind, event->node, event->more);
+			expect(
+			    700, 0, is_long_before ? event->cause : "nodes were down");
+		}
+}
+END_TEST
+
+START_TEST(a_node_that_stays_up_knows_the_cause)
+{
+	install();
+	interrupt(SPAN_DOWN, SPAN_DOWN, SPAN_ISOLATED);
+	add(201, "cc3", "node-lost", "cc1", NEW);
+	expect(20, 0, "cc1 (leader, virtual IP) was lost");
+}
+END_TEST
+
+/* The former holder answers for some seconds, and a reboot may come much later. */
+START_TEST(a_drain_with_unknown_time_has_an_unknown_downtime)
+{
+	const int drains[] = {192, 50, 150, 150};
+
+	install();
+	interrupt(SPAN_PASSED_LOCALLY, SPAN_UNREACHABLE, SPAN_UNREACHABLE);
+	add(drains[_i], "cc1", "drain", "cc1", "'author':'root'");
+	if (_i == 2)
+		add(196, "cc1", "address-released", "cc1", NEW);
+	expect(0, 20,
+	    _i < 3 ? "cc1 was drained by root (unknown)" : "cc1 was drained by root");
+}
+END_TEST
+
 START_TEST(an_outage_counts_while_it_lasts_but_an_installation_does_not)
 {
 	measure("cc1", SPAN_FAILED, 50, 100);
@@ -357,6 +429,11 @@ unit_suite(void)
 	tcase_add_test(cases, barred_nodes_do_not_outvote_the_holder);
 	tcase_add_test(cases, time_without_a_witness_is_unknown);
 	tcase_add_test(cases, nodes_that_were_down_are_an_outage);
+	tcase_add_test(
+	    cases, a_shutdown_of_all_nodes_is_not_blamed_on_what_stops_first);
+	tcase_add_test(cases, a_node_that_stays_up_knows_the_cause);
+	tcase_add_loop_test(
+	    cases, a_drain_with_unknown_time_has_an_unknown_downtime, 0, 4);
 	tcase_add_test(
 	    cases, an_outage_counts_while_it_lasts_but_an_installation_does_not);
 	tcase_add_test(cases, a_full_day_invents_no_outage);
