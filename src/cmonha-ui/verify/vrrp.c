@@ -96,7 +96,7 @@ judge(struct verification *verification, const struct hearing *hearing)
 			finding_add(verification->findings, "blocked",
 			    hearing->has_two_cards
 				? VIP_NETWORK_REMEDY
-				: "allow it between these two in their firewalls, and in the network",
+				: "allow it between these two in their firewalls, and in the network; no router or proxy ARP may lie between them",
 			    "IP protocol 112 (VRRP) does not pass from %s to %s and back",
 			    verification->self->name, cluster->nodes[i].name);
 	for (size_t i = 0; i < hearing->strangers.count; i++)

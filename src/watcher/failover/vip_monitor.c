@@ -159,9 +159,15 @@ vip_monitor_run(
 		;
 	if (monitor->may_speak)
 		ask_for_names(monitor, settings);
-	if (holders_question_is_due(&monitor->holders, is_active))
-		FOR_EACH_IN (vip, vips)
-			neighbour_ask(&monitor->link, vip, NULL);
+	if (!holders_question_is_due(&monitor->holders, is_active))
+		return;
+	/* Port security drops the first request; arp_ignore may drop the second. */
+	FOR_EACH_IN (vip, vips) {
+		neighbour_ask(&monitor->link, vip, NULL);
+		if (monitor->holders.is_alert && monitor->may_speak &&
+		    vip->family == AF_INET)
+			neighbour_ask(&monitor->link, vip, &settings->address);
+	}
 }
 
 void
