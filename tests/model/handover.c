@@ -1,7 +1,8 @@
 /*
  * Searches the handovers on suspicion of failover/impairment.c. Each node's firewall
  * may bar the peers, the users, or both, while users and a stranger whom all nodes bar
- * come and go. VRRP is reduced to its outcome here; holder.c has its faults.
+ * come and go. Or the network drops these attempts, so that the node does not see them.
+ * VRRP is reduced to its outcome here; holder.c has its faults.
  */
 #include "base/macros.h"
 #include "search.h"
@@ -9,18 +10,23 @@
 
 #define NOBODY         NODES
 #define ELECTION_TICKS 3
+/* A peer's first probe arrives this long after a takeover at most. */
+#define FIRST_PROBE   6
+#define UNVISITED_MAX (FIRST_PROBE + 1)
 /* Version 0.9.0 knows only these bits, and takes every defect for certain. */
 #define OLD_BITS (STANDING_LENDER - 1)
 
 static const struct impairment_times times = {
-    .patience = 4, .doublings = 1, .memory = 8};
+    .patience = 4, .doublings = 1, .memory = 12};
 
 static const struct scenario {
 	const char *name;
 	uint8_t absent, old; /* these have a bit for each node */
 	bool preempts;
 	bool is_at_vip_only; /* the peers are barred only at the virtual IP */
+	bool is_in_network;  /* the network bars, and not the node's firewall */
 	bool has_crash;
+	uint8_t drained;
 	uint8_t first; /* the first holder; a lower number has the higher priority */
 } scenarios[] = {
     {.name = "three nodes"},
@@ -30,6 +36,20 @@ static const struct scenario {
     {.name = "only a holder can be suspected", .is_at_vip_only = true},
     {.name = "the third node runs 0.9.0", .old = 4},
     {.name = "any node may crash", .has_crash = true},
+    {.name = "the network bars", .is_at_vip_only = true, .is_in_network = true},
+    {.name = "the network bars, with two nodes",
+	.is_at_vip_only = true,
+	.is_in_network = true,
+	.absent = 4},
+    {.name = "the network bars, and a node is drained",
+	.is_at_vip_only = true,
+	.is_in_network = true,
+	.first = 1,
+	.drained = 1},
+    {.name = "the network bars, with preempt",
+	.is_at_vip_only = true,
+	.is_in_network = true,
+	.preempts = true},
 };
 static const struct scenario *scenario;
 
@@ -38,11 +58,13 @@ struct state {
 	uint8_t standings[NODES];
 	uint8_t bars_peers, bars_users, down; /* these have a bit for each node */
 	uint8_t holder, vacancy;
+	uint8_t unvisited; /* ticks since the takeover, or 0 after an attempt */
 	bool has_begun, has_user, has_stranger, has_admitted;
 	/* The rest is only for the verdict. */
-	bool has_failed;   /* somebody has tried in vain */
+	bool has_failed;   /* somebody has tried in vain, or would have unseen */
 	bool is_confirmed; /* the successor has admitted a user before any return began
 			    */
+	bool had_user;
 	uint8_t moves;
 };
 
@@ -66,6 +88,7 @@ enum {
 	WORSE,
 	UNRELIEVED,
 	MISLED,
+	WITHHELD,
 	SITUATIONS
 };
 
@@ -79,12 +102,32 @@ static const struct situation situations[] = {
     [WORSE] = {"users are barred whom the first holder would serve", 5000},
     [UNRELIEVED] = {"users are barred by the only faulty node", 4000},
     [MISLED] = {"the same after a stranger has caused a return", WITH_ITS_CAUSE},
+    [WITHHELD] = {"the network withholds the address from its holder alone", 7000},
 };
 
 static bool
 has(unsigned nodes, int node)
 {
 	return nodes >> node & 1;
+}
+
+static void
+follow_visits(struct state *state, struct impairment_facts *facts)
+{
+	bool sees_peers =
+	    !scenario->is_in_network || !has(state->bars_peers, state->holder);
+	bool sees_users =
+	    !scenario->is_in_network || !has(state->bars_users, state->holder);
+
+	if ((sees_peers && state->unvisited == FIRST_PROBE) ||
+	    (sees_users && (state->has_user || state->has_stranger)))
+		state->unvisited = 0;
+	state->had_user |= scenario->is_in_network && state->has_user;
+	facts->unvisited = state->unvisited;
+	facts->users_fail &= sees_users;
+	state->has_failed |= state->unvisited == UNVISITED_MAX;
+	if (state->unvisited && state->unvisited < UNVISITED_MAX)
+		state->unvisited++;
 }
 
 static void
@@ -113,13 +156,15 @@ compare(struct state *state, int node)
 				       !has(state->bars_peers, node);
 		facts.is_unproven = !state->has_admitted;
 		facts.users_fail = !admits && (state->has_user || state->has_stranger);
+		follow_visits(state, &facts);
 		state->has_failed |= facts.users_fail;
 	}
 	for (int peer = 0; peer < NODES; peer++)
 		peers[peer] = peer == node ? 0 : state->standings[peer] & known;
 	impairment_tick(&state->nodes[node], &facts, &times);
-	state->standings[node] =
-	    impairment_standing(&state->nodes[node], is_active, true) & known;
+	state->standings[node] = impairment_standing(&state->nodes[node], is_active,
+				     !has(scenario->drained, node)) &
+				 known;
 }
 
 static void
@@ -127,12 +172,14 @@ elect(struct state *state)
 {
 	uint8_t next = 0;
 
-	while (next < NODES && (has(state->down, next) || state->nodes[next].withdraws))
+	while (next < NODES && (has(state->down | scenario->drained, next) ||
+				   state->nodes[next].withdraws))
 		next++;
 	if (next == state->holder)
 		return;
 	state->holder = next;
 	state->vacancy = 0;
+	state->unvisited = 1;
 	state->has_admitted = false;
 	if (state->moves < 3)
 		state->moves++;
@@ -170,6 +217,7 @@ begin(void *first, int number)
 	state->down = scenario->absent;
 	for (int i = 0; i <= times.patience; i++)
 		tick(state);
+	state->unvisited = 1;
 	return scenario->name;
 }
 
@@ -181,6 +229,8 @@ is_possible(const void *now, int step)
 
 	if (step >= CRASH)
 		return scenario->has_crash && !state->down;
+	if (step == STRANGER)
+		return !scenario->is_in_network;
 	return step < BAR_PEERS || !state->has_begun;
 }
 
@@ -207,6 +257,22 @@ take_step(void *now, int step)
 	}
 }
 
+/* With preempt, a node whose loan was not returned takes the address again and again.
+ */
+static int
+judge_network(const struct state *state)
+{
+	uint8_t all = (1U << NODES) - 1, first = (uint8_t)(1U << scenario->first);
+
+	if (state->bars_peers == all && state->moves > 2 &&
+	    !(scenario->preempts && state->had_user))
+		return THIRD_MOVE;
+	if (state->bars_peers == first && state->bars_users == first &&
+	    state->holder == scenario->first && !(scenario->preempts && state->moves))
+		return WITHHELD;
+	return ALL_WELL;
+}
+
 static int
 judge(const void *now)
 {
@@ -218,8 +284,11 @@ judge(const void *now)
 		return NO_HOLDER;
 	if (state->moves && !state->has_failed)
 		return NEEDLESS_MOVE;
-	if (state->moves > 1 && state->is_confirmed)
+	if (state->moves > 1 && state->is_confirmed &&
+	    !(scenario->preempts && scenario->is_at_vip_only))
 		return NEEDLESS_RETURN;
+	if (scenario->is_in_network)
+		return judge_network(state);
 	/* Further moves are then the successor's own, for its own suspicion. */
 	if (scenario->is_at_vip_only && state->bars_peers != 1U << scenario->first)
 		return ALL_WELL;

@@ -77,7 +77,10 @@ follow_users(struct watched *now, const struct cluster *cluster)
 	if (watched_is_active(now))
 		follow_arrivals(now, cluster);
 	else
-		arrivals_reset(&now->arrivals);
+		arrivals_stand_by(&now->arrivals, cluster);
+	/* A restarted watcher forgets the dismissal, and must not lend again. */
+	if (watched_is_active(now) && impairment_is_dismissed(impairment))
+		now->arrivals.is_unvisited = false;
 	if (now->arrivals.unroutable.family != AF_UNSPEC || !impairment->moves ||
 	    !impairment->is_impaired)
 		now->unroutable = now->arrivals.unroutable;
@@ -167,6 +170,7 @@ judge(struct watched *now, const struct applied *applied)
 	uint8_t peers[NODES_MAX];
 	struct impairment_facts facts = {
 	    .is_unproven = watched_is_active(now) && !now->arrivals.admitted,
+	    .unvisited = now->arrivals.is_unvisited ? now->arrivals.second : 0,
 	    .may_yield = applied->cluster.yield_when_impaired,
 	    .is_active = watched_is_active(now),
 	    .is_isolated = is_isolated(now),

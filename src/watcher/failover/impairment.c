@@ -150,6 +150,14 @@ follow_loan(struct impairment *self, const struct impairment_facts *facts,
 		self->unproven++;
 }
 
+/* A peer that only this node's firewall bars needs a round of probes to be seen. */
+static bool
+users_fail(const struct impairment_facts *facts, const struct impairment_times *times)
+{
+	return facts->users_fail || (facts->defect == DEFECT_UNREACHABLE &&
+					facts->unvisited > times->patience * 3 / 2);
+}
+
 /*
  * Users get some time to arrive, since a barred stranger may be quicker than they are.
  */
@@ -157,17 +165,23 @@ static bool
 must_return(const struct impairment *self, const struct impairment_facts *facts,
     const struct impairment_times *times)
 {
-	return self->unproven == times->patience / 2 && facts->users_fail &&
+	return self->unproven == times->patience / 2 && users_fail(facts, times) &&
 	       !self->has_returned && any_peer(facts, STANDING_LENDER, 0);
 }
 
-/* Returns whether the lender stands for election, so that the return is under way. */
+/*
+ * Returns whether the return is under way. A lender that has withdrawn needs some
+ * seconds to stand for election again, and a drained one never does.
+ */
 static bool
-return_address(struct impairment *self, const struct impairment_facts *facts)
+return_address(struct impairment *self, const struct impairment_facts *facts,
+    const struct impairment_times *times)
 {
 	if (!any_peer(facts, READY_LENDER, 0)) {
 		self->returning = 1;
-		return false;
+		if (self->recalling < times->patience)
+			self->recalling++;
+		return self->recalling < times->patience;
 	}
 	self->withdraws = ++self->returning > RETURN_WAITS ||
 			  (self->returning > 1 &&
@@ -181,11 +195,11 @@ judge_as_holder(struct impairment *self, const struct impairment_facts *facts,
     const struct impairment_times *times)
 {
 	bool does_harm = !self->is_suspicion ||
-			 (facts->users_fail && !impairment_is_dismissed(self));
+			 (users_fail(facts, times) && !impairment_is_dismissed(self));
 
 	if (!must_return(self, facts, times))
-		self->returning = 0;
-	else if (return_address(self, facts))
+		self->returning = self->recalling = 0;
+	else if (return_address(self, facts, times))
 		return;
 	self->wants_relief = self->is_impaired && self->bad && does_harm &&
 			     !self->pause && has_successor(facts);
@@ -206,9 +220,13 @@ judge_as_holder(struct impairment *self, const struct impairment_facts *facts,
  * take the address back.
  */
 static bool
-must_backup_withdraw(
-    const struct impairment *self, const struct impairment_facts *facts)
+must_backup_withdraw(const struct impairment *self,
+    const struct impairment_facts *facts, const struct impairment_times *times)
 {
+	/* A lender that preempted before the recall would dismiss nothing. */
+	if (facts->would_preempt && self->lent_for && !self->is_recalled &&
+	    self->moves && self->good < 3 * times->patience)
+		return true;
 	if (self->is_sound || (self->is_recalled && self->is_suspicion))
 		return false;
 	if (facts->would_preempt && (self->is_impaired || self->moves ||
@@ -219,16 +237,18 @@ must_backup_withdraw(
 }
 
 static void
-judge_as_backup(struct impairment *self, const struct impairment_facts *facts)
+judge_as_backup(struct impairment *self, const struct impairment_facts *facts,
+    const struct impairment_times *times)
 {
-	self->returning = 0;
+	self->returning = self->recalling = 0;
 	if (facts->is_held) {
 		self->wants_relief = false;
 		self->vacancy = 0;
 		self->makes_way = !self->lent_for &&
 				  any_peer(facts, STANDING_RETURNS, 0) &&
 				  any_peer(facts, READY_LENDER, 0);
-		self->withdraws = self->makes_way || must_backup_withdraw(self, facts);
+		self->withdraws =
+		    self->makes_way || must_backup_withdraw(self, facts, times);
 	} else if (self->withdraws && self->wants_relief) {
 		self->withdraws = ++self->vacancy < FORMER_HOLDER_WAITS;
 	} else if (self->withdraws) {
@@ -260,7 +280,7 @@ impairment_tick(struct impairment *impairment, const struct impairment_facts *fa
 	else if (facts->is_active && !impairment->withdraws)
 		judge_as_holder(impairment, facts, times);
 	else
-		judge_as_backup(impairment, facts);
+		judge_as_backup(impairment, facts, times);
 	impairment->is_muted =
 	    facts->may_yield && facts->is_active && facts->is_isolated &&
 	    impairment->defect == DEFECT_NO_DATA && impairment->bad == times->patience;

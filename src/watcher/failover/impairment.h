@@ -11,7 +11,9 @@
  * A closed port or a missing route is only a *suspicion*, since peers are not users.
  * The holder yields for it only while users try in vain, and it only *lends* the
  * address: a successor that turns users away before it has admitted one returns it. The
- * lender then *dismisses* that suspicion until it has cleared.
+ * lender then *dismisses* that suspicion until it has cleared. Where the network
+ * withholds the address from a holder, users fail unseen. So they also count as failing
+ * if no peer reaches the holder, and no attempt has arrived since it took over.
  *
  * The functions are pure, so that tests/model can search their states. Times are the
  * watcher's seconds, of which none passes while its machine is frozen.
@@ -62,6 +64,7 @@ struct impairment_facts {
 	bool is_suspicion; /* the defect may not concern users */
 	bool users_fail;   /* users try in vain at this node */
 	bool is_unproven;  /* it is active, and has admitted no user yet */
+	int unvisited; /* seconds since its takeover if no attempt has arrived, or 0 */
 	/* An apply is under way, servers are disabled, or HAProxy has not answered. */
 	bool is_excused;
 	bool may_yield; /* the cluster file allows yielding */
@@ -89,6 +92,7 @@ struct impairment {
 	uint8_t clearing;  /* seconds without a defect until nothing is dismissed */
 	uint8_t unproven;  /* seconds for which `is_unproven` has held, up to a limit */
 	uint8_t returning; /* seconds for which it has wanted to return the address */
+	uint8_t recalling; /* those in which the lender was not ready, up to a limit */
 	bool is_recalled;  /* the holder has asked this lender to take over */
 	bool has_returned; /* it has returned the address to the present lender */
 	bool makes_way;    /* it withdraws only in favour of a lender */

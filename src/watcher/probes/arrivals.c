@@ -199,7 +199,7 @@ follow_settings(struct arrivals *self, const struct cluster *cluster)
 {
 	if (memcmp(self->settings, cluster->settings, sizeof(self->settings)) == 0)
 		return;
-	if (self->second)
+	if (*self->settings)
 		close_descriptor(&self->fd);
 	memcpy(self->settings, cluster->settings, sizeof(self->settings));
 	self->fd = syn_capture_open(cluster);
@@ -218,9 +218,12 @@ arrivals_tick(struct arrivals *arrivals, const struct cluster *cluster,
 
 	follow_settings(arrivals, cluster);
 	arrivals->second++;
-	for (int i = 0; i < PACKETS_MAX && syn_capture_read(arrivals->fd, &syn); i++)
+	arrivals->is_unvisited &= arrivals->fd >= 0;
+	for (int i = 0; i < PACKETS_MAX && syn_capture_read(arrivals->fd, &syn); i++) {
+		arrivals->is_unvisited = false;
 		if (!address_unusable(&syn.client))
 			note(arrivals, cluster, addresses, &syn, bars_peers);
+	}
 	FOR_EACH_IN (arrival, arrivals)
 		count_failures(arrival, cluster, arrivals->second);
 	has_limit = were_nodes_barred_in_turn(arrivals);
@@ -242,6 +245,20 @@ arrivals_tick(struct arrivals *arrivals, const struct cluster *cluster,
 }
 
 void
+arrivals_stand_by(struct arrivals *arrivals, const struct cluster *cluster)
+{
+	struct syn syn;
+
+	if (arrivals->second)
+		arrivals_reset(arrivals);
+	follow_settings(arrivals, cluster);
+	arrivals->is_unvisited = true;
+	/* The takeover may have come just now, before the watcher knows of it. */
+	for (int i = 0; i < PACKETS_MAX && syn_capture_read(arrivals->fd, &syn); i++)
+		arrivals->is_unvisited = false;
+}
+
+void
 arrivals_note_route(struct arrivals *arrivals, const struct address *client)
 {
 	FOR_EACH_IN (arrival, arrivals)
@@ -252,8 +269,7 @@ arrivals_note_route(struct arrivals *arrivals, const struct address *client)
 void
 arrivals_reset(struct arrivals *arrivals)
 {
-	if (!arrivals->second)
-		return;
-	close_descriptor(&arrivals->fd);
+	if (*arrivals->settings)
+		close_descriptor(&arrivals->fd);
 	memset(arrivals, 0, sizeof(*arrivals));
 }

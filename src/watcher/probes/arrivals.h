@@ -55,6 +55,7 @@ struct arrivals {
 	/* When a client was last admitted, and when one from another network. */
 	int admitted, admitted_remote;
 
+	bool is_unvisited; /* certainly no attempt has arrived since the takeover */
 	bool are_in_vain;
 	struct address unroutable; /* a user who tries in vain, and has no route */
 	struct address question;   /* the peers are asked for a route to this client */
@@ -66,6 +67,9 @@ struct arrivals {
  */
 void arrivals_tick(struct arrivals *arrivals, const struct cluster *cluster,
     const struct local_addresses *addresses, bool bars_peers);
+
+/* Call this instead on a standby, since users connect at the moment of a takeover. */
+void arrivals_stand_by(struct arrivals *arrivals, const struct cluster *cluster);
 
 /* Notes that a peer has a route to the client. */
 void arrivals_note_route(struct arrivals *arrivals, const struct address *client);

@@ -166,6 +166,67 @@ START_TEST(a_closed_port_needs_proof)
 }
 END_TEST
 
+/* cc1 becomes a standby and then the holder, which cc2 does not reach. */
+static void
+take_over_unreached(void)
+{
+	become_standby();
+	peer.failed[0] = 0;
+	seconds_until_yield(NULL);
+	now.network.has_vip = true;
+	now.monitor.holders.hearing = 0;
+	peer.standing = STANDING_SOUND | STANDING_CANDIDATE;
+	peer.failed[0] = ENTRY_FORWARD;
+}
+
+START_TEST(a_holder_at_which_nothing_arrives_needs_no_proof)
+{
+	if (!handshakes_enter())
+		return;
+	comparison_tick(&now, &applied);
+	/* What an earlier takeover has brought does not count. */
+	handshakes_admit(USER, 443);
+	take_over_unreached();
+	applied.cluster.yield_when_impaired = _i;
+	ck_assert_int_eq(seconds_until_yield(NULL), _i ? 16 : NEVER);
+	ck_assert(now.impairment.is_impaired);
+}
+END_TEST
+
+/* The attempt comes before the watcher has noticed the takeover. */
+START_TEST(any_attempt_shows_that_the_network_delivers)
+{
+	const char *const clients[] = {USER, "10.0.0.102", "169.254.0.9"};
+
+	if (!handshakes_enter())
+		return;
+	take_over_unreached();
+	handshakes_bar(clients[_i], 443);
+	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
+}
+END_TEST
+
+START_TEST(a_capture_that_does_not_work_shows_nothing)
+{
+	if (!handshakes_enter())
+		return;
+	take_over_unreached();
+	close_descriptor(&now.arrivals.fd);
+	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
+}
+END_TEST
+
+START_TEST(silence_proves_no_other_suspicion)
+{
+	if (!handshakes_enter())
+		return;
+	take_over_unreached();
+	peer.failed[0] = 0;
+	now.prober.states[UI_OF_CC2].fault.stops_browsers = true;
+	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
+}
+END_TEST
+
 START_TEST(a_closed_web_ui_needs_proof)
 {
 	if (!handshakes_enter())
@@ -449,6 +510,11 @@ unit_suite(void)
 	tcase_add_test(cases, a_broken_local_path_needs_no_proof);
 	tcase_add_test(cases, lost_frames_need_no_proof_unless_another_node_loses_them);
 	tcase_add_test(cases, a_closed_port_needs_proof);
+	tcase_add_loop_test(
+	    cases, a_holder_at_which_nothing_arrives_needs_no_proof, 0, 2);
+	tcase_add_loop_test(cases, any_attempt_shows_that_the_network_delivers, 0, 3);
+	tcase_add_test(cases, a_capture_that_does_not_work_shows_nothing);
+	tcase_add_test(cases, silence_proves_no_other_suspicion);
 	tcase_add_loop_test(cases, a_closed_web_ui_needs_proof, 0, 2);
 	tcase_add_loop_test(cases,
 	    open_connections_stay_unless_the_web_ui_bars_other_proxies_too, 0, 2);
