@@ -19,10 +19,12 @@ switches() {
 	example "$TASKS" 'Switch to the secondary' "$3"
 	types 0 "$2" "$(sed "$exchange" example)"
 }
+verifies() { eventually "verify passes when it is repeated" host exec "$1" cmonha-ui verify; }
 # rejoins NEW: runs the task's last step there.
 rejoins() {
-	example "$TASKS" 'Switch to the secondary' verify
+	example "$TASKS" 'Switch to the secondary' apply
 	types 0 "$1" '. ./example'
+	verifies "$1"
 }
 boots() {
 	host boot "$1"
@@ -80,6 +82,8 @@ eventually "the secondary takes the virtual IP" holds cc2
 is_not "its controller gets no users before the switch" works $VIP
 switches cc1 cc2 --skip
 eventually "users get the promoted secondary" works_at cc2
+exits 1 cc2 cmonha-ui verify
+is "verify reports only the lost node" test "$(grep -E '^(warning|critical)' out | cut -d : -f 2)" = ' cc1'
 
 record_addresses cc2
 boots cc1
@@ -91,7 +95,12 @@ rejoins cc2
 is "the former primary's proxy leads there too" works_at cc2 10.0.0.101
 
 exits 0 cc2 systemctl stop cmon
-switches cc2 cc1 verify
+exits 0 cc1 systemctl stop cmon
+slow_start cc1
+switches cc2 cc1 apply
+says err 'still starting'
+end_start cc1
+verifies cc1
 eventually "users get cc1 after a planned switch back" works_at cc1
 
 # Behind a load balancer, only the administrator can keep users from a returning primary.

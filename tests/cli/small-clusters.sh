@@ -7,6 +7,7 @@
 everywhere() { exits 0 cc1 env PATH="$here/own:$PATH" cmonha-ui apply --cluster; }
 page() { host exec client curl -s -m 20 -o /dev/null -w '%{http_code}\n' "http://$VIP:81/"; }
 is_served() { [ "$(page)" = 200 ]; }
+listens() { host exec "$1" cmonhachk | grep -v '(refused)' | grep ' by '; }
 # controller HOST OPTIONS: restarts its controller with these further options.
 controller() { exits 0 "$1" sh -c "sed -i 's/ --no-ha//; /^ExecStart/s/\$/ $2/' /etc/systemd/system/cmon.service && systemctl restart cmon"; }
 
@@ -20,7 +21,12 @@ exits 69 cc1 cmonha-ui drain
 says err --force
 
 controller cc1 ''
+slow_start cc2
 controller cc2 ''
+exits 2 cc2 cmonhachk
+says out '(refused)'
+end_start cc2
+eventually "cmonhachk shows that it listens" listens cc2
 eventually "the new controller runs without CMON HA" sim cc2 fault no-ha
 eventually "it serves as the leader" reports cc1 '.role == "leader" and .haproxy.servers[0].state == "up"'
 eventually "users get its page" is_served

@@ -1,11 +1,11 @@
 # shellcheck shell=sh disable=SC2154 # the variables are those of ./one
-# The tasks of cmonha-ui-tasks(7) that involve ClusterControl itself, in the manual's order: its upgrade, the replacement of a dead
-# node, and leaving and joining CMON HA. LAB_CCMGR=FILE runs them with the real web UI server.
+# The tasks of cmonha-ui-tasks(7) that involve ClusterControl itself, in the manual's order: a node's reboot, ClusterControl's
+# upgrade, the replacement of a dead node, and leaving and joining CMON HA. LAB_CCMGR=FILE runs them with the real web UI server.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 
-NODES='cc1 cc2 cc3' YAML=/usr/share/ccmgr/ccmgr.yaml
+NODES='cc1 cc2 cc3' YAML=/usr/share/ccmgr/ccmgr.yaml TASKS=conf/man/cmonha-ui-tasks.7.md
 
 # The hosts have no sshd, so cc1 gets an ssh that runs the command on the host with that address.
 give_ssh() {
@@ -37,6 +37,18 @@ start_web_ui() {
 	exits 0 "$1" systemctl start cmon-proxy
 	await_web_ui "$1"
 }
+# takes_step NODE TASK WORDS: runs the task's example that has these words.
+takes_step() {
+	example "$TASKS" "$2" "$3"
+	exits 0 "$1" sh -c "apt() { :; }; reboot() { :; }; $(cat example)"
+}
+# repeats_verify NODE: the task has come to verify while that controller is still starting.
+repeats_verify() {
+	exits 1 "$1" cmonha-ui verify
+	is "verify allows that the controller is starting" grep "$1: .*refuses connections.*still starting" out
+	end_start "$1"
+	eventually "verify passes when it is repeated" host exec "$1" cmonha-ui verify
+}
 
 LAB_UI=ccmgr host up cc1 cc2 cc3
 start_controllers "$NODES"
@@ -46,7 +58,17 @@ exits 0 cc1 cmonha-ui certificate
 exits 0 cc1 cmonha-ui apply --cluster
 all_work cc1 cc2 cc3
 
+# Patch a node.
+slow_start cc3
+takes_step cc3 'Patch a node' reboot
+host power-off cc3 >/dev/null
+host boot cc3
+takes_step cc3 'Patch a node' undrain
+says out 'cc3 is no longer drained'
+repeats_verify cc3
+
 # Upgrade ClusterControl. Its packages restart both servers, and at worst write the original URL into ccmgr.yaml.
+slow_start cc1
 for node in cc3 cc2 cc1; do
 	exits 0 "$node" cmonha-ui drain --for 1h
 	exits 0 "$node" systemctl stop cmon-proxy cmon
@@ -56,10 +78,10 @@ for node in cc3 cc2 cc1; do
 	exits 0 "$node" systemctl start cmon
 	start_web_ui "$node"
 	eventually "$node reports its web UI" reports "$node" 'any(.problems[]; .kind == "not-following")'
-	exits 0 "$node" cmonha-ui apply
-	exits 0 "$node" cmonha-ui undrain
+	takes_step "$node" 'Upgrade ClusterControl' undrain
+	[ "$node" != cc1 ] || repeats_verify cc1
 	all_work "$node"
-	exits 0 "$node" cmonha-ui verify
+	[ "$node" = cc1 ] || exits 0 "$node" cmonha-ui verify
 done
 
 # Replace a dead node. The new host has the package and ClusterControl, and neither a cluster file nor a certificate.

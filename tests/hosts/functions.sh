@@ -52,6 +52,14 @@ serve_on_three() {
 sim() { target=$1 && shift && host exec "$target" /usr/lib/hosts/cmon-simctl "$@"; }
 habit() { for node in $NODES; do sim "$node" habit "$@" >/dev/null; done; }
 
+# slow_start HOST [MILLISECONDS]: from its next start on, that controller listens so long after systemctl has returned. By default it
+# waits for `end_start HOST`, so that a busy machine cannot hide the delay, and a quick one need not sit it out.
+slow_start() { exits 0 "$1" sed -i "/^ExecStart/s/\$/ --habit start-delay=${2:-3600000}/" /etc/systemd/system/cmon.service; }
+end_start() {
+	is "the controller of $1 ends its start" sim "$1" habit start-delay=0
+	exits 0 "$1" sed -i 's/ --habit start-delay=[0-9]*//' /etc/systemd/system/cmon.service
+}
+
 # give_s9s HOST: installs s9s, the stand-in or $LAB_S9S, with a login that only root can read.
 give_s9s() {
 	host exec "$1" sh -c 'cd /usr/lib/hosts && install s9s /usr/bin && install -m 0600 s9s.conf /etc'
