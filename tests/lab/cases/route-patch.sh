@@ -24,7 +24,10 @@ prepared() {
 	make_leader cc1
 	quietly readme_set_up cc1
 	all_have "$EARLIER"
+	on_all starts_slowly
 }
+# After each reboot the playbook must wait for the controller.
+starts_slowly() { node_exec "$1" sh -c "sed -i '/^ExecStart/s/\$/ --habit start-delay=30000/' /etc/systemd/system/cmon.service && systemctl daemon-reload"; }
 
 # Prints the status of each request. The user logs in again when asked to. A move of the virtual IP breaks a connection that is
 # open at that moment, which is printed as "moved". One that is refused or times out, with curl's status 7 or 28, has no such excuse.
