@@ -17,7 +17,7 @@ record_moves
 label="the port of cc2 may not use the virtual IP"
 withhold cc2
 exits 0 cc1 cmonha-ui drain
-eventually "cc2 says what it has found" warns cc2 'no attempt to connect has arrived'
+eventually "cc2 says what it has found" warns cc2 'has arrived since it took'
 eventually "the virtual IP goes on to cc3" has_moved 'cc2 cc3'
 is "that takes 30 s at most" test "$(held_for)" -le 30
 eventually "a user is served" is_served

@@ -40,6 +40,8 @@ recover
 
 label="the nodes are barred, and a user connects only at the moment of the takeover"
 switch_drops "$NODES_AT_VIP"
+# The former holder would answer the user for some seconds more.
+exits 0 client ip neighbour replace "$VIP" lladdr 02:00:00:00:00:65 dev eth1
 host exec cc1 ip -o monitor address | { grep -qm 1 "eth1 .* $VIP/" && sleep 0.1 && is_served >served; } &
 sleep 1
 exits 0 cc2 cmonha-ui drain
@@ -47,6 +49,7 @@ eventually "the user is served" test -s served
 eventually "the holder warns" warns cc1 'unless users try in vain'
 exits 0 cc1 systemctl restart cmonha-ui-watch
 stays cc1
+exits 0 client ip neighbour delete "$VIP" dev eth1
 switch_passes
 recover
 
@@ -77,4 +80,4 @@ recover
 withhold cc2
 exits 0 cc1 cmonha-ui drain
 stays cc2
-is "the holder warns" warns cc2 'no attempt to connect has arrived'
+is "the holder warns" warns cc2 'has arrived since it took'

@@ -78,9 +78,6 @@ follow_users(struct watched *now, const struct cluster *cluster)
 		follow_arrivals(now, cluster);
 	else
 		arrivals_stand_by(&now->arrivals, cluster);
-	/* A restarted watcher forgets the dismissal, and must not lend again. */
-	if (watched_is_active(now) && impairment_is_dismissed(impairment))
-		now->arrivals.is_unvisited = false;
 	if (now->arrivals.unroutable.family != AF_UNSPEC || !impairment->moves ||
 	    !impairment->is_impaired)
 		now->unroutable = now->arrivals.unroutable;

@@ -61,7 +61,7 @@ add_impairment(const struct watched *now, json_t *found)
 		    impairment_is_dismissed(impairment)
 			? "it has taken the virtual IP back, because no user could connect to its successor"
 		    : now->arrivals.is_unvisited
-			? "no attempt to connect has arrived since it took the virtual IP"
+			? "no user's connection has arrived since it took the virtual IP"
 			: "it keeps the virtual IP unless users try in vain and another node is healthy");
 	finding = finding_add(found, "impaired", defect_remedy(defect),
 	    "this node is impaired%s: %s%s",
@@ -209,7 +209,9 @@ report_write(const struct watched *now, const char *root)
 	member_set_integer(all, "pid", getpid());
 	if (has_unmeasured_defect(&now->impairment, root))
 		member_set_bool(all, "has_defect", true);
-	if (watched_is_active(now) && now->arrivals.is_unvisited)
+	/* A restarted watcher forgets a dismissal, and must not lend again. */
+	if (watched_is_active(now) && now->arrivals.is_unvisited &&
+	    !now->impairment.dismissed)
 		member_set_bool(all, "is_unvisited", true);
 	if (now->is_balanced)
 		member_set_string(all, "proxy", proxy_state_name(judge_proxy(now)));

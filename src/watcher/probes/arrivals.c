@@ -21,6 +21,8 @@
 #define BUSY_SECONDS_MAX 86400
 /* The nodes connect at the same pace, so a limit bars them all within this time. */
 #define NODES_SECONDS 60
+/* A former holder may use an old entry of its neighbour cache for so long. */
+#define CACHE_SECONDS 60
 
 static bool
 is_remote(const struct local_addresses *addresses, const struct cluster *cluster,
@@ -220,7 +222,9 @@ arrivals_tick(struct arrivals *arrivals, const struct cluster *cluster,
 	arrivals->second++;
 	arrivals->is_unvisited &= arrivals->fd >= 0;
 	for (int i = 0; i < PACKETS_MAX && syn_capture_read(arrivals->fd, &syn); i++) {
-		arrivals->is_unvisited = false;
+		if (!cluster_node_at(cluster, &syn.client) ||
+		    arrivals->second > CACHE_SECONDS)
+			arrivals->is_unvisited = false;
 		if (!address_unusable(&syn.client))
 			note(arrivals, cluster, addresses, &syn, bars_peers);
 	}
@@ -229,6 +233,7 @@ arrivals_tick(struct arrivals *arrivals, const struct cluster *cluster,
 	has_limit = were_nodes_barred_in_turn(arrivals);
 	arrivals->unroutable = (struct address){0};
 	FOR_EACH_IN (arrival, arrivals) {
+		arrivals->is_unvisited &= !arrival->failures;
 		if (arrival->is_node || !arrival->failures)
 			continue;
 		arrival->is_excused |= has_limit;

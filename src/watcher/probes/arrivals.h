@@ -55,7 +55,9 @@ struct arrivals {
 	/* When a client was last admitted, and when one from another network. */
 	int admitted, admitted_remote;
 
-	bool is_unvisited; /* certainly no attempt has arrived since the takeover */
+	/* No attempt has come since the takeover, except early, answered ones of nodes.
+	 */
+	bool is_unvisited;
 	bool are_in_vain;
 	struct address unroutable; /* a user who tries in vain, and has no route */
 	struct address question;   /* the peers are asked for a route to this client */

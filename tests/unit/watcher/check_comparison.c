@@ -206,6 +206,22 @@ START_TEST(any_attempt_shows_that_the_network_delivers)
 }
 END_TEST
 
+/* The former holder may remember this node's MAC address, which nobody else can learn.
+ */
+START_TEST(a_peer_that_was_answered_counts_only_later)
+{
+	if (!handshakes_enter())
+		return;
+	take_over_unreached();
+	peer.failed[0] = 0;
+	if (_i)
+		seconds_until_yield(NULL);
+	handshakes_admit("10.0.0.102", 443);
+	peer.failed[0] = ENTRY_FORWARD;
+	ck_assert_int_eq(seconds_until_yield(NULL), _i ? NEVER : 16);
+}
+END_TEST
+
 START_TEST(a_capture_that_does_not_work_shows_nothing)
 {
 	if (!handshakes_enter())
@@ -513,6 +529,7 @@ unit_suite(void)
 	tcase_add_loop_test(
 	    cases, a_holder_at_which_nothing_arrives_needs_no_proof, 0, 2);
 	tcase_add_loop_test(cases, any_attempt_shows_that_the_network_delivers, 0, 3);
+	tcase_add_loop_test(cases, a_peer_that_was_answered_counts_only_later, 0, 2);
 	tcase_add_test(cases, a_capture_that_does_not_work_shows_nothing);
 	tcase_add_test(cases, silence_proves_no_other_suspicion);
 	tcase_add_loop_test(cases, a_closed_web_ui_needs_proof, 0, 2);
