@@ -8,6 +8,7 @@
  */
 #include <openssl/ssl.h>
 #include <poll.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sysexits.h>
 
@@ -233,6 +234,8 @@ main(int argc, char **argv)
 	if (argc > 1)
 		log_fatal(EX_USAGE, "this service takes no arguments");
 	transfer_init();
+	/* Passwords stay out of core dumps, and out of reach of the same account. */
+	prctl(PR_SET_DUMPABLE, 0);
 	tls = make_context();
 	status = forking_server_run("pinned-relay", serve, tls);
 	SSL_CTX_free(tls);
