@@ -199,10 +199,13 @@ changelog_summarize(const struct machine *machine, int from, const struct plan *
 	} else {
 		add_changed_keys(&earlier, &later, words);
 		add_changed_files(&earlier, &later, words);
-		if (!words->length ||
-		    (machine_has(machine, GENERATION_FILE(from, "templates")) &&
-			!generation_has_templates(machine, from, plan)))
+		if ((!words->length ||
+			machine_has(machine, GENERATION_FILE(from, "templates"))) &&
+		    !generation_has_templates(machine, from, plan))
 			text_add_item(words, "own templates");
+		/* The copies of private files are closed, and so do not show this. */
+		if (!words->length)
+			text_add_item(words, "file modes");
 		text_make_printable(words->data);
 	}
 }
@@ -229,22 +232,33 @@ changelog_note(const struct machine *machine, int number, const struct plan *ins
 	return managed_file_write(machine, GENERATION_FILE(number, NOTE), &note);
 }
 
+bool
+changelog_is_edited(const struct machine *machine, int number, const char *name)
+{
+	AUTO(plan_file) file = {.name = name};
+	AUTO(text) note = {0}, line = {0};
+	AUTO(plan) table = {0};
+
+	plan_begin(&table);
+	if (!plan_find(&table, name)->rendered)
+		return false;
+	file_read_below(machine->root, GENERATION_FILE(number, NOTE), &note);
+	file_read_below(machine->root, GENERATION_FILE(number, name), &file.content);
+	add_checksum(&file, &line);
+	return !strstr(text_string(&note), line.data);
+}
+
 void
 changelog_report_edits(const struct machine *machine, int number,
     const struct plan *installed, const struct plan *plan)
 {
-	AUTO(text) note = {0}, line = {0};
-
-	read_file(machine, number, NOTE, &note);
-	for (size_t i = 0; note.length && i < installed->file_count; i++) {
+	for (size_t i = 0; i < installed->file_count; i++) {
 		const struct plan_file *file = &installed->files[i];
 
-		if (!file->wanted || !file->rendered ||
-		    !managed_file_differs(file, &plan->files[i]))
-			continue;
-		text_clear(&line);
-		add_checksum(file, &line);
-		if (!strstr(note.data, line.data) && !plan_is_foreign(file))
+		if (file->wanted && !plan_is_foreign(file) &&
+		    managed_file_differs(file, &plan->files[i]) &&
+		    machine_has(machine, GENERATION_FILE(number, NOTE)) &&
+		    changelog_is_edited(machine, number, file->name))
 			log_info(
 			    "%s was edited, and is replaced; your version is " GENERATIONS
 			    "/%d/%s. "

@@ -23,6 +23,9 @@ int changelog_note(const struct machine *machine, int number,
 void changelog_summarize(const struct machine *machine, int from,
     const struct plan *plan, struct text *words);
 
+/* Returns whether the generation has a rendered file that its record does not list. */
+bool changelog_is_edited(const struct machine *machine, int number, const char *name);
+
 /* Logs where the manual edits in `installed` are kept once `plan` replaces them. */
 void changelog_report_edits(const struct machine *machine, int number,
     const struct plan *installed, const struct plan *plan);

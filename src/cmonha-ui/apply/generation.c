@@ -4,9 +4,13 @@
 #include <limits.h>
 #include <unistd.h>
 
+#include "apply/changelog.h"
 #include "base/file.h"
 #include "base/value.h"
 #include "deploy/managed_file.h"
+
+/* A failed first apply restores these files with their modes. */
+#define ORIGINALS GENERATIONS "/0"
 
 static int
 parse_number(const char *name)
@@ -60,18 +64,32 @@ generation_read(const struct machine *machine, int number, struct plan *plan)
 	return 0;
 }
 
+/* The copy of a private file has no more rights than the table of files gives it. */
+static mode_t
+limit_mode(const char *name, mode_t mode)
+{
+	mode_t usual = plan_usual_mode(name);
+
+	return usual & S_IROTH ? mode : mode & usual;
+}
+
 int
 generation_write(const struct machine *machine, int number, const struct plan *plan)
 {
 	const char *directory = GENERATION_DIRECTORY(machine, number);
 
 	if (machine_leads_out(machine, directory) ||
-	    file_make_directories(directory) < 0)
+	    file_make_directories(directory) < 0 ||
+	    (number == 0 && managed_file_close_directory(machine, ORIGINALS) < 0))
 		return -1;
-	FOR_EACH_FILE (file, plan)
+	FOR_EACH_FILE (file, plan) {
+		struct plan_file copy = *file;
+
+		copy.mode = number ? limit_mode(file->name, file->mode) : file->mode;
 		if (managed_file_write(
-			machine, GENERATION_FILE(number, file->name), file) < 0)
+			machine, GENERATION_FILE(number, file->name), &copy) < 0)
 			return -1;
+	}
 	return 0;
 }
 
@@ -148,20 +166,47 @@ generation_use(const struct machine *machine, int number, const struct plan *pla
 	return result;
 }
 
-/* Versions before 0.7.0 left files made from a private template world-readable. */
+/*
+ * A file that was edited, or made from an own template, may have any secret. It keeps
+ * its mode only while a failed apply can return to it.
+ */
 static void
-close_to_others(const char *generation)
+close_files(const struct machine *machine, int number, bool is_replaced)
 {
-	AUTO_FREE char *names = file_list(PATH("%s/templates", generation));
+	const char *directory = GENERATION_DIRECTORY(machine, number);
+	AUTO_FREE char *names = file_list(directory);
 
 	FOR_EACH_WORD (name, names, "/") {
-		const char *path = PATH("%s/%s", generation, name);
+		const char *path = PATH("%s/%s", directory, name);
 		struct stat status;
+		mode_t mode;
 
-		if (lstat(path, &status) == 0 && S_ISREG(status.st_mode) &&
-		    status.st_mode & S_IRWXO)
-			chmod(path, status.st_mode & (S_IRWXU | S_IRWXG));
+		if (lstat(path, &status) < 0 || !S_ISREG(status.st_mode))
+			continue;
+		mode = limit_mode(name, status.st_mode & ALLPERMS);
+		if (ends_with(name, FILE_STAGED_SUFFIX) ||
+		    (is_replaced && mode & (S_IRWXG | S_IRWXO) &&
+			changelog_is_edited(machine, number, name)))
+			mode &= S_IRWXU;
+		if (is_replaced && file_exists(PATH("%s/templates/%s", directory, name)))
+			mode &= S_IRWXU | S_IRWXG;
+		if (mode != (status.st_mode & ALLPERMS) && chmod(path, mode) < 0)
+			log_warn("%s: cannot close to other accounts", path);
 	}
+}
+
+void
+generation_close_copies(const struct machine *machine, int current)
+{
+	static const char *const directories[] = {SAVED_DIRECTORY, ORIGINALS};
+
+	FOR_EACH_OF (directory, directories)
+		if (machine_has(machine, *directory))
+			managed_file_close_directory(machine, *directory);
+	for (int number = current; number > 0 && number > current - GENERATIONS_KEPT;
+	     number--)
+		if (!machine_leads_out(machine, GENERATION_DIRECTORY(machine, number)))
+			close_files(machine, number, number < current);
 }
 
 /* What cannot be deleted does no harm, and the next run tries again. */
@@ -177,8 +222,6 @@ prune(const char *directory, int current)
 			? ends_with(name, FILE_STAGED_SUFFIX)
 			: number > current || number <= current - GENERATIONS_KEPT)
 			file_remove_tree(PATH("%s/%s", directory, name));
-		else if (number > 0 && number < current)
-			close_to_others(PATH("%s/%s", directory, name));
 	}
 }
 
@@ -207,5 +250,7 @@ generation_finish(const struct machine *machine, int number)
 		file_remove_tree(directory);
 	else if (final)
 		prune(directory, number);
+	if (final)
+		generation_close_copies(machine, number);
 	return final ? 0 : -1;
 }

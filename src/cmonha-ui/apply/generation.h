@@ -58,6 +58,12 @@ int generation_begin(
 int generation_use(const struct machine *machine, int number, const struct plan *plan);
 
 /*
+ * Closes the copies that may have a password to other accounts, also those of earlier
+ * versions. No apply may be under way or interrupted.
+ */
+void generation_close_copies(const struct machine *machine, int current);
+
+/*
  * Makes generation `number` final, and deletes the generations that are later or too
  * old. If `number` is 0, it deletes all of them.
  */

@@ -113,6 +113,8 @@ derive_state(const struct machine *machine)
 		if (plan_is_in(&plan.files[i], STATE_DIRECTORY) &&
 		    !machine_has(machine, plan.files[i].target))
 			result = managed_file_install(machine, &plan.files[i], false);
+	/* This is not left to the apply, because that of an upgrade may be refused. */
+	generation_close_copies(machine, number);
 	return result;
 }
 

@@ -1,6 +1,7 @@
 #include "deploy/managed_file.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -9,7 +10,6 @@
 #include "base/file.h"
 #include "base/file_place.h"
 
-#define SAVED_DIRECTORY STATE_DIRECTORY "/before/"
 /* The path is relative, so that it is valid in an image too. */
 #define IN_FORCE "generations/current/"
 
@@ -109,12 +109,29 @@ managed_file_write(
 	return link == NO_LINK && is_same(&present, file) ? 0 : replace(real, file);
 }
 
+int
+managed_file_close_directory(const struct machine *machine, const char *directory)
+{
+	const char *path = BELOW(machine->root, directory);
+	AUTO_CLOSE int fd = -1;
+	struct stat status;
+
+	if (stat(path, &status) == 0 && !(status.st_mode & (S_IRWXG | S_IRWXO)))
+		return 0;
+	if (machine_leads_out(machine, path) || file_make_directories(path) < 0)
+		return -1;
+	fd = file_open(path, O_DIRECTORY);
+	return fd < 0 || fchmod(fd, S_IRWXU) < 0
+		   ? log_warn("%s: cannot close to other accounts", path)
+		   : 0;
+}
+
 char *
 managed_file_saved_path(const char *target)
 {
-	char *path = format_string(SAVED_DIRECTORY "%s", target + 1);
+	char *path = format_string(SAVED_DIRECTORY "/%s", target + 1);
 
-	for (char *at = path + strlen(SAVED_DIRECTORY); (at = strchr(at, '/'));)
+	for (char *at = path + strlen(SAVED_DIRECTORY "/"); (at = strchr(at, '/'));)
 		*at = '%';
 	return path;
 }
@@ -139,7 +156,9 @@ install_copy(const struct machine *machine, const struct plan_file *file)
 	bool differs = managed_file_differs(&present, file);
 
 	if (result == 0 && differs && plan_is_foreign(&present))
-		result = managed_file_write(machine, path, &present);
+		result = managed_file_close_directory(machine, SAVED_DIRECTORY) < 0
+			     ? -1
+			     : managed_file_write(machine, path, &present);
 	if (result == 0)
 		result = managed_file_write(
 		    machine, file->target, differs ? file : &present);

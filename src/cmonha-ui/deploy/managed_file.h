@@ -11,6 +11,8 @@
 #include "plan/plan.h"
 #include "deploy/machine.h"
 
+#define SAVED_DIRECTORY STATE_DIRECTORY "/before"
+
 /*
  * These read and write the content, mode and owner. `wanted` says whether the file
  * exists. `path` lacks the root.
@@ -19,6 +21,9 @@ int managed_file_read(
     const struct machine *machine, const char *path, struct plan_file *file);
 int managed_file_write(
     const struct machine *machine, const char *path, const struct plan_file *file);
+
+/* Creates or closes a directory for private copies that must keep their modes. */
+int managed_file_close_directory(const struct machine *machine, const char *directory);
 
 /*
  * Returns the allocated path at which a replaced foreign file is kept until `remove`.

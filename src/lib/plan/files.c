@@ -73,6 +73,12 @@ plan_number(const char *name)
 	return row;
 }
 
+mode_t
+plan_usual_mode(const char *name)
+{
+	return rows[plan_number(name)].mode;
+}
+
 const struct plan_file *
 plan_find(const struct plan *plan, const char *name)
 {

@@ -132,6 +132,9 @@ void plan_want_rendered(struct plan *plan);
 /* Returns the index in plan.files of the file with that short name. */
 size_t plan_number(const char *name);
 
+/* Returns the table's mode for that short name; an unknown name has a public one. */
+mode_t plan_usual_mode(const char *name);
+
 /* The file of that short name, which every plan has. */
 const struct plan_file *plan_find(const struct plan *plan, const char *name);
 
