@@ -58,6 +58,12 @@ def dry_run() -> str:
     return shell("cmonha-ui apply --cluster --dry-run --skip cc2")
 
 
+def unnamed_ports() -> str:
+    """check --live has this note of verify, and needs no running cluster."""
+    output = shell("cmonha-ui check --live")
+    return "".join(re.findall(r"^note: .* but not the ports (\S+), .* open to the nodes$", output, re.MULTILINE))
+
+
 def write(path: str, text: str) -> None:
     subprocess.run(["host", "exec", "cc1", "tee", path], input=text, text=True, stdout=subprocess.DEVNULL, check=True)
 
@@ -105,6 +111,7 @@ class Site(unittest.TestCase):
         shell(commands_in(dry_run()))
         self.compare(before, set(users.split()))
         self.assertNotRegex(dry_run(), "warning: (ufw|firewalld)")
+        self.assertEqual(unnamed_ports(), "")
         if reloads:
             shell(self.reload)
             self.compare(before, set(users.split()))
@@ -121,6 +128,7 @@ class Site(unittest.TestCase):
         self.needs_reading(commands.replace("YOUR_ADMINS", "192.0.2.1"))
         shell(commands.replace("YOUR_ADMINS", INTERN).replace("YOUR_NETWORK", traffic.SENDERS["office"]))
         self.assertEqual(audience(measure(), 9600), {"intern"})
+        self.assertEqual(unnamed_ports(), "")
 
     def is_unclear(self, reason: str) -> None:
         output = dry_run()
@@ -318,6 +326,35 @@ class Firewalld(Site):
         self.assertEqual([audience(reach, port) for port in (10002, 9600, 9501, traffic.VRRP)],
                          [{"office", "intern"}, {"intern"}, set(), set()])
         self.assertLessEqual({("peer", "node", port) for port in NODES_PORTS}, reach)
+
+
+class OwnRules(Site):
+    def is_noted(self, commands: str, ports: str = "81,10002,10003") -> None:
+        shell(f"nft flush ruleset\n{commands}")
+        self.assertEqual(unnamed_ports(), ports, commands)
+
+    def test_notes(self) -> None:
+        site = "nft 'add table inet site; add chain inet site in { type filter hook input priority 0; }'\nnft "
+        self.is_noted("", "")
+        self.is_noted(site + f"add rule inet site in ip saddr != {OFFICE} tcp dport 443 drop")
+        self.is_noted(site + """'add set inet site web { type inet_service; flags interval; elements = { 1-99, 443 }; }
+                      add rule inet site in tcp dport @web drop'""", "10002,10003")
+        self.is_noted(site + """'add chain inet site web; add rule inet site web tcp dport { 22, 443 } drop
+                      add map inet site cards { type ifname : verdict; elements = { lo : accept, eth1 : jump web }; }
+                      add rule inet site in iifname vmap @cards'""")
+        self.is_noted("ip6tables -A INPUT -p tcp --dport 440:450 -j DROP")
+        jail = "iptables -N f2b-ui; iptables -A INPUT -p tcp -m multiport --dports {} -j f2b-ui"
+        self.is_noted(jail.format("http,https"))
+        self.is_noted(jail.format("http,https,81,10002:10003"), "")
+        # These are the rules of Docker for a published port.
+        self.is_noted("""iptables -N DOCKER; iptables -A FORWARD -o docker0 -j DOCKER
+                      iptables -A DOCKER -d 172.17.0.2 ! -i docker0 -o docker0 -p tcp --dport 443 -j ACCEPT
+                      iptables -t nat -N DOCKER; iptables -t nat -A PREROUTING -j DOCKER
+                      iptables -t nat -A DOCKER ! -i docker0 -p tcp --dport 443 -j DNAT --to 172.17.0.2:443
+                      iptables -t raw -A PREROUTING -d 127.0.0.1 ! -i lo -p tcp --dport 443 -j DROP""", "")
+        self.is_noted(f"nft -f {ROOT}/tests/golden/three/cc2/address.nft", "")
+        self.configure(CLUSTER + "[ui]\nrpc_address = yes")
+        self.is_noted(site + "add rule inet site in tcp dport 9501 drop", "10004")
 
 
 class VrrpTable(Site):

@@ -139,6 +139,25 @@ firewall_check(const struct cluster *cluster, const struct node *self,
 	}
 }
 
+void
+firewall_check_others(const struct cluster *cluster, const struct node *self,
+    bool has_default_ports, json_t *findings)
+{
+	AUTO_FREE struct flows *flows =
+	    flows_list(cluster, self, "", has_default_ports, false);
+	struct ports unnamed = {0};
+	AUTO(text) list = {0};
+
+	if (self->roles & NODE_PROXY && !other_rules_find_unnamed(flows, &unnamed))
+		add_untried("iptables or nftables", findings);
+	flow_list_format("", &unnamed, &list);
+	if (list.length)
+		finding_add(findings, "firewall",
+		    "give them the same rules, and keep them open to the nodes",
+		    "rules of iptables, nftables or fail2ban name a port of ClusterControl, but not the ports %s, which lead there too",
+		    list.data);
+}
+
 json_t *
 firewall_list_commands(const struct cluster *cluster, const struct node *self,
     const char *interface, bool has_default_ports, bool with_page, json_t *findings)

@@ -19,6 +19,10 @@
 void firewall_check(const struct cluster *cluster, const struct node *self,
     const char *interface, bool has_default_ports, json_t *findings);
 
+/* Adds a note if other rules name a port of ClusterControl, but not the users' ones. */
+void firewall_check_others(const struct cluster *cluster, const struct node *self,
+    bool has_default_ports, json_t *findings);
+
 /*
  * Returns {FIREWALL: COMMANDS} for each firewall that lacks rules, with one command on
  * a line and explanations after "#"; the caller frees it. The cluster page may be

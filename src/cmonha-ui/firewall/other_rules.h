@@ -7,6 +7,7 @@
 #define CMONHA_FIREWALL_OTHER_RULES_H
 
 #include "base/text.h"
+#include "firewall/flows.h"
 
 void other_rules_parse_iptables(const char *lines, struct text *ports);
 void other_rules_parse_nftables(const char *lines, struct text *ports);
@@ -16,5 +17,11 @@ void other_rules_parse_nftables(const char *lines, struct text *ports);
  * it adds all ports and returns false.
  */
 bool other_rules_read(struct text *ports);
+
+/*
+ * Adds the users' ports that the rules for incoming traffic do not name, although they
+ * name the port to which these lead. Returns false if a listing is cut short.
+ */
+bool other_rules_find_unnamed(const struct flows *flows, struct ports *unnamed);
 
 #endif

@@ -138,4 +138,6 @@ verify_host_security(struct verification *verification, const char *root)
 	firewall_check(verification->cluster, verification->self,
 	    verification->interface, verification->has_default_ports,
 	    verification->findings);
+	firewall_check_others(verification->cluster, verification->self,
+	    verification->has_default_ports, verification->findings);
 }

@@ -3,6 +3,7 @@
  */
 #include "base/file.h"
 #include "base/member.h"
+#include "cluster/finding.h"
 #include "firewall/firewall.h"
 #include "firewall/ufw.h"
 #include "parsed.h"
@@ -278,6 +279,96 @@ START_TEST(rules_of_other_programs_are_not_interpreted)
 	    other_rules[_i].program, FORMAT("echo '%s'", other_rules[_i].listing));
 	expect_commands("ufw", false,
 	    other_rules[_i].restricts ? ASK(UNREAD, USERS) : ALLOW(OFFICE, USERS));
+}
+END_TEST
+
+#define FILTER(rules) "*filter\n" rules "\nCOMMIT\n"
+#define INPUT(ports)  "-A INPUT -p tcp -m multiport --dports " ports " -j DROP\n"
+#define JAIL(ports)   "-A INPUT -p tcp -m multiport --dports " ports " -j f2b-ui\n"
+#define HOOK(table, hook, rules)                                                       \
+	"table " table " {\n\tchain a {\n\t\ttype " hook " priority 0;\n\t\t" rules    \
+	"\n\t}\n}\n"
+#define SITE(rules) HOOK("inet site", "filter hook input", rules)
+#define WEB_CHAIN   "\n\t}\n\tchain web {\n\t\ttcp dport 443 drop"
+
+/* tests/firewall has such rules as the real programs list them. */
+static const struct {
+	const char *iptables, *ip6tables, *nft, *unnamed;
+} own_rules[] = {
+    {"", "", "", NULL},
+    {FILTER(INPUT("22,443")), "", "", USERS},
+    {FILTER(INPUT("80")), "", "", USERS},
+    {FILTER(INPUT("1:1023")), "", "", "10002,10003"},
+    {FILTER(INPUT("443,9501") INPUT("81,10002:10003")), "", "", "10004"},
+    {FILTER(INPUT("443")), "", SITE("tcp dport { 81, 10002-10003 } drop"), NULL},
+    {FILTER(INPUT("443," USERS) JAIL("443")), "", "", USERS},
+    {FILTER(INPUT("443," USERS) JAIL("443," USERS)), "", "", NULL},
+    {"", FILTER(INPUT("443")), "", USERS},
+    {"", FILTER(INPUT("443," USERS)), "", NULL},
+    {FILTER(INPUT("443")), FILTER(INPUT("443," USERS)), "", USERS},
+    {FILTER("-A IN_b -p tcp --dport 443 -j DROP\n-A a -g IN_b\n-A INPUT -j a"), "", "",
+	USERS},
+    {FILTER("-A FORWARD -j DOCKER\n-A DOCKER -p tcp --dport 443 -j ACCEPT"), "", "",
+	NULL},
+    {FILTER(INPUT("443") "-A FORWARD -p tcp --dports " USERS " -j DROP"), "", "",
+	USERS},
+    {FILTER("-A INPUT -j ufw-user-input\n-A ufw-user-input -p tcp --dport 443"), "", "",
+	NULL},
+    {FILTER("-A INPUT -j INPUT_ZONES\n-A INPUT_ZONES -g IN_a\n-A IN_a --dport 443"), "",
+	"", NULL},
+    {"*nat\n-A PREROUTING -p tcp --dport 443 -j DNAT", "", "", NULL},
+    {"*raw\n-A PREROUTING -p tcp --dport 443 -j DROP", "", "", USERS},
+    {"*raw\n-A PREROUTING -d 127.0.0.1/32 ! -i lo -p tcp --dport 443 -j DROP", "", "",
+	NULL},
+    {"*raw\n-A PREROUTING -d 192.0.2.2/32 ! -i br0 -p tcp --dport 443 -j DROP", "", "",
+	NULL},
+    {"", "", SITE("tcp dport 443 ip saddr != { 10.0.81.1, 10.0.0.81 } drop"), USERS},
+    {"", "", SITE("ip saddr . tcp dport { 10.0.0.81 . 443 } accept"), USERS},
+    {"", "", SITE("tcp dport vmap { 22 : accept, 443 : drop }"), USERS},
+    {"", "", SITE("tcp dport @web drop"), "10002,10003"},
+    {"", "", SITE("udp dport 443 drop"), NULL},
+    {"", "", SITE("iif vmap { \"eth1\" : jump web, \"lo\" : accept }" WEB_CHAIN),
+	USERS},
+    {"", "", SITE("accept" WEB_CHAIN), NULL},
+    {"", "", HOOK("inet site", "filter hook forward", "jump web" WEB_CHAIN), NULL},
+    {"", "", HOOK("ip site", "nat hook prerouting", "tcp dport 443 dnat to a"), NULL},
+    {"", "", HOOK("inet cmonha_ui", "filter hook prerouting", "tcp dport 443"), NULL},
+    {"", "", HOOK("inet firewalld", "filter hook input", "tcp dport 443"), NULL},
+};
+
+START_TEST(own_rules_must_name_our_ports_too)
+{
+	json_auto_t *findings = json_array();
+	const char *unnamed = own_rules[_i].unnamed;
+
+	parsed_cluster->rpc_address = true;
+	stand_in_program("iptables-save", FORMAT("echo '%s'", own_rules[_i].iptables));
+	stand_in_program(
+	    "ip6tables-save", FORMAT("echo '%s'", own_rules[_i].ip6tables));
+	stand_in_program("nft",
+	    FORMAT(
+		"case $* in *'set inet site '*web) echo 'elements = { 81,\n443 }' ;;\n"
+		"*) echo '%s' ;; esac",
+		own_rules[_i].nft));
+	firewall_check_others(parsed_cluster, parsed_cluster->nodes, true, findings);
+	ck_assert_uint_eq(json_array_size(findings), unnamed != NULL);
+	FOR_EACH_ITEM (finding, findings) {
+		ck_assert_ptr_nonnull(strstr(
+		    member_string(finding, "text"), FORMAT("ports %s, ", unnamed)));
+		ck_assert_int_eq(finding_severity(finding), SEVERITY_OK);
+	}
+}
+END_TEST
+
+START_TEST(a_part_of_own_rules_is_not_judged)
+{
+	json_auto_t *findings = json_array();
+
+	stand_in_program("iptables-save", "echo '" FILTER(INPUT("443")) "'");
+	stand_in_program("nft", "exec yes");
+	firewall_check_others(parsed_cluster, parsed_cluster->nodes, true, findings);
+	ck_assert_uint_eq(json_array_size(findings), 1);
+	ck_assert(member_is(json_array_get(findings, 0), "kind", "untried"));
 }
 END_TEST
 
@@ -581,6 +672,9 @@ unit_suite(void)
 	tcase_add_test(cases, each_address_family_has_its_own_audience);
 	tcase_add_test(cases, a_proxy_has_no_audience_to_copy);
 	tcase_add_test(cases, only_permanent_rules_are_copied);
+	tcase_add_loop_test(
+	    cases, own_rules_must_name_our_ports_too, 0, COUNT_OF(own_rules));
+	tcase_add_test(cases, a_part_of_own_rules_is_not_judged);
 	tcase_add_test(cases, a_policy_may_admit_users);
 	tcase_add_loop_test(cases, before_rules_are_read, 0, COUNT_OF(early_rules));
 	tcase_add_loop_test(

@@ -17,6 +17,9 @@ begin(void)
 	stand_in_begin();
 	stand_in_program("firewall-cmd", "exit 252");
 	stand_in_program("ufw", "echo Status: inactive");
+	stand_in_program("iptables-save", "");
+	stand_in_program("ip6tables-save", "");
+	stand_in_program("nft", "");
 	reported_cluster->nodes[0].roles = NODE_CONTROLLER | NODE_PROXY;
 	reported_cluster->forwards =
 	    (struct forward_list){{{.listen = 81, .port = 80}}, 1};
