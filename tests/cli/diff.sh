@@ -63,6 +63,19 @@ exits 78 cc1 cmonha-ui apply
 cat other.crt other.key | put cc1 $CERTIFICATE
 exits 0 cc1 cmonha-ui apply
 
+# HAProxy quotes a line that it cannot parse, and a word that it does not know.
+OWN=/etc/cmonha-ui/templates/leader.cfg
+password=$(host exec cc1 sed -n 's/^admin //p' /etc/cmonha-ui/stats.passwords)
+printf 'listen own\n  stats auth "own:marker\n  {{admin_password}}\n' | cat "$repository/build/templates/leader.cfg" - | put cc1 $OWN
+for words in apply "apply --cluster --dry-run"; do
+	# shellcheck disable=SC2086 # several words
+	on cc1 cmonha-ui $words
+	says err "stats auth ********"
+	says err "unknown keyword '********"
+	is_not "it prints no password" grep -F -e marker -e "$password" out err
+done
+exits 0 cc1 rm $OWN
+
 write_page second
 is_reported "$PAGE: the edited page would be loaded"
 

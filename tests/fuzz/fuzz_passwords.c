@@ -32,8 +32,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	} else {
 		assert(problems.errors > 0);
 	}
-	passwords_mask("/etc/cmonha-ui/stats.passwords", &file, NULL, &masked);
-	passwords_mask("/etc/cmonha-ui/haproxy.cfg", &file, &file, &masked);
+	passwords_mask("/etc/cmonha-ui/stats.passwords", &file, NULL, NULL, &masked);
+	passwords_mask("/etc/cmonha-ui/haproxy.cfg", &file, &file, "a\n", &masked);
 	text_free(&masked);
 	problems_free(&problems);
 	text_free(&file);

@@ -18,13 +18,15 @@
  * passed to passwords_mask().
  */
 static int
-mask_in_memory(const char *target, const struct text *text, const struct text *before)
+mask_in_memory(const struct difference *difference, const struct text *text,
+    const struct text *before)
 {
 	int fd = memfd_create("cmonha-ui", 0);
 	AUTO(text) masked = {0};
 
 	if (text)
-		passwords_mask(target, text, before, &masked);
+		passwords_mask(
+		    difference->target, text, before, difference->passwords, &masked);
 	if (fd < 0 || file_write_descriptor(fd, &masked) < 0)
 		log_fatal(EX_OSERR, "cannot write to memory");
 	return fd;
@@ -34,9 +36,9 @@ void
 difference_format(const struct difference *difference, struct text *text)
 {
 	const char *target = difference->target;
-	AUTO_CLOSE int before = mask_in_memory(target, difference->before, NULL);
+	AUTO_CLOSE int before = mask_in_memory(difference, difference->before, NULL);
 	AUTO_CLOSE int after =
-	    mask_in_memory(target, difference->after, difference->before);
+	    mask_in_memory(difference, difference->after, difference->before);
 	AUTO(process_result) result = process_capture(
 	    ARGV("diff", "-u", "--label", difference->before ? target : "/dev/null",
 		"--label", difference->after ? target : "/dev/null",

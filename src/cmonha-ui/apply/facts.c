@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "apply/generation.h"
 #include "base/file.h"
 #include "base/listener.h"
 #include "base/member.h"
@@ -101,6 +102,27 @@ keep_credentials(const struct text *installed, struct host_facts *facts)
 		strcpy(facts->stats_credentials, "password " PLACEHOLDER);
 }
 
+/*
+ * An own template may insert the passwords in force, while their file has a draft. Any
+ * that no copy has is random, because an empty one would admit everybody.
+ */
+static void
+recall_passwords(const struct machine *machine, struct host_facts *facts)
+{
+	AUTO(text) known = {0};
+
+	passwords_generate(&facts->passwords);
+	generation_list_passwords(machine, &known);
+	FOR_EACH_WORD (password, text_string(&known), "\n") {
+		if (passwords_match(password, facts->admin_credentials))
+			snprintf(
+			    facts->passwords.admin, PASSWORD_MAX + 1, "%s", password);
+		if (passwords_match(password, facts->stats_credentials))
+			snprintf(
+			    facts->passwords.stats, PASSWORD_MAX + 1, "%s", password);
+	}
+}
+
 /* FACTS_DONE or FACTS_PASSWORDS. */
 static enum facts_result
 find_passwords(const struct machine *machine, enum facts_purpose purpose,
@@ -118,8 +140,10 @@ find_passwords(const struct machine *machine, enum facts_purpose purpose,
 	    is_automatic(purpose) && has_record(machine) &&
 	    passwords_installed("admin", &installed, facts->admin_credentials) &&
 	    passwords_installed("stats", &installed, facts->stats_credentials);
-	if (facts->keeps_credentials)
+	if (facts->keeps_credentials) {
+		recall_passwords(machine, facts);
 		return FACTS_DONE;
+	}
 	hashed = !machine->validate || verifies_hashes();
 	found = read_passwords(path, make, facts, &own);
 	if (found == 0 && make)

@@ -137,6 +137,41 @@ generation_has_templates(
 	return count == plan->template_count && file_exists(directory);
 }
 
+void
+generation_list_passwords(const struct machine *machine, struct text *list)
+{
+	AUTO_FREE char *names = file_list(BELOW(machine->root, GENERATIONS));
+	AUTO(text) content = {0};
+
+	file_read_below(machine->root, PASSWORDS_FILE, &content);
+	passwords_list(&content, list);
+	FOR_EACH_WORD (name, names, "/") {
+		text_clear(&content);
+		file_read_below(machine->root,
+		    PATH(GENERATIONS "/%s/stats.passwords", name), &content);
+		passwords_list(&content, list);
+	}
+}
+
+char *
+generation_find_inserted(const struct machine *machine, const struct plan *plan,
+    const struct plan_file *file)
+{
+	AUTO(text) templates = {0};
+	struct text list = {0};
+
+	file_read_below(
+	    machine->root, PATH(TEMPLATES_APPLIED "/%s", file->name), &templates);
+	if (file->template)
+		file_read(file->template, FILE_LIMIT, &templates);
+	if (strstr(text_string(&templates), "admin_password") ||
+	    strstr(text_string(&templates), "stats_password")) {
+		passwords_list(&plan_find(plan, "stats.passwords")->content, &list);
+		generation_list_passwords(machine, &list);
+	}
+	return list.data;
+}
+
 int
 generation_begin(
     const struct machine *machine, int number, const struct plan *installed)
@@ -188,7 +223,8 @@ close_files(const struct machine *machine, int number, bool is_replaced)
 		    (is_replaced && mode & (S_IRWXG | S_IRWXO) &&
 			changelog_is_edited(machine, number, name)))
 			mode &= S_IRWXU;
-		if (is_replaced && file_exists(PATH("%s/templates/%s", directory, name)))
+		if (is_replaced &&
+		    file_exists(PATH("%s/templates/%s", directory, name)))
 			mode &= S_IRWXU | S_IRWXG;
 		if (mode != (status.st_mode & ALLPERMS) && chmod(path, mode) < 0)
 			log_warn("%s: cannot close to other accounts", path);

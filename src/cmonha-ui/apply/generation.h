@@ -44,6 +44,17 @@ bool generation_has_template(
 bool generation_has_templates(
     const struct machine *machine, int number, const struct plan *plan);
 
+/* Calls passwords_list() for the administrator's file and for all its copies. */
+void generation_list_passwords(const struct machine *machine, struct text *list);
+
+/*
+ * Returns such a list, which the caller frees, if the file's new or applied template
+ * inserts a password, or else NULL: masking a password such as "admin" in any other
+ * file would only give it away.
+ */
+char *generation_find_inserted(const struct machine *machine, const struct plan *plan,
+    const struct plan_file *file);
+
 /*
  * Updates generation `number` from the installed files, and makes it the target of a
  * rollback.

@@ -34,7 +34,8 @@
 
 /* Runs the program that will read the file on its new content, and on `second`. */
 static int
-validate(const struct plan_file *file, const char *staged, const char *second)
+validate(const struct plan_file *file, const char *staged, const char *second,
+    const char *passwords)
 {
 	/*
 	 * keepalived 2.2.7 kills its own test by SIGTERM when a script has a user other
@@ -48,6 +49,7 @@ validate(const struct plan_file *file, const char *staged, const char *second)
 	const char *argv[VALIDATOR_ARGUMENTS + 3] = {NULL};
 	size_t i;
 	AUTO_FREE char *name = NULL;
+	AUTO(text) output = {0};
 	char words[64];
 
 	for (i = 0; file->validator[i] && i < VALIDATOR_ARGUMENTS; i++) {
@@ -66,10 +68,12 @@ validate(const struct plan_file *file, const char *staged, const char *second)
 	if (result.end == PROCESS_NOT_STARTED && result.status == ENOENT)
 		return log_warnx(
 		    "%s is not installed, so %s cannot be tested", argv[0], file->name);
+	/* The program may quote the line that it rejects. */
+	passwords_mask(file->name, &result.output, NULL, passwords, &output);
 	if (!process_succeeded(&result))
 		return log_warnx("%s rejects the new %s (%s); nothing was changed\n%s",
 		    argv[0], file->name, process_describe_end(&result, words),
-		    text_string(&result.output));
+		    text_string(&output));
 	return 0;
 }
 
@@ -94,12 +98,16 @@ apply_validate(const struct machine *machine, const char *directory,
 		/* HAProxy also reads other files, and those may have changed. */
 		bool is_haproxy = streq(file->target, HAPROXY_CFG);
 		bool has_users = is_haproxy && plan_find(plan, "users.cfg")->wanted;
+		AUTO_FREE char *passwords =
+		    file->validator ? generation_find_inserted(machine, plan, file)
+				    : NULL;
 
 		if (file->wanted && file->validator &&
 		    (is_haproxy ||
 			managed_file_differs(plan_find(installed, file->name), file)))
 			result |= validate(file, PATH("%s/%s", directory, file->name),
-			    has_users ? BELOW(directory, "/users.cfg") : NULL);
+			    has_users ? BELOW(directory, "/users.cfg") : NULL,
+			    passwords);
 	}
 	for (size_t i = 0; i < COUNT_OF(tracked); i++)
 		if (is_temporary[i])
@@ -391,16 +399,19 @@ apply_plan(const struct machine *machine, struct scope *scope, const struct plan
 
 /* Returns how many differences that is. */
 static int
-compare(const struct machine *machine, const struct plan_file *before,
-    const struct plan_file *after, difference_report *report, void *context)
+compare(const struct machine *machine, const struct plan *plan,
+    const struct plan_file *before, const struct plan_file *after,
+    difference_report *report, void *context)
 {
-	struct difference difference = {BELOW(machine->root, after->target),
-	    before->wanted ? &before->content : NULL,
-	    after->wanted ? &after->content : NULL};
+	AUTO_FREE char *passwords = NULL;
 
 	if (!managed_file_differs(before, after))
 		return 0;
-	report(context, &difference);
+	passwords =
+	    after->rendered ? generation_find_inserted(machine, plan, after) : NULL;
+	report(context, &(struct difference){BELOW(machine->root, after->target),
+			    before->wanted ? &before->content : NULL,
+			    after->wanted ? &after->content : NULL, passwords});
 	return 1;
 }
 
@@ -415,11 +426,11 @@ apply_differences(const struct machine *machine, const struct plan *plan,
 	if (generation_read(machine, GENERATION_INSTALLED, &installed) < 0)
 		return -1;
 	FOR_EACH_FILE (file, plan)
-		count += compare(
-		    machine, plan_find(&installed, file->name), file, report, context);
+		count += compare(machine, plan, plan_find(&installed, file->name), file,
+		    report, context);
 	/* If it cannot be read, that is reported and no difference. */
 	plan_services_line(machine, plan->services_line, &before, &after);
-	return count + compare(machine, &before, &after, report, context);
+	return count + compare(machine, plan, &before, &after, report, context);
 }
 
 static bool

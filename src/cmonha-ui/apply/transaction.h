@@ -36,6 +36,7 @@ struct difference {
 	const char *target;
 	const struct text *before; /* NULL: the file does not exist */
 	const struct text *after;  /* NULL: the file is to be removed */
+	const char *passwords;     /* those that the file may have, or NULL */
 };
 
 typedef void difference_report(void *context, const struct difference *difference);

@@ -2,6 +2,7 @@
 #include <sysexits.h>
 
 #include "apply/context.h"
+#include "apply/generation.h"
 #include "base/file.h"
 #include "cli/command.h"
 
@@ -24,12 +25,15 @@ render_node(struct context *context, const struct node *node, const char *direct
 
 	for (size_t i = 0; status == 0 && i < context->plan.file_count; i++) {
 		const struct plan_file *file = &context->plan.files[i];
+		AUTO_FREE char *passwords = NULL;
 
 		/* The others are of this machine. */
 		if (!file->wanted || !file->rendered)
 			continue;
 		text_clear(&content);
-		passwords_mask(file->name, &file->content, NULL, &content);
+		passwords =
+		    generation_find_inserted(&context->machine, &context->plan, file);
+		passwords_mask(file->name, &file->content, NULL, passwords, &content);
 		if (directory)
 			status = write_file(directory, file, &content) < 0
 				     ? EX_CANTCREAT

@@ -39,8 +39,9 @@ describe_file(
 	if (sent->kind == BUNDLE_PASSWORDS)
 		text_addf(text, "%s has other passwords\n", sent->path);
 	else
-		difference_format(&(struct difference){sent->path, &applied,
-				      sent->file.wanted ? &sent->file.content : NULL},
+		difference_format(
+		    &(struct difference){sent->path, &applied,
+			sent->file.wanted ? &sent->file.content : NULL, NULL},
 		    text);
 }
 

@@ -155,9 +155,10 @@ describe_file(const struct machine *machine, const struct bundle_file *next,
 		return;
 	}
 	if (!bundle_file_equal(before, &next->file))
-		difference_format(&(struct difference){next->path,
-				      before->wanted ? &before->content : NULL,
-				      next->file.wanted ? &next->file.content : NULL},
+		difference_format(
+		    &(struct difference){next->path,
+			before->wanted ? &before->content : NULL,
+			next->file.wanted ? &next->file.content : NULL, NULL},
 		    text);
 	if (present->wanted && !bundle_file_equal(present, before) &&
 	    !bundle_file_equal(present, &next->file))

@@ -26,11 +26,17 @@ read_public(struct redaction *redaction, const char *path, const struct text *te
 	text_addf(&redaction->public, "\n%s\n", text_string(text));
 }
 
-/* This avoids passwords_parse(), because a file with errors has secrets too. */
+/* Quoting changes a password with an apostrophe. A file with errors has secrets too. */
 static void
 read_passwords(struct redaction *redaction, const char *path, const struct text *text)
 {
+	AUTO(text) forms = {0};
+
 	(void)path;
+	passwords_list(text, &forms);
+	FOR_EACH_LINE (form, text_string(&forms))
+		if (strstr(form, "'\\''"))
+			redaction_add_secret(redaction, form);
 	FOR_EACH_LINE (line, text_string(text)) {
 		char *user = value_trim(line), *password = user + strcspn(user, " \t");
 

@@ -1,6 +1,7 @@
 #include "plan/passwords.h"
 
 #include <crypt.h>
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
@@ -190,8 +191,35 @@ passwords_quote(const char *password, char buffer[static PASSWORD_WORDS_MAX])
 }
 
 static bool
-is_hash_of(const char *password, const char *hash)
+has_line(const struct text *text, const char *line, size_t length)
 {
+	FOR_EACH_LINE (other, text_string(text))
+		if (strlen(other) == length && starts_with(line, other))
+			return true;
+	return false;
+}
+
+void
+passwords_list(const struct text *content, struct text *list)
+{
+	AUTO(problems) ignored = {.file = PASSWORDS_FILE};
+	char admin[PASSWORD_WORDS_MAX], stats[PASSWORD_WORDS_MAX];
+	struct passwords found;
+
+	passwords_parse(content, &found, &ignored);
+
+	const char *const forms[] = {found.admin, passwords_quote(found.admin, admin),
+	    found.stats, passwords_quote(found.stats, stats)};
+
+	FOR_EACH_OF (form, forms)
+		if (!streq(*form, "''") && !has_line(list, *form, strlen(*form)))
+			text_addf(list, "%s\n", *form);
+}
+
+bool
+passwords_match(const char *password, const char *credentials)
+{
+	const char *hash = credentials + strlen("password ");
 	AUTO_FREE struct crypt_data *data = allocate(sizeof(*data));
 	const char *result = crypt_r(password, hash, data);
 
@@ -221,7 +249,7 @@ passwords_credentials(const char *user, const char *password, bool hashed,
 	AUTO_FREE struct crypt_data *data = NULL;
 
 	if (hashed && passwords_installed(user, haproxy_cfg, buffer) &&
-	    is_hash_of(password, buffer + strlen("password ")))
+	    passwords_match(password, buffer))
 		return buffer;
 	data = allocate(sizeof(*data));
 	random_letters(setting + strlen(HASH_METHOD), SALT_LENGTH, salt_letters);
@@ -298,73 +326,72 @@ passwords_move_users(struct text *haproxy_cfg, struct text *users)
 	*haproxy_cfg = rest;
 }
 
-/*
- * Where the secrets of a line begin; NULL if it has none. In "stats auth USER:PASSWORD"
- * a colon tells them from a realm.
- */
 static const char *
-find_secret(const char *name, const char *line)
+skip_word(const char *at)
 {
-	static const char *const before[] = {
-	    "password", "insecure-password", "auth_pass", "auth"};
-	const char *end = line + strcspn(line, "\n"), *next;
-	bool is_own = streq(name, "stats.passwords");
-
-	for (const char *at = line + strspn(line, " \t"); at < end; at = next) {
-		size_t length = strcspn(at, " \t\n");
-
-		next = at + length + strspn(at + length, " \t");
-		if (next >= end || (*at == '#' && !is_own))
-			return NULL;
-		if (is_own)
-			return next;
-		for (size_t i = 0; i < COUNT_OF(before); i++)
-			if (strlen(before[i]) == length &&
-			    memcmp(at, before[i], length) == 0 &&
-			    (length != strlen("auth") ||
-				memchr(next, ':', (size_t)(end - next))))
-				return next;
-	}
-	return NULL;
+	at += strcspn(at, " \t");
+	return at + strspn(at, " \t");
 }
 
 static bool
-has_line(const struct text *text, const char *line, size_t length)
+begins_with_word(const char *text, const char *word)
 {
-	FOR_EACH_LINE (other, text_string(text))
-		if (strlen(other) == length && starts_with(line, other))
-			return true;
-	return false;
+	return starts_with(text, word) && isblank((unsigned char)text[strlen(word)]);
+}
+
+/*
+ * Returns where the secrets of a line begin, or its end. In "stats auth USER:PASSWORD"
+ * a colon tells them from a realm. A comment may be a line that was disabled, but there
+ * the bare word "password" is prose.
+ */
+static const char *
+find_secret(const char *line)
+{
+	bool is_comment = false;
+
+	for (const char *at = line; *at; at++) {
+		bool is_word =
+		    at == line || !(isalnum((unsigned char)at[-1]) || at[-1] == '_');
+
+		is_comment |=
+		    *at == '#' && (at == line || isblank((unsigned char)at[-1]));
+		if (starts_with(at, "$6$"))
+			return at;
+		if (strncasecmp(at, "password=", strlen("password=")) == 0)
+			return at + strlen("password=");
+		if (is_word && (begins_with_word(at, "insecure-password") ||
+				   begins_with_word(at, "auth_pass") ||
+				   (begins_with_word(at, "password") && !is_comment) ||
+				   (begins_with_word(at, "auth") && strchr(at, ':'))))
+			return skip_word(at);
+	}
+	return strchr(line, '\0');
 }
 
 void
 passwords_mask(const char *path, const struct text *file, const struct text *before,
-    struct text *masked)
+    const char *known, struct text *masked)
 {
-	static const char *const names[] = {
-	    "stats.passwords", "haproxy.cfg", "users.cfg", "keepalived.conf"};
-	const char *slash = strrchr(path, '/');
-	const char *name = slash ? slash + 1 : path;
-	const char *line = text_string(file);
-	bool has_secrets = false;
+	const char *separator = "";
 
-	for (size_t i = 0; i < COUNT_OF(names); i++)
-		has_secrets = has_secrets || streq(name, names[i]);
-	if (!has_secrets) {
+	if (ends_with(path, "services") || ends_with(path, "cluster.conf")) {
 		text_add_bytes(masked, text_string(file), file->length);
 		return;
 	}
-	while (*line) {
-		size_t length = strcspn(line, "\n");
-		const char *secret = find_secret(name, line);
+	FOR_EACH_LINE (line, text_string(file)) {
+		const char *secret = find_secret(line), *found;
 
-		text_add_bytes(masked, line, secret ? (size_t)(secret - line) : length);
-		if (secret)
+		if (ends_with(path, "stats.passwords"))
+			secret = skip_word(line + strspn(line, " \t"));
+		FOR_EACH_WORD (password, known ? known : "", "\n")
+			if ((found = strstr(line, password)) && found < secret)
+				secret = found;
+		text_addf(masked, "%s%.*s", separator, (int)(secret - line), line);
+		if (*secret)
 			text_addf(masked, MASK "%s",
-			    before && !has_line(before, line, length) ? " (changed)"
-								      : "");
-		line += length;
-		if (*line)
-			text_add_bytes(masked, line++, 1);
+			    before && !has_line(before, line, strlen(line))
+				? " (changed)"
+				: "");
+		separator = "\n";
 	}
 }

@@ -41,6 +41,12 @@ int passwords_parse(
 const char *
 passwords_quote(const char *password, char buffer[static PASSWORD_WORDS_MAX]);
 
+/* Adds a line for each password of the file, and for the form that templates get. */
+void passwords_list(const struct text *content, struct text *list);
+
+/* Returns whether the result of passwords_installed() has a hash of this password. */
+bool passwords_match(const char *password, const char *credentials);
+
 /*
  * What follows "user NAME" in haproxy.cfg: "password" and a SHA-512 hash, see crypt(5).
  * The salt is that of the present haproxy.cfg if its hash for the user is of this
@@ -64,12 +70,11 @@ bool passwords_installed(const char *user, const struct text *haproxy_cfg,
 void passwords_move_users(struct text *haproxy_cfg, struct text *users);
 
 /*
- * Appends a file for people to read: every password and hash that the format of the
- * file (known by its name, the last part of `path`) has, and the rest of its line, is
- * replaced by asterisks, followed by "(changed)" if `before` is not NULL and has not
- * the same line.
+ * Appends a file for people to read. Asterisks replace the rest of a line from a hash,
+ * from one of the `known` passwords, which may be NULL, or after a keyword for one.
+ * "(changed)" follows them if `before` is not NULL and has not the same line.
  */
 void passwords_mask(const char *path, const struct text *file,
-    const struct text *before, struct text *masked);
+    const struct text *before, const char *known, struct text *masked);
 
 #endif

@@ -195,6 +195,12 @@ static const struct {
 	"\tuser a password x y\nuser b password x\n",
 	"\tuser a password ******** (changed)\nuser b password ******** (changed)\n"},
     {"keepalived.conf", NULL, "\tauth_pass 1234\n", "\tauth_pass ********\n"},
+    {"leader.cfg", NULL, "\tstats auth a:b\n", "\tstats auth ********\n"},
+    {"leader.cfg", NULL, "#stats auth a:b\n# user a password $6$a$b\n",
+	"#stats auth ********\n# user a password ********\n"},
+    {"leader.cfg", NULL, "\tacl by_password src a:b\n", "\tacl by_password src a:b\n"},
+    {"xinetd", NULL, "\tenv = CMON_PASSWORD=a\n", "\tenv = CMON_PASSWORD=********\n"},
+    {"watch.conf", NULL, "a s3cret password b\n", "a ********\n"},
     {"services", NULL, "password 1/tcp\n", "password 1/tcp\n"},
 };
 
@@ -204,12 +210,12 @@ START_TEST(mask)
 
 	text_addf(&file, "%s", masks[_i].file);
 	text_addf(&before, "%s", masks[_i].before ? masks[_i].before : "");
-	passwords_mask(
-	    masks[_i].path, &file, masks[_i].before ? &before : NULL, &masked);
+	passwords_mask(masks[_i].path, &file, masks[_i].before ? &before : NULL,
+	    "s3cret\ns3\n", &masked);
 	ck_assert_str_eq(text_string(&masked), masks[_i].masked);
 	text_clear(&masked);
 	text_clear(&file);
-	passwords_mask(masks[_i].path, &file, NULL, &masked);
+	passwords_mask(masks[_i].path, &file, NULL, NULL, &masked);
 	ck_assert_str_eq(text_string(&masked), "");
 	text_free(&file);
 	text_free(&before);
