@@ -10,6 +10,7 @@ wanted_mode() {
 	d:*/chroot/leader) echo 750 ;;
 	s:*/chroot/leader/stats.sock) echo 600 ;;
 	s:*/chroot/leader/*.sock) echo 666 ;;
+	d:*/generations/0 | d:*/before) echo 700 ;;
 	d:*) echo 755 ;;
 	l:*) echo 777 ;;
 	f:*/generations/*/templates/*) echo 600 ;;

@@ -33,7 +33,7 @@ absent nowhere
 for node in cc1 cc2; do host exec $node systemctl start cmon; done
 alone cc1 ui.follow=no
 host exec cc1 sh -c "echo '# The root login is planted-comment.' >>$CONF"
-printf 'admin planted-former\nstats planted "quoted" one\n' | put cc1 /etc/cmonha-ui/stats.passwords
+printf 'admin planted-former\nstats %s\n' "planted's" | put cc1 /etc/cmonha-ui/stats.passwords
 exits 0 cc1 cmonha-ui apply
 printf 'admin planted-admin\nstats planted "quoted" one\n' | put cc1 /etc/cmonha-ui/stats.passwords
 {
@@ -74,6 +74,7 @@ put cc1 /usr/sbin/journalctl <<END
 cat <<'JOURNAL'
 watcher: an ordinary line
 haproxy: unknown keyword planted-plain, planted-admin planted-former planted "quoted" one
+haproxy: unknown keyword 'planted'\''s'
 check: planted-cmon planted-ccmgr planted-rpc
 haproxy: \$6\$salt\$$hash
 haproxy: Authorization: Basic planted-basic

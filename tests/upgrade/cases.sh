@@ -6,7 +6,7 @@
 #   look_CASE NODE VERSION     what has to hold when that node has got the version
 #   after_CASE VERSION         what has to hold after the upgrade, while the clients still poll
 
-CASES=(priority tcp web_server vip_length names proxy controller haproxy_cfg keepalived_conf templates many_connections copied_certificate)
+CASES=(priority tcp web_server vip_length names proxy controller haproxy_cfg keepalived_conf templates many_connections copied_certificate readable_copy)
 [ "$MANAGER" = dnf ] || CASES+=(xinetd no_xinetd) # Enterprise Linux 9 has none
 
 # fits CASE VERSION: fails if that version itself refuses the case, or does not show it to users. 0.1.0 is removed together with xinetd.
@@ -18,6 +18,7 @@ fits() {
 	following@0.[12].0 | copied_certificate@0.[1-5].* | following_shared@0.[1-5].*) false ;;
 	following_new_keys@*) [[ $2 = 0.1[12].0 ]] ;;
 	following_distant@*) [ "$2" = 0.14.0 ] ;;
+	readable_copy@*) [ "$2" = 0.15.0 ] ;;
 	follow@*) [[ $2 = 0.[12].0 ]] ;;
 	esac
 }
@@ -273,4 +274,24 @@ upgraded_copied_certificate() {
 	all_present renewed
 	[ "$(copy_on_cc2)" = "$before" ] || wrong "the file of cc2 was written"
 	for node in "${NODES[@]}"; do node_exec "$node" sh -c "systemctl disable --now -q agent.socket; rm -rf /usr/local/bin/ssh $COPIED"; done
+}
+
+ABOUT[readable_copy]="passwords that the old version has copied for everybody to read"
+before_readable_copy() { printf 'admin marker-1\nstats marker-2\n' | node_exec "$1" install -m 644 /dev/stdin /etc/cmonha-ui/stats.passwords; }
+readable_copies() { node_exec cc1 runuser -u nobody -- grep -rlsF marker- /etc/cmonha-ui /var/lib/cmonha-ui | grep .; }
+upgraded_readable_copy() {
+	local version
+	old_serves readable_copy "$1"
+	# The downgrade shows that the old version works with the closed copies.
+	for version in "$NEW" "$1"; do
+		exits 0 cc1 sh -c "umask 022; cd /etc/cmonha-ui; sed 's/\$/0/' stats.passwords >new; mv new stats.passwords; cmonha-ui apply"
+		[ "$version" = "$1" ] || readable_copies || wrong "version $1 has left no readable copy"
+		get cc1 "$version"
+		! readable_copies || wrong "these copies are readable"
+		exits 0 cc1 runuser -u nobody -- cmonha-ui rollback --list
+		said '^ *1 .*first apply'
+		wait_until 30 node_exec cc1 runuser -u nobody -- cmonha-ui status || wrong "an ordinary user gets no good status"
+	done
+	exits 0 cc1 cmonha-ui rollback 1
+	serves cc1
 }

@@ -21,6 +21,9 @@ pin_all() {
 	shows cc3 "$(site_of cc3)"
 	serves_s9s client "$LAB_VIP:9501"
 	all_well
+	# The kernel gives root the memory of a process that cannot dump core.
+	prints root cc1 stat -c %U "/proc/$(node_exec cc1 systemctl show -p MainPID --value cmonha-ui-pinned.service)/mem" ||
+		wrong "the relay can dump core"
 }
 
 # A request of s9s always gets a new connection.

@@ -178,6 +178,7 @@ START_TEST(all_or_nothing)
 		applied_put_recipe();
 	unlink(scratch_path(obstacles[_i]));
 	ck_assert_int_eq(file_make_directories(scratch_path(obstacles[_i])), 0);
+	chmod(scratch_path("root/var/lib/cmonha-ui/before"), 0700);
 	before = scratch_describe("root");
 	applied_plan(XINETD, "cc1");
 	ck_assert_int_eq(apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan), -1);
