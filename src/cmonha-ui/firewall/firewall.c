@@ -6,6 +6,7 @@
 #include "firewall/firewalld.h"
 #include "firewall/other_rules.h"
 #include "firewall/ufw.h"
+#include "firewall/unnamed_ports.h"
 
 /* More commands than this cannot be read in the one line of a finding. */
 #define REMEDY_LENGTH 800
@@ -148,7 +149,7 @@ firewall_check_others(const struct cluster *cluster, const struct node *self,
 	struct ports unnamed = {0};
 	AUTO(text) list = {0};
 
-	if (self->roles & NODE_PROXY && !other_rules_find_unnamed(flows, &unnamed))
+	if (self->roles & NODE_PROXY && !unnamed_ports_find(flows, &unnamed))
 		add_untried("iptables or nftables", findings);
 	flow_list_format("", &unnamed, &list);
 	if (list.length)

@@ -7,7 +7,6 @@
 #define CMONHA_FIREWALL_OTHER_RULES_H
 
 #include "base/text.h"
-#include "firewall/flows.h"
 
 void other_rules_parse_iptables(const char *lines, struct text *ports);
 void other_rules_parse_nftables(const char *lines, struct text *ports);
@@ -18,10 +17,13 @@ void other_rules_parse_nftables(const char *lines, struct text *ports);
  */
 bool other_rules_read(struct text *ports);
 
+/* This line precedes the listing of ip6tables, which does not name its family. */
+#define OTHER_RULES_IPV6 "# ip6"
+
 /*
- * Adds the users' ports that the rules for incoming traffic do not name, although they
- * name the port to which these lead. Returns false if a listing is cut short.
+ * Appends the listings, with the elements in place of nftables' named sets of ports.
+ * Returns false if one is cut short.
  */
-bool other_rules_find_unnamed(const struct flows *flows, struct ports *unnamed);
+bool other_rules_list(struct text *iptables, struct text *nftables);
 
 #endif
