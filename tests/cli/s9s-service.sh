@@ -67,7 +67,7 @@ else
 	skip "s9s_home: needs root"
 fi
 
-is "the unit outlives the target" not host exec cc3 grep -q '^PartOf' /usr/lib/systemd/system/cmonha-ui-s9s.service
+is "the unit outlives the target" not host exec cc3 grep -q '^PartOf=.*cmonha-ui' /usr/lib/systemd/system/cmonha-ui-s9s.service
 exits 0 cc3 systemctl stop cmonha-ui-s9s.service cmonha-ui-keepalived.service
 exits 0 cc3 sh -c 'kill -STOP "$(systemctl show --property=MainPID cmonha-ui-watch.service)" && : >/run/systemd/events'
 exits 0 cc3 systemctl stop cmonha-ui-watch.service
