@@ -365,7 +365,7 @@ says out '"reason": "not-a-controller"'
 silent err
 if asking 1 status --root "$here/image" --node p; then
 	silent err
-	says out "cluster.conf:15: [node cc2] priority: warning: a new apply refuses this: duplicate priority 90 (also node cc1)"
+	says out "cluster.conf:15: [node cc2] priority: a new apply refuses this: duplicate priority 90 (also node cc1)"
 	lacks out "files differ"
 fi
 # What never was a cluster file is reported, and nothing is changed.

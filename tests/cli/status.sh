@@ -58,7 +58,7 @@ mkdir -p image/etc/cmonha-ui/templates
 cp -R "$repository/conf/released" image/usr/share/cmonha-ui/
 cp "$repository/conf/released/0.1.0/haproxy.cfg" image/etc/cmonha-ui/templates/
 expect 1 status --root "$here/image" --node p
-says out "/etc/cmonha-ui/templates/haproxy.cfg: warning: is the unchanged template of version 0.1.0, and lacks "
+says out "/etc/cmonha-ui/templates/haproxy.cfg: is the unchanged template of version 0.1.0, and lacks "
 says out " nbthread, "
 is_not "the template is no problem" grep "^problem: .*/etc/cmonha-ui/templates" out
 rm -r image/etc/cmonha-ui/templates

@@ -125,22 +125,13 @@ add_drains(struct text *text, const json_t *judged)
  * no node.
  */
 static char *
-format_note(const json_t *note)
+format_note(const json_t *note, char *(*format)(const json_t *finding))
 {
-	AUTO_FREE char *sentence = finding_format(note);
+	AUTO_FREE char *sentence = format(note);
 
 	if (!member_text(note, "node"))
 		return copy_string(sentence);
 	return format_string("%s: %s", member_string(note, "node"), sentence);
-}
-
-static char *
-format_sentence(const json_t *note)
-{
-	if (!member(note, "reason"))
-		return finding_format(note);
-	return format_string(
-	    "%s %s", member_string(note, "place"), member_string(note, "reason"));
 }
 
 /*
@@ -155,7 +146,7 @@ add_notes(struct text *text, const json_t *judged)
 	json_t *nodes;
 
 	FOR_EACH_ITEM (note, member(judged, "notes")) {
-		AUTO_FREE char *key = format_sentence(note);
+		AUTO_FREE char *key = finding_format_unlabelled(note);
 
 		if (!json_object_get(nodes_by_sentence, key))
 			json_object_set_new_nocheck(
@@ -181,7 +172,7 @@ cluster_status_make_json(const json_t *judged)
 	json_t *copy = json_copy((json_t *)judged), *lines = json_array();
 
 	FOR_EACH_ITEM (note, member(judged, "notes")) {
-		AUTO_FREE char *line = format_note(note);
+		AUTO_FREE char *line = format_note(note, finding_format);
 
 		json_array_append_new(lines, json_string(line));
 	}
@@ -232,7 +223,7 @@ cluster_status_add_plugin(struct text *text, const json_t *judged)
 	if (i == 0)
 		text_addf(text, "%zu nodes", answering);
 	FOR_EACH_ITEM (note, member(judged, "notes")) {
-		AUTO_FREE char *line = format_note(note);
+		AUTO_FREE char *line = format_note(note, finding_format_unlabelled);
 
 		add_for_plugin(text, "; ", line);
 	}

@@ -49,7 +49,7 @@ static void
 print_finding(FILE *stream, const json_t *finding)
 {
 	enum severity severity = finding_severity(finding);
-	AUTO_FREE char *line = finding_format(finding);
+	AUTO_FREE char *line = finding_format_unlabelled(finding);
 
 	fprintf(stream, "%s: %s\n",
 	    severity == SEVERITY_OK ? "note" : severity_name(severity), line);

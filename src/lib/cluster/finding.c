@@ -387,6 +387,15 @@ finding_format(const json_t *finding)
 	    remedy ? ": " : "", remedy ? remedy : "");
 }
 
+char *
+finding_format_unlabelled(const json_t *finding)
+{
+	if (!member(finding, "reason"))
+		return finding_format(finding);
+	return format_string(
+	    "%s %s", member_string(finding, "place"), member_string(finding, "reason"));
+}
+
 const char *
 finding_kind(size_t index)
 {

@@ -45,6 +45,10 @@ enum severity finding_severity(const json_t *finding);
 /* Returns "SENTENCE: REMEDY". The caller frees the string. */
 char *finding_format(const json_t *finding);
 
+/* The same without the "warning:" of advice on a file, for a line with its own label.
+ */
+char *finding_format_unlabelled(const json_t *finding);
+
 /*
  * Returns the kind at `index` among those that cmonhachk reports, or NULL past the last
  * one.

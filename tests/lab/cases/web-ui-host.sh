@@ -95,7 +95,7 @@ warning_reaches_monitoring() {
 	node_exec cc3 sh -c 'echo "cmonhachk 9201/tcp" >>/etc/services'
 	exits 0 cc3 cmonha-ui status
 	said 'duplicate line' '^status: OK \(with warnings\)'
-	reported '^CMONHA OK.*cc3: /etc/services:[0-9]*: warning: duplicate line'
+	reported '^CMONHA OK.*cc3: /etc/services:[0-9]*: duplicate line'
 	prints '^cmonha_notes 1' cc1 curl -s "http://$(node_address cc3):9201/metrics" || wrong "the metrics lack it"
 	node_exec cc3 sed -i '$d' /etc/services
 	wait_until 5 prints '^status: OK \(all is well\)' cc3 cmonha-ui status || wrong "$(node_exec cc3 cmonha-ui status)"
