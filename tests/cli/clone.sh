@@ -10,8 +10,6 @@ records() { host exec "$1" find $EVENTS -type f -exec cat {} +; }
 # has_recorded HOST COUNT KIND NODE: its watcher has recorded so many such events about that node.
 has_recorded() { [ "$(host exec "$1" grep -c "\"kind\":\"$3\",\"node\":\"$4\"" $EVENTS/watcher)" -eq "$2" ]; }
 measures_as() { host exec "$1" grep -q "\"observer\":\"$2\"" $EVENTS/days/current; }
-reported_at() { host exec "$1" cat /run/cmonha-ui/watch.json | jq .updated; }
-has_reported_at() { [ "$(reported_at "$1")" -ge "$2" ]; }
 # lacks_address HOST: its watcher reports that, for longer than it takes to count the other nodes as lost.
 lacks_address() {
 	eventually "$1 reports that it lacks the address" host exec "$1" grep -q 'does not have its address' /run/cmonha-ui/watch.json

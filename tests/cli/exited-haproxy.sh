@@ -4,8 +4,6 @@
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 
-reported_at() { host exec "$1" cat /run/cmonha-ui/watch.json | jq .updated; }
-has_reported_at() { [ "$(reported_at "$1")" -ge "$2" ]; }
 is_fit() { host exec "$1" grep -qx 0 /run/keepalived-cmonha-ui/fault; }
 
 # crashes NODE SUCCESSOR

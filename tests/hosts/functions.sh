@@ -144,6 +144,9 @@ records_addresses() { host exec "$1" sh -c 'ip address add 127.0.0.9/32 dev lo &
 reported() { host exec "$1" curl -s -m 20 http://127.0.0.1:9201/status | sed "s/^ *//" | tr -d "\n" | tee "$1.reported" | jq -e -n "input | $2"; }
 # reports HOST FILTER: its /status satisfies this condition.
 reports() { reported "$@" >/dev/null; }
+# reported_at HOST: prints the time of its watcher's latest report. has_reported_at HOST TIME: that report is no older.
+reported_at() { host exec "$1" cat /run/cmonha-ui/watch.json | jq .updated; }
+has_reported_at() { [ "$(reported_at "$1")" -ge "$2" ]; }
 # has_one_worker HOST: HAProxy's previous worker, which accepts connections for a moment after a reload, has ended.
 # shellcheck disable=SC2016 # for the inner shell
 has_one_worker() { [ "$(host exec "$1" sh -c 'pgrep -c -P "$(cat /run/cmonha-ui/haproxy.pid)"')" = 1 ]; }
