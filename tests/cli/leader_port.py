@@ -79,6 +79,12 @@ def set_leading(leads: bool) -> None:
     wait_until(f"status {wanted}", lambda: receive(send(LEADER_PORT, "/echo", b"{}", "cmonhachk/0"))[0] == wanted)
 
 
+def resign_unnoticed(*habits: str) -> None:
+    """The word comes first: a check that saw a follower in between would make HAProxy cut a request off."""
+    sim("habit", "follower-word=CmonControllerLeader", *habits)
+    sim("fault", "none")
+
+
 def workers(master: str) -> set[str]:
     return set(pathlib.Path(f"/proc/{master}/task/{master}/children").read_text().split())
 
@@ -231,8 +237,7 @@ class ChangedPassword(Case):
 
     def test_only_a_refusal_bars(self) -> None:
         sim("password", self.id(), "right")
-        sim("fault", "none")
-        sim("habit", "follower-word=CmonControllerLeader", "follower-login=redirect")
+        resign_unnoticed("follower-login=redirect")
         self.assertEqual(self.log_in("right", "a"), "Redirect")
         sim("fault", "claim-leader")
         self.assertEqual(self.log_in("right", "a"), "Ok")
@@ -302,8 +307,7 @@ class Reads(Case):
 
     def test_a_redirect_is_no_try(self) -> None:
         cookie = self.log_in()
-        sim("fault", "none")
-        sim("habit", "follower-word=CmonControllerLeader")
+        resign_unnoticed()
         with concurrent.futures.ThreadPoolExecutor(1) as page:
             status = page.submit(self.read, cookie, fatal="hang-up")
             events = pathlib.Path("/run/cmon-sim/events.jsonl")
