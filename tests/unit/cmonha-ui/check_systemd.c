@@ -1,8 +1,10 @@
 #include "deploy/systemd.h"
 
+#include "base/clock.h"
 #include "rooted.h"
 #include "scratch.h"
 #include "stand_in.h"
+#include "test_clock.h"
 #include "unit.h"
 
 #define SOCKET  "cmonha-ui-check.socket"
@@ -32,6 +34,30 @@ START_TEST(an_answer_that_is_cut_short_is_unknown)
 	stand_in_program("systemctl", "kill -KILL $$");
 	ck_assert(systemd_has_job(HAPROXY));
 	ck_assert_ptr_null(systemd_list_failed());
+}
+END_TEST
+
+/* systemctl prints the state, and the microsecond at which the unit has stopped. */
+static void
+stop_now_as(const char *state)
+{
+	char *script = format_string("[ $1 != show ] || exec echo %lld000\n"
+				     "echo %s\nexit 3\n",
+	    (long long)clock_now(), state);
+
+	stand_in_program("systemctl", script);
+	free(script);
+}
+
+START_TEST(a_failure_is_recent_only_for_a_while)
+{
+	stop_now_as("inactive");
+	ck_assert(!systemd_has_failed_within(WATCH, 300));
+	stop_now_as("failed");
+	test_clock_jump(290 * 1000);
+	ck_assert(systemd_has_failed_within(WATCH, 300));
+	test_clock_jump(10 * 1000);
+	ck_assert(!systemd_has_failed_within(WATCH, 300));
 }
 END_TEST
 
@@ -293,6 +319,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(cases, stand_in_begin, NULL);
 	tcase_add_test(cases, starts);
 	tcase_add_test(cases, an_answer_that_is_cut_short_is_unknown);
+	tcase_add_test(cases, a_failure_is_recent_only_for_a_while);
 	tcase_add_test(cases, start_fails);
 	tcase_add_test(cases, reloads);
 	tcase_add_loop_test(cases, exits_before_its_reload, 0, 2);
