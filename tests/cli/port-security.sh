@@ -19,7 +19,7 @@ withhold cc2
 exits 0 cc1 cmonha-ui drain
 eventually "cc2 says what it has found" warns cc2 'has arrived since it took'
 eventually "the virtual IP goes on to cc3" has_moved 'cc2 cc3'
-is "that takes 30 s at most" test "$(held_for)" -le 30
+is "that takes 30 s at most" test "$(held_for)" -le 30000
 eventually "a user is served" is_served
 exits 0 cc1 sh -c 'cmonha-ui undrain >/dev/null && cmonha-ui history --incidents --json'
 is "the downtime of the drain is not given as none" jq -e '.incidents | map(select(.planned)) | length == 1 and .[0].waited_ms != 0' out

@@ -60,8 +60,19 @@ eventually "cc2 takes the virtual IP" has_moved cc2
 sleep 3
 exits 0 cc2 systemctl restart cmonha-ui-watch
 eventually "the virtual IP goes on to cc3" has_moved 'cc2 cc3'
-is "that takes 30 s at most" test "$(held_for)" -le 30
+is "that takes 30 s at most" test "$(held_for)" -le 30000
 allow cc2
+recover
+
+label="all watchers have just started, and no proxy has probed another"
+withhold cc1
+for node in $NODES; do exits 0 "$node" systemctl stop cmonha-ui-watch; done
+for node in $NODES; do exits 0 "$node" systemctl start cmonha-ui-watch; done
+eventually "cc1 is a standby" reports cc1 '.watch == "current" and .vrrp.state == "backup"'
+exits 0 cc3 cmonha-ui drain
+eventually "the virtual IP goes on to cc2" has_moved 'cc1 cc2'
+is "that takes 30 s at most" test "$(held_for)" -le 30000
+allow cc1
 recover
 
 label="with preempt, the nodes are barred"

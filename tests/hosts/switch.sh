@@ -55,5 +55,5 @@ forget_moves() { for each in $NODES; do : >"addresses.$each"; done; }
 takeovers() { grep -aH "] [0-9]*: eth1 .* $VIP/" addresses.cc? | sed 's/^addresses.\(cc.\):\[\([^]]*\)\].*/\2 \1/' | sort; }
 moves() { takeovers | cut -d ' ' -f 2 | xargs; }
 has_moved() { moves && [ "$(moves)" = "$1" ]; }
-# held_for: prints for how many seconds the first node of that list had the virtual IP.
-held_for() { takeovers | head -n 2 | cut -d ' ' -f 1 | date -f - +%s | awk '{ seconds = $1 - seconds } END { print seconds }'; }
+# held_for: prints for how many milliseconds the first node of that list had the virtual IP.
+held_for() { takeovers | head -n 2 | cut -d ' ' -f 1 | date -f - +%s%3N | awk '{ ms = $1 - ms } END { print ms }'; }

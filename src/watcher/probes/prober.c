@@ -369,15 +369,15 @@ begin_round(struct prober *prober, const struct prober_facts *facts)
 
 /*
  * Returns whether the next round begins early: if the caller asks for it, after the
- * first failed round of a path to a node, since an exclusion needs two, and when the
- * holder has changed, since its successor may have answered the probe.
+ * first failed round of a path to a node, since an exclusion needs two, and when a
+ * proxy must be probed at another address, since the last result says nothing about it.
  */
 static bool
 is_urgent(const struct prober *prober, const struct prober_facts *facts)
 {
 	for (size_t i = 0; i < prober->list.count; i++)
-		if ((prober->states[i].is_at_vip &&
-			!must_probe_vip(&prober->list.at[i], facts)) ||
+		if (prober->states[i].is_at_vip !=
+			must_probe_vip(&prober->list.at[i], facts) ||
 		    (*prober->list.at[i].node && prober->states[i].failed_rounds == 1))
 			return true;
 	return facts->is_urgent;
@@ -407,6 +407,8 @@ prober_tick(struct prober *prober, const struct applied *applied,
 	if (!second) {
 		if (follow_files(prober, applied))
 			begin_round(prober, facts);
+		else
+			prober->second = 0; /* the round begins when the apply ends */
 	} else if (second == PROBER_VERDICT_SECONDS) {
 		review(prober, facts);
 	} else if (second == EARLY_RETRY_SECONDS) {

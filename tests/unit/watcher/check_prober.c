@@ -169,6 +169,19 @@ START_TEST(an_apply_raises_no_alarm_and_ends_none)
 }
 END_TEST
 
+START_TEST(probes_begin_as_soon_as_an_apply_has_ended)
+{
+	int lock;
+
+	scratch_put("var/lib/cmonha-ui/lock", "", 0600);
+	lock = file_lock(scratch_path("var/lib/cmonha-ui/lock"));
+	ck_assert_int_eq(pass(_i, PASSED), 0);
+	close(lock);
+	ck_assert_int_eq(pass(1, PASSED), 1);
+	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS - 1, PASSED), 0);
+}
+END_TEST
+
 START_TEST(a_stopped_or_hung_haproxy_has_its_own_finding)
 {
 	facts.is_proxy_silent = true;
@@ -263,6 +276,22 @@ START_TEST(the_holder_is_probed_at_the_virtual_ip)
 	else
 		peers->at[1].passed[0] = 0;
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 0);
+}
+END_TEST
+
+/* This node has just handed the address over, or a peer has just reached it. */
+START_TEST(the_first_probe_of_the_virtual_ip_comes_early)
+{
+	struct heartbeats *peers = probe_peer();
+
+	peers->at[1].standing = STANDING_ACTIVE;
+	facts.is_holder = _i;
+	peers->at[1].passed[0] = _i ? ENTRY_FORWARD : 0;
+	ck_assert_int_eq(pass(PROBER_VERDICT_SECONDS + 1, PASSED), 0);
+	facts.is_holder = false;
+	peers->at[1].passed[0] = ENTRY_FORWARD;
+	ck_assert_int_eq(pass(1, PASSED), 1);
+	ck_assert_int_eq(pass(SOME_ROUNDS, PASSED), 3);
 }
 END_TEST
 
@@ -383,11 +412,14 @@ unit_suite(void)
 	tcase_add_test(cases, two_failures_and_late_answers_are_nothing);
 	tcase_add_test(cases, silence_is_a_fault);
 	tcase_add_test(cases, an_apply_raises_no_alarm_and_ends_none);
+	tcase_add_loop_test(
+	    cases, probes_begin_as_soon_as_an_apply_has_ended, 1, PROBER_ROUND_SECONDS);
 	tcase_add_test(cases, a_stopped_or_hung_haproxy_has_its_own_finding);
 	tcase_add_test(cases, an_older_template_gets_no_probes);
 	tcase_add_test(cases, a_file_that_is_not_loaded_gets_no_probes);
 	tcase_add_test(cases, only_silence_blames_the_login_service);
 	tcase_add_loop_test(cases, the_holder_is_probed_at_the_virtual_ip, 0, 2);
+	tcase_add_loop_test(cases, the_first_probe_of_the_virtual_ip_comes_early, 0, 2);
 	tcase_add_test(cases, another_node_that_keeps_failing_gets_no_retries);
 	tcase_add_test(cases, a_virtual_ip_without_a_route_accuses_nobody);
 	tcase_add_loop_test(cases, the_holder_probes_no_more_than_a_standby, 0, 2);
