@@ -14,7 +14,7 @@ import unittest.mock
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 
-from nemesislib import user  # noqa: E402
+from nemesislib import lab, user  # noqa: E402
 from nemesislib.history import Event, Fault, Finding, History, Holding, Job, Line, Reply, Report, now  # noqa: E402
 from nemesislib.invariants import Judge  # noqa: E402
 from nemesislib.lab import Outcome, Process  # noqa: E402
@@ -390,6 +390,23 @@ class Observers(unittest.TestCase):
             self.assertEqual([str(step) for step in read_round("; ".join(listed), FOLLOWING)], listed)
         for wrong in ("kill", "0 ms burn cc1", "0 ms kill cc9 check all"):
             self.assertRaises(ValueError, read_round, wrong, FOLLOWING)
+
+
+class Commands(unittest.IsolatedAsyncioTestCase):
+    """A run ends by cancelling its observers, so it hangs if one of them misses that."""
+
+    @unittest.skipIf(sys.version_info < (3, 11), "the nemesis needs Python 3.11")
+    async def test_a_cancellation_counts_while_the_command_exits(self) -> None:
+        async def communicate() -> tuple[bytes, None]:
+            asyncio.get_running_loop().call_soon(observer.cancel)
+            await asyncio.sleep(0)
+            return b"", None
+
+        process = unittest.mock.Mock(communicate=communicate)
+        with unittest.mock.patch("asyncio.create_subprocess_exec", return_value=process):
+            observer = asyncio.create_task(lab.run("true"))
+            with self.assertRaises(asyncio.CancelledError):
+                await observer
 
 
 if __name__ == "__main__":

@@ -65,7 +65,9 @@ async def run(*words: str, limit: float = 30) -> Outcome:
         *words, stdin=asyncio.subprocess.DEVNULL, stdout=asyncio.subprocess.PIPE, stderr=asyncio.subprocess.STDOUT
     )
     try:
-        output, _ = await asyncio.wait_for(process.communicate(), limit)
+        # wait_for() of Python 3.11 loses a cancellation that comes just as the command exits.
+        async with asyncio.timeout(limit):
+            output, _ = await process.communicate()
     except asyncio.TimeoutError:
         process.kill()
         await process.wait()
