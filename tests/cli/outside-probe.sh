@@ -35,6 +35,8 @@ follows_service() {
 	nagios 2 "$1"
 	for node in $NODES; do exits 0 "$node" systemctl start "$2"; done
 	eventually "a controller leads" host lead cc1
+	# Each proxy notices that by its own checks, and a load balancer may send the two probes to different ones.
+	for node in $NODES; do eventually "$node serves again" probe_is 1 "https://10.0.0.10${node#cc}:81/"; done
 	passes "$1"
 }
 set_up() {
