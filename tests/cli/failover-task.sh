@@ -42,8 +42,11 @@ undrains_all() {
 	for each in $drained; do takes_step 0 "$each" undrain; done
 	drained=
 }
+# handover_has_ended: while a former holder has the address on lo, its ARP replies can reset the connection of a standby's verify.
+handover_has_ended() { for each in $NODES; do not holds "$each" lo || return; done; }
 # begins: the condition of the task.
 begins() {
+	eventually "no handover is under way" handover_has_ended
 	eventually "a user logs in" works $VIP
 	exits 0 "$(printf 'cc1\ncc2\n' | grep -vx "$(host vip)" | head -n 1)" cmonha-ui verify
 }
