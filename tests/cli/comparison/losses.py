@@ -124,6 +124,8 @@ def count_directly(client: Client, pem: str, fault: Fault) -> int:
 def mark_down(count: int) -> Fault:
     """When so many jobs have arrived the node fails its health check, and their connections stay silent."""
     arrived = threading.Barrier(count, server.is_follower.set, PATIENCE)
+    # The check fails until the last connection has ended, since the previous test's DOWN can end the first ones.
+    ended = threading.Barrier(count, server.is_follower.clear)
 
     def fault(connection: socket.socket) -> None:
         arrived.wait()
@@ -131,7 +133,7 @@ def mark_down(count: int) -> Fault:
         try:
             connection.recv(1)
         finally:
-            server.is_follower.clear()
+            ended.wait()
 
     return fault
 
