@@ -5,7 +5,7 @@
 
 Name:           cmonha-ui
 # Written in by "make srpm" and "make rpm", from NEWS.md.
-Version:        0.16.0
+Version:        0.17.0
 Release:        1%{?dist}
 Summary:        One virtual IP that always shows the ClusterControl leader's data
 License:        MIT
@@ -332,6 +332,11 @@ exit 0
 %ghost %attr(0600,root,root) %{_localstatedir}/lib/cmonha-ui/lock
 
 %changelog
+* Mon Jan 04 2027 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.17.0-1
+- Work in unprivileged containers, and answer waiting clients at a reboot.
+- Undo a change on all nodes with "rollback --cluster".
+- See NEWS.md.
+
 * Sun Jan 03 2027 cmonha-ui developers <maintainers@users.noreply.cmonhaui.example> - 0.16.0-1
 - Depend on no more of the host and the network than ClusterControl does.
 - Keep saved passwords private, and note firewall rules that omit our ports.
