@@ -8,6 +8,7 @@
 #include "deploy/systemd.h"
 #include "plan/loaded_files.h"
 #include "programs/xinetd.h"
+#include "vrrp/vrrp_directory.h"
 
 void
 activation_compare(struct activation *activation, const struct plan *used)
@@ -65,6 +66,29 @@ stop(const struct activation *activation, enum service service)
 		return result;
 	readiness_port_free(activation->check_port, READINESS_MS);
 	return xinetd_restore(activation->machine) | result;
+}
+
+/*
+ * keepalived stops before HAProxy, so that the virtual IP fails over while HAProxy
+ * still serves.
+ */
+static int
+stop_unwanted(const struct activation *activation)
+{
+	const bool *wanted = activation->plan->services;
+	const char *root = activation->machine->root;
+	bool ends_haproxy =
+	    !wanted[SERVICE_HAPROXY] && activation->changed[SERVICE_HAPROXY];
+	int result = 0;
+
+	if (ends_haproxy)
+		vrrp_set_haproxy_ending(root, true);
+	for (int i = SERVICES - 1; i >= 0; i--)
+		if (!wanted[i] && activation->changed[i])
+			result |= stop(activation, (enum service)i);
+	if (ends_haproxy)
+		vrrp_set_haproxy_ending(root, false);
+	return result;
 }
 
 /*
@@ -201,14 +225,8 @@ activation_run(const struct activation *activation)
 		systemd_start_unit(service_unit(SERVICE_OLD_PORT_SOCKET));
 	result = activation->units ? systemd_reload_units() : 0;
 	systemd_begin_batch();
-	/*
-	 * Services are stopped first, because xinetd and systemd's socket use the same
-	 * port. keepalived stops before HAProxy, so that the virtual IP fails over
-	 * while HAProxy still serves.
-	 */
-	for (int i = SERVICES - 1; i >= 0; i--)
-		if (!wanted[i] && activation->changed[i])
-			result |= stop(activation, (enum service)i);
+	/* This comes first, because xinetd and systemd's socket use the same port. */
+	result |= stop_unwanted(activation);
 	for (enum service i = 0; i < SERVICES; i++)
 		if (wanted[i] && !service_row(i)->is_helper &&
 		    !(opens_old_port && i == SERVICE_OLD_PORT_SOCKET) &&

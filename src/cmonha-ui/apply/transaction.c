@@ -477,12 +477,14 @@ apply_remove(const struct machine *machine, bool *is_web_ui_restored)
 	drain_intent_end_all(machine->root);
 	web_ui = ccmgr_try_restore(machine, &applied->cluster, false);
 	systemd_begin_batch();
+	vrrp_set_haproxy_ending(machine->root, machine->services);
 	/* keepalived first; xinetd last, when its file is removed. */
 	for (enum service i = SERVICES; i-- > 0;)
 		if (!machine->services)
 			systemd_disable(machine, i);
 		else if (i != SERVICE_XINETD)
 			result |= systemd_stop_or_reload(i);
+	vrrp_set_haproxy_ending(machine->root, false);
 	if (machine->services)
 		systemd_stop_unit(UNIT_TARGET);
 	/* Once more after an error: when the package is gone, nobody can try again. */

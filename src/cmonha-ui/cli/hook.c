@@ -8,6 +8,7 @@
 #include "cli/completion.h"
 #include "cli/debconf.h"
 #include "hooks/downgrade.h"
+#include "hooks/last_answers.h"
 #include "hooks/package_hooks.h"
 #include "hooks/s9s_hook.h"
 #include "hooks/start_failure.h"
@@ -59,6 +60,7 @@ static const struct hook {
     {"resigning", .run = hook_resigning},
     {"resigned", .run = hook_resigned},
     {"leader-starting", .run = hook_leader_starting},
+    {"leader-stopping", .run = hook_leader_stopping},
     {"leader-failed", .run = hook_leader_failed},
     {"ui-changed", .run = hook_ui_changed},
     {"address-loaded", .run = nftables_note_loaded},

@@ -103,13 +103,28 @@ systemd_is_stopped(enum service service)
 	return activity == STOPPED || activity == FAILED;
 }
 
+/* Returns the line of the service's job, or "". The caller frees it. */
+static char *
+read_job(enum service service, int milliseconds)
+{
+	return process_read(
+	    ARGV("systemctl", "list-jobs", "--no-legend", service_unit(service)),
+	    milliseconds);
+}
+
+bool
+systemd_is_ending(enum service service, int milliseconds)
+{
+	AUTO_FREE char *job = read_job(service, milliseconds);
+
+	return strstr(job, " stop ") || strstr(job, " restart ");
+}
+
 /* Looks for a stop job before the state: when the job is gone, the unit has stopped. */
 bool
 systemd_is_withdrawn(enum service service)
 {
-	AUTO_FREE char *job = process_read(
-	    ARGV("systemctl", "list-jobs", "--no-legend", service_unit(service)),
-	    SYSTEMCTL_MS);
+	AUTO_FREE char *job = read_job(service, SYSTEMCTL_MS);
 
 	return strstr(job, " stop ") || find_activity(service_unit(service)) == STOPPED;
 }

@@ -29,6 +29,12 @@ bool systemd_is_stopped(enum service service);
  */
 bool systemd_is_withdrawn(enum service service);
 
+/*
+ * Returns whether a stop or a restart of the service is queued or under way, and false
+ * if systemd does not answer within the time limit.
+ */
+bool systemd_is_ending(enum service service, int milliseconds);
+
 /* Whether systemd starts a unit at boot. A masked unit cannot be started at all. */
 enum systemd_state {
 	SYSTEMD_ENABLED, /* includes static units, and units unknown to systemd */

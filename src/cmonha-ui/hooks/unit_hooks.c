@@ -13,6 +13,7 @@
 #include "deploy/systemd.h"
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/server_state.h"
+#include "hooks/last_answers.h"
 #include "host/drain.h"
 #include "host/inspection_report.h"
 #include "host/restriction.h"
@@ -43,6 +44,8 @@
 /* The units start again after 100 ms, which is too often for this message. */
 #define REFUSAL_MS 1000
 #define RESIGN_MS  3000
+/* A systemd that is slow to list its jobs delays a stop by no more than this. */
+#define JOBS_MS 1000
 /*
  * An election may take this long with nodes that have another cluster file and so wait
  * their turn; see failover/holders.h.
@@ -391,8 +394,13 @@ hook_resigning(const struct machine *machine)
 	struct vrrp_instance instance;
 
 	vrrp_read_instance(machine->root, &instance);
-	if (getenv("MAINPID") && handover_has_peers(&instance))
-		handover_begin(&instance, VRRP_LINGER_SECONDS);
+	if (!getenv("MAINPID") || !handover_has_peers(&instance))
+		return 0;
+	/* Ask now, while this node still serves: after the move, time is short. */
+	if (handover_is_holder(&instance) &&
+	    systemd_is_ending(SERVICE_HAPROXY, JOBS_MS))
+		vrrp_set_haproxy_ending(machine->root, true);
+	handover_begin(&instance, VRRP_LINGER_SECONDS);
 	return 0;
 }
 
@@ -402,7 +410,12 @@ hook_resigned(const struct machine *machine)
 	struct vrrp_instance instance;
 
 	vrrp_read_instance(machine->root, &instance);
-	handover_finish(&instance);
+	if (handover_await_successor(&instance)) {
+		if (vrrp_is_haproxy_ending(machine->root))
+			last_answers_to_users(machine);
+		handover_finish(&instance);
+	}
+	vrrp_set_haproxy_ending(machine->root, false);
 	/* If the watcher stops too, no inspection follows. */
 	handover_end_own_connections(&instance);
 	return 0;

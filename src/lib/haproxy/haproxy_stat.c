@@ -23,7 +23,8 @@ enum column {
 	COLUMN_TRACKED = 31,
 	COLUMN_CHECK = 36,
 	COLUMN_CHECK_CODE = 37,
-	COLUMN_CONNECTS = 84, /* a row may end before this one */
+	COLUMN_MODE = 75, /* a row may end before this one */
+	COLUMN_CONNECTS = 84,
 	COLUMNS,
 };
 
@@ -80,6 +81,8 @@ haproxy_next_server(char **rest, struct haproxy_server *server)
 		    .check =
 			columns[COLUMN_CHECK] + strspn(columns[COLUMN_CHECK], "* "),
 		    .check_code = columns[COLUMN_CHECK_CODE],
+		    .is_http =
+			count > COLUMN_MODE && streq(columns[COLUMN_MODE], "http"),
 		    .since = atoi(columns[COLUMN_SINCE]),
 		    .sessions = atoi(columns[COLUMN_SESSIONS]),
 		    .total = haproxy_count(columns[COLUMN_TOTAL]),

@@ -16,6 +16,7 @@ struct haproxy_server {
 	const char *status;     /* "UP", "UP 1/3", "DOWN", "MAINT", "no check", … */
 	const char *check;      /* of the last health check: "L7OK", … or "" */
 	const char *check_code; /* with which it was answered, or "" */
+	bool is_http;           /* HAProxy reads the requests to it */
 	int since;              /* seconds since the last change of UP and DOWN */
 	int sessions;           /* at the moment */
 	long long total;        /* since this worker has started, those included */

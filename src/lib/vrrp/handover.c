@@ -201,16 +201,22 @@ handover_resign(const char *root, const struct vrrp_instance *instance)
 	return result;
 }
 
+bool
+handover_await_successor(const struct vrrp_instance *instance)
+{
+	if (!lingers(instance) || !wait_until_taken(instance))
+		return false;
+	poll(NULL, 0, IN_FLIGHT_MS);
+	return true;
+}
+
 void
 handover_finish(const struct vrrp_instance *instance)
 {
 	AUTO_FREE struct local_addresses *lingering = list_lingering(instance);
 
-	if (lingering->count && wait_until_taken(instance)) {
-		poll(NULL, 0, IN_FLIGHT_MS);
-		for (size_t i = 0; i < lingering->count; i++)
-			delete_address("", &lingering->at[i]);
-	}
+	FOR_EACH_IN (local, lingering)
+		delete_address("", local);
 }
 
 /*

@@ -33,8 +33,12 @@ int handover_resign(const char *root, const struct vrrp_instance *instance);
 
 /*
  * Waits, while the virtual IPs linger, until another node announces one or this node
- * has taken them again. It then removes them from lo, because a node that stops must
- * attract no clients.
+ * has taken them again. Returns whether that has happened. Until handover_finish(),
+ * what this node sends from them still reaches its clients.
+ */
+bool handover_await_successor(const struct vrrp_instance *instance);
+
+/* Removes the virtual IPs from lo, because a node that stops must attract no clients.
  */
 void handover_finish(const struct vrrp_instance *instance);
 

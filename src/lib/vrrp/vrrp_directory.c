@@ -19,6 +19,7 @@
 #define FITNESS_OLD RUNTIME_DIRECTORY "/haproxy.gone"
 #define PRIORITY    VRRP_DIRECTORY "/priority"
 #define INTERFACE   VRRP_DIRECTORY "/interface"
+#define ENDING      VRRP_DIRECTORY "/haproxy-ending"
 #define LOADED      VRRP_DIRECTORY "/loaded.conf"
 #define MUTED       VRRP_DIRECTORY "/muted.conf" /* keepalived.conf includes it */
 #define CONFIGURED  CONFIG_DIRECTORY "/keepalived.conf"
@@ -81,6 +82,21 @@ vrrp_make_fitness(const char *root)
 	int result = write_line(root, FITNESS, !fit, O_EXCL);
 
 	return write_line(root, FITNESS_OLD, !fit, O_EXCL) < 0 ? -1 : result;
+}
+
+void
+vrrp_set_haproxy_ending(const char *root, bool is_ending)
+{
+	if (!is_ending)
+		file_remove(BELOW(root, ENDING));
+	else if (file_exists(BELOW(root, VRRP_DIRECTORY)))
+		write_line(root, ENDING, 1, 0);
+}
+
+bool
+vrrp_is_haproxy_ending(const char *root)
+{
+	return file_exists(BELOW(root, ENDING));
 }
 
 int

@@ -26,6 +26,13 @@ bool vrrp_is_fit(const char *root);
 int vrrp_make_fitness(const char *root);
 
 /*
+ * Tells the hook that completes the next handover whether HAProxy stops afterwards.
+ * systemd cannot know that if the units are stopped one by one.
+ */
+void vrrp_set_haproxy_ending(const char *root, bool is_ending);
+bool vrrp_is_haproxy_ending(const char *root);
+
+/*
  * Writes the number that keepalived adds to its priority; a missing file counts as 0.
  * Returns 0, or -1 after logging an error.
  */

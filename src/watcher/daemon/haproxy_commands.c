@@ -3,78 +3,11 @@
 #include "daemon/old_workers.h"
 #include "failover/liveness.h"
 #include "haproxy/haproxy_socket.h"
-#include "haproxy/haproxy_stat.h"
+#include "host/server_list.h"
 #include "probes/exclusion.h"
 
 /* The timeout is short, since the watcher has a virtual IP to look after meanwhile. */
 #define COMMAND_MS 100
-
-/* The servers of a report. Their strings are in `copy`. */
-struct server_list {
-	char *copy;
-	struct haproxy_server *at;
-	size_t count;
-};
-
-static void
-server_list_free(struct server_list *list)
-{
-	free(list->copy);
-	free(list->at);
-}
-
-static struct server_list
-list_servers(const struct text *report)
-{
-	struct server_list list = {.copy = copy_string(text_string(report))};
-	char *rest = list.copy;
-	size_t lines = 1;
-
-	for (const char *at = rest; (at = strchr(at, '\n')); at++)
-		lines++;
-	list.at = allocate(lines * sizeof(*list.at));
-	while (haproxy_next_server(&rest, &list.at[list.count]))
-		list.count++;
-	return list;
-}
-
-/*
- * The backend's id is the forward's port, whatever an administrator's template calls
- * it.
- */
-static const char *
-find_backend(const struct server_list *servers, const struct forward *forward)
-{
-	FOR_EACH_IN (server, servers)
-		if (server->backend_id == forward->listen)
-			return server->backend;
-	return NULL;
-}
-
-/*
- * The backend for TLS has no id: its servers track those of the forward's own backend.
- */
-static bool
-tracks(const struct haproxy_server *server, const char *backend)
-{
-	return starts_with(server->tracked, backend) &&
-	       server->tracked[strlen(backend)] == '/';
-}
-
-/* Returns NULL for a backend that an administrator has added. */
-static const struct forward *
-find_forward(const struct cluster *cluster, const struct server_list *servers,
-    const struct haproxy_server *server)
-{
-	FOR_EACH_IN (forward, &cluster->forwards) {
-		const char *backend = find_backend(servers, forward);
-
-		if (backend &&
-		    (streq(server->backend, backend) || tracks(server, backend)))
-			return forward;
-	}
-	return NULL;
-}
 
 /* Sends commands that print nothing when they succeed. */
 static void
@@ -93,13 +26,13 @@ order(const char *words)
 void
 haproxy_commands_forget_nodes(const struct cluster *cluster, const struct text *report)
 {
-	AUTO(server_list) servers = list_servers(report);
+	AUTO(server_list) servers = server_list_parse(report);
 	AUTO(text) words = {0};
 
 	if (!cluster_keeps_users(cluster) || cluster_count(cluster, NODE_PROXY) < 2)
 		return;
 	FOR_EACH_IN (forward, &cluster->forwards) {
-		const char *backend = find_backend(&servers, forward);
+		const char *backend = server_list_backend(&servers, forward);
 
 		if (backend)
 			text_addf(&words, "%sclear table %s", words.length ? ";" : "",
@@ -139,7 +72,7 @@ must_close(const char *backend, const char *name, const void *context)
 
 		if (!streq(server->backend, backend))
 			continue;
-		forward = find_forward(now->cluster, now->servers, server);
+		forward = server_list_forward(now->cluster, now->servers, server);
 		if (forward && streq(server->name, name))
 			return streq(state, "down") || streq(state, "maintenance") ||
 			       (now->is_leaderless &&
@@ -156,7 +89,8 @@ close_gated(const struct situation *now)
 	FOR_EACH_IN (server, now->servers)
 		if (server->sessions &&
 		    is_gated(now->cluster,
-			find_forward(now->cluster, now->servers, server), server))
+			server_list_forward(now->cluster, now->servers, server),
+			server))
 			text_addf(&words, "%sshutdown sessions server %s/%s",
 			    words.length ? ";" : "", server->backend, server->name);
 	if (!words.length)
@@ -170,7 +104,7 @@ void
 haproxy_commands_close_connections(
     const struct cluster *cluster, const struct text *report, bool knows_leader)
 {
-	AUTO(server_list) servers = list_servers(report);
+	AUTO(server_list) servers = server_list_parse(report);
 	struct situation now = {.cluster = cluster, .servers = &servers};
 
 	if (!cluster->cut_sessions)

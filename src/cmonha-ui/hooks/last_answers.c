@@ -1,0 +1,86 @@
+#include "hooks/last_answers.h"
+
+#include <poll.h>
+#include <string.h>
+
+#include "haproxy/haproxy_socket.h"
+#include "host/server_list.h"
+#include "plan/applied.h"
+
+/* This limits all commands to one HAProxy together. */
+#define COMMANDS_MS 400
+/* HAProxy gets this long to pass the errors through its stages, and to send them. */
+#define SEND_MS 50
+/*
+ * The second round is for requests that were between two stages during the first, and
+ * for logins that have gone on to the next node. More would keep the address on lo for
+ * longer, where a TCP keep-alive makes the next holder reset the client.
+ */
+#define ROUNDS 2
+
+/* The row of this server in "show stat" shows that haproxy.cfg has write-stage.cfg. */
+#define WRITE_STAGE   ",page:write,"
+#define LEADER_WRITES "cmonha_ui_leader_write/stage:second"
+
+static bool
+order(const char *root, const char *socket, const char *command, clock_ms_t deadline)
+{
+	AUTO(text) output = {0};
+
+	return haproxy_query(root, socket, command, deadline, &output) == 0;
+}
+
+/*
+ * Returns whether it has ended a request. Some are left alone, because their clients
+ * might repeat a job: a connection that HAProxy cannot read would just be closed, and
+ * without the write stage, as in a template from before 0.10.0 or in a backend of the
+ * administrator, a write request would get status 502.
+ */
+static bool
+end_requests(const char *root, const struct cluster *cluster, clock_ms_t deadline)
+{
+	AUTO(text) report = {0};
+	AUTO(server_list) servers = {0};
+	bool has_ended = false;
+
+	if (haproxy_query(root, HAPROXY_SOCKET, "show stat", deadline, &report) < 0 ||
+	    !strstr(text_string(&report), WRITE_STAGE))
+		return false;
+	servers = server_list_parse(&report);
+	/* Each command has its own line, since all together may exceed HAProxy's
+	 * buffer. */
+	FOR_EACH_IN (server, &servers)
+		if (server->sessions && server->is_http &&
+		    server_list_forward(cluster, &servers, server))
+			has_ended |= order(root, HAPROXY_SOCKET,
+			    FORMAT("shutdown sessions server %s/%s", server->backend,
+				server->name),
+			    deadline);
+	return has_ended;
+}
+
+void
+last_answers_to_users(const struct machine *machine)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	clock_ms_t deadline = clock_now() + COMMANDS_MS;
+
+	for (int round = 0; round < ROUNDS; round++) {
+		if (!end_requests(machine->root, &applied->cluster, deadline))
+			return;
+		poll(NULL, 0, SEND_MS);
+	}
+}
+
+/* With weight 0, a write request that arrives later gets status 503, and is not sent.
+ */
+int
+hook_leader_stopping(const struct machine *machine)
+{
+	if (order(machine->root, LEADER_PORT_SOCKET,
+		"set weight " LEADER_WRITES
+		" 0; shutdown sessions server " LEADER_WRITES,
+		clock_now() + COMMANDS_MS))
+		poll(NULL, 0, SEND_MS);
+	return 0;
+}

@@ -1,0 +1,20 @@
+/*
+ * Answers the requests that wait in a HAProxy which is about to stop. HAProxy would
+ * only close their connections. That reaches no client once the virtual IP has left,
+ * and where it does, some clients repeat their job. So the requests are made to lose
+ * their server, for which the templates have an error that no client retries.
+ *
+ * This is silent, and gives up on a HAProxy that hangs or refuses the commands.
+ */
+#ifndef CMONHA_HOOKS_LAST_ANSWERS_H
+#define CMONHA_HOOKS_LAST_ANSWERS_H
+
+#include "deploy/machine.h"
+
+/* Answers the requests for web UIs. Call it while the virtual IPs linger. */
+void last_answers_to_users(const struct machine *machine);
+
+/* Answers the write requests of the leader port. */
+int hook_leader_stopping(const struct machine *machine);
+
+#endif
