@@ -40,6 +40,7 @@ says out "first apply"
 expect 0 rollback --root "$root"
 says out "generation 1 is now applied"
 says err "cluster.conf differs from the applied file"
+says out "to keep the rollback, run: cp $root/var/lib/cmonha-ui/cluster.conf $root/etc/cmonha-ui/cluster.conf"
 same first.cfg image/etc/cmonha-ui/haproxy.cfg
 same good.conf $in_force
 same second.conf $edited
@@ -65,10 +66,11 @@ for number in 0 6 2147483647; do
 	expect 69 rollback $number --root "$root"
 	says err "there is no generation $number"
 done
-for words in x 1x ../1 99999999999 "1 2" "--list 1" "--list --force"; do
+for words in x 1x ../1 99999999999 "1 2" "--list 1" "--list --force" --cluster --dry-run --overwrite "--skip cc1"; do
 	# shellcheck disable=SC2086 # one or two words
 	expect 64 rollback $words --root "$root"
 done
+expect 64 rollback --cluster --list
 ln -s "$here/good.conf" $generations/1/defaults.conf
 expect 69 rollback 1 --root "$root"
 says err "outside of"

@@ -42,6 +42,7 @@ note_files
 spoil cc2
 everywhere 69
 are_restored
+says err 'nothing needs to be rolled back'
 lacks err 'under sudo'
 
 # The link goes, but neither its target nor a certificate that has not been sent as a file.
@@ -83,6 +84,7 @@ types 0 cc2 "echo '# a draft' >>$CONF"
 edit 20
 spoil cc2 "rm $CONF; mkdir $CONF"
 everywhere 70
+lacks err 'nothing needs to be rolled back'
 types 0 cc2 "grep -rx '# a draft' /var/lib/cmonha-ui/replaced"
 
 # A program that exits with the number of ENOENT is installed all the same.

@@ -194,6 +194,8 @@ def pins(status, pattern, *pin):
 NO_NETWORK = "systemd-run -q --wait --pipe -p RestrictAddressFamilies=AF_UNIX"
 IN_NEW_DIRECTORY = "(cd $(mktemp -d -p /run) && trap 'rm -r $PWD' EXIT && {})"
 MONITORING = "cmonha-ui status --cluster --monitoring"
+PREVIEW_ROLLBACK = ("cmonha-ui rollback --cluster --dry-run --skip cc2 --skip=cc3"
+                    " $(readlink /etc/cmonha-ui/generations/current)")
 CLI = {
     "cmonha-ui check --live": does("cmonha-ui check --live", "no errors"),
     "cmonha-ui diff": does("cmonha-ui diff"),
@@ -207,6 +209,10 @@ CLI = {
     "cmonha-ui apply --wait": does("cmonha-ui apply --wait"),
     "cmonha-ui apply --defer": does("cmonha-ui apply --defer"),
     "cmonha-ui apply --upgrade": does("cmonha-ui apply --upgrade"),
+    "cmonha-ui rollback --cluster": does(PREVIEW_ROLLBACK, "the cluster file of this node's generation "),
+    "cmonha-ui rollback --skip NODE": does(PREVIEW_ROLLBACK, r"^cc1: (?!(.|\n)*^cc[23]: )"),
+    "cmonha-ui rollback --overwrite": does(PREVIEW_ROLLBACK + " --overwrite", "^cc1: "),
+    "cmonha-ui rollback --dry-run": does(PREVIEW_ROLLBACK, "^would send "),
     "cmonha-ui status": does("cmonha-ui status", "^node cc1, "),
     "cmonha-ui status --cluster": does("cmonha-ui status --cluster", "^cc1 +leader +leader ", 1),
     "cmonha-ui verify": verified("^ok: .* answers 200 "),

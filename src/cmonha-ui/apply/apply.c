@@ -284,7 +284,9 @@ record(const struct run *run, int64_t time, bool has_failed)
 {
 	const struct apply_request *request = run->request;
 	const char *self = run->context->self->name;
-	bool is_rollback = request->source == APPLY_GENERATION;
+	bool is_rollback = request->source == APPLY_GENERATION || request->is_rollback;
+	/* The number that "rollback --cluster" has chosen is valid on one node only. */
+	int generation = is_rollback ? run->generation : run->made;
 	json_auto_t *event = event_log_make(has_failed    ? "apply-failed"
 					    : is_rollback ? "rollback"
 							  : "apply",
@@ -293,9 +295,8 @@ record(const struct run *run, int64_t time, bool has_failed)
 	if (*run->context->machine.root || !run->has_systemd)
 		return;
 	member_set_integer(event, "time_ms", time);
-	if (run->made)
-		member_set_integer(
-		    event, "generation", is_rollback ? run->generation : run->made);
+	if (run->made && generation)
+		member_set_integer(event, "generation", generation);
 	event_log_set_text(event, "change", run->change.data);
 	event_log_set_text(
 	    event, "author", request->trigger ? NULL : event_log_author());
@@ -351,6 +352,20 @@ switch_and_record(struct run *run)
 	return result;
 }
 
+/* After a rollback, "apply --cluster" would send the edit that was just undone. */
+static void
+report_peers(const struct run *run)
+{
+	const struct context *context = run->context;
+	const char *self = context->self->name;
+
+	if (peers_report_behind(&context->cluster, &context->facts.rollout) &&
+	    run->request->source == APPLY_EDITED)
+		log_info(
+		    "\"cmonha-ui history\" shows who has changed what. If the file of %s is the right one, apply the same file on the other nodes, or run \"cmonha-ui apply --cluster\" on %s",
+		    self, self);
+}
+
 static int
 switch_over(struct run *run)
 {
@@ -374,11 +389,14 @@ switch_over(struct run *run)
 	if (machine->services)
 		start_helpers(run);
 	if (advises && !run->request->is_part_of_all)
-		peers_report_behind(&context->cluster, &context->facts.rollout);
+		report_peers(run);
 	return 0;
 }
 
-/* So that status does not advise applying the same mistake again. */
+/*
+ * By this record status does not advise applying the same mistake again, and "rollback
+ * --cluster" continues a rollback instead of undoing it.
+ */
 static void
 note_rollback(const struct run *run)
 {
@@ -387,10 +405,8 @@ note_rollback(const struct run *run)
 
 	if (run->request->source == APPLY_APPLIED)
 		return;
-	edited.wanted =
-	    run->request->source == APPLY_GENERATION &&
-	    file_read_below(machine->root, CLUSTER_FILE, &edited.content) == 0 &&
-	    !text_equal(&edited.content, &run->context->source);
+	edited.wanted = run->request->source == APPLY_GENERATION;
+	file_read_below(machine->root, CLUSTER_FILE, &edited.content);
 	managed_file_write(machine, ROLLED_BACK_FILE, &edited);
 }
 
@@ -428,6 +444,19 @@ print_url(const struct context *context)
 		printf("the UI is at %s\n", json_string_value(json_array_get(urls, 0)));
 }
 
+/* The next apply would bring back what was rolled back. */
+static void
+print_way_to_keep(const struct context *context)
+{
+	const char *root = context->machine.root;
+
+	if (context->machine.services && context->cluster.node_count > 1)
+		puts("to roll back all nodes, run: cmonha-ui rollback --cluster");
+	else if (!cluster_is_applied(root, BELOW(root, CLUSTER_FILE)))
+		printf("to keep the rollback, run: cp %s %s\n",
+		    BELOW(root, CLUSTER_FILE_APPLIED), BELOW(root, CLUSTER_FILE));
+}
+
 static int
 conclude(const struct run *run)
 {
@@ -443,11 +472,8 @@ conclude(const struct run *run)
 		    run->generation);
 	if (source != APPLY_EDITED)
 		context_report_edit(context);
-	/* Each node numbers its own generations, so it is the file that travels. */
-	if (source == APPLY_GENERATION && context->machine.services &&
-	    context->cluster.node_count > 1)
-		puts("to roll back all nodes, run: cp " CLUSTER_FILE_APPLIED
-		     " " CLUSTER_FILE " && cmonha-ui apply --cluster");
+	if (source == APPLY_GENERATION)
+		print_way_to_keep(context);
 	if (run->request->address == ADDRESS_AWAITED)
 		log_info("applied for node %s", context->self->name);
 	if (source == APPLY_EDITED && context->machine.services)

@@ -33,6 +33,7 @@ struct apply_request {
 	bool files_only;      /* nothing is started or reloaded */
 	bool skips_preflight; /* APPLY_APPLIED always does */
 	bool is_part_of_all;  /* of `apply --cluster`, which sees to the other nodes */
+	bool is_rollback;     /* the edited file was sent by `rollback --cluster` */
 };
 
 /* Returns an exit status; unless that is 0, after a message. */

@@ -174,10 +174,11 @@ peers_report_leaving(const struct machine *machine, const struct cluster *cluste
 	}
 }
 
-void
+bool
 peers_report_behind(const struct cluster *cluster, const struct rollout *rollout)
 {
 	AUTO_ANSWERS(answers);
+	bool is_any_behind = false;
 
 	if (rollout->port)
 		log_info(
@@ -185,18 +186,16 @@ peers_report_behind(const struct cluster *cluster, const struct rollout *rollout
 		    rollout->port);
 	query_nodes(cluster, QUERY_MS, -1, answers);
 	for (size_t i = 0; i < cluster->node_count; i++) {
-		const char *name = cluster->nodes[i].name;
+		const json_t *status = answers[i].status;
 
-		if (answers[i].refused)
-			log_info(
-			    "%s does not know this node yet: apply the same file there",
-			    name);
-		else if (answers[i].status &&
-			 !member_is(answers[i].status, "checksum", cluster->checksum) &&
-			 !member_is(answers[i].status, "settings", cluster->settings))
-			log_info(
-			    "%s has another cluster file: apply the same file there, or run "
-			    "\"cmonha-ui apply --cluster\"",
-			    name);
+		if (!runs(&answers[i]) ||
+		    member_is(status, "checksum", cluster->checksum) ||
+		    member_is(status, "settings", cluster->settings))
+			continue;
+		log_info("%s %s", cluster->nodes[i].name,
+		    answers[i].refused ? "does not know this node yet"
+				       : "has another cluster file");
+		is_any_behind = true;
 	}
+	return is_any_behind;
 }

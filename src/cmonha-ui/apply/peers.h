@@ -29,7 +29,10 @@ int peers_await_rollout(const struct machine *machine);
 void peers_report_leaving(const struct machine *machine, const struct cluster *cluster,
     const struct node *self);
 
-/* Logs advice about the nodes that have another file. It is called after the apply. */
-void peers_report_behind(const struct cluster *cluster, const struct rollout *rollout);
+/*
+ * Logs which nodes have another file, and returns whether there are any. It is called
+ * after the apply.
+ */
+bool peers_report_behind(const struct cluster *cluster, const struct rollout *rollout);
 
 #endif

@@ -4,6 +4,7 @@
 #include "apply/generation.h"
 #include "base/file.h"
 #include "deploy/managed_file.h"
+#include "plan/applied.h"
 
 /* The part of a change that a rollback leaves in force. */
 struct remainder {
@@ -98,18 +99,20 @@ find_remainder(
 		text_add_item(&remainder->files, "stats.passwords");
 }
 
-/* `more` continues the commands that restore the templates. */
+/*
+ * The advice names `number`, the generation whose cluster file is to stay, because
+ * "apply --cluster" would also send an edit or the change that is rolled back.
+ */
 static void
-report_remainder(
-    const struct remainder *remainder, const char *extent, const char *more)
+report_remainder(const struct remainder *remainder, const char *extent, int number)
 {
 	log_warnx(
-	    "the last change was %s to %s, which a rollback keeps. To undo that, %srun: %s%scmonha-ui apply --cluster",
+	    "the last change was %s to %s, which a rollback keeps. To undo that, %srun: %scmonha-ui rollback --cluster %d",
 	    extent, remainder->files.data,
 	    remainder->has_passwords ? "write the former passwords into " PASSWORDS_FILE
 				       ", and "
 				     : "",
-	    text_string(&remainder->commands), more);
+	    text_string(&remainder->commands), number);
 }
 
 /* Returns the latest generation before `number` that was not aborted, or -1. */
@@ -124,14 +127,53 @@ find_previous(const struct machine *machine, int number)
 	return -1;
 }
 
+/* Returns whether the file was written after the generation. */
+static bool
+is_later(const struct machine *machine, const char *path, int number)
+{
+	const char *made = GENERATION_FILE(number, "cluster.conf");
+	struct stat file, generation;
+
+	return *path && stat(BELOW(machine->root, path), &file) == 0 &&
+	       stat(BELOW(machine->root, made), &generation) == 0 &&
+	       file.st_mtime > generation.st_mtime;
+}
+
+/*
+ * Returns why the administrator may not want all nodes to undo the change from the
+ * generation `earlier` to `later`, or NULL. Another administrator may have undone a
+ * change already, and what came after a change is more likely to be meant.
+ */
+static const char *
+find_doubt(const struct machine *machine, int earlier, int later, int current)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+
+	for (int before = earlier; (before = find_previous(machine, before)) >= 0;)
+		if (!differs(machine, before, current, "cluster.conf"))
+			return "the last change was itself a return to an earlier file";
+	for (int number = later + 1; number < current; number++)
+		if (changelog_is_aborted(machine, number) &&
+		    differs(machine, earlier, number, "cluster.conf"))
+			return "the last attempt at a change was aborted, and needs no rollback";
+	if (!cluster_is_applied(machine->root, BELOW(machine->root, CLUSTER_FILE)))
+		return CLUSTER_FILE " has an edit that is not applied";
+	/* A node that is no proxy serves no certificate. */
+	if (is_later(machine, SERVED_CERTIFICATE, later) ||
+	    is_later(machine, applied->cluster.certificate, later))
+		return "the certificate is newer than the last change, and a rollback keeps it";
+	return NULL;
+}
+
 /*
  * Upgrades and repairs make generations in which the administrator has changed nothing.
  */
 static int
-choose_latest(const struct machine *machine, int later)
+choose_latest(const struct machine *machine, int current, bool is_for_all)
 {
 	AUTO(remainder) remainder = {0};
-	int earlier;
+	int earlier, later = current;
+	const char *doubt;
 
 	for (; (earlier = find_previous(machine, later)) >= 0 &&
 	       !differs(machine, earlier, later, "cluster.conf");
@@ -139,20 +181,26 @@ choose_latest(const struct machine *machine, int later)
 		if (!remainder.files.length)
 			find_remainder(machine, earlier, later, &remainder);
 	if (remainder.files.length) {
-		report_remainder(&remainder, "only", "");
+		report_remainder(&remainder, "only", current);
 		if (earlier >= 0)
 			log_info(
-			    "nothing was changed; to return to the older cluster file instead, run: cmonha-ui rollback %d",
-			    earlier);
+			    "nothing was changed; to return to the older cluster file instead, run: cmonha-ui rollback %s%d",
+			    is_for_all ? "--cluster " : "", earlier);
 		return -1;
 	}
 	if (earlier < 0)
 		return log_warnx(
 		    "no earlier generation has another cluster file; " ROLLBACK_SEE_LIST);
+	doubt = is_for_all ? find_doubt(machine, earlier, later, current) : NULL;
+	if (doubt)
+		return log_warnx(
+		    "%s, so the command needs a number; " ROLLBACK_SEE_LIST "\n"
+		    "generation %d is in force here, and generation %d was in force before the last change\n"
+		    "to give all nodes the cluster file of one of them, run \"cmonha-ui rollback --cluster NUMBER\" here",
+		    doubt, current, earlier);
 	find_remainder(machine, earlier, later, &remainder);
 	if (remainder.files.length)
-		report_remainder(&remainder, "also",
-		    "cp " CLUSTER_FILE_APPLIED " " CLUSTER_FILE " && ");
+		report_remainder(&remainder, "also", earlier);
 	return earlier;
 }
 
@@ -162,9 +210,21 @@ rollback_target_choose(const struct machine *machine, int wanted)
 	int current = generation_number(machine, CURRENT_LINK, 0);
 
 	if (wanted == ROLLBACK_LATEST)
-		return choose_latest(machine, current);
+		return choose_latest(machine, current, false);
 	if (wanted > current || !has_file(machine, wanted, "cluster.conf"))
 		return log_warnx(
 		    "there is no generation %d; " ROLLBACK_SEE_LIST, wanted);
 	return wanted;
+}
+
+int
+rollback_target_choose_for_all(const struct machine *machine, int wanted)
+{
+	int current = generation_number(machine, CURRENT_LINK, 0);
+
+	if (wanted != ROLLBACK_LATEST)
+		return rollback_target_choose(machine, wanted);
+	if (machine_has(machine, ROLLED_BACK_FILE))
+		return rollback_target_choose(machine, current);
+	return choose_latest(machine, current, true);
 }

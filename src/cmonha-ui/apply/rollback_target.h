@@ -17,4 +17,11 @@
  */
 int rollback_target_choose(const struct machine *machine, int wanted);
 
+/*
+ * Does the same for a rollback of all nodes. After a rollback of this node alone,
+ * ROLLBACK_LATEST is the generation in force. Otherwise it is refused if the
+ * administrator may mean something else than the last change of the cluster file.
+ */
+int rollback_target_choose_for_all(const struct machine *machine, int wanted);
+
 #endif

@@ -34,6 +34,17 @@ reject_combinations(const struct arguments *arguments)
 }
 
 int
+command_apply_to_all(const struct arguments *arguments, const int *generation)
+{
+	return remote_apply(&(struct remote_request){.skipped = arguments->skipped.at,
+	    .skipped_count = arguments->skipped.count,
+	    .dry_run = arguments->dry_run,
+	    .overwrites = arguments->overwrite,
+	    .skips_preflight = arguments->force,
+	    .generation = generation});
+}
+
+int
 command_apply(const struct arguments *arguments)
 {
 	struct apply_request request = {.inputs = arguments->inputs,
@@ -46,12 +57,7 @@ command_apply(const struct arguments *arguments)
 	if (status)
 		return status;
 	if (arguments->cluster)
-		return remote_apply(
-		    &(struct remote_request){.skipped = arguments->skipped.at,
-			.skipped_count = arguments->skipped.count,
-			.dry_run = arguments->dry_run,
-			.overwrites = arguments->overwrite,
-			.skips_preflight = arguments->force});
+		return command_apply_to_all(arguments, NULL);
 	if (arguments->dry_run) {
 		status = command_diff(arguments);
 		/* Differences do not count as a failure. */

@@ -63,6 +63,12 @@ int command_hook(const struct arguments *arguments);
 int command_help(const struct arguments *arguments);
 int command_version(const struct arguments *arguments);
 
+/*
+ * Runs "apply --cluster" with the command's options. `generation` is NULL, or that of
+ * "rollback --cluster".
+ */
+int command_apply_to_all(const struct arguments *arguments, const int *generation);
+
 /* Prints the help of one command. */
 void help_print_command(const struct command *command);
 

@@ -16,6 +16,8 @@
 #define NODE      {"node", OPTION(VALUE, inputs.node, "NAME"), "act as this node (default: found by address)"}
 #define ROOT      {"root", OPTION(VALUE, inputs.root, "DIR"), "work on the files below DIR, e.g. an image being built"}
 #define TEMPLATES {"templates", OPTION(VALUE, inputs.templates, "DIR"), "use the templates in DIR before the packaged ones"}
+#define SKIP      {"skip", OPTION(REPEATED, skipped, "NODE"), "with --cluster, leave this node out"}
+#define OVERWRITE {"overwrite", FLAG(overwrite), "with --cluster, even if another node has later files"}
 /* clang-format on */
 
 static const struct option_row no_options[] = {{0}};
@@ -47,9 +49,7 @@ static const struct option_row diff_options[] = {CONFIG, NODE, ROOT, TEMPLATES, 
 
 static const struct option_row apply_options[] = {
     {"cluster", FLAG(cluster), "copy the files to all nodes by ssh, and apply them"},
-    {"skip", OPTION(REPEATED, skipped, "NODE"), "with --cluster, leave this node out"},
-    {"overwrite", FLAG(overwrite),
-	"with --cluster, even if another node has later files"},
+    SKIP, OVERWRITE,
     {"dry-run", FLAG(dry_run), "show what would change, and change nothing"},
     {"force", FLAG(force), "skip the checks of this host (see check --live)"},
     {"no-start", FLAG(no_start), "enable the units, but do not start or reload them"},
@@ -60,6 +60,9 @@ static const struct option_row apply_options[] = {
 
 static const struct option_row rollback_options[] = {
     {"list", FLAG(list), "list the generations, and change nothing"},
+    {"cluster", FLAG(cluster), "copy that cluster file to all nodes, and apply it"},
+    SKIP, OVERWRITE,
+    {"dry-run", FLAG(dry_run), "with --cluster, only show what would change"},
     {"force", FLAG(force), "skip the checks of this host (see check --live)"}, ROOT,
     {0}};
 
@@ -131,8 +134,8 @@ const struct command commands[] = {
 	"a drain acts on the node where it runs"},
     {"undrain", "", 0, "let this node take users again", command_undrain, no_options,
 	GROUP_MAINTAIN, "undrain acts on the node where it runs"},
-    {"rollback", "[NUMBER]", 1, "apply an earlier cluster file again", command_rollback,
-	rollback_options, GROUP_MAINTAIN, NULL},
+    {"rollback", "[NUMBER]", 1, "return this node, or all, to an earlier cluster file",
+	command_rollback, rollback_options, GROUP_MAINTAIN, NULL},
     {"retry-s9s", "", 0, "try the login of s9s again, after CMON has refused it",
 	command_retry_s9s, no_options, GROUP_MAINTAIN,
 	"retry-s9s acts on the node where it runs"},

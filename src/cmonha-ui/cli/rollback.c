@@ -43,6 +43,12 @@ command_rollback(const struct arguments *arguments)
 
 	if (arguments->list && (arguments->words.count || arguments->force))
 		return usage_error("rollback", "--list excludes NUMBER and --force");
+	if (arguments->cluster && (arguments->list || arguments->inputs.root))
+		return usage_error("rollback", "--cluster excludes --list and --root");
+	if (!arguments->cluster &&
+	    (arguments->skipped.count || arguments->overwrite || arguments->dry_run))
+		return usage_error(
+		    "rollback", "--dry-run, --overwrite and --skip need --cluster");
 	if (arguments->words.count &&
 	    value_number(arguments->words.at[0], 0, INT_MAX, &wanted))
 		return usage_error("rollback",
@@ -54,5 +60,7 @@ command_rollback(const struct arguments *arguments)
 		return print_list(&context->machine);
 	}
 	request.generation = (int)wanted;
+	if (arguments->cluster)
+		return command_apply_to_all(arguments, &request.generation);
 	return apply_run(&request);
 }

@@ -7,6 +7,8 @@
 #include <sysexits.h>
 #include <time.h>
 
+#include "apply/generation.h"
+#include "apply/rollback_target.h"
 #include "base/member.h"
 #include "base/network.h"
 #include "base/process.h"
@@ -79,6 +81,21 @@ acquire_lock(struct agent *agent, const json_t *request, json_t *reply)
 	return 0;
 }
 
+/* Selects the cluster file that a rollback sends. The nodes judge it as an edit. */
+static int
+choose_generation(struct context *context, const json_t *request, json_t *reply)
+{
+	int number = rollback_target_choose_for_all(
+	    &context->machine, (int)member_integer(request, "generation"));
+
+	if (number < 0)
+		return EX_UNAVAILABLE;
+	free(context->file);
+	context->file = copy_string(GENERATION_FILE(number, "cluster.conf"));
+	member_set_integer(reply, "generation", number);
+	return 0;
+}
+
 static int
 export_files(struct agent *agent, const json_t *request, json_t *reply)
 {
@@ -88,13 +105,17 @@ export_files(struct agent *agent, const json_t *request, json_t *reply)
 	json_auto_t *lineage = lineage_read(agent->machine);
 	json_auto_t *in_force = lineage_observe(agent->machine);
 	json_auto_t *packed = NULL;
-	int status;
+	int status = 0;
 
 	context->report = &known;
-	status = context_read(context);
+	if (member(request, "generation"))
+		status = choose_generation(context, request, reply);
+	if (status == 0)
+		status = context_read(context);
 	if (status)
 		return status;
-	if (bundle_collect(&context->cluster, agent->machine, &files) < 0)
+	if (bundle_collect(context->file, &context->cluster, agent->machine, &files) <
+	    0)
 		return EX_CONFIG;
 	if (bundle_make_passwords(&files))
 		log_info("there is no " PASSWORDS_FILE
@@ -127,7 +148,8 @@ make_request(const json_t *request)
 {
 	return (struct apply_request){.inputs.node = member_string(request, "node"),
 	    .skips_preflight = member_is_true(request, "force"),
-	    .is_part_of_all = true};
+	    .is_part_of_all = true,
+	    .is_rollback = member_is_true(request, "rollback")};
 }
 
 static int

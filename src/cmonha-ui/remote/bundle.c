@@ -74,8 +74,8 @@ bundle_read(
 }
 
 int
-bundle_collect(
-    const struct cluster *cluster, const struct machine *machine, struct bundle *bundle)
+bundle_collect(const char *cluster_file, const struct cluster *cluster,
+    const struct machine *machine, struct bundle *bundle)
 {
 	AUTO(certificate_source) source = {0};
 	AUTO(bundle) names = {0};
@@ -95,7 +95,11 @@ bundle_collect(
 		is_own &= starts_with(*path, CONFIG_DIRECTORY "/");
 	FOR_EACH (path, source.files, is_own ? source.file_count : 0)
 		add(&names, BUNDLE_CERTIFICATE, *path);
-	return bundle_read(&names, machine, bundle);
+	if (bundle_read(&names, machine, bundle) < 0)
+		return -1;
+	/* A rollback sends an earlier file under the name of the edited one. */
+	text_clear(&bundle->at[0].file.content);
+	return managed_file_read(machine, cluster_file, &bundle->at[0].file);
 }
 
 /*

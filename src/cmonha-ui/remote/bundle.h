@@ -45,12 +45,12 @@ struct bundle {
 };
 
 /*
- * Reads the files that `cluster` implies from the machine. Returns 0, or -1 after
- * logging an error, also if the certificate is not valid. Free the bundle in both
- * cases.
+ * Makes a bundle of the cluster file at `cluster_file`, which has been parsed into
+ * `cluster`, and of the machine's files that it implies. Returns 0, or -1 after logging
+ * an error, also if the certificate is not valid. Free the bundle in both cases.
  */
-int bundle_collect(const struct cluster *cluster, const struct machine *machine,
-    struct bundle *bundle);
+int bundle_collect(const char *cluster_file, const struct cluster *cluster,
+    const struct machine *machine, struct bundle *bundle);
 void bundle_free(struct bundle *bundle);
 
 /*

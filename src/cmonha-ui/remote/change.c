@@ -14,6 +14,7 @@
 #include "deploy/provenance.h"
 #include "host/event_log.h"
 #include "plan/applied.h"
+#include "programs/served_certificate.h"
 
 static int
 is_visible(const struct dirent *entry)
@@ -54,6 +55,23 @@ make_directory(struct change *change)
 		   : 0;
 }
 
+static bool
+is_in_force(const struct machine *machine, const struct bundle_file *present)
+{
+	const struct text *content = &present->file.content;
+	AUTO_SECRET applied = {0};
+
+	if (present->kind == BUNDLE_CERTIFICATE) {
+		AUTO_X509 *leaf = pem_read_leaf(content);
+		AUTO_X509 *served = served_certificate_read(machine);
+
+		/* A separate key goes with its certificate. */
+		return !leaf || !served || X509_cmp(leaf, served) == 0;
+	}
+	return lineage_read_applied(machine, bundle_file_name(present), &applied) &&
+	       text_equal(&applied, content);
+}
+
 /*
  * Returns why somebody is likely to miss the replaced file, or NULL if its copy is not
  * worth a message.
@@ -62,15 +80,12 @@ static const char *
 describe_loss(const struct machine *machine, const struct bundle_file *present,
     const struct bundle_file *next)
 {
-	AUTO(plan_file) applied = {0};
-
 	if (!next->file.wanted)
 		return "is removed, because the node that sent the files has none";
-	if (present->kind != BUNDLE_CLUSTER && present->kind != BUNDLE_TEMPLATE)
+	if (is_in_force(machine, present))
 		return NULL;
-	if (bundle_file_read_applied(present, machine, &applied) &&
-	    bundle_file_equal(&applied, &present->file))
-		return NULL;
+	if (applied_was_rolled_back(machine->root, &present->file.content))
+		return "had the edit that was rolled back";
 	return "had edits that were never applied";
 }
 
@@ -136,7 +151,8 @@ note_present(
 		return status;
 	if (recovery_run(machine, WHOLE_SCOPE) == RECOVERY_FAILED ||
 	    bundle_read(bundle, machine, &change->before) < 0 ||
-	    managed_file_read(machine, LINEAGE_FILE, &change->lineage) < 0)
+	    managed_file_read(machine, LINEAGE_FILE, &change->lineage) < 0 ||
+	    managed_file_read(machine, ROLLED_BACK_FILE, &change->rolled_back) < 0)
 		return EX_UNAVAILABLE;
 	lineage_read_applied(machine, LINEAGE_CERTIFICATE, &change->served);
 	change->generation = generation_number(machine, CURRENT_LINK, 0);
@@ -157,6 +173,7 @@ change_make(struct change *change, const struct bundle *bundle, const json_t *li
 	if (status)
 		return status;
 	change->is_made = true;
+	change->is_rollback = request->is_rollback;
 	if (keep_replaced(change, &machine, bundle) < 0 ||
 	    bundle_write(bundle, &machine) < 0)
 		return EX_CANTCREAT;
@@ -202,9 +219,12 @@ restore_plan(const struct change *change, const struct machine *machine)
 	if (apply_way_back(change, machine) < 0)
 		return -1;
 	managed_file_write(machine, LINEAGE_FILE, &change->lineage);
+	managed_file_write(machine, ROLLED_BACK_FILE, &change->rolled_back);
 	member_set_integer(event, "generation", change->generation);
 	event_log_set_text(event, "author", event_log_author());
-	event_log_set_text(event, "reason", "apply --cluster was given up");
+	event_log_set_text(event, "reason",
+	    change->is_rollback ? "rollback --cluster was given up"
+				: "apply --cluster was given up");
 	if (from != change->generation)
 		event_log_record(event, &change->previous->self->address);
 	return 0;
@@ -278,6 +298,7 @@ change_free(struct change *change)
 	bundle_free(&change->before);
 	pem_free_secret(&change->served);
 	plan_file_free(&change->lineage);
+	plan_file_free(&change->rolled_back);
 	free(change->kept);
 	context_release(&change->previous);
 	*change = (struct change){0};

@@ -20,7 +20,9 @@ struct change {
 	int generation;           /* the generation that was in force */
 	struct text served;       /* the certificate that was served; may be empty */
 	struct plan_file lineage; /* the previous lineage file */
+	struct plan_file rolled_back; /* the previous ROLLED_BACK_FILE */
 	bool was_applied, was_pending;
+	bool is_rollback;         /* of `rollback --cluster` */
 	struct context *previous; /* the plan that was in force; NULL if unknown */
 };
 

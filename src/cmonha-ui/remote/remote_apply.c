@@ -6,11 +6,13 @@
 #include <sysexits.h>
 
 #include "apply/context.h"
+#include "apply/generation.h"
 #include "apply/users_served.h"
 #include "base/member.h"
 #include "base/process.h"
 #include "plan/applied.h"
 #include "remote/agreement.h"
+#include "remote/change.h"
 #include "remote/dry_run.h"
 #include "remote/session.h"
 #include "remote/ssh_route.h"
@@ -48,6 +50,7 @@ struct target {
 struct remote_run {
 	const struct remote_request *request;
 	struct context *context;
+	int generation;           /* that a rollback sends; 0 in an apply */
 	struct problems warnings; /* the file's warnings, which all nodes repeat */
 	struct sessions sessions;
 	struct session *local;
@@ -128,8 +131,13 @@ print_messages(
 
 	channel_decode(member(reply, "messages"), &messages);
 	FOR_EACH_WORD (line, text_string(&messages), "\n") {
-		if (told && (json_object_get(told, line) ||
-				strstr(text_string(&run->warnings.lines), line)))
+		/* The file of a rollback is in another directory on this host. */
+		size_t directory =
+		    starts_with(line, CLUSTER_FILE) ? strlen(CONFIG_DIRECTORY) : 0;
+
+		if (told &&
+		    (json_object_get(told, line) ||
+			strstr(text_string(&run->warnings.lines), line + directory)))
 			continue;
 		json_object_set_new_nocheck(told, line, json_true());
 		fprintf(stderr, "%s: ", name);
@@ -291,6 +299,61 @@ connect_all(struct remote_run *run)
 	return lock(run, run->local);
 }
 
+static json_t *
+ask_for_files(struct remote_run *run, struct session *session)
+{
+	json_auto_t *request =
+	    json_pack("{s:s, s:b}", "step", "export", "dry_run", run->request->dry_run);
+
+	if (run->request->generation)
+		member_set_integer(request, "generation", *run->request->generation);
+	return session_ask(&run->sessions, session, request, SHORT_STEP_MS);
+}
+
+/*
+ * The generation's file names the nodes, but only root can choose the generation. The
+ * agent chooses again when all nodes are locked, and its notes are printed then.
+ */
+static int
+choose_generation(struct remote_run *run)
+{
+	struct session *session = session_open(&run->sessions, "this host", NULL);
+	int status = lock(run, session);
+	json_auto_t *reply = status ? NULL : ask_for_files(run, session);
+
+	if (status)
+		return status;
+	if (!member(reply, "files"))
+		return report_reply(run, session, reply, NULL);
+	/* All operators must lock the nodes in the same order. */
+	sessions_free(&run->sessions);
+	run->generation = (int)member_integer(reply, "generation");
+	free(run->context->file);
+	run->context->file =
+	    copy_string(GENERATION_FILE(run->generation, "cluster.conf"));
+	printf(
+	    "%s the cluster file of this node's generation %d; on each node, " REPLACED_DIRECTORY
+	    " keeps the files that are replaced\n",
+	    run->request->dry_run ? "would send" : "sending", run->generation);
+	return 0;
+}
+
+/* Reads the cluster file that is to be sent, and prints its warnings. */
+static int
+read_file(struct remote_run *run)
+{
+	struct context *context = run->context;
+	int status;
+
+	run->warnings.file = context->file;
+	context->report = &run->warnings;
+	status = context_read(context);
+	if (status == 0)
+		short_pause_check(&context->cluster, &run->warnings);
+	fputs(text_string(&run->warnings.lines), stderr);
+	return status;
+}
+
 /*
  * Gets this host's files from its agent. Call this only with the locks held, so that no
  * other operator can replace the files.
@@ -298,10 +361,7 @@ connect_all(struct remote_run *run)
 static int
 export_files(struct remote_run *run, json_t **files)
 {
-	json_auto_t *request =
-	    json_pack("{s:s, s:b}", "step", "export", "dry_run", run->request->dry_run);
-	json_auto_t *reply =
-	    session_ask(&run->sessions, run->local, request, SHORT_STEP_MS);
+	json_auto_t *reply = ask_for_files(run, run->local);
 	int status = report_reply(run, run->local, reply, NULL);
 	AUTO(text) source = {0};
 
@@ -340,9 +400,10 @@ judge_conflicts(const struct remote_run *run)
 	}
 	if (!ahead.length || run->request->overwrites)
 		return 0;
-	log_warnx("this host is behind %s; run the command there, or take the "
-		  "differences into the files here and add --overwrite",
-	    ahead.data);
+	log_warnx("this host is behind %s; %s", ahead.data,
+	    run->generation
+		? "to undo only the last change, run \"cmonha-ui rollback --cluster\" there; to discard all these differences, add --overwrite"
+		: "if those changes are wanted, run the command there, or take them into the files here and add --overwrite");
 	return EX_CONFIG;
 }
 
@@ -366,10 +427,11 @@ check_all(struct remote_run *run)
 		return status;
 	FOR_EACH_IN (target, run) {
 		json_auto_t *request =
-		    json_pack("{s:s, s:s, s:O, s:O?, s:b, s:b, s:O*}", "step", "check",
-			"node", target->node->name, "files", files, "lineage",
+		    json_pack("{s:s, s:s, s:O, s:O?, s:b, s:b, s:b, s:O*}", "step",
+			"check", "node", target->node->name, "files", files, "lineage",
 			run->lineage, "force", run->request->skips_preflight, "dry_run",
-			run->request->dry_run, "originals", run->originals);
+			run->request->dry_run, "rollback", run->generation != 0,
+			"originals", run->originals);
 		int own;
 
 		if (!target->session || is_interrupted)
@@ -552,23 +614,53 @@ print_standings(struct remote_run *run)
 	return is_clean;
 }
 
+/*
+ * Returns an allocated phrase for what repeats this run. A rollback needs its number,
+ * since this node may have another last change by then.
+ */
+static char *
+name_repetition(const struct remote_run *run)
+{
+	return run->generation
+		   ? format_string(
+			 "run \"cmonha-ui rollback --cluster %d\" again on this host",
+			 run->generation)
+		   : copy_string("run the command again on this host");
+}
+
+/* A rollback would undo the change before the one that has failed, however old. */
+static const char *
+advise_against_rollback(const struct remote_run *run)
+{
+	FOR_EACH_IN (target, run)
+		if (target->standing == DAMAGED || target->standing == LOST)
+			return "";
+	return run->request->generation || run->request->dry_run
+		   ? ""
+		   : ", and nothing needs to be rolled back";
+}
+
 /* Undoes the change in the order of the applies, and so on the active node last. */
 static int
 undo_all(struct remote_run *run, int status)
 {
+	AUTO_FREE char *again = name_repetition(run);
+
 	FOR_EACH (target, run->order, run->order_count)
 		if ((*target)->standing == APPLIED)
 			conclude_one(run, *target, false);
 	if (!print_standings(run))
 		status = EX_SOFTWARE;
-	log_warnx(
-	    "the change was aborted; when the cause is removed, run the command again");
+	log_warnx("the %s was aborted%s; when the cause is removed, %s",
+	    run->generation ? "rollback" : "change", advise_against_rollback(run),
+	    again);
 	return status;
 }
 
 static int
 commit_all(struct remote_run *run)
 {
+	AUTO_FREE char *again = name_repetition(run);
 	bool is_complete = true;
 
 	FOR_EACH (target, run->order, run->order_count)
@@ -576,7 +668,7 @@ commit_all(struct remote_run *run)
 	if (is_complete)
 		return 0;
 	print_standings(run);
-	log_warnx("not every node has confirmed the change; run the command again");
+	log_warnx("not every node has confirmed the change; %s", again);
 	return EX_UNAVAILABLE;
 }
 
@@ -588,6 +680,7 @@ commit_all(struct remote_run *run)
 static void
 verify_and_report(struct remote_run *run, const struct text *holders)
 {
+	AUTO_FREE char *again = name_repetition(run);
 	AUTO(text) faults = {0}, reason = {0};
 	enum visit_result result =
 	    visit_all(&run->sessions, &run->context->cluster, &faults);
@@ -603,9 +696,8 @@ verify_and_report(struct remote_run *run, const struct text *holders)
 	    is_verified ? "; another node gets the web UI there" : "");
 	FOR_EACH_IN (target, run)
 		if (target->standing == SKIPPED)
-			printf(
-			    "%s: skipped; run the command again without --skip when it is back\n",
-			    target->node->name);
+			printf("%s: skipped; when it is back, %s, without --skip\n",
+			    target->node->name, again);
 	FOR_EACH_WORD (line, text_string(&run->urls), "\n")
 		text_print_foreign(stdout, line);
 	FOR_EACH_WORD (line, text_string(&faults), "\n")
@@ -685,27 +777,24 @@ remote_apply(const struct remote_request *request)
 
 	/* Progress and messages keep their order in a log. */
 	setvbuf(stdout, NULL, _IOLBF, 0);
-	run.context->report = &run.warnings;
-	status = context_read(run.context);
-	if (status == 0)
-		short_pause_check(&run.context->cluster, &run.warnings);
-	fputs(text_string(&run.warnings.lines), stderr);
-	if (status == 0)
-		status = choose_targets(&run);
-	if (status)
-		return status;
 	catch_signals();
 	/*
 	 * Restore PATH for ssh, and for the programs that the operator's configuration
 	 * makes it run.
 	 */
 	process_restore_path();
-	status = connect_all(&run);
+	status = request->generation ? choose_generation(&run) : 0;
+	if (status == 0)
+		status = read_file(&run);
+	if (status == 0)
+		status = choose_targets(&run);
+	if (status == 0)
+		status = connect_all(&run);
 	sessions_forget_password(&run.sessions);
 	if (status == 0)
 		status = check_all(&run);
 	if (status) {
-		log_warnx("no node was changed");
+		log_warnx("no node was changed%s", advise_against_rollback(&run));
 		return status;
 	}
 	choose_order(&run);

@@ -19,6 +19,11 @@ struct remote_request {
 	 * never had.
 	 */
 	bool overwrites;
+	/*
+	 * NULL, or the generation whose cluster file `rollback --cluster` sends in
+	 * place of the edited one; see rollback_target_choose_for_all().
+	 */
+	const int *generation;
 };
 
 /* Returns an exit status, and logs an error unless it is 0. */

@@ -75,7 +75,7 @@ find_edited(const char *root, json_t *problems)
 		return json_false();
 	if (applied_was_rolled_back(root, &edited))
 		finding_add(problems, "not-applied",
-		    "to keep the rollback, run \"cp " CLUSTER_FILE_APPLIED
+		    "to keep the rollback, run \"cmonha-ui rollback --cluster\", or without ssh \"cp " CLUSTER_FILE_APPLIED
 		    " " CLUSTER_FILE "\"",
 		    "the node was rolled back, and the cluster file still has the edit");
 	else

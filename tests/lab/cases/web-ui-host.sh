@@ -82,7 +82,7 @@ typo_and_comment() {
 
 rolled_back() {
 	node_exec cc3 sh -ec "sed -i 's/$LAB_VIP/$LAB_NET.20/' /etc/cmonha-ui/cluster.conf; cmonha-ui apply; cmonha-ui rollback" >/dev/null 2>&1
-	ASKED=cc3 reported '^CMONHA WARNING: cc3: the node was rolled back.*run "cp /var/lib/cmonha-ui/cluster.conf /etc/cmonha-ui/cluster.conf".* problems=1;'
+	ASKED=cc3 reported '^CMONHA WARNING: cc3: the node was rolled back.*run "cmonha-ui rollback --cluster".* "cp /var/lib/cmonha-ui/cluster.conf /etc/cmonha-ui/cluster.conf".* problems=1;'
 	node_exec cc3 cp /var/lib/cmonha-ui/cluster.conf /etc/cmonha-ui/cluster.conf
 	all_well
 }
