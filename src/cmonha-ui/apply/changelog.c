@@ -1,6 +1,5 @@
 #include "apply/changelog.h"
 
-#include <inttypes.h>
 #include <jansson.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -9,8 +8,6 @@
 #include "cluster/ini.h"
 #include "deploy/managed_file.h"
 
-/* This file lists the version, the change, and the checksum of each rendered file. */
-#define NOTE "about"
 /* This empty file marks a generation that "apply --cluster" has taken back. */
 #define ABORTED "aborted"
 
@@ -210,13 +207,6 @@ changelog_summarize(const struct machine *machine, int from, const struct plan *
 	}
 }
 
-static void
-add_checksum(const struct plan_file *file, struct text *note)
-{
-	text_addf(note, "%016" PRIx64 " %s\n", text_sum(&file->content, TEXT_SUM_START),
-	    file->name);
-}
-
 int
 changelog_note(const struct machine *machine, int number, const struct plan *installed,
     const struct plan *plan)
@@ -228,24 +218,9 @@ changelog_note(const struct machine *machine, int number, const struct plan *ins
 	text_addf(&note.content, CMONHA_VERSION "\n%s\n", text_string(&change));
 	FOR_EACH_FILE (file, plan)
 		if (file->wanted && file->rendered)
-			add_checksum(file, &note.content);
-	return managed_file_write(machine, GENERATION_FILE(number, NOTE), &note);
-}
-
-bool
-changelog_is_edited(const struct machine *machine, int number, const char *name)
-{
-	AUTO(plan_file) file = {.name = name};
-	AUTO(text) note = {0}, line = {0};
-	AUTO(plan) table = {0};
-
-	plan_begin(&table);
-	if (!plan_find(&table, name)->rendered)
-		return false;
-	file_read_below(machine->root, GENERATION_FILE(number, NOTE), &note);
-	file_read_below(machine->root, GENERATION_FILE(number, name), &file.content);
-	add_checksum(&file, &line);
-	return !strstr(text_string(&note), line.data);
+			generation_add_checksum(file, &note.content);
+	return managed_file_write(
+	    machine, GENERATION_FILE(number, GENERATION_NOTE), &note);
 }
 
 void
@@ -257,8 +232,8 @@ changelog_report_edits(const struct machine *machine, int number,
 
 		if (file->wanted && !plan_is_foreign(file) &&
 		    managed_file_differs(file, &plan->files[i]) &&
-		    machine_has(machine, GENERATION_FILE(number, NOTE)) &&
-		    changelog_is_edited(machine, number, file->name))
+		    machine_has(machine, GENERATION_FILE(number, GENERATION_NOTE)) &&
+		    generation_is_edited(machine, number, file->name))
 			log_info(
 			    "%s was edited, and is replaced; your version is " GENERATIONS
 			    "/%d/%s. "
@@ -291,7 +266,7 @@ changelog_describe(const struct machine *machine, int number, struct text *line)
 		&status) < 0)
 		return false;
 	clock_format(status.st_mtime, when);
-	if (read_file(machine, number, NOTE, &note)) {
+	if (read_file(machine, number, GENERATION_NOTE, &note)) {
 		version = strtok_r(note.data, "\n", &rest);
 		change = strtok_r(NULL, "\n", &rest);
 	}

@@ -1,6 +1,6 @@
 /*
- * Describes a generation for people: when it was made, by which version, what it
- * changed, and whether its files were edited since. This is recorded in an extra file
+ * Describes a generation for people: when it was made, by which version, and what it
+ * changed. This is recorded in an extra file
  * of the generation, on which no switch depends.
  */
 #ifndef CMONHA_APPLY_CHANGELOG_H
@@ -22,9 +22,6 @@ int changelog_note(const struct machine *machine, int number,
  */
 void changelog_summarize(const struct machine *machine, int from,
     const struct plan *plan, struct text *words);
-
-/* Returns whether the generation has a rendered file that its record does not list. */
-bool changelog_is_edited(const struct machine *machine, int number, const char *name);
 
 /* Logs where the manual edits in `installed` are kept once `plan` replaces them. */
 void changelog_report_edits(const struct machine *machine, int number,

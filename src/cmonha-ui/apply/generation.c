@@ -1,10 +1,10 @@
 #include "apply/generation.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <limits.h>
 #include <unistd.h>
 
-#include "apply/changelog.h"
 #include "base/file.h"
 #include "base/value.h"
 #include "deploy/managed_file.h"
@@ -201,6 +201,29 @@ generation_use(const struct machine *machine, int number, const struct plan *pla
 	return result;
 }
 
+void
+generation_add_checksum(const struct plan_file *file, struct text *note)
+{
+	text_addf(note, "%016" PRIx64 " %s\n", text_sum(&file->content, TEXT_SUM_START),
+	    file->name);
+}
+
+bool
+generation_is_edited(const struct machine *machine, int number, const char *name)
+{
+	AUTO(plan_file) file = {.name = name};
+	AUTO(text) note = {0}, line = {0};
+	AUTO(plan) table = {0};
+
+	plan_begin(&table);
+	if (!plan_find(&table, name)->rendered)
+		return false;
+	file_read_below(machine->root, GENERATION_FILE(number, GENERATION_NOTE), &note);
+	file_read_below(machine->root, GENERATION_FILE(number, name), &file.content);
+	generation_add_checksum(&file, &line);
+	return !strstr(text_string(&note), line.data);
+}
+
 /*
  * A file that was edited, or made from an own template, may have any secret. It keeps
  * its mode only while a failed apply can return to it.
@@ -221,7 +244,7 @@ close_files(const struct machine *machine, int number, bool is_replaced)
 		mode = limit_mode(name, status.st_mode & ALLPERMS);
 		if (ends_with(name, FILE_STAGED_SUFFIX) ||
 		    (is_replaced && mode & (S_IRWXG | S_IRWXO) &&
-			changelog_is_edited(machine, number, name)))
+			generation_is_edited(machine, number, name)))
 			mode &= S_IRWXU;
 		if (is_replaced &&
 		    file_exists(PATH("%s/templates/%s", directory, name)))

@@ -44,6 +44,14 @@ bool generation_has_template(
 bool generation_has_templates(
     const struct machine *machine, int number, const struct plan *plan);
 
+/*
+ * A generation's note begins with the lines of changelog.h, and then has a checksum for
+ * each rendered file. A file that has another checksum was edited after the apply.
+ */
+#define GENERATION_NOTE "about"
+void generation_add_checksum(const struct plan_file *file, struct text *note);
+bool generation_is_edited(const struct machine *machine, int number, const char *name);
+
 /* Calls passwords_list() for the administrator's file and for all its copies. */
 void generation_list_passwords(const struct machine *machine, struct text *list);
 
