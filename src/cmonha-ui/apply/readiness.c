@@ -205,16 +205,17 @@ readiness_service(const struct machine *machine, const struct plan *plan,
     enum service service, pid_t before, int milliseconds)
 {
 	clock_ms_t deadline = clock_now() + milliseconds;
+	AUTO(text) journal = {0};
 	const char *reason;
 
 	while ((reason = service_fault(machine, plan, service, before)) &&
 	       clock_left(deadline) > 0)
 		poll(NULL, 0, RETRY_MS);
-	if (reason)
-		log_warnx("%s does not serve the new configuration: %s (see "
-			  "\"journalctl -u %s\")",
-		    service_unit(service), reason, service_unit(service));
-	return reason ? -1 : 0;
+	if (!reason)
+		return 0;
+	service_add_journal(&journal, service_unit(service));
+	return log_warnx("%s does not serve the new configuration: %s (%s)",
+	    service_unit(service), reason, journal.data);
 }
 
 /*

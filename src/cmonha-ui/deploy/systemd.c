@@ -31,15 +31,22 @@ option(void)
 	return options[jobs];
 }
 
-/* Logs a failure with systemctl's output, which names the unit and the next step. */
+/* With --quiet, systemctl says nothing of a job that has failed. */
 static int
 report_failure(const char *verb, const char *unit, const struct process_result *result)
 {
+	AUTO(text) message = {0};
 	char words[64];
 
-	return log_warnx("systemctl %s%s%s %s\n%s", verb, unit ? " " : "",
-	    unit ? unit : "", process_describe_end(result, words),
-	    text_string(&result->output));
+	text_addf(&message, "systemctl %s%s%s %s", verb, unit ? " " : "",
+	    unit ? unit : "", process_describe_end(result, words));
+	if (unit && !streq(verb, "enable") && !streq(verb, "disable")) {
+		text_addf(&message, "; ");
+		service_add_journal(&message, unit);
+	}
+	FOR_EACH_WORD (line, text_string(&result->output), "\n")
+		text_addf(&message, "\n%s", line);
+	return log_warnx("%s", message.data);
 }
 
 static int

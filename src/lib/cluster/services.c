@@ -65,6 +65,16 @@ service_unit(enum service service)
 	return rows[service].unit;
 }
 
+void
+service_add_journal(struct text *text, const char *unit)
+{
+	text_addf(text, "see \"journalctl -u %s", unit);
+	FOR_EACH_OF (row, rows)
+		if (row->activates && streq(row->unit, unit))
+			text_addf(text, " -u %s", row->activates);
+	text_addf(text, "\"");
+}
+
 unsigned
 service_traits(const struct cluster *cluster, const struct node *node)
 {

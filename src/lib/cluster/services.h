@@ -79,6 +79,12 @@ struct service_row {
 const struct service_row *service_row(enum service service);
 const char *service_unit(enum service service);
 
+/*
+ * Appends the advice to read the unit's journal, and for a socket also that of the
+ * service that it starts.
+ */
+void service_add_journal(struct text *text, const char *unit);
+
 /* Returns the roles and traits that follow from the cluster file alone. */
 unsigned service_traits(const struct cluster *cluster, const struct node *node);
 bool service_is_wanted(enum service service, unsigned traits);
