@@ -25,6 +25,7 @@ for name in init check render diff apply status targets remove; do
 		is "the synopsis of $name has $option" grep -qx -- "$option" listed
 	done
 	expect 64 "$name" --no-such-option
+	sed -i '${/ has failed; /d}' err
 	lines err "$(($(sed -n '1,/^$/p' help.$name | wc -l)))"
 	is "the first line names the unknown option" \
 		test "$(head -n 1 err)" = "cmonha-ui $name: unrecognized option '--no-such-option'"

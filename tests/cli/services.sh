@@ -17,6 +17,16 @@ for words in "check --live" render "apply --dry-run" "rollback --list" "apply --
 	exits 1 cc1 test -e /etc/cmonha-ui/haproxy.cfg
 done
 
+# Whichever service fails to start, the message names the journals that show why.
+for unit in check.socket leader.service haproxy.service watch.service keepalived.service; do
+	: | put cc1 /run/systemd/fail.start.cmonha-ui-$unit
+	exits 69 cc1 cmonha-ui apply
+	[ $unit != check.socket ] || unit="$unit -u cmonha-ui-check.service"
+	says err "see \"journalctl -u cmonha-ui-$unit\""
+	has_failed apply
+done
+events cc1 >/dev/null
+
 exits 0 cc1 cmonha-ui apply --no-start
 did cc1 enable "$all"
 exits 0 cc1 cmonha-ui apply
@@ -54,11 +64,16 @@ alone cc1 ui.stats=9603
 : | put cc1 /run/systemd/fail.reload.cmonha-ui-keepalived.service
 exits 69 cc1 cmonha-ui apply
 says err "rolled back"
+says err 'see "journalctl -u cmonha-ui-keepalived.service"'
 exits 0 cc1 curl -s -o /dev/null http://10.0.0.101:9602/
 exits 0 cc1 grep -q "^stats = 9602" /var/lib/cmonha-ui/cluster.conf
 exits 69 cc1 cmonha-ui rollback
 says err 'only to stats.passwords'
-exits 0 cc1 sh -c "$(sed -n 's/.* instead, run: //p' err)"
+advised=$(sed -n 's/.* instead, run: //p' err)
+: | put cc1 /run/systemd/fail.reload.cmonha-ui-keepalived.service
+exits 69 cc1 sh -c "$advised"
+has_failed rollback
+exits 0 cc1 sh -c "$advised"
 exits 0 cc1 curl -s -o /dev/null http://10.0.0.101:9601/
 
 # An upgrade leaves alone what the administrator has stopped and disabled; an apply does not.

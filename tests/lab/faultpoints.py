@@ -83,7 +83,8 @@ def verdict(scenario: Scenario, point: Point, start: str, goal: str, first: node
         problems.append("it exited with 0 and the files are not the new ones")
     if not killed and first.status < 0:
         problems.append(f"it died by signal {-first.status}")
-    if not killed and first.status != 0 and not first.output.strip():
+    reason, last_line, rest = first.output.rpartition(f"cmonha-ui: {scenario.command} has failed; the reason is above")
+    if not killed and first.status != 0 and not (reason if last_line else rest).strip():
         problems.append("it failed without a message")
     if "rolled back to the previous" in first.output and state != start:
         problems.append(f"it reports a rollback, but the files are {state}")

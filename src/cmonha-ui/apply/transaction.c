@@ -262,7 +262,8 @@ roll_back(const struct machine *machine, struct scope *scope, int number)
 	if (recovery == RECOVERY_NONE && generation_finish(machine, number) == 0)
 		log_warnx("no file was changed");
 	else if (recovery == RECOVERY_DONE)
-		log_warnx("rolled back to the previous configuration");
+		log_warnx(
+		    "the attempt has failed, and was rolled back to the previous configuration");
 	else
 		return APPLY_INCOMPLETE;
 	return APPLY_FAILED;

@@ -28,6 +28,7 @@ struct command {
 	/* The answer to a surplus word, which may be meant as a node's name; or NULL.
 	 */
 	const char *scope;
+	bool changes; /* it changes something, unless an option makes it only look */
 };
 
 extern const struct command commands[];
@@ -38,6 +39,9 @@ const struct command *command_find(const char *name);
 
 /* Whether help, completion and suggestions name it. */
 bool command_is_public(const struct command *command);
+
+/* Whether the command changes something with these arguments. */
+bool command_changes(const struct command *command, const struct arguments *arguments);
 
 /* Appends ` (did you mean "NAME"?)` if a command has a name like this one. */
 void command_suggest(const char *name, struct text *text);

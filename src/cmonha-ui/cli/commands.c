@@ -105,53 +105,56 @@ static const struct option_row certificate_options[] = {
 
 static const struct option_row remove_options[] = {ROOT, {0}};
 
+#define CHANGES true
+#define LOOKS   false
+
 const struct command commands[] = {
     {"init", "", 0, "write the cluster file", command_init, init_options, GROUP_SET_UP,
-	NULL},
+	NULL, CHANGES},
     {"check", "[FILE]", 1, "report every error in the cluster file", command_check,
-	check_options, GROUP_SET_UP, NULL},
+	check_options, GROUP_SET_UP, NULL, LOOKS},
     {"diff", "", 0, "show what apply would change", command_diff, diff_options,
-	GROUP_SET_UP, NULL},
+	GROUP_SET_UP, NULL, LOOKS},
     {"apply", "", 0, "apply the cluster file to this node, or to all", command_apply,
-	apply_options, GROUP_SET_UP, NULL},
+	apply_options, GROUP_SET_UP, NULL, CHANGES},
     {"verify", "", 0, "test the UI as a browser does, and test the nodes' network",
-	command_verify, verify_options, GROUP_SET_UP, NULL},
+	command_verify, verify_options, GROUP_SET_UP, NULL, LOOKS},
     {"certificate", "[NAME]...", 32,
 	"make a self-signed certificate for the virtual IPs", command_certificate,
-	certificate_options, GROUP_SET_UP, NULL},
+	certificate_options, GROUP_SET_UP, NULL, CHANGES},
 
     {"status", "", 0, "show the status of this node", command_status, status_options,
-	GROUP_WATCH, NULL},
+	GROUP_WATCH, NULL, LOOKS},
     {"history", "", 0, "show what has happened in the cluster", command_history,
-	history_options, GROUP_WATCH, NULL},
+	history_options, GROUP_WATCH, NULL, LOOKS},
     {"targets", "", 0, "print the nodes as targets for Prometheus", command_targets,
-	file_options, GROUP_WATCH, NULL},
+	file_options, GROUP_WATCH, NULL, LOOKS},
     {"report", "", 0, "write an archive for support, without secrets", command_report,
-	report_options, GROUP_WATCH, NULL},
+	report_options, GROUP_WATCH, NULL, CHANGES},
 
     {"drain", "", 0, "hand the users over to another node before maintenance",
 	command_drain, drain_options, GROUP_MAINTAIN,
-	"a drain acts on the node where it runs"},
+	"a drain acts on the node where it runs", CHANGES},
     {"undrain", "", 0, "let this node take users again", command_undrain, no_options,
-	GROUP_MAINTAIN, "undrain acts on the node where it runs"},
+	GROUP_MAINTAIN, "undrain acts on the node where it runs", CHANGES},
     {"rollback", "[NUMBER]", 1, "return this node, or all, to an earlier cluster file",
-	command_rollback, rollback_options, GROUP_MAINTAIN, NULL},
+	command_rollback, rollback_options, GROUP_MAINTAIN, NULL, CHANGES},
     {"retry-s9s", "", 0, "try the login of s9s again, after CMON has refused it",
 	command_retry_s9s, no_options, GROUP_MAINTAIN,
-	"retry-s9s acts on the node where it runs"},
+	"retry-s9s acts on the node where it runs", CHANGES},
     {"remove", "", 0, "undo everything that apply did", command_remove, remove_options,
-	GROUP_MAINTAIN, "remove acts on the node where it runs"},
+	GROUP_MAINTAIN, "remove acts on the node where it runs", CHANGES},
 
     {"render", "", 0, "print or write a node's files", command_render, render_options,
-	GROUP_OTHER, NULL},
+	GROUP_OTHER, NULL, LOOKS},
     {"pins", "", 0, "print the keys of the controllers, for pin in the cluster file",
-	command_pins, file_options, GROUP_OTHER, NULL},
+	command_pins, file_options, GROUP_OTHER, NULL, LOOKS},
     {"hook", "NAME", 5, "run a step for the units and scripts of this package",
-	command_hook, no_options, GROUP_OTHER, NULL},
+	command_hook, no_options, GROUP_OTHER, NULL, LOOKS},
     {"help", "[config | COMMAND]", 1, "show help", command_help, no_options,
-	GROUP_OTHER, NULL},
+	GROUP_OTHER, NULL, LOOKS},
     {"version", "", 0, "print the version", command_version, no_options, GROUP_OTHER,
-	NULL},
+	NULL, LOOKS},
 };
 
 const size_t command_count = COUNT_OF(commands);
@@ -169,6 +172,13 @@ bool
 command_is_public(const struct command *command)
 {
 	return command->run != command_hook;
+}
+
+bool
+command_changes(const struct command *command, const struct arguments *arguments)
+{
+	return (command->changes || arguments->output) && !arguments->dry_run &&
+	       !arguments->list;
 }
 
 void

@@ -1,9 +1,25 @@
 /*
  * cmonha-ui: from one cluster file to this node's HAProxy, keepalived and check.
  */
+#include <stdio.h>
+#include <stdlib.h>
+
 #include "base/process.h"
 #include "cli/cluster_status.h"
 #include "cli/command.h"
+
+/*
+ * The messages of a failed command may end with what it has undone, or with advice,
+ * which reads like a success. As an exit handler this also follows log_fatal().
+ */
+static void
+end_with_failure(int status, void *name)
+{
+	if (status == 0)
+		return;
+	fflush(stdout);
+	log_warnx("%s has failed; the reason is above", (const char *)name);
+}
 
 int
 main(int argc, char **argv)
@@ -34,6 +50,8 @@ main(int argc, char **argv)
 		    NULL, "unknown command \"%s\"%s", name, text_string(&hint));
 	}
 	status = arguments_parse(command, argc > 1 ? argc - 1 : 1, words, &arguments);
+	if (command_changes(command, &arguments))
+		on_exit(end_with_failure, words[0]);
 	if (status == 0 && arguments.help)
 		help_print_command(command);
 	else if (status == 0)
