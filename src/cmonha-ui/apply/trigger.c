@@ -41,8 +41,8 @@ has_files_of_other_node(const struct machine *machine)
 }
 
 /*
- * The guard is also stopped with UNIT_TARGET, and before basic.target when the host
- * shuts down or enters the rescue mode.
+ * The guard is also stopped with UNIT_TARGET, before sysinit.target at a shutdown or in
+ * the emergency mode, and before the rescue mode begins.
  */
 static bool
 is_losing_xinetd(const struct machine *machine)
@@ -52,7 +52,7 @@ is_losing_xinetd(const struct machine *machine)
 	return applied->cluster.node_count && applied->cluster.server == SERVER_AUTO &&
 	       machine_has(machine, XINETD_FILE) &&
 	       systemd_has_job(service_unit(SERVICE_XINETD)) &&
-	       !systemd_has_job("basic.target");
+	       !systemd_has_job("sysinit.target") && !systemd_has_job("rescue.target");
 }
 
 /*

@@ -16,11 +16,18 @@ note_failure(struct unit_command *command)
 	command->repeat_at = clock_now() + command->pause;
 }
 
+/*
+ * A start, reload or restart must not cancel a queued job, such as an administrator's
+ * stop or the start of the emergency mode.
+ */
 static void
 start_systemctl(struct unit_command *command)
 {
+	const char *mode =
+	    streq(command->unconfirmed, "stop") ? NULL : "--job-mode=fail";
+
 	command->systemctl = process_start(
-	    ARGV("systemctl", command->unconfirmed, "--no-block", command->unit));
+	    ARGV("systemctl", command->unconfirmed, "--no-block", command->unit, mode));
 	if (!command->systemctl)
 		note_failure(command);
 }

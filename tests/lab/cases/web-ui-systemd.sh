@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the services need of systemd and its journal, and how they fare when an administrator isolates a target. See web-ui.sh.
+# What the services need of systemd and its journal, and how they fare when an administrator isolates a target or stops a mount. See web-ui.sh.
 # shellcheck source=partial.sh
 . "$LAB_DIR/cases/partial.sh"
 
@@ -75,13 +75,49 @@ isolates_multi_user() {
 	stops_nothing "$(holder)"
 }
 
-runs_nothing() { ! running "$1" | grep .; }
-enters_rescue_mode() {
+# own_mount NODE WHAT WHERE TYPE OPTIONS: starts the unit that systemd would make of such a line of fstab.
+own_mount() {
+	local unit
+	unit=$(systemd-escape -p --suffix=mount "$3")
+	printf '[Mount]\nWhat=%s\nWhere=%s\nType=%s\nOptions=%s\n' "${@:2}" |
+		node_exec "$1" sh -ec "cat >/run/systemd/system/$unit; systemctl daemon-reload; systemctl start $unit"
+}
+# The lab's /tmp is taken, so /srv/tmp stands for the file system from which /var/tmp is a bind mount.
+survives_mounts() {
+	local command
+	for command in 'restart srv-tmp.mount' 'stop var-tmp.mount' 'stop srv-tmp.mount'; do
+		node_exec "$1" systemctl start var-tmp.mount multi-user.target
+		running "$1" >"$LAB_RUN/before"
+		node_exec "$1" sh -c "systemctl $command"
+		wait_until 10 prints '^No jobs' "$1" systemctl list-jobs
+		running "$1" | comm -13 - "$LAB_RUN/before" | grep . && wrong "systemctl $command has stopped these units"
+	done
+	! node_exec "$1" systemctl -q is-active basic.target || wrong "basic.target has not stopped, so this shows nothing"
+}
+# While the watcher is stopped, the helper for s9s runs. basic.target stays stopped for the next test.
+mount_of_var_tmp_stops() {
 	local node
 	node=$(holder)
-	node_exec "$node" systemctl isolate rescue.target
+	own_mount "$node" tmpfs /srv/tmp tmpfs nosuid,nodev,noexec
+	own_mount "$node" /srv/tmp /var/tmp none bind
+	survives_mounts "$node"
+	node_exec "$node" systemctl stop cmonha-ui-watch
+	wait_until 5 all_run "$node" cmonha-ui-s9s.service || wrong "the helper for s9s does not run"
+	survives_mounts "$node"
+	node_exec "$node" sh -ec 'systemctl start cmonha-ui-watch; cd /run/systemd/system; rm var-tmp.mount srv-tmp.mount; rmdir /srv/tmp; systemctl daemon-reload'
+	exits 0 "$node" systemctl reload cmonha-ui-haproxy
+	works || wrong "the user is not served"
+}
+
+runs_nothing() { ! running "$1" | grep .; }
+# enters_mode rescue|emergency
+enters_mode() {
+	local node
+	node=$(holder)
+	exits 0 "$node" systemctl isolate "$1.target"
 	wait_until 10 runs_nothing "$node" || wrong "these still run: $(running "$node")"
 	wait_until 5 holder_is_not "$node" || wrong "the virtual IP is on: $(vip_holders | xargs)"
+	all_run "$node" "$1.target" "$1.service" || wrong "the $1 mode has been cancelled"
 	node_exec "$node" systemctl default
 	serves "$node"
 	all_run "$node" cmonha-ui.target xinetd.service || wrong "$node runs only: $(running "$node")"
@@ -108,5 +144,7 @@ isolates_with_socket() {
 t_run "neither HAProxy nor keepalived is ordered after network-online.target, network mounts or xinetd" waits_for_no_other_card
 t_run "the check answers while the journal hangs, and logs again afterwards" journal_hangs
 t_run "isolating multi-user.target stops none of our units, and no example" isolates_multi_user
-t_run "the rescue mode stops them all and hands the virtual IP over; the way back restores them" enters_rescue_mode
+t_run "nor does the mount of /var/tmp, when it stops, restarts or loses its file system" mount_of_var_tmp_stops
+t_run "the rescue mode stops them all, hands the virtual IP over and opens its shell; the way back restores them" enters_mode rescue
+t_run "so does the emergency mode" enters_mode emergency
 t_run "isolating does not stop the check behind systemd's socket either" isolates_with_socket
