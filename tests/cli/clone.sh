@@ -55,7 +55,7 @@ lacks heard 020000000068
 is_not "it has not run s9s" host exec cc4 test -e /run/s9s-has-run
 records cc4 >kept
 same copied kept
-says waiting "waiting until this node has its address 10.0.0.102"
+says waiting "waiting until this node can use its address 10.0.0.102"
 
 host exec cc4 sh -c "printf '[node cc4]\naddress = 10.0.0.104\nroles = proxy\n' >>$CONF"
 exits 0 cc4 cmonha-ui apply --force

@@ -37,10 +37,11 @@
 #define LEADER_TARGET "../../../leader"
 
 #define STATE_MS 2000
-/* This is below systemd's default start timeout of 90 s. */
-#define ADDRESS_MS      60000
-#define ADDRESS_POLL_MS 100
-#define PEERS_POLL_MS   50
+/* These are below the units' start timeouts, which are at least 90 s and 45 s. */
+#define KEEPALIVED_WAIT_SECONDS 60
+#define HAPROXY_WAIT_SECONDS    30
+#define ADDRESS_POLL_MS         100
+#define PEERS_POLL_MS           50
 /* The units start again after 100 ms, which is too often for this message. */
 #define REFUSAL_MS 1000
 #define RESIGN_MS  3000
@@ -185,39 +186,46 @@ prepare_haproxy(const struct machine *machine)
 }
 
 /*
- * Returns 0, or -1 after logging an error if the wait times out. It keeps `*applied`
- * current, because an apply may make this host another node meanwhile, as it does when
- * a cloned disk is added to the cluster.
+ * Returns whether `is_ready` has come true within the time. The applied file is read
+ * again and again, because an apply may make this host another node meanwhile, as it
+ * does when a cloned disk is added to the cluster.
  */
-static int
-wait_for_address(const struct machine *machine, struct applied **applied)
+static bool
+wait_for_address(const struct machine *machine, int seconds,
+    bool (*is_ready)(const struct applied *))
 {
-	const struct address address = (*applied)->self->address;
-	clock_ms_t deadline = clock_now() + ADDRESS_MS;
+	clock_ms_t deadline = clock_now() + (clock_ms_t)seconds * 1000;
 
-	if (!network_has(&address))
-		log_info("waiting until this node has its address %s",
-		    ADDRESS_TEXT(&address));
-	while (!applied_has_address(*applied)) {
-		if (clock_left(deadline) == 0)
-			return log_warnx("this node still does not have its address %s",
-			    ADDRESS_TEXT(&address));
+	for (bool is_first = true; clock_left(deadline) > 0; is_first = false) {
+		AUTO_FREE struct applied *applied = applied_read(machine->root);
+
+		if (!applied->self || is_ready(applied))
+			return true;
+		if (is_first)
+			log_info(
+			    "waiting until this node can use its address %s, for up to %d s",
+			    ADDRESS_TEXT(&applied->self->address), seconds);
 		poll(NULL, 0, ADDRESS_POLL_MS);
-		free(*applied);
-		*applied = applied_read(machine->root);
 	}
-	return 0;
+	return false;
 }
 
-/* With stats_bind = node, HAProxy would fail until the address comes, and back off. */
-static int
-wait_for_bound_address(const struct machine *machine)
+/* A clone would wait in vain, and has_own_files() refuses it. */
+static bool
+is_connected_or_clone(const struct applied *applied)
 {
-	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	return network_can_use(&applied->self->address) || find_clone(applied);
+}
 
-	if (!applied->self || applied->cluster.stats_bind != STATS_NODE)
-		return 0;
-	return wait_for_address(machine, &applied);
+/*
+ * Without the network a HAProxy reaches no server, and spends the journal's rate limit
+ * on alerts. It starts after this wait in any case. MAINPID is set for a reload.
+ */
+static void
+give_network_time(const struct machine *machine)
+{
+	if (machine->services && !getenv("MAINPID"))
+		wait_for_address(machine, HAPROXY_WAIT_SECONDS, is_connected_or_clone);
 }
 
 int
@@ -226,7 +234,8 @@ hook_haproxy_starting(const struct machine *machine)
 	int status;
 
 	hook_recover(machine);
-	if (!has_own_files(machine) || wait_for_bound_address(machine) < 0)
+	give_network_time(machine);
+	if (!has_own_files(machine))
 		return EX_TEMPFAIL;
 	status = write_state(machine, &(struct text){0}) < 0 ? EX_OSERR
 							     : prepare_haproxy(machine);
@@ -310,14 +319,16 @@ static int
 wait_for_own_network(const struct machine *machine)
 {
 	AUTO_FREE struct local_addresses *addresses = allocate(sizeof(*addresses));
+	bool has_address =
+	    wait_for_address(machine, KEEPALIVED_WAIT_SECONDS, applied_has_address);
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
-	const struct node *self;
+	const struct node *self = applied->self;
 
-	if (!applied->self)
+	if (!self)
 		return 0;
-	if (wait_for_address(machine, &applied) < 0)
-		return -1;
-	self = applied->self;
+	if (!has_address)
+		return log_warnx("this node still does not have its address %s",
+		    ADDRESS_TEXT(&self->address));
 	network_local_addresses(addresses);
 	if (vrrp_set_interface(machine->root,
 		if_nametoindex(cluster_interface(&applied->cluster, self, addresses))) <
@@ -448,6 +459,7 @@ hook_leader_starting(const struct machine *machine)
 {
 	const char *link = BELOW(machine->root, LEADER_LINK);
 
+	give_network_time(machine);
 	if (!has_own_files(machine))
 		return EX_TEMPFAIL;
 	loaded_files_record(machine->root, SERVICE_LEADER);

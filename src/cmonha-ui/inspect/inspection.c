@@ -115,10 +115,13 @@ inspect_applied(const struct machine *machine)
 {
 	AUTO_CONTEXT *context =
 	    context_observe(&(struct inputs){.root = machine->root});
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
 	AUTO(problems) problems = {.file = context->file};
 
+	/* The address may still come, and the watcher reports that it is missing. */
+	if (applied->self && !applied_has_address(applied))
+		return;
 	context->report = &problems;
-	/* This fails if the node lacks its address, which the watcher reports. */
 	if (context_find_self(context) == 0 &&
 	    context_plan_report(context, context->self, &problems) == 0)
 		json_decref(inspection_run(machine, &context->plan, &context->facts,

@@ -51,6 +51,7 @@ network_local_addresses(struct local_addresses *addresses)
 		if (!address_from_socket(entry->ifa_netmask, &mask))
 			continue;
 		local->prefix.length = count_ones(&mask);
+		local->has_link = entry->ifa_flags & IFF_RUNNING;
 		/* An IPv4 address with a label has it here ("eth0:0"). */
 		snprintf(local->interface, sizeof(local->interface), "%.*s",
 		    (int)strcspn(entry->ifa_name, ":"), entry->ifa_name);
@@ -91,6 +92,19 @@ network_has(const struct address *address)
 	AUTO_FREE struct local_addresses *all = allocate(sizeof(*all));
 
 	return network_local_addresses(all) == 0 && network_find(all, address);
+}
+
+bool
+network_can_use(const struct address *address)
+{
+	AUTO_FREE struct local_addresses *all = allocate(sizeof(*all));
+	const struct local_address *own =
+	    network_local_addresses(all) == 0 ? network_find(all, address) : NULL;
+	AUTO_CLOSE int fd = socket(address->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	struct sockaddr_storage name;
+	socklen_t length = address_to_socket(address, 0, &name);
+
+	return own && own->has_link && bind(fd, (struct sockaddr *)&name, length) == 0;
 }
 
 bool

@@ -16,6 +16,7 @@
 struct local_address {
 	char interface[IF_NAMESIZE];
 	struct prefix prefix; /* the address with the length of its subnet */
+	bool has_link;
 };
 
 struct local_addresses {
@@ -29,6 +30,12 @@ int network_local_addresses(struct local_addresses *addresses);
 /* Whether this host has the address now; and the same by network_find_held(). */
 bool network_has(const struct address *address);
 bool network_holds(const struct address *vip);
+
+/*
+ * Returns whether connections can be made from this address of the host: it is on an
+ * interface that has a link, and it is not tentative.
+ */
+bool network_can_use(const struct address *address);
 
 /* Returns whether this host has the address, but on another interface than that. */
 bool network_is_elsewhere(const struct address *address, const char *interface);

@@ -104,25 +104,59 @@ network_stays_offline() {
 	all_well
 }
 
-# boots_without_address: cc3 reboots, and gets its address only by give_address.
-boots_without_address() {
-	at_boot cc3 sysinit.target '/bin/ip -4 address flush dev eth1'
+# boots_without COMMAND: cc3 reboots, and the command takes a part of its network away.
+boots_without() {
+	at_boot cc3 sysinit.target "$1"
 	shut_down cc3
 	start_up cc3
-	wait_until 20 journal_has cmonha-ui-'*' 'waiting until this node has its address' || wrong "nothing waits for the address"
+	wait_until 20 journal_has cmonha-ui-'*' 'waiting until this node can use its address' || wrong "nothing waits for the address"
 	boots_as_usual cc3
 }
+boots_without_address() { boots_without '/bin/ip -4 address flush dev eth1'; }
 give_address() { node_exec cc3 ip address add "$(node_address cc3)/24" dev eth1; }
+
+# Without the wait, HAProxy would log its alerts within a second, and the inspection its error after 10 s.
+has_booted_quietly() {
+	local unit
+	serves cc3
+	for unit in haproxy leader; do
+		prints '^0$' cc3 systemctl show -P NRestarts "cmonha-ui-$unit.service" || wrong "cmonha-ui-$unit has failed meanwhile"
+		exits 0 cc3 journalctl -q -b -u "cmonha-ui-$unit"
+		[ "$(grep -c 'waiting until' "$LAB_RUN/said")" = 1 ] || wrong "cmonha-ui-$unit has not logged its wait once"
+		! grep ALERT "$LAB_RUN/said" || wrong "cmonha-ui-$unit has logged this alert"
+	done
+	! node_exec cc3 journalctl -q -b -p err -u 'cmonha-ui*' | grep . || wrong "these errors were logged"
+	! node_exec cc3 systemctl list-units --no-legend --state=failed 'cmonha-ui*' | grep . || wrong "these units have failed"
+	shows "$(settled_leader)" "$(site_of cc3):81"
+}
 
 # address_comes_late [LINE]: with that line in [ui].
 address_comes_late() {
 	with_keys "$@"
 	boots_without_address
+	sleep 12
+	give_address
+	has_booted_quietly
+	with_keys
+	all_well
+}
+
+link_comes_late() {
+	"$LAB" cut cc3 cable >/dev/null
+	boots_without /bin/true
+	sleep 4
+	"$LAB" heal cc3 >/dev/null
+	has_booted_quietly
+	all_well
+}
+
+address_never_comes() {
+	boots_without_address
+	wait_until 40 is_up cmonha-ui-watch || wrong "the watcher does not start"
+	wait_until 5 is_up cmonha-ui-leader || wrong "the leader port does not start"
+	prints "address $(node_address cc3)" cc3 sh -c 'cmonha-ui status 2>&1' || wrong "status does not name the address"
 	give_address
 	serves cc3
-	prints '^0$' cc3 systemctl show -P NRestarts cmonha-ui-haproxy.service || wrong "HAProxy has failed meanwhile"
-	shows "$(settled_leader)" "$(site_of cc3):81"
-	with_keys
 	all_well
 }
 
@@ -151,6 +185,8 @@ t_run "at the shutdown before, each service has outlived those that use it" orde
 t_run "a HAProxy that rejects its file backs off, the journal says why, and an apply repairs it" failing_unit_backs_off
 t_run "the takeover of the check hangs: xinetd restarts all the same" takeover_hangs
 t_run "all nodes boot, and the network never comes online: the leader's web UI and the virtual IP have data" network_stays_offline
-t_run "a node whose address comes late serves" address_comes_late
+t_run "a node whose address comes late serves, and logs no alert and no error" address_comes_late
 t_run "so does one whose cluster page listens at that address" address_comes_late 'stats_bind = node'
+t_run "so does one whose link comes late" link_comes_late
+t_run "a node without its address starts the leader port and the watcher all the same, and status names that address" address_never_comes
 t_run "a clone whose address comes late disturbs nobody" clone_gets_address_late
