@@ -13,6 +13,7 @@
 #include "base/member.h"
 #include "base/process.h"
 #include "certificate/certificate_record.h"
+#include "deploy/systemd.h"
 #include "host/ports.h"
 #include "host/restriction.h"
 #include "plan/default_ports.h"
@@ -233,6 +234,16 @@ selects_xinetd(const struct machine *machine, enum facts_purpose purpose,
 	return xinetd_is_usable(machine, problems);
 }
 
+/* Only the initial user namespace maps all user IDs; see user_namespaces(7). */
+static bool
+is_in_user_namespace(const struct machine *machine)
+{
+	AUTO_FREE char *map =
+	    file_read_line(machine->root, "/proc/self/uid_map", FILE_LIMIT);
+
+	return map && !ends_with(map, " 4294967295");
+}
+
 enum facts_result
 facts_gather(const struct machine *machine, const struct cluster *cluster,
     const struct node *self, const struct local_addresses *addresses,
@@ -252,6 +263,7 @@ facts_gather(const struct machine *machine, const struct cluster *cluster,
 		facts->rollout.port = 0;
 	facts->has_xinetd = has_xinetd > 0;
 	facts->has_nft = machine_has(machine, NFT_PROGRAM);
+	facts->is_in_user_namespace = is_in_user_namespace(machine);
 	/* Not of this host's concern in an image. */
 	facts->default_ports =
 	    (*machine->root && !machine->services) ||
@@ -290,13 +302,22 @@ serves_https(const struct machine *machine, const struct cluster *cluster,
 		   listener_is_there(&facts->self->address, UI_TLS_PORT));
 }
 
+/* HAProxy starts also if the kernel refuses the nftables table. */
+static bool
+lacks_table(const struct machine *machine)
+{
+	return machine->services && systemd_is_inactive(SERVICE_ADDRESS) &&
+	       systemd_is_active(SERVICE_HAPROXY);
+}
+
 json_t *
 facts_list_urls(const struct machine *machine, const struct cluster *cluster,
     const struct host_facts *facts)
 {
 	struct default_ports defaults = default_ports_find(cluster);
-	bool is_redirected =
-	    facts->default_ports && restriction_allows_default_ports(machine->root);
+	bool is_redirected = facts->default_ports &&
+			     restriction_allows_default_ports(machine->root) &&
+			     !lacks_table(machine);
 	struct prefix_list entrances = cluster->vips;
 	json_t *urls = json_array();
 

@@ -42,7 +42,8 @@ struct host_facts {
 	char interface[IF_NAMESIZE];             /* of the VIPs */
 	bool has_xinetd; /* can serve the check; if server = auto */
 	bool has_nft;
-	bool default_ports; /* HAProxy can have the ports for it */
+	bool is_in_user_namespace; /* as an unprivileged container is */
+	bool default_ports;        /* HAProxy can have the ports for it */
 	struct rollout rollout;
 	/* Of the statistics page, if this node has it. */
 	struct passwords passwords;

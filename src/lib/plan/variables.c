@@ -288,6 +288,7 @@ add_forwards(json_t *all, const struct cluster *cluster, const struct host_facts
 	json_object_set_new(
 	    all, "natural_addresses", list_natural_addresses(cluster, &defaults));
 	json_object_set_new(all, "probed_ports", list_natural_ports(&defaults, NULL));
+	member_set_bool(all, "user_namespace", facts->is_in_user_namespace);
 	json_object_set_new(all, "controllers",
 	    list_nodes(cluster, NODE_CONTROLLER, facts->self, NULL));
 	member_set_bool(

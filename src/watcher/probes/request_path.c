@@ -204,14 +204,15 @@ add_entry_ports(const struct maker *maker, const char *haproxy_cfg)
 	const struct forward *redirected = defaults.tls ? defaults.tls : defaults.http;
 	int port = defaults.tls ? REDIRECT_TLS_PORT : REDIRECT_HTTP_PORT;
 	bool answers = strstr(haproxy_cfg, PROBE_PADDING);
+	bool has_rule = strstr(maker->rules, FORMAT(" dport set %d", port)) ||
+			strstr(maker->rules, FORMAT(" to :%d", port));
 
 	if (first && reads_http(cluster, first))
 		add_to_proxies(
 		    maker, ENTRY_FORWARD, first->listen, first->listen, answers);
 	if (redirected && reads_http(cluster, redirected))
 		add_to_proxies(maker, ENTRY_REDIRECTED, port,
-		    defaults.tls ? UI_TLS_PORT : 80,
-		    answers && strstr(maker->rules, FORMAT(" dport set %d", port)));
+		    defaults.tls ? UI_TLS_PORT : 80, answers && has_rule);
 }
 
 static size_t

@@ -1,0 +1,97 @@
+# shellcheck shell=sh disable=SC2154 # the variables are those of ./one
+# Ports 443, 80 and 9501 of the virtual IP lead to HAProxy: without NAT on root's hosts, and by NAT on those of another user, which
+# are in a user namespace as unprivileged containers are. tests/parts runs this file in both ways.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+nft list ruleset >out 2>err || { skip "the redirection: nft does not work here" && return; }
+
+NODES='cc1 cc2' VIP6=fd00:c::200
+if grep -q ' 4294967295$' /proc/self/uid_map; then by_nat=; else by_nat=yes; fi
+
+# The web UIs have port 8443, which leaves ports 443 and 80 to another program below.
+LAB_UI=ccmgr HOSTS_ELECTIONS=no host up cc1 cc2
+give_nft cc1 cc2
+give_certificate cc1 cc2
+exits 0 client ip address add fd00:c::50/64 dev eth1 nodad
+for node in $NODES; do
+	exits 0 "$node" ip address add "fd00:c::10${node#cc}/64" dev eth1 nodad
+	exits 0 "$node" sed -i 's/^port: 443/port: 8443\nport_http: 8080/' /usr/share/ccmgr/ccmgr.yaml
+	exits 0 "$node" systemctl start cmon cmon-proxy
+	eventually "the web UI of $node starts" host exec "$node" curl -sk -m 20 https://127.0.0.1:8443/node.txt
+done
+for node in $NODES; do
+	initialize "$node" --vip "$VIP" --vip "$VIP6" --node cc1=10.0.0.101,cc2=10.0.0.102 --forward 81:8443 \
+		--certificate "$CERTIFICATE" --set ui.rpc_address=yes
+	exits 0 "$node" cmonha-ui apply
+	says out "the UI is at https://$VIP/"
+	eventually "cc1 has the virtual IP" holds cc1
+done
+
+# reaches_haproxy HOST: only HAProxy has this certificate.
+reaches_haproxy() {
+	host exec "$1" curl -fsS -m 5 --cacert "$here/ui.pem" "https://$VIP/node.txt" &&
+		host exec "$1" curl -fsSgk -m 5 "https://[$VIP6]/node.txt" &&
+		host exec "$1" curl -sS -m 5 -I "http://$VIP/" | grep -i "^location: https://$VIP/" &&
+		host exec "$1" curl -fsSk -m 5 "https://$VIP:9501/echo"
+}
+all_reach_haproxy() { for from in client cc1 cc2; do eventually "$from reaches HAProxy at all three ports" reaches_haproxy $from; done; }
+is_verified() { host exec "$1" cmonha-ui verify; }
+has_no_problem() { reports "$1" '.problems == []'; }
+tracked() { host exec cc1 sh -c 'cat /proc/sys/net/netfilter/nf_conntrack_count || echo 0'; }
+
+all_reach_haproxy
+for node in $NODES; do eventually "verify passes on $node" is_verified "$node"; done
+exits 0 cc1 nft list table inet cmonha_ui
+if [ -n "$by_nat" ]; then
+	label="in a user namespace"
+	says out 'dnat to :10002'
+else
+	label="outside a user namespace"
+	lacks out 'type nat'
+	is "no connection is tracked" test "$(tracked)" -eq 0
+fi
+
+label="another program's NAT takes ports 443 and 80 of all addresses"
+for node in $NODES; do
+	for hook in prerouting output; do
+		exits 0 "$node" nft "add table inet other; add chain inet other $hook { type nat hook $hook priority -110; }
+			add rule inet other $hook fib daddr type local tcp dport { 80, 443 } dnat to :9"
+	done
+done
+is_not "that rule diverts a node's own address" host exec cc1 curl -sk -m 5 https://10.0.0.101/
+all_reach_haproxy
+for node in $NODES; do is "verify passes on $node" is_verified "$node"; done
+
+label="the standby's firewall closes port 10002"
+exits 0 cc2 nft 'add table inet site; add chain inet site in { type filter hook input priority 0; }
+	add rule inet site in iif eth1 tcp dport 10002 drop'
+eventually "the holder's probes find that" reports cc2 'any(.problems[]; .kind == "impaired")'
+is "the other program's NAT has caused no problem meanwhile" has_no_problem cc1
+exits 0 cc2 nft delete table inet site
+
+# The stand-in for systemd has no socket for the changes of the rules, so the test starts the service.
+after_change() { exits 0 cc1 sh -c ": >/run/systemd/journal && nft '$1' && systemctl start cmonha-ui-flushed && cat /run/systemd/journal"; }
+after_change 'delete table inet other'
+silent out
+after_change 'flush ruleset'
+lines out 1
+says out 'the nftables table inet cmonha_ui was missing'
+all_reach_haproxy
+
+label="the kernel refuses the table"
+echo 'create table inet cmonha_ui; add rule inet cmonha_ui missing accept' | put cc2 /etc/cmonha-ui/templates/address.nft
+exits 0 cc2 sh -c 'systemctl stop cmonha-ui-address && cmonha-ui apply'
+says out "the UI is at https://$VIP:81/"
+on cc2 cmonha-ui status --json
+is "status lists only URLs with a port" jq -e '.urls | length > 0 and all(endswith(":81/"))' out
+is "that URL leads to HAProxy" host exec client curl -fsS -m 5 --cacert "$here/ui.pem" "https://$VIP:81/node.txt"
+exits 0 cc2 sh -c 'rm /etc/cmonha-ui/templates/address.nft && cmonha-ui apply'
+says out "the UI is at https://$VIP/"
+
+label="the virtual IP moves"
+eventually "cc2 is healthy again" has_no_problem cc2
+exits 0 cc1 cmonha-ui drain --force
+eventually "cc2 has the virtual IP" holds cc2
+eventually "the client reaches HAProxy there" reaches_haproxy client
