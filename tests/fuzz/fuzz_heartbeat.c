@@ -71,6 +71,6 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	/* No accusation outlives its heartbeat. */
 	for (int i = 0; i < HEARTBEAT_LIFE; i++)
 		pass_second(&heard, &impairment);
-	assert(!heartbeats_show_unreachable(&heard));
+	assert(!heartbeats_find_closed(&heard));
 	return 0;
 }

@@ -137,10 +137,14 @@ get(struct transfer *request, const struct endpoint *at, const char *url)
 	return location ? copy_string(location) : NULL;
 }
 
-/* A redirect to another host is reported, and never followed. */
-static void
-visit(struct verification *verification, struct endpoint at)
+/*
+ * Returns whether the page arrives. A redirect to another host is reported, and never
+ * followed. A network need not open a port that `is_optional`.
+ */
+static bool
+visit(struct verification *verification, struct endpoint at, bool is_optional)
 {
+	size_t earlier = json_array_size(verification->seen);
 	char port[16] = "";
 	AUTO_FREE char *typed = NULL, *next = NULL;
 	struct transfer request = {0};
@@ -165,6 +169,11 @@ visit(struct verification *verification, struct endpoint at)
 		finding_add(verification->findings, "redirect", NULL,
 		    "%s redirects to %s, %s", typed, next,
 		    redirects > REDIRECTS_MAX ? "without end" : "past HAProxy");
+	else if (!request.status && is_optional)
+		finding_add(verification->findings, "untried",
+		    "if users need that port too, open it to them and to the nodes",
+		    "%s cannot be opened (%s), but the URL without a port works", typed,
+		    curl_easy_strerror(request.code));
 	else if (!request.status)
 		finding_add(verification->findings, "no-page", NULL,
 		    "%s cannot be opened (%s)", typed,
@@ -176,6 +185,7 @@ visit(struct verification *verification, struct endpoint at)
 	else
 		note_page(verification, typed, &at, request.status);
 	transfer_clear(&request);
+	return json_array_size(verification->seen) > earlier;
 }
 
 /*
@@ -235,18 +245,21 @@ verify_pages(struct verification *verification, const struct address *vip)
 	const struct cluster *cluster = verification->cluster;
 
 	FOR_EACH_IN (forward, &cluster->forwards) {
-		bool tls = has_tls(cluster, forward);
+		bool tls = has_tls(cluster, forward), has_other_url = false;
 
 		if (!browsers_use_forward(forward))
 			continue;
 		if (works_without_port(verification) &&
 		    default_ports_find(cluster).http == forward)
-			visit(verification, (struct endpoint){.address = *vip,
-						.port = tls ? UI_TLS_PORT : 80,
-						.tls = tls});
+			has_other_url = visit(verification,
+			    (struct endpoint){.address = *vip,
+				.port = tls ? UI_TLS_PORT : 80,
+				.tls = tls},
+			    false);
 		visit(verification,
 		    (struct endpoint){
-			.address = *vip, .port = forward->listen, .tls = tls});
+			.address = *vip, .port = forward->listen, .tls = tls},
+		    has_other_url);
 	}
 }
 

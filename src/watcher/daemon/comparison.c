@@ -117,6 +117,37 @@ judge_paths(const struct watched *now)
 	return verdict;
 }
 
+/* Returns the entry ports at which attempts to connect arrive, but get no answer. */
+static unsigned
+find_unanswered_ports(const struct arrivals *arrivals, const struct cluster *cluster)
+{
+	const struct forward *forward = default_ports_first_web_ui(cluster);
+	unsigned ports = 0;
+
+	FOR_EACH_IN (arrival, arrivals)
+		if (arrival->failures && forward)
+			ports |= arrival->port == forward->listen ? ENTRY_FORWARD
+								  : ENTRY_REDIRECTED;
+	return ports;
+}
+
+/*
+ * A network may open only some ports of the virtual IP, on whichever node that is. So
+ * once a peer reaches the holder, another port counts only if the holder itself bars
+ * it.
+ */
+static bool
+is_unreachable(const struct watched *now, const struct cluster *cluster)
+{
+	const struct heartbeats *heard = &now->monitor.heartbeats;
+	unsigned closed = heartbeats_find_closed(heard);
+
+	if (watched_is_active(now) && now->arrivals.fd >= 0 &&
+	    heartbeats_find_reached(heard))
+		closed &= find_unanswered_ports(&now->arrivals, cluster);
+	return closed != 0;
+}
+
 /* Certain defects come first, so that no suspicion hides them. */
 static void
 find_defect(const struct watched *now, const struct cluster *cluster,
@@ -131,7 +162,7 @@ find_defect(const struct watched *now, const struct cluster *cluster,
 		facts->defect = DEFECT_NO_DATA;
 	} else if (paths == PATHS_BROKEN) {
 		facts->defect = DEFECT_BROKEN_PATH;
-	} else if (heartbeats_show_unreachable(&now->monitor.heartbeats)) {
+	} else if (is_unreachable(now, cluster)) {
 		facts->defect = DEFECT_UNREACHABLE;
 		facts->is_suspicion = !prober_loses_large_frames(&now->prober);
 		facts->users_fail |= paths == PATHS_BAR_USERS;

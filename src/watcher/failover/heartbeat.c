@@ -119,8 +119,8 @@ heartbeats_need_broadcast(const struct heartbeats *heartbeats)
 	return !heartbeats->hears_all;
 }
 
-bool
-heartbeats_show_unreachable(const struct heartbeats *heartbeats)
+unsigned
+heartbeats_find_closed(const struct heartbeats *heartbeats)
 {
 	unsigned passed = 0, failed = 0, reached_elsewhere = 0;
 

@@ -104,11 +104,11 @@ bool heartbeat_decode_address(
 bool heartbeats_need_broadcast(const struct heartbeats *heartbeats);
 
 /*
- * Returns whether every peer that tries an entry port of this node fails, although the
- * same port of another proxy is reached. A firewall that keeps all nodes from all such
- * ports therefore accuses nobody.
+ * Returns the entry ports of this node at which every peer that tries fails, although
+ * the same port of another proxy is reached. A firewall that keeps all nodes from all
+ * such ports therefore accuses nobody.
  */
-bool heartbeats_show_unreachable(const struct heartbeats *heartbeats);
+unsigned heartbeats_find_closed(const struct heartbeats *heartbeats);
 
 /*
  * These handle the copy that is broadcast on the link. The first returns a non-blocking

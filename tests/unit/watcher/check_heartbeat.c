@@ -65,8 +65,8 @@ START_TEST(an_accusation_expires)
 {
 	hear(1, ENTRY_FORWARD, ENTRY_REDIRECTED, ENTRY_REDIRECTED);
 	for (int second = 0; second < HEARTBEAT_LIFE; second++, tick())
-		ck_assert(heartbeats_show_unreachable(&heard));
-	ck_assert(!heartbeats_show_unreachable(&heard));
+		ck_assert_uint_eq(heartbeats_find_closed(&heard), ENTRY_REDIRECTED);
+	ck_assert(!heartbeats_find_closed(&heard));
 }
 END_TEST
 
@@ -74,7 +74,7 @@ START_TEST(one_peer_that_gets_through_is_enough)
 {
 	hear(1, 0, ENTRY_FORWARD, ENTRY_FORWARD);
 	hear(2, ENTRY_FORWARD, 0, ENTRY_FORWARD);
-	ck_assert(!heartbeats_show_unreachable(&heard));
+	ck_assert(!heartbeats_find_closed(&heard));
 	ck_assert_int_eq(heartbeats_make_own(&heard).reached, ENTRY_FORWARD);
 }
 END_TEST
@@ -83,7 +83,7 @@ START_TEST(a_port_that_is_closed_everywhere_accuses_nobody)
 {
 	hear(1, ENTRY_FORWARD, ENTRY_REDIRECTED, ENTRY_FORWARD);
 	hear(2, ENTRY_FORWARD, ENTRY_REDIRECTED, ENTRY_FORWARD);
-	ck_assert(!heartbeats_show_unreachable(&heard));
+	ck_assert(!heartbeats_find_closed(&heard));
 }
 END_TEST
 
