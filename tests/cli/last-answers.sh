@@ -1,0 +1,150 @@
+# shellcheck shell=sh disable=SC2154 # the variables are those of ./one
+# The requests that wait in a HAProxy get an error before it stops, and no client repeats its job. Other moves cut nobody.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+command -v wget >/dev/null || { skip "the last answers: wget is not installed" && return; }
+
+VIP6=fd00::200
+SITE=https://$VIP:81/single SITE6="https://[$VIP6]:81/single" OWN=https://10.0.0.101:81/single
+# Without nftables, clients of rpc_address use the port to which that would lead them.
+RPC=https://$VIP:10004
+TEMPLATES=/etc/cmonha-ui/templates
+LOGIN='{"operation": "authenticateWithPassword", "user_name": "dba", "password": "secret"}'
+
+# with_curl URL BODY, with_wget URL BODY: print the status and the reply. Each repeats its request if the error invites that.
+with_curl() { host exec client curl -sk --compressed -m 200 --retry 1 -b "$cookies" -w '\nstatus %{http_code}\n' -d "$2" "$1"; }
+with_wget() {
+	host exec client wget -qSO- --no-check-certificate --content-on-error --waitretry=0 --tries=2 --timeout=200 \
+		--header 'Accept-Encoding: gzip' --header "Cookie: $cookies" --post-data "$2" "$1" 2>&1 | sed 's/^ *HTTP[^ ]*/status/'
+}
+logs_in() {
+	host exec client curl -fsk --compressed -m 20 -D "$here/head" -d "$LOGIN" "$1/v2/auth" &&
+		cookies=$(sed -n 's/^set-cookie: \([^;]*\).*/\1;/Ip' head | tr -d '\r' | xargs)
+}
+has_jobs() { [ "$(host exec cc2 grep -c "\"title\": \"$1\"" /run/cmon-sim/events.jsonl)" = "$2" ]; }
+
+# begin NAME CLIENT PLACE: starts a job that the controller does not answer yet. The client writes to the file NAME.
+begin() {
+	eventually "a user logs in" logs_in "$3"
+	"with_$2" "$3/v2/jobs" "{\"operation\": \"createJobInstance\", \"title\": \"$1\", \"takes\": 600}" >"$1" &
+	eventually "the job $1 arrives" has_jobs "$1" 1
+}
+gets() { eventually "$1 gets a response" grep -aq '^status' "$1" && is "$1 gets status $2" grep -aq "^status $2" "$1"; }
+is_told() {
+	gets "$1" 501
+	is "$1 learns that the outcome is unknown" grep -q 'outcome of this request is unknown' "$1"
+	is "$1 is carried out once" has_jobs "$1" 1
+}
+is_served() {
+	exits 0 cc2 /usr/lib/hosts/cmon-simctl finish-jobs
+	gets "$1" 200
+}
+has_requests() { [ "$(ask_haproxy cc1 'show stat' | awk -F , '$1 ~ /_81_tls$/ && $2 == "BACKEND" { print $5 }')" = "$1" ]; }
+
+# With preempt the virtual IPs always return to cc1.
+is_back() {
+	eventually "the virtual IP returns to cc1" holds cc1
+	eventually "the virtual IP leaves lo" not holds cc1 lo
+	eventually "cc1 serves" reports cc1 '[.haproxy.servers[].state == "up"] | length > 0 and all'
+	eventually "cc2 is ready" reports cc2 '.vrrp.state == "backup" and any(.haproxy.servers[]; .state == "up")'
+}
+starts() { exits 0 cc1 systemctl start cmonha-ui-leader cmonha-ui-haproxy cmonha-ui-watch cmonha-ui-keepalived && is_back; }
+# A shutdown and a stop of the target queue these jobs together.
+stops() { exits 0 cc1 systemctl stop cmonha-ui-keepalived cmonha-ui-watch cmonha-ui-haproxy; }
+# hook NAME: runs it as a unit does. It must be silent, and end within 2 s.
+hook() {
+	exits 0 cc1 timeout 2 env MAINPID=1 cmonha-ui hook "$1"
+	is_not "the hook is silent" grep . out err
+}
+# signal_worker SIGNAL haproxy|leader
+signal_worker() { exits 0 cc1 pkill "-$1" -P "$(host exec cc1 cat "/run/cmonha-ui/$2.pid")"; }
+
+LAB_UI=ccmgr HOSTS_ELECTIONS=no host up cc1 cc2
+start_controllers "cc1 cc2"
+eventually "cc2 becomes the leader" host lead cc2
+give_certificate cc1 cc2
+exits 0 client ip address add fd00::50/64 dev eth1 nodad
+for node in cc1 cc2; do
+	exits 0 $node ip address add "fd00::10${node#cc}/64" dev eth1 nodad
+	configure $node "cc1 cc2" ui.certificate=$CERTIFICATE ui.rpc_address=yes cluster.preempt=yes
+	exits 0 $node sed -i -e '/^forward/d' -e "s|^vip = .*|&, $VIP6|" $CONF
+	exits 0 $node cmonha-ui apply
+done
+is_back
+
+begin curl curl "$SITE"
+begin wget wget "$SITE"
+begin ipv6 curl "$SITE6"
+# With HTTP/2 a read gets no status: its stream is refused, and curl sends it to the next node.
+host exec client curl -sk --http1.1 --compressed -m 200 -b "$cookies" -w '\nstatus %{http_code}\n' \
+	-d '{"operation": "getAllClusterInfo", "seconds": 600}' "$SITE/v2/clusters" >reader &
+eventually "a read waits too" has_requests 4
+stops
+for job in curl wget ipv6; do is_told $job; done
+gets reader 502
+starts
+
+begin restart wget "$SITE"
+exits 0 cc1 systemctl restart cmonha-ui-haproxy
+is_told restart
+is_back
+
+# HAProxy goes on after these, and so do the users at the node's own address.
+begin own curl "$OWN"
+exits 0 cc1 systemctl stop cmonha-ui-keepalived
+eventually "cc2 takes the virtual IP" holds cc2
+starts
+exits 0 cc1 sh -c 'cmonha-ui drain --force && cmonha-ui undrain && systemctl reload cmonha-ui-keepalived cmonha-ui-haproxy'
+is_served own
+is_back
+
+begin rpc wget "$RPC"
+hook leader-stopping
+is_told rpc
+with_wget "$RPC/v2/jobs" '{"operation": "createJobInstance", "title": "late"}' >late
+gets late 503
+is "a later write request is not carried out" has_jobs late 0
+exits 0 cc1 systemctl restart cmonha-ui-leader
+is_back
+begin rpc-restart wget "$RPC"
+exits 0 cc1 systemctl restart cmonha-ui-leader
+is_told rpc-restart
+
+signal_worker STOP leader
+hook leader-stopping
+signal_worker CONT leader
+
+# systemd does not answer, so it is unknown whether HAProxy goes on.
+printf '#!/bin/sh\nexec sleep 600\n' | put cc1 /usr/sbin/systemctl
+exits 0 cc1 chmod 755 /usr/sbin/systemctl
+hook resigning
+exits 0 cc1 rm /usr/sbin/systemctl
+is_back
+
+# The template of 0.9.0 would answer with status 502, after which curl repeats its job. The leader port of 0.16.0 refuses the commands.
+for file in 0.9.0/haproxy.cfg 0.16.0/leader.cfg; do
+	{ cat "$repository/conf/released/$file" && echo '# ours'; } | put cc1 "$TEMPLATES/${file#*/}"
+done
+exits 0 cc1 cmonha-ui apply
+is_back
+eventually "the previous worker ends" has_one_worker cc1
+begin earlier curl "$OWN"
+hook leader-stopping
+# This is the stop of HAProxy up to its signal, so that the job can show whether it was left alone.
+exits 0 cc1 sh -c 'touch /run/keepalived-cmonha-ui/haproxy-ending && systemctl stop cmonha-ui-keepalived'
+is_served earlier
+exits 0 cc1 sh -c "rm $TEMPLATES/*.cfg && cmonha-ui apply"
+is_back
+
+# An apply and remove stop the units one by one.
+begin role wget "$SITE"
+exits 0 cc1 sh -c "cp $CONF /run/proxy.conf && sed -i '/^\[node cc1\]/a roles = controller' $CONF && cmonha-ui apply"
+is_told role
+exits 0 cc1 sh -c "cp /run/proxy.conf $CONF && cmonha-ui apply"
+is_back
+
+begin remove wget "$SITE"
+exits 0 cc1 cmonha-ui remove
+is_told remove
