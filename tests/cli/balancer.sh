@@ -56,7 +56,7 @@ for node in cc1 cc2; do exits 0 $node systemctl start cmon-proxy; done
 eventually "cc1 passes the check" reports cc1 .takes_users
 exits 0 cc2 cmonha-ui drain --force
 says out "cc1 passes the load balancer's check"
-says out 'users leave this node only if the load balancer asks for /cmonha-ui/ready'
+says out 'users leave cc2 only if the load balancer asks for /cmonha-ui/ready'
 eventually "users are served again" reports cc1 .service.served
 
 exits 0 cc1 cmonha-ui drain --force

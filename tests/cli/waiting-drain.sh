@@ -71,7 +71,7 @@ exits 0 cc1 cmonha-ui apply --force
 end_job
 drain_exits 0
 says first 'the virtual IP is on cc2'
-says first 'its controller leads'
+says first 'the controller of cc1 leads'
 exits 0 cc1 sed -i '/^\[node cc0\]/,+2d' "$CONF"
 exits 0 cc1 sh -c 'cmonha-ui apply && cmonha-ui undrain'
 

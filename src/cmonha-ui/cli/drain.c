@@ -67,7 +67,7 @@ lock_and_read(struct context *context, const char *command)
 		return 0;
 	}
 	log_warnx(
-	    "nothing is applied on this host: run \"cmonha-ui %s\" on the node itself",
+	    "nothing is applied on this host: if it is a new node, run \"cmonha-ui apply\" first, and otherwise run \"cmonha-ui %s\" on the node itself",
 	    command);
 	return EX_CONFIG;
 }
@@ -287,9 +287,10 @@ print_balancer(const struct context *context, const struct answer *answers)
 	else
 		puts("no other proxy takes users");
 	if (context->self->roles & NODE_PROXY)
-		puts("users leave this node only if the load balancer asks for "
-		     "/cmonha-ui/ready: before you stop the node, see that the load "
-		     "balancer shows it as down");
+		printf("users leave %s only if the load balancer asks for "
+		       "/cmonha-ui/ready: before you stop that node, see that the load "
+		       "balancer shows it as down\n",
+		    context->self->name);
 }
 
 /*
@@ -322,10 +323,12 @@ print_consequences(const struct context *context, int intent,
 	if (cluster_state_find(cluster, answers).leader == self &&
 	    cluster_count(cluster, NODE_CONTROLLER) > 1)
 		text_addf(&lines,
-		    "its controller leads, and CMON cannot hand that over: an "
-		    "election of 5 to 7.5 s will follow when it stops\n");
+		    "the controller of %s leads, and CMON cannot hand that over: an "
+		    "election of 5 to 7.5 s will follow when it stops\n",
+		    self->name);
 	drain_notice_others(cluster, self, now, &lines);
-	printf("%safterwards run: cmonha-ui undrain\n", text_string(&lines));
+	printf("%safterwards, on %s, run: cmonha-ui undrain\n", text_string(&lines),
+	    self->name);
 }
 
 /* Returns the ID of the process that accepts connections in that HAProxy, or 0. */
@@ -615,9 +618,11 @@ undrain(const struct cluster *cluster, const struct node *self)
 		return 0;
 	if (cluster_is_balanced(cluster)) {
 		if (!rejoin_balancer(cluster, self))
-			puts("it cannot take users yet: see \"cmonha-ui status\"");
+			printf("%s cannot take users yet: see \"cmonha-ui status\"\n",
+			    self->name);
 	} else if (!leave_state("fault") || !systemd_is_active(SERVICE_KEEPALIVED)) {
-		puts("it cannot have the virtual IP yet: see \"cmonha-ui status\"");
+		printf("%s cannot have the virtual IP yet: see \"cmonha-ui status\"\n",
+		    self->name);
 	}
 	return 0;
 }

@@ -55,23 +55,26 @@ add_own_users(const struct cluster *cluster, const struct node *self,
 		return;
 	if (activity.requests)
 		text_addf(lines,
-		    "its web UI has had %lld request%s in the last minute: ",
-		    (long long)activity.requests, activity.requests == 1 ? "" : "s");
+		    "the web UI of %s has had %lld request%s in the last minute: ",
+		    self->name, (long long)activity.requests,
+		    activity.requests == 1 ? "" : "s");
 	else if (activity.connections)
-		text_addf(lines, "its web UI has %lld connection%s: ",
+		text_addf(lines, "the web UI of %s has %lld connection%s: ", self->name,
 		    (long long)activity.connections,
 		    activity.connections == 1 ? "" : "s");
 	if (shares_logins(cluster, self, answers))
 		text_addf(lines,
-		    "with shared_login, users stay logged in when this node stops, unless "
-		    "every other web UI has been down or restarted since their login\n");
+		    "with shared_login, users stay logged in when %s stops, unless "
+		    "every other web UI has been down or restarted since their login\n",
+		    self->name);
 	else if (is_in_use)
 		text_addf(
 		    lines, "these users will have to log in again when it stops\n");
 	else
 		text_addf(lines,
-		    "its web UI seems idle, but anyone who is logged in there "
-		    "must log in again when it stops\n");
+		    "the web UI of %s seems idle, but anyone who is logged in there "
+		    "must log in again when it stops\n",
+		    self->name);
 }
 
 /*
@@ -115,7 +118,8 @@ drain_notice_users(const struct cluster *cluster, const struct node *self,
 	if (self->roles & NODE_CONTROLLER &&
 	    cluster_count(cluster, NODE_CONTROLLER) == 1)
 		text_addf(lines,
-		    "it has the only controller, so nobody is served while it is stopped\n");
+		    "%s has the only controller, so nobody is served while it is stopped\n",
+		    self->name);
 	/* A shared login leads each user to a node that has the session. */
 	if (cluster_keeps_users(cluster) && !cluster->shared_login &&
 	    view_takes_users(own, cluster))

@@ -16,7 +16,7 @@ gives_it_away() {
 	without_lost_packet exits 0 cc1 env SUDO_USER=alice cmonha-ui drain --for 2h --reason 'new <kernel>'
 	kill "$session" 2>/dev/null || true
 	said '^cc1 is drained by alice until .* UTC: new <kernel>$' '^the virtual IP is on cc[23]$' '(connections?|last minute): these users will have to log in again' \
-		'its controller leads.* 5 to 7.5 s'
+		'the controller of cc1 leads.* 5 to 7.5 s'
 	! within 7 prints 'has the virtual IP|may not hold|FAULT' cc3 cmonha-ui status --cluster || wrong "it is reported as a problem"
 	wait_until 3 lo_is_clear cc1 || wrong "the address stays on lo"
 }

@@ -11,13 +11,13 @@
 	SERVERS(SERVER("cc1", "up", own) "," SERVER("cc2", "up", other))
 #define BUSY ",\"sessions\":2,\"recent\":98"
 
-#define REQUESTS "its web UI has had 98 requests in the last minute: "
+#define REQUESTS "the web UI of cc1 has had 98 requests in the last minute: "
 #define AGAIN    "these users will have to log in again when it stops\n"
 #define STAY                                                                           \
-	"with shared_login, users stay logged in when this node stops, unless every "  \
+	"with shared_login, users stay logged in when cc1 stops, unless every "        \
 	"other web UI has been down or restarted since their login\n"
-#define IDLE                                                                           \
-	"its web UI seems idle, but anyone who is logged in there must log in again "  \
+#define IDLE                                                                                 \
+	"the web UI of cc1 seems idle, but anyone who is logged in there must log in again " \
 	"when it stops\n"
 
 /* cc1 is drained. */
@@ -27,7 +27,8 @@ static const struct {
 } users_rows[] = {
     {false, true, BOTH(BUSY, ""), REQUESTS AGAIN},
     /* The node's version counts no requests, or it has only an old connection. */
-    {false, true, BOTH(",\"sessions\":1", ""), "its web UI has 1 connection: " AGAIN},
+    {false, true, BOTH(",\"sessions\":1", ""),
+	"the web UI of cc1 has 1 connection: " AGAIN},
     {false, true, BOTH(",\"sessions\":0,\"recent\":0", ""), IDLE},
     {true, true, BOTH(BUSY, ""), REQUESTS STAY},
     {true, true, BOTH("", BUSY), STAY},
@@ -70,7 +71,7 @@ START_TEST(the_only_controller)
 	ck_assert_str_eq(text_string(&lines), "");
 	drain_notice_users(reported_cluster, &nodes[0], reported_answers, &lines);
 	ck_assert_str_eq(text_string(&lines),
-	    "it has the only controller, so nobody is served while it is stopped\n");
+	    "cc1 has the only controller, so nobody is served while it is stopped\n");
 }
 END_TEST
 
