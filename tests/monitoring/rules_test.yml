@@ -304,7 +304,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "warning"}
             exp_annotations:
-              summary: 'The nodes of 10.0.0.200 have applied 2 different cluster files: run "cmonha-ui apply --cluster" on the node with the right one.'
+              summary: 'The nodes of 10.0.0.200 have applied 2 different cluster files: see "cmonha-ui status --cluster", which says how to make them equal without undoing a rollback.'
       - eval_time: 23m
         alertname: CmonhaClusterFilesDiffer
         exp_alerts: []
@@ -330,7 +330,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "warning"}
             exp_annotations:
-              summary: 'The nodes of 10.0.0.200 have applied 2 different cluster files: run "cmonha-ui apply --cluster" on the node with the right one.'
+              summary: 'The nodes of 10.0.0.200 have applied 2 different cluster files: see "cmonha-ui status --cluster", which says how to make them equal without undoing a rollback.'
   - name: a drained node is silent until after its drain
     interval: 5s
     input_series:
@@ -390,7 +390,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", node: "cc3", instance: "10.0.0.103:9201", severity: "warning"}
             exp_annotations:
-              summary: 'The cluster file of cc3 in 10.0.0.200 was edited and not applied: run "cmonha-ui apply --cluster" there.'
+              summary: 'The cluster file of cc3 in 10.0.0.200 was edited and not applied: see "cmonha-ui status" there, which says how to apply the edit, or how to keep a rollback.'
       - eval_time: 18m30s
         alertname: CmonhaNotApplied
         exp_alerts: []
@@ -428,6 +428,18 @@ tests:
           - exp_labels: {job: "cmonha-ui", cluster: "c", node: "cc3", instance: "i", kind: "new", severity: "critical", remedy: "mend it"}
             exp_annotations:
               summary: 'cc3 of c has a problem of kind new: see "cmonha-ui status" there. Remedy: mend it.'
+  - name: a remedy that applies a file has its condition and its node
+    interval: 5s
+    input_series:
+      - series: 'cmonha_problem_info{job="cmonha-ui", cluster="c", node="cc3", instance="i", kind="new", severity="warning", remedy="run cmonha-ui apply --cluster"}'
+        values: '1x30'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: CmonhaProblem
+        exp_alerts:
+          - exp_labels: {job: "cmonha-ui", cluster: "c", node: "cc3", instance: "i", kind: "new", severity: "warning", remedy: "run cmonha-ui apply --cluster"}
+            exp_annotations:
+              summary: 'cc3 of c has a problem of kind new: see "cmonha-ui status" there. Remedy on that node, if that shows no edit and no difference between the nodes: run cmonha-ui apply --cluster.'
   - name: no leader for web UIs that follow it; then two, which is another alert
     interval: 5s
     input_series:
