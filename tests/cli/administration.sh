@@ -10,7 +10,7 @@ apply_all() { exits 0 cc1 env PATH="$here/own" /usr/sbin/cmonha-ui apply --clust
 has_notes() {
 	host exec cc1 cmonha-ui status --cluster >table
 	[ "$(grep -c '^cc[12] .* [0-9]*\.[0-9]*\.[0-9]*$' table)" = 2 ] &&
-		[ "$(sed -n 's/^note: \(.*\): run .* the right files$/\1/p' table)" = "$1" ]
+		[ "$(sed -n 's/^note: \(.*\): see in .* on that node$/\1/p' table)" = "$1" ]
 }
 notes() { eventually "status --cluster notes: ${1:-nothing}" has_notes "$1"; }
 back_up() { host exec cc1 tar -C /etc -c cmonha-ui systemd/system >backup.tar; }
@@ -25,7 +25,7 @@ for node in cc1 cc2; do
 done
 notes 'cc2 has another stats.passwords than cc1'
 hurried 1 cc2 cmonha-ui verify
-says out 'note: cc2 has another stats.passwords than cc1: run "cmonha-ui apply --cluster"'
+says out 'note: cc2 has another stats.passwords than cc1: see in "cmonha-ui history"'
 host exec cc1 cat $PASSWORDS | put cc2 $PASSWORDS
 exits 0 cc2 cmonha-ui apply
 notes ''

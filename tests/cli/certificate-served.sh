@@ -171,7 +171,7 @@ exits 0 cc2 cmonha-ui apply
 on cc1 cmonha-ui status
 says out 'node cc2 shows users another certificate than this node'
 on cc1 cmonha-ui status --cluster
-says out 'note: cc2: shows users another certificate than cc1: run'
+says out 'note: cc2 shows users another certificate than cc1: see'
 
 # An apply that removes the difference on the other node clears the finding at once.
 renew cc2 expired

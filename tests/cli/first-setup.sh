@@ -19,7 +19,7 @@ lines steps 3
 types 0 "$(step 1)"
 types 1 "$(step 3)"
 lines out 2
-says out 'warning: no cluster file is applied on this node: run "cmonha-ui apply --cluster", or'
+says out 'warning: no cluster file is applied on this node: if no node is set up yet, run "cmonha-ui apply --cluster" on'
 exits 1 cc1 cmonha-ui verify --json
 is "the JSON has that problem alone" jq -e '[.problems[].kind] == ["never-applied"] and .seen == []' out
 types 0 "$(step 2)"
@@ -27,7 +27,7 @@ types 0 "$(step 3)"
 says out 'verify: OK'
 lacks err 'testing the cluster'
 exits 0 cc1 cmonha-ui status
-is "the first line of status is labelled as a note" expr "$(head -n 1 out)" : 'note: .*Kubernetes'
+is "status has its note just before the last line" expr "$(tail -n 2 out)" : 'note: .*Kubernetes'
 
 # While users are served, a node that ssh does not reach can be left out.
 mv pid.cc3 pid.away

@@ -50,7 +50,7 @@ lines out 3 # one is about an interface that this host lacks
 says out 'problem: this node is new or was removed: no cluster file is applied, so it shows no web UI: if it is to serve, run "cmonha-ui apply"'
 sed 's/^vip = .*/&\ninterface = lo/' applied.conf >image/var/lib/cmonha-ui/cluster.conf
 expect 1 status --root "$here/image" --node p
-says out 'problem: the cluster file was edited, and the edit is not applied yet: run "cmonha-ui apply --cluster", or without ssh "cmonha-ui apply" on each node'
+says out 'problem: the cluster file was edited, and the edit is not applied yet: on p, see "cmonha-ui diff", and if '
 lacks out "files differ"
 cp applied.conf image/var/lib/cmonha-ui/cluster.conf
 # An old copy of a template is a warning, and says what to do.

@@ -223,6 +223,31 @@ context_find_self(struct context *context)
 	return EX_CONFIG;
 }
 
+int
+context_find_running(struct context *context)
+{
+	int status = context_find_self(context);
+
+	if (status || context->inputs.root || !context_has_node_address(context) ||
+	    network_find(&context->addresses, &context->self->address))
+		return status;
+	log_warnx(
+	    "this host is not %s but another node: the command must run on %s itself",
+	    context->self->name, context->self->name);
+	return EX_CONFIG;
+}
+
+const struct node *
+context_find_new_node(const struct context *context)
+{
+	const char *reason;
+
+	if (*context->machine.root ||
+	    machine_has(&context->machine, CLUSTER_FILE_APPLIED))
+		return NULL;
+	return cluster_find_self(&context->cluster, NULL, &context->addresses, &reason);
+}
+
 /* Errors in the password file go to `report`. If `report` is NULL, they are fatal. */
 static int
 make_plan(struct context *context, const struct node *self, enum facts_purpose purpose,

@@ -75,6 +75,14 @@ bool context_has_node_address(const struct context *context);
 /* Calls context_read(), and finds which node this host is. */
 int context_find_self(struct context *context);
 /*
+ * Works like context_find_self(), for commands that examine the running host. These
+ * would take one node's services and network for those of another.
+ */
+int context_find_running(struct context *context);
+/* Returns the node that this host is if it has applied no cluster file, or else NULL.
+ */
+const struct node *context_find_new_node(const struct context *context);
+/*
  * Gathers the facts for `self` and makes its plan. It may be called again. Passwords
  * are generated and other nodes are queried only for a plan that will be applied.
  */

@@ -4,6 +4,7 @@
 #include "apply/generation.h"
 #include "base/file.h"
 #include "deploy/managed_file.h"
+#include "cluster/finding.h"
 #include "plan/applied.h"
 
 /* The part of a change that a rollback leaves in force. */
@@ -209,6 +210,9 @@ rollback_target_choose(const struct machine *machine, int wanted)
 {
 	int current = generation_number(machine, CURRENT_LINK, 0);
 
+	if (current == 0 && !machine_has(machine, CLUSTER_FILE_APPLIED))
+		return log_warnx(
+		    "no cluster file is applied on this host, so there is nothing to roll back: " REMEDY_NEW_NODE);
 	if (wanted == ROLLBACK_LATEST)
 		return choose_latest(machine, current, false);
 	if (wanted > current || !has_file(machine, wanted, "cluster.conf"))
@@ -222,7 +226,7 @@ rollback_target_choose_for_all(const struct machine *machine, int wanted)
 {
 	int current = generation_number(machine, CURRENT_LINK, 0);
 
-	if (wanted != ROLLBACK_LATEST)
+	if (wanted != ROLLBACK_LATEST || current == 0)
 		return rollback_target_choose(machine, wanted);
 	if (machine_has(machine, ROLLED_BACK_FILE))
 		return rollback_target_choose(machine, current);

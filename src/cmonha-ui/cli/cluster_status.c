@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/member.h"
 #include "host/drain.h"
+#include "overview/remedy.h"
 #include "overview/view.h"
 
 #define PLUGIN_UNKNOWN 3
@@ -82,13 +83,10 @@ cluster_status_add_term(
 	text_addf(text, "\n");
 }
 
-static void
-add_headline(struct text *text, const json_t *judged)
+void
+cluster_status_add_users(struct text *text, const json_t *service)
 {
-	const json_t *service = member(judged, "service"),
-		     *served = member(service, "served");
-	const char *leader = member_text(judged, "leadership.name");
-	AUTO_FREE char *heading = format_string("leader: %s", leader ? leader : "none");
+	const json_t *served = member(service, "served");
 	char stamp[CLOCK_STAMP_MAX];
 
 	text_addf(text, "users: %s",
@@ -103,6 +101,14 @@ add_headline(struct text *text, const json_t *judged)
 	else if (member_text(service, "url"))
 		text_addf(text, ", at %s", member_text(service, "url"));
 	text_addf(text, "\n");
+}
+
+static void
+add_leader(struct text *text, const json_t *judged)
+{
+	const char *leader = member_text(judged, "leadership.name");
+	AUTO_FREE char *heading = format_string("leader: %s", leader ? leader : "none");
+
 	if (leader && !member_integer(judged, "leadership.since"))
 		text_addf(text, "%s\n", heading);
 	cluster_status_add_term(text, heading, member(judged, "leadership"));
@@ -121,80 +127,52 @@ add_drains(struct text *text, const json_t *judged)
 }
 
 /*
- * Returns "NODE: SENTENCE: REMEDY" as an allocated string. A note about the cluster has
- * no node.
- */
-static char *
-format_note(const json_t *note, char *(*format)(const json_t *finding))
-{
-	AUTO_FREE char *sentence = format(note);
-
-	if (!member_text(note, "node"))
-		return copy_string(sentence);
-	return format_string("%s: %s", member_string(note, "node"), sentence);
-}
-
-/*
  * What "check" calls a warning is a note here, since it leaves the status OK. A note
  * that several nodes share is printed once, with their names.
  */
 static void
 add_notes(struct text *text, const json_t *judged)
 {
-	json_auto_t *nodes_by_sentence = json_object();
-	const char *sentence;
-	json_t *nodes;
+	json_auto_t *notes = remedies_place(member(judged, "notes"), true);
 
-	FOR_EACH_ITEM (note, member(judged, "notes")) {
-		AUTO_FREE char *key = finding_format_unlabelled(note);
+	FOR_EACH_ITEM (note, notes) {
+		AUTO_FREE char *line = finding_format_unlabelled(note);
 
-		if (!json_object_get(nodes_by_sentence, key))
-			json_object_set_new_nocheck(
-			    nodes_by_sentence, key, json_array());
-		if (member_text(note, "node"))
-			json_array_append(json_object_get(nodes_by_sentence, key),
-			    json_object_get(note, "node"));
-	}
-	json_object_foreach (nodes_by_sentence, sentence, nodes) {
-		size_t left = json_array_size(nodes);
-
-		text_addf(text, "note: ");
-		FOR_EACH_ITEM (node, nodes)
-			text_addf(text, "%s%s", json_string_value(node),
-			    --left ? ", " : ": ");
-		text_addf(text, "%s\n", sentence);
+		text_addf(text, "note: %s\n", line);
 	}
 }
 
 json_t *
 cluster_status_make_json(const json_t *judged)
 {
+	json_auto_t *notes = remedies_place(member(judged, "notes"), false);
 	json_t *copy = json_copy((json_t *)judged), *lines = json_array();
 
-	FOR_EACH_ITEM (note, member(judged, "notes")) {
-		AUTO_FREE char *line = format_note(note, finding_format);
+	FOR_EACH_ITEM (note, notes) {
+		AUTO_FREE char *line = finding_format(note);
 
 		json_array_append_new(lines, json_string(line));
 	}
 	json_object_set_new(copy, "notes", lines);
+	json_object_del(copy, "findings");
 	return copy;
 }
 
 void
 cluster_status_add_table(struct text *text, const json_t *judged)
 {
-	json_t *item;
-	size_t i;
-
-	add_headline(text, judged);
+	cluster_status_add_users(text, member(judged, "service"));
+	add_leader(text, judged);
 	add_nodes(text, judged);
 	add_drains(text, judged);
+	FOR_EACH_ITEM (problem, member(judged, "problems"))
+		text_addf(text, "%s: %s\n", member_string(problem, "severity"),
+		    member_string(problem, "text"));
 	add_notes(text, judged);
-	json_array_foreach (member(judged, "problems"), i, item)
-		text_addf(text, "%s: %s\n", member_string(item, "severity"),
-		    member_string(item, "text"));
-	if (i == 0)
+	if (finding_severity(judged) == SEVERITY_OK)
 		text_addf(text, "status: OK\n");
+	else if (json_is_false(member(judged, "service.served")))
+		text_addf(text, "status: " NOT_SERVED "\n");
 }
 
 /* A bar would begin the performance data. */
@@ -206,27 +184,41 @@ add_for_plugin(struct text *text, const char *before, const char *sentence)
 		text_addf(text, "%c", *at == '|' ? '/' : *at);
 }
 
+/* Several problems may have one remedy, which is given only with the first of them. */
+static void
+add_sentences(struct text *text, const char *before, const json_t *findings)
+{
+	json_auto_t *merged = remedies_place(findings, true), *given = json_object();
+
+	FOR_EACH_ITEM (finding, merged) {
+		const char *remedy = member_text(finding, "remedy");
+		AUTO_FREE char *line = NULL;
+
+		if (json_object_get(given, remedy))
+			json_object_del(finding, "remedy");
+		else
+			json_object_set_new(given, remedy, json_true());
+		line = finding_format_unlabelled(finding);
+		add_for_plugin(text, before, line);
+		before = "; ";
+	}
+}
+
 void
 cluster_status_add_plugin(struct text *text, const json_t *judged)
 {
 	static const char *const words[] = {"OK", "WARNING", "CRITICAL"};
 	const json_t *nodes = member(judged, "nodes");
-	json_t *problems = member(judged, "problems");
-	json_t *item;
-	size_t i, answering = 0;
+	const json_t *problems = member(judged, "findings");
+	size_t answering = 0;
 
-	json_array_foreach ((json_t *)nodes, i, item)
-		answering += json_is_object(member(item, "status"));
+	FOR_EACH_ITEM (node, nodes)
+		answering += json_is_object(member(node, "status"));
 	text_addf(text, "CMONHA %s: ", words[finding_severity(judged)]);
-	json_array_foreach (problems, i, item)
-		add_for_plugin(text, i ? "; " : "", member_string(item, "text"));
-	if (i == 0)
+	add_sentences(text, "", problems);
+	if (json_array_size(problems) == 0)
 		text_addf(text, "%zu nodes", answering);
-	FOR_EACH_ITEM (note, member(judged, "notes")) {
-		AUTO_FREE char *line = format_note(note, finding_format_unlabelled);
-
-		add_for_plugin(text, "; ", line);
-	}
+	add_sentences(text, "; ", member(judged, "notes"));
 	text_addf(text, " | nodes_answering=%zu;;;0;%zu problems=%zu;;;0\n", answering,
 	    json_array_size(nodes), json_array_size(problems));
 }

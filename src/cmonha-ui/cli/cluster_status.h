@@ -7,6 +7,12 @@
 
 #include "overview/judgement.h"
 
+/* The last line of a report has these words during an outage. */
+#define NOT_SERVED "users are NOT served"
+
+/* Appends the line that says whether users are served, and if not, why. */
+void cluster_status_add_users(struct text *text, const json_t *service);
+
 /* Appends a table of the nodes, and the problems. */
 void cluster_status_add_table(struct text *text, const json_t *judged);
 

@@ -6,6 +6,7 @@
 #include "base/member.h"
 #include "base/value.h"
 #include "cli/command.h"
+#include "cluster/finding.h"
 #include "overview/history_text.h"
 #include "overview/timeline_query.h"
 
@@ -66,6 +67,10 @@ command_history(const struct arguments *arguments)
 	else
 		history_text_add(&output, found);
 	fputs(text_string(&output), stdout);
+	fflush(stdout);
+	if (context_find_new_node(context))
+		log_warnx(
+		    "no cluster file is applied on this node, so it records no history: " REMEDY_NEW_NODE);
 	return json_array_size(member(found, "missing")) < context->cluster.node_count
 		   ? 0
 		   : EX_UNAVAILABLE;

@@ -17,6 +17,7 @@
 #include "inspect/inspection.h"
 #include "inspect/renewal.h"
 #include "overview/judgement.h"
+#include "overview/remedy.h"
 #include "overview/settled_query.h"
 #include "plan/applied.h"
 #include "programs/services_line.h"
@@ -207,20 +208,34 @@ list_servers(const json_t *state)
 }
 
 /*
- * Adds what `status --cluster` would say, and the problems that are not this node's
- * own.
+ * Returns what `status --cluster` would say, for json_decref(), or NULL if this node
+ * cannot tell. One whose own services are stopped can still learn it from the others.
  */
+static json_t *
+judge_cluster(
+    const struct machine *machine, const struct cluster *cluster, bool is_watched)
+{
+	json_auto_t *judged = NULL;
+	AUTO_ANSWERS(answers);
+
+	if (!is_watched &&
+	    (*machine->root || !machine_has(machine, CLUSTER_FILE_APPLIED)))
+		return NULL;
+	settled_query(cluster, QUERY_MS, answers);
+	judged = judgement_make(cluster, answers);
+	if (!is_watched && member_is(judged, "service.cause", "no-answer"))
+		return NULL;
+	return json_incref(judged);
+}
+
+/* Adds the state of the cluster, and the problems that are not this node's own. */
 static void
-add_cluster(const struct cluster *cluster, json_t *status)
+add_cluster(const json_t *judged, json_t *status)
 {
 	static const char *const shared[] = {
 	    "leadership", "mode", "needs_leader", "service"};
-	json_auto_t *judged = NULL;
 	json_t *elsewhere = json_array();
-	AUTO_ANSWERS(answers);
 
-	settled_query(cluster, QUERY_MS, answers);
-	judged = judgement_make(cluster, answers);
 	json_object_set(status, "leader", member(judged, "leadership.name"));
 	FOR_EACH_OF (name, shared)
 		json_object_set(status, *name, member(judged, *name));
@@ -247,13 +262,27 @@ list_rpc_urls(const struct cluster *cluster, const struct host_facts *facts)
 	return urls;
 }
 
-/* Returns the problems as strings, and adds the other findings to the warnings. */
+/* Returns the node's findings as they are shown, for json_decref(). */
 static json_t *
-list_problems(json_t *findings, json_t *warnings)
+finish_findings(const json_t *findings, const json_t *judged, const char *self)
 {
-	json_t *problems = json_array();
+	json_auto_t *others = json_array();
+	/* Some are part of the check's answer, which is shown unchanged. */
+	json_t *own = json_deep_copy(findings);
 
-	findings_settle(findings);
+	json_array_extend(others, member(judged, "findings"));
+	json_array_extend(others, member(judged, "notes"));
+	findings_settle(own);
+	remedies_guard(own, others, self);
+	return own;
+}
+
+/* Adds the problems as strings, and the other findings as warnings. */
+static void
+add_findings(const json_t *findings, json_t *status)
+{
+	json_t *problems = json_array(), *warnings = json_array();
+
 	FOR_EACH_ITEM (finding, findings) {
 		AUTO_FREE char *line = finding_format(finding);
 
@@ -261,7 +290,24 @@ list_problems(json_t *findings, json_t *warnings)
 		    finding_severity(finding) == SEVERITY_OK ? warnings : problems,
 		    json_string(line));
 	}
-	return problems;
+	member_set_bool(status, "well", json_array_size(problems) == 0);
+	json_object_set_new(status, "problems", problems);
+	json_object_set_new(status, "warnings", warnings);
+}
+
+/* Appends the problems of one urgency, except those that name the node `self`. */
+static void
+add_lines(struct text *lines, const char *label, const json_t *findings,
+    enum urgency urgency, const char *self)
+{
+	FOR_EACH_ITEM (finding, findings) {
+		json_auto_t *placed = remedy_place(finding);
+		AUTO_FREE char *line = finding_format(placed);
+
+		if (finding_urgency(finding) == urgency &&
+		    !(self && member_is(finding, "node", self)))
+			text_addf(lines, "%s: %s\n", label, text_make_printable(line));
+	}
 }
 
 /*
@@ -283,11 +329,11 @@ inspect(const struct machine *machine, const struct plan *plan,
 
 json_t *
 node_status_collect(const struct machine *machine, const struct plan *plan,
-    const struct host_facts *facts, uint64_t last_apply, struct problems *found)
+    const struct host_facts *facts, uint64_t last_apply, struct problems *found,
+    struct text *lines)
 {
 	/* The inspection runs first, so that the check reports no older result. */
 	json_auto_t *findings = inspect(machine, plan, facts, last_apply, found);
-	json_t *warnings = json_array();
 	json_t *check = query_check(plan, findings);
 	/*
 	 * With --root, the check that answers describes another machine. The check of
@@ -297,21 +343,18 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 	json_auto_t *state =
 	    is_reported ? json_incref(check) : find_node_state(machine, plan);
 	json_t *files = collect_files(machine, plan, findings);
-	json_t *servers = list_servers(state), *problems, *status = json_object();
+	json_t *servers = list_servers(state), *status = json_object();
+	json_auto_t *judged = NULL, *own = NULL;
 
 	if (is_reported && geteuid() == 0)
 		add_what_root_sees(plan, check, findings);
 	findings_add_missing(findings, member(state, "problems"));
 	findings_add_missing(findings, member(check, "problems"));
 	findings_add_missing(findings, member(check, "notes"));
-	problems = list_problems(findings, warnings);
 	member_set_string(status, "node", plan->self->name);
 	member_set_string(status, "version", CMONHA_VERSION);
 	member_set_string(status, "checksum", plan->cluster->checksum);
 	json_object_set_new(status, "applied", find_applied(machine));
-	member_set_bool(status, "well", json_array_size(problems) == 0);
-	json_object_set_new(status, "problems", problems);
-	json_object_set_new(status, "warnings", warnings);
 	json_object_set_new(status, "files_differing", files);
 	json_object_set_new(status, "services", list_services(machine, plan, state));
 	json_object_set_new(status, "vips", list_vips(state));
@@ -326,8 +369,17 @@ node_status_collect(const struct machine *machine, const struct plan *plan,
 	json_object_set_new(status, "haproxy_servers", servers);
 	json_object_set(status, "takes_users", member(state, "takes_users"));
 	json_object_set(status, "drain", member(state, "drain"));
-	if (servers || member(state, "leader"))
-		add_cluster(plan->cluster, status);
+	judged =
+	    judge_cluster(machine, plan->cluster, servers || member(state, "leader"));
+	if (judged)
+		add_cluster(judged, status);
+	own = finish_findings(findings, judged, plan->self->name);
+	add_findings(own, status);
+	for (enum urgency urgency = 0; urgency < URGENCY_NOTE; urgency++) {
+		add_lines(lines, "problem", own, urgency, NULL);
+		add_lines(lines, "cluster", member(judged, "findings"), urgency,
+		    plan->self->name);
+	}
 	/* Some of the strings come from whichever program answers on the ports. */
 	members_make_printable(status);
 	return status;

@@ -69,19 +69,19 @@ print_pairs(const char *heading, json_t *object, const char *well)
 	}
 }
 
-/* The heading replaces the label that "check" gives to a warning about a file. */
+/* "note:" replaces the label that "check" gives to a warning about a file. */
 static void
-print_lines(const json_t *status, const char *name, const char *heading)
+print_notes(const json_t *status)
 {
-	FOR_EACH_ITEM (value, json_object_get(status, name)) {
+	FOR_EACH_ITEM (value, member(status, "warnings")) {
 		const char *line = json_string_value(value);
 		const char *label = strstr(line, " " PROBLEM_WARNING);
 
 		if (label)
-			printf("%s%.*s%s\n", heading, (int)(label - line), line,
+			printf("note: %.*s%s\n", (int)(label - line), line,
 			    label + strlen(PROBLEM_WARNING));
 		else
-			printf("%s%s\n", heading, line);
+			printf("note: %s\n", line);
 	}
 }
 
@@ -144,6 +144,8 @@ print_offers(const json_t *status, bool is_passed_through)
 static const char *
 summarize(const json_t *status)
 {
+	if (json_is_false(member(status, "service.served")))
+		return "this node works, but " NOT_SERVED;
 	if (lacks_leader(status))
 		return "this node works, but no controller leads";
 	if (json_array_size(member(status, "elsewhere")))
@@ -152,16 +154,14 @@ summarize(const json_t *status)
 							   : "all is well";
 }
 
-/* Prints the problems first. The worse the node's state, the fewer details follow. */
+/* The worse the node's state, the fewer details are printed. */
 static void
-print_text(json_t *status, bool is_passed_through)
+print_state(json_t *status, bool is_passed_through)
 {
 	bool well = member_is_true(status, "well");
 	json_t *value;
 	size_t i;
 
-	print_lines(status, "problems", "problem: ");
-	print_lines(status, "warnings", "note: ");
 	printf("node %s, cluster file %s, cmonha-ui %s\n",
 	    member_string(status, "node"), member_string(status, "checksum"),
 	    member_string(status, "version"));
@@ -190,9 +190,24 @@ print_text(json_t *status, bool is_passed_through)
 	print_pairs("services", member(status, "services"), well ? NULL : "active");
 	print_pairs("haproxy", member(status, "haproxy_servers"), well ? NULL : "UP");
 	print_leader(status);
-	print_lines(status, "elsewhere", "cluster: ");
-	if (well)
+}
+
+/* A reader may see only the first line or the last, so both tell of an outage. */
+static void
+print_text(json_t *status, const struct text *problems, bool is_passed_through)
+{
+	bool is_outage = json_is_false(member(status, "service.served"));
+	AUTO(text) users = {0};
+
+	if (is_outage)
+		cluster_status_add_users(&users, member(status, "service"));
+	printf("%s%s", text_string(&users), text_string(problems));
+	print_state(status, is_passed_through);
+	print_notes(status);
+	if (member_is_true(status, "well"))
 		printf("status: OK (%s)\n", summarize(status));
+	else if (is_outage)
+		puts("status: " NOT_SERVED);
 }
 
 /*
@@ -217,7 +232,7 @@ make_page_url(const struct cluster *cluster, const struct node *self)
  * about the edited one, and its errors are problems.
  */
 static void
-add_edit(const struct inputs *inputs, json_t *status)
+add_edit(const struct inputs *inputs, json_t *status, struct text *lines)
 {
 	AUTO_CONTEXT *edit = context_create(inputs);
 	AUTO(problems) found = {.file = edit->file};
@@ -234,10 +249,12 @@ add_edit(const struct inputs *inputs, json_t *status)
 	    context_plan_report(edit, edit->self, &found) == 0)
 		json_object_set_new(status, "files_differing",
 		    node_status_differing(&edit->machine, &edit->plan));
-	FOR_EACH_ITEM (finding, found.findings)
-		if (finding_severity(finding) != SEVERITY_OK)
-			json_array_append(
-			    member(status, "problems"), member(finding, "text"));
+	FOR_EACH_ITEM (finding, found.findings) {
+		if (finding_severity(finding) == SEVERITY_OK)
+			continue;
+		json_array_append(member(status, "problems"), member(finding, "text"));
+		text_addf(lines, "problem: %s\n", member_string(finding, "text"));
+	}
 	member_set_bool(
 	    status, "well", json_array_size(member(status, "problems")) == 0);
 	members_make_printable(status);
@@ -249,25 +266,26 @@ print_node(const struct arguments *arguments)
 	AUTO_CONTEXT *context = context_observe(&arguments->inputs);
 	AUTO(problems) problems = {.file = context->file};
 	json_auto_t *found = NULL;
+	AUTO(text) lines = {0};
 	int status;
 
 	context->report = &problems;
-	status = context_find_self(context);
+	status = context_find_running(context);
 	if (status == 0)
 		status = context_plan_report(context, context->self, &problems);
 	if (status)
 		return status;
 	found = node_status_collect(&context->machine, &context->plan, &context->facts,
-	    context->last_apply, &problems);
+	    context->last_apply, &problems, &lines);
 	if (context->is_behind)
-		add_edit(&arguments->inputs, found);
+		add_edit(&arguments->inputs, found, &lines);
 	if (context->cluster.stats && context->self->roles & NODE_PROXY)
 		json_object_set_new(
 		    found, "page", make_page_url(&context->cluster, context->self));
 	if (arguments->json)
 		members_show(found);
 	else
-		print_text(found,
+		print_text(found, &lines,
 		    web_ui_is_passed_through(&context->machine, &context->cluster));
 	return member_is_true(found, "well") ? 0 : 1;
 }
@@ -294,6 +312,7 @@ print_cluster(const struct arguments *arguments)
 	int status = context_read(context);
 	json_auto_t *judged = NULL, *shown = NULL;
 	AUTO(text) output = {0};
+	const struct node *new_node;
 	AUTO_ANSWERS(answers);
 
 	if (status)
@@ -301,6 +320,9 @@ print_cluster(const struct arguments *arguments)
 	settled_query(&context->cluster, QUERY_MS, answers);
 	if (arguments->monitoring && is_confined(&context->cluster, answers))
 		return EX_NOPERM;
+	new_node = context_find_new_node(context);
+	if (new_node)
+		answers[new_node - context->cluster.nodes].is_new = true;
 	judged = judgement_make(&context->cluster, answers);
 	if (arguments->monitoring) {
 		cluster_status_add_plugin(&output, judged);

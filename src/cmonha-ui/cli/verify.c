@@ -11,6 +11,7 @@
 #include "clustercontrol/timing.h"
 #include "overview/drift.h"
 #include "overview/judgement.h"
+#include "overview/remedy.h"
 #include "overview/settled_query.h"
 #include "plan/default_ports.h"
 #include "preflight/preflight.h"
@@ -135,32 +136,59 @@ note_unfinished(struct verification *verification)
 		    "%s", lack);
 }
 
+static struct answer *
+own_answer(struct verification *verification)
+{
+	return &verification
+		    ->answers[verification->self - verification->cluster->nodes];
+}
+
 /* With --node, a host that is no node can verify one whose check answers. */
 static bool
-is_before_apply(const struct verification *verification, const struct machine *machine)
+is_before_apply(struct verification *verification, const struct machine *machine)
 {
-	size_t self = (size_t)(verification->self - verification->cluster->nodes);
-
 	return !machine_has(machine, CLUSTER_FILE_APPLIED) &&
-	       !verification->answers[self].status;
+	       !own_answer(verification)->status;
 }
 
 /* Every test would fail, and blame a controller or the network for it. */
 static void
 report_only_missing_apply(struct verification *verification)
 {
-	const char *remedy =
-	    "run \"cmonha-ui apply --cluster\", or without ssh \"cmonha-ui apply\" on each node";
+	const struct cluster *cluster = verification->cluster;
+	const char *remedy;
 
+	own_answer(verification)->is_new = true;
+	remedy = judgement_advise_first_apply(cluster, verification->answers);
 	/* A node that joins a cluster must not send its own files to the others. */
-	for (size_t i = 0; i < verification->cluster->node_count; i++)
-		if (verification->answers[i].status)
-			remedy =
-			    "run \"cmonha-ui apply --cluster\" on a node that is already configured, or without ssh \"cmonha-ui apply\" here";
+	if (!remedy)
+		remedy =
+		    "run \"cmonha-ui apply --cluster\" on a node that is already configured, or without ssh \"cmonha-ui apply\" here";
 	json_array_clear(verification->findings);
 	json_array_clear(verification->seen);
 	finding_add(verification->findings, "never-applied", remedy,
 	    "no cluster file is applied on this node");
+}
+
+/* Some findings are left out of this report, but still tell of edits and differences.
+ */
+static void
+finish_remedies(struct verification *verification, bool has_edit)
+{
+	json_auto_t *judged =
+	    judgement_make(verification->cluster, verification->answers);
+	json_auto_t *findings = verification->findings;
+	json_t *others = member(judged, "findings");
+	const struct answer *own = own_answer(verification);
+
+	json_array_extend(others, member(judged, "notes"));
+	/* A check that answers reports the edit itself. */
+	if (has_edit && !own->status)
+		json_array_append_new(
+		    others, json_pack("{s:s, s:s}", "kind", "not-applied", "node",
+				verification->self->name));
+	remedies_guard(findings, others, NULL);
+	verification->findings = remedies_place(findings, false);
 }
 
 /* The nodes were asked at the second `asked` of this host's clock. */
@@ -214,7 +242,7 @@ command_verify(const struct arguments *arguments)
 {
 	AUTO_CONTEXT *context = context_observe(&arguments->inputs);
 	AUTO(problems) problems = {.file = context->file};
-	int status = context_find_self(context);
+	int status = context_find_running(context);
 	struct verification verification;
 	time_t asked;
 
@@ -235,6 +263,7 @@ command_verify(const struct arguments *arguments)
 		report_only_missing_apply(&verification);
 	else
 		run(&verification, asked);
+	finish_remedies(&verification, context->is_behind);
 	status = print(&verification, arguments->json);
 	end(&verification);
 	return status;

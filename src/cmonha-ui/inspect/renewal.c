@@ -152,8 +152,7 @@ renewal_compare_nodes(
 
 		if (differ(served, other))
 			problem_warning(problems, place,
-			    "node %s shows users another certificate than this node: run "
-			    "\"cmonha-ui apply --cluster\" on the node with the right one",
+			    "node %s shows users another certificate than this node: " REMEDY_DIFFERENCE,
 			    node->name);
 	}
 }

@@ -4,6 +4,7 @@
 
 #include "base/neighbour.h"
 #include "base/network.h"
+#include "cluster/finding.h"
 
 #define QUERY_MS 600
 
@@ -96,14 +97,14 @@ vip_holder_check(const struct cluster *cluster, const struct cluster *applied,
 			/* Otherwise it may just as well be a peer. */
 			if (certain)
 				problem_warning(problems, place,
-				    "%s is on a node that this file does not have: when the other nodes have this file, run \"cmonha-ui remove\" there",
+				    "%s is on a node that this file does not have: when the other nodes have this file, run \"cmonha-ui remove\" there" OR_SECOND_INTERFACE,
 				    name);
 			continue;
 		}
 		(certain ? problem_error : problem_warning)(problems, place,
 		    "%s is used by another machine, with the MAC address "
 		    "%02x:%02x:%02x:%02x:%02x:%02x, which %s a node of this cluster: "
-		    "choose another virtual IP, or remove it there if that host does not need it",
+		    "choose another virtual IP, or remove it there if that host does not need it" OR_SECOND_INTERFACE,
 		    name, mac[0], mac[1], mac[2], mac[3], mac[4], mac[5],
 		    certain ? "is not" : "seems not to be");
 	}

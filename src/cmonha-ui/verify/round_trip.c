@@ -67,32 +67,13 @@ verify_judge_round_trips(
 	    near->name, far->name, longest, cluster->interval);
 }
 
-/* A finding of the kind "node" repeats one of that node's problems, with its remedy. */
-static const char *
-find_original_kind(const struct verification *verification, const json_t *finding)
-{
-	const struct cluster *cluster = verification->cluster;
-	const struct node *node = cluster_node(cluster, member_string(finding, "node"));
-	const json_t *status =
-	    node ? verification->answers[node - cluster->nodes].status : NULL;
-
-	FOR_EACH_ITEM (problem, member(status, "problems"))
-		if (json_equal(member(problem, "remedy"), member(finding, "remedy")))
-			return member_string(problem, "kind");
-	return member_string(finding, "kind");
-}
-
 void
 verify_blame_round_trip(struct verification *verification)
 {
 	if (!findings_count(verification->findings, "round-trip"))
 		return;
-	FOR_EACH_ITEM (finding, verification->findings) {
-		const char *kind = find_original_kind(verification, finding);
-
-		FOR_EACH_WORD (symptom, SYMPTOMS, " ")
-			if (streq(kind, symptom))
-				member_set_string(finding, "remedy",
-				    "the long round trip can cause this, so raise interval first");
-	}
+	FOR_EACH_ITEM (finding, verification->findings)
+		if (finding_is_one_of(finding, SYMPTOMS))
+			member_set_string(finding, "remedy",
+			    "raise interval first, since the long round trip can cause this");
 }

@@ -36,7 +36,7 @@ static const struct row {
 	"if this lasts longer than an election, run \"cmonhachk\" on the controllers",
 	"two-leaders", false},
     {"vip", SEVERITY_CRITICAL, "No node has a virtual IP, or several have it.",
-	"see \"journalctl -u cmonha-ui-keepalived\"", "", false},
+	"see \"journalctl -u cmonha-ui-keepalived\" on the proxies", "", false},
     {"no-proxy", SEVERITY_CRITICAL,
 	"With vip = none, no proxy passes the load balancer's check.",
 	"run \"cmonha-ui undrain\" on a drained proxy, or \"cmonha-ui status\" on the others",
@@ -45,21 +45,22 @@ static const struct row {
 	"The nodes' requests through the virtual IP fail.",
 	"run \"cmonha-ui verify\" on a node that does not have the virtual IP",
 	"no-page vip", false},
+    {"files-differ", SEVERITY_WARNING, "The nodes have applied different settings.",
+	REMEDY_DIFFERENCE, "", false},
     {"disputed", SEVERITY_WARNING,
 	"Some requests through the virtual IP pass, but others fail or the active node has a defect.",
 	"open the users' ports for users and nodes, and run \"cmonha-ui verify\" on a node that does not have the virtual IP; if the network drops the virtual IP, see \"Cloud networks\" in cmonha-ui-network(7)",
 	"no-page vip", false},
     {"wrong-server", SEVERITY_CRITICAL,
 	"A HAProxy sends users to a node that says that it cannot serve them.",
-	"if this persists, reload cmonha-ui-haproxy", "two-leaders", false},
-    {"files-differ", SEVERITY_WARNING, "The nodes have applied different settings.",
-	APPLY_ALL " on the node with the right file", "", false},
+	"if this persists, run \"systemctl reload cmonha-ui-haproxy\" on that proxy",
+	"two-leaders", false},
     {"versions-differ", SEVERITY_WARNING,
 	"The nodes run different versions of cmonha-ui.", "upgrade the older nodes", "",
 	false},
     {"node-differs", SEVERITY_OK,
 	"A node has other passwords, templates or intermediate certificates than the others.",
-	APPLY_ALL " on the node with the right files", "", false},
+	REMEDY_DIFFERENCE, "", false},
     /* This kind covers a node that reports a problem or does not respond. */
     {"node", SEVERITY_WARNING,
 	"A node does not respond, or reports another kind of problem from this list, whose severity and remedy then apply.",
@@ -97,8 +98,8 @@ static const struct row {
 	"choose another virtual_router_id in section [cluster], and " APPLY_ALL, "",
 	false},
     {"certificate", SEVERITY_WARNING,
-	"The nodes do not all serve the configured certificate.",
-	"run \"cmonha-ui apply --cluster\" on the node with the right one", "", false},
+	"The nodes do not all serve the configured certificate.", REMEDY_DIFFERENCE, "",
+	false},
     {"clock", SEVERITY_WARNING, "The clocks of two nodes differ.",
 	"find the unsynchronized one with \"timedatectl\", and turn NTP on when its database can bear a jump of the clock",
 	"", false},
@@ -129,7 +130,7 @@ static const struct row {
 	true},
     {"never-applied", SEVERITY_WARNING,
 	"The node is new or was removed, and has no applied cluster file.",
-	"if it is to serve, " APPLY, "", true},
+	REMEDY_NEW_NODE, "", true},
     {"other-node", SEVERITY_WARNING, "The generated files were made for another node.",
 	APPLY, "", true},
     {"interrupted", SEVERITY_WARNING,
@@ -141,9 +142,8 @@ static const struct row {
     {"check", SEVERITY_WARNING, "The node's health check does not respond.",
 	"see \"journalctl -t cmonhachk -t xinetd\"", "never-applied unit", false},
     {"not-applied", SEVERITY_WARNING,
-	"The cluster file has an edit that is not applied.",
-	APPLY_ALL ", or without ssh \"cmonha-ui apply\" on each node", "never-applied",
-	true},
+	"The cluster file has an edit that is not applied.", REMEDY_EDIT,
+	"never-applied", true},
     {"configuration", SEVERITY_WARNING,
 	"The health check cannot use the cluster file, or uses another one.", NULL,
 	"never-applied not-applied files", true},
@@ -156,11 +156,11 @@ static const struct row {
 	"never-applied unit full", true},
     {"foreign-holder", SEVERITY_CRITICAL,
 	"A host outside the cluster has the virtual IP.",
-	"choose another virtual IP, or remove it there if that host does not need it",
+	"choose another virtual IP, or remove it there if that host does not need it" OR_SECOND_INTERFACE,
 	"", true},
     {"unlisted-holder", SEVERITY_CRITICAL,
 	"A node that this cluster file does not list has the virtual IP.",
-	"apply the same cluster file on all nodes, or run \"cmonha-ui remove\" there",
+	"apply the same cluster file on all nodes, or run \"cmonha-ui remove\" there" OR_SECOND_INTERFACE,
 	"", true},
     {"stray-address", SEVERITY_CRITICAL,
 	"A standby has the virtual IP, which keepalived did not add. It is not removed automatically.",
@@ -200,7 +200,7 @@ static const struct row {
 	APPLY, "never-applied", true},
     {"cut-off", SEVERITY_WARNING,
 	"The web UI cannot reach the leader, although others can.",
-	"open rpc_port and the check's port between the controllers, and see \"journalctl -u cmonha-ui-leader\"",
+	"open rpc_port and the check's port between the controllers, and see \"journalctl -u cmonha-ui-leader\" on that node",
 	"no-data two-leaders blocked unit way foreign-listener", true},
     {"forward", SEVERITY_WARNING,
 	"The server to which a forward leads is down on this node.",
@@ -322,6 +322,18 @@ findings_count(const json_t *findings, const char *kind)
 }
 
 bool
+finding_is_one_of(const json_t *finding, const char *kinds)
+{
+	const char *path =
+	    member_is(finding, "kind", "node") ? "reported_kind" : "kind";
+
+	FOR_EACH_WORD (kind, kinds, " ")
+		if (member_is(finding, path, kind))
+			return true;
+	return false;
+}
+
+bool
 findings_explain(const json_t *findings, const json_t *finding)
 {
 	size_t row = find_row(member_string(finding, "kind"));
@@ -343,11 +355,22 @@ findings_add_missing(json_t *findings, const json_t *others)
 			json_array_append(findings, finding);
 }
 
-/* Ranks the most severe findings first, and equally severe ones in row order. */
+enum urgency
+finding_urgency(const json_t *finding)
+{
+	if (finding_severity(finding) == SEVERITY_CRITICAL)
+		return URGENCY_CRITICAL;
+	if (finding_severity(finding) == SEVERITY_OK)
+		return URGENCY_NOTE;
+	return finding_is_one_of(finding, "not-applied") ? URGENCY_EDIT
+							 : URGENCY_WARNING;
+}
+
+/* Ranks the most urgent findings first, and equally urgent ones in row order. */
 static size_t
 rank(const json_t *finding)
 {
-	return (SEVERITY_CRITICAL - finding_severity(finding)) * (ROWS + 1) +
+	return finding_urgency(finding) * (ROWS + 1) +
 	       find_row(member_string(finding, "kind"));
 }
 

@@ -14,6 +14,19 @@
 /* These values are also the exit statuses of a monitoring plugin. */
 enum severity { SEVERITY_OK, SEVERITY_WARNING, SEVERITY_CRITICAL };
 
+/* These remedies are also given outside the table. Each has its condition. */
+#define REMEDY_EDIT                                                                    \
+	"see \"cmonha-ui diff\", and if all nodes are to get that edit, run \"cmonha-ui apply --cluster\" on the same node, or without ssh \"cmonha-ui apply\" on each node"
+#define REMEDY_NEW_NODE "if it is to serve, run \"cmonha-ui apply\""
+#define REMEDY_DIFFERENCE                                                              \
+	"see in \"cmonha-ui history\" which node was changed last, and if its files are right, run \"cmonha-ui apply --cluster\" on that node"
+/*
+ * Linux answers an ARP probe on every interface, although rp_filter or arp_filter keeps
+ * a second one from answering for the node's own address.
+ */
+#define OR_SECOND_INTERFACE                                                            \
+	"; but if it is a node's second interface on the segment, set net.ipv4.conf.all.arp_ignore = 1 on all nodes instead"
+
 /* Returns "ok", "warning" or "critical". */
 const char *severity_name(enum severity severity);
 
@@ -33,10 +46,21 @@ void findings_add_missing(json_t *findings, const json_t *others);
 
 size_t findings_count(const json_t *findings, const char *kind);
 
+/*
+ * Returns whether the finding has one of these kinds, which spaces separate. A finding
+ * of the kind "node" counts as what that node has reported, which is in
+ * `reported_kind`.
+ */
+bool finding_is_one_of(const json_t *finding, const char *kinds);
+
 /* Returns whether the finding follows from one of the list. */
 bool findings_explain(const json_t *findings, const json_t *finding);
 
-/* Sorts by severity and then causes first, and removes the mere consequences. */
+/* Reports have this order. An edit is not in force, and so is the cause of no fault. */
+enum urgency { URGENCY_CRITICAL, URGENCY_WARNING, URGENCY_EDIT, URGENCY_NOTE };
+enum urgency finding_urgency(const json_t *finding);
+
+/* Sorts by urgency and then causes first, and removes the mere consequences. */
 void findings_settle(json_t *findings);
 
 /* Findings of earlier versions name no severity, and count as warnings. */

@@ -376,6 +376,10 @@ json_t *
 cluster_state_leadership(const struct cluster_state *state)
 {
 	const char *name = state->leader ? state->leader->name : NULL, *before = NULL;
+	/* A rival may have been believed for a moment, but is not the earlier leader.
+	 */
+	bool has_rival =
+	    count_saying(state, "reason", "two-leaders") || state->leader_count > 1;
 	json_int_t first = 0;
 
 	for (size_t i = 0; i < state->cluster->node_count; i++) {
@@ -392,7 +396,7 @@ cluster_state_leadership(const struct cluster_state *state)
 			before = member_string(seen, "before");
 	}
 	return json_pack("{s:s?, s:o?, s:s?}", "name", name, "since",
-	    first ? json_integer(first) : NULL, "before", before);
+	    first ? json_integer(first) : NULL, "before", has_rival ? NULL : before);
 }
 
 /*

@@ -3,6 +3,7 @@
 #include <sysexits.h>
 
 #include "overview/drift.h"
+#include "overview/remedy.h"
 #include "overview/view.h"
 
 #define PROBLEMS_MAX 64 /* of one node */
@@ -10,6 +11,8 @@
 #define LEADER_OUTSIDE                                                                 \
 	"if this lasts longer than an election, their leader is outside the cluster "  \
 	"file: find it with \"s9s controller --list --long\", and add its node or stop its cmon"
+#define FIRST_APPLY                                                                    \
+	"if no node is set up yet, run \"cmonha-ui apply --cluster\" on the node where you ran init, or without ssh \"cmonha-ui apply\" on each node"
 #define IF_SECONDARY                                                                   \
 	" If it is a secondary controller, write roles = proxy in its section instead."
 #define IF_STARTING "; cmon may still be starting"
@@ -32,6 +35,37 @@ add_start(const struct cluster_state *state, struct text *remedy)
 	    are_several && !is_pool
 		? ", since CMON HA needs a majority" IF_STARTING IF_GALERA
 		: IF_STARTING);
+}
+
+/* Names the node that keeps the cluster from having a usable leader, if that is known.
+ */
+static void
+add_leader_remedy(const struct cluster_state *state, struct text *remedy)
+{
+	AUTO(text) silent = {0};
+	size_t followers = 0;
+
+	FOR_EACH_NODE (node, state->cluster) {
+		const json_t *status =
+		    state->answers[node - state->cluster->nodes].status;
+
+		followers += member_is(status, "claim", "follower");
+		if (member_is(status, "claim", "leader") &&
+		    member_is(status, "reason", "ui-down")) {
+			text_addf(remedy,
+			    "on the leader %s, run \"systemctl restart cmon-proxy\", and if that does not help, \"cmonha-ui status\"",
+			    node->name);
+			return;
+		}
+	}
+	cluster_state_add_names(state, state->silent, &silent);
+	if (state->all_follow)
+		text_addf(remedy, LEADER_OUTSIDE);
+	else if (silent.length && followers &&
+		 followers == node_mask_count(state->running))
+		text_addf(remedy,
+		    "if this lasts longer than an election, the leader may be a node whose health check does not answer: on %s, do what \"cmonha-ui status\" says, or run \"systemctl stop cmon\" to have another leader elected",
+		    silent.data);
 }
 
 static void
@@ -61,8 +95,8 @@ add_no_data(const struct cluster_state *state, const char *reasons, json_t *find
 	} else {
 		if (!state->needs_leader)
 			add_start(state, &remedy);
-		else if (state->all_follow)
-			text_addf(&remedy, LEADER_OUTSIDE);
+		else
+			add_leader_remedy(state, &remedy);
 		finding_add(findings, "no-data", remedy.data,
 		    "no backend is available: %s", reasons);
 	}
@@ -112,6 +146,36 @@ add_removals(const struct cluster_state *state, const char *vip, struct text *re
 			}
 }
 
+static bool
+is_impaired(const json_t *status)
+{
+	return findings_count(member(status, "problems"), "impaired") > 0;
+}
+
+/* Appends the remedy for an outage in which only drained proxies could serve users. */
+static void
+add_undrain(const struct cluster_state *state, struct text *remedy)
+{
+	const struct node *drained = NULL;
+
+	FOR_EACH_NODE (node, state->cluster) {
+		const json_t *status =
+		    state->answers[node - state->cluster->nodes].status;
+
+		if (!view_runs_proxy(status) || is_impaired(status) ||
+		    (state->has_data && !view_has_any_server(status, state->cluster)))
+			continue;
+		if (view_is_healthy_proxy(status))
+			return;
+		if (!drained && json_is_object(member(status, "drain")))
+			drained = node;
+	}
+	if (drained)
+		text_addf(remedy,
+		    "on %s, which is drained but could serve, run \"cmonha-ui undrain\"",
+		    drained->name);
+}
+
 /* Returns who has each, and sets `has_strays` if a finding says how to remove one. */
 static json_t *
 judge_vips(const struct cluster_state *state, json_t *findings, bool *has_strays)
@@ -125,9 +189,12 @@ judge_vips(const struct cluster_state *state, json_t *findings, bool *has_strays
 
 		cluster_state_add_names(state, state->holders[i], &holders);
 		/* While users are served, a silent node has the address. */
-		if (count == 0 && (state->service != USERS_SERVED || state->holders[0]))
-			finding_add(findings, "vip", NULL,
+		if (count == 0 &&
+		    (state->service != USERS_SERVED || state->holders[0])) {
+			add_undrain(state, &remedy);
+			finding_add(findings, "vip", remedy.data,
 			    "no node that answers has the virtual IP %s", vip);
+		}
 		if (count > 1) {
 			add_removals(state, vip, &remedy);
 			*has_strays |= remedy.length > 0;
@@ -288,11 +355,9 @@ compare_certificates(
 			first = sum;
 			first_name = cluster->nodes[i].name;
 		} else if (sum && !streq(sum, first)) {
-			of_node(
-			    finding_add(notes, "advice",
-				"run \"cmonha-ui apply --cluster\" on the node with the right one",
-				"shows users another certificate than %s", first_name),
-			    &cluster->nodes[i]);
+			finding_add(notes, "node-differs", NULL,
+			    "%s shows users another certificate than %s",
+			    cluster->nodes[i].name, first_name);
 		}
 	}
 }
@@ -346,10 +411,12 @@ judge_node(
 	json_t *problem;
 	size_t i;
 
-	if (!answer->status)
-		of_node(finding_add(findings, "node", NULL, "%s: %s", node->name,
-			    answer->fault),
+	if (!answer->status && answer->is_new)
+		of_node(finding_add(findings, "node", REMEDY_NEW_NODE,
+			    "no cluster file is applied"),
 		    node);
+	else if (!answer->status)
+		of_node(finding_add(findings, "node", NULL, "%s", answer->fault), node);
 	json_array_foreach (member(answer->status, "problems"), i, problem) {
 		json_t *finding;
 
@@ -363,10 +430,12 @@ judge_node(
 			member_is(answer->status, "reason", "two-leaders")))
 			continue;
 		finding = finding_add(findings, "node", member_text(problem, "remedy"),
-		    "%s: %s%s", node->name, member_string(problem, "text"),
+		    "%s%s", member_string(problem, "text"),
 		    may_be_secondary(state, answer->status, problem) ? IF_SECONDARY
 								     : "");
 		of_node(finding, node);
+		member_set_string(
+		    finding, "reported_kind", member_string(problem, "kind"));
 		if (finding_severity(problem) > finding_severity(finding))
 			json_object_set(
 			    finding, "severity", member(problem, "severity"));
@@ -389,14 +458,18 @@ judge_service(const struct cluster_state *state, json_t *findings)
 {
 	bool is_balanced = cluster_is_balanced(state->cluster);
 	const char *entrance = is_balanced ? "the proxies" : "the virtual IP";
-	const char *remedy = is_balanced ? "run \"cmonha-ui verify\"" : NULL;
+	const char *remedy =
+	    is_balanced ? "run \"cmonha-ui verify\" on any node" : NULL;
+	AUTO(text) undrain = {0};
 
+	add_undrain(state, &undrain);
 	if (is_balanced && !state->holders[0])
-		finding_add(
-		    findings, "no-proxy", NULL, "no proxy that answers takes users");
+		finding_add(findings, "no-proxy", undrain.data,
+		    "no proxy that answers takes users");
 	if (state->cause == CAUSE_REQUESTS_FAIL ||
 	    (state->cause == CAUSE_NO_SERVER && state->since))
-		finding_add(findings, "not-served", remedy,
+		finding_add(findings, "not-served",
+		    undrain.length ? undrain.data : remedy,
 		    "the nodes' requests through %s fail", entrance);
 	if (state->is_disputed)
 		finding_add(findings, "disputed", remedy,
@@ -404,17 +477,38 @@ judge_service(const struct cluster_state *state, json_t *findings)
 		    entrance);
 }
 
+const char *
+judgement_advise_first_apply(
+    const struct cluster *cluster, const struct answer *answers)
+{
+	bool is_any_new = false;
+
+	FOR_EACH (answer, answers, cluster->node_count) {
+		if (answer->is_new ||
+		    findings_count(member(answer->status, "problems"), "never-applied"))
+			is_any_new = true;
+		else if (answer->status || answer->refused)
+			return NULL;
+	}
+	return is_any_new ? FIRST_APPLY : NULL;
+}
+
 json_t *
 judgement_find(const struct cluster_state *state, json_t *findings)
 {
 	const struct cluster *cluster = state->cluster;
 	const struct answer *answers = state->answers;
+	const char *first_apply = judgement_advise_first_apply(cluster, answers);
+	size_t earlier = json_array_size(findings);
 	bool has_strays = false;
 	json_t *vips;
 
 	judge_leader(state, findings);
 	vips = judge_vips(state, findings, &has_strays);
 	judge_service(state, findings);
+	/* Before the first apply, no election and no service is to blame for these. */
+	for (size_t i = earlier; first_apply && i < json_array_size(findings); i++)
+		member_set_string(json_array_get(findings, i), "remedy", first_apply);
 	if (!have_same_settings(cluster, answers))
 		judge_same(cluster, answers, "checksum", "the applied cluster files",
 		    "files-differ", findings);
@@ -436,6 +530,7 @@ judgement_make(
 {
 	const struct cluster_state state = cluster_state_find(cluster, answers);
 	json_t *nodes = json_array(), *findings = json_array(), *vips, *judged;
+	json_t *notes = list_notes(cluster, answers), *problems;
 	enum severity severity = SEVERITY_OK;
 
 	vips = judgement_find(&state, findings);
@@ -452,9 +547,12 @@ judgement_make(
 	findings_settle(findings);
 	if (json_array_size(findings) > 0)
 		severity = finding_severity(json_array_get(findings, 0));
-	add_remedies_to_texts(findings);
+	remedies_guard(findings, notes, NULL);
+	remedies_guard(notes, findings, NULL);
+	problems = remedies_place(findings, false);
+	add_remedies_to_texts(problems);
 	judged = json_pack("{s:o, s:o, s:o, s:o, s:s}", "nodes", nodes, "leadership",
-	    cluster_state_leadership(&state), "vips", vips, "problems", findings,
+	    cluster_state_leadership(&state), "vips", vips, "problems", problems,
 	    "severity", severity_name(severity));
 	if (!judged)
 		log_fatal(EX_SOFTWARE, "cannot build the status of the cluster");
@@ -463,15 +561,10 @@ judgement_make(
 	if (cluster_is_balanced(cluster))
 		member_set_bool(judged, "balanced", true);
 	member_set_bool(judged, "needs_leader", state.needs_leader);
-	json_object_set_new(judged, "notes", list_notes(cluster, answers));
+	json_object_set_new(judged, "findings", findings);
+	json_object_set_new(judged, "notes", notes);
 	members_make_printable(judged);
 	return judged;
-}
-
-static bool
-is_impaired(const json_t *status)
-{
-	return findings_count(member(status, "problems"), "impaired") > 0;
 }
 
 bool

@@ -18,7 +18,8 @@
  *	service, leadership, mode, needs_leader  of cluster_state.h
  *	vips      [{address, holders, well}]; the names of the nodes that have it
  *	problems  of cluster/finding.h, the critical ones first; the text has the remedy
- *	notes     the same for what is no problem; the text has neither remedy nor node
+ *	findings  the same before remedy_place(); the text has neither remedy nor node
+ *	notes     likewise for what is no problem
  *	severity  the highest, for finding_severity()
  *
  * A finding about one node names it in `node`. All text in it is printable, and so is
@@ -27,8 +28,18 @@
 json_t *judgement_make(
     const struct cluster *cluster, const struct answer answers[static NODES_MAX]);
 
-/* Only appends the findings, as they come. Returns `vips`, for json_decref(). */
+/*
+ * Only appends the findings, as they come, without the steps of remedy.h. Returns
+ * `vips`, for json_decref().
+ */
 json_t *judgement_find(const struct cluster_state *state, json_t *findings);
+
+/*
+ * Returns the remedy for a cluster of which a node has applied no file, and no node is
+ * known to have applied one. Returns NULL for any other cluster.
+ */
+const char *judgement_advise_first_apply(
+    const struct cluster *cluster, const struct answer *answers);
 
 /*
  * Whether another node could have the virtual IP in place of this one: a healthy proxy

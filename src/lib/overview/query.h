@@ -20,6 +20,7 @@ struct answer {
 	bool refused;      /* because this machine may not ask */
 	bool is_forbidden; /* this process may not connect, as under SELinux */
 	bool lacks_socket; /* it cannot even try */
+	bool is_new;       /* the caller runs on that node, which has applied no file */
 };
 
 /* How long to wait for a check's response: its deadline, and time for the network. */

@@ -32,17 +32,23 @@ view_takes_users(const json_t *status, const struct cluster *cluster)
 }
 
 bool
+view_runs_proxy(const json_t *status)
+{
+	const json_t *keepalived =
+	    json_object_get(member(status, "units"), service_unit(SERVICE_KEEPALIVED));
+
+	return member_is_true(status, "haproxy.answers") &&
+	       !json_is_false(member(keepalived, "running"));
+}
+
+bool
 view_is_healthy_proxy(const json_t *status)
 {
 	if (member_is_true(status, "takes_users"))
 		return member_is_true(status, "haproxy.answers");
 	return (member_is(status, "vrrp.state", "master") ||
 		   member_is(status, "vrrp.state", "backup")) &&
-	       member_is_true(status, "haproxy.answers") &&
-	       !json_is_object(member(status, "drain")) &&
-	       !json_is_false(member(json_object_get(member(status, "units"),
-					 service_unit(SERVICE_KEEPALIVED)),
-		   "running"));
+	       view_runs_proxy(status) && !json_is_object(member(status, "drain"));
 }
 
 static unsigned

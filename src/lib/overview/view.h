@@ -35,6 +35,9 @@ bool view_has_vip(const json_t *status, const struct address *vip);
  */
 bool view_takes_users(const json_t *status, const struct cluster *cluster);
 
+/* Whether its HAProxy answers, and its keepalived is not known to be stopped. */
+bool view_runs_proxy(const json_t *status);
+
 /* Whether it has the virtual IP or would take it, and can serve there. */
 bool view_is_healthy_proxy(const json_t *status);
 

@@ -62,7 +62,7 @@ ufw_drops_users() {
 	LAB_PACKAGE=ufw "$LAB" install "$node" >/dev/null
 	node_exec "$node" sh -ec "ufw logging off; ufw allow 80,443/tcp; ufw allow from $LAB_NET.100/30; ufw --force enable" >/dev/null
 	! node_exec client curl -sk -m 1 "$SITE" >/dev/null || wrong "the firewall lets users in"
-	reported "^CMONHA WARNING: $node: ufw does not let users in on the ports 81,10002,10003: run \"ufw allow proto tcp from 0.0.0.0/0 to any port 81,10002,10003\""
+	reported "^CMONHA WARNING: $node: ufw does not let users in on the ports 81,10002,10003: on $node, run \"ufw allow proto tcp from 0.0.0.0/0 to any port 81,10002,10003\""
 	node_exec "$node" ufw allow cmonha-ui-users >/dev/null
 	shows cc2
 	all_well

@@ -28,8 +28,9 @@
 	"controllers\n"
 #define STARTING "; cmon may still be starting"
 #define GALERA   ", and after a power cut its Galera database may need a manual bootstrap"
-#define VIP      ": see \"journalctl -u cmonha-ui-keepalived\"\n"
-#define RELOAD   ": if this persists, reload cmonha-ui-haproxy\n"
+#define VIP      ": see \"journalctl -u cmonha-ui-keepalived\" on the proxies\n"
+#define RELOAD                                                                         \
+	": if this persists, run \"systemctl reload cmonha-ui-haproxy\" on that proxy\n"
 
 static json_t *judged;
 
@@ -262,8 +263,8 @@ START_TEST(files_and_versions_differ)
 	json_object_set_new(reported_answers[1].status, "checksum", json_string("b"));
 	json_object_set_new(reported_answers[2].status, "version", json_string("2"));
 	expect(SEVERITY_WARNING,
-	    "warning: the applied cluster files differ: cc1 a, cc2 b, cc3 a: "
-	    "run \"cmonha-ui apply --cluster\" on the node with the right file\n"
+	    "warning: the applied cluster files differ: cc1 a, cc2 b, cc3 a: " REMEDY_DIFFERENCE
+	    "\n"
 	    "warning: the versions differ: cc1 1, cc2 1, cc3 2: upgrade the older nodes\n");
 }
 END_TEST
@@ -352,9 +353,9 @@ START_TEST(note_has_one_severity)
 	    "\"place\":\"a warning: b:3:\",\"reason\":\"c\"},{\"text\":\"d\",\"remedy\":\"e\"}]");
 	judged = reported_judgement();
 	cluster_status_add_table(&text, judged);
-	ck_assert_ptr_nonnull(
-	    strstr(text.data, "\nnote: cc1: a warning: b:3: c\nnote: cc1: d: e\n"));
-	expect_notes("[\"cc1: a warning: b:3: warning: c\", \"cc1: d: e\"]");
+	ck_assert_ptr_nonnull(strstr(
+	    text.data, "\nnote: cc1: a warning: b:3: c\nnote: cc1: d: on cc1, e\n"));
+	expect_notes("[\"cc1: a warning: b:3: warning: c\", \"cc1: d: on cc1, e\"]");
 }
 END_TEST
 
@@ -370,8 +371,8 @@ START_TEST(shared_note_is_printed_once)
 	judged = reported_judgement();
 	cluster_status_add_table(&text, judged);
 	ck_assert_str_eq(strstr(text.data, "note: "),
-	    "note: cc1, cc3: a\nnote: cc2: a: b\nstatus: OK\n");
-	expect_notes("[\"cc1: a\", \"cc2: a: b\", \"cc3: a\"]");
+	    "note: cc1, cc3: a\nnote: cc2: a: on cc2, b\nstatus: OK\n");
+	expect_notes("[\"cc1: a\", \"cc2: a: on cc2, b\", \"cc3: a\"]");
 }
 END_TEST
 
@@ -392,6 +393,49 @@ START_TEST(monitoring_plugin)
 	ck_assert_str_eq(text.data,
 	    "CMONHA WARNING: cc2: a/b | nodes_answering=3;;;0;3 problems=1;;;0\n");
 	text_free(&text);
+}
+END_TEST
+
+START_TEST(plugin_has_each_sentence_once)
+{
+	AUTO(text) text = {0};
+
+	for (size_t at = 0; finding_kind(at); at++) {
+		json_auto_t *problems = json_array();
+
+		finding_add(problems, finding_kind(at), "mend it", "it fails");
+		reported_all_is_well();
+		FOR_EACH (answer, reported_answers, 3) {
+			json_object_set(answer->status, "problems", problems);
+			json_object_set_new(answer->status, "notes",
+			    json_pack("[{s:s}]", "text", "it is odd"));
+		}
+		json_decref(judged);
+		judged = reported_judgement();
+		text_clear(&text);
+		cluster_status_add_plugin(&text, judged);
+		ck_assert_msg(
+		    strstr(text.data, "cc1, cc2, cc3: it fails: ") &&
+			strstr(text.data, "mend it; cc1, cc2, cc3: it is odd | ") &&
+			strstr(text.data, " problems=3;"),
+		    "%s", text.data);
+	}
+}
+END_TEST
+
+START_TEST(plugin_has_each_remedy_once)
+{
+	AUTO(text) text = {0};
+
+	reported_all_is_well();
+	reported_answer(0, true, false, SERVERS("cc2"));
+	reported_answer(2, false, false, SERVERS("cc2"));
+	judged = reported_judgement();
+	cluster_status_add_plugin(&text, judged);
+	ck_assert_msg(
+	    strstr(text.data,
+		"on that proxy; HAProxy of cc3 sends users to cc2, which reports that it cannot serve users | "),
+	    "%s", text.data);
 }
 END_TEST
 
@@ -497,12 +541,13 @@ START_TEST(records_of_nodes)
 	reported_answer(2, false, false,
 	    ",\"problems\":[{\"kind\":\"refused\",\"text\":\"403\"},{\"kind\":\"new\","
 	    "\"severity\":\"critical\",\"text\":\"it burns\",\"remedy\":\"run\"}]");
-	expect(SEVERITY_CRITICAL, "critical: cc3: it burns: run\nwarning: cc3: 403\n");
+	expect(SEVERITY_CRITICAL,
+	    "critical: cc3: it burns: on cc3, run\nwarning: cc3: 403\n");
 	json_object_set_new(reported_answers[2].status, "checksum", json_string("b"));
 	expect(SEVERITY_CRITICAL,
-	    "critical: cc3: it burns: run\n"
-	    "warning: the applied cluster files differ: cc1 a, cc2 a, cc3 b: "
-	    "run \"cmonha-ui apply --cluster\" on the node with the right file\n");
+	    "critical: cc3: it burns: on cc3, run\n"
+	    "warning: the applied cluster files differ: cc1 a, cc2 a, cc3 b: " REMEDY_DIFFERENCE
+	    "\n");
 }
 END_TEST
 
@@ -550,6 +595,8 @@ unit_suite(void)
 	tcase_add_test(cases, note_has_one_severity);
 	tcase_add_test(cases, shared_note_is_printed_once);
 	tcase_add_test(cases, monitoring_plugin);
+	tcase_add_test(cases, plugin_has_each_sentence_once);
+	tcase_add_test(cases, plugin_has_each_remedy_once);
 	tcase_add_test(cases, silent_nodes_delay_nobody);
 	tcase_add_loop_test(
 	    cases, bad_answers_have_a_reason, 0, sizeof(bad) / sizeof(bad[0]));

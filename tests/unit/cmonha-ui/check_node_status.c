@@ -1,4 +1,5 @@
 #include "cli/node_status.h"
+#include "cluster/finding.h"
 
 #include <arpa/inet.h>
 #include <sys/prctl.h>
@@ -95,10 +96,21 @@ static void
 collect(void)
 {
 	struct problems found = {.file = "f"};
+	AUTO(text) lines = {0};
 
 	json_decref(status);
 	status = node_status_collect(
-	    &rooted_machine, &planned->plan, &planned->site, 0, &found);
+	    &rooted_machine, &planned->plan, &planned->site, 0, &found, &lines);
+}
+
+static void
+expect_only_edit(void)
+{
+	const json_t *problems = json_object_get(status, "problems");
+
+	ck_assert_uint_eq(json_array_size(problems), 1);
+	ck_assert_str_eq(json_string_value(json_array_get(problems, 0)),
+	    "the cluster file was edited, and the edit is not applied yet: on cc1, " REMEDY_EDIT);
 }
 
 /* The member as compact JSON, "absent" if there is none. */
@@ -396,16 +408,12 @@ START_TEST(roles)
 	collect();
 	expect("check", "{\"reason\":\"not-a-controller\",\"role\":\"unknown\"}");
 	/* That it has no controller is no problem. */
-	expect("problems",
-	    "[\"the cluster file was edited, and the edit is not applied yet: run "
-	    "\\\"cmonha-ui apply --cluster\\\", or without ssh \\\"cmonha-ui apply\\\" on each node\"]");
+	expect_only_edit();
 	/* Nor that another program has the port of the check. */
 	serving_check_answers("something else");
 	collect();
 	expect("check", "absent");
-	expect("problems",
-	    "[\"the cluster file was edited, and the edit is not applied yet: run "
-	    "\\\"cmonha-ui apply --cluster\\\", or without ssh \\\"cmonha-ui apply\\\" on each node\"]");
+	expect_only_edit();
 }
 END_TEST
 

@@ -12,6 +12,7 @@
 #include "apply/facts.h"
 #include "base/member.h"
 #include "listening.h"
+#include "cluster/finding.h"
 #include "own_network.h"
 #include "parsed.h"
 #include "planned.h"
@@ -514,9 +515,11 @@ START_TEST(vip_is_used)
 	others = copy_string(SMALL(""));
 	memcpy(strstr(others, "10.9.0.2\n"), "10.9.0.4\n", 9);
 	ck_assert_int_eq(check_link(others), -1);
-	parsed_expect("f:2: [cluster] vip: " USED
-		      "is not a node of this cluster: choose another virtual IP, "
-		      "or remove it there if that host does not need it\n");
+	parsed_expect(
+	    "f:2: [cluster] vip: " USED
+	    "is not a node of this cluster: choose another virtual IP, "
+	    "or remove it there if that host does not need it" OR_SECOND_INTERFACE
+	    "\n");
 	/* Or by one that is just being taken out of the file. */
 	scratch_put("root/var/lib/cmonha-ui/cluster.conf", SMALL(""), 0644);
 	ck_assert_int_eq(check_link(others), 0);
@@ -533,7 +536,8 @@ START_TEST(vip_is_used)
 	    "virtual IP, or \"vip = none\" if you have a load balancer\n"
 	    "f:2: [cluster] vip: warning: " USED
 	    "seems not to be a node of this cluster: choose another virtual IP, "
-	    "or remove it there if that host does not need it\n");
+	    "or remove it there if that host does not need it" OR_SECOND_INTERFACE
+	    "\n");
 	free(others);
 }
 END_TEST

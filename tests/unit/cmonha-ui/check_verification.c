@@ -217,20 +217,18 @@ START_TEST(a_long_round_trip_replaces_the_remedies_of_its_symptoms)
 {
 	json_t *findings = verification.findings;
 	json_t *page = finding_add(findings, "no-page", "open it", "no page");
-	json_t *cut_off = finding_add(findings, "node", "open it", "cc2: cut off");
-	json_t *full = finding_add(findings, "node", "delete", "cc2: full");
+	json_t *cut_off = finding_add(findings, "node", "open it", "cut off");
+	json_t *full = finding_add(findings, "node", "open it", "full");
 
-	answer(1, "{\"problems\": [{\"kind\": \"cut-off\", \"remedy\": \"open it\"},"
-		  "{\"kind\": \"full\", \"remedy\": \"delete\"}]}");
-	member_set_string(cut_off, "node", "cc2");
-	member_set_string(full, "node", "cc2");
+	member_set_string(cut_off, "reported_kind", "cut-off");
+	member_set_string(full, "reported_kind", "full");
 	verify_blame_round_trip(&verification);
 	ck_assert_str_eq(member_string(page, "remedy"), "open it");
 	finding_add(findings, "round-trip", NULL, "too far");
 	verify_blame_round_trip(&verification);
 	ck_assert(strstr(member_string(page, "remedy"), "raise interval"));
 	ck_assert(strstr(member_string(cut_off, "remedy"), "raise interval"));
-	ck_assert_str_eq(member_string(full, "remedy"), "delete");
+	ck_assert_str_eq(member_string(full, "remedy"), "open it");
 	ck_assert_int_eq(finding_severity(page), SEVERITY_CRITICAL);
 }
 END_TEST

@@ -1,0 +1,178 @@
+#include "overview/remedy.h"
+
+#include <string.h>
+
+#include "base/member.h"
+#include "cluster/finding.h"
+
+#define DIFFERENCES "files-differ node-differs certificate"
+/* The remedies of these kinds are for the other node that their text names. */
+#define ABOUT_OTHERS                                                                   \
+	"foreign-holder unlisted-holder two-holders unheard-holder flapping refused"
+
+/* With the closing quote, these do not match a dry run. */
+#define APPLIES     "cmonha-ui apply\""
+#define APPLIES_ALL "cmonha-ui apply --cluster\""
+
+/* Returns the clause of a sentence that advises a command, or NULL. */
+static const char *
+find_clause(const char *sentence)
+{
+	const char *at = strstr(sentence, "run \"");
+
+	at = at ? at : strstr(sentence, "try \"");
+	for (; at && at - sentence >= 2; at--)
+		if (starts_with(at - 2, ": ") || starts_with(at - 2, "; "))
+			return at;
+	return at ? sentence : NULL;
+}
+
+/* A finding without a remedy may have its advice in its text. */
+static bool
+advises(const json_t *finding, const char *words)
+{
+	const char *advice = member_text(finding, "remedy");
+
+	advice = advice ? advice : find_clause(member_string(finding, "text"));
+	return advice && strstr(advice, words);
+}
+
+static void
+begin_advice(json_t *finding, const char *words)
+{
+	const char *remedy = member_text(finding, "remedy");
+
+	FOR_EACH_WORD (name, remedy ? "remedy" : "text reason", " ") {
+		const char *old = member_string(finding, name);
+		const char *advice = remedy ? old : find_clause(old);
+
+		if (advice)
+			json_object_set_new(finding, name,
+			    json_sprintf(
+				"%.*s%s%s", (int)(advice - old), old, words, advice));
+	}
+}
+
+static const char *
+find_node(const json_t *finding, const char *self)
+{
+	return member_text(finding, "node") ? member_text(finding, "node") : self;
+}
+
+/* Returns whether the advice now has a condition, and therefore needs its node too. */
+static bool
+guard(json_t *finding, json_t *edited, bool differ, const char *node)
+{
+	const char *remedy = member_text(finding, "remedy"), *name;
+	AUTO(text) names = {0};
+	json_t *unused;
+	bool applies_edit =
+	    remedy && strstr(remedy, APPLIES) && node && json_object_get(edited, node);
+
+	if (finding_is_one_of(finding, "not-applied")) {
+		/* Versions before 0.17.0 advise this without a condition. */
+		if (remedy && starts_with(remedy, "run \"cmonha-ui apply"))
+			member_set_string(finding, "remedy", REMEDY_EDIT);
+		return advises(finding, APPLIES_ALL);
+	}
+	if (!applies_edit && !advises(finding, APPLIES_ALL))
+		return false;
+	json_object_foreach (edited, name, unused)
+		text_add_item(&names, name);
+	if (names.length && finding_is_one_of(finding, DIFFERENCES)) {
+		/* The finding about the edit knows whether a rollback has left it. */
+		member_set_string(finding, "remedy",
+		    FORMAT("first settle the edit on %s", names.data));
+		return false;
+	}
+	if (names.length)
+		begin_advice(finding,
+		    FORMAT(
+			"if you have settled the edit on %s (see \"cmonha-ui diff\" there), ",
+			names.data));
+	else if (differ && !advises(finding, REMEDY_DIFFERENCE))
+		begin_advice(
+		    finding, "if it has the right files (see \"cmonha-ui history\"), ");
+	else
+		return false;
+	return true;
+}
+
+void
+remedies_guard(json_t *findings, const json_t *others, const char *self)
+{
+	json_auto_t *known = json_copy(findings), *edited = json_object();
+	bool differ = false;
+
+	json_array_extend(known, (json_t *)others);
+	FOR_EACH_ITEM (finding, known) {
+		differ |= finding_is_one_of(finding, DIFFERENCES);
+		if (finding_is_one_of(finding, "not-applied"))
+			json_object_set_new(
+			    edited, find_node(finding, self), json_true());
+	}
+	FOR_EACH_ITEM (finding, findings) {
+		bool is_guarded =
+		    guard(finding, edited, differ, find_node(finding, self));
+
+		/* remedy_place() sees to the other findings. */
+		if (is_guarded && (!member(finding, "node") ||
+				      finding_is_one_of(finding, ABOUT_OTHERS)))
+			begin_advice(
+			    finding, FORMAT("on %s, ", self ? self : "one node"));
+	}
+}
+
+json_t *
+remedy_place(const json_t *finding)
+{
+	const char *nodes = member_text(finding, "node"), *place = nodes;
+	json_t *copy = json_copy((json_t *)finding);
+
+	json_object_del(copy, "reported_kind");
+	if (!nodes)
+		return copy;
+	if (strchr(nodes, ','))
+		place = advises(finding, APPLIES_ALL) ? "one of them" : "each of them";
+	if (!finding_is_one_of(finding, ABOUT_OTHERS))
+		begin_advice(copy, FORMAT("on %s, ", place));
+	FOR_EACH_WORD (name, member(finding, "reason") ? "text place" : "text", " ")
+		json_object_set_new(copy, name,
+		    json_sprintf("%s: %s", nodes, member_string(copy, name)));
+	return copy;
+}
+
+/* Returns copies, in which `node` may be a list. */
+static json_t *
+merge(const json_t *findings)
+{
+	json_auto_t *by_sentence = json_object();
+	json_t *merged = json_array();
+
+	FOR_EACH_ITEM (finding, findings) {
+		AUTO_FREE char *sentence = finding_format(finding);
+		json_t *first = json_object_get(by_sentence, sentence);
+
+		if (!first) {
+			first = json_copy(finding);
+			json_array_append_new(merged, first);
+			json_object_set_nocheck(by_sentence, sentence, first);
+		} else if (member_text(first, "node") && member_text(finding, "node")) {
+			json_object_set_new(first, "node",
+			    json_sprintf("%s, %s", member_text(first, "node"),
+				member_text(finding, "node")));
+		}
+	}
+	return merged;
+}
+
+json_t *
+remedies_place(const json_t *findings, bool merges)
+{
+	json_auto_t *merged = merges ? merge(findings) : NULL;
+	json_t *placed = json_array();
+
+	FOR_EACH_ITEM (finding, merges ? merged : findings)
+		json_array_append_new(placed, remedy_place(finding));
+	return placed;
+}
