@@ -225,16 +225,19 @@ visit(struct agent *agent, const json_t *request, json_t *reply)
 				 ports_is_free(REDIRECT_HTTP_PORT),
 	    .findings = findings,
 	    .seen = seen};
+	const json_t *fault = NULL;
 
 	(void)agent;
 	FOR_EACH_IN (known, &entrances)
 		if (streq(vip, ADDRESS_TEXT(&known->address)) &&
 		    !network_has(&known->address))
 			verify_pages(&verification, &known->address);
-	if (json_array_size(findings) || json_array_size(seen))
-		member_set_bool(reply, "served", !json_array_size(findings));
-	member_set_string(
-	    reply, "fault", member_text(json_array_get(findings, 0), "text"));
+	FOR_EACH_ITEM (finding, findings)
+		if (!fault && finding_severity(finding) != SEVERITY_OK)
+			fault = finding;
+	if (fault || json_array_size(seen))
+		member_set_bool(reply, "served", !fault);
+	member_set_string(reply, "fault", member_text(fault, "text"));
 	return 0;
 }
 
