@@ -7,10 +7,7 @@
 # shellcheck source=../hosts/gateway.sh
 . "$repository/tests/hosts/gateway.sh"
 
-command -v nft >/dev/null || { skip "distant users: nft is not installed" && return; }
-# Recent kernels let no rule in a user namespace change a packet.
-nft --check 'add table inet t; add chain inet t c; add rule inet t c tcp dport set 1' 2>/dev/null ||
-	{ skip "distant users: only root may redirect ports here" && return; }
+nft list ruleset >out 2>err || { skip "distant users: nft does not work here" && return; }
 
 NODES='cc1 cc2 cc3' VIP6=$SEGMENT6:200
 MEMORY=20 ABSENCE=40 # seconds
@@ -115,12 +112,16 @@ each_load cc3 container_is_served
 
 # An administrator's copy of the template of 0.14.0 lacks a chain that the units name.
 logs_no_error() { is_not "nft logs no error" host exec cc3 grep 'No such file' /run/systemd/journal; }
-{ cat "$repository/conf/released/0.14.0/address.nft" && echo '# ours'; } | put cc3 /etc/cmonha-ui/templates/address.nft
-exits 0 cc3 sh -c ': >/run/systemd/journal && cmonha-ui apply'
-each_load cc3 logs_no_error
-exits 0 cc3 cmonha-ui status
-says out 'note: /etc/cmonha-ui/templates/address.nft: was copied from version'
-exits 0 cc3 sh -c 'rm /etc/cmonha-ui/templates/address.nft && cmonha-ui apply'
+if uses_nat; then
+	skip "an own template of 0.14.0: it has no rules for NAT"
+else
+	{ cat "$repository/conf/released/0.14.0/address.nft" && echo '# ours'; } | put cc3 /etc/cmonha-ui/templates/address.nft
+	exits 0 cc3 sh -c ': >/run/systemd/journal && cmonha-ui apply'
+	each_load cc3 logs_no_error
+	exits 0 cc3 cmonha-ui status
+	says out 'note: /etc/cmonha-ui/templates/address.nft: was copied from version'
+	exits 0 cc3 sh -c 'rm /etc/cmonha-ui/templates/address.nft && cmonha-ui apply'
+fi
 
 # shellcheck disable=SC2086 # a list
 wait $idlers
@@ -149,7 +150,8 @@ each_load cc1 user_is_served
 exits 0 cc1 cmonha-ui status
 refuse_fib cc3
 exits 0 cc3 systemctl reload cmonha-ui-address
-is_not "without fib the container does not reach port 443" is_redirected container 2
+# With NAT, the active node answers at the port to which the standby has redirected the connection.
+uses_nat || is_not "without fib the container does not reach port 443" is_redirected container 2
 is "it still reaches port 81" host exec container curl -fsSk -m 20 "https://$VIP:81/node.txt"
 for node in cc1 cc3; do exits 0 $node sh -c 'mv /usr/sbin/nft.whole /usr/sbin/nft && systemctl reload cmonha-ui-address'; done
 

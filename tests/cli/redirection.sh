@@ -8,7 +8,6 @@
 nft list ruleset >out 2>err || { skip "the redirection: nft does not work here" && return; }
 
 NODES='cc1 cc2' VIP6=fd00:c::200
-if grep -q ' 4294967295$' /proc/self/uid_map; then by_nat=; else by_nat=yes; fi
 
 # The web UIs have port 8443, which leaves ports 443 and 80 to another program below.
 LAB_UI=ccmgr HOSTS_ELECTIONS=no host up cc1 cc2
@@ -44,7 +43,7 @@ tracked() { host exec cc1 sh -c 'cat /proc/sys/net/netfilter/nf_conntrack_count 
 all_reach_haproxy
 for node in $NODES; do eventually "verify passes on $node" is_verified "$node"; done
 exits 0 cc1 nft list table inet cmonha_ui
-if [ -n "$by_nat" ]; then
+if uses_nat; then
 	label="in a user namespace"
 	says out 'dnat to :10002'
 else

@@ -45,8 +45,7 @@ HOSTS_ELECTIONS=no LAB_UI=ccmgr host up cc1 cc2 cc3
 start_controllers "$NODES"
 give_certificate cc1 cc2 cc3
 has_nft=yes
-# In a user namespace the kernel takes tables, but may refuse rules that change a packet.
-nft 'add table inet trial; add chain inet trial c; add rule inet trial c tcp dport set 1' 2>err || has_nft=
+nft list ruleset >out 2>err || has_nft=
 for node in $NODES; do
 	[ -z "$has_nft" ] || { put "$node" /usr/sbin/nft <"$(command -v nft)" && host exec "$node" chmod 755 /usr/sbin/nft; }
 done

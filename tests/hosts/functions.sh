@@ -73,6 +73,9 @@ give_nft() {
 	done
 }
 
+# uses_nat: the hosts are in a user namespace, as unprivileged containers are.
+uses_nat() { ! grep -q ' 4294967295$' /proc/self/uid_map; }
+
 # give_certificate HOST…: installs one self-signed certificate for the virtual IP, with its key, as $CERTIFICATE.
 give_certificate() {
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=test \

@@ -86,7 +86,8 @@ own_mount() {
 survives_mounts() {
 	local command
 	for command in 'restart srv-tmp.mount' 'stop var-tmp.mount' 'stop srv-tmp.mount'; do
-		node_exec "$1" systemctl start var-tmp.mount multi-user.target
+		# So many starts in a row would exceed the limit of the mounts.
+		node_exec "$1" sh -ec 'systemctl reset-failed srv-tmp.mount var-tmp.mount; systemctl start basic.target'
 		running "$1" >"$LAB_RUN/before"
 		node_exec "$1" sh -c "systemctl $command"
 		wait_until 10 prints '^No jobs' "$1" systemctl list-jobs
