@@ -64,7 +64,9 @@ const struct key keys[] = {
 	"Many short intervals tolerate loss better than a few long ones."},
 {SECTION_CLUSTER, "preempt", key_parse_bool, IN_CLUSTER(preempt), "no", NULL, 0, 0, "yes | no",
 	"Whether a returning node with a higher priority takes the virtual IP back. "
-	"Each move closes the users' connections."},
+	"Each move closes the users' connections. "
+	"A booting node takes it as soon as it has its own address. If its routes or firewall rules come later, "
+	"give cmonha-ui-keepalived.service Wants= and After=network-online.target."},
 {SECTION_CLUSTER, "yield_when_impaired", key_parse_bool, ADDED_IN_CLUSTER(yield_when_impaired),
 	"yes", NULL, 0, 0, "yes | no",
 	"Whether a node that runs but cannot serve users, as with a blocked port or a "

@@ -77,7 +77,36 @@ way_in() {
 	shows "$leader"
 }
 
+# manual_line NODE NUMBER LINE: runs one line of that example below $heading.
+manual_line() { quietly node_exec "$1" bash -ec "$(manual_block 7 "$heading" "$2" | sed -n "$3p")" </dev/null; }
+opens_page() { node_exec client curl -fsk -m 2 "https://$LAB_VIP/node.txt"; }
+
+# Neither program can start. Each failed start of keepalived would delete the address, and each of HAProxy redirect it.
+address_by_hand() {
+	local heading='I need ClusterControl now, and suspect this package' leader
+	leader=$(settled_leader)
+	on_all node_exec sh -ec 'for unit in haproxy keepalived; do
+			mkdir /run/systemd/system/cmonha-ui-$unit.service.d
+			printf "[Service]\nExecStart=\nExecStart=/bin/false\n" >/run/systemd/system/cmonha-ui-$unit.service.d/broken.conf
+		done; systemctl daemon-reload; systemctl restart cmonha-ui-haproxy cmonha-ui-keepalived || true'
+	wait_until 15 eval '! opens_page' || wrong "the virtual IP still works"
+	on_all manual_line 3 1
+	manual_line "$leader" 3 2
+	node_exec client ip neighbour flush all
+	for _ in {1..8}; do
+		[ "$(opens_page)" = "$leader" ] || wrong "the virtual IP does not lead to the web UI of $leader"
+		sleep 1
+	done
+	shows "$leader"
+	on_all node_exec sh -ec 'rm -r /run/systemd/system/cmonha-ui-*.service.d; systemctl daemon-reload'
+	manual_line "$leader" 4 1
+	on_all manual_line 4 2
+	all_well
+	shows "$leader"
+}
+
 t_run "the README's cluster serves, and its nodes share one note" installation
 t_run "status and verify print what the manual shows" healthy_cluster
 t_run "history prints what the manual shows" incident
 t_run "the manual's way to ClusterControl works while the leader port hangs, and so does the way back" way_in
+t_run "so do the commands that give a node the virtual IP by hand, while neither HAProxy nor keepalived starts" address_by_hand
