@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154,SC2086 # the variables are those of ./one, and some are lists of words
+# shellcheck shell=sh disable=SC2034,SC2086,SC2154 # the variables are those of ./one, and some are lists of words
 # If a command that changes something fails, its last line says so. The other commands end as they like.
 
 CHANGING='apply certificate drain init remove report retry-s9s rollback undrain'

@@ -76,6 +76,15 @@ has_failed rollback
 exits 0 cc1 sh -c "$advised"
 exits 0 cc1 curl -s -o /dev/null http://10.0.0.101:9601/
 
+# A failed automatic apply speaks of an upgrade only if there is one.
+exits 0 cc1 sed -i '1i {{bogus}}' /usr/share/cmonha-ui/templates/watch.conf
+exits 78 cc1 cmonha-ui hook refresh
+says err 'the automatic apply has failed, the applied files stay in use'
+lacks err upgraded
+exits 0 cc1 cmonha-ui hook installed
+says err 'not upgraded, the applied files stay in use'
+exits 0 cc1 sed -i 1d /usr/share/cmonha-ui/templates/watch.conf
+
 # An upgrade leaves alone what the administrator has stopped and disabled; an apply does not.
 # shellcheck disable=SC2016 # for the inner shell
 host exec cc1 sh -c 'systemctl stop cmonha-ui-keepalived; systemctl disable cmonha-ui-keepalived cmonha-ui-haproxy

@@ -107,12 +107,14 @@ static const struct trigger {
 
 /* The cluster file is blamed only for its own errors. */
 static void
-report_failure(const struct apply_request *request, int status)
+report_failure(const struct trigger *trigger, int status)
 {
-	if (request->source == APPLY_APPLIED)
-		log_warnx(
-		    "not upgraded, the applied files stay in use; see the message "
-		    "above, then run: cmonha-ui apply");
+	if (trigger->request.source == APPLY_APPLIED)
+		log_warnx("%s, the applied files stay in use; see the message "
+			  "above, then run: cmonha-ui apply",
+		    trigger->event == EVENT_INSTALLED
+			? "not upgraded"
+			: "the automatic apply has failed");
 	else if (status == EX_CONFIG)
 		log_warnx("not applied; fix " CLUSTER_FILE " and run: cmonha-ui apply");
 	else
@@ -135,7 +137,7 @@ run(const struct machine *machine, const struct trigger *trigger)
 	request.files_only = trigger->policy && machine_policy_forbids(trigger->policy);
 	status = apply_run(&request);
 	if (status)
-		report_failure(&request, status);
+		report_failure(trigger, status);
 	return status;
 }
 
