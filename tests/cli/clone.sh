@@ -43,6 +43,8 @@ records cc4 >copied
 printf '#!/bin/sh\n: >/run/s9s-has-run\n' | put cc4 /usr/bin/s9s
 host exec cc4 sh -c 'chmod +x /usr/bin/s9s && install -m 0600 /usr/lib/hosts/s9s.conf /etc'
 exits 0 cc4 systemctl start cmonha-ui-check.socket cmonha-ui-haproxy cmonha-ui-watch cmonha-ui-history
+exits 0 cc4 grep -c 'waiting until this node can use its address 10.0.0.102, for up to 30 s' /run/systemd/journal
+is "HAProxy has waited for the address, said so once, and started all the same" test "$(cat out)" -eq 1
 host exec cc4 cmonha-ui hook keepalived-starting 2>waiting &
 hook=$!
 on cc4 cmonha-ui apply --dry-run --node cc2

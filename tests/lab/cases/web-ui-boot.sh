@@ -113,7 +113,8 @@ boots_without() {
 	boots_as_usual cc3
 }
 boots_without_address() { boots_without '/bin/ip -4 address flush dev eth1'; }
-give_address() { node_exec cc3 ip address add "$(node_address cc3)/24" dev eth1; }
+# The simulated controller cannot start without the address, and may have given up.
+give_address() { node_exec cc3 sh -ec "ip address add $(node_address cc3)/24 dev eth1; systemctl reset-failed cmon; systemctl start cmon"; }
 
 # Without the wait, HAProxy would log its alerts within a second, and the inspection its error after 10 s.
 has_booted_quietly() {

@@ -1,4 +1,5 @@
 #include <errno.h>
+#include <stdio.h>
 #include <sys/un.h>
 
 #include "base/clock.h"
@@ -35,6 +36,33 @@ START_TEST(own_addresses)
 	all->count = 0;
 	ck_assert_ptr_null(network_find(all, &loopback));
 	free(all);
+}
+END_TEST
+
+/* Hosts with a HAProxy often allow binding to addresses that they do not have. */
+START_TEST(usable_addresses)
+{
+	struct address absent = address("10.9.0.7");
+	struct address tentative = address("fd00:9::7"), unlinked = address("10.8.0.1");
+	FILE *setting;
+
+	if (!own_network_enter_with_peer())
+		return;
+	setting = fopen("/proc/sys/net/ipv4/ip_nonlocal_bind", "we");
+	if (setting) {
+		fputs("1", setting);
+		fclose(setting);
+	}
+	own_network_ip("ntable change name ndisc_cache dev t0 retrans 600000");
+	own_network_ip("address add fd00:9::7/64 dev t0");
+	own_network_ip("link add unplugged type veth");
+	own_network_ip("address add 10.8.0.1/24 dev unplugged");
+	own_network_ip("link set unplugged up");
+	ck_assert(network_has(&tentative) && network_has(&unlinked));
+	ck_assert(!network_can_use(&absent));
+	ck_assert(!network_can_use(&tentative));
+	ck_assert(!network_can_use(&unlinked));
+	ck_assert(network_can_use(&address_loopback));
 }
 END_TEST
 
@@ -223,6 +251,7 @@ unit_suite(void)
 	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
 	tcase_add_checked_fixture(cases, scratch_empty, NULL);
 	tcase_add_test(cases, own_addresses);
+	tcase_add_test(cases, usable_addresses);
 	tcase_add_test(cases, many_addresses);
 	tcase_add_test(cases, labelled_address);
 	tcase_add_test(cases, routes_on_link);
