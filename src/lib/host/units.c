@@ -280,23 +280,30 @@ find_service(const char *root, enum service service, const struct cluster *clust
 static void
 add_stopped(json_t *found, json_t *findings)
 {
-	AUTO(text) stopped = {0};
-	const char *name;
+	AUTO(text) stopped = {0}, remedy = {0};
+	const char *name, *first = NULL;
 	json_t *unit;
 
 	json_object_foreach (found, name, unit)
-		if (json_is_false(member(unit, "running")))
+		if (json_is_false(member(unit, "running"))) {
 			text_add_item(&stopped, name);
+			first = first ? first : name;
+		}
+	if (!first)
+		return;
 	/* xinetd is not part of the target, because other services share it. */
 	unit = json_object_get(found, service_unit(SERVICE_XINETD));
-	if (stopped.length)
-		finding_add(findings, "unit",
-		    json_is_false(member(unit, "running"))
-			? "run \"systemctl start xinetd " UNIT_TARGET
-			  "\", or set server = systemd in [check] if xinetd's other services must stay off"
-			: NULL,
-		    "%s %s not running", stopped.data,
-		    strchr(stopped.data, ',') ? "are" : "is");
+	if (json_is_false(member(unit, "running")))
+		text_addf(&remedy,
+		    "run \"systemctl start xinetd " UNIT_TARGET
+		    "\", or set server = systemd in [check] if xinetd's other services must stay off");
+	else
+		text_addf(&remedy, "run \"systemctl start " UNIT_TARGET "\"");
+	/* The start of the target succeeds even if that of a service fails. */
+	text_addf(&remedy, "; if that does not help, ");
+	service_add_journal(&remedy, first);
+	finding_add(findings, "unit", remedy.data, "%s %s not running", stopped.data,
+	    strchr(stopped.data, ',') ? "are" : "is");
 }
 
 json_t *

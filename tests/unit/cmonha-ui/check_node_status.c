@@ -247,8 +247,9 @@ START_TEST(service_is_down)
 	ck_assert_int_eq(
 	    unlink(scratch_path("root/run/keepalived-cmonha-ui/keepalived.pid")), 0);
 	collect();
-	expect("problems", "[\"cmonha-ui-keepalived.service is not running: run "
-			   "\\\"systemctl start cmonha-ui.target\\\"\"]");
+	expect("problems",
+	    "[\"cmonha-ui-keepalived.service is not running: run "
+	    "\\\"systemctl start cmonha-ui.target\\\"; if that does not help, see \\\"journalctl -u cmonha-ui-keepalived.service\\\"\"]");
 	expect("services",
 	    "{\"cmonha-ui-haproxy.service\":\"active\",\"cmonha-ui-history.service\":\"inactive\",\"cmonha-ui-"
 	    "keepalived.service\":\"inactive\",\"cmonha-ui-watch.service\":\"active\",\"xinetd.service\":"
@@ -321,7 +322,7 @@ START_TEST(nothing_answers)
 	expect("leader", "absent");
 	expect("problems",
 	    "[\"xinetd.service, cmonha-ui-watch.service are not running: run "
-	    "\\\"systemctl start xinetd cmonha-ui.target\\\", or set server = systemd in [check] if xinetd's other services must stay off\"]");
+	    "\\\"systemctl start xinetd cmonha-ui.target\\\", or set server = systemd in [check] if xinetd's other services must stay off; if that does not help, see \\\"journalctl -u xinetd.service\\\"\"]");
 }
 END_TEST
 

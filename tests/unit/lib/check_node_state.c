@@ -68,7 +68,7 @@ START_TEST(units_of_a_proxy)
 	expect("problems",
 	    "[{\"kind\":\"unit\",\"severity\":\"warning\",\"text\":\"cmonha-ui-haproxy.service, "
 	    "cmonha-ui-watch.service, cmonha-ui-keepalived.service are not running\","
-	    "\"remedy\":\"run \\\"systemctl start cmonha-ui.target\\\"\"}]");
+	    "\"remedy\":\"run \\\"systemctl start cmonha-ui.target\\\"; if that does not help, see \\\"journalctl -u cmonha-ui-haproxy.service\\\"\"}]");
 }
 END_TEST
 
