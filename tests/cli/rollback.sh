@@ -39,7 +39,7 @@ says out "first apply"
 # A rollback skips the generation with the same file; the edited file stays, and status says why it is not in force.
 expect 0 rollback --root "$root"
 says out "generation 1 is now applied"
-says err "cluster.conf differs from the applied file"
+says err "cluster.conf differs from the applied file, which stays in use; the next apply would undo the rollback"
 says out "to keep the rollback, run: cp $root/var/lib/cmonha-ui/cluster.conf $root/etc/cmonha-ui/cluster.conf"
 same first.cfg image/etc/cmonha-ui/haproxy.cfg
 same good.conf $in_force

@@ -323,8 +323,9 @@ context_report_edit(const struct context *context)
 	if (file_read(path, FILE_LIMIT, &edited) < 0)
 		log_warn("%s: cannot read; the applied copy of it stays in use", path);
 	else if (!text_equal(&edited, &context->source))
-		log_info(
-		    "%s differs from the applied file, which stays in use; "
-		    "\"cmonha-ui diff\" shows what \"cmonha-ui apply\" would change",
-		    path);
+		log_info("%s differs from the applied file, which stays in use; %s",
+		    path,
+		    applied_was_rolled_back(context->machine.root, &edited)
+			? "the next apply would undo the rollback"
+			: "\"cmonha-ui diff\" shows what \"cmonha-ui apply\" would change");
 }
