@@ -23,8 +23,7 @@ vrrp_socket_open(int family, const struct address *own)
 	if (family == AF_INET) {
 		setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &on, sizeof(on));
 		setsockopt(fd, IPPROTO_IP, IP_TTL, &hops, sizeof(hops));
-		/* A routing rule may lead to peers by a gateway, which lowers the TTL.
-		 */
+		/* A gateway, chosen by a routing rule, would lower the TTL. */
 		setsockopt(fd, SOL_SOCKET, SO_DONTROUTE, &on, sizeof(on));
 	} else {
 		setsockopt(fd, IPPROTO_IPV6, IPV6_FREEBIND, &on, sizeof(on));
