@@ -88,7 +88,7 @@ address_by_hand() {
 	on_all node_exec sh -ec 'for unit in haproxy keepalived; do
 			mkdir /run/systemd/system/cmonha-ui-$unit.service.d
 			printf "[Service]\nExecStart=\nExecStart=/bin/false\n" >/run/systemd/system/cmonha-ui-$unit.service.d/broken.conf
-		done; systemctl daemon-reload; systemctl restart cmonha-ui-haproxy cmonha-ui-keepalived || true'
+		done; systemctl daemon-reload; systemctl restart cmonha-ui-haproxy cmonha-ui-keepalived 2>/dev/null || true'
 	wait_until 15 eval '! opens_page' || wrong "the virtual IP still works"
 	on_all manual_line 3 1
 	manual_line "$leader" 3 2
