@@ -83,7 +83,8 @@ host exec client curl -sk --http1.1 --compressed -m 200 -b "$cookies" -w '\nstat
 eventually "a read waits too" has_requests 4
 stops
 for job in curl wget ipv6; do is_told $job; done
-gets reader 502
+# Newer versions of HAProxy, such as 3.2, close the connection instead. curl's own time limit is longer than this wait.
+eventually "the read gets status 502, or an end" grep -Eq '^status (502|000)' reader
 starts
 
 begin restart wget "$SITE"

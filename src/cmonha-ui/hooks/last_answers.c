@@ -72,7 +72,9 @@ last_answers_to_users(const struct machine *machine)
 	}
 }
 
-/* With weight 0, a write request that arrives later gets status 503, and is not sent.
+/*
+ * With weight 0, a write request that arrives before HAProxy's end is not sent, and
+ * gets status 503. HAProxy logs that the backend has no server.
  */
 int
 hook_leader_stopping(const struct machine *machine)
