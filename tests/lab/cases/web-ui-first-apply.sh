@@ -139,9 +139,17 @@ unreachable_address() {
 	prints '10.0.1.200 is outside the subnets' "$(vip_holders 10.0.1.200)" cmonha-ui verify || wrong "the holder has no doubt"
 }
 
+# The command starts the agent on this host twice.
+undone() {
+	types 0 'cmonha-ui rollback --cluster' "$PASSWORD"
+	said "^verified: 3 nodes .* has the virtual IP $LAB_VIP"
+	failures '0 0 0'
+}
+
 t_run "an ordinary user finds both programs, and init says where sudo belongs" prepare
 t_run "the first refusal of the password ends the command, and counts as one failed login" refusals
 t_run "an empty answer, Ctrl-C and a missing terminal count as none" no_password
 t_run "a host that is not the node gets no password" other_host
 t_run "the printed firewall rules are enough, and the password is typed once" firewalls
 t_run "an unreachable virtual IP is applied, but not called verified" unreachable_address
+t_run "rollback --cluster undoes that, and the password is typed once" undone
