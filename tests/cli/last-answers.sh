@@ -40,6 +40,7 @@ is_told() {
 is_served() {
 	exits 0 cc2 /usr/lib/hosts/cmon-simctl finish-jobs
 	gets "$1" 200
+	is "$1 is carried out once" has_jobs "$1" 1
 }
 has_requests() { [ "$(ask_haproxy cc1 'show stat' | awk -F , '$1 ~ /_81_tls$/ && $2 == "BACKEND" { print $5 }')" = "$1" ]; }
 
