@@ -42,13 +42,18 @@ tracked() { host exec cc1 sh -c 'cat /proc/sys/net/netfilter/nf_conntrack_count 
 
 all_reach_haproxy
 for node in $NODES; do eventually "verify passes on $node" is_verified "$node"; done
-exits 0 cc1 nft list table inet cmonha_ui
+exits 0 cc1 cmonha-ui status
+lacks out 'firewalld admits all hosts'
+printf '[Service]\nType=oneshot\nRemainAfterExit=yes\n' | put cc1 /etc/systemd/system/firewalld.service
+exits 0 cc1 sh -c 'systemctl start firewalld && nft list table inet cmonha_ui && cmonha-ui status'
 if uses_nat; then
 	label="in a user namespace"
 	says out 'dnat to :10002'
+	says out 'note: firewalld admits all hosts'
 else
 	label="outside a user namespace"
 	lacks out 'type nat'
+	lacks out 'firewalld admits all hosts'
 	is "no connection is tracked" test "$(tracked)" -eq 0
 fi
 

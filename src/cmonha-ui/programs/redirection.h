@@ -20,7 +20,10 @@
 void redirection_remember(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts);
 
-/* Appends a warning if the file exists, and the host can no longer redirect. */
+/*
+ * Appends a warning if the file exists, and the host can no longer redirect, and a note
+ * if the redirection bypasses the firewall.
+ */
 void redirection_inspect(
     const struct machine *machine, const struct host_facts *facts, json_t *findings);
 
