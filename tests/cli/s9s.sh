@@ -123,7 +123,8 @@ for order in 'cc1 cc2 cc3' 'cc2 cc3 cc1'; do
 	exits 1 cc1 cmonha-ui retry-s9s
 	says err "the login of s9s was not accepted: CMON refused its login on cc1"
 	sim cc1 password admin s9s-secret >/dev/null
-	for node in $NODES; do exits 0 "$node" cmonha-ui retry-s9s; done
+	example conf/man/cmonha-ui.8.md retry-s9s 1
+	for node in $NODES; do exits 0 "$node" sh -c "$(cat example)"; done
 	eventually "cc1 leads" leads cc1
 	eventually "no refusal is left" all_report '.s9s.refusals == 0 and .role != "unknown"'
 done
