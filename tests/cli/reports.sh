@@ -87,6 +87,8 @@ is_well "the nodes agree again"
 exits 0 cc2 sh -c "cmonha-ui drain && echo '# draft' >>$CONF"
 is "every statement of the drain names a node" not grep -v 'cc[123]' out
 for node in cc3 cc1; do exits 0 $node systemctl stop cmonha-ui-haproxy; done
+# Without its watcher, cc1 must ask the other nodes.
+exits 0 cc1 systemctl stop cmonha-ui-watch
 eventually "the outage is known" shows cc2 'status --cluster' '^users: NOT served'
 for node in cc1 cc2; do
 	eventually "status begins with the outage" shows $node status '^users: NOT served'
@@ -96,7 +98,7 @@ done
 all_advise cc2 'on cc2, which is drained' 'cmonha-ui undrain'
 types 0 cc2 "$(advice 1) && cp $APPLIED $CONF"
 eventually "undrain ends the outage" is_served
-for node in cc3 cc1; do exits 0 $node systemctl start cmonha-ui-haproxy; done
+for node in cc3 cc1; do exits 0 $node systemctl start cmonha-ui-haproxy cmonha-ui-watch; done
 is_well "all proxies run again"
 
 leader=$(host leader)

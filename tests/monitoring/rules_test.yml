@@ -142,7 +142,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "cmonha-ui", cluster: "10.0.0.200", severity: "critical"}
             exp_annotations:
-              summary: 'Two controllers of 10.0.0.200 claim to lead, so neither gets users: if this persists, restart cmon on the earlier leader, which "cmonha-ui history" shows.'
+              summary: 'Two controllers of 10.0.0.200 claim to lead, so neither gets users: if this persists, restart cmon on the earlier leader, the one that "cmonha-ui history" shows leading before the other.'
       - eval_time: 2m10s
         alertname: CmonhaTwoLeaders
         exp_alerts: []

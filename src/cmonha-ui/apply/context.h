@@ -79,8 +79,7 @@ int context_find_self(struct context *context);
  * would take one node's services and network for those of another.
  */
 int context_find_running(struct context *context);
-/* Returns the node that this host is if it has applied no cluster file, or else NULL.
- */
+/* Returns the node that this host is, or NULL if it has applied a cluster file. */
 const struct node *context_find_new_node(const struct context *context);
 /*
  * Gathers the facts for `self` and makes its plan. It may be called again. Passwords

@@ -170,8 +170,7 @@ report_only_missing_apply(struct verification *verification)
 	    "no cluster file is applied on this node");
 }
 
-/* Some findings are left out of this report, but still tell of edits and differences.
- */
+/* Edits and differences count even if this report leaves them out. */
 static void
 finish_remedies(struct verification *verification, bool has_edit)
 {

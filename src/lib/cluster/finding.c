@@ -29,7 +29,7 @@ static const struct row {
     /* These kinds concern the cluster; see overview/judgement.h. */
     {"two-leaders", SEVERITY_CRITICAL,
 	"Two controllers claim to lead, so neither gets users.",
-	"if this persists, restart cmon on the earlier leader, which \"cmonha-ui history\" shows",
+	"if this persists, restart cmon on the earlier leader, the one that \"cmonha-ui history\" shows leading before the other",
 	"", false},
     {"no-data", SEVERITY_CRITICAL,
 	"No node can serve users, because there is no leader or no web UI responds.",

@@ -37,8 +37,7 @@ add_start(const struct cluster_state *state, struct text *remedy)
 		: IF_STARTING);
 }
 
-/* Names the node that keeps the cluster from having a usable leader, if that is known.
- */
+/* Appends a remedy if something is known of the leader that serves nobody. */
 static void
 add_leader_remedy(const struct cluster_state *state, struct text *remedy)
 {

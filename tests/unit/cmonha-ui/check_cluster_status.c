@@ -168,7 +168,7 @@ START_TEST(two_leaders)
 	reported_all_is_well();
 	reported_answer(2, true, false, "");
 	expect(SEVERITY_CRITICAL,
-	    "critical: 2 nodes are leaders: if this persists, restart cmon on the earlier leader, which \"cmonha-ui history\" shows\n");
+	    "critical: 2 nodes are leaders: if this persists, restart cmon on the earlier leader, the one that \"cmonha-ui history\" shows leading before the other\n");
 	/* With show = any several nodes have users. */
 	reported_cluster->show = SHOW_ANY;
 	expect(SEVERITY_OK, "");
@@ -187,7 +187,7 @@ START_TEST(rivals)
 	reported_answer(2, false, true, "");
 	expect(SEVERITY_CRITICAL,
 	    "critical: two controllers say that they lead, so no backend is available "
-	    "(cc1, cc2): if this persists, restart cmon on the earlier leader, which \"cmonha-ui history\" shows\n");
+	    "(cc1, cc2): if this persists, restart cmon on the earlier leader, the one that \"cmonha-ui history\" shows leading before the other\n");
 }
 END_TEST
 

@@ -45,8 +45,7 @@ problem(const json_t *judged, size_t index)
 	return member_string(json_array_get(member(judged, "problems"), index), "text");
 }
 
-/* Returns whether the line offers that command, and then expects what must surround it.
- */
+/* Returns whether the line offers that command, which must then be guarded. */
 static bool
 expect_caution(const char *line)
 {
