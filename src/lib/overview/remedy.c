@@ -59,6 +59,15 @@ find_node(const json_t *finding, const char *self)
 	return member_text(finding, "node") ? member_text(finding, "node") : self;
 }
 
+/* Advice within a text may name another node after its command. */
+static bool
+is_about_other(const json_t *finding)
+{
+	if (member_text(finding, "remedy"))
+		return finding_is_one_of(finding, ABOUT_OTHERS);
+	return advises(finding, "\" on ") || advises(finding, "\" there");
+}
+
 /* Returns whether the advice now has a condition, and therefore needs its node too. */
 static bool
 guard(json_t *finding, json_t *edited, bool differ, const char *node)
@@ -99,9 +108,9 @@ guard(json_t *finding, json_t *edited, bool differ, const char *node)
 }
 
 void
-remedies_guard(json_t *findings, const json_t *others, const char *self)
+remedies_guard(json_t *list, const json_t *others, const char *self)
 {
-	json_auto_t *known = json_copy(findings), *edited = json_object();
+	json_auto_t *known = json_copy(list), *edited = json_object();
 	bool differ = false;
 
 	json_array_extend(known, (json_t *)others);
@@ -111,13 +120,12 @@ remedies_guard(json_t *findings, const json_t *others, const char *self)
 			json_object_set_new(
 			    edited, find_node(finding, self), json_true());
 	}
-	FOR_EACH_ITEM (finding, findings) {
+	FOR_EACH_ITEM (finding, list) {
 		bool is_guarded =
 		    guard(finding, edited, differ, find_node(finding, self));
 
 		/* remedy_place() sees to the other findings. */
-		if (is_guarded && (!member(finding, "node") ||
-				      finding_is_one_of(finding, ABOUT_OTHERS)))
+		if (is_guarded && (!member(finding, "node") || is_about_other(finding)))
 			begin_advice(
 			    finding, FORMAT("on %s, ", self ? self : "one node"));
 	}
@@ -134,7 +142,7 @@ remedy_place(const json_t *finding)
 		return copy;
 	if (strchr(nodes, ','))
 		place = advises(finding, APPLIES_ALL) ? "one of them" : "each of them";
-	if (!finding_is_one_of(finding, ABOUT_OTHERS))
+	if (!is_about_other(finding))
 		begin_advice(copy, FORMAT("on %s, ", place));
 	FOR_EACH_WORD (name, member(finding, "reason") ? "text place" : "text", " ")
 		json_object_set_new(copy, name,

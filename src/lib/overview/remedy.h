@@ -10,12 +10,12 @@
 #include <stdbool.h>
 
 /*
- * Puts a condition before each advice to apply, if one of the `findings` or of the
+ * Puts a condition before each advice to apply, if a finding of the `list` or of the
  * `others` says that a node has an edit or that the nodes differ. An apply could then
  * undo a rollback, or spread an unfinished edit. `self` is the node of the findings
  * that name none, or NULL if those concern the cluster.
  */
-void remedies_guard(json_t *findings, const json_t *others, const char *self);
+void remedies_guard(json_t *list, const json_t *others, const char *self);
 
 /*
  * Returns a copy for a reader on any node, for json_decref(). If the finding names a

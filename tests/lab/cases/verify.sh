@@ -41,13 +41,13 @@ stranger_and_redirect() {
 	trap "kill $!; sim cc2 ui up >/dev/null" EXIT
 	sim cc2 ui redirect >/dev/null
 	exits 1 cc3 cmonha-ui verify
-	said "^warning: $LAB_NET.10 also advertises router ID 51.*: choose another" "^critical: http://$LAB_VIP:81/ redirects to https://.*past HAProxy"
+	said "^warning: $LAB_NET.10 also advertises router ID 51.*[:,] choose another" "^critical: http://$LAB_VIP:81/ redirects to https://.*past HAProxy"
 }
 
 useless_port() {
 	edit_on 's/81:80/&, 10080:80/' cc3
 	exits 1 cc3 cmonha-ui verify
-	said '^critical: browsers refuse to open port 10080: use another' "^critical: http://$LAB_VIP:10080/ cannot be opened"
+	said '^critical: browsers refuse to open port 10080:.* use another' "^critical: http://$LAB_VIP:10080/ cannot be opened"
 	edit_on '' cc3
 }
 

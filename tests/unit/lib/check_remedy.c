@@ -205,7 +205,10 @@ START_TEST(advice_in_a_text_names_its_node)
 	reported_all_is_well();
 	report(
 	    2, "controller", NULL, "It is down: try \"systemctl restart cmon-proxy\".");
+	report(2, "controller", NULL, "refused; run \"cmonha-ui retry-s9s\" on cc1");
 	judged = reported_judgement();
+	ck_assert_str_eq(
+	    problem(judged, 1), "cc3: refused; run \"cmonha-ui retry-s9s\" on cc1");
 	ck_assert_str_eq(problem(judged, 0),
 	    "cc3: It is down: on cc3, try \"systemctl restart cmon-proxy\".");
 }
