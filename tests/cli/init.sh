@@ -58,6 +58,18 @@ absent other.conf
 expect 73 init "$@" --config good.conf/below
 expect 73 init "$@" --config ''
 
+# The example of cmonha-ui.conf(5) has exactly the settings that the README's command writes.
+# Comments and a section without keys are no settings. Where keepalived needs it, init also adds vrrp_version.
+settings() { awk '/^\[/ { section = $0 } /^[a-z]/ && $1 != "vrrp_version" { print section, $0 }' "$1"; }
+example README.md Install 'cmonha-ui init'
+# shellcheck disable=SC2046 # the words of the command
+expect 0 $(sed -n '/cmonha-ui init/,/[^\]$/ { s/sudo cmonha-ui//; s/\\$//; p; }' example) --config readme/cluster.conf
+settings readme/cluster.conf >written
+example conf/man/cmonha-ui.conf.5.md DESCRIPTION 1
+settings example >shown
+says shown '[cluster] vip = '
+same shown written
+
 # --certificate: a self-signed one is made beside the cluster file.
 absent new/made/certificate.pem
 has_line() { is "$1 has the line $2" grep -qxF -- "$2" "$1"; }

@@ -22,10 +22,9 @@ const struct key keys[] = {
 	"ADDRESS[/LENGTH], comma list | none",
 	"Virtual IP addresses of the UI, IPv4 or IPv6. Each must be unused, and should "
 	"be in a subnet of the interface. Write none behind a load balancer.\n"
-	"Only an address in a subnet of its own, in which the nodes have none, needs "
-	"LENGTH. In a subnet of the interface an IPv4 address always gets /32, so that it "
-	"does not become the source of the node's connections to other hosts. Those to the "
-	"address itself have it as their source. An IPv6 address gets the "
+	"LENGTH is needed only if the nodes have no address in that subnet. "
+	"In a subnet of the interface an IPv4 address always gets /32, so the node uses it "
+	"as a source only for connections to that same address. An IPv6 address gets the "
 	"subnet's length there, unless you write /128. "
 	"At least one address must be of the proxy nodes' family, over which VRRP runs; "
 	"the others move with it.\n"
@@ -97,8 +96,8 @@ const struct key keys[] = {
 	"Which nodes serve users. With leader, only the leader of CMON HA "
 	"does. With any, every node whose controller and UI respond does. "
 	"With auto, every node whose UI shows the cluster's data does.\n"
-	"The last group consists of the leader, every node that uses follow, "
-	"every member of a controller pool, or a standalone controller. Each "
+	"So auto admits the leader, every node that uses follow, "
+	"every member of a controller pool, and a standalone controller. Each "
 	"client address stays on one node for as long as it can serve."},
 {SECTION_UI, "follow", key_parse_bool, IN_CLUSTER(follow), "no", NULL, 0, 0, "yes | no",
 	"Whether every node's web UI (ccmgr 2.4 or later) is pointed at the "
@@ -204,8 +203,8 @@ const struct key keys[] = {
 	"Where the role comes from: an RPC ping, which needs no login, or the "
 	"list of the s9s client. With auto, s9s is asked whenever the controller "
 	"replies to the ping without a usable role.\n"
-	"It then needs no configuration wherever it works for root, and a change "
-	"of the leader is noticed some seconds later; see THE ROLE in cmonhachk(8)."},
+	"If s9s works for root, it needs no configuration. With s9s, a new "
+	"leader is noticed some seconds later; see THE ROLE in cmonhachk(8)."},
 {SECTION_CHECK, "interval", key_parse_duration, IN_CLUSTER(interval), "250ms", NULL, 100, 60000,
 	"DURATION",
 	"How often each HAProxy checks each controller node. It must exceed the round "
