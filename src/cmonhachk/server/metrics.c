@@ -129,7 +129,7 @@ static const struct family {
     {"problems", GAUGE, "count", EACH("kinds", {"kind", "name"}),
 	"Problems of this node by kind."},
     {"notes", GAUGE, "note_count", NULL,
-	"Warnings of \"cmonha-ui status\" that do not count as problems."},
+	"Notes of this node, which do not count as problems."},
     {"problem", INFO, "kind",
 	EACH(
 	    "causes", {"kind", "kind"}, {"severity", "severity"}, {"remedy", "remedy"}),
