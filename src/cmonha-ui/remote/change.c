@@ -55,12 +55,33 @@ make_directory(struct change *change)
 		   : 0;
 }
 
+/* The generation of an automatic apply has only the hashes of the passwords. */
+static bool
+has_new_passwords(const struct machine *machine, const struct text *content)
+{
+	char admin[PASSWORD_WORDS_MAX], stats[PASSWORD_WORDS_MAX];
+	AUTO(problems) ignored = {.file = PASSWORDS_FILE};
+	AUTO(text) installed = {0};
+	struct passwords passwords;
+
+	file_read_below(machine->root, USERS_FILE, &installed);
+	file_read_below(machine->root, HAPROXY_CFG, &installed);
+	if (!passwords_installed("admin", &installed, admin) ||
+	    !passwords_installed("stats", &installed, stats))
+		return false;
+	return passwords_parse(content, &passwords, &ignored) < 0 ||
+	       !passwords_match(passwords.admin, admin) ||
+	       !passwords_match(passwords.stats, stats);
+}
+
 static bool
 is_in_force(const struct machine *machine, const struct bundle_file *present)
 {
 	const struct text *content = &present->file.content;
-	AUTO_SECRET applied = {0};
+	AUTO(plan_file) applied = {0};
 
+	if (present->kind == BUNDLE_PASSWORDS)
+		return !has_new_passwords(machine, content);
 	if (present->kind == BUNDLE_CERTIFICATE) {
 		AUTO_X509 *leaf = pem_read_leaf(content);
 		AUTO_X509 *served = served_certificate_read(machine);
@@ -68,8 +89,8 @@ is_in_force(const struct machine *machine, const struct bundle_file *present)
 		/* A separate key goes with its certificate. */
 		return !leaf || !served || X509_cmp(leaf, served) == 0;
 	}
-	return lineage_read_applied(machine, bundle_file_name(present), &applied) &&
-	       text_equal(&applied, content);
+	return bundle_file_read_applied(present, machine, &applied) &&
+	       bundle_file_equal(&applied, &present->file);
 }
 
 /*
