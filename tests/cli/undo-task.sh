@@ -42,6 +42,7 @@ good=$(generation cc2)
 # The common case. Unapplied edits of other nodes are kept.
 change 10
 types 0 cc2 "echo '# a draft' >>$CONF; sed -i 's/^stats .*/stats a-draft/' /etc/cmonha-ui/stats.passwords"
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=draft -keyout - 2>err | tee draft.pem | put cc2 "$CERTIFICATE"
 refuses cc2 'has an edit that is not applied'
 example "$TASKS" 'Undo a change' 1
 types 0 cc1 'set -e; . ./example'
@@ -50,6 +51,8 @@ is "the summary begins with verified" grep -q '^verified: ' out
 is "each run prints the file's warning once" test "$(grep -c 'cluster.conf.*warning.*two controllers' err)" = 2
 has_kept cc2 "$CONF" '# a draft'
 has_kept cc2 /etc/cmonha-ui/stats.passwords 'stats a-draft'
+has_kept cc2 "$CERTIFICATE" "$(sed -n 2p draft.pem)"
+is_not "cc1 had no such edits" grep '^cc1: .*is kept as' err
 all_have 300
 exits 0 cc2 cmonha-ui history
 for node in $NODES; do says out "$node was rolled back (client_connections)"; done
