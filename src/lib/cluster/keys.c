@@ -23,8 +23,8 @@ const struct key keys[] = {
 	"Virtual IP addresses of the UI, IPv4 or IPv6. Each must be unused, and should "
 	"be in a subnet of the interface. Write none behind a load balancer.\n"
 	"LENGTH is needed only if the nodes have no address in that subnet. "
-	"In a subnet of the interface an IPv4 address always gets /32, so the node uses it "
-	"as a source only for connections to that same address. An IPv6 address gets the "
+	"In a subnet of the interface, an IPv4 address gets /32 despite LENGTH, so that "
+	"connections to other hosts never come from it. An IPv6 address gets the "
 	"subnet's length there, unless you write /128. "
 	"At least one address must be of the proxy nodes' family, over which VRRP runs; "
 	"the others move with it.\n"
@@ -40,7 +40,7 @@ const struct key keys[] = {
 {SECTION_CLUSTER, "interface", key_parse_interface, IN_CLUSTER(interface), "",
 	"the interface that has the node's address", 0, 0, "NAME",
 	"Network interface of the virtual IP. A [node] section can override it.\n"
-	"It must be set in order to render the files of other nodes."},
+	"\"cmonha-ui render\" needs it for other nodes' files."},
 {SECTION_CLUSTER, "virtual_router_id", key_parse_number, IN_CLUSTER(virtual_router_id), "51",
 	NULL, 1, 255, "NUMBER",
 	"VRRP virtual router ID. Must be unique on the network segment: two clusters "
@@ -79,7 +79,7 @@ const struct key keys[] = {
 	"to PORT on the node that serves the user. Each forward is checked "
 	"separately.\n"
 	"With /http, HAProxy parses requests and can show the no-leader page. "
-	"A port that only redirects is refused, because browsers would "
+	"An apply rejects a PORT that only redirects, because browsers would "
 	"bypass HAProxy.\n"
 	"With /tcp, any protocol passes unchanged, such as SSH. The service "
 	"is up if it accepts connections; listener_users and request_timeout "
@@ -89,8 +89,8 @@ const struct key keys[] = {
 	"Without a suffix, ports 443, 8443, 9443 and 19051 are treated as /https, and all "
 	"others as /http.\n"
 	"LISTEN ports must differ from each other, from stats and, where a "
-	"node has both roles, from every PORT. Neither may be a port of "
-	"[check]."},
+	"node has both roles, from every PORT. No LISTEN or PORT may be "
+	"a port of [check]."},
 {SECTION_UI, "show", key_parse_word, IN_CLUSTER(show), "auto", NULL, 0, 0,
 	"leader | any | auto",
 	"Which nodes serve users. With leader, only the leader of CMON HA "
@@ -98,15 +98,15 @@ const struct key keys[] = {
 	"With auto, every node whose UI shows the cluster's data does.\n"
 	"So auto admits the leader, every node that uses follow, "
 	"every member of a controller pool, and a standalone controller. Each "
-	"client address stays on one node for as long as it can serve."},
+	"user stays on one node for as long as it can serve."},
 {SECTION_UI, "follow", key_parse_bool, IN_CLUSTER(follow), "no", NULL, 0, 0, "yes | no",
 	"Whether every node's web UI (ccmgr 2.4 or later) is pointed at the "
 	"leader's controller, so that users stay logged in when the leader "
 	"changes.\n"
 	"Otherwise, and with an older UI, users are sent to the leader's "
-	"node. The command init sets the key to yes, upgrades never change "
-	"it, and \"cmonha-ui remove\" undoes it. It "
-	"has no effect with show = any."},
+	"node. The command init sets the key to yes, and upgrades never change "
+	"it. It has no effect with show = any. \"cmonha-ui remove\" restores "
+	"ccmgr.yaml."},
 {SECTION_UI, "leader_port", key_parse_number, IN_CLUSTER(leader_port), "10001", NULL, 1, 65535,
 	"PORT",
 	"TLS port on 127.0.0.1 that leads to the leader's controller, with follow = "
@@ -159,9 +159,10 @@ const struct key keys[] = {
 	"the web UI, so that it logs and limits logins by the user's address.\n"
 	"With a certificate, that header, X-Real-IP and Forwarded are removed from the "
 	"requests of all other clients. client_connections does not limit these proxies. "
-	"A proxy on a node counts by the node's address, also at the virtual IP.\n"
+	"If yours runs on a node, name that node's address, not the virtual IP.\n"
 	"A load balancer that ends TLS must speak HTTPS with the nodes; see \"A load "
-	"balancer that ends TLS\" in cmonha-ui-network(7). Do not name one that passes TCP."},
+	"balancer that ends TLS\" in cmonha-ui-network(7). Do not name one that passes TCP, "
+	"or any client can choose the address that ccmgr logs."},
 {SECTION_UI, "request_timeout", key_parse_duration, IN_CLUSTER(request_timeout), "10s", NULL,
 	1000, 60000, "DURATION",
 	"How long a client may take to send its request header or TLS hello. Slower "
@@ -184,7 +185,7 @@ const struct key keys[] = {
 	"yes | no",
 	"Whether connections to a node are closed when it is marked DOWN, so that "
 	"nobody keeps working on a former leader.\n"
-	"With no, they last until they are closed or idle for three hours. After a reload of "
+	"With no, they last until closed, or at most three idle hours. After a reload of "
 	"HAProxy, old connections last for a minute at most, or with no for 5 minutes."},
 {SECTION_CHECK, "port", key_parse_number, IN_CLUSTER(check_port), "9201", NULL, 1, 65535, "PORT",
 	"Port of cmonhachk on every node.\n"
@@ -196,8 +197,8 @@ const struct key keys[] = {
 	"systemd elsewhere.\n"
 	"With auto, systemd takes over when xinetd is stopped, restarted or "
 	"removed; a newly installed xinetd is used from the next apply. With "
-	"xinetd, apply enables xinetd if necessary, and remove disables it "
-	"again."},
+	"xinetd, apply enables a disabled xinetd, and remove undoes only "
+	"that."},
 {SECTION_CHECK, "source", key_parse_word, IN_CLUSTER(source), "auto", NULL, 1, 0,
 	"rpc | s9s | auto",
 	"Where the role comes from: an RPC ping, which needs no login, or the "
@@ -207,8 +208,8 @@ const struct key keys[] = {
 	"leader is noticed some seconds later; see THE ROLE in cmonhachk(8)."},
 {SECTION_CHECK, "interval", key_parse_duration, IN_CLUSTER(interval), "250ms", NULL, 100, 60000,
 	"DURATION",
-	"How often each HAProxy checks each controller node. It must exceed the round "
-	"trip between the nodes; see TIMING in cmonha-ui-failover(7)."},
+	"How often each HAProxy checks each controller node. Distant nodes need "
+	"a longer interval; see \"Several sites\" in cmonha-ui-network(7)."},
 {SECTION_CHECK, "deadline", key_parse_duration, IN_CLUSTER(deadline), "800ms", NULL, 100, 10000,
 	"DURATION",
 	"Maximum response time of cmonhachk. It does not limit the controller, "

@@ -51,7 +51,7 @@ static const struct {
 	"The controller knows no other controllers: CMON HA is not enabled. " FOR_SECONDARY
 	" " FOR_ONE_DATABASE},
     [REASON_POOL] = {"pool",
-	"The controller is in a controller pool, which has no leader. " FOR_ONE_DATABASE},
+	"The controller is in a controller pool, which has no leader: use show = auto. " FOR_ONE_DATABASE},
 
     [REASON_SERVING] = {"serving",
 	"Its controller and its web interface respond, and users may be sent to every "
