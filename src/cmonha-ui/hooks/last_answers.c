@@ -47,8 +47,7 @@ end_requests(const char *root, const struct cluster *cluster, clock_ms_t deadlin
 	    !strstr(text_string(&report), WRITE_STAGE))
 		return false;
 	servers = server_list_parse(&report);
-	/* Each command has its own line, since all together may exceed HAProxy's
-	 * buffer. */
+	/* One line for all these commands could exceed HAProxy's buffer. */
 	FOR_EACH_IN (server, &servers)
 		if (server->sessions && server->is_http &&
 		    server_list_forward(cluster, &servers, server))

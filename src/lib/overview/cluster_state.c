@@ -376,8 +376,7 @@ json_t *
 cluster_state_leadership(const struct cluster_state *state)
 {
 	const char *name = state->leader ? state->leader->name : NULL, *before = NULL;
-	/* A rival may have been believed for a moment, but is not the earlier leader.
-	 */
+	/* A rival that was believed for a moment is not the earlier leader. */
 	bool has_rival =
 	    count_saying(state, "reason", "two-leaders") || state->leader_count > 1;
 	json_int_t first = 0;

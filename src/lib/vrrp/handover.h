@@ -38,8 +38,7 @@ int handover_resign(const char *root, const struct vrrp_instance *instance);
  */
 bool handover_await_successor(const struct vrrp_instance *instance);
 
-/* Removes the virtual IPs from lo, because a node that stops must attract no clients.
- */
+/* Removes the virtual IPs from lo, since a stopping node must attract no clients. */
 void handover_finish(const struct vrrp_instance *instance);
 
 /* Waits until no virtual IP lingers, for 10 s at most. */

@@ -228,8 +228,7 @@ static const struct {
 } outages[] = {
     {false, true, "", PROXY("fault", "up") DRAINED},
     {true, true, PROXY("master", "down") FAILING, PROXY("fault", "up") DRAINED},
-    /* The drain is not to blame if that proxy is broken too, or another one is sound.
-     */
+    /* The drain is not to blame if that proxy is broken too, or another is sound. */
     {false, false, "", DRAINED},
     {false, false, "", PROXY("fault", "down") DRAINED},
     {false, false, PROXY("backup", "up"), PROXY("fault", "up") DRAINED},
