@@ -25,7 +25,7 @@ serves_alone() {
 	for node in $others; do wait_until 15 is_well "$node" || wrong "$node is not well after its start"; done
 }
 # The target stops before its units do, and a start meanwhile would cancel their stop.
-stopped() { [ -z "$(node_exec "$1" systemctl list-units --no-legend --state=active,deactivating 'cmonha-ui-keepalived.*' 'cmonha-ui-watch.*')" ]; }
+stopped() { [ -z "$(node_exec "$1" systemctl list-units --no-legend --state=active,deactivating cmonha-ui-{keepalived,watch,haproxy}.service)" ]; }
 only_on() { [ "$(vip_holders)" = "$1" ]; }
 
 # A cable, a DHCP client, netplan: every address goes, the node's own comes back after a while.
@@ -109,13 +109,14 @@ address_late() {
 	wait_until 5 stopped "$node"
 	in_node "$node" -4 address flush dev eth1
 	node_exec "$node" systemctl --no-block start cmonha-ui.target
-	wait_until 5 watch_says "$node" "does not have its address" || wrong "the report does not say so"
+	! within 3 node_exec "$node" systemctl -q is-active cmonha-ui-haproxy || wrong "HAProxy does not wait for the address"
 	in_node "$node" address add "$(node_address "$node")/24" dev eth1
+	within 20 node_exec "$node" systemctl -q is-active cmonha-ui-haproxy || wrong "HAProxy goes on waiting"
 	wait_until 10 is_well "$node" || wrong "$(node_exec "$node" cmonha-ui status)"
 	serves_alone "$node"
 }
 
-# Its interface is made a quarter of a minute after the services start, as a VLAN or a bridge may be.
+# Its interface, such as a VLAN or a bridge, is made a quarter of a minute after HAProxy has stopped waiting for it.
 interface_late() {
 	local node since lines
 	wait_until 5 one_holder
@@ -123,10 +124,11 @@ interface_late() {
 	node_exec "$node" systemctl stop cmonha-ui.target
 	wait_until 5 stopped "$node"
 	since=$(node_exec "$node" date +%s)
-	"$LAB" replug "$node" 15 >/dev/null &
+	"$LAB" replug "$node" 45 >/dev/null &
 	wait_until 5 gone "$node"
 	node_exec "$node" systemctl --no-block start cmonha-ui.target
-	wait_until 5 watch_says "$node" "there is no interface eth1" || wrong "the report does not say so"
+	wait_until 35 watch_says "$node" "there is no interface eth1" || wrong "the report does not name the interface"
+	watch_says "$node" "does not have its address" || wrong "the report does not name the address"
 	wait
 	wait_until 10 is_well "$node" || wrong "$(node_exec "$node" cmonha-ui status)"
 	lines=$(node_exec "$node" journalctl -q -u 'cmonha-ui-*' --since "@$since" -o cat | wc -l)
@@ -181,6 +183,6 @@ t_run "another address comes first on the interface" second_address_first
 t_run "a node's interface is deleted and made again" interface_made_again
 t_run "the active node's interface is deleted and made again" interface_of_the_holder
 t_run "a node's address comes after its services" address_late
-t_run "a node's interface comes a quarter of a minute after its services" interface_late
+t_run "a node's interface comes only after its services have started without it" interface_late
 t_run "a switch's port forwards late: nobody becomes active, nothing moves" port_forwards_late
 t_run "the watcher is killed, and hangs: nothing moves, and it is back" watcher_ends
