@@ -79,6 +79,8 @@ shows_fault() {
 	grep -x 'verify: FAILED' out || ! holds "$named"
 }
 has_no_outage() { host exec cc1 cmonha-ui history --since "$begin" >events && grep 'no outage' events; }
+# The nodes measure once a second, so a user's request can pass before theirs does.
+outage_has_ended() { host exec "$leader" cmonha-ui history --since "$begin" >events && grep ', 1 outage of ' events && not grep 'so far' events; }
 
 LAB_UI=ccmgr host up cc1 cc2 cc3
 give_ssh cc1 cc2 cc3
@@ -102,6 +104,7 @@ else
 	eventually "the user gets data without a new login" reads $VIP
 	is "another controller leads" has_new_leader
 fi
+eventually "the measurement has seen the end of the outage" outage_has_ended
 takes_step 0 "$leader" history
 lacks out FAILED
 says out ', 1 outage of '
