@@ -4,11 +4,12 @@
 # The unit test "remedy" tries the same rules on every kind of problem.
 # shellcheck source=../hosts/functions.sh disable=SC2154 # the variables are those of `one`
 . "$repository/tests/hosts/functions.sh"
+# shellcheck source=../hosts/setups.sh
+. "$repository/tests/hosts/setups.sh"
 
 APPLIED=/var/lib/cmonha-ui/cluster.conf
 
-types() { exits "$1" "$2" env PATH="$here/own:/usr/sbin:/usr/bin" sh -c "$3"; }
-is_well() { eventually "$1" host exec cc1 cmonha-ui status --cluster; }
+becomes_well() { eventually "$1" is_well cc1; }
 is_served() { host exec client curl -sfk -m 3 "https://$VIP:81/node.txt"; }
 has_change() { host exec "$1" grep -q '^preempt = yes' $APPLIED; }
 
@@ -50,7 +51,7 @@ while read -r command; do
 done <commands
 shows cc1 'status --cluster' .
 types 0 cc1 "$(advice 1)"
-is_well "the first advice sets the cluster up"
+becomes_well "the first advice sets the cluster up"
 
 for command in status verify; do
 	exits 78 cc1 cmonha-ui $command --node cc2
@@ -67,7 +68,7 @@ types 1 cc1 "$(advice 1)"
 says out '+preempt = yes'
 types 0 cc1 "$(advice 2)"
 is "the edit has reached cc3" has_change cc3
-is_well "the edit is no longer reported"
+becomes_well "the edit is no longer reported"
 
 exits 0 cc2 cmonha-ui rollback
 all_advise cc3 'rolled back.*: on cc2, to keep' 'cmonha-ui rollback --cluster'
@@ -81,7 +82,7 @@ types 0 cc3 "$(advice 1)"
 last=$(grep -oE 'cc[123] (has )?(applied|rolled back)' out | tail -n 1 | cut -c1-3)
 types 0 "$last" "$(advice 2)"
 for node in $NODES; do is_not "$node does not have the change" has_change "$node"; done
-is_well "the nodes agree again"
+becomes_well "the nodes agree again"
 
 # Only a drained proxy is sound, and it has a forgotten edit.
 exits 0 cc2 sh -c "cmonha-ui drain && echo '# draft' >>$CONF"
@@ -99,7 +100,7 @@ all_advise cc2 'on cc2, which is drained' 'cmonha-ui undrain'
 types 0 cc2 "$(advice 1) && cp $APPLIED $CONF"
 eventually "undrain ends the outage" is_served
 for node in cc3 cc1; do exits 0 $node systemctl start cmonha-ui-haproxy cmonha-ui-watch; done
-is_well "all proxies run again"
+becomes_well "all proxies run again"
 
 leader=$(host leader)
 exits 0 "$leader" systemctl stop cmon-proxy
@@ -121,4 +122,4 @@ eventually "another leader serves the users" is_served
 types 0 cc3 'systemctl start cmon'
 shows cc3 status .
 types 0 cc3 "$(advice 1)"
-is_well "the advice of status brings cc3 back"
+becomes_well "the advice of status brings cc3 back"
