@@ -1,7 +1,7 @@
 /*
  * Describes a generation for people: when it was made, by which version, and what it
- * changed. This is recorded in an extra file
- * of the generation, on which no switch depends.
+ * changed. This is recorded in an extra file of the generation, on which no switch
+ * depends.
  */
 #ifndef CMONHA_APPLY_CHANGELOG_H
 #define CMONHA_APPLY_CHANGELOG_H
