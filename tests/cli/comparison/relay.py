@@ -31,7 +31,9 @@ class Relay:
         with contextlib.suppress(OSError):
             while True:
                 with self._listener.accept()[0] as near, socket.create_connection(self._target) as far:
-                    self._copy({near: far, far: near})
+                    # A side that closes with unread data resets its connection. The next one must still pass.
+                    with contextlib.suppress(ConnectionError):
+                        self._copy({near: far, far: near})
                 if self._must_cut.is_set():
                     self._must_cut.clear()
                     self._has_cut.set()
