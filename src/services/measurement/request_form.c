@@ -71,7 +71,8 @@ request_form_learn_from_handshake(
 	if (!request_form_prefers_tls12(sent))
 		return learn_from_failure(form, sent);
 	form->needs_tls13 = true;
-	return OUTCOME_VOID;
+	form->had_tls12 = false;
+	return sent->had_tls12 ? learn_from_failure(form, sent) : OUTCOME_VOID;
 }
 
 enum outcome
@@ -84,6 +85,7 @@ request_form_learn(struct request_form *form, const struct request_form *sent,
 					      starts_with(location, "https:"));
 	bool was_plain = node ? !sent->web_ui_tls : !request_form_uses_tls(sent);
 
+	form->had_tls12 |= status && request_form_prefers_tls12(sent);
 	if (status < 200 || status >= 500)
 		return learn_from_failure(form, sent);
 	form->is_ordinary = !node;

@@ -27,6 +27,7 @@ struct request_form {
 	bool is_ordinary; /* whether the holder ignores MEASUREMENT_HEADER */
 	bool asks_page;   /* whether to ask for "/", as the web UI is not ccmgr */
 	bool needs_tls13; /* whether a handshake with TLS 1.2 has failed lately */
+	bool had_tls12;   /* whether the last handshake with TLS 1.2 has succeeded */
 	bool has_passed;
 	int failures, passes;
 };
@@ -43,7 +44,10 @@ const char *request_form_path(const struct request_form *form);
  */
 bool request_form_prefers_tls12(const struct request_form *form);
 
-/* Judges a request with the form `sent` whose TLS handshake has failed. */
+/*
+ * Judges a request with the form `sent` whose TLS handshake has failed. That is excused
+ * only if it has asked for TLS 1.2, and that version was not known to work.
+ */
 enum outcome request_form_learn_from_handshake(
     struct request_form *form, const struct request_form *sent);
 

@@ -20,6 +20,14 @@ respond(struct request_form *form, long status, const char *response)
 	return request_form_learn(form, &sent, status, response);
 }
 
+static enum outcome
+fail_handshake(struct request_form *form)
+{
+	const struct request_form sent = *form;
+
+	return request_form_learn_from_handshake(form, &sent);
+}
+
 static struct request_form
 make_default_form(void)
 {
@@ -119,17 +127,32 @@ END_TEST
 
 START_TEST(a_refusal_of_tls_1_2_is_no_outage)
 {
-	struct request_form form = {.ends_tls = true}, sent = form;
+	struct request_form form = {.ends_tls = true};
 
 	ck_assert(request_form_prefers_tls12(&form));
-	ck_assert_int_eq(request_form_learn_from_handshake(&form, &sent), OUTCOME_VOID);
+	ck_assert_int_eq(fail_handshake(&form), OUTCOME_VOID);
 	ck_assert(!request_form_prefers_tls12(&form));
-	sent = form;
-	ck_assert_int_eq(
-	    request_form_learn_from_handshake(&form, &sent), OUTCOME_FAILED);
+	ck_assert_int_eq(fail_handshake(&form), OUTCOME_FAILED);
 	for (int i = 0; i < 10; i++)
 		ck_assert_int_eq(respond(&form, 401, BY_BACKEND), OUTCOME_ANSWERED);
 	ck_assert(request_form_prefers_tls12(&form));
+	ck_assert_int_eq(fail_handshake(&form), OUTCOME_VOID);
+}
+END_TEST
+
+START_TEST(a_failed_handshake_counts_once_tls_1_2_has_worked)
+{
+	struct request_form form = {.ends_tls = true};
+
+	ck_assert_int_eq(respond(&form, 401, BY_BACKEND), OUTCOME_ANSWERED);
+	ck_assert_int_eq(fail_handshake(&form), OUTCOME_FAILED);
+	/* If the site has forbidden that version, only this one request fails. */
+	for (int round = 0; round < 2; round++) {
+		while (!request_form_prefers_tls12(&form))
+			ck_assert_int_eq(
+			    respond(&form, 401, BY_BACKEND), OUTCOME_ANSWERED);
+		ck_assert_int_eq(fail_handshake(&form), OUTCOME_VOID);
+	}
 }
 END_TEST
 
@@ -194,6 +217,7 @@ unit_suite(void)
 	tcase_add_test(cases, a_redirect_of_an_earlier_template_is_no_answer);
 	tcase_add_test(cases, an_earlier_version_reports_its_role);
 	tcase_add_test(cases, a_refusal_of_tls_1_2_is_no_outage);
+	tcase_add_test(cases, a_failed_handshake_counts_once_tls_1_2_has_worked);
 	tcase_add_test(cases, a_lasting_contradiction_is_measured_at_the_usual_pace);
 	tcase_add_test(cases, the_padding_follows_the_mtu);
 	tcase_add_test(cases, a_request_to_cmon_is_not_padded);
