@@ -92,7 +92,8 @@ exits 0 cc3 systemctl stop cmonha-ui-login.socket
 is_broken cc1 "so nobody can log in" true
 is_broken cc3 "so a login reaches only one node" false
 exits 2 cc3 cmonha-ui status --cluster --monitoring
-says out "cc1: the shared login is broken"
+# Until its service is restarted, cc2 has the same problem and shares the sentence.
+is "the plugin names the fault of cc1" grep -qE 'cc1(, cc2)?: the shared login is broken' out
 host exec cc1 curl -s -m 20 http://127.0.0.1:9201/metrics >out
 says out 'cmonha_problems{kind="way"} 1'
 label="a login service that hangs"
