@@ -120,6 +120,7 @@ cp suspicion screen
 types 0 cc3 "$(advice 2)"
 eventually "another leader serves the users" is_served
 types 0 cc3 'systemctl start cmon'
-shows cc3 status .
+# The client learns of the recovery before the watchers report it. Until then, status rightly begins with the outage.
+eventually "status no longer reports the outage" not shows cc3 status 'NOT served'
 types 0 cc3 "$(advice 1)"
 becomes_well "the advice of status brings cc3 back"
