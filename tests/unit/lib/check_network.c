@@ -1,4 +1,5 @@
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <sys/un.h>
 
@@ -39,10 +40,21 @@ START_TEST(own_addresses)
 }
 END_TEST
 
+/* The kernel sets or clears IFF_RUNNING up to a second after the carrier changes. */
+static bool
+settles_as(const struct address *own, bool is_usable)
+{
+	clock_ms_t deadline = clock_now() + PATIENCE;
+
+	while (network_can_use(own) != is_usable && clock_left(deadline))
+		poll(NULL, 0, 10);
+	return network_can_use(own) == is_usable;
+}
+
 /* Hosts with a HAProxy often allow binding to addresses that they do not have. */
 START_TEST(usable_addresses)
 {
-	struct address absent = address("10.9.0.7");
+	struct address absent = address("10.9.0.7"), linked = address("10.9.0.1");
 	struct address tentative = address("fd00:9::7"), unlinked = address("10.8.0.1");
 	FILE *setting;
 
@@ -59,9 +71,10 @@ START_TEST(usable_addresses)
 	own_network_ip("address add 10.8.0.1/24 dev unplugged");
 	own_network_ip("link set unplugged up");
 	ck_assert(network_has(&tentative) && network_has(&unlinked));
+	ck_assert(settles_as(&linked, true));
+	ck_assert(settles_as(&unlinked, false));
 	ck_assert(!network_can_use(&absent));
 	ck_assert(!network_can_use(&tentative));
-	ck_assert(!network_can_use(&unlinked));
 	ck_assert(network_can_use(&address_loopback));
 }
 END_TEST
