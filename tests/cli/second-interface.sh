@@ -8,6 +8,8 @@
 SETTING='net.ipv4.conf.all.arp_ignore = 1'
 
 has_stranger() { ! host exec cc2 cmonha-ui status >out && grep -q 'has the virtual IP' out; }
+# A finding stays until the next inspection. The watcher requests one, but the stand-in for systemd does not run queued jobs.
+is_cured() { host exec cc2 sh -c 'systemctl start cmonha-ui-inspect && cmonha-ui status --cluster' >out; }
 
 NODES='cc1 cc2'
 HOSTS_ELECTIONS=no host up cc1 cc2
@@ -32,7 +34,8 @@ eventually "apply names the setting" apply_complains
 
 advised=$(grep -o -m 1 'net\.ipv4[a-z_.]* = [0-9]' out | head -n 1 | tr -d ' ')
 for node in $NODES; do exits 0 "$node" sysctl -w "$advised"; done
-eventually "the setting ends the problem" host exec cc2 cmonha-ui status --cluster
+eventually "the setting ends the problem" is_cured
+lacks out 'second interface'
 exits 0 cc2 env PATH="$here/own:$PATH" cmonha-ui apply --cluster --overwrite
 lacks err 'second interface'
 exits 0 cc2 cmonha-ui verify
