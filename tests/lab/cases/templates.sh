@@ -51,11 +51,19 @@ new_holder_stays() {
 	status_has "$from" '.vrrp.state == "unknown"' || wrong "$from reports a VRRP state that it cannot know"
 }
 
+last_try_met_leader() { tail -n 1 "$LAB_RUN/history" | grep -q 'role=leader'; }
+# The polling client may need longer to start than HAProxy needs to restart, and would then miss all of it.
+between_pages_of_leader() {
+	wait_until 5 last_try_met_leader || wrong "the leader is not shown at first"
+	"$@"
+	wait_until 5 last_try_met_leader || wrong "the leader is not shown afterwards"
+}
+
 # no_follower_by NODE COMMAND...: HAProxy of that node never sends a request to a follower, or to a web server that does not
 # answer.
 no_follower_by() {
-	polled "--url http://$(node_address "$1"):81/" "${@:2}"
-	[ "$(grep -c 'role=leader' "$LAB_RUN/history")" -gt 0 ] || wrong "the leader was never shown"
+	rm -f "$LAB_RUN/history"
+	polled "--url http://$(node_address "$1"):81/" between_pages_of_leader "${@:2}"
 	! grep -qE 'role=follower|status=502' "$LAB_RUN/history" || wrong "$(grep -E 'role=follower|status=502' "$LAB_RUN/history" | head -n 3)"
 }
 
@@ -66,7 +74,7 @@ restarted() {
 }
 no_follower_after_a_start() {
 	make_leader cc3
-	page cc3 || wrong "cc3 is not shown"
+	probe during node=cc3 --url "http://$(node_address cc2):81/" -- true >/dev/null || wrong "HAProxy of cc2 does not keep to cc3"
 	for _ in 1 2 3 4 5; do no_follower_by cc2 restarted cc2; done
 }
 
