@@ -121,7 +121,8 @@ night_passes() {
 	trap 'rm -f "$NIGHT/working"' EXIT
 	work &
 	calm
-	date +%s%3N >"$NIGHT/begin"
+	# A wait is measured from the answer before it, and the first outage may begin before the next try.
+	tail -n 1 "$NIGHT/answers" >"$NIGHT/begin"
 	while ((count < ${#FAILURES[@]} || SECONDS < end)); do
 		echo "$(date +%s%3N) ${FAILURES[count % ${#FAILURES[@]}]}" >>"$NIGHT/failures"
 		quietly "${FAILURES[count++ % ${#FAILURES[@]}]}"
