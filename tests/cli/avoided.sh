@@ -49,7 +49,9 @@ bar() { host join cc1 nft "$TABLE; add rule inet t i ip saddr 10.0.0.102 tcp dpo
 only_newcomers_move() {
 	keep_connection
 	bar "tcp flags == syn $1"
-	eventually "the user's new connections get another web UI" gets cc2 -b cmonha.node=cc1
+	# With a certificate, cc1 goes on serving over HAProxy's idle connections, and nobody has to move.
+	# These belong to one server name, so a request for another name needs a new connection.
+	eventually "the user's new connections get another web UI" gets cc2 -b cmonha.node=cc1 -H 'Host: ui.example.com'
 	eventually "the open connection goes on" has_lines $(($(wc -l <kept) + 10))
 	is "it has stayed on cc1" test "$(sort -u kept)" = cc1
 	is "cc1 is still up" cc1_is up
