@@ -5,8 +5,6 @@
 #include "base/macros.h"
 #include "base/text.h"
 
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
-
 /* Returns the length of the escape sequence at `at`, or 0 if jansson may refuse it. */
 static size_t
 measure_escape(const char *at)

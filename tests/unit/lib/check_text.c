@@ -146,6 +146,34 @@ START_TEST(copies)
 }
 END_TEST
 
+static const struct {
+	const char *saved, *normal;
+} saved_files[] = {
+    {"", ""},
+    {BYTE_ORDER_MARK, ""},
+    {"a\n\n\tb c\n", "a\n\n\tb c\n"},
+    {BYTE_ORDER_MARK "a \t\r\n\r\r\n\tb c \r", "a\n\n\tb c\n"},
+    {"a\rb" BYTE_ORDER_MARK " Z\xfcrich", "a\rb" BYTE_ORDER_MARK " Z\xfcrich\n"},
+};
+
+START_TEST(normalizing_removes_what_editors_add)
+{
+	text_addf(&text, "%s", saved_files[_i].saved);
+	text_normalize(&text);
+	ck_assert_str_eq(text_string(&text), saved_files[_i].normal);
+	ck_assert_uint_eq(text.length, strlen(saved_files[_i].normal));
+}
+END_TEST
+
+START_TEST(normalizing_keeps_nul_bytes)
+{
+	text_add_bytes(&text, "a\0 \nb\n", 6);
+	text_normalize(&text);
+	ck_assert_uint_eq(text.length, 5);
+	ck_assert_mem_eq(text.data, "a\0\nb\n", 5);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -161,6 +189,9 @@ unit_suite(void)
 	tcase_add_test(cases, reserve_keeps_content);
 	tcase_add_test(cases, clear_keeps_memory);
 	tcase_add_test(cases, copies);
+	tcase_add_loop_test(
+	    cases, normalizing_removes_what_editors_add, 0, COUNT_OF(saved_files));
+	tcase_add_test(cases, normalizing_keeps_nul_bytes);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
