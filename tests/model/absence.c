@@ -15,9 +15,6 @@
 static const uint8_t priorities[][NODES] = {{180, 140, 100}, {1, 2, 3}, {254, 253, 252},
     {252, 253, 254}, {250, 1, 254}, {180, 140, 0}, {254, 253, 0}, {1, 254, 0}};
 
-/* Beside all nodes of this version there is each choice of one of version 0.9.0. */
-#define VERSIONS (NODES + 1)
-
 static const struct absence {
 	enum fault fault;
 	const char *commands[2];
@@ -29,23 +26,11 @@ static const struct absence {
     {POWER_OFF, {"power-off @", "boot @"}},
 };
 
-enum {
-	WELL,
-	TAKEN,
-	FROM_OLD,
-	BY_HIGHEST_OLD,
-	SPLIT_PAIR,
-	CONTESTED,
-	RAISED,
-	SITUATIONS
-};
+enum { WELL, TAKEN, SPLIT_PAIR, CONTESTED, RAISED, SITUATIONS };
 
 /* cmonha-ui-failover(7) lists the exceptions under GUARANTEES. */
 static const struct situation situations[SITUATIONS] = {
     [TAKEN] = {"a node that stayed loses the address", FORBIDDEN},
-    [FROM_OLD] = {"a node of 0.9.0 loses it to a higher priority", WITH_ITS_CAUSE},
-    [BY_HIGHEST_OLD] = {"a node of 0.9.0 with a priority above 250 takes it",
-	WITH_ITS_CAUSE},
     [SPLIT_PAIR] = {"one of the last two nodes takes it after a split", WITH_ITS_CAUSE},
     [CONTESTED] = {"two holders after the return", 1000},
     [RAISED] = {"a raised priority after the return", 5000},
@@ -55,7 +40,6 @@ struct run {
 	struct world world;
 	int absent;       /* the node that has left last */
 	enum fault cause; /* and why */
-	bool is_repeated; /* it has left before the others were calm again */
 	bool has_ticked;  /* the last step has let a second pass */
 	bool is_calm;     /* and changed nothing */
 	int loss;         /* the situation if the last step has displaced a holder */
@@ -81,16 +65,9 @@ static int
 explain_loss(const struct run *run, int loser)
 {
 	const struct world *world = &run->world;
-	int winning = configured(world, run->absent);
-	bool is_higher = winning > configured(world, loser);
-	bool is_old = world->hosts[loser].is_old;
+	bool is_higher = configured(world, run->absent) > configured(world, loser);
 
-	/* A node may still have a raised priority when it leaves again. */
-	if (is_old && (is_higher || run->is_repeated))
-		return FROM_OLD;
-	if (world->hosts[run->absent].is_old && winning > PRECEDENCE_CEILING)
-		return BY_HIGHEST_OLD;
-	if (run->cause == SILENT && count_powered(world) == 2 && (is_higher || is_old))
+	if (run->cause == SILENT && count_powered(world) == 2 && is_higher)
 		return SPLIT_PAIR;
 	return TAKEN;
 }
@@ -119,7 +96,7 @@ judge(const void *state)
 
 /*
  * One node is away at a time, and it may freeze again a second after its return.
- * Another node may be switched off all the while, if all have this version.
+ * Another node may be switched off all the while.
  */
 static bool
 is_possible(const void *state, int step)
@@ -128,7 +105,7 @@ is_possible(const void *state, int step)
 	const struct world *world = &run->world;
 	int node = (step - 1) % NODES;
 	enum fault fault = absences[(step - 1) / NODES].fault;
-	bool has_old = false, has_dead = false;
+	bool has_dead = false;
 
 	if (!configured(world, node))
 		return false;
@@ -139,12 +116,11 @@ is_possible(const void *state, int step)
 
 		if (host->faults & ~(1U << POWER_OFF))
 			return false;
-		has_old |= host->is_old;
 		has_dead |= configured(world, other) && host->faults;
 	}
 	if (has(&world->hosts[node], POWER_OFF))
 		return run->is_calm && fault == POWER_OFF;
-	if (has_dead && (has_old || fault == POWER_OFF || count_powered(world) == 1))
+	if (has_dead && (fault == POWER_OFF || count_powered(world) == 1))
 		return false;
 	return run->is_calm || (node == run->absent && fault == run->cause &&
 				   fault == FROZEN && run->has_ticked);
@@ -162,12 +138,10 @@ step(void *state, int number)
 	} else {
 		run->absent = (number - 1) % NODES;
 		run->cause = absences[(number - 1) / NODES].fault;
-		if (has(&world->hosts[run->absent], run->cause)) {
+		if (has(&world->hosts[run->absent], run->cause))
 			world_repair(world, run->absent, run->cause);
-		} else {
-			run->is_repeated = !run->is_calm;
+		else
 			world_break(world, run->absent, run->cause);
-		}
 	}
 	run->has_ticked = number == 0;
 	run->is_calm = memcmp((char *)&earlier, (char *)world, sizeof(earlier)) == 0;
@@ -181,28 +155,24 @@ step(void *state, int number)
 static const char *
 begin(void *state, int scenario)
 {
-	static const char *const versions[VERSIONS] = {
-	    ", cc1 is 0.9.0", ", cc2 is 0.9.0", ", cc3 is 0.9.0", ""};
 	static char name[80];
 	struct run *run = memset(state, 0, sizeof(*run));
 	struct file file = {.router_id = 51, .vips = 1};
-	int old = scenario / 2 % VERSIONS, row = scenario / 2 / VERSIONS;
+	int row = scenario / 2;
 
 	if (row == COUNT_OF(priorities))
 		return NULL;
 	memcpy(file.priorities, priorities[row], NODES);
 	run->world.clocks_jump = scenario % 2;
-	for (int node = 0; node < NODES; node++) {
+	for (int node = 0; node < NODES; node++)
 		run->world.hosts[node].faults = 1U << POWER_OFF;
-		run->world.hosts[node].is_old = node == old;
-	}
 	for (int node = 0; node < NODES; node++)
 		world_apply(&run->world, node, &file);
 	for (int second = 0; second < 10; second++)
 		world_tick(&run->world, false);
-	snprintf(name, sizeof(name), "priorities %d %d %d, frozen clocks %s%s",
+	snprintf(name, sizeof(name), "priorities %d %d %d, frozen clocks %s",
 	    file.priorities[0], file.priorities[1], file.priorities[2],
-	    run->world.clocks_jump ? "jump" : "stop", versions[old]);
+	    run->world.clocks_jump ? "jump" : "stop");
 	return name;
 }
 

@@ -13,15 +13,13 @@
 /* A peer's first probe arrives this long after a takeover at most. */
 #define FIRST_PROBE   6
 #define UNVISITED_MAX (FIRST_PROBE + 1)
-/* Version 0.9.0 knows only these bits, and takes every defect for certain. */
-#define OLD_BITS (STANDING_LENDER - 1)
 
 static const struct impairment_times times = {
     .patience = 4, .doublings = 1, .memory = 12};
 
 static const struct scenario {
 	const char *name;
-	uint8_t absent, old; /* these have a bit for each node */
+	uint8_t absent; /* it has a bit for each node */
 	bool preempts;
 	bool is_at_vip_only; /* the peers are barred only at the virtual IP */
 	bool is_in_network;  /* the network bars, and not the node's firewall */
@@ -34,7 +32,6 @@ static const struct scenario {
     {.name = "two nodes", .absent = 4},
     {.name = "preempt = yes", .preempts = true},
     {.name = "only a holder can be suspected", .is_at_vip_only = true},
-    {.name = "the third node runs 0.9.0", .old = 4},
     {.name = "any node may crash", .has_crash = true},
     {.name = "the network bars", .is_at_vip_only = true, .is_in_network = true},
     {.name = "the network bars, with two nodes",
@@ -133,13 +130,13 @@ follow_visits(struct state *state, struct impairment_facts *facts)
 static void
 compare(struct state *state, int node)
 {
-	bool is_active = state->holder == node, is_old = has(scenario->old, node);
+	bool is_active = state->holder == node;
 	bool is_suspected =
 	    has(state->bars_peers, node) && (is_active || !scenario->is_at_vip_only);
-	uint8_t peers[NODES], known = is_old ? OLD_BITS : UINT8_MAX;
+	uint8_t peers[NODES];
 	struct impairment_facts facts = {
 	    .defect = is_suspected ? DEFECT_UNREACHABLE : DEFECT_NONE,
-	    .is_suspicion = is_suspected && !is_old,
+	    .is_suspicion = is_suspected,
 	    .may_yield = true,
 	    .is_active = is_active,
 	    .is_held = !is_active && state->holder != NOBODY,
@@ -160,11 +157,10 @@ compare(struct state *state, int node)
 		state->has_failed |= facts.users_fail;
 	}
 	for (int peer = 0; peer < NODES; peer++)
-		peers[peer] = peer == node ? 0 : state->standings[peer] & known;
+		peers[peer] = peer == node ? 0 : state->standings[peer];
 	impairment_tick(&state->nodes[node], &facts, &times);
-	state->standings[node] = impairment_standing(&state->nodes[node], is_active,
-				     !has(scenario->drained, node)) &
-				 known;
+	state->standings[node] = impairment_standing(
+	    &state->nodes[node], is_active, !has(scenario->drained, node));
 }
 
 static void
@@ -294,8 +290,7 @@ judge(const void *now)
 		return ALL_WELL;
 	if (state->moves > 2)
 		return THIRD_MOVE;
-	/* A successor of 0.9.0 returns nothing. */
-	if (!state->has_user || !has(state->bars_users & ~scenario->old, state->holder))
+	if (!state->has_user || !has(state->bars_users, state->holder))
 		return ALL_WELL;
 	if (!has(state->bars_users, scenario->first))
 		return WORSE;

@@ -392,7 +392,7 @@ step(void *state, int number)
 }
 
 /*
- * All scenarios run with fixed priorities, as with an older keepalived.conf, and then
+ * All scenarios run with fixed priorities, as an own keepalived.conf may have, and then
  * with raised ones. That repetition omits a change of the file, which would have many
  * millions of states.
  */
@@ -423,7 +423,7 @@ begin(void *state, int scenario)
 	if (!run->scenario)
 		return NULL;
 	FOR_EACH (host, run->world.hosts, NODES)
-		host->is_old = scenario < count;
+		host->has_fixed_priority = scenario < count;
 	run->world.compares = run->scenario->defects > 0;
 	run->world.has_stranger = run->scenario->has_stranger;
 	for (int node = 0; node < NODES; node++)

@@ -104,7 +104,7 @@ priority_of(const struct world *world, int node)
 static bool
 adjusts_priority(const struct host *host)
 {
-	return watches(host) && !host->is_old && !host->file.preempts;
+	return watches(host) && !host->has_fixed_priority && !host->file.preempts;
 }
 
 /* Between equal priorities the higher address wins. */

@@ -89,7 +89,7 @@ struct host {
 	uint8_t lingered;  /* ticks for which they have been there */
 	uint8_t blocked;   /* ticks for which the switch has not forwarded */
 	bool is_declared_fit;
-	bool is_old; /* it runs version 0.9.0, which never changes its priority */
+	bool has_fixed_priority; /* an own keepalived.conf does not track the file */
 	uint8_t frozen_for;      /* ticks, if its clock is going to jump */
 	int16_t priority_offset; /* in the file that keepalived tracks */
 };

@@ -397,9 +397,9 @@ tests:
   - name: problem of a node
     interval: 5s
     input_series:
-      - series: 'cmonha_problems{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201", kind="unit"}'
-        values: '0x11 1x23 0x11'
-      - series: 'cmonha_problems{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201", kind="not-applied"}'
+      - series: 'cmonha_problem_info{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201", kind="unit", severity="warning"}'
+        values: '_x12 1x23 stale'
+      - series: 'cmonha_problem_info{job="cmonha-ui", cluster="10.0.0.200", node="cc3", instance="10.0.0.103:9201", kind="not-applied", severity="warning"}'
         values: '1x50'
     alert_rule_test:
       - eval_time: 55s

@@ -63,7 +63,7 @@ enum urgency finding_urgency(const json_t *finding);
 /* Sorts by urgency and then causes first, and removes the mere consequences. */
 void findings_settle(json_t *findings);
 
-/* Findings of earlier versions name no severity, and count as warnings. */
+/* An unknown severity counts as a warning. */
 enum severity finding_severity(const json_t *finding);
 
 /* Returns "SENTENCE: REMEDY". The caller frees the string. */

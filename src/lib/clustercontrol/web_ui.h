@@ -8,7 +8,7 @@
 #include "base/paths.h"
 #include "base/text.h"
 
-/* Earlier versions read only the file's first line, which is `state`. */
+/* The file's first line is `state`. */
 #define WEB_UI_FILE STATE_DIRECTORY "/web-ui"
 
 #define WEB_UI_FOLLOWS "follows the leader"

@@ -25,7 +25,7 @@
 /* A reader requests at most this many pages, twice as many as a full archive has. */
 #define RECORDS_PAGES_MAX 256
 
-/* The types are kept apart because version 0.8.0 would list the spans as events. */
+/* Each type has its own files and its own limit. */
 enum record_type { RECORD_EVENT, RECORD_SPAN, RECORD_TYPES };
 
 /*

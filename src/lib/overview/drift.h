@@ -7,7 +7,7 @@
 
 #include "overview/query.h"
 
-/* Appends a note for each such node and file. Nodes before 0.9.0 are not compared. */
+/* Appends a note for each such node and file. */
 void drift_add_notes(const struct cluster *cluster,
     const struct answer answers[static NODES_MAX], json_t *notes);
 

@@ -10,10 +10,7 @@
 
 #include "host/event_log.h"
 
-/*
- * This file exists once this node has been part of a running cluster. Version 0.8.0
- * gave it this name.
- */
+/* This file exists once this node has been part of a running cluster. */
 #define JOINED_FILE EVENT_LOG_DIRECTORY "/served"
 
 /* Starts the thread. If that fails, an error is logged and no events are written. */

@@ -8,10 +8,7 @@
  */
 #define FORMER_HOLDER_WAITS 2
 #define BACKUP_WAITS        4
-/*
- * A return waits this long for other backups to withdraw, which version 0.9.0 never
- * does.
- */
+/* A return waits this long for other backups to withdraw; they may not hear it. */
 #define RETURN_WAITS 4
 
 #define READY_LENDER (STANDING_LENDER | STANDING_CANDIDATE)

@@ -6,8 +6,7 @@
  * as a master, because it was one or because its timer has expired, and its first
  * advertisement is out before its watcher can act. So the active node prepares: while a
  * peer may return as a master, it keeps its own priority above that peer's. The peer
- * need not cooperate, and may run an earlier version. A node that was away itself
- * raises nothing.
+ * need not cooperate. A node that was away itself raises nothing.
  *
  * The functions are pure, so that tests/model can search them. Times are remaining
  * milliseconds.

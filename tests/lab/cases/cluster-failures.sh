@@ -251,17 +251,6 @@ missing_package() {
 	said "^$OTHER: cmonha-ui is not installed"
 }
 
-old_package() {
-	[ -e "$OLD_PACKAGE" ] || cannot "there is no package of version 0.1.0: make deb-old"
-	cast
-	dpkg-deb --fsys-tarfile "$OLD_PACKAGE" | tar -xO ./usr/sbin/cmonha-ui >"$LAB_RUN/old"
-	"$LAB" copy "$LAB_RUN/old" "$OTHER:/root/old"
-	node_exec "$OTHER" sh -ec 'chmod +x /root/old; mount --bind /root/old /usr/sbin/cmonha-ui'
-	trap 'node_exec "$OTHER" umount -l /usr/sbin/cmonha-ui' EXIT
-	to_all 69
-	said "^$OTHER: its cmonha-ui is too old"
-}
-
 # The operator's ssh knows one node only by its name.
 operator_with_sudo() {
 	local node rule='alice ALL = (root) NOPASSWD: /usr/sbin/cmonha-ui hook cluster-agent'
@@ -318,7 +307,6 @@ t_run "an unreachable node is named first, and can be skipped" unreachable_node_
 t_run "unknown and changed host keys are refused, whatever ssh's configuration says" host_keys_are_checked
 t_run "on a terminal, ssh asks about an unknown host key" host_key_is_asked_about
 t_run "a node without the package" missing_package
-t_run "a node with an earlier version" old_package
 t_run "an operator who is not root, with and without sudo" operator_with_sudo
 t_run "sudo wants a terminal: the advice helps" refused_by_sudo requiretty 'cannot become root .*must have a tty'
 t_run "sudo forbids other programs: the advice helps" refused_by_sudo noexec 'sudo lets cmonha-ui start no program'

@@ -335,7 +335,7 @@ START_TEST(table)
 	ck_assert_str_eq(text.data,
 	    "users: served\nleader: cc1\n"
 	    "NODE  ROLE      REASON    VIRTUAL IP  BACKENDS IN USE  VERSION\n"
-	    "cc1   leader    leader    10.0.0.200  -                1\n"
+	    "cc1   leader    leader    10.0.0.200  idle             1\n"
 	    "cc2   follower  follower  -           -                1\n"
 	    "cc3   no answer in time\n"
 	    "warning: cc3: no answer in time\n");

@@ -398,7 +398,7 @@ START_TEST(only_a_holder_that_has_lost_its_cluster_stops_announcing)
 	ck_assert(is_muted_without_heartbeats());
 	seconds_until_yield(NULL);
 	ck_assert(!now.impairment.is_muted);
-	/* A node of an earlier version sends no heartbeat, but its check answers. */
+	/* A node whose watcher is stopped sends no heartbeat, but its check answers. */
 	now.leadership.silences[2] = 0;
 	ck_assert(!is_muted_without_heartbeats());
 }
