@@ -494,7 +494,7 @@ hashes_are_in() {
 	[ "$(node_exec cc2 sh -c 'cd /etc/cmonha-ui && grep -l "[$]6[$]" *.cfg')" = "$1" ] || wrong "the hashes are not in $1 alone"
 	wait_until 10 logs_in || wrong "the password is refused"
 }
-# A drop-in with the command line of an earlier version; and then a HAProxy that still runs with it.
+# A drop-in with a command line that lacks users.cfg; and then a HAProxy that still runs with it.
 passwords_apart() {
 	local drop_in=/etc/systemd/system/cmonha-ui-haproxy.service.d
 	node_exec cc2 sed -i 's/^stats .*/&x/' /etc/cmonha-ui/stats.passwords
