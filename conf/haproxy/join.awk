@@ -1,6 +1,6 @@
 # Joins the parts of a template: awk -f join.awk DIRECTORY/main.cfg for haproxy.cfg, or DIRECTORY/leader.cfg
 # A line "{{> NAME}}" is replaced by the file NAME.cfg of the same directory. This happens at build time, so that an
-# administrator copies one file, and generations and earlier versions need not know about parts.
+# administrator copies one file, and generations need not know about parts.
 
 function join(file,    line, status) {
 	while ((status = (getline line <file)) > 0) {

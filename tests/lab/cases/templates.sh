@@ -3,7 +3,7 @@
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
-RELEASED=$LAB_DIR/../../conf/released/0.1.0
+RELEASED=$LAB_DIR/../../build/released/0.1.0
 
 # own_template NODE NAME [SED-SCRIPT]
 own_template() {
@@ -13,6 +13,7 @@ own_template() {
 
 copy_templates() {
 	local node
+	[ -d "$RELEASED" ] || cannot "there are no templates of version 0.1.0: make build/released"
 	for node in "${NODES[@]}"; do
 		own_template "$node" haproxy.cfg 's/^	errorfile .*/&\n	option forwardfor/'
 		own_template "$node" haproxy.state
@@ -32,8 +33,8 @@ status_names_them() {
 	grep -qx 'status: OK (with warnings)' "$LAB_RUN/status" || wrong "$(cat "$LAB_RUN/status")"
 	! grep -F "://$LAB_VIP/" "$LAB_RUN/status" || wrong "status names a URL at which this template does not listen"
 	! node_exec cc1 cmonha-ui verify 2>&1 | grep -F "://$LAB_VIP/" || wrong "verify tries a URL at which this template does not listen"
-	for name in haproxy.cfg keepalived.conf xinetd no-leader.http; do
-		grep -q "^note: /etc/cmonha-ui/templates/$name: was copied from version 0.1.0" "$LAB_RUN/status" ||
+	for name in haproxy.cfg keepalived.conf xinetd; do
+		grep -q "^note: /etc/cmonha-ui/templates/$name: lacks settings of the packaged template" "$LAB_RUN/status" ||
 			wrong "$name: $(cat "$LAB_RUN/status")"
 	done
 }
