@@ -25,14 +25,13 @@ $(OLD_DEB):
 	$(Q)mv $(@D)/source-$*/cmonha-ui_*.deb $@ && rm -rf $(@D)/source-$*
 	@echo $@
 
-rpm-old: $(foreach version,$(OLD_VERSIONS),$(subst %,$(version),$(OLD_RPM))) ## Build the RPM packages of all released versions into build/old-rpm/, from the history
-# Their own "make rpm" would require Debian's symbol versions, which the lab's nodes refuse as Enterprise Linux does. So each is
-# built from its own spec file, but against the stubs. That of 0.1.0 takes its version from the macro our_version.
+rpm-old: $(subst %,$(PREVIOUS),$(OLD_RPM)) ## Build the RPM package of the previous version into build/old-rpm/, from the history
+# It is built from its own spec file, and against the stubs.
 $(OLD_RPM): $(RPM_STUBS)/done
 	$(OLD_SOURCES)
 	$(Q)mkdir $(@D)/source-$*/SOURCES
 	$(Q)tar -czf $(@D)/source-$*/SOURCES/cmonha-ui-$*.tar.gz -C $(@D)/source-$* --transform 's,^cmonha-ui,&-$*,S' cmonha-ui
-	$(Q)MAKEFLAGS= SAN= $(call rpmbuild_in,$(@D)/source-$*,$(@D)/source-$*/cmonha-ui/rpm/debian.macros) --define 'our_version $*' \
+	$(Q)MAKEFLAGS= SAN= $(call rpmbuild_in,$(@D)/source-$*,$(@D)/source-$*/cmonha-ui/rpm/debian.macros) \
 		--without check -bb $(@D)/source-$*/cmonha-ui/rpm/cmonha-ui.spec >$(@D)/source-$*/log 2>&1 || { tail -n 20 $(@D)/source-$*/log; exit 1; }
 	$(Q)mv $(@D)/source-$*/RPMS/*/cmonha-ui-$*-*.rpm $@ && rm -rf $(@D)/source-$*
 	@echo $@

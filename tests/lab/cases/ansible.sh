@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The role of conf/provisioning/ansible in a playbook with "serial", as earlier versions shipped it, against three new machines
+# The role of conf/provisioning/ansible in a playbook with "serial", against three new machines
 # whose web UI has no TLS. route-ansible.sh follows a cluster through its life.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"

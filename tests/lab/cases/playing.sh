@@ -7,15 +7,6 @@
 
 ANSIBLE=$LAB_RUN/ansible
 
-# The versions between which the plays upgrade.
-EARLIER=0.8.0
-if [[ $PACKAGE = *.rpm ]]; then
-	EARLIER_PACKAGE=$(echo "$LAB_DIR"/../../build/old-rpm/cmonha-ui-"$EARLIER"-*.rpm)
-else
-	EARLIER_PACKAGE=$(echo "$LAB_DIR"/../../build/old/cmonha-ui_"$EARLIER"_*.deb)
-fi
-PRESENT=$(awk '/^## / { print $2; exit }' "$LAB_DIR/../../NEWS.md")
-
 all_have() { [ "$(on_all node_exec cmonha-ui version | grep -cF "$1")" = 3 ] || wrong "not all have $1: $(on_all node_exec cmonha-ui version)"; }
 
 # Sets up what a fleet has anyway: ssh with the control machine's key, and a host key that it knows.

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The life of a cluster that the Ansible role manages, with apt or with dnf. It needs the package of version 0.8.0.
+# The life of a cluster that the Ansible role manages, with apt or with dnf. It needs the package of the previous version.
 # Needs: new nodes
 # shellcheck source=routes.sh
 . "$LAB_DIR/cases/routes.sh"
@@ -9,7 +9,7 @@
 secrets() { node_exec "$1" md5sum /etc/cmonha-ui/{certificate.pem,stats.passwords}; }
 
 prepared() {
-	PACKAGE=$EARLIER_PACKAGE signed_repository
+	PACKAGE=$OLD_PACKAGE signed_repository
 	quietly signed_make good "$LAB_RUN/key"
 	nodes_have_ssh
 }
@@ -23,8 +23,8 @@ collection() {
 	quietly node_exec client env HOME="$ANSIBLE" LC_ALL=C.UTF-8 \
 		ansible-galaxy collection install "git+file://$LAB_RUN/git#/conf/provisioning/ansible/" </dev/null
 	sed 's/- cmonha_ui$/- cmonha.ui.cmonha_ui/; /any_errors_fatal/d' "$ANSIBLE/site.yml" >"$ANSIBLE/own/site.yml"
-	PLAYBOOK=own/site.yml played --extra-vars "cmonha_ui_version=$EARLIER"
-	all_have "$EARLIER"
+	PLAYBOOK=own/site.yml played --extra-vars "cmonha_ui_version=$PREVIOUS"
+	all_have "$PREVIOUS"
 	secrets cc1 >"$LAB_RUN/secrets"
 }
 
@@ -117,7 +117,7 @@ removal() {
 }
 
 t_run "three machines with ssh, and a repository with two versions" prepared
-t_run "the collection installs from a git URL, and its role installs version $EARLIER" collection
+t_run "the collection installs from a git URL, and its role installs version $PREVIOUS" collection
 t_run "a rolling upgrade fails no request of a logged-in user, except one that meets a reload" upgrade
 t_route Ansible
 t_run "a node is removed, unless it is the leader" node_leaves

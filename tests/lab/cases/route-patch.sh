@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The collection's playbook updates and reboots a cluster, with apt or with dnf, while a user works. The update is that of
-# cmonha-ui itself, so the versions differ on the way. It needs the package of version 0.8.0.
+# cmonha-ui itself, so the versions differ on the way. It needs the package of the previous version.
 # Needs: nodes with the dependencies
 # shellcheck source=routes.sh
 . "$LAB_DIR/cases/routes.sh"
@@ -11,19 +11,19 @@
 
 PLAYBOOK=playbooks/patch.yml
 if [[ $PACKAGE = *.rpm ]]; then
-	PINNED=cmonha-ui-$EARLIER FAULT_FILE=/etc/yum.repos.d/fault.repo FAULT=$'[fault]\nbaseurl=file:///missing'
+	PINNED=cmonha-ui-$PREVIOUS FAULT_FILE=/etc/yum.repos.d/fault.repo FAULT=$'[fault]\nbaseurl=file:///missing'
 else
-	PINNED=cmonha-ui=$EARLIER FAULT_FILE=/etc/apt/apt.conf.d/fault FAULT='DPkg::Pre-Invoke { "false"; };'
+	PINNED=cmonha-ui=$PREVIOUS FAULT_FILE=/etc/apt/apt.conf.d/fault FAULT='DPkg::Pre-Invoke { "false"; };'
 fi
 
 prepared() {
-	"$LAB" publish "$EARLIER_PACKAGE"
+	"$LAB" publish "$OLD_PACKAGE"
 	LAB_PACKAGE=$PINNED "$LAB" install --parallel "${NODES[@]}"
 	nodes_have_ssh
 	echo cmonha_ui_patch_settle=2 >>"$ANSIBLE/inventory.ini"
 	make_leader cc1
 	quietly readme_set_up cc1
-	all_have "$EARLIER"
+	all_have "$PREVIOUS"
 	on_all starts_slowly
 }
 # After each reboot the playbook must wait for the controller.
@@ -76,7 +76,7 @@ stops_midway() {
 	attended cc3 0 not_played 'cc2 has failed, so no further node is patched.*Not finished: cc1,cc2' \
 		'cmonha_ui_patch_reboot=y cmonha_ui_patch_packages=cmonha-ui,haproxy'
 	prints "$PRESENT" cc3 cmonha-ui version || wrong "cc3 was not updated"
-	prints "$EARLIER" cc1 cmonha-ui version || wrong "cc1 was updated after the failure"
+	prints "$PREVIOUS" cc1 cmonha-ui version || wrong "cc1 was updated after the failure"
 	node_exec cc2 rm "$FAULT_FILE"
 }
 
@@ -93,7 +93,7 @@ only_updates() {
 	attended '' 0 played --limit cc3 --extra-vars cmonha_ui_patch_reboot=no
 }
 
-t_run "three nodes with ssh serve with version $EARLIER" prepared
+t_run "three nodes with ssh serve with version $PREVIOUS" prepared
 t_run "the playbook does not begin while an administrator has drained a node" keeps_other_drains
 t_run "it stops at an update that fails, and leaves no drain" stops_midway
 t_run "a second run ends an interrupted run's drain, takes a new leader last, and costs the user one login" runs_again

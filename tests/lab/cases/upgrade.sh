@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# From version 0.1.0 to this one, on nodes that serve and on nodes in maintenance; and first installs that must wait.
+# From the previous version to this one, on nodes that serve and on nodes in maintenance; and first installs that must wait.
 # shellcheck source=common.sh
 . "$LAB_DIR/cases/common.sh"
 
@@ -38,21 +38,21 @@ upgrade_all() {
 		got "$node" install cmonha-ui
 		serves "$node"
 		version=$(check_version "$node")
-		[ "$version" != 0.1.0 ] || wrong "$node: the check is still that of $version"
+		[ "$version" != "$PREVIOUS" ] || wrong "$node: the check is still that of $version"
 	done
 }
 
 # One node after the other, while a client polls: it meets the leader at each try.
 rolling() {
-	[ -e "$OLD_PACKAGE" ] || cannot "there is no package of version 0.1.0: make deb-old"
+	[ -e "$OLD_PACKAGE" ] || cannot "there is no package of version $PREVIOUS: make deb-old"
 	local node
 	purged "${NODES[@]}"
 	for node in "${NODES[@]}"; do
 		put_cluster_file "$node"
 		node_exec "$node" apt-get update -q >/dev/null
-		got "$node" install cmonha-ui=0.1.0
+		got "$node" install "cmonha-ui=$PREVIOUS"
 	done
-	page_of_leader 20 || wrong "version 0.1.0 does not serve"
+	page_of_leader 20 || wrong "version $PREVIOUS does not serve"
 	# A reload that comes directly after an installation has other reasons to be noticed.
 	for node in "${NODES[@]}"; do serves "$node"; done
 	every_try upgrade_all
@@ -231,7 +231,7 @@ image_then_boot() {
 }
 
 for node in "${NODES[@]}"; do node_exec "$node" apt-get update -q >/dev/null; done
-t_run "from 0.1.0, one node after the other: every try of a client meets the leader" rolling
+t_run "from $PREVIOUS, one node after the other: every try of a client meets the leader" rolling
 t_run "upgrade: what is stopped stays stopped" stopped_stays_stopped
 t_run "upgrade: what is disabled stays disabled" disabled_stays_disabled
 t_run "upgrade: what is disabled and runs is reloaded" disabled_and_running
