@@ -4,6 +4,7 @@
 
 #include "base/loaded.h"
 #include "base/process.h"
+#include "compat/migration.h"
 #include "deploy/systemd.h"
 #include "s9s/s9s_poller.h"
 
@@ -22,6 +23,8 @@ hook_s9s(const struct machine *machine)
 
 	if (!config->root_lists || config->unusable != REASONS)
 		return 0;
+	if (migration_convert_refusals(machine) < 0)
+		return EX_CANTCREAT;
 	/* Unlike the other hooks, this one stays resident. */
 	process_limit_output(PROCESS_OUTPUT_LIMIT);
 	s9s_poller_init(&poller, config);
