@@ -16,12 +16,13 @@ const char *value_number(const char *text, int64_t low, int64_t high, int64_t *n
 
 /*
  * Converts "250ms", "2s", "1m", "3h", "1d", "2w", or several of them with the largest
- * unit first ("1h30m"), to milliseconds. A bare number is an error.
+ * unit first ("1h30m"), to milliseconds. Blanks may follow a number or a unit. A bare
+ * number is an error.
  */
 const char *
 value_duration(const char *text, int64_t low, int64_t high, int64_t *milliseconds);
 
-/* yes, true, on; no, false, off; in any case. */
+/* yes, true, on, 1; no, false, off, 0; in any case. */
 const char *value_bool(const char *text, bool *truth);
 
 /*
@@ -33,5 +34,8 @@ char *value_next_item(char **list);
 
 /* Removes blanks from both ends, in place; returns the new beginning. */
 char *value_trim(char *text);
+
+/* What may stand between the items of a list that people write. */
+#define LIST_SEPARATORS ", \t"
 
 #endif

@@ -2,6 +2,7 @@
 
 #include <limits.h>
 
+#include "base/value.h"
 #include "cluster/ini.h"
 #include "cluster/placeholder.h"
 
@@ -39,9 +40,9 @@ find_placeholder(const struct text *file, struct extent extent, const struct key
 
 	FOR_EACH_LINE (line, text_string(file)) {
 		number++;
-		line[strcspn(line, "\r")] = '\0';
+		text_replace_no_break_spaces(line);
 		if (number > extent.heading && number < extent.next_heading &&
-		    placeholder_matches(key, line))
+		    placeholder_matches(key, value_trim(line)))
 			return number;
 	}
 	return 0;

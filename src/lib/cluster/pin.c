@@ -24,9 +24,8 @@ pins_parse(char *list, char pins[static PINS_LENGTH + 1])
 	char parsed[PINS_LENGTH + 1] = "";
 	const char *reason = NULL;
 	size_t length = 0;
-	char *item;
 
-	while ((item = value_next_item(&list))) {
+	FOR_EACH_WORD (item, list, LIST_SEPARATORS) {
 		size_t size = strlen(item);
 
 		if (!starts_with(item, PIN_PREFIX)) {
@@ -44,8 +43,9 @@ pins_parse(char *list, char pins[static PINS_LENGTH + 1])
 		memcpy(parsed + length, item, size);
 		length += size;
 	}
-	if (length || !reason)
-		memcpy(pins, parsed, sizeof(parsed));
+	if (!length)
+		return "is not the pin of a key";
+	memcpy(pins, parsed, sizeof(parsed));
 	return reason;
 }
 

@@ -61,6 +61,9 @@ START_TEST(range)
 	for (int i = 0; i < 2; i++) {
 		int outside = i ? high + 1 : low - 1, before = *field;
 
+		/* For such a key 0 is one of the words for off. */
+		if (!outside && ends_with(key->form, "| off"))
+			continue;
 		snprintf(wanted, sizeof(wanted),
 		    "\"%d%s\" is out of range (expected: %s, range %d%s to %d%s)",
 		    outside, unit, key->form, low, unit, high, unit);

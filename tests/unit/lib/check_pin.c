@@ -26,7 +26,7 @@ static const struct {
     /* What fits is kept, for a file that is in force. */
     {PIN "," PIN "," PIN "," OTHER "," OTHER, MANY, PIN ";" PIN ";" PIN ";" OTHER},
     {"", NO, ""},
-    {PIN ",", NO, PIN},
+    {PIN ",", NULL, PIN},
     {PIN ";" OTHER, NO, PIN ";" OTHER},
     {"XrCAf+WdZU8TwdiMs6EZV4K64F22W+5MppekGzKqEu4=", NO, ""},
     {"sha1//XrCAf+WdZU8TwdiMs6EZV4K64F22W+5MppekGzKqEu4=", NO, ""},

@@ -39,7 +39,8 @@ END_TEST
 START_TEST(foreign_text_is_made_printable)
 {
 	static const char *const pairs[][2] = {
-	    {"", ""}, {"plain, ~", "plain, ~"},
+	    {"", ""},
+	    {"plain, ~", "plain, ~"},
 	    {"\033[2Jgone\a\n\t\r\x7f", "?[2Jgone?????"},
 	    {"gr\303\274n \342\202\254", "gr\303\274n \342\202\254"},
 	    {"\302\233 2J", "?? 2J"},   /* CSI of C1 */
@@ -48,6 +49,7 @@ START_TEST(foreign_text_is_made_printable)
 	    {"\300\233 \340\202\233", "?? ???"}, /* too long a form */
 	    {"\355\240\200", "???"},             /* a surrogate */
 	    {"a\342\200\256b", "a???b"},         /* from right to left */
+	    {"\360\237\224\221 \364\220\200\200", "\360\237\224\221 ????"},
 	};
 
 	for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++) {
