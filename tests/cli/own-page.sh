@@ -49,6 +49,18 @@ exits 0 cc1 cmonha-ui apply
 eventually "the page is shown" shows last
 exits 0 cc1 grep -q "errorfile 503 $page" /etc/cmonha-ui/haproxy.cfg
 
+# HAProxy cannot read a page as an editor on Windows saves it, and gets a repaired copy.
+printf '\357\273\277HTTP/1.0 503 No leader \r\r\nContent-Length: 6\r\n \r\nsaved \r\n' | tee as-saved | put cc1 $page
+exits 0 cc1 cmonha-ui apply
+eventually "the page is shown" shows saved
+exits 0 cc1 cmonha-ui diff
+exits 0 cc1 cmp $page "$here/as-saved"
+exits 0 cc1 sed -i s/saved/again/ $page
+upgrade
+is "an automatic apply does not load the draft" shows saved
+exits 0 cc1 cmonha-ui apply
+eventually "an apply loads the edit" shows again
+
 # Nothing but the page has changed, and it is tested all the same.
 write_page "$(printf %080000d 0)"
 exits 69 cc1 cmonha-ui apply
