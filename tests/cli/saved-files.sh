@@ -89,6 +89,10 @@ lacks out "+address = "
 iconv -t UTF-16 "$repository/build/templates/watch.conf" >$own/watch.conf
 expect 78 apply --root "$here/image" --node cc1
 says err "templates/watch.conf: the file has NUL bytes, as UTF-16 does: save it as UTF-8"
+rm $own/watch.conf
+tr '\n' '\r' <"$repository/build/templates/address.nft" >$own/address.nft
+expect 78 apply --root "$here/image" --node cc1
+says err "templates/address.nft: the lines end with a carriage return (CR) alone"
 
 # Passwords, paths and messages beyond ASCII need no locale.
 without_locales() { unshare --map-root-user --mount sh -c 'mount -t tmpfs none /usr/lib/locale && LC_ALL=C.UTF-8 exec "$@"' sh "$@" >out 2>err; }

@@ -46,7 +46,7 @@ own_page_repair(const struct text *saved, struct text *repaired)
 	text_normalize(&page);
 	body = strstr(text_string(&page), "\n\n");
 	/* HAProxy says what is wrong with such a file. */
-	if (!body || text_has_nul(&page))
+	if (!body || text_describe_unreadable(&page))
 		return;
 	*body = '\0';
 	body += 2;
