@@ -94,6 +94,17 @@ tr '\n' '\r' <"$repository/build/templates/address.nft" >$own/address.nft
 expect 78 apply --root "$here/image" --node cc1
 says err "templates/address.nft: the lines end with a carriage return (CR) alone"
 
+# dpkg-reconfigure offers the file's settings as its answers.
+if unshare --map-root-user --mount true 2>err; then
+	mkdir -p etc/cmonha-ui
+	printf '[cluster]\r\nvip: 10.0.0.200 fd00::2\r\n[check]\r\nservices_line: 0\r\n' >etc/cmonha-ui/cluster.conf
+	unshare --map-root-user --mount sh -c 'mount --bind etc /etc && exec "$@"' sh "$tool" hook answers >out 2>err
+	says out "vip 10.0.0.200 fd00::2"
+	says out "services-line false"
+else
+	skip "the answers for debconf: there are no namespaces here"
+fi
+
 # Passwords, paths and messages beyond ASCII need no locale.
 without_locales() { unshare --map-root-user --mount sh -c 'mount -t tmpfs none /usr/lib/locale && LC_ALL=C.UTF-8 exec "$@"' sh "$@" >out 2>err; }
 if without_locales locale charmap && ! grep -q UTF-8 out; then
