@@ -59,8 +59,13 @@ class Host:
         return bool(trial and health and trial["must_be_well"] and new_problems(health, trial))
 
 
+def words(value: str) -> list[str]:
+    """The items of a list have commas or spaces between them."""
+    return value.replace(",", " ").split()
+
+
 def shared_settings(sections: dict[str, dict[str, str]]) -> set[tuple[str, str, str]]:
-    return {(name, key, value.replace(" ", "")) for name, keys in sections.items() for key, value in keys.items()
+    return {(name, key, "".join(words(value))) for name, keys in sections.items() for key, value in keys.items()
             if key in SHARED.get(name.split()[0], ())}
 
 
@@ -134,7 +139,7 @@ def check_package_variables(request: dict[str, Any], manager: str) -> None:
 
 def check_cluster_variables(request: dict[str, Any]) -> None:
     settings, forward = request["settings"], r"\d+:\d+(/[a-z]+)?"
-    require("forward", re.fullmatch(f"({forward}(, *{forward})*)?", spell(request["forward"])),
+    require("forward", all(re.fullmatch(forward, item) for item in words(spell(request["forward"]))),
             "must be LISTEN:PORT in quotes, a list of them, or empty")
     require("settings", set(settings) <= {"cluster", "ui", "check"}
             and all(isinstance(keys or {}, dict) for keys in settings.values()),
@@ -167,7 +172,7 @@ def parse_vips(request: dict[str, Any]) -> list[str]:
     if spell(request["vip"]).lower() == "none":
         return []
     try:
-        return [str(ipaddress.ip_interface(vip.strip()).ip) for vip in spell(request["vip"]).split(",")]
+        return [str(ipaddress.ip_interface(vip).ip) for vip in words(spell(request["vip"])) or [""]]
     except ValueError:
         raise Refusal("cmonha_ui_vip: the virtual IP, as ADDRESS or ADDRESS/LENGTH, is required; "
                       "write none behind a load balancer") from None
@@ -370,7 +375,8 @@ class Planner:
         """A node keeps the passwords that it has. In a new cluster, the first apply on a proxy makes them."""
         proxies = [host for host in self.order
                    if host in self.members and "proxy" in spell(host.settings.get("roles") or "proxy")]
-        if self.request["password_users"] or ui.get("stats") == "off" or self.host not in proxies:
+        has_page = ui.get("stats", "").lower() not in ("off", "no", "false", "0")
+        if self.request["password_users"] or not has_page or self.host not in proxies:
             return
         if not self.host.fact("has_passwords"):
             owners = [host for host in self.staying_sources() + self.members if host.fact("has_passwords")]
