@@ -1,7 +1,7 @@
 /*
- * Notices that a node has lost the redirection of ports 443 and 80 to HAProxy. It is
- * optional, but once it has worked, users rely on the URL without a port. That URL then
- * leads to the node's own web server, and no probe fails.
+ * Notices that a node has lost the redirection of ports 443 and 80 to HAProxy. Once
+ * that has worked, users rely on the URL without a port. That URL then leads to the
+ * node's own web server, and no probe fails.
  */
 #ifndef CMONHA_PROGRAMS_REDIRECTION_H
 #define CMONHA_PROGRAMS_REDIRECTION_H
@@ -20,10 +20,7 @@
 void redirection_remember(const struct machine *machine, const struct plan *plan,
     const struct host_facts *facts);
 
-/*
- * Appends a warning if the file exists, and the host can no longer redirect, and a note
- * if the redirection bypasses the firewall.
- */
+/* Appends a warning if the file exists, and the host can no longer redirect. */
 void redirection_inspect(
     const struct machine *machine, const struct host_facts *facts, json_t *findings);
 
