@@ -5,9 +5,6 @@
 # shellcheck source=ssh.sh
 . "$LAB_DIR/cases/ssh.sh"
 
-# Enterprise Linux comes with nftables, without which users would have to add :81.
-[ "${LAB_SUITE:-}" != el ] || unpack_on_nodes nftables
-
 sees_leader() { has_one_leader && [ "${BASH_REMATCH[0]}" = "$(data_from "$SITE" -L)" ]; }
 has_all_sessions() { log_in "$SITE" -m 60 && [ "$(grep -o '~cc[0-9]:' "$LAB_RUN/cookies" | wc -l)" = "${#NODES[@]}" ]; }
 

@@ -11,7 +11,7 @@
 # shellcheck source-path=SCRIPTDIR source=../../../src/release/targets.sh
 . "$LAB_DIR/../../src/release/targets.sh"
 
-EL_ROOT_PACKAGES='rpm dnf passwd diffutils libcurl4 libjansson4 libyaml-0-2 haproxy keepalived'
+EL_ROOT_PACKAGES='rpm dnf passwd diffutils libcurl4 libjansson4 libyaml-0-2 nftables haproxy keepalived'
 
 # The recipe of the root. A cached root is built again when any of it changes.
 el_key() {
