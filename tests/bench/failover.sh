@@ -103,9 +103,9 @@ case_users_blocked() {
 		sleep 12
 	fi
 	settle_for 0
-	sample "$1" --hold 4 role=leader -- "$LAB" exec "$HOLDER" nft 'add table inet bench
+	sample "$1" --hold 4 role=leader -- "$LAB" exec "$HOLDER" nft "add table inet bench
 		add chain inet bench rules { type filter hook input priority 0; }
-		add rule inet bench rules iifname eth1 tcp dport { 81, 10002, 10003 } drop'
+		add rule inet bench rules iifname eth1 ip daddr $LAB_VIP tcp dport { 80, 81, 443 } drop"
 	keep "$1"
 	node_exec "$HOLDER" nft delete table inet bench
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154 # the variables are those of ./one
-# Ports 443, 80 and 9501 of the virtual IP lead to HAProxy: without NAT on root's hosts, and by NAT on those of another user, which
+# Ports 443, 80 and 9501 of the virtual IP lead to HAProxy: without NAT on root's hosts, and by tproxy on those of another user, which
 # are in a user namespace as unprivileged containers are. tests/parts runs this file in both ways.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
@@ -42,18 +42,13 @@ tracked() { host exec cc1 sh -c 'cat /proc/sys/net/netfilter/nf_conntrack_count 
 
 all_reach_haproxy
 for node in $NODES; do eventually "verify passes on $node" is_verified "$node"; done
-exits 0 cc1 cmonha-ui status
-lacks out 'firewalld admits all hosts'
-printf '[Service]\nType=oneshot\nRemainAfterExit=yes\n' | put cc1 /etc/systemd/system/firewalld.service
-exits 0 cc1 sh -c 'systemctl start firewalld && nft list table inet cmonha_ui && cmonha-ui status'
+exits 0 cc1 sh -c 'nft list table inet cmonha_ui && cmonha-ui status'
 if uses_nat; then
 	label="in a user namespace"
-	says out 'dnat to :10002'
-	says out 'note: firewalld admits all hosts'
+	says out 'tproxy ip to :10002'
 else
 	label="outside a user namespace"
 	lacks out 'type nat'
-	lacks out 'firewalld admits all hosts'
 	is "no connection is tracked" test "$(tracked)" -eq 0
 fi
 
@@ -68,11 +63,13 @@ is_not "that rule diverts a node's own address" host exec cc1 curl -sk -m 5 http
 all_reach_haproxy
 for node in $NODES; do is "verify passes on $node" is_verified "$node"; done
 
-label="the standby's firewall closes port 10002"
-exits 0 cc2 nft 'add table inet site; add chain inet site in { type filter hook input priority 0; }
-	add rule inet site in iif eth1 tcp dport 10002 drop'
+# The probes go to port 10002 of a standby, whose firewall sees the web UI's port instead, except in a container.
+if uses_nat; then port=10002; else port=8443; fi
+exits 0 cc2 nft "add table inet site; add chain inet site in { type filter hook input priority 0; }
+	add rule inet site in iif eth1 tcp dport $port drop"
+label="the standby's firewall closes port $port"
 eventually "the holder's probes find that" reports cc2 'any(.problems[]; .kind == "impaired")'
-is "the other program's NAT has caused no problem meanwhile" has_no_problem cc1
+is "the holder has no other problem than that port" reports cc1 'all(.problems[]; .text | contains("port 8443 of cc2"))'
 exits 0 cc2 nft delete table inet site
 
 # The stand-in for systemd has no socket for the changes of the rules, so the test starts the service.

@@ -73,6 +73,19 @@ give_nft() {
 	done
 }
 
+# refuse_in_nft HOST WORD: its nft fails as it does on a kernel without the module for that expression. nft.whole is the real one.
+refuse_in_nft() {
+	host exec "$1" cp /usr/sbin/nft /usr/sbin/nft.whole
+	put "$1" /usr/sbin/nft <<-END
+		#!/bin/sh
+		if { echo "\$*"; case \$* in *address.nft*) grep -v '^\s*#' /etc/cmonha-ui/address.nft ;; esac; } | grep -qw $2; then
+			echo 'Error: Could not process rule: No such file or directory' >&2
+			exit 1
+		fi
+		exec /usr/sbin/nft.whole "\$@"
+	END
+}
+
 # uses_nat: the hosts are in a user namespace, as unprivileged containers are.
 uses_nat() { ! grep -q ' 4294967295$' /proc/self/uid_map; }
 

@@ -8,8 +8,8 @@ shows_leader() { probe until "node=$(leader)" role=leader --limit 15 --url "$1" 
 
 has_rules() { node_exec "$1" nft list table inet cmonha_ui; }
 has_no_rules() { ! has_rules "$1"; }
-# A second command adds this rule, after the others.
-has_forwarding_rule() { has_rules "$1" | grep 'fib daddr'; }
+# Further commands add these two rules, after the others.
+has_added_rules() { [ "$(has_rules "$1" | grep -cE 'fib daddr|socket wildcard')" = 2 ]; }
 
 two_settings() {
 	local address
@@ -27,7 +27,7 @@ flushed() {
 	local from
 	from=$(holder)
 	node_exec "$from" nft flush ruleset
-	wait_until 3 has_forwarding_rule "$from" || wrong "the rules did not all come back: $(has_rules "$from" 2>&1)"
+	wait_until 3 has_added_rules "$from" || wrong "the rules did not all come back: $(has_rules "$from" 2>&1)"
 	shows_leader "http://$LAB_VIP/"
 }
 

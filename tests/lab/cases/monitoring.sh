@@ -103,8 +103,9 @@ two_leaders_begin() { other "$(leader)" >"$LAB_RUN/second"; sim "$(cat "$LAB_RUN
 two_leaders_end() { sim "$(cat "$LAB_RUN/second")" fault none; }
 
 nodes_barred_begin() {
-	on_all node_exec nft 'add table inet barred; add chain inet barred in { type filter hook input priority 0; }
-		add rule inet barred in iifname eth1 tcp dport { 81, 10002, 10003 } drop'
+	on_all node_exec nft "add table inet barred; add chain inet barred in { type filter hook prerouting priority 0; }
+		add rule inet barred in iifname eth1 tcp dport { 81, 10002, 10003 } drop
+		add rule inet barred in iifname eth1 ip daddr $LAB_VIP tcp dport { 80, 443 } drop"
 }
 nodes_barred_end() { on_all node_exec nft delete table inet barred; }
 

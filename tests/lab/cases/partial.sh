@@ -12,7 +12,7 @@ with_shared_login() {
 	all_well
 }
 
-# rule NODE input|output RULE
+# rule NODE HOOK RULE
 rule() { node_exec "$1" nft "add table inet partial; add chain inet partial $2 { type filter hook $2 priority 0; }; add rule inet partial $2 $3"; }
 delete_rules() { node_exec "$1" nft 'add table inet partial; delete table inet partial'; }
 repair() { on_all delete_rules && all_well; }

@@ -3,7 +3,8 @@
 # shellcheck source=partial.sh
 . "$LAB_DIR/cases/partial.sh"
 
-USERS_PORTS='iifname eth1 tcp dport { 81, 10002, 10003 }'
+# The rules for HAProxy's ports are in prerouting, where they can spare the nodes' own web UIs.
+USERS_PORTS="iifname eth1 ip daddr . tcp dport { 0.0.0.0/0 . 81, 0.0.0.0/0 . 10002-10003, $LAB_VIP . 80, $LAB_VIP . 443 }"
 FROM_NODES="$LAB_NET.96/28" STRANGER=$LAB_NET.11
 
 is_impaired() { status_has "$1" "any(.problems[]; .kind == \"impaired\" and (.text | contains(\"$2\")))"; }
@@ -21,8 +22,8 @@ unequal_firewalls() {
 	local active node
 	active=$(holder)
 	new_login
-	for node in $(node_names | grep -vx "$active"); do rule "$node" input "$USERS_PORTS ip saddr != $FROM_NODES drop"; done
-	rule "$active" input "$USERS_PORTS ip saddr != $LAB_NET.10 drop"
+	for node in $(node_names | grep -vx "$active"); do rule "$node" prerouting "$USERS_PORTS ip saddr != $FROM_NODES drop"; done
+	rule "$active" prerouting "$USERS_PORTS ip saddr != $LAB_NET.10 drop"
 	within 30 is_impaired "$active" 'unless users try in vain' || wrong "the holder does not warn"
 	! within 15 holder_is_not "$active" || wrong "the virtual IP has moved"
 }
@@ -51,7 +52,7 @@ shared_limit() {
 	on_all node_exec systemctl restart cmonha-ui-watch cmonha-ui-history
 	all_well
 	active=$(holder)
-	on_all rule input 'iifname eth1 tcp dport 10002 tcp flags == syn meter sources { ip saddr limit rate over 12/minute } counter drop'
+	on_all rule input "iifname eth1 ip daddr $LAB_VIP tcp dport 443 tcp flags == syn meter sources { ip saddr limit rate over 12/minute } counter drop"
 	! within 60 exceeds_limit holder_is_not "$active" || wrong "the virtual IP has moved"
 	[ "$(limit_has_dropped "$active")" != 'counter packets 0' ] || wrong "the limit has barred nobody"
 	within 120 fits_limit "$active" || wrong "the nodes keep exceeding the limit"

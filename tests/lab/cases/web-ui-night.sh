@@ -64,8 +64,8 @@ unknown_ms() { node_exec cc1 cmonha-ui history --json | jq .availability.unknown
 holder_drops_users() {
 	local node before
 	node=$(holder) before=$(unknown_ms)
-	node_exec "$node" nft 'add table inet night; add chain inet night in { type filter hook input priority 0; }
-		add rule inet night in iifname eth1 tcp dport { 81, 10002, 10003 } drop'
+	node_exec "$node" nft "add table inet night; add chain inet night in { type filter hook input priority 0; }
+		add rule inet night in iifname eth1 ip daddr $LAB_VIP tcp dport { 80, 81, 443 } drop"
 	sleep 5 && date +%s%3N >>"$NIGHT/disputed" && sleep 5
 	node_exec "$node" nft delete table inet night
 	[ "$(unknown_ms)" -ge $((before + 8000)) ] || wrong "the time in which users were dropped is not unknown"

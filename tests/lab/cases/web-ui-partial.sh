@@ -107,7 +107,7 @@ shared_fault() {
 
 t_run "the README's cluster serves" with_shared_login
 t_run "a holder that reaches only the users stays active, and leaves them to the other holder" isolated_holder
-t_run "a holder whose firewall drops the users yields" holder_yields "users' ports" rule input 'iifname eth1 tcp dport 10002 drop'
+t_run "a holder whose firewall drops the users yields" holder_yields "users' ports" rule input 'iifname eth1 tcp dport 443 drop'
 t_run "a holder whose firewall drops only the virtual IP yields" holder_yields "users' ports" rule input "iifname eth1 ip daddr $LAB_VIP drop"
 t_run "a holder whose firewall drops all that comes in yields" holder_yields 'no web UI' rule input 'iifname eth1 drop'
 t_run "a holder whose firewall drops all that goes out yields" holder_yields 'no web UI' rule output 'oifname eth1 drop'

@@ -78,7 +78,7 @@ holder_fails_during_drain() {
 	drain=$!
 	wait_until 5 grep -q 'under way' "$LAB_RUN/drain" || wrong "the drain does not wait: $(cat "$LAB_RUN/drain")"
 	node_exec "$node" pkill -STOP -F /run/drain.pid
-	rule "$node" input 'iifname eth1 tcp dport { 81, 443, 10002 } drop'
+	rule "$node" input 'iifname eth1 tcp dport { 81, 443 } drop'
 	relieved holder_is_not "$node"
 	sim cc2 finish-jobs >/dev/null
 	node_exec "$node" pkill -CONT -F /run/drain.pid

@@ -8,7 +8,8 @@ from .hands import Hands, NoEffect, NotHealed
 from .history import ADDRESSES, NODES, VIP, Fault, address_of
 
 FROM_NODES = f"ip saddr {{ {', '.join(ADDRESSES)} }}"
-USERS_PORTS = "tcp dport { 81, 10002, 10003 }"
+# The rules are in prerouting, where they can tell HAProxy's ports from those of the node's own web UI.
+USERS_PORTS = f"ip daddr . tcp dport {{ 0.0.0.0/0 . 81, 0.0.0.0/0 . 10002-10003, {VIP} . 80, {VIP} . 443 }}"
 
 # What the switch drops. NODE stands for the node's port of the switch, and OWN for its address.
 AT_SWITCH = {
@@ -50,7 +51,8 @@ async def drop(_: Hands, fault: Fault) -> None:
         return
     rules = "".join(f"iifname eth1 {match} drop; " for match in AT_NODE[fault.argument])
     for node in _nodes(fault):
-        await _change(node, "nft", f"table inet {table} {{ chain c {{ type filter hook input priority 0; {rules}}}; }}")
+        chain = f"chain c {{ type filter hook prerouting priority 0; {rules}}}"
+        await _change(node, "nft", f"table inet {table} {{ {chain}; }}")
 
 
 async def differ(hands: Hands, fault: Fault) -> None:

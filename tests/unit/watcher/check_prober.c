@@ -295,6 +295,26 @@ START_TEST(the_first_probe_of_the_virtual_ip_comes_early)
 }
 END_TEST
 
+/* A firewall that closes port 443 lets a connection to port 81 stall. */
+START_TEST(a_stall_beside_a_closed_port_is_no_loss_of_frames)
+{
+	struct heartbeats *peers = probe_peer();
+	struct request_path *path = prober.list.at;
+	bool is_closed = _i;
+
+	path[1] = path[0];
+	path[1].entry = ENTRY_REDIRECTED;
+	path[0].address = address_loopback;
+	if (!is_closed)
+		path[1].address = address_loopback;
+	prober.list.count = 2;
+	peers->at[1].offered |= ENTRY_REDIRECTED;
+	pass(SOME_ROUNDS, NULL);
+	ck_assert(prober_loses_large_frames(&prober) == !is_closed);
+	ck_assert(is_closed ? IS_WHOLE() : finding_has("remedy", "check the MTU"));
+}
+END_TEST
+
 START_TEST(another_node_that_keeps_failing_gets_no_retries)
 {
 	struct heartbeats *peers = probe_peer();
@@ -419,6 +439,8 @@ unit_suite(void)
 	tcase_add_test(cases, a_file_that_is_not_loaded_gets_no_probes);
 	tcase_add_test(cases, only_silence_blames_the_login_service);
 	tcase_add_loop_test(cases, the_holder_is_probed_at_the_virtual_ip, 0, 2);
+	tcase_add_loop_test(
+	    cases, a_stall_beside_a_closed_port_is_no_loss_of_frames, 0, 2);
 	tcase_add_loop_test(cases, the_first_probe_of_the_virtual_ip_comes_early, 0, 2);
 	tcase_add_test(cases, another_node_that_keeps_failing_gets_no_retries);
 	tcase_add_test(cases, a_virtual_ip_without_a_route_accuses_nobody);
