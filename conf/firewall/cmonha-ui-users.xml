@@ -1,7 +1,9 @@
 <?xml version="1.0" encoding="utf-8"?>
 <service>
   <short>cmonha-ui: users</short>
-  <description>The web UI at the virtual IP. The host sees its ports 443 and 80 as 10002 and 10003, and port 9501 of rpc_address as 10004.</description>
+  <description>The web UI. Name the users' network as the source. Ports 10002 to 10004 matter only with an address.nft of 0.17.0.</description>
+  <port protocol="tcp" port="80"/>
   <port protocol="tcp" port="81"/>
+  <port protocol="tcp" port="443"/>
   <port protocol="tcp" port="10002-10004"/>
 </service>
