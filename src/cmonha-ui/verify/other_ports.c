@@ -25,8 +25,8 @@ static void
 try_rpc_address(struct verification *verification, const struct address *vip)
 {
 	struct endpoint at = {.address = *vip,
-	    .port = verification->has_default_ports ? verification->cluster->rpc_port
-						    : RPC_ADDRESS_PORT,
+	    .port = verification->has_nft ? verification->cluster->rpc_port
+					  : RPC_ADDRESS_PORT,
 	    .tls = true};
 	struct transfer request = {0};
 
