@@ -1,10 +1,12 @@
-"""traffic.py serve | probe: listens on a node's ports, or prints who reaches which of them."""
+"""traffic.py serve | probe | resume: listens on a node's ports, or prints who reaches which of them, or is reset."""
 import contextlib
+import fcntl
 import itertools
 import json
 import select
 import socket
 import sys
+import termios
 import time
 
 # All of these are addresses of the client. The intern is in the office's network, and the neighbour next to the nodes.
@@ -14,6 +16,8 @@ TARGETS = {"node": ("10.0.0.101", "fd00:c::101"), "vip": ("10.0.0.200", "fd00:c:
 PORTS = (22, 80, 81, 443, 3306, 4567, 9100, 9201, 9500, 9501, 9600, 10002, 10003, 10004)
 VRRP = 112
 ROUTER_ID = 52
+ESTABLISHED = 1
+TCP_REPAIR, TCP_REPAIR_OFF_NO_PROBE = 19, -1
 
 
 def serve() -> None:
@@ -36,6 +40,14 @@ def open_socket(sender: str, kind: int, protocol: int = 0) -> socket.socket:
     return result
 
 
+def state(connection: socket.socket) -> int:
+    return connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 1)[0]
+
+
+def is_acknowledged(connection: socket.socket) -> bool:
+    return not any(fcntl.ioctl(connection, termios.TIOCOUTQ, bytes(4)))
+
+
 def probe() -> None:
     attempts = {}
     for sender, target, port in itertools.product(SENDERS, TARGETS, PORTS):
@@ -44,12 +56,29 @@ def probe() -> None:
     for sender in ("peer", "neighbour", "outside"):
         with open_socket(sender, socket.SOCK_RAW, VRRP) as raw:
             raw.sendto(bytes([0x31, ROUTER_ID]) + bytes(6), (TARGETS["node"][0], 0))
-    # A dropped packet causes no event. The kernel completes the other handshakes without waiting for any process.
+    # A dropped packet causes no event. The kernel answers the others without waiting for any process.
     time.sleep(0.5)
-    established = b"\1"
-    print(json.dumps([key for key, attempt in attempts.items()
-                      if attempt.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 1) == established]))
+    connected = {key: attempt for key, attempt in attempts.items() if state(attempt) == ESTABLISHED}
+    # A ban from port 443 lets the handshake at port 81 pass.
+    for attempt in connected.values():
+        attempt.send(b"?")
+    time.sleep(0.5)
+    print(json.dumps([key for key, attempt in connected.items()
+                      if state(attempt) == ESTABLISHED and is_acknowledged(attempt)]))
+
+
+def resume() -> None:
+    """Sends on connections that the node has never seen, as after a failover, and prints those that it resets."""
+    attempts = {}
+    for sender, port in itertools.product(("office", "outside"), PORTS):
+        attempts[sender, port] = attempt = open_socket(sender, socket.SOCK_STREAM)
+        attempt.setsockopt(socket.IPPROTO_TCP, TCP_REPAIR, 1)
+        attempt.connect((TARGETS["vip"][0], port))
+        attempt.setsockopt(socket.IPPROTO_TCP, TCP_REPAIR, TCP_REPAIR_OFF_NO_PROBE)
+        attempt.send(b"?")
+    time.sleep(0.5)
+    print(json.dumps([key for key, attempt in attempts.items() if state(attempt) != ESTABLISHED]))
 
 
 if __name__ == "__main__":
-    {"serve": serve, "probe": probe}[sys.argv[1]]()
+    {"serve": serve, "probe": probe, "resume": resume}[sys.argv[1]]()

@@ -7,13 +7,14 @@
 # shellcheck source=readme-steps.sh
 . "$LAB_DIR/cases/readme-steps.sh"
 
-# opened ROW COLUMN: prints nftables rules that accept what this cell of the table names.
+# opened ROW: prints nftables rules that accept what this row of the table names.
 opened() {
-	local cell from=''
-	cell=$(awk -F ' *[|] *' -v row="$1" -v column="$2" '$2 == row { print $column }' "$LAB_DIR/../../conf/man/cmonha-ui-network.7.md")
+	local cell match=''
+	cell=$(awk -F ' *[|] *' -v row="$1" '$2 == row { print $4 }' "$LAB_DIR/../../conf/man/cmonha-ui-network.7.md")
 	[ -n "$cell" ] || wrong "cmonha-ui-network(7) has no ports for $1"
-	[ "$1" != nodes ] || from="ip saddr $(node_address cc1)-$(node_address cc3)"
-	sed -E "s/TCP ([0-9, ]+)/$from tcp dport { \\1 } accept/; s/IP protocol ([0-9]+)/$from meta l4proto \\1 accept/" <<<"$cell"
+	[ "$1" != nodes ] || match="ip saddr $(node_address cc1)-$(node_address cc3)"
+	[ "$1" != users ] || match="ip daddr $LAB_VIP"
+	sed -E "s/TCP ([0-9, ]+)/$match tcp dport { \\1 } accept/; s/IP protocol ([0-9]+)/$match meta l4proto \\1 accept/" <<<"$cell"
 }
 
 # firewall HOST HOOK RULES: all else is dropped on the lab's network.
@@ -25,10 +26,10 @@ firewall() {
 # The client is user and administrator, behind the firewall in the network. The simulated controllers vote on a port of their own.
 firewalls() {
 	local node rules
-	rules="$(opened users 3); $(opened nodes 3); $(opened administrators 3); udp dport 9502 accept"
+	rules="$(opened users); $(opened nodes); $(opened administrators); udp dport 9502 accept"
 	LAB_PACKAGE=nftables "$LAB" install --parallel "${NODES[@]}" 2>/dev/null
 	for node in "${NODES[@]}"; do firewall "$node" input "$rules"; done
-	firewall client output "$(opened users 4); $(opened administrators 4)"
+	firewall client output "$(opened users); $(opened administrators)"
 }
 
 role_is_from_s9s() { [ -n "${LAB_S9S_LOGIN:-}" ]; }
