@@ -32,6 +32,8 @@ firewalls() {
 	firewall client output "$(opened users); $(opened administrators)"
 }
 
+open_port_81() { node_exec "$1" nft add rule inet readme wall tcp dport 81 accept; }
+
 role_is_from_s9s() { [ -n "${LAB_S9S_LOGIN:-}" ]; }
 
 is_verified() {
@@ -48,6 +50,9 @@ installation() {
 	quietly readme_set_up cc1
 	is_verified
 	shows cc2
+	open_port_81 client
+	! node_exec client curl -sk -m 2 -o /dev/null "$SITE:81/" || wrong "port 81 is open without a rule"
+	on_all open_port_81
 	shows cc2 "$SITE:81"
 	all_well
 }
