@@ -4,6 +4,9 @@
       ansible.builtin.command: /usr/sbin/cmonha-ui drain --for 1h --reason {{ __cmonha_ui_reason | quote }}
       changed_when: true
 
+    - name: Confirm the step that an upgrade of cmonha-ui needs
+      ansible.builtin.import_tasks: ../../roles/cmonha_ui/tasks/confirm.yml
+
     - name: Update the packages
       ansible.builtin.include_tasks: '{{ __cmonha_ui_found.manager }}.yml'
       when: __cmonha_ui_packages != []

@@ -34,6 +34,12 @@ argument_specs:
           - The version to upgrade or downgrade to, such as C(0.9.0), or C(latest).
           - By default an installed version stays, and a new node gets the latest.
         type: str
+      cmonha_ui_ready_for_0_18:
+        description:
+          - Confirms that you have done the step without which the package refuses to replace 0.17.0 or older.
+          - The refusal gives the step, as does "Action needed" of 0.18.0 in NEWS.md. The role does not do it for you.
+        type: bool
+        default: false
       cmonha_ui_vip:
         description: The virtual IP as ADDRESS or ADDRESS/LENGTH, a list of them, or none behind a load balancer. It is required unless all nodes are absent.
         type: raw
