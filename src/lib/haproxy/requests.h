@@ -9,6 +9,8 @@
 #include <stdbool.h>
 #include <time.h>
 
+#include "base/clock.h"
+
 /*
  * Returns whether a request that began no later than `second` is under way, or a
  * browser's write request of any age. A HAProxy that does not answer, or whose template
@@ -21,7 +23,8 @@ bool requests_are_under_way(time_t second);
  * returns their number.
  */
 #define OLD_WORKERS_MAX 16
-size_t requests_find_old_workers(int pids[static OLD_WORKERS_MAX]);
+size_t requests_find_old_workers(
+    const char *root, clock_ms_t deadline, int pids[static OLD_WORKERS_MAX]);
 
 /* Returns the same for the entries of one table, as HAProxy prints them. */
 bool requests_began_by(const char *entries, time_t second);
