@@ -11,7 +11,8 @@
 #define ROUND                                                                          \
 	"show stat\n"                                                                  \
 	"shutdown sessions server renamed/cc1\n"                                       \
-	"shutdown sessions server tls/cc2\n"
+	"shutdown sessions server tls/cc2\n"                                           \
+	"show sess\n"
 
 static struct text report;
 
@@ -70,14 +71,14 @@ START_TEST(nobody_waits)
 {
 	add("to_write", 1, "page:write", "", 0, "http");
 	add("ui", 81, "cc1", "", 0, "http");
-	expect_commands("show stat\n");
+	expect_commands("show stat\nshow sess\n");
 }
 END_TEST
 
 START_TEST(no_write_stage)
 {
 	add("ui", 81, "cc1", "", 1, "http");
-	expect_commands("show stat\n");
+	expect_commands("show stat\nshow sess\n");
 }
 END_TEST
 
@@ -108,6 +109,17 @@ START_TEST(both_hang)
 }
 END_TEST
 
+START_TEST(hung_haproxy_stops)
+{
+	AUTO_CLOSE int proxy = hang("root" HAPROXY_SOCKET);
+	AUTO_CLOSE int master = hang("root" HAPROXY_MASTER_SOCKET);
+	clock_ms_t deadline = clock_now() + 1000;
+
+	ck_assert_int_eq(hook_haproxy_stopping(&rooted_machine), 0);
+	ck_assert_int_gt(clock_left(deadline), 0);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -121,6 +133,7 @@ unit_suite(void)
 	tcase_add_test(cases, nobody_waits);
 	tcase_add_test(cases, no_write_stage);
 	tcase_add_test(cases, both_hang);
+	tcase_add_test(cases, hung_haproxy_stops);
 	suite_add_tcase(suite, cases);
 	return suite;
 }
