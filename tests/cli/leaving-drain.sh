@@ -23,6 +23,7 @@ put cc1 /usr/sbin/systemctl <<'END'
 #!/bin/sh
 case ${DRAIN:+drain}:$* in drain:is-active*haproxy.service)
 	if [ -e /var/lib/cmonha-ui/drain ] && mkdir "/run/suspended.$DRAIN"; then kill -STOP "$DRAIN"; fi 2>/dev/null ;;
+drain:*reload*haproxy.service) if rm /run/suspend-at-reload; then kill -STOP "$DRAIN"; fi 2>/dev/null ;;
 esac
 exec /usr/bin/systemctl "$@"
 END
@@ -59,6 +60,30 @@ awaits_requests said
 end_job
 drain_exits 0
 eventually "no old worker is left" has_one_worker cc1
+exits 0 cc1 cmonha-ui undrain
+
+# A forced drain does not wait for jobs, but tells their clients before the old worker ends. The body of the second job
+# comes after the reload, so that the old worker passes it through the new one.
+begin --force
+start_job $PROXY
+body='{"operation": "createJobInstance", "title": "late", "takes": 600}'
+{
+	until [ -e reloaded ]; do sleep 0.1; done
+	printf %s "$body"
+} | host exec cc1 curl -vsSfk --compressed -m 240 -b "$here/jar" -X POST -T - -H "Content-Length: ${#body}" \
+	$PROXY/v2/jobs >late 2>&1 &
+late=$!
+eventually "the second job has sent its header" grep -q '^> POST' late
+exits 0 cc1 touch /run/suspend-at-reload
+kill -CONT "$drain"
+eventually "the worker is replaced" reports cc1 '.haproxy.old_workers > 0'
+: >reloaded
+eventually "the second job arrives" host exec cc1 grep -q '"late"' /run/cmon-sim/events.jsonl
+kill -CONT "$drain"
+drain_exits 0
+wait "$job" "$late"
+for client in reply late; do says $client 'error: 501'; done
+sim cc1 finish-jobs >/dev/null
 exits 0 cc1 cmonha-ui undrain
 
 # lock_for SECONDS: another command takes the lock, and the suspended drain goes on.
