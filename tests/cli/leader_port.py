@@ -324,13 +324,15 @@ class Leavers(Case):
         set_leading(False)
         abandoned = []
         kinds = [(S9S, size) for size in (1, 7000, 15_000, 200_000)] + [("curl", size) for size in (1, 15_000, 59_000)]
+        kinds += [("curl", size) for size in (63_000, 70_000, 200_000)]
         for kind in itertools.product((LEADER_PORT, RPC_ADDRESS), kinds, (False, True), (False, True)):
             address, (agent, size), in_pieces, resets = kind
             path = "/echo?" + re.sub(r"\W+", "-", str(kind))
             try:
                 connection = send(address, path, b"{%b}" % (b" " * size), agent, in_pieces=in_pieces)
             except OSError:
-                self.assertTrue(agent == S9S and (in_pieces or size > 8000), "only these may fail at once")
+                may_fail = size > 60_000 or agent == S9S and (in_pieces or size > 8000)
+                self.assertTrue(may_fail, "only these may fail at once")
                 continue
             connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", resets, 0))
             abandoned.append(connection)
@@ -353,8 +355,16 @@ class Leavers(Case):
         self.assertEqual([query for query in counted("echoed") if query], ["patient"] * 2)
 
     def test_a_long_request_is_served(self) -> None:
-        for address in (LEADER_PORT, RPC_ADDRESS):
-            self.assertEqual(receive(send(address, "/echo", b" " * 200_000, S9S)), (200, b" " * 200_000))
+        for address, agent in itertools.product((LEADER_PORT, RPC_ADDRESS), (S9S, "curl")):
+            self.assertEqual(receive(send(address, "/echo", b" " * 200_000, agent)), (200, b" " * 200_000))
+
+    def test_a_long_request_does_not_wait_for_a_leader(self) -> None:
+        set_leading(False)
+        for address, size in itertools.product((LEADER_PORT, RPC_ADDRESS), (61_000, 70_000, 200_000)):
+            with self.subTest(address=address, size=size):
+                begun = time.monotonic()
+                self.assertEqual(receive(send(address, "/echo", b" " * size)), (503, b"No controller leads.\n"))
+                self.assertLess(time.monotonic() - begun, 10, "a request that waits takes 15 s")
 
     def test_a_client_without_a_request_disturbs_nobody(self) -> None:
         with connect(LEADER_PORT) as bystander:
