@@ -57,10 +57,11 @@ has_waited(const char *stream, int seconds)
 	return number >= seconds || strpbrk(unit, "mhd");
 }
 
+/* The leader port goes on, and so must the requests of this node's web UI. */
 static bool
 needs_mark(enum write_scope scope, const struct worker *worker)
 {
-	return scope == WRITES_MARKED ||
+	return streq(worker->socket, LEADER_PORT_SOCKET) || scope == WRITES_MARKED ||
 	       (scope == WRITES_MARKED_OR_IN_OLD_WORKER && !worker->old_pid);
 }
 
@@ -71,9 +72,12 @@ is_chosen(const struct search *search, const struct worker *worker, const char *
 	AUTO_FREE char *frontend = copy_value(stream, " fe=");
 	bool is_for_web_ui =
 	    starts_with(frontend, "cmonha_ui_") && ends_with(frontend, "_write");
+	bool is_for_leader = strstr(stream, " be=cmonha_ui_leader_write ") ||
+			     strstr(stream, " be=cmonha_ui_leader_write_at_once ");
 	AUTO(text) details = {0};
 
-	if (!is_for_web_ui || !has_waited(stream, search->choice->waited_seconds))
+	if (!(is_for_web_ui || is_for_leader) ||
+	    !has_waited(stream, search->choice->waited_seconds))
 		return false;
 	ask(search, worker, FORMAT("show sess %s", id), &details);
 	/* It may have ended since the listing, and another stream may have its ID. */
@@ -114,6 +118,7 @@ search_workers(const struct search *search)
 	FOR_EACH (pid, pids, count)
 		has_found |= search_worker(
 		    search, &(struct worker){HAPROXY_MASTER_SOCKET, *pid});
+	has_found |= search_worker(search, &(struct worker){LEADER_PORT_SOCKET, 0});
 	return has_found;
 }
 
