@@ -21,6 +21,7 @@ from typing import Any
 
 LEADER_PORT, RPC_ADDRESS = ("127.0.0.1", 10001), ("10.0.0.200", 10004)
 PATIENCE = 30.0
+REFUSAL_LASTS = 2  # seconds at most, for a login without a cookie
 RELOAD = ["systemctl", "reload", "cmonha-ui-leader"]
 S9S = "s9s-tools/1.0"
 REFUSED = b'"request_status":"AuthRequired"'
@@ -172,10 +173,22 @@ class ChangedPassword(Case):
                 self.assertEqual((outcomes, counted("failed_logins")), ({"AccessDenied"}, 1))
         self.assertEqual(self.log_in("new", "a"), "Ok")
 
-    def test_people_and_programs_always_reach_the_controller(self) -> None:
+    def test_a_second_try_at_once_does_not_count(self) -> None:
+        """ccmgr tries each refused password twice. A slow machine gets further attempts."""
+        for attempt in itertools.count():
+            sim("reset-counters")
+            begun = time.monotonic()
+            self.assertEqual([self.log_in(f"wrong{attempt}") for _ in range(2)], ["AccessDenied"] * 2)
+            if time.monotonic() - begun < 1 or attempt == 20:
+                break
+        self.assertEqual(counted("failed_logins"), 1)
+
+    def test_people_and_programs_reach_the_controller(self) -> None:
+        self.log_in("wrong")
         for _ in range(2):
-            self.log_in("wrong")
             self.log_in("wrong", "a", RPC_ADDRESS)
+        time.sleep(REFUSAL_LASTS)
+        self.log_in("wrong")
         self.assertEqual(counted("failed_logins"), 4)
 
     def test_a_login_lifts_the_bar(self) -> None:

@@ -187,7 +187,10 @@ class Controller:
 
     async def _authenticate_with_password(self, call: Call) -> Json:
         user, password = (str(call.request.get(k, "")) for k in ("user_name", "password"))
-        return self._logged_in(call, user, self._accounts.password(user, password))
+        session = self._accounts.password(user, password)
+        if session and user not in self.suspended and self.habits["passwords"] == "one-time":
+            self._accounts.set_password(user, f"{password}+")
+        return self._logged_in(call, user, session)
 
     def _logged_in(self, call: Call, name: str, session: str | None) -> Json:
         if session is None or name in self.suspended:
