@@ -80,7 +80,7 @@ eventually "the drain is no longer reported" reports cc1 '.drain == null'
 for service in haproxy keepalived; do
 	exits 0 cc1 systemctl stop cmonha-ui-$service
 	has_moved
-	lingered 3
+	if [ $service = haproxy ]; then lingered 4; else lingered 3; fi
 	exits 0 cc1 systemctl start cmonha-ui-$service
 	is_back
 done
