@@ -46,27 +46,11 @@ answer_relay(struct answer *answer, const struct call *call, const char *session
 	text_addf(&answer->headers, NODE_HEADER ": %s\r\n", call->node);
 }
 
-static void
-drop_cookie(struct answer *answer, const char *name)
-{
-	text_addf(&answer->headers,
-	    "Set-Cookie: %s=; Path=/; Secure; SameSite=None" EXPIRED "\r\n", name);
-}
-
 void
 answer_drop_sessions(struct answer *answer)
 {
-	drop_cookie(answer, "sid");
-}
-
-void
-answer_drop_old_cookies(struct answer *answer, const struct login_request *request)
-{
-	FOR_EACH_WORD (cookie, text_string(&request->cookies), "; ") {
-		*strchrnul(cookie, '=') = '\0';
-		if (starts_with(cookie, "sid.") || streq(cookie, "cmonha.login"))
-			drop_cookie(answer, cookie);
-	}
+	text_addf(&answer->headers,
+	    "Set-Cookie: sid=; Path=/; Secure; SameSite=None" EXPIRED "\r\n");
 }
 
 bool

@@ -27,13 +27,6 @@ void answer_relay(struct answer *answer, const struct call *call, const char *se
 /* Deletes the cookie "sid" where no node has shown its attributes. */
 void answer_drop_sessions(struct answer *answer);
 
-/*
- * Deletes the cookies in which version 0.6.0 kept sessions. A node that still runs it
- * would prefer them, and with them the previous user.
- */
-void
-answer_drop_old_cookies(struct answer *answer, const struct login_request *request);
-
 /* Returns false if the client has disconnected. */
 bool answer_send(const struct answer *answer, int fd);
 void answer_free(struct answer *answer);

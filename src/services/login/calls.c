@@ -94,7 +94,7 @@ calls_repeat(struct calls *calls, const char *node)
 	 * ccmgr 2.3 makes its own session from the controller's, which is in a cookie.
 	 */
 	FOR_EACH_WORD (cookie, text_string(&calls->request->cookies), "; ")
-		if (!starts_with(cookie, "sid=") && !starts_with(cookie, "sid."))
+		if (!starts_with(cookie, "sid="))
 			text_addf(&cookies, "%s%s", cookies.length ? "; " : "", cookie);
 	if (cookies.length)
 		send_header(call, "Cookie: ", cookies.data);
