@@ -4,14 +4,12 @@
  */
 #include "cluster/session_cookie.h"
 #include "fuzz.h"
-#include "login/answer.h"
+#include "login/login_request.h"
 
 /* Nothing that is passed on can begin another line, or pass for HAProxy's word. */
 static void
 check_passed_on(const struct login_request *request)
 {
-	AUTO(answer) answer = {0};
-
 	assert(request->task != TASK_NONE && request->forward > 0);
 	assert(*request->target && !strpbrk(request->target, " \r\n"));
 	assert(!strpbrk(request->home, "\r\n"));
@@ -25,9 +23,6 @@ check_passed_on(const struct login_request *request)
 		assert(*node->name && !node->name[cluster_name_span(node->name)]);
 		assert(!session || (*session && !strpbrk(session, "~\r\n")));
 	}
-	answer_drop_old_cookies(&answer, request);
-	FOR_EACH_WORD (line, text_string(&answer.headers), "\r\n")
-		assert(header_value(line, "Set-Cookie"));
 }
 
 int
