@@ -27,7 +27,7 @@
       changed_when: false
       when: __cmonha_ui_plan.manager == 'apt'
 
-    # Given a file, the module apt would leave out the recommended nftables and xinetd.
+    # Given a file, the module apt would leave out the recommended xinetd.
     - name: Install it with apt # noqa command-instead-of-module
       ansible.builtin.command: >-
         apt-get install {{ '--simulate' if ansible_check_mode else '--yes' }} --install-recommends --allow-downgrades --no-remove
