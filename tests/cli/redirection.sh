@@ -82,13 +82,13 @@ says out 'the nftables table inet cmonha_ui was missing'
 all_reach_haproxy
 
 label="the kernel refuses the table"
-echo 'create table inet cmonha_ui; add rule inet cmonha_ui missing accept' | put cc2 /etc/cmonha-ui/templates/address.nft
-exits 0 cc2 sh -c 'systemctl stop cmonha-ui-address && cmonha-ui apply'
+refuse_in_nft cc2 maxseg
+exits 0 cc2 sh -c 'systemctl stop cmonha-ui-address && cmonha-ui apply --force'
 says out "the UI is at https://$VIP:81/"
 on cc2 cmonha-ui status --json
 is "status lists only URLs with a port" jq -e '.urls | length > 0 and all(endswith(":81/"))' out
 is "that URL leads to HAProxy" host exec client curl -fsS -m 5 --cacert "$here/ui.pem" "https://$VIP:81/node.txt"
-exits 0 cc2 sh -c 'rm /etc/cmonha-ui/templates/address.nft && cmonha-ui apply'
+exits 0 cc2 sh -c 'mv /usr/sbin/nft.whole /usr/sbin/nft && cmonha-ui apply --force'
 says out "the UI is at https://$VIP/"
 
 label="the virtual IP moves"
