@@ -144,6 +144,13 @@ class Habits(WithCluster):
         self.assertEqual(log_in(self.cc1, "secret")[0]["request_status"], "AccessDenied")
         self.assertEqual(log_in(self.cc1, "new")[0]["request_status"], "Ok")
 
+    def test_one_time_passwords(self) -> None:
+        self.cc1.do("habit", "passwords=one-time")
+        self.addCleanup(self.cc1.do, "password", "dba", "secret")
+        self.cc1.do("password", "dba", "first")
+        statuses = [log_in(self.cc1, password)[0]["request_status"] for password in ("first", "first", "first+")]
+        self.assertEqual(statuses, ["Ok", "AccessDenied", "Ok"])
+
     def test_a_wrong_word_changes_nothing(self) -> None:
         self.assertFalse(self.cc1.control("habit", "delay=5", "delay=soon")["ok"])
         self.assertEqual(self.cc1.do("habit")["habits"]["delay"], "0")
