@@ -62,6 +62,8 @@ exits 0 cc3 cmonha-ui history --json
 is "an outage is still known without its node" jq -e '.availability.outages == 2 and .missing[0].node == "cc1" and
 	(.incidents | map(select(.waited_ms > 0)) | .[0].cause == "the web UI of cc1 (leader) did not answer" and
 	.[1].cause == "cc1 (leader, virtual IP) was lost" and .[1].leader.to == "cc2" and .[1].whole_ms == null)' out >/dev/null
+has_copy() { gets cc3 '/history?since=0' | jq -e 'any(.events[]; .kind == "node-lost" and .node == "cc1" and .observer == "cc2")'; }
+eventually "cc3 copies the new events of cc2" has_copy
 eventually "the page says since when" shows cc3 /overview "cc1 has been down for "
 eventually "cc1 does not know whether users are served" reports cc1 '.service.served == null'
 is "a node that is cut off invents no outage" finds cc1 '.availability.outages == 1 and all(.incidents[]; .ongoing | not)'
