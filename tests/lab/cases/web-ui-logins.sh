@@ -102,7 +102,9 @@ later_node_refuses() {
 	new_browser
 	refusing cc3 'tcp dport 10001 meta skuid s9s_cc' gets '200 0' /proxy/auth/login -d "$LOGIN" -H 'Cookie: cmonha.node=cc1'
 	is_user
-	has_sessions 'cc1 cc2'
+	# If cc3 is asked second, its refusal looks like that of a one-time password, which no further node may get.
+	[ "$(sessions)" = cc1 ] || has_sessions 'cc1 cc2'
+	gets '200 0' /single/v2/clusters -d "$DATA"
 }
 
 # unreachable NODE COMMAND...: meanwhile its web UI refuses HAProxy's connections, but its check passes.
