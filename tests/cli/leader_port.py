@@ -376,7 +376,12 @@ class Leavers(Case):
         for address, size in itertools.product((LEADER_PORT, RPC_ADDRESS), (61_000, 70_000, 200_000)):
             with self.subTest(address=address, size=size):
                 begun = time.monotonic()
-                self.assertEqual(receive(send(address, "/echo", b" " * size)), (503, b"No controller leads.\n"))
+                try:
+                    connection = send(address, "/echo", b" " * size)
+                except OSError:
+                    self.assertGreater(size, 65_536, "only a request above the buffer is refused while it is sent")
+                else:
+                    self.assertEqual(receive(connection), (503, b"No controller leads.\n"))
                 self.assertLess(time.monotonic() - begun, 10, "a request that waits takes 15 s")
 
     def test_a_client_without_a_request_disturbs_nobody(self) -> None:
