@@ -168,14 +168,10 @@ END_TEST
 static const struct {
 	const char *vip, *url;
 	struct forward forward;
-	bool has_certificate;
 } urls[] = {
-    {"10.0.0.200", "http://10.0.0.200:81/", {.listen = 81, .port = 80, .http = true},
-	false},
-    {"10.0.0.200", "https://10.0.0.200:81/", {.listen = 81, .port = 80, .http = true},
-	true},
-    {"10.0.0.200", "https://10.0.0.200:443/", {.listen = 443, .port = 443}, false},
-    {"fd00::2", "https://[fd00::2]:65535/", {.listen = 65535, .port = 19501}, false},
+    {"10.0.0.200", "https://10.0.0.200:81/", {.listen = 81, .port = 80, .http = true}},
+    {"10.0.0.200", "https://10.0.0.200:443/", {.listen = 443, .port = 443}},
+    {"fd00::2", "https://[fd00::2]:65535/", {.listen = 65535, .port = 19501}},
 };
 
 START_TEST(url)
@@ -184,9 +180,7 @@ START_TEST(url)
 	char buffer[VIP_URL_MAX];
 
 	ck_assert(!address_parse(urls[_i].vip, &vip));
-	ck_assert_str_eq(
-	    vip_url(&vip, &urls[_i].forward, urls[_i].has_certificate, buffer),
-	    urls[_i].url);
+	ck_assert_str_eq(vip_url(&vip, &urls[_i].forward, buffer), urls[_i].url);
 }
 END_TEST
 
