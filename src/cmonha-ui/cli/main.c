@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/process.h"
+#include "base/waiting.h"
 #include "cli/cluster_status.h"
 #include "cli/command.h"
 
@@ -52,6 +53,8 @@ main(int argc, char **argv)
 	status = arguments_parse(command, argc > 1 ? argc - 1 : 1, words, &arguments);
 	if (command_changes(command, &arguments))
 		on_exit(end_with_failure, words[0]);
+	if (command_is_public(command) && !arguments.json && !arguments.monitoring)
+		waiting_enable();
 	if (status == 0 && arguments.help)
 		help_print_command(command);
 	else if (status == 0)
