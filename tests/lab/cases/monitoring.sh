@@ -43,7 +43,6 @@ start_prometheus() {
 	sed -e 's/scrape_interval: 5s/scrape_interval: 1s/; s/scrape_timeout: 3s/scrape_timeout: 900ms/; s/interval: 15s/interval: 2s/' \
 		"$SHIPPED/prometheus.yml" >"$PROMETHEUS/prometheus.yml"
 	shortened >"$PROMETHEUS/cmonha-ui/rules.yml"
-	node_exec "$(holder)" sed -n 's/^stats //p' /etc/cmonha-ui/stats.passwords >"$PROMETHEUS/cmonha-ui/password"
 	make_targets
 	promtool check config "$PROMETHEUS/prometheus.yml" || wrong "promtool refuses its configuration"
 	nsenter --net="/run/netns/${LAB_NS}client" -- setsid prometheus --config.file="$PROMETHEUS/prometheus.yml" --storage.tsdb.path="$PROMETHEUS/data" \
