@@ -13,6 +13,6 @@ is "a node loses power" grep -Eq "the user's node loses power +[0-9.]+ s" out
 is "the leader moves" grep -Eq "the leader moves +[0-9.]+ s" out
 says out 'The user had nothing to do.'
 says out 'status: OK'
-is "the only notes are those of a first apply" test -z "$(grep 'note:' out | grep -v 'Kubernetes pages')"
+lacks out 'note:'
 says out 'cmonha-ui remove on every node'
 silent err

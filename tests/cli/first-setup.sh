@@ -27,7 +27,7 @@ types 0 "$(step 3)"
 says out 'verify: OK'
 lacks err 'testing the cluster'
 exits 0 cc1 cmonha-ui status
-is "status has its note just before the last line" expr "$(tail -n 2 out)" : 'note: .*Kubernetes'
+lacks out Kubernetes
 
 # While users are served, a node that ssh does not reach can be left out.
 mv pid.cc3 pid.away

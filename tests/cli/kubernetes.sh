@@ -1,12 +1,10 @@
 # shellcheck shell=sh disable=SC2154,SC2034 # the variables are those of ./one
-# ccmgr's Kubernetes pages keep the controller URL of its start. A restart is advised exactly while that URL is outdated.
+# ccmgr's Kubernetes pages keep the controller URL of its start. The command that changes the URL advises a restart.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 
 ADVICE='Kubernetes pages.*"systemctl restart cmon-proxy", which ends the logins'
-
-has_notes() { eventually "/status has $1 such notes" reports cc1 "[.notes[] | select(.kind == \"web-ui-restart\")] | length == $1"; }
 
 # advises COUNT COMMAND: the command gives the advice in so many lines, and restarts nothing.
 advises() {
@@ -14,7 +12,6 @@ advises() {
 	exits 0 cc1 cmonha-ui "$2"
 	is "the advice is given $1 times" test "$(cat out err | grep -c "$ADVICE")" = "$1"
 	is "the web UI is not restarted" test "$(host exec cc1 systemctl show --property=MainPID --value cmon-proxy)" = "$pid"
-	[ "$2" = remove ] || has_notes "$1"
 }
 follow() { exits 0 cc1 sed -i "s/^follow = .*/follow = $1/" $CONF; }
 web_ui() { exits 0 cc1 systemctl "$1" cmon-proxy && await_web_ui cc1; }
@@ -24,13 +21,14 @@ exits 0 cc1 systemctl start cmon
 web_ui start
 configure cc1 cc1 cluster.advert_interval=50ms ui.forward=81:443 ui.follow=yes
 advises 1 apply
-exits 0 cc1 cmonha-ui hook inspect
+advises 0 apply
 eventually "monitoring stays at OK" host exec cc1 cmonha-ui status --cluster --monitoring
+on cc1 cmonha-ui status --cluster --monitoring
+lacks out Kubernetes
 on cc1 cmonha-ui status
-is "status has the note" grep -q "$ADVICE" out
+lacks out Kubernetes
 
-# The URL returns to the one with which ccmgr has started.
-advises 0 remove
+advises 1 remove
 advises 1 apply
 
 # A file from the vendor's documentation does not tell the version, until ccmgr has read it.
@@ -39,9 +37,6 @@ advises 1 apply
 exits 0 cc1 grep -q 127.0.0.1:10001 /usr/share/ccmgr/ccmgr.yaml
 
 web_ui restart
-has_notes 0
-advises 1 remove
-advises 0 apply
 follow no
 advises 1 apply
 

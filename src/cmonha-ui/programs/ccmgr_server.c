@@ -7,7 +7,6 @@
 #include "base/process.h"
 #include "base/value.h"
 #include "deploy/systemd.h"
-#include "host/web_ui_restart.h"
 #include "http/transfer.h"
 
 #define ENVIRONMENT_FILE "/etc/default/cmon-proxy.env"
@@ -94,17 +93,17 @@ int
 ccmgr_server_write(const struct machine *machine, struct ccmgr_server *server)
 {
 	AUTO_FREE struct ccmgr_conf *before = server->conf;
-	int pid;
 
 	server->conf = ccmgr_conf_parse(&server->content);
 	if (file_replace_as(BELOW(machine->root, CCMGR_FILE), &server->content,
 		server->status.st_mode & 0666, server->status.st_uid,
 		server->status.st_gid) < 0)
 		return -1;
-	pid = ccmgr_server_pid(machine);
-	if (pid > 0)
-		web_ui_restart_record(machine->root, pid, find_kubernetes_url(before),
-		    find_kubernetes_url(server->conf));
+	/* A reload does not reach these pages, and a restart is not ours to decide. */
+	if (!streq(find_kubernetes_url(before), find_kubernetes_url(server->conf)) &&
+	    ccmgr_server_pid(machine) > 0)
+		log_info(
+		    "the web UI's Kubernetes pages keep the controller URL with which it started: if you use them, run \"systemctl restart cmon-proxy\", which ends the logins on this node");
 	return 0;
 }
 

@@ -26,16 +26,12 @@ is_shown() {
 	is_shown_in "$LAB_RUN/shown" $1
 }
 
-# The restart ends the note about the Kubernetes pages.
 installation() {
-	local node
 	quietly ssh_between_nodes
 	quietly readme_install "$PACKAGE"
 	make_leader cc3
 	quietly readme_set_up cc1
 	exits 0 cc1 cmonha-ui status --cluster
-	said '^note: cc1, cc2, cc3: .*Kubernetes'
-	for node in "${NODES[@]}"; do node_exec "$node" systemctl restart cmon-proxy; done
 	shows cc3
 	all_well
 }
