@@ -26,9 +26,7 @@ begin(void)
 {
 	parsed_begin();
 	ck_assert_int_eq(
-	    parsed_from(
-		"[cluster]\nvip = 10.0.0.200, fd00::200\n[ui]\ncertificate = /c.pem\n" NODES),
-	    0);
+	    parsed_from("[cluster]\nvip = 10.0.0.200, fd00::200\n" NODES), 0);
 }
 
 static bool
@@ -203,7 +201,8 @@ START_TEST(a_redirection_is_no_admission)
 	handshakes_admit(USER, 80);
 	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
 	ck_assert(!arrivals.admitted);
-	*parsed_cluster->certificate = '\0';
+	parsed_cluster->forwards.at[0] =
+	    (struct forward){.listen = 81, .port = 80, .bytes = true};
 	handshakes_admit(USER, 80);
 	ck_assert(!tick());
 }
