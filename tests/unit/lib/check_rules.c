@@ -116,8 +116,8 @@ static const struct {
 	"f:4: [ui] forward: port 10004 conflicts with [ui] rpc_address\n"},
     {VIP "[ui]\nkey = /cc.key\n" NODES,
 	"f:4: [ui] key: there is no certificate for this key: set certificate in section [ui] too\n"},
-    {VIP "[ui]\nshared_login = yes\n" NODES,
-	"f:4: [ui] shared_login: HAProxy cannot read logins without a certificate: set certificate in section [ui] (\"cmonha-ui certificate\" makes one)\n"},
+    {VIP "[ui]\nshared_login = yes\nforward = 81:443/tcp\n" NODES,
+	"f:4: [ui] shared_login: warning: it has no effect on the web UI, because every forward has /tcp\n"},
     {VIP "[ui]\nshared_login = yes\ncertificate = /cc.pem\nshow = leader\n" NODES,
 	"f:4: [ui] shared_login: warning: it has no effect while only the leader gets users: set follow = yes\n"},
     {VIP "[ui]\nshared_login = yes\ncertificate = /cc.pem\n" NODES SEVEN(1) SEVEN(2)
