@@ -36,7 +36,7 @@ case_leader_moved() {
 	from=$LEADER
 	to=$(random_other "$from")
 	rm -f "$log"
-	nsenter --net="/run/netns/${LAB_NS}client" -- "$BENCH/watch-stream" "http://$LAB_VIP:81/stream" "$log" &
+	nsenter --net="/run/netns/${LAB_NS}client" -- "$BENCH/watch-stream" "${PROBE_URL}stream" "$log" &
 	watch=$!
 	wait_until 5 test -s "$log" || die "no stream through the VIP"
 	sample "$1" node="$to" role=leader -- "$LAB" lead "$to"

@@ -40,7 +40,7 @@ class Lab:
         address = f"10.0.0.{101 + NODES.index(node)}" if node else self.vip
         lines = self.do("exec", node or self.holder(), "cat", "/etc/cmonha-ui/stats.passwords").splitlines()
         password = next(line.split()[1] for line in lines if line.startswith("stats"))
-        return f"http://stats:{password}@{address}:9600{path}"
+        return f"https://stats:{password}@{address}:9600{path}"
 
     def lead(self, node: str) -> None:
         """Leadership to this node."""
@@ -149,7 +149,7 @@ class Run:
         """All is well again, and the page counts the user's connection."""
         self._lab.do("boot", self._off)
         wait_until("all is well", lambda: checks.hues(page, "h1") == {SERVED: "green"}, limit=60)
-        user.open(f"http://{self._lab.vip}:81/")
+        user.open(f"https://{self._lab.vip}:81/")
         user.run("window.stream = fetch('/stream')")
         users = "return [...document.querySelectorAll('[data-label^=Backends]')].map(e => e.textContent)"
         wait_until("the user", lambda: "cc2" in page.run(users))
@@ -183,7 +183,7 @@ class Run:
 
     def see_no_leader(self, user: Browser, words: str) -> None:
         """The page in place of the UI."""
-        user.open(f"http://{self._lab.vip}:81/")
+        user.open(f"https://{self._lab.vip}:81/")
         wait_until(words, lambda: checks.heading(user) == NO_LEADER and checks.has(user, words))
 
     def taken_along(self, user: Browser, url: str, before: str, after: str) -> None:
@@ -211,14 +211,14 @@ def main() -> int:
     lab = Lab(options.lab, options.vip)
     run = Run(lab)
     with Browser(9515, scripts=False) as page, Browser(9516, scripts=True) as user:
-        plain, secure = f"http://{lab.vip}:81/", f"https://{lab.vip}:444/"
+        plain, secure = f"https://{lab.vip}:81/", f"https://{lab.vip}:444/"
         run.case("leader: title, words, colours, no JavaScript", lambda: run.leader(page))
         run.case("contrast, light, dark, narrow, Tab, screen reader", lambda: run.use(page))
         run.case("it reloads by itself, and not after that link", lambda: run.reload(page))
         run.case("failover: the open page follows", lambda: run.failover(page))
         run.case("two leaders: both pages say so", lambda: run.two_leaders(page, user))
-        run.case("http: an open UI goes from cc2 to cc1", lambda: run.taken_along(user, plain, "cc2", "cc1"))
-        run.case("TLS: an open UI goes from cc1 to cc2", lambda: run.taken_along(user, secure, "cc1", "cc2"))
+        run.case("plain backend: an open UI goes from cc2 to cc1", lambda: run.taken_along(user, plain, "cc2", "cc1"))
+        run.case("TLS backend: an open UI goes from cc1 to cc2", lambda: run.taken_along(user, secure, "cc1", "cc2"))
         run.case("no leader: the reasons, then the UI by itself", lambda: run.no_leader(page, user))
         lab.lead("cc2")
         run.case("a paused page, and that of a node without power, are out of date", lambda: run.grows_old(page))

@@ -225,7 +225,7 @@ lab_end() {
 	((status == 0 || status > 128 || ${LAB_JOURNALS_KEPT:-0})) || keep_journals "${0##*/}"
 	if [ "${KEEP:-0}" = 1 ] && [ -d "$LAB_RUN" ]; then
 		: >"$LAB_RUN/kept"
-		say "The lab stays up. Look around:  $LAB status | shell cc1 | exec cc2 CMD | exec client curl http://$LAB_VIP:81/"
+		say "The lab stays up. Look around:  $LAB status | shell cc1 | exec cc2 CMD | exec client curl -k https://$LAB_VIP:81/"
 		say "Take it down:  make lab-down   (or $LAB down)"
 	else
 		"$LAB" down || status=1

@@ -11,15 +11,25 @@ has_no_rules() { ! has_rules "$1"; }
 # Further commands add these two rules, after the others.
 has_added_rules() { [ "$(has_rules "$1" | grep -cE 'fib daddr|socket wildcard')" = 2 ]; }
 
+# restart_controller NODE SED-SCRIPT: the script edits the options of the simulated controller, which serves the page.
+restart_controller() {
+	node_exec "$1" sed -i "/^ExecStart=/$2" /etc/systemd/system/cmon.service
+	node_exec "$1" sh -ec 'systemctl daemon-reload; systemctl restart cmon.service'
+	wait_until 10 sim "$1" status
+}
+
+# The default forward needs a web UI with TLS.
 two_settings() {
-	local address
+	local url
+	on_all restart_controller 's/$/ --ui-tls-port 443/'
+	make_leader cc1
 	cluster_file | grep -v '^forward\|^\[ui\]' >"$LAB_RUN/minimal.conf"
 	! grep -q forward "$LAB_RUN/minimal.conf" || wrong "$(cat "$LAB_RUN/minimal.conf")"
 	apply_at_once "$LAB_RUN/minimal.conf"
 	wait_until 5 one_holder
-	for address in "$LAB_VIP:81" "$LAB_VIP"; do shows_leader "http://$address/"; done
+	for url in http{,s}"://$LAB_VIP"{:81,}/; do shows_leader "$url"; done
 	make_leader "$(other "$(leader)")"
-	shows_leader "http://$LAB_VIP/"
+	shows_leader "https://$LAB_VIP/"
 }
 
 # Flushes the rules, as nftables.service does at its start and reload.
@@ -28,7 +38,7 @@ flushed() {
 	from=$(holder)
 	node_exec "$from" nft flush ruleset
 	wait_until 3 has_added_rules "$from" || wrong "the rules did not all come back: $(has_rules "$from" 2>&1)"
-	shows_leader "http://$LAB_VIP/"
+	shows_leader "https://$LAB_VIP/"
 }
 
 # The administrator's own rules stay.
@@ -112,7 +122,12 @@ certificate_in_home() {
 	! grep -q /root/ui.pem "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 }
 
-as_before() { apply_at_once "$LAB_RUN/cluster.conf"; }
+as_before() {
+	apply_at_once "$LAB_RUN/cluster.conf"
+	on_all restart_controller 's/ --ui-tls-port 443$//'
+	make_leader cc1
+	page cc1
+}
 
 t_run "a file with the virtual IP and the nodes alone: the leader's UI, also without a port" two_settings
 t_run "the firewall's rules are flushed: the address without a port works again" flushed

@@ -140,7 +140,7 @@ two_leaders() {
 	page "$node" || wrong "the leader's page does not come back"
 }
 
-vip_page_says() { node_exec client curl -s -m 5 "http://$LAB_VIP:81/" | grep -qF "$1"; }
+vip_page_says() { node_exec client curl -sk -m 5 "https://$LAB_VIP:81/" | grep -qF "$1"; }
 
 no_privileges() {
 	local pid

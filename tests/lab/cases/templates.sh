@@ -4,6 +4,8 @@
 . "$LAB_DIR/cases/common.sh"
 
 RELEASED=$LAB_DIR/../../build/released/0.1.0
+# These templates end no TLS.
+export PROBE_URL=http://$LAB_VIP:81/
 
 # own_template NODE NAME [SED-SCRIPT]
 own_template() {
@@ -138,11 +140,11 @@ own_page_is_shown() {
 	local leads
 	leads=$(leader)
 	sim "$leads" fault http500 >/dev/null
-	wait_until 15 user_reads 'Call 555-0100' || wrong "users read: $(node_exec client curl -s -m 3 "http://$LAB_VIP:81/" | head -n 20)"
+	wait_until 15 user_reads 'Call 555-0100' || wrong "users read: $(node_exec client curl -skL -m 3 "http://$LAB_VIP:81/" | head -n 20)"
 	sim "$leads" fault none >/dev/null
 	page_of_leader || wrong "the leader is not shown again"
 }
-user_reads() { node_exec client curl -s -m 3 "http://$LAB_VIP:81/" | grep -q "$1"; }
+user_reads() { node_exec client curl -skL -m 3 "http://$LAB_VIP:81/" | grep -q "$1"; }
 
 # With the packaged template: a service that speaks first, of a user whom nobody named, greets through the virtual IP at once.
 GREETER='import socket

@@ -112,12 +112,11 @@ assert {who() for _ in range(50)} == {leader} and port.sock is connection' "$(co
 }
 
 is_turned_away() { [[ $(browser -o /dev/null -w '%{http_code}' "$SITE/node.txt") = "$1" ]]; }
-# outage STATUS: STATUS is what a request for a page gets once the time of an election has passed.
 outage() {
 	local end=$((SECONDS + OUTAGE))
 	node_exec cc3 systemctl stop cmon
 	node_exec cc2 systemctl stop cmon
-	wait_until 12 is_turned_away "$1" || wrong "users still reach the web UI"
+	wait_until 12 is_turned_away 503 || wrong "users still reach the web UI"
 	wait_until 3 prints 'refuses connections' client curl -s -m 5 "http://$LAB_VIP/" || wrong "the page does not say why"
 	! within $((end > SECONDS ? end - SECONDS : 1)) is_turned_away 200 || wrong "users were let in without a leader"
 	node_exec cc2 systemctl start cmon
@@ -128,19 +127,11 @@ outage() {
 
 long_outage() {
 	shows cc2
-	logging_in outage "$1"
+	logging_in outage
 	! grep -q 429 "$LAB_RUN/logins" || wrong "users are locked out"
 	[ "$(grep -c '^40' "$LAB_RUN/logins")" -le 4 ] || wrong "logins have reached the web UI during the outage"
 	[ "$(data_from "$SITE")" = cc2 ] || wrong "the user has lost the session"
 	log_in "$SITE" || wrong "a login fails afterwards"
-}
-
-with_a_certificate() {
-	make_certificate
-	with_keys "$CERTIFICATE"
-	long_outage 503
-	with_keys
-	all_well
 }
 
 t_run "the leader's controller stops: logins wait for the next one" logins_wait
@@ -148,5 +139,4 @@ t_run "the leader loses power: the same" leader_loses_power
 t_run "a read that a dying leader has received is answered by the next" read_is_answered
 t_run "a job that it has received is not sent again" job_is_not_repeated
 t_run "a kept connection follows the leader" no_request_for_a_former_leader
-t_run "no leader for $OUTAGE s: connections are closed, and nobody is logged out or locked out" long_outage 000
-t_run "the same with a certificate: users get the page" with_a_certificate
+t_run "no leader for $OUTAGE s: users get the page, and nobody is logged out or locked out" long_outage

@@ -1,10 +1,12 @@
 """The clients: each asks one question over and over, every time on a new connection; and one stays connected."""
 
 import asyncio
+import contextlib
 import errno
 import re
 import socket
-from collections.abc import Awaitable, Callable
+import ssl
+from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass
 
 from . import netns
@@ -12,6 +14,10 @@ from .history import ADDRESSES, CLIENT, VIP, History, Reply, now
 
 REPLY_MAX = 64 * 1024
 STALLED = 1.5  # seconds without a line after which a session is given up
+CHECK_PORT = 9201
+TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+TLS.check_hostname = False
+TLS.verify_mode = ssl.CERT_NONE  # each proxy has a self-signed certificate
 ERRORS = {
     errno.ECONNREFUSED: "refused",
     errno.ECONNRESET: "reset",
@@ -37,7 +43,7 @@ class Question:
 
 def questions(follow: bool) -> list[Question]:
     """Each node's check from its own address; and where pages need no login, the VIP and each node's HAProxy."""
-    checks = [Question(f"{node}:9201", node, address, 9201, "/leader") for address, node in ADDRESSES.items()]
+    checks = [Question(f"{node}:9201", node, address, CHECK_PORT, "/leader") for address, node in ADDRESSES.items()]
     pages = [Question(f"{node}:81", CLIENT, address, 81, "/") for address, node in ADDRESSES.items()]
     return checks if follow else [Question("vip", CLIENT, VIP, 81, "/"), *pages, *checks]
 
@@ -57,12 +63,23 @@ async def connect(question: Question) -> socket.socket:
     return connection
 
 
+@contextlib.asynccontextmanager
+async def _asking(question: Question) -> AsyncIterator[asyncio.StreamReader]:
+    """Sends the request, with TLS unless it is for a check."""
+    tls, name = (None, None) if question.port == CHECK_PORT else (TLS, "")
+    async with asyncio.timeout(question.limit):
+        reader, writer = await asyncio.open_connection(sock=await connect(question), ssl=tls, server_hostname=name)
+    try:
+        writer.write(_request(question))
+        yield reader
+    finally:
+        writer.transport.abort()
+
+
 async def _exchange(question: Question) -> bytes:
-    loop = asyncio.get_running_loop()
-    with await connect(question) as connection:
-        await loop.sock_sendall(connection, _request(question))
+    async with _asking(question) as reader:
         reply = b""
-        while len(reply) < REPLY_MAX and (part := await loop.sock_recv(connection, 16384)):
+        while len(reply) < REPLY_MAX and (part := await reader.read(16384)):
             reply += part
         return reply
 
@@ -82,7 +99,7 @@ def failure(error: BaseException) -> str:
     """Names what went wrong."""
     if isinstance(error, OSError) and error.errno:
         return ERRORS.get(error.errno, errno.errorcode.get(error.errno, "error"))
-    return "time-out"
+    return "closed" if isinstance(error, ConnectionResetError) else "time-out"
 
 
 _STATUS = re.compile(rb"HTTP/1\.[01] (\d{3})")
@@ -137,15 +154,11 @@ async def stay(history: History) -> None:
 
 
 async def _session(question: Question, history: History) -> None:
-    loop = asyncio.get_running_loop()
-    async with asyncio.timeout(question.limit):
-        connection = await connect(question)
-    with connection:
-        await loop.sock_sendall(connection, _request(question))
+    async with _asking(question) as reader:
         buffer = b""
         while True:
             async with asyncio.timeout(STALLED):
-                part = await loop.sock_recv(connection, 16384)
+                part = await reader.read(16384)
             if not part:
                 history.replies.append(Reply("session", now(), now(), "ended"))
                 return

@@ -63,15 +63,12 @@ class Browser:
 
     def __init__(self) -> None:
         self._jar: dict[str, str] = {}
-        self._tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        self._tls.check_hostname = False
-        self._tls.verify_mode = ssl.CERT_NONE  # each node's web UI has a self-signed certificate
 
     @contextlib.asynccontextmanager
     async def _connection(self) -> AsyncIterator[Connection]:
         async with asyncio.timeout(QUESTION.limit):
             plain = await client.connect(QUESTION)
-            reader, writer = await asyncio.open_connection(sock=plain, ssl=self._tls, server_hostname="")
+            reader, writer = await asyncio.open_connection(sock=plain, ssl=client.TLS, server_hostname="")
         try:
             yield reader, writer
         finally:
