@@ -105,17 +105,11 @@ lineage_merge(json_t *lineage, const json_t *other)
 }
 
 bool
-lineage_has_digest(const json_t *lineage, const char *name, const char *digest)
+lineage_has(const json_t *lineage, const char *name, const struct text *content)
 {
 	const json_t *versions = json_object_get(lineage, name);
 
-	return find(versions, digest) < json_array_size(versions);
-}
-
-bool
-lineage_has(const json_t *lineage, const char *name, const struct text *content)
-{
-	return lineage_has_digest(lineage, name, DIGEST(content));
+	return find(versions, DIGEST(content)) < json_array_size(versions);
 }
 
 static bool

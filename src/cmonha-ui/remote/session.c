@@ -117,6 +117,19 @@ has_address(const json_t *greeting, const struct node *node)
 	return false;
 }
 
+static char *
+explain_version(const json_t *greeting, const struct node *node)
+{
+	bool is_older = member_integer(greeting, "protocol") < CHANNEL_PROTOCOL;
+	char *fault = format_string(
+	    "its cmonha-ui %.20s cannot work with this one, " CMONHA_VERSION
+	    "; upgrade %s%s%s",
+	    member_string(greeting, "version"), is_older ? "that node" : "this host",
+	    node ? ", or add --skip " : "", node ? node->name : "");
+
+	return text_make_printable(fault);
+}
+
 /* Returns NULL if the agent is usable, or else the fault, which the caller frees. */
 static char *
 judge_greeting(
@@ -124,10 +137,7 @@ judge_greeting(
 {
 	if (member_integer(greeting, "protocol") != CHANNEL_PROTOCOL &&
 	    !member(greeting, "password_of"))
-		return text_make_printable(format_string(
-		    "its cmonha-ui %.20s cannot work with this one, " CMONHA_VERSION
-		    "; install the same version on all nodes",
-		    member_string(greeting, "version")));
+		return explain_version(greeting, node);
 	if (route && !has_address(greeting, node))
 		return format_string(
 		    "the host that \"ssh %s\" reaches does not have this "
@@ -219,6 +229,11 @@ await_greeting(struct sessions *sessions, struct session *session,
 		fault = judge_greeting(greeting, node, route);
 		session->is_misled |= route && member(greeting, "addresses") &&
 				      !has_address(greeting, node);
+		if (!fault && !member(greeting, "password_of") &&
+		    !channel_accept_key(&session->channel, greeting))
+			fault = copy_string(
+			    "its OpenSSL has made no key, and nothing is sent in clear; "
+			    "check its configuration of OpenSSL");
 		if (fault)
 			disconnect(session, CLOSE_MS);
 		if (fault || !member(greeting, "password_of"))

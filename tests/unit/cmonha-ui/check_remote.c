@@ -78,6 +78,43 @@ START_TEST(an_endless_line_is_refused)
 }
 END_TEST
 
+/* Returns the line that has arrived at `channel`, and leaves it there. */
+static const char *
+peek(void)
+{
+	static char line[4096];
+	ssize_t length = recv(channel.in, line, sizeof(line) - 1, MSG_PEEK);
+
+	ck_assert_int_gt(length, 0);
+	line[length] = '\0';
+	return line;
+}
+
+START_TEST(only_the_owner_of_the_key_reads_a_message)
+{
+	AUTO(channel) other = channel_open(pair[1], pair[1]);
+	json_auto_t *offer = json_object(), *arrived = NULL;
+	json_auto_t *message =
+	    json_pack("{s:s, s:s}", "step", "check", "files", "top secret");
+
+	ck_assert(!channel_accept_key(&other, offer));
+	ck_assert_int_eq(channel_offer_key(&channel, offer), 0);
+	ck_assert(channel_accept_key(&other, offer));
+	ck_assert_int_eq(channel_send(&other, message), 0);
+	ck_assert(starts_with(peek(), CHANNEL_MARK "{\"step\":\"check\",\"sealed\":"));
+	ck_assert_ptr_null(strstr(peek(), "top secret"));
+	arrived = channel_receive(&channel, clock_now() + PATIENCE);
+	ck_assert(json_equal(arrived, message));
+
+	envelope_free(&channel.envelope);
+	ck_assert_int_eq(channel_send(&other, message), 0);
+	expect_no_message(EBADMSG);
+	ck_assert_int_eq(channel_offer_key(&channel, offer), 0);
+	ck_assert_int_eq(channel_send(&other, message), 0);
+	expect_no_message(EBADMSG);
+}
+END_TEST
+
 START_TEST(bytes_of_each_length_come_back)
 {
 	AUTO(text) bytes = {0}, back = {0};
@@ -318,6 +355,7 @@ unit_suite(void)
 	tcase_add_checked_fixture(lines, open_channel, close_channel);
 	tcase_add_test(lines, finds_a_message_in_pieces_after_a_banner);
 	tcase_add_test(lines, an_endless_line_is_refused);
+	tcase_add_test(lines, only_the_owner_of_the_key_reads_a_message);
 	tcase_add_loop_test(lines, bytes_of_each_length_come_back, 0, 7);
 	tcase_add_test(lines, a_peer_that_does_not_end_is_terminated);
 	tcase_add_loop_test(
