@@ -61,13 +61,15 @@ vrrp_version_check(
 	if (generated.version != 3 || *machine->root ||
 	    !vrrp_version_must_be_2(cluster))
 		return;
-	if (machine_has(machine, CLUSTER_FILE_APPLIED))
-		problem_warning(problems, place,
-		    FAULT ", so the other nodes drop its advertisements: upgrade "
-			  "cmonha-ui on all nodes, write " LINE
-			  ", and run \"cmonha-ui apply --cluster\"");
-	else
+	if (!machine_has(machine, CLUSTER_FILE_APPLIED)) {
 		problem_error(problems, place,
 		    FAULT ", as that of Ubuntu 22.04 does: write " LINE
 			  " for all nodes");
+		return;
+	}
+	problem_warning(
+	    problems, place, FAULT ", so the other nodes drop its advertisements");
+	problem_advise(problems, APPLIES_CLUSTER,
+	    "upgrade cmonha-ui on all nodes, write " LINE
+	    ", and run \"cmonha-ui apply --cluster\"");
 }

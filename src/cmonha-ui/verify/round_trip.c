@@ -74,6 +74,6 @@ verify_blame_round_trip(struct verification *verification)
 		return;
 	FOR_EACH_ITEM (finding, verification->findings)
 		if (finding_is_one_of(finding, SYMPTOMS))
-			member_set_string(finding, "remedy",
+			finding_advise(finding, APPLIES_NOTHING,
 			    "raise interval first, since the long round trip can cause this");
 }

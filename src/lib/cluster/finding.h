@@ -14,6 +14,9 @@
 /* These values are also the exit statuses of a monitoring plugin. */
 enum severity { SEVERITY_OK, SEVERITY_WARNING, SEVERITY_CRITICAL };
 
+/* Which apply a remedy advises. Following it blindly could spread the wrong file. */
+enum applies { APPLIES_NOTHING, APPLIES_NODE, APPLIES_CLUSTER };
+
 /* These remedies are also given outside the table. Each has its condition. */
 #define REMEDY_EDIT                                                                    \
 	"see \"cmonha-ui diff\", and if all nodes are to get that edit, run \"cmonha-ui apply --cluster\" on the same node, or without ssh \"cmonha-ui apply\" on each node"
@@ -37,6 +40,13 @@ const char *severity_name(enum severity severity);
  */
 json_t *finding_add(json_t *findings, const char *kind, const char *remedy,
     const char *format, ...) PRINTF_LIKE(4, 5);
+
+/*
+ * Replaces the remedy by one that differs from the row's in what it applies, and
+ * records that in the member `applies`.
+ */
+void finding_advise(json_t *finding, enum applies applies, const char *remedy);
+enum applies finding_applies(const json_t *finding);
 
 /*
  * Appends each finding of `others`, another program's list, whose kind `findings`

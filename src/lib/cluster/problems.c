@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "base/member.h"
-#include "cluster/finding.h"
 
 PRINTF_LIKE(4, 0)
 static void
@@ -75,6 +74,16 @@ problem_alert(struct problems *problems, struct place place, const char *kind,
 	finding_add(problems->findings, kind, NULL, "%s %s",
 	    member_string(advice, "place"), member_string(advice, "reason"));
 	json_array_remove(problems->findings, json_array_size(problems->findings) - 2);
+}
+
+void
+problem_advise(struct problems *problems, enum applies applies, const char *remedy)
+{
+	size_t last = json_array_size(problems->findings) - 1;
+
+	finding_advise(json_array_get(problems->findings, last), applies, remedy);
+	problems->lines.length -= strlen("\n");
+	text_addf(&problems->lines, ": %s\n", remedy);
 }
 
 void

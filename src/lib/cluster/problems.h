@@ -11,6 +11,7 @@
 #include <stddef.h>
 
 #include "base/text.h"
+#include "cluster/finding.h"
 
 struct problems {
 	const char *file;  /* as the operator named it; not owned, not switched */
@@ -54,6 +55,13 @@ int problem_warning(struct problems *problems, struct place place, const char *f
 /* A warning that monitoring hears of too, as a finding of that kind. */
 void problem_alert(struct problems *problems, struct place place, const char *kind,
     const char *format, ...) PRINTF_LIKE(4, 5);
+
+/*
+ * Gives the problem that was just added a remedy, to which a report on the cluster can
+ * add the node and a condition.
+ */
+void
+problem_advise(struct problems *problems, enum applies applies, const char *remedy);
 
 /* Moves all problems of `from`, about another file, to the end; frees `from`. */
 void problems_append(struct problems *problems, struct problems *from);

@@ -1,7 +1,6 @@
 /*
  * Completes a remedy by what its author could not know: on which node the reader must
- * follow it, and whether an apply would spread the wrong file. A remedy may come from a
- * node of another version, so this works on its words. This code is pure.
+ * follow it, and whether an apply would spread the wrong file. This code is pure.
  */
 #ifndef CMONHA_OVERVIEW_REMEDY_H
 #define CMONHA_OVERVIEW_REMEDY_H
@@ -19,7 +18,7 @@ void remedies_guard(json_t *list, const json_t *others, const char *self);
 
 /*
  * Returns a copy for a reader on any node, for json_decref(). If the finding names a
- * node, the text begins with that name, and so does the advice.
+ * node, the text begins with that name, and so does the remedy.
  */
 json_t *remedy_place(const json_t *finding);
 

@@ -96,7 +96,7 @@ static void
 collect(void)
 {
 	struct problems found = {.file = "f"};
-	AUTO(text) lines = {0};
+	AUTO(status_lines) lines = {0};
 
 	json_decref(status);
 	status = node_status_collect(
