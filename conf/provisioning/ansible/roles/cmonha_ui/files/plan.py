@@ -302,10 +302,10 @@ class Planner:
         elif request["certificate"] is not None or "certificate" in settings:
             given.update(certificate=SELF_SIGNED if request["certificate"] else "", key="")
         given.update(settings)
-        if not {**inherited, **given}.get("certificate"):
+        if "certificate" in inherited and not {**inherited, **given}["certificate"]:
             inherited.pop("shared_login", None)
-        elif not (self.sources and "certificate" in inherited):
-            # With its first certificate, HAProxy would begin to look for the web UIs at port 443.
+        if not (self.sources and "certificate" in inherited):
+            # The default forward leads to port 443. Without a certificate, version 0.17.0 also served port 80.
             if {port for host in self.members for port in host.fact("ports") or []} == {80}:
                 inherited.setdefault("forward", "81:80")
         ui = {**inherited, **given}

@@ -36,7 +36,7 @@ argument_specs:
         type: str
       cmonha_ui_ready_for_0_18:
         description:
-          - Confirms that you have done the step without which the package refuses to replace 0.17.0 or older.
+          - Confirms that you have done the firewall's step without which the package refuses to replace 0.17.0 or older.
           - The refusal gives the step, as does "Action needed" of 0.18.0 in NEWS.md. The role does not do it for you.
         type: bool
         default: false
@@ -46,7 +46,7 @@ argument_specs:
       cmonha_ui_forward:
         description:
           - The ports as LISTEN:PORT, or a list of them. False or an empty value stands for the usual ports.
-          - By default the cluster keeps its value. A new one gets C(81:80) if its web UIs listen on port 80 alone.
+          - By default the cluster keeps its value. Without one it gets C(81:80) if its web UIs listen on port 80 alone.
         type: raw
       cmonha_ui_follow:
         description:
@@ -56,7 +56,7 @@ argument_specs:
         type: raw
       cmonha_ui_certificate:
         description:
-          - C(self-signed), a PEM file on the control machine, or false or an empty string for no certificate.
+          - C(self-signed), a PEM file on the control machine, or false or an empty string for that of each node's web UI.
           - The file may be encrypted by ansible-vault. Run the play again after each renewal.
           - By default the cluster keeps what it has, and a new one gets C(self-signed).
         type: raw
@@ -69,7 +69,7 @@ argument_specs:
         elements: str
       cmonha_ui_shared_login:
         description:
-          - Whether users stay logged in when a node fails. It needs a certificate.
+          - Whether users stay logged in when a node fails.
           - By default the cluster keeps its value, and a new one with a certificate gets true.
           - It is a boolean, and an empty string counts as false.
         type: raw
