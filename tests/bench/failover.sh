@@ -10,7 +10,7 @@
 sample() {
 	local status=0
 	random_pause
-	PROBED=$(probe during --json --limit "$LIMIT" "${@:2}") || status=$?
+	PROBED=$(probe during --interval 15 --json --limit "$LIMIT" "${@:2}") || status=$?
 	[ "$status" -lt 2 ] || die "$1: the fault itself failed"
 	[ -n "$PROBED" ] || die "$1: no measurement"
 	PROBED_MS=$(sed -E 's/^\{"ms": ([0-9.]+|null).*/\1/' <<<"$PROBED")

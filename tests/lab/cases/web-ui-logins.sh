@@ -44,26 +44,17 @@ logs_in_elsewhere() {
 	is_logged_in || wrong "the return of cc1 has logged the user out"
 }
 
-# moves_cost MOST: four moves of the virtual IP cost at most so many logins.
-moves_cost() {
-	local logins=0
+moves_cost_no_login() {
 	logs_in_elsewhere
 	for _ in 1 2 3 4; do
 		move_address
-		is_logged_in || { logins=$((logins + 1)) && shows cc2; }
+		is_logged_in || wrong "the user is logged out"
 	done
-	[ "$logins" -le "$1" ] || wrong "$logins logins"
-}
-
-with_a_certificate() {
-	make_certificate
-	with_keys "$CERTIFICATE"
-	all_up
-	moves_cost 0
 }
 
 # The browser of the case before is still logged in, at cc2.
 earlier_logins_stay() {
+	make_certificate
 	with_keys "$CERTIFICATE" 'shared_login = yes'
 	all_up
 	gets '200 0' /single/v2/clusters -d "$DATA"
@@ -157,8 +148,7 @@ in_a_pool() {
 	all_well
 }
 
-t_run "without a certificate, four moves of the virtual IP cost one login at most" moves_cost 1
-t_run "with a certificate they cost none" with_a_certificate
+t_run "four moves of the virtual IP cost no login" moves_cost_no_login
 t_run "shared_login: browsers that were logged in before keep their plain session" earlier_logins_stay
 t_run "a login is made on every node" shared
 t_run "the login service is unprivileged, comes back when it is killed, and is removed" service_is_confined

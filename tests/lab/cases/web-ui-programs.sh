@@ -29,7 +29,6 @@ address_leads_to_the_leader() {
 	all_well
 }
 
-# Ports 443 and 80 are not redirected then, but port 9501 still is.
 verified_with_only_tcp_forwards() {
 	with_keys 'rpc_address = yes' 'forward = 81:443/tcp'
 	reaches_leader

@@ -54,7 +54,8 @@ failed_change() {
 other_ports() {
 	local node
 	for node in "${NODES[@]}"; do set_yaml "$node" http_port ' 8081'; done
-	wait_until 5 prints 'does not listen on port 80.*"forward = 81:443"' cc1 cmonha-ui status || wrong "$(node_exec cc1 cmonha-ui status)"
+	shows cc2
+	all_well
 	for node in "${NODES[@]}"; do set_yaml "$node" port ' 19051'; done
 	wait_until 5 prints 19051 cc1 ss -Hltn
 	exits 78 cc1 cmonha-ui apply
@@ -104,7 +105,6 @@ challenges_arrive() {
 	done
 }
 
-# Both need the certificate, with which HAProxy reads the requests.
 headers() {
 	local node
 	node_exec client curl -skf -m 5 -o /dev/null --http1.1 -H "Cookie: large=$(printf '%040000d' 0)" "$SITE/" || wrong "a cookie of 40 kB is refused"

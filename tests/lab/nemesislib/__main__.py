@@ -28,7 +28,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--no-follow", action="store_false", dest="follow",
                         help="only the leader's node gets users (default: the web UIs follow the leader)")
     parser.add_argument("--certificate", action="store_true",
-                        help="with a certificate and shared_login, and a browser that repeats its jobs")
+                        help="with a certificate and shared_login")
     parser.add_argument("--partial", action="store_true",
                         help="mostly long faults that take only some traffic of one node, and harmless differences")
     parser.add_argument("--s9s", choices=("password", "key"),
@@ -84,7 +84,7 @@ def main() -> int:
     print(f"nemesis: seed {seed}, {options.minutes:g} minutes, from round {options.round}")
     print("controllers:", *chosen, flush=True)
     rounds = options.given or (round_steps(seed, number, options.table) for number in itertools.count(options.round))
-    return main_loop(Run(seed, options.minutes, options.round, rounds, options.follow, options.certificate).whole())
+    return main_loop(Run(seed, options.minutes, options.round, rounds, options.follow).whole())
 
 
 if __name__ == "__main__":

@@ -306,7 +306,7 @@ RULES = {
     REVIVAL: f"{_within(REVIVAL)} a check that hangs, or whose xinetd is killed, answers again by itself",
     RELIEF: f"{_within(RELIEF)} users are served again although a node still loses some of its traffic",
     "stays": "harmless differences between the nodes cause no move of the VIP, no exclusion and no restart",
-    "once": "whatever is broken, no controller gets a job twice; with --certificate the browser repeats it meanwhile",
+    "once": "whatever is broken, no controller gets a job twice, although the browser repeats it",
     "own user": "whatever is broken, no job is started or answered as that of the person who was logged in before",
     "crashes": "no dump, no sanitizer's or kernel's word of one; no process ends on a node that was left alone",
     "leaks": "in calm times neither descriptors nor memory nor processes of ours grow",

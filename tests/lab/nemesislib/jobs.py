@@ -20,12 +20,11 @@ FRESH = 1000.0  # ms
 
 
 class Operators(Browser):
-    """With `repeats` the browser retries a job whose connection breaks, as Chromium does."""
+    """The browser retries a job whose connection breaks, as Chromium does."""
 
-    def __init__(self, history: History, repeats: bool) -> None:
+    def __init__(self, history: History) -> None:
         super().__init__()
         self._history = history
-        self._repeats = repeats
         self._numbers = itertools.count(1)
 
     async def work(self) -> None:
@@ -59,7 +58,7 @@ class Operators(Browser):
     async def _start(self, name: str) -> Job:
         start, title, cookies = now(), f"{name}-{next(self._numbers)}", self._cookies()
         body = {"operation": "createJobInstance", "title": title, "takes": TAKES}
-        for tries in range(1, 3 if self._repeats else 2):
+        for tries in (1, 2):
             try:
                 async with asyncio.timeout(WITHIN), self._connection() as connection:
                     _keep_alive(connection[1].get_extra_info("socket"))

@@ -29,12 +29,10 @@ PRINTED = 3  # violations of a rule printed with what happened around them
 class Run:
     """One run of the nemesis on the lab that is up."""
 
-    def __init__(self, seed: str, minutes: float, first_round: int, rounds: Iterable[list[Step]], follow: bool,
-                 certificate: bool) -> None:
+    def __init__(self, seed: str, minutes: float, first_round: int, rounds: Iterable[list[Step]], follow: bool) -> None:
         self.seed = seed
         self.rounds = rounds
         self.follow = follow
-        self.certificate = certificate
         self.minutes = minutes
         self.number = first_round
         self.history = History()
@@ -71,7 +69,7 @@ class Run:
         if not self.follow:
             return [*asking, client.stay(self.history)]
         person = user.User(self.history)
-        operators = jobs.Operators(self.history, repeats=self.certificate)
+        operators = jobs.Operators(self.history)
         return [*asking, client.ask_on(user.QUESTION, self.history, person.ask), person.stay(), operators.work()]
 
     async def _rounds(self) -> None:
