@@ -115,5 +115,5 @@ exits 0 cc1 cmonha-ui remove
 did cc1 stop "$all" disable "$all"
 is_not "the virtual IP leaves cc1" holds cc1
 exits 0 cc1 systemctl is-active cmon
-exits 0 cc1 find /etc/cmonha-ui /etc/systemd/system /var/lib/cmonha-ui ! -type d ! -name cmon.service ! -name lock
-is "only the cluster file and the chosen passwords are left" test "$(sort out | xargs)" = "$CONF /etc/cmonha-ui/stats.passwords"
+exits 0 cc1 find /etc/cmonha-ui /etc/systemd/system /var/lib/cmonha-ui ! -type d ! -name cmon.service ! -name lock ! -path '*/events/*' ! -name 's9s-*'
+is "beside the records, only the cluster file and the passwords are left" test "$(sort out | xargs)" = "$CONF /etc/cmonha-ui/stats.passwords"

@@ -50,10 +50,11 @@ int apply_differences(const struct machine *machine, const struct plan *plan,
     difference_report *report, void *context);
 
 /*
- * Stops the services and removes all that apply_plan() created, except the cluster file
- * and the administrator's templates. Files that were saved are restored. What cannot be
- * removed is left after a message, and all else is removed. APPLY_INCOMPLETE if a
- * service or a file is left, which the line in /etc/services is not.
+ * Stops the services, deletes the generated files, and restores those that were saved.
+ * The administrator's files, the passwords, the history and the records of s9s logins
+ * stay until a purge. What cannot be removed is left after a message, and all else is
+ * removed. APPLY_INCOMPLETE if a service or a file is left, which the line in
+ * /etc/services is not.
  * Unless it is NULL, `is_web_ui_restored` tells whether the web UI is known to do
  * without the leader port.
  */

@@ -24,6 +24,8 @@
 #define EVENT_LOG_DIRECTORY STATE_DIRECTORY "/events"
 #define EVENT_LOG_WATCHER   EVENT_LOG_DIRECTORY "/watcher"
 #define EVENT_LOG_COMMANDS  EVENT_LOG_DIRECTORY "/commands"
+/* This file exists once this node has been part of a running cluster. */
+#define JOINED_FILE EVENT_LOG_DIRECTORY "/served"
 /* The history service owns these two directories. */
 #define RECORDS_DIRECTORY         EVENT_LOG_DIRECTORY "/days"
 #define HISTORY_RUNTIME_DIRECTORY RUNTIME_DIRECTORY "/history"

@@ -108,7 +108,7 @@ START_TEST(foreign_file_is_saved)
 	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	scratch_expect("root/etc/xinetd.d/cmonhachk", RECIPE);
 	ck_assert_int_eq(scratch_mode("root/etc/xinetd.d/cmonhachk"), 0640);
-	applied_expect_as_before(before);
+	applied_expect_removed(before);
 }
 END_TEST
 
@@ -123,7 +123,7 @@ START_TEST(foreign_file_is_restored_last)
 	applied_apply(SYSTEMD, "cc1");
 	ck_assert(!scratch_has("root/etc/xinetd.d/cmonhachk"));
 	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
-	applied_expect_as_before(before);
+	applied_expect_removed(before);
 }
 END_TEST
 
@@ -159,7 +159,7 @@ START_TEST(template_without_mark)
 	applied_apply(XINETD, "cc1");
 	applied_apply(WITH("[check]\nserver = xinetd\nport = 9202\n"), "cc1");
 	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
-	applied_expect_as_before(before);
+	applied_expect_removed(before);
 }
 END_TEST
 

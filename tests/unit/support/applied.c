@@ -80,3 +80,10 @@ applied_expect_as_before(char *before)
 	rmdir(scratch_path("root/var/lib/cmonha-ui/before"));
 	scratch_expect_tree("root", before);
 }
+
+void
+applied_expect_removed(char *before)
+{
+	unlink(scratch_path("root" PASSWORDS_FILE));
+	applied_expect_as_before(before);
+}
