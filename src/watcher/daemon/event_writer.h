@@ -10,9 +10,6 @@
 
 #include "host/event_log.h"
 
-/* This file exists once this node has been part of a running cluster. */
-#define JOINED_FILE EVENT_LOG_DIRECTORY "/served"
-
 /* Starts the thread. If that fails, an error is logged and no events are written. */
 void event_writer_start(void);
 

@@ -13,7 +13,7 @@ is_gone() {
 	! vip_holders | grep -qx "$node" || wrong "the VIP is still there"
 	node_exec "$node" systemctl list-units --all --no-legend 'cmonha-ui*' | grep . && wrong "a unit is left"
 	node_exec "$node" sh -c 'find /etc/systemd /etc/cmonha-ui /var/lib/cmonha-ui /run/cmonha-ui -name "*cmonha*" -o -type f' 2>/dev/null |
-		grep -vx -e /etc/cmonha-ui -e /etc/cmonha-ui/cluster.conf | grep cmonha && wrong "a file is left"
+		grep -vxE '/etc/cmonha-ui(/cluster.conf|/stats.passwords)?|/var/lib/cmonha-ui(/events/.*|/s9s-.*)?' | grep cmonha && wrong "a file is left"
 	return 0
 }
 
@@ -21,11 +21,14 @@ is_gone() {
 erased() {
 	make_leader cc2
 	page cc2
+	exits 0 cc3 sh -ec 'cmonha-ui drain --force --reason before-the-erase; cmonha-ui undrain'
+	node_exec cc3 cat /etc/cmonha-ui/stats.passwords >"$LAB_RUN/passwords"
 	node_exec cc3 dnf -y remove cmonha-ui >"$LAB_RUN/erase.log" 2>&1 || wrong "$(tail -n 15 "$LAB_RUN/erase.log")"
 	grep -qF "$ELECTABLE" "$LAB_RUN/erase.log" || wrong "dnf does not warn that the controller could be elected"
 	! grep -vF "$ELECTABLE" "$LAB_RUN/erase.log" | grep -iE 'scriptlet failed|warning|error' || wrong "dnf reports more than that"
 	node_exec cc3 sh -c '! rpm -q cmonha-ui haproxy keepalived' >/dev/null || wrong "a package is left"
 	is_gone cc3
+	exits 0 cc3 grep -q before-the-erase /var/lib/cmonha-ui/events/commands
 	diff <(grep -E '^[0-9a-f]{32}  etc/services$' "$LAB_RUN/before.cc3") <(snapshot cc3 | grep -E '^[0-9a-f]{32}  etc/services$') ||
 		wrong "/etc/services is not as before"
 	page_of_leader || wrong "the other nodes do not serve"
@@ -36,6 +39,8 @@ installed_again() {
 	node_exec cc3 cmp /etc/cmonha-ui/cluster.conf - <"$LAB_RUN/cluster.conf" || wrong "the cluster file was not kept"
 	node_exec cc3 dnf -y install cmonha-ui >"$LAB_RUN/install.log" 2>&1 || wrong "$(tail -n 15 "$LAB_RUN/install.log")"
 	wait_until 15 node_exec cc3 cmonha-ui status || wrong "$(tail -n 15 "$LAB_RUN/install.log")"
+	node_exec cc3 cmp /etc/cmonha-ui/stats.passwords - <"$LAB_RUN/passwords" || wrong "the passwords were not kept"
+	wait_until 15 prints before-the-erase cc3 cmonha-ui history || wrong "the history is not shown again"
 	node_exec cc3 rpm -V cmonha-ui || wrong "rpm -V reports a difference"
 }
 
@@ -60,10 +65,12 @@ erased_everywhere() {
 		node_exec "$node" sh -c "$(example_in conf/man/cmonha-ui.7.md Uninstall 1 | grep ^dnf) -y" >"$LAB_RUN/erase.log" 2>&1 ||
 			wrong "$node: $(tail -n 15 "$LAB_RUN/erase.log")"
 		is_gone "$node"
+		exits 0 "$node" sh -c "$(example_in conf/man/cmonha-ui.7.md Uninstall 2)"
+		exits 1 "$node" test -e /etc/cmonha-ui -o -e /var/lib/cmonha-ui
 	done
 }
 
-t_run "erased with HAProxy and keepalived: nothing is left but the cluster file" erased
+t_run "erased with HAProxy and keepalived: only the cluster file, the passwords and the history are left" erased
 t_run "installed again with the kept cluster file: it serves" installed_again
 t_run "erased while another instance holds the lock: the services are stopped" erased_while_locked
 t_run "erased on the other nodes" erased_everywhere

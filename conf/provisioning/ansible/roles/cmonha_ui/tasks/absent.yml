@@ -35,7 +35,7 @@
     lock_timeout: 300
   when: __cmonha_ui_plan.manager == 'dnf'
 
-- name: Delete the repository, the configuration and the copies of private keys
+- name: Delete the repository, the configuration, the history and the copies of private keys
   ansible.builtin.file:
     path: '{{ item }}'
     state: absent
@@ -44,4 +44,5 @@
     __cmonha_ui_leftovers:
       apt: [/etc/apt/sources.list.d/cmonha-ui.sources, /etc/apt/keyrings/cmonha-ui.asc]
       dnf: [/etc/yum.repos.d/cmonha-ui.repo, /etc/pki/rpm-gpg/RPM-GPG-KEY-cmonha-ui, /etc/cmonha-ui, /var/lib/cmonha-ui/replaced,
-            '{{ __cmonha_ui_trial_file }}']
+            /var/lib/cmonha-ui/events, /var/lib/cmonha-ui/s9s-refusal-1, /var/lib/cmonha-ui/s9s-others.json,
+            /var/lib/cmonha-ui/s9s-accepted, '{{ __cmonha_ui_trial_file }}']
