@@ -13,8 +13,8 @@
  *    subnet of the virtual IP need not be able to connect, unless it once could.
  * 4. If a node fails that has the virtual IP, that has connected to it, or that finds
  *    no holder, there is an outage. The same holds if two nodes cannot connect. A node
- *    that does not hear most of the others may be cut off, so its failure does not
- *    count here.
+ *    that does not hear most of the others may be cut off, so its failure counts only
+ *    if it is a holder: it may also be the last node that runs.
  * 5. If most nodes were down or cut off, there was an outage. This becomes known when
  *    they return.
  * 6. Otherwise the result is unknown.
@@ -49,7 +49,7 @@ enum span_result {
 	SPAN_UNREACHABLE,
 	/* The node cannot connect, but nothing suggests that users cannot. */
 	SPAN_BARRED,
-	/* The request failed on a node that may itself have been cut off. */
+	/* The request failed on a node that is no holder, and may have been cut off. */
 	SPAN_ISOLATED,
 	SPAN_DOWN,
 	/* The archive had no room for some spans of this time. */

@@ -269,6 +269,8 @@ run_turn(void)
 
 	measurement.samples.is_balanced =
 	    cluster_is_balanced(&measurement.applied->cluster);
+	measurement.samples.balances =
+	    cluster_balances(&measurement.applied->cluster, measurement.applied->self);
 	if (measurement.samples.is_balanced)
 		requests_choose_proxy(requests);
 	measurement.sampled = clock_now();

@@ -8,7 +8,7 @@
 static struct samples samples;
 static struct node_report reports[3];
 static clock_ms_t now;
-static bool leader_hangs;
+static bool leader_hangs, holds;
 static int web_ui;
 
 /* Takes a sample in each of so many seconds. */
@@ -16,7 +16,7 @@ static void
 run(int seconds, enum outcome outcome)
 {
 	for (; seconds > 0; seconds--, now += 1000) {
-		struct sample *sample = samples_take(&samples, now, false);
+		struct sample *sample = samples_take(&samples, now, holds);
 
 		sample->outcome = outcome;
 		sample->ended = reports[1].replied = now;
@@ -35,7 +35,7 @@ set_up(void)
 	    .has_answered = true, .holds = true, .leads = true, .data = DATA_YES};
 	reports[1] = reports[2] =
 	    (struct node_report){.has_answered = true, .data = DATA_NO};
-	leader_hangs = false;
+	leader_hangs = holds = false;
 	web_ui = -1;
 	now = START;
 	run(3, OUTCOME_ANSWERED);
@@ -104,6 +104,27 @@ START_TEST(a_node_that_hears_nobody_says_so)
 	reports[0] = reports[1] = (struct node_report){0};
 	run(4, OUTCOME_NOT_CONNECTED);
 	expect("passed 0-3, isolated 3-7");
+}
+END_TEST
+
+START_TEST(a_survivor_counts_from_the_loss_and_while_it_has_the_address)
+{
+	reports[0] = reports[1] = (struct node_report){0};
+	run(3, OUTCOME_NOT_CONNECTED);
+	holds = true;
+	run(4, OUTCOME_FAILED);
+	holds = false;
+	run(2, OUTCOME_NOT_CONNECTED);
+	expect("passed 0-3, failed 3-10, isolated 10-12");
+}
+END_TEST
+
+START_TEST(a_surviving_proxy_behind_a_load_balancer_is_a_holder)
+{
+	samples.is_balanced = samples.balances = true;
+	reports[0] = reports[1] = (struct node_report){0};
+	run(4, OUTCOME_NOT_CONNECTED);
+	expect("passed 0-3, failed 3-7");
 }
 END_TEST
 
@@ -203,6 +224,9 @@ unit_suite(void)
 	tcase_add_test(cases, silence_is_not_excused_for_ever);
 	tcase_add_test(cases, a_closed_port_is_an_objection);
 	tcase_add_test(cases, a_node_that_hears_nobody_says_so);
+	tcase_add_test(
+	    cases, a_survivor_counts_from_the_loss_and_while_it_has_the_address);
+	tcase_add_test(cases, a_surviving_proxy_behind_a_load_balancer_is_a_holder);
 	tcase_add_test(cases, a_pause_is_not_vouched_for);
 	tcase_add_test(cases, a_failed_request_is_an_objection);
 	tcase_add_test(cases, a_node_on_the_link_objects_after_a_restart_too);
