@@ -16,7 +16,7 @@
  *	served_since_ms  when users were last served again
  *	unserved_since_ms  when the ongoing outage began; or 0
  *	outages          a flat array: the begin and the end of each
- *	planned          the same for the outages that planned work has caused
+ *	planned          the same for the outages that a drained node has caused
  *	unknown          the same for the times that no node has measured
  *	overflows        the beginning of each day that has lost records
  *	nodes            see lanes.h

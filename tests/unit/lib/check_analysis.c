@@ -191,6 +191,22 @@ START_TEST(a_drain_does_not_excuse_another_node)
 }
 END_TEST
 
+START_TEST(a_drain_does_not_excuse_what_merely_follows_it)
+{
+	json_auto_t *analysis = NULL;
+
+	add(1000, "cc3", "drain", "cc3", "'duration_ms':60000,'author':'root'");
+	add(1020, "cc2", "outage", NULL, "'duration_ms':17000,'causes':['no-server']");
+	add(2000, "cc1", "drain", "cc1", "'duration_ms':60000,'author':'root'");
+	add(2001, "cc2", "address-taken", "cc2", "");
+	add(2005, "cc2", "apply", "cc2", "'author':'root','generation':2");
+	add(2020, "cc2", "outage", NULL, "'duration_ms':15000");
+	analysis = make();
+	ck_assert_uint_eq(json_array_size(member(analysis, "outages")), 4);
+	ck_assert_uint_eq(json_array_size(member(analysis, "planned")), 0);
+}
+END_TEST
+
 START_TEST(a_node_that_is_cut_off_is_not_believed)
 {
 	add(1000, "cc3", "node-lost", "cc1", "");
@@ -332,7 +348,7 @@ START_TEST(an_apply_causes_only_an_outage_that_follows_it)
 	add(1008, "cc2", "outage", NULL, "'duration_ms':8000");
 	add(2005, "cc1", "apply", "cc1", "'author':'root','generation':3");
 	add(2008, "cc2", "outage", NULL, "'duration_ms':8000");
-	expect("1000 [8 s (planned)] cc1 applied generation 2, by root\n"
+	expect("1000 [8 s] cc1 applied generation 2, by root\n"
 	       "2000 [8 s] nobody was served\n");
 }
 END_TEST
@@ -499,6 +515,7 @@ unit_suite(void)
 	tcase_add_test(cases, a_night);
 	tcase_add_test(cases, a_drain_and_its_reboot_are_one);
 	tcase_add_loop_test(cases, a_drain_does_not_excuse_another_node, 0, 2);
+	tcase_add_test(cases, a_drain_does_not_excuse_what_merely_follows_it);
 	tcase_add_test(cases, a_node_that_is_cut_off_is_not_believed);
 	tcase_add_loop_test(cases, all_nodes_were_down, 0, 2);
 	tcase_add_test(cases, outages_in_quick_succession_stay_apart);
