@@ -28,7 +28,7 @@ show(const struct timeline *timeline)
 	AUTO(text) printed = {0}, page = {0};
 
 	assert(found && percent >= 0 && percent <= 100);
-	history_text_add(&printed, found);
+	history_text_add(&printed, found, true);
 	history_section_add(&page, three_nodes(), NULL, &view);
 	assert_harmless(&printed, &page);
 }

@@ -82,7 +82,8 @@ list_overflowed_days(const struct review *review)
 	char stamp[CLOCK_STAMP_MAX];
 
 	FOR_EACH_ITEM (day, member(review->analysis, "overflows"))
-		if (json_integer_value(day) + DAY_MS > review->since)
+		if (json_integer_value(day) + DAY_MS > review->since &&
+		    json_integer_value(day) < review->until)
 			json_array_append_new(
 			    days, json_string(clock_format_as(
 				      json_integer_value(day) / 1000, "%F", stamp)));
@@ -208,18 +209,16 @@ availability_list_incidents(const struct review *review, size_t most)
 
 	for (size_t i = json_array_size(all);
 	     i-- > 0 && json_array_size(list) < most;) {
-		json_t *incident = json_array_get(all, i), *copy;
+		json_t *incident = json_array_get(all, i);
 
 		if (member_integer(incident, "began_ms") < review->since &&
 		    member_integer(incident, "outage_began_ms") +
 			    member_integer(incident, "waited_ms") <=
 			review->since)
 			continue;
-		copy = json_copy(incident);
-		member_set_bool(copy, "ongoing", false);
-		json_array_insert_new(list, 0, copy);
+		json_array_insert_new(list, 0, json_copy(incident));
 	}
-	if (unserved && review->since <= review->until)
+	if (unserved && unserved < review->until && review->since <= review->until)
 		add_ongoing(list, review, unserved);
 	return list;
 }

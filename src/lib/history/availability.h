@@ -55,10 +55,7 @@ void availability_add_outages(struct text *text, const json_t *availability);
  */
 void availability_add_gaps(struct text *text, const json_t *availability);
 
-/*
- * Returns a new array of the period's latest `most` incidents, each with the member
- * `ongoing`.
- */
+/* Returns a new array of the period's latest `most` incidents. */
 json_t *availability_list_incidents(const struct review *review, size_t most);
 
 /* Appends the downtime of an incident: "6 s", "5 s (planned)", "none" or "unknown". */

@@ -21,6 +21,7 @@ struct incident {
 	int subject;                 /* the node that the cause happened to */
 	bool was_leader, was_holder; /* that node's roles before the incident */
 	bool is_planned;
+	bool is_ongoing;    /* the outage lasts beyond the end of the timeline */
 	bool is_unmeasured; /* an outage could have gone unseen */
 	struct move leader, holder;
 	node_set lost, away_before;
@@ -30,7 +31,7 @@ struct incident {
 
 /*
  * Returns {began_ms, waited_ms, outage_began_ms, planned, cause, leader, virtual_ip,
- * whole_ms, text} for json_decref(), as cmonha-ui(8) documents it.
+ * whole_ms, ongoing, text} for json_decref(), as cmonha-ui(8) documents it.
  */
 json_t *
 incident_describe(const struct incident *incident, const struct timeline *timeline);

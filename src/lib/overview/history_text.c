@@ -45,7 +45,7 @@ add_events(struct text *text, const json_t *events)
 }
 
 static void
-add_availability(struct text *text, const json_t *availability)
+add_availability(struct text *text, const json_t *availability, bool names_end)
 {
 	json_int_t known = member_integer(availability, "known_since_ms");
 	char stamp[CLOCK_STAMP_MAX];
@@ -55,15 +55,20 @@ add_availability(struct text *text, const json_t *availability)
 		    text, "The availability is unknown: this period has no records.\n");
 		return;
 	}
-	text_addf(text, "Since %s: available ", clock_format(known / 1000, stamp));
+	text_addf(text, "Since %s", clock_format(known / 1000, stamp));
+	if (names_end)
+		text_addf(
+		    text, ", until %s", format_time(availability, "until_ms", stamp));
+	text_addf(text, ": available ");
 	availability_add_percent(text, availability);
 	text_addf(text, ", ");
 	availability_add_outages(text, availability);
 	text_addf(text, "\n");
 	if (known > member_integer(availability, "since_ms"))
 		text_addf(text,
-		    "The time from %s until then is unknown: it has no records.\n",
-		    format_time(availability, "since_ms", stamp));
+		    "The time from %s until %s is unknown: it has no records.\n",
+		    format_time(availability, "since_ms", stamp),
+		    names_end ? "that beginning" : "then");
 	availability_add_gaps(text, availability);
 }
 
@@ -85,7 +90,7 @@ add_incidents(struct text *text, const json_t *incidents)
 }
 
 void
-history_text_add(struct text *text, const json_t *found)
+history_text_add(struct text *text, const json_t *found, bool names_end)
 {
 	if (member(found, "events"))
 		add_events(text, member(found, "events"));
@@ -95,6 +100,6 @@ history_text_add(struct text *text, const json_t *found)
 		    member_string(node, "node"), member_string(node, "fault"));
 	if (member(found, "events"))
 		text_addf(text, "\n");
-	add_availability(text, member(found, "availability"));
+	add_availability(text, member(found, "availability"), names_end);
 	add_incidents(text, member(found, "incidents"));
 }

@@ -8,8 +8,8 @@
 
 /*
  * Appends the events, if `found` has that member; a line for each missing node; the
- * availability; and the incidents.
+ * availability, with the end of its period if `names_end`; and the incidents.
  */
-void history_text_add(struct text *text, const json_t *found);
+void history_text_add(struct text *text, const json_t *found, bool names_end);
 
 #endif

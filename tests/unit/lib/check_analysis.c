@@ -478,6 +478,54 @@ START_TEST(a_period_lists_only_the_incidents_that_reach_into_it)
 }
 END_TEST
 
+/* cc1 is drained at second 900, and its reboot ends the service from 1000 to 1006. */
+START_TEST(nothing_after_the_end_is_told)
+{
+	static const struct {
+		int second;
+		const char *wait, *text;
+		int planned;
+	} ends[] = {
+	    {950, "none (planned)", "cc1 was drained by root; still degraded", 0},
+	    {1000, "none (planned)", "cc1 was drained by root; still degraded", 0},
+	    {1004, "4 s so far",
+		"cc1 was drained by root; then cc1 was down; virtual IP cc1 -> cc2; "
+		"downtime from 1970-01-01 00:16:40 UTC; still degraded",
+		4000},
+	    {1200, "6 s (planned)",
+		"cc1 was drained by root; then cc1 was down; leader cc1 -> cc2; virtual IP cc1 -> cc2; "
+		"downtime from 1970-01-01 00:16:40 UTC; still degraded",
+		6000},
+	};
+	struct review review = {.until = ends[_i].second * INT64_C(1000)};
+	json_auto_t *analysis = NULL, *list = NULL, *total = NULL, *listed = NULL;
+	AUTO(timeline) timeline = {0};
+	AUTO(text) wait = {0};
+
+	add(900, "cc1", "drain", "cc1", "'duration_ms':600000,'author':'root'");
+	lose_cc1(1000);
+	boot(1300, "cc1", "cc2");
+	add(2013, "cc2", "outage", NULL, "'duration_ms':13000");
+	timeline = merge();
+	timeline.end = review.until;
+	analysis = analysis_make(&timeline, &cluster, 0, review.until, SIZE_MAX);
+	review.analysis = analysis;
+	list = availability_list_incidents(&review, SIZE_MAX);
+	total = availability_make(&review);
+	listed = timeline_list(&timeline, 0);
+	ck_assert_uint_eq(json_array_size(list), 1);
+	availability_add_wait(&wait, json_array_get(list, 0));
+	ck_assert_str_eq(wait.data, ends[_i].wait);
+	ck_assert_str_eq(member_string(json_array_get(list, 0), "text"), ends[_i].text);
+	ck_assert_int_eq(member_integer(total, "outage_ms"), ends[_i].planned);
+	ck_assert_int_eq(member_integer(total, "planned_ms"), ends[_i].planned);
+	ck_assert_int_lt(
+	    member_integer(
+		json_array_get(listed, json_array_size(listed) - 1), "time_ms"),
+	    review.until);
+}
+END_TEST
+
 START_TEST(a_drain_interrupts_no_service_and_its_end_is_awaited)
 {
 	json_auto_t *analysis = NULL;
@@ -539,6 +587,7 @@ unit_suite(void)
 	tcase_add_test(cases, a_failure_during_a_planned_reboot_is_not_planned);
 	tcase_add_test(cases, each_incomplete_day_of_the_period_is_named_once);
 	tcase_add_test(cases, a_period_lists_only_the_incidents_that_reach_into_it);
+	tcase_add_loop_test(cases, nothing_after_the_end_is_told, 0, 4);
 	tcase_add_test(cases, a_drain_interrupts_no_service_and_its_end_is_awaited);
 	tcase_add_test(cases, a_lost_proxy_has_an_unknown_cost_unless_it_was_drained);
 	suite_add_tcase(suite, cases);
