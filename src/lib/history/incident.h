@@ -33,7 +33,6 @@ struct incident {
  * Returns {began_ms, waited_ms, outage_began_ms, planned, cause, leader, virtual_ip,
  * whole_ms, ongoing, text} for json_decref(), as cmonha-ui(8) documents it.
  */
-json_t *
-incident_describe(const struct incident *incident, const struct timeline *timeline);
+json_t *incident_describe(const struct incident *incident, const struct names *names);
 
 #endif

@@ -26,7 +26,7 @@ correct_outages(struct timeline *timeline)
 {
 	AUTO_FREE struct service *services =
 	    allocate((timeline->count + 1) * sizeof(*services));
-	int64_t served[TIMELINE_NAMES_MAX] = {0};
+	int64_t served[SLOTS] = {0};
 	size_t count = 0, next = 0;
 
 	FOR_EACH_IN (event, timeline)
@@ -48,7 +48,7 @@ correct_outages(struct timeline *timeline)
 
 			*until = MAX(*until, services[next].until);
 		}
-		for (int i = 0; i < timeline->name_count; i++)
+		for (int i = 0; i < timeline->names.slots; i++)
 			last = i == event->observer ? last : MAX(last, served[i]);
 		if (last && (!event->duration || event->time - last < event->duration))
 			event->duration = event->time - last;
@@ -162,7 +162,7 @@ inferred_add_spans(struct timeline *timeline)
 		if (event->kind != EVENT_OUTAGE)
 			continue;
 		if (event->time > measured_since || !event->is_inferred) {
-			for (span.observer = 0; span.observer < timeline->name_count;
+			for (span.observer = 0; span.observer < timeline->names.slots;
 			     span.observer++)
 				if (event->seen_by & NODE_BIT(span.observer))
 					spans_add(&timeline->spans, &span);

@@ -13,46 +13,100 @@ lane_name(enum lane lane)
 	return names[lane];
 }
 
+static bool
+is_during(const struct name *name, const struct event *event)
+{
+	return name->since <= event->time && event->time < name->until;
+}
+
 /* A proxy may have taken users since before the oldest record that is kept. */
 static bool
-begins_out(const struct timeline *timeline, int node)
+begins_out(const struct timeline *timeline, const struct name *name)
 {
 	FOR_EACH_IN (event, timeline) {
+		bool is_own = event->node == name->slot && is_during(name, event);
+
 		if (event->kind == EVENT_ADDRESS_TAKEN ||
 		    event->kind == EVENT_ADDRESS_RELEASED)
 			return true;
-		if (event->node == node && event->kind == EVENT_STARTED)
+		if (is_own && event->kind == EVENT_STARTED)
 			return true;
-		if (event->node == node &&
+		if (is_own &&
 		    (event->kind == EVENT_PROXY_OUT || event->kind == EVENT_NODE_LOST))
 			break;
 	}
 	return false;
 }
 
+static void
+forget(struct lanes *lanes, int slot)
+{
+	node_set *sets[] = {&lanes->listed, &lanes->met, &lanes->holding,
+	    &lanes->taking, &lanes->drained, &lanes->away};
+
+	FOR_EACH_OF (set, sets)
+		**set &= ~NODE_BIT(slot);
+	FOR_EACH_OF (node, lanes->nodes) {
+		node->unseen_by &= ~NODE_BIT(slot);
+		node->missed_by &= ~NODE_BIT(slot);
+	}
+	FOR_EACH_OF (spans, lanes->nodes[slot].spans)
+		json_decref(*spans);
+	lanes->has_leader &= lanes->leader != slot;
+	lanes->leader = lanes->leader == slot ? NOBODY : lanes->leader;
+	lanes->holder = lanes->holder == slot ? NOBODY : lanes->holder;
+}
+
+static void
+admit(struct lanes *lanes, const struct name *name)
+{
+	const struct node *in_file = cluster_node(lanes->cluster, name->text);
+	struct lane_node *node = &lanes->nodes[name->slot];
+
+	forget(lanes, name->slot);
+	*node = (struct lane_node){.name = name};
+	FOR_EACH_OF (spans, node->spans)
+		*spans = json_array();
+	if (!lanes->cluster->node_count || in_file)
+		lanes->listed |= NODE_BIT(name->slot);
+	if (cluster_balances(lanes->cluster, in_file) &&
+	    !begins_out(lanes->timeline, name))
+		lanes->taking |= NODE_BIT(name->slot);
+	FOR_EACH_IN (event, lanes->timeline) {
+		if (!is_during(name, event))
+			continue;
+		if (event->kind == EVENT_REMOVED && event->node == name->slot)
+			lanes->listed |= NODE_BIT(name->slot);
+		if (!node->first && event->kind < EVENT_DRAIN &&
+		    event->observer == name->slot)
+			node->first = event->time;
+	}
+}
+
+void
+lanes_admit(struct lanes *lanes, int64_t time)
+{
+	if (time < lanes->next_admission)
+		return;
+	lanes->next_admission = INT64_MAX;
+	FOR_EACH_IN (name, &lanes->timeline->names)
+		if (name->since > time)
+			lanes->next_admission = MIN(lanes->next_admission, name->since);
+		else if (time < name->until && lanes->nodes[name->slot].name != name)
+			admit(lanes, name);
+}
+
 void
 lanes_begin(struct lanes *lanes, const struct timeline *timeline,
     const struct cluster *cluster, int64_t since)
 {
-	*lanes = (struct lanes){
-	    .timeline = timeline, .since = since, .leader = NOBODY, .holder = NOBODY};
-	for (int i = 0; i < timeline->name_count; i++) {
-		if (!cluster->node_count || cluster_node(cluster, timeline->names[i]))
-			lanes->listed |= NODE_BIT(i);
-		if (cluster_balances(
-			cluster, cluster_node(cluster, timeline->names[i])) &&
-		    !begins_out(timeline, i))
-			lanes->taking |= NODE_BIT(i);
-		FOR_EACH_OF (spans, lanes->nodes[i].spans)
-			*spans = json_array();
-	}
-	FOR_EACH_IN (event, timeline)
-		if (event->kind == EVENT_REMOVED && event->node != NOBODY)
-			lanes->listed |= NODE_BIT(event->node);
-	for (size_t i = timeline->count; i-- > 0;)
-		if (timeline->at[i].kind < EVENT_DRAIN)
-			lanes->nodes[timeline->at[i].observer].first =
-			    timeline->at[i].time;
+	*lanes = (struct lanes){.timeline = timeline,
+	    .cluster = cluster,
+	    .since = since,
+	    .next_admission = INT64_MIN,
+	    .leader = NOBODY,
+	    .holder = NOBODY};
+	lanes_admit(lanes, INT64_MIN);
 }
 
 static void
@@ -92,7 +146,7 @@ lanes_expire(struct lanes *lanes, int64_t time)
 {
 	int next = NOBODY;
 
-	for (int i = 0; lanes->drained && i < lanes->timeline->name_count; i++)
+	for (int i = 0; lanes->drained && i < lanes->timeline->names.slots; i++)
 		if (lanes->drained & NODE_BIT(i) && lanes->nodes[i].drain_end <= time) {
 			next = i;
 			time = lanes->nodes[i].drain_end;
@@ -138,7 +192,7 @@ find_running(struct lanes *lanes, int64_t time)
 		if (span->result < SPAN_ISOLATED)
 			node->measured_until = MAX(node->measured_until, span->end);
 	}
-	for (int i = 0; i < lanes->timeline->name_count; i++)
+	for (int i = 0; i < lanes->timeline->names.slots; i++)
 		if (lanes->nodes[i].measured_until > time)
 			running |= NODE_BIT(i);
 	return running;
@@ -194,7 +248,7 @@ follow_start(struct lanes *lanes, const struct event *event)
 	/*
 	 * The restarted node will not report the return of the nodes that it had lost.
 	 */
-	for (int i = 0; i < lanes->timeline->name_count; i++) {
+	for (int i = 0; i < lanes->timeline->names.slots; i++) {
 		lanes->nodes[i].unseen_by &= ~NODE_BIT(at);
 		if (lanes->nodes[i].missed_by == NODE_BIT(at))
 			follow_return(lanes, i);
@@ -338,7 +392,7 @@ lanes_follow(struct lanes *lanes, const struct event *event)
 	    event->kind < EVENT_DRAIN)
 		lanes->met |= NODE_BIT(event->node);
 	lanes->nodes[event->observer].last = event->time;
-	for (int i = 0; i < lanes->timeline->name_count; i++)
+	for (int i = 0; i < lanes->timeline->names.slots; i++)
 		draw_node(lanes, i, event->time);
 	return is_news;
 }
@@ -348,7 +402,7 @@ lanes_end(struct lanes *lanes)
 {
 	json_t *all = json_object();
 
-	for (int i = 0; i < lanes->timeline->name_count; i++) {
+	for (int i = 0; i < lanes->timeline->names.slots; i++) {
 		struct lane_node *node = &lanes->nodes[i];
 		json_t *own = json_object();
 
@@ -358,7 +412,7 @@ lanes_end(struct lanes *lanes)
 				    node->spans[lane], json_integer(node->open[lane]));
 			json_object_set_new(own, lane_name(lane), node->spans[lane]);
 		}
-		json_object_set_new(all, lanes->timeline->names[i], own);
+		json_object_set_new(all, node->name->text, own);
 	}
 	return all;
 }

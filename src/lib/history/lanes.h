@@ -19,7 +19,9 @@ const char *lane_name(enum lane lane);
 
 struct lanes {
 	const struct timeline *timeline;
-	int64_t since;   /* spans that end before this time are not listed */
+	const struct cluster *cluster;
+	int64_t next_admission; /* when the next slot passes to another name */
+	int64_t since;          /* spans that end before this time are not listed */
 	node_set listed; /* the nodes in the cluster file, or with a recorded removal */
 	node_set met;    /* the nodes seen so far; one not yet installed is not lost */
 	node_set holding, drained, away;
@@ -31,6 +33,7 @@ struct lanes {
 	bool has_leader;
 	size_t spans_read; /* how many of the timeline's spans have been followed */
 	struct lane_node {
+		const struct name *name;
 		/*
 		 * The times of the watcher's first event and of the node's latest one
 		 * so far.
@@ -42,11 +45,14 @@ struct lanes {
 		node_set unseen_by, missed_by;
 		int64_t open[LANES]; /* when the open span began; or 0 */
 		json_t *spans[LANES];
-	} nodes[TIMELINE_NAMES_MAX];
+	} nodes[SLOTS];
 };
 
 void lanes_begin(struct lanes *lanes, const struct timeline *timeline,
     const struct cluster *cluster, int64_t since);
+
+/* Begins the state of each slot afresh that has passed to another name by `time`. */
+void lanes_admit(struct lanes *lanes, int64_t time);
 
 /*
  * Ends the next drain that expires by `time`, and returns its end, or 0 if there is

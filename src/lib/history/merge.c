@@ -37,6 +37,33 @@ find_time(const struct timeline *timeline, int64_t time)
 	return low;
 }
 
+/* Replaces the indexes of names by their slots, and drops the records that get none. */
+static void
+assign_slots(struct timeline *timeline)
+{
+	struct names *names = &timeline->names;
+	struct spans kept = {
+	    .at = timeline->spans.at, .capacity = timeline->spans.capacity};
+
+	names_assign(names);
+	FOR_EACH_IN (event, timeline) {
+		bool has_node = event->node != NOBODY;
+
+		event->observer = names_find_slot(names, event->observer, event->time);
+		event->node = names_find_slot(names, event->node, event->time);
+		event->former = names_find_slot(names, event->former, event->time);
+		if (event->observer != NOBODY && has_node == (event->node != NOBODY))
+			event->seen_by = NODE_BIT(event->observer);
+	}
+	timeline_sweep(timeline);
+	FOR_EACH_IN (span, &timeline->spans) {
+		span->observer = names_find_slot(names, span->observer, span->begin);
+		if (span->observer != NOBODY)
+			spans_add(&kept, span);
+	}
+	timeline->spans = kept;
+}
+
 static bool
 is_copy(const struct timeline *timeline, const struct event *event)
 {
@@ -161,6 +188,7 @@ merge_timeline(struct timeline *timeline)
 {
 	struct spans *spans = &timeline->spans;
 
+	assign_slots(timeline);
 	if (spans->count)
 		qsort(spans->at, spans->count, sizeof(*spans->at), by_begin);
 	timeline_sort(timeline);

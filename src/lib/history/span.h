@@ -67,7 +67,7 @@ struct span {
 	enum span_result result;
 	unsigned causes; /* a set of enum outage_cause */
 	int nodes;       /* how many nodes the cluster had, where that matters */
-	int observer;    /* the observer's index in the names of a timeline */
+	int observer;    /* the observer, in the names of a timeline */
 };
 
 struct spans {

@@ -526,6 +526,33 @@ START_TEST(nothing_after_the_end_is_told)
 }
 END_TEST
 
+/* Each day two new nodes see the loss of a third. Nobody records its removal. */
+START_TEST(any_number_of_names_is_told)
+{
+	AUTO(text) wanted = {0};
+
+	for (int day = 1; day <= 100; day++) {
+		AUTO_FREE char *lost = format_string("a%d", day),
+			       *second = format_string("b%d", day),
+			       *third = format_string("c%d", day);
+
+		add(day * DAY, lost, "started", lost, "");
+		add(day * DAY + 100, second, "node-lost", lost, "");
+		add(day * DAY + 100, third, "node-lost", lost, "");
+		add(day * DAY + 106, second, "outage", NULL, "'duration_ms':6000");
+		add(day * DAY + 160, third, "apply", third, "");
+		text_addf(&wanted,
+		    "%d [6 s] %s was lost; fully recovered after 1 min\n",
+		    day * (int)DAY + 100, lost);
+	}
+	lose_cc1(101 * DAY);
+	text_addf(&wanted,
+	    "%d [6 s] cc1 (leader, virtual IP) was lost; leader cc1 -> cc2; virtual IP cc1 -> cc2; still degraded\n",
+	    101 * (int)DAY);
+	expect(wanted.data);
+}
+END_TEST
+
 START_TEST(a_drain_interrupts_no_service_and_its_end_is_awaited)
 {
 	json_auto_t *analysis = NULL;
@@ -588,6 +615,7 @@ unit_suite(void)
 	tcase_add_test(cases, each_incomplete_day_of_the_period_is_named_once);
 	tcase_add_test(cases, a_period_lists_only_the_incidents_that_reach_into_it);
 	tcase_add_loop_test(cases, nothing_after_the_end_is_told, 0, 4);
+	tcase_add_test(cases, any_number_of_names_is_told);
 	tcase_add_test(cases, a_drain_interrupts_no_service_and_its_end_is_awaited);
 	tcase_add_test(cases, a_lost_proxy_has_an_unknown_cost_unless_it_was_drained);
 	suite_add_tcase(suite, cases);

@@ -123,6 +123,27 @@ START_TEST(a_new_node_ends_an_outage_but_not_an_installation)
 }
 END_TEST
 
+/* All of these names are in use until second 500, which is one too many. */
+START_TEST(a_name_too_many_loses_only_its_own_later_records)
+{
+	AUTO(timeline) merged = {0};
+	json_auto_t *listed = NULL;
+
+	for (int i = 0; i <= SLOTS; i++) {
+		AUTO_FREE char *name = format_string("n%d", i);
+
+		add(10 + i, name, "drain", name, "");
+		add(500 + i, name, "undrain", name, "");
+	}
+	merged = merge();
+	listed = timeline_list(&merged, 0);
+	ck_assert_uint_eq(json_array_size(listed), 2 * SLOTS + 1);
+	FOR_EACH_ITEM (event, listed)
+		ck_assert(json_equal(member(event, "node"),
+		    json_array_get(member(event, "seen_by"), 0)));
+}
+END_TEST
+
 START_TEST(strange_reports)
 {
 	json_array_append_new(events, json_integer(7));
@@ -175,6 +196,7 @@ unit_suite(void)
 	tcase_add_test(cases, outages_that_overlap_are_one_and_others_are_not);
 	tcase_add_test(cases, a_backup_corrects_a_node_that_was_cut_off);
 	tcase_add_test(cases, a_new_node_ends_an_outage_but_not_an_installation);
+	tcase_add_test(cases, a_name_too_many_loses_only_its_own_later_records);
 	tcase_add_test(cases, strange_reports);
 	tcase_add_loop_test(
 	    cases, durations_in_words, 0, sizeof(durations) / sizeof(durations[0]));
