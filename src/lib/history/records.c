@@ -81,12 +81,9 @@ list_days(const char *root, enum record_type type)
 	return days;
 }
 
-/*
- * Adds the record to a set, and returns whether it is new. A day needs only one
- * overflow.
- */
-static bool
-remember(json_t *known, const json_t *event)
+/* A day needs only one overflow. */
+bool
+records_remember(json_t *known, const json_t *event)
 {
 	json_int_t time = member_integer(event, "time_ms");
 	AUTO_FREE char *key =
@@ -102,7 +99,7 @@ remember(json_t *known, const json_t *event)
 static void
 add_to_set(json_t *event, void *known)
 {
-	remember(known, event);
+	records_remember(known, event);
 }
 
 static void
@@ -144,7 +141,7 @@ add_new_lines(struct text *lines, struct batch *batch, json_t *known, size_t use
 	FOR_EACH_ITEM (record, batch->records) {
 		AUTO(text) line = {0};
 
-		if (!remember(known, record))
+		if (!records_remember(known, record))
 			continue;
 		members_print(&line, record, JSON_COMPACT);
 		if (line.length > LINE_LIMIT)
@@ -274,6 +271,17 @@ records_add_own(const char *root, int64_t since)
 	return has_news;
 }
 
+/* Scans what may have yet to reach the archive. */
+static void
+scan_recent(const char *root, enum record_type type, const struct event_scan *scan)
+{
+	event_log_scan_rotated(BELOW(root, layouts[type].spare), scan);
+	if (type == RECORD_EVENT)
+		event_log_scan(root, scan);
+	else
+		live_scan_spans(root, scan);
+}
+
 void
 records_scan(const char *root, enum record_type type, const struct event_scan *scan)
 {
@@ -285,11 +293,7 @@ records_scan(const char *root, enum record_type type, const struct event_scan *s
 		if (day->begin + DAY_MS > scan->since && day->begin < scan->until)
 			event_log_scan_file(path, scan);
 	}
-	event_log_scan_rotated(BELOW(root, layouts[type].spare), scan);
-	if (type == RECORD_EVENT)
-		event_log_scan(root, scan);
-	else
-		live_scan_spans(root, scan);
+	scan_recent(root, type, scan);
 }
 
 void
@@ -332,11 +336,56 @@ records_read_page(const char *root, enum record_type type, int64_t since)
 
 	records_scan(root, type, &scan);
 	FOR_EACH_ITEM (event, all)
-		if (remember(known, event))
+		if (records_remember(known, event))
 			json_array_append(events, event);
 	if (scan.until < INT64_MAX)
 		member_set_integer(page, "next_ms", scan.until);
 	return page;
+}
+
+/* Each node gets the records in another order, which must not matter. */
+static uint64_t
+sum_lines(const char *path)
+{
+	AUTO(text) content = {0};
+	uint64_t sum = 0;
+
+	file_read(path, FILE_LIMIT, &content);
+	for (size_t begin = 0; begin < content.length;) {
+		struct text line = {.data = content.data + begin};
+
+		line.length = strcspn(line.data, "\n");
+		sum += text_sum(&line, TEXT_SUM_START);
+		begin += line.length + 1;
+	}
+	return sum;
+}
+
+json_t *
+records_list_days(const char *root, enum record_type type)
+{
+	AUTO(days) days = list_days(root, type);
+	json_t *list = json_array();
+
+	FOR_EACH_IN (day, &days) {
+		AUTO_FREE char *path = day_path(root, type, day->begin);
+
+		json_array_append_new(list,
+		    json_pack("{s:I, s:o}", "since_ms", (json_int_t)day->begin, "sum",
+			json_sprintf("%llx", (unsigned long long)sum_lines(path))));
+	}
+	return list;
+}
+
+json_t *
+records_read_index(const char *root, enum record_type type)
+{
+	json_t *recent = json_array();
+
+	scan_recent(
+	    root, type, &(struct event_scan){0, INT64_MAX, add_to_array, recent});
+	return json_pack("{s:o, s:o}", layouts[type].member, recent, "days",
+	    records_list_days(root, type));
 }
 
 char *

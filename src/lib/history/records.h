@@ -55,6 +55,22 @@ void records_read_all(const char *root, struct timeline *timeline);
  */
 json_t *records_read_page(const char *root, enum record_type type, int64_t since);
 
+/*
+ * Returns a new array with {since_ms, sum} for each day, the oldest first. Two nodes
+ * have the same sum for a day if they have the same records of it.
+ */
+json_t *records_list_days(const char *root, enum record_type type);
+
+/*
+ * Returns {events or spans, days} for json_decref(): what may have yet to reach the
+ * archive, and the list of days. A check serves it for a page's path with this suffix.
+ */
+json_t *records_read_index(const char *root, enum record_type type);
+#define RECORDS_INDEX_SUFFIX "&days"
+
+/* Adds the record to a set, which is an object, and returns whether it is new. */
+bool records_remember(json_t *known, const json_t *event);
+
 /* Returns the path at which a check serves that page. The caller frees it. */
 char *records_page_path(enum record_type type, int64_t since);
 

@@ -55,6 +55,25 @@ flood(int day, int count)
 		add(day * DAY + i, "cc1", "leader", "cc1", more);
 }
 
+START_TEST(the_sum_of_a_day_depends_on_its_records_and_not_on_their_order)
+{
+	static const int seconds[][2] = {{5, 6}, {6, 5}, {4, 7}};
+	json_auto_t *lists = json_array();
+
+	FOR_EACH_OF (pair, seconds) {
+		AUTO_FREE char *root = format_string("%s/%d", scratch, (*pair)[0]);
+
+		add(DAY + (*pair)[0], "cc1", "leader", "cc1", "");
+		add(DAY + (*pair)[1], "cc1", "leader", "cc1", "");
+		ck_assert(records_add(root, RECORD_EVENT, events));
+		json_array_clear(events);
+		json_array_append_new(lists, records_list_days(root, RECORD_EVENT));
+	}
+	ck_assert(json_equal(json_array_get(lists, 0), json_array_get(lists, 1)));
+	ck_assert(!json_equal(json_array_get(lists, 0), json_array_get(lists, 2)));
+}
+END_TEST
+
 START_TEST(each_event_is_kept_once)
 {
 	AUTO(text) line = {0};
@@ -142,6 +161,8 @@ unit_suite(void)
 	TCase *cases = tcase_create("all");
 
 	tcase_add_checked_fixture(cases, set_up, tear_down);
+	tcase_add_test(
+	    cases, the_sum_of_a_day_depends_on_its_records_and_not_on_their_order);
 	tcase_add_test(cases, each_event_is_kept_once);
 	tcase_add_test(cases, strange_events_are_not_kept);
 	tcase_add_test(cases, a_flood_spares_outages_and_other_days);
