@@ -225,6 +225,7 @@ CLI = {
     "cmonha-ui retry-s9s": does("cmonha-ui retry-s9s 2>&1", "the login of s9s was not accepted: s9s ", 1),
     "cmonha-ui history": does("cmonha-ui history", " cc3 was drained .*: contract "),
     "cmonha-ui history --since WHEN": does("cmonha-ui history --since 2200-01-01", "^no events"),
+    "cmonha-ui history --until WHEN": does("cmonha-ui history --until 2000-01-01", "^no events"),
     "cmonha-ui history --incidents": does("cmonha-ui history --incidents", r"\ASince .* UTC: available "),
     "cmonha-ui history --json": does("cmonha-ui history --json", '"kind": "drain"'),
     "cmonha-ui history --config FILE": does(f"cmonha-ui history --config {FILE}", " cc3 was undrained"),
