@@ -44,7 +44,12 @@ exits 1 cc1 test -e $COPY
 
 renew cc1 first
 exits 0 cc1 cmonha-ui apply
-says err 'users must open the UI by name (cc.example.com)'
+says out 'the UI is at https://cc.example.com:81/'
+lacks err 'does not cover'
+on cc1 cmonha-ui status
+says out 'https://cc.example.com:81/'
+on cc1 cmonha-ui status --cluster --json
+is "the cluster's URL has the name too" jq -e '.service.url == "https://cc.example.com:81/"' out
 is "the first certificate is served" serves cc1 first
 is "the metric has the certificate's expiry" test "$(expiry)" = "$(end_of first)"
 exits 0 cc1 stat -c %a $COPY
@@ -130,16 +135,41 @@ for command in status verify; do
 	says out 'the served certificate expires on'
 done
 
-# Clients cannot verify a certificate that lacks its intermediate certificate.
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=authority -addext basicConstraints=critical,CA:true \
-	-keyout authority.key -out authority.crt 2>err
+# authority NAME: writes NAME.crt and NAME.key. All have the same name, as after a change of key.
+authority() {
+	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=authority -addext basicConstraints=critical,CA:true \
+		-keyout "$1.key" -out "$1.crt" 2>err
+}
+authority authority
+authority former
+
+# The issuer that the file lacks may be a company's root, which users have.
 openssl x509 -in soon.crt -preserve_dates -CA authority.crt -CAkey authority.key -out bare.crt 2>err
 renew cc1 bare soon
 exits 0 cc1 cmonha-ui apply
 says err 'lacks the certificate of the issuer CN=authority'
+on cc1 cmonha-ui verify
+is "that is only a note" test "$(grep 'lacks the certificate of the issuer' out | cut -d : -f 1)" = note
+
+# A certificate for clients is neither loaded nor applied.
+printf '%s\n' subjectAltName=DNS:cc.example.com extendedKeyUsage=clientAuth >client.ext
+openssl x509 -req -in third.csr -days 90 -extfile client.ext -CA authority.crt -CAkey authority.key -out client.crt 2>err
+renew cc1 client third
+inspect
+eventually "the purpose is reported" reports cc1 'any(.problems[]; .kind == "certificate-renewal" and (.text | test("not issued for servers")))'
+exits 78 cc1 cmonha-ui apply
+says err 'is not issued for servers'
+is "the certificate stays" serves cc1 soon
+
+# Clients cannot verify a certificate that comes with another issuer's. Only an apply installs it.
+cat bare.crt former.crt >misled.crt
+renew cc1 misled soon
+inspect
+eventually "the chain is the reason" reports cc1 'any(.problems[]; .text | test("not loaded, because .* lacks a valid chain"))'
+exits 0 cc1 cmonha-ui apply
 for command in status verify; do
 	exits 1 cc1 cmonha-ui $command
-	says out 'lacks the certificate of the issuer CN=authority'
+	says out 'lacks the certificate of the issuer CN=authority, so clients cannot verify it'
 done
 eventually "monitoring reports the chain" has_problem certificate-chain warning
 eventually "nobody is advised to replace an authority's certificate with a self-signed one" \
@@ -161,17 +191,18 @@ exits 2 cc1 cmonha-ui status --cluster --monitoring
 says out 'cc1: the served certificate expired on '
 exits 1 cc1 cmonha-ui verify
 says out 'critical: cc1: the served certificate expired on '
-says out 'note: the certificate does not cover 10.0.0.200'
+lacks out 'does not cover'
 
 # Another node with another certificate is named.
 host up cc2
 renew cc2 first
 alone cc2 "ui.certificate=$LIVE/fullchain.pem"
 exits 0 cc2 cmonha-ui apply
-on cc1 cmonha-ui status
-says out 'node cc2 shows users another certificate than this node'
-on cc1 cmonha-ui status --cluster
-says out 'note: cc2 shows users another certificate than cc1: see'
+for command in verify 'status --cluster'; do
+	# shellcheck disable=SC2086 # words
+	on cc1 cmonha-ui $command
+	says out 'note: cc2 shows users another certificate than cc1: see'
+done
 
 # An apply that removes the difference on the other node clears the finding at once.
 renew cc2 expired
@@ -197,11 +228,11 @@ exits 0 cc1 sh -c 'sed -i "$ d" /etc/services && cmonha-ui apply && : >/run/held
 wait $inspection
 is "the finding ends with the apply" reports cc1 "$DUPLICATE | not"
 
-# The copy is deleted when the cluster file stops naming a certificate, and when the product is removed.
+# The copy goes when the cluster file stops naming a certificate, and when the product is removed.
 alone cc1
 exits 0 cc1 cmonha-ui apply
-exits 1 cc1 test -e $COPY
-eventually "no certificate is reported any more" reports cc1 'has("certificate") | not'
+eventually "the proxy serves a certificate of its own" serves cc1 $VIP
+eventually "that one is reported" reports cc1 ".certificate.subject == \"CN=$VIP\""
 
 # Files that killed runs have staged are deleted too, even by an apply with nothing to do.
 staged_key=/etc/cmonha-ui/.haproxy.pem.cmonha-new staged_lineage=/var/lib/cmonha-ui/.lineage.json.cmonha-new

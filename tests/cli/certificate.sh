@@ -99,3 +99,9 @@ says out "$here/image/etc/cmonha-ui/haproxy.pem: the certificate for /etc/ui.pem
 lacks out PRIVATE
 expect 0 apply --root "$here/image" --node cc1
 expect 0 diff --root "$here/image" --node cc1
+
+# Without the key, an image gets no private key, which its copies would share.
+image
+expect 0 apply --root "$here/image" --node cc1
+is_not "the image has no private key" grep -rq 'PRIVATE KEY' image/etc image/var
+expect 0 diff --root "$here/image" --node cc1

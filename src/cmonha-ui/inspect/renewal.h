@@ -1,4 +1,4 @@
-/* The inspection's part for the certificate of section [ui]. */
+/* The inspection's part for the certificate that HAProxy serves. */
 #ifndef CMONHA_INSPECT_RENEWAL_H
 #define CMONHA_INSPECT_RENEWAL_H
 
@@ -18,9 +18,5 @@ void renewal_load(const struct machine *machine);
  */
 void renewal_inspect(const struct machine *machine, const struct cluster *cluster,
     const struct node *self, struct problems *problems, json_t *findings);
-
-/* Asks the other proxies too, up to 1 s each, and warns of differences. */
-void renewal_compare_nodes(
-    const struct cluster *cluster, const struct node *self, struct problems *problems);
 
 #endif

@@ -32,7 +32,8 @@ struct ccmgr_conf {
 	size_t count;
 	/* This is the ID, name or URL of the only instance that is shown. */
 	struct ccmgr_value single;
-	int port, http_port; /* 0: not given */
+	struct ccmgr_value certificate; /* the file that `tls_cert` names */
+	int port, http_port;            /* 0: not given */
 	/*
 	 * With Let's Encrypt, ccmgr refuses a TLS client that does not ask for this
 	 * name.

@@ -30,7 +30,8 @@ int pem_bundle_add(struct pem_bundle *bundle, const char *name,
 
 /*
  * Returns the server's certificate, which is the one that matches a key, or NULL. If
- * several match, the valid one that expires last is chosen. The bundle owns the result.
+ * several match, it prefers one that is valid, then one for servers, then an
+ * authority's, and then the one that expires last. The bundle owns the result.
  */
 X509 *pem_bundle_leaf(const struct pem_bundle *bundle);
 
@@ -55,6 +56,10 @@ X509 *pem_read_leaf(const struct text *content);
 
 /* Returns whether the certificate is already valid and has not expired. */
 bool pem_is_current(const X509 *certificate);
+bool pem_has_expired(const X509 *certificate);
+
+/* Returns whether the certificate is its own issuer. The signature is not verified. */
+bool pem_is_self_signed(X509 *certificate);
 
 /* Declares a pointer to a certificate that is freed with its block. */
 #define AUTO_X509 __attribute__((cleanup(pem_release_certificate))) X509

@@ -100,7 +100,8 @@ another_certificate() {
 	wait_until 5 is_secure_as_other || wrong "the certificate is not loaded"
 	! node_exec cc1 cmonha-ui status >"$LAB_RUN/said" || wrong "the end is no problem: $(cat "$LAB_RUN/said")"
 	grep -q 'the served certificate expires on' "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
-	grep -q '^note: .* node cc2 shows users another certificate' "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
+	node_exec cc1 cmonha-ui status --cluster >"$LAB_RUN/said" || true
+	grep -q '^note: cc2 shows users another certificate than cc1' "$LAB_RUN/said" || wrong "$(cat "$LAB_RUN/said")"
 }
 
 no_inspection_is_due() {
