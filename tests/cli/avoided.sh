@@ -32,10 +32,10 @@ cc1_is() { reports cc2 "[.haproxy.servers[] | select(.name == \"cc1\").state] | 
 # A server is up while it is avoided, and the entries that say so outlive a reload.
 has_no_exclusions() { ask_haproxy cc2 'show table cmonha_ui_excluded' | grep -q 'used:0$'; }
 
-# serve [SECTION.KEY=VALUE...]: cc2 has the virtual IP, and new users get cc1.
+# cc2 has the virtual IP, and new users get cc1.
 serve() {
 	for node in cc2 cc1 cc3; do
-		configure "$node" "$NODES" "$@"
+		configure "$node" "$NODES"
 		exits 0 "$node" sed -i '/^forward/d' "$CONF"
 		exits 0 "$node" cmonha-ui apply
 		eventually "cc2 has the virtual IP" holds cc2
@@ -49,7 +49,7 @@ bar() { host join cc1 nft "$TABLE; add rule inet t i ip saddr 10.0.0.102 tcp dpo
 only_newcomers_move() {
 	keep_connection
 	bar "tcp flags == syn $1"
-	# With a certificate, cc1 goes on serving over HAProxy's idle connections, and nobody has to move.
+	# cc1 goes on serving over HAProxy's idle connections, and nobody has to move.
 	# These belong to one server name, so a request for another name needs a new connection.
 	eventually "the user's new connections get another web UI" gets cc2 -b cmonha.node=cc1 -H 'Host: ui.example.com'
 	eventually "the open connection goes on" has_lines $(($(wc -l <kept) + 10))
@@ -63,8 +63,7 @@ start_controllers "$NODES"
 host join client ip address add 10.0.0.51/24 dev eth1
 
 serve
-label="without a certificate"
-# A rejection must not pass for a web UI that listens only on port 80.
+label="new connections are rejected"
 only_newcomers_move reject
 eventually "a new user gets another web UI" gets cc2 --interface 10.0.0.51
 bar drop
@@ -72,7 +71,6 @@ eventually "cc1 is left out when its connections hang too" cc1_is down
 host join cc1 nft delete table inet t
 eventually "no entry keeps users from cc1 once it can be reached" has_no_exclusions
 
-give_certificate cc1 cc2 cc3
-serve ui.certificate="$CERTIFICATE" ui.shared_login=no
-label="with a certificate"
+eventually "cc1 is up again" cc1_is up
+label="new connections are dropped"
 only_newcomers_move drop

@@ -10,10 +10,10 @@ stay_in() { for _ in 1 2 3 4 5 6 7 8; do checks_are '200 200' && sleep 1 || retu
 init() { exits "$1" cc1 cmonha-ui init --force --vip "$2" --node cc1=10.0.0.101,cc2=10.0.0.102 --set "$3"; }
 # plain STATUS HEADER: a request by plain HTTP gets that status at cc1. Leaves the body in out.
 plain() { [ "$(host exec client curl -s -m 20 -o "$here/out" -w '%{http_code}' -H 'Host: cc.example.com' -H "$2" 'http://10.0.0.101:81/a?b=c')" = "$1" ]; }
-# answers_plain_http STATUS: a browser is redirected with that status, unless it has already used HTTPS with a proxy in front.
+# A browser is redirected, unless it has already used HTTPS with a proxy in front.
 answers_plain_http() {
 	for header in 'Accept: text/html' 'X-Forwarded-Proto: http' 'X-Forwarded-Proto: http, https' 'Forwarded: proto=http'; do
-		eventually "plain HTTP with \"$header\" is sent to HTTPS" plain "$1" "$header"
+		eventually "plain HTTP with \"$header\" is sent to HTTPS" plain 302 "$header"
 	done
 	for header in 'X-Forwarded-Proto: https' 'X-Forwarded-Proto: HTTPS, http' 'Forwarded: for=192.0.2.7;proto=https'; do
 		is "plain HTTP with \"$header\" is not redirected" plain 400 "$header"
@@ -44,8 +44,8 @@ exits 1 cc1 grep too_many /etc/cmonha-ui/haproxy.cfg
 exits 0 cc1 cmonha-ui targets
 says out '"cluster": "10.0.0.101"'
 eventually "users are served" reports cc1 '.service.served and .takes_users'
-label="without a certificate"
-answers_plain_http 301
+label="plain HTTP"
+answers_plain_http
 
 for server in cc1 cc2; do ask_haproxy cc2 "disable server cmonha_ui_81_servers/$server" >/dev/null; done
 eventually "a proxy that alone has no web UI is out" checks_are '200 503'
@@ -65,9 +65,3 @@ eventually "drained proxies do not count as serving" reports cc1 '.service.serve
 exits 0 cc1 cmonha-ui drain --force --for 6s
 exits 0 cc1 systemctl stop cmonha-ui-watch
 eventually "a drain expires without the watcher" checks_are '200 503'
-
-give_certificate cc1
-exits 0 cc1 sed -i "/^\[ui\]/a certificate = $CERTIFICATE" $CONF
-exits 0 cc1 cmonha-ui apply
-label="with a certificate"
-answers_plain_http 302

@@ -38,5 +38,5 @@ is_not "the watcher's socket refuses connections" ask_haproxy cc2 'show info'
 eventually "the watcher runs for 6 s more" has_reported_at cc2 $(($(reported_at cc2) + 6))
 is "cc2 may still hold the virtual IP" is_fit cc2
 is "cc2 keeps the virtual IP" holds cc2
-is "users are served" host exec client curl -fs -m 20 "http://$VIP:81/"
+is "users are served" host exec client curl -fsk -m 20 "https://$VIP:81/"
 crashes cc2 cc1

@@ -38,7 +38,7 @@ succeed() {
 }
 # set_up [SECTION.KEY=VALUE…]
 set_up() {
-	alone cc1 check.quorum=no ui.forward=81:443 "$@"
+	alone cc1 check.quorum=no "$@"
 	exits 0 cc1 cmonha-ui apply
 	eventually "cc1 gets the virtual IP" holds cc1
 	eventually "the former worker ends" has_one_worker cc1
@@ -57,8 +57,8 @@ HOSTS_ELECTIONS=no LAB_UI=ccmgr host up cc1
 exits 0 cc1 systemctl start cmon cmon-proxy
 await_web_ui cc1
 
-set_up
-label="without a certificate"
+set_up ui.forward=81:443/tcp
+label="with /tcp"
 succeed
 exits 0 client python3 -Ic 'import socket, ssl, struct
 with ssl._create_unverified_context().wrap_socket(socket.create_connection(("10.0.0.101", 81))) as resets:
@@ -72,9 +72,8 @@ logged '<4>connection failed: client=10.0.0.50 port=81 node=<NOSRV> ms=[0-9]+ st
 is "the server's change is logged once" test "$(grep -c 'cmonha_ui_81_servers/cc1 is going DOWN' journal)" = 1
 ask_haproxy cc1 'set server cmonha_ui_81_servers/cc1 state ready' >/dev/null
 
-exits 0 cc1 cmonha-ui certificate
-set_up ui.certificate=/etc/cmonha-ui/certificate.pem ui.rpc_address=yes
-label="with a certificate"
+set_up ui.forward=81:443 ui.rpc_address=yes
+label="without /tcp"
 LINE='request failed: client=10.0.0.50'
 ask 401 http://10.0.0.101:9600/metrics
 succeed

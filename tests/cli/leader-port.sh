@@ -21,9 +21,3 @@ alone cc1 check.quorum=no ui.rpc_address=yes
 exits 0 cc1 cmonha-ui apply
 eventually "cc1 gets the virtual IP" holds cc1
 cases Replies Reads ChangedPassword Leavers Slow
-
-# With a certificate haproxy.cfg ends TLS for rpc_address.
-exits 0 cc1 cmonha-ui certificate
-alone cc1 check.quorum=no ui.rpc_address=yes ui.certificate=/etc/cmonha-ui/certificate.pem
-exits 0 cc1 cmonha-ui apply
-cases Leavers

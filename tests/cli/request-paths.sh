@@ -50,9 +50,8 @@ for node in $NODES; do
 	[ -z "$has_nft" ] || { put "$node" /usr/sbin/nft <"$(command -v nft)" && host exec "$node" chmod 755 /usr/sbin/nft; }
 done
 
-# Without a certificate, the forwards pass on TLS and plain TCP.
 set_up 'ui.forward=81:443, 83:443/tcp' ui.rpc_address=yes
-label="probes without a certificate"
+label="probes with a /tcp forward"
 traces cc1 >before
 await_rounds cc1 83
 traces cc1 >after
@@ -70,7 +69,7 @@ exits 0 cc2 systemctl restart cmonha-ui-leader.service
 all_whole
 
 set_up ui.forward=81:443 ui.certificate="$CERTIFICATE" ui.shared_login=yes ui.rpc_address=yes
-label="probes with a certificate"
+label="probes with a shared login"
 traces cc1 >before
 await_rounds cc1 81_nodes
 traces cc1 >after

@@ -15,7 +15,7 @@ compare() {
 
 PEM=/etc/cmonha-ui/certificate.pem
 host up cc1
-alone cc1 check.quorum=no ui.rpc_address=yes ui.forward=81:443,82:80
+alone cc1 check.quorum=no ui.forward=81:443/tcp,82:80
 exits 0 cc1 cmonha-ui certificate
 exits 0 cc1 cmonha-ui apply --force
 # --long skips this comparison, since its stages have the same time limits as those below.
@@ -24,4 +24,4 @@ exits 0 cc1 cmonha-ui apply --force
 alone cc1 check.quorum=no ui.rpc_address=yes ui.forward=81:443 ui.certificate=$PEM ui.shared_login=yes
 exits 0 cc1 cmonha-ui apply --force
 exits 0 cc1 systemctl start cmonha-ui-login.socket
-compare --certificate
+compare --shared-login

@@ -4,7 +4,7 @@
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 
-# Opens the connection of a browser, which HAProxy passes on unread. It ends only when the other side closes it.
+# Opens the connection of a browser, which the forward with /tcp passes on unread. It ends only when the other side closes it.
 connect() {
 	rm -f connected closed
 	{
@@ -29,8 +29,7 @@ LAB_UI=ccmgr host up cc1 cc2 cc3
 start_controllers "cc1 cc2 cc3"
 for node in cc1 cc2 cc3; do
 	sed 's/cmonha_ui_{{listen}}_/web_{{listen}}_/g' "$repository/build/templates/haproxy.cfg" | put "$node" /etc/cmonha-ui/templates/haproxy.cfg
-	configure "$node" "cc1 cc2 cc3"
-	exits 0 "$node" sed -i '/^forward/d' "$CONF"
+	configure "$node" "cc1 cc2 cc3" ui.forward=81:443/tcp
 done
 for node in cc1 cc2 cc3; do exits 0 "$node" cmonha-ui apply; done
 for node in cc1 cc2 cc3; do eventually "$node serves" serves "$node"; done
@@ -52,12 +51,3 @@ for node in cc1 cc2 cc3; do eventually "$node serves again" serves "$node"; done
 is "the table still has the user" remembers_users "$holder"
 exits 0 "$holder" cmonha-ui drain
 eventually "$holder forgets the user's node" not remembers_users "$holder"
-
-# A long time without a leader closes the connections of both workers.
-connect
-reload
-first=$!
-connect
-for node in cc2 cc3; do exits 0 "$node" systemctl stop cmon; done
-eventually "the connections of the former worker are closed" not kill -0 "$first"
-eventually "the connections are closed" not kill -0 $!

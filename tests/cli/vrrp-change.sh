@@ -24,7 +24,7 @@ all_name_checksums() {
 }
 # HOSTS_KEEPALIVED may be a build that spoils its checksums by itself.
 all_agree_on_3() { if [ -s faulty ]; then all_name_checksums; else all_hear; fi; }
-has_one_holder() { [ "$(host vip | wc -l)" = 1 ] && host exec client curl -sf -m 5 "http://$VIP:81/node.txt"; }
+has_one_holder() { [ "$(host vip | wc -l)" = 1 ] && host exec client curl -sfk -m 5 "https://$VIP:81/node.txt"; }
 nothing_has_moved() {
 	is_not "the virtual IP has neither come nor gone anywhere" grep -F " $VIP/" cc1.addresses cc2.addresses cc3.addresses
 	is "requests were answered" grep -qx 200 requests
@@ -47,10 +47,10 @@ eventually "cc1 gets the virtual IP" has_one_holder
 active=cc1 standbys='cc2 cc3'
 for node in $NODES; do record_addresses "$node" "$node.addresses"; done
 host join client /usr/bin/python3 -IS -c '
-import http.client, sys, time
+import http.client, ssl, sys, time
 while True:
     try:
-        connection = http.client.HTTPConnection(sys.argv[1], 81, timeout=30)
+        connection = http.client.HTTPSConnection(sys.argv[1], 81, timeout=30, context=ssl._create_unverified_context())
         connection.request("GET", "/node.txt")
         print(connection.getresponse().status, flush=True)
         connection.close()

@@ -155,7 +155,8 @@ class Hosts(Nodes):
             url += ":9600"
             words += ["-u", f"{who}:{self.passwords[who]}"] if who in self.passwords else []
         elif who == "ui":
-            client, url = self.shells["client"], f"http://{VIP}:81"
+            client, url = self.shells["client"], f"https://{VIP}:81"
+            words += ["-k"]
         else:
             client = self.shells["client"] if who == "stranger" else client
             url = f"http://{NODES[{'follower': 'cc2', 'unknown': 'cc3'}.get(who, 'cc1')]}:9201"

@@ -1,4 +1,4 @@
-"""comparison [--long] [--seed SEED] [--count N] [--certificate] PEM: the cases of ../transparency.sh, on its host.
+"""comparison [--long] [--seed SEED] [--count N] [--shared-login] PEM: the cases of ../transparency.sh, on its host.
 
 It sends the same requests directly and along each request path, and compares what the server and the client have got.
 """
@@ -40,16 +40,13 @@ class Way:
     prefix: str = ""
 
 
-RPC_ADDRESS = Way("rpc_address", Address(VIP, 10004), CONTROLLER, ("http", "leader"), PROGRAMS)
-WITHOUT_CERTIFICATE = (
-    Way("TLS without a certificate", Address(VIP, 81), WEB_UI, (), PEOPLE),
-    Way("plain HTTP", Address(VIP, 82, False), PLAIN_WEB_UI, ("http", "web UI"), PEOPLE),
-    RPC_ADDRESS)
-WITH_CERTIFICATE = (
-    Way("shared_login", Address(VIP, 81), WEB_UI, ("http", "web UI", "certificate"), PEOPLE, ("1.1", "1.0", "2"),
-        "/single"),
+WITHOUT_SHARED_LOGIN = (
+    Way("/tcp", Address(VIP, 81), WEB_UI, (), PEOPLE),
+    Way("a web UI without TLS", Address(VIP, 82), PLAIN_WEB_UI, ("http", "web UI"), PEOPLE, prefix="/single"))
+WITH_SHARED_LOGIN = (
+    Way("shared_login", Address(VIP, 81), WEB_UI, ("http", "web UI", "login"), PEOPLE, ("1.1", "1.0", "2"), "/single"),
     Way("the leader port", Address("127.0.0.1", 10001), CONTROLLER, ("http", "leader"), PROGRAMS),
-    replace(RPC_ADDRESS, name="rpc_address with a certificate"))
+    Way("rpc_address", Address(VIP, 10004), CONTROLLER, ("http", "leader"), PROGRAMS))
 
 
 def get_page(address: Address, kind: str = "browser") -> Message:
@@ -72,8 +69,8 @@ def await_way(way: Way) -> None:
 def choose_cookies(way: Way, case: Case, is_direct: bool) -> list[str]:
     session = f"s{case.number}"
     cookies = [f"sid={session}"] if case.cookies in ("plain", "shared") else []
-    if "certificate" in way.stages and not is_direct:
-        if case.cookies == "shared":
+    if "web UI" in way.stages and not is_direct:
+        if case.cookies == "shared" and "login" in way.stages:
             cookies = [f"sid=~cc1:{session}~cc9:other"]
         if case.client != "program":
             cookies += [line.partition(";")[0] for line in get_page(way.address, case.client).values("set-cookie")]
@@ -168,7 +165,7 @@ def examine_connections(way: Way) -> None:
                connections.upgrade_connection(way.address, way.prefix))
         report(f"{way.name}: a long write request gets the web UI's refusal",
                connections.refuse_writes(way.address, way.prefix, set(way.versions) - {"1.0"}))
-    if "certificate" in way.stages:
+    if way.server == WEB_UI:
         report(f"{way.name}: the web server gets the name that the user has asked for",
                connections.name_sites(way.address, way.prefix))
 
@@ -191,12 +188,12 @@ def main() -> int:
     parser.add_argument("--long", action="store_true")
     parser.add_argument("--seed", default="1")
     parser.add_argument("--count", type=int, default=40)
-    parser.add_argument("--certificate", action="store_true")
+    parser.add_argument("--shared-login", action="store_true")
     parser.add_argument("pem")
     options = parser.parse_args()
     for address in WEB_UI, PLAIN_WEB_UI, CONTROLLER:
         server.listen(address.port, options.pem if address.has_tls else None)
-    ways = WITH_CERTIFICATE if options.certificate else WITHOUT_CERTIFICATE
+    ways = WITH_SHARED_LOGIN if options.shared_login else WITHOUT_SHARED_LOGIN
     for way in ways:
         await_way(way)
     outcomes = {}

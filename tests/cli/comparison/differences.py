@@ -75,9 +75,9 @@ Undo = Callable[[Case, Exchange, Exchange], None]
 # Each difference is listed with the stage that causes it; "http" is any stage that reads HTTP.
 DIFFERENCES: tuple[tuple[str, str, Undo], ...] = (
     ("Spelling", "http", spelling),
-    ("The client's address", "certificate", address),
-    ("Cookies", "certificate", cookies),
-    ("Redirects", "certificate", renewal),
+    ("The client's address", "web UI", address),
+    ("Cookies", "web UI", cookies),
+    ("Redirects", "login", renewal),
     ("Expect", "web UI", expect_at_web_ui),
     ("Expect", "leader", expect_at_controller),
     ("Compression", "leader", compression),
