@@ -84,7 +84,7 @@ exits 0 cc1 sh -c 'cmonha-ui drain --force && cmonha-ui undrain'
 
 apply_all 'forward = 81:443/tcp'
 if [ -n "$has_nft" ]; then
-	# systemd would do this with HAProxy's reload, but its stand-in follows no dependency.
+	# HAProxy's reload has queued this one, which the stand-in for systemd leaves to the test.
 	for node in $NODES; do exits 0 "$node" systemctl reload cmonha-ui-address; done
 	label="with /tcp"
 	is "the virtual IP without a port shows the leader's web UI" shows cc1 "https://$VIP"

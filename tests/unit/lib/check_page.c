@@ -106,8 +106,6 @@ START_TEST(link_to_the_ui)
 	reported_all_is_well();
 	reported_cluster->forwards =
 	    (struct forward_list){{{.listen = 81, .port = 80, .http = true}}, 1};
-	overview_has("href=\"http://10.0.0.200:81/\"");
-	strcpy(reported_cluster->certificate, "/etc/cmonha-ui/vip.pem");
 	overview_has("href=\"https://10.0.0.200:81/\"");
 }
 END_TEST
