@@ -52,7 +52,11 @@ file_port_80() { cluster_file | sed '/^forward = /d; /^\[node cc3\]/a roles = pr
 before_port_80() { [ "$1" != cc3 ] || node_exec "$1" systemctl disable --now -q cmon.service; }
 look_port_80() {
 	probe until "node=$LEADER" --url "http://$(node_address "$1"):81/" >/dev/null || wrong "$1 does not serve with version $2"
-	wait_until 10 node_exec "$1" cmonha-ui status --cluster || wrong "$(node_exec "$1" cmonha-ui status --cluster)"
+	wait_until 10 only_versions_differ "$1" || wrong "$(cat "$LAB_RUN/said")"
+}
+only_versions_differ() {
+	node_exec "$1" cmonha-ui status --cluster >"$LAB_RUN/said" || true
+	grep -q '^users: served' "$LAB_RUN/said" && ! grep -E '^(warning|critical): ' "$LAB_RUN/said" | grep -v 'the versions differ'
 }
 
 # An edit ends the kept value, so it is refused until it names the forward. A rollback finds that value again.
