@@ -68,8 +68,9 @@ says err 'see "journalctl -u cmonha-ui-keepalived.service"'
 exits 0 cc1 curl -s -o /dev/null http://10.0.0.101:9602/
 exits 0 cc1 grep -q "^stats = 9602" /var/lib/cmonha-ui/cluster.conf
 exits 69 cc1 cmonha-ui rollback
-says err 'only to stats.passwords'
-advised=$(sed -n 's/.* instead, run: //p' err)
+says err 'the last change was to the passwords'
+exits 0 cc1 cmonha-ui rollback --list
+advised="cmonha-ui rollback $(awk '/stats = 9601/ { print $1 }' out)"
 : | put cc1 /run/systemd/fail.reload.cmonha-ui-keepalived.service
 exits 69 cc1 sh -c "$advised"
 has_failed rollback

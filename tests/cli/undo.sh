@@ -65,13 +65,12 @@ says out 'client_connections = 10 (aborted)'
 types 0 $first "cmonha-ui rollback; ! grep ^client_connections $APPLIED"
 says out 'to roll back all nodes'
 
-# The commands of a refused rollback undo the change.
+# A rollback of one node leads to removing a new template from all.
 edit 300
 everywhere 0
 types 0 cc1 "cp $PACKAGED/watch.conf $OWN; cmonha-ui apply --cluster"
-types 69 cc1 'cmonha-ui rollback'
-advised=$(sed -n 's/.*To undo that, run: //p' err)
-types 0 cc1 "$advised"
+types 0 cc1 "cmonha-ui rollback; test -e $OWN/watch.conf"
+types 0 cc1 "$(sed -n 's/^to roll back all nodes, run: //p' out)"
 types 0 cc2 "test ! -e $ETC/generations/current/templates/watch.conf; grep -x 'client_connections = 300' $APPLIED"
 
 types 0 cc2 "rmdir $OWN; ln -s /etc/site $OWN"

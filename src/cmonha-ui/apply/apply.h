@@ -11,7 +11,7 @@
 /* Which cluster file is applied. */
 enum apply_source {
 	APPLY_EDITED, /* the administrator's, with today's templates and passwords */
-	APPLY_GENERATION, /* that of an earlier generation, with the same */
+	APPLY_GENERATION, /* an earlier generation's, with its templates */
 	APPLY_APPLIED, /* the applied one, with the templates and passwords of then */
 };
 

@@ -11,6 +11,10 @@
 #include "plan/plan.h"
 #include "deploy/machine.h"
 
+/*
+ * So many generations are kept, and older ones on both sides of each change among so
+ * many configurations; see generation_find_change().
+ */
 #define GENERATIONS_KEPT 10
 
 /*
@@ -35,7 +39,8 @@ generation_write(const struct machine *machine, int number, const struct plan *p
 
 /*
  * A generation keeps the administrator's templates that it was made with, for automatic
- * applies. Generations made before version 0.6.0 have no directory of templates.
+ * applies and rollbacks. Those made before version 0.6.0 have no directory of
+ * templates.
  */
 int generation_write_templates(
     const struct machine *machine, int number, const struct plan *plan);
@@ -43,6 +48,46 @@ bool generation_has_template(
     const struct machine *machine, int number, const struct plan_file *template);
 bool generation_has_templates(
     const struct machine *machine, int number, const struct plan *plan);
+
+/*
+ * Returns the allocated directory, without the root, of the templates that a return to
+ * the generation applies. If it records none, the present ones stay.
+ */
+char *generation_find_templates(const struct machine *machine, int number);
+
+/*
+ * A generation's configuration is its cluster file and its own templates. These compare
+ * the one, the other, or both; templates that are not recorded equal any.
+ * GENERATION_EDITED stands for the administrator's files.
+ */
+#define GENERATION_EDITED (-3)
+bool generation_cluster_files_differ(const struct machine *machine, int a, int b);
+bool generation_templates_differ(const struct machine *machine, int a, int b);
+bool generation_differs(const struct machine *machine, int a, int b);
+
+/*
+ * An empty file marks a generation that "apply --cluster" has taken back, and one that
+ * a rollback has made.
+ */
+#define GENERATION_ABORTED  "aborted"
+#define GENERATION_ROLLBACK "rollback"
+int generation_mark(const struct machine *machine, int number, const char *mark);
+bool generation_has(const struct machine *machine, int number, const char *name);
+
+/* Returns the latest generation before `number` that is kept, or -1. */
+int generation_before(const struct machine *machine, int number);
+
+struct generation_change {
+	int earlier; /* the last generation with the former configuration, or -1 */
+	int later;   /* the first one with the new configuration */
+};
+
+/*
+ * Finds the change that has led to the configuration of generation `number`. Upgrades
+ * and repairs make generations without one, and an aborted change does not count.
+ */
+struct generation_change
+generation_find_change(const struct machine *machine, int number);
 
 /*
  * A generation's note begins with the lines of changelog.h, and then has a checksum for

@@ -550,8 +550,9 @@ name_of_another_node() {
 }
 
 etc_is_read_only() {
-	local status=0
-	node_exec cc2 unshare --mount sh -ec 'mount --bind -o ro /etc /etc; cmonha-ui apply; echo unchanged; cmonha-ui rollback' >"$LAB_RUN/apply.err" 2>&1 || status=$?
+	local status=0 earlier
+	earlier=$(node_exec cc2 sh -c 'grep -l 82:80 /etc/cmonha-ui/generations/[0-9]*/cluster.conf' | cut -d / -f 5 | tail -n 1)
+	node_exec cc2 unshare --mount sh -ec "mount --bind -o ro /etc /etc; cmonha-ui apply; echo unchanged; cmonha-ui rollback $earlier" >"$LAB_RUN/apply.err" 2>&1 || status=$?
 	[ "$status" = 69 ] && [ "$(grep -cE '^unchanged|Read-only file system|no file was changed' "$LAB_RUN/apply.err")" = 3 ] ||
 		wrong "$status: $(cat "$LAB_RUN/apply.err")"
 }
