@@ -31,7 +31,7 @@ eventually "cc1 serves" is_ready cc1 master
 eventually "cc2 is ready" is_ready cc2 backup
 eventually "cc3 is ready" is_ready cc3 backup
 exits 0 cc3 cmonha-ui apply
-is "it prints that there is nothing to do, and the URL" test "$(xargs <out)" = "nothing to do the UI is at http://$VIP:81/"
+is "it prints that there is nothing to do, and the URL" test "$(xargs <out)" = "nothing to do the UI is at https://$VIP:81/"
 eventually "the first leader is recorded" tells cc1 '.text == "cc1 is the leader"'
 exits 0 cc1 cmonha-ui history --json
 is "the installation is no outage" jq -e -n 'input | all(.events[]; .kind != "outage")' out

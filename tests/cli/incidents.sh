@@ -14,7 +14,7 @@ shows() { gets "$1" "$2" | grep -qF -e "$3"; }
 # A node counts these outages from its own records alone.
 counts() { gets "$1" /metrics | grep -qx "cmonha_outages{period=\"hour\"} $2"; }
 begins_with() { host exec "$1" cmonha-ui status --cluster | head -n 1 | grep -qE "$2"; }
-is_served() { begins_with "$1" "^users: served since .* UTC, at http://$VIP:81/$"; }
+is_served() { begins_with "$1" "^users: served since .* UTC, at https://$VIP:81/$"; }
 web_uis() { for node in $NODES; do sim "$node" ui "$1" >/dev/null; done; }
 has_waited() { reports "$1" '.service.served == false and now * 1000 > .service.since_ms + 2500'; }
 
@@ -84,6 +84,10 @@ exits 0 cc3 systemctl restart cmonha-ui-history
 is "the 90 days are read from another node" finds cc1 ".availability.outages == $made_up + 2"
 has_all() { [ "$(host exec cc3 sh -c "cat $EVENTS/days/2*" | grep -c '"outage".*duration_ms')" -ge $((made_up + 2)) ]; }
 eventually "the 90 days are copied" has_all
+# The oldest day has reached cc3 by now, and "history" fetches no day whose sum it knows.
+oldest_day() { gets "$1" '/history?since=0&days' | jq -ec '.days[0] | select(.sum)'; }
+has_same_sum() { sum=$(oldest_day cc2) && [ "$(oldest_day cc3)" = "$sum" ]; }
+eventually "a copied day has the sum of its original" has_same_sum
 eventually "the month is drawn" shows cc3 '/overview?period=month' '<rect class="outage" x="0.'
 is "the plain route has no events of other nodes" test "$(gets cc3 /history | jq -c '[.events[].observer] | unique')" = '["cc3"]'
 is "a wrong time is refused" shows cc3 '/history?since=yesterday' "since must be"

@@ -5,7 +5,7 @@
 . "$repository/tests/hosts/functions.sh"
 
 everywhere() { exits 0 cc1 env PATH="$here/own:$PATH" cmonha-ui apply --cluster; }
-page() { host exec client curl -s -m 20 -o /dev/null -w '%{http_code}\n' "http://$VIP:81/"; }
+page() { host exec client curl -sk -m 20 -o /dev/null -w '%{http_code}\n' "https://$VIP:81/"; }
 is_served() { [ "$(page)" = 200 ]; }
 listens() { host exec "$1" cmonhachk | grep -v '(refused)' | grep ' by '; }
 # controller HOST OPTIONS: restarts its controller with these further options.
