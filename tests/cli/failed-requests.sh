@@ -15,7 +15,8 @@ ask() {
 }
 # journald drops the priority 7 by the unit's LogLevelMax.
 journal() { host exec cc1 sh -c 'cat /run/systemd/journal.*' | grep -v '^<7>' | tee journal; }
-failures() { journal | grep -E '(request|connection) failed: ' | tail -n "+$((seen + 1))" | tee failures; }
+# With /tcp, HAProxy cannot tell the node's measurements from users.
+failures() { journal | grep -E '(request|connection) failed: ' | grep -v 'connection failed: client=10.0.0.101 ' | tail -n "+$((seen + 1))" | tee failures; }
 has_failure() { failures | grep -q .; }
 # logged PATTERN: exactly one line was added, which matches.
 logged() {
