@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# status and apply print the URLs with https, even for a web UI without TLS, and say where the page's passwords are.
+# status and apply print the URLs with https, even for a web UI without TLS unless its forward has /tcp, and say where the page's passwords are.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
@@ -8,7 +8,6 @@
 HOSTS_ELECTIONS=no host up cc1 cc2
 for node in cc1 cc2; do host exec $node systemctl start cmon; done
 alone cc1
-exits 0 cc1 sed -i '/^forward/d' "$CONF"
 exits 0 cc1 cmonha-ui apply
 eventually "cc1 gets the virtual IP" holds cc1
 eventually "cc1 serves" reports cc1 '.vrrp.state == "master" and .role == "leader" and any(.haproxy.servers[]; .state == "up")'
@@ -19,3 +18,6 @@ says out "https://10.0.0.101:9600/"
 says out "the passwords are in /etc/cmonha-ui/stats.passwords"
 exits 0 cc1 cmonha-ui status --json
 is "status names no other URL" jq -e -n --arg url "https://$VIP:81/" 'input | .urls == [$url] and .service.url == $url' out
+
+exits 0 cc1 sh -c "sed -i 's,^forward.*,&/tcp,' $CONF && cmonha-ui apply"
+says out "the UI is at http://$VIP:81/"
