@@ -350,7 +350,7 @@ time.sleep(60)' &
 	listener=$!
 	wait_until 5 port_is_open cc2 8099 || wrong "the other program does not listen"
 	node_exec cc2 sh -c 'mkdir -p /etc/cmonha-ui/templates &&
-		sed "s/^frontend cmonha_ui_stats/&\n\tbind 127.0.0.1:8099/" /usr/share/cmonha-ui/templates/haproxy.cfg >/etc/cmonha-ui/templates/haproxy.cfg'
+		sed "s/^frontend cmonha_ui_stats_port/&\n\tbind 127.0.0.1:8099/" /usr/share/cmonha-ui/templates/haproxy.cfg >/etc/cmonha-ui/templates/haproxy.cfg'
 	node_exec cc2 cmonha-ui apply 2>"$LAB_RUN/apply.err" || status=$?
 	node_exec cc2 rm -r /etc/cmonha-ui/templates
 	kill "$listener" 2>/dev/null || true
