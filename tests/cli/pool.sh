@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # the variables are those of ./one
 # A pool gets a third node and loses it again, by "Add, remove or replace a node" in cmonha-ui-tasks(7); then in the wrong order.
+# Last, a controller stops and one hangs, and each is cured by the command that the reports print.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
@@ -50,3 +51,22 @@ done
 joins cc3
 eventually "that ends the problem" is_well cc1
 eventually "users are served again" works $VIP
+
+# is_cured NODE COMMAND: once its web UI has lost the controller too, that command is the only advice, and it helps.
+is_cured() {
+	eventually "the web UI of $1 has lost its controller" reports "$1" '.web_ui.reaches_leader == false'
+	eventually "$1 is advised: $2" advises "warning: $1: .*: on $1, run \"$2\"\$"
+	is_not "status gives no advice about ports" grep -Ei '[ _]port|cmon-proxy' out
+	exits 1 cc1 cmonha-ui verify
+	says out "on $1, run \"$2\""
+	lacks out 'does not reach the leader'
+	types 0 "$1" "$2"
+	eventually "its new process joins the pool" sim "$1" fault pool
+	eventually "the cluster has no problem any more" is_well cc1
+}
+advises() { ! is_well cc1 && grep -- "$1" out; }
+
+exits 0 cc2 systemctl stop cmon
+is_cured cc2 'systemctl start cmon'
+sim cc3 fault hang >/dev/null
+is_cured cc3 'systemctl restart cmon'

@@ -53,6 +53,13 @@ cure() {
 	types 0 "$1" "$(sed -n "s/^| $2 | Run \*\*\([^*]*\).*/\1/p" "$repository/$MANUAL")"
 }
 
+# prints_cure HOST COMMAND: that is the first command of the critical line, which says nothing about ports.
+prints_cure() {
+	eventually "the critical line advises on $1: $2" has_cure "$@"
+	is_not "it says nothing about ports" grep -w port critical
+}
+has_cure() { host exec cc1 cmonha-ui status --cluster | grep "^critical: [^\"]*on $1, run \"$2\"" >critical; }
+
 has_status() { [ "$(host exec client curl -sk -m 3 -o /dev/null -w '%{http_code}' "https://$VIP:81/node.txt")" = "$1" ]; }
 users_get() { eventually "users get status $1" has_status "$1"; }
 recovers() {
@@ -71,6 +78,11 @@ recovers
 
 host power-off cc3 >/dev/null
 shows 'A node does not answer' 1
+users_get 200
+exits 0 cc2 systemctl stop cmon
+prints_cure cc2 'systemctl start cmon'
+types 0 cc2 'systemctl start cmon'
+eventually "cc1 is elected" host lead cc1
 users_get 200
 host boot cc3
 cp "$HOSTS/cc3/pid" pid.cc3 # for the ssh of give_ssh
@@ -104,6 +116,7 @@ eventually "cc1 is elected" host lead cc1
 recovers
 
 sim cc1 fault hang >/dev/null
+prints_cure cc1 'systemctl restart cmon'
 cure cc1 time-out
 eventually "the controller answers again" has_reason cc1 follower
 eventually "cc1 is elected" host lead cc1

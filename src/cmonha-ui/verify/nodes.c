@@ -21,7 +21,8 @@ verify_web_uis(struct verification *verification)
 		const char *name = verification->cluster->nodes[i].name;
 
 		if (!member_is_true(web_ui, "follows") ||
-		    findings_count(problems, "cut-off"))
+		    findings_count(problems, "cut-off") ||
+		    findings_count(problems, "controller"))
 			continue; /* the node or the note below reports this */
 		if (!member_is_true(web_ui, "reaches_leader"))
 			finding_add(verification->findings, "cut-off", NULL,

@@ -32,6 +32,9 @@ once_print(const struct config *config, bool json)
 		    role_name(verdict.role), reason_name(verdict.reason),
 		    source_name(verdict.source), (long long)(clock_now() - begin));
 		verdict_explain(&output, &verdict);
+		if (reason_remedy(verdict.reason))
+			text_addf(&output, " If this persists, %s.",
+			    reason_remedy(verdict.reason));
 		text_addf(&output, "\n");
 	}
 	fputs(text_string(&output), stdout);

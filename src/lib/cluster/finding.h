@@ -23,6 +23,9 @@ enum applies { APPLIES_NOTHING, APPLIES_NODE, APPLIES_CLUSTER };
 #define REMEDY_NEW_NODE "if it is to serve, run \"cmonha-ui apply\""
 #define REMEDY_DIFFERENCE                                                              \
 	"see in \"cmonha-ui history\" which node was changed last, and if its files are right, run \"cmonha-ui apply --cluster\" on that node"
+/* The kernel then drops new connections just as a firewall does. */
+#define OR_FULL_TRACKING                                                               \
+	"; a full table of tracked connections blocks ports too (compare nf_conntrack_count with nf_conntrack_max)"
 /*
  * Linux answers an ARP probe on every interface, although rp_filter or arp_filter keeps
  * a second one from answering for the node's own address.

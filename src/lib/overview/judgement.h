@@ -34,6 +34,9 @@ json_t *judgement_make(
  */
 json_t *judgement_find(const struct cluster_state *state, json_t *findings);
 
+/* Appends the commands that cure the controllers which are stopped or hung, if any. */
+void judgement_add_cures(const struct cluster_state *state, struct text *remedy);
+
 /*
  * Returns the remedy for a cluster of which a node has applied no file, and no node is
  * known to have applied one. Returns NULL for any other cluster.

@@ -1,6 +1,7 @@
 #include "failover/impairment.h"
 
 #include "base/macros.h"
+#include "cluster/finding.h"
 
 /*
  * A withdrawn proxy waits this long for a holder. The proxy that has yielded becomes a
@@ -27,7 +28,7 @@ static const struct {
     [DEFECT_NO_ROUTE] = {"it has no route to a user",
 	"restore the route, or if that was intended run \"systemctl restart cmonha-ui-watch\""},
     [DEFECT_UNREACHABLE] = {"no other proxy gets a request through its users' ports",
-	"open those ports for users and nodes, check the MTU of its link, or see \"Cloud networks\" in cmonha-ui-network(7)"},
+	"open those ports for users and nodes, check the MTU of its link, or see \"Cloud networks\" in cmonha-ui-network(7)" OR_FULL_TRACKING},
 };
 
 const char *

@@ -97,10 +97,10 @@ majority() {
 	node_exec cc3 systemctl stop cmon
 	reported 'cc3: The controller refuses'
 	exits 69 cc2 cmonha-ui drain
-	said 'would lose the majority.*start cmon on cc3 first'
+	said 'would lose the majority.*on cc3, run "systemctl start cmon" first'
 	exits 0 cc3 cmonha-ui drain
 	node_exec cc2 systemctl stop cmon
-	reported '^CMONHA CRITICAL.*the majority is lost, since 1 of 3.*start cmon on 1 of cc2, cc3'
+	reported '^CMONHA CRITICAL.*the majority is lost, since 1 of 3.*on cc2, cc3, run "systemctl start cmon"'
 	node_exec cc2 systemctl start cmon
 	node_exec cc3 systemctl start cmon
 	make_leader cc2

@@ -26,6 +26,10 @@
 #define NO_DATA                                                                        \
 	": if this lasts longer than an election, run \"cmonhachk\" on the "           \
 	"controllers\n"
+#define START   "run \"systemctl start cmon\""
+#define RESTART "run \"systemctl restart cmon\""
+#define SWITCH                                                                         \
+	"; if the primary is lost and you have a secondary, follow \"Switch to the secondary\" in cmonha-ui-tasks(7)"
 #define STARTING "; cmon may still be starting"
 #define GALERA   ", and after a power cut its Galera database may need a manual bootstrap"
 #define VIP      ": see \"journalctl -u cmonha-ui-keepalived\" on the proxies\n"
@@ -87,31 +91,75 @@ START_TEST(lost_majority)
 	reported_unknown(2, "unknown", "refused");
 	expect(SEVERITY_CRITICAL,
 	    "critical: no backend is available: the majority is lost, since 1 of 3 controllers "
-	    "answers and a leader needs 2: start cmon on 1 of cc2, cc3, or repair the "
-	    "network to them" STARTING GALERA "\n");
+	    "answers and a leader needs 2: on cc2, cc3, " START STARTING GALERA "\n");
 	/* A controller in the middle of an election is running. */
 	reported_unknown(1, "unknown", "try-again");
 	expect(SEVERITY_CRITICAL,
 	    "critical: no backend is available: cc1 follower, cc2 "
-	    "try-again, cc3 refused" NO_DATA);
+	    "try-again, cc3 refused: if this lasts longer than an election, on cc3, " START
+	    "\n");
 }
 END_TEST
 
-/* The mode that stopped controllers report after a boot, and the end of the remedy. */
+/* The reasons of the controllers; NULL for a node that is dead. */
+static const struct {
+	size_t controllers;
+	const char *mode, *reasons[3], *remedy;
+} failures[] = {
+    {3, "ha", {"time-out", "follower", "follower"},
+	"if this lasts longer than an election, on cc1, " RESTART},
+    {3, "ha", {"follower", "time-out", "refused"},
+	"on cc3, " START "; on cc2, " RESTART STARTING GALERA},
+    {3, "ha", {"follower", "refused", NULL},
+	"on cc2, " START STARTING GALERA "; bring cc3 back"},
+    {3, "ha", {"follower", "time-out", NULL}, "on cc2, " RESTART "; bring cc3 back"},
+    {3, "pool", {"time-out", "no-answer", NULL},
+	"on cc2, " RESTART "; on cc1, " RESTART "; bring cc3 back"},
+    {3, "pool", {"refused", NULL, NULL},
+	"on cc1, " START STARTING "; bring cc2, cc3 back"},
+    {3, "ha", {"follower", NULL, NULL},
+	"check that the nodes that do not answer run, and that port 0 is open between all nodes" OR_FULL_TRACKING},
+    {1, "single", {"time-out", "not-a-controller", NULL}, "on cc1, " RESTART SWITCH},
+    {1, "single", {NULL, "not-a-controller", NULL}, "bring cc1 back" SWITCH},
+    {1, "single", {"ui-down", "not-a-controller", NULL},
+	"on cc1, run \"systemctl restart cmon-proxy\""},
+};
+
+START_TEST(each_controller_gets_its_cure)
+{
+	for (size_t i = 0; i < 3; i++) {
+		const char *reason = failures[_i].reasons[i];
+
+		if (i >= failures[_i].controllers)
+			reported_cluster->nodes[i].roles = NODE_PROXY;
+		if (!reason) {
+			reported_silence(i, "no answer");
+			continue;
+		}
+		reported_unknown(
+		    i, streq(reason, "follower") ? reason : "unknown", reason);
+		json_object_set_new(reported_answers[i].status, "controller",
+		    json_pack("{s:s}", "mode", failures[_i].mode));
+	}
+	judged = reported_judgement();
+	ck_assert_str_eq(
+	    member_string(json_array_get(member(judged, "problems"), 0), "remedy"),
+	    failures[_i].remedy);
+}
+END_TEST
+
+/* The mode that stopped controllers report after a boot, and the remedy. */
 static const struct {
 	size_t controllers;
 	const char *mode, *remedy;
 } stopped[] = {
-    {3, "unknown", "cc1, cc2, cc3, since CMON HA needs a majority" STARTING GALERA},
-    {3, "pool", "one of cc1, cc2, cc3" STARTING},
-    {1, "single", "cc1" STARTING},
+    {3, "unknown", "on cc1, cc2, cc3, " START STARTING GALERA},
+    {3, "pool", "on cc1, cc2, cc3, " START STARTING},
+    {1, "single", "on cc1, " START STARTING SWITCH},
 };
 
-START_TEST(one_controller_is_advised_only_where_it_suffices)
+START_TEST(stopped_controllers_are_started)
 {
-	AUTO_FREE char *remedy =
-	    format_string("start cmon and the web UI on %s", stopped[_i].remedy);
-
 	for (size_t i = 0; i < 3; i++) {
 		reported_unknown(i, "unknown", "refused");
 		json_object_set_new(
@@ -124,7 +172,7 @@ START_TEST(one_controller_is_advised_only_where_it_suffices)
 	judged = reported_judgement();
 	ck_assert_str_eq(
 	    member_string(json_array_get(member(judged, "problems"), 0), "remedy"),
-	    remedy);
+	    stopped[_i].remedy);
 }
 END_TEST
 
@@ -562,7 +610,7 @@ START_TEST(pool_without_a_web_ui)
 		json_decref(down);
 	}
 	expect(SEVERITY_CRITICAL,
-	    "critical: no backend is available: cc1 ui-down, cc2 ui-down, cc3 ui-down" NO_DATA);
+	    "critical: no backend is available: cc1 ui-down, cc2 ui-down, cc3 ui-down: on cc1, cc2, cc3, run \"systemctl restart cmon-proxy\"\n");
 }
 END_TEST
 
@@ -576,8 +624,10 @@ unit_suite(void)
 	tcase_add_test(cases, well);
 	tcase_add_test(cases, no_leader);
 	tcase_add_test(cases, lost_majority);
-	tcase_add_loop_test(cases, one_controller_is_advised_only_where_it_suffices, 0,
-	    COUNT_OF(stopped));
+	tcase_add_loop_test(
+	    cases, each_controller_gets_its_cure, 0, COUNT_OF(failures));
+	tcase_add_loop_test(
+	    cases, stopped_controllers_are_started, 0, COUNT_OF(stopped));
 	tcase_add_test(cases, comments_are_no_difference);
 	tcase_add_test(cases, drained_node_may_be_silent);
 	tcase_add_test(cases, two_leaders);
