@@ -25,7 +25,6 @@ is "the JSON has that problem alone" jq -e '[.problems[].kind] == ["never-applie
 types 0 "$(step 2)"
 types 0 "$(step 3)"
 says out 'verify: OK'
-lacks err 'testing the cluster'
 exits 0 cc1 cmonha-ui status
 lacks out Kubernetes
 
@@ -62,6 +61,9 @@ eventually "the advised commands end the warning on all nodes" host exec cc3 cmo
 
 # A node that is down delays the results by more than ten seconds.
 host power-off cc3
-on cc1 /usr/bin/python3 -IS -c 'import pty; pty.spawn(["timeout", "3", "cmonha-ui", "verify"])'
-says out 'testing the cluster'
-lacks out 'verify: FAILED'
+host exec cc2 cmonha-ui verify --json >json 2>json.err &
+exits 1 cc1 cmonha-ui verify
+says err 'cmonha-ui: still waiting for the tests of the cluster'
+is_not "that is not part of the results" grep 'still waiting' out
+wait $!
+is_not "a program that asks for JSON is not told" grep 'still waiting' json json.err

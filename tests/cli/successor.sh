@@ -33,7 +33,7 @@ kill -STOP "$watcher"
 exits 0 cc2 systemctl start cmonha-ui-haproxy
 label="cc1 cmonha-ui drain"
 host exec cc1 cmonha-ui drain >out 2>err &
-eventually "the drain has judged the other proxy" test -s err
+eventually "the drain has judged the other proxy" not has_no_output err
 kill -CONT "$watcher"
 is "the drain succeeds" wait $!
 is "cc2 has the virtual IP" holds cc2

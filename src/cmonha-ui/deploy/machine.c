@@ -13,6 +13,7 @@
 #include "base/file.h"
 #include "base/file_place.h"
 #include "base/process.h"
+#include "base/waiting.h"
 
 #define RETRY_LOCK_MS 50
 #define POLICY        "/usr/sbin/policy-rc.d"
@@ -119,6 +120,7 @@ machine_lock(const struct machine *machine, int milliseconds)
 	const char *path = BELOW(machine->root, LOCK_FILE);
 	clock_ms_t deadline = clock_now() + milliseconds;
 	int fd;
+	WAITING("another command of cmonha-ui to finish");
 
 	if (machine_leads_out(machine, BELOW(machine->root, STATE_DIRECTORY)) ||
 	    file_make_parents(path) < 0)

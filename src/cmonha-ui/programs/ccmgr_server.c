@@ -8,6 +8,7 @@
 #include "base/value.h"
 #include "deploy/systemd.h"
 #include "http/transfer.h"
+#include "base/waiting.h"
 
 #define ENVIRONMENT_FILE "/etc/default/cmon-proxy.env"
 #define RELOAD_MS        5000
@@ -124,6 +125,7 @@ ccmgr_server_await_start(const struct machine *machine)
 {
 	clock_ms_t deadline = clock_now() + START_MS;
 	AUTO(ccmgr_server) server = {0};
+	WAITING("the web UI to start");
 
 	ccmgr_server_read(machine, &server);
 	while (!listener_is_there(&address_loopback, server.port) &&
@@ -154,6 +156,7 @@ ccmgr_server_reload(const struct machine *machine, const struct ccmgr_server *se
 	clock_ms_t deadline = clock_now() + RELOAD_MS;
 	CURLcode code;
 	long status;
+	WAITING("the web UI to load its file");
 
 	if (!machine->services)
 		return !ccmgr_server_pid(machine);

@@ -5,6 +5,7 @@
 #include "clustercontrol/timing.h"
 #include "overview/cluster_state.h"
 #include "verify/verification.h"
+#include "base/waiting.h"
 
 /*
  * A controller that listens only on loopback is not offered to the network. Returns the
@@ -76,6 +77,7 @@ verify_other_ports(struct verification *verification)
 	const struct cluster_state state =
 	    cluster_state_find(cluster, verification->answers);
 	const struct prefix_list entrances = cluster_state_entrances(&state);
+	WAITING("connections to the other forwarded ports");
 
 	FOR_EACH_IN (vip, &entrances) {
 		if (cluster->rpc_address)

@@ -3,6 +3,7 @@
 #include <poll.h>
 
 #include "overview/cluster_state.h"
+#include "base/waiting.h"
 
 /*
  * A request may wait for 3 s before the next one can show that users are served again.
@@ -15,6 +16,7 @@ settled_query(const struct cluster *cluster, int milliseconds,
     struct answer answers[static NODES_MAX])
 {
 	clock_ms_t deadline = clock_now() + CATCH_UP_MS;
+	WAITING("the nodes to report whether users are served");
 
 	for (;; poll(NULL, 0, RETRY_MS)) {
 		query_nodes(cluster, milliseconds, -1, answers);
