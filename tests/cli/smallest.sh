@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # the variables are those of ./one
+# shellcheck shell=sh disable=SC2034,SC2154 # the variables are those of ./one
 # What users get from a cluster file that has only the virtual IP and the nodes, and from the two other forwards to a web UI.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh

@@ -23,7 +23,8 @@ reload() {
 	eventually "a former worker keeps the connection" reports "$(host vip)" '.haproxy.old_workers == 1'
 }
 serves() { reports "$1" '[.haproxy.servers[].state == "up"] | length > 0 and all'; }
-remembers_users() { ask_haproxy "$1" 'show table web_81_servers' | grep -q key=; }
+# The nodes' measurements have entries too.
+remembers_users() { ask_haproxy "$1" 'show table web_81_servers' | grep -q 'key=.*10[.]0[.]0[.]50 '; }
 
 LAB_UI=ccmgr host up cc1 cc2 cc3
 start_controllers "cc1 cc2 cc3"
