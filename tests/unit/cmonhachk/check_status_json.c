@@ -284,7 +284,10 @@ START_TEST(problem_of_the_controller)
 	    "controller");
 	ck_assert_str_eq(
 	    json_string_value(json_object_get(json_array_get(problems, 0), "text")),
-	    reason_sentence(REASON_REFUSED));
+	    "The controller refuses connections: it is not running on this node, or is still starting");
+	ck_assert_str_eq(
+	    json_string_value(json_object_get(json_array_get(problems, 0), "remedy")),
+	    "run \"systemctl start cmon\"");
 }
 END_TEST
 
