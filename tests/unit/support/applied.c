@@ -85,5 +85,6 @@ void
 applied_expect_removed(char *before)
 {
 	unlink(scratch_path("root" PASSWORDS_FILE));
+	unlink(scratch_path("root/run/cmonha-ui/publish.lock"));
 	applied_expect_as_before(before);
 }
