@@ -247,6 +247,17 @@ START_TEST(too_much)
 }
 END_TEST
 
+/* The template is below the limit, and so is its output up to the last tag. */
+START_TEST(too_much_after_the_last_tag)
+{
+	text_addf(&source, "{{#peers}}%*s{{/peers}}", FILE_LIMIT / 4, "");
+	text_addf(&source, "%*s", FILE_LIMIT / 3 * 2, "");
+	ck_assert_int_eq(template_render(&source, variables, &output, &problems), -1);
+	ck_assert_str_eq(problems.lines.data,
+	    "t:1: output is too large; a generated file must stay below 1 MiB\n");
+}
+END_TEST
+
 /* Random pieces: whatever comes of it, no memory is touched that should not be. */
 START_TEST(junk)
 {
@@ -288,6 +299,7 @@ unit_suite(void)
 	tcase_add_loop_test(cases, too_deep, 0, 3);
 	tcase_add_loop_test(cases, absurdly_deep, 0, 3);
 	tcase_add_loop_test(cases, too_much, 0, 3);
+	tcase_add_test(cases, too_much_after_the_last_tag);
 	tcase_add_loop_test(cases, junk, 0, 40);
 	suite_add_tcase(suite, cases);
 	return suite;
