@@ -324,9 +324,10 @@ START_TEST(a_peer_that_does_not_end_is_terminated)
 	ck_assert_int_eq(errno, ENOENT);
 	ck_assert_int_eq(
 	    process_connect(
-		ARGV("sh", "-c", "trap '' TERM; echo; read -r line"), true, &peer),
+		ARGV("sh", "-c", "trap '' HUP; echo; read -r line"), true, &peer),
 	    0);
 	ck_assert_int_eq(read(peer.socket, &ready, 1), 1);
+	ck_assert_int_eq(kill(peer.pid, SIGTERM), 0);
 	ck_assert_int_eq(process_finish(peer.pid, SOON_MS, false), -1);
 	ck_assert_int_eq(kill(peer.pid, 0), 0);
 	ck_assert_int_eq(process_finish(peer.pid, 0, true), -1);
