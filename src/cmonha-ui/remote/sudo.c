@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sysexits.h>
 
 #include "base/member.h"
 #include "base/process.h"
@@ -166,15 +165,11 @@ answer_prompt(const struct sudo *sudo, struct channel *channel, json_t *identity
 	return stream_write(sudo->peer.socket, &password, clock_now() + END_MS) == 0;
 }
 
-/*
- * Fails as sudo itself would, because refusal.c recognizes sudo's messages and exit
- * status.
- */
 static int
-fail(const char *words)
+fail(int status, const char *words)
 {
 	fputs(words, stderr);
-	return EXIT_FAILURE;
+	return status;
 }
 
 int
@@ -189,16 +184,19 @@ sudo_run_agent(json_t *identity)
 		ARGV("sudo", "-S", "-p", prompt, AGENT_PROGRAM, "hook", AGENT_HOOK),
 		false, &sudo.peer) < 0) {
 		log_warn("sudo cannot be started");
-		return EX_NOPERM;
+		return SUDO_MISSING;
 	}
 	outcome = await_outcome(&sudo);
 	if (outcome == PROMPTS) {
 		if (!answer_prompt(&sudo, &channel, identity))
-			return fail("sudo: a password is required\n");
+			return fail(SUDO_UNANSWERED, "sudo: a password is required\n");
 		outcome = await_outcome(&sudo);
 	}
 	if (outcome == AGENT_RUNS)
 		return relay(&sudo);
-	return fail(
-	    outcome == PROMPTS ? SUDO_ASKS_AGAIN "\n" : text_string(&sudo.said));
+	if (outcome == PROMPTS)
+		return fail(SUDO_ASKS_AGAIN,
+		    "sudo has refused the password, or wants a second one\n");
+	/* refusal.c recognizes sudo's own messages and exit status. */
+	return fail(EXIT_FAILURE, text_string(&sudo.said));
 }

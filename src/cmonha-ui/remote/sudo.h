@@ -10,9 +10,12 @@
 #define CMONHA_REMOTE_SUDO_H
 
 #include <jansson.h>
+#include <sysexits.h>
 
-/* The message on standard error if sudo has prompted a second time. */
-#define SUDO_ASKS_AGAIN "sudo has refused the password, or wants a second one"
+/* These exit statuses tell refusal.c why the agent has not become root. */
+#define SUDO_MISSING    EX_NOPERM
+#define SUDO_ASKS_AGAIN EX_DATAERR
+#define SUDO_UNANSWERED EX_NOINPUT
 
 /*
  * Runs the agent by sudo, and returns its exit status. At sudo's prompt it sends

@@ -9,6 +9,7 @@
 #include "remote/bundle.h"
 #include "remote/channel.h"
 #include "remote/refusal.h"
+#include "remote/sudo.h"
 #include "reported.h"
 #include "rooted.h"
 
@@ -241,6 +242,9 @@ static const struct {
 	"hook cluster-agent\" and \"Defaults!CMONHA_UI_TTY !requiretty\""},
     {1, false, "sudo: a password is required\n", "",
 	"without a password, which is equivalent to root"},
+    {SUDO_UNANSWERED, false, "", "", "without a password, which is equivalent to root"},
+    {SUDO_ASKS_AGAIN, false, "", "", "must accept the same one"},
+    {SUDO_MISSING, false, "", "", "or install sudo"},
     {1, false, "sudo: account validation failure, is your account locked?\n", "",
 	"locked?)"},
     {127, true, "sh: 1: /usr/sbin/cmonha-ui: not found\n", "",

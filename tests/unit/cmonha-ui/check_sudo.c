@@ -37,9 +37,9 @@ static const struct {
     {"agent", "right", "", 0, 0},
     {"echo sudo: you must have a tty >&2; exit 1", "right", "", 0, 1},
     {ASKS, "right", "right\n", 1, 0},
-    {ASKS, "wrong", "wrong\n", 1, 1},
-    {ASKS, "wrong\nright", "", 1, 1},
-    {ASKS, NULL, "", 1, 1},
+    {ASKS, "wrong", "wrong\n", 1, SUDO_ASKS_AGAIN},
+    {ASKS, "wrong\nright", "", 1, SUDO_UNANSWERED},
+    {ASKS, NULL, "", 1, SUDO_UNANSWERED},
 };
 
 static pid_t
