@@ -56,3 +56,13 @@ prompt_close(struct prompt *prompt)
 	dprintf(prompt->terminal, "\n");
 	close_descriptor(&prompt->terminal);
 }
+
+bool
+prompt_is_open(void)
+{
+	AUTO_CLOSE int terminal = open("/dev/tty", O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	struct termios settings;
+
+	return terminal >= 0 && tcgetattr(terminal, &settings) == 0 &&
+	       !(settings.c_lflag & ECHO);
+}

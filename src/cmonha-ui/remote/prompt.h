@@ -30,4 +30,7 @@ bool prompt_read(const struct prompt *prompt, clock_ms_t deadline, struct text *
 /* Restores the terminal, and discards a line that is only half typed. */
 void prompt_close(struct prompt *prompt);
 
+/* Returns whether some program, such as ssh, is reading a password at the terminal. */
+bool prompt_is_open(void);
+
 #endif

@@ -5,6 +5,7 @@
 #include "base/member.h"
 #include "base/process.h"
 #include "base/text.h"
+#include "base/waiting.h"
 #include "certificate/pem_bundle.h"
 #include "remote/agent_command.h"
 #include "remote/prompt.h"
@@ -213,6 +214,22 @@ send_password(struct sessions *sessions, struct session *session, const char *ac
 }
 
 /*
+ * Waits for a message of the login. A question of ssh turns the echo off, unless it is
+ * about a host key, and the notice of a long wait must not break into a password.
+ */
+static json_t *
+await_login(struct sessions *sessions, struct session *session)
+{
+	json_t *message = await(sessions, session, WAITING_MS, true);
+
+	if (message || errno != ETIMEDOUT)
+		return message;
+	if (!prompt_is_open())
+		log_info("still waiting for the login to %s", session->name);
+	return await(sessions, session, LOGIN_MS, true);
+}
+
+/*
  * Waits for the agent's greeting, and answers sudo's prompt before it. A host without
  * the node's address gets no password. Returns NULL, or a fault that the caller frees.
  */
@@ -221,7 +238,7 @@ await_greeting(struct sessions *sessions, struct session *session,
     const struct node *node, const struct ssh_route *route)
 {
 	for (;;) {
-		json_auto_t *greeting = await(sessions, session, LOGIN_MS, true);
+		json_auto_t *greeting = await_login(sessions, session);
 		char *fault;
 
 		if (!greeting)
@@ -316,6 +333,7 @@ session_ask(struct sessions *sessions, struct session *session, const json_t *re
     int milliseconds)
 {
 	json_t *reply = NULL;
+	WAITING("the step \"%s\" on %s", member_string(request, "step"), session->name);
 
 	if (!session->pid)
 		return NULL;

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "base/waiting.h"
 #include "remote/agent_command.h"
 
 /*
@@ -57,6 +58,7 @@ add_route(struct ssh_routes *routes, const char *host, const char *settings)
 void
 ssh_routes_find(const struct node *node, struct ssh_routes *routes)
 {
+	WAITING("ssh's settings for %s, and the lookup of that name", node->name);
 	const char *address = ADDRESS_TEXT(&node->address);
 	AUTO_FREE char *settings = read_settings(node->name);
 	AUTO_FREE char *host = find_setting(settings, "hostname");
