@@ -18,6 +18,7 @@ serves() { host exec "$1" openssl s_client -connect 127.0.0.1:81 </dev/null 2>/d
 HOSTS_ELECTIONS=no host up cc1 cc2
 give_ssh cc1 cc2
 for node in cc1 cc2; do exits 0 $node systemctl start cmon; done
+eventually "cc1 becomes the leader" host lead cc1
 configure cc1 "cc1 cc2" ui.follow=no "ui.certificate=$LIVE/fullchain.pem"
 renew first '90 days'
 types 0 'cmonha-ui apply --cluster'

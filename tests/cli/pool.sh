@@ -41,9 +41,9 @@ exits 0 cc1 cmonha-ui verify
 wait $!
 is "no read has failed" test "$(sort -u results)" = true
 
-# Whether this apply sees the outage depends on when the nodes compare their IDs.
+# Whether this apply sees the outage depends on when the nodes compare their IDs. --force keeps the change in either case.
 add_section
-on cc1 env PATH="$here/own:$PATH" cmonha-ui apply --cluster
+on cc1 env PATH="$here/own:$PATH" cmonha-ui apply --cluster --force
 for node in $NODES; do
 	eventually "$node names the newcomer, and the remedy" \
 		reports "$node" 'any(.problems[]; .text | contains("the pool ID differs on cc3: a new controller must join the pool"))'

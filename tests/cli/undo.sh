@@ -33,6 +33,7 @@ HOSTS_ELECTIONS=no host up cc1 cc2
 give_ssh cc1 cc2
 give_certificate cc1 cc2
 for node in cc1 cc2; do types 0 $node "systemctl start cmon; mkdir -p $OWN /etc/site"; done
+eventually "cc1 becomes the leader" host lead cc1
 configure cc1 'cc1 cc2' ui.follow=no ui.certificate=$CERTIFICATE ui.key=/etc/site/ui.key cluster.advert_interval=100ms cluster.lost_adverts=20
 types 0 cc1 "openssl pkey -in $CERTIFICATE -out /etc/site/ui.key; openssl x509 -in $CERTIFICATE -out $CERTIFICATE
 	printf 'admin %024d\nstats %024d\n' 1 2 >$ETC/stats.passwords"

@@ -95,14 +95,22 @@ every_try() {
 
 apply_on() { "$LAB" copy "$2" "$1:/etc/cmonha-ui/cluster.conf" && node_exec "$1" cmonha-ui "${3:-apply}"; }
 
+# apply_in_passing NODE FILE: while the nodes' files differ, nobody may be served. The apply then fails, but keeps its files.
+apply_in_passing() {
+	local status=0
+	apply_on "$1" "$2" || status=$?
+	[ $status != 69 ] || ! node_exec "$1" cmonha-ui diff >/dev/null || status=0
+	return $status
+}
+
 # apply_everywhere FILE: this cluster file on each node.
 apply_everywhere() {
 	local node
-	for node in "${NODES[@]}"; do apply_on "$node" "$1"; done
+	for node in "${NODES[@]}"; do apply_in_passing "$node" "$1"; done
 }
 
 # apply_at_once FILE: the same on all nodes together, which is quicker where the way there is not what is tested.
-apply_at_once() { on_all apply_on "$1"; }
+apply_at_once() { on_all apply_in_passing "$1"; }
 
 # binds NODE ADDRESSES FAULT: its controller starts again, on these addresses. By default CMON has 127.0.0.1 alone.
 binds() {

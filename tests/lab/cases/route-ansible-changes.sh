@@ -93,7 +93,7 @@ expired_certificate() {
 }
 
 cluster_is_down() {
-	on_all node_exec sh -c 'printf "[check]\nrpc_port = 9599\n" >>/etc/cmonha-ui/cluster.conf && cmonha-ui apply' >/dev/null 2>&1
+	on_all node_exec sh -c 'printf "[check]\nrpc_port = 9599\n" >>/etc/cmonha-ui/cluster.conf && { cmonha-ui apply || [ $? = 69 ]; }' >/dev/null 2>&1
 	reported '^CMONHA CRITICAL'
 	right_change . "vip = $LAB_VIP"
 }
