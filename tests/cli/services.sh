@@ -30,7 +30,7 @@ events cc1 >/dev/null
 exits 0 cc1 cmonha-ui apply --no-start
 did cc1 enable "$all"
 exits 0 cc1 cmonha-ui apply
-says out "the UI is at http://$VIP:81/"
+says out "the UI is at https://$VIP:81/"
 # keepalived comes last, so that the virtual IP never arrives before HAProxy serves.
 on cc1 grep -E '^start cmonha-ui-(haproxy|keepalived)' /run/systemd/events
 is "HAProxy is started before keepalived" test "$(xargs <out)" = "start cmonha-ui-haproxy.service start cmonha-ui-keepalived.service"
