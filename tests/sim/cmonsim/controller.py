@@ -104,7 +104,8 @@ class Controller:
         """The reply object, complete."""
         call.path = path
         operation = self.operations(path).get(call.operation, self._unknown)
-        redirected = self.habits["follower-login"] == "redirect" and path.startswith("/v2/auth")
+        redirects = {"redirect": True, "redirect-logins": call.operation in self.operations(path)}
+        redirected = redirects.get(self.habits["follower-login"]) and path.startswith("/v2/auth")
         reply = self.redirect(call) if redirected and self.role == "follower" else await operation(call)
         return {"controller_id": self._id} | reply
 

@@ -183,7 +183,7 @@ class S9s(WithCluster):
         return done.returncode, json.loads(done.stdout or "{}")
 
     def test_list_across_redirects(self) -> None:
-        for habit in ("follower-login=serve", "follower-login=redirect"):
+        for habit in ("follower-login=serve", "follower-login=redirect-logins", "follower-login=redirect"):
             for login in ('cmon_user = "ops"', 'cmon_user = "dba"\ncmon_password = "secret"'):
                 with self.subTest(habit=habit, login=login):
                     self.cc2.do("habit", habit)
