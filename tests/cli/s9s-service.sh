@@ -21,7 +21,7 @@ done
 
 install_s9s
 for node in $NODES; do host exec "$node" mv /etc/s9s.conf /etc/s9s.away; done
-habit ping=no-role follower-login=redirect pool-id=shared
+habit ping=no-role follower-login=redirect-logins pool-id=shared
 for node in $NODES; do run_unit "$node"; done
 label="with a shared pool_id, and s9s without a login"
 eventually "a pool is assumed" all_report '.controller.mode == "pool" and .shown'

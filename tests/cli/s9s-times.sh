@@ -1,17 +1,16 @@
 # shellcheck shell=sh
-# What is promised of s9s in seconds, and so only on a machine that is not overloaded.
+# What s9s must do however slow the machine is: nodes that start together take turns, and none waits for a dead leader.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 # shellcheck source=../hosts/s9s.sh
 . "$repository/tests/hosts/s9s.sh"
 
-now() { echo $(($(date +%s%N) / 1000000)); }
-
-serve_on_three
+HOSTS_ELECTIONS=no serve_on_three
 install_s9s
 for node in $NODES; do set_password "$node" mistyped; done
-habit ping=no-role follower-login=redirect suspends=yes delay=200
+# Every node logs in, and a refusal takes several seconds.
+habit ping=no-role follower-login=redirect-logins suspends=yes delay=2000
 eventually "every check needs s9s" all_report .s9s.needed
 for node in $NODES; do host exec "$node" systemctl start cmonha-ui-s9s.service & done
 wait
@@ -24,10 +23,18 @@ for node in cc3 cc2 cc1; do set_password "$node" s9s-secret; done
 eventually "cc1 leads" leads cc1
 eventually "every node has a role" all_report '.role != "unknown"'
 
+# The followers go on naming the dead leader until the election. The unit tests have the pauses and the time limits.
+habit follower-login=redirect
+for node in cc2 cc3; do asks_again "$node" && asks_again "$node"; done
+record_runs
 host power-off cc1 >/dev/null
 NODES='cc2 cc3'
 label="the leader's node loses power"
-eventually "a controller is elected" host leader
-elected=$(now)
-eventually "the new leader is known" leads "$(host leader)"
-is "users are served within 5 s of the election" test $(($(now) - elected)) -le 5000
+for node in $NODES; do
+	asks_again "$node"
+	asks_again "$node"
+	is "$node has run no s9s, which would wait for the dead leader" test "$(runs "$node")" -eq 0
+done
+eventually "cc2 is elected" host lead cc2
+eventually "the new leader is known" leads cc2
+is "the follower has still run no s9s" test "$(runs cc3)" -eq 0

@@ -15,6 +15,22 @@ install_s9s() {
 	done
 }
 
+# is_stopped_by HOST NODES: HOST reports that the refusals of these nodes keep its s9s from running.
+is_stopped_by() { reports "$1" "any(.problems[].text; test(\"CMON refused its login on $2: \"))"; }
+
+# record_runs: from now on each run of s9s as root adds a line to /run/s9s-runs of its host, which `runs HOST` counts.
+record_runs() {
+	for node in $NODES; do
+		put "$node" /usr/local/sbin/s9s <<-'END'
+			#!/bin/sh
+			echo >>/run/s9s-runs
+			exec /usr/bin/s9s "$@"
+		END
+		host exec "$node" sh -c 'chmod 755 /usr/local/sbin/s9s && : >/run/s9s-runs'
+	done
+}
+runs() { wc -l <"$HOSTS/$1/run/s9s-runs"; }
+
 # The stand-in for systemd only queues what the watcher starts.
 was_queued() { events "$1" | grep -qx 'queue cmonha-ui-s9s.service'; }
 run_unit() {

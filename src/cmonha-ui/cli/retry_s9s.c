@@ -21,8 +21,12 @@ command_retry_s9s(const struct arguments *arguments)
 		    "retry-s9s works on a controller's node, after \"cmonha-ui apply\"");
 		return EX_CONFIG;
 	}
-	if (s9s_poller_ask_once(config, true, &listing)) {
-		puts("CMON has accepted the login of s9s.");
+	if (s9s_poller_ask_once(
+		config, s9s_poller_find_demand(config), true, &listing)) {
+		puts(
+		    listing.is_withheld
+			? "This node is a follower, and will try its password when it leads."
+			: "CMON has accepted the login of s9s.");
 		return 0;
 	}
 	log_warnx("the login of s9s was not accepted: %s",

@@ -120,7 +120,16 @@ recommend_account(struct verification *verification, const struct config *config
 	if (!login.is_own || !login.has_key)
 		finding_add(verification->findings, "s9s-account", NULL,
 		    "the role comes from s9s, which has no key in s9s_home; a visitor who "
-		    "mistypes the password of its account three times ends all service");
+		    "mistypes the password of its account three times can end all service");
+}
+
+static bool
+leads_elsewhere(const struct verification *verification, const json_t *own)
+{
+	FOR_EACH (answer, verification->answers, verification->cluster->node_count)
+		if (member_is(answer->status, "claim", "leader"))
+			return !member_is(own, "claim", "leader");
+	return false;
 }
 
 /*
@@ -131,6 +140,7 @@ void
 verify_s9s(struct verification *verification)
 {
 	AUTO_FREE struct config *config = NULL;
+	struct list_demand demand;
 	const json_t *status;
 	struct listing listing;
 
@@ -139,11 +149,13 @@ verify_s9s(struct verification *verification)
 	config = config_create(&(struct config_options){.root = ""});
 	if (!config->root_lists || config->unusable != REASONS)
 		return;
-	s9s_poller_ask_once(config, false, &listing);
-	verify_judge_s9s(verification, &listing);
 	status =
 	    verification->answers[verification->self - verification->cluster->nodes]
 		.status;
+	demand = s9s_poller_find_demand(config);
+	demand.spares_password = leads_elsewhere(verification, status);
+	s9s_poller_ask_once(config, demand, false, &listing);
+	verify_judge_s9s(verification, &listing);
 	if (member_is_true(status, "s9s.needed") &&
 	    member_is(status, "controller.mode", mode_name(MODE_HA)))
 		recommend_account(verification, config);

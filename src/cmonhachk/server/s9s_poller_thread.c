@@ -8,7 +8,7 @@
 #include "http/transfer.h"
 #include "s9s/s9s_poller.h"
 
-static atomic_bool needs_list, lacks_list;
+static atomic_bool needs_list, lacks_list, is_believed;
 static atomic_size_t endpoint;
 static atomic_int reply_ms;
 
@@ -19,8 +19,11 @@ run(void *config)
 
 	s9s_poller_init(&poller, config);
 	for (;;)
-		s9s_poller_turn(&poller,
-		    (struct list_demand){needs_list, lacks_list, endpoint, reply_ms});
+		s9s_poller_turn(&poller, (struct list_demand){.needs_list = needs_list,
+					     .lacks_list = lacks_list,
+					     .endpoint = endpoint,
+					     .reply_ms = reply_ms,
+					     .is_believed = is_believed});
 	return NULL;
 }
 
@@ -35,6 +38,7 @@ s9s_poller_thread_tell(const struct config *config, const struct verdict *verdic
 	reply_ms = verdict->reply_ms;
 	needs_list = verdict->needs_list;
 	lacks_list = verdict->lacks_list;
+	is_believed = verdict->claim == ROLE_LEADER && verdict->speaks;
 	if (copy || !verdict->needs_list)
 		return;
 	copy = allocate(sizeof(*copy));

@@ -10,6 +10,7 @@
 
 #define RPC_PING "/v2/controller/" /* the role of the controller */
 #define RPC_INFO "/v2/info"        /* whether it is in a pool */
+#define RPC_AUTH "/v2/auth"        /* whether it redirects logins */
 
 /*
  * Makes it a ping at that path, which ends after so long at most. Returns the handle.

@@ -18,10 +18,22 @@
  */
 #define REFUSAL_NAME "/s9s-refusal-1"
 
+/*
+ * This file, in the same directories, identifies the last login that CMON has accepted.
+ * An empty one stands for the present login.
+ */
+#define ACCEPTED_NAME "/s9s-accepted"
+
 /* Times are those of clock_now(), which all processes of a boot share. */
 struct listing {
 	struct reply reply; /* what the list says about this node */
 	bool has_list;      /* if this is false, `reply` says why */
+	/*
+	 * s9s was not run, to protect the password or the account. A list is then that
+	 * of a Redirect, and its reply's detail names a refusal that bars this node.
+	 */
+	bool is_withheld;
+	bool was_believed; /* the check has last taken this node for the leader */
 	/* These identify the one controller that is online and leads, or are "". */
 	char leader_name[WORD_MAX], leader_address[WORD_MAX];
 	clock_ms_t asked, expires; /* NEVER: s9s was not run yet */

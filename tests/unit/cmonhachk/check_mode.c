@@ -12,6 +12,7 @@
 #include "probed.h"
 #include "scratch.h"
 #include "stand_in.h"
+#include "test_clock.h"
 #include "unit.h"
 
 #define POOL                                                                           \
@@ -263,6 +264,97 @@ START_TEST(a_list_lasts_longer_when_the_controller_becomes_slow)
 }
 END_TEST
 
+static void
+publish(bool is_withheld, bool was_believed)
+{
+	struct listing listing = listing_none("refused");
+
+	listing.is_withheld = is_withheld;
+	listing.was_believed = was_believed;
+	listing_write(config, &listing);
+}
+
+static void
+run_rounds_for(int milliseconds)
+{
+	for (clock_ms_t end = clock_now() + milliseconds; clock_left(end) > 0;)
+		run_next_round();
+}
+
+static void
+begin_without_roles(void)
+{
+	stand_in_begin();
+	stand_in_program("s9s", "exit 1");
+	config->is_resident = true;
+	config->cluster.source = SOURCE_AUTO;
+	fake_cmon_reply_json(&own, OK(""));
+	FOR_EACH_OF (other, others)
+		fake_cmon_reply_json(other, OK(""));
+}
+
+enum interruption {
+	REDIRECTS,
+	RESTARTS,
+	LOSES_MAJORITY,
+	FAILS_OTHERWISE,
+	INTERRUPTIONS
+};
+
+static void
+interrupt(enum interruption interruption)
+{
+	if (interruption == REDIRECTS) {
+		fake_cmon_reply_json(&own, "{\"request_status\": \"Redirect\"}");
+	} else if (interruption == RESTARTS) {
+		int port = own.port;
+
+		fake_cmon_stop(&own);
+		own.listener = fake_cmon_listen("127.0.0.1", &port);
+		own.stop = false;
+		fake_cmon_start(&own);
+	} else if (interruption == LOSES_MAJORITY) {
+		FOR_EACH_OF (other, others)
+			fake_cmon_reply(other, "no reply");
+	} else {
+		publish(false, true);
+	}
+}
+
+START_TEST(a_refused_leader_stays_until_it_is_interrupted)
+{
+	struct listing listing = {.reply = {ROLE_LEADER, REASON_LEADER},
+	    .has_list = true,
+	    .asked = clock_now() - 2 * LIST_LIFE_MS,
+	    .expires = clock_now() + PEER_CHECK_MS};
+
+	begin_without_roles();
+	listing_write(config, &listing);
+	run_round();
+	publish(true, true);
+	run_rounds_for(2 * LISTED_PACE_MS);
+	expect(ROLE_LEADER, REASON_LEADER);
+	ck_assert_str_eq(verdict.s9s_fault, "refused");
+	interrupt((enum interruption)_i);
+	run_rounds_for(CLOSING_PEER_MS + LISTED_PACE_MS);
+	begin_without_roles();
+	publish(true, true);
+	run_rounds_for(2 * LISTED_PACE_MS);
+	expect(ROLE_UNKNOWN, REASON_S9S_FAILED);
+}
+END_TEST
+
+START_TEST(a_new_check_takes_over_a_recent_belief)
+{
+	begin_without_roles();
+	publish(true, _i > 0);
+	if (_i == 2)
+		test_clock_jump(ELECTION_MS);
+	run_round();
+	ck_assert_int_eq(verdict.role, _i == 1 ? ROLE_LEADER : ROLE_UNKNOWN);
+}
+END_TEST
+
 Suite *
 unit_suite(void)
 {
@@ -288,6 +380,9 @@ unit_suite(void)
 	    peers, only_an_empty_list_confirms_a_pool, 0, COUNT_OF(lists));
 	tcase_add_loop_test(
 	    peers, a_list_lasts_longer_when_the_controller_becomes_slow, 0, 2);
+	tcase_add_loop_test(
+	    peers, a_refused_leader_stays_until_it_is_interrupted, 0, INTERRUPTIONS);
+	tcase_add_loop_test(peers, a_new_check_takes_over_a_recent_belief, 0, 3);
 	suite_add_tcase(suite, alone);
 	suite_add_tcase(suite, peers);
 	return suite;
