@@ -25,7 +25,7 @@ enum applies { APPLIES_NOTHING, APPLIES_NODE, APPLIES_CLUSTER };
 	"see in \"cmonha-ui history\" which node was changed last, and if its files are right, run \"cmonha-ui apply --cluster\" on that node"
 /* The kernel then drops new connections just as a firewall does. */
 #define OR_FULL_TRACKING                                                               \
-	"; a full table of tracked connections blocks ports too (compare nf_conntrack_count with nf_conntrack_max)"
+	"; a full table of tracked connections (nf_conntrack_max) blocks ports too"
 /*
  * Linux answers an ARP probe on every interface, although rp_filter or arp_filter keeps
  * a second one from answering for the node's own address.
