@@ -175,8 +175,8 @@ START_TEST(explains_itself)
 		ck_assert_msg(strstr(file.data, wanted), "%s", wanted);
 	}
 	ck_assert_ptr_nonnull(strstr(file.data,
-	    "\n\n# VRRP virtual router ID. Must be unique on the network segment: two "
-	    "clusters\n# with the same ID disturb each other.\n"
+	    "\n\n# VRRP virtual router ID. Clusters on one segment may have the same, "
+	    "since\n# they use unicast, but no multicast VRRP router there may.\n"
 	    "#virtual_router_id = 51\n\n# VRRP version."));
 	for (char *line = strtok(file.data, "\n"); line; line = strtok(NULL, "\n")) {
 		ck_assert_msg(strlen(line) <= 80, "%s", line);
