@@ -63,7 +63,7 @@ by_first(const void *left, const void *right)
  * because a time may yet be corrected and an incident begins before its records.
  */
 static void
-take_over(struct name *name, struct name *const holders[static SLOTS])
+claim_slot(struct name *name, struct name *const holders[static SLOTS])
 {
 	struct name *former = holders[0];
 
@@ -92,7 +92,7 @@ names_assign(struct names *names)
 		if (i < SLOTS)
 			name->slot = (int)i;
 		else
-			take_over(name, holders);
+			claim_slot(name, holders);
 		holders[name->slot] = name;
 	}
 	names->slots = (int)MIN(names->count, SLOTS);
