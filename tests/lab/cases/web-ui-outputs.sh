@@ -10,7 +10,7 @@
 
 # form: leaves of each line what is the same in every run, and prints each such line once.
 form() {
-	sed -E '/^# cmonha-ui|^$/d; s/\b[0-9a-f]{16}\b|(\b[0-9A-F]{2}:){3}[0-9A-F]{2}/SUM/; s/[0-9][0-9.]*/0/g; s/ +/ /g; s/…/.../; s/(cc0, )+//' |
+	sed -E '/^# cmonha-ui|^cmonha-ui: still waiting for|^$/d; s/\b[0-9a-f]{16}\b|(\b[0-9A-F]{2}:){3}[0-9A-F]{2}/SUM/; s/[0-9][0-9.]*/0/g; s/ +/ /g; s/…/.../; s/(cc0, )+//' |
 		sed -E 's/^cc0 (leader|follower) (leader|follower) (0|-) (cc0|idle) /NODE /' | sort -u
 }
 

@@ -312,6 +312,7 @@ interrupt(enum interruption interruption)
 		fake_cmon_stop(&own);
 		own.listener = fake_cmon_listen("127.0.0.1", &port);
 		own.stop = false;
+		fake_cmon_reply_json(&own, OK(""));
 		fake_cmon_start(&own);
 	} else if (interruption == LOSES_MAJORITY) {
 		FOR_EACH_OF (other, others)
