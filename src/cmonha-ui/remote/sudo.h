@@ -12,10 +12,13 @@
 #include <jansson.h>
 #include <sysexits.h>
 
-/* These exit statuses tell refusal.c why the agent has not become root. */
+/*
+ * These exit statuses tell refusal.c why the agent has not become root. No command
+ * passes them on, so they are not among those of the manual.
+ */
 #define SUDO_MISSING    EX_NOPERM
-#define SUDO_ASKS_AGAIN EX_DATAERR
-#define SUDO_UNANSWERED EX_NOINPUT
+#define SUDO_ASKS_AGAIN 65
+#define SUDO_UNANSWERED 66
 
 /*
  * Runs the agent by sudo, and returns its exit status. At sudo's prompt it sends
