@@ -45,8 +45,9 @@ page() {
 import socket, sys
 server = socket.create_server(("10.0.0.2", 80))
 while True:
-    with server.accept()[0] as client:
-        client.recv(4096)
+    with server.accept()[0] as client, client.makefile("rb") as head:
+        while head.readline().strip():
+            pass
         client.sendall(sys.argv[1].encode() + b"\r\n\r\n")' "$1" &
 	listens 10.0.0.2:80
 }
