@@ -45,6 +45,13 @@ int readiness_service(const struct machine *machine, const struct plan *plan,
 void readiness_vips(const struct plan *plan, int milliseconds);
 
 /*
+ * Waits, at most for `milliseconds`, until this node's check reports that its web UI
+ * reaches the leader. The proxies need that moment to notice the node, and a shared
+ * login that comes sooner gets no session there.
+ */
+void readiness_web_ui(const struct plan *plan, int milliseconds);
+
+/*
  * Waits, at most for `milliseconds`, until cmonhachk no longer answers. xinetd leaves
  * it running; a request makes it notice that its cluster file is gone, and exit. 0, or
  * -1 after a message if it goes on.
