@@ -1,0 +1,63 @@
+# shellcheck shell=sh
+# The two steps that NEWS.md demands of unprivileged containers, on a cluster of version 0.17.0, which is then upgraded.
+# Hosts in a user namespace are such containers. They have no package manager, so the files are unpacked and the packages' scripts
+# are run by hand. tests/upgrade/steps.sh has the other steps.
+# Needs: hosts
+# shellcheck source=../hosts/functions.sh
+. "$repository/tests/hosts/functions.sh"
+
+old=$(find "$repository/build/old" -name 'cmonha-ui_0.17.0_*.deb' 2>/dev/null)
+if ! uses_nat || [ -z "$old" ]; then
+	skip "a container's upgrade: make check-long ONLY=cli/container-upgrade builds the old version, and provides the containers"
+	return
+fi
+
+NODES='cc1 cc2 cc3'
+template=/etc/cmonha-ui/templates/haproxy.cfg
+news() { "$repository/tests/upgrade/news" "$@"; }
+is_served() { host exec client curl -sfk -m 5 -o /dev/null "https://$VIP/"; }
+
+# firewalld admits whatever NAT has changed. This firewall does too, and otherwise admits only the nodes.
+give_firewall() {
+	exits 0 "$1" nft 'table inet site { chain input { type filter hook input priority 10; policy drop;
+		iif lo accept; ct state established accept; ct status dnat accept; ip saddr 10.0.0.101-10.0.0.103 accept; }; }'
+}
+
+HOSTS_ELECTIONS=no host up cc1 cc2 cc3
+give_nft cc1 cc2 cc3
+give_certificate cc1 cc2 cc3
+for node in $NODES; do
+	dpkg-deb --fsys-tarfile "$old" | host exec "$node" tar -x --keep-directory-symlink -C /
+	put "$node" /run/upgrade-check <"$repository/src/release/upgrade-check"
+	host exec "$node" cat /usr/share/cmonha-ui/templates/haproxy.cfg | put "$node" $template
+	give_firewall "$node"
+	exits 0 "$node" systemctl start cmon
+	configure "$node" "$NODES" "ui.certificate=$CERTIFICATE"
+	exits 0 "$node" cmonha-ui apply
+done
+exits 0 cc1 cmonha-ui version
+says out 0.17.0
+eventually "the old version serves the user past the firewall" is_served
+
+for node in $NODES; do
+	exits 0 "$node" sh -c "$(news 'If a node is an unprivileged container' grep)"
+	exits 0 "$node" nft add rule inet site input ip saddr 10.0.0.50 tcp dport '{ 80, 443 }' accept
+
+	exits 1 "$node" sh /run/upgrade-check
+	exits 0 "$node" sed -i "/^\s*bind .*{{\(haproxy_port\|rpc_listen\)}}/s/\$/ $(news 'If such a container' transparent)/" $template
+	exits 0 "$node" cmonha-ui apply
+	exits 0 "$node" sh /run/upgrade-check
+	eventually "the user is served after the steps on $node" is_served
+done
+
+for node in cc3 cc2 cc1; do
+	tar -c -C "${tool%/*}/installed" usr | host exec "$node" tar -x --keep-directory-symlink -C /
+	exits 0 "$node" systemctl daemon-reload
+	exits 0 "$node" cmonha-ui hook installed
+	eventually "$node redirects by tproxy" host exec "$node" sh -c 'nft list table inet cmonha_ui | grep -q tproxy'
+	eventually "the user is served after the upgrade of $node" is_served
+done
+eventually "the upgraded cluster has no problem" host exec cc2 cmonha-ui status --cluster
+
+for node in $NODES; do exits 0 "$node" nft insert rule inet site input ip saddr 10.0.0.50 ct state new tcp dport 443 drop; done
+is_not "the firewall's rule for port 443 decides now" is_served
