@@ -6,9 +6,9 @@
 #include "base/listener.h"
 #include "base/process.h"
 #include "base/value.h"
+#include "base/waiting.h"
 #include "deploy/systemd.h"
 #include "http/transfer.h"
-#include "base/waiting.h"
 
 #define ENVIRONMENT_FILE "/etc/default/cmon-proxy.env"
 #define RELOAD_MS        5000
