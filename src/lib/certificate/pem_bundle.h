@@ -28,6 +28,8 @@ void pem_bundle_free(struct pem_bundle *bundle);
 int pem_bundle_add(struct pem_bundle *bundle, const char *name,
     const struct text *content, struct text *why);
 
+bool pem_bundle_has(const struct pem_bundle *bundle, const X509 *certificate);
+
 /*
  * Returns the server's certificate, which is the one that matches a key, or NULL. If
  * several match, it prefers one that is valid, then one for servers, then an
