@@ -43,8 +43,9 @@ struct difference {
 typedef void difference_report(void *context, const struct difference *difference);
 
 /*
- * Passes each file of the machine that differs from the plan to `report`. Returns how
- * many, or -1 with errno after a message (EACCES, EPERM: root is needed).
+ * Passes each file of the machine that differs from the plan to `report`, which may be
+ * NULL. Returns how many, or -1 with errno after a message (EACCES, EPERM: root is
+ * needed).
  */
 int apply_differences(const struct machine *machine, const struct plan *plan,
     difference_report *report, void *context);

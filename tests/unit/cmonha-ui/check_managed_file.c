@@ -74,20 +74,13 @@ START_TEST(repairs)
 }
 END_TEST
 
-static void
-ignore(void *context, const struct difference *difference)
-{
-	(void)context;
-	(void)difference;
-}
-
 /* `status` may run during an apply, whose staged files it must leave alone. */
 START_TEST(comparing_changes_nothing)
 {
 	applied_plan(XINETD, "cc1");
 	scratch_put("root/etc/cmonha-ui/.haproxy.cfg.cmonha-new", "staged", 0600);
 	ck_assert_int_gt(
-	    apply_differences(&rooted_machine, &planned->plan, ignore, NULL), 0);
+	    apply_differences(&rooted_machine, &planned->plan, NULL, NULL), 0);
 	scratch_expect("root/etc/cmonha-ui/.haproxy.cfg.cmonha-new", "staged");
 }
 END_TEST
