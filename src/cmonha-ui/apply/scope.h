@@ -20,6 +20,7 @@ enum scope_kind {
 
 struct scope {
 	enum scope_kind kind;
+	bool keeps_certificate; /* nobody has asked for a new one, as in a rollback */
 	bool stopped[SERVICES]; /* the services that were inactive when the run began */
 	/* These services are new, replace another one, or were stopped by this run. */
 	bool startable[SERVICES];
