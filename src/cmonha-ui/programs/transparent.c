@@ -43,8 +43,7 @@ transparent_is_missing(const char *root)
 	AUTO(text) rules = {0};
 
 	file_read_below(root, CONFIG_DIRECTORY "/address.nft", &rules);
-	return strstr(text_string(&rules), " tproxy ip") &&
-	       list_bound(root, false).count > 0;
+	return plan_uses_tproxy(&rules) && list_bound(root, false).count > 0;
 }
 
 static bool
