@@ -10,11 +10,10 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/time.h>
-#include <sysexits.h>
 #include <unistd.h>
 
-#include "base/log.h"
 #include "base/macros.h"
+#include "base/text.h"
 
 /* The kernel replies during send(2); this limits a wait that should not happen. */
 #define REPLY_MS 100
@@ -60,14 +59,8 @@ read_attribute(const struct nlmsghdr *header, int type, void *value, size_t size
 static struct listener *
 add_listener(struct listeners *listeners)
 {
-	if (listeners->count == listeners->capacity) {
-		listeners->capacity =
-		    listeners->capacity ? 2 * listeners->capacity : 64;
-		listeners->at = reallocarray(
-		    listeners->at, listeners->capacity, sizeof(*listeners->at));
-		if (!listeners->at)
-			log_fatal(EX_OSERR, "out of memory");
-	}
+	listeners->at =
+	    grow_array(listeners->at, listeners->count, sizeof(*listeners->at));
 	return &listeners->at[listeners->count++];
 }
 

@@ -28,7 +28,7 @@ struct listener {
 /* Zeroed: none. */
 struct listeners {
 	struct listener *at;
-	size_t count, capacity;
+	size_t count;
 	int fd; /* to the kernel, kept for the next time; 0: none */
 };
 

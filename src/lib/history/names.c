@@ -1,7 +1,6 @@
 #include "history/names.h"
 
 #include <sys/param.h>
-#include <sysexits.h>
 
 #include "base/member.h"
 
@@ -17,18 +16,13 @@ names_free(struct names *names)
 static void
 append(struct names *names, const char *text, int64_t time)
 {
-	struct name *larger =
-	    reallocarray(names->at, names->count + 1, sizeof(*larger));
-
-	if (!larger)
-		log_fatal(EX_OSERR, "out of memory");
 	if (!names->indexes)
 		names->indexes = json_object();
 	json_object_set_new_nocheck(
 	    names->indexes, text, json_integer((json_int_t)names->count));
-	larger[names->count] =
+	names->at = grow_array(names->at, names->count, sizeof(*names->at));
+	names->at[names->count] =
 	    (struct name){.text = copy_string(text), .first = time, .last = time};
-	names->at = larger;
 	names->count++;
 }
 

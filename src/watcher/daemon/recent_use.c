@@ -1,9 +1,6 @@
 #include "daemon/recent_use.h"
 
 #include <sys/param.h>
-#include <sysexits.h>
-
-#include "base/log.h"
 
 static struct server_use *
 find(const struct recent_use *use, const struct haproxy_server *server)
@@ -18,14 +15,10 @@ find(const struct recent_use *use, const struct haproxy_server *server)
 static struct server_use *
 add(struct recent_use *use, const struct haproxy_server *server)
 {
-	struct server_use *at = reallocarray(use->at, use->count + 1, sizeof(*at));
-
-	if (!at)
-		log_fatal(EX_OSERR, "out of memory");
-	use->at = at;
-	at[use->count] = (struct server_use){
+	use->at = grow_array(use->at, use->count, sizeof(*use->at));
+	use->at[use->count] = (struct server_use){
 	    .backend = copy_string(server->backend), .name = copy_string(server->name)};
-	return &at[use->count++];
+	return &use->at[use->count++];
 }
 
 /*
