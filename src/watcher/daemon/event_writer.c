@@ -1,9 +1,10 @@
 #include "daemon/event_writer.h"
 
 #include <fcntl.h>
+#include <pthread.h>
+#include <signal.h>
 
 #include "base/member.h"
-#include "daemon/worker.h"
 
 /* A pipe takes such a message whole or not at all, since it is below PIPE_BUF. */
 struct message {
@@ -30,11 +31,34 @@ run(void *unused)
 	return unused;
 }
 
+/* Returns 0, or an error number. */
+static int
+start_thread(void)
+{
+	sigset_t all, before;
+	pthread_t thread;
+	int error;
+
+	if (pipe2(queue, O_CLOEXEC) < 0 || fcntl(queue[1], F_SETFL, O_NONBLOCK) < 0)
+		return errno;
+	/* SIGHUP must interrupt the wait of the main thread. */
+	sigfillset(&all);
+	pthread_sigmask(SIG_SETMASK, &all, &before);
+	error = pthread_create(&thread, NULL, run, NULL);
+	pthread_sigmask(SIG_SETMASK, &before, NULL);
+	return error;
+}
+
 void
 event_writer_start(void)
 {
-	if (worker_start(queue, run) < 0)
-		log_warn("cannot keep a history");
+	int error = start_thread();
+
+	if (!error)
+		return;
+	close_descriptor(&queue[1]);
+	errno = error;
+	log_warn("cannot keep a history");
 }
 
 static void
