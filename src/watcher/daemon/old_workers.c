@@ -6,10 +6,12 @@
 #include "base/process.h"
 #include "cluster/services.h"
 #include "haproxy/haproxy_socket.h"
-#include "haproxy/haproxy_stat.h"
+#include "host/server_list.h"
 
 /* Of one line of commands, which must fit into HAProxy's buffer. */
 #define COMMANDS_MAX 8000
+/* The timeout is short, since the watcher has a virtual IP to look after meanwhile. */
+#define CLOSE_MS 100
 
 /* The children of HAProxy's master, between blanks. proc(5) describes the file. */
 static char *
@@ -33,10 +35,29 @@ old_workers_count(const char *root)
 	return count > 1 ? count - 1 : 0;
 }
 
+/* Decides as the present worker would. The node may have left the cluster file. */
+static bool
+must_close(const struct cluster *cluster, const struct server_list *servers,
+    const char *backend, const char *name)
+{
+	const struct forward *forward = NULL;
+
+	FOR_EACH_IN (server, servers) {
+		const char *state = haproxy_state(server->status);
+
+		if (!streq(server->backend, backend))
+			continue;
+		forward = server_list_forward(cluster, servers, server);
+		if (forward && streq(server->name, name))
+			return streq(state, "down") || streq(state, "maintenance");
+	}
+	return forward != NULL;
+}
+
 /* A line of "show sess" is "0x55d0: proto=tcpv4 src=… fe=… be=NAME srv=NAME …". */
 static void
-close_in(const char *pid, old_workers_choice *must_close, const void *context,
-    clock_ms_t deadline)
+close_in(const char *pid, const struct cluster *cluster,
+    const struct server_list *servers, clock_ms_t deadline)
 {
 	AUTO_FREE char *question = format_string("@!%s show sess;quit", pid);
 	AUTO(text) streams = {0}, commands = {0}, output = {0};
@@ -51,7 +72,8 @@ close_in(const char *pid, old_workers_choice *must_close, const void *context,
 		    sscanf(line, "%23[0-9a-fx]", stream) == 1 &&
 		    sscanf(names, " be=%255s srv=%255s%c", backend, server, &next) ==
 			3 &&
-		    haproxy_is_node(server) && must_close(backend, server, context))
+		    haproxy_is_node(server) &&
+		    must_close(cluster, servers, backend, server))
 			text_addf(&commands, "@!%s shutdown session %s;", pid, stream);
 	}
 	if (!commands.length)
@@ -63,13 +85,14 @@ close_in(const char *pid, old_workers_choice *must_close, const void *context,
 }
 
 void
-old_workers_close(const struct text *report, old_workers_choice *must_close,
-    const void *context, clock_ms_t deadline)
+old_workers_close(const struct cluster *cluster, const struct text *report)
 {
+	AUTO(server_list) servers = server_list_parse(report);
+	clock_ms_t deadline = clock_now() + CLOSE_MS;
 	AUTO_FREE char *present = haproxy_info(text_string(report), "Pid");
 	AUTO_FREE char *pids = read_workers("");
 
 	FOR_EACH_WORD (pid, pids, " ")
 		if (present && !streq(pid, present))
-			close_in(pid, must_close, context, deadline);
+			close_in(pid, cluster, &servers, deadline);
 }
