@@ -29,6 +29,6 @@ void recorder_open(struct recorder *recorder);
  * release of a virtual IP that it has taken as that node.
  */
 void recorder_run(struct recorder *recorder, const struct watched *now,
-    const struct applied *applied, bool is_active);
+    const struct applied *applied);
 
 #endif
