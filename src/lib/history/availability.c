@@ -39,12 +39,6 @@ review_known_until(const struct review *review)
 	    MIN(review->unknown_since, review->until), review_known_since(review));
 }
 
-static int64_t
-find_unserved_since(const struct review *review)
-{
-	return member_integer(review->analysis, "unserved_since_ms");
-}
-
 struct tally {
 	int64_t since, until;
 	json_int_t count, total, longest;
@@ -96,7 +90,7 @@ availability_make(const struct review *review)
 	struct tally all = count_spans(review, "outages");
 	int64_t known = all.until - all.since - count_spans(review, "unknown").total;
 	int64_t since = review->since ? MIN(review->since, review->until) : all.since;
-	int64_t unserved = find_unserved_since(review);
+	int64_t unserved = member_integer(review->analysis, "unserved_since_ms");
 
 	if (unserved)
 		count_span(&all, unserved, all.until);
@@ -204,7 +198,7 @@ json_t *
 availability_list_incidents(const struct review *review, size_t most)
 {
 	const json_t *all = member(review->analysis, "incidents");
-	int64_t unserved = find_unserved_since(review);
+	int64_t unserved = member_integer(review->analysis, "unserved_since_ms");
 	json_t *list = json_array();
 
 	for (size_t i = json_array_size(all);

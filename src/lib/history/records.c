@@ -282,8 +282,8 @@ scan_recent(const char *root, enum record_type type, const struct event_scan *sc
 		live_scan_spans(root, scan);
 }
 
-void
-records_scan(const char *root, enum record_type type, const struct event_scan *scan)
+static void
+scan_all(const char *root, enum record_type type, const struct event_scan *scan)
 {
 	AUTO(days) days = list_days(root, type);
 
@@ -299,9 +299,9 @@ records_scan(const char *root, enum record_type type, const struct event_scan *s
 void
 records_read_all(const char *root, struct timeline *timeline)
 {
-	records_scan(root, RECORD_EVENT,
+	scan_all(root, RECORD_EVENT,
 	    &(struct event_scan){0, INT64_MAX, timeline_add, timeline});
-	records_scan(root, RECORD_SPAN,
+	scan_all(root, RECORD_SPAN,
 	    &(struct event_scan){0, INT64_MAX, timeline_add_span, timeline});
 }
 
@@ -334,7 +334,7 @@ records_read_page(const char *root, enum record_type type, int64_t since)
 	json_t *events = json_array(),
 	       *page = json_pack("{s:o}", layouts[type].member, events);
 
-	records_scan(root, type, &scan);
+	scan_all(root, type, &scan);
 	FOR_EACH_ITEM (event, all)
 		if (records_remember(known, event))
 			json_array_append(events, event);

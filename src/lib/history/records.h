@@ -41,11 +41,7 @@ bool records_add(const char *root, enum record_type type, const json_t *events);
  */
 bool records_add_own(const char *root, int64_t since);
 
-/*
- * Both read the archive and what has yet to reach it. A record may come more than once.
- */
-void
-records_scan(const char *root, enum record_type type, const struct event_scan *scan);
+/* Reads the archive and what has yet to reach it. A record may come more than once. */
 void records_read_all(const char *root, struct timeline *timeline);
 
 /*
