@@ -34,10 +34,8 @@ static bool
 may_be_replaced(const struct cluster *cluster, const struct cluster *applied,
     const struct node *self, const struct address *vip)
 {
-	bool is_in_use = !applied->node_count;
+	bool is_in_use = !applied->node_count || cluster_has_vip(applied, vip);
 
-	for (size_t i = 0; i < applied->vips.count; i++)
-		is_in_use |= address_equal(&applied->vips.at[i].address, vip);
 	if (!is_in_use || !has_check(cluster, vip))
 		return false;
 	FOR_EACH_NODE (node, cluster)
