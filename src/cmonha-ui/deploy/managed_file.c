@@ -110,6 +110,14 @@ managed_file_write(
 }
 
 int
+managed_file_store(const struct machine *machine, const char *path,
+    const struct text *content, mode_t mode)
+{
+	return managed_file_write(machine, path,
+	    &(struct plan_file){.wanted = true, .mode = mode, .content = *content});
+}
+
+int
 managed_file_close_directory(const struct machine *machine, const char *directory)
 {
 	const char *path = BELOW(machine->root, directory);

@@ -21,6 +21,8 @@ int managed_file_read(
     const struct machine *machine, const char *path, struct plan_file *file);
 int managed_file_write(
     const struct machine *machine, const char *path, const struct plan_file *file);
+int managed_file_store(const struct machine *machine, const char *path,
+    const struct text *content, mode_t mode);
 
 /* Creates or closes a directory for private copies that must keep their modes. */
 int managed_file_close_directory(const struct machine *machine, const char *directory);

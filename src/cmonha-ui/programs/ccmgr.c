@@ -56,19 +56,6 @@ record_read(
 	snprintf(record->former, CCMGR_URL_MAX, "127.0.0.1:%d", applied->rpc_port);
 }
 
-/*
- * An unchanged note is not written, because the check starts again when a file changes.
- */
-static int
-write_note(
-    const struct machine *machine, const char *target, const struct text *content)
-{
-	const struct plan_file file = {
-	    .wanted = true, .mode = 0644, .content = *content};
-
-	return managed_file_write(machine, target, &file);
-}
-
 static int
 record_write(const struct machine *machine, const struct record *record)
 {
@@ -77,7 +64,7 @@ record_write(const struct machine *machine, const struct record *record)
 	text_addf(&lines, "%s\n%s\n", record->written, record->former);
 	FOR_EACH_WORD (line, text_string(&record->instances), "\n")
 		text_addf(&lines, "%s\n", line);
-	return write_note(machine, CCMGR_FORMER_FILE, &lines);
+	return managed_file_store(machine, CCMGR_FORMER_FILE, &lines, 0644);
 }
 
 /* Finds the instance's former URL. The last line with its ID takes precedence. */
@@ -431,8 +418,9 @@ ccmgr_update(const struct machine *machine, bool by_request)
 	if (!follows && !*note.server_name)
 		*note.state = '\0';
 	web_ui_write(&note, &content);
+	/* An unchanged note is not written, or the check would start again. */
 	if (*note.state || *note.registration)
-		result = write_note(machine, WEB_UI_FILE, &content);
+		result = managed_file_store(machine, WEB_UI_FILE, &content, 0644);
 	else
 		result = machine_remove(machine, WEB_UI_FILE);
 	/* The file has secrets, so only root may read its checksum. */
