@@ -54,6 +54,9 @@ for node in cc3 cc2 cc1; do
 	tar -c -C "${tool%/*}/installed" usr | host exec "$node" tar -x --keep-directory-symlink -C /
 	exits 0 "$node" systemctl daemon-reload
 	exits 0 "$node" cmonha-ui hook installed
+	# systemd would start the services again that have exited for their replaced programs, and carry out the queued reload.
+	exits 0 "$node" systemctl start cmonha-ui-watch cmonha-ui-history
+	exits 0 "$node" systemctl reload cmonha-ui-address
 	eventually "$node redirects by tproxy" host exec "$node" sh -c 'nft list table inet cmonha_ui | grep -q tproxy'
 	eventually "the user is served after the upgrade of $node" is_served
 done
