@@ -93,11 +93,11 @@ share_one_certificate() {
 	certificate_at "$LAB_VIP:443" >"$LAB_RUN/accepted"
 }
 
-controller_answers_at() { answers 200 -d '{"operation": "ping"}' "https://$LAB_VIP:$1/v2/clusters"; }
+controller_answers_at() { answers 200 -d '{"operation": "ping"}' "https://$1/v2/clusters"; }
 move_api_client() {
 	as_news_says cc1 'If API clients use port 10004' grep | grep -q yes || wrong "rpc_address is not found"
-	wait_until 10 controller_answers_at 10004 || wrong "the old version does not serve port 10004"
-	wait_until 10 controller_answers_at 9501 || wrong "the old version does not serve port 9501"
+	wait_until 10 controller_answers_at "$LAB_NET.102:10004" || wrong "the old version does not serve port 10004"
+	wait_until 10 controller_answers_at "$LAB_VIP:9501" || wrong "the old version does not serve port 9501"
 }
 
 reboot_standby() {
@@ -114,7 +114,7 @@ look_prepared() {
 	node_exec "$1" grep -q notify_master /etc/cmonha-ui/keepalived.conf || wrong "$1 has lost the site's line"
 	node_exec "$1" systemctl restart cmonha-ui-history
 	wait_until 10 status_has "$1" .service.measuring || wrong "the history service of $1 does not measure"
-	wait_until 5 controller_answers_at 9501 || wrong "the API client is not served after $1 has got version $2"
+	wait_until 5 controller_answers_at "$LAB_VIP:9501" || wrong "the API client is not served after $1 has got version $2"
 }
 
 upgraded_prepared() {
@@ -128,7 +128,7 @@ upgraded_prepared() {
 	reboot_standby
 	wait_until 5 user_logs_in || wrong "version $1 accepts no login"
 	LEADER='cc[123]' under_load prepared "$1" "$PAGE" step prepared "$NEW"
-	! controller_answers_at 10004 || wrong "port 10004 is still open, so the step was not needed"
+	! controller_answers_at "$LAB_NET.102:10004" || wrong "port 10004 is still open, so the step was not needed"
 	on_all node_exec rm $HISTORY_UNIT
 }
 
