@@ -4,7 +4,6 @@
 #include "apply/context.h"
 #include "certificate/certificate.h"
 #include "cli/command.h"
-#include "base/waiting.h"
 
 #define CONNECT_MS 2000
 
@@ -18,7 +17,6 @@ print_pin(const struct context *context, const struct node *node)
 	    cluster_source(&context->cluster, &context->addresses, &node->address);
 	const char *reason =
 	    certificate_pin(source, &node->address, port, CONNECT_MS, pin);
-	WAITING("the controller of %s", node->name);
 
 	if (reason) {
 		log_warnx("the controller of %s, %s port %d, shows no certificate: %s",

@@ -3,7 +3,6 @@
 #include "s9s/s9s.h"
 #include "s9s/s9s_poller.h"
 #include "verify/verification.h"
-#include "base/waiting.h"
 
 static const char *
 describe_mode(const json_t *status)
@@ -36,7 +35,6 @@ verify_controllers(struct verification *verification)
 		const json_t *status = verification->answers[i].status;
 		const char *word = member_text(status, "controller.word");
 		AUTO(text) line = {0};
-		WAITING("the controllers' replies");
 
 		/*
 		 * These nodes report their problem themselves. One without a reply time

@@ -1,11 +1,11 @@
 #include "base/member.h"
 #include "base/text.h"
+#include "base/waiting.h"
 #include "cluster/browsers.h"
 #include "clustercontrol/rpc.h"
 #include "clustercontrol/timing.h"
 #include "overview/cluster_state.h"
 #include "verify/verification.h"
-#include "base/waiting.h"
 
 /*
  * A controller that listens only on loopback is not offered to the network. Returns the

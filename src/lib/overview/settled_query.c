@@ -2,8 +2,8 @@
 
 #include <poll.h>
 
-#include "overview/cluster_state.h"
 #include "base/waiting.h"
+#include "overview/cluster_state.h"
 
 /*
  * A request may wait for 3 s before the next one can show that users are served again.
