@@ -22,8 +22,7 @@ bool view_has_data(const json_t *status);
  * it. */
 bool view_claims_to_lead(const json_t *status);
 
-/* Whether its controller names a role; and whether it is known to run. */
-bool view_has_role(const json_t *status);
+/* Whether its controller is known to run. */
 bool view_controller_runs(const json_t *status);
 
 /* Whether it has this virtual IP. */
