@@ -69,19 +69,14 @@ server_names_add(struct server_names *names, const char *name)
 {
 	char text[ADDRESS_TEXT_MAX];
 	struct address address;
-	char **more;
 
 	/* An IPv6 address has many spellings. */
 	if (!address_parse(name, &address))
 		name = address_format(&address, text);
 	if (has_name(names, name))
 		return;
-	more = allocate((names->count + 1) * sizeof(*more));
-	for (size_t i = 0; i < names->count; i++)
-		more[i] = names->at[i];
-	more[names->count++] = copy_string(name);
-	free(names->at);
-	names->at = more;
+	names->at = grow_array(names->at, names->count, sizeof(*names->at));
+	names->at[names->count++] = copy_string(name);
 }
 
 void
