@@ -26,8 +26,8 @@ static void
 try_rpc_address(struct verification *verification, const struct address *vip)
 {
 	struct endpoint at = {.address = *vip,
-	    .port = verification->has_nft ? verification->cluster->rpc_port
-					  : RPC_ADDRESS_PORT,
+	    .port = verification->facts->has_nft ? verification->cluster->rpc_port
+						 : RPC_ADDRESS_PORT,
 	    .tls = true};
 	struct transfer request = {0};
 

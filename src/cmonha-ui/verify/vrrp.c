@@ -141,7 +141,7 @@ verify_vrrp(struct verification *verification)
 		finding_add(verification->findings, "untried",
 		    "run this as root on a proxy", "VRRP was not tried");
 	} else {
-		vrrp_socket_join(listener, own->family, verification->interface);
+		vrrp_socket_join(listener, own->family, verification->facts->interface);
 		send_like_keepalived(sender, own, &hearing);
 		choose_peers(verification, &hearing);
 		for (int i = 0; i < VERIFY_MS / REPEAT_MS; i++)

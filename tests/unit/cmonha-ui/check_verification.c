@@ -27,9 +27,9 @@ begin(void)
 	reported_cluster->check_port = 9201;
 	reported_cluster->rpc_port = 9501;
 	reported_cluster->stats = 9600;
-	verification = (struct verification){.cluster = reported_cluster,
+	verification = (struct verification){.facts = &facts,
+	    .cluster = reported_cluster,
 	    .self = reported_cluster->nodes,
-	    .interface = "eth1",
 	    .has_default_ports = true,
 	    .findings = json_array(),
 	    .seen = json_array()};
@@ -84,7 +84,7 @@ START_TEST(selinux_module)
 	stand_in_program("semodule", modules[_i].semodule);
 	stand_in_program("semanage", "exit 127");
 	scratch_put("sys/fs/selinux/enforce", "1", 0644);
-	verify_host_security(&verification, &facts, scratch);
+	verify_host_security(&verification, scratch);
 	expect(modules[_i].finding);
 }
 END_TEST
@@ -103,16 +103,16 @@ START_TEST(selinux)
 	    "echo 'http_port_t          tcp  80, 81, 443'\n"
 	    "echo 'pegasus_http_port_t  tcp  9202'");
 	scratch_put("sys/fs/selinux/enforce", "0", 0644);
-	verify_host_security(&verification, &facts, scratch);
+	verify_host_security(&verification, scratch);
 	expect("");
 	scratch_put("sys/fs/selinux/enforce", "1", 0644);
-	verify_host_security(&verification, &facts, scratch);
+	verify_host_security(&verification, scratch);
 	expect("SELinux does not let HAProxy use the ports 9601 9202\n");
 	stand_in_program("semanage", "exit 1");
-	verify_host_security(&verification, &facts, scratch);
+	verify_host_security(&verification, scratch);
 	expect("SELinux is enforcing, and the types of ports cannot be read\n");
 	scratch_put("sys/fs/selinux/booleans/haproxy_connect_any", "1 1", 0644);
-	verify_host_security(&verification, &facts, scratch);
+	verify_host_security(&verification, scratch);
 	expect("");
 }
 END_TEST
@@ -122,7 +122,7 @@ START_TEST(firewall_is_asked)
 {
 	reported_cluster->node_count = 1;
 	stand_in_program("ufw", "echo Status: active");
-	verify_host_security(&verification, &facts, scratch);
+	verify_host_security(&verification, scratch);
 	expect("ufw does not let users in on the ports 80\n");
 }
 END_TEST
