@@ -1,6 +1,7 @@
 #include "remote/session.h"
 
 #include <sys/socket.h>
+#include <sysexits.h>
 
 #include "base/member.h"
 #include "base/process.h"
@@ -342,6 +343,47 @@ session_ask(struct sessions *sessions, struct session *session, const json_t *re
 	if (!reply)
 		give_up(session, errno);
 	return reply;
+}
+
+static void
+print_messages(const char *name, const json_t *reply, json_t *told)
+{
+	AUTO(text) messages = {0};
+
+	channel_decode(member(reply, "messages"), &messages);
+	FOR_EACH_WORD (line, text_string(&messages), "\n") {
+		if (json_object_get(told, line))
+			continue;
+		json_object_set_new_nocheck(told, line, json_true());
+		fprintf(stderr, "%s: ", name);
+		text_print_foreign(stderr, line);
+	}
+}
+
+int
+session_report(const struct session *session, const json_t *reply, json_t *told)
+{
+	const json_t *member_status = member(reply, "status");
+	json_int_t status = json_is_integer(member_status)
+				? json_integer_value(member_status)
+				: EX_PROTOCOL;
+
+	if (!reply) {
+		fprintf(stderr, "%s: %s\n", session->name, session->fault);
+		return EX_UNAVAILABLE;
+	}
+	print_messages(session->name, reply, told);
+	return status == 0 || (status >= EX__BASE && status <= EX__MAX) ? (int)status
+									: EX_PROTOCOL;
+}
+
+int
+sessions_check_interruption(const struct sessions *sessions)
+{
+	if (!*sessions->is_interrupted)
+		return 0;
+	log_warnx("interrupted");
+	return EX_TEMPFAIL;
 }
 
 void

@@ -52,6 +52,15 @@ json_t *session_ask(struct sessions *sessions, struct session *session,
     const json_t *request, int milliseconds);
 
 /*
+ * Prints the reply's messages or the connection's fault, and returns an exit status.
+ * With `told`, the lines that are its keys are not repeated, and the others are added.
+ */
+int session_report(const struct session *session, const json_t *reply, json_t *told);
+
+/* Returns 0, or after an interruption logs it and returns EX_TEMPFAIL. */
+int sessions_check_interruption(const struct sessions *sessions);
+
+/*
  * Keeps the sessions alive. Call this about every CHANNEL_PULSE_MS during other work.
  */
 void sessions_pulse(struct sessions *sessions);
