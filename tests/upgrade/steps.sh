@@ -12,7 +12,7 @@ If a load balancer speaks plain HTTP|balancer
 If your firewall has rules|firewall
 If a node is an unprivileged container|cli/container-upgrade
 If such a container has your own haproxy.cfg|cli/container-upgrade
-If API clients use port 10004|prepared
+If API clients use port 10004|api_clients
 If you set only one of|prepared
 If the nodes have IPv6 addresses|gateway
 If a template of yours is a copy|prepared
@@ -45,14 +45,14 @@ edit_everywhere() {
 status_of() { node_exec client curl -sk -m 5 -o /dev/null -w '%{http_code}' "$@"; }
 answers() { [ "$(status_of "${@:2}")" = "$1" ]; }
 
-# ---------------------------------------------------------------- a site that needs six steps
+# ---------------------------------------------------------------- a site that needs five steps
 
-ABOUT[prepared]="self-signed certificates, port 10004, one timer, and old copies"
+ABOUT[prepared]="self-signed certificates, one timer, and old copies"
 OWN_TEMPLATE=/etc/cmonha-ui/templates/keepalived.conf
 OLD_TEMPLATE=/usr/share/cmonha-ui/released/0.10.0/keepalived.conf
 HISTORY_UNIT=/etc/systemd/system/cmonha-ui-history.service
 
-file_prepared() { cluster_file | sed 's/^forward = .*/rpc_address = yes/; /^vip = /a lost_adverts = 12'; }
+file_prepared() { cluster_file | sed '/^forward = /d; /^vip = /a lost_adverts = 12'; }
 page_prepared() { page_follow; }
 before_prepared() {
 	node_exec "$1" sed '/garp_master_refresh/a\	notify_master "/usr/bin/logger active"' $OLD_TEMPLATE | put "$1" $OWN_TEMPLATE
@@ -93,13 +93,6 @@ share_one_certificate() {
 	certificate_at "$LAB_VIP:443" >"$LAB_RUN/accepted"
 }
 
-controller_answers_at() { answers 200 -d '{"operation": "ping"}' "https://$1/v2/clusters"; }
-move_api_client() {
-	as_news_says cc1 'If API clients use port 10004' grep | grep -q yes || wrong "rpc_address is not found"
-	wait_until 10 controller_answers_at "$LAB_NET.102:10004" || wrong "the old version does not serve port 10004"
-	wait_until 10 controller_answers_at "$LAB_VIP:9501" || wrong "the old version does not serve port 9501"
-}
-
 reboot_standby() {
 	as_news_says cc3 'If a node has not been restarted' uptime | grep -q '^20[0-9-]* ' || wrong "the time of the start is not shown"
 	"$LAB" shutdown cc3
@@ -114,7 +107,6 @@ look_prepared() {
 	node_exec "$1" grep -q notify_master /etc/cmonha-ui/keepalived.conf || wrong "$1 has lost the site's line"
 	node_exec "$1" systemctl restart cmonha-ui-history
 	wait_until 10 status_has "$1" .service.measuring || wrong "the history service of $1 does not measure"
-	wait_until 5 controller_answers_at "$LAB_VIP:9501" || wrong "the API client is not served after $1 has got version $2"
 }
 
 upgraded_prepared() {
@@ -124,11 +116,9 @@ upgraded_prepared() {
 	on_all renew_history_unit
 	keep_timing
 	share_one_certificate
-	move_api_client
 	reboot_standby
 	wait_until 5 user_logs_in || wrong "version $1 accepts no login"
 	LEADER='cc[123]' under_load prepared "$1" "$PAGE" step prepared "$NEW"
-	! controller_answers_at "$LAB_NET.102:10004" || wrong "port 10004 is still open, so the step was not needed"
 	on_all node_exec rm $HISTORY_UNIT
 }
 
@@ -151,6 +141,30 @@ upgraded_plain_http() {
 	under_load plain_http "$1" "http://$LAB_VIP:82/" step plain_http "$NEW"
 	answers 302 "http://$LAB_VIP:81/" || wrong "plain HTTP is not redirected, so the step was not needed"
 	answers 200 "https://$LAB_VIP:81/" || wrong "a script with https:// is not served"
+}
+
+# ---------------------------------------------------------------- API clients
+
+ABOUT[api_clients]="API clients at port 10004 of nodes without nftables"
+
+file_api_clients() { cluster_file | sed '/^forward = /a rpc_address = yes'; }
+before_api_clients() { manager "$1" remove nftables; }
+controller_answers_at() { answers 200 -d '{"operation": "ping"}' "https://$LAB_VIP:$1/v2/controller"; }
+look_api_clients() { wait_until 10 controller_answers_at 9501 || wrong "port 9501 does not serve after $1 has got version $2"; }
+
+install_nftables() {
+	[ -z "$(as_news_says "$1" 'If API clients use port 10004' nft)" ] || wrong "$1 seems to have nftables"
+	manager "$1" install nftables
+	old_applies "$1"
+}
+
+upgraded_api_clients() {
+	old_serves api_clients "$1"
+	wait_until 10 controller_answers_at 10004 || wrong "version $1 does not serve port 10004"
+	on_all install_nftables
+	look_api_clients cc1 "$1"
+	under_load api_clients "$1" "$URL" step api_clients "$NEW"
+	! controller_answers_at 10004 || wrong "port 10004 is still open, so the step was not needed"
 }
 
 # ---------------------------------------------------------------- a load balancer
