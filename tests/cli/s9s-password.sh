@@ -91,8 +91,9 @@ for node in cc1 cc2; do eventually "$node remembers its refusal" is_stopped_by "
 have_failed 2
 
 label="after the correction"
+exits 0 cc3 systemctl stop cmonha-ui-s9s.service
 for node in $NODES; do set_password "$node" new; done
-# A unit that restarts after the apply can miss the change, and then needs the command that the warning names.
-for node in cc3 cc2 cc1; do exits 0 "$node" cmonha-ui retry-s9s; done
+exits 0 cc3 systemctl start cmonha-ui-s9s.service
+eventually "cc3 logs in, although its unit has not seen the change" reports cc3 '.role == "leader" and all(.problems[]; .kind != "controller")'
 eventually "no refusal and no warning is left" all_report '.s9s.refusals == 0 and all(.problems[]; .kind != "controller")'
 have_failed 2
