@@ -2,7 +2,6 @@
 
 #include <sys/param.h>
 
-#include "base/value.h"
 #include "clustercontrol/peer_check.h"
 #include "clustercontrol/timing.h"
 #include "s9s/s9s.h"
@@ -24,18 +23,6 @@ peer_lists_query(struct peer_lists *lists, const struct config *config, CURLM *m
 		peer_check_ask(&lists->requests[i], multi, config, i, "/health");
 }
 
-/* Returns -1 if the answer has no such header, or no number in it. */
-static int64_t
-read_milliseconds(const struct transfer *ended, const char *name)
-{
-	AUTO_FREE char *header = peer_check_header(ended, name);
-	int64_t number;
-
-	return header && *header && !value_number(header, 0, INT32_MAX, &number)
-		   ? number
-		   : -1;
-}
-
 /* A list is valid until it expires, even if its node stops responding. */
 static void
 note_answer(struct peer_lists *lists, const struct config *config, size_t peer)
@@ -43,8 +30,8 @@ note_answer(struct peer_lists *lists, const struct config *config, size_t peer)
 	const struct transfer *ended = &lists->requests[peer];
 	AUTO_FREE char *name = peer_check_header(ended, HEADER_LIST_NAME);
 	AUTO_FREE char *address = peer_check_header(ended, HEADER_LIST_ADDRESS);
-	int64_t age = read_milliseconds(ended, HEADER_LIST_AGE);
-	int64_t life = read_milliseconds(ended, HEADER_LIST_LIFE);
+	int64_t age = peer_check_number(ended, HEADER_LIST_AGE);
+	int64_t life = peer_check_number(ended, HEADER_LIST_LIFE);
 	bool names_this_node = name && address && age >= 0 && life >= 0 &&
 			       s9s_means_this_node(config, name, address);
 

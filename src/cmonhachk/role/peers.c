@@ -2,7 +2,6 @@
 
 #include <sys/param.h>
 
-#include "base/value.h"
 #include "clustercontrol/peer_check.h"
 #include "clustercontrol/timing.h"
 #include "role/quorum.h"
@@ -78,20 +77,16 @@ peer_pings_ask_claims(struct peer_pings *peers)
 static void
 note_claim(struct peer_state *state, const struct transfer *ended)
 {
-	AUTO_FREE char *header = peer_check_header(ended, HEADER_CLAIM_AGE);
+	int64_t age = peer_check_number(ended, HEADER_CLAIM_AGE);
 	clock_ms_t now = clock_now();
 	curl_off_t microseconds = 0;
-	int64_t age;
 
 	/*
 	 * The age is that of some moment of the transfer: the earliest date is taken.
 	 */
 	curl_easy_getinfo(ended->easy, CURLINFO_TOTAL_TIME_T, &microseconds);
-	quorum_note_listing(state,
-	    header && *header && !value_number(header, 0, INT32_MAX, &age)
-		? now - age - microseconds / 1000
-		: NEVER,
-	    now);
+	quorum_note_listing(
+	    state, age < 0 ? NEVER : now - age - microseconds / 1000, now);
 }
 
 static void

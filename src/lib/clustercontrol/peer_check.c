@@ -1,6 +1,7 @@
 #include "clustercontrol/peer_check.h"
 
 #include "base/http_head.h"
+#include "base/value.h"
 #include "clustercontrol/timing.h"
 
 #define HEAD_LIMIT 8192
@@ -31,4 +32,13 @@ peer_check_header(const struct transfer *ended, const char *name)
 	return ended->code == CURLE_OK
 		   ? http_head_find(text_string(&ended->body.text), name)
 		   : NULL;
+}
+
+int64_t
+peer_check_number(const struct transfer *ended, const char *name)
+{
+	AUTO_FREE char *header = peer_check_header(ended, name);
+	int64_t number;
+
+	return header && !value_number(header, 0, INT32_MAX, &number) ? number : -1;
 }

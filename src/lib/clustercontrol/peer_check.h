@@ -19,4 +19,7 @@ void peer_check_ask(struct transfer *request, CURLM *multi, const struct config 
  */
 char *peer_check_header(const struct transfer *ended, const char *name);
 
+/* Returns -1 if the answer has no such header, or no number in it. */
+int64_t peer_check_number(const struct transfer *ended, const char *name);
+
 #endif
