@@ -16,7 +16,7 @@ has_controller() {
 }
 
 ha_on_loopback() {
-	cluster_file | sed 's/^forward = .*/follow = yes\nleader_port = 9555/' >"$LAB_RUN/pool.conf"
+	cluster_file | sed 's/^forward = .*/&\nfollow = yes\nleader_port = 9555/' >"$LAB_RUN/pool.conf"
 	apply_at_once "$LAB_RUN/pool.conf"
 	make_leader cc1
 	binds cc3 127.0.0.1 none
