@@ -10,6 +10,7 @@ import json
 import os
 import pathlib
 import re
+import signal
 import socket
 import ssl
 import struct
@@ -97,8 +98,12 @@ def reload() -> None:
     before = workers(master)
     subprocess.run(RELOAD, check=True)
     wait_until("a new worker", lambda: bool(workers(master) - before))
-    # In HAProxy 3.0 a half-closed connection can keep the former worker until hard-stop-after, which is a minute.
-    wait_until("the end of the former worker", lambda: not workers(master) & before, 70)
+    # In HAProxy 3.0 a half-closed connection can keep the former worker long after it has handed over.
+    patience = time.monotonic() + 20
+    wait_until("the handover", lambda: not workers(master) & before or time.monotonic() > patience, 70)
+    for pid in workers(master) & before:
+        os.kill(int(pid), signal.SIGTERM)
+    wait_until("the end of the former worker", lambda: not workers(master) & before)
     set_leading(True)
 
 
