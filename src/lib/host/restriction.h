@@ -9,8 +9,9 @@
 #include <stdbool.h>
 
 #include "base/paths.h"
+#include "cluster/cluster.h"
 
-/* HAProxy demands a client certificate or the PROXY protocol. */
+/* HAProxy demands a client certificate or the PROXY protocol, or ends no TLS. */
 #define RESTRICTION_FILE RUNTIME_DIRECTORY "/haproxy.restricted"
 /*
  * HAProxy does not listen where ports 443 and 80 are redirected, so URLs need a port.
@@ -18,7 +19,8 @@
 #define NEEDS_PORT_FILE RUNTIME_DIRECTORY "/haproxy.needs-port"
 
 /* Creates or removes these files below `root`, as the configuration `name` requires. */
-void restriction_publish(const char *root, const char *name);
+void
+restriction_publish(const char *root, const char *name, const struct cluster *cluster);
 
 /* Returns whether this host can redirect ports 443 and 80 to its HAProxy. */
 bool restriction_allows_default_ports(const char *root);
