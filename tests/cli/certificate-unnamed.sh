@@ -37,8 +37,7 @@ issue client 92 -addext extendedKeyUsage=clientAuth
 host up cc1
 exits 0 cc1 systemctl start cmon
 exits 0 cc1 rm -f $CCMGR/server.crt $CCMGR/server.key
-configure cc1 cc1 cluster.advert_interval=50ms cluster.lost_adverts=10
-exits 0 cc1 sed -i 's/^\[node cc1\]/[node cc2]\naddress = 10.0.0.102\n&/' $CONF
+configure cc1 "cc2 cc1" cluster.advert_interval=50ms cluster.lost_adverts=10
 exits 0 cc1 cmonha-ui apply
 says out "the UI is at https://$VIP:81/"
 is "the proxy has made a certificate" serves $VIP
