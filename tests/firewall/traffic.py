@@ -5,6 +5,7 @@ import itertools
 import json
 import select
 import socket
+import struct
 import sys
 import termios
 import time
@@ -17,7 +18,8 @@ PORTS = (22, 80, 81, 443, 3306, 4567, 9100, 9201, 9500, 9501, 9600, 10002, 10003
 VRRP = 112
 ROUTER_ID = 52
 ESTABLISHED = 1
-TCP_REPAIR, TCP_REPAIR_OFF_NO_PROBE = 19, -1
+TCP_REPAIR, TCP_REPAIR_WINDOW, TCP_REPAIR_OFF_NO_PROBE = 19, 29, -1
+OPEN_WINDOWS = struct.pack("5I", 0, 65535, 65535, 65535, 0)
 
 
 def serve() -> None:
@@ -74,6 +76,8 @@ def resume() -> None:
         attempts[sender, port] = attempt = open_socket(sender, socket.SOCK_STREAM)
         attempt.setsockopt(socket.IPPROTO_TCP, TCP_REPAIR, 1)
         attempt.connect((TARGETS["vip"][0], port))
+        # Such a socket begins with a closed window, and would send nothing until a timer expires.
+        attempt.setsockopt(socket.IPPROTO_TCP, TCP_REPAIR_WINDOW, OPEN_WINDOWS)
         attempt.setsockopt(socket.IPPROTO_TCP, TCP_REPAIR, TCP_REPAIR_OFF_NO_PROBE)
         attempt.send(b"?")
     time.sleep(0.5)
