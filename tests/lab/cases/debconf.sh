@@ -30,13 +30,14 @@ asked_again() {
 	said '"10.0.0.300/24" is not an IPv4 or IPv6 address'
 	said 'These answers cannot be used'
 	on_node grep -qx "vip = $LAB_VIP/24" "$CONFIG" || wrong "$(on_node cat "$CONFIG")"
+	on_node grep -qx 'forward = 81:80' "$CONFIG" || wrong "the web UI's only port was not found: $(on_node cat "$CONFIG")"
 	serves "$ASKED"
 }
 
 # The file, and not what debconf remembers. Without a terminal nothing is asked, and nothing changes.
 file_comes_back() {
 	local before
-	on_node sed -i '/^\[ui\]/a forward = 83:80' "$CONFIG"
+	on_node sed -i 's/^forward = .*/forward = 83:80/' "$CONFIG"
 	on_node cmonha-ui apply
 	before=$(on_node md5sum "$CONFIG")
 	on_node env DEBIAN_FRONTEND=noninteractive dpkg-reconfigure cmonha-ui >/dev/null 2>&1
