@@ -89,7 +89,8 @@ survives_mounts() {
 		# So many starts in a row would exceed the limit of the mounts.
 		node_exec "$1" sh -ec 'systemctl reset-failed srv-tmp.mount var-tmp.mount; systemctl start basic.target'
 		running "$1" >"$LAB_RUN/before"
-		node_exec "$1" sh -c "systemctl $command"
+		# systemd deletes the private directory of logind in the background, which can keep /var/tmp busy for a moment.
+		wait_until 5 node_exec "$1" sh -c "systemctl $command" || wrong "systemctl $command fails"
 		wait_until 10 prints '^No jobs' "$1" systemctl list-jobs
 		running "$1" | comm -13 - "$LAB_RUN/before" | grep . && wrong "systemctl $command has stopped these units"
 	done
