@@ -38,7 +38,7 @@ void
 own_page_repair(const struct text *saved, struct text *repaired)
 {
 	AUTO(text) page = {0};
-	char *body;
+	const char *body;
 
 	if (!needs_repair(saved))
 		return;
@@ -48,7 +48,7 @@ own_page_repair(const struct text *saved, struct text *repaired)
 	/* HAProxy says what is wrong with such a file. */
 	if (!body || text_describe_unreadable(&page))
 		return;
-	*body = '\0';
+	page.data[body - page.data] = '\0';
 	body += 2;
 	FOR_EACH_LINE (line, page.data)
 		if (is_content_length(line))

@@ -22,6 +22,7 @@ static const struct {
     /* These are no responses, and are left for HAProxy to refuse. */
     {"", ""},
     {BYTE_ORDER_MARK "<html>\n", ""},
+    {BYTE_ORDER_MARK, ""},
 };
 
 START_TEST(is_repaired_only_if_necessary)
