@@ -21,6 +21,11 @@ log_in() { browser /proxy/auth/login '{"username":"dba","password":"secret"}' >o
 shows() { data | jq -e -n "input.answered_by == \"$1\""; }
 data_comes() { data | jq -e -n 'input.answered_by'; }
 all_is_well() { eventually "the cluster is well" host exec cc1 cmonha-ui status --cluster; }
+# may_ask NODE: the leader port of cc3 has only that controller up.
+may_ask() {
+	ask_haproxy cc3 'show stat' /run/cmonha-ui/chroot/leader/stats.sock >stat
+	[ "$(awk -F, '$1 ~ /_controllers$/ && $2 ~ /^cc/ && $18 ~ /^UP/ { print $2 }' stat)" = "$1" ]
+}
 # main_pid HOST UNIT: prints nothing if the unit is not running, since kill would take 0 for this test itself.
 main_pid() { host exec "$1" systemctl show --property=MainPID --value "$2" | grep -vx 0; }
 # signal NAME PID…: sends the signal to these checks.
@@ -45,6 +50,8 @@ is "the new leader answers the request" test "$(jq -r .answered_by answer)" = cc
 # A controller that goes on redirecting is asked for a limited time, and its reply passes as it is.
 label="the Redirect lasts"
 all_is_well
+# The latest check that has succeeded names the leader. That may be cc1's, and a stopped check of cc2 would not correct it.
+eventually "the former leader is down" may_ask cc2
 check2=$(main_pid cc2 cmonha-ui-check)
 signal STOP "$check2"
 exits 0 cc2 /usr/lib/hosts/cmon-simctl fault redirect

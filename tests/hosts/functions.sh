@@ -166,14 +166,14 @@ has_reported_at() { [ "$(reported_at "$1")" -ge "$2" ]; }
 # has_one_worker HOST: HAProxy's previous worker, which accepts connections for a moment after a reload, has ended.
 # shellcheck disable=SC2016 # for the inner shell
 has_one_worker() { [ "$(host exec "$1" sh -c 'pgrep -c -P "$(cat /run/cmonha-ui/haproxy.pid)"')" = 1 ]; }
-# ask_haproxy HOST COMMAND: prints the answer of its HAProxy's socket.
+# ask_haproxy HOST COMMAND [SOCKET]: prints the answer of its HAProxy's socket.
 ask_haproxy() {
 	host exec "$1" /usr/bin/python3 -IS -c '
 import socket, sys
 with socket.socket(socket.AF_UNIX) as connection:
-    connection.connect("/run/cmonha-ui/haproxy.sock")
+    connection.connect(sys.argv[2])
     connection.sendall(sys.argv[1].encode() + b"\n")
-    print(connection.makefile().read())' "$2"
+    print(connection.makefile().read())' "$2" "${3:-/run/cmonha-ui/haproxy.sock}"
 }
 
 # did HOST [VERB "UNIT…"]…: that is all that has happened to its units since the last call, in any order. The units are named
