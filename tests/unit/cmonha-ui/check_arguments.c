@@ -24,7 +24,13 @@ parse(const char *line)
 	return arguments_parse(command_find(argv[0]), argc, argv, &arguments);
 }
 
-START_TEST(kinds)
+TEST_CASE(arguments)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+}
+
+TEST(kinds)
 {
 	ck_assert_int_eq(parse("apply --node cc1 --dry-run --config a --config b"), 0);
 	ck_assert(arguments.dry_run);
@@ -49,7 +55,6 @@ START_TEST(kinds)
 	ck_assert(!arguments.live);
 	ck_assert_str_eq(arguments.words.at[0], "--live");
 }
-END_TEST
 
 /* What is parsed, and what standard error begins with; "": nothing. */
 static const struct {
@@ -76,7 +81,7 @@ static const struct {
     {"apply --help", 0, ""},
 };
 
-START_TEST(reports)
+TEST_EACH(reports, COUNT_OF(lines))
 {
 	struct text found = {0}, synopsis = {0};
 	const char *message = lines[_i].message;
@@ -101,10 +106,9 @@ START_TEST(reports)
 	free(path);
 	free(name);
 }
-END_TEST
 
 /* No command has more options than fit, and none is in its table twice. */
-START_TEST(tables)
+TEST_EACH(tables, (int)command_count)
 {
 	const struct option_row *rows = commands[_i].options;
 	size_t count = 0;
@@ -118,9 +122,8 @@ START_TEST(tables)
 	}
 	ck_assert_uint_le(count, ARGUMENTS_OPTIONS_MAX);
 }
-END_TEST
 
-START_TEST(synopsis)
+TEST(synopsis)
 {
 	struct text text = {0};
 
@@ -133,21 +136,4 @@ START_TEST(synopsis)
 	arguments_synopsis(command_find("version"), &text);
 	ck_assert_str_eq(text_string(&text), "usage: cmonha-ui version\n");
 	text_free(&text);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("arguments");
-	TCase *cases = tcase_create("arguments");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, scratch_empty, NULL);
-	tcase_add_test(cases, kinds);
-	tcase_add_loop_test(cases, reports, 0, sizeof(lines) / sizeof(lines[0]));
-	tcase_add_loop_test(cases, tables, 0, (int)command_count);
-	tcase_add_test(cases, synopsis);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

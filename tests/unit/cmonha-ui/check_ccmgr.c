@@ -50,8 +50,14 @@ follow(bool by_request)
 		ck_assert_int_eq(is_foreseen, !text_equal(&before, &after));
 }
 
+TEST_CASE(ccmgr)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, rooted_end);
+}
+
 /* After a restore the file is as it was, with its mode, and no note is left. */
-START_TEST(follows_and_returns)
+TEST(follows_and_returns)
 {
 	scratch_put(YAML, OWN, 0640);
 	follow(true);
@@ -65,10 +71,9 @@ START_TEST(follows_and_returns)
 	scratch_expect(NOTE, NULL);
 	scratch_expect(FORMER, NULL);
 }
-END_TEST
 
 /* The registration is also noted without follow, which the note then omits. */
-START_TEST(notes_the_registration)
+TEST(notes_the_registration)
 {
 	put_cluster("follow = no");
 	scratch_put(YAML, OWN "users: []\n", 0644);
@@ -78,10 +83,9 @@ START_TEST(notes_the_registration)
 	follow(false);
 	scratch_expect(NOTE, "\nregistration closed\n");
 }
-END_TEST
 
 /* What ccmgr or somebody else wrote into the file meanwhile is not lost. */
-START_TEST(keeps_later_changes)
+TEST(keeps_later_changes)
 {
 	scratch_put(YAML, OWN, 0644);
 	follow(true);
@@ -89,10 +93,9 @@ START_TEST(keeps_later_changes)
 	ck_assert_int_eq(ccmgr_restore(&rooted_machine), 0);
 	scratch_expect(YAML, "port: 8443\n" OWN "session_ttl: 5\n");
 }
-END_TEST
 
 /* A URL that `ccmgradm init` has set stays until somebody runs `apply`. */
-START_TEST(respects_another_choice)
+TEST(respects_another_choice)
 {
 	scratch_put(YAML, OWN, 0644);
 	follow(true);
@@ -108,10 +111,9 @@ START_TEST(respects_another_choice)
 	ck_assert_int_eq(ccmgr_restore(&rooted_machine), 0);
 	scratch_expect(YAML, WITH_URL("localhost:9501"));
 }
-END_TEST
 
 /* When the cluster file names another port, the original URL is not forgotten. */
-START_TEST(changes_port)
+TEST(changes_port)
 {
 	scratch_put(YAML, OWN, 0644);
 	follow(true);
@@ -121,10 +123,9 @@ START_TEST(changes_port)
 	ck_assert_int_eq(ccmgr_restore(&rooted_machine), 0);
 	scratch_expect(YAML, OWN);
 }
-END_TEST
 
 /* The file stays as it is, and the note says why. */
-START_TEST(leaves_alone)
+TEST(leaves_alone)
 {
 	static const struct {
 		const char *file, *reason;
@@ -150,10 +151,9 @@ START_TEST(leaves_alone)
 		free(note);
 	}
 }
-END_TEST
 
 /* The file came from a backup, without the record. */
-START_TEST(restores_without_record)
+TEST(restores_without_record)
 {
 	scratch_put(YAML, LEADERS, 0644);
 	put_cluster("follow = no");
@@ -163,10 +163,9 @@ START_TEST(restores_without_record)
 	ck_assert_int_eq(ccmgr_restore(&rooted_machine), 0);
 	scratch_expect(YAML, OWN);
 }
-END_TEST
 
 /* The copy that a killed run has staged holds the web UI's secrets. */
-START_TEST(restore_leaves_nothing_staged)
+TEST_EACH(restore_leaves_nothing_staged, 2)
 {
 	const char *staged[] = {"root/usr/share/ccmgr/.ccmgr.yaml" FILE_STAGED_SUFFIX,
 	    "root" STATE_DIRECTORY "/.web-ui" FILE_STAGED_SUFFIX};
@@ -177,9 +176,8 @@ START_TEST(restore_leaves_nothing_staged)
 	scratch_expect(YAML, OWN);
 	scratch_expect(staged[_i], NULL);
 }
-END_TEST
 
-START_TEST(keeps_record_if_it_cannot_restore)
+TEST(keeps_record_if_it_cannot_restore)
 {
 	scratch_put(YAML, OWN, 0644);
 	follow(true);
@@ -190,13 +188,12 @@ START_TEST(keeps_record_if_it_cannot_restore)
 	ck_assert_int_eq(ccmgr_restore(&rooted_machine), 0);
 	scratch_expect(YAML, OWN);
 }
-END_TEST
 
 /*
  * Another user owns the directory, and must not have root copy a file or make one
  * set-user-ID.
  */
-START_TEST(trusts_neither_link_nor_mode)
+TEST(trusts_neither_link_nor_mode)
 {
 	scratch_put("root/secret", OWN, 0600);
 	scratch_put(YAML, OWN, 04755);
@@ -210,10 +207,9 @@ START_TEST(trusts_neither_link_nor_mode)
 	scratch_expect(
 	    NOTE, "its file " CCMGR_FILE " is a symbolic link\nastray yes\n");
 }
-END_TEST
 
 /* ccmgr is not asked to load the file, as with --no-start, and is then restarted. */
-START_TEST(follows_only_when_loaded)
+TEST(follows_only_when_loaded)
 {
 	struct web_ui note;
 
@@ -229,7 +225,6 @@ START_TEST(follows_only_when_loaded)
 	follow(false);
 	scratch_expect(NOTE, WEB_UI_FOLLOWS "\nconfirmed yes\nregistration open\n");
 }
-END_TEST
 
 /* ccmgr.yaml as a list of instances, and the URL that each must have in the end. */
 struct model {
@@ -325,7 +320,7 @@ model_step(struct model *model)
 }
 
 /* Whatever happens between apply and remove, each instance ends with its own URL. */
-START_TEST(always_undone)
+TEST_EACH(always_undone, 40)
 {
 	struct model model = {.count = 1, .seed = (uint64_t)_i};
 
@@ -339,10 +334,9 @@ START_TEST(always_undone)
 		ck_assert_str_eq(instance->url, instance->own);
 	scratch_expect(FORMER, NULL);
 }
-END_TEST
 
 /* Without an edit in between, not a byte is different afterwards. */
-START_TEST(undone_to_the_byte)
+TEST_EACH(undone_to_the_byte, 20)
 {
 	struct model model = {.count = 2, .single = _i % 2, .seed = (uint64_t)_i};
 	AUTO(text) before = {0};
@@ -359,7 +353,6 @@ START_TEST(undone_to_the_byte)
 	ck_assert_int_eq(ccmgr_restore(&rooted_machine), 0);
 	scratch_expect(YAML, before.data);
 }
-END_TEST
 
 static const struct {
 	const char *filler; /* ccmgr.yaml cannot be written while this exists */
@@ -381,7 +374,7 @@ has_space(void)
 	return !scratch_has(staged) || !scratch_has(filler);
 }
 
-START_TEST(a_removal_from_a_full_disk_tries_again)
+TEST_EACH(a_removal_from_a_full_disk_tries_again, COUNT_OF(removals))
 {
 	bool is_restored;
 
@@ -395,32 +388,4 @@ START_TEST(a_removal_from_a_full_disk_tries_again)
 	    apply_remove(&rooted_machine, &is_restored), removals[_i].result);
 	ck_assert_int_eq(is_restored, removals[_i].is_restored);
 	scratch_expect(YAML, is_restored ? OWN : LEADERS);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("ccmgr");
-	TCase *cases = tcase_create("ccmgr");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, begin, rooted_end);
-	tcase_add_test(cases, follows_and_returns);
-	tcase_add_test(cases, notes_the_registration);
-	tcase_add_test(cases, keeps_later_changes);
-	tcase_add_test(cases, respects_another_choice);
-	tcase_add_test(cases, changes_port);
-	tcase_add_test(cases, leaves_alone);
-	tcase_add_test(cases, restores_without_record);
-	tcase_add_loop_test(cases, restore_leaves_nothing_staged, 0, 2);
-	tcase_add_test(cases, keeps_record_if_it_cannot_restore);
-	tcase_add_test(cases, trusts_neither_link_nor_mode);
-	tcase_add_test(cases, follows_only_when_loaded);
-	tcase_add_loop_test(cases, always_undone, 0, 40);
-	tcase_add_loop_test(cases, undone_to_the_byte, 0, 20);
-	tcase_add_loop_test(
-	    cases, a_removal_from_a_full_disk_tries_again, 0, COUNT_OF(removals));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

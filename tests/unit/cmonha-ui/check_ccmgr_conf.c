@@ -58,7 +58,12 @@ static const struct {
     {"other:\n    - url: 127.0.0.1:9501\n", ""},
 };
 
-START_TEST(selected)
+TEST_CASE(ccmgr_conf)
+{
+	tcase_add_checked_fixture(tcase, NULL, end);
+}
+
+TEST_EACH(selected, COUNT_OF(selections))
 {
 	AUTO(text) shown = {0};
 
@@ -69,17 +74,15 @@ START_TEST(selected)
 			text_add_item(&shown, instance->url.text);
 	ck_assert_str_eq(text_string(&shown), selections[_i].shown);
 }
-END_TEST
 
-START_TEST(not_yaml)
+TEST(not_yaml)
 {
 	parse("instances:\n\t- url: a:1\n");
 	ck_assert_str_eq(conf->fault, "is not valid YAML");
 	ck_assert(!ccmgr_conf_set_url(&content, 0, "b:2"));
 }
-END_TEST
 
-START_TEST(ports_name_and_version)
+TEST(ports_name_and_version)
 {
 	parse(HEAD TAIL
 	    "http_port: 8081\nacme_enabled: true\nacme_domains: [cc.example.net, b]\n");
@@ -94,7 +97,6 @@ START_TEST(ports_name_and_version)
 	parse("acme_enabled: true\nacme_domains: [\"a\\r\\nSet-Cookie: x\"]\n");
 	ck_assert_str_eq(conf->server_name, "");
 }
-END_TEST
 
 #define ONE(url) "instances:\n  - url: " url "\n"
 
@@ -118,7 +120,7 @@ static const struct {
     {ONE("&u a:1") "  - url: *u\n", "b:22", NULL},
 };
 
-START_TEST(changed)
+TEST_EACH(changed, COUNT_OF(changes))
 {
 	const char *after = changes[_i].after;
 
@@ -127,7 +129,6 @@ START_TEST(changed)
 	    ccmgr_conf_set_url(&content, 0, changes[_i].url), after != NULL);
 	ck_assert_str_eq(content.data, after ? after : changes[_i].before);
 }
-END_TEST
 
 /*
  * Each text is repeated, with a number for its "#"; libyaml would need minutes for
@@ -135,7 +136,7 @@ END_TEST
  */
 static const char *const costly[] = {"[", "{a: ", "- ", "- &a# x\n", "%TAG !a#! b\n"};
 
-START_TEST(work_is_bounded)
+TEST_EACH(work_is_bounded, COUNT_OF(costly))
 {
 	const char *piece = costly[_i], *mark = strchr(piece, '#');
 	AUTO(text) file = {0};
@@ -148,21 +149,4 @@ START_TEST(work_is_bounded)
 			text_addf(&file, "%s", piece);
 	parse(file.data);
 	ck_assert_ptr_nonnull(strstr(conf->fault, "nested too deeply"));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("ccmgr_conf");
-	TCase *cases = tcase_create("ccmgr_conf");
-
-	tcase_add_checked_fixture(cases, NULL, end);
-	tcase_add_loop_test(cases, selected, 0, COUNT_OF(selections));
-	tcase_add_test(cases, not_yaml);
-	tcase_add_loop_test(cases, work_is_bounded, 0, COUNT_OF(costly));
-	tcase_add_test(cases, ports_name_and_version);
-	tcase_add_loop_test(cases, changed, 0, COUNT_OF(changes));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -65,14 +65,18 @@ expect(enum severity severity, const char *wanted)
 	text_free(&lines);
 }
 
-START_TEST(well)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, reported_begin, end);
+}
+
+TEST(well)
 {
 	reported_all_is_well();
 	expect(SEVERITY_OK, "");
 }
-END_TEST
 
-START_TEST(no_leader)
+TEST(no_leader)
 {
 	reported_all_is_well();
 	reported_answer(0, false, false, "");
@@ -80,9 +84,8 @@ START_TEST(no_leader)
 	    "critical: no backend is available: cc1 follower, cc2 "
 	    "follower, cc3 follower" NO_DATA);
 }
-END_TEST
 
-START_TEST(lost_majority)
+TEST(lost_majority)
 {
 	FOR_EACH (node, reported_cluster->nodes, reported_cluster->node_count)
 		node->roles |= NODE_CONTROLLER;
@@ -99,7 +102,6 @@ START_TEST(lost_majority)
 	    "try-again, cc3 refused: if this lasts longer than an election, on cc3, " START
 	    "\n");
 }
-END_TEST
 
 /* The reasons of the controllers; NULL for a node that is dead. */
 static const struct {
@@ -125,7 +127,7 @@ static const struct {
 	"on cc1, run \"systemctl restart cmon-proxy\""},
 };
 
-START_TEST(each_controller_gets_its_cure)
+TEST_EACH(each_controller_gets_its_cure, COUNT_OF(failures))
 {
 	for (size_t i = 0; i < 3; i++) {
 		const char *reason = failures[_i].reasons[i];
@@ -146,7 +148,6 @@ START_TEST(each_controller_gets_its_cure)
 	    member_string(json_array_get(member(judged, "problems"), 0), "remedy"),
 	    failures[_i].remedy);
 }
-END_TEST
 
 /* The mode that stopped controllers report after a boot, and the remedy. */
 static const struct {
@@ -158,7 +159,7 @@ static const struct {
     {1, "single", "on cc1, " START STARTING SWITCH},
 };
 
-START_TEST(stopped_controllers_are_started)
+TEST_EACH(stopped_controllers_are_started, COUNT_OF(stopped))
 {
 	for (size_t i = 0; i < 3; i++) {
 		reported_unknown(i, "unknown", "refused");
@@ -174,9 +175,8 @@ START_TEST(stopped_controllers_are_started)
 	    member_string(json_array_get(member(judged, "problems"), 0), "remedy"),
 	    stopped[_i].remedy);
 }
-END_TEST
 
-START_TEST(comments_are_no_difference)
+TEST(comments_are_no_difference)
 {
 	for (size_t i = 0; i < 3; i++)
 		reported_answer(i, i == 0, i == 1, ",\"settings\":\"s\"");
@@ -187,7 +187,6 @@ START_TEST(comments_are_no_difference)
 	judged = reported_judgement();
 	ck_assert_int_eq(finding_severity(judged), SEVERITY_WARNING);
 }
-END_TEST
 
 /* As --json prints them. */
 static void
@@ -199,7 +198,7 @@ expect_notes(const char *expected)
 	ck_assert_str_eq(notes, expected);
 }
 
-START_TEST(drained_node_may_be_silent)
+TEST(drained_node_may_be_silent)
 {
 	reported_all_is_well();
 	reported_answer(0, true, false, ",\"drained_peers\":[\"cc3\"]");
@@ -209,9 +208,8 @@ START_TEST(drained_node_may_be_silent)
 	reported_answer(0, true, false, ",\"drained_peers\":[\"cc2\"]");
 	expect(SEVERITY_WARNING, "warning: cc3: no answer in time\n");
 }
-END_TEST
 
-START_TEST(two_leaders)
+TEST(two_leaders)
 {
 	reported_all_is_well();
 	reported_answer(2, true, false, "");
@@ -221,10 +219,9 @@ START_TEST(two_leaders)
 	reported_cluster->show = SHOW_ANY;
 	expect(SEVERITY_OK, "");
 }
-END_TEST
 
 /* One cause, one line: not what each of them says of itself. */
-START_TEST(rivals)
+TEST(rivals)
 {
 	reported_all_is_well();
 	for (size_t i = 0; i < 2; i++) {
@@ -237,17 +234,15 @@ START_TEST(rivals)
 	    "critical: two controllers say that they lead, so no backend is available "
 	    "(cc1, cc2): if this persists, restart cmon on the earlier leader, the one that \"cmonha-ui history\" shows leading before the other\n");
 }
-END_TEST
 
 /* Every controller of a pool serves, and none leads. */
-START_TEST(pool)
+TEST(pool)
 {
 	reported_pool();
 	expect(SEVERITY_OK, "");
 }
-END_TEST
 
-START_TEST(vip_on_none_and_on_two)
+TEST(vip_on_none_and_on_two)
 {
 	reported_all_is_well();
 	reported_answer(2, false, true, "");
@@ -258,14 +253,13 @@ START_TEST(vip_on_none_and_on_two)
 	expect(SEVERITY_CRITICAL,
 	    "critical: no node that answers has the virtual IP 10.0.0.200" VIP);
 }
-END_TEST
 
 #define SERVERS(name)                                                                  \
 	",\"haproxy\":{\"servers\":[{\"name\":\"" name "\",\"state\":\"up\"},"         \
 	"{\"name\":\"" name                                                            \
 	"\",\"state\":\"up\"},{\"name\":\"cc2\",\"state\":\"down\"}]}"
 
-START_TEST(users_are_sent_elsewhere)
+TEST(users_are_sent_elsewhere)
 {
 	reported_all_is_well();
 	reported_answer(2, false, false, SERVERS("cc1"));
@@ -275,10 +269,9 @@ START_TEST(users_are_sent_elsewhere)
 	    "critical: HAProxy of cc3 sends users to cc2, which reports that it "
 	    "cannot serve users" RELOAD);
 }
-END_TEST
 
 /* The leader's check refuses this machine, but not the proxies. */
-START_TEST(silent_leader_is_shown)
+TEST(silent_leader_is_shown)
 {
 	reported_all_is_well();
 	reported_silence(0, "refused");
@@ -288,10 +281,9 @@ START_TEST(silent_leader_is_shown)
 	reported_answer(2, false, false, SERVERS("cc1"));
 	expect(SEVERITY_WARNING, "warning: cc1: refused\n");
 }
-END_TEST
 
 /* Each forward has its own servers. */
-START_TEST(servers_are_listed_once)
+TEST(servers_are_listed_once)
 {
 #define UP(name) "{\"name\":\"" name "\",\"state\":\"up\",\"recent\":1}"
 	json_t *status = json_loads("{\"haproxy\":{\"servers\":[" UP("cc1") "," UP(
@@ -303,9 +295,8 @@ START_TEST(servers_are_listed_once)
 	json_decref(row);
 	json_decref(status);
 }
-END_TEST
 
-START_TEST(files_and_versions_differ)
+TEST(files_and_versions_differ)
 {
 	reported_all_is_well();
 	json_object_set_new(reported_answers[1].status, "checksum", json_string("b"));
@@ -315,9 +306,8 @@ START_TEST(files_and_versions_differ)
 	    "\n"
 	    "warning: the versions differ: cc1 1, cc2 1, cc3 2: upgrade the older nodes\n");
 }
-END_TEST
 
-START_TEST(registration_differs)
+TEST(registration_differs)
 {
 	reported_all_is_well();
 	member_set_string(reported_answers[0].status, "registration", "open");
@@ -328,10 +318,9 @@ START_TEST(registration_differs)
 	    "warning: anybody can still register as the administrator of the web UI on "
 	    "cc1, cc3: run \"ccmgradm adduser\" there\n");
 }
-END_TEST
 
 /* A warning alone; what is critical comes first whichever was found first. */
-START_TEST(silent_node_and_problems_of_nodes)
+TEST(silent_node_and_problems_of_nodes)
 {
 	reported_all_is_well();
 	reported_silence(2, "no answer in time");
@@ -346,10 +335,9 @@ START_TEST(silent_node_and_problems_of_nodes)
 	    "cannot serve users" RELOAD
 	    "warning: cc2: full ?[2J disk|\nwarning: cc3: no answer in time\n");
 }
-END_TEST
 
 /* Answers of another program, or of a hostile one. */
-START_TEST(strange_answers)
+TEST(strange_answers)
 {
 	static const char *const texts[] = {"{}",
 	    "{\"role\":7,\"reason\":[],\"shown\":\"true\",\"vips\":{},\"haproxy\":3,"
@@ -366,9 +354,8 @@ START_TEST(strange_answers)
 	ck_assert_ptr_nonnull(strstr(table.data, "critical: no backend is available"));
 	text_free(&table);
 }
-END_TEST
 
-START_TEST(table)
+TEST(table)
 {
 	struct text text = {0};
 
@@ -389,9 +376,8 @@ START_TEST(table)
 	    "warning: cc3: no answer in time\n");
 	text_free(&text);
 }
-END_TEST
 
-START_TEST(note_has_one_severity)
+TEST(note_has_one_severity)
 {
 	AUTO(text) text = {0};
 
@@ -405,9 +391,8 @@ START_TEST(note_has_one_severity)
 	    text.data, "\nnote: cc1: a warning: b:3: c\nnote: cc1: d: on cc1, e\n"));
 	expect_notes("[\"cc1: a warning: b:3: warning: c\", \"cc1: d: on cc1, e\"]");
 }
-END_TEST
 
-START_TEST(shared_note_is_printed_once)
+TEST(shared_note_is_printed_once)
 {
 	AUTO(text) text = {0};
 
@@ -422,9 +407,8 @@ START_TEST(shared_note_is_printed_once)
 	    "note: cc1, cc3: a\nnote: cc2: a: on cc2, b\nstatus: OK\n");
 	expect_notes("[\"cc1: a\", \"cc2: a: on cc2, b\", \"cc3: a\"]");
 }
-END_TEST
 
-START_TEST(monitoring_plugin)
+TEST(monitoring_plugin)
 {
 	struct text text = {0};
 
@@ -442,9 +426,8 @@ START_TEST(monitoring_plugin)
 	    "CMONHA WARNING: cc2: a/b | nodes_answering=3;;;0;3 problems=1;;;0\n");
 	text_free(&text);
 }
-END_TEST
 
-START_TEST(plugin_has_each_sentence_once)
+TEST(plugin_has_each_sentence_once)
 {
 	AUTO(text) text = {0};
 
@@ -469,9 +452,8 @@ START_TEST(plugin_has_each_sentence_once)
 		    "%s", text.data);
 	}
 }
-END_TEST
 
-START_TEST(plugin_has_each_remedy_once)
+TEST(plugin_has_each_remedy_once)
 {
 	AUTO(text) text = {0};
 
@@ -485,7 +467,6 @@ START_TEST(plugin_has_each_remedy_once)
 		"on that proxy; HAProxy of cc3 sends users to cc2, which reports that it cannot serve users | "),
 	    "%s", text.data);
 }
-END_TEST
 
 /* One connection after the other on any of the listeners, until it is killed. */
 static void
@@ -508,7 +489,7 @@ serve(struct pollfd *listeners, nfds_t count, const char *response)
 }
 
 /* 16 nodes, of which five accept connections (the kernel does) and say nothing. */
-START_TEST(silent_nodes_delay_nobody)
+TEST(silent_nodes_delay_nobody)
 {
 	struct pollfd listeners[NODES];
 	int port = 0;
@@ -549,7 +530,6 @@ START_TEST(silent_nodes_delay_nobody)
 		close(listeners[i].fd);
 	}
 }
-END_TEST
 
 static const struct {
 	const char *response;
@@ -562,7 +542,7 @@ static const struct {
     {"HTTP/1.0 200 OK\r\n\r\n{", "its answer is not that of cmonhachk"},
 };
 
-START_TEST(bad_answers_have_a_reason)
+TEST_EACH(bad_answers_have_a_reason, COUNT_OF(bad))
 {
 	struct pollfd listener = {.events = POLLIN};
 	pid_t child;
@@ -580,10 +560,9 @@ START_TEST(bad_answers_have_a_reason)
 	ck_assert_ptr_null(reported_answers[0].status);
 	ck_assert_str_eq(reported_answers[0].fault, bad[_i].fault);
 }
-END_TEST
 
 /* A node says how bad its problem is, and the cluster may know the cause of another. */
-START_TEST(records_of_nodes)
+TEST(records_of_nodes)
 {
 	reported_all_is_well();
 	reported_answer(2, false, false,
@@ -597,9 +576,8 @@ START_TEST(records_of_nodes)
 	    "warning: the applied cluster files differ: cc1 a, cc2 a, cc3 b: " REMEDY_DIFFERENCE
 	    "\n");
 }
-END_TEST
 
-START_TEST(pool_without_a_web_ui)
+TEST(pool_without_a_web_ui)
 {
 	reported_pool();
 	for (size_t i = 0; i < 3; i++) {
@@ -611,47 +589,4 @@ START_TEST(pool_without_a_web_ui)
 	}
 	expect(SEVERITY_CRITICAL,
 	    "critical: no backend is available: cc1 ui-down, cc2 ui-down, cc3 ui-down: on cc1, cc2, cc3, run \"systemctl restart cmon-proxy\"\n");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("cluster_status");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, reported_begin, end);
-	tcase_add_test(cases, well);
-	tcase_add_test(cases, no_leader);
-	tcase_add_test(cases, lost_majority);
-	tcase_add_loop_test(
-	    cases, each_controller_gets_its_cure, 0, COUNT_OF(failures));
-	tcase_add_loop_test(
-	    cases, stopped_controllers_are_started, 0, COUNT_OF(stopped));
-	tcase_add_test(cases, comments_are_no_difference);
-	tcase_add_test(cases, drained_node_may_be_silent);
-	tcase_add_test(cases, two_leaders);
-	tcase_add_test(cases, rivals);
-	tcase_add_test(cases, pool);
-	tcase_add_test(cases, vip_on_none_and_on_two);
-	tcase_add_test(cases, users_are_sent_elsewhere);
-	tcase_add_test(cases, silent_leader_is_shown);
-	tcase_add_test(cases, servers_are_listed_once);
-	tcase_add_test(cases, files_and_versions_differ);
-	tcase_add_test(cases, registration_differs);
-	tcase_add_test(cases, silent_node_and_problems_of_nodes);
-	tcase_add_test(cases, strange_answers);
-	tcase_add_test(cases, table);
-	tcase_add_test(cases, note_has_one_severity);
-	tcase_add_test(cases, shared_note_is_printed_once);
-	tcase_add_test(cases, monitoring_plugin);
-	tcase_add_test(cases, plugin_has_each_sentence_once);
-	tcase_add_test(cases, plugin_has_each_remedy_once);
-	tcase_add_test(cases, silent_nodes_delay_nobody);
-	tcase_add_loop_test(
-	    cases, bad_answers_have_a_reason, 0, sizeof(bad) / sizeof(bad[0]));
-	tcase_add_test(cases, records_of_nodes);
-	tcase_add_test(cases, pool_without_a_web_ui);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

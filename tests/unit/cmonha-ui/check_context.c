@@ -30,7 +30,14 @@ create_again(void)
 	context = context_create(&inputs);
 }
 
-START_TEST(file)
+TEST_CASE(context)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(file)
 {
 	char *wanted = copy_string(scratch_path("root/etc/cmonha-ui/cluster.conf"));
 
@@ -43,10 +50,9 @@ START_TEST(file)
 	ck_assert_str_eq(context->file, CLUSTER_FILE);
 	free(wanted);
 }
-END_TEST
 
 /* Of the root directory itself as little as without --root. */
-START_TEST(root)
+TEST(root)
 {
 	uid_t own = geteuid();
 
@@ -61,9 +67,8 @@ START_TEST(root)
 	ck_assert_int_eq(context_require_root(context, "apply"), EX_NOPERM);
 	ck_assert_int_eq(seteuid(own), 0);
 }
-END_TEST
 
-START_TEST(locks)
+TEST(locks)
 {
 
 	ck_assert_int_eq(context_lock(context), 0);
@@ -76,9 +81,8 @@ START_TEST(locks)
 	ck_assert_int_eq(context_lock(context), EX_CANTCREAT);
 	ck_assert_int_eq(context->lock, -1);
 }
-END_TEST
 
-START_TEST(finds_self)
+TEST(finds_self)
 {
 	ck_assert_int_eq(context_read(context), 0);
 	/* As `apply --wait` does when the file has changed. */
@@ -95,9 +99,8 @@ START_TEST(finds_self)
 	create_again();
 	ck_assert_int_eq(context_read(context), EX_CONFIG);
 }
-END_TEST
 
-START_TEST(plans)
+TEST(plans)
 {
 	inputs.node = "cc1";
 	inputs.templates = "build/templates";
@@ -113,23 +116,4 @@ START_TEST(plans)
 	create_again();
 	ck_assert_int_eq(context_find_self(context), 0);
 	ck_assert_int_eq(context_plan(context, context->self, FOR_PREVIEW), EX_CONFIG);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("context");
-	TCase *cases = tcase_create("context");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, file);
-	tcase_add_test(cases, root);
-	tcase_add_test(cases, locks);
-	tcase_add_test(cases, finds_self);
-	tcase_add_test(cases, plans);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -44,7 +44,12 @@ static const struct {
     {true, true, "", ""},
 };
 
-START_TEST(users)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, reported_begin, reported_end);
+}
+
+TEST_EACH(users, COUNT_OF(users_rows))
 {
 	AUTO(text) lines = {0};
 
@@ -57,9 +62,8 @@ START_TEST(users)
 	    reported_cluster, reported_cluster->nodes, reported_answers, &lines);
 	ck_assert_str_eq(text_string(&lines), users_rows[_i].lines);
 }
-END_TEST
 
-START_TEST(the_only_controller)
+TEST(the_only_controller)
 {
 	struct node *nodes = reported_cluster->nodes;
 	AUTO(text) lines = {0};
@@ -73,9 +77,8 @@ START_TEST(the_only_controller)
 	ck_assert_str_eq(text_string(&lines),
 	    "cc1 has the only controller, so nobody is served while it is stopped\n");
 }
-END_TEST
 
-START_TEST(users_behind_a_load_balancer)
+TEST(users_behind_a_load_balancer)
 {
 	AUTO(text) lines = {0};
 
@@ -90,7 +93,6 @@ START_TEST(users_behind_a_load_balancer)
 	ck_assert_str_eq(text_string(&lines), IDLE
 	    "users of the web UI of cc2 may have to log in again at another proxy\n");
 }
-END_TEST
 
 #define DRAIN ",\"drain\":{\"author\":\"al\\u001bice\",\"until\":0,\"reason\":\"disk\"}"
 #define ALSO(name)                                                                     \
@@ -119,7 +121,7 @@ static const struct {
     {SHOW_ANY, DRAIN, "", ALSO("cc2")},
 };
 
-START_TEST(others)
+TEST_EACH(others, COUNT_OF(others_rows))
 {
 	AUTO(text) lines = {0};
 
@@ -137,20 +139,4 @@ START_TEST(others)
 	drain_notice_others(
 	    reported_cluster, reported_cluster->nodes, reported_answers, &lines);
 	ck_assert_str_eq(text_string(&lines), others_rows[_i].lines);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("drain_notice");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, reported_begin, reported_end);
-	tcase_add_loop_test(cases, users, 0, COUNT_OF(users_rows));
-	tcase_add_test(cases, the_only_controller);
-	tcase_add_test(cases, users_behind_a_load_balancer);
-	tcase_add_loop_test(cases, others, 0, COUNT_OF(others_rows));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

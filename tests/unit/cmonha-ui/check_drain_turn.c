@@ -27,7 +27,13 @@ static const struct {
     {{"", WAITS HOLDS, WAITS HOLDS}, NULL},
 };
 
-START_TEST(order)
+TEST_CASE(all)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, parsed_begin, parsed_end);
+}
+
+TEST_EACH(order, COUNT_OF(rows))
 {
 	const struct node *ahead;
 	AUTO_ANSWERS(answers);
@@ -43,10 +49,9 @@ START_TEST(order)
 	    drain_turn_find_ahead(parsed_cluster, answers, &parsed_cluster->nodes[1]);
 	ck_assert_pstr_eq(ahead ? ahead->name : NULL, rows[_i].ahead);
 }
-END_TEST
 
 /* Any user can take a read lock, which must neither pose as a drain nor hinder one. */
-START_TEST(intent_lasts_until_closed)
+TEST(intent_lasts_until_closed)
 {
 	AUTO_CLOSE int reader = -1;
 	int intent;
@@ -66,9 +71,8 @@ START_TEST(intent_lasts_until_closed)
 	close(intent);
 	ck_assert_ptr_null(drain_intent_read(scratch));
 }
-END_TEST
 
-START_TEST(no_intent_hides_another)
+TEST(no_intent_hides_another)
 {
 	AUTO_CLOSE int third = -1;
 	int first, second;
@@ -93,9 +97,8 @@ START_TEST(no_intent_hides_another)
 	close(second);
 	ck_assert(!drain_intent_is_behind(scratch, third));
 }
-END_TEST
 
-START_TEST(ended_intents_stay_ended)
+TEST(ended_intents_stay_ended)
 {
 	AUTO_CLOSE int first = -1, second = -1, later = -1;
 
@@ -110,21 +113,4 @@ START_TEST(ended_intents_stay_ended)
 	ck_assert(drain_intent_was_ended(second));
 	ck_assert(!drain_intent_was_ended(later));
 	ck_assert(!drain_intent_is_behind(scratch, later));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("drain_turn");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
-	tcase_add_loop_test(cases, order, 0, COUNT_OF(rows));
-	tcase_add_test(cases, intent_lasts_until_closed);
-	tcase_add_test(cases, no_intent_hides_another);
-	tcase_add_test(cases, ended_intents_stay_ended);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -53,8 +53,15 @@ gather(const char *node, enum facts_purpose purpose)
 #define PASSWORD_LETTERS                                                               \
 	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
 
+TEST_CASE(facts)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
 /* Not even whether xinetd is there can be found out: of no concern to the socket. */
-START_TEST(xinetd_where_it_is_not_used)
+TEST(xinetd_where_it_is_not_used)
 {
 	scratch_put("root/usr/sbin/x", "", 0755);
 	ck_assert_int_eq(symlink("xinetd", scratch_path("root/usr/sbin/xinetd")), 0);
@@ -64,9 +71,8 @@ START_TEST(xinetd_where_it_is_not_used)
 	parse(PLANNED_CLUSTER PLANNED_NODES);
 	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), FACTS_FAILED);
 }
-END_TEST
 
-START_TEST(passwords_are_made)
+TEST(passwords_are_made)
 {
 	char admin[PASSWORD_MAX + 1];
 
@@ -86,10 +92,9 @@ START_TEST(passwords_are_made)
 	ck_assert_str_eq(facts.passwords.admin, "made-at-first-apply");
 	ck_assert_str_eq(facts.passwords.stats, "made-at-first-apply");
 }
-END_TEST
 
 /* What passwords_parse() accepts is in check_passwords.c. */
-START_TEST(passwords_are_kept)
+TEST(passwords_are_kept)
 {
 	static const char content[] = "# mine\nstats b c\nadmin p!\"'#\\\n";
 
@@ -102,10 +107,9 @@ START_TEST(passwords_are_kept)
 	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), 0);
 	ck_assert_str_eq(facts.passwords.admin, "p!\"'#\\");
 }
-END_TEST
 
 /* With the hash that haproxy.cfg has already, so that it does not change. */
-START_TEST(hashes_are_kept)
+TEST(hashes_are_kept)
 {
 	char *first, *config;
 
@@ -126,7 +130,6 @@ START_TEST(hashes_are_kept)
 	free(first);
 	free(config);
 }
-END_TEST
 
 /* A file that is there is never replaced, whatever is wrong with it. */
 static const struct {
@@ -139,7 +142,7 @@ static const struct {
     {"LARGE", "cannot read: File too large; the file is not changed\n"},
 };
 
-START_TEST(broken_passwords)
+TEST_EACH(broken_passwords, COUNT_OF(broken))
 {
 	const char *path = "root/etc/cmonha-ui/stats.passwords";
 	const char *content = broken[_i].content;
@@ -172,10 +175,9 @@ START_TEST(broken_passwords)
 	ck_assert_int_eq(gather("cc1", FOR_APPLY), 0);
 	free(begin);
 }
-END_TEST
 
 /* A report goes on with what HAProxy has: that has not changed. */
-START_TEST(broken_passwords_in_a_report)
+TEST(broken_passwords_in_a_report)
 {
 	parse(PLANNED_CLUSTER PLANNED_NODES);
 	scratch_put("root/etc/cmonha-ui/stats.passwords", "admin\n", 0640);
@@ -191,7 +193,6 @@ START_TEST(broken_passwords_in_a_report)
 	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), FACTS_PASSWORDS);
 	ck_assert_str_eq(facts.admin_credentials, "password made-at-first-apply");
 }
-END_TEST
 
 /* The node's own key, then the cluster's, then the machine's. */
 static const struct {
@@ -204,7 +205,7 @@ static const struct {
     {"", "roles = controller\n", "eth7", ""},
 };
 
-START_TEST(interface)
+TEST_EACH(interface, COUNT_OF(interfaces))
 {
 	char *content =
 	    format_string("[cluster]\nvip = 10.0.0.200\n%s[node cc2]\naddress "
@@ -219,9 +220,8 @@ START_TEST(interface)
 	ck_assert_str_eq(facts.interface, interfaces[_i].interface);
 	free(content);
 }
-END_TEST
 
-START_TEST(unknown_interface)
+TEST(unknown_interface)
 {
 	parse("[cluster]\nvip = 10.0.0.200\n" PLANNED_NODES "roles = controller\n");
 	ck_assert_int_eq(gather("cc2", FOR_PREVIEW), FACTS_FAILED);
@@ -233,9 +233,8 @@ START_TEST(unknown_interface)
 	ck_assert_int_eq(gather("cc3", FOR_PREVIEW), 0);
 	ck_assert_str_eq(facts.interface, "lo");
 }
-END_TEST
 
-START_TEST(files_of_the_administrator)
+TEST(files_of_the_administrator)
 {
 	parse(PLANNED_CLUSTER PLANNED_NODES);
 	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), 0);
@@ -256,10 +255,9 @@ START_TEST(files_of_the_administrator)
 	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), 0);
 	ck_assert(facts.has_xinetd);
 }
-END_TEST
 
 /* xinetd was installed while systemd's socket serves the check. */
-START_TEST(xinetd_comes_later)
+TEST(xinetd_comes_later)
 {
 	parse(PLANNED_CLUSTER PLANNED_NODES);
 	rooted_put_xinetd();
@@ -271,30 +269,4 @@ START_TEST(xinetd_comes_later)
 	/* An administrator's apply. */
 	ck_assert_int_eq(gather("cc1", FOR_PREVIEW), 0);
 	ck_assert(facts.has_xinetd);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("facts");
-	TCase *cases = tcase_create("facts");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, xinetd_where_it_is_not_used);
-	tcase_add_test(cases, passwords_are_made);
-	tcase_add_test(cases, passwords_are_kept);
-	tcase_add_test(cases, hashes_are_kept);
-	tcase_add_loop_test(
-	    cases, broken_passwords, 0, sizeof(broken) / sizeof(broken[0]));
-	tcase_add_test(cases, broken_passwords_in_a_report);
-	tcase_add_loop_test(
-	    cases, interface, 0, sizeof(interfaces) / sizeof(interfaces[0]));
-	tcase_add_test(cases, unknown_interface);
-	tcase_add_test(cases, files_of_the_administrator);
-	tcase_add_test(cases, xinetd_comes_later);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -30,7 +30,14 @@ static const struct {
     {"include keepalived.conf\ninclude *.conf\ninclude\n", "", NULL},
 };
 
-START_TEST(warns)
+TEST_CASE(host_keepalived)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(tcase, parsed_begin, parsed_end);
+}
+
+TEST_EACH(warns, COUNT_OF(hosts))
 {
 	const char *said;
 
@@ -52,19 +59,4 @@ START_TEST(warns)
 		    "%s", said);
 	else
 		parsed_expect("");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("host_keepalived");
-	TCase *cases = tcase_create("host_keepalived");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
-	tcase_add_loop_test(cases, warns, 0, sizeof(hosts) / sizeof(hosts[0]));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

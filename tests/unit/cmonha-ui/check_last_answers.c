@@ -53,8 +53,15 @@ expect_commands(const char *commands)
 	scratch_expect("report.requests", commands);
 }
 
+TEST_CASE(last_answers)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
 /* This HAProxy keeps reporting the same sessions, so they are ended twice. */
-START_TEST(only_requests_for_web_uis)
+TEST(only_requests_for_web_uis)
 {
 	add("to_write", 1, "page:write", "", 1, "http");
 	add("renamed", 81, "cc1", "", 2, "http");
@@ -65,22 +72,19 @@ START_TEST(only_requests_for_web_uis)
 	add("grafana", 4, "cc1", "", 1, "http");
 	expect_commands(ROUND ROUND);
 }
-END_TEST
 
-START_TEST(nobody_waits)
+TEST(nobody_waits)
 {
 	add("to_write", 1, "page:write", "", 0, "http");
 	add("ui", 81, "cc1", "", 0, "http");
 	expect_commands("show stat\nshow sess\n");
 }
-END_TEST
 
-START_TEST(no_write_stage)
+TEST(no_write_stage)
 {
 	add("ui", 81, "cc1", "", 1, "http");
 	expect_commands("show stat\nshow sess\n");
 }
-END_TEST
 
 /* Returns a socket that accepts connections, in the kernel, and never answers. */
 static int
@@ -97,7 +101,7 @@ hang(const char *path)
 }
 
 /* With the second that systemd may take, a shutdown is at most 2 s longer. */
-START_TEST(both_hang)
+TEST(both_hang)
 {
 	AUTO_CLOSE int proxy = hang("root" HAPROXY_SOCKET);
 	AUTO_CLOSE int leader = hang("root" LEADER_PORT_SOCKET);
@@ -107,9 +111,8 @@ START_TEST(both_hang)
 	ck_assert_int_eq(hook_leader_stopping(&rooted_machine), 0);
 	ck_assert_int_gt(clock_left(deadline), 0);
 }
-END_TEST
 
-START_TEST(hung_haproxy_stops)
+TEST(hung_haproxy_stops)
 {
 	AUTO_CLOSE int proxy = hang("root" HAPROXY_SOCKET);
 	AUTO_CLOSE int master = hang("root" HAPROXY_MASTER_SOCKET);
@@ -117,23 +120,4 @@ START_TEST(hung_haproxy_stops)
 
 	ck_assert_int_eq(hook_haproxy_stopping(&rooted_machine), 0);
 	ck_assert_int_gt(clock_left(deadline), 0);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("last_answers");
-	TCase *cases = tcase_create("last_answers");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, only_requests_for_web_uis);
-	tcase_add_test(cases, nobody_waits);
-	tcase_add_test(cases, no_write_stage);
-	tcase_add_test(cases, both_hang);
-	tcase_add_test(cases, hung_haproxy_stops);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -3,7 +3,13 @@
 #include "scratch.h"
 #include "unit.h"
 
-START_TEST(paths)
+TEST_CASE(machine)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+}
+
+TEST(paths)
 {
 	struct machine image = machine_at("/srv/image"), here = machine_at(NULL);
 	struct machine slash = machine_at("/");
@@ -23,9 +29,8 @@ START_TEST(paths)
 	ck_assert_int_eq(slash.services, here.services);
 	ck_assert(slash.validate);
 }
-END_TEST
 
-START_TEST(one_at_a_time)
+TEST(one_at_a_time)
 {
 	int lock = machine_lock(&rooted_machine, 0), second;
 
@@ -40,9 +45,8 @@ START_TEST(one_at_a_time)
 	ck_assert_int_ge(second, 0);
 	close(second);
 }
-END_TEST
 
-START_TEST(waiting_ends_and_takes_no_lock)
+TEST(waiting_ends_and_takes_no_lock)
 {
 	int lock = machine_lock(&rooted_machine, 0);
 	clock_ms_t deadline = clock_now() + 200;
@@ -53,9 +57,8 @@ START_TEST(waiting_ends_and_takes_no_lock)
 	ck_assert(machine_await_unlock(&rooted_machine, 0));
 	ck_assert(!machine_is_locked(&rooted_machine));
 }
-END_TEST
 
-START_TEST(lock_follows_no_link)
+TEST(lock_follows_no_link)
 {
 	scratch_put("precious", "x", 0600);
 	ck_assert_int_eq(
@@ -67,10 +70,9 @@ START_TEST(lock_follows_no_link)
 	ck_assert_int_eq(errno, ELOOP);
 	scratch_expect("precious", "x");
 }
-END_TEST
 
 /* The state directory of an image is another machine's: nothing is created there. */
-START_TEST(lock_stays_inside)
+TEST_EACH(lock_stays_inside, 2)
 {
 	ck_assert_int_eq(mkdir(scratch_path("outside"), 0755), 0);
 	ck_assert_int_eq(file_make_directories(scratch_path("root/var/lib")), 0);
@@ -81,7 +83,6 @@ START_TEST(lock_stays_inside)
 	ck_assert_int_eq(errno, EXDEV);
 	scratch_expect_tree("outside", copy_string(""));
 }
-END_TEST
 
 /* Each kind of link in a directory from which files of the image are made. */
 static const struct {
@@ -101,7 +102,7 @@ static const struct {
     {"root/etc/cmonha-ui/templates", "../other", false},
 };
 
-START_TEST(links_out)
+TEST_EACH(links_out, COUNT_OF(links))
 {
 	char *directory = copy_string(scratch_path(links[_i].link));
 	struct machine here = machine_at(NULL);
@@ -116,32 +117,11 @@ START_TEST(links_out)
 	ck_assert(!machine_has_links_out(&here));
 	free(directory);
 }
-END_TEST
 
 /* Not the same as a lock that another instance holds. */
-START_TEST(no_state_directory)
+TEST(no_state_directory)
 {
 	scratch_put("root/var", "a file", 0644);
 	ck_assert_int_eq(machine_lock(&rooted_machine, 10000), -1);
 	ck_assert_int_ne(errno, EWOULDBLOCK);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("machine");
-	TCase *cases = tcase_create("machine");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_test(cases, paths);
-	tcase_add_test(cases, one_at_a_time);
-	tcase_add_test(cases, waiting_ends_and_takes_no_lock);
-	tcase_add_test(cases, lock_follows_no_link);
-	tcase_add_loop_test(cases, lock_stays_inside, 0, 2);
-	tcase_add_loop_test(cases, links_out, 0, sizeof(links) / sizeof(links[0]));
-	tcase_add_test(cases, no_state_directory);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

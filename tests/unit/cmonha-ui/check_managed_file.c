@@ -4,8 +4,15 @@
 #include "skip.h"
 #include "unit.h"
 
+TEST_CASE(target)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(tcase, applied_put_machine, planned_end);
+}
+
 /* The port in /etc/services follows, and `no` removes the line. */
-START_TEST(services_line_follows)
+TEST(services_line_follows)
 {
 	applied_apply(WITH("[check]\nserver = xinetd\nport = 9999\n"), "cc1");
 	scratch_expect("root/etc/services",
@@ -13,9 +20,8 @@ START_TEST(services_line_follows)
 	applied_apply(WITH("[check]\nserver = xinetd\nservices_line = no\n"), "cc1");
 	scratch_expect("root/etc/services", SERVICES_BEFORE);
 }
-END_TEST
 
-START_TEST(no_services_file)
+TEST(no_services_file)
 {
 	ck_assert_int_eq(unlink(scratch_path("root/etc/services")), 0);
 	applied_apply(XINETD, "cc1");
@@ -23,7 +29,6 @@ START_TEST(no_services_file)
 	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	ck_assert(!scratch_has("root/etc/services"));
 }
-END_TEST
 
 struct seen {
 	struct text lines;
@@ -46,7 +51,7 @@ see(void *context, const struct difference *difference)
 
 /* Edited, lost, mode changed, and one that should not be there: reported, then
  * repaired. */
-START_TEST(repairs)
+TEST(repairs)
 {
 	struct seen seen = {{0}, NULL};
 
@@ -72,10 +77,9 @@ START_TEST(repairs)
 		applied_expect(planned->plan.files[i].name);
 	text_free(&seen.lines);
 }
-END_TEST
 
 /* `status` may run during an apply, whose staged files it must leave alone. */
-START_TEST(comparing_changes_nothing)
+TEST(comparing_changes_nothing)
 {
 	applied_plan(XINETD, "cc1");
 	scratch_put("root/etc/cmonha-ui/.haproxy.cfg.cmonha-new", "staged", 0600);
@@ -83,9 +87,8 @@ START_TEST(comparing_changes_nothing)
 	    apply_differences(&rooted_machine, &planned->plan, NULL, NULL), 0);
 	scratch_expect("root/etc/cmonha-ui/.haproxy.cfg.cmonha-new", "staged");
 }
-END_TEST
 
-START_TEST(foreign_file_is_saved)
+TEST(foreign_file_is_saved)
 {
 	char *before;
 
@@ -103,10 +106,9 @@ START_TEST(foreign_file_is_saved)
 	ck_assert_int_eq(scratch_mode("root/etc/xinetd.d/cmonhachk"), 0640);
 	applied_expect_removed(before);
 }
-END_TEST
 
 /* Restored at once it would use the same port: only at the removal. */
-START_TEST(foreign_file_is_restored_last)
+TEST(foreign_file_is_restored_last)
 {
 	char *before;
 
@@ -118,20 +120,18 @@ START_TEST(foreign_file_is_restored_last)
 	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	applied_expect_removed(before);
 }
-END_TEST
 
 /* If no file of that name is planned, it stays. */
-START_TEST(foreign_file_is_left_alone)
+TEST(foreign_file_is_left_alone)
 {
 	applied_put_recipe();
 	applied_apply(SYSTEMD, "cc1");
 	scratch_expect("root/etc/xinetd.d/cmonhachk", RECIPE);
 	ck_assert(!scratch_has("root/var/lib/cmonha-ui/before"));
 }
-END_TEST
 
 /* The administrator has replaced our file since. */
-START_TEST(replaced_by_hand)
+TEST(replaced_by_hand)
 {
 	applied_apply(XINETD, "cc1");
 	scratch_put("root/etc/xinetd.d/cmonhachk", RECIPE, 0600);
@@ -139,10 +139,9 @@ START_TEST(replaced_by_hand)
 	scratch_expect("root/etc/xinetd.d/cmonhachk", RECIPE);
 	ck_assert_int_eq(scratch_mode("root/etc/xinetd.d/cmonhachk"), 0600);
 }
-END_TEST
 
 /* A file from an own template without the mark is ours all the same. */
-START_TEST(template_without_mark)
+TEST(template_without_mark)
 {
 	char *before;
 
@@ -154,7 +153,6 @@ START_TEST(template_without_mark)
 	ck_assert_int_eq(apply_remove(&rooted_machine, NULL), 0);
 	applied_expect_removed(before);
 }
-END_TEST
 
 /* One that is a link into the generation, and one that is a copy. */
 static const struct {
@@ -162,7 +160,7 @@ static const struct {
 } kinds[] = {{"haproxy.cfg", "root/etc/cmonha-ui/haproxy.cfg"},
     {"xinetd", "root/etc/xinetd.d/cmonhachk"}};
 
-START_TEST(owner_stays)
+TEST_EACH(owner_stays, 2)
 {
 	struct stat status;
 
@@ -177,9 +175,8 @@ START_TEST(owner_stays)
 	ck_assert_uint_eq(status.st_uid, 12);
 	ck_assert_uint_eq(status.st_gid, 34);
 }
-END_TEST
 
-START_TEST(link_of_the_administrator_stays)
+TEST_EACH(link_of_the_administrator_stays, 2)
 {
 	scratch_put("root/srv/real", "old", 0644);
 	ck_assert_int_eq(symlink("../../srv/real", scratch_path(kinds[_i].path)), 0);
@@ -189,10 +186,9 @@ START_TEST(link_of_the_administrator_stays)
 	scratch_put("root/srv/real", "behind the link", 0644);
 	scratch_expect(kinds[_i].path, "behind the link");
 }
-END_TEST
 
 /* It would be replaced, and what it was made for lost. */
-START_TEST(link_to_nothing)
+TEST(link_to_nothing)
 {
 	struct machine host = {.root = ""};
 	struct plan_file file = {.wanted = true}, none = {0};
@@ -205,13 +201,12 @@ START_TEST(link_to_nothing)
 	    managed_file_write(&host, scratch_path("root/etc/a"), &none), 0);
 	ck_assert(scratch_has("root/etc/a"));
 }
-END_TEST
 
 /* No regular files, too large, or behind links out of the image. */
 static const char *const refused[] = {
     "/etc", "/fifo", "/large", "/out", "/away/file", "/away/new", "/away/new/file"};
 
-START_TEST(refuses_odd_targets)
+TEST_EACH(refuses_odd_targets, COUNT_OF(refused))
 {
 	struct plan_file file = {.wanted = true}, none = {0};
 	char *before;
@@ -228,32 +223,4 @@ START_TEST(refuses_odd_targets)
 	ck_assert_int_eq(managed_file_write(&rooted_machine, refused[_i], &file), -1);
 	ck_assert_int_eq(managed_file_write(&rooted_machine, refused[_i], &none), -1);
 	scratch_expect_tree("root2", before);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("target");
-	TCase *cases = tcase_create("target");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_checked_fixture(cases, applied_put_machine, planned_end);
-	tcase_add_test(cases, services_line_follows);
-	tcase_add_test(cases, no_services_file);
-	tcase_add_test(cases, repairs);
-	tcase_add_test(cases, comparing_changes_nothing);
-	tcase_add_test(cases, foreign_file_is_saved);
-	tcase_add_test(cases, foreign_file_is_restored_last);
-	tcase_add_test(cases, foreign_file_is_left_alone);
-	tcase_add_test(cases, replaced_by_hand);
-	tcase_add_test(cases, template_without_mark);
-	tcase_add_loop_test(cases, owner_stays, 0, 2);
-	tcase_add_loop_test(cases, link_of_the_administrator_stays, 0, 2);
-	tcase_add_test(cases, link_to_nothing);
-	tcase_add_loop_test(
-	    cases, refuses_odd_targets, 0, sizeof(refused) / sizeof(refused[0]));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -126,7 +126,14 @@ expect(const char *member, const char *json)
 	free(text);
 }
 
-START_TEST(is_well)
+TEST_CASE(node_status)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(is_well)
 {
 	char *checksum = format_string("\"%s\"", planned->cluster.checksum), *urls;
 
@@ -159,18 +166,16 @@ START_TEST(is_well)
 	ck_assert_uint_eq(json_object_size(status), 22);
 	free(checksum);
 }
-END_TEST
 
 /* RFC 5737: no machine has it. */
-START_TEST(vip_is_elsewhere)
+TEST(vip_is_elsewhere)
 {
 	ck_assert(!address_parse("192.0.2.1", &planned->cluster.vips.at[0].address));
 	collect();
 	expect("vips", "[{\"address\":\"192.0.2.1\",\"here\":false}]");
 }
-END_TEST
 
-START_TEST(files_differ)
+TEST(files_differ)
 {
 	char *differing =
 	    format_string("[\"%s\"]", scratch_path("root/etc/cmonha-ui/haproxy.cfg"));
@@ -183,10 +188,9 @@ START_TEST(files_differ)
 	expect("well", "false");
 	free(differing);
 }
-END_TEST
 
 /* Nothing depends on its line, and apply may have had to go on without it. */
-START_TEST(services_line_differs)
+TEST(services_line_differs)
 {
 	const json_t *files;
 
@@ -197,10 +201,9 @@ START_TEST(services_line_differs)
 	    strstr(json_string_value(json_array_get(files, 0)), "/etc/services"));
 	expect("well", "true");
 }
-END_TEST
 
 /* An interrupted apply is a problem, until the next one. */
-START_TEST(interrupted)
+TEST(interrupted)
 {
 	const json_t *problems;
 
@@ -211,9 +214,8 @@ START_TEST(interrupted)
 	ck_assert_ptr_nonnull(
 	    strstr(json_string_value(json_array_get(problems, 0)), "run it again"));
 }
-END_TEST
 
-START_TEST(files_cannot_be_compared)
+TEST(files_cannot_be_compared)
 {
 	ck_assert_int_eq(unlink(scratch_path("root/etc/cmonha-ui/haproxy.cfg")), 0);
 	ck_assert_int_eq(
@@ -223,10 +225,9 @@ START_TEST(files_cannot_be_compared)
 	    json_string_value(json_array_get(json_object_get(status, "problems"), 0)),
 	    "the files cannot be compared: "));
 }
-END_TEST
 
 /* All else follows from that: there is nothing yet that could run or answer. */
-START_TEST(never_applied)
+TEST(never_applied)
 {
 	ck_assert_int_eq(
 	    unlink(scratch_path("root/var/lib/cmonha-ui/cluster.conf")), 0);
@@ -240,9 +241,8 @@ START_TEST(never_applied)
 	    "[\"this node is new or was removed: no cluster file is "
 	    "applied, so it shows no web UI: if it is to serve, run \\\"cmonha-ui apply\\\"\"]");
 }
-END_TEST
 
-START_TEST(service_is_down)
+TEST(service_is_down)
 {
 	ck_assert_int_eq(
 	    unlink(scratch_path("root/run/keepalived-cmonha-ui/keepalived.pid")), 0);
@@ -255,10 +255,9 @@ START_TEST(service_is_down)
 	    "keepalived.service\":\"inactive\",\"cmonha-ui-watch.service\":\"active\",\"xinetd.service\":"
 	    "\"active\"}");
 }
-END_TEST
 
 /* The distribution's upgrade has replaced the program of a service that runs. */
-START_TEST(service_is_outdated)
+TEST(service_is_outdated)
 {
 	char *maps = format_string("root/proc/%d/maps", (int)getpid());
 
@@ -275,7 +274,6 @@ START_TEST(service_is_outdated)
 	expect("well", "false");
 	free(maps);
 }
-END_TEST
 
 /* What the check reports, and the problem that it is. */
 static const struct {
@@ -297,7 +295,7 @@ static const struct {
 	"[\"cmonhachk does not answer (the response is not cmonhachk's): see \\\"journalctl -t cmonhachk -t xinetd\\\"\"]"},
 };
 
-START_TEST(check_reports)
+TEST_EACH(check_reports, COUNT_OF(checks))
 {
 	const char *sum = strstr(checks[_i].check, "SUM");
 	char *json = sum ? format_string("%.*s%s%s", (int)(sum - checks[_i].check),
@@ -309,10 +307,9 @@ START_TEST(check_reports)
 	expect("problems", checks[_i].problem);
 	free(json);
 }
-END_TEST
 
 /* Who looks without the check finds the same, but not the controller's role. */
-START_TEST(nothing_answers)
+TEST(nothing_answers)
 {
 	listening_stop();
 	ck_assert_int_eq(unlink(scratch_path("root/run/cmonha-ui/watch.json")), 0);
@@ -324,9 +321,8 @@ START_TEST(nothing_answers)
 	    "[\"xinetd.service, cmonha-ui-watch.service are not running: run "
 	    "\\\"systemctl start xinetd cmonha-ui.target\\\", or set server = systemd in [check] if xinetd's other services must stay off; if that does not help, see \\\"journalctl -u xinetd.service\\\"\"]");
 }
-END_TEST
 
-START_TEST(no_leader)
+TEST(no_leader)
 {
 	put_report(SERVER("cmonha_ui_81_servers", "cc1", "down"));
 	collect();
@@ -337,10 +333,9 @@ START_TEST(no_leader)
 	expect("problems", "[]");
 	expect("well", "true");
 }
-END_TEST
 
 /* Machines change: what apply checks before is still checked. */
-START_TEST(preflight)
+TEST(preflight)
 {
 	strcpy(planned->site.interface, "eth1");
 	scratch_put(
@@ -359,10 +354,9 @@ START_TEST(preflight)
 	    "not start at the next boot; \\\"cmonha-ui apply\\\" enables it\"]");
 	expect("well", "true");
 }
-END_TEST
 
 /* Anybody may answer there: escape sequences would reach root's terminal. */
-START_TEST(controls_are_removed)
+TEST(controls_are_removed)
 {
 	serving_check_answers(
 	    "{\"role\": \"\\u001b[2Jx\", \"reason\": \"a\\u009bb\\u007f\", "
@@ -371,10 +365,9 @@ START_TEST(controls_are_removed)
 	expect("check", "{\"explanation\":\"?\303\251\",\"reason\":\"a??b?\","
 			"\"role\":\"?[2Jx\"}");
 }
-END_TEST
 
 /* Both were done by an administrator after the apply. */
-START_TEST(disabled_and_masked)
+TEST(disabled_and_masked)
 {
 	const char *unit = "cmonha-ui-haproxy.service";
 
@@ -391,10 +384,9 @@ START_TEST(disabled_and_masked)
 	    "cmonha-ui-haproxy.service\\\" unless it was masked on purpose\"]");
 	expect("well", "false");
 }
-END_TEST
 
 /* A node has only what its roles need. */
-START_TEST(roles)
+TEST(roles)
 {
 	make_plan("", "roles = controller\n");
 	serving_answers_plan();
@@ -416,10 +408,9 @@ START_TEST(roles)
 	expect("check", "absent");
 	expect_only_edit();
 }
-END_TEST
 
 /* While the controller is down, anybody may take its port. */
-START_TEST(controller_of_another_user)
+TEST(controller_of_another_user)
 {
 	struct address node;
 	char *keys, *wanted;
@@ -452,36 +443,4 @@ START_TEST(controller_of_another_user)
 	expect("problems", "[]");
 	free(wanted);
 	free(keys);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("node_status");
-	TCase *cases = tcase_create("node_status");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, is_well);
-	tcase_add_test(cases, controller_of_another_user);
-	tcase_add_test(cases, vip_is_elsewhere);
-	tcase_add_test(cases, files_differ);
-	tcase_add_test(cases, services_line_differs);
-	tcase_add_test(cases, interrupted);
-	tcase_add_test(cases, files_cannot_be_compared);
-	tcase_add_test(cases, never_applied);
-	tcase_add_test(cases, service_is_down);
-	tcase_add_test(cases, service_is_outdated);
-	tcase_add_loop_test(
-	    cases, check_reports, 0, sizeof(checks) / sizeof(checks[0]));
-	tcase_add_test(cases, nothing_answers);
-	tcase_add_test(cases, no_leader);
-	tcase_add_test(cases, preflight);
-	tcase_add_test(cases, disabled_and_masked);
-	tcase_add_test(cases, controls_are_removed);
-	tcase_add_test(cases, roles);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -58,7 +58,14 @@ run_keepalived(void)
 	    MAPS("/usr/sbin/keepalived (deleted)"), "try-restart");
 }
 
-START_TEST(replaced)
+TEST_CASE(outdated)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(tcase, stand_in_begin, NULL);
+}
+
+TEST(replaced)
 {
 	scratch_put(APPLIED, PLANNED_CLUSTER PLANNED_NODES, 0644);
 	run_haproxy();
@@ -69,10 +76,9 @@ START_TEST(replaced)
 	ck_assert_int_eq(outdated_replace(&rooted_machine), 0);
 	stand_in_expect_calls("");
 }
-END_TEST
 
 /* It carries the users' passwords. One that 0.5.1 started has no PID file. */
-START_TEST(leader_haproxy)
+TEST_EACH(leader_haproxy, 2)
 {
 	run_service(LEADER, _i ? "root/run/cmonha-ui/leader.pid" : "pid", getpid(),
 	    MAPS("/usr/lib/libssl.so.3 (deleted)"), "reload");
@@ -80,10 +86,9 @@ START_TEST(leader_haproxy)
 	ck_assert_int_eq(outdated_replace(&rooted_machine), 0);
 	stand_in_expect_calls("reload " LEADER "\n");
 }
-END_TEST
 
 /* As after an installation without a cluster file, and in maintenance. */
-START_TEST(not_started)
+TEST(not_started)
 {
 	ck_assert_int_eq(outdated_replace(&rooted_machine), 0);
 	run_haproxy();
@@ -91,9 +96,8 @@ START_TEST(not_started)
 	ck_assert_int_eq(outdated_replace(&rooted_machine), 0);
 	stand_in_expect_calls("");
 }
-END_TEST
 
-START_TEST(reload_fails)
+TEST(reload_fails)
 {
 	run_haproxy();
 	run_keepalived();
@@ -101,10 +105,9 @@ START_TEST(reload_fails)
 	ck_assert_int_eq(outdated_replace(&rooted_machine), EX_UNAVAILABLE);
 	stand_in_expect_calls("reload " HAPROXY "\ntry-restart " VRRP "\n");
 }
-END_TEST
 
 /* A restart would make the virtual IP fail over: that is for the operator. */
-START_TEST(active_node)
+TEST(active_node)
 {
 	struct local_addresses *addresses = allocate(sizeof(*addresses));
 	char address[ADDRESS_TEXT_MAX], *content = NULL;
@@ -127,9 +130,8 @@ START_TEST(active_node)
 	ck_assert_int_eq(outdated_replace(&rooted_machine), 0);
 	stand_in_expect_calls("");
 }
-END_TEST
 
-START_TEST(watcher)
+TEST(watcher)
 {
 	char *report = format_string("{\"version\":2,\"pid\":%d}", (int)getpid());
 
@@ -139,24 +141,4 @@ START_TEST(watcher)
 	ck_assert_int_eq(outdated_replace(&rooted_machine), 0);
 	stand_in_expect_calls("try-restart cmonha-ui-watch.service\n");
 	free(report);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("outdated");
-	TCase *cases = tcase_create("outdated");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_checked_fixture(cases, stand_in_begin, NULL);
-	tcase_add_test(cases, replaced);
-	tcase_add_loop_test(cases, leader_haproxy, 0, 2);
-	tcase_add_test(cases, not_started);
-	tcase_add_test(cases, reload_fails);
-	tcase_add_test(cases, active_node);
-	tcase_add_test(cases, watcher);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -59,7 +59,14 @@ static const char *const hostile_lines[] = {
     "had 644 0 0 /etc/passwd\n",
 };
 
-START_TEST(hostile_journal)
+TEST_CASE(files)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(tcase, NULL, planned_end);
+}
+
+TEST_EACH(hostile_journal, COUNT_OF(hostile_lines))
 {
 	char *before = put_outside(), *inside, *line;
 	const char *place = strstr(hostile_lines[_i], "OUTSIDE");
@@ -77,7 +84,6 @@ START_TEST(hostile_journal)
 	scratch_expect_tree("root", inside);
 	free(line);
 }
-END_TEST
 
 /* Links of the image that lead out of it, with a journal that uses them. */
 static const struct {
@@ -92,7 +98,7 @@ static const struct {
     {"outside/state", "root/var/lib/cmonha-ui", NULL},
 };
 
-START_TEST(hostile_links)
+TEST_EACH(hostile_links, COUNT_OF(links))
 {
 	char *before = put_outside();
 
@@ -116,10 +122,9 @@ START_TEST(hostile_links)
 	scratch_expect_tree("outside", before);
 	ck_assert(!scratch_has("outside/lock"));
 }
-END_TEST
 
 /* Nor are links inside of the image followed: a secret of it would become readable. */
-START_TEST(linked_journal)
+TEST_EACH(linked_journal, 2)
 {
 	const char *const names[] = {OLD, JOURNAL};
 
@@ -132,35 +137,9 @@ START_TEST(linked_journal)
 	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_FAILED);
 	scratch_expect("root/etc/services", "x");
 }
-END_TEST
-
-static int
-apply_planned(void)
-{
-	return apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan);
-}
-
-/* The image of a build that was killed is moved, or booted. */
-START_TEST(moved_image)
-{
-	char *before, *moved;
-	struct machine machine;
-
-	applied_apply(XINETD, "cc1");
-	before = scratch_describe("root");
-	applied_plan(WITH("[ui]\nforward = 82:80\n[check]\nserver = xinetd\n"), "cc1");
-	applied_interrupt();
-	ck_assert_int_eq(rename(scratch_path("root"), scratch_path("moved")), 0);
-	moved = copy_string(scratch_path("moved"));
-	machine = (struct machine){.root = moved};
-	ck_assert_int_eq(recovery_run(&machine, WHOLE_SCOPE), RECOVERY_DONE);
-	scratch_expect_tree("moved", before);
-	free(moved);
-}
-END_TEST
 
 /* Version 0.1.0 wrote the root into its journal, wherever the image is now. */
-START_TEST(journal_of_an_earlier_version)
+TEST_EACH(journal_of_an_earlier_version, 3)
 {
 	const char *const roots[] = {rooted_machine.root, "/mnt/image", ""};
 	char *lines = format_string("had 640 0 0 %s/etc/xinetd.d/cmonhachk\n"
@@ -179,13 +158,12 @@ START_TEST(journal_of_an_earlier_version)
 	ck_assert(!recovery_is_due(&rooted_machine));
 	free(lines);
 }
-END_TEST
 
 /* A journal that is not ours or not whole: nothing is touched, and it stays. */
 static const char *const strange_journals[] = {
     "", "\n", "cmonha-ui journal 2\nnew /etc/services\n", "something else\n"};
 
-START_TEST(strange_journal)
+TEST_EACH(strange_journal, 4)
 {
 	scratch_put(JOURNAL, strange_journals[_i], 0600);
 	scratch_put("root/etc/services", "x", 0644);
@@ -193,10 +171,9 @@ START_TEST(strange_journal)
 	scratch_expect(JOURNAL, strange_journals[_i]);
 	scratch_expect("root/etc/services", "x");
 }
-END_TEST
 
 /* The old content of the first is missing; what can be undone is. */
-START_TEST(damaged_journal)
+TEST(damaged_journal)
 {
 	scratch_put("root/etc/services", "new", 0644);
 	scratch_put("root/etc/cmonha-ui/watch.conf", "new", 0644);
@@ -207,19 +184,17 @@ START_TEST(damaged_journal)
 	scratch_expect("root/etc/cmonha-ui/watch.conf", NULL);
 	ck_assert(scratch_has(JOURNAL));
 }
-END_TEST
 
-START_TEST(nothing_to_undo)
+TEST(nothing_to_undo)
 {
 	scratch_put(OLD, "of a run that was killed before its journal", 0600);
 	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_NONE);
 	scratch_expect(OLD, NULL);
 	ck_assert(!recovery_is_interrupted(&rooted_machine));
 }
-END_TEST
 
 /* A journal that a running instance has is no problem. */
-START_TEST(interrupted_or_running)
+TEST(interrupted_or_running)
 {
 	int lock = machine_lock(&rooted_machine, 0);
 
@@ -229,11 +204,10 @@ START_TEST(interrupted_or_running)
 	close(lock);
 	ck_assert(recovery_is_interrupted(&rooted_machine));
 }
-END_TEST
 
 static const int held[] = {SIGINT, SIGTERM, SIGHUP, SIGPIPE};
 
-START_TEST(signals_are_held)
+TEST_EACH(signals_are_held, COUNT_OF(held))
 {
 	pid_t child = fork();
 	int status;
@@ -255,7 +229,44 @@ START_TEST(signals_are_held)
 	ck_assert(scratch_has("alive"));
 	ck_assert(!scratch_has("too late"));
 }
-END_TEST
+
+TEST_CASE(image)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(tcase, applied_put_machine, planned_end);
+}
+
+static int
+apply_planned(void)
+{
+	return apply_plan(&rooted_machine, WHOLE_SCOPE, &planned->plan);
+}
+
+/* The image of a build that was killed is moved, or booted. */
+TEST(moved_image)
+{
+	char *before, *moved;
+	struct machine machine;
+
+	applied_apply(XINETD, "cc1");
+	before = scratch_describe("root");
+	applied_plan(WITH("[ui]\nforward = 82:80\n[check]\nserver = xinetd\n"), "cc1");
+	applied_interrupt();
+	ck_assert_int_eq(rename(scratch_path("root"), scratch_path("moved")), 0);
+	moved = copy_string(scratch_path("moved"));
+	machine = (struct machine){.root = moved};
+	ck_assert_int_eq(recovery_run(&machine, WHOLE_SCOPE), RECOVERY_DONE);
+	scratch_expect_tree("moved", before);
+	free(moved);
+}
+
+TEST_CASE(services)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(tcase, serving_begin_applied, serving_end);
+}
 
 /* Services that run with new files, of an apply that was killed before the end. */
 static void
@@ -270,7 +281,7 @@ kill_after_swap(const char *check_keys)
 }
 
 /* Of the first apply: nothing is to run. */
-START_TEST(first_apply_killed)
+TEST(first_apply_killed)
 {
 	char *before = scratch_describe("root/etc");
 
@@ -287,10 +298,9 @@ START_TEST(first_apply_killed)
 	scratch_expect_tree("root/etc", before);
 	ck_assert(!recovery_is_due(&rooted_machine));
 }
-END_TEST
 
 /* xinetd closes the port of a service that is gone only after some time. */
-START_TEST(port_is_free_after_a_first_apply)
+TEST(port_is_free_after_a_first_apply)
 {
 	kill_after_swap("");
 	stand_in_set_active("xinetd.service");
@@ -303,7 +313,6 @@ START_TEST(port_is_free_after_a_first_apply)
 	    "\nreset-failed " HAPROXY "\ndisable " HAPROXY
 	    "\nreload xinetd.service\ndaemon-reload\n");
 }
-END_TEST
 
 static void
 kill_change(void)
@@ -317,17 +326,16 @@ kill_change(void)
 }
 
 /* Of a change: what runs reads the previous files. */
-START_TEST(change_killed)
+TEST(change_killed)
 {
 	kill_change();
 	ck_assert_int_eq(recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_DONE);
 	stand_in_expect_calls("reload xinetd.service\nreload " HAPROXY "\nreload " WATCH
 			      "\nreload " KEEPALIVED "\n");
 }
-END_TEST
 
 /* In HAProxy's start HAProxy is left alone, and nothing that is stopped is started. */
-START_TEST(change_killed_then_booted)
+TEST(change_killed_then_booted)
 {
 	kill_change();
 	unlink(scratch_path("systemd/active/" KEEPALIVED));
@@ -335,29 +343,26 @@ START_TEST(change_killed_then_booted)
 	stand_in_expect_calls("reload xinetd.service\nreload " WATCH "\n");
 	ck_assert(!recovery_is_due(&rooted_machine));
 }
-END_TEST
 
 /* The reload is reported as successful, and the new file is still in use. */
-START_TEST(haproxy_does_not_follow)
+TEST(haproxy_does_not_follow)
 {
 	kill_change();
 	scratch_put("systemd/on/reload." HAPROXY, "", 0644);
 	ck_assert_int_eq(
 	    recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_INCOMPLETE);
 }
-END_TEST
 
 /* xinetd has read the previous file, and the cmonhachk of the new one lives on. */
-START_TEST(check_does_not_follow)
+TEST(check_does_not_follow)
 {
 	kill_change();
 	ck_assert_int_eq(rename(scratch_path("moved check"), scratch_path("check")), 0);
 	ck_assert_int_eq(
 	    recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_INCOMPLETE);
 }
-END_TEST
 
-START_TEST(service_does_not_follow)
+TEST(service_does_not_follow)
 {
 	kill_change();
 	stand_in_fail("reload", HAPROXY);
@@ -365,46 +370,4 @@ START_TEST(service_does_not_follow)
 	    recovery_run(&rooted_machine, WHOLE_SCOPE), RECOVERY_INCOMPLETE);
 	/* The files are restored, so nothing is left to undo. */
 	ck_assert(!recovery_is_due(&rooted_machine));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("recovery");
-	TCase *cases = tcase_create("files");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_checked_fixture(cases, NULL, planned_end);
-	tcase_add_loop_test(cases, hostile_journal, 0,
-	    sizeof(hostile_lines) / sizeof(hostile_lines[0]));
-	tcase_add_loop_test(cases, hostile_links, 0, sizeof(links) / sizeof(links[0]));
-	tcase_add_loop_test(cases, linked_journal, 0, 2);
-	tcase_add_loop_test(cases, journal_of_an_earlier_version, 0, 3);
-	tcase_add_loop_test(cases, strange_journal, 0, 4);
-	tcase_add_test(cases, damaged_journal);
-	tcase_add_test(cases, nothing_to_undo);
-	tcase_add_test(cases, interrupted_or_running);
-	tcase_add_loop_test(cases, signals_are_held, 0, sizeof(held) / sizeof(held[0]));
-	suite_add_tcase(suite, cases);
-	cases = tcase_create("image");
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_checked_fixture(cases, applied_put_machine, planned_end);
-	tcase_add_test(cases, moved_image);
-	suite_add_tcase(suite, cases);
-	cases = tcase_create("services");
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_checked_fixture(cases, serving_begin_applied, serving_end);
-	tcase_add_test(cases, first_apply_killed);
-	tcase_add_test(cases, port_is_free_after_a_first_apply);
-	tcase_add_test(cases, change_killed);
-	tcase_add_test(cases, change_killed_then_booted);
-	tcase_add_test(cases, haproxy_does_not_follow);
-	tcase_add_test(cases, check_does_not_follow);
-	tcase_add_test(cases, service_does_not_follow);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

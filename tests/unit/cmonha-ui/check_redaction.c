@@ -53,7 +53,7 @@ expect(const struct redaction *redaction, enum syntax syntax, const char *string
 	ck_assert_str_eq(text_string(&clean), wanted);
 }
 
-START_TEST(by_place_and_value)
+TEST_EACH(by_place_and_value, COUNT_OF(cases))
 {
 	AUTO(redaction) redaction = {0};
 
@@ -62,9 +62,8 @@ START_TEST(by_place_and_value)
 	redaction_add_secret(&redaction, "admin");
 	expect(&redaction, cases[_i].syntax, cases[_i].text, cases[_i].clean);
 }
-END_TEST
 
-START_TEST(values_are_learned)
+TEST(values_are_learned)
 {
 	AUTO(redaction) redaction = {0};
 	AUTO(text) file = {0};
@@ -77,10 +76,9 @@ START_TEST(values_are_learned)
 	    "hunter Zx81Qw73Lk09Pq 12345678 10.0.0.101:9600 hook",
 	    X " " X " " X " 10.0.0.101:9600 hook");
 }
-END_TEST
 
 /* Controllers and journals may end anywhere; the sanitizers watch the reads. */
-START_TEST(every_beginning_of_a_text)
+TEST_EACH(every_beginning_of_a_text, COUNT_OF(cases))
 {
 	AUTO(redaction) redaction = {0};
 
@@ -91,18 +89,4 @@ START_TEST(every_beginning_of_a_text)
 		redaction_apply(&redaction, cases[_i].syntax, &text, &clean);
 		ck_assert_uint_eq(strlen(text_string(&clean)), clean.length);
 	}
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("redaction");
-	TCase *all = tcase_create("all");
-
-	tcase_add_loop_test(all, by_place_and_value, 0, COUNT_OF(cases));
-	tcase_add_loop_test(all, every_beginning_of_a_text, 0, COUNT_OF(cases));
-	tcase_add_test(all, values_are_learned);
-	suite_add_tcase(suite, all);
-	return suite;
 }

@@ -51,7 +51,12 @@ expect_no_message(int error)
 	ck_assert_int_eq(found, error);
 }
 
-START_TEST(finds_a_message_in_pieces_after_a_banner)
+TEST_CASE(channel)
+{
+	tcase_add_checked_fixture(tcase, open_channel, close_channel);
+}
+
+TEST(finds_a_message_in_pieces_after_a_banner)
 {
 	json_auto_t *message = NULL;
 
@@ -67,9 +72,8 @@ START_TEST(finds_a_message_in_pieces_after_a_banner)
 	expect_no_message(EPIPE);
 	ck_assert_int_eq(channel_send(&channel, message), -1);
 }
-END_TEST
 
-START_TEST(an_endless_line_is_refused)
+TEST(an_endless_line_is_refused)
 {
 	AUTO_CLOSE int zeros = open("/dev/zero", O_RDONLY);
 
@@ -77,7 +81,6 @@ START_TEST(an_endless_line_is_refused)
 	ck_assert_ptr_null(channel_receive(&channel, clock_now() + PATIENCE));
 	ck_assert_int_eq(errno, EMSGSIZE);
 }
-END_TEST
 
 /* Returns the line that has arrived at `channel`, and leaves it there. */
 static const char *
@@ -91,7 +94,7 @@ peek(void)
 	return line;
 }
 
-START_TEST(only_the_owner_of_the_key_reads_a_message)
+TEST(only_the_owner_of_the_key_reads_a_message)
 {
 	AUTO(channel) other = channel_open(pair[1], pair[1]);
 	json_auto_t *offer = json_object(), *arrived = NULL;
@@ -114,9 +117,8 @@ START_TEST(only_the_owner_of_the_key_reads_a_message)
 	ck_assert_int_eq(channel_send(&other, message), 0);
 	expect_no_message(EBADMSG);
 }
-END_TEST
 
-START_TEST(bytes_of_each_length_come_back)
+TEST_EACH(bytes_of_each_length_come_back, 7)
 {
 	AUTO(text) bytes = {0}, back = {0};
 	json_auto_t *encoded = NULL, *wrong = json_string("abc");
@@ -127,92 +129,6 @@ START_TEST(bytes_of_each_length_come_back)
 	ck_assert(text_equal(&bytes, &back));
 	ck_assert(!channel_decode(wrong, &back) && !channel_decode(NULL, &back));
 }
-END_TEST
-
-static void
-add_sent(json_t *packed, const char *path, const char *content, int mode)
-{
-	AUTO(text) text = {0};
-
-	text_addf(&text, "%s", content);
-	json_object_set_new(packed, path,
-	    json_pack("{s:i, s:o}", "mode", mode, "content", channel_encode(&text)));
-}
-
-/* Returns a packed bundle: a cluster file that names `path`, and a new certificate. */
-static json_t *
-pack_with_certificate(const char *path, struct text *pem)
-{
-	json_t *packed = json_object();
-
-	ck_assert_int_eq(
-	    self_signed_make((const char *[]){"cc.example.com"}, 1, 90, pem), 0);
-	json_object_set_new(packed, "certificate", channel_encode(pem));
-	add_sent(packed, CLUSTER_FILE, PATH(CLUSTER "[ui]\ncertificate = %s\n", path),
-	    04777);
-	return packed;
-}
-
-START_TEST(writes_secrets_for_root_and_removes_what_was_not_sent)
-{
-	AUTO(text) pem = {0};
-	json_auto_t *packed =
-	    pack_with_certificate(CONFIG_DIRECTORY "/tls/ui.crt", &pem);
-	AUTO(bundle) bundle = {0};
-
-	scratch_put("root/etc/cmonha-ui/templates/watch.conf", "own", 0644);
-	scratch_put("root/etc/cmonha-ui/templates/leader.cfg", "public so far", 0644);
-	scratch_put("root/etc/cmonha-ui/templates/xinetd", "for a group here", 0660);
-	scratch_put("root/etc/cmonha-ui/templates/notes", "no template", 0644);
-	scratch_put("root/etc/cmonha-ui/tls/privkey.pem", "of another one", 0600);
-	add_sent(packed, PASSWORDS_FILE, "admin a\nstats b\n", 0644);
-	add_sent(packed, TEMPLATES_OWN "/haproxy.cfg", "for a group", 0640);
-	add_sent(packed, TEMPLATES_OWN "/leader.cfg", "secret", 0600);
-	add_sent(packed, TEMPLATES_OWN "/xinetd", "new", 0644);
-	add_sent(packed, CONFIG_DIRECTORY "/tls/ui.crt", "CERTIFICATE", 0644);
-	add_sent(packed, CONFIG_DIRECTORY "/tls/ui.key", "EC PRIVATE KEY-----", 0644);
-	ck_assert_int_eq(bundle_unpack(packed, &rooted_machine, &bundle), 0);
-	ck_assert(!bundle_make_passwords(&bundle));
-	ck_assert_int_eq(bundle_write(&bundle, &rooted_machine), 0);
-	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/cluster.conf"), 0644);
-	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/stats.passwords"), 0600);
-	ck_assert_int_eq(
-	    scratch_mode("root/etc/cmonha-ui/templates/haproxy.cfg"), 0600);
-	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/templates/leader.cfg"), 0600);
-	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/templates/xinetd"), 0660);
-	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/tls/ui.crt"), 0644);
-	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/tls/ui.key"), 0600);
-	scratch_expect("root/etc/cmonha-ui/templates/watch.conf", NULL);
-	scratch_expect("root/etc/cmonha-ui/templates/notes", "no template");
-	scratch_expect("root/etc/cmonha-ui/tls/privkey.pem", "of another one");
-	ck_assert(!machine_has(&rooted_machine, RECEIVED_DIRECTORY));
-}
-END_TEST
-
-/* Paths that all lead to /etc/tls/ui.pem. */
-static const char *const ways_out[] = {"/etc/tls/ui.pem",
-    CONFIG_DIRECTORY "/../tls/ui.pem", CONFIG_DIRECTORY "/file.pem",
-    CONFIG_DIRECTORY "/directory/ui.pem"};
-
-START_TEST(writes_no_certificate_outside_of_our_directories)
-{
-	AUTO(text) pem = {0};
-	json_auto_t *packed = pack_with_certificate(ways_out[_i], &pem);
-	AUTO(bundle) bundle = {0};
-
-	scratch_put("root/etc/tls/ui.pem", "of another program", 0600);
-	scratch_put("root/etc/cmonha-ui/cluster.conf", "", 0644);
-	ck_assert_int_eq(
-	    symlink("../tls/ui.pem", scratch_path("root/etc/cmonha-ui/file.pem")), 0);
-	ck_assert_int_eq(
-	    symlink("../tls", scratch_path("root/etc/cmonha-ui/directory")), 0);
-	add_sent(packed, ways_out[_i], pem.data, 0600);
-	ck_assert_int_eq(bundle_unpack(packed, &rooted_machine, &bundle), 0);
-	ck_assert_int_eq(bundle_write(&bundle, &rooted_machine), 0);
-	scratch_expect("root/etc/tls/ui.pem", "of another program");
-	ck_assert(machine_has(&rooted_machine, RECEIVED_DIRECTORY));
-}
-END_TEST
 
 #define BANNER "Permission denied (to all who use sudo: see the policy)\n1\n2\n3\n"
 
@@ -253,7 +169,7 @@ static const struct {
 	"did not answer (sh: 1: menu: not found)"},
 };
 
-START_TEST(refusal_is_quoted_with_the_advice_that_fits)
+TEST_EACH(refusal_is_quoted_with_the_advice_that_fits, COUNT_OF(refusals))
 {
 	AUTO(text) errors = {0}, output = {0};
 	AUTO_FREE char *said = NULL;
@@ -268,9 +184,118 @@ START_TEST(refusal_is_quoted_with_the_advice_that_fits)
 		.output = &output});
 	ck_assert_msg(ends_with(said, refusals[_i].end), "%s", said);
 }
-END_TEST
 
-START_TEST(accepts_no_path_that_the_cluster_file_does_not_imply)
+TEST(a_peer_that_does_not_end_is_terminated)
+{
+	struct process_peer peer;
+	char ready;
+
+	ck_assert_int_eq(process_connect(ARGV("/no/such/program"), true, &peer), -1);
+	ck_assert_int_eq(errno, ENOENT);
+	ck_assert_int_eq(
+	    process_connect(
+		ARGV("sh", "-c", "trap '' HUP; echo; read -r line"), true, &peer),
+	    0);
+	ck_assert_int_eq(read(peer.socket, &ready, 1), 1);
+	ck_assert_int_eq(kill(peer.pid, SIGTERM), 0);
+	ck_assert_int_eq(process_finish(peer.pid, SOON_MS, false), -1);
+	ck_assert_int_eq(kill(peer.pid, 0), 0);
+	ck_assert_int_eq(process_finish(peer.pid, 0, true), -1);
+	ck_assert_int_eq(kill(peer.pid, 0), -1);
+	close(peer.socket);
+	close(peer.errors);
+}
+
+TEST_CASE(bundle)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+}
+
+static void
+add_sent(json_t *packed, const char *path, const char *content, int mode)
+{
+	AUTO(text) text = {0};
+
+	text_addf(&text, "%s", content);
+	json_object_set_new(packed, path,
+	    json_pack("{s:i, s:o}", "mode", mode, "content", channel_encode(&text)));
+}
+
+/* Returns a packed bundle: a cluster file that names `path`, and a new certificate. */
+static json_t *
+pack_with_certificate(const char *path, struct text *pem)
+{
+	json_t *packed = json_object();
+
+	ck_assert_int_eq(
+	    self_signed_make((const char *[]){"cc.example.com"}, 1, 90, pem), 0);
+	json_object_set_new(packed, "certificate", channel_encode(pem));
+	add_sent(packed, CLUSTER_FILE, PATH(CLUSTER "[ui]\ncertificate = %s\n", path),
+	    04777);
+	return packed;
+}
+
+TEST(writes_secrets_for_root_and_removes_what_was_not_sent)
+{
+	AUTO(text) pem = {0};
+	json_auto_t *packed =
+	    pack_with_certificate(CONFIG_DIRECTORY "/tls/ui.crt", &pem);
+	AUTO(bundle) bundle = {0};
+
+	scratch_put("root/etc/cmonha-ui/templates/watch.conf", "own", 0644);
+	scratch_put("root/etc/cmonha-ui/templates/leader.cfg", "public so far", 0644);
+	scratch_put("root/etc/cmonha-ui/templates/xinetd", "for a group here", 0660);
+	scratch_put("root/etc/cmonha-ui/templates/notes", "no template", 0644);
+	scratch_put("root/etc/cmonha-ui/tls/privkey.pem", "of another one", 0600);
+	add_sent(packed, PASSWORDS_FILE, "admin a\nstats b\n", 0644);
+	add_sent(packed, TEMPLATES_OWN "/haproxy.cfg", "for a group", 0640);
+	add_sent(packed, TEMPLATES_OWN "/leader.cfg", "secret", 0600);
+	add_sent(packed, TEMPLATES_OWN "/xinetd", "new", 0644);
+	add_sent(packed, CONFIG_DIRECTORY "/tls/ui.crt", "CERTIFICATE", 0644);
+	add_sent(packed, CONFIG_DIRECTORY "/tls/ui.key", "EC PRIVATE KEY-----", 0644);
+	ck_assert_int_eq(bundle_unpack(packed, &rooted_machine, &bundle), 0);
+	ck_assert(!bundle_make_passwords(&bundle));
+	ck_assert_int_eq(bundle_write(&bundle, &rooted_machine), 0);
+	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/cluster.conf"), 0644);
+	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/stats.passwords"), 0600);
+	ck_assert_int_eq(
+	    scratch_mode("root/etc/cmonha-ui/templates/haproxy.cfg"), 0600);
+	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/templates/leader.cfg"), 0600);
+	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/templates/xinetd"), 0660);
+	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/tls/ui.crt"), 0644);
+	ck_assert_int_eq(scratch_mode("root/etc/cmonha-ui/tls/ui.key"), 0600);
+	scratch_expect("root/etc/cmonha-ui/templates/watch.conf", NULL);
+	scratch_expect("root/etc/cmonha-ui/templates/notes", "no template");
+	scratch_expect("root/etc/cmonha-ui/tls/privkey.pem", "of another one");
+	ck_assert(!machine_has(&rooted_machine, RECEIVED_DIRECTORY));
+}
+
+/* Paths that all lead to /etc/tls/ui.pem. */
+static const char *const ways_out[] = {"/etc/tls/ui.pem",
+    CONFIG_DIRECTORY "/../tls/ui.pem", CONFIG_DIRECTORY "/file.pem",
+    CONFIG_DIRECTORY "/directory/ui.pem"};
+
+TEST_EACH(writes_no_certificate_outside_of_our_directories, COUNT_OF(ways_out))
+{
+	AUTO(text) pem = {0};
+	json_auto_t *packed = pack_with_certificate(ways_out[_i], &pem);
+	AUTO(bundle) bundle = {0};
+
+	scratch_put("root/etc/tls/ui.pem", "of another program", 0600);
+	scratch_put("root/etc/cmonha-ui/cluster.conf", "", 0644);
+	ck_assert_int_eq(
+	    symlink("../tls/ui.pem", scratch_path("root/etc/cmonha-ui/file.pem")), 0);
+	ck_assert_int_eq(
+	    symlink("../tls", scratch_path("root/etc/cmonha-ui/directory")), 0);
+	add_sent(packed, ways_out[_i], pem.data, 0600);
+	ck_assert_int_eq(bundle_unpack(packed, &rooted_machine, &bundle), 0);
+	ck_assert_int_eq(bundle_write(&bundle, &rooted_machine), 0);
+	scratch_expect("root/etc/tls/ui.pem", "of another program");
+	ck_assert(machine_has(&rooted_machine, RECEIVED_DIRECTORY));
+}
+
+TEST_EACH(accepts_no_path_that_the_cluster_file_does_not_imply, 3)
 {
 	static const char *const paths[] = {
 	    "/etc/tls/ui.crt", TEMPLATES_OWN "/../notes", SERVED_CERTIFICATE};
@@ -282,7 +307,19 @@ START_TEST(accepts_no_path_that_the_cluster_file_does_not_imply)
 	add_sent(packed, CLUSTER_FILE, CLUSTER, 0644);
 	ck_assert_int_eq(bundle_unpack(packed, &rooted_machine, &bundle), -1);
 }
-END_TEST
+
+TEST(a_new_node_has_no_applied_cluster_file)
+{
+	const struct bundle_file file = {.kind = BUNDLE_CLUSTER};
+	AUTO(plan_file) applied = {0};
+
+	ck_assert(!bundle_file_read_applied(&file, &rooted_machine, &applied));
+}
+
+TEST_CASE(agreement)
+{
+	tcase_add_checked_fixture(tcase, reported_begin, reported_end);
+}
 
 static void
 expect_verdict(bool is_well, const bool *expected, const char *words)
@@ -294,7 +331,7 @@ expect_verdict(bool is_well, const bool *expected, const char *words)
 	ck_assert_str_eq(text.data, words);
 }
 
-START_TEST(agreement_needs_the_settings_and_one_holder)
+TEST(agreement_needs_the_settings_and_one_holder)
 {
 	bool expected[NODES_MAX] = {true, true, true};
 
@@ -316,67 +353,4 @@ START_TEST(agreement_needs_the_settings_and_one_holder)
 	reported_silence(1, "down");
 	expect_verdict(
 	    false, expected, "no node that answers has the virtual IP 10.0.0.200");
-}
-END_TEST
-
-START_TEST(a_peer_that_does_not_end_is_terminated)
-{
-	struct process_peer peer;
-	char ready;
-
-	ck_assert_int_eq(process_connect(ARGV("/no/such/program"), true, &peer), -1);
-	ck_assert_int_eq(errno, ENOENT);
-	ck_assert_int_eq(
-	    process_connect(
-		ARGV("sh", "-c", "trap '' HUP; echo; read -r line"), true, &peer),
-	    0);
-	ck_assert_int_eq(read(peer.socket, &ready, 1), 1);
-	ck_assert_int_eq(kill(peer.pid, SIGTERM), 0);
-	ck_assert_int_eq(process_finish(peer.pid, SOON_MS, false), -1);
-	ck_assert_int_eq(kill(peer.pid, 0), 0);
-	ck_assert_int_eq(process_finish(peer.pid, 0, true), -1);
-	ck_assert_int_eq(kill(peer.pid, 0), -1);
-	close(peer.socket);
-	close(peer.errors);
-}
-END_TEST
-
-START_TEST(a_new_node_has_no_applied_cluster_file)
-{
-	const struct bundle_file file = {.kind = BUNDLE_CLUSTER};
-	AUTO(plan_file) applied = {0};
-
-	ck_assert(!bundle_file_read_applied(&file, &rooted_machine, &applied));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("remote");
-	TCase *lines = tcase_create("channel"), *files = tcase_create("bundle");
-	TCase *nodes = tcase_create("agreement");
-
-	tcase_add_checked_fixture(lines, open_channel, close_channel);
-	tcase_add_test(lines, finds_a_message_in_pieces_after_a_banner);
-	tcase_add_test(lines, an_endless_line_is_refused);
-	tcase_add_test(lines, only_the_owner_of_the_key_reads_a_message);
-	tcase_add_loop_test(lines, bytes_of_each_length_come_back, 0, 7);
-	tcase_add_test(lines, a_peer_that_does_not_end_is_terminated);
-	tcase_add_loop_test(
-	    lines, refusal_is_quoted_with_the_advice_that_fits, 0, COUNT_OF(refusals));
-	tcase_add_test(files, a_new_node_has_no_applied_cluster_file);
-	suite_add_tcase(suite, lines);
-	tcase_add_unchecked_fixture(files, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(files, rooted_begin, rooted_end);
-	tcase_add_test(files, writes_secrets_for_root_and_removes_what_was_not_sent);
-	tcase_add_loop_test(
-	    files, accepts_no_path_that_the_cluster_file_does_not_imply, 0, 3);
-	tcase_add_loop_test(files, writes_no_certificate_outside_of_our_directories, 0,
-	    COUNT_OF(ways_out));
-	suite_add_tcase(suite, files);
-	tcase_add_checked_fixture(nodes, reported_begin, reported_end);
-	tcase_add_test(nodes, agreement_needs_the_settings_and_one_holder);
-	suite_add_tcase(suite, nodes);
-	return suite;
 }

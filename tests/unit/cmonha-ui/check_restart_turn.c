@@ -27,7 +27,12 @@ static const struct {
     {{"{}", HOLDS, "{}"}, false},
 };
 
-START_TEST(judged)
+TEST_CASE(restart_turn)
+{
+	tcase_add_checked_fixture(tcase, parsed_begin, parsed_end);
+}
+
+TEST_EACH(judged, COUNT_OF(rows))
 {
 	AUTO_ANSWERS(answers);
 
@@ -40,17 +45,4 @@ START_TEST(judged)
 	ck_assert_int_eq(
 	    restart_turn_has_come(parsed_cluster, answers, &parsed_cluster->nodes[1]),
 	    rows[_i].has_come);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("restart_turn");
-	TCase *cases = tcase_create("restart_turn");
-
-	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
-	tcase_add_loop_test(cases, judged, 0, COUNT_OF(rows));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -14,7 +14,14 @@ has(const char *file, const char *words)
 	return strstr(text_string(&planned_file(planned, file)->content), words);
 }
 
-START_TEST(is_rendered)
+TEST_CASE(all)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(tcase, NULL, planned_end);
+}
+
+TEST(is_rendered)
 {
 	static const char kept[] =
 	    "[former]\nnode = fd00::4\nport = 9100\nasked = yes\n";
@@ -28,7 +35,6 @@ START_TEST(is_rendered)
 	ck_assert(has("cmonha-ui-check.socket", "ListenStream=9201\n"));
 	ck_assert(has("cmonha-ui-check-former.socket", "ListenStream=9100\n"));
 }
-END_TEST
 
 enum step { NONE, LISTENS, ASKS };
 enum peer { IS_OFF, HAS_FORMER_FILE, ASKS_FORMER, ASKS_NEW };
@@ -66,7 +72,7 @@ put_applied(int port, struct cluster *cluster)
 	free(text);
 }
 
-START_TEST(port)
+TEST_EACH(port, COUNT_OF(port_rows))
 {
 	static struct cluster cluster;
 	static struct fake_cmon old, next;
@@ -98,9 +104,8 @@ START_TEST(port)
 	fake_cmon_stop(&old);
 	fake_cmon_stop(&next);
 }
-END_TEST
 
-START_TEST(node_is_kept_while_it_runs)
+TEST(node_is_kept_while_it_runs)
 {
 	static struct cluster cluster;
 	static struct fake_cmon check;
@@ -117,21 +122,4 @@ START_TEST(node_is_kept_while_it_runs)
 	fake_cmon_stop(&check);
 	peers_find_rollout(&rooted_machine, &cluster, cluster.nodes, &rollout);
 	ck_assert_uint_eq(rollout.node_count, 0);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("former");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_checked_fixture(cases, NULL, planned_end);
-	tcase_add_test(cases, is_rendered);
-	tcase_add_loop_test(cases, port, 0, sizeof(port_rows) / sizeof(port_rows[0]));
-	tcase_add_test(cases, node_is_kept_while_it_runs);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -65,7 +65,12 @@ static const struct {
     {"a 1/tcp\n" ENTRY "# mine\nb 2/tcp", "a 1/tcp\n" ENTRY "# mine\nb 2/tcp"},
 };
 
-START_TEST(round_trip)
+TEST_CASE(services_line)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST_EACH(round_trip, COUNT_OF(round_trips))
 {
 	const char *without = round_trips[_i].without, *with = round_trips[_i].with;
 
@@ -80,10 +85,9 @@ START_TEST(round_trip)
 	put(without, "");
 	ck_assert_str_eq(text_string(&after), without);
 }
-END_TEST
 
 /* Another port and back: the line stays where it is. */
-START_TEST(port_change)
+TEST_EACH(port_change, COUNT_OF(round_trips) - 5)
 {
 	put(round_trips[_i].without, OTHER);
 	text_addf(&again, "%s", text_string(&after));
@@ -92,7 +96,6 @@ START_TEST(port_change)
 	put(again.data, "");
 	ck_assert_str_eq(text_string(&after), round_trips[_i].without);
 }
-END_TEST
 
 /* A file that others have edited since, the entry that is put, the result. */
 static const struct {
@@ -135,15 +138,14 @@ static const struct {
     {"#" OURS "\n", "", "#" OURS "\n"},
 };
 
-START_TEST(others_edit_too)
+TEST_EACH(others_edit_too, COUNT_OF(edits))
 {
 	put(edits[_i].file, edits[_i].entry);
 	ck_assert_str_eq(text_string(&after), edits[_i].result);
 }
-END_TEST
 
 /* Bytes are bytes, and a line may be as long as it likes. */
-START_TEST(odd_content)
+TEST(odd_content)
 {
 	text_add_bytes(&before, "a\0b\n\xff\n", 6);
 	for (int i = 0; i < 10000; i++)
@@ -154,22 +156,4 @@ START_TEST(odd_content)
 	services_line_put(&after, "", &again);
 	ck_assert_uint_eq(again.length, before.length);
 	ck_assert_mem_eq(again.data, before.data, before.length);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("services_line");
-	TCase *cases = tcase_create("services_line");
-	int trips = sizeof(round_trips) / sizeof(round_trips[0]);
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_loop_test(cases, round_trip, 0, trips);
-	tcase_add_loop_test(cases, port_change, 0, trips - 5);
-	tcase_add_loop_test(
-	    cases, others_edit_too, 0, sizeof(edits) / sizeof(edits[0]));
-	tcase_add_test(cases, odd_content);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -75,7 +75,13 @@ send_member(struct channel *channel, const char *name, const char *value)
 	ck_assert_int_eq(channel_send(channel, message), 0);
 }
 
-START_TEST(sudo_reads_one_password_at_most)
+TEST_CASE(all)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+}
+
+TEST_EACH(sudo_reads_one_password_at_most, COUNT_OF(cases))
 {
 	AUTO(channel) channel = {0};
 	AUTO(text) attempts = {0};
@@ -107,18 +113,4 @@ START_TEST(sudo_reads_one_password_at_most)
 	ck_assert(has_relayed == (cases[_i].status == 0));
 	file_read_below(scratch, "/attempts", &attempts);
 	ck_assert_str_eq(text_string(&attempts), cases[_i].attempts);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("sudo");
-	TCase *all = tcase_create("all");
-
-	tcase_add_unchecked_fixture(all, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(all, scratch_empty, NULL);
-	tcase_add_loop_test(all, sudo_reads_one_password_at_most, 0, COUNT_OF(cases));
-	suite_add_tcase(suite, all);
-	return suite;
 }

@@ -13,7 +13,14 @@
 #define WATCH   "cmonha-ui-watch.service"
 #define XINETD  "xinetd.service"
 
-START_TEST(starts)
+TEST_CASE(systemd)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, rooted_end);
+	tcase_add_checked_fixture(tcase, stand_in_begin, NULL);
+}
+
+TEST(starts)
 {
 	ck_assert(!systemd_is_active(SERVICE_HAPROXY));
 	ck_assert_int_eq(systemd_start(SERVICE_HAPROXY), 0);
@@ -26,16 +33,14 @@ START_TEST(starts)
 	stand_in_expect_calls("reset-failed " XINETD "\nstart " XINETD "\n");
 	ck_assert(stand_in_is_active(XINETD));
 }
-END_TEST
 
-START_TEST(an_answer_that_is_cut_short_is_unknown)
+TEST(an_answer_that_is_cut_short_is_unknown)
 {
 	ck_assert(!systemd_has_job(HAPROXY));
 	stand_in_program("systemctl", "kill -KILL $$");
 	ck_assert(systemd_has_job(HAPROXY));
 	ck_assert_ptr_null(systemd_list_failed());
 }
-END_TEST
 
 /* systemctl prints the state, and the microsecond at which the unit has stopped. */
 static void
@@ -49,7 +54,7 @@ stop_now_as(const char *state)
 	free(script);
 }
 
-START_TEST(a_failure_is_recent_only_for_a_while)
+TEST(a_failure_is_recent_only_for_a_while)
 {
 	stop_now_as("inactive");
 	ck_assert(!systemd_has_failed_within(WATCH, 300));
@@ -59,9 +64,8 @@ START_TEST(a_failure_is_recent_only_for_a_while)
 	test_clock_jump(10 * 1000);
 	ck_assert(!systemd_has_failed_within(WATCH, 300));
 }
-END_TEST
 
-START_TEST(start_fails)
+TEST(start_fails)
 {
 	stand_in_fail("start", HAPROXY);
 	ck_assert_int_eq(systemd_start(SERVICE_HAPROXY), -1);
@@ -72,9 +76,8 @@ START_TEST(start_fails)
 	stand_in_fail("reset-failed", XINETD);
 	ck_assert_int_eq(systemd_start(SERVICE_XINETD), 0);
 }
-END_TEST
 
-START_TEST(reloads)
+TEST(reloads)
 {
 	stand_in_set_active(HAPROXY);
 	stand_in_set_active(SOCKET);
@@ -89,9 +92,8 @@ START_TEST(reloads)
 	stand_in_fail("reload", HAPROXY);
 	ck_assert_int_eq(systemd_reload(SERVICE_HAPROXY, true), -1);
 }
-END_TEST
 
-START_TEST(exits_before_its_reload)
+TEST_EACH(exits_before_its_reload, 2)
 {
 	bool may_start = _i;
 
@@ -109,7 +111,6 @@ START_TEST(exits_before_its_reload)
 	ck_assert_int_eq(systemd_reload(SERVICE_WATCH, may_start), -1);
 	stand_in_expect_calls("reload " WATCH "\n");
 }
-END_TEST
 
 /*
  * systemd starts no socket whose service is active, and a restart has stopped it by
@@ -127,7 +128,7 @@ refuse_while_active(const char *verb)
 	free(name);
 }
 
-START_TEST(socket_of_an_active_service)
+TEST(socket_of_an_active_service)
 {
 	stand_in_set_active(SOCKET);
 	stand_in_set_active(CHECK);
@@ -143,10 +144,9 @@ START_TEST(socket_of_an_active_service)
 	stand_in_fail("stop", CHECK);
 	ck_assert_int_eq(systemd_reload(SERVICE_CHECK_SOCKET, true), -1);
 }
-END_TEST
 
 /* Left by an earlier run: inactive, and its service goes on. */
-START_TEST(starts_socket_of_an_active_service)
+TEST(starts_socket_of_an_active_service)
 {
 	stand_in_set_active(CHECK);
 	refuse_while_active("start");
@@ -154,10 +154,9 @@ START_TEST(starts_socket_of_an_active_service)
 	ck_assert(stand_in_is_active(SOCKET));
 	ck_assert(!stand_in_is_active(CHECK));
 }
-END_TEST
 
 /* The socket listens on while only its service's unit changes. */
-START_TEST(replaces)
+TEST(replaces)
 {
 	stand_in_set_active(SOCKET);
 	stand_in_set_active(CHECK);
@@ -171,10 +170,9 @@ START_TEST(replaces)
 	ck_assert_int_eq(systemd_replace(SERVICE_CHECK_SOCKET, true), 0);
 	ck_assert(stand_in_is_active(SOCKET));
 }
-END_TEST
 
 /* A program of a unit's start does not wait for units that wait for its own. */
-START_TEST(waits_for_nothing)
+TEST(waits_for_nothing)
 {
 	stand_in_program("systemctl", "[ $1 = show ] || echo \"$*\" >>\"$0.calls\"\n");
 	systemd_set_jobs(JOBS_QUEUED);
@@ -187,18 +185,16 @@ START_TEST(waits_for_nothing)
 	    "is-active --no-pager cmonha-ui-keepalived.service\n"
 	    "reload --quiet cmonha-ui-keepalived.service\n");
 }
-END_TEST
 
-START_TEST(reloads_units)
+TEST(reloads_units)
 {
 	ck_assert_int_eq(systemd_reload_units(), 0);
 	stand_in_expect_calls("daemon-reload\n");
 	stand_in_fail("daemon-reload", "");
 	ck_assert_int_eq(systemd_reload_units(), -1);
 }
-END_TEST
 
-START_TEST(reloads_units_once_for_a_batch)
+TEST(reloads_units_once_for_a_batch)
 {
 	stand_in_program("systemctl", "echo \"$*\" >>\"$0.calls\"\n");
 	systemd_begin_batch();
@@ -212,9 +208,8 @@ START_TEST(reloads_units_once_for_a_batch)
 	    "enable --no-reload " HAPROXY "\ndisable --no-reload " WATCH "\n"
 	    "daemon-reload --quiet\nenable --quiet " WATCH "\n");
 }
-END_TEST
 
-START_TEST(stops)
+TEST(stops)
 {
 	stand_in_set_active(HAPROXY);
 	stand_in_set_active(SOCKET);
@@ -236,9 +231,8 @@ START_TEST(stops)
 	stand_in_expect_calls(
 	    "stop " HAPROXY "\nreset-failed " HAPROXY "\ndisable " HAPROXY "\n");
 }
-END_TEST
 
-START_TEST(stop_fails)
+TEST(stop_fails)
 {
 	stand_in_set_active(HAPROXY);
 	stand_in_fail("stop", HAPROXY);
@@ -246,10 +240,9 @@ START_TEST(stop_fails)
 	/* It still runs, so it starts at the next boot too. */
 	stand_in_expect_calls("stop " HAPROXY "\n");
 }
-END_TEST
 
 /* It serves others too. */
-START_TEST(xinetd_is_never_stopped)
+TEST(xinetd_is_never_stopped)
 {
 	ck_assert_int_eq(systemd_stop_or_reload(SERVICE_XINETD), 0);
 	stand_in_expect_calls("");
@@ -261,10 +254,9 @@ START_TEST(xinetd_is_never_stopped)
 	ck_assert_int_eq(systemd_enable(&rooted_machine, SERVICE_XINETD), 0);
 	stand_in_expect_calls("");
 }
-END_TEST
 
 /* systemctl cannot be run, or does not reach systemd: the worse is assumed. */
-START_TEST(nobody_knows_what_runs)
+TEST(nobody_knows_what_runs)
 {
 	stand_in_set_active(HAPROXY);
 	stand_in_set_active(XINETD);
@@ -280,13 +272,12 @@ START_TEST(nobody_knows_what_runs)
 	ck_assert_int_eq(systemd_stop_or_reload(SERVICE_HAPROXY), -1);
 	stand_in_expect_calls("stop " HAPROXY "\n");
 }
-END_TEST
 
 /* In an image: only units that are installed there. */
 static const char *const unit_directories[] = {"root/etc/systemd/system/",
     "root/lib/systemd/system/", "root/usr/lib/systemd/system/"};
 
-START_TEST(enables_in_an_image)
+TEST_EACH(enables_in_an_image, 3)
 {
 	char *path = format_string("%s" HAPROXY, unit_directories[_i]);
 	char *calls = format_string("enable --root=%s " HAPROXY
@@ -305,35 +296,4 @@ START_TEST(enables_in_an_image)
 	ck_assert_int_eq(systemd_enable(&rooted_machine, SERVICE_HAPROXY), -1);
 	free(path);
 	free(calls);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("systemd");
-	TCase *cases = tcase_create("systemd");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, rooted_end);
-	tcase_add_checked_fixture(cases, stand_in_begin, NULL);
-	tcase_add_test(cases, starts);
-	tcase_add_test(cases, an_answer_that_is_cut_short_is_unknown);
-	tcase_add_test(cases, a_failure_is_recent_only_for_a_while);
-	tcase_add_test(cases, start_fails);
-	tcase_add_test(cases, reloads);
-	tcase_add_loop_test(cases, exits_before_its_reload, 0, 2);
-	tcase_add_test(cases, socket_of_an_active_service);
-	tcase_add_test(cases, starts_socket_of_an_active_service);
-	tcase_add_test(cases, replaces);
-	tcase_add_test(cases, waits_for_nothing);
-	tcase_add_test(cases, reloads_units);
-	tcase_add_test(cases, reloads_units_once_for_a_batch);
-	tcase_add_test(cases, stops);
-	tcase_add_test(cases, stop_fails);
-	tcase_add_test(cases, xinetd_is_never_stopped);
-	tcase_add_test(cases, nobody_knows_what_runs);
-	tcase_add_loop_test(cases, enables_in_an_image, 0, 3);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -77,8 +77,16 @@ static const struct {
     {"exit 1", "SELinux is enforcing, and its modules cannot be listed\n"},
 };
 
+TEST_CASE(all)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+	tcase_add_checked_fixture(tcase, reported_begin, reported_end);
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
 /* The default ports need no semanage, which not every host has. */
-START_TEST(selinux_module)
+TEST_EACH(selinux_module, COUNT_OF(modules))
 {
 	((struct cluster *)verification.cluster)->rpc_address = true;
 	stand_in_program("semodule", modules[_i].semodule);
@@ -87,9 +95,8 @@ START_TEST(selinux_module)
 	verify_host_security(&verification, scratch);
 	expect(modules[_i].finding);
 }
-END_TEST
 
-START_TEST(selinux)
+TEST(selinux)
 {
 	struct cluster *changed = (struct cluster *)verification.cluster;
 
@@ -115,19 +122,17 @@ START_TEST(selinux)
 	verify_host_security(&verification, scratch);
 	expect("");
 }
-END_TEST
 
 /* check_firewall.c has the rules. */
-START_TEST(firewall_is_asked)
+TEST(firewall_is_asked)
 {
 	reported_cluster->node_count = 1;
 	stand_in_program("ufw", "echo Status: active");
 	verify_host_security(&verification, scratch);
 	expect("ufw does not let users in on the ports 80\n");
 }
-END_TEST
 
-START_TEST(clocks)
+TEST(clocks)
 {
 	answer(0, "{\"time\": 1001}");
 	answer(1, "{\"time\": 1062}");
@@ -136,9 +141,8 @@ START_TEST(clocks)
 	expect("the clock of cc2 is 60 s ahead of that of cc1\n"
 	       "the clock of cc3 is 10 s behind that of cc1\n");
 }
-END_TEST
 
-START_TEST(web_uis)
+TEST(web_uis)
 {
 	answer(0, "{\"web_ui\": {\"follows\": true, \"reaches_leader\": true}}");
 	answer(1, "{\"web_ui\": {\"follows\": false, \"reason\": \"why\"}}");
@@ -151,14 +155,13 @@ START_TEST(web_uis)
 	    "follow has no effect on cc2 (why), so users are sent to the leader's own "
 	    "web UI, and log in again when the leader changes\n");
 }
-END_TEST
 
 #define OF_CC3(check)                                                                  \
 	"{\"ports\": [{\"node\": \"cc3\", \"port\": 9201, \"error\": " check "},"      \
 	"{\"node\": \"cc3\", \"port\": 9501, \"error\": \"Connection refused\"}]}"
 
 /* cc3 cannot be asked, and its controller listens on loopback, as in a pool. */
-START_TEST(blocked_or_closed)
+TEST(blocked_or_closed)
 {
 	answer(0, OF_CC3("\"no answer\""));
 	answer(1, OF_CC3("null"));
@@ -167,7 +170,6 @@ START_TEST(blocked_or_closed)
 	    1);
 	expect("TCP port 9201 of cc3 cannot be reached from cc1 (no answer)\n");
 }
-END_TEST
 
 #define ATTEMPT(rest) "{\"node\": \"cc3\", \"port\": 9201, \"error\": " rest "}"
 #define TOOK(ms)      ATTEMPT("null, \"round_trip_ms\": " #ms)
@@ -197,7 +199,7 @@ static const struct {
     {ATTEMPT("null"), 250, NODE_CONTROLLER, NULL},
 };
 
-START_TEST(round_trips)
+TEST_EACH(round_trips, COUNT_OF(trips))
 {
 	AUTO_FREE char *report = format_string("{\"ports\": [%s]}", trips[_i].attempts);
 
@@ -212,9 +214,8 @@ START_TEST(round_trips)
 		ck_assert(
 		    starts_with(member_string(finding, "remedy"), trips[_i].advice));
 }
-END_TEST
 
-START_TEST(a_long_round_trip_replaces_the_remedies_of_its_symptoms)
+TEST(a_long_round_trip_replaces_the_remedies_of_its_symptoms)
 {
 	json_t *findings = verification.findings;
 	json_t *page = finding_add(findings, "no-page", "open it", "no page");
@@ -232,9 +233,8 @@ START_TEST(a_long_round_trip_replaces_the_remedies_of_its_symptoms)
 	ck_assert_str_eq(member_string(full, "remedy"), "open it");
 	ck_assert_int_eq(finding_severity(page), SEVERITY_CRITICAL);
 }
-END_TEST
 
-START_TEST(s9s_is_compared_with_the_checks)
+TEST(s9s_is_compared_with_the_checks)
 {
 	struct listing listing = {.has_list = true, .leader_name = "cc1.example.net"};
 
@@ -254,28 +254,4 @@ START_TEST(s9s_is_compared_with_the_checks)
 	strcpy(listing.leader_name, "cc1");
 	verify_judge_s9s(&verification, &listing);
 	expect("");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("verification");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, scratch_empty, NULL);
-	tcase_add_checked_fixture(cases, reported_begin, reported_end);
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_loop_test(cases, selinux_module, 0, COUNT_OF(modules));
-	tcase_add_test(cases, selinux);
-	tcase_add_test(cases, firewall_is_asked);
-	tcase_add_test(cases, clocks);
-	tcase_add_test(cases, web_uis);
-	tcase_add_loop_test(cases, round_trips, 0, COUNT_OF(trips));
-	tcase_add_test(cases, a_long_round_trip_replaces_the_remedies_of_its_symptoms);
-	tcase_add_test(cases, s9s_is_compared_with_the_checks);
-	tcase_add_test(cases, blocked_or_closed);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -15,20 +15,8 @@ static const struct {
     {BUILD("2.3.1", LTO), false}, {BUILD("2.2.7", "CFLAGS=-g -O2"), false},
     {BUILD("2.2.4", "CFLAGS=-fno-lto"), false}, {BUILD("", LTO), false}, {"", false}};
 
-START_TEST(faulty_builds)
+TEST_EACH(faulty_builds, COUNT_OF(builds))
 {
 	ck_assert_int_eq(
 	    vrrp_version_is_faulty_build(builds[_i].output), builds[_i].is_faulty);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("vrrp_version");
-	TCase *cases = tcase_create("vrrp_version");
-
-	tcase_add_loop_test(cases, faulty_builds, 0, COUNT_OF(builds));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

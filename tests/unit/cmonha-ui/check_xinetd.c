@@ -48,7 +48,14 @@ static const struct {
     {"root/etc/systemd/system/other.wants/" XINETD, "/dev/null", 0},
 };
 
-START_TEST(enabled_by_its_links)
+TEST_CASE(xinetd)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, rooted_end);
+	tcase_add_checked_fixture(tcase, parsed_begin, parsed_end);
+}
+
+TEST_EACH(enabled_by_its_links, COUNT_OF(links))
 {
 	if (links[_i].to)
 		put_link(links[_i].file, links[_i].to);
@@ -59,7 +66,6 @@ START_TEST(enabled_by_its_links)
 	put_link("root/etc/systemd/system/" XINETD, "/dev/null");
 	ck_assert_int_eq(xinetd_is_enabled(&rooted_machine), 0);
 }
-END_TEST
 
 static int
 usable_now(void)
@@ -67,7 +73,7 @@ usable_now(void)
 	return xinetd_is_usable(&rooted_machine, &parsed_problems);
 }
 
-START_TEST(usable)
+TEST(usable)
 {
 	ck_assert_int_eq(usable_now(), 0);
 	rooted_put_xinetd();
@@ -83,7 +89,6 @@ START_TEST(usable)
 	/* The administrator chose that one: nothing to report. */
 	parsed_expect("");
 }
-END_TEST
 
 #define CONF "root/etc/xinetd.conf"
 
@@ -129,7 +134,7 @@ static const struct {
 	"it is a link whose target is missing or outside the image"},
 };
 
-START_TEST(conf_cannot_be_read)
+TEST_EACH(conf_cannot_be_read, COUNT_OF(unreadable))
 {
 	char *wanted =
 	    format_string("%s: cannot read: %s, so xinetd does not serve the "
@@ -155,10 +160,9 @@ START_TEST(conf_cannot_be_read)
 	ck_assert_uint_eq(parsed_problems.errors, 1);
 	free(wanted);
 }
-END_TEST
 
 /* Removed with others that nobody needed, say. */
-START_TEST(not_installed)
+TEST(not_installed)
 {
 	char *wanted =
 	    format_string("%s: not installed, so nothing serves the check: "
@@ -173,9 +177,8 @@ START_TEST(not_installed)
 	xinetd_check(&rooted_machine, &parsed_problems);
 	parsed_expect("");
 }
-END_TEST
 
-START_TEST(enabled_and_disabled_again)
+TEST(enabled_and_disabled_again)
 {
 	scratch_put("root/usr/sbin/xinetd", "", 0755);
 	scratch_put(MEMORY, "", 0644);
@@ -192,19 +195,17 @@ START_TEST(enabled_and_disabled_again)
 	ck_assert_int_eq(xinetd_restore(&rooted_machine), 0);
 	stand_in_expect_calls("");
 }
-END_TEST
 
 /* It was enabled before: not ours to disable. */
-START_TEST(enabled_before)
+TEST(enabled_before)
 {
 	rooted_put_xinetd();
 	ck_assert_int_eq(xinetd_enable(&rooted_machine), 0);
 	ck_assert_int_eq(xinetd_restore(&rooted_machine), 0);
 	stand_in_expect_calls("");
 }
-END_TEST
 
-START_TEST(cannot_be_enabled)
+TEST(cannot_be_enabled)
 {
 	scratch_put("root/usr/sbin/xinetd", "", 0755);
 	scratch_put("root" STATE_DIRECTORY "/node", "", 0644);
@@ -220,10 +221,9 @@ START_TEST(cannot_be_enabled)
 	ck_assert_int_eq(xinetd_restore(&rooted_machine), 0);
 	scratch_expect(MEMORY, NULL);
 }
-END_TEST
 
 /* No program of an image is run. */
-START_TEST(image)
+TEST(image)
 {
 	rooted_put_xinetd();
 	scratch_put(MEMORY, "", 0644);
@@ -235,7 +235,6 @@ START_TEST(image)
 	put_link("root/etc/systemd/system/multi-user.target.wants", "/etc");
 	ck_assert_int_eq(xinetd_is_enabled(&rooted_machine), 1);
 }
-END_TEST
 
 #define INCLUDEDIR "includedir /etc/xinetd.d\n"
 #define ONLY_FROM  "defaults\n{\n\tonly_from = 10.0.0.1\n}\n"
@@ -253,7 +252,7 @@ static const struct {
     {"include /etc/x\n", "root/etc/x", "include /etc/x\n", "is missing"},
 };
 
-START_TEST(included_files_count)
+TEST_EACH(included_files_count, COUNT_OF(includes))
 {
 	rooted_put_xinetd();
 	scratch_put(CONF, includes[_i].conf, 0644);
@@ -265,30 +264,4 @@ START_TEST(included_files_count)
 		    strstr(text_string(&parsed_problems.lines), includes[_i].error));
 	else
 		parsed_expect("");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("xinetd");
-	TCase *cases = tcase_create("xinetd");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, begin, rooted_end);
-	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
-	tcase_add_loop_test(
-	    cases, enabled_by_its_links, 0, sizeof(links) / sizeof(links[0]));
-	tcase_add_test(cases, usable);
-	tcase_add_loop_test(
-	    cases, conf_cannot_be_read, 0, sizeof(unreadable) / sizeof(unreadable[0]));
-	tcase_add_loop_test(
-	    cases, included_files_count, 0, sizeof(includes) / sizeof(includes[0]));
-	tcase_add_test(cases, not_installed);
-	tcase_add_test(cases, enabled_and_disabled_again);
-	tcase_add_test(cases, enabled_before);
-	tcase_add_test(cases, cannot_be_enabled);
-	tcase_add_test(cases, image);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

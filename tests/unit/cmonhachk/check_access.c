@@ -44,7 +44,12 @@ allows(const char *text)
 	return access_allows(config, &address);
 }
 
-START_TEST(clients_are_told_apart)
+TEST_CASE(access)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(clients_are_told_apart)
 {
 	static const char *const yes[] = {"10.9.0.101", "10.9.0.102", "10.9.0.103",
 	    "fd00::4", "10.9.0.200", "192.0.2.77", "198.51.100.7", "203.0.113.9",
@@ -62,28 +67,13 @@ START_TEST(clients_are_told_apart)
 	address_parse("8.8.8.8", &config->local.at[0].prefix.address);
 	ck_assert(allows("8.8.8.8"));
 }
-END_TEST
 
 /* Without a cluster file, and not with one that cannot be used. */
-START_TEST(all_may_be_allowed)
+TEST(all_may_be_allowed)
 {
 	config->cluster = (struct cluster){.node_count = 0};
 	ck_assert(!allows("8.8.8.8"));
 	config->allow_all = true;
 	ck_assert(allows("8.8.8.8"));
 	ck_assert(allows("fd00::6"));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("access");
-	TCase *cases = tcase_create("access");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, clients_are_told_apart);
-	tcase_add_test(cases, all_may_be_allowed);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

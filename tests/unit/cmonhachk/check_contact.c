@@ -20,7 +20,7 @@ ping_and_tend(struct contact *contact, const struct endpoint *endpoint)
 }
 
 /* Nobody has that address. The number of the abandoned socket goes to another one. */
-START_TEST(another_socket_is_no_sign_of_life)
+TEST(another_socket_is_no_sign_of_life)
 {
 	struct endpoint silent = {.port = 9501};
 	struct reply none = rpc_reply_none(REASON_NO_ANSWER);
@@ -39,16 +39,4 @@ START_TEST(another_socket_is_no_sign_of_life)
 	close(other);
 	contact_clear(&contact);
 	curl_multi_cleanup(contact.multi);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("contact");
-	TCase *cases = tcase_create("contact");
-
-	tcase_add_test(cases, another_socket_is_no_sign_of_life);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -31,7 +31,12 @@ answered(enum reason reason, enum role role, bool is_from_cmon)
 	follow_note_reply(&follow, &reply, now);
 }
 
-START_TEST(reaches)
+TEST_CASE(follow)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(reaches)
 {
 	ck_assert(!follow_reaches_leader(&follow, now));
 	answered(REASON_REFUSED, ROLE_UNKNOWN, false);
@@ -42,19 +47,17 @@ START_TEST(reaches)
 	ck_assert(follow_reaches_leader(&follow, clock_now()));
 	ck_assert(!follow_reaches_leader(&follow, clock_now() + FOLLOW_MEMORY_MS));
 }
-END_TEST
 
 /* An election is no outage yet, and the first answer of a leader ends one. */
-START_TEST(a_new_leader_is_awaited_until_all_have_pinged_it)
+TEST(a_new_leader_is_awaited_until_all_have_pinged_it)
 {
 	ck_assert(!follow_awaits_leader(&follow, now));
 	follow.awaited = now;
 	ck_assert(follow_awaits_leader(&follow, now + 750));
 	ck_assert(!follow_awaits_leader(&follow, now + 1000));
 }
-END_TEST
 
-START_TEST(leaderless)
+TEST(leaderless)
 {
 	ck_assert(!follow_is_leaderless(&follow, now + 60000));
 	follow.asked_since = now;
@@ -64,10 +67,9 @@ START_TEST(leaderless)
 	answered(REASON_LEADER, ROLE_LEADER, true);
 	ck_assert(!follow_is_leaderless(&follow, now + 10000));
 }
-END_TEST
 
 /* A knock is enough between two pings, but not without any ping. */
-START_TEST(knocks_stand_for_pings)
+TEST(knocks_stand_for_pings)
 {
 	follow_note_knock(&follow, true, now);
 	ck_assert(!follow_reaches_leader(&follow, now));
@@ -78,7 +80,6 @@ START_TEST(knocks_stand_for_pings)
 	follow_note_knock(&follow, true, now + 7000);
 	ck_assert(!follow_reaches_leader(&follow, now + 7000));
 }
-END_TEST
 
 /* The peer gets a reply every half second, and is asked as often. */
 static void
@@ -89,7 +90,7 @@ peer_is_served(clock_ms_t from, clock_ms_t until)
 }
 
 /* Only the other nodes reach the leader, so this node's users leave after a while. */
-START_TEST(cut_off)
+TEST(cut_off)
 {
 	answered(REASON_LEADER, ROLE_LEADER, true);
 	peer_is_served(now + 500, now + FOLLOW_PATIENCE_MS);
@@ -100,13 +101,12 @@ START_TEST(cut_off)
 	answered(REASON_LEADER, ROLE_LEADER, true);
 	ck_assert(!follow_is_cut_off(&follow));
 }
-END_TEST
 
 /*
  * This node has missed 2 s of the leader, which then dies. The peer goes on saying that
  * it reaches the leader, but its last reply grows no newer.
  */
-START_TEST(old_news_is_no_reason_to_leave)
+TEST(old_news_is_no_reason_to_leave)
 {
 	clock_ms_t death = now + 2000;
 
@@ -117,13 +117,12 @@ START_TEST(old_news_is_no_reason_to_leave)
 		ck_assert(!follow_is_cut_off(&follow));
 	}
 }
-END_TEST
 
 /*
  * Pings are seconds apart. What the peer got before this node missed a reply says
  * nothing about this node, which then misses 1.5 s of the leader.
  */
-START_TEST(the_pause_between_pings_does_not_count)
+TEST(the_pause_between_pings_does_not_count)
 {
 	clock_ms_t missed = now + 3 * FOLLOW_SHARE_MS;
 
@@ -134,34 +133,13 @@ START_TEST(the_pause_between_pings_does_not_count)
 	peer_is_served(missed + 2000, missed + FOLLOW_PATIENCE_MS);
 	ck_assert(follow_is_cut_off(&follow));
 }
-END_TEST
 
 /* It is no reason to leave that another node has found the new leader first. */
-START_TEST(an_election_starts_the_count_again)
+TEST(an_election_starts_the_count_again)
 {
 	answered(REASON_LEADER, ROLE_LEADER, true);
 	peer_is_served(now + 500, now + 1000);
 	follow_note_peer(&follow, 1, NEVER, now + 2000);
 	peer_is_served(now + 2500, now + 4000);
 	ck_assert(!follow_is_cut_off(&follow));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("follow");
-	TCase *cases = tcase_create("follow");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, reaches);
-	tcase_add_test(cases, leaderless);
-	tcase_add_test(cases, a_new_leader_is_awaited_until_all_have_pinged_it);
-	tcase_add_test(cases, cut_off);
-	tcase_add_test(cases, knocks_stand_for_pings);
-	tcase_add_test(cases, old_news_is_no_reason_to_leave);
-	tcase_add_test(cases, the_pause_between_pings_does_not_count);
-	tcase_add_test(cases, an_election_starts_the_count_again);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

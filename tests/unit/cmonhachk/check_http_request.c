@@ -116,7 +116,7 @@ feed(const char *bytes, size_t length, size_t piece)
 	return request;
 }
 
-START_TEST(requests_are_parsed)
+TEST_EACH(requests_are_parsed, COUNT_OF(requests))
 {
 	const char *bytes = requests[_i].bytes;
 
@@ -130,9 +130,8 @@ START_TEST(requests_are_parsed)
 		ck_assert_str_eq(request.path, requests[_i].path);
 	}
 }
-END_TEST
 
-START_TEST(bad_requests_are_rejected)
+TEST_EACH(bad_requests_are_rejected, COUNT_OF(bad))
 {
 	for (size_t piece = 1; piece <= strlen(bad[_i]); piece++) {
 		struct http_request request = feed(bad[_i], strlen(bad[_i]), piece);
@@ -141,16 +140,14 @@ START_TEST(bad_requests_are_rejected)
 		ck_assert_ptr_nonnull(request.fault);
 	}
 }
-END_TEST
 
-START_TEST(nul_is_bad)
+TEST(nul_is_bad)
 {
 	ck_assert_int_eq(feed("GET /\0 HTTP/1.0\r\n\r\n", 19, 19).state, REQUEST_BAD);
 }
-END_TEST
 
 /* "GET /leader?xxx… HTTP/1.0", of any length up to the limit. */
-START_TEST(long_lines_keep_path_and_version)
+TEST(long_lines_keep_path_and_version)
 {
 	for (size_t length = 60; length < REQUEST_LINE_LIMIT - 22; length++) {
 		struct text text = {0};
@@ -173,10 +170,9 @@ START_TEST(long_lines_keep_path_and_version)
 		text_free(&text);
 	}
 }
-END_TEST
 
 /* The limit includes the carriage return. */
-START_TEST(request_line_has_a_limit)
+TEST(request_line_has_a_limit)
 {
 	struct text text = {0};
 
@@ -192,10 +188,9 @@ START_TEST(request_line_has_a_limit)
 		    feed(text.data, text.length, piece).state, REQUEST_TOO_LONG);
 	text_free(&text);
 }
-END_TEST
 
 /* A header line may be longer than what is kept of it, but not one that counts. */
-START_TEST(long_header_lines_are_accepted)
+TEST(long_header_lines_are_accepted)
 {
 	struct text text = {0};
 
@@ -211,9 +206,8 @@ START_TEST(long_header_lines_are_accepted)
 	ck_assert_int_eq(feed(text.data, text.length, 7).state, REQUEST_BAD);
 	text_free(&text);
 }
-END_TEST
 
-START_TEST(head_has_a_limit)
+TEST(head_has_a_limit)
 {
 	struct text text = {0};
 
@@ -228,9 +222,8 @@ START_TEST(head_has_a_limit)
 	ck_assert_int_eq(feed(text.data, text.length, text.length).state, REQUEST_BAD);
 	text_free(&text);
 }
-END_TEST
 
-START_TEST(the_head_for_a_page_has_a_larger_limit)
+TEST_EACH(the_head_for_a_page_has_a_larger_limit, 2)
 {
 	AUTO(text) text = {0};
 
@@ -240,9 +233,8 @@ START_TEST(the_head_for_a_page_has_a_larger_limit)
 	ck_assert_int_eq(feed(text.data, text.length, text.length).state,
 	    _i ? REQUEST_BAD : REQUEST_COMPLETE);
 }
-END_TEST
 
-START_TEST(large_body_is_counted)
+TEST(large_body_is_counted)
 {
 	static const char head[] =
 	    "GET / HTTP/1.0\r\nContent-Length: 1048576\r\n\r\nab";
@@ -258,9 +250,8 @@ START_TEST(large_body_is_counted)
 	ck_assert_uint_eq(request.body_left, 1);
 	ck_assert_int_eq(http_request_parse(&request, piece, 1), REQUEST_COMPLETE);
 }
-END_TEST
 
-START_TEST(bytes_after_the_end_are_ignored)
+TEST(bytes_after_the_end_are_ignored)
 {
 	struct http_request request;
 
@@ -270,27 +261,4 @@ START_TEST(bytes_after_the_end_are_ignored)
 	ck_assert_int_eq(request.state, REQUEST_COMPLETE);
 	ck_assert_int_eq(http_request_parse(&request, "\0\0", 2), REQUEST_COMPLETE);
 	ck_assert_str_eq(request.path, "/health");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("http_request");
-	TCase *cases = tcase_create("http_request");
-
-	tcase_add_loop_test(
-	    cases, requests_are_parsed, 0, sizeof(requests) / sizeof(requests[0]));
-	tcase_add_loop_test(
-	    cases, bad_requests_are_rejected, 0, sizeof(bad) / sizeof(bad[0]));
-	tcase_add_test(cases, nul_is_bad);
-	tcase_add_test(cases, long_lines_keep_path_and_version);
-	tcase_add_test(cases, request_line_has_a_limit);
-	tcase_add_test(cases, long_header_lines_are_accepted);
-	tcase_add_test(cases, head_has_a_limit);
-	tcase_add_loop_test(cases, the_head_for_a_page_has_a_larger_limit, 0, 2);
-	tcase_add_test(cases, large_body_is_counted);
-	tcase_add_test(cases, bytes_after_the_end_are_ignored);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -123,16 +123,20 @@ static const struct {
 	"Content-Type: application/json\r\n"},
 };
 
-START_TEST(each_path_has_its_status)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST_EACH(each_path_has_its_status, COUNT_OF(answers))
 {
 	query(answers[_i].path, answers[_i].role, answers[_i].reason);
 	expect(answers[_i].status, answers[_i].has);
 	body(true);
 }
-END_TEST
 
 /* A controller that claims to lead is healthy, whatever this node makes of it. */
-START_TEST(health_is_the_controllers_own_word)
+TEST(health_is_the_controllers_own_word)
 {
 	struct http_request request = parse("GET /health HTTP/1.0\r\n\r\n");
 
@@ -141,9 +145,8 @@ START_TEST(health_is_the_controllers_own_word)
 	respond(&request);
 	expect("200 OK", "X-Cmonha-Reason: two-leaders\r\n");
 }
-END_TEST
 
-START_TEST(head_announces_a_body_and_sends_none)
+TEST(head_announces_a_body_and_sends_none)
 {
 	struct http_request request = parse("HEAD / HTTP/1.1\r\n\r\n");
 
@@ -151,26 +154,23 @@ START_TEST(head_announces_a_body_and_sends_none)
 	ck_assert_ptr_null(strstr(response.data, "\r\nContent-Length: 0\r\n"));
 	body(false);
 }
-END_TEST
 
-START_TEST(options_lists_the_methods)
+TEST(options_lists_the_methods)
 {
 	struct http_request request = parse("OPTIONS * HTTP/1.1\r\n\r\n");
 
 	respond(&request);
 	expect("503 Service Unavailable", "\r\nAllow: GET, HEAD, OPTIONS\r\n");
 }
-END_TEST
 
 /* A host's name is whatever the kernel was given; it must not end the header. */
-START_TEST(name_cannot_break_the_header)
+TEST(name_cannot_break_the_header)
 {
 	snprintf(config->name, sizeof(config->name), "cc1\r\nX-Evil: yes \x7f");
 	query("/", ROLE_LEADER, REASON_LEADER);
 	ck_assert_ptr_null(strstr(response.data, "\r\nX-Evil"));
 	expect("200 OK", "\r\nX-Cmonha-Node: cc1??X-Evil:?yes??\r\n");
 }
-END_TEST
 
 static const struct {
 	const char *bytes;
@@ -182,7 +182,7 @@ static const struct {
     {"nonsense\r\n\r\n", "400 Bad Request", "Bad request. "},
 };
 
-START_TEST(errors_name_the_fault)
+TEST_EACH(errors_name_the_fault, COUNT_OF(errors))
 {
 	struct http_request request = parse(errors[_i].bytes);
 
@@ -191,9 +191,8 @@ START_TEST(errors_name_the_fault)
 	expect(errors[_i].status, errors[_i].has);
 	body(true);
 }
-END_TEST
 
-START_TEST(long_request_line_is_414)
+TEST(long_request_line_is_414)
 {
 	char bytes[700];
 	struct http_request request;
@@ -206,10 +205,9 @@ START_TEST(long_request_line_is_414)
 	expect("414 URI Too Long", "512 bytes");
 	body(true);
 }
-END_TEST
 
 /* Whatever is wrong with it: refused, malformed, slow or too long. */
-START_TEST(head_gets_no_body_with_an_error)
+TEST(head_gets_no_body_with_an_error)
 {
 	static const char *const requests[] = {"HEAD / HTTP/1.0\r\n\r\n",
 	    "HEAD / HTTP/1.0\r\nno header\r\n\r\n", "HEAD / HTTP/1.0\r\n"};
@@ -230,9 +228,8 @@ START_TEST(head_gets_no_body_with_an_error)
 	respond(&request);
 	body(false);
 }
-END_TEST
 
-START_TEST(slow_and_refused_clients)
+TEST(slow_and_refused_clients)
 {
 	struct http_request request = parse("GET / HTTP/1.1\r\nHost:");
 
@@ -247,7 +244,6 @@ START_TEST(slow_and_refused_clients)
 	expect("403 Forbidden", "\"allow\" in section [check]");
 	body(true);
 }
-END_TEST
 
 static const struct {
 	const char *accept;
@@ -267,7 +263,7 @@ static const struct {
     {"application/json\r\naccept: text/*", false},
 };
 
-START_TEST(metrics_are_negotiated)
+TEST_EACH(metrics_are_negotiated, COUNT_OF(collectors))
 {
 	char *bytes = format_string(
 	    "GET /metrics HTTP/1.1\r\nAccept: %s\r\n\r\n", collectors[_i].accept);
@@ -280,29 +276,4 @@ START_TEST(metrics_are_negotiated)
 	expect("200 OK", open ? "cmonha_build info\n" : "cmonha_build_info gauge\n");
 	ck_assert_int_eq(strstr(body(true), "# EOF") != NULL, open);
 	free(bytes);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("http_response");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_loop_test(
-	    cases, each_path_has_its_status, 0, sizeof(answers) / sizeof(answers[0]));
-	tcase_add_test(cases, health_is_the_controllers_own_word);
-	tcase_add_test(cases, head_announces_a_body_and_sends_none);
-	tcase_add_test(cases, options_lists_the_methods);
-	tcase_add_test(cases, name_cannot_break_the_header);
-	tcase_add_loop_test(
-	    cases, errors_name_the_fault, 0, sizeof(errors) / sizeof(errors[0]));
-	tcase_add_test(cases, long_request_line_is_414);
-	tcase_add_test(cases, head_gets_no_body_with_an_error);
-	tcase_add_test(cases, slow_and_refused_clients);
-	tcase_add_loop_test(cases, metrics_are_negotiated, 0,
-	    sizeof(collectors) / sizeof(collectors[0]));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -54,7 +54,12 @@ expect_not(const char *text)
 	    strstr(body.data, text) == NULL, "\"%s\" in:\n%s", text, body.data);
 }
 
-START_TEST(of_a_leader)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, NULL, end);
+}
+
+TEST(of_a_leader)
 {
 	make(
 	    "\"quorum\":{\"controllers\":3,\"reachable\":2,\"needed\":2},"
@@ -103,10 +108,9 @@ START_TEST(of_a_leader)
 	expect("cmonha_problems{kind=\"watch\"} 0");
 	ck_assert_str_eq(body.data + body.length - 6, "# EOF\n");
 }
-END_TEST
 
 /* What is not known has no sample, and no family without a sample. */
-START_TEST(of_a_follower_without_a_watcher)
+TEST(of_a_follower_without_a_watcher)
 {
 	make("\"quorum\":{\"controllers\":3,\"reachable\":null,\"needed\":null},"
 	     "\"peers\":[{\"name\":\"cc2\",\"reachable\":false}],\"vips\":[],"
@@ -119,18 +123,16 @@ START_TEST(of_a_follower_without_a_watcher)
 	expect_not("cmonha_unit_");
 	expect("cmonha_vrrp_state{cmonha_vrrp_state=\"unknown\"} 1");
 }
-END_TEST
 
 /* OpenMetrics, "Escaping": a backslash, a quote and a line feed. */
-START_TEST(label_values_are_escaped)
+TEST(label_values_are_escaped)
 {
 	make("\"vips\":[{\"address\":\"a\\\"b\\\\c\\nd\",\"here\":false}]");
 	expect("cmonha_vip_held{vip=\"a\\\"b\\\\c\\nd\"} 0");
 }
-END_TEST
 
 /* Where web UIs follow the leader, a node is shown while there is none. */
-START_TEST(for_alerts)
+TEST(for_alerts)
 {
 	make(
 	    "\"shown\":true,\"web_ui\":{\"has_data\":false},\"problems\":[{\"kind\":\"full\","
@@ -140,20 +142,4 @@ START_TEST(for_alerts)
 	expect(
 	    "cmonha_problem_info{kind=\"full\",severity=\"warning\",remedy=\"free some\"} 1");
 	expect_not("severity=\"\"");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("metrics");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, NULL, end);
-	tcase_add_test(cases, of_a_leader);
-	tcase_add_test(cases, of_a_follower_without_a_watcher);
-	tcase_add_test(cases, label_values_are_escaped);
-	tcase_add_test(cases, for_alerts);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

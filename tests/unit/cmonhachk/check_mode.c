@@ -19,7 +19,12 @@
 	"{\"request_status\": \"Ok\", \"pool_id\": \"p\", \"controllers_pool\": "      \
 	"[{\"hostname\": \"cc1\"}, {\"hostname\": \"cc2\"}]}"
 
-START_TEST(pool_is_named)
+TEST_CASE(alone)
+{
+	tcase_add_checked_fixture(tcase, begin_alone, end_probe);
+}
+
+TEST(pool_is_named)
 {
 	fake_cmon_reply_json(&own, POOL);
 	run_round();
@@ -27,9 +32,8 @@ START_TEST(pool_is_named)
 	ck_assert_str_eq(verdict.detail, "2 controllers");
 	ck_assert(!verdict.shown);
 }
-END_TEST
 
-START_TEST(without_a_pool_the_ping_gives_the_reason)
+TEST(without_a_pool_the_ping_gives_the_reason)
 {
 	fake_cmon_reply_json(&own, "{\"request_status\": \"Ok\"}");
 	run_round();
@@ -39,7 +43,6 @@ START_TEST(without_a_pool_the_ping_gives_the_reason)
 	expect(ROLE_UNKNOWN, REASON_UNKNOWN_STATUS);
 	ck_assert_str_eq(verdict.detail, "controller_status CmonControllerMain");
 }
-END_TEST
 
 static const struct {
 	const char *json;
@@ -61,7 +64,7 @@ static const struct {
     {"{}", ROLE_UNKNOWN, REASON_MALFORMED, false},
 };
 
-START_TEST(any_controller_that_responds_is_shown)
+TEST_EACH(any_controller_that_responds_is_shown, COUNT_OF(any))
 {
 	struct forward_list *forwards = &config->cluster.forwards;
 	int port = 0;
@@ -80,7 +83,6 @@ START_TEST(any_controller_that_responds_is_shown)
 	if (any[_i].shown)
 		ck_assert_int_eq(verdict.reason, REASON_UI_DOWN);
 }
-END_TEST
 
 #define OK(rest) "{\"request_status\": \"Ok\"" rest "}"
 #define LOG_IN   "{\"request_status\": \"AuthRequired\"}"
@@ -111,7 +113,13 @@ static const struct {
     {0, "{\"request_status\": \"Redirect\"}", POOL_UNSAID, REASON_REDIRECTED},
 };
 
-START_TEST(controllers_without_a_leader)
+TEST_CASE(peers)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin_with_peers, end_probe);
+}
+
+TEST_EACH(controllers_without_a_leader, COUNT_OF(leaderless))
 {
 	config->cluster.show = SHOW_AUTO;
 	config->pool = leaderless[_i].pool;
@@ -122,7 +130,6 @@ START_TEST(controllers_without_a_leader)
 	expect(ROLE_UNKNOWN, leaderless[_i].reason);
 	ck_assert_int_eq(verdict.shown, verdict.reason == REASON_SERVING);
 }
-END_TEST
 
 static const struct {
 	const char *header; /* of the other nodes' checks */
@@ -136,7 +143,7 @@ static const struct {
     {"X-Cmonha-Role: leader", REASON_NO_STATUS},
 };
 
-START_TEST(a_pool_is_what_all_nodes_agree_on)
+TEST_EACH(a_pool_is_what_all_nodes_agree_on, COUNT_OF(evidence))
 {
 	struct fake_cmon check;
 	AUTO_FREE char *head =
@@ -158,7 +165,6 @@ START_TEST(a_pool_is_what_all_nodes_agree_on)
 	run_next_round();
 	expect(ROLE_UNKNOWN, evidence[_i].reason);
 }
-END_TEST
 
 static const struct {
 	const char *own_id, *peers[2], *names;
@@ -173,7 +179,7 @@ static const struct {
     {"p", {"id q", "ha"}, ""},
 };
 
-START_TEST(the_nodes_with_another_pool_id_are_named)
+TEST_EACH(the_nodes_with_another_pool_id_are_named, COUNT_OF(outsiders))
 {
 	struct mode_evidence mode = {.config = config, .has_info = true};
 	AUTO(text) names = {0};
@@ -187,9 +193,8 @@ START_TEST(the_nodes_with_another_pool_id_are_named)
 	mode_list_outsiders(&mode, &names);
 	ck_assert_str_eq(text_string(&names), outsiders[_i].names);
 }
-END_TEST
 
-START_TEST(a_sign_of_ha_is_not_forgotten_for_a_pool_id)
+TEST(a_sign_of_ha_is_not_forgotten_for_a_pool_id)
 {
 	config->cluster.show = SHOW_AUTO;
 	fake_cmon_reply_json(&own, "{\"request_status\": \"Redirect\"}");
@@ -199,10 +204,9 @@ START_TEST(a_sign_of_ha_is_not_forgotten_for_a_pool_id)
 	expect(ROLE_UNKNOWN, REASON_NO_STATUS);
 	ck_assert_int_eq(verdict.mode, MODE_HA);
 }
-END_TEST
 
 /* The list may yet show a leader, also to a check that has only one round. */
-START_TEST(no_pool_before_s9s_has_answered)
+TEST(no_pool_before_s9s_has_answered)
 {
 	stand_in_begin();
 	stand_in_program("s9s", "exit 1");
@@ -215,7 +219,6 @@ START_TEST(no_pool_before_s9s_has_answered)
 	expect(ROLE_UNKNOWN, REASON_NO_STATUS);
 	ck_assert(!verdict.shown);
 }
-END_TEST
 
 static const struct {
 	enum reason listed;
@@ -223,7 +226,7 @@ static const struct {
 } lists[] = {{REASON_S9S_FAILED, "s9s-failed"}, {REASON_NOT_LISTED, "not-listed"},
     {REASON_HA_NOT_ENABLED, ""}};
 
-START_TEST(only_an_empty_list_confirms_a_pool)
+TEST_EACH(only_an_empty_list_confirms_a_pool, COUNT_OF(lists))
 {
 	struct listing listing = {.reply = rpc_reply_none(lists[_i].listed),
 	    .asked = clock_now(),
@@ -243,9 +246,8 @@ START_TEST(only_an_empty_list_confirms_a_pool)
 	ck_assert(verdict.shown);
 	ck_assert_str_eq(verdict.doubt, lists[_i].doubt);
 }
-END_TEST
 
-START_TEST(a_list_lasts_longer_when_the_controller_becomes_slow)
+TEST_EACH(a_list_lasts_longer_when_the_controller_becomes_slow, 2)
 {
 	struct listing listing = {.reply = {ROLE_FOLLOWER, REASON_FOLLOWER},
 	    .asked = clock_now() - LIST_LIFE_MS - 100,
@@ -262,7 +264,6 @@ START_TEST(a_list_lasts_longer_when_the_controller_becomes_slow)
 	ck_assert_int_eq(verdict.role, _i ? ROLE_FOLLOWER : ROLE_UNKNOWN);
 	ck_assert(verdict.lacks_list == !_i);
 }
-END_TEST
 
 static void
 publish(bool is_withheld, bool was_believed)
@@ -322,7 +323,7 @@ interrupt(enum interruption interruption)
 	}
 }
 
-START_TEST(a_refused_leader_stays_until_it_is_interrupted)
+TEST_EACH(a_refused_leader_stays_until_it_is_interrupted, INTERRUPTIONS)
 {
 	struct listing listing = {.reply = {ROLE_LEADER, REASON_LEADER},
 	    .has_list = true,
@@ -343,9 +344,8 @@ START_TEST(a_refused_leader_stays_until_it_is_interrupted)
 	run_rounds_for(2 * LISTED_PACE_MS);
 	expect(ROLE_UNKNOWN, REASON_S9S_FAILED);
 }
-END_TEST
 
-START_TEST(a_new_check_takes_over_a_recent_belief)
+TEST_EACH(a_new_check_takes_over_a_recent_belief, 3)
 {
 	begin_without_roles();
 	publish(true, _i > 0);
@@ -353,38 +353,4 @@ START_TEST(a_new_check_takes_over_a_recent_belief)
 		test_clock_jump(ELECTION_MS);
 	run_round();
 	ck_assert_int_eq(verdict.role, _i == 1 ? ROLE_LEADER : ROLE_UNKNOWN);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("mode");
-	TCase *alone = tcase_create("alone"), *peers = tcase_create("peers");
-
-	tcase_add_checked_fixture(alone, begin_alone, end_probe);
-	tcase_add_test(alone, pool_is_named);
-	tcase_add_test(alone, without_a_pool_the_ping_gives_the_reason);
-	tcase_add_loop_test(
-	    alone, any_controller_that_responds_is_shown, 0, COUNT_OF(any));
-	tcase_add_unchecked_fixture(peers, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(peers, begin_with_peers, end_probe);
-	tcase_add_loop_test(
-	    peers, controllers_without_a_leader, 0, COUNT_OF(leaderless));
-	tcase_add_loop_test(
-	    peers, a_pool_is_what_all_nodes_agree_on, 0, COUNT_OF(evidence));
-	tcase_add_loop_test(
-	    peers, the_nodes_with_another_pool_id_are_named, 0, COUNT_OF(outsiders));
-	tcase_add_test(peers, a_sign_of_ha_is_not_forgotten_for_a_pool_id);
-	tcase_add_test(peers, no_pool_before_s9s_has_answered);
-	tcase_add_loop_test(
-	    peers, only_an_empty_list_confirms_a_pool, 0, COUNT_OF(lists));
-	tcase_add_loop_test(
-	    peers, a_list_lasts_longer_when_the_controller_becomes_slow, 0, 2);
-	tcase_add_loop_test(
-	    peers, a_refused_leader_stays_until_it_is_interrupted, 0, INTERRUPTIONS);
-	tcase_add_loop_test(peers, a_new_check_takes_over_a_recent_belief, 0, 3);
-	suite_add_tcase(suite, alone);
-	suite_add_tcase(suite, peers);
-	return suite;
 }

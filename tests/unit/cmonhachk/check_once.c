@@ -139,7 +139,12 @@ static const struct {
     {"leader", "\x16\x03\x01", "HTTP/1.1 400 ", "control", 0},
 };
 
-START_TEST(request_is_answered)
+TEST_CASE(serve)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST_EACH(request_is_answered, COUNT_OF(requests))
 {
 	int fd;
 
@@ -149,9 +154,8 @@ START_TEST(request_is_answered)
 	expect_response(fd, requests[_i].begins, requests[_i].has);
 	ck_assert_int_eq(cmon.pings, requests[_i].pings);
 }
-END_TEST
 
-START_TEST(large_request_is_read_to_its_end)
+TEST(large_request_is_read_to_its_end)
 {
 	struct text body = {0};
 	int fd = serve_connection();
@@ -162,9 +166,8 @@ START_TEST(large_request_is_read_to_its_end)
 	text_free(&body);
 	expect_response(fd, "HTTP/1.1 200 ", "leader");
 }
-END_TEST
 
-START_TEST(half_a_request_is_answered)
+TEST(half_a_request_is_answered)
 {
 	int fd = serve_connection();
 
@@ -173,9 +176,8 @@ START_TEST(half_a_request_is_answered)
 	expect_response(fd, "HTTP/1.1 400 ", "ended before it was complete");
 	ck_assert_int_eq(cmon.pings, 0);
 }
-END_TEST
 
-START_TEST(slow_request_times_out)
+TEST(slow_request_times_out)
 {
 	clock_ms_t begin = clock_now();
 	int fd;
@@ -187,9 +189,8 @@ START_TEST(slow_request_times_out)
 	ck_assert_int_ge(clock_now() - begin, SHORT_MS - 1);
 	ck_assert_int_eq(cmon.pings, 0);
 }
-END_TEST
 
-START_TEST(connection_without_a_request_gets_nothing)
+TEST(connection_without_a_request_gets_nothing)
 {
 	AUTO_CLOSE int fd = serve_connection();
 	AUTO(text) response = {0};
@@ -200,9 +201,8 @@ START_TEST(connection_without_a_request_gets_nothing)
 	ck_assert_int_eq(wait_for_exit(), 0);
 	ck_assert_int_eq(cmon.pings, 0);
 }
-END_TEST
 
-START_TEST(silent_controller_is_reported)
+TEST(silent_controller_is_reported)
 {
 	int fd;
 
@@ -212,10 +212,9 @@ START_TEST(silent_controller_is_reported)
 	send_text(fd, "GET / HTTP/1.0\r\n\r\n");
 	expect_response(fd, "HTTP/1.1 503 ", "\r\nX-Cmonha-Reason: time-out\r\n");
 }
-END_TEST
 
 /* The process knows no page from before, so it waits until the node had its time. */
-START_TEST(page_waits_for_a_silent_node)
+TEST(page_waits_for_a_silent_node)
 {
 	struct cluster *cluster = &config->cluster;
 	int fd, silent;
@@ -232,10 +231,9 @@ START_TEST(page_waits_for_a_silent_node)
 	expect_response(fd, "HTTP/1.1 200 ", "no answer in time");
 	close(silent);
 }
-END_TEST
 
 /* A socket pair has no address, so it is no client that is allowed. */
-START_TEST(client_that_is_not_allowed_is_refused)
+TEST(client_that_is_not_allowed_is_refused)
 {
 	int pair[2], fd;
 
@@ -245,7 +243,6 @@ START_TEST(client_that_is_not_allowed_is_refused)
 	expect_response(fd, "HTTP/1.1 403 Forbidden\r\n", "\"allow\"");
 	ck_assert_int_eq(cmon.pings, 0);
 }
-END_TEST
 
 /* Returns the exit status; the output is the caller's. */
 static int
@@ -286,7 +283,12 @@ static const struct {
     {"resting", 2, "cc1: unknown (unknown-status) by rpc in "},
 };
 
-START_TEST(role_is_printed)
+TEST_CASE(print)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST_EACH(role_is_printed, COUNT_OF(roles))
 {
 	struct text output = {0};
 
@@ -300,9 +302,8 @@ START_TEST(role_is_printed)
 	ck_assert_str_eq(strrchr(output.data, '\n'), "\n");
 	text_free(&output);
 }
-END_TEST
 
-START_TEST(everything_is_printed_as_json)
+TEST(everything_is_printed_as_json)
 {
 	static const char *const names[] = {"role", "reason", "explanation", "claim",
 	    "source", "age_ms", "since_ms", "node", "address", "checksum", "quorum",
@@ -332,10 +333,9 @@ START_TEST(everything_is_printed_as_json)
 	json_decref(root);
 	text_free(&output);
 }
-END_TEST
 
 /* A host name of any bytes is no valid JSON. */
-START_TEST(name_may_be_no_utf8)
+TEST(name_may_be_no_utf8)
 {
 	struct text output = {0};
 	json_t *root;
@@ -346,31 +346,4 @@ START_TEST(name_may_be_no_utf8)
 	ck_assert(json_is_null(json_object_get(root, "node")));
 	json_decref(root);
 	text_free(&output);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("once");
-	TCase *served = tcase_create("serve"), *printed = tcase_create("print");
-
-	tcase_add_checked_fixture(served, begin, end);
-	tcase_add_loop_test(
-	    served, request_is_answered, 0, sizeof(requests) / sizeof(requests[0]));
-	tcase_add_test(served, large_request_is_read_to_its_end);
-	tcase_add_test(served, half_a_request_is_answered);
-	tcase_add_test(served, slow_request_times_out);
-	tcase_add_test(served, connection_without_a_request_gets_nothing);
-	tcase_add_test(served, silent_controller_is_reported);
-	tcase_add_test(served, page_waits_for_a_silent_node);
-	tcase_add_test(served, client_that_is_not_allowed_is_refused);
-	suite_add_tcase(suite, served);
-	tcase_add_checked_fixture(printed, begin, end);
-	tcase_add_loop_test(
-	    printed, role_is_printed, 0, sizeof(roles) / sizeof(roles[0]));
-	tcase_add_test(printed, everything_is_printed_as_json);
-	tcase_add_test(printed, name_may_be_no_utf8);
-	suite_add_tcase(suite, printed);
-	return suite;
 }

@@ -66,7 +66,7 @@ parse(const char *const words[], struct options *options)
 	options_parse(argc, argv, options);
 }
 
-START_TEST(lines_are_parsed)
+TEST_EACH(lines_are_parsed, COUNT_OF(lines))
 {
 	struct options options;
 
@@ -85,9 +85,8 @@ START_TEST(lines_are_parsed)
 	else
 		ck_assert_str_eq(options.config.fault, "");
 }
-END_TEST
 
-START_TEST(faults_are_cut_not_overrun)
+TEST(faults_are_cut_not_overrun)
 {
 	static char word[4096];
 	const char *const words[WORDS_MAX] = {word};
@@ -99,7 +98,6 @@ START_TEST(faults_are_cut_not_overrun)
 	    strlen(options.config.fault), sizeof(options.config.fault) - 1);
 	ck_assert_ptr_nonnull(strstr(options.config.fault, "unexpected argument"));
 }
-END_TEST
 
 /* What a child prints for this option; it must exit with 0. */
 static void
@@ -130,7 +128,7 @@ read_output(const char *option, struct text *output)
 	ck_assert_int_eq(WEXITSTATUS(status), 0);
 }
 
-START_TEST(help_has_all_options)
+TEST(help_has_all_options)
 {
 	static const char *const options[] = {"--config FILE", "--node NAME",
 	    "--source rpc|s9s|auto", "--json", "--end-with-parent", "--help",
@@ -147,29 +145,12 @@ START_TEST(help_has_all_options)
 		ck_assert_msg(strlen(line) <= 80, "%s", line);
 	text_free(&output);
 }
-END_TEST
 
-START_TEST(version_is_printed)
+TEST(version_is_printed)
 {
 	struct text output = {0};
 
 	read_output("--version", &output);
 	ck_assert_str_eq(output.data, "cmonhachk " CMONHA_VERSION "\n");
 	text_free(&output);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("options");
-	TCase *cases = tcase_create("options");
-
-	tcase_add_loop_test(
-	    cases, lines_are_parsed, 0, sizeof(lines) / sizeof(lines[0]));
-	tcase_add_test(cases, faults_are_cut_not_overrun);
-	tcase_add_test(cases, help_has_all_options);
-	tcase_add_test(cases, version_is_printed);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -40,7 +40,12 @@ lists_leader(size_t peer, const char *name, const char *address, int age)
 	text_free(&ended->body.text);
 }
 
-START_TEST(a_majority_counts_until_its_older_list_expires)
+TEST_CASE(peer_lists)
+{
+	tcase_add_checked_fixture(tcase, begin, parsed_end);
+}
+
+TEST(a_majority_counts_until_its_older_list_expires)
 {
 	lists_leader(0, "other-name", "10.0.0.101", 1000);
 	ck_assert(peer_lists_date(&lists, &config, NOW) == NEVER);
@@ -48,36 +53,19 @@ START_TEST(a_majority_counts_until_its_older_list_expires)
 	ck_assert_int_eq(peer_lists_date(&lists, &config, NOW + 5999), NOW - 9000);
 	ck_assert(peer_lists_date(&lists, &config, NOW + 6000) == NEVER);
 }
-END_TEST
 
-START_TEST(a_list_with_another_leader_ends_it)
+TEST(a_list_with_another_leader_ends_it)
 {
 	lists_leader(0, "cc1", "10.0.0.101", 0);
 	lists_leader(1, "cc1", "10.0.0.101", 0);
 	lists_leader(1, "cc1", "10.0.0.102", 0);
 	ck_assert(peer_lists_date(&lists, &config, NOW) == NEVER);
 }
-END_TEST
 
-START_TEST(half_of_the_controllers_is_too_few)
+TEST(half_of_the_controllers_is_too_few)
 {
 	for (config.peer_count = 1; config.peer_count <= 3; config.peer_count += 2) {
 		lists_leader(config.peer_count - 1, "cc1", "10.0.0.101", 0);
 		ck_assert(peer_lists_date(&lists, &config, NOW) == NEVER);
 	}
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("peer_lists");
-	TCase *cases = tcase_create("peer_lists");
-
-	tcase_add_checked_fixture(cases, begin, parsed_end);
-	tcase_add_test(cases, a_majority_counts_until_its_older_list_expires);
-	tcase_add_test(cases, a_list_with_another_leader_ends_it);
-	tcase_add_test(cases, half_of_the_controllers_is_too_few);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -93,12 +93,11 @@ keep_more_files(void)
 	CHECK(files.rlim_cur == 3000);
 }
 
-START_TEST(limits_are_set)
+TEST(limits_are_set)
 {
 	run_in_child(limit);
 	run_in_child(keep_more_files);
 }
-END_TEST
 
 static void
 drop(void)
@@ -120,7 +119,7 @@ drop(void)
 	CHECK(setuid(0) < 0);
 }
 
-START_TEST(root_becomes_an_ordinary_user)
+TEST(root_becomes_an_ordinary_user)
 {
 	if (geteuid() != 0 || !getpwnam(ORDINARY)) {
 		printf(
@@ -130,7 +129,6 @@ START_TEST(root_becomes_an_ordinary_user)
 	}
 	run_in_child(drop);
 }
-END_TEST
 
 static void
 drop_to_missing(void)
@@ -142,11 +140,10 @@ drop_to_missing(void)
 }
 
 /* Not installed, only being tried; or started as an ordinary user. */
-START_TEST(without_the_user_nothing_changes)
+TEST(without_the_user_nothing_changes)
 {
 	run_in_child(drop_to_missing);
 }
-END_TEST
 
 static bool
 is_null_device(int fd)
@@ -183,14 +180,13 @@ detach(void)
 	CHECK(getcwd(directory, sizeof(directory)) && strcmp(directory, "/") == 0);
 }
 
-START_TEST(socket_is_detached)
+TEST(socket_is_detached)
 {
 	run_in_child(detach);
 }
-END_TEST
 
 /* The pipe's writing end is open as long as the process lives. */
-START_TEST(it_exits_with_its_parent)
+TEST(it_exits_with_its_parent)
 {
 	struct pollfd state = {.events = POLLIN};
 	int pipefd[2], status;
@@ -225,10 +221,9 @@ START_TEST(it_exits_with_its_parent)
 	ck_assert_int_eq(read(pipefd[0], &byte, 1), 0);
 	close(pipefd[0]);
 }
-END_TEST
 
 /* Its xinetd was killed between fork(2) and this. */
-START_TEST(it_exits_without_a_parent)
+TEST(it_exits_without_a_parent)
 {
 	struct pollfd state = {.events = POLLIN};
 	int pipefd[2], status;
@@ -262,21 +257,4 @@ START_TEST(it_exits_without_a_parent)
 		return;
 	}
 	ck_assert_int_eq(byte, 0);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("privileges");
-	TCase *cases = tcase_create("privileges");
-
-	tcase_add_test(cases, limits_are_set);
-	tcase_add_test(cases, root_becomes_an_ordinary_user);
-	tcase_add_test(cases, without_the_user_nothing_changes);
-	tcase_add_test(cases, socket_is_detached);
-	tcase_add_test(cases, it_exits_with_its_parent);
-	tcase_add_test(cases, it_exits_without_a_parent);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -66,7 +66,12 @@ static const struct {
     {GOOD, 0, REASON_MALFORMED},
 };
 
-START_TEST(replies_over_the_wire)
+TEST_CASE(alone)
+{
+	tcase_add_checked_fixture(tcase, begin_alone, end_probe);
+}
+
+TEST_EACH(replies_over_the_wire, COUNT_OF(wires))
 {
 	fake_cmon_reply(&own, wires[_i].answer);
 	own.padding = wires[_i].padding;
@@ -76,9 +81,8 @@ START_TEST(replies_over_the_wire)
 	/* libcurl must not have queried anything else. */
 	ck_assert_int_eq(own.pings, 1);
 }
-END_TEST
 
-START_TEST(silence_ends_at_the_deadline)
+TEST(silence_ends_at_the_deadline)
 {
 	int took;
 
@@ -92,9 +96,8 @@ START_TEST(silence_ends_at_the_deadline)
 	ck_assert_int_lt(run_round_for(REPLY_MS), REPLY_MS / 2);
 	expect(ROLE_LEADER, REASON_LEADER);
 }
-END_TEST
 
-START_TEST(a_slow_controller_keeps_its_role)
+TEST(a_slow_controller_keeps_its_role)
 {
 	clock_ms_t end = clock_now() + 3000;
 
@@ -107,10 +110,9 @@ START_TEST(a_slow_controller_keeps_its_role)
 	ck_assert_int_ge(verdict.reply_ms, 900);
 	ck_assert(verdict.is_unsettled);
 }
-END_TEST
 
 /* The rounds after the drop do not wait either: HAProxy needs eight of them. */
-START_TEST(a_hung_controller_is_dropped)
+TEST(a_hung_controller_is_dropped)
 {
 	clock_ms_t hung;
 
@@ -125,10 +127,9 @@ START_TEST(a_hung_controller_is_dropped)
 	ck_assert_int_ge(clock_now() - hung, 10000);
 	ck_assert_int_lt(run_round(), PROMPT_MS);
 }
-END_TEST
 
 /* The fake closes every connection. */
-START_TEST(a_controller_that_closes_is_spared)
+TEST(a_controller_that_closes_is_spared)
 {
 	clock_ms_t begin;
 	int pings;
@@ -144,18 +145,16 @@ START_TEST(a_controller_that_closes_is_spared)
 	    own.pings - pings, (clock_now() - begin) / CLOSING_PACE_MS + 1);
 	ck_assert_int_gt(own.pings, pings);
 }
-END_TEST
 
-START_TEST(slow_drip_ends_at_the_deadline)
+TEST(slow_drip_ends_at_the_deadline)
 {
 	own.bytes_at_once = 1;
 	ck_assert_int_lt(run_round_for(SHORT_MS), 2 * SHORT_MS);
 	expect(ROLE_UNKNOWN, REASON_TIME_OUT);
 }
-END_TEST
 
 /* Counted from the ping: no second one comes earlier than that. */
-START_TEST(verdicts_live_until_the_next_ping)
+TEST(verdicts_live_until_the_next_ping)
 {
 	clock_ms_t begin = clock_now();
 
@@ -165,20 +164,18 @@ START_TEST(verdicts_live_until_the_next_ping)
 	ck_assert_int_ge(verdict.expires, begin + VERDICT_LIFE_MS);
 	ck_assert_int_le(verdict.expires, clock_now() + VERDICT_LIFE_MS);
 }
-END_TEST
 
 /* A stall is not remembered: the next request begins a new round. */
-START_TEST(silence_is_not_used_again)
+TEST(silence_is_not_used_again)
 {
 	own.hangs = true;
 	run_round_for(SHORT_MS);
 	expect(ROLE_UNKNOWN, REASON_TIME_OUT);
 	ck_assert_int_le(verdict.expires, clock_now());
 }
-END_TEST
 
 /* More often than libcurl repeats a query of one handle. */
-START_TEST(connections_of_before_a_restart_do_no_harm)
+TEST(connections_of_before_a_restart_do_no_harm)
 {
 	own.restarts = true;
 	fake_cmon_reply(&own,
@@ -189,17 +186,15 @@ START_TEST(connections_of_before_a_restart_do_no_harm)
 		expect(ROLE_LEADER, REASON_LEADER);
 	}
 }
-END_TEST
 
-START_TEST(refusal_is_reported_at_once)
+TEST(refusal_is_reported_at_once)
 {
 	fake_cmon_stop(&own);
 	ck_assert_int_lt(run_round(), 300);
 	expect(ROLE_UNKNOWN, REASON_REFUSED);
 }
-END_TEST
 
-START_TEST(next_endpoint_is_for_refusal_alone)
+TEST(next_endpoint_is_for_refusal_alone)
 {
 	struct fake_cmon plain;
 
@@ -220,17 +215,15 @@ START_TEST(next_endpoint_is_for_refusal_alone)
 	ck_assert(verdict.on_loopback);
 	fake_cmon_stop(&plain);
 }
-END_TEST
 
-START_TEST(tls_is_not_spoken_to_plain_http)
+TEST(tls_is_not_spoken_to_plain_http)
 {
 	config->own[0].tls = true;
 	run_round();
 	expect(ROLE_UNKNOWN, REASON_TLS_FAILURE);
 }
-END_TEST
 
-START_TEST(web_interface_must_listen)
+TEST(web_interface_must_listen)
 {
 	struct forward_list *forwards = &config->cluster.forwards;
 	int port = 0;
@@ -250,35 +243,12 @@ START_TEST(web_interface_must_listen)
 	run_round();
 	expect(ROLE_FOLLOWER, REASON_FOLLOWER);
 }
-END_TEST
-
-static void
-begin_in_own_network(void)
-{
-	in_own_network = own_network_enter_with_peer();
-	begin_alone();
-}
-
-/* Of an address that nobody has, a connection just takes its time. */
-START_TEST(ports_of_web_interface_share_one_deadline)
-{
-	struct forward_list *forwards = &config->cluster.forwards;
-
-	if (!in_own_network)
-		return;
-	ck_assert_ptr_null(address_parse("10.9.0.77", &config->address));
-	while (forwards->count < FORWARDS_MAX)
-		forwards->at[forwards->count++].port = 80;
-	ck_assert_int_lt(run_round(), 2 * UI_CONNECT_MS);
-	expect(ROLE_UNKNOWN, REASON_UI_DOWN);
-}
-END_TEST
 
 /*
  * The port's requests aside (check_ui), which this probe does not have: a connection
  * for each round would fill the log of a web interface that speaks TLS.
  */
-START_TEST(web_interface_is_not_connected_to)
+TEST(web_interface_is_not_connected_to)
 {
 	struct forward_list *forwards = &config->cluster.forwards;
 	struct pollfd connection = {.events = POLLIN};
@@ -293,10 +263,9 @@ START_TEST(web_interface_is_not_connected_to)
 	run_round();
 	expect(ROLE_UNKNOWN, REASON_UI_DOWN);
 }
-END_TEST
 
 /* A user with an account on the node, while the controller or the UI is down. */
-START_TEST(foreign_listeners_are_not_believed)
+TEST(foreign_listeners_are_not_believed)
 {
 	struct forward_list *forwards = &config->cluster.forwards;
 	struct fake_cmon ui;
@@ -316,7 +285,6 @@ START_TEST(foreign_listeners_are_not_believed)
 	expect(ROLE_LEADER, REASON_LEADER);
 	fake_cmon_stop(&ui);
 }
-END_TEST
 
 static void
 serve_ui_as(uid_t user)
@@ -336,7 +304,7 @@ serve_ui_as(uid_t user)
 		poll(NULL, 0, 1);
 }
 
-START_TEST(foreign_web_interface_gets_no_users)
+TEST(foreign_web_interface_gets_no_users)
 {
 	struct forward_list *forwards = &config->cluster.forwards;
 	int port = 0;
@@ -361,9 +329,58 @@ START_TEST(foreign_web_interface_gets_no_users)
 	run_round();
 	expect(ROLE_LEADER, REASON_LEADER);
 }
-END_TEST
 
-START_TEST(only_a_leader_is_shown_otherwise)
+TEST(nothing_is_queried_without_a_configuration)
+{
+	config->unusable = REASON_NOT_CONFIGURED;
+	snprintf(config->explanation, sizeof(config->explanation), "%0500d", 0);
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_NOT_CONFIGURED);
+	ck_assert_int_eq(own.pings, 0);
+	ck_assert_int_eq(verdict.expires - verdict.at, VERDICT_LIFE_MS);
+}
+
+TEST(the_role_in_a_ping_does_not_count_with_source_s9s)
+{
+	config->cluster.source = SOURCE_S9S;
+	setenv("PATH", "/nonexistent", 1);
+	run_round();
+	expect(ROLE_UNKNOWN, REASON_S9S_FAILED);
+	ck_assert_str_eq(verdict.detail, "it is not installed");
+}
+
+static void
+begin_in_own_network(void)
+{
+	in_own_network = own_network_enter_with_peer();
+	begin_alone();
+}
+
+TEST_CASE(unreachable)
+{
+	tcase_add_checked_fixture(tcase, begin_in_own_network, end_probe);
+}
+
+/* Of an address that nobody has, a connection just takes its time. */
+TEST(ports_of_web_interface_share_one_deadline)
+{
+	struct forward_list *forwards = &config->cluster.forwards;
+
+	if (!in_own_network)
+		return;
+	ck_assert_ptr_null(address_parse("10.9.0.77", &config->address));
+	while (forwards->count < FORWARDS_MAX)
+		forwards->at[forwards->count++].port = 80;
+	ck_assert_int_lt(run_round(), 2 * UI_CONNECT_MS);
+	expect(ROLE_UNKNOWN, REASON_UI_DOWN);
+}
+
+TEST_CASE(peers)
+{
+	tcase_add_checked_fixture(tcase, begin_with_peers, end_probe);
+}
+
+TEST(only_a_leader_is_shown_otherwise)
 {
 	run_round();
 	ck_assert(verdict.shown);
@@ -383,39 +400,16 @@ START_TEST(only_a_leader_is_shown_otherwise)
 	expect(ROLE_UNKNOWN, REASON_NO_QUORUM);
 	ck_assert(verdict.shown);
 }
-END_TEST
 
-START_TEST(nothing_is_queried_without_a_configuration)
-{
-	config->unusable = REASON_NOT_CONFIGURED;
-	snprintf(config->explanation, sizeof(config->explanation), "%0500d", 0);
-	run_round();
-	expect(ROLE_UNKNOWN, REASON_NOT_CONFIGURED);
-	ck_assert_int_eq(own.pings, 0);
-	ck_assert_int_eq(verdict.expires - verdict.at, VERDICT_LIFE_MS);
-}
-END_TEST
-
-START_TEST(the_role_in_a_ping_does_not_count_with_source_s9s)
-{
-	config->cluster.source = SOURCE_S9S;
-	setenv("PATH", "/nonexistent", 1);
-	run_round();
-	expect(ROLE_UNKNOWN, REASON_S9S_FAILED);
-	ck_assert_str_eq(verdict.detail, "it is not installed");
-}
-END_TEST
-
-START_TEST(follower_queries_no_peer)
+TEST(follower_queries_no_peer)
 {
 	fake_cmon_reply_status(&own, "CmonControllerFollower");
 	run_round();
 	expect(ROLE_FOLLOWER, REASON_FOLLOWER);
 	ck_assert_int_eq(others[0].pings + others[1].pings, 0);
 }
-END_TEST
 
-START_TEST(leader_has_its_majority)
+TEST(leader_has_its_majority)
 {
 	run_round();
 	expect(ROLE_LEADER, REASON_LEADER);
@@ -438,10 +432,9 @@ START_TEST(leader_has_its_majority)
 	run_round();
 	expect(ROLE_LEADER, REASON_LEADER);
 }
-END_TEST
 
 /* But whoever said leader is, in each round. */
-START_TEST(followers_are_not_queried_in_each_round)
+TEST(followers_are_not_queried_in_each_round)
 {
 	run_round();
 	run_round();
@@ -458,10 +451,9 @@ START_TEST(followers_are_not_queried_in_each_round)
 		ck_assert_int_le(others[0].pings, pings + 2);
 	}
 }
-END_TEST
 
 /* In both orders of their replies. */
-START_TEST(two_leaders_are_none)
+TEST_EACH(two_leaders_are_none, 2)
 {
 	(_i ? &own : &others[1])->delay = PEER_GRACE_MS / 5;
 	run_round();
@@ -477,10 +469,9 @@ START_TEST(two_leaders_are_none)
 	run_round();
 	expect(ROLE_LEADER, REASON_LEADER);
 }
-END_TEST
 
 /* It answers only after the grace, so its claims count from round to round. */
-START_TEST(slow_second_leader_is_seen)
+TEST(slow_second_leader_is_seen)
 {
 	fake_cmon_reply_status(&others[1], "CmonControllerLeader");
 	others[1].delay = 200;
@@ -492,9 +483,8 @@ START_TEST(slow_second_leader_is_seen)
 	run_next_round();
 	expect(ROLE_UNKNOWN, REASON_TWO_LEADERS);
 }
-END_TEST
 
-START_TEST(any_reply_of_a_cmon_counts)
+TEST(any_reply_of_a_cmon_counts)
 {
 	fake_cmon_reply(&others[0], "HTTP/1.1 500 No\r\n\r\n");
 	fake_cmon_reply(&others[1], "HTTP/1.1 200 OK\r\n\r\n{}");
@@ -504,10 +494,9 @@ START_TEST(any_reply_of_a_cmon_counts)
 	run_round();
 	expect(ROLE_LEADER, REASON_LEADER);
 }
-END_TEST
 
 /* For longer than TCP's keepalive takes to show that their hosts are there. */
-START_TEST(slow_peers_keep_the_majority)
+TEST(slow_peers_keep_the_majority)
 {
 	clock_ms_t end = clock_now() + 3 * PEER_MEMORY_MS;
 
@@ -518,9 +507,8 @@ START_TEST(slow_peers_keep_the_majority)
 		expect(ROLE_LEADER, REASON_LEADER);
 	}
 }
-END_TEST
 
-START_TEST(a_newer_claim_ends_that_of_a_slow_controller)
+TEST(a_newer_claim_ends_that_of_a_slow_controller)
 {
 	run_round();
 	own.hangs = true;
@@ -530,10 +518,9 @@ START_TEST(a_newer_claim_ends_that_of_a_slow_controller)
 	expect(ROLE_UNKNOWN, REASON_SUPERSEDED);
 	ck_assert_str_eq(verdict.detail, "peer0, 127.0.0.1");
 }
-END_TEST
 
 /* At the start nothing is remembered: they have all of the round to answer. */
-START_TEST(first_round_waits_for_a_majority)
+TEST(first_round_waits_for_a_majority)
 {
 	int took;
 
@@ -545,10 +532,9 @@ START_TEST(first_round_waits_for_a_majority)
 	/* Then it has its majority, and does not wait for the silent one. */
 	ck_assert_int_lt(took, ROUND_MS);
 }
-END_TEST
 
 /* Before that it waits for its own controller's word: most nodes are followers. */
-START_TEST(leader_queries_all_at_once)
+TEST(leader_queries_all_at_once)
 {
 	own.delay = SHORT_MS / 4;
 	fake_cmon_reply_status(&own, "CmonControllerFollower");
@@ -563,60 +549,10 @@ START_TEST(leader_queries_all_at_once)
 	run_round_for(SHORT_MS);
 	ck_assert_int_eq(others[0].pings, 2);
 }
-END_TEST
 
-START_TEST(stopping_aborts_a_round)
+TEST(stopping_aborts_a_round)
 {
 	probe_stop(probe);
 	own.hangs = true;
 	ck_assert(!probe_round(probe, clock_now() + 60000, &verdict));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("probe");
-	TCase *alone = tcase_create("alone"), *peers = tcase_create("peers");
-	TCase *unreachable = tcase_create("unreachable");
-
-	tcase_add_checked_fixture(alone, begin_alone, end_probe);
-	tcase_add_loop_test(
-	    alone, replies_over_the_wire, 0, sizeof(wires) / sizeof(wires[0]));
-	tcase_add_test(alone, silence_ends_at_the_deadline);
-	tcase_add_test(alone, slow_drip_ends_at_the_deadline);
-	tcase_add_test(alone, verdicts_live_until_the_next_ping);
-	tcase_add_test(alone, a_slow_controller_keeps_its_role);
-	tcase_add_test(alone, a_hung_controller_is_dropped);
-	tcase_add_test(alone, a_controller_that_closes_is_spared);
-	tcase_add_test(alone, silence_is_not_used_again);
-	tcase_add_test(alone, connections_of_before_a_restart_do_no_harm);
-	tcase_add_test(alone, refusal_is_reported_at_once);
-	tcase_add_test(alone, next_endpoint_is_for_refusal_alone);
-	tcase_add_test(alone, tls_is_not_spoken_to_plain_http);
-	tcase_add_test(alone, web_interface_must_listen);
-	tcase_add_test(alone, web_interface_is_not_connected_to);
-	tcase_add_test(alone, foreign_listeners_are_not_believed);
-	tcase_add_test(alone, foreign_web_interface_gets_no_users);
-	tcase_add_test(alone, nothing_is_queried_without_a_configuration);
-	tcase_add_test(alone, the_role_in_a_ping_does_not_count_with_source_s9s);
-	suite_add_tcase(suite, alone);
-	tcase_add_checked_fixture(unreachable, begin_in_own_network, end_probe);
-	tcase_add_test(unreachable, ports_of_web_interface_share_one_deadline);
-	suite_add_tcase(suite, unreachable);
-	tcase_add_checked_fixture(peers, begin_with_peers, end_probe);
-	tcase_add_test(peers, follower_queries_no_peer);
-	tcase_add_test(peers, leader_has_its_majority);
-	tcase_add_test(peers, only_a_leader_is_shown_otherwise);
-	tcase_add_loop_test(peers, two_leaders_are_none, 0, 2);
-	tcase_add_test(peers, followers_are_not_queried_in_each_round);
-	tcase_add_test(peers, slow_second_leader_is_seen);
-	tcase_add_test(peers, any_reply_of_a_cmon_counts);
-	tcase_add_test(peers, slow_peers_keep_the_majority);
-	tcase_add_test(peers, a_newer_claim_ends_that_of_a_slow_controller);
-	tcase_add_test(peers, first_round_waits_for_a_majority);
-	tcase_add_test(peers, leader_queries_all_at_once);
-	tcase_add_test(peers, stopping_aborts_a_round);
-	suite_add_tcase(suite, peers);
-	return suite;
 }

@@ -17,9 +17,14 @@ begin(void)
 	config->cluster.deadline = PATIENCE;
 }
 
+TEST_CASE(probe_thread)
+{
+	tcase_add_checked_fixture(tcase, begin, end_controllers);
+}
+
 /* A client that finds the old verdict expired just then must not begin a second round.
  */
-START_TEST(unread_verdict_is_read_first)
+TEST(unread_verdict_is_read_first)
 {
 	eventfd_t times;
 	int ready = eventfd(0, EFD_CLOEXEC);
@@ -41,10 +46,9 @@ START_TEST(unread_verdict_is_read_first)
 	probe_thread_stop(probe_thread);
 	close(ready);
 }
-END_TEST
 
 /* Each begins when the verdict before has expired, and only news are reported. */
-START_TEST(rounds_repeat)
+TEST(rounds_repeat)
 {
 	int ready = eventfd(0, EFD_CLOEXEC);
 	struct probe_thread *probe_thread = probe_thread_start(config, ready);
@@ -74,10 +78,9 @@ START_TEST(rounds_repeat)
 	probe_thread_stop(probe_thread);
 	close(ready);
 }
-END_TEST
 
 /* However many requests there are while a round runs, it is one round. */
-START_TEST(requests_share_a_round)
+TEST(requests_share_a_round)
 {
 	int ready = eventfd(0, EFD_CLOEXEC);
 	struct probe_thread *probe_thread = probe_thread_start(config, ready);
@@ -93,10 +96,9 @@ START_TEST(requests_share_a_round)
 	probe_thread_stop(probe_thread);
 	close(ready);
 }
-END_TEST
 
 /* Its deadline is far away, and its controller never replies. */
-START_TEST(stopping_aborts_a_round)
+TEST(stopping_aborts_a_round)
 {
 	int ready = eventfd(0, EFD_CLOEXEC);
 	struct probe_thread *probe_thread;
@@ -114,20 +116,4 @@ START_TEST(stopping_aborts_a_round)
 	ck_assert_int_lt(clock_now() - begin, 2 * PATIENCE);
 	ck_assert_int_eq(poll(&state, 1, 0), 0);
 	close(ready);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("probe_thread");
-	TCase *cases = tcase_create("probe_thread");
-
-	tcase_add_checked_fixture(cases, begin, end_controllers);
-	tcase_add_test(cases, unread_verdict_is_read_first);
-	tcase_add_test(cases, rounds_repeat);
-	tcase_add_test(cases, requests_share_a_round);
-	tcase_add_test(cases, stopping_aborts_a_round);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

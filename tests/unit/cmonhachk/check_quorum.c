@@ -211,7 +211,7 @@ judge_case(const struct row *row, clock_ms_t now)
 	return quorum_judge(&input, now);
 }
 
-START_TEST(leaders_are_judged)
+TEST_EACH(leaders_are_judged, COUNT_OF(cases))
 {
 	const struct row *row = &cases[_i];
 	struct quorum_result result = judge_case(row, row->now);
@@ -224,10 +224,9 @@ START_TEST(leaders_are_judged)
 		ck_assert_msg(
 		    moment == row->moment, "%s: %lld", row->what, (long long)moment);
 }
-END_TEST
 
 /* A caller that follows `judge_at` must not wait for ever, nor in vain. */
-START_TEST(waiting_ends)
+TEST(waiting_ends)
 {
 	FOR_EACH_OF (row, cases) {
 		clock_ms_t now = row->now;
@@ -241,10 +240,9 @@ START_TEST(waiting_ends)
 		}
 	}
 }
-END_TEST
 
 /* Between two moments given by `judge_at` the result does not change. */
-START_TEST(time_alone_changes_nothing_unannounced)
+TEST(time_alone_changes_nothing_unannounced)
 {
 	FOR_EACH_OF (row, cases) {
 		struct quorum_result announced = judge_case(row, row->now);
@@ -261,9 +259,8 @@ START_TEST(time_alone_changes_nothing_unannounced)
 		}
 	}
 }
-END_TEST
 
-START_TEST(leader_expires_with_its_majority)
+TEST(leader_expires_with_its_majority)
 {
 	FOR_EACH_OF (row, cases) {
 		struct quorum_result result = judge_case(row, row->now);
@@ -276,9 +273,8 @@ START_TEST(leader_expires_with_its_majority)
 		ck_assert(judge_case(row, result.expires).reachable < result.needed);
 	}
 }
-END_TEST
 
-START_TEST(counts_are_reported)
+TEST(counts_are_reported)
 {
 	const struct row row = {
 	    .count = 3, .peers = {{FOLLOWS(0, 1)}, {REFUSED}, {CLAIMS(0, 1)}}};
@@ -287,20 +283,4 @@ START_TEST(counts_are_reported)
 	ck_assert_uint_eq(result.reachable, 2);
 	ck_assert_uint_eq(result.needed, 2);
 	ck_assert_uint_eq(result.other_leader, 2);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("quorum");
-	TCase *test = tcase_create("quorum");
-
-	tcase_add_loop_test(test, leaders_are_judged, 0, COUNT_OF(cases));
-	tcase_add_test(test, waiting_ends);
-	tcase_add_test(test, time_alone_changes_nothing_unannounced);
-	tcase_add_test(test, leader_expires_with_its_majority);
-	tcase_add_test(test, counts_are_reported);
-	suite_add_tcase(suite, test);
-	return suite;
 }

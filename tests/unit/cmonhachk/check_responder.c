@@ -50,7 +50,12 @@ expect(const char *path, bool late, const char *begins, const char *has)
 	free(bytes);
 }
 
-START_TEST(late_is_unknown)
+TEST_CASE(responder)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(late_is_unknown)
 {
 	static const char *const paths[] = {"/", "/leader", "/health", "/ui"};
 
@@ -65,17 +70,4 @@ START_TEST(late_is_unknown)
 	expect("/status", true, "HTTP/1.1 200 ", "\"accepts\": null");
 	/* Counters never go back. */
 	expect("/status", true, "HTTP/1.1 200 ", "\"rounds\": 77");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("responder");
-	TCase *cases = tcase_create("responder");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, late_is_unknown);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -86,7 +86,12 @@ finish_new_round(void)
 	}
 }
 
-START_TEST(contract_is_kept)
+TEST_CASE(requests)
+{
+	tcase_add_checked_fixture(tcase, served_begin, served_end);
+}
+
+TEST(contract_is_kept)
 {
 	const char *status = "";
 
@@ -100,9 +105,8 @@ START_TEST(contract_is_kept)
 		    contract[i].has);
 	}
 }
-END_TEST
 
-START_TEST(answers_are_exact)
+TEST(answers_are_exact)
 {
 	char *answer = served_query("GET / HTTP/1.0\r\n\r\n");
 	char *head = served_query("HEAD / HTTP/1.0\r\n\r\n");
@@ -125,9 +129,8 @@ START_TEST(answers_are_exact)
 	served_expect(served_query("HEAD /x HTTP/1.0\r\n\r\n"), "HTTP/1.1 404 ",
 	    "\r\nContent-Length: 224\r\n");
 }
-END_TEST
 
-START_TEST(length_is_that_of_the_body)
+TEST(length_is_that_of_the_body)
 {
 	static const char *const requests[] = {"GET / HTTP/1.0\r\n\r\n",
 	    "GET /status HTTP/1.0\r\n\r\n", "GET /x HTTP/1.0\r\n\r\n",
@@ -143,9 +146,8 @@ START_TEST(length_is_that_of_the_body)
 		free(answer);
 	}
 }
-END_TEST
 
-START_TEST(request_may_come_in_pieces)
+TEST(request_may_come_in_pieces)
 {
 	const char *request = "GET /leader HTTP/1.0\r\nHost: cc1\r\n\r\n";
 	int fd = served_connect();
@@ -159,9 +161,8 @@ START_TEST(request_may_come_in_pieces)
 	}
 	served_expect(served_receive(fd), "HTTP/1.1 200 ", "leader");
 }
-END_TEST
 
-START_TEST(half_a_request_is_answered)
+TEST(half_a_request_is_answered)
 {
 	clock_ms_t begin;
 	int fd = served_connect();
@@ -179,9 +180,8 @@ START_TEST(half_a_request_is_answered)
 	ck_assert_int_ge(clock_now() - begin, SERVED_SHORT_MS - 1);
 	ck_assert_int_eq(served.cmon.pings, 0);
 }
-END_TEST
 
-START_TEST(client_may_shut_down_first)
+TEST(client_may_shut_down_first)
 {
 	int fd = served_connect();
 
@@ -190,7 +190,6 @@ START_TEST(client_may_shut_down_first)
 	shutdown(fd, SHUT_WR);
 	served_expect(served_receive(fd), "HTTP/1.1 200 ", "leader");
 }
-END_TEST
 
 static void
 send_much(int fd, const char *head, size_t length)
@@ -204,7 +203,7 @@ send_much(int fd, const char *head, size_t length)
 	text_free(&request);
 }
 
-START_TEST(large_requests_are_read_to_their_end)
+TEST(large_requests_are_read_to_their_end)
 {
 	int fd = served_connect();
 
@@ -220,27 +219,24 @@ START_TEST(large_requests_are_read_to_their_end)
 	send_much(fd, "GET / HTTP/1.1\r\nCookie: ", 1048576);
 	served_expect(served_receive(fd), "HTTP/1.1 400 ", "8 KiB");
 }
-END_TEST
 
-START_TEST(long_request_line_is_rejected)
+TEST(long_request_line_is_rejected)
 {
 	int fd = served_connect();
 
 	send_much(fd, "GET /?", 1024);
 	served_expect(served_receive(fd), "HTTP/1.1 414 URI Too Long\r\n", "512 bytes");
 }
-END_TEST
 
-START_TEST(bytes_after_the_request_are_no_harm)
+TEST(bytes_after_the_request_are_no_harm)
 {
 	int fd = served_connect();
 
 	send_much(fd, "GET / HTTP/1.1\r\n\r\n", 256 * 1024);
 	served_expect(served_receive(fd), "HTTP/1.1 200 ", "leader");
 }
-END_TEST
 
-START_TEST(silent_controller_is_reported_within_the_deadline)
+TEST(silent_controller_is_reported_within_the_deadline)
 {
 	clock_ms_t begin;
 
@@ -252,10 +248,9 @@ START_TEST(silent_controller_is_reported_within_the_deadline)
 	ck_assert_int_ge(clock_now() - begin, SERVED_SHORT_MS - 100);
 	ck_assert_int_lt(clock_now() - begin, SERVED_SHORT_MS + 100);
 }
-END_TEST
 
 /* It is so late that the round ends after its own deadline: it does not wait. */
-START_TEST(late_client_gets_its_response_too)
+TEST(late_client_gets_its_response_too)
 {
 	enum { DEADLINE = 3000 };
 	char *answer;
@@ -271,9 +266,8 @@ START_TEST(late_client_gets_its_response_too)
 	ck_assert_ptr_nonnull(strstr(answer, "\"rounds\": 0,"));
 	served_expect(answer, "HTTP/1.1 200 ", "\"reason\": \"time-out\"");
 }
-END_TEST
 
-START_TEST(connection_without_a_request_gets_nothing)
+TEST(connection_without_a_request_gets_nothing)
 {
 	int fd = served_connect();
 	char *answer;
@@ -283,9 +277,15 @@ START_TEST(connection_without_a_request_gets_nothing)
 	ck_assert_str_eq(answer, "");
 	free(answer);
 }
-END_TEST
 
-START_TEST(clients_share_one_round)
+TEST_CASE(resident)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+	tcase_add_checked_fixture(tcase, served_begin, served_end);
+}
+
+TEST(clients_share_one_round)
 {
 	clock_ms_t begin = clock_now();
 	int fds[50];
@@ -301,10 +301,9 @@ START_TEST(clients_share_one_round)
 	 */
 	ck_assert_int_le(served.cmon.pings, 2 + (clock_now() - begin) / MANUAL_AGE_MS);
 }
-END_TEST
 
 /* None is reset, and none is older than it may be: then there is a new ping. */
-START_TEST(a_thousand_answers_no_reset)
+TEST(a_thousand_answers_no_reset)
 {
 	clock_ms_t begin = clock_now(), seen = INT64_MAX;
 
@@ -323,10 +322,9 @@ START_TEST(a_thousand_answers_no_reset)
 	}
 	ck_assert_int_le(served.cmon.pings, (clock_now() - begin) / MANUAL_AGE_MS + 1);
 }
-END_TEST
 
 /* Only a request that comes soon after the change may get the old answer. */
-START_TEST(answers_are_fresh)
+TEST(answers_are_fresh)
 {
 	clock_ms_t changed, start;
 	bool fresh;
@@ -347,7 +345,6 @@ START_TEST(answers_are_fresh)
 	} while (!fresh);
 	ck_assert_int_eq(served.cmon.pings, 2);
 }
-END_TEST
 
 /* Sends the request and waits until the server has seen it in a round of its own. */
 static int
@@ -373,7 +370,7 @@ has_response(int fd)
 }
 
 /* Though nobody else asks, the controller is queried, and the change is the answer. */
-START_TEST(changes_are_awaited)
+TEST(changes_are_awaited)
 {
 	int fd = begin_to_wait("GET /follower/wait HTTP/1.0\r\n\r\n");
 	clock_ms_t changed;
@@ -391,10 +388,9 @@ START_TEST(changes_are_awaited)
 	fake_cmon_reply_status(&served.cmon, "CmonControllerLeader");
 	served_expect(served_receive(fd), "HTTP/1.1 200 ", "Role: leader\r\n");
 }
-END_TEST
 
 /* Not for ever, and not when the server exits; and queries end with the last client. */
-START_TEST(wait_ends_without_a_change)
+TEST(wait_ends_without_a_change)
 {
 	clock_ms_t begin = clock_now();
 	int fd = begin_to_wait("GET /follower/wait HTTP/1.0\r\n\r\n"), pings;
@@ -410,13 +406,12 @@ START_TEST(wait_ends_without_a_change)
 	ck_assert_int_lt(clock_now() - begin, 1000);
 	served_expect(served_receive(fd), "HTTP/1.1 503 ", "Role: leader\r\n");
 }
-END_TEST
 
 #define HAPROXY_SAYS(state)                                                            \
 	" HTTP/1.0\r\nX-Haproxy-Server-State: " state "; name=ui/cc1\r\n\r\n"
 
 /* HAProxy, which has the node down, wants to know as soon as that is wrong. */
-START_TEST(check_of_a_node_that_is_down_awaits_the_leader)
+TEST(check_of_a_node_that_is_down_awaits_the_leader)
 {
 	static const char *const checks[] = {
 	    "GET /leader", "HEAD /leader", "OPTIONS /leader", "GET /leader?ui"};
@@ -437,10 +432,9 @@ START_TEST(check_of_a_node_that_is_down_awaits_the_leader)
 		free(request);
 	}
 }
-END_TEST
 
 /* Its own deadline ends the wait, and other checks do not wait. */
-START_TEST(check_is_held_no_longer_than_it_may_last)
+TEST(check_is_held_no_longer_than_it_may_last)
 {
 	static const char *const others[] = {"GET /leader HTTP/1.0\r\n\r\n",
 	    "GET /leader" HAPROXY_SAYS("UP"), "GET /leader" HAPROXY_SAYS("UP 1/12"),
@@ -459,7 +453,6 @@ START_TEST(check_is_held_no_longer_than_it_may_last)
 	/* HAProxy waits so much longer. */
 	ck_assert_int_lt(clock_now() - begin, SERVED_SHORT_MS + 200);
 }
-END_TEST
 
 /* Ends the server, whose log names the client once, however often it was refused. */
 static void
@@ -480,7 +473,7 @@ expect_one_refusal_in_log(const char *client)
 }
 
 /* Needs an address besides the loopback; the rule itself is in check_access.c. */
-START_TEST(strangers_are_turned_away)
+TEST(strangers_are_turned_away)
 {
 	char own[ADDRESS_TEXT_MAX];
 	int fds[2 * FORBIDDEN_MAX];
@@ -510,10 +503,9 @@ START_TEST(strangers_are_turned_away)
 	    served_query("GET / HTTP/1.0\r\n\r\n"), "HTTP/1.1 200 ", "leader");
 	expect_one_refusal_in_log(own);
 }
-END_TEST
 
 /* More than the list holds, all silent: the oldest of them are closed for new ones. */
-START_TEST(silent_clients_delay_nobody_else)
+TEST(silent_clients_delay_nobody_else)
 {
 	enum { SILENT = CONNECTIONS_MAX + 200 };
 	static int fds[SILENT];
@@ -547,7 +539,6 @@ START_TEST(silent_clients_delay_nobody_else)
 	for (int i = 0; i < SILENT; i++)
 		close(fds[i]);
 }
-END_TEST
 
 /* Starts the server so that it has places for half as many clients. */
 static void
@@ -565,7 +556,7 @@ restart_with_descriptors(rlim_t count)
 }
 
 /* Silent clients do first, then those that await a change, the oldest of them. */
-START_TEST(who_has_least_to_lose_makes_room)
+TEST(who_has_least_to_lose_makes_room)
 {
 	enum { PLACES = 32 };
 	AUTO_FREE char *dropped = NULL;
@@ -599,10 +590,9 @@ START_TEST(who_has_least_to_lose_makes_room)
 		    served_receive(held[i]), "HTTP/1.1 200 ", "Role: follower\r\n");
 	close(silent);
 }
-END_TEST
 
 /* What its socket does not accept at once follows when the client reads. */
-START_TEST(slow_reader_gets_all)
+TEST(slow_reader_gets_all)
 {
 	struct address local;
 	struct sockaddr_storage at;
@@ -622,10 +612,9 @@ START_TEST(slow_reader_gets_all)
 	    strlen(strstr(response, "\r\n\r\n") + 4));
 	served_expect(response, "HTTP/1.1 200 ", "</html>");
 }
-END_TEST
 
 /* For a listening socket the kernel reports here how many may wait to be accepted. */
-START_TEST(many_may_wait)
+TEST(many_may_wait)
 {
 	struct tcp_info info;
 	socklen_t length = sizeof(info);
@@ -636,10 +625,9 @@ START_TEST(many_may_wait)
 	    getsockopt(served.listener, IPPROTO_TCP, TCP_INFO, &info, &length), 0);
 	ck_assert_uint_ge(info.tcpi_sacked, CONNECTIONS_MAX);
 }
-END_TEST
 
 /* The deadline is so long that the exit can wait for no client's. */
-START_TEST(terminated_it_answers_and_exits)
+TEST(terminated_it_answers_and_exits)
 {
 	int waiting = served_connect(), queued;
 
@@ -658,9 +646,8 @@ START_TEST(terminated_it_answers_and_exits)
 	served_expect(served_receive(queued), "HTTP/1.1 200 ", "leader");
 	ck_assert_int_eq(served_terminate(0), 0);
 }
-END_TEST
 
-START_TEST(idle_it_exits_at_once)
+TEST(idle_it_exits_at_once)
 {
 	int silent;
 
@@ -675,10 +662,9 @@ START_TEST(idle_it_exits_at_once)
 	ck_assert_int_eq(served_terminate(SIGINT), 0);
 	close(silent);
 }
-END_TEST
 
 /* The request that finds it outdated is answered by the next process. */
-START_TEST(changed_configuration_makes_it_exit)
+TEST(changed_configuration_makes_it_exit)
 {
 	int fd;
 
@@ -703,10 +689,9 @@ START_TEST(changed_configuration_makes_it_exit)
 	ck_assert_int_eq(served_terminate(0), 0);
 	close(fd);
 }
-END_TEST
 
 /* One line per change of state, none per answer. */
-START_TEST(only_changes_are_logged)
+TEST(only_changes_are_logged)
 {
 	struct text log = {0};
 	char *line, *rest, end = 0;
@@ -738,48 +723,4 @@ START_TEST(only_changes_are_logged)
 	ck_assert_str_eq(strtok_r(NULL, "\n", &rest), "exiting on SIGTERM");
 	ck_assert_ptr_null(strtok_r(NULL, "\n", &rest));
 	text_free(&log);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("server");
-	TCase *cases = tcase_create("requests"), *resident = tcase_create("resident");
-
-	tcase_add_checked_fixture(cases, served_begin, served_end);
-	tcase_add_test(cases, contract_is_kept);
-	tcase_add_test(cases, answers_are_exact);
-	tcase_add_test(cases, length_is_that_of_the_body);
-	tcase_add_test(cases, request_may_come_in_pieces);
-	tcase_add_test(cases, half_a_request_is_answered);
-	tcase_add_test(cases, client_may_shut_down_first);
-	tcase_add_test(cases, large_requests_are_read_to_their_end);
-	tcase_add_test(cases, long_request_line_is_rejected);
-	tcase_add_test(cases, bytes_after_the_request_are_no_harm);
-	tcase_add_test(cases, silent_controller_is_reported_within_the_deadline);
-	tcase_add_test(cases, late_client_gets_its_response_too);
-	tcase_add_test(cases, connection_without_a_request_gets_nothing);
-	suite_add_tcase(suite, cases);
-	tcase_add_unchecked_fixture(resident, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(resident, scratch_empty, NULL);
-	tcase_add_checked_fixture(resident, served_begin, served_end);
-	tcase_add_test(resident, clients_share_one_round);
-	tcase_add_test(resident, a_thousand_answers_no_reset);
-	tcase_add_test(resident, answers_are_fresh);
-	tcase_add_test(resident, changes_are_awaited);
-	tcase_add_test(resident, wait_ends_without_a_change);
-	tcase_add_test(resident, check_of_a_node_that_is_down_awaits_the_leader);
-	tcase_add_test(resident, check_is_held_no_longer_than_it_may_last);
-	tcase_add_test(resident, strangers_are_turned_away);
-	tcase_add_test(resident, silent_clients_delay_nobody_else);
-	tcase_add_test(resident, who_has_least_to_lose_makes_room);
-	tcase_add_test(resident, slow_reader_gets_all);
-	tcase_add_test(resident, many_may_wait);
-	tcase_add_test(resident, terminated_it_answers_and_exits);
-	tcase_add_test(resident, idle_it_exits_at_once);
-	tcase_add_test(resident, changed_configuration_makes_it_exit);
-	tcase_add_test(resident, only_changes_are_logged);
-	suite_add_tcase(suite, resident);
-	return suite;
 }

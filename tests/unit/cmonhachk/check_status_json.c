@@ -86,7 +86,12 @@ lead(void)
 	verdict.peers[1].last_reason = REASON_TIME_OUT;
 }
 
-START_TEST(of_a_leader)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(of_a_leader)
 {
 	const char *role, *reason, *explanation, *claim, *source, *node_name, *address,
 	    *checksum, *version;
@@ -160,9 +165,8 @@ START_TEST(of_a_leader)
 	ck_assert_int_ge(since, 3000);
 	ck_assert_int_ge(uptime, 5000);
 }
-END_TEST
 
-START_TEST(peers_one_by_one)
+TEST(peers_one_by_one)
 {
 	json_t *peers, *first, *second;
 
@@ -184,9 +188,8 @@ START_TEST(peers_one_by_one)
 	ck_assert_str_eq(
 	    json_string_value(json_object_get(second, "last_reason")), "time-out");
 }
-END_TEST
 
-START_TEST(ui_port_by_port)
+TEST(ui_port_by_port)
 {
 	json_t *ui;
 
@@ -199,10 +202,9 @@ START_TEST(ui_port_by_port)
 	ck_assert(json_is_true(json_object_get(json_array_get(ui, 0), "accepts")));
 	ck_assert(json_is_false(json_object_get(json_array_get(ui, 1), "accepts")));
 }
-END_TEST
 
 /* A follower queries no peers and no UI: what is unknown is null, not false. */
-START_TEST(of_a_follower)
+TEST(of_a_follower)
 {
 	json_t *quorum, *ui;
 
@@ -217,10 +219,9 @@ START_TEST(of_a_follower)
 	ck_assert(json_is_null(json_object_get(ui, "accepts")));
 	ck_assert_str_eq(json_string_value(json_object_get(status, "source")), "s9s");
 }
-END_TEST
 
 /* Without a cluster file, and with a host name that is not UTF-8. */
-START_TEST(what_is_not_known)
+TEST(what_is_not_known)
 {
 	config->address.family = AF_UNSPEC;
 	config->cluster.checksum[0] = '\0';
@@ -230,10 +231,9 @@ START_TEST(what_is_not_known)
 	ck_assert(json_is_null(json_object_get(status, "checksum")));
 	ck_assert(json_is_null(json_object_get(status, "node")));
 }
-END_TEST
 
 /* The newest first, and no more than are kept. */
-START_TEST(transitions_newest_first)
+TEST(transitions_newest_first)
 {
 	json_t *list;
 
@@ -258,10 +258,9 @@ START_TEST(transitions_newest_first)
 		    1800000000 + TRANSITIONS_KEPT + 2 - (int64_t)i);
 	}
 }
-END_TEST
 
 /* A follower is no problem; a controller without a role is one. */
-START_TEST(problem_of_the_controller)
+TEST(problem_of_the_controller)
 {
 	json_t *problems;
 
@@ -289,10 +288,9 @@ START_TEST(problem_of_the_controller)
 	    json_string_value(json_object_get(json_array_get(problems, 0), "remedy")),
 	    "run \"systemctl start cmon\"");
 }
-END_TEST
 
 /* A leader asks its peers; a follower once did. */
-START_TEST(peer_with_another_key)
+TEST(peer_with_another_key)
 {
 	json_t *problem;
 
@@ -313,34 +311,12 @@ START_TEST(peer_with_another_key)
 	load();
 	ck_assert_uint_eq(json_array_size(json_object_get(status, "problems")), 0);
 }
-END_TEST
 
-START_TEST(controller_on_loopback)
+TEST(controller_on_loopback)
 {
 	lead();
 	verdict.on_loopback = true;
 	load();
 	ck_assert_uint_eq(
 	    findings_count(json_object_get(status, "problems"), "loopback"), 1);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("status_json");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, of_a_leader);
-	tcase_add_test(cases, peers_one_by_one);
-	tcase_add_test(cases, ui_port_by_port);
-	tcase_add_test(cases, of_a_follower);
-	tcase_add_test(cases, what_is_not_known);
-	tcase_add_test(cases, transitions_newest_first);
-	tcase_add_test(cases, problem_of_the_controller);
-	tcase_add_test(cases, peer_with_another_key);
-	tcase_add_test(cases, controller_on_loopback);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

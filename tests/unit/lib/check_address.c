@@ -59,7 +59,7 @@ static const struct {
     {"cc1.example.com", NULL, NULL},
 };
 
-START_TEST(address_text)
+TEST_EACH(address_text, ROWS(addresses))
 {
 	const char *text = addresses[_i].text;
 	struct address found = {.family = 99};
@@ -77,9 +77,8 @@ START_TEST(address_text)
 	ck_assert_str_eq(address_format(&found, buffer), addresses[_i].again);
 	ck_assert_str_eq(address_format_url(&found, buffer), addresses[_i].url);
 }
-END_TEST
 
-START_TEST(no_address_text)
+TEST(no_address_text)
 {
 	struct address none = {0};
 	char buffer[ADDRESS_TEXT_MAX];
@@ -87,7 +86,6 @@ START_TEST(no_address_text)
 	ck_assert_str_eq(address_format(&none, buffer), "none");
 	ck_assert_str_eq(address_format_url(&none, buffer), "none");
 }
-END_TEST
 
 static const struct {
 	const char *text, *again, *reason;
@@ -119,7 +117,7 @@ static const struct {
     {"00000000000000000000000000000000000000000000000000000000/8", NULL, NO_ADDRESS, 0},
 };
 
-START_TEST(prefix_text)
+TEST_EACH(prefix_text, ROWS(prefixes))
 {
 	const char *text = prefixes[_i].text;
 	struct prefix found = {.length = -77};
@@ -136,7 +134,6 @@ START_TEST(prefix_text)
 	ck_assert_int_eq(found.length, prefixes[_i].length);
 	ck_assert_str_eq(prefix_format(&found, buffer), prefixes[_i].again);
 }
-END_TEST
 
 static const struct {
 	const char *prefix, *address;
@@ -168,7 +165,7 @@ static const struct {
     {"2001:db8::1", "10.0.0.1", false},
 };
 
-START_TEST(network_contains)
+TEST_EACH(network_contains, ROWS(networks))
 {
 	struct prefix network = prefix(networks[_i].prefix);
 	struct address member = address(networks[_i].address);
@@ -176,7 +173,6 @@ START_TEST(network_contains)
 	ck_assert_msg(prefix_contains(&network, &member) == networks[_i].contains,
 	    "%s in %s", networks[_i].address, networks[_i].prefix);
 }
-END_TEST
 
 static const struct {
 	const char *text, *unmapped;
@@ -193,7 +189,7 @@ static const struct {
     {"::10.0.9.5", "::10.0.9.5"},
 };
 
-START_TEST(mapped_prefix)
+TEST_EACH(mapped_prefix, ROWS(mapped_prefixes))
 {
 	struct prefix found = prefix(mapped_prefixes[_i].text);
 	char buffer[ADDRESS_TEXT_MAX];
@@ -205,7 +201,6 @@ START_TEST(mapped_prefix)
 	ck_assert_msg(!reason == (mapped_prefixes[_i].unmapped != NULL), "%s",
 	    mapped_prefixes[_i].text);
 }
-END_TEST
 
 /* The words must be among the reason; NULL: usable. */
 static const struct {
@@ -230,7 +225,7 @@ static const struct {
     {"::ffff:10.0.0.1", "IPv4-mapped"},
 };
 
-START_TEST(usable)
+TEST_EACH(usable, ROWS(usables))
 {
 	struct address found = address(usables[_i].address);
 	const char *reason = address_unusable(&found);
@@ -241,9 +236,8 @@ START_TEST(usable)
 	else
 		ck_assert_msg(!reason, "%s %s", usables[_i].address, reason);
 }
-END_TEST
 
-START_TEST(equality)
+TEST(equality)
 {
 	struct address four = address("10.0.0.1"), other = address("10.0.0.2");
 	struct address six = address("2001:db8::1"), none = {0};
@@ -262,9 +256,8 @@ START_TEST(equality)
 	other.v6.s6_addr[15] = 1;
 	ck_assert(address_equal(&four, &other));
 }
-END_TEST
 
-START_TEST(loopback)
+TEST(loopback)
 {
 	struct address none = {0};
 	struct address four = address("127.3.2.1"), six = address("::1");
@@ -276,9 +269,8 @@ START_TEST(loopback)
 	ck_assert(!address_is_loopback(&seven));
 	ck_assert(!address_is_loopback(&none));
 }
-END_TEST
 
-START_TEST(socket_names)
+TEST(socket_names)
 {
 	struct sockaddr_storage name;
 	struct sockaddr_in6 mapped = {.sin6_family = AF_INET6};
@@ -303,24 +295,4 @@ START_TEST(socket_names)
 
 	ck_assert(!address_from_socket(&unix_name, &found));
 	ck_assert(address_equal(&found, &four));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("address");
-	TCase *cases = tcase_create("address");
-
-	tcase_add_loop_test(cases, address_text, 0, ROWS(addresses));
-	tcase_add_test(cases, no_address_text);
-	tcase_add_loop_test(cases, prefix_text, 0, ROWS(prefixes));
-	tcase_add_loop_test(cases, network_contains, 0, ROWS(networks));
-	tcase_add_loop_test(cases, mapped_prefix, 0, ROWS(mapped_prefixes));
-	tcase_add_loop_test(cases, usable, 0, ROWS(usables));
-	tcase_add_test(cases, equality);
-	tcase_add_test(cases, loopback);
-	tcase_add_test(cases, socket_names);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -117,7 +117,12 @@ boot(int second, const char *node, const char *witness)
 	add(second, witness, "node-back", node, "");
 }
 
-START_TEST(an_installation_is_none)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, install, end);
+}
+
+TEST(an_installation_is_none)
 {
 	add(90, "cc4", "apply", "cc4", "'generation':1");
 	add(96, "cc1", "node-lost", "cc4", "");
@@ -128,9 +133,8 @@ START_TEST(an_installation_is_none)
 	expect_total(0, 0, "100 %, no outage; 0 s unknown");
 	expect_total(40000, 0, "100 %, no outage; 60 s unknown");
 }
-END_TEST
 
-START_TEST(a_night)
+TEST(a_night)
 {
 	lose_cc1(1000);
 	both_see(1100, "leader", NULL);
@@ -154,9 +158,8 @@ START_TEST(a_night)
 	expect_total(1140000, 0,
 	    "99.80 %, 2 outages, 17 s in all, the longest 13 s; 0 s unknown");
 }
-END_TEST
 
-START_TEST(a_drain_and_its_reboot_are_one)
+TEST(a_drain_and_its_reboot_are_one)
 {
 	add(1000, "cc1", "drain", "cc1",
 	    "'duration_ms':1800000,'author':'root','reason':'kernel'");
@@ -175,9 +178,8 @@ START_TEST(a_drain_and_its_reboot_are_one)
 	expect_lane("cc1.drained", "1000 1300");
 	expect_total(0, 0, "99.949 %, 1 outage of 5 s; 5 s planned; 0 s unknown");
 }
-END_TEST
 
-START_TEST(a_drain_does_not_excuse_another_node)
+TEST_EACH(a_drain_does_not_excuse_another_node, 2)
 {
 	add(1000, "cc3", "drain", "cc3", "'duration_ms':600000,'author':'root'");
 	lose_cc1(1000 + (_i ? 5 : 100));
@@ -189,9 +191,8 @@ START_TEST(a_drain_does_not_excuse_another_node)
 	}
 	expect_lane("cc3.drained", "1000 1600");
 }
-END_TEST
 
-START_TEST(a_drain_does_not_excuse_what_merely_follows_it)
+TEST(a_drain_does_not_excuse_what_merely_follows_it)
 {
 	json_auto_t *analysis = NULL;
 
@@ -205,9 +206,8 @@ START_TEST(a_drain_does_not_excuse_what_merely_follows_it)
 	ck_assert_uint_eq(json_array_size(member(analysis, "outages")), 4);
 	ck_assert_uint_eq(json_array_size(member(analysis, "planned")), 0);
 }
-END_TEST
 
-START_TEST(a_node_that_is_cut_off_is_not_believed)
+TEST(a_node_that_is_cut_off_is_not_believed)
 {
 	add(1000, "cc3", "node-lost", "cc1", "");
 	add(1000, "cc3", "node-lost", "cc2", "");
@@ -226,9 +226,8 @@ START_TEST(a_node_that_is_cut_off_is_not_believed)
 	expect_lane("cc1.led", "95");
 	expect_lane("cc1.held", "100");
 }
-END_TEST
 
-START_TEST(all_nodes_were_down)
+TEST_EACH(all_nodes_were_down, 2)
 {
 	if (_i)
 		add(1000, "cc1", "address-released", "cc1", "");
@@ -245,9 +244,8 @@ START_TEST(all_nodes_were_down)
 	expect_lane("cc1.held", "100 1000");
 	expect_total(0, 0, "69.6 %, 1 outage of 50 min; 0 s unknown");
 }
-END_TEST
 
-START_TEST(outages_in_quick_succession_stay_apart)
+TEST(outages_in_quick_succession_stay_apart)
 {
 	for (int second = 1000; second <= 1007; second += 7) {
 		both_see(second, "leader", NULL);
@@ -257,9 +255,8 @@ START_TEST(outages_in_quick_succession_stay_apart)
 	expect("1000 [5 s] cc1 stopped leading; leader cc1 again\n"
 	       "1007 [5 s] cc1 stopped leading; leader cc1 again\n");
 }
-END_TEST
 
-START_TEST(a_node_that_is_back_has_caused_nothing)
+TEST(a_node_that_is_back_has_caused_nothing)
 {
 	add(993, "cc2", "node-lost", "cc3", "");
 	add(995, "cc2", "node-back", "cc3", "");
@@ -267,9 +264,8 @@ START_TEST(a_node_that_is_back_has_caused_nothing)
 	expect(
 	    "993 [none] cc3 was lost\n999 [6 s] cc1 (leader, virtual IP) was lost; leader cc1 -> cc2; virtual IP cc1 -> cc2; still degraded\n");
 }
-END_TEST
 
-START_TEST(a_node_that_was_removed_is_not_waited_for)
+TEST(a_node_that_was_removed_is_not_waited_for)
 {
 	add(1000, "cc1", "node-lost", "cc3", "");
 	expect("1000 [none] cc3 was lost; still degraded\n");
@@ -278,9 +274,8 @@ START_TEST(a_node_that_was_removed_is_not_waited_for)
 	cluster.node_count = 2;
 	expect("1000 [none] cc3 was lost; fully recovered after 10 min\n");
 }
-END_TEST
 
-START_TEST(the_outage_that_lasts_counts)
+TEST(the_outage_that_lasts_counts)
 {
 	expect_during(NOW - 99000, "9901 [1 min 39 s so far] No leader.\n");
 	expect_total(0, NOW - 99000, "99.00 %, 1 outage of 1 min 39 s; 0 s unknown");
@@ -288,18 +283,16 @@ START_TEST(the_outage_that_lasts_counts)
 	expect_during(NOW - 99000,
 	    "9902 [1 min 39 s so far] cc1 (leader, virtual IP) was lost; still degraded\n");
 }
-END_TEST
 
-START_TEST(without_records_nothing_is_known)
+TEST(without_records_nothing_is_known)
 {
 	json_array_clear(events);
 	add(50, "cc1", "apply", "cc1", "");
 	expect_total(1000, 0, "unknown, no outage; 9999 s unknown");
 }
-END_TEST
 
 /* Whatever the nodes report, the incidents have every outage once. */
-START_TEST(any_events)
+TEST_EACH(any_events, 20)
 {
 	static const char *const kinds[] = {"started", "leader", "node-lost",
 	    "node-back", "address-taken", "address-released", "outage", "drain",
@@ -329,9 +322,8 @@ START_TEST(any_events)
 	}
 	ck_assert_int_eq(waited, recorded);
 }
-END_TEST
 
-START_TEST(the_outage_that_lasts_is_not_blamed_on_an_earlier_incident)
+TEST(the_outage_that_lasts_is_not_blamed_on_an_earlier_incident)
 {
 	add(1000, "cc1", "node-lost", "cc3", "");
 	add(9899, "cc1", "outage", NULL, "'duration_ms':2000");
@@ -340,9 +332,8 @@ START_TEST(the_outage_that_lasts_is_not_blamed_on_an_earlier_incident)
 	    "9897 [2 s] nobody was served, while cc3 was down; still degraded\n"
 	    "9901 [1 min 39 s so far] No leader.\n");
 }
-END_TEST
 
-START_TEST(an_apply_causes_only_an_outage_that_follows_it)
+TEST(an_apply_causes_only_an_outage_that_follows_it)
 {
 	add(1000, "cc1", "apply", "cc1", "'author':'root','generation':2");
 	add(1008, "cc2", "outage", NULL, "'duration_ms':8000");
@@ -351,20 +342,18 @@ START_TEST(an_apply_causes_only_an_outage_that_follows_it)
 	expect("1000 [8 s] cc1 applied generation 2, by root\n"
 	       "2000 [8 s] nobody was served\n");
 }
-END_TEST
 
 #define CC1_IS_LOST                                                                    \
 	"1000 [6 s] cc1 (leader, virtual IP) was lost; leader cc1 -> cc2; virtual IP cc1 -> cc2; "
 
-START_TEST(an_apply_does_not_excuse_the_loss_of_a_node)
+TEST(an_apply_does_not_excuse_the_loss_of_a_node)
 {
 	add(998, "cc3", "apply", "cc3", "");
 	lose_cc1(1000);
 	expect(CC1_IS_LOST "still degraded\n");
 }
-END_TEST
 
-START_TEST(a_shutdown_is_told_as_the_loss_of_its_node)
+TEST(a_shutdown_is_told_as_the_loss_of_its_node)
 {
 	add(1000, "cc1", "address-released", "cc1", "");
 	add(1001, "cc2", "address-taken", "cc2", "");
@@ -372,9 +361,8 @@ START_TEST(a_shutdown_is_told_as_the_loss_of_its_node)
 	expect(
 	    "1000 [none] cc1 (leader, virtual IP) was lost; virtual IP cc1 -> cc2; still degraded\n");
 }
-END_TEST
 
-START_TEST(a_drain_that_has_ended_excuses_nothing)
+TEST(a_drain_that_has_ended_excuses_nothing)
 {
 	add(500, "cc1", "drain", "cc1", "'duration_ms':60000,'author':'root'");
 	lose_cc1(1000);
@@ -382,34 +370,30 @@ START_TEST(a_drain_that_has_ended_excuses_nothing)
 	    "500 [none (planned)] cc1 was drained by root; fully recovered after 1 min\n" CC1_IS_LOST
 	    "still degraded\n");
 }
-END_TEST
 
-START_TEST(nodes_that_are_lost_together_are_one_incident)
+TEST(nodes_that_are_lost_together_are_one_incident)
 {
 	add(1000, "cc1", "node-lost", "cc3", "");
 	add(1002, "cc1", "node-lost", "cc4", "");
 	expect("1000 [none] cc3 was lost; then cc4 was lost; still degraded\n");
 }
-END_TEST
 
-START_TEST(a_loss_right_after_another_nodes_drain_is_its_own_incident)
+TEST(a_loss_right_after_another_nodes_drain_is_its_own_incident)
 {
 	add(1000, "cc3", "drain", "cc3", "'author':'root'");
 	add(1005, "cc1", "node-lost", "cc2", "");
 	expect("1000 [none (planned)] cc3 was drained by root; still degraded\n"
 	       "1005 [none] cc2 was lost; still degraded\n");
 }
-END_TEST
 
-START_TEST(a_removal_does_not_excuse_an_outage)
+TEST(a_removal_does_not_excuse_an_outage)
 {
 	lose_cc1(1000);
 	add(1600, "cc2", "removed", "cc1", "");
 	expect(CC1_IS_LOST "fully recovered after 10 min\n");
 }
-END_TEST
 
-START_TEST(a_removal_excuses_only_a_recent_loss)
+TEST_EACH(a_removal_excuses_only_a_recent_loss, 2)
 {
 	bool is_recent = _i;
 
@@ -418,9 +402,8 @@ START_TEST(a_removal_excuses_only_a_recent_loss)
 	expect(is_recent ? ""
 			 : "1000 [none] cc3 was lost; fully recovered after 2 days\n");
 }
-END_TEST
 
-START_TEST(each_outage_of_a_drain_is_listed)
+TEST(each_outage_of_a_drain_is_listed)
 {
 	add(900, "cc1", "drain", "cc1", "'author':'root'");
 	add(902, "cc2", "outage", NULL, "'duration_ms':2000");
@@ -429,9 +412,8 @@ START_TEST(each_outage_of_a_drain_is_listed)
 	       "1000 [6 s (planned)] cc1 was drained by root; then cc1 was down; "
 	       "leader cc1 -> cc2; virtual IP cc1 -> cc2; still degraded\n");
 }
-END_TEST
 
-START_TEST(a_failure_during_a_planned_reboot_is_not_planned)
+TEST(a_failure_during_a_planned_reboot_is_not_planned)
 {
 	add(900, "cc3", "drain", "cc3", "'author':'root'");
 	add(1000, "cc1", "node-lost", "cc3", "");
@@ -441,9 +423,8 @@ START_TEST(a_failure_during_a_planned_reboot_is_not_planned)
 	    "900 [none (planned)] cc3 was drained by root; still degraded\n"
 	    "1000 [30 s] cc3 was drained by root; then cc2, cc3 were lost; still degraded\n");
 }
-END_TEST
 
-START_TEST(each_incomplete_day_of_the_period_is_named_once)
+TEST(each_incomplete_day_of_the_period_is_named_once)
 {
 	struct review review = {.since = DAY * 1000, .until = 4 * DAY * 1000};
 	json_auto_t *analysis = NULL, *total = NULL,
@@ -461,9 +442,8 @@ START_TEST(each_incomplete_day_of_the_period_is_named_once)
 	total = availability_make(&review);
 	ck_assert(json_equal(member(total, "overflowed_days"), days));
 }
-END_TEST
 
-START_TEST(a_period_lists_only_the_incidents_that_reach_into_it)
+TEST(a_period_lists_only_the_incidents_that_reach_into_it)
 {
 	json_auto_t *analysis = NULL, *list = NULL;
 
@@ -476,10 +456,9 @@ START_TEST(a_period_lists_only_the_incidents_that_reach_into_it)
 	ck_assert_uint_eq(json_array_size(list), 1);
 	ck_assert_int_eq(member_integer(json_array_get(list, 0), "began_ms"), 1000000);
 }
-END_TEST
 
 /* cc1 is drained at second 900, and its reboot ends the service from 1000 to 1006. */
-START_TEST(nothing_after_the_end_is_told)
+TEST_EACH(nothing_after_the_end_is_told, 4)
 {
 	static const struct {
 		int second;
@@ -524,10 +503,9 @@ START_TEST(nothing_after_the_end_is_told)
 		json_array_get(listed, json_array_size(listed) - 1), "time_ms"),
 	    review.until);
 }
-END_TEST
 
 /* Each day two new nodes see the loss of a third. Nobody records its removal. */
-START_TEST(any_number_of_names_is_told)
+TEST(any_number_of_names_is_told)
 {
 	AUTO(text) wanted = {0};
 
@@ -551,9 +529,8 @@ START_TEST(any_number_of_names_is_told)
 	    101 * (int)DAY);
 	expect(wanted.data);
 }
-END_TEST
 
-START_TEST(a_drain_interrupts_no_service_and_its_end_is_awaited)
+TEST(a_drain_interrupts_no_service_and_its_end_is_awaited)
 {
 	json_auto_t *analysis = NULL;
 
@@ -563,9 +540,8 @@ START_TEST(a_drain_interrupts_no_service_and_its_end_is_awaited)
 	ck_assert_int_eq(member_integer(analysis, "served_since_ms"), 100000);
 	ck_assert_int_eq(member_integer(analysis, "due_ms"), 10900000);
 }
-END_TEST
 
-START_TEST(a_lost_proxy_has_an_unknown_cost_unless_it_was_drained)
+TEST(a_lost_proxy_has_an_unknown_cost_unless_it_was_drained)
 {
 	both_see(200, "proxy-in", "cc3");
 	both_see(300, "proxy-out", "cc3");
@@ -576,48 +552,4 @@ START_TEST(a_lost_proxy_has_an_unknown_cost_unless_it_was_drained)
 	    "300 [unknown] cc3 stopped taking users; it is unknown how long the users of cc3 waited\n"
 	    "500 [none (planned)] cc3 was drained by root; still degraded\n");
 	expect_lane("cc3.held", "200 300 400 501");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("analysis");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, install, end);
-	tcase_add_test(cases, an_installation_is_none);
-	tcase_add_test(cases, a_night);
-	tcase_add_test(cases, a_drain_and_its_reboot_are_one);
-	tcase_add_loop_test(cases, a_drain_does_not_excuse_another_node, 0, 2);
-	tcase_add_test(cases, a_drain_does_not_excuse_what_merely_follows_it);
-	tcase_add_test(cases, a_node_that_is_cut_off_is_not_believed);
-	tcase_add_loop_test(cases, all_nodes_were_down, 0, 2);
-	tcase_add_test(cases, outages_in_quick_succession_stay_apart);
-	tcase_add_test(cases, a_node_that_is_back_has_caused_nothing);
-	tcase_add_test(cases, a_node_that_was_removed_is_not_waited_for);
-	tcase_add_test(cases, the_outage_that_lasts_counts);
-	tcase_add_test(cases, without_records_nothing_is_known);
-	tcase_add_loop_test(cases, any_events, 0, 20);
-	tcase_add_test(
-	    cases, the_outage_that_lasts_is_not_blamed_on_an_earlier_incident);
-	tcase_add_test(cases, an_apply_causes_only_an_outage_that_follows_it);
-	tcase_add_test(cases, an_apply_does_not_excuse_the_loss_of_a_node);
-	tcase_add_test(cases, a_shutdown_is_told_as_the_loss_of_its_node);
-	tcase_add_test(cases, a_drain_that_has_ended_excuses_nothing);
-	tcase_add_test(cases, nodes_that_are_lost_together_are_one_incident);
-	tcase_add_test(
-	    cases, a_loss_right_after_another_nodes_drain_is_its_own_incident);
-	tcase_add_test(cases, a_removal_does_not_excuse_an_outage);
-	tcase_add_loop_test(cases, a_removal_excuses_only_a_recent_loss, 0, 2);
-	tcase_add_test(cases, each_outage_of_a_drain_is_listed);
-	tcase_add_test(cases, a_failure_during_a_planned_reboot_is_not_planned);
-	tcase_add_test(cases, each_incomplete_day_of_the_period_is_named_once);
-	tcase_add_test(cases, a_period_lists_only_the_incidents_that_reach_into_it);
-	tcase_add_loop_test(cases, nothing_after_the_end_is_told, 0, 4);
-	tcase_add_test(cases, any_number_of_names_is_told);
-	tcase_add_test(cases, a_drain_interrupts_no_service_and_its_end_is_awaited);
-	tcase_add_test(cases, a_lost_proxy_has_an_unknown_cost_unless_it_was_drained);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -25,7 +25,12 @@ end(void)
 	listening_stop();
 }
 
-START_TEST(pin_of_the_key)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(pin_of_the_key)
 {
 	port = tls_server_start(false);
 	ck_assert_ptr_null(certificate_pin(NULL, &address, port, PATIENCE, pin));
@@ -34,28 +39,25 @@ START_TEST(pin_of_the_key)
 	ck_assert_ptr_null(certificate_pin(NULL, &address, port, PATIENCE, pin));
 	ck_assert_str_eq(pin, TLS_SERVER_OTHER_PIN);
 }
-END_TEST
 
-START_TEST(nothing_listens)
+TEST(nothing_listens)
 {
 	int fd = listening_socket(&address, &port);
 
 	close(fd);
 	ck_assert_ptr_nonnull(certificate_pin(NULL, &address, port, PATIENCE, pin));
 }
-END_TEST
 
 /* The kernel accepts the connection, and nobody answers. */
-START_TEST(silent_server)
+TEST(silent_server)
 {
 	int fd = listening_socket(&address, &port);
 
 	ck_assert_ptr_nonnull(certificate_pin(NULL, &address, port, 100, pin));
 	close(fd);
 }
-END_TEST
 
-START_TEST(server_without_tls)
+TEST(server_without_tls)
 {
 	int fd = listening_socket(&address, &port);
 	pid_t child = fork();
@@ -70,20 +72,4 @@ START_TEST(server_without_tls)
 	}
 	ck_assert_ptr_nonnull(certificate_pin(NULL, &address, port, PATIENCE, pin));
 	close(fd);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("certificate");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, pin_of_the_key);
-	tcase_add_test(cases, nothing_listens);
-	tcase_add_test(cases, silent_server);
-	tcase_add_test(cases, server_without_tls);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -9,7 +9,7 @@
 #include "test_clock.h"
 #include "unit.h"
 
-START_TEST(time_left)
+TEST(time_left)
 {
 	clock_ms_t now = clock_now();
 
@@ -19,9 +19,8 @@ START_TEST(time_left)
 	ck_assert_int_gt(clock_left(now + 1000), 500);
 	ck_assert_int_eq(clock_left(now + 3 * (clock_ms_t)INT_MAX), INT_MAX);
 }
-END_TEST
 
-START_TEST(time_stamp)
+TEST(time_stamp)
 {
 	char buffer[CLOCK_STAMP_MAX];
 	int year, month, day, hour, minute, second, milliseconds, end = 0;
@@ -31,9 +30,8 @@ START_TEST(time_stamp)
 	ck_assert_msg(end == 24 && buffer[24] == '\0', "%s", buffer);
 	ck_assert_int_ge(year, 2024);
 }
-END_TEST
 
-START_TEST(only_forward)
+TEST(only_forward)
 {
 	clock_ms_t last = clock_now();
 
@@ -44,10 +42,9 @@ START_TEST(only_forward)
 		last = now;
 	}
 }
-END_TEST
 
 /* All other tests rely on this. usleep(3) takes the real time. */
-START_TEST(test_clock_stands_while_a_process_is_stalled)
+TEST(test_clock_stands_while_a_process_is_stalled)
 {
 	clock_ms_t begin;
 	pid_t child;
@@ -69,19 +66,4 @@ START_TEST(test_clock_stands_while_a_process_is_stalled)
 	ck_assert_int_eq(waitpid(child, NULL, 0), child);
 	test_clock_pause();
 	ck_assert_int_gt(clock_now(), begin);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("clock");
-	TCase *cases = tcase_create("clock");
-
-	tcase_add_test(cases, time_left);
-	tcase_add_test(cases, time_stamp);
-	tcase_add_test(cases, only_forward);
-	tcase_add_test(cases, test_clock_stands_while_a_process_is_stalled);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -11,7 +11,12 @@ add_local(struct local_addresses *addresses, const char *text)
 	strcpy(local->interface, "eth1");
 }
 
-START_TEST(finds_itself)
+TEST_CASE(cluster)
+{
+	tcase_add_checked_fixture(tcase, parsed_begin, parsed_end);
+}
+
+TEST(finds_itself)
 {
 	struct local_addresses *none = allocate(sizeof(*none));
 	struct local_addresses *own = allocate(sizeof(*own));
@@ -37,9 +42,8 @@ START_TEST(finds_itself)
 	free(none);
 	free(own);
 }
-END_TEST
 
-START_TEST(finds_nodes)
+TEST(finds_nodes)
 {
 	ck_assert_int_eq(
 	    parsed_from(VIP CC1 CC2 "roles = proxy\n" CC3 "roles = controller\n"), 0);
@@ -49,18 +53,4 @@ START_TEST(finds_nodes)
 	ck_assert_ptr_null(cluster_node(parsed_cluster, "CC2"));
 	ck_assert_uint_eq(cluster_count(parsed_cluster, NODE_PROXY), 2);
 	ck_assert_uint_eq(cluster_count(parsed_cluster, NODE_CONTROLLER), 2);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("cluster");
-	TCase *cases = tcase_create("cluster");
-
-	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
-	tcase_add_test(cases, finds_itself);
-	tcase_add_test(cases, finds_nodes);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

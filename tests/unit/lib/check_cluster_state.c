@@ -28,7 +28,12 @@ expect(enum service_level service, enum cause cause, const char *severity)
 	ck_assert_str_eq(member_string(judged, "severity"), severity);
 }
 
-START_TEST(only_a_measurement_says_served)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, reported_begin, reported_end);
+}
+
+TEST(only_a_measurement_says_served)
 {
 	measure("\"served\":true", "");
 	expect(USERS_UNKNOWN, CAUSE_NOT_MEASURED, "ok");
@@ -37,9 +42,8 @@ START_TEST(only_a_measurement_says_served)
 	measure("\"served\":false,\"measuring\":true", "");
 	expect(USERS_NOT_SERVED, CAUSE_REQUESTS_FAIL, "critical");
 }
-END_TEST
 
-START_TEST(an_expired_certificate_is_the_cause)
+TEST(an_expired_certificate_is_the_cause)
 {
 	const char *expired =
 	    "{\"kind\":\"certificate-expired\",\"severity\":\"critical\"}";
@@ -51,9 +55,8 @@ START_TEST(an_expired_certificate_is_the_cause)
 	measure("", expired);
 	expect(USERS_NOT_SERVED, CAUSE_CERTIFICATE_EXPIRED, "critical");
 }
-END_TEST
 
-START_TEST(a_silent_check_is_no_stopped_controller)
+TEST(a_silent_check_is_no_stopped_controller)
 {
 	reported_answer(0, false, true, ",\"claim\":\"follower\"");
 	reported_unknown(1, "unknown", "refused");
@@ -62,11 +65,10 @@ START_TEST(a_silent_check_is_no_stopped_controller)
 	reported_unknown(2, "unknown", "refused");
 	expect(USERS_NOT_SERVED, CAUSE_NO_MAJORITY, "critical");
 }
-END_TEST
 
 #define SERVICE(members) ",\"service\":{\"measuring\":true," members "}"
 
-START_TEST(a_contradiction_is_a_warning_unless_a_node_knows_better)
+TEST(a_contradiction_is_a_warning_unless_a_node_knows_better)
 {
 	measure("\"disputed\":true,\"measuring\":true", "");
 	reported_answer(1, false, false, SERVICE("\"served\":false"));
@@ -75,9 +77,8 @@ START_TEST(a_contradiction_is_a_warning_unless_a_node_knows_better)
 	reported_answer(2, false, false, SERVICE("\"disputed\":true"));
 	expect(USERS_SERVED, CAUSE_NONE, "ok");
 }
-END_TEST
 
-START_TEST(a_silent_leader_does_not_overrule_the_measurement)
+TEST(a_silent_leader_does_not_overrule_the_measurement)
 {
 	reported_silence(0, "no answer");
 	reported_answer(1, false, false, SERVICE("\"served\":true"));
@@ -92,21 +93,4 @@ START_TEST(a_silent_leader_does_not_overrule_the_measurement)
 	reported_silence(0, "no answer");
 	reported_answer(1, false, false, SERVICE("\"served\":false"));
 	expect(USERS_NOT_SERVED, CAUSE_ELECTION, "critical");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("cluster_state");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, reported_begin, reported_end);
-	tcase_add_test(cases, only_a_measurement_says_served);
-	tcase_add_test(cases, an_expired_certificate_is_the_cause);
-	tcase_add_test(cases, a_silent_check_is_no_stopped_controller);
-	tcase_add_test(cases, a_contradiction_is_a_warning_unless_a_node_knows_better);
-	tcase_add_test(cases, a_silent_leader_does_not_overrule_the_measurement);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

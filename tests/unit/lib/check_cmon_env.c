@@ -71,7 +71,7 @@ parse_file(const char *content)
 	return result;
 }
 
-START_TEST(files_are_parsed_as_by_a_shell)
+TEST_EACH(files_are_parsed_as_by_a_shell, COUNT_OF(files))
 {
 	struct cmon_env result = parse_file(files[_i].content);
 	char *addresses = join(&result);
@@ -81,9 +81,8 @@ START_TEST(files_are_parsed_as_by_a_shell)
 	ck_assert_str_eq(addresses, files[_i].addresses);
 	free(addresses);
 }
-END_TEST
 
-START_TEST(there_are_limits)
+TEST(there_are_limits)
 {
 	struct text content = {0};
 	struct cmon_env result;
@@ -101,7 +100,6 @@ START_TEST(there_are_limits)
 	ck_assert_int_eq(parse_file(content.data).rpc_port, 7);
 	text_free(&content);
 }
-END_TEST
 
 static const struct {
 	const char *content;
@@ -115,23 +113,7 @@ static const struct {
     {"EXTRA_OPTS=--pool-size 3\n#EXTRA_OPTS=--pool on\n", POOL_UNSAID},
 };
 
-START_TEST(pool_is_in_the_options)
+TEST_EACH(pool_is_in_the_options, COUNT_OF(options))
 {
 	ck_assert_int_eq(parse_file(options[_i].content).pool, options[_i].pool);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("cmon_env");
-	TCase *cases = tcase_create("cmon_env");
-
-	tcase_add_loop_test(
-	    cases, files_are_parsed_as_by_a_shell, 0, sizeof(files) / sizeof(files[0]));
-	tcase_add_test(cases, there_are_limits);
-	tcase_add_loop_test(
-	    cases, pool_is_in_the_options, 0, sizeof(options) / sizeof(options[0]));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

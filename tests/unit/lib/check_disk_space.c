@@ -31,7 +31,12 @@ begin(void)
 	is_full = false;
 }
 
-START_TEST(does_not_flap)
+TEST_CASE(disk_space)
+{
+	tcase_add_checked_fixture(tcase, begin, NULL);
+}
+
+TEST(does_not_flap)
 {
 	const unsigned free_mb[] = {99, 0, 3, 0, 101, 99, 199};
 
@@ -41,26 +46,11 @@ START_TEST(does_not_flap)
 	ck_assert(!is_reported(50000, 200, 1000));
 	ck_assert(!is_reported(50000, 150, 1000));
 }
-END_TEST
 
-START_TEST(other_file_systems)
+TEST(other_file_systems)
 {
 	ck_assert(!is_reported(50, 20, 1000));
 	ck_assert(!is_reported(0, 0, 0));
 	ck_assert(is_reported(50, 0, 1000));
 	ck_assert(is_reported(50000, 40000, 0));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("disk_space");
-	TCase *cases = tcase_create("disk_space");
-
-	tcase_add_checked_fixture(cases, begin, NULL);
-	tcase_add_test(cases, does_not_flap);
-	tcase_add_test(cases, other_file_systems);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -10,7 +10,14 @@
 
 #define NOTE "var/lib/cmonha-ui/drain"
 
-START_TEST(begins_and_ends)
+TEST_CASE(all)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+	tcase_add_checked_fixture(tcase, reported_begin, reported_end);
+}
+
+TEST(begins_and_ends)
 {
 	json_t *drain;
 
@@ -26,17 +33,15 @@ START_TEST(begins_and_ends)
 	ck_assert_int_eq(drain_begin(scratch, "", "alice", 0), 0);
 	ck_assert(!drain_is_on(scratch));
 }
-END_TEST
 
 static const char *const is_none_rows[] = {
     "", "{", "[]", "{\"until\": 1}", "{\"until\": \"4102444800\"}"};
 
-START_TEST(is_none)
+TEST_EACH(is_none, COUNT_OF(is_none_rows))
 {
 	scratch_put(NOTE, is_none_rows[_i], 0644);
 	ck_assert(!drain_is_on(scratch));
 }
-END_TEST
 
 /* A drain of 30 days begins so many seconds from now, because the clock was set back.
  */
@@ -46,7 +51,7 @@ static const struct {
 } early_rows[] = {
     {3600, true}, {86400, true}, {86400 + 600, false}, {2 * 365 * 86400, false}};
 
-START_TEST(is_suspended_long_before_its_beginning)
+TEST_EACH(is_suspended_long_before_its_beginning, COUNT_OF(early_rows))
 {
 	long long since = time(NULL) + early_rows[_i].ahead;
 	AUTO_FREE char *note = format_string(
@@ -56,7 +61,6 @@ START_TEST(is_suspended_long_before_its_beginning)
 	ck_assert_int_eq(drain_is_on(scratch), early_rows[_i].is_on);
 	scratch_expect(NOTE, note);
 }
-END_TEST
 
 #define PROXY(vrrp, server)                                                            \
 	",\"vrrp\":{\"state\":\"" vrrp "\"},\"haproxy\":{\"answers\":true,"            \
@@ -79,7 +83,7 @@ static const struct {
     {PROXY("master", "down"), PROXY("backup", "down"), true},
 };
 
-START_TEST(successor)
+TEST_EACH(successor, COUNT_OF(successor_rows))
 {
 	reported_answer(0, true, true, successor_rows[_i].own);
 	reported_silence(1, "no answer in time");
@@ -88,9 +92,8 @@ START_TEST(successor)
 			     reported_cluster->nodes),
 	    successor_rows[_i].follows);
 }
-END_TEST
 
-START_TEST(outlasts_a_failed_read)
+TEST(outlasts_a_failed_read)
 {
 	scratch_put(NOTE, "{\"until\": 4102444800}", 0644);
 	ck_assert(drain_is_on(scratch));
@@ -100,7 +103,6 @@ START_TEST(outlasts_a_failed_read)
 	unlink(scratch_path(NOTE));
 	ck_assert(!drain_is_on(scratch));
 }
-END_TEST
 
 /* The drain began 10 s ago. The last request began before the clock was set back. */
 static const struct {
@@ -108,7 +110,7 @@ static const struct {
 	bool is_awaited;
 } request_rows[] = {{11, true}, {10, true}, {9, false}, {0, false}, {-7200, true}};
 
-START_TEST(awaits_earlier_requests)
+TEST_EACH(awaits_earlier_requests, COUNT_OF(request_rows))
 {
 	time_t now = time(NULL);
 	AUTO_FREE char *entry =
@@ -117,27 +119,4 @@ START_TEST(awaits_earlier_requests)
 
 	ck_assert_int_eq(
 	    requests_began_by(entry, now - 10), request_rows[_i].is_awaited);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("drain");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, scratch_empty, NULL);
-	tcase_add_checked_fixture(cases, reported_begin, reported_end);
-	tcase_add_test(cases, begins_and_ends);
-	tcase_add_loop_test(
-	    cases, is_none, 0, sizeof(is_none_rows) / sizeof(is_none_rows[0]));
-	tcase_add_loop_test(
-	    cases, successor, 0, sizeof(successor_rows) / sizeof(successor_rows[0]));
-	tcase_add_loop_test(
-	    cases, is_suspended_long_before_its_beginning, 0, COUNT_OF(early_rows));
-	tcase_add_test(cases, outlasts_a_failed_read);
-	tcase_add_loop_test(cases, awaits_earlier_requests, 0, COUNT_OF(request_rows));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

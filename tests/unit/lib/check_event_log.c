@@ -21,7 +21,13 @@ time_of(const json_t *events, size_t index)
 	return member_integer(json_array_get(events, index), "time_ms");
 }
 
-START_TEST(a_flood_is_bounded_and_spares_the_commands)
+TEST_CASE(all)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+}
+
+TEST(a_flood_is_bounded_and_spares_the_commands)
 {
 	json_auto_t *all = NULL, *latest = NULL;
 	size_t count;
@@ -41,9 +47,8 @@ START_TEST(a_flood_is_bounded_and_spares_the_commands)
 	ck_assert_uint_eq(json_array_size(latest), 2);
 	ck_assert_int_eq(time_of(latest, 0), 2999);
 }
-END_TEST
 
-START_TEST(a_torn_line_costs_no_other)
+TEST(a_torn_line_costs_no_other)
 {
 	static const char torn[] = "7\n\n{\"time_ms\":2,\"ki\0\0\0";
 	json_auto_t *all = NULL;
@@ -57,9 +62,8 @@ START_TEST(a_torn_line_costs_no_other)
 	ck_assert_uint_eq(json_array_size(all), 2);
 	ck_assert_int_eq(time_of(all, 1), 3);
 }
-END_TEST
 
-START_TEST(events_that_the_disk_had_no_room_for_are_read)
+TEST(events_that_the_disk_had_no_room_for_are_read)
 {
 	json_auto_t *latest = NULL;
 
@@ -69,20 +73,4 @@ START_TEST(events_that_the_disk_had_no_room_for_are_read)
 	latest = event_log_read(scratch, 2);
 	ck_assert_int_eq(time_of(latest, 0), 2);
 	ck_assert_int_eq(time_of(latest, 1), 3);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("event_log");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, scratch_empty, NULL);
-	tcase_add_test(cases, a_flood_is_bounded_and_spares_the_commands);
-	tcase_add_test(cases, a_torn_line_costs_no_other);
-	tcase_add_test(cases, events_that_the_disk_had_no_room_for_are_read);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

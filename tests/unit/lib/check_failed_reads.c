@@ -8,7 +8,13 @@
 #include "s9s/refusals.h"
 #include "scratch.h"
 
-START_TEST(a_missing_file_is_no_failure)
+TEST_CASE(all)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+}
+
+TEST(a_missing_file_is_no_failure)
 {
 	AUTO(text) content = {0};
 	COLLECT_FAILED_READS(failed);
@@ -18,9 +24,8 @@ START_TEST(a_missing_file_is_no_failure)
 	file_read_below(scratch, "/file/missing", &content);
 	ck_assert(!failed_reads_report(&failed));
 }
-END_TEST
 
-START_TEST(the_innermost_collection_gets_a_failure)
+TEST(the_innermost_collection_gets_a_failure)
 {
 	AUTO(text) content = {0};
 	COLLECT_FAILED_READS(outer);
@@ -36,9 +41,8 @@ START_TEST(the_innermost_collection_gets_a_failure)
 	ck_assert(failed_reads_have(&outer, scratch));
 	ck_assert(!failed_reads_have(&outer, "/"));
 }
-END_TEST
 
-START_TEST(the_summary_is_read_again)
+TEST(the_summary_is_read_again)
 {
 	scratch_put(SUMMARY_FILE, "{}", 0644);
 	descriptors_exhaust();
@@ -46,9 +50,8 @@ START_TEST(the_summary_is_read_again)
 	descriptors_restore();
 	ck_assert_ptr_nonnull(summary_read(scratch));
 }
-END_TEST
 
-START_TEST(a_refusal_bars_any_login_until_it_can_be_read)
+TEST(a_refusal_bars_any_login_until_it_can_be_read)
 {
 	static struct config config = {.root = scratch, .root_lists = true};
 	const struct login corrected = {.sum = 2};
@@ -62,21 +65,4 @@ START_TEST(a_refusal_bars_any_login_until_it_can_be_read)
 	ck_assert(refusals.at && refusals.sum == corrected.sum);
 	refusals_load(&refusals, &corrected);
 	ck_assert_uint_eq(refusals.sum, 1);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("failed_reads");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, scratch_empty, NULL);
-	tcase_add_test(cases, a_missing_file_is_no_failure);
-	tcase_add_test(cases, the_innermost_collection_gets_a_failure);
-	tcase_add_test(cases, the_summary_is_read_again);
-	tcase_add_test(cases, a_refusal_bars_any_login_until_it_can_be_read);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -15,7 +15,13 @@ words(const char *string)
 	return text;
 }
 
-START_TEST(reads_all)
+TEST_CASE(file)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+}
+
+TEST(reads_all)
 {
 	static const char bytes[] = "one\n\0two\xff";
 	struct text content = words("kept,");
@@ -26,9 +32,8 @@ START_TEST(reads_all)
 	ck_assert_mem_eq(content.data, "kept,one\n\0two\xff", content.length + 1);
 	text_free(&content);
 }
-END_TEST
 
-START_TEST(reads_nothing)
+TEST(reads_nothing)
 {
 	struct text content = {0};
 
@@ -37,10 +42,9 @@ START_TEST(reads_nothing)
 	ck_assert_str_eq(content.data, "");
 	text_free(&content);
 }
-END_TEST
 
 /* One byte on both sides of the limit; the limit is on the file, not on the text. */
-START_TEST(read_limit)
+TEST(read_limit)
 {
 	struct text content = words("kept");
 
@@ -54,7 +58,6 @@ START_TEST(read_limit)
 	ck_assert_uint_eq(content.length, 13);
 	text_free(&content);
 }
-END_TEST
 
 static int
 read_error(const char *name)
@@ -68,7 +71,7 @@ read_error(const char *name)
 	return result < 0 ? error : 0;
 }
 
-START_TEST(read_refuses)
+TEST(read_refuses)
 {
 	scratch_put("file", "", 0600);
 	ck_assert_int_eq(mkdir(scratch_path("directory"), 0755), 0);
@@ -80,9 +83,8 @@ START_TEST(read_refuses)
 	ck_assert_int_eq(read_error("fifo"), EISDIR);
 	ck_assert_int_eq(read_error("loop"), ELOOP);
 }
-END_TEST
 
-START_TEST(same)
+TEST(same)
 {
 	struct text a = {0}, b = {0};
 
@@ -98,7 +100,6 @@ START_TEST(same)
 	text_free(&a);
 	text_free(&b);
 }
-END_TEST
 
 static const struct {
 	const char *target, *staged;
@@ -109,16 +110,15 @@ static const struct {
     {"a/b.conf", "a/.b.conf.cmonha-new"},
 };
 
-START_TEST(staged_name)
+TEST_EACH(staged_name, COUNT_OF(names))
 {
 	char *staged = file_staged_name(names[_i].target);
 
 	ck_assert_str_eq(staged, names[_i].staged);
 	free(staged);
 }
-END_TEST
 
-START_TEST(writes)
+TEST(writes)
 {
 	struct text content = words("secret\n");
 
@@ -134,9 +134,8 @@ START_TEST(writes)
 	ck_assert_int_eq(file_replace(scratch_path("f"), &content, 0644), 0);
 	scratch_expect("f", "");
 }
-END_TEST
 
-START_TEST(mode_defies_umask)
+TEST(mode_defies_umask)
 {
 	struct text content = words("x");
 
@@ -146,10 +145,9 @@ START_TEST(mode_defies_umask)
 	ck_assert_int_eq(scratch_mode("f"), 0644);
 	text_free(&content);
 }
-END_TEST
 
 /* A link that someone put there is replaced; what it points to is not touched. */
-START_TEST(write_follows_no_link)
+TEST(write_follows_no_link)
 {
 	struct text content = words("new");
 	struct stat status;
@@ -163,9 +161,8 @@ START_TEST(write_follows_no_link)
 	ck_assert(S_ISREG(status.st_mode));
 	text_free(&content);
 }
-END_TEST
 
-START_TEST(write_gives_owner)
+TEST(write_gives_owner)
 {
 	struct text content = words("x");
 	struct stat status;
@@ -183,7 +180,6 @@ START_TEST(write_gives_owner)
 	ck_assert_int_eq(scratch_mode("f"), 04711);
 	text_free(&content);
 }
-END_TEST
 
 /* The links of user 12, in a directory of that user, lead to what is root's. */
 static bool
@@ -208,7 +204,7 @@ plant_links(void)
 
 static const char *const planted[] = {"theirs/directory", "indirect"};
 
-START_TEST(root_writes_by_no_link_of_another_account)
+TEST_EACH(root_writes_by_no_link_of_another_account, COUNT_OF(planted))
 {
 	const char *way = planted[_i];
 	AUTO(text) content = words("new");
@@ -231,9 +227,8 @@ START_TEST(root_writes_by_no_link_of_another_account)
 	    file_replace(scratch_path("trusted/precious"), &content, 0644), 0);
 	scratch_expect("roots/precious", "new");
 }
-END_TEST
 
-START_TEST(link_of_an_account_gives_root_only_files_of_that_account)
+TEST(link_of_an_account_gives_root_only_files_of_that_account)
 {
 	AUTO(text) content = {0}, why = {0};
 
@@ -251,9 +246,8 @@ START_TEST(link_of_an_account_gives_root_only_files_of_that_account)
 	    file_read_or_explain(scratch_path("trusted/precious"), &content, &why), 0);
 	ck_assert_str_eq(content.data, "theirsold");
 }
-END_TEST
 
-START_TEST(root_reads_lists_and_deletes_by_no_link_of_another_account)
+TEST_EACH(root_reads_lists_and_deletes_by_no_link_of_another_account, COUNT_OF(planted))
 {
 	AUTO_FREE char *refused = NULL, *listed = NULL;
 	AUTO(text) content = {0};
@@ -273,10 +267,9 @@ START_TEST(root_reads_lists_and_deletes_by_no_link_of_another_account)
 	ck_assert(!scratch_has("theirs"));
 	scratch_expect("roots/precious", "old");
 }
-END_TEST
 
 /* A shell passes a here-document in this way. */
-START_TEST(deleted_file_is_read_by_its_descriptor)
+TEST(deleted_file_is_read_by_its_descriptor)
 {
 	AUTO(text) content = {0};
 	AUTO_CLOSE int fd = -1;
@@ -287,9 +280,8 @@ START_TEST(deleted_file_is_read_by_its_descriptor)
 	file_read(PATH("/proc/self/fd/%d", fd), FILE_LIMIT, &content);
 	ck_assert_str_eq(text_string(&content), "text");
 }
-END_TEST
 
-START_TEST(lock_is_closed_to_others_and_has_one_holder)
+TEST(lock_is_closed_to_others_and_has_one_holder)
 {
 	AUTO_CLOSE int lock = -1;
 
@@ -300,9 +292,8 @@ START_TEST(lock_is_closed_to_others_and_has_one_holder)
 	ck_assert_int_eq(file_lock(scratch_path("lock")), -1);
 	ck_assert_int_eq(errno, EWOULDBLOCK);
 }
-END_TEST
 
-START_TEST(write_fails)
+TEST(write_fails)
 {
 	struct text content = words("x");
 
@@ -318,9 +309,8 @@ START_TEST(write_fails)
 	ck_assert(scratch_has("directory"));
 	text_free(&content);
 }
-END_TEST
 
-START_TEST(moves)
+TEST(moves)
 {
 	scratch_put("a", "new", 0640);
 	scratch_put("b", "old", 0600);
@@ -333,9 +323,8 @@ START_TEST(moves)
 	ck_assert_int_eq(file_rename(scratch_path("b"), scratch_path("no/b")), -1);
 	scratch_expect("b", "new");
 }
-END_TEST
 
-START_TEST(removes)
+TEST(removes)
 {
 	scratch_put("a", "x", 0600);
 	ck_assert_int_eq(mkdir(scratch_path("directory"), 0755), 0);
@@ -350,10 +339,9 @@ START_TEST(removes)
 	ck_assert_int_eq(file_remove(scratch_path("directory")), -1);
 	ck_assert(scratch_has("directory"));
 }
-END_TEST
 
 /* What cannot be found out is no reason to treat a file as missing. */
-START_TEST(exists)
+TEST(exists)
 {
 	scratch_put("a", "x", 0600);
 	ck_assert_int_eq(symlink("a", scratch_path("link")), 0);
@@ -366,9 +354,8 @@ START_TEST(exists)
 	ck_assert(!file_exists(scratch_path("no/where")));
 	ck_assert(!file_exists(scratch_path("a/below")));
 }
-END_TEST
 
-START_TEST(replaces)
+TEST(replaces)
 {
 	struct text content = words("new");
 
@@ -381,9 +368,8 @@ START_TEST(replaces)
 	ck_assert(!scratch_has(".f.cmonha-new"));
 	text_free(&content);
 }
-END_TEST
 
-START_TEST(replace_fails_cleanly)
+TEST(replace_fails_cleanly)
 {
 	struct text content = words("new");
 
@@ -395,10 +381,9 @@ START_TEST(replace_fails_cleanly)
 	ck_assert_int_eq(file_replace("", &content, 0644), -1);
 	text_free(&content);
 }
-END_TEST
 
 /* First the content, then the name: each is on the disk before the next step. */
-START_TEST(flushes)
+TEST(flushes)
 {
 	struct text content = words("new");
 
@@ -410,7 +395,6 @@ START_TEST(flushes)
 	ck_assert_int_eq(scratch_flushes, 4);
 	text_free(&content);
 }
-END_TEST
 
 static bool
 discard_meanwhile(void)
@@ -418,7 +402,7 @@ discard_meanwhile(void)
 	return file_discard_abandoned(scratch_path(".f.cmonha-new")) == 0;
 }
 
-START_TEST(only_abandoned_files_are_discarded)
+TEST(only_abandoned_files_are_discarded)
 {
 	AUTO(text) content = words("new");
 
@@ -430,9 +414,8 @@ START_TEST(only_abandoned_files_are_discarded)
 	scratch_at_flush = NULL;
 	scratch_expect("f", "new");
 }
-END_TEST
 
-START_TEST(disk_fails)
+TEST(disk_fails)
 {
 	struct text content = words("new");
 	int before = descriptors_count();
@@ -447,9 +430,8 @@ START_TEST(disk_fails)
 	ck_assert_int_eq(descriptors_count(), before);
 	text_free(&content);
 }
-END_TEST
 
-START_TEST(makes_directories)
+TEST(makes_directories)
 {
 	struct stat status;
 
@@ -464,9 +446,8 @@ START_TEST(makes_directories)
 	ck_assert_int_eq(file_make_directories(scratch_path("file/below")), -1);
 	scratch_expect("file", "x");
 }
-END_TEST
 
-START_TEST(makes_relative_directories)
+TEST(makes_relative_directories)
 {
 	ck_assert_int_eq(chdir(scratch), 0);
 	ck_assert_int_eq(file_make_directories("x"), 0);
@@ -476,46 +457,4 @@ START_TEST(makes_relative_directories)
 	ck_assert_int_eq(file_make_directories(""), 0);
 	ck_assert(scratch_has("x"));
 	ck_assert(scratch_has("y/z"));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("file");
-	TCase *cases = tcase_create("file");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, scratch_empty, NULL);
-	tcase_add_test(cases, reads_all);
-	tcase_add_test(cases, reads_nothing);
-	tcase_add_test(cases, read_limit);
-	tcase_add_test(cases, read_refuses);
-	tcase_add_test(cases, same);
-	tcase_add_loop_test(cases, staged_name, 0, sizeof(names) / sizeof(names[0]));
-	tcase_add_test(cases, writes);
-	tcase_add_test(cases, mode_defies_umask);
-	tcase_add_test(cases, write_follows_no_link);
-	tcase_add_test(cases, write_gives_owner);
-	tcase_add_loop_test(
-	    cases, root_writes_by_no_link_of_another_account, 0, COUNT_OF(planted));
-	tcase_add_test(cases, link_of_an_account_gives_root_only_files_of_that_account);
-	tcase_add_loop_test(cases,
-	    root_reads_lists_and_deletes_by_no_link_of_another_account, 0,
-	    COUNT_OF(planted));
-	tcase_add_test(cases, deleted_file_is_read_by_its_descriptor);
-	tcase_add_test(cases, lock_is_closed_to_others_and_has_one_holder);
-	tcase_add_test(cases, write_fails);
-	tcase_add_test(cases, moves);
-	tcase_add_test(cases, removes);
-	tcase_add_test(cases, exists);
-	tcase_add_test(cases, replaces);
-	tcase_add_test(cases, replace_fails_cleanly);
-	tcase_add_test(cases, flushes);
-	tcase_add_test(cases, only_abandoned_files_are_discarded);
-	tcase_add_test(cases, disk_fails);
-	tcase_add_test(cases, makes_directories);
-	tcase_add_test(cases, makes_relative_directories);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

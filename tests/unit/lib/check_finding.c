@@ -35,7 +35,12 @@ expect(const char *wanted)
 	text_free(&lines);
 }
 
-START_TEST(remedies)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(remedies)
 {
 	finding_add(findings, "drained", NULL, "%s is drained", "cc2");
 	finding_add(findings, "refused", NULL, "cc3 refuses this node");
@@ -46,9 +51,8 @@ START_TEST(remedies)
 	       "x does not start at boot: enable it\n"
 	       "?\n");
 }
-END_TEST
 
-START_TEST(causes_alone_and_first)
+TEST(causes_alone_and_first)
 {
 	finding_add(findings, "drained", NULL, "drained");
 	finding_add(findings, "watch", NULL, "silent");
@@ -64,10 +68,9 @@ START_TEST(causes_alone_and_first)
 	       "never: if it is to serve, run \"cmonha-ui apply\"\n"
 	       "drained\n");
 }
-END_TEST
 
 /* What a later version reports is shown, after the rest. */
-START_TEST(unknown_kind)
+TEST(unknown_kind)
 {
 	json_array_append_new(
 	    findings, json_pack("{s:s, s:s}", "kind", "new", "text", "later"));
@@ -76,10 +79,9 @@ START_TEST(unknown_kind)
 	expect("old\n"
 	       "later\n");
 }
-END_TEST
 
 /* Two observers of one node find the same, but one of them may see more. */
-START_TEST(missing)
+TEST(missing)
 {
 	json_t *others = json_loads(
 	    "[1, {}, {\"kind\": \"port\"}, {\"kind\": \"unit\", \"text\": \"a\"},"
@@ -92,10 +94,9 @@ START_TEST(missing)
 	expect("a is down: start it\n81\n82\n");
 	json_decref(others);
 }
-END_TEST
 
 /* Monitoring counts each kind once, and none that only "status" can find. */
-START_TEST(kinds)
+TEST(kinds)
 {
 	static const char *const promised[] = {"configuration", "controller",
 	    "disabled", "drained", "foreign-listener", "full", "never-applied",
@@ -110,21 +111,4 @@ START_TEST(kinds)
 	}
 	for (size_t i = 0; i < sizeof(promised) / sizeof(promised[0]); i++)
 		ck_assert_uint_eq(findings_count(findings, promised[i]), 1);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("finding");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, remedies);
-	tcase_add_test(cases, causes_alone_and_first);
-	tcase_add_test(cases, unknown_kind);
-	tcase_add_test(cases, missing);
-	tcase_add_test(cases, kinds);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -28,8 +28,14 @@ query(const char *command, int milliseconds)
 	    clock_now() + milliseconds, &output);
 }
 
+TEST_CASE(haproxy_socket)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, rooted_begin, end);
+}
+
 /* Below the machine's root; the output is appended. */
-START_TEST(queries)
+TEST(queries)
 {
 	listening_unix("root" HAPROXY_SOCKET, "output");
 	scratch_put("output", "Name: HAProxy\n", 0644);
@@ -38,9 +44,8 @@ START_TEST(queries)
 	ck_assert_str_eq(text_string(&output), "before\nName: HAProxy\n");
 	scratch_expect("output.requests", "show info\n");
 }
-END_TEST
 
-START_TEST(no_socket)
+TEST(no_socket)
 {
 	ck_assert_int_eq(query("show info", PATIENCE), -1);
 	ck_assert_int_eq(errno, ENOENT);
@@ -49,10 +54,9 @@ START_TEST(no_socket)
 	ck_assert_int_eq(query("show info", PATIENCE), -1);
 	ck_assert_int_eq(errno, ECONNREFUSED);
 }
-END_TEST
 
 /* It accepts the connection, in the kernel, and never answers. */
-START_TEST(no_answer)
+TEST(no_answer)
 {
 	struct sockaddr_un name = {.sun_family = AF_UNIX};
 	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -64,20 +68,4 @@ START_TEST(no_answer)
 	ck_assert_int_eq(query("show info", SHORT_MS), -1);
 	ck_assert_int_eq(errno, ETIMEDOUT);
 	close(fd);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("haproxy_socket");
-	TCase *cases = tcase_create("haproxy_socket");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, rooted_begin, end);
-	tcase_add_test(cases, queries);
-	tcase_add_test(cases, no_socket);
-	tcase_add_test(cases, no_answer);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -26,7 +26,7 @@ read_from(const char *output)
 	copy = rest = copy_string(output);
 }
 
-START_TEST(servers)
+TEST(servers)
 {
 	read_from(
 	    "Name: HAProxy\nVersion: 2.6.12\n\n" HEADER UP PAGE "\n" UNCHECKED "\n");
@@ -49,10 +49,9 @@ START_TEST(servers)
 	ck_assert(!haproxy_next_server(&rest, &server));
 	ck_assert(!haproxy_next_server(&rest, &server));
 }
-END_TEST
 
 /* An output that ended early, and one of a command that HAProxy does not know. */
-START_TEST(no_servers)
+TEST(no_servers)
 {
 	static const char *const outputs[] = {"", "\n", HEADER, HEADER "b,cc1,0,0,3,5",
 	    "Unknown command: 'show', but maybe one of the following ones is a better "
@@ -67,10 +66,9 @@ START_TEST(no_servers)
 	free(copy);
 	copy = NULL;
 }
-END_TEST
 
 /* A key is a whole one; the last line may have no end, and no line any. */
-START_TEST(info)
+TEST(info)
 {
 	static const struct {
 		const char *output, *key, *value;
@@ -93,18 +91,4 @@ START_TEST(info)
 			ck_assert_ptr_null(value);
 		free(value);
 	}
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("haproxy_stat");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_test(cases, servers);
-	tcase_add_test(cases, no_servers);
-	tcase_add_test(cases, info);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -40,7 +40,12 @@ set(const struct key *key, const char *unit, int number, char *buffer)
 	return key_set(key, value, owner, buffer);
 }
 
-START_TEST(range)
+TEST_CASE(keys)
+{
+	tcase_add_checked_fixture(tcase, parsed_begin, parsed_end);
+}
+
+TEST_EACH(range, (int)RANGES)
 {
 	const struct key *key = key_find(ranges[_i].section, ranges[_i].name);
 	const char *unit = ranges[_i].unit;
@@ -72,9 +77,8 @@ START_TEST(range)
 		ck_assert_int_eq(*field, outside && outside <= most ? outside : before);
 	}
 }
-END_TEST
 
-START_TEST(ranges_are_complete)
+TEST(ranges_are_complete)
 {
 	FOR_EACH (key, keys, key_count) {
 		bool is_listed = false;
@@ -86,9 +90,8 @@ START_TEST(ranges_are_complete)
 		ck_assert_msg(is_listed, "add the key %s to ranges[]", key->name);
 	}
 }
-END_TEST
 
-START_TEST(table_is_sound)
+TEST(table_is_sound)
 {
 	char buffer[KEY_REASON_MAX];
 
@@ -116,9 +119,8 @@ START_TEST(table_is_sound)
 	ck_assert_int_eq(section_find("bogus"), SECTIONS);
 	ck_assert_ptr_null(key_find(SECTION_CLUSTER, "port"));
 }
-END_TEST
 
-START_TEST(long_value)
+TEST(long_value)
 {
 	char value[3000];
 
@@ -132,10 +134,9 @@ START_TEST(long_value)
 	    parsed_problems.lines.data);
 	ck_assert_uint_lt(parsed_problems.lines.length, 600);
 }
-END_TEST
 
 /* [cluster] and [node] both have an "interface". */
-START_TEST(lines_are_found_by_section_and_name)
+TEST(lines_are_found_by_section_and_name)
 {
 	const struct node *nodes = parsed_cluster->nodes;
 
@@ -148,16 +149,14 @@ START_TEST(lines_are_found_by_section_and_name)
 	ck_assert_int_eq(key_node_place(&nodes[2], "interface").line, 10);
 	ck_assert_str_eq(key_node_place(&nodes[2], "address").section, "node cc3");
 }
-END_TEST
 
 /* A rule that names a key which is not in the table, or not in that section. */
-START_TEST(unknown_line_is_an_assertion)
+TEST_ABORTS(unknown_line_is_an_assertion, 2)
 {
 	key_place(parsed_cluster, SECTION_UI, _i ? "port" : "bogus");
 }
-END_TEST
 
-START_TEST(explains_every_key)
+TEST(explains_every_key)
 {
 	char *line;
 
@@ -176,24 +175,4 @@ START_TEST(explains_every_key)
 	}
 	for (line = strtok(parsed_source.data, "\n"); line; line = strtok(NULL, "\n"))
 		ck_assert_msg(strlen(line) <= 80, "%s", line);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("keys");
-	TCase *cases = tcase_create("keys");
-
-	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
-	tcase_add_loop_test(cases, range, 0, (int)RANGES);
-	tcase_add_test(cases, ranges_are_complete);
-	tcase_add_test(cases, table_is_sound);
-	tcase_add_test(cases, long_value);
-	tcase_add_test(cases, lines_are_found_by_section_and_name);
-	tcase_add_loop_test_raise_signal(
-	    cases, unknown_line_is_an_assertion, SIGABRT, 0, 2);
-	tcase_add_test(cases, explains_every_key);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -74,7 +74,7 @@ parse(const char *text)
 	return address;
 }
 
-START_TEST(listeners_are_found)
+TEST_EACH(listeners_are_found, COUNT_OF(sockets))
 {
 	struct address queried = parse(sockets[_i].queried);
 	struct pollfd connection = {.events = POLLIN};
@@ -95,10 +95,9 @@ START_TEST(listeners_are_found)
 	ck_assert_int_eq(poll(&connection, 1, 0), 0);
 	close(connection.fd);
 }
-END_TEST
 
 /* More sockets than fit into one message of the kernel. */
-START_TEST(many_listeners_are_searched)
+TEST(many_listeners_are_searched)
 {
 	struct address queried = parse("127.0.0.1");
 	enum { MANY = 400 };
@@ -115,10 +114,9 @@ START_TEST(many_listeners_are_searched)
 	for (int i = 1; i < MANY; i++)
 		close(fds[i]);
 }
-END_TEST
 
 /* That another service's is counted too is shown in the lab (case neighbours). */
-START_TEST(services_are_counted)
+TEST(services_are_counted)
 {
 	struct listeners now = {0};
 	int port, fd = bind_to("127.0.0.1", false, &port);
@@ -131,9 +129,8 @@ START_TEST(services_are_counted)
 	listeners_free(&now);
 	close(fd);
 }
-END_TEST
 
-START_TEST(programs_are_named)
+TEST(programs_are_named)
 {
 	const struct address any = {.family = AF_UNSPEC},
 			     elsewhere = parse("127.0.0.2");
@@ -165,10 +162,9 @@ START_TEST(programs_are_named)
 	}
 	close(fd);
 }
-END_TEST
 
 /* What belongs to others is not seen without privileges, but whose it is. */
-START_TEST(users_are_listed_without_privileges)
+TEST(users_are_listed_without_privileges)
 {
 	const struct address any = {.family = AF_UNSPEC};
 	struct listener_program programs[4];
@@ -193,21 +189,4 @@ START_TEST(users_are_listed_without_privileges)
 	ck_assert_int_eq(waitpid(child, &status, 0), child);
 	ck_assert_int_eq(status, 0);
 	close(fd);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("listener");
-	TCase *cases = tcase_create("listener");
-
-	tcase_add_loop_test(
-	    cases, listeners_are_found, 0, sizeof(sockets) / sizeof(sockets[0]));
-	tcase_add_test(cases, many_listeners_are_searched);
-	tcase_add_test(cases, services_are_counted);
-	tcase_add_test(cases, programs_are_named);
-	tcase_add_test(cases, users_are_listed_without_privileges);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

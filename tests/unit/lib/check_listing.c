@@ -34,7 +34,13 @@ read_expiry(void)
 	return listing.expires;
 }
 
-START_TEST(results_need_no_new_file)
+TEST_CASE(all)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, NULL);
+}
+
+TEST(results_need_no_new_file)
 {
 	listing_reserve(scratch);
 	ck_assert_int_eq(read_expiry(), NEVER);
@@ -45,9 +51,8 @@ START_TEST(results_need_no_new_file)
 	listing_reserve(scratch);
 	ck_assert_int_eq(read_expiry(), 2000);
 }
-END_TEST
 
-START_TEST(a_failed_read_neither_ends_nor_prolongs_a_result)
+TEST(a_failed_read_neither_ends_nor_prolongs_a_result)
 {
 	publish("", 1000);
 	ck_assert_int_eq(read_expiry(), 1000);
@@ -58,19 +63,4 @@ START_TEST(a_failed_read_neither_ends_nor_prolongs_a_result)
 	ck_assert_int_eq(read_expiry(), 2000);
 	scratch_empty();
 	ck_assert_int_eq(read_expiry(), NEVER);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("listing");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, begin, NULL);
-	tcase_add_test(cases, results_need_no_new_file);
-	tcase_add_test(cases, a_failed_read_neither_ends_nor_prolongs_a_result);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

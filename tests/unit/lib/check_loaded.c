@@ -33,7 +33,7 @@ expect(const char *lines, const char *path)
 	text_free(&maps);
 }
 
-START_TEST(nothing_replaced)
+TEST(nothing_replaced)
 {
 	expect("", NULL);
 	expect(
@@ -41,9 +41,8 @@ START_TEST(nothing_replaced)
 		LIBSSL) "7ffc8a1fe000-7ffc8a200000 r-xp 00000000 00:00 0     [vdso]\n",
 	    NULL);
 }
-END_TEST
 
-START_TEST(replaced)
+TEST(replaced)
 {
 	expect(CODE(REPLACED("/usr/sbin/haproxy")) HEAP, "/usr/sbin/haproxy");
 	expect(CODE("/usr/sbin/haproxy") HEAP ANONYMOUS CODE(REPLACED(LIBSSL)), LIBSSL);
@@ -53,10 +52,9 @@ START_TEST(replaced)
 	expect("55e2a1c2b000-55e2a1e4d000 r-xp 00032000 00:38 42 /opt/a b (deleted)",
 	    "/opt/a b");
 }
-END_TEST
 
 /* A locale archive, memory of a compiler of regular expressions, shared memory. */
-START_TEST(not_a_program)
+TEST(not_a_program)
 {
 	expect(DATA(REPLACED("/usr/lib/locale/locale-archive"))
 		   CODE(REPLACED("/memfd:jit")) CODE(REPLACED("/dev/zero"))
@@ -65,24 +63,8 @@ START_TEST(not_a_program)
 	expect(CODE("/usr/(deleted)") CODE("/usr/a (deleted) b"), NULL);
 	expect("r-xp\n/usr/a (deleted)\n\n - /usr/a (deleted)\n", NULL);
 }
-END_TEST
 
-START_TEST(own_process)
+TEST(own_process)
 {
 	ck_assert(!loaded_is_replaced());
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("loaded");
-	TCase *cases = tcase_create("loaded");
-
-	tcase_add_test(cases, nothing_replaced);
-	tcase_add_test(cases, replaced);
-	tcase_add_test(cases, not_a_program);
-	tcase_add_test(cases, own_process);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -22,23 +22,27 @@ expect(const char *wanted)
 	scratch_expect("stderr", wanted);
 }
 
-START_TEST(without_a_name)
+TEST_CASE(log)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, NULL);
+}
+
+TEST(without_a_name)
 {
 	log_info("%s %d", "news", 7);
 	log_warnx("%s", "error");
 	expect("news 7\nerror\n");
 }
-END_TEST
 
-START_TEST(with_a_name)
+TEST(with_a_name)
 {
 	log_to_stderr("prog");
 	log_info("news");
 	expect("prog: news\n");
 }
-END_TEST
 
-START_TEST(with_errno)
+TEST(with_errno)
 {
 	errno = ENOENT;
 	log_warn("%s", "file");
@@ -48,9 +52,8 @@ START_TEST(with_errno)
 	ck_assert_int_eq(errno, EACCES);
 	expect("file: No such file or directory\nfile\n");
 }
-END_TEST
 
-START_TEST(repeated_error)
+TEST(repeated_error)
 {
 	log_limit_repeats();
 	for (int i = 0; i < 3; i++) {
@@ -63,10 +66,9 @@ START_TEST(repeated_error)
 	expect("a: Input/output error\nb: Input/output error\nevent\nevent\n"
 	       "a: Input/output error\nb: Input/output error\nevent\n");
 }
-END_TEST
 
 /* The output of a program that rejects a file can be long: nothing is cut off. */
-START_TEST(long_message)
+TEST(long_message)
 {
 	struct text wanted = {0};
 	char *words = allocate(100001);
@@ -78,15 +80,13 @@ START_TEST(long_message)
 	text_free(&wanted);
 	free(words);
 }
-END_TEST
 
-START_TEST(fatal)
+TEST_EXITS(fatal, EX_CONFIG)
 {
 	log_fatal(EX_CONFIG, "%s", "fatal");
 }
-END_TEST
 
-START_TEST(fatal_message)
+TEST(fatal_message)
 {
 	pid_t child = fork();
 
@@ -97,24 +97,4 @@ START_TEST(fatal_message)
 	}
 	ck_assert_int_eq(waitpid(child, NULL, 0), child);
 	expect("prog: out of memory\n");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("log");
-	TCase *cases = tcase_create("log");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, begin, NULL);
-	tcase_add_test(cases, without_a_name);
-	tcase_add_test(cases, with_a_name);
-	tcase_add_test(cases, with_errno);
-	tcase_add_test(cases, repeated_error);
-	tcase_add_test(cases, long_message);
-	tcase_add_exit_test(cases, fatal, EX_CONFIG);
-	tcase_add_test(cases, fatal_message);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

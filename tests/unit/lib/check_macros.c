@@ -7,7 +7,7 @@
 #include "base/member.h"
 #include "unit.h"
 
-START_TEST(closing_keeps_errno)
+TEST(closing_keeps_errno)
 {
 	int number;
 
@@ -21,19 +21,17 @@ START_TEST(closing_keeps_errno)
 	ck_assert(errno == EXDEV);
 	ck_assert_int_eq(fcntl(number, F_GETFD), -1);
 }
-END_TEST
 
 /* If the path were cut anywhere, it would name the root directory. */
-START_TEST(long_path_names_nothing)
+TEST(long_path_names_nothing)
 {
 	char slashes[2 * PATH_MAX] = "";
 
 	memset(slashes, '/', sizeof(slashes) - 1);
 	ck_assert(access(BELOW(slashes, "/absent"), F_OK) < 0 && errno == ENAMETOOLONG);
 }
-END_TEST
 
-START_TEST(items_with_break_and_continue)
+TEST(items_with_break_and_continue)
 {
 	json_auto_t *list = json_pack("[i, i, i, i, i]", 1, 2, 4, 8, 16);
 	json_int_t sum = 0;
@@ -47,9 +45,8 @@ START_TEST(items_with_break_and_continue)
 	}
 	ck_assert_int_eq(sum, 5);
 }
-END_TEST
 
-START_TEST(lines_and_words)
+TEST(lines_and_words)
 {
 	AUTO(text) seen = {0};
 
@@ -59,19 +56,4 @@ START_TEST(lines_and_words)
 		text_addf(&seen, "|");
 	}
 	ck_assert_str_eq(text_string(&seen), "<a><b>||<c>|");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("macros");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_test(cases, closing_keeps_errno);
-	tcase_add_test(cases, long_path_names_nothing);
-	tcase_add_test(cases, items_with_break_and_continue);
-	tcase_add_test(cases, lines_and_words);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

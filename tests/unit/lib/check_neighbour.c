@@ -21,7 +21,7 @@ neighbour(const char *text)
 static const unsigned char mac[] = {2, 0, 0, 0, 0, 0x0b};
 
 /* Another machine on the link answers, for its own addresses and for no others. */
-START_TEST(answers)
+TEST(answers)
 {
 	struct neighbour list[] = {neighbour("10.9.0.200"), neighbour("10.9.0.201"),
 	    neighbour("10.9.0.2"), neighbour("fd00:9::2"), neighbour("fd00:9::3")};
@@ -57,9 +57,8 @@ START_TEST(answers)
 	ck_assert_int_eq(neighbour_query("nowhere", NULL, list, 1, 1, 100), -1);
 	ck_assert_int_eq(errno, ENODEV);
 }
-END_TEST
 
-START_TEST(a_request_has_the_present_mac_address)
+TEST_EACH(a_request_has_the_present_mac_address, 2)
 {
 	const struct address target = neighbour(_i ? "fd00:9::9" : "10.9.0.9").address;
 	clock_ms_t deadline = clock_now() + PATIENCE;
@@ -82,17 +81,4 @@ START_TEST(a_request_has_the_present_mac_address)
 	ck_assert_mem_eq(heard.mac, mac, MAC_LENGTH);
 	neighbour_close(&near);
 	neighbour_close(&far);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("neighbour");
-	TCase *cases = tcase_create("neighbour");
-
-	tcase_add_test(cases, answers);
-	tcase_add_loop_test(cases, a_request_has_the_present_mac_address, 0, 2);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -21,7 +21,13 @@ address(const char *text)
 	return address;
 }
 
-START_TEST(own_addresses)
+TEST_CASE(network)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+}
+
+TEST(own_addresses)
 {
 	struct local_addresses *all = allocate(sizeof(*all));
 	struct address loopback = address("127.0.0.1");
@@ -38,7 +44,6 @@ START_TEST(own_addresses)
 	ck_assert_ptr_null(network_find(all, &loopback));
 	free(all);
 }
-END_TEST
 
 /* The kernel sets or clears IFF_RUNNING up to a second after the carrier changes. */
 static bool
@@ -52,7 +57,7 @@ settles_as(const struct address *own, bool is_usable)
 }
 
 /* Hosts with a HAProxy often allow binding to addresses that they do not have. */
-START_TEST(usable_addresses)
+TEST(usable_addresses)
 {
 	struct address absent = address("10.9.0.7"), linked = address("10.9.0.1");
 	struct address tentative = address("fd00:9::7"), unlinked = address("10.8.0.1");
@@ -77,10 +82,9 @@ START_TEST(usable_addresses)
 	ck_assert(!network_can_use(&tentative));
 	ck_assert(network_can_use(&address_loopback));
 }
-END_TEST
 
 /* A cluster's node may be the last of many addresses of a host. */
-START_TEST(many_addresses)
+TEST(many_addresses)
 {
 	struct local_addresses *all = allocate(sizeof(*all));
 	struct address last = address("10.9.1.43");
@@ -98,10 +102,9 @@ START_TEST(many_addresses)
 	text_free(&commands);
 	free(all);
 }
-END_TEST
 
 /* getifaddrs(3) returns the label in place of the interface's name. */
-START_TEST(labelled_address)
+TEST(labelled_address)
 {
 	struct local_addresses *all = allocate(sizeof(*all));
 	struct address labelled = address("10.9.0.1");
@@ -114,7 +117,6 @@ START_TEST(labelled_address)
 	}
 	free(all);
 }
-END_TEST
 
 /* An address and whether it is on the link of t0 by the routes below. */
 static const struct {
@@ -131,7 +133,7 @@ static const struct {
     {"fd00:8::c8", false},
 };
 
-START_TEST(routes_on_link)
+TEST(routes_on_link)
 {
 	if (!own_network_enter())
 		return;
@@ -153,9 +155,8 @@ START_TEST(routes_on_link)
 		ck_assert(!network_is_on_link("nowhere", &to));
 	}
 }
-END_TEST
 
-START_TEST(routes_that_are_cut_short_are_unknown)
+TEST(routes_that_are_cut_short_are_unknown)
 {
 	struct address listed = address("10.9.0.1"), other = address("10.9.0.2");
 
@@ -165,7 +166,6 @@ START_TEST(routes_that_are_cut_short_are_unknown)
 	ck_assert_int_eq(network_find_gateway("t0", &other), -1);
 	ck_assert(network_is_on_link("t0", &other));
 }
-END_TEST
 
 /* A listening socket on a port of the kernel's choice. */
 static int
@@ -189,7 +189,7 @@ listen_on(const char *text, int *port)
 
 static const char *const loopbacks[] = {"127.0.0.1", "::1"};
 
-START_TEST(connects)
+TEST_EACH(connects, 2)
 {
 	struct address to = address(loopbacks[_i]);
 	int port = 0, fd;
@@ -211,9 +211,8 @@ START_TEST(connects)
 	ck_assert_int_eq(network_connect(&to, port, clock_now() + PATIENCE), -1);
 	ck_assert_int_eq(errno, ECONNREFUSED);
 }
-END_TEST
 
-START_TEST(connects_to_path)
+TEST(connects_to_path)
 {
 	struct sockaddr_un name = {.sun_family = AF_UNIX};
 	char longest[sizeof(name.sun_path) + 1];
@@ -240,9 +239,8 @@ START_TEST(connects_to_path)
 	ck_assert_int_eq(network_connect_path(longest, clock_now() + PATIENCE), -1);
 	ck_assert_int_eq(errno, ENOENT);
 }
-END_TEST
 
-START_TEST(failed_connections_are_closed)
+TEST(failed_connections_are_closed)
 {
 	struct address to = address("127.0.0.1");
 	int before = descriptors_count();
@@ -252,26 +250,4 @@ START_TEST(failed_connections_are_closed)
 		network_connect(&to, 1, clock_now());
 	}
 	ck_assert_int_eq(descriptors_count(), before);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("network");
-	TCase *cases = tcase_create("network");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, scratch_empty, NULL);
-	tcase_add_test(cases, own_addresses);
-	tcase_add_test(cases, usable_addresses);
-	tcase_add_test(cases, many_addresses);
-	tcase_add_test(cases, labelled_address);
-	tcase_add_test(cases, routes_on_link);
-	tcase_add_test(cases, routes_that_are_cut_short_are_unknown);
-	tcase_add_loop_test(cases, connects, 0, 2);
-	tcase_add_test(cases, connects_to_path);
-	tcase_add_test(cases, failed_connections_are_closed);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -25,7 +25,7 @@ static const struct {
     {BYTE_ORDER_MARK, ""},
 };
 
-START_TEST(is_repaired_only_if_necessary)
+TEST_EACH(is_repaired_only_if_necessary, COUNT_OF(pages))
 {
 	AUTO(text) saved = {0}, repaired = {0};
 
@@ -33,9 +33,8 @@ START_TEST(is_repaired_only_if_necessary)
 	own_page_repair(&saved, &repaired);
 	ck_assert_str_eq(text_string(&repaired), pages[_i].repaired);
 }
-END_TEST
 
-START_TEST(a_binary_body_stays)
+TEST(a_binary_body_stays)
 {
 	static const char page[] = STATUS "\r\nContent-Length: 5\r\n\r\n\x1f\0 \r\n";
 	AUTO(text) saved = {0}, repaired = {0};
@@ -43,17 +42,4 @@ START_TEST(a_binary_body_stays)
 	text_add_bytes(&saved, page, sizeof(page) - 1);
 	own_page_repair(&saved, &repaired);
 	ck_assert_uint_eq(repaired.length, 0);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("own_page");
-	TCase *cases = tcase_create("own_page");
-
-	tcase_add_loop_test(cases, is_repaired_only_if_necessary, 0, COUNT_OF(pages));
-	tcase_add_test(cases, a_binary_body_stays);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

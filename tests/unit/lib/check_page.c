@@ -101,16 +101,20 @@ serves(size_t node)
 	reports(node, "'service':{'served':true,'measuring':true}");
 }
 
-START_TEST(link_to_the_ui)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, reported_begin, end);
+}
+
+TEST(link_to_the_ui)
 {
 	reported_all_is_well();
 	reported_cluster->forwards =
 	    (struct forward_list){{{.listen = 81, .port = 80, .http = true}}, 1};
 	overview_has("href=\"https://10.0.0.200:81/\"");
 }
-END_TEST
 
-START_TEST(leader)
+TEST(leader)
 {
 	reported_all_is_well();
 	serves(1);
@@ -127,9 +131,8 @@ START_TEST(leader)
 	page_lacks("class=\"role critical");
 	page_lacks("class=\"warning");
 }
-END_TEST
 
-START_TEST(since_when)
+TEST(since_when)
 {
 	reported_all_is_well();
 	serves(1);
@@ -143,9 +146,8 @@ START_TEST(since_when)
 		     "UTC</time></small></dd>");
 	overview_has("As seen by cc2 at <time datetime=\"2026-11-30T07:50:00Z\">");
 }
-END_TEST
 
-START_TEST(no_leader)
+TEST(no_leader)
 {
 	reported_all_is_well();
 	reported_answer(0, false, false, "");
@@ -161,9 +163,8 @@ START_TEST(no_leader)
 	overview_has("<dd>There is no leader</dd>");
 	overview_has("<span class=\"role critical\">claims to lead</span>");
 }
-END_TEST
 
-START_TEST(two_leaders)
+TEST(two_leaders)
 {
 	reported_all_is_well();
 	reported_unknown(0, "leader", "two-leaders");
@@ -176,9 +177,8 @@ START_TEST(two_leaders)
 	reported_answer(2, true, false, "");
 	overview_has("<dd>2 nodes are leaders: cc1, cc3</dd>");
 }
-END_TEST
 
-START_TEST(silent_node)
+TEST(silent_node)
 {
 	reported_all_is_well();
 	reported_silence(2, "no answer in time");
@@ -188,9 +188,8 @@ START_TEST(silent_node)
 	overview_has("<td role=\"cell\" data-label=\"Reason\">no answer in time</td>");
 	overview_has("<dd class=\"warning\">2 of 3</dd>");
 }
-END_TEST
 
-START_TEST(vip_on_none_and_on_two)
+TEST(vip_on_none_and_on_two)
 {
 	reported_all_is_well();
 	reported_answer(0, true, true, "");
@@ -202,9 +201,8 @@ START_TEST(vip_on_none_and_on_two)
 	overview_has("<dd class=\"critical\">no node that answers</dd>");
 	overview_has(UNSERVED);
 }
-END_TEST
 
-START_TEST(several_are_shown)
+TEST(several_are_shown)
 {
 	reported_all_is_well();
 	reported_cluster->show = SHOW_ANY;
@@ -216,29 +214,26 @@ START_TEST(several_are_shown)
 	no_leader_has("No ClusterControl node is available right now</h1>");
 	no_leader_has("<p>No node has a controller and a web interface");
 }
-END_TEST
 
 /* Without a setting too: its controllers have no role. */
-START_TEST(pool)
+TEST(pool)
 {
 	reported_pool();
 	serves(0);
 	overview_has(SERVED);
 	overview_has("<dd>Users may be sent to cc1, cc2, cc3</dd>");
 }
-END_TEST
 
-START_TEST(a_dead_controller_is_not_green)
+TEST(a_dead_controller_is_not_green)
 {
 	reported_all_is_well();
 	reported_unknown(2, "unknown", "refused");
 	reports(2, "'shown':true,'web_ui':{},'problems':[{'kind':'controller'}]");
 	overview_has("<span class=\"role critical\">unknown</span>");
 }
-END_TEST
 
 /* Only what is known is said. */
-START_TEST(the_holder_decides)
+TEST(the_holder_decides)
 {
 	reported_all_is_well();
 	overview_has(H1("warning", "It is not known whether users are served"));
@@ -261,9 +256,8 @@ START_TEST(the_holder_decides)
 	reports(2, "'service':{'served':false,'measuring':true}");
 	overview_has(UNSERVED);
 }
-END_TEST
 
-START_TEST(all_follow)
+TEST(all_follow)
 {
 	for (size_t i = 0; i < 3; i++) {
 		reported_answer(i, false, i == 0, ",\"claim\":\"follower\"");
@@ -281,9 +275,8 @@ START_TEST(all_follow)
 	reported_unknown(1, "unknown", "refused");
 	no_leader_has("<p>No majority of the controllers can be reached");
 }
-END_TEST
 
-START_TEST(two_seconds_show_in_a_month)
+TEST(two_seconds_show_in_a_month)
 {
 	json_t *analysis = json_object();
 
@@ -305,9 +298,8 @@ START_TEST(two_seconds_show_in_a_month)
 	page_has("aria-label=\"down for 24 h 0 min\"");
 	page_has("&lt;cc1&gt; was lost");
 }
-END_TEST
 
-START_TEST(the_latest_events_come_first)
+TEST(the_latest_events_come_first)
 {
 	const char *first;
 
@@ -328,9 +320,8 @@ START_TEST(the_latest_events_come_first)
 	page_has("\"Ago\">14 s<");
 	page_lacks("\"Ago\">15 s<");
 }
-END_TEST
 
-START_TEST(nothing_is_known)
+TEST(nothing_is_known)
 {
 	page_add_overview(&page, reported_cluster, NULL, &view);
 	page_has(H1("calm", "Querying the nodes"));
@@ -345,9 +336,8 @@ START_TEST(nothing_is_known)
 	page_add_no_leader(&page, reported_cluster, NULL, &view);
 	page_has("<p>The cluster file of this node cannot be used.</p>");
 }
-END_TEST
 
-START_TEST(reloads_unless_it_is_not_to)
+TEST(reloads_unless_it_is_not_to)
 {
 	struct page_view still = view;
 
@@ -361,10 +351,9 @@ START_TEST(reloads_unless_it_is_not_to)
 	page_lacks("/still");
 	page_has("</time>. Its refresh is paused.</p>");
 }
-END_TEST
 
 /* In each place where a node's own text is printed. */
-START_TEST(foreign_text_stays_text)
+TEST(foreign_text_stays_text)
 {
 #define EVIL "</td><script>alert('x')&\\\"\\u001b\\u00e4"
 #define TAME "&lt;/td&gt;&lt;script&gt;alert(&#39;x&#39;)&amp;&quot;?"
@@ -398,9 +387,8 @@ START_TEST(foreign_text_stays_text)
 	page_lacks("script");
 	page_lacks("alert");
 }
-END_TEST
 
-START_TEST(each_reason_has_its_sentence)
+TEST_EACH(each_reason_has_its_sentence, REASONS)
 {
 	enum reason reason = (enum reason)_i;
 	char *sentence = html_escape(reason_sentence(reason));
@@ -414,10 +402,9 @@ START_TEST(each_reason_has_its_sentence)
 	no_leader_has(cell.data);
 	text_free(&cell);
 }
-END_TEST
 
 /* The head, which says who leads, is there all the same. */
-START_TEST(page_that_is_too_large_is_cut)
+TEST(page_that_is_too_large_is_cut)
 {
 	struct text huge = {0};
 
@@ -431,10 +418,9 @@ START_TEST(page_that_is_too_large_is_cut)
 	ck_assert_str_eq(page.data + page.length - 8, "</html>\n");
 	ck_assert_uint_lt(page.length, 2 * FILE_LIMIT);
 }
-END_TEST
 
 /* Members that are missing, empty, or of another type. */
-START_TEST(strange_reports)
+TEST(strange_reports)
 {
 	static const char *const texts[] = {"{}",
 	    "{\"role\":\"\",\"explanation\":\"\",\"version\":\"\",\"reason\":\"\","
@@ -448,7 +434,6 @@ START_TEST(strange_reports)
 	overview_has(UNSERVED);
 	no_leader_has("<td role=\"cell\" data-label=\"Its controller\">Unknown.</td>");
 }
-END_TEST
 
 static const struct {
 	const char *claim, *reason, *words;
@@ -459,16 +444,15 @@ static const struct {
     {"unknown", "refused", "<p>The controllers are electing a new leader. "},
 };
 
-START_TEST(no_leader_page_names_the_cause)
+TEST_EACH(no_leader_page_names_the_cause, COUNT_OF(causes))
 {
 	reported_all_is_well();
 	reported_unknown(0, causes[_i].claim, causes[_i].reason);
 	no_leader_has(causes[_i].words);
 	page_has(H1("critical", "No ClusterControl node is available right now"));
 }
-END_TEST
 
-START_TEST(no_leader_page_of_dead_controllers)
+TEST(no_leader_page_of_dead_controllers)
 {
 	for (size_t i = 0; i < 2; i++)
 		reported_unknown(i, "unknown", "refused");
@@ -476,18 +460,16 @@ START_TEST(no_leader_page_of_dead_controllers)
 	no_leader_has("<p>No controller says that it is the leader.</p>");
 	no_leader_has("The node does not answer.");
 }
-END_TEST
 
-START_TEST(no_leader_page_when_there_is_one)
+TEST(no_leader_page_when_there_is_one)
 {
 	reported_all_is_well();
 	no_leader_has(
 	    "<p>There is a leader again, and its web UI will appear shortly.</p>");
 }
-END_TEST
 
 /* Everybody may read it: no address, version, problem, detail or fault. */
-START_TEST(no_leader_page_keeps_to_itself)
+TEST(no_leader_page_keeps_to_itself)
 {
 	reported_all_is_well();
 	reported_answer(0, false, true,
@@ -503,41 +485,4 @@ START_TEST(no_leader_page_keeps_to_itself)
 	reported_cluster->nodes[1].roles = NODE_PROXY;
 	make(page_add_no_leader);
 	page_lacks("cc2");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("page");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, reported_begin, end);
-	tcase_add_test(cases, link_to_the_ui);
-	tcase_add_test(cases, leader);
-	tcase_add_test(cases, since_when);
-	tcase_add_test(cases, no_leader);
-	tcase_add_test(cases, two_leaders);
-	tcase_add_test(cases, silent_node);
-	tcase_add_test(cases, vip_on_none_and_on_two);
-	tcase_add_test(cases, several_are_shown);
-	tcase_add_test(cases, pool);
-	tcase_add_test(cases, a_dead_controller_is_not_green);
-	tcase_add_test(cases, the_holder_decides);
-	tcase_add_test(cases, all_follow);
-	tcase_add_test(cases, two_seconds_show_in_a_month);
-	tcase_add_test(cases, the_latest_events_come_first);
-	tcase_add_test(cases, nothing_is_known);
-	tcase_add_test(cases, reloads_unless_it_is_not_to);
-	tcase_add_test(cases, foreign_text_stays_text);
-	tcase_add_test(cases, page_that_is_too_large_is_cut);
-	tcase_add_test(cases, strange_reports);
-	tcase_add_loop_test(cases, each_reason_has_its_sentence, 0, REASONS);
-	tcase_add_loop_test(cases, no_leader_page_names_the_cause, 0,
-	    sizeof(causes) / sizeof(causes[0]));
-	tcase_add_test(cases, no_leader_page_of_dead_controllers);
-	tcase_add_test(cases, no_leader_page_when_there_is_one);
-	tcase_add_test(cases, no_leader_page_keeps_to_itself);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

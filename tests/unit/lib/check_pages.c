@@ -71,7 +71,12 @@ query_until(const char *request, const char *words)
 	return answer;
 }
 
-START_TEST(overview)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(overview)
 {
 	char *get, *head;
 
@@ -94,9 +99,8 @@ START_TEST(overview)
 	served_expect(served_query("POST /overview HTTP/1.0\r\n\r\n"), "HTTP/1.1 405 ",
 	    "Only GET");
 }
-END_TEST
 
-START_TEST(still)
+TEST(still)
 {
 	char *answer;
 
@@ -106,9 +110,8 @@ START_TEST(still)
 	ck_assert_ptr_null(strstr(answer, "http-equiv"));
 	served_expect(answer, "HTTP/1.1 200 OK\r\n", "cc1 is the leader");
 }
-END_TEST
 
-START_TEST(no_leader)
+TEST(no_leader)
 {
 	fake_cmon_reply_status(&served.cmon, "follower");
 	start(1);
@@ -118,10 +121,9 @@ START_TEST(no_leader)
 	    "HTTP/1.1 503 Service Unavailable\r\n",
 	    "<p>The controllers are electing a new leader. ");
 }
-END_TEST
 
 /* Each client's own survey would be a query of its own. */
-START_TEST(clients_share_one_survey)
+TEST(clients_share_one_survey)
 {
 	int fds[50];
 	char *status;
@@ -146,10 +148,9 @@ START_TEST(clients_share_one_survey)
 	json_decref(root);
 	free(status);
 }
-END_TEST
 
 /* It is answered in time with what is known, and says soon what is true. */
-START_TEST(silent_node_delays_no_page)
+TEST(silent_node_delays_no_page)
 {
 	clock_ms_t deadline = clock_now() + PATIENCE;
 	bool known = false;
@@ -176,9 +177,8 @@ START_TEST(silent_node_delays_no_page)
 		test_clock_pause();
 	}
 }
-END_TEST
 
-START_TEST(strangers_get_no_page)
+TEST(strangers_get_no_page)
 {
 	static const char *const requests[] = {"GET /overview HTTP/1.0\r\n\r\n",
 	    "GET /overview/still HTTP/1.0\r\n\r\n", "GET /no-leader HTTP/1.0\r\n\r\n"};
@@ -194,22 +194,4 @@ START_TEST(strangers_get_no_page)
 		served_expect(
 		    served_receive(fd), "HTTP/1.1 403 Forbidden\r\n", "\"allow\"");
 	}
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("pages");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, overview);
-	tcase_add_test(cases, still);
-	tcase_add_test(cases, no_leader);
-	tcase_add_test(cases, clients_share_one_survey);
-	tcase_add_test(cases, silent_node_delays_no_page);
-	tcase_add_test(cases, strangers_get_no_page);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

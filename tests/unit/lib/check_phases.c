@@ -79,21 +79,24 @@ expect(int outage, int unknown, const char *incidents)
 	begin();
 }
 
-START_TEST(one_pass_from_outside_refutes_all_failures)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, begin, tear_down);
+}
+
+TEST(one_pass_from_outside_refutes_all_failures)
 {
 	interrupt(SPAN_FAILED, SPAN_ISOLATED, SPAN_PASSED);
 	expect(0, 0, "");
 }
-END_TEST
 
-START_TEST(barred_nodes_do_not_outvote_the_holder)
+TEST(barred_nodes_do_not_outvote_the_holder)
 {
 	interrupt(SPAN_PASSED_LOCALLY, SPAN_BARRED, SPAN_BARRED);
 	expect(0, 0, "");
 }
-END_TEST
 
-START_TEST(time_without_a_witness_is_unknown)
+TEST(time_without_a_witness_is_unknown)
 {
 	interrupt(SPAN_NONE, SPAN_NONE, SPAN_NONE);
 	add(201, "cc1", "started", "cc1", NEW);
@@ -103,16 +106,14 @@ START_TEST(time_without_a_witness_is_unknown)
 	measure("cc1", SPAN_PASSED, 100, 400);
 	expect(0, 600, "");
 }
-END_TEST
 
-START_TEST(nodes_that_were_down_are_an_outage)
+TEST(nodes_that_were_down_are_an_outage)
 {
 	interrupt(SPAN_DOWN, SPAN_DOWN, SPAN_DOWN);
 	expect(20, 0, "nodes were down");
 	interrupt(SPAN_ISOLATED, SPAN_DOWN, SPAN_NONE);
 	expect(20, 0, "nodes were down");
 }
-END_TEST
 
 static void
 install(void)
@@ -137,7 +138,7 @@ shut_down(int64_t end)
 	}
 }
 
-START_TEST(a_shutdown_of_all_nodes_is_not_blamed_on_what_stops_first)
+TEST(a_shutdown_of_all_nodes_is_not_blamed_on_what_stops_first)
 {
 	static const struct {
 		const char *kind, *node, *more, *cause;
@@ -160,19 +161,17 @@ START_TEST(a_shutdown_of_all_nodes_is_not_blamed_on_what_stops_first)
 			    700, 0, is_long_before ? event->cause : "nodes were down");
 		}
 }
-END_TEST
 
-START_TEST(a_node_that_stays_up_knows_the_cause)
+TEST(a_node_that_stays_up_knows_the_cause)
 {
 	install();
 	interrupt(SPAN_DOWN, SPAN_DOWN, SPAN_ISOLATED);
 	add(201, "cc3", "node-lost", "cc1", NEW);
 	expect(20, 0, "cc1 (leader, virtual IP) was lost");
 }
-END_TEST
 
 /* The former holder answers for some seconds, and a reboot may come much later. */
-START_TEST(a_drain_with_unknown_time_has_an_unknown_downtime)
+TEST_EACH(a_drain_with_unknown_time_has_an_unknown_downtime, 4)
 {
 	const int drains[] = {192, 50, 150, 150};
 
@@ -184,25 +183,22 @@ START_TEST(a_drain_with_unknown_time_has_an_unknown_downtime)
 	expect(0, 20,
 	    _i < 3 ? "cc1 was drained by root (unknown)" : "cc1 was drained by root");
 }
-END_TEST
 
-START_TEST(an_outage_counts_while_it_lasts_but_an_installation_does_not)
+TEST(an_outage_counts_while_it_lasts_but_an_installation_does_not)
 {
 	measure("cc1", SPAN_FAILED, 50, 100);
 	measure("cc1", SPAN_PASSED, 100, 900);
 	measure("cc1", SPAN_FAILED, 900, NOW);
 	expect(100, 0, "nobody is served");
 }
-END_TEST
 
-START_TEST(a_full_day_invents_no_outage)
+TEST(a_full_day_invents_no_outage)
 {
 	interrupt(SPAN_FAILED, SPAN_OVERFLOW, SPAN_NONE);
 	expect(0, 20, "");
 }
-END_TEST
 
-START_TEST(old_records_count_where_nothing_is_measured)
+TEST(old_records_count_where_nothing_is_measured)
 {
 	add(10, "cc1", "leader", "cc1", "");
 	add(50, "cc1", "outage", NULL, "'duration_ms':7000,'causes':['no-leader']");
@@ -210,17 +206,15 @@ START_TEST(old_records_count_where_nothing_is_measured)
 	interrupt(SPAN_PASSED, SPAN_PASSED, SPAN_PASSED);
 	expect(7, 0, "there was no leader");
 }
-END_TEST
 
-START_TEST(an_outage_outlives_its_spans)
+TEST(an_outage_outlives_its_spans)
 {
 	add(50, "cc1", "outage", NULL, "'duration_ms':7000," NEW);
 	measure("cc1", SPAN_PASSED, 100, NOW);
 	expect(7, 50, "nobody was served");
 }
-END_TEST
 
-START_TEST(the_events_of_a_wrong_clock_are_corrected)
+TEST(the_events_of_a_wrong_clock_are_corrected)
 {
 	interrupt(SPAN_FAILED, SPAN_FAILED, SPAN_FAILED);
 	FOR_EACH_IN (span, &timeline.spans)
@@ -232,9 +226,8 @@ START_TEST(the_events_of_a_wrong_clock_are_corrected)
 	add(249, "cc3", "leader", "cc2", NEW);
 	expect(20, 0, "cc1 stopped leading");
 }
-END_TEST
 
-START_TEST(a_change_of_members_is_no_failure)
+TEST(a_change_of_members_is_no_failure)
 {
 	measure("cc2", SPAN_PASSED, 100, NOW);
 	add(110, "cc3", "leader", "cc1", NEW);
@@ -247,9 +240,8 @@ START_TEST(a_change_of_members_is_no_failure)
 	add(500, "cc2", "removed", "cc4", NEW);
 	expect(0, 0, "");
 }
-END_TEST
 
-START_TEST(damaged_spans_are_ignored)
+TEST(damaged_spans_are_ignored)
 {
 	add(300, "cc1", "failed", NULL, "'duration_ms':-1");
 	add(300, "cc1", "failed", NULL, "'duration_ms':9223372036854775807");
@@ -259,9 +251,8 @@ START_TEST(damaged_spans_are_ignored)
 	FOR_EACH_ITEM (record, events)
 		ck_assert_int_eq(span_from_json(record).result, SPAN_NONE);
 }
-END_TEST
 
-START_TEST(a_removal_that_has_moved_something_is_listed)
+TEST(a_removal_that_has_moved_something_is_listed)
 {
 	const char *const duties[] = {"leader", "address-taken"};
 
@@ -275,9 +266,8 @@ START_TEST(a_removal_that_has_moved_something_is_listed)
 		expect(0, 0, "cc3 was removed from the cluster");
 	}
 }
-END_TEST
 
-START_TEST(a_contradiction_is_unknown)
+TEST(a_contradiction_is_unknown)
 {
 	for (enum span_result result = SPAN_FAILED; result <= SPAN_UNREACHABLE;
 	     result++) {
@@ -297,40 +287,35 @@ START_TEST(a_contradiction_is_unknown)
 	interrupt(SPAN_NONE, SPAN_ANSWERED, SPAN_ANSWERED);
 	expect(0, 0, "");
 }
-END_TEST
 
-START_TEST(copies_of_a_span_count_once)
+TEST(copies_of_a_span_count_once)
 {
 	interrupt(SPAN_NONE, SPAN_UNREACHABLE, SPAN_DOWN);
 	measure("cc2", SPAN_UNREACHABLE, 200, 215);
 	expect(0, 20, "");
 }
-END_TEST
 
-START_TEST(an_outage_ends_with_the_first_pass)
+TEST(an_outage_ends_with_the_first_pass)
 {
 	interrupt(SPAN_NONE, SPAN_FAILED, SPAN_FAILED);
 	measure("cc1", SPAN_PASSED_LOCALLY, 219, 220);
 	expect(19, 0, "nobody was served");
 }
-END_TEST
 
-START_TEST(a_cluster_that_always_bars_its_nodes_has_outages_too)
+TEST(a_cluster_that_always_bars_its_nodes_has_outages_too)
 {
 	measure("cc2", SPAN_UNREACHABLE, 100, NOW);
 	measure("cc1", SPAN_PASSED_LOCALLY, 100, 900);
 	measure("cc1", SPAN_FAILED, 900, NOW);
 	expect(100, 0, "nobody is served");
 }
-END_TEST
 
-START_TEST(an_outage_that_version_0_9_0_has_recorded_stays_one)
+TEST(an_outage_that_version_0_9_0_has_recorded_stays_one)
 {
 	interrupt(SPAN_PASSED_LOCALLY, SPAN_UNREACHABLE, SPAN_UNREACHABLE);
 	add(220, "cc1", "outage", NULL, "'duration_ms':20000," NEW);
 	expect(20, 0, "nobody was served");
 }
-END_TEST
 
 /* cc1 loses sight of the leader cc2 while cc3 has this result. */
 static void
@@ -342,7 +327,7 @@ lose_leader(enum span_result third)
 	add(203, "cc1", "leader", NULL, NEW);
 }
 
-START_TEST(a_node_that_another_still_sees_is_not_lost)
+TEST(a_node_that_another_still_sees_is_not_lost)
 {
 	lose_leader(SPAN_PASSED);
 	expect(0, 0, "");
@@ -351,9 +336,8 @@ START_TEST(a_node_that_another_still_sees_is_not_lost)
 	lose_leader(SPAN_DOWN);
 	expect(0, 0, "cc2 (leader) was lost");
 }
-END_TEST
 
-START_TEST(a_node_is_lost_once_all_miss_it_together)
+TEST(a_node_is_lost_once_all_miss_it_together)
 {
 	lose_leader(SPAN_PASSED);
 	add(300, "cc3", "node-lost", "cc2", NEW);
@@ -367,9 +351,8 @@ START_TEST(a_node_is_lost_once_all_miss_it_together)
 	add(300, "cc3", "node-lost", "cc2", NEW);
 	expect(0, 0, "");
 }
-END_TEST
 
-START_TEST(a_boot_marks_only_its_own_node_as_down)
+TEST(a_boot_marks_only_its_own_node_as_down)
 {
 	static const struct cluster cluster;
 	json_auto_t *analysis = NULL, *down = json_pack("[i, i]", 200000, 219000);
@@ -384,9 +367,8 @@ START_TEST(a_boot_marks_only_its_own_node_as_down)
 	ck_assert(json_equal(member(analysis, "nodes.cc1.away"), down));
 	ck_assert_uint_eq(json_array_size(member(analysis, "nodes.cc2.away")), 0);
 }
-END_TEST
 
-START_TEST(any_undisputed_answer_is_a_pass)
+TEST(any_undisputed_answer_is_a_pass)
 {
 	ck_assert(span_has_passed(SPAN_PASSED));
 	ck_assert(span_has_passed(SPAN_PASSED_LOCALLY));
@@ -394,19 +376,17 @@ START_TEST(any_undisputed_answer_is_a_pass)
 	for (enum span_result result = SPAN_DOUBTED; result <= SPAN_OVERFLOW; result++)
 		ck_assert(!span_has_passed(result));
 }
-END_TEST
 
-START_TEST(doubt_is_not_published_as_an_outage)
+TEST(doubt_is_not_published_as_an_outage)
 {
 	ck_assert_ptr_eq(service_level_to_json(USERS_UNKNOWN), json_null());
 	ck_assert_ptr_eq(service_level_to_json(USERS_DISPUTED), json_null());
 	ck_assert_ptr_eq(service_level_to_json(USERS_NOT_SERVED), json_false());
 	ck_assert_ptr_eq(service_level_to_json(USERS_SERVED), json_true());
 }
-END_TEST
 
 /* A later cluster may be larger, so the majority is that of the span's own time. */
-START_TEST(the_span_of_an_absent_node_keeps_the_size_of_the_cluster)
+TEST_EACH(the_span_of_an_absent_node_keeps_the_size_of_the_cluster, 2)
 {
 	const struct span span = {.begin = 1000,
 	    .end = 2000,
@@ -415,46 +395,4 @@ START_TEST(the_span_of_an_absent_node_keeps_the_size_of_the_cluster)
 	json_auto_t *record = span_to_json(&span, "cc1");
 
 	ck_assert_int_eq(span_from_json(record).nodes, 5);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("phases");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, begin, tear_down);
-	tcase_add_test(cases, one_pass_from_outside_refutes_all_failures);
-	tcase_add_test(cases, barred_nodes_do_not_outvote_the_holder);
-	tcase_add_test(cases, time_without_a_witness_is_unknown);
-	tcase_add_test(cases, nodes_that_were_down_are_an_outage);
-	tcase_add_test(
-	    cases, a_shutdown_of_all_nodes_is_not_blamed_on_what_stops_first);
-	tcase_add_test(cases, a_node_that_stays_up_knows_the_cause);
-	tcase_add_loop_test(
-	    cases, a_drain_with_unknown_time_has_an_unknown_downtime, 0, 4);
-	tcase_add_test(
-	    cases, an_outage_counts_while_it_lasts_but_an_installation_does_not);
-	tcase_add_test(cases, a_full_day_invents_no_outage);
-	tcase_add_test(cases, old_records_count_where_nothing_is_measured);
-	tcase_add_test(cases, an_outage_outlives_its_spans);
-	tcase_add_test(cases, the_events_of_a_wrong_clock_are_corrected);
-	tcase_add_test(cases, a_change_of_members_is_no_failure);
-	tcase_add_test(cases, damaged_spans_are_ignored);
-	tcase_add_test(cases, a_removal_that_has_moved_something_is_listed);
-	tcase_add_test(cases, a_contradiction_is_unknown);
-	tcase_add_test(cases, copies_of_a_span_count_once);
-	tcase_add_test(cases, an_outage_ends_with_the_first_pass);
-	tcase_add_test(cases, a_cluster_that_always_bars_its_nodes_has_outages_too);
-	tcase_add_test(cases, an_outage_that_version_0_9_0_has_recorded_stays_one);
-	tcase_add_test(cases, a_node_that_another_still_sees_is_not_lost);
-	tcase_add_test(cases, a_node_is_lost_once_all_miss_it_together);
-	tcase_add_test(cases, a_boot_marks_only_its_own_node_as_down);
-	tcase_add_test(cases, any_undisputed_answer_is_a_pass);
-	tcase_add_test(cases, doubt_is_not_published_as_an_outage);
-	tcase_add_loop_test(
-	    cases, the_span_of_an_absent_node_keeps_the_size_of_the_cluster, 0, 2);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -50,7 +50,7 @@ static const struct {
 	"sha256//XrCAf+WdZU8TwdiMs6EZV4K64F22W+5MppekGzKqEu5="},
 };
 
-START_TEST(lists)
+TEST_EACH(lists, ROWS(rows))
 {
 	char text[512], pins[PINS_LENGTH + 1] = "";
 	const char *reason;
@@ -63,25 +63,11 @@ START_TEST(lists)
 		ck_assert_str_eq(reason, rows[_i].reason);
 	ck_assert_str_eq(pins, rows[_i].pins);
 }
-END_TEST
 
-START_TEST(which_are_in_a_list)
+TEST(which_are_in_a_list)
 {
 	ck_assert(pins_have(PIN, PIN));
 	ck_assert(pins_have(PIN ";" OTHER, OTHER));
 	ck_assert(!pins_have(PIN, OTHER));
 	ck_assert(!pins_have("", OTHER));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("pin");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_loop_test(cases, lists, 0, ROWS(rows));
-	tcase_add_test(cases, which_are_in_a_list);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -21,7 +21,13 @@ end(void)
 	problems_free(&problems);
 }
 
-START_TEST(places)
+TEST_CASE(problems)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(places)
 {
 	problem_error(&problems, (struct place){0}, "whole %s", "file");
 	problem_error(&problems, (struct place){.line = 7}, "line");
@@ -38,9 +44,8 @@ START_TEST(places)
 	ck_assert_uint_eq(problems.errors, 5);
 	ck_assert_uint_eq(problems.warnings, 1);
 }
-END_TEST
 
-START_TEST(appends_those_of_another_file)
+TEST(appends_those_of_another_file)
 {
 	struct problems other = {.file = "other"};
 
@@ -57,17 +62,15 @@ START_TEST(appends_those_of_another_file)
 	ck_assert_str_eq(problems.file, "f");
 	ck_assert_ptr_null(other.lines.data);
 }
-END_TEST
 
 /* The name of a program that has a port, say. */
-START_TEST(has_no_controls)
+TEST(has_no_controls)
 {
 	problem_error(&problems, (struct place){0}, "%s", "\033[2J\n\177\303\251");
 	ck_assert_str_eq(problems.lines.data, "f: ?[2J??\303\251\n");
 }
-END_TEST
 
-START_TEST(prints_to_standard_error)
+TEST(prints_to_standard_error)
 {
 	ck_assert_ptr_nonnull(freopen(scratch_path("stderr"), "w", stderr));
 	problems_print(&problems);
@@ -79,9 +82,8 @@ START_TEST(prints_to_standard_error)
 	ck_assert_uint_eq(problems.errors, 1);
 	ck_assert_uint_eq(problems.lines.length, 0);
 }
-END_TEST
 
-START_TEST(severity_is_not_in_the_words)
+TEST(severity_is_not_in_the_words)
 {
 	problem_error(&problems, (struct place){0}, "in use by x: warning: y");
 	problem_warning(&problems, (struct place){0}, "careful");
@@ -89,22 +91,4 @@ START_TEST(severity_is_not_in_the_words)
 	    finding_severity(json_array_get(problems.findings, 0)), SEVERITY_WARNING);
 	ck_assert_int_eq(
 	    finding_severity(json_array_get(problems.findings, 1)), SEVERITY_OK);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("problems");
-	TCase *cases = tcase_create("problems");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, places);
-	tcase_add_test(cases, appends_those_of_another_file);
-	tcase_add_test(cases, has_no_controls);
-	tcase_add_test(cases, prints_to_standard_error);
-	tcase_add_test(cases, severity_is_not_in_the_words);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -54,39 +54,40 @@ static const struct {
     {"exec 1>&- 2>&-; exit 7", "exited with status 7", false},
 };
 
-START_TEST(how_it_ends)
+TEST_CASE(process)
+{
+	tcase_add_checked_fixture(tcase, NULL, forget);
+}
+
+TEST_EACH(how_it_ends, COUNT_OF(ends))
 {
 	run_shell(ends[_i].script, PATIENCE, false);
 	ck_assert_str_eq(words(), ends[_i].words);
 	ck_assert_int_eq(process_succeeded(&result), ends[_i].succeeded);
 	ck_assert_str_eq(text_string(&result.output), "");
 }
-END_TEST
 
-START_TEST(output_alone)
+TEST(output_alone)
 {
 	run_shell("echo out; echo err >&2", PATIENCE, false);
 	ck_assert_str_eq(text_string(&result.output), "out\n");
 }
-END_TEST
 
-START_TEST(output_with_errors)
+TEST(output_with_errors)
 {
 	run_shell("echo out; echo err >&2; echo out", PATIENCE, true);
 	ck_assert_str_eq(text_string(&result.output), "out\nerr\nout\n");
 }
-END_TEST
 
-START_TEST(output_is_bytes)
+TEST(output_is_bytes)
 {
 	run_shell("printf 'a\\000b'", PATIENCE, false);
 	ck_assert_uint_eq(result.output.length, 3);
 	ck_assert_mem_eq(result.output.data, "a\0b", 4);
 }
-END_TEST
 
 /* Arguments are passed as they are: there is no shell. */
-START_TEST(no_shell)
+TEST(no_shell)
 {
 	const char *argv[] = {
 	    "printf", "%s|", "a b", "$HOME", ";exit 3", "", "*", NULL};
@@ -96,9 +97,8 @@ START_TEST(no_shell)
 	ck_assert(process_succeeded(&result));
 	ck_assert_str_eq(text_string(&result.output), "a b|$HOME|;exit 3||*|");
 }
-END_TEST
 
-START_TEST(environment)
+TEST(environment)
 {
 	char one[] = "ONE=1";
 	char *const own[] = {one, NULL};
@@ -114,7 +114,6 @@ START_TEST(environment)
 	ck_assert_ptr_nonnull(
 	    strstr(text_string(&result.output), "CMONHA_TEST=inherited\n"));
 }
-END_TEST
 
 static const struct {
 	const char *program;
@@ -126,7 +125,7 @@ static const struct {
     {"/", EACCES},
 };
 
-START_TEST(not_started)
+TEST_EACH(not_started, COUNT_OF(missing))
 {
 	const char *argv[] = {missing[_i].program, NULL};
 	struct process_options options = {.milliseconds = PATIENCE};
@@ -140,10 +139,9 @@ START_TEST(not_started)
 	    strerror(missing[_i].error));
 	ck_assert_str_eq(words(), wanted);
 }
-END_TEST
 
 /* The whole group is killed, children of the child too; the output is kept. */
-START_TEST(deadline)
+TEST(deadline)
 {
 	int allowed = 200, tries = 0;
 	clock_ms_t begin = clock_now(), took;
@@ -172,17 +170,15 @@ START_TEST(deadline)
 	}
 	ck_assert_msg(tries != PATIENCE / 10 + 1, "process %d is still running", child);
 }
-END_TEST
 
-START_TEST(no_time_at_all)
+TEST(no_time_at_all)
 {
 	run_shell("sleep 60", 0, false);
 	ck_assert_int_eq(result.end, PROCESS_TIMED_OUT);
 }
-END_TEST
 
 /* A daemon that keeps the output open is not waited for. */
-START_TEST(daemon_left_behind)
+TEST(daemon_left_behind)
 {
 	clock_ms_t begin = clock_now();
 	pid_t child;
@@ -194,10 +190,9 @@ START_TEST(daemon_left_behind)
 	ck_assert_int_gt(child, 1);
 	ck_assert_int_eq(kill(child, SIGKILL), 0);
 }
-END_TEST
 
 /* The limit itself is accepted; one byte more is not. */
-START_TEST(most_output)
+TEST(most_output)
 {
 	char script[128];
 
@@ -206,9 +201,8 @@ START_TEST(most_output)
 	ck_assert_str_eq(words(), "exited with status 0");
 	ck_assert_uint_eq(result.output.length, PROCESS_OUTPUT_LIMIT);
 }
-END_TEST
 
-START_TEST(too_much_output)
+TEST(too_much_output)
 {
 	char script[128];
 
@@ -219,17 +213,15 @@ START_TEST(too_much_output)
 	ck_assert_str_eq(words(), "printed too much output");
 	ck_assert(!process_succeeded(&result));
 }
-END_TEST
 
-START_TEST(endless_output)
+TEST(endless_output)
 {
 	run_shell("exec cat /dev/zero", PATIENCE, false);
 	ck_assert_int_eq(result.end, PROCESS_OUTPUT_EXCEEDED);
 	ck_assert_uint_le(result.output.length, PROCESS_OUTPUT_LIMIT + 4096);
 }
-END_TEST
 
-START_TEST(the_limit_can_be_raised)
+TEST(the_limit_can_be_raised)
 {
 	process_limit_output(PROCESS_LARGE_LIMIT);
 	run_shell("exec head -c 16777216 /dev/zero", PATIENCE, false);
@@ -239,7 +231,6 @@ START_TEST(the_limit_can_be_raised)
 	ck_assert_int_eq(result.end, PROCESS_OUTPUT_EXCEEDED);
 	process_limit_output(PROCESS_OUTPUT_LIMIT);
 }
-END_TEST
 
 static const struct {
 	const char *script, *whole;
@@ -250,7 +241,7 @@ static const struct {
     {"exec yes", NULL},
 };
 
-START_TEST(a_part_is_not_read_as_the_whole)
+TEST_EACH(a_part_is_not_read_as_the_whole, COUNT_OF(readings))
 {
 	const char *const *argv = ARGV("sh", "-c", readings[_i].script);
 	AUTO_FREE char *whole = process_read_whole(argv, 200);
@@ -259,10 +250,9 @@ START_TEST(a_part_is_not_read_as_the_whole)
 	ck_assert_pstr_eq(whole, readings[_i].whole);
 	ck_assert_str_eq(output, whole ? whole : "");
 }
-END_TEST
 
 /* Standard input is empty, and the process group is its own. */
-START_TEST(input_and_group)
+TEST(input_and_group)
 {
 	int group = 0, pid = 1;
 
@@ -275,10 +265,9 @@ START_TEST(input_and_group)
 	    sscanf(result.output.data, "/dev/null %d %d", &group, &pid), 2);
 	ck_assert_int_eq(group, pid);
 }
-END_TEST
 
 /* Signals that this process ignores or blocks have default actions in the child. */
-START_TEST(signals_are_fresh)
+TEST(signals_are_fresh)
 {
 	sigset_t blocked;
 
@@ -289,10 +278,9 @@ START_TEST(signals_are_fresh)
 	run_shell("kill -TERM $$; exit 0", PATIENCE, false);
 	ck_assert_str_eq(words(), "killed by signal 15");
 }
-END_TEST
 
 /* Except that a program which must not act on SIGTERM can have it blocked. */
-START_TEST(sigterm_is_blocked)
+TEST(sigterm_is_blocked)
 {
 	const char *argv[] = {"sh", "-c", "kill -TERM $$; exit 3", NULL};
 	struct process_options options = {
@@ -301,10 +289,9 @@ START_TEST(sigterm_is_blocked)
 	result = process_run(argv, options);
 	ck_assert_str_eq(words(), "exited with status 3");
 }
-END_TEST
 
 /* The kernel then keeps no exit status: that is not a child that never exits. */
-START_TEST(sigchld_is_ignored)
+TEST(sigchld_is_ignored)
 {
 	signal(SIGCHLD, SIG_IGN);
 	run_shell("echo out; exit 0", PATIENCE, false);
@@ -313,10 +300,9 @@ START_TEST(sigchld_is_ignored)
 	ck_assert(!process_succeeded(&result));
 	ck_assert_str_eq(text_string(&result.output), "out\n");
 }
-END_TEST
 
 /* What main() makes of what it inherits. */
-START_TEST(prepare)
+TEST(prepare)
 {
 	ck_assert_int_eq(setenv("PATH", "/nonexistent", 1), 0);
 	ck_assert_int_eq(setenv("LANGUAGE", "tr", 1), 0);
@@ -336,9 +322,8 @@ START_TEST(prepare)
 	    "/dev/null\nC.UTF-8 "
 	    "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n0022\n");
 }
-END_TEST
 
-START_TEST(leaves_nothing_open)
+TEST(leaves_nothing_open)
 {
 	int before = descriptors_count();
 
@@ -351,9 +336,8 @@ START_TEST(leaves_nothing_open)
 	}
 	ck_assert_int_eq(descriptors_count(), before);
 }
-END_TEST
 
-START_TEST(fields_after_a_name_with_blanks_and_parentheses)
+TEST(fields_after_a_name_with_blanks_and_parentheses)
 {
 	pid_t self = getpid();
 	int64_t start = process_read_field("", self, PROCESS_START);
@@ -363,40 +347,4 @@ START_TEST(fields_after_a_name_with_blanks_and_parentheses)
 	ck_assert_int_gt(start, 0);
 	ck_assert_int_eq(process_read_field("", self, PROCESS_START), start);
 	ck_assert_int_eq(process_read_field("", PID_LAST, PROCESS_PARENT), -1);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("process");
-	TCase *cases = tcase_create("process");
-
-	tcase_add_checked_fixture(cases, NULL, forget);
-	tcase_add_loop_test(cases, how_it_ends, 0, sizeof(ends) / sizeof(ends[0]));
-	tcase_add_test(cases, output_alone);
-	tcase_add_test(cases, output_with_errors);
-	tcase_add_test(cases, output_is_bytes);
-	tcase_add_test(cases, no_shell);
-	tcase_add_test(cases, environment);
-	tcase_add_loop_test(
-	    cases, not_started, 0, sizeof(missing) / sizeof(missing[0]));
-	tcase_add_test(cases, deadline);
-	tcase_add_test(cases, no_time_at_all);
-	tcase_add_test(cases, daemon_left_behind);
-	tcase_add_test(cases, most_output);
-	tcase_add_test(cases, too_much_output);
-	tcase_add_test(cases, endless_output);
-	tcase_add_test(cases, the_limit_can_be_raised);
-	tcase_add_loop_test(
-	    cases, a_part_is_not_read_as_the_whole, 0, COUNT_OF(readings));
-	tcase_add_test(cases, input_and_group);
-	tcase_add_test(cases, signals_are_fresh);
-	tcase_add_test(cases, sigterm_is_blocked);
-	tcase_add_test(cases, sigchld_is_ignored);
-	tcase_add_test(cases, prepare);
-	tcase_add_test(cases, leaves_nothing_open);
-	tcase_add_test(cases, fields_after_a_name_with_blanks_and_parentheses);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

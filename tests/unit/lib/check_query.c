@@ -10,7 +10,7 @@
 
 #define PORT 9201
 
-START_TEST(comes_from_the_node)
+TEST(comes_from_the_node)
 {
 	struct cluster *cluster = allocate(sizeof(*cluster));
 	struct answer *answers = allocate(NODES_MAX * sizeof(*answers));
@@ -30,16 +30,4 @@ START_TEST(comes_from_the_node)
 out:
 	free(answers);
 	free(cluster);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("query");
-	TCase *cases = tcase_create("query");
-
-	tcase_add_test(cases, comes_from_the_node);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -55,7 +55,12 @@ flood(int day, int count)
 		add(day * DAY + i, "cc1", "leader", "cc1", more);
 }
 
-START_TEST(the_sum_of_a_day_depends_on_its_records_and_not_on_their_order)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, set_up, tear_down);
+}
+
+TEST(the_sum_of_a_day_depends_on_its_records_and_not_on_their_order)
 {
 	static const int seconds[][2] = {{5, 6}, {6, 5}, {4, 7}};
 	json_auto_t *lists = json_array();
@@ -72,9 +77,8 @@ START_TEST(the_sum_of_a_day_depends_on_its_records_and_not_on_their_order)
 	ck_assert(json_equal(json_array_get(lists, 0), json_array_get(lists, 1)));
 	ck_assert(!json_equal(json_array_get(lists, 0), json_array_get(lists, 2)));
 }
-END_TEST
 
-START_TEST(each_event_is_kept_once)
+TEST(each_event_is_kept_once)
 {
 	AUTO(text) line = {0};
 	size_t pages = 0;
@@ -92,9 +96,8 @@ START_TEST(each_event_is_kept_once)
 	ck_assert_uint_eq(count_from(1, "leader", &pages), 3);
 	ck_assert_uint_eq(count_from(DAY + 6, "leader", &pages), 1);
 }
-END_TEST
 
-START_TEST(strange_events_are_not_kept)
+TEST(strange_events_are_not_kept)
 {
 	json_array_append_new(events, json_integer(7));
 	add(-5, "cc1", "leader", NULL, "");
@@ -102,9 +105,8 @@ START_TEST(strange_events_are_not_kept)
 	add(5, "cc1", "leader", NULL, "'observer':7");
 	ck_assert(!store());
 }
-END_TEST
 
-START_TEST(a_flood_spares_outages_and_other_days)
+TEST(a_flood_spares_outages_and_other_days)
 {
 	size_t pages = 0;
 
@@ -118,9 +120,8 @@ START_TEST(a_flood_spares_outages_and_other_days)
 	ck_assert_uint_eq(count_from(1, "overflow", &pages), 1);
 	ck_assert_uint_lt(count_from(1, "leader", &pages), RECORDS_DAY_LIMIT / 1900);
 }
-END_TEST
 
-START_TEST(the_oldest_days_go)
+TEST(the_oldest_days_go)
 {
 	size_t pages = 0;
 
@@ -132,10 +133,9 @@ START_TEST(the_oldest_days_go)
 	ck_assert(file_exists(BELOW(scratch, RECORDS_DIRECTORY "/1970-01-10")));
 	ck_assert_uint_gt(count_from(INT64_C(50) * DAY, "leader", &pages), 0);
 }
-END_TEST
 
 /* A file in place of the directory makes every write fail. */
-START_TEST(without_a_disk_the_latest_are_kept_in_memory)
+TEST(without_a_disk_the_latest_are_kept_in_memory)
 {
 	int64_t now = clock_wall() / 1000;
 	size_t pages = 0;
@@ -151,23 +151,4 @@ START_TEST(without_a_disk_the_latest_are_kept_in_memory)
 	ck_assert(records_add_own(scratch, now * 1000 + 1));
 	file_remove_tree(BELOW(scratch, HISTORY_RUNTIME_DIRECTORY));
 	ck_assert_uint_eq(count_from(1, "outage", &pages), 1);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("records");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, set_up, tear_down);
-	tcase_add_test(
-	    cases, the_sum_of_a_day_depends_on_its_records_and_not_on_their_order);
-	tcase_add_test(cases, each_event_is_kept_once);
-	tcase_add_test(cases, strange_events_are_not_kept);
-	tcase_add_test(cases, a_flood_spares_outages_and_other_days);
-	tcase_add_test(cases, the_oldest_days_go);
-	tcase_add_test(cases, without_a_disk_the_latest_are_kept_in_memory);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -12,7 +12,7 @@ static const char output[] =
     "# table: cmonha_ui_refused_changes, type: ipv6, size:100, used:1\n"
     "0x55d3: key=fd00::9 use=0 exp=3599000 conn_rate(3600000)=4\n";
 
-START_TEST(each_table_counts_for_itself)
+TEST(each_table_counts_for_itself)
 {
 	struct refusals connections = refusals_read(output, REFUSED_CONNECTIONS);
 	struct refusals changes = refusals_read(output, REFUSED_CHANGES);
@@ -23,23 +23,9 @@ START_TEST(each_table_counts_for_itself)
 	ck_assert_int_eq(changes.count, 4);
 	ck_assert_str_eq(ADDRESS_TEXT(&changes.most), "fd00::9");
 }
-END_TEST
 
-START_TEST(a_template_without_the_table)
+TEST(a_template_without_the_table)
 {
 	ck_assert_int_eq(
 	    refusals_read("Pid: 7\n\nNo such table\n", REFUSED_CHANGES).count, 0);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("refusals");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_test(cases, each_table_counts_for_itself);
-	tcase_add_test(cases, a_template_without_the_table);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

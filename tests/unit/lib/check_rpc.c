@@ -59,7 +59,12 @@ query(int milliseconds)
 	ck_assert(!rpc.running);
 }
 
-START_TEST(reply_is_parsed)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(reply_is_parsed)
 {
 	fake_cmon_start(&cmon);
 	query(PATIENCE);
@@ -70,9 +75,8 @@ START_TEST(reply_is_parsed)
 	ck_assert_int_eq(reply.role, ROLE_FOLLOWER);
 	ck_assert_int_eq(cmon.pings, 2);
 }
-END_TEST
 
-START_TEST(connection_comes_from_the_source)
+TEST(connection_comes_from_the_source)
 {
 	struct sockaddr_in from = {.sin_family = AF_UNSPEC};
 	socklen_t length = sizeof(from);
@@ -94,9 +98,8 @@ START_TEST(connection_comes_from_the_source)
 	close(fd);
 	fake_cmon_start(&cmon);
 }
-END_TEST
 
-START_TEST(source_that_this_host_does_not_have)
+TEST(source_that_this_host_does_not_have)
 {
 	fake_cmon_start(&cmon);
 	ck_assert_ptr_null(address_parse("192.0.2.9", &endpoint.source));
@@ -104,9 +107,8 @@ START_TEST(source_that_this_host_does_not_have)
 	ck_assert_int_eq(reply.role, ROLE_UNKNOWN);
 	ck_assert_int_eq(reply.reason, REASON_NO_ANSWER);
 }
-END_TEST
 
-START_TEST(refused)
+TEST(refused)
 {
 	int port = 0, fd = fake_cmon_listen("127.0.0.1", &port);
 
@@ -116,9 +118,8 @@ START_TEST(refused)
 	ck_assert_int_eq(reply.reason, REASON_REFUSED);
 	ck_assert_int_eq(reply.role, ROLE_UNKNOWN);
 }
-END_TEST
 
-START_TEST(time_out)
+TEST(time_out)
 {
 	cmon.hangs = true;
 	fake_cmon_start(&cmon);
@@ -126,19 +127,17 @@ START_TEST(time_out)
 	ck_assert_int_eq(reply.reason, REASON_TIME_OUT);
 	ck_assert_int_eq(cmon.pings, 1);
 }
-END_TEST
 
 /* 0 would mean "for ever" to libcurl. */
-START_TEST(no_time_at_all)
+TEST(no_time_at_all)
 {
 	cmon.hangs = true;
 	fake_cmon_start(&cmon);
 	query(0);
 	ck_assert_int_eq(reply.reason, REASON_TIME_OUT);
 }
-END_TEST
 
-START_TEST(too_large)
+TEST(too_large)
 {
 	cmon.padding = 2 * REPLY_LIMIT;
 	fake_cmon_reply(&cmon, "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n{");
@@ -146,7 +145,6 @@ START_TEST(too_large)
 	query(PATIENCE);
 	ck_assert_int_eq(reply.reason, REASON_TOO_LARGE);
 }
-END_TEST
 
 static const struct {
 	const char *bytes;
@@ -159,7 +157,7 @@ static const struct {
 	REASON_HTTP_ERROR},
 };
 
-START_TEST(broken_replies)
+TEST_EACH(broken_replies, COUNT_OF(broken))
 {
 	fake_cmon_reply(&cmon, broken[_i].bytes);
 	fake_cmon_start(&cmon);
@@ -167,9 +165,8 @@ START_TEST(broken_replies)
 	ck_assert_int_eq(reply.reason, broken[_i].reason);
 	ck_assert_int_eq(cmon.pings, 1);
 }
-END_TEST
 
-START_TEST(tls_where_none_is_spoken)
+TEST(tls_where_none_is_spoken)
 {
 	endpoint.tls = true;
 	fake_cmon_start(&cmon);
@@ -177,7 +174,6 @@ START_TEST(tls_where_none_is_spoken)
 	ck_assert_int_eq(reply.reason, REASON_TLS_FAILURE);
 	ck_assert_str_ne(reply.detail, "");
 }
-END_TEST
 
 /* The right key, one of two, a wrong one; and with a server of another key. */
 static const struct {
@@ -193,7 +189,7 @@ static const struct {
     {TLS_SERVER_PIN, true, REASON_WRONG_PIN},
 };
 
-START_TEST(only_the_key_of_a_pin_is_believed)
+TEST_EACH(only_the_key_of_a_pin_is_believed, COUNT_OF(pinned))
 {
 	endpoint.tls = true;
 	endpoint.port = tls_server_start(pinned[_i].other_key);
@@ -207,10 +203,9 @@ START_TEST(only_the_key_of_a_pin_is_believed)
 	}
 	listening_stop();
 }
-END_TEST
 
 /* The listener's queue accepts the connection, although nothing replies. */
-START_TEST(canceled_and_used_again)
+TEST(canceled_and_used_again)
 {
 	rpc_start(&rpc, multi, &endpoint, RPC_PING, PATIENCE);
 	ck_assert(rpc.running);
@@ -220,29 +215,4 @@ START_TEST(canceled_and_used_again)
 	fake_cmon_start(&cmon);
 	query(PATIENCE);
 	ck_assert_int_eq(reply.role, ROLE_LEADER);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("rpc");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, reply_is_parsed);
-	tcase_add_test(cases, connection_comes_from_the_source);
-	tcase_add_test(cases, source_that_this_host_does_not_have);
-	tcase_add_test(cases, refused);
-	tcase_add_test(cases, time_out);
-	tcase_add_test(cases, no_time_at_all);
-	tcase_add_test(cases, too_large);
-	tcase_add_loop_test(
-	    cases, broken_replies, 0, sizeof(broken) / sizeof(broken[0]));
-	tcase_add_test(cases, tls_where_none_is_spoken);
-	tcase_add_loop_test(cases, only_the_key_of_a_pin_is_believed, 0,
-	    sizeof(pinned) / sizeof(pinned[0]));
-	tcase_add_test(cases, canceled_and_used_again);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -167,38 +167,24 @@ static const struct {
 	"write 2s, or leave out this key\n"},
 };
 
-START_TEST(reports_every_problem)
+TEST_CASE(rules)
+{
+	tcase_add_checked_fixture(tcase, parsed_begin, parsed_end);
+}
+
+TEST_EACH(reports_every_problem, (int)(COUNT_OF(files)))
 {
 	parsed_expect_problems(files[_i].content, files[_i].problems);
 }
-END_TEST
 
-START_TEST(only_warns_about_what_is_in_force)
+TEST_EACH(only_warns_about_what_is_in_force, (int)(COUNT_OF(files)))
 {
 	parsed_expect_in_force(
 	    files[_i].content, files[_i].problems, strcmp(files[_i].content, VIP) != 0);
 }
-END_TEST
 
-START_TEST(each_rule_has_a_row)
+TEST(each_rule_has_a_row)
 {
 	parsed_expect_all_rules("src/lib/cluster/rules.c", "<the end>",
 	    &files[0].problems, sizeof(files) / sizeof(files[0]), sizeof(files[0]));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("rules");
-	TCase *cases = tcase_create("rules");
-
-	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
-	tcase_add_loop_test(
-	    cases, reports_every_problem, 0, (int)(sizeof(files) / sizeof(files[0])));
-	tcase_add_loop_test(cases, only_warns_about_what_is_in_force, 0,
-	    (int)(sizeof(files) / sizeof(files[0])));
-	tcase_add_test(cases, each_rule_has_a_row);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

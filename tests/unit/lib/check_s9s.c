@@ -151,7 +151,7 @@ expect(const struct reply *reply, enum role role, enum reason reason)
 	    role_name(reply->role), reason_name(reply->reason), reply->detail);
 }
 
-START_TEST(recordings_are_parsed)
+TEST_EACH(recordings_are_parsed, COUNT_OF(recordings))
 {
 	struct config *config =
 	    make_config(recordings[_i].address, recordings[_i].host_name);
@@ -164,9 +164,8 @@ START_TEST(recordings_are_parsed)
 	text_free(&output);
 	free(config);
 }
-END_TEST
 
-START_TEST(other_output_is_parsed)
+TEST_EACH(other_output_is_parsed, COUNT_OF(outputs))
 {
 	struct config *config = make_config("10.0.0.1", "n1");
 	struct listing listing;
@@ -175,9 +174,8 @@ START_TEST(other_output_is_parsed)
 	expect(&listing.reply, outputs[_i].role, outputs[_i].reason);
 	free(config);
 }
-END_TEST
 
-START_TEST(local_addresses_count)
+TEST(local_addresses_count)
 {
 	struct config *config = make_config("", "a");
 	struct text output = {0};
@@ -192,7 +190,6 @@ START_TEST(local_addresses_count)
 	text_free(&output);
 	free(config);
 }
-END_TEST
 
 /* As the s9s client: its arguments and its environment matter. */
 static void
@@ -261,7 +258,13 @@ static const struct {
 	S9S_INTERRUPTED},
 };
 
-START_TEST(refusals_are_told_from_elections)
+TEST_CASE(client)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+}
+
+TEST_EACH(refusals_are_told_from_elections, COUNT_OF(ends))
 {
 	AUTO_FREE char *script =
 	    format_string("#!/bin/sh\necho '{%s}'\nexit 3\n", ends[_i].members);
@@ -272,7 +275,6 @@ START_TEST(refusals_are_told_from_elections)
 	ck_assert_int_eq(query_client(PATIENCE, true).reason, REASON_S9S_FAILED);
 	ck_assert_int_eq(run.end, ends[_i].end);
 }
-END_TEST
 
 static const struct {
 	const char *own_address;
@@ -281,7 +283,7 @@ static const struct {
 } endpoints[] = {{"10.0.0.1", 0, "10.0.0.1"}, {"10.0.0.1", 1, "127.0.0.1"},
     {"10.0.0.1", 99, "10.0.0.1"}, {"fd00::1", 0, "127.0.0.1"}};
 
-START_TEST(client_is_run_with_its_own_environment)
+TEST_EACH(client_is_run_with_its_own_environment, COUNT_OF(endpoints))
 {
 	AUTO_FREE char *script = format_string(
 	    "#!/bin/sh\n"
@@ -300,9 +302,8 @@ START_TEST(client_is_run_with_its_own_environment)
 	reply = query_client(PATIENCE, true);
 	expect(&reply, ROLE_LEADER, REASON_LEADER);
 }
-END_TEST
 
-START_TEST(client_that_fails_is_no_leader)
+TEST(client_that_fails_is_no_leader)
 {
 	struct reply reply;
 
@@ -311,9 +312,8 @@ START_TEST(client_that_fails_is_no_leader)
 	expect(&reply, ROLE_UNKNOWN, REASON_S9S_FAILED);
 	ck_assert_str_eq(reply.detail, "s9s exited with status 3");
 }
-END_TEST
 
-START_TEST(client_that_hangs_is_killed)
+TEST(client_that_hangs_is_killed)
 {
 	clock_ms_t begin = clock_now();
 	struct reply reply;
@@ -329,40 +329,12 @@ START_TEST(client_that_hangs_is_killed)
 	ck_assert_int_eq(run.end, S9S_TIMED_OUT);
 	ck_assert_int_lt(clock_now() - begin, 30000);
 }
-END_TEST
 
-START_TEST(missing_client_is_reported)
+TEST(missing_client_is_reported)
 {
 	struct reply reply;
 
 	setenv("PATH", scratch_path("none"), 1);
 	reply = query_client(1000, false);
 	expect(&reply, ROLE_UNKNOWN, REASON_S9S_FAILED);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("s9s");
-	TCase *cases = tcase_create("s9s");
-	TCase *client = tcase_create("client");
-
-	tcase_add_loop_test(cases, recordings_are_parsed, 0,
-	    sizeof(recordings) / sizeof(recordings[0]));
-	tcase_add_loop_test(
-	    cases, other_output_is_parsed, 0, sizeof(outputs) / sizeof(outputs[0]));
-	tcase_add_test(cases, local_addresses_count);
-	suite_add_tcase(suite, cases);
-	tcase_add_unchecked_fixture(client, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(client, scratch_empty, NULL);
-	tcase_add_loop_test(
-	    client, client_is_run_with_its_own_environment, 0, COUNT_OF(endpoints));
-	tcase_add_loop_test(
-	    client, refusals_are_told_from_elections, 0, COUNT_OF(ends));
-	tcase_add_test(client, client_that_fails_is_no_leader);
-	tcase_add_test(client, client_that_hangs_is_killed);
-	tcase_add_test(client, missing_client_is_reported);
-	suite_add_tcase(suite, client);
-	return suite;
 }

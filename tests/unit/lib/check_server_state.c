@@ -20,7 +20,7 @@ merges(const char *all_down, const char *live, const char *wanted)
 }
 
 /* The ports (9201 and 80), the address and the agent's state stay those of the file. */
-START_TEST(health_is_taken_and_nothing_else)
+TEST(health_is_taken_and_nothing_else)
 {
 	merges(HEADER
 	    "81 ui 1 cc1 10.0.0.1 0 0 100 100 0 1 0 0 6 0 1 1 - 80 - 0 0 - - 0\n"
@@ -31,9 +31,8 @@ START_TEST(health_is_taken_and_nothing_else)
 		   "81 ui 2 cc2 10.0.0.2 2 0 100 100 55 15 3 4 7 0 1 1 - 80 - 0 0 - "
 		   "- 0\n");
 }
-END_TEST
 
-START_TEST(other_names_are_no_match)
+TEST(other_names_are_no_match)
 {
 	const char *down = HEADER
 	    "81 ui 1 cc1 10.0.0.1 0 0 100 100 0 1 0 0 6 0 1 1 - 80 - 0 0 - - 0\n";
@@ -42,10 +41,9 @@ START_TEST(other_names_are_no_match)
 	    down, HEADER "81 ui 1 cc10 10.0.0.1 2 0 1 1 5 15 3 4 6 0 0 1 - 80\n", down);
 	merges(down, "# 81 ui 1 cc1 10.0.0.1 2 0 1 1 5 15 3 4 6 0 0 1 - 80\n", down);
 }
-END_TEST
 
 /* A forward that is new, or takes the place of the one that is checked. */
-START_TEST(new_backend_has_the_state_of_the_checked_one)
+TEST(new_backend_has_the_state_of_the_checked_one)
 {
 	const char *down =
 	    HEADER "81 ui 1 cc1 10.0.0.1 0 0 100 100 0 1 0 0 6 0 1 1 - 80\n"
@@ -58,10 +56,9 @@ START_TEST(new_backend_has_the_state_of_the_checked_one)
 	merges(down, HEADER "82 ui 1 cc1 10.0.0.1 2 0 1 1 5 15 3 4 6 0 0 1 - 80\n", up);
 	merges(down, HEADER "90 ui 1 cc1 10.0.0.1 2 0 1 1 5 15 3 4 6 0 0 1 - 80\n", up);
 }
-END_TEST
 
 /* HAProxy would keep a server down that tracks one which is up already. */
-START_TEST(trackers_have_the_state_of_the_checked_one)
+TEST(trackers_have_the_state_of_the_checked_one)
 {
 	merges(HEADER "81 ui 1 cc1 10.0.0.1 0 0 100 100 0 1 0 0 6 0 1 1 - 80\n"
 		      "82 ui 1 cc1 10.0.0.1 0 0 100 100 0 1 0 0 6 0 1 1 - 443\n",
@@ -70,18 +67,16 @@ START_TEST(trackers_have_the_state_of_the_checked_one)
 	    HEADER "81 ui 1 cc1 10.0.0.1 2 0 100 100 5 15 3 4 6 0 1 1 - 80\n"
 		   "82 ui 1 cc1 10.0.0.1 2 0 100 100 5 15 3 4 6 0 1 1 - 443\n");
 }
-END_TEST
 
 /* An upgrade of the package may rename the backend; its number stays. */
-START_TEST(renamed_backend_keeps_its_state)
+TEST(renamed_backend_keeps_its_state)
 {
 	merges(HEADER "81 new 1 cc1 10.0.0.1 0 0 100 100 0 1 0 0 6 0 1 1 - 80\n",
 	    HEADER "81 old 1 cc1 10.0.0.1 2 0 1 1 5 15 3 4 6 0 0 1 - 80\n",
 	    HEADER "81 new 1 cc1 10.0.0.1 2 0 100 100 5 15 3 4 6 0 1 1 - 80\n");
 }
-END_TEST
 
-START_TEST(odd_answers_do_no_harm)
+TEST(odd_answers_do_no_harm)
 {
 	const char *down = HEADER
 	    "81 ui 1 cc1 10.0.0.1 0 0 100 100 0 1 0 0 6 0 1 1 - 80 - 0 0 - - 0\n";
@@ -91,21 +86,4 @@ START_TEST(odd_answers_do_no_harm)
 	merges(down, "81 ui 1 cc1 10.0.0.1 2", down);
 	merges(down, "Unknown command.\n", down);
 	merges("", HEADER, "");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("server_state");
-	TCase *cases = tcase_create("merge");
-
-	tcase_add_test(cases, health_is_taken_and_nothing_else);
-	tcase_add_test(cases, other_names_are_no_match);
-	tcase_add_test(cases, new_backend_has_the_state_of_the_checked_one);
-	tcase_add_test(cases, trackers_have_the_state_of_the_checked_one);
-	tcase_add_test(cases, renamed_backend_keeps_its_state);
-	tcase_add_test(cases, odd_answers_do_no_harm);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -4,7 +4,7 @@
 #include "cluster/session_cookie.h"
 #include "unit.h"
 
-START_TEST(a_field_is_found_by_its_whole_name)
+TEST(a_field_is_found_by_its_whole_name)
 {
 	const char *cookie = "~cc10:a~xcc1:b~cc1:c:d==~cc2:~cc3:e";
 	AUTO_FREE char *middle = session_cookie_find(cookie, "cc1");
@@ -16,9 +16,8 @@ START_TEST(a_field_is_found_by_its_whole_name)
 	ck_assert_ptr_null(session_cookie_find(cookie, "cc"));
 	ck_assert_ptr_null(session_cookie_find("plain", "cc1"));
 }
-END_TEST
 
-START_TEST(a_session_cannot_forge_a_field_or_an_attribute)
+TEST(a_session_cannot_forge_a_field_or_an_attribute)
 {
 	AUTO(text) cookie = {0};
 
@@ -29,9 +28,8 @@ START_TEST(a_session_cannot_forge_a_field_or_an_attribute)
 	ck_assert(session_cookie_add(&cookie, "cc3", "d"));
 	ck_assert_str_eq(cookie.data, "~cc1:a=~cc3:d");
 }
-END_TEST
 
-START_TEST(a_full_cookie_fits_every_browser)
+TEST(a_full_cookie_fits_every_browser)
 {
 	const char *attributes = "sid=; Path=/; HttpOnly; Secure; SameSite=None";
 	const size_t elevation = 52;
@@ -41,18 +39,4 @@ START_TEST(a_full_cookie_fits_every_browser)
 		session_cookie_add(&cookie, "n", "s");
 	ck_assert_uint_gt(cookie.length, 3500);
 	ck_assert_uint_le(cookie.length + strlen(attributes) + elevation, 4096);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("session_cookie");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_test(cases, a_field_is_found_by_its_whole_name);
-	tcase_add_test(cases, a_session_cannot_forge_a_field_or_an_attribute);
-	tcase_add_test(cases, a_full_cookie_fits_every_browser);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

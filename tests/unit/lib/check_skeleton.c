@@ -63,7 +63,12 @@ assert_same_model(const char *content)
 	free(other);
 }
 
-START_TEST(least)
+TEST_CASE(skeleton)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(least)
 {
 	set("cluster", "vip", "10.0.0.200/24");
 	write_and_read();
@@ -71,9 +76,8 @@ START_TEST(least)
 	    "[cluster]\nvip=10.0.0.200/24\n[node cc1]\naddress=10.0.0.101\n"
 	    "[node cc2]\naddress=10.0.0.102\n[node cc3]\naddress=10.0.0.103\n");
 }
-END_TEST
 
-START_TEST(everything)
+TEST(everything)
 {
 	set("cluster", "vip", "10.0.0.200/24, 10.0.0.201");
 	set("cluster", "interface", "eth1");
@@ -132,9 +136,8 @@ START_TEST(everything)
 	    "[node cc1]\naddress=10.0.0.101\n[node cc2]\naddress=10.0.0.102\n"
 	    "[node cc3]\naddress=10.0.0.103\n");
 }
-END_TEST
 
-START_TEST(the_last_word_counts)
+TEST(the_last_word_counts)
 {
 	set("ui", "stats", "9700");
 	set("cluster", "vip", "10.0.0.200");
@@ -143,11 +146,10 @@ START_TEST(the_last_word_counts)
 	ck_assert_int_eq(cluster->stats, 9800);
 	ck_assert_ptr_null(strstr(file.data, "9700"));
 }
-END_TEST
 
 /* Every other key is there as a comment with its default, and as that it can be used.
  */
-START_TEST(explains_itself)
+TEST(explains_itself)
 {
 	struct text without_marks = {0};
 
@@ -188,7 +190,6 @@ START_TEST(explains_itself)
 	assert_same_model(without_marks.data);
 	text_free(&without_marks);
 }
-END_TEST
 
 static const struct {
 	const char *section, *key, *nodes, *reason;
@@ -206,7 +207,7 @@ static const struct {
     {"ui", "stats", "", "give each node a name and an address, as in cc1=10.0.0.101"},
 };
 
-START_TEST(refuses)
+TEST_EACH(refuses, COUNT_OF(wrongs))
 {
 	const char *reason;
 
@@ -216,10 +217,9 @@ START_TEST(refuses)
 	ck_assert_ptr_nonnull(reason);
 	ck_assert_str_eq(reason, wrongs[_i].reason);
 }
-END_TEST
 
 /* What is no node or no value is left to the reader, who says where. */
-START_TEST(reader_finds_the_rest)
+TEST(reader_finds_the_rest)
 {
 	set("cluster", "vip", "10.0.0.200");
 	set("ui", "stats", "many");
@@ -235,10 +235,9 @@ START_TEST(reader_finds_the_rest)
 	ck_assert_ptr_nonnull(
 	    strstr(problems.lines.data, " [node cc4] address: \"10.0.0.104=5\" is"));
 }
-END_TEST
 
 /* A value cannot bring in lines of its own. */
-START_TEST(no_lines_smuggled_in)
+TEST(no_lines_smuggled_in)
 {
 	set("cluster", "vip", "10.0.0.200\npreempt = yes");
 	ck_assert_ptr_nonnull(skeleton_write(&skeleton, &file));
@@ -247,23 +246,4 @@ START_TEST(no_lines_smuggled_in)
 	set("cluster", "vip", "10.0.0.200");
 	skeleton.nodes = THREE ",x]\npriority=3\n[node y=10.0.0.7";
 	ck_assert_ptr_nonnull(skeleton_write(&skeleton, &file));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("skeleton");
-	TCase *cases = tcase_create("skeleton");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, least);
-	tcase_add_test(cases, everything);
-	tcase_add_test(cases, the_last_word_counts);
-	tcase_add_test(cases, explains_itself);
-	tcase_add_loop_test(cases, refuses, 0, sizeof(wrongs) / sizeof(wrongs[0]));
-	tcase_add_test(cases, reader_finds_the_rest);
-	tcase_add_test(cases, no_lines_smuggled_in);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -59,7 +59,12 @@ parse_with(const char *before, const char *line)
 	return parsed_from(FORMAT("%s%s\n" NODES, before, line));
 }
 
-START_TEST(means_what_it_says)
+TEST_CASE(spellings)
+{
+	tcase_add_checked_fixture(tcase, parsed_begin, parsed_end);
+}
+
+TEST_EACH(means_what_it_says, COUNT_OF(spellings))
 {
 	uint64_t plain;
 
@@ -68,9 +73,8 @@ START_TEST(means_what_it_says)
 	ck_assert_int_eq(parse_with(spellings[_i].before, spellings[_i].written), 0);
 	ck_assert_uint_eq(keys_sum(parsed_cluster), plain);
 }
-END_TEST
 
-START_TEST(is_refused_with_the_right_form)
+TEST_EACH(is_refused_with_the_right_form, COUNT_OF(mistakes))
 {
 	const char *said;
 
@@ -78,37 +82,18 @@ START_TEST(is_refused_with_the_right_form)
 	said = text_string(&parsed_problems.lines);
 	ck_assert_msg(strstr(said, mistakes[_i].message), "%s", said);
 }
-END_TEST
 
-START_TEST(pins_may_have_a_space_between_them)
+TEST(pins_may_have_a_space_between_them)
 {
 	char list[] = PIN_A " " PIN_B, pins[PINS_LENGTH + 1];
 
 	ck_assert_ptr_null(pins_parse(list, pins));
 	ck_assert_str_eq(pins, PIN_A ";" PIN_B);
 }
-END_TEST
 
 /* Such a file may be in force, and must still be read after an upgrade. */
-START_TEST(an_item_after_a_comma_is_an_address)
+TEST(an_item_after_a_comma_is_an_address)
 {
 	ck_assert_int_eq(parse_with(IN_CHECK, "allow = 10.1.0.0, 255.255.0.0"), 0);
 	ck_assert_uint_eq(parsed_cluster->allow.count, 2);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("spellings");
-	TCase *cases = tcase_create("spellings");
-
-	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
-	tcase_add_loop_test(cases, means_what_it_says, 0, COUNT_OF(spellings));
-	tcase_add_loop_test(
-	    cases, is_refused_with_the_right_form, 0, COUNT_OF(mistakes));
-	tcase_add_test(cases, pins_may_have_a_space_between_them);
-	tcase_add_test(cases, an_item_after_a_comma_is_an_address);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -26,7 +26,12 @@ close_pair(void)
 	close(pair[1]);
 }
 
-START_TEST(reads_to_the_end)
+TEST_CASE(stream)
+{
+	tcase_add_checked_fixture(tcase, open_pair, close_pair);
+}
+
+TEST(reads_to_the_end)
 {
 	struct text message = {0};
 
@@ -37,9 +42,8 @@ START_TEST(reads_to_the_end)
 	ck_assert_str_eq(message.data, "kept,abc");
 	text_free(&message);
 }
-END_TEST
 
-START_TEST(reads_no_more_than_the_limit)
+TEST(reads_no_more_than_the_limit)
 {
 	struct text message = {0};
 
@@ -48,9 +52,8 @@ START_TEST(reads_no_more_than_the_limit)
 	ck_assert_int_eq(errno, EMSGSIZE);
 	text_free(&message);
 }
-END_TEST
 
-START_TEST(reading_stops_at_the_deadline)
+TEST(reading_stops_at_the_deadline)
 {
 	struct text message = {0};
 	clock_ms_t begin = clock_now();
@@ -62,9 +65,8 @@ START_TEST(reading_stops_at_the_deadline)
 	ck_assert_str_eq(message.data, "abc");
 	text_free(&message);
 }
-END_TEST
 
-START_TEST(writes_all)
+TEST(writes_all)
 {
 	struct text message = {0}, received = {0};
 
@@ -77,10 +79,9 @@ START_TEST(writes_all)
 	text_free(&message);
 	text_free(&received);
 }
-END_TEST
 
 /* Waits for a message in pieces, and for a slow reader. */
-START_TEST(slow_peers)
+TEST(slow_peers)
 {
 	struct text message = {0}, large = {0};
 	pid_t child = fork();
@@ -114,9 +115,8 @@ START_TEST(slow_peers)
 	text_free(&message);
 	text_free(&large);
 }
-END_TEST
 
-START_TEST(writing_stops_at_the_deadline)
+TEST(writing_stops_at_the_deadline)
 {
 	struct text message = {0};
 	clock_ms_t begin = clock_now();
@@ -129,10 +129,9 @@ START_TEST(writing_stops_at_the_deadline)
 	ck_assert_int_ge(clock_now() - begin, SOON_MS);
 	text_free(&message);
 }
-END_TEST
 
 /* sshd gives its command pipes. */
-START_TEST(writes_to_a_pipe_until_the_deadline)
+TEST(writes_to_a_pipe_until_the_deadline)
 {
 	struct text message = {0}, received = {0};
 	int ends[2];
@@ -150,10 +149,9 @@ START_TEST(writes_to_a_pipe_until_the_deadline)
 	text_free(&message);
 	text_free(&received);
 }
-END_TEST
 
 /* An error, not SIGPIPE. */
-START_TEST(writing_to_a_closed_socket)
+TEST(writing_to_a_closed_socket)
 {
 	struct text message = {0};
 
@@ -162,24 +160,4 @@ START_TEST(writing_to_a_closed_socket)
 	ck_assert_int_eq(stream_write(pair[0], &message, clock_now() + PATIENCE), -1);
 	ck_assert_int_eq(errno, EPIPE);
 	text_free(&message);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("stream");
-	TCase *cases = tcase_create("stream");
-
-	tcase_add_checked_fixture(cases, open_pair, close_pair);
-	tcase_add_test(cases, reads_to_the_end);
-	tcase_add_test(cases, reads_no_more_than_the_limit);
-	tcase_add_test(cases, reading_stops_at_the_deadline);
-	tcase_add_test(cases, writes_all);
-	tcase_add_test(cases, writing_stops_at_the_deadline);
-	tcase_add_test(cases, writes_to_a_pipe_until_the_deadline);
-	tcase_add_test(cases, writing_to_a_closed_socket);
-	tcase_add_test(cases, slow_peers);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

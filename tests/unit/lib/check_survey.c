@@ -35,7 +35,12 @@ end(void)
 	free(cluster);
 }
 
-START_TEST(query_on_request)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(query_on_request)
 {
 	struct pollfd wait = {.fd = survey.ready, .events = POLLIN};
 	const json_t *judged;
@@ -57,10 +62,9 @@ START_TEST(query_on_request)
 	ck_assert(!survey_is_fresh(&survey) && !survey_judgement(&survey));
 	survey_clear(&survey);
 }
-END_TEST
 
 /* The kernel accepts connections to a listening socket. */
-START_TEST(stop_does_not_wait_for_nodes)
+TEST(stop_does_not_wait_for_nodes)
 {
 	struct pollfd wait = {.fd = listener, .events = POLLIN};
 	clock_ms_t start;
@@ -71,18 +75,4 @@ START_TEST(stop_does_not_wait_for_nodes)
 	start = clock_now();
 	survey_clear(&survey);
 	ck_assert_int_lt(clock_now() - start, FOREVER / 20);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("survey");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, query_on_request);
-	tcase_add_test(cases, stop_does_not_wait_for_nodes);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

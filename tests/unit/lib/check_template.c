@@ -98,7 +98,12 @@ static const struct {
     {"\xc3\xa4 {{name}} \xff", "\xc3\xa4 cc1 \xff"},
 };
 
-START_TEST(renders)
+TEST_CASE(template)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST_EACH(renders, COUNT_OF(good))
 {
 	int result = render(good[_i].source);
 
@@ -106,7 +111,6 @@ START_TEST(renders)
 	ck_assert_int_eq(result, 0);
 	ck_assert_str_eq(text_string(&output), good[_i].output);
 }
-END_TEST
 
 static const struct {
 	const char *source, *problems;
@@ -145,30 +149,27 @@ static const struct {
 	"\"a23456789012345678901234567890123456789012345678901234567890123\"\n"},
 };
 
-START_TEST(refuses)
+TEST_EACH(refuses, COUNT_OF(bad))
 {
 	ck_assert_int_eq(render(bad[_i].source), -1);
 	ck_assert_str_eq(text_string(&problems.lines), bad[_i].problems);
 	ck_assert_uint_eq(problems.errors, 1);
 }
-END_TEST
 
-START_TEST(appends)
+TEST(appends)
 {
 	text_addf(&output, "before|");
 	ck_assert_int_eq(render("{{name}}"), 0);
 	ck_assert_str_eq(output.data, "before|cc1");
 }
-END_TEST
 
-START_TEST(nothing_to_render)
+TEST(nothing_to_render)
 {
 	ck_assert_int_eq(template_render(&source, variables, &output, &problems), 0);
 	ck_assert_uint_eq(output.length, 0);
 }
-END_TEST
 
-START_TEST(nul_bytes)
+TEST(nul_bytes)
 {
 	text_add_bytes(&source, "a\0{{name}}\0{{#yes}}\0b{{/yes}}", 29);
 	ck_assert_int_eq(template_render(&source, variables, &output, &problems), 0);
@@ -178,7 +179,6 @@ START_TEST(nul_bytes)
 	text_add_bytes(&source, "{{\0}}", 5);
 	ck_assert_int_eq(template_render(&source, variables, &output, &problems), -1);
 }
-END_TEST
 
 /* Sections within sections: of any kind, as many as allowed and one more. */
 static const struct {
@@ -196,7 +196,7 @@ nest(const char *name, int depth)
 		text_addf(&source, "{{/%s}}", name);
 }
 
-START_TEST(deepest)
+TEST_EACH(deepest, 3)
 {
 	nest(kinds[_i].name, TEMPLATE_DEPTH_MAX);
 	ck_assert_int_eq(template_render(&source, variables, &output, &problems), 0);
@@ -205,9 +205,8 @@ START_TEST(deepest)
 	else
 		ck_assert_uint_eq(output.length, 1u << TEMPLATE_DEPTH_MAX);
 }
-END_TEST
 
-START_TEST(too_deep)
+TEST_EACH(too_deep, 3)
 {
 	char wanted[100];
 
@@ -217,20 +216,18 @@ START_TEST(too_deep)
 	    "t:1: sections are nested too deeply at \"%s\"\n", kinds[_i].name);
 	ck_assert_str_eq(problems.lines.data, wanted);
 }
-END_TEST
 
 /* A file of nothing but openings must not exhaust the stack. */
-START_TEST(absurdly_deep)
+TEST_EACH(absurdly_deep, 3)
 {
 	for (int i = 0; i < 100000; i++)
 		text_addf(&source, "{{#%s}}\n", kinds[_i].name);
 	ck_assert_int_eq(template_render(&source, variables, &output, &problems), -1);
 	ck_assert_uint_eq(problems.errors, 1);
 }
-END_TEST
 
 /* Lists in lists multiply: rejected before memory or time is exhausted. */
-START_TEST(too_much)
+TEST_EACH(too_much, 3)
 {
 	static const char *const bodies[] = {"x", "{{! y }}", "{{name}}"};
 
@@ -245,10 +242,9 @@ START_TEST(too_much)
 	    problems.lines.data, "t:1: output is too large (lists within lists?)\n");
 	ck_assert_uint_lt(output.length, 2 * FILE_LIMIT);
 }
-END_TEST
 
 /* The template is below the limit, and so is its output up to the last tag. */
-START_TEST(too_much_after_the_last_tag)
+TEST(too_much_after_the_last_tag)
 {
 	text_addf(&source, "{{#peers}}%*s{{/peers}}", FILE_LIMIT / 4, "");
 	text_addf(&source, "%*s", FILE_LIMIT / 3 * 2, "");
@@ -256,10 +252,9 @@ START_TEST(too_much_after_the_last_tag)
 	ck_assert_str_eq(problems.lines.data,
 	    "t:1: output is too large; a generated file must stay below 1 MiB\n");
 }
-END_TEST
 
 /* Random pieces: whatever comes of it, no memory is touched that should not be. */
-START_TEST(junk)
+TEST_EACH(junk, 40)
 {
 	static const char *const pieces[] = {"{{", "}}", "{{#yes}}", "{{/yes}}",
 	    "{{^no}}", "{{/no}}", "{{#peers}}", "{{/peers}}", "{{name}}", "\n", " ",
@@ -280,27 +275,4 @@ START_TEST(junk)
 
 		ck_assert_uint_eq(problems.errors, result < 0 ? 1 : 0);
 	}
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("template");
-	TCase *cases = tcase_create("template");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_loop_test(cases, renders, 0, sizeof(good) / sizeof(good[0]));
-	tcase_add_loop_test(cases, refuses, 0, sizeof(bad) / sizeof(bad[0]));
-	tcase_add_test(cases, appends);
-	tcase_add_test(cases, nothing_to_render);
-	tcase_add_test(cases, nul_bytes);
-	tcase_add_loop_test(cases, deepest, 0, 3);
-	tcase_add_loop_test(cases, too_deep, 0, 3);
-	tcase_add_loop_test(cases, absurdly_deep, 0, 3);
-	tcase_add_loop_test(cases, too_much, 0, 3);
-	tcase_add_test(cases, too_much_after_the_last_tag);
-	tcase_add_loop_test(cases, junk, 0, 40);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

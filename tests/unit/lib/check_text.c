@@ -12,7 +12,12 @@ forget(void)
 	text_free(&text);
 }
 
-START_TEST(empty)
+TEST_CASE(text)
+{
+	tcase_add_checked_fixture(tcase, NULL, forget);
+}
+
+TEST(empty)
 {
 	ck_assert_str_eq(text_string(&text), "");
 	text_clear(&text);
@@ -24,9 +29,8 @@ START_TEST(empty)
 	text_addf(&text, "%s", "");
 	ck_assert_uint_eq(text.length, 0);
 }
-END_TEST
 
-START_TEST(appends)
+TEST(appends)
 {
 	text_addf(&text, "%d-%s", 7, "seven");
 	text_add_bytes(&text, "\0x", 2);
@@ -34,9 +38,8 @@ START_TEST(appends)
 	ck_assert_uint_eq(text.length, 10);
 	ck_assert_mem_eq(text.data, "7-seven\0x!", 11);
 }
-END_TEST
 
-START_TEST(foreign_text_is_made_printable)
+TEST(foreign_text_is_made_printable)
 {
 	static const char *const pairs[][2] = {
 	    {"", ""},
@@ -60,10 +63,9 @@ START_TEST(foreign_text_is_made_printable)
 		free(copy);
 	}
 }
-END_TEST
 
 /* Over every border at which the memory grows. */
-START_TEST(grows)
+TEST(grows)
 {
 	char *expected = allocate(5000);
 
@@ -77,9 +79,8 @@ START_TEST(grows)
 	ck_assert_str_eq(text.data, expected);
 	free(expected);
 }
-END_TEST
 
-START_TEST(one_long_piece)
+TEST(one_long_piece)
 {
 	char *piece = allocate(100001);
 
@@ -91,9 +92,8 @@ START_TEST(one_long_piece)
 	ck_assert_int_eq(text.data[100002], '\0');
 	free(piece);
 }
-END_TEST
 
-START_TEST(reserve_keeps_content)
+TEST(reserve_keeps_content)
 {
 	char *end;
 
@@ -106,9 +106,8 @@ START_TEST(reserve_keeps_content)
 	end[10000] = '\0';
 	ck_assert_uint_eq(text.length, 3);
 }
-END_TEST
 
-START_TEST(clear_keeps_memory)
+TEST(clear_keeps_memory)
 {
 	char *at;
 
@@ -124,9 +123,8 @@ START_TEST(clear_keeps_memory)
 	ck_assert_uint_eq(text.length, 0);
 	ck_assert_uint_eq(text.capacity, 0);
 }
-END_TEST
 
-START_TEST(copies)
+TEST(copies)
 {
 	char original[] = "original";
 	char *copy = copy_string(original);
@@ -146,7 +144,6 @@ START_TEST(copies)
 	free(nothing);
 	free(zeros);
 }
-END_TEST
 
 static const struct {
 	const char *saved, *normal;
@@ -158,42 +155,18 @@ static const struct {
     {"a\rb" BYTE_ORDER_MARK " Z\xfcrich", "a\rb" BYTE_ORDER_MARK " Z\xfcrich\n"},
 };
 
-START_TEST(normalizing_removes_what_editors_add)
+TEST_EACH(normalizing_removes_what_editors_add, COUNT_OF(saved_files))
 {
 	text_addf(&text, "%s", saved_files[_i].saved);
 	text_normalize(&text);
 	ck_assert_str_eq(text_string(&text), saved_files[_i].normal);
 	ck_assert_uint_eq(text.length, strlen(saved_files[_i].normal));
 }
-END_TEST
 
-START_TEST(normalizing_keeps_nul_bytes)
+TEST(normalizing_keeps_nul_bytes)
 {
 	text_add_bytes(&text, "a\0 \nb\n", 6);
 	text_normalize(&text);
 	ck_assert_uint_eq(text.length, 5);
 	ck_assert_mem_eq(text.data, "a\0\nb\n", 5);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("text");
-	TCase *cases = tcase_create("text");
-
-	tcase_add_checked_fixture(cases, NULL, forget);
-	tcase_add_test(cases, empty);
-	tcase_add_test(cases, appends);
-	tcase_add_test(cases, foreign_text_is_made_printable);
-	tcase_add_test(cases, grows);
-	tcase_add_test(cases, one_long_piece);
-	tcase_add_test(cases, reserve_keeps_content);
-	tcase_add_test(cases, clear_keeps_memory);
-	tcase_add_test(cases, copies);
-	tcase_add_loop_test(
-	    cases, normalizing_removes_what_editors_add, 0, COUNT_OF(saved_files));
-	tcase_add_test(cases, normalizing_keeps_nul_bytes);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -24,7 +24,12 @@ expect(const char *wanted)
 	ck_assert_str_eq(text_string(&lines), wanted);
 }
 
-START_TEST(a_failover_is_told_once)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(a_failover_is_told_once)
 {
 	add(10, "cc2", "node-lost", "cc1", "");
 	add(11, "cc2", "address-taken", "cc2", "");
@@ -45,9 +50,8 @@ START_TEST(a_failover_is_told_once)
 	    "17 nobody was served for 7 s: no node had the virtual IP, there was no leader [1]\n"
 	    "90 cc1 started [1]\n");
 }
-END_TEST
 
-START_TEST(a_repetition_is_no_duplicate)
+TEST(a_repetition_is_no_duplicate)
 {
 	for (int second = 10; second <= 14; second += 4) {
 		add(second, "cc2", "node-lost", "cc1", "");
@@ -57,9 +61,8 @@ START_TEST(a_repetition_is_no_duplicate)
 	expect("10 cc1 does not answer [2]\n14 cc1 does not answer [2]\n"
 	       "60 cc1 does not answer [1]\n");
 }
-END_TEST
 
-START_TEST(a_node_that_was_cut_off_saw_no_outage_of_the_cluster)
+TEST(a_node_that_was_cut_off_saw_no_outage_of_the_cluster)
 {
 	add(108, "cc2", "outage", NULL, "'duration_ms':8000");
 	add(160, "cc2", "address-released", "cc2",
@@ -68,9 +71,8 @@ START_TEST(a_node_that_was_cut_off_saw_no_outage_of_the_cluster)
 	expect(
 	    "108 nobody was served for 8 s [1]\n160 cc2 gave up the virtual IP [1]\n");
 }
-END_TEST
 
-START_TEST(an_outage_begins_when_the_last_node_went_down)
+TEST(an_outage_begins_when_the_last_node_went_down)
 {
 	add(1000, "cc1", "outage", NULL,
 	    "'duration_ms':900000,'causes':['down','no-leader']");
@@ -80,9 +82,8 @@ START_TEST(an_outage_begins_when_the_last_node_went_down)
 	expect("1000 nobody was served for 5 min: nodes were down [1]\n"
 	       "1100 cc2 started [1]\n2000 cc3 started [1]\n");
 }
-END_TEST
 
-START_TEST(copies_count_once)
+TEST(copies_count_once)
 {
 	for (int copy = 0; copy < 3; copy++) {
 		add(10, "cc2", "node-lost", "cc1", "");
@@ -93,27 +94,24 @@ START_TEST(copies_count_once)
 	expect("10 cc1 does not answer [2]\n10 cc3 was drained [1]\n"
 	       "17 nobody was served for 7 s [1]\n");
 }
-END_TEST
 
-START_TEST(outages_that_overlap_are_one_and_others_are_not)
+TEST(outages_that_overlap_are_one_and_others_are_not)
 {
 	add(20, "cc1", "outage", NULL, "'duration_ms':10000");
 	add(21, "cc2", "outage", NULL, "'duration_ms':10000");
 	add(25, "cc3", "outage", NULL, "'duration_ms':2000");
 	expect("21 nobody was served for 11 s [2]\n25 nobody was served for 2 s [1]\n");
 }
-END_TEST
 
 /* The node that served meanwhile is dead, and only a backup knows until when it did. */
-START_TEST(a_backup_corrects_a_node_that_was_cut_off)
+TEST(a_backup_corrects_a_node_that_was_cut_off)
 {
 	add(150, "cc3", "node-lost", "cc2", "'served_until_ms':150000");
 	add(165, "cc1", "outage", NULL, "'duration_ms':65000");
 	expect("150 cc2 does not answer [1]\n165 nobody was served for 15 s [1]\n");
 }
-END_TEST
 
-START_TEST(a_new_node_ends_an_outage_but_not_an_installation)
+TEST(a_new_node_ends_an_outage_but_not_an_installation)
 {
 	add(10, "cc1", "outage", NULL, "'causes':['down']");
 	add(900, "cc2", "started", "cc2", "'served_until_ms':700000");
@@ -121,10 +119,9 @@ START_TEST(a_new_node_ends_an_outage_but_not_an_installation)
 	expect(
 	    "900 cc2 started [1]\n1000 nobody was served for 5 min: nodes were down [1]\n");
 }
-END_TEST
 
 /* All of these names are in use until second 500, which is one too many. */
-START_TEST(a_name_too_many_loses_only_its_own_later_records)
+TEST(a_name_too_many_loses_only_its_own_later_records)
 {
 	AUTO(timeline) merged = {0};
 	json_auto_t *listed = NULL;
@@ -142,9 +139,8 @@ START_TEST(a_name_too_many_loses_only_its_own_later_records)
 		ck_assert(json_equal(member(event, "node"),
 		    json_array_get(member(event, "seen_by"), 0)));
 }
-END_TEST
 
-START_TEST(strange_reports)
+TEST(strange_reports)
 {
 	json_array_append_new(events, json_integer(7));
 	add(1, "a", "leader", "b", "'time_ms':'x'");
@@ -154,7 +150,6 @@ START_TEST(strange_reports)
 	add(3, "a", "later", "b", "'reason':'\\u001b[2J','causes':[1],'seen_by':7");
 	expect("3 b later: ?[2J [1]\n");
 }
-END_TEST
 
 static const struct {
 	int64_t milliseconds;
@@ -170,7 +165,7 @@ static const struct {
     {172800000, "2 days"},
 };
 
-START_TEST(durations_in_words)
+TEST_EACH(durations_in_words, COUNT_OF(durations))
 {
 	json_t *object = json_object();
 
@@ -178,28 +173,4 @@ START_TEST(durations_in_words)
 	ck_assert_str_eq(json_string_value(json_object_get(object, "duration")),
 	    durations[_i].words);
 	json_decref(object);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("timeline");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, a_failover_is_told_once);
-	tcase_add_test(cases, a_repetition_is_no_duplicate);
-	tcase_add_test(cases, a_node_that_was_cut_off_saw_no_outage_of_the_cluster);
-	tcase_add_test(cases, an_outage_begins_when_the_last_node_went_down);
-	tcase_add_test(cases, copies_count_once);
-	tcase_add_test(cases, outages_that_overlap_are_one_and_others_are_not);
-	tcase_add_test(cases, a_backup_corrects_a_node_that_was_cut_off);
-	tcase_add_test(cases, a_new_node_ends_an_outage_but_not_an_installation);
-	tcase_add_test(cases, a_name_too_many_loses_only_its_own_later_records);
-	tcase_add_test(cases, strange_reports);
-	tcase_add_loop_test(
-	    cases, durations_in_words, 0, sizeof(durations) / sizeof(durations[0]));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -36,7 +36,7 @@ getpwnam_r(const char *name, struct passwd *entry, char *buffer, size_t size,
 }
 /* NOLINTEND */
 
-START_TEST(local_users_need_no_server)
+TEST(local_users_need_no_server)
 {
 	char *root = user_describe(0), *remote = user_describe(REMOTE);
 
@@ -50,9 +50,8 @@ START_TEST(local_users_need_no_server)
 	free(root);
 	free(remote);
 }
-END_TEST
 
-START_TEST(server_is_not_waited_for)
+TEST(server_is_not_waited_for)
 {
 	is_away = true;
 	trusted_users_find(&users, &cluster);
@@ -65,17 +64,4 @@ START_TEST(server_is_not_waited_for)
 	users.patience = PATIENCE;
 	ck_assert(trusted_users_have(&users, PORT, REMOTE));
 	ck_assert(!trusted_users_have(&users, PORT, REMOTE + 1));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("trusted_users");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_test(cases, local_users_need_no_server);
-	tcase_add_test(cases, server_is_not_waited_for);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

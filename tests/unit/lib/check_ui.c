@@ -106,7 +106,14 @@ static const struct {
     {true, "\x15\x03\x03\x01\x02\x02\x28", "does not respond"},
 };
 
-START_TEST(answers_are_judged)
+TEST_CASE(ui)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST_EACH(answers_are_judged, COUNT_OF(answers))
 {
 	const char *fault;
 
@@ -125,9 +132,8 @@ START_TEST(answers_are_judged)
 		ck_assert_msg(fault && strstr(fault, answers[_i].fault), "%s",
 		    fault ? fault : "");
 }
-END_TEST
 
-START_TEST(silence_is_down_and_an_answer_is_up)
+TEST(silence_is_down_and_an_answer_is_up)
 {
 	int port = 0, fd = fake_cmon_listen("127.0.0.1", &port);
 
@@ -146,9 +152,8 @@ START_TEST(silence_is_down_and_an_answer_is_up)
 	request();
 	ck_assert_ptr_null(ui_fault(&ui, 0));
 }
-END_TEST
 
-START_TEST(large_pages_are_answers)
+TEST(large_pages_are_answers)
 {
 	char *page = format_string("HTTP/1.1 200 OK\r\n\r\n%0300000d", 0);
 
@@ -160,9 +165,8 @@ START_TEST(large_pages_are_answers)
 	request();
 	ck_assert_ptr_null(ui_fault(&ui, 0));
 }
-END_TEST
 
-START_TEST(one_request_an_interval)
+TEST(one_request_an_interval)
 {
 	int port = 0, fd = fake_cmon_listen("127.0.0.1", &port);
 
@@ -185,10 +189,9 @@ START_TEST(one_request_an_interval)
 	ck_assert_ptr_null(ui_fault(&ui, 0));
 	close(fd);
 }
-END_TEST
 
 /* SQL servers count connections that say nothing sensible, and then refuse the host. */
-START_TEST(nothing_is_sent_to_any_service)
+TEST(nothing_is_sent_to_any_service)
 {
 	int port = 0, fd = fake_cmon_listen("127.0.0.1", &port);
 	struct pollfd connection = {.fd = fd, .events = POLLIN};
@@ -202,10 +205,9 @@ START_TEST(nothing_is_sent_to_any_service)
 	ck_assert_ptr_null(ui_fault(&ui, 0));
 	close(fd);
 }
-END_TEST
 
 /* A server that has answered in TLS is not asked in plain HTTP after each. */
-START_TEST(a_hang_takes_two_time_outs)
+TEST(a_hang_takes_two_time_outs)
 {
 	int port = 0;
 	AUTO_CLOSE int fd = listening_socket(&address_loopback, &port);
@@ -220,7 +222,6 @@ START_TEST(a_hang_takes_two_time_outs)
 		request();
 	ck_assert_int_lt(clock_now() - since, 5 * ui.answer_ms / 2);
 }
-END_TEST
 
 #define EMPTY(status) "HTTP/1.0 " #status " X\r\n\r\n"
 #define PAGE(status)  EMPTY(status) "<html>"
@@ -275,7 +276,7 @@ static const struct {
     {PAGE(400), true, false}, {PAGE(429), true, false}, {EMPTY(200), false, false},
     {PAGE(403), false, false}, {PAGE(404), false, false}, {PAGE(410), false, false}};
 
-START_TEST(a_port_without_a_page_is_left_out)
+TEST_EACH(a_port_without_a_page_is_left_out, COUNT_OF(pages))
 {
 	begin_with_peer();
 	ck_assert(is_open_after(1, pages[_i].answer, OFFER("80 81")));
@@ -286,9 +287,8 @@ START_TEST(a_port_without_a_page_is_left_out)
 	ck_assert_int_eq(scratch_has("peer.requests"), !pages[_i].is_open);
 	ck_assert(is_open_after(1, PAGE(200), OFFER("81")));
 }
-END_TEST
 
-START_TEST(a_page_that_is_away_for_an_update_is_only_reported)
+TEST(a_page_that_is_away_for_an_update_is_only_reported)
 {
 	begin_with_peer();
 	for (int update = 0; update < 2; update++) {
@@ -303,7 +303,6 @@ START_TEST(a_page_that_is_away_for_an_update_is_only_reported)
 	test_clock_jump(2000);
 	ck_assert(!is_open_after(1, PAGE(404), OFFER("81")));
 }
-END_TEST
 
 static void
 watch(void)
@@ -317,7 +316,7 @@ watch(void)
 	ck_assert_int_eq(verdict.reason, REASON_FOLLOWER);
 }
 
-START_TEST(an_idle_web_ui_is_reported_but_not_held_against_a_new_leader)
+TEST(an_idle_web_ui_is_reported_but_not_held_against_a_new_leader)
 {
 	begin_with_peer();
 	ck_assert(!is_open_after(2, PAGE(500), ""));
@@ -328,10 +327,9 @@ START_TEST(an_idle_web_ui_is_reported_but_not_held_against_a_new_leader)
 	watch();
 	ck_assert(verdict.expects_page);
 }
-END_TEST
 
 /* Nothing listens on port 1 or 443. */
-START_TEST(an_idle_node_needs_only_the_web_ui)
+TEST_EACH(an_idle_node_needs_only_the_web_ui, 3)
 {
 	scratch_put("answer", PAGE(200), 0644);
 	forward_to(listening_tcp("127.0.0.1", "answer"), true);
@@ -344,9 +342,8 @@ START_TEST(an_idle_node_needs_only_the_web_ui)
 	ck_assert_str_eq(
 	    verdict.ui_fault, _i == 2 ? "port 443 does not accept connections" : "");
 }
-END_TEST
 
-START_TEST(only_while_a_peer_offers_one)
+TEST(only_while_a_peer_offers_one)
 {
 	begin_with_peer();
 	ck_assert(is_open_after(3, PAGE(404), OFFER("8 810")));
@@ -359,9 +356,8 @@ START_TEST(only_while_a_peer_offers_one)
 	test_clock_jump(UI_ANSWER_MS);
 	ck_assert(is_open_after(1, PAGE(404), ""));
 }
-END_TEST
 
-START_TEST(a_lost_page_is_reported_without_a_peer)
+TEST(a_lost_page_is_reported_without_a_peer)
 {
 	begin_with_peer();
 	ck_assert(is_open_after(1, PAGE(200), ""));
@@ -370,9 +366,8 @@ START_TEST(a_lost_page_is_reported_without_a_peer)
 	ck_assert(!is_open_after(2, PAGE(500), ""));
 	ck_assert(!verdict.expects_page);
 }
-END_TEST
 
-START_TEST(a_further_forward_needs_no_page)
+TEST(a_further_forward_needs_no_page)
 {
 	scratch_put("first", PAGE(200), 0644);
 	forward_to(listening_tcp("127.0.0.1", "first"), true);
@@ -385,9 +380,8 @@ START_TEST(a_further_forward_needs_no_page)
 	ck_assert(!is_open_after(2, PAGE(404), OFFER("81")));
 	ck_assert_ptr_nonnull(strstr(verdict.page_fault, "status 403"));
 }
-END_TEST
 
-START_TEST(only_a_usable_node_offers_its_page)
+TEST_EACH(only_a_usable_node_offers_its_page, 5)
 {
 	const struct forward_list forwards = {.at = {{.listen = 81}}, .count = 1};
 	AUTO(text) head = {0};
@@ -399,9 +393,8 @@ START_TEST(only_a_usable_node_offers_its_page)
 	peer_pages_add_header(&head, &forwards, &verdict);
 	ck_assert_str_eq(text_string(&head), _i ? "" : HEADER_PAGES ": 81\r\n");
 }
-END_TEST
 
-START_TEST(an_idle_web_ui_with_lets_encrypt_is_watched_by_its_port)
+TEST(an_idle_web_ui_with_lets_encrypt_is_watched_by_its_port)
 {
 	strcpy(config->web_ui.server_name, "cc.example.com");
 	forward_to(1, false);
@@ -409,36 +402,4 @@ START_TEST(an_idle_web_ui_with_lets_encrypt_is_watched_by_its_port)
 	watch();
 	ck_assert(ui.ports[0].request.started == NEVER);
 	ck_assert_str_eq(verdict.ui_fault, "port 1 does not accept connections");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("ui");
-	TCase *cases = tcase_create("ui");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, scratch_empty, NULL);
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_loop_test(
-	    cases, answers_are_judged, 0, sizeof(answers) / sizeof(answers[0]));
-	tcase_add_test(cases, silence_is_down_and_an_answer_is_up);
-	tcase_add_test(cases, large_pages_are_answers);
-	tcase_add_test(cases, one_request_an_interval);
-	tcase_add_test(cases, nothing_is_sent_to_any_service);
-	tcase_add_test(cases, a_hang_takes_two_time_outs);
-	tcase_add_loop_test(
-	    cases, a_port_without_a_page_is_left_out, 0, COUNT_OF(pages));
-	tcase_add_test(cases, a_page_that_is_away_for_an_update_is_only_reported);
-	tcase_add_test(
-	    cases, an_idle_web_ui_is_reported_but_not_held_against_a_new_leader);
-	tcase_add_loop_test(cases, an_idle_node_needs_only_the_web_ui, 0, 3);
-	tcase_add_test(cases, only_while_a_peer_offers_one);
-	tcase_add_test(cases, a_lost_page_is_reported_without_a_peer);
-	tcase_add_test(cases, a_further_forward_needs_no_page);
-	tcase_add_loop_test(cases, only_a_usable_node_offers_its_page, 0, 5);
-	tcase_add_test(cases, an_idle_web_ui_with_lets_encrypt_is_watched_by_its_port);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

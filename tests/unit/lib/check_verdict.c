@@ -6,7 +6,7 @@
 #include "clustercontrol/verdict.h"
 #include "unit.h"
 
-START_TEST(explanations_have_their_detail)
+TEST(explanations_have_their_detail)
 {
 	struct verdict verdict;
 	struct text words = {0};
@@ -22,9 +22,8 @@ START_TEST(explanations_have_their_detail)
 	ck_assert_ptr_nonnull(strstr(words.data, "does not. (port 80)"));
 	text_free(&words);
 }
-END_TEST
 
-START_TEST(new_verdict_is_unknown_and_expired)
+TEST(new_verdict_is_unknown_and_expired)
 {
 	struct verdict verdict;
 
@@ -41,17 +40,15 @@ START_TEST(new_verdict_is_unknown_and_expired)
 		ck_assert_int_eq(verdict.peers[i].last_reason, REASON_NO_ANSWER);
 	}
 }
-END_TEST
 
-START_TEST(roles_have_names)
+TEST(roles_have_names)
 {
 	ck_assert_str_eq(role_name(ROLE_LEADER), "leader");
 	ck_assert_str_eq(role_name(ROLE_FOLLOWER), "follower");
 	ck_assert_str_eq(role_name(ROLE_UNKNOWN), "unknown");
 }
-END_TEST
 
-START_TEST(every_reason_has_a_sentence_of_its_own)
+TEST(every_reason_has_a_sentence_of_its_own)
 {
 	for (enum reason a = 0; a < REASONS; a++) {
 		const char *sentence = reason_sentence(a);
@@ -68,19 +65,4 @@ START_TEST(every_reason_has_a_sentence_of_its_own)
 			ck_assert_str_ne(sentence, reason_sentence(b));
 		}
 	}
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("verdict");
-	TCase *cases = tcase_create("verdict");
-
-	tcase_add_test(cases, explanations_have_their_detail);
-	tcase_add_test(cases, new_verdict_is_unknown_and_expired);
-	tcase_add_test(cases, roles_have_names);
-	tcase_add_test(cases, every_reason_has_a_sentence_of_its_own);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -48,7 +48,12 @@ expect_vip(const char *given, const char *wanted)
 	ck_assert_str_eq(prefix_format(&complete, text), wanted);
 }
 
-START_TEST(lengths)
+TEST_CASE(vip)
+{
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(lengths)
 {
 	add_local("eth0", "10.9.0.1/16");
 	add_local("eth0", "2001:db8:9::1/48");
@@ -74,9 +79,8 @@ START_TEST(lengths)
 	expect_vip("10.0.0.200/28", "10.0.0.200/24");
 	expect_vip("2001:db8::c8/128", "2001:db8::c8/128");
 }
-END_TEST
 
-START_TEST(a_wrong_length_adds_no_route_to_the_nodes)
+TEST(a_wrong_length_adds_no_route_to_the_nodes)
 {
 	add_local("eth1", "10.0.0.101/20");
 	add_local("eth1", "2001:db8::101/64");
@@ -91,9 +95,8 @@ START_TEST(a_wrong_length_adds_no_route_to_the_nodes)
 	add_local("eth1", "10.16.0.5/8");
 	expect_vip("10.0.0.200/8", "10.0.0.200/8");
 }
-END_TEST
 
-START_TEST(two_held_addresses_do_not_confirm_each_other)
+TEST(two_held_addresses_do_not_confirm_each_other)
 {
 	ck_assert_int_eq(
 	    parsed_from("[cluster]\nvip = 10.0.0.200/24, 10.0.0.201/24\n" NODES), 0);
@@ -102,7 +105,6 @@ START_TEST(two_held_addresses_do_not_confirm_each_other)
 	add_local("eth1", "10.0.0.201/24");
 	expect_vip("10.0.0.200/24", "10.0.0.200/16");
 }
-END_TEST
 
 #define OFF_LINK(vip, interface)                                                                                             \
 	"f: [cluster] vip: warning: " vip                                                                                    \
@@ -145,7 +147,7 @@ static const struct {
 	"interface eth1 of this node has 10.0.0.101/24\n"},
 };
 
-START_TEST(subnet)
+TEST_EACH(subnet, COUNT_OF(subnets))
 {
 	char *content =
 	    format_string("[cluster]\nvip = %s, 10.0.0.201\n" NODES, subnets[_i].vips);
@@ -163,7 +165,6 @@ START_TEST(subnet)
 	parsed_expect(subnets[_i].problems);
 	free(content);
 }
-END_TEST
 
 static const struct {
 	const char *vip, *url;
@@ -174,7 +175,7 @@ static const struct {
     {"fd00::2", "https://[fd00::2]:65535/", {.listen = 65535, .port = 19501}},
 };
 
-START_TEST(url)
+TEST_EACH(url, COUNT_OF(urls))
 {
 	struct address vip;
 	char buffer[VIP_URL_MAX];
@@ -182,9 +183,8 @@ START_TEST(url)
 	ck_assert(!address_parse(urls[_i].vip, &vip));
 	ck_assert_str_eq(vip_url(&vip, &urls[_i].forward, buffer), urls[_i].url);
 }
-END_TEST
 
-START_TEST(only_a_subnet_of_its_own_gets_a_route)
+TEST_EACH(only_a_subnet_of_its_own_gets_a_route, 2)
 {
 	static const char *const pairs[][2] = {{"10.0.0.200", "10.0.0.200/32"},
 	    {"10.0.0.200/24", "10.0.0.200/32"}, {"10.1.0.200/20", "10.1.0.200/32"},
@@ -202,22 +202,4 @@ START_TEST(only_a_subnet_of_its_own_gets_a_route)
 		vip = vip_on_interface(&vip, parsed_cluster, &facts);
 		ck_assert_str_eq(PREFIX_TEXT(&vip), pairs[i][1]);
 	}
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("vip");
-	TCase *cases = tcase_create("vip");
-
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, lengths);
-	tcase_add_test(cases, a_wrong_length_adds_no_route_to_the_nodes);
-	tcase_add_test(cases, two_held_addresses_do_not_confirm_each_other);
-	tcase_add_loop_test(cases, subnet, 0, sizeof(subnets) / sizeof(subnets[0]));
-	tcase_add_loop_test(cases, url, 0, sizeof(urls) / sizeof(urls[0]));
-	tcase_add_loop_test(cases, only_a_subnet_of_its_own_gets_a_route, 0, 2);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

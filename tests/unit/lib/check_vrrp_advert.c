@@ -59,15 +59,14 @@ receive(const struct row *row)
 	memcpy(packet.bytes + sizeof(row->header), vips, sizeof(vips));
 }
 
-START_TEST(reception)
+TEST_EACH(reception, COUNT_OF(rows))
 {
 	receive(&rows[_i]);
 	ck_assert_int_eq(
 	    vrrp_advert_read(&instance, &packet, &advert), rows[_i].reception);
 }
-END_TEST
 
-START_TEST(fields)
+TEST(fields)
 {
 	receive(&rows[0]);
 	vrrp_advert_read(&instance, &packet, &advert);
@@ -76,10 +75,9 @@ START_TEST(fields)
 	vrrp_advert_read(&instance, &packet, &advert);
 	ck_assert(advert.priority == 180 && advert.interval == 1000);
 }
-END_TEST
 
 /* The first four rows are accepted as they are. */
-START_TEST(stranger_short_packet_or_other_address)
+TEST_EACH(stranger_short_packet_or_other_address, 4)
 {
 	receive(&rows[_i]);
 	address_parse("10.0.0.3", &packet.sender);
@@ -91,7 +89,6 @@ START_TEST(stranger_short_packet_or_other_address)
 	packet.bytes[15] = 0;
 	ck_assert_int_eq(vrrp_advert_read(&instance, &packet, &advert), VRRP_DROPPED);
 }
-END_TEST
 
 /* The checksums are those of RFC 1071, in version 3 with each family's pseudo-header.
  */
@@ -109,7 +106,7 @@ static const struct {
 	{0x21, 51, 0, 2, 0, 3, 0xc9, 0x36}, 24},
 };
 
-START_TEST(resignation)
+TEST_EACH(resignation, COUNT_OF(resignations))
 {
 	vrrp_instance_parse(resignations[_i].configuration, &instance);
 	packet.sender = instance.own;
@@ -120,19 +117,4 @@ START_TEST(resignation)
 	ck_assert_mem_eq(packet.bytes, resignations[_i].header, 8);
 	ck_assert_int_eq(vrrp_advert_read(&instance, &packet, &advert), VRRP_ACCEPTED);
 	ck_assert(advert.priority == 0 && advert.interval == instance.interval);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("vrrp_advert");
-	TCase *cases = tcase_create("vrrp_advert");
-
-	tcase_add_loop_test(cases, reception, 0, COUNT_OF(rows));
-	tcase_add_test(cases, fields);
-	tcase_add_loop_test(cases, stranger_short_packet_or_other_address, 0, 4);
-	tcase_add_loop_test(cases, resignation, 0, COUNT_OF(resignations));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

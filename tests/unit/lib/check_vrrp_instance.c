@@ -20,7 +20,12 @@ static const char full[] =
     "\tvirtual_ipaddress_excluded {\n\t\tfd00::200/64\n\t}\n}\n"
     "vrrp_instance MAIL {\nvirtual_router_id 10\n}\n";
 
-START_TEST(among_others)
+TEST_CASE(vrrp_instance)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+}
+
+TEST(among_others)
 {
 	vrrp_instance_parse(full, &instance);
 	ck_assert_int_eq(instance.router_id, 51);
@@ -30,19 +35,17 @@ START_TEST(among_others)
 	ck_assert_uint_eq(instance.advertised.count, 2);
 	ck_assert_uint_eq(instance.vips.count, 3);
 }
-END_TEST
 
 static const char *const unusable[] = {"", "}\n}\n", PLAIN("$ADDRESS"),
     INSTANCE("DB", "virtual_router_id 51\n", "10.0.0.200"),
     INSTANCE("CMONHA_UI_51", "", "10.0.0.200"),
     INSTANCE("CMONHA_UI_51", "virtual_router_id 51\nadvert_int nan\n", "10.0.0.200")};
 
-START_TEST(not_understood)
+TEST_EACH(not_understood, COUNT_OF(unusable))
 {
 	vrrp_instance_parse(unusable[_i], &instance);
 	ck_assert_uint_eq(instance.vips.count, 0);
 }
-END_TEST
 
 #define GLOBAL_3  "global_defs {\nvrrp_version 3\n}\n"
 #define WITH(key) INSTANCE("CMONHA_UI_51", "virtual_router_id 51\n" key, "10.0.0.200")
@@ -55,15 +58,14 @@ static const struct {
     {GLOBAL_3 WITH("version 2\n"), 2},
     {"vrrp_instance DB {\nversion 3\n}\n" WITH(""), 2}, {PLAIN("fd00::200"), 3}};
 
-START_TEST(version_as_keepalived_chooses_it)
+TEST_EACH(version_as_keepalived_chooses_it, COUNT_OF(versions))
 {
 	vrrp_instance_parse(versions[_i].configuration, &instance);
 	ck_assert_int_eq(instance.version, versions[_i].version);
 }
-END_TEST
 
 /* A file that is written counts when keepalived loads it. */
-START_TEST(as_loaded)
+TEST(as_loaded)
 {
 	scratch_put("etc/cmonha-ui/keepalived.conf", PLAIN("10.0.0.200"), 0644);
 	vrrp_read_instance(scratch, &instance);
@@ -79,22 +81,4 @@ START_TEST(as_loaded)
 	ck_assert(vrrp_instance_moves(&instance, &other));
 	vrrp_instance_parse(full, &other);
 	ck_assert(!vrrp_instance_moves(&instance, &other));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("vrrp_instance");
-	TCase *cases = tcase_create("vrrp_instance");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_test(cases, among_others);
-	tcase_add_loop_test(
-	    cases, not_understood, 0, sizeof(unusable) / sizeof(unusable[0]));
-	tcase_add_loop_test(
-	    cases, version_as_keepalived_chooses_it, 0, COUNT_OF(versions));
-	tcase_add_test(cases, as_loaded);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -29,7 +29,7 @@ set_hops(int fd, int family, int hops)
 	    0);
 }
 
-START_TEST(only_neighbours_are_heard)
+TEST_EACH(only_neighbours_are_heard, COUNT_OF(packets))
 {
 	AUTO_CLOSE int fd = -1;
 	struct vrrp_packet packet;
@@ -48,16 +48,4 @@ START_TEST(only_neighbours_are_heard)
 	ck_assert(address_equal(&packet.sender, &own));
 	ck_assert(
 	    vrrp_packet_is_echo(&packet, VRRP_ECHO_REQUEST) == packets[_i].is_accepted);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("vrrp_socket");
-	TCase *cases = tcase_create("vrrp_socket");
-
-	tcase_add_loop_test(cases, only_neighbours_are_heard, 0, COUNT_OF(packets));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

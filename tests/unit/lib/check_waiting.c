@@ -29,7 +29,13 @@ wait_for(const char *subject, int milliseconds)
 	poll(NULL, 0, milliseconds);
 }
 
-START_TEST(only_a_long_wait_is_named)
+TEST_CASE(waiting)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, NULL);
+}
+
+TEST(only_a_long_wait_is_named)
 {
 	int before = descriptors_count();
 
@@ -39,17 +45,15 @@ START_TEST(only_a_long_wait_is_named)
 	expect("still waiting for the slow node\n");
 	ck_assert_int_eq(descriptors_count(), before);
 }
-END_TEST
 
-START_TEST(silent_unless_enabled)
+TEST(silent_unless_enabled)
 {
 	wait_for("slow node", WAITING_MS + 200);
 	expect("");
 }
-END_TEST
 
 /* An apply blocks signals after its wait has begun, and must not be ended by one. */
-START_TEST(leaves_signals_to_the_caller)
+TEST(leaves_signals_to_the_caller)
 {
 	sigset_t signals;
 
@@ -62,20 +66,4 @@ START_TEST(leaves_signals_to_the_caller)
 	poll(NULL, 0, 10);
 	sigpending(&signals);
 	ck_assert(sigismember(&signals, SIGUSR1));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("waiting");
-	TCase *cases = tcase_create("waiting");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, begin, NULL);
-	tcase_add_test(cases, only_a_long_wait_is_named);
-	tcase_add_test(cases, silent_unless_enabled);
-	tcase_add_test(cases, leaves_signals_to_the_caller);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -42,7 +42,14 @@ expect(const char *wanted)
 	free(found);
 }
 
-START_TEST(current)
+TEST_CASE(all)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, end);
+	tcase_add_checked_fixture(tcase, test_clock_hold_date, NULL);
+}
+
+TEST(current)
 {
 	char *rest = format_string(",\"vrrp\":{\"state\":\"master\",\"since\":%lld},"
 				   "\"haproxy\":{\"answers\":true},\"pid\":77",
@@ -59,7 +66,6 @@ START_TEST(current)
 	    json_is_null(json_object_get(json_object_get(report, "vrrp"), "since_ms")));
 	free(rest);
 }
-END_TEST
 
 static void
 expect_unknown(const char *why, int pid)
@@ -75,7 +81,7 @@ expect_unknown(const char *why, int pid)
 }
 
 /* Nothing is known then but, of an old one, who wrote it. */
-START_TEST(not_current)
+TEST(not_current)
 {
 	report = watch_report_read(scratch);
 	expect_unknown("absent", 0);
@@ -89,20 +95,4 @@ START_TEST(not_current)
 	end();
 	report = watch_report_read(scratch);
 	expect_unknown("absent", 0);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("watch_report");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, scratch_empty, end);
-	tcase_add_checked_fixture(cases, test_clock_hold_date, NULL);
-	tcase_add_test(cases, current);
-	tcase_add_test(cases, not_current);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -17,7 +17,7 @@ parse(struct login_request *request, const char *bytes, size_t length)
 	return login_request_parse(request, &text);
 }
 
-START_TEST(headers_are_sorted)
+TEST(headers_are_sorted)
 {
 	const char bytes[] =
 	    BEGIN "host: cc\r\ncookie: a=1\r\nCookie: sid=2\r\n"
@@ -40,7 +40,6 @@ START_TEST(headers_are_sorted)
 	ck_assert_str_eq(request.nodes[1].name, "a.b");
 	ck_assert(request.nodes[0].is_up && !request.nodes[1].is_up);
 }
-END_TEST
 
 static const struct {
 	const char *bytes, *body;
@@ -52,7 +51,7 @@ static const struct {
     {CHUNKS "2\r\nab\r\nA\r\n0123456789\r\n0\r\nTrailer: x\r\n\r\n", "ab0123456789"},
 };
 
-START_TEST(only_the_last_byte_completes_a_request)
+TEST_EACH(only_the_last_byte_completes_a_request, COUNT_OF(whole))
 {
 	const char *bytes = whole[_i].bytes;
 	AUTO(login_request) request = {0};
@@ -62,7 +61,6 @@ START_TEST(only_the_last_byte_completes_a_request)
 	ck_assert_int_eq(parse(&request, bytes, strlen(bytes)), READING_COMPLETE);
 	ck_assert_str_eq(text_string(&request.body), whole[_i].body);
 }
-END_TEST
 
 static const struct {
 	const char *bytes, *fault;
@@ -87,7 +85,7 @@ static const struct {
     {CHUNKS "1\r\nab\r\n", "A chunk is longer"},
 };
 
-START_TEST(faults_are_named)
+TEST_EACH(faults_are_named, COUNT_OF(bad))
 {
 	AUTO(login_request) request = {0};
 
@@ -95,9 +93,8 @@ START_TEST(faults_are_named)
 	    parse(&request, bad[_i].bytes, strlen(bad[_i].bytes)), READING_BAD);
 	ck_assert_msg(starts_with(request.fault, bad[_i].fault), "%s", request.fault);
 }
-END_TEST
 
-START_TEST(limits)
+TEST(limits)
 {
 	const char nul[] = BEGIN "A: \0\r\n\r\n";
 	AUTO(login_request) request = {0};
@@ -114,20 +111,4 @@ START_TEST(limits)
 	text_addf(&nodes, "\r\n");
 	ck_assert_int_eq(login_request_parse(&request, &nodes), READING_BAD);
 	ck_assert_uint_eq(request.node_count, NODES_MAX);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("login_request");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_test(cases, headers_are_sorted);
-	tcase_add_loop_test(
-	    cases, only_the_last_byte_completes_a_request, 0, COUNT_OF(whole));
-	tcase_add_loop_test(cases, faults_are_named, 0, COUNT_OF(bad));
-	tcase_add_test(cases, limits);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -41,15 +41,14 @@ close_for_a_minute(void)
 	run(MINUTE, OPEN);
 }
 
-START_TEST(an_outage_is_measured_at_every_turn)
+TEST(an_outage_is_measured_at_every_turn)
 {
 	reports[CC1].span.result = SPAN_PASSED_LOCALLY;
 	ck_assert_int_eq(run(MINUTE, OPEN), MINUTE);
 	ck_assert_int_eq(run(HOUR, CLOSED), HOUR);
 }
-END_TEST
 
-START_TEST(a_node_pauses_if_its_result_changes_nothing)
+TEST_EACH(a_node_pauses_if_its_result_changes_nothing, 2)
 {
 	if (_i)
 		reports[CC1].has_defect = true;
@@ -58,9 +57,8 @@ START_TEST(a_node_pauses_if_its_result_changes_nothing)
 	ck_assert_int_eq(run(10, CLOSED), 10);
 	ck_assert_int_eq(run(3 * MINUTE, CLOSED), 5);
 }
-END_TEST
 
-START_TEST(the_end_of_the_defect_is_worth_one_attempt)
+TEST_EACH(the_end_of_the_defect_is_worth_one_attempt, 2)
 {
 	reports[CC1].has_defect = true;
 	ck_assert_int_eq(run(12, CLOSED), 10);
@@ -68,10 +66,9 @@ START_TEST(the_end_of_the_defect_is_worth_one_attempt)
 	ck_assert_int_eq(run(1, _i ? OPEN : CLOSED), 1);
 	ck_assert_int_eq(run(5, OPEN), _i ? 4 : 0);
 }
-END_TEST
 
 /* There is then no holder, another one, or a second one. */
-START_TEST(a_move_ends_the_pause)
+TEST_EACH(a_move_ends_the_pause, 3)
 {
 	reports[CC2].span.result = SPAN_PASSED;
 	ck_assert_int_eq(run(12, CLOSED), 10);
@@ -79,18 +76,16 @@ START_TEST(a_move_ends_the_pause)
 	reports[CC2].holds = _i > 0;
 	ck_assert_int_eq(run(12, CLOSED), _i == 1 ? 10 : 12);
 }
-END_TEST
 
-START_TEST(a_repair_is_no_limit)
+TEST(a_repair_is_no_limit)
 {
 	for (int i = 0; i < 2; i++) {
 		close_for_a_minute();
 		ck_assert_int_eq(run(HOUR, OPEN), HOUR);
 	}
 }
-END_TEST
 
-START_TEST(a_port_that_opens_twice_is_spared_for_a_day)
+TEST(a_port_that_opens_twice_is_spared_for_a_day)
 {
 	close_for_a_minute();
 	close_for_a_minute();
@@ -98,32 +93,12 @@ START_TEST(a_port_that_opens_twice_is_spared_for_a_day)
 	run(HOUR, OPEN);
 	ck_assert_int_eq(run(MINUTE, OPEN), MINUTE);
 }
-END_TEST
 
-START_TEST(a_token_bucket_is_a_limit_and_packet_loss_is_none)
+TEST_EACH(a_token_bucket_is_a_limit_and_packet_loss_is_none, 2)
 {
 	for (int i = 0; i < 30; i++) {
 		run(1, CLOSED);
 		run(_i ? 2 : MINUTE, OPEN);
 	}
 	ck_assert_int_eq(run(3 * MINUTE, OPEN), _i ? 5 : 3 * MINUTE);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("pace");
-	TCase *cases = tcase_create("pace");
-
-	tcase_add_test(cases, an_outage_is_measured_at_every_turn);
-	tcase_add_loop_test(cases, a_node_pauses_if_its_result_changes_nothing, 0, 2);
-	tcase_add_loop_test(cases, the_end_of_the_defect_is_worth_one_attempt, 0, 2);
-	tcase_add_loop_test(cases, a_move_ends_the_pause, 0, 3);
-	tcase_add_test(cases, a_repair_is_no_limit);
-	tcase_add_test(cases, a_port_that_opens_twice_is_spared_for_a_day);
-	tcase_add_loop_test(
-	    cases, a_token_bucket_is_a_limit_and_packet_loss_is_none, 0, 2);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

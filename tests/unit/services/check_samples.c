@@ -63,7 +63,12 @@ expect(const char *wanted)
 	ck_assert_str_eq(text_string(&found), wanted);
 }
 
-START_TEST(a_slow_leader_is_excused)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, set_up, tear_down);
+}
+
+TEST(a_slow_leader_is_excused)
 {
 	leader_hangs = true;
 	run(9, OUTCOME_ANSWERED);
@@ -71,9 +76,8 @@ START_TEST(a_slow_leader_is_excused)
 	run(1, OUTCOME_ANSWERED);
 	expect("passed 0-13");
 }
-END_TEST
 
-START_TEST(a_hung_leader_counts_from_its_last_reply)
+TEST(a_hung_leader_counts_from_its_last_reply)
 {
 	leader_hangs = true;
 	run(6, OUTCOME_ANSWERED);
@@ -82,32 +86,28 @@ START_TEST(a_hung_leader_counts_from_its_last_reply)
 	run(1, OUTCOME_ANSWERED);
 	expect("passed 0-3, failed 3-9, passed 9-10");
 }
-END_TEST
 
-START_TEST(silence_is_not_excused_for_ever)
+TEST(silence_is_not_excused_for_ever)
 {
 	leader_hangs = true;
 	run(40, OUTCOME_ANSWERED);
 	expect("passed 0-3, failed 3-43");
 }
-END_TEST
 
-START_TEST(a_closed_port_is_an_objection)
+TEST(a_closed_port_is_an_objection)
 {
 	run(9, OUTCOME_NOT_CONNECTED);
 	expect("passed 0-3, unreachable 3-12");
 }
-END_TEST
 
-START_TEST(a_node_that_hears_nobody_says_so)
+TEST(a_node_that_hears_nobody_says_so)
 {
 	reports[0] = reports[1] = (struct node_report){0};
 	run(4, OUTCOME_NOT_CONNECTED);
 	expect("passed 0-3, isolated 3-7");
 }
-END_TEST
 
-START_TEST(a_survivor_counts_from_the_loss_and_while_it_has_the_address)
+TEST(a_survivor_counts_from_the_loss_and_while_it_has_the_address)
 {
 	reports[0] = reports[1] = (struct node_report){0};
 	run(3, OUTCOME_NOT_CONNECTED);
@@ -117,33 +117,29 @@ START_TEST(a_survivor_counts_from_the_loss_and_while_it_has_the_address)
 	run(2, OUTCOME_NOT_CONNECTED);
 	expect("passed 0-3, failed 3-10, isolated 10-12");
 }
-END_TEST
 
-START_TEST(a_surviving_proxy_behind_a_load_balancer_is_a_holder)
+TEST(a_surviving_proxy_behind_a_load_balancer_is_a_holder)
 {
 	samples.is_balanced = samples.balances = true;
 	reports[0] = reports[1] = (struct node_report){0};
 	run(4, OUTCOME_NOT_CONNECTED);
 	expect("passed 0-3, failed 3-7");
 }
-END_TEST
 
-START_TEST(a_pause_is_not_vouched_for)
+TEST(a_pause_is_not_vouched_for)
 {
 	now += 20000;
 	run(1, OUTCOME_ANSWERED);
 	expect("passed 0-3, passed 23-24");
 }
-END_TEST
 
-START_TEST(a_failed_request_is_an_objection)
+TEST(a_failed_request_is_an_objection)
 {
 	run(12, OUTCOME_FAILED);
 	expect("passed 0-3, rejected 3-15");
 }
-END_TEST
 
-START_TEST(a_node_on_the_link_objects_after_a_restart_too)
+TEST(a_node_on_the_link_objects_after_a_restart_too)
 {
 	samples.has_got_through = false;
 	run(3, OUTCOME_NOT_CONNECTED);
@@ -151,9 +147,8 @@ START_TEST(a_node_on_the_link_objects_after_a_restart_too)
 	run(3, OUTCOME_NOT_CONNECTED);
 	expect("passed 0-3, barred 3-6, unreachable 6-9");
 }
-END_TEST
 
-START_TEST(the_web_ui_that_answers_must_reach_the_leader)
+TEST(the_web_ui_that_answers_must_reach_the_leader)
 {
 	web_ui = 1;
 	reports[2].lacks_leader = true;
@@ -163,9 +158,8 @@ START_TEST(the_web_ui_that_answers_must_reach_the_leader)
 	run(3, OUTCOME_ANSWERED);
 	expect("passed 0-6, failed 6-9");
 }
-END_TEST
 
-START_TEST(a_late_answer_is_judged_by_the_last_web_ui)
+TEST(a_late_answer_is_judged_by_the_last_web_ui)
 {
 	web_ui = 1;
 	run(1, OUTCOME_ANSWERED);
@@ -176,9 +170,8 @@ START_TEST(a_late_answer_is_judged_by_the_last_web_ui)
 	samples_judge(&samples);
 	expect("passed 0-4, failed 4-5");
 }
-END_TEST
 
-START_TEST(a_web_ui_whose_check_is_blocked_is_taken_on_trust)
+TEST(a_web_ui_whose_check_is_blocked_is_taken_on_trust)
 {
 	web_ui = 0;
 	reports[0] = (struct node_report){0};
@@ -189,9 +182,8 @@ START_TEST(a_web_ui_whose_check_is_blocked_is_taken_on_trust)
 	run(3, OUTCOME_FAILED);
 	expect("passed 0-3, answered 3-23, doubted 23-26, rejected 26-29");
 }
-END_TEST
 
-START_TEST(a_busy_check_or_an_unnamed_web_ui_hides_no_election)
+TEST(a_busy_check_or_an_unnamed_web_ui_hides_no_election)
 {
 	reports[0].data = DATA_NO;
 	reports[2].has_answered = false;
@@ -201,40 +193,11 @@ START_TEST(a_busy_check_or_an_unnamed_web_ui_hides_no_election)
 	run(4, OUTCOME_ANSWERED);
 	expect("passed 0-3, failed 3-9");
 }
-END_TEST
 
-START_TEST(a_defect_of_the_holder_casts_doubt_only_on_a_pass)
+TEST(a_defect_of_the_holder_casts_doubt_only_on_a_pass)
 {
 	reports[0].has_defect = true;
 	run(4, OUTCOME_ANSWERED);
 	run(4, OUTCOME_FAILED);
 	expect("passed 0-3, doubted 3-7, rejected 7-11");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("samples");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, set_up, tear_down);
-	tcase_add_test(cases, a_slow_leader_is_excused);
-	tcase_add_test(cases, a_hung_leader_counts_from_its_last_reply);
-	tcase_add_test(cases, silence_is_not_excused_for_ever);
-	tcase_add_test(cases, a_closed_port_is_an_objection);
-	tcase_add_test(cases, a_node_that_hears_nobody_says_so);
-	tcase_add_test(
-	    cases, a_survivor_counts_from_the_loss_and_while_it_has_the_address);
-	tcase_add_test(cases, a_surviving_proxy_behind_a_load_balancer_is_a_holder);
-	tcase_add_test(cases, a_pause_is_not_vouched_for);
-	tcase_add_test(cases, a_failed_request_is_an_objection);
-	tcase_add_test(cases, a_node_on_the_link_objects_after_a_restart_too);
-	tcase_add_test(cases, the_web_ui_that_answers_must_reach_the_leader);
-	tcase_add_test(cases, a_late_answer_is_judged_by_the_last_web_ui);
-	tcase_add_test(cases, a_web_ui_whose_check_is_blocked_is_taken_on_trust);
-	tcase_add_test(cases, a_busy_check_or_an_unnamed_web_ui_hides_no_election);
-	tcase_add_test(cases, a_defect_of_the_holder_casts_doubt_only_on_a_pass);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

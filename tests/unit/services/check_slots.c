@@ -44,7 +44,7 @@ stop(pid_t pid)
 	waitpid(pid, NULL, 0);
 }
 
-START_TEST(a_kind_runs_out_alone_and_comes_back)
+TEST(a_kind_runs_out_alone_and_comes_back)
 {
 	int slots = slots_open();
 	pid_t moved = start_holder(slots, SLOT_RENEWAL, SLOT_LOGOUT);
@@ -63,16 +63,4 @@ START_TEST(a_kind_runs_out_alone_and_comes_back)
 		stop(holders[i]);
 	stop(moved);
 	close(slots);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("slots");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_test(cases, a_kind_runs_out_alone_and_comes_back);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -56,7 +56,12 @@ seconds_until_in_vain(const char *barred, const char *admitted)
 	return seconds;
 }
 
-START_TEST(only_headers_of_our_handshakes_pass)
+TEST_CASE(arrivals)
+{
+	tcase_add_checked_fixture(tcase, begin, parsed_end);
+}
+
+TEST_EACH(only_headers_of_our_handshakes_pass, 2)
 {
 	const char *client = _i ? "fd00::10" : USER,
 		   *vip = _i ? "fd00::200" : "10.0.0.200";
@@ -82,9 +87,8 @@ START_TEST(only_headers_of_our_handshakes_pass)
 		ck_assert_int_eq(syn.is_answer, is_answer);
 	}
 }
-END_TEST
 
-START_TEST(failures_count_until_they_are_old_or_answered)
+TEST(failures_count_until_they_are_old_or_answered)
 {
 	if (!handshakes_enter())
 		return;
@@ -97,9 +101,8 @@ START_TEST(failures_count_until_they_are_old_or_answered)
 	handshakes_admit(USER, 443);
 	ck_assert(!tick());
 }
-END_TEST
 
-START_TEST(rejected_users_add_up)
+TEST(rejected_users_add_up)
 {
 	if (!handshakes_enter())
 		return;
@@ -109,9 +112,8 @@ START_TEST(rejected_users_add_up)
 	handshakes_bar(MONITOR, 443);
 	ck_assert(tick());
 }
-END_TEST
 
-START_TEST(nodes_are_no_users)
+TEST(nodes_are_no_users)
 {
 	if (!handshakes_enter())
 		return;
@@ -120,9 +122,8 @@ START_TEST(nodes_are_no_users)
 	ck_assert_int_eq(seconds_until_in_vain("fe80::1", NULL), NEVER);
 	ck_assert(!arrivals.admitted);
 }
-END_TEST
 
-START_TEST(a_stranger_counts_only_while_nobody_gets_in)
+TEST_EACH(a_stranger_counts_only_while_nobody_gets_in, 2)
 {
 	const char *stranger = _i ? UNROUTABLE : STRANGER;
 
@@ -133,9 +134,8 @@ START_TEST(a_stranger_counts_only_while_nobody_gets_in)
 	ck_assert_int_eq(seconds_until_in_vain(stranger, USER), NEVER);
 	ck_assert_int_eq(seconds_until_in_vain(stranger, NULL), 16);
 }
-END_TEST
 
-START_TEST(a_monitor_does_not_mask_a_known_user)
+TEST(a_monitor_does_not_mask_a_known_user)
 {
 	if (!handshakes_enter())
 		return;
@@ -143,9 +143,8 @@ START_TEST(a_monitor_does_not_mask_a_known_user)
 	handshakes_admit(USER, 443);
 	ck_assert_int_eq(seconds_until_in_vain(USER, MONITOR), 2);
 }
-END_TEST
 
-START_TEST(a_monitor_does_not_mask_a_missing_route)
+TEST_EACH(a_monitor_does_not_mask_a_missing_route, 2)
 {
 	const char *user = _i ? "fd08::10" : UNROUTABLE;
 
@@ -158,9 +157,8 @@ START_TEST(a_monitor_does_not_mask_a_missing_route)
 	ck_assert_int_eq(seconds_until_in_vain(user, MONITOR), 2);
 	ck_assert(streq(ADDRESS_TEXT(&arrivals.unroutable), user));
 }
-END_TEST
 
-START_TEST(a_host_that_a_route_bars_is_no_user)
+TEST_EACH(a_host_that_a_route_bars_is_no_user, 3)
 {
 	static const char *const types[] = {"unreachable", "prohibit", "blackhole"};
 
@@ -172,9 +170,8 @@ START_TEST(a_host_that_a_route_bars_is_no_user)
 	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), NEVER);
 	ck_assert_int_eq(arrivals.question.family, AF_UNSPEC);
 }
-END_TEST
 
-START_TEST(a_host_that_no_node_reaches_is_no_user_and_hides_none)
+TEST(a_host_that_no_node_reaches_is_no_user_and_hides_none)
 {
 	int seconds = 0;
 
@@ -191,9 +188,8 @@ START_TEST(a_host_that_no_node_reaches_is_no_user_and_hides_none)
 	ck_assert_int_le(seconds, 4);
 	ck_assert_str_eq(ADDRESS_TEXT(&arrivals.unroutable), UNROUTABLE);
 }
-END_TEST
 
-START_TEST(a_redirection_is_no_admission)
+TEST(a_redirection_is_no_admission)
 {
 	if (!handshakes_enter())
 		return;
@@ -206,7 +202,6 @@ START_TEST(a_redirection_is_no_admission)
 	handshakes_admit(USER, 80);
 	ck_assert(!tick());
 }
-END_TEST
 
 static void
 make_busy(const char *source, int port)
@@ -222,7 +217,7 @@ pass(int seconds)
 		tick();
 }
 
-START_TEST(a_client_that_outlasts_the_nodes_counts_unless_it_was_busy)
+TEST_EACH(a_client_that_outlasts_the_nodes_counts_unless_it_was_busy, 2)
 {
 	if (!handshakes_enter())
 		return;
@@ -238,7 +233,6 @@ START_TEST(a_client_that_outlasts_the_nodes_counts_unless_it_was_busy)
 	handshakes_admit(USER, 443);
 	ck_assert_int_eq(seconds_until_in_vain(USER, NULL), 2);
 }
-END_TEST
 
 /*
  * The letters are handshakes of the nodes a and b, a busy user u, a busy monitor m and
@@ -268,7 +262,7 @@ static const struct {
     {"aAUabu", true},
 };
 
-START_TEST(a_port_closes_for_all_at_once)
+TEST_EACH(a_port_closes_for_all_at_once, COUNT_OF(orders))
 {
 	static const char letters[] = "abumspq";
 	static const char *const sources[] = {
@@ -297,9 +291,8 @@ START_TEST(a_port_closes_for_all_at_once)
 		strchr(orders[_i].order, 's') ? STRANGER : USER, NULL) < NEVER,
 	    orders[_i].is_closed);
 }
-END_TEST
 
-START_TEST(a_flood_is_no_failure_and_hides_no_later_one)
+TEST(a_flood_is_no_failure_and_hides_no_later_one)
 {
 	if (!handshakes_enter())
 		return;
@@ -313,9 +306,8 @@ START_TEST(a_flood_is_no_failure_and_hides_no_later_one)
 	handshakes_admit(USER, 443);
 	ck_assert_int_eq(seconds_until_in_vain(USER, MONITOR), 2);
 }
-END_TEST
 
-START_TEST(the_filter_follows_the_cluster_file)
+TEST(the_filter_follows_the_cluster_file)
 {
 	if (!handshakes_enter())
 		return;
@@ -328,31 +320,4 @@ START_TEST(the_filter_follows_the_cluster_file)
 	ck_assert(arrivals.admitted);
 	arrivals_reset(&arrivals);
 	ck_assert(!arrivals.admitted);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("arrivals");
-	TCase *cases = tcase_create("arrivals");
-
-	tcase_add_checked_fixture(cases, begin, parsed_end);
-	tcase_add_loop_test(cases, only_headers_of_our_handshakes_pass, 0, 2);
-	tcase_add_test(cases, failures_count_until_they_are_old_or_answered);
-	tcase_add_test(cases, rejected_users_add_up);
-	tcase_add_test(cases, nodes_are_no_users);
-	tcase_add_loop_test(cases, a_stranger_counts_only_while_nobody_gets_in, 0, 2);
-	tcase_add_test(cases, a_monitor_does_not_mask_a_known_user);
-	tcase_add_loop_test(cases, a_monitor_does_not_mask_a_missing_route, 0, 2);
-	tcase_add_loop_test(cases, a_host_that_a_route_bars_is_no_user, 0, 3);
-	tcase_add_test(cases, a_host_that_no_node_reaches_is_no_user_and_hides_none);
-	tcase_add_test(cases, a_redirection_is_no_admission);
-	tcase_add_loop_test(
-	    cases, a_client_that_outlasts_the_nodes_counts_unless_it_was_busy, 0, 2);
-	tcase_add_loop_test(cases, a_port_closes_for_all_at_once, 0, COUNT_OF(orders));
-	tcase_add_test(cases, a_flood_is_no_failure_and_hides_no_later_one);
-	tcase_add_test(cases, the_filter_follows_the_cluster_file);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

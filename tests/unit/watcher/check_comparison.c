@@ -92,16 +92,20 @@ become_standby(void)
 	peer.standing = STANDING_SOUND | STANDING_ACTIVE;
 }
 
-START_TEST(a_barred_client_alone_is_no_defect)
+TEST_CASE(comparison)
+{
+	tcase_add_checked_fixture(tcase, begin, parsed_end);
+}
+
+TEST(a_barred_client_alone_is_no_defect)
 {
 	if (!handshakes_enter())
 		return;
 	ck_assert_int_eq(seconds_until_yield(USER), NEVER);
 	ck_assert(now.impairment.is_sound);
 }
-END_TEST
 
-START_TEST(missing_data_needs_no_proof)
+TEST_EACH(missing_data_needs_no_proof, 2)
 {
 	if (!handshakes_enter())
 		return;
@@ -113,9 +117,8 @@ START_TEST(missing_data_needs_no_proof)
 	ck_assert_int_eq(now.impairment.defect, DEFECT_NO_DATA);
 	ck_assert(!now.impairment.lent_for);
 }
-END_TEST
 
-START_TEST(a_template_with_other_backends_is_judged_by_all_servers)
+TEST(a_template_with_other_backends_is_judged_by_all_servers)
 {
 	if (!handshakes_enter())
 		return;
@@ -124,9 +127,8 @@ START_TEST(a_template_with_other_backends_is_judged_by_all_servers)
 	now.servers = SERVERS_DOWN;
 	ck_assert_int_eq(seconds_until_yield(NULL), 10);
 }
-END_TEST
 
-START_TEST(a_broken_local_path_needs_no_proof)
+TEST(a_broken_local_path_needs_no_proof)
 {
 	if (!handshakes_enter())
 		return;
@@ -137,9 +139,8 @@ START_TEST(a_broken_local_path_needs_no_proof)
 	ck_assert_int_eq(seconds_until_yield(NULL), 10);
 	ck_assert_int_eq(now.impairment.defect, DEFECT_BROKEN_PATH);
 }
-END_TEST
 
-START_TEST(lost_frames_need_no_proof_unless_another_node_loses_them)
+TEST(lost_frames_need_no_proof_unless_another_node_loses_them)
 {
 	if (!handshakes_enter())
 		return;
@@ -151,9 +152,8 @@ START_TEST(lost_frames_need_no_proof_unless_another_node_loses_them)
 	now.prober.states[PROXY_OF_CC3].has_passed = false;
 	ck_assert_int_eq(seconds_until_yield(NULL), 10);
 }
-END_TEST
 
-START_TEST(a_closed_port_needs_proof)
+TEST(a_closed_port_needs_proof)
 {
 	if (!handshakes_enter())
 		return;
@@ -164,7 +164,6 @@ START_TEST(a_closed_port_needs_proof)
 	ck_assert_int_eq(seconds_until_yield(USER), 2);
 	ck_assert_int_eq(now.impairment.defect, DEFECT_UNREACHABLE);
 }
-END_TEST
 
 /* cc1 becomes a standby and then the holder, which cc2 does not reach. */
 static void
@@ -179,7 +178,7 @@ take_over_unreached(void)
 	peer.failed[0] = ENTRY_FORWARD;
 }
 
-START_TEST(a_holder_at_which_nothing_arrives_needs_no_proof)
+TEST_EACH(a_holder_at_which_nothing_arrives_needs_no_proof, 2)
 {
 	if (!handshakes_enter())
 		return;
@@ -191,10 +190,9 @@ START_TEST(a_holder_at_which_nothing_arrives_needs_no_proof)
 	ck_assert_int_eq(seconds_until_yield(NULL), _i ? 16 : NEVER);
 	ck_assert(now.impairment.is_impaired);
 }
-END_TEST
 
 /* The attempt comes before the watcher has noticed the takeover. */
-START_TEST(any_attempt_shows_that_the_network_delivers)
+TEST_EACH(any_attempt_shows_that_the_network_delivers, 3)
 {
 	const char *const clients[] = {USER, "10.0.0.102", "169.254.0.9"};
 
@@ -204,11 +202,10 @@ START_TEST(any_attempt_shows_that_the_network_delivers)
 	handshakes_bar(clients[_i], 443);
 	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
 }
-END_TEST
 
 /* The former holder may remember this node's MAC address, which nobody else can learn.
  */
-START_TEST(a_peer_that_was_answered_counts_only_later)
+TEST_EACH(a_peer_that_was_answered_counts_only_later, 2)
 {
 	if (!handshakes_enter())
 		return;
@@ -220,9 +217,8 @@ START_TEST(a_peer_that_was_answered_counts_only_later)
 	peer.failed[0] = ENTRY_FORWARD;
 	ck_assert_int_eq(seconds_until_yield(NULL), _i ? NEVER : 16);
 }
-END_TEST
 
-START_TEST(a_capture_that_does_not_work_shows_nothing)
+TEST(a_capture_that_does_not_work_shows_nothing)
 {
 	if (!handshakes_enter())
 		return;
@@ -230,9 +226,8 @@ START_TEST(a_capture_that_does_not_work_shows_nothing)
 	close_descriptor(&now.arrivals.fd);
 	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
 }
-END_TEST
 
-START_TEST(silence_proves_no_other_suspicion)
+TEST(silence_proves_no_other_suspicion)
 {
 	if (!handshakes_enter())
 		return;
@@ -241,9 +236,8 @@ START_TEST(silence_proves_no_other_suspicion)
 	now.prober.states[UI_OF_CC2].fault.stops_browsers = true;
 	ck_assert_int_eq(seconds_until_yield(NULL), NEVER);
 }
-END_TEST
 
-START_TEST(a_closed_web_ui_needs_proof)
+TEST_EACH(a_closed_web_ui_needs_proof, 2)
 {
 	if (!handshakes_enter())
 		return;
@@ -253,9 +247,8 @@ START_TEST(a_closed_web_ui_needs_proof)
 	now.prober.states[UI_OF_CC2].users = PATH_USERS_FAIL;
 	ck_assert_int_eq(seconds_until_yield(NULL), 1);
 }
-END_TEST
 
-START_TEST(open_connections_stay_unless_the_web_ui_bars_other_proxies_too)
+TEST_EACH(open_connections_stay_unless_the_web_ui_bars_other_proxies_too, 2)
 {
 	struct heartbeat cc3 = peer;
 
@@ -270,9 +263,8 @@ START_TEST(open_connections_stay_unless_the_web_ui_bars_other_proxies_too)
 	heartbeats_note(&now.monitor.heartbeats, &cc3, sizeof(cc3), HEARTBEAT_BY_IP);
 	ck_assert_int_eq(seconds_until_yield(NULL), _i ? 1 : NEVER);
 }
-END_TEST
 
-START_TEST(a_missing_route_is_remembered_until_it_is_back)
+TEST(a_missing_route_is_remembered_until_it_is_back)
 {
 	if (!handshakes_enter())
 		return;
@@ -284,9 +276,8 @@ START_TEST(a_missing_route_is_remembered_until_it_is_back)
 	seconds_until_yield(NULL);
 	ck_assert(now.impairment.is_sound);
 }
-END_TEST
 
-START_TEST(a_route_that_no_node_has_is_no_defect)
+TEST(a_route_that_no_node_has_is_no_defect)
 {
 	if (!handshakes_enter())
 		return;
@@ -295,9 +286,8 @@ START_TEST(a_route_that_no_node_has_is_no_defect)
 	ck_assert(now.impairment.is_sound);
 	ck_assert_int_eq(now.impairment.defect, DEFECT_NONE);
 }
-END_TEST
 
-START_TEST(a_route_that_has_moved_nothing_is_forgotten)
+TEST_EACH(a_route_that_has_moved_nothing_is_forgotten, 2)
 {
 	if (!handshakes_enter())
 		return;
@@ -310,9 +300,8 @@ START_TEST(a_route_that_has_moved_nothing_is_forgotten)
 	seconds_until_yield(NULL);
 	ck_assert(now.impairment.is_sound);
 }
-END_TEST
 
-START_TEST(a_standby_tries_the_route_that_the_holder_lacks)
+TEST_EACH(a_standby_tries_the_route_that_the_holder_lacks, 2)
 {
 	struct address user;
 
@@ -332,9 +321,8 @@ START_TEST(a_standby_tries_the_route_that_the_holder_lacks)
 	ck_assert(now.impairment.is_sound);
 	ck_assert(!now.impairment.unproven);
 }
-END_TEST
 
-START_TEST(disabled_servers_move_nothing)
+TEST_EACH(disabled_servers_move_nothing, 2)
 {
 	const char *disabled = _i ? "DRAIN" : "MAINT";
 
@@ -349,9 +337,8 @@ START_TEST(disabled_servers_move_nothing)
 	set_servers(disabled, "DOWN");
 	ck_assert_int_eq(seconds_until_yield(NULL), 10);
 }
-END_TEST
 
-START_TEST(only_a_successor_that_has_admitted_nobody_returns_the_address)
+TEST_EACH(only_a_successor_that_has_admitted_nobody_returns_the_address, 2)
 {
 	if (!handshakes_enter())
 		return;
@@ -361,7 +348,6 @@ START_TEST(only_a_successor_that_has_admitted_nobody_returns_the_address)
 		handshakes_admit(USER, 443);
 	ck_assert_int_eq(seconds_until_yield(USER), _i ? NEVER : 3);
 }
-END_TEST
 
 /* Gives this test an empty state directory, in a mount namespace of its own. */
 static bool
@@ -386,7 +372,7 @@ is_muted_without_heartbeats(void)
 	return now.impairment.is_muted;
 }
 
-START_TEST(only_a_holder_that_has_lost_its_cluster_stops_announcing)
+TEST(only_a_holder_that_has_lost_its_cluster_stops_announcing)
 {
 	if (!handshakes_enter() || !enter_new_node())
 		return;
@@ -402,9 +388,8 @@ START_TEST(only_a_holder_that_has_lost_its_cluster_stops_announcing)
 	now.leadership.silences[2] = 0;
 	ck_assert(!is_muted_without_heartbeats());
 }
-END_TEST
 
-START_TEST(a_proxy_whose_peers_were_removed_stands_again_at_once)
+TEST(a_proxy_whose_peers_were_removed_stands_again_at_once)
 {
 	if (!handshakes_enter())
 		return;
@@ -414,9 +399,8 @@ START_TEST(a_proxy_whose_peers_were_removed_stands_again_at_once)
 	comparison_tick(&now, &applied);
 	ck_assert(!now.impairment.withdraws);
 }
-END_TEST
 
-START_TEST(a_defective_standby_withdraws_only_if_it_would_preempt)
+TEST(a_defective_standby_withdraws_only_if_it_would_preempt)
 {
 	if (!handshakes_enter())
 		return;
@@ -428,7 +412,6 @@ START_TEST(a_defective_standby_withdraws_only_if_it_would_preempt)
 	now.monitor.holder_priority = applied.self->priority - 1;
 	ck_assert_int_eq(seconds_until_yield(NULL), 1);
 }
-END_TEST
 
 /* A socket of this type ignores the address that the heartbeat is sent to. */
 static struct heartbeat
@@ -447,7 +430,7 @@ catch_heartbeat(void)
 	return sent;
 }
 
-START_TEST(the_peers_learn_whether_a_standby_can_take_over)
+TEST(the_peers_learn_whether_a_standby_can_take_over)
 {
 	if (!handshakes_enter())
 		return;
@@ -457,9 +440,8 @@ START_TEST(the_peers_learn_whether_a_standby_can_take_over)
 	now.transitions.state = VRRP_FAULT;
 	ck_assert(!(catch_heartbeat().standing & STANDING_CANDIDATE));
 }
-END_TEST
 
-START_TEST(the_peers_learn_which_user_has_no_route)
+TEST(the_peers_learn_which_user_has_no_route)
 {
 	struct heartbeat sent;
 	struct address user;
@@ -471,9 +453,8 @@ START_TEST(the_peers_learn_which_user_has_no_route)
 	ck_assert(heartbeat_decode_address(&sent.unroutable, &user));
 	ck_assert_str_eq(ADDRESS_TEXT(&user), UNROUTABLE);
 }
-END_TEST
 
-START_TEST(a_standby_answers_only_if_it_has_the_route)
+TEST_EACH(a_standby_answers_only_if_it_has_the_route, 2)
 {
 	struct heartbeat sent;
 	struct address client;
@@ -488,9 +469,8 @@ START_TEST(a_standby_answers_only_if_it_has_the_route)
 	sent = catch_heartbeat();
 	ck_assert_int_eq(heartbeat_decode_address(&sent.route_query, &client), _i);
 }
-END_TEST
 
-START_TEST(a_silent_haproxy_offers_no_port_for_probes)
+TEST(a_silent_haproxy_offers_no_port_for_probes)
 {
 	if (!handshakes_enter())
 		return;
@@ -499,9 +479,8 @@ START_TEST(a_silent_haproxy_offers_no_port_for_probes)
 	now.liveness = LIVENESS_SILENT;
 	ck_assert_int_eq(catch_heartbeat().offered, 0);
 }
-END_TEST
 
-START_TEST(a_busy_client_that_meets_the_peers_connection_limit_moves_nothing)
+TEST(a_busy_client_that_meets_the_peers_connection_limit_moves_nothing)
 {
 	if (!handshakes_enter())
 		return;
@@ -510,48 +489,4 @@ START_TEST(a_busy_client_that_meets_the_peers_connection_limit_moves_nothing)
 	for (int i = 0; i < 6; i++)
 		handshakes_admit(USER, 443);
 	ck_assert_int_eq(seconds_until_yield(USER), NEVER);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("comparison");
-	TCase *cases = tcase_create("comparison");
-
-	tcase_add_checked_fixture(cases, begin, parsed_end);
-	tcase_add_test(cases, a_barred_client_alone_is_no_defect);
-	tcase_add_loop_test(cases, missing_data_needs_no_proof, 0, 2);
-	tcase_add_test(cases, a_template_with_other_backends_is_judged_by_all_servers);
-	tcase_add_test(cases, a_broken_local_path_needs_no_proof);
-	tcase_add_test(cases, lost_frames_need_no_proof_unless_another_node_loses_them);
-	tcase_add_test(cases, a_closed_port_needs_proof);
-	tcase_add_loop_test(
-	    cases, a_holder_at_which_nothing_arrives_needs_no_proof, 0, 2);
-	tcase_add_loop_test(cases, any_attempt_shows_that_the_network_delivers, 0, 3);
-	tcase_add_loop_test(cases, a_peer_that_was_answered_counts_only_later, 0, 2);
-	tcase_add_test(cases, a_capture_that_does_not_work_shows_nothing);
-	tcase_add_test(cases, silence_proves_no_other_suspicion);
-	tcase_add_loop_test(cases, a_closed_web_ui_needs_proof, 0, 2);
-	tcase_add_loop_test(cases,
-	    open_connections_stay_unless_the_web_ui_bars_other_proxies_too, 0, 2);
-	tcase_add_test(cases, a_missing_route_is_remembered_until_it_is_back);
-	tcase_add_loop_test(cases, a_route_that_has_moved_nothing_is_forgotten, 0, 2);
-	tcase_add_loop_test(
-	    cases, a_standby_tries_the_route_that_the_holder_lacks, 0, 2);
-	tcase_add_loop_test(cases, disabled_servers_move_nothing, 0, 2);
-	tcase_add_loop_test(
-	    cases, only_a_successor_that_has_admitted_nobody_returns_the_address, 0, 2);
-	tcase_add_test(cases, only_a_holder_that_has_lost_its_cluster_stops_announcing);
-	tcase_add_test(cases, a_proxy_whose_peers_were_removed_stands_again_at_once);
-	tcase_add_test(cases, a_defective_standby_withdraws_only_if_it_would_preempt);
-	tcase_add_test(cases, the_peers_learn_whether_a_standby_can_take_over);
-	tcase_add_test(cases, the_peers_learn_which_user_has_no_route);
-	tcase_add_test(cases, a_route_that_no_node_has_is_no_defect);
-	tcase_add_loop_test(cases, a_standby_answers_only_if_it_has_the_route, 0, 2);
-	tcase_add_test(cases, a_silent_haproxy_offers_no_port_for_probes);
-	tcase_add_test(
-	    cases, a_busy_client_that_meets_the_peers_connection_limit_moves_nothing);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

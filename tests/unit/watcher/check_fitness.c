@@ -30,7 +30,12 @@ expect(enum liveness haproxy, bool fit)
 	ck_assert_int_eq(facts.is_declared_fit, fit);
 }
 
-START_TEST(haproxy)
+TEST_CASE(fitness)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+}
+
+TEST(haproxy)
 {
 	begin();
 	facts.is_declared_fit = true;
@@ -51,9 +56,8 @@ START_TEST(haproxy)
 	facts.is_declared_fit = false;
 	expect(LIVENESS_ANSWERS, false);
 }
-END_TEST
 
-START_TEST(address)
+TEST(address)
 {
 	begin();
 	expect(LIVENESS_ANSWERS, true);
@@ -65,9 +69,8 @@ START_TEST(address)
 	facts.has_address = true;
 	expect(LIVENESS_ANSWERS, true);
 }
-END_TEST
 
-START_TEST(link_goes_and_comes)
+TEST(link_goes_and_comes)
 {
 	begin();
 	expect(LIVENESS_ANSWERS, true);
@@ -83,10 +86,9 @@ START_TEST(link_goes_and_comes)
 	fitness_pass(&fitness, NETWORK_FORWARDS_MS);
 	expect(LIVENESS_ANSWERS, true);
 }
-END_TEST
 
 /* HAProxy's unit and the watcher at the same moment: neither fails. */
-START_TEST(two_writers)
+TEST(two_writers)
 {
 	pid_t other;
 	int status;
@@ -103,9 +105,8 @@ START_TEST(two_writers)
 	ck_assert_int_eq(status, 0);
 	ck_assert(vrrp_is_fit(scratch));
 }
-END_TEST
 
-START_TEST(a_drained_node_does_more_than_give_way)
+TEST(a_drained_node_does_more_than_give_way)
 {
 	begin();
 	facts.gives_way = true;
@@ -114,21 +115,4 @@ START_TEST(a_drained_node_does_more_than_give_way)
 	facts.is_drained = true;
 	expect(LIVENESS_ANSWERS, false);
 	ck_assert(!fitness_only_gives_way(&fitness));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("fitness");
-	TCase *cases = tcase_create("fitness");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_test(cases, haproxy);
-	tcase_add_test(cases, address);
-	tcase_add_test(cases, link_goes_and_comes);
-	tcase_add_test(cases, two_writers);
-	tcase_add_test(cases, a_drained_node_does_more_than_give_way);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -42,30 +42,33 @@ seconds_until_request(bool is_silent)
 	return seconds;
 }
 
-START_TEST(a_hang_with_growing_pauses)
+TEST_CASE(haproxy_care)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(a_hang_with_growing_pauses)
 {
 	for (int pause = 30; pause < LONG; pause *= 2) {
 		ck_assert_int_eq(seconds_until_request(true), pause);
 		ck_assert_int_eq(restart_request_remove(scratch, SERVICE_HAPROXY), 77);
 	}
 }
-END_TEST
 
-START_TEST(an_answer_withdraws_the_request)
+TEST(an_answer_withdraws_the_request)
 {
 	seconds_until_request(true);
 	ck_assert(!haproxy_care_tick(&care, false, 1000));
 	ck_assert(!restart_request_exists(scratch, SERVICE_HAPROXY));
 }
-END_TEST
 
-START_TEST(a_frozen_machine_is_no_hang)
+TEST(a_frozen_machine_is_no_hang)
 {
 	ck_assert(!haproxy_care_tick(&care, true, 10 * HAPROXY_HUNG_MS));
 }
-END_TEST
 
-START_TEST(never_during_an_apply)
+TEST(never_during_an_apply)
 {
 	int lock;
 
@@ -75,12 +78,11 @@ START_TEST(never_during_an_apply)
 	close(lock);
 	ck_assert_int_eq(seconds_until_request(true), 30);
 }
-END_TEST
 
 /*
  * A stopped HAProxy, or one that has not loaded this file yet, does not listen there.
  */
-START_TEST(only_a_socket_that_is_bound_can_be_lost)
+TEST(only_a_socket_that_is_bound_can_be_lost)
 {
 	json_auto_t *notes = json_array();
 
@@ -97,7 +99,6 @@ START_TEST(only_a_socket_that_is_bound_can_be_lost)
 	ck_assert_ptr_nonnull(strstr(member_string(json_array_get(notes, 0), "text"),
 	    "had lost its socket /run/cmonha-ui/81.sock, and was restarted"));
 }
-END_TEST
 
 static const struct {
 	const char *path;
@@ -105,7 +106,7 @@ static const struct {
 } sockets[] = {{"/run/cmonha-ui/own.sock", 3}, {"/tmp/own.sock", LONG},
     {"/run/cmonha-ui-own/own.sock", LONG}, {"/run/cmonha-ui/../../tmp/own.sock", LONG}};
 
-START_TEST(only_a_socket_in_our_directory_causes_a_restart)
+TEST_EACH(only_a_socket_in_our_directory_causes_a_restart, COUNT_OF(sockets))
 {
 	AUTO_FREE char *line = format_string("\tstats socket %s\n", sockets[_i].path);
 	AUTO_FREE char *row = format_string(
@@ -115,9 +116,8 @@ START_TEST(only_a_socket_in_our_directory_causes_a_restart)
 	scratch_put("proc/net/unix", row, 0644);
 	ck_assert_int_eq(seconds_until_request(false), sockets[_i].seconds);
 }
-END_TEST
 
-START_TEST(a_failed_read_is_repeated)
+TEST(a_failed_read_is_repeated)
 {
 	scratch_put("proc/net/unix",
 	    "0: 00000002 00000000 00010000 0001 01 9 /run/cmonha-ui/81.sock.77.tmp\n",
@@ -126,25 +126,4 @@ START_TEST(a_failed_read_is_repeated)
 	ck_assert(!haproxy_care_tick(&care, false, 1000));
 	descriptors_restore();
 	ck_assert_int_eq(seconds_until_request(false), 3);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("haproxy_care");
-	TCase *cases = tcase_create("haproxy_care");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, a_hang_with_growing_pauses);
-	tcase_add_test(cases, an_answer_withdraws_the_request);
-	tcase_add_test(cases, a_frozen_machine_is_no_hang);
-	tcase_add_test(cases, never_during_an_apply);
-	tcase_add_test(cases, only_a_socket_that_is_bound_can_be_lost);
-	tcase_add_loop_test(cases, only_a_socket_in_our_directory_causes_a_restart, 0,
-	    COUNT_OF(sockets));
-	tcase_add_test(cases, a_failed_read_is_repeated);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

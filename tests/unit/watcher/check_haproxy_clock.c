@@ -24,7 +24,12 @@ jumped(long long pid, long long uptime, clock_ms_t now)
 	return haproxy_clock_jumped(&clock, &info, now);
 }
 
-START_TEST(goes_on)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, begin, NULL);
+}
+
+TEST(goes_on)
 {
 	ck_assert(!jumped(7, 0, 1000));
 	ck_assert(!jumped(7, 1, 2000));
@@ -35,10 +40,9 @@ START_TEST(goes_on)
 	/* A step that does no harm. */
 	ck_assert(!jumped(7, 72 * DAY, 60 * DAY * 1000 + 1000));
 }
-END_TEST
 
 /* Once: the new worker is another process. */
-START_TEST(jumps)
+TEST(jumps)
 {
 	ck_assert(!jumped(7, 5, 5000));
 	ck_assert(jumped(7, 30 * DAY + 6, 6000));
@@ -46,17 +50,15 @@ START_TEST(jumps)
 	ck_assert(!jumped(8, 0, 8000));
 	ck_assert(!jumped(8, 1, 9000));
 }
-END_TEST
 
 /* The worker that is seen first may be weeks old. */
-START_TEST(nothing_to_compare)
+TEST(nothing_to_compare)
 {
 	ck_assert(!jumped(7, 300 * DAY, 1000));
 	ck_assert(!jumped(8, 600 * DAY, 2000));
 }
-END_TEST
 
-START_TEST(no_answer)
+TEST(no_answer)
 {
 	static const char *const outputs[] = {"", "Pid: 7", "\nPid: 7\n",
 	    "\nPid: x\nUptime_sec: 99999999\n", "\nPid: 7\nUptime_sec: -1\n",
@@ -70,20 +72,4 @@ START_TEST(no_answer)
 	}
 	ck_assert(jumped(7, 30 * DAY, 6000));
 	text_free(&info);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("haproxy_clock");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, begin, NULL);
-	tcase_add_test(cases, goes_on);
-	tcase_add_test(cases, jumps);
-	tcase_add_test(cases, nothing_to_compare);
-	tcase_add_test(cases, no_answer);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -48,25 +48,28 @@ peer_announces(const unsigned char *mac)
 	holders_identify(holders, mac, settings.peers.at);
 }
 
+TEST_CASE(holders)
+{
+	tcase_add_checked_fixture(tcase, begin, NULL);
+}
+
 /*
  * The holder's announcement and answer are still fresh when keepalived is about to
  * elect.
  */
-START_TEST(only_a_living_holder_delays_a_fast_takeover)
+TEST_EACH(only_a_living_holder_delays_a_fast_takeover, 2)
 {
 	holders_note_advert(holders, 180, 70, 6);
 	peer_announces(low);
 	ck_assert(!gives_way_after(0, low, false, true));
 	ck_assert_int_eq(gives_way_after(280, _i ? low : NULL, false, true), _i);
 }
-END_TEST
 
-START_TEST(an_answer_is_enough_at_first)
+TEST(an_answer_is_enough_at_first)
 {
 	ck_assert(gives_way_after(140, low, false, true));
 	ck_assert(!gives_way_after(1200, low, false, true));
 }
-END_TEST
 
 /* Returns the milliseconds for which this node stays active beside the rival. */
 static int
@@ -82,13 +85,12 @@ contest(const unsigned char *rival, bool serves)
 	return waited;
 }
 
-START_TEST(turns)
+TEST_EACH(turns, 4)
 {
 	ck_assert_int_eq(contest(_i % 2 ? low : high, _i >= 2), (_i + 1) * 1250);
 }
-END_TEST
 
-START_TEST(too_many)
+TEST(too_many)
 {
 	for (unsigned char mac[MAC_LENGTH] = {0}; mac[0] < 100; mac[0]++)
 		holders_note(holders, NEIGHBOUR_ANNOUNCES, mac, 0);
@@ -96,7 +98,6 @@ START_TEST(too_many)
 	ck_assert(!gives_way_after(3000, NULL, false, true));
 	ck_assert_uint_eq(holders->count, 0);
 }
-END_TEST
 
 static void
 expect(bool is_here, const char *kind, const char *text)
@@ -113,7 +114,7 @@ expect(bool is_here, const char *kind, const char *text)
 	json_decref(findings);
 }
 
-START_TEST(reported)
+TEST(reported)
 {
 	holders_note(holders, NEIGHBOUR_ANSWERS, low, 0);
 	peer_announces(low);
@@ -134,9 +135,8 @@ START_TEST(reported)
 	settings.peers.count = 0;
 	expect(false, "unlisted-holder", "10.0.0.101");
 }
-END_TEST
 
-START_TEST(wrong_checksums_are_named_once)
+TEST(wrong_checksums_are_named_once)
 {
 	json_auto_t *findings = json_array();
 
@@ -153,9 +153,8 @@ START_TEST(wrong_checksums_are_named_once)
 	monitor.garbled_until = 0;
 	expect(false, "unheard-holder", "receives no VRRP");
 }
-END_TEST
 
-START_TEST(only_the_silent_one_of_two_holders_is_blamed)
+TEST(only_the_silent_one_of_two_holders_is_blamed)
 {
 	json_auto_t *findings = json_array();
 
@@ -172,10 +171,9 @@ START_TEST(only_the_silent_one_of_two_holders_is_blamed)
 	holder_findings_add(findings, &monitor, &settings, false);
 	ck_assert_uint_eq(json_array_size(findings), 4);
 }
-END_TEST
 
 /* In each round but the first, the other machine lacks one trait of an active node. */
-START_TEST(an_address_is_stray_only_beside_an_active_node)
+TEST_EACH(an_address_is_stray_only_beside_an_active_node, 4)
 {
 	static struct local_addresses own = {
 	    .at = {{.interface = "eth1"}, {.interface = "lo"}, {.interface = "eth2"}},
@@ -196,18 +194,16 @@ START_TEST(an_address_is_stray_only_beside_an_active_node)
 		ck_assert_str_eq(member_string(json_array_get(findings, 0), "remedy"),
 		    "run \"ip address del 10.0.0.200/25 dev eth2\"");
 }
-END_TEST
 
 /* Otherwise two nodes that have long been active would both resign when they meet. */
-START_TEST(the_wait_begins_when_the_rival_appears)
+TEST(the_wait_begins_when_the_rival_appears)
 {
 	for (int second = 0; second < 60; second++)
 		ck_assert(!gives_way_after(1000, NULL, true, true));
 	ck_assert_int_eq(contest(low, true), 5000);
 }
-END_TEST
 
-START_TEST(a_holder_that_resigns_does_not_delay_the_takeover)
+TEST_EACH(a_holder_that_resigns_does_not_delay_the_takeover, 2)
 {
 	bool resigns = _i;
 
@@ -215,19 +211,17 @@ START_TEST(a_holder_that_resigns_does_not_delay_the_takeover)
 	holders_note_advert(holders, resigns ? 0 : 180, 70, 6);
 	ck_assert_int_eq(gives_way_after(280, low, false, true), !resigns);
 }
-END_TEST
 
-START_TEST(a_rival_stays_one_when_a_third_node_resigns)
+TEST(a_rival_stays_one_when_a_third_node_resigns)
 {
 	peer_announces(low);
 	ck_assert(gives_way_after(280, low, false, true));
 	holders_note_advert(holders, 0, 70, 6);
 	ck_assert(gives_way_after(50, low, false, true));
 }
-END_TEST
 
 /* Only a watcher asks for an address that its own machine has. */
-START_TEST(a_foreign_machine_is_no_rival)
+TEST(a_foreign_machine_is_no_rival)
 {
 	holders_pass(holders, 5000);
 	holders_note(holders, NEIGHBOUR_ANNOUNCES, low, 0);
@@ -235,7 +229,6 @@ START_TEST(a_foreign_machine_is_no_rival)
 	holders_note(holders, NEIGHBOUR_ASKS, low, 0);
 	ck_assert(gives_way_after(50, low, false, true));
 }
-END_TEST
 
 static int
 count_queries_in_a_second(void)
@@ -249,46 +242,17 @@ count_queries_in_a_second(void)
 	return queries;
 }
 
-START_TEST(only_a_rival_causes_extra_queries)
+TEST(only_a_rival_causes_extra_queries)
 {
 	ck_assert_int_eq(count_queries_in_a_second(), 0);
 	peer_announces(low);
 	ck_assert_int_eq(count_queries_in_a_second(), 1000 / HOLDERS_ASK_MS);
 }
-END_TEST
 
-START_TEST(a_node_keeps_giving_way_when_its_keepalived_restarts)
+TEST(a_node_keeps_giving_way_when_its_keepalived_restarts)
 {
 	peer_announces(low);
 	ck_assert(gives_way_after(280, low, false, true));
 	holders_begin(holders, 70);
 	ck_assert(gives_way_after(50, low, false, true));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("holders");
-	TCase *cases = tcase_create("holders");
-
-	tcase_add_checked_fixture(cases, begin, NULL);
-	tcase_add_loop_test(cases, only_a_living_holder_delays_a_fast_takeover, 0, 2);
-	tcase_add_test(cases, an_answer_is_enough_at_first);
-	tcase_add_loop_test(cases, turns, 0, 4);
-	tcase_add_test(cases, too_many);
-	tcase_add_test(cases, reported);
-	tcase_add_test(cases, wrong_checksums_are_named_once);
-	tcase_add_test(cases, only_the_silent_one_of_two_holders_is_blamed);
-	tcase_add_loop_test(
-	    cases, an_address_is_stray_only_beside_an_active_node, 0, 4);
-	tcase_add_test(cases, the_wait_begins_when_the_rival_appears);
-	tcase_add_loop_test(
-	    cases, a_holder_that_resigns_does_not_delay_the_takeover, 0, 2);
-	tcase_add_test(cases, a_rival_stays_one_when_a_third_node_resigns);
-	tcase_add_test(cases, a_foreign_machine_is_no_rival);
-	tcase_add_test(cases, only_a_rival_causes_extra_queries);
-	tcase_add_test(cases, a_node_keeps_giving_way_when_its_keepalived_restarts);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -40,15 +40,19 @@ seconds_until(const bool *flag, bool value)
 #define UNTIL_WITHDRAWN() seconds_until(&self.withdraws, true)
 #define UNTIL_STANDING()  seconds_until(&self.withdraws, false)
 
-START_TEST(yields_after_ten_seconds)
+TEST_CASE(impairment)
+{
+	tcase_add_checked_fixture(tcase, begin, NULL);
+}
+
+TEST(yields_after_ten_seconds)
 {
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), 10);
 	ck_assert_str_eq(impairment_reason(&self), "it has no route to a user");
 }
-END_TEST
 
 /* A silent peer, one with the same defect, and a drained one. */
-START_TEST(needs_a_sound_candidate)
+TEST(needs_a_sound_candidate)
 {
 	const uint8_t others[] = {0, STANDING_CANDIDATE, STANDING_SOUND};
 
@@ -58,26 +62,23 @@ START_TEST(needs_a_sound_candidate)
 		ck_assert(!self.is_impaired);
 	}
 }
-END_TEST
 
-START_TEST(an_apply_impairs_nobody)
+TEST(an_apply_impairs_nobody)
 {
 	facts.is_excused = true;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
 	facts.is_excused = false;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), 10);
 }
-END_TEST
 
-START_TEST(the_key_leaves_only_the_report)
+TEST(the_key_leaves_only_the_report)
 {
 	facts.may_yield = false;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
 	ck_assert(self.is_impaired);
 }
-END_TEST
 
-START_TEST(waits_for_other_impaired_nodes)
+TEST(waits_for_other_impaired_nodes)
 {
 	peers[1] = STANDING_CANDIDATE;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
@@ -85,9 +86,8 @@ START_TEST(waits_for_other_impaired_nodes)
 	peers[1] = 0;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), 1);
 }
-END_TEST
 
-START_TEST(stands_again_and_retries_ever_later)
+TEST(stands_again_and_retries_ever_later)
 {
 	UNTIL_WITHDRAWN();
 	for (int pause = 20; pause <= 1280; pause *= 2) {
@@ -97,9 +97,8 @@ START_TEST(stands_again_and_retries_ever_later)
 		ck_assert_int_eq(UNTIL_WITHDRAWN(), pause - 2);
 	}
 }
-END_TEST
 
-START_TEST(preempts_ever_later)
+TEST(preempts_ever_later)
 {
 	facts.would_preempt = true;
 	for (int pause = 10; pause <= 1280; pause *= 2) {
@@ -117,10 +116,9 @@ START_TEST(preempts_ever_later)
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
 	ck_assert_int_eq(self.moves, 0);
 }
-END_TEST
 
 /* Otherwise a crash of the holder would take longer to survive. */
-START_TEST(the_last_backup_keeps_standing)
+TEST(the_last_backup_keeps_standing)
 {
 	facts.is_active = false;
 	facts.is_held = true;
@@ -130,9 +128,8 @@ START_TEST(the_last_backup_keeps_standing)
 	peers[1] = SUCCESSOR;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), 1);
 }
-END_TEST
 
-START_TEST(an_isolated_holder_stays_and_is_muted)
+TEST(an_isolated_holder_stays_and_is_muted)
 {
 	peers[0] = 0;
 	facts.is_isolated = true;
@@ -143,7 +140,6 @@ START_TEST(an_isolated_holder_stays_and_is_muted)
 	facts.is_isolated = false;
 	ck_assert_int_eq(seconds_until(&self.is_muted, false), 1);
 }
-END_TEST
 
 static void
 pass(int seconds)
@@ -177,7 +173,7 @@ lend_and_take_back(void)
 	peers[0] = SUCCESSOR;
 }
 
-START_TEST(a_suspicion_that_was_taken_back_must_clear_first)
+TEST_EACH(a_suspicion_that_was_taken_back_must_clear_first, 2)
 {
 	lend_and_take_back();
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
@@ -188,9 +184,8 @@ START_TEST(a_suspicion_that_was_taken_back_must_clear_first)
 	facts.defect = DEFECT_NO_ROUTE;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 10 : LONG);
 }
-END_TEST
 
-START_TEST(another_defect_still_moves_the_address)
+TEST_EACH(another_defect_still_moves_the_address, 2)
 {
 	lend_and_take_back();
 	pass(LONG);
@@ -200,9 +195,8 @@ START_TEST(another_defect_still_moves_the_address)
 		facts.is_suspicion = false;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 1 : 10);
 }
-END_TEST
 
-START_TEST(a_loan_ends_with_the_first_user)
+TEST(a_loan_ends_with_the_first_user)
 {
 	lend();
 	peers[0] = SOUND_HOLDER;
@@ -210,18 +204,16 @@ START_TEST(a_loan_ends_with_the_first_user)
 	peers[0] |= STANDING_UNPROVEN | STANDING_RETURNS;
 	ck_assert_int_eq(UNTIL_STANDING(), LONG);
 }
-END_TEST
 
-START_TEST(a_lender_with_a_certain_defect_stays_withdrawn)
+TEST(a_lender_with_a_certain_defect_stays_withdrawn)
 {
 	lend();
 	facts.is_suspicion = false;
 	peers[0] |= STANDING_RETURNS;
 	ck_assert_int_eq(UNTIL_STANDING(), LONG);
 }
-END_TEST
 
-START_TEST(a_failed_handover_dismisses_nothing)
+TEST(a_failed_handover_dismisses_nothing)
 {
 	lend();
 	peers[0] = 0;
@@ -230,9 +222,8 @@ START_TEST(a_failed_handover_dismisses_nothing)
 	facts.is_active = true;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), 1);
 }
-END_TEST
 
-START_TEST(a_return_waits_for_users_and_is_tried_once)
+TEST_EACH(a_return_waits_for_users_and_is_tried_once, 2)
 {
 	facts.defect = DEFECT_NONE;
 	facts.users_fail = facts.is_unproven = true;
@@ -243,9 +234,8 @@ START_TEST(a_return_waits_for_users_and_is_tried_once)
 	ck_assert_int_eq(UNTIL_STANDING(), 2);
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), LONG);
 }
-END_TEST
 
-START_TEST(nobody_withdraws_for_a_drained_lender)
+TEST_EACH(nobody_withdraws_for_a_drained_lender, 2)
 {
 	facts.defect = DEFECT_NONE;
 	facts.is_active = facts.users_fail = facts.is_unproven = _i;
@@ -256,9 +246,8 @@ START_TEST(nobody_withdraws_for_a_drained_lender)
 	peers[1] |= STANDING_CANDIDATE;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), 1);
 }
-END_TEST
 
-START_TEST(only_a_lasting_suspicion_is_not_urgent)
+TEST_EACH(only_a_lasting_suspicion_is_not_urgent, 2)
 {
 	facts.is_suspicion = _i;
 	ck_assert(!impairment_is_urgent(&self));
@@ -267,9 +256,8 @@ START_TEST(only_a_lasting_suspicion_is_not_urgent)
 	pass(1);
 	ck_assert_int_eq(impairment_is_urgent(&self), !_i);
 }
-END_TEST
 
-START_TEST(a_suspicion_that_is_soon_confirmed_loses_no_time)
+TEST_EACH(a_suspicion_that_is_soon_confirmed_loses_no_time, 2)
 {
 	facts.is_suspicion = true;
 	peers[0] = 0;
@@ -278,9 +266,8 @@ START_TEST(a_suspicion_that_is_soon_confirmed_loses_no_time)
 	peers[0] = SUCCESSOR;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 10 : 6);
 }
-END_TEST
 
-START_TEST(a_suspicion_that_flickers_shortens_no_wait)
+TEST(a_suspicion_that_flickers_shortens_no_wait)
 {
 	facts.is_suspicion = true;
 	pass(10);
@@ -290,9 +277,8 @@ START_TEST(a_suspicion_that_flickers_shortens_no_wait)
 	facts.is_suspicion = false;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), 10);
 }
-END_TEST
 
-START_TEST(a_loan_lasts_while_the_lender_is_the_only_backup)
+TEST(a_loan_lasts_while_the_lender_is_the_only_backup)
 {
 	lend();
 	peers[1] = 0;
@@ -300,19 +286,17 @@ START_TEST(a_loan_lasts_while_the_lender_is_the_only_backup)
 	pass(LONG);
 	ck_assert(impairment_standing(&self, false, true) & STANDING_LENDER);
 }
-END_TEST
 
-START_TEST(a_new_defect_prevents_preempting_only_a_sound_holder)
+TEST_EACH(a_new_defect_prevents_preempting_only_a_sound_holder, 2)
 {
 	facts.is_active = false;
 	facts.is_held = facts.would_preempt = true;
 	peers[0] = _i ? SOUND_HOLDER : STANDING_ACTIVE;
 	ck_assert_int_eq(UNTIL_WITHDRAWN(), _i ? 1 : LONG);
 }
-END_TEST
 
 /* The former holder stands again after two seconds. */
-START_TEST(an_impaired_backup_is_the_last_to_take_a_vacant_address)
+TEST(an_impaired_backup_is_the_last_to_take_a_vacant_address)
 {
 	facts.is_active = false;
 	facts.is_held = true;
@@ -320,9 +304,8 @@ START_TEST(an_impaired_backup_is_the_last_to_take_a_vacant_address)
 	facts.is_held = false;
 	ck_assert_int_eq(UNTIL_STANDING(), 4);
 }
-END_TEST
 
-START_TEST(only_a_ready_backup_offers_to_take_over)
+TEST(only_a_ready_backup_offers_to_take_over)
 {
 	ck_assert(impairment_standing(&self, false, true) & STANDING_CANDIDATE);
 	ck_assert(!(impairment_standing(&self, false, false) & STANDING_CANDIDATE));
@@ -330,50 +313,10 @@ START_TEST(only_a_ready_backup_offers_to_take_over)
 	UNTIL_WITHDRAWN();
 	ck_assert(!(impairment_standing(&self, false, true) & STANDING_CANDIDATE));
 }
-END_TEST
 
-START_TEST(recovers_after_ten_healthy_seconds)
+TEST(recovers_after_ten_healthy_seconds)
 {
 	UNTIL_WITHDRAWN();
 	facts.defect = DEFECT_NONE;
 	ck_assert_int_eq(seconds_until(&self.is_impaired, false), 10);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("impairment");
-	TCase *cases = tcase_create("impairment");
-
-	tcase_add_checked_fixture(cases, begin, NULL);
-	tcase_add_test(cases, yields_after_ten_seconds);
-	tcase_add_test(cases, needs_a_sound_candidate);
-	tcase_add_test(cases, an_apply_impairs_nobody);
-	tcase_add_test(cases, the_key_leaves_only_the_report);
-	tcase_add_test(cases, waits_for_other_impaired_nodes);
-	tcase_add_test(cases, stands_again_and_retries_ever_later);
-	tcase_add_test(cases, preempts_ever_later);
-	tcase_add_test(cases, the_last_backup_keeps_standing);
-	tcase_add_test(cases, an_isolated_holder_stays_and_is_muted);
-	tcase_add_loop_test(
-	    cases, a_suspicion_that_was_taken_back_must_clear_first, 0, 2);
-	tcase_add_loop_test(cases, another_defect_still_moves_the_address, 0, 2);
-	tcase_add_test(cases, a_loan_ends_with_the_first_user);
-	tcase_add_test(cases, a_lender_with_a_certain_defect_stays_withdrawn);
-	tcase_add_test(cases, a_failed_handover_dismisses_nothing);
-	tcase_add_loop_test(cases, a_return_waits_for_users_and_is_tried_once, 0, 2);
-	tcase_add_loop_test(cases, nobody_withdraws_for_a_drained_lender, 0, 2);
-	tcase_add_loop_test(cases, only_a_lasting_suspicion_is_not_urgent, 0, 2);
-	tcase_add_loop_test(
-	    cases, a_suspicion_that_is_soon_confirmed_loses_no_time, 0, 2);
-	tcase_add_test(cases, a_suspicion_that_flickers_shortens_no_wait);
-	tcase_add_test(cases, a_loan_lasts_while_the_lender_is_the_only_backup);
-	tcase_add_loop_test(
-	    cases, a_new_defect_prevents_preempting_only_a_sound_holder, 0, 2);
-	tcase_add_test(cases, an_impaired_backup_is_the_last_to_take_a_vacant_address);
-	tcase_add_test(cases, only_a_ready_backup_offers_to_take_over);
-	tcase_add_test(cases, recovers_after_ten_healthy_seconds);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -16,15 +16,14 @@ pause_with(int silence, bool is_requested)
 	return passed;
 }
 
-START_TEST(rarely_while_all_is_well)
+TEST(rarely_while_all_is_well)
 {
 	ck_assert_int_eq(pause_with(0, false), 300);
 	ck_assert_int_eq(pause_with(2, false), 300);
 	ck_assert_int_eq(pause_with(0, true), 10);
 }
-END_TEST
 
-START_TEST(soon_when_the_check_is_silent)
+TEST(soon_when_the_check_is_silent)
 {
 	int seconds = 100;
 
@@ -33,9 +32,8 @@ START_TEST(soon_when_the_check_is_silent)
 	/* By then the check was stopped on purpose, or cannot start. */
 	ck_assert_int_eq(pause_with(20, false), 60);
 }
-END_TEST
 
-START_TEST(when_the_certificate_changes)
+TEST(when_the_certificate_changes)
 {
 	struct renewal_timer timer = {0};
 
@@ -45,9 +43,8 @@ START_TEST(when_the_certificate_changes)
 	ck_assert(renewal_is_due(&timer, 8));
 	ck_assert(renewal_is_due(&timer, 0));
 }
-END_TEST
 
-START_TEST(within_a_minute_if_the_certificate_is_hidden)
+TEST(within_a_minute_if_the_certificate_is_hidden)
 {
 	struct renewal_timer timer = {0};
 	int requests = 0;
@@ -55,19 +52,4 @@ START_TEST(within_a_minute_if_the_certificate_is_hidden)
 	for (int i = 0; i < 120; i++)
 		requests += renewal_is_due(&timer, 0);
 	ck_assert_int_eq(requests, 3);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("inspection_timer");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_test(cases, rarely_while_all_is_well);
-	tcase_add_test(cases, soon_when_the_check_is_silent);
-	tcase_add_test(cases, when_the_certificate_changes);
-	tcase_add_test(cases, within_a_minute_if_the_certificate_is_hidden);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

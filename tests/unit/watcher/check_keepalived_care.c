@@ -32,8 +32,13 @@ expect(bool stuck, bool deaf, const char *wanted)
 	}
 }
 
+TEST_CASE(keepalived_care)
+{
+	tcase_add_checked_fixture(tcase, begin, NULL);
+}
+
 /* The address has come back: first a reload, then a restart, then ever more seldom. */
-START_TEST(stuck_in_fault)
+TEST(stuck_in_fault)
 {
 	int restarts = 0;
 
@@ -46,36 +51,19 @@ START_TEST(stuck_in_fault)
 	expect(false, false, "-");
 	expect(true, false, "-L-R");
 }
-END_TEST
 
-START_TEST(another_interface)
+TEST(another_interface)
 {
 	expect(false, true, "-R-R");
 	expect(false, false, "-");
 	expect(true, true, "-R");
 }
-END_TEST
 
 /* FAULT is what it should be in then. */
-START_TEST(unfit)
+TEST(unfit)
 {
 	facts.is_declared_fit = false;
 	expect(true, false, "-----");
 	facts.is_active = true;
 	expect(false, false, "-R-R");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("keepalived_care");
-	TCase *cases = tcase_create("keepalived_care");
-
-	tcase_add_checked_fixture(cases, begin, NULL);
-	tcase_add_test(cases, stuck_in_fault);
-	tcase_add_test(cases, another_interface);
-	tcase_add_test(cases, unfit);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

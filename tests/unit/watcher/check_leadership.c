@@ -48,7 +48,12 @@ watch_cc1(void)
 	leadership_open(&leadership, NULL);
 }
 
-START_TEST(one_watcher)
+TEST_CASE(all)
+{
+	tcase_add_checked_fixture(tcase, reported_begin, reported_end);
+}
+
+TEST(one_watcher)
 {
 	watch_cc1();
 	ask("leader");
@@ -66,9 +71,8 @@ START_TEST(one_watcher)
 	}
 	ck_assert_str_eq(leadership.name, "");
 }
-END_TEST
 
-START_TEST(a_renamed_leader_stays)
+TEST(a_renamed_leader_stays)
 {
 	static struct cluster after;
 
@@ -79,10 +83,9 @@ START_TEST(a_renamed_leader_stays)
 	ck_assert_str_eq(leadership.name, "alpha");
 	ck_assert_int_eq(leadership.since, 7);
 }
-END_TEST
 
 /* cc1 has booted since, and cc3 has not noticed yet. */
-START_TEST(all_watchers)
+TEST(all_watchers)
 {
 	struct cluster_state state;
 	json_t *found;
@@ -99,9 +102,8 @@ START_TEST(all_watchers)
 	ck_assert_int_eq(json_integer_value(member(found, "since")), 500);
 	json_decref(found);
 }
-END_TEST
 
-START_TEST(the_web_ui_is_blamed_only_if_it_hides_the_leader)
+TEST(the_web_ui_is_blamed_only_if_it_hides_the_leader)
 {
 	watch_cc1();
 	ask("leader");
@@ -112,9 +114,8 @@ START_TEST(the_web_ui_is_blamed_only_if_it_hides_the_leader)
 	ask("unknown\r\n" HEADER_REASON ": ui-down");
 	ck_assert(leadership.lacks_ui);
 }
-END_TEST
 
-START_TEST(a_second_claim_counts_only_once_the_leader_is_silent)
+TEST(a_second_claim_counts_only_once_the_leader_is_silent)
 {
 	watch_cc1();
 	snprintf(leadership.name, sizeof(leadership.name), "cc2");
@@ -122,9 +123,8 @@ START_TEST(a_second_claim_counts_only_once_the_leader_is_silent)
 	ck_assert(ask("leader"));
 	ck_assert_str_eq(leadership.name, "cc1");
 }
-END_TEST
 
-START_TEST(unanswered_queries_are_counted_and_closed)
+TEST(unanswered_queries_are_counted_and_closed)
 {
 	int descriptors;
 
@@ -137,9 +137,8 @@ START_TEST(unanswered_queries_are_counted_and_closed)
 	ck_assert_int_eq(leadership.silences[0], 3);
 	ck_assert_int_eq(descriptors_count(), descriptors + 1);
 }
-END_TEST
 
-START_TEST(the_drain_of_another_node_is_remembered_until_its_end)
+TEST_EACH(the_drain_of_another_node_is_remembered_until_its_end, 2)
 {
 	bool has_ended = _i;
 	AUTO_FREE char *drained = format_string("follower\r\n" HEADER_DRAINED ": %lld",
@@ -154,9 +153,8 @@ START_TEST(the_drain_of_another_node_is_remembered_until_its_end)
 	names = leadership_list_drained(&leadership);
 	ck_assert_uint_eq(json_array_size(names), !has_ended);
 }
-END_TEST
 
-START_TEST(a_silence_moves_with_its_node)
+TEST(a_silence_moves_with_its_node)
 {
 	static struct cluster after;
 
@@ -169,25 +167,4 @@ START_TEST(a_silence_moves_with_its_node)
 	leadership_follow_file(&leadership, reported_cluster, &after);
 	ck_assert_int_eq(leadership.silences[1], 0);
 	ck_assert_int_eq(leadership.silences[2], 40);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("leadership");
-	TCase *cases = tcase_create("all");
-
-	tcase_add_checked_fixture(cases, reported_begin, reported_end);
-	tcase_add_test(cases, one_watcher);
-	tcase_add_test(cases, a_renamed_leader_stays);
-	tcase_add_test(cases, all_watchers);
-	tcase_add_test(cases, the_web_ui_is_blamed_only_if_it_hides_the_leader);
-	tcase_add_test(cases, a_second_claim_counts_only_once_the_leader_is_silent);
-	tcase_add_test(cases, unanswered_queries_are_counted_and_closed);
-	tcase_add_loop_test(
-	    cases, the_drain_of_another_node_is_remembered_until_its_end, 0, 2);
-	tcase_add_test(cases, a_silence_moves_with_its_node);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -45,7 +45,13 @@ hang(void)
 	return fd;
 }
 
-START_TEST(answers)
+TEST_CASE(liveness)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, listening_stop);
+}
+
+TEST(answers)
 {
 	scratch_put("answer", REPORT, 0644);
 	listening_unix(SOCKET, "answer");
@@ -55,10 +61,9 @@ START_TEST(answers)
 	}
 	scratch_expect("answer.requests", QUESTION QUESTION);
 }
-END_TEST
 
 /* The last report stays; later ones do not fit into the backlog. */
-START_TEST(hangs)
+TEST(hangs)
 {
 	clock_ms_t start = clock_now();
 	int fd = hang();
@@ -71,18 +76,16 @@ START_TEST(hangs)
 	ck_assert_str_eq(text_string(&report), "before");
 	close(fd);
 }
-END_TEST
 
-START_TEST(nobody_listens)
+TEST(nobody_listens)
 {
 	ck_assert_int_eq(liveness_ask(scratch, &report), LIVENESS_UNKNOWN);
 	close(hang());
 	ck_assert_int_eq(liveness_ask(scratch, &report), LIVENESS_UNKNOWN);
 }
-END_TEST
 
 /* As a virtual machine that is paused, with HAProxy. */
-START_TEST(stopped_itself)
+TEST(stopped_itself)
 {
 	int fd = hang(), connection, status;
 	pid_t pid = fork();
@@ -101,10 +104,9 @@ START_TEST(stopped_itself)
 	close(connection);
 	close(fd);
 }
-END_TEST
 
 /* A worker that is ending may close the connection without a word. */
-START_TEST(an_empty_answer_proves_nothing)
+TEST(an_empty_answer_proves_nothing)
 {
 	scratch_put("answer", "", 0644);
 	listening_unix(SOCKET, "answer");
@@ -112,10 +114,9 @@ START_TEST(an_empty_answer_proves_nothing)
 	ck_assert_int_eq(liveness_ask(scratch, &report), LIVENESS_UNKNOWN);
 	ck_assert_str_eq(text_string(&report), "before");
 }
-END_TEST
 
 /* The socket refuses connections all the time, which proves nothing. */
-START_TEST(has_exited_only_without_its_master)
+TEST(has_exited_only_without_its_master)
 {
 	siginfo_t end;
 	pid_t master = fork();
@@ -136,7 +137,6 @@ START_TEST(has_exited_only_without_its_master)
 	ck_assert_int_eq(waitpid(master, NULL, 0), master);
 	ck_assert(liveness_has_exited(scratch));
 }
-END_TEST
 
 static enum servers
 add_server(const char *status, int check_code)
@@ -146,30 +146,10 @@ add_server(const char *status, int check_code)
 	return liveness_of_servers(&report);
 }
 
-START_TEST(a_refused_check_counts_only_while_no_server_is_up)
+TEST(a_refused_check_counts_only_while_no_server_is_up)
 {
 	ck_assert_int_eq(add_server("DOWN", 503), SERVERS_DOWN);
 	ck_assert_int_eq(add_server("DOWN", 403), SERVERS_REFUSE);
 	ck_assert_int_eq(add_server("UP", 200), SERVERS_UP);
 	ck_assert_int_eq(add_server("DOWN", 403), SERVERS_UP);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("liveness");
-	TCase *cases = tcase_create("liveness");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, begin, listening_stop);
-	tcase_add_test(cases, answers);
-	tcase_add_test(cases, hangs);
-	tcase_add_test(cases, nobody_listens);
-	tcase_add_test(cases, stopped_itself);
-	tcase_add_test(cases, has_exited_only_without_its_master);
-	tcase_add_test(cases, an_empty_answer_proves_nothing);
-	tcase_add_test(cases, a_refused_check_counts_only_while_no_server_is_up);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -41,7 +41,7 @@ end(void)
 }
 
 /* By the time of the look the carrier may be back: it was lost all the same. */
-START_TEST(short_loss_of_carrier)
+TEST(short_loss_of_carrier)
 {
 	if (!own_network_enter_with_peer())
 		return;
@@ -67,9 +67,8 @@ START_TEST(short_loss_of_carrier)
 	ck_assert(!own_network_changed(&network));
 	end();
 }
-END_TEST
 
-START_TEST(address_and_interface_go)
+TEST(address_and_interface_go)
 {
 	if (!own_network_enter_with_peer())
 		return;
@@ -84,7 +83,6 @@ START_TEST(address_and_interface_go)
 	ck_assert(!network.is_running && network.number == 0);
 	end();
 }
-END_TEST
 
 static bool
 reaches_peer(void)
@@ -101,7 +99,7 @@ set_peer(const char *address, int port)
 	ck_assert_ptr_null(address_parse(address, &settings.peers.at[0]));
 }
 
-START_TEST(peer_accepts)
+TEST(peer_accepts)
 {
 	struct address loopback;
 	int port, fd;
@@ -115,10 +113,9 @@ START_TEST(peer_accepts)
 	/* Its refusal comes from the same host. */
 	ck_assert(reaches_peer());
 }
-END_TEST
 
 /* Frames that are lost, and a network that is not there. */
-START_TEST(peer_is_silent)
+TEST(peer_is_silent)
 {
 	if (!own_network_enter_with_peer())
 		return;
@@ -133,10 +130,9 @@ START_TEST(peer_is_silent)
 	ck_assert_ptr_null(address_parse("127.0.0.1", &settings.peers.at[1]));
 	ck_assert(reaches_peer());
 }
-END_TEST
 
 /* The other node's firewall may let in its nodes alone. */
-START_TEST(comes_from_the_node)
+TEST(comes_from_the_node)
 {
 	char text[ADDRESS_TEXT_MAX];
 	int listener;
@@ -149,9 +145,8 @@ START_TEST(comes_from_the_node)
 	ck_assert_str_eq(own_network_client(listener, text), "10.9.0.101");
 	close(listener);
 }
-END_TEST
 
-START_TEST(route_to_a_client)
+TEST_EACH(route_to_a_client, 2)
 {
 	static struct cluster cluster = {.vips.count = 2};
 	const char *const refusals[] = {"unreachable", "prohibit", "blackhole"};
@@ -173,7 +168,6 @@ START_TEST(route_to_a_client)
 		ck_assert_int_eq(own_network_find_route(&cluster, &client), ROUTE_BARS);
 	}
 }
-END_TEST
 
 static const struct {
 	const char *own, *in_file, *loaded;
@@ -192,7 +186,7 @@ static const struct {
 };
 
 /* The address in question is the second one, and this node has it. */
-START_TEST(a_length_follows_the_network)
+TEST_EACH(a_length_follows_the_network, COUNT_OF(networks))
 {
 	static struct cluster cluster = {.vips.count = 2};
 	static struct local_addresses addresses = {
@@ -210,22 +204,4 @@ START_TEST(a_length_follows_the_network)
 	ck_assert_int_eq(
 	    own_network_has_moved(&addresses, &settings, &cluster, &loaded),
 	    networks[_i].has_moved);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("own_network");
-	TCase *cases = tcase_create("own_network");
-
-	tcase_add_test(cases, short_loss_of_carrier);
-	tcase_add_test(cases, address_and_interface_go);
-	tcase_add_test(cases, peer_accepts);
-	tcase_add_test(cases, peer_is_silent);
-	tcase_add_test(cases, comes_from_the_node);
-	tcase_add_loop_test(cases, route_to_a_client, 0, 2);
-	tcase_add_loop_test(cases, a_length_follows_the_network, 0, COUNT_OF(networks));
-	suite_add_tcase(suite, cases);
-	return suite;
 }

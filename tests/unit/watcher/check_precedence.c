@@ -79,7 +79,15 @@ beside_absent_peer(int own, int other, bool is_active)
 	return self.priority;
 }
 
-START_TEST(every_pair_of_priorities)
+TEST_CASE(precedence)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+	tcase_add_checked_fixture(tcase, parsed_begin, parsed_end);
+	tcase_add_checked_fixture(tcase, begin, NULL);
+}
+
+TEST(every_pair_of_priorities)
 {
 	for (int a = 1; a <= 254; a++)
 		for (int b = 1; b <= 254; b++) {
@@ -95,9 +103,8 @@ START_TEST(every_pair_of_priorities)
 	advertise(0, 254);
 	ck_assert_int_eq(after(2000, THIRD), 254);
 }
-END_TEST
 
-START_TEST(an_absent_standby_is_outranked_until_it_has_settled)
+TEST(an_absent_standby_is_outranked_until_it_has_settled)
 {
 	ck_assert_int_eq(after(1400, THIRD), 140);
 	ck_assert_int_eq(precedence_next_change(care.peers, care.count), 100);
@@ -109,9 +116,8 @@ START_TEST(an_absent_standby_is_outranked_until_it_has_settled)
 	ck_assert_int_eq(after(500, BOTH), 140);
 	ck_assert_int_eq(after(5000, FIRST), 140);
 }
-END_TEST
 
-START_TEST(a_hung_master_is_outranked_until_it_resigns)
+TEST(a_hung_master_is_outranked_until_it_resigns)
 {
 	advertise(2, 200);
 	heartbeats.at[2].standing = STANDING_ACTIVE;
@@ -120,10 +126,9 @@ START_TEST(a_hung_master_is_outranked_until_it_resigns)
 	advertise(2, 0);
 	ck_assert_int_eq(after(100, BOTH), 140);
 }
-END_TEST
 
 /* The standby becomes master on waking, and hears the holder only later. */
-START_TEST(a_node_that_has_stalled_raises_nothing)
+TEST(a_node_that_has_stalled_raises_nothing)
 {
 	facts.state = VRRP_BACKUP;
 	advertise(2, 139);
@@ -134,9 +139,8 @@ START_TEST(a_node_that_has_stalled_raises_nothing)
 	ck_assert_int_eq(after(2600, FIRST), 140);
 	ck_assert_int_eq(after(100, FIRST), 142);
 }
-END_TEST
 
-START_TEST(neither_does_one_that_is_cut_off)
+TEST(neither_does_one_that_is_cut_off)
 {
 	after(900, THIRD);
 	ck_assert_int_eq(after(1000, NOBODY), 181);
@@ -144,9 +148,8 @@ START_TEST(neither_does_one_that_is_cut_off)
 	ck_assert_int_eq(after(2500, THIRD), 140);
 	ck_assert_int_eq(after(500, THIRD), 181);
 }
-END_TEST
 
-START_TEST(nor_one_in_a_minority)
+TEST(nor_one_in_a_minority)
 {
 	ck_assert_int_eq(
 	    parsed_from(VIP NODES
@@ -157,9 +160,8 @@ START_TEST(nor_one_in_a_minority)
 	after(5000, ~0U);
 	ck_assert_int_eq(after(2000, THIRD | THIRD << 1), 181);
 }
-END_TEST
 
-START_TEST(the_last_two_nodes)
+TEST(the_last_two_nodes)
 {
 	after(5000, THIRD);
 	ck_assert_int_eq(after(5000, NOBODY), 183);
@@ -168,9 +170,8 @@ START_TEST(the_last_two_nodes)
 	advertise(0, 180);
 	ck_assert_int_eq(after(100, FIRST), 183);
 }
-END_TEST
 
-START_TEST(a_controller_shows_who_is_cut_off)
+TEST(a_controller_shows_who_is_cut_off)
 {
 	parsed_cluster->nodes[2].roles = NODE_CONTROLLER;
 	has_answered[0] = has_answered[2] = true;
@@ -179,9 +180,8 @@ START_TEST(a_controller_shows_who_is_cut_off)
 	has_answered[2] = false;
 	ck_assert_int_eq(after(5000, NOBODY), 140);
 }
-END_TEST
 
-START_TEST(the_file_does_not_change_during_an_election)
+TEST(the_file_does_not_change_during_an_election)
 {
 	facts.awaits_election = true;
 	after(2000, THIRD);
@@ -192,9 +192,8 @@ START_TEST(the_file_does_not_change_during_an_election)
 	after(100, THIRD);
 	scratch_expect(OFFSET_FILE, "0\n");
 }
-END_TEST
 
-START_TEST(another_cluster_file_ends_it)
+TEST_EACH(another_cluster_file_ends_it, 3)
 {
 	after(2000, THIRD);
 	if (_i == 0)
@@ -206,11 +205,10 @@ START_TEST(another_cluster_file_ends_it)
 	after(100, THIRD);
 	scratch_expect(OFFSET_FILE, "0\n");
 }
-END_TEST
 
 enum { TAKEN, RESIGNED, STALLED, NOBODY_WAS_AWAY, SELDOM, ENDINGS };
 
-START_TEST(repeated_losses_are_reported)
+TEST_EACH(repeated_losses_are_reported, ENDINGS)
 {
 	json_auto_t *findings = json_array();
 
@@ -233,9 +231,8 @@ START_TEST(repeated_losses_are_reported)
 		    strstr(member_string(json_array_get(findings, 0), "text"),
 			"by 10.0.0.101"));
 }
-END_TEST
 
-START_TEST(an_absent_peer_stays_a_rival_in_another_place)
+TEST(an_absent_peer_stays_a_rival_in_another_place)
 {
 	const struct node first = parsed_cluster->nodes[0];
 
@@ -243,31 +240,4 @@ START_TEST(an_absent_peer_stays_a_rival_in_another_place)
 	parsed_cluster->nodes[0] = parsed_cluster->nodes[2];
 	parsed_cluster->nodes[2] = first;
 	ck_assert_int_gt(after(4000, FIRST), 180);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("precedence");
-	TCase *cases = tcase_create("precedence");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, scratch_empty, NULL);
-	tcase_add_checked_fixture(cases, parsed_begin, parsed_end);
-	tcase_add_checked_fixture(cases, begin, NULL);
-	tcase_add_test(cases, every_pair_of_priorities);
-	tcase_add_test(cases, an_absent_standby_is_outranked_until_it_has_settled);
-	tcase_add_test(cases, a_hung_master_is_outranked_until_it_resigns);
-	tcase_add_test(cases, a_node_that_has_stalled_raises_nothing);
-	tcase_add_test(cases, neither_does_one_that_is_cut_off);
-	tcase_add_test(cases, nor_one_in_a_minority);
-	tcase_add_test(cases, the_last_two_nodes);
-	tcase_add_test(cases, a_controller_shows_who_is_cut_off);
-	tcase_add_test(cases, the_file_does_not_change_during_an_election);
-	tcase_add_loop_test(cases, another_cluster_file_ends_it, 0, 3);
-	tcase_add_loop_test(cases, repeated_losses_are_reported, 0, ENDINGS);
-	tcase_add_test(cases, an_absent_peer_stays_a_rival_in_another_place);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -107,15 +107,20 @@ finding_has(const char *name, const char *words)
 
 #define IS_WHOLE() finding_has("text", NULL)
 
-START_TEST(one_probe_a_round)
+TEST_CASE(prober)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, end);
+}
+
+TEST(one_probe_a_round)
 {
 	ck_assert_int_eq(pass(SOME_ROUNDS, PASSED), 3);
 	ck_assert(IS_WHOLE());
 }
-END_TEST
 
 /* The request path breaks at the worst moment, just after a probe. */
-START_TEST(is_reported_in_time_and_ends)
+TEST(is_reported_in_time_and_ends)
 {
 	pass(1, PASSED);
 	ck_assert_int_eq(pass(12, FAILED), PROBER_TRIES);
@@ -129,9 +134,8 @@ START_TEST(is_reported_in_time_and_ends)
 	pass(PROBER_ROUND_SECONDS - PROBER_VERDICT_SECONDS, PASSED);
 	ck_assert(IS_WHOLE());
 }
-END_TEST
 
-START_TEST(two_failures_and_late_answers_are_nothing)
+TEST(two_failures_and_late_answers_are_nothing)
 {
 	ck_assert_int_eq(pass(3, FAILED), 2);
 	pass(PROBER_ROUND_SECONDS - 3, PASSED);
@@ -140,16 +144,14 @@ START_TEST(two_failures_and_late_answers_are_nothing)
 	ck_assert_int_eq(pass(2, PASSED), PROBER_TRIES);
 	ck_assert(IS_WHOLE());
 }
-END_TEST
 
-START_TEST(silence_is_a_fault)
+TEST(silence_is_a_fault)
 {
 	pass(PROBER_ROUND_SECONDS, NULL);
 	ck_assert(finding_has("text", "(a request gets no answer)"));
 }
-END_TEST
 
-START_TEST(an_apply_raises_no_alarm_and_ends_none)
+TEST(an_apply_raises_no_alarm_and_ends_none)
 {
 	int lock;
 
@@ -167,9 +169,8 @@ START_TEST(an_apply_raises_no_alarm_and_ends_none)
 	ck_assert_int_eq(pass(1, FAILED), 1);
 	ck_assert(finding_has("text", "503"));
 }
-END_TEST
 
-START_TEST(probes_begin_as_soon_as_an_apply_has_ended)
+TEST_RANGE(probes_begin_as_soon_as_an_apply_has_ended, 1, PROBER_ROUND_SECONDS)
 {
 	int lock;
 
@@ -180,9 +181,8 @@ START_TEST(probes_begin_as_soon_as_an_apply_has_ended)
 	ck_assert_int_eq(pass(1, PASSED), 1);
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS - 1, PASSED), 0);
 }
-END_TEST
 
-START_TEST(a_stopped_or_hung_haproxy_has_its_own_finding)
+TEST(a_stopped_or_hung_haproxy_has_its_own_finding)
 {
 	facts.is_proxy_silent = true;
 	pass(PROBER_ROUND_SECONDS, FAILED);
@@ -192,18 +192,16 @@ START_TEST(a_stopped_or_hung_haproxy_has_its_own_finding)
 	pass(PROBER_ROUND_SECONDS, FAILED);
 	ck_assert(IS_WHOLE());
 }
-END_TEST
 
 /* The probes would be forwarded to a web UI like users' requests. */
-START_TEST(an_older_template_gets_no_probes)
+TEST(an_older_template_gets_no_probes)
 {
 	scratch_put(CONFIG, "frontend cmonha_ui_81\n", 0600);
 	ck_assert_int_eq(pass(SOME_ROUNDS, FAILED), 0);
 	ck_assert(IS_WHOLE());
 }
-END_TEST
 
-START_TEST(a_file_that_is_not_loaded_gets_no_probes)
+TEST(a_file_that_is_not_loaded_gets_no_probes)
 {
 	AUTO(text) info = {0};
 
@@ -216,9 +214,8 @@ START_TEST(a_file_that_is_not_loaded_gets_no_probes)
 	text_addf(&info, "Name: HAProxy\ndescription: cmonha-ui cc1 00b2\n");
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 1);
 }
-END_TEST
 
-START_TEST(only_silence_blames_the_login_service)
+TEST(only_silence_blames_the_login_service)
 {
 	const struct request_path path = {
 	    .owner = SERVICE_HAPROXY, .helper = SERVICE_LOGIN};
@@ -236,7 +233,6 @@ START_TEST(only_silence_blames_the_login_service)
 		    !path_fault_find(&path, probes, PROBER_TRIES).is_login_silent);
 	}
 }
-END_TEST
 
 /*
  * Replaces the list by one path, to cc2. The test listens at the virtual IP, and not at
@@ -263,7 +259,7 @@ probe_peer(void)
 	return &peers;
 }
 
-START_TEST(the_holder_is_probed_at_the_virtual_ip)
+TEST_EACH(the_holder_is_probed_at_the_virtual_ip, 2)
 {
 	struct heartbeats *peers = probe_peer();
 
@@ -277,10 +273,9 @@ START_TEST(the_holder_is_probed_at_the_virtual_ip)
 		peers->at[1].passed[0] = 0;
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 0);
 }
-END_TEST
 
 /* This node has just handed the address over, or a peer has just reached it. */
-START_TEST(the_first_probe_of_the_virtual_ip_comes_early)
+TEST_EACH(the_first_probe_of_the_virtual_ip_comes_early, 2)
 {
 	struct heartbeats *peers = probe_peer();
 
@@ -293,10 +288,9 @@ START_TEST(the_first_probe_of_the_virtual_ip_comes_early)
 	ck_assert_int_eq(pass(1, PASSED), 1);
 	ck_assert_int_eq(pass(SOME_ROUNDS, PASSED), 3);
 }
-END_TEST
 
 /* A firewall that closes port 443 lets a connection to port 81 stall. */
-START_TEST(a_stall_beside_a_closed_port_is_no_loss_of_frames)
+TEST_EACH(a_stall_beside_a_closed_port_is_no_loss_of_frames, 2)
 {
 	struct heartbeats *peers = probe_peer();
 	struct request_path *path = prober.list.at;
@@ -313,9 +307,8 @@ START_TEST(a_stall_beside_a_closed_port_is_no_loss_of_frames)
 	ck_assert(prober_loses_large_frames(&prober) == !is_closed);
 	ck_assert(is_closed ? IS_WHOLE() : finding_has("remedy", "check the MTU"));
 }
-END_TEST
 
-START_TEST(another_node_that_keeps_failing_gets_no_retries)
+TEST(another_node_that_keeps_failing_gets_no_retries)
 {
 	struct heartbeats *peers = probe_peer();
 
@@ -330,9 +323,8 @@ START_TEST(another_node_that_keeps_failing_gets_no_retries)
 	ck_assert_int_eq(pass(SOME_ROUNDS, PASSED), 1);
 	ck_assert_int_eq(pass(SOME_ROUNDS, PASSED), 3);
 }
-END_TEST
 
-START_TEST(a_barred_probe_ends_before_its_syn_is_repeated)
+TEST_RANGE(a_barred_probe_ends_before_its_syn_is_repeated, 1, 3)
 {
 	struct sock_fprog drop = {1, &(struct sock_filter)BPF_STMT(BPF_RET, 0)};
 
@@ -353,9 +345,8 @@ START_TEST(a_barred_probe_ends_before_its_syn_is_repeated)
 	pass(PROBER_VERDICT_SECONDS, NULL);
 	ck_assert_str_eq(prober.states[0].fault.why, "a connection gets no answer");
 }
-END_TEST
 
-START_TEST(the_holder_probes_no_more_than_a_standby)
+TEST_EACH(the_holder_probes_no_more_than_a_standby, 2)
 {
 	struct request_path *at = prober.list.at;
 
@@ -371,9 +362,8 @@ START_TEST(the_holder_probes_no_more_than_a_standby)
 	ck_assert_int_eq(prober.states[0].failed_rounds, 1);
 	ck_assert_int_eq(prober_judge_proxy(&prober, &facts), PATHS_BROKEN);
 }
-END_TEST
 
-START_TEST(a_virtual_ip_without_a_route_accuses_nobody)
+TEST(a_virtual_ip_without_a_route_accuses_nobody)
 {
 	struct heartbeats *peers;
 
@@ -388,18 +378,16 @@ START_TEST(a_virtual_ip_without_a_route_accuses_nobody)
 	address_parse("10.7.0.200", &prober.list.at[0].vip);
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 1);
 }
-END_TEST
 
-START_TEST(a_failed_read_is_repeated)
+TEST(a_failed_read_is_repeated)
 {
 	descriptors_exhaust();
 	prober_tick(&prober, &applied, &facts);
 	descriptors_restore();
 	ck_assert_int_gt(pass(PROBER_ROUND_SECONDS, PASSED), 0);
 }
-END_TEST
 
-START_TEST(paths_are_kept_while_the_file_is_unreadable)
+TEST(paths_are_kept_while_the_file_is_unreadable)
 {
 	pass(PROBER_ROUND_SECONDS, PASSED);
 	unlink(scratch_path(CONFIG));
@@ -408,48 +396,11 @@ START_TEST(paths_are_kept_while_the_file_is_unreadable)
 	rmdir(scratch_path(CONFIG));
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 0);
 }
-END_TEST
 
-START_TEST(probes_begin_when_the_node_becomes_known)
+TEST(probes_begin_when_the_node_becomes_known)
 {
 	applied.self = NULL;
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 0);
 	applied.self = applied.cluster.nodes;
 	ck_assert_int_gt(pass(PROBER_ROUND_SECONDS, PASSED), 0);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("prober");
-	TCase *cases = tcase_create("prober");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, begin, end);
-	tcase_add_test(cases, one_probe_a_round);
-	tcase_add_test(cases, is_reported_in_time_and_ends);
-	tcase_add_test(cases, two_failures_and_late_answers_are_nothing);
-	tcase_add_test(cases, silence_is_a_fault);
-	tcase_add_test(cases, an_apply_raises_no_alarm_and_ends_none);
-	tcase_add_loop_test(
-	    cases, probes_begin_as_soon_as_an_apply_has_ended, 1, PROBER_ROUND_SECONDS);
-	tcase_add_test(cases, a_stopped_or_hung_haproxy_has_its_own_finding);
-	tcase_add_test(cases, an_older_template_gets_no_probes);
-	tcase_add_test(cases, a_file_that_is_not_loaded_gets_no_probes);
-	tcase_add_test(cases, only_silence_blames_the_login_service);
-	tcase_add_loop_test(cases, the_holder_is_probed_at_the_virtual_ip, 0, 2);
-	tcase_add_loop_test(
-	    cases, a_stall_beside_a_closed_port_is_no_loss_of_frames, 0, 2);
-	tcase_add_loop_test(cases, the_first_probe_of_the_virtual_ip_comes_early, 0, 2);
-	tcase_add_test(cases, another_node_that_keeps_failing_gets_no_retries);
-	tcase_add_test(cases, a_virtual_ip_without_a_route_accuses_nobody);
-	tcase_add_loop_test(cases, the_holder_probes_no_more_than_a_standby, 0, 2);
-	tcase_add_loop_test(
-	    cases, a_barred_probe_ends_before_its_syn_is_repeated, 1, 3);
-	tcase_add_test(cases, a_failed_read_is_repeated);
-	tcase_add_test(cases, paths_are_kept_while_the_file_is_unreadable);
-	tcase_add_test(cases, probes_begin_when_the_node_becomes_known);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

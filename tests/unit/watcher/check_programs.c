@@ -29,7 +29,13 @@ static const struct {
     {"", ""},
 };
 
-START_TEST(versions)
+TEST_CASE(programs)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, NULL);
+}
+
+TEST_EACH(versions, COUNT_OF(lines))
 {
 	char *script = format_string("#!/bin/sh\ncat <<.\n%s\n.\n", lines[_i].line);
 
@@ -38,9 +44,8 @@ START_TEST(versions)
 	ck_assert_str_eq(program.version, lines[_i].version);
 	free(script);
 }
-END_TEST
 
-START_TEST(queried_when_replaced)
+TEST(queried_when_replaced)
 {
 	char *path = copy_string(scratch_path("program"));
 
@@ -62,9 +67,8 @@ START_TEST(queried_when_replaced)
 	ck_assert_str_eq(program.version, "");
 	free(path);
 }
-END_TEST
 
-START_TEST(failing_program_has_no_version)
+TEST(failing_program_has_no_version)
 {
 	char *path = copy_string(scratch_path("program"));
 
@@ -73,30 +77,12 @@ START_TEST(failing_program_has_no_version)
 	ck_assert_str_eq(program.version, "");
 	free(path);
 }
-END_TEST
 
-START_TEST(a_failed_start_is_repeated)
+TEST(a_failed_start_is_repeated)
 {
 	scratch_put("program", "#!/bin/sh\necho version 2.2.8\n", 0644);
 	program_look(&program, scratch_path("program"));
 	ck_assert_int_eq(chmod(scratch_path("program"), 0755), 0);
 	program_look(&program, scratch_path("program"));
 	ck_assert_str_eq(program.version, "2.2.8");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("programs");
-	TCase *cases = tcase_create("programs");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, begin, NULL);
-	tcase_add_loop_test(cases, versions, 0, sizeof(lines) / sizeof(lines[0]));
-	tcase_add_test(cases, queried_when_replaced);
-	tcase_add_test(cases, failing_program_has_no_version);
-	tcase_add_test(cases, a_failed_start_is_repeated);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -28,7 +28,12 @@ end(void)
 	use = (struct recent_use){0};
 }
 
-START_TEST(lasts_a_minute)
+TEST_CASE(recent_use)
+{
+	tcase_add_checked_fixture(tcase, NULL, end);
+}
+
+TEST(lasts_a_minute)
 {
 	ck_assert_int_eq(count_at(1000, 7, 0, 500), 0);
 	ck_assert_int_eq(count_at(1001, 7, 0, 505), 5);
@@ -37,9 +42,8 @@ START_TEST(lasts_a_minute)
 	ck_assert_int_eq(count_at(1071, 7, 0, 507), 2);
 	ck_assert_int_eq(count_at(900000, 7, 0, 507), 0);
 }
-END_TEST
 
-START_TEST(counts_a_long_connection_once)
+TEST(counts_a_long_connection_once)
 {
 	ck_assert_int_eq(count_at(1000, 7, 0, 0), 0);
 	ck_assert_int_eq(count_at(1001, 7, 1, 1), 1);
@@ -47,28 +51,12 @@ START_TEST(counts_a_long_connection_once)
 	ck_assert_int_eq(count_at(2001, 7, 0, 1), 1);
 	ck_assert_int_eq(count_at(2100, 7, 0, 1), 0);
 }
-END_TEST
 
-START_TEST(outlasts_reloads_and_cleared_counters)
+TEST(outlasts_reloads_and_cleared_counters)
 {
 	ck_assert_int_eq(count_at(1000, 7, 0, 10), 0);
 	ck_assert_int_eq(count_at(1001, 7, 0, 15), 5);
 	ck_assert_int_eq(count_at(1002, 8, 0, 20), 25);
 	ck_assert_int_eq(count_at(1003, 8, 0, 0), 25);
 	ck_assert_int_eq(count_at(1004, 8, 0, 1), 26);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("recent_use");
-	TCase *cases = tcase_create("recent_use");
-
-	tcase_add_checked_fixture(cases, NULL, end);
-	tcase_add_test(cases, lasts_a_minute);
-	tcase_add_test(cases, counts_a_long_connection_once);
-	tcase_add_test(cases, outlasts_reloads_and_cleared_counters);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

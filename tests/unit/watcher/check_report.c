@@ -59,7 +59,13 @@ expect_report(const char *json)
 	free(path);
 }
 
-START_TEST(all)
+TEST_CASE(report)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, NULL);
+}
+
+TEST(all)
 {
 	now.transitions =
 	    (struct transitions){.state = VRRP_MASTER, .since = 1700000000};
@@ -85,9 +91,8 @@ START_TEST(all)
 			"\"drained_peers\":[],\"notes\":[],\"problems\":[" WATCH
 			"\"interface eth1 was recreated, and keepalived has to be restarted\"}]}");
 }
-END_TEST
 
-START_TEST(nothing_is_known)
+TEST(nothing_is_known)
 {
 	ck_assert_int_eq(report_write(&now, scratch), 0);
 	expect_report("{\"version\":2,\"vrrp\":{\"state\":\"unknown\",\"since\":null},"
@@ -96,7 +101,6 @@ START_TEST(nothing_is_known)
 		      "\"installed\":{\"haproxy\":null,\"keepalived\":null}," NO_LEADER
 		      "\"drained_peers\":[],\"notes\":[],\"problems\":[]}");
 }
-END_TEST
 
 static bool
 publishes(enum defect defect, int16_t seconds)
@@ -109,7 +113,7 @@ publishes(enum defect defect, int16_t seconds)
 	return member_is_true(written, "has_defect");
 }
 
-START_TEST(a_defect_that_the_measurement_may_miss)
+TEST(a_defect_that_the_measurement_may_miss)
 {
 	ck_assert(publishes(DEFECT_NO_ROUTE, 1));
 	ck_assert(!publishes(DEFECT_NO_ROUTE, 0));
@@ -117,9 +121,8 @@ START_TEST(a_defect_that_the_measurement_may_miss)
 	scratch_put(RESTRICTION_FILE + 1, "", 0644);
 	ck_assert(publishes(DEFECT_NO_DATA, 1));
 }
-END_TEST
 
-START_TEST(problems)
+TEST(problems)
 {
 	now.liveness = LIVENESS_SILENT;
 	now.transitions.state = VRRP_FAULT;
@@ -138,9 +141,8 @@ START_TEST(problems)
 	    "\"this node does not have its address 10.0.0.101\"}," WATCH
 	    "\"there is no interface eth1\"}]}");
 }
-END_TEST
 
-START_TEST(refusals_are_noted)
+TEST(refusals_are_noted)
 {
 	json_auto_t *written = NULL;
 	const json_t *note;
@@ -158,10 +160,9 @@ START_TEST(refusals_are_noted)
 	ck_assert_ptr_nonnull(
 	    strstr(member_string(note, "remedy"), "client_connections"));
 }
-END_TEST
 
 /* A watcher that was restarted goes on with the state that it had found. */
-START_TEST(restored)
+TEST(restored)
 {
 	struct transitions transitions = {.fd = -1};
 
@@ -176,23 +177,4 @@ START_TEST(restored)
 	scratch_put(WATCH_REPORT_FILE + 1, "{\"vrrp\":{\"state\":7}}", 0644);
 	report_restore(scratch, &transitions);
 	ck_assert_int_eq(transitions.state, VRRP_BACKUP);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("report");
-	TCase *cases = tcase_create("report");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, begin, NULL);
-	tcase_add_test(cases, all);
-	tcase_add_test(cases, nothing_is_known);
-	tcase_add_test(cases, a_defect_that_the_measurement_may_miss);
-	tcase_add_test(cases, problems);
-	tcase_add_test(cases, refusals_are_noted);
-	tcase_add_test(cases, restored);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -13,7 +13,13 @@ read_from(const char *content)
 	return settings_read(scratch_path("watch.conf"), &settings);
 }
 
-START_TEST(valid)
+TEST_CASE(settings)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+}
+
+TEST(valid)
 {
 	char address[ADDRESS_TEXT_MAX];
 
@@ -27,11 +33,10 @@ START_TEST(valid)
 	ck_assert_str_eq(address_format(&settings.address, address), "10.0.0.101");
 	ck_assert_str_eq(settings.interface, "bond0.100");
 }
-END_TEST
 
 #define WITH "[watch]\naddress = 10.0.0.1\ninterface = eth1\ncheck_port = 9201\n"
 
-START_TEST(invalid)
+TEST_EACH(invalid, 8)
 {
 	static const char *const contents[] = {"", "[watch]\naddress = 10.0.0.101\n",
 	    "[watch]\ninterface = eth1\n", "[watch]\naddress = x\ninterface = eth1\n",
@@ -44,30 +49,13 @@ START_TEST(invalid)
 	ck_assert_int_eq(settings.address.family, AF_UNSPEC);
 	ck_assert_int_eq(settings_read(scratch_path("absent"), &settings), -1);
 }
-END_TEST
 
 /* A template that was copied from another version has keys which this one has not. */
-START_TEST(unknown_keys_are_ignored)
+TEST(unknown_keys_are_ignored)
 {
 	ck_assert_int_eq(
 	    read_from(
 		"[watch]\naddress = 10.0.0.1\ncut_sessions = yes\ninterface = eth1\ncheck_port = 9201\n"),
 	    0);
 	ck_assert_str_eq(settings.interface, "eth1");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("settings");
-	TCase *cases = tcase_create("settings");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, scratch_empty, NULL);
-	tcase_add_test(cases, valid);
-	tcase_add_test(cases, unknown_keys_are_ignored);
-	tcase_add_loop_test(cases, invalid, 0, 8);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -43,7 +43,13 @@ static const struct {
     {"", VRRP_UNKNOWN},
 };
 
-START_TEST(words)
+TEST_CASE(transitions)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, begin, NULL);
+}
+
+TEST_EACH(words, COUNT_OF(lines))
 {
 	char *line = format_string("%s\n", lines[_i].line);
 	bool is_state = lines[_i].state != VRRP_UNKNOWN;
@@ -58,10 +64,9 @@ START_TEST(words)
 	ck_assert(!transitions_read(&transitions));
 	free(line);
 }
-END_TEST
 
 /* keepalived never finds the FIFO without a reader, and nothing is lost. */
-START_TEST(fifo)
+TEST(fifo)
 {
 	transitions_open(&transitions, scratch);
 	ck_assert(!transitions_read(&transitions));
@@ -79,10 +84,9 @@ START_TEST(fifo)
 	ck_assert(transitions_read(&transitions));
 	ck_assert_int_eq(transitions.state, VRRP_FAULT);
 }
-END_TEST
 
 /* The directory was removed and made again. */
-START_TEST(another_fifo)
+TEST(another_fifo)
 {
 	ck_assert_int_eq(vrrp_make_fifo(scratch), 0);
 	transitions_open(&transitions, scratch);
@@ -94,15 +98,13 @@ START_TEST(another_fifo)
 	write_fifo("INSTANCE \"a\" MASTER 1\n");
 	ck_assert(transitions_read(&transitions));
 }
-END_TEST
 
-START_TEST(no_fifo)
+TEST(no_fifo)
 {
 	scratch_put(VRRP_FIFO + 1, "INSTANCE \"a\" MASTER 1\n", 0644);
 	transitions_open(&transitions, scratch);
 	ck_assert_int_eq(transitions.fd, -1);
 }
-END_TEST
 
 static const struct {
 	const char *content;
@@ -116,7 +118,7 @@ static const struct {
 };
 
 /* The second round stands for what keepalived writes before it loads the new file. */
-START_TEST(state_needs_fifo_in_configuration)
+TEST_EACH(state_needs_fifo_in_configuration, COUNT_OF(files))
 {
 	transitions.state = VRRP_MASTER;
 	ck_assert(!transitions_follow_file(&transitions, scratch));
@@ -132,9 +134,8 @@ START_TEST(state_needs_fifo_in_configuration)
 	transitions.state = VRRP_BACKUP;
 	ck_assert(!transitions_follow_file(&transitions, scratch));
 }
-END_TEST
 
-START_TEST(a_failed_read_is_repeated)
+TEST(a_failed_read_is_repeated)
 {
 	transitions.state = VRRP_MASTER;
 	scratch_put(KEEPALIVED_CONF + 1, "global_defs {\n}\n", 0640);
@@ -142,24 +143,4 @@ START_TEST(a_failed_read_is_repeated)
 	ck_assert(!transitions_follow_file(&transitions, scratch));
 	descriptors_restore();
 	ck_assert(transitions_follow_file(&transitions, scratch));
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("transitions");
-	TCase *cases = tcase_create("transitions");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, begin, NULL);
-	tcase_add_loop_test(cases, words, 0, sizeof(lines) / sizeof(lines[0]));
-	tcase_add_test(cases, fifo);
-	tcase_add_test(cases, another_fifo);
-	tcase_add_test(cases, no_fifo);
-	tcase_add_loop_test(cases, state_needs_fifo_in_configuration, 0,
-	    sizeof(files) / sizeof(files[0]));
-	tcase_add_test(cases, a_failed_read_is_repeated);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -34,8 +34,14 @@ start_slowly(void)
 	ck_assert_int_gt(target.systemctl, 0);
 }
 
+TEST_CASE(unit_command)
+{
+	tcase_add_unchecked_fixture(tcase, scratch_create, scratch_remove);
+	tcase_add_checked_fixture(tcase, scratch_empty, NULL);
+}
+
 /* However soon the state changes again, the commands run one at a time and in order. */
-START_TEST(changes_in_a_row)
+TEST(changes_in_a_row)
 {
 	stand_in_begin();
 	start_slowly();
@@ -51,7 +57,6 @@ START_TEST(changes_in_a_row)
 	finish();
 	stand_in_expect_calls("stop " TARGET "\n");
 }
-END_TEST
 
 static void
 expect_after(int milliseconds, bool may_start, const char *calls)
@@ -71,7 +76,7 @@ fail_to_start(void)
 	expect_after(0, true, "start " TARGET "\n");
 }
 
-START_TEST(a_failed_command_is_repeated_with_growing_pauses)
+TEST(a_failed_command_is_repeated_with_growing_pauses)
 {
 	static const int pauses[] = {1, 2, 4, 8, 16, 32, 60, 60};
 
@@ -85,9 +90,8 @@ START_TEST(a_failed_command_is_repeated_with_growing_pauses)
 	ck_assert(stand_in_is_active(TARGET));
 	expect_after(60000, true, "");
 }
-END_TEST
 
-START_TEST(only_the_latest_command_is_repeated)
+TEST(only_the_latest_command_is_repeated)
 {
 	fail_to_start();
 	stand_in_fail_once("stop", TARGET);
@@ -96,17 +100,15 @@ START_TEST(only_the_latest_command_is_repeated)
 	expect_after(1000, false, "stop " TARGET "\n");
 	expect_after(60000, true, "");
 }
-END_TEST
 
-START_TEST(a_start_is_repeated_only_while_it_is_right)
+TEST(a_start_is_repeated_only_while_it_is_right)
 {
 	fail_to_start();
 	expect_after(60000, false, "");
 	expect_after(0, true, "start " TARGET "\n");
 }
-END_TEST
 
-START_TEST(a_systemctl_that_cannot_be_started_has_failed)
+TEST(a_systemctl_that_cannot_be_started_has_failed)
 {
 	AUTO_FREE char *path = NULL;
 
@@ -118,9 +120,8 @@ START_TEST(a_systemctl_that_cannot_be_started_has_failed)
 	setenv("PATH", path, 1);
 	expect_after(1000, false, "stop " TARGET "\n");
 }
-END_TEST
 
-START_TEST(a_restart_is_not_repeated)
+TEST(a_restart_is_not_repeated)
 {
 	stand_in_begin();
 	stand_in_fail("try-restart", TARGET);
@@ -129,23 +130,4 @@ START_TEST(a_restart_is_not_repeated)
 	test_clock_jump(60000);
 	finish();
 	stand_in_expect_calls("try-restart " TARGET "\n");
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("unit_command");
-	TCase *cases = tcase_create("unit_command");
-
-	tcase_add_unchecked_fixture(cases, scratch_create, scratch_remove);
-	tcase_add_checked_fixture(cases, scratch_empty, NULL);
-	tcase_add_test(cases, changes_in_a_row);
-	tcase_add_test(cases, a_failed_command_is_repeated_with_growing_pauses);
-	tcase_add_test(cases, only_the_latest_command_is_repeated);
-	tcase_add_test(cases, a_start_is_repeated_only_while_it_is_right);
-	tcase_add_test(cases, a_systemctl_that_cannot_be_started_has_failed);
-	tcase_add_test(cases, a_restart_is_not_repeated);
-	suite_add_tcase(suite, cases);
-	return suite;
 }

@@ -35,7 +35,7 @@ static const struct row {
 	.seconds = 1},
 };
 
-START_TEST(a_proxy_yields_only_if_another_may_serve)
+TEST_EACH(a_proxy_yields_only_if_another_may_serve, COUNT_OF(rows))
 {
 	static struct cluster cluster;
 	const struct row *row = &rows[_i];
@@ -61,17 +61,4 @@ START_TEST(a_proxy_yields_only_if_another_may_serve)
 	facts.defect = DEFECT_NONE;
 	withdrawal_tick(&withdrawal, &facts);
 	ck_assert(!withdrawal.yields && !withdrawal.is_impaired);
-}
-END_TEST
-
-Suite *
-unit_suite(void)
-{
-	Suite *suite = suite_create("withdrawal");
-	TCase *cases = tcase_create("withdrawal");
-
-	tcase_add_loop_test(
-	    cases, a_proxy_yields_only_if_another_may_serve, 0, COUNT_OF(rows));
-	suite_add_tcase(suite, cases);
-	return suite;
 }
