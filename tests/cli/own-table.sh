@@ -57,8 +57,8 @@ done
 # A node that has applied the same file with other line ends has nothing that the others lack.
 exits 0 cc2 sed -i 's/\r$//' $OWN
 exits 0 cc2 cmonha-ui apply
-distributions() { host exec "$1" jq -ce '.files[0] | [.lines, .distributed_ms[0] // error]' /run/cmonha-ui/shared-files.json; }
-is "both know it as the file that was distributed" test "$(distributions cc2 || echo none)" = "$(distributions cc1)"
+sum_on() { host exec "$1" jq -ce '.files[0] | [.lines, .sum // error]' /run/cmonha-ui/shared-files.json; }
+is "both report the same file" test "$(sum_on cc2 || echo none)" = "$(sum_on cc1)"
 cluster 0
 
 # An unchanged template is tested again when it renders to something else.

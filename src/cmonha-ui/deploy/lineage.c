@@ -10,7 +10,6 @@
  * FILE_LIMIT.
  */
 #define VERSIONS_KEPT 1000
-#define PASSWORDS     "stats.passwords"
 
 bool
 lineage_read_applied(
@@ -46,7 +45,7 @@ lineage_observe(const struct machine *machine)
 	json_t *lineage = json_object();
 
 	observe(machine, "cluster.conf", lineage);
-	observe(machine, PASSWORDS, lineage);
+	observe(machine, PASSWORDS_NAME, lineage);
 	observe(machine, LINEAGE_CERTIFICATE, lineage);
 	FOR_EACH_WORD (name, templates, "/")
 		observe(machine, BELOW("templates/", name), lineage);
@@ -196,7 +195,7 @@ lineage_note(const struct machine *machine, const json_t *before)
 		/*
 		 * Each node makes up its first passwords, and nobody has chosen them.
 		 */
-		if (json_equal(then, now) || (!then && streq(name, PASSWORDS)))
+		if (json_equal(then, now) || (!then && streq(name, PASSWORDS_NAME)))
 			continue;
 		add_all(changed, name, then);
 		add_all(changed, name, now);

@@ -18,10 +18,7 @@
 /* While this file exists, the watcher has the node inspected again soon. */
 #define INSPECTION_DUE_FILE RUNTIME_DIRECTORY "/inspection-due"
 
-/*
- * This file records where the passwords and templates came from: see
- * deploy/provenance.h.
- */
+/* This file describes the passwords and templates: see deploy/shared_files.h. */
 #define SHARED_FILES_RECORD RUNTIME_DIRECTORY "/shared-files.json"
 
 #define INSPECTION_SOON_SECONDS 10

@@ -1,6 +1,7 @@
 /*
  * Finds the nodes whose page passwords, templates or certificate chain differ from
- * those of the others. It compares the records of deploy/provenance.h, and does no I/O.
+ * those of the others. It compares the records of deploy/shared_files.h, and does no
+ * I/O.
  */
 #ifndef CMONHA_OVERVIEW_DRIFT_H
 #define CMONHA_OVERVIEW_DRIFT_H
