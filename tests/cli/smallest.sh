@@ -55,6 +55,9 @@ apply_all
 
 label="plain HTTP"
 is "the web UI is sent to HTTPS" redirects "$VIP:81/node.txt"
+sends_on() { [ "$(ask -o /dev/null -w '%{redirect_url}' -H "Host: $1" "http://$VIP:81/a?b=:80")" = "https://$2/a?b=:80" ]; }
+for name in $VIP cc.example.com '[fd00::80]'; do is "the redirect drops port 80 of $name" sends_on "$name:80" "$name"; done
+for name in cc80 '[fd00::80]' cc:180 cc:8080; do is "the redirect keeps $name" sends_on "$name" "$name"; done
 is "the cluster page is sent to HTTPS before it asks for the password" redirects "$VIP:9600/" -H 'Accept: text/html'
 password=$(host exec cc2 sed -n 's/^stats  *//p' /etc/cmonha-ui/stats.passwords)
 is "the cluster page takes the password by HTTPS" ask -f -u "stats:$password" "https://$VIP:9600/haproxy"
