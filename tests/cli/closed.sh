@@ -14,6 +14,8 @@ answers() {
 	[ "$(host exec "$asker" curl -sk -m 60 --compressed --path-as-is -o "$here/out" -w '%{http_code}' "$@")" = "$wanted" ]
 }
 gets() { is "$2 gets status $1 from $3" answers "$@"; }
+# is_refused OPTION…: newer versions of HAProxy find some of these requests malformed, before any rule.
+is_refused() { answers 403 client $SITE/ --http1.1 "$@" || grep -q 'Your browser sent an invalid request' out; }
 # set_up [SECTION.KEY=VALUE…]
 set_up() {
 	configure cc1 cc1 cluster.advert_interval=50ms ui.forward=81:443 ui.follow=yes "$@"
@@ -33,6 +35,13 @@ for path in /proxy/auth/register '/proxy/auth/register?a=b' /proxy/auth/%72egist
 	says out "Register at the address of each node"
 done
 gets 403 client $SITE/ --http1.1 --request-target https://10.0.0.101/proxy/auth/register -d "$VISITOR"
+label="HAProxy finds no path, or would read no further"
+for target in https:/proxy/auth/register x:/proxy/auth/register proxy/auth/register; do
+	is "the target $target is refused" is_refused --request-target $target -d "$VISITOR"
+done
+is "such a target is refused for OPTIONS too" is_refused --request-target https:/server-status -X OPTIONS
+for target in 10.0.0.101:81 /; do is "CONNECT $target is refused" is_refused --request-target $target -X CONNECT; done
+for version in --http1.1 --http2; do gets 200 client $SITE/ $version --request-target '*' -X OPTIONS; done
 label="a visitor behind a proxy on a node claims to be a measurement"
 gets 403 cc1 $SITE/proxy/auth/register -d "$VISITOR" -H 'X-Cmonha-Witness: 1'
 label="the administrator does as the answer says"
@@ -57,6 +66,15 @@ set_up check.allow=10.0.0.48/28
 gets $metrics client "$PAGE/metrics?scope=frontend"
 gets $metrics client $PAGE/metrics -u "stats:$password"
 for path in / /haproxy '/;csv' '/metrics;csv' /metrics/../haproxy; do gets 401 client "$PAGE$path"; done
+# HAProxy counts ::1 and the addresses of 6to4 as IPv4 too.
+exits 0 cc1 ip address add 2002:c000:201::101/64 dev eth1 nodad
+exits 0 client ip address add 2002:c000:201::50/64 dev eth1 nodad
+exits 0 cc1 sed -i -e 's/^vip = .*/&, 2002:c000:201::200/' -e 's/^allow = .*/allow = 2002:c000:201::50/' $CONF
+exits 0 cc1 cmonha-ui apply
+eventually "the former worker ends" has_one_worker cc1
+for address in 127.0.0.1 '[::1]'; do gets $metrics cc1 "http://$address:9600/metrics"; done
+gets $metrics client 'http://[2002:c000:201::101]:9600/metrics'
+gets 401 client $PAGE/metrics
 
 label="the digests of passwords"
 # connects [OPTION…]: the account that setpriv makes of these options can open the socket that hands them out.

@@ -163,6 +163,9 @@ def examine_connections(way: Way) -> None:
     if "web UI" in way.stages:
         report(f"{way.name}: libcurl can upgrade its connection",
                connections.upgrade_connection(way.address, way.prefix))
+        if "2" in way.versions:
+            report(f"{way.name}: a browser can open a WebSocket over HTTP/2",
+                   connections.open_websocket(way.address, way.prefix))
         report(f"{way.name}: a long write request gets the web UI's refusal",
                connections.refuse_writes(way.address, way.prefix, set(way.versions) - {"1.0"}))
     if way.server == WEB_UI:

@@ -4,6 +4,7 @@ Each function returns what is wrong.
 """
 
 import itertools
+import ssl
 from dataclasses import replace
 from typing import BinaryIO
 
@@ -55,6 +56,32 @@ def upgrade_connection(address: Address, prefix: str) -> list[str]:
         response = client.read_response(stream)
     is_upgraded = (response.start, [value.lower() for value in response.values("connection")]) == ("101", ["upgrade"])
     return [] if is_upgraded else [f"it gets {response}"]
+
+
+def open_websocket(address: Address, prefix: str) -> list[str]:
+    """Over HTTP/2 a browser asks for the console with the method CONNECT (RFC 8441), which is otherwise refused."""
+    settings, headers, end_of_headers = 4, 1, 4
+
+    def frame(kind: int, flags: int, stream: int, payload: bytes) -> bytes:
+        return len(payload).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") + payload
+
+    name, entry = expect(Case(method="GET"))
+    fields = [(":method", "CONNECT"), (":protocol", "websocket"), (":scheme", "https"),
+              (":path", f"{prefix}/v2/console"), (":authority", "cluster.example.test"),
+              ("sec-websocket-version", "13"), ("x-case", name)]
+    block = "".join(f"\0{chr(len(key))}{key}{chr(len(value))}{value}" for key, value in fields).encode()
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
+    tls.set_alpn_protocols(["h2"])
+    with tls.wrap_socket(client.connect(replace(address, has_tls=False))) as connection:
+        connection.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(settings, 0, 0, b"")
+                           + frame(headers, end_of_headers, 1, block))
+        with connection.makefile("rb") as stream:
+            # The frames of stream 0 precede the response.
+            while (head := stream.read(9)) and not any(head[5:]):
+                stream.read(int.from_bytes(head[:3], "big"))
+    arrived = [(request.start.split()[0], request.values("upgrade")) for request in entry.requests]
+    return [] if arrived == [("GET", ["websocket"])] else [f"the web UI gets {arrived}"]
 
 
 def refuse_writes(address: Address, prefix: str, versions: set[str]) -> list[str]:
