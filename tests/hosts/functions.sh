@@ -176,6 +176,15 @@ with socket.socket(socket.AF_UNIX) as connection:
     print(connection.makefile().read())' "$2" "${3:-/run/cmonha-ui/haproxy.sock}"
 }
 
+# reload_leader_port HOST: returns when the new worker answers.
+reload_leader_port() {
+	replaced=$(leader_worker "$1")
+	exits 0 "$1" systemctl reload cmonha-ui-leader
+	eventually "the leader port of $1 has a new worker" has_other_leader_worker "$1" "$replaced"
+}
+leader_worker() { ask_haproxy "$1" 'show info' /run/cmonha-ui/chroot/leader/stats.sock | grep '^Pid: '; }
+has_other_leader_worker() { worker=$(leader_worker "$1") && [ "$worker" != "$2" ]; }
+
 # did HOST [VERB "UNIT…"]…: that is all that has happened to its units since the last call, in any order. The units are named
 # without "cmonha-ui-" and ".service". The targets, cmonhachk and the helpers that watch a node come and go in their own time,
 # and do not count.

@@ -7,8 +7,7 @@
  */
 #include "hooks/waiting_writes.h"
 
-#include "haproxy/haproxy_socket.h"
-#include "haproxy/requests.h"
+#include "haproxy/workers.h"
 
 #define MARK " nice=1 "
 
@@ -19,21 +18,12 @@ struct search {
 	bool answers;
 };
 
-struct worker {
-	const char *socket;
-	int old_pid; /* unless it is 0, the master passes the commands on to it */
-};
-
 /* Appends the reply to `output`. */
 static void
 ask(const struct search *search, const struct worker *worker, const char *command,
     struct text *output)
 {
-	AUTO_FREE char *line =
-	    worker->old_pid ? format_string("@!%d %s;quit", worker->old_pid, command)
-			    : copy_string(command);
-
-	haproxy_query(search->root, worker->socket, line, search->deadline, output);
+	workers_ask(search->root, worker, command, search->deadline, output);
 }
 
 /* Returns the word that follows `key`, or "". The caller frees it. */
@@ -57,11 +47,13 @@ has_waited(const char *stream, int seconds)
 	return number >= seconds || strpbrk(unit, "mhd");
 }
 
-/* The leader port goes on, and so must the requests of this node's web UI. */
+/* While the leader port goes on, so must the requests of this node's web UI. */
 static bool
 needs_mark(enum write_scope scope, const struct worker *worker)
 {
-	return streq(worker->socket, LEADER_PORT_SOCKET) || scope == WRITES_MARKED ||
+	if (worker->is_leader_port)
+		return scope != WRITES_AT_LEADER_PORT;
+	return scope == WRITES_MARKED ||
 	       (scope == WRITES_MARKED_OR_IN_OLD_WORKER && !worker->old_pid);
 }
 
@@ -109,16 +101,23 @@ search_worker(const struct search *search, const struct worker *worker)
 }
 
 static bool
+search_haproxy(const struct search *search, const struct worker *present)
+{
+	bool has_found = search_worker(search, present);
+	struct workers old = workers_find_old(search->root, present, search->deadline);
+
+	FOR_EACH_IN (worker, &old)
+		has_found |= search_worker(search, worker);
+	return has_found;
+}
+
+static bool
 search_workers(const struct search *search)
 {
-	bool has_found = search_worker(search, &(struct worker){HAPROXY_SOCKET, 0});
-	int pids[OLD_WORKERS_MAX];
-	size_t count = requests_find_old_workers(search->root, search->deadline, pids);
+	bool has_found = search->choice->scope != WRITES_AT_LEADER_PORT &&
+			 search_haproxy(search, &(struct worker){0});
 
-	FOR_EACH (pid, pids, count)
-		has_found |= search_worker(
-		    search, &(struct worker){HAPROXY_MASTER_SOCKET, *pid});
-	has_found |= search_worker(search, &(struct worker){LEADER_PORT_SOCKET, 0});
+	has_found |= search_haproxy(search, &(struct worker){.is_leader_port = true});
 	return has_found;
 }
 

@@ -13,7 +13,12 @@
 #include "base/clock.h"
 
 /* The templates mark the requests that a drain strands; see write-stage.cfg. */
-enum write_scope { WRITES_ALL, WRITES_MARKED, WRITES_MARKED_OR_IN_OLD_WORKER };
+enum write_scope {
+	WRITES_ALL,
+	WRITES_MARKED,
+	WRITES_MARKED_OR_IN_OLD_WORKER,
+	WRITES_AT_LEADER_PORT,
+};
 
 struct write_choice {
 	enum write_scope scope;

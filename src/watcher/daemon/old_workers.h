@@ -7,9 +7,10 @@
 
 #include "base/text.h"
 #include "cluster/cluster.h"
+#include "cluster/services.h"
 
 /* On the machine below the directory `root`. */
-int old_workers_count(const char *root);
+int old_workers_count(const char *root, enum service service);
 
 /*
  * Call this once a second. It closes their connections to a node that is down, which
@@ -17,5 +18,8 @@ int old_workers_count(const char *root);
  * worker.
  */
 void old_workers_close(const struct cluster *cluster, const struct text *report);
+
+/* Does the same for the leader port, whose present worker it asks by itself. */
+void old_workers_close_at_leader_port(void);
 
 #endif

@@ -170,7 +170,8 @@ describe_haproxy(const struct watched *now, const char *root)
 
 	member_set_bool(haproxy, "answers", now->liveness == LIVENESS_ANSWERS);
 	member_set_string(haproxy, "version", version);
-	member_set_integer(haproxy, "old_workers", old_workers_count(root));
+	member_set_integer(
+	    haproxy, "old_workers", old_workers_count(root, SERVICE_HAPROXY));
 	json_object_set_new(haproxy, "servers", list_servers(now));
 	return haproxy;
 }
