@@ -35,7 +35,7 @@ recall_firewalls(const struct remote_run *run)
 {
 	if (run->firewalled.length)
 		log_info(
-		    "the likely cause is the firewall of %s; its missing rules are listed above",
+		    "the cause may be the firewall of %s; \"cmonha-ui apply --cluster --dry-run\" prints the rules that the nodes need",
 		    run->firewalled.data);
 }
 

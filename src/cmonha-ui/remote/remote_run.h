@@ -47,7 +47,7 @@ struct remote_run {
 	struct target *order[NODES_MAX]; /* the order of the applies */
 	size_t order_count;
 	struct text urls;       /* the URLs that the last node has printed */
-	struct text firewalled; /* the nodes whose firewalls lack rules */
+	struct text firewalled; /* the nodes that run ufw or firewalld */
 };
 
 /* Applies the change on each node, commits or undoes it, and returns an exit status. */

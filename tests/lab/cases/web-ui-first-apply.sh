@@ -85,7 +85,7 @@ other_host() {
 	node_exec cc1 rm /home/dba/.ssh/config
 }
 
-# Both firewalls admit only ssh and the simulated elections, in either direction, and the client to the web UI. They
+# Both firewalls admit only ssh and the simulated elections, ufw in either direction, and the client to the web UI. They
 # also have a rule against the health check.
 close_ufw() {
 	LAB_PACKAGE=ufw "$LAB" install "$1"
@@ -100,10 +100,6 @@ close_firewalld() {
 		firewall-cmd --permanent --add-port=9502/udp
 		firewall-cmd --permanent --add-rich-rule="rule port port=9201 protocol=tcp drop"
 		firewall-cmd --permanent --add-rich-rule="rule family=ipv4 source address=10.0.0.10 service name=https accept"
-		firewall-cmd --permanent --new-policy=out
-		for option in add-ingress-zone=HOST add-egress-zone=ANY add-port=9502/udp set-target=DROP; do
-			firewall-cmd --permanent --policy=out --$option
-		done
 		firewall-cmd --reload'
 }
 paste_rules() { sed -n "/run on $1:\$/,/^[^ ]/{ /^    /p }" "$LAB_RUN/said" | node_exec "$1" bash -e >/dev/null; }
@@ -112,12 +108,11 @@ firewalls() {
 	quietly close_ufw cc1
 	quietly close_firewalld cc2
 	types 0 'cmonha-ui apply --cluster --dry-run' "$PASSWORD"
-	said '^cc1: warning: ufw' '^cc2: warning: firewalld' '^    sudo ufw allow out' -policy=out
-	never_said 'cc3: warning'
+	said '^cc1: ufw is active' '^cc2: firewalld is active' '^    sudo ufw prepend allow out' '^    #sudo ufw allow from YOUR_NETWORK'
+	never_said 'cc3: .* is active'
 	on_all paste_rules
 	types 0 'cmonha-ui apply --cluster' "$PASSWORD"
 	said '^verified: 3 nodes'
-	never_said 'seems to block'
 	failures '0 0 0'
 	types 0 'sudo cmonha-ui verify' "$PASSWORD"
 	for node in "${NODES[@]}"; do

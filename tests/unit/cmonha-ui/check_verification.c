@@ -127,9 +127,9 @@ TEST(selinux)
 TEST(firewall_is_asked)
 {
 	reported_cluster->node_count = 1;
-	stand_in_program("ufw", "echo Status: active");
+	stand_in_program("iptables-save", "exec yes");
 	verify_host_security(&verification, scratch);
-	expect("ufw does not let users in on the ports 80\n");
+	ck_assert_uint_eq(findings_count(verification.findings, "untried"), 1);
 }
 
 TEST(clocks)
