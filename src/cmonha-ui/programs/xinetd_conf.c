@@ -16,15 +16,6 @@ struct findings {
 	struct problems not_enabled; /* reported if no such list names it */
 };
 
-static bool
-has_word(const char *words, const char *wanted)
-{
-	FOR_EACH_WORD (word, words, " \t")
-		if (streq(word, wanted))
-			return true;
-	return false;
-}
-
 /* Checks a line "attribute = value", "+= value" or "-= value" of the defaults. */
 static void
 check_attribute(const struct host_line *line, struct findings *findings)

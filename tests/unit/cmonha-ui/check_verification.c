@@ -127,9 +127,10 @@ TEST(selinux)
 TEST(firewall_is_asked)
 {
 	reported_cluster->node_count = 1;
-	stand_in_program("iptables-save", "exec yes");
+	stand_in_program("iptables-save",
+	    "echo '*filter\n:INPUT DROP [0:0]\n:ufw-user-input - [0:0]'");
 	verify_host_security(&verification, scratch);
-	ck_assert_uint_eq(findings_count(verification.findings, "untried"), 1);
+	expect("ufw does not let users in on the ports 80\n");
 }
 
 TEST(clocks)

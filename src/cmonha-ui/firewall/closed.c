@@ -1,0 +1,104 @@
+#include "firewall/closed.h"
+
+#include "cluster/finding.h"
+#include "firewall/flows.h"
+#include "firewall/site_rules.h"
+#include "plan/default_ports.h"
+
+/* Docker, Podman, libvirt and LXD call their bridges so, and no user comes from there.
+ */
+#define BRIDGES "docker br- podman cni virbr lxdbr"
+
+struct search {
+	const struct cluster *cluster;
+	const struct node *self;
+	const char *interface;
+	struct ports entrances; /* also those that users need not use */
+	bool admits_users;
+};
+
+/* Each has its chain only while it is active. firewalld may use iptables too. */
+static const char *
+find_firewall(const struct ruleset *ruleset)
+{
+	if (json_object_get(ruleset->chains, "ip filter ufw-user-input"))
+		return "ufw";
+	if (json_object_get(ruleset->chains, "inet firewalld filter_INPUT") ||
+	    json_object_get(ruleset->chains, "ip filter INPUT_direct"))
+		return "firewalld";
+	return NULL;
+}
+
+static bool
+only_trusts_bridge(const struct site_rule *rule, const char *users_interface)
+{
+	const char *interface = rule->interfaces.text;
+
+	if (rule->ports.text || !interface || rule->interfaces.is_negated ||
+	    streq(interface, users_interface))
+		return false;
+	FOR_EACH_WORD (name, BRIDGES, " ")
+		if (starts_with(interface, name))
+			return true;
+	return false;
+}
+
+/* Where ufw or firewalld admits by default, it has a rule for that too. */
+static void
+try_rule(const struct site_rule *rule, void *context)
+{
+	struct search *search = context;
+	enum named_hosts sources = site_rule_sources(rule, search->cluster);
+	bool names_entrance = false;
+
+	if (((sources == HOSTS_NODES || sources == HOSTS_NEAR_NODES) &&
+		!rule->sources.is_negated) ||
+	    only_trusts_bridge(rule, search->interface) ||
+	    !site_rule_holds_for_users(rule, search->cluster, search->self))
+		return;
+	FOR_EACH_IN (port, &search->entrances)
+		names_entrance |= site_rule_names_port(rule, *port);
+	/* firewalld admits whatever NAT has changed. */
+	if (rule->is_in_prerouting)
+		search->admits_users |=
+		    names_entrance && rule->action == RULE_CONTINUES;
+	else if (rule->action == RULE_ACCEPTS)
+		search->admits_users |= names_entrance || !rule->ports.text;
+}
+
+void
+closed_find(const struct cluster *cluster, const struct node *self,
+    const struct host_facts *facts, json_t *findings)
+{
+	AUTO(flows) flows = flows_list(cluster, self, facts);
+	struct search search = {
+	    .cluster = cluster, .self = self, .interface = facts->interface};
+	AUTO(ruleset) ruleset = {0};
+	AUTO(text) ports = {0};
+	const char *firewall;
+
+	if (!(self->roles & NODE_PROXY))
+		return;
+	ruleset = ruleset_read(cluster);
+	if (ruleset.is_cut)
+		finding_add(findings, "untried",
+		    "try again when the host is less busy, or compare them with \"Firewall\" in cmonha-ui-network(7)",
+		    "the rules of iptables or nftables are not checked, because they are too many or were not listed in time");
+	FOR_EACH_IN (flow, &flows)
+		if (flow->kind == FLOW_USERS)
+			search.entrances = flow->ports;
+	flow_list_format("", &search.entrances, &ports);
+	FOR_EACH_IN (forward, &cluster->forwards)
+		ports_add(&search.entrances, forward->listen);
+	/* An own or a held table of 0.17.0 shows the firewall HAProxy's ports. */
+	if (json_object_get(ruleset.chains, "inet cmonha_ui to_haproxy") &&
+	    !json_object_get(ruleset.chains, "inet cmonha_ui nodes_only"))
+		ports_add(&search.entrances, REDIRECT_TLS_PORT);
+	firewall = find_firewall(&ruleset);
+	if (firewall && site_rules_visit(&ruleset, try_rule, &search) &&
+	    !search.admits_users)
+		finding_add(findings, "closed",
+		    "add the users' rule that \"cmonha-ui apply --cluster --dry-run\" prints, or see \"Firewall\" in cmonha-ui-network(7)",
+		    "%s does not let users in on the ports %s", firewall,
+		    text_string(&ports));
+}

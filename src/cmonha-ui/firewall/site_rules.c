@@ -1,0 +1,227 @@
+#include "firewall/site_rules.h"
+
+#include "base/member.h"
+#include "firewall/flows.h"
+
+#define NODES_HOST_BITS 4
+/* The kernel refuses loops of jumps, but a chain may be reached in very many ways. */
+#define DEPTH_MAX  32
+#define VISITS_MAX 1000000
+
+/* These do not narrow a rule for a TCP handshake. An option has one argument. */
+#define PLAIN_WORDS   "! -j -g jump goto ip ip6 tcp th meta ct counter log " ONLY_SYN
+#define ONLY_SYN      "--tcp-flags FIN,SYN,RST,ACK SYN flags syn / fin,syn,rst,ack"
+#define PLAIN_OPTIONS "-m --comment comment packets bytes prefix level nfproto"
+
+struct search {
+	const json_t *chains;
+	const char *table; /* "FAMILY TABLE " */
+	site_rule_visitor *visit;
+	void *context;
+	int visits;
+};
+
+/* Cuts off the next word, string in quotes, or list in braces. Returns "" at the end.
+ */
+static char *
+next_word(char **rest)
+{
+	char *word = *rest + strspn(*rest, " \t");
+	const char *closing = *word == '{' ? "}" : *word == '"' ? "\"" : " ";
+	char *end;
+
+	word += *word == '"';
+	end = word + strcspn(word, closing);
+	*rest = *end ? end + 1 : end;
+	*end = '\0';
+	return word;
+}
+
+static struct operand *
+find_operand(struct site_rule *rule, const char *word)
+{
+	if (has_word("--dport --dports --ctorigdstport dport proto-dst", word))
+		return &rule->ports;
+	if (has_word("-s --src-range --match-set saddr", word))
+		return &rule->sources;
+	if (has_word("-d --dst-range daddr", word))
+		return &rule->destinations;
+	if (has_word("-i iif iifname", word))
+		return &rule->interfaces;
+	if (has_word("-p l4proto protocol nexthdr udp icmp icmpv6", word))
+		return &rule->protocols;
+	return has_word("--ctstate --state state status", word) ? &rule->states : NULL;
+}
+
+/* iptables negates ahead of an option, and nftables after it. */
+static void
+read_operand(struct operand *operand, bool is_negated, char **rest)
+{
+	*operand = (struct operand){next_word(rest), is_negated};
+	if (streq(operand->text, "!="))
+		*operand = (struct operand){next_word(rest), true};
+	if (has_word("0.0.0.0/0 ::/0", operand->text))
+		operand->text = NULL;
+}
+
+/* Adds the line's conditions and action. Returns the chain to which it jumps, or NULL.
+ */
+static const char *
+parse(char *rest, struct site_rule *rule)
+{
+	const char *before = "";
+
+	/* Such a map may lead to rules for any port. */
+	if (strstr(rest, " vmap ") && !strstr(rest, "ct state vmap ")) {
+		rule->ports.text = "vmap";
+		return NULL;
+	}
+	for (char *word; *(word = next_word(&rest)); before = word) {
+		struct operand *operand = find_operand(rule, word);
+
+		if (has_word("accept ACCEPT", word))
+			rule->action = RULE_ACCEPTS;
+		else if (has_word("return RETURN", word))
+			rule->action = RULE_RETURNS;
+		else if (has_word("drop DROP reject REJECT", word))
+			rule->action = RULE_REFUSES;
+		else if (has_word("-j -g jump goto", before))
+			return word;
+		else if (operand)
+			read_operand(operand, streq(before, "!"), &rest);
+		else if (has_word(PLAIN_OPTIONS, word))
+			next_word(&rest);
+		else if (streq(before, "!") || !has_word(PLAIN_WORDS, word))
+			rule->has_other_condition = true;
+		if (rule->action != RULE_CONTINUES)
+			break;
+	}
+	return NULL;
+}
+
+static bool
+may_be(const struct operand *operand, const char *part)
+{
+	return !operand->text ||
+	       operand->is_negated != !!strcasestr(operand->text, part);
+}
+
+static bool
+concerns_new_connections(const struct site_rule *rule)
+{
+	const struct operand *interfaces = &rule->interfaces;
+
+	if (interfaces->text && !interfaces->is_negated &&
+	    streq(interfaces->text, "lo"))
+		return false;
+	return may_be(&rule->protocols, "tcp") && may_be(&rule->states, "new");
+}
+
+static bool
+visit_chain(
+    struct search *search, const char *key, const struct site_rule *jump, int depth)
+{
+	FOR_EACH_ITEM (item, json_object_get(search->chains, key)) {
+		AUTO_FREE char *line = copy_string(json_string_value(item));
+		struct site_rule rule = *jump;
+		const char *target = parse(line, &rule);
+
+		if (depth > DEPTH_MAX || ++search->visits > VISITS_MAX)
+			return false;
+		if (!concerns_new_connections(&rule))
+			continue;
+		search->visit(&rule, search->context);
+		/* That chain of ufw ends with a drop, which no packet for this host
+		 * reaches. */
+		if (target && !ends_with(target, "-not-local") &&
+		    !visit_chain(search, FORMAT("%s%s", search->table, target), &rule,
+			depth + 1))
+			return false;
+	}
+	return true;
+}
+
+bool
+site_rules_visit(const struct ruleset *ruleset, site_rule_visitor *visit, void *context)
+{
+	struct search search = {
+	    .chains = ruleset->chains, .visit = visit, .context = context};
+	const char *key;
+	json_t *hook;
+
+	json_object_foreach (ruleset->hooks, key, hook) {
+		const char *blank = strrchr(key, ' ');
+		struct site_rule all = {
+		    .is_in_prerouting = streq(json_string_value(hook), "prerouting")};
+
+		search.table = FORMAT("%.*s", blank ? (int)(blank + 1 - key) : 0, key);
+		if (!visit_chain(&search, key, &all, 0))
+			return false;
+	}
+	return !ruleset->has_failed;
+}
+
+bool
+site_rule_names_port(const struct site_rule *rule, int port)
+{
+	const char *list = rule->ports.text;
+
+	return list &&
+	       (rule->ports.is_negated || list[strspn(list, "{0123456789,:- ")] ||
+		   flow_list_has(list, port));
+}
+
+static bool
+may_have(const struct operand *hosts, const struct address *address)
+{
+	struct prefix network;
+
+	if (!hosts->text || hosts->is_negated || strchr(hosts->text, '-'))
+		return true;
+	FOR_EACH_WORD (word, hosts->text, "{, ")
+		if (prefix_parse(word, &network) || prefix_contains(&network, address))
+			return true;
+	return false;
+}
+
+bool
+site_rule_holds_for_users(const struct site_rule *rule, const struct cluster *cluster,
+    const struct node *self)
+{
+	FOR_EACH_IN (vip, &cluster->vips)
+		if (may_have(&rule->destinations, &vip->address))
+			return true;
+	return cluster_balances(cluster, self) &&
+	       may_have(&rule->destinations, &self->address);
+}
+
+static enum named_hosts
+classify(const struct prefix *network, const struct cluster *cluster)
+{
+	int host_bits =
+	    network->length < 0 ? 0 : address_bits(&network->address) - network->length;
+	bool has_node = false;
+
+	if (address_is_loopback(&network->address))
+		return HOSTS_NODES;
+	FOR_EACH_NODE (node, cluster)
+		has_node |= prefix_contains(network, &node->address);
+	FOR_EACH_IN (vip, &cluster->vips)
+		has_node |= !host_bits && prefix_contains(network, &vip->address);
+	if (!has_node || host_bits > NODES_HOST_BITS)
+		return HOSTS_OTHERS;
+	return host_bits ? HOSTS_NEAR_NODES : HOSTS_NODES;
+}
+
+enum named_hosts
+site_rule_sources(const struct site_rule *rule, const struct cluster *cluster)
+{
+	enum named_hosts widest = HOSTS_UNNAMED;
+	struct prefix network;
+
+	FOR_EACH_WORD (word, rule->sources.text ? rule->sources.text : "", "{,- ")
+		if (!prefix_parse(word, &network) &&
+		    classify(&network, cluster) > widest)
+			widest = classify(&network, cluster);
+	return widest;
+}
