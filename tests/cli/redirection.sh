@@ -80,6 +80,18 @@ after_change 'flush ruleset'
 lines out 1
 says out 'the nftables table inet cmonha_ui was missing'
 all_reach_haproxy
+label="the rules are flushed again during the service's first pause"
+put cc1 /usr/sbin/sleep <<-'END'
+	#!/bin/sh
+	if nft list table inet cmonha_ui >/dev/null; then echo "a pause with the table"; else echo "a pause without it"; fi
+	! mkdir /run/flushed-again || nft flush ruleset
+END
+exits 0 cc1 chmod 755 /usr/sbin/sleep
+after_change 'flush ruleset'
+is "the table is loaded twice" test "$(grep -c 'was missing' out)" = 2
+says out 'a pause with the table'
+is "no pause comes before a repair" test "$(grep '^a pause' out | sort -u | wc -l)" = 1
+exits 0 cc1 rm /usr/sbin/sleep
 
 label="the kernel refuses the table"
 refuse_in_nft cc2 maxseg

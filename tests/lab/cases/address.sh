@@ -41,6 +41,22 @@ flushed() {
 	shows_leader "https://$LAB_VIP/"
 }
 
+# With the manual's line the table is part of the reload's own transaction, so it needs no repair.
+included() {
+	local from
+	from=$(holder)
+	node_exec "$from" sh -ec 'cp /etc/nftables.conf /run; systemctl start nftables'
+	wait_until 3 has_added_rules "$from" || wrong "the rules did not all come back: $(has_rules "$from" 2>&1)"
+	include_line | node_exec "$from" sh -c 'cat >>/etc/nftables.conf'
+	node_exec "$from" sh -ec 'systemctl stop cmonha-ui-flushed.socket cmonha-ui-flushed.service; systemctl reload nftables'
+	has_rules "$from" >/dev/null || wrong "the reload has left the table out"
+	shows_leader "https://$LAB_VIP/"
+	node_exec "$from" sh -ec 'systemctl start cmonha-ui-flushed.socket; systemctl reload nftables'
+	wait_until 5 has_added_rules "$from" || wrong "the added rules did not come back: $(has_rules "$from" 2>&1)"
+	node_exec "$from" sh -ec 'cp /run/nftables.conf /etc; systemctl stop nftables'
+	wait_until 3 has_added_rules "$from" || wrong "the rules did not all come back: $(has_rules "$from" 2>&1)"
+}
+
 # The administrator's own rules stay.
 stopped() {
 	local from
@@ -132,6 +148,7 @@ as_before() {
 
 t_run "a file with the virtual IP and the nodes alone: the leader's UI, also without a port" two_settings
 t_run "the firewall's rules are flushed: the address without a port works again" flushed
+t_run "with the manual's line a reload of nftables keeps the table" included
 t_run "a stop takes the rules for the address away, and no others" stopped
 t_run "a certificate for the virtual IP: https everywhere, and plain HTTP is sent on to it" own_certificate
 t_run "a certificate for the virtual IP: the cluster page has it too" page_with_certificate
