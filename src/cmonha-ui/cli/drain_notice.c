@@ -6,7 +6,7 @@
 
 /* Neither counter is a number of people, and an idle user appears in neither. */
 struct activity {
-	json_int_t requests; /* in about the last minute; older versions count none */
+	json_int_t requests; /* in about the last minute */
 	json_int_t connections;
 };
 

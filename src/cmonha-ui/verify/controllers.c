@@ -36,10 +36,7 @@ verify_controllers(struct verification *verification)
 		const char *word = member_text(status, "controller.word");
 		AUTO(text) line = {0};
 
-		/*
-		 * These nodes report their problem themselves. One without a reply time
-		 * may also run an earlier version.
-		 */
+		/* These nodes report their problem themselves. */
 		if (!json_is_integer(member(status, "controller.reply_ms")) ||
 		    lacks_needed_role(status))
 			continue;

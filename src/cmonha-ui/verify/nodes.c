@@ -47,7 +47,7 @@ verify_clocks(struct verification *verification, int64_t asked, int64_t answered
 		    member_integer(verification->answers[i].status, "time");
 		bool is_ahead = time > answered + CLOCK_SECONDS;
 
-		if (time <= 0) /* the node is silent, or runs an earlier version */
+		if (time <= 0) /* the node is silent */
 			continue;
 		if (is_ahead || time < asked - CLOCK_SECONDS)
 			finding_add(verification->findings, "clock", NULL,

@@ -172,10 +172,7 @@ own_network_find_connections(const struct address *server, int port)
 	return states;
 }
 
-/*
- * An administrator's template may name other addresses than the cluster file, and one
- * from before 0.12.0 gives them the length of their network.
- */
+/* An administrator's template may name other addresses than the cluster file. */
 static bool
 has_other_lengths(const struct local_addresses *addresses,
     const struct settings *settings, const struct cluster *cluster,
@@ -188,10 +185,8 @@ has_other_lengths(const struct local_addresses *addresses,
 	FOR_EACH_IN (vip, &cluster->vips) {
 		int at = vrrp_addresses_find(loaded, &vip->address);
 
-		if (at >= 0 &&
-		    loaded->lengths[at] != vip_complete(vip, cluster, &facts).length &&
-		    loaded->lengths[at] !=
-			vip_on_interface(vip, cluster, &facts).length)
+		if (at >= 0 && loaded->lengths[at] !=
+				   vip_on_interface(vip, cluster, &facts).length)
 			return true;
 	}
 	return false;

@@ -52,11 +52,11 @@ static const char reply[] =
     "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n"
     "{\"request_status\": \"Ok\", \"controller_status\": \"CmonControllerLeader\"}";
 
-static SSL_CTX *
-make_context(const char *identity)
+SSL_CTX *
+tls_server_context(bool other_key)
 {
 	SSL_CTX *context = SSL_CTX_new(TLS_server_method());
-	BIO *pem = BIO_new_mem_buf(identity, -1);
+	BIO *pem = BIO_new_mem_buf(identities[other_key], -1);
 	EVP_PKEY *key = PEM_read_bio_PrivateKey(pem, NULL, NULL, NULL);
 	X509 *certificate = PEM_read_bio_X509(pem, NULL, NULL, NULL);
 
@@ -95,7 +95,7 @@ int
 tls_server_start(bool other_key)
 {
 	struct address address;
-	SSL_CTX *context = make_context(identities[other_key]);
+	SSL_CTX *context = tls_server_context(other_key);
 	int port, listener;
 
 	ck_assert_ptr_null(address_parse("127.0.0.1", &address));

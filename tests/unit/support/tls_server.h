@@ -5,6 +5,7 @@
 #ifndef CMONHA_UNIT_TLS_SERVER_H
 #define CMONHA_UNIT_TLS_SERVER_H
 
+#include <openssl/ssl.h>
 #include <stdbool.h>
 
 /* Pins of its keys, as the openssl command computes them (RFC 7469, appendix A). */
@@ -13,6 +14,9 @@
 
 /* Its key and certificate, in PEM, as a file has them. */
 const char *tls_server_identity(bool other_key);
+
+/* Returns the context of a server with that key. The caller frees it. */
+SSL_CTX *tls_server_context(bool other_key);
 
 /* Begins to listen, with the other key or not; the port. */
 int tls_server_start(bool other_key);

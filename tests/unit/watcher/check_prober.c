@@ -14,6 +14,7 @@
 #include "parsed.h"
 #include "descriptors.h"
 #include "scratch.h"
+#include "tls_server.h"
 #include "unit.h"
 #include "failover/impairment.h"
 
@@ -22,12 +23,24 @@
 #define CONFIG      "etc/cmonha-ui/haproxy.cfg"
 #define PID_FILE    "run/cmonha-ui/haproxy.pid"
 #define SOME_ROUNDS (3 * PROBER_ROUND_SECONDS)
+#define CLIENTS_MAX 32
+#define TLS_RECORD  0x16 /* the first byte of a handshake */
+/* The watcher looks for these lines in haproxy.cfg. */
+#define PROBED                                                                         \
+	"bind /run/tls.sock ssl crt haproxy.pem\nacl probe dst " PROBE_SOURCE "\n"
 
 static struct prober prober;
 static struct applied applied;
 static const struct text report;
 static struct prober_facts facts;
+static struct address proxy;
 static int listener;
+static SSL_CTX *tls_context;
+/* The connections that are accepted, and not answered yet. */
+static struct {
+	int at[CLIENTS_MAX];
+	size_t count;
+} waiting;
 
 static void
 begin(void)
@@ -37,13 +50,17 @@ begin(void)
 	int port = 0;
 
 	scratch_empty();
-	listener = listening_socket(&address_loopback, &port);
+	ck_assert_ptr_null(address_parse(PROBE_SOURCE, &proxy));
+	listener = listening_socket(&proxy, &port);
+	tls_context = tls_server_context(false);
+	/* A probe may have given up before its answer. */
+	signal(SIGPIPE, SIG_IGN);
 	fcntl(listener, F_SETFL, O_NONBLOCK);
 	text_addf(&file, VIP "[ui]\nforward = %d:80\n" NODES, port);
 	ck_assert_int_eq(cluster_parse(&file, &applied.cluster, &problems), 0);
 	problems_free(&problems);
 	applied.self = applied.cluster.nodes;
-	scratch_put(CONFIG, "acl probe src " PROBE_SOURCE "\n", 0600);
+	scratch_put(CONFIG, PROBED, 0600);
 	scratch_put(PID_FILE, FORMAT("%d\n", getpid()), 0644);
 	facts = (struct prober_facts){.report = &report};
 	memset(&prober, 0, sizeof(prober));
@@ -55,6 +72,9 @@ end(void)
 {
 	prober_close(&prober);
 	close(listener);
+	SSL_CTX_free(tls_context);
+	while (waiting.count)
+		close(waiting.at[--waiting.count]);
 }
 
 static void
@@ -66,6 +86,60 @@ let_probes_go_on(void)
 		prober_read(&prober);
 }
 
+static bool
+begins_with_tls(int fd)
+{
+	char first = 0;
+
+	recv(fd, &first, 1, MSG_PEEK);
+	return first == TLS_RECORD;
+}
+
+static void
+answer_in_tls(int fd, const char *answer)
+{
+	SSL *tls = SSL_new(tls_context);
+	char request[4096];
+	int result;
+
+	SSL_set_fd(tls, fd);
+	SSL_set_accept_state(tls);
+	while ((result = SSL_read(tls, request, sizeof(request))) <= 0 &&
+	       SSL_get_error(tls, result) == SSL_ERROR_WANT_READ)
+		let_probes_go_on();
+	SSL_write(tls, answer, (int)strlen(answer));
+	SSL_free(tls);
+}
+
+static void
+answer_and_close(int fd, const char *answer)
+{
+	char request[4096];
+
+	if (begins_with_tls(fd)) {
+		answer_in_tls(fd, answer);
+	} else {
+		recv(fd, request, sizeof(request), 0);
+		send(fd, answer, strlen(answer), MSG_NOSIGNAL);
+	}
+	close(fd);
+}
+
+/* Plain HTTP at the forward's port is only redirected, and always works here. */
+static void
+accept_probes(void)
+{
+	int fd;
+
+	while ((fd = accept4(listener, NULL, NULL, SOCK_NONBLOCK)) >= 0) {
+		ck_assert_uint_lt(waiting.count, CLIENTS_MAX);
+		if (prober.list.at[0].kind == PATH_HTTP && !begins_with_tls(fd))
+			answer_and_close(fd, PASSED);
+		else
+			waiting.at[waiting.count++] = fd;
+	}
+}
+
 /*
  * Lets `seconds` pass, and returns how many probes have got `answer`. With NULL the
  * probes are left to wait.
@@ -73,17 +147,14 @@ let_probes_go_on(void)
 static int
 pass(int seconds, const char *answer)
 {
-	int count = 0, fd;
-	char request[4096];
+	int count = 0;
 
 	for (int i = 0; i < seconds; i++) {
 		ck_assert(!prober_tick(&prober, &applied, &facts));
 		let_probes_go_on();
-		for (; answer && (fd = accept(listener, NULL, NULL)) >= 0; count++) {
-			recv(fd, request, sizeof(request), 0);
-			send(fd, answer, strlen(answer), MSG_NOSIGNAL);
-			close(fd);
-		}
+		accept_probes();
+		for (; answer && waiting.count; count++)
+			answer_and_close(waiting.at[--waiting.count], answer);
 		let_probes_go_on();
 	}
 	return count;
@@ -148,7 +219,7 @@ TEST(two_failures_and_late_answers_are_nothing)
 TEST(silence_is_a_fault)
 {
 	pass(PROBER_ROUND_SECONDS, NULL);
-	ck_assert(finding_has("text", "(a request gets no answer)"));
+	ck_assert(finding_has("text", "(no TLS handshake is made)"));
 }
 
 TEST(an_apply_raises_no_alarm_and_ends_none)
@@ -163,7 +234,7 @@ TEST(an_apply_raises_no_alarm_and_ends_none)
 	pass(PROBER_ROUND_SECONDS, FAILED);
 	ck_assert(finding_has("text", "503"));
 	lock = file_lock(scratch_path("var/lib/cmonha-ui/lock"));
-	scratch_put(CONFIG, "# changed\nacl probe src " PROBE_SOURCE "\n", 0600);
+	scratch_put(CONFIG, "# changed\n" PROBED, 0600);
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, FAILED), 0);
 	close(lock);
 	ck_assert_int_eq(pass(1, FAILED), 1);
@@ -206,8 +277,7 @@ TEST(a_file_that_is_not_loaded_gets_no_probes)
 	AUTO(text) info = {0};
 
 	facts.report = &info;
-	scratch_put(CONFIG,
-	    "\tdescription cmonha-ui cc1 00b2\nacl probe src " PROBE_SOURCE "\n", 0600);
+	scratch_put(CONFIG, "\tdescription cmonha-ui cc1 00b2\n" PROBED, 0600);
 	text_addf(&info, "Name: HAProxy\ndescription: cmonha-ui cc1 00a1\n");
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 0);
 	text_clear(&info);
@@ -250,7 +320,7 @@ probe_peer(void)
 	    .peer = 1,
 	    .entry = ENTRY_FORWARD,
 	    .port = path->port,
-	    .vip = address_loopback,
+	    .vip = proxy,
 	    .vip_port = path->port};
 	address_parse("127.0.0.2", &path->address);
 	prober.list.count = 1;
@@ -298,9 +368,9 @@ TEST_EACH(a_stall_beside_a_closed_port_is_no_loss_of_frames, 2)
 
 	path[1] = path[0];
 	path[1].entry = ENTRY_REDIRECTED;
-	path[0].address = address_loopback;
+	path[0].address = proxy;
 	if (!is_closed)
-		path[1].address = address_loopback;
+		path[1].address = proxy;
 	prober.list.count = 2;
 	peers->at[1].offered |= ENTRY_REDIRECTED;
 	pass(SOME_ROUNDS, NULL);
@@ -333,7 +403,7 @@ TEST_RANGE(a_barred_probe_ends_before_its_syn_is_repeated, 1, 3)
 	end();
 	begin();
 	probe_peer();
-	prober.list.at[0].address = address_loopback;
+	prober.list.at[0].address = proxy;
 	prober.states[0].failed_rounds = _i;
 	ck_assert_int_eq(
 	    setsockopt(listener, SOL_SOCKET, SO_ATTACH_FILTER, &drop, sizeof(drop)), 0);
@@ -351,7 +421,7 @@ TEST_EACH(the_holder_probes_no_more_than_a_standby, 2)
 	struct request_path *at = prober.list.at;
 
 	pass(PROBER_ROUND_SECONDS, PASSED);
-	at[2] = at[1] = at[0];
+	at[2] = at[0] = at[1];
 	at[0].is_only_part = at[1].is_holders_part = at[2].is_holder_only = true;
 	at[1].parts[0] = 1;
 	at[2].parts[0] = 2;
@@ -374,7 +444,7 @@ TEST(a_virtual_ip_without_a_route_accuses_nobody)
 	peers = probe_peer();
 	peers->at[1].passed[0] = ENTRY_FORWARD;
 	peers->at[1].standing = STANDING_ACTIVE;
-	prober.list.at[0].address = address_loopback;
+	prober.list.at[0].address = proxy;
 	address_parse("10.7.0.200", &prober.list.at[0].vip);
 	ck_assert_int_eq(pass(PROBER_ROUND_SECONDS, PASSED), 1);
 }
