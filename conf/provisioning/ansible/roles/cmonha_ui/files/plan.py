@@ -305,7 +305,7 @@ class Planner:
         if "certificate" in inherited and not {**inherited, **given}["certificate"]:
             inherited.pop("shared_login", None)
         if not (self.sources and "certificate" in inherited):
-            # The default forward leads to port 443. Without a certificate, version 0.17.0 also served port 80.
+            # The default forward leads to port 443. A site whose web UIs have only port 80 needs another.
             if {port for host in self.members for port in host.fact("ports") or []} == {80}:
                 inherited.setdefault("forward", "81:80")
         ui = {**inherited, **given}

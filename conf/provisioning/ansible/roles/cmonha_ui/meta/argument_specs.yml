@@ -36,8 +36,8 @@ argument_specs:
         type: str
       cmonha_ui_ready_for_0_18:
         description:
-          - Confirms that you have done the firewall's step without which the package refuses to replace 0.17.0 or older.
-          - The refusal gives the step, as does "Action needed" of 0.18.0 in NEWS.md. The role does not do it for you.
+          - Finishes the upgrade from 0.17.0 or older, after which a proxy keeps its earlier files.
+          - First do the steps that NEWS.md has for those versions. The role does not do them for you.
         type: bool
         default: false
       cmonha_ui_vip:

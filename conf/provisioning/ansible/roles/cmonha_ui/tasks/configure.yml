@@ -53,8 +53,12 @@
       ansible.builtin.fail:
         msg: '{{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) }}'
 
+- name: Prepare the end of an upgrade from 0.17.0 or older
+  ansible.builtin.import_tasks: hold.yml
+
+# The files of a held node always differ. Only a new file is then applied, which cmonha-ui refuses with the reason.
 - name: Apply the file
   ansible.builtin.command: /usr/sbin/cmonha-ui apply
-  when: __cmonha_ui_diff.rc | default(1) == 1
+  when: __cmonha_ui_diff is skipped or (__cmonha_ui_diff.rc == 1 and not __cmonha_ui_stays_held)
   register: __cmonha_ui_applied
   changed_when: true
