@@ -1,20 +1,18 @@
 # shellcheck shell=sh
-# The two steps that NEWS.md demands of unprivileged containers, on a cluster of version 0.17.0, which is then upgraded.
+# Unprivileged containers with version 0.17.0 are held, and the printed command finishes their upgrade.
 # Hosts in a user namespace are such containers. They have no package manager, so the files are unpacked and the packages' scripts
-# are run by hand. tests/upgrade/steps.sh has the other steps.
+# are run by hand.
 # Needs: hosts
 # shellcheck source=../hosts/functions.sh
 . "$repository/tests/hosts/functions.sh"
 
 old=$(find "$repository/build/old" -name 'cmonha-ui_0.17.0_*.deb' 2>/dev/null)
 if ! uses_nat || [ -z "$old" ]; then
-	skip "a container's upgrade: make check-long ONLY=cli/container-upgrade builds the old version, and provides the containers"
+	skip "a container's upgrade: make check-long ONLY=cli/held-container builds the old version, and provides the containers"
 	return
 fi
 
 NODES='cc1 cc2 cc3'
-template=/etc/cmonha-ui/templates/haproxy.cfg
-news() { "$repository/tests/upgrade/news" "$@"; }
 is_served() { host exec client curl -sfk -m 5 -o /dev/null "https://$VIP/"; }
 
 # firewalld admits whatever NAT has changed. This firewall does too, and otherwise admits only the nodes.
@@ -28,8 +26,6 @@ give_nft cc1 cc2 cc3
 give_certificate cc1 cc2 cc3
 for node in $NODES; do
 	dpkg-deb --fsys-tarfile "$old" | host exec "$node" tar -x --keep-directory-symlink -C /
-	put "$node" /run/upgrade-check <"$repository/src/release/upgrade-check"
-	host exec "$node" cat /usr/share/cmonha-ui/templates/haproxy.cfg | put "$node" $template
 	give_firewall "$node"
 	exits 0 "$node" systemctl start cmon
 	configure "$node" "$NODES" "ui.certificate=$CERTIFICATE"
@@ -39,24 +35,22 @@ exits 0 cc1 cmonha-ui version
 says out 0.17.0
 eventually "the old version serves the user past the firewall" is_served
 
-for node in $NODES; do
-	exits 0 "$node" sh -c "$(news 'If a node is an unprivileged container' grep)"
-	exits 0 "$node" nft add rule inet site input ip saddr 10.0.0.50 tcp dport '{ 80, 443 }' accept
-
-	exits 1 "$node" sh /run/upgrade-check
-	exits 0 "$node" sed -i "/^\s*bind .*{{\(haproxy_port\|rpc_listen\)}}/s/\$/ $(news 'If such a container' transparent)/" $template
-	exits 0 "$node" cmonha-ui apply
-	exits 0 "$node" sh /run/upgrade-check
-	eventually "the user is served after the steps on $node" is_served
-done
-
 for node in cc3 cc2 cc1; do
 	tar -c -C "${tool%/*}/installed" usr | host exec "$node" tar -x --keep-directory-symlink -C /
 	exits 0 "$node" systemctl daemon-reload
 	exits 0 "$node" cmonha-ui hook installed
-	# systemd would start the services again that have exited for their replaced programs, and carry out the queued reload.
+	command=$(grep -o '"touch [^"]*"' err | tr -d '"')
+	# systemd would start the services again that have exited for their replaced programs.
 	exits 0 "$node" systemctl start cmonha-ui-watch cmonha-ui-history
-	exits 0 "$node" systemctl reload cmonha-ui-address
+	eventually "$node says that it is held" reports "$node" 'any(.problems[]; .kind == "not-upgraded")'
+	is "the user is served while $node is held" is_served
+done
+
+for node in cc3 cc2 cc1; do
+	exits 0 "$node" nft add rule inet site input ip saddr 10.0.0.50 tcp dport '{ 80, 443 }' accept
+	# The hosts do not run the job by which HAProxy's reload loads the table, and the apply waits until users are served.
+	exits 0 "$node" sh -c "{ $command; } & until grep -q tproxy /etc/cmonha-ui/address.nft; do sleep 0.2; done
+		systemctl reload cmonha-ui-address && wait \$!"
 	eventually "$node redirects by tproxy" host exec "$node" sh -c 'nft list table inet cmonha_ui | grep -q tproxy'
 	eventually "the user is served after the upgrade of $node" is_served
 done
