@@ -161,12 +161,18 @@ exits 78 cc1 cmonha-ui apply
 says err 'is not issued for servers'
 is "the certificate stays" serves cc1 soon
 
-# Clients cannot verify a certificate that comes with another issuer's. Only an apply installs it.
+# Clients cannot verify a certificate that comes with another issuer's. Only a forced apply installs it.
 cat bare.crt former.crt >misled.crt
 renew cc1 misled soon
 inspect
 eventually "the chain is the reason" reports cc1 'any(.problems[]; .text | test("not loaded, because .* lacks a valid chain"))'
-exits 0 cc1 cmonha-ui apply
+exits 1 cc1 cmonha-ui diff
+says out 'an apply needs --force'
+exits 78 cc1 cmonha-ui apply
+says err "the certificate in $LIVE/fullchain.pem lacks a valid chain"
+says err 'add --force'
+is "the warning stays" has_problem certificate-renewal warning
+exits 0 cc1 sh -c "$(reported cc1 '.problems[] | select(.kind == "certificate-renewal")' | jq -r .remedy | grep -o 'cmonha-ui apply[^"]*')"
 for command in status verify; do
 	exits 1 cc1 cmonha-ui $command
 	says out 'lacks the certificate of the issuer CN=authority, so clients cannot verify it'
@@ -175,16 +181,19 @@ eventually "monitoring reports the chain" has_problem certificate-chain warning
 eventually "nobody is advised to replace an authority's certificate with a self-signed one" \
 	reports cc1 'any(.problems[]; .kind == "certificate-expiring" and (.remedy | startswith("renew the file")))'
 renew cc1 soon
-exits 0 cc1 cmonha-ui apply
+exits 78 cc1 cmonha-ui apply
+says err 'is self-signed'
+exits 0 cc1 cmonha-ui apply --force
 
-# An expired certificate is installed only on request, and what is served is judged, not the file.
+# An expired certificate is installed only by force, and what is served is judged, not the file.
 renew cc1 expired
 inspect
 eventually "the refusal is reported" has_problem certificate-renewal warning
 is "an expired certificate does not replace a valid one" serves cc1 soon
 is "the metric has the certificate's expiry" test "$(expiry)" = "$(end_of soon)"
-exits 0 cc1 cmonha-ui apply
+exits 78 cc1 cmonha-ui apply
 says err 'fullchain.pem expired on '
+exits 0 cc1 cmonha-ui apply --force
 exits 1 cc1 cmonha-ui status
 says out 'the served certificate expired on '
 exits 2 cc1 cmonha-ui status --cluster --monitoring
@@ -206,7 +215,7 @@ done
 
 # An apply that removes the difference on the other node clears the finding at once.
 renew cc2 expired
-exits 0 cc2 cmonha-ui apply
+exits 0 cc2 cmonha-ui apply --force
 on cc1 cmonha-ui status --cluster
 lacks out 'another certificate'
 

@@ -19,10 +19,8 @@ give() {
 	put cc1 $CCMGR/server.key <"$1.key"
 }
 serves() { host exec cc1 openssl s_client -connect 127.0.0.1:81 </dev/null 2>/dev/null | grep -q "^subject=CN *= *$1\$"; }
-# On these hosts the test starts the inspection that the watcher requests.
+# The watcher would start the inspection within five minutes.
 inspect() { exits 0 cc1 systemctl start cmonha-ui-inspect.service; }
-is_requested() { host exec cc1 test -e /run/cmonha-ui/inspection-due; }
-is_at_rest() { host exec cc1 systemctl start cmonha-ui-inspect.service && ! is_requested; }
 is_content() { reports cc1 "(.certificate.subject == \"CN=$1\") and all(.problems[]; .kind | startswith(\"certificate\") | not)"; }
 is_held_back() { reports cc1 "any(.problems[]; .kind == \"certificate-renewal\" and (.text | test(\"$1\")))"; }
 # finishes STATUS [EDIT]: runs certificate --enable on a copy of the cluster file, which that script of sed has changed.
@@ -69,10 +67,16 @@ exits 0 cc1 rm $CCMGR/ccmgr.yaml
 exits 0 cc1 cmonha-ui certificate --force
 says out 'certificate = /etc/cmonha-ui/certificate.pem'
 
-# The watcher notices the web UI's first certificate, whose names mean nothing to users.
-eventually "the inspections end" is_at_rest
+# A file that cannot be used is named, although the proxy does without it.
 give vendor
-eventually "the watcher requests an inspection" is_requested
+put cc1 $CCMGR/server.key <first.key
+for command in apply status verify; do
+	on cc1 sh -c "cmonha-ui $command 2>&1"
+	says out "users cannot get the certificate in $CCMGR/server.crt: the private key in $CCMGR/server.key does not belong"
+done
+
+# The names of the web UI's first certificate mean nothing to users.
+give vendor
 inspect
 eventually "the web UI's certificate is served" serves vendor
 eventually "that is no problem either" is_content vendor
@@ -97,6 +101,9 @@ eventually "one for clients is held back" is_held_back 'is not issued for server
 exits 0 cc1 cmonha-ui apply
 says err 'the previous certificate stays in use'
 is "users still see the site's certificate" serves second
+exits 0 cc1 cmonha-ui diff
+inspect
+eventually "the warning stays" is_held_back 'is not issued for servers'
 
 # The web UI's account does not choose the key, not even among its own files. Hosts in a user namespace have no other account.
 give first
@@ -107,6 +114,6 @@ if host exec cc1 sh -c "cd $CCMGR && mv server.key own.key && ln -s own.key serv
 fi
 
 # An administrator can install a certificate that is no renewal.
-exits 0 cc1 cmonha-ui apply
+exits 0 cc1 cmonha-ui apply --force
 eventually "the apply installs the earlier one" serves first
 eventually "the warning ends" is_content first

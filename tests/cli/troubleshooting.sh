@@ -140,7 +140,7 @@ exits 0 cc3 grep -q '^preempt = yes' $CONF
 
 is "an expired certificate is issued" "$repository/tests/lab/issue-certificate" expired yesterday
 for node in $NODES; do cat expired.key expired.crt | put "$node" $SERVED; done
-for node in $NODES; do exits 0 "$node" sh -c "chmod 600 $SERVED && cmonha-ui apply"; done
+for node in $NODES; do exits 0 "$node" sh -c "chmod 600 $SERVED && cmonha-ui apply --force"; done
 shows 'The certificate has expired' 1
 example $MANUAL "$heading" 2
 types 0 cc1 '. ./example'

@@ -29,12 +29,22 @@ struct apply_request {
 	int generation; /* of APPLY_GENERATION, as for rollback_target_choose() */
 	enum scope_kind scope;
 	enum apply_address address;
-	const char *trigger;  /* why, if no administrator has asked for it */
-	bool files_only;      /* nothing is started or reloaded */
-	bool skips_preflight; /* APPLY_APPLIED always does */
-	bool is_part_of_all;  /* of `apply --cluster`, which sees to the other nodes */
-	bool is_rollback;     /* the edited file was sent by `rollback --cluster` */
+	const char *trigger; /* why, if no administrator has asked for it */
+	bool files_only;     /* nothing is started or reloaded */
+	bool is_forced;      /* skips the preflight, as APPLY_APPLIED always does */
+	bool is_part_of_all; /* of `apply --cluster`, which sees to the other nodes */
+	bool is_rollback;    /* the edited file was sent by `rollback --cluster` */
 };
+
+/* Returns what the request means for the served certificate. */
+struct certificate_order apply_order(const struct apply_request *request);
+
+/*
+ * Refuses a request whose certificate may not replace the served one. Returns 0, or
+ * EX_CONFIG after a message.
+ */
+int apply_check_certificate(
+    const struct context *context, const struct apply_request *request);
 
 /* Returns an exit status; unless that is 0, after a message. */
 int apply_run(const struct apply_request *request);

@@ -16,6 +16,7 @@ void difference_format(const struct difference *difference, struct text *text);
  * is in no generated file: the certificate, the own no-leader page and ccmgr's URL.
  * The status leaves these out, or a renewal would be a problem until it is loaded.
  */
-void difference_add_others(const struct context *context, struct text *text);
+void difference_add_others(
+    const struct context *context, struct certificate_order order, struct text *text);
 
 #endif

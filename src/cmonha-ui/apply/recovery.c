@@ -59,6 +59,7 @@ restore_files(struct activation *activation, struct plan *plan)
 	bool switched = previous != GENERATION_INSTALLED;
 	int number = switched ? previous : generation_number(machine, CURRENT_LINK, 0);
 	AUTO(plan) installed = {0}, abandoned = {0};
+	AUTO_SECRET certificate = {0};
 
 	if (number < 0 ||
 	    generation_read(machine, GENERATION_INSTALLED, &installed) < 0 ||
@@ -76,6 +77,10 @@ restore_files(struct activation *activation, struct plan *plan)
 	activation_compare(activation, &installed);
 	if (!switched)
 		return number;
+	if (file_read_below(
+		machine->root, RECOVERY_CERTIFICATE(number + 1), &certificate) == 0 &&
+	    managed_file_store(machine, SERVED_CERTIFICATE, &certificate, 0600) < 0)
+		return -1;
 	/* An earlier recovery may have ended between files and services. */
 	activation_compare(activation, &abandoned);
 	return generation_use(machine, number, plan) < 0 ? -1 : number;

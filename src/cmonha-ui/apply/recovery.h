@@ -10,6 +10,9 @@
 #include "apply/scope.h"
 #include "deploy/machine.h"
 
+/* Until a generation is final, it keeps the certificate that was served before. */
+#define RECOVERY_CERTIFICATE(number) GENERATION_FILE(number, "replaced.pem")
+
 enum recovery {
 	RECOVERY_FAILED = -1, /* after a message: some files are not restored */
 	RECOVERY_NONE,        /* there was nothing to undo */

@@ -8,6 +8,7 @@
 
 #include "plan/plan.h"
 #include "deploy/machine.h"
+#include "programs/served_certificate.h"
 
 enum scope_kind {
 	SCOPE_ALL,
@@ -20,7 +21,7 @@ enum scope_kind {
 
 struct scope {
 	enum scope_kind kind;
-	bool keeps_certificate; /* nobody has asked for a new one, as in a rollback */
+	struct certificate_order certificate;
 	bool stopped[SERVICES]; /* the services that were inactive when the run began */
 	/* These services are new, replace another one, or were stopped by this run. */
 	bool startable[SERVICES];

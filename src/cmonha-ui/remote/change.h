@@ -13,13 +13,13 @@
 
 /* A zeroed structure is a change that has not been made. */
 struct change {
-	bool is_made;             /* whether there is something to undo */
-	struct bundle before;     /* the administrator's files as they were */
-	char *kept;               /* the directory of the replaced files, or NULL */
-	bool has_switched;        /* whether the apply has put new files in force */
-	int generation;           /* the generation that was in force */
-	struct text served;       /* the certificate that was served; may be empty */
-	struct plan_file lineage; /* the previous lineage file */
+	bool is_made;                 /* whether there is something to undo */
+	struct bundle before;         /* the administrator's files as they were */
+	char *kept;                   /* the directory of the replaced files, or NULL */
+	bool has_switched;            /* whether the apply has put new files in force */
+	int generation;               /* the generation that was in force */
+	struct plan_file served;      /* the previous SERVED_CERTIFICATE */
+	struct plan_file lineage;     /* the previous lineage file */
 	struct plan_file rolled_back; /* the previous ROLLED_BACK_FILE */
 	bool was_applied, was_pending;
 	bool is_rollback;         /* of `rollback --cluster` */

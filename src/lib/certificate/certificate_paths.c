@@ -41,11 +41,6 @@ certificate_stamp(const char *root, const struct cluster *cluster)
 	uint64_t stamp = file_stamp(BELOW(root, cluster->certificate));
 	struct key_paths paths;
 
-	/* The stamp is never 0 here, because a proxy need not have a web UI. */
-	if (!*cluster->certificate)
-		return (file_stamp(BELOW(root, WEB_UI_CERTIFICATE)) +
-			   file_stamp(BELOW(root, WEB_UI_KEY))) |
-		       1;
 	certificate_key_paths(cluster, &paths);
 	for (size_t i = 0; stamp && i < paths.count; i++)
 		stamp += file_stamp(BELOW(root, paths.at[i]));

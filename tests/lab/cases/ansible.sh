@@ -118,6 +118,19 @@ given_certificate() {
 	done
 }
 
+# An authority's certificate replaces the self-signed one, but the way back needs the variable.
+given_up_certificate() {
+	local new=(env -C "$ANSIBLE" openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90)
+	local given='cmonha_ui_certificate=given.crt cmonha_ui_certificate_key=given.key'
+	quietly "${new[@]}" -subj /CN=root -keyout root.key -out root.crt
+	quietly "${new[@]}" -subj /CN=issued -addext subjectAltName=DNS:cc.example.com -CA root.crt -CAkey root.key -keyout issued.key -out issued.crt
+	played --extra-vars "${given//given/issued}"
+	not_played 'is self-signed.*add --force' "$given"
+	all_serve "$ANSIBLE/root.crt"
+	played --extra-vars "$given cmonha_ui_force_certificate=yes"
+	all_serve "$ANSIBLE/given.crt"
+}
+
 # Each by its own name, before any node is changed; what the role does not know is refused by the package's own program.
 wrong_is_named() {
 	local variable before
@@ -170,4 +183,5 @@ t_run "ansible: passwords from a vault are the same on every node, and shown now
 t_run "ansible: wrong variables are refused, each by its own name" wrong_is_named
 t_run "ansible: one self-signed certificate is made for all nodes, and kept" self_signed_certificate
 t_run "ansible: a given certificate and its key are distributed, and renewed" given_certificate
+t_run "ansible: an authority's certificate is given up only with the variable" given_up_certificate
 signed_end

@@ -17,6 +17,7 @@ cmonha_ui_shared_login: null
 
 cmonha_ui_certificate_key: ''
 cmonha_ui_certificate_names: []
+cmonha_ui_force_certificate: false
 cmonha_ui_settings: {}
 cmonha_ui_passwords: {}
 

@@ -67,6 +67,12 @@ argument_specs:
         description: The DNS names of a self-signed certificate. It is made again if it lacks one of them or a virtual IP.
         type: list
         elements: str
+      cmonha_ui_force_certificate:
+        description:
+          - Installs a certificate that clients may refuse, such as one with a new private root, or a self-signed one in place of an authority's.
+          - Set it for one play only. That play applies the cluster file on every node, and so starts services that were stopped.
+        type: bool
+        default: false
       cmonha_ui_shared_login:
         description:
           - Whether users stay logged in when a node fails.

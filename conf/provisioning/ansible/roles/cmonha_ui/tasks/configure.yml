@@ -56,9 +56,19 @@
 - name: Prepare the end of an upgrade from 0.17.0 or older
   ansible.builtin.import_tasks: hold.yml
 
-# The files of a held node always differ. Only a new file is then applied, which cmonha-ui refuses with the reason.
-- name: Apply the file
-  ansible.builtin.command: /usr/sbin/cmonha-ui apply
-  when: __cmonha_ui_diff is skipped or (__cmonha_ui_diff.rc == 1 and not __cmonha_ui_stays_held)
-  register: __cmonha_ui_applied
-  changed_when: true
+- name: Apply the files
+  vars:
+    # The filter "bool" knows fewer spellings than the validation of a boolean accepts.
+    __cmonha_ui_forces: "{{ cmonha_ui_force_certificate | string | trim | lower in ['true', 't', 'yes', 'y', 'on', '1', '1.0'] }}"
+  block:
+    - name: Make the host checks that a forced apply skips
+      ansible.builtin.command: /usr/sbin/cmonha-ui check --live
+      when: __cmonha_ui_forces | bool
+      changed_when: false
+
+    # The files of a held node always differ. Only a new file is then applied, which cmonha-ui refuses with the reason.
+    - name: Apply the file
+      ansible.builtin.command: /usr/sbin/cmonha-ui apply {{ '--force' if __cmonha_ui_forces | bool else '' }}
+      when: __cmonha_ui_diff is skipped or ((__cmonha_ui_diff.rc == 1 or __cmonha_ui_forces | bool) and not __cmonha_ui_stays_held)
+      register: __cmonha_ui_applied
+      changed_when: true
