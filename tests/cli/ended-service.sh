@@ -58,8 +58,9 @@ are_served
 # A wrong port is undone, unless the change is forced.
 write cc1 check "$WRONG"
 types 69 cc1 'cmonha-ui apply --cluster'
-says err 'the change has ended the service: '
+says err 'users were served before the change, and are not now: '
 says err 'cc1 says: '
+says err '--force keeps it'
 are_restored "$WRONG"
 are_served
 types 69 cc1 'cmonha-ui apply --cluster --force'
@@ -70,14 +71,14 @@ put cc1 $CONF <right.conf
 types 0 cc1 'cmonha-ui apply --cluster'
 are_served
 types 69 cc1 "cmonha-ui rollback --cluster $wrong"
-says err 'the change has ended the service: '
+says err 'users were served before the change, and are not now: '
 are_restored "$WRONG"
 are_served
 
 # With this template every health check passes, and only requests fail.
 host exec cc1 sed '/^.bind .*{{listen}}-secure.sock/a\	http-request deny deny_status 503' /usr/share/cmonha-ui/templates/haproxy.cfg | put cc1 $OWN
 types 69 cc1 'cmonha-ui apply --cluster'
-says err 'the change has ended the service: '
+says err 'users were served before the change, and are not now: '
 exits 1 cc2 test -e $OWN
 exits 0 cc1 rm $OWN
 are_served
@@ -85,7 +86,7 @@ are_served
 # A node alone keeps its files, so the next run of an agent has nothing to do.
 write cc1 check "$WRONG"
 exits 69 cc1 cmonha-ui apply
-says err 'the change has ended the service: '
+says err 'users were served before the change, and are not now: '
 says err 'run "cmonha-ui rollback"'
 is "cc1 keeps its files" has_applied cc1 "$WRONG"
 exits 0 cc1 cmonha-ui diff

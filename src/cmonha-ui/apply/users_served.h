@@ -8,6 +8,8 @@
 #include "history/span.h"
 #include "overview/query.h"
 
+#define USERS_LOST "users were served before the change, and are not now: "
+
 /*
  * Warns, with the reason, if controllers reply without a role and no node has the data.
  * In that case it first waits as long as an election takes.

@@ -176,7 +176,7 @@ print_lost(struct remote_run *run, const struct target *target)
 
 	sessions_pulse(&run->sessions);
 	query_nodes(cluster, QUERY_MS, -1, answers);
-	printf("%s: unreachable; it will undo the unconfirmed change by itself. ",
+	printf("%s: unreachable, so it may have either configuration. ",
 	    target->node->name);
 	if (!answer->status)
 		printf("It does not report its status (%s)\n", answer->fault);
@@ -188,7 +188,7 @@ print_lost(struct remote_run *run, const struct target *target)
 
 /*
  * Prints each node's state. Returns false if a node has failed to undo the change; one
- * whose connection is lost undoes it later by itself.
+ * whose connection is lost undoes it later, unless it has lost its power.
  */
 static bool
 print_standings(struct remote_run *run)
@@ -344,7 +344,7 @@ conclude_disagreement(
 }
 
 /*
- * Concludes a change that all nodes have. It is undone if it has ended the service. An
+ * Concludes a change that all nodes have. It is undone if the service has ended. An
  * outage that began earlier is not its fault, but a first apply must serve somebody.
  */
 static int
@@ -361,7 +361,9 @@ conclude_agreement(
 	if (sessions_check_interruption(&run->sessions))
 		return undo_all(run, EX_TEMPFAIL);
 	if (is_down && outset->serves && !run->request->forces) {
-		log_warnx("the change has ended the service: %s", reason.data);
+		log_warnx(USERS_LOST "%s", reason.data);
+		log_warnx(
+		    "the change is undone, although it need not be the cause; --force keeps it");
 		recall_firewalls(run);
 		return undo_all(run, EX_UNAVAILABLE);
 	}

@@ -52,7 +52,7 @@ lost_at_commit() {
 	at "$OTHER" commit 'hang_up; exit'
 	at "$ACTIVE" commit hang_up
 	to_all 69
-	said "^$SOURCE: has the new configuration" "^$OTHER: unreachable; it will undo" 'run the command again'
+	said "^$SOURCE: has the new configuration" "^$OTHER: unreachable, so it may have either configuration" 'run the command again'
 	wait_until 15 is_idle "$OTHER"
 	is_as_noted "$OTHER"
 	node_exec "$ACTIVE" cat /var/lib/cmonha-ui/cluster.conf | cmp - <(node_exec "$SOURCE" cat "$CONF")
@@ -63,7 +63,7 @@ lost_at_commit() {
 lost_at_undo() {
 	cast
 	at "$OTHER" undo 'hang_up; exit'
-	lost_at apply 'hang_up; exit' "^$OTHER: unreachable; it will undo"
+	lost_at apply 'hang_up; exit' "^$OTHER: unreachable, so it may have either configuration"
 }
 
 # The command runs in the background, and waits on the active node until /run/held is removed there.
@@ -83,7 +83,7 @@ silent_network() {
 	trap '"$LAB" heal' EXIT
 	node_exec "$ACTIVE" rm /run/held
 	ended 69
-	said "^$ACTIVE: unreachable; it will undo.*does not report its status"
+	said "^$ACTIVE: unreachable, so it may have either configuration.*does not report its status"
 	all_are_as_noted
 }
 
@@ -290,7 +290,7 @@ t_run "lost while it locks" lost_at lock hang_up 'no node was changed'
 t_run "lost before the check" lost_at check 'hang_up; exit' 'no node was changed'
 t_run "lost during the check" lost_at check hang_up 'no node was changed'
 t_run "lost before the apply" lost_at apply 'hang_up; exit' 'it reports its earlier settings'
-t_run "lost during the apply" lost_at apply hang_up 'will undo the unconfirmed change'
+t_run "lost during the apply" lost_at apply hang_up 'may have either configuration'
 t_run "lost before the undo" lost_at_undo
 t_run "lost before and during the commit: the next run converges" lost_at_commit
 t_run "the network to a node falls silent before the commit" silent_network

@@ -22,7 +22,7 @@ lost_node_undoes_all() {
 	cast
 	at "$ACTIVE" apply hang_up
 	to_all 69
-	said "^$SOURCE: restored" "^$OTHER: restored" "^$ACTIVE: unreachable; it will undo"
+	said "^$SOURCE: restored" "^$OTHER: restored" "^$ACTIVE: unreachable, so it may have either configuration"
 	all_are_as_noted
 	node_exec "$ACTIVE" journalctl -q -t cmonha-ui | grep -q 'undoing its change' || wrong "the lost node has not applied and undone"
 	prints 'apply --cluster was given up' "$SOURCE" cmonha-ui history || wrong "the history lacks the undo"
