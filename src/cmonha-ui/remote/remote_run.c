@@ -362,8 +362,7 @@ conclude_agreement(
 		return undo_all(run, EX_TEMPFAIL);
 	if (is_down && outset->serves && !run->request->forces) {
 		log_warnx(USERS_LOST "%s", reason.data);
-		log_warnx(
-		    "the change is undone, although it need not be the cause; --force keeps it");
+		log_warnx("the change need not be the cause; --force keeps it");
 		recall_firewalls(run);
 		return undo_all(run, EX_UNAVAILABLE);
 	}
