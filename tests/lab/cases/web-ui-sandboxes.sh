@@ -26,7 +26,19 @@ follow_edits_the_file() {
 issue() { node_exec "$1" sh -ec "cmonha-ui certificate --force --output $PEM >/dev/null; chown nobody $PEM"; }
 is_served() {
 	[ "$(node_exec "$1" sh -c 'openssl s_client -connect 127.0.0.1:81 </dev/null 2>/dev/null | openssl x509')" = \
-		"$(node_exec "$1" openssl x509 -in $PEM)" ]
+		"$(node_exec "$1" openssl x509 -in "${2:-$PEM}")" ]
+}
+
+# The vendor's package gives every file in that directory to its account, also root's links.
+inspect_reads_the_web_ui_certificate() {
+	local crt=/usr/share/ccmgr/server.crt key=/usr/share/ccmgr/server.key
+	node_exec cc3 sh -ec "mv $crt $key /root; cmonha-ui certificate --output /root/site.pem >/dev/null; ln -s /root/site.pem $crt; ln -s /root/site.pem $key"
+	runs cc3 cmonha-ui-inspect.service
+	wait_until 10 is_served cc3 $crt || wrong "the web UI's new certificate is not served"
+	node_exec cc3 chown -h s9s_cc $crt $key
+	runs cc3 cmonha-ui-inspect.service
+	wait_until 10 status_has cc3 'any(.notes[]; .text | test("server.crt.*does not follow"))' || wrong "the link is not named"
+	node_exec cc3 sh -ec "rm $crt $key /root/site.pem; mv /root/server.crt /root/server.key ${crt%/*}"
 }
 
 inspect_loads_a_renewal() {
@@ -101,6 +113,7 @@ setup_makes_the_first_apply() {
 }
 
 t_run "follow points another account's file at the leader port, after looking up a name" follow_edits_the_file
+t_run "inspect loads the web UI's certificate, and names a link that it does not follow" inspect_reads_the_web_ui_certificate
 t_run "inspect loads a certificate that was renewed in another account's home" inspect_loads_a_renewal
 t_run "inspect kills a check that hangs" inspect_kills_a_hung_check
 t_run "refresh tests an own template's script, and writes behind a link into /root" refresh_follows_links_and_templates
