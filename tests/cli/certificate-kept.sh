@@ -4,7 +4,7 @@
 # shellcheck source=../hosts/functions.sh disable=SC2154 # the variables are those of `one`
 . "$repository/tests/hosts/functions.sh"
 
-CCMGR=/usr/share/ccmgr UNITS=/usr/lib/systemd/system NODES='cc1 cc2'
+CCMGR=/usr/share/ccmgr UNITS=/usr/lib/systemd/system OWN=/etc/cmonha-ui/templates NODES='cc1 cc2'
 
 types() { exits "$1" "$2" env PATH="$here/own:$PATH" sh -ec "$3"; }
 # new NAME OPTION…: writes NAME.crt and NAME.key, which are self-signed unless the options name an issuer.
@@ -25,7 +25,7 @@ all_serve() { for node in $NODES; do eventually "$node serves $1" serves "$node"
 # spoil HOST SERVICE [COMMAND]: the next reload of that service runs the command and fails, which no check foresees.
 spoil() {
 	printf '%s\n' ': >/run/spoiled' "${3:-}" 'exit 1' | put "$1" /run/spoiled
-	types 0 "$1" "sed -i /spoiled/d $UNITS/cmonha-ui-*.service; sed -i '/^Type=/a ExecReload=/bin/sh /run/spoiled' $UNITS/cmonha-ui-$2.service"
+	types 0 "$1" "sed -i /spoiled/d $UNITS/cmonha-ui-*.service; sed -i '/^.Service/a ExecReload=/bin/sh /run/spoiled' $UNITS/cmonha-ui-$2.service"
 }
 # is_undone: a change of cc1's files fails on the last node.
 is_undone() {
@@ -87,14 +87,16 @@ says err 'is for other names'
 says err 'no node was changed'
 types 0 cc1 "cmonha-ui rollback --cluster $earlier"
 all_serve site
-store cc1 site.pem site
 
-# HAProxy has loaded another certificate when a later service fails, or when the apply is killed.
-set_key cc1 certificate /etc/cmonha-ui/other.pem
-exits 0 cc1 sed -i 's/^lost_adverts = .*/lost_adverts = 19/' $CONF
+# HAProxy, whose configuration stays the same, has loaded that file when a later service fails.
+types 0 cc1 "mkdir -p $OWN; sed '1a # ours' /usr/share/cmonha-ui/templates/keepalived.conf >$OWN/keepalived.conf"
 spoil cc1 keepalived
-types 69 cc1 'cmonha-ui apply'
+types 69 cc1 'cmonha-ui apply --force'
 all_serve site
+
+# The apply is killed at that moment, and the next start of HAProxy undoes it.
+store cc1 site.pem site
+set_key cc1 certificate /etc/cmonha-ui/other.pem
 # shellcheck disable=SC2016 # for the inner shell
 spoil cc1 keepalived 'kill -KILL $(cat /run/apply.pid)'
 on cc1 sh -c 'echo $$ >/run/apply.pid && exec cmonha-ui apply'
