@@ -5,6 +5,7 @@
 #include "base/failed_reads.h"
 #include "base/file.h"
 #include "base/paths.h"
+#include "haproxy/bind_line.h"
 
 #define LISTENS " 00010000 " /* the flags of a listening socket in /proc/net/unix */
 
@@ -30,11 +31,12 @@ list_paths(const char *file, struct text *paths)
 		return false;
 	text_clear(paths);
 	FOR_EACH_LINE (line, text_string(&content)) {
-		char path[108];
+		char stats[108];
+		const char *path = sscanf(line, " stats socket %107s", stats) == 1
+				       ? stats
+				       : bind_line_parse(line).address;
 
-		if ((sscanf(line, " bind %107s", path) == 1 ||
-			sscanf(line, " stats socket %107s", path) == 1) &&
-		    is_ours(path))
+		if (path && is_ours(path))
 			text_addf(paths, "%s\n", path);
 	}
 	return true;
