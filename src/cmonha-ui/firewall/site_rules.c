@@ -171,9 +171,10 @@ site_rule_names_port(const struct site_rule *rule, int port)
 		   flow_list_has(list, port));
 }
 
-static bool
-may_have(const struct operand *hosts, const struct address *address)
+bool
+site_rule_holds_at(const struct site_rule *rule, const struct address *address)
 {
+	const struct operand *hosts = &rule->destinations;
 	struct prefix network;
 
 	if (!hosts->text || hosts->is_negated || strchr(hosts->text, '-'))
@@ -189,10 +190,10 @@ site_rule_holds_for_users(const struct site_rule *rule, const struct cluster *cl
     const struct node *self)
 {
 	FOR_EACH_IN (vip, &cluster->vips)
-		if (may_have(&rule->destinations, &vip->address))
+		if (site_rule_holds_at(rule, &vip->address))
 			return true;
 	return cluster_balances(cluster, self) &&
-	       may_have(&rule->destinations, &self->address);
+	       site_rule_holds_at(rule, &self->address);
 }
 
 static enum named_hosts

@@ -30,7 +30,10 @@ bool site_rules_visit(
 /* A named set, a comparison or a negation counts as naming every port. */
 bool site_rule_names_port(const struct site_rule *rule, int port);
 
-/* Returns whether it may hold at a virtual IP, or without one at the node's address. */
+/* Returns whether it may hold for packets to that address. */
+bool site_rule_holds_at(const struct site_rule *rule, const struct address *address);
+
+/* The same for any virtual IP, or without one for the node's address. */
 bool site_rule_holds_for_users(const struct site_rule *rule,
     const struct cluster *cluster, const struct node *self);
 
