@@ -21,8 +21,7 @@ struct search {
 	int visits;
 };
 
-/* Cuts off the next word, string in quotes, or list in braces. Returns "" at the end.
- */
+/* Cuts off the next word, quoted string or list in braces. Returns "" at the end. */
 static char *
 next_word(char **rest)
 {
@@ -64,8 +63,7 @@ read_operand(struct operand *operand, bool is_negated, char **rest)
 		operand->text = NULL;
 }
 
-/* Adds the line's conditions and action. Returns the chain to which it jumps, or NULL.
- */
+/* Adds the line's conditions and action. Returns the target of its jump, or NULL. */
 static const char *
 parse(char *rest, struct site_rule *rule)
 {
@@ -131,8 +129,7 @@ visit_chain(
 		if (!concerns_new_connections(&rule))
 			continue;
 		search->visit(&rule, search->context);
-		/* That chain of ufw ends with a drop, which no packet for this host
-		 * reaches. */
+		/* No packet for this host reaches the drop in that chain of ufw. */
 		if (target && !ends_with(target, "-not-local") &&
 		    !visit_chain(search, FORMAT("%s%s", search->table, target), &rule,
 			depth + 1))
