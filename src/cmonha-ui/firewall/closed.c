@@ -5,8 +5,7 @@
 #include "firewall/site_rules.h"
 #include "plan/default_ports.h"
 
-/* Docker, Podman, libvirt and LXD call their bridges so, and no user comes from there.
- */
+/* No user comes from these bridges of Docker, Podman, libvirt and LXD. */
 #define BRIDGES "docker br- podman cni virbr lxdbr"
 
 struct search {
@@ -14,7 +13,7 @@ struct search {
 	const struct node *self;
 	const char *interface;
 	struct ports entrances; /* also those that users need not use */
-	bool admits_users;
+	bool refuses_all_ports, admits_users;
 };
 
 /* Each has its chain only while it is active. firewalld may use iptables too. */
@@ -64,6 +63,8 @@ try_rule(const struct site_rule *rule, void *context)
 		    names_entrance && rule->action == RULE_CONTINUES;
 	else if (rule->action == RULE_ACCEPTS)
 		search->admits_users |= names_entrance || !rule->ports.text;
+	else if (rule->action == RULE_REFUSES)
+		search->refuses_all_ports |= !rule->ports.text;
 }
 
 void
@@ -96,7 +97,7 @@ closed_find(const struct cluster *cluster, const struct node *self,
 		ports_add(&search.entrances, REDIRECT_TLS_PORT);
 	firewall = find_firewall(&ruleset);
 	if (firewall && site_rules_visit(&ruleset, try_rule, &search) &&
-	    !search.admits_users)
+	    search.refuses_all_ports && !search.admits_users)
 		finding_add(findings, "closed",
 		    "add the users' rule that \"cmonha-ui apply --cluster --dry-run\" prints, or see \"Firewall\" in cmonha-ui-network(7)",
 		    "%s does not let users in on the ports %s", firewall,
