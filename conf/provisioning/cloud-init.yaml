@@ -41,6 +41,7 @@ write_files:
 
       [ui]
       follow = yes
+      shared_login = yes
 
       [node cc1]
       address = 10.0.0.101

@@ -39,6 +39,7 @@ vip = 10.0.0.200
 
 [ui]
 follow = yes
+shared_login = yes
 
 [node cc1]
 address = 10.0.0.101

@@ -16,16 +16,13 @@ becomes() {
 
 becomes "$head$node" "$head$node\n\n[ui]\nfollow = yes\n$certificate\nshared_login = yes\n"
 says out 'for cc.example.com, 192.0.2.200,'
-lacks out 'SSH console'
 cp $made first.pem
 
 # The administrator's values, comments and line ends stay, and so does the certificate.
 becomes "${head}[ui] # ours\nfollow = no\n#certificate = /later.pem\n$node\n" \
-	"${head}[ui] # ours\nfollow = no\n$certificate\nshared_login = yes\n#certificate = /later.pem\n$node\n"
-lacks out 'SSH console'
+	"${head}[ui] # ours\nfollow = no\n$certificate\n#certificate = /later.pem\n$node\n"
 becomes "[ui]\r\nshared_login = no\r\n$head$node\n" "[ui]\r\nshared_login = no\r\nfollow = yes\r\n$certificate\r\n$head$node\n"
 says out 'Kept the certificate'
-says out 'SSH console'
 same $made first.pem
 
 # Up to version 0.13.0, init wrote these two comments.

@@ -4,15 +4,35 @@
 set -- --vip 10.0.0.200/24 --node cc1=10.0.0.101 --node cc2=10.0.0.102 --node cc3=10.0.0.103
 expect 0 init "$@" --config new/made/cluster.conf
 says out 'wrote new/made/cluster.conf'
-says out 'SSH console'
+says out 'users stay logged in'
 silent err
 mode new/made/cluster.conf 644
 cp new/made/cluster.conf first.conf
-expect 0 init "$@" --set ui.follow=no --config plain.conf
-lacks out 'SSH console'
-expect 0 init "$@" --certificate self-signed --config shared/cluster.conf
-says out 'users stay logged in'
-lacks out 'SSH console'
+# login_keys_are KEYS OPTION…: init writes these of the two keys, and warns of nothing.
+login_keys_are() {
+	keys=$1 && shift
+	expect 0 init --force --config keys/cluster.conf "$@"
+	silent err
+	is "the file has $keys" test "$(grep -E '^(follow|shared_login) ' keys/cluster.conf | tr -d ' ' | xargs)" = "$keys"
+}
+login_keys_are 'follow=yes shared_login=yes' "$@"
+login_keys_are 'follow=yes shared_login=yes' "$@" --certificate self-signed
+login_keys_are 'follow=yes shared_login=yes' "$@" --forward 81:443,82:443/tcp
+login_keys_are 'follow=no shared_login=yes' "$@" --set ui.follow=no --set ui.show=any
+login_keys_are 'follow=no' "$@" --set ui.follow=off --set ui.show=leader --set ui.follow=no
+login_keys_are 'follow=no' "$@" --set ui.follow=no --certificate self-signed
+login_keys_are 'follow=yes' "$@" --forward 81:443/tcp
+login_keys_are 'follow=yes shared_login=no' "$@" --set ui.shared_login=no
+for file in cluster.conf.example provisioning/cloud-init.yaml provisioning/image.sh provisioning/kickstart.cfg; do
+	is "$file has both keys" test "$(grep -cE '^ *(follow|shared_login) = yes' "$repository/conf/$file")" = 2
+done
+# A script may add the line that init has written, but not contradict it.
+sed '/^\[ui\]/a shared_login = yes' first.conf >added.conf
+expect 0 check added.conf
+silent err
+sed '/^\[ui\]/a shared_login = no' first.conf >added.conf
+expect 78 check added.conf
+says err 'duplicate key'
 expect 0 check first.conf
 silent err
 expect 73 init "$@" --config new/made/cluster.conf

@@ -126,7 +126,8 @@ initialize() {
 	has_exited 0
 }
 
-# configure HOST "NODE…" [SECTION.KEY=VALUE…]: writes its cluster file.
+# configure HOST "NODE…" [SECTION.KEY=VALUE…]: writes its cluster file. Logins are shared only on request, because
+# the stand-in for systemd does not start their socket with HAProxy.
 configure() {
 	target=$1 nodes=
 	for each in $2; do nodes=${nodes:+$nodes,}$each=10.0.0.10${each#cc}; done
@@ -135,7 +136,7 @@ configure() {
 		set -- "$@" --set "$setting"
 		shift
 	done
-	initialize "$target" --vip "$VIP/24" --node "$nodes" --forward 81:80 "$@"
+	initialize "$target" --vip "$VIP/24" --node "$nodes" --forward 81:80 --set ui.shared_login=no "$@"
 }
 
 # alone HOST [SECTION.KEY=VALUE…]: the same for a host that starts before the others, and need not wait long for the virtual IP.

@@ -1,7 +1,7 @@
 /*
  * The keys that keep users logged in: follow, certificate and shared_login. A node that
- * is installed by itself cannot set them all, because the nodes must share one private
- * key. This module says what such a cluster lacks, and which step finishes it.
+ * is installed by itself cannot set the second, because the nodes must share one
+ * private key. This module says what a cluster lacks, and which step finishes it.
  *
  * A key that the file sets to "no" is the administrator's choice, and is not missing.
  */
@@ -9,6 +9,9 @@
 #define CMONHA_CLUSTER_LOGIN_KEYS_H
 
 #include "cluster/cluster.h"
+
+/* Returns whether shared_login is not set, and would have an effect. */
+bool login_keys_lack_sharing(const struct cluster *cluster);
 
 /* Returns what users lose by the missing keys, or NULL if they lose nothing. */
 const char *login_keys_describe_lack(const struct cluster *cluster);

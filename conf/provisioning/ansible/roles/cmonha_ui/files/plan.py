@@ -156,6 +156,12 @@ def check_cluster_variables(request: dict[str, Any]) -> None:
             "must be DNS names or addresses, as a list or with commas between them")
 
 
+def can_share_logins(ui: dict[str, str]) -> bool:
+    """Returns whether shared_login has an effect with these keys, by the same rule as "cmonha-ui init"."""
+    return ((ui.get("follow") == "yes" or ui.get("show") == "any")
+            and not all(forward.endswith("/tcp") for forward in words(ui.get("forward") or "81:443")))
+
+
 def is_file(certificate: str | None) -> bool:
     return bool(certificate) and certificate != "self-signed"
 
@@ -302,7 +308,7 @@ class Planner:
         elif request["certificate"] is not None or "certificate" in settings:
             given.update(certificate=SELF_SIGNED if request["certificate"] else "", key="")
         given.update(settings)
-        if "certificate" in inherited and not {**inherited, **given}["certificate"]:
+        if not self.sources and not can_share_logins({**inherited, **given}):
             inherited.pop("shared_login", None)
         if not (self.sources and "certificate" in inherited):
             # The default forward leads to port 443. A site whose web UIs have only port 80 needs another.

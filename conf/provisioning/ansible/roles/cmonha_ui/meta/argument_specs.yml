@@ -76,7 +76,7 @@ argument_specs:
       cmonha_ui_shared_login:
         description:
           - Whether users stay logged in when a node fails.
-          - By default the cluster keeps its value, and a new one with a certificate gets true.
+          - By default the cluster keeps its value, and a new one gets true where that has an effect.
           - It is a boolean, and an empty string counts as false.
         type: raw
       cmonha_ui_settings:
