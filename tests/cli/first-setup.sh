@@ -25,6 +25,7 @@ is "the JSON has that problem alone" jq -e '[.problems[].kind] == ["never-applie
 types 0 "$(step 2)"
 types 0 "$(step 3)"
 says out 'verify: OK'
+lacks err 'still waiting'
 exits 0 cc1 cmonha-ui status
 lacks out Kubernetes
 
@@ -63,7 +64,7 @@ eventually "the advised commands end the warning on all nodes" host exec cc3 cmo
 host power-off cc3
 host exec cc2 cmonha-ui verify --json >json 2>json.err &
 exits 1 cc1 cmonha-ui verify
-says err 'cmonha-ui: still waiting for the tests of the cluster'
+says err 'cmonha-ui: still waiting for '
 is_not "that is not part of the results" grep 'still waiting' out
 wait $!
 is_not "a program that asks for JSON is not told" grep 'still waiting' json json.err

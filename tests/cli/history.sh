@@ -11,7 +11,7 @@ settings() { configure "$1" "$all" ui.follow=no cluster.advert_interval=250ms "$
 tells() { host exec "$1" cmonha-ui history --json | jq -e -n "input | any(.events[]; $2)"; }
 is_ready() { reports "$1" '.leader.name != null and any(.haproxy.servers[]; .state == "up") and .vrrp.state == "'"$2"'"'; }
 
-for since in yesterday 10 2026-02-30 "2026-03-01 25:00"; do
+for since in yesterday 10 2026-02-30 "2026-03-01 25:00" 24:00 03:00x; do
 	expect 64 history --since "$since"
 	says err "--since must be a duration"
 done
@@ -56,6 +56,17 @@ exits 0 cc2 curl -s http://127.0.0.1:9201/overview
 says out "cc1 was drained for 1 h 30 min, by carol: new &lt;disk&gt;"
 exits 0 cc2 cmonha-ui history --since 2200-01-01
 says out "no events"
+
+# begins_and_ends SINCE UNTIL OPTION…: these options give that period, in the words of date(1).
+begins_and_ends() {
+	period="[$(date -ud "$1" +%s)000,$(date -ud "$2" +%s)000]" && shift 2
+	exits 0 cc2 cmonha-ui history --json "$@"
+	is "the period is $period" test "$(jq -c '.availability | [.since_ms, .until_ms]' out)" = "$period"
+}
+earlier=$(date -ud '2 hours ago' '+%F %H:%M') later=$(date -ud '1 hour ago' '+%F %T') yesterday=$(date -ud '23 hours ago' '+%F %H:%M')
+begins_and_ends "$earlier" "$later" --since "${earlier#* }" --until "${later#* }"
+begins_and_ends "$yesterday" "$later" --since "${yesterday#* } UTC" --until "${later#* }"
+begins_and_ends '2026-03-01 23:00' '2026-03-02 01:00' --since '2026-03-01 23:00' --until 1:00
 
 # The leader's node is lost. A new watcher neither repeats what is known nor misses what follows.
 exits 0 cc2 systemctl restart cmonha-ui-watch
@@ -121,6 +132,20 @@ certify
 exits 0 cc3 cmonha-ui apply
 says out "applied: certificate"
 is "the renewal is recorded" tells cc3 '.text | startswith("cc3 applied a change (certificate), by ")'
+# A report on certificates that differ sends the reader here, also if no apply has loaded the new one.
+certify
+exits 0 cc3 systemctl start cmonha-ui-inspect
+is "an unattended renewal is recorded" tells cc3 '.text == "cc3 applied a change (certificate): its file was replaced"'
+
+# Another version is recorded even if it makes the same files. The note of a generation begins with its version.
+version=$("$tool" version | cut -d ' ' -f 2)
+for change in 'upgraded from 0.9.0' 'downgraded from 10.0.0'; do
+	exits 0 cc3 sh -c "cd /etc/cmonha-ui/generations/current && rm -f version && sed -i '1s/.*/${change##* }/' about"
+	exits 0 cc3 cmonha-ui hook installed
+	is "the history says $change" tells cc3 ".reason == \"the package was $change to $version\""
+done
+exits 0 cc3 cmonha-ui hook installed
+says err "because version $version was installed"
 
 # A disk that hangs, for which a FIFO without a reader stands, does not stop the watcher.
 exits 0 cc3 systemctl stop cmonha-ui-watch

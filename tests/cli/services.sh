@@ -83,7 +83,7 @@ exits 78 cc1 cmonha-ui hook refresh
 says err 'the automatic apply has failed, the applied files stay in use'
 lacks err upgraded
 exits 0 cc1 cmonha-ui hook installed
-says err 'not upgraded, the applied files stay in use'
+says err 'the automatic apply has failed, the applied files stay in use'
 exits 0 cc1 sed -i 1d /usr/share/cmonha-ui/templates/watch.conf
 
 # An upgrade leaves alone what the administrator has stopped and disabled; an apply does not.

@@ -91,6 +91,7 @@ exits 0 cc1 cmonha-ui apply --cluster --skip cc3
 rm -rf "${HOSTS:?}/cc3"
 LAB_UI=ccmgr host up cc3
 start_web_ui cc3
+exits 0 cc1 cmonha-ui apply --cluster --dry-run
 exits 0 cc1 cmonha-ui apply --cluster
 exits 0 cc3 systemctl start cmon
 all_work cc1 cc2 cc3

@@ -29,11 +29,12 @@ struct apply_request {
 	int generation; /* of APPLY_GENERATION, as for rollback_target_choose() */
 	enum scope_kind scope;
 	enum apply_address address;
-	const char *trigger; /* why, if no administrator has asked for it */
-	bool files_only;     /* nothing is started or reloaded */
-	bool is_forced;      /* skips the preflight, as APPLY_APPLIED always does */
-	bool is_part_of_all; /* of `apply --cluster`, which sees to the other nodes */
-	bool is_rollback;    /* the edited file was sent by `rollback --cluster` */
+	const char *trigger;   /* why, if no administrator has asked for it */
+	bool is_other_version; /* than the one that has last generated the files */
+	bool files_only;       /* nothing is started or reloaded */
+	bool is_forced;        /* skips the preflight, as APPLY_APPLIED always does */
+	bool is_part_of_all;   /* of `apply --cluster`, which sees to the other nodes */
+	bool is_rollback;      /* the edited file was sent by `rollback --cluster` */
 };
 
 /* Returns what the request means for the served certificate. */

@@ -3,6 +3,7 @@
 #include <sysexits.h>
 
 #include "apply/apply.h"
+#include "apply/changelog.h"
 #include "apply/peers.h"
 #include "deploy/systemd.h"
 #include "plan/applied.h"
@@ -81,13 +82,13 @@ can_take_over_from_xinetd(const struct machine *machine)
 static const struct trigger {
 	enum event event;
 	bool (*holds)(const struct machine *machine); /* NULL: always */
-	const char *reason;
+	const char *reason;                           /* NULL: the package's versions */
 	const char *policy; /* the action that policy-rc.d may forbid */
 	struct apply_request request;
 } triggers[] = {
     {EVENT_INSTALLED, is_first_installation, "the package was installed", "start",
 	{.address = ADDRESS_DEFERRED}},
-    {EVENT_INSTALLED, is_configured, "the package was upgraded", "restart", {AGAIN}},
+    {EVENT_INSTALLED, is_configured, NULL, "restart", {AGAIN}},
     {EVENT_RECONFIGURED, NULL, "the package was reconfigured", NULL,
 	{.source = APPLY_EDITED}},
     {EVENT_SETUP, NULL, "the first apply was deferred", NULL,
@@ -110,11 +111,9 @@ static void
 report_failure(const struct trigger *trigger, int status)
 {
 	if (trigger->request.source == APPLY_APPLIED)
-		log_warnx("%s, the applied files stay in use; see the message "
-			  "above, then run: cmonha-ui apply",
-		    trigger->event == EVENT_INSTALLED
-			? "not upgraded"
-			: "the automatic apply has failed");
+		log_warnx(
+		    "the automatic apply has failed, the applied files stay in use; see the message "
+		    "above, then run: cmonha-ui apply");
 	else if (status == EX_CONFIG)
 		log_warnx("not applied; fix " CLUSTER_FILE " and run: cmonha-ui apply");
 	else
@@ -122,17 +121,35 @@ report_failure(const struct trigger *trigger, int status)
 		    "not applied; see the message above, then run: cmonha-ui apply");
 }
 
+/* Appends what has happened to the package. Returns whether its version has changed. */
+static bool
+describe_installation(const struct machine *machine, struct text *reason)
+{
+	AUTO_FREE char *before = changelog_find_version(machine);
+	int order = strverscmp(CMONHA_VERSION, before);
+
+	if (!*before || order == 0)
+		text_addf(reason, "version " CMONHA_VERSION " was installed");
+	else
+		text_addf(reason, "the package was %s from %s to " CMONHA_VERSION,
+		    order > 0 ? "upgraded" : "downgraded", before);
+	return *before && order != 0;
+}
+
 static int
 run(const struct machine *machine, const struct trigger *trigger)
 {
 	struct apply_request request = trigger->request;
+	AUTO(text) reason = {0};
 	int status;
 
+	if (!trigger->reason)
+		request.is_other_version = describe_installation(machine, &reason);
+	request.trigger = trigger->reason ? trigger->reason : reason.data;
 	log_info("%s, because %s",
 	    request.source == APPLY_APPLIED ? "generating the files again"
 					    : "applying " CLUSTER_FILE,
-	    trigger->reason);
-	request.trigger = trigger->reason;
+	    request.trigger);
 	request.inputs.root = machine->root;
 	request.files_only = trigger->policy && machine_policy_forbids(trigger->policy);
 	status = apply_run(&request);
