@@ -85,13 +85,19 @@ eventually "users get the promoted secondary" works_at cc2
 exits 1 cc2 cmonha-ui verify
 is "verify reports only the lost node" test "$(grep -E '^(warning|critical)' out | cut -d : -f 2)" = ' cc1'
 
-record_addresses cc2
 boots cc1
+record_addresses cc1
 eventually "the former primary's proxy still leads to its own controller" works_at cc1 10.0.0.101
-eventually "it has stayed a backup for longer than a takeover needs" reports cc1 '.vrrp.state == "backup" and .uptime_ms > 15000'
-lacks addresses $VIP
-is "users stay with the new primary in spite of preempt" works_at cc2
+eventually "status names the command that is due" advises 'cc2 has replaced it as the primary: run "cmonha-ui apply --cluster" on cc2'
+exits 0 cc2 systemctl stop cmonha-ui-keepalived
+eventually "it stays out for longer than a takeover needs" reports cc1 ".vrrp.state == \"fault\" and .uptime_ms > 15000 and .time > $(date +%s) + 5"
+exits 0 cc2 systemctl start cmonha-ui-keepalived
+eventually "users stay with the new primary in spite of preempt" works_at cc2
+exits 0 cc1 cmonha-ui drain --force --reason disk
 rejoins cc2
+is "the administrator's drain has outlasted that state" reports cc1 '.drain.reason == "disk"'
+lacks addresses $VIP
+exits 0 cc1 cmonha-ui undrain
 is "the former primary's proxy leads there too" works_at cc2 10.0.0.101
 
 exits 0 cc2 systemctl stop cmon
@@ -103,12 +109,34 @@ end_start cc1
 verifies cc1
 eventually "users get cc1 after a planned switch back" works_at cc1
 
-# Behind a load balancer, only the administrator can keep users from a returning primary.
+# Without ssh the switch is applied node by node. The former primary serves until the new one can.
+example "$TASKS" 'Switch to the secondary' roles
+types 0 cc2 "sed -i '/^\[node/,\$d' $CONF && cat example >>$CONF"
+on cc2 cmonha-ui apply
+eventually "the other node's watcher has had time to see that" reports cc1 ".time > $(date +%s) + 3"
+is "users get cc1 while the controller of cc2 is stopped" works_at cc1
+exits 0 cc2 systemctl start cmon
+eventually "then they get cc2" works_at cc2
+
+# The new primary is lost before the other node has its file. That node has stale data, and serves only on request.
+host power-off cc2 >/dev/null
+eventually "it waits for longer than a takeover needs" reports cc1 ".vrrp.state == \"fault\" and .time > $(date +%s) + 5"
+is "status names the way out" advises 'give this node another priority and apply that'
+types 0 cc1 "sed -i 's/^priority.*/priority = 201/' $CONF && cmonha-ui apply"
+eventually "users get cc1 again" works_at cc1
+boots cc2
+eventually "now cc2 is the former primary" advises 'cc1 has replaced it as the primary'
+rejoins cc1
+
+# Behind a load balancer, a returning primary passes the check until it has heard of the new one.
 types 0 cc1 "sed -i '/^preempt/d; s/^vip.*/vip = none/' $CONF && cmonha-ui apply --cluster"
 host power-off cc1 >/dev/null
 switches cc1 cc2 --skip
 eventually "the new primary passes the load balancer's check" host exec client curl -f -m 20 http://10.0.0.102:81/cmonha-ui/ready
 boots cc1
-eventually "so does the former primary" host exec client curl -f -m 20 http://10.0.0.101:81/cmonha-ui/ready
+fails_check() { [ "$(host exec client curl -s -m 20 -o /dev/null -w '%{http_code}' http://10.0.0.101:81/cmonha-ui/ready)" = 503 ]; }
+eventually "the former primary hears of it" advises 'cc2 has replaced it as the primary'
+eventually "it fails the check" fails_check
 rejoins cc2
+eventually "then it passes the check" host exec client curl -f -m 20 http://10.0.0.101:81/cmonha-ui/ready
 for proxy in 10.0.0.101 10.0.0.102; do is "$proxy leads to the new primary" works_at cc2 $proxy; done

@@ -7,6 +7,7 @@
 #include "base/http_head.h"
 #include "base/member.h"
 #include "base/network.h"
+#include "host/promotion.h"
 #include "http/headers.h"
 
 /*
@@ -101,6 +102,25 @@ note_drain(struct leadership *leadership, const char *name, const char *head)
 }
 
 /*
+ * In a switch node by node, the former primary serves until the new one can. From then
+ * on its data are stale, so it stays out even if the new one fails.
+ */
+static void
+note_promotion(struct leadership *leadership, const char *name, const char *head)
+{
+	AUTO_FREE char *promoted = http_head_find(head, HEADER_PROMOTED);
+	bool is_later = promoted && leadership->promoted != NOT_PRIMARY &&
+			strtoll(promoted, NULL, 10) > leadership->promoted;
+	bool serves = http_head_has(head, HEADER_REASON, "serving") ||
+		      http_head_has(head, HEADER_REASON, "leader");
+
+	if (is_later && serves && !json_object_get(leadership->drains, name))
+		set_name(leadership->successor, name);
+	else if (!is_later && streq(leadership->successor, name))
+		set_name(leadership->successor, NULL);
+}
+
+/*
  * The head of a response arrives in one segment. Returns whether the leader or the set
  * of drained nodes has changed.
  */
@@ -123,6 +143,7 @@ read_answer(struct leadership *leadership, size_t node, const char *name)
 		leadership->needs_s9s = http_head_has(head, HEADER_NEEDS_LIST, "yes");
 	} else {
 		note_drain(leadership, name, head);
+		note_promotion(leadership, name, head);
 	}
 	/* With its web UI down the role of a leader is unknown. */
 	leads = http_head_has(head, HEADER_LEADS, "yes") ||
@@ -185,6 +206,8 @@ leadership_follow_file(struct leadership *leadership, const struct cluster *befo
 	}
 	if (is)
 		set_name(leadership->name, is->name);
+	if (!streq(before->settings, after->settings))
+		set_name(leadership->successor, NULL);
 }
 
 json_t *

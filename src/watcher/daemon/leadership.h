@@ -37,8 +37,11 @@ struct leadership {
 	bool has_answered[NODES_MAX]; /* by node, in the last leadership_read() */
 	enum proxy_state proxies[NODES_MAX]; /* by node, from its last response */
 	size_t own;                          /* the number of this node */
-	bool needs_s9s; /* from the last response of this node's check */
-	json_t *drains; /* the end of each drain that is known, by node */
+	bool needs_s9s;   /* from the last response of this node's check */
+	json_t *drains;   /* the end of each drain that is known, by node */
+	int64_t promoted; /* of this node; the caller sets it by promotion_read() */
+	/* The primary that has replaced this one, also while it is silent; or "". */
+	char successor[NAME_LENGTH + 1];
 	/* When this epoll(7) descriptor is readable, call leadership_read(). */
 	int events;
 	int sockets[NODES_MAX]; /* by node; -1: no query is open */

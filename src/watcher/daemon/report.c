@@ -100,6 +100,11 @@ list_problems(const struct watched *now)
 		finding_add(found, "watch", NULL,
 		    "this node does not have its address %s",
 		    ADDRESS_TEXT(&now->settings.address));
+	/* The remedy is in the text, because it is for another node. */
+	if (*now->leadership.successor)
+		finding_add(found, "watch", NULL,
+		    "this node takes no users, because %s has replaced it as the primary: run \"cmonha-ui apply --cluster\" on %s, or if that is lost, give this node another priority and apply that",
+		    now->leadership.successor, now->leadership.successor);
 	if (now->withdrawal.is_impaired)
 		finding_add(found, "impaired", defect_remedy(now->withdrawal.defect),
 		    "this node is impaired%s: %s",
@@ -191,7 +196,8 @@ has_unmeasured_defect(const struct impairment *impairment, const char *root)
 static enum proxy_state
 judge_proxy(const struct watched *now)
 {
-	if (now->withdrawal.yields || now->liveness == LIVENESS_SILENT)
+	if (now->withdrawal.yields || *now->leadership.successor ||
+	    now->liveness == LIVENESS_SILENT)
 		return PROXY_OUT;
 	return now->withdrawal.defect ? PROXY_IN : PROXY_SOUND;
 }

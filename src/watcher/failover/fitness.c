@@ -36,6 +36,8 @@ find_reason(const struct fitness *fitness, const struct fitness_facts *facts)
 {
 	if (facts->is_drained)
 		return "it is drained";
+	if (facts->is_replaced)
+		return "another node is the primary now";
 	if (fitness->link_was_down)
 		return "its link is down, or came up without this node's address";
 	if (fitness->peers_wait)

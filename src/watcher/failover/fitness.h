@@ -26,6 +26,7 @@ struct fitness_facts {
 	bool has_link;          /* and has had it since the last judgement */
 	bool reaches_peer;      /* or has none; needed only after the link was down */
 	bool is_drained;        /* by an administrator: host/drain.h */
+	bool is_replaced;       /* as the primary: host/promotion.h */
 	bool gives_way;         /* see holders.h */
 	const char *impairment; /* why a better node is to have it: impairment.h */
 	bool is_moving;         /* it is active, and is to get other virtual IPs */

@@ -1,0 +1,34 @@
+#include "host/promotion.h"
+
+#include "base/clock.h"
+#include "base/file.h"
+#include "base/member.h"
+
+static bool
+is_primary(const struct cluster *cluster, const struct node *self)
+{
+	return self && self->roles == (NODE_CONTROLLER | NODE_PROXY) &&
+	       cluster_count(cluster, NODE_CONTROLLER) == 1;
+}
+
+void
+promotion_note(const char *root, const struct cluster *cluster, const struct node *self,
+    const struct node *before)
+{
+	json_auto_t *record = json_pack("{s:I}", "time_ms", (json_int_t)clock_wall());
+
+	if (is_primary(cluster, self) && before &&
+	    (before->roles != self->roles || before->priority != self->priority))
+		members_write(BELOW(root, PROMOTION_FILE), record);
+}
+
+int64_t
+promotion_read(const char *root, const struct cluster *cluster, const struct node *self)
+{
+	json_auto_t *record = NULL;
+
+	if (!is_primary(cluster, self))
+		return NOT_PRIMARY;
+	record = members_read(BELOW(root, PROMOTION_FILE));
+	return member_integer(record, "time_ms");
+}
