@@ -15,6 +15,7 @@
  *	known_since_ms   when the records begin; 0: there are none
  *	served_since_ms  when users were last served again
  *	unserved_since_ms  when the ongoing outage began; or 0
+ *	unserved_reason  what faults.h says of that outage; or null
  *	outages          a flat array: the begin and the end of each
  *	planned          the same for the outages that a drained node has caused
  *	unknown          the same for the times that no node has measured

@@ -175,6 +175,7 @@ static void
 add_ongoing(json_t *list, const struct review *review, int64_t since)
 {
 	const char *cause = review->cause ? review->cause : "nobody is served";
+	const char *reason = member_text(review->analysis, "unserved_reason");
 	json_t *found = NULL;
 
 	FOR_EACH_ITEM (incident, list)
@@ -187,6 +188,9 @@ add_ongoing(json_t *list, const struct review *review, int64_t since)
 		    "virtual_ip", "text", cause);
 		json_array_append_new(list, found);
 	}
+	if (reason)
+		json_object_set_new(found, "text",
+		    json_sprintf("%s (%s)", member_string(found, "text"), reason));
 	member_set_integer(
 	    found, "waited_ms", MAX(review_known_until(review) - since, 1));
 	member_set_integer(found, "outage_began_ms", since);

@@ -2,6 +2,8 @@
 
 #include <sys/param.h>
 
+#include "base/member.h"
+
 /* A time in which, or a moment at which, a node knew users to be served. */
 struct service {
 	int64_t since, until;
@@ -162,6 +164,9 @@ inferred_add_spans(struct timeline *timeline)
 		if (event->kind != EVENT_OUTAGE)
 			continue;
 		if (event->time > measured_since || !event->is_inferred) {
+			json_auto_t *record = json_loads(event->source, 0, NULL);
+
+			span_set_reason(span.reason, member_text(record, "reason"));
 			for (span.observer = 0; span.observer < timeline->names.slots;
 			     span.observer++)
 				if (event->seen_by & NODE_BIT(span.observer))

@@ -141,6 +141,7 @@ add_outages(struct timeline *timeline)
 					  .duration = phase->end - phase->begin,
 					  .ran_until = phase->ran_until,
 					  .causes = phase->causes,
+					  .reason = phase->reason,
 					  .node = NOBODY,
 					  .observer = __builtin_ctzll(phase->seen_by),
 					  .seen_by = phase->seen_by});

@@ -16,8 +16,10 @@ struct edge {
 
 /* This counts the spans that cover the present moment of the sweep. */
 struct cover {
-	int spans[OBSERVERS_MAX][SPAN_RESULTS];
-	unsigned causes[OBSERVERS_MAX][SPAN_RESULTS];
+	struct copies {
+		int count;
+		const struct span *latest;
+	} spans[SPAN_RESULTS][OBSERVERS_MAX];
 	int observers[SPAN_RESULTS]; /* several copies of a span count once */
 	int nodes;
 	bool was_served;
@@ -35,24 +37,35 @@ static void
 cross(struct cover *cover, const struct edge *edge)
 {
 	const struct span *span = edge->span;
-	int *count = &cover->spans[span->observer][span->result];
+	struct copies *copies = &cover->spans[span->result][span->observer];
 
-	cover->observers[span->result] += (*count + edge->step > 0) - (*count > 0);
-	*count += edge->step;
+	cover->observers[span->result] +=
+	    (copies->count + edge->step > 0) - (copies->count > 0);
+	copies->count += edge->step;
 	if (edge->step < 0)
 		return;
-	cover->causes[span->observer][span->result] = span->causes;
+	copies->latest = span;
 	if (span->nodes)
 		cover->nodes = span->nodes;
 }
 
+/*
+ * To a node that is cut off all others look faulty, so of the reasons for one moment
+ * the shortest counts.
+ */
 static void
 add_evidence(const struct cover *cover, enum span_result result, struct phase *phase)
 {
 	for (int i = 0; cover->observers[result] && i < OBSERVERS_MAX; i++)
-		if (cover->spans[i][result]) {
+		if (cover->spans[result][i].count) {
+			const struct span *span = cover->spans[result][i].latest;
+
 			phase->seen_by |= UINT64_C(1) << i;
-			phase->causes |= cover->causes[i][result];
+			phase->causes |= span->causes;
+			if (*span->reason &&
+			    (!phase->reason ||
+				strlen(span->reason) < strlen(phase->reason)))
+				phase->reason = span->reason;
 		}
 }
 
@@ -109,6 +122,10 @@ append(struct phases *phases, struct phase phase)
 			last->ran_until = phase.ran_until;
 		last->end = phase.end;
 		last->causes |= phase.causes;
+		if (phase.reason_ms > last->reason_ms) {
+			last->reason = phase.reason;
+			last->reason_ms = phase.reason_ms;
+		}
 		last->seen_by |= phase.seen_by;
 	} else if (last || phase.level != USERS_UNKNOWN) {
 		phases->at[phases->count++] = phase;
@@ -171,6 +188,7 @@ phases_find(const struct spans *spans)
 		if (phase.begin >= phase.end)
 			continue;
 		judge(&cover, &phase);
+		phase.reason_ms = phase.reason ? phase.end - phase.begin : 0;
 		append(&phases, phase);
 	}
 	settle_disputes(&phases);

@@ -15,6 +15,8 @@ struct phase {
 	int64_t ran_until; /* when no node measured for the first time, or `end` */
 	enum service_level level; /* never USERS_DISPUTED */
 	unsigned causes;          /* why users were not served */
+	const char *reason;       /* that of one of the spans, or NULL */
+	int64_t reason_ms;        /* how long that has held without a break */
 	uint64_t seen_by;         /* a bit for each observer that has found that */
 };
 

@@ -1,5 +1,6 @@
 #include "history/span.h"
 
+#include <stdio.h>
 #include <sysexits.h>
 
 #include "base/member.h"
@@ -36,6 +37,12 @@ spans_add(struct spans *spans, const struct span *span)
 	spans->at[spans->count++] = *span;
 }
 
+void
+span_set_reason(char reason[static SPAN_REASON_MAX], const char *other)
+{
+	snprintf(reason, SPAN_REASON_MAX, "%s", other ? other : "");
+}
+
 bool
 span_has_passed(enum span_result result)
 {
@@ -53,6 +60,8 @@ span_to_json(const struct span *span, const char *observer)
 	if (span->causes)
 		json_object_set_new(
 		    record, "causes", event_words_list_causes(span->causes));
+	if (*span->reason)
+		member_set_string(record, "reason", span->reason);
 	if (span->offset)
 		member_set_integer(record, "offset_ms", span->offset);
 	if (span->result == SPAN_DOWN || span->result == SPAN_ISOLATED)
@@ -67,19 +76,21 @@ span_from_json(const json_t *record)
 	json_int_t length = member_integer(record, "duration_ms");
 	json_int_t offset = member_integer(record, "offset_ms");
 	json_int_t nodes = member_integer(record, "nodes");
+	struct span span = {0};
 
 	if (length < 0 || length >= end || end >= FOREVER || offset <= -FOREVER ||
 	    offset >= FOREVER || nodes < 0 || nodes > NODES_MAX)
 		return (struct span){0};
 	for (enum span_result result = SPAN_PASSED; result <= SPAN_OVERFLOW; result++)
 		if (member_is(record, "kind", names[result]))
-			return (struct span){.begin = end - length,
+			span = (struct span){.begin = end - length,
 			    .end = end,
 			    .offset = offset,
 			    .result = result,
 			    .causes = event_words_find_causes(record),
 			    .nodes = (int)nodes};
-	return (struct span){0};
+	span_set_reason(span.reason, member_text(record, "reason"));
+	return span;
 }
 
 /* This is no majority vote, which would take nodes that are barred for an outage. */

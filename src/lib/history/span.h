@@ -33,6 +33,9 @@
 /* Requests are a second apart, so a shorter outage may not have been one. */
 #define OUTAGE_SHORTEST_MS 1500
 
+/* Bytes of what faults.h says of an outage. */
+#define SPAN_REASON_MAX 200
+
 /* The holder is the node that has the virtual IP. */
 enum span_result {
 	SPAN_NONE,
@@ -68,6 +71,7 @@ struct span {
 	unsigned causes; /* a set of enum outage_cause */
 	int nodes;       /* how many nodes the cluster had, where that matters */
 	int observer;    /* the observer, in the names of a timeline */
+	char reason[SPAN_REASON_MAX]; /* the faults that lasted longest, or "" */
 };
 
 struct spans {
@@ -76,6 +80,9 @@ struct spans {
 };
 
 void spans_add(struct spans *spans, const struct span *span);
+
+/* `other` may be NULL, and is cut if it is too long. */
+void span_set_reason(char reason[static SPAN_REASON_MAX], const char *other);
 
 bool span_has_passed(enum span_result result);
 

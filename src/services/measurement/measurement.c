@@ -138,6 +138,8 @@ read_reports(void)
 	adjust_clock();
 	samples_note_reports(&measurement.samples, measurement.reports,
 	    measurement.count, measurement.self);
+	samples_note_faults(
+	    &measurement.samples, measurement.reports, &measurement.applied->cluster);
 	measurement.asking = NULL;
 }
 

@@ -65,7 +65,7 @@ alone_serves() {
 	expect_plugin '^CMONHA OK'
 	wait_until 10 has_controller cc1 || wrong "its web UI has no controller"
 	sim cc1 fault refuse >/dev/null
-	expect_plugin '^CMONHA CRITICAL: no backend is available: cc1 refused'
+	expect_plugin '^CMONHA CRITICAL: no backend is available: cmon on cc1 is stopped'
 	sim cc1 fault no-ha >/dev/null
 	probe until node=cc1 --limit 15 >/dev/null || wrong "the VIP does not show cc1"
 }

@@ -100,7 +100,7 @@ majority() {
 	said 'would lose the majority.*on cc3, run "systemctl start cmon" first'
 	exits 0 cc3 cmonha-ui drain
 	node_exec cc2 systemctl stop cmon
-	reported '^CMONHA CRITICAL.*the majority is lost, since 1 of 3.*on cc2, cc3, run "systemctl start cmon"'
+	reported '^CMONHA CRITICAL.*the majority is lost, since cmon on cc2 is stopped, cmon on cc3 is stopped: on cc2, cc3, run "systemctl start cmon"'
 	node_exec cc2 systemctl start cmon
 	node_exec cc3 systemctl start cmon
 	make_leader cc2

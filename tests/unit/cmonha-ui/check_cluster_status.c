@@ -81,8 +81,7 @@ TEST(no_leader)
 	reported_all_is_well();
 	reported_answer(0, false, false, "");
 	expect(SEVERITY_CRITICAL,
-	    "critical: no backend is available: cc1 follower, cc2 "
-	    "follower, cc3 follower" NO_DATA);
+	    "critical: no backend is available: users reach no leader" NO_DATA);
 }
 
 TEST(lost_majority)
@@ -93,13 +92,13 @@ TEST(lost_majority)
 	reported_unknown(1, "unknown", "refused");
 	reported_unknown(2, "unknown", "refused");
 	expect(SEVERITY_CRITICAL,
-	    "critical: no backend is available: the majority is lost, since 1 of 3 controllers "
-	    "answers and a leader needs 2: on cc2, cc3, " START STARTING GALERA "\n");
+	    "critical: no backend is available: the majority is lost, since cmon on cc2 is stopped, "
+	    "cmon on cc3 is stopped: on cc2, cc3, " START STARTING GALERA "\n");
 	/* A controller in the middle of an election is running. */
 	reported_unknown(1, "unknown", "try-again");
 	expect(SEVERITY_CRITICAL,
-	    "critical: no backend is available: cc1 follower, cc2 "
-	    "try-again, cc3 refused: if this lasts longer than an election, on cc3, " START
+	    "critical: no backend is available: cmon on cc2 is not usable (try-again), "
+	    "cmon on cc3 is stopped: if this lasts longer than an election, on cc3, " START
 	    "\n");
 }
 
@@ -276,8 +275,8 @@ TEST(silent_leader_is_shown)
 	reported_all_is_well();
 	reported_silence(0, "refused");
 	expect(SEVERITY_CRITICAL,
-	    "critical: no backend is available: cc2 follower, cc3 "
-	    "follower" NO_DATA "warning: cc1: refused\n");
+	    "critical: no backend is available: cc1 is unreachable" NO_DATA
+	    "warning: cc1: refused\n");
 	reported_answer(2, false, false, SERVERS("cc1"));
 	expect(SEVERITY_WARNING, "warning: cc1: refused\n");
 }
@@ -588,5 +587,5 @@ TEST(pool_without_a_web_ui)
 		json_decref(down);
 	}
 	expect(SEVERITY_CRITICAL,
-	    "critical: no backend is available: cc1 ui-down, cc2 ui-down, cc3 ui-down: on cc1, cc2, cc3, run \"systemctl restart cmon-proxy\"\n");
+	    "critical: no backend is available: the web UI on cc1 is down, the web UI on cc2 is down, the web UI on cc3 is down: on cc1, cc2, cc3, run \"systemctl restart cmon-proxy\"\n");
 }

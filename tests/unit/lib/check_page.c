@@ -153,11 +153,10 @@ TEST(no_leader)
 	reported_answer(0, false, false, "");
 	overview_has(UNSERVED);
 	overview_has("<title>Users are not served (1 problem)</title>");
-	overview_has(
-	    "<li class=\"critical\"><strong>Critical:</strong> no backend is "
-	    "available: cc1 follower, cc2 follower, cc3 follower: if this lasts "
-	    "longer than an election, run &quot;cmonhachk&quot; on the "
-	    "controllers</li>");
+	overview_has("<li class=\"critical\"><strong>Critical:</strong> no backend is "
+		     "available: users reach no leader: if this lasts "
+		     "longer than an election, run &quot;cmonhachk&quot; on the "
+		     "controllers</li>");
 	page_lacks("class=\"role good\"");
 	reported_unknown(0, "leader", "ui-down");
 	overview_has("<dd>There is no leader</dd>");

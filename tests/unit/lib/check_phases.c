@@ -396,3 +396,42 @@ TEST_EACH(the_span_of_an_absent_node_keeps_the_size_of_the_cluster, 2)
 
 	ck_assert_int_eq(span_from_json(record).nodes, 5);
 }
+
+static void
+expect_text(const char *wanted)
+{
+	static const struct cluster cluster = {
+	    .node_count = 1, .nodes = {{.name = "cc1"}}};
+	struct review review = {.until = NOW * INT64_C(1000)};
+	json_auto_t *analysis = NULL, *list = NULL;
+
+	FOR_EACH_ITEM (event, events)
+		timeline_add(event, &timeline);
+	merge_timeline(&timeline);
+	review.analysis = analysis =
+	    analysis_make(&timeline, &cluster, 0, review.until, SIZE_MAX);
+	list = availability_list_incidents(&review, SIZE_MAX);
+	ck_assert_str_eq(member_string(json_array_get(list, 0), "text"), wanted);
+}
+
+/* cc1 is cut off, and the version of cc3 records no reason. */
+TEST(the_reason_is_that_of_the_node_that_sees_most)
+{
+	const char *const reasons[] = {
+	    "the majority was lost, since cc2 was unreachable, cc3 was unreachable",
+	    "cc1 was unreachable", ""};
+
+	interrupt(SPAN_FAILED, SPAN_FAILED, SPAN_FAILED);
+	FOR_EACH_IN (span, &timeline.spans)
+		if (span->result == SPAN_FAILED)
+			span_set_reason(span->reason, reasons[span->observer]);
+	expect_text("nobody was served (cc1 was unreachable)");
+}
+
+TEST(a_reason_outlives_its_spans)
+{
+	add(50, "cc1", "outage", NULL,
+	    "'duration_ms':7000,'reason':'cmon on cc2 was hung'," NEW);
+	measure("cc1", SPAN_PASSED, 100, NOW);
+	expect_text("nobody was served (cmon on cc2 was hung)");
+}

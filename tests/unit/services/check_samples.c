@@ -5,6 +5,13 @@
 
 #define START 100000
 
+#define NODE(label)                                                                    \
+	{                                                                              \
+		.name = label, .roles = NODE_CONTROLLER                                \
+	}
+
+static const struct cluster cluster = {
+    .node_count = 3, .nodes = {NODE("cc1"), NODE("cc2"), NODE("cc3")}};
 static struct samples samples;
 static struct node_report reports[3];
 static clock_ms_t now;
@@ -23,6 +30,7 @@ run(int seconds, enum outcome outcome)
 		reports[0].replied = leader_hangs ? reports[0].replied : now;
 		sample->web_ui = web_ui;
 		samples_note_reports(&samples, reports, 3, 2);
+		samples_note_faults(&samples, reports, &cluster);
 		samples_judge(&samples);
 	}
 }
@@ -200,4 +208,72 @@ TEST(a_defect_of_the_holder_casts_doubt_only_on_a_pass)
 	run(4, OUTCOME_ANSWERED);
 	run(4, OUTCOME_FAILED);
 	expect("passed 0-3, doubted 3-7, rejected 7-11");
+}
+
+static void
+report(const char *first, const char *second, const char *third)
+{
+	const char *const reasons[] = {first, second, third};
+
+	for (size_t i = 0; i < COUNT_OF(reasons); i++) {
+		reports[i] = (struct node_report){0};
+		if (!reasons[i])
+			continue;
+		reports[i] =
+		    (struct node_report){.has_answered = true, .data = DATA_NO};
+		snprintf(
+		    reports[i].reason, sizeof(reports[i].reason), "%s", reasons[i]);
+	}
+}
+
+static const struct {
+	const char *first, *second, *third, *wanted;
+} faults[] = {
+    {"follower", "follower", "follower", ""},
+    {"refused", "follower", "follower", "cmon on cc1 was stopped"},
+    {"ui-down", "follower", "follower", "the web UI on cc1 was down"},
+    {"wrong-pin", "follower", "follower", "cmon on cc1 was not usable (wrong-pin)"},
+    {"time-out", NULL, "follower",
+	"the majority was lost, since cmon on cc1 was hung, cc2 was unreachable"},
+    {"no-quorum", "follower", "follower", "the majority was lost"},
+    /* A pool needs no majority. */
+    {"refused", "refused", "ui-down",
+	"cmon on cc1 was stopped, cmon on cc2 was stopped, the web UI on cc3 was down"},
+};
+
+TEST_EACH(an_outage_keeps_its_faults, COUNT_OF(faults))
+{
+	report(faults[_i].first, faults[_i].second, faults[_i].third);
+	run(3, OUTCOME_FAILED);
+	report("follower", "follower", "follower");
+	run(3, OUTCOME_FAILED);
+	ck_assert_str_eq(samples.current.reason, faults[_i].wanted);
+}
+
+TEST(the_repair_is_not_taken_for_the_cause)
+{
+	report("time-out", "follower", "follower");
+	run(5, OUTCOME_FAILED);
+	report("refused", "refused", "follower");
+	run(2, OUTCOME_FAILED);
+	ck_assert_str_eq(samples.current.reason, "cmon on cc1 was hung");
+}
+
+TEST(a_hung_leader_is_named_before_its_check_gives_up)
+{
+	leader_hangs = true;
+	run(5, OUTCOME_ANSWERED);
+	reports[1].data = DATA_YES;
+	reports[1].leads = true;
+	run(1, OUTCOME_ANSWERED);
+	samples_cut(&samples);
+	ck_assert_str_eq(samples.ended.at[1].reason, "cmon on cc1 was hung");
+}
+
+TEST(a_stopped_follower_is_not_blamed_for_a_lost_address)
+{
+	snprintf(reports[1].reason, sizeof(reports[1].reason), "refused");
+	run(3, OUTCOME_NOT_CONNECTED);
+	ck_assert_int_ne(samples.current.causes, 0);
+	ck_assert_str_eq(samples.current.reason, "");
 }
