@@ -40,9 +40,9 @@ void scope_await_job(enum service service, clock_ms_t deadline);
 void scope_note_stopped(struct scope *scope);
 
 /*
- * Changes the plan so that apply_plan() neither starts, enables, reloads nor verifies a
- * stopped service; its files are still written. The check is an exception when it moves
- * between xinetd and systemd: the one follows the other.
+ * Changes the plan so that the transaction neither starts, enables, reloads nor
+ * verifies a stopped service; its files are still written. The check is an exception
+ * when it moves between xinetd and systemd: the one follows the other.
  */
 void scope_limit(struct scope *scope, const struct machine *machine, struct plan *plan);
 

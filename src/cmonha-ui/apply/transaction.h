@@ -15,6 +15,20 @@ enum apply_result {
 	APPLY_DONE = 0,
 };
 
+struct transaction {
+	struct plan installed;
+	int from, to; /* generations: the same if no file changes */
+};
+
+void transaction_free(struct transaction *transaction);
+
+/*
+ * Compares the installed files with the plan, under the lock. After an error it logs
+ * that and makes `to` negative, so that the commit fails.
+ */
+void transaction_begin(const struct machine *machine, const struct plan *plan,
+    struct transaction *transaction);
+
 /*
  * Writes and validates a new generation, switches to it, reloads the services that read
  * them and verifies that they serve the plan, 5 s each; rolls back if one does not.
@@ -22,6 +36,10 @@ enum apply_result {
  * are waited for, neither of which can fail. Without changes nothing is written and
  * nothing reloaded.
  */
+enum apply_result transaction_commit(const struct machine *machine, struct scope *scope,
+    const struct plan *plan, const struct transaction *transaction);
+
+/* Begins and commits. */
 enum apply_result
 apply_plan(const struct machine *machine, struct scope *scope, const struct plan *plan);
 
