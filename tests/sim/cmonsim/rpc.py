@@ -1,4 +1,4 @@
-"""The controller's ports: TLS and, on loopback, plain."""
+"""The controller's ports: TLS and, up to release 2.5.0, a plain one on loopback."""
 
 from __future__ import annotations
 
@@ -33,13 +33,13 @@ class RpcServer:
         self._counters = controller.counters
         self._habits = controller.habits
         self._fault = Fault()
-        secure = Listener(settings.rpc_bind, settings.rpc_port, self._converse, tls)
-        secure.handshake_delay = lambda: self._habits.seconds("handshake-delay")
-        self._listeners = [secure]
+        secure_ports = filter(None, (settings.rpc_port, settings.former_port))
+        self._listeners = [Listener(settings.rpc_bind, port, self._converse, tls) for port in secure_ports]
         if settings.plain_port:
             plain = Listener(("127.0.0.1",), settings.plain_port, self._converse)
             self._listeners.append(plain)
         for listener in self._listeners:
+            listener.handshake_delay = lambda: self._habits.seconds("handshake-delay")
             listener.accepted = self._count_connection
             listener.shaken = self._count_handshake
 

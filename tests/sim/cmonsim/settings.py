@@ -33,6 +33,7 @@ class Settings:
     state_dir: pathlib.Path
     rpc_bind: tuple[str, ...]
     rpc_port: int
+    former_port: int | None  # with TLS too
     plain_port: int | None
     ui_bind: tuple[str, ...]
     ui_port: int | None
@@ -102,6 +103,9 @@ def _parser() -> argparse.ArgumentParser:
     option("--state-dir", type=pathlib.Path, default=pathlib.Path("/run/cmon-sim"))
     option("--rpc-bind", type=_addresses, default=os.environ.get("RPC_BIND_ADDRESSES"),
            help="default: $RPC_BIND_ADDRESSES, else the address and 127.0.0.1")
+    option("--release", choices=("2.4", "2.5.1", "2.6"), default="2.4",
+           help="has the ports of that release. From 2.5.1 on there is no plain port, and the one "
+           "below --rpc-port speaks TLS. 2.6 has only that one (default 2.4)")
     option("--rpc-port", type=_port, default=9501, help="TLS (default 9501)")
     option("--plain-port", type=_port_or_off, default=9500, metavar="PORT|off",
            help="no TLS, on 127.0.0.1 only (default 9500)")
@@ -122,7 +126,7 @@ def _parser() -> argparse.ArgumentParser:
     option("--user", type=_pair, action="append", default=[], metavar="NAME=PASSWORD")
     option("--user-key", type=_pair, action="append", default=[], metavar="NAME=PEM",
            help="public key file for a login by signature")
-    option("--own-sessions", type=int, choices=(200, 401), help="a session is known to one "
+    option("--own-sessions", type=int, choices=(200, 401, 403), help="a session is known to one "
            "controller alone; the others refuse it with this HTTP status")
     option("--habit", action="append", default=[], metavar="NAME=VALUE", help="see below")
     return parser
@@ -160,8 +164,9 @@ def parse(arguments: Sequence[str] | None = None) -> Settings:
         names=names,
         state_dir=given.state_dir,
         rpc_bind=given.rpc_bind or tuple(dict.fromkeys((given.address, "127.0.0.1"))),
-        rpc_port=given.rpc_port,
-        plain_port=given.plain_port,
+        rpc_port=given.rpc_port if given.release == "2.4" else given.rpc_port - 1,
+        former_port=given.rpc_port if given.release == "2.5.1" else None,
+        plain_port=given.plain_port if given.release == "2.4" else None,
         ui_bind=given.ui_bind,
         ui_port=given.ui_port,
         ui_tls_port=given.ui_tls_port,
