@@ -60,6 +60,8 @@ changes=$(reported cc1 .counters.transitions)
 for node in cc2 cc3; do exits 0 "$node" systemctl stop cmonha-ui-s9s.service; done
 for node in cc2 cc3; do host exec "$node" rm /run/cmonha-ui/s9s.json; done
 change_password new
+# A quiet leader logs in every five minutes, and at the start of its unit.
+exits 0 cc1 systemctl restart cmonha-ui-s9s.service
 eventually "monitoring warns of the refusal" warns cc1 "from an earlier list, that it leads"
 asks_again cc1
 is "cc1 has led without a gap, and without any list" reports cc1 ".role == \"leader\" and .counters.transitions == $changes"

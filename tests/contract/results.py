@@ -115,12 +115,12 @@ def connection(product, _):
 
 
 def on_loopback(product, line):
-    """Checks a node whose controller listens on 127.0.0.1 alone, at a port that no other line uses."""
+    """Checks a node whose controller of release 2.6 listens on 127.0.0.1 alone, at a port that no other line uses."""
     text = cluster_file([("check", "rpc_port", "9521"), ("check", "listener_users", os.geteuid()),
                          ("check", "deadline", "10s")])  # each process has one round, also on a busy machine
     with product.place(text) as place:
         words = [sys.executable, REPOSITORY / "tests/sim/cmon-sim", "--name", "cc1", "--address", "10.0.0.101",
-                 "--no-ha", "--rpc-bind", "127.0.0.1", "--rpc-port", "9521", "--plain-port", "off", "--ui-port", "off",
+                 "--no-ha", "--rpc-bind", "127.0.0.1", "--rpc-port", "9521", "--release", "2.6", "--ui-port", "off",
                  "--state-dir", "."]
         with subprocess.Popen(words, cwd=place.here) as controller:
             end = time.monotonic() + LIMIT_S
@@ -132,5 +132,5 @@ def on_loopback(product, line):
     must_match(f"^{line}\r$", found)
 
 
-HEADER = {"X-Cmonha-Loopback: yes": on_loopback}
+HEADER = {"X-Cmonha-Loopback: yes": on_loopback, "X-Cmonha-Moved: 1": on_loopback}
 INPUT = {"cmonhachk a listening socket": listening, "cmonhachk one connection": connection}

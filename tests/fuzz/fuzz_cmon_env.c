@@ -7,7 +7,6 @@
 static void
 check(const struct cmon_env *result)
 {
-	assert(result->rpc_port >= 1 && result->rpc_port <= 65535);
 	assert(result->count <= BIND_ADDRESSES_MAX);
 	for (size_t i = 0; i < result->count; i++) {
 		size_t length = strlen(result->addresses[i]);
@@ -20,7 +19,7 @@ check(const struct cmon_env *result)
 static void
 same(const struct cmon_env *a, const struct cmon_env *b)
 {
-	assert(a->rpc_port == b->rpc_port && a->count == b->count);
+	assert(a->pool == b->pool && a->count == b->count);
 	for (size_t i = 0; i < a->count; i++)
 		assert(strcmp(a->addresses[i], b->addresses[i]) == 0);
 }
@@ -35,7 +34,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	check(&result);
 	/* A comment before everything changes nothing. */
 	text_free(&content);
-	text_addf(&content, "# RPC_PORT=1 \"'\\\n");
+	text_addf(&content, "# EXTRA_OPTS=--pool \"'\\\n");
 	text_add_bytes(&content, data, size);
 	cmon_env_parse(&content, &other);
 	same(&result, &other);

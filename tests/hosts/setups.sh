@@ -6,6 +6,13 @@ CMON_UNIT=/etc/systemd/system/cmon.service
 
 # types STATUS HOST COMMANDS: runs them in this directory, with the ssh of give_ssh.
 types() { exits "$1" "$2" env -C "$here" PATH="$here/own:/usr/sbin:/usr/bin:/sbin:/bin" sh -c "$3"; }
+# restart_as HOST RELEASE: restarts its controller with the ports of that release.
+restart_as() {
+	exits 0 "$1" sed -i "/^ExecStart/{s/ --release [^ ]*//; s/\$/ --release $2/}" $CMON_UNIT
+	exits 0 "$1" systemctl restart cmon
+}
+# has_url HOST URL: its web UI uses that controller.
+has_url() { host exec "$1" grep -q "url: \"\?$2" /usr/share/ccmgr/ccmgr.yaml; }
 is_well() { host exec "$1" cmonha-ui status --cluster >out 2>err; }
 
 post() { host exec client curl -fsSk -m 30 --compressed -b "$here/jar" -c "$here/jar" "https://$1:81$2" -d "$3"; }

@@ -30,6 +30,9 @@ void ccmgr_update(const struct machine *machine, bool by_request);
  */
 bool ccmgr_has_changed(const struct machine *machine);
 
+/* Records whether CMON has moved, since it may be stopped when the URL is restored. */
+void ccmgr_note_port(const struct machine *machine);
+
 /*
  * Returns whether an administrator's apply of this cluster file would change a URL in
  * ccmgr's file. It writes nothing, and sends ccmgr no request.

@@ -144,6 +144,7 @@ time_out(struct verdict *verdict, const struct verdict *latest)
 	verdict->awaits_leader = latest->awaits_leader;
 	verdict->is_leaderless = latest->is_leaderless;
 	verdict->endpoint = latest->endpoint;
+	verdict->has_moved = latest->has_moved;
 	verdict->rounds = latest->rounds;
 	verdict->pings = latest->pings;
 	verdict->pings_ms = latest->pings_ms;

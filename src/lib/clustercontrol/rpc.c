@@ -4,6 +4,9 @@
 #include <stdatomic.h>
 #include <stdio.h>
 
+#include "base/listener.h"
+#include "clustercontrol/timing.h"
+
 CURL *
 rpc_prepare(struct transfer *rpc, const struct endpoint *endpoint, const char *path,
     int milliseconds)
@@ -73,4 +76,41 @@ rpc_result(const struct transfer *rpc)
 		rpc_reply_set_detail(&reply, "", curl_easy_strerror(rpc->code));
 	reply.has_response = rpc->status && reply.reason != REASON_TIME_OUT;
 	return reply;
+}
+
+struct reply
+rpc_ask(const struct endpoint *endpoint, const char *path, int milliseconds)
+{
+	struct transfer request = {0};
+	struct reply reply;
+
+	rpc_prepare(&request, endpoint, path, milliseconds);
+	transfer_perform(&request);
+	reply = rpc_result(&request);
+	transfer_clear(&request);
+	return reply;
+}
+
+bool
+rpc_replies_here(int port)
+{
+	struct endpoint own = {.port = port, .tls = true};
+	AUTO(listeners) all = {0};
+
+	listeners_read(&all);
+	FOR_EACH_IN (one, &all)
+		if (one->port == port)
+			own.address = one->is_any ? address_loopback : one->address;
+	return own.address.family != AF_UNSPEC &&
+	       rpc_ask(&own, RPC_PING, PORT_PROOF_MS).is_from_cmon;
+}
+
+int
+rpc_find_port(const struct cluster *cluster)
+{
+	int usual = cluster->rpc_port, moved = cluster_moved_port(cluster);
+
+	return !listener_is_there(&address_any, usual) && rpc_replies_here(moved)
+		   ? moved
+		   : usual;
 }

@@ -5,6 +5,7 @@
 #ifndef CMONHA_CLUSTERCONTROL_RPC_H
 #define CMONHA_CLUSTERCONTROL_RPC_H
 
+#include "cluster/cluster.h"
 #include "http/transfer.h"
 #include "clustercontrol/rpc_reply.h"
 
@@ -24,5 +25,15 @@ void rpc_start(struct transfer *rpc, CURLM *multi, const struct endpoint *endpoi
 
 /* Of one that has ended; a time-out if it was canceled. */
 struct reply rpc_result(const struct transfer *rpc);
+
+/* Sends one request, and waits for its result. */
+struct reply
+rpc_ask(const struct endpoint *endpoint, const char *path, int milliseconds);
+
+/* Returns whether CMON replies by TLS at that port of this host. */
+bool rpc_replies_here(int port);
+
+/* Returns the moved port if this host's CMON has only that, and else rpc_port. */
+int rpc_find_port(const struct cluster *cluster);
 
 #endif

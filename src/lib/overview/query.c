@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/network.h"
 #include "clustercontrol/timing.h"
+#include "base/member.h"
 #include "http/transfer.h"
 
 /*
@@ -133,4 +134,14 @@ query_free(struct answer answers[static NODES_MAX])
 void query_release(struct answer (*answers)[NODES_MAX])
 {
 	query_free(*answers);
+}
+
+int
+query_rpc_port(const struct cluster *cluster, const struct answer *answer)
+{
+	int moved = cluster_moved_port(cluster);
+
+	return member_integer(answer->status, "controller.port") == moved
+		   ? moved
+		   : cluster->rpc_port;
 }

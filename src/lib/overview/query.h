@@ -43,6 +43,10 @@ query_paths(const struct cluster *cluster, const char *const paths[static NODES_
     int milliseconds, int stop, struct answer answers[static NODES_MAX]);
 void query_free(struct answer answers[static NODES_MAX]);
 
+/* Returns the port at which that node's controller has last replied, or rpc_port.
+ */
+int query_rpc_port(const struct cluster *cluster, const struct answer *answer);
+
 /* Declares answers that are freed with their block. */
 #define AUTO_ANSWERS(name)                                                             \
 	__attribute__((cleanup(query_release))) struct answer name[NODES_MAX] = {{0}}

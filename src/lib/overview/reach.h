@@ -13,7 +13,8 @@
 /*
  * Returns {ports: [{node, port, error, round_trip_ms}]} for json_decref(). `error` is
  * null if the connection succeeds, and the last member is absent if it was not
- * measured. All ports are tried at once, for at most half of the check's deadline.
+ * measured. The nodes have a quarter of the check's deadline to name their controllers'
+ * ports. Then all ports are tried at once, for at most half of it.
  */
 json_t *reach_find(const struct cluster *cluster, const struct node *self);
 

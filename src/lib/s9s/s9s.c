@@ -273,8 +273,8 @@ make_controller_option(const struct config *config, size_t endpoint)
 	    &config->own[endpoint < config->own_count ? endpoint : 0];
 
 	own += own->address.family == AF_INET6;
-	return format_string("--controller=%s://%s:%d", own->tls ? "https" : "http",
-	    ADDRESS_TEXT(&own->address), own->port);
+	return format_string(
+	    "--controller=https://%s:%d", ADDRESS_TEXT(&own->address), own->port);
 }
 
 /* Options and variables outrank the client's settings, which were made for a person. */

@@ -30,6 +30,7 @@
 #define RESTART "run \"systemctl restart cmon\""
 #define SWITCH                                                                         \
 	"; if the primary is lost and you have a secondary, follow \"Switch to the secondary\" in cmonha-ui-tasks(7)"
+#define PORT     "; if cmon runs, set rpc_port in [check] to its TLS port"
 #define STARTING "; cmon may still be starting"
 #define GALERA   ", and after a power cut its Galera database may need a manual bootstrap"
 #define VIP      ": see \"journalctl -u cmonha-ui-keepalived\" on the proxies\n"
@@ -153,9 +154,9 @@ static const struct {
 	size_t controllers;
 	const char *mode, *remedy;
 } stopped[] = {
-    {3, "unknown", "on cc1, cc2, cc3, " START STARTING GALERA},
-    {3, "pool", "on cc1, cc2, cc3, " START STARTING},
-    {1, "single", "on cc1, " START STARTING SWITCH},
+    {3, "unknown", "on cc1, cc2, cc3, " START STARTING GALERA PORT},
+    {3, "pool", "on cc1, cc2, cc3, " START STARTING PORT},
+    {1, "single", "on cc1, " START STARTING PORT SWITCH},
 };
 
 TEST_EACH(stopped_controllers_are_started, COUNT_OF(stopped))

@@ -216,6 +216,48 @@ TEST(next_endpoint_is_for_refusal_alone)
 	fake_cmon_stop(&plain);
 }
 
+static void
+add_moved(struct fake_cmon *moved)
+{
+	fake_cmon_open(moved, "CmonControllerFollower");
+	config->own[config->own_count++] = endpoint_of(moved);
+	config->moved_count = 1;
+}
+
+TEST(first_verdict_knows_a_moved_controller)
+{
+	struct fake_cmon moved;
+
+	add_moved(&moved);
+	moved.delay = PROMPT_MS + 50;
+	fake_cmon_start(&moved);
+	fake_cmon_stop(&own);
+	run_round();
+	expect(ROLE_FOLLOWER, REASON_FOLLOWER);
+	ck_assert(verdict.has_moved);
+	ck_assert_uint_eq(verdict.endpoint, 1);
+	fake_cmon_stop(&moved);
+}
+
+TEST(silence_at_the_moved_port_delays_no_refusal)
+{
+	struct fake_cmon moved;
+
+	add_moved(&moved);
+	moved.hangs = true;
+	fake_cmon_start(&moved);
+	run_round();
+	expect(ROLE_LEADER, REASON_LEADER);
+	ck_assert_int_eq(moved.pings, 0);
+	fake_cmon_stop(&own);
+	for (int i = 0; i < 3; i++) {
+		ck_assert_int_lt(run_round(), PROMPT_MS);
+		expect(ROLE_UNKNOWN, REASON_REFUSED);
+	}
+	ck_assert(!verdict.has_moved);
+	fake_cmon_stop(&moved);
+}
+
 TEST(tls_is_not_spoken_to_plain_http)
 {
 	config->own[0].tls = true;

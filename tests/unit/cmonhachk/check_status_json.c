@@ -106,10 +106,10 @@ TEST(of_a_leader)
 	ck_assert(json_is_array(json_object_get(status, "history")));
 	ck_assert_int_eq(
 	    json_unpack(status,
-		"{s:{s:s, s:n, s:n !}, s:{s:b, s:b, s:i, s:b, s:i, s:n !}}",
-		"controller", "mode", &role, "word", "reply_ms", "s9s", "needed",
-		&shown, "lacking", &shown, "endpoint", &refused, "running", &shown,
-		"refusals", &refused, "refusal"),
+		"{s:{s:s, s:n, s:n, s:i !}, s:{s:b, s:b, s:i, s:b, s:i, s:n !}}",
+		"controller", "mode", &role, "word", "reply_ms", "port", &refused,
+		"s9s", "needed", &shown, "lacking", &shown, "endpoint", &refused,
+		"running", &shown, "refusals", &refused, "refusal"),
 	    0);
 	json_object_del(status, "controller");
 	json_object_del(status, "s9s");

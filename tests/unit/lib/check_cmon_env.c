@@ -8,44 +8,37 @@
 
 static const struct {
 	const char *content;
-	int port;
 	const char *addresses; /* joined with blanks */
 } files[] = {
-    {"", 9500, ""},
-    {"RPC_PORT=9500\nRPC_BIND_ADDRESSES=\"10.0.0.101,127.0.0.1\"\n", 9500,
+    {"", ""},
+    {"RPC_PORT=9500\nRPC_BIND_ADDRESSES=\"10.0.0.101,127.0.0.1\"\n",
 	"10.0.0.101 127.0.0.1"},
-    {"RPC_BIND_ADDRESSES='127.0.0.1,10.0.0.101'\nRPC_PORT=\"9999\"", 9999,
+    {"RPC_BIND_ADDRESSES='127.0.0.1,10.0.0.101'\nRPC_PORT=\"9999\"",
 	"127.0.0.1 10.0.0.101"},
-    {"RPC_BIND_ADDRESSES=10.0.0.101,::1,fd00::1\n", 9500, "10.0.0.101 ::1 fd00::1"},
-    {"RPC_BIND_ADDRESSES=\n", 9500, ""},
-    {"RPC_BIND_ADDRESSES=\"\"\n", 9500, ""},
-    {"RPC_BIND_ADDRESSES=\" 10.0.0.1 , cc1.example.net,,\"\n", 9500,
+    {"RPC_BIND_ADDRESSES=10.0.0.101,::1,fd00::1\n", "10.0.0.101 ::1 fd00::1"},
+    {"RPC_BIND_ADDRESSES=\n", ""},
+    {"RPC_BIND_ADDRESSES=\"\"\n", ""},
+    {"RPC_BIND_ADDRESSES=\" 10.0.0.1 , cc1.example.net,,\"\n",
 	"10.0.0.1 cc1.example.net"},
-    {"RPC_BIND_ADDRESSES=\"10.0.0.1,\\\n10.0.0.2\"\n", 9500, "10.0.0.1 10.0.0.2"},
-    {"RPC_BIND_ADDRESSES=\"10.0.0.1\n10.0.0.2\"\n", 9500, "10.0.0.1 10.0.0.2"},
-    {"RPC_BIND_ADDRESSES=10.0.0.'1',\"10.0.0.2\"\n", 9500, "10.0.0.1 10.0.0.2"},
-    {"  export\tRPC_PORT=1234 # the port\r\n", 1234, ""},
-    {"A=1; RPC_PORT=1234; B=2\n", 1234, ""},
+    {"RPC_BIND_ADDRESSES=\"10.0.0.1,\\\n10.0.0.2\"\n", "10.0.0.1 10.0.0.2"},
+    {"RPC_BIND_ADDRESSES=\"10.0.0.1\n10.0.0.2\"\n", "10.0.0.1 10.0.0.2"},
+    {"RPC_BIND_ADDRESSES=10.0.0.'1',\"10.0.0.2\"\n", "10.0.0.1 10.0.0.2"},
+    {"  export\tRPC_BIND_ADDRESSES=a # the address\r\n", "a"},
+    {"A=1; RPC_BIND_ADDRESSES=a; B=2\n", "a"},
     /* As in the shell the last one counts, and an empty one is one. */
-    {"RPC_PORT=1\nRPC_PORT=2\n", 2, ""},
-    {"RPC_BIND_ADDRESSES=a\nRPC_BIND_ADDRESSES=\n", 9500, ""},
+    {"RPC_BIND_ADDRESSES=a\nRPC_BIND_ADDRESSES=\n", ""},
     {"RPC_BIND_ADDRESSES=\"10.0.0.101,127.0.0.1\"\nRPC_BIND_ADDRESSES=\"0.0.0.0\"\n",
-	9500, "0.0.0.0"},
+	"0.0.0.0"},
     /* Not assignments. */
-    {"# RPC_PORT=1\n", 9500, ""},
-    {"#; RPC_PORT=1\n", 9500, ""},
-    {"echo a # b; RPC_PORT=1\n", 9500, ""},
-    {"RPC_PORT = 1\n", 9500, ""},
-    {"MY_RPC_PORT=1\nRPC_PORTS=2\nrpc_port=3\n", 9500, ""},
-    {"echo RPC_PORT=1\n", 9500, ""},
-    /* Wrong values leave the default. */
-    {"RPC_PORT=\n", 9500, ""},
-    {"RPC_PORT=0\n", 9500, ""},
-    {"RPC_PORT=65536\n", 9500, ""},
-    {"RPC_PORT=95OO\n", 9500, ""},
-    {"RPC_PORT=$PORT\n", 9500, ""},
-    {"RPC_PORT=\"9501\n", 9500, ""},
-    {"RPC_PORT='\nRPC_BIND_ADDRESSES=10.0.0.1\n", 9500, "10.0.0.1"},
+    {"# RPC_BIND_ADDRESSES=a\n", ""},
+    {"#; RPC_BIND_ADDRESSES=a\n", ""},
+    {"echo a # b; RPC_BIND_ADDRESSES=a\n", ""},
+    {"RPC_BIND_ADDRESSES = a\n", ""},
+    {"MY_RPC_BIND_ADDRESSES=a\nRPC_BIND_ADDRESSES2=b\nrpc_bind_addresses=c\n", ""},
+    {"echo RPC_BIND_ADDRESSES=a\n", ""},
+    /* A quote that is not closed spoils only its own line. */
+    {"RPC_BIND_ADDRESSES=\"a\n", ""},
+    {"RPC_PORT='\nRPC_BIND_ADDRESSES=10.0.0.1\n", "10.0.0.1"},
 };
 
 static char *
@@ -76,8 +69,6 @@ TEST_EACH(files_are_parsed_as_by_a_shell, COUNT_OF(files))
 	struct cmon_env result = parse_file(files[_i].content);
 	char *addresses = join(&result);
 
-	ck_assert_msg(result.rpc_port == files[_i].port, "%s: %d", files[_i].content,
-	    result.rpc_port);
 	ck_assert_str_eq(addresses, files[_i].addresses);
 	free(addresses);
 }
@@ -96,8 +87,8 @@ TEST(there_are_limits)
 	ck_assert_str_eq(result.addresses[BIND_ADDRESSES_MAX - 1], "14");
 
 	text_clear(&content);
-	text_addf(&content, "X=\"%010000d\"\nRPC_PORT=7\n", 0);
-	ck_assert_int_eq(parse_file(content.data).rpc_port, 7);
+	text_addf(&content, "X=\"%010000d\"\nRPC_BIND_ADDRESSES=a\n", 0);
+	ck_assert_uint_eq(parse_file(content.data).count, 1);
 	text_free(&content);
 }
 
