@@ -169,16 +169,34 @@ cmd_fetch() {
 	[ "${1:-}" != --into ] || { into=$2; shift 2; }
 	dir=$LAB_CACHE/debs-$(suite)/$(printf '%s\n' "$(cache_key)" "$*" | sha256sum | cut -c1-12)
 	if [ ! -e "$dir/complete" ]; then
-		mkdir -p "$dir/partial" "$dir/state"
-		APT_CONFIG=$(cache)/apt.conf apt-get --yes --quiet --no-install-recommends --download-only \
-			-o Dir::Etc::sourcelist="$(cache)/sources.list" -o Dir::Etc::sourceparts=/dev/null \
-			-o Dir::State::status="$(cache)/root/var/lib/dpkg/status" -o Dir::Cache="$dir/state" -o Dir::Cache::archives="$dir" \
-			-o Debug::NoLocking=1 -o APT::Keep-Downloaded-Packages=true install "$@" >"$dir/log" 2>&1 ||
-			die "cannot fetch $*: $(tail -n 3 "$dir/log")"
+		mkdir -p "$dir/partial"
+		download_for_root "$dir" "$@" >"$dir/log" 2>&1 || die "cannot fetch $*: $(tail -n 3 "$dir/log")"
 		: >"$dir/complete"
 	fi
 	if [ -n "$into" ]; then install -D -t "$into" "$dir"/*.deb; else cmd_publish "$dir"/*.deb; fi
 }
+
+# download_for_root DIRECTORY PACKAGE...: apt gets package lists and settings of its own, since those of this machine may be for
+# another suite. The labs share them, and so take turns.
+download_for_root() (
+	local apt
+	apt=$(cache)/apt
+	mkdir -p "$apt"/{lists/partial,apt.conf.d,preferences.d,sources.list.d}
+	exec {lock}<"$apt"
+	flock "$lock"
+	cat "$(cache)/apt.conf" - >"$apt/settings" <<-END
+		Dir::Etc "$apt";
+		Dir::Etc::sourcelist "$(cache)/sources.list";
+		Dir::State::lists "$apt/lists";
+		Dir::State::status "$(cache)/root/var/lib/dpkg/status";
+		Dir::Cache "$apt";
+		Dir::Cache::archives "$1";
+		Acquire::Languages "none";
+		Debug::NoLocking "true";
+	END
+	export APT_CONFIG=$apt/settings
+	apt-get --quiet --error-on=any update && apt-get --yes --quiet --no-install-recommends --download-only install "${@:2}"
+)
 
 # Hook of mmdebstrap: makes the root a node's. Timers of apt and the like have nothing to do here and only make noise.
 fit_root() {
