@@ -23,6 +23,23 @@ follow_edits_the_file() {
 	all_well
 }
 
+has_old_worker() { [ "$(node_exec "$1" pgrep -cf '^/usr/sbin/haproxy .*leader.cfg')" -gt 2 ]; }
+watcher_ends_an_old_stream() {
+	local before stream
+	before=$(leader)
+	printf 'POST /v2/subscribe_events HTTP/1.0\r\nContent-Length: 2\r\n\r\n{}' |
+		node_exec cc3 timeout 60 openssl s_client -quiet -connect 127.0.0.1:10001 >"$LAB_RUN/events" 2>/dev/null &
+	stream=$!
+	wait_until 10 grep -qs leader "$LAB_RUN/events" || wrong "there are no events"
+	node_exec cc3 systemctl reload cmonha-ui-leader
+	wait_until 10 has_old_worker cc3 || wrong "the stream has not outlasted the reload"
+	make_leader "$(other "$before")"
+	wait "$stream" || [ $? != 124 ] || wrong "the stream stays at the former leader"
+	wait_until 5 unit_logged cc3 cmonha-ui-watch.service 'closing connections from before' || wrong "the watcher has not ended it"
+	make_leader "$before"
+	all_well
+}
+
 issue() { node_exec "$1" sh -ec "cmonha-ui certificate --force --output $PEM >/dev/null; chown nobody $PEM"; }
 is_served() {
 	[ "$(node_exec "$1" sh -c 'openssl s_client -connect 127.0.0.1:81 </dev/null 2>/dev/null | openssl x509')" = \
@@ -113,6 +130,7 @@ setup_makes_the_first_apply() {
 }
 
 t_run "follow points another account's file at the leader port, after looking up a name" follow_edits_the_file
+t_run "the watcher ends a stream that a reload of the leader port has left at a former leader" watcher_ends_an_old_stream
 t_run "inspect loads the web UI's certificate, and names a link that it does not follow" inspect_reads_the_web_ui_certificate
 t_run "inspect loads a certificate that was renewed in another account's home" inspect_loads_a_renewal
 t_run "inspect kills a check that hangs" inspect_kills_a_hung_check
