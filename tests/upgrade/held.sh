@@ -13,7 +13,7 @@ monitoring_names_the_hold() {
 	node_exec cc1 cmonha-ui status --cluster --monitoring >"$LAB_RUN/said" || status=$?
 	[ $status = 1 ] && grep -qF "$(finishing_command)" "$LAB_RUN/said" &&
 		node_exec cc1 cmonha-ui status --cluster --json |
-		jq -e '[.problems[] | .reported_kind // .kind] == ["not-upgraded", "not-upgraded", "not-upgraded"] and .service.served != false'
+		jq -e '(.problems | length) == 3 and all(.nodes[]; [.status.problems[].kind] == ["not-upgraded"]) and .service.served != false'
 }
 monitoring_is_well() { node_exec cc1 cmonha-ui status --cluster --monitoring >"$LAB_RUN/said"; }
 
