@@ -3,7 +3,8 @@
 # shellcheck disable=SC2034,SC2154 # ABOUT is the associative array of nodes.sh
 
 # Prints the generated files, and the rules that are loaded from them.
-in_force() { node_exec "$1" sh -c 'cd /etc/cmonha-ui/generations/current && pwd -P && cksum ./*.*; nft --stateless list ruleset'; }
+in_force() { files_in_force "$1" && node_exec "$1" nft --stateless list ruleset; }
+files_in_force() { node_exec "$1" sh -c 'cd /etc/cmonha-ui && ls ./*.pem 2>/dev/null; cd generations/current && pwd -P && cksum ./*.*'; }
 remember() { in_force "$1" >"$LAB_RUN/$1.in-force"; }
 is_unchanged() { in_force "$1" | diff "$LAB_RUN/$1.in-force" - || wrong "$1 has changed"; }
 
@@ -126,8 +127,9 @@ programs_change_nothing() {
 }
 
 holder_reboots() {
-	local node
+	local node files
 	node=$(holder)
+	files=$(files_in_force "$node")
 	"$LAB" shutdown "$node"
 	make_leader "$(other "$node")"
 	wait_until 10 one_holder || wrong "the virtual IP is on: $(vip_holders | xargs)"
@@ -137,8 +139,7 @@ holder_reboots() {
 	make_leader "$LEADER"
 	wait_until 30 monitoring_names_the_hold >/dev/null || wrong "monitoring says: $(cat "$LAB_RUN/said")"
 	node_exec "$node" nft list ruleset | grep -q 'table inet cmonha_ui' || wrong "$node has not loaded its table"
-	diff <(grep -v '^[[:space:]}]\|^table' "$LAB_RUN/$node.in-force") <(in_force "$node" | grep -v '^[[:space:]}]\|^table') ||
-		wrong "the boot has changed the files"
+	[ "$(files_in_force "$node")" = "$files" ] || wrong "the boot has changed the files"
 }
 
 hold_behind_firewall() {

@@ -7,6 +7,7 @@
 #include "plan/applied.h"
 #include "plan/default_ports.h"
 #include "plan/plan.h"
+#include "programs/served_certificate.h"
 #include "programs/site_certificate.h"
 
 /* Puppet, Ansible and deploy hooks apply too, so an apply alone confirms nothing. */
@@ -32,6 +33,14 @@ hold_is_on(const struct machine *machine)
 	return machine_has(machine, HAPROXY_CFG) &&
 	       machine_has(machine, CONFIG_DIRECTORY "/watch.conf") &&
 	       migration_has_files_before_0_18(machine);
+}
+
+bool
+hold_passes_tls_through(const struct machine *machine)
+{
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+
+	return !*applied->cluster.certificate && hold_is_on(machine);
 }
 
 bool
@@ -72,19 +81,16 @@ names_issued_certificate(const struct machine *machine, const struct cluster *cl
 	return !named.leaf || !pem_is_self_signed(named.leaf);
 }
 
-/* Without `certificate` the old files pass TLS through, so only the web UIs can tell.
- */
+/* Only the web UIs can tell which certificate users get through a held node. */
 static bool
 keeps_certificate(const struct machine *machine, const struct cluster *cluster)
 {
-	AUTO_FREE struct applied *applied = applied_read(machine->root);
-	const char *next;
+	const char *next = served_certificate_name(cluster);
 	AUTO(text) why = {0};
 
-	if (*applied->cluster.certificate || !default_ports_first_web_ui(cluster) ||
+	if (!default_ports_first_web_ui(cluster) ||
 	    names_issued_certificate(machine, cluster))
 		return true;
-	next = *cluster->certificate ? cluster->certificate : SERVED_CERTIFICATE;
 	if (site_certificate_choose(machine, cluster, next, &why))
 		return true;
 	log_warnx("the upgrade would give users a certificate that they may refuse, "
@@ -99,7 +105,7 @@ hold_permits(
 {
 	if (!machine_has(machine, READY_FILE) && hold_announce(machine))
 		return machine->is_preview;
-	if (is_forced || !hold_is_on(machine))
+	if (is_forced || !hold_passes_tls_through(machine))
 		return true;
 	return keeps_certificate(machine, cluster) || machine->is_preview;
 }

@@ -13,6 +13,9 @@
 
 bool hold_is_on(const struct machine *machine);
 
+/* Returns whether the node is held, and its HAProxy has no certificate to renew. */
+bool hold_passes_tls_through(const struct machine *machine);
+
 /* Returns whether the node is held, after a message that says how to end that. */
 bool hold_announce(const struct machine *machine);
 void hold_add_finding(const struct machine *machine, json_t *findings);

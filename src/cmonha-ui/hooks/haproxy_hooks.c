@@ -3,6 +3,7 @@
 #include <sysexits.h>
 
 #include "base/file.h"
+#include "compat/hold.h"
 #include "haproxy/haproxy_socket.h"
 #include "haproxy/server_state.h"
 #include "hooks/start_guard.h"
@@ -69,7 +70,8 @@ prepare_haproxy(const struct machine *machine)
 	if (link_in_chroot(machine, "peers.sock") < 0)
 		return EX_OSERR;
 	restriction_publish(machine->root, HAPROXY_CFG, &applied->cluster);
-	renew_certificate(machine);
+	if (!hold_passes_tls_through(machine))
+		renew_certificate(machine);
 	return users_file_publish(machine);
 }
 
