@@ -62,7 +62,7 @@ man_in_the_middle() {
 another_key_leads() {
 	node_exec cc3 sh -c "rm $KEYS/cert.pem $KEYS/key.pem; systemctl restart cmon"
 	make_leader cc3
-	reported '^CMONHA CRITICAL.*cc3 wrong-pin'
+	reported '^CMONHA CRITICAL.*cmon on cc3 is not usable .wrong-pin.'
 	# For a moment the former leader is still used.
 	wait_until 3 prints '^(000|503)$' cc1 curl -sk -m 2 -o /dev/null -w '%{http_code}' https://127.0.0.1:10001/v2/controller -d '{"operation":"ping"}' ||
 		wrong "the leader port still leads to a controller"
