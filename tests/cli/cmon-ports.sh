@@ -27,7 +27,11 @@ with socket.create_server(("", 9500)) as port, open(sys.argv[1] + "/heard", "ab"
             client.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}")' "$here" "$2" >stranger.pid &
 	eventually "another program listens" test -s stranger.pid
 }
-end_stranger() { kill "$(cat stranger.pid)" && wait $! && rm stranger.pid || rm stranger.pid; }
+end_stranger() {
+	kill "$(cat stranger.pid)"
+	wait $!
+	rm stranger.pid
+}
 # drop HOST PORT: its firewall drops that port, and no other.
 drop() { exits 0 "$1" "$here/nft" "add table inet site; flush table inet site; table inet site { chain input { type filter hook input priority 0; iif != lo tcp dport $2 drop; }; }"; }
 has_port() { reports "$1" ".role != \"unknown\" and .controller.port == $2"; }
@@ -48,8 +52,7 @@ start_controllers "$NODES"
 
 exits 0 cc1 cmonha-ui init --vip $VIP --certificate self-signed --node cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103
 exits 0 cc1 cmonha-ui apply
-label="with controllers on an unexpected port"
-is "the web UI keeps its controller" has_url cc1 127.0.0.1:9701
+is "a web UI keeps a controller that has an unexpected port" has_url cc1 127.0.0.1:9701
 on cc1 cmonha-ui status
 says out 'set rpc_port in [check]'
 for node in $NODES; do exits 0 "$node" sed -i 's/ --rpc-port 9701//' $CMON_UNIT; done
