@@ -188,12 +188,17 @@ issue_site_certificate() {
 set_in_ui() { printf '%s\n' "${@:2}" | node_exec "$1" sed -i '/^\[ui\]/r /dev/stdin' /etc/cmonha-ui/cluster.conf; }
 
 upgraded_authority() {
+	local files
 	local -x PROBE_URL=https://$LAB_VIP:81/
 	issue_site_certificate
 	old_serves authority "$1"
 	hold authority
+	files=$(files_in_force cc2)
 	exits 78 cc2 sh -c "$(finishing_command)"
 	said 'set "certificate" in section'
+	# The restart has loaded the table again.
+	[ "$(files_in_force cc2)" = "$files" ] || wrong "cc2 has changed"
+	remember cc2
 	make_pem
 	node_exec cc2 sh -c 'umask 077; cat >/etc/ssl/cc.pem' <"$LAB_RUN/cc.pem"
 	set_in_ui cc2 'certificate = /etc/ssl/cc.pem'
