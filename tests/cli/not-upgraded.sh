@@ -13,7 +13,7 @@ monitoring_says() { host exec cc1 cmonha-ui status --cluster --monitoring | tee 
 upgrade_fails_at() {
 	exits 0 cc1 sh -ec "echo '$1' | tee -a $OWN >>$APPLIED; sed -i '1c 0.18.0' /etc/cmonha-ui/generations/current/about"
 	exits 0 cc1 cmonha-ui hook installed
-	says err 'not upgraded'
+	says err 'the applied files stay in use'
 	# The hosts do not run the job that the watcher queues for this.
 	is "an inspection is requested" host exec cc1 test -e /run/cmonha-ui/inspection-due
 	exits 0 cc1 cmonha-ui hook inspect
