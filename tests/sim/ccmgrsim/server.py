@@ -199,6 +199,10 @@ class Web(Handler):
 
     do_HEAD = do_GET
 
+    def do_OPTIONS(self) -> None:
+        """Go's server itself answers the question about the whole server."""
+        self.answer(200 if self.path == "*" else 404, b"", "text/plain")
+
     def do_POST(self) -> None:
         """Serves logins, and the requests for the controller."""
         path = self.path.partition("?")[0]
