@@ -4,7 +4,10 @@
 
 # Prints the generated files, and the rules that are loaded from them.
 in_force() { files_in_force "$1" && node_exec "$1" nft --stateless list ruleset; }
-files_in_force() { node_exec "$1" sh -c 'cd /etc/cmonha-ui && ls ./*.pem 2>/dev/null; cd generations/current && pwd -P && cksum ./*.*'; }
+# defaults.conf is stored data, which the upgrade may convert.
+files_in_force() {
+	node_exec "$1" sh -c 'cd /etc/cmonha-ui && ls ./*.pem 2>/dev/null; cd generations/current && pwd -P && cksum ./*.*' | grep -v defaults.conf
+}
 remember() { in_force "$1" >"$LAB_RUN/$1.in-force"; }
 is_unchanged() { in_force "$1" | diff "$LAB_RUN/$1.in-force" - || wrong "$1 has changed"; }
 
@@ -49,6 +52,7 @@ finish_all() {
 		serves "$node"
 		"look_$1" "$node" "$NEW"
 	done
+	FROM=$NEW
 	wait_until 30 monitoring_is_well || wrong "monitoring says: $(cat "$LAB_RUN/said")"
 }
 
