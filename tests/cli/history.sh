@@ -139,7 +139,7 @@ is "an unattended renewal is recorded" tells cc3 '.text == "cc3 applied a change
 
 # Another version is recorded even if it makes the same files. The note of a generation begins with its version.
 version=$("$tool" version | cut -d ' ' -f 2)
-for change in 'upgraded from 0.9.0' 'downgraded from 10.0.0'; do
+for change in 'upgraded from 0.18.0' 'downgraded from 10.0.0'; do
 	exits 0 cc3 sh -c "cd /etc/cmonha-ui/generations/current && rm -f version && sed -i '1s/.*/${change##* }/' about"
 	exits 0 cc3 cmonha-ui hook installed
 	is "the history says $change" tells cc3 ".reason == \"the package was $change to $version\""
