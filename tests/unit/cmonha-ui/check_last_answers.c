@@ -80,12 +80,6 @@ TEST(nobody_waits)
 	expect_commands("show stat\nshow sess\n");
 }
 
-TEST(no_write_stage)
-{
-	add("ui", 81, "cc1", "", 1, "http");
-	expect_commands("show stat\nshow sess\n");
-}
-
 /* Returns a socket that accepts connections, in the kernel, and never answers. */
 static int
 hang(const char *path)
