@@ -40,9 +40,10 @@ for node in cc3 cc2 cc1; do
 	exits 0 "$node" systemctl daemon-reload
 	exits 0 "$node" cmonha-ui hook installed
 	command=$(grep -o '"touch [^"]*"' err | tr -d '"')
-	# systemd would start the services again that have exited for their replaced programs.
+	# systemd would start the services again that have exited for their replaced programs, and the queued inspection.
 	exits 0 "$node" systemctl start cmonha-ui-watch cmonha-ui-history
-	eventually "$node says that it is held" reports "$node" 'any(.problems[]; .kind == "not-upgraded")'
+	exits 0 "$node" cmonha-ui hook inspect
+	is "$node says that it is held" reports "$node" 'any(.problems[]; .kind == "not-upgraded")'
 	is "the user is served while $node is held" is_served
 done
 

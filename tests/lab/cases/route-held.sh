@@ -24,7 +24,8 @@ are_made_by() {
 	local node found=()
 	for node in "${NODES[@]}"; do found+=("$(made_by "$node")"); done
 	[ "${found[*]}" = "$*" ] || wrong "the files are those of: ${found[*]}"
-	page_of_leader || wrong "the leader is not shown"
+	wait_until 10 has_all_sessions || wrong "no user can log in"
+	wait_until 5 sees_leader || wrong "the user gets no data"
 }
 
 patched() {

@@ -19,7 +19,7 @@ STATUS_COMMAND = ["/usr/sbin/cmonha-ui", "status", "--cluster", "--json"]
 NODE_FILE = pathlib.Path("/var/lib/cmonha-ui/node")
 STATUS_SECONDS = 60
 POLL_SECONDS = 2
-# Patching cures the first two kinds of problem. A node with the third serves with its earlier files, also after a reboot.
+# Patching cures the first two kinds of problem. A node with the third serves with its earlier files.
 NO_OBSTACLES = {"versions-differ", "outdated", "not-upgraded"}
 
 
