@@ -96,7 +96,7 @@ def verdict(scenario: Scenario, point: Point, start: str, goal: str, first: node
     # What it could not tidy up, the next run does.
     if first.status != 0 or state != goal or serves or node.leftovers():
         again = node.run("cmonha-ui", scenario.command)
-        if again.status != 0:
+        if not again.is_complete:
             problems.append(f"the next run fails with {again.status}: {again.output.strip()[-300:]}")
         if node.state() != goal:
             problems.append(f"after the next run the files are {node.state()}")
