@@ -89,7 +89,10 @@ publish_neighbours() {
 		fi
 	done
 	"$LAB" publish "$top"/*."${PACKAGE##*.}"
-	[ "$MANAGER" = dnf ] || manager cc1 update
+	case $MANAGER in
+	apt) manager cc1 update ;;
+	dnf) manager cc1 clean expire-cache ;;
+	esac
 }
 
 neighbours_are_upgraded() {
