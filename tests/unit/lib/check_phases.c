@@ -408,8 +408,8 @@ expect_text(const char *wanted)
 	FOR_EACH_ITEM (event, events)
 		timeline_add(event, &timeline);
 	merge_timeline(&timeline);
-	review.analysis = analysis =
-	    analysis_make(&timeline, &cluster, 0, review.until, SIZE_MAX);
+	analysis = analysis_make(&timeline, &cluster, 0, review.until, SIZE_MAX);
+	review.analysis = analysis;
 	list = availability_list_incidents(&review, SIZE_MAX);
 	ck_assert_str_eq(member_string(json_array_get(list, 0), "text"), wanted);
 }

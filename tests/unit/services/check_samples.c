@@ -5,13 +5,10 @@
 
 #define START 100000
 
-#define NODE(label)                                                                    \
-	{                                                                              \
-		.name = label, .roles = NODE_CONTROLLER                                \
-	}
-
-static const struct cluster cluster = {
-    .node_count = 3, .nodes = {NODE("cc1"), NODE("cc2"), NODE("cc3")}};
+static const struct cluster cluster = {.node_count = 3,
+    .nodes = {{.name = "cc1", .roles = NODE_CONTROLLER},
+	{.name = "cc2", .roles = NODE_CONTROLLER},
+	{.name = "cc3", .roles = NODE_CONTROLLER}}};
 static struct samples samples;
 static struct node_report reports[3];
 static clock_ms_t now;
