@@ -38,9 +38,12 @@ hold_is_on(const struct machine *machine)
 bool
 hold_passes_tls_through(const struct machine *machine)
 {
-	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	AUTO_FREE struct applied *applied = NULL;
 
-	return !*applied->cluster.certificate && hold_is_on(machine);
+	if (!hold_is_on(machine))
+		return false;
+	applied = applied_read(machine->root);
+	return !*applied->cluster.certificate;
 }
 
 bool
@@ -62,10 +65,12 @@ hold_add_finding(const struct machine *machine, json_t *findings)
 void
 hold_prepare(const struct machine *machine)
 {
-	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	AUTO_FREE struct applied *applied = NULL;
 
-	if (machine->services && hold_is_on(machine))
-		restriction_publish(machine->root, HAPROXY_CFG, &applied->cluster);
+	if (!machine->services || !hold_is_on(machine))
+		return;
+	applied = applied_read(machine->root);
+	restriction_publish(machine->root, HAPROXY_CFG, &applied->cluster);
 }
 
 /* A file that cannot be loaded is left to the preflight. */
