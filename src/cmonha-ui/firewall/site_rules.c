@@ -217,9 +217,13 @@ site_rule_sources(const struct site_rule *rule, const struct cluster *cluster)
 	enum named_hosts widest = HOSTS_UNNAMED;
 	struct prefix network;
 
-	FOR_EACH_WORD (word, rule->sources.text ? rule->sources.text : "", "{,- ")
-		if (!prefix_parse(word, &network) &&
-		    classify(&network, cluster) > widest)
-			widest = classify(&network, cluster);
+	FOR_EACH_WORD (word, rule->sources.text ? rule->sources.text : "", "{,- ") {
+		enum named_hosts hosts = prefix_parse(word, &network)
+					     ? HOSTS_UNNAMED
+					     : classify(&network, cluster);
+
+		if (hosts > widest)
+			widest = hosts;
+	}
 	return widest;
 }
