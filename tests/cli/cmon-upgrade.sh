@@ -14,10 +14,7 @@ start_controllers "$NODES"
 exits 0 cc1 cmonha-ui init --vip $VIP --certificate self-signed --node cc1=10.0.0.101,cc2=10.0.0.102,cc3=10.0.0.103
 types 0 cc1 'cmonha-ui apply --cluster'
 eventually "a user works" works $VIP
-until [ -e enough ]; do
-	reads $VIP || echo failed
-	sleep 0.2
-done >results 2>&1 &
+keep_reading $VIP
 
 # upgrade FOLLOWER: the new release also refuses an unknown session with another status.
 upgrade() {

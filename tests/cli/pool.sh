@@ -23,10 +23,7 @@ leaves cc3
 exits 0 cc1 cmonha-ui init --vip $VIP --certificate self-signed --node cc1=10.0.0.101,cc2=10.0.0.102
 types 0 cc1 'cmonha-ui apply --cluster && cmonha-ui verify'
 is "a user works at the pool of two" works $VIP
-until [ -e enough ]; do
-	reads $VIP || echo failed
-	sleep 0.2
-done >results 2>&1 &
+keep_reading $VIP
 
 joins cc3
 add_section

@@ -27,6 +27,14 @@ logs_in() {
 }
 reads() { post "$1" /single/v2/clusters '{"operation":"getAllClusterInfo"}' | jq -en 'input.request_status == "Ok"'; }
 works() { logs_in "$1" && reads "$1"; }
+
+# keep_reading ADDRESS: a user reads in the background until the file "enough" exists. The file "results" gets each outcome.
+keep_reading() {
+	until [ -e enough ]; do
+		reads "$1" || echo failed
+		sleep 0.2
+	done >results 2>&1 &
+}
 # works_at NODE [ADDRESS]: a new user gets that node's web UI, and can work there.
 works_at() { [ "$(host exec client curl -fsk -m 20 "https://${2:-$VIP}:81/node.txt")" = "$1" ] && works "${2:-$VIP}"; }
 # keeps_reading ADDRESS: none of 30 reads in a row fails.
