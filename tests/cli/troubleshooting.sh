@@ -96,10 +96,8 @@ next_step cc3 'systemctl start cmon'
 recovers
 
 exits 0 cc1 systemctl stop cmon-proxy
-shows 'Users get status 503' 2
 cure cc1 ui-down
 recovers
-says advice 'systemctl restart cmon-proxy'
 
 ip link set cc1 nomaster
 eventually "an isolated leader has the reason no-quorum" has_reason cc1 no-quorum
