@@ -54,7 +54,7 @@ roles() {
 is_active() { [ "$(vip_holders)" = "$1" ]; }
 
 stops_at() {
-	not_played "$1 has new problems.*does not reach the leader.*To go back" "{$WRONG_PORT, $IMPATIENT}"
+	not_played "$1 has new problems.*controller refuses connections.*To go back" "{$WRONG_PORT, $IMPATIENT}"
 	[ "$(having 'rpc_port = 9599')" = "$1" ] || wrong "these nodes have the wrong port: $(having 'rpc_port = 9599')"
 	! grep -q haproxy_servers "$ANSIBLE/log" || wrong "the output has the whole status"
 	shows "$(settled_leader)"
