@@ -2,6 +2,8 @@
 
 #include <sys/param.h>
 
+#include "host/server_list.h"
+
 static struct server_use *
 find(const struct recent_use *use, const struct haproxy_server *server)
 {
@@ -46,19 +48,17 @@ pass_time(struct recent_use *use, clock_ms_t now)
 void
 recent_use_note(struct recent_use *use, const struct text *report, clock_ms_t now)
 {
-	AUTO_FREE char *copy = copy_string(text_string(report));
-	const char *pid = strstr(copy, "\nPid: ");
-	long worker = pid ? strtol(pid + strlen("\nPid: "), NULL, 10) : 0;
-	char *rest = copy;
-	struct haproxy_server server;
+	AUTO(server_list) servers = server_list_parse(report);
+	AUTO_FREE char *pid = haproxy_info(text_string(report), "Pid");
+	long worker = pid ? strtol(pid, NULL, 10) : 0;
 
 	pass_time(use, now);
-	while (haproxy_next_server(&rest, &server)) {
-		struct server_use *known = find(use, &server);
-		long long ended = MAX(0, server.total - server.sessions);
+	FOR_EACH_IN (server, &servers) {
+		struct server_use *known = find(use, server);
+		long long ended = MAX(0, server->total - server->sessions);
 
 		if (!known)
-			known = add(use, &server);
+			known = add(use, server);
 		/*
 		 * A new worker counts from 0. The age of the first totals is not known.
 		 */

@@ -15,6 +15,7 @@
 #include "haproxy/haproxy_stat.h"
 #include "haproxy/refusals.h"
 #include "host/restriction.h"
+#include "host/server_list.h"
 #include "host/watch_report.h"
 
 #define CONFLICT_SECONDS 3
@@ -22,21 +23,19 @@
 static json_t *
 list_servers(const struct watched *now)
 {
+	AUTO(server_list) list = server_list_parse(&now->report);
 	json_t *servers = json_array();
-	AUTO_FREE char *copy = copy_string(text_string(&now->report));
-	char *rest = copy;
-	struct haproxy_server server;
 
-	while (haproxy_next_server(&rest, &server))
+	FOR_EACH_IN (server, &list)
 		json_array_append_new(servers,
 		    json_pack("{s:s, s:s, s:s, s:I, s:i, s:I, s:o}", "backend",
-			server.backend, "name", server.name, "state",
-			haproxy_state(server.status), "since_ms",
-			server.since > 0 ? (json_int_t)server.since * 1000 : 0,
-			"sessions", server.sessions, "recent",
-			(json_int_t)recent_use_count(&now->use, &server), "reason",
-			json_sprintf("%s%s%s", server.check,
-			    *server.check_code ? "/" : "", server.check_code)));
+			server->backend, "name", server->name, "state",
+			haproxy_state(server->status), "since_ms",
+			server->since > 0 ? (json_int_t)server->since * 1000 : 0,
+			"sessions", server->sessions, "recent",
+			(json_int_t)recent_use_count(&now->use, server), "reason",
+			json_sprintf("%s%s%s", server->check,
+			    *server->check_code ? "/" : "", server->check_code)));
 	return servers;
 }
 

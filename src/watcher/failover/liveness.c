@@ -6,8 +6,8 @@
 #include "base/process.h"
 #include "cluster/services.h"
 #include "haproxy/haproxy_socket.h"
-#include "haproxy/haproxy_stat.h"
 #include "haproxy/refusals.h"
+#include "host/server_list.h"
 
 #define REPORT "show info;show stat -1 4 -1;get var proc.leaderless;" REFUSALS_QUERY
 /* A wait that ends so much later than it should was not HAProxy's fault. */
@@ -47,16 +47,15 @@ liveness_has_exited(const char *root)
 enum servers
 liveness_of_servers(const struct text *report)
 {
-	AUTO_FREE char *copy = copy_string(text_string(report));
-	char *rest = copy;
+	AUTO(server_list) list = server_list_parse(report);
 	enum servers servers = SERVERS_DOWN;
-	struct haproxy_server server;
 
-	while (servers != SERVERS_UP && haproxy_next_server(&rest, &server))
-		if (starts_with(server.status, "UP"))
-			servers = SERVERS_UP;
-		else if (streq(server.check_code, "403"))
+	FOR_EACH_IN (server, &list) {
+		if (starts_with(server->status, "UP"))
+			return SERVERS_UP;
+		if (streq(server->check_code, "403"))
 			servers = SERVERS_REFUSE;
+	}
 	return servers;
 }
 
