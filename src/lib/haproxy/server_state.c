@@ -16,38 +16,20 @@ static const bool is_health[COLUMNS_MAX] = {
 
 struct columns {
 	const char *at[COLUMNS_MAX];
-	size_t length[COLUMNS_MAX];
 	size_t count;
 };
 
-/* Splits the line at `*from` into columns and advances past it; false at the end. */
-static bool
-next_columns(const char **from, struct columns *columns)
+/* Cuts the line into the columns to which the result points. */
+static struct columns
+split(char *line)
 {
-	const char *at = *from;
+	struct columns columns = {0};
+	const char *column;
 
-	columns->count = 0;
-	if (!*at)
-		return false;
-	while (*at && *at != '\n') {
-		size_t length = strcspn(at, " \n");
-
-		if (length && columns->count < COLUMNS_MAX) {
-			columns->at[columns->count] = at;
-			columns->length[columns->count++] = length;
-		}
-		at += length;
-		at += strspn(at, " ");
-	}
-	*from = *at ? at + 1 : at;
-	return true;
-}
-
-static bool
-same_column(const struct columns *a, const struct columns *b, size_t column)
-{
-	return a->length[column] == b->length[column] &&
-	       memcmp(a->at[column], b->at[column], a->length[column]) == 0;
+	while (columns.count < COLUMNS_MAX && (column = strsep(&line, " ")))
+		if (*column)
+			columns.at[columns.count++] = column;
+	return columns;
 }
 
 static bool
@@ -56,44 +38,48 @@ is_server(const struct columns *line)
 	return line->count > 13 && *line->at[0] != '#';
 }
 
-/* The line of the server that has the name of `server` and is in that backend, or, with
- * NULL, in the first that has it. */
-static bool
-find_server(const struct text *state, const struct columns *server,
-    const struct columns *backend, struct columns *found)
+/*
+ * Returns the line with the name of `server` in that backend, or else in the first
+ * backend that has it, or else `server` itself. Cuts `state` into columns.
+ */
+static struct columns
+find_server(char *state, const struct columns *server, const char *backend)
 {
-	const char *at = text_string(state);
+	struct columns first = {0};
 
-	while (next_columns(&at, found))
-		if (is_server(found) && same_column(server, found, SERVER_NAME) &&
-		    (!backend || same_column(backend, found, BACKEND_ID)))
-			return true;
-	return false;
+	while (state) {
+		struct columns line = split(strsep(&state, "\n"));
+
+		if (!is_server(&line) ||
+		    !streq(line.at[SERVER_NAME], server->at[SERVER_NAME]))
+			continue;
+		if (streq(line.at[BACKEND_ID], backend))
+			return line;
+		if (!first.count)
+			first = line;
+	}
+	return first.count ? first : *server;
 }
 
 void
 server_state_merge(
     const struct text *all_down, const struct text *live, struct text *merged)
 {
-	const char *at = text_string(all_down);
-	struct columns line, known, checking = {0};
+	AUTO_FREE char *lines = copy_string(text_string(all_down));
+	const char *checking = NULL;
 
-	while (next_columns(&at, &line)) {
-		bool is_known = false;
+	for (char *rest = lines; rest && *rest;) {
+		AUTO_FREE char *state = copy_string(text_string(live));
+		struct columns line = split(strsep(&rest, "\n")), known = line;
 
 		if (is_server(&line)) {
-			if (!checking.count)
-				checking = line;
-			is_known = find_server(live, &line, &checking, &known) ||
-				   find_server(live, &line, NULL, &known);
+			if (!checking)
+				checking = line.at[BACKEND_ID];
+			known = find_server(state, &line, checking);
 		}
-		for (size_t i = 0; i < line.count; i++) {
-			const struct columns *from =
-			    is_known && is_health[i] ? &known : &line;
-
-			text_addf(merged, "%s%.*s", i ? " " : "", (int)from->length[i],
-			    from->at[i]);
-		}
+		for (size_t i = 0; i < line.count; i++)
+			text_addf(merged, "%s%s", i ? " " : "",
+			    is_health[i] ? known.at[i] : line.at[i]);
 		text_addf(merged, "\n");
 	}
 }
