@@ -32,6 +32,7 @@
 static struct prober prober;
 static struct applied applied;
 static const struct text report;
+static const struct heartbeats no_peers;
 static struct prober_facts facts;
 static struct address proxy;
 static int listener;
@@ -62,7 +63,7 @@ begin(void)
 	applied.self = applied.cluster.nodes;
 	scratch_put(CONFIG, PROBED, 0600);
 	scratch_put(PID_FILE, FORMAT("%d\n", getpid()), 0644);
-	facts = (struct prober_facts){.report = &report};
+	facts = (struct prober_facts){.peers = &no_peers, .report = &report};
 	memset(&prober, 0, sizeof(prober));
 	prober_open(&prober, scratch);
 }
@@ -70,7 +71,13 @@ begin(void)
 static void
 end(void)
 {
-	prober_close(&prober);
+	FOR_EACH (state, prober.states, prober.list.count) {
+		FOR_EACH_OF (probe, state->probes)
+			path_probe_end(probe);
+		SSL_SESSION_free(state->session);
+	}
+	close(prober.syn_timer);
+	close(prober.events);
 	close(listener);
 	SSL_CTX_free(tls_context);
 	while (waiting.count)
