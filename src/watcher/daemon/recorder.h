@@ -16,7 +16,7 @@ struct recorder {
 	 */
 	json_t *known;
 	bool is_changed; /* `known` has yet to be saved for the next watcher */
-	bool has_begun, has_joined;
+	bool has_joined;
 	/* After its address has returned, a node has until then to find the leader. */
 	clock_ms_t leader_due;
 };
