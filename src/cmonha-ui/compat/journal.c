@@ -24,9 +24,9 @@ means(const struct machine *machine, const char *path, const char *target)
 static int
 restore(const struct machine *machine, const char *path, const struct plan_file *old)
 {
-	for (size_t i = 0; i <= plan_target_count(); i++) {
+	for (size_t i = 0; i <= plan_row_count; i++) {
 		const char *target =
-		    i < plan_target_count() ? plan_target(i) : SERVICES_FILE;
+		    i < plan_row_count ? plan_rows[i].target : SERVICES_FILE;
 		AUTO_FREE char *saved = managed_file_saved_path(target);
 
 		if (means(machine, path, saved))
