@@ -154,27 +154,19 @@ systemd_state(enum service service)
 char *
 systemd_property(const char *unit, const char *name)
 {
-	AUTO_FREE char *property = format_string("--property=%s", name);
-
 	return process_read(
-	    ARGV("systemctl", "show", property, "--value", unit), SYSTEMCTL_MS);
-}
-
-/* Returns a numeric property of the unit, or 0 if it has none. */
-static int
-get_number(const char *unit, const char *name)
-{
-	AUTO_FREE char *value = systemd_property(unit, name);
-	int64_t number = 0;
-
-	value_number(value_trim(value), 0, INT_MAX, &number);
-	return (int)number;
+	    ARGV("systemctl", "show", FORMAT("--property=%s", name), "--value", unit),
+	    SYSTEMCTL_MS);
 }
 
 int
 systemd_unit_pid(const char *unit)
 {
-	return get_number(unit, "MainPID");
+	AUTO_FREE char *value = systemd_property(unit, "MainPID");
+	int64_t pid = 0;
+
+	value_number(value_trim(value), 0, INT_MAX, &pid);
+	return (int)pid;
 }
 
 int
@@ -262,29 +254,18 @@ links_lead_out(const struct machine *machine)
 	       machine_leads_out(machine, BELOW(units, "/sockets.target.wants"));
 }
 
-static int
-systemctl_offline(const struct machine *machine, const char *verb, enum service service)
+int
+systemd_set_enabled_offline(
+    const struct machine *machine, enum service service, bool enabled)
 {
 	const char *unit = service_unit(service);
-	AUTO_FREE char *option =
-	    format_string("--root=%s", *machine->root ? machine->root : "/");
+	const char *verb = enabled ? "enable" : "disable";
+	const char *option = FORMAT("--root=%s", *machine->root ? machine->root : "/");
 
 	if (service_row(service)->shared || service_row(service)->is_helper ||
 	    !is_installed(machine, unit))
 		return 0;
 	return links_lead_out(machine) ? -1 : systemctl(verb, option, unit, false);
-}
-
-int
-systemd_enable(const struct machine *machine, enum service service)
-{
-	return systemctl_offline(machine, "enable", service);
-}
-
-int
-systemd_disable(const struct machine *machine, enum service service)
-{
-	return systemctl_offline(machine, "disable", service);
 }
 
 int

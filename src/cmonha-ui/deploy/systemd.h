@@ -89,11 +89,11 @@ int systemd_reload_units(void);
 
 /*
  * Makes the unit start, or not start, when the machine boots, whether or not systemd is
- * running. Both functions are meant for images and chroots. A unit that is not
- * installed there, and xinetd, are left alone.
+ * running. This is meant for images and chroots. A unit that is not installed there,
+ * and xinetd, are left alone.
  */
-int systemd_enable(const struct machine *machine, enum service service);
-int systemd_disable(const struct machine *machine, enum service service);
+int systemd_set_enabled_offline(
+    const struct machine *machine, enum service service, bool enabled);
 
 /* Enables or disables the unit on a machine where systemd runs. */
 int systemd_set_enabled(enum service service, bool enabled);

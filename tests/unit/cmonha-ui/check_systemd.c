@@ -250,8 +250,10 @@ TEST(xinetd_is_never_stopped)
 	ck_assert_int_eq(systemd_stop_or_reload(SERVICE_XINETD), 0);
 	stand_in_expect_calls("reload " XINETD "\n");
 	ck_assert(stand_in_is_active(XINETD));
-	ck_assert_int_eq(systemd_disable(&rooted_machine, SERVICE_XINETD), 0);
-	ck_assert_int_eq(systemd_enable(&rooted_machine, SERVICE_XINETD), 0);
+	ck_assert_int_eq(
+	    systemd_set_enabled_offline(&rooted_machine, SERVICE_XINETD, false), 0);
+	ck_assert_int_eq(
+	    systemd_set_enabled_offline(&rooted_machine, SERVICE_XINETD, true), 0);
 	stand_in_expect_calls("");
 }
 
@@ -284,16 +286,21 @@ TEST_EACH(enables_in_an_image, 3)
 				    "\ndisable --root=%s " HAPROXY "\n",
 	    rooted_machine.root, rooted_machine.root);
 
-	ck_assert_int_eq(systemd_enable(&rooted_machine, SERVICE_HAPROXY), 0);
-	ck_assert_int_eq(systemd_disable(&rooted_machine, SERVICE_HAPROXY), 0);
+	ck_assert_int_eq(
+	    systemd_set_enabled_offline(&rooted_machine, SERVICE_HAPROXY, true), 0);
+	ck_assert_int_eq(
+	    systemd_set_enabled_offline(&rooted_machine, SERVICE_HAPROXY, false), 0);
 	stand_in_expect_calls("");
 	scratch_put(path, "[Unit]\n", 0644);
-	ck_assert_int_eq(systemd_enable(&rooted_machine, SERVICE_HAPROXY), 0);
+	ck_assert_int_eq(
+	    systemd_set_enabled_offline(&rooted_machine, SERVICE_HAPROXY, true), 0);
 	ck_assert(stand_in_is_enabled(HAPROXY));
-	ck_assert_int_eq(systemd_disable(&rooted_machine, SERVICE_HAPROXY), 0);
+	ck_assert_int_eq(
+	    systemd_set_enabled_offline(&rooted_machine, SERVICE_HAPROXY, false), 0);
 	stand_in_expect_calls(calls);
 	stand_in_fail("enable", HAPROXY);
-	ck_assert_int_eq(systemd_enable(&rooted_machine, SERVICE_HAPROXY), -1);
+	ck_assert_int_eq(
+	    systemd_set_enabled_offline(&rooted_machine, SERVICE_HAPROXY, true), -1);
 	free(path);
 	free(calls);
 }
