@@ -126,7 +126,7 @@ peers_await_rollout(const struct machine *machine)
 		AUTO_FREE struct applied *applied = NULL;
 
 		poll(NULL, 0, PAUSE_MS);
-		if (machine_is_locked(machine))
+		if (applied_is_changing(machine->root))
 			continue;
 		applied = applied_read(machine->root);
 		if (!keeps_anything(applied))

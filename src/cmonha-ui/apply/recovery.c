@@ -46,7 +46,7 @@ bool
 recovery_is_interrupted(const struct machine *machine)
 {
 	/* Asked again: the run may have ended between the first two. */
-	return recovery_is_due(machine) && !machine_is_locked(machine) &&
+	return recovery_is_due(machine) && !applied_is_changing(machine->root) &&
 	       recovery_is_due(machine);
 }
 

@@ -140,17 +140,11 @@ machine_has(const struct machine *machine, const char *target)
 }
 
 bool
-machine_is_locked(const struct machine *machine)
-{
-	return applied_is_changing(machine->root);
-}
-
-bool
 machine_await_unlock(const struct machine *machine, int milliseconds)
 {
 	clock_ms_t deadline = clock_now() + milliseconds;
 
-	while (machine_is_locked(machine)) {
+	while (applied_is_changing(machine->root)) {
 		if (clock_left(deadline) == 0)
 			return false;
 		poll(NULL, 0, RETRY_LOCK_MS);

@@ -85,12 +85,6 @@ int machine_require_lock(const struct machine *machine, int milliseconds, int *l
  */
 bool machine_policy_forbids(const char *action);
 
-/*
- * Returns whether an instance is running, or false if the caller may not read the lock
- * file.
- */
-bool machine_is_locked(const struct machine *machine);
-
 /* Returns whether the lock became free within `milliseconds`. It is not taken. */
 bool machine_await_unlock(const struct machine *machine, int milliseconds);
 

@@ -47,7 +47,8 @@ restart_if_requested(const struct machine *machine, enum service service)
 
 	if (!master || !could_start(machine, service) ||
 	    systemd_main_pid(service) != master ||
-	    systemd_has_job(service_unit(service)) || machine_is_locked(machine))
+	    systemd_has_job(service_unit(service)) ||
+	    applied_is_changing(machine->root))
 		return;
 	log_warnx("restarting %s at the watcher's request", service_unit(service));
 	systemd_restart(service);

@@ -55,7 +55,7 @@ TEST(waiting_ends_and_takes_no_lock)
 	ck_assert_int_eq(clock_left(deadline), 0);
 	close(lock);
 	ck_assert(machine_await_unlock(&rooted_machine, 0));
-	ck_assert(!machine_is_locked(&rooted_machine));
+	ck_assert(!applied_is_changing(rooted_machine.root));
 }
 
 TEST(lock_follows_no_link)
