@@ -42,7 +42,7 @@ int readiness_service(const struct machine *machine, const struct plan *plan,
  * reports if one does not: no reason to roll back, since the other nodes may not have
  * been applied yet.
  */
-void readiness_vips(const struct plan *plan, int milliseconds);
+void readiness_vips(const struct prefix_list *vips, int port, int milliseconds);
 
 /*
  * Waits, at most for `milliseconds`, until this node's check reports that its web UI
