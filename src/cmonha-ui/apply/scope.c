@@ -62,13 +62,10 @@ static bool
 replaces_running(
     const struct machine *machine, const struct plan *plan, enum service service)
 {
-	enum service other = SERVICES;
+	enum service other =
+	    service == SERVICE_XINETD ? SERVICE_CHECK_SOCKET : SERVICE_XINETD;
 
-	if (service == SERVICE_XINETD)
-		other = SERVICE_CHECK_SOCKET;
-	else if (service == SERVICE_CHECK_SOCKET)
-		other = SERVICE_XINETD;
-	return other != SERVICES && !plan->services[other] &&
+	return service_row(service)->ports & PORT_CHECK && !plan->services[other] &&
 	       has_file_of(machine, plan, other) &&
 	       !has_file_of(machine, plan, service) &&
 	       (systemd_is_active(other) ||

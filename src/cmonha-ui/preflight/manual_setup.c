@@ -40,11 +40,9 @@ find_vip(struct host_conf *conf, const struct host_line *line)
 	     *(word = host_conf_word(&rest)) && !strchr("#!", *word);) {
 		if (starts_with(word, "include"))
 			host_conf_include(conf, host_conf_word(&rest), line->problems);
-		if (prefix_parse(word, &found))
-			continue;
-		FOR_EACH_IN (vip, &search->cluster->vips)
+		if (!prefix_parse(word, &found))
 			search->is_found |=
-			    address_equal(&vip->address, &found.address);
+			    cluster_has_vip(search->cluster, &found.address);
 	}
 }
 

@@ -83,14 +83,13 @@ vip_holder_check(const struct cluster *cluster, const struct cluster *applied,
 	for (size_t i = 0; i < vips; i++) {
 		const unsigned char *mac = list[i].mac;
 		bool peer = memcmp(mac, vmac, 4) == 0 && mac[5] == vmac[5];
-		char name[ADDRESS_TEXT_MAX];
+		const char *name = ADDRESS_TEXT(&list[i].address);
 
 		for (size_t n = vips; n < count; n++)
 			peer = peer || (list[n].answered &&
 					   memcmp(list[n].mac, mac, MAC_LENGTH) == 0);
 		if (!list[i].answered || peer)
 			continue;
-		address_format(&list[i].address, name);
 		if (may_be_replaced(cluster, applied, facts->self, &list[i].address)) {
 			/* Otherwise it may just as well be a peer. */
 			if (certain)
