@@ -47,53 +47,44 @@ find_clone(const struct applied *applied)
 	return NULL;
 }
 
-/*
- * Returns an allocated explanation if the files were made for a peer, or NULL if they
- * are this node's.
- */
-static char *
-find_foreign_files(const struct machine *machine, bool *is_clone)
+static bool
+has_foreign_files(const struct machine *machine)
 {
 	AUTO_FREE char *other = applied_find_other_node(machine->root);
 	AUTO_FREE struct applied *applied = applied_read(machine->root);
-	const struct node *clone = find_clone(applied);
 
-	*is_clone = clone != NULL;
-	if (clone)
-		return format_string(
-		    "the files were made for node %s, but this host has the address "
-		    "of node %s: run \"cmonha-ui apply\"",
-		    applied->self->name, clone->name);
-	return other ? format_string("the files in " CONFIG_DIRECTORY
-				     " were made for node %s; " UNIT_REFRESH
-				     " generates them again for this node",
-			   other)
-		     : NULL;
+	return other || find_clone(applied);
 }
 
 bool
 start_guard_has_own_files(const struct machine *machine)
 {
-	bool is_clone;
-	AUTO_FREE char *reason = find_foreign_files(machine, &is_clone);
+	AUTO_FREE char *other = applied_find_other_node(machine->root);
+	AUTO_FREE struct applied *applied = applied_read(machine->root);
+	const struct node *clone = find_clone(applied);
 
-	if (!reason)
+	if (clone)
+		log_warnx(
+		    "the files were made for node %s, but this host has the address "
+		    "of node %s: run \"cmonha-ui apply\"",
+		    applied->self->name, clone->name);
+	else if (other)
+		log_warnx("the files in " CONFIG_DIRECTORY
+			  " were made for node %s; " UNIT_REFRESH
+			  " generates them again for this node",
+		    other);
+	else
 		return true;
-	log_warnx("%s", reason);
 	if (!machine->services)
 		return false;
-	if (!is_clone)
+	if (!clone)
 		systemd_queue_unit(UNIT_REFRESH);
 	poll(NULL, 0, REFUSAL_MS);
-	if (!is_clone)
-		return false;
 	/*
 	 * Check again: if an apply has started the unit meanwhile, its start has joined
 	 * this one.
 	 */
-	free(reason);
-	reason = find_foreign_files(machine, &is_clone);
-	return !reason;
+	return clone && !has_foreign_files(machine);
 }
 
 bool
