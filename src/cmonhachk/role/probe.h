@@ -19,14 +19,14 @@ struct probe;
 struct probe *probe_create(const struct config *config);
 void probe_free(struct probe *probe);
 
-/* How long one round may take: the rest of the deadline is for request and response. */
-int probe_round_ms(const struct config *config);
-
 /* One round, at most until the deadline. False, and no verdict, after probe_stop(). */
 bool probe_round(struct probe *probe, clock_ms_t deadline, struct verdict *verdict);
 
-/* Between rounds: handles late replies until then, or until probe_wake() is called. */
-void probe_idle(struct probe *probe, clock_ms_t until);
+/*
+ * Between rounds: handles late replies until then, or until probe_wake() is called.
+ * False after probe_stop().
+ */
+bool probe_idle(struct probe *probe, clock_ms_t until);
 
 /* Another node doubts its own way to the leader, and needs fresh news of this one's. */
 void probe_note_doubt(struct probe *probe);

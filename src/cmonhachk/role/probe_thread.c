@@ -7,6 +7,7 @@
 #include <sysexits.h>
 
 #include "base/text.h"
+#include "clustercontrol/timing.h"
 
 /* Room for 2048 nested values, which jansson parses by recursion in 192 KB. */
 #define STACK_BYTES (2 * 1024 * 1024)
@@ -20,9 +21,17 @@ struct probe_thread {
 	bool requested;        /* a round is to begin, or runs */
 	bool repeats;          /* and one begins when a verdict expires */
 	bool unread;           /* its verdict was not read yet */
-	bool stopping;
 	struct verdict verdict;
 };
+
+/* How long one round may take: the rest of the deadline is for request and response. */
+static int
+round_ms(const struct config *config)
+{
+	int deadline = config->cluster.deadline;
+
+	return deadline > 2 * RESPONSE_MS ? deadline - RESPONSE_MS : deadline / 2;
+}
 
 /* When the next round is due; INT64_MAX: not before it is requested. */
 static clock_ms_t
@@ -56,21 +65,19 @@ run(void *context)
 
 	for (;;) {
 		clock_ms_t next;
-		bool stopping, is_news;
+		bool is_news;
 
 		pthread_mutex_lock(&thread->mutex);
 		next = next_round(thread);
-		stopping = thread->stopping;
 		pthread_mutex_unlock(&thread->mutex);
-		if (stopping)
-			return NULL;
 		if (clock_now() < next) {
-			probe_idle(thread->probe, next);
+			if (!probe_idle(thread->probe, next))
+				return NULL;
 			continue;
 		}
-		if (!probe_round(thread->probe,
-			clock_now() + probe_round_ms(thread->config), &verdict))
-			continue;
+		if (!probe_round(thread->probe, clock_now() + round_ms(thread->config),
+			&verdict))
+			return NULL;
 		pthread_mutex_lock(&thread->mutex);
 		is_news = keep(thread, &verdict);
 		pthread_mutex_unlock(&thread->mutex);
@@ -101,9 +108,6 @@ probe_thread_start(const struct config *config, int ready)
 void
 probe_thread_stop(struct probe_thread *probe_thread)
 {
-	pthread_mutex_lock(&probe_thread->mutex);
-	probe_thread->stopping = true;
-	pthread_mutex_unlock(&probe_thread->mutex);
 	probe_stop(probe_thread->probe);
 	pthread_join(probe_thread->thread, NULL);
 	pthread_mutex_destroy(&probe_thread->mutex);
