@@ -27,6 +27,16 @@ mode_clear(struct mode_evidence *mode)
 		transfer_clear(&peer->request);
 }
 
+/* Returns whether the local controller or another node has yet to report. */
+static bool
+is_pending(const struct mode_evidence *mode)
+{
+	FOR_EACH (peer, mode->peers, mode->config->peer_count)
+		if (!peer->was_asked || streq(peer->evidence, EVIDENCE_PENDING))
+			return true;
+	return !mode->has_info;
+}
+
 void
 mode_query(struct mode_evidence *mode, const struct endpoint *own)
 {
@@ -43,7 +53,7 @@ mode_query(struct mode_evidence *mode, const struct endpoint *own)
 		transfer_start(&mode->request, mode->multi);
 	}
 	if (mode->peers_asked != NEVER && now - mode->peers_asked < POOL_PEERS_MS &&
-	    !mode_is_pending(mode))
+	    !is_pending(mode))
 		return;
 	mode->peers_asked = now;
 	for (size_t i = 0; i < mode->config->peer_count; i++)
@@ -110,15 +120,6 @@ mode_note(struct mode_evidence *mode, const struct reply *reply)
 	mode->saw_ha |= reply->shows_ha;
 }
 
-bool
-mode_is_pending(const struct mode_evidence *mode)
-{
-	FOR_EACH (peer, mode->peers, mode->config->peer_count)
-		if (!peer->was_asked || streq(peer->evidence, EVIDENCE_PENDING))
-			return true;
-	return !mode->has_info;
-}
-
 void
 mode_tell(
     const struct mode_evidence *mode, enum role claim, char text[static EVIDENCE_MAX])
@@ -152,7 +153,7 @@ mode_judge(struct mode_evidence *mode, bool awaits_list)
 	    mode->has_info && (*mode->info.pool_id || mode->info.pool_size);
 
 	mode->is_pool = is_member && !is_contradicted(mode) &&
-			(mode->is_pool || !(awaits_list || mode_is_pending(mode)));
+			(mode->is_pool || !(awaits_list || is_pending(mode)));
 	return mode->is_pool;
 }
 

@@ -41,9 +41,6 @@ bool mode_finish(struct mode_evidence *mode, const struct transfer *ended);
 /* Looks for a sign of CMON HA, or of its end, in a ping's outcome or a list. */
 void mode_note(struct mode_evidence *mode, const struct reply *reply);
 
-/* Returns whether the local controller or another node has yet to report. */
-bool mode_is_pending(const struct mode_evidence *mode);
-
 /*
  * Returns whether the controllers form a pool. While evidence is missing, also that of
  * s9s (`awaits_list`), the previous judgement holds unless something contradicts it.
