@@ -40,11 +40,10 @@ is_pending(const struct mode_evidence *mode)
 void
 mode_query(struct mode_evidence *mode, const struct endpoint *own)
 {
-	clock_ms_t now = clock_now(), last = mode->request.started;
+	clock_ms_t now = clock_now();
+	int interval = mode->has_info ? POOL_INFO_MS : POOL_PEERS_MS;
 
-	if (!mode->request.running &&
-	    (last == NEVER ||
-		now - last >= (mode->has_info ? POOL_INFO_MS : POOL_PEERS_MS))) {
+	if (!mode->request.running && now >= mode->request.started + interval) {
 		CURL *easy = rpc_prepare(&mode->request, own, RPC_INFO, REPLY_MS);
 
 		/* The pings must keep to connections that their contact knows. */
@@ -52,8 +51,7 @@ mode_query(struct mode_evidence *mode, const struct endpoint *own)
 		curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
 		transfer_start(&mode->request, mode->multi);
 	}
-	if (mode->peers_asked != NEVER && now - mode->peers_asked < POOL_PEERS_MS &&
-	    !is_pending(mode))
+	if (now < mode->peers_asked + POOL_PEERS_MS && !is_pending(mode))
 		return;
 	mode->peers_asked = now;
 	for (size_t i = 0; i < mode->config->peer_count; i++)
