@@ -8,19 +8,8 @@
 #include "cluster/services.h"
 
 #define PROGRAMS_MAX 4
-
-/* Returns whether the program may listen on the ports of the applied configuration. */
-static bool
-is_expected(const char *program)
-{
-	static const char *const names[] = {
-	    "haproxy", "xinetd", "cmonhachk", "systemd", "cmonha-ui"};
-
-	for (size_t i = 0; i < COUNT_OF(names); i++)
-		if (streq(program, names[i]))
-			return true;
-	return false;
-}
+/* These programs may listen on the ports of the applied configuration. */
+#define EXPECTED "haproxy xinetd cmonhachk systemd cmonha-ui"
 
 /* Appends a text such as "nginx (process 4711, user www-data)". */
 static void
@@ -49,9 +38,9 @@ ports_check(const struct address *address, int port, bool own, struct place plac
 	count = listener_programs(address, port, programs, PROGRAMS_MAX);
 	FOR_EACH (program, programs, count) {
 		/* A program can choose its name, but not its user. */
-		bool ours =
-		    trusted_users_have(users, port, program->user) &&
-		    (!program->pid || program->inherited || is_expected(program->name));
+		bool ours = trusted_users_have(users, port, program->user) &&
+			    (!program->pid || program->inherited ||
+				has_word(EXPECTED, program->name));
 
 		if (own ? !ours : program->pid != 0)
 			add_program(&who, program);
