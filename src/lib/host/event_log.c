@@ -119,30 +119,25 @@ insert(json_t *events, json_t *event)
 }
 
 /*
- * Reads the file from its end, since /status needs only a few events. Returns how many
- * events were prepended.
+ * Reads the file from its end, since /status needs only a few events. Prepends them
+ * until there are `count`.
  */
-static size_t
+static void
 read_backwards(const char *path, size_t count, json_t *events)
 {
 	AUTO(text) content = {0};
-	size_t found = 0;
 
 	file_read(path, EVENT_LOG_LIMIT, &content);
-	for (size_t end = content.length; end > 0 && found < count;) {
+	for (size_t end = content.length; end > 0 && json_array_size(events) < count;) {
 		const char *newline = memrchr(content.data, '\n', end - 1);
 		size_t begin = newline ? (size_t)(newline + 1 - content.data) : 0;
 		json_auto_t *event =
 		    json_loadb(content.data + begin, end - begin, 0, NULL);
 
-		if (member_integer(event, "time_ms") > 0 &&
-		    member_text(event, "kind")) {
+		if (member_integer(event, "time_ms") > 0 && member_text(event, "kind"))
 			json_array_insert(events, 0, event);
-			found++;
-		}
 		end = begin;
 	}
-	return found;
 }
 
 json_t *
@@ -152,11 +147,10 @@ event_log_read(const char *root, size_t count)
 
 	FOR_EACH_OF (log, all_logs) {
 		json_auto_t *own = json_array();
-		size_t found = read_backwards(BELOW(root, *log), count, own);
 
-		if (found < count)
-			read_backwards(
-			    PATH("%s%s" OLDER, root, *log), count - found, own);
+		read_backwards(BELOW(root, *log), count, own);
+		if (json_array_size(own) < count)
+			read_backwards(PATH("%s%s" OLDER, root, *log), count, own);
 		FOR_EACH_ITEM (event, own)
 			insert(events, event);
 	}
